@@ -79,6 +79,12 @@ describe() {
 		done
 		;;
 	esac
+	# Without inlining and debug information the compiler needs a third less time. Programs that benches
+	# measure are built as their makers build them, and so is Go's own library.
+	case $1 in
+	flanneld | cni | cnitool | netlink-peer) compiler='' ;;
+	*) compiler='-l -dwarf=false' ;;
+	esac
 	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
 }
 
@@ -119,7 +125,8 @@ build() { # PROGRAM
 		[ "$1" != flanneld ] || export CGO_ENABLED=1
 		# Tests come first, but other builds (nice 10) later: some tests wait for this.
 		# shellcheck disable=SC2086 # lists
-		[ -z "$packages" ] || nice -n 5 "$go" $make -trimpath -ldflags "$flags" -o "$output" $packages
+		[ -z "$packages" ] || nice -n 5 "$go" $make -trimpath -gcflags "all=$compiler" -gcflags std= \
+			-ldflags "$flags" -o "$output" $packages
 	)
 	rm -rf "$work"
 	if [ "$1" = flannel-chart ]; then
