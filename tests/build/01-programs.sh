@@ -27,6 +27,10 @@ for name in loden loden-cni; do
 	done
 done
 
+for library in OpenSSL libevent nghttp2 c-ares jansson libyaml PCRE2 glibc; do
+	"$BUILD/loden" version | grep -q "$library [0-9]" || fail 'loden version' "does not name $library"
+done
+
 # All plugins are links to loden-cni.
 for plugin in bridge flannel host-local loopback; do
 	[ "$(readlink "$BUILD/cni/$plugin")" = ../loden-cni ] ||

@@ -2,13 +2,17 @@
 /* The program loden: one program with several commands. Called as `flanneld` it is the agent;
  * called as `install-conf` it is the program of that name in flannel's image. */
 
+#define PCRE2_CODE_UNIT_WIDTH 8
+
 #include <ares.h>
 #include <event2/event.h>
 #include <jansson.h>
 #include <nghttp2/nghttp2.h>
 #include <openssl/crypto.h>
+#include <pcre2.h>
 #include <stdio.h>
 #include <string.h>
+#include <yaml.h>
 
 #include "agent/cli/bundle.h"
 #include "agent/cli/commands.h"
@@ -33,6 +37,8 @@ static int version_main(int argc, char *argv[])
 	printf("%s, libevent %s, nghttp2 %s, c-ares %s, jansson %s\n",
 	       OpenSSL_version(OPENSSL_VERSION), event_get_version(),
 	       nghttp2_version(0)->version_str, ares_version(NULL), jansson_version_str());
+	printf("libyaml %s, PCRE2 %d.%d, glibc %d.%d\n", yaml_get_version_string(), PCRE2_MAJOR,
+	       PCRE2_MINOR, __GLIBC__, __GLIBC_MINOR__);
 	return 0;
 }
 
