@@ -157,7 +157,8 @@ with_musl = not instrumented and fs.exists(musl_dir / 'rcrt1.o')
 executables = []
 # OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
 loden_sources = ['src/agent/cli/main.c']
-loden_link_args = program_link_args
+loden_link_args = program_link_args + ['-Wl,-Map=loden.map']
+cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
 if not instrumented
 	loden_sources += 'src/static/no_resolver.c'
 	loden_link_args += [
@@ -185,7 +186,7 @@ if with_musl
 		include_directories: include,
 		dependencies: [jansson, declare_dependency(link_args: [musl_dir / 'libc.a', libgcc])],
 		c_args: ['-isystem', musl_include, '-include', src_root / 'src/static/musl_fortify.h'],
-		link_args: program_link_args + [
+		link_args: cni_link_args + [
 			'-nostdlib', musl_dir / 'rcrt1.o', musl_dir / 'crti.o', musl_dir / 'crtn.o',
 		],
 	)
@@ -193,7 +194,7 @@ else
 	executables += executable(
 		'loden-cni.debug', 'src/cni/main.c',
 		dependencies: lib['cni'],
-		link_args: program_link_args,
+		link_args: cni_link_args,
 	)
 endif
 message('loden-cni is linked with', with_musl ? 'musl' : 'the system\'s libc')
@@ -218,6 +219,16 @@ prefix = get_option('prefix')
 doc_dir = get_option('datadir') / 'doc/loden'
 install_man('docs/man/loden.8', 'docs/man/loden-cni.8', 'docs/man/net-conf.json.5')
 install_data('LICENSE', install_dir: doc_dir)
+foreach what, file : {'licences': 'copyright', 'sbom': 'sbom.spdx.json'}
+	custom_target(
+		output: file,
+		command: [files('deploy/linked.sh'), what, meson.project_version(), '@OUTDIR@', sys_root + '/'],
+		depends: programs,
+		capture: true,
+		install: not instrumented,
+		install_dir: doc_dir,
+	)
+endforeach
 install_data('deploy/completion/loden.bash', rename: 'loden',
 	install_dir: get_option('datadir') / 'bash-completion/completions')
 install_data('deploy/completion/loden.zsh', rename: '_loden',

@@ -5,7 +5,7 @@
 #
 #	deploy/image.sh ARCHIVE NAME:TAG AMD64 ARM64
 #
-# AMD64 and ARM64 are folders with loden and loden-cni for that machine; "" leaves it out. umoci
+# AMD64 and ARM64 are the build folders for that machine; "" leaves it out. umoci
 # makes the layers, the configurations and the manifests, but not the index that lists them by
 # platform: jq does.
 set -eu
@@ -25,13 +25,14 @@ same_tar() {
 image() {
 	root=$work/$1
 	mkdir -p "$root/opt/bin"
-	cp "$2/loden" "$2/loden-cni" "$root"
+	cp "$2/loden" "$2/loden-cni" "$2/copyright" "$2/sbom.spdx.json" "$root"
 	# flannel's manifest calls the programs in its image by these names.
 	ln -s /loden "$root/opt/bin/flanneld"
 	ln -s /loden "$root/opt/bin/install-conf"
 	find "$root" -type d -exec chmod 755 {} +
 	chmod 755 "$root/loden" "$root/loden-cni"
-	same_tar -C "$root" -f "$root.tar" loden loden-cni opt
+	chmod 644 "$root/copyright" "$root/sbom.spdx.json"
+	same_tar -C "$root" -f "$root.tar" copyright loden loden-cni opt sbom.spdx.json
 	umoci new --image "$layout:$1"
 	umoci raw add-layer --image "$layout:$1" --history.created "$created" \
 		--history.created_by deploy/image.sh "$root.tar"

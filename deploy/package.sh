@@ -2,103 +2,35 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes the packages of one architecture for `./dev package`, the same bytes each time.
 #
-#	deploy/package.sh VERSION amd64|arm64 TREE LIBRARIES DIRECTORY
+#	deploy/package.sh VERSION amd64|arm64 TREE DIRECTORY
 #
-# TREE is what `meson install` made, with the prefix /usr/local; LIBRARIES the root directory that
-# the libraries were linked from. DIRECTORY gets a .tar.gz to unpack in /usr/local, a .deb, a .rpm,
-# and the list of what is linked in (SPDX). SOURCE_DATE_EPOCH is the time of all files.
+# TREE is what `meson install` made, with the prefix /usr/local. DIRECTORY gets a .tar.gz to unpack in
+# /usr/local, a .deb, a .rpm, and the list of what is linked in (SPDX). SOURCE_DATE_EPOCH is the time of all files.
 set -eu
-version=$1 cpu=$2 tree=$(cd "$3" && pwd) libraries=$4 out=$(mkdir -p "$5" && cd "$5" && pwd)
+version=$1 cpu=$2 tree=$(cd "$3" && pwd) out=$(mkdir -p "$4" && cd "$4" && pwd)
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export SOURCE_DATE_EPOCH
 umask 022
 
-# Debian's package, its licence, and which program it is in.
-linked="
-	libc6-dev	LGPL-2.1-or-later	loden
-	libgcc-$(gcc -dumpversion)-dev	GPL-3.0-or-later WITH GCC-exception-3.1	both
-	libssl-dev	Apache-2.0	loden
-	libevent-dev	BSD-3-Clause	loden
-	libnghttp2-dev	MIT	loden
-	libc-ares-dev	MIT	loden
-	libpcre2-dev	BSD-3-Clause	loden
-	libyaml-dev	MIT	loden
-	libjansson-dev	MIT	both
-	musl-dev	MIT	loden-cni"
-
-# about PACKAGE: the folder with its copyright and changelog. Cross compilers bring their own libc.
-about() {
-	for dir in "$libraries/usr/share/doc/$1" "/usr/share/doc/$1-$cpu-cross"; do
-		[ ! -e "$dir/copyright" ] || {
-			echo "$dir"
-			return
-		}
-	done
-	echo "package.sh: $libraries has no licence of $1" >&2
+doc=$tree/usr/local/share/doc/loden
+if grep '^--- .*NOASSERTION' "$doc/copyright" >&2; then
+	echo 'package.sh: version or licence of these libraries is not known. Each needs a line in deploy/linked.sh,' >&2
+	echo 'and its files in /usr/share/doc.' >&2
 	exit 1
-}
-
-list_linked() {
-	echo "$linked" | while IFS='	' read -r package licence program; do
-		[ -n "$package" ] || continue
-		dir=$(about "$package")
-		log=$dir/changelog.Debian.gz
-		[ -e "$log" ] || log=$dir/changelog.gz
-		printf '%s\t%s\t%s\t%s\n' "$(zcat "$log" | sed -n '1s/^\([^ ]*\) (\([^)]*\)).*/\1\t\2/p')" "$licence" "$program" "$dir"
-	done
-}
-
-licences() {
-	cat <<-END
-		Loden $version has the Apache License 2.0: /usr/share/common-licenses/Apache-2.0, or the
-		file LICENSE beside this one.
-
-		The programs are linked statically, so they contain parts of the libraries below. One of them,
-		glibc, has the LGPL: you may change it and link loden again. In Loden's sources, ./dev build does
-		that with the libc of your system. Debian has the sources of this glibc: apt-get source glibc
-	END
-	while IFS='	' read -r library its_version licence program dir; do
-		[ "$program" != both ] || program='loden and loden-cni'
-		printf '\n--- %s %s, %s, in %s\n\n' "$library" "$its_version" "$licence" "$program"
-		cat "$dir/copyright"
-	done <"$work/linked"
-	printf '\n--- GNU Lesser General Public License 2.1\n\n'
-	cat /usr/share/common-licenses/LGPL-2.1
-}
-
-bill_of_materials() {
-	jq -Rn --arg version "$version" --arg cpu "$cpu" --arg sum "$(sha256sum "$tree/usr/local/bin/loden" | cut -c 1-32)" \
-		--arg created "$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)" '
-		def package(id; name; version; licence): {SPDXID: "SPDXRef-\(id)", name: name, versionInfo: version,
-			downloadLocation: "NOASSERTION", filesAnalyzed: false, licenseConcluded: licence,
-			licenseDeclared: licence, copyrightText: "NOASSERTION"};
-		[inputs / "\t"] as $linked
-		| {spdxVersion: "SPDX-2.3", dataLicense: "CC0-1.0", SPDXID: "SPDXRef-DOCUMENT",
-			name: "loden-\($version)-\($cpu)",
-			documentNamespace: "https://spdx.org/spdxdocs/loden-\($version)-\($cpu)-\($sum)",
-			creationInfo: {created: $created, creators: ["Tool: package.sh"]},
-			packages: [package("loden"; "loden"; $version; "Apache-2.0"),
-				($linked[] | package(.[0] | gsub("[^A-Za-z0-9.-]"; "-"); .[0]; .[1]; .[2]))],
-			relationships: [{spdxElementId: "SPDXRef-DOCUMENT", relationshipType: "DESCRIBES",
-				relatedSpdxElement: "SPDXRef-loden"},
-				($linked[] | {spdxElementId: "SPDXRef-loden", relationshipType: "STATIC_LINK",
-					relatedSpdxElement: "SPDXRef-\(.[0] | gsub("[^A-Za-z0-9.-]"; "-"))"})]}' <"$work/linked"
-}
+fi
 
 # same_time DIRECTORY
 same_time() {
 	find "$1" -exec touch -h -d "@$SOURCE_DATE_EPOCH" {} +
 }
 
-list_linked >"$work/linked"
 name=loden-$version-linux-$cpu
 cp -r "$tree/usr/local" "$work/$name"
 find "$work/$name/share/man" -type f -exec gzip -9n {} +
-licences >"$work/$name/share/doc/loden/copyright"
 same_time "$work/$name"
 tar -c --sort=name --format=ustar --owner=0 --group=0 --numeric-owner -C "$work" "$name" | gzip -9n >"$out/$name.tar.gz"
-bill_of_materials >"$out/$name.spdx.json"
+cp "$doc/sbom.spdx.json" "$out/$name.spdx.json"
 
 # The packages put the same files into /usr, and the settings into /etc, where they are kept when the
 # package is upgraded. /etc/cni/net.d and /opt/cni/bin stay empty: `loden install-cni` fills them.
@@ -149,7 +81,7 @@ Name: loden
 Version: $version
 Release: 1
 Summary: $summary
-License: Apache-2.0
+License: $(jq -r '[.packages[].licenseDeclared] | unique | join(" AND ")' "$doc/sbom.spdx.json")
 AutoReqProv: no
 %description
 $description

@@ -11,8 +11,8 @@ GIT_DIR=$(git rev-parse --absolute-git-dir) # the programs name the commit
 export GIT_DIR
 cd "$copy"
 CC=gcc meson setup out/twice >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
-ninja -C out/twice loden loden-cni >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
-for name in loden loden-cni; do
+ninja -C out/twice loden loden-cni copyright sbom.spdx.json >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
+for name in loden loden-cni copyright sbom.spdx.json; do
 	cmp "$BUILD/$name" "out/twice/$name" || {
 		echo "$name differs when built in $PWD/out/twice: does a path or a date reach it?"
 		exit 1

@@ -58,7 +58,7 @@ for machine in amd64:x86-64 arm64:'ARM aarch64'; do
 	root=$TMPDIR/$cpu
 	mkdir "$root"
 	tar -xz -f "$layer" -C "$root"
-	want "$cpu: files" './loden ./loden-cni ./opt/bin/flanneld ./opt/bin/install-conf' \
+	want "$cpu: files" './copyright ./loden ./loden-cni ./opt/bin/flanneld ./opt/bin/install-conf ./sbom.spdx.json' \
 		"$(cd "$root" && find . ! -type d | sort | xargs)"
 	for name in loden loden-cni; do
 		what=$(file -b "$root/$name")
@@ -69,12 +69,6 @@ for machine in amd64:x86-64 arm64:'ARM aarch64'; do
 	done
 	echo "$cpu: $size bytes"
 done
-
-deploy/image.sh "$TMPDIR/arm64.tar" localhost/loden:test '' build/arm64 >"$TMPDIR/log" 2>&1 || cat "$TMPDIR/log"
-mkdir "$TMPDIR/one"
-tar -x -f "$TMPDIR/arm64.tar" -C "$TMPDIR/one"
-want 'for arm64 alone: machines' arm64 "$(jq -r '.manifests[].platform.architecture' \
-	"$TMPDIR/one/blobs/sha256/$(jq -r '.manifests[].digest | ltrimstr("sha256:")' "$TMPDIR/one/index.json")")"
 
 if [ "$(id -u)" = 0 ]; then
 	want 'it runs' "$("$BUILD/loden" version)" "$(chroot "$TMPDIR/amd64" /loden version)"

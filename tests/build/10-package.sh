@@ -12,7 +12,7 @@ fail() {
 export SOURCE_DATE_EPOCH=1000000000
 DESTDIR=$TMPDIR/tree meson install -C "$BUILD" --no-rebuild --quiet
 for i in 1 2; do
-	deploy/package.sh 1.2.3 amd64 "$TMPDIR/tree" / "$TMPDIR/$i" >"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
+	deploy/package.sh 1.2.3 amd64 "$TMPDIR/tree" "$TMPDIR/$i" >"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
 done
 diff -r "$TMPDIR/1" "$TMPDIR/2" || fail 'built twice, and different: does a date or an order reach it?'
 
@@ -25,11 +25,30 @@ rpm -qpl loden-1.2.3-1.x86_64.rpm | sed 's/^/./' | sort | diff "$TMPDIR/files" -
 [ "$(chroot "$TMPDIR/deb" /usr/bin/loden version)" = "$("$BUILD/loden" version)" ] || fail 'loden does not run'
 starts=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' "$TMPDIR/deb/usr/lib/systemd/system/loden.service")
 [ -x "$TMPDIR/deb$starts" ] || fail "the unit starts $starts, which is not there"
-jq -e '[.packages[] | select(.versionInfo == "")] == [] and (.packages | length) > 5' loden-1.2.3-linux-amd64.spdx.json \
-	>/dev/null || fail 'the list of libraries lacks a version'
+
+# Each library whose code is in the program has its version in the SBOM, and its licence beside it.
+doc=$TMPDIR/deb/usr/share/doc/loden
+nm "$BUILD/loden.debug" "$BUILD/loden-cni.debug" >"$TMPDIR/symbols"
+for library in glibc:_IO_file_jumps openssl:SSL_new libevent:event_add nghttp2:nghttp2_version c-ares:ares_version \
+	pcre2:pcre2_match_8 libyaml:yaml_parser_parse jansson:json_delete musl:__init_libc zlib:inflate \
+	libzstd:ZSTD_decompress; do
+	grep -q " ${library#*:}\$" "$TMPDIR/symbols" || continue
+	jq -e --arg name "${library%:*}" '.packages[] | select(.name == $name).versionInfo | test("^[0-9]")' \
+		"$doc/sbom.spdx.json" >/dev/null || fail "the SBOM lacks ${library%:*}"
+	grep -q "^--- ${library%:*} " "$doc/copyright" || fail "the licences lack ${library%:*}"
+done
+rpm -qp --qf '%{LICENSE}' loden-1.2.3-1.x86_64.rpm | grep -q LGPL || fail 'the rpm does not name the licence of glibc'
+
+cd "$OLDPWD"
+mkdir "$TMPDIR/more"
+cp "$BUILD"/*.map "$TMPDIR/more"
+echo '/usr/lib/libnew.a(new.o)' >>"$TMPDIR/more/loden.map"
+deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / >"$TMPDIR/tree/usr/local/share/doc/loden/copyright"
+! deploy/package.sh 1.2.3 amd64 "$TMPDIR/tree" "$TMPDIR/3" 2>"$TMPDIR/log" ||
+	fail 'a library without a licence is packed'
+grep -q libnew "$TMPDIR/log" || fail "a library without a licence is not named: $(cat "$TMPDIR/log")"
 
 # A cluster and a package get the same CNI configuration.
-cd "$OLDPWD"
 python3 -c '
 import json, sys, yaml
 config = next(d for d in yaml.safe_load_all(open("deploy/kube-loden.yml")) if d["kind"] == "ConfigMap")
