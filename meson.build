@@ -214,9 +214,10 @@ foreach unstripped : executables
 endforeach
 
 # What else `meson install` puts in place. Nothing below /etc or /opt: what lies there is live at once, and a
-# second install must not replace the settings. So those to begin with are in share/doc/loden/etc.
+# second install must not replace the settings. So those to begin with are in share/loden/etc.
 prefix = get_option('prefix')
 doc_dir = get_option('datadir') / 'doc/loden'
+settings_dir = get_option('datadir') / 'loden/etc'
 install_man('docs/man/loden.8', 'docs/man/loden-cni.8', 'docs/man/net-conf.json.5')
 install_data('LICENSE', install_dir: doc_dir)
 foreach what, file : {'licences': 'copyright', 'sbom': 'sbom.spdx.json'}
@@ -233,7 +234,7 @@ install_data('deploy/completion/loden.bash', rename: 'loden',
 	install_dir: get_option('datadir') / 'bash-completion/completions')
 install_data('deploy/completion/loden.zsh', rename: '_loden',
 	install_dir: get_option('datadir') / 'zsh/site-functions')
-install_data('deploy/cni-conf.json', install_dir: doc_dir / 'etc/kube-flannel')
+install_data('deploy/cni-conf.json', install_dir: settings_dir / 'kube-flannel')
 # What most clusters want, and what keeps the plugins as new as the agent.
 configure_file(
 	input: 'deploy/loden.conf.example',
@@ -241,7 +242,7 @@ configure_file(
 	command: ['sed', 's/^#\\(FLANNELD_IP_MASQ\\|FLANNELD_INSTALL_CNI\\)=.*/\\1=true/', '@INPUT@'],
 	capture: true,
 	install: true,
-	install_dir: doc_dir / 'etc/loden',
+	install_dir: settings_dir / 'loden',
 )
 configure_file(
 	input: 'deploy/loden.service',

@@ -32,26 +32,17 @@ same_time "$work/$name"
 tar -c --sort=name --format=ustar --owner=0 --group=0 --numeric-owner -C "$work" "$name" | gzip -9n >"$out/$name.tar.gz"
 cp "$doc/sbom.spdx.json" "$out/$name.spdx.json"
 
-# The packages put the same files into /usr, and the settings into /etc, where they are kept when the
-# package is upgraded. /etc/cni/net.d and /opt/cni/bin stay empty: `loden install-cni` fills them.
+# The packages put the same files into /usr. /etc/cni/net.d and /opt/cni/bin stay empty:
+# `loden install-cni` fills them.
 root=$work/root
 mkdir "$root"
 mv "$work/$name" "$root/usr"
 sed -i 's|/usr/local/bin|/usr/bin|' "$root/usr/lib/systemd/system/loden.service"
-mv "$root/usr/share/doc/loden/etc" "$root"
 
 summary='Pod network for Kubernetes that repairs itself'
 description='Gives each node a subnet, and each pod a way to every other pod. It takes the
 configuration, flags and packets of flannel, and can replace it node by node.'
-installed='# Starts nothing. An agent that runs becomes the new version; pods keep running.
-[ -d /run/systemd/system ] || exit 0
-systemctl daemon-reload
-systemctl try-restart loden.service'
-# dpkg calls it with "remove", rpm with 0.
-# shellcheck disable=SC2016 # for the scripts
-removing='case $1 in remove | 0) ;; *) exit 0 ;; esac
-echo "Loden stops. Pods keep their network. To remove it, too, install Loden again, and run: loden uninstall"
-[ ! -d /run/systemd/system ] || systemctl disable --now loden.service'
+scripts=$(dirname "$0")/package
 
 mkdir "$root/DEBIAN"
 cat >"$root/DEBIAN/control" <<END
@@ -65,12 +56,9 @@ Installed-Size: $(du -sk --apparent-size "$root" | cut -f 1)
 Description: $summary
 $(echo "$description" | sed 's/^/ /')
 END
-printf '/etc/kube-flannel/cni-conf.json\n/etc/loden/loden.conf\n' >"$root/DEBIAN/conffiles"
-printf '#!/bin/sh\nset -e\n%s\n' "$installed" >"$root/DEBIAN/postinst"
-printf '#!/bin/sh\nset -e\n%s\n' "$removing" >"$root/DEBIAN/prerm"
-# shellcheck disable=SC2016 # for the script
-printf '#!/bin/sh\nset -e\n[ "$1" != purge ] || rm -rf /var/lib/loden\n' >"$root/DEBIAN/postrm"
-chmod 755 "$root/DEBIAN/p"*
+install "$scripts/installed.sh" "$root/DEBIAN/postinst"
+install "$scripts/removing.sh" "$root/DEBIAN/prerm"
+install "$scripts/removed.sh" "$root/DEBIAN/postrm"
 same_time "$root"
 dpkg-deb --root-owner-group -Zxz --build "$root" "$out/loden_${version}_$cpu.deb" >/dev/null
 rm -r "$root/DEBIAN"
@@ -88,12 +76,11 @@ $description
 %install
 cp -a $root/. %{buildroot}
 %post
-$installed
+$(cat "$scripts/installed.sh")
 %preun
-$removing
+$(cat "$scripts/removing.sh")
 %files
-%config(noreplace) /etc/kube-flannel/cni-conf.json
-%config(noreplace) /etc/loden/loden.conf
+$(cd "$root" && find usr -type d -path '*/loden*' | sort | sed 's|^|%dir /|')
 $(cd "$root" && find usr -type f | sort | sed 's|^|/|')
 END
 rpmbuild --quiet -bb --target "$machine" --define "_topdir $work/rpm" --define '_buildhost loden' \

@@ -19,9 +19,12 @@ diff -r "$TMPDIR/1" "$TMPDIR/2" || fail 'built twice, and different: does a date
 cd "$TMPDIR/1"
 dpkg-deb -x loden_1.2.3_amd64.deb "$TMPDIR/deb"
 (cd "$TMPDIR/deb" && find . -type f | sort) >"$TMPDIR/files"
-rpm -qpl loden-1.2.3-1.x86_64.rpm | sed 's/^/./' | sort | diff "$TMPDIR/files" - || fail 'deb and rpm have different files'
+rpm -qplv loden-1.2.3-1.x86_64.rpm | sed -n 's/^-.* /./p' | sort | diff "$TMPDIR/files" - ||
+	fail 'deb and rpm have different files'
+find "$TMPDIR/tree/usr/local" -type f -printf './usr/%P\n' | sed '/man/s/$/.gz/' | sort | diff "$TMPDIR/files" - ||
+	fail 'meson install and the packages have different files'
 # What lies there is live at once, and may belong to another package.
-! grep -E '^\./(etc/cni|opt|usr/local|var)/' "$TMPDIR/files" || fail 'a package must not own these'
+! grep -E '^\./(etc|opt|usr/local|var)/' "$TMPDIR/files" || fail 'a package must not own these'
 [ "$(chroot "$TMPDIR/deb" /usr/bin/loden version)" = "$("$BUILD/loden" version)" ] || fail 'loden does not run'
 starts=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' "$TMPDIR/deb/usr/lib/systemd/system/loden.service")
 [ -x "$TMPDIR/deb$starts" ] || fail "the unit starts $starts, which is not there"
