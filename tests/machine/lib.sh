@@ -13,10 +13,8 @@
 #
 # No service runs that the test does not start. The machine is thrown away after the test.
 #
-#	$BOOT	1; after `reboot_machine` or `power_cut`, which run the test once more from its begin, it is 2
-#
 # Files in $T are not to be seen on the node a: use standard input.
-[ -n "${BOOT:-}" ] || {
+[ -n "${LODEN_IN_MACHINE:-}" ] || {
 	echo 'skip: needs a machine of its own: ./dev machine'
 	exit 77
 }
@@ -42,11 +40,7 @@ service_install() {
 	on a mkdir -p /etc/loden
 	printf 'FLANNELD_ETCD_ENDPOINTS=%s\nFLANNELD_IP_MASQ=true\n' "$ETCD_URL" |
 		on a sh -c 'cat >/etc/loden/loden.conf'
-	service_patient
-}
-
-# service_patient: emulated, the kernel needs half a minute to load the modules of nf_tables
-service_patient() {
+	# Emulated, the kernel needs half a minute to load the modules of nf_tables.
 	on a mkdir -p /etc/systemd/system/loden.service.d
 	printf '[Service]\nWatchdogSec=%s\n' $((60 * SLOW)) |
 		on a sh -c 'cat >/etc/systemd/system/loden.service.d/slow.conf'
@@ -58,26 +52,6 @@ service_start() {
 	service_install
 	on a systemctl enable --now --no-block loden
 	wait_for 30 'the service is ready' settled a
-}
-
-# node_from COMMAND…: installs Loden with this command, and starts it as README.md says; pods talk. After a
-# reboot they do without any command.
-node_from() {
-	wire_up
-	etcd_start
-	if [ "$BOOT" = 1 ]; then
-		etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
-		"$@"
-		want_eq 'installing starts nothing' 'disabled inactive' \
-			"$(on a systemctl is-enabled loden) $(on a systemctl is-active loden)"
-		on a sed -i "s|^#\(FLANNELD_ETCD_ENDPOINTS=\).*|\1$ETCD_URL|" /etc/loden/loden.conf
-		service_patient
-		on a systemctl enable --now --no-block loden
-	fi
-	wait_for 30 'the service is ready' settled a
-	export CNI_BIN=/opt/cni/bin # where the service has installed them
-	node_b
-	all_ping "start $BOOT" a1 b1
 }
 
 # finds ID: whether `loden doctor` finds this on the machine
@@ -92,18 +66,4 @@ node_b() {
 	wait_for 15 'node b is ready' settled b
 	pod_add a a1
 	pod_add b b1
-}
-
-# reboot_machine: the test ends here, and runs again
-reboot_machine() {
-	echo '--- reboot'
-	on a systemctl reboot
-	sleep infinity
-}
-
-# power_cut: the same, but nothing is ended, and what is not on the disk is lost
-power_cut() {
-	echo '--- power cut'
-	on a sh -c 'echo b >/proc/sysrq-trigger'
-	sleep infinity
 }

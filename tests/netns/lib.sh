@@ -268,13 +268,13 @@ stop() {
 	rm -f "$T/$1.pid"
 }
 
-# ping_stop NAME: ends a `ping` that on_bg started, after it got one more answer. $lost is the
+# ping_stop NAME [SIGNAL]: ends a `ping` that on_bg started, after it got one more answer. $lost is the
 # number of requests without an answer; requests after the last answer do not count, because their
 # answers may be on the way.
 ping_stop() {
 	answers_=$(grep -c 'bytes from' "$T/$1.log" || :)
 	wait_for 20 "$1: there are answers" more_answers_ "$1" "$answers_"
-	stop "$1" INT
+	stop "$1" "${2:-INT}"
 	# shellcheck disable=SC2034 # for the test
 	lost=$(awk 'match($0, /icmp_seq=[0-9]+/) && / bytes from / {
 			seq = substr($0, RSTART + 9, RLENGTH - 9) + 65536 * round
