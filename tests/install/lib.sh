@@ -83,31 +83,36 @@ put() {
 	on "$1" dd status=none "of=$3" <"$2"
 }
 
-# switch_on_ NODE DISK ARCH
-switch_on_() {
+# machine_ NODE DISK: a new machine, with a copy of the disk
+machine_() {
+	for part_ in img kernel initrd; do cp "$LODEN_MACHINES/$2.$part_" "$T/$1.$part_"; done
 	ip tuntap add "sw-$1" mode tap
 	ip link set "sw-$1" master sw up
-	mkfifo "$T/$1.monitor.in" "$T/$1.monitor.out"
-	debian_boot "$2" "$3" -m 1024 -serial "file:$T/console-$1.log" -monitor "pipe:$T/$1.monitor" \
-		-netdev "tap,id=wire,ifname=sw-$1,script=no,downscript=no" \
-		-device "virtio-net-pci,netdev=wire,romfile=,mac=52:54:00:00:00:0$1" >"$T/qemu-$1.log" 2>&1 &
+	switch_on_ "$1"
 }
 
-# has_booted_ NODE BOOT_ID: whether it runs, and has another id. This shares no connection: it might be cut off.
-has_booted_() {
-	id_=$(timeout 30 ssh -F "$T/ssh" -S none "$1" cat /proc/sys/kernel/random/boot_id) && [ "$id_" != "$2" ]
+# switch_on_ NODE: each boot has a QEMU of its own. After a reset, the disk of QEMU 7.2 may not answer.
+switch_on_() {
+	case $1 in a) arch_=amd64 ;; b) arch_=$INSTALL_ARCH ;; esac
+	debian_boot "$T/$1" "$arch_" -m 512 -no-reboot -serial "file:$T/console-$1.log" \
+		-netdev "tap,id=wire,ifname=sw-$1,script=no,downscript=no" \
+		-device "virtio-net-pci,netdev=wire,romfile=,mac=52:54:00:00:00:0$1" >"$T/qemu-$1.log" 2>&1 &
+	echo $! >"$T/qemu-$1.pid"
 }
 
 # boot_again NODE reboot|power-cut: the machine starts anew, and so does its pod, which reaches the other one. In a
 # power cut nothing is ended, and what is not on the disk is lost.
 boot_again() {
-	boot_=$(on "$1" cat /proc/sys/kernel/random/boot_id) subnet_=$(on "$1" cat /run/flannel/subnet.env)
-	case $2 in
-	reboot) on "$1" systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot ;;
-	power-cut) echo system_reset >"$T/$1.monitor.in" ;;
-	esac
+	subnet_=$(on "$1" cat /run/flannel/subnet.env)
+	if [ "$2" = reboot ]; then
+		on "$1" systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1 systemctl reboot
+		wait "$(pid_of "qemu-$1")"
+	else
+		stop "qemu-$1" KILL
+	fi
 	quiet ssh -F "$T/ssh" -O exit "$1" || :
-	wait_for 10 "$1: is back after the $2" has_booted_ "$1" "$boot_"
+	switch_on_ "$1"
+	wait_for 10 "$1: is back after the $2" on "$1" true
 	wait_for 5 "$1: is ready, without any command" on "$1" loden status
 	want_eq "$1: has the same subnet" "$subnet_" "$(on "$1" cat /run/flannel/subnet.env)"
 	pod_add "$1" "${1}1"
@@ -118,12 +123,12 @@ boot_again() {
 
 # installs FUNCTION: `FUNCTION NODE` installs Loden. After one line is edited and the service is started, pods talk.
 installs() {
-	switch_on_ a "$DISK_A" amd64
-	switch_on_ b "$DISK_B" "$INSTALL_ARCH"
+	machine_ a "$DISK_A"
+	machine_ b "$DISK_B"
 	etcd_start
 	etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 	for each_ in b a; do
-		wait_for 10 "$each_: has booted" has_booted_ $each_ ''
+		wait_for 10 "$each_: has booted" on $each_ true
 		"$1" $each_
 		want_eq "$each_: installing starts nothing" 'disabled inactive' \
 			"$(on $each_ systemctl is-enabled loden) $(on $each_ systemctl is-active loden)"

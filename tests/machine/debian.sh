@@ -45,10 +45,9 @@ debian_slowness() {
 	if [ "$1" = amd64 ] && [ -w /dev/kvm ] && grep -qwE 'vmx|svm' /proc/cpuinfo; then echo 1; else echo 10; fi
 }
 
-# debian_boot DISK ARCH OPTION…: this process becomes the machine, with more options of QEMU. What it writes to its
-# disk is gone when it is switched off, but not when it reboots.
+# debian_boot PATH/DISK ARCH OPTION…: this process becomes the machine, with more options of QEMU
 debian_boot() {
-	disk_=$LODEN_MACHINES/$1 slow_=$(debian_slowness "$2") console_=ttyS0
+	disk_=$1 slow_=$(debian_slowness "$2") console_=ttyS0
 	case $2-$slow_ in
 	amd64-1) qemu_='x86_64 -accel kvm -cpu host' ;;
 	amd64-*) qemu_='x86_64 -accel tcg -cpu max,la57=off' ;;
@@ -56,7 +55,7 @@ debian_boot() {
 	esac
 	shift 2
 	# shellcheck disable=SC2086 # several words
-	exec nice qemu-system-$qemu_ -nodefaults -no-user-config -display none -snapshot \
+	exec nice qemu-system-$qemu_ -nodefaults -no-user-config -display none \
 		-drive "file=$disk_.img,format=raw,if=virtio,cache=unsafe" -device virtio-rng-pci \
 		-kernel "$disk_.kernel" -initrd "$disk_.initrd" \
 		-append "root=/dev/vda rw console=$console_ panic=1 no_timer_check net.ifnames=0\
