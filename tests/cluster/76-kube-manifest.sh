@@ -3,8 +3,7 @@
 # timeout: 600
 # deploy/kube-loden.yml: a real API server accepts it word for word. Its account has the rights that
 # the agent needs, and no others. With the root directory, mounts, flags and capabilities that it
-# gives, an agent sets up a node. The folders of deploy/kustomize are accepted, too, and the agent
-# installs the files of a runtime where they say.
+# gives, an agent sets up a node. The folders of deploy/kustomize are accepted, too.
 . "$(dirname "$0")/kube.sh"
 
 # path_of OBJECT: its path in the API
@@ -179,17 +178,3 @@ want_eq 'capabilities' 0000000000001002 "$(sed -n 's/^CapEff:\t//p' "/proc/$(cat
 rss=$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(cat "$host/run/loden/lock")/status")
 echo "peak $rss kB"
 agent_stop a
-
-echo '--- where another distribution has its directories'
-# The directories of MicroK8s, and the CNI configuration of k3s.
-stop agent-a
-pod=$(jq -c 'select(.kind == "DaemonSet").spec.template.spec' "$T/microk8s.objects")
-jq -r 'select(.kind == "ConfigMap").data["cni-conf.json"]' "$T/k3s.objects" >"$T/config/cni-conf.json"
-mounts
-while read -r source _; do mkdir -p "$host$source"; done <"$T/mounts"
-start
-snap=$host/var/snap/microk8s/current
-wait_for 30 'there is the conflist' cmp "$T/config/cni-conf.json" "$snap/args/cni-network/10-flannel.conflist"
-for plugin in flannel portmap bandwidth; do
-	want_exit "the plugin $plugin" 0 cmp "$BUILD/loden-cni" "$snap/opt/cni/bin/$plugin"
-done

@@ -232,10 +232,7 @@ machine_add() {
 	umount -R "$T/cgroup"
 	cgroup_add "$KUBELET_CGROUP/$1"
 	cgroup_add "$KUBELET_CGROUP/$1/system"
-	containerd_path_=$PATH
-	[ "${KUBE_CONTAINERD:-debian}" = debian ] || containerd_path_=$LODEN_PEERS:$PATH
-	machine_bg_ "$1" containerd env PATH="$containerd_path_" containerd --config "$T/containerd.toml"
-	wait_for 60 "$1: containerd answers" on "$1" ctr version
+	machine_containerd "$1"
 	[ -e "$disk_/images" ] || for archive_ in "$T/images"/*.tar; do machine_image "$1" "$archive_"; done
 	touch "$disk_/images"
 	[ -e "$KUBE_CONF/kubelet-$1.conf" ] || machine_account_ "$1" "$addresses_"
@@ -251,6 +248,14 @@ machine_add() {
 		--feature-gates="$proxy_gates_" --cluster-cidr="$KUBE_PODS" \
 		--masquerade-all="${KUBE_MASQUERADE:-true}" --conntrack-max-per-core=0 \
 		--conntrack-tcp-timeout-established=0s --conntrack-tcp-timeout-close-wait=0s
+}
+
+# machine_containerd NAME: starts its containerd, with $T/containerd.toml
+machine_containerd() {
+	containerd_path_=$PATH
+	[ "${KUBE_CONTAINERD:-debian}" = debian ] || containerd_path_=$LODEN_PEERS:$PATH
+	machine_bg_ "$1" containerd env PATH="$containerd_path_" containerd --config "$T/containerd.toml"
+	wait_for 60 "$1: containerd answers" on "$1" ctr version
 }
 
 # machine_image NAME ARCHIVE: imports the image

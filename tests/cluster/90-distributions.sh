@@ -1,0 +1,110 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# timeout: 900
+# The folders of deploy/kustomize run pods on machines that imitate their distributions: containerd has their
+# directories, without any plugin, and the Node has their pod network. On "k3s", Loden replaces a flannel that is
+# no pod, and goes back, as docs/install/k3s.md says.
+. "$(dirname "$0")/kubelet.sh"
+
+# machine NAME LAST_BYTE SUBNET
+machine() {
+	node=$1 address=192.168.77.$2
+	kube_node_add "$1" "$3"
+	machine_add "$1" "$2"
+	wait_for 60 'kubelet runs' kubectl -n kube-node-lease get lease "$1"
+	on "$1" rm -r /opt/cni
+}
+# directories PLUGINS CONFIGURATIONS: restarts containerd with them
+directories() {
+	sed -i "s|bin_dir = .*|bin_dir = \"$1\"|; s|conf_dir = .*|conf_dir = \"$2\"|" "$T/containerd.toml"
+	stop "containerd-$node"
+	machine_containerd "$node"
+}
+# serves POD PORT
+serves() {
+	http /index.html "$2" api "$address" | grep "200 OK $1"
+}
+# starts POD PORT: a pod with this host port
+starts() {
+	kubectl run "$1" --image=localhost/test:1 --overrides='{"spec": {"nodeName": "'"$node"'",
+		"terminationGracePeriodSeconds": 1, "containers": [{"name": "web", "image": "localhost/test:1",
+		"command": ["sh", "-c", "hostname >/tmp/index.html; exec httpd -f -p 80 -h /tmp"],
+		"ports": [{"containerPort": 80, "hostPort": '"$2"'}]}]}}'
+	wait_for 60 "$1: answers on its host port" serves "$1" "$2"
+}
+# ends POD
+ends() {
+	want_exit "$1: ends" 0 kubectl delete pod "$1" --timeout=120s
+}
+# loden_from FOLDER
+loden_from() {
+	want_exit "kubectl apply -k $1" 0 kubectl apply -k "$ROOT/deploy/kustomize/$1"
+	wait_for 60 'the agent is ready' settled "$node"
+}
+loden_stops() {
+	kubectl -n kube-flannel delete daemonset kube-flannel-ds
+	wait_for 30 'the agent has ended' agent_says 2 "$node"
+}
+scrap() {
+	machine_kill "$node"
+	kube_node_del "$node"
+}
+
+mkdir "$T/var" "$T/var.work" # for /var/snap
+mount -t overlay -o "lowerdir=/var,upperdir=$T/var,workdir=$T/var.work" overlay /var
+cluster_up
+image_test
+image_loden
+
+echo '--- k3s with its own flannel'
+K3S=/var/lib/rancher/k3s
+machine a 1 10.42.1.0/24
+on a mkdir -p $K3S/data $K3S/agent/etc/cni/net.d
+on a cp -r /usr/lib/cni $K3S/data
+on a cp "$BUILD/loden-cni" $K3S/data/cni/flannel # see image_flannel
+on a tee $K3S/agent/etc/cni/net.d/10-flannel.conflist <<'END'
+{"name": "cbr0", "cniVersion": "1.0.0", "plugins": [
+	{"type": "flannel", "delegate": {"hairpinMode": true, "forceAddress": true, "isDefaultGateway": true}},
+	{"type": "portmap", "capabilities": {"portMappings": true}},
+	{"type": "bandwidth", "capabilities": {"bandwidth": true}}]}
+END
+kube_conf '{"Network":"10.42.0.0/16","Backend":{"Type":"vxlan"}}'
+own_flannel() {
+	kube_flanneld_start a --ip-masq
+	directories $K3S/data/cni $K3S/agent/etc/cni/net.d
+}
+own_flannel
+starts first 8001
+
+echo '--- k3s with flannel-backend: none'
+flanneld_stop a
+directories /opt/cni/bin /etc/cni/net.d
+loden_from k3s
+want_exit "flannel's pod still answers" 0 serves first 8001
+ends first
+starts second 8001
+
+echo '--- and back'
+loden_stops
+own_flannel
+want_exit "Loden's pod still answers" 0 serves second 8001
+ends second
+starts third 8001
+flanneld_stop a
+scrap
+
+SNAP=/var/snap/microk8s/current
+while read -r folder byte subnet plugins configurations; do
+	echo "--- $folder"
+	machine "$folder" "$byte" "$subnet"
+	on "$node" mount -t tmpfs tmpfs /usr/lib/cni
+	directories "$plugins" "$configurations"
+	loden_from "$folder"
+	starts "$folder" 8001
+	loden_stops
+	scrap
+done <<END
+debian 2 10.244.2.0/24 /usr/lib/cni /etc/cni/net.d
+talos 3 10.244.3.0/24 /opt/cni/bin /etc/cni/net.d
+microk8s 4 10.1.4.0/24 $SNAP/opt/cni/bin $SNAP/args/cni-network
+END
