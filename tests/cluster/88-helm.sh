@@ -4,16 +4,13 @@
 # deploy/helm: `helm upgrade` of a release of flannel's chart, with the values that people have,
 # replaces flannel, and `helm rollback` goes back. A pod keeps running, and the network of its node
 # works with either. Helm refuses values that Loden cannot follow, and names them.
-if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" helm flannel-chart; then
+if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" helm; then
 	echo 'skip: Helm could not be built: Go or its module proxy is out of reach'
 	exit 77
 fi
 . "$(dirname "$0")/kubelet.sh"
 
 chart=$ROOT/deploy/helm
-helm() {
-	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/helm" -n kube-flannel "$@"
-}
 # made [FLAG…]: the objects that the chart makes, each as a line of JSON
 made() {
 	helm template flannel "$chart" "$@" >"$T/made.yml" || fail "helm template $*"
@@ -102,9 +99,7 @@ pod() {
 pod_answers() {
 	quiet on a ping -c 1 -W 1 "$(kubectl get pod web -o json | jq -r .status.podIP)"
 }
-# Helm makes the account that kube_up has made.
-quiet kubectl -n kube-flannel delete serviceaccount/flannel clusterrole/flannel clusterrolebinding/flannel
-want_exit 'helm install' 0 helm install flannel "$LODEN_PEERS/flannel-chart" -f "$T/values.yml"
+helm_flannel "$T/values.yml"
 wait_for 120 'it runs' runs localhost/flannel:1
 want_exit 'a pod' 0 kubectl run web --image=localhost/test:1
 wait_for 120 'it answers' pod_answers

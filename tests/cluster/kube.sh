@@ -26,7 +26,7 @@ export LODEN_PEERS
 KUBE_BIN=$LODEN_PEERS/${KUBERNETES:-}
 # The sandbox has no network, so Kubernetes is built outside of it.
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
-	KUBE_PROGRAMS='kubernetes kube-probe'
+	KUBE_PROGRAMS='kubernetes kube-probe flannel-deploy'
 	[ "${KUBE_ETCD:-debian}" = debian ] || KUBE_PROGRAMS="$KUBE_PROGRAMS etcd"
 	[ "${KUBE_CONTAINERD:-debian}" = debian ] ||
 		KUBE_PROGRAMS="$KUBE_PROGRAMS containerd containerd-shim-runc-v2"
@@ -168,6 +168,22 @@ kube() {
 # kubectl: runs it as administrator
 kubectl() {
 	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$KUBE_BIN/kubectl" "$@"
+}
+
+# helm: runs it as administrator, in flannel's namespace. The test has to build it.
+helm() {
+	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/helm" -n kube-flannel "$@"
+}
+
+# helm_flannel VALUES: installs flannel's chart, which makes the account that kube_up has made
+helm_flannel() {
+	quiet kubectl -n kube-flannel delete serviceaccount/flannel clusterrole/flannel clusterrolebinding/flannel
+	want_exit 'helm install' 0 helm install flannel "$LODEN_PEERS/flannel-deploy/chart" -f "$1"
+}
+
+# kube_flannel_manifest: prints the manifest of flannel's release, made as its Makefile does, with the tests' image
+kube_flannel_manifest() {
+	kubectl kustomize "$LODEN_PEERS/flannel-deploy/release" 2>/dev/null | sed 's|image: .*|image: localhost/flannel:1|'
 }
 
 # kube_as NAME COMMAND…: the same with the token $KUBE_CONF/NAME.token

@@ -17,7 +17,8 @@
 #	ginkgo		runs several of them at once
 #	agnhost		the program that most of their containers run
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
-#	flannel-chart	a directory with flannel's chart for helm
+#	flannel-deploy	a directory with flannel's chart and manifests
+#	netpol		kube-network-policies, which flannel's chart can add
 #	etcd containerd containerd-shim-runc-v2 coredns helm
 #
 # It needs only the Go module proxy. A program is built again when its version or its directory here
@@ -34,7 +35,8 @@ describe() {
 	sources=$1 flags='-s -w' dir=$peers output=$peers/$1 links='' make=build series=''
 	case $1 in
 	flanneld) module=github.com/flannel-io/flannel packages=$module ;;
-	flannel-chart) module=github.com/flannel-io/flannel packages='' ;;
+	flannel-deploy) module=github.com/flannel-io/flannel packages='' ;;
+	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
 	helm) module=helm.sh/helm/v4 packages=$module/cmd/helm ;;
 	netlink-peer) module=github.com/vishvananda/netlink packages=. ;;
 	cnitool) module=github.com/containernetworking/cni packages=$module/cnitool ;;
@@ -129,9 +131,13 @@ build() { # PROGRAM
 			-ldflags "$flags" -o "$output" $packages
 	)
 	rm -rf "$work"
-	if [ "$1" = flannel-chart ]; then
+	if [ "$1" = flannel-deploy ]; then
 		rm -rf "$output"
-		cp -r "$(module_file Dir)/chart/kube-flannel" "$output"
+		mkdir "$output"
+		flannel=$(module_file Dir)
+		cp -r "$flannel/chart/kube-flannel" "$output/chart"
+		cp -r "$flannel/Documentation/kustomization/kube-flannel" "$output/release"
+		cp "$flannel/Documentation/kube-flannel.yml" "$output"
 		chmod -R u+w "$output"
 	fi
 	for name in $links; do ln -f "$output" "$dir/$name"; done
