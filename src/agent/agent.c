@@ -23,6 +23,7 @@
 #include "agent/saved.h"
 #include "agent/source.h"
 #include "agent/subnet_file.h"
+#include "agent/unguard.h"
 #include "backend/backend.h"
 #include "base/log.h"
 #include "core/adopt.h"
@@ -775,6 +776,10 @@ int agent_run(const struct opts *o, struct err *err)
 	r = agent_open(&a, err);
 	if (r == 0)
 		loop_run(a.loop);
+	if (r == 0 && !o->vxlan_guard_stays) {
+		tell_names(&a, a.os, a.brain);
+		unguard(a.ops, a.os, &a.arena);
+	}
 	agent_close(&a);
 	return r;
 }

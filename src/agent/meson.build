@@ -17,6 +17,7 @@ agent_sources = files(
 	'reported.c',
 	'saved.c',
 	'subnet_file.c',
+	'unguard.c',
 	'cli/bundle.c',
 	'cli/commands.c',
 	'cli/doctor.c',

@@ -130,6 +130,12 @@ const struct opts_row opts_table[] = {
 	 .fallback = "true",
 	 .help = "Accept VXLAN packets only from the addresses of known nodes. Otherwise everybody "
 		 "who reaches the port can send packets to pods"},
+	{.name = "vxlan-guard-stays",
+	 BOOL(vxlan_guard_stays),
+	 OURS,
+	 .fallback = "true",
+	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you "
+		 "may go back to flannel: without Loden, the filter blocks nodes that join later"},
 	{.name = "spread-threshold",
 	 INT(spread_threshold, 0, INT32_MAX),
 	 OURS,

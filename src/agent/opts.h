@@ -49,7 +49,7 @@ struct opts {
 	const char *healthz_ip;
 	int64_t healthz_port;
 	int64_t spread_threshold, audit_interval_s;
-	bool healthz_details, sandbox, vxlan_guard, probe;
+	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe;
 
 	int64_t verbosity;
 	const char *vmodule, *log_backtrace_at;

@@ -55,7 +55,7 @@ netpol: {enabled: true}
 END
 cat >"$T/wanted" <<'END'
 registry.example/loden:1
---healthz-port=8081 --install-cni --proc-sys=/host/proc/sys --kube-subnet-mgr --iface=eth1 --cni-conf-file=/dev/null --healthz-port=0
+--healthz-port=8081 --install-cni --proc-sys=/host/proc/sys --vxlan-guard-stays=false --kube-subnet-mgr --iface=eth1 --cni-conf-file=/dev/null --healthz-port=0
 7
 {"limits":{"memory":"64Mi"}}
 ["/bin/netpol","--hostname-override=$(MY_NODE_NAME)","--v=2"]

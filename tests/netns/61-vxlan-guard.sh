@@ -136,5 +136,18 @@ agent_stop a
 agent_start a --probe=false
 wait_for 10 'with it again' has_guard
 agent_stop a
+
+# flannel may come next. This also works for an agent that has never learnt of its network.
+for flags in '' '--etcd-prefix=/none'; do
+	want_exit 'it stays when the agent stops' 0 has_guard
+	agent_start a --probe=false --vxlan-guard-stays=false $flags
+	wait_for 10 'an agent with --vxlan-guard-stays=false' on a loden alive
+	want_exit 'has it, too' 0 has_guard
+	agent_stop a
+	want_eq 'but removes it when it stops' '0 ' "$code $(on a nft list tables | grep loden_peers)"
+	agent_start a --probe=false
+	wait_for 10 'the next one makes it again' has_guard
+	agent_stop a
+done
 want_exit 'uninstall' 0 on a loden uninstall
 want_no_match 'takes it along' loden "$(on a nft list tables)"

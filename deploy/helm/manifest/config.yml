@@ -1,4 +1,4 @@
-# The same keys as in flannel's ConfigMap. If the cluster already has flannel, keep that one:
+# The same keys as in flannel's ConfigMap. To keep the one that the cluster has:
 #	kubectl apply -f deploy/kube-loden.yml -l 'loden-part!=config'
 apiVersion: v1
 kind: ConfigMap

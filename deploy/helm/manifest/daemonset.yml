@@ -1,5 +1,5 @@
-# Has the name and the selector of flannel's DaemonSet. So `kubectl apply` replaces flannel with
-# Loden, node by node, and `kubectl rollout undo` goes back (docs/design/kubernetes.md).
+# Has the name of flannel's DaemonSet, so that the two never run together. To replace flannel,
+# use deploy/from-flannel/patch.yml: it keeps your flags.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -54,6 +54,9 @@ spec:
         - --healthz-port=8081
         - --install-cni
         - --proc-sys=/host/proc/sys
+        # Lets you go back to flannel. The price: while the agent is replaced, the VXLAN port is
+        # as open as with flannel.
+        - --vxlan-guard-stays=false
         env:
         - name: NODE_NAME
           valueFrom:
