@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 2400
-# In a running cluster flannel is replaced by Loden's manifest as the README says, node by node, and
+# In a running cluster flannel's release is replaced by Loden as the README says, node by node, and
 # `kubectl rollout undo` goes back. Pods on all three machines keep running, and between them pings
 # are never lost for 100 ms.
 . "$(dirname "$0")/kubelet.sh"
@@ -18,9 +18,9 @@ c $1 true" ]
 web() {
 	kubectl get pods -o json | jq -r '.items[] | "\(.metadata.uid) \(.status.podIP) \(.status.containerStatuses[0].restartCount)"' | sort
 }
-# is_up: whether all three pods are Ready
+# is_up COUNT: whether so many pods are Ready
 is_up() {
-	[ "$(kubectl get pods -o json | jq '[.items[] | select(any(.status.conditions[]; .type == "Ready" and .status == "True"))] | length')" = 3 ]
+	[ "$(kubectl get pods -o json | jq '[.items[] | select(any(.status.conditions[]; .type == "Ready" and .status == "True"))] | length')" = "$1" ]
 }
 # find_pods: writes the pods' addresses into $T/a1.ip and so on, and gives these names to their
 # network namespaces
@@ -71,7 +71,8 @@ loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 for n in a:1 b:2 c:3; do machine_add "${n%:*}" "${n#*:}"; done
 
 echo '--- flannel'
-want_exit 'kubectl apply' 0 kubectl apply -f "$ROOT/tests/cluster/kube-flannel.yml"
+kube_flannel_manifest | sed 's/\(.*\)--ip-masq/&\n\1--healthz-port=8099/' >"$T/flannel.yml"
+want_exit 'kubectl apply, with flags of the user' 0 kubectl apply -f "$T/flannel.yml"
 want_exit 'it is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=10m
 cat >"$T/web.yml" <<'END'
 apiVersion: apps/v1
@@ -86,7 +87,7 @@ spec:
       containers: [{name: web, image: "localhost/test:1"}]
 END
 want_exit 'pods on all' 0 kubectl apply -f "$T/web.yml"
-wait_for 120 'they are Ready' is_up
+wait_for 120 'they are Ready' is_up 3
 find_pods
 all_ping 'with flannel' a1 b1 c1
 what_stays >"$T/stays"
@@ -94,7 +95,9 @@ web >"$T/web.was"
 
 echo '--- to Loden'
 pairs_start ""
-want_exit 'kubectl apply' 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml" -l 'loden-part!=config'
+want_exit 'kubectl apply' 0 kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
+want_exit 'kubectl patch' 0 kubectl -n kube-flannel patch daemonset kube-flannel-ds \
+	--patch-file "$ROOT/deploy/from-flannel/patch.yml"
 want_exit 'it is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=10m
 want_match 'one by one' '[12] out of 3 new pods have been updated' "$out"
 wait_for 60 'ours alone, on all nodes' is_rolled_out "$loden_image"
@@ -103,10 +106,11 @@ for i in a b c; do
 	wait_for 60 "$i: flannel's rules are gone" has_no_rules $i
 done
 unharmed
-want_eq 'the configuration of flannel stays' 1 "$(kubectl -n kube-flannel get configmap kube-flannel-cfg -o yaml |
-	grep -c '"Network": "10.244.0.0/16", "EnableNFTables"')"
-want_no_match 'nothing was refused to the agents' ' 4[0-9][0-9]$' \
-	"$(kube_asked system:serviceaccount:kube-flannel:loden)"
+want_match 'the flags of the user count' '200 OK' "$(http /metrics 8099)"
+want_no_match 'nothing was refused to the agents' ' 4[0-9][0-9]$' "$(kube_asked "$KUBE_ACCOUNT")"
+on a rm /opt/cni/bin/flannel
+wait_for 10 'they repair the plugins' on a cmp "$BUILD/loden-cni" /opt/cni/bin/flannel
+want_exit 'the program is found as docs/faults.md says' 0 "/proc/$(pidof -s loden flanneld)/root/loden" version
 want_exit 'an agent is asked by kubectl exec: ready' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds \
 	-- /loden status
 
@@ -117,9 +121,10 @@ want_exit 'it is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/
 wait_for 60 'flannel alone, on all nodes' is_rolled_out localhost/flannel:1
 unharmed
 
-echo '--- with either, new pods'
+echo '--- with flannel, new pods and a new machine'
+machine_add d 4
 quiet kubectl rollout restart daemonset/web
 want_exit 'a new pod on each' 0 kubectl rollout status daemonset/web --timeout=10m
-wait_for 60 'they are Ready' is_up
+wait_for 60 'they are Ready' is_up 4
 find_pods
-all_ping 'with flannel' a1 b1 c1
+all_ping 'with flannel' a1 b1 c1 d1

@@ -38,6 +38,16 @@ static const struct explain_row rows[] = {
 			"firewall-cmd --permanent --add-port=10250/tcp && firewall-cmd --reload",
 	},
 	{
+		.texts = "kube-flannel-ds ... spec.selector ... field is immutable",
+		.means = "The DaemonSet in the cluster has another selector than the one in the "
+			 "file. It was not changed, and the network works as before.",
+		.causes = "flannel was installed from its release, and this file is for new "
+			  "clusters.",
+		.next = "kubectl apply -f deploy/from-flannel/rights.yml\n"
+			"kubectl -n kube-flannel patch daemonset kube-flannel-ds "
+			"--patch-file deploy/from-flannel/patch.yml",
+	},
+	{
 		.texts = ":10250: connect: connection refused",
 		.means = "The kubelet of that node does not run.",
 		.next = "# on that node:\n"

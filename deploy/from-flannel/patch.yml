@@ -1,0 +1,59 @@
+# SPDX-License-Identifier: Apache-2.0
+# Puts Loden into flannel's DaemonSet. The same commands install a newer Loden later:
+#	kubectl apply -f deploy/from-flannel/rights.yml
+#	kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file deploy/from-flannel/patch.yml
+#
+# Your flags, variables, CNI directories, choice of nodes and other containers stay as they are. The command
+# stays, too: /opt/bin/flanneld is Loden's agent in this image. deploy/kube-loden.yml explains the values.
+spec:
+  template:
+    spec:
+      initContainers: null
+      containers:
+      - name: kube-flannel
+        image: localhost/loden:0.2.0
+        imagePullPolicy: IfNotPresent
+        env:
+        - {name: FLANNELD_HEALTHZ_PORT, value: "8081"}
+        - {name: FLANNELD_INSTALL_CNI, value: "true"}
+        - {name: FLANNELD_PROC_SYS, value: /host/proc/sys}
+        - {name: FLANNELD_VXLAN_GUARD_STAYS, value: "false"}
+        - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+        ports: null
+        livenessProbe:
+          httpGet: null
+          exec: {command: [/loden, alive]}
+          initialDelaySeconds: 30
+          periodSeconds: 60
+          timeoutSeconds: 10
+        readinessProbe:
+          httpGet: null
+          exec: {command: [/loden, status]}
+          initialDelaySeconds: 3
+          periodSeconds: 20
+          timeoutSeconds: 10
+        resources:
+          requests: {cpu: 10m, memory: 32Mi}
+          limits: {cpu: null, memory: 32Mi}
+        securityContext:
+          privileged: false
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          runAsUser: 0
+          capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, DAC_OVERRIDE]}
+          seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {type: spc_t}
+        volumeMounts:
+        # These two volumes are flannel's.
+        - {name: cni-plugin, mountPath: /opt/cni/bin}
+        - {name: cni, mountPath: /etc/cni/net.d}
+        - {name: run-loden, mountPath: /run/loden}
+        - {name: state, mountPath: /var/lib/loden}
+        - {name: proc-sys-net, mountPath: /host/proc/sys/net}
+      volumes:
+      - name: run-loden
+        hostPath: {path: /run/loden, type: DirectoryOrCreate}
+      - name: state
+        hostPath: {path: /var/lib/loden, type: DirectoryOrCreate}
+      - name: proc-sys-net
+        hostPath: {path: /proc/sys/net, type: Directory}

@@ -1,0 +1,25 @@
+# SPDX-License-Identifier: Apache-2.0
+# Gives Loden's rights to flannel's account, which patch.yml keeps. deploy/kube-loden.yml says what each
+# is for, and which ones you can leave out.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: loden
+  labels: {k8s-app: flannel}
+rules:
+- {apiGroups: [""], resources: [nodes], verbs: [get, list, watch]}
+- {apiGroups: [""], resources: [nodes/status], verbs: [patch]}
+- {apiGroups: [""], resources: [events], verbs: [create, patch]}
+- {apiGroups: [""], resources: [pods, services], verbs: [get, list]}
+- {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: loden-from-flannel
+  labels: {k8s-app: flannel}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: loden}
+subjects:
+- {kind: ServiceAccount, name: flannel, namespace: kube-flannel}
+# Older installations of flannel are here.
+- {kind: ServiceAccount, name: flannel, namespace: kube-system}

@@ -1,0 +1,78 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# deploy/from-flannel fits flannel's real manifests, however they were installed. The result is the agent of
+# deploy/kube-loden.yml, and what the user has changed stays. cluster/78 runs it.
+. "$(dirname "$0")/kube.sh"
+
+daemonset() {
+	kubectl -n "$namespace" get daemonset kube-flannel-ds -o json | jq -S "$1"
+}
+patch() {
+	kubectl -n "$namespace" patch daemonset kube-flannel-ds "$@"
+}
+forget() {
+	quiet kubectl -n "$namespace" delete daemonset kube-flannel-ds
+}
+rules() {
+	kubectl get clusterrole loden -o json | jq .rules
+}
+# What decides how the agent runs. Variables count as flags, and volumes by their paths.
+# shellcheck disable=SC2016 # jq's
+AGENT='.spec.template.spec | .initContainers, (INDEX(.volumes[]; .name) as $volumes | .containers[0]
+	| del(.command, .args, .env, .volumeMounts),
+	(.args + [.env[] | select(.name | startswith("FLANNELD_"))
+		| "--\(.name[9:] | ascii_downcase | gsub("_"; "-"))=\(.value)" | rtrimstr("=true")] | unique),
+	([.env[] | select(.valueFrom)] | sort),
+	([.volumeMounts[] | select(.name != "xtables-lock")
+		| [(.mountPath | rtrimstr("/")), $volumes[.name].hostPath.path]] | sort))'
+PATCH=--patch-file=$ROOT/deploy/from-flannel/patch.yml
+
+kube_up
+namespace=kube-flannel
+kube_flannel_manifest >"$T/release.yml"
+cp "$LODEN_PEERS/flannel-deploy/kube-flannel.yml" "$T/git.yml"
+sed 's/namespace: kube-flannel/namespace: kube-system/' "$T/git.yml" >"$T/old.yml"
+quiet kubectl apply -f "$ROOT/deploy/kube-loden.yml"
+agent=$(daemonset "$AGENT") rights=$(rules)
+forget
+want_exit 'the rights' 0 kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
+want_eq 'are those of the manifest' "$rights" "$(rules)"
+
+while read -r file namespace how; do
+	echo "--- kubectl $how -f $file"
+	# shellcheck disable=SC2086 # several words
+	yaml "$T/$file" | jq 'select(.kind == "DaemonSet")' | kubectl $how -f -
+	want_exit 'the patch' 0 patch "$PATCH"
+	want_eq 'makes the agent of the manifest' "$agent" "$(daemonset "$AGENT")"
+	want_exit 'which has its rights' 0 kubectl auth can-i create events --as="system:serviceaccount:$namespace:flannel"
+	want_match 'a second time it restarts nothing' 'no change' "$(patch "$PATCH")"
+	forget
+done <<'END'
+release.yml kube-flannel apply
+release.yml kube-flannel create
+git.yml kube-flannel apply --server-side
+old.yml kube-system apply
+END
+
+echo '--- what the user has changed'
+namespace=kube-flannel
+quiet kubectl apply -f "$T/release.yml"
+patch --patch='spec: {template: {spec: {nodeSelector: {pool: users}, volumes: [{name: cni, hostPath: {path: /users}}],
+  containers: [{name: kube-flannel, command: [/opt/bin/flanneld, --iface=users], args: [--iface-regex=users],
+    env: [{name: KUBERNETES_SERVICE_HOST, value: users}]}, {name: netpol, image: users}]}}}'
+want_exit 'the patch' 0 patch "$PATCH"
+want_eq 'keeps it all' 6 "$(daemonset .spec | grep -c users)"
+
+echo '--- kubectl apply'
+want_exit "cannot replace flannel's release" 1 kubectl apply -f "$ROOT/deploy/kube-loden.yml" -l 'loden-part!=config'
+want_match 'because of its selector' 'spec.selector: .*field is immutable' "$out"
+want_match 'loden explain names the patch' from-flannel/patch.yml "$(echo "$out" | loden explain -)"
+# What 0.1.0 offered goes on working, where the clone has that commit.
+git -C "$ROOT" show b375b4a:deploy/kube-loden.yml >"$T/0.1.0.yml" || rm "$T/0.1.0.yml"
+for file in "$T/git.yml" "$T/0.1.0.yml"; do
+	[ -e "$file" ] || continue
+	forget
+	quiet kubectl apply -f "$file"
+	want_exit "replaces ${file##*/}" 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml" -l 'loden-part!=config'
+	want_eq 'by the agent of the manifest' "$agent" "$(daemonset "$AGENT")"
+done
