@@ -33,7 +33,7 @@ cgroup_add() {
 	for dir_ in $(cgroups "$1"); do
 		mkdir -p "$dir_"
 		parent_=${dir_%/*}
-		for file_ in cpuset.cpus cpuset.mems; do # version 1
+		[ -e "$parent_/cgroup.subtree_control" ] || for file_ in cpuset.cpus cpuset.mems; do # version 1
 			[ ! -e "$parent_/$file_" ] || cat "$parent_/$file_" >"$dir_/$file_"
 		done
 		[ ! -e "$parent_/cgroup.subtree_control" ] || for controller_ in cpuset cpu io memory hugetlb pids; do
