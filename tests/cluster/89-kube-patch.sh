@@ -76,3 +76,5 @@ for file in "$T/git.yml" "$T/0.1.0.yml"; do
 	want_exit "replaces ${file##*/}" 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml" -l 'loden-part!=config'
 	want_eq 'by the agent of the manifest' "$agent" "$(daemonset "$AGENT")"
 done
+want_exit 'an upgrade by kustomize' 0 kubectl apply -k "$ROOT/deploy/kustomize/microk8s" -l 'loden-part!=config'
+want_eq 'leaves the configuration alone' daemonset "$(echo "$out" | grep -oE '^(daemonset|configmap)')"
