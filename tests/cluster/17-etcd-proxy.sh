@@ -48,6 +48,7 @@ agent_stop b
 echo '--- a load balancer that ends connections after 12 s of silence'
 "$BALANCER" 2390 2379 12 >"$T/balancer.log" 2>&1 &
 echo $! >"$T/balancer.pid"
+wait_for 5 'it listens' sh -c 'ss -Hltn sport = 2390 | grep .'
 : >"$T/agent-a.log"
 on_bg a agent-a loden agent --etcd-endpoints=http://192.168.77.254:2390
 wait_for 40 'that is noticed' grep -q 'dial.silence .*ended_after_s=1[123] ping_after_s=[89]' "$T/agent-a.log"

@@ -123,8 +123,7 @@ unharmed
 
 echo '--- with flannel, new pods and a new machine'
 machine_add d 4
-quiet kubectl rollout restart daemonset/web
-want_exit 'a new pod on each' 0 kubectl rollout status daemonset/web --timeout=10m
+want_exit 'the old pods end' 0 kubectl delete pods --all --timeout=10m
 wait_for 60 'they are Ready' is_up 4
 find_pods
 all_ping 'with flannel' a1 b1 c1 d1
