@@ -143,13 +143,16 @@ on m nft -f - <<'END'
 table ip watch {
 	chain in {
 		type filter hook prerouting priority raw
+		ip dscp != cs1 accept # agents send echo requests, too
 		icmp type echo-request ip daddr 10.244.0.0/16 iifname "flannel.1" counter comment "overlay"
 		icmp type echo-request ip daddr 10.200.0.0/16 iifname "eth0" counter comment "wire"
 		icmp type echo-request ip daddr { 10.244.0.0/16, 10.200.0.0/16 } counter comment "all"
 	}
 }
 END
-for to in "$(address m)" "$second"; do on l ping -qnc 3 -i 0.2 -W 5 "$to" >/dev/null || fail "$to does not answer"; done
+for to in "$(address m)" "$second"; do
+	quiet on l ping -Q 0x20 -nc 3 -i 0.2 -W 5 "$to" || fail "$to does not answer"
+done
 want_eq 'each network its own way' 'overlay 3, wire 3, all 6, ' \
 	"$(on m nft list table ip watch | sed -n 's/.*counter packets \([0-9]*\) .*comment "\([a-z]*\)".*/\2 \1, /p' |
 	tr -d '\n')"
