@@ -4,7 +4,7 @@
 # flanneld and Loden with DirectRouting in both families on two segments. In each family, nodes of
 # one segment reach each other directly, and others through the overlay. Both daemons follow a Loden
 # that moves to the other segment, gets other addresses, and moves back. The exception: flanneld
-# cannot change from a direct IPv6 route to the overlay.
+# cannot change from a direct IPv6 route to the overlay on older kernels.
 # shellcheck disable=SC2119,SC2016
 . "$(dirname "$0")/flannel.sh"
 
@@ -65,6 +65,11 @@ gave_up() {
 	grep -q 'failed to add v6 vxlanRoute' "$T/flanneld-$1.log"
 }
 
+# is_done NODE: Linux 7.3 accepts that gateway, so flanneld follows there
+is_done() {
+	gave_up "$1" || ways_are_right "$1" l
+}
+
 # A second segment. The sandbox is the router between both.
 ip link add sw78 type bridge forward_delay 0
 ip link set sw78 up
@@ -105,13 +110,15 @@ for move in 77:78:f 78:77:g; do
 	plugged l 2 "$there"
 	all_ways "Loden moved to fd$there::" "$near"
 	for i in l m; do wait_for 60 "$i: the kernel equals the plan" on "$i" loden plan; done
-	wait_for 180 "$near: flanneld gives up in IPv6" gave_up "$near"
-	want_eq 'it has followed in IPv4 alone' "overlay flannel.1 direct fd$here::2" "$(ways "$near" l)"
-	want_exit 'a ping in IPv6 gets lost' 1 pings6 "${near}1" l1
-	on "$near" ip -6 route del "$(cat "$T/l.net6")"
-	flanneld_stop "$near"
-	flanneld_start "$near" --ip-masq
-	wait_for 60 'its stale route removed, flanneld starts again' flanneld_runs "$near"
+	wait_for 180 "$near: flanneld follows, or gives up in IPv6" is_done "$near"
+	if gave_up "$near"; then
+		want_eq 'it has followed in IPv4 alone' "overlay flannel.1 direct fd$here::2" "$(ways "$near" l)"
+		want_exit 'a ping in IPv6 gets lost' 1 pings6 "${near}1" l1
+		on "$near" ip -6 route del "$(cat "$T/l.net6")"
+		flanneld_stop "$near"
+		flanneld_start "$near" --ip-masq
+		wait_for 60 'its stale route removed, flanneld starts again' flanneld_runs "$near"
+	fi
 	all_ways "Loden moved to fd$there::"
 	all_ping "Loden moved to fd$there::" f1 l1 g1 m1
 done
