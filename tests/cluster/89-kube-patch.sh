@@ -13,6 +13,9 @@ patch() {
 forget() {
 	quiet kubectl -n "$namespace" delete daemonset kube-flannel-ds
 }
+configuration() {
+	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json
+}
 rules() {
 	kubectl get clusterrole loden -o json | jq .rules
 }
@@ -73,7 +76,9 @@ for file in "$T/git.yml" "$T/0.1.0.yml"; do
 	[ -e "$file" ] || continue
 	forget
 	quiet kubectl apply -f "$file"
+	before=$(configuration)
 	want_exit "replaces ${file##*/}" 0 kubectl apply -f "$ROOT/deploy/kube-loden.yml" -l 'loden-part!=config'
+	want_eq 'without a change of the configuration' "$before" "$(configuration)"
 	want_eq 'by the agent of the manifest' "$agent" "$(daemonset "$AGENT")"
 done
 want_exit 'an upgrade by kustomize' 0 kubectl apply -k "$ROOT/deploy/kustomize/microk8s" -l 'loden-part!=config'
