@@ -39,8 +39,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "kube-flannel-ds ... spec.selector ... field is immutable",
-		.means = "The DaemonSet in the cluster has another selector than the one in the "
-			 "file. It was not changed, and the network works as before.",
+		.means = "Kubernetes cannot change the selector of a DaemonSet, and your file has "
+			 "a different one. The DaemonSet runs as before.",
 		.causes = "flannel was installed from its release, and this file is for new "
 			  "clusters.",
 		.next = "kubectl apply -f deploy/from-flannel/rights.yml\n"
