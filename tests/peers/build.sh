@@ -11,7 +11,7 @@
 #			so tests contain what it must do
 #	cnitool		calls plugins as container runtimes do, through the same library
 #	kubernetes	one program, which is linked to the names kube-apiserver, kube-controller-manager,
-#			kube-scheduler, kube-proxy, kubelet and kubectl. With KUBERNETES=1.30 it is the older
+#			kube-scheduler, kube-proxy, kubelet, kubectl and kubeadm. With KUBERNETES=1.30 it is the older
 #			one of `versions`, in $LODEN_PEERS/1.30
 #	e2e.test	Kubernetes' own end-to-end tests
 #	ginkgo		runs several of them at once
@@ -51,7 +51,7 @@ describe() {
 	kubernetes)
 		module=k8s.io/kubernetes packages=.
 		[ -z "${KUBERNETES:-}" ] || series=v$KUBERNETES dir=$peers/$KUBERNETES output=$peers/$KUBERNETES/$1
-		links='kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubectl'
+		links='kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubectl kubeadm'
 		;;
 	cni)
 		module=github.com/containernetworking/plugins packages='' output=$peers/cni/
