@@ -155,7 +155,7 @@ spec:
       initContainers: []
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.2.0
+        image: localhost/loden:0.3.0
         imagePullPolicy: IfNotPresent
         command: [/loden, agent]
         args:

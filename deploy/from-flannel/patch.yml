@@ -11,7 +11,7 @@ spec:
       initContainers: null
       containers:
       - name: kube-flannel
-        image: localhost/loden:0.2.0
+        image: localhost/loden:0.3.0
         imagePullPolicy: IfNotPresent
         env:
         - {name: FLANNELD_HEALTHZ_PORT, value: "8081"}
