@@ -71,6 +71,47 @@ size_t text_plain_len(const char *text)
 	return n;
 }
 
+size_t text_visible_len(const char *text)
+{
+	return *text >= ' ' && *text <= '~' ? 1 : text_plain_len(text);
+}
+
+static bool is_visible(const char *s)
+{
+	while (*s && text_visible_len(s))
+		s += text_visible_len(s);
+	return !*s;
+}
+
+void text_add_shell(struct text *t, const char *s)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+				    "@%+=:,./_-";
+
+	if (*s && !s[strspn(s, plain)]) {
+		text_add(t, "%s", s);
+	} else if (is_visible(s)) {
+		text_add(t, "'");
+		for (; *s; s++)
+			text_add(t, *s == '\'' ? "'\\''" : "%c", *s);
+		text_add(t, "'");
+	} else {
+		text_add(t, "\"$(printf '");
+		for (; *s; s++)
+			text_add(t, strchr(plain, *s) && !strchr("%-", *s) ? "%c" : "\\%03o",
+				 (unsigned char)*s);
+		text_add(t, "')\"");
+	}
+}
+
+const char *text_shell(char buf[TEXT_SHOWN_SIZE], const char *s)
+{
+	struct text t = {.buf = buf, .size_bytes = TEXT_SHOWN_SIZE};
+
+	text_add_shell(&t, s);
+	return t.cut ? "NAME" : buf;
+}
+
 void text_add_value(struct text *t, const char *s)
 {
 	const char *c = s;

@@ -29,11 +29,17 @@ void text_add_escaped(struct text *t, const char *s, size_t n);
  * or if it is empty or contains blanks or characters to escape, in quotes and escaped. */
 void text_add_value(struct text *t, const char *s);
 
+/* Appends `s` as one word for a shell: whoever pastes it gets these bytes, and runs nothing. What a
+ * terminal cannot show is written for printf(1). */
+void text_add_shell(struct text *t, const char *s);
+
 /* Length of the character at `text` if it can be shown as it is. 0 = a blank, a quote, a backslash,
  * a control character, or not UTF-8. */
 size_t text_plain_len(const char *text);
+/* The same, but a space, a quote and a backslash can be shown, too. */
+size_t text_visible_len(const char *text);
 
-/* The same two as arguments of functions like printf(). The result is valid until the end of the
+/* The same three as arguments of functions like printf(). The result is valid until the end of the
  * block; a long one is cut and ends with "...".
  *
  *	log_warn("x.y", "file=%s", TEXT_VALUE(path));
@@ -41,7 +47,10 @@ size_t text_plain_len(const char *text);
 #define TEXT_SHOWN_SIZE 300
 #define TEXT_VALUE(s)	text_shown((char[TEXT_SHOWN_SIZE]){0}, (s), text_add_value)
 #define TEXT_ESCAPED(s) text_shown((char[TEXT_SHOWN_SIZE]){0}, (s), text_add_escaped_whole)
+/* For a name in a command. Half a name would be another name, so a long one becomes NAME. */
+#define TEXT_SHELL(s)	text_shell((char[TEXT_SHOWN_SIZE]){0}, (s))
 
+const char *text_shell(char buf[TEXT_SHOWN_SIZE], const char *s);
 void text_add_escaped_whole(struct text *t, const char *s);
 const char *text_shown(char buf[TEXT_SHOWN_SIZE], const char *s,
 		       void (*add)(struct text *t, const char *s));

@@ -7,26 +7,67 @@
 
 #define BLANKS " \t\r\n"
 
+static void add_escaped(struct text *t, const char *s, const char *also)
+{
+	for (size_t n; *s; s += MAX(n, (size_t)1)) {
+		n = strchr(also, *s) ? 0 : text_visible_len(s);
+		if (n)
+			text_add(t, "%.*s", (int)n, s);
+		else
+			text_add(t, "\\x%02x", (unsigned char)*s);
+	}
+}
+
+const char *fact_escape(char ret[FACT_VALUE_SIZE], const char *s, const char *also)
+{
+	ret[0] = '\0';
+	add_escaped(&(struct text){.buf = ret, .size_bytes = FACT_VALUE_SIZE}, s, also);
+	return ret;
+}
+
+/* The byte that "\xNN" stands for; 0 = it is no escape. Letters are never escaped, so a link that
+ * is called \x65th0 does not become eth0. */
+static char escaped_byte(const char *s, size_t n)
+{
+	static const char digits[] = "0123456789abcdef";
+	long byte;
+
+	if (n < 4 || s[0] != '\\' || s[1] != 'x' || strspn(s + 2, digits) < 2)
+		return 0;
+	byte = (strchr(digits, s[2]) - digits) * 16 + (strchr(digits, s[3]) - digits);
+	return byte <= ' ' || byte > '~' || byte == '/' || byte == '\\' ? (char)byte : 0;
+}
+
+const char *fact_unescape(const char *word, size_t n, char ret[FACT_VALUE_SIZE])
+{
+	size_t len = 0;
+
+	for (size_t i = 0; i < n && len < FACT_VALUE_SIZE - 1; len++) {
+		const char byte = escaped_byte(word + i, n - i);
+
+		ret[len] = byte ? byte : word[i];
+		i += byte ? 4 : 1;
+	}
+	ret[len] = '\0';
+	return ret;
+}
+
 void facts_add(struct text *facts, const char *name, const char *fmt, ...)
 {
 	char value[FACT_VALUE_SIZE];
-	const char *begin;
 	va_list args;
 	size_t n;
 
 	va_start(args, fmt);
 	vsnprintf(value, sizeof(value), fmt, args);
 	va_end(args);
-	begin = value + strspn(value, BLANKS);
-	n = strlen(begin);
-	while (n && strchr(BLANKS, begin[n - 1]))
-		n--;
-	text_add(facts, "%s ", name);
-	for (size_t i = 0; i < n; i++) {
-		bool control = (unsigned char)begin[i] < ' ' || begin[i] == 0x7f;
-
-		text_add(facts, "%c", control ? ' ' : begin[i]);
-	}
+	for (char *blank = value; (blank = strpbrk(blank, BLANKS)); blank++)
+		*blank = ' ';
+	for (n = strlen(value); n && value[n - 1] == ' ';)
+		value[--n] = '\0';
+	add_escaped(facts, name, " ");
+	text_add(facts, " ");
+	add_escaped(facts, value + strspn(value, " "), "");
 	text_add(facts, "\n");
 }
 

@@ -12,6 +12,9 @@
  * with the sort of thing. A list ends with its number, under the name that its members begin with:
  * then it is complete, and a member that is not there does not exist. A value that begins with "? "
  * says why the fact could not be read. A fact that nobody wrote is unknown, too.
+ *
+ * Others choose the names of links, chains and files. A byte that a terminal cannot show, or that
+ * would end a word, is written as \xNN. So the name stays whole, and facts are safe to print.
  */
 
 #include "base/text.h"
@@ -23,9 +26,17 @@ struct fact {
 	char name[FACT_NAME_SIZE], value[FACT_VALUE_SIZE];
 };
 
-/* Writes a fact. Control characters and blanks at the ends do not get into the value. */
+/* Writes a fact. Blanks at the ends do not get into the value, and a line break becomes a blank. */
 void facts_add(struct text *facts, const char *name, const char *fmt, ...) _printf_(3, 4);
 void facts_unknown(struct text *facts, const char *name, const char *why);
+
+/* Keeps a name with blanks together, as a word of a value; FACT_PART() also one with slashes, as a
+ * part of a fact's name. The result is valid until the end of the block. */
+#define FACT_WORD(s) fact_escape((char[FACT_VALUE_SIZE]){0}, (s), " \\")
+#define FACT_PART(s) fact_escape((char[FACT_VALUE_SIZE]){0}, (s), " \\/")
+const char *fact_escape(char ret[FACT_VALUE_SIZE], const char *s, const char *also);
+/* The name that the `n` bytes at `word` stand for. */
+const char *fact_unescape(const char *word, size_t n, char ret[FACT_VALUE_SIZE]);
 
 /* Finds a fact by its name. */
 bool facts_find(const char *facts, const char *name, struct fact *ret);

@@ -95,7 +95,7 @@ void ask_word(struct ask *a, const char *name, const char *value)
 	t = TEXT(a->words[i].value);
 	t.len = i < a->n_words ? strlen(a->words[i].value) : 0;
 	/* Half a name in a command would be another name. */
-	if (t.len && t.len + 1 + strlen(value) >= t.size_bytes)
+	if (t.len + 1 + strlen(value) >= t.size_bytes)
 		return;
 	text_add(&t, "%s%s", t.len ? "\n" : "", value);
 	a->words[i].name = name;

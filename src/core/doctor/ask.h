@@ -10,7 +10,7 @@
 
 #include "model/facts.h"
 
-#define ASK_WORDS     6
+#define ASK_WORDS     10
 #define ASK_WORD_SIZE 480
 
 struct ask {

@@ -3,22 +3,6 @@
 
 #include <string.h>
 
-/* For a shell, if anything in it has a meaning there. */
-static void add_quoted(struct text *t, const char *value, size_t n)
-{
-	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
-				    "@%+=:,./_-";
-
-	if (n && strspn(value, plain) >= n) {
-		text_add(t, "%.*s", (int)n, value);
-		return;
-	}
-	text_add(t, "'");
-	for (size_t i = 0; i < n; i++)
-		text_add(t, value[i] == '\'' ? "'\\''" : "%c", value[i]);
-	text_add(t, "'");
-}
-
 /* All values of a word in a sentence: "eth0, eth1". */
 static void add_values(struct text *t, const char *values)
 {
@@ -42,6 +26,7 @@ static const char *values_of(const struct ask *a, const char *name, size_t n)
 static bool add_word(struct text *t, const struct ask *a, const char *name, size_t n, int i)
 {
 	const char *value = values_of(a, name, n);
+	char whole[FACT_VALUE_SIZE];
 
 	if (!value) {
 		for (; n; n--, name++)
@@ -56,7 +41,7 @@ static bool add_word(struct text *t, const struct ask *a, const char *name, size
 	/* If another word of the line has more values, the last one stays. */
 	for (; i && strchr(value, '\n'); i--)
 		value = strchr(value, '\n') + 1;
-	add_quoted(t, value, strcspn(value, "\n"));
+	text_add_shell(t, fact_unescape(value, strcspn(value, "\n"), whole));
 	return strchr(value, '\n');
 }
 
