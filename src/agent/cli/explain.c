@@ -113,11 +113,14 @@ static int explain_input(struct arena *a)
 /* A paste without quotes comes in several arguments. */
 static const char *join(int argc, char *argv[], struct arena *a)
 {
-	const char *all = "";
+	struct text all = {.size_bytes = 1};
 
 	for (int i = 0; i < argc; i++)
-		all = arena_printf(a, "%s%s%s", all, i ? " " : "", argv[i]);
-	return all;
+		all.size_bytes += strlen(argv[i]) + 1;
+	all.buf = arena_array(a, char, all.size_bytes);
+	for (int i = 0; i < argc; i++)
+		text_add(&all, "%s%s", i ? " " : "", argv[i]);
+	return all.buf;
 }
 
 static int explain_arguments(int argc, char *argv[], struct arena *a)
