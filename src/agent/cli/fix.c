@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/cli/fix.h"
 
+#include <errno.h>
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +10,10 @@
 #include <unistd.h>
 
 #include "base/text.h"
+
+#define EXIT_NOT_FOUND 127 /* of a shell */
+#define N_LOOKS	       3
+#define N_REMEDIES     8
 
 static bool has_word(const char *list, const char *word)
 {
@@ -21,55 +26,150 @@ static bool has_word(const char *list, const char *word)
 	return false;
 }
 
-/* When a node starts anew, people decide. */
-static bool is_reboot(const char *line, size_t n)
+static bool has_command(const char *remedy)
 {
-	return n == strlen("reboot") && strncmp(line, "reboot", n) == 0;
-}
-
-/* Prints the lines of a remedy, and copies those to run into `script`. */
-static void plan(const char *remedy, struct text *script)
-{
-	for (size_t n; *remedy; remedy += n + (remedy[n] == '\n')) {
-		n = strcspn(remedy, "\n");
-		if (is_reboot(remedy, n)) {
-			printf("  # then, when it suits you: reboot\n");
-			continue;
-		}
-		printf("  %.*s\n", (int)n, remedy);
-		text_add(script, "%.*s\n", (int)n, remedy);
+	while (*remedy == '#') {
+		remedy += strcspn(remedy, "\n");
+		remedy += *remedy == '\n';
 	}
+	return *remedy;
 }
 
-static bool run(const char *script)
+/* ---- running a remedy ---- */
+
+/* `loden` means this program: a node whose agent is a pod has none in its PATH. */
+static bool run_line(const char *line, size_t n)
 {
+	char *script;
 	int status = -1;
 	pid_t pid;
 
+	if (access("/bin/sh", X_OK) < 0) {
+		puts("  FAILED: there is no /bin/sh here. Run this on the node itself");
+		return false;
+	}
+	if (asprintf(&script, "loden() { /proc/%d/exe \"$@\"; }; %.*s", getpid(), (int)n, line) < 0)
+		abort();
 	fflush(stdout);
 	pid = fork();
 	if (pid == 0) {
-		execl("/bin/sh", "sh", "-ec", script, (char *)NULL);
-		_exit(127);
+		execl("/bin/sh", "sh", "-c", script, (char *)NULL);
+		_exit(EXIT_NOT_FOUND);
 	}
-	return pid > 0 && waitpid(pid, &status, 0) == pid && status == 0;
+	free(script);
+	if (pid < 0 || waitpid(pid, &status, 0) < 0)
+		printf("  FAILED: cannot start a shell: %s\n", strerror(errno));
+	else if (WIFSIGNALED(status))
+		printf("  FAILED: signal %d has ended this command\n", WTERMSIG(status));
+	else if (WEXITSTATUS(status) == EXIT_NOT_FOUND)
+		puts("  FAILED: a program of this command is not installed");
+	else if (status)
+		printf("  FAILED: this command has ended with code %d\n", WEXITSTATUS(status));
+	return status == 0;
 }
 
-static bool fix(const struct finding *f, bool yes)
+/* Prints each line, and with `yes` runs it. Stops at the first one that fails. */
+static bool run(const struct finding *f, bool yes)
 {
-	char buf[4096] = "";
-	struct text script = TEXT(buf);
+	const char *line = f->remedy;
 
-	printf("%s %s:\n", yes ? "mending" : "would mend", f->id);
-	plan(f->remedy, &script);
-	if (!yes || run(buf))
-		return true;
-	printf("  FAILED\n");
+	printf("%s %s:\n",
+	       !has_command(line) ? "left to you:"
+	       : yes		  ? "mending"
+				  : "would mend",
+	       f->id);
+	for (size_t n; *line; line += n + (line[n] == '\n')) {
+		n = strcspn(line, "\n");
+		printf("  %.*s\n", (int)n, line);
+		if (yes && line[0] != '#' && !run_line(line, n))
+			return false;
+	}
+	return has_command(f->remedy);
+}
+
+/* ---- looking again ---- */
+
+struct node {
+	struct findings now;
+	fix_check_fn *again;
+	void *arg;
+};
+
+static const struct finding *find(const struct node *node, const char *id)
+{
+	for (size_t i = 0; i < node->now.n; i++) {
+		if (strcmp(node->now.v[i].id, id) == 0)
+			return &node->now.v[i];
+	}
+	return NULL;
+}
+
+/* Looks until the finding is gone, or has another remedy: services reload in the background. */
+static bool has_changed(struct node *node, const struct finding *was)
+{
+	for (int i = 0; i < N_LOOKS; i++) {
+		const struct finding *f;
+
+		sleep(i > 0);
+		node->again(node->arg, &node->now);
+		f = find(node, was->id);
+		if (!f || strcmp(f->remedy, was->remedy) != 0)
+			return true;
+	}
 	return false;
+}
+
+static bool is_gone(const struct node *node, const char *id)
+{
+	const struct finding *f = find(node, id);
+
+	if (f) {
+		printf("  FAILED: the commands have run, but it is still so: %s\n", f->cause);
+		for (const char *line = f->proof; *line; line += *line == '\n') {
+			const size_t n = strcspn(line, "\n");
+
+			printf("  seen: %.*s\n", (int)n, line);
+			line += n;
+		}
+		return false;
+	}
+	for (size_t i = 0; i < node->now.n_unchecked; i++) {
+		if (strcmp(node->now.unchecked[i].id, id) != 0)
+			continue;
+		printf("  FAILED: it is not known whether %s is mended: cannot read %s\n", id,
+		       node->now.unchecked[i].missing);
+		return false;
+	}
+	printf("mended %s\n", id);
+	return true;
+}
+
+/* An earlier remedy may have mended it already. And a finding may need several remedies, such as
+ * one for each chain that drops a packet. */
+static bool mend(struct node *node, const char *id)
+{
+	const struct finding *f;
+
+	for (int i = 0; i < N_REMEDIES && (f = find(node, id)); i++) {
+		if (!run(f, true))
+			return false;
+		if (!node->again)
+			return true;
+		if (!has_changed(node, f))
+			break;
+	}
+	return is_gone(node, id);
 }
 
 int fix_all(const struct findings *f, const char *allowed, bool yes)
 {
+	return fix_findings(f, allowed, yes, NULL, NULL);
+}
+
+int fix_findings(const struct findings *f, const char *allowed, bool yes, fix_check_fn *again,
+		 void *arg)
+{
+	struct node node = {*f, again, arg};
 	int n = 0, n_failed = 0;
 
 	for (size_t i = 0; i < f->n; i++) {
@@ -78,10 +178,12 @@ int fix_all(const struct findings *f, const char *allowed, bool yes)
 		if (!one->fix || one->after)
 			continue;
 		n++;
-		if (!one->fix[0] || has_word(allowed, one->fix))
-			n_failed += !fix(one, yes);
-		else
+		if (one->fix[0] && !has_word(allowed, one->fix))
 			printf("not without --allow=%s: %s\n", one->fix, one->id);
+		else if (yes)
+			n_failed += !mend(&node, one->id);
+		else
+			run(one, false);
 	}
 	if (!n)
 		puts("Nothing that could be mended without you.");
