@@ -10,6 +10,7 @@
 #include <nghttp2/nghttp2.h>
 #include <openssl/crypto.h>
 #include <pcre2.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <yaml.h>
@@ -42,6 +43,21 @@ static int version_main(int argc, char *argv[])
 	return 0;
 }
 
+/* Keeps a pod alive whose init container has done the work. The image has no sleep. */
+static int pause_main(int argc, char *argv[])
+{
+	sigset_t ends;
+	int got;
+
+	(void)argc;
+	(void)argv;
+	sigemptyset(&ends);
+	sigaddset(&ends, SIGTERM);
+	sigaddset(&ends, SIGINT);
+	sigprocmask(SIG_BLOCK, &ends, NULL);
+	return sigwait(&ends, &got);
+}
+
 static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
@@ -64,6 +80,7 @@ static const struct command {
 	{"help", help_main, "print this list"},
 	{"h", help_main, NULL},
 	{"man", manual_main, NULL},
+	{"pause", pause_main, NULL},
 };
 
 #define N_COMMANDS (sizeof(commands) / sizeof(commands[0]))
@@ -102,6 +119,14 @@ static int help_main(int argc, char *argv[])
 	return 0;
 }
 
+/* A container without a command gives flanneld's flags to the entry point of the image. */
+static bool are_agent_flags(int argc, char *argv[])
+{
+	struct opts o;
+
+	return opts_parse_command(argc, argv, NULL, &o, &(struct err){0}) == 0;
+}
+
 int main(int argc, char *argv[])
 {
 	const char *name = argc > 0 ? argv[0] : "";
@@ -118,6 +143,8 @@ int main(int argc, char *argv[])
 		return 2;
 	}
 	command = find(argv[1] + strspn(argv[1], "-")); /* --help, -h, --version */
+	if (!command && are_agent_flags(argc, argv))
+		return commands_agent(argc, argv);
 	if (!command) {
 		fprintf(stderr, "loden: there is no command \"%s\"\n\n", TEXT_ESCAPED(argv[1]));
 		help(stderr);
