@@ -34,6 +34,7 @@ agent_sources = files(
 	'cni/files.c',
 	'cni/hostports.c',
 	'cni/keep.c',
+	'cni/trial.c',
 	'etcd/access.c',
 	'etcd/client.c',
 	'etcd/leases.c',

@@ -232,8 +232,8 @@ static int dispatch(struct call *c, const struct cni_plugin *plugin, const char 
 	return 0;
 }
 
-#define NAME(id, symbol, name, always) " " name
-#define NAMES			       CNI_PLUGINS(NAME)
+#define NAME(id, symbol, name, always, since) " " name
+#define NAMES				      CNI_PLUGINS(NAME)
 
 static int run(struct call *c, const char *name, const char **ret_text)
 {
@@ -245,7 +245,7 @@ static int run(struct call *c, const char *name, const char **ret_text)
 	r = check_environment(known ? VERB(c->env.verb) : 0, c->error);
 	if (r < 0)
 		return r;
-	c->since = plugin ? plugin->since : CNI_0_1_0;
+	c->since = plugins_since(plugin);
 	if (known && c->env.verb == CNI_VERSION) {
 		*ret_text = cni_encode_versions(c->since, c->arena);
 		return 0;
@@ -258,7 +258,7 @@ static int run(struct call *c, const char *name, const char **ret_text)
 	/* For another name, such as loden-cni, the configuration's type selects the plugin. */
 	if (!plugin && gojson_get_text(c->root, "type", &type, NULL) == 0)
 		plugin = plugins_find(type);
-	c->since = plugin ? plugin->since : CNI_0_1_0;
+	c->since = plugins_since(plugin);
 	r = check_verb_version(c);
 	if (r == 0)
 		r = call_decode(c);
@@ -276,7 +276,7 @@ static int run(struct call *c, const char *name, const char **ret_text)
 static void print_about(const char *name)
 {
 	const struct cni_plugin *plugin = plugins_find(name);
-	const size_t since = plugin ? plugin->since : CNI_0_1_0;
+	const size_t since = plugins_since(plugin);
 
 	if (strcmp(name, "flannel") == 0)
 		fprintf(stderr, "CNI Plugin flannel version v" LODEN_VERSION INSTALL_MARK);

@@ -9,7 +9,6 @@
 /* One function for each verb. They return 0, or < 0 and c->error. The configuration has a name and
  * a version that Loden supports; prevResult is not decoded yet. */
 struct cni_plugin {
-	enum cni_version since; /* the oldest version that it supports */
 	int (*add)(struct call *c, struct cni_result *ret);
 	int (*del)(struct call *c);
 	int (*check)(struct call *c);
@@ -17,11 +16,14 @@ struct cni_plugin {
 	int (*gc)(struct call *c);     /* NULL = the plugin keeps no data */
 };
 
-#define CNI_PLUGINS_EXTERN(id, symbol, name, always) extern const struct cni_plugin symbol##_plugin;
+#define CNI_PLUGINS_EXTERN(id, symbol, name, always, since) \
+	extern const struct cni_plugin symbol##_plugin;
 CNI_PLUGINS(CNI_PLUGINS_EXTERN)
 
 /* NULL: this program has no plugin of that name. */
 const struct cni_plugin *plugins_find(const char *name);
+/* The oldest version that the plugin supports; the oldest of all for NULL. */
+enum cni_version plugins_since(const struct cni_plugin *plugin);
 
 /* In link/bridge_check.c. */
 int bridge_check(struct call *c);

@@ -4,6 +4,7 @@
 #include <stdint.h>
 #include <stdlib.h>
 
+#include "agent/cni/trial.h"
 #include "core/cni/ipam.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/conf.h"
@@ -30,7 +31,7 @@ static void read_list(const json_t *root)
 	struct err err;
 
 	if (cni_list_decode(root, &list, &err) == 0)
-		cni_list_try(root, is_ours, NULL, &err);
+		cni_trial_run(root, is_ours, NULL, &err);
 }
 
 static void read_results(const json_t *root, struct arena *a)

@@ -27,16 +27,17 @@ fuzz_decoders = [
 
 foreach decoder : fuzz_decoders
 	entry = 'fuzz_' + decoder
+	needs = decoder == 'cni' ? [lib['agent']] : [lib['core'], lib['wire']]
 	if get_option('fuzzer')
 		executable(
 			entry, entry + '.c',
-			dependencies: [lib['core'], lib['wire']],
+			dependencies: needs,
 			link_args: '-fsanitize=fuzzer',
 		)
 	else
 		test(
 			'fuzz/' + decoder,
-			executable(entry, [entry + '.c', 'replay.c'], dependencies: [lib['core'], lib['wire']]),
+			executable(entry, [entry + '.c', 'replay.c'], dependencies: needs),
 			args: meson.current_source_dir() / 'corpus' / decoder,
 			suite: 'fuzz',
 		)

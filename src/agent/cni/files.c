@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "agent/cni/trial.h"
 #include "base/encoding.h"
 #include "wire/cni/list.h"
 
@@ -17,7 +18,7 @@
 #define PROGRAM	    "loden-cni"
 #define MODE_PLUGIN 0755
 
-#define ROW(id, symbol, name, always) {name, always},
+#define ROW(id, symbol, name, always, since) {name, always},
 
 static const struct {
 	const char *name;
@@ -86,7 +87,7 @@ static bool is_refused(const struct cni_files *f, const char *name, struct text 
 
 	refused = file_load(f->opts->cni_conf_file, CONF_MAX, &bytes, &n, NULL) == 0 &&
 		  gojson_parse((const char *)bytes, n, &root, NULL) == 0 &&
-		  cni_list_try(root, is_named, (void *)name, &err) < 0;
+		  cni_trial_run(root, is_named, (void *)name, &err) < 0;
 	if (refused)
 		text_add(problems,
 			 "the foreign CNI plugin %s stays, because Loden's does not support the "
@@ -225,7 +226,7 @@ static int load_conf(struct cni_files *f, uint8_t **ret_bytes, const char **ret_
 	if (r == 0)
 		r = cni_list_decode(root, &list, err);
 	if (r == 0)
-		r = cni_list_try(root, is_ours, f, err);
+		r = cni_trial_run(root, is_ours, f, err);
 	if (r == 0)
 		check_plugins(f, &list, problems);
 	json_decref(root);

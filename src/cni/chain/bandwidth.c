@@ -384,7 +384,6 @@ static int bandwidth_gc(struct call *c)
 }
 
 const struct cni_plugin bandwidth_plugin = {
-	.since = CNI_0_3_0,
 	.add = bandwidth_add,
 	.del = bandwidth_del,
 	.check = bandwidth_check,

@@ -237,16 +237,10 @@ static int begin(struct firewall *f, struct call *c, struct err *err)
 static int find_policy(struct firewall *f, struct err *err)
 {
 	const struct cni_result *prev = &f->c->conf.prev;
-	unsigned i;
 
-	for (i = 0; i < FIREWALL_POLICY__COUNT; i++) {
-		if (strcmp(f->conf.policy, firewall_policy_names[i]) == 0)
-			break;
-	}
-	if (i == FIREWALL_POLICY__COUNT)
+	if (!firewall_policy_parse(f->conf.policy, &f->pod.policy))
 		return err_set(err, -EINVAL, "unknown ingress policy: %s",
 			       gojson_quote(f->conf.policy, f->c->arena));
-	f->pod.policy = (enum firewall_policy)i;
 	if (f->pod.policy == FIREWALL_OPEN)
 		return 0;
 	if (prev->n_ifaces == 0)
@@ -424,7 +418,6 @@ static int firewall_gc(struct call *c)
 }
 
 const struct cni_plugin firewall_plugin = {
-	.since = CNI_0_4_0,
 	.add = firewall_add,
 	.del = firewall_del,
 	.check = firewall_check,

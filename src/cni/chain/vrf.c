@@ -351,7 +351,6 @@ static int vrf_check(struct call *c)
 }
 
 const struct cni_plugin vrf_plugin = {
-	.since = CNI_0_3_1,
 	.add = vrf_add,
 	.del = vrf_del,
 	.check = vrf_check,

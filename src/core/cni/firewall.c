@@ -23,6 +23,17 @@ static_assert(ARRAY_SIZE(firewall_chains) == FIREWALL_CHAINS, "all chains");
 const char *const firewall_policy_names[] = {"open", "same-bridge", "isolated"};
 static_assert(ARRAY_SIZE(firewall_policy_names) == FIREWALL_POLICY__COUNT, "a name for each");
 
+bool firewall_policy_parse(const char *name, enum firewall_policy *ret)
+{
+	for (unsigned i = 0; i < FIREWALL_POLICY__COUNT; i++) {
+		if (strcmp(name, firewall_policy_names[i]) == 0) {
+			*ret = (enum firewall_policy)i;
+			return true;
+		}
+	}
+	return false;
+}
+
 /* ---- what is wanted ---- */
 
 static struct filter_rule jump(const char *chain, const char *to, const char *comment)

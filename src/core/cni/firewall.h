@@ -35,6 +35,7 @@ enum firewall_policy {
 };
 
 extern const char *const firewall_policy_names[FIREWALL_POLICY__COUNT];
+bool firewall_policy_parse(const char *name, enum firewall_policy *ret);
 
 /* The rules of table filter, of one family. */
 struct firewall_rules {

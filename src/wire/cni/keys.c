@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/cni/keys.h"
 
-#define NAME(id, symbol, name, always) name,
+#define NAME(id, symbol, name, always, since) name,
 
 const char *const cni_keys_plugin_names[CNI_KEYS__COUNT] = {CNI_PLUGINS(NAME)};
 

@@ -7,7 +7,7 @@
 #include "base/base.h"
 #include "wire/cni/plugins.h"
 
-#define CNI_KEYS_ID(id, symbol, name, always) CNI_KEYS_##id,
+#define CNI_KEYS_ID(id, symbol, name, always, since) CNI_KEYS_##id,
 
 /* CNI_KEYS_FLANNEL … */
 enum cni_keys_plugin {

@@ -7,9 +7,6 @@
 
 #include "base/text.h"
 #include "wire/cni/cni.h"
-#include "wire/cni/conf.h"
-#include "wire/cni/flannel.h"
-#include "wire/cni/portmap.h"
 #include "wire/cni/result.h"
 
 /* `fallback` is the type if the key is absent; NULL = none. */
@@ -238,95 +235,4 @@ int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err)
 	}
 	*ret = l;
 	return 0;
-}
-
-/* ---- errors for our plugins ---- */
-
-struct trial {
-	const char *name, *version; /* of the list */
-	cni_list_is_ours is_ours;
-	void *arg;
-	struct arena *a;
-	size_t n_links; /* plugins that create the pod's interface */
-};
-
-/* Any value is good for the test: the agent writes a correct subnet.env. */
-static const struct flannel_env some_env = {.mtu_bytes = 1450};
-
-static int try_bridge(struct trial *t, const json_t *conf, struct err *err)
-{
-	struct bridge_conf bridge;
-	struct ipam_conf ipam;
-	const char *type = "";
-	int r = cni_conf_bridge(conf, "", t->a, &bridge, err);
-
-	if (r == 0)
-		r = cni_decode_ipam_type(conf, &type, err);
-	if (r == 0 && strcmp(type, "host-local") == 0 && t->is_ours(t->arg, type))
-		r = cni_conf_ipam(conf, "", t->a, &ipam, err);
-	return r;
-}
-
-static int try_flannel(struct trial *t, const json_t *conf, struct err *err)
-{
-	struct cni_flannel flannel;
-	const char *type = "";
-	json_t *delegate = NULL;
-	int r = cni_flannel_conf(conf, &flannel, err);
-
-	if (r == 0)
-		r = cni_flannel_delegate(&flannel, t->name, t->version, &some_env, &delegate, err);
-	if (r == 0)
-		r = gojson_get_text(delegate, "type", &type, err);
-	if (r == 0 && strcmp(type, "bridge") == 0 && t->is_ours(t->arg, type)) {
-		r = try_bridge(t, delegate, err);
-		if (r < 0)
-			err_wrap(err, r, "delegate");
-	}
-	json_decref(delegate);
-	return r;
-}
-
-static int try_plugin(struct trial *t, const json_t *plugin, struct err *err)
-{
-	struct portmap_conf portmap;
-	const char *type = "";
-	bool is_flannel, is_bridge;
-	int r = gojson_get_text(plugin, "type", &type, err);
-
-	is_flannel = strcmp(type, "flannel") == 0;
-	is_bridge = strcmp(type, "bridge") == 0;
-	if (r == 0 && strcmp(type, "portmap") == 0 && t->is_ours(t->arg, type))
-		return cni_portmap_conf(plugin, t->a, &portmap, err);
-	if (r < 0 || !(is_flannel || is_bridge) || !t->is_ours(t->arg, type))
-		return r;
-	if (t->n_links++ > 0)
-		return err_set(err, -EINVAL,
-			       "%s: an earlier plugin creates the pod's interface already", type);
-	return is_flannel ? try_flannel(t, plugin, err) : try_bridge(t, plugin, err);
-}
-
-int cni_list_try(const json_t *root, cni_list_is_ours is_ours, void *arg, struct err *err)
-{
-	struct trial t = {.name = "", .version = "", .is_ours = is_ours, .arg = arg};
-	struct arena a;
-	json_t *plugin;
-	size_t i;
-	int r;
-
-	arena_init(&a, 0);
-	t.a = &a;
-	r = gojson_get_text(root, "name", &t.name, err);
-	if (r == 0)
-		r = gojson_get_text(root, "cniVersion", &t.version, err);
-	json_array_foreach(json_object_get(root, "plugins"), i, plugin)
-	{
-		if (r < 0)
-			break;
-		r = try_plugin(&t, plugin, err);
-		if (r < 0)
-			err_wrap(err, r, "plugins[%zu]", i);
-	}
-	arena_fini(&a);
-	return r;
 }

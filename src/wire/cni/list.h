@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_CNI_LIST_H
 #define WIRE_CNI_LIST_H
-/* Checks a CNI configuration list (conflist): do container runtimes (libcni) and our plugins accept
- * it, and which plugins does it need? */
+/* Checks a CNI configuration list (conflist): do container runtimes (libcni) accept it, and which
+ * plugins does it need? */
 
 #include "wire/gojson.h"
 
@@ -16,10 +16,5 @@ struct cni_list {
 /* The types of all plugins that the list needs: its own, their IPAM plugins, and the delegate of
  * the plugin flannel. 0, or -EINVAL: `err` names the key that a runtime would refuse. */
 int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err);
-
-/* Would ADD of our plugins fail with this configuration? 0, or -EINVAL: `err` names the key. Does
- * not check the configuration of foreign plugins. */
-typedef bool (*cni_list_is_ours)(void *arg, const char *type);
-int cni_list_try(const json_t *root, cni_list_is_ours is_ours, void *arg, struct err *err);
 
 #endif

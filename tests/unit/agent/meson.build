@@ -2,6 +2,7 @@
 unit_agent = [
 	'cni_bridge',
 	'cni_files',
+	'cni_trial',
 	'conf',
 	'confine',
 	'etcd_access',

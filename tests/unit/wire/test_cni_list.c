@@ -81,60 +81,6 @@ static const struct {
 	 "plugins[0]: ipam: must be an object"},
 };
 
-/* Errors for our plugins. `theirs`: the plugin bridge is a foreign one. */
-static const struct {
-	const char *conf;
-	bool theirs;
-	const char *want; /* NULL: taken */
-} trials[] = {
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"isDefaultGateway\": true}},"
-	      " {\"type\": \"portmap\"}"),
-	 false, NULL},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"isDefaultGateway\": \"true\"}}"), false,
-	 "plugins[0]: delegate: failed to load netconf: isDefaultGateway: must be true or false, "
-	 "is a string"},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"mtu\": \"1450\"}}"), false,
-	 "mtu: must be an integer, is a string"},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"vlan\": 4095}}"), false,
-	 "plugins[0]: delegate: invalid VLAN ID 4095 (must be between 0 and 4094)"},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"vlan\": 4095}}"), true, NULL},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"type\": \"ipvlan\", \"mode\": 7}}"), false,
-	 NULL},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"ipam\": {}}}"), false,
-	 "plugins[0]: 'delegate' dictionary must not have 'ipam' field"},
-	{LIST("{\"type\": \"flannel\", \"subnetFile\": 1}"), true, "subnetFile: must be a string"},
-	{LIST("{\"type\": \"flannel\"}, {\"type\": \"flannel\"}"), false,
-	 "plugins[1]: flannel: an earlier plugin creates the pod's interface already"},
-	{LIST("{\"type\": \"bridge\", \"ipam\": {\"type\": \"host-local\", \"subnet\": "
-	      "\"10.1.0.0\"}}"),
-	 false, "plugins[0]: subnet: invalid CIDR address: 10.1.0.0"},
-	{LIST("{\"type\": \"bridge\", \"ipam\": {\"type\": \"dhcp\", \"subnet\": 7}}"), false,
-	 NULL},
-};
-
-static bool is_ours(void *theirs, const char *type)
-{
-	return !*(const bool *)theirs || strcmp(type, "bridge") != 0;
-}
-
-static void test_try(void **state _unused_)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(trials); i++) {
-		bool theirs = trials[i].theirs;
-		struct err err = {0};
-		json_t *root;
-		int r;
-
-		assert_int_equal(gojson_parse(trials[i].conf, strlen(trials[i].conf), &root, &err),
-				 0);
-		r = cni_list_try(root, is_ours, &theirs, &err);
-		if ((r == 0) != !trials[i].want || (r < 0 && !strstr(err.text, trials[i].want)))
-			fail_msg("%s: %d \"%s\", wanted \"%s\"", trials[i].conf, r, err.text,
-				 trials[i].want ? trials[i].want : "nothing");
-		json_decref(root);
-	}
-}
-
 static void test_decode(void **state _unused_)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
@@ -180,7 +126,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_decode),
 		cmocka_unit_test(test_many),
-		cmocka_unit_test(test_try),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
