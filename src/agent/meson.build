@@ -31,6 +31,7 @@ agent_sources = files(
 	'cli/uninstall.c',
 	'cli/why.c',
 	'cni/bridge.c',
+	'cni/conflist.c',
 	'cni/files.c',
 	'cni/hostports.c',
 	'cni/keep.c',

@@ -206,7 +206,7 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "/etc/kube-flannel/cni-conf.json",
 	 .arg = "FILE",
-	 .help = "The CNI configuration to copy into --cni-conf-dir. /dev/null: install none, "
+	 .help = "The CNI configuration to install in --cni-conf-dir. Plugins that others add to the installed one stay. /dev/null: install none, "
 		 "because another program does"},
 	{.name = "cni-replace",
 	 BOOL(cni_replace),

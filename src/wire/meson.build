@@ -32,6 +32,7 @@ wire_sources = files(
 	'cni/keys.c',
 	'cni/links.c',
 	'cni/list.c',
+	'cni/merge.c',
 	'cni/portmap.c',
 	'cni/result.c',
 	'cni/runtime.c',

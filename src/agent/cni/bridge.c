@@ -10,12 +10,11 @@
 #include "agent/conf.h"
 #include "os/dirwatch.h"
 #include "os/file.h"
-#include "wire/gojson.h"
+#include "wire/cni/merge.h"
 
 /* syscalls: openat newfstatat getdents64 close */
 
-#define CONF_MAX (1 << 20)
-#define SOON_MS	 100 /* after a change: more writes may follow */
+#define SOON_MS 100 /* after a change: more writes may follow */
 
 /* --- reading ---------------------------------------------------------------------------------- */
 
@@ -59,7 +58,7 @@ static void read_file(struct reading *r, const char *path)
 	uint8_t *bytes = NULL;
 	size_t i, n;
 
-	if (file_load(path, CONF_MAX, &bytes, &n, NULL) != 0)
+	if (file_load(path, CNI_FILES_CONF_MAX, &bytes, &n, NULL) != 0)
 		return;
 	if (gojson_parse((const char *)bytes, n, &root, NULL) == 0 &&
 	    gojson_check_object(root, NULL) == 0) {
@@ -78,7 +77,7 @@ static void read_file(struct reading *r, const char *path)
 
 static int is_conf(const struct dirent *e)
 {
-	return cni_files_is_conf(e->d_name);
+	return cni_merge_is_conf(e->d_name);
 }
 
 static int by_bytes(const struct dirent **a, const struct dirent **b)

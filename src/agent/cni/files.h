@@ -1,16 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_CNI_FILES_H
 #define AGENT_CNI_FILES_H
-/* Installs the files that a container runtime needs: the CNI plugins in --cni-bin-dir and a CNI
- * configuration (a conflist) in --cni-conf-dir.
+/* Installs the files that a container runtime needs: here the CNI plugins in --cni-bin-dir, in
+ * agent/cni/conflist.h a CNI configuration in --cni-conf-dir.
  *
  * Each plugin is a complete copy of the program loden-cni, which lies beside loden. Our flannel
  * replaces any other. Distributions have plugins called bridge, host-local and loopback, too: those
  * stay, unless --cni-replace is given. Older versions of our plugins are recognised by a mark
  * (os/install.h) and replaced.
- *
- * The conflist is a copy of --cni-conf-file without its byte-order mark, which runtimes do not
- * accept. It is only installed if container runtimes and our plugins would accept it.
  */
 
 #include "agent/opts.h"
@@ -19,6 +16,9 @@
 #include "wire/cni/keys.h"
 
 #define CNI_FILES_CONFLIST "10-flannel.conflist"
+/* What was last installed into it. Runtimes read no file of such a name. */
+#define CNI_FILES_RECORD   "." CNI_FILES_CONFLIST ".loden"
+#define CNI_FILES_CONF_MAX (1 << 20)
 #define CNI_FILES_PLUGINS  CNI_KEYS__COUNT
 
 struct cni_files {
@@ -43,13 +43,14 @@ bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replac
 /* False = the path of this program is unknown. */
 bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err);
 
-/* Install what is missing or different, once. Each adds a line to `problems` for each file that
- * cannot be written, and for what will not work. */
+/* Installs what is missing or different, once. Adds a line to `problems` for each file that cannot
+ * be written, and for what will not work. */
 void cni_files_put_plugins(struct cni_files *f, struct text *problems);
-/* `put` false: only checks the configuration. */
-void cni_files_put_conflist(struct cni_files *f, bool put, struct text *problems);
+/* Is the plugin of this type ours, since that call? `files` is a struct cni_files. */
+bool cni_files_is_ours(void *files, const char *type);
 
-/* Does a container runtime read a file of this name as a CNI configuration? */
-bool cni_files_is_conf(const char *name);
+/* Reports that `what` cannot be installed. */
+void cni_files_fail(struct cni_files *f, const char *what, const struct err *err, bool pods_start,
+		    struct text *problems);
 
 #endif

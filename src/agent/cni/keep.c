@@ -7,17 +7,20 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "agent/cni/files.h"
+#include "agent/cni/conflist.h"
 #include "base/log.h"
 #include "base/text.h"
 #include "os/dirwatch.h"
 
 /* syscalls: close */
 
-#define EXIT_USAGE   2
-#define PROBLEMS_MAX 2048
-#define SOON_MS	     100  /* after a change: other files may follow */
-#define AFTER_PUT_MS 1000 /* after a repair: another program may undo it again and again */
+#define EXIT_USAGE	2
+#define PROBLEMS_MAX	2048
+#define SOON_MS		100  /* after a change: other files may follow */
+#define AFTER_PUT_MS	1000 /* after a repair: another program may undo it again and again */
+/* After so many repairs of the configuration, each soon after the last one, we yield. */
+#define CONTEST_REPAIRS 5
+#define CONTEST_MS	10000
 
 extern char **environ;
 
@@ -30,7 +33,8 @@ struct cni_keep {
 	struct loop_watch *timer, *watch;
 	int fd; /* -1 = no notifications: only the timer finds changes */
 	bool is_ready, has_news;
-	uint64_t not_before_ms;
+	uint64_t not_before_ms, contested_ms;
+	unsigned n_contested;
 	char problems[PROBLEMS_MAX];
 };
 
@@ -76,6 +80,20 @@ static void watch_dirs(struct cni_keep *k)
 	}
 }
 
+static void put_conflist(struct cni_keep *k, uint64_t now_ms, struct text *problems)
+{
+	const enum cni_conflist_how how = !k->is_ready			     ? CNI_CONFLIST_CHECK
+					  : k->n_contested < CONTEST_REPAIRS ? CNI_CONFLIST_PUT
+									     : CNI_CONFLIST_YIELD;
+	const enum cni_conflist_outcome outcome = cni_conflist_put(&k->files, how, problems);
+
+	if (outcome != CNI_CONFLIST_LEFT && now_ms - k->contested_ms > CONTEST_MS)
+		k->n_contested = 0;
+	if (outcome != CNI_CONFLIST_UNTOUCHED)
+		k->contested_ms = now_ms;
+	k->n_contested += outcome == CNI_CONFLIST_REPAIRED;
+}
+
 static void pass(void *arg)
 {
 	struct cni_keep *k = arg;
@@ -89,7 +107,7 @@ static void pass(void *arg)
 	k->has_news = false;
 	watch_dirs(k);
 	cni_files_put_plugins(&k->files, &t);
-	cni_files_put_conflist(&k->files, k->is_ready, &t);
+	put_conflist(k, now_ms, &t);
 	if (n_put) /* this may have created directories */
 		watch_dirs(k);
 	log_problems(problems, k->problems);
@@ -220,7 +238,7 @@ int cni_keep_main(int argc, char *argv[])
 		return EXIT_FAILURE;
 	}
 	cni_files_put_plugins(&files, &t);
-	cni_files_put_conflist(&files, true, &t);
+	cni_conflist_put(&files, CNI_CONFLIST_PUT, &t);
 	for (char *rest, *line = strtok_r(problems, "\n", &rest); line;
 	     line = strtok_r(NULL, "\n", &rest))
 		fprintf(stderr, "loden install-cni: %s\n", line);

@@ -12,6 +12,7 @@ unit_wire = [
 	'cni_keys',
 	'cni_links',
 	'cni_list',
+	'cni_merge',
 	'cni_portmap',
 	'cni_result',
 	'cni_runtime',

@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/cni/conflist.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/cni/trial.h"
+#include "base/encoding.h"
+#include "wire/cni/list.h"
+#include "wire/cni/merge.h"
+
+/* syscalls: openat newfstatat getdents64 access faccessat close */
+
+/* A file with JSON. */
+struct conf {
+	uint8_t *bytes;	  /* NULL = it cannot be read */
+	const char *text; /* within them, behind a byte-order mark */
+	json_t *root;	  /* NULL = it is no JSON */
+};
+
+static int conf_load(const char *path, struct conf *ret, struct err *err)
+{
+	size_t n = 0;
+	int r;
+
+	*ret = (struct conf){0};
+	r = file_load(path, CNI_FILES_CONF_MAX, &ret->bytes, &n, err);
+	if (r < 0)
+		return r;
+	ret->text = (const char *)ret->bytes;
+	r = encoding_utf8(&ret->text, &n, err);
+	if (r == 0)
+		r = gojson_parse(ret->text, n, &ret->root, err);
+	return r < 0 ? err_wrap(err, -EINVAL, "%s", path) : 0;
+}
+
+static void conf_fini(struct conf *c)
+{
+	json_decref(c->root);
+	free(c->bytes);
+}
+
+/* --- will pods start with a list? ------------------------------------------------------------- */
+
+static bool has_program(const char *name)
+{
+	static const char *const dirs[] = {"/usr/sbin", "/sbin",	   "/usr/bin",
+					   "/bin",	"/usr/local/sbin", "/usr/local/bin"};
+	char path[FILE_PATH_SIZE];
+
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
+		if (access(file_in_dir(dirs[i], name, path), X_OK) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* A foreign portmap runs programs of the host. In a container, the agent cannot see these; there is
+ * no systemd either. */
+static void check_portmap(const struct cni_files *f, struct text *problems)
+{
+	if (cni_files_is_ours((void *)f, "portmap") || access("/run/systemd/system", F_OK) < 0 ||
+	    has_program("iptables") || has_program("nft"))
+		return;
+	text_add(problems,
+		 "%s/portmap is not Loden's, and needs iptables or nft, which this node does not "
+		 "have: no pod can start. Install one of them, or let Loden replace the plugin: "
+		 "--cni-replace\n",
+		 f->opts->cni_bin_dir);
+}
+
+static void check_plugins(const struct cni_files *f, const char *file, const struct cni_list *list,
+			  struct text *problems)
+{
+	char path[FILE_PATH_SIZE];
+
+	for (size_t i = 0; i < list->n; i++) {
+		file_in_dir(f->opts->cni_bin_dir, list->types[i], path);
+		if (access(path, X_OK) == 0) {
+			if (strcmp(list->types[i], "portmap") == 0)
+				check_portmap(f, problems);
+			continue;
+		}
+		text_add(problems,
+			 "%s needs the CNI plugin \"%s\", but %s: %s. No pod can start without it. "
+			 "Install it (Debian: apt-get install containernetworking-plugins; cp "
+			 "/usr/lib/cni/%s %s), or remove it from the configuration\n",
+			 file, list->types[i], path, strerror(errno), list->types[i],
+			 f->opts->cni_bin_dir);
+	}
+}
+
+/* -EINVAL if a container runtime or one of our plugins would refuse the list. */
+static int try_list(struct cni_files *f, const char *file, const json_t *root, struct cni_list *ret,
+		    struct err *err)
+{
+	int r = cni_list_decode(root, ret, err);
+
+	if (r == 0)
+		r = cni_trial_run(root, cni_files_is_ours, f, err);
+	return r < 0 ? err_wrap(err, r, "%s", file) : 0;
+}
+
+/* --- other files in the directory ------------------------------------------------------------- */
+
+/* `n_hops`: how many other files it may lead through. */
+static bool calls_flannel(const char *dir, const char *name, unsigned n_hops)
+{
+	_cleanup_(conf_fini) struct conf c = {0};
+	char path[FILE_PATH_SIZE];
+	const char *next;
+
+	(void)conf_load(file_in_dir(dir, name, path), &c, NULL);
+	if (cni_merge_calls_flannel(c.root, &next))
+		return true;
+	return next && (!strcmp(next, CNI_FILES_CONFLIST) ||
+			(n_hops && calls_flannel(dir, next, n_hops - 1)));
+}
+
+static int is_conf(const struct dirent *e)
+{
+	return e->d_type != DT_DIR && cni_merge_is_conf(e->d_name);
+}
+
+/* What a container runtime finds there. It uses the file whose name sorts first. */
+struct first {
+	char name[NAME_MAX + 1]; /* "" = there is none */
+	bool calls_flannel;
+};
+
+/* Also names the files of other networks in front of ours, if `problems` is not NULL. */
+static void find_first(const char *dir, struct first *ret, struct text *problems)
+{
+	struct dirent **names = NULL;
+	const int n = scandir(dir, &names, is_conf, alphasort);
+	bool found = false;
+
+	*ret = (struct first){0};
+	for (int i = 0; i < n; i++) {
+		const char *name = names[i]->d_name;
+
+		found = found || calls_flannel(dir, name, 1);
+		if (i == 0) {
+			text_copy(ret->name, sizeof(ret->name), name);
+			ret->calls_flannel = found;
+		}
+		if (problems && !found && strcmp(name, CNI_FILES_CONFLIST) < 0)
+			text_add(problems,
+				 "%s/%s comes before " CNI_FILES_CONFLIST
+				 ", so the container runtime uses it instead. Does it belong to "
+				 "another network? Then move it to another directory\n",
+				 dir, TEXT_VALUE(name));
+		free(names[i]);
+	}
+	free(names);
+}
+
+/* --- installing ------------------------------------------------------------------------------- */
+
+struct job {
+	struct cni_files *f;
+	char path[FILE_PATH_SIZE], record_path[FILE_PATH_SIZE];
+	struct conf source, record, there;
+	json_t *merged;
+	struct text *problems;
+};
+
+static void job_fini(struct job *j)
+{
+	conf_fini(&j->source);
+	conf_fini(&j->record);
+	conf_fini(&j->there);
+	json_decref(j->merged);
+}
+
+/* The same content in another layout is right: else we would undo what a writer of others does. */
+static bool is_right(const struct job *j)
+{
+	return j->there.text == (const char *)j->there.bytes &&
+	       json_equal(j->there.root, j->merged);
+}
+
+static int write_list(struct job *j, struct err *err)
+{
+	const char *text = j->source.text;
+	struct arena a;
+	int r;
+
+	arena_init(&a, 0);
+	if (!json_equal(j->merged, j->source.root))
+		text = arena_printf(&a, "%s\n", gojson_print(j->merged, GOJSON_PRETTY, &a, NULL));
+	r = file_replace(j->path, text, err);
+	arena_fini(&a);
+	if (r == 0)
+		j->f->fn(j->path, j->there.bytes ? "different" : install_found_names[INSTALL_NONE],
+			 true);
+	return r;
+}
+
+/* What others have added is theirs, also if it is wrong. */
+static void check_merged(struct job *j, const struct cni_list *ours)
+{
+	struct cni_list all;
+	struct err err = {0};
+
+	if (json_equal(j->merged, j->source.root))
+		check_plugins(j->f, j->f->opts->cni_conf_file, ours, j->problems);
+	else if (try_list(j->f, j->path, j->merged, &all, &err) == 0)
+		check_plugins(j->f, j->path, &all, j->problems);
+	else
+		text_add(j->problems,
+			 "%s. No pod can start. Another program has added to this file: correct "
+			 "that, or delete the file, and Loden writes it anew\n",
+			 err.text);
+}
+
+/* The record comes last. After a crash in between, entries of both count as ours. */
+static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how how,
+					 const struct first *first)
+{
+	const bool is_new = !json_equal(j->record.root, j->source.root);
+	const bool pods_start = first->calls_flannel || (first->name[0] && !j->there.bytes);
+	enum cni_conflist_outcome outcome = CNI_CONFLIST_UNTOUCHED;
+	struct err err = {0};
+	int r = 0;
+
+	if (how == CNI_CONFLIST_CHECK)
+		return outcome;
+	if (!is_right(j) && how == CNI_CONFLIST_YIELD && !is_new && pods_start) {
+		text_add(j->problems,
+			 "another program undoes each repair of %s, so Loden leaves the file as it "
+			 "is. Change %s instead, or stop that program and restart the agent\n",
+			 j->path, j->f->opts->cni_conf_file);
+		return CNI_CONFLIST_LEFT;
+	}
+	if (!is_right(j)) {
+		r = write_list(j, &err);
+		outcome = r == 0 && !is_new ? CNI_CONFLIST_REPAIRED : outcome;
+	}
+	if (r < 0)
+		cni_files_fail(j->f, "CNI configuration", &err,
+			       j->there.bytes || first->calls_flannel, j->problems);
+	else if (is_new) /* without it, a plugin that is taken out of the list later stays */
+		(void)file_replace(j->record_path, j->source.text, NULL);
+	return outcome;
+}
+
+/* There is nothing to install. That is right if the node brings a configuration of its own. */
+static void lack_source(struct job *j, int code, struct err *err, const struct first *first)
+{
+	const bool is_own = code == -ENOENT && !j->record.bytes;
+	struct text t = {
+		.buf = err->text, .size_bytes = sizeof(err->text), .len = strlen(err->text)};
+
+	if (is_own && first->calls_flannel)
+		return;
+	if (is_own && first->name[0])
+		text_add(&t,
+			 "; pods get %s, which does not call the plugin flannel. If that is right: "
+			 "--cni-conf-file=/dev/null",
+			 TEXT_VALUE(first->name));
+	else if (j->there.bytes)
+		text_add(&t, "; the installed configuration stays");
+	cni_files_fail(j->f, "CNI configuration", err,
+		       j->there.bytes || first->calls_flannel || (is_own && first->name[0]),
+		       j->problems);
+}
+
+enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflist_how how,
+					   struct text *problems)
+{
+	_cleanup_(job_fini) struct job j = {.f = f, .problems = problems};
+	const char *source = f->opts->cni_conf_file, *dir = f->opts->cni_conf_dir;
+	struct cni_list ours = {0};
+	struct err err = {0};
+	struct first first;
+	int r;
+
+	if (!strcmp(source, "/dev/null")) /* another program installs one */
+		return CNI_CONFLIST_UNTOUCHED;
+	r = conf_load(source, &j.source, &err);
+	if (r == 0)
+		r = try_list(f, source, j.source.root, &ours, &err);
+	find_first(dir, &first, r == -ENOENT ? NULL : problems);
+	(void)conf_load(file_in_dir(dir, CNI_FILES_RECORD, j.record_path), &j.record, NULL);
+	(void)conf_load(file_in_dir(dir, CNI_FILES_CONFLIST, j.path), &j.there, NULL);
+	if (r < 0) {
+		lack_source(&j, r, &err, &first);
+		return CNI_CONFLIST_UNTOUCHED;
+	}
+	j.merged = cni_merge(j.source.root, j.record.root, j.there.root);
+	check_merged(&j, &ours);
+	return install(&j, how, &first);
+}

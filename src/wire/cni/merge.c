@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/cni/merge.h"
+
+#include <string.h>
+
+static json_t *plugins_of(const json_t *list)
+{
+	return json_object_get(list, "plugins");
+}
+
+/* "" = none. */
+static const char *type_of(const json_t *plugin)
+{
+	const char *type = "";
+
+	if (json_is_object(plugin))
+		gojson_get_text(plugin, "type", &type, NULL);
+	return type;
+}
+
+/* The first plugin of this type, at `from` or later; the number of plugins = none. */
+static size_t find_type(const json_t *plugins, const char *type, size_t from)
+{
+	while (from < json_array_size(plugins) &&
+	       strcmp(type_of(json_array_get(plugins, from)), type) != 0)
+		from++;
+	return from;
+}
+
+/* `among`: only plugins that are marked there; NULL = all. */
+static size_t count_type(const json_t *plugins, const char *type, const bool *among)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < json_array_size(plugins); i++)
+		n += (!among || among[i]) && !strcmp(type_of(json_array_get(plugins, i)), type);
+	return n;
+}
+
+static bool contains(const json_t *plugins, const json_t *plugin)
+{
+	for (size_t i = 0; i < json_array_size(plugins); i++) {
+		if (json_equal(json_array_get(plugins, i), plugin))
+			return true;
+	}
+	return false;
+}
+
+/* All three are arrays of plugins. With `exact` it marks only entries that nobody has changed. */
+static void mark_ours(const json_t *ours, const json_t *before, const json_t *there, bool exact,
+		      bool *is_ours)
+{
+	for (size_t i = 0; i < json_array_size(there); i++) {
+		const json_t *plugin = json_array_get(there, i);
+		const char *type = type_of(plugin);
+		const size_t n = MAX(count_type(ours, type, NULL), count_type(before, type, NULL));
+
+		if (count_type(there, type, is_ours) < n &&
+		    (!exact || contains(ours, plugin) || contains(before, plugin)))
+			is_ours[i] = true;
+	}
+}
+
+/* A foreign entry stays in front of the entry of ours that followed it, or else at the end. */
+static json_t *merge_plugins(const json_t *ours, const json_t *before, const json_t *there)
+{
+	json_t *all = json_array(), *waiting = json_array();
+	bool is_ours[LIMIT_CNI_MERGE_PLUGINS] = {0};
+	size_t next = 0;
+
+	mark_ours(ours, before, there, true, is_ours);
+	mark_ours(ours, before, there, false, is_ours);
+	for (size_t i = 0; i < json_array_size(there); i++) {
+		json_t *plugin = json_array_get(there, i);
+		const size_t at = find_type(ours, type_of(plugin), next);
+
+		/* An entry without a type is nobody's, and no runtime accepts it. */
+		if (!is_ours[i] && *type_of(plugin))
+			json_array_append(waiting, plugin);
+		if (!is_ours[i] || at == json_array_size(ours))
+			continue;
+		while (next < at)
+			json_array_append(all, json_array_get(ours, next++));
+		json_array_extend(all, waiting);
+		json_array_clear(waiting);
+		json_array_append(all, json_array_get(ours, next++));
+	}
+	while (next < json_array_size(ours))
+		json_array_append(all, json_array_get(ours, next++));
+	json_array_extend(all, waiting);
+	json_decref(waiting);
+	return all;
+}
+
+static bool extends(const json_t *there, const json_t *list)
+{
+	const char *first = type_of(json_array_get(plugins_of(list), 0));
+
+	return *first && count_type(plugins_of(there), first, NULL) > 0;
+}
+
+json_t *cni_merge(const json_t *ours, const json_t *before, const json_t *there)
+{
+	json_t *merged = json_copy((json_t *)ours), *value;
+	const char *key;
+
+	if (json_array_size(plugins_of(there)) > LIMIT_CNI_MERGE_PLUGINS ||
+	    !(extends(there, ours) || extends(there, before)))
+		return merged;
+	json_object_foreach((json_t *)there, key, value)
+	{
+		if (!json_object_get(ours, key) && !json_object_get(before, key))
+			json_object_set(merged, key, value);
+	}
+	json_object_set_new(merged, "plugins",
+			    merge_plugins(plugins_of(ours), plugins_of(before), plugins_of(there)));
+	return merged;
+}
+
+/* ---- files in front of ours ---- */
+
+bool cni_merge_is_conf(const char *name)
+{
+	const char *dot = strrchr(name, '.');
+
+	/* As in libcni, ConfFiles(). */
+	return dot && (!strcmp(dot, ".conf") || !strcmp(dot, ".conflist") || !strcmp(dot, ".json"));
+}
+
+bool cni_merge_calls_flannel(const json_t *root, const char **ret_file)
+{
+	const char *network, *slash;
+	json_t *value;
+	size_t i;
+
+	*ret_file = NULL;
+	if (!json_is_object(root))
+		return false;
+	if (strcmp(type_of(root), "flannel") == 0)
+		return true;
+	json_array_foreach(plugins_of(root) ? plugins_of(root) : gojson_get(root, "delegates"), i,
+			   value)
+	{
+		if (cni_merge_calls_flannel(value, ret_file) || *ret_file)
+			return !*ret_file;
+	}
+	network = json_string_value(gojson_get(root, "clusterNetwork"));
+	if (!network || !cni_merge_is_conf(network))
+		return network != NULL;
+	slash = strrchr(network, '/');
+	*ret_file = slash ? slash + 1 : network;
+	return false;
+}
