@@ -18,6 +18,7 @@
 #include "agent/cli/bundle.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/doctor.h"
+#include "agent/cli/edit.h"
 #include "agent/cli/explain.h"
 #include "agent/cli/history.h"
 #include "agent/cli/manual.h"
@@ -80,6 +81,7 @@ static const struct command {
 	{"help", help_main, "print this list"},
 	{"h", help_main, NULL},
 	{"man", manual_main, NULL},
+	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };
 
