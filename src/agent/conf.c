@@ -7,7 +7,7 @@
 #include <sys/random.h>
 
 #include "base/text.h"
-#include "os/file.h"
+#include "os/subnet_env.h"
 #include "wire/netconf.h"
 
 /* syscalls: getrandom */
@@ -92,9 +92,9 @@ int conf_decode_network(const struct opts *o, const char *json, size_t n, struct
 
 void conf_previous(const struct opts *o, struct envfile_previous *ret)
 {
-	char text[4096];
+	char text[4096] = "";
 
 	*ret = (struct envfile_previous){0};
-	if (file_read(o->subnet_file, text, sizeof(text), NULL) == 0)
+	if (subnet_env_read(o->subnet_file, &TEXT(text)) == 0)
 		envfile_decode_previous(text, strlen(text), ret);
 }

@@ -3,7 +3,7 @@
 
 #include "agent/conf.h"
 #include "base/log.h"
-#include "os/file.h"
+#include "os/subnet_env.h"
 
 enum match {
 	MATCH_NONE, /* there is no file, or no subnet in it */
@@ -29,7 +29,7 @@ static void withdraw(const struct opts *o, const char *why)
 {
 	struct err err = {0};
 
-	if (file_remove(o->subnet_file, &err) < 0)
+	if (subnet_env_write(o->subnet_file, "", &err) < 0)
 		log_warn("subnet_file.stays", "why=\"%s\"", err.text);
 	else
 		log_warn("subnet_file.withdrawn", "file=%s why=\"%s\"", o->subnet_file, why);

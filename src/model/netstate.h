@@ -82,7 +82,7 @@ struct sysctl {
 /* Is it accept_ra = 2? With that a link keeps advertised routes when the host becomes a router. */
 bool sysctl_guards(const struct sysctl *want);
 
-/* subnet.env, which CNI plugins read. */
+/* Our lines of subnet.env, which CNI plugins read. */
 struct envfile {
 	char text[512]; /* "" = absent */
 };

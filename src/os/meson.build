@@ -14,6 +14,7 @@ os_sources = files(
 	'ports.c',
 	'reserve.c',
 	'sandbox.c',
+	'subnet_env.c',
 	'doctor/agent.c',
 	'doctor/api.c',
 	'doctor/api_server.c',

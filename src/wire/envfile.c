@@ -119,6 +119,51 @@ bool envfile_key_is(const struct envfile_item *item, const char *key)
 	return strlen(key) == item->key_len && memcmp(item->key, key, item->key_len) == 0;
 }
 
+static bool is_our_key(const struct envfile_item *item)
+{
+	static const char *const keys[] = {
+		"FLANNEL_NETWORK",     "FLANNEL_SUBNET", "FLANNEL_IPV6_NETWORK",
+		"FLANNEL_IPV6_SUBNET", "FLANNEL_MTU",	 "FLANNEL_IPMASQ",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++) {
+		if (envfile_key_is(item, keys[i]))
+			return true;
+	}
+	return false;
+}
+
+static bool is_assignment(const struct envfile_item *item)
+{
+	for (size_t i = 0; i < item->key_len; i++) {
+		const char c = item->key[i];
+
+		if (c != '_' && !(c >= '0' && c <= '9') &&
+		    !((c | 0x20) >= 'a' && (c | 0x20) <= 'z'))
+			return false;
+	}
+	return item->value != NULL;
+}
+
+void envfile_pick(const char *text, size_t n, enum envfile_part part, struct text *t)
+{
+	struct slice rest = {n > 0 ? text : NULL, n}, line;
+	bool others_write = false;
+
+	while (slice_next(&rest, '\n', &line)) {
+		struct slice left = line, words = slice_trim(line);
+		struct envfile_item item;
+		const bool has_item = envfile_next(&left.s, &left.n, &item);
+		const bool is_ours =
+			slice_find(line, '\0') < line.n || (has_item && is_our_key(&item));
+
+		if (!is_ours && (has_item ? is_assignment(&item) : words.n && words.s[0] == '#'))
+			others_write = true;
+		if ((others_write && !is_ours) == (part == ENVFILE_THEIRS))
+			text_add(t, "%.*s%s", (int)line.n, line.s, rest.s ? "\n" : "");
+	}
+}
+
 void envfile_decode_previous(const char *text, size_t n, struct envfile_previous *ret)
 {
 	struct envfile_previous previous = {0};

@@ -11,6 +11,7 @@
  * values over several lines are not supported.
  */
 
+#include "base/text.h"
 #include "model/ip.h"
 
 #define LIMIT_ENVFILE_BYTES 65536 /* readers refuse a longer file; Loden writes 150 bytes */
@@ -24,6 +25,16 @@ struct envfile_item {
 /* Takes the next assignment off the text. False at the end. */
 bool envfile_next(const char **text, size_t *n, struct envfile_item *ret);
 bool envfile_key_is(const struct envfile_item *item, const char *key);
+
+enum envfile_part {
+	ENVFILE_OURS,
+	ENVFILE_THEIRS,
+};
+
+/* Adds the lines of one part, as they are. Ours set one of the variables that the agent writes.
+ * Others add variables and comments, for Docker for example: these are theirs, and so is all else
+ * that follows them. What is neither is damage, and counts as ours, so that it is replaced. */
+void envfile_pick(const char *text, size_t n, enum envfile_part part, struct text *t);
 
 /* Networks with clear host bits. Unset: absent, invalid, or more than one. */
 struct envfile_previous {

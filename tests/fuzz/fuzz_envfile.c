@@ -29,6 +29,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct flannel_env env;
 	struct err err = {0};
 
+	envfile_pick((const char *)data, size, ENVFILE_THEIRS, &TEXT(err.text));
+	err = (struct err){0};
 	envfile_decode_previous((const char *)data, size, &p);
 	check_masked(&p.network, true);
 	check_masked(&p.subnet, true);

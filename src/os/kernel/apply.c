@@ -8,6 +8,7 @@
 #include "os/kernel/impl.h"
 #include "os/kernel/module.h"
 #include "os/kernel/offload.h"
+#include "os/subnet_env.h"
 
 struct run {
 	struct os *os;
@@ -231,10 +232,8 @@ static void run_file(struct run *run, size_t i)
 			r = file_write(path, op->object.sysctl->value, &err);
 	} else if (!env) {
 		r = -EINVAL;
-	} else if (op->verb == OP_DEL) {
-		r = file_remove(env, &err);
 	} else {
-		r = file_replace(env, op->object.envfile->text, &err);
+		r = subnet_env_write(env, op->verb == OP_DEL ? "" : op->object.envfile->text, &err);
 	}
 	/* Take the notifications of our own change. The next dump reads the file anyway. */
 	if (op->object.kind == OBJECT_ENVFILE && env) {

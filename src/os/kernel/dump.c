@@ -7,6 +7,7 @@
 #include "os/kernel/impl.h"
 #include "os/kernel/legacy.h"
 #include "os/kernel/offload.h"
+#include "os/subnet_env.h"
 
 struct dump {
 	struct os *os;
@@ -129,7 +130,7 @@ static int dump_envfile(struct dump *d)
 	if (!d->os->names.envfile_path)
 		return 0;
 	filewatch_arm(&d->os->envfile, d->os->names.envfile_path);
-	if (file_read(d->os->names.envfile_path, e.text, sizeof(e.text), NULL) >= 0)
+	if (subnet_env_read(d->os->names.envfile_path, &TEXT(e.text)) == 0)
 		feed(d, OBJECT_ENVFILE, &e);
 	return 0;
 }

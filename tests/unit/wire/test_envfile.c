@@ -71,10 +71,43 @@ static void test_bytes_that_are_no_text(void **state)
 	assert_cidr(&p.network, NULL);
 }
 
+static void test_pick(void **state _unused_)
+{
+	static const struct {
+		const char *text, *ours, *theirs;
+	} rows[] = {
+		{"", "", ""},
+		{"FLANNEL_MTU=1\nA_1=2\n\nFLANNEL_IPMASQ=x", "FLANNEL_MTU=1\nFLANNEL_IPMASQ=x",
+		 "A_1=2\n\n"},
+		{"# a\r\n export FLANNEL_MTU = 1\r\nFLANNEL_OPTIONS=\"a\nb\"",
+		 " export FLANNEL_MTU = 1\r\n", "# a\r\nFLANNEL_OPTIONS=\"a\nb\""},
+		{"damage\n\na b=c\n{=\nd=\n", "damage\n\na b=c\n{=\n", "d=\n"},
+		{"\xef\xbb\xbf"
+		 "FLANNEL_MTU=1\n",
+		 "\xef\xbb\xbf"
+		 "FLANNEL_MTU=1\n",
+		 ""},
+	};
+
+	char buf[200] = "";
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		buf[0] = '\0';
+		envfile_pick(rows[i].text, strlen(rows[i].text), ENVFILE_OURS, &TEXT(buf));
+		assert_string_equal(buf, rows[i].ours);
+		buf[0] = '\0';
+		envfile_pick(rows[i].text, strlen(rows[i].text), ENVFILE_THEIRS, &TEXT(buf));
+		assert_string_equal(buf, rows[i].theirs);
+	}
+	envfile_pick("A=1\nB=\0\0\n", 9, ENVFILE_THEIRS, &TEXT(buf));
+	assert_string_equal(buf, "A=1\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_previous),
+		cmocka_unit_test(test_pick),
 		cmocka_unit_test(test_bytes_that_are_no_text),
 	};
 
