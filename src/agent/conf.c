@@ -13,7 +13,8 @@
 /* syscalls: getrandom */
 
 #define DEFAULT_RUN_DIR "/run/loden"
-#define INSTANCE_MAX	12 /* "loden-" and this must fit into names of tables and aliases */
+#define INSTANCE_MAX	12	   /* "loden-" and this must fit into names of tables and aliases */
+#define BETWEEN		", \t\r\n" /* networks in a list */
 #define LETTERS		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 static uint32_t hash(const char *s)
@@ -43,6 +44,45 @@ static int instance(const struct opts *o, struct brain_conf *ret, struct err *er
 	return 0;
 }
 
+/* A network, or a single address. */
+static int add_no_masq(const char *word, size_t n, struct brain_conf *c, struct err *err)
+{
+	char text[2 * CIDR_STRLEN];
+	struct cidr net;
+	struct ip ip;
+
+	text_add(&TEXT(text), "%.*s", (int)n, word);
+	if (ip_parse(text, &ip))
+		net = cidr_host(&ip);
+	else if (!cidr_parse(text, &net))
+		return err_set(err, -EINVAL,
+			       "--no-masq: not a network such as 172.20.0.0/16: \"%s\"",
+			       TEXT_ESCAPED(text));
+	net = cidr_masked(&net);
+	if (net.len > 0 && !cidr_is_set(&net))
+		return err_set(err, -EINVAL, "--no-masq: no host has an address in %s", text);
+	if (c->n_no_masq == FW_NO_MASQ_MAX)
+		return err_set(err, -EINVAL, "--no-masq: more than %d networks: give larger ones",
+			       FW_NO_MASQ_MAX);
+	c->no_masq[c->n_no_masq++] = net;
+	return 0;
+}
+
+static int no_masq(const struct opts *o, struct brain_conf *c, struct err *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < o->no_masq.n; i++) {
+		const char *word = o->no_masq.values[i];
+
+		for (size_t n; r == 0 && *(word += strspn(word, BETWEEN)); word += n) {
+			n = strcspn(word, BETWEEN);
+			r = add_no_masq(word, n, c, err);
+		}
+	}
+	return r;
+}
+
 /* It must have a letter: 10.0.0 is a wrong address, not a name. */
 static bool is_host_name(const char *s)
 {
@@ -52,7 +92,7 @@ static bool is_host_name(const char *s)
 int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err)
 {
 	struct brain_conf c = {
-		.ip_masq = o->ip_masq,
+		.masq = {o->ip_masq, opts_is_given(o, "ipv6-masq") ? o->ipv6_masq : o->ip_masq},
 		.masq_fully_random = !o->ip_masq_fully_random_disable,
 		.forward_rules = o->iptables_forward_rules,
 		.blackhole_route = o->ip_blackhole_route,
@@ -65,6 +105,8 @@ int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err
 	struct ip ip;
 	int r = instance(o, &c, err);
 
+	if (r == 0)
+		r = no_masq(o, &c, err);
 	if (r < 0)
 		return r;
 	if (strpbrk(bridge, "/: ") || !text_copy(c.bridge_name, sizeof(c.bridge_name), bridge))

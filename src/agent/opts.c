@@ -99,6 +99,16 @@ const struct opts_row opts_table[] = {
 	{SECTION("What the agent sets up"), "ip-masq", BOOL(ip_masq),
 	 .help = "Let pods reach the internet: their packets leave with this node's address. Most "
 		 "clusters need this"},
+	{.name = "ipv6-masq",
+	 BOOL(ipv6_masq),
+	 OURS,
+	 .follows = true,
+	 .help = "The same for IPv6 alone. Set it to false if pods have IPv6 addresses that your routers know. Default: as --ip-masq"},
+	{.name = "no-masq",
+	 LIST(no_masq),
+	 OURS,
+	 .arg = "CIDRS",
+	 .help = "With --ip-masq: pods reach these networks with their own addresses, for example through a VPN. Up to 32, separated by commas: 172.20.0.0/16,fd00:20::/64"},
 	{.name = "ip-masq-fully-random-disable",
 	 BOOL(ip_masq_fully_random_disable),
 	 .help = "With --ip-masq: do not choose source ports at random. Only needed if a server "
@@ -639,6 +649,11 @@ int opts_env(char *const environment[], struct opts *o, struct text *complaints)
 		}
 	}
 	return n;
+}
+
+bool opts_is_given(const struct opts *o, const char *name)
+{
+	return o->given & 1ull << (opts_find(name, strlen(name)) - opts_table);
 }
 
 void opts_format(const struct opts *o, struct text *t)

@@ -37,7 +37,9 @@ struct opts {
 	struct opts_list iface, iface_regex;
 	const char *iface_can_reach, *public_ip, *public_ipv6;
 
-	bool ip_masq, ip_masq_fully_random_disable, iptables_forward_rules, ip_blackhole_route;
+	struct opts_list no_masq;
+	bool ip_masq, ipv6_masq, ip_masq_fully_random_disable;
+	bool iptables_forward_rules, ip_blackhole_route;
 	int64_t iptables_resync_s;
 
 	bool kube_subnet_mgr, set_node_network_unavailable;
@@ -88,6 +90,7 @@ struct opts_row {
 	uint16_t offset;      /* in struct opts */
 	bool secret;	      /* the value is never printed */
 	bool ours;	      /* flannel does not have this flag */
+	bool follows;	      /* another flag decides its default, and `help` says so */
 	int64_t min, max;     /* OPTS_INT: bounds, inclusive */
 	const char *fallback; /* the default as text; NULL = empty, 0 or false */
 	const char *arg;      /* the value's name in --help; NULL for booleans */
@@ -126,6 +129,9 @@ int opts_env(char *const environment[], struct opts *o, struct text *complaints)
 
 /* The row of a flag: `name` has n bytes, without dashes. NULL = there is no such flag. */
 const struct opts_row *opts_find(const char *name, size_t n);
+
+/* Has a flag or a variable given this option its value? */
+bool opts_is_given(const struct opts *o, const char *name);
 
 /* The words that Go's strconv.ParseBool takes. False = it is none of them. */
 bool opts_bool(const char *text, bool *ret);

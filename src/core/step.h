@@ -18,6 +18,7 @@
  * A notice says when to look, and who changed something. Only a dump says what is true.
  */
 
+#include "core/brain_conf.h"
 #include "model/netconf.h"
 #include "model/plan.h"
 #include "model/reach.h"
@@ -181,16 +182,6 @@ struct update {
 	/* Why the saved state is dropped in this step, for the log; NULL = it is not. */
 	const char *dropped;
 	bool other_store; /* because it belongs to another cluster */
-};
-
-/* Does not change while the agent runs, except the names of bridges. */
-struct brain_conf {
-	uint64_t seed;	   /* for random waits and MAC addresses */
-	char instance[24]; /* "" = the default one; part of marks and names (core/want/names.h) */
-	bool ip_masq, masq_fully_random, forward_rules, blackhole_route, bridge, vxlan_guard;
-	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
-	uint32_t spread_threshold; /* with more peers, routes have different scopes */
-	uint64_t audit_ms;	   /* ± 20 % */
 };
 
 struct adopt;

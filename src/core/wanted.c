@@ -80,7 +80,7 @@ void wanted_succession(struct brain *b)
 {
 	bool heir = b->learnt.have_own && !b->learnt.flanneld.pid;
 
-	b->wanted.rule.masquerades = heir && b->conf.ip_masq;
+	b->wanted.rule.masquerades = heir && brain_conf_masquerades(&b->conf);
 	b->wanted.rule.accepts = heir && b->conf.forward_rules;
 }
 

@@ -12,10 +12,12 @@
 #include "model/ip.h"
 #include "model/link.h"
 
-#define FW_NAME_SIZE	32
-#define FW_COMMENT_SIZE 48
-#define FW_CHAINS_MAX	4
-#define FW_RULES_MAX	8
+#define FW_NAME_SIZE	 32
+#define FW_COMMENT_SIZE	 48
+#define FW_CHAINS_MAX	 3
+#define FW_RULES_MAX	 8  /* of ours in a foreign chain */
+#define FW_NO_MASQ_MAX	 32 /* networks of --no-masq */
+#define FW_OWN_RULES_MAX (6 + FW_NO_MASQ_MAX)
 
 enum fw_family {
 	FW_IP,
@@ -77,7 +79,7 @@ struct fw_own_chain {
 	int32_t priority;
 	bool policy_drop;
 	uint8_t n_rules;
-	struct fw_rule rules[FW_RULES_MAX];
+	struct fw_rule rules[FW_OWN_RULES_MAX];
 };
 
 /* Our own table. It is replaced as a whole, in one transaction. Key: family and name. */

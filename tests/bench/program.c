@@ -376,7 +376,7 @@ int main(int argc, char **argv)
 {
 	unsigned n = argc >= 3 ? (unsigned)atoi(argv[1]) : 0;
 	struct bench b = {.conf = {.seed = 1,
-				   .ip_masq = true,
+				   .masq = {true, true},
 				   .forward_rules = true,
 				   .bridge = true,
 				   .bridge_name = "cni0",

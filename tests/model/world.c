@@ -87,7 +87,7 @@ void world_init(struct world *w, uint64_t *random)
 
 	*w = (struct world){
 		.conf = {.seed = 1,
-			 .ip_masq = world_below(random, 2),
+			 .masq = {world_below(random, 2), world_below(random, 2)},
 			 .forward_rules = world_below(random, 2),
 			 .vxlan_guard = world_below(random, 2),
 			 .blackhole_route = world_below(random, 2),

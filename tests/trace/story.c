@@ -141,7 +141,7 @@ void story_init(struct story *s, FILE *out)
 	*s = (struct story){.out = out};
 	s->conf = (struct brain_conf){
 		.seed = 1,
-		.ip_masq = true,
+		.masq = {true, true},
 		.forward_rules = true,
 		.bridge = true,
 		.bridge_name = "cni0",
@@ -199,7 +199,7 @@ static const char *do_agent(struct story *s, const struct words *w)
 	if (words_has(w, "no-bridge"))
 		s->conf.bridge = false;
 	if (words_has(w, "no-masq"))
-		s->conf.ip_masq = false;
+		s->conf.masq[IPV4] = s->conf.masq[IPV6] = false;
 	if (words_has(w, "no-forward"))
 		s->conf.forward_rules = false;
 	if (words_has(w, "blackhole"))

@@ -59,7 +59,7 @@ static bool is_setting(const struct opts_row *row)
 /* NULL = none, or the help says it in words. */
 static const char *default_of(const struct opts_row *row)
 {
-	if (!is_setting(row))
+	if (!is_setting(row) || row->follows)
 		return NULL;
 	return row->fallback ? row->fallback : row->type == OPTS_BOOL ? "false" : NULL;
 }

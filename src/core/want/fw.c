@@ -14,7 +14,6 @@
 struct side {
 	enum fw_family family;
 	struct cidr cluster, pod, multicast;
-	bool fully_random;
 };
 
 static struct fw_own_chain *add_chain(struct fw_table *t, const char *name, enum fw_hook hook)
@@ -28,36 +27,50 @@ static struct fw_own_chain *add_chain(struct fw_table *t, const char *name, enum
 
 static void add_own_rule(struct fw_own_chain *c, const char *comment, struct fw_rule rule)
 {
-	assert(c->n_rules < FW_RULES_MAX);
+	assert(c->n_rules < FW_OWN_RULES_MAX);
 	text_copy(rule.comment, sizeof(rule.comment), comment);
 	c->rules[c->n_rules++] = rule;
 }
 
-/* The rules of flannel's chain FLANNEL-POSTRTG, one by one (docs/flannel.md). */
-static void add_postrouting(struct fw_table *t, const struct side *s)
+/* The rules of flannel's chain FLANNEL-POSTRTG, one by one (docs/flannel.md), and one for each
+ * network of --no-masq. */
+static void add_postrouting(struct fw_table *t, const struct side *s, const struct brain_conf *conf)
 {
 	struct fw_own_chain *c = add_chain(t, "postrouting", FW_HOOK_POSTROUTING);
-	const struct fw_rule rules[] = {
+	const struct fw_rule returns[] = {
 		{.mark = KUBE_MARK, .mark_mask = KUBE_MARK, .verdict = FW_RETURN},
 		{.saddr = s->pod, .daddr = s->cluster, .verdict = FW_RETURN},
 		{.saddr = s->cluster, .daddr = s->pod, .verdict = FW_RETURN},
 		{.saddr = s->cluster, .saddr_not = true, .daddr = s->pod, .verdict = FW_RETURN},
+	};
+	const struct fw_rule masquerades[] = {
 		{.saddr = s->cluster,
 		 .daddr = s->multicast,
 		 .daddr_not = true,
 		 .verdict = FW_MASQUERADE,
-		 .fully_random = s->fully_random},
+		 .fully_random = conf->masq_fully_random},
 		{.saddr = s->cluster,
 		 .saddr_not = true,
 		 .daddr = s->cluster,
 		 .verdict = FW_MASQUERADE,
-		 .fully_random = s->fully_random},
+		 .fully_random = conf->masq_fully_random},
 	};
 
 	c->nat = true;
 	c->priority = POSTROUTING_PRIORITY;
-	for (size_t i = 0; i < ARRAY_SIZE(rules); i++)
-		add_own_rule(c, COMMENT_MASQ, rules[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(returns); i++)
+		add_own_rule(c, COMMENT_MASQ, returns[i]);
+	for (size_t i = 0; i < conf->n_no_masq; i++) {
+		const struct cidr *to = &conf->no_masq[i];
+		struct fw_rule rule = {.saddr = s->cluster, .verdict = FW_RETURN};
+
+		if (to->len > 0) /* else it is no condition */
+			rule.daddr = *to;
+		if (ip_is_v4(&to->ip) == (s->family == FW_IP))
+			add_own_rule(c, "--no-masq", rule);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(masquerades); i++)
+		add_own_rule(c, COMMENT_MASQ, masquerades[i]);
 }
 
 static void forward_rules(const struct side *s, struct fw_rule ret[2])
@@ -106,7 +119,6 @@ static size_t list_sides(const struct want_input *in, struct side ret[2])
 			.cluster = in->net->network[IPV4],
 			.pod = in->own->half[IPV4].subnet,
 			.multicast = {.ip = ip_from_v4(0xe0000000), .len = 4},
-			.fully_random = in->conf->masq_fully_random,
 		};
 	if (in->net->enabled[IPV6])
 		ret[n++] = (struct side){
@@ -114,35 +126,36 @@ static size_t list_sides(const struct want_input *in, struct side ret[2])
 			.cluster = in->net->network[IPV6],
 			.pod = in->own->half[IPV6].subnet,
 			.multicast = {.ip = {{0xff}}, .len = 8},
-			.fully_random = in->conf->masq_fully_random,
 		};
 	return n;
 }
 
 void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
-	struct fw_table *tables = arena_array(a, struct fw_table, 2);
-	struct fw_chain *chains = arena_array(a, struct fw_chain, 2);
+	const struct brain_conf *conf = in->conf;
 	struct side sides[2];
-	size_t n;
+	const size_t n = in->own ? list_sides(in, sides) : 0;
+	struct fw_table *tables = arena_array(a, struct fw_table, n);
+	struct fw_chain *chains = arena_array(a, struct fw_chain, n);
+	size_t n_tables = 0;
 
-	if (!in->own || (!in->conf->ip_masq && !in->conf->forward_rules))
-		return;
-	n = list_sides(in, sides);
 	for (size_t i = 0; i < n; i++) {
-		tables[i].family = sides[i].family;
-		names_table(in->conf, tables[i].name);
-		if (in->conf->forward_rules) {
-			add_forward(&tables[i], &sides[i]); /* chains are sorted by name */
+		struct fw_table *t = &tables[n_tables];
+
+		t->family = sides[i].family;
+		names_table(conf, t->name);
+		if (conf->forward_rules) {
+			add_forward(t, &sides[i]); /* chains are sorted by name */
 			fill_iptables_chain(in, &sides[i], &chains[i]);
 		}
-		if (in->conf->ip_masq)
-			add_postrouting(&tables[i], &sides[i]);
+		if (conf->masq[t->family == FW_IP6])
+			add_postrouting(t, &sides[i], conf);
+		n_tables += t->n_chains > 0;
 	}
 	ret->of[OBJECT_FW_TABLE].items = tables;
-	ret->of[OBJECT_FW_TABLE].n = n;
+	ret->of[OBJECT_FW_TABLE].n = n_tables;
 	ret->of[OBJECT_FW_CHAIN].items = chains;
-	ret->of[OBJECT_FW_CHAIN].n = in->conf->forward_rules ? n : 0;
+	ret->of[OBJECT_FW_CHAIN].n = conf->forward_rules ? n : 0;
 }
 
 bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have)

@@ -31,8 +31,8 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 	struct text t = TEXT(e->text);
 
 	/* FLANNEL_MTU is the MTU for IPv4, also if pods have IPv6. */
-	envfile_write(in->net, in->own, backend_mtu(in->net, in->uplink, false), in->conf->ip_masq,
-		      &t);
+	envfile_write(in->net, in->own, backend_mtu(in->net, in->uplink, false),
+		      brain_conf_masquerades(in->conf), &t);
 }
 
 static void want_backend(const struct want_input *in, struct arena *a, struct netstate *ret)

@@ -23,7 +23,7 @@
 /* syscalls: setsockopt */
 
 #define PEERS_PER_BATCH 512   /* an IPv6 address takes 28 bytes */
-#define TX_BYTES	16384 /* FW_CHAINS_MAX * FW_RULES_MAX rules of at most 420 bytes */
+#define TX_BYTES	20480 /* a table: FW_OWN_RULES_MAX + 5 rules of at most 420 bytes */
 
 struct nft {
 	struct nlsock request, watch;

@@ -22,8 +22,9 @@ struct nft_foreign {
 
 void nft_read_init(struct nft_read *rd, struct nlsock *sock)
 {
-	/* The walk has 60 kB, of which most is never used. fw_walk_begin() clears the rest. */
-	memset(rd, 0, offsetof(struct nft_read, walk));
+	/* The tables and the walk have 160 kB, of which most is never used. init_own() and
+	 * fw_walk_begin() clear the rest. */
+	memset(rd, 0, offsetof(struct nft_read, own));
 	rd->sock = sock;
 }
 
@@ -262,7 +263,7 @@ static int on_own_rule(void *arg, const struct nl_msg *m)
 
 		if (strcmp(c->name, rule->chain) != 0)
 			continue;
-		if (c->n_rules < FW_RULES_MAX)
+		if (c->n_rules < FW_OWN_RULES_MAX)
 			c->rules[c->n_rules++] = rule->rule;
 		else
 			t->extra = true;
@@ -419,7 +420,8 @@ static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *
 
 static void init_own(struct nft_own *o, enum fw_family family, const char *name)
 {
-	*o = (struct nft_own){.table.family = family};
+	memset(o, 0, offsetof(struct nft_own, table.chains));
+	o->table.family = family;
 	text_copy(o->table.name, sizeof(o->table.name), name);
 }
 

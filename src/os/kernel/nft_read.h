@@ -65,17 +65,17 @@ struct nft_read {
 	struct nft_guard guard[FW__COUNT];
 	struct nft_peers peers;
 	enum fw_family family; /* of the set being read */
+	struct nft_foreign *foreign;
+	size_t n_foreign, n_space;
+	/* Set while one packet is followed, instead of all that are ours. */
+	struct fw_packet *packet;
+	struct nlsock *set_sock;
 
 	struct nft_own {
 		bool have;
 		uint32_t use; /* number of its chains */
 		struct fw_table table;
 	} own[FW__COUNT], flannel[FW__COUNT]; /* read whole: our tables, and flannel's */
-	struct nft_foreign *foreign;
-	size_t n_foreign, n_space;
-	/* Set while one packet is followed, instead of all that are ours. */
-	struct fw_packet *packet;
-	struct nlsock *set_sock;
 	struct fw_walk walk;
 	struct nl_nft msg; /* the message that is being handled */
 };

@@ -46,7 +46,7 @@ static void flags_mean_something(void **state)
 
 	(void)state;
 	assert_int_equal(conf_of("--ip-masq", "--audit-interval=7", &c, &err), 0);
-	assert_true(c.ip_masq);
+	assert_true(c.masq[IPV4] && c.masq[IPV6]);
 	assert_true(c.masq_fully_random);
 	assert_true(c.forward_rules);
 	assert_true(c.bridge);
@@ -56,6 +56,32 @@ static void flags_mean_something(void **state)
 	assert_int_equal(conf_of("--ip-masq-fully-random-disable", "--bridge=none", &c, &err), 0);
 	assert_false(c.masq_fully_random);
 	assert_false(c.bridge);
+	assert_int_equal(conf_of("--ip-masq", "--ipv6-masq=false", &c, &err), 0);
+	assert_true(c.masq[IPV4] && !c.masq[IPV6]);
+	assert_int_equal(conf_of("--v=0", "--ipv6-masq", &c, &err), 0);
+	assert_true(!c.masq[IPV4] && c.masq[IPV6]);
+}
+
+static void networks_as_people_type_them(void **state _unused_)
+{
+	char many[400] = "--no-masq=", shown[200] = "", buf[CIDR_STRLEN];
+	struct text t = TEXT(shown);
+	struct brain_conf c;
+	struct err err;
+
+	assert_int_equal(
+		conf_of("--no-masq=10.1.2.3/16, FD00::/8,", "--no-masq=10.9.9.9 ::/0\r", &c, &err),
+		0);
+	for (size_t i = 0; i < c.n_no_masq; i++)
+		text_add(&t, "%s ", c.no_masq[i].len ? cidr_format(&c.no_masq[i], buf) : "all");
+	assert_string_equal(shown, "10.1.0.0/16 fd00::/8 10.9.9.9/32 all ");
+	t = TEXT(many);
+	t.len = strlen(many);
+	for (int i = 0; i < FW_NO_MASQ_MAX; i++)
+		text_add(&t, "10.0.0.%d,", i);
+	assert_int_equal(conf_of(many, "--v=0", &c, &err), 0);
+	assert_int_equal(conf_of(many, "--no-masq=10.1.0.0/16", &c, &err), -EINVAL);
+	assert_string_equal(err.text, "--no-masq: more than 32 networks: give larger ones");
 }
 
 static const struct {
@@ -68,6 +94,9 @@ static const struct {
 	 "--instance: must be at most 12 lower-case letters and digits: \"0123456789abc\""},
 	{"--bridge=0123456789abcdef",
 	 "--bridge: not a name for an interface: \"0123456789abcdef\""},
+	{"--no-masq=10.0.0.0/8;10.1/16",
+	 "--no-masq: not a network such as 172.20.0.0/16: \"10.0.0.0/8;10.1/16\""},
+	{"--no-masq=::/64", "--no-masq: no host has an address in ::/64"},
 	{"--bridge=../x", "--bridge: not a name for an interface: \"../x\""},
 	{"--healthz-ip=10.0.0", "--healthz-ip: neither an IP address nor a name: 10.0.0"},
 	{"--healthz-ip=local host",
@@ -91,6 +120,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(instances_differ),
 		cmocka_unit_test(flags_mean_something),
+		cmocka_unit_test(networks_as_people_type_them),
 		cmocka_unit_test(bad_values_are_named),
 	};
 

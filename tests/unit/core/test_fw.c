@@ -30,7 +30,8 @@ struct setting {
 static void setting_init(struct setting *s)
 {
 	memset(s, 0, sizeof(*s));
-	s->conf.ip_masq = s->conf.forward_rules = s->conf.masq_fully_random = true;
+	s->conf.masq[IPV4] = s->conf.masq[IPV6] = s->conf.forward_rules =
+		s->conf.masq_fully_random = true;
 	s->net = netconf_defaults();
 	backend_choose(&s->net, BACKEND_VXLAN);
 	s->net.network[IPV4] = cidr("10.244.0.0/16");
@@ -128,6 +129,31 @@ static void test_both_families(void **state)
 	arena_fini(&s.arena);
 }
 
+static void test_no_masq(void **state _unused_)
+{
+	struct setting s;
+	const struct fw_table *t;
+
+	setting_init(&s);
+	s.net.enabled[IPV6] = true;
+	s.conf.forward_rules = false;
+	s.conf.no_masq[s.conf.n_no_masq++] = cidr("172.20.0.0/16");
+	s.conf.no_masq[s.conf.n_no_masq++] = (struct cidr){0};
+	t = want_tables(&s);
+	assert_int_equal(t[0].chains[0].n_rules, 7);
+	assert_rules(&t[0].chains[0].rules[4], 1,
+		     "saddr 10.244.0.0/16 daddr 172.20.0.0/16 return # --no-masq\n");
+	assert_rules(&t[1].chains[0].rules[4], 1, "saddr fd00:10:244::/56 return # --no-masq\n");
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		s.conf.masq[v6] = true;
+		s.conf.masq[!v6] = false;
+		t = want_tables(&s);
+		assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 1);
+		assert_int_equal(t->family, v6 ? FW_IP6 : FW_IP);
+	}
+	arena_fini(&s.arena);
+}
+
 static void test_switches(void **state)
 {
 	struct setting s;
@@ -135,24 +161,24 @@ static void test_switches(void **state)
 
 	(void)state;
 	setting_init(&s);
-	s.conf.ip_masq = false;
+	s.conf.masq[IPV4] = s.conf.masq[IPV6] = false;
 	t = want_tables(&s);
 	assert_int_equal(t->n_chains, 1);
 	assert_string_equal(t->chains[0].name, "forward");
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 1);
 
-	s.conf.ip_masq = true;
+	s.conf.masq[IPV4] = s.conf.masq[IPV6] = true;
 	s.conf.forward_rules = false;
 	t = want_tables(&s);
 	assert_int_equal(t->n_chains, 1);
 	assert_string_equal(t->chains[0].name, "postrouting");
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 0);
 
-	s.conf.ip_masq = false;
+	s.conf.masq[IPV4] = s.conf.masq[IPV6] = false;
 	want_tables(&s);
 	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 0);
 
-	s.conf.ip_masq = true;
+	s.conf.masq[IPV4] = s.conf.masq[IPV6] = true;
 	s.in.own = NULL;
 	want_tables(&s);
 	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 0);
@@ -468,6 +494,7 @@ int main(void)
 		cmocka_unit_test(test_table_of_one_family),
 		cmocka_unit_test(test_both_families),
 		cmocka_unit_test(test_switches),
+		cmocka_unit_test(test_no_masq),
 		cmocka_unit_test(test_accepts_in_iptables_chain),
 		cmocka_unit_test(test_satisfied),
 		cmocka_unit_test(test_explain),

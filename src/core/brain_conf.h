@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_BRAIN_CONF_H
+#define CORE_BRAIN_CONF_H
+/* What the agent's flags mean for the planner. */
+
+#include "model/fw.h"
+
+/* Does not change while the agent runs, except the names of bridges. */
+struct brain_conf {
+	uint64_t seed;	   /* for random waits and MAC addresses */
+	char instance[24]; /* "" = the default one; part of marks and names (core/want/names.h) */
+	bool masq[IPV__COUNT], masq_fully_random;
+	struct cidr no_masq[FW_NO_MASQ_MAX]; /* pods reach these with their own addresses */
+	size_t n_no_masq;
+	bool forward_rules, blackhole_route, bridge, vxlan_guard;
+	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
+	uint32_t spread_threshold; /* with more peers, routes have different scopes */
+	uint64_t audit_ms;	   /* ± 20 % */
+};
+
+static inline bool brain_conf_masquerades(const struct brain_conf *c)
+{
+	return c->masq[IPV4] || c->masq[IPV6];
+}
+
+#endif
