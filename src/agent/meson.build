@@ -31,6 +31,7 @@ agent_sources = files(
 	'cli/manual.c',
 	'cli/names.c',
 	'cli/nodes.c',
+	'cli/target.c',
 	'cli/uninstall.c',
 	'cli/why.c',
 	'cni/bridge.c',

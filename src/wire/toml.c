@@ -163,6 +163,19 @@ static int read_key(struct reader *r)
 	return code;
 }
 
+/* Can it be a number, a date or a boolean? */
+static bool is_literal(const char *s)
+{
+	static const char *const words[] = {"true", "false", "inf", "nan"};
+
+	s += *s == '+' || *s == '-';
+	for (size_t i = 0; i < ARRAY_SIZE(words); i++) {
+		if (strcmp(s, words[i]) == 0)
+			return true;
+	}
+	return *s >= '0' && *s <= '9' && !s[strspn(s, "0123456789abcdefABCDEFxoTtZz_+-.: ")];
+}
+
 static int read_value(struct reader *r);
 
 static int read_pair(struct reader *r)
@@ -216,9 +229,11 @@ static int read_value(struct reader *r)
 			cut_back(&r->value, r->value.len - 1, r->value.cut);
 		if (!r->value.len)
 			code = fail(r, "a value is missing");
+		else if (!is_literal(r->value.buf))
+			code = fail(r, "a value needs plain quotes, or has a no-break space");
 	}
-	if (code == 0 && !r->value.cut && !r->path.cut)
-		r->fn(r->arg, r->path.buf, r->value.buf);
+	if (code == 0 && !r->path.cut)
+		r->fn(r->arg, r->path.buf, r->value.cut ? NULL : r->value.buf);
 	return code;
 }
 

@@ -15,8 +15,8 @@
 #define LIMIT_TOML_DEPTH 32 /* arrays and tables inside of a value */
 
 /* Called for each value, in their order. Each item of an array has the array's path. Numbers, dates
- * and booleans are as in the file. A value or path that does not fit into TOML_TEXT_SIZE is left
- * out. */
+ * and booleans are as in the file. `value` is NULL if it does not fit into TOML_TEXT_SIZE, or has
+ * an escape for a letter outside of ASCII. With such a path there is no call. */
 typedef void toml_fn(void *arg, const char *path, const char *value);
 
 /* 0, or -EINVAL: `err` names the line. Values before it were passed on. */

@@ -13,14 +13,15 @@ static void see(void *arg, const char *path, const char *value)
 {
 	size_t *n = arg;
 
-	if (strlen(path) >= TOML_TEXT_SIZE || strlen(value) >= TOML_TEXT_SIZE)
+	if (strlen(path) >= TOML_TEXT_SIZE || (value && strlen(value) >= TOML_TEXT_SIZE))
 		abort();
 	++*n;
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct cni_runtime a = CNI_RUNTIME, b = CNI_RUNTIME;
+	struct arena arena;
+	struct cni_runtime a = CNI_RUNTIME(&arena), b = CNI_RUNTIME(&arena);
 	const char *text = (const char *)data;
 	struct err err = {0};
 	size_t n = 0;
@@ -29,9 +30,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		abort();
 	if (n > size)
 		abort();
-	cni_runtime_containerd(text, size, &a, &err);
-	cni_runtime_crio(text, size, &b, &err);
-	if (a.n_bin_dirs > CNI_RUNTIME_DIRS || b.n_bin_dirs > CNI_RUNTIME_DIRS)
+	arena_init(&arena, 0);
+	cni_runtime_containerd(text, size, "a", &a, &err);
+	cni_runtime_crio(text, size, "b", &b, &err);
+	if (a.dirs.n_bins > CNI_RUNTIME_DIRS || b.dirs.n_bins > CNI_RUNTIME_DIRS ||
+	    !a.dirs.n_bins || !b.dirs.n_bins)
 		abort();
+	arena_fini(&arena);
 	return 0;
 }

@@ -12,6 +12,7 @@ fuzz_decoders = [
 	'kube_read',
 	'kube_things',
 	'kubeconfig',
+	'kubelet_config',
 	'netconf',
 	'nl_filter',
 	'nl_masq',

@@ -86,8 +86,8 @@ sick api-packets-lost 'large packets are missing' nft -f - <<-'END'
 		}
 	}
 END
-mend api-packets-lost
-well api-packets-lost 'the remedy helps'
+on a ip link set dev eth0 mtu 1400
+well api-packets-lost 'the smaller MTU helps'
 
 # An agent of k3s connects to its own node, and balances the load from there.
 # shellcheck disable=SC2016 # expanded by the inner shell

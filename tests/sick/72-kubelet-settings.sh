@@ -26,7 +26,7 @@ behind_proxy() {
 sick kubelet-uses-proxy '^kubelet/proxy: HTTPS_PROXY' behind_proxy
 mend kubelet-uses-proxy
 want_match 'the setting for systemd' '^UnsetEnvironment=HTTPS_PROXY https_proxy$' \
-	"$(on a cat /etc/systemd/system/kubelet.service.d/90-no-proxy.conf)"
+	"$(on a cat /etc/systemd/system/kubelet.service.d/90-loden-no-proxy.conf)"
 answers a kubelet 10248
 
 sick dns-asks-itself '^kubelet/nameserver/1: 127.0.0.53' \

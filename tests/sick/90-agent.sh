@@ -36,3 +36,15 @@ for part in 'doctor --all' status nodes plan history 'doctor --facts'; do
 	want_match "$part" "^==== loden $part" "$out"
 done
 want_match 'also what commands complain about' 'no agent answers' "$out"
+
+echo '--- an agent with directories of its own'
+agent_start a --run-dir=/run/b --state-dir=/run/b-state --subnet-file=/run/b.env --instance=b
+wait_for 10 'it is ready' on a loden status --run-dir=/run/b
+for flag in --run-dir=/run/b --instance=b; do
+	want_exit "loden bundle $flag" 0 on a loden bundle $flag
+	want_no_match 'all parts ask it' 'no agent answers|agent-away|There is no history' "$out"
+	want_match 'and its subnet is read' '^cni/subnet .* in /run/b.env' "$out"
+done
+want_match 'so does why' '^agent/version' "$(on a loden why 10.244.200.5 --instance=b --facts)"
+want_match 'another instance is not that agent' '^agent/silent .*another --instance' \
+	"$(on a loden doctor --facts --run-dir=/run/b --instance=c)"

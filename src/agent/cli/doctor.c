@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "agent/cli/fix.h"
+#include "agent/cli/target.h"
 #include "agent/opts.h"
 #include "core/doctor/doctor.h"
 #include "core/doctor/report.h"
@@ -29,11 +30,13 @@ static void print_json(const struct findings *f)
 }
 
 /* The pod of the agent has few rights and few files of the node (docs/design/kubernetes.md). */
-#define MORE                                                                 \
-	"This pod sees only a part of the node. To check everything:\n"      \
-	"  yes | kubectl debug node/%s -i --quiet --profile=sysadmin "       \
-	"--image=\"$(kubectl -n kube-flannel get daemonset kube-flannel-ds " \
-	"-o 'jsonpath={..image}')\" -- /loden doctor\n"
+static void print_more(const char *arguments)
+{
+	if (collect_sees_node())
+		return;
+	puts("This pod sees only a part of the node. To check all, run where kubectl works:");
+	target_print_debug(arguments);
+}
 
 static void print_report(const struct findings *f, bool all, struct arena *a)
 {
@@ -50,8 +53,19 @@ static void print_report(const struct findings *f, bool all, struct arena *a)
 		printf(", %zu could not be made%s", f->n_unchecked,
 		       all ? "" : " (loden doctor --all names them)");
 	puts(".");
-	if (!collect_sees_node())
-		printf(MORE, getenv("NODE_NAME") ? getenv("NODE_NAME") : "NODE");
+	print_more("doctor");
+}
+
+struct look {
+	bool pre;
+	struct arena *arena;
+};
+
+static void look_again(void *arg, struct findings *ret)
+{
+	const struct look *l = arg;
+
+	doctor(collect(l->arena), l->pre, l->arena, ret);
 }
 
 void doctor_bundle(void)
@@ -99,9 +113,11 @@ int doctor_main(int argc, char *argv[])
 		     "--fix shows the commands that mend what was found and harm nobody else; with "
 		     "--yes it\n"
 		     "runs them. What touches other programs needs a word of --allow.\n"
+		     "--run-dir DIR or --instance NAME chooses one of several agents.\n"
 		     "Exit code: 0 nothing found, 1 a risk, 3 a fault, 4 pods are cut off.");
 		return 0;
 	}
+	target_choose(&o);
 	arena_init(&arena, 0);
 	facts = collect(&arena);
 	doctor(facts, pre, &arena, &found);
@@ -110,9 +126,12 @@ int doctor_main(int argc, char *argv[])
 	else if (json)
 		print_json(&found);
 	else if (fix)
-		n_failed = fix_all(&found, allowed ? allowed : "", yes);
+		n_failed = fix_findings(&found, allowed ? allowed : "", yes, look_again,
+					&(struct look){pre, &arena});
 	else
 		print_report(&found, all, &arena);
+	if (fix && !raw && !json)
+		print_more("doctor --fix");
 	code = found.n && !raw ? exits[found.v[0].severity] : 0;
 	if (fix)
 		code = n_failed ? exits[SEVERITY_FAULT] : 0;

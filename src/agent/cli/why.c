@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/cli/names.h"
+#include "agent/cli/target.h"
 #include "agent/opts.h"
 #include "base/arena.h"
 #include "core/why/ask.h"
@@ -270,7 +271,7 @@ static int help(void)
 	     "answer?\n"
 	     "  pod/NAME, node/NAME, svc/NAME    if a name means several things\n"
 	     "Names are looked up in the Kubernetes API, as the agent logs in there.\n"
-	     "--facts prints what was read.\n"
+	     "--facts prints what was read. --run-dir or --instance chooses an agent.\n"
 	     "Exit code: 0 packets arrive, 1 they do not, 2 wrong usage, 3 not known.");
 	return 0;
 }
@@ -342,7 +343,6 @@ int why_main(int argc, char *argv[])
 		return usage(err.text, NULL);
 	if (o.help)
 		return help();
-	opts_env(environ, &o, &(struct text){.buf = (char[1]){""}, .size_bytes = 1});
 	n = argc - o.n_read;
 	if (n > 2)
 		return usage("this is one address too many: ", argv[o.n_read + 2]);
@@ -362,5 +362,6 @@ int why_main(int argc, char *argv[])
 		return usage("give the address or the name that cannot be reached", NULL);
 	if (ends[0].word.port[0])
 		return usage("a port belongs to the second address, not to the first", NULL);
+	target_choose(&o);
 	return find_and_follow(&o, ends, n, raw);
 }

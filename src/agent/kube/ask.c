@@ -8,9 +8,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "agent/cli/target.h"
 #include "agent/kube/client.h"
-#include "os/doctor/agent.h"
-#include "os/doctor/process.h"
 
 #define PLUGIN_MS   20 /* between two looks whether it has ended */
 #define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
@@ -19,6 +18,7 @@ struct kube_ask {
 	struct loop *loop;
 	struct loop_watch *limit;
 	struct opts opts;
+	bool as_agent; /* it logs in as the agent does */
 	struct kube_exec *exec;
 	struct kube_access access;
 	struct kube_client *client;
@@ -40,29 +40,17 @@ static bool names_server(const struct opts *o)
 static int load(struct kube_ask *a, struct err *err)
 {
 	static const char *const no_kubelets[] = {NULL};
-	static char dir[64]; /* with the strings below, it lives as long as the command */
-	const struct process agent = {.pid = agent_pid()};
+	static char dir[64]; /* it lives as long as the command */
 	struct kube_host host = {.account_dir = dir, .kubelet_configs = no_kubelets};
-	char **words;
 	struct opts o;
-	int n = 0;
+	int pid;
 
-	if (names_server(&a->opts) || !agent.pid)
+	if (names_server(&a->opts) || !target_agent(&o, &host.environment, &pid) ||
+	    !host.environment[0])
 		return kube_access_from_opts(&a->opts, &a->access, err);
-	words = process_words(&agent, "cmdline");
-	while (words[n])
-		n++;
-	/* "loden agent --flag", or "flanneld --flag". */
-	if (n > 1 && words[1][0] != '-') {
-		words++;
-		n--;
-	}
-	host.environment = process_words(&agent, "environ");
-	if (n == 0 || !host.environment[0] || opts_parse(n, words, &o, NULL) < 0)
-		return kube_access_from_opts(&a->opts, &a->access, err);
-	opts_env(host.environment, &o, &(struct text){.buf = (char[1]){""}, .size_bytes = 1});
 	a->opts = o;
-	snprintf(dir, sizeof(dir), "/proc/%d/root" ACCOUNT_DIR, agent.pid);
+	a->as_agent = true;
+	snprintf(dir, sizeof(dir), "/proc/%d/root" ACCOUNT_DIR, pid);
 	return kube_access_load(&a->opts, &host, &a->access, err);
 }
 
@@ -200,6 +188,12 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 	r = wait_for_server(a, err);
 	if (r == -ETIMEDOUT)
 		kube_client_cancel(request);
+	if (r == -EACCES && !a->as_agent)
+		return err_set(err, r, "%s may not read %s",
+			       names_server(&a->opts)
+				       ? "the user of this kubeconfig"
+				       : "no agent is seen here, and this pod's account",
+			       things_resource(what, t->kind));
 	if (r == -EACCES)
 		return err_set(err, r,
 			       "the agent's account may not read %s. Apply the ClusterRole "

@@ -17,18 +17,33 @@ static bool says(struct ask *a, const char *name, const char *word)
 	return true;
 }
 
+/* {agent}: "usual", or "other" if it has the --run-dir {dir}. */
+static void name_agent(struct ask *a)
+{
+	struct fact dir = {.value = ""};
+
+	ask_word(a, "agent", facts_find(a->facts, "agent/run-dir", &dir) ? "other" : "usual");
+	ask_word(a, "dir", dir.value);
+}
+
+#define ASK(command) \
+	"{agent=usual}loden " command "\n{agent=other}loden " command " --run-dir={dir}"
+
 static bool agent_is_away(struct ask *a)
 {
+	name_agent(a);
 	return says(a, "agent/silent", "why");
 }
 
 static bool agent_is_not_ready(struct ask *a)
 {
+	name_agent(a);
 	return says(a, "agent/problem", "problem");
 }
 
 static bool agent_is_partly_ready(struct ask *a)
 {
+	name_agent(a);
 	return says(a, "agent/flaw", "problem");
 }
 
@@ -138,7 +153,8 @@ static const struct check checks[] = {
 		.cause = "The agent does not answer: {why}",
 		.effect = "Pods can talk as before, but nobody repairs the network, and new nodes "
 			  "stay unknown",
-		.remedy = "systemctl restart loden\n"
+		.remedy = "{agent=usual}systemctl restart loden\n"
+			  "{agent=other}# start the agent that you have named, or restart it\n"
 			  "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
 	},
 	{
@@ -153,7 +169,7 @@ static const struct check checks[] = {
 		.found = agent_is_not_ready,
 		.cause = "The network of this node does not work: {problem}",
 		.effect = "Pods on this node may not reach other nodes",
-		.remedy = "loden status",
+		.remedy = ASK("status"),
 	},
 	{
 		.id = "agent-partly-ready",
@@ -162,8 +178,7 @@ static const struct check checks[] = {
 		.found = agent_is_partly_ready,
 		.cause = "The network of this node works only in part: {problem}",
 		.effect = "Some pods may not reach each other, or not soon",
-		.remedy = "loden status\n"
-			  "loden nodes",
+		.remedy = ASK("status") "\n" ASK("nodes"),
 	},
 	{
 		.id = "flanneld-runs-too",

@@ -8,7 +8,8 @@
 
 #define CLOCK_LIMIT_S 60
 
-#define CUT_OFF "kubelet cannot reach the API server, so this node becomes NotReady"
+#define CUT_OFF	  "kubelet cannot reach the API server, so this node becomes NotReady"
+#define SET_CLOCK "timedatectl\n# if its NTP service is not active: timedatectl set-ntp true"
 
 /* Does kubelet go there directly? Then what we meet is what it meets. */
 static bool is_direct(struct ask *a)
@@ -234,9 +235,7 @@ static const struct check checks[] = {
 		.found = clocks_differ,
 		.cause = "The clocks of this node and of the API server differ",
 		.effect = "Certificates and tokens are refused: they seem too old or too new",
-		.remedy = "# here, and on the machines of the control plane:\n"
-			  "timedatectl set-ntp true\n"
-			  "timedatectl",
+		.remedy = "# here, and on the machines of the control plane:\n" SET_CLOCK,
 	},
 	{
 		.id = "api-name-unknown",
@@ -279,9 +278,9 @@ static const struct check checks[] = {
 		.cause = "Large packets from the API server get lost on their way to this node",
 		.effect = CUT_OFF,
 		.remedy =
-			"# some link on the way is narrower than this one. Make them equal:\n"
-			"ip link set dev {link} mtu 1400\n"
-			"# to keep that, also set it where the network of this node is configured",
+			"ip link show dev {link}\n"
+			"# some link on the way has a smaller MTU than this one. Make them equal,\n"
+			"# where the network of this node is configured",
 	},
 	{
 		.id = "api-half-open",
@@ -326,8 +325,7 @@ static const struct check checks[] = {
 		.found = certificate_is_not_valid_yet,
 		.cause = "By this node's clock, the API server's certificate is not valid yet",
 		.effect = CUT_OFF,
-		.remedy = "timedatectl set-ntp true\n"
-			  "timedatectl",
+		.remedy = SET_CLOCK,
 	},
 	{
 		.id = "api-certificate-for-others",
@@ -337,10 +335,10 @@ static const struct check checks[] = {
 		.effect = CUT_OFF,
 		.remedy = "# on the machine of the API server:\n"
 			  "mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
-			  "/root/\n"
+			  "\"$(mktemp -d /root/loden-XXXXXX)\" && "
 			  "kubeadm init phase certs apiserver --apiserver-cert-extra-sans={host} "
 			  "--service-cidr=\"$(sed -n 's/.*--service-cluster-ip-range=//p' "
-			  "/etc/kubernetes/manifests/kube-apiserver.yaml)\"\n"
+			  "/etc/kubernetes/manifests/kube-apiserver.yaml)\" && "
 			  "crictl stop $(crictl ps -q --name kube-apiserver)",
 	},
 	{
@@ -352,9 +350,9 @@ static const struct check checks[] = {
 		.effect = CUT_OFF,
 		.remedy = "# on a machine of the control plane:\n"
 			  "kubeadm token create --print-join-command\n"
-			  "# here; this deletes the pods of this node:\n"
-			  "kubeadm reset\n"
-			  "# then, here, the command that was printed there",
+			  "# if this is a worker that shall join that cluster, run: kubeadm reset\n"
+			  "# That deletes the pods of this node.\n"
+			  "# Then run, here, the command that was printed there",
 	},
 	{
 		.id = "kubelet-refused",
@@ -366,7 +364,7 @@ static const struct check checks[] = {
 		.effect = CUT_OFF,
 		.remedy = "# on a machine of the control plane:\n"
 			  "kubeadm kubeconfig user --org=system:nodes --client-name={who} "
-			  ">kubelet.conf\n"
+			  ">kubelet-loden.conf\n"
 			  "# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
 			  "systemctl restart kubelet",
 	},
@@ -376,8 +374,7 @@ static const struct check checks[] = {
 		.found = node_was_deleted,
 		.cause = "The cluster has no Node for this machine: somebody deleted it",
 		.effect = "No pods start here, and those that run are not in the cluster's network",
-		.remedy = "# kubelet makes it again when it starts:\n"
-			  "systemctl restart {service}",
+		.remedy = "# kubelet makes it again when it starts:\n" CLUSTER_RESTART,
 	},
 	{
 		.id = "kubelet-uses-proxy",
@@ -387,7 +384,7 @@ static const struct check checks[] = {
 		.effect = "The proxy is not needed, and if it fails, this node becomes NotReady",
 		.remedy = "mkdir -p /etc/systemd/system/kubelet.service.d\n"
 			  "printf '[Service]\\nUnsetEnvironment=HTTPS_PROXY https_proxy\\n' "
-			  ">/etc/systemd/system/kubelet.service.d/90-no-proxy.conf\n"
+			  ">/etc/systemd/system/kubelet.service.d/90-loden-no-proxy.conf\n"
 			  "systemctl daemon-reload\n"
 			  "systemctl restart kubelet",
 	},

@@ -18,8 +18,10 @@ bool cluster_joined(struct ask *a)
 
 	if (!ask_fact(a, "kubelet/kubeconfig", &f) || strcmp(f.value, "none") == 0)
 		return false;
-	if (a->n_words == 0 && ask_fact(a, "kubelet/service", &f))
+	if (a->n_words == 0 && ask_fact(a, "kubelet/service", &f)) {
 		ask_word(a, "service", f.value);
+		ask_word(a, "init", strcmp(f.value, "talos") == 0 ? "talos" : "systemd");
+	}
 	return true;
 }
 
@@ -64,7 +66,8 @@ long long cluster_digits(const char **at)
 static bool is_down(struct ask *a)
 {
 	return cluster_joined(a) && cluster_begins(a, "kubelet/healthz", "refused") &&
-	       !ask_runs(a, "kubelet") && !ask_runs(a, "k3s-server") && !ask_runs(a, "k3s-agent");
+	       !ask_runs(a, "kubelet") && !ask_runs(a, "k3s-server") && !ask_runs(a, "k3s-agent") &&
+	       !ask_runs(a, "kubelite") && !a->missing.len;
 }
 
 static bool is_ill(struct ask *a)
@@ -78,6 +81,16 @@ static bool is_ill(struct ask *a)
 	return true;
 }
 
+/* {in}: "file", "flag" or "none", as what decides a setting; {file}: that file. */
+static void name_place(struct ask *a, const char *setting)
+{
+	struct fact f = {.value = "none"};
+
+	facts_find(a->facts, setting, &f);
+	ask_word(a, "in", f.value[0] == '/' ? "file" : f.value);
+	ask_word(a, "file", f.value);
+}
+
 static bool refuses_swap(struct ask *a)
 {
 	struct fact swaps;
@@ -86,6 +99,7 @@ static bool refuses_swap(struct ask *a)
 	    strcmp(swaps.value, "none") == 0 || !ask_is(a, "kubelet/fail-swap-on", "true"))
 		return false;
 	ask_prove(a, &swaps);
+	name_place(a, "kubelet/fail-swap-on/in");
 	return true;
 }
 
@@ -134,6 +148,7 @@ static bool was_renamed(struct ask *a)
 	ask_prove(a, &name);
 	ask_word(a, "old", who + strlen(prefix));
 	ask_word(a, "new", name.value);
+	name_place(a, "kubelet/name/in");
 	return true;
 }
 
@@ -151,6 +166,7 @@ static bool dns_asks_itself(struct ask *a)
 			continue;
 		ask_prove(a, &path);
 		ask_prove(a, &server);
+		name_place(a, "kubelet/resolv-conf/in");
 		return ask_is(a, "/run/systemd/resolve/resolv.conf", "is there");
 	}
 	return false;
@@ -178,6 +194,20 @@ static bool source_is_silent(struct ask *a)
 	return true;
 }
 
+/* How to change a setting of kubelet: name_place(). */
+#define SET(key, flag, value)                                                                      \
+	"{in=file}loden edit {file} kubelet " key " " value "\n"                                   \
+	"{in=flag}# change kubelet's flag to --" flag "=" value                                    \
+	". This shows where its flags are:\n"                                                      \
+	"{in=none}# give kubelet the flag --" flag "=" value ". This shows where its flags are:\n" \
+	"{in=flag}systemctl cat kubelet\n"                                                         \
+	"{in=none}systemctl cat kubelet\n"                                                         \
+	"{in=flag}# then: systemctl daemon-reload; systemctl restart kubelet\n"                    \
+	"{in=none}# then: systemctl daemon-reload; systemctl restart kubelet\n"                    \
+	"{in=file}systemctl restart kubelet"
+#define ALLOW_SWAP   "# allow kubelet to run with swap:\n" SET("failSwapOn", "fail-swap-on", "false")
+#define USE_RESOLVED SET("resolvConf", "resolv-conf", "/run/systemd/resolve/resolv.conf")
+
 static const struct check checks[] = {
 	{
 		.id = "source-silent",
@@ -199,10 +229,7 @@ static const struct check checks[] = {
 		.found = swap_stops_it,
 		.cause = "kubelet does not start, because swap is on",
 		.effect = NOT_READY,
-		.remedy = "# allow kubelet to run with swap:\n"
-			  "sed -i '/^failSwapOn:/d' /var/lib/kubelet/config.yaml\n"
-			  "printf '\\nfailSwapOn: false\\n' >>/var/lib/kubelet/config.yaml\n"
-			  "systemctl restart kubelet",
+		.remedy = ALLOW_SWAP,
 	},
 	{
 		.id = "swap-on",
@@ -210,10 +237,7 @@ static const struct check checks[] = {
 		.found = swap_will_stop_it,
 		.cause = "Swap is on, and kubelet does not start with swap",
 		.effect = "kubelet still runs, but after a restart it will not",
-		.remedy = "# allow kubelet to run with swap:\n"
-			  "sed -i '/^failSwapOn:/d' /var/lib/kubelet/config.yaml\n"
-			  "printf '\\nfailSwapOn: false\\n' >>/var/lib/kubelet/config.yaml\n"
-			  "systemctl restart kubelet",
+		.remedy = ALLOW_SWAP,
 	},
 	{
 		.id = "kubelet-certificate-expired",
@@ -224,10 +248,9 @@ static const struct check checks[] = {
 		.effect = NOT_READY,
 		.remedy = "{service=kubelet}# on a machine of the control plane:\n"
 			  "{service=kubelet}kubeadm kubeconfig user --org=system:nodes "
-			  "--client-name={who} >kubelet.conf\n"
+			  "--client-name={who} >kubelet-loden.conf\n"
 			  "{service=kubelet}# copy that file to this node, as "
-			  "/etc/kubernetes/kubelet.conf, then:\n"
-			  "systemctl restart {service}",
+			  "/etc/kubernetes/kubelet.conf, then:\n" CLUSTER_RESTART,
 	},
 	{
 		.id = "kubelet-not-running",
@@ -237,9 +260,11 @@ static const struct check checks[] = {
 		.found = is_down,
 		.cause = "kubelet does not run",
 		.effect = NOT_READY,
-		.remedy = "systemctl enable --now {service}\n"
+		.remedy = "{init=systemd}systemctl enable --now {service}\n"
+			  "{init=talos}talosctl service kubelet start\n"
 			  "# if it ends again, its last lines say why:\n"
-			  "journalctl -u {service} -n 30 --no-pager",
+			  "{init=systemd}journalctl -u {service} -n 30 --no-pager\n"
+			  "{init=talos}talosctl logs kubelet --tail 30",
 	},
 	{
 		.id = "kubelet-silent",
@@ -248,7 +273,7 @@ static const struct check checks[] = {
 		.found = is_ill,
 		.cause = "kubelet runs, but does not work",
 		.effect = "No pod starts or ends here, and soon this node is NotReady",
-		.remedy = "systemctl restart {service}",
+		.remedy = CLUSTER_RESTART,
 	},
 	{
 		.id = "node-renamed",
@@ -257,8 +282,11 @@ static const struct check checks[] = {
 		.cause = "This machine is now called {new}, but the cluster knows it as {old}",
 		.effect = "kubelet may not write to a Node of another name, so this node becomes "
 			  "NotReady",
-		.remedy = "hostnamectl set-hostname {old}\n"
-			  "systemctl restart kubelet",
+		.remedy = "{in=none}hostnamectl set-hostname {old}\n"
+			  "{in=none}systemctl restart kubelet\n"
+			  "{in=flag}# change kubelet's flag to --hostname-override={old},\n"
+			  "{in=flag}# and restart kubelet. This shows where its flags are:\n"
+			  "{in=flag}systemctl cat kubelet",
 	},
 	{
 		.id = "dns-asks-itself",
@@ -268,12 +296,8 @@ static const struct check checks[] = {
 			 "reach",
 		.effect = "If CoreDNS runs on this node, it asks itself, and stops with \"Loop "
 			  "detected\"",
-		.remedy = "sed -i '/^resolvConf:/d' /var/lib/kubelet/config.yaml\n"
-			  "printf '\\nresolvConf: /run/systemd/resolve/resolv.conf\\n' "
-			  ">>/var/lib/kubelet/config.yaml\n"
-			  "systemctl restart kubelet\n"
-			  "# where kubectl works:\n"
-			  "kubectl -n kube-system rollout restart deployment coredns",
+		.remedy = USE_RESOLVED "\n# where kubectl works:\n"
+				       "kubectl -n kube-system rollout restart deployment coredns",
 	},
 };
 

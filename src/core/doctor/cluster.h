@@ -20,4 +20,8 @@ const char *cluster_word(struct ask *a, const char *name, const char *word,
 /* The digits at *at, and moves it behind them. */
 long long cluster_digits(const char **at);
 
+/* The remedy that restarts kubelet, after cluster_joined(). */
+#define CLUSTER_RESTART \
+	"{init=systemd}systemctl restart {service}\n{init=talos}talosctl service kubelet restart"
+
 #endif

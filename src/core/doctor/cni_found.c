@@ -106,13 +106,14 @@ static const char *service_of(const char *runtime)
 
 bool cni_found_runtime_down(struct ask *a)
 {
-	struct fact f;
+	struct fact f, own;
 
 	if (!ask_fact(a, "kubelet/runtime", &f) ||
 	    !(fact_has(&f, "silent") || fact_has(&f, "missing")))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "service", service_of(f.value));
+	ask_word(a, "service",
+		 facts_find(a->facts, "runtime/service", &own) ? own.value : service_of(f.value));
 	return true;
 }
 
@@ -133,11 +134,13 @@ static bool ask_containerd(struct ask *a, struct fact *ret_config)
 
 bool cni_found_without_cri(struct ask *a)
 {
+	char file[FACT_VALUE_SIZE];
 	struct fact config;
 
 	if (!ask_containerd(a, &config) || !fact_has(&config, "disabled"))
 		return false;
 	ask_prove(a, &config);
+	ask_word(a, "file", *fact_after(&config, "in", file) ? file : first_word(&config));
 	return true;
 }
 

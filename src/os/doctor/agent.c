@@ -4,19 +4,37 @@
 #include <errno.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
+#include "os/doctor/client.h"
 #include "os/doctor/collect.h"
 #include "os/file.h"
 #include "os/net/ask.h"
 
 /* syscalls: getsockopt read close */
 
-#define SOCKET	   "/run/loden/loden.sock"
-#define PATIENCE_S 1
+#define USUAL_RUN_DIR "/run/loden"
+#define PATIENCE_MS   1000
+
+struct agent_place agent_place = {USUAL_RUN_DIR, "/var/lib/loden", "/run/flannel/subnet.env"};
+
+static const char *socket_path(char ret[FILE_PATH_SIZE])
+{
+	return file_in_dir(agent_place.run_dir, "loden.sock", ret);
+}
+
+static int ask(const char *request)
+{
+	char path[FILE_PATH_SIZE];
+
+	if (agent_place.is_another)
+		return -ESRCH;
+	return ask_socket(socket_path(path), request, client_patience(PATIENCE_MS) / 1000);
+}
 
 int agent_pid(void)
 {
-	_cleanup_(file_close) int fd = ask_socket(SOCKET, "alive\n", PATIENCE_S);
+	_cleanup_(file_close) int fd = ask("alive\n");
 	struct ucred who = {.pid = 0};
 	socklen_t size = sizeof(who);
 
@@ -28,7 +46,7 @@ int agent_pid(void)
 int agent_ask(const char *request, struct text *facts)
 {
 	static char answer[32 << 10];
-	_cleanup_(file_close) int fd = ask_socket(SOCKET, request, PATIENCE_S);
+	_cleanup_(file_close) int fd = ask(request);
 	ssize_t n;
 
 	if (fd < 0)
@@ -45,12 +63,19 @@ int agent_ask(const char *request, struct text *facts)
 
 void collect_agent(struct text *facts)
 {
-	int r = agent_ask("facts\n", facts);
+	const int r = agent_ask("facts\n", facts);
+	char path[FILE_PATH_SIZE];
 
+	if (strcmp(agent_place.run_dir, USUAL_RUN_DIR) != 0 || agent_place.is_another)
+		facts_add(facts, "agent/run-dir", "%s", agent_place.run_dir);
 	if (r >= 0)
 		facts_add(facts, "agent/silent", "none");
-	else if (r == -EACCES)
+	else if (r == -EACCES || r == -ENAMETOOLONG)
 		facts_unknown(facts, "agent/silent", strerror(-r));
+	else if (r == -ENOENT && !collect_sees_node() && access(agent_place.run_dir, F_OK) < 0)
+		facts_unknown(facts, "agent/silent",
+			      "this pod does not have the agent's directory");
 	else
-		facts_add(facts, "agent/silent", SOCKET ": %s", strerror(-r));
+		facts_add(facts, "agent/silent", "%s: %s", socket_path(path),
+			  r == -ESRCH ? "the agent there has another --instance" : strerror(-r));
 }

@@ -1,9 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DOCTOR_AGENT_H
 #define OS_DOCTOR_AGENT_H
-/* Asks the agent on this node for facts (agent/front.h), for at most a second. */
+/* Asks the agent on this node for facts (agent/front.h), for about a second. */
 
 #include "model/facts.h"
+#include "model/link.h"
+
+/* Which agent is meant. A command sets it before it collects facts. */
+extern struct agent_place {
+	const char *run_dir, *state_dir, *subnet_file;
+	char mark[LINK_ALIAS_SIZE]; /* the alias of its links; "" = not known */
+	bool is_another;	    /* the agent in run_dir is not the one that is meant */
+} agent_place;
 
 /* `request`: "facts" or "facts ADDRESS", with "\n". Adds the facts. -errno: no agent answers. */
 #define AGENT_OLDER 1 /* it does not know the question */

@@ -20,13 +20,12 @@
 #include "os/file.h"
 
 #define CONNECT_MS 500
-#define ALL_MS	   1350
+#define ANSWER_MS  1300
 
 struct api {
 	struct text *facts;
 	struct kubelet k;
 	struct arena arena;
-	uint64_t end_ms;
 	struct api_server at;
 	bool known_ca;
 };
@@ -188,28 +187,39 @@ static bool is_for(X509 *cert, const char *host)
 	       X509_check_host(cert, pattern, 0, X509_CHECK_FLAG_NEVER_CHECK_SUBJECT, NULL) == 1;
 }
 
+/* The server has its whole time for each answer. */
+static bool waits(SSL *ssl, int r)
+{
+	return client_tls_waits(ssl, r, clock_ms() + client_patience(ANSWER_MS));
+}
+
 static bool shake_hands(struct api *api, SSL *ssl)
 {
-	const uint64_t from_ms = clock_ms();
-	const unsigned wait_ms = (unsigned)(api->end_ms - MIN(from_ms, api->end_ms));
 	X509 *cert;
+	bool silent;
 	int r;
 
-	while ((r = SSL_connect(ssl)) != 1 && client_tls_waits(ssl, r, api->end_ms))
+	while ((r = SSL_connect(ssl)) != 1 && waits(ssl, r))
 		;
+	silent = SSL_get_error(ssl, r) == SSL_ERROR_WANT_READ ||
+		 SSL_get_error(ssl, r) == SSL_ERROR_WANT_WRITE;
 	cert = SSL_get1_peer_certificate(ssl);
 	if (cert) {
 		certificate_fact(api->facts, "api/certificate", cert);
 		facts_add(api->facts, "api/certificate-host", "%s %s", api->at.host,
 			  is_for(cert, api->at.host) ? "is in it" : "missing");
-		facts_add(api->facts, "api/certificate-signer", "%s",
-			  api->known_ca ? "known" : "unknown");
+		if (SSL_get_verify_mode(ssl) == SSL_VERIFY_NONE)
+			facts_unknown(api->facts, "api/certificate-signer",
+				      "kubelet's kubeconfig has no authority that can be read");
+		else
+			facts_add(api->facts, "api/certificate-signer", "%s",
+				  api->known_ca ? "known" : "unknown");
 		X509_free(cert);
 	}
 	if (r == 1)
 		facts_add(api->facts, "api/tls", "answered");
-	else if (clock_ms() >= api->end_ms)
-		facts_add(api->facts, "api/tls", "silent for %u ms%s", wait_ms,
+	else if (silent)
+		facts_add(api->facts, "api/tls", "silent for %u ms%s", ANSWER_MS,
 			  client_silence(SSL_get_fd(ssl)));
 	else
 		facts_add(api->facts, "api/tls", "ended by the server");
@@ -255,23 +265,25 @@ static void ask(struct api *api, SSL *ssl)
 	text[0] = '\0';
 	while (len < sizeof(text) - 1 && !strstr(text, "\r\n\r\n")) {
 		r = SSL_read(ssl, text + len, (int)(sizeof(text) - 1 - len));
-		if (r <= 0 && !client_tls_waits(ssl, r, api->end_ms))
+		if (r <= 0 && !waits(ssl, r))
 			break;
 		len += (size_t)MAX(r, 0);
 		text[len] = '\0';
 	}
 	if (strncmp(text, "HTTP/1.1 ", 9) != 0) {
-		facts_add(api->facts, "api/node", "silent");
+		facts_unknown(api->facts, "api/node", "the API server has not answered in time");
 		return;
 	}
 	add_date(api->facts, text);
-	if (known)
+	if (text[9] == '5' || strncmp(text + 9, "429", 3) == 0)
+		facts_unknown(api->facts, "api/node", "the API server cannot answer now");
+	else if (known)
 		facts_add(api->facts, "api/node", "%.3s for %s", text + 9, who + strlen(prefix));
 }
 
 void collect_api(struct text *facts)
 {
-	struct api api = {.facts = facts, .end_ms = clock_ms() + ALL_MS};
+	struct api api = {.facts = facts};
 	struct err err;
 	SSL *ssl;
 	int fd;

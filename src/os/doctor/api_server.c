@@ -5,6 +5,8 @@
 #include <string.h>
 
 #include "model/facts.h"
+#include "os/doctor/client.h"
+#include "os/file.h"
 #include "os/net/dns.h"
 
 #define NAME_MS 350 /* for each of two lookups */
@@ -19,20 +21,16 @@ static void add_place(struct api_server *s, const struct ip *ip, uint16_t port)
  * has the servers behind it: {"ServerAddresses":["10.0.0.1:6443"], …}. */
 static void find_balanced(const struct kubelet *k, struct api_server *s)
 {
-	static const char *const paths[] = {
-		"/var/lib/rancher/k3s/agent/etc/k3s-agent-load-balancer.json",
-		"/var/lib/rancher/rke2/agent/etc/rke2-api-server-agent-load-balancer.json",
-	};
+	static const char *const files[] = {"agent/etc/k3s-agent-load-balancer.json",
+					    "agent/etc/rke2-api-server-agent-load-balancer.json"};
+	char path[FILE_PATH_SIZE];
 	struct server_url u;
 
-	for (size_t i = 0; i < ARRAY_SIZE(paths) && ip_is_loopback(&s->url.ip); i++) {
-		const char *dir = strstr(paths[i], "/agent/");
-		json_t *root, *item;
+	for (size_t i = 0; i < ARRAY_SIZE(files) && ip_is_loopback(&s->url.ip); i++) {
+		json_t *root = json_load_file(file_in_dir(k->of.dir, files[i], path), 0, NULL);
+		json_t *item;
 		size_t at;
 
-		if (strncmp(k->path, paths[i], (size_t)(dir - paths[i])) != 0)
-			continue;
-		root = json_load_file(paths[i], 0, NULL);
 		json_array_foreach(json_object_get(root, "ServerAddresses"), at, item)
 		{
 			const char *text = json_string_value(item);
@@ -64,7 +62,7 @@ static void on_name(void *arg, const struct ip *found, size_t n, const char *pro
 static bool look_up(struct text *facts, struct api_server *s)
 {
 	struct lookup l = {.server = s, .loop = loop_new()};
-	const struct dns_conf conf = {l.loop, s->url.host, NAME_MS, on_name, &l};
+	const struct dns_conf conf = {l.loop, s->url.host, client_patience(NAME_MS), on_name, &l};
 
 	for (int i = 0; i < 2 && !s->n; i++) {
 		struct dns_lookup *lookup = dns_lookup_new(&conf);
@@ -74,6 +72,8 @@ static bool look_up(struct text *facts, struct api_server *s)
 	}
 	if (s->n)
 		facts_add(facts, "api/name", "%s is known", s->url.host);
+	else if (strncmp(l.problem.text, "timed out", 9) == 0) /* kubelet waits much longer */
+		facts_unknown(facts, "api/name", "the nameservers have not answered in time");
 	else
 		facts_add(facts, "api/name", "%s not found: %s", s->url.host, l.problem.text);
 	return s->n > 0;

@@ -7,6 +7,7 @@
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -16,7 +17,17 @@
 #include "os/file.h"
 #include "os/sockaddr.h"
 
-#define TRIES 2
+#define TRIES	 2
+#define BUSY_MAX 4
+
+unsigned client_patience(unsigned ms)
+{
+	const long n_processors = MAX(sysconf(_SC_NPROCESSORS_ONLN), 1L);
+	char load[100] = "";
+
+	file_read("/proc/loadavg", load, sizeof(load), NULL);
+	return ms * (unsigned)MIN(MAX(strtol(load, NULL, 10) / n_processors, 1L), (long)BUSY_MAX);
+}
 
 bool client_wait(int fd, short events, uint64_t end_ms)
 {
@@ -67,7 +78,7 @@ int client_tcp(const struct ip *to, uint16_t port, unsigned wait_ms)
 	int r = -ETIMEDOUT;
 
 	for (int i = 0; i < TRIES && r == -ETIMEDOUT; i++)
-		r = try_tcp(to, port, wait_ms / TRIES);
+		r = try_tcp(to, port, client_patience(wait_ms) / TRIES);
 	return r;
 }
 
@@ -86,9 +97,10 @@ void client_failed(struct text *facts, const char *name, int r, unsigned wait_ms
 		facts_add(facts, name, "unreachable: %s", strerror(-r));
 }
 
-/* Reads until the server closes the connection. False: it did not do so in time. */
-static bool read_all(int fd, char *buf, size_t size, uint64_t end_ms)
+/* Reads until the server closes the connection, or `buf` is full. False: it took too long. */
+static bool read_all(int fd, char *buf, size_t size, unsigned wait_ms)
 {
+	const uint64_t end_ms = clock_ms() + client_patience(wait_ms);
 	size_t len = 0;
 
 	while (len < size - 1 && client_wait(fd, POLLIN, end_ms)) {
@@ -99,14 +111,13 @@ static bool read_all(int fd, char *buf, size_t size, uint64_t end_ms)
 		len += (size_t)n;
 		buf[len] = '\0';
 	}
-	return false;
+	return len == size - 1;
 }
 
 void client_http(struct text *facts, const char *name, uint16_t port, const char *path,
 		 unsigned wait_ms)
 {
 	const struct ip here = ip_from_v4(INADDR_LOOPBACK);
-	const uint64_t end_ms = clock_ms() + wait_ms;
 	_cleanup_(file_close) int fd = client_tcp(&here, port, wait_ms);
 	char text[2048] = "";
 	const char *body;
@@ -120,7 +131,7 @@ void client_http(struct text *facts, const char *name, uint16_t port, const char
 		     "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", path);
 	send(fd, text, (size_t)n, MSG_NOSIGNAL);
 	text[0] = '\0';
-	if (!read_all(fd, text, sizeof(text), end_ms) || strncmp(text, "HTTP/1.", 7) != 0) {
+	if (!read_all(fd, text, sizeof(text), wait_ms) || strncmp(text, "HTTP/1.", 7) != 0) {
 		facts_add(facts, name, "silent for %u ms", wait_ms);
 		return;
 	}

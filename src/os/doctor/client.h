@@ -2,7 +2,8 @@
 #ifndef OS_DOCTOR_CLIENT_H
 #define OS_DOCTOR_CLIENT_H
 /* Short questions to servers, for collectors. Time is limited. Whatever gets lost once is sent
- * again, so silence means more than one lost packet. */
+ * again, so silence means more than one lost packet. A server's time begins when it has the
+ * question: the time that this process is held up before is not the server's. */
 
 #include "base/text.h"
 #include "model/ip.h"
@@ -12,6 +13,9 @@
 int client_tcp(const struct ip *to, uint16_t port, unsigned wait_ms);
 int client_udp(const struct ip *to, uint16_t port);
 
+/* How long to wait for a server that usually answers within `ms`: up to four times as long, if this
+ * node has more to do than it has processors. The server may run here, too. */
+unsigned client_patience(unsigned ms);
 /* False: `end_ms` (os/clock.h) came first. */
 bool client_wait(int fd, short events, uint64_t end_ms);
 

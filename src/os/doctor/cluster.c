@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* kubelet: its settings, and what can stop it on this node. */
 #include <ctype.h>
-#include <dirent.h>
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,8 +11,8 @@
 #include "os/doctor/client.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/kubelet.h"
-#include "os/doctor/process.h"
 #include "os/file.h"
+#include "wire/flags.h"
 #include "wire/proxy.h"
 #include "wire/server_url.h"
 
@@ -29,10 +29,12 @@ static void add_swaps(struct text *facts)
 	struct text t = TEXT(names);
 	int r = file_read("/proc/swaps", text, sizeof(text), NULL);
 
-	if (r < 0) { /* a kernel without swap */
-		facts_add(facts, "/proc/swaps", "none");
+	if (r < 0 && r != -ENOENT) {
+		facts_unknown(facts, "/proc/swaps", strerror(-r));
 		return;
 	}
+	if (r < 0) /* a kernel without swap */
+		text[0] = '\0';
 	strtok_r(text, "\n", &rest);
 	for (char *line; (line = strtok_r(NULL, "\n", &rest));)
 		text_add(&t, "%s%.*s", t.len ? " " : "", (int)strcspn(line, " \t"), line);
@@ -46,18 +48,36 @@ static void add_is_there(struct text *facts, const char *path)
 
 /* ---- kubelet's settings ---- */
 
+/* Writes a setting, and under NAME/in where it can be changed: "flag", a file,
+ * or "none". False: it is not known. */
+static bool add_setting(struct text *facts, const char *name, const struct kubelet *k,
+			enum kubelet_config_key key)
+{
+	const struct kubelet_config_value *v = &k->settings.of[key];
+	char place[FACT_NAME_SIZE];
+
+	if (!v->text) {
+		facts_unknown(facts, name, k->err.text);
+		return false;
+	}
+	facts_add(facts, name, "%s", *v->text ? v->text : "none");
+	snprintf(place, sizeof(place), "%s/in", name);
+	facts_add(facts, place, "%s", v->file ? FACT_WORD(v->file) : v->by_flag ? "flag" : "none");
+	return true;
+}
+
 /* The node's own list of nameservers, which kubelet gives to pods with `dnsPolicy: Default`, such
  * as CoreDNS. */
-static void add_nameservers(struct text *facts, struct kubelet *k)
+static void add_nameservers(struct text *facts, const struct kubelet *k)
 {
-	const char *path = kubelet_get(k, "--resolv-conf", "resolvConf");
+	const char *path = k->settings.of[KUBELET_CONFIG_RESOLV_CONF].text;
 	static char text[FILE_BYTES];
 	char name[FACT_NAME_SIZE], *rest;
 	size_t n = 0;
 
-	path = *path ? path : "/etc/resolv.conf";
-	facts_add(facts, "kubelet/resolv-conf", "%s", path);
-	if (file_read(path, text, sizeof(text), NULL) != 0) {
+	if (!add_setting(facts, "kubelet/resolv-conf", k, KUBELET_CONFIG_RESOLV_CONF))
+		return;
+	if (*path && file_read(path, text, sizeof(text), NULL) != 0) {
 		facts_unknown(facts, "kubelet/nameserver/", "the file cannot be read");
 		return;
 	}
@@ -74,15 +94,25 @@ static void add_nameservers(struct text *facts, struct kubelet *k)
 }
 
 /* The name under which kubelet looks for its Node. */
-static void add_name(struct text *facts, struct kubelet *k)
+static void add_name(struct text *facts, const struct kubelet *k)
 {
-	const char *set = kubelet_get(k, "--hostname-override", "");
+	char *const *args = k->of.kubelet.args;
+	const char *set = flags_value(args, "hostname-override");
+	const char *cloud = flags_value(args, "cloud-provider");
 	char host[256] = "";
 
-	gethostname(host, sizeof(host) - 1);
+	if (cloud && *cloud && strcmp(cloud, "external") != 0) {
+		facts_unknown(facts, "kubelet/name", "the cloud provider names the node");
+		return;
+	}
+	if (set && *set)
+		(void)text_copy(host, sizeof(host), set);
+	else
+		gethostname(host, sizeof(host) - 1);
 	for (char *c = host; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
-	facts_add(facts, "kubelet/name", "%s", *set ? set : host);
+	facts_add(facts, "kubelet/name", "%s", host);
+	facts_add(facts, "kubelet/name/in", set && *set ? "flag" : "none");
 }
 
 /* Would kubelet go through a proxy to its API server? */
@@ -91,42 +121,36 @@ static void add_proxy(struct text *facts, const struct kubelet *k)
 	const char *variable = NULL;
 	struct proxy_target to;
 	struct server_url u;
-	struct process p;
-	char **environ_;
 
 	if (k->conf.proxy_url[0]) {
 		facts_add(facts, "kubelet/proxy", "proxy-url");
 		return;
 	}
-	if (!process_find("kubelet", &p) || server_url_parse(k->conf.server, "", &u, NULL) < 0) {
-		facts_unknown(facts, "kubelet/proxy", "kubelet does not run");
+	if (!k->of.kubelet.process.pid || !k->of.kubelet.environment[0] ||
+	    server_url_parse(k->conf.server, "", &u, NULL) < 0) {
+		facts_unknown(facts, "kubelet/proxy", "no process of kubelet can be read");
 		return;
 	}
 	to = (struct proxy_target){u.host, u.ip, u.port ? u.port : 443, true};
-	environ_ = process_words(&p, "environ");
-	variable = proxy_variable(environ_, &to);
+	variable = proxy_variable(k->of.kubelet.environment, &to);
 	facts_add(facts, "kubelet/proxy", "%s", variable ? variable : "none");
-	free(environ_);
 }
 
-static void add_settings(struct text *facts, struct kubelet *k)
+/* A kubelet whose files cannot be read does not start: the usual port shows that. */
+static void add_health(struct text *facts, const struct kubelet *k)
 {
-	const char *port = kubelet_get(k, "--healthz-port", "healthzPort");
-	const char *swap = kubelet_get(k, "--fail-swap-on", "failSwapOn");
-	const long number = *port ? strtol(port, NULL, 10) : HEALTHZ_PORT;
+	const char *address = k->settings.of[KUBELET_CONFIG_HEALTHZ_ADDRESS].text;
+	const char *port = k->settings.of[KUBELET_CONFIG_HEALTHZ_PORT].text;
+	const long number = port ? strtol(port, NULL, 0) : HEALTHZ_PORT;
+	struct ip ip;
 
-	if (*swap || k->settings)
-		facts_add(facts, "kubelet/fail-swap-on", "%s", *swap ? swap : "true");
+	if (number <= 0 || number > UINT16_MAX)
+		facts_unknown(facts, "kubelet/healthz", "kubelet's healthzPort is off");
+	else if (address && ip_parse(address, &ip) && !ip_is_any(&ip) &&
+		 strcmp(address, "127.0.0.1") != 0)
+		facts_unknown(facts, "kubelet/healthz", "kubelet does not listen on 127.0.0.1");
 	else
-		facts_unknown(facts, "kubelet/fail-swap-on",
-			      k->err.text[0] ? k->err.text : "kubelet's configuration is empty");
-	add_name(facts, k);
-	add_proxy(facts, k);
-	add_nameservers(facts, k);
-	if (number > 0 && number < 65536)
 		client_http(facts, "kubelet/healthz", (uint16_t)number, "/healthz", HEALTHZ_MS);
-	else
-		facts_add(facts, "kubelet/healthz", "off");
 }
 
 void collect_cluster(struct text *facts)
@@ -146,11 +170,15 @@ void collect_cluster(struct text *facts)
 		facts_unknown(facts, "kubelet/kubeconfig", err.text);
 		return;
 	}
-	facts_add(facts, "kubelet/kubeconfig", "%s server %s", k.path, k.conf.server);
-	facts_add(facts, "kubelet/service", "%s", k.service);
+	facts_add(facts, "kubelet/kubeconfig", "%s server %s", k.of.kubeconfig, k.conf.server);
+	facts_add(facts, "kubelet/service", "%s", k.of.service);
 	certificate_clock(facts);
 	kubelet_identity(&k, &a, facts);
 	add_swaps(facts);
 	add_is_there(facts, "/run/systemd/resolve/resolv.conf");
-	add_settings(facts, &k);
+	add_setting(facts, "kubelet/fail-swap-on", &k, KUBELET_CONFIG_FAIL_SWAP_ON);
+	add_name(facts, &k);
+	add_proxy(facts, &k);
+	add_nameservers(facts, &k);
+	add_health(facts, &k);
 }

@@ -9,6 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/pod_needs.h"
 #include "os/doctor/runnable.h"
@@ -51,18 +52,38 @@ static void add_runtime(struct text *facts, const struct runtime *r)
 	else
 		facts_add(facts, "kubelet/runtime", "none");
 	facts_add(facts, "runtime/process", "%s", r->name ? r->name : "none");
-	facts_add(facts, "cni/network", "%s", r->cni.network[0] ? r->cni.network : "first");
-	facts_add(facts, "runtime/config", "%s%s", r->config[0] ? r->config : "none",
-		  r->cni.cri_off ? " cri disabled" : "");
-	if (r->why[0]) {
-		facts_unknown(facts, "cni/conf-dir", r->why);
-		facts_unknown(facts, "cni/bin-dir", r->why);
+	if (r->service)
+		facts_add(facts, "runtime/service", "%s", r->service);
+	if (r->why) {
+		facts_unknown(facts, "cni/network", r->why);
+		facts_unknown(facts, "runtime/config", r->why);
 		return;
 	}
-	facts_add(facts, "cni/conf-dir", "%s%s%s", r->cni.conf_dir,
-		  r->conf_dir_in[0] ? " set in " : "", r->conf_dir_in);
-	facts_add(facts, "cni/bin-dir", "%s%s%s", r->cni.bin_dirs[0],
-		  r->bin_dir_in[0] ? " set in " : "", r->bin_dir_in);
+	facts_add(facts, "cni/network", "%s", r->cni.network[0] ? r->cni.network : "first");
+	facts_add(facts, "runtime/config", "%s%s%s", r->config[0] ? FACT_WORD(r->config) : "none",
+		  r->cni.cri_off_in ? " cri disabled in " : "",
+		  r->cni.cri_off_in ? FACT_WORD(r->cni.cri_off_in) : "");
+}
+
+/* False: they are not known. */
+static bool add_dirs(struct text *facts, const struct runtime *r)
+{
+	const struct cni_runtime_dirs *d = &r->cni.dirs;
+	const char *why = r->why;
+
+	if (!why && r->cni.unsure)
+		why = arena_printf(r->cni.a, "%s can be read in two ways", r->config);
+	if (why) {
+		facts_unknown(facts, "cni/conf-dir", why);
+		facts_unknown(facts, "cni/bin-dir", why);
+		facts_unknown(facts, "cni/conf/", why);
+		return false;
+	}
+	facts_add(facts, "cni/conf-dir", "%s%s%s", FACT_WORD(d->conf), d->conf_in ? " set in " : "",
+		  d->conf_in ? FACT_WORD(d->conf_in) : "");
+	facts_add(facts, "cni/bin-dir", "%s%s%s", FACT_WORD(d->bins[0]),
+		  d->bins_in ? " set in " : "", d->bins_in ? FACT_WORD(d->bins_in) : "");
+	return true;
 }
 
 /* ---- plugins ---- */
@@ -90,19 +111,19 @@ static void need_plugin(struct cni *c, const char *type)
 /* The runtime takes the first file of this name, whatever it is. */
 static void add_plugin(struct cni *c, const char *type)
 {
-	const struct cni_runtime *r = &c->runtime->cni;
+	const struct cni_runtime_dirs *r = &c->runtime->cni.dirs;
 	char name[80], path[FILE_PATH_SIZE] = "", seen[80] = "";
 	enum runnable_state state = RUNNABLE_MISSING;
 	struct text t = TEXT(seen);
 
 	snprintf(name, sizeof(name), "cni/plugin/%s", type);
-	for (size_t i = 0; i < r->n_bin_dirs && state == RUNNABLE_MISSING; i++)
-		state = runnable_look(file_in_dir(r->bin_dirs[i], type, path), &t);
+	for (size_t i = 0; i < r->n_bins && state == RUNNABLE_MISSING; i++)
+		state = runnable_look(file_in_dir(r->bins[i], type, path), &t);
 	if (state == RUNNABLE_MISSING) {
 		bool elsewhere =
 			runnable_look(file_in_dir(OUR_BIN_DIR, type, path), &t) != RUNNABLE_MISSING;
 
-		facts_add(c->facts, name, "missing in %s%s", r->bin_dirs[0],
+		facts_add(c->facts, name, "missing in %s%s", r->bins[0],
 			  elsewhere ? " but-in " OUR_BIN_DIR : "");
 		return;
 	}
@@ -114,14 +135,14 @@ static void add_plugin(struct cni *c, const char *type)
 /* Programs that the reference's plugin portmap runs. */
 static void add_tool(struct cni *c, const char *tool)
 {
-	char name[40], dirs[RUNTIME_TEXT], path[FILE_PATH_SIZE];
+	char name[40], *dirs, path[FILE_PATH_SIZE];
 
 	snprintf(name, sizeof(name), "runtime/%s", tool);
-	if (!c->runtime->path[0]) {
+	if (!c->runtime->path) {
 		facts_unknown(c->facts, name, "the runtime's PATH is not known");
 		return;
 	}
-	memcpy(dirs, c->runtime->path, sizeof(dirs));
+	dirs = arena_strdup(c->runtime->cni.a, c->runtime->path);
 	for (char *rest, *dir = strtok_r(dirs, ":", &rest); dir; dir = strtok_r(NULL, ":", &rest)) {
 		if (access(file_in_dir(dir, tool, path), X_OK) == 0) {
 			facts_add(c->facts, name, "%s", path);
@@ -183,10 +204,6 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 	size_t n = 0;
 	int r;
 
-	if (strpbrk(file, " \t\r\n")) {
-		facts_unknown(c->facts, "cni/conf/", "a file's name has blanks");
-		return;
-	}
 	text_add(&TEXT(name), "cni/conf/%s", file);
 	r = file_load(file_in_dir(dir, file, path), CONF_MAX, &bytes, &n, &err);
 	if (r < 0) {
@@ -236,14 +253,22 @@ static void add_confs(struct cni *c, const char *dir)
 void collect_cni(struct text *facts)
 {
 	static struct runtime runtime;
+	static struct arena arena;
 	static struct cni c;
 
-	runtime_find(&runtime);
-	c = (struct cni){.facts = facts, .runtime = &runtime, .pods = POD_NEEDS};
+	arena_init(&arena, 0);
+	runtime_find(&arena, &runtime);
+	c = (struct cni){.facts = facts, .runtime = &runtime, .pods = {.bridge = "cni0"}};
+	(void)text_copy(c.pods.subnet_file, sizeof(c.pods.subnet_file), agent_place.subnet_file);
 	add_runtime(facts, &runtime);
-	facts_add(facts, OUR_CONFLIST, access(OUR_CONFLIST, F_OK) < 0 ? "none" : "there");
-	if (!runtime.why[0]) {
-		add_confs(&c, runtime.cni.conf_dir);
+	if (access(OUR_CONFLIST, F_OK) == 0)
+		facts_add(facts, OUR_CONFLIST, "there");
+	else if (errno == ENOENT)
+		facts_add(facts, OUR_CONFLIST, "none");
+	else
+		facts_unknown(facts, OUR_CONFLIST, strerror(errno));
+	if (add_dirs(facts, &runtime)) {
+		add_confs(&c, runtime.cni.dirs.conf);
 		for (size_t i = 0; i < c.n_plugins; i++)
 			add_plugin(&c, c.plugins[i]);
 		facts_add(facts, "cni/plugin/", "%zu", c.n_plugins);

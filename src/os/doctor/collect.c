@@ -81,8 +81,8 @@ bool collect_sees_node(void)
 	return access("/dev/termination-log", F_OK) < 0;
 }
 
-/* kubectl shows only what a pod writes after kubectl has attached to it, which takes a second or
- * more. Input that comes shows that it has. Without `kubectl debug -i` the input is /dev/null, and
+/* `kubectl debug -i` shows only what a pod writes after kubectl has attached to it, which takes a
+ * second or more. Input that comes shows that it has. Without -i the input is /dev/null, and
  * nothing waits. */
 static void wait_for_kubectl(void)
 {
@@ -91,13 +91,16 @@ static void wait_for_kubectl(void)
 	poll(&input, 1, KUBECTL_MS);
 }
 
-static void enter_node(void)
+bool collect_enter_node(void)
 {
 	if (collect_sees_node() || access("/host/proc/1/comm", F_OK) < 0)
-		return;
+		return false;
 	wait_for_kubectl();
-	if (chroot("/host") == 0 && chdir("/") < 0)
+	if (chroot("/host") < 0)
+		return false;
+	if (chdir("/") < 0)
 		abort();
+	return true;
 }
 
 /* Is the fact on this line about files of the node that no pod of ours has? */
@@ -170,7 +173,6 @@ const char *collect(struct arena *a)
 	struct text all = {.buf = arena_array(a, char, size), .size_bytes = size};
 	int alive[2];
 
-	enter_node();
 	if (pipe2(alive, O_CLOEXEC) < 0)
 		abort();
 	for (size_t i = 0; i < ARRAY_SIZE(workers); i++)

@@ -17,8 +17,10 @@
 
 typedef void collect_fn(struct text *facts);
 
-/* Returns the facts of all collectors, in `a`. In a pod of `kubectl debug node/NAME`, which has the
- * node's files in /host, this process first makes that its root. */
+/* In a pod of `kubectl debug node/NAME`, which has the node's files in /host, makes that the root
+ * of this process, and returns true. */
+bool collect_enter_node(void);
+/* Returns the facts of all collectors, in `a`. */
 const char *collect(struct arena *a);
 /* False: this process is in a pod, and facts about the node's files are unknown. */
 bool collect_sees_node(void);

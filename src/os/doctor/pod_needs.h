@@ -12,8 +12,6 @@ struct pod_needs {
 	char bridge[LINK_NAME_SIZE];
 };
 
-#define POD_NEEDS ((struct pod_needs){"/run/flannel/subnet.env", "cni0"})
-
 void pod_needs_collect(const struct pod_needs *p, struct text *facts);
 
 #endif

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "os/doctor/agent.h"
 #include "os/file.h"
 #include "os/kernel/nlsock.h"
 #include "wire/envfile.h"
@@ -23,7 +24,7 @@ static void read_subnets(struct pod_network *n)
 	struct envfile_previous env = {0};
 	char text[4096];
 
-	if (file_read(POD_NETWORK_FILE, text, sizeof(text), NULL) != 0)
+	if (file_read(agent_place.subnet_file, text, sizeof(text), NULL) != 0)
 		return;
 	envfile_decode_previous(text, strlen(text), &env);
 	n->of[IPV4].network = env.network;
@@ -49,6 +50,9 @@ static int on_link(void *arg, const struct nl_msg *m)
 	if (nl_link_decode(m, &s->map, &l) < 0 || l.port || l.link.kind != LINK_VXLAN ||
 	    strncmp(l.link.name, "flannel", strlen("flannel")) != 0 || !ip_is_set(&v->local))
 		return 0;
+	if (agent_place.mark[0] && strncmp(l.link.alias, "loden", strlen("loden")) == 0 &&
+	    strcmp(l.link.alias, agent_place.mark) != 0)
+		return 0; /* of another agent */
 	v6 = !ip_is_v4(&v->local);
 	s->net->port = v->port;
 	s->net->of[v6].ip = v->local;

@@ -1,313 +1,292 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/doctor/runtime.h"
 
+#include <errno.h>
 #include <glob.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "base/text.h"
-#include "os/doctor/process.h"
-#include "wire/yaml_tree.h"
+#include "os/doctor/kubelet.h"
+#include "os/file.h"
+#include "wire/flags.h"
 
-#define CONFIG_MAX  (1 << 20)
-#define CONFIGS_MAX 16
-#define RUNTIMES    8
+#define CONFIG_MAX (1 << 20)
 
 #define CONTAINERD_SOCKET "/run/containerd/containerd.sock"
 
-/* ---- processes ---- */
+/* ---- files ---- */
 
-struct program {
-	const char *name;
-	char **args;
-	char path[RUNTIME_TEXT];
-};
-
-struct programs {
-	struct program kubelet, runtimes[RUNTIMES];
-	size_t n;
-};
-
-/* The value of --flag=VALUE or --flag VALUE; NULL = it is not given. */
-static const char *flag(char **args, const char *name)
+static void add_imports(struct program_files *f, const struct cni_runtime *r, const char *file)
 {
-	const size_t n = strlen(name);
+	for (size_t i = 0; i < r->n_imports; i++) {
+		const char *path = program_beside(file, r->imports[i], r->a);
+		glob_t found;
+		int code;
 
-	for (; *args; args++) {
-		if (strncmp(*args, name, n) != 0)
+		if (!strchr(path, '*')) {
+			program_files_add(f, path, r->a);
 			continue;
-		if ((*args)[n] == '=')
-			return *args + n + 1;
-		if (!(*args)[n])
-			return args[1];
-	}
-	return NULL;
-}
-
-static void read_program(const struct process *p, const char *name, struct program *ret)
-{
-	char **environment = process_words(p, "environ");
-	const char *path = flag(environment, "PATH");
-
-	ret->name = name;
-	ret->args = process_words(p, "cmdline");
-	(void)text_copy(ret->path, sizeof(ret->path), path ? path : "");
-	free(environment);
-}
-
-static void find_programs(struct programs *all)
-{
-	static const char *const names[] = {"containerd", "crio", "cri-dockerd"};
-	struct process p;
-
-	for (void *at = NULL; process_next(&at, &p);) {
-		if (strcmp(p.name, "kubelet") == 0)
-			read_program(&p, "kubelet", &all->kubelet);
-		for (size_t i = 0; i < ARRAY_SIZE(names) && all->n < RUNTIMES; i++) {
-			if (strcmp(p.name, names[i]) == 0)
-				read_program(&p, names[i], &all->runtimes[all->n++]);
 		}
+		/* In Go, "*" also matches a dot at the beginning of a name. */
+		code = glob(path, GLOB_PERIOD | GLOB_MARK, NULL, &found);
+		f->partial |= code != 0 && code != GLOB_NOMATCH;
+		for (size_t j = 0; code == 0 && j < found.gl_pathc; j++) {
+			if (found.gl_pathv[j][strlen(found.gl_pathv[j]) - 1] != '/')
+				program_files_add(f, found.gl_pathv[j], r->a);
+		}
+		globfree(&found);
 	}
 }
 
-/* ---- kubelet's settings ---- */
+/* `dir`: of CRI-O's drop-ins; NULL for containerd. `usual`: no flag names the main file, and the
+ * runtime works without it. */
+static void read_files(struct runtime *r, const char *dir, bool usual)
+{
+	struct program_files f = {.n = 0};
+	struct arena *a = r->cni.a;
 
-/* "unix:///var/run/x.sock" and "/run/x.sock" are the same. */
-static void set_socket(struct runtime *r, const char *value)
+	if (*r->config && (!usual || access(r->config, F_OK) == 0 || errno != ENOENT))
+		program_files_add(&f, r->config, a);
+	if (dir && *dir)
+		program_files_walk(&f, dir, "", a);
+	for (size_t i = 0; i < f.n && !r->why; i++) {
+		uint8_t *bytes = NULL;
+		struct err err;
+		size_t n;
+
+		if (file_load(f.paths[i], CONFIG_MAX, &bytes, &n, &err) < 0)
+			r->why = arena_strdup(a, err.text);
+		else if ((dir ? cni_runtime_crio : cni_runtime_containerd)(
+				 (const char *)bytes, n, f.paths[i], &r->cni, &err) < 0)
+			r->why = arena_printf(a, "%s: %s", f.paths[i], err.text);
+		else
+			add_imports(&f, &r->cni, f.paths[i]);
+		free(bytes);
+	}
+	if (f.partial && !r->why)
+		r->why = arena_printf(a, "the files that belong to %s cannot be listed", r->config);
+}
+
+/* ---- flags ---- */
+
+static const char *either(const char *first, const char *second)
+{
+	return first ? first : second;
+}
+
+/* A flag wins over its variable. */
+static const char *setting(const struct program *p, const char *flag, const char *variable)
+{
+	return either(flags_value(p->args, flag), variable ? program_variable(p, variable) : NULL);
+}
+
+static void set_conf(struct runtime *r, const char *dir)
+{
+	if (!dir)
+		return;
+	r->cni.dirs.conf = dir;
+	r->cni.dirs.conf_in = NULL;
+}
+
+/* `list` has commas. */
+static void add_bins(struct runtime *r, const char *list, size_t *n)
+{
+	struct cni_runtime_dirs *d = &r->cni.dirs;
+	char *rest, *dir = list ? strtok_r(arena_strdup(r->cni.a, list), ", ", &rest) : NULL;
+
+	for (; dir; dir = strtok_r(NULL, ", ", &rest)) {
+		r->cni.unsure |= *n == CNI_RUNTIME_DIRS;
+		if (*n < CNI_RUNTIME_DIRS)
+			d->bins[(*n)++] = dir;
+		d->n_bins = *n;
+		d->bins_in = NULL;
+	}
+}
+
+/* ---- the runtimes: each sets `socket` to where it listens ---- */
+
+/* k3s starts its containerd with flags, which then writes "containerd " over them. */
+static bool has_lost_flags(const struct program *p)
+{
+	return p->args[0] && strcmp(p->args[0], "containerd ") == 0;
+}
+
+static void read_containerd(const struct program *p, const struct distribution *d,
+			    struct runtime *r)
+{
+	const char *config = program_path(p, flags_value(p->args, "config c")), *socket = NULL;
+
+	if (has_lost_flags(p) && !d->containerd_config) {
+		r->why = "containerd hides its flags";
+		return;
+	}
+	if (has_lost_flags(p)) {
+		config = d->containerd_config;
+		socket = d->containerd_socket;
+	}
+	r->config = either(config, "/etc/containerd/config.toml");
+	read_files(r, NULL, !config);
+	socket = either(flags_value(p->args, "address a"), either(socket, r->cni.socket));
+	if (!socket && d->containerd_config && strcmp(r->config, d->containerd_config) == 0)
+		socket = d->containerd_socket;
+	r->socket = either(socket, CONTAINERD_SOCKET);
+}
+
+static void read_crio(const struct program *p, const struct distribution *d _unused_,
+		      struct runtime *r)
+{
+	const char *config = program_path(p, setting(p, "config c", "CONTAINER_CONFIG"));
+	const char *dir = program_path(p, setting(p, "config-dir d", "CONTAINER_CONFIG_DIR"));
+	char *const *at = p->args;
+	size_t n = 0;
+
+	r->config = either(config, "/etc/crio/crio.conf");
+	read_files(r, either(dir, "/etc/crio/crio.conf.d"), !config);
+	set_conf(r, setting(p, "cni-config-dir", "CONTAINER_CNI_CONFIG_DIR"));
+	for (const char *list; (list = flags_next(&at, "cni-plugin-dir"));)
+		add_bins(r, list, &n);
+	if (n == 0)
+		add_bins(r, program_variable(p, "CONTAINER_CNI_PLUGIN_DIR"), &n);
+	r->cni.network = either(setting(p, "cni-default-network", "CONTAINER_CNI_DEFAULT_NETWORK"),
+				r->cni.network);
+	r->socket = either(setting(p, "listen", "CONTAINER_LISTEN"),
+			   either(r->cni.socket, "/run/crio/crio.sock"));
+}
+
+static void read_cri_dockerd(const struct program *p, const struct distribution *d _unused_,
+			     struct runtime *r)
+{
+	const char *socket = flags_value(p->args, "container-runtime-endpoint");
+	size_t n = 0;
+
+	set_conf(r, flags_value(p->args, "cni-conf-dir"));
+	add_bins(r, flags_value(p->args, "cni-bin-dir"), &n);
+	r->socket = socket && strncmp(socket, "fd:", 3) != 0 ? socket : "/run/cri-dockerd.sock";
+}
+
+static const struct kind {
+	const char *name, *unit;
+	void (*read)(const struct program *p, const struct distribution *d, struct runtime *r);
+} kinds[] = {
+	{"containerd", "containerd", read_containerd},
+	{"crio", "crio", read_crio},
+	{"cri-dockerd", "cri-docker", read_cri_dockerd},
+};
+
+/* "unix:///var/run/x.sock" and "/run/x.sock" are the same. "" = it is no file. */
+static const char *socket_path(const char *value)
 {
 	if (strncmp(value, "unix://", 7) == 0)
 		value += 7;
 	if (strncmp(value, "/var/run/", 9) == 0)
 		value += 4;
-	if (*value == '/')
-		(void)text_copy(r->socket, sizeof(r->socket), value);
+	return *value == '/' ? value : "";
 }
 
-static void read_kubelet_config(struct runtime *r, const char *path)
+static struct runtime blank(struct arena *a)
 {
-	struct arena arena;
-	uint8_t *bytes = NULL;
-	size_t n;
-
-	arena_init(&arena, 0);
-	if (file_load(path, CONFIG_MAX, &bytes, &n, NULL) == 0) {
-		struct yaml_tree t = {.path = path, .a = &arena};
-		const yaml_node_t *root = yaml_tree_load(&t, (const char *)bytes, n);
-		const char *socket =
-			yaml_tree_get_text(&t, root, "containerRuntimeEndpoint", false);
-
-		r->has_kubelet = true;
-		if (yaml_tree_end(&t) == 0)
-			set_socket(r, *socket ? socket : CONTAINERD_SOCKET);
-	}
-	free(bytes);
-	arena_fini(&arena);
+	return (struct runtime){.socket = "", .config = "", .cni = CNI_RUNTIME(a)};
 }
 
-/* kubeadm writes kubelet's flags into a file for systemd. */
-static void read_kubeadm_flags(struct runtime *r)
+static struct runtime read_one(const struct kind *kind, const struct program *p,
+			       const struct distribution *d)
 {
-	static const char name[] = "--container-runtime-endpoint=";
-	char text[4096];
-	char *value;
+	struct runtime r = blank(p->a);
 
-	if (file_read("/var/lib/kubelet/kubeadm-flags.env", text, sizeof(text), NULL) != 0)
-		return;
-	value = strstr(text, name);
-	if (!value)
-		return;
-	value += strlen(name);
-	value[strcspn(value, " \"'\r\n")] = '\0';
-	set_socket(r, value);
+	kind->read(p, d, &r);
+	r.socket = socket_path(r.socket);
+	r.name = p->process.pid ? kind->name : NULL;
+	r.path = p->process.pid ? program_variable(p, "PATH") : NULL;
+	return r;
 }
 
-static void find_kubelet(struct runtime *r, const struct program *kubelet)
-{
-	const char *config = kubelet->name ? flag(kubelet->args, "--config") : NULL,
-		   *socket = kubelet->name ? flag(kubelet->args, "--container-runtime-endpoint")
-					   : NULL;
+/* ---- which of them is kubelet's? ---- */
 
-	read_kubelet_config(r, config ? config : "/var/lib/kubelet/config.yaml");
-	r->has_kubelet |= kubelet->name != NULL;
-	if (socket)
-		set_socket(r, socket);
-	else if (!kubelet->name)
-		read_kubeadm_flags(r);
+/* One socket may have several names, by links. */
+static bool is_same(const char *a, const char *b)
+{
+	const struct file_id x = file_identify(a), y = file_identify(b);
+
+	return *a && (strcmp(a, b) == 0 || (x.inode && file_id_eq(&x, &y)));
 }
 
-/* ---- the runtime ---- */
-
-static const char *config_of(const struct program *p)
+/* Returns how many runtimes run. `ret` becomes the one at the socket; without a socket, any. */
+static size_t find_running(const char *socket, const struct distribution *d, struct runtime *ret)
 {
-	const char *config = flag(p->args, "--config");
+	struct program p;
+	size_t n = 0;
 
-	if (!config && strcmp(p->name, "containerd") == 0)
-		config = flag(p->args, "-c");
-	if (config)
-		return config;
-	return strcmp(p->name, "containerd") == 0 ? "/etc/containerd/config.toml"
-	       : strcmp(p->name, "crio") == 0	  ? "/etc/crio/crio.conf"
-						  : "";
-}
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		for (void *at = NULL; program_next(&at, kinds[i].name, d->kubelet.a, &p); n++) {
+			const struct runtime r = read_one(&kinds[i], &p, d);
 
-/* k3s, RKE2, k0s and MicroK8s bring their own containerd; their kubelet may be a part of another
- * program. */
-static bool is_of_distribution(const struct program *p)
-{
-	static const char *const dirs[] = {"/rancher/", "/k0s/", "/microk8s/"};
-	const char *config = config_of(p);
-
-	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
-		if (strstr(config, dirs[i]))
-			return true;
-	}
-	return false;
-}
-
-static void socket_of(const struct program *p, char ret[FILE_PATH_SIZE])
-{
-	struct runtime r = {0};
-	const char *address = flag(p->args, "--address");
-
-	if (!address)
-		address = flag(p->args, "-a");
-	set_socket(&r, address				     ? address
-		       : strcmp(p->name, "crio") == 0	     ? "/run/crio/crio.sock"
-		       : strcmp(p->name, "cri-dockerd") == 0 ? "/run/cri-dockerd.sock"
-		       : strstr(config_of(p), "/rancher/")   ? "/run/k3s/containerd/containerd.sock"
-							     : CONTAINERD_SOCKET);
-	memcpy(ret, r.socket, FILE_PATH_SIZE);
-}
-
-static const struct program *choose(struct runtime *r, const struct programs *all)
-{
-	const struct program *found = NULL;
-
-	/* A machine that has kubelet, but is not in a cluster yet: kubeadm takes the only one. */
-	const bool only = !r->socket[0] && all->n == 1 && access("/usr/bin/kubelet", F_OK) == 0;
-
-	for (size_t i = 0; i < all->n && !all->kubelet.name; i++) {
-		if (only || is_of_distribution(&all->runtimes[i])) {
-			socket_of(&all->runtimes[i], r->socket);
-			r->has_kubelet = true;
+			if (!socket || is_same(socket, r.socket))
+				*ret = r;
 		}
 	}
-	for (size_t i = 0; i < all->n; i++) {
-		char socket[FILE_PATH_SIZE];
-
-		socket_of(&all->runtimes[i], socket);
-		if (strcmp(socket, r->socket) == 0)
-			found = &all->runtimes[i];
-	}
-	return found;
+	return n;
 }
 
-/* ---- its configuration ---- */
-
-struct configs {
-	char paths[CONFIGS_MAX][FILE_PATH_SIZE];
-	size_t n;
-};
-
-static void add_configs(struct configs *c, struct runtime *r, const char *pattern)
+/* The configuration of a runtime that does not run, or that is not seen. */
+static void find_stopped(const char *socket, const struct distribution *d, struct runtime *ret)
 {
-	glob_t found;
+	struct arena *a = d->kubelet.a;
+	struct program p;
 
-	if (glob(pattern, GLOB_NOCHECK, NULL, &found) != 0)
+	if (d->containerd_config && is_same(socket, d->containerd_socket)) {
+		ret->config = d->containerd_config;
+		read_files(ret, NULL, false);
 		return;
-	for (size_t i = 0; i < found.gl_pathc; i++) {
-		if (strcmp(found.gl_pathv[i], pattern) == 0 && strchr(pattern, '*'))
-			continue; /* nothing matches */
-		if (c->n == CONFIGS_MAX)
-			r->cni.unsure = true;
-		else
-			(void)text_copy(c->paths[c->n++], FILE_PATH_SIZE, found.gl_pathv[i]);
 	}
-	globfree(&found);
-}
-
-static void add_imports(struct configs *c, struct runtime *r, const char *file)
-{
-	for (size_t i = 0; i < r->cni.n_imports; i++) {
-		char path[FILE_PATH_SIZE * 2];
-
-		snprintf(path, sizeof(path), "%.*s%s",
-			 r->cni.imports[i][0] == '/' ? 0 : (int)(strrchr(file, '/') + 1 - file),
-			 file, r->cni.imports[i]);
-		add_configs(c, r, path);
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		program_of_unit(kinds[i].unit, "", a, &p);
+		*ret = read_one(&kinds[i], &p, d);
+		if (is_same(socket, ret->socket))
+			return;
 	}
+	*ret = blank(a);
+	ret->why = arena_printf(a, "the runtime of %s is not known", socket);
 }
 
-static void see_change(const struct cni_runtime *before, struct runtime *r, const char *file)
+/* Where kubelet looks for the runtime; "" = that is not known. */
+static const char *wanted_socket(const struct kubelet *k)
 {
-	if (strcmp(before->conf_dir, r->cni.conf_dir) != 0)
-		(void)text_copy(r->conf_dir_in, sizeof(r->conf_dir_in), file);
-	if (strcmp(before->bin_dirs[0], r->cni.bin_dirs[0]) != 0)
-		(void)text_copy(r->bin_dir_in, sizeof(r->bin_dir_in), file);
-}
+	const char *set = k->settings.of[KUBELET_CONFIG_RUNTIME].text;
+	struct runtime found = blank(k->of.kubelet.a);
 
-static void read_configs(struct runtime *r, bool crio)
-{
-	struct configs c = {0};
-
-	add_configs(&c, r, r->config);
-	if (crio)
-		add_configs(&c, r, "/etc/crio/crio.conf.d/*");
-	for (size_t i = 0; i < c.n; i++) {
-		const struct cni_runtime before = r->cni;
-		struct err err = {0};
-		uint8_t *bytes = NULL;
-		size_t n;
-
-		/* Both runtimes work without the main file. */
-		if (i == 0 && access(c.paths[i], F_OK) < 0)
-			continue;
-		if (file_load(c.paths[i], CONFIG_MAX, &bytes, &n, &err) == 0 &&
-		    (crio ? cni_runtime_crio : cni_runtime_containerd)((const char *)bytes, n,
-								       &r->cni, &err) == 0 &&
-		    !crio)
-			add_imports(&c, r, c.paths[i]);
-		free(bytes);
-		see_change(&before, r, c.paths[i]);
-		if (err.text[0] && !r->why[0])
-			text_add(&TEXT(r->why), "%s: %s", c.paths[i], err.text);
+	if (set && *set)
+		return socket_path(set);
+	/* A distribution may give it in a way that is not seen here. */
+	if (k->of.containerd_socket) {
+		find_running(k->of.containerd_socket, &k->of, &found);
+		return found.socket;
 	}
-	if (r->cni.unsure && !r->why[0])
-		text_add(&TEXT(r->why), "%s can be read in two ways", r->config);
+	if (set && (k->has_files || k->of.kubelet.process.pid))
+		return CONTAINERD_SOCKET;
+	/* A machine that has kubelet, but is not in a cluster yet: kubeadm takes the only one. */
+	if (!k->has_files && !k->of.kubelet.process.pid && access("/usr/bin/kubelet", F_OK) == 0 &&
+	    find_running(NULL, &k->of, &found) == 1)
+		return found.socket;
+	return "";
 }
 
-static void read_flags(struct runtime *r, char **args)
+void runtime_find(struct arena *a, struct runtime *ret)
 {
-	const char *conf = flag(args, "--cni-conf-dir"), *bin = flag(args, "--cni-bin-dir");
+	struct kubelet k;
+	struct err err;
+	const bool joined = kubelet_read(a, &k, &err) != KUBELET_NONE;
+	const char *socket = wanted_socket(&k);
 
-	if (conf)
-		(void)text_copy(r->cni.conf_dir, sizeof(r->cni.conf_dir), conf);
-	if (bin)
-		(void)text_copy(r->cni.bin_dirs[0], sizeof(r->cni.bin_dirs[0]), bin);
-}
-
-void runtime_find(struct runtime *ret)
-{
-	static struct programs all;
-	const struct program *found;
-
-	*ret = (struct runtime){.cni = CNI_RUNTIME};
-	find_programs(&all);
-	find_kubelet(ret, &all.kubelet);
-	found = choose(ret, &all);
-	if (found) {
-		ret->name = found->name;
-		(void)text_copy(ret->config, sizeof(ret->config), config_of(found));
-		(void)text_copy(ret->path, sizeof(ret->path), found->path);
-	} else if (strstr(ret->socket, "crio")) {
-		(void)text_copy(ret->config, sizeof(ret->config), "/etc/crio/crio.conf");
-	} else if (strcmp(ret->socket, CONTAINERD_SOCKET) == 0) {
-		(void)text_copy(ret->config, sizeof(ret->config), "/etc/containerd/config.toml");
-	}
-	if (found && strcmp(found->name, "cri-dockerd") == 0)
-		read_flags(ret, found->args);
-	if (ret->config[0] == '/')
-		read_configs(ret, strstr(ret->config, "crio") != NULL);
+	*ret = blank(a);
+	if (*socket)
+		find_running(socket, &k.of, ret);
+	if (*socket && !ret->name)
+		find_stopped(socket, &k.of, ret);
+	ret->socket = socket;
+	ret->has_kubelet = joined || k.has_files || *socket;
+	if (ret->has_kubelet && !*socket)
+		ret->why = "it is not known which runtime kubelet uses";
+	if (k.of.containerd_socket && is_same(socket, k.of.containerd_socket))
+		ret->service = k.of.containerd_service;
 }

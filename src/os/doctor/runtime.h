@@ -4,24 +4,21 @@
 /* Finds the container runtime of this node's kubelet: its process, its configuration, and its
  * directories for CNI. */
 
-#include "os/file.h"
 #include "wire/cni/runtime.h"
-
-#define RUNTIME_TEXT 1024
 
 struct runtime {
 	/* Where kubelet expects the runtime; "" = unknown, or there is no kubelet. */
-	char socket[FILE_PATH_SIZE];
+	const char *socket;
 	bool has_kubelet;
-	const char *name;	     /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
-	char config[FILE_PATH_SIZE]; /* its main configuration file; "" = none */
-	char path[RUNTIME_TEXT];     /* its variable PATH; "" = unknown */
-	char why[200];		     /* why the directories are not known; "" = they are */
+	const char *name;    /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
+	const char *service; /* that starts it, if the distribution brings it; else NULL */
+	const char *config;  /* its main configuration file; "" = none */
+	const char *path;    /* its variable PATH; NULL = unknown */
+	const char *why;     /* why its configuration is not known; NULL = it is */
 	struct cni_runtime cni;
-	/* The files that set its directories; "" = they are the runtime's defaults. */
-	char conf_dir_in[FILE_PATH_SIZE], bin_dir_in[FILE_PATH_SIZE];
 };
 
-void runtime_find(struct runtime *ret);
+/* The texts are in `a`. */
+void runtime_find(struct arena *a, struct runtime *ret);
 
 #endif

@@ -127,13 +127,11 @@ static int ask_dns(const struct ip *to, const uint8_t *question, size_t n)
 	if (fd < 0)
 		return fd;
 	for (int i = 0; i < DNS_TRIES; i++) {
-		const uint64_t end_ms = clock_ms() + DNS_TRY_MS;
-
 		/* EPERM: a rule of this node has stopped the packet. If the rule refuses it, as
 		 * kube-proxy does for a Service without pods, that error comes next. */
 		if (send(fd, question, n, MSG_NOSIGNAL) < 0 && errno != EPERM)
 			return -errno;
-		if (!client_wait(fd, POLLIN, end_ms))
+		if (!client_wait(fd, POLLIN, clock_ms() + client_patience(DNS_TRY_MS)))
 			continue;
 		if (recv(fd, answer, sizeof(answer), 0) < 0)
 			return -errno;
@@ -144,20 +142,24 @@ static int ask_dns(const struct ip *to, const uint8_t *question, size_t n)
 
 static void add_dns(struct text *facts, struct kubelet *k)
 {
-	const char *server = kubelet_get(k, "--cluster-dns", "clusterDNS");
-	const char *domain = kubelet_get(k, "--cluster-domain", "clusterDomain");
+	const char *server = k->settings.of[KUBELET_CONFIG_DNS].text;
+	const char *domain = k->settings.of[KUBELET_CONFIG_DOMAIN].text;
 	uint8_t question[512];
 	struct ip to;
 	size_t n;
 	int r;
 
+	if (!server) {
+		facts_unknown(facts, "service/dns", k->err.text);
+		return;
+	}
 	if (!ip_parse(server, &to)) {
 		facts_unknown(facts, "service/dns",
 			      *server ? server : "kubelet's configuration names none");
 		return;
 	}
 	facts_add(facts, "service/dns", "%s", server);
-	n = make_question(*domain ? domain : "cluster.local", question);
+	n = make_question(domain && *domain ? domain : "cluster.local", question);
 	if (!n)
 		return;
 	r = ask_dns(&to, question, n);

@@ -3,21 +3,26 @@
 
 #include <string.h>
 
-#include "base/text.h"
 #include "wire/toml.h"
+
+/* The table with the settings for CNI, in the formats 1, 2 and 3 of containerd's configuration. */
+static const char *const tables[] = {
+	"plugins/cri/",
+	"plugins/io.containerd.grpc.v1.cri/",
+	"plugins/io.containerd.cri.v1.runtime/",
+};
 
 /* One file. */
 struct part {
-	struct cni_runtime said;
-	bool versioned, has_plugin, has_conf_dir, has_bin_dir, has_bin_dirs, other_name;
-	const char *plugin; /* the table that this version of the format uses */
-};
+	struct cni_runtime r;
+	const char *path;
+	unsigned version; /* 0 = it names none */
 
-/* Formats 1, 2 and 3 of containerd's configuration. containerd 2 also understands the older ones.
- * Of a table with another name, containerd takes no notice. */
-#define PLUGIN_1 "plugins/cri/"
-#define PLUGIN_2 "plugins/io.containerd.grpc.v1.cri/"
-#define PLUGIN_3 "plugins/io.containerd.cri.v1.runtime/"
+	struct table {
+		bool there;
+		struct cni_runtime_dirs one, several; /* with bin_dir; with bin_dirs */
+	} of[ARRAY_SIZE(tables)];
+};
 
 static const char *after(const char *path, const char *begin)
 {
@@ -26,132 +31,188 @@ static const char *after(const char *path, const char *begin)
 	return strncmp(path, begin, n) == 0 ? path + n : NULL;
 }
 
-static void set(char to[CNI_RUNTIME_PATH], const char *value, bool *unsure)
+static char *keep(struct part *p, const char *value)
 {
-	if (!text_copy(to, CNI_RUNTIME_PATH, value))
-		*unsure = true;
+	p->r.lost |= !value;
+	return arena_strdup(p->r.a, value ? value : "");
 }
+
+/* ---- directories ---- */
 
 /* CRI-O's directories end with a slash. */
-static void set_dir(char to[CNI_RUNTIME_PATH], const char *value, bool *unsure)
+static const char *keep_dir(struct part *p, const char *value)
 {
-	set(to, value, unsure);
-	for (size_t n = strlen(to); n > 1 && to[n - 1] == '/'; n--)
-		to[n - 1] = '\0';
+	char *dir = keep(p, value);
+
+	for (size_t n = strlen(dir); n > 1 && dir[n - 1] == '/'; n--)
+		dir[n - 1] = '\0';
+	p->r.lost |= *dir != '/';
+	return dir;
 }
 
-static void add_bin_dir(struct cni_runtime *r, const char *value)
+static void set_conf(struct part *p, struct cni_runtime_dirs *d, const char *value)
 {
-	if (!*value)
+	d->conf = keep_dir(p, value);
+	d->conf_in = p->path;
+}
+
+static void add_bin(struct part *p, struct cni_runtime_dirs *d, const char *value)
+{
+	if (value && !*value)
 		return;
-	if (r->n_bin_dirs == CNI_RUNTIME_DIRS)
-		r->unsure = true;
+	d->bins_in = p->path;
+	if (d->n_bins == CNI_RUNTIME_DIRS)
+		p->r.lost = true;
 	else
-		set_dir(r->bin_dirs[r->n_bin_dirs++], value, &r->unsure);
+		d->bins[d->n_bins++] = keep_dir(p, value);
 }
 
-static void on_cni(struct part *p, const char *key, const char *value)
+/* Takes over what `from` sets. */
+static void merge(struct cni_runtime_dirs *to, const struct cni_runtime_dirs *from)
 {
-	if (strcmp(key, "conf_dir") == 0) {
-		p->has_conf_dir = true;
-		set_dir(p->said.conf_dir, value, &p->said.unsure);
-	} else if (strcmp(key, "bin_dir") == 0 && *value) {
-		p->has_bin_dir = true;
-		add_bin_dir(&p->said, value);
-	} else if (strcmp(key, "bin_dirs") == 0) {
-		p->has_bin_dirs = true;
-		add_bin_dir(&p->said, value);
+	if (from->conf_in) {
+		to->conf = from->conf;
+		to->conf_in = from->conf_in;
 	}
+	if (from->bins_in) {
+		memcpy(to->bins, from->bins, sizeof(to->bins));
+		to->n_bins = from->n_bins;
+		to->bins_in = from->bins_in;
+	}
+}
+
+static bool differ(const struct cni_runtime_dirs *a, const struct cni_runtime_dirs *b)
+{
+	bool differ = a->n_bins != b->n_bins || strcmp(a->conf, b->conf) != 0;
+
+	for (size_t i = 0; i < a->n_bins && !differ; i++)
+		differ = strcmp(a->bins[i], b->bins[i]) != 0;
+	return differ;
+}
+
+/* ---- containerd ---- */
+
+static void on_table(struct part *p, struct table *t, const char *key, const char *value)
+{
+	t->there = true;
+	if (strcmp(key, "cni/conf_dir") == 0)
+		set_conf(p, &t->one, value);
+	else if (strcmp(key, "cni/bin_dir") == 0)
+		add_bin(p, &t->one, value);
+	else if (strcmp(key, "cni/bin_dirs") == 0)
+		add_bin(p, &t->several, value);
+}
+
+static bool serves_kubelet(const char *plugin)
+{
+	return strcmp(plugin, "cri") == 0 || strcmp(plugin, "io.containerd.grpc.v1.cri") == 0 ||
+	       after(plugin, "io.containerd.cri.v1.");
 }
 
 static void on_containerd(void *arg, const char *path, const char *value)
 {
 	struct part *p = arg;
-	const char *rest;
 
 	if (strcmp(path, "version") == 0) {
-		p->versioned = strcmp(value, "1") != 0;
-		p->plugin = !p->versioned	      ? PLUGIN_1
-			    : strcmp(value, "2") == 0 ? PLUGIN_2
-						      : PLUGIN_3;
-	} else if (strcmp(path, "disabled_plugins") == 0) {
-		if (strcmp(value, "io.containerd.grpc.v1.cri") == 0 || strcmp(value, "cri") == 0)
-			p->said.cri_off = true;
-	} else if (strcmp(path, "imports") == 0) {
-		if (p->said.n_imports < CNI_RUNTIME_IMPORTS)
-			set(p->said.imports[p->said.n_imports++], value, &p->said.unsure);
+		if (value && value[0] >= '0' && value[0] <= '9' && !value[1])
+			p->version = (unsigned)(value[0] - '0');
 		else
-			p->said.unsure = true;
-	} else if ((rest = after(path, p->plugin))) {
-		p->has_plugin = true;
-		if ((rest = after(rest, "cni/")))
-			on_cni(p, rest, value);
-	} else if (!p->versioned && after(path, PLUGIN_2 "cni/")) {
-		p->said.unsure = true; /* only containerd 2 uses it */
+			p->r.lost = true;
+	} else if (strcmp(path, "disabled_plugins") == 0) {
+		if (value && serves_kubelet(value))
+			p->r.cri_off_in = p->path;
+	} else if (strcmp(path, "imports") == 0) {
+		if (value && p->r.n_imports < CNI_RUNTIME_IMPORTS)
+			p->r.imports[p->r.n_imports++] = keep(p, value);
+		else
+			p->r.lost = true;
+	} else if (strcmp(path, "grpc/address") == 0 ||
+		   strcmp(path, "plugins/io.containerd.server.v1.grpc/address") == 0) {
+		if (value && *value)
+			p->r.socket = keep(p, value);
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
+		if (after(path, tables[i]))
+			on_table(p, &p->of[i], after(path, tables[i]), value);
 	}
 }
 
-/* A later file replaces the plugin's whole table in containerd 1, and only its own keys in
- * containerd 2. */
-static void merge(const struct part *p, struct cni_runtime *r)
+/* Versions of containerd join their files in three ways:
+ *	1.x		The last `version` says which table counts. A later table replaces the whole
+ *			earlier one. It has no bin_dirs, and no format 3.
+ *	2.0 to 2.2	They join the keys of all files. Old tables count only in old formats, and
+ *			the new table wins.
+ *	2.3		It moves old tables to the new one in each file, and then joins the keys. */
+static void join(struct part *p)
 {
-	const struct cni_runtime usual = CNI_RUNTIME;
-	const bool bins = p->has_bin_dir || p->has_bin_dirs;
+	struct cni_runtime_dirs first = CNI_RUNTIME_USUAL, second = CNI_RUNTIME_USUAL;
+	struct cni_runtime *r = &p->r;
 
-	r->unsure |= p->said.unsure || (p->has_bin_dir && p->has_bin_dirs);
-	if (r->n_files && p->has_plugin)
-		r->unsure |= (!p->has_conf_dir && strcmp(r->conf_dir, usual.conf_dir) != 0) ||
-			     (!bins && strcmp(r->bin_dirs[0], usual.bin_dirs[0]) != 0);
-	if (p->has_conf_dir)
-		memcpy(r->conf_dir, p->said.conf_dir, sizeof(r->conf_dir));
-	if (bins) {
-		memcpy(r->bin_dirs, p->said.bin_dirs, sizeof(r->bin_dirs));
-		r->n_bin_dirs = p->said.n_bin_dirs;
+	r->version = p->version ? p->version : r->version;
+	r->newest = MAX(r->newest, p->version);
+	for (size_t i = 0; i < ARRAY_SIZE(tables); i++) {
+		struct table *t = &p->of[i];
+
+		if (i < ARRAY_SIZE(r->whole) && t->there)
+			r->whole[i] = t->one;
+		if (i == 0 && p->version > 1)
+			continue;
+		r->lost |= t->one.bins_in && t->several.bins_in;
+		merge(&t->one, &t->several);
+		merge(i < 2 ? &r->old_keys : &r->new_keys, &t->one);
+		merge(&r->dirs, &t->one);
 	}
-	r->cri_off |= p->said.cri_off;
-	memcpy(r->imports, p->said.imports, sizeof(r->imports));
-	r->n_imports = p->said.n_imports;
-	r->n_files++;
+	merge(&first, &r->whole[r->version > 1]);
+	if (r->version < 3)
+		merge(&second, &r->old_keys);
+	merge(&second, &r->new_keys);
+	r->unsure =
+		r->lost || differ(&r->dirs, &second) || (r->newest < 3 && differ(&r->dirs, &first));
 }
 
-int cni_runtime_containerd(const char *text, size_t n, struct cni_runtime *r, struct err *err)
+int cni_runtime_containerd(const char *text, size_t n, const char *path, struct cni_runtime *r,
+			   struct err *err)
 {
-	struct part p = {.plugin = PLUGIN_1};
-	int code = toml_read(text, n, on_containerd, &p, err);
+	struct part p = {.r = *r, .path = path};
+	int code;
 
-	if (code == 0)
-		merge(&p, r);
-	return code;
+	p.r.n_imports = 0;
+	code = toml_read(text, n, on_containerd, &p, err);
+	if (code != 0)
+		return code;
+	join(&p);
+	*r = p.r;
+	return 0;
 }
+
+/* ---- CRI-O ---- */
 
 static void on_crio(void *arg, const char *path, const char *value)
 {
 	struct part *p = arg;
-	const char *key = after(path, "crio/network/");
 
-	if (!key)
-		return;
-	if (strcmp(key, "network_dir") == 0) {
-		on_cni(p, "conf_dir", value);
-	} else if (strcmp(key, "plugin_dirs") == 0) {
-		on_cni(p, "bin_dirs", value);
-	} else if (strcmp(key, "plugin_dir") == 0) {
-		if (*value)
-			p->said.unsure = true; /* old: versions differ in what it means */
-	} else if (strcmp(key, "cni_default_network") == 0) {
-		set(p->said.network, value, &p->said.unsure);
-	}
+	if (strcmp(path, "crio/network/network_dir") == 0)
+		set_conf(p, &p->of[0].one, value);
+	else if (strcmp(path, "crio/network/plugin_dirs") == 0)
+		add_bin(p, &p->of[0].one, value);
+	else if (strcmp(path, "crio/network/plugin_dir") == 0)
+		p->r.lost |= !value || *value; /* old: versions differ in what it means */
+	else if (strcmp(path, "crio/network/cni_default_network") == 0)
+		p->r.network = keep(p, value);
+	else if (strcmp(path, "crio/api/listen") == 0)
+		p->r.socket = keep(p, value);
 }
 
-int cni_runtime_crio(const char *text, size_t n, struct cni_runtime *r, struct err *err)
+int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_runtime *r,
+		     struct err *err)
 {
-	struct part p = {.plugin = ""};
+	struct part p = {.r = *r, .path = path};
 	int code = toml_read(text, n, on_crio, &p, err);
 
 	if (code != 0)
 		return code;
-	merge(&p, r);
-	if (p.said.network[0])
-		memcpy(r->network, p.said.network, sizeof(r->network));
+	merge(&p.r.dirs, &p.of[0].one);
+	p.r.unsure = p.r.lost;
+	*r = p.r;
 	return 0;
 }

@@ -27,6 +27,7 @@ unit_wire = [
 	'etcd_keys',
 	'etcd_lease',
 	'exec_credential',
+	'flags',
 	'gojson',
 	'icmp',
 	'grpc',
@@ -36,6 +37,7 @@ unit_wire = [
 	'kube_read',
 	'kube_things',
 	'kubeconfig',
+	'kubelet_config',
 	'metrics',
 	'netconf',
 	'nodes',
@@ -72,5 +74,6 @@ unit_wire = [
 	'server_url',
 	'status',
 	'toml',
+	'unit',
 	'yaml_tree',
 ]

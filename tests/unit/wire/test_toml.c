@@ -12,7 +12,7 @@
 
 static void add(void *arg, const char *path, const char *value)
 {
-	text_add(arg, "%s=%s;", path, value);
+	text_add(arg, "%s=%s;", path, value ? value : "?");
 }
 
 #define TEN	"0123456789"
@@ -42,10 +42,10 @@ static const struct {
 		{"a = \"\"\"\nb\n c\"\"\"\nd = '''e''''\nf = \"\"\"g \\\n   h\"\"\"",
 		 "a=b\n c;d=e';f=g h;"},
 		{"a = \"\"\nb = ''\nc = \"\"\"\"\"\"", "a=;b=;c=;"},
-		/* Left out: what does not fit, and what is not plain. */
-		{"a = '" LONG "'\nb = 1", "b=1;"},
+		/* Not passed on: what does not fit, and what is not plain. */
+		{"a = '" LONG "'\nb = 1", "a=?;b=1;"},
 		{LONG " = 1\nb = 1\n[" LONG "]\nc = 1\n[d]\ne = 1", "b=1;d/e=1;"},
-		{"a = \"\\u00e4\"\nb = 1", "b=1;"},
+		{"a = \"\\u00e4\"\nb = 1", "a=?;b=1;"},
 },
   bad[] = {
 	  {"a", "line 1: \"=\" is missing"},
@@ -53,6 +53,9 @@ static const struct {
 	  {"a = 'b\n'", "line 1: a string has no end"},
 	  {"a = \"b", "line 1: a string has no end"},
 	  {"a = \"\\q\"", "line 1: wrong escape in a string"},
+	  {"version = 2\xc2\xa0\n", "line 1: a value needs plain quotes, or has a no-break space"},
+	  {"a =\xc2\xa0'b'", "line 1: a value needs plain quotes, or has a no-break space"},
+	  {"a = /opt/cni", "line 1: a value needs plain quotes, or has a no-break space"},
 	  {"a = \"\\u00g0\"", "line 1: wrong escape in a string"},
 	  {"a = \"\\", "line 1: wrong escape in a string"},
 	  {"a = [1", "line 1: a bracket has no end"},
