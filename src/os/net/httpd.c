@@ -61,6 +61,12 @@ static struct answer choose(const struct httpd *h, const struct serve_request *r
 	const char *target = request + method + 1;
 	size_t n;
 
+	static_assert(LIMIT_HTTPD_REQUEST_BYTES == 32 << 10, "as the text says");
+	if (r->too_long)
+		return (struct answer){
+			"431 Request Header Fields Too Large",
+			"The request has more than 32 KiB. Delete the cookies of this "
+			"host, or use a private window.\n"};
 	if (method == 0 || request[method] != ' ')
 		return (struct answer){"400 Bad Request", "400 Bad Request"};
 	n = strcspn(target, " ?\r\n");
@@ -99,7 +105,10 @@ static void answer(void *arg, const struct serve_request *request, FILE *ret_ans
 
 int httpd_open(const struct httpd_conf *conf, struct httpd **ret, struct err *err)
 {
-	struct serve_conf serve = {.loop = conf->loop, .end = "\r\n\r\n", .fn = answer};
+	struct serve_conf serve = {.loop = conf->loop,
+				   .end = "\r\n\r\n",
+				   .limit_bytes = LIMIT_HTTPD_REQUEST_BYTES,
+				   .fn = answer};
 	struct httpd *h;
 	int fd, r;
 

@@ -11,6 +11,9 @@
 
 #include "os/net/serve.h"
 
+/* Browsers send the cookies of all programs on localhost. A longer request gets status 431. */
+#define LIMIT_HTTPD_REQUEST_BYTES (32 << 10)
+
 typedef bool httpd_ready_fn(void *arg);
 /* Borrowed until the next call. */
 typedef const char *httpd_metrics_fn(void *arg);

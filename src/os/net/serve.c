@@ -111,9 +111,15 @@ static void client_drop(struct client *c)
 	*c = (struct client){.serve = c->serve};
 }
 
-static void client_answer(struct client *c, const char *text)
+static size_t limit_of(const struct serve *s)
 {
-	const struct serve_request request = {.text = text, .local = c->local};
+	return s->conf.limit_bytes ? s->conf.limit_bytes : SERVE_REQUEST_MAX;
+}
+
+static void client_answer(struct client *c, const char *text, bool too_long)
+{
+	const struct serve_request request = {
+		.text = text, .too_long = too_long, .local = c->local};
 	char *buf = NULL;
 	size_t n = 0;
 	FILE *answer = open_memstream(&buf, &n);
@@ -135,23 +141,27 @@ static void on_read(struct bufferevent *bev, void *arg)
 	struct evbuffer *in = bufferevent_get_input(bev);
 	const char *end = c->serve->conf.end;
 	struct evbuffer_ptr at = evbuffer_search(in, end, strlen(end), NULL);
-	char request[SERVE_REQUEST_MAX + 1];
+	char *request;
 	size_t n;
 
 	if (c->answered) {
 		evbuffer_drain(in, evbuffer_get_length(in));
 		return;
 	}
-	if (at.pos < 0) {
-		if (evbuffer_get_length(in) >= SERVE_REQUEST_MAX)
-			client_drop(c);
+	if (at.pos < 0 && evbuffer_get_length(in) < limit_of(c->serve))
+		return;
+	if (at.pos < 0 && !c->serve->conf.limit_bytes) {
+		client_drop(c);
 		return;
 	}
-	n = MIN((size_t)at.pos + strlen(end), (size_t)SERVE_REQUEST_MAX);
+	n = at.pos < 0 ? evbuffer_get_length(in) : (size_t)at.pos + strlen(end);
+	request = calloc(1, n + 1);
+	if (!request)
+		abort();
 	evbuffer_copyout(in, request, n);
-	request[n] = '\0';
 	evbuffer_drain(in, evbuffer_get_length(in));
-	client_answer(c, request);
+	client_answer(c, request, at.pos < 0);
+	free(request);
 }
 
 /* The answer is sent. Closes only our side, and waits for the client to close. If the client still
@@ -217,7 +227,7 @@ static void on_connect(void *arg, int fd)
 	c->accepted = s->n_accepted++;
 	c->local = is_local(&from);
 	bufferevent_setcb(c->bev, on_read, on_written, on_end, c);
-	bufferevent_setwatermark(c->bev, EV_READ, 0, SERVE_REQUEST_MAX);
+	bufferevent_setwatermark(c->bev, EV_READ, 0, limit_of(s));
 	bufferevent_set_timeouts(c->bev, &timeout, &timeout);
 	bufferevent_enable(c->bev, EV_READ | EV_WRITE);
 }

@@ -24,7 +24,8 @@ struct serve;
 struct serve_request {
 	/* All that the client has sent, up to the end mark. It may contain anything. */
 	const char *text;
-	bool local; /* it came over the loopback interface, or a unix socket */
+	bool too_long; /* `text` is only its beginning */
+	bool local;    /* it came over the loopback interface, or a unix socket */
 };
 
 /* The answer is what the function writes to `ret_answer`. */
@@ -33,6 +34,9 @@ typedef void serve_fn(void *arg, const struct serve_request *request, FILE *ret_
 struct serve_conf {
 	struct loop *loop;
 	const char *end; /* the end mark of a request: "\n", "\r\n\r\n" */
+	/* `fn` also answers a request that is longer. 0 = SERVE_REQUEST_MAX, and such a client is
+	 * dropped. */
+	size_t limit_bytes;
 	serve_fn *fn;
 	void *arg;
 };

@@ -206,25 +206,52 @@ static void oldest_client_gives_way(void **state)
 		close(fds[i]);
 }
 
-static void long_requests_and_idle_clients_are_dropped(void **state)
+static void long_requests(void **state)
+{
+	static char request[3 * LIMIT_HTTPD_REQUEST_BYTES];
+	static const char head[] = "GET /healthz HTTP/1.1\r\nCookie: ";
+
+	static const struct {
+		int size;
+		const char *status;
+	} rows[] = {
+		{LIMIT_HTTPD_REQUEST_BYTES, "HTTP/1.1 200"},
+		{LIMIT_HTTPD_REQUEST_BYTES + 1, "HTTP/1.1 431"},
+		{2 * LIMIT_HTTPD_REQUEST_BYTES, "HTTP/1.1 431"},
+	};
+	struct scene *s = *state;
+	char buf[400];
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const int fd = client(s),
+			  n = snprintf(request, sizeof(request), "%s%0*d\r\n\r\n", head,
+				       rows[i].size - (int)strlen(head) - 4, 0);
+
+		for (ssize_t sent = 0; sent < n; turn(s, 5)) {
+			const ssize_t more =
+				send(fd, request + sent, (size_t)(n - sent), MSG_DONTWAIT);
+
+			sent += MAX(more, 0);
+		}
+		answered(s, fd, buf, sizeof(buf));
+		assert_memory_equal(buf, rows[i].status, strlen(rows[i].status));
+		close(fd);
+	}
+}
+
+static void idle_clients_are_dropped(void **state)
 {
 	struct scene *s = *state;
 	const uint64_t start_ms = loop_now_ms(s->loop);
-	int idle = client(s), talker = client(s);
+	int idle = client(s);
 	char buf[400];
 
-	for (size_t i = 0; i < SERVE_REQUEST_MAX / 64 + 2; i++)
-		send(talker, "X-Header: 0123456789012345678901234567890123456789012345678901\r\n",
-		     64, MSG_NOSIGNAL | MSG_DONTWAIT);
 	received(idle, buf, sizeof(buf));
 	assert_string_equal(buf, "");
-	while (send(talker, "x", 1, MSG_NOSIGNAL) == 1) /* to the end of the test's time */
-		turn(s, 5);
 	answered(s, idle, buf, sizeof(buf));
 	assert_string_equal(buf, "(closed)");
 	assert_true(loop_now_ms(s->loop) >= start_ms + SERVE_TIMEOUT_MS);
 	close(idle);
-	close(talker);
 }
 
 static void taken_port_is_a_story(void **state)
@@ -243,8 +270,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(answers_are_flanneld_s, setup, teardown),
 		cmocka_unit_test_setup_teardown(oldest_client_gives_way, setup, teardown),
-		cmocka_unit_test_setup_teardown(long_requests_and_idle_clients_are_dropped, setup,
-						teardown),
+		cmocka_unit_test_setup_teardown(long_requests, setup, teardown),
+		cmocka_unit_test_setup_teardown(idle_clients_are_dropped, setup, teardown),
 		cmocka_unit_test_setup_teardown(taken_port_is_a_story, setup, teardown),
 	};
 
