@@ -47,8 +47,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		struct err err = {0};
 
 		facts[0] = '\0';
-		if (things_read((const char *)data, size, (enum thing_kind)kind, "x/", &t, &err) <
-		    0)
+		if (things_read(&(struct things_answer){(const char *)data, size,
+							(enum thing_kind)kind, "x/"},
+				&t, &(struct things_page){0}, &err) < 0)
 			must(err.text[0]);
 		if (!t.cut)
 			check(facts);

@@ -1,13 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/cli/names.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
+#include "agent/cli/target.h"
 #include "agent/kube/ask.h"
 #include "core/why/name.h"
 #include "model/facts.h"
+#include "wire/proxy.h"
 
 #define ADDRESSES_WORK \
 	"Addresses work without the API server. To see them: kubectl get pods -A -o wide\n"
@@ -108,19 +112,48 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 
 /* ---- Services ---- */
 
+/* The Node of this machine: as the agent knows it, or else as kube-proxy calls it by default. */
+static void add_here(struct names *n, struct text *facts)
+{
+	struct thing node = {.kind = THING_NODE};
+	char buf[FACT_VALUE_SIZE] = "", name[THING_SIZE], zone[FACT_VALUE_SIZE] = "";
+	char *const *environment = environ;
+	struct opts its;
+	struct err err;
+	struct fact f;
+	bool named;
+	int pid;
+
+	target_agent(&its, &environment, &pid);
+	(void)text_copy(node.name, sizeof(node.name), proxy_environment(environment, "NODE_NAME"));
+	named = node.name[0];
+	if (!named)
+		gethostname(node.name, sizeof(node.name) - 1);
+	for (char *c = node.name; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	if (kube_ask_things(n->ask, THINGS_ITSELF, &node, "", &TEXT(buf), &err) == 0 &&
+	    facts_find(buf, thing_format(&node, name), &f))
+		fact_after(&f, "zone", zone);
+	else if (!named)
+		return;
+	facts_add(facts, "here", "node %s%s%s", node.name, *zone ? " zone " : "", zone);
+}
+
 void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
 		     struct arena *a, struct why *why, struct service_ways *ret)
 {
 	char name[THING_SIZE], selector[FACT_VALUE_SIZE];
 	struct text facts = facts_of(service);
 	struct fact f;
-	struct err err;
+	struct err err = {"the API server does not offer them"};
 
-	if (kube_ask_things(n->ask, THINGS_ENDPOINTS, ask->service, "", &facts, &err) < 0)
+	if (kube_ask_things(n->ask, THINGS_ENDPOINTS, ask->service, "", &facts, &err) != 0)
 		facts_unknown(&facts, "endpoint/", err.text);
+	if (!ask->elsewhere && service_depends_on_node(service->facts, ask->service))
+		add_here(n, &facts);
 	service_find(service->facts, ask, a, why, ret);
 	facts_find(service->facts, thing_format(ask->service, name), &f);
-	if (ret->n || !*fact_after(&f, "selector", selector))
+	if (ret->n || !ret->no_pods || !*fact_after(&f, "selector", selector))
 		return;
 	/* Which pods should have been there? */
 	if (kube_ask_things(n->ask, THINGS_SELECTED, ask->service, selector, &facts, &err) < 0)

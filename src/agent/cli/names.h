@@ -11,7 +11,7 @@ struct names_end {
 	struct thing_word word;
 	struct thing thing;	  /* if it was a name */
 	struct ip ip[IPV__COUNT]; /* unset = it has none of this family; a Service has none */
-	char facts[256 << 10];	  /* what the API server said */
+	char facts[2 << 20];	  /* what the API server said */
 };
 
 struct names;

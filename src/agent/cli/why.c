@@ -14,6 +14,7 @@
 #include "core/why/ask.h"
 #include "core/why/why.h"
 #include "os/doctor/agent.h"
+#include "os/doctor/collect.h"
 #include "os/why/arp.h"
 #include "os/why/connect.h"
 #include "os/why/firewall.h"
@@ -78,7 +79,7 @@ static void add_pod(const char *name, const struct pod *pod, struct text *facts)
 
 /* Reads the tables, sends probes if they lead there, and reads the tables again: by then the kernel
  * knows which neighbours answer. */
-static void collect(const struct way *way, struct text *facts)
+static void gather(const struct way *way, struct text *facts)
 {
 	struct tables_ends ends = {.from = way->from, .to = way->to};
 	struct probe probes[WHY_ASK_PROBES];
@@ -99,6 +100,8 @@ static void collect(const struct way *way, struct text *facts)
 	pod_find(&way->from, &from_pod);
 	if (why_ask_is_here(facts->buf, buf))
 		pod_find(&way->to, &to_pod);
+	if (from_pod.fd < 0 && !collect_sees_node())
+		facts_add(facts, "pod/unseen", "yes");
 	add_pod("pod/from", &from_pod, facts);
 	add_pod("pod/to", &to_pod, facts);
 	ends.from_port = from_pod.port;
@@ -158,13 +161,13 @@ static int follow(struct way way, bool raw, struct arena *a)
 	ip_format(&way.from, from);
 	ip_format(&way.to, to);
 	if (why_ask_is_here(facts.buf, from)) {
-		collect(&way, &facts);
+		gather(&way, &facts);
 	} else if (why_ask_is_here(facts.buf, to)) {
 		if (!raw)
 			printf("%s is not on this node, so this is the way back. For the way "
 			       "there, run on its node:\nloden why %s %s\n\n",
 			       from, from, to);
-		collect(&back, &facts);
+		gather(&back, &facts);
 	} else if (!raw) {
 		printf("Neither %s nor %s is on this node. Run on the node of one of them:\n"
 		       "loden why %s %s\n",
@@ -198,7 +201,7 @@ static bool ask_endpoint(struct way way, const struct service_endpoint *e, bool 
 	look_up(&way, &facts);
 	if (!why_ask_is_here(facts.buf, ip_format(&way.from, from)))
 		return false;
-	collect(&way, &facts);
+	gather(&way, &facts);
 	if (raw)
 		fputs(facts.buf, stdout);
 	why(facts.buf, a, &w);
@@ -223,6 +226,17 @@ static void ask_own(const struct ip *from, const struct service_ways *ways, stru
 		close(pod.fd);
 }
 
+static bool is_elsewhere(const struct names_end *sender, struct arena *a)
+{
+	const struct ip *ip = &sender->ip[!ip_is_set(&sender->ip[IPV4])];
+	struct text facts = facts_new(a);
+	char buf[IP_STRLEN];
+
+	holder_ask(ip, &facts);
+	tables_read_local(ip, &facts);
+	return !why_ask_is_here(facts.buf, ip_format(ip, buf));
+}
+
 static int follow_service(struct names *names, struct names_end ends[2], bool raw, struct arena *a)
 {
 	const bool here = !ip_is_set(&ends[0].ip[IPV4]) && !ip_is_set(&ends[0].ip[IPV6]);
@@ -231,6 +245,7 @@ static int follow_service(struct names *names, struct names_end ends[2], bool ra
 		.port = ends[1].word.port,
 		.have = {here || ip_is_set(&ends[0].ip[IPV4]),
 			 here || ip_is_set(&ends[0].ip[IPV6])},
+		.elsewhere = !here && is_elsewhere(&ends[0], a),
 	};
 	char from[IP_STRLEN];
 	struct why w = {.n = 0};
@@ -307,7 +322,8 @@ static int follow_addresses(struct names_end ends[2], int n, bool raw, struct ar
 }
 
 /* `n`: 1 or 2 words. */
-static int find_and_follow(const struct opts *o, struct names_end ends[2], int n, bool raw)
+static int find_and_follow(const struct opts *o, struct names_end ends[2], char *const words[],
+			   int n, bool raw)
 {
 	struct names *names = names_new(o);
 	char complaint[2000] = "";
@@ -324,6 +340,12 @@ static int find_and_follow(const struct opts *o, struct names_end ends[2], int n
 		code = follow_service(names, ends, raw, &arena);
 	} else {
 		code = follow_addresses(ends, n, raw, &arena);
+	}
+	if (code == EXIT_UNKNOWN && !complaint[0] && n == 2 && !collect_sees_node()) {
+		puts("\nThe agent's pod cannot look into other "
+		     "pods. This can, where kubectl works:");
+		target_print_debug(arena_printf(&arena, "why %s %s", TEXT_SHELL(words[0]),
+						TEXT_SHELL(words[1])));
 	}
 	arena_fini(&arena);
 	names_free(names);
@@ -363,5 +385,5 @@ int why_main(int argc, char *argv[])
 	if (ends[0].word.port[0])
 		return usage("a port belongs to the second address, not to the first", NULL);
 	target_choose(&o);
-	return find_and_follow(&o, ends, n, raw);
+	return find_and_follow(&o, ends, argv + o.n_read, n, raw);
 }

@@ -11,7 +11,9 @@
 #include "agent/cli/target.h"
 #include "agent/kube/client.h"
 
-#define PLUGIN_MS   20 /* between two looks whether it has ended */
+#define PLUGIN_MS   20	 /* between two looks whether it has ended */
+#define PAGES	    1000 /* of a list, at most */
+#define NAME_PAGES  64	 /* the same for names, which are only proposed */
 #define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
 struct kube_ask {
@@ -26,6 +28,7 @@ struct kube_ask {
 	/* The answer. */
 	char *json; /* owned */
 	size_t n, room;
+	bool too_long;
 	int result;
 	struct err *err;
 };
@@ -66,8 +69,9 @@ static void on_data(void *arg, const void *bytes, size_t n)
 {
 	struct kube_ask *a = arg;
 
-	if (a->n + n > LIMIT_THINGS_BYTES)
-		n = LIMIT_THINGS_BYTES - a->n; /* what is cut is no JSON: the reader says so */
+	a->too_long |= a->n + n > LIMIT_THINGS_BYTES;
+	if (a->too_long)
+		return;
 	if (a->n + n > a->room) {
 		a->room = MAX(2 * a->room, a->n + n);
 		a->json = realloc(a->json, a->room);
@@ -166,21 +170,22 @@ static int connect_first(struct kube_ask *a, struct err *err)
 	return wait_for_server(a, err);
 }
 
-int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
-		    const char *selector, struct text *facts, struct err *err)
+static int get(struct kube_ask *a, const struct text *path, const char *accept, struct err *err)
 {
-	char path[KUBE_PATH_SIZE] = "";
 	struct kube_request *request;
 	int r = connect_first(a, err);
 
 	if (r < 0)
 		return r;
-	things_path(what, t, selector, &TEXT(path));
+	if (path->cut)
+		return err_set(err, -ENAMETOOLONG, "the request is longer than %d bytes",
+			       KUBE_PATH_SIZE - 1);
 	a->n = 0;
+	a->too_long = false;
 	request = kube_client_send(a->client, &(struct kube_request_conf){
 						      .method = "GET",
-						      .path = path,
-						      .accept = things_accept(what),
+						      .path = path->buf,
+						      .accept = accept,
 						      .data = on_data,
 						      .done = on_done,
 						      .arg = a,
@@ -188,6 +193,53 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 	r = wait_for_server(a, err);
 	if (r == -ETIMEDOUT)
 		kube_client_cancel(request);
+	if (r == 0 && a->too_long)
+		return err_set(err, -EFBIG, "an object has more than the %u KiB that Loden reads",
+			       LIMIT_THINGS_BYTES >> 10);
+	return r;
+}
+
+/* A page that is too long is asked for again, with fewer items. */
+static int get_pages(struct kube_ask *a, enum things_ask what, const struct thing *t,
+		     const char *selector, struct text *facts, struct err *err)
+{
+	const bool only_names = what == THINGS_BESIDE || what == THINGS_NAMESAKES;
+	struct things_page page = {.limit = THINGS_PAGE_ITEMS};
+
+	for (unsigned n = 0; n < (only_names ? NAME_PAGES : PAGES); n++) {
+		char buf[KUBE_PATH_SIZE] = "";
+		struct text path = TEXT(buf);
+		int r;
+
+		things_path(what, t, selector, &page, &path);
+		r = get(a, &path, things_accept(what), err);
+		if (r == -EFBIG && what != THINGS_ITSELF && page.limit > 1) {
+			page.limit = MAX(page.limit / 4, 1u);
+			continue;
+		}
+		if (r == 0)
+			r = things_read(&(struct things_answer){a->json, a->n, t->kind, a->prefix},
+					facts, &page, err);
+		if (r != 0 || (!page.next[0] && !facts->cut))
+			return r;
+		if (facts->cut)
+			break;
+	}
+	return only_names && !facts->cut ? 0
+					 : err_set(err, -E2BIG, "there are too many %s",
+						   things_resource(what, t->kind));
+}
+
+int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
+		    const char *selector, struct text *facts, struct err *err)
+{
+	const struct text before = *facts;
+	const int r = get_pages(a, what, t, selector, facts, err);
+
+	if (r != 0) { /* a part of a list proves nothing */
+		*facts = before;
+		facts->buf[facts->len] = '\0';
+	}
 	if (r == -EACCES && !a->as_agent)
 		return err_set(err, r, "%s may not read %s",
 			       names_server(&a->opts)
@@ -199,7 +251,7 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 			       "the agent's account may not read %s. Apply the ClusterRole "
 			       "in deploy/kube-loden.yml",
 			       things_resource(what, t->kind));
-	return r ? r : things_read(a->json, a->n, t->kind, a->prefix, facts, err);
+	return r;
 }
 
 /* ---- life ---- */

@@ -195,17 +195,16 @@ static bool source_is_silent(struct ask *a)
 }
 
 /* How to change a setting of kubelet: name_place(). */
-#define SET(key, flag, value)                                                                      \
-	"{in=file}loden edit {file} kubelet " key " " value "\n"                                   \
-	"{in=flag}# change kubelet's flag to --" flag "=" value                                    \
-	". This shows where its flags are:\n"                                                      \
-	"{in=none}# give kubelet the flag --" flag "=" value ". This shows where its flags are:\n" \
-	"{in=flag}systemctl cat kubelet\n"                                                         \
-	"{in=none}systemctl cat kubelet\n"                                                         \
-	"{in=flag}# then: systemctl daemon-reload; systemctl restart kubelet\n"                    \
-	"{in=none}# then: systemctl daemon-reload; systemctl restart kubelet\n"                    \
+#define SET(key, flag, value)                                                           \
+	"{in=file}loden edit {file} kubelet " key " " value "\n"                        \
+	"{in=flag}# change kubelet's flag to --" flag "=" value ". Its flags are in:\n" \
+	"{in=none}# give kubelet the flag --" flag "=" value ". Its flags are in:\n"    \
+	"{in=flag}systemctl cat kubelet\n"                                              \
+	"{in=none}systemctl cat kubelet\n"                                              \
+	"{in=flag}# then: systemctl daemon-reload; systemctl restart kubelet\n"         \
+	"{in=none}# then: systemctl daemon-reload; systemctl restart kubelet\n"         \
 	"{in=file}systemctl restart kubelet"
-#define ALLOW_SWAP   "# allow kubelet to run with swap:\n" SET("failSwapOn", "fail-swap-on", "false")
+#define ALLOW_SWAP   "# let kubelet run with swap:\n" SET("failSwapOn", "fail-swap-on", "false")
 #define USE_RESOLVED SET("resolvConf", "resolv-conf", "/run/systemd/resolve/resolv.conf")
 
 static const struct check checks[] = {
@@ -285,7 +284,7 @@ static const struct check checks[] = {
 		.remedy = "{in=none}hostnamectl set-hostname {old}\n"
 			  "{in=none}systemctl restart kubelet\n"
 			  "{in=flag}# change kubelet's flag to --hostname-override={old},\n"
-			  "{in=flag}# and restart kubelet. This shows where its flags are:\n"
+			  "{in=flag}# and restart kubelet. Its flags are in:\n"
 			  "{in=flag}systemctl cat kubelet",
 	},
 	{

@@ -17,7 +17,10 @@ struct service {
 	char target[FACT_VALUE_SIZE];
 	unsigned port;
 	bool tcp;
-	size_t n_ready, n_unready, n_other_port;
+	bool have[IPV__COUNT]; /* the families that count */
+	bool proxied, local;   /* it has an address; its internalTrafficPolicy is Local */
+	char node[FACT_VALUE_SIZE], zone[FACT_VALUE_SIZE]; /* of the sender; "" = not known */
+	size_t n_all, n_ready, n_ending, n_other_port;
 };
 
 /* ---- the port ---- */
@@ -72,38 +75,211 @@ static void no_port(struct service *s, const char *wanted)
 
 /* ---- the endpoints ---- */
 
-static void find_endpoints(struct service *s, const bool have[IPV__COUNT], struct service_ways *ret)
+/* The next one of the port. Start with *at = NULL. */
+static bool next_endpoint(const struct service *s, const char **at, struct fact *ret,
+			  struct ip *ret_ip)
 {
 	char prefix[FACT_VALUE_SIZE + 16] = "";
-	const char *at = s->w.facts, *word;
-	struct fact f;
 
 	text_add(&TEXT(prefix), "endpoint/%s/", s->port_name);
-	while (facts_next(&at, "endpoint/", &f)) {
-		struct service_endpoint e = {.pod = ""};
-		char value[FACT_VALUE_SIZE];
+	*at = *at ? *at : s->w.facts;
+	while (facts_next(at, prefix, ret)) {
+		if (ip_parse(ret->name + strlen(prefix), ret_ip) && s->have[!ip_is_v4(ret_ip)])
+			return true;
+	}
+	return false;
+}
 
-		word = strrchr(f.name, '/') + 1;
-		if (!ip_parse(word, &e.ip) || !have[!ip_is_v4(&e.ip)])
-			continue;
-		/* One family is enough. */
-		if (ret->n && ip_is_v4(&e.ip) != ip_is_v4(&ret->of[0].ip))
-			continue;
-		if (strncmp(f.name, prefix, strlen(prefix)) != 0) {
-			s->n_other_port++;
-			continue;
+/* Is there one that the sender and the Service have? */
+static bool has_family(struct service *s, const bool sender[IPV__COUNT])
+{
+	char value[FACT_VALUE_SIZE];
+
+	s->proxied = *fact_after(&s->fact, "ip4", value) || *fact_after(&s->fact, "ip6", value);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		s->have[v6] = sender[v6] &&
+			      (!s->proxied || *fact_after(&s->fact, v6 ? "ip6" : "ip4", value));
+	return s->have[IPV4] || s->have[IPV6];
+}
+
+/* One family is enough: the first that has an endpoint that is ready. */
+static void choose_family(struct service *s)
+{
+	const char *at = NULL;
+	struct fact f;
+	struct ip ip;
+
+	while (next_endpoint(s, &at, &f, &ip)) {
+		if (strncmp(f.value, "ready", 5) == 0)
+			s->have[ip_is_v4(&ip)] = false;
+	}
+}
+
+/* A pod may be called "ready" or "node": the words of a fact are in pairs behind the first. */
+static const char *value_of(const struct fact *f, const char *key, char ret[FACT_VALUE_SIZE])
+{
+	const size_t n = strlen(key);
+
+	for (const char *at = strchr(f->value, ' '); at && strchr(at + 1, ' ');) {
+		const char *value = strchr(at + 1, ' ') + 1;
+
+		if (value == at + n + 2 && strncmp(at + 1, key, n) == 0) {
+			snprintf(ret, FACT_VALUE_SIZE, "%.*s", (int)strcspn(value, " "), value);
+			return ret;
 		}
-		if (!fact_has(&f, "ready")) {
-			s->n_unready++;
+		at = strchr(value, ' ');
+	}
+	ret[0] = '\0';
+	return ret;
+}
+
+/* Which endpoints kube-proxy may choose: those in a state, and perhaps with a name behind a key. */
+struct choice {
+	const char *state, *key, *name;
+	const char *words; /* that say so */
+};
+
+static bool is_in(const struct fact *f, const char *state)
+{
+	return strncmp(f->value, state, strlen(state)) == 0;
+}
+
+static bool fits(const struct fact *f, const struct choice *c)
+{
+	char list[FACT_VALUE_SIZE];
+
+	if (!is_in(f, c->state) || !c->key)
+		return is_in(f, c->state);
+	for (const char *at = value_of(f, c->key, list); *at; at += *at == ',') {
+		const size_t n = strcspn(at, ",");
+
+		if (n == strlen(c->name) && strncmp(at, c->name, n) == 0)
+			return true;
+		at += n;
+	}
+	return false;
+}
+
+/* Returns how many fit. An endpoint that moves to another slice is in both for a moment. */
+static size_t take(struct service *s, const struct choice *c, struct service_ways *ret)
+{
+	char value[FACT_VALUE_SIZE];
+	struct service_endpoint e;
+	const char *at = NULL;
+	struct fact f;
+	size_t n = 0;
+
+	while (next_endpoint(s, &at, &f, &e.ip)) {
+		bool known = false;
+
+		for (size_t i = 0; i < ret->n; i++)
+			known |= ip_eq(&ret->of[i].ip, &e.ip);
+		if (known || !fits(&f, c))
 			continue;
-		}
-		s->n_ready++;
-		if (s->tcp)
-			e.port = (uint16_t)walk_number(&f, "port");
-		text_copy(e.pod, sizeof(e.pod), fact_after(&f, "pod", value));
+		s->have[ip_is_v4(&e.ip)] = false;
+		n++;
+		e.port = s->tcp ? (uint16_t)walk_digits(value_of(&f, "port", value)) : 0;
+		text_copy(e.pod, sizeof(e.pod), value_of(&f, "pod", value));
 		if (ret->n < SERVICE_ENDPOINTS_MAX)
 			ret->of[ret->n++] = e;
 	}
+	return n;
+}
+
+/* Hints count only if each endpoint that is ready has one. */
+static bool all_have(const struct service *s, const char *key)
+{
+	char value[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact f;
+	struct ip ip;
+
+	while (next_endpoint(s, &at, &f, &ip)) {
+		if (is_in(&f, "ready") && !*value_of(&f, key, value))
+			return false;
+	}
+	return true;
+}
+
+static void count(struct service *s)
+{
+	const char *at = NULL;
+	struct fact f;
+	struct ip ip;
+
+	while (next_endpoint(s, &at, &f, &ip)) {
+		s->n_all++;
+		s->n_ready += is_in(&f, "ready");
+		s->n_ending += s->proxied && is_in(&f, "ending");
+	}
+	at = s->w.facts;
+	s->n_other_port = !s->n_all && facts_next(&at, "endpoint/", &f);
+}
+
+#define LOCAL "internalTrafficPolicy is Local"
+
+/* As kube-proxy's CategorizeEndpoints(): the first choice that has any endpoint. Without an address
+ * of the Service, DNS answers with all that are ready. */
+static void find_endpoints(struct service *s, struct service_ways *ret)
+{
+	const bool hints = s->proxied && !s->local;
+
+	const struct {
+		bool counts;
+		struct choice of;
+	} order[] = {
+		{s->local, {"ready", "node", s->node, "; " LOCAL ", so this node uses its own"}},
+		{s->local,
+		 {"ending", "node", s->node,
+		  "; " LOCAL ", so this node uses its own, which end but still serve"}},
+		{hints && all_have(s, "for-nodes"),
+		 {"ready", "for-nodes", s->node, "; this node uses those with a hint for it"}},
+		{hints && all_have(s, "for-zones"),
+		 {"ready", "for-zones", s->zone,
+		  "; this node uses those with a hint for its zone"}},
+		{!s->local, {"ready", .words = ""}},
+		{hints, {"ending", .words = "; those that end but still serve get the packets"}},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(order) && !ret->n; i++) {
+		const size_t n = order[i].counts ? take(s, &order[i].of, ret) : 0;
+
+		if (n)
+			walk_add(&s->w, HOP_OK, "endpoints", "", "%zu of %zu are ready%s%s",
+				 s->n_ready, s->n_all, order[i].of.words,
+				 n > ret->n ? "; the first 5 are asked" : "");
+	}
+	static_assert(SERVICE_ENDPOINTS_MAX == 5, "as the text says");
+}
+
+/* Other nodes have some. */
+static void none_here(struct service *s)
+{
+	const char *show = WALK_TEXT(&s->w,
+				     "kubectl -n %s get endpointslices -o yaml "
+				     "-l kubernetes.io/service-name=%s",
+				     s->thing->space, s->thing->name);
+
+	if (!s->node[0])
+		walk_add(&s->w, HOP_UNKNOWN, "endpoints", show,
+			 LOCAL ", so only endpoints on the sender's node count. Run the same "
+			       "command there, with NODE_NAME set to its name");
+	else
+		walk_add(&s->w, HOP_ENDS, "endpoints",
+			 WALK_TEXT(&s->w,
+				   "# run one of its pods on this node, or set "
+				   "internalTrafficPolicy to Cluster. Where they are:\n%s",
+				   show),
+			 "none on this node, %s, and the Service's " LOCAL, s->node);
+}
+
+bool service_depends_on_node(const char *facts, const struct thing *service)
+{
+	char name[THING_SIZE];
+	struct fact f;
+
+	return (facts_find(facts, thing_format(service, name), &f) && fact_has(&f, "Local")) ||
+	       strstr(facts, " for-nodes ") || strstr(facts, " for-zones ");
 }
 
 /* ---- why there are none ---- */
@@ -199,7 +375,7 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 	struct service s = {
 		.w = {.facts = facts, .a = a, .ret = why}, .thing = ask->service, .port_name = "-"};
 	char name[THING_SIZE], value[FACT_VALUE_SIZE];
-	struct fact unread;
+	struct fact unread, here;
 	bool found;
 
 	*ret = (struct service_ways){.n = 0};
@@ -216,20 +392,37 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 		no_port(&s, ask->port);
 		return;
 	}
+	if (!has_family(&s, ask->have)) {
+		walk_add(&s.w, HOP_ENDS, "address",
+			 WALK_TEXT(&s.w, "kubectl -n %s describe service %s", s.thing->space,
+				   s.thing->name),
+			 "the Service has no %s address, and the sender has no other",
+			 ask->have[IPV4] ? "IPv4" : "IPv6");
+		return;
+	}
 	if (facts_find(facts, "endpoint/", &unread)) {
 		walk_add(&s.w, HOP_UNKNOWN, "endpoints",
 			 WALK_TEXT(&s.w, "kubectl -n %s get endpointslices", s.thing->space),
 			 "cannot be read: %s", unread.value + 2);
 		return;
 	}
-	find_endpoints(&s, ask->have, ret);
-	if (ret->n == 0) {
-		no_endpoints(&s);
-		return;
+	choose_family(&s);
+	count(&s);
+	s.local = s.proxied && *fact_after(&s.fact, "traffic", value);
+	if (facts_find(facts, "here", &here)) {
+		fact_after(&here, "node", s.node);
+		fact_after(&here, "zone", s.zone);
 	}
-	walk_add(&s.w, HOP_OK, "endpoints", "", "%zu of %zu are ready%s", s.n_ready,
-		 s.n_ready + s.n_unready, s.n_ready > ret->n ? "; the first 5 are asked" : "");
-	static_assert(SERVICE_ENDPOINTS_MAX == 5, "as the text says");
+	find_endpoints(&s, ret);
+	ret->no_pods = !s.n_ready && !s.n_ending;
+	if (ret->no_pods)
+		no_endpoints(&s);
+	else if (ret->n == 0)
+		none_here(&s);
+	if (ret->n == 0)
+		return;
+	if (*fact_after(&s.fact, "proxy", value))
+		ret->proxy = arena_strdup(a, value);
 	ip_parse(fact_after(&s.fact, ip_is_v4(&ret->of[0].ip) ? "ip4" : "ip6", value), &ret->ip);
 	ret->port = s.tcp && ip_is_set(&ret->ip) ? (uint16_t)s.port : 0;
 }
@@ -261,6 +454,11 @@ void service_add_own(const char *facts, const struct service_ways *ways, struct 
 		return;
 	if (fact_has(&f, "answer"))
 		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, ways->port);
+	else if (why->result == HOP_OK && ways->proxy)
+		walk_add(&w, HOP_ENDS, "Service", "# look at the log of that program on this node",
+			 "%s port %u does not lead to them (%s). Its label "
+			 "service-proxy-name leaves it to %s, not to kube-proxy",
+			 ip, ways->port, f.value, ways->proxy);
 	else if (why->result == HOP_OK)
 		walk_add(&w, HOP_ENDS, "Service",
 			 "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide",

@@ -19,16 +19,24 @@ struct service_endpoint {
 struct service_ways {
 	struct service_endpoint of[SERVICE_ENDPOINTS_MAX];
 	size_t n;
+	/* It has no endpoint on any node. Facts about the pods that it selects say why. */
+	bool no_pods;
 	/* The Service's own address and port; unset and 0 = it has none. */
 	struct ip ip;
 	uint16_t port;
+	const char *proxy; /* the program that sets that address up, if it is not kube-proxy */
 };
 
 struct service_ask {
 	const struct thing *service;
 	const char *port;      /* a number or a name; "" = the first */
 	bool have[IPV__COUNT]; /* the families of the sender */
+	bool elsewhere;	       /* the sender is not on this node */
 };
+
+/* Do nodes use different endpoints? Then service_find() needs the fact "here node NODE [zone ZONE]"
+ * about the sender's node. */
+bool service_depends_on_node(const char *facts, const struct thing *service);
 
 /* Adds a hop about the endpoints to `why`, whose texts are in `a`. No ways: it says why there are
  * none. */

@@ -31,32 +31,29 @@ static void add_encoded(struct text *t, const char *s)
 		text_add(t, is_plain(*s) ? "%c" : "%%%02X", (unsigned char)*s);
 }
 
-void things_path(enum things_ask ask, const struct thing *t, const char *selector, struct text *ret)
+void things_path(enum things_ask ask, const struct thing *t, const char *selector,
+		 const struct things_page *page, struct text *ret)
 {
 	text_add(ret, ask == THINGS_ENDPOINTS ? "/apis/discovery.k8s.io/v1" : "/api/v1");
 	if (t->space[0] && ask != THINGS_NAMESAKES)
 		text_add(ret, "/namespaces/%s", t->space);
 	text_add(ret, "/%s", things_resource(ask, t->kind));
-	switch (ask) {
-	case THINGS_ITSELF:
+	if (ask == THINGS_ITSELF) {
 		text_add(ret, "/%s", t->name);
-		break;
-	case THINGS_NAMESAKES:
-		text_add(ret, "?limit=20&fieldSelector=metadata.name%%3D%s", t->name);
-		break;
-	case THINGS_BESIDE:
-		text_add(ret, "?limit=500");
-		break;
-	case THINGS_ENDPOINTS:
-		text_add(ret, "?limit=20&labelSelector=kubernetes.io%%2Fservice-name%%3D%s",
-			 t->name);
-		break;
-	case THINGS_SELECTED:
-		text_add(ret, "?limit=50&labelSelector=");
+		return;
+	}
+	text_add(ret, "?limit=%u", page->limit);
+	if (ask == THINGS_NAMESAKES)
+		text_add(ret, "&fieldSelector=metadata.name%%3D%s", t->name);
+	if (ask == THINGS_ENDPOINTS)
+		text_add(ret, "&labelSelector=kubernetes.io%%2Fservice-name%%3D%s", t->name);
+	if (ask == THINGS_SELECTED) {
+		text_add(ret, "&labelSelector=");
 		add_encoded(ret, selector);
-		break;
-	case THINGS_ASK__COUNT:
-		break;
+	}
+	if (page->next[0]) {
+		text_add(ret, "&continue=");
+		add_encoded(ret, page->next);
 	}
 }
 
@@ -84,6 +81,11 @@ static const char *check(const char *s)
 static const char *word(const json_t *o, const char *key)
 {
 	return check(json_string_value(json_object_get(o, key)));
+}
+
+static const char *label(const json_t *o, const char *key)
+{
+	return word(json_object_get(json_object_get(o, "metadata"), "labels"), key);
 }
 
 static void add_word(struct text *t, const char *name, const char *value)
@@ -182,6 +184,7 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 		if (strcmp(word(item, "type"), "InternalIP") == 0)
 			add_ip(t, word(item, "address"));
 	}
+	add_word(t, "zone", label(node, "topology.kubernetes.io/zone"));
 }
 
 static void read_ports(const json_t *spec, struct text *facts)
@@ -214,6 +217,9 @@ static void read_service(const json_t *service, struct text *t)
 	json_array_foreach(json_object_get(spec, "clusterIPs"), i, item)
 		add_ip(t, json_string_value(item) ? json_string_value(item) : "");
 	add_word(t, "alias", word(spec, "externalName"));
+	if (strcmp(word(spec, "internalTrafficPolicy"), "Local") == 0)
+		add_word(t, "traffic", "Local");
+	add_word(t, "proxy", label(service, "service.kubernetes.io/service-proxy-name"));
 	json_object_foreach((json_t *)json_object_get(spec, "selector"), key, item)
 	{
 		if (!*check(key))
@@ -223,9 +229,33 @@ static void read_service(const json_t *service, struct text *t)
 	}
 }
 
+/* As kube-proxy: "ready" and "serving" are true unless they are false. */
+static const char *state_of(const json_t *conditions)
+{
+	if (!json_is_false(json_object_get(conditions, "ready")))
+		return "ready";
+	return !json_is_false(json_object_get(conditions, "serving")) &&
+			       json_is_true(json_object_get(conditions, "terminating"))
+		       ? "ending"
+		       : "unready";
+}
+
+static void add_hints(struct text *t, const char *name, const json_t *list)
+{
+	const json_t *item;
+	size_t i;
+
+	json_array_foreach(list, i, item)
+	{
+		if (i == 0)
+			text_add(t, " %s ", name);
+		text_add(t, "%s%s", i ? "," : "", *word(item, "name") ? word(item, "name") : "-");
+	}
+}
+
 static void read_endpoint(const json_t *endpoint, const json_t *port, struct text *facts)
 {
-	const json_t *ready = json_object_get(json_object_get(endpoint, "conditions"), "ready");
+	const json_t *hints = json_object_get(endpoint, "hints");
 	const json_t *pod = json_object_get(endpoint, "targetRef");
 	char name[FACT_NAME_SIZE] = "", value[FACT_VALUE_SIZE] = "";
 	const int number = (int)json_integer_value(json_object_get(port, "port"));
@@ -233,12 +263,14 @@ static void read_endpoint(const json_t *endpoint, const json_t *port, struct tex
 
 	text_add(&TEXT(name), "endpoint/%s/%s", *word(port, "name") ? word(port, "name") : "-",
 		 json_string_value(json_array_get(json_object_get(endpoint, "addresses"), 0)));
-	text_add(&t, json_is_false(ready) ? "unready" : "ready"); /* null: unknown, so it is used */
+	text_add(&t, "%s", state_of(json_object_get(endpoint, "conditions")));
 	if (number)
 		text_add(&t, " port %d", number);
 	if (strcmp(word(pod, "kind"), "Pod") == 0)
 		add_word(&t, "pod", word(pod, "name"));
 	add_word(&t, "node", word(endpoint, "nodeName"));
+	add_hints(&t, "for-nodes", json_object_get(hints, "forNodes"));
+	add_hints(&t, "for-zones", json_object_get(hints, "forZones"));
 	facts_add(facts, name, "%s", value);
 }
 
@@ -285,22 +317,28 @@ static void read_item(const json_t *o, const char *list, enum thing_kind kind, c
 		read_ports(json_object_get(o, "spec"), facts);
 }
 
-int things_read(const char *json, size_t n, enum thing_kind kind, const char *prefix,
-		struct text *facts, struct err *err)
+int things_read(const struct things_answer *answer, struct text *facts, struct things_page *page,
+		struct err *err)
 {
 	const json_t *items, *item;
+	const char *next;
 	json_t *root;
 	size_t i;
-	int r = gojson_parse(json, n, &root, err);
+	int r = gojson_parse(answer->json, answer->n, &root, err);
 
 	if (r < 0)
 		return err_wrap(err, r, "the API server's answer");
 	items = json_object_get(root, "items");
-	json_array_foreach(items, i, item) read_item(item, word(root, "kind"), kind, prefix, facts);
-	if (!items && !json_is_object(json_object_get(root, "metadata")))
+	json_array_foreach(items, i, item)
+		read_item(item, word(root, "kind"), answer->kind, answer->prefix, facts);
+	next = json_string_value(json_object_get(json_object_get(root, "metadata"), "continue"));
+	if (!text_copy(page->next, sizeof(page->next), next ? next : ""))
+		r = err_set(err, -EBADMSG,
+			    "the API server's answer has a \"continue\" that is too long");
+	else if (!items && !json_is_object(json_object_get(root, "metadata")))
 		r = err_set(err, -EBADMSG, "the API server's answer is not a Kubernetes object");
 	else if (!items)
-		read_item(root, "", kind, prefix, facts);
+		read_item(root, "", answer->kind, answer->prefix, facts);
 	json_decref(root);
 	return r;
 }

@@ -6,13 +6,15 @@
  *
  *	pod/shop/cart-1 Running ready ip4 10.244.2.7 ip6 fd00::7 node b
  *	pod/shop/cart-2 Pending node b why ImagePullBackOff
- *	node/b ip4 192.168.0.2
- *	svc/shop/cart ClusterIP ip4 10.96.0.7 selector app=cart,tier=web
+ *	node/b known ip4 192.168.0.2 zone west
+ *	svc/shop/cart ClusterIP ip4 10.96.0.7 traffic Local proxy mine selector app=cart,tier=web
  *	port/80/TCP name http target web
  *	endpoint/http/10.244.2.7 ready port 8080 pod cart-1 node b
+ *	endpoint/http/10.244.2.8 ending port 8080 for-nodes a,b for-zones west
  *	pod/shop/card-1 listed
  *
- * A port without a name is called "-". Only the name is known of what is "listed".
+ * A port without a name is called "-". Only the name is known of what is "listed". An endpoint is
+ * "ready", "unready", or "ending": its pod terminates, and still serves.
  */
 
 #include "base/err.h"
@@ -27,11 +29,19 @@ enum things_ask {
 	THINGS_ASK__COUNT,
 };
 
-#define LIMIT_THINGS_BYTES (8u << 20) /* of an answer; THINGS_SELECTED asks for 50 pods */
+/* Of one answer. As a tree, JSON takes up to 20 times as much, and `loden why` shares 32 MiB with
+ * the agent. So lists come in pages. */
+#define LIMIT_THINGS_BYTES (512u << 10)
+#define THINGS_PAGE_ITEMS  32
+
+struct things_page {
+	unsigned limit; /* items */
+	char next[800]; /* "" = the first page; in an answer: the last one */
+};
 
 /* The path to GET. `selector`: as in the fact about the Service, for THINGS_SELECTED. */
 void things_path(enum things_ask ask, const struct thing *t, const char *selector,
-		 struct text *ret);
+		 const struct things_page *page, struct text *ret);
 /* "pods", "endpointslices" */
 const char *things_resource(enum things_ask ask, enum thing_kind kind);
 /* The header "accept". */
@@ -39,7 +49,14 @@ const char *things_accept(enum things_ask ask);
 
 /* Reads the answer. `prefix`: of flannel's annotations (model/kube.h); if a node has published its
  * address there, it is that one. */
-int things_read(const char *json, size_t n, enum thing_kind kind, const char *prefix,
-		struct text *facts, struct err *err);
+struct things_answer {
+	const char *json;
+	size_t n;
+	enum thing_kind kind;
+	const char *prefix;
+};
+
+int things_read(const struct things_answer *answer, struct text *facts, struct things_page *page,
+		struct err *err);
 
 #endif

@@ -22,24 +22,27 @@ static void paths(void **state _unused_)
 		{THINGS_ITSELF, &node, "/api/v1/nodes/a"},
 		{THINGS_NAMESAKES, &cart,
 		 "/api/v1/services?limit=20&fieldSelector=metadata.name%3Dcart"},
-		{THINGS_BESIDE, &cart, "/api/v1/namespaces/shop/services?limit=500"},
-		{THINGS_BESIDE, &node, "/api/v1/nodes?limit=500"},
+		{THINGS_BESIDE, &cart, "/api/v1/namespaces/shop/services?limit=20"},
+		{THINGS_BESIDE, &node, "/api/v1/nodes?limit=20"},
 		{THINGS_ENDPOINTS, &cart,
 		 "/apis/discovery.k8s.io/v1/namespaces/shop/endpointslices?limit=20&"
 		 "labelSelector=kubernetes.io%2Fservice-name%3Dcart"},
 		{THINGS_SELECTED, &cart,
-		 "/api/v1/namespaces/shop/pods?limit=50&labelSelector=app%3Dcart%2Cx%2Fy%3Dz"},
+		 "/api/v1/namespaces/shop/pods?limit=20&labelSelector=app%3Dcart%2Cx%2Fy%3Dz"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		char path[400] = "";
 
-		things_path(cases[i].ask, cases[i].thing, "app=cart,x/y=z", &TEXT(path));
+		things_path(cases[i].ask, cases[i].thing, "app=cart,x/y=z",
+			    &(struct things_page){20}, &TEXT(path));
 		assert_string_equal(path, cases[i].path);
 	}
 	assert_string_equal(things_accept(THINGS_ITSELF), "application/json");
 	assert_non_null(strstr(things_accept(THINGS_BESIDE), "PartialObjectMetadataList"));
 }
+
+static struct things_page page;
 
 /* The text has ' for ". */
 static const char *read_all(enum thing_kind kind, const char *text)
@@ -51,8 +54,9 @@ static const char *read_all(enum thing_kind kind, const char *text)
 	for (char *c = json; *c; c++)
 		*c = *c == '\'' ? '"' : *c;
 	facts[0] = '\0';
-	assert_int_equal(things_read(json, strlen(json), kind, "flannel.alpha.coreos.com/",
-				     &TEXT(facts), &err),
+	assert_int_equal(things_read(&(struct things_answer){json, strlen(json), kind,
+							     "flannel.alpha.coreos.com/"},
+				     &TEXT(facts), &page, &err),
 			 0);
 	return facts;
 }
@@ -132,6 +136,37 @@ static void endpoints(void **state _unused_)
 		"endpoint/-/fd00::7 ready\n");
 }
 
+static void what_kube_proxy_reads(void **state _unused_)
+{
+	assert_string_equal(
+		read_all(THING_SERVICE,
+			 "{'kind':'EndpointSliceList','items':[{'endpoints':["
+			 "{'addresses':['::1'],'conditions':{'ready':false,'terminating':true}},"
+			 "{'addresses':['::2'],'conditions':{'ready':false,'serving':false,"
+			 "'terminating':true}},"
+			 "{'addresses':['::3'],'hints':{'forNodes':[{'name':'a'},{}],"
+			 "'forZones':[{'name':'west'}]}}]}]}"),
+		"endpoint/-/::1 ending\nendpoint/-/::2 unready\n"
+		"endpoint/-/::3 ready for-nodes a,- for-zones west\n");
+	assert_string_equal(read_all(THING_SERVICE,
+				     "{'metadata':{'name':'db','namespace':'shop','labels':{"
+				     "'service.kubernetes.io/service-proxy-name':'mine'}},"
+				     "'spec':{'internalTrafficPolicy':'Local'}}"),
+			    "svc/shop/db ClusterIP traffic Local proxy mine\n");
+}
+
+static void pages(void **state _unused_)
+{
+	char path[100] = "";
+
+	page.limit = 2;
+	read_all(THING_NODE, "{'metadata':{'continue':'a+b='},'items':[]}");
+	things_path(THINGS_BESIDE, &node, "", &page, &TEXT(path));
+	assert_string_equal(path, "/api/v1/nodes?limit=2&continue=a%2Bb%3D");
+	read_all(THING_NODE, "{'metadata':{},'items':[]}");
+	assert_string_equal(page.next, "");
+}
+
 static void nonsense(void **state _unused_)
 {
 	static const char *const cases[] = {"", "<html>", "[]", "{\"kind\":\"Pod\"}",
@@ -140,8 +175,9 @@ static void nonsense(void **state _unused_)
 	struct err err;
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		assert_true(things_read(cases[i], strlen(cases[i]), THING_POD, "x/", &TEXT(facts),
-					&err) < 0);
+		assert_true(things_read(&(struct things_answer){cases[i], strlen(cases[i]),
+								THING_POD, "x/"},
+					&TEXT(facts), &page, &err) < 0);
 		assert_non_null(strstr(err.text, "the API server's answer"));
 	}
 	assert_string_equal(facts, "");
@@ -150,8 +186,14 @@ static void nonsense(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(paths),    cmocka_unit_test(pods),	 cmocka_unit_test(nodes),
-		cmocka_unit_test(services), cmocka_unit_test(endpoints), cmocka_unit_test(nonsense),
+		cmocka_unit_test(paths),
+		cmocka_unit_test(pods),
+		cmocka_unit_test(nodes),
+		cmocka_unit_test(services),
+		cmocka_unit_test(endpoints),
+		cmocka_unit_test(nonsense),
+		cmocka_unit_test(what_kube_proxy_reads),
+		cmocka_unit_test(pages),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
