@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "agent/opts_names.h"
+#include "wire/server_url.h"
 
 #define STRING(field) .type = OPTS_STRING, .offset = offsetof(struct opts, field)
 #define LIST(field)   .type = OPTS_LIST, .offset = offsetof(struct opts, field)
@@ -412,9 +413,16 @@ static void set_default(struct opts *o, const struct opts_row *row)
 	assert(r == 0);
 }
 
+/* Valid until the next call. */
 static const char *shown(const struct opts_row *row, const char *text)
 {
-	return row->secret ? "***" : text;
+	static char url[SERVER_URL_SHOWN_SIZE];
+
+	if (row->secret)
+		return "***";
+	return strstr(text, "://") || (row->arg && strncmp(row->arg, "URL", 3) == 0)
+		       ? server_url_shown(text, url)
+		       : text;
 }
 
 /* set_value(). On failure `err` names the flag or variable (`what`) and its value. */
@@ -521,7 +529,7 @@ int opts_parse_command(int argc, char *const argv[], const char **ret_file, stru
 	if (ret_file && !file && o.n_read < argc)
 		file = argv[o.n_read++];
 	if (o.n_read < argc) {
-		text_add_escaped(&TEXT(word), argv[o.n_read], strlen(argv[o.n_read]));
+		text_add_escaped_whole(&TEXT(word), SERVER_URL_SHOWN(argv[o.n_read]));
 		return err_set(err, -EINVAL,
 			       "\"%s\" is no flag, and this command takes only %sflags; nothing "
 			       "was done",

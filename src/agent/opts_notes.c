@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/opts_names.h"
+#include "wire/server_url.h"
 
 /* The flag in a word such as --iface or -iface=eth0. *ret_value follows the '='; or NULL. */
 static const struct opts_row *flag_of(const char *word, const char **ret_value)
@@ -20,13 +21,16 @@ static void add_argument(const char *word, bool *secret, struct text *ret)
 	const char *value;
 	const struct opts_row *row = flag_of(word, &value);
 
+	if (!row && word[0] == '-') /* misspelt */
+		row = opts_names_meant(word + strspn(word, "-"),
+				       strcspn(word + strspn(word, "-"), "="));
 	text_add(ret, " ");
 	if (*secret)
 		text_add(ret, "***");
 	else if (row && row->secret && value)
 		text_add(ret, "--%s=***", row->name);
 	else
-		text_add_value(ret, word);
+		text_add_value(ret, SERVER_URL_SHOWN(word));
 	*secret = row && row->secret && !value;
 }
 
@@ -52,7 +56,7 @@ void opts_notes_arguments(int argc, char *const argv[], const struct opts *o, st
 		text_add(ret, "write --%s=%s\n", row->name, word);
 	else {
 		text_add(ret, "remove ");
-		text_add_value(ret, word);
+		text_add_value(ret, SERVER_URL_SHOWN(word));
 		text_add(ret, "\n");
 	}
 }

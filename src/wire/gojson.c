@@ -193,6 +193,16 @@ static const char *hint(const char *text, size_t n, const json_error_t *why)
 	return i > 0 && text[i - 1] == ',' ? " (remove the comma before it)" : "";
 }
 
+/* jansson's text ends with "near 'TOKEN'". More than one sign there may be a key or a password. */
+static const char *without_token(json_error_t *why)
+{
+	char *near = strstr(why->text, " near '");
+
+	if (near && strlen(near) > strlen(" near 'x'"))
+		*near = '\0';
+	return why->text;
+}
+
 static json_t *load_repaired(const char *bytes, size_t n, struct err *err)
 {
 	json_error_t why;
@@ -211,8 +221,8 @@ static json_t *load_repaired(const char *bytes, size_t n, struct err *err)
 	else if (json_error_code(&why) == json_error_premature_end_of_input)
 		err_set(err, 0, "unexpected end of JSON input");
 	else
-		err_set(err, 0, "line %d, column %d: %s%s", why.line, why.column, why.text,
-			hint(text, n_text, &why));
+		err_set(err, 0, "line %d, column %d: %s%s", why.line, why.column,
+			without_token(&why), hint(text, n_text, &why));
 	arena_fini(&a);
 	return v;
 }

@@ -97,13 +97,27 @@ static enum server_url_scheme scheme_of(const char *text, const char **ret_rest)
 	return *ret_rest == text ? SERVER_URL_NONE : SERVER_URL_HTTP;
 }
 
+/* A password may contain anything, also commas and slashes. */
+const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE])
+{
+	struct text t = {.buf = ret, .size_bytes = SERVER_URL_SHOWN_SIZE};
+	const char *at = strrchr(text, '@'), *scheme = strstr(text, "://"), *rest = at ? at : text;
+	const size_t n = strcspn(rest, "?");
+
+	if (!at && !rest[n])
+		return text;
+	text_add(&t, "%.*s%s%.*s%s", at && scheme && scheme < at ? (int)(scheme + 3 - text) : 0,
+		 text, at ? "***" : "", (int)n, rest, rest[n] ? "?***" : "");
+	return ret;
+}
+
 /* "TEXT: PROBLEM". The text is escaped, because it may come from others. */
 static int fail(struct err *err, const char *text, const char *problem)
 {
 	char shown[200] = "";
 	struct text t = TEXT(shown);
 
-	text_add_escaped(&t, text, strlen(text));
+	text_add_escaped_whole(&t, SERVER_URL_SHOWN(text));
 	return err_set(err, -EINVAL, "%s: %s", shown, problem);
 }
 
@@ -112,7 +126,7 @@ static int fail_host(struct err *err, const char *text, const char *host)
 	char problem[200] = "";
 	struct text t = TEXT(problem);
 
-	text_add_escaped(&t, host, strlen(host));
+	text_add_escaped_whole(&t, SERVER_URL_SHOWN(host));
 	text_add(&t, " is neither an address nor a host name");
 	return fail(err, text, problem);
 }

@@ -32,6 +32,12 @@ struct server_url {
 int server_url_parse(const char *text, const char *example, struct server_url *ret,
 		     struct err *err);
 
+/* A URL, or a list of them, for people: *** stands for all up to the last "@", and behind "?". The
+ * result is valid until the end of the block. */
+#define SERVER_URL_SHOWN_SIZE 300
+#define SERVER_URL_SHOWN(s)   server_url_shown((s), (char[SERVER_URL_SHOWN_SIZE]){0})
+const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE]);
+
 /* "10.0.0.1:6443", "[fd00::1]:6443"; without the port if it is 0. */
 void server_url_authority(const char *host, uint16_t port, char ret[SERVER_URL_AUTHORITY_SIZE]);
 

@@ -26,6 +26,7 @@
 #include "os/kernel/kernel.h"
 #include "os/ports.h"
 #include "wire/etcd/keys.h"
+#include "wire/server_url.h"
 
 #define SLICE	      256
 #define LINES_A_KIND  4
@@ -364,7 +365,7 @@ static void print_command(const struct opts *o, const char *key)
 	/* The key is quoted, because a dual-stack key contains an ampersand. */
 	if (etcd_keys_make(o->etcd_prefix, &keys, NULL) == 0)
 		printf("         To delete it: etcdctl --endpoints=%s del '%s%s'\n",
-		       o->etcd_endpoints, keys.leases, key);
+		       SERVER_URL_SHOWN(o->etcd_endpoints), keys.leases, key);
 }
 
 /* Deletes the lease in etcd. False = it may still be there. */

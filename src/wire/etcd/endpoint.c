@@ -17,10 +17,6 @@ static int parse_one(const char *item, struct etcd_endpoint *ret,
 	struct server_url u;
 	int r;
 
-	if (strchr(item, '@')) /* do not show the endpoint: it may contain a password */
-		return err_set(err, -EINVAL,
-			       "remove user and password from the endpoint: use --etcd-username "
-			       "and --etcd-password-file");
 	r = server_url_parse(item, example, &u, err);
 	if (r < 0)
 		return r;
@@ -42,6 +38,10 @@ int etcd_endpoint_parse_list(const char *list, struct etcd_endpoints *ret, struc
 	enum server_url_scheme scheme = SERVER_URL_NONE;
 	char item[300];
 
+	if (strchr(list, '@')) /* show no part of it: a password may have a comma */
+		return err_set(err, -EINVAL,
+			       "remove user and password from the endpoint: use --etcd-username "
+			       "and --etcd-password-file");
 	for (const char *p = list + strspn(list, SEPARATORS); *p; p += strspn(p, SEPARATORS)) {
 		const size_t n = strcspn(p, SEPARATORS);
 		int r;

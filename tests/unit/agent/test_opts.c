@@ -45,6 +45,10 @@ static const struct {
 	{{"x", "-", "--bad"}, "", NULL},
 	{{"x", "-h"}, " --help=true", NULL},
 	{{"x", "--public-ip=1.2.3.4", "--public-ip=1.2.3.5"}, " --public-ip=1.2.3.5", NULL},
+	{{"x", "--etcd-endpoints=http://me:se,c@ret@a,http://b"},
+	 " --etcd-endpoints=http://***@a,http://b",
+	 NULL},
+	{{"x", "--kube-api-url=me:secret@a?token=secret"}, " --kube-api-url=***@a?***", NULL},
 	{{"x", "--etcd-password=secret"}, " --etcd-password=***", NULL},
 	{{"x", "--etcd-prefix=/a\nb\"c"}, " --etcd-prefix=\"/a\\x0ab\\x22c\"", NULL},
 

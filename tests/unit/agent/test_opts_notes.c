@@ -29,6 +29,8 @@ static void test_opts_notes_arguments(void **state)
 		{{"x", "--", "--v=1"}, "no effect: -- --v=1" FIRST "remove --\n"},
 		{{"x", "--iface=eth0", "", "a b"}, "no effect: \"\" \"a b\"" FIRST "remove \"\"\n"},
 		/* Passwords stay where they are. */
+		{{"x", "http://me:hunter2@b", "--etcd-pasword=hunter2"},
+		 "no effect: http://***@b --etcd-password=***" FIRST "remove http://***@b\n"},
 		{{"x", "y", "--etcd-password=hunter2", "--etcd-password", "hunter2", "z"},
 		 "no effect: y --etcd-password=*** --etcd-password *** z" FIRST "remove y\n"},
 	};

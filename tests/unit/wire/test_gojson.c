@@ -66,7 +66,8 @@ static void test_gojson_parse(void **state)
 		/* numbers that are too large for a double */
 		{"{\"a\":1e400,\"b\":true,\"c\":1e300}", "{\"a\":1e+99,\"b\":true,\"c\":1e+300}"},
 		{"{\"a\":\"1e400\",\"b\":-10e308}", "{\"a\":\"1e400\",\"b\":1e+99}"},
-		{"[1e400,1e------]", "!line 1, column 9: invalid token near '1e-'"},
+		{"[1e400,1e------]", "!line 1, column 9: invalid token"},
+		{"{\"PSK\" \"secret\"}", "!line 1, column 15: ':' expected"},
 		{"{\"a\":\"\xff", "!unexpected end of JSON input"},
 	};
 
