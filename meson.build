@@ -243,6 +243,7 @@ configure_file(
 	capture: true,
 	install: true,
 	install_dir: settings_dir / 'loden',
+	install_mode: 'rw-------', # it may get a password, and cp keeps the mode
 )
 configure_file(
 	input: 'deploy/loden.service',

@@ -6,10 +6,12 @@ set -e
 # The settings do not belong to the package: each user edits them, so dpkg would stop and ask in most upgrades.
 for file in etc/loden/loden.conf etc/kube-flannel/cni-conf.json; do
 	[ -e "/$file" ] || [ -L "/$file" ] || {
-		install -D -m 644 "/usr/share/loden/$file" "/$file"
+		install -D -m "$(stat -c %a "/usr/share/loden/$file")" "/usr/share/loden/$file" "/$file"
 		sync "/$file"
 	}
 done
+# It may get a password, and only systemd reads it. Versions up to 0.2.0 let everybody read it.
+[ -L /etc/loden/loden.conf ] || chmod o= /etc/loden/loden.conf
 
 for file in /usr/local/bin/loden /usr/local/lib/systemd/system/loden.service /etc/systemd/system/loden.service; do
 	[ ! -f "$file" ] || [ -L "$file" ] || hidden="${hidden:-}

@@ -29,6 +29,24 @@ find "$TMPDIR/tree/usr/local" -type f -printf './usr/%P\n' | sed '/man/s/$/.gz/'
 starts=$(sed -n 's/^ExecStart=\([^ ]*\).*/\1/p' "$TMPDIR/deb/usr/lib/systemd/system/loden.service")
 [ -x "$TMPDIR/deb$starts" ] || fail "the unit starts $starts, which is not there"
 
+# The settings may get a password. Others cannot read them: not after an upgrade, and not where cp installs them.
+want_mode() {
+	[ "$(stat -c %a "$2/etc/loden/loden.conf")" = "$1" ] || fail "$3: loden.conf does not have the mode $1"
+}
+# Runs the package's script with all its paths below $TMPDIR/deb. There is no systemd there.
+installed() {
+	dpkg-deb -I loden_1.2.3_amd64.deb postinst | sed -E 's,([ "])/(usr/|etc/|run/|[$]file),\1./\2,g' |
+		(cd "$TMPDIR/deb" && sh)
+}
+installed
+want_mode 600 "$TMPDIR/deb" installed
+chmod 644 "$TMPDIR/deb/etc/loden/loden.conf"
+installed
+want_mode 640 "$TMPDIR/deb" upgraded
+tar -xzf loden-1.2.3-linux-amd64.tar.gz -C "$TMPDIR"
+cp -rn "$TMPDIR/loden-1.2.3-linux-amd64/share/loden/etc" "$TMPDIR"
+want_mode 600 "$TMPDIR" 'from the archive'
+
 # Each library whose code is in the program has its version in the SBOM, and its licence beside it.
 doc=$TMPDIR/deb/usr/share/doc/loden
 nm "$BUILD/loden.debug" "$BUILD/loden-cni.debug" >"$TMPDIR/symbols"
