@@ -145,7 +145,8 @@ int edit_nft_own_tables(struct edit *e)
 				text_add(&lines, "%s", table);
 		} else if (is(&s, 0, "flush") && is(&s, 1, "ruleset") && !flush.at && !buf[0]) {
 			flush = s;
-		} else if (!s.depth && *s.at != '}' && !is(&s, 0, "define") && flush.at) {
+		} else if (flush.at && !s.depth && !is(&s, 0, "}") && !is(&s, 0, "define") &&
+			   !is(&s, 0, "table") && !is(&s, 1, "table")) {
 			return err_set(&e->err, -EINVAL,
 				       "it has \"%s\", so its tables are not known for certain",
 				       TEXT_ESCAPED(s.words[0]));
