@@ -4,6 +4,7 @@
 /* Must come before the kernel's headers, which then leave out what it defines. */
 #include <netinet/in.h>
 
+#include <errno.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter_ipv4/ip_tables.h>
 #include <linux/netfilter_ipv6/ip6_tables.h>
@@ -14,6 +15,7 @@
 #include <unistd.h>
 
 #include "os/file.h"
+#include "wire/nl/nft_packet.h"
 
 /* syscalls: socket getsockopt close */
 
@@ -174,9 +176,10 @@ bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_s
 
 /* ---- reading from the kernel ---- */
 
-/* Returns the size of the table's entries, 0 = none. The caller frees *ret. */
-static size_t read_table(const struct family *f, const char *table, void **ret,
-			 struct legacy_span *ret_forward)
+/* Returns the size of the table's entries; 0 = it cannot be read, and errno says why. The caller
+ * frees *ret. `ret_span` is that of the chain at `hook`. */
+static size_t read_table(const struct family *f, const char *table, unsigned hook, void **ret,
+			 struct legacy_span *ret_span)
 {
 	union {
 		struct ipt_getinfo v4;
@@ -196,6 +199,7 @@ static size_t read_table(const struct family *f, const char *table, void **ret,
 	if (fd < 0 || getsockopt(fd, f->level, f->get_info, &info, &len) < 0)
 		goto out;
 	size = f->domain == AF_INET ? info.v4.size : info.v6.size;
+	errno = EFBIG;
 	if (size > LIMIT_LEGACY_BYTES)
 		goto out;
 	len = (socklen_t)(sizeof(*get) + size);
@@ -206,8 +210,7 @@ static size_t read_table(const struct family *f, const char *table, void **ret,
 	get->size = (unsigned)size;
 	if (getsockopt(fd, f->level, f->get_entries, get, &len) == 0) {
 		*ret = TAKE_PTR(get);
-		*ret_forward = (struct legacy_span){info.v4.hook_entry[NF_INET_FORWARD],
-						    info.v4.underflow[NF_INET_FORWARD]};
+		*ret_span = (struct legacy_span){info.v4.hook_entry[hook], info.v4.underflow[hook]};
 		close(fd);
 		return size;
 	}
@@ -218,18 +221,22 @@ out:
 	return 0;
 }
 
-static bool is_in_use(const char *proc, const struct family *f, const char *table)
+/* 1, 0, or -errno. */
+static int find_table(const char *proc, const struct family *f, const char *table)
 {
-	char path[80], names[256], *save = NULL;
+	char path[80], names[256];
+	int r;
 
 	snprintf(path, sizeof(path), "%s/%s", proc, f->names);
-	if (file_read(path, names, sizeof(names), NULL) < 0)
-		return false;
-	for (char *p = strtok_r(names, "\n", &save); p; p = strtok_r(NULL, "\n", &save)) {
-		if (strcmp(p, table) == 0)
-			return true;
-	}
-	return false;
+	r = file_read(path, names, sizeof(names), NULL);
+	if (r < 0)
+		return r == -ENOENT ? 0 : r;
+	return text_has_line(names, table, strlen(table));
+}
+
+static bool is_in_use(const char *proc, const struct family *f, const char *table)
+{
+	return find_table(proc, f, table) > 0;
 }
 
 static void dump_forward(const struct family *f, os_object_fn *fn, void *arg)
@@ -240,7 +247,7 @@ static void dump_forward(const struct family *f, os_object_fn *fn, void *arg)
 			     .chain = "FORWARD"};
 	struct ipt_get_entries *get = NULL;
 	struct legacy_span span;
-	size_t size = read_table(f, "filter", (void **)&get, &span);
+	size_t size = read_table(f, "filter", NF_INET_FORWARD, (void **)&get, &span);
 
 	if (size && legacy_read_forward(get->entrytable, size, span, &c))
 		fn(arg, &(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c});
@@ -256,7 +263,7 @@ bool legacy_find_chain(const char *proc, bool v6, const char *table, const char 
 
 	if (!is_in_use(proc, &families[v6], table))
 		return false;
-	size = read_table(&families[v6], table, (void **)&get, &span);
+	size = read_table(&families[v6], table, NF_INET_FORWARD, (void **)&get, &span);
 	found = size && legacy_has_chain(get->entrytable, size, v6, chain);
 	free(get);
 	return found;
@@ -278,4 +285,228 @@ void legacy_dump(const char *proc, os_object_fn *fn, void *arg)
 		if (is_in_use(proc, &families[i], "filter"))
 			dump_forward(&families[i], fn, arg);
 	}
+}
+
+/* ---- following a packet: net/ipv4/netfilter/ip_tables.c, ipt_do_table ---- */
+
+/* A table as the kernel has written it. The kernel has checked all of its offsets. */
+struct table {
+	const uint8_t *entries;
+	size_t size_bytes;
+	struct legacy_span base;
+	struct fw_packet *packet;
+};
+
+/* What the entries of both families have. */
+struct head {
+	const uint8_t *at;
+	size_t size_bytes, target, next;
+	const void *src, *src_mask, *dst, *dst_mask;
+	const char *iif, *oif;
+	const uint8_t *iif_mask, *oif_mask;
+	uint16_t protocol;
+	uint8_t inverted; /* IPT_INV_…; IPv6 has the same bits */
+	bool is_goto, fragments;
+	uint64_t n_packets;
+};
+
+#define HEAD(e, ip)                                                                                \
+	(struct head)                                                                              \
+	{                                                                                          \
+		(const uint8_t *)(e), sizeof(*(e)), (e)->target_offset, (e)->next_offset,          \
+			&(ip).src, &(ip).smsk, &(ip).dst, &(ip).dmsk, (ip).iniface, (ip).outiface, \
+			(ip).iniface_mask, (ip).outiface_mask, (ip).proto, (ip).invflags, false,   \
+			false, (e)->counters.pcnt                                                  \
+	}
+
+static struct head head_at(const struct table *t, size_t at)
+{
+	const struct ipt_entry *e4 = (const void *)(t->entries + at);
+	const struct ip6t_entry *e6 = (const void *)(t->entries + at);
+	struct head h = t->packet->v6 ? HEAD(e6, e6->ipv6) : HEAD(e4, e4->ip);
+
+	h.is_goto = t->packet->v6 ? e6->ipv6.flags & IP6T_F_GOTO : e4->ip.flags & IPT_F_GOTO;
+	h.fragments = !t->packet->v6 && e4->ip.flags & IPT_F_FRAG;
+	return h;
+}
+
+static enum fw_meets meets(bool yes, bool inverted)
+{
+	return yes != inverted ? FW_MEETS_YES : FW_MEETS_NO;
+}
+
+/* `have` NULL = it is not known. */
+static enum fw_meets meets_bytes(const void *have, const void *want, const void *mask, size_t n,
+				 bool inverted)
+{
+	const uint8_t *a = have, *b = want, *m = mask;
+	bool same = true;
+
+	if (!have && !is_zero(mask, n))
+		return FW_MEETS_MAYBE;
+	for (size_t i = 0; have && i < n; i++)
+		same &= ((a[i] ^ b[i]) & m[i]) == 0;
+	return meets(same, inverted);
+}
+
+static enum fw_meets meets_ip(const struct fw_packet *p, const struct ip *ip, const void *want,
+			      const void *mask, bool inverted)
+{
+	size_t n;
+
+	return meets_bytes(ip_is_set(ip) ? ip_bytes(ip, &n) : NULL, want, mask, p->v6 ? 16 : 4,
+			   inverted);
+}
+
+static enum fw_meets meets_link(const char *link, const char *want, const uint8_t *mask,
+				bool inverted)
+{
+	char whole[IFNAMSIZ] = "";
+
+	text_copy(whole, sizeof(whole), link);
+	return meets_bytes(link[0] ? whole : NULL, want, mask, IFNAMSIZ, inverted);
+}
+
+static enum fw_meets meets_entry(const struct head *h, const struct fw_packet *p)
+{
+	const enum fw_meets parts[] = {
+		meets_ip(p, &p->saddr, h->src, h->src_mask, h->inverted & IPT_INV_SRCIP),
+		meets_ip(p, &p->daddr, h->dst, h->dst_mask, h->inverted & IPT_INV_DSTIP),
+		meets_link(p->iif, h->iif, h->iif_mask, h->inverted & IPT_INV_VIA_IN),
+		meets_link(p->oif, h->oif, h->oif_mask, h->inverted & IPT_INV_VIA_OUT),
+		meets(!h->protocol || h->protocol == p->protocol, h->inverted & IPT_INV_PROTO),
+		meets(!h->fragments, h->fragments && h->inverted & IPT_INV_FRAG),
+	};
+	enum fw_meets all = FW_MEETS_YES;
+
+	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
+		all = MIN(all, parts[i]);
+	for (size_t at = h->size_bytes; at < h->target && all != FW_MEETS_NO;) {
+		const struct xt_entry_match *m = (const void *)(h->at + at);
+		const struct nl_bytes info = {m->data, m->u.match_size - sizeof(*m)};
+
+		all = MIN(all, nl_nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info));
+		at += m->u.match_size;
+	}
+	return all;
+}
+
+/* A jump leads to the entry behind that with the chain's name. */
+static size_t name_bytes(const struct table *t)
+{
+	return head_at(t, 0).size_bytes + XT_ALIGN(sizeof(struct xt_error_target));
+}
+
+static const char *name_at(const struct table *t, size_t at)
+{
+	const struct head h = head_at(t, at);
+
+	return chain_name(h.at, h.target, h.next);
+}
+
+static void read_target(const struct table *t, size_t at, struct fw_step *ret, enum fw_meets *m)
+{
+	const struct head h = head_at(t, at);
+	const struct xt_standard_target *target = (const void *)(h.at + h.target);
+	const char *name = target->target.u.user.name, *chain;
+	const int verdict = name[0] ? 0 : target->verdict;
+
+	*ret = (struct fw_step){0};
+	t->packet->marked |= strstr(name, "MARK") && *m != FW_MEETS_NO;
+	if (verdict == -NF_DROP - 1 || strcmp(name, "REJECT") == 0) {
+		ret->effect = FW_EFFECT_DROP;
+	} else if (verdict == XT_RETURN) {
+		ret->effect = FW_EFFECT_RETURN;
+	} else if (verdict < 0 || strcmp(name, "NFQUEUE") == 0 || strcmp(name, "SYNPROXY") == 0) {
+		ret->effect = FW_EFFECT_ACCEPT;
+		if (verdict != -NF_ACCEPT - 1) /* another program decides */
+			*m = MIN(*m, FW_MEETS_MAYBE);
+	} else if (verdict > 0 && (size_t)verdict != at + h.next) { /* else it has no target */
+		chain = (size_t)verdict < name_bytes(t)
+				? NULL
+				: name_at(t, (size_t)verdict - name_bytes(t));
+		ret->effect = h.is_goto ? FW_EFFECT_GOTO : FW_EFFECT_JUMP;
+		text_copy(ret->chain, sizeof(ret->chain), chain ? chain : "");
+	}
+}
+
+/* Feeds the rules from `at` to the base chain's policy, or to the next chain. */
+static void walk_chain(const struct table *t, size_t at, struct fw_walk *w)
+{
+	for (uint64_t n = 1; at < t->size_bytes && at != t->base.policy && !name_at(t, at); n++) {
+		const struct head h = head_at(t, at);
+		const struct fw_rule rule = {.n_packets = h.n_packets};
+		enum fw_meets m = meets_entry(&h, t->packet);
+		struct fw_step step;
+
+		read_target(t, at, &step, &m);
+		fw_walk_rule(w, &(struct fw_walk_rule){&rule, &step, .handle = n, .meets = m});
+		at += h.next;
+	}
+}
+
+/* The offset of its first rule; that of the end, if there is no such chain. */
+static size_t find_chain(const struct table *t, const char *chain)
+{
+	size_t at = 0;
+
+	for (bool found = false; at < t->size_bytes && !found; at += head_at(t, at).next)
+		found = name_at(t, at) && strcmp(name_at(t, at), chain) == 0;
+	return at;
+}
+
+static const char *owner_of(const struct table *t)
+{
+	if (find_chain(t, t->packet->v6 ? "ufw6-before-input" : "ufw-before-input") < t->size_bytes)
+		return "UFW";
+	return find_chain(t, "INPUT_direct") < t->size_bytes ? "firewalld" : NULL;
+}
+
+static void walk_table(const struct table *t, struct legacy_fate *ret)
+{
+	static struct fw_walk w;
+	enum fw_meets always = FW_MEETS_YES;
+	struct fw_step policy;
+
+	read_target(t, t->base.policy, &policy, &always);
+	fw_walk_begin_packet(&w, policy.effect == FW_EFFECT_DROP);
+	walk_chain(t, t->base.first, &w);
+	for (const char *chain; (chain = fw_walk_next(&w));)
+		walk_chain(t, find_chain(t, chain), &w);
+	ret->drops = w.drops;
+	ret->by = !w.dropper ? "" : w.drop_chain[0] ? w.drop_chain : ret->chain;
+	ret->rule = w.dropper ? w.dropper->handle : 0;
+	ret->n_packets =
+		w.dropper ? w.dropper->rule.n_packets : head_at(t, t->base.policy).n_packets;
+	ret->owner = w.drops ? owner_of(t) : NULL;
+}
+
+int legacy_fates(const char *proc, const struct fw_packet *packet, legacy_fate_fn *fn, void *arg,
+		 struct err *err)
+{
+	static const char *const tables[] = {"raw", "mangle", "filter", "security"};
+	const bool in = packet->hook == FW_HOOK_INPUT, out = packet->hook == FW_HOOK_OUTPUT;
+	const unsigned hook = in ? NF_INET_LOCAL_IN : out ? NF_INET_LOCAL_OUT : NF_INET_FORWARD;
+	const struct family *f = &families[packet->v6];
+	struct fw_packet p = *packet;
+
+	for (size_t i = !out; i < ARRAY_SIZE(tables); i++) { /* raw has only OUTPUT of these */
+		struct legacy_fate fate = {tables[i], in ? "INPUT" : out ? "OUTPUT" : "FORWARD"};
+		struct ipt_get_entries *get = NULL;
+		struct table t = {.packet = &p};
+		int r = find_table(proc, f, tables[i]);
+
+		if (r > 0)
+			t.size_bytes = read_table(f, tables[i], hook, (void **)&get, &t.base);
+		if (r < 0 || (r > 0 && !get))
+			return err_set(err, -EIO, "iptables-legacy, table %s: %s", tables[i],
+				       strerror(r < 0 ? -r : errno));
+		if (!get)
+			continue;
+		t.entries = (const uint8_t *)get->entrytable;
+		walk_table(&t, &fate);
+		fn(arg, &fate);
+		free(get);
+	}
+	return 0;
 }

@@ -2,12 +2,13 @@
 #ifndef OS_KERNEL_LEGACY_H
 #define OS_KERNEL_LEGACY_H
 /* The tables of iptables-legacy, which nf_tables does not show: flannel's chains in them, and what
- * the chain FORWARD does.
+ * their chains do with packets.
  *
  * The tables are read, never written. Reading a table that does not exist would create it, so
  * /proc/net/ip_tables_names is read first.
  */
 
+#include "model/fw_walk.h"
 #include "os/kernel/ops.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
@@ -31,5 +32,22 @@ struct legacy_span {
  * followed. ret->family is an input. False if the entries are damaged: `ret` is unchanged then. */
 bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_span span,
 			 struct fw_chain *ret);
+
+/* What happens to a packet in one base chain. */
+struct legacy_fate {
+	const char *table, *chain;
+	bool drops;	    /* that is certain */
+	const char *by;	    /* the chain whose rule drops it; "" = the default policy */
+	uint64_t rule;	    /* its number there, from 1 */
+	uint64_t n_packets; /* that the rule or the policy has dropped so far */
+	const char *owner;  /* "UFW", "firewalld"; NULL = none of these */
+};
+
+typedef void legacy_fate_fn(void *arg, const struct legacy_fate *fate);
+
+/* Follows a packet through the tables that have a chain at its hook, as nft_read_fates() does. A
+ * table that cannot be read is an error. */
+int legacy_fates(const char *proc, const struct fw_packet *packet, legacy_fate_fn *fn, void *arg,
+		 struct err *err);
 
 #endif
