@@ -238,6 +238,34 @@ static enum fw_fate judge(struct fw_walk *w, size_t chain)
 	return w->chains[chain].fate;
 }
 
+/* firewalld chooses a zone by the packet's source, else by its link, else the default, and jumps to
+ * filter_IN_ZONE. Version 1 drops packets in that chain, version 2 behind the jump. Policies have
+ * such chains, too. `seen`: a chain that leads to no zone is searched once. */
+static const char *find_zone(const struct fw_walk *w, size_t chain, bool seen[LIMIT_FW_WALK_CHAINS])
+{
+	static const char zone[] = "filter_IN_", policy[] = "filter_IN_policy_";
+	const size_t first = w->chains[chain].first_jump;
+	const char *name = w->chains[chain].name, *found = NULL;
+
+	if (seen[chain] || strncmp(name, policy, strlen(policy)) == 0)
+		return NULL;
+	if (strncmp(name, zone, strlen(zone)) == 0)
+		return name + strlen(zone);
+	seen[chain] = true;
+	for (size_t i = first; i < first + w->chains[chain].n_jumps && !found; i++)
+		found = w->jumps[i].maybe ? NULL : find_zone(w, w->jumps[i].to, seen);
+	return found;
+}
+
+static const struct fw_dropper *name_dropper(struct fw_walk *w)
+{
+	struct fw_dropper *d = &w->chains[w->chains[0].by].dropper;
+	const char *zone = find_zone(w, 0, (bool[LIMIT_FW_WALK_CHAINS]){false});
+
+	text_copy(d->zone, sizeof(d->zone), zone ? zone : "");
+	return d;
+}
+
 const char *fw_walk_next(struct fw_walk *w)
 {
 	struct fw_walk_point end = {.handle = 0, .n_ours = w->n_ours};
@@ -254,7 +282,7 @@ const char *fw_walk_next(struct fw_walk *w)
 	w->drops = fate == FW_FATE_DROPPED || (fate == FW_FATE_PASSES && w->policy_drop);
 	w->drops_before_ours = w->drops && end.n_ours < w->n_ours;
 	w->drop_handle = w->drops ? end.handle : 0;
-	w->dropper = fate == FW_FATE_DROPPED ? &w->chains[w->chains[0].by].dropper : NULL;
+	w->dropper = fate == FW_FATE_DROPPED ? name_dropper(w) : NULL;
 	w->drop_chain = w->chains[0].by ? w->chains[w->chains[0].by].name : "";
 	return NULL;
 }

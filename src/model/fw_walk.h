@@ -28,6 +28,7 @@
 #include "model/fw.h"
 
 #define FW_WALK_NAME_SIZE    256 /* NFT_NAME_MAXLEN */
+#define FW_WALK_ZONE_SIZE    100 /* firewalld allows 96 letters */
 /* Chains, and jumps without a condition. More of them are ignored: to miss a blanket drop is better
  * than to put an accept rule in front of a policy. */
 #define LIMIT_FW_WALK_CHAINS 128
@@ -97,6 +98,8 @@ struct fw_dropper {
 	uint64_t handle;
 	struct fw_rule rule; /* opaque: it has conditions that neither this nor `port` names */
 	uint16_t port;	     /* the UDP port that it is about; 0 = none */
+	/* firewalld's zone that the packet has entered on its way there; "" = none. */
+	char zone[FW_WALK_ZONE_SIZE];
 };
 
 /* The rule that decides about the packet. */
