@@ -41,8 +41,8 @@ static const struct explain_row rows[] = {
 			  "Another CNI configuration in /etc/cni/net.d uses a bridge of the same "
 			  "name.",
 		.next = "loden status\n"
-			"# without Loden's agent, and only if no pod uses the bridge: ip link "
-			"delete cni0",
+			"# without Loden's agent, this names the address that is too many:\n"
+			"loden doctor",
 	},
 	{
 		.texts = "already exists but is not a bridge",

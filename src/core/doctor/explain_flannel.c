@@ -36,7 +36,7 @@ static const struct explain_row rows[] = {
 		.means = "The API server does not accept the login of the network's agent.",
 		.causes = "The cluster was made anew, or its keys were replaced, and the pod still "
 			  "has the old token: a new pod gets a new one.",
-		.next = "kubectl -n kube-flannel delete pods --all\n"
+		.next = "kubectl -n kube-flannel rollout restart daemonset\n"
 			"# pods keep their network meanwhile",
 	},
 	{
@@ -162,7 +162,7 @@ static const struct explain_row rows[] = {
 		.next = "kubectl get nodes -o "
 			"custom-columns=NODE:.metadata.name,SUBNET:.spec.podCIDR\n"
 			"kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"
-			"kubectl -n kube-flannel delete pods --all",
+			"kubectl -n kube-flannel rollout restart daemonset",
 	},
 	{
 		.texts = "Some iptables rules are missing; deleting and recreating rules",
@@ -216,8 +216,9 @@ static const struct explain_row rows[] = {
 			 "repairs this by itself.",
 		.causes = "The node has got another subnet, for instance in a new cluster.\n"
 			  "NetworkManager or a DHCP client gave the link an address.",
-		.next = "ip link delete flannel.1\n"
-			"# then start flanneld again, which makes it anew",
+		.next = "ip address show dev flannel.1\n"
+			"# remove those of its addresses that are not in this node's subnet, then "
+			"start flanneld again",
 	},
 	{
 		.texts = "Waiting ... for node controller to sync",

@@ -10,9 +10,8 @@ static const struct explain_row rows[] = {
 		.causes = "The cluster is large, and the limit is the default of 1024.\n"
 			  "A program scans the network.",
 		.next = "ip neigh show nud all | wc -l\n"
-			"printf 'net.ipv4.neigh.default.gc_thresh%s\\n"
-			"' 1=8192 2=32768 3=65536 >/etc/sysctl.d/90-neigh.conf\n"
-			"sysctl --system",
+			"# on that node, this raises the limits if the table is full:\n"
+			"loden doctor --fix",
 	},
 	{
 		.texts = "nf_conntrack: table full, dropping packet",
@@ -20,7 +19,8 @@ static const struct explain_row rows[] = {
 		.causes = "The node has more connections than the limit allows.\n"
 			  "One pod opens very many: conntrack -L shows its address.",
 		.next = "sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max\n"
-			"sysctl -w net.netfilter.nf_conntrack_max=524288\n"
+			"# on that node, this doubles the limit if the table is full:\n"
+			"loden doctor --fix\n"
 			"# kube-proxy sets this limit when it starts: raise conntrack.min in its "
 			"configuration, too",
 	},
@@ -31,7 +31,7 @@ static const struct explain_row rows[] = {
 			 "cannot start or end.",
 		.causes =
 			"A fault in the kernel. Only a reboot ends it, and an update prevents it.",
-		.next = "kubectl drain NODE --ignore-daemonsets --delete-emptydir-data\n"
+		.next = "kubectl drain NODE --ignore-daemonsets\n"
 			"# when its pods are gone: reboot",
 	},
 	{
@@ -93,9 +93,8 @@ static const struct explain_row rows[] = {
 			 "which port. Programs then see \"No route to host\".",
 		.causes = "IN=cni0 or IN=flannel.1: the packet is from a pod. The pod network must "
 			  "be trusted.",
-		.next = "firewall-cmd --permanent --zone=trusted --add-source=10.244.0.0/16\n"
-			"firewall-cmd --permanent --add-port=8472/udp\n"
-			"firewall-cmd --reload",
+		.next = "# on that node, this prints the commands for its zone, port and network:\n"
+			"loden doctor",
 	},
 	{
 		.texts = "filtering via arp/ip/ip6tables is no longer available by default",

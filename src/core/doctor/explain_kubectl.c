@@ -33,9 +33,26 @@ static const struct explain_row rows[] = {
 			  "The Node has an address that other machines cannot reach: see "
 			  "INTERNAL-IP.",
 		.next = "kubectl get nodes -o wide\n"
-			"# on that node, with ufw or with firewalld:\n"
-			"ufw allow 10250/tcp\n"
-			"firewall-cmd --permanent --add-port=10250/tcp && firewall-cmd --reload",
+			"# on that node, this prints the command that opens port 10250 in its "
+			"firewall:\n"
+			"loden doctor",
+	},
+	{
+		.texts = "kube-flannel ... resources.requests ... must be less than or equal to "
+			 "memory limit\n"
+			 "requests: Invalid value: \"50Mi\": must be less than or equal to memory "
+			 "limit of 32Mi",
+		.means = "flannel's manifest asks for more memory than the limit that Loden's "
+			 "patch has "
+			 "set. Kubernetes has refused it, and the DaemonSet runs as before.",
+		.causes = "Somebody, or a tool such as Flux, Argo CD or Ansible, has applied "
+			  "flannel's "
+			  "manifest again after the patch.",
+		.next = "# to stay with Loden, take flannel's manifest out of that tool. To go "
+			"back to flannel:\n"
+			"kubectl -n kube-flannel rollout history daemonset kube-flannel-ds\n"
+			"# kubectl -n kube-flannel rollout undo daemonset kube-flannel-ds "
+			"--to-revision=NUMBER",
 	},
 	{
 		.texts = "kube-flannel-ds ... spec.selector ... field is immutable",
@@ -94,7 +111,7 @@ static const struct explain_row rows[] = {
 		.causes = "The API server's address or the range of Service addresses has changed "
 			  "since the certificate was made.",
 		.next = "# on the control plane:\n"
-			"mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
+			"mv -i /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
 			"/root/ &&\n"
 			"kubeadm init phase certs apiserver --apiserver-cert-extra-sans=ADDRESS "
 			"&&\n"
@@ -203,8 +220,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "ip_forward contents are not set to 1",
 		.check = "forwarding-off",
-		.next = "echo net.ipv4.ip_forward=1 >/etc/sysctl.d/90-forward.conf\n"
-			"sysctl --system",
+		.next = "echo net.ipv4.ip_forward=1 >/etc/sysctl.d/90-forward.loden.conf\n"
+			"sysctl -p /etc/sysctl.d/90-forward.loden.conf",
 	},
 	{
 		.texts = "Failed to check br_netfilter\n"
@@ -216,10 +233,10 @@ static const struct explain_row rows[] = {
 		.causes = "Nothing loads the module at boot.\n"
 			  "The module is not installed. RHEL and its relatives have it in the "
 			  "package kernel-modules-extra.",
-		.next = "echo br_netfilter >/etc/modules-load.d/br_netfilter.conf\n"
+		.next = "echo br_netfilter >/etc/modules-load.d/br_netfilter.loden.conf\n"
 			"echo net.bridge.bridge-nf-call-iptables=1 "
-			">/etc/sysctl.d/90-bridge.conf\n"
-			"modprobe br_netfilter && sysctl --system",
+			">/etc/sysctl.d/90-bridge.loden.conf\n"
+			"modprobe br_netfilter && sysctl -p /etc/sysctl.d/90-bridge.loden.conf",
 	},
 	{
 		.texts = "[ERROR CRI]: container runtime is not running",
@@ -282,8 +299,9 @@ static const struct explain_row rows[] = {
 			"Several Nodes have the same INTERNAL-IP, such as 10.0.2.15 in VirtualBox "
 			"and Vagrant.",
 		.next = "kubectl get nodes -o wide\n"
-			"# on each node; other nodes must reach this ADDRESS:\n"
-			"echo KUBELET_EXTRA_ARGS=--node-ip=ADDRESS >/etc/default/kubelet\n"
+			"# on each node, add --node-ip=ADDRESS to KUBELET_EXTRA_ARGS in "
+			"/etc/default/kubelet.\n"
+			"# Other nodes must reach that address. Then:\n"
 			"systemctl restart kubelet",
 	},
 	{

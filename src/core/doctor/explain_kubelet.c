@@ -6,9 +6,9 @@ static const struct explain_row rows[] = {
 		.texts = "running with swap on is not supported\n"
 			 "[ERROR Swap]",
 		.means = "The kubelet does not start while the machine uses swap.",
-		.next = "swapoff -a\n"
-			"# and so that it stays off after a reboot, put a # before the line with "
-			"swap in:\n"
+		.next = "# let kubelet run with swap: this names the file. Or turn swap off, if "
+			"the memory is enough\n"
+			"loden doctor\n"
 			"grep swap /etc/fstab; systemctl list-units --type swap",
 	},
 	{

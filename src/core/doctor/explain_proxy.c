@@ -7,7 +7,7 @@ static const struct explain_row rows[] = {
 		.means = "kube-proxy does not start, because the kernel module nf_conntrack is "
 			 "not loaded.",
 		.next = "modprobe nf_conntrack && echo nf_conntrack "
-			">/etc/modules-load.d/nf_conntrack.conf",
+			">/etc/modules-load.d/nf_conntrack.loden.conf",
 	},
 	{
 		.texts = "nf_conntrack_max: permission denied",

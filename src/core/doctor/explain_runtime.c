@@ -123,15 +123,14 @@ static const struct explain_row rows[] = {
 		.causes = "The kernel's limit for watchers (inotify) is low: 128 for each user by "
 			  "default.\n"
 			  "A program leaks files: ls /proc/PID/fd | wc -l",
-		.next = "echo fs.inotify.max_user_instances=8192 >/etc/sysctl.d/90-inotify.conf\n"
-			"sysctl --system",
+		.next = "# on that node, this raises the limit if it is used up:\n"
+			"loden doctor --fix",
 	},
 	{
 		.texts = "inotify ... no space left on device",
 		.means = "The kernel's limit for watched files is reached. The disk is not full.",
-		.next = "echo fs.inotify.max_user_watches=524288 "
-			">/etc/sysctl.d/90-inotify-watches.conf\n"
-			"sysctl --system",
+		.next = "# on that node, this raises the limit if it is used up:\n"
+			"loden doctor --fix",
 	},
 	{
 		.texts = "no space left on device",
@@ -148,6 +147,27 @@ static const struct explain_row rows[] = {
 		.next = "# wait some hours, or use a login (imagePullSecrets) or another "
 			"registry:\n"
 			"kubectl get events -A --field-selector reason=Failed",
+	},
+	{
+		.texts = "Failed to pull image \"localhost/loden\n"
+			 "pull image \"localhost/loden ... pinging container registry localhost\n"
+			 "pull image \"localhost/loden ... failed to resolve reference "
+			 "\"localhost/loden\n"
+			 "Back-off pulling image \"localhost/loden\n"
+			 "Container image \"localhost/loden ... is not present with pull policy of "
+			 "Never",
+		.means = "This node does not have Loden's image. No registry has it either: "
+			 "localhost "
+			 "stands for an image that was imported on each node.",
+		.causes = "The image was not imported on this node, or not into containerd's "
+			  "namespace "
+			  "k8s.io.\n"
+			  "The imported image has another version.\n"
+			  "kubelet has deleted the image, because the disk was full.",
+		.next = "# on each node, import the file that ./dev image has made:\n"
+			"ctr -n k8s.io images import FILE\n"
+			"# or use a registry of yours, and apply the manifest that this writes:\n"
+			"./dev image --push REGISTRY/loden",
 	},
 	{
 		.texts = "Back-off pulling image\n"
