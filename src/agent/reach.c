@@ -184,7 +184,7 @@ void reach_agent_notes(const struct reach_agent *p, struct text *t)
 		text_add(t,
 			 "packets get lost if the network card makes their checksums, so %s makes "
 			 "them: ethtool -K %s tx off\n",
-			 p->overlay, p->overlay);
+			 p->overlay, TEXT_SHELL(p->overlay));
 }
 
 size_t reach_agent_problem(const struct reach_agent *p, struct text *t)
@@ -211,7 +211,8 @@ size_t reach_agent_problem(const struct reach_agent *p, struct text *t)
 	reach_explain(first, now_ms, t);
 	/* It belongs to the node, so Loden leaves it alone. */
 	if (reach_cause(first, now_ms) == REACH_CARD && uplink)
-		text_add(t, ". Let the kernel make them: ethtool -K %s tx off", uplink->name);
+		text_add(t, ". Let the kernel make them: ethtool -K %s tx off",
+			 TEXT_SHELL(uplink->name));
 	return n;
 }
 

@@ -143,13 +143,15 @@ static bool note_address(const struct host *h, const struct lease_half *half, st
 
 	if (!a)
 		return false;
+	/* No command: it may be the address by which people reach this host. */
 	text_add(
 		t,
 		"pods in %s are not reached from here: %s is the address of their node, and %s on "
-		"this host has it, too. Remove it: ip address delete %s dev %s. If kube-proxy puts "
-		"it back, look for a Service with this address in externalIPs\n",
+		"this host has it, too (%s). If that lease is an old one of this host, it only has "
+		"to end. If kube-proxy has set the address, look for a Service with it in "
+		"externalIPs. Else give one of the two another address\n",
 		cidr_format(&half->subnet, subnet), ip_format(&half->public_ip, ip),
-		h->links[a->link], cidr_format(&a->cidr, cidr), h->links[a->link]);
+		h->links[a->link], cidr_format(&a->cidr, cidr));
 	return true;
 }
 

@@ -41,6 +41,7 @@ core_sources = files(
 	'doctor/agent.c',
 	'doctor/api.c',
 	'doctor/ask.c',
+	'doctor/chain.c',
 	'doctor/cluster.c',
 	'doctor/cni.c',
 	'doctor/cni_found.c',

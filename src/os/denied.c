@@ -70,11 +70,12 @@ static void explain_refusal(const char *path, const struct stat *st, int code, s
 
 	if (!may_write(st) && st->st_uid != geteuid())
 		text_add(t, "; %s belongs to uid %u, mode %04o. Run: chown %u %s", shown,
-			 st->st_uid, mode, geteuid(), shown);
+			 st->st_uid, mode, geteuid(), TEXT_SHELL(path));
 	else if (!may_write(st))
-		text_add(t, "; %s has mode %04o. Run: chmod u+w %s", shown, mode, shown);
+		text_add(t, "; %s has mode %04o. Run: chmod u+w %s", shown, mode, TEXT_SHELL(path));
 	else if (code == -EPERM)
-		text_add(t, "; %s is marked as immutable. Run: chattr -i %s", shown, shown);
+		text_add(t, "; %s is marked as immutable. Run: chattr -i %s", shown,
+			 TEXT_SHELL(path));
 	else
 		text_add(t,
 			 "; neither owner nor mode of %s forbids it, so SELinux or AppArmor does. "
@@ -93,16 +94,17 @@ void denied_explain(const char *path, int code, struct text *t)
 	snprintf(at, sizeof(at), "%s", path);
 	find_parent(at, &above);
 	if (code == -EISDIR) {
-		text_add(t, ". Run: rmdir %s", TEXT_VALUE(path));
+		text_add(t, ". Run: rmdir %s", TEXT_SHELL(path));
 	} else if (!S_ISDIR(above.st_mode)) {
-		text_add(t, "; %s is not a directory. Run: rm %s", TEXT_VALUE(at), TEXT_VALUE(at));
+		text_add(t, "; %s is not a directory. Run: mv -i %s %s.off", TEXT_VALUE(at),
+			 TEXT_SHELL(at), TEXT_SHELL(at));
 	} else if (code == -EBUSY) {
-		text_add(t, "; it is a mount point. Run: umount %s", TEXT_VALUE(path));
+		text_add(t, "; it is a mount point. Run: umount %s", TEXT_SHELL(path));
 	} else if (code == -EROFS) {
 		if (exists)
 			snprintf(at, sizeof(at), "%s", path);
 		find_mount(at);
-		text_add(t, ". Run: mount -o remount,rw %s", TEXT_VALUE(at));
+		text_add(t, ". Run: mount -o remount,rw %s", TEXT_SHELL(at));
 	} else if (code == -EACCES || code == -EPERM) {
 		explain_refusal(at, &above, code, t);
 	}

@@ -3,11 +3,14 @@
  *
  *	doctor [--bless] STORY…
  *	doctor --complete STORY…
+ *	doctor --law
  *
  * A story is a paragraph of facts (model/facts.h). They replace those of a healthy node, which are
  * in tests/doctor/healthy; "-NAME" takes the facts away whose names begin so. Indented lines are
  * the findings. --complete: a healthy node has no findings and no unknown facts, each check finds
  * something in some story, has an id of its own, and names only checks that exist as its causes.
+ *
+ * The remedies of each story must keep the law (law.h). --law holds the sources against it.
  *
  * Stories in why.txt are about `loden why`: its facts are in healthy/why, and the indented lines
  * are what it says. Those in names.txt are about the names that it takes: "word shop/cart" is the
@@ -24,10 +27,12 @@
 #include "core/why/service.h"
 #include "core/why/why.h"
 #include "golden.h"
+#include "law.h"
 
 #define FACTS_SIZE (256 << 10)
 
 static char healthy[FACTS_SIZE], healthy_way[FACTS_SIZE];
+static int n_breaches;
 
 static void read_facts(const char *pattern, char ret[FACTS_SIZE])
 {
@@ -82,6 +87,30 @@ static void indent(const char *said, FILE *out)
 	}
 }
 
+static void why_remedies(const char *facts, struct text *ret)
+{
+	struct arena arena;
+	struct why found;
+
+	arena_init(&arena, 0);
+	why(facts, &arena, &found);
+	for (size_t i = 0; i < found.n; i++)
+		text_add(ret, "%s\n", found.hops[i].remedy);
+	arena_fini(&arena);
+}
+
+static void doctor_remedies(const char *facts, struct text *ret)
+{
+	struct findings found;
+	struct arena arena;
+
+	arena_init(&arena, 0);
+	doctor(facts, false, &arena, &found);
+	for (size_t i = 0; i < found.n; i++)
+		text_add(ret, "%s\n", found.v[i].remedy);
+	arena_fini(&arena);
+}
+
 static void follow(const char *facts, FILE *out)
 {
 	static char said[FACTS_SIZE];
@@ -91,6 +120,7 @@ static void follow(const char *facts, FILE *out)
 	arena_init(&arena, 0);
 	why(facts, &arena, &found);
 	why_report(&found, &TEXT(said));
+	n_breaches += law_hold_story(facts, why_remedies);
 	indent(said, out);
 	arena_fini(&arena);
 }
@@ -103,6 +133,7 @@ static void judge(const char *facts, FILE *out)
 
 	arena_init(&arena, 0);
 	doctor(facts, false, &arena, &found);
+	n_breaches += law_hold_story(facts, doctor_remedies);
 	said = arena_array(&arena, char, FACTS_SIZE);
 	report(&found, &(struct text){.buf = said, .size_bytes = FACTS_SIZE});
 	indent(said, out);
@@ -274,5 +305,7 @@ int main(int argc, char **argv)
 	read_facts("tests/doctor/healthy/why/*.txt", healthy_way);
 	if (argc > 1 && strcmp(argv[1], "--complete") == 0)
 		return complete(argc - 2, argv + 2);
-	return golden_main(argc, argv, tell);
+	if (argc > 1 && strcmp(argv[1], "--law") == 0)
+		return law_selftest() + law_hold_sources() > 0;
+	return golden_main(argc, argv, tell) || n_breaches;
 }

@@ -2,6 +2,7 @@
 doctor = executable(
 	'doctor',
 	'doctor.c',
+	'law.c',
 	golden_sources,
 	include_directories: sim_include,
 	dependencies: lib['core'],
@@ -20,6 +21,12 @@ endforeach
 test(
 	'doctor/complete', doctor,
 	args: ['--complete', doctor_stories],
+	suite: 'doctor',
+	workdir: meson.project_source_root(),
+)
+test(
+	'doctor/law', doctor,
+	args: ['--law'],
 	suite: 'doctor',
 	workdir: meson.project_source_root(),
 )

@@ -29,10 +29,9 @@ wait_for 10 'mended' calm
 echo '--- the address of another node, on a link that is down'
 on a ip link add vip type bridge
 on a ip addr add 192.168.77.6/32 dev vip
-wait_for 10 'named, with the command' noted 'ip address delete 192\.168\.77\.6/32 dev vip'
-# shellcheck disable=SC2046 # words
-on a $(notes | grep -o 'ip address delete [^ ]* dev [^ .]*')
-wait_for 10 'mended by that command' calm
+wait_for 10 'named' noted 'vip on this host has it, too \(192\.168\.77\.6/32\)'
+on a ip addr del 192.168.77.6/32 dev vip
+wait_for 10 'mended' calm
 
 echo '--- a thousand addresses of Services cost nothing'
 on a sh -c 'for i in 0 1 2 3; do for j in $(seq 0 249); do echo "address add 10.96.$i.$j/32 dev vip"; done; done | ip -batch -'

@@ -44,7 +44,7 @@ on a chmod 0555 /run/flannel
 blocked 'a directory that nobody may write to' '/run/flannel has mode 0555. Run: chmod u\+w /run/flannel'
 
 on a touch /run/flannel
-blocked 'a file in the place of the directory' '/run/flannel is not a directory. Run: rm /run/flannel'
+blocked 'a file in the place of the directory' '/run/flannel is not a directory. Run: mv -i /run/flannel /run/flannel.off'
 
 on a mkdir -p /run/flannel
 on a mount -t tmpfs -o ro tmpfs /run/flannel

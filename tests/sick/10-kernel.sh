@@ -58,8 +58,11 @@ want_match 'vxlan is in another package' 'vxlan: missing' "$(finding vxlan-missi
 on a sh -c "echo kernel/drivers/net/vxlan/vxlan.ko.xz: >$modules/modules.dep"
 well vxlan-missing 'it is installed'
 
+on a mkdir -p /etc/modprobe.d
 on a mount -t tmpfs tmpfs /etc/modprobe.d
 sick vxlan-forbidden 'forbidden by /etc/modprobe.d/cis.conf' \
 	on a sh -c 'printf "# CIS 3.2\r\ninstall vxlan /bin/false\r\n" >/etc/modprobe.d/cis.conf'
+finding vxlan-forbidden | jq -r '.remedy[0]' | on a sh -e
+well vxlan-forbidden 'the remedy helps'
 on a sh -c "echo 'options vxlan x=1' >/etc/modprobe.d/cis.conf"
 well vxlan-forbidden 'other lines forbid nothing'

@@ -17,12 +17,35 @@ want_match 'the command' '^  sysctl -w net.ipv4.ip_forward=1' "$out"
 want_match 'what needs a word' '^not without --allow=firewall: [a-z-]+$' "$out"
 want_eq 'nothing was done' 0 "$(on a sysctl -n net.ipv4.ip_forward)"
 
+# As in a container.
+on a sh -ec 'mount --bind /proc/sys /proc/sys; mount -o remount,bind,ro /proc/sys'
+want_exit 'a command fails' 3 on a loden doctor --fix --yes
+want_match 'it says which' 'FAILED: this command has ended with code' "$out"
+want_eq 'and writes no file' '' "$(on a ls /etc/sysctl.d)"
+on a umount /proc/sys
+mkdir "$T/bin"
+ln -s /bin/true "$T/bin/sysctl"
+want_exit 'a command does nothing' 3 on a env PATH="$T/bin:$PATH" loden doctor --fix --yes
+want_match 'it looks again' 'FAILED: .* still so: The kernel does not forward' "$out"
+
 want_exit 'it is run' 0 on a loden doctor --fix --yes
 want_eq 'the node forwards' 1 "$(on a sysctl -n net.ipv4.ip_forward)"
 well forwarding-off 'and the doctor agrees'
 want_match 'the firewall is as it was' 'policy drop' "$(on a nft list chain ip filter INPUT)"
 want_match 'with the word, its rules, too' '^would mend pods-to-node-closed' \
 	"$(on a loden doctor --fix --allow=leftovers,firewall)"
+
+echo '--- two chains drop the same packets; loden is not in the PATH'
+on a nft flush ruleset
+on a sh -ec 'cd /etc/systemd/system; mkdir -p sysinit.target.wants; ln -sf /dev/null sysinit.target.wants/nftables.service'
+for table in 'ip one' 'inet two'; do
+	echo "table $table { chain f { type filter hook forward priority 0; policy drop; }; }"
+done | on a tee /etc/nftables.conf >/dev/null
+on a nft -f /etc/nftables.conf
+want_exit 'both are mended' 0 on a env PATH=/usr/sbin:/usr/bin:/sbin:/bin "$(command -v loden)" \
+	doctor --fix --yes --allow=firewall
+on a nft 'flush ruleset; include "/etc/nftables.conf"'
+well pods-not-forwarded 'also after a reboot'
 
 on a sh -c 'head -c 5000 /dev/zero | tr "\0" "#" >>/run/flannel/subnet.env'
 want_match 'a fault that it cannot look for may be there' '^[0-9]+ checks could not be made' \

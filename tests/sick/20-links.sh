@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Links that cannot do their work, and programs that take the port of ours.
+# shellcheck disable=SC2016 # expanded by inner shells, or by none
 . "$(dirname "$0")/lib.sh"
 
 healthy_node a
@@ -32,8 +33,20 @@ cure answers-dropped
 well answers-dropped 'the remedy helps'
 wait_for 5 'it answers' answers
 cure two-links-one-network
-well two-links-one-network 'the remedy helps'
+want_eq 'no link is taken down' 2 "$(on a ip -o link show up | grep -c ': eth[01]')"
 on a ip link del eth1
+well two-links-one-network 'with one link'
+
+echo '--- a name that a shell and a terminal would misread'
+odd=$(printf 'e\033[2J$(x)\047')
+on a ip link add name "$odd" type veth peer name far
+on a sh -ec 'ip link set far up; ip link set dev "$0" up; ip addr add 192.168.77.202/24 dev "$0"
+	echo 1 >"/proc/sys/net/ipv4/conf/$0/rp_filter"' "$odd"
+wait_for 5 'it is found' eval 'finding answers-dropped | grep -q .'
+want_eq 'the terminal gets no escape' '' "$(on a loden doctor | tr -dc '\033')"
+cure answers-dropped
+want_eq 'the remedy is about that link' 2 "$(on a cat "/proc/sys/net/ipv4/conf/$odd/rp_filter")"
+on a ip link del far
 
 echo '--- the port'
 agent_stop a
@@ -47,4 +60,7 @@ well port-held-by-program 'it is free'
 on a ip link add cilium_vxlan type vxlan external dstport 8472
 sick port-held-by-link "cilium_vxlan: up" on a ip link set cilium_vxlan up
 cure port-held-by-link
-well port-held-by-link 'the remedy helps'
+quiet on a ip link show cilium_vxlan || fail 'a link is deleted that may be in use'
+sees_programs a
+cure old-network-left
+well port-held-by-link 'the remedy of its cause helps'

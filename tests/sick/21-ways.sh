@@ -17,6 +17,9 @@ sick tailscale-takes-packets 'way/10.244.250.2: by tailscale0 table 52' tailscal
 on a ip rule del priority 5270
 on a ip link del tailscale0
 sick tailscale-takes-packets 'addr/192.168.77.1/24: on eth0 neighbours by tailscale0' tailscale 192.168.77.0/24
+cure tailscale-takes-packets
+well tailscale-takes-packets 'the remedy helps'
+on a ip rule del priority 10
 on a ip rule del priority 5270
 on a ip link del tailscale0
 well tailscale-takes-packets 'it is gone'

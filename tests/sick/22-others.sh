@@ -51,7 +51,7 @@ left() {
 	stop "$program"
 	want_match "$program does not run any more" "link/$1: " "$(finding old-network-left | jq -r '.proof[]')"
 	for link; do
-		want_match "$link is deleted" "^(ip link delete $link|reboot)" \
+		want_match "$link is deleted" "^(ip link delete $link|# a reboot)" \
 			"$(finding old-network-left | jq -r '.remedy[]')"
 		on a ip link del "$link"
 	done
@@ -62,3 +62,8 @@ left calico-node vxlan.calico
 left weaver weave
 left kube-router kube-bridge kube-dummy-if
 left antrea-agent antrea-gw0
+
+on a ip link add kube-bridge type bridge
+on a ip link set kube-bridge up
+on a ip route add default dev kube-bridge metric 900
+well old-network-left 'a link with a default route is no leftover'

@@ -30,6 +30,32 @@ on a nft add rule inet firewalld filter_IN_public_allow udp dport 8472 accept
 well vxlan-port-closed 'the remedy helps'
 on a nft flush ruleset
 
+# firewalld 2 jumps to policies and the zone, and rejects behind them. A source chooses before a link.
+on a nft -f - <<-'EOF'
+	table inet firewalld {
+		chain filter_IN_policy_allow-host-ipv6 { }
+		chain filter_IN_my_nodes_allow { tcp dport 22 accept; }
+		chain filter_IN_my_nodes { jump filter_IN_my_nodes_allow; }
+		chain filter_IN_dmz { }
+		chain filter_INPUT_POLICIES {
+			ip saddr 192.168.77.9 jump filter_IN_policy_allow-host-ipv6
+			ip saddr 192.168.77.9 jump filter_IN_my_nodes
+			ip saddr 192.168.77.9 reject
+			iifname "eth0" jump filter_IN_dmz
+			reject
+		}
+		chain filter_INPUT {
+			type filter hook input priority 10
+			ct state established,related accept
+			iifname "lo" accept
+			jump filter_INPUT_POLICIES
+		}
+	}
+EOF
+want_match 'the zone of the peer' ' --zone=my_nodes --add-port=8472/udp$' "$(remedy vxlan-port-closed)"
+want_match 'the zone of the uplink' ' --zone=dmz --add-port=10250/tcp$' "$(remedy kubelet-port-closed)"
+on a nft flush ruleset
+
 # An own nftables.conf. The remedy is still there after the file is loaded again.
 {
 	echo 'flush ruleset'

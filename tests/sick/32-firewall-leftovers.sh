@@ -61,11 +61,8 @@ save() {
 	load_at_boot a netfilter-persistent
 }
 sick boot-restores-old-rules 'rules.v4: .*kubernetes' save
-heed boot-restores-old-rules
-well boot-restores-old-rules 'the remedy helps'
+want_match 'the remedy shows the lines' '^[0-9]+:-A KUBE-' "$(heed boot-restores-old-rules)"
 on a nft flush ruleset
-on a iptables-nft-restore /etc/iptables/rules.v4
-want_no_match 'the rest can be loaded' KUBE "$(on a iptables-nft-save)"
 
 sick old-policies-remain 'chains-of/calico: [1-9]' load calico.iptables
 # shellcheck disable=SC2016 # expanded by the inner shell
@@ -73,8 +70,10 @@ on_bg a calico sh -c 'cp "$(command -v sleep)" /run/calico-node && exec /run/cal
 wait_for 5 'Calico runs' on a pidof calico-node
 well old-policies-remain 'they are in use'
 stop calico
+on a iptables-nft -A INPUT -p tcp --dport 22 -m comment --comment 'mine -j cali-x' -j ACCEPT
 # shellcheck disable=SC2016 # expanded by the inner shell
 on a sh -c 'mkdir /run/bin && for i in save restore; do ln -s "$(command -v iptables-nft-$i)" /run/bin/iptables-$i; done'
 finding old-policies-remain | jq -r '.remedy[]' >"$T/heed"
 on a env PATH="/run/bin:$PATH" sh -e "$T/heed"
 well old-policies-remain 'the remedy helps'
+want_match 'a rule that only mentions Calico stays' mine "$(on a iptables-nft -S INPUT)"

@@ -29,22 +29,25 @@ want_match 'and the remedy' 'systemctl restart loden' "$out"
 on a ip route add "$SUBNET" via "$HOP" dev flannel.1 onlink
 on a ip route add "$B" via 192.168.77.254
 ends 'route' "another route takes the packet away: $B/32 dev eth0" "$A" "$B"
-remedy
+want_match 'the remedy shows it' "^$B via 192.168.77.254" "$(remedy)"
+on a ip route del "$B"
 goes_on 'without that route' "$A" "$B"
 
 on a ip route add blackhole "${B%.*}.0/25"
 ends 'route' 'a route of the type "blackhole" drops all packets' "$A" "$B"
-remedy
+want_match 'the remedy shows it' "^blackhole ${B%.*}.0/25" "$(remedy)"
+on a ip route del blackhole "${B%.*}.0/25"
 goes_on 'without the blackhole' "$A" "$B"
 
 on a ip rule add to 10.244.0.0/16 lookup 100 priority 50
 on a ip route add default via 192.168.77.254 table 100
 ends 'rule' 'priority 50 takes the packet away' "$A" "$B"
 remedy
-on a ip rule add from "$A" unreachable priority 60
-ends 'rule' 'priority 60 .* unreachable' "$A" "$B"
+goes_on 'past the rule' "$A" "$B"
+on a ip rule add from "$A" unreachable priority 40
+ends 'rule' 'priority 40 .* unreachable' "$A" "$B"
 remedy
-goes_on 'without the rules' "$A" "$B"
+goes_on 'past the rules' "$A" "$B"
 
 on a ip neigh replace "$HOP" lladdr 02:00:00:00:00:99 dev flannel.1 nud permanent
 ends 'neighbour' "is at 02:00:00:00:00:99 here, but the node has $MAC" "$A" "$B"
@@ -77,11 +80,13 @@ goes_on 'rules about others do not matter' "$A" "$B"
 on a nft add rule inet x strict ip daddr "$B" drop
 ends 'firewall' "a rule in chain inet x strict drops the packet: daddr $B/32 drop" "$A" "$B"
 remedy
-goes_on 'without the rule' "$A" "$B"
+goes_on 'past the rule' "$A" "$B"
+on a nft flush chain inet x strict
 on a nft "add rule inet x strict ip daddr { $B, 192.0.2.7 } counter drop"
 ends 'firewall' 'rule [0-9]+ in chain inet x strict drops the packet .[0-9]+ packets? so far' "$A" "$B"
 remedy
-goes_on 'without the rule that has a set' "$A" "$B"
+goes_on 'past the rule that has a set' "$A" "$B"
+on a nft flush chain inet x strict
 on a nft 'add chain inet x o { type filter hook output priority 0; }
 	add rule inet x o udp dport 8472 drop'
 ends 'firewall' 'a rule in chain inet x o drops the overlay.s packets to 192.168.77.2: udp dport 8472 drop' "$A" "$B"

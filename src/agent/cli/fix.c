@@ -153,17 +153,10 @@ static bool mend(struct node *node, const char *id)
 	for (int i = 0; i < N_REMEDIES && (f = find(node, id)); i++) {
 		if (!run(f, true))
 			return false;
-		if (!node->again)
-			return true;
 		if (!has_changed(node, f))
 			break;
 	}
 	return is_gone(node, id);
-}
-
-int fix_all(const struct findings *f, const char *allowed, bool yes)
-{
-	return fix_findings(f, allowed, yes, NULL, NULL);
 }
 
 int fix_findings(const struct findings *f, const char *allowed, bool yes, fix_check_fn *again,

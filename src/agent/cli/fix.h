@@ -13,8 +13,6 @@ typedef void fix_check_fn(void *arg, struct findings *ret);
  * between them. Returns how many remedies have failed, or have not made their finding go. */
 int fix_findings(const struct findings *f, const char *allowed, bool yes, fix_check_fn *again,
 		 void *arg);
-/* The same, without a second look. */
-int fix_all(const struct findings *f, const char *allowed, bool yes);
 /* Deletes the files of remedies, and prints their names: for `loden uninstall`. */
 void fix_remove_files(void);
 

@@ -26,7 +26,9 @@ struct check {
 	/* What is wrong, and what that does to pods or people: a sentence each, no full stop. */
 	const char *cause, *effect;
 	/* The exact commands, a line each. A line that begins with # explains. Values of words are
-	 * quoted for the shell. A line that begins with {NAME=VALUE} is only for that value. */
+	 * quoted for the shell. A line that begins with {NAME=VALUE} is only for that value.
+	 * tests/doctor/law.c says what no remedy may do. A file of others is changed only by `loden
+	 * edit`. If --fix may run the remedy, each line is a whole command. */
 	const char *remedy;
 	/* May `loden doctor --fix` run the remedy? NULL: no. "": yes, because it harms nobody else,
 	 * and writes only files that have "loden" in their names (agent/cli/fix.h). Else the word

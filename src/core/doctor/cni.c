@@ -17,8 +17,8 @@ static const struct check checks[] = {
 		.found = cni_found_disk_full,
 		.cause = "The disk with {dir} is full",
 		.effect = "New pods do not start, and files that are written now are cut off",
-		.remedy = "journalctl --vacuum-size=100M\n"
-			  "# what else is big on that disk:\n"
+		.remedy = "# what is big on that disk? If it is the journal: journalctl "
+			  "--vacuum-size=100M\n"
 			  "du -xhd 4 \"$(findmnt -no TARGET -T {dir})\" | sort -h | tail -n 20",
 	},
 	{
@@ -42,7 +42,8 @@ static const struct check checks[] = {
 		.remedy =
 			"# the kernel does this after an error of the disk. Then it says so here:\n"
 			"dmesg | grep -i -e 'I/O error' -e 'remounting'\n"
-			"mount -o remount,rw \"$(findmnt -no TARGET -T {dir})\"",
+			"# only if it shows no error: mount -o remount,rw \"$(findmnt -no TARGET "
+			"-T {dir})\"",
 	},
 	{
 		.id = "runtime-down",
@@ -63,7 +64,7 @@ static const struct check checks[] = {
 		.found = cni_found_without_cri,
 		.cause = "containerd does not serve kubelet, because its plugin cri is disabled",
 		.effect = "No pod starts, and kubeadm refuses this machine",
-		.remedy = "sed -i 's/^ *disabled_plugins *=.*/disabled_plugins = []/' {config}\n"
+		.remedy = "loden edit {file} enable-cri\n"
 			  "systemctl restart containerd",
 	},
 	{
@@ -74,10 +75,8 @@ static const struct check checks[] = {
 			"containerd makes control groups (cgroups) itself, but kubelet leaves that "
 			"to systemd",
 		.effect = "Pods are killed and started again, every few minutes",
-		.remedy =
-			"containerd -c {config} config dump >/run/c.toml &&\n"
-			"  sed -i 's/SystemdCgroup = false/SystemdCgroup = true/' /run/c.toml &&\n"
-			"  cp /run/c.toml {config} && systemctl restart containerd kubelet",
+		.remedy = "loden edit {config} systemd-cgroup\n"
+			  "systemctl restart containerd kubelet",
 	},
 	{
 		.id = "cni-conf-elsewhere",
@@ -87,7 +86,7 @@ static const struct check checks[] = {
 			"The container runtime reads CNI configurations from {dir}, but Loden's is "
 			"in /etc/cni/net.d",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy = "sed -i s,{dir},/etc/cni/net.d, {config}\n"
+		.remedy = "loden edit {config} cni-conf-dir /etc/cni/net.d\n"
 			  "systemctl restart {service}",
 	},
 	{
@@ -119,7 +118,7 @@ static const struct check checks[] = {
 		.cause = "The container runtime cannot read the CNI configuration {file}",
 		.effect = "This node is NotReady, and no pod starts",
 		.remedy = "# a runtime takes no notice of this name:\n"
-			  "mv {file} {file}.off\n"
+			  "mv -i {file} {file}.off\n"
 			  "loden install-cni --cni-conf-dir={dir}",
 	},
 	{
@@ -129,7 +128,7 @@ static const struct check checks[] = {
 		.cause = "The container runtime uses {file} of another network, because its name "
 			 "comes first",
 		.effect = "New pods get addresses that other nodes do not reach",
-		.remedy = "mv {file} {file}.off\n"
+		.remedy = "mv -i {file} {file}.off\n"
 			  "# then restart the pods that have a wrong address",
 	},
 	{
@@ -139,7 +138,7 @@ static const struct check checks[] = {
 		.cause = "The container runtime looks for CNI plugins in {dir}, but Loden's are in "
 			 "/opt/cni/bin",
 		.effect = "No pod starts",
-		.remedy = "sed -i s,{dir},/opt/cni/bin, {config}\n"
+		.remedy = "loden edit {config} cni-bin-dir /opt/cni/bin\n"
 			  "systemctl restart {service}",
 	},
 	{
@@ -175,7 +174,7 @@ static const struct check checks[] = {
 		.found = cni_found_plugin_not_executable,
 		.cause = "CNI plugins in {dir} are not executable: {plugin}",
 		.effect = "No pod starts (\"permission denied\")",
-		.remedy = "chmod 0755 {dir}/*",
+		.remedy = "chmod 0755 {dir}/{plugin}",
 	},
 	{
 		.id = "cni-plugins-noexec",
@@ -211,8 +210,11 @@ static const struct check checks[] = {
 		.cause = "The bridge {link} has the address {address}, but this node's subnet is "
 			 "{subnet}",
 		.effect = "New pods do not start, or other nodes do not reach them",
-		.remedy = "ip address del {address} dev {link}\n"
-			  "# then restart the pods that have an address of the old subnet",
+		.remedy = "{kind=pods}ip address del {address} dev {link}\n"
+			  "{kind=pods}# then restart the pods that have an address of the old "
+			  "subnet\n"
+			  "{kind=uplink}# this node may need that address. Give pods a bridge of "
+			  "their own, in the CNI configuration",
 	},
 	{
 		.id = "subnet-on-two-bridges",
@@ -220,8 +222,9 @@ static const struct check checks[] = {
 		.found = cni_found_subnet_on_two_bridges,
 		.cause = "The bridge {link} has this node's subnet, too, not only {ours}",
 		.effect = "This node sends packets for pods to the wrong bridge",
-		.remedy = "# if nothing uses it any more:\n"
-			  "ip link delete {link}",
+		.remedy = "# give that bridge another network, or remove it where it is made. Who "
+			  "uses it?\n"
+			  "ip link show master {link}",
 	},
 	{
 		.id = "pod-addresses-leaked",
@@ -229,12 +232,13 @@ static const struct check checks[] = {
 		.found = cni_found_addresses_leaked,
 		.cause = "Most reserved addresses belong to pods that are gone",
 		.effect = "When all {room} addresses are reserved, no new pod starts",
-		.remedy = "systemctl stop kubelet\n"
-			  "crictl pods -q --no-trunc >/run/pods &&\n"
-			  "  cd /var/lib/cni/networks/{network} && for i in *.*.*.*; do\n"
-			  "    head -n 1 \"$i\" | grep -qFf /run/pods || rm \"$i\"\n"
-			  "  done\n"
-			  "systemctl start kubelet",
+		.remedy =
+			"systemctl stop kubelet\n"
+			"crictl pods -q --no-trunc >/run/loden-pods && test -s /run/loden-pods &&\n"
+			"  for i in /var/lib/cni/networks/{network}/*.*.*.*; do\n"
+			"    head -n 1 \"$i\" | grep -qFf /run/loden-pods || rm \"$i\"\n"
+			"  done\n"
+			"systemctl start kubelet",
 	},
 	{
 		.id = "pod-addresses-used-up",

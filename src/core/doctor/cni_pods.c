@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "core/doctor/cni_found.h"
+#include "core/doctor/ways.h"
 #include "model/ip.h"
 
 /* host-local never gives the first address, the gateway and the last one. */
@@ -100,6 +101,7 @@ bool cni_found_bridge_of_other_subnet(struct ask *a)
 	ask_prove(a, &bridge);
 	ask_prove(a, &fact);
 	ask_word(a, "link", bridge.name + strlen("cni/bridge/"));
+	ask_word(a, "kind", ways_need(a, bridge.name + strlen("cni/bridge/")) ? "uplink" : "pods");
 	ask_word(a, "address", cidr_format(&addr, buf));
 	ask_word(a, "subnet", cidr_format(&subnet, buf));
 	return true;

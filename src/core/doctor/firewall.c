@@ -3,6 +3,7 @@
  * follows packets through the rules. */
 #include <string.h>
 
+#include "core/doctor/chain.h"
 #include "core/doctor/check.h"
 #include "core/doctor/others.h"
 
@@ -28,58 +29,49 @@ static const char *file_of(struct ask *a, bool nftables, bool v6, const char *ho
 	return NULL;
 }
 
-/* firewalld's chain filter_IN_public belongs to the zone public. */
-static const char *zone_of(const char *chain)
+/* "firewall/vxlan-in/inet/filter/input" is of the chain "inet filter input". */
+static void read_chain(const struct fact *f, struct chain_place *ret)
 {
-	const char *zone = strrchr(chain, '_');
+	const char *packets = f->name + strlen("firewall/");
 
-	return strncmp(chain, "filter_IN_", strlen("filter_IN_")) == 0 && !strstr(chain, "policy")
-		       ? zone + 1
-		       : "public";
+	chain_read(strchr(packets, '/') + 1, ret);
 }
 
-/* Gives {kind}, {tool} and {file} their values: they choose the lines of the remedy. */
+/* Gives values to {kind} and {saved}, which choose the lines of the remedy, and to their words. */
 static void set_kind(struct ask *a, const struct fact *f, const char *owner, const char *hook)
 {
-	bool v6 = strchr(f->value, ':') != NULL, nftables = strcmp(owner, "nftables") == 0;
+	char word[FACT_VALUE_SIZE];
+	const bool v6 = strchr(fact_after(f, "to", word), ':') != NULL;
+	struct chain_place c;
 	const char *file;
-	char chain[FACT_VALUE_SIZE];
 
+	read_chain(f, &c);
 	if (strcmp(owner, "firewalld") == 0) {
 		ask_word(a, "kind", owner);
-		ask_word(a, "tool", zone_of(fact_after(f, "chain", chain)));
+		ask_word(a, "zoned", fact_after(f, "zone", word)[0] ? "firewalld" : "no zone");
+		ask_word(a, "zone", word);
 		return;
 	}
-	if (!nftables && strcmp(owner, "iptables") != 0) {
+	if (strcmp(owner, "nftables") != 0 && !(c.iptables && strstr(owner, "iptables"))) {
 		ask_word(a, "kind", strcmp(owner, "UFW") == 0 ? owner : "other");
 		return;
 	}
-	file = file_of(a, nftables, v6, hook);
+	if (!c.plain) {
+		ask_word(a, "kind", "unusual name");
+		return;
+	}
+	file = file_of(a, !c.iptables, v6, hook);
 	ask_word(a, "kind",
-		 nftables ? file ? "nftables.conf" : "nftables"
-		 : file	  ? "iptables-save"
-			  : "iptables");
-	ask_word(a, "tool", nftables ? v6 ? "ip6" : "ip" : v6 ? "ip6tables" : "iptables");
+		 !c.iptables			  ? "nftables"
+		 : strcmp(c.table, "filter") == 0 ? "iptables"
+						  : "iptables -t");
+	ask_word(a, "saved", !file ? "elsewhere" : c.iptables ? "iptables-save" : "nftables.conf");
+	ask_word(a, "tool", c.iptables ? c.iptables : c.family);
+	ask_word(a, "ip", v6 ? "ip6" : "ip");
+	ask_word(a, "table", c.table);
+	ask_word(a, "chain", c.chain);
 	if (file)
 		ask_word(a, "file", file);
-}
-
-/* "firewall/vxlan-in/inet/filter/input" is of the chain "inet filter input". */
-static void set_chain(struct ask *a, const struct fact *f)
-{
-	char chain[FACT_NAME_SIZE];
-	const char *from = strchr(f->name, '/');
-
-	from = from ? strchr(from + 1, '/') : NULL;
-	if (!from || !text_copy(chain, sizeof(chain), from + 1))
-		return;
-	for (int i = 0; i < 2; i++) {
-		char *slash = strchr(chain, '/');
-
-		if (slash)
-			*slash = ' ';
-	}
-	ask_word(a, "chain", chain);
 }
 
 /* Does a firewall drop these packets? All chains that do are proofs, the first one gets the words.
@@ -99,7 +91,6 @@ static bool drops(struct ask *a, const char *packets, const char *hook)
 		found = true;
 		ask_word(a, "owner", fact_after(&f, "of", owner));
 		set_kind(a, &f, owner, strstr(f.name, "/netdev/") ? "ingress" : hook);
-		set_chain(a, &f);
 		if (fact_after(&f, "network", value)[0])
 			ask_word(a, "net", value);
 		else
@@ -161,13 +152,15 @@ static bool any_drops(struct ask *a, const char *before, const char *reason)
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
 		const char *at = NULL;
 		char value[FACT_VALUE_SIZE];
+		struct chain_place c;
 		struct fact f;
 
 		while (ask_next(a, &at, packets[i], &f)) {
 			if (strcmp(fact_after(&f, before, value), reason) != 0)
 				continue;
 			ask_prove(a, &f);
-			ask_word(a, "tool", strchr(f.value, ':') ? "ip6tables" : "iptables");
+			read_chain(&f, &c);
+			ask_word(a, "tool", c.iptables ? c.iptables : "iptables");
 			return true;
 		}
 	}
@@ -191,20 +184,17 @@ static bool bridge_drops(struct ask *a)
 	bool found = false;
 
 	while (ask_next(a, &at, "firewall/bridge/", &f)) {
-		char table[FACT_NAME_SIZE], command[ASK_WORD_SIZE] = "", *slash;
-		struct text t = TEXT(command);
+		struct chain_place c;
 
 		ask_prove(a, &f);
 		if (found)
 			continue;
 		found = true;
-		text_copy(table, sizeof(table), f.name + strlen("firewall/bridge/"));
-		slash = strchr(table, '/');
-		if (slash)
-			*slash = ' ';
-		ask_word(a, "chain", table);
-		text_add(&t, "chain bridge %s { policy accept; }", table);
-		ask_word(a, "command", command);
+		chain_read(f.name + strlen("firewall/"), &c);
+		ask_word(a, "table", c.table);
+		ask_word(a, "chain", c.chain);
+		ask_word(a, "kind", c.plain ? "nftables" : "unusual name");
+		ask_word(a, "policy", "{ policy accept; }");
 	}
 	return found;
 }
@@ -214,24 +204,12 @@ static bool reload_deletes_rules(struct ask *a)
 	static const char *const files[] = {"/etc/nftables.conf", "/etc/sysconfig/nftables.conf"};
 
 	for (size_t i = 0; i < ARRAY_SIZE(files); i++) {
-		char edit[ASK_WORD_SIZE] = "s/^[[:blank:]]*flush ruleset.*/";
-		struct text t = {.buf = edit, .size_bytes = sizeof(edit), .len = strlen(edit)};
 		struct fact f;
-		const char *table;
 
 		if (!ask_fact(a, files[i], &f) || !fact_has(&f, "flush-ruleset") ||
 		    !fact_has(&f, "loaded-by"))
 			continue;
 		ask_prove(a, &f);
-		table = strstr(f.value, " tables ");
-		table = table ? table + strlen(" tables ") : "";
-		for (size_t n; *table; table += n + strspn(table + n, "; ")) {
-			n = strcspn(table, ";");
-			text_add(&t, "table %.*s; delete table %.*s; ", (int)n, table, (int)n,
-				 table);
-		}
-		text_add(&t, "/");
-		ask_word(a, "edit", edit);
 		ask_word(a, "file", files[i]);
 		return true;
 	}
@@ -263,50 +241,38 @@ static bool boot_restores_old_rules(struct ask *a)
 
 #define KEEP_SSH "# do not flush the rules over ssh: a policy of DROP stays, and locks you out\n"
 
-/* Accepts packets to {port}. `chain` is that of iptables, `hook` that of nftables. */
-#define ACCEPT_PORT(protocol, chain, hook)                                                   \
-	"{kind=iptables}{tool} -I " chain " -p " protocol " --dport {port} -j ACCEPT\n"      \
-	"{kind=iptables}# and add this rule to the file that is loaded at boot\n"            \
-	"{kind=iptables-save}{tool} -I " chain " -p " protocol " --dport {port} -j ACCEPT\n" \
-	"{kind=iptables-save}sed -i '0,/^-A " chain "/s//-A " chain " -p " protocol          \
-	" --dport {port} -j ACCEPT\\n&/' {file}\n"                                           \
-	"{kind=nftables}nft insert rule {chain} " protocol " dport {port} accept\n"          \
-	"{kind=nftables}# and add this rule to the file that is loaded at boot\n"            \
-	"{kind=nftables.conf}nft insert rule {chain} " protocol " dport {port} accept\n"     \
-	"{kind=nftables.conf}sed -i '/hook " hook "/a " protocol                             \
-	" dport {port} accept' {file}\n" OTHER
+#define UNUSUAL                                                                                 \
+	"{kind=unusual name}# nft takes no command with this chain's name. Change it where it " \
+	"comes from:\n{kind=unusual name}nft -a list ruleset\n"
 
-#define OPEN_PORT(protocol)                                                                  \
-	KEEP_SSH                                                                             \
-	"{kind=UFW}ufw allow {port}/" protocol "\n"                                          \
-	"{kind=firewalld}firewall-cmd --zone={tool} --add-port={port}/" protocol "\n"        \
-	"{kind=firewalld}firewall-cmd --permanent --zone={tool} --add-port={port}/" protocol \
-	"\n" ACCEPT_PORT(protocol, "INPUT", "input")
+/* Puts a rule in front of all others, now and in the file that is loaded at boot. */
+#define ACCEPT(iptables, nft)                                                                 \
+	"{kind=iptables}{tool} -I {chain} " iptables " -j ACCEPT\n"                           \
+	"{kind=iptables -t}{tool} -t {table} -I {chain} " iptables " -j ACCEPT\n"             \
+	"{kind=nftables}nft insert rule {tool} {table} {chain} " nft " accept\n"              \
+	"{saved=iptables-save}loden edit {file} iptables-rule {ip} {table} {chain} " iptables \
+	" -j ACCEPT\n"                                                                        \
+	"{saved=nftables.conf}loden edit {file} nft-rule {tool} {table} {chain} " nft " accept\n"
 
-/* Accepts packets of pods, by {net}. `side` is "s" or "d", for source and destination. */
-#define ACCEPT_PODS(chain, hook, side)                                                   \
-	"{kind=iptables}{tool} -I " chain " -" side " {net} -j ACCEPT\n"                 \
-	"{kind=iptables-save}{tool} -I " chain " -" side " {net} -j ACCEPT\n"            \
-	"{kind=iptables-save}sed -i '0,/^-A " chain "/s||-A " chain " -" side            \
-	" {net} -j ACCEPT\\n&|' {file}\n"                                                \
-	"{kind=nftables}nft insert rule {chain} {tool} " side "addr {net} accept\n"      \
-	"{kind=nftables.conf}nft insert rule {chain} {tool} " side "addr {net} accept\n" \
-	"{kind=nftables.conf}sed -i '/hook " hook "/a {tool} " side "addr {net} accept' {file}\n"
+#define ELSE \
+	"{saved=elsewhere}# and save this where the other rules come from at boot\n" UNUSUAL OTHER
 
-#define OPEN_OF_IPTABLES "INPUT -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT"
+#define ACCEPT_PORT(protocol) ACCEPT("-p " protocol " --dport {port}", protocol " dport {port}")
 
-/* Accepts packets of open connections. */
-#define ACCEPT_OPEN                                                                          \
-	"{kind=iptables}{tool} -I " OPEN_OF_IPTABLES "\n"                                    \
-	"{kind=iptables-save}{tool} -I " OPEN_OF_IPTABLES "\n"                               \
-	"{kind=iptables-save}sed -i '0,/^-A INPUT/s//-A " OPEN_OF_IPTABLES "\\n&/' {file}\n" \
-	"{kind=nftables}nft insert rule {chain} ct state established,related accept\n"       \
-	"{kind=nftables.conf}nft insert rule {chain} ct state established,related accept\n"  \
-	"{kind=nftables.conf}sed -i '/hook input/a ct state established,related accept' {file}\n"
+/* `side` is "s" or "d", for source and destination. */
+#define ACCEPT_PODS(side) ACCEPT("-" side " {net}", "{ip} " side "addr {net}")
 
-#define SAVE_RULES                                                                 \
-	"{kind=iptables}# and save this where the other rules come from at boot\n" \
-	"{kind=nftables}# and save this where the other rules come from at boot\n"
+#define OPEN_PORT(protocol)                                                                     \
+	KEEP_SSH                                                                                \
+	"{kind=UFW}ufw allow {port}/" protocol "\n"                                             \
+	"{zoned=firewalld}firewall-cmd --zone={zone} --add-port={port}/" protocol "\n"          \
+	"{zoned=firewalld}firewall-cmd --permanent --zone={zone} "                              \
+	"--add-port={port}/" protocol "\n"                                                      \
+	"{zoned=no zone}# open the port in the uplink's zone. firewall-cmd --get-active-zones " \
+	"names it\n" ACCEPT_PORT(protocol) ELSE
+
+#define BY_POLICY \
+	"{kind=firewalld}# a policy of firewalld does it: firewall-cmd --list-all-policies\n"
 
 #define TRUST_PODS                                                         \
 	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n" \
@@ -348,7 +314,9 @@ static const struct check checks[] = {
 			  "timeout",
 		.remedy = "# a flush of the rules leaves their policy of DROP behind\n"
 			  "{kind=UFW}ufw reload\n"
-			  "{kind=firewalld}firewall-cmd --reload\n" ACCEPT_OPEN SAVE_RULES OTHER,
+			  "{kind=firewalld}firewall-cmd --reload\n" ACCEPT(
+				  "-m conntrack --ctstate RELATED,ESTABLISHED",
+				  "ct state established,related") ELSE,
 	},
 	{
 		.id = "vxlan-port-closed",
@@ -370,8 +338,7 @@ static const struct check checks[] = {
 		.found = sending_is_closed,
 		.cause = "{owner} drops what this node sends to UDP port {port} of other nodes",
 		.effect = "Pods on this node reach no pod on another node",
-		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" ACCEPT_PORT("udp", "OUTPUT",
-									     "output"),
+		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" BY_POLICY ACCEPT_PORT("udp") ELSE,
 	},
 	{
 		.id = "pods-not-forwarded",
@@ -382,9 +349,8 @@ static const struct check checks[] = {
 		.cause = "{owner} drops the packets that this node forwards for pods",
 		.effect = "Pods on this node and on other nodes do not reach each other",
 		.remedy = "{kind=UFW}ufw route allow from {net}\n"
-			  "{kind=UFW}ufw route allow to {net}\n" TRUST_PODS ACCEPT_PODS(
-				  "FORWARD", "forward", "s") ACCEPT_PODS("FORWARD", "forward", "d")
-				  SAVE_RULES OTHER,
+			  "{kind=UFW}ufw route allow to {net}\n" TRUST_PODS ACCEPT_PODS("s")
+				  ACCEPT_PODS("d") ELSE,
 	},
 	{
 		.id = "node-to-pods-closed",
@@ -394,8 +360,7 @@ static const struct check checks[] = {
 		.found = node_cannot_reach_pods,
 		.cause = "{owner} drops what this node itself sends to its pods",
 		.effect = "Probes of kubelet fail, so it restarts healthy pods again and again",
-		.remedy = "{kind=UFW}ufw allow out to {net}\n" ACCEPT_PODS("OUTPUT", "output", "d")
-			SAVE_RULES OTHER,
+		.remedy = "{kind=UFW}ufw allow out to {net}\n" BY_POLICY ACCEPT_PODS("d") ELSE,
 	},
 	{
 		.id = "pods-to-node-closed",
@@ -406,8 +371,8 @@ static const struct check checks[] = {
 		.cause = "{owner} drops what pods send to their own node",
 		.effect = "Pods on this node do not reach the services of the node itself, such as "
 			  "the API server",
-		.remedy = KEEP_SSH "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS(
-			"INPUT", "input", "s") SAVE_RULES OTHER,
+		.remedy = KEEP_SSH "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
+			ELSE,
 	},
 	{
 		.id = "api-port-closed",
@@ -434,10 +399,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.found = bridge_drops,
-		.cause = "The nftables chain {chain} drops every packet on every bridge",
+		.cause = "The nftables chain {table} {chain} drops every packet on every bridge",
 		.effect = "Pods on this node reach nothing, not even their own node",
-		.remedy = "nft {command}\n"
-			  "# and remove it where it comes from at boot",
+		.remedy = "{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
+			  "{kind=nftables}# and remove it where it comes from at boot\n" UNUSUAL,
 	},
 	{
 		.id = "reload-deletes-rules",
@@ -448,8 +413,8 @@ static const struct check checks[] = {
 			 "restarted",
 		.effect = "Services and published ports then fail until kube-proxy and others "
 			  "write their rules again",
-		.remedy = "# delete only the tables of this file, not those of others:\n"
-			  "sed -i {edit} {file}",
+		.remedy = "# let it replace only its own tables, not those of others:\n"
+			  "loden edit {file} nft-own-tables",
 	},
 	{
 		.id = "boot-restores-old-rules",
@@ -459,7 +424,8 @@ static const struct check checks[] = {
 		.cause = "The saved firewall rules in {file} contain old rules of Kubernetes",
 		.effect = "After a reboot they can send packets to pods that no longer exist, or "
 			  "drop them",
-		.remedy = "sed -i -E '/KUBE-|CNI-|cali-|CILIUM_/d' {file}",
+		.remedy = "# take those of these lines out of the file that you have not written:\n"
+			  "grep -nE 'KUBE-|CNI-|cali[-:]|CILIUM_' {file}",
 	},
 	{
 		.id = "old-policies-remain",
@@ -470,8 +436,11 @@ static const struct check checks[] = {
 		.found = others_left_rules,
 		.cause = "Firewall rules of {maker} are still there, but {maker} does not run here",
 		.effect = "A new pod that gets the address of an old one can be cut off",
-		.remedy = "# a reboot removes them, too\n"
-			  "iptables-save | grep -vE {pattern} | iptables-restore",
+		.remedy = "{kind=gone}# a reboot removes them, too\n"
+			  "{kind=gone}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
+			  "-vE {pattern} | iptables-restore\n"
+			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
+			  "-vE {pattern} | ip6tables-restore\n" OTHERS_MAY_RETURN,
 	},
 };
 

@@ -27,6 +27,8 @@ static bool file_turns_it_off(struct ask *a)
 		return false;
 	ask_prove(a, &f);
 	ask_word(a, "line", fact_after(&f, "line", line));
+	if (forwarding_is_off(a))
+		ask_word(a, "forwarding", "off");
 	ask_word(a, "file", strstr(f.value, " of ") + strlen(" of "));
 	return true;
 }
@@ -113,7 +115,7 @@ static bool vxlan_is_forbidden(struct ask *a)
 	    !needs_vxlan(a))
 		return false;
 	ask_prove(a, &f);
-	ask_word(a, "file", file);
+	ask_word(a, "file", strstr(f.value, "by ") + strlen("by ")); /* it may have blanks */
 	return true;
 }
 
@@ -150,6 +152,10 @@ static bool ipv6_is_off_in_kernel(struct ask *a)
 	return ipv6_is(a, "none");
 }
 
+/* Now, and at each start. */
+#define SET(setting, file) "sysctl -w " setting "\necho " setting " >/etc/sysctl.d/" file ".conf"
+#define FORWARD		   SET("net.ipv4.ip_forward=1", "99-loden-forwarding")
+
 static const struct check checks[] = {
 	{
 		.id = "forwarding-set-off",
@@ -158,10 +164,12 @@ static const struct check checks[] = {
 		.found = file_turns_it_off,
 		.cause = "The file {file} turns IPv4 forwarding off at each start",
 		.effect = "Pods on this node are cut off until Loden turns it on again",
-		.remedy = "# make line {line} a comment, and turn forwarding on:\n"
-			  "sed -i {line}s/^/#/ {file}\n"
-			  "sysctl -w net.ipv4.ip_forward=1 | "
-			  "tee /etc/sysctl.d/99-loden-forwarding.conf",
+		.remedy =
+			"# make line {line} a comment:\n"
+			"loden edit {file} comment-out "
+			"'-?net.ipv4.(ip_forward|conf.all.forwarding)[[:blank:]]*=[[:blank:]]*0'\n"
+			"echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-loden-forwarding.conf\n"
+			"{forwarding=off}sysctl -w net.ipv4.ip_forward=1",
 	},
 	{
 		.id = "sysctl-conf-unread",
@@ -169,8 +177,7 @@ static const struct check checks[] = {
 		.found = file_is_not_read,
 		.cause = "Nothing reads /etc/sysctl.conf, which turns IPv4 forwarding on",
 		.effect = "Forwarding is off after each start",
-		.remedy = "ln -s ../sysctl.conf /etc/sysctl.d/99-sysctl.conf\n"
-			  "sysctl -w net.ipv4.ip_forward=1",
+		.remedy = "# other settings in that file have no effect either\n" FORWARD,
 	},
 	{
 		.id = "forwarding-off", /* not before a node joins: the agent turns it on */
@@ -180,8 +187,7 @@ static const struct check checks[] = {
 		.found = forwarding_is_off,
 		.cause = "The kernel does not forward IPv4 packets",
 		.effect = "Pods on this node reach only each other",
-		.remedy = "sysctl -w net.ipv4.ip_forward=1 | "
-			  "tee /etc/sysctl.d/99-loden-forwarding.conf",
+		.remedy = FORWARD,
 	},
 	{
 		.id = "uplink-forwarding-off",
@@ -191,8 +197,7 @@ static const struct check checks[] = {
 		.found = uplink_does_not_forward,
 		.cause = "The kernel does not forward packets that arrive on {link}",
 		.effect = "Pods on this node get no answers from outside the cluster",
-		.remedy = "sysctl -w net/ipv4/conf/{link}/forwarding=1 | "
-			  "tee /etc/sysctl.d/99-loden-uplink.conf",
+		.remedy = SET("net/ipv4/conf/{link}/forwarding=1", "99-loden-uplink"),
 	},
 	{
 		.id = "kernel-upgraded",
@@ -201,7 +206,7 @@ static const struct check checks[] = {
 		.found = kernel_was_upgraded,
 		.cause = "An upgrade has removed the modules of the running kernel",
 		.effect = "The kernel can load no more modules, so pods or services can fail",
-		.remedy = "reboot",
+		.remedy = "# reboot this node, when it suits you",
 	},
 	{
 		.id = "modules-locked",
@@ -212,7 +217,7 @@ static const struct check checks[] = {
 		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
 		.remedy = "# load it at the next start, before loading is forbidden:\n"
 			  "echo vxlan >/etc/modules-load.d/loden-vxlan.conf\n"
-			  "reboot",
+			  "# then reboot",
 	},
 	{
 		.id = "vxlan-missing",
@@ -231,8 +236,7 @@ static const struct check checks[] = {
 		.found = vxlan_is_forbidden,
 		.cause = "{file} forbids the kernel to load its module vxlan",
 		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
-		.remedy = "sed -i -E 's/^[[:blank:]]*(blacklist|install)[[:blank:]]+vxlan/# &/' "
-			  "{file}\n"
+		.remedy = "loden edit {file} comment-out '(blacklist|install)[[:blank:]]+vxlan'\n"
 			  "modprobe vxlan",
 	},
 	{
@@ -242,8 +246,7 @@ static const struct check checks[] = {
 		.found = ipv6_is_off_on_link,
 		.cause = "IPv6 is turned off on {link}, and the cluster uses IPv6",
 		.effect = "Pods on this node reach no other node by IPv6",
-		.remedy = "sysctl -w net/ipv6/conf/{link}/disable_ipv6=0 | "
-			  "tee /etc/sysctl.d/99-zz-loden-ipv6.conf",
+		.remedy = SET("net/ipv6/conf/{link}/disable_ipv6=0", "99-zz-loden-ipv6"),
 	},
 	{
 		.id = "ipv6-off-in-kernel",
@@ -254,8 +257,7 @@ static const struct check checks[] = {
 		.remedy =
 			"# remove ipv6.disable=1 from the kernel's command line. It is in one of:\n"
 			"grep -rls ipv6.disable=1 /etc/default/grub /etc/kernel /boot\n"
-			"# then run update-grub, if that is installed, and:\n"
-			"reboot",
+			"# then run update-grub, if that is installed, and reboot",
 	},
 	{
 		.id = "conntrack-full",
@@ -275,10 +277,10 @@ static const struct check checks[] = {
 		.found = load_fills_neighbours,
 		.cause = "The kernel's table of neighbours is full",
 		.effect = "This node does not reach some pods and nodes",
-		.remedy = "sysctl -w net.ipv4.neigh.default.gc_thresh3=32768 "
-			  "net.ipv4.neigh.default.gc_thresh2=16384 "
-			  "net.ipv4.neigh.default.gc_thresh1=8192 | "
-			  "tee /etc/sysctl.d/99-loden-neighbours.conf",
+		.remedy = "printf 'net.ipv4.neigh.default.gc_thresh%s\\n' 3={value} 2={half} "
+			  "1={quarter} "
+			  ">/etc/sysctl.d/99-loden-neighbours.conf\n"
+			  "sysctl -p /etc/sysctl.d/99-loden-neighbours.conf",
 	},
 	{
 		.id = "inotify-used-up",
@@ -288,7 +290,7 @@ static const struct check checks[] = {
 		.found = load_uses_up_inotify,
 		.cause = "The limit {setting} is used up",
 		.effect = "Pods fail with \"too many open files\" or \"no space left on device\"",
-		.remedy = "sysctl -w {setting}={value} | tee /etc/sysctl.d/99-loden-{setting}.conf",
+		.remedy = SET("{setting}={value}", "99-loden-{setting}"),
 	},
 	{
 		.id = "memory-short",
@@ -349,7 +351,7 @@ static const struct check checks[] = {
 		.remedy = "# name a server that answers; it needs UDP port 123:\n"
 			  "mkdir -p /etc/systemd/timesyncd.conf.d\n"
 			  "printf '[Time]\\nNTP=pool.ntp.org\\n' "
-			  ">/etc/systemd/timesyncd.conf.d/server.conf\n"
+			  ">/etc/systemd/timesyncd.conf.d/loden-server.conf\n"
 			  "systemctl restart systemd-timesyncd",
 	},
 };

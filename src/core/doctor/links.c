@@ -73,8 +73,9 @@ static const struct check checks[] = {
 		.found = ways_end_without_carrier,
 		.cause = "This node sends its packets to {link}, which has no connection",
 		.effect = "This node reaches neither other nodes nor the internet",
-		.remedy = "# plug the cable in. Or, to use another link:\n"
-			  "ip link set {link} down",
+		.remedy = "# plug the cable in. Or give another link the default route with the "
+			  "lowest metric:\n"
+			  "ip route show default",
 	},
 	{
 		.id = "port-held-by-link",
@@ -84,8 +85,9 @@ static const struct check checks[] = {
 		.found = link_holds_port,
 		.cause = "The VXLAN link {link} of another network uses our UDP port {port}",
 		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
-		.remedy = "# if that network is no longer used:\n"
-			  "ip link delete {link}",
+		.remedy = "# remove that network, or set another Port in our Backend. This shows "
+			  "the link:\n"
+			  "ip -details link show dev {link}",
 	},
 	{
 		.id = "port-held-by-program",
@@ -107,8 +109,10 @@ static const struct check checks[] = {
 		.effect = "Packets to {link} are answered by {other}, and this node can change its "
 			  "address at a restart",
 		.remedy =
-			"# take {link} out of the network's configuration. Until the next start:\n"
-			"ip link set {link} down",
+			"# give one of them another network, where it is configured. Keep the one "
+			"that has the\n"
+			"# default route. Bridges called br-... are Docker's: docker network ls\n"
+			"ip route show default",
 	},
 	{
 		.id = "answers-dropped",
@@ -118,8 +122,9 @@ static const struct check checks[] = {
 		.found = ways_cross_and_drop,
 		.cause = "The kernel drops packets that arrive on {link}",
 		.effect = "Nobody in its network reaches the address of {link}",
-		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2 | "
-			  "tee /etc/sysctl.d/99-zz-loden-rp-filter.conf",
+		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			  "echo net/ipv4/conf/{link}/rp_filter=2 "
+			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
 	},
 	{
 		.id = "other-way-back",
@@ -128,9 +133,10 @@ static const struct check checks[] = {
 		.cause = "The kernel drops packets from the node {peer}: they arrive on {link}, "
 			 "and answers leave by {other}",
 		.effect = "Pods of this node and that one do not reach each other",
-		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2 | "
-			  "tee /etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
-			  "# or delete the route by {other}, which this shows:\n"
+		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			  "echo net/ipv4/conf/{link}/rp_filter=2 "
+			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
+			  "# or correct the route by {other}, which this shows:\n"
 			  "ip route get {peer}",
 	},
 	{
@@ -139,8 +145,11 @@ static const struct check checks[] = {
 		.found = ways_lead_into_tailscale,
 		.cause = "Tailscale takes packets that belong to this cluster",
 		.effect = "Packets to pods or to other nodes get lost in the VPN",
-		.remedy = "# use no routes and no exit node of other machines:\n"
-			  "tailscale set --accept-routes=false --exit-node=",
+		.remedy = "# until the next start, keep these packets out of the VPN:\n"
+			  "ip rule add to {network} lookup main priority 10\n"
+			  "# for good, unless this node needs the routes or the exit node of "
+			  "others:\n"
+			  "# tailscale set --accept-routes=false --exit-node=",
 	},
 	{
 		.id = "cloud-setup-takes-packets",
@@ -149,7 +158,7 @@ static const struct check checks[] = {
 		.cause = "The service nm-cloud-setup sends answers to pods out of the node",
 		.effect = "Pods cannot reach services of their own node, such as its API server",
 		.remedy = "systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service\n"
-			  "reboot",
+			  "# then reboot, which removes its rules",
 	},
 	{
 		.id = "rule-takes-packets",
@@ -191,8 +200,8 @@ static const struct check checks[] = {
 		.found = others_have_dhcpcd,
 		.cause = "The DHCP client dhcpcd gives addresses to links of pods, such as {link}",
 		.effect = "Packets of this node can go to a pod instead of the router",
-		.remedy = "echo 'denyinterfaces cni* flannel* veth*' >>/etc/dhcpcd.conf\n"
-			  "reboot",
+		.remedy = "# make this the first line of /etc/dhcpcd.conf, then reboot:\n"
+			  "# denyinterfaces cni* flannel* veth*",
 	},
 	{
 		.id = "nm-takes-pod-links",
@@ -214,9 +223,8 @@ static const struct check checks[] = {
 		.found = others_left_links,
 		.cause = "Links of {maker} are still there, but {maker} does not run here",
 		.effect = "Its routes and rules can take packets away from pods",
-		.remedy = "{kind=link}ip link delete {link}\n"
-			  "# this removes all that is left, such as firewall rules:\n"
-			  "reboot",
+		.remedy = "{kind=gone}ip link delete {link}\n" OTHERS_MAY_RETURN
+			  "# a reboot removes all that is left, such as firewall rules",
 	},
 };
 

@@ -31,16 +31,22 @@ static bool is_full(struct ask *a, const char *used, const char *limit, unsigned
 	return true;
 }
 
+static void set_number(struct ask *a, const char *name, uint64_t n)
+{
+	char value[32];
+
+	snprintf(value, sizeof(value), "%llu", (unsigned long long)n);
+	ask_word(a, name, value);
+}
+
 /* The kernel refuses new connections when the table is full. */
 bool load_fills_conntrack(struct ask *a)
 {
 	static const char max[] = "/proc/sys/net/netfilter/nf_conntrack_max";
-	char value[32];
 
 	if (!is_full(a, "/proc/sys/net/netfilter/nf_conntrack_count", max, 95))
 		return false;
-	snprintf(value, sizeof(value), "%llu", (unsigned long long)ask_number(a, max) * 2);
-	ask_word(a, "value", value);
+	set_number(a, "value", ask_number(a, max) * 2);
 	return true;
 }
 
@@ -48,24 +54,32 @@ bool load_fills_conntrack(struct ask *a)
  * are permanent do not count for the limit, but that is all that can be read. */
 bool load_fills_neighbours(struct ask *a)
 {
+	static const char max[] = "/proc/sys/net/ipv4/neigh/default/gc_thresh3";
 	struct fact full;
+	uint64_t n;
 
 	if (!ask_fact(a, "/proc/net/stat/arp_cache/table_fulls", &full) || !number(full.value))
 		return false;
 	ask_prove(a, &full);
-	return is_full(a, "/proc/net/stat/arp_cache/entries",
-		       "/proc/sys/net/ipv4/neigh/default/gc_thresh3", 90);
+	if (!is_full(a, "/proc/net/stat/arp_cache/entries", max, 90))
+		return false;
+	n = MAX(ask_number(a, max) * 2, UINT64_C(32768));
+	set_number(a, "value", n);
+	set_number(a, "half", n / 2);
+	set_number(a, "quarter", n / 4);
+	return true;
 }
 
 bool load_uses_up_inotify(struct ask *a)
 {
 	static const struct {
-		const char *fact, *limit, *setting, *value;
+		const char *fact, *limit, *setting;
+		uint64_t enough;
 	} kinds[] = {
 		{"inotify/instances", "/proc/sys/fs/inotify/max_user_instances",
-		 "fs.inotify.max_user_instances", "8192"},
+		 "fs.inotify.max_user_instances", 8192},
 		{"inotify/watches", "/proc/sys/fs/inotify/max_user_watches",
-		 "fs.inotify.max_user_watches", "1048576"},
+		 "fs.inotify.max_user_watches", 1048576},
 	};
 	struct fact limit;
 
@@ -74,7 +88,7 @@ bool load_uses_up_inotify(struct ask *a)
 			continue;
 		ask_prove(a, &limit);
 		ask_word(a, "setting", kinds[i].setting);
-		ask_word(a, "value", kinds[i].value);
+		set_number(a, "value", MAX(kinds[i].enough, number(limit.value) * 2));
 		return true;
 	}
 	return false;

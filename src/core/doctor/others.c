@@ -4,38 +4,45 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "core/doctor/ways.h"
+
 /* ---- other pod networks ---- */
 
 static const struct network {
 	const char *name;
-	const char *links;	 /* their names, each with a blank behind it */
+	const char *links;	 /* their names, a line each */
 	const char *chains;	 /* the fact about its chains; NULL = there is none */
-	const char *pattern;	 /* its rules, for grep -E */
+	const char *prefixes;	 /* of the names of these chains, for grep -E */
+	const char *plugin;	 /* in its CNI configuration, or in the name of that */
 	const char *programs[7]; /* one of these runs if the network is in use */
 } networks[] = {
 	/* cilium_net is the other end of cilium_host, and goes with it. */
 	{"Cilium",
-	 "cilium_host cilium_vxlan cilium_geneve ",
+	 "cilium_host\ncilium_vxlan\ncilium_geneve",
 	 "firewall/chains-of/cilium",
-	 "CILIUM",
+	 "(OLD_)?CILIUM_",
+	 "cilium-cni",
 	 {"cilium-agent"}},
 	{"Calico",
-	 "vxlan.calico vxlan-v6.calico wireguard.cali ",
+	 "vxlan.calico\nvxlan-v6.calico\nwireguard.cali",
 	 "firewall/chains-of/calico",
-	 "cali-|cali:",
+	 "cali-",
+	 "calico",
 	 {"calico-node", "calico-felix", "canal"}},
 	{"Weave Net",
-	 "weave vethwe-bridge ",
+	 "weave\nvethwe-bridge",
 	 "firewall/chains-of/weave",
 	 "WEAVE",
+	 "weave-net",
 	 {"weaver", "weave-npc"}},
 	/* k3s and its relatives contain kube-router's network policies. */
 	{"kube-router",
-	 "kube-bridge kube-dummy-if ",
+	 "kube-bridge\nkube-dummy-if",
 	 "firewall/chains-of/kube-router",
-	 "KUBE-ROUTER|KUBE-POD-FW|KUBE-NWPLCY",
+	 "KUBE-ROUTER-|KUBE-POD-FW-|KUBE-NWPLCY-",
+	 "kuberouter",
 	 {"kube-router", "k3s", "k3s-server", "k3s-agent", "k0s", "rke2"}},
-	{"Antrea", "antrea-gw0 antrea-tun0 ", NULL, NULL, {"antrea-agent"}},
+	{"Antrea", "antrea-gw0\nantrea-tun0", NULL, NULL, "antrea", {"antrea-agent"}},
 };
 
 /* It may be in use together with ours, as Calico's policies are. */
@@ -48,23 +55,37 @@ static bool is_gone(struct ask *a, const struct network *n)
 	return !a->missing.len;
 }
 
-/* `prove`: they become proofs, and {link}. */
+/* Then its agent may only be restarting, and pods may depend on what it has set up. */
+static bool is_configured(const struct ask *a, const struct network *n)
+{
+	const char *at = a->facts;
+	struct fact f;
+
+	while (facts_next(&at, "cni/conf/", &f)) {
+		if (fact_has(&f, n->plugin) || strstr(f.name, n->plugin))
+			return true;
+	}
+	return !facts_find(a->facts, "cni/conf/", &f) || f.value[0] == '?';
+}
+
+/* `prove`: they become proofs, and {link}. A link that this node needs is no leftover, whatever its
+ * name. */
 static bool has_links(struct ask *a, const struct network *n, bool prove)
 {
 	const char *at = NULL;
-	char name[FACT_NAME_SIZE];
 	struct fact f;
 	bool found = false;
 
 	while (ask_next(a, &at, "link/", &f)) {
-		snprintf(name, sizeof(name), "%.64s ", f.name + strlen("link/"));
-		if (!strstr(n->links, name))
+		const char *link = f.name + strlen("link/");
+
+		if (!text_has_line(n->links, link, strlen(link)) || ways_need(a, link))
 			continue;
 		found = true;
 		if (!prove)
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", f.name + strlen("link/"));
+		ask_word(a, "link", link);
 	}
 	return found;
 }
@@ -72,11 +93,16 @@ static bool has_links(struct ask *a, const struct network *n, bool prove)
 bool others_left_links(struct ask *a)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
-		if (!has_links(a, &networks[i], false) || !is_gone(a, &networks[i]))
+		const struct network *n = &networks[i];
+
+		if (!has_links(a, n, false) || !is_gone(a, n))
 			continue;
-		has_links(a, &networks[i], true);
-		ask_word(a, "maker", networks[i].name);
-		ask_word(a, "kind", networks[i].chains ? "link" : "Antrea");
+		has_links(a, n, true);
+		ask_word(a, "maker", n->name);
+		ask_word(a, "kind",
+			 is_configured(a, n) ? "configured"
+			 : n->chains	     ? "gone"
+					     : "Antrea");
 		return true;
 	}
 	return false;
@@ -85,14 +111,20 @@ bool others_left_links(struct ask *a)
 bool others_left_rules(struct ask *a)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
+		const struct network *n = &networks[i];
+		char pattern[ASK_WORD_SIZE] = "";
 		struct fact f;
 
-		if (!networks[i].chains || !ask_fact(a, networks[i].chains, &f) ||
-		    strcmp(f.value, "0") == 0 || !is_gone(a, &networks[i]))
+		if (!n->chains || !ask_fact(a, n->chains, &f) || strcmp(f.value, "0") == 0 ||
+		    !is_gone(a, n))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "maker", networks[i].name);
-		ask_word(a, "pattern", networks[i].pattern);
+		ask_word(a, "maker", n->name);
+		ask_word(a, "kind", is_configured(a, n) ? "configured" : "gone");
+		/* Its chains, their rules, and jumps to them; not a rule that mentions it. */
+		text_add(&TEXT(pattern), "^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", n->prefixes,
+			 n->prefixes);
+		ask_word(a, "pattern", pattern);
 		return true;
 	}
 	return false;

@@ -6,8 +6,11 @@
 
 #include "core/doctor/ask.h"
 
-/* {maker}: a pod network that does not run any more, and has left links ({link}; {kind}: "Antrea",
- * or "link" if they can be deleted), or firewall rules ({pattern}, for grep). */
+/* {maker}: a pod network that does not run any more, and has left links ({link}), or firewall rules
+ * ({pattern}, for grep). They may be deleted if {kind} is "gone". */
+#define OTHERS_MAY_RETURN                                                                       \
+	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
+	"configuration, and reboot\n"
 bool others_left_links(struct ask *a);
 bool others_left_rules(struct ask *a);
 

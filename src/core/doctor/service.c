@@ -45,7 +45,7 @@ static bool proxy_is_missing(struct ask *a)
 {
 	return service_is_dead(a) && cluster_begins(a, "kube-proxy/healthz", "refused") &&
 	       !ask_runs(a, "kube-proxy") && !ask_runs(a, "k3s-server") &&
-	       !ask_runs(a, "k3s-agent");
+	       !ask_runs(a, "k3s-agent") && !ask_runs(a, "kubelite") && !a->missing.len;
 }
 
 /* kube-proxy refuses connections to a Service without pods. */

@@ -10,6 +10,8 @@
 #define OUTER_BYTES  50 /* VXLAN's headers around a packet, between nodes with IPv4 */
 #define OUTER6_BYTES 70
 
+#define POD_NETWORK "/run/flannel/subnet.env/FLANNEL_NETWORK"
+
 static bool begins(const char *s, const char *with)
 {
 	return strncmp(s, with, strlen(with)) == 0;
@@ -23,6 +25,40 @@ static unsigned number_after(const struct fact *f, const char *word)
 	for (const char *c = fact_after(f, word, value); *c >= '0' && *c <= '9'; c++)
 		n = n * 10 + (unsigned)(*c - '0');
 	return n;
+}
+
+static bool has_after(const struct fact *f, const char *word, const char *next)
+{
+	char value[FACT_VALUE_SIZE];
+
+	return strcmp(fact_after(f, word, value), next) == 0;
+}
+
+static bool is_way_out(struct ask *a, const char *link)
+{
+	char name[FACT_NAME_SIZE];
+	const char *at = a->facts;
+	struct fact f;
+
+	while (facts_next(&at, "peer/", &f)) {
+		if (has_after(&f, "by", link) || has_after(&f, "to", link))
+			return true;
+	}
+	text_add(&TEXT(name), "default-route/%s", link);
+	return !ask_fact(a, "uplink", &f) || strcmp(f.value, link) == 0 ||
+	       facts_find(a->facts, name, &f);
+}
+
+bool ways_need(struct ask *a, const char *link)
+{
+	const char *at = a->facts;
+	struct fact f;
+
+	while (facts_next(&at, "link/", &f)) {
+		if (has_after(&f, "on", link) && is_way_out(a, f.name + strlen("link/")))
+			return true;
+	}
+	return is_way_out(a, link);
 }
 
 bool ways_end_without_carrier(struct ask *a)
@@ -192,19 +228,23 @@ bool ways_lead_into_tailscale(struct ask *a)
 {
 	char by[FACT_VALUE_SIZE], on[FACT_VALUE_SIZE];
 	const char *at = NULL;
+	bool found = takes_pods(a, TAKER_TAILSCALE);
+	struct cidr cidr;
 	struct fact f;
 
-	if (takes_pods(a, TAKER_TAILSCALE))
-		return true;
+	if (found && facts_find(a->facts, POD_NETWORK, &f))
+		ask_word(a, "network", f.value);
 	while (ask_next(a, &at, "addr/", &f)) {
 		if (!begins(fact_after(&f, "by", by), "tailscale") ||
-		    begins(fact_after(&f, "on", on), "tailscale"))
+		    begins(fact_after(&f, "on", on), "tailscale") ||
+		    !cidr_parse(f.name + strlen("addr/"), &cidr))
 			continue;
 		ask_prove(a, &f);
-		ask_word(a, "link", by);
-		return true;
+		cidr = cidr_masked(&cidr);
+		ask_word(a, "network", cidr_format(&cidr, on));
+		found = true;
 	}
-	return false;
+	return found;
 }
 
 bool ways_follow_cloud_setup(struct ask *a)
@@ -216,8 +256,7 @@ bool ways_follow_other_table(struct ask *a)
 {
 	struct fact network;
 
-	if (!takes_pods(a, TAKER_OTHER) ||
-	    !ask_fact(a, "/run/flannel/subnet.env/FLANNEL_NETWORK", &network))
+	if (!takes_pods(a, TAKER_OTHER) || !ask_fact(a, POD_NETWORK, &network))
 		return false;
 	ask_word(a, "network", network.value);
 	return true;

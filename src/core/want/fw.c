@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "core/doctor/chain.h"
 #include "core/want/names.h"
 
 /* srcnat (100) + 10: behind kube-proxy's chains, as flannel's rules are. */
@@ -219,12 +220,23 @@ static void add_firewalld_command(const struct cidr *networks, size_t n, struct 
 	text_add(t, " && firewall-cmd --reload");
 }
 
+/* Can a command have the chain's names? If not, the note ends with advice. */
+static bool can_name(const struct fw_chain *have, struct text *t)
+{
+	if (chain_is_whole(have->table) && chain_is_whole(have->chain))
+		return true;
+	text_add(t, "accept them there; nft -a list ruleset shows the chain");
+	return false;
+}
+
 static void add_nft_commands(const struct fw_chain *have, const struct cidr *networks, size_t n,
 			     const char *comment, struct text *t)
 {
 	static const char *const directions[] = {"saddr", "daddr"};
 	char buf[CIDR_STRLEN];
 
+	if (!can_name(have, t))
+		return;
 	text_add(t, "run:");
 	for (size_t i = 0; i < 2 * n; i++) {
 		const struct cidr *c = &networks[i / 2];
@@ -263,9 +275,7 @@ static void explain_input(const struct fw_chain *have, const struct netconf *net
 		 have->ufw ? "of UFW, " : "", have->priority, have->policy_drop ? "drop" : "accept",
 		 port);
 	if (firewalld) {
-		text_add(t,
-			 "run: firewall-cmd --permanent --add-port=%u/udp && firewall-cmd --reload",
-			 port);
+		text_add(t, "open it in the uplink's zone; loden doctor prints the commands");
 	} else if (have->table_owned) {
 		add_table_owner(have, t);
 		text_add(t, " that port");
@@ -275,7 +285,7 @@ static void explain_input(const struct fw_chain *have, const struct netconf *net
 		   strcmp(have->chain, "INPUT") == 0) {
 		text_add(t, "run: %s -I INPUT -p udp --dport %u -j ACCEPT",
 			 have->family == FW_IP6 ? "ip6tables" : "iptables", port);
-	} else {
+	} else if (can_name(have, t)) {
 		text_add(t, "run: nft insert rule %s", fw_family_names[have->family]);
 		add_name(have->table, t);
 		add_name(have->chain, t);

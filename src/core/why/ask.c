@@ -63,10 +63,10 @@ static struct ip source_of(const struct fact *route)
 
 static void link_of(const struct fact *route, char ret[LINK_NAME_SIZE])
 {
-	char dev[WALK_WORD_SIZE];
+	char dev[WALK_WORD_SIZE], whole[FACT_VALUE_SIZE];
 
 	walk_word(route, "dev", dev);
-	text_copy(ret, LINK_NAME_SIZE, dev);
+	text_copy(ret, LINK_NAME_SIZE, fact_unescape(dev, strlen(dev), whole));
 }
 
 static struct ip address_of(const char *facts, const char *name)

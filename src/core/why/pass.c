@@ -3,31 +3,64 @@
 #include <errno.h>
 #include <string.h>
 
+#include "core/doctor/chain.h"
 #include "core/why/walk.h"
 
 /* ---- firewall ---- */
 
-/* "firewall/forward/ip/filter/FORWARD" is "ip filter FORWARD" for people and for nft. */
-static const char *chain_of(struct walk *w, const char *name)
+/* The base chain of the fact "firewall/forward/ip/filter/FORWARD". */
+static struct chain_place base_of(const struct fact *f)
 {
-	char *words = arena_strdup(w->a, name + strlen("firewall/"));
+	struct chain_place c;
 
-	words += strcspn(words, "/") + 1;
-	for (char *c = words; *c; c++)
-		*c = *c == '/' ? ' ' : *c;
-	return words;
+	chain_read(strchr(f->name + strlen("firewall/"), '/') + 1, &c);
+	return c;
 }
 
-static const char *show_chain(struct walk *w, const char *chain)
+/* "ip filter FORWARD", for people and for nft. */
+static const char *name_of(struct walk *w, const struct chain_place *c)
+{
+	return WALK_TEXT(w, "%s %s %s", c->family, c->table, c->chain);
+}
+
+static const char *show_rules(struct walk *w, const struct chain_place *c)
+{
+	if (c->iptables && strncmp(c->family, "legacy", 6) == 0)
+		return WALK_TEXT(w, "%s -t %s --line-numbers -vnL%s%s", c->iptables, c->table,
+				 c->plain ? " " : "", c->plain ? c->chain : "");
+	return c->plain ? WALK_TEXT(w, "nft -a list chain %s", name_of(w, c))
+			: "nft -a list ruleset";
+}
+
+static const char *show_chain(struct walk *w, const struct chain_place *c)
 {
 	const char *agent = w->agent_away ? walk_ask_agent(w)
 					  : "loden doctor\n"
 					    "# names the command that lets pods' packets pass";
 
-	if (strncmp(chain, "legacy", 6) == 0)
-		return WALK_TEXT(w, "%s\n# to see the rules:\n%s -vnL FORWARD", agent,
-				 chain[6] == '6' ? "ip6tables-legacy" : "iptables-legacy");
-	return WALK_TEXT(w, "%s\n# to see the rules:\nnft -a list chain %s", agent, chain);
+	return WALK_TEXT(w, "%s\n# to see the rules:\n%s", agent, show_rules(w, c));
+}
+
+/* Somebody may need the rule, so it stays. The remedy makes an exception for this packet. */
+static const char *let_pass(struct walk *w, const struct fact *f, const struct chain_place *c)
+{
+	const bool out = strstr(f->name, "/overlay-out/"), back = strstr(f->name, "/back/");
+	const bool overlay = out || strstr(f->name, "/overlay-in/");
+	const char *from = back ? w->to : w->from, *to = back ? w->from : w->to;
+	const char *ip = strchr(overlay ? w->node : to, ':') ? "ip6" : "ip";
+
+	if (c->iptables && overlay)
+		return WALK_TEXT(w, "%s -t %s -I %s -%c %s -p udp --dport %u -j ACCEPT",
+				 c->iptables, c->table, c->chain, out ? 'd' : 's', w->node,
+				 w->port);
+	if (c->iptables)
+		return WALK_TEXT(w, "%s -t %s -I %s -s %s -d %s -j ACCEPT", c->iptables, c->table,
+				 c->chain, from, to);
+	if (overlay)
+		return WALK_TEXT(w, "nft insert rule %s %s %caddr %s udp dport %u accept",
+				 name_of(w, c), ip, out ? 'd' : 's', w->node, w->port);
+	return WALK_TEXT(w, "nft insert rule %s %s saddr %s %s daddr %s accept", name_of(w, c), ip,
+			 from, ip, to);
 }
 
 /* Which packet: the second part of the fact's name says so. */
@@ -65,39 +98,41 @@ static enum hop_result result_of(struct walk *w)
 	return has_passed(w) ? HOP_UNKNOWN : HOP_ENDS;
 }
 
-static bool blame_rule(struct walk *w, const struct fact *f, const char *chain, const char *rule)
+static bool blame_rule(struct walk *w, const struct fact *f, const struct chain_place *c,
+		       const char *rule)
 {
-	const char *packet = packet_of(w, f), *count = count_of(w, f);
+	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, c);
+	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, c));
 	char handle[WALK_WORD_SIZE];
 
 	walk_word(f, "handle", handle);
+	if (c->plain)
+		remedy = WALK_TEXT(w,
+				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
+				   remedy, let_pass(w, f, c));
 	if (strstr(rule, "(more)"))
-		return walk_add(w, result_of(w), "firewall",
-				WALK_TEXT(w,
-					  "# to see the rule:\nnft -a list chain %s\n"
-					  "# if nobody needs it:\nnft delete rule %s handle %s",
-					  chain, chain, handle),
+		return walk_add(w, result_of(w), "firewall", remedy,
 				"rule %s in chain %s drops %s%s", handle, chain, packet, count);
-	return walk_add(w, result_of(w), "firewall",
-			WALK_TEXT(w, "# if nobody needs this rule:\nnft delete rule %s handle %s",
-				  chain, handle),
-			"a rule in chain %s drops %s: %s%s", chain, packet, rule, count);
+	return walk_add(w, result_of(w), "firewall", remedy, "a rule in chain %s drops %s: %s%s",
+			chain, packet, rule, count);
 }
 
 static bool blame_chain(struct walk *w, const struct fact *f)
 {
-	const char *base = chain_of(w, f->name), *chain = base, *rule = strstr(f->value, ": ");
-	char in[WALK_WORD_SIZE];
+	const struct chain_place base = base_of(f);
+	const char *rule = strstr(f->value, ": ");
+	struct chain_place c = base;
+	char in[FACT_VALUE_SIZE];
 
-	walk_word(f, "in", in);
-	in[strcspn(in, ":")] = '\0';
-	if (in[0]) /* in the same family and table */
-		chain = WALK_TEXT(w, "%.*s %s", (int)(strrchr(base, ' ') - base), base, in);
+	if (fact_after(f, "in", in)[0]) {  /* in the same family and table */
+		in[strlen(in) - 1] = '\0'; /* the colon */
+		c.plain &= text_copy(c.chain, sizeof(c.chain), in) && chain_is_plain(in);
+	}
 	if (rule && (strstr(rule, "addr ") || strstr(rule, "dport ") || strstr(rule, "(more)")))
-		return blame_rule(w, f, chain, rule + strlen(": "));
+		return blame_rule(w, f, &c, rule + strlen(": "));
 	/* A policy, or the last rule of a zone of firewalld: it drops what no other accepts. */
-	return walk_add(w, result_of(w), "firewall", show_chain(w, base),
-			"chain %s drops %s: no rule accepts it%s", chain, packet_of(w, f),
+	return walk_add(w, result_of(w), "firewall", show_chain(w, &base),
+			"chain %s drops %s: no rule accepts it%s", name_of(w, &c), packet_of(w, f),
 			count_of(w, f));
 }
 
@@ -114,10 +149,13 @@ bool walk_firewall(struct walk *w)
 			w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
 			return true;
 		}
-		if (strncmp(f.value, "drops", 5) == 0 && has_passed(w))
+		if (strncmp(f.value, "drops", 5) == 0 && has_passed(w)) {
+			const struct chain_place c = base_of(&f);
+
 			return walk_add(w, HOP_OK, "firewall", "",
 					"chain %s drops packets, but a ping passes",
-					chain_of(w, f.name));
+					name_of(w, &c));
+		}
 		if (strncmp(f.value, "drops", 5) == 0)
 			return blame_chain(w, &f);
 		if (strncmp(f.value, "? ", 2) == 0)
@@ -176,8 +214,7 @@ bool walk_back(struct walk *w)
 	if (w->to_place == PLACE_NODE || !walk_fact(w, "route/back", &f))
 		return true;
 	if (walk_number(&f, "error") == EXDEV)
-		return walk_add(w, HOP_ENDS, "back",
-				WALK_TEXT(w, "sysctl -w net/ipv4/conf/%s/rp_filter=2", w->dev),
+		return walk_add(w, HOP_ENDS, "back", walk_loosen(w, w->dev),
 				"the kernel drops answers that come in through %s (rp_filter)",
 				w->dev);
 	if (fact_has(&f, "error"))

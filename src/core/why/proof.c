@@ -77,10 +77,7 @@ static bool refuses_node(struct walk *w)
 	walk_fact(w, "route/node", &f);
 	walk_word(&f, "dev", dev);
 	walk_word(&f, "src", own);
-	return walk_add(w, HOP_ENDS, "rp_filter",
-			"sysctl -w net.ipv4.conf.all.rp_filter=2\n"
-			"# to keep it: echo net.ipv4.conf.all.rp_filter=2 "
-			">/etc/sysctl.d/99-zz-loden-rp-filter.conf",
+	return walk_add(w, HOP_ENDS, "rp_filter", walk_loosen(w, "all"),
 			"the kernel drops packets from node %s to %s, because this node answers "
 			"through another link, %s",
 			w->node, own, dev);
@@ -110,7 +107,8 @@ static bool misses_node(struct walk *w, const char *mac)
 		return false;
 	walk_word(&under, "dev", dev);
 	walk_nth(&arp, 0, real);
-	walk_add(w, HOP_ENDS, "neighbour", WALK_TEXT(w, "ip neigh del %s dev %s", w->node, dev),
+	walk_add(w, HOP_ENDS, "neighbour",
+		 WALK_TEXT(w, "ip neigh del %s dev %s", w->node, walk_shell(w, dev)),
 		 "packets for node %s go to %s on %s, but %s has its address", w->node, mac, dev,
 		 real);
 	return true;
@@ -258,6 +256,12 @@ bool walk_arrival(struct walk *w)
 	case ANSWER_YES:
 		if (walk_arrived(w))
 			return add_answer(w, "arrives", w->to, &f);
+		if (walk_is(w, "pod/unseen", "yes"))
+			return walk_add(
+				w, HOP_UNKNOWN, "arrives", "",
+				"%s answers this node. The agent's pod cannot look into other "
+				"pods, so it is not known whether %s gets answers",
+				w->to, w->from);
 		return walk_add(w, HOP_UNKNOWN, "arrives", "",
 				"%s answers this node. No pod with the address %s was found here, "
 				"so it is not known whether that one gets answers",
@@ -278,9 +282,18 @@ bool walk_arrival(struct walk *w)
 				"the pod %s has no route to %s: somebody deleted the routes in the "
 				"pod",
 				w->from, w->to);
+	if (w->to_place == PLACE_ELSEWHERE && answers(w, "probe/near") &&
+	    walk_is(w, "masquerade", "true"))
+		return walk_add(
+			w, HOP_ENDS, "masquerade",
+			"# does --no-masq name it, or does a rule keep packets of pods from NAT?\n"
+			"loden status\n"
+			"nft list ruleset | grep -in notrack",
+			"%s answers this node, but not the pod, although masquerading is on",
+			w->to);
 	if (w->to_place == PLACE_ELSEWHERE && answers(w, "probe/near"))
 		return walk_add(w, HOP_ENDS, "masquerade",
-				"echo FLANNELD_IP_MASQ=true >>/etc/loden/loden.conf\n"
+				"# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
 				"systemctl restart loden\n"
 				"# or where it runs as a pod: add --ip-masq to its args",
 				"%s answers this node, but not the pod: packets leave with the "

@@ -9,6 +9,9 @@
 #define TABLE_MAIN  "254" /* linux/rtnetlink.h */
 #define TABLE_LOCAL "255"
 
+/* Nothing proves that nobody needs a route, so no remedy deletes it. */
+#define UNMAKE "# unless somebody needs this route, remove it where it is made:\n"
+
 bool walk_address(struct walk *w)
 {
 	struct fact source;
@@ -72,8 +75,9 @@ static bool check_link(struct walk *w, const char *link)
 		return walk_add(w, HOP_ENDS, "link", walk_ask_agent(w), "there is no link %s%s",
 				link, known_problem(w, link));
 	return walk_add(w, HOP_ENDS, "link",
-			strcmp(link, w->overlay) == 0 ? walk_ask_agent(w)
-						      : WALK_TEXT(w, "ip link set %s up", link),
+			strcmp(link, w->overlay) == 0
+				? walk_ask_agent(w)
+				: WALK_TEXT(w, "ip link set dev %s up", walk_shell(w, link)),
 			"%s is down%s", link, known_problem(w, link));
 }
 
@@ -108,9 +112,9 @@ static bool check_ends(struct walk *w, const char *name, const struct fact *port
 		return true;
 	return walk_add(w, HOP_ENDS, "port",
 			WALK_TEXT(w,
-				  "ip link set %s mtu %u\n"
+				  "ip link set dev %s mtu %u\n"
 				  "# for new pods, correct \"mtu\" in /etc/cni/net.d",
-				  port->value, there),
+				  walk_shell(w, port->value), there),
 			"large packets from pod %s get lost: its link has the MTU %u in the pod, "
 			"and %u on this node (%s)",
 			pod, there, here, port->value);
@@ -130,7 +134,8 @@ static bool check_port(struct walk *w, const char *end, const char *pod)
 	if (!walk_fact(w, path, &f))
 		return true;
 	if (!fact_has(&f, "up"))
-		return walk_add(w, HOP_ENDS, "port", WALK_TEXT(w, "ip link set %s up", port.value),
+		return walk_add(w, HOP_ENDS, "port",
+				WALK_TEXT(w, "ip link set dev %s up", walk_shell(w, port.value)),
 				"%s, which leads to pod %s, is down", port.value, pod);
 	if (!fact_has(&f, "running"))
 		return walk_add(w, HOP_ENDS, "port", "", "the link of pod %s is down in the pod",
@@ -140,28 +145,39 @@ static bool check_port(struct walk *w, const char *end, const char *pod)
 	walk_word(&f, "master", master);
 	if (w->from_place == PLACE_POD && !master[0] && strcmp(bridge, port.value) != 0)
 		return walk_add(w, HOP_ENDS, "port",
-				WALK_TEXT(w, "ip link set %s master %s", port.value, bridge),
+				WALK_TEXT(w, "ip link set dev %s master %s",
+					  walk_shell(w, port.value), walk_shell(w, bridge)),
 				"%s, which leads to pod %s, is not on the bridge %s", port.value,
 				pod, bridge);
 	return check_ends(w, strcmp(end, "from") == 0 ? "pod/from" : "pod/to", &port, pod);
 }
 
+/* `name`: the setting that is off. IPv6 is left to the agent: with forwarding, the kernel drops
+ * default routes that it has learnt from routers, unless the uplink is prepared. */
+static const char *turn_on_forwarding(struct walk *w, const char *name)
+{
+	const char *setting = "net.ipv4.ip_forward";
+
+	if (strchr(w->to, ':'))
+		return walk_ask_agent(w);
+	if (walk_is(w, "/proc/sys/net/ipv4/ip_forward", "1"))
+		setting = walk_shell(w, name + strlen("/proc/sys/"));
+	return WALK_TEXT(w,
+			 "sysctl -w %s=1\n"
+			 "# to keep it: echo %s=1 >>/etc/sysctl.d/99-loden-forwarding.conf",
+			 setting, setting);
+}
+
 static bool check_forwarding(struct walk *w)
 {
 	static const char v4[] = "/proc/sys/net/ipv4/conf/", v6[] = "/proc/sys/net/ipv6/conf/";
-	const char *at = w->facts, *sysctl;
+	const char *at = w->facts;
 	struct fact f;
 
 	while (facts_next(&at, strchr(w->to, ':') ? v6 : v4, &f)) {
-		if (strcmp(f.value, "0") != 0)
+		if (strcmp(f.value, "0") != 0 || strcmp(strrchr(f.name, '/'), "/forwarding") != 0)
 			continue;
-		sysctl = strchr(w->to, ':') ? "net.ipv6.conf.all.forwarding=1"
-					    : "net.ipv4.ip_forward=1";
-		return walk_add(w, HOP_ENDS, "forwarding",
-				WALK_TEXT(w,
-					  "sysctl -w %s\n"
-					  "# to keep it: echo %s >/etc/sysctl.d/90-forward.conf",
-					  sysctl, sysctl),
+		return walk_add(w, HOP_ENDS, "forwarding", turn_on_forwarding(w, f.name),
 				"the kernel does not forward packets: %s is 0", f.name);
 	}
 	return true;
@@ -218,16 +234,33 @@ static bool find_rule(const struct walk *w, const char *word, const char *next, 
 	return false;
 }
 
-/* The priority is the end of its name. */
+/* The pods' network if it has the address, else the address. */
+static const char *around(struct walk *w, const char *address)
+{
+	const char *at = w->facts;
+	struct fact f;
+
+	while (facts_next(&at, "network/", &f)) {
+		if (is_inside(f.name + strlen("network/"), address))
+			return WALK_TEXT(w, "%s", f.name + strlen("network/"));
+	}
+	return address;
+}
+
+/* The priority is the end of its name. The rule stays: it may lead to this node's default route. */
 static bool blame_rule(struct walk *w, const struct fact *rule)
 {
-	const char *priority = rule->name + strlen("rule/");
+	const char *priority = rule->name + strlen("rule/"), *six = strchr(w->to, ':') ? "-6 " : "";
+	const unsigned n = walk_digits(priority);
 
-	return walk_add(w, HOP_ENDS, "rule",
-			WALK_TEXT(w, "# if nobody needs it:\nip %srule del priority %s",
-				  strchr(w->to, ':') ? "-6 " : "", priority),
-			"the ip rule with priority %s takes the packet away: %s", priority,
-			rule->value);
+	return walk_add(
+		w, HOP_ENDS, "rule",
+		n ? WALK_TEXT(w,
+			      "# unless it is meant for these packets, leave them out of it:\n"
+			      "ip %srule add to %s lookup main priority %u",
+			      six, around(w, w->to), n - 1)
+		  : WALK_TEXT(w, "ip %srule", six),
+		"the ip rule with priority %s takes the packet away: %s", priority, rule->value);
 }
 
 /* What the kernel answers if the route has such a type. */
@@ -257,19 +290,15 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 	}
 	if (walk_number(f, "error") == EXDEV && walk_fact(w, "route/from", &from)) {
 		walk_word(&from, "dev", link);
-		return walk_add(w, HOP_ENDS, "rp_filter",
-				WALK_TEXT(w, "sysctl -w net/ipv4/conf/%s/rp_filter=2", link),
+		return walk_add(w, HOP_ENDS, "rp_filter", walk_loosen(w, link),
 				"the kernel drops packets from %s, because it would not send "
 				"answers through %s",
 				w->from, link);
 	}
 	if (type)
 		return walk_add(w, HOP_ENDS, "route",
-				WALK_TEXT(w,
-					  "# to see the route:\nip %sroute show type %s match %s\n"
-					  "# if nobody needs it:\n"
-					  "ip %sroute del $(ip %sroute show type %s match %s)",
-					  six, type, w->to, six, six, type, w->to),
+				WALK_TEXT(w, UNMAKE "ip %sroute show table all type %s match %s",
+					  six, type, w->to),
 				"a route of the type \"%s\" drops all packets to %s", type, w->to);
 	return walk_add(w, HOP_ENDS, "route", walk_ask_agent(w), "there is no route to %s",
 			w->subnet[0] ? w->subnet : w->to);
@@ -294,10 +323,11 @@ static bool leads_astray(struct walk *w, const struct fact *f)
 	    find_rule(w, "table", table, &rule))
 		return blame_rule(w, &rule);
 	if (w->subnet[0] && is_inside(w->subnet, dst))
-		return walk_add(
-			w, HOP_ENDS, "route",
-			WALK_TEXT(w, "# if nobody needs it:\nip route del %s dev %s", dst, w->dev),
-			"another route takes the packet away: %s dev %s", dst, w->dev);
+		return walk_add(w, HOP_ENDS, "route",
+				WALK_TEXT(w, UNMAKE "ip %sroute show %s dev %s",
+					  strchr(dst, ':') ? "-6 " : "", dst,
+					  walk_shell(w, w->dev)),
+				"another route takes the packet away: %s dev %s", dst, w->dev);
 	return walk_add(w, HOP_ENDS, "route", walk_ask_agent(w),
 			"the route to %s is missing, so the packet leaves through %s (route %s)",
 			w->subnet, w->dev, dst);

@@ -20,6 +20,36 @@ bool walk_add(struct walk *w, enum hop_result result, const char *what, const ch
 	return result != HOP_ENDS;
 }
 
+const char *walk_shell(struct walk *w, const char *name)
+{
+	char whole[FACT_VALUE_SIZE];
+
+	return arena_strdup(w->a, TEXT_SHELL(fact_unescape(name, strlen(name), whole)));
+}
+
+bool walk_is(const struct walk *w, const char *name, const char *value)
+{
+	struct fact f;
+
+	return walk_fact(w, name, &f) && strcmp(f.value, value) == 0;
+}
+
+/* The kernel uses the greater one of the link's setting and that of all. */
+const char *walk_loosen(struct walk *w, const char *link)
+{
+	const char *setting = WALK_TEXT(w, "net/ipv4/conf/%s/rp_filter=2", walk_shell(w, link));
+
+	if (walk_is(w, "/proc/sys/net/ipv4/conf/all/rp_filter", "2") ||
+	    walk_is(w, WALK_TEXT(w, "/proc/sys/net/ipv4/conf/%s/rp_filter", link), "2"))
+		return "# rp_filter is loose already. Has the sender a route, or an address of "
+		       "this "
+		       "node?\nip -brief address; ip route";
+	return WALK_TEXT(w,
+			 "sysctl -w %s\n"
+			 "# to keep it: echo %s >>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
+			 setting, setting);
+}
+
 const char *walk_ask_agent(const struct walk *w)
 {
 	return w->agent_away

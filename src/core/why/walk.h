@@ -42,6 +42,12 @@ bool walk_add(struct walk *w, enum hop_result result, const char *what, const ch
 	      const char *fmt, ...) _printf_(5, 6);
 /* A text in the arena, for remedies. */
 #define WALK_TEXT(w, ...) arena_printf((w)->a, __VA_ARGS__)
+/* A name from the facts as one word of a command. */
+const char *walk_shell(struct walk *w, const char *name);
+/* The remedy if rp_filter drops what arrives on this link, or on "all". */
+const char *walk_loosen(struct walk *w, const char *link);
+/* Is it known that this fact has this value? */
+bool walk_is(const struct walk *w, const char *name, const char *value);
 /* The remedy if something is missing that the agent sets up. */
 const char *walk_ask_agent(const struct walk *w);
 

@@ -14,6 +14,7 @@
  *	probe/…				os/why/probe.h
  *	connect/to, tls/node		os/why/connect.h
  *	arp/node			os/why/arp.h
+ *	masquerade true			FLANNEL_IPMASQ of subnet.env
  *	agent/problem			of this node, if the agent runs
  */
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chains by their names: how many has another pod network made? And tables of bridges. */
+#include <errno.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -59,7 +60,7 @@ static void note_bridge(struct leftovers *l, struct nl_bytes attrs)
 	/* Packets between pods are routed, so they never meet the hook forward of a bridge. */
 	if (!c.place.n || c.policy != NF_DROP || c.use || c.hook == NF_INET_FORWARD)
 		return;
-	snprintf(name, sizeof(name), "firewall/bridge/%s/%s", c.table, c.name);
+	text_add(&TEXT(name), "firewall/bridge/%s/%s", FACT_PART(c.table), FACT_PART(c.name));
 	facts_add(l->facts, name, "drops everything by policy");
 	l->n_bridges++;
 }
@@ -103,6 +104,8 @@ void firewall_leftovers(struct text *facts)
 		r = nlsock_dump(&s, &b, on_chain, &l, &err);
 	}
 	nlsock_close(&s);
+	if (r == NLSOCK_INTERRUPTED)
+		r = err_set(&err, -EAGAIN, "the rules have changed while they were read");
 	if (r < 0)
 		facts_unknown(facts, "firewall/bridge/", err.text);
 	else

@@ -8,12 +8,14 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "os/doctor/agent.h"
 #include "os/doctor/firewall.h"
 #include "os/doctor/pod_network.h"
+#include "os/kernel/legacy.h"
 #include "os/kernel/nft_card.h"
 #include "os/kernel/nft_read.h"
 
-/* syscalls: socket bind getsockname sendto recvmsg ioctl openat fstat read close */
+/* syscalls: socket bind getsockname sendto recvmsg ioctl openat fstat read close getsockopt */
 
 #define PORT_API     6443
 #define PORT_KUBELET 10250
@@ -173,7 +175,9 @@ static const char *owner_of(const struct fw_chain *c)
 		return "UFW";
 	if (c->table_owned)
 		return c->owner_name[0] ? c->owner_name : "another-process";
-	return c->family != FW_INET && strcmp(c->table, "filter") == 0 &&
+	return c->family != FW_INET &&
+			       text_has_line("filter\nmangle\nraw\nsecurity", c->table,
+					     strlen(c->table)) &&
 			       strcasecmp(c->chain, fw_hook_names[c->hook]) == 0 &&
 			       c->chain[0] < 'a'
 		       ? "iptables"
@@ -186,6 +190,8 @@ struct drop {
 	const char *by; /* the chain whose rule does it; "" = the policy */
 	const char *owner;
 	uint64_t n_packets;
+	const char *zone; /* of firewalld; NULL or "" = none */
+	uint64_t rule;	  /* its number in `by`, as iptables counts; 0 = not known */
 };
 
 /* "firewall/vxlan-in/inet/filter/input drops port 8472 …" */
@@ -195,10 +201,8 @@ static void add_drop(struct answers *a, const struct drop *d)
 	char name[FACT_NAME_SIZE], value[FACT_VALUE_SIZE] = "", ip[IP_STRLEN], net[CIDR_STRLEN];
 	struct text t = TEXT(value);
 
-	snprintf(name, sizeof(name), "firewall/%s/%s/%s/%s", a->question->name, d->family, d->table,
-		 d->chain);
-	for (char *at = name; (at = strchr(at, ' '));)
-		*at = '_';
+	text_add(&TEXT(name), "firewall/%s/%s/%s/%s", a->question->name, d->family,
+		 FACT_PART(d->table), FACT_PART(d->chain));
 	text_add(&t, "drops");
 	if (p->port)
 		text_add(&t, " port %u", p->port);
@@ -208,7 +212,12 @@ static void add_drop(struct answers *a, const struct drop *d)
 		text_add(&t, " to %s", ip_format(&p->daddr, ip));
 	if (cidr_is_set(a->network))
 		text_add(&t, " network %s", cidr_format(a->network, net));
-	text_add(&t, " by %s%s of %s", d->by[0] ? "chain " : "policy", d->by, d->owner);
+	text_add(&t, " by %s%s", d->by[0] ? "chain " : "policy", FACT_WORD(d->by));
+	if (d->rule)
+		text_add(&t, " rule %" PRIu64, d->rule);
+	text_add(&t, " of %s", FACT_WORD(d->owner));
+	if (d->zone && d->zone[0])
+		text_add(&t, " zone %s", FACT_WORD(d->zone));
 	if (d->n_packets)
 		text_add(&t, " packets %" PRIu64, d->n_packets);
 	facts_add(a->facts, name, "%s", value);
@@ -221,7 +230,19 @@ static void on_fate(void *arg, const struct nft_fate *fate)
 
 	if (c->drops)
 		add_drop(arg, &(struct drop){fw_family_names[c->family], c->table, c->chain,
-					     fate->by, owner_of(c), fate->dropper->rule.n_packets});
+					     fate->by, owner_of(c), fate->dropper->rule.n_packets,
+					     fate->dropper->zone});
+}
+
+static void on_legacy(void *arg, const struct legacy_fate *fate)
+{
+	struct answers *a = arg;
+
+	if (fate->drops)
+		add_drop(a, &(struct drop){a->packet->v6 ? "legacy6" : "legacy", fate->table,
+					   fate->chain, fate->by,
+					   fate->owner ? fate->owner : "iptables-legacy",
+					   fate->n_packets, .rule = fate->rule});
 }
 
 struct reader {
@@ -252,6 +273,8 @@ static int ask_family(struct reader *r, struct answers *a, bool v6, struct err *
 		if (e == 0 && nft_card_drops(&r->set_sock, &p, &card))
 			add_drop(a, &(struct drop){"netdev", card.table, card.chain,
 						   card.handle ? card.chain : "", "nftables", 0});
+		if (e == 0)
+			e = legacy_fates("/proc", &p, on_legacy, a, err);
 	} while (++i < f->n_peers && each && e == 0 && a->n == before);
 	return e;
 }
@@ -277,7 +300,7 @@ static void ask(struct reader *r, const struct question *q)
 
 	snprintf(name, sizeof(name), "firewall/%s/", q->name);
 	if (of_pods && !r->net.known) {
-		facts_unknown(r->facts, name, "there is no " POD_NETWORK_FILE);
+		facts_add(r->facts, name, "? there is no %s", agent_place.subnet_file);
 		return;
 	}
 	for (int v6 = 0; v6 < IPV__COUNT && e == 0; v6++) {

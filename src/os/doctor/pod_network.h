@@ -6,7 +6,6 @@
 
 #include "model/link.h"
 
-#define POD_NETWORK_FILE  "/run/flannel/subnet.env"
 #define POD_NETWORK_PEERS 32
 
 struct pod_network {

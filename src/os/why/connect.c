@@ -65,7 +65,6 @@ void connect_tls(const char *name, const struct ip *to, uint16_t port, struct te
 {
 	const uint64_t from_us = clock_us();
 	_cleanup_(file_close) int fd = client_tcp(to, port, CONNECT_MS);
-	const uint64_t end_ms = clock_ms() + CONNECT_MS;
 	SSL *ssl;
 	int r;
 
@@ -74,12 +73,14 @@ void connect_tls(const char *name, const struct ip *to, uint16_t port, struct te
 		return;
 	}
 	ssl = tls_new(fd);
-	while ((r = SSL_connect(ssl)) != 1 && client_tls_waits(ssl, r, end_ms))
+	while ((r = SSL_connect(ssl)) != 1 &&
+	       client_tls_waits(ssl, r, clock_ms() + client_patience(CONNECT_MS)))
 		;
 	if (r == 1) {
 		add_answer(facts, name, from_us);
 		leave(ssl);
-	} else if (clock_ms() >= end_ms) {
+	} else if (SSL_get_error(ssl, r) == SSL_ERROR_WANT_READ ||
+		   SSL_get_error(ssl, r) == SSL_ERROR_WANT_WRITE) {
 		facts_add(facts, name, "stuck for %u ms%s", CONNECT_MS, client_silence(fd));
 	} else {
 		add_answer(facts, name, from_us); /* it speaks something else, but it is there */

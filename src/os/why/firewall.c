@@ -1,15 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/why/firewall.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <net/if.h>
+#include <poll.h>
+#include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
+#include "os/clock.h"
+#include "os/file.h"
 #include "os/kernel/legacy.h"
 #include "os/kernel/nft_card.h"
 #include "os/kernel/nft_read.h"
+
+#define TOO_SLOW "the rules are too many for the time that there is"
 
 struct reader {
 	const char *group;
@@ -21,15 +31,10 @@ struct reader {
 static void add_fact(struct reader *r, const char *family, const char *table, const char *chain,
 		     const char *value)
 {
-	char name[FACT_NAME_SIZE] = "", where[FACT_NAME_SIZE] = "";
-	struct text t = TEXT(where);
+	char name[FACT_NAME_SIZE] = "";
 
-	text_add_escaped(&t, table, strlen(table));
-	text_add(&t, "/");
-	text_add_escaped(&t, chain, strlen(chain));
-	text_add(&TEXT(name), "firewall/%s/%s/%s", r->group, family, where);
-	for (char *at = name; *at; at++)
-		*at = *at == ' ' ? '_' : *at;
+	text_add(&TEXT(name), "firewall/%s/%s/%s/%s", r->group, family, FACT_PART(table),
+		 FACT_PART(chain));
 	facts_add(r->facts, name, "%s", value);
 	r->n_facts++;
 }
@@ -37,15 +42,14 @@ static void add_fact(struct reader *r, const char *family, const char *table, co
 static void on_fate(void *arg, const struct nft_fate *fate)
 {
 	const struct fw_dropper *d = fate->dropper;
-	char value[500] = "";
+	char value[FACT_VALUE_SIZE] = "";
 	struct text t = TEXT(value);
 
 	text_add(&t, "drops");
 	if (fate->chain->drops && d->rule.n_packets)
 		text_add(&t, " packets %" PRIu64, d->rule.n_packets);
 	if (fate->by[0]) {
-		text_add(&t, " handle %" PRIu64 " in ", d->handle);
-		text_add_escaped(&t, fate->by, strlen(fate->by));
+		text_add(&t, " handle %" PRIu64 " in %s", d->handle, FACT_WORD(fate->by));
 		text_add(&t, d->port ? ": udp dport %u " : ": ", d->port);
 		fw_rule_format(&d->rule, &t);
 	} else {
@@ -55,24 +59,21 @@ static void on_fate(void *arg, const struct nft_fate *fate)
 		 fate->chain->drops ? value : "passes");
 }
 
-static bool accepts(const struct fw_rule *r, const struct fw_packet *p)
+static void on_legacy(void *arg, const struct legacy_fate *fate)
 {
-	return (!cidr_is_set(&r->saddr) || cidr_contains(&r->saddr, &p->saddr)) &&
-	       (!cidr_is_set(&r->daddr) || cidr_contains(&r->daddr, &p->daddr));
-}
-
-static void on_legacy(void *arg, const struct object *o)
-{
-	const struct fw_chain *c = o->fw_chain;
 	struct reader *r = arg;
-	bool accepted = false;
+	char value[FACT_VALUE_SIZE] = "";
+	struct text t = TEXT(value);
 
-	if (strcmp(c->chain, "FORWARD") != 0 || (c->family == FW_IP6) != r->packet->v6)
-		return;
-	for (size_t i = 0; i < c->n_ours; i++)
-		accepted |= accepts(&c->ours[i], r->packet);
-	add_fact(r, c->family == FW_IP ? "legacy" : "legacy6", c->table, c->chain,
-		 c->drops && !accepted ? "drops policy" : "passes");
+	text_add(&t, "drops");
+	if (fate->n_packets)
+		text_add(&t, " packets %" PRIu64, fate->n_packets);
+	if (fate->rule)
+		text_add(&t, " handle %" PRIu64 " in %s: (more)", fate->rule, FACT_WORD(fate->by));
+	else
+		text_add(&t, " policy");
+	add_fact(r, r->packet->v6 ? "legacy6" : "legacy", fate->table, fate->chain,
+		 fate->drops ? value : "passes");
 }
 
 static void read_cards(struct reader *r, struct nlsock *s, const struct fw_packet *p)
@@ -83,8 +84,8 @@ static void read_cards(struct reader *r, struct nlsock *s, const struct fw_packe
 	if (!nft_card_drops(s, p, &d))
 		return;
 	if (d.handle)
-		snprintf(value, sizeof(value), "drops handle %" PRIu64 " in %s: (more)", d.handle,
-			 d.chain);
+		text_add(&TEXT(value), "drops handle %" PRIu64 " in %s: (more)", d.handle,
+			 FACT_WORD(d.chain));
 	add_fact(r, "netdev", d.table, d.chain, value);
 }
 
@@ -108,22 +109,57 @@ static int read_nft(struct reader *r, const struct fw_packet *p, struct err *err
 	return code;
 }
 
-void firewall_read(const char *group, const struct fw_packet *packet, struct text *facts)
+static void read_all(const char *group, const struct fw_packet *packet, const char *name,
+		     struct text *facts)
 {
 	struct reader r = {.group = group, .packet = packet, .facts = facts};
 	struct fw_packet p = *packet;
-	char name[FACT_NAME_SIZE];
 	struct err err = {0};
-	int code;
 
 	p.iif_index = p.iif[0] ? if_nametoindex(p.iif) : 0;
 	p.oif_index = p.oif[0] ? if_nametoindex(p.oif) : 0;
-	code = read_nft(&r, &p, &err);
-	if (p.hook == FW_HOOK_FORWARD)
-		legacy_dump("/proc", on_legacy, &r);
-	snprintf(name, sizeof(name), "firewall/%s/", group);
-	if (code < 0)
+	if (read_nft(&r, &p, &err) < 0 || legacy_fates("/proc", &p, on_legacy, &r, &err) < 0)
 		facts_unknown(facts, name, err.text);
 	else
 		facts_add(facts, name, "%zu", r.n_facts);
+}
+
+/* A child reads, because the time of one dump grows with the square of the chains, and only a
+ * signal ends it. */
+void firewall_read(const char *group, const struct fw_packet *packet, struct text *facts)
+{
+	static uint64_t spent_ms;
+	static char found[32 << 10];
+	const uint64_t start_ms = clock_ms();
+	struct text t = TEXT(found);
+	char name[FACT_NAME_SIZE];
+	int ends[2] = {-1, -1};
+	ssize_t n = 0;
+	pid_t pid;
+
+	snprintf(name, sizeof(name), "firewall/%s/", group);
+	if (spent_ms >= FIREWALL_MS) {
+		facts_unknown(facts, name, TOO_SLOW);
+		return;
+	}
+	pid = pipe2(ends, O_CLOEXEC) < 0 ? -1 : fork();
+	if (pid == 0) {
+		read_all(group, packet, name, &t);
+		_exit(t.cut || write(ends[1], found, t.len) < 0);
+	}
+	if (pid < 0)
+		facts_unknown(facts, name, strerror(errno));
+	file_close(&ends[1]);
+	if (pid > 0) {
+		if (poll(&(struct pollfd){ends[0], POLLIN}, 1, (int)(FIREWALL_MS - spent_ms)) > 0)
+			n = file_read_fd(ends[0], found, sizeof(found));
+		kill(pid, SIGKILL);
+		waitpid(pid, NULL, 0);
+		if (n > 0)
+			text_add(facts, "%.*s", (int)n, found);
+		else
+			facts_unknown(facts, name, TOO_SLOW);
+	}
+	file_close(&ends[0]);
+	spent_ms += clock_ms() - start_ms;
 }

@@ -6,11 +6,17 @@
  *	firewall/forward/ip/filter/FORWARD drops packets 3 handle 12 in STRICT: daddr 10.0.0.1 drop
  *	firewall/forward/ip/mangle/FORWARD drops policy
  *	firewall/forward/inet/x/y passes
- *	firewall/forward/ 3
+ *	firewall/forward/legacy/filter/FORWARD drops handle 2 in FORWARD: (more)
+ *	firewall/forward/ 4
+ *
+ * In iptables-legacy the handle is the number of the rule.
  */
 
 #include "model/facts.h"
 #include "model/fw.h"
+
+/* For all calls together. What is not read by then is unknown. */
+#define FIREWALL_MS 5000
 
 /* `group` is the second part of the facts' names. */
 void firewall_read(const char *group, const struct fw_packet *p, struct text *facts);

@@ -54,11 +54,12 @@ static bool read_saved(const char *path, const struct ip *ip, struct text *facts
 
 void holder_ask(const struct ip *ip, struct text *facts)
 {
-	char name[FACT_NAME_SIZE], buf[IP_STRLEN], request[64];
+	char name[FACT_NAME_SIZE], buf[IP_STRLEN], request[64], path[FILE_PATH_SIZE];
 
 	snprintf(request, sizeof(request), "facts %s\n", ip_format(ip, buf));
-	if (agent_ask(request, facts) == 0 || read_saved("/var/lib/loden/peers", ip, facts) ||
-	    read_saved("/run/loden/peers", ip, facts))
+	if (agent_ask(request, facts) == 0 ||
+	    read_saved(file_in_dir(agent_place.state_dir, "peers", path), ip, facts) ||
+	    read_saved(file_in_dir(agent_place.run_dir, "peers", path), ip, facts))
 		return;
 	snprintf(name, sizeof(name), "holder/%s", ip_format(ip, buf));
 	facts_unknown(facts, name, "no agent answers, and there is no saved state");

@@ -9,7 +9,9 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
+#include "os/file.h"
 #include "os/kernel/nlsock.h"
 #include "wire/nl/facts.h"
 #include "wire/nl/link.h"
@@ -80,6 +82,16 @@ static int name_refusal(struct reader *r, const struct nl_way_packet *p, int cod
 	return ask(r, &(struct nl_way_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
 }
 
+static void add_filters(struct reader *r, uint32_t ifindex)
+{
+	char path[FACT_NAME_SIZE], link[IF_NAMESIZE];
+
+	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/rp_filter",
+		 link_name(ifindex, link));
+	collect_file(r->facts, path);
+	collect_file(r->facts, "/proc/sys/net/ipv4/conf/all/rp_filter");
+}
+
 /* Where the kernel would send the packet, and by which route. */
 static struct nl_way_route add_route(struct reader *r, const char *name, struct nl_way_packet p)
 {
@@ -91,6 +103,8 @@ static struct nl_way_route add_route(struct reader *r, const char *name, struct 
 	if (code < 0) {
 		code = name_refusal(r, &p, code);
 		facts_add(r->facts, name, "none error %d %s", -code, strerror(-code));
+		if (code == -EXDEV)
+			add_filters(r, p.iif);
 		return way;
 	}
 	p.match = true;
@@ -292,6 +306,16 @@ static void add_forwarding(struct reader *r, bool v6, const struct nl_way_route 
 	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/forwarding",
 		 link_name(in->oif, link));
 	collect_file(r->facts, path);
+	collect_file(r->facts, "/proc/sys/net/ipv4/ip_forward");
+}
+
+static void add_masquerade(struct reader *r)
+{
+	char text[4096];
+
+	if (file_read(agent_place.subnet_file, text, sizeof(text), NULL) >= 0)
+		facts_add(r->facts, "masquerade", "%s",
+			  strstr(text, "\nFLANNEL_IPMASQ=true") ? "true" : "false");
 }
 
 /* Would the kernel take a packet from the other node? It comes in by the link that has our address,
@@ -344,6 +368,7 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 	if (in.type != RTN_LOCAL) {
 		there.iif = in.oif;
 		add_forwarding(r, !ip_is_v4(&ends->to), &in);
+		add_masquerade(r);
 		add_link_of(r, &in);
 	}
 	add_port(r, "port/from", ends->from_port);

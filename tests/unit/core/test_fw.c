@@ -421,8 +421,13 @@ static void test_explain_input(void **state)
 	text_copy(have.chain, sizeof(have.chain), "filter_INPUT");
 	assert_explained(&s, &have,
 			 "nf_tables chain inet firewalld filter_INPUT (priority 0, policy accept) "
-			 "may drop the overlay's packets, UDP port 4789: run: firewall-cmd "
-			 "--permanent --add-port=4789/udp && firewall-cmd --reload");
+			 "may drop the overlay's packets, UDP port 4789: open it in "
+			 "the uplink's zone; loden doctor prints the commands");
+	text_copy(have.table, sizeof(have.table), "a;b");
+	assert_explained(&s, &have,
+			 "nf_tables chain inet a;b filter_INPUT (priority 0, policy accept) "
+			 "may drop the overlay's packets, UDP port 4789: accept them there; "
+			 "nft -a list ruleset shows the chain");
 	text_copy(have.table, sizeof(have.table), "site");
 	assert_explained(
 		&s, &have,

@@ -63,7 +63,7 @@ static void test_whose_address_it_is(void **state)
 		/* Its route is narrower than ours, and takes the packets. */
 		{{"docker0", "10.244.7.1/25"}, "with addresses in 10.244.7.1/25 are not reached"},
 		{{"kube-ipvs0", "192.168.0.7/32", true},
-		 "ip address delete 192.168.0.7/32 dev kube-ipvs0"},
+		 "kube-ipvs0 on this host has it, too (192.168.0.7/32)"},
 		{{"cni0", "10.244.7.1/24"}, NULL}, /* our bridge, which will lose that address */
 		{{"flannel.1", "10.244.7.0/32"}, NULL}, /* ours */
 		{{"docker0", "10.244.3.1/24"}, NULL},	/* nobody's subnet */

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/doctor/chain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "model/fw.h"
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_."
+
+bool chain_is_plain(const char *name)
+{
+	return strspn(name, LETTERS) && !name[strspn(name, LETTERS "0123456789/-")];
+}
+
+bool chain_is_whole(const char *name)
+{
+	return chain_is_plain(name) && strlen(name) < FW_NAME_SIZE - 1;
+}
+
+static bool read_part(const char **path, char *ret, size_t size_bytes)
+{
+	const size_t n = strcspn(*path, "/");
+	char name[FACT_VALUE_SIZE];
+	const bool plain = chain_is_whole(fact_unescape(*path, n, name));
+
+	snprintf(ret, size_bytes, "%.*s", (int)n, plain ? name : *path);
+	*path += n + ((*path)[n] == '/');
+	return plain;
+}
+
+static bool is_in(const char *lines, const char *word)
+{
+	return text_has_line(lines, word, strlen(word));
+}
+
+void chain_read(const char *path, struct chain_place *ret)
+{
+	static const char *const programs[][2] = {
+		{"ip", "iptables"},
+		{"ip6", "ip6tables"},
+		{"legacy", "iptables-legacy"},
+		{"legacy6", "ip6tables-legacy"},
+	};
+
+	*ret = (struct chain_place){.plain = true};
+	ret->plain &= read_part(&path, ret->family, sizeof(ret->family));
+	ret->plain &= read_part(&path, ret->table, sizeof(ret->table));
+	ret->plain &= read_part(&path, ret->chain, sizeof(ret->chain));
+	if (!is_in("filter\nmangle\nraw\nsecurity", ret->table) ||
+	    !is_in("INPUT\nFORWARD\nOUTPUT", ret->chain))
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
+		if (strcmp(ret->family, programs[i][0]) == 0)
+			ret->iptables = programs[i][1];
+	}
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_DOCTOR_CHAIN_H
+#define CORE_DOCTOR_CHAIN_H
+/* A base chain of a firewall, as commands name it. */
+
+#include "model/facts.h"
+
+struct chain_place {
+	/* As facts have them, unless they are plain. */
+	char family[16], table[FACT_NAME_SIZE], chain[FACT_NAME_SIZE];
+	bool plain; /* a command can have these names */
+	/* The program that the chain belongs to: "ip6tables-legacy"; NULL = nft. A rule that nft
+	 * writes there can make the table unreadable for that program. */
+	const char *iptables;
+};
+
+/* `path` is the end of a fact's name: "inet/filter/input". The families "legacy" and "legacy6" are
+ * those of iptables-legacy. */
+void chain_read(const char *path, struct chain_place *ret);
+
+/* nft joins its arguments, and reads them as a script. It has no quotes for the names of tables and
+ * chains, so a command can have only some of the names that the kernel takes. */
+bool chain_is_plain(const char *name);
+/* The same for a name from struct fw_chain, which cuts long ones. */
+bool chain_is_whole(const char *name);
+
+#endif
