@@ -23,7 +23,7 @@ static const struct {
 	{"[fd00::1]", "- [fd00::1] "},
 	{"https://api/a%20b", "https api /a%20b"},
 	{"https://api?x", "https://api?***: api?*** is neither an address nor a host name"},
-	{"https://api/a?x", "https://api/a?x: must look like EXAMPLE"},
+	{"https://api/a?x", "https://api/a?***: must look like EXAMPLE"},
 	{"https://api/a b", "https://api/a b: must look like EXAMPLE"},
 	{" HTTPS://api/\r\n", "https api "},
 	{"Http://api.:80", "http api.:80 "},
