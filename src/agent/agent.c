@@ -87,6 +87,7 @@ static void tell_names(struct agent *a, struct os *os, struct brain *b)
 		.run_dir = a->opts->run_dir,
 		.proc_sys = a->opts->proc_sys,
 		.sysctls = a->sysctls,
+		.masquerades = brain_conf_masquerades(&a->conf),
 		.host_routes = a->policy.uplink.direct_routing,
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
 	};
@@ -153,6 +154,7 @@ static struct update dump(struct agent *a)
 	end.dump_end.code = a->ops->dump(a->os, &what, &taken, &err);
 	end.dump_end.devs = a->ops->devmap(a->os);
 	end.dump_end.flanneld = taken.flanneld.pid ? &taken.flanneld : NULL;
+	end.dump_end.exemptions = taken.exemptions;
 	end.dump_end.problem = err.text;
 	if (end.dump_end.code < 0)
 		log_warn("dump.failed", "code=%d why=\"%s\"", end.dump_end.code, err.text);

@@ -15,12 +15,10 @@
 #include "core/retry.h"
 #include "core/shrink.h"
 #include "core/step.h"
+#include "core/succession.h"
 
 /* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
 #define SLICE_OPS 512
-
-#define FIREWALL_KINDS (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN))
-#define FLANNELD_MS    5000 /* how often to check whether a flanneld still runs here */
 
 /* Objects that depend on the leases of peers. */
 #define PEER_KINDS                                                                           \
@@ -166,6 +164,7 @@ struct brain {
 	 * and those that we can do without. */
 	struct retry retry, retry6, tolerated;
 	struct contest contest;
+	struct succession succession;
 	struct backoff dump_backoff;
 	char dump_problem[240];
 

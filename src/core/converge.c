@@ -49,6 +49,9 @@
 #include "core/want/names.h"
 #include "core/want/sysctls.h"
 
+#define FIREWALL_KINDS (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN))
+#define FLANNELD_MS    5000 /* how often to check whether a flanneld still runs here */
+
 /* ---- dump ---- */
 
 void converge_dump_begin(struct brain *b, unsigned kinds)
@@ -62,6 +65,7 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	p->verifying = p->touched && p->applied_generation == b->wanted.generation;
 	p->touched = 0;
 	p->ports_mtu_bytes = 0;
+	b->succession.seen = 0;
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, brain_sweep(b), &p->arena);
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
 		b->chain_notes[0] = '\0';
@@ -120,6 +124,7 @@ static void note_left(struct brain *b, const struct object *have)
 	bool table = have->kind == OBJECT_FW_TABLE;
 	struct text t = table ? TEXT(b->table_notes) : TEXT(b->chain_notes);
 
+	succession_see(&b->succession, have);
 	if (b->learnt.flanneld.pid || adopt_may_delete(&b->wanted.rule, have))
 		return;
 	t.len = strlen(t.buf);
@@ -246,23 +251,26 @@ static bool may_run(struct brain *b, const struct op *op)
 	return false;
 }
 
-/* flannel's firewall is deleted only after a dump has shown that ours is in force, and never while
- * flanneld runs here. A connection that begins without a masquerade rule keeps the pod's address
- * until it ends. */
-static bool must_stay(const struct brain *b, const struct op *op)
+/* flannel's firewall stays while a flannel runs here, or others need it (core/succession.h). */
+static bool is_in_use(const struct brain *b, const struct op *op)
+{
+	return op->verb == OP_DEL && adopt_is_flannel_firewall(&op->object) &&
+	       (b->learnt.flanneld.pid || succession_holds(&b->succession, &op->object, b->now_ms));
+}
+
+/* It is deleted only after a dump has shown that ours is in force. A connection that begins without
+ * a masquerade rule keeps the pod's address until it ends. */
+static bool is_too_early(const struct brain *b, const struct op *op)
 {
 	const struct diff *d = &b->pass.diff;
 
 	return op->verb == OP_DEL && adopt_is_flannel_firewall(&op->object) &&
-	       (b->learnt.flanneld.pid || !diff_stands(d, OBJECT_FW_TABLE) ||
-		!diff_stands(d, OBJECT_FW_CHAIN));
+	       (!diff_stands(d, OBJECT_FW_TABLE) || !diff_stands(d, OBJECT_FW_CHAIN));
 }
 
 /* Requests a dump of both kinds of firewall objects: only that shows whether ours are in force. */
 static void wait_for_ours(struct brain *b)
 {
-	if (b->learnt.flanneld.pid)
-		return;
 	if ((b->pass.kinds & FIREWALL_KINDS) == FIREWALL_KINDS)
 		b->changed |= FIREWALL_KINDS;
 	else
@@ -301,7 +309,9 @@ static enum verdict judge_op(struct brain *b, const struct op *op)
 	bool optional = retry_of(b, op) == &b->tolerated;
 
 	retry_still(retry_of(b, op), &op->object);
-	if (must_stay(b, op)) {
+	if (is_in_use(b, op))
+		return VERDICT_SKIP;
+	if (is_too_early(b, op)) {
 		wait_for_ours(b);
 		return VERDICT_SKIP;
 	}
@@ -473,8 +483,12 @@ static void learn_flanneld(struct brain *b, const struct culprit *who)
 	if (!who && known->pid)
 		look_now(&b->look, FIREWALL_KINDS, b->now_ms); /* its rules can be replaced now */
 	*known = who ? *who : (struct culprit){0};
-	if (who)
+	if (who) {
 		look_later(&b->look, FIREWALL_KINDS & brain_kinds(b), b->now_ms + FLANNELD_MS);
+		/* It is known who makes the rules, and when that ends. */
+		b->succession.absent = 0;
+		b->succession.back_ms = b->succession.hold_ms = 0;
+	}
 	wanted_succession(b);
 }
 
@@ -521,6 +535,9 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 		return;
 	}
 	learn_flanneld(b, ev->dump_end.flanneld);
+	succession_dumped(&b->succession, p->kinds, b->now_ms);
+	if (ev->dump_end.exemptions)
+		succession_exemptions(&b->succession, ev->dump_end.exemptions, &b->conf);
 	p->devs = *ev->dump_end.devs;
 	if (!p->devs.dev[DEV_UPLINK].ifindex) {
 		/* The overlay's link refers to the uplink, so it would look wrong. */

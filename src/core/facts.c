@@ -90,6 +90,11 @@ void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
 	const struct learnt *l = &b->learnt;
 
 	add_flanneld(&l->flanneld, facts);
+	if (succession_is_contested(&b->succession, now_ms))
+		facts_add(facts, "agent/flanneld/rules-back", "%" PRIu64,
+			  (now_ms - b->succession.back_ms) / 1000);
+	else
+		facts_add(facts, "agent/flanneld/rules-back", "none");
 	facts_add(facts, "agent/backend", "%s",
 		  l->have_config ? backend_name(l->net.backend) : "none");
 	facts_add(facts, "agent/backend/next", "%s",

@@ -22,6 +22,7 @@ core_sources = files(
 	'shrink.c',
 	'status.c',
 	'step.c',
+	'succession.c',
 	'survey.c',
 	'wanted.c',
 	'choose/address.c',

@@ -165,7 +165,7 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	const struct learnt *l = &b->learnt;
 	struct text t = TEXT(s->notes);
 
-	text_add(&t, "%s%s", b->table_notes, b->chain_notes);
+	text_add(&t, "%s%s%s", b->table_notes, b->chain_notes, b->succession.note);
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
 	facts_of_brain(b, now_ms, &TEXT(s->facts));

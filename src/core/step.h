@@ -19,6 +19,7 @@
  */
 
 #include "core/brain_conf.h"
+#include "model/fw_exempt.h"
 #include "model/netconf.h"
 #include "model/plan.h"
 #include "model/reach.h"
@@ -151,6 +152,7 @@ struct event {
 			const char *problem;
 			const struct devmap *devs;	/* the links, during this dump */
 			const struct culprit *flanneld; /* one that runs here; NULL = none */
+			const struct fw_exemptions *exemptions; /* NULL = not looked for */
 		} dump_end;
 
 		const struct reach_needs *needs;

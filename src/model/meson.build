@@ -4,6 +4,7 @@ model_sources = files(
 	'facts.c',
 	'finding.c',
 	'fw.c',
+	'fw_exempt.c',
 	'fw_walk.c',
 	'hostport.c',
 	'ip.c',

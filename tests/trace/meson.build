@@ -60,6 +60,7 @@ foreach story : [
 	'61-six-only',
 	'62-families-change',
 	'63-dual-host-gw',
+	'64-flannel-built-in',
 ]
 	test(
 		'trace' / story, trace,

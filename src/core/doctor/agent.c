@@ -80,6 +80,11 @@ static bool flanneld_runs(struct ask *a)
 	return says(a, "agent/flanneld", "process");
 }
 
+static bool flannel_rules_are_back(struct ask *a)
+{
+	return says(a, "agent/flanneld/rules-back", "age");
+}
+
 static bool backend_waits(struct ask *a)
 {
 	struct fact now;
@@ -190,6 +195,16 @@ static const struct check checks[] = {
 		.effect = "Two programs change the same routes",
 		.remedy = "# to stay with Loden, stop flanneld, or delete its DaemonSet:\n"
 			  "systemctl disable --now flanneld",
+	},
+	{
+		.id = "flannel-rules-back",
+		.severity = SEVERITY_RISK,
+		.found = flannel_rules_are_back,
+		.cause =
+			"flannel's firewall rules came back {age} s ago. Either a flannel keeps this node's network, too, under another name or outside of this pod, or a program restores saved rules",
+		.effect = "Two programs may change the same routes and rules",
+		.remedy =
+			"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the unit wins over config.yaml",
 	},
 	{
 		.id = "backend-waits",

@@ -206,5 +206,9 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	if (what->kinds & (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
 	*ret_taken = (struct os_taken){os->flanneld.who};
+	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
+		os->exemptions = *nft_exemptions(os->nft);
+		ret_taken->exemptions = &os->exemptions;
+	}
 	return 0;
 }

@@ -28,6 +28,7 @@ struct os {
 	struct nlsock request, watch;
 	struct nft *nft;
 	struct filewatch envfile;
+	struct fw_exemptions exemptions;
 	struct flanneld flanneld;
 	struct ports ports;
 	unsigned muted; /* OBJECT_BIT()s that the watch ignores, because we are changing them */

@@ -157,6 +157,11 @@ int nft_dump(struct nft *n, const struct os_names *names, unsigned kinds, os_obj
 	return r;
 }
 
+const struct fw_exemptions *nft_exemptions(const struct nft *n)
+{
+	return &n->read.exemptions;
+}
+
 /* ---- changes ---- */
 
 static int too_large(struct err *err)

@@ -26,6 +26,9 @@ bool nft_is_there(struct nft *n);
 int nft_dump(struct nft *n, const struct os_names *names, unsigned kinds, os_object_fn *fn,
 	     void *arg, struct err *err);
 
+/* What the last dump has found. Borrowed. */
+const struct fw_exemptions *nft_exemptions(const struct nft *n);
+
 /* Applies several ops on OBJECT_GUARD_PEER in one transaction: the first of `rest`, and those
  * behind it that fit. *ret_n is their number. They succeed or fail together, as in nft_apply(). */
 int nft_apply_peers(struct nft *n, const struct os_names *names, const struct plan *rest,

@@ -418,6 +418,42 @@ static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *
 	return 0;
 }
 
+struct exempt_walk {
+	struct nft_read *rd;
+	struct fw_exempt walk;
+};
+
+static int on_nat_rule(void *arg, const struct nl_msg *m)
+{
+	struct exempt_walk *w = arg;
+	const struct nl_nft *msg = &w->rd->msg;
+
+	if (!nl_nft_decode(m, &w->rd->msg))
+		return -EBADMSG;
+	if (msg->type == NL_NFT_RULE)
+		fw_exempt_rule(&w->walk, &msg->rule.rule, &msg->rule.step);
+	return 0;
+}
+
+static int read_exemptions(struct nft_read *rd, bool v6, struct err *err)
+{
+	uint8_t bytes[NFT_REQUEST_BYTES];
+	struct exempt_walk w = {.rd = rd};
+	const char *chain;
+	int r = 0;
+
+	if (!rd->masquerades || !cidr_is_set(&rd->networks[v6]))
+		return 0;
+	fw_exempt_begin(&w.walk, &rd->networks[v6], false, &rd->exemptions);
+	while (r == 0 && (chain = fw_exempt_next(&w.walk))) {
+		struct nl_buf b = NL_BUF(bytes);
+
+		nl_nft_get_rules(&b, nlsock_seq(rd->sock), v6 ? FW_IP6 : FW_IP, "nat", chain);
+		r = nlsock_dump(rd->sock, &b, on_nat_rule, &w, err);
+	}
+	return r == -ENOENT ? 0 : r;
+}
+
 static void init_own(struct nft_own *o, enum fw_family family, const char *name)
 {
 	memset(o, 0, offsetof(struct nft_own, table.chains));
@@ -491,7 +527,7 @@ static int read_all(struct nft_read *rd, struct err *err)
 	struct nl_buf b = NL_BUF(bytes);
 	int r;
 
-	rd->n_foreign = 0;
+	rd->n_foreign = rd->exemptions.n = 0;
 	memset(rd->ufw, 0, sizeof(rd->ufw));
 	memset(rd->guard, 0, sizeof(rd->guard));
 	for (unsigned i = 0; i < FW__COUNT; i++) {
@@ -513,6 +549,8 @@ static int read_all(struct nft_read *rd, struct err *err)
 		r = read_rules(rd, &rd->flannel[i], err);
 	if (r == 0)
 		r = read_guards(rd, err);
+	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++)
+		r = read_exemptions(rd, v6, err);
 	for (size_t i = 0; r == 0 && i < rd->n_foreign; i++)
 		r = rd->foreign[i].chain.owner == FW_OWNER_FLANNEL
 			    ? read_jumps(rd, &rd->foreign[i], err)
@@ -525,7 +563,7 @@ static int read_all(struct nft_read *rd, struct err *err)
 static bool still_valid(const struct nft_read *rd, uint32_t generation,
 			const struct os_names *names)
 {
-	if (!rd->valid || rd->generation != generation ||
+	if (!rd->valid || rd->generation != generation || rd->masquerades != names->masquerades ||
 	    strcmp(rd->fw_table, names->fw_table) != 0 ||
 	    strcmp(rd->guard_table, names->guard_table) != 0 ||
 	    strcmp(rd->fw_comment, names->fw_comment) != 0 ||
@@ -558,6 +596,7 @@ static int read_consistent(struct nft_read *rd, const struct os_names *names, st
 		text_copy(rd->fw_comment, sizeof(rd->fw_comment), names->fw_comment);
 		memcpy(rd->networks, names->networks, sizeof(rd->networks));
 		rd->arrival = names->arrival;
+		rd->masquerades = names->masquerades;
 		r = read_all(rd, err);
 		if (r < 0)
 			return err_wrap(err, r, "nf_tables");

@@ -60,6 +60,8 @@ struct nft_read {
 	char fw_table[FW_NAME_SIZE], fw_comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
 	struct fw_arrival arrival;
+	bool masquerades;
+	struct fw_exemptions exemptions;
 	bool ufw[FW__COUNT]; /* table filter has chains of UFW */
 	char guard_table[FW_NAME_SIZE];
 	struct nft_guard guard[FW__COUNT];

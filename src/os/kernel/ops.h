@@ -13,6 +13,7 @@
 
 #include "base/arena.h"
 #include "base/err.h"
+#include "model/fw_exempt.h"
 #include "model/plan.h"
 #include "model/status.h"
 #include "model/uplink.h"
@@ -34,6 +35,7 @@ struct os_names {
 	/* The cluster's networks, or unset. Firewall rules that cannot drop their packets are
 	 * ignored. Foreign routes to subnets in them are dumped, too. */
 	struct cidr networks[2];
+	bool masquerades; /* then rules that exempt pods from it are looked for */
 	/* The host's routes decide how peers are reached, so changes of them are reported. */
 	bool host_routes;
 	/* The VXLAN packets from peers. Rules at hook input that cannot drop them are ignored. */
@@ -55,9 +57,10 @@ struct os_dump {
 	bool peek; /* not for the planner: the watch still reports what this dump finds */
 };
 
-/* Does flannel's own agent run on this node? Checked when firewall kinds are dumped. */
+/* What a dump of firewall kinds finds beside the objects. */
 struct os_taken {
-	struct culprit flanneld; /* pid 0 = none runs here */
+	struct culprit flanneld;		/* pid 0 = none runs here */
+	const struct fw_exemptions *exemptions; /* borrowed; NULL = not looked for */
 };
 
 #define OS_WATCH_FDS 3 /* rtnetlink, nf_tables, subnet.env */
