@@ -176,7 +176,7 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 	if (r == 0)
 		r = save(c, dir_fd, d.text);
 	if (r == 0) {
-		d.blame = conf.subnet_file;
+		d.subnet_file = conf.subnet_file;
 		r = delegate_add(&d, type_of(&d), ret);
 		if (r < 0)
 			unlinkat(dir_fd, c->env.container_id, 0);
@@ -216,6 +216,7 @@ static int flannel_del(struct call *c)
 		r = load_scratch(c, dir_fd, &saved, &ours);
 	if (r == 0 && saved) {
 		r = delegate_call(c, saved, &d);
+		d.subnet_file = conf.subnet_file;
 		if (r == 0)
 			r = delegate_run(&d, CNI_DEL, type_of(&d));
 	} else if (r == 0) {

@@ -4,6 +4,7 @@
 /* The functions of the plugins in wire/cni/plugins.h. Each plugin's file defines its struct. */
 
 #include "cni/call.h"
+#include "os/reserve.h"
 #include "wire/cni/plugins.h"
 
 /* One function for each verb. They return 0, or < 0 and c->error. The configuration has a name and
@@ -30,6 +31,10 @@ int bridge_check(struct call *c);
 
 /* For the plugin flannel, which also works with a foreign host-local. */
 int host_local_gc(struct call *c);
+/* Reads all reservations of the network, and holds their lock. Without a directory there are none,
+ * and *ret_store stays closed. */
+int host_local_look_up(struct call *c, struct reserve *ret_store, struct reserve_view *ret,
+		       struct err *err);
 /* Does the attachment have an address? Needs only name and data directory of the configuration. */
 int host_local_holds(struct call *c, bool *ret);
 

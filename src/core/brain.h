@@ -53,8 +53,8 @@ struct bridge_use {
 	char next[LINK_NAME_SIZE]; /* the name in the CNI configuration; "" = none */
 	bool used;		   /* some CNI configuration names our bridge */
 	bool looked;		   /* its ports are known */
-	uint32_t ports_mtu_bytes;  /* the smallest of its ports; 0 = it has none */
-	uint32_t mtu_bytes;	   /* its own, as last seen */
+	struct port_summary ports;
+	uint32_t mtu_bytes; /* its own, as last seen */
 	bool yields[IPV__COUNT];
 };
 
@@ -147,7 +147,7 @@ struct pass {
 	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
 	size_t n_verdicts, room_verdicts, next_verdict;
 	struct repair repair;
-	uint32_t ports_mtu_bytes;
+	struct port_summary ports;
 };
 
 struct brain {

@@ -64,7 +64,7 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	p->kinds = kinds & brain_kinds(b);
 	p->verifying = p->touched && p->applied_generation == b->wanted.generation;
 	p->touched = 0;
-	p->ports_mtu_bytes = 0;
+	p->ports = (struct port_summary){0};
 	b->succession.seen = 0;
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, brain_sweep(b), &p->arena);
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
@@ -106,7 +106,7 @@ static void adopt_mtu(struct brain *b, const struct link *have)
 		return;
 	use->mtu_bytes = have->mtu_bytes;
 	((struct link *)b->wanted.state.of[OBJECT_LINK].items)[i].mtu_bytes =
-		b->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports_mtu_bytes;
+		b->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports.mtu_bytes;
 }
 
 static void note_chain(struct brain *b, const struct fw_chain *have)
@@ -176,7 +176,7 @@ void converge_object(struct brain *b, const struct object *have)
 	else if (have->kind == OBJECT_GUARD)
 		note_guard(b, have->guard);
 	else if (have->kind == OBJECT_PORT)
-		bridge_see_port(&b->pass.ports_mtu_bytes, have->port);
+		bridge_see_port(&b->pass.ports, have->port);
 	diff_feed(&b->pass.diff, have);
 }
 
@@ -467,8 +467,10 @@ static void learn_ports(struct brain *b)
 	if (!(b->pass.kinds & OBJECT_BIT(OBJECT_PORT)))
 		return;
 	use->looked = true;
-	use->ports_mtu_bytes = b->pass.ports_mtu_bytes;
-	if (use->ports_mtu_bytes && use->mtu_bytes != use->ports_mtu_bytes) {
+	if (b->learnt.net.enabled[IPV6] && use->ports.any_isolated != b->pass.ports.any_isolated)
+		brain_change_now(b, OBJECT_BIT(OBJECT_FW_TABLE));
+	use->ports = b->pass.ports;
+	if (use->ports.mtu_bytes && use->mtu_bytes != use->ports.mtu_bytes) {
 		b->changed |= OBJECT_BIT(OBJECT_LINK);
 		look_now(&b->look, OBJECT_BIT(OBJECT_LINK), b->now_ms);
 	}

@@ -111,6 +111,7 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.n_peers = l->have_own ? l->leases.n : 0,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],
+		.ports_isolated = l->bridge.ports.any_isolated,
 		.needs = l->needs,
 		.spread = w->spread,
 		.unknown_senders = {w->n_unknown_senders[IPV4] > 0, w->n_unknown_senders[IPV6] > 0},

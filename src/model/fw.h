@@ -62,7 +62,7 @@ void fw_rule_format(const struct fw_rule *r, struct text *t);
 enum fw_hook {
 	FW_HOOK_FORWARD,
 	FW_HOOK_POSTROUTING,
-	FW_HOOK_INPUT,	/* of our own chains only the port guard's */
+	FW_HOOK_INPUT,
 	FW_HOOK_OUTPUT, /* have only */
 	FW_HOOK_OTHER,	/* have only */
 	FW_HOOK__COUNT,

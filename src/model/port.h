@@ -40,6 +40,12 @@ struct port {
 	bool hairpin, isolated; /* if it is off the bridge: as they were there */
 };
 
+/* What matters of all ports that are on the bridge. */
+struct port_summary {
+	uint32_t mtu_bytes; /* the smallest; 0 = there is no port */
+	bool any_isolated;
+};
+
 /* Adds the mark to an alias, or to a line of the file that os/ports.c keeps. */
 void port_mark(const struct port *p, const char *bridge, struct text *t);
 /* Does the text end in a mark for this bridge? If so, fills in place, hairpin and isolated. */

@@ -78,6 +78,7 @@ wire_sources = files(
 	'nl/pod.c',
 	'nl/policy.c',
 	'nl/port.c',
+	'nl/proxy.c',
 	'nl/route.c',
 	'nl/rt.c',
 	'nl/settings.c',

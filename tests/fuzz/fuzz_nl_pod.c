@@ -8,6 +8,7 @@
 #include "wire/nl/pod.h"
 #include "wire/nl/policy.h"
 #include "wire/nl/port.h"
+#include "wire/nl/proxy.h"
 #include "wire/nl/settings.h"
 #include "wire/nl/vrf.h"
 
@@ -117,6 +118,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			must(memchr(member.name, '\0', sizeof(member.name)) != NULL);
 		nl_vrf_decode_addr(&m, &lost);
 		nl_policy_decode_rule(&m, &rule);
+		nl_proxy_decode(&m, &(struct nl_proxy){0});
 		nl_settings_decode(&m, &ifindex, &settings);
 	}
 	return 0;

@@ -253,10 +253,8 @@ static int host_local_add(struct call *c, struct cni_result *ret)
 
 /* ---- the other verbs: without ranges ---- */
 
-/* Reads all reservations of the network. Without a directory there are none, and *ret_store stays
- * closed. */
-static int look_up(struct call *c, struct reserve *ret_store, struct reserve_view *ret,
-		   struct err *err)
+int host_local_look_up(struct call *c, struct reserve *ret_store, struct reserve_view *ret,
+		       struct err *err)
 {
 	const char *dir;
 	int r;
@@ -278,7 +276,7 @@ static int host_local_del(struct call *c)
 	bool named = false; /* there is a file that names this interface */
 	int r, worst;
 
-	r = worst = look_up(c, &store, &view, &err);
+	r = worst = host_local_look_up(c, &store, &view, &err);
 	for (size_t i = 0; r == 0 && i < view.n_entries; i++)
 		named |= view.entries[i].owner.ifname &&
 			 is_of(&view.entries[i], owner.container_id, owner.ifname);
@@ -299,7 +297,7 @@ int host_local_holds(struct call *c, bool *ret)
 	struct err err = {0};
 	bool holds = false;
 
-	if (look_up(c, &store, &view, &err) < 0)
+	if (host_local_look_up(c, &store, &view, &err) < 0)
 		return call_fail(c, &err);
 	for (size_t i = 0; i < view.n_entries; i++)
 		holds |= is_of(&view.entries[i], c->env.container_id, c->env.ifname);
@@ -332,7 +330,7 @@ int host_local_gc(struct call *c)
 
 	r = cni_decode_attachments(c->root, c->arena, &valid, &n, &known, &err);
 	if (r == 0)
-		r = look_up(c, &store, &view, &err);
+		r = host_local_look_up(c, &store, &view, &err);
 	worst = r;
 	if (r == 0 && !known)
 		worst = free_ended(c, &store, &view, &err);

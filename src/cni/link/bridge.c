@@ -6,6 +6,7 @@
 
 #include "cni/delegate.h"
 #include "cni/link/attach.h"
+#include "cni/link/proxy.h"
 #include "cni/plugins.h"
 #include "core/cni/plan_bridge.h"
 #include "os/file.h"
@@ -121,7 +122,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 		.owner = x->owner,
 		.host_name = x->host_name,
 		.sandbox = x->c->env.netns,
-		.blame = x->c->blame,
+		.subnet_file = x->c->subnet_file,
 		.ipam = x->ipam,
 	};
 	int r;
@@ -182,7 +183,15 @@ static int connect_pod(struct attach *x, struct err *err)
 
 	if (r == 0)
 		r = fill_ifaces(x, err);
-	return r == 0 && conf->dad && x->plan.v6 ? pod_wait_dad(x->pod, x->owner.ifname, err) : r;
+	if (r < 0 || !x->plan.v6)
+		return r;
+	if (conf->dad)
+		r = pod_wait_dad(x->pod, x->owner.ifname, err);
+	if (r == 0)
+		r = pod_leave(x->pod, err);
+	if (r == 0)
+		proxy_follow(x->c);
+	return r;
 }
 
 static int bridge_add(struct call *c, struct cni_result *ret)
@@ -205,10 +214,14 @@ static int bridge_add(struct call *c, struct cni_result *ret)
 static int bridge_del(struct call *c)
 {
 	struct attach *x = attach_new(c);
+	int r;
 
 	x->ip_masq = cni_conf_masq(c->root);
 	x->mac_check = cni_conf_mac_check(c->root);
-	return attach_del(x);
+	r = attach_del(x);
+	if (r == 0)
+		proxy_follow(c);
+	return r;
 }
 
 const struct cni_plugin bridge_plugin = {

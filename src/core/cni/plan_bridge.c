@@ -79,8 +79,8 @@ static int add_gateway(struct planning *p, const struct cidr *gw, struct err *er
 				"when no pod uses it, or set forceAddress",
 				conf->vlan ? "vlan interface for bridge with" : "bridge",
 				conf->gateway, want, have,
-				p->in->blame ? "; the wanted subnet comes from " : "",
-				p->in->blame ? p->in->blame : "");
+				p->in->subnet_file ? "; the wanted subnet comes from " : "",
+				p->in->subnet_file ? p->in->subnet_file : "");
 		}
 	}
 	p->addrs[kept++] = *gw;
@@ -145,6 +145,32 @@ static int plan_gateways(struct planning *p, struct err *err)
 	return 0;
 }
 
+static void plan_routed(struct planning *p)
+{
+	const char *link = p->in->conf->gateway;
+	const bool is_own = p->in->subnet_file;
+	struct cni_plan *plan = &p->plan;
+
+	/* They are off only if they are off for all links and for this one. */
+	if (plan->v4) {
+		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
+				"net/ipv4/conf/all/send_redirects");
+		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
+				"net/ipv4/conf/%s/send_redirects", link);
+	}
+	if (plan->v4 && (is_own || !p->in->bridge.exists))
+		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
+				"net/ipv4/conf/%s/proxy_arp_pvlan", link);
+	/* Only the switch for all links answers a neighbour that checks whether a pod is still there.
+	 * Both work only for addresses that have an entry (cni/link/proxy.h). */
+	if (plan->v6 && is_own) {
+		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
+				"net/ipv6/conf/all/proxy_ndp");
+		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
+				"net/ipv6/conf/%s/proxy_ndp", link);
+	}
+}
+
 static int plan_bridge(struct planning *p, struct err *err)
 {
 	const struct cni_plan_bridge *have = &p->in->bridge;
@@ -171,13 +197,8 @@ static int plan_bridge(struct planning *p, struct err *err)
 		if (!have->has_gateway)
 			plan_gateway_link(p);
 	}
-	/* They are off only if they are off for all links and for this one. */
-	if (p->routed && p->plan.v4) {
-		cni_plan_sysctl(&p->plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
-				"net/ipv4/conf/all/send_redirects");
-		cni_plan_sysctl(&p->plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
-				"net/ipv4/conf/%s/send_redirects", conf->gateway);
-	}
+	if (p->routed)
+		plan_routed(p);
 	r = conf->is_gateway ? plan_gateways(p, err) : 0;
 	if (r < 0)
 		return r;

@@ -10,6 +10,10 @@
  * from each other, and in the pod its own subnet leads through the gateway. The addresses in the
  * pod then have no route of their own, and the pod ignores ICMP redirects.
  *
+ * A pod that is a virtual machine does not have these routes, and asks for its neighbours. So the
+ * node answers for them, after the kernel's proxy_delay: a port that is not isolated answers first.
+ * It does so only in its own subnet, because another bridge may lead to a real network.
+ *
  * VLANs: the bridge is a switch whose ports are in VLANs. The host reaches a VLAN by a port of its
  * own: a veth pair whose other end has the gateway's address. All pods of the VLAN share it, so it
  * belongs to the node, too. It is complete when it is up.
@@ -32,7 +36,7 @@ struct cni_plan_input {
 	struct cni_plan_owner owner;
 	const char *host_name;	       /* of the veth's end on the bridge */
 	const char *sandbox;	       /* CNI_NETNS as given */
-	const char *blame;	       /* where the subnet is configured; NULL = unknown */
+	const char *subnet_file;       /* if the subnet is from there, and so the node's own */
 	const struct cni_result *ipam; /* NULL = layer 2 only */
 	struct cni_plan_bridge bridge;
 	bool bridged_filtered, bridged_filtered6; /* br_netfilter is on, for IPv4 and IPv6 */

@@ -23,10 +23,13 @@ static struct mac bridge_mac(const struct cidr *gw)
 	return mac;
 }
 
-void bridge_see_port(uint32_t *mtu_bytes, const struct port *have)
+void bridge_see_port(struct port_summary *all, const struct port *have)
 {
-	if (have->place == PORT_ON && (!*mtu_bytes || have->mtu_bytes < *mtu_bytes))
-		*mtu_bytes = have->mtu_bytes;
+	if (have->place != PORT_ON)
+		return;
+	if (!all->mtu_bytes || have->mtu_bytes < all->mtu_bytes)
+		all->mtu_bytes = have->mtu_bytes;
+	all->any_isolated |= have->isolated;
 }
 
 void bridge_want(const struct want_input *in, struct arena *a, struct netstate *ret)

@@ -9,7 +9,7 @@
 #include "core/want/input.h"
 
 /* Call it for each port, beginning with 0: the result is the smallest MTU. */
-void bridge_see_port(uint32_t *mtu_bytes, const struct port *have);
+void bridge_see_port(struct port_summary *all, const struct port *have);
 
 /* Appended to `ret`, unsorted. */
 void bridge_want(const struct want_input *in, struct arena *a, struct netstate *ret);

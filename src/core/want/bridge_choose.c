@@ -27,11 +27,11 @@ void bridge_choose(struct brain *b)
 	struct learnt *l = &b->learnt;
 	struct bridge_use *use = &l->bridge;
 
-	if (use->next[0] && strcmp(use->next, b->conf.bridge_name) != 0 && !use->ports_mtu_bytes)
+	if (use->next[0] && strcmp(use->next, b->conf.bridge_name) != 0 && !use->ports.mtu_bytes)
 		follow(b);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const struct cidr subnet = l->own.half[v6].subnet;
-		bool yields = use->looked && !use->used && !use->ports_mtu_bytes && l->have_own &&
+		bool yields = use->looked && !use->used && !use->ports.mtu_bytes && l->have_own &&
 			      cidr_is_set(&subnet) && host_link_in(&l->host, &subnet);
 
 		if (yields == use->yields[v6])

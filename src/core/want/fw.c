@@ -92,6 +92,23 @@ static void add_forward(struct fw_table *t, const struct side *s)
 		add_own_rule(c, NAMES_FORWARD, rules[i]);
 }
 
+/* The node answers neighbour solicitations for pods on isolated ports (core/cni/plan_bridge.h). It
+ * must not answer a virtual machine that looks for a duplicate of its own address, which would give
+ * the address up. Such a solicitation has no source address. */
+static void add_input(struct fw_table *t, const struct side *s, const struct brain_conf *conf)
+{
+	struct fw_own_chain *c = add_chain(t, "input", FW_HOOK_INPUT);
+	const struct cidr solicited = {{{0xff, 0x02, [11] = 1, 0xff}}, 104}; /* RFC 4291, 2.7.1 */
+	const struct cidr link_local = {{{0xfe, 0x80}}, 10};
+	struct fw_rule drop = {
+		.saddr = s->cluster, .saddr_not = true, .daddr = solicited, .verdict = FW_DROP};
+
+	text_copy(drop.iif, sizeof(drop.iif), conf->bridge_name);
+	add_own_rule(c, "neighbour proxy",
+		     (struct fw_rule){.saddr = link_local, .verdict = FW_RETURN});
+	add_own_rule(c, "neighbour proxy", drop);
+}
+
 /* The accept rules in iptables' own chain FORWARD, in a form that iptables can express: others
  * change in `iptables-save | iptables-restore`. It always has a counter. */
 static void fill_iptables_chain(const struct want_input *in, const struct side *s,
@@ -149,6 +166,8 @@ void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 			add_forward(t, &sides[i]); /* chains are sorted by name */
 			fill_iptables_chain(in, &sides[i], &chains[i]);
 		}
+		if (in->ports_isolated && t->family == FW_IP6)
+			add_input(t, &sides[i], conf);
 		if (conf->masq[t->family == FW_IP6])
 			add_postrouting(t, &sides[i], conf);
 		n_tables += t->n_chains > 0;

@@ -154,6 +154,23 @@ static void test_no_masq(void **state _unused_)
 	arena_fini(&s.arena);
 }
 
+static void test_isolated_ports(void **state _unused_)
+{
+	struct setting s;
+	const struct fw_table *t;
+
+	setting_init(&s);
+	s.net.enabled[IPV6] = s.in.ports_isolated = true;
+	text_copy(s.conf.bridge_name, sizeof(s.conf.bridge_name), "cni0");
+	t = want_tables(&s);
+	assert_int_equal(t[0].n_chains, 2);
+	assert_rules(
+		t[1].chains[1].rules, t[1].chains[1].n_rules,
+		"saddr fe80::/10 return # neighbour proxy\n"
+		"saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 iifname cni0 drop # neighbour proxy\n");
+	arena_fini(&s.arena);
+}
+
 static void test_switches(void **state)
 {
 	struct setting s;
@@ -499,6 +516,7 @@ int main(void)
 		cmocka_unit_test(test_table_of_one_family),
 		cmocka_unit_test(test_both_families),
 		cmocka_unit_test(test_switches),
+		cmocka_unit_test(test_isolated_ports),
 		cmocka_unit_test(test_no_masq),
 		cmocka_unit_test(test_accepts_in_iptables_chain),
 		cmocka_unit_test(test_satisfied),

@@ -57,6 +57,7 @@ unit_wire = [
 	'nl_nft_requests',
 	'nl_pod',
 	'nl_policy',
+	'nl_proxy',
 	'nl_port',
 	'nl_rt',
 	'nl_rt_encode',

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cni/link/proxy.h"
+
+#include <string.h>
+
+#include "cni/plugins.h"
+#include "cni/pod.h"
+#include "os/file.h"
+#include "os/reserve.h"
+#include "wire/cni/conf.h"
+#include "wire/nl/proxy.h"
+
+struct entries {
+	struct arena *a;
+	uint32_t bridge;
+	struct nl_proxy *v;
+	size_t n, room;
+};
+
+static int on_entry(void *arg, const struct nl_msg *m)
+{
+	struct entries *e = arg;
+	struct nl_proxy entry;
+
+	if (nl_proxy_decode(m, &entry) == 0 && entry.ifindex == e->bridge) {
+		e->v = arena_room(e->a, e->v, e->n, &e->room, sizeof(entry));
+		e->v[e->n++] = entry;
+	}
+	return 0;
+}
+
+static void change(struct nlsock *s, uint32_t bridge, const struct ip *ip, bool add)
+{
+	uint8_t bytes[POD_REQUEST_BYTES];
+	struct nl_buf b = NL_BUF(bytes);
+
+	pod_request(s, &b, nl_proxy_put(&b, bridge, ip, add, nlsock_seq(s)), "proxy", NULL);
+}
+
+static void follow(struct nlsock *s, const struct entries *have, const struct reserve_view *want)
+{
+	bool *is_wanted = arena_array(have->a, bool, have->n);
+
+	for (size_t i = 0; i < want->n_taken; i++) {
+		size_t at = 0;
+
+		if (ip_is_v4(&want->taken[i]))
+			continue;
+		while (at < have->n && !ip_eq(&have->v[at].ip, &want->taken[i]))
+			at++;
+		if (at < have->n)
+			is_wanted[at] = true;
+		else
+			change(s, have->bridge, &want->taken[i], true);
+	}
+	for (size_t i = 0; i < have->n; i++) {
+		if (have->v[i].ours && !is_wanted[i])
+			change(s, have->bridge, &have->v[i].ip, false);
+	}
+}
+
+static bool is_on(const char *bridge)
+{
+	char path[64], value[4];
+
+	text_add(&TEXT(path), "/proc/sys/net/ipv6/conf/%s/proxy_ndp", bridge);
+	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+}
+
+void proxy_follow(struct call *c)
+{
+	_cleanup_(reserve_close) struct reserve store = RESERVE_CLOSED;
+	struct entries have = {.a = c->arena};
+	uint8_t bytes[POD_REQUEST_BYTES];
+	struct nl_buf b = NL_BUF(bytes);
+	struct reserve_view want = {0};
+	struct nl_pod_link link;
+	struct bridge_conf conf;
+	struct err err = {0};
+	struct pod p = {0};
+
+	/* The lock on the reservations also keeps other calls away from the entries. */
+	if (!c->subnet_file || strcmp(c->conf.ipam_type, "host-local") != 0 ||
+	    cni_conf_bridge(c->root, "", c->arena, &conf, &err) < 0 || !is_on(conf.gateway) ||
+	    host_local_look_up(c, &store, &want, &err) < 0 || pod_open(&p, &err) < 0)
+		return;
+	if (pod_link(&p.host, 0, conf.gateway, &link, &err) == 0) {
+		have.bridge = link.ifindex;
+		nl_proxy_dump(&b, nlsock_seq(&p.host));
+		if (pod_dump(&p.host, &b, on_entry, &have, &have.n, &err) == 0)
+			follow(&p.host, &have, &want);
+	}
+	pod_close(&p);
+}

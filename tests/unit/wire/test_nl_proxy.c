@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/nl/proxy.h"
+
+#include <errno.h>
+#include <linux/rtnetlink.h>
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+static void test_there_and_back(void **state _unused_)
+{
+	uint8_t bytes[256];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_proxy entry = {0};
+	struct nl_bytes rest;
+	struct nl_msg m;
+	struct ip ip;
+
+	assert_true(ip_parse("fd00::7", &ip));
+	assert_true(nl_proxy_put(&b, 9, &ip, true, 1) && nl_proxy_put(&b, 9, &ip, false, 2) &&
+		    nl_proxy_dump(&b, 3));
+	rest = (struct nl_bytes){bytes, b.len};
+	assert_true(nl_msg_next(&rest, &m));
+	assert_int_equal(nl_proxy_decode(&m, &entry), 0);
+	assert_true(entry.ours && entry.ifindex == 9 && ip_eq(&entry.ip, &ip));
+	assert_true(nl_msg_next(&rest, &m));
+	assert_int_equal(nl_proxy_decode(&m, &entry), -EBADMSG);
+	m.type = RTM_NEWNEIGH; /* an entry without our mark */
+	assert_int_equal(nl_proxy_decode(&m, &entry), 0);
+	assert_false(entry.ours);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_there_and_back)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
