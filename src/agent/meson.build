@@ -52,6 +52,7 @@ agent_sources = files(
 	'etcd/watch.c',
 	'etcd/withdraw.c',
 	'kube/access.c',
+	'kube/agentless.c',
 	'kube/ask.c',
 	'kube/client.c',
 	'kube/events.c',

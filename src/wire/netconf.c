@@ -146,6 +146,14 @@ static bool decode_value(const json_t *v, const struct netconf_key *key, void *b
 	abort(); /* no key has such a type */
 }
 
+/* Kubernetes and k3s write the networks of both families as one, with a comma. */
+static const char *key_wants(const struct netconf_key *key, const json_t *v)
+{
+	if (key->type == NETCONF_NETWORK && json_is_string(v) && strchr(json_string_value(v), ','))
+		return "one IPv4 network (an IPv6 network belongs in IPv6Network, with EnableIPv6 true)";
+	return type_wants[key->type];
+}
+
 static int decode_keys(const json_t *o, const struct netconf_key *list, size_t n,
 		       const char *prefix, void *base, struct text *complaints)
 {
@@ -155,8 +163,7 @@ static int decode_keys(const json_t *o, const struct netconf_key *list, size_t n
 		const json_t *v = gojson_get(o, list[i].key);
 
 		if (v && !decode_value(v, &list[i], base))
-			bad += complain(complaints, prefix, list[i].key, type_wants[list[i].type],
-					v);
+			bad += complain(complaints, prefix, list[i].key, key_wants(&list[i], v), v);
 	}
 	return bad;
 }

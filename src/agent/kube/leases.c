@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/kube/agentless.h"
 #include "agent/kube/fetch.h"
 #include "agent/kube/nodes.h"
 #include "agent/kube/remarks.h"
@@ -39,6 +40,7 @@ struct kube_leases {
 
 	struct kube_remarks wrong; /* Nodes that cannot be read, at least in part */
 	struct kube_remarks twins; /* Nodes with our address or our VTEP MAC */
+	struct kube_agentless agentless;
 };
 
 static void bad(struct kube_leases *t, uint64_t id, const char *problem)
@@ -118,6 +120,12 @@ void kube_leases_notes(const struct kube_leases *t, struct text *ret)
 {
 	kube_remarks_print(&t->twins, "more Nodes have this node's address or VTEP MAC", ret);
 	kube_remarks_print(&t->wrong, "more Nodes cannot be read; the log names them", ret);
+	kube_leases_agentless(t, ret);
+}
+
+void kube_leases_agentless(const struct kube_leases *t, struct text *ret)
+{
+	kube_agentless_print(&t->agentless, ret);
 }
 
 /* ---- Nodes become leases ---- */
@@ -167,6 +175,7 @@ static void forget(struct kube_leases *t, uint64_t id)
 
 	kube_remarks_put(&t->wrong, id, NULL);
 	kube_remarks_put(&t->twins, id, NULL);
+	kube_agentless_put(&t->agentless, id, NULL);
 	if (!k)
 		return;
 	was = *k;
@@ -295,8 +304,11 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 
 	if (!manager || strcmp(manager, "true") != 0) {
 		forget(t, id); /* neither flannel nor Loden runs there */
+		if (strcmp(n->name, t->conf.node) != 0)
+			kube_agentless_put(&t->agentless, id, n->name);
 		return;
 	}
+	kube_agentless_put(&t->agentless, id, NULL);
 	look_whether_ready(t, id, n);
 	k = t->nodes.n < LIMIT_KUBE_NODES ? kube_nodes_add(&t->nodes, id)
 					  : kube_nodes_find(&t->nodes, id);
@@ -369,6 +381,7 @@ static void on_begin(void *arg)
 	kube_nodes_unlist(&t->nodes);
 	kube_remarks_unlist(&t->wrong);
 	kube_remarks_unlist(&t->twins);
+	kube_agentless_clear(&t->agentless);
 	kube_fetch_clear(t->fetch);
 	t->conf.reported->n_malformed = 0;
 	t->listing = true;
@@ -526,5 +539,6 @@ void kube_leases_free(struct kube_leases *t)
 	kube_fetch_free(t->fetch);
 	kube_watch_free(t->watch);
 	kube_nodes_fini(&t->nodes);
+	kube_agentless_clear(&t->agentless);
 	free(t);
 }

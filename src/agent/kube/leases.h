@@ -19,6 +19,7 @@
 struct kube_leases_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
+	const char *node; /* our Node's name */
 	/* For EVENT_LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME and _LEASE_GONE. */
 	struct reported *reported;
 	/* A Node says that it has a lease, but that cannot be read; one line. */
@@ -49,6 +50,8 @@ size_t kube_leases_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
 /* Appends lines for `loden status`: what is wrong with Nodes. */
 void kube_leases_notes(const struct kube_leases *t, struct text *ret);
+/* Only the line about Nodes without an agent. */
+void kube_leases_agentless(const struct kube_leases *t, struct text *ret);
 /* Borrowed. For kube_watch_since(), _check() and _restart(). */
 struct kube_watch *kube_leases_watch(struct kube_leases *t);
 

@@ -387,6 +387,31 @@ void kube_own_saw(struct kube_own *o, const struct kube_node *n)
 	work(o);
 }
 
+/* The leading family is missing here: without it the node is not ready, and that says why. */
+static void note_unserved(const struct kube_own *o, struct text *t)
+{
+	const bool v6 = !netconf_leads6(&o->net);
+	const char *key = v6 ? "IPv6Network" : "Network";
+	char shown[CIDR_STRLEN], network[CIDR_STRLEN];
+	struct cidr subnet[IPV__COUNT] = {0};
+
+	if (!o->have_net || !o->have_node)
+		return;
+	(void)kube_lease_cidrs(&o->node, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
+	if (!cidr_is_set(&subnet[v6]) ||
+	    (o->net.enabled[v6] && cidr_covers(&o->net.network[v6], &subnet[v6])))
+		return;
+	text_add(t, "new pods get no IPv%d address: the podCIDR %s of Node %s ", v6 ? 6 : 4,
+		 cidr_format(&subnet[v6], shown), o->conf.node);
+	if (o->net.enabled[v6])
+		text_add(t, "lies outside %s %s. In net-conf.json, set", key,
+			 cidr_format(&o->net.network[v6], network));
+	else
+		text_add(t, "is not used. In net-conf.json, set EnableIPv%d to true, and",
+			 v6 ? 6 : 4);
+	text_add(t, " %s to the IPv%d part of the cluster's --cluster-cidr\n", key, v6 ? 6 : 4);
+}
+
 void kube_own_notes(const struct kube_own *o, struct text *t)
 {
 	static const struct {
@@ -399,6 +424,7 @@ void kube_own_notes(const struct kube_own *o, struct text *t)
 		{KUBE_ANN_NODE_PUBLIC_IPV6, KUBE_ANN_PUBLIC_IPV6, true},
 	};
 
+	note_unserved(o, t);
 	for (size_t i = 0; i < ARRAY_SIZE(rows) && o->have_node; i++) {
 		const char *value = o->node.anns.value[rows[i].ann];
 		const char *published = kube_anns_get(&o->node.anns, rows[i].published);

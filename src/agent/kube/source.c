@@ -531,6 +531,7 @@ static void watch_nodes(struct source *s)
 	s->leases = kube_leases_new(&(struct kube_leases_conf){
 		.source = &s->conf,
 		.client = s->client,
+		.node = s->node,
 		.reported = &s->reported,
 		.bad = malformed,
 		.complete = on_complete,
@@ -617,6 +618,11 @@ static void kube_notes(const struct source *s, struct text *t)
 			    "requests are too many\n");
 }
 
+static void kube_absent(const struct source *s, struct text *t)
+{
+	kube_leases_agentless(s->leases, t);
+}
+
 const struct source_ops source_kube = {
 	.name = "kube",
 	.open = kube_open,
@@ -627,4 +633,5 @@ const struct source_ops source_kube = {
 	.n_ready = kube_n_ready,
 	.version = kube_version,
 	.notes = kube_notes,
+	.absent = kube_absent,
 };

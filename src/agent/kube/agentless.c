@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/kube/agentless.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define NAMED_MAX 3
+
+void kube_agentless_put(struct kube_agentless *t, uint64_t id, const char *name)
+{
+	size_t i = 0;
+
+	while (i < t->n && t->v[i].id != id)
+		i++;
+	if (i < t->n && !name) {
+		free(t->v[i].name);
+		t->v[i] = t->v[--t->n];
+	} else if (i == t->n && name && t->n < LIMIT_KUBE_AGENTLESS) {
+		struct kube_agentless_node *v = reallocarray(t->v, t->n + 1, sizeof(*v));
+		char *copy = strdup(name);
+
+		if (!v || !copy)
+			abort();
+		v[t->n++] = (struct kube_agentless_node){id, copy};
+		t->v = v;
+	}
+}
+
+void kube_agentless_clear(struct kube_agentless *t)
+{
+	for (size_t i = 0; i < t->n; i++)
+		free(t->v[i].name);
+	free(t->v);
+	*t = (struct kube_agentless){0};
+}
+
+void kube_agentless_print(const struct kube_agentless *t, struct text *ret)
+{
+	if (!t->n)
+		return;
+	text_add(ret, "no agent has started on %zu Node(s), so pods here do not reach pods there:",
+		 t->n);
+	for (size_t i = 0; i < MIN(t->n, (size_t)NAMED_MAX); i++)
+		text_add(ret, "%s %s", i ? "," : "", TEXT_VALUE(t->v[i].name));
+	text_add(
+		ret,
+		"%s. Does the agent's pod get its image, and may it run there? kubectl get pods -A "
+		"-o wide --field-selector spec.nodeName=%s\n",
+		t->n > NAMED_MAX ? " and others" : "", TEXT_SHELL(t->v[0].name));
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_AGENTLESS_H
+#define AGENT_KUBE_AGENTLESS_H
+/* Nodes on which neither Loden nor flannel has ever published a lease. Most clusters have none.
+ * Zero is ready to use. */
+
+#include "base/text.h"
+
+#define LIMIT_KUBE_AGENTLESS 8192 /* more are not counted */
+
+struct kube_agentless {
+	struct kube_agentless_node {
+		uint64_t id; /* kube_uid_id() */
+		char *name;  /* owned */
+	} *v;
+
+	size_t n;
+};
+
+/* `name` NULL: the Node has an agent now, or is gone. O(n). */
+void kube_agentless_put(struct kube_agentless *t, uint64_t id, const char *name);
+/* Forgets all, and frees the memory. */
+void kube_agentless_clear(struct kube_agentless *t);
+/* Appends one line if there are any. */
+void kube_agentless_print(const struct kube_agentless *t, struct text *ret);
+
+#endif
