@@ -326,6 +326,8 @@ static int find_uplink(struct agent *a, struct os *os, struct arena *arena,
 		return r;
 	know_self(a, ret_facts);
 	r = uplink_choose(&a->policy.uplink, ret_facts, ret, err);
+	if (r == 0 || r == UPLINK_HALF)
+		a->ops->ask_segment(os, ret->ifindex, &ret->segment);
 	if (r == UPLINK_HALF && !ip_is_set(&ret->ip[IPV6]))
 		explain_no_ipv6(ret->name, err);
 	else if (r == UPLINK_NONE && !a->policy.uplink.enabled[IPV4])
@@ -362,6 +364,7 @@ static void use_conf(struct agent *a, const struct netconf *conf)
 	a->policy.uplink.enabled[IPV4] = conf->enabled[IPV4];
 	a->policy.uplink.enabled[IPV6] = conf->enabled[IPV6];
 	a->policy.uplink.direct_routing = backend_transport(conf).by_routes;
+	a->policy.uplink.no_overlay = !backend_transport(conf).link[IPV4][0];
 }
 
 static void on_source(void *arg, const struct event *ev)
@@ -580,6 +583,8 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 			 a->no_ping);
 	else if (!n)
 		text_add(why, "No other node is known yet.\n");
+	if (a->source && a->source_ops->absent)
+		a->source_ops->absent(a->source, why);
 	return n;
 }
 

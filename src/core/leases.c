@@ -584,6 +584,7 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 {
 	struct judge j = {.t = t, .self = self, .scratch = scratch, .notes = notes};
 	struct leases_verdict v = {0};
+	bool has_peer = false;
 	char public_ip[IP_STRLEN], subnet[CIDR_STRLEN];
 
 	leases_settle(t);
@@ -615,7 +616,11 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 			v.n_overwritten[v6] +=
 				p->state[v6] == PEER_OK && p->lease.half[v6].overwritten;
 		v.n_refused += p->state[IPV4] == PEER_REFUSED || p->state[IPV6] == PEER_REFUSED;
+		v.n_all_refused += p->state[self->leads6] == PEER_REFUSED;
+		has_peer |= p->state[self->leads6] == PEER_OK;
 	}
+	if (has_peer)
+		v.n_all_refused = 0;
 	v.n_changing = j.n_changing;
 	*ret_verdict = v;
 }

@@ -62,6 +62,7 @@ struct leases_self {
 /* Counts leases, not halves. */
 struct leases_verdict {
 	size_t n_ok, n_refused;
+	size_t n_all_refused; /* in the leading family, if it has no peer at all; else 0 */
 	size_t n_overwritten[IPV__COUNT]; /* peers with public-ip-overwrite; these are halves */
 	size_t n_changing;		  /* leases of another backend that this build has, too */
 };

@@ -7,6 +7,9 @@
 #include "core/doctor/doctor.h"
 #include "core/facts.h"
 
+/* With a single peer, nothing says which of the two nodes is wrong. */
+#define LEFT_OUT_MIN 2
+
 /* Why this node does not hold its lease, and why the source cannot change that. */
 static void say_own(const struct learnt *l, struct text *t)
 {
@@ -88,6 +91,10 @@ static void say_fault(const struct brain *b, struct text *t)
 		text_add(t, "IPv4 has no uplink: %s", l->uplink_lacks);
 	else if (!cidr_is_set(&own->subnet))
 		text_add(t, "this node's lease has no %s subnet", leads6 ? "IPv6" : "IPv4");
+	else if (b->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
+		text_add(t, "all %zu other nodes are left out; %.*s",
+			 b->wanted.verdict.n_all_refused, (int)strcspn(b->wanted.notes, "\n"),
+			 b->wanted.notes);
 	else if (b->dump_problem[0])
 		text_add(t, "cannot read the kernel's state: %s", b->dump_problem);
 	else if (b->retry.n > 1)
@@ -168,6 +175,13 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	text_add(&t, "%s%s%s", b->table_notes, b->chain_notes, b->succession.note);
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
+	if (l->have_uplink && l->uplink.internal[0])
+		text_add(
+			&t,
+			"pods' packets take %s, the link of the default route, but the Node's InternalIP is on %s. "
+			"If nodes reach each other only there: --iface=%s. If not: --iface=%s\n",
+			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal),
+			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
 	facts_of_brain(b, now_ms, &TEXT(s->facts));
 	doctor_notes(&doctor_agent_checks, s->facts, &t);
 	if (l->have_config && l->have_uplink && backend_find(l->net.backend)->notes)

@@ -32,7 +32,7 @@ bool uplink_eq(const struct uplink *a, const struct uplink *b)
 	}
 	return a->ifindex == b->ifindex && strcmp(a->name, b->name) == 0 &&
 	       a->mtu_bytes == b->mtu_bytes && a->wider_way == b->wider_way && a->up == b->up &&
-	       segment_eq(&a->segment, &b->segment) &&
+	       strcmp(a->internal, b->internal) == 0 && segment_eq(&a->segment, &b->segment) &&
 	       memcmp(a->advertised, b->advertised, sizeof(a->advertised)) == 0;
 }
 
@@ -45,4 +45,28 @@ bool segment_holds(const struct segment *s, const struct ip *ip, const struct ci
 			return s->routes[i].on_link;
 	}
 	return false;
+}
+
+bool segment_sample(const struct segment *s, size_t i, struct ip *ip)
+{
+	const struct cidr *dst = &s->routes[i].dst;
+	const struct ip last = cidr_last(dst);
+	struct ip at = ip_is_set(ip) ? *ip : dst->ip;
+	bool is_taken = ip_is_set(ip) || dst->len + 1 < cidr_max_len(dst); /* by the network */
+
+	for (;;) {
+		size_t narrower = 0;
+
+		if (is_taken && ip_cmp(&at, &last) >= 0)
+			return false;
+		at = ip_add(&at, is_taken);
+		while (narrower < i && !cidr_contains(&s->routes[narrower].dst, &at))
+			narrower++;
+		if (narrower == i)
+			break;
+		at = cidr_last(&s->routes[narrower].dst);
+		is_taken = true;
+	}
+	*ip = at;
+	return cidr_is_set(dst);
 }

@@ -39,7 +39,7 @@ struct iface {
 	const struct iface_addr *addrs; /* in the kernel's order */
 };
 
-/* A route of table main. A route with several gateways has an entry for each. */
+/* A route. One with several gateways has an entry for each. */
 struct route_fact {
 	struct cidr dst;
 	struct ip src; /* preferred source; unset = none */
@@ -64,8 +64,12 @@ struct iface_facts {
 	struct ip reach_src;
 	/* Source addresses of flannel.1 and flannel-v6.1; unset = there is no such link. */
 	struct ip tunnel[2];
-	const struct route_fact *routes; /* in any order; not those through the overlay */
+	const struct route_fact *routes; /* of table main; not those through the overlay */
 	size_t n_routes;
+	/* Only if the backend needs the segment: the routes of other tables, and the destinations of
+	 * routing rules, as routes without a link. */
+	const struct route_fact *others;
+	size_t n_others;
 	/* Ports of our bridge whose pods bypass the firewall: they are not isolated, and
 	 * br_netfilter is off. */
 	uint32_t n_shortcuts;
@@ -77,11 +81,13 @@ struct iface_facts {
 /* Whom the uplink reaches without a router (core/choose/segment.h): the routes that lead there
  * directly, and narrower routes inside these that do not. */
 struct segment {
-	bool of_pods; /* look up the address of the pods, not that of their node */
+	bool of_pods;	/* look up the address of the pods, not that of their node */
+	bool any_route; /* a route on the link is enough, also if the host prefers another one */
 
 	struct {
 		struct cidr dst;
 		bool on_link;
+		bool has_near;	      /* some table has a route to it without a router */
 	} routes[SEGMENT_ROUTES_MAX]; /* longest prefix first: the first match decides */
 
 	uint16_t n;
@@ -90,6 +96,10 @@ struct segment {
 
 /* Does the uplink reach the node at `ip`, with pods in `subnet`, without a router? O(s->n). */
 bool segment_holds(const struct segment *s, const struct ip *ip, const struct cidr *subnet);
+
+/* Finds an address that only route number `i` is for, and that comes after *ip; unset = the first
+ * one. False: there is none. */
+bool segment_sample(const struct segment *s, size_t i, struct ip *ip);
 
 struct uplink {
 	uint32_t ifindex; /* 0 = none */
@@ -101,7 +111,9 @@ struct uplink {
 	uint8_t len[IPV__COUNT];	 /* prefix lengths of these addresses */
 	struct ip public_ip[IPV__COUNT]; /* published: peers send to it */
 	bool has_public[IPV__COUNT];	 /* the host has the public address; false behind NAT */
-	struct segment segment;		 /* only if the backend needs it */
+	/* The link that has the Node's InternalIP, if no flag has chosen another; else "". */
+	char internal[LINK_NAME_SIZE];
+	struct segment segment; /* only if the backend needs it */
 	/* The host's links with an advertised IPv6 default route; "" = no more. All links matter,
 	 * because forwarding can only be switched on for all of them. */
 	char advertised[UPLINK_ADVERTISED_MAX][LINK_NAME_SIZE];

@@ -124,6 +124,7 @@ static void one_message(const struct nl_msg *m)
 		while (nl_facts_hop(&hops, &ifindex))
 			;
 	}
+	(void)nl_facts_other_route(m, &route);
 	(void)nl_facts_reach(m, &ifindex, &src);
 	if (nl_way_route(m, &way) == 0)
 		must(way.dst.len <= cidr_max_len(&way.dst));

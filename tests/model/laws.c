@@ -193,8 +193,13 @@ static void check_ready(const struct rig *r, const char *when)
 	struct status st;
 
 	brain_status(r->brain, r->now_ms, &st);
-	CHECK(st.ready == READY_YES, "not ready %s: %s", when, st.problem);
-	CHECK(st.families[FAMILY_V6].works == st.families[FAMILY_V6].enabled,
+	if (strstr(st.problem, "other nodes are left out"))
+		CHECK(st.ready == READY_NO && st.n_refused >= 2, "%zu left out %s", st.n_refused,
+		      when);
+	else
+		CHECK(st.ready == READY_YES, "not ready %s: %s", when, st.problem);
+	CHECK(st.ready == READY_NO ||
+		      st.families[FAMILY_V6].works == st.families[FAMILY_V6].enabled,
 	      "IPv6 does not work %s: %s", when, st.families[FAMILY_V6].problem);
 	CHECK(st.n_verified == st.n_peers, "%zu of %zu peers %s", st.n_verified, st.n_peers, when);
 	check_is(brain_want(r->brain), brain_sweep(r->brain), r->kernel);

@@ -29,7 +29,7 @@ install_cni() {
 	loden install-cni $dirs
 }
 notes() { # REGEX
-	on a loden status | grep -qE "^note .*$1"
+	fact a '.notes[]' | grep -E "$1"
 }
 
 etcd_start

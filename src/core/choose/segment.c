@@ -24,36 +24,42 @@ static bool is_in_force(const struct iface_facts *f, size_t i)
 	return true;
 }
 
-static bool is_known(const struct segment *s, const struct cidr *dst)
+/* The narrowest route that has all of `dst`; s->n = none. */
+static size_t find(const struct segment *s, const struct cidr *dst)
 {
-	for (size_t i = 0; i < s->n; i++) {
-		if (cidr_eq(&s->routes[i].dst, dst))
-			return true;
-	}
-	return false;
+	size_t i = 0;
+
+	while (i < s->n && !cidr_covers(&s->routes[i].dst, dst))
+		i++;
+	return i;
 }
 
-/* Keeps the longest prefix first. */
-static void add(struct segment *s, const struct cidr *dst, bool on_link)
+/* Keeps the longest prefix first. The first route to a destination decides `on_link`. */
+static void add(struct segment *s, const struct cidr *dst, bool on_link, bool has_near)
 {
 	size_t at = 0;
 
+	for (; at < s->n && s->routes[at].dst.len >= dst->len; at++) {
+		if (cidr_eq(&s->routes[at].dst, dst)) {
+			s->routes[at].has_near |= has_near;
+			return;
+		}
+	}
 	if (s->n == SEGMENT_ROUTES_MAX) {
 		s->cut = true;
 		return;
 	}
-	while (at < s->n && s->routes[at].dst.len >= dst->len)
-		at++;
 	memmove(&s->routes[at + 1], &s->routes[at], (s->n - at) * sizeof(s->routes[0]));
 	s->routes[at].dst = *dst;
 	s->routes[at].on_link = on_link;
+	s->routes[at].has_near = has_near;
 	s->n++;
 }
 
 static bool is_inside(const struct segment *s, const struct cidr *dst)
 {
 	for (size_t i = 0; i < s->n; i++) {
-		if (s->routes[i].on_link && cidr_covers(&s->routes[i].dst, dst))
+		if (s->routes[i].has_near && cidr_covers(&s->routes[i].dst, dst))
 			return true;
 	}
 	return false;
@@ -61,10 +67,27 @@ static bool is_inside(const struct segment *s, const struct cidr *dst)
 
 static bool says_near(const struct route_fact *r, const struct iface *link)
 {
-	if (r->ifindex != link->ifindex)
+	if (r->ifindex != link->ifindex || is_nobodys(&r->dst))
 		return false;
 	return link->by_address ? r->unicast && r->dst.len > 0 && (r->on_link || r->ours)
 				: r->on_link;
+}
+
+/* What is not in table main changes nothing of what that table says, until the kernel is asked. */
+static void add_other(struct segment *s, const struct cidr *dst, bool has_near)
+{
+	const size_t outer = find(s, dst);
+
+	add(s, dst, s->of_pods || (outer < s->n && s->routes[outer].on_link), has_near);
+}
+
+/* A narrower route inside the near ones leads elsewhere. */
+static void add_narrower(struct segment *s, const struct iface_facts *f)
+{
+	for (size_t i = 0; i < f->n_routes && !s->cut; i++) {
+		if (is_inside(s, &f->routes[i].dst))
+			add(s, &f->routes[i].dst, false, false);
+	}
 }
 
 void segment_find(const struct iface_facts *f, const struct iface *link, struct segment *ret)
@@ -72,17 +95,22 @@ void segment_find(const struct iface_facts *f, const struct iface *link, struct 
 	struct segment s = {.cut = f->routes_cut, .of_pods = link->by_address};
 
 	for (size_t i = 0; i < f->n_routes && !s.cut; i++) {
-		const struct route_fact *r = &f->routes[i];
-
-		if (says_near(r, link) && !is_nobodys(&r->dst) && is_in_force(f, i))
-			add(&s, &r->dst, true);
+		if (says_near(&f->routes[i], link) && is_in_force(f, i))
+			add(&s, &f->routes[i].dst, true, true);
 	}
-	/* A narrower route inside these that was not added leads elsewhere, or is not in force. */
 	for (size_t i = 0; i < f->n_routes && !s.cut; i++) {
-		const struct route_fact *r = &f->routes[i];
-
-		if (!is_known(&s, &r->dst) && is_inside(&s, &r->dst))
-			add(&s, &r->dst, false);
+		if (says_near(&f->routes[i], link))
+			add(&s, &f->routes[i].dst, false, true);
+	}
+	add_narrower(&s, f);
+	for (size_t i = 0; i < f->n_others && !s.cut; i++) {
+		if (says_near(&f->others[i], link))
+			add_other(&s, &f->others[i].dst, true);
+	}
+	add_narrower(&s, f);
+	for (size_t i = 0; i < f->n_others && !s.cut && !s.of_pods; i++) {
+		if (is_inside(&s, &f->others[i].dst))
+			add_other(&s, &f->others[i].dst, false);
 	}
 	if (s.cut)
 		s = (struct segment){.cut = true, .of_pods = link->by_address};

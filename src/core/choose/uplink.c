@@ -13,6 +13,7 @@ struct lookup {
 	bool wanted[IPV__COUNT]; /* families that the interface must have */
 	struct text *why;
 	const struct iface *found;
+	bool by_default;	      /* no flag has chosen it */
 	struct ip ip[IPV__COUNT];     /* given by a flag; unset = choose one */
 	struct ip source[IPV__COUNT]; /* preferred by the default route */
 };
@@ -315,6 +316,15 @@ static void fill_family(const struct lookup *l, bool v6, struct uplink *u)
 	u->has_public[v6] = find_by_ip(l->facts, &u->public_ip[v6]);
 }
 
+/* An address on a link that leads nowhere, such as lo, is reached through the others. */
+static void find_internal(const struct lookup *l, struct uplink *u)
+{
+	const struct iface *link = find_by_ip(l->facts, &l->policy->internal[!l->wanted[IPV4]]);
+
+	if (l->by_default && link && link != l->found && !link->inward)
+		text_copy(u->internal, sizeof(u->internal), link->name);
+}
+
 static void fill(const struct lookup *l, struct uplink *ret)
 {
 	struct uplink u = {
@@ -326,12 +336,14 @@ static void fill(const struct lookup *l, struct uplink *ret)
 	text_copy(u.name, sizeof(u.name), l->found->name);
 	if (l->policy->direct_routing)
 		segment_find(l->facts, l->found, &u.segment);
+	u.segment.any_route = l->policy->no_overlay;
 	if (l->wanted[IPV4])
 		fill_family(l, false, &u);
 	if (l->wanted[IPV6]) {
 		fill_family(l, true, &u);
 		list_advertised(l->facts, &u);
 	}
+	find_internal(l, &u);
 	u.wider_way = u.mtu_bytes > l->found->mtu_bytes;
 	*ret = u;
 }
@@ -351,6 +363,7 @@ static bool try_way(struct lookup *l, enum way way, size_t i)
 	char ip[IP_STRLEN];
 
 	l->found = NULL;
+	l->by_default = way == WAY_DEFAULT_ROUTE;
 	memset(l->ip, 0, sizeof(l->ip));
 	memset(l->source, 0, sizeof(l->source));
 	text_add(l->why, l->why->len > 0 ? "; " : "");

@@ -32,6 +32,7 @@ struct uplink_policy {
 	const struct uplink *last; /* in use until now; NULL = none */
 	bool enabled[IPV__COUNT];
 	bool direct_routing; /* also find out which nodes it reaches without a router */
+	bool no_overlay;     /* and nothing else leads to them */
 };
 
 /* One interface carries both families. If none has both, it is one with IPv4, else

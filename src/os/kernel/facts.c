@@ -7,6 +7,10 @@
 #include "os/file.h"
 #include "os/kernel/impl.h"
 #include "wire/nl/facts.h"
+#include "wire/nl/pod.h"
+#include "wire/nl/way.h"
+
+#define SAMPLES_MAX 64 /* addresses of a network that are tried: the host may have some */
 
 struct found_addr {
 	uint32_t ifindex;
@@ -21,6 +25,9 @@ struct facts {
 	size_t n_addrs, addrs_room;
 	struct route_fact *routes;
 	size_t n_routes, n_routes4, routes_room; /* n_routes4: those of IPv4, which come first */
+	bool wants_others;
+	struct route_fact *others;
+	size_t n_others, others_room;
 	struct iface_facts *ret;
 };
 
@@ -104,6 +111,35 @@ static void add_route(struct facts *f, const struct route_fact *route)
 	f->routes[f->n_routes++] = *route;
 }
 
+/* After an interrupted dump some are there twice, which does no harm. */
+static void add_other(struct facts *f, const struct route_fact *route)
+{
+	if (f->n_others == LIMIT_ROUTE_FACTS)
+		return;
+	f->others = arena_room(f->arena, f->others, f->n_others, &f->others_room, sizeof(*route));
+	f->others[f->n_others++] = *route;
+}
+
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	struct nl_way_rule rule;
+
+	if (nl_way_rule(m, &rule) == 0 && cidr_is_set(&rule.to))
+		add_other(arg, &(struct route_fact){.dst = cidr_masked(&rule.to)});
+	return 0;
+}
+
+/* A kernel without policy routing has none. */
+static void collect_rules(struct os *os, struct facts *f)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		struct nl_buf b = kernel_tx(os);
+
+		nl_way_dump_rules(&b, v6, nlsock_seq(&os->request));
+		(void)nlsock_dump(&os->request, &b, on_rule, f, &(struct err){0});
+	}
+}
+
 static int on_route(void *arg, const struct nl_msg *m)
 {
 	struct facts *f = arg;
@@ -112,6 +148,8 @@ static int on_route(void *arg, const struct nl_msg *m)
 	struct iface *iface;
 	int r = nl_facts_route(m, &route, &hops);
 
+	if (r > 0 && f->wants_others && nl_facts_other_route(m, &route) == 0)
+		add_other(f, &route);
 	if (r != 0)
 		return MIN(r, 0);
 	iface = route.advertised ? find_iface(f, route.ifindex) : NULL;
@@ -159,6 +197,8 @@ static int collect(struct os *os, struct facts *f, enum part part, struct err *e
 
 		if (part == PART_LINKS)
 			nl_link_dump(&b, seq);
+		else if (part != PART_ADDRS && f->wants_others)
+			nl_pod_dump_routes(&b, part == PART_ROUTES6, seq); /* of all tables */
 		else
 			nl_rt_dump(&b, part == PART_ADDRS ? OBJECT_ADDR : OBJECT_ROUTE, 0,
 				   part == PART_ROUTES6, seq);
@@ -222,7 +262,7 @@ int kernel_facts(struct os *os, const struct ip *reach, struct arena *a,
 		 struct iface_facts *ret_facts, struct err *err)
 {
 	struct iface_facts facts = {0};
-	struct facts f = {.arena = a, .ret = &facts};
+	struct facts f = {.arena = a, .wants_others = os->names.host_routes, .ret = &facts};
 	int r = kernel_roles(os, err);
 
 	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK]; /* the facts below are as new, or newer */
@@ -242,6 +282,8 @@ int kernel_facts(struct os *os, const struct ip *reach, struct arena *a,
 		(void)collect(os, &f, PART_ROUTES6, NULL);
 	if (r < 0)
 		return r;
+	if (f.wants_others)
+		collect_rules(os, &f);
 	if (ip_is_set(reach))
 		find_reach(os, reach, &facts);
 	facts.n_shortcuts = count_shortcuts(os, &f);
@@ -251,6 +293,41 @@ int kernel_facts(struct os *os, const struct ip *reach, struct arena *a,
 	facts.n_ifaces = f.n;
 	facts.routes = f.routes;
 	facts.n_routes = f.n_routes;
+	facts.others = f.others;
+	facts.n_others = f.n_others;
 	*ret_facts = facts;
 	return 0;
+}
+
+static int on_way(void *arg, const struct nl_msg *m)
+{
+	struct nl_bytes hops;
+
+	if (nl_facts_route(m, arg, &hops) != 0)
+		(void)nl_facts_other_route(m, arg);
+	return 0;
+}
+
+void kernel_ask_segment(struct os *os, uint32_t ifindex, struct segment *s)
+{
+	for (size_t i = 0; i < s->n && !s->of_pods; i++) {
+		struct ip ip = {0};
+
+		if (s->any_route && s->routes[i].on_link)
+			continue;
+		for (unsigned n = 0; n < SAMPLES_MAX && segment_sample(s, i, &ip); n++) {
+			struct nl_buf b = kernel_tx(os);
+			struct route_fact way = {0};
+			struct nl_ack ack;
+
+			nl_facts_ask_route(&b, &ip, s->any_route ? ifindex : 0,
+					   nlsock_seq(&os->request));
+			/* An error says that there is no way. Another type is an address of ours. */
+			if (nlsock_request(&os->request, &b, on_way, &way, &ack) < 0 ||
+			    way.unicast) {
+				s->routes[i].on_link = way.on_link && way.ifindex == ifindex;
+				break;
+			}
+		}
+	}
 }

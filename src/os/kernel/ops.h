@@ -98,6 +98,9 @@ struct os_ops {
 	int (*facts)(struct os *os, const struct ip *reach, struct arena *a,
 		     struct iface_facts *ret_facts, struct err *err);
 
+	/* Asks the kernel for `on_link` of the routes of this link's segment. */
+	void (*ask_segment)(struct os *os, uint32_t ifindex, struct segment *s);
+
 	/* Non-blocking descriptors, -1 = none. They are readable when something has changed. */
 	void (*watch_fds)(struct os *os, int ret_fds[OS_WATCH_FDS]);
 	/* Reads one of them. 1 = `ret` has news, 0 = none that matters, or -errno. Changes by this

@@ -18,6 +18,7 @@ int kernel_watch_open(struct os *os, struct err *err)
 	static const unsigned groups[] = {
 		RTNLGRP_LINK,	    RTNLGRP_NEIGH,	RTNLGRP_IPV4_IFADDR,  RTNLGRP_IPV6_IFADDR,
 		RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_NETCONF, RTNLGRP_IPV6_NETCONF,
+		RTNLGRP_IPV4_RULE,  RTNLGRP_IPV6_RULE,
 	};
 	int r = nlsock_open(&os->watch, NETLINK_ROUTE, os->rx, err);
 

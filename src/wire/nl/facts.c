@@ -148,7 +148,8 @@ static bool is_near(const struct rtmsg *head)
 	return head->rtm_family == AF_INET6 || head->rtm_scope >= RT_SCOPE_LINK;
 }
 
-int nl_facts_route(const struct nl_msg *m, struct route_fact *ret, struct nl_bytes *ret_hops)
+static int decode_route(const struct nl_msg *m, bool of_main, struct route_fact *ret,
+			struct nl_bytes *ret_hops)
 {
 	struct raw_route raw = {0};
 	struct rtmsg head;
@@ -168,7 +169,7 @@ int nl_facts_route(const struct nl_msg *m, struct route_fact *ret, struct nl_byt
 	if (!nl_read(route_fields, ARRAY_SIZE(route_fields), attrs, &raw))
 		return -EBADMSG;
 	dst = (struct cidr){raw.dst, head.rtm_dst_len};
-	if (raw.table != RT_TABLE_MAIN)
+	if ((raw.table == RT_TABLE_MAIN) != of_main || raw.table == RT_TABLE_LOCAL)
 		return 1;
 	if (dst.len > cidr_max_len(&dst))
 		return -EBADMSG;
@@ -191,6 +192,16 @@ int nl_facts_route(const struct nl_msg *m, struct route_fact *ret, struct nl_byt
 	return 0;
 }
 
+int nl_facts_route(const struct nl_msg *m, struct route_fact *ret, struct nl_bytes *ret_hops)
+{
+	return decode_route(m, true, ret, ret_hops);
+}
+
+int nl_facts_other_route(const struct nl_msg *m, struct route_fact *ret)
+{
+	return decode_route(m, false, ret, &(struct nl_bytes){0});
+}
+
 bool nl_facts_hop(struct nl_bytes *hops, uint32_t *ret_ifindex)
 {
 	struct rtnexthop hop;
@@ -209,16 +220,29 @@ bool nl_facts_hop(struct nl_bytes *hops, uint32_t *ret_ifindex)
 	return true;
 }
 
-int nl_facts_ask_reach(struct nl_buf *b, const struct ip *to, uint32_t seq)
+static int ask(struct nl_buf *b, const struct ip *to, unsigned flags, uint32_t ifindex,
+	       uint32_t seq)
 {
-	struct rtmsg head = {.rtm_family = ip_is_v4(to) ? AF_INET : AF_INET6};
+	struct rtmsg head = {.rtm_family = ip_is_v4(to) ? AF_INET : AF_INET6, .rtm_flags = flags};
 	size_t n;
 
 	ip_bytes(to, &n);
 	head.rtm_dst_len = (uint8_t)(n * 8);
 	nl_begin(b, RTM_GETROUTE, NLM_F_REQUEST, seq, &head, sizeof(head));
 	nl_put_ip(b, RTA_DST, to);
+	if (ifindex)
+		nl_put_u32(b, RTA_OIF, ifindex);
 	return nl_end(b) ? 0 : -ENOBUFS;
+}
+
+int nl_facts_ask_reach(struct nl_buf *b, const struct ip *to, uint32_t seq)
+{
+	return ask(b, to, 0, 0, seq);
+}
+
+int nl_facts_ask_route(struct nl_buf *b, const struct ip *to, uint32_t ifindex, uint32_t seq)
+{
+	return ask(b, to, RTM_F_FIB_MATCH, ifindex, seq);
 }
 
 int nl_facts_reach(const struct nl_msg *m, uint32_t *ret_ifindex, struct ip *ret_src)

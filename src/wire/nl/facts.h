@@ -18,12 +18,17 @@ int nl_facts_addr(const struct nl_msg *m, uint32_t *ret_ifindex, struct iface_ad
 /* Decodes routes of table main; a default route has length 0. If a route has several hops,
  * *ret_hops has them, borrowed from `m`, and `ret` has no link; else *ret_hops is empty. */
 int nl_facts_route(const struct nl_msg *m, struct route_fact *ret, struct nl_bytes *ret_hops);
+/* The same for the routes of all other tables. */
+int nl_facts_other_route(const struct nl_msg *m, struct route_fact *ret);
 /* Takes the next hop off `hops` and returns its link. False at the end. */
 bool nl_facts_hop(struct nl_bytes *hops, uint32_t *ret_ifindex);
 
 /* Requests the route that the kernel would use to reach `to`. The answer is one RTM_NEWROUTE or an
  * error. */
 int nl_facts_ask_reach(struct nl_buf *b, const struct ip *to, uint32_t seq);
+/* The same, but the answer is the entry of a table, for the two decoders above. `ifindex` is the link to
+ * leave by; 0 = any. */
+int nl_facts_ask_route(struct nl_buf *b, const struct ip *to, uint32_t ifindex, uint32_t seq);
 int nl_facts_reach(const struct nl_msg *m, uint32_t *ret_ifindex, struct ip *ret_src);
 
 #endif

@@ -69,9 +69,12 @@ static void route_news(const struct nl_msg *m, const struct nl_watch *w, struct 
 	struct rtmsg head;
 	struct nl_bytes attrs;
 
-	if (!nl_header(m, &head, sizeof(head), &attrs) || head.rtm_table != RT_TABLE_MAIN ||
-	    (head.rtm_flags & RTM_F_CLONED))
+	if (!nl_header(m, &head, sizeof(head), &attrs) || (head.rtm_flags & RTM_F_CLONED))
 		return;
+	if (head.rtm_table != RT_TABLE_MAIN) {
+		news->uplink = w->host_routes && head.rtm_table != RT_TABLE_LOCAL;
+		return;
+	}
 	if (nl_rt_decode(m, &w->ours, &o) == 0)
 		news->kinds = OBJECT_BIT(OBJECT_ROUTE);
 	/* The nodes themselves may have addresses of Network. So only the mark says whose route it
@@ -122,6 +125,10 @@ bool nl_watch_decode(const struct nl_msg *m, const struct nl_watch *w, struct nl
 	case RTM_NEWROUTE:
 	case RTM_DELROUTE:
 		route_news(m, w, &news);
+		break;
+	case RTM_NEWRULE:
+	case RTM_DELRULE:
+		news.uplink = w->host_routes;
 		break;
 	case RTM_NEWNETCONF:
 	case RTM_DELNETCONF:

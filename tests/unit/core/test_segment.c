@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "base/text.h"
+
 #define UPLINK 2
 #define OTHER  3
 
@@ -124,6 +126,59 @@ static void test_who_is_near(void **state)
 	}
 }
 
+/* "network=sample" for each part of the segment; + if table main says that it is near. */
+static const char *parts(const struct segment *s)
+{
+	static char buf[400];
+	struct text t = TEXT(buf);
+	char net[CIDR_STRLEN], address[IP_STRLEN];
+
+	for (size_t i = 0; i < s->n; i++) {
+		struct ip sample = {0};
+
+		text_add(&t, "%s%s=%s ", s->routes[i].on_link ? "+" : "",
+			 cidr_format(&s->routes[i].dst, net),
+			 segment_sample(s, i, &sample) ? ip_format(&sample, address) : "none");
+	}
+	return buf;
+}
+
+static struct route_fact route(const char *dst, uint32_t ifindex)
+{
+	struct route_fact r = {.ifindex = ifindex, .unicast = ifindex, .on_link = ifindex};
+
+	assert_true(cidr_parse(dst, &r.dst));
+	return r;
+}
+
+static void test_other_tables(void **state _unused_)
+{
+	const struct route_fact routes[] = {route("10.0.0.0/24", UPLINK),
+					    route("10.9.0.0/30", OTHER)};
+	const struct route_fact others[] = {
+		route("10.0.0.0/26", 0),     route("10.9.0.0/29", UPLINK),
+		route("10.9.0.4/30", OTHER), route("10.9.1.7/32", UPLINK),
+		route("10.8.0.0/16", OTHER), route("10.0.0.0/24", UPLINK),
+	};
+	const struct iface_facts facts = {.routes = routes,
+					  .n_routes = ARRAY_SIZE(routes),
+					  .others = others,
+					  .n_others = ARRAY_SIZE(others)};
+	struct ip sample = ip("10.0.0.254");
+	struct segment s;
+
+	segment_find(&facts, &ethernet, &s);
+	assert_string_equal(parts(&s),
+			    "10.9.1.7/32=10.9.1.7 10.9.0.0/30=10.9.0.1 10.9.0.4/30=10.9.0.5 "
+			    "10.9.0.0/29=none +10.0.0.0/26=10.0.0.1 +10.0.0.0/24=10.0.0.64 ");
+	assert_true(segment_sample(&s, s.n - 1, &sample));
+	assert_false(segment_sample(&s, s.n - 1, &sample));
+	segment_find(&facts, &wireguard, &s);
+	assert_string_equal(parts(&s),
+			    "+10.9.1.7/32=10.9.1.7 10.9.0.0/30=10.9.0.1 +10.9.0.0/29=10.9.0.4 "
+			    "+10.0.0.0/24=10.0.0.1 ");
+}
+
 /* Only routes that matter are kept, because a host can have thousands. */
 static void test_routes_elsewhere_take_no_room(void **state)
 {
@@ -229,6 +284,7 @@ int main(void)
 		cmocka_unit_test(test_who_is_near),
 		cmocka_unit_test(test_routes_elsewhere_take_no_room),
 		cmocka_unit_test(test_too_many),
+		cmocka_unit_test(test_other_tables),
 		cmocka_unit_test(test_where_the_address_chooses_the_peer),
 		cmocka_unit_test(test_our_own_route_says_so_too),
 	};

@@ -439,6 +439,27 @@ static void set_addr(struct host *h, int link, const char *cidr, bool permanent)
 	h->addrs[link][h->ifaces[link].n_addrs++] = a;
 }
 
+static void test_internal_ip_on_another_link(void **state _unused_)
+{
+	static const char *const eth0[] = {"eth0"};
+	struct uplink_policy p = {.enabled[IPV4] = true};
+	struct uplink u = {0};
+	struct host h;
+	int other = 0;
+
+	host_init(&h);
+	while (strcmp(h.ifaces[other].name, "eth1") != 0)
+		other++;
+	set_addr(&h, other, "172.31.0.9/24", true);
+	p.internal[IPV4] = ip("172.31.0.9");
+	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), 0);
+	assert_string_equal(u.internal, "eth1");
+	p.ifaces = eth0;
+	p.n_ifaces = 1;
+	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), 0);
+	assert_string_equal(u.internal, "");
+}
+
 static void assert_chosen(const struct uplink_policy *p, const struct host *h, const char *what,
 			  const char *name, const char *address)
 {
@@ -629,6 +650,7 @@ int main(void)
 		cmocka_unit_test(test_no_family),
 		cmocka_unit_test(test_address_order),
 		cmocka_unit_test(test_pattern_passes_the_overlay_by),
+		cmocka_unit_test(test_internal_ip_on_another_link),
 		cmocka_unit_test(test_the_segment_comes_with_direct_routing),
 		cmocka_unit_test(test_virtual_addresses),
 		cmocka_unit_test(test_what_speaks_for_an_address),

@@ -301,7 +301,8 @@ static void test_host_routes(void **state)
 	static const struct {
 		uint8_t proto, table;
 		bool uplink;
-	} cases[] = {{2, 254, true}, {3, 254, true}, {102, 254, false}, {2, 100, false}};
+	} cases[] = {
+		{2, 254, true}, {3, 254, true}, {102, 254, false}, {2, 100, true}, {2, 255, false}};
 
 	(void)state;
 	watch.host_routes = true;
@@ -317,7 +318,15 @@ static void test_host_routes(void **state)
 		nl_put_u32(&b, RTA_OIF, OTHER);
 		assert_int_equal(news(&b).uplink, cases[i].uplink);
 	}
-	watch.host_routes = false;
+	for (int on = 1; on >= 0; on--) {
+		const struct rtmsg head = {.rtm_family = AF_INET};
+		uint8_t bytes[128];
+		struct nl_buf b = NL_BUF(bytes);
+
+		watch.host_routes = on;
+		nl_begin(&b, RTM_NEWRULE, 0, 0, &head, sizeof(head));
+		assert_int_equal(news(&b).uplink, on);
+	}
 }
 
 static void test_neighbours(void **state)
