@@ -36,6 +36,19 @@ sick api-name-unknown '^api/name: api.lan not found' knows api.home
 knows api.lan
 well api-name-unknown 'it is known again'
 
+# unknown ID WHAT: that check could not be made
+unknown() {
+	want_eq "$2: no finding" '' "$(finding "$1")"
+	want_match "$2: it is unknown" "^$1\$" "$(jq -r '.unknown[].id' "$T/doctor.json")"
+}
+knows api.home
+nft 'add table ip slow; add chain ip slow i { type filter hook input priority 0; }; add rule ip slow i udp dport 53 drop'
+unknown api-name-unknown 'the nameserver needs longer than doctor waits'
+nft delete table ip slow
+knows api.lan
+api --status 503
+unknown node-deleted 'the API server is too busy to say'
+
 sick api-certificate-for-others ' for kubernetes 10.96.0.1$' certified ca DNS:kubernetes,IP:10.96.0.1
 certified ca 'DNS:*.lan'
 well api-certificate-for-others 'a pattern is enough'

@@ -119,6 +119,10 @@ static void add_plugin(struct cni *c, const char *type)
 	snprintf(name, sizeof(name), "cni/plugin/%s", type);
 	for (size_t i = 0; i < r->n_bins && state == RUNNABLE_MISSING; i++)
 		state = runnable_look(file_in_dir(r->bins[i], type, path), &t);
+	if (state == RUNNABLE_FINE && access(path, R_OK) < 0) {
+		facts_unknown(c->facts, name, strerror(errno));
+		return;
+	}
 	if (state == RUNNABLE_MISSING) {
 		bool elsewhere =
 			runnable_look(file_in_dir(OUR_BIN_DIR, type, path), &t) != RUNNABLE_MISSING;

@@ -48,7 +48,8 @@ static void add_pressure(struct text *facts, const char *path)
 
 	full = r < 0 ? NULL : strstr(text, "full ");
 	if (!full) {
-		facts_add(facts, path, "none"); /* Raspberry Pi OS has this turned off */
+		/* Raspberry Pi OS has this turned off. */
+		facts_unknown(facts, path, "this kernel does not measure it");
 		return;
 	}
 	full[strcspn(full, "\n")] = '\0';

@@ -91,6 +91,10 @@ static void add_reserved(struct text *facts, const struct cidr *subnet)
 	DIR *d = opendir(RESERVED_DIR);
 	size_t n = 0;
 
+	if (!d && errno != ENOENT) {
+		facts_unknown(facts, "cni/reserved/", strerror(errno));
+		return;
+	}
 	for (struct dirent *e = d ? readdir(d) : NULL; e; e = readdir(d)) {
 		char name[FACT_NAME_SIZE];
 
