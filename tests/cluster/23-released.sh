@@ -1,9 +1,10 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# timeout: 300
-# The released version runs two nodes. One is upgraded and goes back, then the other, each time while
+# timeout: 480
+# Node a runs release 0.2.0, and node b 0.1.0. One is upgraded and goes back, then the other, each time while
 # etcd is down: the next version starts from what the last one has saved, ends its pods and starts new
-# ones. No ping between pods is lost. Each version's commands understand the other's agent.
+# ones. No ping between pods is lost. Each version's commands understand the other's agent. Status, metrics
+# and log of the new version have all that the release had on the same node.
 # shellcheck disable=SC2119
 if [ -z "${LODEN_SANDBOX:-}" ]; then
 	# The sandbox has neither ccache's directory nor time for this.
@@ -11,7 +12,14 @@ if [ -z "${LODEN_SANDBOX:-}" ]; then
 fi
 . "$(dirname "$0")/pods.sh"
 
-released=$ROOT/build/released/build
+# release NODE: the directory with the programs of its release
+release() {
+	case $1 in
+	a) echo "$ROOT/build/released/32796390/build" ;;
+	b) echo "$ROOT/build/released/b375b4a/build" ;;
+	esac
+}
+
 # Each node has plugins of its own, which its agent installs.
 CNI_BIN=/run/cni-bin
 echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":[{"type":"flannel","delegate":{"isDefaultGateway":true}}]}' \
@@ -69,19 +77,32 @@ has_repaired() {
 	[ "$(fact "$1" '.heals | length')" -gt 0 ]
 }
 
+# offers NODE: after a repair, its members, its series with their labels, and the keys of each event in its log
+offers() {
+	on "$1" ip route del 10.244.250.0/24
+	wait_for 10 "$1: has repaired a route" has_repaired "$1" >&2
+	wait_for 10 "$1: and is settled" settled "$1" >&2
+	members "$1"
+	on "$1" curl -fsS http://127.0.0.1:8081/metrics |
+		sed -E '/^#/d; s/ [^ ]*$//; s/,commit="[^"]*"//; s/(version|actor)="[^"]*"/\1/g'
+	agent_log "$1" | sed 's/"[^"]*"//g' | awk '$3 ~ /^(agent\.(start|ready|last_exit)|etcd\.listed|plan\.repair)$/ {
+		for (i = 4; i <= NF; i++) if (sub(/=.*/, "", $i) && $i !~ /^(pid|comm)$/) print $2, $3, $i }'
+}
+
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","SubnetMax":"10.244.200.0","Backend":{"Type":"vxlan"}}'
+etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:f0
 for n in a b; do
 	node_add $n
-	start $n "$released"
+	start $n "$(release $n)"
 done
 for n in a b; do
 	wait_for 10 "$n is ready" settled $n
-	wait_for 10 "$n has plugins" has_plugins $n "$released"
+	wait_for 10 "$n has plugins" has_plugins $n "$(release $n)"
 	pod_add $n ${n}1
 	pod_add $n ${n}2
 done
-all_ping 'the released version' a1 a2 b1 b2
+all_ping 'the releases' a1 a2 b1 b2
 for way in a1:b1 b1:a1; do
 	on_bg "${way%?:*}" "ping-${way%:*}" ip netns exec "${way%:*}" ping -ni 0.01 "$(cat "$T/${way#*:}.ip")"
 done
@@ -89,17 +110,21 @@ done
 echo '--- the same exit codes'
 for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none' 'agent --none' 'agent --v=x' \
 	'uninstall' 'none' 'version' 'help' 'agent --run-dir=/run/loden'; do
-	code=0
-	# shellcheck disable=SC2086 # several words
-	on b "$released/loden" $arguments >"$T/said" 2>&1 || code=$?
-	# shellcheck disable=SC2086 # several words
-	want_exit "loden $arguments: $code" $code on b loden $arguments
+	for n in a b; do
+		code=0
+		# shellcheck disable=SC2086 # several words
+		on $n "$(release $n)/loden" $arguments >"$T/said" 2>&1 || code=$?
+		# shellcheck disable=SC2086 # several words
+		want_exit "$n: loden $arguments: $code" $code on $n loden $arguments
+	done
 done
 
-peers=1
+peers=2
 for n in a b; do
 	echo "--- $n: upgraded"
+	: >"$T/agent-$n.log"
 	replace $n "$BUILD" $peers
+	offers $n >"$T/offers"
 	renew ${n}2 ${n}3
 	# What it saves differs from what it has read.
 	etcd_peer 10.244.25$peers.0/24 192.168.77.25$peers 02:00:00:00:00:f$peers
@@ -107,20 +132,16 @@ for n in a b; do
 	wait_for 10 "$n: has set it up" settled $n
 	peers=$((peers + 1))
 
-	if [ $n = a ]; then
-		for i in a b; do
-			wait_for 10 "$i: has the route" has_route $i 10.244.251.0/24
-			on $i ip route del 10.244.251.0/24
-			wait_for 10 "$i: has repaired it" has_repaired $i
-		done
-		members a >"$T/members"
-		want_eq 'its status has all that the released version has' '' "$(members b | grep -vxFf "$T/members")"
-		want_exit 'the released loden status asks it' 0 on a "$released/loden" status
-		want_exit 'and loden plan' 0 on a "$released/loden" plan
-	fi
+	want_exit "$n: loden status of the release asks it" 0 on $n "$(release $n)/loden" status
+	want_exit "$n: and loden plan" 0 on $n "$(release $n)/loden" plan
 
 	echo "--- $n: and back"
-	replace $n "$released" $peers
+	: >"$T/agent-$n.log"
+	replace $n "$(release $n)" $peers
+	offers $n >"$T/offered"
+	want_match "$n: the release has series" '^loden_peers.state="verified"' "$(cat "$T/offered")"
+	want_match "$n: and events" '^warn plan.repair first' "$(cat "$T/offered")"
+	want_eq "$n: the new version has had all that" '' "$(grep -vxFf "$T/offers" "$T/offered")"
 	renew ${n}3 ${n}4
 done
 
@@ -129,7 +150,7 @@ for n in a1 b1; do
 	want_eq "pings of $n that were lost" 0 "$lost"
 done
 
-echo '--- the new version removes what the released one has made'
+echo '--- the new version removes what the release has made'
 agent_stop b
 want_exit 'loden uninstall' 0 on b loden uninstall --all --lease
 want_eq 'nothing is left' '' "$(on b sh -c 'ls /var/lib/loden /run/loden; ip -o link show flannel.1; nft list ruleset' 2>/dev/null)"

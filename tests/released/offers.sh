@@ -1,13 +1,15 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Lists what a version of Loden offers to other programs, one thing a line: commands, flags, variables,
-# files, metrics, CNI keys, members of `loden status --json`, log events, objects of the manifest.
+# files, metrics with the values of their labels, CNI keys, members of `loden status --json`, log events
+# with their levels and keys, objects of the manifest with their labels and ports.
 #
 #	offers.sh [TREE]
 #
 # It needs no build: the man pages are what the programs print (tests/unit/agent/test_manual.c).
 # tests/lint/released.sh compares with the lists beside this file, one for each release.
 set -eu
+here=$(cd "$(dirname "$0")" && pwd)
 cd "${1:-.}"
 
 # What a man page describes: each item, which follows a line ".TP", with the plugin that it belongs to;
@@ -43,6 +45,12 @@ manifest() {
 		top == "metadata:" && labels && /^    [a-z]/ { print "manifest", kind, "label", $1, $2 }
 		top == "data:" && /^  [a-z]/ { print "manifest", kind, "key", $1 }
 		top == "spec:" && /^      - (name: |{name: )/ { gsub(/[{,]/, ""); print "manifest", kind, "part", $3 }
+		top == "spec:" && /^ +[a-zA-Z]+:$/ { list = $0 }
+		top == "spec:" && list == "      labels:" && /^        [a-z]/ { print "manifest", kind, "pod label", $1, $2 }
+		top == "spec:" && list == "    matchLabels:" && /^      [a-z]/ { print "manifest", kind, "selector", $1, $2 }
+		list == "        ports:" && /^        - name: / { port = $3 }
+		list == "        ports:" && /^ +containerPort: / { print "manifest", kind, "port", port, $2 }
+		/^ +- --healthz-port=/ { print "manifest", kind, "argument", $2 }
 	' deploy/kube-loden.yml
 }
 
@@ -52,5 +60,6 @@ manifest() {
 	sed '/for people/q' src/wire/status.c | grep -oE '"[a-z0-9_]+",' | tr -d '",' | sed 's/^/status --json /'
 	find src -name '*.c' -exec cat {} + | tr -s '\n\t ' ' ' |
 		grep -oE '\blog_(error|warn|info|debug)\( ?"[a-z0-9_.]+"' | sed 's/.*("/event /; s/.*( "/event /; s/"$//'
+	"$here/sources.py"
 	manifest
 } | LC_ALL=C sort -u
