@@ -20,11 +20,12 @@ on a nft "add table inet x; add chain inet x f { type filter hook forward priori
 ends firewall "drops new connections from $B to $A" "$A" "$B"
 first "^BROKEN: a rule in chain inet x f drops new connections from $B"
 remedy
+on a nft flush chain inet x f
 on a nft "add rule inet x f ct state established accept; add rule inet x f ip saddr $B drop"
 arrives 'answers pass' "$A" "$B"
 first "^ONE WAY: a rule in chain inet x f drops new connections from $B"
 remedy
-arrives 'without the rule' "$A" "$B"
+arrives 'past the rule' "$A" "$B"
 on a nft 'add chain inet x o { type filter hook output priority 5; }; add rule inet x o tcp dport 2379 drop'
 ends firewall 'in chain inet x o drops the packet' 192.168.77.254:2379
 on a nft delete table inet x
