@@ -88,3 +88,20 @@ agent_stop a
 start --ip-masq=false --ipv6-masq
 want_exit 'only IPv6 is masqueraded' 0 seen_as fd77::1 fd20::1
 want_exit 'and IPv4 is not' 0 seen_as "$pod" 172.22.0.1
+agent_stop a
+
+quiet on a iptables-legacy -t nat -L || exit 0 # not every kernel has it
+echo '--- iptables-legacy'
+on a iptables-legacy-restore <<END
+*nat
+:FLANNEL-POSTRTG - [0:0]
+:office - [0:0]
+-A POSTROUTING -j office
+-A POSTROUTING -m comment --comment "flanneld masq" -j FLANNEL-POSTRTG
+-A FLANNEL-POSTRTG -m mark --mark 0x4000/0x4000 -m comment --comment "flanneld masq" -j RETURN
+-A office ! -s 10.0.0.0/8 -d 172.24.0.0/16 -j ACCEPT
+-A office -d 172.23.0.0/16 -j ACCEPT
+COMMIT
+END
+start --no-masq=172.20.0.0/16,fd20::/64
+want_eq 'its rule is named, too' --no-masq=172.20.0.0/16,fd20::/64,172.23.0.0/16 "$(flag)"

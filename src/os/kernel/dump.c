@@ -208,6 +208,8 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	*ret_taken = (struct os_taken){os->flanneld.who};
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
 		os->exemptions = *nft_exemptions(os->nft);
+		for (int v6 = 0; v6 < IPV__COUNT; v6++)
+			legacy_exemptions("/proc", &os->names.networks[v6], &os->exemptions);
 		ret_taken->exemptions = &os->exemptions;
 	}
 	return 0;

@@ -510,3 +510,63 @@ int legacy_fates(const char *proc, const struct fw_packet *packet, legacy_fate_f
 	}
 	return 0;
 }
+
+/* ---- rules that exempt pods from masquerading ---- */
+
+static struct fw_rule read_conditions(const struct head *h, size_t n)
+{
+	struct fw_rule rule = {.saddr_not = h->inverted & IPT_INV_SRCIP,
+			       .daddr_not = h->inverted & IPT_INV_DSTIP};
+
+	(void)to_cidr(h->src, h->src_mask, n, &rule.saddr);
+	(void)to_cidr(h->dst, h->dst_mask, n, &rule.daddr);
+	if (!(h->inverted & IPT_INV_VIA_OUT))
+		text_add(&TEXT(rule.oif), "%.*s", IFNAMSIZ, h->oif);
+	for (size_t at = h->size_bytes; at < h->target;) {
+		const struct xt_entry_match *m = (const void *)(h->at + at);
+
+		if (strcmp(m->u.user.name, "comment") == 0)
+			text_add(&TEXT(rule.comment), "%.*s", FW_COMMENT_SIZE,
+				 (const char *)m->data);
+		at += m->u.match_size;
+	}
+	return rule;
+}
+
+static void exempt_chain(const struct table *t, size_t at, struct fw_exempt *w)
+{
+	/* The last entry of a chain is its policy, or a RETURN that nobody wrote. */
+	for (struct head h; at < t->size_bytes && at != t->base.policy; at += h.next) {
+		enum fw_meets m = FW_MEETS_YES;
+		struct fw_rule rule;
+		struct fw_step step;
+
+		h = head_at(t, at);
+		if (at + h.next >= t->size_bytes || name_at(t, at + h.next))
+			break;
+		rule = read_conditions(&h, t->packet->v6 ? 16 : 4);
+		read_target(t, at, &step, &m);
+		fw_exempt_rule(w, &rule, &step);
+	}
+}
+
+void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found)
+{
+	struct fw_packet packet = {.v6 = !ip_is_v4(&pods->ip)};
+	const struct family *f = &families[packet.v6];
+	struct ipt_get_entries *get = NULL;
+	struct table t = {.packet = &packet};
+	struct fw_exempt w;
+
+	if (cidr_is_set(pods) && is_in_use(proc, f, "nat"))
+		t.size_bytes = read_table(f, "nat", NF_INET_POST_ROUTING, (void **)&get, &t.base);
+	if (!get)
+		return;
+	t.entries = (const uint8_t *)get->entrytable;
+	fw_exempt_begin(&w, pods, true, found);
+	fw_exempt_next(&w);
+	exempt_chain(&t, t.base.first, &w);
+	for (const char *chain; (chain = fw_exempt_next(&w));)
+		exempt_chain(&t, find_chain(&t, chain), &w);
+	free(get);
+}

@@ -33,6 +33,9 @@ struct legacy_span {
 bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_span span,
 			 struct fw_chain *ret);
 
+/* Adds the rules that exempt the pods of this network from masquerading (model/fw_exempt.h). */
+void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found);
+
 /* What happens to a packet in one base chain. */
 struct legacy_fate {
 	const char *table, *chain;

@@ -31,6 +31,7 @@ unit_core = [
 	'shrink',
 	'step',
 	'subnets',
+	'succession',
 	'survey',
 	'uplink',
 	'want',
