@@ -104,12 +104,14 @@ const struct opts_row opts_table[] = {
 	 BOOL(ipv6_masq),
 	 OURS,
 	 .follows = true,
-	 .help = "The same for IPv6 alone. Set it to false if pods have IPv6 addresses that your routers know. Default: as --ip-masq"},
+	 .help = "The same for IPv6 alone. Set it to false if pods have IPv6 addresses that your "
+		 "routers know. Default: as --ip-masq"},
 	{.name = "no-masq",
 	 LIST(no_masq),
 	 OURS,
 	 .arg = "CIDRS",
-	 .help = "With --ip-masq: pods reach these networks with their own addresses, for example through a VPN. Up to 32, separated by commas: 172.20.0.0/16,fd00:20::/64"},
+	 .help = "With --ip-masq: pods reach these networks with their own addresses, for example "
+		 "through a VPN. Up to 32, separated by commas: 172.20.0.0/16,fd00:20::/64"},
 	{.name = "ip-masq-fully-random-disable",
 	 BOOL(ip_masq_fully_random_disable),
 	 .help = "With --ip-masq: do not choose source ports at random. Only needed if a server "
@@ -217,8 +219,8 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "/etc/kube-flannel/cni-conf.json",
 	 .arg = "FILE",
-	 .help = "The CNI configuration to install in --cni-conf-dir. Plugins that others add to the installed one stay. /dev/null: install none, "
-		 "because another program does"},
+	 .help = "The CNI configuration to install in --cni-conf-dir. Plugins that others add to "
+		 "the installed one stay. /dev/null: install none, because another program does"},
 	{.name = "cni-replace",
 	 BOOL(cni_replace),
 	 OURS,

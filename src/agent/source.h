@@ -97,7 +97,8 @@ struct source_ops {
 	/* Appends lines for `loden status`: what is wrong with entries of the source, and the
 	 * remedy. NULL = never anything. */
 	void (*notes)(const struct source *s, struct text *t);
-	/* Appends a line about nodes that have no lease, for `loden nodes`. NULL = it knows none. */
+	/* Appends a line about nodes that have no lease, for `loden nodes`. NULL = it knows
+	 * none. */
 	void (*absent)(const struct source *s, struct text *t);
 	/* Deletes a lease, for `loden uninstall --lease`; needs no open source. Blocks for 10 s at
 	 * most. One of enum source_withdraw, or -errno: the lease may still exist. NULL = leases

@@ -178,8 +178,9 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	if (l->have_uplink && l->uplink.internal[0])
 		text_add(
 			&t,
-			"pods' packets take %s, the link of the default route, but the Node's InternalIP is on %s. "
-			"If nodes reach each other only there: --iface=%s. If not: --iface=%s\n",
+			"pods' packets take %s, the link of the default route, but the Node's "
+			"InternalIP is on %s. If nodes reach each other only there: --iface=%s. If "
+			"not: --iface=%s\n",
 			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal),
 			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
 	facts_of_brain(b, now_ms, &TEXT(s->facts));

@@ -108,13 +108,12 @@ void succession_exemptions(struct succession *s, const struct fw_exemptions *all
 		return;
 	if (unnamed || networks.cut)
 		add_once(&networks, ",", "CIDR");
-	text_add(
-		&t,
-		"a rule in the nat of %s (chain %s) %s pods from flannel's masquerading, but has no "
-		"effect on Loden's. To keep the addresses of pods, start the agent with "
-		"--no-masq=%s%s\n",
-		legacy ? "iptables-legacy" : "iptables", chains_buf,
-		unnamed ? "may exempt" : "exempts", networks.cut ? "CIDR" : networks_buf,
-		unnamed || networks.cut ? ", where CIDR are the networks that the rule is for"
-					: "");
+	text_add(&t,
+		 "a rule in the nat of %s (chain %s) %s pods from flannel's masquerading, but has "
+		 "no effect on Loden's. To keep the addresses of pods, start the agent with "
+		 "--no-masq=%s%s\n",
+		 legacy ? "iptables-legacy" : "iptables", chains_buf,
+		 unnamed ? "may exempt" : "exempts", networks.cut ? "CIDR" : networks_buf,
+		 unnamed || networks.cut ? ", where CIDR are the networks that the rule is for"
+					 : "");
 }

@@ -66,8 +66,8 @@ struct iface_facts {
 	struct ip tunnel[2];
 	const struct route_fact *routes; /* of table main; not those through the overlay */
 	size_t n_routes;
-	/* Only if the backend needs the segment: the routes of other tables, and the destinations of
-	 * routing rules, as routes without a link. */
+	/* Only if the backend needs the segment: the routes of other tables, and the destinations
+	 * of routing rules, as routes without a link. */
 	const struct route_fact *others;
 	size_t n_others;
 	/* Ports of our bridge whose pods bypass the firewall: they are not isolated, and

@@ -150,7 +150,8 @@ static bool decode_value(const json_t *v, const struct netconf_key *key, void *b
 static const char *key_wants(const struct netconf_key *key, const json_t *v)
 {
 	if (key->type == NETCONF_NETWORK && json_is_string(v) && strchr(json_string_value(v), ','))
-		return "one IPv4 network (an IPv6 network belongs in IPv6Network, with EnableIPv6 true)";
+		return "one IPv4 network (an IPv6 network belongs in IPv6Network, with EnableIPv6 "
+		       "true)";
 	return type_wants[key->type];
 }
 

@@ -8,6 +8,7 @@ PROBE=$BUILD/tests/netns/tcp_probe
 
 node_add a 1
 dual_stack a 1
+# shellcheck disable=SC2016 # expanded by the inner shell
 on a sh -c 'for f in /proc/sys/net/bridge/bridge-nf-call-ip*tables; do [ ! -e "$f" ] || echo 0 >"$f"; done'
 on a nft 'add table inet proxy; add chain inet proxy f { type filter hook forward priority 0; ct state invalid drop; }'
 etcd_start

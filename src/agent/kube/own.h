@@ -50,7 +50,8 @@ void kube_own_ready(struct kube_own *o, bool ready, const char *problem);
 /* The condition's message should say what is wrong now. */
 void kube_own_tell(struct kube_own *o);
 
-/* Appends lines for `loden status`: a podCIDR that is not served, and annotations of the operator that are not valid. */
+/* Appends lines for `loden status`: a podCIDR that is not served, and annotations of the operator
+ * that are not valid. */
 void kube_own_notes(const struct kube_own *o, struct text *t);
 
 /* The Node as it is now; NULL = it does not exist. */

@@ -161,8 +161,8 @@ static void plan_routed(struct planning *p)
 	if (plan->v4 && (is_own || !p->in->bridge.exists))
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv4/conf/%s/proxy_arp_pvlan", link);
-	/* Only the switch for all links answers a neighbour that checks whether a pod is still there.
-	 * Both work only for addresses that have an entry (cni/link/proxy.h). */
+	/* Only the switch for all links answers a neighbour that checks whether a pod is still
+	 * there. Both work only for addresses that have an entry (cni/link/proxy.h). */
 	if (plan->v6 && is_own) {
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv6/conf/all/proxy_ndp");

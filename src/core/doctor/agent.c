@@ -201,10 +201,13 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.found = flannel_rules_are_back,
 		.cause =
-			"flannel's firewall rules came back {age} s ago. Either a flannel keeps this node's network, too, under another name or outside of this pod, or a program restores saved rules",
+			"flannel's firewall rules came back {age} s ago. Either a flannel keeps "
+			"this node's network, too, under another name or outside of this pod, or a "
+			"program restores saved rules",
 		.effect = "Two programs may change the same routes and rules",
 		.remedy =
-			"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the unit wins over config.yaml",
+			"# stop that flannel. On k3s, set flannel-backend: none on all servers; a "
+			"flag in the unit wins over config.yaml",
 	},
 	{
 		.id = "backend-waits",

@@ -308,7 +308,7 @@ static int on_way(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void kernel_ask_segment(struct os *os, uint32_t ifindex, struct segment *s)
+void kernel_facts_segment(struct os *os, uint32_t ifindex, struct segment *s)
 {
 	for (size_t i = 0; i < s->n && !s->of_pods; i++) {
 		struct ip ip = {0};
@@ -322,7 +322,8 @@ void kernel_ask_segment(struct os *os, uint32_t ifindex, struct segment *s)
 
 			nl_facts_ask_route(&b, &ip, s->any_route ? ifindex : 0,
 					   nlsock_seq(&os->request));
-			/* An error says that there is no way. Another type is an address of ours. */
+			/* An error says that there is no way. Another type is an address of
+			 * ours. */
 			if (nlsock_request(&os->request, &b, on_way, &way, &ack) < 0 ||
 			    way.unicast) {
 				s->routes[i].on_link = way.on_link && way.ifindex == ifindex;

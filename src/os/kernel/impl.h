@@ -60,7 +60,7 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 		struct err *err);
 int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
 		 const struct op_failure **ret_failures, size_t *ret_n_failures, struct err *err);
-void kernel_ask_segment(struct os *os, uint32_t ifindex, struct segment *s);
+void kernel_facts_segment(struct os *os, uint32_t ifindex, struct segment *s);
 int kernel_facts(struct os *os, const struct ip *reach, struct arena *a,
 		 struct iface_facts *ret_facts, struct err *err);
 int kernel_watch_read(struct os *os, int fd, struct os_notice *ret);

@@ -154,7 +154,7 @@ const struct os_ops os_ops_kernel = {
 	.devmap = devmap,
 	.apply = kernel_apply,
 	.facts = kernel_facts,
-	.ask_segment = kernel_ask_segment,
+	.ask_segment = kernel_facts_segment,
 	.watch_fds = watch_fds,
 	.watch_read = kernel_watch_read,
 };

@@ -26,8 +26,8 @@ bool nl_facts_hop(struct nl_bytes *hops, uint32_t *ret_ifindex);
 /* Requests the route that the kernel would use to reach `to`. The answer is one RTM_NEWROUTE or an
  * error. */
 int nl_facts_ask_reach(struct nl_buf *b, const struct ip *to, uint32_t seq);
-/* The same, but the answer is the entry of a table, for the two decoders above. `ifindex` is the link to
- * leave by; 0 = any. */
+/* The same, but the answer is the entry of a table, for the two decoders above. `ifindex` is the
+ * link to leave by; 0 = any. */
 int nl_facts_ask_route(struct nl_buf *b, const struct ip *to, uint32_t ifindex, uint32_t seq);
 int nl_facts_reach(const struct nl_msg *m, uint32_t *ret_ifindex, struct ip *ret_src);
 

@@ -15,7 +15,10 @@ static const struct {
 	const char *want;	       /* NULL: taken */
 } trials[] = {
 	{"1.0.0",
-	 "{'type': 'flannel', 'delegate': {'isDefaultGateway': true}}, {'type': 'portmap'}, {'type': 'bandwidth'}, {'type': 'firewall'}, {'type': 'tuning', 'sysctl': {'net.core.somaxconn': '9'}}, {'type': 'sbr'}, {'type': 'vrf', 'vrfname': 'v'}, {'type': 'loopback'}",
+	 "{'type': 'flannel', 'delegate': {'isDefaultGateway': true}}, {'type': 'portmap'}, "
+	 "{'type': 'bandwidth'}, {'type': 'firewall'}, {'type': 'tuning', 'sysctl': "
+	 "{'net.core.somaxconn': '9'}}, {'type': 'sbr'}, {'type': 'vrf', 'vrfname': 'v'}, {'type': "
+	 "'loopback'}",
 	 NULL, NULL},
 	{"0.3.1", "{'type': 'flannel', 'delegate': {'isDefaultGateway': 'true'}}", NULL,
 	 "plugins[0]: delegate: failed to load netconf: isDefaultGateway: must be"},
@@ -56,7 +59,8 @@ static const struct {
 	{"1.0.0", "{'type': 'bridge', 'ipam': {'type': 'host-local', 'subnet': '10.1.0.0'}}", NULL,
 	 "invalid CIDR address: 10.1.0.0"},
 	{"1.0.0",
-	 "{'type': 'bridge', 'ipam': {'type': 'host-local', 'subnet': '10.1.0.0/24', 'rangeStart': '10.2.0.1'}}",
+	 "{'type': 'bridge', 'ipam': {'type': 'host-local', 'subnet': '10.1.0.0/24', 'rangeStart': "
+	 "'10.2.0.1'}}",
 	 NULL, "10.2.0.1"},
 	{"1.0.0", "{'type': 'bridge', 'ipam': {'type': 'host-local'}}", NULL, "no IP ranges"},
 	{"1.0.0",
@@ -68,7 +72,8 @@ static const struct {
 	 "{'type': 'dummy', 'ipam': {'type': 'static', 'addresses': [{'address': '10.1.0.1'}]}}",
 	 NULL, "10.1.0.1"},
 	{"1.0.0",
-	 "{'type': 'vlan', 'master': 'eth0', 'vlanId': 5000, 'ipam': {'type': 'host-local', 'subnet': '10.1.0.0/24'}}",
+	 "{'type': 'vlan', 'master': 'eth0', 'vlanId': 5000, 'ipam': {'type': 'host-local', "
+	 "'subnet': '10.1.0.0/24'}}",
 	 NULL, "5000"},
 	{"1.0.0", "{'type': 'host-device'}", NULL, "specify either"},
 	{"1.0.0", "{'type': 'host-device', 'capabilities': {'deviceID': true}}", NULL, NULL},

@@ -269,28 +269,6 @@ static void test_cni_plan_vlan(void **state)
 			    "forceAddress");
 }
 
-/* The node answers for its pods only where the subnet is its own. */
-static void test_cni_plan_proxy(void **state _unused_)
-{
-	struct bridge_conf conf = flannel_conf();
-	struct cni_result ipam = {0};
-	struct cni_plan_input in = input(&conf, &ipam);
-	struct cni_plan plan;
-
-	add_ips(&ipam, "10.0.0.2/24 fd00::2/64");
-	conf.local_traffic = LOCAL_TRAFFIC_ROUTED;
-	in.bridge = (struct cni_plan_bridge){.exists = true, .is_bridge = true};
-	assert_null(strstr(plan_text(&in, &plan), "proxy_"));
-	in.bridge.exists = false;
-	assert_non_null(strstr(plan_text(&in, &plan), "cni0/proxy_arp_pvlan=1"));
-	in.bridge.exists = true;
-	in.subnet_file = "F";
-	assert_non_null(strstr(plan_text(&in, &plan), "cni0/proxy_arp_pvlan=1"));
-	assert_non_null(strstr(plan_text(&in, &plan), "cni0/proxy_ndp=1"));
-	conf.local_traffic = LOCAL_TRAFFIC_BRIDGED;
-	assert_null(strstr(plan_text(&in, &plan), "proxy_"));
-}
-
 /* enabledad: for the pod's IPv6 addresses, and not for the bridge's. */
 static void test_cni_plan_dad(void **state)
 {
@@ -399,6 +377,10 @@ static void test_cni_plan_routed(void **state)
 			    "route.add ::/0 via fd00:1::1 pod\n"
 			    "arp_notify pod\n");
 	assert_int_equal(plan.result.n_routes, bridged.result.n_routes);
+	in.subnet_file = "F"; /* only in its own subnet the node answers for pods */
+	assert_non_null(strstr(plan_text(&in, &plan), "cni0/proxy_arp_pvlan=1"));
+	assert_non_null(strstr(plan_text(&in, &plan), "cni0/proxy_ndp=1"));
+	in.subnet_file = NULL;
 	assert_int_equal(plan.result.n_ips, bridged.result.n_ips);
 	for (size_t i = 0; i < plan.result.n_ips; i++)
 		assert_true(cidr_eq(&plan.result.ips[i].address, &bridged.result.ips[i].address));
@@ -790,7 +772,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_cni_plan_trunk, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_mac_check, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_dad, setup, teardown),
-		cmocka_unit_test_setup_teardown(test_cni_plan_proxy, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_routed, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_local_traffic, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_routed_odd, setup, teardown),

@@ -167,7 +167,8 @@ static void test_isolated_ports(void **state _unused_)
 	assert_rules(
 		t[1].chains[1].rules, t[1].chains[1].n_rules,
 		"saddr fe80::/10 return # neighbour proxy\n"
-		"saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 iifname cni0 drop # neighbour proxy\n");
+		"saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 iifname cni0 drop # neighbour "
+		"proxy\n");
 	arena_fini(&s.arena);
 }
 
