@@ -62,6 +62,42 @@ want_exit 'uninstall --all' 0 on a loden uninstall --all
 want_match 'takes it' '^removed +link cni0' "$out"
 want_no_match 'it is gone' cni0 "$(on a ip link)"
 
+# --cni removes the plugins that have Loden's mark, when nobody needs them.
+cni="--cni-bin-dir=$T/bin --cni-conf-dir=$T/net.d"
+# shellcheck disable=SC2086 # several words
+with_cni() {
+	on a loden "$@" $cni --cni-conf-file="$ROOT/deploy/cni-conf.json"
+}
+mkdir "$T/bin"
+install /bin/true "$T/bin/bridge"
+quiet with_cni install-cni
+files=$(ls "$T/bin" "$T/net.d")
+want_exit 'without --cni' 0 with_cni uninstall
+want_match 'it names that flag' '^left .*10-flannel.conflist .*loden uninstall --cni' "$out"
+on a iptables-nft -N FLANNEL-FWD
+want_exit "beside flannel's rules" 1 with_cni uninstall --cni
+want_match 'it refuses' 'flannel may run.*Nothing was removed' "$out"
+on a iptables-nft -X FLANNEL-FWD
+install /bin/true "$T/bin/flannel"
+want_exit "with flannel's own plugin" 0 with_cni uninstall --cni
+want_eq 'all files stay' "$files" "$(ls "$T/bin" "$T/net.d")"
+quiet with_cni install-cni
+mv "$T/net.d/.10-flannel.conflist.loden" "$T"
+want_exit 'with a configuration that somebody else has written' 0 with_cni uninstall --cni
+want_eq 'all files stay' "$files" "$(ls "$T/bin" "$T/net.d")"
+mv "$T/.10-flannel.conflist.loden" "$T/net.d"
+echo '{}' >"$T/net.d/87-podman.conflist"
+want_exit 'with another configuration' 0 with_cni uninstall --cni
+want_match 'the plugins stay for it' '^left +the plugins .*87-podman.conflist may need them' "$out"
+want_eq 'and ours goes' 87-podman.conflist "$(ls "$T/net.d")"
+rm "$T/net.d/87-podman.conflist"
+want_exit 'without it' 0 with_cni uninstall --cni
+want_eq "only another project's plugin stays" "$T/bin/bridge" "$(find "$T/bin" "$T/net.d" -mindepth 1)"
+want_match 'where there is nothing, it says so' '^none .*--cni-bin-dir' "$(with_cni uninstall --cni)"
+want_exit 'in a pod' 0 on a env KUBERNETES_SERVICE_HOST=10.96.0.1 loden uninstall
+want_match 'it says what it cannot reach' '^unknown +/var/lib/loden: this container cannot reach' "$out"
+want_match 'and how it can' 'loden uninstall --host' "$out"
+
 # The lease stays in etcd unless --lease returns it. The agent has saved the address of etcd.
 leases() {
 	etcdctl_ get --prefix /coreos.com/network/subnets/ --keys-only | grep . | sort

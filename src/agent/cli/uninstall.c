@@ -6,6 +6,7 @@
 #include <linux/netlink.h>
 #include <net/if.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -22,9 +23,11 @@
 #include "core/adopt.h"
 #include "core/diff.h"
 #include "core/want/names.h"
+#include "os/kernel/flanneld.h"
 #include "os/kernel/hostports.h"
 #include "os/kernel/kernel.h"
 #include "os/ports.h"
+#include "wire/cni/merge.h"
 #include "wire/etcd/keys.h"
 #include "wire/server_url.h"
 
@@ -33,6 +36,7 @@
 #define VXLAN_MAX     16
 #define EXIT_FAILED   1
 #define EXIT_USAGE    2
+#define HOST_ROOT     "/host" /* as in the pods of `kubectl debug node` */
 #define KINDS_REMOVED (OBJECT_ALL & ~OBJECT_BIT(OBJECT_SYSCTL))
 
 extern char **environ;
@@ -52,6 +56,8 @@ struct job {
 	bool pods_stay; /* so does all that they need */
 	bool lease;	/* --lease */
 	bool lease_failed;
+	bool cni;	    /* --cni */
+	bool flannel_rules; /* flannel's firewall rules are there */
 };
 
 /* --- finding what is ours --------------------------------------------------------------------- */
@@ -223,6 +229,39 @@ static int judge_bridge(struct job *j, bool all, struct err *err)
 	return 0;
 }
 
+static void on_firewall(void *arg, const struct object *o)
+{
+	struct job *j = arg;
+
+	j->flannel_rules |= adopt_is_flannel_firewall(o);
+}
+
+/* After the way back, flannel uses the link and the plugins that still have our marks. A flannel
+ * inside another program, as in k3s, shows only by its rules, which our agent had deleted. */
+static int refuse_beside_flannel(struct job *j, struct err *err)
+{
+	const struct os_dump what = {OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
+				     on_firewall, j};
+	struct flanneld flanneld = {0};
+	struct os_taken taken;
+	int r;
+
+	flanneld_look(&flanneld, "/proc", true, 1);
+	if (flanneld.who.pid)
+		return err_set(err, -EBUSY,
+			       "flanneld runs (pid %d), and may need Loden's link and plugins. "
+			       "Nothing was removed",
+			       (int)flanneld.who.pid);
+	j->ops->set_names(j->os, &j->names);
+	r = j->ops->dump(j->os, &what, &taken, err);
+	if (r == 0 && j->flannel_rules)
+		return err_set(err, -EBUSY,
+			       "flannel's firewall rules are there, so flannel may run, and need "
+			       "Loden's link and plugins. Nothing was removed. If flannel is gone, "
+			       "reboot the node, and try again");
+	return r;
+}
+
 /* --- removing it ------------------------------------------------------------------------------ */
 
 static void feed_diff(void *arg, const struct object *o)
@@ -309,15 +348,18 @@ static int sweep_all(struct job *j, struct err *err)
 	return r;
 }
 
-static void remove_file(const char *dir, const char *name)
+/* False = it is still there. */
+static bool remove_file(const char *dir, const char *name)
 {
-	char path[600];
+	char path[FILE_PATH_SIZE];
 
-	snprintf(path, sizeof(path), "%s/%s", dir, name);
-	if (unlink(path) == 0)
+	if (unlink(file_in_dir(dir, name, path)) == 0) {
 		printf("removed  %s\n", TEXT_VALUE(path));
-	else if (errno != ENOENT)
+	} else if (errno != ENOENT) {
 		printf("left     %s: %s\n", TEXT_VALUE(path), strerror(errno));
+		return false;
+	}
+	return true;
 }
 
 static void remove_dir(const char *dir)
@@ -427,18 +469,104 @@ static void handle_lease(struct job *j, struct opts *o)
 
 /* --- files ------------------------------------------------------------------------------------ */
 
-static void print_cni_files(const struct opts *o)
+/* Has this plugin our mark? */
+static bool is_our_plugin(const struct opts *o, const char *name)
 {
-	char path[600];
+	char path[FILE_PATH_SIZE];
 
-	snprintf(path, sizeof(path), "%s/" CNI_FILES_CONFLIST, o->cni_conf_dir);
-	if (access(path, F_OK) == 0)
-		printf("left     %s and the plugins in %s: the container runtime needs them to "
-		       "remove pods. Delete them after the last pod\n",
-		       path, o->cni_bin_dir);
+	/* It is compared with loden, which is never the same as a plugin. */
+	return install_look(file_in_dir(o->cni_bin_dir, name, path), "/proc/self/exe", 0, NULL) ==
+	       INSTALL_OURS;
 }
 
-static void remove_files(const struct job *j)
+/* Is there a CNI configuration besides ours? Then ret_name is one. */
+static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
+{
+	DIR *dir = opendir(o->cni_conf_dir);
+	bool found = false;
+
+	if (!dir)
+		return false;
+	for (struct dirent *e = readdir(dir); e && !found; e = readdir(dir)) {
+		found = cni_merge_is_conf(e->d_name) && strcmp(e->d_name, CNI_FILES_CONFLIST);
+		if (found)
+			file_in_dir(o->cni_conf_dir, e->d_name, ret_name);
+	}
+	closedir(dir);
+	return found;
+}
+
+#define NAME(id, symbol, name, ...) name,
+
+static void remove_cni_files(struct job *j)
+{
+	static const char *const plugins[] = {CNI_PLUGINS(NAME)};
+	const struct opts *o = j->opts;
+	char conflist[FILE_PATH_SIZE], record[FILE_PATH_SIZE], other[FILE_PATH_SIZE];
+	const bool is_there =
+		access(file_in_dir(o->cni_conf_dir, CNI_FILES_CONFLIST, conflist), F_OK) == 0;
+
+	if (!j->cni || j->pods_stay) {
+		if (is_there)
+			printf("left     %s and the plugins in %s: the container runtime needs "
+			       "them to remove pods. After the last pod: loden uninstall --cni\n",
+			       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
+		return;
+	}
+	if (!is_there && !is_our_plugin(o, "flannel"))
+		printf("none     no " CNI_FILES_CONFLIST " in %s, and no plugin flannel of Loden's "
+		       "in %s. Are they elsewhere? Then give --cni-conf-dir and --cni-bin-dir\n",
+		       TEXT_VALUE(o->cni_conf_dir), TEXT_VALUE(o->cni_bin_dir));
+	/* flannel's configuration has the same name. The plugin shows whose it is. */
+	if (is_there && !is_our_plugin(o, "flannel")) {
+		printf("left     %s and all plugins: %s has no plugin flannel of Loden's. Are the "
+		       "plugins elsewhere? Then give --cni-bin-dir\n",
+		       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
+		return;
+	}
+	if (is_there && access(file_in_dir(o->cni_conf_dir, CNI_FILES_RECORD, record), F_OK) < 0) {
+		printf("left     %s and all plugins: nothing shows that Loden has installed it. If "
+		       "you do not need it, delete it, and run this again\n",
+		       TEXT_VALUE(conflist));
+		return;
+	}
+	if (!remove_file(o->cni_conf_dir, CNI_FILES_CONFLIST) ||
+	    !remove_file(o->cni_conf_dir, CNI_FILES_RECORD)) {
+		j->n_failed++;
+		return;
+	}
+	if (find_other_conf(o, other)) {
+		printf("left     the plugins in %s: %s may need them\n", TEXT_VALUE(o->cni_bin_dir),
+		       TEXT_VALUE(other));
+		return;
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(plugins); i++) {
+		if (is_our_plugin(o, plugins[i]))
+			j->n_failed += !remove_file(o->cni_bin_dir, plugins[i]);
+	}
+}
+
+/* A container has the node's network, but only those of its directories that are mounted. */
+static void print_unreached(const struct opts *o)
+{
+	const char *const dirs[] = {o->run_dir, o->state_dir, o->cni_conf_dir, o->cni_bin_dir};
+	bool any = false;
+
+	if (!getenv("KUBERNETES_SERVICE_HOST") && access("/loden-cni", F_OK) < 0)
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
+		if (access(dirs[i], F_OK) == 0)
+			continue;
+		printf("unknown  %s: this container cannot reach the node's directory\n",
+		       TEXT_VALUE(dirs[i]));
+		any = true;
+	}
+	if (any)
+		puts("         If the node's root directory is at " HOST_ROOT
+		     ", as with kubectl debug: loden uninstall --host");
+}
+
+static void remove_files(struct job *j)
 {
 	static const char *const names[] = {
 		"loden.sock", "last-exit",	     "last-exit.new", "lock",
@@ -462,11 +590,11 @@ static void remove_files(const struct job *j)
 		       o->state_dir);
 	}
 	fix_remove_files();
-	print_cni_files(o);
+	remove_cni_files(j);
 	printf("left     sysctls such as net.ipv4.ip_forward: other programs may need them\n");
 }
 
-static int uninstall(struct job *j, bool all, struct err *err)
+static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 {
 	struct envfile_previous previous;
 	int r = kernel_open(&j->os, err);
@@ -482,7 +610,12 @@ static int uninstall(struct job *j, bool all, struct err *err)
 	j->adopt = (struct adopt){.uninstall = true,
 				  .network[IPV4] = previous.network,
 				  .network[IPV6] = previous.network6};
-	r = find_vxlans(j, err);
+	if (j->cni)
+		r = refuse_beside_flannel(j, err);
+	if (r == 0) {
+		handle_lease(j, o);
+		r = find_vxlans(j, err);
+	}
 	if (r == 0)
 		r = judge_bridge(j, all, err);
 	if (r == 0)
@@ -499,22 +632,28 @@ int uninstall_main(int argc, char *argv[])
 	struct job j = {.ops = &os_ops_kernel};
 	char complaints[2048] = "";
 	struct text bad = TEXT(complaints);
-	bool all = opts_take(&argc, argv, "all");
+	bool all = opts_take(&argc, argv, "all"), host = opts_take(&argc, argv, "host");
 	struct opts o;
 	struct err err;
 	int r;
 
 	j.lease = opts_take(&argc, argv, "lease");
+	j.cni = opts_take(&argc, argv, "cni");
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
 		fprintf(stderr, "loden uninstall: %s\nSee: loden uninstall --help\n", err.text);
 		return EXIT_USAGE;
 	}
 	if (o.help) {
-		puts("Usage: loden uninstall [--all] [--lease] [the agent's flags]\n"
+		puts("Usage: loden uninstall [--all] [--cni] [--host] [--lease]\n"
+		     "                       [the agent's flags]\n"
 		     "Removes what Loden has set up on this node. Stop the agent first. If it\n"
 		     "ran with --run-dir, --state-dir, --instance, --bridge or --subnet-file,\n"
 		     "give the same here.\n"
 		     "  --all    also remove the bridge if pods are on it\n"
+		     "  --cni    also remove the CNI configuration and Loden's plugins, unless\n"
+		     "           pods or another configuration need them. Changes nothing if\n"
+		     "           flannel runs\n"
+		     "  --host   in a container: the node's root directory is at " HOST_ROOT "\n"
 		     "  --lease  also delete the lease of this node's subnet in etcd. Otherwise\n"
 		     "           it stays, and a node that comes back gets the same subnet. Has\n"
 		     "           etcd moved? Then give --etcd-endpoints, too.");
@@ -534,17 +673,22 @@ int uninstall_main(int argc, char *argv[])
 		return EXIT_USAGE;
 	}
 	j.opts = &o;
+	if (host && (chroot(HOST_ROOT) < 0 || chdir("/") < 0)) {
+		fprintf(stderr, "loden uninstall: --host: cannot enter " HOST_ROOT ": %s\n",
+			strerror(errno));
+		return EXIT_FAILED;
+	}
+	if (!host)
+		print_unreached(&o);
 	/* Without a run directory no agent runs. Do not make one only for the lock. */
 	r = access(o.run_dir, F_OK) < 0 ? 0 : process_lock(&process, o.run_dir, &err);
 	if (r == 1)
 		fprintf(stderr,
 			"loden uninstall: the agent still runs (pid %s). Stop it first: "
-			"systemctl stop loden\n",
-			process.holder);
-	if (r == 0) {
-		handle_lease(&j, &o);
-		r = uninstall(&j, all, &err);
-	}
+			"%s\n",
+			process.holder, host ? "delete its DaemonSet" : "systemctl stop loden");
+	if (r == 0)
+		r = uninstall(&j, &o, all, &err);
 	if (r < 0)
 		fprintf(stderr, "loden uninstall: %s%s\n", err.text,
 			r == -EPERM || r == -EACCES ? ". Try: sudo loden uninstall" : "");

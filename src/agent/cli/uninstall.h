@@ -9,7 +9,7 @@
  *
  * Our objects are found by their marks: VXLAN links by their alias; addresses, neighbours, FDB
  * entries and routes through these links; firewall rules by the name of our table and by our
- * comment.
+ * comment; CNI plugins, with --cni, by the mark in their program.
  */
 
 int uninstall_main(int argc, char *argv[]);
