@@ -6,8 +6,14 @@ podCidr: "10.244.0.0/16"
 podCidrv6: ""
 
 loden:
-  # Where nodes get the image from. "" = each node has the one that `./dev image` made.
+  # Where nodes get the image from. "" = the one in manifest/daemonset.yml.
   image: ""
+  # Declares the port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
+  # declares the same number.
+  declarePort: false
+  # Helm stops if network, backend, VNI or port would change, or if a setting of the cluster would get lost.
+  # It then prints a code. To make that change, write the code here.
+  confirm: ""
 
 global:
   imagePullSecrets: []
@@ -23,6 +29,8 @@ flannel:
   # mtu: 1500
   # directRouting: true
   # GBP: true
+  # It is written to net-conf.json, for the way back to flannel. Loden always uses nf_tables.
+  # enableNFTables: true
 
   # Flags of the agent; `loden agent --help` lists them.
   # args: [--kube-subnet-mgr, --ip-masq, --iface=eth1]
@@ -30,7 +38,7 @@ flannel:
   # Where the container runtime of the nodes looks for CNI plugins and configurations.
   # cniBinDir: /opt/cni/bin
   # cniConfDir: /etc/cni/net.d
-  # The CNI configuration, as text.
+  # The CNI configuration, as text. If it is not set, the one in the cluster's ConfigMap stays.
   # cniConf: '{"name": "cbr0", "cniVersion": "0.3.1", "plugins": [{"type": "flannel"}]}'
   # Install no CNI configuration, because another program does.
   # skipCNIConfigInstallation: true

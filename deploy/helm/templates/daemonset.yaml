@@ -12,7 +12,7 @@
 {{- with (.Values.loden).image }}{{ $_ := set $agent "image" . }}{{ end }}
 {{- with $flannel.resources }}{{ $_ := set $agent "resources" . }}{{ end }}
 {{- if hasKey $flannel "args" }}
-{{- $_ := set $agent "args" (concat (without $agent.args "--kube-subnet-mgr" "--ip-masq") $flannel.args) }}
+{{- $_ := set $agent "args" (concat (without $agent.args "--kube-subnet-mgr" "--ip-masq") ($flannel.args | default list | toStrings)) }}
 {{- end }}
 {{- if $flannel.skipCNIConfigInstallation }}
 {{- $_ := set $agent "args" (append $agent.args "--cni-conf-file=/dev/null") }}
@@ -20,6 +20,12 @@
 {{- $healthz := $flannel.healthz | default dict }}
 {{- if hasKey $healthz "port" }}
 {{- $_ := set $agent "args" (append $agent.args (printf "--healthz-port=%d" (int $healthz.port))) }}
+{{- end }}
+{{- if (.Values.loden).declarePort | toString | eq "true" }}
+{{- $port := regexFindAll "-healthz-port[= ][0-9]+" (join " " $agent.args) -1 | last | regexFind "[0-9]+" | atoi }}
+{{- if $port }}
+{{- $_ := set $agent "ports" (list (dict "name" "healthz" "containerPort" $port "protocol" "TCP")) }}
+{{- end }}
 {{- end }}
 {{- range $probe := list "livenessProbe" "readinessProbe" }}
 {{- $_ := mergeOverwrite (get $agent $probe) (get $healthz $probe | default dict) }}

@@ -1,0 +1,102 @@
+{{- /*
+Helm forgets a release's values as soon as one new value is given, and never knows those in the values.yaml of
+another chart. So the chart looks at what the cluster has. `helm template` sees no cluster, and checks nothing.
+*/}}
+
+{{- /* The data of the cluster's ConfigMap, as JSON. A copy of flannel's chart may have given it another name. */}}
+{{- define "loden.configuration" }}
+{{- $data := (lookup "v1" "ConfigMap" .Release.Namespace "kube-flannel-cfg").data | default dict }}
+{{- if not $data }}
+{{- range (lookup "v1" "ConfigMap" .Release.Namespace "").items }}
+{{- if hasKey (.data | default dict) "net-conf.json" }}{{ $data = .data }}{{ end }}
+{{- end }}
+{{- end }}
+{{- toJson $data }}
+{{- end }}
+
+{{- /* What the text of a net-conf.json means, by the names of the values. flannel ignores the case of keys. */}}
+{{- define "loden.meaning" }}
+{{- $net := . | trimPrefix "\ufeff" | lower | fromJson }}
+{{- $backend := $net.backend | default dict }}
+{{- $is := dict "flannel.backend" ($backend.type | default "udp") }}
+{{- $_ := set $is "podCidr" (eq (toString $net.enableipv4) "false" | ternary "" $net.network | default "none") }}
+{{- $_ := set $is "podCidrv6" (eq (toString $net.enableipv6) "true" | ternary $net.ipv6network "" | default "none") }}
+{{- if eq (toString $backend.type) "vxlan" }}
+{{- $_ := set $is "flannel.vni" (int $backend.vni | default 1) }}
+{{- $_ := set $is "flannel.backendPort" (int $backend.port | default 8472) }}
+{{- $_ := set $is "flannel.GBP" ($backend.gbp | default false) }}
+{{- $_ := set $is "flannel.mtu" (int $backend.mtu | default "none") }}
+{{- $_ := set $is "flannel.directRouting" ($backend.directrouting | default false) }}
+{{- end }}
+{{- range $name, $value := $is }}{{ $_ := set $is $name (toString $value) }}{{ end }}
+{{- toJson ($net.Error | empty | ternary $is (dict "podCidr" "not known (net-conf.json is no JSON)")) }}
+{{- end }}
+
+{{- /* The same for the pod of a DaemonSet, flannel's or Loden's. */}}
+{{- define "loden.habits" }}
+{{- $is := dict "netpol.enabled" "false" }}
+{{- range .containers }}
+{{- $words := concat (.command | default list) (.args | default list) }}
+{{- if eq .name "kube-network-policies" }}{{ $_ := set $is "netpol.enabled" "true" }}{{ end }}
+{{- if regexMatch "^(\\S*flanneld|/loden agent)( |$)" (join " " $words) }}
+{{- $flags := list }}
+{{- range without (rest $words) "agent" }}
+{{- $flag := regexReplaceAll "^--?" . "--" | trimSuffix "=true" }}
+{{- if not (regexMatch "^--(healthz-port=|install-cni|proc-sys=|vxlan-guard-stays=|cni-conf-file=/dev/null)" $flag) }}
+{{- $flags = append $flags $flag }}
+{{- end }}
+{{- end }}
+{{- $_ := set $is "flannel.args" ($flags | sortAlpha | join " ") }}
+{{- $skips := has "--cni-conf-file=/dev/null" $words }}
+{{- if and $.initContainers (ne (first $words) "/loden") }}
+{{- $skips = not (regexMatch "cni/net\\.d" (toJson $.initContainers)) }}
+{{- end }}
+{{- $_ := set $is "flannel.skipCNIConfigInstallation" (toString $skips) }}
+{{- if and (eq (first $words) "/loden") (not (hasPrefix "localhost/" .image)) }}
+{{- $_ := set $is "loden.image" "an image of a registry" }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- range .volumes }}
+{{- $name := get (dict "cni-plugin" "cniBinDir" "cni-bin" "cniBinDir" "cni" "cniConfDir" "cni-conf" "cniConfDir") .name }}
+{{- if and $name .hostPath }}{{ $_ := set $is (print "flannel." $name) (clean .hostPath.path) }}{{ end }}
+{{- end }}
+{{- toJson $is }}
+{{- end }}
+
+{{- define "loden.check" }}
+{{- $top := .top }}
+{{- $namespace := $top.Release.Namespace }}
+{{- $level := dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "privileged" (lookup "v1" "Namespace" "" $namespace) }}
+{{- if ne $level "privileged" }}
+{{- fail (printf "\n\nThe namespace %s enforces the Pod Security level %s, which refuses the agents. Nothing was changed. First run:\n\tkubectl label namespace %s --overwrite pod-security.kubernetes.io/enforce=privileged\n" $namespace $level $namespace) }}
+{{- end }}
+
+{{- $old := dict }}
+{{- $new := get .new "net-conf.json" | include "loden.meaning" | fromJson }}
+{{- with get .there "net-conf.json" }}{{ $old = include "loden.meaning" . | fromJson }}{{ end }}
+{{- with lookup "apps/v1" "DaemonSet" $namespace "kube-flannel-ds" }}
+{{- $old = merge $old (include "loden.habits" .spec.template.spec | fromJson) }}
+{{- $pod := (include (print $top.Template.BasePath "/daemonset.yaml") $top | fromYaml).spec.template.spec }}
+{{- $new = merge $new (include "loden.habits" $pod | fromJson) (dict "loden.image" "the image on each node") }}
+{{- end }}
+
+{{- /* A change of the first ones cuts pods off. The others may change, but must not get lost. */}}
+{{- $grave := list "podCidr" "podCidrv6" "flannel.backend" "flannel.vni" "flannel.backendPort" "flannel.GBP" }}
+{{- $changes := "" }}
+{{- range $name, $was := $old }}
+{{- $path := splitList "." $name }}
+{{- $given := and (eq (len $path) 2) (hasKey (get $top.Values (first $path) | default dict) (last $path)) }}
+{{- if eq $name "netpol.enabled" }}{{ $given = eq $was "false" }}{{ end }}
+{{- if eq $name "loden.image" }}{{ $given = not (empty ($top.Values.loden).image) }}{{ end }}
+{{- if and (hasKey $new $name) (ne $was (get $new $name)) (or (has $name $grave) (not $given)) }}
+{{- $changes = printf "%s\t%s: the cluster has %s, and would get %s\n" $changes $name $was (get $new $name) }}
+{{- end }}
+{{- end }}
+
+{{- /* The code fits only these changes, so it does no harm when it stays among the release's values. */}}
+{{- $code := print "c" (sha256sum $changes | trunc 7) }}
+{{- if and $changes (ne $code (toString ($top.Values.loden).confirm)) }}
+{{- fail (printf "\n\nThese values would change the pod network. Nothing was changed.\n%sTo keep the network, set these values as the cluster has them. With --set or -f, Helm forgets the release's\nother values, unless you add --reset-then-reuse-values.\nIf you want these changes, add: --set loden.confirm=%s\n" $changes $code) }}
+{{- end }}
+{{- end }}
