@@ -66,8 +66,8 @@ subjects:
   name: loden
   namespace: kube-flannel
 ---
-# The same keys as in flannel's ConfigMap. To keep the one that the cluster has:
-#	kubectl apply -f deploy/kube-loden.yml -l 'loden-part!=config'
+# The same keys as in flannel's ConfigMap. To keep the one that the cluster has, apply this file
+# with -l 'loden-part!=config'.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -79,6 +79,8 @@ metadata:
     app: flannel
     loden-part: config
 data:
+  # Flags of your own belong here, as variables. Then upgrades keep them. Agents read them at their start.
+  # FLANNELD_IFACE: eth1
   cni-conf.json: |
     {
       "name": "cbr0",
@@ -109,7 +111,7 @@ data:
     }
 ---
 # Has the name of flannel's DaemonSet, so that the two never run together. To replace flannel,
-# use deploy/from-flannel/patch.yml: it keeps your flags.
+# use deploy/from-flannel/make-patch.sh: it keeps your flags.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -135,6 +137,7 @@ spec:
         tier: node
         app: flannel
         k8s-app: flannel
+        loden-part: agent
     spec:
       hostNetwork: true
       dnsPolicy: Default
@@ -167,6 +170,8 @@ spec:
         # Lets you go back to flannel. The price: while the agent is replaced, the VXLAN port is
         # as open as with flannel.
         - --vxlan-guard-stays=false
+        envFrom:
+        - configMapRef: {name: kube-flannel-cfg}
         env:
         - name: NODE_NAME
           valueFrom:
@@ -208,6 +213,7 @@ spec:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           runAsUser: 0
+          runAsNonRoot: false
           capabilities:
             drop: [ALL]
             # NET_RAW: echo requests to other nodes, for loden nodes.

@@ -1,14 +1,22 @@
 # SPDX-License-Identifier: Apache-2.0
-# Puts Loden into flannel's DaemonSet. The same commands install a newer Loden later:
-#	kubectl apply -f deploy/from-flannel/rights.yml
-#	kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file deploy/from-flannel/patch.yml
+# Puts Loden into the DaemonSet of flannel 0.15 or later. The same commands install a newer Loden later:
+#	kubectl apply -f rights.yml
+#	kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file patch.yml
+#
+# The backend must be vxlan or host-gw, which a patch cannot check. If the DaemonSet has another shape, the
+# API server refuses the patch, and nothing changes. make-patch.sh checks the backend, and fits other shapes.
 #
 # Your flags, variables, CNI directories, choice of nodes and other containers stay as they are. The command
-# stays, too: /opt/bin/flanneld is Loden's agent in this image. deploy/kube-loden.yml explains the values.
+# stays, too: flanneld is Loden's agent in this image. deploy/kube-loden.yml explains the values.
 spec:
   template:
+    metadata:
+      labels: {loden-part: agent}
     spec:
-      initContainers: null
+      # The agent does the work of these two.
+      initContainers:
+      - {name: install-cni-plugin, $patch: delete}
+      - {name: install-cni, $patch: delete}
       containers:
       - name: kube-flannel
         image: localhost/loden:0.3.0
@@ -19,15 +27,17 @@ spec:
         - {name: FLANNELD_PROC_SYS, value: /host/proc/sys}
         - {name: FLANNELD_VXLAN_GUARD_STAYS, value: "false"}
         - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
-        ports: null
+        startupProbe: null
         livenessProbe:
           httpGet: null
+          tcpSocket: null
           exec: {command: [/loden, alive]}
           initialDelaySeconds: 30
           periodSeconds: 60
           timeoutSeconds: 10
         readinessProbe:
           httpGet: null
+          tcpSocket: null
           exec: {command: [/loden, status]}
           initialDelaySeconds: 3
           periodSeconds: 20
@@ -40,10 +50,14 @@ spec:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           runAsUser: 0
+          runAsNonRoot: false
           capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, DAC_OVERRIDE]}
           seccompProfile: {type: RuntimeDefault}
           seLinuxOptions: {type: spc_t}
         volumeMounts:
+        # flannel's container has this mount. If that container has another name, the patch would add a
+        # second agent. Then this mount lacks its name, and the API server refuses the patch.
+        - {mountPath: /run/flannel}
         # These two volumes are flannel's.
         - {name: cni-plugin, mountPath: /opt/cni/bin}
         - {name: cni, mountPath: /etc/cni/net.d}

@@ -58,7 +58,7 @@ for machine in amd64:x86-64 arm64:'ARM aarch64'; do
 	root=$TMPDIR/$cpu
 	mkdir "$root"
 	tar -xz -f "$layer" -C "$root"
-	want "$cpu: files" './copyright ./loden ./loden-cni ./opt/bin/flanneld ./opt/bin/install-conf ./sbom.spdx.json' \
+	want "$cpu: files" './copyright ./flanneld ./loden ./loden-cni ./opt/bin/flanneld ./opt/bin/install-conf ./sbom.spdx.json ./usr/bin/flanneld ./usr/local/bin/flanneld' \
 		"$(cd "$root" && find . ! -type d | sort | xargs)"
 	for name in loden loden-cni; do
 		what=$(file -b "$root/$name")

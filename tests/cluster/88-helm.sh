@@ -3,7 +3,8 @@
 # timeout: 600
 # deploy/helm: `helm upgrade` of a release of flannel's chart, with the values that people have,
 # replaces flannel, and `helm rollback` goes back. A pod keeps running, and the network of its node
-# works with either. Helm refuses values that Loden cannot follow, and names them.
+# works with either. Helm refuses values that Loden cannot follow, and names them. It also stops if the
+# network would change.
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" helm; then
 	echo 'skip: Helm could not be built: Go or its module proxy is out of reach'
 	exit 77
@@ -24,9 +25,9 @@ ours() {
 }
 
 echo '--- values'
-# Account and role have flannel's names, and one more right.
+# Account and role have flannel's names, and one more right. The CNI version is that of flannel's chart.
 same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.spec.serviceAccountName)
-	| if .data then .data |= map_values(fromjson) else . end'
+	| if .data then .data |= map_values(fromjson | del(.cniVersion)) else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
@@ -39,6 +40,21 @@ want_eq 'net-conf.json' '{"EnableIPv4":false,"EnableIPv6":true,"EnableNFTables":
 	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | del(.Backend), .Backend' \
 		--set podCidr=,podCidrv6=fd00:10:244::/48,flannel.mtu=1400,flannel.vni=7,flannel.backendPort=4789 \
 		--set flannel.directRouting=true)"
+# configuration CHART VALUES: what the chart makes of them
+configuration() {
+	helm template flannel "$1" --set-string "$2" -s templates/config.yaml >"$T/made.yml"
+	yaml "$T/made.yml" | jq -S '.data | map_values(fromjson | .EnableNFTables //= false)'
+}
+for values in flannel.backendPort=4789,flannel.vni=16000000,flannel.mtu=1400,flannel.macPrefix=0E-2B \
+	flannel.directRouting=false,flannel.GBP=true,flannel.enableNFTables=true \
+	flannel.backend=host-gw,flannel.vni=2; do
+	want_eq "in quotes, as flannel's chart: $values" "$(configuration "$LODEN_PEERS/flannel-deploy/chart" $values)" \
+		"$(configuration "$chart" $values)"
+done
+want_exit 'a text that is no number' 1 helm template flannel "$chart" --set flannel.mtu=auto
+want_match 'is named' 'flannel.mtu is "auto", but must be a whole number' "$out"
+want_eq 'the port for a PodMonitor' 'healthz 9000' "$(ours '.spec.template.spec.containers[0].ports[]?
+	| "\(.name) \(.containerPort)"' --set loden.declarePort=true,flannel.healthz.port=9000)"
 cat >"$T/all.yml" <<'END'
 global: {imagePullSecrets: [{name: secret}]}
 loden: {image: "registry.example/loden:1"}
@@ -106,8 +122,25 @@ wait_for 120 'it answers' pod_answers
 pod >"$T/pod"
 spec >"$T/flannel.spec"
 
+echo '--- changes that nobody has asked for'
+# stops WHAT REGEX FLAG…
+stops() {
+	what=$1 regex=$2
+	shift 2
+	want_exit "$what: Helm stops" 1 helm upgrade flannel "$chart" "$@"
+	want_match 'and says why' "$regex" "$out"
+}
+stops '--set drops the other values' 'flannel.args: the cluster has --iface=eth0 .*would get --ip-masq' \
+	--set loden.image=registry.example/loden:1
+want_exit 'not with the flag that it names' 0 helm upgrade flannel "$chart" --dry-run=server \
+	--set loden.image=registry.example/loden:1 --reset-then-reuse-values
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=baseline
+stops 'Pod Security' 'kubectl label namespace kube-flannel --overwrite'
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce-
+
 echo '--- to Loden'
-want_exit 'helm upgrade' 0 helm upgrade flannel "$chart"
+want_exit 'helm upgrade' 0 helm upgrade flannel "$T/manifests/loden-chart.tgz"
+want_match 'names the label for Pod Security' 'kubectl label namespace kube-flannel' "$out"
 want_match 'says how to go back' 'helm -n kube-flannel rollback flannel' "$out"
 loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 wait_for 120 'it runs' runs "$loden_image"
@@ -125,6 +158,19 @@ want_eq 'the DaemonSet is as it was' '' "$(spec | diff "$T/flannel.spec" - || :)
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
 wait_for 10 'and answers' pod_answers
 want_exit 'with the values of both charts' 0 helm upgrade flannel "$chart" --reuse-values --dry-run=server
+
+echo '--- a ConfigMap that differs from the values'
+quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg --patch "$(jq -n '{data: {"net-conf.json":
+	{network: "10.244.0.0/16", Backend: {type: "vxlan", VNI: 4096, Port: 8472, MTU: 1400}},
+	"cni-conf.json": {name: "theirs"}} | map_values(tojson)}')"
+stops 'somebody has edited the ConfigMap' 'flannel.vni: the cluster has 4096, and would get 1$'
+want_eq 'only what differs is named' 'flannel.mtu flannel.vni' "$(echo "$out" | sed -n 's/: the cluster has.*//p' | xargs)"
+word=$(echo "$out" | grep -o 'loden.confirm=.*')
+want_exit "with the user's word" 0 helm upgrade flannel "$chart" --dry-run=server --reset-then-reuse-values --set "$word"
+stops 'which fits no other change' 'podCidrv6: the cluster has none, and would get fd00::/48' \
+	--reset-then-reuse-values --set "$word,podCidrv6=fd00::/48"
+want_match "the cluster's CNI configuration stays" 'cni-conf.json: .*theirs' \
+	"$(helm upgrade flannel "$chart" --dry-run=server --set flannel.vni=4096,flannel.mtu=1400 --reset-then-reuse-values)"
 
 echo '--- a new cluster'
 want_exit 'helm uninstall' 0 helm uninstall flannel --wait

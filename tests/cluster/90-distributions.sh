@@ -1,9 +1,9 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 900
-# The folders of deploy/kustomize run pods on machines that imitate their distributions: containerd has their
+# The manifests of ./dev image run pods on machines that imitate their distributions: containerd has their
 # directories, without any plugin, and the Node has their pod network. On "k3s", Loden replaces a flannel that is
-# no pod, and goes back, as docs/install/k3s.md says.
+# no pod, and goes back, as docs/install/k3s.md says; the node stays Ready. On "microk8s", Loden is removed.
 . "$(dirname "$0")/kubelet.sh"
 
 # machine NAME LAST_BYTE SUBNET
@@ -36,9 +36,23 @@ starts() {
 ends() {
 	want_exit "$1: ends" 0 kubectl delete pod "$1" --timeout=120s
 }
-# loden_from FOLDER
+# apply NAME: a file of ./dev image
+apply() {
+	want_exit "kubectl apply -f $1.yml" 0 kubectl apply -f "$T/manifests/$1.yml"
+}
+# is_done DAEMONSET
+is_done() {
+	want_exit "$1 is done" 0 kubectl -n kube-system rollout status "daemonset/$1" --timeout=4m
+}
+# readiness: of the Node, and since when
+readiness() {
+	kube_node "$node" '.status.conditions[] | select(.type == "Ready") | "\(.status) \(.lastTransitionTime)"'
+}
+remover_says() {
+	kubectl -n kube-system logs -l loden-part=remove -c remove --prefix --tail=-1 | grep -E "$1"
+}
 loden_from() {
-	want_exit "kubectl apply -k $1" 0 kubectl apply -k "$ROOT/deploy/kustomize/$1"
+	apply "$1"
 	wait_for 60 'the agent is ready' settled "$node"
 }
 loden_stops() {
@@ -77,10 +91,20 @@ own_flannel
 starts first 8001
 
 echo '--- k3s with flannel-backend: none'
+apply k3s-prepare
+is_done loden-prepare
+ready=$(readiness)
+want_match 'the node is Ready' ^True "$ready"
 flanneld_stop a
 directories /opt/cni/bin /etc/cni/net.d
+starts between 8002
 loden_from k3s
+want_exit 'kubectl delete -f k3s-prepare.yml' 0 kubectl delete -f "$T/manifests/k3s-prepare.yml" --cascade=foreground
+want_eq 'the node was Ready all the time' "$ready" "$(readiness)"
+want_match 'the flags in the ConfigMap count' 'agent.start .*--ipv6-masq=false' \
+	"$(kubectl -n kube-flannel logs daemonset/kube-flannel-ds)"
 want_exit "flannel's pod still answers" 0 serves first 8001
+ends between
 ends first
 starts second 8001
 
@@ -90,6 +114,10 @@ own_flannel
 want_exit "Loden's pod still answers" 0 serves second 8001
 ends second
 starts third 8001
+apply k3s-remove
+wait_for 60 'Loden is not removed while flannel runs' remover_says 'flanneld runs .*Nothing was removed'
+want_exit 'which keeps its link' 0 on a ip link show flannel.1
+quiet kubectl delete -f "$T/manifests/k3s-remove.yml"
 flanneld_stop a
 scrap
 
@@ -102,9 +130,26 @@ while read -r folder byte subnet plugins configurations; do
 	loden_from "$folder"
 	starts "$folder" 8001
 	loden_stops
-	scrap
+	[ "$folder" = microk8s ] || scrap
 done <<END
 debian 2 10.244.2.0/24 /usr/lib/cni /etc/cni/net.d
 talos 3 10.244.3.0/24 /opt/cni/bin /etc/cni/net.d
 microk8s 4 10.1.4.0/24 $SNAP/opt/cni/bin $SNAP/args/cni-network
 END
+
+echo '--- removing Loden'
+# left: what the node has of a pod network
+left() {
+	on "$node" find $SNAP/opt/cni/bin $SNAP/args/cni-network /run/flannel /run /var/lib -maxdepth 1 \
+		'(' -path '*/cni*/*' -o -name loden -o -name subnet.env ')' ! -name bin -printf '%f\n'
+	on "$node" ip -o link | grep -Eo '^[0-9]+: (flannel|cni0)' || :
+	on "$node" nft list tables | grep -o 'loden.*' || :
+}
+on "$node" cp /bin/true $SNAP/opt/cni/bin/dhcp
+for thing in 10-flannel.conflist flannel loden_hostports subnet.env; do
+	want_match "without the agent, the node has $thing" "^$thing$" "$(left)"
+done
+apply microk8s-remove
+is_done loden-remove
+want_exit 'it says what it has removed' 0 remover_says 'removed +/var/lib/loden$'
+want_eq "only another project's plugin is left" dhcp "$(left)"

@@ -10,7 +10,7 @@
 # A machine is a node (tests/netns/lib.sh) with containerd, kubelet and kube-proxy. They use their
 # usual paths: /etc, /opt, /var/lib and /var/log of the machine are in $T/disk-NAME, which stays
 # when the machine is killed. All processes of a machine are in one control group, by which
-# machine_kill finds them. There is no registry: machines get the images $T/images/*.tar.
+# machine_kill finds them. Machines need no registry: they get the images $T/images/*.tar.
 #
 # KUBE_PROXY_MODE is the mode of kube-proxy on the machines that are added next (default: nftables, or with
 # KUBERNETES=1.30, where that is an experiment, iptables),
@@ -102,9 +102,8 @@ cluster_ended_() {
 
 # --- the cluster ----------------------------------------------------------------------------------
 
-# cluster_up: starts a control plane that gives podCIDRs to Nodes and assigns pods to them; there is
-# no machine yet
-cluster_up() {
+# machines_prepare: all that machines need before the first one is added; skips the test if they cannot run here
+machines_prepare() {
 	[ -d /sys/fs/cgroup ] || mount -t sysfs sysfs /sys
 	[ -n "$(cgroups x)" ] || mount -t cgroup2 cgroup2 /sys/fs/cgroup ||
 		skip 'no cgroups: neither at /sys/fs/cgroup, nor can they be mounted there'
@@ -113,12 +112,6 @@ cluster_up() {
 	# another root directory.
 	[ "$(stat -c %d:%i /)" = "$(nsenter --mount=/proc/self/ns/mnt stat -c %d:%i /)" ] ||
 		skip 'this is a chroot, where probes of containers fail: enter the folder by pivot_root instead'
-	kube_up
-	kube_controllers_start --allocate-node-cidrs=true --cluster-cidr="$KUBE_PODS"
-	kube_user scheduler /CN=system:kube-scheduler
-	on_bg api kube-scheduler "$KUBE_BIN/kube-scheduler" --kubeconfig="$KUBE_CONF/scheduler.conf" \
-		--secure-port=0 --leader-elect=false
-	kube_user proxy /CN=system:kube-proxy
 	mkdir "$T/images"
 	cat >"$T/containerd.toml" <<-'END'
 		version = 2
@@ -132,6 +125,18 @@ cluster_up() {
 	cgroup_add "$KUBELET_CGROUP"
 	[ ! -e /sys/fs/cgroup/cgroup.procs ] || grep -qw memory "/sys/fs/cgroup/$KUBELET_CGROUP/cgroup.controllers" ||
 		skip 'kubelet needs the memory controller, which /sys/fs/cgroup does not hand on: version 1 has it, or processes are in the way'
+}
+
+# cluster_up: starts a control plane that gives podCIDRs to Nodes and assigns pods to them; there is
+# no machine yet
+cluster_up() {
+	machines_prepare
+	kube_up
+	kube_controllers_start --allocate-node-cidrs=true --cluster-cidr="$KUBE_PODS"
+	kube_user scheduler /CN=system:kube-scheduler
+	on_bg api kube-scheduler "$KUBE_BIN/kube-scheduler" --kubeconfig="$KUBE_CONF/scheduler.conf" \
+		--secure-port=0 --leader-elect=false
+	kube_user proxy /CN=system:kube-proxy
 	wait_for 60 'service accounts are made' kubectl get serviceaccount default
 }
 
@@ -160,7 +165,18 @@ image_programs() {
 	mkdir -p "$programs_/bin"
 	cp -L "$@" "$programs_/bin"
 	# shellcheck disable=SC2046 # file names without blanks
-	cp -L --parents $(ldd "$@" | sed -n 's,[^/]*\(/[^ ]*\) (.*,\1,p' | sort -u) "$programs_"
+	cp -L --parents $(ldd "$@" | sed -n 's,^[[:blank:]][^/]*\(/[^ ]*\) (.*,\1,p' | sort -u) "$programs_"
+}
+
+# image_iptables DIRECTORY: copies iptables into it
+image_iptables() {
+	# The extensions that iptables loads at run time. statistic needs one more library.
+	extensions_=$(dirname "$(dpkg -L iptables libxtables12 | grep '/xtables/libxt_comment.so$')")
+	image_programs "$1" "$(command -v xtables-nft-multi)" "$extensions_/libxt_statistic.so"
+	cp -RL --parents "$extensions_" "$1"
+	for applet_ in iptables iptables-save iptables-restore ip6tables ip6tables-save ip6tables-restore; do
+		ln -s xtables-nft-multi "$1/bin/$applet_"
+	done
 }
 
 # image_test: makes localhost/test:1 with busybox. containerd also uses it for the container that
@@ -172,11 +188,12 @@ image_test() {
 	image_make test "$T/test" sleep 1000000
 }
 
-# image_loden: makes Loden's image as `./dev image` does. The part for arm64 has the programs of
-# this machine, because nothing runs it.
+# image_loden: makes Loden's image, and its manifests in $T/manifests, as `./dev image` does. The part for
+# arm64 has the programs of this machine, because nothing runs it.
 image_loden() {
-	quiet "$ROOT/deploy/image.sh" "$T/images/loden.tar" \
-		"$(sed -n 's/^ *image: *\(localhost\/loden:\)/\1/p' "$ROOT/deploy/kube-loden.yml")" "$BUILD" "$BUILD"
+	image_=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
+	quiet "$ROOT/deploy/image.sh" "$T/images/loden.tar" "$image_" "$BUILD" "$BUILD"
+	"$ROOT/deploy/manifests.sh" "$T/manifests" "$image_" amd64,arm64
 }
 
 # image_flannel: makes localhost/flannel:1, which is both of flannel's images: flanneld with iptables,
@@ -189,21 +206,15 @@ image_flannel() {
 	cp "$BUILD/loden-cni" "$T/flannel/flannel"
 	printf '#!/bin/sh\nexec cp "$@"\n' >"$T/flannel/opt/bin/install-conf"
 	chmod 755 "$T/flannel/opt/bin/install-conf"
-	tables_=$(command -v xtables-nft-multi)
-	image_programs "$T/flannel" "$tables_"
-	for applet_ in iptables iptables-save iptables-restore ip6tables ip6tables-save ip6tables-restore; do
-		ln -s xtables-nft-multi "$T/flannel/bin/$applet_"
-	done
-	# The extensions that iptables loads at run time.
-	cp -RL --parents "$(dirname "$(dpkg -L iptables libxtables12 | grep '/xtables/libxt_comment.so$')")" "$T/flannel"
+	image_iptables "$T/flannel"
 	image_make flannel "$T/flannel" /opt/bin/flanneld
 }
 
 # --- machines -------------------------------------------------------------------------------------
 
-# machine_add NAME LAST_BYTE: starts a machine. One that was killed or cut off starts again with its
-# disk.
-machine_add() {
+# machine_boot NAME LAST_BYTE: starts a machine with containerd alone. One that was killed or cut off
+# starts again with its disk.
+machine_boot() {
 	[ -d "$T/cgroup" ] || mkdir "$T/cgroup"
 	# The /sys of a new network namespace has no control groups.
 	mount --rbind /sys/fs/cgroup "$T/cgroup"
@@ -235,6 +246,11 @@ machine_add() {
 	machine_containerd "$1"
 	[ -e "$disk_/images" ] || for archive_ in "$T/images"/*.tar; do machine_image "$1" "$archive_"; done
 	touch "$disk_/images"
+}
+
+# machine_add NAME LAST_BYTE: the same with kubelet and kube-proxy, as a node of cluster_up's cluster
+machine_add() {
+	machine_boot "$1" "$2"
 	[ -e "$KUBE_CONF/kubelet-$1.conf" ] || machine_account_ "$1" "$addresses_"
 	machine_bg_ "$1" kubelet "$KUBE_BIN/kubelet" --config="$KUBE_CONF/kubelet-$1" \
 		--kubeconfig="$KUBE_CONF/kubelet-$1.conf" --hostname-override="$1" --node-ip="$addresses_"
@@ -264,40 +280,54 @@ machine_image() {
 		fail "$1: the image $2 was not taken: $(cat "$T/image.out")"
 }
 
+# kubelet_settings: what each kubelet needs in a sandbox
+kubelet_settings() {
+	cat <<-END
+		apiVersion: kubelet.config.k8s.io/v1beta1
+		kind: KubeletConfiguration
+		cgroupDriver: cgroupfs
+		enforceNodeAllocatable: []
+		failCgroupV1: false
+		failSwapOn: false
+		volumePluginDir: /var/lib/kubelet/volume-plugins
+		evictionHard: {nodefs.available: "1%", imagefs.available: "1%", memory.available: 10Mi}
+		imageGCHighThresholdPercent: 100
+	END
+}
+
 machine_account_() {
 	cert "kubelet-$1" ca "/O=system:nodes/CN=system:node:$1" \
 		"subjectAltName=IP:$(echo "$2" | sed 's/,/,IP:/'),DNS:$1;extendedKeyUsage=serverAuth,clientAuth"
 	kube_config "kubelet-$1" "{client-certificate: $C/kubelet-$1.pem, client-key: $C/kubelet-$1.key}"
 	cat >"$KUBE_CONF/kubelet-$1" <<-END
-		apiVersion: kubelet.config.k8s.io/v1beta1
-		kind: KubeletConfiguration
+		$(kubelet_settings)
 		authentication: {anonymous: {enabled: false}, webhook: {enabled: true}, x509: {clientCAFile: $C/ca.pem}}
 		authorization: {mode: Webhook}
 		tlsCertFile: $C/kubelet-$1.pem
 		tlsPrivateKeyFile: $C/kubelet-$1.key
 		containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
-		cgroupDriver: cgroupfs
 		cgroupRoot: /$KUBELET_CGROUP/$1
-		enforceNodeAllocatable: []
-		failCgroupV1: false
-		failSwapOn: false
 		makeIPTablesUtilChains: false
-		volumePluginDir: /var/lib/kubelet/volume-plugins
-		evictionHard: {nodefs.available: "1%", imagefs.available: "1%", memory.available: 10Mi}
-		imageGCHighThresholdPercent: 100
 		resolvConf: ""
 		clusterDomain: cluster.local
 		clusterDNS: [${KUBE_DNS:-}]
 	END
 }
 
+# in_machine NAME COMMAND…: runs the command as a process of the machine, which machine_kill ends
+# shellcheck disable=SC2016 # expanded by the inner shell
+ENTER_='for dir in $1; do echo 0 >"$dir/cgroup.procs"; done; shift; exec "$@"'
+in_machine() {
+	machine_=$1
+	shift
+	on "$machine_" sh -c "$ENTER_" machine "$(cgroups "$KUBELET_CGROUP/$machine_/system")" "$@"
+}
+
 # machine_bg_ NAME WHAT COMMAND…: starts a daemon of the machine
 machine_bg_() {
 	machine_=$1 daemon_=$2-$1
 	shift 2
-	# shellcheck disable=SC2016 # expanded by the inner shell
-	on_bg "$machine_" "$daemon_" sh -c 'for dir in $1; do echo 0 >"$dir/cgroup.procs"; done; shift; exec "$@"' \
-		machine "$(cgroups "$KUBELET_CGROUP/$machine_/system")" "$@"
+	on_bg "$machine_" "$daemon_" sh -c "$ENTER_" machine "$(cgroups "$KUBELET_CGROUP/$machine_/system")" "$@"
 }
 
 # machine_kill NAME: a power cut: all processes and everything in memory are gone

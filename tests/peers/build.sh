@@ -19,7 +19,7 @@
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
 #	flannel-deploy	a directory with flannel's chart and manifests
 #	netpol		kube-network-policies, which flannel's chart can add
-#	etcd containerd containerd-shim-runc-v2 coredns helm
+#	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
 #
 # It needs only the Go module proxy. A program is built again when its version or its directory here
 # changes. Kubernetes takes four minutes on two cores, all others together two.
@@ -37,6 +37,7 @@ describe() {
 	flanneld) module=github.com/flannel-io/flannel packages=$module ;;
 	flannel-deploy) module=github.com/flannel-io/flannel packages='' ;;
 	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
+	actionlint) module=github.com/rhysd/actionlint packages=$module/cmd/actionlint ;;
 	helm) module=helm.sh/helm/v4 packages=$module/cmd/helm ;;
 	netlink-peer) module=github.com/vishvananda/netlink packages=. ;;
 	cnitool) module=github.com/containernetworking/cni packages=$module/cnitool ;;

@@ -1,5 +1,5 @@
-# The same keys as in flannel's ConfigMap. To keep the one that the cluster has:
-#	kubectl apply -f deploy/kube-loden.yml -l 'loden-part!=config'
+# The same keys as in flannel's ConfigMap. To keep the one that the cluster has, apply this file
+# with -l 'loden-part!=config'.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -11,6 +11,8 @@ metadata:
     app: flannel
     loden-part: config
 data:
+  # Flags of your own belong here, as variables. Then upgrades keep them. Agents read them at their start.
+  # FLANNELD_IFACE: eth1
   cni-conf.json: |
     {
       "name": "cbr0",

@@ -1,5 +1,5 @@
 # Has the name of flannel's DaemonSet, so that the two never run together. To replace flannel,
-# use deploy/from-flannel/patch.yml: it keeps your flags.
+# use deploy/from-flannel/make-patch.sh: it keeps your flags.
 apiVersion: apps/v1
 kind: DaemonSet
 metadata:
@@ -25,6 +25,7 @@ spec:
         tier: node
         app: flannel
         k8s-app: flannel
+        loden-part: agent
     spec:
       hostNetwork: true
       dnsPolicy: Default
@@ -57,6 +58,8 @@ spec:
         # Lets you go back to flannel. The price: while the agent is replaced, the VXLAN port is
         # as open as with flannel.
         - --vxlan-guard-stays=false
+        envFrom:
+        - configMapRef: {name: kube-flannel-cfg}
         env:
         - name: NODE_NAME
           valueFrom:
@@ -98,6 +101,7 @@ spec:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true
           runAsUser: 0
+          runAsNonRoot: false
           capabilities:
             drop: [ALL]
             # NET_RAW: echo requests to other nodes, for loden nodes.

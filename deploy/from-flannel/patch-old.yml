@@ -1,0 +1,75 @@
+# SPDX-License-Identifier: Apache-2.0
+# Puts Loden into the DaemonSet of flannel 0.10 to 0.14. The same commands install a newer Loden later:
+#	kubectl apply -f rights.yml
+#	kubectl -n kube-system patch daemonset kube-flannel-ds-amd64 --patch-file patch-old.yml
+#
+# The backend must be vxlan or host-gw, which a patch cannot check. If the DaemonSet has another shape, the
+# API server refuses the patch, and nothing changes. make-patch.sh checks the backend, and fits other shapes.
+#
+# Your flags, variables, CNI directories, choice of nodes and other containers stay as they are. The command
+# stays, too: flanneld is Loden's agent in this image. deploy/kube-loden.yml explains the values.
+spec:
+  template:
+    metadata:
+      labels: {loden-part: agent}
+    spec:
+      # The agent does the work of these two.
+      initContainers:
+      - {name: install-cni-plugin, $patch: delete}
+      - {name: install-cni, $patch: delete}
+      containers:
+      - name: kube-flannel
+        image: localhost/loden:0.3.0
+        imagePullPolicy: IfNotPresent
+        env:
+        - {name: FLANNELD_HEALTHZ_PORT, value: "8081"}
+        - {name: FLANNELD_INSTALL_CNI, value: "true"}
+        - {name: FLANNELD_PROC_SYS, value: /host/proc/sys}
+        - {name: FLANNELD_VXLAN_GUARD_STAYS, value: "false"}
+        - {name: NODE_NAME, valueFrom: {fieldRef: {fieldPath: spec.nodeName}}}
+        startupProbe: null
+        livenessProbe:
+          httpGet: null
+          tcpSocket: null
+          exec: {command: [/loden, alive]}
+          initialDelaySeconds: 30
+          periodSeconds: 60
+          timeoutSeconds: 10
+        readinessProbe:
+          httpGet: null
+          tcpSocket: null
+          exec: {command: [/loden, status]}
+          initialDelaySeconds: 3
+          periodSeconds: 20
+          timeoutSeconds: 10
+        resources:
+          requests: {cpu: 10m, memory: 32Mi}
+          limits: {cpu: null, memory: 32Mi}
+        securityContext:
+          privileged: false
+          allowPrivilegeEscalation: false
+          readOnlyRootFilesystem: true
+          runAsUser: 0
+          runAsNonRoot: false
+          capabilities: {drop: [ALL], add: [NET_ADMIN, NET_RAW, DAC_OVERRIDE]}
+          seccompProfile: {type: RuntimeDefault}
+          seLinuxOptions: {type: spc_t}
+        volumeMounts:
+        # flannel's container has this mount. If that container has another name, the patch would add a
+        # second agent. Then this mount lacks its name, and the API server refuses the patch.
+        - {mountPath: /etc/kube-flannel/}
+        - {name: cni-plugin, mountPath: /opt/cni/bin}
+        - {name: cni, mountPath: /etc/cni/net.d}
+        - {name: run-loden, mountPath: /run/loden}
+        - {name: state, mountPath: /var/lib/loden}
+        - {name: proc-sys-net, mountPath: /host/proc/sys/net}
+      volumes:
+      - name: run-loden
+        hostPath: {path: /run/loden, type: DirectoryOrCreate}
+      - name: state
+        hostPath: {path: /var/lib/loden, type: DirectoryOrCreate}
+      - name: proc-sys-net
+        hostPath: {path: /proc/sys/net, type: Directory}
+      # These versions do not say where the CNI plugins are. Debian's containerd has /usr/lib/cni.
+      - name: cni-plugin
+        hostPath: {path: /opt/cni/bin, type: DirectoryOrCreate}

@@ -1,0 +1,129 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Writes the files that install an image, for `./dev image`: flat manifests for each distribution, the way from
+# flannel, and the chart. It needs neither kubectl nor Helm, and gives the same bytes each time.
+#
+#	deploy/manifests.sh FOLDER IMAGE CPU[,CPU] [NETWORK]
+#
+# NETWORK is what deploy/network.sh prints. Without it, each distribution gets its usual one.
+set -eu
+out=$1 image=$2 cpus=$3 chosen=${4:-}
+here=$(dirname "$0")
+base=$here/helm/manifest
+umask 022
+mkdir -p "$out"
+
+# The filters below change the file on their standard input.
+
+with_image() {
+	sed "s|localhost/loden:[0-9][0-9.]*|$image|"
+}
+
+# with_directories PLUGINS CONFIGURATIONS: those of the node
+with_directories() {
+	sed -E "s,(path: |-dir=)/opt/cni/bin,\1$1,; s,(path: |-dir=)/etc/cni/net.d,\1$2,"
+}
+
+# with_key KEY TEXT: of a ConfigMap
+with_key() {
+	TEXT=$(printf '%s\n' "$2" | sed 's/^/    /') awk -v head="  $1: |" '
+		inside && /^    / { next }
+		{ print }
+		inside = $0 == head { print ENVIRON["TEXT"] }'
+}
+
+# key_of KEY FILE: its text in a ConfigMap
+key_of() {
+	awk -v head="  $1: |" 'inside && /^    / { print substr($0, 5); next } { inside = $0 == head }' "$2"
+}
+
+# family NETWORK 4|6
+family() {
+	echo "$1" | tr , '\n' | if [ "$2" = 4 ]; then sed /:/d; else sed '/:/!d'; fi
+}
+
+# with_network NETWORK: changes a net-conf.json
+with_network() {
+	jq --arg four "$(family "$1" 4)" --arg six "$(family "$1" 6)" '
+		(if $four == "" then {EnableIPv4: false} else {Network: $four} end)
+		+ (if $six == "" then {} else {EnableIPv6: true, IPv6Network: $six} end) + del(.Network)'
+}
+
+# distribution NAME FOLDER: FOLDER, of deploy/kustomize, has what is special about it
+distribution() {
+	special=$here/kustomize/$2
+	cni=$(setting cni-conf.json) net=$(setting net-conf.json)
+	[ -z "$chosen" ] || net=$(printf '%s\n' "$net" | with_network "$chosen")
+	plugins=$(directory cni-bin) configurations=$(directory cni-conf)
+	{
+		heading "Loden for a new cluster of $1. Network, in net-conf.json below, must be its pod network."
+		objects namespace rbac
+		echo ---
+		with_key cni-conf.json "$cni" <"$base/config.yml" | with_key net-conf.json "$net" | with_flags "$1"
+		objects daemonset
+	} >"$out/$1.yml"
+	{
+		heading "Upgrades what $1.yml has installed. It has no ConfigMap, so your configuration stays."
+		objects namespace rbac daemonset
+	} >"$out/$1-upgrade.yml"
+	with_image <"$here/once/remove.yml" | with_directories "$plugins" "$configurations" >"$out/$1-remove.yml"
+	[ "$1" != k3s ] ||
+		with_image <"$here/once/prepare.yml" | with_key cni-conf.json "$cni" >"$out/$1-prepare.yml"
+}
+
+# setting KEY: of the distribution's ConfigMap
+setting() {
+	{ [ ! -e "$special/config.yml" ] || key_of "$1" "$special/config.yml"; } | grep '' ||
+		key_of "$1" "$base/config.yml"
+}
+
+# directory VOLUME: its path in the distribution
+directory() {
+	for file in "$special/directories.yml" "$base/daemonset.yml"; do
+		[ ! -e "$file" ] || sed -n "/- name: $1\$/{n;s/.*{path: \([^,}]*\).*/\1/p}" "$file"
+	done | sed -n 1p
+}
+
+# with_flags NAME: those of the distribution, in the ConfigMap
+with_flags() {
+	awk -v name="$1" '{ print } name == "k3s" && /# FLANNELD_IFACE/ {
+		print "  # k3s masquerades IPv6 only with flannel-ipv6-masq. If yours has that, write \"true\"."
+		print "  FLANNELD_IPV6_MASQ: \"false\"" }'
+}
+
+heading() {
+	printf '# %s\n' 'SPDX-License-Identifier: Apache-2.0' "$1" 'Made by ./dev image.'
+}
+
+# objects NAME…: of the manifest
+objects() {
+	for name; do
+		echo ---
+		with_image <"$base/$name.yml" | with_directories "$plugins" "$configurations"
+	done
+}
+
+chart() {
+	work=$(mktemp -d)
+	trap 'rm -rf "$work"' EXIT
+	cp -r "$here/helm" "$work/loden"
+	with_image <"$base/daemonset.yml" >"$work/loden/manifest/daemonset.yml"
+	[ -z "$chosen" ] || sed -i -e "s|^podCidr: .*|podCidr: \"$(family "$chosen" 4)\"|" \
+		-e "s|^podCidrv6: .*|podCidrv6: \"$(family "$chosen" 6)\"|" "$work/loden/values.yaml"
+	tar -c --sort=name --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
+		-C "$work" -f "$work/chart" loden
+	gzip -9n <"$work/chart" >"$out/loden-chart.tgz"
+}
+
+distribution kubeadm base
+distribution debian debian
+distribution k3s k3s
+distribution rke2 k3s
+distribution k0s base
+distribution talos talos
+distribution microk8s microk8s
+for file in "$here"/from-flannel/*; do
+	with_image <"$file" | sed "s/^cpus=amd64,arm64/cpus=$cpus/" >"$out/${file##*/}"
+done
+chmod 755 "$out/make-patch.sh"
+chart

@@ -1,0 +1,29 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# ./dev release fills one folder, and actionlint accepts the workflow that publishes it.
+# timeout: 1800
+set -eu
+
+fail() {
+	echo "FAIL: $*"
+	exit 1
+}
+
+[ "$(uname -m)" = x86_64 ] || { echo 'skip: a release is made on amd64' && exit 77; }
+LODEN_OUTPUT=$TMPDIR ./dev release >"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
+v=$("$BUILD/loden" version | sed -n '1s/loden //p')
+(
+	cd "$TMPDIR/release"
+	sha256sum --check --quiet SHA256SUMS
+	for file in * loden-oci.tar loden-chart.tgz kubeadm.yml k3s-upgrade.yml make-patch.sh patch.yml rights.yml \
+		"loden_${v}_amd64.deb" "loden-$v-1.aarch64.rpm" "loden-$v-linux-arm64.tar.gz" "loden-$v-linux-amd64.spdx.json"; do
+		[ "$file" = SHA256SUMS ] || grep -q "  $file\$" SHA256SUMS || fail "$file is missing, or has no checksum"
+	done
+	grep -q '^cpus=amd64,arm64 ' make-patch.sh || fail 'the image is not for both processors'
+)
+
+tests/peers/build.sh actionlint || { echo 'skip: actionlint could not be built' && exit 77; }
+actionlint=${LODEN_PEERS:-build/peers}/actionlint
+"$actionlint" .github/workflows/*.yml
+! sed 's/github\.token/github.tokn/' .github/workflows/release.yml | "$actionlint" - >/dev/null ||
+	fail 'actionlint does not see a misspelt name'

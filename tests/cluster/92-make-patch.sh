@@ -1,0 +1,174 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# timeout: 600
+# deploy/from-flannel/make-patch.sh takes over DaemonSets of many shapes, and goes back without the revision
+# history. What it cannot take over it refuses, and prints no command. The last DaemonSet runs on a machine.
+# shellcheck disable=SC2016 # jq's, and Kubernetes'
+. "$(dirname "$0")/kubelet.sh"
+
+as_user() {
+	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf PATH=$KUBE_BIN:$PATH "$@"
+}
+# make_patch [OPTION…]: prints its notes; the commands are in $T/switch.sh
+make_patch() {
+	as_user "$T/manifests/make-patch.sh" "$@" >"$T/switch.sh"
+}
+# apply: runs them, without waiting for pods
+apply() {
+	grep -v 'rollout status' "$T/switch.sh" | as_user sh >"$T/applied" 2>&1 || fail "$(cat "$T/applied")"
+}
+# configure NET_CONF [CNI_CONF]
+configure() {
+	kubectl -n net create configmap settings --from-literal=network="$1" --dry-run=client -o json \
+		--from-literal=pods="${2:-$(cat "$ROOT/deploy/cni-conf.json")}" | quiet kubectl apply -f -
+}
+# add NAME FILTER: a DaemonSet with few of flannel's names. The filter changes its pod.
+add() {
+	jq -n --arg name "$1" '{apiVersion: "apps/v1", kind: "DaemonSet", metadata: {name: $name}, spec: {
+		selector: {matchLabels: {"k8s-app": $name}}, template: {metadata: {labels: {"k8s-app": $name}}, spec: ({
+		hostNetwork: true, serviceAccountName: "overlay", tolerations: [{operator: "Exists"}],
+		terminationGracePeriodSeconds: 1, nodeSelector: {real: "yes"},
+		initContainers: [
+			{name: "plugin", command: ["cp", "/flannel", "/to"], volumeMounts: [{name: "programs", mountPath: "/to"}]},
+			{name: "conf", command: ["cp", "-f", "/settings/pods", "/to/10-flannel.conflist"],
+				volumeMounts: [{name: "networks", mountPath: "/to"}, {name: "settings", mountPath: "/settings"}]}
+			| .image = "localhost/flannel:1"],
+		containers: [{name: "daemon", image: "localhost/flannel:1", securityContext: {privileged: true},
+			command: ["/opt/bin/flanneld", "--kube-subnet-mgr", "--net-config-path", "/settings/network"],
+			env: [{name: "NODE_NAME", valueFrom: {fieldRef: {fieldPath: "spec.nodeName"}}},
+				{name: "ADDRESS", valueFrom: {fieldRef: {fieldPath: "status.podIP"}}}],
+			volumeMounts: [{name: "settings", mountPath: "/settings/"}, {name: "subnet", mountPath: "/run/flannel"}]}],
+		volumes: [{name: "settings", configMap: {name: "settings"}}, {name: "subnet", hostPath: {path: "/run/flannel"}},
+			{name: "programs", hostPath: {path: "/opt/their/bin"}}, {name: "networks", hostPath: {path: "/opt/their/net"}}]
+		} | '"$2"')}}}' | kubectl -n net create -f - >"$T/added" 2>&1 || fail "$(cat "$T/added")"
+}
+# only FILTER: the same, as the only DaemonSet
+only() {
+	quiet kubectl -n net delete daemonsets --all
+	add one "$1"
+}
+# pod FILTER [DAEMONSET]
+pod() {
+	kubectl -n net get daemonset "${2:-one}" -o json | jq -rc ".spec.template.spec | $1"
+}
+# becomes WHAT SHAPE FILTER WANTED [OPTION…]
+becomes() {
+	what=$1 filter=$3 wanted=$4
+	only "$2"
+	shift 4
+	make_patch "$@" 2>"$T/notes" || fail "$what: $(cat "$T/notes")"
+	apply
+	want_eq "$what" "$wanted" "$(pod "$filter")"
+}
+# refuses WHAT SHAPE REGEX [OPTION…]
+refuses() {
+	only "$2"
+	what=$1 regex=$3
+	shift 3
+	want_exit "$what: refused" 1 make_patch "$@"
+	want_match 'with the cause' "$regex" "$out"
+	want_eq 'and without a command' '' "$(cat "$T/switch.sh")"
+}
+WORDS='.containers[0] | .command + .args | join(" ")'
+DIRECTORIES='[.volumes[] | select(.name | startswith("loden-cni")).hostPath.path] | join(" ")'
+INSTALLS='"\([.initContainers[]?.name]) \(.containers[0].env[] | select(.name == "FLANNELD_CNI_CONF_FILE").value)"'
+FLAGS='--kube-subnet-mgr --net-config-path=/settings/network'
+VXLAN='{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}'
+
+cluster_up
+image_test
+image_loden
+image_flannel
+image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
+want_exit 'a cluster without flannel' 1 make_patch
+want_match 'is named' 'no DaemonSet runs flanneld' "$out"
+quiet kubectl create namespace net
+quiet kubectl -n net create serviceaccount overlay
+quiet kubectl create clusterrolebinding overlay --clusterrole=flannel --serviceaccount=net:overlay
+configure "$VXLAN"
+
+echo '--- shapes'
+want_eq "the script knows the agent's flags" "$(loden agent --help | sed -n 's/^  --\([^ ]*\).*/\1/p' | LC_ALL=C sort | xargs)" \
+	"$(sed -n '/^def FLAGS/,/splits/p' "$T/manifests/make-patch.sh" | xargs -d '\n' | cut -d '"' -f 2 | xargs)"
+becomes 'the directories of its init containers' . "$DIRECTORIES" '/opt/their/bin /opt/their/net'
+want_eq 'whose work the agent does' '[] /settings/pods' "$(pod "$INSTALLS")"
+want_exit 'its account has the rights' 0 kubectl auth can-i create events --as=system:serviceaccount:net:overlay
+becomes 'an installer that is not understood stays' '.initContainers[1].command = ["/install.sh"]
+	| .initContainers[1].volumeMounts[0].mountPath = "/host/etc/cni/net.d/"' \
+	"($INSTALLS) + \" \" + ($DIRECTORIES)" '["conf"] /dev/null /opt/their/bin /opt/their/net'
+becomes 'no installer at all' 'del(.initContainers)' "$DIRECTORIES" '/opt/cni/bin /x' --cni-conf-dir /x
+want_match 'the default is named' 'Loden takes /opt/cni/bin; --cni-bin-dir' "$(cat "$T/notes")"
+becomes 'a sidecar in front' '.containers |= [{name: "flannel-exporter", image: "flannel-exporter"}] + .' \
+	'[.containers[].image] | join(" ")' "flannel-exporter $image"
+becomes 'the entry point of the image' ".containers[0] |= (del(.command) | .args = (\"$FLAGS -logtostderr\" / \" \"))" \
+	"$WORDS" "/opt/bin/flanneld $FLAGS"
+becomes 'another path' '.containers[0].command[0] = "/app/flanneld"' '.containers[0].command[:2]' \
+	'["/opt/bin/flanneld","--kube-subnet-mgr"]'
+becomes 'a shell that only starts flanneld' '.containers[0] += {command: ["/bin/sh", "-ec"],
+	args: ["set -x\nexec flanneld '"$FLAGS"' \\\n  --public-ip=\"${ADDRESS}\" --iface-regex=\u0027^en.*\u0027\n"]}' \
+	"$WORDS" "/opt/bin/flanneld $FLAGS --public-ip=\$(ADDRESS) --iface-regex=^en.*"
+becomes '/var/run' '.containers[0].volumeMounts[1].mountPath = "/var/run/flannel"' \
+	'[.containers[0].volumeMounts[].mountPath | select(. == "/run/flannel")]' '["/run/flannel"]'
+configure "$VXLAN" '{"name": "cbr0", "type": "flannel"}'
+becomes 'a CNI configuration that is no list' . "$INSTALLS" '["conf"] /dev/null'
+configure "$VXLAN"
+becomes "etcd, with the user's word" '.containers[0].command |= .[:1]' .containers[0].image "$image" --backend host-gw
+only .
+make_patch
+quiet kubectl -n net set env daemonset/one --containers=daemon LATER=1
+want_exit 'old commands do not undo a later change' 1 as_user sh "$T/switch.sh"
+
+echo '--- what it refuses'
+refuses Canal '.containers += [{name: "calico-node", image: "calico"}]' 'this is Canal'
+for script in 'sleep 5; exec /opt/bin/flanneld' 'flanneld --iface=$(hostname -i)' 'flanneld --iface=$UNSET' \
+	'flanneld | tee /log'; do
+	refuses "$script" ".containers[0].command = [\"sh\", \"-c\", \"$script\"]" 'does more than start flanneld'
+done
+refuses 'a flag that Loden lacks' '.containers[0].args = ["--charon-exec-path=x"]' 'flag --charon-exec-path'
+refuses 'a hook' '.containers[0].lifecycle.postStart.exec.command = ["sysctl"]' 'lifecycle hook'
+refuses etcd '.containers[0].command |= .[:1]' 'backend is not known.*--backend'
+refuses 'a wrong name' . 'there is no DaemonSet net/other' net/other
+configure '{"Network": "10.244.0.0/16", "backend": {"type": "wireguard", "PSK": "secret"}}'
+refuses wireguard . 'has the backend wireguard' --backend vxlan
+configure '{"Network": "10.244.0.0/16"}'
+refuses 'no backend' . 'has the backend udp'
+configure "$VXLAN"
+
+echo '--- processors'
+kube_node_add pi 10.244.9.0/24
+quiet kubectl label node pi kubernetes.io/os=linux kubernetes.io/arch=arm
+refuses 'a node that the image does not fit' 'del(.nodeSelector)' 'node pi has the processor arm,'
+kube_node_del pi
+only '.nodeSelector["beta.kubernetes.io/arch"] = "arm"'
+add windows '.nodeSelector["kubernetes.io/os"] = "windows"'
+for cpu in amd64 arm64 s390x; do
+	add $cpu '.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms =
+		[{matchExpressions: [{key: "kubernetes.io/arch", operator: "In", values: ["'$cpu'"]}]}]'
+done
+want_exit 'one DaemonSet for each' 0 make_patch
+apply
+want_eq 'those for other systems stay' 'amd64 arm64' "$(kubectl -n net get daemonsets -o json |
+	jq -r '.items[] | select(.spec.template.metadata.labels["loden-part"] == "agent").metadata.name' | xargs)"
+
+echo '--- on a machine'
+sed -i 's|bin_dir = .*|bin_dir = "/opt/their/bin"|; s|conf_dir = .*|conf_dir = "/opt/their/net"|' "$T/containerd.toml"
+only '.containers[0].command = ["sh", "-c", "exec /opt/bin/flanneld '"$FLAGS"' --ip-masq --iface=$ADDRESS"]'
+flannel=$(pod .)
+machine_add a 1
+wait_for 60 'the node is there' kubectl label node a real=yes
+wait_for 60 'flannel runs' on a test -e /run/flannel/subnet.env
+make_patch
+want_exit 'sh switch.sh' 0 as_user timeout 240 sh "$T/switch.sh"
+wait_for 30 'the agent is ready' kubectl -n net exec daemonset/one -- /loden status
+want_match 'with the flags of the shell' 'agent.start .*--iface=192.168.77.1' "$(kubectl -n net logs daemonset/one)"
+quiet kubectl run web --image=localhost/test:1
+want_exit 'a pod starts, with plugins that Loden has brought' 0 kubectl wait --for=condition=Ready pod/web --timeout=4m
+on a ctr -n k8s.io images tag "$image" localhost/loden:next
+make_patch --image localhost/loden:next
+apply
+want_eq 'the same commands upgrade' localhost/loden:next "$(pod .containers[0].image)"
+quiet kubectl -n net delete controllerrevisions --all
+make_patch --back
+want_exit '--back, without the history' 0 as_user timeout 240 sh "$T/switch.sh"
+want_eq 'the DaemonSet is as it was' "$flannel" "$(pod .)"
+want_exit 'the pod answers' 0 on a ping -c 1 -W 5 "$(kubectl get pod web -o jsonpath='{.status.podIP}')"
