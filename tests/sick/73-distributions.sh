@@ -105,6 +105,9 @@ reads k0s 'kubelet/kubeconfig /var/lib/k0s/kubelet.conf' 'runtime/service k0swor
 on a rm -r /var/lib/k0s
 put /var/lib/rancher/rke2/agent/kubelet.kubeconfig
 reads RKE2 'kubelet/service rke2-agent' 'cni/conf-dir \? it is not known which runtime'
+put /run/k3s/containerd/containerd.sock ''
+put /var/lib/rancher/rke2/agent/etc/containerd/config.toml "${cni}conf_dir = '/rke2'"
+reads 'RKE2, by the socket of its containerd' 'cni/conf-dir /rke2 '
 on a rm -r /var/lib/rancher
 snap=/var/snap/microk8s/current
 put $snap/credentials/kubelet.config

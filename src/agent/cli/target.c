@@ -92,10 +92,9 @@ void target_choose(struct opts *o)
 		o->run_dir = its.run_dir;
 	agent_place = (struct agent_place){o->run_dir, o->state_dir, o->subnet_file};
 	if (target_agent(&its, &environment, &pid)) {
-		if (*o->instance && *its.instance && strcmp(o->instance, its.instance) != 0)
-			agent_place.is_another = true;
-		else if (*o->instance && !*its.instance && !is_given(o, "run-dir"))
-			agent_place.is_another = true;
+		/* Without a name, an agent's instance is made from its --run-dir. */
+		agent_place.is_another = *o->instance && strcmp(o->instance, its.instance) != 0 &&
+					 (*its.instance || !is_given(o, "run-dir"));
 		if (!*o->instance)
 			o->instance = its.instance;
 		if (!is_given(o, "state-dir") && !agent_place.is_another)

@@ -260,7 +260,8 @@ static const char *wanted_socket(const struct kubelet *k)
 	/* A distribution may give it in a way that is not seen here. */
 	if (k->of.containerd_socket) {
 		find_running(k->of.containerd_socket, &k->of, &found);
-		return found.socket;
+		return access(k->of.containerd_socket, F_OK) == 0 ? k->of.containerd_socket
+								  : found.socket;
 	}
 	if (set && (k->has_files || k->of.kubelet.process.pid))
 		return CONTAINERD_SOCKET;
