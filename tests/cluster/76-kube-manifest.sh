@@ -74,6 +74,7 @@ allowed DELETE /api/v1/namespaces/kube-flannel/pods/none 403
 allowed GET /apis/discovery.k8s.io/v1/namespaces/default/endpointslices 200
 allowed GET /api/v1/namespaces/kube-flannel/secrets 403
 allowed GET /api/v1/namespaces/kube-flannel/configmaps/kube-flannel-cfg 403
+kube_node_del b
 
 echo '--- a container of it'
 # The container as kubelet and a runtime make it from the DaemonSet, as far as the agent can see.
