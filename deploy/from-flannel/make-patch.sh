@@ -110,7 +110,8 @@ def text_of($pod; $maps; $path):
      | (if .items then .items[] | select(.path == $file.rest).key else $file.rest end) as $key
      | $maps[.name][$key] | values][0];
 
-def json: try (ltrimstr("\ufeff") | fromjson) catch null;
+# Without the array, jq 1.6 would also catch the errors of all that follows a try.
+def json: [try (ltrimstr("\ufeff") | fromjson) catch null][0];
 # Go reads the keys of JSON without regard to case.
 def member($name): [objects | to_entries[] | select(.key | ascii_downcase == $name).value] | last;
 
@@ -268,6 +269,8 @@ def switched($maps; $nodes):
   | mount($i; "loden-state"; "/var/lib/loden"; "/var/lib/loden")
   | mount($i; "loden-proc-sys-net"; "/host/proc/sys/net"; "/proc/sys/net"; "Directory")
   | {pod: ., notes: [
+      (select($pod.containers[$i].command == null)
+        | "it has no command. If the entry point of its image does more than start flanneld, Loden will not do that."),
       (select($bin == null) | "it does not show where the CNI plugins are. Loden takes /opt/cni/bin; --cni-bin-dir names another."),
       (select($confs == null) | "it does not show where the CNI configuration is. Loden takes /etc/cni/net.d; --cni-conf-dir names another."),
       (select($conf == null) | "the CNI configuration comes from where it came before. Loden installs none."),
@@ -329,8 +332,8 @@ def rights:
 ($maps | map(.items[]) | group_by(.metadata.namespace)
   | map({key: .[0].metadata.namespace, value: (map({key: .metadata.name, value: .data}) | from_entries)}) | from_entries) as $maps
 | map(. as $set | .spec.template.spec.serviceAccountName as $account
-  | try (if $back then backward else forward($maps[.metadata.namespace]; $nodes[0].items) end)
-    catch (objects // {refused: "its shape is not understood: \(.)"})
+  | [try (if $back then backward else forward($maps[.metadata.namespace]; $nodes[0].items) end)
+    catch (objects // {refused: "its shape is not understood: \(.)"})][0]
   | . + ($set | {id: id, namespace: .metadata.namespace, name: .metadata.name,
       rolls: (.spec.updateStrategy.type != "OnDelete")})
   | if .operations == null then . else

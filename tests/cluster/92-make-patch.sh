@@ -6,8 +6,9 @@
 # shellcheck disable=SC2016 # jq's, and Kubernetes'
 . "$(dirname "$0")/kubelet.sh"
 
+# as_user COMMAND…: with the system's jq. ./dev gives tests a newer one, and they differ in how they catch errors.
 as_user() {
-	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf PATH=$KUBE_BIN:$PATH "$@"
+	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf PATH=$KUBE_BIN:/usr/bin:$PATH "$@"
 }
 # make_patch [OPTION…]: prints its notes; the commands are in $T/switch.sh
 make_patch() {
@@ -102,6 +103,7 @@ becomes 'a sidecar in front' '.containers |= [{name: "flannel-exporter", image: 
 	'[.containers[].image] | join(" ")' "flannel-exporter $image"
 becomes 'the entry point of the image' ".containers[0] |= (del(.command) | .args = (\"$FLAGS -logtostderr\" / \" \"))" \
 	"$WORDS" "/opt/bin/flanneld $FLAGS"
+want_match 'is not known, and named' 'entry point of its image' "$(cat "$T/notes")"
 becomes 'another path' '.containers[0].command[0] = "/app/flanneld"' '.containers[0].command[:2]' \
 	'["/opt/bin/flanneld","--kube-subnet-mgr"]'
 becomes 'a shell that only starts flanneld' '.containers[0] += {command: ["/bin/sh", "-ec"],
