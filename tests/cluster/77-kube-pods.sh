@@ -66,8 +66,9 @@ kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selecto
 	/loden doctor --all >"$T/doctor" || :
 want_match 'what it cannot see is unknown' '^UNKNOWN: forwarding-set-off: .*not have the node.s files' "$(cat "$T/doctor")"
 want_eq 'nothing is accused' '' "$(grep -E '^(RISK|FAULT|BROKEN)' "$T/doctor")"
-sed -n '/^  yes | kubectl debug/p' "$T/doctor" >"$T/debug"
+sed -n '/^  image=/,$p' "$T/doctor" >"$T/debug"
 want_match 'the command that it prints sees the file' '^RISK: .*99-x.conf .*forwarding-set-off' "$(eval "$(cat "$T/debug")")"
+want_no_match 'and leaves no pod' node-debugger "$(kubectl get pods -A)"
 # shellcheck disable=SC2016 # expanded by the inner shell
 want_match 'so does the program in the pod, run on the node' 'forwarding-set-off' \
 	"$(on a sh -c '/proc/$(pidof -s loden)/root/loden doctor')"
@@ -120,6 +121,10 @@ from=$(pods 'select(.spec.nodeName == "a").metadata.name')
 want_exit 'from a pod to the Service' 0 on a loden why "$from" svc/web
 want_match 'by kube-proxy' '^ok +Service .* port 80 leads to them' "$out"
 want_exit 'to a node' 0 on a loden why b
+kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=a -o name)" -- \
+	/loden why "$from" b >"$T/why" || :
+want_match "the agent's pod cannot look into pods" 'cannot look into other pods' "$(cat "$T/why")"
+want_match 'the command that it prints can, also with names' '^ok +arrives' "$(eval "$(sed -n '/^  image=/,$p' "$T/why")")"
 want_match 'its kubelet answers' '^ok +TCP .* its kubelet .port 10250. answers' "$out"
 want_no_match 'and saw no error' 'TLS handshake error' "$(cat "$T/kubelet-b.log")"
 
