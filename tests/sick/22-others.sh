@@ -63,6 +63,12 @@ left weaver weave
 left kube-router kube-bridge kube-dummy-if
 left antrea-agent antrea-gw0
 
+on a sh -ec 'mkdir -p /etc/cni/net.d; ip link add vxlan.calico type bridge; ip link add cali12d4a061371 type veth'
+want_match 'a pod still uses Calico' 'Restart the pods' "$(finding old-network-left | jq -r '.remedy[]')"
+quiet on a loden doctor --fix --yes --allow=leftovers || :
+want_exit 'so its link stays' 0 on a ip link del vxlan.calico
+on a ip link del cali12d4a061371
+
 on a ip link add kube-bridge type bridge
 on a ip link set kube-bridge up
 on a ip route add default dev kube-bridge metric 900

@@ -14,6 +14,7 @@ static const struct network {
 	const char *chains;	 /* the fact about its chains; NULL = there is none */
 	const char *prefixes;	 /* of the names of these chains, for grep -E */
 	const char *plugin;	 /* in its CNI configuration, or in the name of that */
+	const char *pods;	 /* the names of its pods' links: this, and hex digits */
 	const char *programs[7]; /* one of these runs if the network is in use */
 } networks[] = {
 	/* cilium_net is the other end of cilium_host, and goes with it. */
@@ -22,18 +23,21 @@ static const struct network {
 	 "firewall/chains-of/cilium",
 	 "(OLD_)?CILIUM_",
 	 "cilium-cni",
+	 "lxc",
 	 {"cilium-agent"}},
 	{"Calico",
 	 "vxlan.calico\nvxlan-v6.calico\nwireguard.cali",
 	 "firewall/chains-of/calico",
 	 "cali-",
 	 "calico",
+	 "cali",
 	 {"calico-node", "calico-felix", "canal"}},
 	{"Weave Net",
 	 "weave\nvethwe-bridge",
 	 "firewall/chains-of/weave",
 	 "WEAVE",
 	 "weave-net",
+	 "vethwepl",
 	 {"weaver", "weave-npc"}},
 	/* k3s and its relatives contain kube-router's network policies. */
 	{"kube-router",
@@ -41,8 +45,9 @@ static const struct network {
 	 "firewall/chains-of/kube-router",
 	 "KUBE-ROUTER-|KUBE-POD-FW-|KUBE-NWPLCY-",
 	 "kuberouter",
+	 NULL,
 	 {"kube-router", "k3s", "k3s-server", "k3s-agent", "k0s", "rke2"}},
-	{"Antrea", "antrea-gw0\nantrea-tun0", NULL, NULL, "antrea", {"antrea-agent"}},
+	{"Antrea", "antrea-gw0\nantrea-tun0", NULL, NULL, "antrea", NULL, {"antrea-agent"}},
 };
 
 /* It may be in use together with ours, as Calico's policies are. */
@@ -68,6 +73,46 @@ static bool is_configured(const struct ask *a, const struct network *n)
 	return !facts_find(a->facts, "cni/conf/", &f) || f.value[0] == '?';
 }
 
+static bool is_of(const struct network *n, const char *link)
+{
+	return text_has_line(n->links, link, strlen(link));
+}
+
+static bool is_pod_of(const struct network *n, const struct fact *link)
+{
+	const char *name = link->name + strlen("link/");
+	const size_t begin = n->pods ? strlen(n->pods) : 0;
+	char bridge[FACT_VALUE_SIZE];
+
+	if (*fact_after(link, "on", bridge))
+		return is_of(n, bridge) && !is_of(n, name);
+	return begin && strncmp(name, n->pods, begin) == 0 && name[begin] &&
+	       !name[begin + strspn(name + begin, "0123456789abcdef")];
+}
+
+/* Pods outlive the agent of their network. The first of their links becomes a proof. */
+static bool has_pods(struct ask *a, const struct network *n)
+{
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_next(a, &at, "link/", &f)) {
+		if (is_pod_of(n, &f)) {
+			ask_prove(a, &f);
+			return true;
+		}
+	}
+	return a->missing.len;
+}
+
+/* The value of {kind}. */
+static const char *state_of(struct ask *a, const struct network *n)
+{
+	if (is_configured(a, n))
+		return "configured";
+	return has_pods(a, n) ? "used" : n->chains ? "gone" : "Antrea";
+}
+
 /* `prove`: they become proofs, and {link}. A link that this node needs is no leftover, whatever its
  * name. */
 static bool has_links(struct ask *a, const struct network *n, bool prove)
@@ -79,7 +124,7 @@ static bool has_links(struct ask *a, const struct network *n, bool prove)
 	while (ask_next(a, &at, "link/", &f)) {
 		const char *link = f.name + strlen("link/");
 
-		if (!text_has_line(n->links, link, strlen(link)) || ways_need(a, link))
+		if (!is_of(n, link) || ways_need(a, link))
 			continue;
 		found = true;
 		if (!prove)
@@ -99,10 +144,7 @@ bool others_left_links(struct ask *a)
 			continue;
 		has_links(a, n, true);
 		ask_word(a, "maker", n->name);
-		ask_word(a, "kind",
-			 is_configured(a, n) ? "configured"
-			 : n->chains	     ? "gone"
-					     : "Antrea");
+		ask_word(a, "kind", state_of(a, n));
 		return true;
 	}
 	return false;
@@ -120,7 +162,7 @@ bool others_left_rules(struct ask *a)
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "maker", n->name);
-		ask_word(a, "kind", is_configured(a, n) ? "configured" : "gone");
+		ask_word(a, "kind", state_of(a, n));
 		/* Its chains, their rules, and jumps to them; not a rule that mentions it. */
 		text_add(&TEXT(pattern), "^(:|-A )(%s)| -[jg] (%s)[^ \"]*$", n->prefixes,
 			 n->prefixes);

@@ -10,7 +10,8 @@
  * ({pattern}, for grep). They may be deleted if {kind} is "gone". */
 #define OTHERS_MAY_RETURN                                                                       \
 	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
-	"configuration, and reboot\n"
+	"configuration, and reboot\n"                                                           \
+	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, and run this again\n"
 bool others_left_links(struct ask *a);
 bool others_left_rules(struct ask *a);
 
