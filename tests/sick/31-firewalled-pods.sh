@@ -53,6 +53,16 @@ well pods-not-forwarded 'the remedy survives a reload'
 well pods-to-node-closed 'the remedy survives a reload'
 on a nft flush ruleset
 
+# The names are those of iptables, but the rules come from nftables.conf.
+echo 'table filter { chain OUTPUT { type filter hook output priority 0; udp dport 8472 drop; }; }' |
+	on a tee /etc/nftables.conf >/dev/null
+sick vxlan-sending-closed 'vxlan-out/ip/filter/OUTPUT' on a nft -f /etc/nftables.conf
+heed vxlan-sending-closed
+on a nft flush ruleset
+on a nft -f /etc/nftables.conf
+well vxlan-sending-closed 'the remedy survives a reboot'
+on a sh -c 'nft flush ruleset; rm /etc/nftables.conf'
+
 sick pods-to-node-closed 'pods-to-api/ip/filter/INPUT: .* by chain INPUT' on a iptables-nft -A INPUT -i cni0 -j REJECT
 heed pods-to-node-closed
 well pods-to-node-closed 'the remedy helps'

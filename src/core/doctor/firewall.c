@@ -37,7 +37,23 @@ static void read_chain(const struct fact *f, struct chain_place *ret)
 	chain_read(strchr(packets, '/') + 1, ret);
 }
 
-/* Gives values to {kind} and {saved}, which choose the lines of the remedy, and to their words. */
+/* Does nftables.conf make this table, although it has a name of iptables? */
+static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool v6,
+				const char *hook)
+{
+	const char *file = file_of(a, true, v6, hook), *tables;
+	char all[FACT_VALUE_SIZE + 4], table[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (!file || file_of(a, false, v6, hook) || !facts_find(a->facts, file, &f) ||
+	    !(tables = strstr(f.value, " tables ")))
+		return false;
+	text_add(&TEXT(all), "; %s;", tables + strlen(" tables "));
+	text_add(&TEXT(table), "; %s %s;", c->family, c->table);
+	return strstr(all, table);
+}
+
+/* Gives values to {owner}, to {kind} and {saved}, which choose the lines of the remedy, and to their words. */
 static void set_kind(struct ask *a, const struct fact *f, const char *owner, const char *hook)
 {
 	char word[FACT_VALUE_SIZE];
@@ -46,6 +62,11 @@ static void set_kind(struct ask *a, const struct fact *f, const char *owner, con
 	const char *file;
 
 	read_chain(f, &c);
+	if (strcmp(owner, "iptables") == 0 && is_in_nftables_conf(a, &c, v6, hook)) {
+		owner = "nftables";
+		c.iptables = NULL;
+	}
+	ask_word(a, "owner", owner);
 	if (strcmp(owner, "firewalld") == 0) {
 		ask_word(a, "kind", owner);
 		ask_word(a, "zoned", fact_after(f, "zone", word)[0] ? "firewalld" : "no zone");
@@ -89,8 +110,8 @@ static bool drops(struct ask *a, const char *packets, const char *hook)
 		if (found)
 			continue;
 		found = true;
-		ask_word(a, "owner", fact_after(&f, "of", owner));
-		set_kind(a, &f, owner, strstr(f.name, "/netdev/") ? "ingress" : hook);
+		set_kind(a, &f, fact_after(&f, "of", owner),
+			 strstr(f.name, "/netdev/") ? "ingress" : hook);
 		if (fact_after(&f, "network", value)[0])
 			ask_word(a, "net", value);
 		else

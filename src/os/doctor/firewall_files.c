@@ -73,15 +73,24 @@ static void read_saved(struct text *facts, const char *path, char *text, const c
 
 /* ---- /etc/nftables.conf ---- */
 
-/* "table inet filter {" */
+/* "table inet filter {". Without a family it is "ip". */
 static void add_table(struct text *tables, char *line)
 {
+	char name[FACT_VALUE_SIZE];
+	int n_first;
+
 	line += strlen("table ");
+	line += strspn(line, BLANKS);
 	line[strcspn(line, "{;#")] = '\0';
 	for (size_t n = strlen(line); n && strchr(BLANKS, line[n - 1]);)
 		line[--n] = '\0';
-	if (line[0] && !strstr(tables->buf, line))
-		text_add(tables, "%s%s", tables->len ? "; " : "", line);
+	n_first = (int)strcspn(line, BLANKS);
+	if (line[n_first])
+		text_add(&TEXT(name), "%.*s %s", n_first, line,
+			 line + n_first + strspn(line + n_first, BLANKS));
+	else
+		text_add(&TEXT(name), "ip %s", line);
+	text_add(tables, "%s%s", tables->len ? "; " : "", name);
 }
 
 static void read_nftables(struct text *facts, const char *path, char *text, const char *service)
