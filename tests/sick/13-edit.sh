@@ -83,6 +83,8 @@ cri='plugins."io.containerd.grpc.v1.cri"'
 runc="version = 2\n[$cri.containerd.runtimes.runc.options]\nBinaryName = '/usr/bin/runc'\n"
 becomes 'only this setting' "${runc}[$cri.cni]\n# bin_dir = '/usr/bin'\nbin_dir = '/usr/bin'\n" \
 	"${runc}[$cri.cni]\n# bin_dir = '/usr/bin'\nbin_dir = '/opt/cni/bin'" cni-bin-dir /opt/cni/bin
+becomes 'a list keeps its directories' "version = 2\n[$cri.cni]\n# '/b'\nbin_dirs = ['/a',\n '/b', # b\n]\n" \
+	"version = 2\n[$cri.cni]\n# '/b'\nbin_dirs = ['/a',\n '/b', '/opt/cni/bin', # b\n]" cni-bin-dir /opt/cni/bin
 stays 'containerd refuses it' 'containerd refuses' "version = 2\nroot = 1\n[$cri.cni]\nconf_dir = '/x'\n" \
 	cni-conf-dir /y
 for old in '# mine\n' "$runc" "${runc}SystemdCgroup = false\n"; do

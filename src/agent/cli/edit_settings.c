@@ -189,10 +189,37 @@ int edit_systemd_cgroup(struct edit *e)
 		       : err_set(&e->err, -EINVAL, "its place in this file is not certain");
 }
 
-/* `keys` end with NULL. Of a list of directories, the first one is changed. */
+/* Makes `new` the last item of the array that begins with `v`. Other programs need the others. */
+static int append(struct edit *e, const struct values *all, const struct value *v, const char *new)
+{
+	const char *at = e->text;
+	struct values got;
+
+	if (find(all, v->path, new))
+		return 0;
+	while (v + 1 < all->v + all->n && strcmp(v[1].path, v->path) == 0)
+		v++;
+	for (int i = 0; i < LIMIT_TRIES && *v->text && (at = strstr(at + 1, v->text)); i++) {
+		const char *end = at + strlen(v->text);
+		const size_t next = (size_t)(v + 1 - all->v);
+		const char *text =
+			edit_splice(e, end, 0, arena_printf(e->a, "%c, %c%s", *end, *end, new));
+
+		if (read_values(e, text, &got) == 0 && got.n == all->n + 1 &&
+		    strcmp(got.v[next].path, v->path) == 0 && strcmp(got.v[next].text, new) == 0 &&
+		    differs_only(e, e->text, &got, &got.v[next], NULL)) {
+			e->text = text;
+			return 0;
+		}
+	}
+	return err_set(&e->err, -EINVAL, "it has %s in an unusual form", TEXT_VALUE(v->path));
+}
+
+/* `keys` end with NULL. */
 static int set_dir(struct edit *e, const char *const *keys)
 {
 	const struct value *v = NULL;
+	const char *key;
 	struct values all;
 	int r = read_values(e, e->text, &all);
 
@@ -203,8 +230,13 @@ static int set_dir(struct edit *e, const char *const *keys)
 		v = find(&all, *keys, NULL);
 	if (!v)
 		return err_set(&e->err, -EINVAL, "it does not set this directory");
-	e->wish = arena_printf(e->a, "set %s to \"%s\"", strrchr(v->path, '/') + 1, e->words[0]);
+	key = strrchr(v->path, '/') + 1;
 	e->check = strncmp(v->path, "crio/", 5) == 0 ? CRIO_CHECK : CONTAINERD_CHECK;
+	if (strstr(key, "_dirs")) {
+		e->wish = arena_printf(e->a, "add \"%s\" to %s", e->words[0], key);
+		return append(e, &all, v, e->words[0]);
+	}
+	e->wish = arena_printf(e->a, "set %s to \"%s\"", key, e->words[0]);
 	return strcmp(v->text, e->words[0]) == 0 ? 0 : change(e, &all, v, e->words[0]);
 }
 
