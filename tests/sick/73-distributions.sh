@@ -73,6 +73,11 @@ put /etc/o.d/a/10 "[crio.network]\nnetwork_dir = '/c/'\n[crio.api]\nlisten = '/v
 put /etc/o.d/b "[crio.network]\nplugin_dirs = ['/b']"
 runs crio -d /etc/o.d
 reads CRI-O 'cni/conf-dir /c set in /etc/o.d/a/10' 'cni/bin-dir /b set in /etc/o.d/b'
+put /etc/o.d/c "[crio.network]\ncni_default_network = 'lan'\nnetwork_dir = '/etc/o.net'"
+put /etc/o.net/10-a.conf '{"cniVersion": "1.0.0", "name": "wan", "type": "ptp"}'
+reads 'no network has the name' 'cni/network lan' 'cni/network/in none'
+put /etc/o.net/20-b.conf '{"cniVersion": "1.0.0", "name": "lan", "type": "ptp"}'
+reads 'the second has it' 'cni/network/in 20-b.conf'
 export CONTAINER_CNI_CONFIG_DIR=/e CONTAINER_CNI_PLUGIN_DIR=/e
 runs crio --config-dir=/etc/o.d --cni-plugin-dir /f,/g
 reads 'its flags and variables' 'cni/conf-dir /e$' 'cni/bin-dir /f$'

@@ -157,20 +157,50 @@ bool cni_found_cgroup_drivers_differ(struct ask *a)
 
 /* ---- configurations ---- */
 
-/* The configuration that the runtime uses: the one whose name sorts first. False: there is none. */
+/* CRI-O can be told which network to use. */
+static bool is_named(struct ask *a, struct fact *ret_network)
+{
+	return ask_fact(a, "cni/network", ret_network) && strcmp(ret_network->value, "first") != 0;
+}
+
+/* The configuration that the runtime uses: the one whose name sorts first. CRI-O passes over
+ * invalid ones, or takes the one with the network that it is told. False: there is none. */
 static bool ask_used(struct ask *a, struct fact *ret)
 {
 	const char *at = NULL;
-	struct fact f, network;
+	struct fact f, network, in;
+	const bool named = is_named(a, &network);
+	const bool crio = facts_find(a->facts, "runtime/process", &f) && !strcmp(f.value, "crio");
 
 	*ret = (struct fact){0};
-	if (!ask_fact(a, "cni/network", &network) || strcmp(network.value, "first") != 0)
+	if (named ? !ask_fact(a, "cni/network/in", &in) : strcmp(network.value, "first") != 0)
 		return false;
 	while (ask_next(a, &at, "cni/conf/", &f)) {
+		if (named ? strcmp(f.name + strlen("cni/conf/"), in.value) != 0
+			  : crio && begins(f.value, "invalid:"))
+			continue;
 		if (!ret->name[0] || strcmp(f.name, ret->name) < 0)
 			*ret = f;
 	}
 	return ret->name[0] != '\0';
+}
+
+/* Any configuration with the plugin flannel. */
+static bool ask_ours(struct ask *a, struct fact *ret)
+{
+	const char *at = NULL;
+
+	while (ask_next(a, &at, "cni/conf/", ret)) {
+		if (fact_has(ret, "flannel"))
+			return true;
+	}
+	return false;
+}
+
+/* Ours, if the runtime uses it, or has none that it uses. */
+static bool ask_ours_used(struct ask *a, struct fact *ret)
+{
+	return ask_used(a, ret) ? fact_has(ret, "flannel") : ask_ours(a, ret);
 }
 
 static bool has_no_conf(struct ask *a, struct fact *ret_n)
@@ -210,7 +240,7 @@ bool cni_found_conf_elsewhere(struct ask *a)
 
 bool cni_found_conf_missing(struct ask *a)
 {
-	struct fact n, dir, kubelet;
+	struct fact n, dir, kubelet, bins, ours;
 
 	if (!has_no_conf(a, &n) || !ask_fact(a, "cni/conf-dir", &dir) ||
 	    !ask_fact(a, "kubelet/runtime", &kubelet) || strcmp(kubelet.value, "none") == 0)
@@ -218,6 +248,15 @@ bool cni_found_conf_missing(struct ask *a)
 	ask_prove(a, &dir);
 	ask_prove(a, &n);
 	ask_word(a, "dir", first_word(&dir));
+	if (!facts_find(a->facts, "/etc/cni/net.d/10-flannel.conflist", &ours) ||
+	    strcmp(ours.value, "there") != 0 || !ask_fact(a, "cni/bin-dir", &bins)) {
+		ask_word(a, "kind", "none");
+		return true;
+	}
+	ask_prove(a, &bins);
+	ask_prove(a, &ours);
+	ask_word(a, "kind", "elsewhere");
+	ask_word(a, "plugins", first_word(&bins));
 	return true;
 }
 
@@ -235,15 +274,13 @@ static void name_conf(struct ask *a, const struct fact *conf)
 	ask_word(a, "file", path);
 }
 
-/* CRI-O goes on to the next file. */
 bool cni_found_conf_invalid(struct ask *a)
 {
-	struct fact used, process, kubelet;
+	struct fact used, kubelet;
 
 	if (facts_find(a->facts, "kubelet/runtime", &kubelet) && !strcmp(kubelet.value, "none"))
 		return false; /* perhaps nobody reads it */
-	if (!ask_used(a, &used) || !ask_fact(a, "runtime/process", &process) ||
-	    strcmp(process.value, "crio") == 0 || !begins(used.value, "invalid:"))
+	if (!ask_used(a, &used) || !begins(used.value, "invalid:"))
 		return false;
 	name_conf(a, &used);
 	return true;
@@ -269,19 +306,33 @@ static bool is_other_network(const struct fact *conf)
 
 bool cni_found_other_first(struct ask *a)
 {
-	const char *at = NULL;
-	struct fact used, f;
+	struct fact network, used, ours;
 
-	if (!ask_used(a, &used) || !is_other_network(&used))
+	if (is_named(a, &network) || !ask_used(a, &used) || !is_other_network(&used) ||
+	    !ask_ours(a, &ours))
 		return false;
-	while (ask_next(a, &at, "cni/conf/", &f)) {
-		if (!fact_has(&f, "flannel"))
-			continue;
-		name_conf(a, &used);
-		ask_prove(a, &f);
-		return true;
-	}
-	return false;
+	name_conf(a, &used);
+	ask_prove(a, &ours);
+	return true;
+}
+
+bool cni_found_other_named(struct ask *a)
+{
+	struct fact network, in, used, ours;
+	bool there;
+
+	if (!is_named(a, &network) || !ask_fact(a, "cni/network/in", &in) || !ask_ours(a, &ours))
+		return false;
+	there = ask_used(a, &used);
+	if (there ? !is_other_network(&used) : a->missing.len != 0)
+		return false;
+	ask_prove(a, &network);
+	ask_prove(a, there ? &used : &in);
+	ask_prove(a, &ours);
+	ask_word(a, "network", network.value);
+	ask_word(a, "state",
+		 there ? "which is not Loden's" : "and waits for a configuration with this name");
+	return true;
 }
 
 /* ---- plugins ---- */
@@ -293,7 +344,7 @@ static bool find_plugins(struct ask *a, const char *state, const char *also)
 	struct fact used, f;
 	bool found = false;
 
-	if (!ask_used(a, &used) || !fact_has(&used, "flannel"))
+	if (!ask_ours_used(a, &used))
 		return false;
 	while (ask_next(a, &at, "cni/plugin/", &f)) {
 		type = f.name + strlen("cni/plugin/");
@@ -309,10 +360,24 @@ static bool find_plugins(struct ask *a, const char *state, const char *also)
 	return found;
 }
 
+/* Then the runtime has to keep its directory. */
+static bool has_plugins_of_others(struct ask *a)
+{
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_next(a, &at, "cni/plugin/", &f)) {
+		if (fact_has(&f, "only-there"))
+			return true;
+	}
+	return false;
+}
+
 /* They are where Loden installs them. */
 bool cni_found_plugins_elsewhere(struct ask *a)
 {
-	return find_plugins(a, "missing ", "but-in") && name_dir(a, "cni/bin-dir");
+	return find_plugins(a, "missing ", "but-in") && !has_plugins_of_others(a) &&
+	       name_dir(a, "cni/bin-dir");
 }
 
 bool cni_found_plugin_missing(struct ask *a)

@@ -94,6 +94,7 @@ struct cni {
 	char plugins[PLUGINS_MAX][64]; /* that some configuration needs */
 	size_t n_plugins;
 	struct pod_needs pods;
+	char named[FACT_NAME_SIZE]; /* the first file with the network that CRI-O is told */
 };
 
 static void need_plugin(struct cni *c, const char *type)
@@ -112,7 +113,7 @@ static void need_plugin(struct cni *c, const char *type)
 static void add_plugin(struct cni *c, const char *type)
 {
 	const struct cni_runtime_dirs *r = &c->runtime->cni.dirs;
-	char name[80], path[FILE_PATH_SIZE] = "", seen[80] = "";
+	char name[80], path[FILE_PATH_SIZE] = "", usual[FILE_PATH_SIZE], seen[80] = "";
 	enum runnable_state state = RUNNABLE_MISSING;
 	struct text t = TEXT(seen);
 
@@ -131,7 +132,8 @@ static void add_plugin(struct cni *c, const char *type)
 			  elsewhere ? " but-in " OUR_BIN_DIR : "");
 		return;
 	}
-	facts_add(c->facts, name, "%s %s%s%s%s", runnable_names[state], path,
+	facts_add(c->facts, name, "%s %s%s%s%s%s", runnable_names[state], path,
+		  access(file_in_dir(OUR_BIN_DIR, type, usual), F_OK) < 0 ? " only-there" : "",
 		  install_look(path, "/proc/self/exe", 0, NULL) == INSTALL_OURS ? " loden" : "",
 		  seen[0] ? " " : "", seen);
 }
@@ -198,6 +200,16 @@ static int read_plugins(struct cni *c, json_t *root, struct text *types, struct 
 	return r;
 }
 
+/* For CRI-O, a network without a name has that of its file. */
+static void see_name(struct cni *c, const json_t *root, const char *file)
+{
+	const char *name = "";
+
+	gojson_get_text(root, "name", &name, NULL);
+	if (!c->named[0] && strcmp(*name ? name : file, c->runtime->cni.network) == 0)
+		(void)text_copy(c->named, sizeof(c->named), file);
+}
+
 static void add_conf(struct cni *c, const char *dir, const char *file)
 {
 	char name[FACT_NAME_SIZE], path[FILE_PATH_SIZE], types[300] = "";
@@ -220,6 +232,8 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 		r = gojson_parse((const char *)bytes, n, &root, &err);
 	if (r == 0)
 		r = read_plugins(c, root, &t, &err);
+	if (r == 0)
+		see_name(c, root, file);
 	if (r < 0)
 		facts_add(c->facts, name, "invalid: %s", n ? err.text : "it is empty");
 	else
@@ -240,7 +254,7 @@ static int is_conf(const struct dirent *e)
 static void add_confs(struct cni *c, const char *dir)
 {
 	struct dirent **names = NULL;
-	int n = scandir(dir, &names, is_conf, NULL);
+	int n = scandir(dir, &names, is_conf, alphasort);
 
 	if (n < 0 && errno != ENOENT) {
 		facts_unknown(c->facts, "cni/conf/", strerror(errno));
@@ -252,6 +266,8 @@ static void add_confs(struct cni *c, const char *dir)
 	}
 	free(names);
 	facts_add(c->facts, "cni/conf/", "%d", MAX(n, 0));
+	if (c->runtime->cni.network[0])
+		facts_add(c->facts, "cni/network/in", "%s", c->named[0] ? c->named : "none");
 }
 
 void collect_cni(struct text *facts)
