@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "model/cni.h"
+
 static json_t *plugins_of(const json_t *list)
 {
 	return json_object_get(list, "plugins");
@@ -99,6 +101,15 @@ static bool extends(const json_t *there, const json_t *list)
 	return *first && count_type(plugins_of(there), first, NULL) > 0;
 }
 
+static bool keeps_name(const json_t *ours, const json_t *before, const json_t *there)
+{
+	const char *name = json_string_value(json_object_get(there, "name"));
+
+	return name && cni_name_ok(name) &&
+	       (!before ||
+		json_equal(json_object_get(ours, "name"), json_object_get(before, "name")));
+}
+
 json_t *cni_merge(const json_t *ours, const json_t *before, const json_t *there)
 {
 	json_t *merged = json_copy((json_t *)ours), *value;
@@ -112,6 +123,8 @@ json_t *cni_merge(const json_t *ours, const json_t *before, const json_t *there)
 		if (!json_object_get(ours, key) && !json_object_get(before, key))
 			json_object_set(merged, key, value);
 	}
+	if (keeps_name(ours, before, there))
+		json_object_set(merged, "name", json_object_get(there, "name"));
 	json_object_set_new(merged, "plugins",
 			    merge_plugins(plugins_of(ours), plugins_of(before), plugins_of(there)));
 	return merged;
@@ -136,7 +149,8 @@ bool cni_merge_calls_flannel(const json_t *root, const char **ret_file)
 	*ret_file = NULL;
 	if (!json_is_object(root))
 		return false;
-	if (strcmp(type_of(root), "flannel") == 0)
+	network = json_string_value(gojson_get(root, "default_plugin")); /* of CNI-Genie */
+	if (strcmp(type_of(root), "flannel") == 0 || (network && strstr(network, "flannel")))
 		return true;
 	json_array_foreach(plugins_of(root) ? plugins_of(root) : gojson_get(root, "delegates"), i,
 			   value)

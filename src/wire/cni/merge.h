@@ -12,6 +12,9 @@
  * keep their places, and keys of the list. `before` is what `ours` was when it was last installed;
  * NULL = not known.
  *
+ * The installed name stays unless ours has changed. host-local keeps its reservations under that
+ * name, and under another one it would give the addresses of running pods out again.
+ *
  * An entry is ours if `ours` or `before` has one of its type; of several, first those that are
  * equal to one there. Nothing is kept of a file that is no list, or lacks our first plugin: it has
  * replaced ours, and not extended it. `there` may be NULL. The caller must json_decref() the

@@ -66,6 +66,13 @@ static const struct {
 	{"flannel bandwidth=1", "flannel", "flannel bandwidth=9", "flannel bandwidth=1"},
 	/* A crash has left the old record. */
 	{"flannel a", "flannel b", "flannel a mesh", "flannel a mesh"},
+	/* Pods have their addresses under the installed name. */
+	{"{'name': 'b', 'plugins': [{'type': 'flannel'}]}", NULL,
+	 "{'name': 'c', 'plugins': [{'type': 'flannel'}]}",
+	 "{'name': 'c', 'plugins': [{'type': 'flannel'}]}"},
+	{"{'name': 'b', 'plugins': [{'type': 'flannel'}]}", NULL,
+	 "{'name': '../c', 'plugins': [{'type': 'flannel'}]}",
+	 "{'name': 'b', 'plugins': [{'type': 'flannel'}]}"},
 	/* The file was replaced, or is damaged. */
 	{"flannel portmap", "flannel portmap", "calico portmap", "flannel portmap"},
 	{"flannel", NULL, "[1]", "flannel"},
@@ -119,6 +126,7 @@ static const struct {
 	{"cilium-cni"},
 	{"[]"},
 	{"{'type': 'flannel'}", true},
+	{"{'type': 'genie', 'default_plugin': 'flannel'}", true},
 	{"{'type': 'multus', 'delegates': [{'plugins': [{'type': 'flannel'}]}]}", true},
 	{"{'type': 'multus', 'delegates': [{'plugins': [{'type': 'calico'}]}]}"},
 	{"{'type': 'multus', 'clusterNetwork': 'cbr0'}", true},
