@@ -178,7 +178,7 @@ static int add_plugin(struct cni_list *l, const json_t *plugin, struct err *err)
 	r = gojson_get_object(plugin, "delegate", &delegate, err);
 	if (r == 0)
 		r = add_type(l, delegate, "bridge", err);
-	return r < 0 ? r : add_ipam(l, delegate, "host-local", err);
+	return r < 0 ? r : add_ipam(l, plugin, "host-local", err);
 }
 
 static int check_name(const json_t *root, struct err *err)

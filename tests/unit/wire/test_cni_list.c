@@ -23,8 +23,8 @@ static const struct {
 	      "{\"type\": \"portmap\", \"capabilities\": {\"portMappings\": true}}"),
 	 " flannel bridge host-local portmap"},
 	{LIST("{\"type\": \"flannel\"}"), " flannel bridge host-local"},
-	{LIST("{\"type\": \"flannel\", \"delegate\": {\"type\": \"ipvlan\","
-	      " \"ipam\": {\"type\": \"x\"}}}"),
+	{LIST("{\"type\": \"flannel\", \"delegate\": {\"type\": \"ipvlan\"},"
+	      " \"ipam\": {\"type\": \"x\"}}"),
 	 " flannel ipvlan x"},
 	{LIST("{\"type\": \"bridge\", \"ipam\": {\"type\": \"dhcp\"}}, {\"Type\": \"bridge\"}"),
 	 " bridge dhcp"},
