@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "core/cni/firewall.h"
 #include "core/cni/ipam.h"
@@ -18,6 +19,8 @@
 #include "wire/cni/static.h"
 #include "wire/cni/tuning.h"
 #include "wire/cni/vrf.h"
+
+/* syscalls: access faccessat */
 
 struct trial {
 	const char *name; /* of the list */
@@ -76,6 +79,17 @@ static int try_link(struct trial *t, const json_t *conf, bool needs_ipam, struct
 	return 0;
 }
 
+/* As the kernel has it for a veth: ETH_MIN_MTU and ETH_MAX_MTU. */
+static int try_veth(struct trial *t, const json_t *conf, bool needs_ipam, struct err *err)
+{
+	uint32_t mtu_bytes = 0;
+	int r = cni_conf_mtu(conf, &mtu_bytes, err);
+
+	if (r == 0 && mtu_bytes && (mtu_bytes < 68 || mtu_bytes > UINT16_MAX))
+		r = err_set(err, -EINVAL, "mtu: must be 68 to 65535, is %u", mtu_bytes);
+	return r < 0 ? r : try_link(t, conf, needs_ipam, err);
+}
+
 static int try_bridge(struct trial *t, const json_t *conf, struct err *err)
 {
 	struct bridge_conf c;
@@ -86,7 +100,7 @@ static int try_bridge(struct trial *t, const json_t *conf, struct err *err)
 		r = cni_decode_ipam_type(conf, &ipam, err);
 	if (r == 0 && *ipam && c.disable_iface)
 		r = err_set(err, -EINVAL, "disableContainerInterface: not together with \"ipam\"");
-	return r < 0 ? r : try_link(t, conf, false, err);
+	return r < 0 ? r : try_veth(t, conf, false, err);
 }
 
 static int try_ptp(struct trial *t, const json_t *conf, struct err *err)
@@ -94,7 +108,7 @@ static int try_ptp(struct trial *t, const json_t *conf, struct err *err)
 	struct cni_ptp_conf c;
 	int r = cni_links_ptp(conf, t->a, &c, err);
 
-	return r < 0 ? r : try_link(t, conf, true, err);
+	return r < 0 ? r : try_veth(t, conf, true, err);
 }
 
 static int try_dummy(struct trial *t, const json_t *conf, struct err *err)
@@ -167,14 +181,30 @@ static int try_portmap(struct trial *t, const json_t *conf, struct err *err)
 	return r < 0 ? r : try_chained(t, err);
 }
 
+/* A pod has no sysctl in these directories that the node lacks. In others, a link or a module may
+ * bring it. */
+static bool is_unknown(struct trial *t, const char *path)
+{
+	const char *dir = arena_printf(t->a, "%.*s", (int)(strrchr(path, '/') - path), path);
+	const bool is_fixed = !strcmp(dir, "/proc/sys/net/core") ||
+			      !strcmp(dir, "/proc/sys/net/ipv4") ||
+			      !strcmp(dir, "/proc/sys/net/ipv6");
+
+	return is_fixed && access(dir, F_OK) == 0 && access(path, F_OK) < 0 && errno == ENOENT;
+}
+
 static int try_tuning(struct trial *t, const json_t *conf, struct err *err)
 {
 	struct cni_tuning c;
 	const char *path;
 	int r = cni_tuning_conf(conf, "", t->a, &c, err);
 
-	for (size_t i = 0; r == 0 && i < c.n_sysctls; i++)
+	for (size_t i = 0; r == 0 && i < c.n_sysctls; i++) {
 		r = cni_tuning_path(c.sysctls[i].key, "eth0", t->a, &path, err);
+		if (r == 0 && is_unknown(t, path))
+			r = err_set(err, -EINVAL, "sysctl: this kernel has no %s",
+				    gojson_quote(c.sysctls[i].key, t->a));
+	}
 	return r < 0 ? r : try_chained(t, err);
 }
 

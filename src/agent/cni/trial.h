@@ -2,8 +2,7 @@
 #ifndef AGENT_CNI_TRIAL_H
 #define AGENT_CNI_TRIAL_H
 /* Tries a CNI configuration list on our plugins, without a pod: each reads its part with the code
- * that reads it for ADD. What depends on the node or on the pod is not tried, such as whether a
- * link exists. Pure. */
+ * that reads it for ADD. What depends on the pod is not tried, nor whether a link exists. */
 
 #include "wire/gojson.h"
 
