@@ -17,7 +17,7 @@ edit() { # FILTER: as the installers of meshes do it
 	jq "$1" "$list" >"$T/edited" && mv "$T/edited" "$list"
 }
 lists() { # TYPES
-	[ "$(jq -r '[.plugins[].type] | join(" ")' "$list")" = "$1" ]
+	[ "$(jq -r '[.plugins[].type] | join(" ")' "$list" 2>&1)" = "$1" ]
 }
 start() {
 	# shellcheck disable=SC2086 # several words
@@ -50,6 +50,12 @@ agent_stop a
 ours '{"type":"flannel"}'
 start
 wait_for 10 'our part changes while no agent runs' lists 'flannel tuning linkerd-cni'
+echo '// by hand' >>"$list"
+wait_for 10 'a damaged file comes back with what others had added' lists 'flannel tuning linkerd-cni'
+ours '{"type":"flannel","ipam":{"type":"host-locale"}}'
+wait_for 10 'a misspelt plugin is named' notes 'stays as it is until that plugin is there'
+want_exit 'and not installed' 1 grep host-locale "$list"
+ours '{"type":"flannel"}'
 edit '.plugins[1].mtu = "1300"'
 wait_for 10 'a wrong entry of others is named' notes 'plugins\[1\]: .*mtu.* Another program has added'
 want_exit 'and stays' 0 lists 'flannel tuning linkerd-cni'
@@ -79,6 +85,10 @@ want_exit 'so is Multus in front of that' 0 install_cni
 echo '{"name":"c","plugins":[{"type":"cilium-cni"}]}' >"$conf/05-cilium.conflist"
 want_exit 'but not if the way ends elsewhere' 1 install_cni
 want_match 'that file is named' '05-cilium.conflist comes before' "$out"
+
+rm "$conf"/0*
+cp "$source" "$conf/10-flannel.conf"
+want_exit 'no runtime takes a list from a .conf' 1 install_cni
 
 echo '--- the node brings its own configuration'
 rm -r "$conf" "$source"

@@ -114,6 +114,11 @@ static bool calls_flannel(const char *dir, const char *name, unsigned n_hops)
 	const char *next;
 
 	(void)conf_load(file_in_dir(dir, name, path), &c, NULL);
+	/* A runtime takes a list only from a .conflist, and a single plugin only from other
+	 * files. */
+	if (!gojson_get(json_is_object(c.root) ? c.root : NULL,
+			strstr(name, ".conflist") ? "plugins" : "type"))
+		return false;
 	if (cni_merge_calls_flannel(c.root, &next))
 		return true;
 	return next && (!strcmp(next, CNI_FILES_CONFLIST) ||
@@ -217,12 +222,46 @@ static void check_merged(struct job *j, const struct cni_list *ours)
 			 err.text);
 }
 
+/* A typing error in the name of a plugin must not replace a list that works. */
+static bool needs_new_plugin(const struct job *j, const struct cni_list *ours)
+{
+	char path[FILE_PATH_SIZE];
+	struct cni_list installed;
+
+	if (!j->there.root || cni_list_decode(j->there.root, &installed, NULL) < 0)
+		return false;
+	for (size_t i = 0; i < ours->n; i++) {
+		size_t at = 0;
+
+		while (at < installed.n && strcmp(installed.types[at], ours->types[i]) != 0)
+			at++;
+		if (at == installed.n &&
+		    access(file_in_dir(j->f->opts->cni_bin_dir, ours->types[i], path), X_OK) < 0)
+			return true;
+	}
+	return false;
+}
+
+/* A file that is no list any more has lost nothing that others had added. */
+static json_t *merge(struct job *j)
+{
+	const bool is_damaged =
+		j->there.bytes && !json_is_array(json_object_get(j->there.root, "plugins"));
+	json_t *merged = cni_merge(j->source.root, j->record.root,
+				   is_damaged ? j->f->extended : j->there.root);
+
+	json_decref(j->f->extended);
+	j->f->extended = json_equal(merged, j->source.root) ? NULL : json_incref(merged);
+	return merged;
+}
+
 /* The record comes last. After a crash in between, entries of both count as ours. */
 static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how how,
 					 const struct first *first)
 {
 	const bool is_new = !json_equal(j->record.root, j->source.root);
-	const bool pods_start = first->calls_flannel || (first->name[0] && !j->there.bytes);
+	const bool pods_start = first->calls_flannel ||
+				(first->name[0] && strcmp(first->name, CNI_FILES_CONFLIST) < 0);
 	enum cni_conflist_outcome outcome = CNI_CONFLIST_UNTOUCHED;
 	struct err err = {0};
 	int r = 0;
@@ -291,7 +330,11 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 		lack_source(&j, r, &err, &first);
 		return CNI_CONFLIST_UNTOUCHED;
 	}
-	j.merged = cni_merge(j.source.root, j.record.root, j.there.root);
+	j.merged = merge(&j);
 	check_merged(&j, &ours);
+	if (!json_equal(j.record.root, j.source.root) && needs_new_plugin(&j, &ours)) {
+		text_add(problems, "%s stays as it is until that plugin is there\n", j.path);
+		return CNI_CONFLIST_UNTOUCHED;
+	}
 	return install(&j, how, &first);
 }

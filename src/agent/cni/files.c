@@ -85,7 +85,9 @@ static bool is_refused(const struct cni_files *f, const char *name, struct text 
 
 	refused = file_load(f->opts->cni_conf_file, CNI_FILES_CONF_MAX, &bytes, &n, NULL) == 0 &&
 		  gojson_parse((const char *)bytes, n, &root, NULL) == 0 &&
-		  cni_trial_run(root, is_named, (void *)name, &err) < 0;
+		  cni_trial_run(root, is_named, (void *)name, &err) < 0 &&
+		  (!strcmp(name, "flannel") ||
+		   cni_trial_run(root, is_named, (char[]){""}, NULL) == 0);
 	if (refused)
 		text_add(problems,
 			 "the foreign CNI plugin %s stays, because Loden's does not support the "

@@ -14,6 +14,7 @@
 #include "os/file.h"
 #include "os/install.h"
 #include "wire/cni/keys.h"
+#include "wire/gojson.h"
 
 #define CNI_FILES_CONFLIST "10-flannel.conflist"
 /* What was last installed into it. Runtimes read no file of such a name. */
@@ -29,6 +30,7 @@ struct cni_files {
 	void (*fn)(const char *path, const char *why, bool was_put);
 	/* Why no pod can start: a file is missing and cannot be written. "" = pods can start. */
 	char lack[400];
+	json_t *extended; /* the conflist as last seen, if others have added to it; owned */
 
 	/* The last look at each plugin. Files that have not changed since are not read again. */
 	struct {

@@ -168,6 +168,7 @@ void cni_keep_free(struct cni_keep *k)
 	loop_watch_free(k->timer);
 	if (k->fd >= 0)
 		close(k->fd);
+	json_decref(k->files.extended);
 	free(k);
 }
 
@@ -239,6 +240,7 @@ int cni_keep_main(int argc, char *argv[])
 	}
 	cni_files_put_plugins(&files, &t);
 	cni_conflist_put(&files, CNI_CONFLIST_PUT, &t);
+	json_decref(files.extended);
 	for (char *rest, *line = strtok_r(problems, "\n", &rest); line;
 	     line = strtok_r(NULL, "\n", &rest))
 		fprintf(stderr, "loden install-cni: %s\n", line);
