@@ -175,6 +175,11 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	text_add(&t, "%s%s%s", b->table_notes, b->chain_notes, b->succession.note);
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
+	if (b->conf.n_no_masq && !brain_conf_masquerades(&b->conf))
+		text_add(
+			&t,
+			"--no-masq has no effect: without --ip-masq, the CNI configuration decides "
+			"what is masqueraded\n");
 	if (l->have_uplink && l->uplink.internal[0])
 		text_add(
 			&t,

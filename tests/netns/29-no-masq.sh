@@ -89,6 +89,9 @@ start --ip-masq=false --ipv6-masq
 want_exit 'only IPv6 is masqueraded' 0 seen_as fd77::1 fd20::1
 want_exit 'and IPv4 is not' 0 seen_as "$pod" 172.22.0.1
 agent_stop a
+start --ip-masq=false --no-masq=172.20.0.0/16
+want_match 'a flag without effect is named' 'no-masq has no effect' "$(on a loden status)"
+agent_stop a
 
 quiet on a iptables-legacy -t nat -L || exit 0 # not every kernel has it
 echo '--- iptables-legacy'
