@@ -26,13 +26,13 @@ wait_for 30 'ready' on a loden status
 
 want_exit 'the unused podCIDR is named' 0 notes 'fd00:10:244:1::/64 of Node a is not used.*EnableIPv6'
 want_exit 'so is the InternalIP' 0 notes 'take eth0.*InternalIP is on eth1.*--iface=eth1'
-want_exit 'and Nodes without an agent' 0 notes 'no agent has started on 5 Node.*: new2, new3, new4 and others'
-want_match 'loden nodes names them' 'no agent has started on 5 Node' "$(on a loden nodes)"
+want_exit 'and Nodes without an agent' 0 notes 'no agent has announced itself on 5 Node.*: new2, new3, new4 and others'
+want_match 'loden nodes names them' 'no agent has announced itself on 5 Node' "$(on a loden nodes)"
 said=$(on a loden doctor || :)
-for what in 'is not used' 'no agent has started'; do want_match "doctor says: $what" "$what" "$said"; done
+for what in 'is not used' 'no agent has announced itself'; do want_match "doctor says: $what" "$what" "$said"; done
 
 quiet kubectl delete node new2 new3 new4 new5
-wait_for 10 'deleted Nodes go' notes 'no agent has started on 1 Node.*: new6\.'
+wait_for 10 'deleted Nodes go' notes 'no agent has announced itself on 1 Node.*: new6\.'
 node_add new6 6
 kube_agent_start new6
 wait_for 30 'and so does one whose agent starts' lacks_note 'no agent'

@@ -57,7 +57,10 @@ void etcd_rival_notes(const struct etcd_rival *r, const struct lease *l, uint64_
 
 	if (r->claimed_ms && now_ms - r->claimed_ms < CLAIM_NEWS_MS) {
 		add_shared(l, "has written to", t);
-		text_add(t, " (last %u min ago)\n", (unsigned)((now_ms - r->claimed_ms) / 60000));
+		text_add(t,
+			 " (last %u min ago). A flannel that runs on this node under another name "
+			 "does the same\n",
+			 (unsigned)((now_ms - r->claimed_ms) / 60000));
 	} else if (r->found_ms && now_ms - r->found_ms < FOUND_NEWS_MS) {
 		text_add(t,
 			 "this node took over a lease that etcd already had for its address %s. If "

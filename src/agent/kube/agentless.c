@@ -38,13 +38,14 @@ void kube_agentless_print(const struct kube_agentless *t, struct text *ret)
 {
 	if (!t->n)
 		return;
-	text_add(ret, "no agent has started on %zu Node(s), so pods here do not reach pods there:",
+	text_add(ret,
+		 "no agent has announced itself on %zu Node(s), so pods here do not reach pods "
+		 "there:",
 		 t->n);
 	for (size_t i = 0; i < MIN(t->n, (size_t)NAMED_MAX); i++)
 		text_add(ret, "%s %s", i ? "," : "", TEXT_VALUE(t->v[i].name));
-	text_add(
-		ret,
-		"%s. Does the agent's pod get its image, and may it run there? kubectl get pods -A "
-		"-o wide --field-selector spec.nodeName=%s\n",
-		t->n > NAMED_MAX ? " and others" : "", TEXT_SHELL(t->v[0].name));
+	text_add(ret,
+		 "%s. Does an agent run there, and what is its status? kubectl get pods -A -o wide "
+		 "--field-selector spec.nodeName=%s\n",
+		 t->n > NAMED_MAX ? " and others" : "", TEXT_SHELL(t->v[0].name));
 }

@@ -491,7 +491,8 @@ static void another_machine_comes_and_yields(void **state _unused_)
 		want_write("10.5.77.0-24", 12 + 2 * i, OURS, 7);
 		answer_txn(true, 13 + 2 * i);
 	}
-	want_notes(SHARED "has written to " REMEDY " (last 0 min ago)\n");
+	want_notes(SHARED "has written to " REMEDY " (last 0 min ago). A flannel that runs on this "
+			  "node under another name does the same\n");
 	/* It is started again, an hour later: counted anew. */
 	pass_s(3600);
 	saw("10.5.77.0-24", OURS, 20, 100);
