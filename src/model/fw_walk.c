@@ -143,17 +143,32 @@ static void end_chain(struct fw_walk *w, enum fw_fate fate, struct fw_walk_point
 	w->chains[w->reading].by = (uint8_t)w->reading;
 }
 
-static void add_jump(struct fw_walk *w, const char *name, struct fw_walk_point at, bool maybe)
+#define DOUBT(fate) (1U << FW_FATE_##fate)
+
+/* kube-proxy and the makers of network policies drop on purpose, and often by an ipset. */
+static bool drops_on_purpose(const struct fw_walk *w)
+{
+	const char *name = w->chains[w->reading].name;
+
+	return strncmp(name, "KUBE-", 5) == 0 || strncmp(name, "cali-", 5) == 0;
+}
+
+static void add_jump(struct fw_walk *w, const char *name, struct fw_walk_point at,
+		     enum fw_meets meets)
 {
 	size_t to = w->n_jumps == LIMIT_FW_WALK_JUMPS ? 0 : chain_index(w, name);
 
 	if (to == 0) {
-		if (w->by_packet)
-			end_chain(w, FW_FATE_UNSURE, at);
+		if (!w->by_packet)
+			return;
+		end_chain(w, FW_FATE_UNSURE, at);
+		if (!drops_on_purpose(w))
+			w->chains[w->reading].doubts |= DOUBT(DROPPED);
 		return;
 	}
 	w->jumps[w->n_jumps].to = (uint8_t)to;
-	w->jumps[w->n_jumps].maybe = maybe;
+	w->jumps[w->n_jumps].meets = (uint8_t)meets;
+	w->jumps[w->n_jumps].doubts = w->chains[w->reading].doubts;
 	w->jumps[w->n_jumps].at = at;
 	w->n_jumps++;
 	w->chains[w->reading].n_jumps++;
@@ -165,7 +180,22 @@ static void add_maybe(struct fw_walk *w, const struct fw_step *step, struct fw_w
 	if (step->effect == FW_EFFECT_ACCEPT || step->effect == FW_EFFECT_RETURN)
 		end_chain(w, FW_FATE_UNSURE, here);
 	else if (step->effect == FW_EFFECT_JUMP || step->effect == FW_EFFECT_GOTO)
-		add_jump(w, step->chain, here, true);
+		add_jump(w, step->chain, here, FW_MEETS_MAYBE);
+}
+
+/* The walk goes on as if the rule did not match, and remembers what else could happen. */
+static void add_unread(struct fw_walk *w, const struct fw_step *step, struct fw_walk_point here)
+{
+	static const uint8_t doubts[FW_EFFECT__COUNT] = {
+		[FW_EFFECT_ACCEPT] = DOUBT(ACCEPTED),
+		[FW_EFFECT_DROP] = DOUBT(DROPPED),
+		[FW_EFFECT_RETURN] = DOUBT(PASSES),
+		[FW_EFFECT_GOTO] = DOUBT(PASSES),
+	};
+
+	w->chains[w->reading].doubts |= doubts[step->effect];
+	if (step->effect == FW_EFFECT_JUMP || step->effect == FW_EFFECT_GOTO)
+		add_jump(w, step->chain, here, FW_MEETS_UNREAD);
 }
 
 void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *r)
@@ -180,7 +210,9 @@ void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *r)
 		w->n_before++;
 	if (w->chains[w->reading].ended)
 		return;
-	if (w->by_packet && r->meets == FW_MEETS_MAYBE)
+	if (w->by_packet && r->meets == FW_MEETS_UNREAD && !drops_on_purpose(w))
+		add_unread(w, r->step, here);
+	else if (w->by_packet && (r->meets == FW_MEETS_MAYBE || r->meets == FW_MEETS_UNREAD))
 		add_maybe(w, r->step, here);
 	if (!catches(w, r))
 		return;
@@ -199,10 +231,10 @@ void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *r)
 		end_chain(w, FW_FATE_PASSES, here);
 		return;
 	case FW_EFFECT_JUMP:
-		add_jump(w, r->step->chain, here, false);
+		add_jump(w, r->step->chain, here, FW_MEETS_YES);
 		return;
 	case FW_EFFECT_GOTO:
-		add_jump(w, r->step->chain, here, false);
+		add_jump(w, r->step->chain, here, FW_MEETS_YES);
 		if (!w->chains[w->reading].ended)
 			end_chain(w, FW_FATE_PASSES, here); /* goto does not return here */
 		return;
@@ -214,11 +246,34 @@ void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *r)
 
 /* ---- the answer ---- */
 
+/* The fate of a packet that meets jump number `i`, to a chain with this fate. Adds to `doubts`. */
+static enum fw_fate after_jump(const struct fw_walk *w, size_t i, enum fw_fate fate,
+			       unsigned *doubts)
+{
+	unsigned there = w->chains[w->jumps[i].to].doubts;
+
+	/* If it may come back after all, nobody knows what follows. */
+	if (there & DOUBT(PASSES) && fate != FW_FATE_PASSES)
+		there |= DOUBT(ACCEPTED) | DOUBT(DROPPED);
+	there &= ~DOUBT(PASSES);
+	if (w->jumps[i].meets == FW_MEETS_MAYBE) {
+		if (fate == FW_FATE_ACCEPTED || fate == FW_FATE_UNSURE || there & DOUBT(ACCEPTED))
+			return FW_FATE_UNSURE;
+		return FW_FATE_PASSES;
+	}
+	*doubts |= there;
+	if (w->jumps[i].meets == FW_MEETS_YES || fate == FW_FATE_UNSURE)
+		return fate;
+	*doubts |= 1U << fate & ~DOUBT(PASSES);
+	return FW_FATE_PASSES;
+}
+
 /* Each chain is judged once, so the recursion is at most LIMIT_FW_WALK_CHAINS deep. The kernel
  * refuses loops, so nobody asks for the fate of a chain that is being judged. */
 static enum fw_fate judge(struct fw_walk *w, size_t chain)
 {
 	size_t first = w->chains[chain].first_jump, n = w->chains[chain].n_jumps;
+	unsigned below = 0;
 
 	if (w->chains[chain].judged)
 		return w->chains[chain].fate;
@@ -226,15 +281,16 @@ static enum fw_fate judge(struct fw_walk *w, size_t chain)
 	for (size_t i = first; i < first + n; i++) {
 		enum fw_fate fate = judge(w, w->jumps[i].to);
 
-		if (w->jumps[i].maybe)
-			fate = fate == FW_FATE_ACCEPTED ? FW_FATE_UNSURE : fate;
-		if (fate == FW_FATE_PASSES || (w->jumps[i].maybe && fate == FW_FATE_DROPPED))
+		fate = after_jump(w, i, fate, &below);
+		if (fate == FW_FATE_PASSES)
 			continue;
+		w->chains[chain].doubts = w->jumps[i].doubts;
 		w->chains[chain].fate = fate;
 		w->chains[chain].by = w->chains[w->jumps[i].to].by;
 		w->chains[chain].end = w->jumps[i].at;
 		break;
 	}
+	w->chains[chain].doubts |= (uint8_t)below;
 	return w->chains[chain].fate;
 }
 
@@ -253,7 +309,8 @@ static const char *find_zone(const struct fw_walk *w, size_t chain, bool seen[LI
 		return name + strlen(zone);
 	seen[chain] = true;
 	for (size_t i = first; i < first + w->chains[chain].n_jumps && !found; i++)
-		found = w->jumps[i].maybe ? NULL : find_zone(w, w->jumps[i].to, seen);
+		found = w->jumps[i].meets != FW_MEETS_YES ? NULL
+							  : find_zone(w, w->jumps[i].to, seen);
 	return found;
 }
 
@@ -270,6 +327,7 @@ const char *fw_walk_next(struct fw_walk *w)
 {
 	struct fw_walk_point end = {.handle = 0, .n_ours = w->n_ours};
 	enum fw_fate fate;
+	unsigned turning;
 
 	if (!w->chains[w->reading].ended)
 		end_chain(w, FW_FATE_PASSES, end);
@@ -280,9 +338,14 @@ const char *fw_walk_next(struct fw_walk *w)
 	fate = judge(w, 0);
 	end = w->chains[0].end;
 	w->drops = fate == FW_FATE_DROPPED || (fate == FW_FATE_PASSES && w->policy_drop);
+	/* The doubts that would turn the result round. */
+	turning = w->drops ? DOUBT(ACCEPTED) : DOUBT(DROPPED);
+	turning |= w->drops != w->policy_drop ? DOUBT(PASSES) : 0;
+	w->unknown = w->chains[0].doubts & turning;
+	w->drops &= !w->unknown;
 	w->drops_before_ours = w->drops && end.n_ours < w->n_ours;
 	w->drop_handle = w->drops ? end.handle : 0;
-	w->dropper = fate == FW_FATE_DROPPED ? name_dropper(w) : NULL;
+	w->dropper = w->drops && fate == FW_FATE_DROPPED ? name_dropper(w) : NULL;
 	w->drop_chain = w->chains[0].by ? w->chains[w->chains[0].by].name : "";
 	return NULL;
 }

@@ -19,7 +19,8 @@
  *
  * It can also follow one packet of which all is known that matters, and then needs no guess.
  * Whoever feeds the rules says which of them match. If a rule that perhaps matches may save the
- * packet, it is not dropped.
+ * packet, it is not dropped. If its fate depends on a condition that cannot be read, such as an
+ * ipset, or on chains beyond the limits, the result is `unknown`.
  *
  * How to use it: begin, feed the rules of the base chain, then the rules of each chain that
  * fw_walk_next() returns, until it returns NULL. Each chain is read once, so loops do no harm.
@@ -71,7 +72,8 @@ struct fw_step {
 /* Do a rule's conditions match the packet that is followed? */
 enum fw_meets {
 	FW_MEETS_NO,
-	FW_MEETS_MAYBE, /* it has a condition that is not understood */
+	FW_MEETS_MAYBE,	 /* it depends on something that is left open about the packet */
+	FW_MEETS_UNREAD, /* all conditions match, but for one that cannot be read */
 	FW_MEETS_YES,
 };
 
@@ -93,6 +95,10 @@ enum fw_fate {
 	FW_FATE__COUNT,
 };
 
+/* For people, if the result is `unknown`. */
+#define FW_WALK_UNKNOWN \
+	"it may drop the packet, by rules that Loden cannot read, such as those with an ipset"
+
 /* The rule that drops the packet that is followed. */
 struct fw_dropper {
 	uint64_t handle;
@@ -111,6 +117,7 @@ struct fw_walk_point {
 struct fw_walk {
 	/* The result, after fw_walk_next() has returned NULL: see struct fw_chain. */
 	bool drops, drops_before_ours;
+	bool unknown; /* only for one packet: it may be dropped or not */
 	uint16_t n_before;
 	uint64_t drop_handle; /* of the first blanket drop; 0 = none, or the default policy */
 	const struct fw_dropper *dropper; /* NULL = no rule drops, but perhaps the policy */
@@ -125,7 +132,8 @@ struct fw_walk {
 
 	struct {
 		uint8_t to;
-		bool maybe;
+		uint8_t meets;	/* enum fw_meets */
+		uint8_t doubts; /* of its chain, before this jump */
 		struct fw_walk_point at;
 	} jumps[LIMIT_FW_WALK_JUMPS];
 
@@ -136,6 +144,8 @@ struct fw_walk {
 		struct fw_walk_point end;
 		uint8_t by;		   /* the chain whose rule decides */
 		struct fw_dropper dropper; /* the rule at the end, if it drops */
+		/* Other fates, a bit each, that rules which cannot be read may give the packet. */
+		uint8_t doubts;
 		size_t first_jump, n_jumps;
 		char name[FW_WALK_NAME_SIZE];
 	} chains[LIMIT_FW_WALK_CHAINS];

@@ -21,6 +21,16 @@ legacy -A strict -f -j DROP
 legacy -A INPUT -j strict
 well vxlan-port-closed 'no rule is about the overlay'
 
+# A match that cannot be read, in both kinds of iptables
+for kind in legacy nft; do
+	on a iptables-$kind -I INPUT -p udp -m recent --rcheck -j DROP
+	want_eq "$kind: nobody is accused" '' "$(finding vxlan-port-closed)"
+	want_match 'but it is unknown' 'filter INPUT: it may drop' \
+		"$(jq -r '.unknown[] | select(.id == "vxlan-port-closed") | .missing' "$T/doctor.json")"
+	want_no_match 'also to why' 'no rule drops it' "$(on a loden why "$B")"
+	on a iptables-$kind -D INPUT 1
+done
+
 sick vxlan-port-closed 'legacy/filter/INPUT: .* by chain strict rule 6 of iptables-legacy' \
 	legacy -A strict -i eth+ -p udp -m multiport --dports 53,8000:9000 -j REJECT
 want_exit 'why' 1 on a loden why "$B"

@@ -39,7 +39,7 @@ load() {
 # nothing_dropped: on node a, no packet that pods or Kubernetes need
 nothing_dropped() {
 	on a loden doctor --facts >"$T/facts"
-	grep -q '^firewall/kubelet/ 0' "$T/facts" && ! grep '^firewall/.* drops' "$T/facts"
+	grep -q '^firewall/kubelet/ 0' "$T/facts" && ! grep -E '^firewall/.* (drops|may drop)' "$T/facts"
 }
 
 # accepted NODE: has the agent added its accepts to the chain FORWARD?

@@ -183,8 +183,7 @@ int fix_findings(const struct findings *f, const char *allowed, bool yes, fix_ch
 	else if (!yes)
 		puts("To run this: loden doctor --fix --yes");
 	if (f->n_unchecked)
-		printf("%zu checks could not be made; loden doctor --all names them. If this "
-		       "machine is busy, run this again.\n",
+		printf("%zu checks could not be made; loden doctor --all says why.\n",
 		       f->n_unchecked);
 	return n_failed;
 }

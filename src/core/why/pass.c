@@ -138,7 +138,7 @@ static bool blame_chain(struct walk *w, const struct fact *f)
 
 bool walk_firewall(struct walk *w)
 {
-	const char *at = w->facts;
+	const char *at = w->facts, *unknown = NULL;
 	size_t n = 0;
 	struct fact f;
 
@@ -158,11 +158,12 @@ bool walk_firewall(struct walk *w)
 		}
 		if (strncmp(f.value, "drops", 5) == 0)
 			return blame_chain(w, &f);
-		if (strncmp(f.value, "? ", 2) == 0)
-			return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s",
-					f.value + 2);
+		if (strncmp(f.value, "? ", 2) == 0 && !unknown)
+			unknown = WALK_TEXT(w, "%s", f.value + 2);
 		n += f.name[strlen(f.name) - 1] != '/';
 	}
+	if (unknown)
+		return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s", unknown);
 	return walk_add(w, HOP_OK, "firewall", "", "no rule drops it (%zu chain%s)", n,
 			n == 1 ? "" : "s");
 }

@@ -165,6 +165,7 @@ struct answers {
 	const struct fw_packet *packet;
 	const struct cidr *network; /* of the pods; unset = they are no end */
 	size_t n;
+	char unknown[FACT_VALUE_SIZE]; /* why a chain leaves the answer open; "" = none does */
 };
 
 static const char *owner_of(const struct fw_chain *c)
@@ -224,10 +225,18 @@ static void add_drop(struct answers *a, const struct drop *d)
 	a->n++;
 }
 
+static void add_unknown(struct answers *a, const char *family, const char *table, const char *chain)
+{
+	text_add(&TEXT(a->unknown), "chain %s %s %s: " FW_WALK_UNKNOWN, family, FACT_WORD(table),
+		 FACT_WORD(chain));
+}
+
 static void on_fate(void *arg, const struct nft_fate *fate)
 {
 	const struct fw_chain *c = fate->chain;
 
+	if (fate->unknown)
+		add_unknown(arg, fw_family_names[c->family], c->table, c->chain);
 	if (c->drops)
 		add_drop(arg, &(struct drop){fw_family_names[c->family], c->table, c->chain,
 					     fate->by, owner_of(c), fate->dropper->rule.n_packets,
@@ -237,10 +246,12 @@ static void on_fate(void *arg, const struct nft_fate *fate)
 static void on_legacy(void *arg, const struct legacy_fate *fate)
 {
 	struct answers *a = arg;
+	const char *family = a->packet->v6 ? "legacy6" : "legacy";
 
+	if (fate->unknown)
+		add_unknown(a, family, fate->table, fate->chain);
 	if (fate->drops)
-		add_drop(a, &(struct drop){a->packet->v6 ? "legacy6" : "legacy", fate->table,
-					   fate->chain, fate->by,
+		add_drop(a, &(struct drop){family, fate->table, fate->chain, fate->by,
 					   fate->owner ? fate->owner : "iptables-legacy",
 					   fate->n_packets, .rule = fate->rule});
 }
@@ -307,8 +318,8 @@ static void ask(struct reader *r, const struct question *q)
 		if (matters(r, q, v6))
 			e = ask_family(r, &a, v6, &err);
 	}
-	if (e < 0)
-		facts_unknown(r->facts, name, err.text);
+	if (e < 0 || a.unknown[0])
+		facts_unknown(r->facts, name, e < 0 ? err.text : a.unknown);
 	else
 		facts_add(r->facts, name, "%zu", a.n);
 }

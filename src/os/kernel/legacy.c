@@ -420,7 +420,7 @@ static void read_target(const struct table *t, size_t at, struct fw_step *ret, e
 	} else if (verdict < 0 || strcmp(name, "NFQUEUE") == 0 || strcmp(name, "SYNPROXY") == 0) {
 		ret->effect = FW_EFFECT_ACCEPT;
 		if (verdict != -NF_ACCEPT - 1) /* another program decides */
-			*m = MIN(*m, FW_MEETS_MAYBE);
+			*m = MIN(*m, FW_MEETS_UNREAD);
 	} else if (verdict > 0 && (size_t)verdict != at + h.next) { /* else it has no target */
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL
@@ -474,6 +474,7 @@ static void walk_table(const struct table *t, struct legacy_fate *ret)
 	for (const char *chain; (chain = fw_walk_next(&w));)
 		walk_chain(t, find_chain(t, chain), &w);
 	ret->drops = w.drops;
+	ret->unknown = w.unknown;
 	ret->by = !w.dropper ? "" : w.drop_chain[0] ? w.drop_chain : ret->chain;
 	ret->rule = w.dropper ? w.dropper->handle : 0;
 	ret->n_packets =

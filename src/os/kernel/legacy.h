@@ -40,6 +40,7 @@ void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exem
 struct legacy_fate {
 	const char *table, *chain;
 	bool drops;	    /* that is certain */
+	bool unknown;	    /* as in struct fw_walk */
 	const char *by;	    /* the chain whose rule drops it; "" = the default policy */
 	uint64_t rule;	    /* its number there, from 1 */
 	uint64_t n_packets; /* that the rule or the policy has dropped so far */

@@ -15,6 +15,7 @@ struct nft_foreign {
 	struct fw_chain chain;
 	struct nft_place place;
 	bool dormant;		   /* its table is switched off: the chain has no effect */
+	bool unknown;		   /* of struct nft_fate */
 	char by[NL_NFT_NAME_SIZE]; /* of struct nft_fate */
 	struct fw_dropper dropper;
 	char table_name[NL_NFT_NAME_SIZE], chain_name[NL_NFT_NAME_SIZE]; /* complete */
@@ -407,6 +408,7 @@ static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *
 	}
 	c->drops = rd->walk.drops && !f->dormant;
 	c->drops_before_ours = rd->walk.drops_before_ours && !f->dormant;
+	f->unknown = rd->walk.unknown && !f->dormant;
 	c->n_before = rd->walk.n_before;
 	c->ufw = rd->ufw[c->family] && strcmp(f->table_name, "filter") == 0;
 	f->place.before = rd->walk.drop_handle;
@@ -655,7 +657,7 @@ int nft_read_fates(struct nft_read *rd, struct nlsock *set_sock, const struct fw
 	for (size_t i = 0; i < rd->n_foreign; i++) {
 		const struct nft_foreign *f = &rd->foreign[i];
 
-		fn(arg, &(struct nft_fate){&f->chain, f->by, &f->dropper});
+		fn(arg, &(struct nft_fate){&f->chain, f->by, &f->dropper, f->unknown});
 	}
 	return 0;
 }

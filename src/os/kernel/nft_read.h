@@ -99,6 +99,7 @@ struct nft_fate {
 	const char *by;		      /* the chain whose rule drops it; "" = the default policy */
 	/* That rule. Of the default policy only the counter: packets that it has dropped so far. */
 	const struct fw_dropper *dropper;
+	bool unknown; /* as in struct fw_walk */
 };
 
 typedef void nft_fate_fn(void *arg, const struct nft_fate *fate);

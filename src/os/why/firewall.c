@@ -26,6 +26,7 @@ struct reader {
 	const struct fw_packet *packet;
 	struct text *facts;
 	size_t n_facts;
+	char unknown[FACT_VALUE_SIZE]; /* why a chain leaves the answer open; "" = none does */
 };
 
 static void add_fact(struct reader *r, const char *family, const char *table, const char *chain,
@@ -39,12 +40,22 @@ static void add_fact(struct reader *r, const char *family, const char *table, co
 	r->n_facts++;
 }
 
+static void add_unknown(struct reader *r, const char *table, const char *chain)
+{
+	text_add(&TEXT(r->unknown), "chain %s %s: " FW_WALK_UNKNOWN, FACT_WORD(table),
+		 FACT_WORD(chain));
+}
+
 static void on_fate(void *arg, const struct nft_fate *fate)
 {
 	const struct fw_dropper *d = fate->dropper;
 	char value[FACT_VALUE_SIZE] = "";
 	struct text t = TEXT(value);
 
+	if (fate->unknown) {
+		add_unknown(arg, fate->chain->table, fate->chain->chain);
+		return;
+	}
 	text_add(&t, "drops");
 	if (fate->chain->drops && d->rule.n_packets)
 		text_add(&t, " packets %" PRIu64, d->rule.n_packets);
@@ -65,6 +76,10 @@ static void on_legacy(void *arg, const struct legacy_fate *fate)
 	char value[FACT_VALUE_SIZE] = "";
 	struct text t = TEXT(value);
 
+	if (fate->unknown) {
+		add_unknown(r, fate->table, fate->chain);
+		return;
+	}
 	text_add(&t, "drops");
 	if (fate->n_packets)
 		text_add(&t, " packets %" PRIu64, fate->n_packets);
@@ -120,6 +135,8 @@ static void read_all(const char *group, const struct fw_packet *packet, const ch
 	p.oif_index = p.oif[0] ? if_nametoindex(p.oif) : 0;
 	if (read_nft(&r, &p, &err) < 0 || legacy_fates("/proc", &p, on_legacy, &r, &err) < 0)
 		facts_unknown(facts, name, err.text);
+	else if (r.unknown[0])
+		facts_unknown(facts, name, r.unknown);
 	else
 		facts_add(facts, name, "%zu", r.n_facts);
 }

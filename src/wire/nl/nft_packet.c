@@ -326,23 +326,25 @@ static void run_lookup(struct machine *m, const struct expr *e)
 {
 	static struct nl_nft_lookup l;
 	size_t at = reg_at(e->sreg);
+	bool certain;
 
 	memset(&l, 0, sizeof(l));
-	l.found = FW_MEETS_MAYBE;
 	/* The set's elements say how long the key is. What lies behind it does not matter. */
 	for (; at + l.n < NL_NFT_KEY_MAX && m->known[at + l.n] == 0xff; l.n++)
 		l.key[l.n] = m->value[at + l.n];
+	l.found = l.n ? FW_MEETS_UNREAD : FW_MEETS_MAYBE;
 	if (l.n && m->run->lookup)
 		m->run->lookup(m->run->lookup_arg, e->set, &l);
 	if (e->dreg != REG_NONE && e->dreg != NFT_REG_VERDICT)
 		load(m, e->dreg, NULL, NL_NFT_KEY_MAX);
-	if (e->flags & NFT_LOOKUP_F_INV && l.found != FW_MEETS_MAYBE)
+	certain = l.found == FW_MEETS_YES || l.found == FW_MEETS_NO;
+	if (e->flags & NFT_LOOKUP_F_INV && certain)
 		l.found = l.found == FW_MEETS_YES ? FW_MEETS_NO : FW_MEETS_YES;
 	condition(m, l.found);
 	if (e->dreg != NFT_REG_VERDICT)
 		return;
 	m->run->step = l.step;
-	if (l.found == FW_MEETS_MAYBE)
+	if (!certain)
 		m->run->step.effect = FW_EFFECT_ACCEPT; /* for all that is known */
 	m->ended = true;
 }
@@ -367,7 +369,7 @@ static void run_reject(struct machine *m, const struct expr *e _unused_)
 /* Another program decides: perhaps it accepts the packet. */
 static void run_elsewhere(struct machine *m, const struct expr *e _unused_)
 {
-	condition(m, FW_MEETS_MAYBE);
+	condition(m, FW_MEETS_UNREAD);
 	end(m, FW_EFFECT_ACCEPT);
 }
 
@@ -377,7 +379,7 @@ static void run_passing(struct machine *m _unused_, const struct expr *e _unused
 
 static void run_unknown(struct machine *m, const struct expr *e _unused_)
 {
-	condition(m, FW_MEETS_MAYBE);
+	condition(m, FW_MEETS_UNREAD);
 	memset(m->known, 0, sizeof(m->known));
 }
 
@@ -505,7 +507,7 @@ void nl_nft_lookup_feed(struct nl_nft_lookup *l, struct nl_bytes elements)
 		/* Ranges of several fields, catch-all elements, and keys of which a part is not
 		 * known. */
 		if (e.key_end.n || !key.n || key.n > l->n) {
-			l->equal = MAX(l->equal, FW_MEETS_MAYBE);
+			l->equal = MAX(l->equal, key.n > l->n ? FW_MEETS_MAYBE : FW_MEETS_UNREAD);
 			continue;
 		}
 		l->intervals |= e.flags & NFT_SET_ELEM_INTERVAL_END;

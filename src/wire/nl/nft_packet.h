@@ -4,8 +4,8 @@
 /* What does a rule of nf_tables do with a given packet?
  *
  * The expressions of the rule are run as the kernel runs them, with registers of which some bytes
- * may be unknown. A condition on something that is not known, or that is not understood, matches
- * perhaps (FW_MEETS_MAYBE). model/fw_walk.h puts rules together to the fate of the packet.
+ * may be unknown. A condition on something that is not known matches perhaps (FW_MEETS_MAYBE). One
+ * that is not understood is FW_MEETS_UNREAD. model/fw_walk.h puts rules together to the fate of the packet.
  *
  * wire/nl/nft_rule.h reads the meaning of a rule instead, for all packets of a kind.
  */
@@ -39,8 +39,8 @@ void nl_nft_lookup_feed(struct nl_nft_lookup *l, struct nl_bytes elements);
 /* There are no more elements: sets `found` and `step`. */
 void nl_nft_lookup_end(struct nl_nft_lookup *l);
 
-/* Looks a key up in a set of the rule's table. If the set cannot be read, l->found is
- * FW_MEETS_MAYBE. */
+/* Looks a key up in a set of the rule's table. If the set cannot be read, l->found
+ * stays as it is. */
 typedef void nl_nft_lookup_fn(void *arg, const char *set, struct nl_nft_lookup *l);
 
 struct nl_nft_run {

@@ -153,6 +153,7 @@ enum fw_meets nl_nft_packet_xt_match(const struct fw_packet *p, const char *name
 		{"addrtype", sizeof(struct xt_addrtype_info_v1), match_addrtype},
 		{"icmp", 0, match_never},
 		{"icmp6", 0, match_never},
+		{"rt", 0, match_never}, /* the packet has no routing header */
 	};
 
 	_Alignas(uint64_t) uint8_t copy[sizeof(struct xt_conntrack_mtinfo2)];
@@ -166,5 +167,5 @@ enum fw_meets nl_nft_packet_xt_match(const struct fw_packet *p, const char *name
 			memcpy(copy, info.p, matches[i].size);
 		return matches[i].match(p, revision, copy);
 	}
-	return FW_MEETS_MAYBE;
+	return FW_MEETS_UNREAD;
 }

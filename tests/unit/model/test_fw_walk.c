@@ -18,6 +18,7 @@
  *	drop!			always
  *	drop~			by interface
  *	drop~s=10.0.0.0/8	by source; s!= any other source; d= and d!= for the destination
+ *	?drop!			for one packet: on a condition that cannot be read
  *	jump:NAME, goto:NAME	with any of these conditions
  */
 struct chain {
@@ -519,14 +520,16 @@ static void feed_packet(struct fw_walk *w, const char *rules)
 
 	snprintf(buf, sizeof(buf), "%s", rules);
 	for (char *word = strtok_r(buf, " ", &save); word; word = strtok_r(NULL, " ", &save)) {
-		struct parsed p = parse(word);
+		struct parsed p = parse(word + (*word == '?'));
 
 		p.rule.n_packets = 7;
 		p.step.port = 53;
-		fw_walk_rule(w, &(struct fw_walk_rule){.rule = &p.rule,
-						       .step = &p.step,
-						       .handle = 9,
-						       .meets = meets[p.step.scope]});
+		fw_walk_rule(w,
+			     &(struct fw_walk_rule){.rule = &p.rule,
+						    .step = &p.step,
+						    .handle = 9,
+						    .meets = *word == '?' ? FW_MEETS_UNREAD
+									  : meets[p.step.scope]});
 	}
 }
 
@@ -571,16 +574,76 @@ static void test_packet(void **state)
 	}
 }
 
+static void test_unread(void **state)
+{
+	enum {
+		FINE,
+		DROPS,
+		UNKNOWN
+	};
+
+	static const struct {
+		const char *base, *below;
+		bool policy_drop;
+		int result;
+	} rows[] = {
+		{"?drop!", "", false, UNKNOWN},
+		{"?drop!", "", true, DROPS},
+		{"?accept!", "", false, FINE},
+		{"?accept!", "", true, UNKNOWN},
+		{"?none!", "", true, DROPS},
+		{"accept! ?drop!", "", false, FINE},
+		{"?return! drop!", "", true, DROPS},
+		{"?return! drop!", "", false, UNKNOWN},
+		{"?return! accept!", "", true, UNKNOWN},
+		{"jump:a! ?drop!", "accept!", false, FINE},
+		{"?drop! jump:a!", "accept!", false, UNKNOWN},
+		{"jump:a! accept!", "?drop!", true, UNKNOWN},
+		{"jump:a!", "?return! drop!", false, UNKNOWN},
+		{"jump:a!", "?return!", true, DROPS},
+		{"?jump:a!", "drop!", false, UNKNOWN},
+		{"?jump:a!", "drop!", true, DROPS},
+		{"?jump:a!", "accept!", true, UNKNOWN},
+		{"?jump:a!", "accept~", true, FINE},
+		{"?jump:a!", "none!", true, DROPS},
+		{"?goto:a! drop!", "none!", false, UNKNOWN},
+		{"jump:a~", "?drop!", false, FINE},
+		{"jump:a~", "?accept!", true, FINE},
+		{"jump:KUBE-IPVS-FILTER!", "?return! ?drop!", false, FINE},
+		{"jump:cali-INPUT!", "?drop!", false, FINE},
+	};
+	static struct fw_walk w;
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		fw_walk_begin_packet(&w, rows[i].policy_drop);
+		feed_packet(&w, rows[i].base);
+		while (fw_walk_next(&w))
+			feed_packet(&w, rows[i].below);
+		if (w.drops != (rows[i].result == DROPS) ||
+		    w.unknown != (rows[i].result == UNKNOWN))
+			fail_msg("row %zu: drops %d, unknown %d", i, w.drops, w.unknown);
+	}
+
+	fw_walk_begin_packet(&w, false);
+	for (unsigned i = 0; i < LIMIT_FW_WALK_CHAINS; i++) {
+		char rule[30];
+
+		snprintf(rule, sizeof(rule), "jump:c%u!", i);
+		feed_packet(&w, rule);
+	}
+	while (fw_walk_next(&w))
+		;
+	assert_true(w.unknown);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_base_chain),
-		cmocka_unit_test(test_place),
-		cmocka_unit_test(test_jumps),
-		cmocka_unit_test(test_the_wild),
-		cmocka_unit_test(test_input),
-		cmocka_unit_test(test_packet),
-		cmocka_unit_test(test_too_much_is_not_seen),
+		cmocka_unit_test(test_base_chain), cmocka_unit_test(test_place),
+		cmocka_unit_test(test_jumps),	   cmocka_unit_test(test_the_wild),
+		cmocka_unit_test(test_input),	   cmocka_unit_test(test_packet),
+		cmocka_unit_test(test_unread),	   cmocka_unit_test(test_too_much_is_not_seen),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

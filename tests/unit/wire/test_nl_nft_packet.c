@@ -164,7 +164,7 @@ static void test_sets(void **state)
 	nl_nft_expr_in_set(&b, "ports", false);
 	nl_nft_expr_put_verdict(&b, NF_ACCEPT, NULL);
 	assert_int_equal(run(&p, find_port).meets, FW_MEETS_YES);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE); /* the set cannot be read */
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD); /* the set cannot be read */
 	p.port = 9000;
 	assert_int_equal(run(&p, find_port).meets, FW_MEETS_NO);
 	p.port = 22;
@@ -183,11 +183,11 @@ static void test_what_is_not_understood(void **state)
 	e = nl_nft_expr_begin(&b, "limit");
 	nl_nft_expr_end(&b, e);
 	nl_nft_expr_put_verdict(&b, NF_ACCEPT, NULL);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD);
 	begin();
 	e = nl_nft_expr_begin(&b, "queue");
 	nl_nft_expr_end(&b, e);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
+	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD);
 	assert_int_equal(run(&p, NULL).step.effect, FW_EFFECT_ACCEPT);
 }
 
@@ -247,7 +247,8 @@ static void test_xt(void **state)
 		XT("addrtype", 1, source, FW_MEETS_MAYBE),
 		XT("icmp", 0, local, FW_MEETS_NO),
 		XT("comment", 0, local, FW_MEETS_YES),
-		XT("recent", 0, local, FW_MEETS_MAYBE),
+		XT("recent", 0, local, FW_MEETS_UNREAD),
+		XT("rt", 0, local, FW_MEETS_NO),
 		{"udp", 0, {NULL, 0}, FW_MEETS_MAYBE},
 	};
 	struct fw_packet p = packet();
