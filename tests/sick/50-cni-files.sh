@@ -51,6 +51,12 @@ cure cni-conf-invalid
 sick cni-conf-invalid 'byte-order mark' on a sed -i '1s/^/\xef\xbb\xbf/' /etc/cni/net.d/10-flannel.conflist
 cure cni-conf-invalid
 
+sick cni-conf-invalid 'must end with .conflist' on a cp /etc/cni/net.d/10-flannel.conflist /etc/cni/net.d/05-list.conf
+cure cni-conf-invalid
+echo '{"name":"x","cniVersion":"1.0.0","type":"flannel"}' >"$T/one.json"
+sick cni-conf-invalid '05-one.conflist: invalid' on a cp "$T/one.json" /etc/cni/net.d/05-one.conflist
+cure cni-conf-invalid
+
 on a mount -t tmpfs -o size=64k,nr_inodes=100 tmpfs /var/lib/cni 2>/dev/null ||
 	on a sh -c 'mkdir /var/lib/cni; mount -t tmpfs -o size=1m,nr_inodes=100 tmpfs /var/lib/cni'
 sick disk-full 'disk/var/lib/cni: rw free 0 KiB' on a sh -c '! dd if=/dev/zero of=/var/lib/cni/big 2>/dev/null'

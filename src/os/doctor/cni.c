@@ -175,16 +175,21 @@ static void see_plugin(struct cni *c, const json_t *plugin)
 		(void)text_copy(c->pods.bridge, sizeof(c->pods.bridge), bridge);
 }
 
-/* A file without "plugins" has a single one, and the list decoder takes only lists. */
-static int read_plugins(struct cni *c, json_t *root, struct text *types, struct err *err)
+/* The file's name says whether it has a list or a single plugin. The decoder takes only lists. */
+static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *types,
+			struct err *err)
 {
 	json_t *plugins = NULL, *plugin, *list = NULL;
 	struct cni_list l = {0};
 	size_t i;
 	int r;
 
-	gojson_get_array(root, "plugins", &plugins, NULL);
-	if (!plugins && gojson_get(root, "type"))
+	if (strcmp(strrchr(file, '.'), ".conflist") == 0)
+		gojson_get_array(root, "plugins", &plugins, NULL);
+	else if (gojson_get(root, "plugins") && !gojson_get(root, "type"))
+		return err_set(err, -EINVAL,
+			       "it has a list of plugins, so its name must end with .conflist");
+	else
 		list = json_pack("{s:s, s:[O]}", "name", "x", "plugins", root);
 	r = cni_list_decode(list ? list : root, &l, err);
 	for (i = 0; r == 0 && i < l.n; i++) {
@@ -231,7 +236,7 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 	if (r == 0)
 		r = gojson_parse((const char *)bytes, n, &root, &err);
 	if (r == 0)
-		r = read_plugins(c, root, &t, &err);
+		r = read_plugins(c, file, root, &t, &err);
 	if (r == 0)
 		see_name(c, root, file);
 	if (r < 0)
