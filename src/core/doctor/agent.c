@@ -309,7 +309,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.found = agent_has_notes,
 		.cause = "The agent notes: {note}",
-		.effect = "Other pods can talk; each note says what to do",
+		.effect = "Each note says what it affects, and what to do",
 		.remedy = "",
 	},
 };

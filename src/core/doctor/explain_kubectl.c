@@ -1,6 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/doctor/explain.h"
 
+#define MAKE_PATCH                                                          \
+	"# this prints the commands that switch your DaemonSet to Loden:\n" \
+	"build/manifests/make-patch.sh"
+
 static const struct explain_row rows[] = {
 	{
 		.texts = "connection to the server localhost:8080 was refused",
@@ -49,10 +53,8 @@ static const struct explain_row rows[] = {
 			  "flannel's "
 			  "manifest again after the patch.",
 		.next = "# to stay with Loden, take flannel's manifest out of that tool. To go "
-			"back to flannel:\n"
-			"kubectl -n kube-flannel rollout history daemonset kube-flannel-ds\n"
-			"# kubectl -n kube-flannel rollout undo daemonset kube-flannel-ds "
-			"--to-revision=NUMBER",
+			"back to flannel, run what this prints:\n"
+			"build/manifests/make-patch.sh --back",
 	},
 	{
 		.texts = "kube-flannel-ds ... spec.selector ... field is immutable",
@@ -60,9 +62,15 @@ static const struct explain_row rows[] = {
 			 "a different one. The DaemonSet runs as before.",
 		.causes = "flannel was installed from its release, and this file is for new "
 			  "clusters.",
-		.next = "kubectl apply -f deploy/from-flannel/rights.yml\n"
-			"kubectl -n kube-flannel patch daemonset kube-flannel-ds "
-			"--patch-file deploy/from-flannel/patch.yml",
+		.next = MAKE_PATCH,
+	},
+	{
+		.texts = "volumeMounts ... .name: Not found: \"cni-plugin\"\n"
+			 "DaemonSet ... volumeMounts ... .name: Required value",
+		.means =
+			"A container mounts a volume that the DaemonSet does not have. Kubernetes has refused the change, and the DaemonSet runs as before.",
+		.causes = "Loden's patch.yml does not fit this DaemonSet of flannel.",
+		.next = MAKE_PATCH,
 	},
 	{
 		.texts = ":10250: connect: connection refused",
