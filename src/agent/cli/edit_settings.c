@@ -74,7 +74,7 @@ static bool differs_only(struct edit *e, const char *text, const struct values *
 		if (want == v && !new)
 			continue;
 		if (strcmp(got.v[n].path, want->path) != 0 ||
-		    strcmp(got.v[n].text, want == v ? new : want->text) != 0)
+		    strcmp(got.v[n].text, want == v && new ? new : want->text) != 0)
 			return false;
 		n++;
 	}

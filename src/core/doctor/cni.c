@@ -105,13 +105,15 @@ static const struct check checks[] = {
 		.found = cni_found_conf_missing,
 		.cause = "There is no CNI configuration in {dir}",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy =
-			"{kind=none}# the agent installs it when the network is ready. Is it?\n"
-			"{kind=none}loden status\n"
-			"{kind=none}# without --install-cni it does not. Then:\n"
-			"{kind=none}loden install-cni --cni-conf-dir={dir}\n"
-			"{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent the runtime's directories, too:\n"
-			"{kind=elsewhere}loden install-cni --cni-conf-dir={dir} --cni-bin-dir={plugins} --cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
+		.remedy = "{kind=none}# the agent installs it when the network is ready. Is it?\n"
+			  "{kind=none}loden status\n"
+			  "{kind=none}# without --install-cni it does not. Then:\n"
+			  "{kind=none}loden install-cni --cni-conf-dir={dir}\n"
+			  "{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent "
+			  "the runtime's directories, too:\n"
+			  "{kind=elsewhere}loden install-cni --cni-conf-dir={dir} "
+			  "--cni-bin-dir={plugins} "
+			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
 	},
 	{
 		.id = "cni-conf-invalid",
@@ -140,9 +142,9 @@ static const struct check checks[] = {
 		.found = cni_found_other_named,
 		.cause = "CRI-O uses only the network {network}, {state}",
 		.effect = "New pods do not start, or get addresses that other nodes do not reach",
-		.remedy =
-			"# if you do not want that network, take this setting out, and restart CRI-O:\n"
-			"grep -rn cni_default_network /etc/crio",
+		.remedy = "# if you do not want that network, take this setting out, and "
+			  "restart CRI-O:\n"
+			  "grep -rn cni_default_network /etc/crio",
 	},
 	{
 		.id = "cni-plugins-elsewhere",

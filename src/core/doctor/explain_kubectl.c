@@ -67,8 +67,9 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "volumeMounts ... .name: Not found: \"cni-plugin\"\n"
 			 "DaemonSet ... volumeMounts ... .name: Required value",
-		.means =
-			"A container mounts a volume that the DaemonSet does not have. Kubernetes has refused the change, and the DaemonSet runs as before.",
+		.means = "A container mounts a volume that the DaemonSet does not have. "
+			 "Kubernetes has refused the change, and the DaemonSet runs "
+			 "as before.",
 		.causes = "Loden's patch.yml does not fit this DaemonSet of flannel.",
 		.next = MAKE_PATCH,
 	},

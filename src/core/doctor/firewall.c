@@ -53,7 +53,8 @@ static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool
 	return strstr(all, table);
 }
 
-/* Gives values to {owner}, to {kind} and {saved}, which choose the lines of the remedy, and to their words. */
+/* Gives values to {owner}, to {kind} and {saved}, which choose the lines of the remedy, and to
+ * their words. */
 static void set_kind(struct ask *a, const struct fact *f, const char *owner, const char *hook)
 {
 	char word[FACT_VALUE_SIZE];

@@ -11,7 +11,8 @@
 #define OTHERS_MAY_RETURN                                                                       \
 	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
 	"configuration, and reboot\n"                                                           \
-	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, and run this again\n"
+	"{kind=used}# pods may still use it. Restart the pods that have an address of "         \
+	"{maker}, and run this again\n"
 bool others_left_links(struct ask *a);
 bool others_left_rules(struct ask *a);
 

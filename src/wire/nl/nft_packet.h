@@ -5,7 +5,8 @@
  *
  * The expressions of the rule are run as the kernel runs them, with registers of which some bytes
  * may be unknown. A condition on something that is not known matches perhaps (FW_MEETS_MAYBE). One
- * that is not understood is FW_MEETS_UNREAD. model/fw_walk.h puts rules together to the fate of the packet.
+ * that is not understood is FW_MEETS_UNREAD. model/fw_walk.h puts rules together to the fate of the
+ * packet.
  *
  * wire/nl/nft_rule.h reads the meaning of a rule instead, for all packets of a kind.
  */
