@@ -61,7 +61,7 @@ encapsulated() {
 }
 
 # A second segment. The sandbox is the router between both.
-ip link add sw2 type bridge forward_delay 0
+ip link add sw2 address 02:fe:00:00:01:fe type bridge forward_delay 0
 ip link set sw2 up
 ip addr add 192.168.78.254/24 dev sw2
 echo 1 >/proc/sys/net/ipv4/ip_forward

@@ -71,7 +71,7 @@ is_done() {
 }
 
 # A second segment. The sandbox is the router between both.
-ip link add sw78 type bridge forward_delay 0
+ip link add sw78 address 02:fe:00:00:01:fe type bridge forward_delay 0
 ip link set sw78 up
 ip addr add 192.168.78.254/24 dev sw78
 ip addr add fd78::fe/64 dev sw78 nodad

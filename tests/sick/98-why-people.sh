@@ -56,7 +56,7 @@ remedy
 arrives 'the kernel finds the right one' "$A" "$B"
 
 echo '--- the source check of the kernel, with a second link'
-ip link add sw2 type bridge
+ip link add sw2 address 02:fe:00:00:01:fe type bridge
 ip link set sw2 up
 ip addr add 192.168.88.254/24 dev sw2
 ip link add sw2-a type veth peer name eth1 netns "$(cat "$T/a.node")"
