@@ -35,6 +35,7 @@ want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" 
 want_match 'is named' 'flannel.backend is wireguard. Loden has only vxlan and host-gw' "$out"
 want_exit 'a misspelt value' 1 helm template flannel "$chart" --set flannel.podCIDR=10.1.0.0/16
 want_match 'is named' podCIDR "$out"
+want_eq "values that flannel's chart ignores" "$(made)" "$(made --set mtu=1400,flannel.replicas=2)"
 want_eq 'net-conf.json' '{"EnableIPv4":false,"EnableIPv6":true,"EnableNFTables":false,"IPv6Network":"fd00:10:244::/48"}
 {"DirectRouting":true,"MTU":1400,"Port":4789,"Type":"vxlan","VNI":7}' \
 	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | del(.Backend), .Backend' \
@@ -98,6 +99,8 @@ flannel:
   flannel_cni: {image: {repository: localhost/flannel, tag: "1"}}
   args: [--ip-masq, --kube-subnet-mgr, --iface=eth0]
   resources: {requests: {cpu: 10m, memory: 50Mi}, limits: {memory: 200Mi}}
+  logLevel: 2
+vni: 7
 END
 # spec: of the DaemonSet, as the API server has it
 spec() {
@@ -137,10 +140,15 @@ want_exit 'not with the flag that it names' 0 helm upgrade flannel "$chart" --dr
 quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=baseline
 stops 'Pod Security' 'kubectl label namespace kube-flannel --overwrite'
 quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce-
+quiet kubectl create deployment shop --image=localhost/test:1 --replicas=0
+quiet kubectl annotate deployment shop meta.helm.sh/release-name=flannel meta.helm.sh/release-namespace=kube-flannel
+stops 'flannel is a part of a larger chart' 'the Deployment default/shop, which this upgrade would delete'
+quiet kubectl annotate deployment shop --overwrite meta.helm.sh/release-namespace=default
 
 echo '--- to Loden'
 want_exit 'helm upgrade' 0 helm upgrade flannel "$T/manifests/loden-chart.tgz"
 want_match 'names the label for Pod Security' 'kubectl label namespace kube-flannel' "$out"
+want_match 'and the values that no chart has' 'no effect.*: flannel.logLevel, vni$' "$out"
 want_match 'says how to go back' 'helm -n kube-flannel rollback flannel' "$out"
 loden_image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 wait_for 120 'it runs' runs "$loden_image"
@@ -174,5 +182,7 @@ want_match "the cluster's CNI configuration stays" 'cni-conf.json: .*theirs' \
 
 echo '--- a new cluster'
 want_exit 'helm uninstall' 0 helm uninstall flannel --wait
+want_exit 'a misplaced value' 1 helm install loden "$chart" --set backend=host-gw
+want_match 'is named' 'does not have these values: backend\.' "$out"
 want_exit 'helm install' 0 helm install loden "$chart"
 wait_for 120 'it runs' runs "$loden_image"

@@ -64,18 +64,48 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- toJson $is }}
 {{- end }}
 
+{{- /* The names of the values that neither flannel's chart nor this one has. */}}
+{{- define "loden.unknown" }}
+{{- $names := keys (omit .Values "podCidr" "podCidrv6" "global" "netpol" "loden" "flannel") }}
+{{- $flannel := omit (.Values.flannel | default dict) "image" "image_cni" "flannel_cni" "backend" "backendPort" "backendPortv6"
+	"vni" "mtu" "GBP" "directRouting" "macPrefix" "psk" "tunnelMode" "keepaliveInterval" "enableNFTables" "args" "cniBinDir"
+	"cniConfDir" "cniConf" "skipCNIConfigInstallation" "healthz" "resources" "tolerations" "nodeSelector" }}
+{{- range keys $flannel }}{{ $names = append $names (print "flannel." .) }}{{ end }}
+{{- sortAlpha $names | join ", " }}
+{{- end }}
+
 {{- define "loden.check" }}
 {{- $top := .top }}
 {{- $namespace := $top.Release.Namespace }}
+{{- /*
+flannel's chart ignores unknown values, so its releases may have some. Without its DaemonSet they are mistakes, or
+belong to another chart. `helm template` cannot tell, and stops only if one of them looks like the pod network.
+*/}}
+{{- $running := lookup "apps/v1" "DaemonSet" $namespace "kube-flannel-ds" }}
+{{- $unknown := include "loden.unknown" $top }}
+{{- if and $unknown (not $running) (or (lookup "v1" "Namespace" "" "kube-system") (regexMatch "(?i)cidr" $unknown)) }}
+{{- fail (printf "\n\nThe chart does not have these values: %s. Nothing was changed.\nRemove them, or correct their names. `helm show values` lists all values.\n" $unknown) }}
+{{- end }}
 {{- $level := dig "metadata" "labels" "pod-security.kubernetes.io/enforce" "privileged" (lookup "v1" "Namespace" "" $namespace) }}
 {{- if ne $level "privileged" }}
 {{- fail (printf "\n\nThe namespace %s enforces the Pod Security level %s, which refuses the agents. Nothing was changed. First run:\n\tkubectl label namespace %s --overwrite pod-security.kubernetes.io/enforce=privileged\n" $namespace $level $namespace) }}
 {{- end }}
 
+{{- /* Helm deletes all that the new chart does not have. */}}
+{{- range $kind := $top.Release.IsUpgrade | ternary (list "DaemonSet" "Deployment" "StatefulSet") list }}
+{{- range (lookup "apps/v1" $kind "" "").items }}
+{{- $of := .metadata.annotations | default dict }}
+{{- if and (eq (get $of "meta.helm.sh/release-name") $top.Release.Name) (eq (get $of "meta.helm.sh/release-namespace") $namespace)
+	(not (and (eq $kind "DaemonSet") (contains "flannel" (toJson .spec.template.spec.containers)))) }}
+{{- fail (printf "\n\nThe release also has the %s %s/%s, which this upgrade would delete. Nothing was changed.\nPut Loden into flannel's DaemonSet with make-patch.sh instead.\n" $kind .metadata.namespace .metadata.name) }}
+{{- end }}
+{{- end }}
+{{- end }}
+
 {{- $old := dict }}
 {{- $new := get .new "net-conf.json" | include "loden.meaning" | fromJson }}
 {{- with get .there "net-conf.json" }}{{ $old = include "loden.meaning" . | fromJson }}{{ end }}
-{{- with lookup "apps/v1" "DaemonSet" $namespace "kube-flannel-ds" }}
+{{- with $running }}
 {{- $old = merge $old (include "loden.habits" .spec.template.spec | fromJson) }}
 {{- $pod := (include (print $top.Template.BasePath "/daemonset.yaml") $top | fromYaml).spec.template.spec }}
 {{- $new = merge $new (include "loden.habits" $pod | fromJson) (dict "loden.image" "the image on each node") }}
