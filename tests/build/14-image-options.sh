@@ -34,6 +34,8 @@ for name in loden me/loden https://registry.example/loden registry.example/Loden
 	'registry.example/a|b' registry.example/loden@sha256:00; do
 	refuses "the registry's host" --push "$name"
 done
+refuses 'two networks of IPv4' --network 10.1.0.0/16 --network=10.2.0.0/16
+refuses 'given twice' --push a.example/loden --push b.example/loden
 refuses 'needs a value' --push
 refuses '--arch riscv64' --arch riscv64
 refuses 'no option --netwrok' --netwrok 10.1.0.0/16
@@ -65,8 +67,10 @@ for file in debian debian-upgrade debian-remove; do
 done
 
 # ninja is asked which commands the targets of ./dev image need.
-LODEN_OUTPUT=$TMPDIR/out ./dev image --arch "$(dpkg --print-architecture)" >"$TMPDIR/log" 2>&1 ||
-	fail "$(cat "$TMPDIR/log")"
+LODEN_OUTPUT=$TMPDIR/out ./dev image --arch "$(dpkg --print-architecture)" --network 10.8.0.0/16 --network fd00:8::/48 \
+	>"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
+was=$(networks "$TMPDIR/out/manifests/k0s.yml")
+[ "$was" = '10.8.0.0/16 True fd00:8::/48 vxlan' ] || fail "--network twice: $was"
 targets=$(sed -n 's/^+ ninja -C build //p' "$TMPDIR/log")
 # shellcheck disable=SC2086 # a list
 ninja -C build -t commands $targets >"$TMPDIR/commands"
