@@ -14,11 +14,12 @@ one. It changes nothing itself. Without names it takes all DaemonSets that run f
 
   make-patch.sh >switch.sh     then read that file, and run it: sh switch.sh
 
-  --back              print the commands that bring flannel back
-  --image IMAGE       another image of Loden
-  --backend NAME      flannel's backend, if its configuration is not in a ConfigMap
-  --cni-bin-dir DIR   the nodes' directory of CNI plugins, if the DaemonSet does not show it
-  --cni-conf-dir DIR  the same for CNI configurations
+  --back                print the commands that bring flannel back
+  --image IMAGE         another image of Loden
+  --backend NAME        flannel's backend, if its configuration is not in a ConfigMap
+  --cni-bin-dir DIR     the nodes' directory of CNI plugins, if the DaemonSet does not show it
+  --cni-conf-dir DIR    the same for CNI configurations
+  --cni-conf-file FILE  the container's file that Loden installs as 10-flannel.conflist; /dev/null: none
 
 If Loden cannot take over, this prints no commands, says why, and exits with 1.
 END
@@ -29,7 +30,7 @@ die() {
 	exit "$1"
 }
 
-back=false backend='' bin_dir='' conf_dir='' names=''
+back=false backend='' bin_dir='' conf_dir='' conf_file='' names=''
 while [ $# -gt 0 ]; do
 	word=$1
 	shift
@@ -37,7 +38,7 @@ while [ $# -gt 0 ]; do
 	-h | --help) usage && exit ;;
 	--back) back=true && continue ;;
 	--*=*) value=${word#*=} ;;
-	--image | --backend | --cni-bin-dir | --cni-conf-dir)
+	--image | --backend | --cni-bin-dir | --cni-conf-dir | --cni-conf-file)
 		[ $# -gt 0 ] || die 2 "$word needs a value"
 		value=$1
 		shift
@@ -51,7 +52,8 @@ while [ $# -gt 0 ]; do
 	--backend=?*) backend=$value ;;
 	--cni-bin-dir=/*) bin_dir=$value ;;
 	--cni-conf-dir=/*) conf_dir=$value ;;
-	--cni-bin-dir=* | --cni-conf-dir=*) die 2 "${word%%=*} needs a path that begins with /" ;;
+	--cni-conf-file=/*) conf_file=$value ;;
+	--cni-bin-dir=* | --cni-conf-dir=* | --cni-conf-file=*) die 2 "${word%%=*} needs a path that begins with /" ;;
 	*) die 2 "cannot use $word; see make-patch.sh --help" ;;
 	esac
 done
@@ -92,6 +94,11 @@ def flag($name; $default):
      (range($words | length) as $i | $words[$i] | capture("^--?\($name)(=(?<value>.*))?$") | .value // $words[$i + 1])]
   | last // $default;
 
+# Does the container have one of these flags? A variable counts, whatever its value.
+def has_flag($names):
+  any(words[]; test("^--?(\($names))(=|$)"))
+  or any(.env[]?.name; ascii_downcase | gsub("_"; "-") | test("^flanneld-(\($names))$"));
+
 # Where a path of the container leads: {volume, rest}, or null.
 def resolve($pod; $path):
   ($path | clean) as $path
@@ -126,7 +133,8 @@ def fits($labels; $partial):
     all(.matchExpressions[]?; holds));
 
 def may_run_on($cpu):
-  fits({arch: $cpu, os: "linux"} | with_entries(.key |= "kubernetes.io/" + .)
+  .os.name != "windows" and all(., .containers[]; .securityContext.windowsOptions.hostProcess != true)
+  and fits({arch: $cpu, os: "linux"} | with_entries(.key |= "kubernetes.io/" + .)
     | . + with_entries(.key |= "beta." + .); true);
 END
 
@@ -161,7 +169,7 @@ def without_shell:
 
 # Makes the container's command one that Loden's image has. Its flags stay.
 def with_command:
-  (words | map(tojson) | join(" ") | .[:200]) as $shown
+  (words | map(tojson) | join(" ") | if length > 200 then .[:200] + "..." else . end) as $shown
   | if .command == null then
       if words | length == 0 or (.[0] | startswith("-")) then .command = PATHS[:1] else .command = .args | del(.args) end
     else . end
@@ -169,7 +177,7 @@ def with_command:
   | if .command[0] | last_part != "flanneld" then
       refuse("its command does more than start flanneld, and Loden's image has no shell or other program: \($shown)\n"
         + "Move the other work to an init container, and let the command be /opt/bin/flanneld with its flags. "
-        + "A flag can take a variable: --iface=$(POD_IP).")
+        + "A flag can take a variable of the container: --iface=$(POD_IP), with POD_IP from status.podIP.")
     elif .command[0] | among(PATHS) then . else .command[0] = PATHS[0] end
   # Old versions have these flags of Go's logging.
   | (.command, .args | arrays) |= map(select(test("^--?(also)?logtostderr(=|$)") | not))
@@ -177,6 +185,17 @@ def with_command:
   | if $unknown == [] then . else
       refuse("Loden does not have the flag --\($unknown[0]). Remove it from the DaemonSet, and see that flannel still works.")
     end;
+
+# Where do the subnets come from? The input is flannel's container.
+def check_source:
+  [.image | sub("@.*"; "") | last_part | capture(":v?0\\.(?<minor>[0-9]+)\\.").minor | tonumber][0] as $minor
+  | if has_flag("kube-subnet-mgr") or .envFrom then empty
+    elif .command == null and (.args[0] // "-" | startswith("-")) and (has_flag("etcd-endpoints") | not) then
+      refuse("it has no command, and neither --kube-subnet-mgr nor --etcd-endpoints. The entry point of its image may add "
+        + "flags, and Loden would not get them. On a node, `pgrep -a flanneld` shows them. Write that line as the command.")
+    elif $minor and $minor < 18 then
+      refuse("flannel 0.\($minor) keeps its data in etcd's API v2, and Loden has only v3. First move to flannel 0.18 or later.")
+    else empty end;
 
 def check_backend($pod; $maps; $nodes):
   flag("kube-annotation-prefix"; "flannel.alpha.coreos.com") as $prefix
@@ -202,12 +221,14 @@ def installs_plugin($pod):
   . as $container | copied | select(.from == "/flannel") | (.to | sub("/flannel$"; "")) as $to
   | $container | on_node($pod; $to) | values;
 
+def is_list: json | member("plugins") and member("cniversion");
+
 # {directory, file}, if an init container only installs a list of plugins from a file that the agent has, too,
 # under the name that Loden uses.
 def installs_conf($pod; $maps; $agent):
   . as $container | copied | select(.to | last_part == "10-flannel.conflist") | . as $copy
   | ($container | text_of($pod; $maps; $copy.from)) as $text
-  | select(($text | json | member("plugins") and member("cniversion")) and $text == ($agent | text_of($pod; $maps; $copy.from)))
+  | select(($text | is_list) and $text == ($agent | text_of($pod; $maps; $copy.from)))
   | $container | on_node($pod; $copy.to | sub("/[^/]*$"; "")) | values | {directory: ., file: $copy.from};
 
 # The node's directory that some container mounts at a path like this.
@@ -215,6 +236,19 @@ def mounted($pod; $like):
   [(.initContainers[]?, .containers[]) | . as $container | .volumeMounts[]?.mountPath | clean | select(test($like))
    | . as $path | $container | on_node($pod; $path) | values]
   + [.volumes[]?.hostPath.path | values | clean | select(test($like))] | .[0];
+
+# If only flannel's container reaches the node's CNI configuration, the entry point of its image installs it.
+# This gives the file that Loden installs instead. The input is the pod.
+def conf_of_entry_point($maps; $i):
+  . as $pod | "/etc/kube-flannel/cni-conf.json" as $file
+  | def reaches: any(.volumeMounts[]? | select(.readOnly | not) | .name as $name
+      | .mountPath, ($pod.volumes[] | select(.name == $name).hostPath.path | values); clean | test("(/etc/cni|/cni/net\\.d)$"));
+    select(.containers[$i] | .command == null and reaches)
+  | select(any(.initContainers[]?, del(.containers[$i]).containers[]; reaches) | not)
+  | if .containers[$i] | text_of($pod; $maps; $file) | is_list then $file else
+      refuse("the entry point of its image seems to install the CNI configuration, and \($file) is no list of plugins. "
+        + "Name such a file of the container with --cni-conf-file. If new nodes get theirs elsewhere: --cni-conf-file /dev/null")
+    end;
 
 # Gives the agent this directory of the node at this path.
 def mount($i; $name; $path; $directory; $type):
@@ -225,10 +259,10 @@ def mount($i; $name; $path; $directory): mount($i; $name; $path; $directory; "Di
 def default_env($variable): if any(.env[]?; .name == $variable.name) then . else .env += [$variable] end;
 
 # The values of deploy/kube-loden.yml, which explains them.
-def as_agent($conf_file):
+def as_agent($file):
   .image = $image | .imagePullPolicy = "IfNotPresent" | del(.startupProbe)
   | reduce ({HEALTHZ_PORT: "8081", INSTALL_CNI: "true", PROC_SYS: "/host/proc/sys", VXLAN_GUARD_STAYS: "false",
-      CNI_CONF_FILE: $conf_file} | to_entries[] | select(.value != "/etc/kube-flannel/cni-conf.json")) as $flag
+      CNI_CONF_FILE: $file} | to_entries[] | select(.value != "/etc/kube-flannel/cni-conf.json")) as $flag
     (.; default_env({name: ("FLANNELD_" + $flag.key), value: $flag.value}))
   | default_env({name: "NODE_NAME", valueFrom: {fieldRef: {fieldPath: "spec.nodeName"}}})
   | .livenessProbe = {exec: {command: ["/loden", "alive"]}, initialDelaySeconds: 30, periodSeconds: 60, timeoutSeconds: 10}
@@ -241,23 +275,30 @@ def as_agent($conf_file):
 # From flannel's pod to {pod, notes}.
 def switched($maps; $nodes):
   . as $pod | agent_index as $i
-  | if any(.containers[]; .name == "calico-node" or (.image | test("calico[/-]node"))) then
+  | if any(.containers[]; .name == "calico-node" or (.image | test("calico[/-]node")) or (image_name | test("(^|-)calico$"))) then
       refuse("this is Canal: Calico sets up the pods and enforces their policies, and flannel only connects the nodes. "
-        + "Loden does not take Calico's part. Keep Canal, or first move the cluster to plain flannel: docs/install/from-flannel.md")
+        + "Loden does not take Calico's part, and without Calico nothing enforces the network policies. "
+        + "Keep Canal, or see the other ways in docs/install/from-flannel.md.")
     elif .hostNetwork != true then refuse("it does not have hostNetwork, so it does not make the nodes' network.")
     elif .containers[$i].lifecycle | any(.[]?; objects.exec) then
       refuse("its container has a lifecycle hook with a command, and Loden's image has no other programs. "
         + "Move that work to another container.")
     else . end
   | (.containers[$i] | with_command) as $agent
-  | ($agent | [check_backend($pod; $maps; $nodes)]) as $checked
+  | [(.containers[$i] | check_source), ($agent | check_backend($pod; $maps; $nodes))] as $checked
   | ($agent | flag("subnet-file"; "/run/flannel/subnet.env") | sub("/[^/]*$"; "")) as $run
   | [.initContainers[]? | installs_conf($pod; $maps; $agent)][0] as $conf
+  | [select($conf_file == "") | conf_of_entry_point($maps; $i)][0] as $guess
+  | ([$conf_file | select(. != "")][0] // $conf.file // $guess // "/dev/null") as $file
+  | if $conf_file == "" or $file == "/dev/null" or ($agent | text_of($pod; $maps; $file) | is_list) then . else
+      refuse("--cni-conf-file: no ConfigMap gives its container a list of plugins with a cniVersion at \($file).")
+    end
   | ([$bin_dir | select(. != "")] + [.initContainers[]? | installs_plugin($pod)]
       + [mounted($pod; "/cni/bin$|/lib(exec)?/cni$")])[0] as $bin
   | ([$conf_dir | select(. != "")][0] // $conf.directory // mounted($pod; "/cni/net\\.d$")) as $confs
-  | .containers[$i] = ($agent | as_agent($conf.file // "/dev/null"))
-  | .initContainers |= (. // [] | map(select([installs_plugin($pod), installs_conf($pod; $maps; $agent)] == [])))
+  | .containers[$i] = ($agent | as_agent($file))
+  | .initContainers |= (. // []
+      | map(select([installs_plugin($pod), (select($file != "/dev/null") | installs_conf($pod; $maps; $agent))] == [])))
   # In flannel's image /var/run is a link to /run. Loden's has neither.
   | if $agent | resolve($pod; $run) then . else
       mount($i; "loden-subnet"; $run; ($agent | on_node($pod; "/var" + $run))
@@ -269,11 +310,19 @@ def switched($maps; $nodes):
   | mount($i; "loden-state"; "/var/lib/loden"; "/var/lib/loden")
   | mount($i; "loden-proc-sys-net"; "/host/proc/sys/net"; "/proc/sys/net"; "Directory")
   | {pod: ., notes: [
-      (select($pod.containers[$i].command == null)
-        | "it has no command. If the entry point of its image does more than start flanneld, Loden will not do that."),
+      (select($pod.containers[$i].command == null) | $agent
+        | "it has no command, and Loden does not run the entry point of its image. If that adds flags, first write them "
+          + "into args. On a node, `pgrep -a flanneld` shows them.",
+          (select(has_flag("iface|iface-regex|iface-can-reach") | not)
+            | "without --iface, Loden takes the link of the default route, and its address. See that flannel has the same"
+              + ([$nodes[].metadata | {name, address: (.annotations["flannel.alpha.coreos.com/public-ip"] | values)}
+                  | ": on the node \(.name) it has \(.address)"][0] // "") + "."),
+          (select(has_flag("ip-masq") | not) | "without --ip-masq, Loden does not masquerade what pods send out of the cluster.")),
+      (select($guess) | "only its own container reaches the CNI configuration, so the entry point seems to install it. "
+        + "Loden installs \($file) as 10-flannel.conflist; --cni-conf-file names another file, or /dev/null."),
       (select($bin == null) | "it does not show where the CNI plugins are. Loden takes /opt/cni/bin; --cni-bin-dir names another."),
       (select($confs == null) | "it does not show where the CNI configuration is. Loden takes /etc/cni/net.d; --cni-conf-dir names another."),
-      (select($conf == null) | "the CNI configuration comes from where it came before. Loden installs none."),
+      (select($file == "/dev/null") | "the CNI configuration comes from where it came before. Loden installs none."),
       ([.initContainers[].name] + [.containers[].name] - [$agent.name] | select(. != []) | "these containers stay: \(join(", "))")]};
 
 # From a DaemonSet to {operations, notes}: a JSON patch.
@@ -282,6 +331,7 @@ def forward($maps; $nodes):
   | ($cpus / ",") as $cpus
   | [$nodes[] | .metadata.labels as $labels | select($pod | fits($labels // {}; false))] as $its
   | [$its[] | select(.metadata.labels["kubernetes.io/arch"] // $cpus[0] | among($cpus) | not)][0].metadata as $odd
+  | [$daemons | group_by(.node)[] | select(any(.id == ($set | id)))[] | select(.id != ($set | id))][0] as $second
   | if $pod.containers[$i] | is_loden then
       refuse("Loden's own manifest or chart has made it. Upgrade with that.")
     elif any($cpus[] as $cpu | $pod | may_run_on($cpu); .) | not then
@@ -293,12 +343,19 @@ def forward($maps; $nodes):
       if $pod.containers[$i] | is_patched then
         {operations: [{op: "replace", path: "/spec/template/spec/containers/\($i)/image", value: $image}],
          notes: ["has Loden already, and gets the new image."]}
+      elif $second then
+        refuse("the node \($second.node) also has a pod of \($second.id), and this script cannot set up two networks on a node. "
+          + "If one of the two DaemonSets is left from an older flannel, delete it first. Otherwise keep flannel.")
       else $pod | switched($maps; $its)
         | {notes, operations: [{op: "replace", path: "/spec/template/spec", value: .pod},
             (select($set.metadata.annotations == null) | {op: "add", path: "/metadata/annotations", value: {}}),
             {op: "add", path: "/metadata/annotations/\(SAVED)", value: ($template | tojson)}]}
       end
       | .operations += [{op: "add", path: "/spec/template/metadata/labels/loden-part", value: "agent"}]
+      # A Node lists only its largest images, so this proves nothing.
+      | .notes += [select($image | startswith("localhost/")) | $its[] | select(any(.status.images[]?.names[]?; . == $image) | not)
+          | "nodes cannot pull \($image), and the node \(.metadata.name) does not list it. See that each node has it: "
+            + "docs/install/image.md"][:1]
       | .notes += [$set.metadata | (.labels["app.kubernetes.io/managed-by"], (.annotations // {} | keys[]
           | select(test("^(config.k8s.io/owning-inventory|argocd.argoproj.io/)")) | "Another program"))
           | values | "\(.) manages it, and may put flannel back. Change it there, too."][:1]
@@ -363,26 +420,45 @@ plan() {
 	jq -r "$@" "$work/plan"
 }
 
+# ask FILE FILTER [OPTION…]: what jq makes of the file, with the functions of read.jq
+ask() {
+	file=$work/$1 filter=$2
+	shift 2
+	jq -r "$@" "$(cat "$work/read.jq") $filter" "$file"
+}
+
 get all daemonsets --all-namespaces
 get nodes nodes
-cat "$work/read.jq" - >"$work/find.jq" <<'END'
-[$names | splits(" +") | select(. != "")] as $names
-| [.items[] | select(.spec.template.spec | agent_index) | select($names == [] or (id | among($names)))]
-| ($names - map(id))[0] // .
-END
-jq -r --arg names "$names" -f "$work/find.jq" "$work/all" >"$work/sets"
+ask all '[.items[] | select(.spec.template.spec | agent_index)]' >"$work/flannels"
+# shellcheck disable=SC2016 # jq's
+ask flannels '[$names | splits(" +") | select(. != "")] as $names | map(select($names == [] or (id | among($names))))
+	| ($names - map(id))[0] // .' --arg names "$names" >"$work/sets"
 case $(head -n 1 "$work/sets") in
 '[') ;;
-'[]') die 1 'no DaemonSet runs flanneld. k3s has flannel built in: follow docs/install/k3s.md.
-If flanneld is a service of the nodes, follow docs/install/systemd.md.' ;;
+'[]')
+	get pods pods --all-namespaces
+	pod=$(ask pods '[.items[] | select(.spec | .hostNetwork and agent_index) | id][0] | values')
+	[ -z "$pod" ] || die 1 "the Pod $pod runs flanneld, but no DaemonSet does, and this script changes only DaemonSets.
+Replace such Pods by a DaemonSet with the same spec, and run this script again. A static Pod ends when you take its
+file out of kubelet's folder, often /etc/kubernetes/manifests. Nothing has changed."
+	die 1 'no DaemonSet runs flanneld. k3s has flannel built in: follow docs/install/k3s.md.
+If flanneld is a service of the nodes, follow docs/install/systemd.md.'
+	;;
 *) die 1 "there is no DaemonSet $(cat "$work/sets") that runs flanneld. See: kubectl get daemonsets -A" ;;
 esac
 jq -r 'map(.metadata.namespace) | unique[]' "$work/sets" >"$work/namespaces"
 while read -r namespace; do get maps configmaps -n "$namespace"; done <"$work/namespaces"
+# On which nodes does each DaemonSet run? That includes those that were not named.
+ask flannels 'map(.metadata.namespace) | unique[]' >"$work/namespaces"
+while read -r namespace; do get pods pods -n "$namespace"; done <"$work/namespaces"
+# shellcheck disable=SC2016 # jq's
+ask pods '.items[] | select(.spec.nodeName and .metadata.deletionTimestamp == null) | .spec.nodeName as $node
+	| .metadata.ownerReferences[]?.uid as $uid | $sets[0][] | select(.metadata.uid == $uid) | {node: $node, id: id}' \
+	--slurpfile sets "$work/flannels" >"$work/daemons"
 cat "$work/read.jq" "$work/patch.jq" >"$work/plan.jq"
 jq --slurpfile maps "$work/maps" --slurpfile nodes "$work/nodes" --argjson back "$back" --arg image "$image" \
 	--arg cpus "$cpus" --arg backend "$backend" --arg bin_dir "$bin_dir" --arg conf_dir "$conf_dir" \
-	-f "$work/plan.jq" "$work/sets" >"$work/plan"
+	--arg conf_file "$conf_file" --slurpfile daemons "$work/daemons" -f "$work/plan.jq" "$work/sets" >"$work/plan"
 
 # shellcheck disable=SC2016 # jq's
 plan '.sets[] | .id as $id | (.refused // .notes[]) | "\($id): \(.)"' >&2

@@ -3,8 +3,11 @@
 #	kubectl apply -f rights.yml
 #	kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file patch.yml
 #
-# The backend must be vxlan or host-gw, which a patch cannot check. If the DaemonSet has another shape, the
-# API server refuses the patch, and nothing changes. make-patch.sh checks the backend, and fits other shapes.
+# A patch cannot check these three things. make-patch.sh checks them, and fits other shapes:
+#	- the backend is vxlan or host-gw;
+#	- the command is /opt/bin/flanneld, because Loden's image has no shell;
+#	- install-cni, which this removes, only copies cni-conf.json to 10-flannel.conflist.
+# If flannel's container or its volumes have other names, the API server refuses the patch, and nothing changes.
 #
 # Your flags, variables, CNI directories, choice of nodes and other containers stay as they are. The command
 # stays, too: flanneld is Loden's agent in this image. deploy/kube-loden.yml explains the values.

@@ -85,6 +85,11 @@ want_exit 'a cluster without flannel' 1 make_patch
 want_match 'is named' 'no DaemonSet runs flanneld' "$out"
 quiet kubectl create namespace net
 quiet kubectl -n net create serviceaccount overlay
+quiet kubectl -n net run alone --image=localhost/flannel:1 \
+	--overrides='{"spec": {"hostNetwork": true, "serviceAccountName": "overlay"}}'
+want_exit 'a Pod without a DaemonSet' 1 make_patch
+want_match 'is named' 'the Pod net/alone runs flanneld' "$out"
+quiet kubectl -n net delete pod alone
 quiet kubectl create clusterrolebinding overlay --clusterrole=flannel --serviceaccount=net:overlay
 configure "$VXLAN"
 
@@ -104,6 +109,18 @@ becomes 'a sidecar in front' '.containers |= [{name: "flannel-exporter", image: 
 becomes 'the entry point of the image' ".containers[0] |= (del(.command) | .args = (\"$FLAGS -logtostderr\" / \" \"))" \
 	"$WORDS" "/opt/bin/flanneld $FLAGS"
 want_match 'is not known, and named' 'entry point of its image' "$(cat "$T/notes")"
+want_match 'with the flags that it may add' 'without --iface' "$(cat "$T/notes")"
+# In these DaemonSets, only the entry point can install the CNI configuration.
+ENTRY='del(.initContainers) | .containers[0] |= (.args = .command[1:] | del(.command)
+	| .volumeMounts += [{name: "networks", mountPath: "/host/etc/cni/net.d"}])'
+becomes "the entry point's CNI configuration" "$ENTRY"' | .containers[0].volumeMounts += [{name: "cni", mountPath: "/etc/kube-flannel"}]
+	| .volumes += [{name: "cni", configMap: {name: "settings", items: [{key: "pods", path: "cni-conf.json"}]}}]' \
+	'[.containers[0].env[].name | select(test("CNI"))]' '["FLANNELD_INSTALL_CNI"]'
+want_match 'is named' 'Loden installs /etc/kube-flannel/cni-conf.json as' "$(cat "$T/notes")"
+refuses 'if it is elsewhere' "$ENTRY" 'seems to install the CNI configuration.*--cni-conf-file'
+refuses 'a wrong file' "$ENTRY" 'no ConfigMap gives .* /settings/network' --cni-conf-file /settings/network
+becomes "with the user's word" "$ENTRY" "$INSTALLS" '[] /settings/pods' --cni-conf-file /settings/pods
+becomes 'or none' . "$INSTALLS" '["conf"] /dev/null' --cni-conf-file /dev/null
 becomes 'another path' '.containers[0].command[0] = "/app/flanneld"' '.containers[0].command[:2]' \
 	'["/opt/bin/flanneld","--kube-subnet-mgr"]'
 becomes 'a shell that only starts flanneld' '.containers[0] += {command: ["/bin/sh", "-ec"],
@@ -122,6 +139,11 @@ want_exit 'old commands do not undo a later change' 1 as_user sh "$T/switch.sh"
 
 echo '--- what it refuses'
 refuses Canal '.containers += [{name: "calico-node", image: "calico"}]' 'this is Canal'
+refuses 'Canal with other names' '.containers += [{name: "policy", image: "mirror.example/slim-calico:3"}]' \
+	'nothing enforces the network policies'
+refuses 'an entry point that has all flags' 'del(.containers[0].command)' 'entry point of its image may add flags' --backend vxlan
+refuses "etcd's API v2" '.containers[0] |= (.command |= .[:1] | .image = "mirror.example:5000/flannel:v0.17.0")' \
+	'flannel 0.17 .* API v2' --backend vxlan
 for script in 'sleep 5; exec /opt/bin/flanneld' 'flanneld --iface=$(hostname -i)' 'flanneld --iface=$UNSET' \
 	'flanneld | tee /log'; do
 	refuses "$script" ".containers[0].command = [\"sh\", \"-c\", \"$script\"]" 'does more than start flanneld'
@@ -140,9 +162,23 @@ echo '--- processors'
 kube_node_add pi 10.244.9.0/24
 quiet kubectl label node pi kubernetes.io/os=linux kubernetes.io/arch=arm
 refuses 'a node that the image does not fit' 'del(.nodeSelector)' 'node pi has the processor arm,'
+quiet kubectl label node pi --overwrite kubernetes.io/arch=arm64
+want_exit 'a node that it fits' 0 make_patch
+want_match 'but that may lack it' 'node pi does not list it' "$out"
+quiet kubectl patch node pi --subresource=status --patch '{"status": {"capacity": {"pods": "9"}}}'
+add older 'del(.nodeSelector)'
+both_on_pi() {
+	[ "$(kubectl -n net get pods --field-selector spec.nodeName=pi -o name | wc -l)" = 2 ]
+}
+wait_for 30 'two DaemonSets on one node' both_on_pi
+want_exit 'are refused' 1 make_patch net/one
+want_match 'with the other one' 'node pi also has a pod of net/older' "$out"
+quiet kubectl -n net delete daemonsets --all
+quiet kubectl -n net delete pods --all --force
 kube_node_del pi
 only '.nodeSelector["beta.kubernetes.io/arch"] = "arm"'
 add windows '.nodeSelector["kubernetes.io/os"] = "windows"'
+add host-process '.securityContext.windowsOptions.hostProcess = true'
 for cpu in amd64 arm64 s390x; do
 	add $cpu '.affinity.nodeAffinity.requiredDuringSchedulingIgnoredDuringExecution.nodeSelectorTerms =
 		[{matchExpressions: [{key: "kubernetes.io/arch", operator: "In", values: ["'$cpu'"]}]}]'
