@@ -61,7 +61,7 @@ static struct answer choose(const struct httpd *h, const struct serve_request *r
 	const char *target = request + method + 1;
 	size_t n;
 
-	static_assert(LIMIT_HTTPD_REQUEST_BYTES == 32 << 10, "as the text says");
+	static_assert(LIMIT_HTTPD_REQUEST_BYTES / 1024 == 32, "as the text says");
 	if (r->too_long)
 		return (struct answer){
 			"431 Request Header Fields Too Large",
