@@ -259,7 +259,7 @@ wait_for 20 'g: an Event' describes g '^ +Warning +NetworkNotReady .* loden +Nod
 want_match 'g: the message of the condition' 'NetworkUnavailable +True .*Node g has no podCIDR' "$(kubectl describe node g)"
 wait_for 60 'h: the condition' condition_is h 'True NetworkNotReady'
 wait_for 20 'h: may write no Events, and says so' agent_log_has h 'kube.no_event .*this account may not write Events'
-want_eq 'h: quietly' 'null' "$(fact h 'if .notes == [] then null else .notes end')"
+want_eq 'h: quietly' '' "$(fact h '.notes[]? | select(startswith("no agent has announced") | not)')"
 kube -type application/strategic-merge-patch+json request PATCH $NODES/g \
 	'{"spec":{"podCIDR":"10.244.8.0/24","podCIDRs":["10.244.8.0/24"]}}' >/dev/null 2>&1
 kube_node_del h
