@@ -101,6 +101,67 @@ static void test_merge(void **state _unused_)
 	}
 }
 
+/* The digits of `number` choose the plugins behind flannel. The first `n_words` are allowed. */
+static json_t *nth_list(unsigned number, unsigned n_words)
+{
+	static const char *const words[] = {"a", "a=1", "b", "mesh"};
+	char buf[100];
+	struct text t = TEXT(buf);
+
+	text_add(&t, "flannel");
+	for (; number; number = (number - 1) / n_words)
+		text_add(&t, " %s", words[(number - 1) % n_words]);
+	return list(buf);
+}
+
+static size_t count_meshes(const json_t *root)
+{
+	const json_t *plugin;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(root, "plugins"), i, plugin) n +=
+		!strcmp(json_string_value(json_object_get(plugin, "type")), "mesh");
+	return n;
+}
+
+static bool has_in_order(const json_t *root, const json_t *part)
+{
+	const json_t *wanted = json_object_get(part, "plugins"), *plugin;
+	size_t i, n = 0;
+
+	json_array_foreach(json_object_get(root, "plugins"), i, plugin) n +=
+		json_equal(plugin, json_array_get(wanted, n));
+	return n == json_array_size(wanted);
+}
+
+static void check_laws(const json_t *ours, const json_t *before, const json_t *there)
+{
+	json_t *merged = cni_merge(ours, before, there), *again = cni_merge(ours, ours, merged);
+
+	if (!has_in_order(merged, ours) || count_meshes(merged) != count_meshes(there) ||
+	    !json_equal(again, merged))
+		fail_msg("%s, before %s, there %s: %s, then %s", json_dumps(ours, 0),
+			 json_dumps(before, 0), json_dumps(there, 0), json_dumps(merged, 0),
+			 json_dumps(again, 0));
+	json_decref(merged);
+	json_decref(again);
+}
+
+/* Ours is whole, a mesh stays, and a second merge changes nothing. We have up to two plugins behind
+ * flannel (13 lists), and the installed file has up to three (85 lists). */
+static void test_all_short_lists(void **state _unused_)
+{
+	for (unsigned i = 0; i < 13 * 13 * 85; i++) {
+		json_t *ours = nth_list(i % 13, 3), *before = nth_list(i / 13 % 13, 3);
+		json_t *there = nth_list(i / 13 / 13, 4);
+
+		check_laws(ours, before, there);
+		json_decref(ours);
+		json_decref(before);
+		json_decref(there);
+	}
+}
+
 static void test_limit(void **state _unused_)
 {
 	json_t *ours = list("flannel"), *there = list("flannel"), *merged;
@@ -155,6 +216,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_merge),
+		cmocka_unit_test(test_all_short_lists),
 		cmocka_unit_test(test_limit),
 		cmocka_unit_test(test_calls_flannel),
 	};
