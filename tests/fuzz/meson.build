@@ -9,6 +9,7 @@ fuzz_decoders = [
 	'etcd_keys',
 	'exec_credential',
 	'grpc',
+	'icmp',
 	'kube_read',
 	'kube_things',
 	'kubeconfig',

@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* ICMP packets. Anybody can send them to a node. */
+
+#include "wire/icmp.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+#define ID 0x1234 /* of the packets in the corpus */
+
+static void must(bool ok)
+{
+	if (!ok)
+		abort();
+}
+
+static void decode(const uint8_t *data, size_t size, bool v6)
+{
+	const bool is_request = icmp_is_request(data, size, v6);
+	uint16_t seq = 0;
+	const bool is_answer = icmp_is_answer(data, size, v6, ID, &seq);
+	const uint8_t numbers[] = {ID >> 8, ID & 0xff, (uint8_t)(seq >> 8), (uint8_t)seq};
+
+	must(!is_request || !is_answer);
+	must(!is_request || memmem(data, size, ICMP_PAYLOAD, strlen(ICMP_PAYLOAD)));
+	must(!is_answer || memmem(data, size, numbers, sizeof(numbers)));
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	decode(data, size, false);
+	decode(data, size, true);
+	return 0;
+}
