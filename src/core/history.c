@@ -6,6 +6,7 @@
 #define SET_BACK_S   120 /* less is no news */
 #define LOOKED_AT    100 /* entries that may be the same; they are few, unless a file is forged */
 #define STARTED	     "agent.start"
+#define STOPPED	     "agent.stop"
 #define LASTED_MAX_S 9999999
 #define TIMES_MAX    999999
 
@@ -139,7 +140,7 @@ static const struct history_kind kinds[] = {
 	/* A node is not ready for some milliseconds while something is repaired. */
 	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .patience_ms = 5000,
 	 .say = say_unready},
-	{"agent.stop", .keys = {"at", "signal"}, .say = say_stop},
+	{STOPPED, .say = say_stop},
 	{STARTED, .keys = {"after", "number"}, .say = say_start},
 	{"agent.cannot_start", .keys = {"why"}, .say = say_no_start},
 };
@@ -292,7 +293,7 @@ static void explain_starts(struct history *h, struct arena *a)
 		struct history_entry *e = &h->v[i];
 
 		if (strcmp(e->event, STARTED) != 0) {
-			stopped |= !strcmp(e->event, "agent.stop") ||
+			stopped |= !strcmp(e->event, STOPPED) ||
 				   !strcmp(e->event, "agent.cannot_start");
 			continue;
 		}
@@ -317,7 +318,7 @@ static void cut_by_restarts(struct history *h)
 	for (size_t i = h->n; i-- > 0;) {
 		struct history_entry *e = &h->v[i];
 
-		if (!strcmp(e->event, STARTED) || !strcmp(e->event, "agent.stop"))
+		if (!strcmp(e->event, STARTED) || !strcmp(e->event, STOPPED))
 			next_s = e->at_s;
 		if (!e->open || !next_s)
 			continue;
@@ -332,6 +333,8 @@ static struct history_entry *find_same(struct history *h, size_t n, const struct
 	const struct history_kind *kind = history_find(e->event);
 	const size_t stop = n - MIN(n, (size_t)LOOKED_AT);
 
+	if (!strcmp(e->event, STOPPED))
+		return NULL;
 	for (size_t i = n; i-- > stop;) {
 		struct history_entry *o = &h->v[i];
 		const int64_t gap_s = e->at_s - (o->at_s + o->lasted_s);

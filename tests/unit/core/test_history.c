@@ -138,6 +138,16 @@ static void a_restart_loop_is_one_line(void **state _unused_)
 	assert_non_null(strstr(report(&h), "agent stopped by x (SIGTERM)\n"));
 }
 
+static void two_stops_in_one_second_are_two(void **state _unused_)
+{
+#define RUN                                                           \
+	"1797766200 0000000 000001 - agent.start version=2 boot=aa\n" \
+	"1797766200 0000000 000001 - agent.stop signal=SIGTERM at=2026-12-20T11:30:00Z\n"
+	char file[] = HEAD RUN RUN;
+
+	assert_int_equal(read_all("", file).n, 4);
+}
+
 static void what_cannot_be_read_is_left_out(void **state _unused_)
 {
 	static const char good[] = "1797766260 0000185 000012 - etcd.down problem=\"a\x1b[2J\"\n";
@@ -236,6 +246,7 @@ int main(void)
 		cmocka_unit_test(a_night_is_told_in_a_few_lines),
 		cmocka_unit_test(each_start_has_its_reason),
 		cmocka_unit_test(a_restart_loop_is_one_line),
+		cmocka_unit_test(two_stops_in_one_second_are_two),
 		cmocka_unit_test(what_cannot_be_read_is_left_out),
 		cmocka_unit_test(a_newer_file_is_not_read),
 		cmocka_unit_test(since_drops_what_is_over),
