@@ -7,7 +7,7 @@
 . "$(dirname "$0")/lib.sh"
 
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
+etcd_conf '{"Network":"10.244.0.0/16","SubnetMin":"10.244.100.0","Backend":{"Type":"vxlan"}}'
 for i in 1 2 3 4; do etcd_peer "10.244.$i.0/24" "192.168.77.10$i" "02:00:00:00:00:0$i"; done
 node_add a
 

@@ -6,7 +6,7 @@
 
 node_add a
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
+etcd_conf '{"Network":"10.244.0.0/16","SubnetMin":"10.244.100.0","Backend":{"Type":"vxlan"}}'
 nl='
 '
 esc=$(printf '\033')

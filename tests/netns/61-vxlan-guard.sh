@@ -54,7 +54,7 @@ has_guard() {
 }
 
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
+etcd_conf '{"Network":"10.244.0.0/16","SubnetMin":"10.244.100.0","Backend":{"Type":"vxlan"}}'
 for n in a b; do
 	node_add "$n"
 	agent_start "$n" --probe=false

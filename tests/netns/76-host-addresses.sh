@@ -6,7 +6,7 @@
 . "$(dirname "$0")/lib.sh"
 
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
+etcd_conf '{"Network":"10.244.0.0/16","SubnetMin":"10.244.100.0","Backend":{"Type":"vxlan"}}'
 node_add a
 agent_start a
 wait_for 15 'ready' on a loden status
