@@ -117,7 +117,7 @@ starts third 8001
 apply k3s-remove
 wait_for 60 'Loden is not removed while flannel runs' remover_says 'flanneld runs .*Nothing was removed'
 want_exit 'which keeps its link' 0 on a ip link show flannel.1
-quiet kubectl delete -f "$T/manifests/k3s-remove.yml"
+quiet kubectl delete -f "$T/manifests/k3s-remove.yml" --cascade=foreground
 flanneld_stop a
 scrap
 
