@@ -73,11 +73,6 @@ static bool find_instance(const char *instance, struct opts *ret)
 	return found;
 }
 
-static bool is_given(const struct opts *o, const char *flag)
-{
-	return o->given & 1ull << (opts_find(flag, strlen(flag)) - opts_table);
-}
-
 void target_choose(struct opts *o)
 {
 	char *const *environment;
@@ -88,18 +83,18 @@ void target_choose(struct opts *o)
 	read_variables(environ, o);
 	if (collect_enter_node() && strncmp(o->kubeconfig_file, "/host/", 6) == 0)
 		o->kubeconfig_file += strlen("/host");
-	if (*o->instance && !is_given(o, "run-dir") && find_instance(o->instance, &its))
+	if (*o->instance && !opts_is_given(o, "run-dir") && find_instance(o->instance, &its))
 		o->run_dir = its.run_dir;
 	agent_place = (struct agent_place){o->run_dir, o->state_dir, o->subnet_file};
 	if (target_agent(&its, &environment, &pid)) {
 		/* Without a name, an agent's instance is made from its --run-dir. */
 		agent_place.is_another = *o->instance && strcmp(o->instance, its.instance) != 0 &&
-					 (*its.instance || !is_given(o, "run-dir"));
+					 (*its.instance || !opts_is_given(o, "run-dir"));
 		if (!*o->instance)
 			o->instance = its.instance;
-		if (!is_given(o, "state-dir") && !agent_place.is_another)
+		if (!opts_is_given(o, "state-dir") && !agent_place.is_another)
 			agent_place.state_dir = o->state_dir = its.state_dir;
-		if (!is_given(o, "subnet-file") && !agent_place.is_another)
+		if (!opts_is_given(o, "subnet-file") && !agent_place.is_another)
 			agent_place.subnet_file = its.subnet_file;
 	}
 	if (conf_from_opts(o, &conf, NULL) == 0)

@@ -496,11 +496,8 @@ static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
 	return found;
 }
 
-#define NAME(id, symbol, name, ...) name,
-
 static void remove_cni_files(struct job *j)
 {
-	static const char *const plugins[] = {CNI_PLUGINS(NAME)};
 	const struct opts *o = j->opts;
 	char conflist[FILE_PATH_SIZE], record[FILE_PATH_SIZE], other[FILE_PATH_SIZE];
 	const bool is_there =
@@ -540,9 +537,9 @@ static void remove_cni_files(struct job *j)
 		       TEXT_VALUE(other));
 		return;
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(plugins); i++) {
-		if (is_our_plugin(o, plugins[i]))
-			j->n_failed += !remove_file(o->cni_bin_dir, plugins[i]);
+	for (size_t i = 0; i < CNI_KEYS__COUNT; i++) {
+		if (is_our_plugin(o, cni_keys_plugin_names[i]))
+			j->n_failed += !remove_file(o->cni_bin_dir, cni_keys_plugin_names[i]);
 	}
 }
 

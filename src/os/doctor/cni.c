@@ -17,6 +17,7 @@
 #include "os/install.h"
 #include "wire/cni/flannel.h"
 #include "wire/cni/list.h"
+#include "wire/cni/merge.h"
 
 #define CONF_MAX     (1 << 20)
 #define PLUGINS_MAX  48
@@ -250,10 +251,7 @@ static void add_conf(struct cni *c, const char *dir, const char *file)
 /* As libcni's ConfFiles(). */
 static int is_conf(const struct dirent *e)
 {
-	const char *dot = strrchr(e->d_name, '.');
-
-	return dot && e->d_type != DT_DIR &&
-	       (!strcmp(dot, ".conf") || !strcmp(dot, ".conflist") || !strcmp(dot, ".json"));
+	return e->d_type != DT_DIR && cni_merge_is_conf(e->d_name);
 }
 
 static void add_confs(struct cni *c, const char *dir)
