@@ -104,6 +104,25 @@ char *arena_strdup(struct arena *a, const char *s)
 	return memcpy(arena_calloc(a, 1, n), s, n);
 }
 
+char *arena_join(struct arena *a, char *const words[])
+{
+	size_t size_bytes = 1;
+	char *all, *end;
+
+	for (size_t i = 0; words[i]; i++)
+		size_bytes += strlen(words[i]) + 1;
+	all = end = arena_calloc(a, 1, size_bytes);
+	for (size_t i = 0; words[i]; i++) {
+		const size_t n = strlen(words[i]);
+
+		if (i > 0)
+			*end++ = ' ';
+		memcpy(end, words[i], n);
+		end += n;
+	}
+	return all;
+}
+
 char *arena_printf(struct arena *a, const char *fmt, ...)
 {
 	va_list ap;

@@ -28,6 +28,8 @@ void arena_fini(struct arena *a);
 void *arena_calloc(struct arena *a, size_t n, size_t size);
 char *arena_strdup(struct arena *a, const char *s);
 char *arena_printf(struct arena *a, const char *fmt, ...) _printf_(2, 3);
+/* The words with a blank between them. `words` ends with NULL. */
+char *arena_join(struct arena *a, char *const words[]);
 
 /* For an array that grows by one item at a time. It has *room items, of which `n` are in use; start
  * with NULL and 0. Returns `items`, or if the array is full, a copy with twice the room. A large

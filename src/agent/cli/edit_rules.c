@@ -11,18 +11,6 @@
 #define NFT_CHECK  "nft -c -f \"$1\""
 #define TABLES_MAX 4096 /* bytes of their names */
 
-static const char *join(struct edit *e, char **words)
-{
-	struct text all = {.size_bytes = 1};
-
-	for (char **w = words; *w; w++)
-		all.size_bytes += strlen(*w) + 1;
-	all.buf = arena_array(e->a, char, all.size_bytes);
-	for (char **w = words; *w; w++)
-		text_add(&all, "%s%s", w == words ? "" : " ", *w);
-	return all.buf;
-}
-
 static bool begins(const char *s, const char *with)
 {
 	return strncmp(s, with, strlen(with)) == 0;
@@ -106,7 +94,7 @@ static bool find_chain(struct edit *e, const char *table, const char *chain, str
 int edit_nft_rule(struct edit *e)
 {
 	const char *table = arena_printf(e->a, "%s %s", e->words[0], e->words[1]);
-	const char *chain = e->words[2], *rule = join(e, e->words + 3), *line;
+	const char *chain = e->words[2], *rule = arena_join(e->a, e->words + 3), *line;
 	struct statement s = {.end = e->text};
 
 	e->wish = arena_printf(e->a, "make \"%s\" the first rule of chain %s in table %s", rule,
@@ -178,7 +166,7 @@ static bool is_line(const char *line, const char *text)
 int edit_iptables_rule(struct edit *e)
 {
 	const char *table = arena_printf(e->a, "*%s", e->words[1]), *line = e->text;
-	const char *rule = arena_printf(e->a, "-A %s\n", join(e, e->words + 2));
+	const char *rule = arena_printf(e->a, "-A %s\n", arena_join(e->a, e->words + 2));
 
 	e->wish = arena_printf(e->a, "make \"%.*s\" the first rule below %s", (int)strlen(rule) - 1,
 			       rule, table);

@@ -110,19 +110,6 @@ static int explain_input(struct arena *a)
 	return EXIT_UNKNOWN;
 }
 
-/* A paste without quotes comes in several arguments. */
-static const char *join(int argc, char *argv[], struct arena *a)
-{
-	struct text all = {.size_bytes = 1};
-
-	for (int i = 0; i < argc; i++)
-		all.size_bytes += strlen(argv[i]) + 1;
-	all.buf = arena_array(a, char, all.size_bytes);
-	for (int i = 0; i < argc; i++)
-		text_add(&all, "%s%s", i ? " " : "", argv[i]);
-	return all.buf;
-}
-
 static int explain_arguments(int argc, char *argv[], struct arena *a)
 {
 	const char *first = argc > 1 ? argv[1] : NULL;
@@ -141,7 +128,7 @@ static int explain_arguments(int argc, char *argv[], struct arena *a)
 			TEXT_ESCAPED(first));
 		return EXIT_USAGE;
 	}
-	return explain_paste(join(argc - 1, argv + 1, a), a);
+	return explain_paste(arena_join(a, argv + 1), a);
 }
 
 int explain_main(int argc, char *argv[])
