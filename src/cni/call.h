@@ -19,8 +19,8 @@ struct call {
 	json_t *root;		/* the configuration */
 	const char *text;	/* the same as text, for plugins that are other programs; n bytes */
 	size_t n;
-	const char
-		*subnet_file; /* if the plugin flannel calls, and so the subnet is the node's own */
+	/* The plugin flannel sets it for its delegate. The subnet is then the node's own. */
+	const char *subnet_file;
 	struct arena *arena;
 	struct cni_error *error; /* set by the function that returns < 0 */
 };

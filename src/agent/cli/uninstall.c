@@ -256,9 +256,9 @@ static int refuse_beside_flannel(struct job *j, struct err *err)
 	r = j->ops->dump(j->os, &what, &taken, err);
 	if (r == 0 && j->flannel_rules)
 		return err_set(err, -EBUSY,
-			       "flannel's firewall rules are there, so flannel may run, and need "
-			       "Loden's link and plugins. Nothing was removed. If flannel is gone, "
-			       "reboot the node, and try again");
+			       "flannel's firewall rules are there, so flannel may run. It "
+			       "would need Loden's link and plugins. Nothing was removed. If "
+			       "flannel is gone, reboot the node and try again");
 	return r;
 }
 
@@ -523,7 +523,7 @@ static void remove_cni_files(struct job *j)
 	}
 	if (is_there && access(file_in_dir(o->cni_conf_dir, CNI_FILES_RECORD, record), F_OK) < 0) {
 		printf("left     %s and all plugins: nothing shows that Loden has installed it. If "
-		       "you do not need it, delete it, and run this again\n",
+		       "you do not need the file, delete it. Then run this command again\n",
 		       TEXT_VALUE(conflist));
 		return;
 	}

@@ -242,7 +242,7 @@ static bool needs_new_plugin(const struct job *j, const struct cni_list *ours)
 	return false;
 }
 
-/* A file that is no list any more has lost nothing that others had added. */
+/* If the installed file is damaged, the entries of others come from its last good version. */
 static json_t *merge(struct job *j)
 {
 	const bool is_damaged =

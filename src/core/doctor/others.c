@@ -60,7 +60,7 @@ static bool is_gone(struct ask *a, const struct network *n)
 	return !a->missing.len;
 }
 
-/* Then its agent may only be restarting, and pods may depend on what it has set up. */
+/* Does the network still have a CNI configuration? If so, its agent may only be restarting. */
 static bool is_configured(const struct ask *a, const struct network *n)
 {
 	const char *at = a->facts;

@@ -8,7 +8,7 @@
 
 #include "core/want/input.h"
 
-/* Call it for each port, beginning with 0: the result is the smallest MTU. */
+/* Adds a port to the summary, which begins as zero. */
 void bridge_see_port(struct port_summary *all, const struct port *have);
 
 /* Appended to `ret`, unsorted. */

@@ -15,7 +15,7 @@
 #include "model/facts.h"
 #include "model/fw.h"
 
-/* For all calls together. What is not read by then is unknown. */
+/* All calls of firewall_read() share this time. Rules that are not read within it are unknown. */
 #define FIREWALL_MS 5000
 
 /* `group` is the second part of the facts' names. */
