@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Each test is named <suite>/<name>, which is also how `./dev check <suite>/<name>` finds it. Suites
-# that need no root: unit, trace, model, fuzz (corpus replay), lint. Those that do (assume, netns,
-# cluster) and the build suite are run by tests/run.
+# that need no root: unit, trace, model, fuzz (corpus replay), lint. Those that do and
+# the build suite are run by tests/run.
 subdir('sim')
 foreach suite : ['unit', 'trace', 'doctor', 'model', 'fuzz', 'assume', 'netns', 'cluster', 'bench', 'lint']
 	if fs.exists(suite / 'meson.build')

@@ -12,11 +12,11 @@
 #include "agent/conf.h"
 #include "agent/confine.h"
 #include "agent/front.h"
+#include "agent/iface_flags.h"
 #include "agent/journal.h"
 #include "agent/kube/exec.h"
 #include "agent/lease_record.h"
 #include "agent/plan.h"
-#include "agent/policy.h"
 #include "agent/process.h"
 #include "agent/reach.h"
 #include "agent/recorder.h"
@@ -27,9 +27,9 @@
 #include "backend/backend.h"
 #include "base/log.h"
 #include "core/adopt.h"
-#include "core/cut_off.h"
 #include "core/preview.h"
-#include "core/survey.h"
+#include "core/reach/cut_off.h"
+#include "core/reach/survey.h"
 #include "core/want/names.h"
 #include "os/kernel/ipv6.h"
 #include "os/kernel/kernel.h"
@@ -41,7 +41,7 @@ struct agent {
 	const struct opts *opts;
 	struct brain_conf conf;
 	struct process process;
-	struct policy policy;
+	struct iface_flags iface_flags;
 	struct ip flags_ip, flags_ip6; /* --public-ip, --public-ipv6 */
 	struct ip taken_back[2]; /* an operator had set them at the Node, and has removed them */
 	struct source_hints hints;
@@ -88,7 +88,7 @@ static void tell_names(struct agent *a, struct os *os, struct brain *b)
 		.proc_sys = a->opts->proc_sys,
 		.sysctls = a->sysctls,
 		.masquerades = brain_conf_masquerades(&a->conf),
-		.host_routes = a->policy.uplink.direct_routing,
+		.host_routes = a->iface_flags.uplink.direct_routing,
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
 	};
 
@@ -193,7 +193,7 @@ static bool take_todo(struct agent *a, unsigned flag)
 
 static void choose_uplink(struct agent *a);
 
-/* See core/cut_off.h. */
+/* See core/reach/cut_off.h. */
 static bool is_cut_off(struct agent *a)
 {
 	uint64_t nodes[REACH_PEERS];
@@ -280,9 +280,9 @@ static void feed(struct agent *a, struct event ev)
 
 /* Collects the addresses that peers may know this node by: the one in use, those of the source and
  * of the saved state, and the one that the link of the overlay sends from, ours or flannel's. */
-static void know_self(struct agent *a, const struct iface_facts *facts)
+static void know_self(struct agent *a, const struct ifaces *ifaces)
 {
-	struct uplink_policy *p = &a->policy.uplink;
+	struct uplink_flags *p = &a->iface_flags.uplink;
 	struct envfile_previous previous;
 
 	p->last = brain_uplink(a->brain);
@@ -294,7 +294,7 @@ static void know_self(struct agent *a, const struct iface_facts *facts)
 		p->known[v6][0] = last;
 		p->known[v6][1] = a->hints.published[v6];
 		p->known[v6][2] = a->kept.half[v6].public_ip;
-		p->known[v6][3] = facts->tunnel[v6];
+		p->known[v6][3] = ifaces->tunnel[v6];
 		for (size_t i = 0; i < ADDRESS_KNOWN_MAX; i++) {
 			if (ip_eq(&p->known[v6][i], &a->taken_back[v6]))
 				p->known[v6][i] = (struct ip){0};
@@ -314,23 +314,23 @@ static void explain_no_ipv6(const char *link, struct err *err)
 	ipv6_explain_off("/proc/sys", link, &t);
 }
 
-/* As uplink_choose(), with the facts of now, which are in `arena`. */
+/* As uplink_choose(), with the ifaces of now, which are in `arena`. */
 static int find_uplink(struct agent *a, struct os *os, struct arena *arena,
-		       struct iface_facts *ret_facts, struct uplink *ret, struct err *err)
+		       struct ifaces *ret_ifaces, struct uplink *ret, struct err *err)
 {
 	int r;
 
 	tell_names(a, os, a->brain);
-	r = a->ops->facts(os, &a->policy.uplink.can_reach, arena, ret_facts, err);
+	r = a->ops->ifaces(os, &a->iface_flags.uplink.can_reach, arena, ret_ifaces, err);
 	if (r < 0)
 		return r;
-	know_self(a, ret_facts);
-	r = uplink_choose(&a->policy.uplink, ret_facts, ret, err);
+	know_self(a, ret_ifaces);
+	r = uplink_choose(&a->iface_flags.uplink, ret_ifaces, ret, err);
 	if (r == 0 || r == UPLINK_HALF)
 		a->ops->ask_segment(os, ret->ifindex, &ret->segment);
 	if (r == UPLINK_HALF && !ip_is_set(&ret->ip[IPV6]))
 		explain_no_ipv6(ret->name, err);
-	else if (r == UPLINK_NONE && !a->policy.uplink.enabled[IPV4])
+	else if (r == UPLINK_NONE && !a->iface_flags.uplink.enabled[IPV4])
 		explain_no_ipv6("all", err);
 	return r;
 }
@@ -338,17 +338,17 @@ static int find_uplink(struct agent *a, struct os *os, struct arena *arena,
 static void choose_uplink(struct agent *a)
 {
 	struct event ev = {.type = EVENT_UPLINK};
-	struct iface_facts facts;
+	struct ifaces ifaces;
 	struct uplink uplink;
 	struct err err = {0};
 	struct arena arena;
 	int r;
 
 	arena_init(&arena, 0);
-	r = find_uplink(a, a->os, &arena, &facts, &uplink, &err);
+	r = find_uplink(a, a->os, &arena, &ifaces, &uplink, &err);
 	if (r >= 0) {
-		ev.uplink.facts = &facts;
-		ev.uplink.n_shortcuts = facts.n_shortcuts;
+		ev.uplink.ifaces = &ifaces;
+		ev.uplink.n_shortcuts = ifaces.n_shortcuts;
 	}
 	if (r == 0 || r == UPLINK_HALF)
 		ev.uplink.uplink = &uplink;
@@ -361,10 +361,10 @@ static void choose_uplink(struct agent *a)
 /* The parts of the configuration that matter for the uplink. */
 static void use_conf(struct agent *a, const struct netconf *conf)
 {
-	a->policy.uplink.enabled[IPV4] = conf->enabled[IPV4];
-	a->policy.uplink.enabled[IPV6] = conf->enabled[IPV6];
-	a->policy.uplink.direct_routing = backend_transport(conf).by_routes;
-	a->policy.uplink.no_overlay = !backend_transport(conf).link[IPV4][0];
+	a->iface_flags.uplink.enabled[IPV4] = conf->enabled[IPV4];
+	a->iface_flags.uplink.enabled[IPV6] = conf->enabled[IPV6];
+	a->iface_flags.uplink.direct_routing = backend_transport(conf).by_routes;
+	a->iface_flags.uplink.no_overlay = !backend_transport(conf).link[IPV4][0];
 }
 
 static void on_source(void *arg, const struct event *ev)
@@ -384,13 +384,13 @@ static void on_source(void *arg, const struct event *ev)
 /* An address at the Node wins over the flags, as with flannel. */
 static void use_public_ip(struct agent *a, const struct ip *ip, const struct ip *ip6)
 {
-	const struct ip before[2] = {a->policy.uplink.public_ip[IPV4],
-				     a->policy.uplink.public_ip[IPV6]};
+	const struct ip before[2] = {a->iface_flags.uplink.public_ip[IPV4],
+				     a->iface_flags.uplink.public_ip[IPV6]};
 
-	a->policy.uplink.public_ip[IPV4] = ip_is_set(ip) ? *ip : a->flags_ip;
-	a->policy.uplink.public_ip[IPV6] = ip_is_set(ip6) ? *ip6 : a->flags_ip6;
+	a->iface_flags.uplink.public_ip[IPV4] = ip_is_set(ip) ? *ip : a->flags_ip;
+	a->iface_flags.uplink.public_ip[IPV6] = ip_is_set(ip6) ? *ip6 : a->flags_ip6;
 	for (int v6 = 0; v6 < 2; v6++) {
-		const struct ip *now = &a->policy.uplink.public_ip[v6];
+		const struct ip *now = &a->iface_flags.uplink.public_ip[v6];
 
 		if (ip_is_set(now))
 			a->taken_back[v6] = (struct ip){0};
@@ -487,20 +487,20 @@ static void on_measured(void *arg, const struct reach_needs *needs)
 	tell_ready(a);
 }
 
-static void tell_holder(void *arg, const struct ip *ip, struct text *facts)
+static void tell_node_of(void *arg, const struct ip *ip, struct text *facts)
 {
 	struct agent *a = arg;
 
-	brain_holder(a->brain, ip, facts);
+	brain_node_of(a->brain, ip, facts);
 }
 
 /* Another brain, which wants what this node would need with the configuration `config`. */
 static struct brain *preview(struct agent *a, struct os *os, const char *config, FILE *out)
 {
-	const struct uplink_policy policy = a->policy.uplink;
+	const struct uplink_flags iface_flags = a->iface_flags.uplink;
 	char complaints[1000] = "";
 	struct brain *b = NULL;
-	struct iface_facts facts;
+	struct ifaces ifaces;
 	struct uplink uplink;
 	struct netconf net;
 	struct err err = {0};
@@ -513,12 +513,12 @@ static struct brain *preview(struct agent *a, struct os *os, const char *config,
 	}
 	arena_init(&arena, 0);
 	use_conf(a, &net);
-	r = find_uplink(a, os, &arena, &facts, &uplink, &err);
+	r = find_uplink(a, os, &arena, &ifaces, &uplink, &err);
 	if (r != 0)
 		fprintf(out, "With this configuration: %s\n", err.text);
 	if (r == 0 || r == UPLINK_HALF)
 		b = preview_new(a->brain, &a->conf, &net, &uplink, loop_now_ms(a->loop));
-	a->policy.uplink = policy;
+	a->iface_flags.uplink = iface_flags;
 	arena_fini(&arena);
 	return b;
 }
@@ -672,7 +672,7 @@ static int agent_open(struct agent *a, struct err *err)
 					 .opts = a->opts,
 					 .arg = a,
 					 .status = give_status,
-					 .holder = tell_holder,
+					 .holder = tell_node_of,
 					 .plan = tell_plan,
 					 .peers = give_peers,
 					 .all_nodes = tell_all_nodes};
@@ -741,7 +741,7 @@ static void agent_close(struct agent *a)
 	arena_fini(&a->arena);
 	loop_free(a->loop);
 	process_fini(&a->process);
-	policy_fini(&a->policy);
+	iface_flags_fini(&a->iface_flags);
 }
 
 static void open_ping(struct agent *a)
@@ -765,16 +765,16 @@ int agent_run(const struct opts *o, struct err *err)
 
 	if (conf_from_opts(o, &a.conf, err) < 0)
 		return AGENT_BAD_OPTION;
-	if (policy_init(&a.policy, o, err) < 0) {
-		policy_fini(&a.policy);
+	if (iface_flags_init(&a.iface_flags, o, err) < 0) {
+		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}
 	if (o->kube_subnet_mgr && kube_exec_new(o, &a.kube_exec, err) < 0) {
-		policy_fini(&a.policy);
+		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}
-	a.flags_ip = a.policy.uplink.public_ip[IPV4];
-	a.flags_ip6 = a.policy.uplink.public_ip[IPV6];
+	a.flags_ip = a.iface_flags.uplink.public_ip[IPV4];
+	a.flags_ip6 = a.iface_flags.uplink.public_ip[IPV6];
 	open_ping(&a); /* before the sandbox, which takes the right to do it */
 	confine_agent(o);
 	arena_init(&a.arena, 0);

@@ -211,7 +211,7 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 }
 
 /* For `loden why`: which node has the address. */
-static void answer_holder(struct front *f, const char *address, FILE *out)
+static void answer_node_of(struct front *f, const char *address, FILE *out)
 {
 	char text[1000] = "", buf[IP_STRLEN + 1];
 	struct text facts = TEXT(text);
@@ -282,7 +282,7 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 	else if (!strcmp(request, "peers\n"))
 		answer_all_nodes(arg, out);
 	else if (!strncmp(request, "facts ", 6))
-		answer_holder(arg, request + 6, out);
+		answer_node_of(arg, request + 6, out);
 	else if (!strcmp(request, "plan\n"))
 		answer_plan(arg, NULL, out);
 	else if (!strncmp(request, "plan ", 5))

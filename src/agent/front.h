@@ -37,7 +37,7 @@ struct front_conf {
 	enum front_exit (*plan)(void *arg, const char *config, FILE *ret_text);
 	/* The ways to other nodes; returns their number. If it is 0, `why` says why. */
 	size_t (*peers)(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why);
-	/* Writes a line for each other node (core/survey.h). */
+	/* Writes a line for each other node (core/reach/survey.h). */
 	void (*all_nodes)(void *arg, FILE *out);
 };
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "base/log.h"
-#include "core/cut_off.h"
-#include "core/reach.h"
+#include "core/reach/cut_off.h"
+#include "core/reach/reach.h"
 #include "os/net/knock.h"
 
 struct reach_agent {

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_REACH_H
 #define AGENT_REACH_H
-/* Measures the ways to a few other nodes (core/reach.h), for `loden nodes` and `loden status`, logs
- * changes, and says what the kernel's objects need because of them. It wakes up three times a
- * minute. */
+/* Measures the ways to a few other nodes (core/reach/reach.h), for `loden nodes` and `loden
+ * status`, logs changes, and says what the kernel's objects need because of them. It wakes up three
+ * times a minute. */
 
 #include "core/step.h"
 #include "model/reach.h"

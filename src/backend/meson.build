@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 backend_sources = files(
 	'backend.c',
-	'holder.c',
 	'host_gw.c',
+	'node_of.c',
 	'vxlan.c',
 )

@@ -6,12 +6,12 @@
 #include <string.h>
 
 #include "cni/nft.h"
-#include "os/kernel/nft_send.h"
-#include "wire/nl/masq.h"
+#include "os/nft/send.h"
+#include "wire/nft/masq.h"
 
 #define LIMIT_STALE    64 /* rules that one request deletes */
 #define BATCH_BYTES    16384
-#define N_POSTROUTING  3 /* rules in the chain postrouting, see wire/nl/masq.h */
+#define N_POSTROUTING  3 /* rules in the chain postrouting, see wire/nft/masq.h */
 #define LIMIT_ATTEMPTS 5 /* another program may delete the same rules at the same time */
 
 static uint8_t rx[NLSOCK_RX_BYTES];
@@ -35,11 +35,11 @@ static bool is_valid(const struct call_valid *valid, const char *comment)
 static int on_rule(void *arg, const struct nl_msg *m)
 {
 	struct found *f = arg;
-	struct nl_nft_comment_rule rule;
+	struct nft_comment_rule rule;
 
-	if (nl_masq_decode(m, &rule) != 0)
+	if (nft_masq_decode(m, &rule) != 0)
 		return 0;
-	if (strcmp(rule.chain, NL_MASQ_POSTROUTING) == 0)
+	if (strcmp(rule.chain, NFT_MASQ_POSTROUTING) == 0)
 		f->n_postrouting++;
 	else if (cni_owner_has(f->key, rule.comment) && !is_valid(f->valid, rule.comment) &&
 		 f->n < LIMIT_STALE)
@@ -57,7 +57,7 @@ static int find(struct nlsock *s, struct found *ret, struct err *err)
 		struct nl_buf b = NL_BUF(bytes);
 
 		ret->n = ret->n_postrouting = 0;
-		nl_masq_get(&b, nlsock_seq(s));
+		nft_masq_get(&b, nlsock_seq(s));
 		r = nlsock_dump(s, &b, on_rule, ret, err);
 	}
 	if (r == NLSOCK_INTERRUPTED)
@@ -65,23 +65,23 @@ static int find(struct nlsock *s, struct found *ret, struct err *err)
 	return r == -ENOENT ? 0 : r;
 }
 
-static int send_change(struct nlsock *s, const struct nl_masq_change *c, struct err *err)
+static int send_change(struct nlsock *s, const struct nft_masq_change *c, struct err *err)
 {
 	uint8_t bytes[BATCH_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 
-	if (!nl_masq_put(&b, nlsock_seq(s), c))
+	if (!nft_masq_put(&b, nlsock_seq(s), c))
 		return err_set(err, -EMSGSIZE, "too many addresses");
 	return nft_send(s, &b, err);
 }
 
 /* Reads the rules, then changes them; begins again if they were changed meanwhile. */
-static int apply(const char *key, const struct call_valid *valid, const struct nl_masq_change *c,
+static int apply(const char *key, const struct call_valid *valid, const struct nft_masq_change *c,
 		 struct err *err)
 {
 	struct found found = {.key = key, .valid = valid};
 	struct nlsock s = NLSOCK_CLOSED;
-	struct nl_masq_change change = *c;
+	struct nft_masq_change change = *c;
 	bool deleted = false;
 	int r;
 
@@ -109,7 +109,7 @@ int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct 
 {
 	struct cidr *addrs = arena_array(a, struct cidr, r->n_ips);
 	char comment[CNI_OWNER_COMMENT_SIZE], key[CNI_OWNER_KEY_SIZE];
-	struct nl_masq_change c = {.addrs = addrs, .n_addrs = r->n_ips, .comment = comment};
+	struct nft_masq_change c = {.addrs = addrs, .n_addrs = r->n_ips, .comment = comment};
 	int rc;
 
 	cni_owner_key(o, key);
@@ -122,7 +122,7 @@ int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct 
 
 static int delete_rules(const char *key, const struct call_valid *valid, struct err *err)
 {
-	const struct nl_masq_change c = {0};
+	const struct nft_masq_change c = {0};
 	int rc = apply(key, valid, &c, err);
 
 	if (nft_is_unsupported(rc))

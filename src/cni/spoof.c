@@ -6,8 +6,8 @@
 
 #include "cni/nft.h"
 #include "cni/pod.h"
-#include "os/kernel/nft_send.h"
-#include "wire/nl/spoof.h"
+#include "os/nft/send.h"
+#include "wire/nft/spoof.h"
 
 #define LIMIT_STALE    16 /* an attachment has one rule; ADDs that were killed may have left more */
 #define LIMIT_ATTEMPTS 5  /* another program may delete the same rules at the same time */
@@ -24,7 +24,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 {
 	struct found *f = arg;
 
-	if (f->n < LIMIT_STALE && nl_spoof_decode(m, f->id, &f->handles[f->n]) == 0)
+	if (f->n < LIMIT_STALE && nft_spoof_decode(m, f->id, &f->handles[f->n]) == 0)
 		f->n++;
 	return 0;
 }
@@ -36,13 +36,13 @@ static int find(struct nlsock *s, const char *id, struct found *ret, struct err 
 	int r;
 
 	*ret = (struct found){.id = id};
-	nl_spoof_get(&b, nlsock_seq(s));
+	nft_spoof_get(&b, nlsock_seq(s));
 	r = pod_dump(s, &b, on_rule, ret, &ret->n, err);
 	return r == -ENOENT ? 0 : r;
 }
 
 /* Reads the rules, then changes them; begins again if they were changed meanwhile. */
-static int apply(struct nl_spoof_change *c, struct err *err)
+static int apply(struct nft_spoof_change *c, struct err *err)
 {
 	struct nlsock s = NLSOCK_CLOSED;
 	bool deleted = false;
@@ -60,7 +60,7 @@ static int apply(struct nl_spoof_change *c, struct err *err)
 			break;
 		c->gone = found.handles;
 		c->n_gone = found.n;
-		r = nl_spoof_put(&b, nlsock_seq(&s), c)
+		r = nft_spoof_put(&b, nlsock_seq(&s), c)
 			    ? nft_send(&s, &b, err)
 			    : err_set(err, -EMSGSIZE, "the change is too large");
 		deleted = r == 0 && found.n > 0;
@@ -76,9 +76,9 @@ static int apply(struct nl_spoof_change *c, struct err *err)
 }
 
 /* False: the reference has no such rules, either, because nft refuses such a long comment. */
-static bool make_id(const struct cni_plan_owner *o, char ret[NL_SPOOF_ID_SIZE])
+static bool make_id(const struct cni_plan_owner *o, char ret[NFT_SPOOF_ID_SIZE])
 {
-	struct text t = {.buf = ret, .size_bytes = NL_SPOOF_ID_SIZE};
+	struct text t = {.buf = ret, .size_bytes = NFT_SPOOF_ID_SIZE};
 
 	text_add(&t, "%s-%s", o->container_id, o->ifname);
 	return !t.cut;
@@ -87,8 +87,8 @@ static bool make_id(const struct cni_plan_owner *o, char ret[NL_SPOOF_ID_SIZE])
 int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac *mac,
 	      struct err *err)
 {
-	char id[NL_SPOOF_ID_SIZE];
-	struct nl_spoof_change c = {.id = id, .link = link, .mac = *mac};
+	char id[NFT_SPOOF_ID_SIZE];
+	struct nft_spoof_change c = {.id = id, .link = link, .mac = *mac};
 	int r = make_id(o, id) ? apply(&c, err)
 			       : err_set(err, -EINVAL, "the container's id is too long");
 
@@ -97,8 +97,8 @@ int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac
 
 int spoof_del(const struct cni_plan_owner *o, struct err *err)
 {
-	char id[NL_SPOOF_ID_SIZE];
-	struct nl_spoof_change c = {.id = id};
+	char id[NFT_SPOOF_ID_SIZE];
+	struct nft_spoof_change c = {.id = id};
 	int r = make_id(o, id) ? apply(&c, err) : 0;
 
 	if (nft_is_unsupported(r))

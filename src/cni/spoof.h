@@ -2,7 +2,7 @@
 #ifndef CNI_SPOOF_H
 #define CNI_SPOOF_H
 /* Drops a pod's packets with another MAC address than its own, if the bridge plugin's configuration
- * has macspoofchk: rules in nf_tables (wire/nl/spoof.h).
+ * has macspoofchk: rules in nf_tables (wire/nft/spoof.h).
  *
  * DEL finds the rules by container and interface. Call both functions in the host's namespace. */
 

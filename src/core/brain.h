@@ -243,7 +243,7 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
 		      struct update *ret);
 
-/* status.c, which also has brain_status(); facts.c has brain_holder(). */
+/* status.c, which also has brain_status(); facts.c has brain_node_of(). */
 enum ready status_judge(const struct brain *b, struct text *problem);
 
 #endif

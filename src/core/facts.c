@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "backend/backend.h"
-#include "backend/holder.h"
+#include "backend/node_of.h"
 #include "model/facts.h"
 
 #define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
@@ -112,25 +112,25 @@ void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
 	add_guard(b, now_ms, facts);
 }
 
-void brain_holder(struct brain *b, const struct ip *ip, struct text *facts)
+void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 {
 	struct learnt *l = &b->learnt;
 	const int half = ip_is_v4(ip) ? IPV4 : IPV6;
 	const struct peer *found = NULL;
 
 	if (l->have_config)
-		holder_network(&l->net, facts);
-	if (l->have_own && holder_has(&l->own, ip)) {
-		holder_fact(ip, &l->own, PEER_OURS, facts);
+		node_of_network(&l->net, facts);
+	if (l->have_own && node_of_has(&l->own, ip)) {
+		node_of_fact(ip, &l->own, PEER_OURS, facts);
 		return;
 	}
 	leases_settle(&l->leases);
 	for (size_t i = 0; i < l->leases.n; i++) {
 		const struct peer *p = &l->leases.peers[i];
 
-		if (holder_has(&p->lease, ip) && (!found || p->state[half] == PEER_OK))
+		if (node_of_has(&p->lease, ip) && (!found || p->state[half] == PEER_OK))
 			found = p;
 	}
-	holder_fact(ip, found ? &found->lease : NULL, found ? found->state[half] : PEER_ABSENT,
-		    facts);
+	node_of_fact(ip, found ? &found->lease : NULL, found ? found->state[half] : PEER_ABSENT,
+		     facts);
 }

@@ -30,7 +30,7 @@ static bool is_ours(const struct iface *link, const char *bridge)
 	return link->overlay || strcmp(link->name, bridge) == 0;
 }
 
-static uint32_t count_ports(const struct iface_facts *f, const char *bridge)
+static uint32_t count_ports(const struct ifaces *f, const char *bridge)
 {
 	uint32_t ifindex = 0, n = 0;
 
@@ -53,7 +53,7 @@ static void copy_name(char ret[LINK_NAME_SIZE], const char *name)
 	ret[i] = '\0';
 }
 
-static void collect(const struct iface_facts *f, const char *bridge, struct host *ret)
+static void collect(const struct ifaces *f, const char *bridge, struct host *ret)
 {
 	size_t n = 0, n_links = 0;
 
@@ -92,7 +92,7 @@ static bool host_eq(const struct host *a, const struct host *b)
 	return true;
 }
 
-bool host_learn(struct host *h, const struct iface_facts *f, const char *bridge)
+bool host_learn(struct host *h, const struct ifaces *f, const char *bridge)
 {
 	struct host new;
 	bool same;

@@ -31,7 +31,7 @@ struct host {
 void host_init(struct host *h);
 void host_fini(struct host *h);
 /* `bridge`: the name of ours, "" = none. Returns whether anything has changed. */
-bool host_learn(struct host *h, const struct iface_facts *f, const char *bridge);
+bool host_learn(struct host *h, const struct ifaces *f, const char *bridge);
 
 /* The name of a foreign link that is up and has an address in `subnet`; NULL = none. */
 const char *host_link_in(const struct host *h, const struct cidr *subnet);

@@ -190,12 +190,12 @@ static void wait_for_uplink(struct brain *b, const struct uplink *u)
 	text_add(&t, ": waiting %d s, in case it changes back", UPLINK_STABLE_MS / 1000);
 }
 
-static void on_host(struct brain *b, const struct iface_facts *facts)
+static void on_host(struct brain *b, const struct ifaces *ifaces)
 {
 	char names[DEV__COUNT][LINK_NAME_SIZE];
 
 	brain_names(b, names);
-	if (host_learn(&b->learnt.host, facts, names[DEV_BRIDGE]))
+	if (host_learn(&b->learnt.host, ifaces, names[DEV_BRIDGE]))
 		brain_note_host(b);
 	bridge_choose(b);
 }
@@ -207,8 +207,8 @@ static void on_uplink(struct brain *b, const struct event *ev)
 	bool is_same, is_awaited;
 
 	l->n_shortcuts = ev->uplink.n_shortcuts;
-	if (ev->uplink.facts)
-		on_host(b, ev->uplink.facts);
+	if (ev->uplink.ifaces)
+		on_host(b, ev->uplink.ifaces);
 	if (!ev->uplink.uplink) {
 		l->have_uplink = false;
 		l->next_ms = LOOK_NEVER;

@@ -82,8 +82,8 @@ struct event {
 			const struct uplink *uplink; /* NULL: see problem */
 			/* Why there is none, or why it lacks a family; NULL = it lacks nothing. */
 			const char *problem;
-			uint32_t n_shortcuts;		 /* model/uplink.h */
-			const struct iface_facts *facts; /* NULL = as before */
+			uint32_t n_shortcuts;	     /* model/uplink.h */
+			const struct ifaces *ifaces; /* NULL = as before */
 		} uplink;
 
 		struct {
@@ -205,8 +205,8 @@ void step(struct brain *b, const struct event *ev, struct update *ret);
 
 enum phase brain_phase(const struct brain *b);
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
-/* Which node has this address, as facts (backend/holder.h). */
-void brain_holder(struct brain *b, const struct ip *ip, struct text *facts);
+/* Which node has this address, as facts (backend/node_of.h). */
+void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts);
 /* The wanted state. */
 const struct netstate *brain_want(const struct brain *b);
 /* Which of the objects that are not wanted may be deleted now; NULL = none, because the list of

@@ -2,7 +2,7 @@
 #ifndef MODEL_HOSTPORT_H
 #define MODEL_HOSTPORT_H
 /* Host ports: ports of the node that lead to pods. Each is an element in a set of our nf_tables
- * table (wire/nl/hostport.h), with the name of its pod's attachment.
+ * table (wire/nft/hostport.h), with the name of its pod's attachment.
  */
 
 #include "model/ip.h"

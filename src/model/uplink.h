@@ -4,7 +4,7 @@
 /* The host's interfaces and routes, and the uplink: the interface that carries packets
  * between nodes.
  *
- * os/kernel/facts.c reads them from the kernel, core/choose/uplink.h chooses.
+ * os/kernel/ifaces.c reads them from the kernel, core/choose/uplink.h chooses.
  */
 
 #include "model/ip.h"
@@ -40,7 +40,7 @@ struct iface {
 };
 
 /* A route. One with several gateways has an entry for each. */
-struct route_fact {
+struct host_route {
 	struct cidr dst;
 	struct ip src; /* preferred source; unset = none */
 	uint32_t metric;
@@ -55,25 +55,25 @@ struct route_fact {
 	bool advertised;
 };
 
-#define LIMIT_ROUTE_FACTS 16384
+#define LIMIT_HOST_ROUTES 16384
 
-struct iface_facts {
+struct ifaces {
 	const struct iface *ifaces;
 	size_t n_ifaces;
 	uint32_t reach_ifindex; /* the kernel's answer to --iface-can-reach; 0 = it has no route */
 	struct ip reach_src;
 	/* Source addresses of flannel.1 and flannel-v6.1; unset = there is no such link. */
 	struct ip tunnel[2];
-	const struct route_fact *routes; /* of table main; not those through the overlay */
+	const struct host_route *routes; /* of table main; not those through the overlay */
 	size_t n_routes;
 	/* Only if the backend needs the segment: the routes of other tables, and the destinations
 	 * of routing rules, as routes without a link. */
-	const struct route_fact *others;
+	const struct host_route *others;
 	size_t n_others;
 	/* Ports of our bridge whose pods bypass the firewall: they are not isolated, and
 	 * br_netfilter is off. */
 	uint32_t n_shortcuts;
-	bool routes_cut; /* there are more than LIMIT_ROUTE_FACTS */
+	bool routes_cut; /* there are more than LIMIT_HOST_ROUTES */
 };
 
 #define SEGMENT_ROUTES_MAX 256

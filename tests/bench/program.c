@@ -243,14 +243,13 @@ static void feed(struct bench *b, struct event ev)
 static void feed_uplink(struct bench *b)
 {
 	static const char *const ifaces[] = {"eth0"};
-	const struct uplink_policy policy = {
-		.ifaces = ifaces, .n_ifaces = 1, .enabled[IPV4] = true};
+	const struct uplink_flags policy = {.ifaces = ifaces, .n_ifaces = 1, .enabled[IPV4] = true};
 	const struct ip nowhere = {0};
-	struct iface_facts facts;
+	struct ifaces facts;
 	struct uplink uplink;
 	struct err err = {0};
 
-	if (os_ops_kernel.facts(b->os, &nowhere, &b->arena, &facts, &err) < 0 ||
+	if (os_ops_kernel.ifaces(b->os, &nowhere, &b->arena, &facts, &err) < 0 ||
 	    uplink_choose(&policy, &facts, &uplink, &err) != 0)
 		die("uplink", err.text);
 	feed(b, (struct event){.type = EVENT_UPLINK, .uplink.uplink = &uplink});

@@ -5,7 +5,7 @@
  *	explain --complete STORY…
  *
  * --complete: each row of core/doctor/explain_….c has a line that leads to it. */
-#include "core/doctor/explain.h"
+#include "core/explain/explain.h"
 
 #include <stdio.h>
 #include <stdlib.h>

@@ -63,7 +63,7 @@ static const struct proof {
 	 "the user confirms it"},
 	{"kube/leases.c", "On the copy: rm -f /etc/machine-id",
 	 "two nodes have the MAC made of it"},
-	{"doctor/explain_cni.c", "kubectl delete pod POD", "it never started, and comes again"},
+	{"explain/cni.c", "kubectl delete pod POD", "it never started, and comes again"},
 };
 
 static bool quiet, used[ARRAY_SIZE(proofs)];

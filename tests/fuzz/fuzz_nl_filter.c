@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/nl/filter.h"
+#include "wire/nft/filter.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -18,7 +18,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	arena_init(&arena, 0);
 	while (nl_msg_next(&rest, &m)) {
-		if (nl_filter_decode(&m, &arena, &rule) == 0 &&
+		if (nft_filter_decode(&m, &arena, &rule) == 0 &&
 		    (!rule.chain[0] || strlen(rule.comment) > 128))
 			abort();
 	}

@@ -5,18 +5,18 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/nl/nft.h"
-#include "wire/nl/nft_guard.h"
-#include "wire/nl/nft_packet.h"
+#include "wire/nft/guard.h"
+#include "wire/nft/msg.h"
+#include "wire/nft/packet.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void reencode(const struct nl_nft_rule *rule)
+static void reencode(const struct nft_msg_rule *rule)
 {
 	static uint8_t bytes[4096];
-	static struct nl_nft again;
+	static struct nft_msg again;
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_nft_splice s = {
+	struct nft_msg_splice s = {
 		.family = rule->family,
 		.table = rule->table,
 		.chain = rule->chain,
@@ -26,11 +26,11 @@ static void reencode(const struct nl_nft_rule *rule)
 	struct nl_bytes rest;
 	struct nl_msg m;
 
-	if (!nl_nft_put_splice(&b, 1, &s))
+	if (!nft_msg_put_splice(&b, 1, &s))
 		abort();
 	rest = (struct nl_bytes){bytes, b.len};
 	nl_msg_next(&rest, &m); /* the beginning of the batch */
-	if (!nl_msg_next(&rest, &m) || !nl_nft_decode(&m, &again) || again.type != NL_NFT_RULE)
+	if (!nl_msg_next(&rest, &m) || !nft_msg_decode(&m, &again) || again.type != NFT_IS_RULE)
 		abort();
 	if (!fw_rule_eq(&again.rule.rule, &rule->rule))
 		abort();
@@ -44,30 +44,30 @@ static void walk_peers(struct nl_bytes list)
 {
 	struct ip ip, again;
 
-	while (nl_nft_guard_next_peer(&list, &ip)) {
+	while (nft_guard_next_peer(&list, &ip)) {
 		uint8_t bytes[64];
 		struct nl_buf b = NL_BUF(bytes);
 		struct nl_bytes rest;
 
 		nl_begin(&b, 0, 0, 0, NULL, 0);
-		nl_nft_guard_put_peer(&b, &ip);
+		nft_guard_put_peer(&b, &ip);
 		if (!nl_end(&b))
 			abort();
 		rest = (struct nl_bytes){bytes + 16, b.len - 16}; /* struct nlmsghdr */
-		if (!nl_nft_guard_next_peer(&rest, &again) || !ip_eq(&ip, &again))
+		if (!nft_guard_next_peer(&rest, &again) || !ip_eq(&ip, &again))
 			abort();
 	}
 }
 
-static void look_up(void *arg, const char *set, struct nl_nft_lookup *l)
+static void look_up(void *arg, const char *set, struct nft_lookup *l)
 {
 	(void)arg;
 	if (set[0] == '_')
-		nl_nft_lookup_end(l);
+		nft_lookup_end(l);
 }
 
 /* What the rule does with some packets. */
-static void run(const struct nl_nft_rule *rule)
+static void run(const struct nft_msg_rule *rule)
 {
 	const struct fw_packet packets[] = {
 		{.hook = FW_HOOK_INPUT, .protocol = 17, .port = 8472},
@@ -75,10 +75,10 @@ static void run(const struct nl_nft_rule *rule)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
-		struct nl_nft_run r = {
+		struct nft_run r = {
 			.packet = &packets[i], .family = rule->family, .lookup = look_up};
 
-		nl_nft_run(&r, rule->expressions);
+		nft_run(&r, rule->expressions);
 		if (r.meets > FW_MEETS_YES || strlen(r.step.chain) >= FW_WALK_NAME_SIZE)
 			abort();
 	}
@@ -86,29 +86,29 @@ static void run(const struct nl_nft_rule *rule)
 
 static void feed(struct nl_bytes elements)
 {
-	static struct nl_nft_lookup l;
+	static struct nft_lookup l;
 
-	l = (struct nl_nft_lookup){.n = 4, .key = {10, 244, 1, 2}};
-	nl_nft_lookup_feed(&l, elements);
-	nl_nft_lookup_end(&l);
+	l = (struct nft_lookup){.n = 4, .key = {10, 244, 1, 2}};
+	nft_lookup_feed(&l, elements);
+	nft_lookup_end(&l);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	static struct nl_nft got;
+	static struct nft_msg got;
 	struct nl_bytes rest = {data, size};
 	struct nl_msg m;
 
 	while (nl_msg_next(&rest, &m)) {
-		if (!nl_nft_decode(&m, &got))
+		if (!nft_msg_decode(&m, &got))
 			continue;
-		if (got.type == NL_NFT_ELEMENTS) {
+		if (got.type == NFT_IS_ELEMENTS) {
 			walk_peers(got.elements.list);
 			feed(got.elements.list);
 		}
-		if (got.type != NL_NFT_RULE)
+		if (got.type != NFT_IS_RULE)
 			continue;
-		if (strlen(got.rule.table) >= NL_NFT_NAME_SIZE ||
+		if (strlen(got.rule.table) >= NFT_NAME_SIZE ||
 		    strlen(got.rule.step.chain) >= FW_WALK_NAME_SIZE ||
 		    strlen(got.rule.rule.comment) >= FW_COMMENT_SIZE)
 			abort();

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "wire/nl/pod.h"
-#include "wire/nl/policy.h"
 #include "wire/nl/port.h"
 #include "wire/nl/proxy.h"
+#include "wire/nl/rule.h"
 #include "wire/nl/settings.h"
 #include "wire/nl/vrf.h"
 
@@ -68,26 +68,26 @@ static void route_there_and_back(const struct nl_pod_route *route)
 }
 
 /* A route keeps its attributes on its way to another table, whatever they are. */
-static void route_moves(const struct nl_policy_route *route)
+static void route_moves(const struct nl_rule_route *route)
 {
-	struct nl_policy_route moved;
+	struct nl_rule_route moved;
 	static uint8_t bytes[1 << 17];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
 
-	if (!nl_policy_set_route(&b, route, 1000, 1))
+	if (!nl_rule_set_route(&b, route, 1000, 1))
 		return;
 	m = only_message(&b);
-	must(nl_policy_decode_route(&m, &moved) == 0);
+	must(nl_rule_decode_route(&m, &moved) == 0);
 	must(moved.table == 1000 && moved.ifindex == route->ifindex);
 	must(ip_eq(&moved.src, &route->src) && ip_eq(&moved.gw, &route->gw));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct nl_policy_route moving;
+	struct nl_rule_route moving;
 	struct nl_settings settings;
-	struct nl_policy_rule rule;
+	struct nl_rule rule;
 	struct nl_vrf_link member;
 	struct nl_vrf_addr lost;
 	uint32_t ifindex;
@@ -112,12 +112,12 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			addr_there_and_back(&addr);
 		if (nl_pod_decode_route(&m, &route) == 0)
 			route_there_and_back(&route);
-		if (nl_policy_decode_route(&m, &moving) == 0)
+		if (nl_rule_decode_route(&m, &moving) == 0)
 			route_moves(&moving);
 		if (nl_vrf_decode(&m, &member) == 0)
 			must(memchr(member.name, '\0', sizeof(member.name)) != NULL);
 		nl_vrf_decode_addr(&m, &lost);
-		nl_policy_decode_rule(&m, &rule);
+		nl_rule_decode(&m, &rule);
 		nl_proxy_decode(&m, &(struct nl_proxy){0});
 		nl_settings_decode(&m, &ifindex, &settings);
 	}

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
+#include "wire/nl/lookup.h"
 #include "wire/nl/watch.h"
-#include "wire/nl/way.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -107,28 +107,28 @@ static void one_message(const struct nl_msg *m)
 	struct nl_ack ack;
 	struct iface iface;
 	struct iface_addr addr;
-	struct route_fact route;
+	struct host_route route;
 	struct nl_bytes hops;
 	struct ip src;
-	struct nl_way_route way;
-	struct nl_way_rule rule;
+	struct nl_lookup_route way;
+	struct nl_lookup_rule rule;
 	uint32_t ifindex;
 
 	if (nl_rt_decode(m, &ours, &o) == 0)
 		there_and_back(&o.object);
 	if (nl_link_decode(m, &map, &l) == 0 && !l.port)
 		link_there_and_back(&l);
-	(void)nl_facts_iface(m, &iface);
-	(void)nl_facts_addr(m, &ifindex, &addr);
-	if (nl_facts_route(m, &route, &hops) == 0) {
-		while (nl_facts_hop(&hops, &ifindex))
+	(void)nl_ifaces_iface(m, &iface);
+	(void)nl_ifaces_addr(m, &ifindex, &addr);
+	if (nl_ifaces_route(m, &route, &hops) == 0) {
+		while (nl_ifaces_hop(&hops, &ifindex))
 			;
 	}
-	(void)nl_facts_other_route(m, &route);
-	(void)nl_facts_reach(m, &ifindex, &src);
-	if (nl_way_route(m, &way) == 0)
+	(void)nl_ifaces_other_route(m, &route);
+	(void)nl_ifaces_reach(m, &ifindex, &src);
+	if (nl_lookup_route(m, &way) == 0)
 		must(way.dst.len <= cidr_max_len(&way.dst));
-	if (nl_way_rule(m, &rule) == 0)
+	if (nl_lookup_rule(m, &rule) == 0)
 		must(rule.to.len <= cidr_max_len(&rule.to));
 	(void)nl_watch_decode(m, &watch, &news);
 	if (nl_ack_decode(m, &ack))

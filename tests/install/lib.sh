@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # Shell helpers of the tests that install Loden as docs/install/systemd.md says. They include those of
-# tests/cluster/pods.sh. But the nodes are whole machines in QEMU: "a" has Debian 12, "b" Debian 13. Both are bare
+# tests/netns/pods.sh. But the nodes are whole machines in QEMU: "a" has Debian 12, "b" Debian 13. Both are bare
 # (dev: PKG_IN_BARE), without nft or iptables. etcd runs in the sandbox, and `on` logs in by SSH.
 #
 # Set SYSTEM before you source this file:
@@ -45,7 +45,7 @@ if [ -z "${LODEN_SANDBOX:-}" ]; then
 	debian_install "$DISK_A" bookworm amd64 "$packages_" system_ 1 "$commit_"
 	debian_install "$DISK_B" trixie "$INSTALL_ARCH" "$packages_" system_ 2 "$commit_"
 fi
-. "$(dirname "$0")/../cluster/pods.sh"
+. "$(dirname "$0")/../netns/pods.sh"
 
 SLOW=$(debian_slowness "$INSTALL_ARCH")
 CNI_BIN=/opt/cni/bin # where the service installs the plugins

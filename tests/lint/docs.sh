@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Documents and comments name only files that exist: links in documents, tests such as
-# netns/10-kernel, and our own files, such as os/net/h2.c or base/err.c:err_set. A path starts at
+# Documents and comments name only files that exist: links in documents, and our own
+# files, such as os/net/h2.c or base/err.c:err_set. A path starts at
 # the top of the tree, in src/, or beside the file that names it. Paths of other projects
 # (linux/if_link.h, net/core/dev.c) are not checked.
 . "$(dirname "$0")/lib.sh"
@@ -21,7 +21,6 @@ references() {
 		}
 	}
 	function paths(text) {
-		find("test", "(build|netns|sick|cluster|trace)/[0-9][0-9](-[a-z0-9-]+)?", text)
 		find(document ? "source" : "cited", "[A-Za-z0-9_.-][A-Za-z0-9_./-]*[.](awk|c|h|jq|md|sh|txt|yml)(:[a-z_][a-z_0-9]*)?", text)
 	}
 	# comments TEXT: what stands in comments of a line of C; inside: one is open
@@ -66,29 +65,17 @@ references() {
 	}' "$@"
 }
 
-# has_test NAME: netns/10-kernel, or netns/10
-has_test() {
-	for test in "tests/$1"[!0-9]*; do
-		[ ! -e "$test" ] || return 0
-	done
-	return 1
-}
-
 # check FILE LINE KIND TARGET
 check() {
 	folder=.
 	case $1 in */*) folder=${1%/*} ;; esac
 	path=$4 name=''
 	case $3:$4 in
-	*NN-* | test:*-name) return ;; # a pattern, no name
+	*NAME*) return ;; # a pattern, no name
 	link:*://* | link:mailto:* | link:'#'*) return ;;
 	link:*)
 		path=${4%%#*}
 		[ -e "$folder/$path" ] || echo "$1:$2: link to $path, which does not exist: correct or remove it"
-		return
-		;;
-	test:*)
-		has_test "$4" || echo "$1:$2: names the test $4, which does not exist: correct or remove it"
 		return
 		;;
 	*:*:*) path=${4%:*} name=${4##*:} ;;

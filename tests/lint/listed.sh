@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each source and each test is listed in its meson.build; otherwise it is never built and never
-# fails. And a number such as netns/10 names one test.
+# fails.
 . "$(dirname "$0")/lib.sh"
 
 # listed FILE NAME LIST: NAME must be in LIST
@@ -21,16 +21,14 @@ listed() {
 	files 'tests/*/test_*.c' 'tests/fuzz/fuzz_*.c' 'tests/assume/*.c' | while read -r file; do
 		name=$(basename "$file" .c)
 		name=${name#test_}
-		listed "$file" "${name#fuzz_}" "$(dirname "$file")/meson.build"
+		folder=${file%/*}
+		[ -e "$folder/meson.build" ] || [ ! -e "$folder/../meson.build" ] ||
+			name=${folder##*/}/$name folder=${folder%/*}
+		listed "$file" "${name#fuzz_}" "$folder/meson.build"
 	done
 	files 'tests/trace/*.txt' | while read -r file; do
 		listed "$file" "$(basename "$file" .txt)" "$(dirname "$file")/meson.build"
 	done
-	files 'tests/*/[0-9][0-9]-*' | awk -F / '
-		NF != 3 { next } # files of a test
-		{ number = $2 "/" substr($3, 1, 2) }
-		number in first { print $0 ":1: has the number of " first[number] ": give it one that is free"; next }
-		{ first[number] = $0 }'
 }
 
 verdict

@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# Shell helpers of the tests on whole machines. They include those of tests/cluster/pods.sh, and work
+# Shell helpers of the tests on whole machines. They include those of tests/netns/pods.sh, and work
 # as they do there. But the node "a" is the machine itself, with systemd, its own kernel, and all that
 # is installed (dev: PKG_IN_MACHINE). Its eth0 has a wire to the switch, where other nodes are.
 #
 #	#!/bin/sh
 #	# one sentence: what this test shows
-#	. "$(dirname "$0")/lib.sh"
+#	. "$(dirname "$0")/../machine/lib.sh"
 #	etcd_start; etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 #	wire_up; service_start
 #	node_add b; agent_start b
@@ -19,7 +19,7 @@
 	exit 77
 }
 export LODEN_MACHINE=yes
-. "$(dirname "$0")/../cluster/pods.sh"
+. "$(dirname "$0")/../netns/pods.sh"
 
 nsenter --target 1 --net ip link set eth1 netns $$
 ip link set eth1 master sw up

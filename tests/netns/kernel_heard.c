@@ -91,7 +91,7 @@ static void ignore(void *arg, const struct object *o)
  */
 static void test_a_look_elsewhere_hides_no_link(void **state)
 {
-	struct iface_facts facts;
+	struct ifaces facts;
 	struct os_notice notice;
 	struct ip nowhere = {0};
 	struct node n;
@@ -100,7 +100,7 @@ static void test_a_look_elsewhere_hides_no_link(void **state)
 	(void)state;
 	start(&n);
 	dump(&n, RT);
-	assert_int_equal(os_ops_kernel.facts(n.os, &nowhere, &n.arena, &facts, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
 	quiet(&n);
 	sh("ip link set flannel.1 down");
 	dump(&n, ROUTE);
@@ -119,7 +119,7 @@ static void test_a_look_elsewhere_hides_no_link(void **state)
 	sh("ip link set flannel.1 up");
 	dump(&n, RT);
 	sh("ip link set eth0 mtu 1300");
-	assert_int_equal(os_ops_kernel.facts(n.os, &nowhere, &n.arena, &facts, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
 	while (read_notice(&n, &notice) == 1) {
 		assert_int_equal(notice.kinds & LINK, 0);
 		assert_false(notice.uplink);

@@ -567,12 +567,12 @@ static void test_files(void **state)
 }
 
 /* Routes, each by the link's name. */
-static size_t count_defaults(const struct iface_facts *f, bool v4, uint32_t metric)
+static size_t count_defaults(const struct ifaces *f, bool v4, uint32_t metric)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < f->n_routes; i++) {
-		const struct route_fact *r = &f->routes[i];
+		const struct host_route *r = &f->routes[i];
 
 		n += r->dst.len == 0 && ip_is_v4(&r->dst.ip) == v4 && r->metric == metric &&
 		     r->ifindex;
@@ -584,7 +584,7 @@ static size_t count_defaults(const struct iface_facts *f, bool v4, uint32_t metr
 static void test_facts_of_a_thousand_addresses(void **state)
 {
 	struct ip nowhere = ip("203.0.113.1");
-	struct iface_facts f;
+	struct ifaces f;
 	struct node n;
 	size_t most = 0;
 
@@ -592,7 +592,7 @@ static void test_facts_of_a_thousand_addresses(void **state)
 	node_open(&n);
 	sh("ip link add many type bridge && for i in 0 1 2 3; do for j in $(seq 0 249); do "
 	   "echo address add 10.96.$i.$j/32 dev many; done; done | ip -batch -");
-	assert_int_equal(os_ops_kernel.facts(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	for (size_t i = 0; i < f.n_ifaces; i++) {
 		most = MAX(most, f.ifaces[i].n_addrs);
 		assert_int_equal(f.ifaces[i].inward, strcmp(f.ifaces[i].name, "lo") == 0);
@@ -605,7 +605,7 @@ static void test_facts(void **state)
 {
 	struct ip reach = ip("192.168.77.9"), nowhere = ip("203.0.113.1");
 	const struct iface *eth0 = NULL;
-	struct iface_facts f;
+	struct ifaces f;
 	char there[20];
 	struct node n;
 
@@ -615,7 +615,7 @@ static void test_facts(void **state)
 	   "ip link add y type veth peer name yp && ip link set y up && "
 	   "ip route add default via 192.168.77.253 metric 50 dev eth0 && "
 	   "ip -6 route add default via fd00::1 dev eth0");
-	assert_int_equal(os_ops_kernel.facts(n.os, &reach, &n.arena, &f, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &reach, &n.arena, &f, NULL), 0);
 	for (size_t i = 0; i < f.n_ifaces; i++) {
 		if (i > 0)
 			assert_true(f.ifaces[i - 1].ifindex < f.ifaces[i].ifindex);
@@ -639,10 +639,10 @@ static void test_facts(void **state)
 
 	sh("ip route del default; ip route del default; "
 	   "ip route add default nexthop via 192.168.77.7 nexthop via 192.168.77.8");
-	assert_int_equal(os_ops_kernel.facts(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	assert_int_equal(count_defaults(&f, true, 0), 2);
 	sh("ip route del default");
-	assert_int_equal(os_ops_kernel.facts(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	assert_int_equal(count_defaults(&f, true, 0), 0);
 	assert_int_equal(f.reach_ifindex, 0);
 	node_close(&n);

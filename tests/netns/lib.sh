@@ -4,7 +4,7 @@
 #
 #	#!/bin/sh
 #	# one sentence: what this test shows
-#	. "$(dirname "$0")/lib.sh"
+#	. "$(dirname "$0")/../netns/lib.sh"
 #	etcd_start; etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 #	node_add a; agent_start a
 #	wait_for 10 'a is ready' on a loden status
@@ -18,11 +18,11 @@
 #
 # Other files add to these helpers. Source only the one that has what the test needs:
 #
-#	tests/cluster/pods.sh		pods, added by Loden's CNI plugins
-#	tests/cluster/flannel.sh	and the real flanneld
-#	tests/cluster/kube.sh		and a real Kubernetes API server
-#	tests/cluster/kubelet.sh	and kubelet, containerd and kube-proxy on each node
-#	tests/netns/cni.sh		CNI plugins by themselves, without an agent
+#	tests/netns/pods.sh		pods, added by Loden's CNI plugins
+#	tests/netns/flannel.sh	and the real flanneld
+#	tests/kube/kube.sh		and a real Kubernetes API server
+#	tests/kube/kubelet.sh	and kubelet, containerd and kube-proxy on each node
+#	tests/cni/lib.sh		CNI plugins by themselves, without an agent
 #
 # Variables:
 #

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* os/kernel/nft.h as commands, for the nft scripts here: what it reads, writes and reports.
+/* os/nft/nft.h as commands, for the nft scripts here: what it reads, writes and reports.
  *
  *	nft_probe COMMAND…	run one after the other, over the same sockets
  *
@@ -16,8 +16,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "os/kernel/nft.h"
 #include "os/kernel/nlsock.h"
+#include "os/nft/nft.h"
 
 #define COMMENT "loden"
 

@@ -13,7 +13,7 @@ mend() {
 }
 
 # kubeadm_node NAME: makes a node as kubeadm leaves it, without the programs. Its API server is
-# https://api.lan:6443, on the node "api". Needs ../cluster/certs.sh.
+# https://api.lan:6443, on the node "api". Needs ../netns/certs.sh.
 kubeadm_node() {
 	node_add api 253
 	node_add "$1"

@@ -5,7 +5,7 @@
 #	healthy_node a
 #	sick forwarding-off 'ip_forward: 0' on a sysctl -qw net.ipv4.ip_forward=0
 #
-# A test with Kubernetes first sources tests/cluster/kube.sh or tests/cluster/kubelet.sh.
+# A test with Kubernetes first sources tests/kube/kube.sh or tests/kube/kubelet.sh.
 command -v node_add >/dev/null || . "$(dirname "$0")/../netns/lib.sh"
 out= # of want_exit
 

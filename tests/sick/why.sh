@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
 # For tests of `loden why`: nodes with pods, and what the command says on node a.
-. "$(dirname "$0")/../cluster/pods.sh"
+. "$(dirname "$0")/../netns/pods.sh"
 
 # two_nodes BACKEND: nodes a and b, each with an agent, and pods a1 and b1
 two_nodes() {

@@ -8,8 +8,8 @@ foreach layer, needs : layers
 		test(
 			'unit' / layer / module,
 			executable(
-				'test_' + layer + '_' + module,
-				layer / 'test_' + module + '.c',
+				'test_' + layer + '_' + module.underscorify(),
+				layer / fs.parent(module) / 'test_' + fs.name(module) + '.c',
 				dependencies: [lib[layer], cmocka],
 				# Compiling these takes a third of the time, and a tenth of that without the
 				# optimizer, which FORTIFY needs.

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "core/doctor/doctor.h"
-#include "core/doctor/explain.h"
+#include "core/explain/explain.h"
 
 #define EXIT_UNKNOWN 1
 #define EXIT_USAGE   2

@@ -11,7 +11,7 @@
 #include "agent/cli/commands.h"
 #include "agent/front.h"
 #include "agent/opts.h"
-#include "core/survey.h"
+#include "core/reach/survey.h"
 #include "os/net/ping.h"
 #include "wire/nodes.h"
 

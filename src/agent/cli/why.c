@@ -18,7 +18,7 @@
 #include "os/why/arp.h"
 #include "os/why/connect.h"
 #include "os/why/firewall.h"
-#include "os/why/holder.h"
+#include "os/why/node_of.h"
 #include "os/why/pod.h"
 #include "os/why/probe.h"
 #include "os/why/tables.h"
@@ -132,9 +132,9 @@ static struct text facts_new(struct arena *a)
 
 static void look_up(const struct way *way, struct text *facts)
 {
-	holder_ask(&way->from, facts);
+	node_of_ask(&way->from, facts);
 	tables_read_local(&way->from, facts);
-	holder_ask(&way->to, facts);
+	node_of_ask(&way->to, facts);
 	tables_read_local(&way->to, facts);
 }
 
@@ -232,7 +232,7 @@ static bool is_elsewhere(const struct names_end *sender, struct arena *a)
 	struct text facts = facts_new(a);
 	char buf[IP_STRLEN];
 
-	holder_ask(ip, &facts);
+	node_of_ask(ip, &facts);
 	tables_read_local(ip, &facts);
 	return !why_ask_is_here(facts.buf, ip_format(ip, buf));
 }

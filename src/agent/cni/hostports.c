@@ -7,7 +7,7 @@
 
 #include "base/log.h"
 #include "core/cni/hostports.h"
-#include "os/kernel/hostports.h"
+#include "os/nft/hostports.h"
 
 #define SOON_MS	 50 /* after a change of other tables: more may follow */
 #define AGAIN_MS 1000
@@ -42,7 +42,7 @@ static int restore(struct nlsock *s, const struct remembered *m, struct arena *a
 {
 	static const struct hostport_conditions none;
 	struct hostports have, want = all(&m->view), new = {0};
-	struct nl_hostport_change change = {
+	struct nft_hostport_change change = {
 		.table = m->table.name,
 		.v6 = m->table.v6,
 		.with_table = true,
@@ -64,7 +64,7 @@ static int restore(struct nlsock *s, const struct remembered *m, struct arena *a
 /* Somebody may have deleted the rule with the table's conditions before. */
 static bool can_restore(const struct remembered *m)
 {
-	return m->view.n && (m->view.entry.n || strcmp(m->table.name, NL_HOSTPORT_TABLE) == 0);
+	return m->view.n && (m->view.entry.n || strcmp(m->table.name, NFT_HOSTPORT_TABLE) == 0);
 }
 
 static bool is_there(const struct hostports_tables *now, uint64_t handle)

@@ -16,9 +16,9 @@
 #include "os/kernel/nlsock.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/firewall.h"
-#include "wire/nl/filter.h"
-#include "wire/nl/nft.h"
-#include "wire/nl/nft_missing.h"
+#include "wire/nft/filter.h"
+#include "wire/nft/missing.h"
+#include "wire/nft/msg.h"
 
 #define LIMIT_ATTEMPTS 100 /* other programs change nf_tables, too */
 
@@ -46,9 +46,9 @@ struct reading {
 static int on_generation(void *arg, const struct nl_msg *m)
 {
 	struct reading *x = arg;
-	struct nl_nft msg;
+	struct nft_msg msg;
 
-	if (nl_nft_decode(m, &msg) && msg.type == NL_NFT_GEN)
+	if (nft_msg_decode(m, &msg) && msg.type == NFT_IS_GEN)
 		x->generation = msg.gen.id;
 	return 0;
 }
@@ -59,7 +59,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	struct firewall_rules *have = &x->rules;
 
 	have->v = arena_room(x->a, have->v, have->n, &x->room, sizeof(*have->v));
-	if (nl_filter_decode(m, x->a, &have->v[have->n]) == 0)
+	if (nft_filter_decode(m, x->a, &have->v[have->n]) == 0)
 		have->n++;
 	return 0;
 }
@@ -74,14 +74,14 @@ static int read_rules(struct firewall *f, enum fw_family family, size_t n_chains
 	int r;
 
 	*ret = (struct reading){.a = f->c->arena};
-	nl_nft_get_gen(&b, nlsock_seq(&f->nft));
+	nft_msg_get_gen(&b, nlsock_seq(&f->nft));
 	r = nlsock_request(&f->nft, &b, on_generation, ret, &ack);
 	if (r < 0)
 		return err_set(err, r, "cannot read nf_tables: %s", strerror(-r));
 	for (size_t i = 0; r >= 0 && i < n_chains; i++) {
 		b = NL_BUF(bytes);
-		nl_nft_get_rules(&b, nlsock_seq(&f->nft), family, NL_FILTER_TABLE,
-				 firewall_chains[i]);
+		nft_msg_get_rules(&b, nlsock_seq(&f->nft), family, NFT_FILTER_TABLE,
+				  firewall_chains[i]);
 		r = nlsock_dump(&f->nft, &b, on_rule, ret, err);
 		if (r == -ENOENT)
 			r = 0;
@@ -97,7 +97,7 @@ static int read_rules(struct firewall *f, enum fw_family family, size_t n_chains
 static int send_change(struct firewall *f, enum fw_family family, uint32_t generation,
 		       const struct firewall_change *c, struct err *err)
 {
-	const struct nl_filter_change change = {
+	const struct nft_filter_change change = {
 		.family = family,
 		.generation = c->shared ? generation : 0,
 		.add = c->add.v,
@@ -106,20 +106,20 @@ static int send_change(struct firewall *f, enum fw_family family, uint32_t gener
 		.gone = c->gone,
 		.n_gone = c->n_gone,
 	};
-	char module[NL_NFT_MODULE_SIZE], why[240] = "";
-	struct nl_buf b = {.size_bytes = nl_filter_bytes(&change)};
+	char module[NFT_MODULE_SIZE], why[240] = "";
+	struct nl_buf b = {.size_bytes = nft_filter_bytes(&change)};
 	struct nl_ack ack;
 	int r;
 
 	if (c->add.n == 0 && c->n_gone == 0)
 		return 0;
 	b.bytes = arena_array(f->c->arena, uint8_t, b.size_bytes);
-	if (!nl_filter_put(&b, nlsock_seq(&f->nft), &change))
+	if (!nft_filter_put(&b, nlsock_seq(&f->nft), &change))
 		return err_set(err, -EMSGSIZE, "too many addresses");
 	r = nlsock_transact(&f->nft, &b, &ack, err);
 	if (ack.code == 0)
 		return r;
-	if (nl_nft_missing(&b, &ack, module)) {
+	if (nft_missing(&b, &ack, module)) {
 		module_missing(module, &TEXT(why));
 		return err_set(err, -EOPNOTSUPP, "%s", why);
 	}

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin portmap: forwards ports of the node to the pod.
  *
- * Pods are elements of nf_tables sets (wire/nl/hostport.h), and each element names its attachment.
+ * Pods are elements of nf_tables sets (wire/nft/hostport.h), and each element names its attachment.
  * So DEL needs no addresses, and GC no files. Without ports, the plugin does nothing.
  */
 #include <errno.h>
@@ -18,10 +18,10 @@
 #include "core/cni/owner.h"
 #include "os/file.h"
 #include "os/kernel/conntrack.h"
-#include "os/kernel/hostports.h"
+#include "os/nft/hostports.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/portmap.h"
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 
 #define LIMIT_ATTEMPTS 100 /* other programs change nf_tables, too */
 
@@ -85,7 +85,7 @@ static void make_plan(const struct mapping *x, const struct target *t, struct ho
 
 static int change_once(struct mapping *x, const struct target *t, struct err *err)
 {
-	struct nl_hostport_change change = {
+	struct nft_hostport_change change = {
 		.table = t->table, .v6 = t->v6, .conditions = &x->conf.conditions[t->v6]};
 	struct hostports_change plan;
 	struct hostports_view view;
@@ -180,7 +180,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 {
 	struct ip src;
 
-	nl_facts_reach(m, arg, &src);
+	nl_ifaces_reach(m, arg, &src);
 	return 0;
 }
 
@@ -195,7 +195,7 @@ static int allow_loopback(struct pod *host, const struct ip *pod, struct err *er
 	char path[96], value[4];
 	int r;
 
-	nl_facts_ask_reach(&b, pod, nlsock_seq(&host->host));
+	nl_ifaces_ask_reach(&b, pod, nlsock_seq(&host->host));
 	if (nlsock_request(&host->host, &b, on_route, &ifindex, &ack) < 0 || !ifindex)
 		return 0; /* no route: nobody reaches the pod */
 	r = pod_link(&host->host, ifindex, NULL, &link, err);
@@ -210,11 +210,11 @@ static int allow_loopback(struct pod *host, const struct ip *pod, struct err *er
 
 static int add_family(struct mapping *x, struct pod *host, const struct ip *pod, struct err *err)
 {
-	char table[NL_HOSTPORT_TABLE_SIZE];
+	char table[NFT_HOSTPORT_TABLE_SIZE];
 	struct target t = {.table = table, .v6 = !ip_is_v4(pod)};
 	int r;
 
-	nl_hostport_table(&x->conf.conditions[t.v6], table);
+	nft_hostport_table(&x->conf.conditions[t.v6], table);
 	hostports_want(&x->conf, pod, x->owner, x->c->arena, &t.want);
 	if (!t.want.n)
 		return 0;
@@ -301,13 +301,13 @@ static int portmap_del(struct call *c)
 static int check_family(struct mapping *x, const struct ip *pod, struct err *err)
 {
 	const bool v6 = !ip_is_v4(pod);
-	char table[NL_HOSTPORT_TABLE_SIZE];
+	char table[NFT_HOSTPORT_TABLE_SIZE];
 	struct hostports_change plan;
 	struct hostports_view view;
 	struct hostports have, want;
 	int r;
 
-	nl_hostport_table(&x->conf.conditions[v6], table);
+	nft_hostport_table(&x->conf.conditions[v6], table);
 	hostports_want(&x->conf, pod, x->owner, x->c->arena, &want);
 	r = hostports_read(&x->nft, table, v6, x->c->arena, &view, err);
 	if (r < 0 || !want.n)

@@ -18,9 +18,9 @@
 #include "base/sha512.h"
 #include "cni/chain/portmap.h"
 #include "os/kernel/legacy.h"
-#include "wire/nl/nft.h"
-#include "wire/nl/nft_batch.h"
-#include "wire/nl/nft_comment.h"
+#include "wire/nft/batch.h"
+#include "wire/nft/comment.h"
+#include "wire/nft/msg.h"
 
 #define TABLE	    "cni_hostport" /* of the backend nftables */
 #define LIMIT_RULES 256		   /* of one pod, in one chain */
@@ -28,7 +28,7 @@
 #define CHAIN_HEX   21 /* digits of the hash: iptables allows 28 characters */
 
 struct rules {
-	struct nl_nft msg;
+	struct nft_msg msg;
 	enum fw_family family;
 	const char *wanted; /* the comment of the rules, or the chain to which they jump */
 	uint64_t handles[LIMIT_RULES];
@@ -44,9 +44,9 @@ static void keep(struct rules *r, uint64_t handle)
 static int on_jump(void *arg, const struct nl_msg *m)
 {
 	struct rules *r = arg;
-	const struct nl_nft_rule *rule = &r->msg.rule;
+	const struct nft_msg_rule *rule = &r->msg.rule;
 
-	if (nl_nft_decode(m, &r->msg) && r->msg.type == NL_NFT_RULE &&
+	if (nft_msg_decode(m, &r->msg) && r->msg.type == NFT_IS_RULE &&
 	    strcmp(rule->step.chain, r->wanted) == 0)
 		keep(r, rule->handle);
 	return 0;
@@ -54,10 +54,10 @@ static int on_jump(void *arg, const struct nl_msg *m)
 
 static int on_comment(void *arg, const struct nl_msg *m)
 {
-	struct nl_nft_comment_rule rule;
+	struct nft_comment_rule rule;
 	struct rules *r = arg;
 
-	if (nl_nft_comment_decode(m, nl_nft_batch_proto(r->family), TABLE, &rule) == 0 &&
+	if (nft_comment_decode(m, nft_batch_proto(r->family), TABLE, &rule) == 0 &&
 	    strcmp(rule.comment, r->wanted) == 0)
 		keep(r, rule.handle);
 	return 0;
@@ -70,13 +70,13 @@ static int find(struct nlsock *s, const char *table, const char *chain, nlsock_m
 	struct nl_buf b = NL_BUF(bytes);
 
 	ret->n = 0;
-	nl_nft_get_rules(&b, nlsock_seq(s), ret->family, table, chain);
+	nft_msg_get_rules(&b, nlsock_seq(s), ret->family, table, chain);
 	return nlsock_dump(s, &b, fn, ret, NULL);
 }
 
 static void remove_chain(struct nlsock *s, const char *chain, struct rules *x)
 {
-	struct nl_nft_removal removal = {
+	struct nft_msg_removal removal = {
 		.family = x->family, .table = "nat", .chain = chain, .base = "CNI-HOSTPORT-DNAT"};
 	uint8_t bytes[BATCH_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
@@ -87,7 +87,7 @@ static void remove_chain(struct nlsock *s, const char *chain, struct rules *x)
 		return;
 	removal.handles = x->handles;
 	removal.n_handles = x->n;
-	if (nl_nft_del_chain(&b, nlsock_seq(s), &removal))
+	if (nft_msg_del_chain(&b, nlsock_seq(s), &removal))
 		nlsock_transact(s, &b, &ack, NULL);
 }
 
@@ -97,7 +97,7 @@ static void remove_rules(struct nlsock *s, const char *container_id, struct rule
 
 	x->wanted = container_id;
 	for (size_t i = 0; i < ARRAY_SIZE(chains); i++) {
-		struct nl_nft_splice splice = {
+		struct nft_msg_splice splice = {
 			.family = x->family, .table = TABLE, .chain = chains[i]};
 		uint8_t bytes[BATCH_BYTES];
 		struct nl_buf b = NL_BUF(bytes);
@@ -107,7 +107,7 @@ static void remove_rules(struct nlsock *s, const char *container_id, struct rule
 			continue;
 		splice.handles = x->handles;
 		splice.n_handles = x->n;
-		if (nl_nft_put_splice(&b, nlsock_seq(s), &splice))
+		if (nft_msg_put_splice(&b, nlsock_seq(s), &splice))
 			nlsock_transact(s, &b, &ack, NULL);
 	}
 }

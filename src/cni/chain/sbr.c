@@ -10,7 +10,7 @@
 #include "core/cni/sbr.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/sbr.h"
-#include "wire/nl/policy.h"
+#include "wire/nl/rule.h"
 
 #define REQUEST_BYTES 4096
 
@@ -18,7 +18,7 @@ struct adding {
 	struct call *c;
 	struct inside in;
 	uint32_t ifindex;
-	struct nl_policy_route *routes; /* of the interface, in table main */
+	struct nl_rule_route *routes; /* of the interface, in table main */
 	struct sbr_input input;
 };
 
@@ -86,23 +86,23 @@ static int read_tables(struct adding *x, struct err *err)
 			     : err_set(err, -ENODEV,
 				       "Cannot find network interface %s: Link not found",
 				       x->c->env.ifname);
-	if ((r = read_all(&x->in, nl_policy_dump_rules, &rules, err)) < 0)
+	if ((r = read_all(&x->in, nl_rule_dump, &rules, err)) < 0)
 		return err_wrap(err, r, "Failed to list all rules");
 	if ((r = read_all(&x->in, nl_pod_dump_routes, &routes, err)) < 0)
 		return err_wrap(err, r, "Failed to list all routes");
 	x->input.tables = tables = arena_array(x->c->arena, uint32_t, rules.n + routes.n);
 	x->input.routes = own = arena_array(x->c->arena, struct sbr_route, routes.n);
-	x->routes = arena_array(x->c->arena, struct nl_policy_route, routes.n);
+	x->routes = arena_array(x->c->arena, struct nl_rule_route, routes.n);
 	for (size_t i = 0; i < rules.n; i++) {
-		struct nl_policy_rule rule;
+		struct nl_rule rule;
 
-		if (nl_policy_decode_rule(&rules.v[i], &rule) == 0)
+		if (nl_rule_decode(&rules.v[i], &rule) == 0)
 			tables[x->input.n_tables++] = rule.table;
 	}
 	for (size_t i = 0; i < routes.n; i++) {
-		struct nl_policy_route route;
+		struct nl_rule_route route;
 
-		if (nl_policy_decode_route(&routes.v[i], &route) < 0)
+		if (nl_rule_decode_route(&routes.v[i], &route) < 0)
 			continue;
 		tables[x->input.n_tables++] = route.table;
 		if (route.table != RT_TABLE_MAIN || route.ifindex != x->ifindex)
@@ -127,7 +127,7 @@ static bool encode(struct adding *x, const struct sbr_op *op, struct nl_buf *b)
 
 	switch (op->type) {
 	case SBR_RULE:
-		return nl_policy_add_rule(b, &ips[op->i].address.ip, op->table, seq);
+		return nl_rule_add(b, &ips[op->i].address.ip, op->table, seq);
 	case SBR_GATEWAY:
 		route = (struct cni_route){
 			.gw = op->gateway,
@@ -138,11 +138,11 @@ static bool encode(struct adding *x, const struct sbr_op *op, struct nl_buf *b)
 			route.dst.ip = ip_from_v4(0);
 		return nl_pod_add_route(b, x->ifindex, &route, seq);
 	case SBR_COPY:
-		return nl_policy_set_route(b, &x->routes[op->i], op->table, seq);
+		return nl_rule_set_route(b, &x->routes[op->i], op->table, seq);
 	case SBR_DELETE:
-		return nl_policy_del_route(b, &x->routes[op->i], seq);
+		return nl_rule_del_route(b, &x->routes[op->i], seq);
 	case SBR_HINT:
-		return nl_policy_set_hint(b, x->ifindex, &ips[op->i].address, seq);
+		return nl_rule_set_hint(b, x->ifindex, &ips[op->i].address, seq);
 	}
 	return false;
 }
@@ -232,24 +232,23 @@ static int del_rules(struct call *c, struct inside *in, uint32_t table, struct e
 	for (int v = 0; r == 0 && v < IPV__COUNT; v++)
 		r = pod_addrs(&in->sock, ifindex, v == IPV6, c->arena, &addrs[v], err);
 	if (r == 0)
-		r = read_all(in, nl_policy_dump_rules, &rules, err);
+		r = read_all(in, nl_rule_dump, &rules, err);
 	if (r != 0)
 		return MIN(r, 0);
 	for (size_t i = 0; i < rules.n; i++) {
-		struct nl_policy_rule rule = {0};
+		struct nl_rule rule = {0};
 		const struct pod_addrs *own;
 		uint8_t bytes[REQUEST_BYTES];
 		struct nl_buf b = NL_BUF(bytes);
 		size_t k = 0;
 
-		nl_policy_decode_rule(&rules.v[i], &rule);
+		nl_rule_decode(&rules.v[i], &rule);
 		own = &addrs[ip_is_v4(&rule.src) ? IPV4 : IPV6];
 		while (k < own->n && !ip_eq(&own->v[k].ip, &rule.src))
 			k++;
 		if (k == own->n || (table && rule.table != table))
 			continue;
-		r = inside_request(in, &b,
-				   nl_policy_del_rule(&b, &rules.v[i], nlsock_seq(&in->sock)),
+		r = inside_request(in, &b, nl_rule_del(&b, &rules.v[i], nlsock_seq(&in->sock)),
 				   "Failed to delete rule", err);
 		if (r != -ENOENT)
 			worst = MIN(worst, r);

@@ -11,7 +11,7 @@
 #include "wire/cni/cni.h"
 #include "wire/cni/vrf.h"
 #include "wire/nl/pod.h"
-#include "wire/nl/policy.h"
+#include "wire/nl/rule.h"
 #include "wire/nl/vrf.h"
 
 #define REQUEST_BYTES	4096
@@ -26,7 +26,7 @@ struct vrf {
 	struct nl_vrf_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
 	/* What the interface loses when it moves. */
 	struct inside_list addrs;
-	struct nl_policy_route *routes;
+	struct nl_rule_route *routes;
 	size_t n_routes;
 };
 
@@ -108,11 +108,11 @@ static int read_routes(struct vrf *x, struct err *err)
 		nl_pod_dump_routes(&b, v6, nlsock_seq(&x->in.sock));
 		r = inside_dump(&x->in, &b, &all, err);
 	}
-	x->routes = arena_array(x->c->arena, struct nl_policy_route, all.n);
+	x->routes = arena_array(x->c->arena, struct nl_rule_route, all.n);
 	for (size_t i = 0; r == 0 && i < all.n; i++) {
-		struct nl_policy_route *route = &x->routes[x->n_routes];
+		struct nl_rule_route *route = &x->routes[x->n_routes];
 
-		x->n_routes += nl_policy_decode_route(&all.v[i], route) == 0 &&
+		x->n_routes += nl_rule_decode_route(&all.v[i], route) == 0 &&
 			       route->table == RT_TABLE_MAIN &&
 			       route->ifindex == x->iface->ifindex &&
 			       route->scope == RT_SCOPE_UNIVERSE;
@@ -225,7 +225,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 	for (size_t i = 0; i < x->n_routes; i++) {
 		uint8_t bytes[REQUEST_BYTES];
 		struct nl_buf b = NL_BUF(bytes);
-		bool fits = nl_policy_set_route(&b, &x->routes[i], table, nlsock_seq(&x->in.sock));
+		bool fits = nl_rule_set_route(&b, &x->routes[i], table, nlsock_seq(&x->in.sock));
 
 		r = inside_request(&x->in, &b, fits, "could not add route", err);
 		worst = MIN(worst, r);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/choose/mtu.h"
 
-static const struct iface *way_of(const struct iface_facts *f, const struct route_fact *r)
+static const struct iface *way_of(const struct ifaces *f, const struct host_route *r)
 {
 	for (size_t i = 0; r->unicast && i < f->n_ifaces; i++) {
 		const struct iface *link = &f->ifaces[i];
@@ -18,12 +18,12 @@ static uint32_t least(uint32_t mtu_bytes, uint32_t other_bytes)
 }
 
 /* The route with the shortest prefix, usually the default route. */
-static const struct route_fact *widest(const struct iface_facts *f, bool v4)
+static const struct host_route *widest(const struct ifaces *f, bool v4)
 {
-	const struct route_fact *best = NULL;
+	const struct host_route *best = NULL;
 
 	for (size_t i = 0; i < f->n_routes; i++) {
-		const struct route_fact *r = &f->routes[i];
+		const struct host_route *r = &f->routes[i];
 
 		if (ip_is_v4(&r->dst.ip) != v4 || !way_of(f, r))
 			continue;
@@ -34,13 +34,13 @@ static const struct route_fact *widest(const struct iface_facts *f, bool v4)
 	return best;
 }
 
-uint32_t mtu_find(const struct iface_facts *f, const struct iface *link, const struct ip *ip)
+uint32_t mtu_find(const struct ifaces *f, const struct iface *link, const struct ip *ip)
 {
-	const struct route_fact *out = link->inward ? widest(f, ip_is_v4(ip)) : NULL;
+	const struct host_route *out = link->inward ? widest(f, ip_is_v4(ip)) : NULL;
 	uint32_t mtu_bytes = link->inward ? 0 : link->mtu_bytes;
 
 	for (size_t i = 0; i < f->n_routes; i++) {
-		const struct route_fact *r = &f->routes[i];
+		const struct host_route *r = &f->routes[i];
 		const struct iface *way;
 
 		if (out && cidr_eq(&r->dst, &out->dst) && r->metric == out->metric) {

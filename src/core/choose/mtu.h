@@ -14,6 +14,6 @@
 
 #include "model/uplink.h"
 
-uint32_t mtu_find(const struct iface_facts *f, const struct iface *link, const struct ip *ip);
+uint32_t mtu_find(const struct ifaces *f, const struct iface *link, const struct ip *ip);
 
 #endif

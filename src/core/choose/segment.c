@@ -10,12 +10,12 @@ static bool is_nobodys(const struct cidr *dst)
 }
 
 /* Does the kernel use this route for its destination? */
-static bool is_in_force(const struct iface_facts *f, size_t i)
+static bool is_in_force(const struct ifaces *f, size_t i)
 {
-	const struct route_fact *r = &f->routes[i];
+	const struct host_route *r = &f->routes[i];
 
 	for (size_t j = 0; j < f->n_routes; j++) {
-		const struct route_fact *other = &f->routes[j];
+		const struct host_route *other = &f->routes[j];
 
 		if (j != i && cidr_eq(&other->dst, &r->dst) &&
 		    (other->metric < r->metric || (other->metric == r->metric && j < i)))
@@ -65,7 +65,7 @@ static bool is_inside(const struct segment *s, const struct cidr *dst)
 	return false;
 }
 
-static bool says_near(const struct route_fact *r, const struct iface *link)
+static bool says_near(const struct host_route *r, const struct iface *link)
 {
 	if (r->ifindex != link->ifindex || is_nobodys(&r->dst))
 		return false;
@@ -82,7 +82,7 @@ static void add_other(struct segment *s, const struct cidr *dst, bool has_near)
 }
 
 /* A narrower route inside the near ones leads elsewhere. */
-static void add_narrower(struct segment *s, const struct iface_facts *f)
+static void add_narrower(struct segment *s, const struct ifaces *f)
 {
 	for (size_t i = 0; i < f->n_routes && !s->cut; i++) {
 		if (is_inside(s, &f->routes[i].dst))
@@ -90,7 +90,7 @@ static void add_narrower(struct segment *s, const struct iface_facts *f)
 	}
 }
 
-void segment_find(const struct iface_facts *f, const struct iface *link, struct segment *ret)
+void segment_find(const struct ifaces *f, const struct iface *link, struct segment *ret)
 {
 	struct segment s = {.cut = f->routes_cut, .of_pods = link->by_address};
 

@@ -20,6 +20,6 @@
 
 /* `on_link` is what table main says. Of several routes to one destination the one with the lowest
  * metric counts, of equal ones the first. O(n * SEGMENT_ROUTES_MAX). */
-void segment_find(const struct iface_facts *f, const struct iface *link, struct segment *ret);
+void segment_find(const struct ifaces *f, const struct iface *link, struct segment *ret);
 
 #endif

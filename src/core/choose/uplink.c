@@ -8,8 +8,8 @@
 
 /* One attempt. Each try_ function writes into `why` why it failed. */
 struct lookup {
-	const struct uplink_policy *policy;
-	const struct iface_facts *facts;
+	const struct uplink_flags *flags;
+	const struct ifaces *ifaces;
 	bool wanted[IPV__COUNT]; /* families that the interface must have */
 	struct text *why;
 	const struct iface *found;
@@ -18,7 +18,7 @@ struct lookup {
 	struct ip source[IPV__COUNT]; /* preferred by the default route */
 };
 
-static const struct iface *find_by_index(const struct iface_facts *f, uint32_t ifindex)
+static const struct iface *find_by_index(const struct ifaces *f, uint32_t ifindex)
 {
 	for (size_t i = 0; ifindex > 0 && i < f->n_ifaces; i++)
 		if (f->ifaces[i].ifindex == ifindex)
@@ -26,7 +26,7 @@ static const struct iface *find_by_index(const struct iface_facts *f, uint32_t i
 	return NULL;
 }
 
-static const struct iface *find_by_name(const struct iface_facts *f, const char *name)
+static const struct iface *find_by_name(const struct ifaces *f, const char *name)
 {
 	for (size_t i = 0; i < f->n_ifaces; i++)
 		if (strcmp(f->ifaces[i].name, name) == 0)
@@ -34,7 +34,7 @@ static const struct iface *find_by_name(const struct iface_facts *f, const char 
 	return NULL;
 }
 
-static const struct iface *find_by_ip(const struct iface_facts *f, const struct ip *ip)
+static const struct iface *find_by_ip(const struct ifaces *f, const struct ip *ip)
 {
 	for (size_t i = 0; i < f->n_ifaces; i++)
 		for (size_t j = 0; j < f->ifaces[i].n_addrs; j++)
@@ -43,7 +43,7 @@ static const struct iface *find_by_ip(const struct iface_facts *f, const struct 
 	return NULL;
 }
 
-static bool carries_pods(const struct uplink_policy *p, const struct iface *iface)
+static bool carries_pods(const struct uplink_flags *p, const struct iface *iface)
 {
 	for (size_t i = 0; i < iface->n_addrs; i++) {
 		if (cidr_contains(&p->pods[0], &iface->addrs[i].cidr.ip) ||
@@ -56,12 +56,12 @@ static bool carries_pods(const struct uplink_policy *p, const struct iface *ifac
 /* Can it be the uplink at all? If not, `why` says why. */
 static bool is_candidate(const struct lookup *l, const struct iface *iface, struct text *why)
 {
-	const struct iface *master = iface->port ? find_by_index(l->facts, iface->master) : NULL;
+	const struct iface *master = iface->port ? find_by_index(l->ifaces, iface->master) : NULL;
 
 	if (iface->port)
 		text_add(why, "%s is a port of %s, which has the addresses", iface->name,
 			 master ? master->name : "another interface");
-	else if (carries_pods(l->policy, iface))
+	else if (carries_pods(l->flags, iface))
 		text_add(why, "%s belongs to the pods' network", iface->name);
 	else if (!iface->up)
 		text_add(why, "%s is down", iface->name);
@@ -76,7 +76,7 @@ static void fix_ip(struct lookup *l, const struct ip *ip)
 }
 
 struct pattern {
-	const struct uplink_policy *policy;
+	const struct uplink_flags *flags;
 	size_t i;
 };
 
@@ -85,14 +85,14 @@ static bool matches(void *arg, const struct ip *ip)
 	const struct pattern *pattern = arg;
 	char text[IP_STRLEN];
 
-	return pattern->policy->match(pattern->policy->match_arg, pattern->i, ip_format(ip, text));
+	return pattern->flags->match(pattern->flags->match_arg, pattern->i, ip_format(ip, text));
 }
 
 /* If `regex` is not SIZE_MAX, the address must match that expression. */
 static const struct iface_addr *best_addr(const struct lookup *l, const struct iface *iface,
 					  bool v4, size_t regex)
 {
-	const struct uplink_policy *p = l->policy;
+	const struct uplink_flags *p = l->flags;
 	struct pattern pattern = {p, regex};
 	struct address_hints hints = {.source = l->source[!v4], .internal = p->internal[!v4]};
 
@@ -105,8 +105,8 @@ static const struct iface_addr *best_addr(const struct lookup *l, const struct i
 /* If addresses name the interface, those of both families must be on it. */
 static bool try_public_ip6(struct lookup *l)
 {
-	const struct ip *ip = &l->policy->public_ip[IPV6];
-	const struct iface *other = find_by_ip(l->facts, ip);
+	const struct ip *ip = &l->flags->public_ip[IPV6];
+	const struct iface *other = find_by_ip(l->ifaces, ip);
 	char buf[IP_STRLEN];
 
 	if (!l->wanted[IPV6] || !ip_is_set(ip) || !other)
@@ -127,7 +127,7 @@ static bool try_iface(struct lookup *l, const char *wanted)
 	struct ip ip;
 
 	if (ip_parse(wanted, &ip)) {
-		l->found = find_by_ip(l->facts, &ip);
+		l->found = find_by_ip(l->ifaces, &ip);
 		if (!l->found) {
 			text_add(l->why, "no interface has this address");
 			return false;
@@ -135,7 +135,7 @@ static bool try_iface(struct lookup *l, const char *wanted)
 		fix_ip(l, &ip);
 		return try_public_ip6(l);
 	}
-	l->found = find_by_name(l->facts, wanted);
+	l->found = find_by_name(l->ifaces, wanted);
 	if (!l->found)
 		text_add(l->why, "no such interface");
 	return l->found != NULL;
@@ -145,11 +145,11 @@ static bool try_iface(struct lookup *l, const char *wanted)
  * of both must match. */
 static bool try_regex(struct lookup *l, size_t regex)
 {
-	const struct uplink_policy *p = l->policy;
+	const struct uplink_flags *p = l->flags;
 	char unsaid[100];
 
-	for (size_t i = 0; i < l->facts->n_ifaces; i++) {
-		const struct iface *iface = &l->facts->ifaces[i];
+	for (size_t i = 0; i < l->ifaces->n_ifaces; i++) {
+		const struct iface *iface = &l->ifaces->ifaces[i];
 		const struct iface_addr *v4, *v6;
 
 		/* An expression such as `10\.` means the hosts' network, not the pods'. */
@@ -166,10 +166,10 @@ static bool try_regex(struct lookup *l, size_t regex)
 			l->ip[IPV6] = v6->cidr.ip;
 		return true;
 	}
-	for (size_t i = 0; i < l->facts->n_ifaces; i++) {
-		if (p->match(p->match_arg, regex, l->facts->ifaces[i].name) &&
-		    is_candidate(l, &l->facts->ifaces[i], &TEXT(unsaid))) {
-			l->found = &l->facts->ifaces[i];
+	for (size_t i = 0; i < l->ifaces->n_ifaces; i++) {
+		if (p->match(p->match_arg, regex, l->ifaces->ifaces[i].name) &&
+		    is_candidate(l, &l->ifaces->ifaces[i], &TEXT(unsaid))) {
+			l->found = &l->ifaces->ifaces[i];
 			return true;
 		}
 	}
@@ -179,9 +179,9 @@ static bool try_regex(struct lookup *l, size_t regex)
 
 static bool try_can_reach(struct lookup *l)
 {
-	const struct ip *source = &l->facts->reach_src;
+	const struct ip *source = &l->ifaces->reach_src;
 
-	l->found = find_by_index(l->facts, l->facts->reach_ifindex);
+	l->found = find_by_index(l->ifaces, l->ifaces->reach_ifindex);
 	if (!l->found) {
 		text_add(l->why, "the kernel has no route there");
 		return false;
@@ -191,13 +191,13 @@ static bool try_can_reach(struct lookup *l)
 }
 
 /* The default route with the lowest metric, of equal ones the first. */
-static const struct route_fact *find_default(struct lookup *l, bool v4, struct text *why_not)
+static const struct host_route *find_default(struct lookup *l, bool v4, struct text *why_not)
 {
-	const struct iface_facts *f = l->facts;
-	const struct route_fact *best = NULL;
+	const struct ifaces *f = l->ifaces;
+	const struct host_route *best = NULL;
 
 	for (size_t i = 0; i < f->n_routes; i++) {
-		const struct route_fact *r = &f->routes[i];
+		const struct host_route *r = &f->routes[i];
 		const struct iface *iface;
 
 		if (r->dst.len > 0 || !r->unicast || ip_is_v4(&r->dst.ip) != v4 ||
@@ -211,10 +211,10 @@ static const struct route_fact *find_default(struct lookup *l, bool v4, struct t
 }
 
 /* A route with several gateways names an interface only if it leads to all of them. */
-static bool is_one_way(const struct iface_facts *f, const struct route_fact *route)
+static bool is_one_way(const struct ifaces *f, const struct host_route *route)
 {
 	for (size_t i = 0; route->one_of_several && i < f->n_routes; i++) {
-		const struct route_fact *r = &f->routes[i];
+		const struct host_route *r = &f->routes[i];
 
 		if (r->one_of_several && cidr_eq(&r->dst, &route->dst) &&
 		    r->metric == route->metric && r->ifindex != route->ifindex)
@@ -228,22 +228,22 @@ static bool try_default_route(struct lookup *l)
 {
 	char buf[200] = "";
 	struct text why_not = TEXT(buf);
-	const struct route_fact *v4 = l->wanted[IPV4] ? find_default(l, true, &why_not) : NULL;
-	const struct route_fact *v6 = l->wanted[IPV6] ? find_default(l, false, &why_not) : NULL;
+	const struct host_route *v4 = l->wanted[IPV4] ? find_default(l, true, &why_not) : NULL;
+	const struct host_route *v6 = l->wanted[IPV6] ? find_default(l, false, &why_not) : NULL;
 
 	if (!v4 && !v6) {
 		text_add(l->why, buf[0] ? "it cannot be used: %s" : "there is none in table main%s",
 			 buf);
 		return false;
 	}
-	if ((v4 && !is_one_way(l->facts, v4)) || (!v4 && !is_one_way(l->facts, v6))) {
+	if ((v4 && !is_one_way(l->ifaces, v4)) || (!v4 && !is_one_way(l->ifaces, v6))) {
 		text_add(l->why, "it leads through several interfaces: choose one with --iface");
 		return false;
 	}
-	l->found = find_by_index(l->facts, v4 ? v4->ifindex : v6->ifindex);
+	l->found = find_by_index(l->ifaces, v4 ? v4->ifindex : v6->ifindex);
 	if (v4 && v6 && v4->ifindex != v6->ifindex) {
 		text_add(l->why, "IPv4 uses %s, but IPv6 uses %s: choose one for both with --iface",
-			 l->found->name, find_by_index(l->facts, v6->ifindex)->name);
+			 l->found->name, find_by_index(l->ifaces, v6->ifindex)->name);
 		return false;
 	}
 	if (v4)
@@ -258,7 +258,7 @@ static bool try_default_route(struct lookup *l)
 static bool will_do(const struct lookup *l, const struct iface_addr *best, bool v4)
 {
 	return best && (v4 || ip_is_global_unicast(&best->cidr.ip) ||
-			ip_is_set(&l->policy->public_ip[IPV6]));
+			ip_is_set(&l->flags->public_ip[IPV6]));
 }
 
 /* Chooses the addresses that are not given. False: the interface is not suitable. */
@@ -286,7 +286,7 @@ static bool complete(struct lookup *l)
 	return true;
 }
 
-static void list_advertised(const struct iface_facts *f, struct uplink *u)
+static void list_advertised(const struct ifaces *f, struct uplink *u)
 {
 	size_t n = 0;
 
@@ -307,19 +307,19 @@ static uint8_t prefix_len(const struct iface *iface, const struct ip *ip)
 
 static void fill_family(const struct lookup *l, bool v6, struct uplink *u)
 {
-	const struct ip *given = &l->policy->public_ip[v6], *ip = &l->ip[v6];
+	const struct ip *given = &l->flags->public_ip[v6], *ip = &l->ip[v6];
 
-	u->mtu_bytes = MIN(u->mtu_bytes, mtu_find(l->facts, l->found, ip));
+	u->mtu_bytes = MIN(u->mtu_bytes, mtu_find(l->ifaces, l->found, ip));
 	u->ip[v6] = *ip;
 	u->len[v6] = prefix_len(l->found, ip);
 	u->public_ip[v6] = ip_is_set(given) ? *given : *ip;
-	u->has_public[v6] = find_by_ip(l->facts, &u->public_ip[v6]);
+	u->has_public[v6] = find_by_ip(l->ifaces, &u->public_ip[v6]);
 }
 
 /* An address on a link that leads nowhere, such as lo, is reached through the others. */
 static void find_internal(const struct lookup *l, struct uplink *u)
 {
-	const struct iface *link = find_by_ip(l->facts, &l->policy->internal[!l->wanted[IPV4]]);
+	const struct iface *link = find_by_ip(l->ifaces, &l->flags->internal[!l->wanted[IPV4]]);
 
 	if (l->by_default && link && link != l->found && !link->inward)
 		text_copy(u->internal, sizeof(u->internal), link->name);
@@ -334,14 +334,14 @@ static void fill(const struct lookup *l, struct uplink *ret)
 	};
 
 	text_copy(u.name, sizeof(u.name), l->found->name);
-	if (l->policy->direct_routing)
-		segment_find(l->facts, l->found, &u.segment);
-	u.segment.any_route = l->policy->no_overlay;
+	if (l->flags->direct_routing)
+		segment_find(l->ifaces, l->found, &u.segment);
+	u.segment.any_route = l->flags->no_overlay;
 	if (l->wanted[IPV4])
 		fill_family(l, false, &u);
 	if (l->wanted[IPV6]) {
 		fill_family(l, true, &u);
-		list_advertised(l->facts, &u);
+		list_advertised(l->ifaces, &u);
 	}
 	find_internal(l, &u);
 	u.wider_way = u.mtu_bytes > l->found->mtu_bytes;
@@ -358,7 +358,7 @@ enum way {
 
 static bool try_way(struct lookup *l, enum way way, size_t i)
 {
-	const struct uplink_policy *p = l->policy;
+	const struct uplink_flags *p = l->flags;
 	const struct ip *public_ip = &p->public_ip[!ip_is_set(&p->public_ip[IPV4])];
 	char ip[IP_STRLEN];
 
@@ -395,7 +395,7 @@ static bool try_way(struct lookup *l, enum way way, size_t i)
 /* With any of the flags the default route is ignored, as with flannel. */
 static bool try_all(struct lookup *l)
 {
-	const struct uplink_policy *p = l->policy;
+	const struct uplink_flags *p = l->flags;
 
 	for (size_t i = 0; i < p->n_ifaces; i++)
 		if (try_way(l, WAY_IFACE, i))
@@ -430,7 +430,7 @@ static bool try_half(const struct lookup *whole, struct uplink *ret)
 	return false;
 }
 
-static void list_ifaces(const struct iface_facts *f, struct text *t)
+static void list_ifaces(const struct ifaces *f, struct text *t)
 {
 	text_add(t, "; there is");
 	for (size_t i = 0; i < f->n_ifaces && !t->cut; i++) {
@@ -447,13 +447,13 @@ static void list_ifaces(const struct iface_facts *f, struct text *t)
 		text_add(t, " no interface at all");
 }
 
-int uplink_choose(const struct uplink_policy *p, const struct iface_facts *f,
-		  struct uplink *ret_uplink, struct err *err)
+int uplink_choose(const struct uplink_flags *p, const struct ifaces *f, struct uplink *ret_uplink,
+		  struct err *err)
 {
 	char buf[sizeof(err->text)] = "";
 	struct text why = TEXT(buf);
-	struct lookup l = {.policy = p,
-			   .facts = f,
+	struct lookup l = {.flags = p,
+			   .ifaces = f,
 			   .wanted = {p->enabled[IPV4], p->enabled[IPV6]},
 			   .why = &why};
 

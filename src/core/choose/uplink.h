@@ -13,10 +13,10 @@
 #include "core/choose/address.h"
 #include "model/uplink.h"
 
-/* Does `text` match regular expression number `i` of the policy? Must be a pure function. */
+/* Does `text` match regular expression number `i` of the flags? Must be a pure function. */
 typedef bool uplink_match_fn(void *arg, size_t i, const char *text);
 
-struct uplink_policy {
+struct uplink_flags {
 	const char *const *ifaces; /* --iface values: names or addresses */
 	size_t n_ifaces;
 	size_t n_regexes;	    /* --iface-regex */
@@ -45,7 +45,7 @@ enum {
 };
 
 /* Returns 0, or one of these. */
-int uplink_choose(const struct uplink_policy *p, const struct iface_facts *f,
-		  struct uplink *ret_uplink, struct err *err);
+int uplink_choose(const struct uplink_flags *p, const struct ifaces *f, struct uplink *ret_uplink,
+		  struct err *err);
 
 #endif

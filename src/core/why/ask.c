@@ -4,7 +4,7 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "backend/holder.h"
+#include "backend/node_of.h"
 #include "core/why/walk.h"
 
 /* Nobody has said which port it is about, so rules about single ports must not decide. This one is
@@ -193,7 +193,7 @@ size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES])
 	if (w->from_place == PLACE_POD && ip_parse(w->from, &to.to))
 		ret[n++] = (struct probe){.name = "probe/own", .to = to.to};
 	cidr_parse(w->subnet, &subnet);
-	gateway = holder_gateway(&subnet, w->overlay[0]);
+	gateway = node_of_gateway(&subnet, w->overlay[0]);
 	ret[n++] = (struct probe){.name = "probe/node", .to = node};
 	ret[n++] = (struct probe){.name = "probe/overlay", .to = gateway};
 	walk_route(w); /* finds the link */

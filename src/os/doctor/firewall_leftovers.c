@@ -11,7 +11,7 @@
 
 #include "os/doctor/firewall.h"
 #include "os/kernel/nlsock.h"
-#include "wire/nl/nft.h"
+#include "wire/nft/msg.h"
 
 /* syscalls: socket bind getsockname sendto recvmsg close */
 
@@ -78,13 +78,13 @@ static void note_name(struct leftovers *l, const char *chain)
 
 static int on_chain(void *arg, const struct nl_msg *m)
 {
-	static struct nl_nft msg;
+	static struct nft_msg msg;
 	struct nfgenmsg h;
 	struct nl_bytes attrs;
 
 	if (nl_header(m, &h, sizeof(h), &attrs) && h.nfgen_family == NFPROTO_BRIDGE)
 		note_bridge(arg, attrs);
-	else if (nl_nft_decode(m, &msg) && msg.type == NL_NFT_CHAIN)
+	else if (nft_msg_decode(m, &msg) && msg.type == NFT_IS_CHAIN)
 		note_name(arg, msg.chain.name);
 	return 0;
 }
@@ -100,7 +100,7 @@ void firewall_leftovers(struct text *facts)
 	int r = nlsock_open(&s, NETLINK_NETFILTER, rx, &err);
 
 	if (r == 0) {
-		nl_nft_get_chains(&b, nlsock_seq(&s));
+		nft_msg_get_chains(&b, nlsock_seq(&s));
 		r = nlsock_dump(&s, &b, on_chain, &l, &err);
 	}
 	nlsock_close(&s);

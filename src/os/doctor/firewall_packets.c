@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Which packets do the firewalls of this node drop? The rules are followed as the kernel follows
- * them (os/kernel/nft_read.h); no packet is sent. */
+ * them (os/nft/read.h); no packet is sent. */
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <net/if.h>
@@ -12,8 +12,8 @@
 #include "os/doctor/firewall.h"
 #include "os/doctor/pod_network.h"
 #include "os/kernel/legacy.h"
-#include "os/kernel/nft_card.h"
-#include "os/kernel/nft_read.h"
+#include "os/nft/card.h"
+#include "os/nft/read.h"
 
 /* syscalls: socket bind getsockname sendto recvmsg ioctl openat fstat read close getsockopt */
 

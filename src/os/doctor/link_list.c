@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/doctor/link_list.h"
 
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
 
 static int on_link(void *arg, const struct nl_msg *m)
@@ -11,7 +11,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct node_link link;
 	struct nl_link decoded;
 
-	if (nl_facts_iface(m, &link.iface) != 0 || nl_link_decode(m, &none, &decoded) < 0)
+	if (nl_ifaces_iface(m, &link.iface) != 0 || nl_link_decode(m, &none, &decoded) < 0)
 		return 0;
 	link.link = decoded.link;
 	l->v = arena_room(&l->arena, l->v, l->n, &l->room, sizeof(link));

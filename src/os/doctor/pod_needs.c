@@ -13,7 +13,7 @@
 #include "os/doctor/process.h"
 #include "os/kernel/nlsock.h"
 #include "wire/envfile.h"
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
 
@@ -150,7 +150,7 @@ static int on_port(void *arg, const struct nl_msg *m)
 	struct bridge *bridge;
 	struct iface iface;
 
-	if (nl_facts_iface(m, &iface) != 0)
+	if (nl_ifaces_iface(m, &iface) != 0)
 		return 0;
 	bridge = find_bridge(arg, iface.master);
 	if (bridge)
@@ -165,7 +165,7 @@ static int on_addr(void *arg, const struct nl_msg *m)
 	char buf[CIDR_STRLEN];
 	uint32_t ifindex;
 
-	if (nl_facts_addr(m, &ifindex, &addr) != 0 || ip_is_link_local(&addr.cidr.ip))
+	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || ip_is_link_local(&addr.cidr.ip))
 		return 0;
 	bridge = find_bridge(arg, ifindex);
 	if (bridge)

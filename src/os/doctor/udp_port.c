@@ -8,7 +8,7 @@
 
 #include "os/doctor/link_list.h"
 #include "os/doctor/process.h"
-#include "os/kernel/holder.h"
+#include "os/kernel/port_user.h"
 
 #define PORT 8472 /* of a cluster that names no other */
 
@@ -73,8 +73,8 @@ void links_udp_port(struct text *facts, const struct links *l)
 			return;
 		}
 	}
-	if (holder_socket("/proc/net/udp", port, &uid, &inode) ||
-	    holder_socket("/proc/net/udp6", port, &uid, &inode))
+	if (port_user_socket("/proc/net/udp", port, &uid, &inode) ||
+	    port_user_socket("/proc/net/udp6", port, &uid, &inode))
 		add_program(facts, name, inode);
 	else
 		facts_add(facts, name, "free");

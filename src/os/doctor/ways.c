@@ -8,10 +8,10 @@
 #include "os/doctor/link_list.h"
 #include "os/file.h"
 #include "wire/envfile.h"
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
+#include "wire/nl/lookup.h"
 #include "wire/nl/rt.h"
-#include "wire/nl/way.h"
 
 #define LIMIT_ADDRS 512
 #define LIMIT_PEERS 2048
@@ -53,22 +53,22 @@ static const struct iface *find(const struct ways *w, uint32_t ifindex)
 
 static int on_way(void *arg, const struct nl_msg *m)
 {
-	return MIN(nl_way_route(m, arg), 0);
+	return MIN(nl_lookup_route(m, arg), 0);
 }
 
 /* `from` NULL = the kernel chooses. False: there is no route. */
 static bool ask(const struct ways *w, const struct ip *to, const struct ip *from,
-		struct nl_way_route *ret)
+		struct nl_lookup_route *ret)
 {
-	struct nl_way_packet p = {.to = *to};
+	struct nl_lookup_packet p = {.to = *to};
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
 
 	if (from)
 		p.from = *from;
-	*ret = (struct nl_way_route){0};
-	return nl_way_ask(&b, &p, nlsock_seq(w->s)) &&
+	*ret = (struct nl_lookup_route){0};
+	return nl_lookup_ask(&b, &p, nlsock_seq(w->s)) &&
 	       nlsock_request(w->s, &b, on_way, ret, &ack) == 0 && ret->oif;
 }
 
@@ -81,7 +81,7 @@ static int on_addr(void *arg, const struct nl_msg *m)
 	struct iface_addr addr;
 	uint32_t ifindex;
 
-	if (nl_facts_addr(m, &ifindex, &addr) != 0 || !ip_is_v4(&addr.cidr.ip))
+	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || !ip_is_v4(&addr.cidr.ip))
 		return 0;
 	iface = find(w, ifindex);
 	if (!iface || iface->inward || w->n_addrs == LIMIT_ADDRS)
@@ -119,7 +119,7 @@ static void add_addr(struct ways *w, size_t i)
 	struct ip neighbour = ip_add(&network.ip, 1);
 	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN], value[80];
 	struct text t = TEXT(value);
-	struct nl_way_route way = {0};
+	struct nl_lookup_route way = {0};
 
 	while (is_own(w, &neighbour))
 		neighbour = ip_add(&neighbour, 1);
@@ -136,7 +136,7 @@ static void add_addr(struct ways *w, size_t i)
 
 /* ---- routes ---- */
 
-static void add_default(struct ways *w, const struct route_fact *route)
+static void add_default(struct ways *w, const struct host_route *route)
 {
 	char name[FACT_NAME_SIZE];
 
@@ -152,10 +152,10 @@ static void add_default(struct ways *w, const struct route_fact *route)
 static int on_route(void *arg, const struct nl_msg *m)
 {
 	struct ways *w = arg;
-	struct route_fact route;
+	struct host_route route;
 	struct nl_bytes hops;
 
-	if (nl_facts_route(m, &route, &hops) != 0 || !route.unicast || !ip_is_v4(&route.dst.ip))
+	if (nl_ifaces_route(m, &route, &hops) != 0 || !route.unicast || !ip_is_v4(&route.dst.ip))
 		return 0;
 	if (route.dst.len == 0)
 		add_default(w, &route);
@@ -170,7 +170,7 @@ static void pass_over_dead(struct ways *w)
 	/* For documentation only (RFC 5737), so just the default route leads there. */
 	const struct ip far = ip_from_v4(0xc0000201);
 	const struct iface *iface = find(w, w->best.ifindex);
-	struct nl_way_route way;
+	struct nl_lookup_route way;
 
 	if (iface && !iface->running && ask(w, &far, NULL, &way))
 		w->best.ifindex = way.oif;
@@ -197,7 +197,7 @@ static void add_way(struct ways *w, const struct ip *to, const struct ip *from)
 {
 	char name[FACT_NAME_SIZE], buf[IP_STRLEN];
 	struct text t = TEXT(name);
-	struct nl_way_route way;
+	struct nl_lookup_route way;
 
 	text_add(&t, "way/%s", ip_format(to, buf));
 	if (from)
@@ -287,7 +287,7 @@ static void add_peers(struct ways *w)
 	char name[FACT_NAME_SIZE], buf[IP_STRLEN], value[80];
 	const struct text before = *w->facts;
 	struct fact known;
-	struct nl_way_route way;
+	struct nl_lookup_route way;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n_peers; i++) {

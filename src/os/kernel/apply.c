@@ -4,10 +4,10 @@
 #include <string.h>
 
 #include "os/file.h"
-#include "os/kernel/holder.h"
 #include "os/kernel/impl.h"
 #include "os/kernel/module.h"
 #include "os/kernel/offload.h"
+#include "os/kernel/port_user.h"
 #include "os/subnet_env.h"
 
 struct run {
@@ -170,7 +170,7 @@ static void fail_link(struct run *run, size_t i, int code, const char *words)
 	if (code == -EOPNOTSUPP && (verb == OP_ADD || verb == OP_RECREATE))
 		module_missing(link_kind_names[l->kind], &TEXT(who));
 	else if (l->kind == LINK_VXLAN && (code == -EADDRINUSE || code == -EEXIST))
-		holder_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
+		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
 	fail(run, i, code, who[0] ? who : words);
 }
 

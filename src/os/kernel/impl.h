@@ -1,15 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_IMPL_H
 #define OS_KERNEL_IMPL_H
-/* What the files behind os/kernel/ops.h share: kernel.c, dump.c, apply.c, facts.c, port.c, watch.c.
- * Not for other files. */
+/* What the files behind os/kernel/ops.h share: kernel.c, dump.c, apply.c, ifaces.c, port.c,
+ * watch.c. Not for other files. */
 
 #include "os/file.h"
 #include "os/filewatch.h"
 #include "os/kernel/flanneld.h"
-#include "os/kernel/nft.h"
 #include "os/kernel/nlsock.h"
 #include "os/kernel/ops.h"
+#include "os/nft/nft.h"
 #include "os/ports.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
@@ -21,7 +21,7 @@ struct os {
 	struct os_names names;
 	struct devmap map;
 	struct nl_link link[DEV__COUNT]; /* as last looked up; ifindex 0 = it does not exist */
-	/* The links as the agent knows them: from a dump, from facts (the uplink), or from its own
+	/* The links as the agent knows them: from a dump, from ifaces (the uplink), or from its own
 	 * change. The watch ignores a notification about a link that is still the same. */
 	struct nl_link seen[DEV__COUNT];
 	bool roles_known; /* `map` and `link` were filled after the last set_names() */
@@ -60,9 +60,9 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 		struct err *err);
 int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
 		 const struct op_failure **ret_failures, size_t *ret_n_failures, struct err *err);
-void kernel_facts_segment(struct os *os, uint32_t ifindex, struct segment *s);
-int kernel_facts(struct os *os, const struct ip *reach, struct arena *a,
-		 struct iface_facts *ret_facts, struct err *err);
+void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s);
+int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct ifaces *ret_ifaces,
+		  struct err *err);
 int kernel_watch_read(struct os *os, int fd, struct os_notice *ret);
 
 /* port.c: the ports of the bridge (OBJECT_PORT). */

@@ -153,8 +153,8 @@ const struct os_ops os_ops_kernel = {
 	.dump = kernel_dump,
 	.devmap = devmap,
 	.apply = kernel_apply,
-	.facts = kernel_facts,
-	.ask_segment = kernel_facts_segment,
+	.ifaces = kernel_ifaces,
+	.ask_segment = kernel_ifaces_segment,
 	.watch_fds = watch_fds,
 	.watch_read = kernel_watch_read,
 };

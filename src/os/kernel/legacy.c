@@ -15,7 +15,7 @@
 #include <unistd.h>
 
 #include "os/file.h"
-#include "wire/nl/nft_packet.h"
+#include "wire/nft/packet.h"
 
 /* syscalls: socket getsockopt close */
 
@@ -385,7 +385,7 @@ static enum fw_meets meets_entry(const struct head *h, const struct fw_packet *p
 		const struct xt_entry_match *m = (const void *)(h->at + at);
 		const struct nl_bytes info = {m->data, m->u.match_size - sizeof(*m)};
 
-		all = MIN(all, nl_nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info));
+		all = MIN(all, nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info));
 		at += m->u.match_size;
 	}
 	return all;

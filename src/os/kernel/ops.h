@@ -95,8 +95,8 @@ struct os_ops {
 
 	/* All interfaces with their addresses, the host's routes, and the route to `reach` (unset =
 	 * none is asked for). */
-	int (*facts)(struct os *os, const struct ip *reach, struct arena *a,
-		     struct iface_facts *ret_facts, struct err *err);
+	int (*ifaces)(struct os *os, const struct ip *reach, struct arena *a,
+		      struct ifaces *ret_ifaces, struct err *err);
 
 	/* Asks the kernel for `on_link` of the routes of this link's segment. */
 	void (*ask_segment)(struct os *os, uint32_t ifindex, struct segment *s);

@@ -16,8 +16,8 @@
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/kernel/legacy.h"
-#include "os/kernel/nft_card.h"
-#include "os/kernel/nft_read.h"
+#include "os/nft/card.h"
+#include "os/nft/read.h"
 
 #define TOO_SLOW "the rules are too many for the time that there is"
 

@@ -12,7 +12,7 @@
 #include "os/kernel/nlsock.h"
 #include "os/netns.h"
 #include "os/sockaddr.h"
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 #include "wire/nl/pod.h"
 
 /* Where runtimes mount namespaces: containerd and CRI-O, then Docker. */
@@ -63,7 +63,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	if (nl_pod_decode_link(m, &l) != 0 || l.kind != NL_POD_VETH)
 		return 0;
 	s->ret->port = l.peer;
-	if (nl_facts_iface(m, &end) == 0)
+	if (nl_ifaces_iface(m, &end) == 0)
 		s->ret->mtu_bytes = end.mtu_bytes;
 	return 0;
 }

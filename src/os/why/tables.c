@@ -13,10 +13,10 @@
 #include "os/doctor/collect.h"
 #include "os/file.h"
 #include "os/kernel/nlsock.h"
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
+#include "wire/nl/lookup.h"
 #include "wire/nl/rt.h"
-#include "wire/nl/way.h"
 
 struct reader {
 	struct nlsock sock;
@@ -57,29 +57,29 @@ static const char *type_name(uint8_t type)
 
 static int on_route(void *arg, const struct nl_msg *m)
 {
-	return MIN(nl_way_route(m, arg), 0);
+	return MIN(nl_lookup_route(m, arg), 0);
 }
 
-static int ask(struct reader *r, const struct nl_way_packet *p, struct nl_way_route *ret)
+static int ask(struct reader *r, const struct nl_lookup_packet *p, struct nl_lookup_route *ret)
 {
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
 
-	*ret = (struct nl_way_route){0};
-	nl_way_ask(&b, p, nlsock_seq(&r->sock));
+	*ret = (struct nl_lookup_route){0};
+	nl_lookup_ask(&b, p, nlsock_seq(&r->sock));
 	return nlsock_request(&r->sock, &b, on_route, ret, &ack);
 }
 
 /* Since Linux 6.13 the kernel says EINVAL for whatever it refuses of a packet that comes in. If it
  * would send a packet of its own there, it was the source that it refused. */
-static int name_refusal(struct reader *r, const struct nl_way_packet *p, int code)
+static int name_refusal(struct reader *r, const struct nl_lookup_packet *p, int code)
 {
-	struct nl_way_route plain;
+	struct nl_lookup_route plain;
 
 	if (code != -EINVAL || !p->iif)
 		return code;
-	return ask(r, &(struct nl_way_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
+	return ask(r, &(struct nl_lookup_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
 }
 
 static void add_filters(struct reader *r, uint32_t ifindex)
@@ -93,9 +93,10 @@ static void add_filters(struct reader *r, uint32_t ifindex)
 }
 
 /* Where the kernel would send the packet, and by which route. */
-static struct nl_way_route add_route(struct reader *r, const char *name, struct nl_way_packet p)
+static struct nl_lookup_route add_route(struct reader *r, const char *name,
+					struct nl_lookup_packet p)
 {
-	struct nl_way_route way, match;
+	struct nl_lookup_route way, match;
 	char value[200] = "", buf[CIDR_STRLEN], link[IF_NAMESIZE];
 	struct text t = TEXT(value);
 	int code = ask(r, &p, &way);
@@ -131,8 +132,8 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	char name[32], value[200] = "", buf[CIDR_STRLEN];
 	struct text t = TEXT(value);
 	struct reader *r = arg;
-	struct nl_way_rule rule;
-	int code = nl_way_rule(m, &rule);
+	struct nl_lookup_rule rule;
+	int code = nl_lookup_rule(m, &rule);
 	bool plain = !rule.from.len && !rule.to.len && !rule.iif[0] && !rule.more;
 
 	if (code != 0 || (plain && rule.action == FR_ACT_TO_TBL && rule.table >= RT_TABLE_DEFAULT &&
@@ -162,7 +163,7 @@ static void add_rules(struct reader *r, bool v6)
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
 
-	nl_way_dump_rules(&b, v6, nlsock_seq(&r->sock));
+	nl_lookup_dump_rules(&b, v6, nlsock_seq(&r->sock));
 	nlsock_dump(&r->sock, &b, on_rule, r, NULL);
 }
 
@@ -211,8 +212,8 @@ static void look(struct reader *r, enum object_kind kind, uint32_t ifindex, stru
 }
 
 /* Who answers for the next hop of a route. Returns its MAC address. */
-static struct mac add_neighbour(struct reader *r, const char *name, const struct nl_way_route *way,
-				const struct ip *to)
+static struct mac add_neighbour(struct reader *r, const char *name,
+				const struct nl_lookup_route *way, const struct ip *to)
 {
 	struct neighbours n = {.ip = ip_is_set(&way->via) ? way->via : *to};
 	char mac[MAC_STRLEN], ip[IP_STRLEN];
@@ -230,7 +231,7 @@ static struct mac add_neighbour(struct reader *r, const char *name, const struct
 }
 
 /* Which node the VXLAN link sends packets for this MAC address to. */
-static struct ip add_fdb(struct reader *r, const struct nl_way_route *way, const struct mac *mac)
+static struct ip add_fdb(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac)
 {
 	struct neighbours n = {.mac = *mac};
 	char buf[IP_STRLEN];
@@ -256,7 +257,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct seen_link *l = arg;
 	int r = nl_link_decode(m, &none, &l->link);
 
-	return r < 0 ? r : MIN(nl_facts_iface(m, &l->iface), 0);
+	return r < 0 ? r : MIN(nl_ifaces_iface(m, &l->iface), 0);
 }
 
 /* Returns the link's kind. */
@@ -286,7 +287,7 @@ static enum link_kind add_link(struct reader *r, const char *link)
 	return l.link.link.kind;
 }
 
-static enum link_kind add_link_of(struct reader *r, const struct nl_way_route *way)
+static enum link_kind add_link_of(struct reader *r, const struct nl_lookup_route *way)
 {
 	char name[IF_NAMESIZE];
 
@@ -295,7 +296,7 @@ static enum link_kind add_link_of(struct reader *r, const struct nl_way_route *w
 
 /* ---- all together ---- */
 
-static void add_forwarding(struct reader *r, bool v6, const struct nl_way_route *in)
+static void add_forwarding(struct reader *r, bool v6, const struct nl_lookup_route *in)
 {
 	char path[FACT_NAME_SIZE], link[IF_NAMESIZE];
 
@@ -322,26 +323,26 @@ static void add_masquerade(struct reader *r)
  * which need not be the link that we send by. */
 static void add_underlay_back(struct reader *r, const struct ip *own, const struct ip *node)
 {
-	struct nl_way_route at;
+	struct nl_lookup_route at;
 
-	if (ask(r, &(struct nl_way_packet){.to = *own, .match = true}, &at) == 0 &&
+	if (ask(r, &(struct nl_lookup_packet){.to = *own, .match = true}, &at) == 0 &&
 	    at.type == RTN_LOCAL)
 		add_route(r, "route/node-back",
-			  (struct nl_way_packet){.to = *own, .from = *node, .iif = at.oif});
+			  (struct nl_lookup_packet){.to = *own, .from = *node, .iif = at.oif});
 }
 
 /* The way from a VXLAN link to the other node. */
-static void add_underlay(struct reader *r, const struct nl_way_route *way, const struct mac *mac,
+static void add_underlay(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac,
 			 const struct tables_ends *ends)
 {
 	struct ip node = add_fdb(r, way, mac);
-	struct nl_way_route under;
+	struct nl_lookup_route under;
 
 	if (!ip_is_set(&node))
 		node = ends->node;
 	if (!ip_is_set(&node))
 		return;
-	under = add_route(r, "route/node", (struct nl_way_packet){.to = node});
+	under = add_route(r, "route/node", (struct nl_lookup_packet){.to = node});
 	add_neighbour(r, "neighbour/node", &under, &node);
 	add_underlay_back(r, &under.src, &node);
 	add_link_of(r, &under);
@@ -359,12 +360,12 @@ static void add_port(struct reader *r, const char *name, uint32_t ifindex)
 
 static void read_way(struct reader *r, const struct tables_ends *ends)
 {
-	struct nl_way_packet there = {.to = ends->to, .from = ends->from};
-	struct nl_way_packet back = {.to = ends->from, .from = ends->to};
-	struct nl_way_route in, out;
+	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from};
+	struct nl_lookup_packet back = {.to = ends->from, .from = ends->to};
+	struct nl_lookup_route in, out;
 	struct mac mac;
 
-	in = add_route(r, "route/from", (struct nl_way_packet){.to = ends->from});
+	in = add_route(r, "route/from", (struct nl_lookup_packet){.to = ends->from});
 	if (in.type != RTN_LOCAL) {
 		there.iif = in.oif;
 		add_forwarding(r, !ip_is_v4(&ends->to), &in);
@@ -392,14 +393,14 @@ static bool open_reader(struct reader *r, struct text *facts, struct err *err)
 	return nlsock_open(&r->sock, NETLINK_ROUTE, r->rx, err) == 0;
 }
 
-static struct nl_way_route ask_once(const struct ip *to)
+static struct nl_lookup_route ask_once(const struct ip *to)
 {
 	static struct reader r;
-	struct nl_way_route way = {0};
+	struct nl_lookup_route way = {0};
 	struct err err;
 
 	if (open_reader(&r, NULL, &err))
-		ask(&r, &(struct nl_way_packet){.to = *to}, &way);
+		ask(&r, &(struct nl_lookup_packet){.to = *to}, &way);
 	nlsock_close(&r.sock);
 	return way;
 }

@@ -5,8 +5,8 @@
  *
  * A message is a header of 16 bytes, a header of its family (rtmsg, ndmsg, nfgenmsg …), and
  * attributes. An attribute is a length, a type and a value, padded to 4 bytes (linux/netlink.h).
- * rtnetlink (wire/nl/rt.h, link.h) and nf_tables (wire/nl/nft.h) are based on this file. All values
- * are copied by memcpy(), so that no buffer needs an alignment.
+ * rtnetlink (wire/nl/rt.h, link.h) and nf_tables (wire/nft/msg.h) are based on this file. All
+ * values are copied by memcpy(), so that no buffer needs an alignment.
  *
  * Writing: the caller's buffer holds several messages. If a message does not fit, nl_end() removes
  * it and returns false. The caller then sends the buffer and writes that message again into an

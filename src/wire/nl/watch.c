@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "wire/nl/facts.h"
+#include "wire/nl/ifaces.h"
 
 #define LOCAL                                                                            \
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
@@ -54,7 +54,7 @@ static void addr_news(const struct nl_msg *m, const struct nl_watch *w, struct n
 	enum dev dev;
 
 	/* The kernel gives a link-local address to each link that goes up: ignore it. */
-	if (nl_facts_addr(m, &ifindex, &addr) != 0 ||
+	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 ||
 	    (!ip_is_v4(&addr.cidr.ip) && ip_is_link_local(&addr.cidr.ip)))
 		return;
 	dev = devmap_find(w->ours.map, ifindex);

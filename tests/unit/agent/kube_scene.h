@@ -11,7 +11,7 @@
 
 #include "os/file.h"
 
-#include "../wire/kube_build.h"
+#include "../wire/kube/build.h"
 #include "fake_h2.h"
 #include "kube_owner.h"
 

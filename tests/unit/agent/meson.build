@@ -28,7 +28,7 @@ unit_agent = [
 	'manual',
 	'opts',
 	'opts_notes',
-	'policy',
+	'iface_flags',
 	'process',
 	'recorder',
 	'saved',

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "backend/holder.h"
+#include "backend/node_of.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -34,8 +34,8 @@ static void test_has(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(yes); i++) {
-		assert_true(holder_has(&l, &yes[i]));
-		assert_false(holder_has(&l, &no[i]));
+		assert_true(node_of_has(&l, &yes[i]));
+		assert_false(node_of_has(&l, &no[i]));
 	}
 }
 
@@ -47,10 +47,10 @@ static void test_facts(void **state)
 	struct text t = TEXT(buf);
 
 	(void)state;
-	holder_fact(&pod, NULL, PEER_ABSENT, &t);
-	holder_fact(&pod, &l, PEER_OK, &t);
+	node_of_fact(&pod, NULL, PEER_ABSENT, &t);
+	node_of_fact(&pod, &l, PEER_OK, &t);
 	l.half[IPV4].mac = (struct mac){{2, 0, 0, 0, 0, 2}};
-	holder_fact(&pod, &l, PEER_REFUSED, &t);
+	node_of_fact(&pod, &l, PEER_REFUSED, &t);
 	assert_string_equal(buf,
 			    "holder/10.244.2.7 none\n"
 			    "holder/10.244.2.7 ok subnet 10.244.2.0/24 node 192.168.0.2\n"
@@ -68,9 +68,9 @@ static void test_network(void **state)
 	c.enabled[IPV4] = true;
 	assert_true(cidr_parse("10.244.0.0/16", &c.network[IPV4]));
 	backend_choose(&c, BACKEND_VXLAN);
-	holder_network(&c, &t);
+	node_of_network(&c, &t);
 	backend_choose(&c, BACKEND_HOST_GW);
-	holder_network(&c, &t);
+	node_of_network(&c, &t);
 	assert_string_equal(buf, "network/10.244.0.0/16 vxlan link flannel.1 port 8472\n"
 				 "network/10.244.0.0/16 host-gw\n");
 }

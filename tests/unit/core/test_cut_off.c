@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/cut_off.h"
+#include "core/reach/cut_off.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/doctor/explain.h"
+#include "core/explain/explain.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

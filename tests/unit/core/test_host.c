@@ -26,7 +26,7 @@ static bool learn(struct host *h, const struct row *rows, size_t n)
 {
 	struct iface links[8] = {0};
 	struct iface_addr addrs[8] = {0};
-	const struct iface_facts facts = {.ifaces = links, .n_ifaces = n};
+	const struct ifaces facts = {.ifaces = links, .n_ifaces = n};
 
 	assert_true(n <= ARRAY_SIZE(links));
 	for (size_t i = 0; i < n; i++) {

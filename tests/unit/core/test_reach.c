@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/reach.h"
+#include "core/reach/reach.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

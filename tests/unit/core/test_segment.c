@@ -32,8 +32,8 @@ static const struct iface wireguard = {.ifindex = UPLINK, .by_address = true};
 
 static struct segment find(const struct row *rows, size_t n, const struct iface *link)
 {
-	struct route_fact routes[2 * SEGMENT_ROUTES_MAX] = {0};
-	struct iface_facts facts = {.routes = routes, .n_routes = n};
+	struct host_route routes[2 * SEGMENT_ROUTES_MAX] = {0};
+	struct ifaces facts = {.routes = routes, .n_routes = n};
 	struct segment s;
 
 	assert_true(n <= ARRAY_SIZE(routes));
@@ -143,9 +143,9 @@ static const char *parts(const struct segment *s)
 	return buf;
 }
 
-static struct route_fact route(const char *dst, uint32_t ifindex)
+static struct host_route route(const char *dst, uint32_t ifindex)
 {
-	struct route_fact r = {.ifindex = ifindex, .unicast = ifindex, .on_link = ifindex};
+	struct host_route r = {.ifindex = ifindex, .unicast = ifindex, .on_link = ifindex};
 
 	assert_true(cidr_parse(dst, &r.dst));
 	return r;
@@ -153,17 +153,17 @@ static struct route_fact route(const char *dst, uint32_t ifindex)
 
 static void test_other_tables(void **state _unused_)
 {
-	const struct route_fact routes[] = {route("10.0.0.0/24", UPLINK),
+	const struct host_route routes[] = {route("10.0.0.0/24", UPLINK),
 					    route("10.9.0.0/30", OTHER)};
-	const struct route_fact others[] = {
+	const struct host_route others[] = {
 		route("10.0.0.0/26", 0),     route("10.9.0.0/29", UPLINK),
 		route("10.9.0.4/30", OTHER), route("10.9.1.7/32", UPLINK),
 		route("10.8.0.0/16", OTHER), route("10.0.0.0/24", UPLINK),
 	};
-	const struct iface_facts facts = {.routes = routes,
-					  .n_routes = ARRAY_SIZE(routes),
-					  .others = others,
-					  .n_others = ARRAY_SIZE(others)};
+	const struct ifaces facts = {.routes = routes,
+				     .n_routes = ARRAY_SIZE(routes),
+				     .others = others,
+				     .n_others = ARRAY_SIZE(others)};
 	struct ip sample = ip("10.0.0.254");
 	struct segment s;
 
@@ -198,8 +198,8 @@ static void test_routes_elsewhere_take_no_room(void **state)
 static void test_too_many(void **state)
 {
 	static const char *const nets[] = {"192.168.0.0/24", "10.0.0.0/8"};
-	struct route_fact routes[SEGMENT_ROUTES_MAX + 1] = {0};
-	struct iface_facts facts = {.routes = routes, .n_routes = ARRAY_SIZE(routes)};
+	struct host_route routes[SEGMENT_ROUTES_MAX + 1] = {0};
+	struct ifaces facts = {.routes = routes, .n_routes = ARRAY_SIZE(routes)};
 	struct ip near = ip("192.168.0.7");
 	const struct cidr pods = {.ip = ip("10.244.9.0"), .len = 24};
 	struct segment s;
@@ -207,7 +207,7 @@ static void test_too_many(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(routes); i++) {
 		routes[i] =
-			(struct route_fact){.ifindex = UPLINK, .unicast = true, .on_link = i < 2};
+			(struct host_route){.ifindex = UPLINK, .unicast = true, .on_link = i < 2};
 		if (i < 2)
 			assert_true(cidr_parse(nets[i], &routes[i].dst));
 		else
@@ -222,7 +222,7 @@ static void test_too_many(void **state)
 	segment_find(&facts, &ethernet, &s);
 	assert_true(s.cut);
 	assert_false(segment_holds(&s, &near, &pods));
-	facts = (struct iface_facts){.routes = routes, .n_routes = 2, .routes_cut = true};
+	facts = (struct ifaces){.routes = routes, .n_routes = 2, .routes_cut = true};
 	segment_find(&facts, &ethernet, &s);
 	assert_true(s.cut);
 	assert_false(segment_holds(&s, &near, &pods));
@@ -266,8 +266,8 @@ static void test_where_the_address_chooses_the_peer(void **state)
 /* Our route has replaced the one of wg-quick. */
 static void test_our_own_route_says_so_too(void **state)
 {
-	struct route_fact ours = {.ifindex = UPLINK, .unicast = true, .ours = true};
-	const struct iface_facts facts = {.routes = &ours, .n_routes = 1};
+	struct host_route ours = {.ifindex = UPLINK, .unicast = true, .ours = true};
+	const struct ifaces facts = {.routes = &ours, .n_routes = 1};
 	struct segment s;
 
 	(void)state;

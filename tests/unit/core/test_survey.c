@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/survey.h"
+#include "core/reach/survey.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

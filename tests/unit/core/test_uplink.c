@@ -37,8 +37,8 @@ enum {
 struct host {
 	struct iface ifaces[N_IFACES];
 	struct iface_addr addrs[N_IFACES][8];
-	struct route_fact defaults[3]; /* IPv4, IPv6, and one that tests need */
-	struct iface_facts facts;
+	struct host_route defaults[3]; /* IPv4, IPv6, and one that tests need */
+	struct ifaces facts;
 };
 
 static void host_init(struct host *h)
@@ -61,14 +61,14 @@ static void host_init(struct host *h)
 	add_addr(&h->ifaces[ETH0], "fe80::1");
 	add_addr(&h->ifaces[ETH0], "2001:db8::1");
 	add_addr(&h->ifaces[ETH1], "10.1.0.1");
-	h->facts = (struct iface_facts){
+	h->facts = (struct ifaces){
 		.ifaces = h->ifaces,
 		.n_ifaces = N_IFACES,
 		.routes = h->defaults,
 		.n_routes = 2,
 	};
 	for (size_t i = 0; i < ARRAY_SIZE(h->defaults); i++)
-		h->defaults[i] = (struct route_fact){.ifindex = ETH0 + 1, .unicast = true};
+		h->defaults[i] = (struct host_route){.ifindex = ETH0 + 1, .unicast = true};
 	assert_true(cidr_parse("0.0.0.0/0", &h->defaults[0].dst));
 	h->defaults[2].dst = h->defaults[0].dst;
 }
@@ -76,7 +76,7 @@ static void host_init(struct host *h)
 /* In place of a regular expression: the text must contain the pattern. */
 static bool match(void *arg, size_t i, const char *text)
 {
-	const struct uplink_policy *p = arg;
+	const struct uplink_flags *p = arg;
 
 	return strstr(text, p->regexes[i]) != NULL;
 }
@@ -109,7 +109,7 @@ static void assert_ip(const struct ip *have, const char *want)
 
 static void check_row(const struct host *h, const struct row *row)
 {
-	struct uplink_policy p = {
+	struct uplink_flags p = {
 		.ifaces = row->ifaces,
 		.n_ifaces = count(row->ifaces),
 		.regexes = row->regexes,
@@ -327,7 +327,7 @@ static void test_halves(void **state)
 /* Links of the whole host, because forwarding is switched on for all. */
 static void test_advertised(void **state)
 {
-	struct uplink_policy p = {.enabled[IPV4] = true, .enabled[IPV6] = true};
+	struct uplink_flags p = {.enabled[IPV4] = true, .enabled[IPV6] = true};
 	struct uplink u;
 	struct err err;
 	struct host h;
@@ -347,7 +347,7 @@ static void test_advertised(void **state)
 /* No family is enabled before the configuration is known. */
 static void test_no_family(void **state)
 {
-	const struct uplink_policy p = {0};
+	const struct uplink_flags p = {0};
 	struct host h;
 	struct uplink u;
 	struct err err;
@@ -390,7 +390,7 @@ static bool matches_ten(void *arg, size_t i, const char *text)
 static void test_pattern_passes_the_overlay_by(void **state)
 {
 	static const char *const regexes[] = {"10."};
-	struct uplink_policy p = {
+	struct uplink_flags p = {
 		.n_regexes = 1, .regexes = regexes, .match = matches_ten, .enabled[IPV4] = true};
 	struct uplink u;
 	struct err err;
@@ -417,7 +417,7 @@ static void test_the_segment_comes_with_direct_routing(void **state)
 {
 	(void)state;
 	for (int direct = 0; direct < 2; direct++) {
-		const struct uplink_policy p = {.enabled[IPV4] = true, .direct_routing = direct};
+		const struct uplink_flags p = {.enabled[IPV4] = true, .direct_routing = direct};
 		struct uplink u = {0};
 		struct host h;
 
@@ -442,7 +442,7 @@ static void set_addr(struct host *h, int link, const char *cidr, bool permanent)
 static void test_internal_ip_on_another_link(void **state _unused_)
 {
 	static const char *const eth0[] = {"eth0"};
-	struct uplink_policy p = {.enabled[IPV4] = true};
+	struct uplink_flags p = {.enabled[IPV4] = true};
 	struct uplink u = {0};
 	struct host h;
 	int other = 0;
@@ -460,7 +460,7 @@ static void test_internal_ip_on_another_link(void **state _unused_)
 	assert_string_equal(u.internal, "");
 }
 
-static void assert_chosen(const struct uplink_policy *p, const struct host *h, const char *what,
+static void assert_chosen(const struct uplink_flags *p, const struct host *h, const char *what,
 			  const char *name, const char *address)
 {
 	struct err err = {0};
@@ -526,7 +526,7 @@ static void test_virtual_addresses(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct uplink last = {.name = "eth0"}, u;
-		struct uplink_policy p = {.enabled[IPV4] = true, .last = &last};
+		struct uplink_flags p = {.enabled[IPV4] = true, .last = &last};
 		struct cidr cidr;
 		struct host h;
 
@@ -550,7 +550,7 @@ static void test_virtual_addresses(void **state)
 /* Several addresses are suitable. */
 static void test_what_speaks_for_an_address(void **state)
 {
-	struct uplink_policy p = {.enabled[IPV4] = true};
+	struct uplink_flags p = {.enabled[IPV4] = true};
 	struct host h;
 
 	(void)state;
@@ -571,7 +571,7 @@ static void test_what_speaks_for_an_address(void **state)
 static void test_never_the_uplink(void **state)
 {
 	static const char *const eth0[] = {"eth0"};
-	struct uplink_policy p = {.enabled[IPV4] = true};
+	struct uplink_flags p = {.enabled[IPV4] = true};
 	struct uplink u;
 	struct err err;
 	struct host h;
@@ -602,7 +602,7 @@ static void test_never_the_uplink(void **state)
 
 static void test_mtu(void **state)
 {
-	struct uplink_policy p = {.enabled[IPV4] = true};
+	struct uplink_flags p = {.enabled[IPV4] = true};
 	static const char *const address[] = {"10.9.9.9"};
 	struct uplink u;
 	struct host h;
@@ -610,7 +610,7 @@ static void test_mtu(void **state)
 	(void)state;
 	host_init(&h);
 	h.defaults[2] =
-		(struct route_fact){.ifindex = ETH0 + 1, .unicast = true, .mtu_bytes = 1300};
+		(struct host_route){.ifindex = ETH0 + 1, .unicast = true, .mtu_bytes = 1300};
 	assert_true(cidr_parse("10.77.0.0/16", &h.defaults[2].dst));
 	h.facts.n_routes = 3;
 	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), 0);

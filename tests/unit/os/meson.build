@@ -8,7 +8,7 @@ unit_os = [
 	'filewatch',
 	'flanneld',
 	'h2',
-	'holder',
+	'port_user',
 	'httpd',
 	'install',
 	'legacy',

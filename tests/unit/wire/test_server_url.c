@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Paths and schemes. test_etcd_endpoint.c tests hosts and ports. */
+/* Paths and schemes. etcd/test_endpoint.c tests hosts and ports. */
 #include "wire/server_url.h"
 
 #include <errno.h>

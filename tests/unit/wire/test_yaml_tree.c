@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* test_kubeconfig.c tests more, such as the places in messages, and secrets. */
+/* kube/test_kubeconfig.c tests more, such as the places in messages, and secrets. */
 #include "wire/yaml_tree.h"
 
 #include <errno.h>

@@ -32,6 +32,6 @@ long now(enum shape shape, int b, int c, int d, int e, int (*f)(int, int), int g
 }
 
 /* This comment is so long that it needs more than the hundred columns that a line of C may have here. */
-/* It cites a text that is not here (secret.md 5.3), files that are gone (core/gone.h, gone.h), a
- * test that is gone (netns/11-gone), and what exists: model/good.c:good_for, netns/10,
+/* It cites a text that is not here (secret.md 5.3), files that are gone (core/gone.h, gone.h),
+ * and what exists: model/good.c:good_for,
  * linux/if_link.h. */

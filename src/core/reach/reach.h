@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_REACH_REACH_H
+#define CORE_REACH_REACH_H
+/* Do packets really get to the other nodes, and back?
+ *
+ * Each node sends an echo request to a few others every REACH_EVERY_MS, and reads the answers when
+ * it sends the next ones. While one answer may change what is known, that is after REACH_SOON_MS,
+ * or REACH_OPEN_MS if only the size or the checksums are in question.
+ * The others are its neighbours on a ring of all nodes, so both sides choose each other, and the
+ * cost does not grow with the cluster. With two families, the nearest are measured by both.
+ *
+ * Packets need nothing at the other side but the kernel, so nodes with flannel are measured, too. A
+ * node that has never answered may just ignore them: that is "unknown", and no fault. The request
+ * of another Loden agent also says that the way from there to here works.
+ *
+ * Every REACH_LARGE_EACH rounds the echo request has the full size of a pod's packet, and so has a
+ * UDP packet to a closed port, which the kernel there answers by ICMP. This finds two faults:
+ *
+ * - Small packets are answered, large ones are not. Then a few rounds find the largest size that
+ *   arrives, for the MTU of the route. A firewall that drops large echo requests only is no such
+ *   fault: it lets UDP through, or the size that it allows is less than any real link carries.
+ *   Where nothing answers UDP, the firewall may win: packets are smaller then, but arrive.
+ * - The UDP packet is answered if its checksum is made in software, and lost if that is left to the
+ *   network card. Both packets are equal but for that, so no firewall can tell them apart. Then
+ *   the overlay makes the checksums. Another uplink is tried again: if it is bad, too, packets get
+ *   lost for half a second. Only this run of the agent does so: later nobody knows who has turned
+ *   it off.
+ */
+
+#include "backend/backend.h"
+#include "model/reach.h"
+
+#define REACH_EACH_SIDE	 4 /* of the ring; 3 with two families, and 2 by the other one */
+#define REACH_EVERY_MS	 20000
+#define REACH_SOON_MS	 3000
+#define REACH_OPEN_MS	 1000
+#define REACH_LARGE_EACH 6 /* every two minutes */
+#define REACH_LOST	 3 /* answers that are missing before a node counts as silent */
+
+#define REACH_SMALL_BYTES 64
+/* No link between nodes carries less than 1280 bytes, the least for IPv6 and what VPNs choose. An
+ * overlay takes 50 of them. */
+#define REACH_LEAST_BYTES 1230
+
+struct reach {
+	struct reach_peer peers[REACH_PEERS];
+	size_t n;
+	uint16_t round;
+	uint32_t mtu_bytes[IPV__COUNT]; /* of pods, as the links say */
+	bool apart;    /* what comes from a node's own address is not of the pods' network */
+	bool measured; /* all peers, once */
+	/* Who makes the checksums: LINK_SUMS_SOFTWARE after they got damaged, LINK_SUMS_CARD while
+	 * the card is tried again. */
+	enum link_sums sums;
+	uint8_t n_tried; /* rounds of this try */
+};
+
+enum reach_packet {
+	REACH_ECHO,
+	REACH_UDP,
+	REACH_UDP_SOFTWARE, /* with a checksum made in software */
+};
+
+struct reach_ask {
+	struct ip to;
+	enum reach_packet packet;
+	uint32_t size_bytes; /* with the IP header */
+};
+
+#define REACH_ASKS 8
+
+/* Chooses the peers to watch. What is known of those that stay is kept. O(n). */
+void reach_choose(struct reach *p, const struct netconf *net, const struct lease *own,
+		  const struct peer *peers, size_t n);
+/* Another uplink, or another MTU: forgets what was measured about sizes and checksums. */
+void reach_forget(struct reach *p, const uint32_t mtu_bytes[IPV__COUNT]);
+/* Begins a round, and returns its number. The caller sends these packets to each peer. */
+uint16_t reach_begin(struct reach *p);
+size_t reach_asks(const struct reach *p, size_t peer, struct reach_ask ret[REACH_ASKS]);
+/* An answer to this packet of this round (`to` has answered), or a request from there. */
+void reach_answered(struct reach *p, const struct reach_ask *ask, uint16_t round, uint32_t took_us);
+void reach_heard(struct reach *p, const struct ip *from, uint64_t now_ms);
+/* The time for answers is over. */
+void reach_end(struct reach *p, uint64_t now_ms);
+/* Nothing is known of the first peers before a few rounds have ended. */
+void reach_find_needs(const struct reach *p, struct reach_needs *ret);
+/* How long to wait until the next round. */
+uint64_t reach_wait_ms(const struct reach *p);
+
+#endif

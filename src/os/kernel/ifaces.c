@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "os/file.h"
+#include "os/kernel/impl.h"
+#include "wire/nl/ifaces.h"
+#include "wire/nl/lookup.h"
+#include "wire/nl/pod.h"
+
+#define SAMPLES_MAX 64 /* addresses of a network that are tried: the host may have some */
+
+struct found_addr {
+	uint32_t ifindex;
+	struct iface_addr addr;
+};
+
+struct found {
+	struct arena *arena;
+	struct iface *ifaces;
+	size_t n, room;
+	struct found_addr *addrs;
+	size_t n_addrs, addrs_room;
+	struct host_route *routes;
+	size_t n_routes, n_routes4, routes_room; /* n_routes4: those of IPv4, which come first */
+	bool wants_others;
+	struct host_route *others;
+	size_t n_others, others_room;
+	struct ifaces *ret;
+};
+
+static int on_link(void *arg, const struct nl_msg *m)
+{
+	struct found *f = arg;
+	struct iface iface;
+	int r = nl_ifaces_iface(m, &iface);
+
+	if (r != 0 || f->n == LIMIT_IFACES)
+		return MIN(r, 0);
+	f->ifaces = arena_room(f->arena, f->ifaces, f->n, &f->room, sizeof(iface));
+	f->ifaces[f->n++] = iface;
+	return 0;
+}
+
+static int by_index(const void *a, const void *b)
+{
+	const struct iface *x = a, *y = b;
+
+	return x->ifindex < y->ifindex ? -1 : x->ifindex > y->ifindex;
+}
+
+static struct iface *find_iface(struct found *f, uint32_t ifindex)
+{
+	struct iface key = {.ifindex = ifindex};
+
+	return f->n ? bsearch(&key, f->ifaces, f->n, sizeof(key), by_index) : NULL;
+}
+
+static int on_addr(void *arg, const struct nl_msg *m)
+{
+	struct found *f = arg;
+	struct found_addr found;
+	struct iface *iface;
+	int r = nl_ifaces_addr(m, &found.ifindex, &found.addr);
+
+	if (r != 0)
+		return MIN(r, 0);
+	iface = find_iface(f, found.ifindex);
+	if (!iface || f->n_addrs == LIMIT_IFACE_ADDRS)
+		return 0;
+	f->addrs = arena_room(f->arena, f->addrs, f->n_addrs, &f->addrs_room, sizeof(found));
+	f->addrs[f->n_addrs++] = found;
+	iface->n_addrs++;
+	return 0;
+}
+
+/* Gives each link its addresses, in the order in which they came. */
+static void assign_addrs(struct found *f)
+{
+	struct iface_addr *all = arena_array(f->arena, struct iface_addr, f->n_addrs);
+	size_t at = 0;
+
+	for (size_t i = 0; i < f->n; i++) {
+		f->ifaces[i].addrs = all + at;
+		at += f->ifaces[i].n_addrs;
+		f->ifaces[i].n_addrs = 0;
+	}
+	for (size_t i = 0; i < f->n_addrs; i++) {
+		struct iface *iface = find_iface(f, f->addrs[i].ifindex);
+
+		all[(size_t)(iface->addrs - all) + iface->n_addrs++] = f->addrs[i].addr;
+	}
+}
+
+/* Leaves out routes through the overlay, for they never lead to a host; and our own routes, except
+ * on links such as WireGuard, where they show which peer gets a packet (core/choose/segment.h). */
+static void add_route(struct found *f, const struct host_route *route)
+{
+	const struct iface *iface = find_iface(f, route->ifindex);
+
+	if ((iface && iface->overlay) || (route->ours && !(iface && iface->by_address)))
+		return;
+	/* Too many: keep only the default route, the most important one. */
+	if (f->n_routes >= LIMIT_HOST_ROUTES && route->dst.len > 0) {
+		f->ret->routes_cut = true;
+		return;
+	}
+	f->routes = arena_room(f->arena, f->routes, f->n_routes, &f->routes_room, sizeof(*route));
+	f->routes[f->n_routes++] = *route;
+}
+
+/* After an interrupted dump some are there twice, which does no harm. */
+static void add_other(struct found *f, const struct host_route *route)
+{
+	if (f->n_others == LIMIT_HOST_ROUTES)
+		return;
+	f->others = arena_room(f->arena, f->others, f->n_others, &f->others_room, sizeof(*route));
+	f->others[f->n_others++] = *route;
+}
+
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	struct nl_lookup_rule rule;
+
+	if (nl_lookup_rule(m, &rule) == 0 && cidr_is_set(&rule.to))
+		add_other(arg, &(struct host_route){.dst = cidr_masked(&rule.to)});
+	return 0;
+}
+
+/* A kernel without policy routing has none. */
+static void collect_rules(struct os *os, struct found *f)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		struct nl_buf b = kernel_tx(os);
+
+		nl_lookup_dump_rules(&b, v6, nlsock_seq(&os->request));
+		(void)nlsock_dump(&os->request, &b, on_rule, f, &(struct err){0});
+	}
+}
+
+static int on_route(void *arg, const struct nl_msg *m)
+{
+	struct found *f = arg;
+	struct host_route route;
+	struct nl_bytes hops;
+	struct iface *iface;
+	int r = nl_ifaces_route(m, &route, &hops);
+
+	if (r > 0 && f->wants_others && nl_ifaces_other_route(m, &route) == 0)
+		add_other(f, &route);
+	if (r != 0)
+		return MIN(r, 0);
+	iface = route.advertised ? find_iface(f, route.ifindex) : NULL;
+	if (iface)
+		iface->advertised = true;
+	if (!route.one_of_several)
+		add_route(f, &route);
+	while (nl_ifaces_hop(&hops, &route.ifindex))
+		add_route(f, &route);
+	return 0;
+}
+
+enum part {
+	PART_LINKS,
+	PART_ADDRS,
+	PART_ROUTES,
+	PART_ROUTES6,
+};
+
+/* Removes what an interrupted dump of this part has left. */
+static void forget(struct found *f, enum part part)
+{
+	if (part == PART_LINKS)
+		f->n = 0;
+	for (size_t i = 0; part == PART_ADDRS && i < f->n; i++)
+		f->ifaces[i].n_addrs = 0;
+	if (part == PART_ADDRS)
+		f->n_addrs = 0;
+	if (part == PART_ROUTES)
+		f->n_routes = f->n_routes4 = 0;
+	if (part == PART_ROUTES6)
+		f->n_routes = f->n_routes4;
+	for (size_t i = 0; part == PART_ROUTES6 && i < f->n; i++)
+		f->ifaces[i].advertised = false;
+}
+
+static int collect(struct os *os, struct found *f, enum part part, struct err *err)
+{
+	static nlsock_msg_fn *const fns[] = {on_link, on_addr, on_route, on_route};
+	int r = NLSOCK_INTERRUPTED;
+
+	for (unsigned i = 0; r == NLSOCK_INTERRUPTED && i < LIMIT_DUMP_TRIES; i++) {
+		struct nl_buf b = kernel_tx(os);
+		uint32_t seq = nlsock_seq(&os->request);
+
+		if (part == PART_LINKS)
+			nl_link_dump(&b, seq);
+		else if (part != PART_ADDRS && f->wants_others)
+			nl_pod_dump_routes(&b, part == PART_ROUTES6, seq); /* of all tables */
+		else
+			nl_rt_dump(&b, part == PART_ADDRS ? OBJECT_ADDR : OBJECT_ROUTE, 0,
+				   part == PART_ROUTES6, seq);
+		forget(f, part);
+		r = nlsock_dump(&os->request, &b, fns[part], f, err);
+	}
+	if (r == NLSOCK_INTERRUPTED)
+		return err_set(err, -EAGAIN, "interfaces keep changing while they are listed");
+	return r < 0 ? err_wrap(err, r, "cannot list the host's interfaces") : 0;
+}
+
+/* Do packets that a bridge forwards pass the firewall? Without br_netfilter the file is missing. */
+static bool is_filtered(const char *family)
+{
+	char path[64], value[4];
+
+	snprintf(path, sizeof(path), "/proc/sys/net/bridge/bridge-nf-call-%s", family);
+	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+}
+
+static uint32_t count_shortcuts(const struct os *os, const struct found *f)
+{
+	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
+	uint32_t n = 0;
+
+	if (!bridge || (is_filtered("iptables") &&
+			(!cidr_is_set(&os->names.networks[1]) || is_filtered("ip6tables"))))
+		return 0;
+	for (size_t i = 0; i < f->n; i++)
+		n += f->ifaces[i].master == bridge && !f->ifaces[i].isolated;
+	return n;
+}
+
+struct reach {
+	uint32_t ifindex;
+	struct ip src;
+};
+
+static int on_reach(void *arg, const struct nl_msg *m)
+{
+	struct reach *reach = arg;
+
+	return MIN(nl_ifaces_reach(m, &reach->ifindex, &reach->src), 0);
+}
+
+/* If there is no route to `to`, the ifaces say so: that is not an error. */
+static void find_reach(struct os *os, const struct ip *to, struct ifaces *ifaces)
+{
+	struct nl_buf b = kernel_tx(os);
+	struct reach reach = {0};
+	struct nl_ack ack;
+
+	nl_ifaces_ask_reach(&b, to, nlsock_seq(&os->request));
+	if (nlsock_request(&os->request, &b, on_reach, &reach, &ack) < 0)
+		return;
+	ifaces->reach_ifindex = reach.ifindex;
+	ifaces->reach_src = reach.src;
+}
+
+int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct ifaces *ret_ifaces,
+		  struct err *err)
+{
+	struct ifaces ifaces = {0};
+	struct found f = {.arena = a, .wants_others = os->names.host_routes, .ret = &ifaces};
+	int r = kernel_roles(os, err);
+
+	os->seen[DEV_UPLINK] = os->link[DEV_UPLINK]; /* the ifaces below are as new, or newer */
+	if (r == 0)
+		r = collect(os, &f, PART_LINKS, err);
+	if (r == 0 && f.n > 1)
+		qsort(f.ifaces, f.n, sizeof(*f.ifaces), by_index);
+	if (r == 0)
+		r = collect(os, &f, PART_ADDRS, err);
+	if (r == 0)
+		assign_addrs(&f);
+	if (r == 0)
+		r = collect(os, &f, PART_ROUTES, err);
+	f.n_routes4 = f.n_routes;
+	/* A kernel without IPv6 returns an error or nothing: then there are no such routes. */
+	if (r == 0)
+		(void)collect(os, &f, PART_ROUTES6, NULL);
+	if (r < 0)
+		return r;
+	if (f.wants_others)
+		collect_rules(os, &f);
+	if (ip_is_set(reach))
+		find_reach(os, reach, &ifaces);
+	ifaces.n_shortcuts = count_shortcuts(os, &f);
+	ifaces.tunnel[0] = os->link[DEV_OVERLAY].link.vxlan.local;
+	ifaces.tunnel[1] = os->link[DEV_OVERLAY6].link.vxlan.local;
+	ifaces.ifaces = f.ifaces;
+	ifaces.n_ifaces = f.n;
+	ifaces.routes = f.routes;
+	ifaces.n_routes = f.n_routes;
+	ifaces.others = f.others;
+	ifaces.n_others = f.n_others;
+	*ret_ifaces = ifaces;
+	return 0;
+}
+
+static int on_way(void *arg, const struct nl_msg *m)
+{
+	struct nl_bytes hops;
+
+	if (nl_ifaces_route(m, arg, &hops) != 0)
+		(void)nl_ifaces_other_route(m, arg);
+	return 0;
+}
+
+void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s)
+{
+	for (size_t i = 0; i < s->n && !s->of_pods; i++) {
+		struct ip ip = {0};
+
+		if (s->any_route && s->routes[i].on_link)
+			continue;
+		for (unsigned n = 0; n < SAMPLES_MAX && segment_sample(s, i, &ip); n++) {
+			struct nl_buf b = kernel_tx(os);
+			struct host_route way = {0};
+			struct nl_ack ack;
+
+			nl_ifaces_ask_route(&b, &ip, s->any_route ? ifindex : 0,
+					    nlsock_seq(&os->request));
+			/* An error says that there is no way. Another type is an address of
+			 * ours. */
+			if (nlsock_request(&os->request, &b, on_way, &way, &ack) < 0 ||
+			    way.unicast) {
+				s->routes[i].on_link = way.on_link && way.ifindex == ifindex;
+				break;
+			}
+		}
+	}
+}

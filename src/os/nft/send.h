@@ -1,0 +1,12 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_SEND_H
+#define OS_NFT_SEND_H
+/* Sends changes of nf_tables, and explains a refusal. */
+
+#include "os/kernel/nlsock.h"
+
+/* Sends a batch. -EOPNOTSUPP: a kernel module is missing, and `err` names it. -ENOENT: what the
+ * batch deletes does not exist. */
+int nft_send(struct nlsock *s, struct nl_buf *b, struct err *err);
+
+#endif

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_NFT_BATCH_H
+#define WIRE_NFT_BATCH_H
+/* Writes batches of nf_tables requests (wire/nft/msg.h says what a batch is).
+ *
+ *	struct nft_batch t = nft_batch_begin(b, seq, 0);
+ *
+ *	nft_batch_request(&t, NFT_MSG_NEWTABLE, NLM_F_CREATE, FW_IP);
+ *	nl_put_str(b, NFTA_TABLE_NAME, "x");
+ *	t.fits &= nl_end(b);
+ *	return nft_batch_end(&t);
+ */
+
+#include "model/fw.h"
+#include "wire/nl/nl.h"
+
+uint8_t nft_batch_proto(enum fw_family family);
+/* Begins a message of nf_tables outside of a batch. */
+void nft_batch_message(struct nl_buf *b, uint32_t seq, unsigned type, unsigned flags,
+		       uint8_t proto);
+
+/* A batch that is being written. If it does not fit, all of it is removed. */
+struct nft_batch {
+	struct nl_buf *b;
+	uint32_t seq;
+	size_t start;
+	unsigned ack; /* flags of the next request */
+	bool fits;
+};
+
+/* `generation` for which the batch is made; 0 = any. */
+struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t generation);
+/* Begins a request. The caller writes its attributes, and ends it with nl_end(). */
+void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family);
+/* The same for any family: `proto` is NFPROTO_…. */
+void nft_batch_request_proto(struct nft_batch *t, unsigned type, unsigned flags, uint8_t proto);
+/* False: the batch does not fit into the buffer. */
+bool nft_batch_end(struct nft_batch *t);
+
+/* Writes a comment as user data: of a rule, a table, a chain or an element. */
+#define NFT_COMMENT_SIZE 129 /* nft reads 128 bytes (NFTNL_UDATA_COMMENT_MAXLEN) */
+void nft_batch_comment(struct nl_buf *b, uint16_t type, const char *comment);
+/* Reads the comment in user data; "" if there is none. */
+void nft_batch_read_comment(struct nl_bytes userdata, char ret[NFT_COMMENT_SIZE]);
+
+#endif

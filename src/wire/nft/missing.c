@@ -1,0 +1,84 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/nft/missing.h"
+
+#include <errno.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netlink.h>
+#include <stdio.h>
+#include <string.h>
+
+/* Expressions that are part of the module nf_tables on all kernels. */
+static bool is_built_in(const char *name)
+{
+	static const char *const names[] = {"bitwise", "cmp",  "counter", "immediate",
+					    "lookup",  "meta", "payload"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		if (strcmp(names[i], name) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The expression to which the error's offset points. Before Linux 5.9 there is no offset: then the
+ * first expression that needs a module. */
+static const char *find_expression(const struct nl_msg *m, const struct nl_ack *ack)
+{
+	const uint8_t *start = m->body.p - sizeof(struct nlmsghdr);
+	struct nl_bytes attrs;
+	struct nl_attr list, e, name;
+	struct nfgenmsg h;
+
+	if (!nl_header(m, &h, sizeof(h), &attrs) ||
+	    !nl_attr_find(attrs, NFTA_RULE_EXPRESSIONS, &list))
+		return NULL;
+	while (nl_attr_next(&list.value, &e)) {
+		const uint8_t *at = start + ack->offset;
+
+		if (!nl_attr_find(e.value, NFTA_EXPR_NAME, &name) ||
+		    is_built_in((const char *)name.value.p))
+			continue;
+		if (!ack->offset || (at >= e.value.p - NLA_HDRLEN && at < e.value.p + e.value.n))
+			return (const char *)name.value.p;
+	}
+	return NULL;
+}
+
+/* Chains of type "filter" need no module. */
+static const char *find_chain_type(const struct nl_msg *m)
+{
+	struct nl_bytes attrs;
+	struct nl_attr type;
+	struct nfgenmsg h;
+
+	return nl_header(m, &h, sizeof(h), &attrs) && nl_attr_find(attrs, NFTA_CHAIN_TYPE, &type) &&
+			       strcmp((const char *)type.value.p, "nat") == 0
+		       ? "chain_nat"
+		       : NULL;
+}
+
+bool nft_missing(const struct nl_buf *sent, const struct nl_ack *ack,
+		 char ret_module[NFT_MODULE_SIZE])
+{
+	struct nl_bytes rest = {sent->bytes, sent->len};
+	const char *name = NULL;
+	struct nl_msg m;
+
+	if ((ack->code != -ENOENT && ack->code != -EOPNOTSUPP) ||
+	    NFNL_SUBSYS_ID(ack->type) != NFNL_SUBSYS_NFTABLES)
+		return false;
+	while (!name && nl_msg_next(&rest, &m)) {
+		if (m.type != ack->type || m.body.n + sizeof(struct nlmsghdr) != ack->len)
+			continue;
+		if (NFNL_MSG_TYPE(m.type) == NFT_MSG_NEWRULE)
+			name = find_expression(&m, ack);
+		else if (NFNL_MSG_TYPE(m.type) == NFT_MSG_NEWCHAIN)
+			name = find_chain_type(&m);
+	}
+	if (name && strcmp(name, "match") == 0) /* of iptables */
+		name = "compat";
+	if (name)
+		snprintf(ret_module, NFT_MODULE_SIZE, "nft_%s", name);
+	return name;
+}

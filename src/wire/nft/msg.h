@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_NFT_MSG_H
+#define WIRE_NFT_MSG_H
+/* nf_tables messages (nfnetlink subsystem 10): requests, changes, answers and notifications.
+ *
+ * A change is a batch: begin, requests, end, in one send(). The kernel makes all changes of a batch
+ * at once, or none. Each batch begins a new generation of the rules of the network namespace: as
+ * long as the generation is the same, so are the rules. A batch may name the generation for which
+ * it was made; if that is not the current one, the kernel refuses the batch (ERESTART).
+ *
+ * Numbers are big-endian, unlike in rtnetlink (linux/netfilter/nf_tables.h).
+ */
+
+#include "model/plan.h"
+#include "wire/nft/rule.h"
+
+#define NFT_NAME_SIZE 256 /* NFT_NAME_MAXLEN, with the terminator */
+
+/* All functions that write return false if the buffer is too small. */
+
+/* ---- requests ---- */
+
+bool nft_msg_get_gen(struct nl_buf *b, uint32_t seq);
+bool nft_msg_get_tables(struct nl_buf *b, uint32_t seq);
+/* The answer is -ENOENT if there is no such table. */
+bool nft_msg_get_table(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
+bool nft_msg_get_chains(struct nl_buf *b, uint32_t seq);
+/* Requests the rules of a table; if `chain` is not NULL, only of that chain. Old kernels ignore
+ * both names. */
+bool nft_msg_get_rules(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
+		       const char *chain);
+/* Requests the elements of a set. If there is no such table or set, the answer is an error. */
+bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
+			  const char *set);
+
+/* ---- changes: each function writes one complete batch ---- */
+
+/* All messages of a batch have the same seq. The first request asks for an acknowledgement, because
+ * the kernel acknowledges the end only since Linux 6.10. The kernel also answers each request that
+ * fails. It does not answer an empty batch. */
+
+/* Makes the table, or replaces it. */
+bool nft_msg_put_table(struct nl_buf *b, uint32_t seq, const struct fw_table *t);
+/* Replaces only the rules in the chains of `t`, which exist. To replace a chain is slower: if it is
+ * the only one at its hook, its removal takes milliseconds (the kernel patches a static key). */
+bool nft_msg_put_rules(struct nl_buf *b, uint32_t seq, const struct fw_table *t);
+bool nft_msg_del_table(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
+
+/* Deletes rules of a foreign chain by handle, and adds `n_ours` rules in their order. */
+struct nft_msg_splice {
+	enum fw_family family;
+	const char *table, *chain; /* borrowed */
+	uint32_t generation;	   /* in which the handles were read */
+	const uint64_t *handles;   /* to delete */
+	size_t n_handles;
+	uint64_t before; /* handle of the rule before which ours are added; 0 = at the end */
+	const struct fw_rule *ours;
+	size_t n_ours;
+};
+
+bool nft_msg_put_splice(struct nl_buf *b, uint32_t seq, const struct nft_msg_splice *s);
+
+/* Deletes a chain of a foreign table, and the jumps to it. */
+struct nft_msg_removal {
+	enum fw_family family;
+	const char *table, *chain; /* borrowed */
+	uint32_t generation;	   /* in which the handles were read */
+	const char *base;	   /* the chain with the jumps */
+	const uint64_t *handles;   /* of the jumps */
+	size_t n_handles;
+};
+
+bool nft_msg_del_chain(struct nl_buf *b, uint32_t seq, const struct nft_msg_removal *r);
+
+/* ---- the port guard (core/want/guard.h) ---- */
+
+/* Requests the addresses in the guard's set. If there is no such table or set, the answer is an
+ * error. */
+bool nft_msg_get_peers(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
+/* n ops on OBJECT_GUARD_PEER, all with the same verb (OP_ADD or OP_DEL) and family. OP_ADD also
+ * makes the table and the set. */
+bool nft_msg_put_peers(struct nl_buf *b, uint32_t seq, const char *table, const struct op *ops,
+		       size_t n);
+/* Makes the guard's chain and rules. `again`: replaces the chain that exists. */
+bool nft_msg_put_guard(struct nl_buf *b, uint32_t seq, const char *table, const struct guard *g,
+		       bool again);
+/* Makes only the table and the set, and enables the table if somebody disabled it (dormant). The
+ * kernel refuses to do that in one batch with changes of the table's chains (EINVAL). */
+bool nft_msg_wake_guard(struct nl_buf *b, uint32_t seq, const char *table, enum fw_family family);
+
+#define NFT_GUARD_PRIORITY (-10) /* before filters (0), after connection tracking (-200) */
+
+/* ---- answers and notifications ---- */
+
+enum nft_msg_type {
+	NFT_IS_TABLE,
+	NFT_IS_CHAIN,
+	NFT_IS_RULE,
+	NFT_IS_GEN,
+	NFT_IS_ELEMENTS,
+	NFT_IS_OTHER, /* any other message, or another family than ip, ip6 and inet */
+	NFT_IS__COUNT,
+};
+
+extern const char *const nft_msg_type_names[NFT_IS__COUNT];
+
+struct nft_msg_table {
+	enum fw_family family;
+	bool dormant;
+	bool owned;	     /* only its owner's socket may change it */
+	uint32_t owner_port; /* netlink port of that socket, usually the owner's pid */
+	uint32_t use;	     /* number of chains, sets, objects and flowtables in it */
+	uint64_t handle;     /* another one when the table is made again */
+	char name[NFT_NAME_SIZE];
+};
+
+struct nft_msg_chain {
+	enum fw_family family;
+	bool base, nat, policy_drop;
+	enum fw_hook hook; /* of base chains */
+	int32_t priority;
+	uint64_t n_packets; /* that met the policy, if the kernel counts them */
+	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
+};
+
+struct nft_msg_rule {
+	enum fw_family family;
+	uint64_t handle;
+	struct fw_rule rule;
+	struct fw_step step;
+	struct nl_bytes expressions; /* borrowed from the message, for wire/nft/packet.h */
+	char table[NFT_NAME_SIZE], chain[NFT_NAME_SIZE];
+};
+
+struct nft_msg_gen {
+	uint32_t id;
+	uint32_t pid;  /* of the process that made it; 0 in answers, or if the kernel has no pid */
+	char comm[16]; /* TASK_COMM_LEN; a process can choose its name */
+};
+
+/* Elements of a set. Read them with nft_guard_next_peer(). */
+struct nft_msg_elements {
+	enum fw_family family;
+	struct nl_bytes list; /* borrowed from the message */
+};
+
+struct nft_msg {
+	enum nft_msg_type type;
+
+	union {
+		struct nft_msg_table table;
+		struct nft_msg_chain chain;
+		struct nft_msg_rule rule;
+		struct nft_msg_gen gen;
+		struct nft_msg_elements elements;
+	};
+};
+
+/* Decodes NEWTABLE, NEWCHAIN, NEWRULE, NEWSETELEM and NEWGEN; any other message is NFT_IS_OTHER.
+ * False: an invalid nf_tables message. */
+bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret);
+
+#endif

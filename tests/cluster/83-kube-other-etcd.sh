@@ -1,7 +1,0 @@
-#!/bin/sh
-# SPDX-License-Identifier: Apache-2.0
-# timeout: 900
-# 75-kube-source.sh with the newest etcd. It reports progress, Debian's does not.
-KUBE_ETCD=new
-export KUBE_ETCD
-exec "$(dirname "$0")/75-kube-source.sh"

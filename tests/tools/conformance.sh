@@ -1,0 +1,134 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Kubernetes' own end-to-end tests for networks, on two machines with real kubelets and Loden.
+#
+#	conformance.sh TALLY [REGEX]
+#
+# REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
+# and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
+#
+# The images of the tests are not to be had without a registry. One image takes their place: with the
+# real agnhost and CoreDNS, and Debian's programs instead of Alpine's.
+export KUBE_FAMILY="${KUBE_FAMILY:-46}"
+"$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test ginkgo || exit 1
+. "$(dirname "$0")/../kube/kubelet.sh"
+KUBE_DNS=${KUBE_SERVICE}0
+# As in real clusters, if this machine has the module br_netfilter.
+[ ! -e /proc/sys/net/bridge/bridge-nf-call-iptables ] || KUBE_MASQUERADE=false
+E2E=$LODEN_PEERS/e2e.test
+tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'}
+# SCTP needs a kernel module, and the others the Internet.
+overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
+[ "$KUBE_FAMILY" = 46 ] || overlay=ipv6-only skip="$skip|IPv6DualStack"
+
+# image_e2e: makes localhost/e2e:1
+image_e2e() {
+	mkdir -p "$T/e2e/etc" "$T/e2e/tmp" "$T/e2e/uploads"
+	cp "$LODEN_PEERS/agnhost" "$LODEN_PEERS/coredns" "$T/e2e"
+	for program in bash curl dig getent nc nslookup wget; do
+		image_programs "$T/e2e" "$(command -v $program)"
+	done
+	# As a shell, busybox would run its own nc, which knows no UDP.
+	ln -s bash "$T/e2e/bin/sh"
+	cp "$(command -v busybox)" "$T/e2e/bin"
+	for program in $(busybox --list); do
+		[ -e "$T/e2e/bin/$program" ] || ln -s busybox "$T/e2e/bin/$program"
+	done
+	echo 'hosts: files dns' >"$T/e2e/etc/nsswitch.conf"
+	ca localhost
+	cp "$C/localhost.key" "$T/e2e"
+	cp "$C/localhost.pem" "$T/e2e/localhost.crt"
+	cat >"$T/e2e/Corefile" <<-'END'
+		. {
+			ready
+			kubernetes cluster.local in-addr.arpa ip6.arpa {
+				pods insecure
+			}
+		}
+	END
+	image_make e2e "$T/e2e" /agnhost pause
+}
+
+# --- a cluster ------------------------------------------------------------------------------------
+
+cluster_up
+image_test
+image_loden
+image_e2e
+for n in a:1 b:2; do
+	machine_add "${n%:*}" "${n#*:}"
+	for image in $("$E2E" --list-images | grep -E '^registry.k8s.io/.*(agnhost|busybox|glibc-dns-testing|pause):'); do
+		quiet on "${n%:*}" ctr -n k8s.io images tag localhost/e2e:1 "$image"
+	done
+done
+# The machines have the reference plugins. Ours replace them.
+kubectl kustomize "$ROOT/deploy/kustomize/$overlay" |
+	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace/' >"$T/loden.yml"
+want_exit 'Loden is installed' 0 kubectl apply -f "$T/loden.yml"
+want_exit 'its DaemonSet is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
+want_exit 'the nodes are Ready' 0 kubectl wait --for=condition=Ready node --all --timeout=5m
+for i in a b; do
+	for plugin in flannel bridge host-local portmap; do
+		want_exit "$i: the plugin $plugin is ours" 0 cmp "$BUILD/loden-cni" "$T/disk-$i/opt/cni/bin/$plugin"
+	done
+	# The API server reaches pods. On its machine is no kubelet, and so no agent.
+	on api ip route add "$(kube_node $i .spec.podCIDR)" via "$(kube_node $i '.status.addresses[0].address')"
+done
+
+cat >"$T/dns.yml" <<END
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata: {name: dns}
+roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: view}
+subjects: [{kind: ServiceAccount, name: default, namespace: kube-system}]
+---
+apiVersion: apps/v1
+kind: Deployment
+metadata: {name: coredns, namespace: kube-system}
+spec:
+  selector: {matchLabels: {k8s-app: kube-dns}}
+  template:
+    metadata: {labels: {k8s-app: kube-dns}}
+    spec:
+      dnsPolicy: Default
+      containers:
+      - name: coredns
+        image: localhost/e2e:1
+        command: [/coredns, -conf, /Corefile]
+        readinessProbe: {httpGet: {path: /ready, port: 8181}}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: kube-dns, namespace: kube-system}
+spec:
+  clusterIP: "$KUBE_DNS"
+  selector: {k8s-app: kube-dns}
+  ports: [{name: udp, port: 53, protocol: UDP}, {name: tcp, port: 53}]
+END
+want_exit 'CoreDNS is installed' 0 kubectl apply -f "$T/dns.yml"
+want_exit 'it answers' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
+
+# --- the tests ------------------------------------------------------------------------------------
+
+echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
+HOME=$T "$LODEN_PEERS/ginkgo" --procs=4 --timeout=6h --no-color -v --focus="$focus" \
+	--skip="$skip" "$E2E" -- --kubeconfig="$KUBE_CONF/admin.conf" --kubectl-path="$KUBE_BIN/kubectl" \
+	--provider=skeleton --num-nodes=2 2>&1 |
+	tee "$BUILD/conformance.log" | awk -v tally="$tally" '
+	function end() {
+		if (name) {
+			printf "%-6s %6.1f s  %s\n", result, seconds, name
+			printf "%s\t%s\t%s\n", result, name, why >tally
+			fflush()
+		}
+		result = name = why = ""
+	}
+	/^------/ { end() }
+	/^(•|S) .*\[[0-9.]+ seconds\]$/ {
+		result = /^S/ ? "skip" : /^• \[[0-9]/ ? "ok" : "not ok"
+		seconds = substr($(NF - 1), 2)
+	}
+	/^\[sig-/ && result && !name { name = $0; sub(/ \[[^]]*\]$/, "", name); sub(/ \[(It|BeforeEach)\]/, "", name) }
+	/^  \[[A-Z]+\] / { why = $0; sub(/^  \[[A-Z]+\] /, "", why) }
+	END { end() }'
+[ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"

@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* That the kernel understands these messages is shown by tests/cni/bandwidth.sh. */
+#include "wire/nl/shaper.h"
+
+#include <errno.h>
+#include <linux/pkt_sched.h>
+#include <linux/rtnetlink.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+static struct nl_msg first(const struct nl_buf *b)
+{
+	struct nl_bytes rest = {b->bytes, b->len};
+	struct nl_msg m;
+
+	assert_true(nl_msg_next(&rest, &m));
+	return m;
+}
+
+/* The kernel answers with the attributes of the request. */
+static void test_nl_shaper_reads_what_it_wrote(void **state)
+{
+	const struct shaper want = {.rate_bytes = 50000000000, .burst_bytes = 7, .queue_bytes = 9};
+	uint8_t bytes[512];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_shaper have;
+	struct nl_msg m;
+
+	(void)state;
+	assert_true(nl_shaper_add(&b, 3, &want, 1));
+	m = first(&b);
+	assert_int_equal(nl_shaper_decode(&m, &have), 0);
+	assert_int_equal(have.ifindex, 3);
+	assert_int_equal(have.shaper.rate_bytes, want.rate_bytes);
+	assert_int_equal(have.shaper.queue_bytes, want.queue_bytes);
+	m.body.n = 4;
+	assert_int_equal(nl_shaper_decode(&m, &have), -EBADMSG);
+}
+
+static void test_nl_shaper_passes_over_others(void **state)
+{
+	const struct tcmsg head = {.tcm_parent = TC_H_ROOT};
+	uint8_t bytes[512];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_shaper have;
+	struct nl_msg m;
+
+	(void)state;
+	assert_true(nl_shaper_add_ingress(&b, 3, 1));
+	m = first(&b);
+	assert_int_equal(nl_shaper_decode(&m, &have), NL_SHAPER_OTHER);
+	b = NL_BUF(bytes);
+	assert_true(nl_shaper_redirect(&b, 3, 4, 1));
+	m = first(&b);
+	assert_int_equal(nl_shaper_decode(&m, &have), NL_SHAPER_OTHER);
+	/* A shaper without its parameters. */
+	b = NL_BUF(bytes);
+	nl_begin(&b, RTM_NEWQDISC, 0, 1, &head, sizeof(head));
+	nl_put_str(&b, TCA_KIND, "tbf");
+	assert_true(nl_end(&b));
+	m = first(&b);
+	assert_int_equal(nl_shaper_decode(&m, &have), -EBADMSG);
+}
+
+static void test_nl_shaper_too_small(void **state)
+{
+	const struct mac mac = {{2}};
+	uint8_t bytes[32];
+	struct nl_buf b = NL_BUF(bytes);
+
+	(void)state;
+	assert_false(nl_shaper_add_ifb(&b, "bwp0", &mac, 1500, 1));
+	assert_false(nl_shaper_set_alias(&b, "bwp0", "x", 1));
+	assert_false(nl_shaper_del_ifb(&b, "bwp0", 1));
+	assert_false(nl_shaper_dump_ifbs(&b, 1));
+	assert_false(nl_shaper_add(&b, 1, &(struct shaper){0}, 1));
+	assert_false(nl_shaper_del(&b, 1, 1));
+	assert_false(nl_shaper_del_ingress(&b, 1, 1));
+	assert_false(nl_shaper_dump(&b, 1));
+	assert_int_equal(b.len, 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_nl_shaper_reads_what_it_wrote),
+		cmocka_unit_test(test_nl_shaper_passes_over_others),
+		cmocka_unit_test(test_nl_shaper_too_small),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
