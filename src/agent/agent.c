@@ -47,7 +47,6 @@ struct agent {
 	struct source_hints hints;
 	struct lease kept; /* of this node, in the saved state */
 	struct loop *loop;
-	const struct os_ops *ops;
 	struct os *os;
 	struct sysctl sysctls[SYSCTLS_MAX]; /* borrowed by `os` */
 	const struct source_ops *source_ops;
@@ -103,7 +102,7 @@ static void tell_names(struct agent *a, struct os *os, struct brain *b)
 	names_comment(&a->conf, names.fw_comment);
 	for (size_t i = 0; i < names.n_sysctls; i++)
 		a->sysctls[i] = *netstate_at(want, OBJECT_SYSCTL, i).sysctl;
-	a->ops->set_names(os, &names);
+	kernel_set_names(os, &names);
 }
 
 static struct update tell(struct agent *a, struct event ev);
@@ -117,9 +116,9 @@ static struct update apply(struct agent *a, const struct update *u)
 
 	if (u->repair)
 		journal_repair(&a->journal, u->repair);
-	journal_slice(&a->journal, &u->plan, a->ops->devmap(a->os));
+	journal_slice(&a->journal, &u->plan, kernel_devmap(a->os));
 	tell_names(a, a->os, a->brain);
-	r = a->ops->apply(a->os, &u->plan, &a->arena, &failures, &n_failures, &err);
+	r = kernel_apply(a->os, &u->plan, &a->arena, &failures, &n_failures, &err);
 	if (r < 0) { /* no op was applied: all have failed, for one reason */
 		struct op_failure *all = arena_array(&a->arena, struct op_failure, u->plan.n);
 
@@ -130,7 +129,7 @@ static struct update apply(struct agent *a, const struct update *u)
 		failures = all;
 		n_failures = u->plan.n;
 	}
-	journal_failures(&u->plan, a->ops->devmap(a->os), failures, n_failures);
+	journal_failures(&u->plan, kernel_devmap(a->os), failures, n_failures);
 	return tell(a, (struct event){.type = EVENT_APPLIED, .applied = {failures, n_failures}});
 }
 
@@ -151,8 +150,8 @@ static struct update dump(struct agent *a)
 	a->dump_kinds = 0;
 	tell_names(a, a->os, a->brain);
 	tell(a, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
-	end.dump_end.code = a->ops->dump(a->os, &what, &taken, &err);
-	end.dump_end.devs = a->ops->devmap(a->os);
+	end.dump_end.code = kernel_dump(a->os, &what, &taken, &err);
+	end.dump_end.devs = kernel_devmap(a->os);
 	end.dump_end.flanneld = taken.flanneld.pid ? &taken.flanneld : NULL;
 	end.dump_end.exemptions = taken.exemptions;
 	end.dump_end.problem = err.text;
@@ -216,8 +215,7 @@ static void judge(struct agent *a, struct status *ret)
 	ret->n_lossy = reach_agent_problem(a->reach, &TEXT(lost));
 	if (ret->ready == READY_NO || !lost[0])
 		return;
-	notes = (struct text){
-		.buf = ret->notes, .size_bytes = sizeof(ret->notes), .len = strlen(ret->notes)};
+	notes = TEXT_MORE(ret->notes);
 	if (ret->problem[0])
 		text_add(&notes, "%s\n", ret->problem);
 	memcpy(ret->problem, lost, sizeof(lost));
@@ -321,13 +319,13 @@ static int find_uplink(struct agent *a, struct os *os, struct arena *arena,
 	int r;
 
 	tell_names(a, os, a->brain);
-	r = a->ops->ifaces(os, &a->iface_flags.uplink.can_reach, arena, ret_ifaces, err);
+	r = kernel_ifaces(os, &a->iface_flags.uplink.can_reach, arena, ret_ifaces, err);
 	if (r < 0)
 		return r;
 	know_self(a, ret_ifaces);
 	r = uplink_choose(&a->iface_flags.uplink, ret_ifaces, ret, err);
 	if (r == 0 || r == UPLINK_HALF)
-		a->ops->ask_segment(os, ret->ifindex, &ret->segment);
+		kernel_ifaces_segment(os, ret->ifindex, &ret->segment);
 	if (r == UPLINK_HALF && !ip_is_set(&ret->ip[IPV6]))
 		explain_no_ipv6(ret->name, err);
 	else if (r == UPLINK_NONE && !a->iface_flags.uplink.enabled[IPV4])
@@ -429,7 +427,7 @@ static void on_kernel(void *arg, int fd)
 	struct os_notice n = {.kinds = OBJECT_ALL,
 			      .uplink = true}; /* after a failure: look at all */
 	struct agent *a = arg;
-	int r = a->ops->watch_read(a->os, fd, &n);
+	int r = kernel_watch_read(a->os, fd, &n);
 
 	if (r < 0)
 		log_warn("kernel.unheard", "why=\"%s\"", strerror(-r));
@@ -466,8 +464,7 @@ static void give_status(void *arg, struct status *ret)
 	ret->requests = a->requests;
 	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
 	ret->n_unheard = a->n_unheard;
-	notes = (struct text){
-		.buf = ret->notes, .size_bytes = sizeof(ret->notes), .len = strlen(ret->notes)};
+	notes = TEXT_MORE(ret->notes);
 	if (problem[0])
 		text_add(&notes, "%s\n", problem);
 	if (a->source && a->source_ops->notes)
@@ -539,7 +536,7 @@ static enum front_exit tell_preview(struct agent *a, const char *config, FILE *o
 		b = preview(a, os, config, out);
 	if (b) {
 		tell_names(a, os, b);
-		n = plan_print(a->ops, os, b, out);
+		n = plan_print(os, b, out);
 		brain_status(a->brain, loop_now_ms(a->loop), &now);
 		brain_status(b, loop_now_ms(a->loop), &then);
 		plan_print_notes(now.notes, then.notes, out);
@@ -558,7 +555,7 @@ static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
 	if (config)
 		return tell_preview(a, config, out);
 	tell_names(a, a->os, a->brain);
-	n = plan_print(a->ops, a->os, a->brain, out);
+	n = plan_print(a->os, a->brain, out);
 	if (brain_phase(a->brain) != PHASE_RUN) {
 		give_status(a, &s);
 		fprintf(out, "The agent is not ready, and the plan not complete: %s\n", s.problem);
@@ -704,7 +701,7 @@ static int agent_open(struct agent *a, struct err *err)
 	}
 	a->brain = brain_new(&a->conf);
 	a->signals = loop_readable(a->loop, a->process.signal_fd, on_signal, a);
-	a->ops->watch_fds(a->os, fds);
+	kernel_watch_fds(a->os, fds);
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
 	a->saved = saved_new(a->loop, a->opts, a->brain);
@@ -757,10 +754,7 @@ static void open_ping(struct agent *a)
 
 int agent_run(const struct opts *o, struct err *err)
 {
-	struct agent a = {.opts = o,
-			  .ops = &os_ops_kernel,
-			  .process = PROCESS_INIT,
-			  .journal.verbose = o->verbosity > 0};
+	struct agent a = {.opts = o, .process = PROCESS_INIT, .journal.verbose = o->verbosity > 0};
 	int r;
 
 	if (conf_from_opts(o, &a.conf, err) < 0)
@@ -785,7 +779,7 @@ int agent_run(const struct opts *o, struct err *err)
 		loop_run(a.loop);
 	if (r == 0 && !o->vxlan_guard_stays) {
 		tell_names(&a, a.os, a.brain);
-		unguard(a.ops, a.os, &a.arena);
+		unguard(a.os, &a.arena);
 	}
 	agent_close(&a);
 	return r;

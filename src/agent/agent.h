@@ -8,8 +8,8 @@
  *	source  ──CONFIG, LIST…, LEASE_PUT, LEASE_GONE, OWN, SOURCE───▶ ┐
  *	kernel  ──NOTICE──────────────────────────────────────────────▶ ├─ step() ─▶ update
  *	timer   ──TIMER───────────────────────────────────────────────▶ ┘             │
- *	     PLAN ─▶ os_ops.apply ─▶ APPLIED        DUMP ─▶ os_ops.dump ─▶ OBJECT…    │
- *	     UPLINK ─▶ os_ops.facts, uplink_choose ─▶ UPLINK    PUBLISH, RELIST ─▶ source
+ *	     PLAN ─▶ kernel_apply ─▶ APPLIED        DUMP ─▶ kernel_dump ─▶ OBJECT…    │
+ *	     UPLINK ─▶ kernel_ifaces, uplink_choose ─▶ UPLINK    PUBLISH, RELIST ─▶ source
  *	     STATUS ─▶ front (log, systemd)         wake_ms ─▶ timer
  */
 

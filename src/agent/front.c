@@ -49,8 +49,7 @@ static void status_of(struct front *f, struct status *ret)
 	int nr = 0;
 
 	f->conf.status(f->conf.arg, ret);
-	notes = (struct text){
-		.buf = ret->notes, .size_bytes = sizeof(ret->notes), .len = strlen(ret->notes)};
+	notes = TEXT_MORE(ret->notes);
 	if (f->health_problem.text[0])
 		text_add(&notes, "health endpoint: %s; the agent tries again\n",
 			 f->health_problem.text);
@@ -230,11 +229,9 @@ static void answer_plan(struct front *f, const char *config, FILE *out)
 {
 	char *text = NULL;
 	size_t n;
-	FILE *words = open_memstream(&text, &n);
+	FILE *words = MUST(open_memstream(&text, &n));
 	enum front_exit code;
 
-	if (!words)
-		abort();
 	code = f->conf.plan(f->conf.arg, config, words);
 	if (fclose(words) != 0)
 		abort();
@@ -281,11 +278,11 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 		answer_nodes(arg, true, out);
 	else if (!strcmp(request, "peers\n"))
 		answer_all_nodes(arg, out);
-	else if (!strncmp(request, "facts ", 6))
+	else if (text_begins(request, "facts "))
 		answer_node_of(arg, request + 6, out);
 	else if (!strcmp(request, "plan\n"))
 		answer_plan(arg, NULL, out);
-	else if (!strncmp(request, "plan ", 5))
+	else if (text_begins(request, "plan "))
 		answer_plan(arg, request + 5, out);
 	else if (!strcmp(request, "alive\n"))
 		fprintf(out, "%d\n", FRONT_READY);
@@ -385,10 +382,8 @@ static void feed_watchdog(void *arg)
 
 struct front *front_new(const struct front_conf *conf)
 {
-	struct front *f = calloc(1, sizeof(*f));
+	struct front *f = MUST(calloc(1, sizeof(*f)));
 
-	if (!f)
-		abort();
 	f->conf = *conf;
 	f->random = loop_now_ms(conf->loop) | 1;
 	f->retry = loop_timer(conf->loop, open_missing, f);

@@ -68,7 +68,7 @@ static void unquote(char *line)
 	*last = '\0';
 	to++;
 	for (const char *from = to + 1; *from; from++) {
-		if (strncmp(from, "'\\''", 4) == 0)
+		if (text_begins(from, "'\\''"))
 			from += 3;
 		*to++ = *from;
 	}

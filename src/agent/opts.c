@@ -422,7 +422,7 @@ static const char *shown(const struct opts_row *row, const char *text)
 
 	if (row->secret)
 		return "***";
-	return strstr(text, "://") || (row->arg && strncmp(row->arg, "URL", 3) == 0)
+	return strstr(text, "://") || (row->arg && text_begins(row->arg, "URL"))
 		       ? server_url_shown(text, url)
 		       : text;
 }

@@ -84,7 +84,7 @@ static const struct opts_row *lacks_d(const char *variable, const struct opts *o
 	const struct opts_row *row;
 	char right[OPTS_ENV_NAME_SIZE];
 
-	if (strncmp(variable, "FLANNEL_", 8))
+	if (!text_begins(variable, "FLANNEL_"))
 		return NULL;
 	row = opts_names_meant(variable + 8, strcspn(variable + 8, "="));
 	if (!row || ((o->given | o->emptied) & 1ull << (row - opts_table)))

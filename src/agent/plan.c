@@ -10,7 +10,7 @@ static void feed_diff(void *arg, const struct object *o)
 	diff_feed(arg, o);
 }
 
-int plan_print(const struct os_ops *ops, struct os *os, struct brain *b, FILE *out)
+int plan_print(struct os *os, struct brain *b, FILE *out)
 {
 	struct arena arena;
 	struct err err = {0};
@@ -22,7 +22,7 @@ int plan_print(const struct os_ops *ops, struct os *os, struct brain *b, FILE *o
 
 	arena_init(&arena, 0);
 	diff_begin(&diff, brain_want(b), OBJECT_ALL, brain_sweep(b), &arena);
-	if (ops->dump(os, &what, &taken, &err) < 0) {
+	if (kernel_dump(os, &what, &taken, &err) < 0) {
 		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
 		arena_fini(&arena);
 		return -1;
@@ -33,7 +33,7 @@ int plan_print(const struct os_ops *ops, struct os *os, struct brain *b, FILE *o
 			char line[OP_STRLEN];
 			struct text t = TEXT(line);
 
-			op_format(&slice[i], ops->devmap(os), &t);
+			op_format(&slice[i], kernel_devmap(os), &t);
 			fprintf(out, "would %s\n", line);
 		}
 		n_ops += n;

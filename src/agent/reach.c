@@ -145,9 +145,7 @@ struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct
 
 	if (ping->fd[IPV4] < 0 && ping->fd[IPV6] < 0)
 		return NULL;
-	p = calloc(1, sizeof(*p));
-	if (!p)
-		abort();
+	p = MUST(calloc(1, sizeof(*p)));
 	p->loop = loop;
 	p->brain = brain;
 	p->fn = fn;

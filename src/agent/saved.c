@@ -208,9 +208,7 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 	ret->own = f->own;
 	ret->operator_ip = f->told_ip;
 	ret->operator_ip6 = f->told_ip6;
-	ret->leases = calloc(MAX(f->n_leases, (uint64_t)1), sizeof(*ret->leases));
-	if (!ret->leases)
-		abort();
+	ret->leases = MUST(calloc(MAX(f->n_leases, (uint64_t)1), sizeof(*ret->leases)));
 	while (peers_file_next(f, &ret->leases[n]))
 		n++;
 	ret->event = (struct event){.type = EVENT_SAVED,
@@ -417,10 +415,8 @@ static void on_timer(void *arg)
 
 struct saved *saved_new(struct loop *loop, const struct opts *o, struct brain *b)
 {
-	struct saved *s = calloc(1, sizeof(*s));
+	struct saved *s = MUST(calloc(1, sizeof(*s)));
 
-	if (!s)
-		abort();
 	s->loop = loop;
 	s->opts = o;
 	s->brain = b;

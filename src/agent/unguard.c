@@ -18,7 +18,7 @@ static void on_guard(void *arg, const struct object *o)
 	found->is_there[v6] = true;
 }
 
-void unguard(const struct os_ops *ops, struct os *os, struct arena *a)
+void unguard(struct os *os, struct arena *a)
 {
 	struct found found = {0};
 	const struct os_dump what = {OBJECT_BIT(OBJECT_GUARD), on_guard, &found};
@@ -28,7 +28,7 @@ void unguard(const struct os_ops *ops, struct os *os, struct arena *a)
 	struct os_taken taken = {0};
 	size_t n_failures = 0;
 	struct err err = {0};
-	int r = ops->dump(os, &what, &taken, &err);
+	int r = kernel_dump(os, &what, &taken, &err);
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct object guard = {.kind = OBJECT_GUARD, .guard = &found.guards[v6]};
@@ -37,11 +37,11 @@ void unguard(const struct os_ops *ops, struct os *os, struct arena *a)
 			removals[plan.n++] = (struct op){.verb = OP_DEL, .object = guard};
 	}
 	if (r == 0)
-		r = ops->apply(os, &plan, a, &failures, &n_failures, &err);
+		r = kernel_apply(os, &plan, a, &failures, &n_failures, &err);
 	if (r < 0)
 		log_warn("guard.stays", "why=\"%s\"", err.text);
 	else if (n_failures)
-		journal_failures(&plan, ops->devmap(os), failures, n_failures);
+		journal_failures(&plan, kernel_devmap(os), failures, n_failures);
 	else if (plan.n)
 		log_info("guard.removed", "why=\"--vxlan-guard-stays=false\"");
 }

@@ -9,6 +9,6 @@
 #include "os/kernel/ops.h"
 
 /* `os` must know the name of the guard's table. Failures are logged. */
-void unguard(const struct os_ops *ops, struct os *os, struct arena *a);
+void unguard(struct os *os, struct arena *a);
 
 #endif

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
+
 static const struct backend *const backends[BACKEND__COUNT] = {
 	[BACKEND_VXLAN] = &backend_vxlan,
 	[BACKEND_HOST_GW] = &backend_host_gw,
@@ -62,11 +64,7 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 /* The value of a default such as "0", "8472" or "true". */
 static uint32_t number_of(const char *fallback)
 {
-	uint32_t n = strcmp(fallback, "true") == 0;
-
-	for (; *fallback >= '0' && *fallback <= '9'; fallback++)
-		n = n * 10 + (uint32_t)(*fallback - '0');
-	return n;
+	return strcmp(fallback, "true") == 0 ? 1 : (uint32_t)text_number(fallback);
 }
 
 void backend_choose(struct netconf *net, uint8_t number)

@@ -33,4 +33,13 @@
 		taken_;            \
 	})
 
+/* Is `p`, the result of an allocation. If it is NULL, the program aborts, as with an arena. */
+#define MUST(p)                            \
+	({                                 \
+		__auto_type made_ = (p);   \
+		if (!made_)                \
+			__builtin_abort(); \
+		made_;                     \
+	})
+
 #endif

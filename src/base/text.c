@@ -7,6 +7,11 @@
 
 #include "base/encoding.h"
 
+struct text text_more(char *buf, size_t size_bytes)
+{
+	return (struct text){.buf = buf, .size_bytes = size_bytes, .len = strlen(buf)};
+}
+
 void text_add(struct text *t, const char *fmt, ...)
 {
 	size_t room = t->size_bytes - t->len;
@@ -161,6 +166,49 @@ bool text_copy(char *dst, size_t size_bytes, const char *s)
 	}
 	memcpy(dst, s, n + 1);
 	return true;
+}
+
+bool text_begins(const char *s, const char *with)
+{
+	return strncmp(s, with, strlen(with)) == 0;
+}
+
+bool text_ends(const char *s, const char *with)
+{
+	const size_t n = strlen(s), m = strlen(with);
+
+	return n >= m && strcmp(s + n - m, with) == 0;
+}
+
+uint64_t text_number(const char *s)
+{
+	uint64_t n = 0;
+
+	for (; *s >= '0' && *s <= '9'; s++) {
+		if (__builtin_mul_overflow(n, 10, &n) || __builtin_add_overflow(n, *s - '0', &n))
+			return UINT64_MAX;
+	}
+	return n;
+}
+
+bool text_take_number(const char **s, uint32_t max, uint32_t *ret)
+{
+	const size_t n_digits = strspn(*s, "0123456789");
+	const uint64_t n = text_number(*s);
+
+	if (!n_digits || n > max)
+		return false;
+	*s += n_digits;
+	*ret = (uint32_t)n;
+	return true;
+}
+
+int text_hex_digit(char c)
+{
+	if (c >= '0' && c <= '9')
+		return c - '0';
+	c |= 0x20;
+	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
 }
 
 bool text_has_line(const char *text, const char *line, size_t n)

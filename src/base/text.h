@@ -13,7 +13,11 @@ struct text {
 	bool cut;	   /* something did not fit */
 };
 
-#define TEXT(array) ((struct text){.buf = (array), .size_bytes = sizeof(array)})
+#define TEXT(array)	 ((struct text){.buf = (array), .size_bytes = sizeof(array)})
+/* The same for an array that has a text already: more is appended. */
+#define TEXT_MORE(array) text_more((array), sizeof(array))
+
+struct text text_more(char *buf, size_t size_bytes);
 
 void text_add(struct text *t, const char *fmt, ...) _printf_(2, 3);
 
@@ -54,6 +58,16 @@ const char *text_shell(char buf[TEXT_SHOWN_SIZE], const char *s);
 void text_add_escaped_whole(struct text *t, const char *s);
 const char *text_shown(char buf[TEXT_SHOWN_SIZE], const char *s,
 		       void (*add)(struct text *t, const char *s));
+
+bool text_begins(const char *s, const char *with);
+bool text_ends(const char *s, const char *with);
+
+/* The decimal number with which `s` begins; 0 if there is none, UINT64_MAX if it is larger. */
+uint64_t text_number(const char *s);
+/* The same, and moves *s behind it. False: there is no digit, or the number is above `max`. */
+bool text_take_number(const char **s, uint32_t max, uint32_t *ret);
+/* 0 to 15; -1 = no hexadecimal digit. */
+int text_hex_digit(char c);
 
 /* Is one line of `text` the same as the `n` bytes at `line`? */
 bool text_has_line(const char *text, const char *line, size_t n);

@@ -234,13 +234,8 @@ static void add(struct history *h, const struct history_entry *e, struct arena *
 static int version(const char *line)
 {
 	static const char name[] = "loden history ";
-	int n = 0;
 
-	if (strncmp(line, name, strlen(name)) != 0)
-		return -1;
-	for (line += strlen(name); *line >= '0' && *line <= '9' && n < 1000; line++)
-		n = n * 10 + (*line - '0');
-	return n;
+	return text_begins(line, name) ? (int)MIN(text_number(line + strlen(name)), 1000u) : -1;
 }
 
 void history_read(char *file, size_t n, struct history *h, struct arena *a)

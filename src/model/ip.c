@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/text.h"
+
 #define V4_OFFSET 12 /* of the four bytes of an IPv4 address in struct ip */
 #define V4_BITS	  96 /* in front of them */
 
@@ -140,18 +142,9 @@ struct ip ip_add(const struct ip *ip, uint64_t n)
 /* Decimal, at most `max`, no sign, no leading zeroes. Returns what follows, or NULL. */
 static const char *parse_decimal(const char *s, unsigned max, unsigned *ret)
 {
-	unsigned value = 0;
-	const char *p = s;
-
-	for (; *p >= '0' && *p <= '9'; p++) {
-		value = value * 10 + (unsigned)(*p - '0');
-		if (value > max)
-			return NULL;
-	}
-	if (p == s || (*s == '0' && p - s > 1))
+	if (s[0] == '0' && s[1] >= '0' && s[1] <= '9')
 		return NULL;
-	*ret = value;
-	return p;
+	return text_take_number(&s, max, ret) ? s : NULL;
 }
 
 static bool parse_v4(const char *s, uint8_t ret[4])
@@ -166,17 +159,6 @@ static bool parse_v4(const char *s, uint8_t ret[4])
 		s++;
 	}
 	return true;
-}
-
-static int hex_digit(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	if (c >= 'a' && c <= 'f')
-		return c - 'a' + 10;
-	if (c >= 'A' && c <= 'F')
-		return c - 'A' + 10;
-	return -1;
 }
 
 /* RFC 4291 2.2: up to eight groups, one "::", the last four bytes also as in IPv4. */
@@ -202,9 +184,9 @@ static bool parse_v6(const char *s, uint8_t ret[16])
 			if (!*s)
 				break;
 		}
-		for (; hex_digit(*s) >= 0; s++)
+		for (; text_hex_digit(*s) >= 0; s++)
 			if (s - group < 4)
-				value = value << 4 | (unsigned)hex_digit(*s);
+				value = value << 4 | (unsigned)text_hex_digit(*s);
 		if (*s == '.') {
 			if (n > 12 || !parse_v4(group, b + n))
 				return false;
@@ -459,8 +441,8 @@ bool mac_parse(const char *text, struct mac *ret_mac)
 	struct mac m;
 
 	for (size_t i = 0; i < sizeof(m.b); i++) {
-		int high = hex_digit(text[0]);
-		int low = high < 0 ? -1 : hex_digit(text[1]);
+		int high = text_hex_digit(text[0]);
+		int low = high < 0 ? -1 : text_hex_digit(text[1]);
 
 		if (low < 0)
 			return false;

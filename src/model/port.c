@@ -32,7 +32,7 @@ static bool has_vlans(const char *alias)
 {
 	const size_t n = strlen(alias), end = strlen(PORT_VLANS);
 
-	return strncmp(alias, "loden:", 6) == 0 && strcmp(alias + n - end, PORT_VLANS) == 0;
+	return text_begins(alias, "loden:") && strcmp(alias + n - end, PORT_VLANS) == 0;
 }
 
 bool port_judge(struct port *p, const char *alias, const char *bridge, const struct port *known)
@@ -46,7 +46,7 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 		return false;
 	if (known)
 		was = *known;
-	else if (strncmp(alias, "loden:", 6) != 0 || !port_read_mark(alias, bridge, &was))
+	else if (!text_begins(alias, "loden:") || !port_read_mark(alias, bridge, &was))
 		return false;
 	if (was.place == PORT_ELSEWHERE)
 		p->place = PORT_ELSEWHERE;

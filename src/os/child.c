@@ -83,11 +83,9 @@ static void on_end(void *arg, int fd)
 
 struct child *child_start(const struct child_conf *conf, struct err *err)
 {
-	struct child *c = calloc(1, sizeof(*c));
+	struct child *c = MUST(calloc(1, sizeof(*c)));
 	int fds[2];
 
-	if (!c)
-		abort();
 	c->conf = *conf;
 	if (pipe2(fds, O_CLOEXEC) < 0) {
 		err_set(err, -errno, "cannot create a pipe: %s", strerror(errno));

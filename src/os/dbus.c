@@ -11,6 +11,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/text.h"
 #include "os/clock.h"
 
 #define ADDRESS	     "unix:path=/run/dbus/system_bus_socket"
@@ -110,7 +111,7 @@ static int authenticate(struct dbus *d, struct err *err)
 	}
 	if (r < 0)
 		return r;
-	if (strncmp(line, "OK", 2) != 0)
+	if (!text_begins(line, "OK"))
 		return err_set(err, -EACCES, "D-Bus: the bus refuses user %s", uid);
 	return send_all(d, begin, strlen(begin), err);
 }

@@ -91,9 +91,7 @@ int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n
 	if (!S_ISREG(st.st_mode) || (uint64_t)st.st_size > limit_bytes)
 		return err_set(err, -EFBIG, "cannot read %s: not a file of at most %zu bytes",
 			       TEXT_VALUE(path), limit_bytes);
-	bytes = malloc((size_t)st.st_size + 1);
-	if (!bytes)
-		abort();
+	bytes = MUST(malloc((size_t)st.st_size + 1));
 	n = file_read_fd(fd, bytes, (size_t)st.st_size);
 	if (n < 0) {
 		int r = file_fail(err, "read", path);

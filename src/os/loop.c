@@ -123,17 +123,13 @@ static void on_event(evutil_socket_t fd, short what _unused_, void *arg)
 static struct loop_watch *watch_new(struct loop *l, int fd, short what, loop_fd_fn *fd_fn,
 				    loop_fire_fn *fire_fn, void *arg)
 {
-	struct loop_watch *w = calloc(1, sizeof(*w));
+	struct loop_watch *w = MUST(calloc(1, sizeof(*w)));
 
-	if (!w)
-		abort();
 	w->loop = l;
 	w->fd_fn = fd_fn;
 	w->fire_fn = fire_fn;
 	w->arg = arg;
-	w->event = event_new(l->base, fd, what, on_event, w);
-	if (!w->event)
-		abort();
+	w->event = MUST(event_new(l->base, fd, what, on_event, w));
 	return w;
 }
 

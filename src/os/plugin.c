@@ -317,9 +317,7 @@ static void on_answer(void *arg, int fd)
 
 	if (p->n == p->size) {
 		p->size = p->size ? 2 * p->size : 16384;
-		p->got = realloc(p->got, p->size);
-		if (!p->got)
-			abort();
+		p->got = MUST(realloc(p->got, p->size));
 	}
 	n = read(fd, p->got + p->n, p->size - p->n);
 	if (n < 0 && errno == EINTR)

@@ -13,9 +13,7 @@ static void add(struct ports_list *l, const struct port *port)
 {
 	if (l->n == l->room) {
 		l->room = l->room * 2 + 16;
-		l->v = realloc(l->v, l->room * sizeof(*l->v));
-		if (!l->v)
-			abort();
+		l->v = MUST(realloc(l->v, l->room * sizeof(*l->v)));
 	}
 	l->v[l->n++] = *port;
 }

@@ -166,8 +166,7 @@ static void read_entry(struct reading *x, const char *name)
 	char *text;
 	struct ip ip;
 
-	if (name[0] == '.' || strcmp(name, LOCK_NAME) == 0 ||
-	    strncmp(name, LAST_NAME, strlen(LAST_NAME)) == 0)
+	if (name[0] == '.' || strcmp(name, LOCK_NAME) == 0 || text_begins(name, LAST_NAME))
 		return;
 	text = read_text(x, name, &origin);
 	if (text && *text) {

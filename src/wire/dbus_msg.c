@@ -33,14 +33,6 @@ enum field {
 
 /* ---- addresses ---- */
 
-static int hex_digit(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	c |= 0x20;
-	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 /* Copies a value up to ',' or ';', and replaces %XX. */
 static bool copy_value(const char *s, char *dst, size_t size)
 {
@@ -50,9 +42,9 @@ static bool copy_value(const char *s, char *dst, size_t size)
 		char c = *s;
 
 		if (c == '%') {
-			if (hex_digit(s[1]) < 0 || hex_digit(s[2]) < 0)
+			if (text_hex_digit(s[1]) < 0 || text_hex_digit(s[2]) < 0)
 				return false;
-			c = (char)(hex_digit(s[1]) << 4 | hex_digit(s[2]));
+			c = (char)(text_hex_digit(s[1]) << 4 | text_hex_digit(s[2]));
 			s += 2;
 		}
 		if (!c || n + 1 >= size)
@@ -72,12 +64,12 @@ bool dbus_msg_socket(const char *address, char ret[DBUS_MSG_SOCKET_SIZE])
 		key += *key == ',';
 		if (key == address || *key == ';') {
 			key += *key == ';';
-			is_unix = strncmp(key, "unix:", 5) == 0;
+			is_unix = text_begins(key, "unix:");
 			key += is_unix ? 5 : 0;
 		}
-		if (is_unix && strncmp(key, "path=", 5) == 0)
+		if (is_unix && text_begins(key, "path="))
 			return copy_value(key + 5, ret, DBUS_MSG_SOCKET_SIZE);
-		if (is_unix && strncmp(key, "abstract=", 9) == 0) {
+		if (is_unix && text_begins(key, "abstract=")) {
 			ret[0] = '@';
 			return copy_value(key + 9, ret + 1, DBUS_MSG_SOCKET_SIZE - 1);
 		}

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/encoding.h"
+#include "base/text.h"
 
 #define INTEGER_DIGITS 18 /* a number of so many digits fits into 64 bits, with its sign */
 
@@ -43,14 +44,11 @@ static int escaped(const struct repair *r, size_t i)
 	if (i + 6 > r->n || r->s[i] != '\\' || r->s[i + 1] != 'u')
 		return -1;
 	for (size_t k = i + 2; k < i + 6; k++) {
-		unsigned char c = r->s[k] | 0x20;
+		const int digit = text_hex_digit((char)r->s[k]);
 
-		if (r->s[k] >= '0' && r->s[k] <= '9')
-			v = v << 4 | (r->s[k] - '0');
-		else if (c >= 'a' && c <= 'f')
-			v = v << 4 | (c - 'a' + 10);
-		else
+		if (digit < 0)
 			return -1;
+		v = v << 4 | digit;
 	}
 	return v;
 }

@@ -64,10 +64,8 @@ const char *netconf_type_wants(enum netconf_type type)
 static int complain(struct text *t, const char *prefix, const char *key, const char *wanted,
 		    const json_t *v)
 {
-	char *value = json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
+	char *value = MUST(json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII));
 
-	if (!value)
-		abort(); /* out of memory */
 	for (char *del = value; (del = strchr(del, 0x7f));)
 		*del = '?'; /* the only control character that jansson does not escape */
 	text_add(t, "%s%s: must be %s: %.*s%s\n", prefix, key, wanted, SHOWN_MAX, value,

@@ -80,7 +80,7 @@ static void add_ago(struct text *t, const struct status *s, uint64_t at_ms)
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
 	text_add(t, "<code>");
-	if (!strncmp(command, "loden ", 6))
+	if (text_begins(command, "loden "))
 		add_html(t, p->prefix);
 	add_html(t, command);
 	text_add(t, "</code>");

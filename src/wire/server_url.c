@@ -16,11 +16,11 @@ static bool port_parse(const char *text, uint16_t *ret, const char **ret_rest)
 	*ret_rest = text;
 	if (*text != ':')
 		return true;
-	for (text++; *text >= '0' && *text <= '9' && port <= UINT16_MAX; text++)
-		port = port * 10 + (unsigned)(*text - '0');
+	text++;
+	text_take_number(&text, UINT16_MAX, &port);
 	*ret = (uint16_t)port;
 	*ret_rest = text;
-	return port > 0 && port <= UINT16_MAX;
+	return port > 0;
 }
 
 /* Accepts the characters of RFC 3986, 3.3. */
@@ -82,7 +82,7 @@ static bool zone_split(char *host, char ret[LINK_NAME_SIZE])
 	if (!zone)
 		return true;
 	*zone++ = '\0';
-	if (strncmp(zone, "25", 2) == 0 && zone[2])
+	if (text_begins(zone, "25") && zone[2])
 		zone += 2;
 	return *zone && strchr(host, ':') && text_copy(ret, LINK_NAME_SIZE, zone);
 }

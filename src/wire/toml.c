@@ -72,11 +72,11 @@ static int read_code(struct reader *r, size_t n_digits, struct text *t)
 	uint32_t code = 0;
 
 	for (size_t i = 0; i < n_digits; i++, r->at++) {
-		const char *digit = strchr("0123456789abcdef", next(r) | 0x20);
+		const int digit = text_hex_digit(next(r));
 
-		if (!next(r) || !digit || !*digit)
+		if (digit < 0)
 			return fail(r, "wrong escape in a string");
-		code = code << 4 | (uint32_t)(digit - "0123456789abcdef");
+		code = code << 4 | (uint32_t)digit;
 	}
 	if (code > 0 && code < 0x80)
 		text_add(t, "%c", (char)code);

@@ -31,7 +31,7 @@ static char *trim(char *s)
 /* A copy to work on, without a byte-order mark. */
 static char *copy(const char *text, struct arena *a)
 {
-	return arena_strdup(a, text + (strncmp(text, "\xef\xbb\xbf", 3) == 0 ? 3 : 0));
+	return arena_strdup(a, text + (text_begins(text, "\xef\xbb\xbf") ? 3 : 0));
 }
 
 /* Cuts off the text up to one of `ends` that is not in quotes, and takes quotes and backslashes out

@@ -180,7 +180,7 @@ static void names(struct bench *b)
 	names_comment(&b->conf, n.fw_comment);
 	for (size_t i = 0; i < n.n_sysctls; i++)
 		b->sysctls[i] = *netstate_at(want, OBJECT_SYSCTL, i).sysctl;
-	os_ops_kernel.set_names(b->os, &n);
+	kernel_set_names(b->os, &n);
 }
 
 static void on_object(void *arg, const struct object *o)
@@ -197,9 +197,9 @@ static struct update dump(struct bench *b, unsigned kinds)
 
 	names(b);
 	tell(b, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
-	if (os_ops_kernel.dump(b->os, &what, &taken, &err) < 0)
+	if (kernel_dump(b->os, &what, &taken, &err) < 0)
 		die("dump", err.text);
-	end.dump_end.devs = os_ops_kernel.devmap(b->os);
+	end.dump_end.devs = kernel_devmap(b->os);
 	return tell(b, end);
 }
 
@@ -211,7 +211,7 @@ static struct update apply(struct bench *b, const struct update *u)
 	struct update next;
 
 	names(b);
-	if (os_ops_kernel.apply(b->os, &u->plan, &b->arena, &failures, &n, &err) < 0)
+	if (kernel_apply(b->os, &u->plan, &b->arena, &failures, &n, &err) < 0)
 		die("apply", err.text);
 	if (n > 0)
 		die("an op failed", failures[0].text);
@@ -249,7 +249,7 @@ static void feed_uplink(struct bench *b)
 	struct uplink uplink;
 	struct err err = {0};
 
-	if (os_ops_kernel.ifaces(b->os, &nowhere, &b->arena, &facts, &err) < 0 ||
+	if (kernel_ifaces(b->os, &nowhere, &b->arena, &facts, &err) < 0 ||
 	    uplink_choose(&policy, &facts, &uplink, &err) != 0)
 		die("uplink", err.text);
 	feed(b, (struct event){.type = EVENT_UPLINK, .uplink.uplink = &uplink});

@@ -12,8 +12,8 @@ static int read_notice(struct node *n, struct os_notice *ret)
 	int fds[OS_WATCH_FDS];
 
 	memset(ret, 0, sizeof(*ret));
-	os_ops_kernel.watch_fds(n->os, fds);
-	return os_ops_kernel.watch_read(n->os, fds[0], ret);
+	kernel_watch_fds(n->os, fds);
+	return kernel_watch_read(n->os, fds[0], ret);
 }
 
 static void quiet(struct node *n)
@@ -29,7 +29,7 @@ static bool readable(struct node *n)
 	struct pollfd p = {.events = POLLIN};
 	int fds[OS_WATCH_FDS];
 
-	os_ops_kernel.watch_fds(n->os, fds);
+	kernel_watch_fds(n->os, fds);
 	p.fd = fds[0];
 	return poll(&p, 1, 0) == 1;
 }
@@ -100,7 +100,7 @@ static void test_a_look_elsewhere_hides_no_link(void **state)
 	(void)state;
 	start(&n);
 	dump(&n, RT);
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
 	quiet(&n);
 	sh("ip link set flannel.1 down");
 	dump(&n, ROUTE);
@@ -111,7 +111,7 @@ static void test_a_look_elsewhere_hides_no_link(void **state)
 	assert_int_equal(read_notice(&n, &notice), 1);
 	assert_true(notice.uplink);
 	sh("ip link set flannel.1 mtu 1300");
-	assert_int_equal(os_ops_kernel.dump(n.os, &peek, &n.taken, NULL), 0);
+	assert_int_equal(kernel_dump(n.os, &peek, &n.taken, NULL), 0);
 	assert_int_equal(read_notice(&n, &notice), 1);
 	assert_int_equal(notice.kinds & LINK, LINK);
 
@@ -119,7 +119,7 @@ static void test_a_look_elsewhere_hides_no_link(void **state)
 	sh("ip link set flannel.1 up");
 	dump(&n, RT);
 	sh("ip link set eth0 mtu 1300");
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &nowhere, &n.arena, &facts, NULL), 0);
 	while (read_notice(&n, &notice) == 1) {
 		assert_int_equal(notice.kinds & LINK, 0);
 		assert_false(notice.uplink);
@@ -137,15 +137,15 @@ static void test_the_file_is_watched(void **state)
 	(void)state;
 	node_open(&n);
 	n.names.envfile_path = "/run/loden-test/flannel/subnet.env"; /* the sandbox's own /run */
-	os_ops_kernel.set_names(n.os, &n.names);
-	os_ops_kernel.watch_fds(n.os, fds);
+	kernel_set_names(n.os, &n.names);
+	kernel_watch_fds(n.os, fds);
 	apply_one(&n, OP_ADD, OBJECT_ENVFILE, &first, NULL);
 	apply_one(&n, OP_SET, OBJECT_ENVFILE, &second, &first);
-	assert_int_equal(os_ops_kernel.watch_read(n.os, fds[2], &notice), 0); /* our own change */
+	assert_int_equal(kernel_watch_read(n.os, fds[2], &notice), 0); /* our own change */
 	unlink(n.names.envfile_path);
-	assert_int_equal(os_ops_kernel.watch_read(n.os, fds[2], &notice), 1);
+	assert_int_equal(kernel_watch_read(n.os, fds[2], &notice), 1);
 	assert_int_equal(notice.kinds, OBJECT_BIT(OBJECT_ENVFILE));
-	assert_int_equal(os_ops_kernel.watch_read(n.os, fds[2], &notice), 0);
+	assert_int_equal(kernel_watch_read(n.os, fds[2], &notice), 0);
 	node_close(&n);
 }
 

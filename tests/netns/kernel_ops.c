@@ -23,8 +23,8 @@ static void test_empty_kernel_has_nothing_of_ours(void **state)
 	dump(&n, RT);
 	for (enum object_kind k = 0; k < OBJECT__COUNT; k++)
 		assert_int_equal(n.have.of[k].n, 0);
-	assert_true(os_ops_kernel.devmap(n.os)->dev[DEV_UPLINK].ifindex > 0);
-	assert_int_equal(os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex, 0);
+	assert_true(kernel_devmap(n.os)->dev[DEV_UPLINK].ifindex > 0);
+	assert_int_equal(kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex, 0);
 	node_close(&n);
 }
 
@@ -97,7 +97,7 @@ static void test_links_change_in_place(void **state)
 
 	(void)state;
 	start(&n);
-	ifindex = os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex;
+	ifindex = kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct link old = vxlan_link(), want = old;
 
@@ -116,7 +116,7 @@ static void test_links_change_in_place(void **state)
 		((struct link *)n.want.of[OBJECT_LINK].items)[1] = bridge_link();
 		sort(&n.want);
 		assert_have_is_want(&n, LINK);
-		assert_int_equal(os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex, ifindex);
+		assert_int_equal(kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex, ifindex);
 		apply_one(&n, OP_SET, OBJECT_LINK, &old, &want);
 		assert_int_equal(n.n_failures, 0);
 	}
@@ -140,9 +140,9 @@ static void test_recreated_link_gets_a_new_index_and_later_ops_use_it(void **sta
 	start(&n);
 	link.vxlan.vni = 2;
 	link.vxlan.gbp = true;
-	ifindex = os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex;
+	ifindex = kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex;
 	apply_ok(&n, &(struct plan){ops, ARRAY_SIZE(ops)});
-	assert_int_not_equal(os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex, ifindex);
+	assert_int_not_equal(kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex, ifindex);
 	memset(&n.want, 0, sizeof(n.want));
 	add(&n, OBJECT_LINK, &link);
 	link = bridge_link();
@@ -163,17 +163,17 @@ static void test_renamed_link_keeps_its_role(void **state)
 	(void)state;
 	start(&n);
 	strcpy(n.names.link_alias, "loden");
-	os_ops_kernel.set_names(n.os, &n.names);
-	vxlan = os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex;
-	bridge = os_ops_kernel.devmap(n.os)->dev[DEV_BRIDGE].ifindex;
+	kernel_set_names(n.os, &n.names);
+	vxlan = kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex;
+	bridge = kernel_devmap(n.os)->dev[DEV_BRIDGE].ifindex;
 	sh("ip link set flannel.1 down && ip link set flannel.1 name other.1 && "
 	   "ip link set cni0 down && ip link set cni0 name other0 && ip link set other0 up &&"
 	   /* marked, but of another kind */
 	   "ip link add v type veth peer name vp && ip link set v alias loden");
 	dump(&n, LINK);
 	assert_int_equal(n.have.of[OBJECT_LINK].n, 2);
-	assert_int_equal(os_ops_kernel.devmap(n.os)->dev[DEV_OVERLAY].ifindex, vxlan);
-	assert_int_equal(os_ops_kernel.devmap(n.os)->dev[DEV_BRIDGE].ifindex, bridge);
+	assert_int_equal(kernel_devmap(n.os)->dev[DEV_OVERLAY].ifindex, vxlan);
+	assert_int_equal(kernel_devmap(n.os)->dev[DEV_BRIDGE].ifindex, bridge);
 	sort(&n.have);
 	for (size_t i = 0; i < 2; i++) {
 		struct object want = netstate_at(&n.want, OBJECT_LINK, i);
@@ -184,7 +184,7 @@ static void test_renamed_link_keeps_its_role(void **state)
 		assert_int_equal(n.n_failures, 0);
 	}
 	assert_have_is_want(&n, LINK);
-	assert_int_equal(os_ops_kernel.devmap(n.os)->dev[DEV_BRIDGE].ifindex, bridge);
+	assert_int_equal(kernel_devmap(n.os)->dev[DEV_BRIDGE].ifindex, bridge);
 	/* Without the mark it is a foreign link. */
 	sh("ip link set cni0 alias other && ip link set cni0 down && ip link set cni0 name other0");
 	dump(&n, LINK);
@@ -305,7 +305,7 @@ static void test_altered_objects_are_seen(void **state)
 			char line[OP_STRLEN];
 			struct text t = TEXT(line);
 
-			object_format(&o, os_ops_kernel.devmap(n.os), &t);
+			object_format(&o, kernel_devmap(n.os), &t);
 			found |= strcmp(line, cases[i].line) == 0;
 		}
 		if (!found)
@@ -531,7 +531,7 @@ static void test_files(void **state)
 	n.names.envfile_path = path;
 	n.names.sysctls = sysctls;
 	n.names.n_sysctls = 2;
-	os_ops_kernel.set_names(n.os, &n.names);
+	kernel_set_names(n.os, &n.names);
 	sh("echo 0 >/proc/sys/net/ipv4/ip_forward");
 	dump(&n, OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ENVFILE));
 	have = n.have.of[OBJECT_SYSCTL].items;
@@ -592,7 +592,7 @@ static void test_facts_of_a_thousand_addresses(void **state)
 	node_open(&n);
 	sh("ip link add many type bridge && for i in 0 1 2 3; do for j in $(seq 0 249); do "
 	   "echo address add 10.96.$i.$j/32 dev many; done; done | ip -batch -");
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	for (size_t i = 0; i < f.n_ifaces; i++) {
 		most = MAX(most, f.ifaces[i].n_addrs);
 		assert_int_equal(f.ifaces[i].inward, strcmp(f.ifaces[i].name, "lo") == 0);
@@ -615,7 +615,7 @@ static void test_facts(void **state)
 	   "ip link add y type veth peer name yp && ip link set y up && "
 	   "ip route add default via 192.168.77.253 metric 50 dev eth0 && "
 	   "ip -6 route add default via fd00::1 dev eth0");
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &reach, &n.arena, &f, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &reach, &n.arena, &f, NULL), 0);
 	for (size_t i = 0; i < f.n_ifaces; i++) {
 		if (i > 0)
 			assert_true(f.ifaces[i - 1].ifindex < f.ifaces[i].ifindex);
@@ -639,10 +639,10 @@ static void test_facts(void **state)
 
 	sh("ip route del default; ip route del default; "
 	   "ip route add default nexthop via 192.168.77.7 nexthop via 192.168.77.8");
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	assert_int_equal(count_defaults(&f, true, 0), 2);
 	sh("ip route del default");
-	assert_int_equal(os_ops_kernel.ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
+	assert_int_equal(kernel_ifaces(n.os, &nowhere, &n.arena, &f, NULL), 0);
 	assert_int_equal(count_defaults(&f, true, 0), 0);
 	assert_int_equal(f.reach_ifindex, 0);
 	node_close(&n);

@@ -28,7 +28,7 @@ static double dump_us(struct node *n, size_t *ret_objects)
 	double t = now_us();
 
 	*ret_objects = 0;
-	assert_int_equal(os_ops_kernel.dump(n->os, &what, &n->taken, NULL), 0);
+	assert_int_equal(kernel_dump(n->os, &what, &n->taken, NULL), 0);
 	return now_us() - t;
 }
 

@@ -59,7 +59,7 @@ void node_open(struct node *n)
 	n->names.networks[0] = cidr("10.1.0.0/16");
 	if (kernel_open(&n->os, &err) < 0)
 		fail_msg("%s", err.text);
-	os_ops_kernel.set_names(n->os, &n->names);
+	kernel_set_names(n->os, &n->names);
 }
 
 void node_close(struct node *n)
@@ -99,7 +99,7 @@ void dump(struct node *n, unsigned kinds)
 
 	memset(&n->have, 0, sizeof(n->have));
 	memset(n->room, 0, sizeof(n->room));
-	if (os_ops_kernel.dump(n->os, &what, &n->taken, &err) < 0)
+	if (kernel_dump(n->os, &what, &n->taken, &err) < 0)
 		fail_msg("dump: %s", err.text);
 }
 
@@ -107,7 +107,7 @@ void apply(struct node *n, const struct plan *p)
 {
 	struct err err = {0};
 
-	if (os_ops_kernel.apply(n->os, p, &n->arena, &n->failures, &n->n_failures, &err) < 0)
+	if (kernel_apply(n->os, p, &n->arena, &n->failures, &n->n_failures, &err) < 0)
 		fail_msg("apply: %s", err.text);
 }
 
@@ -118,7 +118,7 @@ void apply_ok(struct node *n, const struct plan *p)
 		char line[OP_STRLEN];
 		struct text t = TEXT(line);
 
-		op_format(&p->ops[n->failures[i].op], os_ops_kernel.devmap(n->os), &t);
+		op_format(&p->ops[n->failures[i].op], kernel_devmap(n->os), &t);
 		print_error("%s: %d %s\n", line, n->failures[i].code, n->failures[i].text);
 	}
 	assert_int_equal(n->n_failures, 0);
@@ -231,9 +231,9 @@ void assert_have_is_want(struct node *n, unsigned kinds)
 				is = netstate_at(&n->have, k, (size_t)at);
 			if (at >= 0 && object_eq(&o, &is))
 				continue;
-			object_format(&o, os_ops_kernel.devmap(n->os), &t);
+			object_format(&o, kernel_devmap(n->os), &t);
 			if (at >= 0)
-				object_format(&is, os_ops_kernel.devmap(n->os), &u);
+				object_format(&is, kernel_devmap(n->os), &u);
 			fail_msg("wanted: %s\nwas: %s", wanted, was);
 		}
 		if ((kinds & OBJECT_BIT(k)) && n->have.of[k].n != n->want.of[k].n)

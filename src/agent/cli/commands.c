@@ -138,9 +138,7 @@ FILE *commands_ask(const char *run_dir, const char *request, int *ret_code, stru
 
 	if (fd < 0)
 		return NULL;
-	answer = fdopen(fd, "r");
-	if (!answer)
-		abort();
+	answer = MUST(fdopen(fd, "r"));
 	errno = 0;
 	if (fgets(line, sizeof(line), answer) && sscanf(line, "%d", ret_code) == 1)
 		return answer;

@@ -11,11 +11,6 @@
 #define NFT_CHECK  "nft -c -f \"$1\""
 #define TABLES_MAX 4096 /* bytes of their names */
 
-static bool begins(const char *s, const char *with)
-{
-	return strncmp(s, with, strlen(with)) == 0;
-}
-
 /* ---- nftables.conf ---- */
 
 /* A statement, or the head of a block. */
@@ -102,7 +97,7 @@ int edit_nft_rule(struct edit *e)
 	e->check = NFT_CHECK;
 	if (!find_chain(e, table, chain, &s))
 		return err_set(&e->err, -EINVAL, "it has no block for this chain");
-	if (begins(s.at, rule) && s.at + strlen(rule) == s.end)
+	if (text_begins(s.at, rule) && s.at + strlen(rule) == s.end)
 		return 0;
 	for (line = s.at; line[-1] == ' ' || line[-1] == '\t';)
 		line--;
@@ -159,7 +154,7 @@ static const char *next_line(const char *line)
 
 static bool is_line(const char *line, const char *text)
 {
-	return begins(line, text) && strchr(" \t\r\n", line[strlen(text)]);
+	return text_begins(line, text) && strchr(" \t\r\n", line[strlen(text)]);
 }
 
 /* What iptables-save writes: "*TABLE", chains, rules, "COMMIT". */
@@ -179,7 +174,7 @@ int edit_iptables_rule(struct edit *e)
 	while (*line && strchr(":#\r\n", line[strspn(line, " \t")]));
 	if (!*line)
 		return err_set(&e->err, -EINVAL, "it does not have this table");
-	if (!begins(line, rule))
+	if (!text_begins(line, rule))
 		e->text = edit_splice(e, line, 0, rule);
 	return 0;
 }

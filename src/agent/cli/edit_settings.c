@@ -231,7 +231,7 @@ static int set_dir(struct edit *e, const char *const *keys)
 	if (!v)
 		return err_set(&e->err, -EINVAL, "it does not set this directory");
 	key = strrchr(v->path, '/') + 1;
-	e->check = strncmp(v->path, "crio/", 5) == 0 ? CRIO_CHECK : CONTAINERD_CHECK;
+	e->check = text_begins(v->path, "crio/") ? CRIO_CHECK : CONTAINERD_CHECK;
 	if (strstr(key, "_dirs")) {
 		e->wish = arena_printf(e->a, "add \"%s\" to %s", e->words[0], key);
 		return append(e, &all, v, e->words[0]);

@@ -23,10 +23,8 @@ struct names {
 
 struct names *names_new(const struct opts *o)
 {
-	struct names *n = calloc(1, sizeof(*n));
+	struct names *n = MUST(calloc(1, sizeof(*n)));
 
-	if (!n)
-		abort();
 	n->opts = *o;
 	return n;
 }
@@ -39,8 +37,7 @@ void names_free(struct names *n)
 
 static struct text facts_of(struct names_end *e)
 {
-	return (struct text){
-		.buf = e->facts, .size_bytes = sizeof(e->facts), .len = strlen(e->facts)};
+	return TEXT_MORE(e->facts);
 }
 
 /* ---- names ---- */

@@ -129,11 +129,9 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 
 static void print(const struct tour *t, bool json)
 {
-	struct reach_peer *found = calloc(t->n + 1, sizeof(*found));
+	struct reach_peer *found = MUST(calloc(t->n + 1, sizeof(*found)));
 	char line[400], *text;
 
-	if (!found)
-		abort();
 	survey_results(t->nodes, t->n, found);
 	if (json) {
 		text = nodes_json(found, t->n, 0);

@@ -81,7 +81,7 @@ void target_choose(struct opts *o)
 	int pid;
 
 	read_variables(environ, o);
-	if (collect_enter_node() && strncmp(o->kubeconfig_file, "/host/", 6) == 0)
+	if (collect_enter_node() && text_begins(o->kubeconfig_file, "/host/"))
 		o->kubeconfig_file += strlen("/host");
 	if (*o->instance && !opts_is_given(o, "run-dir") && find_instance(o->instance, &its))
 		o->run_dir = its.run_dir;

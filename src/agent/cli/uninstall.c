@@ -44,7 +44,6 @@ extern char **environ;
 struct job {
 	const struct opts *opts;
 	struct brain_conf conf;
-	const struct os_ops *ops;
 	struct os *os;
 	struct adopt adopt;
 	struct os_names names;
@@ -80,8 +79,8 @@ static int look(struct job *j, enum dev dev, const char *name, struct err *err)
 
 	j->found = (struct link){0};
 	text_copy(names.dev[dev], sizeof(names.dev[dev]), name);
-	j->ops->set_names(j->os, &names);
-	r = j->ops->dump(j->os, &what, &taken, err);
+	kernel_set_names(j->os, &names);
+	r = kernel_dump(j->os, &what, &taken, err);
 	return r;
 }
 
@@ -103,11 +102,6 @@ static void print_unmarked(const struct job *j, const char *what, const char *na
 		printf("left     %s %s: not marked as Loden's. If nothing uses it: ip link delete "
 		       "%s\n",
 		       what, name, name);
-}
-
-static bool has_prefix(const char *s, const char *prefix)
-{
-	return !strncmp(s, prefix, strlen(prefix));
 }
 
 /* No link has this name. For such a name the kernel side finds the link by its mark. */
@@ -142,7 +136,7 @@ static int find_vxlans(struct job *j, struct err *err)
 	for (size_t i = 0; links && links[i].if_name && j->n_vxlans < VXLAN_MAX; i++) {
 		const char *name = links[i].if_name;
 
-		if (!has_prefix(name, "flannel.") && !has_prefix(name, "flannel-v6."))
+		if (!text_begins(name, "flannel.") && !text_begins(name, "flannel-v6."))
 			continue;
 		r = look(j, DEV_OVERLAY, name, err);
 		if (r < 0)
@@ -189,9 +183,9 @@ static int unmark_bridge(struct job *j, struct err *err)
 
 	plain.alias[0] = '\0';
 	text_copy(names.dev[DEV_BRIDGE], LINK_NAME_SIZE, plain.name);
-	j->ops->set_names(j->os, &names);
+	kernel_set_names(j->os, &names);
 	arena_init(&arena, 0);
-	r = j->ops->apply(j->os, &plan, &arena, &failures, &n_failures, err);
+	r = kernel_apply(j->os, &plan, &arena, &failures, &n_failures, err);
 	if (r == 0 && n_failures) {
 		printf("FAILED   bridge %s: cannot remove Loden's mark: %s\n", plain.name,
 		       failures[0].text);
@@ -252,8 +246,8 @@ static int refuse_beside_flannel(struct job *j, struct err *err)
 			       "flanneld runs (pid %d), and may need Loden's link and plugins. "
 			       "Nothing was removed",
 			       (int)flanneld.who.pid);
-	j->ops->set_names(j->os, &j->names);
-	r = j->ops->dump(j->os, &what, &taken, err);
+	kernel_set_names(j->os, &j->names);
+	r = kernel_dump(j->os, &what, &taken, err);
 	if (r == 0 && j->flannel_rules)
 		return err_set(err, -EBUSY,
 			       "flannel's firewall rules are there, so flannel may run. It "
@@ -290,7 +284,7 @@ static void report(struct job *j, const struct plan *plan, const struct op_failu
 		struct text t = TEXT(line);
 		struct err why;
 
-		object_format(&op->object, j->ops->devmap(j->os), &t);
+		object_format(&op->object, kernel_devmap(j->os), &t);
 		if (has_failed(failures, n_failures, i, &why)) {
 			printf("FAILED   %s: %s\n", line, why.text);
 			j->n_failed++;
@@ -314,15 +308,15 @@ static int sweep(struct job *j, struct err *err)
 	int r;
 
 	arena_init(&arena, 0);
-	j->ops->set_names(j->os, &j->names);
+	kernel_set_names(j->os, &j->names);
 	diff_begin(&diff, &nothing, KINDS_REMOVED, &j->adopt, &arena);
-	r = j->ops->dump(j->os, &what, &taken, err);
+	r = kernel_dump(j->os, &what, &taken, err);
 	do {
 		struct plan plan = {.ops = ops};
 
 		n = plan.n = r < 0 ? 0 : diff_next(&diff, ops, SLICE);
 		if (n)
-			r = j->ops->apply(j->os, &plan, &arena, &failures, &n_failures, err);
+			r = kernel_apply(j->os, &plan, &arena, &failures, &n_failures, err);
 		if (n && r == 0)
 			report(j, &plan, failures, n_failures);
 	} while (n == SLICE);
@@ -626,7 +620,7 @@ static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 int uninstall_main(int argc, char *argv[])
 {
 	struct process process = PROCESS_INIT;
-	struct job j = {.ops = &os_ops_kernel};
+	struct job j = {0};
 	char complaints[2048] = "";
 	struct text bad = TEXT(complaints);
 	bool all = opts_take(&argc, argv, "all"), host = opts_take(&argc, argv, "host");

@@ -206,12 +206,10 @@ static void request_send(struct etcd_request *request, const uint8_t *body, size
 static struct etcd_request *request_new(struct etcd_client *c, const struct etcd_request_conf *conf,
 					bool again)
 {
-	struct etcd_request *request = calloc(1, sizeof(*request));
+	struct etcd_request *request = MUST(calloc(1, sizeof(*request)));
 	uint8_t body[GRPC_HEAD_SIZE + 4096];
 	const size_t n_body = GRPC_HEAD_SIZE + conf->body->n;
 
-	if (!request)
-		abort();
 	assert(!conf->body->cut && n_body <= sizeof(body));
 	grpc_head_encode(body, conf->body->n);
 	memcpy(body + GRPC_HEAD_SIZE, conf->body->buf, conf->body->n);
@@ -221,9 +219,7 @@ static struct etcd_request *request_new(struct etcd_client *c, const struct etcd
 		(struct pb_stream){.buf = request->room, .size_bytes = sizeof(request->room)};
 	call_begin(&request->life, &c->calls, request_free);
 	if (again) {
-		request->body = malloc(n_body);
-		if (!request->body)
-			abort();
+		request->body = MUST(malloc(n_body));
 		memcpy(request->body, body, n_body);
 		request->n_body = n_body;
 	}
@@ -372,10 +368,8 @@ static void on_failed(void *arg, const char *problem)
 struct etcd_client *etcd_client_new(const struct etcd_client_conf *conf)
 {
 	const struct etcd_access *access = conf->access;
-	struct etcd_client *c = calloc(1, sizeof(*c));
+	struct etcd_client *c = MUST(calloc(1, sizeof(*c)));
 
-	if (!c)
-		abort();
 	c->conf = *conf;
 	for (size_t i = 0; i < access->endpoints.n; i++) {
 		const struct etcd_endpoint *e = &access->endpoints.of[i];

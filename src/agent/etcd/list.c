@@ -93,10 +93,8 @@ static void page_start(struct etcd_list *l)
 
 struct etcd_list *etcd_list_start(struct etcd_client *c, const struct etcd_list_conf *conf)
 {
-	struct etcd_list *l = calloc(1, sizeof(*l));
+	struct etcd_list *l = MUST(calloc(1, sizeof(*l)));
 
-	if (!l)
-		abort();
 	l->client = c;
 	l->conf = *conf;
 	l->n_next = strlen(conf->from);

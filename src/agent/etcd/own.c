@@ -769,10 +769,8 @@ void etcd_own_publish(struct etcd_own *o, const struct lease *l)
 
 struct etcd_own *etcd_own_new(const struct etcd_own_conf *conf)
 {
-	struct etcd_own *o = calloc(1, sizeof(*o));
+	struct etcd_own *o = MUST(calloc(1, sizeof(*o)));
 
-	if (!o)
-		abort();
 	o->conf = *conf;
 	o->random = ~conf->source->seed | 1; /* never 0, and another sequence than the client's */
 	o->reported = OWN_HELD;

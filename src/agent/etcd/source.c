@@ -634,11 +634,9 @@ static void etcd_close(struct source *s)
 
 static int etcd_open(const struct source_conf *conf, struct source **ret, struct err *err)
 {
-	struct source *s = calloc(1, sizeof(*s));
+	struct source *s = MUST(calloc(1, sizeof(*s)));
 	int r;
 
-	if (!s)
-		abort();
 	s->conf = *conf;
 	s->reported = (struct reported){.conf = &s->conf, .kind = "etcd", .by_ipv4 = true};
 	r = etcd_access_from_opts(conf->opts, &s->access, err);

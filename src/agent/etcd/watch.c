@@ -108,10 +108,8 @@ int64_t etcd_watch_revision(const struct etcd_watch *w)
 
 struct etcd_watch *etcd_watch_new(const struct etcd_watch_conf *conf)
 {
-	struct etcd_watch *w = calloc(1, sizeof(*w));
+	struct etcd_watch *w = MUST(calloc(1, sizeof(*w)));
 
-	if (!w)
-		abort();
 	w->conf = *conf;
 	return w;
 }

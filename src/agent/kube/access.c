@@ -474,9 +474,7 @@ static int read_token(struct kube_access *a, struct err *err)
 		n--;
 	while (from < n && isspace(bytes[from]))
 		from++;
-	token = strndup((const char *)bytes + from, n - from);
-	if (!token)
-		abort();
+	token = MUST(strndup((const char *)bytes + from, n - from));
 	if (!*token || strlen(token) != n - from || !is_token(token))
 		r = err_set(err, -EINVAL, "%s: %s", a->token_file,
 			    n == 0 ? "empty" : "not a valid bearer token");

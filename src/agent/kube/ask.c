@@ -74,9 +74,7 @@ static void on_data(void *arg, const void *bytes, size_t n)
 		return;
 	if (a->n + n > a->room) {
 		a->room = MAX(2 * a->room, a->n + n);
-		a->json = realloc(a->json, a->room);
-		if (!a->json)
-			abort();
+		a->json = MUST(realloc(a->json, a->room));
 	}
 	memcpy(a->json + a->n, bytes, n);
 	a->n += n;
@@ -258,11 +256,9 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 
 int kube_ask_new(const struct opts *o, struct kube_ask **ret, struct err *err)
 {
-	struct kube_ask *a = calloc(1, sizeof(*a));
+	struct kube_ask *a = MUST(calloc(1, sizeof(*a)));
 	int r;
 
-	if (!a)
-		abort();
 	a->opts = *o;
 	r = load(a, err);
 	if (r == 0)

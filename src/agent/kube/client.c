@@ -340,10 +340,8 @@ static void on_failed(void *arg, const char *problem)
 
 struct kube_client *kube_client_new(const struct kube_client_conf *conf)
 {
-	struct kube_client *c = calloc(1, sizeof(*c));
+	struct kube_client *c = MUST(calloc(1, sizeof(*c)));
 
-	if (!c)
-		abort();
 	c->conf = *conf;
 	c->dial = dial_new(&(struct dial_conf){
 		.loop = conf->loop,

@@ -110,10 +110,8 @@ void kube_events_synced(struct kube_events *e, bool synced)
 
 struct kube_events *kube_events_new(const struct kube_events_conf *conf)
 {
-	struct kube_events *e = calloc(1, sizeof(*e));
+	struct kube_events *e = MUST(calloc(1, sizeof(*e)));
 
-	if (!e)
-		abort();
 	e->conf = *conf;
 	e->timer = loop_timer(conf->source->loop, work, e);
 	return e;

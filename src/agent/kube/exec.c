@@ -96,12 +96,10 @@ static int start(const struct kubeconfig *c, struct arena *a, struct kube_exec *
 		.deadline_ms = KUBE_EXEC_DEADLINE_MS,
 		.output_bytes = LIMIT_EXEC_CREDENTIAL_BYTES,
 	};
-	struct kube_exec *e = calloc(1, sizeof(*e));
+	struct kube_exec *e = MUST(calloc(1, sizeof(*e)));
 	struct text name, hint;
 	int r;
 
-	if (!e)
-		abort();
 	name = TEXT(e->name);
 	text_add(&name, "the credential plugin ");
 	text_add_escaped(&name, c->exec.command, MIN(strlen(c->exec.command), 100));

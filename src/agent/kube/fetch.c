@@ -111,9 +111,7 @@ void kube_fetch_add(struct kube_fetch *f, const char *name, const char *version,
 		return;
 	if (f->n == f->room) {
 		f->room = MAX(2 * f->room, (size_t)4);
-		f->queue = realloc(f->queue, f->room * sizeof(*f->queue));
-		if (!f->queue)
-			abort();
+		f->queue = MUST(realloc(f->queue, f->room * sizeof(*f->queue)));
 	}
 	w = &f->queue[f->n++];
 	text_copy(w->name, sizeof(w->name), name);
@@ -142,10 +140,8 @@ void kube_fetch_clear(struct kube_fetch *f)
 
 struct kube_fetch *kube_fetch_new(const struct kube_fetch_conf *conf)
 {
-	struct kube_fetch *f = calloc(1, sizeof(*f));
+	struct kube_fetch *f = MUST(calloc(1, sizeof(*f)));
 
-	if (!f)
-		abort();
 	f->conf = *conf;
 	f->random = conf->seed | 1; /* never 0 */
 	f->timer = loop_timer(conf->loop, on_timer, f);

@@ -123,10 +123,8 @@ void kube_learn_lost(struct kube_learn *l)
 struct kube_learn *kube_learn_new(struct kube_client *client, struct loop *loop,
 				  const char *state_dir)
 {
-	struct kube_learn *l = calloc(1, sizeof(*l));
+	struct kube_learn *l = MUST(calloc(1, sizeof(*l)));
 
-	if (!l)
-		abort();
 	l->client = client;
 	l->loop = loop;
 	l->state_dir = state_dir;

@@ -465,10 +465,8 @@ void kube_own_synced(struct kube_own *o, bool synced)
 
 struct kube_own *kube_own_new(const struct kube_own_conf *conf)
 {
-	struct kube_own *o = calloc(1, sizeof(*o));
+	struct kube_own *o = MUST(calloc(1, sizeof(*o)));
 
-	if (!o)
-		abort();
 	o->conf = *conf;
 	o->random = conf->source->seed | 1; /* never 0 */
 	o->timer = loop_timer(conf->source->loop, on_timer, o);

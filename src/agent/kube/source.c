@@ -554,11 +554,9 @@ static void watch_net(struct source *s)
 
 static int kube_open(const struct source_conf *conf, struct source **ret, struct err *err)
 {
-	struct source *s = calloc(1, sizeof(*s));
+	struct source *s = MUST(calloc(1, sizeof(*s)));
 	int r;
 
-	if (!s)
-		abort();
 	s->conf = *conf;
 	s->operator_ip = conf->operator_ip;
 	s->operator_ip6 = conf->operator_ip6;

@@ -332,10 +332,8 @@ void kube_watch_restart(struct kube_watch *w, const struct kube_watch *other)
 
 struct kube_watch *kube_watch_new(const struct kube_watch_conf *conf, enum kube_watch_list first)
 {
-	struct kube_watch *w = calloc(1, sizeof(*w));
+	struct kube_watch *w = MUST(calloc(1, sizeof(*w)));
 
-	if (!w)
-		abort();
 	w->conf = *conf;
 	w->random = conf->seed | 1; /* never 0 */
 	w->list_wanted = true;

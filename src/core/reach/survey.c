@@ -35,8 +35,7 @@ bool survey_read(const char *line, struct survey_node *ret)
 		snprintf(words[i], sizeof(words[i]), "%.*s", (int)len, line);
 		line += len + (line[len] == ' ');
 	}
-	for (; *line >= '0' && *line <= '9' && n.mtu_bytes <= UINT16_MAX; line++)
-		n.mtu_bytes = n.mtu_bytes * 10 + (uint32_t)(*line - '0');
+	text_take_number(&line, UINT32_MAX, &n.mtu_bytes);
 	line += *line == ' ';
 	snprintf(n.version, sizeof(n.version), "%.*s", (int)strcspn(line, "\n"), line);
 	if (!cidr_parse(words[0], &n.subnet) || !ip_parse(words[1], &n.node) ||

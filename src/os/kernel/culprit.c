@@ -37,7 +37,7 @@ static const char *cgroup_path(char *lines)
 	for (char *p = strtok_r(lines, "\n", &save); p; p = strtok_r(NULL, "\n", &save)) {
 		char *systemd = strstr(p, ":name=systemd:");
 
-		if (strncmp(p, "0::", 3) == 0 && strcmp(p, "0::/") != 0)
+		if (text_begins(p, "0::") && strcmp(p, "0::/") != 0)
 			return p + 3;
 		if (systemd)
 			path = systemd + strlen(":name=systemd:");

@@ -55,16 +55,6 @@ static inline struct nl_ours kernel_ours(const struct os *os)
 /* "net/ipv4/ip_forward" → "/proc/sys/net/ipv4/ip_forward", or below os_names.proc_sys. */
 void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FILE_PATH_SIZE]);
 
-/* The functions of struct os_ops with the same names. */
-int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_taken,
-		struct err *err);
-int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
-		 const struct op_failure **ret_failures, size_t *ret_n_failures, struct err *err);
-void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s);
-int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct ifaces *ret_ifaces,
-		  struct err *err);
-int kernel_watch_read(struct os *os, int fd, struct os_notice *ret);
-
 /* port.c: the ports of the bridge (OBJECT_PORT). */
 int kernel_port_dump(struct os *os, const struct os_dump *what, struct err *err);
 /* Puts a link back on the bridge. -EAGAIN if the link has changed since the dump. */

@@ -120,7 +120,7 @@ int kernel_roles(struct os *os, struct err *err)
 	return 0;
 }
 
-static void set_names(struct os *os, const struct os_names *names)
+void kernel_set_names(struct os *os, const struct os_names *names)
 {
 	const struct os_names was = os->names;
 
@@ -136,28 +136,17 @@ static void set_names(struct os *os, const struct os_names *names)
 	}
 }
 
-static const struct devmap *devmap(struct os *os)
+const struct devmap *kernel_devmap(struct os *os)
 {
 	return &os->map;
 }
 
-static void watch_fds(struct os *os, int ret_fds[OS_WATCH_FDS])
+void kernel_watch_fds(struct os *os, int ret_fds[OS_WATCH_FDS])
 {
 	ret_fds[0] = os->watch.fd;
 	ret_fds[1] = nft_watch_fd(os->nft);
 	ret_fds[2] = os->envfile.fd;
 }
-
-const struct os_ops os_ops_kernel = {
-	.set_names = set_names,
-	.dump = kernel_dump,
-	.devmap = devmap,
-	.apply = kernel_apply,
-	.ifaces = kernel_ifaces,
-	.ask_segment = kernel_ifaces_segment,
-	.watch_fds = watch_fds,
-	.watch_read = kernel_watch_read,
-};
 
 /* ---- open and close ---- */
 

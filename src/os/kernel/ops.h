@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_OPS_H
 #define OS_KERNEL_OPS_H
-/* All effects of the agent on the kernel, as one table of functions: os_ops_kernel.
+/* All effects of the agent on the kernel.
  *
  * kernel_open() (os/kernel/kernel.h) makes the struct os that they need. All calls complete before
  * they return, within microseconds or milliseconds; only waiting for news is done in the loop
  * (os/loop.h). Nothing here decides: core says what to dump and what to apply.
  *
  * A plan names roles, not interface indexes ("the VXLAN link", enum dev). The agent says with
- * set_names() which link has which role. Indexes are looked up here and may change at any time.
+ * kernel_set_names() which link has which role. Indexes are looked up here and may change at any
+ * time.
  */
 
 #include "base/arena.h"
@@ -75,39 +76,34 @@ struct os_notice {
 	struct culprit who; /* made the last foreign change; pid 0 = the kernel, or unknown */
 };
 
-struct os_ops {
-	void (*set_names)(struct os *os, const struct os_names *names);
+void kernel_set_names(struct os *os, const struct os_names *names);
 
-	/* Calls what->fn for each object of ours of these kinds. If the kernel interrupts a list
-	 * (NLM_F_DUMP_INTR), it is read again, at most LIMIT_DUMP_TRIES times, and its objects are
-	 * passed again: the last one counts. After an error ignore all objects. */
-	int (*dump)(struct os *os, const struct os_dump *what, struct os_taken *ret_taken,
-		    struct err *err);
+/* Calls what->fn for each object of ours of these kinds. If the kernel interrupts a list
+ * (NLM_F_DUMP_INTR), it is read again, at most LIMIT_DUMP_TRIES times, and its objects are
+ * passed again: the last one counts. After an error ignore all objects. */
+int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_taken,
+		struct err *err);
 
-	/* The roles as of the last dump or apply. Borrowed. */
-	const struct devmap *(*devmap)(struct os *os);
+/* The roles as of the last dump or apply. Borrowed. */
+const struct devmap *kernel_devmap(struct os *os);
 
-	/* Runs the ops in order, in batches. A failed op does not stop the others. Failures are
-	 * allocated in `a`. 0 even if ops failed; -errno if the kernel does not answer. */
-	int (*apply)(struct os *os, const struct plan *plan, struct arena *a,
-		     const struct op_failure **ret_failures, size_t *ret_n_failures,
-		     struct err *err);
+/* Runs the ops in order, in batches. A failed op does not stop the others. Failures are
+ * allocated in `a`. 0 even if ops failed; -errno if the kernel does not answer. */
+int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
+		 const struct op_failure **ret_failures, size_t *ret_n_failures, struct err *err);
 
-	/* All interfaces with their addresses, the host's routes, and the route to `reach` (unset =
-	 * none is asked for). */
-	int (*ifaces)(struct os *os, const struct ip *reach, struct arena *a,
-		      struct ifaces *ret_ifaces, struct err *err);
+/* All interfaces with their addresses, the host's routes, and the route to `reach` (unset =
+ * none is asked for). */
+int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct ifaces *ret_ifaces,
+		  struct err *err);
 
-	/* Asks the kernel for `on_link` of the routes of this link's segment. */
-	void (*ask_segment)(struct os *os, uint32_t ifindex, struct segment *s);
+/* Asks the kernel for `on_link` of the routes of this link's segment. */
+void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s);
 
-	/* Non-blocking descriptors, -1 = none. They are readable when something has changed. */
-	void (*watch_fds)(struct os *os, int ret_fds[OS_WATCH_FDS]);
-	/* Reads one of them. 1 = `ret` has news, 0 = none that matters, or -errno. Changes by this
-	 * process are not reported. */
-	int (*watch_read)(struct os *os, int fd, struct os_notice *ret);
-};
-
-extern const struct os_ops os_ops_kernel;
+/* Non-blocking descriptors, -1 = none. They are readable when something has changed. */
+void kernel_watch_fds(struct os *os, int ret_fds[OS_WATCH_FDS]);
+/* Reads one of them. 1 = `ret` has news, 0 = none that matters, or -errno. Changes by this
+ * process are not reported. */
+int kernel_watch_read(struct os *os, int fd, struct os_notice *ret);
 
 #endif

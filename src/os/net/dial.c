@@ -68,8 +68,7 @@ static void go_on(struct dial *d, bool served)
 static void add_problem(struct dial *d, const char *problem)
 {
 	const struct dial_place *p = dial_place(d);
-	struct text t = {
-		.buf = d->problem, .size_bytes = sizeof(d->problem), .len = strlen(d->problem)};
+	struct text t = TEXT_MORE(d->problem);
 	char ip[IP_STRLEN];
 
 	text_add(&t, "%s%s", t.len ? "; " : "", p->name);
@@ -194,10 +193,8 @@ static void on_timer(void *arg)
 
 struct dial *dial_new(const struct dial_conf *conf)
 {
-	struct dial *d = calloc(1, sizeof(*d));
+	struct dial *d = MUST(calloc(1, sizeof(*d)));
 
-	if (!d)
-		abort();
 	d->conf = *conf;
 	d->random = conf->seed | 1; /* never 0 */
 	d->timer = loop_timer(conf->loop, on_timer, d);

@@ -161,9 +161,7 @@ static void on_want(void *arg, ares_socket_t fd, int readable, int writable)
 		unwatch(at);
 	if (!readable && !writable)
 		return;
-	w = calloc(1, sizeof(*w));
-	if (!w)
-		abort();
+	w = MUST(calloc(1, sizeof(*w)));
 	*w = (struct watched){.next = l->watched, .lookup = l, .fd = fd};
 	w->event = event_new(loop_base(l->conf.loop), fd, what, on_socket, w);
 	if (!w->event || event_add(w->event, NULL) < 0)
@@ -303,10 +301,8 @@ struct dns_lookup *dns_lookup_new(const struct dns_conf *conf)
 {
 	static const struct ip loopback6 = {.b = {[15] = 1}};
 	const struct ip loopback = ip_from_v4(INADDR_LOOPBACK);
-	struct dns_lookup *l = calloc(1, sizeof(*l));
+	struct dns_lookup *l = MUST(calloc(1, sizeof(*l)));
 
-	if (!l)
-		abort();
 	l->conf = *conf;
 	if (!text_copy(l->host, sizeof(l->host), conf->host))
 		abort();

@@ -622,12 +622,10 @@ static void connecting_begin(struct h2 *c, int fd)
 
 struct h2 *h2_open(const struct h2_conf *conf)
 {
-	struct h2 *c = calloc(1, sizeof(*c));
+	struct h2 *c = MUST(calloc(1, sizeof(*c)));
 	struct err err;
 	int fd = -1;
 
-	if (!c)
-		abort();
 	c->conf = *conf;
 	if (!text_copy(c->authority, sizeof(c->authority), conf->authority))
 		abort();
@@ -659,13 +657,11 @@ static nghttp2_nv header_nv(const char *name, const char *value)
 
 struct h2_stream *h2_send(struct h2 *c, const struct h2_request *req)
 {
-	struct h2_stream *s = calloc(1, sizeof(*s) + req->n_body);
+	struct h2_stream *s = MUST(calloc(1, sizeof(*s) + req->n_body));
 	nghttp2_data_provider body = {.source.ptr = s, .read_callback = on_body_wanted};
 	nghttp2_nv headers[4 + H2_HEADERS_MAX];
 	size_t n = 0;
 
-	if (!s)
-		abort();
 	assert((c->state == STATE_UP || c->state == STATE_PARTING) &&
 	       req->n_headers <= H2_HEADERS_MAX);
 	s->conn = c;

@@ -5,6 +5,8 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/text.h"
+
 struct httpd {
 	struct httpd_conf conf;
 	struct serve *serve;
@@ -70,7 +72,7 @@ static struct answer choose(const struct httpd *h, const struct serve_request *r
 	if (method == 0 || request[method] != ' ')
 		return (struct answer){"400 Bad Request", "400 Bad Request"};
 	n = strcspn(target, " ?\r\n");
-	if (strncmp(target + strcspn(target, " \r\n"), " HTTP/1.", 8))
+	if (!text_begins(target + strcspn(target, " \r\n"), " HTTP/1."))
 		return (struct answer){"400 Bad Request", "400 Bad Request"};
 	if (path_is(target, n, "/healthz") || path_is(target, n, "/livez"))
 		return (struct answer){"200 OK", "flanneld is running"};
@@ -99,7 +101,7 @@ static void answer(void *arg, const struct serve_request *request, FILE *ret_ans
 			"Cache-Control: no-store\r\nReferrer-Policy: no-referrer\r\n"
 			"X-Content-Type-Options: nosniff\r\nContent-Security-Policy: %s\r\n",
 			a.policy);
-	fprintf(ret_answer, "\r\n%s", strncmp(request->text, "HEAD ", 5) ? a.body : "");
+	fprintf(ret_answer, "\r\n%s", !text_begins(request->text, "HEAD ") ? a.body : "");
 	free(a.page);
 }
 
@@ -115,9 +117,7 @@ int httpd_open(const struct httpd_conf *conf, struct httpd **ret, struct err *er
 	r = serve_listen_tcp(&conf->ip, conf->port, &fd, err);
 	if (r < 0)
 		return r;
-	h = calloc(1, sizeof(*h));
-	if (!h)
-		abort();
+	h = MUST(calloc(1, sizeof(*h)));
 	h->conf = *conf;
 	serve.arg = h;
 	h->serve = serve_open(&serve, fd);

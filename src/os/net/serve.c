@@ -122,10 +122,8 @@ static void client_answer(struct client *c, const char *text, bool too_long)
 		.text = text, .too_long = too_long, .local = c->local};
 	char *buf = NULL;
 	size_t n = 0;
-	FILE *answer = open_memstream(&buf, &n);
+	FILE *answer = MUST(open_memstream(&buf, &n));
 
-	if (!answer)
-		abort();
 	c->serve->conf.fn(c->serve->conf.arg, &request, answer);
 	if (fclose(answer) != 0)
 		abort();
@@ -155,9 +153,7 @@ static void on_read(struct bufferevent *bev, void *arg)
 		return;
 	}
 	n = at.pos < 0 ? evbuffer_get_length(in) : (size_t)at.pos + strlen(end);
-	request = calloc(1, n + 1);
-	if (!request)
-		abort();
+	request = MUST(calloc(1, n + 1));
 	evbuffer_copyout(in, request, n);
 	evbuffer_drain(in, evbuffer_get_length(in));
 	client_answer(c, request, at.pos < 0);
@@ -221,9 +217,7 @@ static void on_connect(void *arg, int fd)
 	if (peer < 0)
 		return;
 	c = free_slot(s);
-	c->bev = bufferevent_socket_new(loop_base(s->conf.loop), peer, BEV_OPT_CLOSE_ON_FREE);
-	if (!c->bev)
-		abort();
+	c->bev = MUST(bufferevent_socket_new(loop_base(s->conf.loop), peer, BEV_OPT_CLOSE_ON_FREE));
 	c->accepted = s->n_accepted++;
 	c->local = is_local(&from);
 	bufferevent_setcb(c->bev, on_read, on_written, on_end, c);
@@ -234,10 +228,8 @@ static void on_connect(void *arg, int fd)
 
 struct serve *serve_open(const struct serve_conf *conf, int listen_fd)
 {
-	struct serve *s = calloc(1, sizeof(*s));
+	struct serve *s = MUST(calloc(1, sizeof(*s)));
 
-	if (!s)
-		abort();
 	s->conf = *conf;
 	s->listen_fd = listen_fd;
 	for (size_t i = 0; i < SERVE_CLIENTS_MAX; i++)

@@ -49,12 +49,10 @@ struct tls {
 
 static void add_name(struct text *t, const X509_NAME *name)
 {
-	BIO *out = BIO_new(BIO_s_mem());
+	BIO *out = MUST(BIO_new(BIO_s_mem()));
 	char *text;
 	long n;
 
-	if (!out)
-		abort();
 	X509_NAME_print_ex(out, name, 0, XN_FLAG_RFC2253);
 	n = BIO_get_mem_data(out, &text);
 	text_add(t, "'");
@@ -557,11 +555,9 @@ static void ssl_new(struct tls *t)
 
 int tls_new(const struct tls_conf *conf, const char *host, struct tls **ret, struct err *err)
 {
-	struct tls *t = calloc(1, sizeof(*t));
+	struct tls *t = MUST(calloc(1, sizeof(*t)));
 	int r = 0;
 
-	if (!t)
-		abort();
 	t->conf = *conf;
 	if (!text_copy(t->host, sizeof(t->host), host))
 		abort();
@@ -598,11 +594,9 @@ void tls_destroy(struct tls *t)
 
 struct bufferevent *tls_transport(struct tls *t, struct event_base *base, int fd)
 {
-	struct bufferevent *transport = bufferevent_openssl_socket_new(
-		base, fd, t->ssl, BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE);
+	struct bufferevent *transport = MUST(bufferevent_openssl_socket_new(
+		base, fd, t->ssl, BUFFEREVENT_SSL_CONNECTING, BEV_OPT_CLOSE_ON_FREE));
 
-	if (!transport)
-		abort();
 	t->owned = true;
 	/* Treat a connection that is closed without a TLS alert as an end of file, as without TLS.
 	 * HTTP/2 notices if something is missing. For OpenSSL it would be an error, after which the
@@ -614,10 +608,8 @@ struct bufferevent *tls_transport(struct tls *t, struct event_base *base, int fd
 
 void tls_settled(struct tls *t)
 {
-	X509_STORE *empty = X509_STORE_new();
+	X509_STORE *empty = MUST(X509_STORE_new());
 
-	if (!empty)
-		abort();
 	SSL_CTX_set_cert_store(t->ctx, empty); /* frees the old one, takes over `empty` */
 	t->no_ca.text[0] = '\0';
 }

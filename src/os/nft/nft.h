@@ -22,7 +22,7 @@ void nft_close(struct nft *n);
 /* Does this kernel have nf_tables? */
 bool nft_is_there(struct nft *n);
 
-/* Like os_ops.dump, for the kinds of this file; others in `kinds` are ignored. */
+/* Like kernel_dump, for the kinds of this file; others in `kinds` are ignored. */
 int nft_dump(struct nft *n, const struct os_names *names, unsigned kinds, os_object_fn *fn,
 	     void *arg, struct err *err);
 
@@ -38,7 +38,7 @@ int nft_apply_peers(struct nft *n, const struct os_names *names, const struct pl
 int nft_apply(struct nft *n, const struct os_names *names, const struct op *op,
 	      char text[OP_WHY_SIZE], struct err *err);
 
-/* The descriptor to watch, -1 = none; and os_ops.watch_read for it. */
+/* The descriptor to watch, -1 = none; and kernel_watch_read for it. */
 int nft_watch_fd(const struct nft *n);
 int nft_watch_read(struct nft *n, struct os_notice *ret);
 

@@ -38,7 +38,7 @@ static const char *translate_set(const char *p, struct text *t)
 
 	text_add(t, "%.*s", (int)open, p);
 	for (p += open; *p && (*p != ']' || p == begin + open); p++) {
-		end = strncmp(p, "[:", 2) == 0 ? strstr(p, ":]") : NULL;
+		end = text_begins(p, "[:") ? strstr(p, ":]") : NULL;
 		if (end) {
 			text_add(t, "%.*s", (int)(end + 2 - p), p);
 			p = end + 1;
@@ -72,10 +72,10 @@ static bool translate(const char *p, struct text *t)
 			if (!*++p || is_alnum(*p))
 				return false;
 			text_add(t, "\\%c", *p);
-		} else if (strncmp(p, "(?:", 3) == 0) {
+		} else if (text_begins(p, "(?:")) {
 			text_add(t, "(");
 			p += 2;
-		} else if (strncmp(p, "(?", 2) == 0) {
+		} else if (text_begins(p, "(?")) {
 			return false;
 		} else {
 			text_add(t, "%c", *p);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/encoding.h"
+#include "base/text.h"
 #include "wire/cni/result.h"
 #include "wire/envfile.h"
 
@@ -73,16 +74,12 @@ static int parse_networks(char *text, bool v4, struct cidr *list, size_t *n, str
 
 static int parse_mtu(const char *text, uint32_t *ret, struct err *err)
 {
-	uint64_t v = 0;
+	const char *end = text;
+	uint32_t v;
 
-	for (const char *p = text; *p; p++) {
-		v = v * 10 + (uint64_t)(*p - '0');
-		if (*p < '0' || *p > '9' || v > UINT32_MAX)
-			return err_set(err, -EINVAL, "not a number: %s", text);
-	}
-	if (!*text)
+	if (!text_take_number(&end, UINT32_MAX, &v) || *end)
 		return err_set(err, -EINVAL, "not a number: %s", text);
-	*ret = (uint32_t)v;
+	*ret = v;
 	return 0;
 }
 

@@ -5,6 +5,7 @@
 #include <linux/if_link.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/conf.h"
 #include "wire/cni/result.h"
@@ -188,7 +189,7 @@ int cni_links_device(const json_t *root, struct arena *a, struct cni_device_conf
 	if (*mac && !mac_parse(mac, &c.mac))
 		return err_set(err, -EINVAL, "hwaddr: not a MAC address: %s", mac);
 	if (*c.kernel_path &&
-	    (strncmp(c.kernel_path, "/sys/devices/", 13) != 0 || strstr(c.kernel_path, "/..")))
+	    (!text_begins(c.kernel_path, "/sys/devices/") || strstr(c.kernel_path, "/..")))
 		return err_set(err, -EINVAL,
 			       "kernel device path \"%s\" must be absolute and begin with "
 			       "/sys/devices/",

@@ -146,7 +146,7 @@ int cni_tuning_path(const char *key, const char *ifname, struct arena *a, const 
 			path = arena_printf(a, "%s/%.*s", path, (int)n, part);
 		part += n + (part[n] == '/');
 	}
-	if (leads_out || strncmp(path, ROOT "/net/", strlen(ROOT "/net/")) != 0)
+	if (leads_out || !text_begins(path, ROOT "/net/"))
 		return err_set(err, -EINVAL, "invalid net sysctl key: %s",
 			       gojson_quote(slashed, a));
 	*ret = path;

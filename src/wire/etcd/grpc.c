@@ -4,6 +4,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/text.h"
+
 const char *const grpc_code_names[] = {
 	[GRPC_OK] = "ok",
 	[GRPC_CANCELLED] = "cancelled",
@@ -63,22 +65,14 @@ bool grpc_split_at_end(const struct grpc_split *s)
 	return s->n_head == 0;
 }
 
-static int hex(char c)
-{
-	if (c >= '0' && c <= '9')
-		return c - '0';
-	c |= 0x20;
-	return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 /* Decodes %XX and escapes the result. A '%' without two hexadecimal digits stays. */
 static void message_decode(const char *value, struct text *ret)
 {
 	for (const char *p = value; *p; p++) {
 		char c = *p;
 
-		if (c == '%' && hex(p[1]) >= 0 && hex(p[2]) >= 0) {
-			c = (char)(hex(p[1]) << 4 | hex(p[2]));
+		if (c == '%' && text_hex_digit(p[1]) >= 0 && text_hex_digit(p[2]) >= 0) {
+			c = (char)(text_hex_digit(p[1]) << 4 | text_hex_digit(p[2]));
 			p += 2;
 		}
 		text_add_escaped(ret, &c, 1);
@@ -90,15 +84,8 @@ static bool number_decode(const char *value, unsigned max, unsigned *ret)
 {
 	unsigned n = 0;
 
-	if (!*value)
+	if (!text_take_number(&value, max, &n) || *value)
 		return false;
-	for (; *value; value++) {
-		if (*value < '0' || *value > '9')
-			return false;
-		n = n * 10 + (unsigned)(*value - '0');
-		if (n > max)
-			return false;
-	}
 	*ret = n;
 	return true;
 }
@@ -112,7 +99,7 @@ void grpc_status_header(struct grpc_status *s, const char *name, const char *val
 		if (number_decode(value, 999, &n))
 			s->http_status = n;
 	} else if (strcmp(name, "content-type") == 0) {
-		s->is_grpc = strncmp(value, "application/grpc", 16) == 0;
+		s->is_grpc = text_begins(value, "application/grpc");
 	} else if (strcmp(name, "grpc-status") == 0) {
 		s->has_status = number_decode(value, 1 << 20, &n);
 		if (s->has_status)

@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "wire/backend_data.h"
 #include "wire/gojson.h"
 
@@ -36,12 +37,8 @@ static bool part_parse(const char *text, bool v4, struct cidr *ret)
 		return false;
 	memcpy(ip, text, (size_t)(dash - text));
 	ip[dash - text] = '\0';
-	for (const char *p = dash + 1; *p; p++) {
-		if (*p < '0' || *p > '9')
-			return false;
-		len = len * 10 + (unsigned)(*p - '0');
-	}
-	if (len > (v4 ? 31 : 127))
+	dash++;
+	if (!text_take_number(&dash, v4 ? 31 : 127, &len) || *dash)
 		return false;
 	if (!v4 && strspn(ip, "0123456789abcdef:") != strlen(ip))
 		return false;

@@ -297,7 +297,7 @@ static const yaml_node_t *get_context(struct yaml_tree *t, const yaml_node_t *ro
 	const yaml_node_t *item = find_named(t, root, root, &a_context, &c->context);
 	const yaml_node_t *context, *cluster;
 	char buf[sizeof(t->err->text)] = "no current-context";
-	struct text what = {.buf = buf, .size_bytes = sizeof(buf), .len = strlen(buf)};
+	struct text what = TEXT_MORE(buf);
 
 	if (!*c->context) {
 		add_names(t, yaml_tree_get_list(t, root, a_context.list), &what);

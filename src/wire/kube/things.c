@@ -303,7 +303,7 @@ static void read_item(const json_t *o, const char *list, enum thing_kind kind, c
 		read_slice(o, facts);
 		return;
 	}
-	if (strncmp(list, "PartialObject", 13) == 0)
+	if (text_begins(list, "PartialObject"))
 		text_add(&t, "listed");
 	else if (strcmp(list, "PodList") == 0 || kind == THING_POD)
 		read_pod(o, &t);

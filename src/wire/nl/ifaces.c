@@ -9,14 +9,15 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "base/text.h"
 #include "model/netstate.h"
 #include "wire/nl/link.h"
 
 /* Does a Loden agent of any instance, or flannel, keep the link? */
 static bool is_overlay(const struct link *l)
 {
-	return strncmp(l->alias, "loden", 5) == 0 ||
-	       (l->kind == LINK_VXLAN && strncmp(l->name, "flannel", 7) == 0);
+	return text_begins(l->alias, "loden") ||
+	       (l->kind == LINK_VXLAN && text_begins(l->name, "flannel"));
 }
 
 static bool find_nested(struct nl_bytes *attrs, uint16_t type)

@@ -122,6 +122,54 @@ static void test_copy_fits_or_is_empty(void **state)
 	assert_string_equal(dst, "");
 }
 
+static void test_begins_and_ends(void **state)
+{
+	(void)state;
+	assert_true(text_begins("flannel.1", "flannel") && text_begins("a", "a") &&
+		    text_begins("", ""));
+	assert_false(text_begins("fla", "flannel") || text_begins("my-flannel", "flannel"));
+	assert_true(text_ends("a.conf", ".conf") && text_ends("a", "a") && text_ends("", ""));
+	assert_false(text_ends("conf", ".conf") || text_ends("a.conflist", ".conf"));
+}
+
+static void test_numbers(void **state)
+{
+	static const struct {
+		const char *text;
+		uint64_t number;
+		const char *rest; /* with 65535 as the limit; NULL = refused */
+	} rows[] = {
+		{"0", 0, ""},
+		{"8472/udp", 8472, "/udp"},
+		{"0000000000000000000000065535 ", 65535, " "},
+		{"65536", 65536, NULL},
+		{"4294967297", 4294967297, NULL},
+		{"18446744073709551614", UINT64_MAX - 1, NULL},
+		{"18446744073709551617", UINT64_MAX, NULL},
+		{"184467440737095516160", UINT64_MAX, NULL},
+		{"", 0, NULL},
+		{"-1", 0, NULL},
+		{" 1", 0, NULL},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const char *at = rows[i].text;
+		uint32_t n = 7;
+
+		assert_int_equal(text_number(at), rows[i].number);
+		assert_int_equal(text_take_number(&at, UINT16_MAX, &n), rows[i].rest != NULL);
+		assert_string_equal(at, rows[i].rest ? rows[i].rest : rows[i].text);
+		assert_int_equal(n, rows[i].rest ? rows[i].number : 7);
+	}
+	for (int c = 1; c < 256; c++) {
+		static const char digits[] = "0123456789abcdef0123456789ABCDEF";
+		const char *at = strchr(digits, c);
+
+		assert_int_equal(text_hex_digit((char)c), at ? (at - digits) % 16 : -1);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -131,6 +179,8 @@ int main(void)
 		cmocka_unit_test(test_values_are_bare_where_nothing_can_hide),
 		cmocka_unit_test(test_values_as_arguments),
 		cmocka_unit_test(test_copy_fits_or_is_empty),
+		cmocka_unit_test(test_begins_and_ends),
+		cmocka_unit_test(test_numbers),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
