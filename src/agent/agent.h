@@ -5,12 +5,13 @@
  *
  * It decides nothing. What happens becomes an event, and what the planner asks for is done:
  *
- *	source  ──CONFIG, LIST…, LEASE_PUT, LEASE_GONE, OWN, SOURCE───▶ ┐
- *	kernel  ──NOTICE──────────────────────────────────────────────▶ ├─ step() ─▶ update
- *	timer   ──TIMER───────────────────────────────────────────────▶ ┘             │
- *	     PLAN ─▶ kernel_apply ─▶ APPLIED        DUMP ─▶ kernel_dump ─▶ OBJECT…    │
- *	     UPLINK ─▶ kernel_ifaces, uplink_choose ─▶ UPLINK    PUBLISH, RELIST ─▶ source
- *	     STATUS ─▶ front (log, systemd)         wake_ms ─▶ timer
+ *	source, probes ──CONFIG, LIST…, LEASE…, OWN, HINTS, MEASURED…──▶ ┐
+ *	kernel         ──NOTICE────────────────────────────────────────▶ ├─ step() ─▶ update
+ *	timer          ──TIMER─────────────────────────────────────────▶ ┘
+ *
+ *	PLAN ─▶ kernel_apply ─▶ APPLIED		DUMP ─▶ kernel_dump ─▶ OBJECT…
+ *	UPLINK ─▶ kernel_ifaces ─▶ UPLINK	PUBLISH, RELIST, WITNESSES ─▶ source
+ *	STATUS ─▶ front (log, systemd)		wake_ms ─▶ timer
  */
 
 #include "agent/opts.h"

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 agent_sources = files(
 	'agent.c',
+	'answers.c',
+	'circle.c',
 	'conf.c',
 	'confine.c',
 	'front.c',

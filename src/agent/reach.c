@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/log.h"
-#include "core/reach/cut_off.h"
 #include "core/reach/reach.h"
 #include "os/net/knock.h"
 
@@ -21,7 +20,6 @@ struct reach_agent {
 	struct loop_watch *timer;
 	uint64_t sent_us;
 	uint32_t uplink; /* its index */
-	char overlay[LINK_NAME_SIZE];
 };
 
 static void on_packet(void *arg, const struct ping_echo *e)
@@ -48,7 +46,6 @@ static void on_refusal(void *arg, const struct knock_packet *k)
 static void choose(struct reach_agent *p)
 {
 	const struct uplink *uplink = brain_uplink(p->brain);
-	struct transport transport;
 	uint32_t mtu_bytes[IPV__COUNT];
 	struct brain_keep know;
 
@@ -57,8 +54,6 @@ static void choose(struct reach_agent *p)
 	brain_keep(p->brain, &know);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		mtu_bytes[v6] = backend_mtu(know.conf, uplink, v6);
-	transport = backend_transport(know.conf);
-	memcpy(p->overlay, transport.link[netconf_leads6(know.conf)], sizeof(p->overlay));
 	if (memcmp(mtu_bytes, p->reach.mtu_bytes, sizeof(mtu_bytes)) != 0 ||
 	    uplink->ifindex != p->uplink)
 		reach_forget(&p->reach, mtu_bytes);
@@ -114,10 +109,11 @@ static void log_change(const struct reach_peer *was, const struct reach_peer *pe
 
 static void tell(struct reach_agent *p)
 {
-	const struct reach_needs before = p->needs;
+	struct event ev = {.type = EVENT_MEASURED,
+			   .measured = {p->reach.peers, p->reach.n, &p->needs}};
 
 	reach_find_needs(&p->reach, &p->needs);
-	p->fn(p->arg, reach_needs_eq(&before, &p->needs) ? NULL : &p->needs);
+	p->fn(p->arg, &ev);
 }
 
 static void on_time(void *arg)
@@ -166,57 +162,6 @@ void reach_agent_free(struct reach_agent *p)
 	ping_close(&p->ping);
 	knock_close(&p->knock);
 	free(p);
-}
-
-void reach_agent_notes(const struct reach_agent *p, struct text *t)
-{
-	char subnet[CIDR_STRLEN];
-
-	for (size_t i = 0; p && i < p->needs.n; i++)
-		text_add(t,
-			 "a link on the way to %s loses packets larger than %u bytes, so the route "
-			 "there has that MTU. For full speed find the link: its MTU is too small\n",
-			 cidr_format(&p->needs.narrow[i].subnet, subnet),
-			 p->needs.narrow[i].mtu_bytes);
-	if (p && p->needs.sums == LINK_SUMS_SOFTWARE && p->overlay[0])
-		text_add(t,
-			 "packets get lost if the network card makes their checksums, so %s makes "
-			 "them: ethtool -K %s tx off\n",
-			 p->overlay, TEXT_SHELL(p->overlay));
-}
-
-size_t reach_agent_problem(const struct reach_agent *p, struct text *t)
-{
-	const uint64_t now_ms = p ? loop_now_ms(p->loop) : 0;
-	const struct uplink *uplink = p ? brain_uplink(p->brain) : NULL;
-	const struct reach_peer *first = NULL;
-	char node[IP_STRLEN];
-	size_t n = 0;
-
-	for (size_t i = 0; p && i < p->reach.n; i++) {
-		if (p->reach.peers[i].state < REACH_SMALL &&
-		    reach_cause(&p->reach.peers[i], now_ms) != REACH_CARD)
-			continue;
-		first = first ? first : &p->reach.peers[i];
-		n++;
-	}
-	if (!n)
-		return 0;
-	text_add(t,
-		 "packets get lost on the way to %zu of %zu nodes that this one watches: %s%s: ", n,
-		 p->reach.n, n > 1 ? "loden nodes names them; " : "",
-		 ip_format(&first->node, node));
-	reach_explain(first, now_ms, t);
-	/* It belongs to the node, so Loden leaves it alone. */
-	if (reach_cause(first, now_ms) == REACH_CARD && uplink)
-		text_add(t, ". Let the kernel make them: ethtool -K %s tx off",
-			 TEXT_SHELL(uplink->name));
-	return n;
-}
-
-size_t reach_agent_witnesses(const struct reach_agent *p, uint64_t ret[REACH_PEERS])
-{
-	return p ? cut_off_witnesses(p->reach.peers, p->reach.n, ret) : 0;
 }
 
 size_t reach_agent_peers(const struct reach_agent *p, struct reach_peer ret[REACH_PEERS])

@@ -43,6 +43,14 @@ void reported_send_source(struct reported *r)
 	reported_send(r, &ev);
 }
 
+void reported_hints(struct reported *r, const struct uplink_hints *hints)
+{
+	if (memcmp(&r->hints, hints, sizeof(*hints)) == 0)
+		return;
+	r->hints = *hints;
+	reported_send(r, &(struct event){.type = EVENT_HINTS, .hints = hints});
+}
+
 void reported_config_problem(struct reported *r, const char *problem)
 {
 	struct event ev = {.type = EVENT_CONFIG, .config.problem = r->complaints};

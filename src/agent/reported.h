@@ -23,6 +23,7 @@ struct reported {
 	char name[REPORTED_NAME_SIZE];
 	char problem[REPORTED_PROBLEM_SIZE]; /* "" = up, or nothing reported yet */
 
+	struct uplink_hints hints;
 	bool have_net;
 	struct netconf net;
 	char complaints[REPORTED_COMPLAINTS_SIZE]; /* about the configuration */
@@ -39,6 +40,9 @@ bool reported_up(struct reported *r, const char *name);
 bool reported_down(struct reported *r, const char *problem);
 /* Sends what the last of these two calls said. */
 void reported_send_source(struct reported *r);
+
+/* Sends them if they are other ones. The receiver may call the source. */
+void reported_hints(struct reported *r, const struct uplink_hints *hints);
 
 /* Decodes a configuration. Sends it if it is another one, or else what is wrong with it. `trouble`:
  * why it could not be read; NULL = `json` has it. `where` stands in front of complaints. Returns

@@ -37,7 +37,6 @@ struct saved {
 	struct child *child;
 	bool armed;
 	uint64_t store_id;
-	struct ip operator_ip, operator_ip6;
 	uint64_t version; /* brain_keep_version() of what was written last, or is being written */
 	uint64_t random;
 	char problem[sizeof(((struct err *)0)->text)];
@@ -206,8 +205,8 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 	if (!gmtime_r(&written, &tm) || !strftime(ret->when, sizeof(ret->when), "%F %TZ", &tm))
 		return err_set(err, -EINVAL, "its timestamp is not valid");
 	ret->own = f->own;
-	ret->operator_ip = f->told_ip;
-	ret->operator_ip6 = f->told_ip6;
+	ret->given[IPV4] = f->told_ip;
+	ret->given[IPV6] = f->told_ip6;
 	ret->leases = MUST(calloc(MAX(f->n_leases, (uint64_t)1), sizeof(*ret->leases)));
 	while (peers_file_next(f, &ret->leases[n]))
 		n++;
@@ -217,6 +216,7 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 					    .leases = ret->leases,
 					    .n = n,
 					    .own = &ret->own,
+					    .given = ret->given,
 					    .expires_s = -1,
 					    .store_id = f->store_id,
 					    .when = ret->when,
@@ -313,8 +313,8 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 		.source = bytes_of(source_of(s->opts, source)),
 		.machine = bytes_of(machine_of(machine)),
 		.store_id = s->store_id,
-		.told_ip = s->operator_ip,
-		.told_ip6 = s->operator_ip6,
+		.told_ip = keep->given[IPV4],
+		.told_ip6 = keep->given[IPV6],
 		.written_s = (int64_t)time(NULL),
 		.own = *keep->own,
 		.own_expires_s = -1,
@@ -445,16 +445,6 @@ void saved_event(struct saved *s, const struct event *ev)
 {
 	if (ev->type == EVENT_STORE)
 		s->store_id = ev->store.id;
-	look(s);
-}
-
-void saved_operator_ip(struct saved *s, const struct ip *ip, const struct ip *ip6)
-{
-	if (ip_eq(ip, &s->operator_ip) && ip_eq(ip6, &s->operator_ip6))
-		return;
-	s->operator_ip = *ip;
-	s->operator_ip6 = *ip6;
-	s->version = 0;
 	look(s);
 }
 

@@ -29,7 +29,7 @@ struct saved_state {
 	struct netconf conf;
 	struct lease own;
 	struct lease *leases;
-	struct ip operator_ip, operator_ip6; /* see source.h */
+	struct ip given[IPV__COUNT]; /* see struct uplink_hints */
 	char when[32];
 };
 
@@ -47,8 +47,6 @@ void saved_free(struct saved *s);
 
 /* The source has reported `ev`, and the brain has learnt it. O(1). */
 void saved_event(struct saved *s, const struct event *ev);
-/* The addresses that the operator has set for this node; unset = none. */
-void saved_operator_ip(struct saved *s, const struct ip *ip, const struct ip *ip6);
 /* One line if the state cannot be written; "" = it can. */
 const char *saved_problem(const struct saved *s);
 

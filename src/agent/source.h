@@ -6,7 +6,8 @@
  *
  * A source reads the configuration, lists and watches all leases, and holds this node's own. It
  * reports by core's events: EVENT_STORE, _CONFIG, _LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME,
- * _LEASE_GONE, _OWN and _SOURCE, with now_ms set.
+ * _LEASE_GONE, _OWN, _SOURCE, _HINTS and _NODE_READY, with now_ms set. Hints come before publish()
+ * has any effect, and once for each change.
  *
  * A source never gives up. It reports a failure once for each change of the cause, by EVENT_SOURCE,
  * or by EVENT_CONFIG if the configuration is wrong. It tries again after 0.5 to 30 s.
@@ -25,13 +26,6 @@ typedef void source_event_fn(void *arg, const struct event *ev);
 struct kube_exec;
 struct source;
 
-/* This node's addresses as etcd or Kubernetes has them, IPv4 and IPv6; unset = not known. */
-struct source_hints {
-	/* Peers know the node by this one: an earlier run of Loden or flannel published it. */
-	struct ip published[2];
-	struct ip internal[2]; /* the Node's InternalIP */
-};
-
 /* All borrowed for the life of the source. */
 struct source_conf {
 	struct loop *loop;
@@ -42,14 +36,7 @@ struct source_conf {
 	struct kube_exec *kube_exec; /* the credential plugin; NULL = none */
 	/* FLANNEL_SUBNET and FLANNEL_IPV6_SUBNET of the subnet file, masked; unset = none */
 	struct cidr previous, previous6;
-	/* The addresses that the operator has set for this node at the source, in place of
-	 * --public-ip and --public-ipv6; unset = none, the flags count. Called once for each
-	 * change. May be NULL. */
-	void (*public_ip)(void *arg, const struct ip *ip, const struct ip *ip6);
-	/* Called before publish() has any effect, and once for each change. May be NULL. */
-	void (*hints)(void *arg, const struct source_hints *hints);
-	/* What public_ip() was called with last, in an earlier run; unset = none. */
-	struct ip operator_ip, operator_ip6;
+	const struct ip *given; /* see struct uplink_hints; as the saved state has them, or NULL */
 	const struct lease *known; /* leases of the saved state; during open() only */
 	size_t n_known;
 	struct status_requests *requests; /* counts requests by their answer; may be NULL */
@@ -88,9 +75,9 @@ struct source_ops {
 	/* Whether this node has its network, and what is wrong with it: the scheduler of pods and
 	 * operators learn it. NULL = the source has no place for it. */
 	void (*ready)(struct source *s, bool ready, const char *problem);
-	/* How many of these nodes (lease.node) are Ready, as far as is known. The source begins to
-	 * find it out, until it is asked for others. NULL = it cannot know. */
-	size_t (*n_ready)(struct source *s, const uint64_t *nodes, size_t n);
+	/* Finds out which of these nodes (lease.node) are Ready, until it is asked for others.
+	 * NULL = it cannot know. */
+	void (*ask_ready)(struct source *s, const uint64_t *nodes, size_t n);
 	/* The version of Loden on the node with this lease.node; "" = unknown, or flannel runs
 	 * there. Borrowed until the next event. NULL = it never knows. */
 	const char *(*version)(const struct source *s, uint64_t node);

@@ -191,6 +191,7 @@ void brain_keep(struct brain *b, struct brain_keep *ret)
 		.peers = l->leases.peers,
 		.n = l->leases.n,
 		.own = &l->own,
+		.given = l->self.hints.given,
 		.own_expires_ms = l->own_expires_ms,
 	};
 }
@@ -241,4 +242,32 @@ const struct lease *brain_own(const struct brain *b)
 const struct uplink *brain_uplink(const struct brain *b)
 {
 	return b->learnt.uplink.ifindex ? &b->learnt.uplink : NULL;
+}
+
+const struct netconf *brain_config(const struct brain *b)
+{
+	return b->learnt.net.backend != BACKEND_NONE ? &b->learnt.net : NULL;
+}
+
+int brain_choose_uplink(const struct brain *b, const struct netconf *net,
+			const struct uplink_flags *flags, const struct ifaces *ifaces,
+			struct uplink *ret, struct err *err)
+{
+	struct uplink_flags p = *flags;
+
+	p.last = brain_uplink(b);
+	p.enabled[IPV4] = !net || net->enabled[IPV4];
+	p.enabled[IPV6] = net && net->enabled[IPV6];
+	p.direct_routing = net && backend_transport(net).by_routes;
+	p.no_overlay = net && !backend_transport(net).link[IPV4][0];
+	self_prefer(&b->learnt.self, ifaces, &p);
+	return uplink_choose(&p, ifaces, ret, err);
+}
+
+size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS])
+{
+	const struct cut_off *c = &b->learnt.cut_off;
+
+	memcpy(ret, c->nodes, sizeof(c->nodes));
+	return c->n;
 }

@@ -7,18 +7,13 @@
 #include "base/arena.h"
 #include "core/adopt.h"
 #include "core/contest.h"
-#include "core/diff.h"
-#include "core/host.h"
-#include "core/leases.h"
+#include "core/converge.h"
+#include "core/learnt.h"
 #include "core/look.h"
 #include "core/repairs.h"
 #include "core/retry.h"
-#include "core/shrink.h"
 #include "core/step.h"
 #include "core/succession.h"
-
-/* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
-#define SLICE_OPS 512
 
 /* Objects that depend on the leases of peers. */
 #define PEER_KINDS                                                                           \
@@ -31,79 +26,7 @@
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
 	 OBJECT_BIT(OBJECT_PORT) | (PEER_KINDS & ~OBJECT_BIT(OBJECT_GUARD_PEER)))
 
-enum circle {
-	CIRCLE_IDLE,
-	CIRCLE_DUMP,  /* after UPDATE_DUMP, until EVENT_DUMP_END */
-	CIRCLE_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
-};
-
-/* Which part of `struct learnt` is from the saved state, because the source has not sent it yet. */
-struct saved_use {
-	bool conf, leases, own;
-	bool node_checked; /* it belongs to this node */
-	uint64_t store_id;
-	char when[32];
-	char dropped[240]; /* why the saved state is not used; "" = it is used, or there was none */
-	bool tell_dropped, other_store;
-};
-
-/* Who uses our bridge. If it has no ports, and no CNI configuration names it, another link with our
- * subnet keeps the traffic (Docker's bridge with --bip, libvirt's): ours then has no address. */
-struct bridge_use {
-	char next[LINK_NAME_SIZE]; /* the name in the CNI configuration; "" = none */
-	bool used;		   /* some CNI configuration names our bridge */
-	bool looked;		   /* its ports are known */
-	struct port_summary ports;
-	uint32_t mtu_bytes; /* its own, as last seen */
-	bool yields[IPV__COUNT];
-};
-
-/* What events have taught. */
-struct learnt {
-	bool have_config;
-	struct netconf net;
-	char config_problem[400]; /* why the newest configuration is not used; "" = it is */
-	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
-	uint64_t store_id;	  /* 0 = not known yet */
-
-	bool have_uplink;
-	struct uplink uplink; /* a family without an address keeps the last one */
-	char uplink_problem[240];
-	bool lacks[FAMILY__COUNT]; /* families without an address now */
-	char uplink_lacks[240];	   /* why */
-	struct uplink next;	   /* another uplink, to be used if it is still the choice … */
-	uint64_t next_ms;	   /* … at that time; LOOK_NEVER = none */
-	uint32_t n_shortcuts;	   /* model/uplink.h */
-	struct host host;
-	/* When to ask for UPDATE_UPLINK: after changes of the uplink, and of other links;
-	 * LOOK_NEVER = no need. */
-	uint64_t facts_ms, host_ms;
-
-	bool listing; /* a list has begun; its changes count at its end */
-	bool listed;  /* there was a complete list */
-	struct leases leases;
-	size_t n_malformed;
-	struct shrink shrink;
-	/* The last configuration is that of another network: its leases are ignored. */
-	bool foreign_config;
-
-	bool have_own;
-	struct lease own;
-	char own_problem[240];	/* why we do not hold it; "" = we do */
-	char own_problem6[240]; /* the same for its IPv6 half, beside IPv4 */
-	int64_t own_expires_ms; /* -1 = never */
-
-	bool source_up;
-	uint64_t source_seen_ms; /* while it does not answer: when it last did; 0 = never */
-	char source[128], source_problem[400];
-	struct bridge_use bridge;
-	struct reach_needs needs;
-	struct culprit flanneld; /* one that runs on this node; pid 0 = none */
-	uint64_t version;	 /* counts changes of what brain_keep() returns */
-	struct saved_use saved;
-};
-
-/* What follows from it. */
+/* What follows from `struct learnt`. */
 struct wanted {
 	struct arena arena;
 	struct netstate state;
@@ -119,35 +42,6 @@ struct wanted {
 	bool mac_decided[DEV__COUNT];
 	uint64_t generation;
 	uint64_t overlay_ms; /* how long other nodes may use an earlier backend's overlay */
-};
-
-/* What becomes of a difference; see converge.c. */
-enum _packed_ verdict {
-	VERDICT_RUN,
-	VERDICT_REPAIR,
-	VERDICT_WAIT,
-	VERDICT_SKIP,
-};
-
-/* One dump and its plan. */
-struct pass {
-	struct arena arena;
-	unsigned kinds;
-	struct devmap devs;
-	struct diff diff;
-	struct op *ops; /* the slice that is being applied */
-	size_t n_ops;
-	unsigned touched;      /* kinds of all ops so far */
-	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
-	unsigned repair_kinds; /* a difference in these kinds is a repair */
-	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
-	bool unguarded; /* some link would lose its routes if the host became an IPv6 router */
-	uint64_t applied_generation; /* of the last plan */
-	size_t n_run[OBJECT__COUNT]; /* ops that may run now, per kind */
-	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
-	size_t n_verdicts, room_verdicts, next_verdict;
-	struct repair repair;
-	struct port_summary ports;
 };
 
 struct brain {
@@ -235,15 +129,9 @@ void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret);
 /* Decides whether our firewall replaces flannel's. */
 void wanted_succession(struct brain *b);
 
-/* converge.c: a function for each event of the circle. */
-void converge_start(struct brain *b, unsigned kinds, struct update *ret);
-void converge_dump_begin(struct brain *b, unsigned kinds);
-void converge_object(struct brain *b, const struct object *have);
-void converge_dump_end(struct brain *b, const struct event *ev, struct update *ret);
-void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
-		      struct update *ret);
-
 /* status.c, which also has brain_status(); facts.c has brain_node_of(). */
 enum ready status_judge(const struct brain *b, struct text *problem);
+void status_losses(const struct brain *b, const struct reach_peer *peers, size_t n,
+		   struct losses *ret);
 
 #endif

@@ -25,6 +25,7 @@ core_sources = files(
 	'choose/address.c',
 	'choose/mtu.c',
 	'choose/segment.c',
+	'choose/self.c',
 	'choose/subnets.c',
 	'choose/uplink.c',
 	'cni/bandwidth.c',

@@ -50,6 +50,9 @@ void saved_start(struct brain *b, const struct event *ev)
 	if (l->have_config || l->listed || l->have_own || !net || !ev->saved.own ||
 	    !backend_find(net->backend))
 		return;
+	l->self.saved = *ev->saved.own;
+	if (ev->saved.given)
+		memcpy(l->self.hints.given, ev->saved.given, sizeof(l->self.hints.given));
 	*s = (struct saved_use){
 		.conf = true, .leases = true, .own = true, .store_id = ev->saved.store_id};
 	text_copy(s->when, sizeof(s->when), ev->saved.when);

@@ -136,7 +136,7 @@ static void say_fault6(const struct brain *b, struct text *t)
 
 /* The leading family decides whether the node is ready. If IPv6 beside IPv4 does not work, the
  * problem says so, and the node is ready all the same. */
-enum ready status_judge(const struct brain *b, struct text *problem)
+static enum ready judge_objects(const struct brain *b, struct text *problem)
 {
 	char why[sizeof(((struct status_family *)0)->problem)] = "";
 	struct text ipv6 = TEXT(why);
@@ -167,6 +167,69 @@ enum ready status_judge(const struct brain *b, struct text *problem)
 	return READY_YES;
 }
 
+void status_losses(const struct brain *b, const struct reach_peer *peers, size_t n,
+		   struct losses *ret)
+{
+	const struct reach_peer *first = NULL;
+	struct text t = TEXT(ret->problem);
+	char node[IP_STRLEN];
+
+	*ret = (struct losses){0};
+	for (size_t i = 0; i < n; i++) {
+		if (peers[i].state < REACH_SMALL && reach_cause(&peers[i], b->now_ms) != REACH_CARD)
+			continue;
+		first = first ? first : &peers[i];
+		ret->n++;
+	}
+	if (!first)
+		return;
+	text_add(&t,
+		 "packets get lost on the way to %zu of %zu nodes that this one watches: %s%s: ",
+		 ret->n, n, ret->n > 1 ? "loden nodes names them; " : "",
+		 ip_format(&first->node, node));
+	reach_explain(first, b->now_ms, &t);
+	/* It belongs to the node, so Loden leaves it alone. */
+	if (reach_cause(first, b->now_ms) == REACH_CARD)
+		text_add(&t, ". Let the kernel make them: ethtool -K %s tx off",
+			 TEXT_SHELL(b->learnt.uplink.name));
+}
+
+/* Lost packets win over the other problems of a node that is ready: those become a note. */
+enum ready status_judge(const struct brain *b, struct text *problem)
+{
+	const enum ready ready = judge_objects(b, problem);
+
+	if (ready == READY_NO || !b->learnt.losses.n)
+		return ready;
+	problem->len = 0;
+	text_add(problem, "%s", b->learnt.losses.problem);
+	return cut_off_is_proven(&b->learnt.cut_off) ? READY_NO : READY_YES;
+}
+
+/* What probes have changed, and the problem that their losses hide. */
+static void say_measured(const struct brain *b, struct text *t)
+{
+	const struct learnt *l = &b->learnt;
+	char subnet[CIDR_STRLEN], hidden[sizeof(b->reported_problem)] = "";
+	char names[DEV__COUNT][LINK_NAME_SIZE];
+	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
+
+	brain_names(b, names);
+	if (l->losses.n && judge_objects(b, &TEXT(hidden)) == READY_YES && hidden[0])
+		text_add(t, "%s\n", hidden);
+	for (size_t i = 0; i < l->needs.n; i++)
+		text_add(t,
+			 "a link on the way to %s loses packets larger than %u bytes, so the route "
+			 "there has that MTU. For full speed find the link: its MTU is too small\n",
+			 cidr_format(&l->needs.narrow[i].subnet, subnet),
+			 l->needs.narrow[i].mtu_bytes);
+	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0])
+		text_add(t,
+			 "packets get lost if the network card makes their checksums, so %s makes "
+			 "them: ethtool -K %s tx off\n",
+			 overlay, TEXT_SHELL(overlay));
+}
+
 static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 {
 	const struct learnt *l = &b->learnt;
@@ -192,6 +255,7 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	doctor_notes(&doctor_agent_checks, s->facts, &t);
 	if (l->have_config && l->have_uplink && backend_find(l->net.backend)->notes)
 		backend_find(l->net.backend)->notes(&l->net, &l->uplink, &t);
+	say_measured(b, &t);
 }
 
 static void say_families(const struct brain *b, struct status *s)
@@ -254,6 +318,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.n_sweeps = b->n_sweeps,
 		.n_audits = b->n_audits,
 		.n_uplinks = b->n_uplinks,
+		.n_lossy = l->losses.n,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),
 		.mac[IPV4] = b->wanted.mac[DEV_OVERLAY],

@@ -367,6 +367,28 @@ static void on_notice(struct brain *b, const struct event *ev)
 		b->learnt.host_ms = MIN(b->learnt.host_ms, b->now_ms + HOST_MS);
 }
 
+static void on_source(struct learnt *l, const struct event *ev)
+{
+	if (l->source_up)
+		l->source_seen_ms = ev->now_ms;
+	l->source_up = ev->source.up;
+	SAY(l->source, ev->source.name, "");
+	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
+}
+
+static void on_measured(struct brain *b, const struct event *ev, struct update *ret)
+{
+	struct learnt *l = &b->learnt;
+
+	status_losses(b, ev->measured.peers, ev->measured.n, &l->losses);
+	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
+		ret->flags |= UPDATE_WITNESSES;
+	if (reach_needs_eq(&l->needs, ev->measured.needs))
+		return;
+	l->needs = *ev->measured.needs;
+	brain_change_now(b, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ROUTE));
+}
+
 static void learn(struct brain *b, const struct event *ev, struct update *ret)
 {
 	struct learnt *l = &b->learnt;
@@ -403,11 +425,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 			SAY(l->own_problem, ev->own.problem, "this node has lost its lease");
 		break;
 	case EVENT_SOURCE:
-		if (l->source_up)
-			l->source_seen_ms = ev->now_ms;
-		l->source_up = ev->source.up;
-		SAY(l->source, ev->source.name, "");
-		SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
+		on_source(l, ev);
 		break;
 	case EVENT_STORE:
 		l->store_id = ev->store.id;
@@ -439,9 +457,15 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 	case EVENT_APPLIED:
 		converge_applied(b, ev->applied.failures, ev->applied.n_failures, ret);
 		break;
-	case EVENT_NEEDS:
-		l->needs = *ev->needs;
-		brain_change_now(b, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ROUTE));
+	case EVENT_MEASURED:
+		on_measured(b, ev, ret);
+		break;
+	case EVENT_NODE_READY:
+		cut_off_node_ready(&l->cut_off, ev->ready_node);
+		break;
+	case EVENT_HINTS:
+		l->version += self_learn(&l->self, ev->hints);
+		ret->flags |= UPDATE_UPLINK;
 		break;
 	case EVENT_TIMER:
 	case EVENT__COUNT:
@@ -585,7 +609,8 @@ void step(struct brain *b, const struct event *ev, struct update *ret)
 	}
 	if (b->learnt.saved.tell_dropped)
 		ret->dropped = b->learnt.saved.dropped;
-	ret->other_store = ret->dropped && b->learnt.saved.other_store;
+	if (ret->dropped && b->learnt.saved.other_store)
+		ret->other_store = &b->learnt.self.saved;
 	b->learnt.saved.tell_dropped = false;
 	publish(b, ret);
 	report(b, ret);

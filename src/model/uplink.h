@@ -119,6 +119,14 @@ struct uplink {
 	char advertised[UPLINK_ADVERTISED_MAX][LINK_NAME_SIZE];
 };
 
+/* What etcd or Kubernetes says about this node's addresses; unset = nothing. */
+struct uplink_hints {
+	/* Peers know the node by this one: a run of Loden or flannel has published it. */
+	struct ip published[IPV__COUNT];
+	struct ip internal[IPV__COUNT]; /* the Node's InternalIP */
+	struct ip given[IPV__COUNT];	/* set by the operator, in place of --public-ip */
+};
+
 /* The source address of packets to peers. */
 const struct ip *uplink_source(const struct uplink *u, bool v6);
 bool uplink_eq(const struct uplink *a, const struct uplink *b);

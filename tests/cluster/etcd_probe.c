@@ -43,6 +43,15 @@ static void say_own(const struct event *ev)
 	       (long long)ev->own.expires_s, ev->own.problem ? ev->own.problem : "");
 }
 
+static void on_hints(const struct uplink_hints *hints)
+{
+	char ip[IP_STRLEN], ip6[IP_STRLEN] = "";
+
+	if (ip_is_set(&hints->published[1]))
+		ip_format(&hints->published[1], ip6);
+	printf("published %s %s\n", ip_format(&hints->published[0], ip), ip6);
+}
+
 static void on_event(void *arg, const struct event *ev)
 {
 	struct probe *p = arg;
@@ -91,18 +100,12 @@ static void on_event(void *arg, const struct event *ev)
 		printf("source %s %s: %s\n", ev->source.up ? "up" : "down", ev->source.name,
 		       ev->source.problem ? ev->source.problem : "fine");
 		break;
+	case EVENT_HINTS:
+		on_hints(ev->hints);
+		break;
 	default:
 		abort();
 	}
-}
-
-static void on_hints(void *arg _unused_, const struct source_hints *hints)
-{
-	char ip[IP_STRLEN], ip6[IP_STRLEN] = "";
-
-	if (ip_is_set(&hints->published[1]))
-		ip_format(&hints->published[1], ip6);
-	printf("published %s %s\n", ip_format(&hints->published[0], ip), ip6);
 }
 
 static void on_signal(void *arg, int fd)
@@ -151,8 +154,7 @@ static void say_log(enum log_level level, const char *event, const char *line)
 int main(int argc, char **argv)
 {
 	struct probe p = {.wanted = {.backend = BACKEND_VXLAN}};
-	struct source_conf conf = {
-		.fn = on_event, .arg = &p, .hints = on_hints, .renew_margin_min = 60};
+	struct source_conf conf = {.fn = on_event, .arg = &p, .renew_margin_min = 60};
 	struct loop_watch *watch;
 	sigset_t signals;
 	int fd;

@@ -86,8 +86,11 @@ void rig_own(struct rig *r)
 
 void rig_uplink(struct rig *r)
 {
-	bool have = r->uplink.ifindex;
+	bool have;
 
+	if (r->hooks.choose)
+		r->hooks.choose(r->hooks.arg);
+	have = r->uplink.ifindex;
 	rig_feed(r, (struct event){.type = EVENT_UPLINK,
 				   .uplink = {have ? &r->uplink : NULL,
 					      have ? r->lacks : r->no_uplink, r->n_shortcuts}});
@@ -120,6 +123,8 @@ void rig_feed(struct rig *r, struct event ev)
 		if (cidr_is_set(&r->subnet) || cidr_is_set(&r->subnet6))
 			rig_own(r);
 	}
+	if ((todo & UPDATE_WITNESSES) && r->hooks.witnesses)
+		r->hooks.witnesses(r->hooks.arg);
 	if ((todo & UPDATE_RELIST) && r->hooks.relist)
 		r->hooks.relist(r->hooks.arg);
 }

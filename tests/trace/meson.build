@@ -2,6 +2,7 @@
 trace = executable(
 	'trace',
 	'story.c',
+	'story_uplink.c',
 	'trace.c',
 	golden_sources,
 	sim_sources,
@@ -10,8 +11,12 @@ trace = executable(
 )
 
 foreach story : [
+	'address-given',
+	'address-stays',
 	'backend-changes',
+	'backend-waits',
 	'config-invalid',
+	'cut-off',
 	'direct-routing',
 	'disk-of-others',
 	'disk-yields',

@@ -175,15 +175,17 @@ static void start(struct story *s)
 		.publish = on_publish,
 		.relist = on_relist,
 		.dropped = on_dropped,
+		.witnesses = story_on_witnesses,
+		.choose = story_on_choose,
 	};
+	s->n_addrs = 0;
 	s->rig.now_ms = 1000;
 	s->running = true;
 }
 
 /* ---- the words ---- */
 
-/* The rest of the line from word i on. */
-static void join(const struct words *w, size_t i, char *buf, size_t size)
+void story_join(const struct words *w, size_t i, char *buf, size_t size)
 {
 	struct text t = {.buf = buf, .size_bytes = size};
 
@@ -242,7 +244,7 @@ static const char *do_config(struct story *s, const struct words *w)
 	char complaints[400];
 
 	if (w->n > 1 && strcmp(w->word[1], "invalid") == 0) {
-		join(w, 2, complaints, sizeof(complaints));
+		story_join(w, 2, complaints, sizeof(complaints));
 		rig_feed(&s->rig,
 			 (struct event){.type = EVENT_CONFIG, .config = {NULL, complaints}});
 		return NULL;
@@ -253,81 +255,6 @@ static const char *do_config(struct story *s, const struct words *w)
 	return NULL;
 }
 
-/* A network without a router, and a part of it that is behind one all the same. */
-static bool read_segment(const struct words *w, struct segment *s)
-{
-	const char *routed = words_after(w, "but"), *near = words_after(w, "near");
-
-	if (routed && !cidr_parse(routed, &s->routes[s->n++].dst))
-		return false;
-	if (near && !cidr_parse(near, &s->routes[s->n].dst))
-		return false;
-	if (near)
-		s->routes[s->n++].on_link = true;
-	return true;
-}
-
-/* The second family's, and what is about it. */
-static const char *uplink6(struct story *s, const struct words *w, struct uplink *u)
-{
-	s->rig.lacks = NULL;
-	if (words_after(w, "and") && !ip_parse(words_after(w, "and"), &u->ip[IPV6]))
-		return "uplink NAME ADDRESS and ADDRESS …";
-	u->public_ip[IPV6] = u->ip[IPV6];
-	u->has_public[IPV6] = true;
-	if (words_after(w, "advertised"))
-		text_copy(u->advertised[0], LINK_NAME_SIZE, words_after(w, "advertised"));
-	for (size_t i = 0; i < w->n && !s->rig.lacks; i++) {
-		if (strcmp(w->word[i], "lacks4") == 0)
-			u->ip[IPV4] = u->public_ip[IPV4] = (struct ip){0};
-		if (strncmp(w->word[i], "lacks", 5) == 0) {
-			join(w, i + 1, s->no_uplink, sizeof(s->no_uplink));
-			s->rig.lacks = s->no_uplink;
-		}
-	}
-	return NULL;
-}
-
-static const char *do_uplink(struct story *s, const struct words *w)
-{
-	struct uplink *u = &s->rig.uplink;
-	const char *wrong = NULL;
-
-	if (w->n > 1 && strcmp(w->word[1], "none") == 0) {
-		join(w, 2, s->no_uplink, sizeof(s->no_uplink));
-		*u = (struct uplink){0};
-		s->rig.no_uplink = s->no_uplink;
-	} else if (w->n > 2) {
-		*u = (struct uplink){
-			.ifindex = words_number(w, "index", 2),
-			.mtu_bytes = words_number(w, "mtu", 1500),
-			.up = !words_has(w, "down"),
-		};
-		if (!text_copy(u->name, sizeof(u->name), w->word[1]) ||
-		    !ip_parse(w->word[2], &u->ip[IPV4]))
-			return "uplink NAME ADDRESS …";
-		if (!ip_is_v4(&u->ip[IPV4])) { /* has IPv6 alone */
-			u->ip[IPV6] = u->ip[IPV4];
-			u->ip[IPV4] = (struct ip){0};
-		}
-		u->public_ip[IPV4] = u->ip[IPV4];
-		if (words_after(w, "public") &&
-		    !ip_parse(words_after(w, "public"), &u->public_ip[IPV4]))
-			return "public ADDRESS";
-		u->has_public[IPV4] = ip_eq(&u->public_ip[IPV4], &u->ip[IPV4]);
-		if (!read_segment(w, &u->segment))
-			return "near CIDR [but CIDR]";
-		u->segment.cut = words_has(w, "cut");
-		s->rig.n_shortcuts = words_number(w, "shortcuts", 0);
-		wrong = uplink6(s, w, u);
-		sim_uplink(&s->kernel, u->name, u->mtu_bytes);
-	} else {
-		return "uplink NAME ADDRESS, or uplink none WHY";
-	}
-	rig_uplink(&s->rig);
-	return wrong;
-}
-
 static const char *do_own(struct story *s, const struct words *w)
 {
 	char why[200];
@@ -335,7 +262,7 @@ static const char *do_own(struct story *s, const struct words *w)
 	bool lost = w->n > 1 && strcmp(w->word[1], "lost") == 0;
 
 	if (taken || lost) {
-		join(w, 2, why, sizeof(why));
+		story_join(w, 2, why, sizeof(why));
 		rig_feed(&s->rig, (struct event){.type = EVENT_OWN,
 						 .own = {.state = taken ? OWN_TAKEN : OWN_LOST,
 							 .problem = why}});
@@ -360,7 +287,7 @@ static const char *do_source(struct story *s, const struct words *w)
 
 	if (w->n < 3)
 		return "source up NAME, source down NAME WHY";
-	join(w, 3, why, sizeof(why));
+	story_join(w, 3, why, sizeof(why));
 	rig_feed(&s->rig,
 		 (struct event){.type = EVENT_SOURCE,
 				.source = {strcmp(w->word[1], "up") == 0, w->word[2], why}});
@@ -387,21 +314,6 @@ static const char *do_bridge(struct story *s, const struct words *w)
 	return NULL;
 }
 
-static const char *do_needs(struct story *s, const struct words *w)
-{
-	struct reach_needs needs = {.measured = true,
-				    .rest_mtu_bytes = {words_number(w, "rest", 0)},
-				    .sums = words_has(w, "checksums") ? LINK_SUMS_SOFTWARE
-					    : words_has(w, "offload") ? LINK_SUMS_CARD
-								      : LINK_SUMS_ANY};
-
-	for (size_t i = 1; i + 1 < w->n && cidr_parse(w->word[i], &needs.narrow[needs.n].subnet);
-	     i += 2)
-		needs.narrow[needs.n++].mtu_bytes = words_number(w, w->word[i], 0);
-	rig_feed(&s->rig, (struct event){.type = EVENT_NEEDS, .needs = &needs});
-	return NULL;
-}
-
 static struct lease *find_peer(struct story *s, const struct lease *key)
 {
 	for (size_t i = 0; i < s->n_peers; i++) {
@@ -424,6 +336,7 @@ static void set_peer(struct story *s, const struct lease *l)
 /* What an earlier run left: our own lease, and the peers as a list would have them now. */
 static const char *do_disk(struct story *s, const struct words *w)
 {
+	struct ip given[IPV__COUNT] = {story_ip(w, "given")};
 	struct netconf net;
 	struct lease own;
 
@@ -436,6 +349,7 @@ static const char *do_disk(struct story *s, const struct words *w)
 						 .leases = s->peers,
 						 .n = s->n_peers,
 						 .own = &own,
+						 .given = given,
 						 .expires_s = words_has(w, "expired") ? 0 : 3600,
 						 .store_id = words_number(w, "store", 0),
 						 .when = "yesterday",
@@ -661,7 +575,7 @@ static const char *do_refuse(struct story *s, const struct words *w)
 		if (strcmp(w->word[1], codes[i].name) == 0) {
 			f->code = codes[i].code;
 			text_copy(f->text, sizeof(f->text), codes[i].text);
-			join(w, 2, f->needle, sizeof(f->needle));
+			story_join(w, 2, f->needle, sizeof(f->needle));
 			s->kernel.n_faults++;
 			return NULL;
 		}
@@ -760,18 +674,34 @@ static const struct {
 	const char *name;
 	const char *(*run)(struct story *s, const struct words *w);
 } commands[] = {
-	{"agent", do_agent},	 {"config", do_config},
-	{"uplink", do_uplink},	 {"own", do_own},
-	{"source", do_source},	 {"peer", do_peer},
-	{"peers", do_peers},	 {"list", do_list},
-	{"put", do_put},	 {"gone", do_gone},
-	{"unpeer", do_gone},	 {"kernel", do_kernel},
-	{"refuse", do_refuse},	 {"wait", do_wait},
-	{"restart", do_restart}, {"show", do_show},
-	{"cluster", do_cluster}, {"flanneld", do_flanneld},
-	{"reboot", do_restart},	 {"disk", do_disk},
-	{"store", do_store},	 {"dual-cluster", do_dual_cluster},
-	{"bridge", do_bridge},	 {"needs", do_needs},
+	{"agent", do_agent},
+	{"config", do_config},
+	{"uplink", story_uplink},
+	{"own", do_own},
+	{"source", do_source},
+	{"peer", do_peer},
+	{"peers", do_peers},
+	{"list", do_list},
+	{"put", do_put},
+	{"gone", do_gone},
+	{"unpeer", do_gone},
+	{"kernel", do_kernel},
+	{"refuse", do_refuse},
+	{"wait", do_wait},
+	{"restart", do_restart},
+	{"show", do_show},
+	{"cluster", do_cluster},
+	{"flanneld", do_flanneld},
+	{"reboot", do_restart},
+	{"disk", do_disk},
+	{"store", do_store},
+	{"dual-cluster", do_dual_cluster},
+	{"bridge", do_bridge},
+	{"needs", story_needs},
+	{"probes", story_probes},
+	{"ready", story_ready},
+	{"addresses", story_addresses},
+	{"hints", story_hints},
 };
 
 const char *story_line(struct story *s, char *line)

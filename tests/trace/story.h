@@ -21,11 +21,30 @@ struct story {
 	size_t n_peers;
 	char status[600], notes[1200]; /* as last shown */
 	char no_uplink[120];
+	/* With addresses of eth0 the brain chooses the uplink. */
+	struct iface_addr addrs[4];
+	size_t n_addrs;
+	struct ip tunnel, flag;
 };
 
 void story_init(struct story *s, FILE *out);
 void story_fini(struct story *s);
 /* NULL, or what is wrong with the line (which is cut up). */
 const char *story_line(struct story *s, char *line);
+
+/* The rest of the line from word i on. */
+void story_join(const struct words *w, size_t i, char *buf, size_t size);
+
+/* story_uplink.c: the words about the uplink, and about probes through it. */
+const char *story_uplink(struct story *s, const struct words *w);
+const char *story_addresses(struct story *s, const struct words *w);
+const char *story_hints(struct story *s, const struct words *w);
+const char *story_needs(struct story *s, const struct words *w);
+const char *story_probes(struct story *s, const struct words *w);
+const char *story_ready(struct story *s, const struct words *w);
+void story_on_choose(void *story);
+void story_on_witnesses(void *story);
+/* The address after this word; unset = none. */
+struct ip story_ip(const struct words *w, const char *word);
 
 #endif

@@ -69,7 +69,6 @@ struct source {
 	char last_from[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE],
 		last_to[ETCD_KEYS_KEY_SIZE + ETCD_LEASE_KEY_SIZE];
 	struct lease last;
-	struct source_hints hints; /* as last reported */
 	struct reported reported;
 };
 
@@ -486,17 +485,12 @@ static void watches_start(struct source *s)
 
 /* ---- by which address peers know this node ---- */
 
-/* The callback may publish: set s->hints before. */
 static void report_hints(struct source *s, const struct lease *l)
 {
-	const struct source_hints hints = {
+	const struct uplink_hints hints = {
 		.published = {l->half[IPV4].public_ip, l->half[IPV6].public_ip}};
 
-	if (!s->conf.hints || (ip_eq(&hints.published[0], &s->hints.published[0]) &&
-			       ip_eq(&hints.published[1], &s->hints.published[1])))
-		return;
-	s->hints = hints;
-	s->conf.hints(s->conf.arg, &hints);
+	reported_hints(&s->reported, &hints);
 }
 
 /* The key of the node's last lease. subnet.env wins over our lease record: flannel writes it, too.
@@ -647,8 +641,7 @@ static int etcd_open(const struct source_conf *conf, struct source **ret, struct
 		return r;
 	}
 	etcd_access_warn(conf->opts, &s->access);
-	if (conf->hints)
-		find_last_key(s);
+	find_last_key(s);
 	s->client = etcd_client_new(&(struct etcd_client_conf){
 		.loop = conf->loop,
 		.access = &s->access,

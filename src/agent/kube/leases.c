@@ -36,7 +36,7 @@ struct kube_leases {
 	struct kube_fetch *fetch;
 
 	struct lease self;		 /* our own lease; node 0 = not known yet */
-	struct asked asked[REACH_PEERS]; /* see kube_leases_ready(); id 0 = none */
+	struct asked asked[REACH_PEERS]; /* see kube_leases_ask_ready(); id 0 = none */
 
 	struct kube_remarks wrong; /* Nodes that cannot be read, at least in part */
 	struct kube_remarks twins; /* Nodes with our address or our VTEP MAC */
@@ -265,22 +265,22 @@ static void look_whether_ready(struct kube_leases *t, uint64_t id, const struct 
 			t->asked[i].ready = n->ready;
 		else if (!t->listing)
 			kube_fetch_add(t->fetch, n->name, n->resource_version, 0);
+		if (t->asked[i].ready)
+			reported_send(t->conf.reported,
+				      &(struct event){.type = EVENT_NODE_READY, .ready_node = id});
 	}
 }
 
-size_t kube_leases_ready(struct kube_leases *t, const uint64_t *ids, size_t n)
+void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n)
 {
 	struct asked now[REACH_PEERS] = {0};
-	size_t n_ready = 0;
 
 	for (size_t i = 0; i < MIN(n, (size_t)REACH_PEERS); i++) {
 		now[i].id = ids[i];
 		for (size_t j = 0; j < REACH_PEERS; j++)
 			now[i].ready |= t->asked[j].id == ids[i] && t->asked[j].ready;
-		n_ready += now[i].ready;
 	}
 	memcpy(t->asked, now, sizeof(now));
-	return n_ready;
 }
 
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id)

@@ -20,7 +20,7 @@ struct kube_leases_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
 	const char *node; /* our Node's name */
-	/* For EVENT_LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME and _LEASE_GONE. */
+	/* For EVENT_LIST_BEGIN, _LIST_END, _LEASE_PUT, _LEASE_SAME, _LEASE_GONE and _NODE_READY. */
 	struct reported *reported;
 	/* A Node says that it has a lease, but that cannot be read; one line. */
 	void (*bad)(void *arg, const char *problem);
@@ -42,10 +42,10 @@ void kube_leases_relist(struct kube_leases *t);
 /* Our own lease, as our Node has it. kube_leases_notes() names other Nodes with its address or VTEP
  * MAC. */
 void kube_leases_self(struct kube_leases *t, const struct lease *l);
-/* How many of these Nodes are Ready (agent/source.h). Their names are not known, and a watch of
+/* Which of these Nodes are Ready (agent/source.h). Their names are not known, and a watch of
  * metadata does not show it. So each is fetched when it changes next: its kubelet writes it every
  * five minutes, or the node controller says that it does not do so any more. */
-size_t kube_leases_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
+void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 /* The version of Loden on a Node; "" = unknown. */
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
 /* Appends lines for `loden status`: what is wrong with Nodes. */

@@ -34,9 +34,7 @@ struct source {
 	struct loop_watch *ask_again;
 	struct backoff ask_backoff;
 	uint64_t random;
-	struct ip operator_ip, operator_ip6; /* the annotation node-public-ip */
-	struct source_hints hints;	     /* as last reported */
-	uint64_t hinted;		     /* the Node that hints.published is from; 0 = none */
+	uint64_t hinted; /* the Node that hints.published is from; 0 = none */
 	struct kube_client *client;
 	struct kube_watch *own_watch;
 	struct kube_leases *leases;
@@ -61,34 +59,20 @@ static void report(struct source *s, struct event *ev)
 	reported_send(&s->reported, ev);
 }
 
-static void report_hints(struct source *s, const struct source_hints *h)
-{
-	bool same = true;
-
-	for (size_t i = 0; i < 2; i++)
-		same = same && ip_eq(&h->published[i], &s->hints.published[i]) &&
-		       ip_eq(&h->internal[i], &s->hints.internal[i]);
-	if (same)
-		return;
-	s->hints = *h;
-	if (s->conf.hints)
-		s->conf.hints(s->conf.arg, h);
-}
-
 static void report_own(void *arg, const struct event *own)
 {
 	struct event ev = *own;
 	struct source *s = arg;
-	struct source_hints hints = s->hints;
+	struct uplink_hints hints = s->reported.hints;
 
 	report(s, &ev);
 	if (own->own.state != OWN_HELD)
 		return;
-	if (!ip_is_set(&s->operator_ip))
-		hints.published[0] = own->own.lease->half[IPV4].public_ip;
-	if (!ip_is_set(&s->operator_ip6))
-		hints.published[1] = own->own.lease->half[IPV6].public_ip;
-	report_hints(s, &hints);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!ip_is_set(&hints.given[v6]))
+			hints.published[v6] = own->own.lease->half[v6].public_ip;
+	}
+	reported_hints(&s->reported, &hints);
 }
 
 static void report_up(struct source *s)
@@ -193,19 +177,6 @@ static struct ip node_ip(struct source *s, const struct kube_node *n, enum kube_
 	return *was;
 }
 
-static void take_public_ip(struct source *s, const struct kube_node *n)
-{
-	struct ip ip = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IP, false, &s->operator_ip);
-	struct ip ip6 = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IPV6, true, &s->operator_ip6);
-
-	if (ip_eq(&ip, &s->operator_ip) && ip_eq(&ip6, &s->operator_ip6))
-		return;
-	s->operator_ip = ip;
-	s->operator_ip6 = ip6;
-	if (s->conf.public_ip)
-		s->conf.public_ip(s->conf.arg, &ip, &ip6);
-}
-
 /* The address that an earlier run has published. Unset if it came from an annotation of the
  * operator: that counts only while the annotation exists. */
 static struct ip published_ip(const struct kube_anns *anns, bool v6)
@@ -229,7 +200,7 @@ static struct ip published_ip(const struct kube_anns *anns, bool v6)
 static void take_hints(struct source *s, const struct kube_node *n)
 {
 	const uint64_t id = kube_uid_id(n->uid);
-	struct source_hints hints = s->hints;
+	struct uplink_hints hints = s->reported.hints;
 
 	if (s->hinted != id) {
 		hints.published[0] = published_ip(&n->anns, false);
@@ -237,7 +208,9 @@ static void take_hints(struct source *s, const struct kube_node *n)
 	}
 	s->hinted = id;
 	memcpy(hints.internal, n->internal_ip, sizeof(hints.internal));
-	report_hints(s, &hints);
+	hints.given[IPV4] = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IP, false, &hints.given[IPV4]);
+	hints.given[IPV6] = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IPV6, true, &hints.given[IPV6]);
+	reported_hints(&s->reported, &hints);
 }
 
 static void on_own_begin(void *arg)
@@ -269,7 +242,6 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		kube_leases_self(s->leases, &own);
 	}
 	take_hints(s, n);
-	take_public_ip(s, n);
 	kube_own_saw(s->own, n);
 }
 
@@ -558,10 +530,10 @@ static int kube_open(const struct source_conf *conf, struct source **ret, struct
 	int r;
 
 	s->conf = *conf;
-	s->operator_ip = conf->operator_ip;
-	s->operator_ip6 = conf->operator_ip6;
 	s->random = conf->seed | 1; /* never 0 */
 	s->reported = (struct reported){.conf = &s->conf, .kind = "Kubernetes API"};
+	if (conf->given)
+		memcpy(s->reported.hints.given, conf->given, sizeof(s->reported.hints.given));
 	s->net_watch = (struct filewatch)FILEWATCH_INIT;
 	r = read_opts(s, err);
 	if (r < 0) {
@@ -591,9 +563,9 @@ static void kube_ready(struct source *s, bool ready, const char *problem)
 	kube_events_ready(s->events, ready, problem);
 }
 
-static size_t kube_n_ready(struct source *s, const uint64_t *nodes, size_t n)
+static void kube_ask_ready(struct source *s, const uint64_t *nodes, size_t n)
 {
-	return kube_leases_ready(s->leases, nodes, n);
+	kube_leases_ask_ready(s->leases, nodes, n);
 }
 
 static const char *kube_version(const struct source *s, uint64_t node)
@@ -628,7 +600,7 @@ const struct source_ops source_kube = {
 	.publish = kube_publish,
 	.relist = kube_relist,
 	.ready = kube_ready,
-	.n_ready = kube_n_ready,
+	.ask_ready = kube_ask_ready,
 	.version = kube_version,
 	.notes = kube_notes,
 	.absent = kube_absent,

@@ -13,8 +13,16 @@
 
 #define CUT_OFF_NODES 3
 
-/* The nodes that have to be Ready, by lease.node. Returns how many; 0 = this node is not cut off.
- */
-size_t cut_off_witnesses(const struct reach_peer *peers, size_t n, uint64_t ret[REACH_PEERS]);
+/* The nodes that have to be Ready, by lease.node. Zero = none: this node is not cut off. */
+struct cut_off {
+	uint64_t nodes[REACH_PEERS];
+	bool ready[REACH_PEERS];
+	size_t n;
+};
+
+/* After a round of probes. What is known of nodes that stay is kept. True: they are others now. */
+bool cut_off_measured(struct cut_off *c, const struct reach_peer *peers, size_t n);
+void cut_off_node_ready(struct cut_off *c, uint64_t node);
+bool cut_off_is_proven(const struct cut_off *c);
 
 #endif

@@ -19,7 +19,7 @@ static struct {
 	struct opts opts;
 	struct ip told_ip; /* by an earlier run */
 	unsigned n_told_ip;
-	struct source_hints hints;
+	struct uplink_hints hints;
 	unsigned n_hints;
 	struct lease known;	       /* by an earlier run; node 0 = none */
 	const char *url;	       /* "" = as a pod */
@@ -66,11 +66,20 @@ static inline void on_event(void *arg, const struct event *ev)
 	case EVENT_STORE:
 		tell("store", NULL);
 		break;
+	case EVENT_HINTS:
+		scene.n_told_ip += !ip_eq(&scene.told_ip, &ev->hints->given[IPV4]);
+		scene.told_ip = ev->hints->given[IPV4];
+		scene.hints = *ev->hints;
+		scene.n_hints++;
+		break;
+	case EVENT_NODE_READY:
+		tell("ready", NULL);
+		break;
 	case EVENT_UPLINK:
 	case EVENT_SAVED:
 	case EVENT_BRIDGE:
 	case EVENT_NOTICE:
-	case EVENT_NEEDS:
+	case EVENT_MEASURED:
 	case EVENT_DUMP_BEGIN:
 	case EVENT_OBJECT:
 	case EVENT_DUMP_END:
@@ -79,21 +88,6 @@ static inline void on_event(void *arg, const struct event *ev)
 	case EVENT__COUNT:
 		fail();
 	}
-}
-
-static inline void on_public_ip(void *arg, const struct ip *ip, const struct ip *ip6)
-{
-	(void)arg;
-	(void)ip6;
-	scene.told_ip = *ip;
-	scene.n_told_ip++;
-}
-
-static inline void on_hints(void *arg, const struct source_hints *hints)
-{
-	(void)arg;
-	scene.hints = *hints;
-	scene.n_hints++;
 }
 
 static inline void on_log(enum log_level level, const char *event, const char *line)

@@ -59,9 +59,7 @@ static inline void open_source(const char *conf)
 	scene.opts.state_dir = scene.dir;
 	if (source_kube.open(&(struct source_conf){.loop = &scene.loop,
 						   .fn = on_event,
-						   .public_ip = on_public_ip,
-						   .hints = on_hints,
-						   .operator_ip = scene.told_ip,
+						   .given = (struct ip[IPV__COUNT]){scene.told_ip},
 						   .known = &scene.known,
 						   .n_known = scene.known.node != 0,
 						   .seed = 7,

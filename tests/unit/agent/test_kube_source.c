@@ -167,7 +167,7 @@ static void what_the_node_says_of_its_addresses_is_told(void **state)
 	put_mine("192.168.0.12", "", true);
 	pb_end(&o, at);
 	reply(asked(true, "/nodes/a/status"), "200", body_end());
-	want_hints(2, "192.168.0.10", "192.168.0.9", "fd00::9");
+	want_hints(3, "192.168.0.10", "192.168.0.9", "fd00::9");
 	source_kube.close(TAKE_PTR(scene.source));
 	scene.told_ip = (struct ip){0};
 
@@ -175,7 +175,7 @@ static void what_the_node_says_of_its_addresses_is_told(void **state)
 	open_source(CONF);
 	come_up();
 	answer_mine("203.0.113.9", "203.0.113.9", false);
-	want_hints(2, "192.168.0.10", "192.168.0.9", "fd00::9");
+	want_hints(3, "192.168.0.10", "192.168.0.9", "fd00::9");
 }
 
 static struct h2_stream *asked_api(void)

@@ -282,17 +282,19 @@ static void which_nodes_are_ready(void **state)
 	begin();
 	pieces(WATCH, event_of("MODIFIED", "b", 11), 1000);
 	assert_null(find(true, "/nodes/b")); /* nobody asks */
-	assert_int_equal(source_kube.n_ready(scene.source, &b, 1), 0);
+	source_kube.ask_ready(scene.source, &b, 1);
 	pieces(WATCH, event_of("MODIFIED", "b", 12), 1000);
 	reply(asked(true, "/nodes/b"), "200", node_with("Unknown"));
-	assert_int_equal(source_kube.n_ready(scene.source, &b, 1), 0);
+	assert_null(strstr(scene.told, "ready"));
 	pieces(WATCH, event_of("MODIFIED", "b", 13), 1000);
 	reply(asked(true, "/nodes/b"), "200", node_with("True"));
-	assert_int_equal(source_kube.n_ready(scene.source, &b, 1), 1);
+	assert_non_null(strstr(scene.told, "ready"));
 	pieces(WATCH, event_of("MODIFIED", "b", 14), 1000);
 	assert_null(find(true, "/nodes/b"));
-	assert_int_equal(source_kube.n_ready(scene.source, &b, 0), 0);
-	assert_int_equal(source_kube.n_ready(scene.source, &b, 1), 0); /* it is another time */
+	source_kube.ask_ready(scene.source, &b, 0);
+	source_kube.ask_ready(scene.source, &b, 1); /* it is another time */
+	pieces(WATCH, event_of("MODIFIED", "b", 15), 1000);
+	assert_non_null(find(true, "/nodes/b"));
 }
 
 int main(void)

@@ -150,16 +150,17 @@ static void what_was_told_of_us_is_kept(void **state)
 {
 	struct node *n = *state;
 	struct saved_state f;
-	struct ip ip, ip6 = {0};
+	struct ip ip;
 
 	assert_true(ip_parse("192.168.0.7", &ip));
 	tell_all(n);
 	tell_own(n, 3600);
-	saved_operator_ip(n->saved, &ip, &ip6);
+	tell(n,
+	     (struct event){.type = EVENT_HINTS, .hints = &(struct uplink_hints){.given = {ip}}});
 	end(n);
 	assert_true(saved_load(&n->opts, &f));
-	assert_true(ip_eq(&f.operator_ip, &ip));
-	assert_false(ip_is_set(&f.operator_ip6));
+	assert_true(ip_eq(&f.given[IPV4], &ip));
+	assert_false(ip_is_set(&f.given[IPV6]));
 	saved_state_free(&f);
 }
 

@@ -36,16 +36,17 @@ static void who_shows_it(void **state _unused_)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		struct reach_peer peers[REACH_PEERS];
-		uint64_t ids[REACH_PEERS];
+		struct cut_off c = {0};
 		size_t n = strlen(cases[i].peers);
 
 		for (size_t j = 0; j < n; j++)
 			peers[j] = peer(cases[i].peers[j], j);
-		n = cut_off_witnesses(peers, n, ids);
+		cut_off_measured(&c, peers, n);
+		n = c.n;
 		if (n != cases[i].n)
 			fail_msg("%s: %zu, not %zu", cases[i].peers, n, cases[i].n);
 		for (size_t j = 0; j < n; j++)
-			assert_int_equal(cases[i].peers[ids[j]], 'S');
+			assert_int_equal(cases[i].peers[c.nodes[j]], 'S');
 	}
 }
 

@@ -1,0 +1,163 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers what others ask a running agent (agent/front.h). */
+#include <string.h>
+
+#include "agent/conf.h"
+#include "agent/impl.h"
+#include "agent/plan.h"
+#include "backend/backend.h"
+#include "core/leases.h"
+#include "core/preview.h"
+#include "core/reach/survey.h"
+
+static void give_status(void *arg, struct status *ret)
+{
+	struct agent *a = arg;
+	const char *problem = saved_problem(a->saved);
+	struct text notes;
+
+	brain_status(a->brain, loop_now_ms(a->loop), ret);
+	text_copy(ret->last_exit, sizeof(ret->last_exit), a->process.last_exit);
+	ret->rss_bytes = process_rss_bytes();
+	ret->requests = a->requests;
+	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
+	ret->n_unheard = a->n_unheard;
+	notes = TEXT_MORE(ret->notes);
+	if (problem[0])
+		text_add(&notes, "%s\n", problem);
+	if (a->source && a->source_ops->notes)
+		a->source_ops->notes(a->source, &notes);
+	text_add(&notes, "%s", a->opts->notes);
+	cni_keep_tell(a->cni, ret);
+}
+
+static void tell_node_of(void *arg, const struct ip *ip, struct text *facts)
+{
+	struct agent *a = arg;
+
+	brain_node_of(a->brain, ip, facts);
+}
+
+/* Another brain, which wants what this node would need with the configuration `config`. */
+static struct brain *preview(struct agent *a, struct os *os, const char *config, FILE *out)
+{
+	char complaints[1000] = "";
+	struct brain *b = NULL;
+	struct circle_uplink found = {0};
+	struct netconf net;
+	struct err err = {0};
+	int r;
+
+	if (conf_decode_network(a->opts, config, strlen(config), &net, &TEXT(complaints)) != 0) {
+		fprintf(out, "Agents would refuse this configuration:\n%s", complaints);
+		return NULL;
+	}
+	r = circle_find_uplink(a, os, &net, &found, &err);
+	if (r != 0)
+		fprintf(out, "With this configuration: %s\n", err.text);
+	if (r == 0 || r == UPLINK_HALF)
+		b = preview_new(a->brain, &a->conf, &net, &found.uplink, loop_now_ms(a->loop));
+	arena_fini(&found.arena);
+	return b;
+}
+
+/* `loden plan FILE`. It has its own view of the kernel, because the agent's knows our links by the
+ * names of the present configuration. */
+static enum front_exit tell_preview(struct agent *a, const char *config, FILE *out)
+{
+	struct status now, then;
+	struct brain *b = NULL;
+	struct err err = {0};
+	struct os *os = NULL;
+	int n = -1;
+
+	if (kernel_open(&os, &err) < 0)
+		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
+	else
+		b = preview(a, os, config, out);
+	if (b) {
+		circle_names(a, os, b, brain_config(b));
+		n = plan_print(os, b, out);
+		brain_status(a->brain, loop_now_ms(a->loop), &now);
+		brain_status(b, loop_now_ms(a->loop), &then);
+		plan_print_notes(now.notes, then.notes, out);
+		brain_free(b);
+	}
+	kernel_close(os);
+	return n < 0 ? FRONT_NO_AGENT : n > 0 ? FRONT_NOT_READY : FRONT_READY;
+}
+
+static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
+{
+	struct agent *a = arg;
+	struct status s;
+	int n;
+
+	if (config)
+		return tell_preview(a, config, out);
+	circle_own_names(a);
+	n = plan_print(a->os, a->brain, out);
+	if (brain_phase(a->brain) != PHASE_RUN) {
+		give_status(a, &s);
+		fprintf(out, "The agent is not ready, and the plan not complete: %s\n", s.problem);
+	}
+	return n == 0 ? FRONT_READY : FRONT_NOT_READY;
+}
+
+static const char *version_of(const struct agent *a, uint64_t node)
+{
+	return a->source && a->source_ops->version ? a->source_ops->version(a->source, node) : "";
+}
+
+static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why)
+{
+	const struct agent *a = arg;
+	const size_t n = reach_agent_peers(a->reach, ret);
+
+	for (size_t i = 0; i < n; i++)
+		text_copy(ret[i].version, sizeof(ret[i].version), version_of(a, ret[i].id));
+	if (!a->reach)
+		text_add(why, "This agent does not measure the ways to other nodes: %s\n",
+			 a->no_ping);
+	else if (!n)
+		text_add(why, "No other node is known yet.\n");
+	if (a->source && a->source_ops->absent)
+		a->source_ops->absent(a->source, why);
+	return n;
+}
+
+static void tell_all_nodes(void *arg, FILE *out)
+{
+	const struct agent *a = arg;
+	const struct uplink *uplink = brain_uplink(a->brain);
+	struct brain_keep know;
+
+	if (!brain_keep_version(a->brain) || !uplink)
+		return;
+	brain_keep(a->brain, &know);
+	for (size_t i = 0; i < know.n; i++) {
+		const struct peer *peer = &know.peers[i];
+
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			char line[200] = "";
+
+			if (survey_write(know.conf, peer, v6, backend_mtu(know.conf, uplink, v6),
+					 version_of(a, peer->lease.node), &TEXT(line)))
+				fputs(line, out);
+		}
+	}
+}
+
+struct front_conf answers_front(struct agent *a)
+{
+	return (struct front_conf){
+		.loop = a->loop,
+		.opts = a->opts,
+		.arg = a,
+		.status = give_status,
+		.holder = tell_node_of,
+		.plan = tell_plan,
+		.peers = give_peers,
+		.all_nodes = tell_all_nodes,
+	};
+}

@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Gives events to the planner, and does what it answers. */
+#include <malloc.h>
+#include <string.h>
+
+#include "agent/conf.h"
+#include "agent/impl.h"
+#include "agent/recorder.h"
+#include "agent/subnet_file.h"
+#include "backend/backend.h"
+#include "base/log.h"
+#include "core/want/names.h"
+#include "os/kernel/ipv6.h"
+
+#define TRIM_PAD_BYTES (16 << 10)
+
+/* ---- the kernel ---- */
+
+void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net)
+{
+	const struct netstate *want = brain_want(b);
+	struct os_names names = {
+		.envfile_path = a->opts->subnet_file,
+		.run_dir = a->opts->run_dir,
+		.proc_sys = a->opts->proc_sys,
+		.sysctls = a->sysctls,
+		.masquerades = brain_conf_masquerades(&a->conf),
+		.host_routes = net && backend_transport(net).by_routes,
+		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
+	};
+
+	assert(want->of[OBJECT_SYSCTL].n <= SYSCTLS_MAX);
+	brain_names(b, names.dev);
+	names_link_alias(&a->conf, names.link_alias);
+	names.leftovers = brain_seeks_leftovers(b);
+	brain_networks(b, names.networks);
+	brain_arrival(b, &names.arrival);
+	names_table(&a->conf, names.fw_table);
+	names_guard_table(&a->conf, names.guard_table);
+	names_comment(&a->conf, names.fw_comment);
+	for (size_t i = 0; i < names.n_sysctls; i++)
+		a->sysctls[i] = *netstate_at(want, OBJECT_SYSCTL, i).sysctl;
+	kernel_set_names(os, &names);
+}
+
+void circle_own_names(struct agent *a)
+{
+	circle_names(a, a->os, a->brain, brain_config(a->brain));
+}
+
+static struct update tell(struct agent *a, struct event ev);
+
+static struct update apply(struct agent *a, const struct update *u)
+{
+	const struct op_failure *failures = NULL;
+	size_t n_failures = 0;
+	struct err err = {0};
+	int r;
+
+	if (u->repair)
+		journal_repair(&a->journal, u->repair);
+	journal_slice(&a->journal, &u->plan, kernel_devmap(a->os));
+	circle_own_names(a);
+	r = kernel_apply(a->os, &u->plan, &a->arena, &failures, &n_failures, &err);
+	if (r < 0) { /* no op was applied: all have failed, for one reason */
+		struct op_failure *all = arena_array(&a->arena, struct op_failure, u->plan.n);
+
+		for (size_t i = 0; i < u->plan.n; i++) {
+			all[i] = (struct op_failure){.op = i, .code = r};
+			text_add(&TEXT(all[i].text), "%s", err.text);
+		}
+		failures = all;
+		n_failures = u->plan.n;
+	}
+	journal_failures(&u->plan, kernel_devmap(a->os), failures, n_failures);
+	return tell(a, (struct event){.type = EVENT_APPLIED, .applied = {failures, n_failures}});
+}
+
+static void on_object(void *arg, const struct object *o)
+{
+	tell(arg, (struct event){.type = EVENT_OBJECT, .object = {*o}});
+}
+
+static struct update dump(struct agent *a)
+{
+	const unsigned kinds = a->dump_kinds;
+	const struct os_dump what = {kinds, on_object, a};
+	struct event end = {.type = EVENT_DUMP_END};
+	struct os_taken taken = {0};
+	struct err err = {0};
+
+	a->todo &= ~UPDATE_DUMP;
+	a->dump_kinds = 0;
+	circle_own_names(a);
+	tell(a, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
+	end.dump_end.code = kernel_dump(a->os, &what, &taken, &err);
+	end.dump_end.devs = kernel_devmap(a->os);
+	end.dump_end.flanneld = taken.flanneld.pid ? &taken.flanneld : NULL;
+	end.dump_end.exemptions = taken.exemptions;
+	end.dump_end.problem = err.text;
+	if (end.dump_end.code < 0)
+		log_warn("dump.failed", "code=%d why=\"%s\"", end.dump_end.code, err.text);
+	return tell(a, end);
+}
+
+/* ---- the circle ---- */
+
+/* One step. The caller must apply a plan at once; all else is left to circle_feed(). */
+static struct update tell(struct agent *a, struct event ev)
+{
+	struct update u;
+
+	ev.now_ms = loop_now_ms(a->loop);
+	step(a->brain, &ev, &u);
+	a->todo |= u.flags & ~(unsigned)UPDATE_PLAN;
+	if (u.flags & UPDATE_DUMP)
+		a->dump_kinds |= u.dump_kinds;
+	if (u.flags & UPDATE_PUBLISH)
+		a->publish = u.publish;
+	if (u.dropped)
+		log_warn("last_good.dropped", "why=\"%s\"", u.dropped);
+	if (u.other_store)
+		subnet_file_withdraw(a->opts, u.other_store, "it is from another cluster");
+	a->wake_ms = u.wake_ms;
+	return u;
+}
+
+static bool take_todo(struct agent *a, unsigned flag)
+{
+	const bool was = a->todo & flag;
+
+	a->todo &= ~flag;
+	return was;
+}
+
+static void choose_uplink(struct agent *a);
+
+/* Tells those who wait for the network: the CNI configuration can be installed, and the source
+ * can report it. */
+static void tell_ready(struct agent *a)
+{
+	const bool source = a->source && a->source_ops->ready;
+	struct status s;
+
+	if (!source && !a->cni)
+		return;
+	brain_status(a->brain, loop_now_ms(a->loop), &s);
+	if (s.ready == READY_YES)
+		cni_keep_ready(a->cni);
+	if (source)
+		a->source_ops->ready(a->source, s.ready, s.problem);
+}
+
+/* publish() and relist() can call this again, so they come after everything that this event still
+ * needs. */
+void circle_feed(struct agent *a, struct event ev)
+{
+	struct update u = tell(a, ev);
+	bool dumped = false;
+
+	for (;;) {
+		if (u.flags & UPDATE_PLAN) {
+			u = apply(a, &u);
+			continue;
+		}
+		journal_end(&a->journal);
+		if (!(a->todo & UPDATE_DUMP))
+			break;
+		u = dump(a);
+		dumped = true;
+	}
+	arena_reset(&a->arena);
+	if (dumped)
+		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */
+	loop_timer_at(a->timer, a->wake_ms);
+	recorder_write(false);
+	if (take_todo(a, UPDATE_UPLINK))
+		choose_uplink(a);
+	if (a->source && take_todo(a, UPDATE_PUBLISH)) {
+		const struct lease publish = a->publish;
+
+		a->source_ops->publish(a->source, &publish);
+	}
+	if (a->source && take_todo(a, UPDATE_RELIST))
+		a->source_ops->relist(a->source);
+	if (a->source && a->source_ops->ask_ready && take_todo(a, UPDATE_WITNESSES)) {
+		uint64_t nodes[REACH_PEERS];
+
+		a->source_ops->ask_ready(a->source, nodes, brain_witnesses(a->brain, nodes));
+	}
+	if (take_todo(a, UPDATE_STATUS)) {
+		front_changed(a->front);
+		tell_ready(a);
+	}
+}
+
+static void explain_no_ipv6(const char *link, struct err *err)
+{
+	struct text t = TEXT_MORE(err->text);
+
+	ipv6_explain_off("/proc/sys", link, &t);
+}
+
+int circle_find_uplink(struct agent *a, struct os *os, const struct netconf *net,
+		       struct circle_uplink *ret, struct err *err)
+{
+	struct uplink_flags flags = a->iface_flags.uplink;
+	struct uplink *u = &ret->uplink;
+	struct envfile_previous previous;
+	int r;
+
+	circle_names(a, os, a->brain, net);
+	r = kernel_ifaces(os, &flags.can_reach, &ret->arena, &ret->ifaces, err);
+	if (r < 0)
+		return r;
+	conf_previous(a->opts, &previous);
+	flags.pods[IPV4] = previous.subnet;
+	flags.pods[IPV6] = previous.subnet6;
+	r = brain_choose_uplink(a->brain, net, &flags, &ret->ifaces, u, err);
+	if (r == 0 || r == UPLINK_HALF)
+		kernel_ifaces_segment(os, u->ifindex, &u->segment);
+	if (r == UPLINK_HALF && !ip_is_set(&u->ip[IPV6]))
+		explain_no_ipv6(u->name, err);
+	else if (r == UPLINK_NONE && net && !net->enabled[IPV4])
+		explain_no_ipv6("all", err);
+	return r;
+}
+
+static void choose_uplink(struct agent *a)
+{
+	struct event ev = {.type = EVENT_UPLINK};
+	struct circle_uplink found = {0};
+	struct err err = {0};
+	const int r = circle_find_uplink(a, a->os, brain_config(a->brain), &found, &err);
+
+	if (r >= 0) {
+		ev.uplink.ifaces = &found.ifaces;
+		ev.uplink.n_shortcuts = found.ifaces.n_shortcuts;
+	}
+	if (r == 0 || r == UPLINK_HALF)
+		ev.uplink.uplink = &found.uplink;
+	if (r != 0)
+		ev.uplink.problem = err.text;
+	circle_feed(a, ev);
+	arena_fini(&found.arena);
+}

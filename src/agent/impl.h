@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_IMPL_H
+#define AGENT_IMPL_H
+/* What agent.c, circle.c and answers.c share. Not for other files. */
+
+#include "agent/cni/bridge.h"
+#include "agent/cni/hostports.h"
+#include "agent/cni/keep.h"
+#include "agent/front.h"
+#include "agent/iface_flags.h"
+#include "agent/journal.h"
+#include "agent/kube/exec.h"
+#include "agent/process.h"
+#include "agent/reach.h"
+#include "agent/saved.h"
+#include "agent/source.h"
+#include "os/kernel/kernel.h"
+
+#define SYSCTLS_MAX 32
+
+struct agent {
+	const struct opts *opts;
+	struct brain_conf conf;
+	struct process process;
+	struct iface_flags iface_flags;
+	struct loop *loop;
+	struct os *os;
+	struct sysctl sysctls[SYSCTLS_MAX]; /* borrowed by `os` */
+	const struct source_ops *source_ops;
+	struct source *source;	     /* NULL = not open */
+	struct kube_exec *kube_exec; /* a credential plugin; NULL = none */
+	struct brain *brain;
+	struct front *front;
+	struct saved *saved;
+	struct cni_bridge *cni_bridge;
+	struct cni_keep *cni; /* NULL without --install-cni */
+	struct cni_hostports *hostports;
+	struct ping ping;  /* until `reach` takes it */
+	char no_ping[200]; /* why it is closed */
+	struct reach_agent *reach;
+	struct journal journal;
+	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];
+	struct arena arena; /* for one event */
+
+	/* What updates have asked for, and what is not done yet. */
+	unsigned todo; /* UPDATE_* */
+	unsigned dump_kinds;
+	struct lease publish;
+	uint64_t wake_ms;
+
+	struct status_requests requests;
+	uint64_t n_restarts[STATUS_RESTART__COUNT], n_unheard;
+};
+
+/* circle.c: handles an event and all that follows from it. */
+void circle_feed(struct agent *a, struct event ev);
+/* Before each request to the kernel: which link has which role, and how our objects are marked. */
+void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net);
+/* The same for the agent's own brain and sockets. */
+void circle_own_names(struct agent *a);
+
+struct circle_uplink {
+	struct arena arena; /* of `ifaces`; zero at first, and the caller releases it */
+	struct ifaces ifaces;
+	struct uplink uplink;
+};
+
+/* As brain_choose_uplink(), with the host's interfaces as they are now; or -errno. */
+int circle_find_uplink(struct agent *a, struct os *os, const struct netconf *net,
+		       struct circle_uplink *ret, struct err *err);
+
+/* answers.c */
+struct front_conf answers_front(struct agent *a);
+
+#endif

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_CONVERGE_H
+#define CORE_CONVERGE_H
+/* The circle of the brain (core/brain.h): dump, compare, plan, apply, and dump again. */
+
+#include "core/diff.h"
+#include "core/step.h"
+
+/* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
+#define SLICE_OPS 512
+
+enum circle {
+	CIRCLE_IDLE,
+	CIRCLE_DUMP,  /* after UPDATE_DUMP, until EVENT_DUMP_END */
+	CIRCLE_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
+};
+
+/* What becomes of a difference; see converge.c. */
+enum _packed_ verdict {
+	VERDICT_RUN,
+	VERDICT_REPAIR,
+	VERDICT_WAIT,
+	VERDICT_SKIP,
+};
+
+/* One dump and its plan. */
+struct pass {
+	struct arena arena;
+	unsigned kinds;
+	struct devmap devs;
+	struct diff diff;
+	struct op *ops; /* the slice that is being applied */
+	size_t n_ops;
+	unsigned touched;      /* kinds of all ops so far */
+	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
+	unsigned repair_kinds; /* a difference in these kinds is a repair */
+	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
+	bool unguarded; /* some link would lose its routes if the host became an IPv6 router */
+	uint64_t applied_generation; /* of the last plan */
+	size_t n_run[OBJECT__COUNT]; /* ops that may run now, per kind */
+	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
+	size_t n_verdicts, room_verdicts, next_verdict;
+	struct repair repair;
+	struct port_summary ports;
+};
+
+/* A function for each event of the circle. */
+void converge_start(struct brain *b, unsigned kinds, struct update *ret);
+void converge_dump_begin(struct brain *b, unsigned kinds);
+void converge_object(struct brain *b, const struct object *have);
+void converge_dump_end(struct brain *b, const struct event *ev, struct update *ret);
+void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
+		      struct update *ret);
+
+#endif

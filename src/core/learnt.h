@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_LEARNT_H
+#define CORE_LEARNT_H
+/* What events have taught the brain (core/brain.h). */
+
+#include "core/choose/self.h"
+#include "core/event.h"
+#include "core/host.h"
+#include "core/leases.h"
+#include "core/reach/cut_off.h"
+#include "core/shrink.h"
+
+/* Which part of `struct learnt` is from the saved state, because the source has not sent it yet. */
+struct saved_use {
+	bool conf, leases, own;
+	bool node_checked; /* it belongs to this node */
+	uint64_t store_id;
+	char when[32];
+	char dropped[240]; /* why the saved state is not used; "" = it is used, or there was none */
+	bool tell_dropped, other_store;
+};
+
+/* Who uses our bridge. If it has no ports, and no CNI configuration names it, another link with our
+ * subnet keeps the traffic (Docker's bridge with --bip, libvirt's): ours then has no address. */
+struct bridge_use {
+	char next[LINK_NAME_SIZE]; /* the name in the CNI configuration; "" = none */
+	bool used;		   /* some CNI configuration names our bridge */
+	bool looked;		   /* its ports are known */
+	struct port_summary ports;
+	uint32_t mtu_bytes; /* its own, as last seen */
+	bool yields[IPV__COUNT];
+};
+
+/* What the last round of probes has shown. */
+struct losses {
+	size_t n;	   /* ways on which packets get lost */
+	char problem[400]; /* "" = none */
+};
+
+struct learnt {
+	bool have_config;
+	struct netconf net;
+	char config_problem[400]; /* why the newest configuration is not used; "" = it is */
+	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
+	uint64_t store_id;	  /* 0 = not known yet */
+
+	bool have_uplink;
+	struct uplink uplink; /* a family without an address keeps the last one */
+	char uplink_problem[240];
+	bool lacks[FAMILY__COUNT]; /* families without an address now */
+	char uplink_lacks[240];	   /* why */
+	struct uplink next;	   /* another uplink, to be used if it is still the choice … */
+	uint64_t next_ms;	   /* … at that time; LOOK_NEVER = none */
+	uint32_t n_shortcuts;	   /* model/uplink.h */
+	struct host host;
+	/* When to ask for UPDATE_UPLINK: after changes of the uplink, and of other links;
+	 * LOOK_NEVER = no need. */
+	uint64_t facts_ms, host_ms;
+
+	bool listing; /* a list has begun; its changes count at its end */
+	bool listed;  /* there was a complete list */
+	struct leases leases;
+	size_t n_malformed;
+	struct shrink shrink;
+	/* The last configuration is that of another network: its leases are ignored. */
+	bool foreign_config;
+
+	bool have_own;
+	struct lease own;
+	char own_problem[240];	/* why we do not hold it; "" = we do */
+	char own_problem6[240]; /* the same for its IPv6 half, beside IPv4 */
+	int64_t own_expires_ms; /* -1 = never */
+
+	bool source_up;
+	uint64_t source_seen_ms; /* while it does not answer: when it last did; 0 = never */
+	char source[128], source_problem[400];
+	struct bridge_use bridge;
+	struct self self;
+	struct reach_needs needs;
+	struct losses losses;
+	struct cut_off cut_off;
+	struct culprit flanneld; /* one that runs on this node; pid 0 = none */
+	uint64_t version;	 /* counts changes of what brain_keep() returns */
+	struct saved_use saved;
+};
+
+#endif

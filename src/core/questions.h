@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_QUESTIONS_H
+#define CORE_QUESTIONS_H
+/* What others may ask the brain. What is borrowed is valid until the next step(). */
+
+#include "core/choose/uplink.h"
+#include "core/event.h"
+
+struct adopt;
+struct brain;
+struct peer;
+
+/* A start goes through these phases; with a saved state the first one is PHASE_RUN, once there is
+ * an uplink. Objects that a phase does not keep yet stay as an earlier run or flannel left them, so
+ * pods keep their network. */
+enum phase {
+	PHASE_WAIT_CONFIG, /* for the configuration; keeps nothing */
+	PHASE_WAIT_UPLINK, /* for an interface to other nodes; keeps nothing */
+	PHASE_WAIT_LEASES, /* for a complete list of leases; keeps nothing */
+	PHASE_WAIT_LEASE,  /* for our own; keeps the links whose MAC addresses are part of it */
+	PHASE_RUN,	   /* keeps everything */
+	PHASE__COUNT,
+};
+
+extern const char *const phase_names[PHASE__COUNT];
+
+enum phase brain_phase(const struct brain *b);
+void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
+/* Which node has this address, as facts (backend/node_of.h). */
+void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts);
+/* The wanted state. */
+const struct netstate *brain_want(const struct brain *b);
+/* Which of the objects that are not wanted may be deleted now; NULL = none, because the list of
+ * leases may be incomplete. */
+const struct adopt *brain_sweep(const struct brain *b);
+/* The name of the link for each role, as soon as it is known; "" = none. */
+void brain_names(const struct brain *b, char ret_names[DEV__COUNT][LINK_NAME_SIZE]);
+/* The configuration in use, or the last one; NULL = there was none. */
+const struct netconf *brain_config(const struct brain *b);
+/* As uplink_choose(), with what the brain knows about this node's addresses. `flags` has only what
+ * the flags say, and `pods`. `net` NULL = no configuration is known yet. */
+int brain_choose_uplink(const struct brain *b, const struct netconf *net,
+			const struct uplink_flags *flags, const struct ifaces *ifaces,
+			struct uplink *ret, struct err *err);
+/* The nodes whose readiness decides whether this one is cut off (core/reach/cut_off.h). */
+size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS]);
+/* The uplink in use, or the last one; NULL = there was none. */
+const struct uplink *brain_uplink(const struct brain *b);
+/* This node's lease; NULL = it has none. */
+const struct lease *brain_own(const struct brain *b);
+/* Must a dump look for links that an earlier backend left? */
+bool brain_seeks_leftovers(const struct brain *b);
+/* The cluster's networks, IPv4 and IPv6; unset = none, or not known yet. */
+void brain_networks(const struct brain *b, struct cidr ret_networks[2]);
+/* How packets of peers come to this node; port 0 = not known yet. */
+void brain_arrival(const struct brain *b, struct fw_arrival *ret);
+
+/* What the saved state holds. */
+struct brain_keep {
+	const struct netconf *conf;
+	const struct peer *peers; /* core/leases.h */
+	size_t n;
+	const struct lease *own;
+	const struct ip *given; /* see struct uplink_hints */
+	int64_t own_expires_ms; /* -1 = never */
+};
+
+/* Changes with it; 0 = there is nothing complete to save now. O(1). */
+uint64_t brain_keep_version(const struct brain *b);
+/* Only if the version is not 0. */
+void brain_keep(struct brain *b, struct brain_keep *ret);
+
+#endif
