@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "agent/process.h"
+#include "backend/node_of.h"
 #include "base/backoff.h"
 #include "base/log.h"
 #include "core/doctor/doctor.h"
@@ -209,20 +210,23 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	return t.buf;
 }
 
-/* For `loden why`: which node has the address. */
+/* For `loden why`: which node has the address. For `loden doctor`, "network": the peers. */
 static void answer_node_of(struct front *f, const char *address, FILE *out)
 {
-	char text[1000] = "", buf[IP_STRLEN + 1];
-	struct text facts = TEXT(text);
+	const bool all = strcmp(address, "network\n") == 0;
+	struct text facts = {.size_bytes = all ? NODE_OF_FACTS_SIZE : 2 * FACT_VALUE_SIZE};
+	char buf[IP_STRLEN + 1];
 	struct ip ip;
 
 	snprintf(buf, sizeof(buf), "%.*s", (int)strcspn(address, "\n"), address);
-	if (!ip_parse(buf, &ip)) {
+	if (!all && !ip_parse(buf, &ip)) {
 		fprintf(out, "%d\nno address\n", FRONT_NO_AGENT);
 		return;
 	}
-	f->conf.holder(f->conf.arg, &ip, &facts);
-	fprintf(out, "%d\n%s", FRONT_READY, text);
+	facts.buf = MUST(calloc(1, facts.size_bytes));
+	f->conf.holder(f->conf.arg, all ? NULL : &ip, &facts);
+	fprintf(out, "%d\n%s", FRONT_READY, facts.buf);
+	free(facts.buf);
 }
 
 static void answer_plan(struct front *f, const char *config, FILE *out)

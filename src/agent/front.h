@@ -31,7 +31,7 @@ struct front_conf {
 	const struct opts *opts; /* borrowed */
 	void *arg;
 	void (*status)(void *arg, struct status *ret);
-	/* Which node has this address, as facts. */
+	/* Which node has this address, as facts. NULL: the peers. */
 	void (*holder)(void *arg, const struct ip *ip, struct text *facts);
 	/* Writes what the agent would change now, or with another configuration (NULL = none). */
 	enum front_exit (*plan)(void *arg, const char *config, FILE *ret_text);

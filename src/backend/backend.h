@@ -24,11 +24,14 @@ enum {
 	BACKEND__COUNT,
 };
 
+#define BACKEND_USUAL BACKEND_VXLAN /* of the configurations that Loden comes with */
+
 /* What other modules need to know about the way between nodes. All zero: plain routes. */
 struct transport {
 	char link[IPV__COUNT][LINK_NAME_SIZE]; /* the overlay's link; "" = none */
 	uint32_t overhead_bytes[IPV__COUNT];   /* what the overlay adds to a packet */
 	uint32_t mtu_bytes;		       /* between nodes, as configured; 0 = the uplink's */
+	const char *module;		       /* of the kernel, that the link needs; NULL = none */
 	uint32_t vni;
 	uint16_t port;	/* UDP port that other nodes send to; 0 = none */
 	bool guarded;	/* the port needs the port guard: who sends to it, can send to pods */

@@ -34,20 +34,45 @@ struct ip node_of_gateway(const struct cidr *subnet, bool overlay)
 	return ip_add(&subnet->ip, overlay ? 0 : 1);
 }
 
-void node_of_network(const struct netconf *net, struct text *facts)
+void node_of_network(const struct netconf *net, const struct lease *own,
+		     const struct uplink *uplink, const char *bridge, struct text *facts)
 {
-	const struct transport t = backend_transport(net);
-	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN];
+	const struct transport transport = backend_transport(net);
 
-	for (int i = 0; i < IPV__COUNT; i++) {
-		if (!net->enabled[i])
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct cidr *network = &net->network[v6];
+		char value[FACT_VALUE_SIZE], buf[CIDR_STRLEN];
+		struct text t = TEXT(value);
+
+		if (!net->enabled[v6])
 			continue;
-		name[0] = '\0';
-		text_add(&TEXT(name), "network/%s", cidr_format(&net->network[i], buf));
-		if (t.link[i][0])
-			facts_add(facts, name, "%s link %s port %u", backend_name(net->backend),
-				  t.link[i], t.port);
-		else
-			facts_add(facts, name, "%s", backend_name(net->backend));
+		text_add(&t, "%s", backend_name(net->backend));
+		if (transport.link[v6][0])
+			text_add(&t, " link %s", transport.link[v6]);
+		if (transport.port)
+			text_add(&t, " port %u", transport.port);
+		if (transport.overhead_bytes[v6])
+			text_add(&t, " overhead %u", transport.overhead_bytes[v6]);
+		if (transport.module)
+			text_add(&t, " module %s", transport.module);
+		if (own && cidr_is_set(&own->half[v6].subnet))
+			text_add(&t, " subnet %s", cidr_format(&own->half[v6].subnet, buf));
+		if (uplink && ip_is_set(uplink_source(uplink, v6)))
+			text_add(&t, " node %s", ip_format(uplink_source(uplink, v6), buf));
+		if (uplink && uplink->name[0])
+			text_add(&t, " uplink %s", FACT_WORD(uplink->name));
+		facts_add(facts,
+			  FACT_NAME("network/%s",
+				    cidr_is_set(network) ? cidr_format(network, buf) : "any"),
+			  "%s bridge %s", value, FACT_WORD(bridge));
 	}
+}
+
+void node_of_peer(const struct lease_half *peer, struct text *facts)
+{
+	char ip[IP_STRLEN], subnet[CIDR_STRLEN];
+
+	if (cidr_is_set(&peer->subnet))
+		facts_add(facts, FACT_NAME("lease/%s", ip_format(&peer->public_ip, ip)), "%s",
+			  cidr_format(&peer->subnet, subnet));
 }

@@ -1,16 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef BACKEND_NODE_OF_H
 #define BACKEND_NODE_OF_H
-/* Which node has an address, as facts (model/facts.h) for core/why. The running agent writes them
- * (core/facts.h), or else they are made from its saved state (os/why/node_of.h).
+/* The pods' networks, the peers, and which node has an address, as facts (model/facts.h) for doctor
+ * and why. The running agent writes them (core/facts.h), or else os/doctor/pod_network.h does.
  *
- *	network/10.244.0.0/16 vxlan link flannel.1 port 8472
+ *	network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50 module vxlan
+ *		subnet 10.244.1.0/24 node 192.168.0.1 uplink eth0 bridge cni0
+ *	lease/192.168.0.2 10.244.2.0/24
  *	holder/10.244.2.7 ok subnet 10.244.2.0/24 node 192.168.0.2 mac 02:00:00:00:00:02
  *	holder/10.9.9.9 none
+ *
+ * What a backend does not have is left out. A network that is not known is called "network/any".
  */
 
 #include "model/lease.h"
 #include "model/netconf.h"
+#include "model/uplink.h"
+
+#define NODE_OF_PEERS	   2048 /* more are not listed */
+#define NODE_OF_FACTS_SIZE (4096 + NODE_OF_PEERS * 140)
 
 /* Is it the address of the node, or of one of its pods? */
 bool node_of_has(const struct lease *l, const struct ip *ip);
@@ -20,6 +28,9 @@ void node_of_fact(const struct ip *ip, const struct lease *l, enum peer_state st
 /* The address that a node has in its subnet, and that answers echo requests: with an overlay the
  * first one, which its link has; else that of the pods' bridge. */
 struct ip node_of_gateway(const struct cidr *subnet, bool overlay);
-void node_of_network(const struct netconf *net, struct text *facts);
+/* `own` and `uplink` may be NULL. */
+void node_of_network(const struct netconf *net, const struct lease *own,
+		     const struct uplink *uplink, const char *bridge, struct text *facts);
+void node_of_peer(const struct lease_half *peer, struct text *facts);
 
 #endif

@@ -95,6 +95,7 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->overhead_bytes[IPV4] = OVERHEAD_BYTES;
 	ret->overhead_bytes[IPV6] = OVERHEAD6_BYTES;
 	ret->mtu_bytes = c->mtu_bytes;
+	ret->module = "vxlan";
 	ret->vni = c->vni;
 	ret->port = c->port ? c->port : PORT_DEFAULT;
 	ret->guarded = true;

@@ -112,19 +112,34 @@ void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
 	add_guard(b, now_ms, facts);
 }
 
+static void add_peers(const struct learnt *l, struct text *facts)
+{
+	for (size_t i = 0; i < MIN(l->leases.n, (size_t)NODE_OF_PEERS); i++) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			if (l->leases.peers[i].state[v6] == PEER_OK)
+				node_of_peer(&l->leases.peers[i].lease.half[v6], facts);
+		}
+	}
+}
+
 void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 {
 	struct learnt *l = &b->learnt;
-	const int half = ip_is_v4(ip) ? IPV4 : IPV6;
+	const int half = ip && !ip_is_v4(ip) ? IPV6 : IPV4;
 	const struct peer *found = NULL;
 
+	leases_settle(&l->leases);
 	if (l->have_config)
-		node_of_network(&l->net, facts);
+		node_of_network(&l->net, brain_own(b), brain_uplink(b), b->conf.bridge_name, facts);
+	if (!ip) {
+		if (l->have_config)
+			add_peers(l, facts);
+		return;
+	}
 	if (l->have_own && node_of_has(&l->own, ip)) {
 		node_of_fact(ip, &l->own, PEER_OURS, facts);
 		return;
 	}
-	leases_settle(&l->leases);
 	for (size_t i = 0; i < l->leases.n; i++) {
 		const struct peer *p = &l->leases.peers[i];
 

@@ -26,7 +26,7 @@ extern const char *const phase_names[PHASE__COUNT];
 
 enum phase brain_phase(const struct brain *b);
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
-/* Which node has this address, as facts (backend/node_of.h). */
+/* Which node has this address, as facts (backend/node_of.h). NULL: the peers. */
 void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts);
 /* The wanted state. */
 const struct netstate *brain_want(const struct brain *b);

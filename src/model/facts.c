@@ -76,6 +76,24 @@ void facts_unknown(struct text *facts, const char *name, const char *why)
 	facts_add(facts, name, "? %s", why);
 }
 
+void facts_end(struct text *facts, const char *list, size_t n, const char *why_not)
+{
+	if (why_not)
+		facts_unknown(facts, list, why_not);
+	else
+		facts_add(facts, list, "%zu", n);
+}
+
+const char *fact_name(char ret[FACT_NAME_SIZE], const char *fmt, ...)
+{
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(ret, FACT_NAME_SIZE, fmt, args);
+	va_end(args);
+	return ret;
+}
+
 /* Copies the line at `line`, and returns where the next one begins. */
 static const char *read_line(const char *line, struct fact *ret)
 {
@@ -147,4 +165,27 @@ const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VAL
 	at += strspn(at, " ");
 	snprintf(ret, FACT_VALUE_SIZE, "%.*s", (int)strcspn(at, " "), at);
 	return ret;
+}
+
+uint64_t fact_number(const struct fact *f, const char *word)
+{
+	char value[FACT_VALUE_SIZE];
+
+	return text_number(fact_after(f, word, value));
+}
+
+struct ip fact_ip(const struct fact *f, const char *word)
+{
+	char value[FACT_VALUE_SIZE];
+	struct ip ip = {0};
+
+	ip_parse(fact_after(f, word, value), &ip);
+	return ip;
+}
+
+bool fact_says(const struct fact *f, const char *word, const char *next)
+{
+	char value[FACT_VALUE_SIZE];
+
+	return next[0] && strcmp(fact_after(f, word, value), next) == 0;
 }

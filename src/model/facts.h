@@ -18,6 +18,7 @@
  */
 
 #include "base/text.h"
+#include "model/ip.h"
 
 #define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (model/thing.h) */
 #define FACT_VALUE_SIZE 1024 /* a longer value is cut */
@@ -29,6 +30,12 @@ struct fact {
 /* Writes a fact. Blanks at the ends do not get into the value, and a line break becomes a blank. */
 void facts_add(struct text *facts, const char *name, const char *fmt, ...) _printf_(3, 4);
 void facts_unknown(struct text *facts, const char *name, const char *why);
+/* Ends a list of `n` members. `why_not` says why it is not complete; NULL = it is. */
+void facts_end(struct text *facts, const char *list, size_t n, const char *why_not);
+
+/* A name, as printf() makes it. The result is valid until the end of the block. */
+#define FACT_NAME(...) fact_name((char[FACT_NAME_SIZE]){0}, __VA_ARGS__)
+const char *fact_name(char ret[FACT_NAME_SIZE], const char *fmt, ...) _printf_(2, 3);
 
 /* Keeps a name with blanks together, as a word of a value; FACT_PART() also one with slashes, as a
  * part of a fact's name. The result is valid until the end of the block. */
@@ -47,5 +54,10 @@ bool facts_next(const char **at, const char *prefix, struct fact *ret);
 bool fact_has(const struct fact *f, const char *word);
 /* The word that follows `word`; "" = there is none. */
 const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE]);
+/* That word as a number or an address; 0 or unset = it is none. */
+uint64_t fact_number(const struct fact *f, const char *word);
+struct ip fact_ip(const struct fact *f, const char *word);
+/* Is `next` the word that follows `word`? */
+bool fact_says(const struct fact *f, const char *word, const char *next);
 
 #endif

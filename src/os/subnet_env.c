@@ -5,7 +5,6 @@
 
 #include "base/arena.h"
 #include "os/file.h"
-#include "wire/envfile.h"
 
 int subnet_env_read(const char *path, struct text *ret_ours)
 {
@@ -15,6 +14,17 @@ int subnet_env_read(const char *path, struct text *ret_ours)
 
 	envfile_pick((const char *)bytes, n, ENVFILE_OURS, ret_ours);
 	free(bytes);
+	return r;
+}
+
+int subnet_env_previous(const char *path, struct envfile_previous *ret)
+{
+	char ours[4096] = "";
+	struct text t = TEXT(ours);
+	const int r = subnet_env_read(path, &t);
+
+	*ret = (struct envfile_previous){0};
+	envfile_decode_previous(ours, t.len, ret);
 	return r;
 }
 

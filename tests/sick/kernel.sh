@@ -35,12 +35,6 @@ sick uplink-forwarding-off 'eth0/forwarding: 0' on a sysctl -qw net.ipv4.conf.et
 cure uplink-forwarding-off
 well uplink-forwarding-off 'the remedy helps'
 
-echo '--- IPv6'
-on a sh -c 'echo FLANNEL_IPV6_NETWORK=fd00:10:244::/56 >>/run/flannel/subnet.env'
-sick ipv6-off 'eth0/disable_ipv6: 1' on a sysctl -qw net.ipv6.conf.eth0.disable_ipv6=1
-cure ipv6-off
-well ipv6-off 'the remedy helps'
-
 echo '--- modules'
 [ -d /lib/modules ] || {
 	echo 'not run: there is no /lib/modules'

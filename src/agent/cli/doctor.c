@@ -9,6 +9,7 @@
 #include "agent/opts.h"
 #include "core/doctor/doctor.h"
 #include "core/doctor/report.h"
+#include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
 #include "wire/findings.h"
 
@@ -118,6 +119,7 @@ int doctor_main(int argc, char *argv[])
 		return 0;
 	}
 	target_choose(&o);
+	agent_place.pre = pre;
 	arena_init(&arena, 0);
 	facts = collect(&arena);
 	doctor(facts, pre, &arena, &found);

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "agent/conf.h"
-#include "core/want/names.h"
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/program.h"
@@ -98,7 +97,7 @@ void target_choose(struct opts *o)
 			agent_place.subnet_file = its.subnet_file;
 	}
 	if (conf_from_opts(o, &conf, NULL) == 0)
-		names_link_alias(&conf, agent_place.mark);
+		text_copy(agent_place.bridge, sizeof(agent_place.bridge), conf.bridge_name);
 }
 
 /* ---- out of the agent's pod ---- */

@@ -15,10 +15,10 @@
 #include "core/why/why.h"
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
+#include "os/doctor/pod_network.h"
 #include "os/why/arp.h"
 #include "os/why/connect.h"
 #include "os/why/firewall.h"
-#include "os/why/node_of.h"
 #include "os/why/pod.h"
 #include "os/why/probe.h"
 #include "os/why/tables.h"
@@ -96,6 +96,7 @@ static void gather(const struct way *way, struct text *facts)
 	agent_ask("facts\n", facts);
 	why_ask_peer(facts->buf, &peer);
 	ends.node = peer.node;
+	ends.by_mac = peer.by_mac;
 	text_copy(ends.link, sizeof(ends.link), peer.link);
 	pod_find(&way->from, &from_pod);
 	if (why_ask_is_here(facts->buf, buf))
@@ -132,9 +133,9 @@ static struct text facts_new(struct arena *a)
 
 static void look_up(const struct way *way, struct text *facts)
 {
-	node_of_ask(&way->from, facts);
+	pod_network_ask(&way->from, facts);
 	tables_read_local(&way->from, facts);
-	node_of_ask(&way->to, facts);
+	pod_network_ask(&way->to, facts);
 	tables_read_local(&way->to, facts);
 }
 
@@ -232,7 +233,7 @@ static bool is_elsewhere(const struct names_end *sender, struct arena *a)
 	struct text facts = facts_new(a);
 	char buf[IP_STRLEN];
 
-	node_of_ask(ip, &facts);
+	pod_network_ask(ip, &facts);
 	tables_read_local(ip, &facts);
 	return !why_ask_is_here(facts.buf, ip_format(ip, buf));
 }

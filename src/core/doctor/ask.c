@@ -60,6 +60,28 @@ uint64_t ask_number(struct ask *a, const char *name)
 	return n;
 }
 
+bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE])
+{
+	const char *at = NULL;
+	struct fact net;
+
+	for (ret[0] = '\0'; !ret[0] && ask_next(a, &at, "network/", &net);)
+		fact_after(&net, word, ret);
+	return ret[0];
+}
+
+bool ask_is_our_link(struct ask *a, const char *link)
+{
+	const char *at = NULL;
+	struct fact net;
+
+	while (ask_next(a, &at, "network/", &net)) {
+		if (fact_says(&net, "link", link) || fact_says(&net, "bridge", link))
+			return true;
+	}
+	return false;
+}
+
 bool ask_runs(struct ask *a, const char *program)
 {
 	char name[FACT_NAME_SIZE];

@@ -32,6 +32,12 @@ bool ask_next(struct ask *a, const char **at, const char *prefix, struct fact *r
 /* 0 if the fact is not known, or no number. */
 uint64_t ask_number(struct ask *a, const char *name);
 
+/* What the agent says about its backend and links (backend/node_of.h): the word that follows `word`
+ * in the first network that has it. False: none has it, or it is not known. */
+bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE]);
+/* Is it the overlay or the pods' bridge? */
+bool ask_is_our_link(struct ask *a, const char *link);
+
 /* Does a program of this name run here? Names have at most 15 letters. If it is not known, the
  * result is false, and the check unknown. */
 bool ask_runs(struct ask *a, const char *program);

@@ -7,8 +7,6 @@
 #include "core/doctor/load.h"
 #include "model/module.h"
 
-#define SUBNET_ENV "/run/flannel/subnet.env/"
-
 /* ---- forwarding ---- */
 
 static bool forwarding_is_off(struct ask *a)
@@ -65,36 +63,37 @@ static bool kernel_was_upgraded(struct ask *a)
 	return ask_is(a, "/lib/modules", "upgraded since the start");
 }
 
-/* The backend host-gw needs no VXLAN. Its pods have the MTU of the uplink. */
-static bool needs_vxlan(struct ask *a)
+/* The fact about the module that the overlay needs. Gives {module} its name. */
+static bool ask_module(struct ask *a, struct fact *ret)
 {
-	char name[FACT_NAME_SIZE], mtu[FACT_VALUE_SIZE];
-	struct fact pods, uplink, link;
+	char module[FACT_VALUE_SIZE];
 
-	if (!facts_find(a->facts, SUBNET_ENV "FLANNEL_MTU", &pods) ||
-	    !facts_find(a->facts, "uplink", &uplink))
-		return true;
-	snprintf(name, sizeof(name), "link/%.64s", uplink.value);
-	return !facts_find(a->facts, name, &link) ||
-	       strcmp(fact_after(&link, "mtu", mtu), pods.value) != 0;
+	if (!ask_network(a, "module", module) || !ask_fact(a, FACT_NAME("module/%s", module), ret))
+		return false;
+	ask_word(a, "module", module);
+	ask_prove(a, ret);
+	return true;
 }
 
 static bool modules_are_locked(struct ask *a)
 {
-	return ask_is(a, "/proc/sys/kernel/modules_disabled", "1") &&
-	       ask_is(a, "module/vxlan", "can be loaded") && needs_vxlan(a);
+	struct fact module;
+
+	return ask_is(a, "/proc/sys/kernel/modules_disabled", "1") && ask_module(a, &module) &&
+	       strcmp(module.value, "can be loaded") == 0;
 }
 
-static bool vxlan_is_missing(struct ask *a)
+static bool module_is_missing(struct ask *a)
 {
 	struct kernel_build k = {0};
-	struct fact release, version;
+	struct fact module, release, version;
 	const char *tool = "modprobe", *verb = "-v";
-	char package[ASK_WORD_SIZE] = "vxlan";
+	char package[ASK_WORD_SIZE];
 
-	if (!ask_is(a, "module/vxlan", "missing") || !needs_vxlan(a) ||
+	if (!ask_module(a, &module) || strcmp(module.value, "missing") != 0 ||
 	    !ask_fact(a, "kernel/release", &release) || !ask_fact(a, "kernel/version", &version))
 		return false;
+	text_copy(package, sizeof(package), module.name + strlen("module/"));
 	ask_prove(a, &release);
 	snprintf(k.release, sizeof(k.release), "%.64s", release.value);
 	snprintf(k.version, sizeof(k.version), "%.64s", version.value);
@@ -106,15 +105,12 @@ static bool vxlan_is_missing(struct ask *a)
 	return true;
 }
 
-static bool vxlan_is_forbidden(struct ask *a)
+static bool module_is_forbidden(struct ask *a)
 {
-	char file[FACT_VALUE_SIZE];
 	struct fact f;
 
-	if (!facts_find(a->facts, "module/vxlan", &f) || !fact_after(&f, "by", file)[0] ||
-	    !needs_vxlan(a))
+	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by") || !strstr(f.value, "by "))
 		return false;
-	ask_prove(a, &f);
 	ask_word(a, "file", strstr(f.value, "by ") + strlen("by ")); /* it may have blanks */
 	return true;
 }
@@ -124,22 +120,18 @@ static bool vxlan_is_forbidden(struct ask *a)
 /* Is IPv6 `off` ("1", "none") on the uplink of a cluster with IPv6? */
 static bool ipv6_is(struct ask *a, const char *off)
 {
-	struct fact uplink, f;
-	char name[FACT_NAME_SIZE];
+	char link[FACT_VALUE_SIZE];
 	const char *at = NULL;
-	bool wanted = false;
+	struct fact net;
 
-	while (ask_next(a, &at, SUBNET_ENV, &f)) {
-		if (strcmp(f.name, SUBNET_ENV "FLANNEL_IPV6_NETWORK") != 0)
+	while (ask_next(a, &at, "network/", &net)) {
+		if (!strchr(net.name, ':') || !fact_after(&net, "uplink", link)[0])
 			continue;
-		ask_prove(a, &f);
-		wanted = true;
+		ask_prove(a, &net);
+		ask_word(a, "link", link);
+		return ask_is(a, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6", link), off);
 	}
-	if (!wanted || !ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0)
-		return false;
-	snprintf(name, sizeof(name), "/proc/sys/net/ipv6/conf/%.64s/disable_ipv6", uplink.value);
-	ask_word(a, "link", uplink.value);
-	return ask_is(a, name, off);
+	return false;
 }
 
 static bool ipv6_is_off_on_link(struct ask *a)
@@ -213,10 +205,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.found = modules_are_locked,
-		.cause = "The kernel may load no modules, and vxlan is not loaded",
-		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
+		.cause = "The kernel may load no modules, and {module} is not loaded",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
 		.remedy = "# load it at the next start, before loading is forbidden:\n"
-			  "echo vxlan >/etc/modules-load.d/loden-vxlan.conf\n"
+			  "echo {module} >/etc/modules-load.d/loden-{module}.conf\n"
 			  "# then reboot",
 	},
 	{
@@ -224,20 +216,21 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.after = "kernel-upgraded",
-		.found = vxlan_is_missing,
-		.cause = "The module vxlan of this kernel is not installed",
-		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
+		.found = module_is_missing,
+		.cause = "The module {module} of this kernel is not installed",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
 		.remedy = "{tool} {verb} {package}",
 	},
 	{
 		.id = "vxlan-forbidden",
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
-		.found = vxlan_is_forbidden,
-		.cause = "{file} forbids the kernel to load its module vxlan",
-		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
-		.remedy = "loden edit {file} comment-out '(blacklist|install)[[:blank:]]+vxlan'\n"
-			  "modprobe vxlan",
+		.found = module_is_forbidden,
+		.cause = "{file} forbids the kernel to load its module {module}",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy =
+			"loden edit {file} comment-out '(blacklist|install)[[:blank:]]+'{module}\n"
+			"modprobe {module}",
 	},
 	{
 		.id = "ipv6-off",

@@ -7,38 +7,19 @@
 #include "core/doctor/others.h"
 #include "core/doctor/ways.h"
 
-#define PORT "8472" /* of a cluster that names no other */
-
-/* Our own VXLAN link, which may be down because it does not get its port. */
-static bool find_overlay(const struct ask *a, struct fact *ret)
-{
-	const char *at = a->facts;
-
-	while (facts_next(&at, "link/flannel", ret)) {
-		if (fact_has(ret, "vxlan"))
-			return true;
-	}
-	return false;
-}
-
-static const char *our_port(const struct ask *a, char ret[FACT_VALUE_SIZE])
-{
-	struct fact overlay;
-
-	return find_overlay(a, &overlay) ? fact_after(&overlay, "port", ret) : PORT;
-}
-
 /* A VXLAN link for all VNIs, as Cilium has, needs its port alone while it is up. */
 static bool link_holds_port(struct ask *a)
 {
-	char buf[FACT_VALUE_SIZE], port[FACT_VALUE_SIZE];
-	const char *at = NULL, *ours = our_port(a, buf);
+	char ours[FACT_VALUE_SIZE];
+	const char *at = NULL;
 	struct fact link;
 	bool found = false;
 
+	if (!ask_network(a, "port", ours))
+		return false;
 	while (ask_next(a, &at, "link/", &link)) {
 		if (!fact_has(&link, "external") || !fact_has(&link, "up") ||
-		    strcmp(fact_after(&link, "port", port), ours) != 0)
+		    !fact_says(&link, "port", ours))
 			continue;
 		ask_prove(a, &link);
 		ask_word(a, "link", link.name + strlen("link/"));
@@ -51,17 +32,16 @@ static bool link_holds_port(struct ask *a)
 /* Value: "by program dnsmasq process 812". */
 static bool program_holds_port(struct ask *a)
 {
-	char buf[FACT_VALUE_SIZE], name[64], word[FACT_VALUE_SIZE];
-	const char *ours = our_port(a, buf);
-	struct fact holder;
+	char ours[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
+	struct fact user;
 
-	snprintf(name, sizeof(name), "udp/%.8s", ours);
-	if (!ask_fact(a, name, &holder) || !fact_has(&holder, "program"))
+	if (!ask_network(a, "port", ours) || !ask_fact(a, FACT_NAME("udp/%s", ours), &user) ||
+	    !fact_has(&user, "program"))
 		return false;
-	ask_prove(a, &holder);
+	ask_prove(a, &user);
 	ask_word(a, "port", ours);
-	ask_word(a, "program", fact_after(&holder, "program", word));
-	ask_word(a, "process", fact_after(&holder, "process", word));
+	ask_word(a, "program", fact_after(&user, "program", word));
+	ask_word(a, "process", fact_after(&user, "process", word));
 	return true;
 }
 
@@ -84,7 +64,7 @@ static const struct check checks[] = {
 		.after = "old-network-left",
 		.found = link_holds_port,
 		.cause = "The VXLAN link {link} of another network uses our UDP port {port}",
-		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
 		.remedy = "# remove that network, or set another Port in our Backend. This shows "
 			  "the link:\n"
 			  "ip -details link show dev {link}",
@@ -95,7 +75,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.found = program_holds_port,
 		.cause = "The program {program} uses our UDP port {port}",
-		.effect = "Loden cannot make its VXLAN link, so pods reach no other node",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
 		.remedy = "# give that program another port, or end it. This shows what it is:\n"
 			  "ps -fp {process}",
 	},

@@ -175,15 +175,13 @@ bool others_left_rules(struct ask *a)
 /* ---- programs that configure links ---- */
 
 /* Is it our bridge, an overlay, or a port of the bridge? */
-static bool is_of_pods(const struct ask *a, const char *link)
+static bool is_of_pods(struct ask *a, const char *link)
 {
-	char name[FACT_NAME_SIZE], bridge[FACT_VALUE_SIZE];
+	char bridge[FACT_VALUE_SIZE];
 	struct fact f;
 
-	if (strcmp(link, "cni0") == 0 || strncmp(link, "flannel", strlen("flannel")) == 0)
-		return true;
-	snprintf(name, sizeof(name), "link/%.64s", link);
-	return facts_find(a->facts, name, &f) && !strcmp(fact_after(&f, "on", bridge), "cni0");
+	return ask_is_our_link(a, link) || (facts_find(a->facts, FACT_NAME("link/%s", link), &f) &&
+					    ask_is_our_link(a, fact_after(&f, "on", bridge)));
 }
 
 bool others_have_networkd(struct ask *a)

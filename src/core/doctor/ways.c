@@ -7,31 +7,11 @@
 
 #include "model/ip.h"
 
-#define OUTER_BYTES  50 /* VXLAN's headers around a packet, between nodes with IPv4 */
-#define OUTER6_BYTES 70
-
 #define POD_NETWORK "/run/flannel/subnet.env/FLANNEL_NETWORK"
 
 static bool begins(const char *s, const char *with)
 {
 	return strncmp(s, with, strlen(with)) == 0;
-}
-
-static unsigned number_after(const struct fact *f, const char *word)
-{
-	char value[FACT_VALUE_SIZE];
-	unsigned n = 0;
-
-	for (const char *c = fact_after(f, word, value); *c >= '0' && *c <= '9'; c++)
-		n = n * 10 + (unsigned)(*c - '0');
-	return n;
-}
-
-static bool has_after(const struct fact *f, const char *word, const char *next)
-{
-	char value[FACT_VALUE_SIZE];
-
-	return strcmp(fact_after(f, word, value), next) == 0;
 }
 
 static bool is_way_out(struct ask *a, const char *link)
@@ -41,7 +21,11 @@ static bool is_way_out(struct ask *a, const char *link)
 	struct fact f;
 
 	while (facts_next(&at, "peer/", &f)) {
-		if (has_after(&f, "by", link) || has_after(&f, "to", link))
+		if (fact_says(&f, "by", link) || fact_says(&f, "to", link))
+			return true;
+	}
+	for (at = a->facts; facts_next(&at, "network/", &f);) {
+		if (fact_says(&f, "uplink", link))
 			return true;
 	}
 	text_add(&TEXT(name), "default-route/%s", link);
@@ -55,7 +39,7 @@ bool ways_need(struct ask *a, const char *link)
 	struct fact f;
 
 	while (facts_next(&at, "link/", &f)) {
-		if (has_after(&f, "on", link) && is_way_out(a, f.name + strlen("link/")))
+		if (fact_says(&f, "on", link) && is_way_out(a, f.name + strlen("link/")))
 			return true;
 	}
 	return is_way_out(a, link);
@@ -193,14 +177,14 @@ enum taker {
 };
 
 /* Who sends packets to a pod elsewhere than to our bridge or overlay? */
-static enum taker who_takes(const struct fact *way)
+static enum taker who_takes(struct ask *a, const struct fact *way)
 {
-	const unsigned table = number_after(way, "table");
+	const uint64_t table = fact_number(way, "table");
 	char link[FACT_VALUE_SIZE];
 
 	fact_after(way, "by", link);
-	if (!link[0] || begins(link, "flannel") || strcmp(link, "cni0") == 0 || !table ||
-	    table == TABLE_MAIN || table == TABLE_LOCAL)
+	if (!link[0] || !table || table == TABLE_MAIN || table == TABLE_LOCAL ||
+	    ask_is_our_link(a, link))
 		return TAKER_NONE;
 	if (begins(link, "tailscale"))
 		return TAKER_TAILSCALE;
@@ -214,7 +198,7 @@ static bool takes_pods(struct ask *a, enum taker who)
 	struct fact f;
 
 	while (ask_next(a, &at, "way/", &f)) {
-		if (who_takes(&f) != who)
+		if (who_takes(a, &f) != who)
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "link", fact_after(&f, "by", link));
@@ -264,35 +248,40 @@ bool ways_follow_other_table(struct ask *a)
 
 /* ---- MTU ---- */
 
-static bool find_overlay(struct ask *a, struct fact *ret)
+/* Does the overlay of this network make packets that are too large for a peer? */
+static bool is_too_large(struct ask *a, const struct fact *net)
 {
+	char word[FACT_VALUE_SIZE];
+	struct fact overlay, peer;
 	const char *at = NULL;
 
-	while (ask_next(a, &at, "link/", ret)) {
-		if (begins(ret->name, "link/flannel") && fact_has(ret, "vxlan"))
-			return true;
+	if (!fact_after(net, "link", word)[0] ||
+	    !facts_find(a->facts, FACT_NAME("link/%s", word), &overlay))
+		return false;
+	while (ask_next(a, &at, "peer/", &peer)) {
+		if (!strchr(peer.name, ':') != !strchr(net->name, ':') ||
+		    fact_has(&peer, "direct") ||
+		    fact_number(&peer, "mtu") >=
+			    fact_number(&overlay, "mtu") + fact_number(net, "overhead"))
+			continue;
+		ask_prove(a, &overlay);
+		ask_prove(a, &peer);
+		ask_word(a, "peer", peer.name + strlen("peer/"));
+		ask_word(a, "mtu", fact_after(&peer, "mtu", word));
+		return true;
 	}
 	return false;
 }
 
 bool ways_are_narrow(struct ask *a)
 {
-	char mtu[FACT_VALUE_SIZE];
-	struct fact overlay, f;
 	const char *at = NULL;
+	struct fact net;
 
-	if (!find_overlay(a, &overlay))
-		return false;
-	while (ask_next(a, &at, "peer/", &f)) {
-		const unsigned outer = strchr(f.name, ':') ? OUTER6_BYTES : OUTER_BYTES;
-
-		if (number_after(&f, "mtu") >= number_after(&overlay, "mtu") + outer)
-			continue;
-		ask_prove(a, &overlay);
-		ask_prove(a, &f);
-		ask_word(a, "peer", f.name + strlen("peer/"));
-		ask_word(a, "mtu", fact_after(&f, "mtu", mtu));
-		return true;
+	ask_fact(a, "link/", &net);
+	while (ask_next(a, &at, "network/", &net)) {
+		if (is_too_large(a, &net))
+			return true;
 	}
 	return false;
 }

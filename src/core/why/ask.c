@@ -49,6 +49,7 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret)
 		ip_parse(w->node, &ret->node);
 	if (w->to_place == PLACE_PEER_POD && text_copy(ret->link, sizeof(ret->link), w->overlay))
 		ret->port = w->port;
+	ret->by_mac = w->mac[0];
 }
 
 static struct ip source_of(const struct fact *route)

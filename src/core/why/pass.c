@@ -170,12 +170,6 @@ bool walk_firewall(struct walk *w)
 
 /* ---- MTU ---- */
 
-/* What VXLAN adds: Ethernet 14, UDP 8, VXLAN 8, and IPv4 20 or IPv6 40. */
-static unsigned overhead(const struct walk *w)
-{
-	return strchr(w->node, ':') ? 70 : 50;
-}
-
 bool walk_mtu(struct walk *w)
 {
 	char under[WALK_WORD_SIZE];
@@ -189,19 +183,20 @@ bool walk_mtu(struct walk *w)
 	if (!outer)
 		outer = walk_mtu_of(w, under);
 	inner = walk_mtu_of(w, w->dev);
-	if (!outer || !inner)
+	if (!outer || !inner || !w->overhead_bytes)
 		return true;
-	if (inner + overhead(w) > outer && walk_fact(w, "probe/full", &f) && fact_has(&f, "answer"))
+	if (inner + w->overhead_bytes > outer && walk_fact(w, "probe/full", &f) &&
+	    fact_has(&f, "answer"))
 		return walk_add(
 			w, HOP_OK, "MTU", "",
 			"packets of %u bytes become %u in the overlay, and are cut for %s's "
 			"%u: that is slow",
-			inner, inner + overhead(w), under, outer);
-	if (inner + overhead(w) > outer)
+			inner, inner + w->overhead_bytes, under, outer);
+	if (inner + w->overhead_bytes > outer)
 		return walk_add(w, HOP_UNKNOWN, "MTU", walk_ask_agent(w),
 				"packets of %u bytes become %u in the overlay, and %s carries %u: "
 				"large packets may be lost",
-				inner, inner + overhead(w), under, outer);
+				inner, inner + w->overhead_bytes, under, outer);
 	return walk_add(w, HOP_OK, "MTU", "", "%u fits into %s's %u", inner, under, outer);
 }
 

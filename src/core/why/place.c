@@ -88,6 +88,7 @@ void walk_places(struct walk *w)
 	if (find_network(w->facts, w->to, &net) || find_network(w->facts, w->from, &net)) {
 		walk_word(&net, "link", w->overlay);
 		w->port = (uint16_t)walk_number(&net, "port");
+		w->overhead_bytes = walk_number(&net, "overhead");
 	}
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from, describe(w, w->from_place, node),
 				 w->to, describe(w, w->to_place, w->node));

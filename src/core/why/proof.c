@@ -181,6 +181,11 @@ static bool blame_port(struct walk *w)
 	struct fact f;
 	enum answer port = read_answer(w, "probe/port", &f);
 
+	if (!w->port)
+		return walk_add(w, HOP_ENDS, "overlay", ask_there(w),
+				"node %s is up, but does not answer through %s: the overlay is "
+				"filtered between the nodes, or something is wrong on that node",
+				w->node, w->dev);
 	if (port == ANSWER_ERROR && walk_number(&f, "error") == EPERM)
 		return walk_add(w, HOP_ENDS, "overlay", "nft list ruleset | grep -n drop",
 				"the firewall of this node drops what it sends to UDP port %u",

@@ -385,6 +385,8 @@ bool walk_neighbour(struct walk *w)
 	walk_nth(&f, 1, mac);
 	if (!w->overlay[0] || strcmp(w->dev, w->overlay) != 0)
 		return strcmp(mac, "none") == 0 || has_neighbour(w, ip, mac);
+	if (w->node[0] && !w->mac[0]) /* this overlay has no neighbours */
+		return true;
 	if (strcmp(mac, "none") == 0 || strcmp(mac, "silent") == 0)
 		return walk_add(w, HOP_ENDS, "neighbour", walk_ask_agent(w),
 				"%s has no neighbour entry for %s", w->dev, ip);

@@ -7,7 +7,7 @@
  *	way/from 10.244.1.5		the packet; it begins on this node
  *	way/to 10.244.2.7
  *	way/port 8080			if it is about one TCP port
- *	holder/…, network/…, saved	backend/node_of.h
+ *	holder/…, network/…, saved	os/doctor/pod_network.h
  *	pod/from, pod/to mtu 1450	of their links, as the pods have them
  *	route/…, neighbour/…, fdb/…	os/why/tables.h
  *	firewall/…			os/why/firewall.h

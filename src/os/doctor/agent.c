@@ -6,6 +6,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "backend/node_of.h"
 #include "os/doctor/client.h"
 #include "os/doctor/collect.h"
 #include "os/file.h"
@@ -45,7 +46,7 @@ int agent_pid(void)
 
 int agent_ask(const char *request, struct text *facts)
 {
-	static char answer[32 << 10];
+	static char answer[NODE_OF_FACTS_SIZE];
 	_cleanup_(file_close) int fd = ask(request);
 	ssize_t n;
 

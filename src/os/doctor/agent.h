@@ -9,11 +9,13 @@
 /* Which agent is meant. A command sets it before it collects facts. */
 extern struct agent_place {
 	const char *run_dir, *state_dir, *subnet_file;
-	char mark[LINK_ALIAS_SIZE]; /* the alias of its links; "" = not known */
-	bool is_another;	    /* the agent in run_dir is not the one that is meant */
+	char bridge[LINK_NAME_SIZE]; /* as its flags say */
+	bool is_another;	     /* the agent in run_dir is not the one that is meant */
+	bool pre;		     /* it is yet to be installed */
 } agent_place;
 
-/* `request`: "facts" or "facts ADDRESS", with "\n". Adds the facts. -errno: no agent answers. */
+/* `request`: "facts", "facts network" or "facts ADDRESS", with "\n". Adds the facts. -errno: no
+ * agent answers. */
 #define AGENT_OLDER 1 /* it does not know the question */
 int agent_ask(const char *request, struct text *facts);
 

@@ -17,6 +17,7 @@
 
 /* syscalls: socket bind getsockname sendto recvmsg ioctl openat fstat read close getsockopt */
 
+#define PEERS_ASKED  32
 #define PORT_API     6443
 #define PORT_KUBELET 10250
 
@@ -129,11 +130,14 @@ static void set_end(const struct pod_network_family *f, enum end end, const stru
 		return;
 	case END_POD:
 		*ip = last_pod(&f->subnet);
-		text_copy(link, LINK_NAME_SIZE, f->bridge[0] ? f->bridge : "cni0");
+		text_copy(link, LINK_NAME_SIZE, f->bridge);
 		return;
 	case END_OTHER_POD:
 		*ip = other_pod(f);
-		text_copy(link, LINK_NAME_SIZE, f->overlay[0] ? f->overlay : f->uplink);
+		text_copy(link, LINK_NAME_SIZE,
+			  f->overlay[0] && !(f->n_peers && pod_network_is_direct(f, 0))
+				  ? f->overlay
+				  : f->uplink);
 		return;
 	}
 }
@@ -259,7 +263,7 @@ static void on_legacy(void *arg, const struct legacy_fate *fate)
 struct reader {
 	struct nlsock sock, set_sock;
 	struct nft_read rd;
-	struct pod_network net;
+	const struct pod_network *net;
 	struct text *facts;
 };
 
@@ -268,17 +272,19 @@ static int ask_family(struct reader *r, struct answers *a, bool v6, struct err *
 {
 	static const struct ip nobody;
 	const struct question *q = a->question;
-	const struct pod_network_family *f = &r->net.of[v6];
+	const struct pod_network_family *f = &r->net->of[v6];
 	static const struct cidr none;
 	bool each = q->from == END_PEER || q->to == END_PEER;
 	struct nft_card_drop card;
 	size_t before = a->n, i = 0;
-	int e;
+	int e = 0;
 
 	a->network = q->from >= END_POD || q->to >= END_POD ? &f->network : &none;
 	do {
-		struct fw_packet p = make(&r->net, q, v6, f->n_peers ? &f->peers[i] : &nobody);
+		struct fw_packet p = make(r->net, q, v6, f->n_peers ? &f->peers[i].ip : &nobody);
 
+		if (each && f->n_peers && pod_network_is_direct(f, i))
+			continue;
 		a->packet = &p;
 		e = nft_read_fates(&r->rd, &r->set_sock, &p, on_fate, a, err);
 		if (e == 0 && nft_card_drops(&r->set_sock, &p, &card))
@@ -286,16 +292,18 @@ static int ask_family(struct reader *r, struct answers *a, bool v6, struct err *
 						   card.handle ? card.chain : "", "nftables", 0});
 		if (e == 0)
 			e = legacy_fates("/proc", &p, on_legacy, a, err);
-	} while (++i < f->n_peers && each && e == 0 && a->n == before);
+	} while (++i < MIN(f->n_peers, (size_t)PEERS_ASKED) && each && e == 0 && a->n == before);
 	return e;
 }
 
 /* Does anybody send such packets? Before the node joins a cluster, others are about to. */
 static bool matters(const struct reader *r, const struct question *q, bool v6)
 {
-	const struct pod_network_family *f = &r->net.of[v6];
+	const struct pod_network_family *f = &r->net->of[v6];
 
-	if (!r->net.known)
+	if (q->protocol == IPPROTO_UDP && !r->net->port)
+		return false;
+	if (!r->net->joined)
 		return !v6 && (!q->answers || has_listener(q->port));
 	return cidr_is_set(&f->subnet) && (q->protocol != IPPROTO_UDP || f->n_peers) &&
 	       (!q->answers || has_listener(q->port));
@@ -310,8 +318,12 @@ static void ask(struct reader *r, const struct question *q)
 	int e = 0;
 
 	snprintf(name, sizeof(name), "firewall/%s/", q->name);
-	if (of_pods && !r->net.known) {
+	if (of_pods && !r->net->joined) {
 		facts_add(r->facts, name, "? there is no %s", agent_place.subnet_file);
+		return;
+	}
+	if (q->protocol == IPPROTO_UDP && r->net->unknown) {
+		facts_unknown(r->facts, name, r->net->unknown);
 		return;
 	}
 	for (int v6 = 0; v6 < IPV__COUNT && e == 0; v6++) {
@@ -331,7 +343,7 @@ void firewall_packets(struct text *facts)
 	struct err err = {0};
 
 	r = (struct reader){.sock = NLSOCK_CLOSED, .set_sock = NLSOCK_CLOSED, .facts = facts};
-	pod_network_read(&r.net);
+	r.net = pod_network();
 	if (nlsock_open(&r.sock, NETLINK_NETFILTER, rx, &err) < 0 ||
 	    nlsock_open(&r.set_sock, NETLINK_NETFILTER, set_rx, &err) < 0) {
 		for (size_t i = 0; i < ARRAY_SIZE(questions); i++) {

@@ -8,10 +8,12 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
+#include "os/doctor/pod_network.h"
 #include "os/file.h"
 #include "os/kernel/module.h"
-#include "wire/envfile.h"
+#include "os/subnet_env.h"
 
 /* syscalls: openat fstat read close */
 
@@ -19,22 +21,20 @@
 #define LIMIT_MODULES_BYTES (4u << 20) /* modules.dep of Debian 12 has 0.6 MB */
 #define LIMIT_CONF_BYTES    (256u << 10)
 
-/* What the network on this node is. Loden and flannel write this file. */
+/* What the network on this node is. Loden and flannel write this file. The facts have
+ * its usual name, wherever it is. */
 static void add_subnet_env(struct text *facts)
 {
-	char text[4096], name[FACT_NAME_SIZE];
+	char text[4096] = "", name[FACT_NAME_SIZE];
 	const char *at = text;
 	struct envfile_item item;
 	size_t left, n = 0;
+	const int r = subnet_env_read(agent_place.subnet_file, &TEXT(text));
 
-	int r = file_read(SUBNET_ENV, text, sizeof(text), NULL);
-
-	if (r != 0 && r != -ENOENT) {
-		facts_unknown(facts, SUBNET_ENV "/", r < 0 ? strerror(-r) : "it is too long");
+	if (r < 0 && r != -ENOENT) {
+		facts_unknown(facts, SUBNET_ENV "/", strerror(-r));
 		return;
 	}
-	if (r < 0)
-		text[0] = '\0';
 	left = strlen(text);
 	while (envfile_next(&at, &left, &item)) {
 		if (!item.value)
@@ -99,7 +99,7 @@ static bool is_upgraded(const struct kernel_build *k)
 	return later;
 }
 
-/* "blacklist vxlan", or "install vxlan /bin/false" as hardening guides have it (modprobe.d(5)) */
+/* "blacklist NAME", or "install NAME /bin/false" as hardening guides have it (modprobe.d(5)) */
 static bool line_forbids(const char *line, const char *module)
 {
 	char verb[16], name[64], command[32] = "";
@@ -172,7 +172,8 @@ static void add_build(struct text *facts)
 	facts_add(facts, "kernel/version", "%s", k.version);
 	facts_add(facts, "/lib/modules", "%s",
 		  k.upgraded ? "upgraded since the start" : "as at the start");
-	add_module(facts, "vxlan", &k);
+	if (pod_network()->module[0])
+		add_module(facts, pod_network()->module, &k);
 }
 
 void collect_kernel(struct text *facts)
@@ -186,9 +187,9 @@ void collect_kernel(struct text *facts)
 
 	collect_files(facts, files, ARRAY_SIZE(files));
 	add_subnet_env(facts);
-	add_build(facts);
 	collect_sysctl_files(facts);
 	collect_load(facts);
 	collect_processes(facts);
 	collect_kernel_log(facts);
+	add_build(facts); /* last: it waits for the agent */
 }

@@ -28,7 +28,7 @@ const char *links_name(const struct links *l, uint32_t ifindex);
 /* Addresses and default routes, and the ways that packets take to pods and to other nodes. */
 void links_ways(struct text *facts, const struct links *l, struct nlsock *s);
 
-/* Who has the UDP port that our VXLAN link needs. */
+/* Who has the UDP port that the overlay needs. */
 void links_udp_port(struct text *facts, const struct links *l);
 
 #endif

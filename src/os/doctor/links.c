@@ -5,6 +5,7 @@
 
 #include "os/doctor/collect.h"
 #include "os/doctor/link_list.h"
+#include "os/doctor/pod_network.h"
 #include "os/file.h"
 
 /* "up running mtu 1450 kind other on cni0 isolated" */
@@ -65,6 +66,7 @@ void collect_links(struct text *facts)
 	for (size_t i = 0; i < links.n; i++)
 		n_networkd += add_networkd(facts, &links.v[i].iface);
 	facts_add(facts, "networkd/", "%zu", n_networkd);
+	text_add(facts, "%s", pod_network()->facts);
 	if (r >= 0)
 		links_ways(facts, &links, &s);
 	nlsock_close(&s);

@@ -12,7 +12,7 @@
 #include "model/facts.h"
 #include "os/doctor/process.h"
 #include "os/kernel/nlsock.h"
-#include "wire/envfile.h"
+#include "os/subnet_env.h"
 #include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
@@ -49,23 +49,17 @@ static void add_disks(struct text *facts)
 
 static struct cidr add_subnet(const struct pod_needs *p, struct text *facts)
 {
-	struct envfile_previous env = {0};
-	uint8_t *bytes = NULL;
+	struct envfile_previous env;
 	char buf[CIDR_STRLEN];
-	size_t n;
-	struct err err;
-	int r = file_load(p->subnet_file, LIMIT_ENVFILE_BYTES, &bytes, &n, &err);
+	const int r = subnet_env_previous(p->subnet_file, &env);
 
-	if (r == 0)
-		envfile_decode_previous((const char *)bytes, n, &env);
 	if (r < 0 && r != -ENOENT)
-		facts_unknown(facts, "cni/subnet", err.text);
+		facts_add(facts, "cni/subnet", "? %s: %s", p->subnet_file, strerror(-r));
 	else if (r < 0)
 		facts_add(facts, "cni/subnet", "none, because there is no %s", p->subnet_file);
 	else
 		facts_add(facts, "cni/subnet", "%s in %s", cidr_format(&env.subnet, buf),
 			  p->subnet_file);
-	free(bytes);
 	return env.subnet;
 }
 

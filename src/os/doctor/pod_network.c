@@ -1,160 +1,190 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/doctor/pod_network.h"
 
-#include <ifaddrs.h>
-#include <linux/netlink.h>
 #include <net/if.h>
-#include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
+#include "backend/backend.h"
 #include "os/doctor/agent.h"
+#include "os/doctor/route.h"
 #include "os/file.h"
-#include "os/kernel/nlsock.h"
+#include "os/subnet_env.h"
 #include "wire/envfile.h"
-#include "wire/nl/link.h"
-#include "wire/nl/rt.h"
+#include "wire/netconf.h"
+#include "wire/peers_file.h"
 
-/* syscalls: socket bind getsockname sendto recvmsg openat fstat read close */
+#define NOBODY "no agent answers, and there is no saved state"
 
-#define PORT_DEFAULT 8472 /* flannel's */
+/* ---- without an agent ---- */
 
-static void read_subnets(struct pod_network *n)
+/* The kernel knows which links have this node's addresses. Behind NAT none has the public one: then
+ * the uplink is that of the default route. */
+static void add_networks(const struct netconf *net, const struct lease *own, struct text *facts)
 {
-	struct envfile_previous env = {0};
-	char text[4096];
+	const bool v6 = !net->enabled[IPV4];
+	const struct ip far = route_far(), gateway = ip_add(&own->half[v6].subnet.ip, 1);
+	const struct nl_lookup_route out = route_to(&far);
+	struct uplink uplink = {.ifindex = route_link_with(&own->half[v6].public_ip)};
+	char bridge[IF_NAMESIZE];
 
-	if (file_read(agent_place.subnet_file, text, sizeof(text), NULL) != 0)
+	for (int i = 0; i < IPV__COUNT; i++)
+		uplink.ip[i] = i == IPV4 && !uplink.ifindex ? out.src : own->half[i].public_ip;
+	if_indextoname(uplink.ifindex ? uplink.ifindex : out.oif, uplink.name);
+	if (!if_indextoname(route_link_with(&gateway), bridge))
+		text_copy(bridge, sizeof(bridge), agent_place.bridge);
+	node_of_network(net, own, &uplink, bridge, facts);
+}
+
+static void add_saved(struct peers_file *f, const struct ip *ip, struct text *facts)
+{
+	const time_t written = (time_t)f->written_s;
+	char when[32], complaints[200] = "";
+	struct netconf net;
+	struct lease l;
+	struct tm tm;
+	size_t n = 0;
+
+	strftime(when, sizeof(when), "%F %H:%M", localtime_r(&written, &tm));
+	facts_add(facts, "saved", "%s", when);
+	if (netconf_decode_given((const char *)f->netconf.p, f->netconf.n, &net,
+				 &TEXT(complaints)) == 0)
+		add_networks(&net, &f->own, facts);
+	if (!ip) {
+		while (n++ < NODE_OF_PEERS && peers_file_next(f, &l)) {
+			for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+				if (!ip_eq(&l.half[v6].public_ip, &f->own.half[v6].public_ip))
+					node_of_peer(&l.half[v6], facts);
+			}
+		}
 		return;
-	envfile_decode_previous(text, strlen(text), &env);
-	n->of[IPV4].network = env.network;
-	n->of[IPV4].subnet = env.subnet;
-	n->of[IPV6].network = env.network6;
-	n->of[IPV6].subnet = env.subnet6;
-	n->known = cidr_is_set(&env.subnet) || cidr_is_set(&env.subnet6);
-}
-
-struct search {
-	struct pod_network *net;
-	struct devmap map; /* with the links of the overlay */
-	bool v6;
-};
-
-static int on_link(void *arg, const struct nl_msg *m)
-{
-	struct search *s = arg;
-	struct nl_link l;
-	const struct link_vxlan *v = &l.link.vxlan;
-	bool v6;
-
-	if (nl_link_decode(m, &s->map, &l) < 0 || l.port || l.link.kind != LINK_VXLAN ||
-	    strncmp(l.link.name, "flannel", strlen("flannel")) != 0 || !ip_is_set(&v->local))
-		return 0;
-	if (agent_place.mark[0] && strncmp(l.link.alias, "loden", strlen("loden")) == 0 &&
-	    strcmp(l.link.alias, agent_place.mark) != 0)
-		return 0; /* of another agent */
-	v6 = !ip_is_v4(&v->local);
-	s->net->port = v->port;
-	s->net->of[v6].ip = v->local;
-	text_copy(s->net->of[v6].overlay, LINK_NAME_SIZE, l.link.name);
-	s->map.dev[dev_overlay(v6)].ifindex = l.ifindex;
-	return 0;
-}
-
-static int on_fdb(void *arg, const struct nl_msg *m)
-{
-	struct search *s = arg;
-	struct nl_ours ours = {.map = &s->map};
-	struct pod_network_family *f = &s->net->of[s->v6];
-	struct nl_object o;
-
-	if (nl_rt_decode(m, &ours, &o) == 0 && o.object.kind == OBJECT_FDB &&
-	    f->n_peers < POD_NETWORK_PEERS && ip_is_set(&o.fdb.dst))
-		f->peers[f->n_peers++] = o.fdb.dst;
-	return 0;
-}
-
-static void read_overlay(struct pod_network *n)
-{
-	static uint8_t rx[NLSOCK_RX_BYTES];
-	static struct search s;
-	struct nlsock sock = NLSOCK_CLOSED;
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
-	struct err ignored = {0};
-
-	s = (struct search){.net = n};
-	if (nlsock_open(&sock, NETLINK_ROUTE, rx, &ignored) < 0)
-		return;
-	nl_link_dump(&b, nlsock_seq(&sock));
-	nlsock_dump(&sock, &b, on_link, &s, &ignored);
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		uint32_t ifindex = s.map.dev[dev_overlay(v6)].ifindex;
-
-		b = NL_BUF(bytes);
-		s.v6 = v6;
-		if (ifindex && nl_rt_dump(&b, OBJECT_FDB, ifindex, v6, nlsock_seq(&sock)) == 0)
-			nlsock_dump(&sock, &b, on_fdb, &s, &ignored);
 	}
-	nlsock_close(&sock);
+	for (l = f->own; !node_of_has(&l, ip) && peers_file_next(f, &l);)
+		;
+	node_of_fact(ip, node_of_has(&l, ip) ? &l : NULL,
+		     node_of_has(&f->own, ip) ? PEER_OURS : PEER_OK, facts);
 }
 
-/* The link of the first default route. */
-static void find_default(char ret[LINK_NAME_SIZE])
+static bool read_saved(const struct ip *ip, struct text *facts)
 {
-	FILE *f = fopen("/proc/net/route", "re");
-	char line[300], name[LINK_NAME_SIZE];
-	unsigned dst;
+	const char *const dirs[] = {agent_place.state_dir, agent_place.run_dir};
+	bool known = false;
 
-	while (f && !ret[0] && fgets(line, sizeof(line), f)) {
-		if (sscanf(line, "%15s %8x", name, &dst) == 2 && dst == 0)
-			text_copy(ret, LINK_NAME_SIZE, name);
+	for (size_t i = 0; i < ARRAY_SIZE(dirs) && !known; i++) {
+		char path[FILE_PATH_SIZE];
+		uint8_t *bytes = NULL;
+		struct peers_file f;
+		size_t n;
+
+		known = file_load(file_in_dir(dirs[i], "peers", path), LIMIT_PEERS_FILE_BYTES,
+				  &bytes, &n, NULL) == 0 &&
+			peers_file_decode((struct pb_bytes){bytes, n}, &f, NULL) == 0;
+		if (known)
+			add_saved(&f, ip, facts);
+		free(bytes);
 	}
-	if (f)
-		fclose(f);
+	return known;
 }
 
-static struct ip ip_of(const struct sockaddr *a)
+/* Returns whether the backend is known. */
+static bool read_subnet_env(struct text *facts)
 {
-	if (a && a->sa_family == AF_INET)
-		return ip_from_bytes(&((const struct sockaddr_in *)(const void *)a)->sin_addr, 4);
-	if (a && a->sa_family == AF_INET6)
-		return ip_from_bytes(&((const struct sockaddr_in6 *)(const void *)a)->sin6_addr,
-				     16);
-	return (struct ip){0};
-}
+	struct envfile_previous env;
+	struct netconf net = {.enabled[IPV4] = true};
+	struct lease own = {0};
 
-/* The bridge has an address in the node's subnet. So has the overlay: the first one. */
-static void take_address(struct pod_network_family *f, const struct ip *ip, const char *link,
-			 const char *fallback)
-{
-	if (!ip_is_set(&f->ip) && strcmp(link, fallback) == 0)
-		f->ip = *ip;
-	if (ip_eq(ip, &f->ip))
-		text_copy(f->uplink, LINK_NAME_SIZE, link);
-	else if (cidr_is_set(&f->subnet) && cidr_contains(&f->subnet, ip) &&
-		 !ip_eq(ip, &f->subnet.ip))
-		text_copy(f->bridge, LINK_NAME_SIZE, link);
-}
-
-void pod_network_read(struct pod_network *ret)
-{
-	char fallback[LINK_NAME_SIZE] = "";
-	struct ifaddrs *all = NULL;
-
-	*ret = (struct pod_network){0};
-	read_subnets(ret);
-	read_overlay(ret);
-	if (!ret->known && !ret->port)
-		ret->port = PORT_DEFAULT;
-	find_default(fallback);
-	if (getifaddrs(&all) < 0)
-		return;
-	for (const struct ifaddrs *a = all; a; a = a->ifa_next) {
-		struct ip ip = ip_of(a->ifa_addr);
-
-		if (ip_is_set(&ip))
-			take_address(&ret->of[!ip_is_v4(&ip)], &ip, a->ifa_name, fallback);
+	subnet_env_previous(agent_place.subnet_file, &env);
+	if (cidr_is_set(&env.subnet) || cidr_is_set(&env.subnet6)) {
+		net = (struct netconf){
+			.enabled = {cidr_is_set(&env.subnet), cidr_is_set(&env.subnet6)},
+			.network = {env.network, env.network6}};
+		own.half[IPV4].subnet = env.subnet;
+		own.half[IPV6].subnet = env.subnet6;
+	} else if (agent_place.pre) {
+		backend_choose(&net, BACKEND_USUAL);
 	}
-	freeifaddrs(all);
+	add_networks(&net, &own, facts);
+	return net.backend != BACKEND_NONE;
+}
+
+/* ---- for commands and collectors ---- */
+
+void pod_network_ask(const struct ip *ip, struct text *facts)
+{
+	char buf[IP_STRLEN], request[64];
+
+	snprintf(request, sizeof(request), "facts %s\n", ip_format(ip, buf));
+	if (agent_ask(request, facts) != 0 && !read_saved(ip, facts))
+		facts_unknown(facts, FACT_NAME("holder/%s", buf), NOBODY);
+}
+
+static void take_link(const struct fact *f, const char *word, char ret[LINK_NAME_SIZE])
+{
+	char value[FACT_VALUE_SIZE], name[FACT_VALUE_SIZE];
+
+	fact_after(f, word, value);
+	text_copy(ret, LINK_NAME_SIZE, fact_unescape(value, strlen(value), name));
+}
+
+static void take_network(const struct fact *f, struct pod_network *net)
+{
+	struct pod_network_family *of = &net->of[strchr(f->name, ':') != NULL];
+	char word[FACT_VALUE_SIZE];
+
+	cidr_parse(f->name + strlen("network/"), &of->network);
+	net->joined |= cidr_parse(fact_after(f, "subnet", word), &of->subnet);
+	of->ip = fact_ip(f, "node");
+	take_link(f, "link", of->overlay);
+	take_link(f, "uplink", of->uplink);
+	take_link(f, "bridge", of->bridge);
+	net->port = (uint16_t)fact_number(f, "port");
+	text_copy(net->module, sizeof(net->module), fact_after(f, "module", word));
+}
+
+static void take_peer(const struct fact *f, struct pod_network *net)
+{
+	struct pod_network_family *of = &net->of[strchr(f->name, ':') != NULL];
+
+	if (of->n_peers < NODE_OF_PEERS &&
+	    ip_parse(f->name + strlen("lease/"), &of->peers[of->n_peers].ip))
+		cidr_parse(f->value, &of->peers[of->n_peers++].subnet);
+}
+
+const struct pod_network *pod_network(void)
+{
+	static char all[NODE_OF_FACTS_SIZE], networks[3 * FACT_VALUE_SIZE];
+	static struct pod_network net;
+	struct text facts = TEXT(all), list = TEXT(networks);
+	const char *at = all;
+	struct fact f;
+	size_t n = 0;
+
+	if (net.facts)
+		return &net;
+	/* An agent that has no configuration yet says nothing. */
+	agent_ask("facts network\n", &facts);
+	if (!facts.len && !read_saved(NULL, &facts) && !read_subnet_env(&facts))
+		net.unknown = NOBODY;
+	for (; facts_next(&at, "network/", &f); n++) {
+		take_network(&f, &net);
+		facts_add(&list, f.name, "%s", f.value);
+	}
+	if (!n)
+		net.unknown = "the saved configuration cannot be read";
+	facts_end(&list, "network/", n, net.unknown);
+	for (at = all; facts_next(&at, "lease/", &f);)
+		take_peer(&f, &net);
+	net.facts = networks;
+	return &net;
+}
+
+bool pod_network_is_direct(const struct pod_network_family *f, size_t i)
+{
+	const struct ip pod = ip_add(&f->peers[i].subnet.ip, 2);
+	const struct nl_lookup_route route = route_to(&pod);
+
+	return !f->overlay[0] ||
+	       (ip_eq(&route.via, &f->peers[i].ip) && route.oif != if_nametoindex(f->overlay));
 }

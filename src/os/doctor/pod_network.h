@@ -1,26 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_DOCTOR_POD_NETWORK_H
 #define OS_DOCTOR_POD_NETWORK_H
-/* How this node's pods are connected, for collectors: from subnet.env and the kernel, so it does
- * not matter whether the agent runs. */
+/* How this node's pods are connected: the facts of backend/node_of.h, for doctor and why. No other
+ * collector knows a backend.
+ *
+ * The agent is asked. If it does not answer, the facts are made from the state that it has saved;
+ * then the fact "saved" says of when. Without that, the backend is not known.
+ */
 
-#include "model/link.h"
+#include "backend/node_of.h"
+#include "model/facts.h"
 
-#define POD_NETWORK_PEERS 32
+/* Adds the networks, and which node has the address. */
+void pod_network_ask(const struct ip *ip, struct text *facts);
 
 struct pod_network {
-	bool known;    /* there is a subnet.env; else only the uplinks are set, and the port */
-	uint16_t port; /* UDP port of the overlay; 0 = there is none */
+	const char *facts;   /* the list "network/" */
+	const char *unknown; /* why the backend is not known; NULL = it is */
+	bool joined;	     /* this node has a subnet */
+	uint16_t port;	     /* UDP port of the overlay; 0 = none */
+	char module[32];     /* that the overlay needs; "" = none */
 
 	struct pod_network_family {
 		struct cidr network, subnet; /* of the cluster, of this node; unset = none */
-		struct ip ip;		     /* of the uplink */
+		struct ip ip;		     /* that other nodes send to */
 		char uplink[LINK_NAME_SIZE], overlay[LINK_NAME_SIZE], bridge[LINK_NAME_SIZE];
-		struct ip peers[POD_NETWORK_PEERS]; /* where the overlay sends to: the first ones */
+
+		struct pod_network_peer {
+			struct ip ip;
+			struct cidr subnet;
+		} peers[NODE_OF_PEERS];
+
 		size_t n_peers;
 	} of[IPV__COUNT];
 };
 
-void pod_network_read(struct pod_network *ret);
+/* Asks once in each process. Of a node without agent and saved state, subnet.env gives the subnets.
+ * A machine that is not in a cluster yet (agent_place.pre) gets the defaults of the usual backend.
+ */
+const struct pod_network *pod_network(void);
+/* Do packets for the pods of peer number `i` go there by a plain route, not through the overlay? */
+bool pod_network_is_direct(const struct pod_network_family *f, size_t i);
 
 #endif

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Which program has the UDP port that our VXLAN link needs? */
+/* Which program has the UDP port that the overlay needs? */
 #include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -7,10 +7,9 @@
 #include <unistd.h>
 
 #include "os/doctor/link_list.h"
+#include "os/doctor/pod_network.h"
 #include "os/doctor/process.h"
 #include "os/kernel/port_user.h"
-
-#define PORT 8472 /* of a cluster that names no other */
 
 /* Does the process have the file "socket:[5678]"? */
 static bool has_file(const struct process *p, const char *file)
@@ -51,24 +50,21 @@ static void add_program(struct text *facts, const char *name, unsigned long inod
 
 void links_udp_port(struct text *facts, const struct links *l)
 {
-	const struct link *overlay = NULL;
-	uint16_t port = PORT;
+	const struct pod_network *net = pod_network();
+	const uint16_t port = net->port;
+	const char *name = FACT_NAME("udp/%u", port);
 	unsigned long inode;
-	char name[64];
 	uint32_t uid;
 
-	for (size_t i = 0; i < l->n; i++) {
-		if (l->v[i].link.kind == LINK_VXLAN &&
-		    strncmp(l->v[i].link.name, "flannel", strlen("flannel")) == 0)
-			overlay = &l->v[i].link;
-	}
-	if (overlay)
-		port = overlay->vxlan.port;
-	snprintf(name, sizeof(name), "udp/%u", port);
+	if (!port)
+		return;
+	/* A link has its port while it is up. */
 	for (size_t i = 0; i < l->n; i++) {
 		const struct link *link = &l->v[i].link;
 
-		if (link->kind == LINK_VXLAN && link->up && link->vxlan.port == port) {
+		if (link->up && (strcmp(link->name, net->of[IPV4].overlay) == 0 ||
+				 strcmp(link->name, net->of[IPV6].overlay) == 0 ||
+				 (link->kind == LINK_VXLAN && link->vxlan.port == port))) {
 			facts_add(facts, name, "by link %s", link->name);
 			return;
 		}

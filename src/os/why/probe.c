@@ -18,8 +18,8 @@
 #define AGAIN_MS    300 /* a packet can get lost */
 #define SMALL_BYTES 64
 #define LARGE_BYTES 65535
-/* The header of VXLAN without its flag I: the other side drops the packet (RFC 7348). */
-#define VXLAN_BYTES 8
+/* No overlay takes a header of zeros for its own, so the other side drops the packet. */
+#define ZERO_BYTES  8
 
 struct flight {
 	const struct probe *probe;
@@ -82,9 +82,9 @@ static void send_one(struct flight *f)
 	size_t n = (f->probe->size_bytes ? f->probe->size_bytes : SMALL_BYTES) - header;
 
 	if (f->probe->port) {
-		memset(buf, 0, VXLAN_BYTES);
-		memcpy(buf + VXLAN_BYTES, ICMP_PAYLOAD, strlen(ICMP_PAYLOAD));
-		n = VXLAN_BYTES + strlen(ICMP_PAYLOAD);
+		memset(buf, 0, ZERO_BYTES);
+		memcpy(buf + ZERO_BYTES, ICMP_PAYLOAD, strlen(ICMP_PAYLOAD));
+		n = ZERO_BYTES + strlen(ICMP_PAYLOAD);
 	} else {
 		icmp_request(buf, MIN(n, sizeof(buf)), v6, f->id, f->n_sent);
 	}

@@ -11,11 +11,11 @@
 
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
-#include "os/file.h"
+#include "os/doctor/route.h"
 #include "os/kernel/nlsock.h"
+#include "os/subnet_env.h"
 #include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
-#include "wire/nl/lookup.h"
 #include "wire/nl/rt.h"
 
 struct reader {
@@ -55,31 +55,15 @@ static const char *type_name(uint8_t type)
 	}
 }
 
-static int on_route(void *arg, const struct nl_msg *m)
-{
-	return MIN(nl_lookup_route(m, arg), 0);
-}
-
-static int ask(struct reader *r, const struct nl_lookup_packet *p, struct nl_lookup_route *ret)
-{
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_ack ack;
-
-	*ret = (struct nl_lookup_route){0};
-	nl_lookup_ask(&b, p, nlsock_seq(&r->sock));
-	return nlsock_request(&r->sock, &b, on_route, ret, &ack);
-}
-
 /* Since Linux 6.13 the kernel says EINVAL for whatever it refuses of a packet that comes in. If it
  * would send a packet of its own there, it was the source that it refused. */
-static int name_refusal(struct reader *r, const struct nl_lookup_packet *p, int code)
+static int name_refusal(const struct nl_lookup_packet *p, int code)
 {
 	struct nl_lookup_route plain;
 
 	if (code != -EINVAL || !p->iif)
 		return code;
-	return ask(r, &(struct nl_lookup_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
+	return route_ask(&(struct nl_lookup_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
 }
 
 static void add_filters(struct reader *r, uint32_t ifindex)
@@ -99,17 +83,17 @@ static struct nl_lookup_route add_route(struct reader *r, const char *name,
 	struct nl_lookup_route way, match;
 	char value[200] = "", buf[CIDR_STRLEN], link[IF_NAMESIZE];
 	struct text t = TEXT(value);
-	int code = ask(r, &p, &way);
+	int code = route_ask(&p, &way);
 
 	if (code < 0) {
-		code = name_refusal(r, &p, code);
+		code = name_refusal(&p, code);
 		facts_add(r->facts, name, "none error %d %s", -code, strerror(-code));
 		if (code == -EXDEV)
 			add_filters(r, p.iif);
 		return way;
 	}
 	p.match = true;
-	if (ask(r, &p, &match) < 0)
+	if (route_ask(&p, &match) < 0)
 		match = way;
 	text_add(&t, "%s %s", type_name(way.type),
 		 match.dst.len ? cidr_format(&match.dst, buf) : "default");
@@ -230,7 +214,7 @@ static struct mac add_neighbour(struct reader *r, const char *name,
 	return n.neigh.mac;
 }
 
-/* Which node the VXLAN link sends packets for this MAC address to. */
+/* Which node the overlay sends packets for this MAC address to. */
 static struct ip add_fdb(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac)
 {
 	struct neighbours n = {.mac = *mac};
@@ -260,8 +244,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return r < 0 ? r : MIN(nl_ifaces_iface(m, &l->iface), 0);
 }
 
-/* Returns the link's kind. */
-static enum link_kind add_link(struct reader *r, const char *link)
+static void add_link(struct reader *r, const char *link)
 {
 	struct seen_link l = {0};
 	char name[FACT_NAME_SIZE], master[IF_NAMESIZE], mac[MAC_STRLEN];
@@ -275,7 +258,7 @@ static enum link_kind add_link(struct reader *r, const char *link)
 	nl_link_get(&b, link, nlsock_seq(&r->sock));
 	code = nlsock_request(&r->sock, &b, on_link, &l, &ack);
 	if (facts_find(r->facts->buf, name, &known))
-		return l.link.link.kind;
+		return;
 	if (code < 0)
 		facts_add(r->facts, name, "none");
 	else
@@ -284,14 +267,14 @@ static enum link_kind add_link(struct reader *r, const char *link)
 			  l.iface.mtu_bytes, link_kind_names[l.link.link.kind],
 			  mac_format(&l.link.link.mac, mac), l.iface.master ? " master " : "",
 			  l.iface.master ? link_name(l.iface.master, master) : "");
-	return l.link.link.kind;
 }
 
-static enum link_kind add_link_of(struct reader *r, const struct nl_lookup_route *way)
+static void add_link_of(struct reader *r, const struct nl_lookup_route *way)
 {
 	char name[IF_NAMESIZE];
 
-	return way->oif ? add_link(r, link_name(way->oif, name)) : LINK_OTHER;
+	if (way->oif)
+		add_link(r, link_name(way->oif, name));
 }
 
 /* ---- all together ---- */
@@ -312,30 +295,37 @@ static void add_forwarding(struct reader *r, bool v6, const struct nl_lookup_rou
 
 static void add_masquerade(struct reader *r)
 {
-	char text[4096];
+	char ours[4096] = "";
+	const char *at = ours;
+	struct text t = TEXT(ours);
+	struct envfile_item item;
+	bool on = false;
 
-	if (file_read(agent_place.subnet_file, text, sizeof(text), NULL) >= 0)
-		facts_add(r->facts, "masquerade", "%s",
-			  strstr(text, "\nFLANNEL_IPMASQ=true") ? "true" : "false");
+	if (subnet_env_read(agent_place.subnet_file, &t) < 0)
+		return;
+	while (envfile_next(&at, &t.len, &item)) {
+		if (item.value && envfile_key_is(&item, "FLANNEL_IPMASQ"))
+			on = item.value_len == 4 && strncasecmp(item.value, "true", 4) == 0;
+	}
+	facts_add(r->facts, "masquerade", "%s", on ? "true" : "false");
 }
 
 /* Would the kernel take a packet from the other node? It comes in by the link that has our address,
  * which need not be the link that we send by. */
 static void add_underlay_back(struct reader *r, const struct ip *own, const struct ip *node)
 {
-	struct nl_lookup_route at;
+	const uint32_t link = route_link_with(own);
 
-	if (ask(r, &(struct nl_lookup_packet){.to = *own, .match = true}, &at) == 0 &&
-	    at.type == RTN_LOCAL)
+	if (link)
 		add_route(r, "route/node-back",
-			  (struct nl_lookup_packet){.to = *own, .from = *node, .iif = at.oif});
+			  (struct nl_lookup_packet){.to = *own, .from = *node, .iif = link});
 }
 
-/* The way from a VXLAN link to the other node. */
+/* The route from the overlay to the other node. */
 static void add_underlay(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac,
 			 const struct tables_ends *ends)
 {
-	struct ip node = add_fdb(r, way, mac);
+	struct ip node = ends->by_mac ? add_fdb(r, way, mac) : ends->node;
 	struct nl_lookup_route under;
 
 	if (!ip_is_set(&node))
@@ -381,28 +371,11 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 	if (out.type != RTN_UNICAST)
 		return;
 	mac = add_neighbour(r, "neighbour/to", &out, &ends->to);
-	if (add_link_of(r, &out) == LINK_VXLAN)
+	add_link_of(r, &out);
+	if (ends->link[0] && out.oif == if_nametoindex(ends->link))
 		add_underlay(r, &out, &mac, ends);
 	back.iif = out.oif;
 	add_route(r, "route/back", back);
-}
-
-static bool open_reader(struct reader *r, struct text *facts, struct err *err)
-{
-	*r = (struct reader){.sock = NLSOCK_CLOSED, .facts = facts};
-	return nlsock_open(&r->sock, NETLINK_ROUTE, r->rx, err) == 0;
-}
-
-static struct nl_lookup_route ask_once(const struct ip *to)
-{
-	static struct reader r;
-	struct nl_lookup_route way = {0};
-	struct err err;
-
-	if (open_reader(&r, NULL, &err))
-		ask(&r, &(struct nl_lookup_packet){.to = *to}, &way);
-	nlsock_close(&r.sock);
-	return way;
 }
 
 void tables_read_local(const struct ip *ip, struct text *facts)
@@ -410,12 +383,12 @@ void tables_read_local(const struct ip *ip, struct text *facts)
 	char name[FACT_NAME_SIZE], buf[IP_STRLEN];
 
 	snprintf(name, sizeof(name), "local/%s", ip_format(ip, buf));
-	facts_add(facts, name, "%s", ask_once(ip).type == RTN_LOCAL ? "yes" : "no");
+	facts_add(facts, name, "%s", route_to(ip).type == RTN_LOCAL ? "yes" : "no");
 }
 
 struct ip tables_source(const struct ip *to)
 {
-	return ask_once(to).src;
+	return route_to(to).src;
 }
 
 void tables_read(const struct tables_ends *ends, struct text *facts)
@@ -423,7 +396,8 @@ void tables_read(const struct tables_ends *ends, struct text *facts)
 	static struct reader r;
 	struct err err;
 
-	if (open_reader(&r, facts, &err))
+	r = (struct reader){.sock = NLSOCK_CLOSED, .facts = facts};
+	if (nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, &err) == 0)
 		read_way(&r, ends);
 	else
 		facts_unknown(facts, "route/to", err.text);

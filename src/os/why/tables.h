@@ -21,6 +21,7 @@ struct tables_ends {
 	struct ip from, to;
 	struct ip node; /* that has `to`; unset = this one, or it is not known */
 	char link[16];	/* of the overlay; "" = there is none */
+	bool by_mac;	/* the overlay finds that node by a MAC address */
 	/* The links that lead to the two pods, if they are on this node; 0 = not known. */
 	uint32_t from_port, to_port;
 };

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_backend = [
 	'backend',
-	'holder',
+	'node_of',
 ]

@@ -61,6 +61,8 @@ static void test_facts(void **state)
 static void test_network(void **state)
 {
 	struct netconf c = netconf_defaults();
+	struct uplink uplink = {.name = "eth0"};
+	struct lease own = {0};
 	char buf[500] = "";
 	struct text t = TEXT(buf);
 
@@ -68,11 +70,19 @@ static void test_network(void **state)
 	c.enabled[IPV4] = true;
 	assert_true(cidr_parse("10.244.0.0/16", &c.network[IPV4]));
 	backend_choose(&c, BACKEND_VXLAN);
-	node_of_network(&c, &t);
+	node_of_network(&c, NULL, NULL, "cni0", &t);
 	backend_choose(&c, BACKEND_HOST_GW);
-	node_of_network(&c, &t);
-	assert_string_equal(buf, "network/10.244.0.0/16 vxlan link flannel.1 port 8472\n"
-				 "network/10.244.0.0/16 host-gw\n");
+	assert_true(cidr_parse("10.244.1.0/24", &own.half[IPV4].subnet));
+	assert_true(ip_parse("192.168.0.1", &uplink.ip[IPV4]));
+	own.half[IPV4].public_ip = uplink.ip[IPV4];
+	node_of_network(&c, &own, &uplink, "pods", &t);
+	node_of_peer(&own.half[IPV4], &t);
+	node_of_peer(&own.half[IPV6], &t);
+	assert_string_equal(buf, "network/10.244.0.0/16 vxlan link flannel.1 port 8472 "
+				 "overhead 50 module vxlan bridge cni0\n"
+				 "network/10.244.0.0/16 host-gw subnet 10.244.1.0/24 "
+				 "node 192.168.0.1 uplink eth0 bridge pods\n"
+				 "lease/192.168.0.1 10.244.1.0/24\n");
 }
 
 int main(void)

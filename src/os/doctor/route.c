@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/doctor/route.h"
+
+#include <linux/rtnetlink.h>
+
+#include "os/kernel/nlsock.h"
+
+static int on_route(void *arg, const struct nl_msg *m)
+{
+	return MIN(nl_lookup_route(m, arg), 0);
+}
+
+int route_ask(const struct nl_lookup_packet *p, struct nl_lookup_route *ret)
+{
+	static struct nlsock sock = {.fd = -1};
+	static uint8_t rx[NLSOCK_RX_BYTES];
+	uint8_t bytes[128];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_ack ack;
+	const int r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) : 0;
+
+	*ret = (struct nl_lookup_route){0};
+	nl_lookup_ask(&b, p, nlsock_seq(&sock));
+	return r < 0 ? r : nlsock_request(&sock, &b, on_route, ret, &ack);
+}
+
+struct nl_lookup_route route_to(const struct ip *to)
+{
+	struct nl_lookup_route route;
+
+	route_ask(&(struct nl_lookup_packet){.to = *to}, &route);
+	return route;
+}
+
+uint32_t route_link_with(const struct ip *ip)
+{
+	struct nl_lookup_route route;
+
+	route_ask(&(struct nl_lookup_packet){.to = *ip, .match = true}, &route);
+	return route.type == RTN_LOCAL ? route.oif : 0;
+}
+
+struct ip route_far(void)
+{
+	return ip_from_v4(0xc0000201); /* for documentation only: RFC 5737 */
+}
