@@ -37,7 +37,7 @@ void attach_name(struct attach *x, size_t iface, const char *name, const struct 
 	x->plan.result.ifaces[iface].mac = arena_strdup(x->c->arena, mac_format(mac, text));
 }
 
-int attach_draw_macs(struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err)
+int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err)
 {
 	uint64_t random[CNI_PLAN_LINK__COUNT];
 
@@ -45,7 +45,16 @@ int attach_draw_macs(struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err)
 		return err_set(err, -errno, "getrandom: %s", strerror(errno));
 	for (size_t i = 0; i < CNI_PLAN_LINK__COUNT; i++)
 		ret[i] = mac_from_random(random[i]);
+	ret[CNI_PLAN_HOST] = cni_plan_mark_mac(x->owner.network, x->host_name, ret[CNI_PLAN_HOST]);
 	return 0;
+}
+
+/* Is it from an ADD in this network that was killed before it set the alias? */
+static bool is_unfinished(const char *network, const struct nl_pod_link *link)
+{
+	const struct mac marked = cni_plan_mark_mac(network, link->name, link->mac);
+
+	return !link->alias[0] && mac_eq(&marked, &link->mac);
 }
 
 /* Removes a link that has our name and mark. No pod uses it: it is from an ADD that was killed, and
@@ -56,7 +65,8 @@ static int remove_stale(struct attach *x, bool *ret_removed, struct err *err)
 	int r = pod_link(&x->pod->host, 0, x->host_name, &link, err);
 
 	*ret_removed = false;
-	if (r != 0 || link.kind != NL_POD_VETH || !cni_plan_owns(x->alias, link.alias))
+	if (r != 0 || link.kind != NL_POD_VETH ||
+	    !(cni_plan_owns(x->alias, link.alias) || is_unfinished(x->owner.network, &link)))
 		return MIN(r, 0);
 	*ret_removed = true;
 	return pod_delete(&x->pod->host, link.ifindex, err);
@@ -349,19 +359,31 @@ int attach_del(struct attach *x)
 
 /* ---- GC ---- */
 
-static bool is_stale(const struct call *c, const struct call_valid *valid, const char *have)
+static bool belongs_to(const struct cni_plan_owner *owner, const struct nl_pod_link *link)
 {
-	char alias[CNI_PLAN_ALIAS_SIZE];
+	char alias[CNI_PLAN_ALIAS_SIZE], name[LINK_NAME_SIZE];
 
-	for (size_t i = 0; i < valid->n; i++) {
-		const struct cni_plan_owner owner = {c->conf.name, valid->v[i].container_id,
+	for (unsigned attempt = 0; !link->alias[0] && attempt < NAME_TRIES; attempt++) {
+		cni_plan_veth_name(owner, attempt, name);
+		if (strcmp(name, link->name) == 0)
+			return true;
+	}
+	cni_plan_alias(owner, alias);
+	return cni_plan_owns(alias, link->alias);
+}
+
+static bool is_stale(const char *network, const struct call_valid *valid,
+		     const struct nl_pod_link *link)
+{
+	bool stale = cni_plan_is_of(network, link->alias) || is_unfinished(network, link);
+
+	for (size_t i = 0; stale && i < valid->n; i++) {
+		const struct cni_plan_owner owner = {network, valid->v[i].container_id,
 						     valid->v[i].ifname};
 
-		cni_plan_alias(&owner, alias);
-		if (cni_plan_owns(alias, have))
-			return false;
+		stale = !belongs_to(&owner, link);
 	}
-	return cni_plan_is_of(c->conf.name, have);
+	return stale;
 }
 
 /* A link exists as long as the pod's namespace, which somebody may keep. */
@@ -373,7 +395,7 @@ static int delete_stale(const struct call *c, struct pod *p, const struct call_v
 	int r = pod_links(&p->host, c->arena, &links, &n, err);
 
 	for (size_t i = 0; r == 0 && i < n; i++) {
-		if (links[i].kind == NL_POD_VETH && is_stale(c, valid, links[i].alias))
+		if (links[i].kind == NL_POD_VETH && is_stale(c->conf.name, valid, &links[i]))
 			r = pod_delete(&p->host, links[i].ifindex, err);
 	}
 	return r;

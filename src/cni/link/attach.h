@@ -58,8 +58,8 @@ int attach_find(struct attach *x, const char *name, struct err *err);
  * replaces the IPAM plugin's settings; NULL: they stay. */
 int attach_configure(struct attach *x, const struct cni_plan_pod *how, const struct cni_dns *dns,
 		     struct err *err);
-/* Random MACs for the links that are created. */
-int attach_draw_macs(struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err);
+/* Random MACs for the links that are created. That of the host's end has our mark. */
+int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err);
 /* Adds a link's name and MAC to the result. */
 void attach_name(struct attach *x, size_t iface, const char *name, const struct mac *mac);
 

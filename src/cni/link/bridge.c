@@ -134,7 +134,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 	cni_plan_veth_name(&gateway, 0, gateway_port);
 	r = look_at_bridge(x, &in.bridge, err);
 	if (r == 0)
-		r = attach_draw_macs(in.random, err);
+		r = attach_draw_macs(x, in.random, err);
 	if (r == 0)
 		r = cni_plan_bridge_attach(&in, x->c->arena, &x->plan, err);
 	return r == 0 ? pod_run(x->pod, &x->plan, &names, err) : r;

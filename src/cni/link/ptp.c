@@ -25,7 +25,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 	};
 	int r;
 
-	r = attach_draw_macs(in.random, err);
+	r = attach_draw_macs(x, in.random, err);
 	if (r == 0)
 		r = cni_plan_ptp_attach(&in, x->c->arena, &x->plan, err);
 	if (r < 0)

@@ -69,6 +69,15 @@ bool cni_plan_is_of(const char *network, const char *alias)
 	       strncmp(alias + strlen(mark), network, n) == 0 && alias[strlen(mark) + n] == '/';
 }
 
+struct mac cni_plan_mark_mac(const char *network, const char *name, struct mac mac)
+{
+	const uint64_t h = hash_text(hash_text(HASH_SEED, network), name);
+
+	for (size_t i = 2; i < sizeof(mac.b); i++)
+		mac.b[i] = (uint8_t)(h >> 8 * i);
+	return mac;
+}
+
 /* ---- planning ---- */
 
 #define SCOPE_LINK 253 /* linux/rtnetlink.h: RT_SCOPE_LINK */

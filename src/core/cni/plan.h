@@ -45,6 +45,10 @@ void cni_plan_alias(const struct cni_plan_owner *o, char ret[CNI_PLAN_ALIAS_SIZE
 bool cni_plan_owns(const char *alias, const char *have);
 /* Does a link with this alias belong to the network? */
 bool cni_plan_is_of(const char *network, const char *have);
+/* The kernel cannot make a link with an alias, and ADD may be killed before it sets one. So the MAC
+ * address of the host's end is a mark, too: it ends with a hash of the network and the link's name.
+ * This returns `mac` with that end. A link has the mark if its own address comes back. */
+struct mac cni_plan_mark_mac(const char *network, const char *name, struct mac mac);
 
 enum cni_op_type {
 	CNI_OP_BRIDGE_ADD, /* mac, mtu_bytes, filter_vlans */
