@@ -93,6 +93,7 @@ cni_musl_sources = files(
 	'../wire/gojson.c',
 	'../wire/nl/ct.c',
 	'../wire/nl/ifaces.c',
+	'../wire/nl/lookup.c',
 	'../wire/nft/filter.c',
 	'../wire/nft/hostport.c',
 	'../wire/nft/hostport_table.c',

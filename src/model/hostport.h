@@ -37,11 +37,31 @@ struct hostport {
 	const char *owner; /* core/cni/owner.h; "" = none */
 };
 
-/* By set and key. */
+struct hostports {
+	struct hostport *v;
+	size_t n;
+};
+
+/* By set and key, within one family. */
 int hostport_cmp(const struct hostport *a, const struct hostport *b);
 /* The same element, with the same data and owner? */
 bool hostport_eq(const struct hostport *a, const struct hostport *b);
-bool hostport_is_v6(const struct hostport *p);
+/* Sorts, and keeps each key once: with the lowest port of the pod. */
+void hostport_sort(struct hostports *p);
+/* The element with the key of `p`; NULL = none. `in` is sorted. */
+struct hostport *hostport_find(const struct hostports *in, const struct hostport *p);
+
+/* A connection that the kernel tracks. */
+struct connection {
+	uint8_t proto;
+	struct ip to, answers; /* where its first packet went, and who has got it after NAT */
+	uint16_t to_port, answers_port;
+};
+
+/* For a connection to an address of this node: is its port among the keys in `changed`, and would a
+ * new connection go elsewhere with the elements of `now`? Both are sorted. */
+bool hostport_misleads(const struct hostports *changed, const struct hostports *now,
+		       const struct connection *c);
 
 /* A condition that packets to host ports must meet: those in the configuration of the plugin
  * portmap. */

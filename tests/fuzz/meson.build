@@ -15,6 +15,7 @@ fuzz_decoders = [
 	'kubeconfig',
 	'kubelet_config',
 	'netconf',
+	'nl_ct',
 	'nl_filter',
 	'nl_masq',
 	'nl_nft',

@@ -109,11 +109,22 @@ static int change_once(struct mapping *x, const struct target *t, struct err *er
 	return hostports_change(&x->nft, &change, x->c->arena, err);
 }
 
+/* For all ports of the configuration: an earlier call may have been killed before it came here. */
 static void forget_connections(struct mapping *x)
 {
-	for (size_t i = 0; i < x->conf.n_ports; i++) {
-		if (x->conf.ports[i].proto == IPPROTO_UDP)
-			conntrack_forget_udp(&x->nft, x->conf.ports[i].host);
+	struct hostports changed, now = {0};
+	char table[NFT_HOSTPORT_TABLE_SIZE];
+	struct hostports_view view;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct ip any = v6 ? (struct ip){0} : ip_from_v4(0);
+
+		hostports_want(&x->conf, &any, "", x->c->arena, &changed);
+		nft_hostport_table(&x->conf.conditions[v6], table);
+		if (hostports_read(&x->nft, table, v6, x->c->arena, &view, NULL) == 0)
+			now = (struct hostports){view.v, view.n};
+		hostport_sort(&now);
+		conntrack_forget(&x->nft, v6, &changed, &now, x->c->arena);
 	}
 }
 

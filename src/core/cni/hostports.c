@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/cni/hostports.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/cni/owner.h"
@@ -22,39 +21,6 @@ void hostports_pod(const struct cni_result *r, const char *ifname, struct cidr r
 			continue;
 		*first = ip->address;
 	}
-}
-
-static int cmp(const void *a, const void *b)
-{
-	return hostport_cmp(a, b);
-}
-
-static int order(const void *a, const void *b)
-{
-	const struct hostport *x = a, *y = b;
-	int d = hostport_cmp(x, y);
-
-	return d ? d : x->pod_port - y->pod_port;
-}
-
-/* Each key once. If a configuration names a port twice, the lower port of the pod stays. */
-static void sort(struct hostports *p)
-{
-	size_t n = 0;
-
-	if (!p->n)
-		return;
-	qsort(p->v, p->n, sizeof(*p->v), order);
-	for (size_t i = 0; i < p->n; i++) {
-		if (!n || hostport_cmp(&p->v[n - 1], &p->v[i]) != 0)
-			p->v[n++] = p->v[i];
-	}
-	p->n = n;
-}
-
-static const struct hostport *find(const struct hostports *in, const struct hostport *p)
-{
-	return in->n ? bsearch(p, in->v, in->n, sizeof(*in->v), cmp) : NULL;
 }
 
 static void want_port(const struct portmap_port *port, const struct ip *pod, const char *owner,
@@ -105,7 +71,7 @@ void hostports_want(const struct portmap_conf *c, const struct ip *pod, const ch
 		want_port(&c->ports[i], pod, owner, ret);
 	if (ret->n)
 		want_masquerade(c, pod, owner, ret);
-	sort(ret);
+	hostport_sort(ret);
 }
 
 void hostports_plan(struct hostports *have, const struct hostports *want, const char *key,
@@ -115,16 +81,16 @@ void hostports_plan(struct hostports *have, const struct hostports *want, const 
 		.gone.v = arena_array(a, struct hostport, have->n),
 		.new.v = arena_array(a, struct hostport, want->n),
 	};
-	sort(have);
+	hostport_sort(have);
 	for (size_t i = 0; i < have->n; i++) {
-		const struct hostport *h = &have->v[i], *w = find(want, h);
+		const struct hostport *h = &have->v[i], *w = hostport_find(want, h);
 		bool mine = h->set == HOSTPORT_SERVICE ? services : cni_owner_has(key, h->owner);
 
 		if (w ? !hostport_eq(w, h) : mine)
 			ret->gone.v[ret->gone.n++] = *h;
 	}
 	for (size_t i = 0; i < want->n; i++) {
-		const struct hostport *h = find(have, &want->v[i]);
+		const struct hostport *h = hostport_find(have, &want->v[i]);
 
 		if (!h || !hostport_eq(h, &want->v[i]))
 			ret->new.v[ret->new.n++] = want->v[i];
@@ -135,9 +101,9 @@ void hostports_missing(struct hostports *have, const struct hostports *want, str
 		       struct hostports *ret)
 {
 	*ret = (struct hostports){.v = arena_array(a, struct hostport, want->n)};
-	sort(have);
+	hostport_sort(have);
 	for (size_t i = 0; i < want->n; i++) {
-		if (!find(have, &want->v[i]))
+		if (!hostport_find(have, &want->v[i]))
 			ret->v[ret->n++] = want->v[i];
 	}
 }

@@ -13,11 +13,6 @@
 #include "core/cni/plan.h"
 #include "model/hostport.h"
 
-struct hostports {
-	struct hostport *v;
-	size_t n;
-};
-
 /* The pod's addresses for host ports: the first of each family in a result that does not belong to
  * another interface than `ifname` in the pod. Unset = none. */
 void hostports_pod(const struct cni_result *r, const char *ifname, struct cidr ret[IPV__COUNT]);

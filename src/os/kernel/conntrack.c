@@ -1,45 +1,89 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/kernel/conntrack.h"
 
+#include <linux/rtnetlink.h>
 #include <netinet/in.h>
 
 #include "wire/nl/ct.h"
+#include "wire/nl/lookup.h"
 
-#define BATCH_BYTES 8192
-
-struct forgetting {
-	struct nlsock *s;
-	struct nl_buf b; /* deletions */
-	uint16_t port;
-	bool more; /* they did not fit */
+struct found {
+	const struct hostports *changed, *now;
+	struct arena *a;
+	struct nl_ct *v;
+	size_t n, room;
 };
 
 static int on_connection(void *arg, const struct nl_msg *m)
 {
-	struct forgetting *f = arg;
+	struct found *f = arg;
 	struct nl_ct ct;
 
-	if (nl_ct_decode(m, &ct) == 0 && ct.proto == IPPROTO_UDP && ct.port == f->port && !f->more)
-		f->more = !nl_ct_del(&f->b, nlsock_seq(f->s), &ct);
+	if (nl_ct_decode(m, &ct) == 0 && ct.connection.proto == IPPROTO_UDP &&
+	    hostport_misleads(f->changed, f->now, &ct.connection)) {
+		f->v = arena_room(f->a, f->v, f->n, &f->room, sizeof(ct));
+		f->v[f->n++] = ct;
+	}
 	return 0;
 }
 
-/* Returns whether there may be more. */
-static bool forget_some(struct nlsock *s, bool v6, uint16_t port)
+static int on_route(void *arg, const struct nl_msg *m)
 {
-	uint8_t bytes[128], deletions[BATCH_BYTES];
-	struct forgetting f = {.s = s, .b = NL_BUF(deletions), .port = port};
-	struct nl_buf b = NL_BUF(bytes);
-
-	nl_ct_get(&b, nlsock_seq(s), v6, IPPROTO_UDP, port);
-	return nlsock_dump(s, &b, on_connection, &f, NULL) >= 0 &&
-	       nlsock_batch(s, &f.b, NULL, NULL, NULL) == 0 && f.more;
+	return MIN(nl_lookup_route(m, arg), 0);
 }
 
-void conntrack_forget_udp(struct nlsock *s, uint16_t port)
+/* As `fib daddr type local` in the rules. Other hosts may use the same port. */
+static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
-	for (int v6 = 0; v6 < 2; v6++) {
-		for (int i = 0; i < LIMIT_DUMP_TRIES && forget_some(s, v6, port); i++)
-			;
+	struct nl_lookup_route route = {0};
+	uint8_t bytes[128];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_ack ack;
+
+	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *ip}, nlsock_seq(routes));
+	return nlsock_request(routes, &b, on_route, &route, &ack) == 0 && route.type == RTN_LOCAL;
+}
+
+static void delete_local(struct nlsock *s, const struct found *f)
+{
+	uint8_t bytes[NLSOCK_BATCH * NL_CT_DEL_BYTES];
+	struct nlsock routes = NLSOCK_CLOSED;
+	bool local = false;
+
+	if (!f->n || nlsock_open(&routes, NETLINK_ROUTE, s->rx, NULL) < 0)
+		return;
+	for (size_t first = 0; first < f->n; first += NLSOCK_BATCH) {
+		struct nl_buf b = NL_BUF(bytes);
+
+		for (size_t i = first; i < MIN(f->n, first + NLSOCK_BATCH); i++) {
+			const struct ip *to = &f->v[i].connection.to;
+
+			if (!i || !ip_eq(to, &f->v[i - 1].connection.to))
+				local = is_local(&routes, to);
+			if (local)
+				nl_ct_del(&b, nlsock_seq(s), &f->v[i]);
+		}
+		nlsock_batch(s, &b, NULL, NULL, NULL);
 	}
+	nlsock_close(&routes);
+}
+
+void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed,
+		      const struct hostports *now, struct arena *a)
+{
+	struct found f = {.changed = changed, .now = now, .a = a};
+	uint8_t bytes[128];
+	struct nl_buf b = NL_BUF(bytes);
+	uint16_t port = 0;
+	size_t n_udp = 0;
+
+	for (size_t i = 0; i < changed->n; i++) {
+		if (changed->v[i].proto == IPPROTO_UDP)
+			port = n_udp++ ? 0 : changed->v[i].port;
+	}
+	if (!n_udp)
+		return;
+	nl_ct_get(&b, nlsock_seq(s), v6, IPPROTO_UDP, port);
+	nlsock_dump(s, &b, on_connection, &f, NULL);
+	delete_local(s, &f);
 }

@@ -5,11 +5,14 @@
  * for UDP a connection lives as long as packets come. So after a change of NAT, clients that go on
  * sending would never reach the new pod. */
 
+#include "base/arena.h"
+#include "model/hostport.h"
 #include "os/kernel/nlsock.h"
 
-/* Forgets the UDP connections whose first packet went to `port`, in both families. Failures do not
- * matter: such clients wait until the kernel forgets by itself. `s` is a socket for
- * NETLINK_NETFILTER. */
-void conntrack_forget_udp(struct nlsock *s, uint16_t port);
+/* Forgets the UDP connections of one family that hostport_misleads() names. It reads the kernel's
+ * table once, and not at all if `changed` has no UDP port. Failures do not matter: such clients
+ * wait until the kernel forgets by itself. `s` is a socket for NETLINK_NETFILTER. */
+void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed,
+		      const struct hostports *now, struct arena *a);
 
 #endif

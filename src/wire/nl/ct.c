@@ -5,7 +5,6 @@
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
-#include <string.h>
 #include <sys/socket.h>
 
 /* Which fields of a tuple must match: bits of the kernel's CTA_FILTER_F_…, which no header for
@@ -34,42 +33,103 @@ bool nl_ct_get(struct nl_buf *b, uint32_t seq, bool v6, uint8_t proto, uint16_t 
 	nl_nest_end(b, inner);
 	nl_nest_end(b, tuple);
 	inner = nl_nest(b, CTA_FILTER);
-	nl_put_u32(b, CTA_FILTER_ORIG_FLAGS, FILTER_PROTO | FILTER_DST_PORT);
+	nl_put_u32(b, CTA_FILTER_ORIG_FLAGS, FILTER_PROTO | (port ? FILTER_DST_PORT : 0));
 	nl_put_u32(b, CTA_FILTER_REPLY_FLAGS, 0);
 	nl_nest_end(b, inner);
 	return nl_end(b);
 }
 
+/* One direction of a connection. */
+struct tuple {
+	struct nl_bytes ips, ports;
+	struct ip from, to;
+	uint16_t from_port, to_port, zone;
+	uint8_t proto;
+};
+
+static bool read_tuple(struct nl_bytes attrs, struct tuple *ret)
+{
+	static const struct nl_field parts[] = {
+		NL_FIELD(CTA_TUPLE_IP, NL_NEST, tuple, ips),
+		NL_FIELD(CTA_TUPLE_PROTO, NL_NEST, tuple, ports),
+		NL_FIELD(CTA_TUPLE_ZONE, NL_BE16, tuple, zone),
+	};
+	static const struct nl_field ips[] = {
+		NL_FIELD(CTA_IP_V4_SRC, NL_IP, tuple, from),
+		NL_FIELD(CTA_IP_V4_DST, NL_IP, tuple, to),
+		NL_FIELD(CTA_IP_V6_SRC, NL_IP, tuple, from),
+		NL_FIELD(CTA_IP_V6_DST, NL_IP, tuple, to),
+	};
+	static const struct nl_field ports[] = {
+		NL_FIELD(CTA_PROTO_NUM, NL_U8, tuple, proto),
+		NL_FIELD(CTA_PROTO_SRC_PORT, NL_BE16, tuple, from_port),
+		NL_FIELD(CTA_PROTO_DST_PORT, NL_BE16, tuple, to_port),
+	};
+
+	return nl_read(parts, ARRAY_SIZE(parts), attrs, ret) &&
+	       nl_read(ips, ARRAY_SIZE(ips), ret->ips, ret) &&
+	       nl_read(ports, ARRAY_SIZE(ports), ret->ports, ret) && ip_is_set(&ret->to);
+}
+
+struct raw_ct {
+	struct nl_bytes there, back;
+	uint32_t id;
+	uint16_t zone;
+};
+
 int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret)
 {
-	struct nl_attr tuple, proto, number, port, zone;
-	struct nfgenmsg h;
+	static const struct nl_field fields[] = {
+		NL_FIELD(CTA_TUPLE_ORIG, NL_NEST, raw_ct, there),
+		NL_FIELD(CTA_TUPLE_REPLY, NL_NEST, raw_ct, back),
+		NL_FIELD(CTA_ID, NL_BE32, raw_ct, id),
+		NL_FIELD(CTA_ZONE, NL_BE16, raw_ct, zone),
+	};
+	struct tuple there = {0}, back = {0};
+	struct raw_ct raw = {0};
 	struct nl_bytes attrs;
+	struct nfgenmsg h;
 
 	if (m->type != (NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_NEW))
 		return NL_CT_OTHER;
-	if (!nl_header(m, &h, sizeof(h), &attrs) || !nl_attr_find(attrs, CTA_TUPLE_ORIG, &tuple) ||
-	    !nl_attr_find(tuple.value, CTA_TUPLE_PROTO, &proto) ||
-	    !nl_attr_find(proto.value, CTA_PROTO_NUM, &number))
+	if (!nl_header(m, &h, sizeof(h), &attrs) ||
+	    !nl_read(fields, ARRAY_SIZE(fields), attrs, &raw) || !read_tuple(raw.there, &there))
 		return -EBADMSG;
+	read_tuple(raw.back, &back);
 	*ret = (struct nl_ct){
-		.tuple = tuple.value,
-		.proto = nl_get_u8(&number),
-		.v6 = h.nfgen_family == AF_INET6,
+		.connection = {there.proto, there.to, back.from, there.to_port, back.from_port},
+		.from = there.from,
+		.from_port = there.from_port,
+		.zone = raw.zone,
+		.own_zone = there.zone,
+		.id = raw.id,
 	};
-	if (nl_attr_find(proto.value, CTA_PROTO_DST_PORT, &port))
-		ret->port = nl_get_be16(&port);
-	ret->has_zone = nl_attr_find(attrs, CTA_ZONE, &zone) && zone.value.n == sizeof(ret->zone);
-	if (ret->has_zone)
-		memcpy(&ret->zone, zone.value.p, sizeof(ret->zone));
 	return 0;
 }
 
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 {
-	begin(b, seq, ct->v6, IPCTNL_MSG_CT_DELETE, 0);
-	nl_put(b, CTA_TUPLE_ORIG | NLA_F_NESTED, ct->tuple.p, ct->tuple.n);
-	if (ct->has_zone)
-		nl_put(b, CTA_ZONE, &ct->zone, sizeof(ct->zone));
+	const struct connection *c = &ct->connection;
+	const bool v6 = !ip_is_v4(&c->to);
+	size_t tuple, inner;
+
+	begin(b, seq, v6, IPCTNL_MSG_CT_DELETE, 0);
+	tuple = nl_nest(b, CTA_TUPLE_ORIG);
+	inner = nl_nest(b, CTA_TUPLE_IP);
+	nl_put_ip(b, v6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC, &ct->from);
+	nl_put_ip(b, v6 ? CTA_IP_V6_DST : CTA_IP_V4_DST, &c->to);
+	nl_nest_end(b, inner);
+	inner = nl_nest(b, CTA_TUPLE_PROTO);
+	nl_put_u8(b, CTA_PROTO_NUM, c->proto);
+	nl_put_be16(b, CTA_PROTO_SRC_PORT, ct->from_port);
+	nl_put_be16(b, CTA_PROTO_DST_PORT, c->to_port);
+	nl_nest_end(b, inner);
+	/* A kernel without zones refuses both. */
+	if (ct->own_zone)
+		nl_put_be16(b, CTA_TUPLE_ZONE, ct->own_zone);
+	nl_nest_end(b, tuple);
+	if (ct->zone)
+		nl_put_be16(b, CTA_ZONE, ct->zone);
+	nl_put_be32(b, CTA_ID, ct->id);
 	return nl_end(b);
 }

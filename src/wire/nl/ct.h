@@ -1,28 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NL_CT_H
 #define WIRE_NL_CT_H
-/* Connection tracking (nfnetlink subsystem 1): finds connections by their port, and deletes them.
- */
+/* Connection tracking (nfnetlink subsystem 1): lists connections, and deletes them. */
 
+#include "model/hostport.h"
 #include "wire/nl/nl.h"
 
-/* Requests the connections whose first packet went to `port`. Kernels before 5.8 ignore protocol
- * and port: check them in the answer. */
+/* Requests the connections of a protocol whose first packet went to `port`; 0 = to any. Kernels
+ * before 5.8 ignore both: check them in the answer. */
 bool nl_ct_get(struct nl_buf *b, uint32_t seq, bool v6, uint8_t proto, uint16_t port);
 
-/* A connection, as its first packet shows it. `tuple` is borrowed from the message. */
 struct nl_ct {
-	struct nl_bytes tuple;
-	uint8_t proto;
-	uint16_t port; /* destination */
-	bool v6, has_zone;
-	uint16_t zone; /* as in the message */
+	struct connection connection;
+	struct ip from; /* of the first packet */
+	uint16_t from_port;
+	uint16_t zone, own_zone; /* of both directions, or only of the first packet's; 0 = none */
+	uint32_t id;		 /* a later connection with the same addresses has another one */
 };
 
 /* 0, NL_CT_OTHER = another message, or -EBADMSG. */
 #define NL_CT_OTHER 1
 int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret);
 
+#define NL_CT_DEL_BYTES 128 /* at most */
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
 
 #endif

@@ -2,11 +2,11 @@
 /* That the kernel understands these messages is shown by tests/cni/portmap.sh. */
 #include "wire/nl/ct.h"
 
-#include <arpa/inet.h>
 #include <errno.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
+#include <netinet/in.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <string.h>
@@ -32,7 +32,7 @@ static struct nl_attr at(struct nl_bytes attrs, uint16_t type)
 	return a;
 }
 
-static void test_asks_for_one_port(void **state)
+static void test_asks(void **state)
 {
 	uint8_t bytes[256];
 
@@ -44,7 +44,7 @@ static void test_asks_for_one_port(void **state)
 		struct nl_attr a;
 		struct nl_msg m;
 
-		assert_true(nl_ct_get(&b, 5, v6, IPPROTO_UDP, 8053));
+		assert_true(nl_ct_get(&b, 5, v6, IPPROTO_UDP, v6 ? 0 : 8053));
 		m = message(&b);
 		assert_int_equal(m.type, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_GET);
 		assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_DUMP);
@@ -55,71 +55,93 @@ static void test_asks_for_one_port(void **state)
 		a = at(proto, CTA_PROTO_NUM);
 		assert_int_equal(nl_get_u8(&a), IPPROTO_UDP);
 		a = at(proto, CTA_PROTO_DST_PORT);
-		assert_int_equal(nl_get_be16(&a), 8053);
+		assert_int_equal(nl_get_be16(&a), v6 ? 0 : 8053);
 		/* The kernel compares the protocol (bit 3) and the destination port (bit 5). */
 		filter = at(attrs, CTA_FILTER).value;
 		a = at(filter, CTA_FILTER_ORIG_FLAGS);
-		assert_int_equal(nl_get_u32(&a), 0x28);
+		assert_int_equal(nl_get_u32(&a), v6 ? 0x08 : 0x28);
 		a = at(filter, CTA_FILTER_REPLY_FLAGS);
 		assert_int_equal(a.value.n, 4);
 		assert_int_equal(nl_get_u32(&a), 0);
 	}
 }
 
-/* How much of the kernel's message there is. */
-enum part {
-	PART_NOTHING,
-	PART_TUPLE,
-	PART_PROTO,
-	PART_NUMBER,
-	PART_PORT,
-	PART_ZONE,
-	PART__COUNT,
+static struct ip ip(const char *text)
+{
+	struct ip ret;
+
+	assert_true(ip_parse(text, &ret));
+	return ret;
+}
+
+static void put_tuple(struct nl_buf *b, uint16_t type, const char *const ips[2],
+		      const uint16_t ports[2], uint16_t zone)
+{
+	const struct ip from = ip(ips[0]), to = ip(ips[1]);
+	size_t tuple = nl_nest(b, type), inner = nl_nest(b, CTA_TUPLE_IP);
+
+	nl_put_ip(b, ip_is_v4(&to) ? CTA_IP_V4_SRC : CTA_IP_V6_SRC, &from);
+	nl_put_ip(b, ip_is_v4(&to) ? CTA_IP_V4_DST : CTA_IP_V6_DST, &to);
+	nl_nest_end(b, inner);
+	inner = nl_nest(b, CTA_TUPLE_PROTO);
+	nl_put_u8(b, CTA_PROTO_NUM, IPPROTO_UDP);
+	nl_put_be16(b, CTA_PROTO_SRC_PORT, ports[0]);
+	nl_put_be16(b, CTA_PROTO_DST_PORT, ports[1]);
+	nl_nest_end(b, inner);
+	if (zone)
+		nl_put_be16(b, CTA_TUPLE_ZONE, zone);
+	nl_nest_end(b, tuple);
+}
+
+static const struct row {
+	uint8_t family;
+	const char *client, *node, *pod;
+	uint16_t zone, own_zone;
+} rows[] = {
+	{AF_INET, "192.0.2.9", "192.0.2.1", "10.1.2.3", 0, 0},
+	{AF_INET6, "fd00::9", "fd00::1", "fd01::3", 3, 0},
+	{AF_INET6, "fd00::9", "fd00::1", "fd01::3", 0, 4},
 };
 
-static struct nl_msg connection(struct nl_buf *b, uint8_t family, enum part parts)
+/* As the kernel lists it, or as it takes a deletion: then without the way back. */
+static struct nl_msg connection(struct nl_buf *b, const struct row *r, bool del)
 {
-	const struct nfgenmsg h = {.nfgen_family = family};
-	size_t tuple, proto;
+	const struct nfgenmsg h = {.nfgen_family = r->family};
 
-	nl_begin(b, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_NEW, 0, 1, &h, sizeof(h));
-	if (parts >= PART_TUPLE) {
-		tuple = nl_nest(b, CTA_TUPLE_ORIG);
-		nl_put_u32(b, CTA_TUPLE_IP, 0);
-		if (parts >= PART_PROTO) {
-			proto = nl_nest(b, CTA_TUPLE_PROTO);
-			if (parts >= PART_NUMBER)
-				nl_put_u8(b, CTA_PROTO_NUM, IPPROTO_UDP);
-			if (parts >= PART_PORT)
-				nl_put_be16(b, CTA_PROTO_DST_PORT, 8053);
-			nl_nest_end(b, proto);
-		}
-		nl_nest_end(b, tuple);
-	}
-	if (parts >= PART_ZONE)
-		nl_put_be16(b, CTA_ZONE, 3);
+	nl_begin(b, NFNL_SUBSYS_CTNETLINK << 8 | (del ? IPCTNL_MSG_CT_DELETE : IPCTNL_MSG_CT_NEW),
+		 NLM_F_REQUEST, 6, &h, sizeof(h));
+	put_tuple(b, CTA_TUPLE_ORIG, (const char *[]){r->client, r->node}, (uint16_t[]){1000, 8053},
+		  r->own_zone);
+	if (!del)
+		put_tuple(b, CTA_TUPLE_REPLY, (const char *[]){r->pod, r->client},
+			  (uint16_t[]){53, 1000}, 0);
+	if (r->zone)
+		nl_put_be16(b, CTA_ZONE, r->zone);
+	nl_put_be32(b, CTA_ID, 77);
 	assert_true(nl_end(b));
 	return message(b);
 }
 
-static void test_decodes(void **state)
+static void test_deletes_what_it_read(void **state)
 {
-	uint8_t bytes[256];
-
 	(void)state;
-	for (int part = 0; part < PART__COUNT; part++) {
-		struct nl_buf b = NL_BUF(bytes);
-		struct nl_msg m = connection(&b, part % 2 ? AF_INET6 : AF_INET, (enum part)part);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const struct ip node = ip(rows[i].node), pod = ip(rows[i].pod);
+		uint8_t bytes[256], to[NL_CT_DEL_BYTES];
+		struct nl_buf b = NL_BUF(bytes), del = NL_BUF(to);
+		struct nl_msg m = connection(&b, &rows[i], false);
 		struct nl_ct ct;
 
-		assert_int_equal(nl_ct_decode(&m, &ct), part < PART_NUMBER ? -EBADMSG : 0);
-		if (part < PART_NUMBER)
-			continue;
-		assert_int_equal(ct.proto, IPPROTO_UDP);
-		assert_int_equal(ct.v6, part % 2);
-		assert_int_equal(ct.port, part >= PART_PORT ? 8053 : 0);
-		assert_int_equal(ct.has_zone, part >= PART_ZONE);
-		assert_int_equal(ct.zone, part >= PART_ZONE ? htons(3) : 0);
+		assert_int_equal(nl_ct_decode(&m, &ct), 0);
+		assert_int_equal(ct.connection.proto, IPPROTO_UDP);
+		assert_true(ip_eq(&ct.connection.to, &node) && ip_eq(&ct.connection.answers, &pod));
+		assert_int_equal(ct.connection.to_port, 8053);
+		assert_int_equal(ct.connection.answers_port, 53);
+		assert_true(nl_ct_del(&del, 6, &ct));
+		b = NL_BUF(bytes);
+		connection(&b, &rows[i], true);
+		assert_int_equal(del.len, b.len);
+		assert_memory_equal(to, bytes, b.len);
 	}
 }
 
@@ -127,53 +149,24 @@ static void test_passes_over_others(void **state)
 {
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_msg m = connection(&b, AF_INET, PART_ZONE);
+	struct nl_msg m = connection(&b, rows, false);
 	struct nl_ct ct;
 
 	(void)state;
-	m.body.n = 3;
-	assert_int_equal(nl_ct_decode(&m, &ct), -EBADMSG);
+	/* In the header, without attributes, and in the first one. */
+	for (m.body.n = 3; m.body.n < 12; m.body.n++)
+		assert_int_equal(nl_ct_decode(&m, &ct), -EBADMSG);
 	m.type = NLMSG_DONE;
 	assert_int_equal(nl_ct_decode(&m, &ct), NL_CT_OTHER);
 	m.type = NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE;
 	assert_int_equal(nl_ct_decode(&m, &ct), NL_CT_OTHER);
 }
 
-/* A connection is deleted by the tuple and the zone that the kernel sent. */
-static void test_deletes_what_it_read(void **state)
-{
-	uint8_t from[256], to[256];
-
-	(void)state;
-	for (int zone = 0; zone < 2; zone++) {
-		struct nl_buf b = NL_BUF(from), del = NL_BUF(to);
-		struct nl_msg m = connection(&b, AF_INET6, zone ? PART_ZONE : PART_PORT);
-		struct nl_bytes attrs, tuple;
-		struct nfgenmsg h;
-		struct nl_attr a;
-		struct nl_ct ct;
-
-		assert_int_equal(nl_ct_decode(&m, &ct), 0);
-		assert_true(nl_ct_del(&del, 6, &ct));
-		m = message(&del);
-		assert_int_equal(m.type, NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_DELETE);
-		assert_int_equal(m.flags, NLM_F_REQUEST);
-		assert_int_equal(m.seq, 6);
-		assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-		assert_int_equal(h.nfgen_family, AF_INET6);
-		tuple = at(attrs, CTA_TUPLE_ORIG).value;
-		assert_int_equal(tuple.n, ct.tuple.n);
-		assert_memory_equal(tuple.p, ct.tuple.p, tuple.n);
-		assert_int_equal(nl_attr_find(attrs, CTA_ZONE, &a), zone);
-		assert_int_equal(zone ? nl_get_be16(&a) : 3, 3);
-	}
-}
-
 static void test_too_small(void **state)
 {
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_msg m = connection(&b, AF_INET, PART_ZONE);
+	struct nl_msg m = connection(&b, rows, false);
 	uint8_t small[40];
 	struct nl_ct ct;
 
@@ -188,8 +181,7 @@ static void test_too_small(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_asks_for_one_port),
-		cmocka_unit_test(test_decodes),
+		cmocka_unit_test(test_asks),
 		cmocka_unit_test(test_passes_over_others),
 		cmocka_unit_test(test_deletes_what_it_read),
 		cmocka_unit_test(test_too_small),
