@@ -18,6 +18,7 @@ start() {
 	in_pod "$TCP" serve 80 &
 	in_pod "$UDP" serve 53 "$1" &
 	wait_for 5 "servers of $1" in_pod sh -c "ss -Hltn sport = :80 | grep -q . && ss -Hlun sport = :53 | grep -q ."
+	wait_for 10 "IPv6 of $1" sh -c '! ip -6 addr show tentative | grep -q .'
 }
 
 # of PORTS [KEYS]: the configuration of portmap for the current pod

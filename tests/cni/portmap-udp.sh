@@ -49,7 +49,7 @@ if command -v strace >/dev/null; then
 	of "$(jq -nr '[range(30000; 31000) | {hostPort: ., containerPort: ., protocol: "udp"} | tojson] | join(",")')" >"$T/conf"
 	env -i CNI_COMMAND=ADD CNI_CONTAINERID=a CNI_NETNS="$netns" CNI_IFNAME=eth0 CNI_PATH="$CNI_BIN" \
 		strace -o "$T/trace" -e trace=sendto "$CNI_BIN/portmap" <"$T/conf" >/dev/null
-	is '1,000 ports: elements' 2003 "$(elements)"
+	is '1,000 ports: elements' 2010 "$(elements)"
 	is '1,000 ports: readings' 2 "$(grep -c 'IPCTNL_MSG_CT_GET,' "$T/trace")"
 fi
 verdict
