@@ -81,7 +81,7 @@ int pod_request(struct nlsock *s, struct nl_buf *b, bool fits, const char *what,
 /* The answer to a request for a link. The socket may also receive notifications about others. */
 struct looking {
 	uint32_t seq, port;
-	struct nl_pod_link link;
+	struct nl_link link;
 };
 
 static int on_link(void *arg, const struct nl_msg *m)
@@ -90,10 +90,10 @@ static int on_link(void *arg, const struct nl_msg *m)
 
 	if (m->type != RTM_NEWLINK || m->seq != l->seq || m->port != l->port)
 		return 0;
-	return nl_pod_decode_link(m, &l->link);
+	return MIN(nl_link_decode(m, &l->link), 0);
 }
 
-int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_pod_link *ret,
+int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret,
 	     struct err *err)
 {
 	struct looking l = {.seq = nlsock_seq(s), .port = s->port};
@@ -102,7 +102,7 @@ int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_pod
 	struct nl_ack ack;
 	int r;
 
-	if (!nl_pod_get(&b, ifindex, name, l.seq))
+	if (!nl_link_get(&b, ifindex, name, l.seq))
 		return err_set(err, -EMSGSIZE, "cannot look up %s: %s", name, strerror(EMSGSIZE));
 	r = nlsock_request(s, &b, on_link, &l, &ack);
 	if (r == -ENODEV)
@@ -115,7 +115,7 @@ int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_pod
 	return 0;
 }
 
-int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_pod_link *ret,
+int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link *ret,
 	       struct nl_ack *ret_ack)
 {
 	struct looking l = {.seq = seq, .port = s->port};
@@ -167,9 +167,9 @@ static int on_object(void *arg, const struct nl_msg *m)
 
 static bool decode_addr(const struct gather *g, const struct nl_msg *m, void *item)
 {
-	struct nl_pod_addr addr;
+	struct nl_addr addr;
 
-	if (nl_pod_decode_addr(m, &addr) < 0 || addr.ifindex != g->ifindex)
+	if (nl_addr_decode(m, &addr) != 0 || addr.ifindex != g->ifindex)
 		return false;
 	memcpy(item, &addr.cidr, sizeof(addr.cidr));
 	return true;
@@ -178,30 +178,30 @@ static bool decode_addr(const struct gather *g, const struct nl_msg *m, void *it
 static bool decode_route(const struct gather *g, const struct nl_msg *m, void *item)
 {
 	(void)g;
-	return nl_pod_decode_route(m, item) == 0;
+	return nl_route_decode(m, item) == 0;
 }
 
 static bool decode_link(const struct gather *g, const struct nl_msg *m, void *item)
 {
 	(void)g;
-	return nl_pod_decode_link(m, item) == 0;
+	return nl_link_decode(m, item) == 0;
 }
 
-int pod_links(struct nlsock *s, struct arena *a, struct nl_pod_link **ret, size_t *ret_n,
+int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *ret_n,
 	      struct err *err)
 {
 	struct gather g = {
 		.a = a,
-		.item_bytes = sizeof(struct nl_pod_link),
+		.item_bytes = sizeof(struct nl_link),
 		.decode = decode_link,
 	};
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	int r;
 
-	nl_pod_dump_links(&b, nlsock_seq(s));
+	nl_link_dump(&b, nlsock_seq(s));
 	r = pod_dump(s, &b, on_object, &g, &g.n, err);
-	*ret = (struct nl_pod_link *)(void *)g.items;
+	*ret = (struct nl_link *)(void *)g.items;
 	*ret_n = g.n;
 	return r;
 }
@@ -225,12 +225,12 @@ int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, stru
 	return r;
 }
 
-int pod_routes(struct nlsock *s, struct arena *a, struct nl_pod_route **ret, size_t *ret_n,
+int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t *ret_n,
 	       struct err *err)
 {
 	struct gather g = {
 		.a = a,
-		.item_bytes = sizeof(struct nl_pod_route),
+		.item_bytes = sizeof(struct nl_route),
 		.decode = decode_route,
 	};
 	int r = 0;
@@ -242,7 +242,7 @@ int pod_routes(struct nlsock *s, struct arena *a, struct nl_pod_route **ret, siz
 		nl_pod_dump_routes(&b, v6, nlsock_seq(s));
 		r = pod_dump(s, &b, on_object, &g, &g.n, err);
 	}
-	*ret = (struct nl_pod_route *)(void *)g.items;
+	*ret = (struct nl_route *)(void *)g.items;
 	*ret_n = g.n;
 	return r;
 }
@@ -256,7 +256,7 @@ static int ignore(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-int pod_wait_up(struct pod *p, const char *what, struct nl_pod_link *ret, struct err *err)
+int pod_wait_up(struct pod *p, const char *what, struct nl_link *ret, struct err *err)
 {
 	const uint64_t end_ms = clock_ms() + UP_TIMEOUT_MS;
 	bool watching = false;
@@ -298,9 +298,9 @@ struct dad {
 static int on_dad(void *arg, const struct nl_msg *m)
 {
 	struct dad *d = arg;
-	struct nl_pod_addr addr;
+	struct nl_addr addr;
 
-	if (nl_pod_decode_addr(m, &addr) < 0 || addr.ifindex != d->ifindex)
+	if (nl_addr_decode(m, &addr) != 0 || addr.ifindex != d->ifindex)
 		return 0;
 	d->tentative |= addr.tentative;
 	if (addr.duplicate)

@@ -18,7 +18,7 @@ struct pod {
 	struct nlsock host, inside;
 	uint32_t index[CNI_PLAN_LINK__COUNT]; /* of links that are known; 0 = none yet */
 	bool created;			      /* the link that DEL must delete exists */
-	struct nl_pod_link made;	      /* the new link; of a veth, the host's end */
+	struct nl_link made;		      /* the new link; of a veth, the host's end */
 };
 
 /* Opens the host's socket. */
@@ -38,12 +38,12 @@ int pod_request(struct nlsock *s, struct nl_buf *b, bool fits, const char *what,
 int pod_explain(int code, const struct nl_ack *ack, const char *what, struct err *err);
 /* Sends a request that creates a link, with sequence number `seq`. *ret is that link. Its index is
  * 0 if the kernel does not tell. */
-int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_pod_link *ret,
+int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link *ret,
 	       struct nl_ack *ret_ack);
 
 /* Reads a link, by its name if `ifindex` is 0. POD_NO_LINK: there is none. */
 #define POD_NO_LINK 1
-int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_pod_link *ret,
+int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret,
 	     struct err *err);
 
 /* Reads a complete dump: all messages go to `fn`. If the kernel reports that it was interrupted,
@@ -52,7 +52,7 @@ int pod_dump(struct nlsock *s, const struct nl_buf *request, nlsock_msg_fn *fn, 
 	     size_t *n, struct err *err);
 
 /* All links of a namespace. */
-int pod_links(struct nlsock *s, struct arena *a, struct nl_pod_link **ret, size_t *ret_n,
+int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *ret_n,
 	      struct err *err);
 
 struct pod_addrs {
@@ -62,7 +62,7 @@ struct pod_addrs {
 
 int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, struct pod_addrs *ret,
 	      struct err *err);
-int pod_routes(struct nlsock *s, struct arena *a, struct nl_pod_route **ret, size_t *ret_n,
+int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t *ret_n,
 	       struct err *err);
 
 /* Carries out a plan, and enters the pod for that. POD_NAME_TAKEN: another link has the name of the
@@ -81,7 +81,7 @@ int pod_run(struct pod *p, const struct cni_plan *plan, const struct pod_names *
 
 /* Waits until the host's end is operational, that is, until the pod's end is up. `what` names it in
  * the error's text. */
-int pod_wait_up(struct pod *p, const char *what, struct nl_pod_link *ret, struct err *err);
+int pod_wait_up(struct pod *p, const char *what, struct nl_link *ret, struct err *err);
 
 /* Waits until the kernel has looked for duplicates of the pod's IPv6 addresses. A duplicate is an
  * error. Call it after pod_wait_up(). */

@@ -38,9 +38,9 @@ struct deleting {
 static int on_news(void *arg, const struct nl_msg *m)
 {
 	struct deleting *d = arg;
-	struct nl_pod_link link;
+	struct nl_link link;
 
-	if (nl_pod_decode_link(m, &link) == 0 && link.ifindex == d->ifindex) {
+	if (nl_link_decode(m, &link) == 0 && link.ifindex == d->ifindex) {
 		d->begun = true;
 		d->done |= m->type == RTM_DELLINK;
 	}

@@ -130,7 +130,7 @@ static int add_bridge(struct run *r, const struct cni_op *op)
 {
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	bool fits;
 	int rc;
 
@@ -170,7 +170,7 @@ static int add_gateway(struct run *r, const struct cni_op *op)
 	struct nlsock *s = &r->p->host;
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	int rc;
 
 	rc = pod_request(s, &b, nl_pod_add_veth(&b, &veth, nlsock_seq(s)), r->names->gateway,
@@ -195,7 +195,7 @@ static int add_gateway(struct run *r, const struct cni_op *op)
 /* If the kernel refuses a veth pair with EEXIST, either name may be taken: find out which. */
 static int whose_name(struct run *r)
 {
-	struct nl_pod_link link;
+	struct nl_link link;
 	int rc;
 
 	rc = pod_enter(r->p, r->err);
@@ -226,7 +226,7 @@ static int add_veth(struct run *r, const struct cni_op *op)
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	const uint32_t seq = nlsock_seq(&r->p->host);
-	struct nl_pod_link *made = &r->p->made;
+	struct nl_link *made = &r->p->made;
 	struct nl_ack ack;
 	int rc;
 

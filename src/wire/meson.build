@@ -72,6 +72,7 @@ wire_sources = files(
 	'nft/spoof.c',
 	'nl/addr.c',
 	'nl/ct.c',
+	'nl/decode.c',
 	'nl/ifaces.c',
 	'nl/link.c',
 	'nl/lookup.c',

@@ -63,21 +63,21 @@ static void create(void)
 
 static int on_link(void *arg, const struct nl_msg *m)
 {
-	struct nl_pod_link *ret = arg;
+	struct nl_link *ret = arg;
 
-	return m->type == RTM_NEWLINK ? nl_pod_decode_link(m, ret) : 0;
+	return m->type == RTM_NEWLINK ? nl_link_decode(m, ret) : 0;
 }
 
 /* Returns 0 if no link has that name. */
 static uint32_t index_of(struct nlsock *s, const char *name)
 {
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	uint8_t bytes[128];
 	struct nl_buf m = NL_BUF(bytes);
 	struct nl_ack ack;
 	int r;
 
-	nl_pod_get(&m, 0, name, nlsock_seq(s));
+	nl_link_get(&m, 0, name, nlsock_seq(s));
 	r = nlsock_request(s, &m, on_link, &link, &ack);
 	check(r == 0 || r == -ENODEV, "get %s: %d", name, r);
 	return r == 0 ? link.ifindex : 0;

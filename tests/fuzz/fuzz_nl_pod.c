@@ -7,10 +7,7 @@
 
 #include "wire/nl/pod.h"
 #include "wire/nl/port.h"
-#include "wire/nl/proxy.h"
 #include "wire/nl/rule.h"
-#include "wire/nl/settings.h"
-#include "wire/nl/vrf.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -29,9 +26,9 @@ static struct nl_msg only_message(const struct nl_buf *b)
 	return m;
 }
 
-static void addr_there_and_back(const struct nl_pod_addr *addr)
+static void addr_there_and_back(const struct nl_addr *addr)
 {
-	struct nl_pod_addr again;
+	struct nl_addr again;
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -41,36 +38,36 @@ static void addr_there_and_back(const struct nl_pod_addr *addr)
 		return;
 	must(nl_pod_add_addr(&b, addr->ifindex, &addr->cidr, false, false, 1));
 	m = only_message(&b);
-	must(nl_pod_decode_addr(&m, &again) == 0);
+	must(nl_addr_decode(&m, &again) == 0);
 	must(again.ifindex == addr->ifindex && cidr_eq(&again.cidr, &addr->cidr));
 }
 
-static void route_there_and_back(const struct nl_pod_route *route)
+static void route_there_and_back(const struct nl_route *route)
 {
 	const struct cni_route wanted = {
 		.dst = route->dst,
-		.gw = route->gw,
+		.gw = route->via,
 		.has_table = true,
 		.table = (__typeof__(wanted.table))route->table,
 	};
 	const struct cidr dst = cidr_masked(&route->dst);
-	struct nl_pod_route again;
+	struct nl_route again;
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
 
 	must(route->dst.len <= cidr_max_len(&route->dst));
-	must(nl_pod_add_route(&b, route->ifindex, &wanted, 1));
+	must(nl_pod_add_route(&b, route->oif, &wanted, 1));
 	m = only_message(&b);
-	must(nl_pod_decode_route(&m, &again) == 0);
-	must(again.ifindex == route->ifindex && again.table == route->table);
-	must(cidr_eq(&again.dst, &dst) && ip_eq(&again.gw, &route->gw));
+	must(nl_route_decode(&m, &again) == 0);
+	must(again.oif == route->oif && again.table == route->table);
+	must(cidr_eq(&again.dst, &dst) && ip_eq(&again.via, &route->via));
 }
 
 /* A route keeps its attributes on its way to another table, whatever they are. */
-static void route_moves(const struct nl_rule_route *route)
+static void route_moves(const struct nl_route *route)
 {
-	struct nl_rule_route moved;
+	struct nl_route moved;
 	static uint8_t bytes[1 << 17];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -78,28 +75,22 @@ static void route_moves(const struct nl_rule_route *route)
 	if (!nl_rule_set_route(&b, route, 1000, 1))
 		return;
 	m = only_message(&b);
-	must(nl_rule_decode_route(&m, &moved) == 0);
-	must(moved.table == 1000 && moved.ifindex == route->ifindex);
-	must(ip_eq(&moved.src, &route->src) && ip_eq(&moved.gw, &route->gw));
+	must(nl_route_decode(&m, &moved) == 0);
+	must(moved.table == 1000 && moved.oif == route->oif);
+	must(ip_eq(&moved.src, &route->src) && ip_eq(&moved.via, &route->via));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-	struct nl_rule_route moving;
-	struct nl_settings settings;
-	struct nl_rule rule;
-	struct nl_vrf_link member;
-	struct nl_vrf_addr lost;
-	uint32_t ifindex;
 	struct nl_bytes rest = {data, size};
-	struct nl_pod_route route;
-	struct nl_pod_link link;
-	struct nl_pod_addr addr;
+	struct nl_route route;
+	struct nl_link link;
+	struct nl_addr addr;
 	struct nl_port port;
 	struct nl_msg m;
 
 	while (nl_msg_next(&rest, &m)) {
-		if (nl_pod_decode_link(&m, &link) == 0) {
+		if (nl_link_decode(&m, &link) == 0) {
 			must(memchr(link.name, '\0', sizeof(link.name)) != NULL);
 			must(memchr(link.alias, '\0', sizeof(link.alias)) != NULL);
 			must(*nl_pod_operstate_name(link.operstate) != '\0');
@@ -108,18 +99,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			must(memchr(port.port.name, '\0', sizeof(port.port.name)) != NULL);
 			must(memchr(port.alias, '\0', sizeof(port.alias)) != NULL);
 		}
-		if (nl_pod_decode_addr(&m, &addr) == 0)
+		if (nl_addr_decode(&m, &addr) == 0)
 			addr_there_and_back(&addr);
-		if (nl_pod_decode_route(&m, &route) == 0)
+		if (nl_route_decode(&m, &route) == 0) {
 			route_there_and_back(&route);
-		if (nl_rule_decode_route(&m, &moving) == 0)
-			route_moves(&moving);
-		if (nl_vrf_decode(&m, &member) == 0)
-			must(memchr(member.name, '\0', sizeof(member.name)) != NULL);
-		nl_vrf_decode_addr(&m, &lost);
-		nl_rule_decode(&m, &rule);
-		nl_proxy_decode(&m, &(struct nl_proxy){0});
-		nl_settings_decode(&m, &ifindex, &settings);
+			route_moves(&route);
+		}
+		nl_neigh_decode(&m, &(struct nl_neigh){0});
 	}
 	return 0;
 }

@@ -76,10 +76,10 @@ static void there_and_back(const struct object *o)
 	must(object_eq(o, &again.object));
 }
 
-static void link_there_and_back(const struct nl_link *l)
+static void link_there_and_back(const struct nl_role *l)
 {
 	struct link link = l->link;
-	struct nl_link again;
+	struct nl_role again;
 	uint8_t bytes[512];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_bytes rest;
@@ -90,7 +90,7 @@ static void link_there_and_back(const struct nl_link *l)
 	must(nl_link_create(&b, &link, &map, 1) == 0);
 	rest = (struct nl_bytes){bytes, b.len};
 	must(nl_msg_next(&rest, &m));
-	must(nl_link_decode(&m, &map, &again) == 0);
+	must(nl_role_decode(&m, &map, &again) == 0);
 	must(again.link.kind == link.kind && strcmp(again.link.name, link.name) == 0);
 	must(again.link.vxlan.vni == link.vxlan.vni && again.link.vxlan.port == link.vxlan.port);
 	b.len = 0;
@@ -99,10 +99,10 @@ static void link_there_and_back(const struct nl_link *l)
 
 static void one_message(const struct nl_msg *m)
 {
-	static const struct nl_link seen[DEV__COUNT];
+	static const struct nl_role seen[DEV__COUNT];
 	const struct nl_watch watch = {ours, seen, true};
 	struct nl_object o;
-	struct nl_link l;
+	struct nl_role l;
 	struct nl_news news;
 	struct nl_ack ack;
 	struct iface iface;
@@ -110,25 +110,24 @@ static void one_message(const struct nl_msg *m)
 	struct host_route route;
 	struct nl_bytes hops;
 	struct ip src;
-	struct nl_lookup_route way;
-	struct nl_lookup_rule rule;
+	struct nl_route way;
+	struct nl_rule rule;
 	uint32_t ifindex;
 
 	if (nl_rt_decode(m, &ours, &o) == 0)
 		there_and_back(&o.object);
-	if (nl_link_decode(m, &map, &l) == 0 && !l.port)
+	if (nl_role_decode(m, &map, &l) == 0)
 		link_there_and_back(&l);
 	(void)nl_ifaces_iface(m, &iface);
 	(void)nl_ifaces_addr(m, &ifindex, &addr);
 	if (nl_ifaces_route(m, &route, &hops) == 0) {
-		while (nl_ifaces_hop(&hops, &ifindex))
+		while (nl_route_hop(&hops, &ifindex, &src))
 			;
 	}
 	(void)nl_ifaces_other_route(m, &route);
-	(void)nl_ifaces_reach(m, &ifindex, &src);
-	if (nl_lookup_route(m, &way) == 0)
+	if (nl_route_decode(m, &way) == 0)
 		must(way.dst.len <= cidr_max_len(&way.dst));
-	if (nl_lookup_rule(m, &rule) == 0)
+	if (nl_rule_decode(m, &rule) == 0)
 		must(rule.to.len <= cidr_max_len(&rule.to));
 	(void)nl_watch_decode(m, &watch, &news);
 	if (nl_ack_decode(m, &ack))

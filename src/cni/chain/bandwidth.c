@@ -78,9 +78,9 @@ static bool is_on_host(const struct cni_result *prev, const char *name)
 	return false;
 }
 
-static int find_veth(struct call *c, struct pod *p, struct nl_pod_link *ret, struct err *err)
+static int find_veth(struct call *c, struct pod *p, struct nl_link *ret, struct err *err)
 {
-	struct nl_pod_link eth = {0};
+	struct nl_link eth = {0};
 	int r;
 
 	if (c->conf.prev.n_ifaces == 0)
@@ -93,7 +93,7 @@ static int find_veth(struct call *c, struct pod *p, struct nl_pod_link *ret, str
 		r = pod_link(&p->inside, 0, c->env.ifname, &eth, err);
 	if (r < 0 || pod_leave(p, err) < 0)
 		return -EINVAL;
-	if (r == POD_NO_LINK || eth.kind != NL_POD_VETH || eth.peer == 0)
+	if (r == POD_NO_LINK || eth.kind != NL_LINK_VETH || eth.peer == 0)
 		return err_set(err, -EINVAL, "container interface %s has no veth peer",
 			       c->env.ifname);
 	r = pod_link(&p->host, eth.peer, "the veth peer", ret, err);
@@ -118,13 +118,13 @@ static int limit_ingress(struct nlsock *s, uint32_t ifindex, const struct cni_ba
 	return request(s, &b, "create qdisc", "sch_tbf", err);
 }
 
-static int limit_egress(struct nlsock *s, const struct nl_pod_link *veth,
+static int limit_egress(struct nlsock *s, const struct nl_link *veth,
 			const struct bandwidth_ifb *ifb, const struct cni_bandwidth_limit *l,
 			struct err *err)
 {
 	uint8_t bytes[REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	int r;
 
 	/* In one send(): a plugin that is killed leaves no ifb without its alias. */
@@ -164,7 +164,7 @@ static void append_iface(struct call *c, const struct bandwidth_ifb *ifb)
 
 static int limit(struct call *c, struct pod *p, const struct cni_bandwidth *conf, struct err *err)
 {
-	struct nl_pod_link veth = {0};
+	struct nl_link veth = {0};
 	struct bandwidth_ifb ifb;
 	int r;
 
@@ -284,7 +284,7 @@ static int check_limit(struct nlsock *s, uint32_t ifindex, const struct cni_band
 
 static int check(struct call *c, struct pod *p, const struct cni_bandwidth *conf, struct err *err)
 {
-	struct nl_pod_link veth = {0}, link = {0};
+	struct nl_link veth = {0}, link = {0};
 	struct bandwidth_ifb ifb;
 	int r;
 
@@ -342,9 +342,9 @@ static bool is_valid(const struct sweep *w, const char *name)
 static int on_ifb(void *arg, const struct nl_msg *m)
 {
 	struct sweep *w = arg;
-	struct nl_pod_link link;
+	struct nl_link link;
 
-	if (nl_pod_decode_link(m, &link) != 0 ||
+	if (nl_link_decode(m, &link) != 0 ||
 	    strncmp(link.name, BANDWIDTH_IFB_PREFIX, strlen(BANDWIDTH_IFB_PREFIX)) != 0 ||
 	    !cni_plan_is_of(w->c->conf.name, link.alias) || is_valid(w, link.name))
 		return 0;

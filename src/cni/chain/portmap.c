@@ -21,7 +21,7 @@
 #include "os/nft/hostports.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/portmap.h"
-#include "wire/nl/ifaces.h"
+#include "wire/nl/lookup.h"
 
 #define LIMIT_ATTEMPTS 100 /* other programs change nf_tables, too */
 
@@ -167,7 +167,7 @@ static int clean(struct mapping *x, const struct call_valid *valid, struct err *
 static int add_services(struct pod *host, struct target *t, struct arena *a, struct err *err)
 {
 	struct pod_addrs addrs = {0};
-	struct nl_pod_link link;
+	struct nl_link link;
 	struct hostport *all;
 	int r = pod_link(&host->host, 0, IPVS_LINK, &link, err);
 
@@ -189,27 +189,24 @@ static int add_services(struct pod *host, struct target *t, struct arena *a, str
 
 static int on_route(void *arg, const struct nl_msg *m)
 {
-	struct ip src;
-
-	nl_ifaces_reach(m, arg, &src);
-	return 0;
+	return MIN(nl_route_decode(m, arg), 0);
 }
 
 /* Lets packets from 127.0.0.1 leave by the link that leads to the pod. */
 static int allow_loopback(struct pod *host, const struct ip *pod, struct err *err)
 {
-	struct nl_pod_link link;
-	uint32_t ifindex = 0;
+	struct nl_link link;
+	struct nl_route route = {0};
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
 	char path[96], value[4];
 	int r;
 
-	nl_ifaces_ask_reach(&b, pod, nlsock_seq(&host->host));
-	if (nlsock_request(&host->host, &b, on_route, &ifindex, &ack) < 0 || !ifindex)
+	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *pod}, nlsock_seq(&host->host));
+	if (nlsock_request(&host->host, &b, on_route, &route, &ack) < 0 || !route.oif)
 		return 0; /* no route: nobody reaches the pod */
-	r = pod_link(&host->host, ifindex, NULL, &link, err);
+	r = pod_link(&host->host, route.oif, NULL, &link, err);
 	if (r != 0)
 		return MIN(r, 0);
 	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/route_localnet", link.name);

@@ -18,7 +18,7 @@ struct adding {
 	struct call *c;
 	struct inside in;
 	uint32_t ifindex;
-	struct nl_rule_route *routes; /* of the interface, in table main */
+	struct nl_route *routes; /* of the interface, in table main */
 	struct sbr_input input;
 };
 
@@ -64,7 +64,7 @@ static int choose_ips(struct adding *x, struct err *err)
 
 static int find_link(struct inside *in, const char *ifname, uint32_t *ret, struct err *err)
 {
-	struct nl_pod_link link;
+	struct nl_link link;
 	int r = pod_link(&in->sock, 0, ifname, &link, err);
 
 	if (r == 0)
@@ -92,7 +92,7 @@ static int read_tables(struct adding *x, struct err *err)
 		return err_wrap(err, r, "Failed to list all routes");
 	x->input.tables = tables = arena_array(x->c->arena, uint32_t, rules.n + routes.n);
 	x->input.routes = own = arena_array(x->c->arena, struct sbr_route, routes.n);
-	x->routes = arena_array(x->c->arena, struct nl_rule_route, routes.n);
+	x->routes = arena_array(x->c->arena, struct nl_route, routes.n);
 	for (size_t i = 0; i < rules.n; i++) {
 		struct nl_rule rule;
 
@@ -100,17 +100,17 @@ static int read_tables(struct adding *x, struct err *err)
 			tables[x->input.n_tables++] = rule.table;
 	}
 	for (size_t i = 0; i < routes.n; i++) {
-		struct nl_rule_route route;
+		struct nl_route route;
 
-		if (nl_rule_decode_route(&routes.v[i], &route) < 0)
+		if (nl_route_decode(&routes.v[i], &route) != 0)
 			continue;
 		tables[x->input.n_tables++] = route.table;
-		if (route.table != RT_TABLE_MAIN || route.ifindex != x->ifindex)
+		if (route.table != RT_TABLE_MAIN || route.oif != x->ifindex)
 			continue;
 		x->routes[x->input.n_routes] = route;
 		own[x->input.n_routes++] = (struct sbr_route){
 			.src = route.src,
-			.gw = route.gw,
+			.gw = route.via,
 			.on_link = route.scope == RT_SCOPE_LINK,
 		};
 	}
@@ -243,8 +243,8 @@ static int del_rules(struct call *c, struct inside *in, uint32_t table, struct e
 		size_t k = 0;
 
 		nl_rule_decode(&rules.v[i], &rule);
-		own = &addrs[ip_is_v4(&rule.src) ? IPV4 : IPV6];
-		while (k < own->n && !ip_eq(&own->v[k].ip, &rule.src))
+		own = &addrs[ip_is_v4(&rule.from.ip) ? IPV4 : IPV6];
+		while (k < own->n && !ip_eq(&own->v[k].ip, &rule.from.ip))
 			k++;
 		if (k == own->n || (table && rule.table != table))
 			continue;

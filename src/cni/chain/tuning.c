@@ -40,8 +40,14 @@ struct target {
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	struct target *t = arg;
+	struct nl_link link;
+	const int r = nl_link_decode(m, &link);
 
-	return nl_settings_decode(m, &t->ifindex, &t->now);
+	if (r == 0) {
+		t->ifindex = link.ifindex;
+		t->now = nl_settings_of(&link);
+	}
+	return MIN(r, 0);
 }
 
 /* Enters the pod, and reads the settings of its interface. Without one, t->ifindex is 0. */
@@ -56,7 +62,7 @@ static int enter(struct call *c, struct target *t, struct err *err)
 	r = inside_enter(c->env.netns, c->arena, &t->in, err);
 	if (r != 0)
 		return r;
-	nl_pod_get(&b, 0, c->env.ifname, nlsock_seq(&t->in.sock));
+	nl_link_get(&b, 0, c->env.ifname, nlsock_seq(&t->in.sock));
 	r = nlsock_request(&t->in.sock, &b, on_link, t, &ack);
 	return r < 0 && r != -ENODEV
 		       ? err_set(err, r, "failed to get \"%s\": %s", c->env.ifname, strerror(-r))

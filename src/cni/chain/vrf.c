@@ -21,12 +21,12 @@ struct vrf {
 	struct call *c;
 	struct inside in;
 	struct cni_vrf conf;
-	struct nl_vrf_link *links; /* all of the pod */
+	struct nl_link *links; /* all of the pod */
 	size_t n_links;
-	struct nl_vrf_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
+	struct nl_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
 	/* What the interface loses when it moves. */
 	struct inside_list addrs;
-	struct nl_rule_route *routes;
+	struct nl_route *routes;
 	size_t n_routes;
 };
 
@@ -39,17 +39,17 @@ static int read_links(struct vrf *x, struct err *err)
 	struct nl_buf b = NL_BUF(bytes);
 	int r;
 
-	nl_vrf_dump(&b, nlsock_seq(&x->in.sock));
+	nl_link_dump(&b, nlsock_seq(&x->in.sock));
 	r = inside_dump(&x->in, &b, &list, err);
 	if (r < 0)
 		return r;
 	x->n_links = 0;
 	x->device = x->iface = NULL;
-	x->links = arena_array(x->c->arena, struct nl_vrf_link, list.n);
+	x->links = arena_array(x->c->arena, struct nl_link, list.n);
 	for (size_t i = 0; i < list.n; i++) {
-		struct nl_vrf_link *link = &x->links[x->n_links];
+		struct nl_link *link = &x->links[x->n_links];
 
-		if (nl_vrf_decode(&list.v[i], link) < 0)
+		if (nl_link_decode(&list.v[i], link) != 0)
 			continue;
 		x->n_links++;
 		if (strcmp(link->name, x->conf.name) == 0)
@@ -82,9 +82,9 @@ static int read_addrs(struct vrf *x, struct inside_list *ret, bool *ret_tentativ
 	*ret_tentative = false;
 	ret->n = 0;
 	for (size_t i = 0; r == 0 && i < all.n; i++) {
-		struct nl_vrf_addr addr;
+		struct nl_addr addr;
 
-		if (nl_vrf_decode_addr(&all.v[i], &addr) < 0 || addr.ifindex != x->iface->ifindex ||
+		if (nl_addr_decode(&all.v[i], &addr) != 0 || addr.ifindex != x->iface->ifindex ||
 		    !addr.global)
 			continue;
 		*ret_tentative |= addr.tentative;
@@ -108,13 +108,12 @@ static int read_routes(struct vrf *x, struct err *err)
 		nl_pod_dump_routes(&b, v6, nlsock_seq(&x->in.sock));
 		r = inside_dump(&x->in, &b, &all, err);
 	}
-	x->routes = arena_array(x->c->arena, struct nl_rule_route, all.n);
+	x->routes = arena_array(x->c->arena, struct nl_route, all.n);
 	for (size_t i = 0; r == 0 && i < all.n; i++) {
-		struct nl_rule_route *route = &x->routes[x->n_routes];
+		struct nl_route *route = &x->routes[x->n_routes];
 
-		x->n_routes += nl_rule_decode_route(&all.v[i], route) == 0 &&
-			       route->table == RT_TABLE_MAIN &&
-			       route->ifindex == x->iface->ifindex &&
+		x->n_routes += nl_route_decode(&all.v[i], route) == 0 &&
+			       route->table == RT_TABLE_MAIN && route->oif == x->iface->ifindex &&
 			       route->scope == RT_SCOPE_UNIVERSE;
 	}
 	return r;
@@ -128,7 +127,7 @@ static uint32_t free_table(const struct vrf *x)
 	uint32_t table = 1;
 
 	for (size_t i = 0; i < x->n_links;) {
-		if (x->links[i].is_vrf && x->links[i].table == table) {
+		if (x->links[i].kind == NL_LINK_VRF && x->links[i].mode == table) {
 			table++;
 			i = 0;
 		} else {
@@ -148,11 +147,11 @@ static int make_device(struct vrf *x, struct err *err)
 	bool fits;
 	int r;
 
-	if (x->device && !x->device->is_vrf)
+	if (x->device && x->device->kind != NL_LINK_VRF)
 		return err_set(err, -EEXIST, "Netlink %s is not a VRF", x->conf.name);
-	if (x->device && table && x->device->table != table)
+	if (x->device && table && x->device->mode != table)
 		return err_set(err, -EEXIST, "VRF %s already exist with different routing table %u",
-			       x->conf.name, x->device->table);
+			       x->conf.name, x->device->mode);
 	if (x->device)
 		return 0;
 	if (!table)
@@ -247,7 +246,7 @@ static int attach(struct vrf *x, struct err *err)
 	if ((r = make_device(x, err)) < 0 || (r = read_addrs(x, &x->addrs, &tentative, err)) < 0 ||
 	    (r = read_routes(x, err)) < 0 || (r = move(x, x->device->ifindex, err)) < 0)
 		return r;
-	r = restore(x, x->device->table, err);
+	r = restore(x, x->device->mode, err);
 	if (r < 0) {
 		move(x, 0, NULL);
 		restore(x, RT_TABLE_MAIN, NULL);
@@ -285,9 +284,10 @@ static int vrf_add(struct call *c, struct cni_result *ret)
 
 /* ---- DEL, CHECK ---- */
 
-static bool is_member(const struct vrf *x, const struct nl_vrf_link *link)
+static bool is_member(const struct vrf *x, const struct nl_link *link)
 {
-	return link && x->device && x->device->is_vrf && link->master == x->device->ifindex;
+	return link && x->device && x->device->kind == NL_LINK_VRF &&
+	       link->master == x->device->ifindex;
 }
 
 static int detach(struct vrf *x, struct err *err)
@@ -298,7 +298,7 @@ static int detach(struct vrf *x, struct err *err)
 	bool fits;
 	int r = 0;
 
-	if (!x->device || !x->device->is_vrf)
+	if (!x->device || x->device->kind != NL_LINK_VRF)
 		return 0;
 	for (size_t i = 0; i < x->n_links; i++)
 		n_others += is_member(x, &x->links[i]) && &x->links[i] != x->iface;
@@ -342,7 +342,7 @@ static int vrf_check(struct call *c)
 		return call_fail(c, &err);
 	if (!x.device)
 		return cni_fail(c->error, CNI_CODE_PLAIN, "Link not found");
-	if (!x.device->is_vrf)
+	if (x.device->kind != NL_LINK_VRF)
 		return cni_fail(c->error, CNI_CODE_PLAIN, "Netlink %s is not a VRF", x.conf.name);
 	return is_member(&x, x.iface) ? 0
 				      : cni_fail(c->error, CNI_CODE_PLAIN,

@@ -50,7 +50,7 @@ int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT
 }
 
 /* Is it from an ADD in this network that was killed before it set the alias? */
-static bool is_unfinished(const char *network, const struct nl_pod_link *link)
+static bool is_unfinished(const char *network, const struct nl_link *link)
 {
 	const struct mac marked = cni_plan_mark_mac(network, link->name, link->mac);
 
@@ -61,11 +61,11 @@ static bool is_unfinished(const char *network, const struct nl_pod_link *link)
  * its namespace still exists because a process keeps it open. */
 static int remove_stale(struct attach *x, bool *ret_removed, struct err *err)
 {
-	struct nl_pod_link link;
+	struct nl_link link;
 	int r = pod_link(&x->pod->host, 0, x->host_name, &link, err);
 
 	*ret_removed = false;
-	if (r != 0 || link.kind != NL_POD_VETH ||
+	if (r != 0 || link.kind != NL_LINK_VETH ||
 	    !(cni_plan_owns(x->alias, link.alias) || is_unfinished(x->owner.network, &link)))
 		return MIN(r, 0);
 	*ret_removed = true;
@@ -146,7 +146,7 @@ int attach_create(struct attach *x, struct nl_pod_new *l, struct err *err)
 	char what[64];
 	int r;
 
-	snprintf(what, sizeof(what), "failed to create %s", nl_pod_kind_names[l->kind]);
+	snprintf(what, sizeof(what), "failed to create %s", nl_link_kind_names[l->kind]);
 	r = pod_enter(p, err);
 	if (r < 0)
 		return r;
@@ -280,7 +280,7 @@ int attach_add(struct attach *x, attach_fn *connect_pod, struct cni_result *ret)
  * namespace may still exist without a path. Does not delete a foreign link of that name. */
 static int delete_on_host(struct attach *x, struct err *err)
 {
-	struct nl_pod_link link;
+	struct nl_link link;
 	int r;
 
 	cni_plan_alias(&x->owner, x->alias);
@@ -290,7 +290,7 @@ static int delete_on_host(struct attach *x, struct err *err)
 		if (r != 0)
 			return MIN(r, 0);
 		/* There is no alias if ADD was killed before it set the mark. */
-		if (link.kind == NL_POD_VETH &&
+		if (link.kind == NL_LINK_VETH &&
 		    (!link.alias[0] || cni_plan_owns(x->alias, link.alias)))
 			return pod_delete(&x->pod->host, link.ifindex, err);
 	}
@@ -301,7 +301,7 @@ static int delete_on_host(struct attach *x, struct err *err)
 static int delete_in_pod(struct attach *x, struct err *err)
 {
 	struct pod *p = x->pod;
-	struct nl_pod_link link;
+	struct nl_link link;
 	int r, back;
 
 	r = pod_enter(p, err);
@@ -359,7 +359,7 @@ int attach_del(struct attach *x)
 
 /* ---- GC ---- */
 
-static bool belongs_to(const struct cni_plan_owner *owner, const struct nl_pod_link *link)
+static bool belongs_to(const struct cni_plan_owner *owner, const struct nl_link *link)
 {
 	char alias[CNI_PLAN_ALIAS_SIZE], name[LINK_NAME_SIZE];
 
@@ -373,7 +373,7 @@ static bool belongs_to(const struct cni_plan_owner *owner, const struct nl_pod_l
 }
 
 static bool is_stale(const char *network, const struct call_valid *valid,
-		     const struct nl_pod_link *link)
+		     const struct nl_link *link)
 {
 	bool stale = cni_plan_is_of(network, link->alias) || is_unfinished(network, link);
 
@@ -390,12 +390,12 @@ static bool is_stale(const char *network, const struct call_valid *valid,
 static int delete_stale(const struct call *c, struct pod *p, const struct call_valid *valid,
 			struct err *err)
 {
-	struct nl_pod_link *links = NULL;
+	struct nl_link *links = NULL;
 	size_t n = 0;
 	int r = pod_links(&p->host, c->arena, &links, &n, err);
 
 	for (size_t i = 0; r == 0 && i < n; i++) {
-		if (links[i].kind == NL_POD_VETH && is_stale(c->conf.name, valid, &links[i]))
+		if (links[i].kind == NL_LINK_VETH && is_stale(c->conf.name, valid, &links[i]))
 			r = pod_delete(&p->host, links[i].ifindex, err);
 	}
 	return r;

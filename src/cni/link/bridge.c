@@ -17,7 +17,7 @@
 static int look_at_gateway(struct attach *x, bool *ret_works, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
-	struct nl_pod_link link, port;
+	struct nl_link link, port;
 	int r;
 
 	r = pod_link(&x->pod->host, 0, conf->gateway, &link, err);
@@ -25,7 +25,7 @@ static int look_at_gateway(struct attach *x, bool *ret_works, struct err *err)
 		return MIN(r, 0);
 	x->pod->index[CNI_PLAN_GATEWAY] = link.ifindex;
 	*ret_works = true;
-	if (link.kind != NL_POD_VETH)
+	if (link.kind != NL_LINK_VETH)
 		return 0;
 	r = pod_link(&x->pod->host, link.peer, NULL, &port, err);
 	if (r == 0 && port.peer == link.ifindex)
@@ -62,7 +62,7 @@ static int read_addrs(struct attach *x, uint32_t ifindex, struct cni_plan_bridge
 static int look_at_bridge(struct attach *x, struct cni_plan_bridge *ret, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
-	struct nl_pod_link link;
+	struct nl_link link;
 	uint32_t *index = x->pod->index;
 	uint32_t gateway;
 	int r;
@@ -75,7 +75,7 @@ static int look_at_bridge(struct attach *x, struct cni_plan_bridge *ret, struct 
 		index[CNI_PLAN_BRIDGE] = link.ifindex;
 		*ret = (struct cni_plan_bridge){
 			.exists = true,
-			.is_bridge = link.kind == NL_POD_BRIDGE,
+			.is_bridge = link.kind == NL_LINK_BRIDGE,
 			.up = link.up,
 			.promisc = link.promisc,
 			.mac = link.mac,
@@ -144,7 +144,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 static int fill_ifaces(struct attach *x, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
-	struct nl_pod_link host = x->pod->made, bridge, gateway;
+	struct nl_link host = x->pod->made, bridge, gateway;
 	int r = 0;
 
 	if (!conf->disable_iface)

@@ -8,7 +8,7 @@
 #include "wire/cni/conf.h"
 
 /* Finds the bridge in prevResult, and in the kernel. */
-static int check_bridge(struct check *x, struct nl_pod_link *ret, struct err *err)
+static int check_bridge(struct check *x, struct nl_link *ret, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
 	const struct cni_iface *i = NULL;
@@ -23,7 +23,7 @@ static int check_bridge(struct check *x, struct nl_pod_link *ret, struct err *er
 	r = check_link(&x->pod->host, i, false, ret, err);
 	if (r < 0)
 		return r;
-	if (ret->kind != NL_POD_BRIDGE)
+	if (ret->kind != NL_LINK_BRIDGE)
 		return err_set(err, -EINVAL, "Interface %s does not have link type of bridge",
 			       i->name);
 	if (check_mac_differs(i, ret))
@@ -39,11 +39,11 @@ static int check_bridge(struct check *x, struct nl_pod_link *ret, struct err *er
 }
 
 /* One of the other interfaces must be the host's end of the veth pair. */
-static int check_host_end(struct check *x, const struct nl_pod_link *bridge, struct err *err)
+static int check_host_end(struct check *x, const struct nl_link *bridge, struct err *err)
 {
 	for (size_t i = 0; i < x->prev->n_ifaces; i++) {
 		const struct cni_iface *iface = &x->prev->ifaces[i];
-		struct nl_pod_link link = {0};
+		struct nl_link link = {0};
 		int r;
 
 		if (strcmp(iface->name, bridge->name) == 0 ||
@@ -52,7 +52,7 @@ static int check_host_end(struct check *x, const struct nl_pod_link *bridge, str
 		r = check_link(&x->pod->host, iface, false, &link, err);
 		if (r < 0)
 			return r;
-		if (link.kind != NL_POD_VETH || link.ifindex != x->link.peer ||
+		if (link.kind != NL_LINK_VETH || link.ifindex != x->link.peer ||
 		    link.peer != x->link.ifindex || link.master != bridge->ifindex)
 			continue;
 		if (check_mac_differs(iface, &link))
@@ -65,12 +65,12 @@ static int check_host_end(struct check *x, const struct nl_pod_link *bridge, str
 
 static int compare(struct check *x, struct err *err)
 {
-	struct nl_pod_link bridge = {0};
+	struct nl_link bridge = {0};
 	int r;
 
 	r = check_bridge(x, &bridge, err);
 	if (r == 0)
-		r = check_pod_link(x, NL_POD_VETH, err);
+		r = check_pod_link(x, NL_LINK_VETH, err);
 	if (r == 0)
 		r = check_host_end(x, &bridge, err);
 	return r == 0 ? check_routing(x, err) : r;

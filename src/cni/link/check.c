@@ -14,7 +14,7 @@ static const char *text_of(const char *s)
 	return s ? s : "";
 }
 
-int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct nl_pod_link *ret,
+int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct nl_link *ret,
 	       struct err *err)
 {
 	int r;
@@ -34,7 +34,7 @@ int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct 
 	return 0;
 }
 
-bool check_mac_differs(const struct cni_iface *i, const struct nl_pod_link *link)
+bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link)
 {
 	struct mac want;
 
@@ -56,7 +56,7 @@ const struct cni_iface *check_pod_iface(const struct check *x)
 	return found;
 }
 
-int check_pod_link(struct check *x, enum nl_pod_kind kind, struct err *err)
+int check_pod_link(struct check *x, enum nl_link_kind kind, struct err *err)
 {
 	const struct cni_iface *i = check_pod_iface(x);
 	char mac[MAC_STRLEN];
@@ -71,9 +71,9 @@ int check_pod_link(struct check *x, enum nl_pod_kind kind, struct err *err)
 		r = check_link(&x->pod->inside, i, true, &x->link, err);
 	if (r < 0)
 		return r;
-	if (kind != NL_POD_OTHER && x->link.kind != kind)
+	if (kind != NL_LINK_OTHER && x->link.kind != kind)
 		return err_set(err, -EINVAL, "Error: Container interface %s not of type %s",
-			       i->name, nl_pod_kind_names[kind]);
+			       i->name, nl_link_kind_names[kind]);
 	if (check_mac_differs(i, &x->link))
 		return err_set(err, -EINVAL, "Interface %s Mac %s doesn't match container Mac: %s",
 			       i->name, i->mac, mac_format(&x->link.mac, mac));
@@ -81,20 +81,20 @@ int check_pod_link(struct check *x, enum nl_pod_kind kind, struct err *err)
 }
 
 /* `gw` unset = any gateway. */
-static bool has_route(const struct nl_pod_route *routes, size_t n, const struct cidr *dst, bool v6,
+static bool has_route(const struct nl_route *routes, size_t n, const struct cidr *dst, bool v6,
 		      const struct ip *gw, uint32_t table)
 {
 	const struct cidr want = cidr_masked(dst);
 
 	for (size_t i = 0; i < n; i++) {
 		if (routes[i].v6 == v6 && routes[i].table == table &&
-		    cidr_eq(&routes[i].dst, &want) && (!ip_is_set(gw) || ip_eq(gw, &routes[i].gw)))
+		    cidr_eq(&routes[i].dst, &want) && (!ip_is_set(gw) || ip_eq(gw, &routes[i].via)))
 			return true;
 	}
 	return false;
 }
 
-static int check_addrs(struct check *x, const struct nl_pod_route *routes, size_t n_routes,
+static int check_addrs(struct check *x, const struct nl_route *routes, size_t n_routes,
 		       struct err *err)
 {
 	struct arena *a = x->c->arena;
@@ -122,8 +122,7 @@ static int check_addrs(struct check *x, const struct nl_pod_route *routes, size_
 	return r;
 }
 
-static int check_routes(struct check *x, const struct nl_pod_route *routes, size_t n,
-			struct err *err)
+static int check_routes(struct check *x, const struct nl_route *routes, size_t n, struct err *err)
 {
 	for (size_t i = 0; i < x->prev->n_routes; i++) {
 		const struct cni_route *want = &x->prev->routes[i];
@@ -143,7 +142,7 @@ static int check_routes(struct check *x, const struct nl_pod_route *routes, size
 
 int check_routing(struct check *x, struct err *err)
 {
-	struct nl_pod_route *routes;
+	struct nl_route *routes;
 	size_t n;
 	int r;
 

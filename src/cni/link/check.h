@@ -12,7 +12,7 @@ struct check {
 	const void *conf; /* the plugin's configuration */
 	const struct cni_result *prev;
 	struct pod *pod;
-	struct nl_pod_link link; /* the pod's */
+	struct nl_link link; /* the pod's */
 };
 
 typedef int check_fn(struct check *x, struct err *err);
@@ -22,14 +22,15 @@ typedef int check_fn(struct check *x, struct err *err);
 int check_run(struct call *c, const void *conf, bool needs_ipam, check_fn *compare);
 
 /* The link of an interface in prevResult, which must have it in the right place. */
-int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct nl_pod_link *ret,
+int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct nl_link *ret,
 	       struct err *err);
-bool check_mac_differs(const struct cni_iface *i, const struct nl_pod_link *link);
+bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link);
 
 /* The pod's interface in prevResult; NULL = missing. */
 const struct cni_iface *check_pod_iface(const struct check *x);
-/* Enters the pod, reads its link into x->link, and compares it. NL_POD_OTHER: any kind is right. */
-int check_pod_link(struct check *x, enum nl_pod_kind kind, struct err *err);
+/* Enters the pod, reads its link into x->link, and compares it. NL_LINK_OTHER: any kind is
+ * right. */
+int check_pod_link(struct check *x, enum nl_link_kind kind, struct err *err);
 /* Compares addresses and routes of the pod. */
 int check_routing(struct check *x, struct err *err);
 

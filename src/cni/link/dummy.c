@@ -10,7 +10,7 @@
 static int connect_pod(struct attach *x, struct err *err)
 {
 	const struct cni_plan_pod how = {0};
-	struct nl_pod_new link = {.kind = NL_POD_DUMMY, .netns_fd = -1};
+	struct nl_pod_new link = {.kind = NL_LINK_DUMMY, .netns_fd = -1};
 	int r = attach_create(x, &link, err);
 
 	return r == 0 ? attach_configure(x, &how, NULL, err) : r;
@@ -33,7 +33,7 @@ static int dummy_del(struct call *c)
 
 static int compare(struct check *x, struct err *err)
 {
-	int r = check_pod_link(x, NL_POD_DUMMY, err);
+	int r = check_pod_link(x, NL_LINK_DUMMY, err);
 
 	if (r == 0 && !x->link.up)
 		r = err_set(err, -ENETDOWN, "Interface %s is down", x->link.name);

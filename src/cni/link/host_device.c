@@ -86,10 +86,10 @@ static bool is_userspace(const char *pci_id, struct arena *a)
 	return false;
 }
 
-static int find_by_mac(struct attach *x, const struct mac *mac, struct nl_pod_link *ret,
+static int find_by_mac(struct attach *x, const struct mac *mac, struct nl_link *ret,
 		       struct err *err)
 {
-	struct nl_pod_link *links;
+	struct nl_link *links;
 	size_t n;
 	int r = pod_links(&x->pod->host, x->c->arena, &links, &n, err);
 
@@ -102,7 +102,7 @@ static int find_by_mac(struct attach *x, const struct mac *mac, struct nl_pod_li
 	return r < 0 ? r : POD_NO_LINK;
 }
 
-static int find_device(struct attach *x, struct nl_pod_link *ret, struct err *err)
+static int find_device(struct attach *x, struct nl_link *ret, struct err *err)
 {
 	const struct cni_device_conf *conf = x->conf;
 	struct arena *a = x->c->arena;
@@ -128,7 +128,7 @@ static int find_device(struct attach *x, struct nl_pod_link *ret, struct err *er
 
 /* Is it the device that was moved? A pod can fake a virtual one, but gets nothing by it: the name
  * on the host comes from the record. */
-static bool is_device(const struct cni_device *d, const struct nl_pod_link *link)
+static bool is_device(const struct cni_device *d, const struct nl_link *link)
 {
 	return link->is_virtual == d->is_virtual && mac_eq(&link->permanent_mac, &d->mac) &&
 	       (mac_is_set(&d->mac) || strcmp(link->alias, d->name) == 0);
@@ -136,10 +136,10 @@ static bool is_device(const struct cni_device *d, const struct nl_pod_link *link
 
 /* POD_NO_LINK: it is not in this namespace. */
 static int find_moved(struct attach *x, struct nlsock *s, const struct cni_device *d,
-		      struct nl_pod_link *ret, struct err *err)
+		      struct nl_link *ret, struct err *err)
 {
-	struct nl_pod_link *links;
-	const struct nl_pod_link *found = NULL;
+	struct nl_link *links;
+	const struct nl_link *found = NULL;
 	size_t n;
 	int r = pod_links(s, x->c->arena, &links, &n, err);
 
@@ -156,7 +156,7 @@ static int find_moved(struct attach *x, struct nlsock *s, const struct cni_devic
 	return 0;
 }
 
-static int change(struct nlsock *s, const struct nl_pod_link *link, const struct nl_pod_change *c,
+static int change(struct nlsock *s, const struct nl_link *link, const struct nl_pod_change *c,
 		  struct err *err)
 {
 	uint8_t bytes[POD_REQUEST_BYTES];
@@ -168,7 +168,7 @@ static int change(struct nlsock *s, const struct nl_pod_link *link, const struct
 
 /* Moves the device out of the pod. It first gets its name, if that is free there: else the host
  * sees it for a moment under the pod's name, and udev may look at that. */
-static int move_out(struct attach *x, const struct cni_device *d, const struct nl_pod_link *link,
+static int move_out(struct attach *x, const struct cni_device *d, const struct nl_link *link,
 		    struct err *err)
 {
 	const struct nl_pod_change rename = {.netns_fd = -1, .name = d->name};
@@ -179,7 +179,7 @@ static int move_out(struct attach *x, const struct cni_device *d, const struct n
 		.up = d->up,
 	};
 	struct nlsock *s = &x->pod->inside;
-	struct nl_pod_link other;
+	struct nl_link other;
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	int r = pod_link(&x->pod->host, 0, d->name, &other, err);
@@ -196,7 +196,7 @@ static int move_out(struct attach *x, const struct cni_device *d, const struct n
 }
 
 /* The device is on the host: ADD was killed early, or the pod's namespace has ended. */
-static int restore(struct attach *x, const struct cni_device *d, const struct nl_pod_link *link,
+static int restore(struct attach *x, const struct cni_device *d, const struct nl_link *link,
 		   struct err *err)
 {
 	const struct nl_pod_change back = {
@@ -216,7 +216,7 @@ static int restore(struct attach *x, const struct cni_device *d, const struct nl
 static int release_unknown(struct attach *x, struct err *err)
 {
 	struct cni_device d = {0};
-	struct nl_pod_link link, other;
+	struct nl_link link, other;
 	const char *device = "";
 	int r;
 
@@ -238,7 +238,7 @@ static int release_unknown(struct attach *x, struct err *err)
 static int release_known(struct attach *x, const struct cni_device *d, struct err *err)
 {
 	struct pod *p = x->pod;
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	int r = POD_NO_LINK;
 
 	if (p->netns_fd >= 0) {
@@ -307,7 +307,7 @@ static int write_record(struct attach *x, const struct cni_device *d, struct err
 	return MIN(r, 0);
 }
 
-static int move_in(struct attach *x, const struct nl_pod_link *link, struct err *err)
+static int move_in(struct attach *x, const struct nl_link *link, struct err *err)
 {
 	const struct nl_pod_change move = {
 		.netns_fd = x->pod->netns_fd,
@@ -319,7 +319,7 @@ static int move_in(struct attach *x, const struct nl_pod_link *link, struct err 
 		.is_virtual = link->is_virtual,
 		.mac = link->permanent_mac,
 	};
-	struct nl_pod_link other;
+	struct nl_link other;
 	int r;
 
 	text_copy(d.name, sizeof(d.name), link->name);
@@ -342,7 +342,7 @@ static int connect_pod(struct attach *x, struct err *err)
 {
 	const struct cni_device_conf *conf = x->conf;
 	const struct cni_plan_pod how = {0};
-	struct nl_pod_link link = {0};
+	struct nl_link link = {0};
 	int r;
 
 	if (is_userspace(conf->pci_id, x->c->arena)) {
@@ -401,7 +401,7 @@ static int compare(struct check *x, struct err *err)
 
 	if (is_userspace(conf->pci_id, x->c->arena))
 		return 0;
-	r = check_pod_link(x, NL_POD_OTHER, err);
+	r = check_pod_link(x, NL_LINK_OTHER, err);
 	return r == 0 ? check_routing(x, err) : r;
 }
 

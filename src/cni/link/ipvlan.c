@@ -35,7 +35,7 @@ static int ipvlan_add(struct call *c, struct cni_result *ret)
 	struct attach *x = attach_new(c);
 	struct err err = {0};
 
-	u->kind = NL_POD_IPVLAN;
+	u->kind = NL_LINK_IPVLAN;
 	if (cni_links_ipvlan(c->root, c->arena, &u->conf, &err) < 0 ||
 	    take_prev(x, &u->conf, &err) < 0)
 		return call_fail(c, &err);
@@ -45,7 +45,7 @@ static int ipvlan_add(struct call *c, struct cni_result *ret)
 
 static int ipvlan_check(struct call *c)
 {
-	struct upper u = {.kind = NL_POD_IPVLAN};
+	struct upper u = {.kind = NL_LINK_IPVLAN};
 	struct err err = {0};
 
 	if (cni_links_ipvlan(c->root, c->arena, &u.conf, &err) < 0)

@@ -20,7 +20,7 @@ static int enter(struct call *c, struct pod *p, struct err *err)
 	return r == 0 ? pod_enter(p, err) : r;
 }
 
-static int look_up(struct pod *p, struct nl_pod_link *ret, struct err *err)
+static int look_up(struct pod *p, struct nl_link *ret, struct err *err)
 {
 	int r = pod_link(&p->inside, 0, LO, ret, err);
 
@@ -29,7 +29,7 @@ static int look_up(struct pod *p, struct nl_pod_link *ret, struct err *err)
 
 static int set_up(struct pod *p, bool up, struct err *err)
 {
-	struct nl_pod_link lo;
+	struct nl_link lo;
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
@@ -47,7 +47,7 @@ static int set_up(struct pod *p, bool up, struct err *err)
 /* Adds the first address of each family to the result. All must be loopback addresses. */
 static int add_ips(struct pod *p, struct arena *a, struct cni_result *result, struct err *err)
 {
-	struct nl_pod_link lo;
+	struct nl_link lo;
 	char text[IP_STRLEN];
 	int r;
 
@@ -120,7 +120,7 @@ static int loopback_del(struct call *c)
 static int loopback_check(struct call *c)
 {
 	struct pod *p = arena_new(c->arena, struct pod);
-	struct nl_pod_link lo;
+	struct nl_link lo;
 	struct err err = {0};
 	int r;
 

@@ -10,7 +10,7 @@ static int macvlan_add(struct call *c, struct cni_result *ret)
 	struct attach *x = attach_new(c);
 	struct err err = {0};
 
-	u->kind = NL_POD_MACVLAN;
+	u->kind = NL_LINK_MACVLAN;
 	if (cni_links_macvlan(c->root, c->env.args, c->arena, &u->conf, &err) < 0)
 		return call_fail(c, &err);
 	return upper_add(x, u, ret);
@@ -18,7 +18,7 @@ static int macvlan_add(struct call *c, struct cni_result *ret)
 
 static int macvlan_check(struct call *c)
 {
-	struct upper u = {.kind = NL_POD_MACVLAN};
+	struct upper u = {.kind = NL_LINK_MACVLAN};
 	struct err err = {0};
 
 	if (cni_links_macvlan(c->root, c->env.args, c->arena, &u.conf, &err) < 0)

@@ -13,16 +13,16 @@
 struct entries {
 	struct arena *a;
 	uint32_t bridge;
-	struct nl_proxy *v;
+	struct nl_neigh *v;
 	size_t n, room;
 };
 
 static int on_entry(void *arg, const struct nl_msg *m)
 {
 	struct entries *e = arg;
-	struct nl_proxy entry;
+	struct nl_neigh entry;
 
-	if (nl_proxy_decode(m, &entry) == 0 && entry.ifindex == e->bridge) {
+	if (nl_neigh_decode(m, &entry) == 0 && entry.ifindex == e->bridge) {
 		e->v = arena_room(e->a, e->v, e->n, &e->room, sizeof(entry));
 		e->v[e->n++] = entry;
 	}
@@ -54,7 +54,7 @@ static void follow(struct nlsock *s, const struct entries *have, const struct re
 			change(s, have->bridge, &want->taken[i], true);
 	}
 	for (size_t i = 0; i < have->n; i++) {
-		if (have->v[i].ours && !is_wanted[i])
+		if (have->v[i].protocol == ROUTE_PROTO_LODEN && !is_wanted[i])
 			change(s, have->bridge, &have->v[i].ip, false);
 	}
 }
@@ -74,7 +74,7 @@ void proxy_follow(struct call *c)
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	struct reserve_view want = {0};
-	struct nl_pod_link link;
+	struct nl_link link;
 	struct bridge_conf conf;
 	struct err err = {0};
 	struct pod p = {0};

@@ -39,7 +39,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 
 static int connect_pod(struct attach *x, struct err *err)
 {
-	struct nl_pod_link host;
+	struct nl_link host;
 	int r = attach_veth(x, plan_and_run, err);
 
 	/* Until then the kernel drops what the host sends to the pod. */
@@ -70,7 +70,7 @@ static int ptp_del(struct call *c)
 
 static int compare(struct check *x, struct err *err)
 {
-	int r = check_pod_link(x, NL_POD_VETH, err);
+	int r = check_pod_link(x, NL_LINK_VETH, err);
 
 	return r == 0 ? check_routing(x, err) : r;
 }

@@ -47,7 +47,7 @@ static int complete(struct attach *x, const struct cni_tap_conf *conf, struct er
 		.mac = conf->mac,
 	};
 	struct nlsock *s = &x->pod->inside;
-	struct nl_pod_link bridge;
+	struct nl_link bridge;
 	uint8_t bytes[POD_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	int r;
@@ -104,7 +104,7 @@ static int tap_del(struct call *c)
 
 static int compare(struct check *x, struct err *err)
 {
-	int r = check_pod_link(x, NL_POD_TUN, err);
+	int r = check_pod_link(x, NL_LINK_TUN, err);
 
 	return r == 0 ? check_routing(x, err) : r;
 }

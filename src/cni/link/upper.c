@@ -9,14 +9,13 @@
 /* The link of the first default route. */
 static int find_default(struct nlsock *s, struct arena *a, uint32_t *ret_ifindex, struct err *err)
 {
-	struct nl_pod_route *routes;
+	struct nl_route *routes;
 	size_t n;
 	int r = pod_routes(s, a, &routes, &n, err);
 
 	for (size_t i = 0; r == 0 && i < n; i++) {
-		if (routes[i].dst.len == 0 && routes[i].table == RT_TABLE_MAIN &&
-		    routes[i].ifindex) {
-			*ret_ifindex = routes[i].ifindex;
+		if (routes[i].dst.len == 0 && routes[i].table == RT_TABLE_MAIN && routes[i].oif) {
+			*ret_ifindex = routes[i].oif;
 			return 0;
 		}
 	}
@@ -24,7 +23,7 @@ static int find_default(struct nlsock *s, struct arena *a, uint32_t *ret_ifindex
 }
 
 static int find_master(struct pod *p, const struct cni_upper_conf *conf, struct arena *a,
-		       struct nl_pod_link *ret, struct err *err)
+		       struct nl_link *ret, struct err *err)
 {
 	struct nlsock *s = conf->in_pod ? &p->inside : &p->host;
 	uint32_t ifindex = 0;
@@ -44,7 +43,7 @@ static int connect_pod(struct attach *x, struct err *err)
 {
 	const struct upper *u = x->conf;
 	const struct cni_upper_conf *conf = &u->conf;
-	const bool notify = u->kind != NL_POD_VLAN;
+	const bool notify = u->kind != NL_LINK_VLAN;
 	const struct cni_plan_pod how = {.arp_notify = notify, .ndisc_notify = notify};
 	struct nl_pod_new link = {
 		.kind = u->kind,
@@ -54,7 +53,7 @@ static int connect_pod(struct attach *x, struct err *err)
 		.mac = conf->mac,
 		.netns_fd = conf->in_pod ? -1 : x->pod->netns_fd,
 	};
-	struct nl_pod_link master = {0};
+	struct nl_link master = {0};
 	int r;
 
 	r = pod_enter(x->pod, err);
@@ -86,7 +85,7 @@ int upper_del(struct call *c)
 static int compare(struct check *x, struct err *err)
 {
 	const struct upper *u = x->conf;
-	struct nl_pod_link master = {0};
+	struct nl_link master = {0};
 	int r;
 
 	r = check_pod_link(x, u->kind, err);
@@ -96,7 +95,7 @@ static int compare(struct check *x, struct err *err)
 		return r;
 	if (x->link.mode != u->conf.mode)
 		return err_set(err, -EINVAL, "Container %s %s does not match expected value: %s",
-			       nl_pod_kind_names[u->kind], u->kind == NL_POD_VLAN ? "ID" : "mode",
+			       nl_link_kind_names[u->kind], u->kind == NL_LINK_VLAN ? "ID" : "mode",
 			       u->conf.mode_text);
 	return check_routing(x, err);
 }

@@ -8,7 +8,7 @@
 #include "wire/cni/links.h"
 
 struct upper {
-	enum nl_pod_kind kind;
+	enum nl_link_kind kind;
 	struct cni_upper_conf conf;
 };
 

@@ -10,7 +10,7 @@ static int vlan_add(struct call *c, struct cni_result *ret)
 	struct attach *x = attach_new(c);
 	struct err err = {0};
 
-	u->kind = NL_POD_VLAN;
+	u->kind = NL_LINK_VLAN;
 	if (cni_links_vlan(c->root, c->arena, &u->conf, &err) < 0)
 		return call_fail(c, &err);
 	x->needs_ipam = true;
@@ -19,7 +19,7 @@ static int vlan_add(struct call *c, struct cni_result *ret)
 
 static int vlan_check(struct call *c)
 {
-	struct upper u = {.kind = NL_POD_VLAN};
+	struct upper u = {.kind = NL_LINK_VLAN};
 	struct err err = {0};
 
 	if (cni_links_vlan(c->root, c->arena, &u.conf, &err) < 0)

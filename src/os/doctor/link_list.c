@@ -9,9 +9,9 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct links *l = arg;
 	struct devmap none = {0};
 	struct node_link link;
-	struct nl_link decoded;
+	struct nl_role decoded;
 
-	if (nl_ifaces_iface(m, &link.iface) != 0 || nl_link_decode(m, &none, &decoded) < 0)
+	if (nl_ifaces_iface(m, &link.iface) != 0 || nl_role_decode(m, &none, &decoded) != 0)
 		return 0;
 	link.link = decoded.link;
 	l->v = arena_room(&l->arena, l->v, l->n, &l->room, sizeof(link));

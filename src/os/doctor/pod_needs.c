@@ -129,9 +129,9 @@ static struct bridge *find_bridge(struct bridges *b, uint32_t ifindex)
 static int on_bridge(void *arg, const struct nl_msg *m)
 {
 	struct bridges *b = arg;
-	struct nl_link link;
+	struct nl_role link;
 
-	if (nl_link_decode(m, &b->none, &link) < 0 || link.port || link.link.kind != LINK_BRIDGE ||
+	if (nl_role_decode(m, &b->none, &link) != 0 || link.link.kind != LINK_BRIDGE ||
 	    b->n == BRIDGES_MAX)
 		return 0;
 	b->v[b->n].ifindex = link.ifindex;

@@ -26,7 +26,7 @@ static void add_networks(const struct netconf *net, const struct lease *own, str
 {
 	const bool v6 = !net->enabled[IPV4];
 	const struct ip far = route_far(), gateway = ip_add(&own->half[v6].subnet.ip, 1);
-	const struct nl_lookup_route out = route_to(&far);
+	const struct nl_route out = route_to(&far);
 	struct uplink uplink = {.ifindex = route_link_with(&own->half[v6].public_ip)};
 	char bridge[IF_NAMESIZE];
 
@@ -183,7 +183,7 @@ const struct pod_network *pod_network(void)
 bool pod_network_is_direct(const struct pod_network_family *f, size_t i)
 {
 	const struct ip pod = ip_add(&f->peers[i].subnet.ip, 2);
-	const struct nl_lookup_route route = route_to(&pod);
+	const struct nl_route route = route_to(&pod);
 
 	return !f->overlay[0] ||
 	       (ip_eq(&route.via, &f->peers[i].ip) && route.oif != if_nametoindex(f->overlay));

@@ -7,10 +7,10 @@
 
 static int on_route(void *arg, const struct nl_msg *m)
 {
-	return MIN(nl_lookup_route(m, arg), 0);
+	return MIN(nl_route_decode(m, arg), 0);
 }
 
-int route_ask(const struct nl_lookup_packet *p, struct nl_lookup_route *ret)
+int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
 {
 	static struct nlsock sock = {.fd = -1};
 	static uint8_t rx[NLSOCK_RX_BYTES];
@@ -19,14 +19,14 @@ int route_ask(const struct nl_lookup_packet *p, struct nl_lookup_route *ret)
 	struct nl_ack ack;
 	const int r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) : 0;
 
-	*ret = (struct nl_lookup_route){0};
+	*ret = (struct nl_route){0};
 	nl_lookup_ask(&b, p, nlsock_seq(&sock));
 	return r < 0 ? r : nlsock_request(&sock, &b, on_route, ret, &ack);
 }
 
-struct nl_lookup_route route_to(const struct ip *to)
+struct nl_route route_to(const struct ip *to)
 {
-	struct nl_lookup_route route;
+	struct nl_route route;
 
 	route_ask(&(struct nl_lookup_packet){.to = *to}, &route);
 	return route;
@@ -34,7 +34,7 @@ struct nl_lookup_route route_to(const struct ip *to)
 
 uint32_t route_link_with(const struct ip *ip)
 {
-	struct nl_lookup_route route;
+	struct nl_route route;
 
 	route_ask(&(struct nl_lookup_packet){.to = *ip, .match = true}, &route);
 	return route.type == RTN_LOCAL ? route.oif : 0;

@@ -7,9 +7,9 @@
 #include "wire/nl/lookup.h"
 
 /* -errno: why it would not send the packet; *ret is zero then. */
-int route_ask(const struct nl_lookup_packet *p, struct nl_lookup_route *ret);
+int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret);
 /* The same for a packet of this node. */
-struct nl_lookup_route route_to(const struct ip *to);
+struct nl_route route_to(const struct ip *to);
 /* The link that has this address; 0 = it is no address of this node. */
 uint32_t route_link_with(const struct ip *ip);
 /* An address that only the default route leads to. */

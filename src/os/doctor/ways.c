@@ -87,7 +87,7 @@ static void add_addr(struct ways *w, size_t i)
 	struct ip neighbour = ip_add(&network.ip, 1);
 	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN], value[80];
 	struct text t = TEXT(value);
-	struct nl_lookup_route way = {0};
+	struct nl_route way = {0};
 
 	while (is_own(w, &neighbour))
 		neighbour = ip_add(&neighbour, 1);
@@ -161,7 +161,7 @@ static void add_way(struct ways *w, const struct ip *to, const struct ip *from)
 {
 	char name[FACT_NAME_SIZE], buf[IP_STRLEN];
 	struct text t = TEXT(name);
-	struct nl_lookup_route way;
+	struct nl_route way;
 
 	text_add(&t, "way/%s", ip_format(to, buf));
 	if (from)
@@ -231,7 +231,7 @@ static size_t add_peers(struct ways *w, bool v6)
 	size_t n = 0;
 
 	for (size_t i = 0; i < net->n_peers; i++) {
-		const struct nl_lookup_route way = route_to(&net->peers[i].ip);
+		const struct nl_route way = route_to(&net->peers[i].ip);
 		const struct iface *iface = find(w, way.oif);
 		const bool other = home && home != way.oif;
 		const char *at = first;

@@ -29,13 +29,13 @@ static int on_connection(void *arg, const struct nl_msg *m)
 
 static int on_route(void *arg, const struct nl_msg *m)
 {
-	return MIN(nl_lookup_route(m, arg), 0);
+	return MIN(nl_route_decode(m, arg), 0);
 }
 
 /* As `fib daddr type local` in the rules. Other hosts may use the same port. */
 static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
-	struct nl_lookup_route route = {0};
+	struct nl_route route = {0};
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;

@@ -93,7 +93,7 @@ static int dump_links(struct dump *d, struct err *err)
 	struct link link;
 
 	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
-		const struct nl_link *l = &d->os->link[devs[i]];
+		const struct nl_role *l = &d->os->link[devs[i]];
 
 		if (!d->what->peek)
 			d->os->seen[devs[i]] = *l;

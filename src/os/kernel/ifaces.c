@@ -9,6 +9,7 @@
 #include "wire/nl/ifaces.h"
 #include "wire/nl/lookup.h"
 #include "wire/nl/pod.h"
+#include "wire/nl/rule.h"
 
 #define SAMPLES_MAX 64 /* addresses of a network that are tried: the host may have some */
 
@@ -122,9 +123,9 @@ static void add_other(struct found *f, const struct host_route *route)
 
 static int on_rule(void *arg, const struct nl_msg *m)
 {
-	struct nl_lookup_rule rule;
+	struct nl_rule rule;
 
-	if (nl_lookup_rule(m, &rule) == 0 && cidr_is_set(&rule.to))
+	if (nl_rule_decode(m, &rule) == 0 && cidr_is_set(&rule.to))
 		add_other(arg, &(struct host_route){.dst = cidr_masked(&rule.to)});
 	return 0;
 }
@@ -135,7 +136,7 @@ static void collect_rules(struct os *os, struct found *f)
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		struct nl_buf b = kernel_tx(os);
 
-		nl_lookup_dump_rules(&b, v6, nlsock_seq(&os->request));
+		nl_rule_dump(&b, v6, nlsock_seq(&os->request));
 		(void)nlsock_dump(&os->request, &b, on_rule, f, &(struct err){0});
 	}
 }
@@ -157,7 +158,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 		iface->advertised = true;
 	if (!route.one_of_several)
 		add_route(f, &route);
-	while (nl_ifaces_hop(&hops, &route.ifindex))
+	while (nl_route_hop(&hops, &route.ifindex, &(struct ip){0}))
 		add_route(f, &route);
 	return 0;
 }
@@ -232,29 +233,22 @@ static uint32_t count_shortcuts(const struct os *os, const struct found *f)
 	return n;
 }
 
-struct reach {
-	uint32_t ifindex;
-	struct ip src;
-};
-
 static int on_reach(void *arg, const struct nl_msg *m)
 {
-	struct reach *reach = arg;
-
-	return MIN(nl_ifaces_reach(m, &reach->ifindex, &reach->src), 0);
+	return MIN(nl_route_decode(m, arg), 0);
 }
 
 /* If there is no route to `to`, the ifaces say so: that is not an error. */
 static void find_reach(struct os *os, const struct ip *to, struct ifaces *ifaces)
 {
 	struct nl_buf b = kernel_tx(os);
-	struct reach reach = {0};
+	struct nl_route reach = {0};
 	struct nl_ack ack;
 
-	nl_ifaces_ask_reach(&b, to, nlsock_seq(&os->request));
+	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *to}, nlsock_seq(&os->request));
 	if (nlsock_request(&os->request, &b, on_reach, &reach, &ack) < 0)
 		return;
-	ifaces->reach_ifindex = reach.ifindex;
+	ifaces->reach_ifindex = reach.oif;
 	ifaces->reach_src = reach.src;
 }
 
@@ -320,8 +314,11 @@ void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s)
 			struct host_route way = {0};
 			struct nl_ack ack;
 
-			nl_ifaces_ask_route(&b, &ip, s->any_route ? ifindex : 0,
-					    nlsock_seq(&os->request));
+			nl_lookup_ask(&b,
+				      &(struct nl_lookup_packet){.to = ip,
+								 .oif = s->any_route ? ifindex : 0,
+								 .match = true},
+				      nlsock_seq(&os->request));
 			/* An error says that there is no way. Another type is an address of
 			 * ours. */
 			if (nlsock_request(&os->request, &b, on_way, &way, &ack) < 0 ||

@@ -20,10 +20,10 @@
 struct os {
 	struct os_names names;
 	struct devmap map;
-	struct nl_link link[DEV__COUNT]; /* as last looked up; ifindex 0 = it does not exist */
+	struct nl_role link[DEV__COUNT]; /* as last looked up; ifindex 0 = it does not exist */
 	/* The links as the agent knows them: from a dump, from ifaces (the uplink), or from its own
 	 * change. The watch ignores a notification about a link that is still the same. */
-	struct nl_link seen[DEV__COUNT];
+	struct nl_role seen[DEV__COUNT];
 	bool roles_known; /* `map` and `link` were filled after the last set_names() */
 	struct nlsock request, watch;
 	struct nft *nft;

@@ -20,14 +20,14 @@ void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FIL
 struct lookup {
 	struct os *os;
 	enum dev dev;
-	struct nl_link link; /* ifindex 0 = not found */
+	struct nl_role link; /* ifindex 0 = not found */
 };
 
 static int found_link(void *arg, const struct nl_msg *m)
 {
 	struct lookup *l = arg;
 
-	return nl_link_decode(m, &l->os->map, &l->link);
+	return MIN(nl_role_decode(m, &l->os->map, &l->link), 0);
 }
 
 /* The decoder of a VXLAN link needs to know the uplink, its lower link. */
@@ -39,7 +39,7 @@ static int by_name(struct lookup *l, const char *name, struct err *err)
 	struct nl_ack ack;
 	int r;
 
-	nl_link_get(&b, name, nlsock_seq(&l->os->request));
+	nl_link_get(&b, 0, name, nlsock_seq(&l->os->request));
 	r = nlsock_request(&l->os->request, &b, found_link, l, &ack);
 	if (r == 0 || r == -ENODEV)
 		return 0;
@@ -48,7 +48,7 @@ static int by_name(struct lookup *l, const char *name, struct err *err)
 }
 
 /* Is this link ours, and of the kind that the role needs? */
-static bool is_marked(const struct lookup *l, const struct nl_link *found)
+static bool is_marked(const struct lookup *l, const struct nl_role *found)
 {
 	const struct link *link = &found->link;
 
@@ -66,12 +66,12 @@ static bool is_marked(const struct lookup *l, const struct nl_link *found)
 static int maybe_marked(void *arg, const struct nl_msg *m)
 {
 	struct lookup *l = arg;
-	struct nl_link found;
-	int r = m->type == RTM_NEWLINK ? nl_link_decode(m, &l->os->map, &found) : 0;
+	struct nl_role found;
+	const int r = nl_role_decode(m, &l->os->map, &found);
 
-	if (r == 0 && m->type == RTM_NEWLINK && !found.port && is_marked(l, &found))
+	if (r == 0 && is_marked(l, &found))
 		l->link = found;
-	return r;
+	return MIN(r, 0);
 }
 
 /* Dumps all links, which is slow on a host with many. So only if no link has the role's name. */
@@ -131,7 +131,7 @@ void kernel_set_names(struct os *os, const struct os_names *names)
 			continue;
 		os->map.dev[d].ifindex = 0;
 		memcpy(os->map.dev[d].name, names->dev[d], LINK_NAME_SIZE);
-		os->link[d] = os->seen[d] = (struct nl_link){0};
+		os->link[d] = os->seen[d] = (struct nl_role){0};
 		os->roles_known = false;
 	}
 }

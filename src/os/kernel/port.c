@@ -89,7 +89,7 @@ int kernel_port_apply(struct os *os, const struct port *want, struct nl_ack *ret
 	int r;
 
 	/* Since the dump, the link may have been put on another bridge, or deleted. */
-	nl_port_get(&b, want->ifindex, nlsock_seq(&os->request));
+	nl_link_get(&b, want->ifindex, NULL, nlsock_seq(&os->request));
 	r = nlsock_request(&os->request, &b, on_one, &l, ret_ack);
 	if (r == 0 && (!bridge || l.found.port.place != PORT_OFF ||
 		       strcmp(l.found.port.name, want->name) != 0))

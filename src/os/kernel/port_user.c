@@ -19,9 +19,9 @@ struct search {
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	struct search *s = arg;
-	struct nl_link l;
+	struct nl_role l;
 
-	if (m->type != RTM_NEWLINK || nl_link_decode(m, s->map, &l) < 0 || l.port)
+	if (nl_role_decode(m, s->map, &l) != 0)
 		return 0;
 	if (l.link.kind != LINK_VXLAN || l.link.vxlan.port != s->ours->vxlan.port ||
 	    devmap_find(s->map, l.ifindex) != DEV_NONE)

@@ -12,7 +12,6 @@
 #include "os/kernel/nlsock.h"
 #include "os/netns.h"
 #include "os/sockaddr.h"
-#include "wire/nl/ifaces.h"
 #include "wire/nl/pod.h"
 
 /* Where runtimes mount namespaces: containerd and CRI-O, then Docker. */
@@ -47,9 +46,9 @@ static bool has_address(const struct ip *ip)
 static int on_addr(void *arg, const struct nl_msg *m)
 {
 	struct search *s = arg;
-	struct nl_pod_addr a;
+	struct nl_addr a;
 
-	if (nl_pod_decode_addr(m, &a) == 0 && ip_eq(&a.cidr.ip, s->ip))
+	if (nl_addr_decode(m, &a) == 0 && ip_eq(&a.cidr.ip, s->ip))
 		s->ifindex = a.ifindex;
 	return 0;
 }
@@ -57,14 +56,12 @@ static int on_addr(void *arg, const struct nl_msg *m)
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	struct search *s = arg;
-	struct nl_pod_link l;
-	struct iface end;
+	struct nl_link l;
 
-	if (nl_pod_decode_link(m, &l) != 0 || l.kind != NL_POD_VETH)
+	if (nl_link_decode(m, &l) != 0 || l.kind != NL_LINK_VETH)
 		return 0;
 	s->ret->port = l.peer;
-	if (nl_ifaces_iface(m, &end) == 0)
-		s->ret->mtu_bytes = end.mtu_bytes;
+	s->ret->mtu_bytes = l.mtu_bytes;
 	return 0;
 }
 
@@ -79,7 +76,7 @@ static void find_port(struct search *s)
 		nl_pod_dump_addrs(&b, !ip_is_v4(s->ip), 0, nlsock_seq(&sock));
 		nlsock_dump(&sock, &b, on_addr, s, NULL);
 		b = NL_BUF(bytes);
-		if (s->ifindex && nl_pod_get(&b, s->ifindex, NULL, nlsock_seq(&sock)))
+		if (s->ifindex && nl_link_get(&b, s->ifindex, NULL, nlsock_seq(&sock)))
 			nlsock_request(&sock, &b, on_link, s, &ack);
 	}
 	nlsock_close(&sock);

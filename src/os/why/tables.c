@@ -17,6 +17,7 @@
 #include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
+#include "wire/nl/rule.h"
 
 struct reader {
 	struct nlsock sock;
@@ -59,7 +60,7 @@ static const char *type_name(uint8_t type)
  * would send a packet of its own there, it was the source that it refused. */
 static int name_refusal(const struct nl_lookup_packet *p, int code)
 {
-	struct nl_lookup_route plain;
+	struct nl_route plain;
 
 	if (code != -EINVAL || !p->iif)
 		return code;
@@ -77,10 +78,9 @@ static void add_filters(struct reader *r, uint32_t ifindex)
 }
 
 /* Where the kernel would send the packet, and by which route. */
-static struct nl_lookup_route add_route(struct reader *r, const char *name,
-					struct nl_lookup_packet p)
+static struct nl_route add_route(struct reader *r, const char *name, struct nl_lookup_packet p)
 {
-	struct nl_lookup_route way, match;
+	struct nl_route way, match;
 	char value[200] = "", buf[CIDR_STRLEN], link[IF_NAMESIZE];
 	struct text t = TEXT(value);
 	int code = route_ask(&p, &way);
@@ -116,8 +116,8 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	char name[32], value[200] = "", buf[CIDR_STRLEN];
 	struct text t = TEXT(value);
 	struct reader *r = arg;
-	struct nl_lookup_rule rule;
-	int code = nl_lookup_rule(m, &rule);
+	struct nl_rule rule;
+	int code = nl_rule_decode(m, &rule);
 	bool plain = !rule.from.len && !rule.to.len && !rule.iif[0] && !rule.more;
 
 	if (code != 0 || (plain && rule.action == FR_ACT_TO_TBL && rule.table >= RT_TABLE_DEFAULT &&
@@ -147,91 +147,83 @@ static void add_rules(struct reader *r, bool v6)
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
 
-	nl_lookup_dump_rules(&b, v6, nlsock_seq(&r->sock));
+	nl_rule_dump(&b, v6, nlsock_seq(&r->sock));
 	nlsock_dump(&r->sock, &b, on_rule, r, NULL);
 }
 
 /* ---- neighbours and FDB entries ---- */
 
 struct neighbours {
-	struct nl_ours ours;
-	struct devmap map;
 	struct ip ip;	/* of the neighbour that is looked for */
 	struct mac mac; /* of the FDB entry that is looked for */
-	struct neigh neigh;
-	struct fdb fdb;
+	uint32_t ifindex;
+	struct nl_neigh entry;
 	bool found;
 };
 
 static int on_neighbour(void *arg, const struct nl_msg *m)
 {
 	struct neighbours *n = arg;
-	struct nl_object o;
-	int r = nl_rt_decode(m, &n->ours, &o);
+	struct nl_neigh e;
+	const int r = nl_neigh_decode(m, &e);
 
-	if (r != 0)
-		return MIN(r, 0);
-	if (o.object.kind == OBJECT_NEIGH && ip_eq(&o.neigh.ip, &n->ip)) {
-		n->neigh = o.neigh;
+	if (r == 0 && e.ifindex == n->ifindex &&
+	    ((e.what == NL_NEIGH_PLAIN && ip_eq(&e.ip, &n->ip)) ||
+	     (e.what == NL_NEIGH_FDB && mac_eq(&e.mac, &n->mac)))) {
+		n->entry = e;
 		n->found = true;
 	}
-	if (o.object.kind == OBJECT_FDB && mac_eq(&o.fdb.mac, &n->mac)) {
-		n->fdb = o.fdb;
-		n->found = true;
-	}
-	return 0;
+	return MIN(r, 0);
 }
 
-/* The decoder knows only links with a role: for the moment, this one has the overlay's. */
 static void look(struct reader *r, enum object_kind kind, uint32_t ifindex, struct neighbours *n)
 {
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
 
-	n->map.dev[DEV_OVERLAY].ifindex = ifindex;
-	n->ours.map = &n->map;
+	n->ifindex = ifindex;
 	n->found = false;
 	nl_rt_dump(&b, kind, ifindex, false, nlsock_seq(&r->sock));
 	nlsock_dump(&r->sock, &b, on_neighbour, n, NULL);
 }
 
 /* Who answers for the next hop of a route. Returns its MAC address. */
-static struct mac add_neighbour(struct reader *r, const char *name,
-				const struct nl_lookup_route *way, const struct ip *to)
+static struct mac add_neighbour(struct reader *r, const char *name, const struct nl_route *way,
+				const struct ip *to)
 {
 	struct neighbours n = {.ip = ip_is_set(&way->via) ? way->via : *to};
 	char mac[MAC_STRLEN], ip[IP_STRLEN];
 
 	if (!way->oif || way->type != RTN_UNICAST)
-		return n.neigh.mac;
+		return n.entry.mac;
 	look(r, OBJECT_NEIGH, way->oif, &n);
 	ip_format(&n.ip, ip);
-	if (n.found && mac_is_set(&n.neigh.mac))
-		facts_add(r->facts, name, "%s %s%s", ip, mac_format(&n.neigh.mac, mac),
-			  n.neigh.permanent ? " permanent" : "");
+	if (n.found && mac_is_set(&n.entry.mac))
+		facts_add(r->facts, name, "%s %s%s", ip, mac_format(&n.entry.mac, mac),
+			  n.entry.permanent ? " permanent" : "");
 	else
 		facts_add(r->facts, name, "%s %s", ip, n.found ? "silent" : "none");
-	return n.neigh.mac;
+	return n.entry.mac;
 }
 
 /* Which node the overlay sends packets for this MAC address to. */
-static struct ip add_fdb(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac)
+static struct ip add_fdb(struct reader *r, const struct nl_route *way, const struct mac *mac)
 {
 	struct neighbours n = {.mac = *mac};
 	char buf[IP_STRLEN];
 
 	if (!mac_is_set(mac))
-		return n.fdb.dst;
+		return n.entry.ip;
 	look(r, OBJECT_FDB, way->oif, &n);
 	facts_add(r->facts, "fdb/to", "%s",
-		  n.found && ip_is_set(&n.fdb.dst) ? ip_format(&n.fdb.dst, buf) : "none");
-	return n.fdb.dst;
+		  n.found && ip_is_set(&n.entry.ip) ? ip_format(&n.entry.ip, buf) : "none");
+	return n.entry.ip;
 }
 
 /* ---- links ---- */
 
 struct seen_link {
-	struct nl_link link;
+	struct nl_role link;
 	struct iface iface;
 };
 
@@ -239,7 +231,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 {
 	static const struct devmap none;
 	struct seen_link *l = arg;
-	int r = nl_link_decode(m, &none, &l->link);
+	int r = nl_role_decode(m, &none, &l->link);
 
 	return r < 0 ? r : MIN(nl_ifaces_iface(m, &l->iface), 0);
 }
@@ -255,7 +247,7 @@ static void add_link(struct reader *r, const char *link)
 	int code;
 
 	snprintf(name, sizeof(name), "link/%s", link);
-	nl_link_get(&b, link, nlsock_seq(&r->sock));
+	nl_link_get(&b, 0, link, nlsock_seq(&r->sock));
 	code = nlsock_request(&r->sock, &b, on_link, &l, &ack);
 	if (facts_find(r->facts->buf, name, &known))
 		return;
@@ -269,7 +261,7 @@ static void add_link(struct reader *r, const char *link)
 			  l.iface.master ? link_name(l.iface.master, master) : "");
 }
 
-static void add_link_of(struct reader *r, const struct nl_lookup_route *way)
+static void add_link_of(struct reader *r, const struct nl_route *way)
 {
 	char name[IF_NAMESIZE];
 
@@ -279,7 +271,7 @@ static void add_link_of(struct reader *r, const struct nl_lookup_route *way)
 
 /* ---- all together ---- */
 
-static void add_forwarding(struct reader *r, bool v6, const struct nl_lookup_route *in)
+static void add_forwarding(struct reader *r, bool v6, const struct nl_route *in)
 {
 	char path[FACT_NAME_SIZE], link[IF_NAMESIZE];
 
@@ -322,11 +314,11 @@ static void add_underlay_back(struct reader *r, const struct ip *own, const stru
 }
 
 /* The route from the overlay to the other node. */
-static void add_underlay(struct reader *r, const struct nl_lookup_route *way, const struct mac *mac,
+static void add_underlay(struct reader *r, const struct nl_route *way, const struct mac *mac,
 			 const struct tables_ends *ends)
 {
 	struct ip node = ends->by_mac ? add_fdb(r, way, mac) : ends->node;
-	struct nl_lookup_route under;
+	struct nl_route under;
 
 	if (!ip_is_set(&node))
 		node = ends->node;
@@ -352,7 +344,7 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 {
 	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from};
 	struct nl_lookup_packet back = {.to = ends->from, .from = ends->to};
-	struct nl_lookup_route in, out;
+	struct nl_route in, out;
 	struct mac mac;
 
 	in = add_route(r, "route/from", (struct nl_lookup_packet){.to = ends->from});

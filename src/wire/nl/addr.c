@@ -1,43 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 
 #include "wire/nl/rt_impl.h"
 
-struct raw_addr {
-	struct ip local, address;
-};
-
-static const struct nl_field fields[] = {
-	NL_FIELD(IFA_LOCAL, NL_IP, raw_addr, local),
-	NL_FIELD(IFA_ADDRESS, NL_IP, raw_addr, address),
-};
-
-int nl_addr_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
+int nl_addr_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
 {
-	struct raw_addr raw = {0};
-	struct ifaddrmsg head;
-	struct nl_bytes attrs;
+	struct nl_addr a;
+	const int r = nl_addr_decode(m, &a);
 	enum dev dev;
 
-	if (!nl_header(m, &head, sizeof(head), &attrs) ||
-	    !nl_read(fields, ARRAY_SIZE(fields), attrs, &raw))
-		return -EBADMSG;
-	dev = devmap_find(ours->map, head.ifa_index);
-	if (dev == DEV_NONE || dev == DEV_UPLINK)
-		return NL_NOT_OURS;
-	/* On point-to-point links IFA_ADDRESS is the other end's. IPv6 often has no IFA_LOCAL. */
-	ret->addr = (struct addr){
-		.dev = dev,
-		.cidr = {ip_is_set(&raw.local) ? raw.local : raw.address, head.ifa_prefixlen},
-	};
-	if (ret->addr.cidr.len > cidr_max_len(&ret->addr.cidr))
-		return -EBADMSG;
+	if (r != 0)
+		return r;
+	dev = devmap_find(ours->map, a.ifindex);
 	/* The kernel gives a link-local address to each link that is up. */
-	if (!ip_is_v4(&ret->addr.cidr.ip) && ip_is_link_local(&ret->addr.cidr.ip))
+	if (dev == DEV_NONE || dev == DEV_UPLINK ||
+	    (!ip_is_v4(&a.cidr.ip) && ip_is_link_local(&a.cidr.ip)))
 		return NL_NOT_OURS;
+	ret->addr = (struct addr){.dev = dev, .cidr = a.cidr};
 	ret->object = (struct object){.kind = OBJECT_ADDR, .addr = &ret->addr};
 	return 0;
 }

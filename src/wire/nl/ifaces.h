@@ -9,7 +9,7 @@
  */
 
 #include "model/uplink.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
 /* Does not set the addresses: nl_ifaces_addr() decodes them. */
 int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret);
@@ -20,15 +20,5 @@ int nl_ifaces_addr(const struct nl_msg *m, uint32_t *ret_ifindex, struct iface_a
 int nl_ifaces_route(const struct nl_msg *m, struct host_route *ret, struct nl_bytes *ret_hops);
 /* The same for the routes of all other tables. */
 int nl_ifaces_other_route(const struct nl_msg *m, struct host_route *ret);
-/* Takes the next hop off `hops` and returns its link. False at the end. */
-bool nl_ifaces_hop(struct nl_bytes *hops, uint32_t *ret_ifindex);
-
-/* Requests the route that the kernel would use to reach `to`. The answer is one RTM_NEWROUTE or an
- * error. */
-int nl_ifaces_ask_reach(struct nl_buf *b, const struct ip *to, uint32_t seq);
-/* The same, but the answer is the entry of a table, for the two decoders above. `ifindex` is the
- * link to leave by; 0 = any. */
-int nl_ifaces_ask_route(struct nl_buf *b, const struct ip *to, uint32_t ifindex, uint32_t seq);
-int nl_ifaces_reach(const struct nl_msg *m, uint32_t *ret_ifindex, struct ip *ret_src);
 
 #endif

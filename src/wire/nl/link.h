@@ -8,24 +8,25 @@
  */
 
 #include "model/plan.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
-/* A decoded message. */
-struct nl_link {
+/* A link as the planner sees it. */
+struct nl_role {
 	uint32_t ifindex;
 	bool running;	  /* has carrier (IFF_RUNNING) */
-	bool port;	  /* about a bridge port (AF_BRIDGE), not the link: `link` is not set */
-	struct link link; /* up = IFF_UP; dev = DEV_NONE: only the caller knows the role */
+	struct link link; /* dev = DEV_NONE: only the caller knows the role */
 };
 
-/* Decodes RTM_NEWLINK or RTM_DELLINK. The lower link of a VXLAN link is given as its role in `map`.
- * 0 or -EBADMSG. */
-int nl_link_decode(const struct nl_msg *m, const struct devmap *map, struct nl_link *ret);
+/* As nl_link_decode(). The lower link of a VXLAN link is given as its role in `map`. */
+int nl_role_decode(const struct nl_msg *m, const struct devmap *map, struct nl_role *ret);
 
-/* Requests one link by name. The answer is RTM_NEWLINK or the error -ENODEV. */
-int nl_link_get(struct nl_buf *b, const char *name, uint32_t seq);
-/* Requests all links. */
-int nl_link_dump(struct nl_buf *b, uint32_t seq);
+/* Begins any message about a link. `set`: the flags IFF_… that it turns on. */
+void nl_link_begin(struct nl_buf *b, uint16_t type, uint16_t flags, uint32_t ifindex, unsigned set,
+		   uint32_t seq);
+/* Requests a link by its index, or by its name if `ifindex` is 0. The answer is RTM_NEWLINK or
+ * -ENODEV. False: the message does not fit. */
+bool nl_link_get(struct nl_buf *b, uint32_t ifindex, const char *name, uint32_t seq);
+bool nl_link_dump(struct nl_buf *b, uint32_t seq);
 
 /* Creates a link that is down and has no alias; nl_link_set() must follow. The kernel ignores an
  * alias here. And a link that cannot go up, because its port is in use, must exist all the same. A

@@ -1,59 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include <errno.h>
 #include <linux/neighbour.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
 
 #include "wire/nl/rt_impl.h"
 
-/* Neighbours and FDB entries have the same message type. FDB entries have the family AF_BRIDGE. */
-
-struct raw_neigh {
-	struct ip dst;
-	struct mac mac;
-	bool special; /* has an attribute that Loden never sets: port, VNI, interface, nexthop */
-};
-
-static const struct nl_field fields[] = {
-	NL_FIELD(NDA_DST, NL_IP, raw_neigh, dst),
-	NL_FIELD(NDA_LLADDR, NL_MAC, raw_neigh, mac),
-	NL_FIELD(NDA_PORT, NL_PRESENT, raw_neigh, special),
-	NL_FIELD(NDA_VNI, NL_PRESENT, raw_neigh, special),
-	NL_FIELD(NDA_SRC_VNI, NL_PRESENT, raw_neigh, special),
-	NL_FIELD(NDA_IFINDEX, NL_PRESENT, raw_neigh, special),
-	NL_FIELD(NDA_NH_ID, NL_PRESENT, raw_neigh, special),
-};
-
-int nl_neigh_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
+int nl_neigh_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
 {
-	struct raw_neigh raw = {0};
-	struct ndmsg head;
-	struct nl_bytes attrs;
-	bool permanent;
+	struct nl_neigh n;
+	const int r = nl_neigh_decode(m, &n);
 	enum dev dev;
 
-	if (!nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	dev = devmap_find(ours->map, (uint32_t)head.ndm_ifindex);
+	if (r != 0)
+		return r;
+	dev = devmap_find(ours->map, n.ifindex);
 	if (dev != DEV_OVERLAY && dev != DEV_OVERLAY6)
 		return NL_NOT_OURS;
-	if (!nl_read(fields, ARRAY_SIZE(fields), attrs, &raw))
-		return -EBADMSG;
-	permanent = (head.ndm_state & NUD_PERMANENT) && !raw.special;
-	if (head.ndm_family == AF_BRIDGE) {
-		/* Without NTF_SELF it is an entry of the bridge that the link belongs to. */
-		if (!(head.ndm_flags & NTF_SELF))
-			return NL_NOT_OURS;
+	if (n.what == NL_NEIGH_FDB) {
 		ret->fdb = (struct fdb){
-			.dev = dev, .mac = raw.mac, .dst = raw.dst, .permanent = permanent};
+			.dev = dev, .mac = n.mac, .dst = n.ip, .permanent = n.permanent};
 		ret->object = (struct object){.kind = OBJECT_FDB, .fdb = &ret->fdb};
 		return 0;
 	}
-	/* Multicast and the like: the kernel makes these entries itself. */
-	if ((head.ndm_state & NUD_NOARP) || (head.ndm_flags & NTF_PROXY))
+	if (n.what != NL_NEIGH_PLAIN)
 		return NL_NOT_OURS;
-	ret->neigh =
-		(struct neigh){.dev = dev, .ip = raw.dst, .mac = raw.mac, .permanent = permanent};
+	ret->neigh = (struct neigh){.dev = dev, .ip = n.ip, .mac = n.mac, .permanent = n.permanent};
 	ret->object = (struct object){.kind = OBJECT_NEIGH, .neigh = &ret->neigh};
 	return 0;
 }

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/pod.h"
 
-#include <errno.h>
 #include <linux/if_addr.h>
 #include <linux/if_link.h>
 #include <linux/ip.h>
@@ -11,168 +10,24 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "wire/nl/link.h"
 #include "wire/nl/port.h"
-
-const char *const nl_pod_kind_names[] = {
-	[NL_POD_OTHER] = "",	  [NL_POD_BRIDGE] = "bridge",	[NL_POD_VETH] = "veth",
-	[NL_POD_DUMMY] = "dummy", [NL_POD_MACVLAN] = "macvlan", [NL_POD_IPVLAN] = "ipvlan",
-	[NL_POD_VLAN] = "vlan",	  [NL_POD_TUN] = "tun",
-};
-static_assert(ARRAY_SIZE(nl_pod_kind_names) == NL_POD_KIND__COUNT, "a name for each");
-
-struct raw_link {
-	struct nl_pod_link link;
-	struct nl_bytes info;
-	uint32_t mode; /* a kind has one of these two, or none */
-	uint16_t short_mode;
-};
-
-/* The attribute with the mode of a kind. */
-static const struct nl_field modes[NL_POD_KIND__COUNT] = {
-	[NL_POD_MACVLAN] = NL_FIELD(IFLA_MACVLAN_MODE, NL_U32, raw_link, mode),
-	[NL_POD_IPVLAN] = NL_FIELD(IFLA_IPVLAN_MODE, NL_U16, raw_link, short_mode),
-	[NL_POD_VLAN] = NL_FIELD(IFLA_VLAN_ID, NL_U16, raw_link, short_mode),
-};
-
-/* ---- reading ---- */
-
-static const struct nl_field link_fields[] = {
-	NL_FIELD(IFLA_IFNAME, NL_STR, raw_link, link.name),
-	NL_FIELD(IFLA_ADDRESS, NL_MAC, raw_link, link.mac),
-	NL_FIELD(IFLA_PERM_ADDRESS, NL_MAC, raw_link, link.permanent_mac),
-	NL_FIELD(IFLA_MTU, NL_U32, raw_link, link.mtu_bytes),
-	NL_FIELD(IFLA_IFALIAS, NL_STR, raw_link, link.alias),
-	NL_FIELD(IFLA_LINK, NL_U32, raw_link, link.peer),
-	NL_FIELD(IFLA_MASTER, NL_U32, raw_link, link.master),
-	NL_FIELD(IFLA_OPERSTATE, NL_U8, raw_link, link.operstate),
-	NL_FIELD(IFLA_LINKINFO, NL_NEST, raw_link, info),
-};
 
 /* RFC 2863, IfOperStatus; linux/if.h IF_OPER_*. */
 static const char *const operstates[] = {
 	"unknown", "not-present", "down", "lower-layer-down", "testing", "dormant", "up",
 };
-#define OPERSTATE_UP 6
 
 const char *nl_pod_operstate_name(uint8_t operstate)
 {
 	return operstate < ARRAY_SIZE(operstates) ? operstates[operstate] : "?";
 }
 
-int nl_pod_decode_link(const struct nl_msg *m, struct nl_pod_link *ret)
-{
-	struct raw_link raw = {0};
-	struct nl_attr kind;
-	struct ifinfomsg head;
-	struct nl_bytes attrs;
-	char name[16] = "";
-
-	if (!nl_header(m, &head, sizeof(head), &attrs) ||
-	    !nl_read(link_fields, ARRAY_SIZE(link_fields), attrs, &raw) ||
-	    head.ifi_family == AF_BRIDGE)
-		return -EBADMSG;
-	if (nl_attr_find(raw.info, IFLA_INFO_KIND, &kind))
-		nl_get_str(&kind, name, sizeof(name));
-	for (int i = 0; i < NL_POD_KIND__COUNT; i++) {
-		if (strcmp(name, nl_pod_kind_names[i]) == 0)
-			raw.link.kind = (enum nl_pod_kind)i;
-	}
-	if (modes[raw.link.kind].size && nl_attr_find(raw.info, IFLA_INFO_DATA, &kind))
-		nl_read(&modes[raw.link.kind], 1, kind.value, &raw);
-	raw.link.mode = raw.mode + raw.short_mode;
-	raw.link.ifindex = (uint32_t)head.ifi_index;
-	raw.link.is_virtual = name[0] != '\0';
-	raw.link.up = head.ifi_flags & IFF_UP;
-	raw.link.promisc = head.ifi_flags & IFF_PROMISC;
-	raw.link.operational = raw.link.operstate == OPERSTATE_UP;
-	*ret = raw.link;
-	return 0;
-}
-
-struct raw_addr {
-	struct ip local, address;
-};
-
-static const struct nl_field addr_fields[] = {
-	NL_FIELD(IFA_LOCAL, NL_IP, raw_addr, local),
-	NL_FIELD(IFA_ADDRESS, NL_IP, raw_addr, address),
-};
-
-int nl_pod_decode_addr(const struct nl_msg *m, struct nl_pod_addr *ret)
-{
-	struct raw_addr raw = {0};
-	struct ifaddrmsg head;
-	struct nl_pod_addr addr;
-	struct nl_bytes attrs;
-
-	if (m->type != RTM_NEWADDR || !nl_header(m, &head, sizeof(head), &attrs) ||
-	    !nl_read(addr_fields, ARRAY_SIZE(addr_fields), attrs, &raw))
-		return -EBADMSG;
-	addr = (struct nl_pod_addr){
-		.ifindex = head.ifa_index,
-		.cidr = {.ip = ip_is_set(&raw.local) ? raw.local : raw.address,
-			 .len = head.ifa_prefixlen},
-		.tentative = head.ifa_flags & IFA_F_TENTATIVE,
-		.duplicate = head.ifa_flags & IFA_F_DADFAILED,
-	};
-	if (addr.cidr.len > cidr_max_len(&addr.cidr))
-		return -EBADMSG;
-	*ret = addr;
-	return 0;
-}
-
-static const struct nl_field route_fields[] = {
-	NL_FIELD(RTA_DST, NL_IP, nl_pod_route, dst.ip),
-	NL_FIELD(RTA_GATEWAY, NL_IP, nl_pod_route, gw),
-	NL_FIELD(RTA_OIF, NL_U32, nl_pod_route, ifindex),
-	NL_FIELD(RTA_TABLE, NL_U32, nl_pod_route, table),
-};
-
-int nl_pod_decode_route(const struct nl_msg *m, struct nl_pod_route *ret)
-{
-	struct nl_pod_route r = {0};
-	struct nl_bytes attrs;
-	struct rtmsg head;
-
-	if (m->type != RTM_NEWROUTE || !nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	r.table = head.rtm_table;
-	r.v6 = head.rtm_family == AF_INET6;
-	/* A default route has no RTA_DST. */
-	if (!r.v6)
-		r.dst.ip = ip_from_v4(0);
-	r.dst.len = head.rtm_dst_len;
-	if (!nl_read(route_fields, ARRAY_SIZE(route_fields), attrs, &r) ||
-	    r.dst.len > cidr_max_len(&r.dst))
-		return -EBADMSG;
-	*ret = r;
-	return 0;
-}
-
 /* ---- links ---- */
-
-static void begin_link(struct nl_buf *b, uint16_t type, uint16_t flags, uint32_t seq,
-		       const struct ifinfomsg *head)
-{
-	nl_begin(b, type, NLM_F_REQUEST | flags, seq, head, sizeof(*head));
-}
-
-bool nl_pod_get(struct nl_buf *b, uint32_t ifindex, const char *name, uint32_t seq)
-{
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC, .ifi_index = (int)ifindex};
-
-	begin_link(b, RTM_GETLINK, 0, seq, &head);
-	if (!ifindex)
-		nl_put_str(b, IFLA_IFNAME, name);
-	nl_put_u32(b, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
-	return nl_end(b);
-}
 
 bool nl_pod_del(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC, .ifi_index = (int)ifindex};
-
-	begin_link(b, RTM_DELLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_DELLINK, 0, ifindex, 0, seq);
 	return nl_end(b);
 }
 
@@ -191,14 +46,8 @@ static void put_mtu(struct nl_buf *b, uint32_t mtu_bytes)
 bool nl_pod_change(struct nl_buf *b, uint32_t ifindex, const struct nl_pod_change *c, uint32_t seq)
 {
 	const unsigned flags = c->up ? IFF_UP : 0;
-	const struct ifinfomsg head = {
-		.ifi_family = AF_UNSPEC,
-		.ifi_index = (int)ifindex,
-		.ifi_flags = flags,
-		.ifi_change = flags,
-	};
 
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, flags, seq);
 	if (c->netns_fd >= 0)
 		nl_put_u32(b, IFLA_NET_NS_FD, (uint32_t)c->netns_fd);
 	if (c->name)
@@ -222,17 +71,16 @@ bool nl_pod_set_up(struct nl_buf *b, uint32_t ifindex, bool up, uint32_t seq)
 		.ifi_change = IFF_UP,
 	};
 
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_begin(b, RTM_NEWLINK, NLM_F_REQUEST, seq, &head, sizeof(head));
 	return nl_end(b);
 }
 
 bool nl_pod_add_bridge(struct nl_buf *b, const char *name, uint32_t mtu_bytes,
 		       const struct mac *mac, bool filter_vlans, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC};
 	size_t info, data;
 
-	begin_link(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, 0, 0, seq);
 	nl_put_str(b, IFLA_IFNAME, name);
 	put_mac(b, mac);
 	put_mtu(b, mtu_bytes);
@@ -251,24 +99,18 @@ bool nl_pod_set_bridge(struct nl_buf *b, uint32_t ifindex, bool promisc, const s
 		       uint32_t seq)
 {
 	const unsigned flags = promisc ? IFF_UP | IFF_PROMISC : IFF_UP;
-	const struct ifinfomsg head = {
-		.ifi_family = AF_UNSPEC,
-		.ifi_index = (int)ifindex,
-		.ifi_flags = flags,
-		.ifi_change = flags,
-	};
 
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, flags, seq);
 	put_mac(b, mac);
 	return nl_end(b);
 }
 
 bool nl_pod_add_link(struct nl_buf *b, const struct nl_pod_new *l, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC};
+	const struct nl_field *mode = &nl_link_modes[l->kind];
 	size_t info, data;
 
-	begin_link(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL, 0, 0, seq);
 	nl_put_str(b, IFLA_IFNAME, l->name);
 	put_mac(b, &l->mac);
 	put_mtu(b, l->mtu_bytes);
@@ -277,13 +119,13 @@ bool nl_pod_add_link(struct nl_buf *b, const struct nl_pod_new *l, uint32_t seq)
 	if (l->netns_fd >= 0)
 		nl_put_u32(b, IFLA_NET_NS_FD, (uint32_t)l->netns_fd);
 	info = nl_nest(b, IFLA_LINKINFO);
-	nl_put_str(b, IFLA_INFO_KIND, nl_pod_kind_names[l->kind]);
-	if (modes[l->kind].size) {
+	nl_put_str(b, IFLA_INFO_KIND, nl_link_kind_names[l->kind]);
+	if (mode->size) {
 		data = nl_nest(b, IFLA_INFO_DATA);
-		if (modes[l->kind].how == NL_U16)
-			nl_put_u16(b, modes[l->kind].type, (uint16_t)l->mode);
+		if (mode->how == NL_U16)
+			nl_put_u16(b, mode->type, (uint16_t)l->mode);
 		else
-			nl_put_u32(b, modes[l->kind].type, l->mode);
+			nl_put_u32(b, mode->type, l->mode);
 		if (l->queue_len)
 			nl_put_u32(b, IFLA_MACVLAN_BC_QUEUE_LEN, l->queue_len);
 		nl_nest_end(b, data);
@@ -302,15 +144,10 @@ static void put_one_queue(struct nl_buf *b)
 
 bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq)
 {
-	const struct ifinfomsg host = {
-		.ifi_family = AF_UNSPEC,
-		.ifi_flags = IFF_UP,
-		.ifi_change = IFF_UP,
-	};
 	const struct ifinfomsg pod = {.ifi_family = AF_UNSPEC};
 	size_t info, data, peer;
 
-	begin_link(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL | NLM_F_ECHO, seq, &host);
+	nl_link_begin(b, RTM_NEWLINK, NLM_F_CREATE | NLM_F_EXCL | NLM_F_ECHO, 0, IFF_UP, seq);
 	nl_put_str(b, IFLA_IFNAME, v->host_name);
 	put_mac(b, &v->host_mac);
 	put_mtu(b, v->mtu_bytes);
@@ -338,9 +175,7 @@ bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq
 bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool hairpin,
 		     bool isolated, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC, .ifi_index = (int)ifindex};
-
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
 	nl_put_str(b, IFLA_IFALIAS, alias);
 	if (hairpin || isolated)
 		nl_port_put(b, hairpin, isolated);
@@ -349,10 +184,9 @@ bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool
 
 bool nl_pod_set_arp_notify(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC, .ifi_index = (int)ifindex};
 	size_t spec, inet, conf;
 
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
 	spec = nl_nest(b, IFLA_AF_SPEC);
 	inet = nl_nest(b, AF_INET);
 	conf = nl_nest(b, IFLA_INET_CONF);
@@ -365,9 +199,7 @@ bool nl_pod_set_arp_notify(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
 
 bool nl_pod_set_mac(struct nl_buf *b, uint32_t ifindex, const struct mac *mac, uint32_t seq)
 {
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC, .ifi_index = (int)ifindex};
-
-	begin_link(b, RTM_NEWLINK, 0, seq, &head);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
 	put_mac(b, mac);
 	return nl_end(b);
 }
@@ -440,15 +272,6 @@ bool nl_pod_add_route(struct nl_buf *b, uint32_t ifindex, const struct cni_route
 }
 
 /* ---- dumps ---- */
-
-bool nl_pod_dump_links(struct nl_buf *b, uint32_t seq)
-{
-	const struct ifinfomsg head = {.ifi_family = AF_UNSPEC};
-
-	begin_link(b, RTM_GETLINK, NLM_F_DUMP, seq, &head);
-	nl_put_u32(b, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
-	return nl_end(b);
-}
 
 bool nl_pod_dump_addrs(struct nl_buf *b, bool v6, uint32_t ifindex, uint32_t seq)
 {

@@ -10,46 +10,11 @@
  */
 
 #include "model/cni.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/link.h"
 
-#define NL_POD_ALIAS_SIZE 256 /* IFALIASZ */
-
-enum nl_pod_kind {
-	NL_POD_OTHER,
-	NL_POD_BRIDGE,
-	NL_POD_VETH,
-	NL_POD_DUMMY,
-	NL_POD_MACVLAN,
-	NL_POD_IPVLAN,
-	NL_POD_VLAN,
-	NL_POD_TUN, /* also a tap */
-	NL_POD_KIND__COUNT,
-};
-
-/* The kernel's names: "bridge", "veth" …; "" for others. */
-extern const char *const nl_pod_kind_names[NL_POD_KIND__COUNT];
-
-struct nl_pod_link {
-	uint32_t ifindex, peer, master; /* peer: a veth's other end, as an index in its namespace */
-	uint32_t mtu_bytes;
-	bool up, promisc; /* IFF_UP, IFF_PROMISC */
-	bool is_virtual;  /* made by a request: it has a kind, also if `kind` is NL_POD_OTHER */
-	bool operational; /* operstate is UP */
-	uint8_t operstate;
-	enum nl_pod_kind kind;
-	uint32_t mode;		       /* see struct nl_pod_new */
-	struct mac mac, permanent_mac; /* permanent_mac: of hardware */
-	char name[LINK_NAME_SIZE], alias[NL_POD_ALIAS_SIZE];
-};
-
-/* Decodes RTM_NEWLINK or RTM_DELLINK. -EBADMSG also if the message is about a bridge port. */
-int nl_pod_decode_link(const struct nl_msg *m, struct nl_pod_link *ret);
 /* The state of RFC 2863, with the names of the reference plugins: "up", "lower-layer-down" … */
 const char *nl_pod_operstate_name(uint8_t operstate);
 
-/* Requests a link by its index, or by its name if `ifindex` is 0. The answer is RTM_NEWLINK or
- * -ENODEV. */
-bool nl_pod_get(struct nl_buf *b, uint32_t ifindex, const char *name, uint32_t seq);
 bool nl_pod_del(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 
 /* What to change at a link, all at once. */
@@ -76,7 +41,7 @@ bool nl_pod_set_bridge(struct nl_buf *b, uint32_t ifindex, bool promisc, const s
 
 /* A link without another end. */
 struct nl_pod_new {
-	enum nl_pod_kind kind;
+	enum nl_link_kind kind;
 	const char *name;
 	uint32_t lower; /* the link on which it lies, in the namespace of the request; 0 = none */
 	uint32_t mode;	/* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID */
@@ -119,30 +84,9 @@ bool nl_pod_del_addr(struct nl_buf *b, uint32_t ifindex, const struct cidr *c, u
  * -EEXIST if there is already such a route. */
 bool nl_pod_add_route(struct nl_buf *b, uint32_t ifindex, const struct cni_route *r, uint32_t seq);
 
-bool nl_pod_dump_links(struct nl_buf *b, uint32_t seq);
 /* Request the addresses of one link, and the routes of all tables. Old kernels ignore `ifindex`:
  * the caller must check it in the answer. */
 bool nl_pod_dump_addrs(struct nl_buf *b, bool v6, uint32_t ifindex, uint32_t seq);
 bool nl_pod_dump_routes(struct nl_buf *b, bool v6, uint32_t seq);
-
-struct nl_pod_addr {
-	uint32_t ifindex;
-	struct cidr cidr;
-	bool tentative, duplicate; /* duplicate detection goes on; has found one */
-};
-
-/* Decodes RTM_NEWADDR. 0 or -EBADMSG. */
-int nl_pod_decode_addr(const struct nl_msg *m, struct nl_pod_addr *ret);
-
-/* The parts of a route that CHECK compares. */
-struct nl_pod_route {
-	uint32_t ifindex, table;
-	bool v6;
-	struct cidr dst; /* ::/0 looks like "unset", see struct cidr */
-	struct ip gw;	 /* unset = none */
-};
-
-/* Decodes RTM_NEWROUTE. 0 or -EBADMSG. */
-int nl_pod_decode_route(const struct nl_msg *m, struct nl_pod_route *ret);
 
 #endif

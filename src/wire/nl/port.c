@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/port.h"
 
-#include <errno.h>
 #include <linux/if_bridge.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -11,101 +10,43 @@
 
 /* ---- reading ---- */
 
-struct raw {
-	char name[LINK_NAME_SIZE], alias[PORT_ALIAS_SIZE];
-	uint32_t mtu_bytes, master;
-	bool elsewhere; /* the other end of the link is in another namespace */
-	struct nl_bytes info;
-};
-
-static const struct nl_field fields[] = {
-	NL_FIELD(IFLA_IFNAME, NL_STR, raw, name),
-	NL_FIELD(IFLA_IFALIAS, NL_STR, raw, alias),
-	NL_FIELD(IFLA_MTU, NL_U32, raw, mtu_bytes),
-	NL_FIELD(IFLA_MASTER, NL_U32, raw, master),
-	NL_FIELD(IFLA_LINK_NETNSID, NL_PRESENT, raw, elsewhere),
-	NL_FIELD(IFLA_LINKINFO, NL_NEST, raw, info),
-};
-
-struct raw_info {
-	char kind[16];
-	struct nl_bytes port;
-};
-
-static const struct nl_field info_fields[] = {
-	NL_FIELD(IFLA_INFO_KIND, NL_STR, raw_info, kind),
-	NL_FIELD(IFLA_INFO_SLAVE_DATA, NL_NEST, raw_info, port),
-};
-
-static const struct nl_field port_fields[] = {
-	NL_FIELD(IFLA_BRPORT_MODE, NL_BOOL, port, hairpin),
-	NL_FIELD(IFLA_BRPORT_ISOLATED, NL_BOOL, port, isolated),
-};
-
 int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_port *ret)
 {
-	const uint32_t bridge = map->dev[DEV_BRIDGE].ifindex;
-	struct raw_info info = {0};
-	struct nl_port p = {0};
-	struct ifinfomsg head;
-	struct raw raw = {0};
-	struct nl_bytes attrs;
+	struct nl_link l;
+	const int r = m->type == RTM_NEWLINK ? nl_link_decode(m, &l) : 1;
+	bool on;
 
-	if (m->type != RTM_NEWLINK)
-		return 1;
-	if (!nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	if (head.ifi_family == AF_BRIDGE)
-		return 1;
-	if (!nl_read(fields, ARRAY_SIZE(fields), attrs, &raw) ||
-	    !nl_read(info_fields, ARRAY_SIZE(info_fields), raw.info, &info))
-		return -EBADMSG;
-	p.port.ifindex = (uint32_t)head.ifi_index;
-	p.port.mtu_bytes = raw.mtu_bytes;
-	p.port.pod = raw.elsewhere && strcmp(info.kind, "veth") == 0;
-	if (raw.master)
-		p.port.place = raw.master == bridge ? PORT_ON : PORT_ELSEWHERE;
-	if (p.port.place == PORT_ON &&
-	    !nl_read(port_fields, ARRAY_SIZE(port_fields), info.port, &p.port))
-		return -EBADMSG;
-	memcpy(p.port.name, raw.name, sizeof(raw.name));
-	memcpy(p.alias, raw.alias, sizeof(raw.alias));
-	*ret = p;
+	if (r != 0)
+		return r;
+	on = l.master && l.master == map->dev[DEV_BRIDGE].ifindex;
+	ret->port = (struct port){
+		.ifindex = l.ifindex,
+		.mtu_bytes = l.mtu_bytes,
+		.pod = l.peer_elsewhere && l.kind == NL_LINK_VETH,
+		.place = on	    ? PORT_ON
+			 : l.master ? PORT_ELSEWHERE
+				    : PORT_OFF,
+		.hairpin = on && l.hairpin,
+		.isolated = on && l.isolated,
+	};
+	memcpy(ret->port.name, l.name, sizeof(l.name));
+	memcpy(ret->alias, l.alias, sizeof(l.alias));
 	return 0;
 }
 
 /* ---- writing ---- */
 
-static void begin(struct nl_buf *b, uint16_t type, uint32_t ifindex, unsigned up, uint32_t seq)
-{
-	const struct ifinfomsg head = {
-		.ifi_index = (int)ifindex,
-		.ifi_flags = up,
-		.ifi_change = up,
-	};
-
-	nl_begin(b, type, NLM_F_REQUEST, seq, &head, sizeof(head));
-}
-
 bool nl_port_dump(struct nl_buf *b, uint32_t bridge, uint32_t seq)
 {
-	nl_begin(b, RTM_GETLINK, NLM_F_REQUEST | NLM_F_DUMP, seq, &(struct ifinfomsg){0},
-		 sizeof(struct ifinfomsg));
+	nl_link_begin(b, RTM_GETLINK, NLM_F_DUMP, 0, 0, seq);
 	nl_put_u32(b, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
 	nl_put_u32(b, IFLA_MASTER, bridge);
 	return nl_end(b);
 }
 
-bool nl_port_get(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
-{
-	begin(b, RTM_GETLINK, ifindex, 0, seq);
-	nl_put_u32(b, IFLA_EXT_MASK, RTEXT_FILTER_SKIP_STATS);
-	return nl_end(b);
-}
-
 bool nl_port_attach(struct nl_buf *b, uint32_t ifindex, uint32_t bridge, uint32_t seq)
 {
-	begin(b, RTM_NEWLINK, ifindex, IFF_UP, seq);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, IFF_UP, seq);
 	nl_put_u32(b, IFLA_MASTER, bridge);
 	return nl_end(b);
 }
@@ -124,7 +65,7 @@ void nl_port_put(struct nl_buf *b, bool hairpin, bool isolated)
 
 bool nl_port_set(struct nl_buf *b, uint32_t ifindex, bool hairpin, bool isolated, uint32_t seq)
 {
-	begin(b, RTM_NEWLINK, ifindex, 0, seq);
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
 	nl_port_put(b, hairpin, isolated);
 	return nl_end(b);
 }

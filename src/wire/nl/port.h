@@ -7,7 +7,7 @@
  */
 
 #include "model/port.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/link.h"
 
 struct nl_port {
 	struct port port;
@@ -19,8 +19,6 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 
 /* Requests the ports of a bridge. Before Linux 4.6 the answer has all links. */
 bool nl_port_dump(struct nl_buf *b, uint32_t bridge, uint32_t seq);
-/* Requests one link. */
-bool nl_port_get(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 /* Makes a link a port of the bridge, and sets it up: programs that take a link out of a bridge
  * often also set it down. */
 bool nl_port_attach(struct nl_buf *b, uint32_t ifindex, uint32_t bridge, uint32_t seq);

@@ -4,16 +4,8 @@
 /* rtnetlink messages of IPv6 proxy entries, as `ip -6 neigh show proxy` lists them. Functions that
  * write append one message; false: it does not fit. */
 
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
-struct nl_proxy {
-	uint32_t ifindex;
-	struct ip ip;
-	bool ours;
-};
-
-/* 0, or -EBADMSG. */
-int nl_proxy_decode(const struct nl_msg *m, struct nl_proxy *ret);
 bool nl_proxy_dump(struct nl_buf *b, uint32_t seq);
 /* Adds an entry with our mark, or deletes one. */
 bool nl_proxy_put(struct nl_buf *b, uint32_t ifindex, const struct ip *ip, bool add, uint32_t seq);

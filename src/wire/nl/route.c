@@ -1,65 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include <errno.h>
 #include <linux/rtnetlink.h>
-#include <string.h>
 #include <sys/socket.h>
 
 #include "wire/nl/rt_impl.h"
 
 #define MTU_LOCK (1u << RTAX_MTU)
 
-struct raw_route {
-	uint32_t oif, priority, nhid;
-	struct ip dst, via;
-	struct nl_bytes hops, metrics;
-	bool special; /* has an attribute that Loden never sets: so it cannot be a wanted route */
-};
-
-static const struct nl_field fields[] = {
-	NL_FIELD(RTA_DST, NL_IP, raw_route, dst),
-	NL_FIELD(RTA_OIF, NL_U32, raw_route, oif),
-	NL_FIELD(RTA_PRIORITY, NL_U32, raw_route, priority),
-	NL_FIELD(RTA_NH_ID, NL_U32, raw_route, nhid),
-	NL_FIELD(RTA_GATEWAY, NL_IP, raw_route, via),
-	NL_FIELD(RTA_MULTIPATH, NL_NEST, raw_route, hops),
-	NL_FIELD(RTA_VIA, NL_PRESENT, raw_route, special),
-	NL_FIELD(RTA_ENCAP, NL_PRESENT, raw_route, special),
-	NL_FIELD(RTA_METRICS, NL_NEST, raw_route, metrics),
-	NL_FIELD(RTA_PREFSRC, NL_PRESENT, raw_route, special),
-	NL_FIELD(RTA_SRC, NL_PRESENT, raw_route, special),
-	NL_FIELD(RTA_FLOW, NL_PRESENT, raw_route, special),
-};
-
-/* Of the metrics Loden sets only the MTU, and locks it: IPv6 ignores it for the packets of pods
- * otherwise (ip6_dst_mtu_maybe_forward). False: there are others. */
-static bool read_mtu(struct nl_bytes metrics, uint32_t *ret_mtu_bytes)
+/* Has it an attribute that Loden never sets? Of the metrics Loden sets only the MTU, and locks it:
+ * IPv6 ignores it for the packets of pods otherwise (ip6_dst_mtu_maybe_forward). */
+static bool is_special(const struct nl_route *r)
 {
-	uint32_t lock = 0;
-	struct nl_attr a;
-
-	while (nl_attr_next(&metrics, &a)) {
-		if (a.type == RTAX_MTU)
-			*ret_mtu_bytes = nl_get_u32(&a);
-		else if (a.type == RTAX_LOCK)
-			lock = nl_get_u32(&a);
-		else
-			return false;
-	}
-	return !metrics.n && lock == (*ret_mtu_bytes ? MTU_LOCK : 0);
+	return r->indirect || r->selective || ip_is_set(&r->src) || r->other_metrics ||
+	       r->locked != (r->mtu_bytes ? MTU_LOCK : 0);
 }
 
-static enum route_type route_type(const struct rtmsg *head, const struct raw_route *raw)
+static enum route_type route_type(const struct nl_route *r)
 {
-	if (raw->special || raw->hops.n)
+	if (is_special(r) || r->hops.n)
 		return ROUTE_OTHER;
-	switch (head->rtm_type) {
-	case RTN_UNICAST:
-		return ROUTE_UNICAST;
-	case RTN_BLACKHOLE:
-		return ROUTE_BLACKHOLE;
-	default: /* other types of the kernel */
-		return ROUTE_OTHER;
-	}
+	return r->type == RTN_UNICAST	  ? ROUTE_UNICAST
+	       : r->type == RTN_BLACKHOLE ? ROUTE_BLACKHOLE
+					  : ROUTE_OTHER;
 }
 
 /* The longest prefixes that a lease can have (model/netconf.c). */
@@ -81,67 +42,39 @@ static bool may_be_in_our_slot(const struct nl_ours *ours, const struct cidr *ds
 	return false;
 }
 
-/* Reads link and gateway of the first of several hops: the kernel finds the route by them. */
-static void read_first_hop(struct raw_route *raw)
+int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
 {
-	struct nl_attr gateway;
-	struct rtnexthop hop;
-
-	if (raw->hops.n < sizeof(hop))
-		return;
-	memcpy(&hop, raw->hops.p, sizeof(hop));
-	if (hop.rtnh_len < sizeof(hop) || hop.rtnh_len > raw->hops.n)
-		return;
-	raw->oif = (uint32_t)hop.rtnh_ifindex;
-	if (nl_attr_find((struct nl_bytes){raw->hops.p + sizeof(hop), hop.rtnh_len - sizeof(hop)},
-			 RTA_GATEWAY, &gateway))
-		raw->via = nl_get_ip(&gateway);
-}
-
-int nl_route_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)
-{
-	struct raw_route raw = {0};
-	struct rtmsg head;
-	struct nl_bytes attrs;
-	uint32_t mtu_bytes = 0;
-	struct cidr dst;
+	struct nl_route r;
+	const int code = nl_route_decode(m, &r);
 	enum dev dev;
 
-	if (!nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	/* rtm_table is never RT_TABLE_MAIN for tables above 255. A route with a TOS does not
-	 * replace ours, which have none. RTM_F_CLONED marks cached exceptions. */
-	if ((head.rtm_family != AF_INET && head.rtm_family != AF_INET6) ||
-	    head.rtm_table != RT_TABLE_MAIN || head.rtm_tos != 0 || (head.rtm_flags & RTM_F_CLONED))
+	if (code != 0)
+		return code;
+	/* A route with a TOS does not replace ours, which have none. */
+	if (r.table != RT_TABLE_MAIN || r.tos != 0 || r.cloned)
 		return NL_NOT_OURS;
-	raw.dst = ip_from_bytes((uint8_t[16]){0}, head.rtm_family == AF_INET ? 4 : 16);
-	if (!nl_read(fields, ARRAY_SIZE(fields), attrs, &raw))
-		return -EBADMSG;
-	dst = (struct cidr){raw.dst, head.rtm_dst_len};
-	if (dst.len > cidr_max_len(&dst))
-		return -EBADMSG;
-	dev = devmap_find(ours->map, raw.oif);
-	if (head.rtm_protocol != ROUTE_PROTO_LODEN && dev != DEV_OVERLAY && dev != DEV_OVERLAY6 &&
-	    !may_be_in_our_slot(ours, &dst))
+	dev = devmap_find(ours->map, r.oif);
+	if (r.protocol != ROUTE_PROTO_LODEN && dev != DEV_OVERLAY && dev != DEV_OVERLAY6 &&
+	    !may_be_in_our_slot(ours, &r.dst))
 		return NL_NOT_OURS;
-	read_first_hop(&raw);
-	raw.special |= !read_mtu(raw.metrics, &mtu_bytes);
 	ret->route = (struct route){
-		.dst = dst,
-		.type = route_type(&head, &raw),
-		.proto = head.rtm_protocol,
-		.metric = raw.priority,
-		.nhid = raw.nhid,
-		.rtn = head.rtm_type,
-		.mtu_bytes = raw.special ? 0 : mtu_bytes,
+		.dst = r.dst,
+		.type = route_type(&r),
+		.proto = r.protocol,
+		.metric = r.metric,
+		.nhid = r.nhid,
+		.rtn = r.type,
+		.mtu_bytes = is_special(&r) ? 0 : r.mtu_bytes,
 	};
+	/* The kernel finds a route with several hops by the first one. */
+	nl_route_hop(&r.hops, &r.oif, &r.via);
 	/* A route with a nexthop object repeats the values of that object: ignore them. */
-	if (raw.nhid == 0 && ret->route.type != ROUTE_BLACKHOLE) {
+	if (r.nhid == 0 && ret->route.type != ROUTE_BLACKHOLE) {
 		ret->route.dev = dev;
-		ret->route.oif = dev == DEV_NONE ? raw.oif : 0;
-		ret->route.via = raw.via;
-		ret->route.onlink = head.rtm_flags & RTNH_F_ONLINK;
-		ret->route.scope = ip_is_set(&raw.via) ? head.rtm_scope : RT_SCOPE_UNIVERSE;
+		ret->route.oif = dev == DEV_NONE ? r.oif : 0;
+		ret->route.via = r.via;
+		ret->route.onlink = r.onlink;
+		ret->route.scope = ip_is_set(&r.via) ? r.scope : RT_SCOPE_UNIVERSE;
 	}
 	ret->object = (struct object){.kind = OBJECT_ROUTE, .route = &ret->route};
 	return 0;

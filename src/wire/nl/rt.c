@@ -15,10 +15,10 @@ static const struct {
 	decode_fn *decode;
 	encode_fn *encode;
 } kinds[OBJECT__COUNT] = {
-	[OBJECT_ADDR] = {RTM_NEWADDR, RTM_DELADDR, nl_addr_decode, nl_addr_encode},
-	[OBJECT_NEIGH] = {RTM_NEWNEIGH, RTM_DELNEIGH, nl_neigh_decode, nl_neigh_encode},
-	[OBJECT_FDB] = {RTM_NEWNEIGH, RTM_DELNEIGH, nl_neigh_decode, nl_neigh_encode_fdb},
-	[OBJECT_ROUTE] = {RTM_NEWROUTE, RTM_DELROUTE, nl_route_decode, nl_route_encode},
+	[OBJECT_ADDR] = {RTM_NEWADDR, RTM_DELADDR, nl_addr_object, nl_addr_encode},
+	[OBJECT_NEIGH] = {RTM_NEWNEIGH, RTM_DELNEIGH, nl_neigh_object, nl_neigh_encode},
+	[OBJECT_FDB] = {RTM_NEWNEIGH, RTM_DELNEIGH, nl_neigh_object, nl_neigh_encode_fdb},
+	[OBJECT_ROUTE] = {RTM_NEWROUTE, RTM_DELROUTE, nl_route_object, nl_route_encode},
 };
 
 int nl_rt_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret)

@@ -10,7 +10,7 @@
  */
 
 #include "model/plan.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
 /* Decides which objects are ours. */
 struct nl_ours {

@@ -3,16 +3,16 @@
 #define WIRE_NL_RT_IMPL_H
 /* The codecs in addr.c, neigh.c and route.c. Only rt.c uses them.
  *
- * nl_*_decode() returns 0, NL_NOT_OURS or -EBADMSG. nl_*_encode() writes a message; the caller ends
+ * nl_*_object() returns 0, NL_NOT_OURS or -EBADMSG. nl_*_encode() writes a message; the caller ends
  * it with nl_end(). */
 
 #include <linux/netlink.h>
 
 #include "wire/nl/rt.h"
 
-int nl_addr_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
-int nl_neigh_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
-int nl_route_decode(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
+int nl_addr_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
+int nl_neigh_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
+int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct nl_object *ret);
 
 /* `ifindex` is the link of the object's role; 0 = it has no role. */
 void nl_addr_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq);

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/rule.h"
 
-#include <errno.h>
 #include <linux/fib_rules.h>
 #include <linux/rtnetlink.h>
 #include <sys/socket.h>
@@ -18,26 +17,6 @@ static uint8_t short_table(uint32_t table)
 }
 
 /* ---- rules ---- */
-
-static const struct nl_field rule_fields[] = {
-	NL_FIELD(FRA_TABLE, NL_U32, nl_rule, table),
-	NL_FIELD(FRA_SRC, NL_IP, nl_rule, src),
-};
-
-int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret)
-{
-	struct nl_rule r = {0};
-	struct fib_rule_hdr head;
-	struct nl_bytes attrs;
-
-	if (m->type != RTM_NEWRULE || !nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	r.table = head.table;
-	if (!nl_read(rule_fields, ARRAY_SIZE(rule_fields), attrs, &r))
-		return -EBADMSG;
-	*ret = r;
-	return 0;
-}
 
 bool nl_rule_dump(struct nl_buf *b, bool v6, uint32_t seq)
 {
@@ -72,32 +51,9 @@ bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq)
 
 /* ---- routes ---- */
 
-static const struct nl_field route_fields[] = {
-	NL_FIELD(RTA_TABLE, NL_U32, nl_rule_route, table),
-	NL_FIELD(RTA_OIF, NL_U32, nl_rule_route, ifindex),
-	NL_FIELD(RTA_PREFSRC, NL_IP, nl_rule_route, src),
-	NL_FIELD(RTA_GATEWAY, NL_IP, nl_rule_route, gw),
-};
-
-int nl_rule_decode_route(const struct nl_msg *m, struct nl_rule_route *ret)
-{
-	struct nl_rule_route r = {.body = m->body};
-	struct nl_bytes attrs;
-	struct rtmsg head;
-
-	if (m->type != RTM_NEWROUTE || !nl_header(m, &head, sizeof(head), &attrs))
-		return -EBADMSG;
-	r.table = head.rtm_table;
-	r.scope = head.rtm_scope;
-	if (!nl_read(route_fields, ARRAY_SIZE(route_fields), attrs, &r))
-		return -EBADMSG;
-	*ret = r;
-	return 0;
-}
-
 /* The kernel refuses flags that only describe a state, such as RTNH_F_LINKDOWN. */
-static bool put_route(struct nl_buf *b, uint16_t type, uint16_t flags,
-		      const struct nl_rule_route *r, uint32_t table, uint32_t seq)
+static bool put_route(struct nl_buf *b, uint16_t type, uint16_t flags, const struct nl_route *r,
+		      uint32_t table, uint32_t seq)
 {
 	const struct nl_msg m = {.body = r->body};
 	struct nl_bytes attrs;
@@ -117,13 +73,12 @@ static bool put_route(struct nl_buf *b, uint16_t type, uint16_t flags,
 	return nl_end(b);
 }
 
-bool nl_rule_set_route(struct nl_buf *b, const struct nl_rule_route *r, uint32_t table,
-		       uint32_t seq)
+bool nl_rule_set_route(struct nl_buf *b, const struct nl_route *r, uint32_t table, uint32_t seq)
 {
 	return put_route(b, RTM_NEWROUTE, NLM_F_CREATE | NLM_F_REPLACE, r, table, seq);
 }
 
-bool nl_rule_del_route(struct nl_buf *b, const struct nl_rule_route *r, uint32_t seq)
+bool nl_rule_del_route(struct nl_buf *b, const struct nl_route *r, uint32_t seq)
 {
 	return put_route(b, RTM_DELROUTE, 0, r, r->table, seq);
 }

@@ -8,35 +8,18 @@
  * false: it does not fit.
  */
 
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
-struct nl_rule {
-	uint32_t table;
-	struct ip src; /* unset = any */
-};
-
-/* Decodes RTM_NEWRULE. 0 or -EBADMSG. */
-int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret);
 bool nl_rule_dump(struct nl_buf *b, bool v6, uint32_t seq);
 /* Packets from `src` look for their route in `table`. */
 bool nl_rule_add(struct nl_buf *b, const struct ip *src, uint32_t table, uint32_t seq);
 /* `m` is the rule as it came in a dump. */
 bool nl_rule_del(struct nl_buf *b, const struct nl_msg *m, uint32_t seq);
 
-struct nl_rule_route {
-	struct nl_bytes body; /* of the message, borrowed */
-	uint32_t ifindex, table;
-	struct ip src, gw; /* unset = none */
-	uint8_t scope;	   /* RT_SCOPE_… */
-};
-
-/* Decodes RTM_NEWROUTE. 0 or -EBADMSG. */
-int nl_rule_decode_route(const struct nl_msg *m, struct nl_rule_route *ret);
 /* Adds the route to `table`, in place of one to the same destination. */
-bool nl_rule_set_route(struct nl_buf *b, const struct nl_rule_route *r, uint32_t table,
-		       uint32_t seq);
+bool nl_rule_set_route(struct nl_buf *b, const struct nl_route *r, uint32_t table, uint32_t seq);
 /* Deletes the route from its own table. */
-bool nl_rule_del_route(struct nl_buf *b, const struct nl_rule_route *r, uint32_t seq);
+bool nl_rule_del_route(struct nl_buf *b, const struct nl_route *r, uint32_t seq);
 /* Sets the route to the subnet of `address` in table main. It gives packets this source address if
  * their sender has not chosen one. */
 bool nl_rule_set_hint(struct nl_buf *b, uint32_t ifindex, const struct cidr *address, uint32_t seq);

@@ -1,33 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/settings.h"
 
-#include <errno.h>
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <sys/socket.h>
 
-static const struct nl_field fields[] = {
-	NL_FIELD(IFLA_ADDRESS, NL_MAC, nl_settings, mac),
-	NL_FIELD(IFLA_MTU, NL_U32, nl_settings, mtu_bytes),
-	NL_FIELD(IFLA_TXQLEN, NL_U32, nl_settings, txqlen),
-};
-
-int nl_settings_decode(const struct nl_msg *m, uint32_t *ret_ifindex, struct nl_settings *ret)
+struct nl_settings nl_settings_of(const struct nl_link *l)
 {
-	struct nl_settings s = {.has = (1u << NL_SETTING__COUNT) - 1};
-	struct ifinfomsg head;
-	struct nl_bytes attrs;
+	const unsigned all = (1u << NL_SETTING__COUNT) - 1;
 
-	if (m->type != RTM_NEWLINK || !nl_header(m, &head, sizeof(head), &attrs) ||
-	    !nl_read(fields, ARRAY_SIZE(fields), attrs, &s))
-		return -EBADMSG;
-	s.promisc = head.ifi_flags & IFF_PROMISC;
-	s.allmulti = head.ifi_flags & IFF_ALLMULTI;
-	if (!mac_is_set(&s.mac))
-		s.has &= ~(1u << NL_SETTING_MAC);
-	*ret_ifindex = (uint32_t)head.ifi_index;
-	*ret = s;
-	return 0;
+	return (struct nl_settings){
+		.has = mac_is_set(&l->mac) ? all : all & ~(1u << NL_SETTING_MAC),
+		.mac = l->mac,
+		.promisc = l->promisc,
+		.allmulti = l->allmulti,
+		.mtu_bytes = l->mtu_bytes,
+		.txqlen = l->txqlen,
+	};
 }
 
 bool nl_settings_put(struct nl_buf *b, uint32_t ifindex, const struct nl_settings *s,

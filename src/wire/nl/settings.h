@@ -3,7 +3,7 @@
 #define WIRE_NL_SETTINGS_H
 /* rtnetlink messages that read and change settings of any link: MAC, flags, MTU, queue length. */
 
-#include "wire/nl/nl.h"
+#include "wire/nl/decode.h"
 
 enum nl_setting {
 	NL_SETTING_MAC,
@@ -26,8 +26,8 @@ static inline bool nl_settings_has(const struct nl_settings *s, enum nl_setting 
 	return s->has & 1u << which;
 }
 
-/* Decodes RTM_NEWLINK. 0 or -EBADMSG. A link without a MAC of 6 bytes has no NL_SETTING_MAC. */
-int nl_settings_decode(const struct nl_msg *m, uint32_t *ret_ifindex, struct nl_settings *ret);
+/* A link without a MAC of 6 bytes has no NL_SETTING_MAC. */
+struct nl_settings nl_settings_of(const struct nl_link *l);
 
 /* Changes one setting of a link to its value in `s`. False: the message does not fit. */
 bool nl_settings_put(struct nl_buf *b, uint32_t ifindex, const struct nl_settings *s,

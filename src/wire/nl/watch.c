@@ -6,8 +6,6 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "wire/nl/ifaces.h"
-
 #define LOCAL                                                                            \
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
 	 OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | OBJECT_BIT(OBJECT_ROUTE))
@@ -18,7 +16,7 @@ static bool uplink_open(const struct nl_watch *w)
 	return w->ours.map->dev[DEV_UPLINK].name[0] == '\0';
 }
 
-static bool same_link(const struct nl_link *a, const struct nl_link *b, bool carrier)
+static bool same_link(const struct nl_role *a, const struct nl_role *b, bool carrier)
 {
 	return a->ifindex == b->ifindex && (!carrier || a->running == b->running) &&
 	       a->link.kind == b->link.kind && a->link.up == b->link.up &&
@@ -30,9 +28,9 @@ static bool same_link(const struct nl_link *a, const struct nl_link *b, bool car
 static void link_news(const struct nl_msg *m, const struct nl_watch *w, struct nl_news *news)
 {
 	const struct devmap *map = w->ours.map;
-	struct nl_link l;
+	struct nl_role l;
 
-	if (nl_link_decode(m, map, &l) < 0 || l.port)
+	if (nl_role_decode(m, map, &l) != 0)
 		return;
 	news->uplink = uplink_open(w);
 	for (enum dev d = DEV_NONE + 1; d < DEV__COUNT; d++) {
@@ -49,15 +47,14 @@ static void link_news(const struct nl_msg *m, const struct nl_watch *w, struct n
 
 static void addr_news(const struct nl_msg *m, const struct nl_watch *w, struct nl_news *news)
 {
-	struct iface_addr addr;
-	uint32_t ifindex;
+	struct nl_addr addr;
 	enum dev dev;
 
 	/* The kernel gives a link-local address to each link that goes up: ignore it. */
-	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 ||
+	if (nl_addr_decode(m, &addr) != 0 ||
 	    (!ip_is_v4(&addr.cidr.ip) && ip_is_link_local(&addr.cidr.ip)))
 		return;
-	dev = devmap_find(w->ours.map, ifindex);
+	dev = devmap_find(w->ours.map, addr.ifindex);
 	news->kinds = dev == DEV_NONE ? 0 : LOCAL;
 	news->uplink = dev == DEV_UPLINK || (dev == DEV_NONE && uplink_open(w));
 	news->host = dev == DEV_NONE;

@@ -31,7 +31,7 @@ struct nl_watch {
 	struct nl_ours ours;
 	/* Each role's link as it was last read; ifindex 0 = it did not exist. While ours.map has no
 	 * name for the uplink, any link of the host may become it. */
-	const struct nl_link *seen; /* [DEV__COUNT] */
+	const struct nl_role *seen; /* [DEV__COUNT] */
 	bool host_routes;	    /* the host's routes decide which peers are reached directly */
 };
 

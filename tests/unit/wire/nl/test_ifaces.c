@@ -275,17 +275,16 @@ static void test_several_ways(void **state)
 	assert_int_equal(nl_ifaces_route(&m, &r, &hops), 0);
 	assert_true(r.one_of_several && r.ifindex == 0 && ip_eq(&r.src, &src));
 	assert_int_equal(r.mtu_bytes, 1400);
-	assert_true(nl_ifaces_hop(&hops, &ifindex));
+	assert_true(nl_route_hop(&hops, &ifindex, &(struct ip){0}));
 	assert_int_equal(ifindex, 7);
-	assert_true(nl_ifaces_hop(&hops, &ifindex));
+	assert_true(nl_route_hop(&hops, &ifindex, &(struct ip){0}));
 	assert_int_equal(ifindex, 8);
-	assert_false(nl_ifaces_hop(&hops, &ifindex));
+	assert_false(nl_route_hop(&hops, &ifindex, &(struct ip){0}));
 	/* A wrong length. */
 	hops = (struct nl_bytes){(const uint8_t[8]){4}, 8};
-	assert_false(nl_ifaces_hop(&hops, &ifindex));
+	assert_false(nl_route_hop(&hops, &ifindex, &(struct ip){0}));
 	hops = (struct nl_bytes){(const uint8_t[8]){200}, 8};
-	assert_true(nl_ifaces_hop(&hops, &ifindex));
-	assert_int_equal(hops.n, 0);
+	assert_false(nl_route_hop(&hops, &ifindex, &(struct ip){0}));
 }
 
 /* Kinds of links that packets can use to leave the host. */
@@ -333,40 +332,6 @@ static void test_kinds(void **state)
 	}
 }
 
-static void test_reach(void **state)
-{
-	struct ip to = ip("10.0.0.9"), src = ip("10.0.0.1"), got;
-	struct rtmsg head;
-	struct nl_bytes attrs;
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
-	uint32_t ifindex;
-	struct nl_attr a;
-	struct nl_bytes rest;
-	struct nl_msg m;
-
-	(void)state;
-	assert_int_equal(nl_ifaces_ask_reach(&b, &to, 3), 0);
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(nl_msg_next(&rest, &m));
-	assert_true(nl_header(&m, &head, sizeof(head), &attrs));
-	assert_int_equal(head.rtm_dst_len, 32);
-	assert_true(nl_attr_find(attrs, RTA_DST, &a));
-	got = nl_get_ip(&a);
-	assert_true(ip_eq(&got, &to));
-
-	b.len = 0;
-	nl_begin(&b, RTM_NEWROUTE, 0, 0, &head, sizeof(head));
-	nl_put_u32(&b, RTA_OIF, 6);
-	nl_put_ip(&b, RTA_PREFSRC, &src);
-	m = message(&b);
-	assert_int_equal(nl_ifaces_reach(&m, &ifindex, &got), 0);
-	assert_int_equal(ifindex, 6);
-	assert_true(ip_eq(&got, &src));
-	m.body.n = 2;
-	assert_int_equal(nl_ifaces_reach(&m, &ifindex, &got), -EBADMSG);
-}
-
 /* Messages that are too short for the header, have invalid attributes, or another type. */
 static void test_broken_messages(void **state)
 {
@@ -394,7 +359,6 @@ static void test_broken_messages(void **state)
 		struct nl_buf b = NL_BUF(bytes);
 		uint32_t ifindex;
 		struct nl_msg m;
-		struct ip src;
 		size_t n;
 
 		nl_begin(&b, cases[i].type, 0, 0, cases[i].head, cases[i].n);
@@ -407,8 +371,6 @@ static void test_broken_messages(void **state)
 			assert_int_equal(nl_ifaces_iface(&m, &iface), i == 0 ? -EBADMSG : 1);
 			assert_int_equal(nl_ifaces_addr(&m, &ifindex, &a), i == 1 ? -EBADMSG : 1);
 			assert_int_equal(nl_ifaces_route(&m, &r, &hops), i == 2 ? -EBADMSG : 1);
-			assert_int_equal(nl_ifaces_reach(&m, &ifindex, &src),
-					 i == 2 ? -EBADMSG : 1);
 		}
 		assert_int_equal(iface.ifindex, 77);
 	}
@@ -456,30 +418,6 @@ static void test_port_without_details(void **state)
 	(void)state;
 }
 
-static void test_reach_of_ipv6(void **state)
-{
-	struct ip to = ip("fd00::9"), got;
-	struct nl_bytes rest, attrs;
-	struct rtmsg head;
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_attr a;
-	struct nl_msg m;
-
-	(void)state;
-	assert_int_equal(nl_ifaces_ask_reach(&b, &to, 3), 0);
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(nl_msg_next(&rest, &m));
-	assert_true(nl_header(&m, &head, sizeof(head), &attrs));
-	assert_int_equal(head.rtm_family, AF_INET6);
-	assert_int_equal(head.rtm_dst_len, 128);
-	assert_true(nl_attr_find(attrs, RTA_DST, &a));
-	got = nl_get_ip(&a);
-	assert_true(ip_eq(&got, &to));
-	b = (struct nl_buf){.bytes = bytes, .size_bytes = 32};
-	assert_int_equal(nl_ifaces_ask_reach(&b, &to, 3), -ENOBUFS);
-}
-
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -490,11 +428,9 @@ int main(void)
 		cmocka_unit_test(test_routes),
 		cmocka_unit_test(test_several_ways),
 		cmocka_unit_test(test_kinds),
-		cmocka_unit_test(test_reach),
 		cmocka_unit_test(test_broken_messages),
 		cmocka_unit_test(test_port_news_is_no_interface),
 		cmocka_unit_test(test_port_without_details),
-		cmocka_unit_test(test_reach_of_ipv6),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -67,13 +67,13 @@ static void test_created_link_reads_back(void **state)
 		struct link want = vxlan();
 		struct nl_buf b = NL_BUF(bytes);
 		struct nl_msg m;
-		struct nl_link l;
+		struct nl_role l;
 
 		assert_true(ip_parse(locals[i], &want.vxlan.local));
 		assert_int_equal(nl_link_create(&b, &want, &map, 7), 0);
 		m = message(&b);
 		assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_CREATE | NLM_F_EXCL);
-		assert_int_equal(nl_link_decode(&m, &map, &l), 0);
+		assert_int_equal(nl_role_decode(&m, &map, &l), 0);
 		assert_false(l.link.up);
 		assert_string_equal(l.link.alias, "");
 		l.link.up = true;
@@ -186,7 +186,7 @@ static void test_kinds_are_told_apart(void **state)
 		struct ifinfomsg head = {.ifi_index = 3, .ifi_flags = IFF_RUNNING};
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);
-		struct nl_link l;
+		struct nl_role l;
 		struct nl_msg m;
 
 		nl_begin(&b, RTM_NEWLINK, 0, 0, &head, sizeof(head));
@@ -199,10 +199,10 @@ static void test_kinds_are_told_apart(void **state)
 		}
 		assert_true(nl_end(&b));
 		m = message(&b);
-		assert_int_equal(nl_link_decode(&m, &map, &l), 0);
+		assert_int_equal(nl_role_decode(&m, &map, &l), 0);
 		assert_int_equal(l.link.kind, cases[i].want);
 		assert_int_equal(l.ifindex, 3);
-		assert_true(l.running && !l.link.up && !l.port);
+		assert_true(l.running && !l.link.up);
 	}
 }
 
@@ -211,7 +211,7 @@ static void test_bridge_ports_are_no_links(void **state)
 	struct ifinfomsg head = {.ifi_family = AF_BRIDGE, .ifi_index = 3};
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_link l;
+	struct nl_role l;
 	struct nl_msg m;
 
 	(void)state;
@@ -219,15 +219,13 @@ static void test_bridge_ports_are_no_links(void **state)
 	nl_put_str(&b, IFLA_IFNAME, "cni0");
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_link_decode(&m, &map, &l), 0);
-	assert_true(l.port);
-	assert_string_equal(l.link.name, "");
+	assert_int_equal(nl_role_decode(&m, &map, &l), 1);
 	m.body.n = 15;
-	assert_int_equal(nl_link_decode(&m, &map, &l), -EBADMSG);
+	assert_int_equal(nl_role_decode(&m, &map, &l), -EBADMSG);
 }
 
 /* A link message with raw attributes behind it. */
-static int decode_with(const uint8_t *attrs, size_t n, struct nl_link *ret)
+static int decode_with(const uint8_t *attrs, size_t n, struct nl_role *ret)
 {
 	struct ifinfomsg head = {.ifi_index = 3};
 	uint8_t bytes[256];
@@ -239,7 +237,7 @@ static int decode_with(const uint8_t *attrs, size_t n, struct nl_link *ret)
 	b.len += n;
 	assert_true(nl_end(&b));
 	m = message(&b);
-	return nl_link_decode(&m, &map, ret);
+	return nl_role_decode(&m, &map, ret);
 }
 
 /* Wrong lengths in the attributes of the link, of its kind, and of a VXLAN. */
@@ -255,7 +253,7 @@ static void test_lengths_that_lie(void **state)
 		12, 0, IFLA_INFO_DATA, 0, 4,   0,   99,	 0,   7,   0, IFLA_VXLAN_ID,
 		0,
 	};
-	struct nl_link l = {.ifindex = 77};
+	struct nl_role l = {.ifindex = 77};
 
 	(void)state;
 	assert_int_equal(decode_with(link, sizeof(link), &l), -EBADMSG);
@@ -274,7 +272,7 @@ static void test_vxlan_without_a_choice(void **state)
 	struct nl_bytes attrs;
 	uint8_t bytes[512];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_link back;
+	struct nl_role back;
 	struct nl_attr info;
 	struct nl_msg m;
 
@@ -287,7 +285,7 @@ static void test_vxlan_without_a_choice(void **state)
 	assert_false(has(info.value, IFLA_VXLAN_LINK) || has(info.value, IFLA_VXLAN_LOCAL) ||
 		     has(info.value, IFLA_VXLAN_LOCAL6) || has(info.value, IFLA_VXLAN_GBP));
 	m = message(&b);
-	assert_int_equal(nl_link_decode(&m, &map, &back), 0);
+	assert_int_equal(nl_role_decode(&m, &map, &back), 0);
 	assert_int_equal(back.link.vxlan.port, 8472);
 	/* A MAC or an MTU that is not set is not written either. */
 	b.len = 0;

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "wire/nl/lookup.h"
+#include "wire/nl/rule.h"
 
 static struct ip ip(const char *text)
 {
@@ -31,8 +32,11 @@ static struct nl_msg message(struct nl_buf *b)
 /* The kernel checks strictly: the lengths must be those of whole addresses. */
 static void test_question(void **state)
 {
-	const struct nl_lookup_packet p = {
-		.to = ip("10.244.2.7"), .from = ip("10.244.1.5"), .iif = 7, .match = true};
+	const struct nl_lookup_packet p = {.to = ip("10.244.2.7"),
+					   .from = ip("10.244.1.5"),
+					   .iif = 7,
+					   .oif = 8,
+					   .match = true};
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_bytes attrs;
@@ -50,6 +54,8 @@ static void test_question(void **state)
 	assert_int_equal(head.rtm_flags, RTM_F_LOOKUP_TABLE | RTM_F_FIB_MATCH);
 	assert_true(nl_attr_find(attrs, RTA_IIF, &a));
 	assert_int_equal(nl_get_u32(&a), 7);
+	assert_true(nl_attr_find(attrs, RTA_OIF, &a));
+	assert_int_equal(nl_get_u32(&a), 8);
 
 	b = NL_BUF(bytes);
 	assert_true(nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = ip("fd00::1")}, 1));
@@ -72,7 +78,7 @@ static void test_route(void **state)
 			     .rtm_table = RT_TABLE_MAIN,
 			     .rtm_type = RTN_UNICAST};
 	const struct ip dst = ip("10.244.2.0"), via = ip("10.244.2.1");
-	struct nl_lookup_route r;
+	struct nl_route r;
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -89,7 +95,7 @@ static void test_route(void **state)
 	nl_nest_end(&b, nest);
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_lookup_route(&m, &r), 0);
+	assert_int_equal(nl_route_decode(&m, &r), 0);
 	assert_true(ip_eq(&r.dst.ip, &dst) && ip_eq(&r.via, &via));
 	assert_int_equal(r.dst.len, 24);
 	assert_int_equal(r.oif, 4);
@@ -97,10 +103,10 @@ static void test_route(void **state)
 	assert_int_equal(r.mtu_bytes, 1400);
 	m.type = RTM_NEWRULE;
 	m.body.n = 4;
-	assert_int_equal(nl_lookup_rule(&m, &(struct nl_lookup_rule){0}), -EBADMSG);
-	assert_int_equal(nl_lookup_route(&m, &r), 1);
+	assert_int_equal(nl_rule_decode(&m, &(struct nl_rule){0}), -EBADMSG);
+	assert_int_equal(nl_route_decode(&m, &r), 1);
 	m.type = RTM_NEWROUTE;
-	assert_int_equal(nl_lookup_route(&m, &r), -EBADMSG);
+	assert_int_equal(nl_route_decode(&m, &r), -EBADMSG);
 
 	/* The default route has no destination; lengths that make no sense are refused. */
 	head.rtm_dst_len = 0;
@@ -108,11 +114,11 @@ static void test_route(void **state)
 	nl_begin(&b, RTM_NEWROUTE, 0, 0, &head, sizeof(head));
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_lookup_route(&m, &r), 0);
+	assert_int_equal(nl_route_decode(&m, &r), 0);
 	assert_int_equal(r.table, RT_TABLE_MAIN);
 	assert_int_equal(r.mtu_bytes, 0);
 	bytes[16 + 1] = 33;
-	assert_int_equal(nl_lookup_route(&m, &r), -EBADMSG);
+	assert_int_equal(nl_route_decode(&m, &r), -EBADMSG);
 }
 
 static void test_rule(void **state)
@@ -122,11 +128,11 @@ static void test_rule(void **state)
 	const struct ip to = ip("10.244.0.0");
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_lookup_rule r;
+	struct nl_rule r;
 	struct nl_msg m;
 
 	(void)state;
-	assert_true(nl_lookup_dump_rules(&b, false, 1));
+	assert_true(nl_rule_dump(&b, false, 1));
 	assert_int_equal(message(&b).type, RTM_GETRULE);
 	for (int more = 0; more < 2; more++) {
 		b = NL_BUF(bytes);
@@ -138,7 +144,7 @@ static void test_rule(void **state)
 			nl_put_u32(&b, FRA_FWMARK, 1);
 		assert_true(nl_end(&b));
 		m = message(&b);
-		assert_int_equal(nl_lookup_rule(&m, &r), 0);
+		assert_int_equal(nl_rule_decode(&m, &r), 0);
 		assert_int_equal(r.priority, 50);
 		assert_int_equal(r.table, 100);
 		assert_string_equal(r.iif, "cni0");
@@ -147,10 +153,10 @@ static void test_rule(void **state)
 		assert_int_equal(r.more, more);
 	}
 	m.type = RTM_NEWROUTE;
-	assert_int_equal(nl_lookup_rule(&m, &r), 1);
+	assert_int_equal(nl_rule_decode(&m, &r), 1);
 	m.type = RTM_NEWRULE;
 	bytes[16 + 1] = 33;
-	assert_int_equal(nl_lookup_rule(&m, &r), -EBADMSG);
+	assert_int_equal(nl_rule_decode(&m, &r), -EBADMSG);
 }
 
 int main(void)

@@ -55,7 +55,7 @@ static void test_nl_pod_veth(void **state)
 		.netns_fd = 9,
 	};
 	struct nl_bytes attrs, peer_attrs;
-	struct nl_pod_link link;
+	struct nl_link link;
 	struct ifinfomsg head;
 	struct nl_attr a;
 	uint8_t bytes[512];
@@ -66,9 +66,9 @@ static void test_nl_pod_veth(void **state)
 	assert_true(nl_pod_add_veth(&b, &veth, 5));
 	m = message(&b);
 	assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_CREATE | NLM_F_EXCL | NLM_F_ECHO);
-	assert_int_equal(nl_pod_decode_link(&m, &link), 0);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
 	assert_string_equal(link.name, "veth1");
-	assert_int_equal(link.kind, NL_POD_VETH);
+	assert_int_equal(link.kind, NL_LINK_VETH);
 	assert_int_equal(link.master, 7);
 	assert_int_equal(link.mtu_bytes, 1450);
 	assert_true(link.up && mac_eq(&link.mac, &veth.host_mac));
@@ -105,7 +105,7 @@ static void test_nl_pod_too_small(void **state)
 static void test_nl_pod_port(void **state)
 {
 	struct nl_bytes attrs;
-	struct nl_pod_link link;
+	struct nl_link link;
 	struct ifinfomsg head;
 	struct nl_attr a;
 	uint8_t bytes[256];
@@ -115,7 +115,7 @@ static void test_nl_pod_port(void **state)
 	(void)state;
 	assert_true(nl_pod_set_port(&b, 3, "loden:a/b/c", true, false, 1));
 	m = message(&b);
-	assert_int_equal(nl_pod_decode_link(&m, &link), 0);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
 	assert_int_equal(link.ifindex, 3);
 	assert_string_equal(link.alias, "loden:a/b/c");
 	assert_true(nl_header(&m, &head, sizeof(head), &attrs));
@@ -157,7 +157,7 @@ static void test_nl_pod_addr(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct cidr c = cidr(rows[i].cidr);
-		struct nl_pod_addr back;
+		struct nl_addr back;
 		struct ifaddrmsg head;
 		struct nl_bytes attrs;
 		struct nl_attr a;
@@ -169,7 +169,7 @@ static void test_nl_pod_addr(void **state)
 
 		assert_true(nl_pod_add_addr(&b, 4, &c, false, false, 1));
 		m = message(&b);
-		assert_int_equal(nl_pod_decode_addr(&m, &back), 0);
+		assert_int_equal(nl_addr_decode(&m, &back), 0);
 		assert_int_equal(back.ifindex, 4);
 		assert_true(cidr_eq(&back.cidr, &c));
 		assert_true(nl_header(&m, &head, sizeof(head), &attrs));
@@ -195,7 +195,7 @@ static void test_nl_pod_addr(void **state)
 		assert_true(nl_pod_del_addr(&b, 4, &c, 1));
 		m = message(&b);
 		assert_int_equal(m.type, RTM_DELADDR);
-		assert_int_equal(nl_pod_decode_addr(&m, &back), -EBADMSG);
+		assert_int_equal(nl_addr_decode(&m, &back), 0);
 	}
 }
 
@@ -217,7 +217,7 @@ static void test_nl_pod_route(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct cni_route r = {.priority = 9, .has_scope = true, .scope = 253};
-		struct nl_pod_route back;
+		struct nl_route back;
 		struct nl_bytes attrs;
 		struct rtmsg head;
 		uint8_t bytes[256];
@@ -233,13 +233,13 @@ static void test_nl_pod_route(void **state)
 		assert_true(nl_pod_add_route(&b, 4, &r, 1));
 		m = message(&b);
 		assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_CREATE);
-		assert_int_equal(nl_pod_decode_route(&m, &back), 0);
+		assert_int_equal(nl_route_decode(&m, &back), 0);
 		masked = cidr_masked(&r.dst);
 		assert_true(ip_eq(&back.dst.ip, &masked.ip));
 		assert_int_equal(back.dst.len, rows[i].len);
 		assert_int_equal(back.table, rows[i].want_table);
-		assert_int_equal(back.ifindex, 4);
-		assert_true(ip_eq(&back.gw, &r.gw));
+		assert_int_equal(back.oif, 4);
+		assert_true(ip_eq(&back.via, &r.gw));
 		assert_int_equal(back.v6, strchr(rows[i].dst, ':') != NULL);
 		assert_true(nl_header(&m, &head, sizeof(head), &attrs));
 		assert_int_equal(head.rtm_table, rows[i].head_table);
@@ -263,8 +263,8 @@ static void test_nl_pod_prefix_too_long(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct cni_route r = {.dst = cidr(rows[i].dst)};
-		struct nl_pod_route route;
-		struct nl_pod_addr addr;
+		struct nl_route route;
+		struct nl_addr addr;
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);
 		struct nl_msg m;
@@ -275,12 +275,12 @@ static void test_nl_pod_prefix_too_long(void **state)
 		assert_true(nl_pod_add_route(&b, 4, &r, 1));
 		bytes[sizeof(struct nlmsghdr) + 1] = rows[i].len;
 		m = message(&b);
-		assert_int_equal(nl_pod_decode_route(&m, &route), rows[i].want);
+		assert_int_equal(nl_route_decode(&m, &route), rows[i].want);
 		b = NL_BUF(bytes);
 		assert_true(nl_pod_add_addr(&b, 4, &r.dst, false, false, 1));
 		bytes[sizeof(struct nlmsghdr) + 1] = rows[i].len;
 		m = message(&b);
-		assert_int_equal(nl_pod_decode_addr(&m, &addr), rows[i].want);
+		assert_int_equal(nl_addr_decode(&m, &addr), rows[i].want);
 	}
 }
 
@@ -332,7 +332,7 @@ static void test_nl_pod_set_mac(void **state)
 static void test_nl_pod_port_news_is_no_link(void **state)
 {
 	const struct ifinfomsg head = {.ifi_family = AF_BRIDGE, .ifi_index = 3};
-	struct nl_pod_link link;
+	struct nl_link link;
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -341,7 +341,7 @@ static void test_nl_pod_port_news_is_no_link(void **state)
 	nl_begin(&b, RTM_DELLINK, 0, 0, &head, sizeof(head));
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_pod_decode_link(&m, &link), -EBADMSG);
+	assert_int_equal(nl_link_decode(&m, &link), 1);
 }
 
 static void test_nl_pod_operstate(void **state)
@@ -381,7 +381,7 @@ static void test_nl_pod_asks_for_a_link(void **state)
 		struct nl_attr a;
 		struct nl_msg m;
 
-		assert_true(nl_pod_get(&b, rows[i].ifindex, rows[i].name, 5));
+		assert_true(nl_link_get(&b, rows[i].ifindex, rows[i].name, 5));
 		m = message(&b);
 		attrs = open_message(&m, &head, sizeof(head));
 		assert_int_equal(m.type, RTM_GETLINK);
@@ -455,7 +455,7 @@ static void test_nl_pod_add_bridge(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(mtus); i++) {
-		struct nl_pod_link link;
+		struct nl_link link;
 		struct ifinfomsg head;
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);
@@ -465,9 +465,9 @@ static void test_nl_pod_add_bridge(void **state)
 		assert_true(nl_pod_add_bridge(&b, "cni0", mtus[i], &mac, i == 1, 1));
 		m = message(&b);
 		assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_CREATE | NLM_F_EXCL);
-		assert_int_equal(nl_pod_decode_link(&m, &link), 0);
+		assert_int_equal(nl_link_decode(&m, &link), 0);
 		assert_string_equal(link.name, "cni0");
-		assert_int_equal(link.kind, NL_POD_BRIDGE);
+		assert_int_equal(link.kind, NL_LINK_BRIDGE);
 		assert_true(mac_eq(&link.mac, &mac));
 		assert_int_equal(link.mtu_bytes, mtus[i]);
 		/* The kernel refuses MTU 0. Its default needs no attribute. */
@@ -480,8 +480,8 @@ static void test_nl_pod_add_bridge(void **state)
 static void test_nl_pod_add_link(void **state)
 {
 	static const struct nl_pod_new rows[] = {
-		{.kind = NL_POD_DUMMY, .name = "eth0", .netns_fd = -1},
-		{.kind = NL_POD_MACVLAN,
+		{.kind = NL_LINK_DUMMY, .name = "eth0", .netns_fd = -1},
+		{.kind = NL_LINK_MACVLAN,
 		 .name = "eth0",
 		 .lower = 3,
 		 .mode = 4,
@@ -489,14 +489,14 @@ static void test_nl_pod_add_link(void **state)
 		 .mtu_bytes = 1400,
 		 .mac = {{2, 0, 0, 0, 0, 1}},
 		 .netns_fd = 9},
-		{.kind = NL_POD_IPVLAN, .name = "eth0", .lower = 3, .mode = 2, .netns_fd = 9},
-		{.kind = NL_POD_VLAN, .name = "eth0", .lower = 3, .mode = 4094, .netns_fd = 9},
+		{.kind = NL_LINK_IPVLAN, .name = "eth0", .lower = 3, .mode = 2, .netns_fd = 9},
+		{.kind = NL_LINK_VLAN, .name = "eth0", .lower = 3, .mode = 4094, .netns_fd = 9},
 	};
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const struct nl_pod_new *want = &rows[i];
-		struct nl_pod_link link;
+		struct nl_link link;
 		struct ifinfomsg head;
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);
@@ -506,7 +506,7 @@ static void test_nl_pod_add_link(void **state)
 		assert_true(nl_pod_add_link(&b, want, 1));
 		m = message(&b);
 		assert_int_equal(m.flags, NLM_F_REQUEST | NLM_F_CREATE | NLM_F_EXCL);
-		assert_int_equal(nl_pod_decode_link(&m, &link), 0);
+		assert_int_equal(nl_link_decode(&m, &link), 0);
 		assert_string_equal(link.name, want->name);
 		assert_int_equal(link.kind, want->kind);
 		assert_int_equal(link.mode, want->mode);
@@ -548,7 +548,7 @@ static void test_nl_pod_dumps(void **state)
 	struct nl_msg dump;
 
 	(void)state;
-	assert_true(nl_pod_dump_links(&links, 1));
+	assert_true(nl_link_dump(&links, 1));
 	dump = message(&links);
 	open_message(&dump, &link, sizeof(link));
 	assert_int_equal(dump.type, RTM_GETLINK);

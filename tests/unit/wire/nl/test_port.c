@@ -94,7 +94,7 @@ static void test_what_is_asked(void **state)
 	assert_true(nl_attr_find(attrs, IFLA_MASTER, &a));
 	assert_int_equal(nl_get_u32(&a), 7);
 	b.len = 0;
-	assert_true(nl_port_get(&b, 9, 1));
+	assert_true(nl_link_get(&b, 9, NULL, 1));
 	m = message(&b);
 	assert_int_equal(m.type, RTM_GETLINK);
 	assert_int_equal(nl_port_decode(&m, &map, &(struct nl_port){0}), 1);
@@ -130,7 +130,7 @@ static void test_dump(void **state)
 	assert_false(nl_port_dump(&b, 7, 1));
 }
 
-/* A port's settings that are cut off: invalid on our bridge, of no interest on another. */
+/* A port's settings that are cut off: invalid on a bridge, of no interest on a bond. */
 static void test_damaged_settings(void **state)
 {
 	(void)state;
@@ -144,6 +144,7 @@ static void test_damaged_settings(void **state)
 		nl_begin(&b, RTM_NEWLINK, 0, 1, &(struct ifinfomsg){0}, sizeof(struct ifinfomsg));
 		nl_put_u32(&b, IFLA_MASTER, master);
 		info = nl_nest(&b, IFLA_LINKINFO);
+		nl_put_str(&b, IFLA_INFO_SLAVE_KIND, master == 7 ? "bridge" : "bond");
 		/* An attribute of 9 bytes, of which 4 are there. */
 		nl_put(&b, IFLA_INFO_SLAVE_DATA, "\x09\0\x04", 4);
 		nl_nest_end(&b, info);

@@ -8,11 +8,13 @@
 
 #include <cmocka.h>
 
+#include "model/netstate.h"
+
 static void test_there_and_back(void **state _unused_)
 {
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
-	struct nl_proxy entry = {0};
+	struct nl_neigh entry = {0};
 	struct nl_bytes rest;
 	struct nl_msg m;
 	struct ip ip;
@@ -22,13 +24,13 @@ static void test_there_and_back(void **state _unused_)
 		    nl_proxy_dump(&b, 3));
 	rest = (struct nl_bytes){bytes, b.len};
 	assert_true(nl_msg_next(&rest, &m));
-	assert_int_equal(nl_proxy_decode(&m, &entry), 0);
-	assert_true(entry.ours && entry.ifindex == 9 && ip_eq(&entry.ip, &ip));
+	assert_int_equal(nl_neigh_decode(&m, &entry), 0);
+	assert_true(entry.protocol == ROUTE_PROTO_LODEN && entry.what == NL_NEIGH_PROXY &&
+		    entry.ifindex == 9 && ip_eq(&entry.ip, &ip));
 	assert_true(nl_msg_next(&rest, &m));
-	assert_int_equal(nl_proxy_decode(&m, &entry), -EBADMSG);
-	m.type = RTM_NEWNEIGH; /* an entry without our mark */
-	assert_int_equal(nl_proxy_decode(&m, &entry), 0);
-	assert_false(entry.ours);
+	assert_int_equal(m.type, RTM_DELNEIGH);
+	assert_int_equal(nl_neigh_decode(&m, &entry), 0);
+	assert_int_equal(entry.protocol, 0);
 }
 
 int main(void)

@@ -38,14 +38,13 @@ static void a_rule_can_be_read_again(void **state)
 		m = message(&b);
 		assert_int_equal(nl_rule_decode(&m, &rule), 0);
 		assert_int_equal(rule.table, tables[i % 2]);
-		assert_true(ip_eq(&rule.src, &src));
+		assert_true(ip_eq(&rule.from.ip, &src));
 
 		assert_true(nl_rule_del(&del, &m, 2));
 		gone = message(&del);
 		assert_int_equal(gone.type, RTM_DELRULE);
 		assert_int_equal(gone.body.n, m.body.n);
 		assert_memory_equal(gone.body.p, m.body.p, m.body.n);
-		assert_int_equal(nl_rule_decode(&gone, &rule), -EBADMSG);
 	}
 }
 
@@ -59,7 +58,7 @@ static void a_route_moves(void **state)
 		.rtm_scope = RT_SCOPE_LINK,
 		.rtm_flags = RTNH_F_ONLINK | RTNH_F_LINKDOWN,
 	};
-	struct nl_rule_route route, moved;
+	struct nl_route route, moved;
 	const struct rta_cacheinfo cache = {0};
 	struct rtmsg moved_head;
 	struct ip dst, gw, src;
@@ -83,17 +82,17 @@ static void a_route_moves(void **state)
 	nl_put_u32(&b, RTA_FLOW, 77);
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_rule_decode_route(&m, &route), 0);
+	assert_int_equal(nl_route_decode(&m, &route), 0);
 	assert_int_equal(route.table, RT_TABLE_MAIN);
-	assert_int_equal(route.ifindex, 9);
+	assert_int_equal(route.oif, 9);
 	assert_int_equal(route.scope, RT_SCOPE_LINK);
-	assert_true(ip_eq(&route.gw, &gw) && ip_eq(&route.src, &src));
+	assert_true(ip_eq(&route.via, &gw) && ip_eq(&route.src, &src));
 
 	assert_true(nl_rule_set_route(&out, &route, 1000, 2));
 	m = message(&out);
-	assert_int_equal(nl_rule_decode_route(&m, &moved), 0);
+	assert_int_equal(nl_route_decode(&m, &moved), 0);
 	assert_int_equal(moved.table, 1000);
-	assert_int_equal(moved.ifindex, 9);
+	assert_int_equal(moved.oif, 9);
 	assert_true(nl_header(&m, &moved_head, sizeof(moved_head), &attrs));
 	assert_int_equal(moved_head.rtm_flags, RTNH_F_ONLINK);
 	assert_int_equal(moved_head.rtm_dst_len, 16);
@@ -105,14 +104,13 @@ static void a_route_moves(void **state)
 	assert_true(nl_rule_del_route(&out, &route, 3));
 	m = message(&out);
 	assert_int_equal(m.type, RTM_DELROUTE);
-	assert_int_equal(nl_rule_decode_route(&m, &moved), -EBADMSG);
 	route.body.n = 1;
 	assert_false(nl_rule_del_route(&out, &route, 3));
 }
 
 static void a_hint_is_a_route_to_the_subnet(void **state)
 {
-	struct nl_rule_route route;
+	struct nl_route route;
 	struct cidr address;
 	struct nl_attr attr;
 	struct rtmsg head;
@@ -125,7 +123,7 @@ static void a_hint_is_a_route_to_the_subnet(void **state)
 	assert_true(cidr_parse("10.1.2.3/24", &address));
 	assert_true(nl_rule_set_hint(&b, 9, &address, 1));
 	m = message(&b);
-	assert_int_equal(nl_rule_decode_route(&m, &route), 0);
+	assert_int_equal(nl_route_decode(&m, &route), 0);
 	assert_int_equal(route.table, RT_TABLE_MAIN);
 	assert_true(ip_eq(&route.src, &address.ip));
 	assert_true(nl_header(&m, &head, sizeof(head), &route.body));

@@ -28,7 +28,7 @@ static void a_link_is_decoded(void **state)
 	const struct ifinfomsg head = {.ifi_index = 9, .ifi_flags = IFF_UP | IFF_ALLMULTI};
 	const struct mac mac = {{2, 0, 0, 0, 0, 7}};
 	struct nl_settings s;
-	uint32_t ifindex;
+	struct nl_link link;
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -40,8 +40,9 @@ static void a_link_is_decoded(void **state)
 	nl_put(&b, IFLA_ADDRESS, mac.b, sizeof(mac.b));
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_settings_decode(&m, &ifindex, &s), 0);
-	assert_int_equal(ifindex, 9);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
+	s = nl_settings_of(&link);
+	assert_int_equal(link.ifindex, 9);
 	assert_int_equal(s.has, ALL);
 	assert_true(s.allmulti && !s.promisc && mac_eq(&s.mac, &mac));
 	assert_int_equal(s.mtu_bytes, 1400);
@@ -52,10 +53,9 @@ static void a_link_is_decoded(void **state)
 	nl_begin(&b, RTM_NEWLINK, 0, 1, &head, sizeof(head));
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_settings_decode(&m, &ifindex, &s), 0);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
+	s = nl_settings_of(&link);
 	assert_int_equal(s.has, ALL & ~(1u << NL_SETTING_MAC));
-	m.type = RTM_DELLINK;
-	assert_int_equal(nl_settings_decode(&m, &ifindex, &s), -EBADMSG);
 }
 
 /* Each message changes one setting and nothing else. */

@@ -24,7 +24,7 @@ static struct nl_msg message(const struct nl_buf *b)
 /* The request that creates a VRF has the same attributes as the kernel's message about it. */
 static void links_are_decoded(void **state)
 {
-	struct nl_vrf_link link;
+	struct nl_link link;
 	uint8_t bytes[256];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_msg m;
@@ -32,24 +32,24 @@ static void links_are_decoded(void **state)
 	(void)state;
 	assert_true(nl_vrf_add(&b, "blue", 100, 1));
 	m = message(&b);
-	assert_int_equal(nl_vrf_decode(&m, &link), 0);
-	assert_true(link.is_vrf);
-	assert_int_equal(link.table, 100);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
+	assert_true(link.kind == NL_LINK_VRF);
+	assert_int_equal(link.mode, 100);
 	assert_string_equal(link.name, "blue");
 
 	b.len = 0;
 	assert_true(nl_vrf_move(&b, 9, 7, 1));
 	m = message(&b);
-	assert_int_equal(nl_vrf_decode(&m, &link), 0);
-	assert_false(link.is_vrf);
+	assert_int_equal(nl_link_decode(&m, &link), 0);
+	assert_false(link.kind == NL_LINK_VRF);
 	assert_int_equal(link.ifindex, 9);
 	assert_int_equal(link.master, 7);
 
 	b.len = 0;
-	assert_true(nl_vrf_dump(&b, 1));
+	assert_true(nl_link_dump(&b, 1));
 	m = message(&b);
 	assert_int_equal(m.type, RTM_GETLINK);
-	assert_int_equal(nl_vrf_decode(&m, &link), -EBADMSG);
+	assert_int_equal(nl_link_decode(&m, &link), 1);
 }
 
 static void an_address_is_restored_as_it_was(void **state)
@@ -60,7 +60,7 @@ static void an_address_is_restored_as_it_was(void **state)
 		.ifa_index = 9,
 		.ifa_flags = IFA_F_PERMANENT,
 	};
-	struct nl_vrf_addr addr;
+	struct nl_addr addr;
 	uint8_t bytes[256], again[256];
 	struct nl_buf b = NL_BUF(bytes), out = NL_BUF(again);
 	struct nl_msg m, restored;
@@ -70,7 +70,7 @@ static void an_address_is_restored_as_it_was(void **state)
 	nl_put_u32(&b, IFA_FLAGS, IFA_F_PERMANENT | IFA_F_TENTATIVE);
 	assert_true(nl_end(&b));
 	m = message(&b);
-	assert_int_equal(nl_vrf_decode_addr(&m, &addr), 0);
+	assert_int_equal(nl_addr_decode(&m, &addr), 0);
 	assert_int_equal(addr.ifindex, 9);
 	assert_true(addr.global && addr.tentative);
 	assert_true(nl_vrf_restore_addr(&out, &m, 2));
@@ -80,10 +80,10 @@ static void an_address_is_restored_as_it_was(void **state)
 	assert_memory_equal(restored.body.p, m.body.p, m.body.n);
 
 	m.body.n = sizeof(head); /* without IFA_FLAGS, as before Linux 3.14 */
-	assert_int_equal(nl_vrf_decode_addr(&m, &addr), 0);
+	assert_int_equal(nl_addr_decode(&m, &addr), 0);
 	assert_false(addr.tentative);
-	m.type = RTM_DELADDR;
-	assert_int_equal(nl_vrf_decode_addr(&m, &addr), -EBADMSG);
+	m.type = RTM_GETADDR;
+	assert_int_equal(nl_addr_decode(&m, &addr), 1);
 }
 
 int main(void)

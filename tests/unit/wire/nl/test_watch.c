@@ -32,10 +32,10 @@ static struct devmap map = {
 		[DEV_OVERLAY] = {VXLAN, "flannel.1"},
 		[DEV_BRIDGE] = {BRIDGE, "cni0"}},
 };
-static struct nl_link seen[DEV__COUNT] = {
-	[DEV_UPLINK] = {UPLINK, true, false, {.name = "eth0", .up = true, .mtu_bytes = 1500}},
-	[DEV_OVERLAY] = {VXLAN, true, false, {.name = "flannel.1", .up = true, .mtu_bytes = 1450}},
-	[DEV_BRIDGE] = {BRIDGE, false, false, {.name = "cni0", .up = true, .mtu_bytes = 1450}},
+static struct nl_role seen[DEV__COUNT] = {
+	[DEV_UPLINK] = {UPLINK, true, {.name = "eth0", .up = true, .mtu_bytes = 1500}},
+	[DEV_OVERLAY] = {VXLAN, true, {.name = "flannel.1", .up = true, .mtu_bytes = 1450}},
+	[DEV_BRIDGE] = {BRIDGE, false, {.name = "cni0", .up = true, .mtu_bytes = 1450}},
 };
 static struct nl_watch watch = {
 	.ours = {.map = &map, .networks = {{{{[10] = 0xff, 0xff, 10, 244, 0, 0}}, 16}}},

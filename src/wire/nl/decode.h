@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_NL_DECODE_H
+#define WIRE_NL_DECODE_H
+/* The one decoder of each rtnetlink message. Links are named by their indexes here; the other files
+ * of this folder map them to roles, and say whose an object is.
+ *
+ * Decoders take RTM_NEW… and RTM_DEL…. They return 0, 1 for any other message, or -EBADMSG.
+ */
+
+#include "model/link.h"
+#include "wire/nl/nl.h"
+
+#define NL_LINK_ALIAS_SIZE 256 /* IFALIASZ */
+
+enum nl_link_kind {
+	NL_LINK_OTHER,
+	NL_LINK_BRIDGE,
+	NL_LINK_VETH,
+	NL_LINK_DUMMY,
+	NL_LINK_MACVLAN,
+	NL_LINK_IPVLAN,
+	NL_LINK_VLAN,
+	NL_LINK_TUN, /* also a tap */
+	NL_LINK_VRF,
+	NL_LINK_VXLAN,
+	NL_LINK_KIND__COUNT,
+};
+
+/* The kernel's names: "bridge", "veth" …; "" for others. */
+extern const char *const nl_link_kind_names[NL_LINK_KIND__COUNT];
+/* The attribute of each kind that has nl_link.mode; size 0 = none. */
+extern const struct nl_field nl_link_modes[NL_LINK_KIND__COUNT];
+
+struct nl_link {
+	uint32_t ifindex, master;
+	uint32_t peer;	     /* a veth's other end, as an index in its namespace */
+	bool peer_elsewhere; /* that is another namespace */
+	uint32_t mtu_bytes, txqlen;
+	uint16_t type;			     /* ARPHRD_… */
+	bool up, running, promisc, allmulti; /* IFF_…; a program such as tcpdump does not count */
+	bool is_virtual;  /* made by a request: it has a kind, also if `kind` is NL_LINK_OTHER */
+	bool operational; /* operstate is UP */
+	uint8_t operstate;
+	enum nl_link_kind kind, master_kind;
+	uint32_t mode; /* macvlan, ipvlan: as in linux/if_link.h; vlan: its ID; vrf: its table */
+	bool hairpin, isolated;	 /* as a port of a bridge */
+	struct link_vxlan vxlan; /* without `lower` */
+	uint32_t vxlan_lower;
+	struct mac mac, permanent_mac; /* permanent_mac: of hardware */
+	char name[LINK_NAME_SIZE], alias[NL_LINK_ALIAS_SIZE];
+};
+
+/* 1 also for a bridge's message about its port (AF_BRIDGE). */
+int nl_link_decode(const struct nl_msg *m, struct nl_link *ret);
+
+struct nl_addr {
+	uint32_t ifindex;
+	struct cidr cidr;
+	bool global; /* not only valid on the link or the host */
+	bool permanent, temporary, deprecated;
+	bool tentative, duplicate; /* duplicate detection goes on; has found one */
+};
+
+int nl_addr_decode(const struct nl_msg *m, struct nl_addr *ret);
+
+struct nl_route {
+	struct nl_bytes body; /* of the message, borrowed */
+	struct nl_bytes hops; /* only if there are several, borrowed */
+	struct cidr dst;      /* a default route has length 0; ::/0 looks like "unset" */
+	struct ip via, src;   /* gateway and preferred source; unset = none */
+	uint32_t oif, table, metric, nhid;
+	uint32_t mtu_bytes;		    /* as configured; 0 = that of the link */
+	uint32_t locked;		    /* metrics, as bits 1 << RTAX_… */
+	uint8_t type, protocol, scope, tos; /* RTN_…, RTPROT_…, RT_SCOPE_… */
+	bool v6, onlink;
+	bool cloned;	    /* a cached exception, or the answer to a lookup */
+	bool indirect;	    /* by a gateway of the other family, or by an encapsulation */
+	bool selective;	    /* it has a source prefix or a realm */
+	bool other_metrics; /* than the MTU */
+};
+
+/* 1 also for other families than IPv4 and IPv6. */
+int nl_route_decode(const struct nl_msg *m, struct nl_route *ret);
+/* Takes the next hop off `hops`. False at the end. */
+bool nl_route_hop(struct nl_bytes *hops, uint32_t *ret_oif, struct ip *ret_via);
+
+enum nl_neigh_what {
+	NL_NEIGH_PLAIN,
+	NL_NEIGH_FDB, /* of the link itself; `ip` is where a VXLAN link sends to */
+	NL_NEIGH_PROXY,
+	/* The kernel's own, as for multicast; or of the bridge that the link belongs to. */
+	NL_NEIGH_OTHER,
+};
+
+struct nl_neigh {
+	enum nl_neigh_what what;
+	uint32_t ifindex;
+	struct ip ip;
+	struct mac mac;
+	uint8_t protocol; /* who has made it; 0 = not said */
+	bool permanent;	  /* and it has no port, VNI, link or nexthop of its own */
+};
+
+int nl_neigh_decode(const struct nl_msg *m, struct nl_neigh *ret);
+
+/* A routing rule. */
+struct nl_rule {
+	uint32_t priority, table;
+	uint8_t action;	      /* FR_ACT_TO_TBL, FR_ACT_UNREACHABLE … */
+	struct cidr from, to; /* length 0 = any */
+	char iif[LINK_NAME_SIZE];
+	bool more; /* it has a condition that is not here, such as a mark */
+};
+
+int nl_rule_decode(const struct nl_msg *m, struct nl_rule *ret);
+
+#endif
