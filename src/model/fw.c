@@ -7,8 +7,9 @@ const char *const fw_family_names[FW__COUNT] = {
 	[FW_IP] = "ip",
 	[FW_IP6] = "ip6",
 	[FW_INET] = "inet",
+	[FW_BRIDGE] = "bridge",
 };
-static_assert(FW__COUNT == 3, "name the new family");
+static_assert(FW__COUNT == 4, "name the new family");
 
 const char *const fw_verdict_names[FW_VERDICT__COUNT] = {
 	[FW_CONTINUE] = "continue", [FW_ACCEPT] = "accept",	    [FW_DROP] = "drop",
@@ -17,11 +18,11 @@ const char *const fw_verdict_names[FW_VERDICT__COUNT] = {
 static_assert(FW_VERDICT__COUNT == 5, "name the new verdict");
 
 const char *const fw_hook_names[FW_HOOK__COUNT] = {
-	[FW_HOOK_FORWARD] = "forward", [FW_HOOK_POSTROUTING] = "postrouting",
-	[FW_HOOK_INPUT] = "input",     [FW_HOOK_OUTPUT] = "output",
-	[FW_HOOK_OTHER] = "other",
+	[FW_HOOK_FORWARD] = "forward",	     [FW_HOOK_POSTROUTING] = "postrouting",
+	[FW_HOOK_INPUT] = "input",	     [FW_HOOK_OUTPUT] = "output",
+	[FW_HOOK_PREROUTING] = "prerouting", [FW_HOOK_OTHER] = "other",
 };
-static_assert(FW_HOOK__COUNT == 5, "name the new hook");
+static_assert(FW_HOOK__COUNT == 6, "name the new hook");
 
 const char *const fw_owner_names[FW_OWNER__COUNT] = {
 	[FW_OWNER_IPTABLES] = "iptables",

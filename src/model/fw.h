@@ -23,10 +23,11 @@ enum fw_family {
 	FW_IP,
 	FW_IP6,
 	FW_INET,
+	FW_BRIDGE,
 	FW__COUNT,
 };
 
-extern const char *const fw_family_names[FW__COUNT]; /* "ip" "ip6" "inet" */
+extern const char *const fw_family_names[FW__COUNT]; /* as nft writes them */
 
 enum fw_verdict {
 	FW_CONTINUE,
@@ -63,12 +64,13 @@ enum fw_hook {
 	FW_HOOK_FORWARD,
 	FW_HOOK_POSTROUTING,
 	FW_HOOK_INPUT,
-	FW_HOOK_OUTPUT, /* have only */
-	FW_HOOK_OTHER,	/* have only */
+	FW_HOOK_OUTPUT,
+	FW_HOOK_PREROUTING,
+	FW_HOOK_OTHER, /* have only */
 	FW_HOOK__COUNT,
 };
 
-/* "forward" "postrouting" "input" "output" "other" */
+/* "forward" "postrouting" "input" "output" "prerouting" "other" */
 extern const char *const fw_hook_names[FW_HOOK__COUNT];
 
 /* A base chain in our own table. */

@@ -14,6 +14,8 @@ model_sources = files(
 	'module.c',
 	'netconf.c',
 	'netstate.c',
+	'nft.c',
+	'nft_rule.c',
 	'object.c',
 	'object_place.c',
 	'plan.c',

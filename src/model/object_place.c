@@ -40,6 +40,7 @@ static enum ip_family table_family(enum fw_family family)
 	case FW_IP6:
 		return FAMILY_V6;
 	case FW_INET:
+	case FW_BRIDGE:
 	case FW__COUNT:
 		break;
 	}

@@ -15,7 +15,7 @@ static size_t address_bytes(enum fw_family family)
 
 static int add_peer(struct nft_read *rd, const struct ip *ip)
 {
-	struct nft_set *set = &rd->peers.of[rd->family];
+	struct nft_addresses *set = &rd->peers.of[rd->family];
 	const uint8_t *bytes;
 	size_t size;
 
@@ -70,7 +70,7 @@ static int read_sets(struct nft_read *rd, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
 		uint8_t bytes[NFT_REQUEST_BYTES];
 		struct nl_buf b = NL_BUF(bytes);
-		struct nft_set *set = &rd->peers.of[families[i]];
+		struct nft_addresses *set = &rd->peers.of[families[i]];
 		int r;
 
 		rd->family = families[i];
@@ -115,7 +115,7 @@ static int read_peers(struct nft_read *rd, const char *table, struct err *err)
 	return err_set(err, -EAGAIN, "nf_tables: the rules change faster than they can be read");
 }
 
-static void feed_set(const struct nft_set *set, size_t size, os_object_fn *fn, void *arg)
+static void feed_set(const struct nft_addresses *set, size_t size, os_object_fn *fn, void *arg)
 {
 	for (size_t i = 0; i < set->n; i++) {
 		const struct guard_peer peer = {ip_from_bytes(set->bytes + i * size, size)};

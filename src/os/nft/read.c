@@ -188,7 +188,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 
 	if (!nft_msg_decode(m, &rd->msg))
 		return -EBADMSG;
-	if (rd->msg.type != NFT_IS_CHAIN)
+	if (rd->msg.type != NFT_IS_CHAIN || c->family == FW_BRIDGE)
 		return 0;
 	if (!c->base && strncmp(c->name, "ufw-", 4) == 0 && strcmp(c->table, "filter") == 0)
 		rd->ufw[c->family] = true;

@@ -47,7 +47,7 @@ struct nft_peers {
 	uint32_t generation;
 	char table[FW_NAME_SIZE];
 
-	struct nft_set {
+	struct nft_addresses {
 		uint8_t *bytes; /* `n` addresses of 4 or 16 bytes, sorted */
 		size_t n, room;
 	} of[FW__COUNT];

@@ -2,6 +2,7 @@
 #include "wire/nft/batch.h"
 
 #include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
 #include <string.h>
@@ -16,9 +17,21 @@ uint8_t nft_batch_proto(enum fw_family family)
 		[FW_IP] = NFPROTO_IPV4,
 		[FW_IP6] = NFPROTO_IPV6,
 		[FW_INET] = NFPROTO_INET,
+		[FW_BRIDGE] = NFPROTO_BRIDGE,
 	};
 
 	return protos[family];
+}
+
+uint32_t nft_batch_hook(enum fw_hook hook)
+{
+	static const uint8_t numbers[FW_HOOK__COUNT] = {
+		[FW_HOOK_PREROUTING] = NF_INET_PRE_ROUTING,   [FW_HOOK_INPUT] = NF_INET_LOCAL_IN,
+		[FW_HOOK_FORWARD] = NF_INET_FORWARD,	      [FW_HOOK_OUTPUT] = NF_INET_LOCAL_OUT,
+		[FW_HOOK_POSTROUTING] = NF_INET_POST_ROUTING, [FW_HOOK_OTHER] = UINT8_MAX,
+	};
+
+	return numbers[hook];
 }
 
 void nft_batch_message(struct nl_buf *b, uint32_t seq, unsigned type, unsigned flags, uint8_t proto)
@@ -60,12 +73,27 @@ void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum 
 	nft_batch_request_proto(t, type, flags, nft_batch_proto(family));
 }
 
+void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
+			const struct nft_table *table)
+{
+	nft_batch_request(t, type, flags, table->family);
+	nl_put_str(t->b, NFT_BATCH_TABLE, table->name);
+}
+
 bool nft_batch_end(struct nft_batch *t)
 {
 	edge(t, NFNL_MSG_BATCH_END, 0);
 	if (!t->fits)
 		t->b->len = t->start;
 	return t->fits;
+}
+
+void nft_batch_value(struct nl_buf *b, uint16_t type, const void *value, size_t n)
+{
+	const size_t nest = nl_nest(b, type);
+
+	nl_put(b, NFTA_DATA_VALUE, value, n);
+	nl_nest_end(b, nest);
 }
 
 void nft_batch_comment(struct nl_buf *b, uint16_t type, const char *comment)

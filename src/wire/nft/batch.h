@@ -5,16 +5,19 @@
  *
  *	struct nft_batch t = nft_batch_begin(b, seq, 0);
  *
- *	nft_batch_request(&t, NFT_MSG_NEWTABLE, NLM_F_CREATE, FW_IP);
- *	nl_put_str(b, NFTA_TABLE_NAME, "x");
- *	t.fits &= nl_end(b);
+ *	nft_put_table(&t, &table);
  *	return nft_batch_end(&t);
  */
 
-#include "model/fw.h"
+#include "model/nft.h"
 #include "wire/nl/nl.h"
 
+/* The attribute with the name of the table, in each message that has one. */
+#define NFT_BATCH_TABLE 1
+
+/* The kernel's numbers. */
 uint8_t nft_batch_proto(enum fw_family family);
+uint32_t nft_batch_hook(enum fw_hook hook);
 /* Begins a message of nf_tables outside of a batch. */
 void nft_batch_message(struct nl_buf *b, uint32_t seq, unsigned type, unsigned flags,
 		       uint8_t proto);
@@ -34,11 +37,15 @@ struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t genera
 void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family);
 /* The same for any family: `proto` is NFPROTO_…. */
 void nft_batch_request_proto(struct nft_batch *t, unsigned type, unsigned flags, uint8_t proto);
+/* The same, with family and name of a table. */
+void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
+			const struct nft_table *table);
 /* False: the batch does not fit into the buffer. */
 bool nft_batch_end(struct nft_batch *t);
 
+/* Writes bytes as the NFTA_DATA_VALUE in an attribute. */
+void nft_batch_value(struct nl_buf *b, uint16_t type, const void *value, size_t n);
 /* Writes a comment as user data: of a rule, a table, a chain or an element. */
-#define NFT_COMMENT_SIZE 129 /* nft reads 128 bytes (NFTNL_UDATA_COMMENT_MAXLEN) */
 void nft_batch_comment(struct nl_buf *b, uint16_t type, const char *comment);
 /* Reads the comment in user data; "" if there is none. */
 void nft_batch_read_comment(struct nl_bytes userdata, char ret[NFT_COMMENT_SIZE]);

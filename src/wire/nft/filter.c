@@ -60,7 +60,7 @@ int nft_filter_decode(const struct nl_msg *m, struct arena *a, struct filter_rul
 
 	if (!nft_msg_decode(m, &msg))
 		return -EBADMSG;
-	if (msg.type != NFT_IS_RULE || rule->family == FW_INET ||
+	if (msg.type != NFT_IS_RULE || msg.deleted || rule->family > FW_IP6 ||
 	    strcmp(rule->table, NFT_FILTER_TABLE) != 0)
 		return NFT_FILTER_OTHER;
 	*ret = (struct filter_rule){

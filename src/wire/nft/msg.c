@@ -10,8 +10,8 @@
 #include "wire/nft/batch.h"
 #include "wire/nft/guard.h"
 
-const char *const nft_msg_type_names[] = {"table",	"chain",    "rule",
-					  "generation", "elements", "other"};
+const char *const nft_msg_type_names[] = {"table", "chain",    "rule", "generation",
+					  "set",   "elements", "other"};
 static_assert(ARRAY_SIZE(nft_msg_type_names) == NFT_IS__COUNT, "a type without a name");
 
 /* ---- requests ---- */
@@ -51,6 +51,13 @@ bool nft_msg_get_rules(struct nl_buf *b, uint32_t seq, enum fw_family family, co
 	return nl_end(b);
 }
 
+bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table)
+{
+	nft_batch_message(b, seq, NFT_MSG_GETSET, NLM_F_DUMP, nft_batch_proto(family));
+	nl_put_str(b, NFTA_SET_TABLE, table);
+	return nl_end(b);
+}
+
 /* ---- changes ---- */
 
 static void put_table(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family,
@@ -68,24 +75,6 @@ static void clear_table(struct nft_batch *t, enum fw_family family, const char *
 	put_table(t, NFT_MSG_DELTABLE, 0, family, table);
 }
 
-static uint32_t hook_number(enum fw_hook hook)
-{
-	switch (hook) {
-	case FW_HOOK_FORWARD:
-		return NF_INET_FORWARD;
-	case FW_HOOK_POSTROUTING:
-		return NF_INET_POST_ROUTING;
-	case FW_HOOK_INPUT:
-		return NF_INET_LOCAL_IN;
-	case FW_HOOK_OUTPUT:
-	case FW_HOOK_OTHER:
-	case FW_HOOK__COUNT:
-		break;
-	}
-	assert(!"hook");
-	return 0;
-}
-
 static void put_chain(struct nft_batch *t, enum fw_family family, const char *table,
 		      const struct fw_own_chain *c)
 {
@@ -96,7 +85,7 @@ static void put_chain(struct nft_batch *t, enum fw_family family, const char *ta
 	nl_put_str(b, NFTA_CHAIN_TABLE, table);
 	nl_put_str(b, NFTA_CHAIN_NAME, c->name);
 	nest = nl_nest(b, NFTA_CHAIN_HOOK);
-	nl_put_be32(b, NFTA_HOOK_HOOKNUM, hook_number(c->hook));
+	nl_put_be32(b, NFTA_HOOK_HOOKNUM, nft_batch_hook(c->hook));
 	nl_put_be32(b, NFTA_HOOK_PRIORITY, (uint32_t)c->priority);
 	nl_nest_end(b, nest);
 	nl_put_be32(b, NFTA_CHAIN_POLICY, c->policy_drop ? NF_DROP : NF_ACCEPT);
@@ -339,18 +328,11 @@ static bool decode_table(struct nl_bytes attrs, struct nft_msg_table *t)
 
 static enum fw_hook hook_from(uint32_t number)
 {
-	switch (number) {
-	case NF_INET_FORWARD:
-		return FW_HOOK_FORWARD;
-	case NF_INET_LOCAL_IN:
-		return FW_HOOK_INPUT;
-	case NF_INET_POST_ROUTING:
-		return FW_HOOK_POSTROUTING;
-	case NF_INET_LOCAL_OUT:
-		return FW_HOOK_OUTPUT;
-	default:
-		return FW_HOOK_OTHER;
-	}
+	enum fw_hook hook = 0;
+
+	while (hook < FW_HOOK_OTHER && nft_batch_hook(hook) != number)
+		hook++;
+	return hook;
 }
 
 static bool decode_chain(struct nl_bytes attrs, struct nft_msg_chain *c)
@@ -405,6 +387,7 @@ static bool decode_rule(struct nl_bytes attrs, struct nft_msg_rule *rule)
 	    !nl_read(fields, ARRAY_SIZE(fields), attrs, &r))
 		return false;
 	rule->expressions = r.nest;
+	rule->userdata = r.userdata;
 	nft_rule_get(rule->family, r.nest, r.userdata, &rule->rule, &rule->step);
 	return rule->table[0] != '\0' && rule->chain[0] != '\0';
 }
@@ -420,9 +403,27 @@ static bool decode_gen(struct nl_bytes attrs, struct nft_msg_gen *g)
 	return nl_read(fields, ARRAY_SIZE(fields), attrs, g);
 }
 
+static bool decode_set(struct nl_bytes attrs, struct nft_msg_set *s)
+{
+	static const struct nl_field fields[] = {
+		NL_FIELD(NFTA_SET_TABLE, NL_STR, nft_msg_set, table),
+		NL_FIELD(NFTA_SET_NAME, NL_STR, nft_msg_set, name),
+		NL_FIELD(NFTA_SET_HANDLE, NL_BE64, nft_msg_set, handle),
+		NL_FIELD(NFTA_SET_FLAGS, NL_BE32, nft_msg_set, flags),
+		NL_FIELD(NFTA_SET_KEY_TYPE, NL_BE32, nft_msg_set, key_type),
+		NL_FIELD(NFTA_SET_KEY_LEN, NL_BE32, nft_msg_set, key_bytes),
+		NL_FIELD(NFTA_SET_DATA_TYPE, NL_BE32, nft_msg_set, data_type),
+		NL_FIELD(NFTA_SET_DATA_LEN, NL_BE32, nft_msg_set, data_bytes),
+	};
+
+	return nl_read(fields, ARRAY_SIZE(fields), attrs, s);
+}
+
 static bool decode_elements(struct nl_bytes attrs, struct nft_msg_elements *e)
 {
 	static const struct nl_field fields[] = {
+		NL_FIELD(NFTA_SET_ELEM_LIST_TABLE, NL_STR, nft_msg_elements, table),
+		NL_FIELD(NFTA_SET_ELEM_LIST_SET, NL_STR, nft_msg_elements, set),
 		NL_FIELD(NFTA_SET_ELEM_LIST_ELEMENTS, NL_NEST, nft_msg_elements, list),
 	};
 
@@ -440,12 +441,39 @@ static bool family_from(uint8_t proto, enum fw_family *ret)
 	return false;
 }
 
+/* NFT_MSG_DESTROY… of Linux 6.3, which deletes without an error for what is absent. */
+enum {
+	DESTROY_TABLE = 26,
+	DESTROY_CHAIN,
+	DESTROY_RULE,
+	DESTROY_SET,
+	DESTROY_ELEMENTS,
+};
+
+static void find_type(unsigned number, struct nft_msg *ret)
+{
+	static const uint8_t numbers[NFT_IS_OTHER][3] = {
+		[NFT_IS_TABLE] = {NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE, DESTROY_TABLE},
+		[NFT_IS_CHAIN] = {NFT_MSG_NEWCHAIN, NFT_MSG_DELCHAIN, DESTROY_CHAIN},
+		[NFT_IS_RULE] = {NFT_MSG_NEWRULE, NFT_MSG_DELRULE, DESTROY_RULE},
+		[NFT_IS_GEN] = {NFT_MSG_NEWGEN, NFT_MSG_NEWGEN, NFT_MSG_NEWGEN},
+		[NFT_IS_SET] = {NFT_MSG_NEWSET, NFT_MSG_DELSET, DESTROY_SET},
+		[NFT_IS_ELEMENTS] = {NFT_MSG_NEWSETELEM, NFT_MSG_DELSETELEM, DESTROY_ELEMENTS},
+	};
+
+	for (enum nft_msg_type type = 0; type < NFT_IS_OTHER; type++) {
+		if (memchr(numbers[type], (int)number, sizeof(numbers[type]))) {
+			ret->type = type;
+			ret->deleted = number != numbers[type][0];
+		}
+	}
+}
+
 bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
 {
-	struct nfgenmsg h;
-	struct nl_bytes attrs;
 	enum fw_family family = FW_IP;
-	bool known;
+	struct nl_bytes attrs;
+	struct nfgenmsg h;
 
 	memset(ret, 0, sizeof(*ret));
 	ret->type = NFT_IS_OTHER;
@@ -453,29 +481,29 @@ bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
 		return true;
 	if (!nl_header(m, &h, sizeof(h), &attrs))
 		return false;
-	known = family_from(h.nfgen_family, &family);
-
-	switch (NFNL_MSG_TYPE(m->type)) {
-	case NFT_MSG_NEWTABLE:
+	if (family_from(h.nfgen_family, &family) || NFNL_MSG_TYPE(m->type) == NFT_MSG_NEWGEN)
+		find_type(NFNL_MSG_TYPE(m->type), ret);
+	switch (ret->type) {
+	case NFT_IS_TABLE:
 		ret->table.family = family;
-		ret->type = known ? NFT_IS_TABLE : NFT_IS_OTHER;
-		return !known || decode_table(attrs, &ret->table);
-	case NFT_MSG_NEWCHAIN:
+		return decode_table(attrs, &ret->table);
+	case NFT_IS_CHAIN:
 		ret->chain.family = family;
-		ret->type = known ? NFT_IS_CHAIN : NFT_IS_OTHER;
-		return !known || decode_chain(attrs, &ret->chain);
-	case NFT_MSG_NEWRULE:
+		return decode_chain(attrs, &ret->chain);
+	case NFT_IS_RULE:
 		ret->rule.family = family;
-		ret->type = known ? NFT_IS_RULE : NFT_IS_OTHER;
-		return !known || decode_rule(attrs, &ret->rule);
-	case NFT_MSG_NEWSETELEM:
+		return decode_rule(attrs, &ret->rule);
+	case NFT_IS_SET:
+		ret->set.family = family;
+		return decode_set(attrs, &ret->set);
+	case NFT_IS_ELEMENTS:
 		ret->elements.family = family;
-		ret->type = known ? NFT_IS_ELEMENTS : NFT_IS_OTHER;
-		return !known || decode_elements(attrs, &ret->elements);
-	case NFT_MSG_NEWGEN:
-		ret->type = NFT_IS_GEN;
+		return decode_elements(attrs, &ret->elements);
+	case NFT_IS_GEN:
 		return decode_gen(attrs, &ret->gen);
-	default:
-		return true;
+	case NFT_IS_OTHER:
+	case NFT_IS__COUNT:
+		break;
 	}
+	return true;
 }

@@ -29,6 +29,7 @@ bool nft_msg_get_chains(struct nl_buf *b, uint32_t seq);
  * both names. */
 bool nft_msg_get_rules(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 		       const char *chain);
+bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
 /* Requests the elements of a set. If there is no such table or set, the answer is an error. */
 bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			  const char *set);
@@ -97,8 +98,9 @@ enum nft_msg_type {
 	NFT_IS_CHAIN,
 	NFT_IS_RULE,
 	NFT_IS_GEN,
+	NFT_IS_SET,
 	NFT_IS_ELEMENTS,
-	NFT_IS_OTHER, /* any other message, or another family than ip, ip6 and inet */
+	NFT_IS_OTHER, /* any other message, or a family that enum fw_family lacks */
 	NFT_IS__COUNT,
 };
 
@@ -128,7 +130,8 @@ struct nft_msg_rule {
 	uint64_t handle;
 	struct fw_rule rule;
 	struct fw_step step;
-	struct nl_bytes expressions; /* borrowed from the message, for wire/nft/packet.h */
+	/* Borrowed from the message, for wire/nft/content.h and wire/nft/packet.h. */
+	struct nl_bytes expressions, userdata;
 	char table[NFT_NAME_SIZE], chain[NFT_NAME_SIZE];
 };
 
@@ -138,26 +141,35 @@ struct nft_msg_gen {
 	char comm[16]; /* TASK_COMM_LEN; a process can choose its name */
 };
 
-/* Elements of a set. Read them with nft_guard_next_peer(). */
+/* wire/nft/set.h reads these two further. */
+struct nft_msg_set {
+	enum fw_family family;
+	uint32_t flags, key_type, key_bytes, data_type, data_bytes;
+	uint64_t handle; /* another one when the set is made again */
+	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
+};
+
 struct nft_msg_elements {
 	enum fw_family family;
 	struct nl_bytes list; /* borrowed from the message */
+	char table[NFT_NAME_SIZE], set[NFT_NAME_SIZE];
 };
 
 struct nft_msg {
 	enum nft_msg_type type;
+	bool deleted; /* a notification that it is gone */
 
 	union {
 		struct nft_msg_table table;
 		struct nft_msg_chain chain;
 		struct nft_msg_rule rule;
 		struct nft_msg_gen gen;
+		struct nft_msg_set set;
 		struct nft_msg_elements elements;
 	};
 };
 
-/* Decodes NEWTABLE, NEWCHAIN, NEWRULE, NEWSETELEM and NEWGEN; any other message is NFT_IS_OTHER.
- * False: an invalid nf_tables message. */
+/* False: an invalid nf_tables message. */
 bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret);
 
 #endif

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_NFT_H
+#define MODEL_NFT_H
+/* What Loden writes into nf_tables: tables, sets, elements and chains. model/nft_rule.h has the
+ * rules. The agent compares them by content, and wire/nft/put.h writes them,
+ * also for the CNI plugins.
+ *
+ * Unlike other objects these have pointers. What they point to is borrowed; the functions that take
+ * an arena copy it there.
+ */
+
+#include "model/nft_rule.h"
+
+/* What a table is for. Repairs are counted by it. */
+enum nft_role {
+	NFT_ROLE_FIREWALL,  /* core/want/fw.h */
+	NFT_ROLE_GUARD,	    /* core/want/guard.h */
+	NFT_ROLE_HOSTPORTS, /* model/hostport.h */
+	NFT_ROLE_OTHERS,    /* not Loden's: flannel's, or one that the CNI plugins share */
+	NFT_ROLE__COUNT,
+};
+
+/* Key: family and name. */
+struct nft_table {
+	enum fw_family family;
+	char name[FW_NAME_SIZE];
+	enum nft_role role;  /* not compared */
+	const char *comment; /* want only; NULL = none */
+	bool dormant;	     /* have only: somebody has disabled it */
+	bool nats, filters;  /* have only, of flannel's table: it has chains of that type */
+};
+
+int nft_table_cmp(const struct nft_table *a, const struct nft_table *b);
+
+/* A set, or a map if it has `data`. Key: table and name. */
+struct nft_set {
+	struct nft_table table;
+	const char *name;
+	enum nft_type key[NFT_KEY_FIELDS], data[NFT_KEY_FIELDS]; /* up to NFT_TYPE_NONE */
+	bool opaque; /* have only: it has types or flags that we do not write */
+};
+
+int nft_set_cmp(const struct nft_set *a, const struct nft_set *b);
+bool nft_set_eq(const struct nft_set *a, const struct nft_set *b);
+/* The length of a key, or of data. Of several fields each fills a multiple of four bytes. */
+size_t nft_set_bytes(const enum nft_type types[NFT_KEY_FIELDS]);
+
+/* Key: its set, and its own key. It is small, because a set may have 250,000. */
+struct nft_element {
+	const struct nft_set *set;
+	const uint8_t *bytes; /* key, data, and a comment with its terminator */
+};
+
+#define NFT_ELEMENT_MAX (2 * NFT_KEY_FIELDS * NFT_VALUE_MAX + NFT_COMMENT_SIZE)
+
+/* Writes the bytes of an element, and returns their number. `values`: one for each field of the
+ * key, and then of the data. */
+size_t nft_element_write(const struct nft_set *set, const struct nft_value *values,
+			 const char *comment, uint8_t *ret_bytes);
+struct nft_element nft_element_make(const struct nft_set *set, const struct nft_value *values,
+				    const char *comment, struct arena *a);
+/* The value of a field; those of the data are counted after those of the key. */
+struct nft_value nft_element_value(const struct nft_element *e, size_t field);
+const char *nft_element_comment(const struct nft_element *e);
+/* The length of `bytes`. */
+size_t nft_element_bytes(const struct nft_element *e);
+int nft_element_cmp(const struct nft_element *a, const struct nft_element *b);
+/* Of equal keys: are data and comment the same? */
+bool nft_element_eq(const struct nft_element *a, const struct nft_element *b);
+
+enum nft_chain_type {
+	NFT_CHAIN_REGULAR, /* only jumps lead to it */
+	NFT_CHAIN_FILTER,
+	NFT_CHAIN_NAT,
+};
+
+/* Key: table and name. */
+struct nft_chain {
+	struct nft_table table;
+	const char *name;
+	enum nft_chain_type type;
+	enum fw_hook hook;
+	int32_t priority;
+	bool policy_drop;    /* have only */
+	const char *comment; /* want only; NULL = none */
+	struct nft_rule *rules;
+	size_t n_rules, room;
+};
+
+/* Appends a copy of the rule. */
+void nft_chain_add(struct nft_chain *c, struct arena *a, const struct nft_rule *rule);
+/* Do only the rules differ? Then the chain can stay, and with it its hook. */
+bool nft_chain_same_head(const struct nft_chain *a, const struct nft_chain *b);
+/* The number of rules at the start that are equal. */
+size_t nft_chain_equal_rules(const struct nft_chain *a, const struct nft_chain *b);
+
+#endif

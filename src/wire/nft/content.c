@@ -1,0 +1,499 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/nft/content.h"
+
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/nf_nat.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nf_tables_compat.h>
+#include <linux/netfilter/xt_conntrack.h>
+#include <string.h>
+
+#include "wire/nft/batch.h"
+
+/* An expression that loads a field, and its attributes: the register, and up to three that say
+ * which field. */
+struct loader {
+	const char *name;
+	uint16_t reg, which[3];
+};
+
+static const struct loader payload = {"payload",
+				      NFTA_PAYLOAD_DREG,
+				      {NFTA_PAYLOAD_BASE, NFTA_PAYLOAD_OFFSET, NFTA_PAYLOAD_LEN}},
+			   meta = {"meta", NFTA_META_DREG, {NFTA_META_KEY}},
+			   fib = {"fib", NFTA_FIB_DREG, {NFTA_FIB_RESULT, NFTA_FIB_FLAGS}},
+			   ct = {"ct", NFTA_CT_DREG, {NFTA_CT_KEY}};
+
+/* Offsets: RFC 791, 8200, 768, 7348, IEEE 802.3. */
+static const struct field {
+	const struct loader *by;
+	uint32_t which[3];
+} fields[NFT_FIELD__COUNT] = {
+	[NFT_FIELD_SADDR4] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 12, 4}},
+	[NFT_FIELD_DADDR4] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 16, 4}},
+	[NFT_FIELD_SADDR6] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 8, 16}},
+	[NFT_FIELD_DADDR6] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 24, 16}},
+	[NFT_FIELD_FAMILY] = {&meta, {NFT_META_NFPROTO}},
+	[NFT_FIELD_PROTO] = {&meta, {NFT_META_L4PROTO}},
+	[NFT_FIELD_SPORT] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 0, 2}},
+	[NFT_FIELD_DPORT] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 2, 2}},
+	[NFT_FIELD_VNI] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 12, 3}},
+	[NFT_FIELD_IIF] = {&meta, {NFT_META_IIFNAME}},
+	[NFT_FIELD_OIF] = {&meta, {NFT_META_OIFNAME}},
+	[NFT_FIELD_MARK] = {&meta, {NFT_META_MARK}},
+	[NFT_FIELD_MAC_SADDR] = {&payload, {NFT_PAYLOAD_LL_HEADER, 6, 6}},
+	[NFT_FIELD_DADDR_TYPE] = {&fib, {NFT_FIB_RESULT_ADDRTYPE, NFTA_FIB_F_DADDR}},
+	[NFT_FIELD_CT_STATUS] = {&ct, {NFT_CT_STATUS}},
+};
+
+static const int32_t verdicts[] = {
+	[NFT_DO_ACCEPT] = NF_ACCEPT, [NFT_DO_DROP] = NF_DROP,  [NFT_DO_RETURN] = NFT_RETURN,
+	[NFT_DO_JUMP] = NFT_JUMP,    [NFT_DO_GOTO] = NFT_GOTO,
+};
+
+#define XT_CONNTRACK_REVISION 3
+
+static const union {
+	struct xt_conntrack_mtinfo3 info;
+	uint8_t aligned[(sizeof(struct xt_conntrack_mtinfo3) + 7) / 8 * 8]; /* XT_ALIGN() */
+} established = {{
+	.match_flags = XT_CONNTRACK_STATE,
+	.state_mask =
+		XT_CONNTRACK_STATE_BIT(IP_CT_ESTABLISHED) | XT_CONNTRACK_STATE_BIT(IP_CT_RELATED),
+}};
+
+static size_t bytes_of(enum nft_field field)
+{
+	return nft_type_bytes(nft_field_type(field));
+}
+
+/* The register that begins so many bytes after the first, by the number that the kernel gives it:
+ * every fourth has the number of an old register of 16 bytes. */
+static uint32_t reg_at(size_t bytes)
+{
+	const uint32_t n = (uint32_t)(bytes + 3) / 4;
+
+	return n % 4 ? NFT_REG32_00 + n : NFT_REG_1 + n / 4;
+}
+
+/* The register for the next field after the first n of a key. */
+static uint32_t reg_after(const enum nft_field *key, size_t n)
+{
+	size_t bytes = 0;
+
+	for (size_t i = 0; i < n; i++)
+		bytes += (bytes_of(key[i]) + 3) / 4 * 4;
+	return reg_at(bytes);
+}
+
+/* The data of a map for DNAT is an address and a port. */
+static uint32_t reg_of_port(enum fw_family family)
+{
+	return reg_at(family == FW_IP6 ? 16 : 4);
+}
+
+/* ---- writing ---- */
+
+struct expr {
+	size_t elem, data;
+};
+
+static struct expr begin(struct nl_buf *b, const char *name)
+{
+	struct expr e = {.elem = nl_nest(b, NFTA_LIST_ELEM)};
+
+	nl_put_str(b, NFTA_EXPR_NAME, name);
+	e.data = nl_nest(b, NFTA_EXPR_DATA);
+	return e;
+}
+
+static void end(struct nl_buf *b, struct expr e)
+{
+	nl_nest_end(b, e.data);
+	nl_nest_end(b, e.elem);
+}
+
+static void put_load(struct nl_buf *b, const struct field *f, uint32_t reg)
+{
+	const struct expr e = begin(b, f->by->name);
+
+	nl_put_be32(b, f->by->reg, reg);
+	for (size_t i = 0; i < ARRAY_SIZE(f->which) && f->by->which[i]; i++)
+		nl_put_be32(b, f->by->which[i], f->which[i]);
+	end(b, e);
+}
+
+static void put_mask(struct nl_buf *b, const struct nft_value *ignored, size_t n)
+{
+	static const struct nft_value zero;
+	struct nft_value mask;
+	struct expr e;
+
+	if (memcmp(ignored->b, zero.b, n) == 0)
+		return;
+	for (size_t i = 0; i < sizeof(mask.b); i++)
+		mask.b[i] = (uint8_t)~ignored->b[i];
+	e = begin(b, "bitwise");
+	nl_put_be32(b, NFTA_BITWISE_SREG, NFT_REG_1);
+	nl_put_be32(b, NFTA_BITWISE_DREG, NFT_REG_1);
+	nl_put_be32(b, NFTA_BITWISE_LEN, (uint32_t)n);
+	nft_batch_value(b, NFTA_BITWISE_MASK, mask.b, n);
+	nft_batch_value(b, NFTA_BITWISE_XOR, zero.b, n);
+	end(b, e);
+}
+
+static void put_match(struct nl_buf *b, const struct nft_match *m)
+{
+	const size_t n = bytes_of(m->key[0]);
+	struct expr e = {0};
+
+	for (size_t i = 0; i < NFT_KEY_FIELDS && m->key[i]; i++)
+		put_load(b, &fields[m->key[i]], reg_after(m->key, i));
+	switch (m->test) {
+	case NFT_TEST_EQUAL:
+		put_mask(b, &m->other, n);
+		e = begin(b, "cmp");
+		nl_put_be32(b, NFTA_CMP_SREG, NFT_REG_1);
+		nl_put_be32(b, NFTA_CMP_OP, m->negated ? NFT_CMP_NEQ : NFT_CMP_EQ);
+		nft_batch_value(b, NFTA_CMP_DATA, m->value.b, n);
+		break;
+	case NFT_TEST_RANGE:
+		e = begin(b, "range");
+		nl_put_be32(b, NFTA_RANGE_SREG, NFT_REG_1);
+		nl_put_be32(b, NFTA_RANGE_OP, m->negated ? NFT_RANGE_NEQ : NFT_RANGE_EQ);
+		nft_batch_value(b, NFTA_RANGE_FROM_DATA, m->value.b, n);
+		nft_batch_value(b, NFTA_RANGE_TO_DATA, m->other.b, n);
+		break;
+	case NFT_TEST_SET:
+	case NFT_TEST_MAP:
+		e = begin(b, "lookup");
+		nl_put_str(b, NFTA_LOOKUP_SET, m->set);
+		nl_put_be32(b, NFTA_LOOKUP_SREG, NFT_REG_1);
+		if (m->test == NFT_TEST_MAP)
+			nl_put_be32(b, NFTA_LOOKUP_DREG, NFT_REG_1);
+		if (m->negated)
+			nl_put_be32(b, NFTA_LOOKUP_FLAGS, NFT_LOOKUP_F_INV);
+		break;
+	case NFT_TEST_XT_ESTABLISHED:
+		e = begin(b, "match");
+		nl_put_str(b, NFTA_MATCH_NAME, "conntrack");
+		nl_put_be32(b, NFTA_MATCH_REV, XT_CONNTRACK_REVISION);
+		nl_put(b, NFTA_MATCH_INFO, &established, sizeof(established));
+		break;
+	}
+	end(b, e);
+}
+
+static void put_action(struct nl_buf *b, enum fw_family family, const struct nft_rule *rule)
+{
+	struct expr e = {0}, nests;
+
+	switch (rule->action) {
+	case NFT_DO_NOTHING:
+		return;
+	case NFT_DO_ACCEPT:
+	case NFT_DO_DROP:
+	case NFT_DO_RETURN:
+	case NFT_DO_JUMP:
+	case NFT_DO_GOTO:
+		e = begin(b, "immediate");
+		nl_put_be32(b, NFTA_IMMEDIATE_DREG, NFT_REG_VERDICT);
+		nests.elem = nl_nest(b, NFTA_IMMEDIATE_DATA);
+		nests.data = nl_nest(b, NFTA_DATA_VERDICT);
+		nl_put_be32(b, NFTA_VERDICT_CODE, (uint32_t)verdicts[rule->action]);
+		if (rule->chain)
+			nl_put_str(b, NFTA_VERDICT_CHAIN, rule->chain);
+		end(b, nests);
+		break;
+	case NFT_DO_MASQUERADE:
+	case NFT_DO_MASQUERADE_RANDOM:
+		e = begin(b, "masq");
+		if (rule->action == NFT_DO_MASQUERADE_RANDOM)
+			nl_put_be32(b, NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
+		break;
+	case NFT_DO_DNAT:
+		e = begin(b, "nat");
+		nl_put_be32(b, NFTA_NAT_TYPE, NFT_NAT_DNAT);
+		nl_put_be32(b, NFTA_NAT_FAMILY, nft_batch_proto(family));
+		nl_put_be32(b, NFTA_NAT_REG_ADDR_MIN, NFT_REG_1);
+		nl_put_be32(b, NFTA_NAT_REG_PROTO_MIN, reg_of_port(family));
+		break;
+	}
+	end(b, e);
+}
+
+void nft_content_put(struct nl_buf *b, enum fw_family family, const struct nft_rule *rule)
+{
+	const size_t nest = nl_nest(b, NFTA_RULE_EXPRESSIONS);
+
+	assert(!rule->opaque);
+	for (size_t i = 0; i < rule->n_matches; i++)
+		put_match(b, &rule->matches[i]);
+	if (rule->counter)
+		end(b, begin(b, "counter"));
+	put_action(b, family, rule);
+	nl_nest_end(b, nest);
+	if (rule->comment && rule->comment[0])
+		nft_batch_comment(b, NFTA_RULE_USERDATA, rule->comment);
+}
+
+/* ---- reading ---- */
+
+#define LIMIT_MATCHES 32
+#define ABSENT	      UINT32_MAX
+
+/* Each function that reads an expression returns whether we write it so. */
+struct reader {
+	enum fw_family family;
+	struct arena *arena;
+	struct nl_bytes attrs; /* of the expression */
+	struct nft_rule rule;
+	struct nft_match done[LIMIT_MATCHES];
+	struct nft_match open; /* its fields are loaded, but not yet tested */
+	size_t n_loaded;
+	size_t bytes; /* of the first field that are loaded */
+};
+
+static uint32_t number(struct nl_bytes attrs, uint16_t type)
+{
+	struct nl_attr a;
+
+	return nl_attr_find(attrs, type, &a) ? nl_get_be32(&a) : ABSENT;
+}
+
+/* Flags that are absent are 0. */
+static uint32_t flags(struct nl_bytes attrs, uint16_t type)
+{
+	return number(attrs, type) == ABSENT ? 0 : number(attrs, type);
+}
+
+static struct nl_bytes inner(struct nl_bytes attrs, uint16_t type)
+{
+	struct nl_attr a = {.value = {(const uint8_t *)"", 0}};
+
+	nl_attr_find(attrs, type, &a);
+	return a.value;
+}
+
+static const char *text(struct reader *r, struct nl_bytes attrs, uint16_t type)
+{
+	char s[NFT_NAME_SIZE];
+
+	nl_get_str(&(struct nl_attr){.value = inner(attrs, type)}, s, sizeof(s));
+	return s[0] ? arena_strdup(r->arena, s) : NULL;
+}
+
+/* A value for the field that is loaded. A name may end after its terminator. */
+static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
+{
+	const struct nl_bytes v = inner(inner(r->attrs, type), NFTA_DATA_VALUE);
+	const bool name = nft_field_type(r->open.key[0]) == NFT_TYPE_NAME;
+
+	if (r->n_loaded != 1 || v.n == 0 || v.n > r->bytes ||
+	    (v.n < r->bytes && !(name && v.p[v.n - 1] == 0)))
+		return false;
+	memcpy(ret->b, v.p, v.n);
+	return true;
+}
+
+/* How many bytes of the field the expression loads; 0 = it loads another one. */
+static size_t loads(const struct reader *r, enum nft_field field)
+{
+	const struct field *f = &fields[field];
+	const enum nft_type type = nft_field_type(field);
+	size_t bytes = bytes_of(field);
+
+	for (size_t i = 0; i < ARRAY_SIZE(f->which) && f->by->which[i]; i++) {
+		const uint32_t is = number(r->attrs, f->by->which[i]);
+
+		if (i == 2 && is < bytes && (type == NFT_TYPE_IP4 || type == NFT_TYPE_IP6))
+			bytes = is;
+		else if (is != f->which[i])
+			return 0;
+	}
+	return bytes;
+}
+
+static bool read_load(struct reader *r, const char *name)
+{
+	for (enum nft_field field = NFT_FIELD_NONE + 1; field < NFT_FIELD__COUNT; field++) {
+		const size_t bytes = strcmp(name, fields[field].by->name) ? 0 : loads(r, field);
+
+		if (!bytes)
+			continue;
+		if (r->n_loaded == NFT_KEY_FIELDS || (r->n_loaded && bytes < bytes_of(field)) ||
+		    number(r->attrs, fields[field].by->reg) != reg_after(r->open.key, r->n_loaded))
+			return false;
+		r->open.key[r->n_loaded++] = field;
+		if (r->n_loaded == 1) {
+			r->bytes = bytes;
+			memset(r->open.other.b + bytes, 0xff, bytes_of(field) - bytes);
+		}
+		return true;
+	}
+	return false;
+}
+
+static bool read_bitwise(struct reader *r)
+{
+	static const struct nft_value zero;
+	struct nft_value mask = zero, xor = zero;
+
+	if (number(r->attrs, NFTA_BITWISE_SREG) != NFT_REG_1 ||
+	    number(r->attrs, NFTA_BITWISE_DREG) != NFT_REG_1 ||
+	    flags(r->attrs, NFTA_BITWISE_OP) != NFT_BITWISE_BOOL ||
+	    !value(r, NFTA_BITWISE_MASK, &mask) || !value(r, NFTA_BITWISE_XOR, &xor))
+		return false;
+	for (size_t i = 0; i < r->bytes; i++)
+		r->open.other.b[i] |= (uint8_t)~mask.b[i];
+	return memcmp(xor.b, zero.b, sizeof(zero.b)) == 0;
+}
+
+static bool is_masked(const struct reader *r)
+{
+	static const struct nft_value zero;
+
+	return memcmp(r->open.other.b, zero.b, sizeof(zero.b)) != 0;
+}
+
+static bool end_match(struct reader *r, enum nft_test test, bool negated)
+{
+	if (r->rule.n_matches == LIMIT_MATCHES || r->rule.counter)
+		return false;
+	r->open.test = test;
+	r->open.negated = negated;
+	r->done[r->rule.n_matches++] = r->open;
+	r->open = (struct nft_match){0};
+	r->n_loaded = 0;
+	return true;
+}
+
+static bool read_cmp(struct reader *r)
+{
+	const uint32_t op = number(r->attrs, NFTA_CMP_OP);
+
+	return number(r->attrs, NFTA_CMP_SREG) == NFT_REG_1 && op <= NFT_CMP_NEQ &&
+	       value(r, NFTA_CMP_DATA, &r->open.value) &&
+	       end_match(r, NFT_TEST_EQUAL, op == NFT_CMP_NEQ);
+}
+
+static bool read_range(struct reader *r)
+{
+	return number(r->attrs, NFTA_RANGE_SREG) == NFT_REG_1 && !is_masked(r) &&
+	       value(r, NFTA_RANGE_FROM_DATA, &r->open.value) &&
+	       value(r, NFTA_RANGE_TO_DATA, &r->open.other) &&
+	       end_match(r, NFT_TEST_RANGE, number(r->attrs, NFTA_RANGE_OP) == NFT_RANGE_NEQ);
+}
+
+static bool read_lookup(struct reader *r)
+{
+	const uint32_t to = number(r->attrs, NFTA_LOOKUP_DREG);
+
+	r->open.set = text(r, r->attrs, NFTA_LOOKUP_SET);
+	return r->open.set && r->n_loaded && !is_masked(r) && (to == ABSENT || to == NFT_REG_1) &&
+	       number(r->attrs, NFTA_LOOKUP_SREG) == NFT_REG_1 &&
+	       end_match(r, to == ABSENT ? NFT_TEST_SET : NFT_TEST_MAP,
+			 flags(r->attrs, NFTA_LOOKUP_FLAGS) & NFT_LOOKUP_F_INV);
+}
+
+static bool read_xt(struct reader *r)
+{
+	const char *name = text(r, r->attrs, NFTA_MATCH_NAME);
+	const struct nl_bytes info = inner(r->attrs, NFTA_MATCH_INFO);
+
+	if (name && strcmp(name, "comment") == 0 && !r->rule.comment) {
+		r->rule.comment = text(r, r->attrs, NFTA_MATCH_INFO);
+		return r->rule.comment && strlen(r->rule.comment) < NFT_COMMENT_SIZE;
+	}
+	return name && strcmp(name, "conntrack") == 0 && !r->n_loaded &&
+	       info.n == sizeof(established) &&
+	       memcmp(info.p, established.aligned, sizeof(established)) == 0 &&
+	       end_match(r, NFT_TEST_XT_ESTABLISHED, false);
+}
+
+static bool read_counter(struct reader *r)
+{
+	const bool first = !r->rule.counter;
+
+	r->rule.counter = true;
+	r->rule.n_packets =
+		nl_get_be64(&(struct nl_attr){.value = inner(r->attrs, NFTA_COUNTER_PACKETS)});
+	return first;
+}
+
+static bool read_verdict(struct reader *r)
+{
+	const struct nl_bytes v = inner(inner(r->attrs, NFTA_IMMEDIATE_DATA), NFTA_DATA_VERDICT);
+
+	for (enum nft_action a = NFT_DO_ACCEPT; a <= NFT_DO_GOTO; a++) {
+		if (number(v, NFTA_VERDICT_CODE) == (uint32_t)verdicts[a])
+			r->rule.action = a;
+	}
+	r->rule.chain = text(r, v, NFTA_VERDICT_CHAIN);
+	return r->rule.action != NFT_DO_NOTHING;
+}
+
+static bool read_masq(struct reader *r)
+{
+	const uint32_t f = flags(r->attrs, NFTA_MASQ_FLAGS);
+
+	r->rule.action = f ? NFT_DO_MASQUERADE_RANDOM : NFT_DO_MASQUERADE;
+	return (!f || f == NF_NAT_RANGE_PROTO_RANDOM_FULLY) &&
+	       number(r->attrs, NFTA_MASQ_REG_PROTO_MIN) == ABSENT;
+}
+
+/* The kernel adds two flags itself, and the ends of both ranges. */
+static bool read_nat(struct reader *r)
+{
+	const uint32_t own = NF_NAT_RANGE_MAP_IPS | NF_NAT_RANGE_PROTO_SPECIFIED;
+
+	r->rule.action = NFT_DO_DNAT;
+	return number(r->attrs, NFTA_NAT_TYPE) == NFT_NAT_DNAT &&
+	       number(r->attrs, NFTA_NAT_REG_ADDR_MIN) == NFT_REG_1 &&
+	       number(r->attrs, NFTA_NAT_REG_PROTO_MIN) == reg_of_port(r->family) &&
+	       !(flags(r->attrs, NFTA_NAT_FLAGS) & ~own);
+}
+
+static bool read_expr(struct reader *r, struct nl_bytes expr)
+{
+	static const struct {
+		const char *name;
+		bool (*read)(struct reader *r);
+	} known[] = {
+		{"bitwise", read_bitwise},   {"cmp", read_cmp},	  {"range", read_range},
+		{"lookup", read_lookup},     {"match", read_xt},  {"counter", read_counter},
+		{"immediate", read_verdict}, {"masq", read_masq}, {"nat", read_nat},
+	};
+
+	char name[16];
+
+	if (r->rule.action != NFT_DO_NOTHING)
+		return false;
+	nl_get_str(&(struct nl_attr){.value = inner(expr, NFTA_EXPR_NAME)}, name, sizeof(name));
+	r->attrs = inner(expr, NFTA_EXPR_DATA);
+	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
+		if (strcmp(name, known[i].name) == 0)
+			return known[i].read(r);
+	}
+	return read_load(r, name);
+}
+
+struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a)
+{
+	struct reader r = {.family = msg->family, .arena = a, .rule = {.handle = msg->handle}};
+	struct nl_bytes rest = msg->expressions;
+	char comment[NFT_COMMENT_SIZE];
+	struct nft_match *matches;
+	struct nl_attr expr;
+
+	nft_batch_read_comment(msg->userdata, comment);
+	if (comment[0])
+		r.rule.comment = arena_strdup(a, comment);
+	while (nl_attr_next(&rest, &expr))
+		r.rule.opaque |= !read_expr(&r, expr.value);
+	r.rule.opaque |= rest.n || r.n_loaded;
+	matches = arena_array(a, struct nft_match, r.rule.n_matches);
+	r.rule.matches = memcpy(matches, r.done, r.rule.n_matches * sizeof(*matches));
+	return r.rule;
+}

@@ -1,0 +1,155 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* tests/firewall/nft-table.sh shows that the kernel and nft read these rules in the same way. */
+#include "wire/nft/content.h"
+
+#include "scene.h"
+#include "wire/nft/put.h"
+
+static struct arena arena;
+static struct nft_chain chain = {.table = {.family = FW_IP, .name = "t"}, .name = "c"};
+
+static void add(const struct nft_rule *rule)
+{
+	nft_chain_add(&chain, &arena, rule);
+}
+
+/* No two of them are equal. */
+static int make_rules(void **state)
+{
+	const struct cidr net = scene_cidr("10.244.3.7/20"), host = scene_cidr("10.244.3.7/32"),
+			  net6 = scene_cidr("fd00::/56");
+	struct nft_match ports = {.key = {NFT_FIELD_SPORT},
+				  .test = NFT_TEST_RANGE,
+				  .value = nft_value_port(80),
+				  .other = nft_value_port(90)};
+	struct nft_match map =
+		NFT_MATCH_IN("m", NFT_FIELD_DADDR6, NFT_FIELD_PROTO, NFT_FIELD_DPORT);
+
+	(void)state;
+	map.test = NFT_TEST_MAP;
+	for (enum nft_field f = NFT_FIELD_NONE + 1; f < NFT_FIELD__COUNT; f++) {
+		add(&(struct nft_rule){NFT_MATCHES(nft_match_is(f, nft_value_byte(7)))});
+		add(&(struct nft_rule){NFT_MATCHES(NFT_MATCH_IN("s", NFT_FIELD_IIF, f))});
+	}
+	for (enum nft_action a = NFT_DO_NOTHING; a <= NFT_DO_DNAT; a++)
+		add(&(struct nft_rule){.action = a,
+				       .chain = a == NFT_DO_JUMP || a == NFT_DO_GOTO ? "x" : NULL});
+	add(&(struct nft_rule){.action = NFT_DO_JUMP, .chain = "y"});
+	add(&(struct nft_rule){.counter = true});
+	add(&(struct nft_rule){.comment = "words"});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_saddr(&net))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_saddr(&host))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_not(nft_match_saddr(&net)))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_saddr(&net6), nft_match_daddr(&net6))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_bits(NFT_FIELD_MARK, 4, 4))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_bits(NFT_FIELD_MARK, 4, 6))});
+	add(&(struct nft_rule){NFT_MATCHES(ports)});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_not(ports))});
+	add(&(struct nft_rule){NFT_MATCHES(NFT_MATCH_IN("s", NFT_FIELD_SADDR4))});
+	add(&(struct nft_rule){NFT_MATCHES(NFT_MATCH_IN("t", NFT_FIELD_SADDR4))});
+	add(&(struct nft_rule){NFT_MATCHES(nft_match_not(NFT_MATCH_IN("s", NFT_FIELD_SADDR4)))});
+	add(&(struct nft_rule){NFT_MATCHES(map), .counter = true, .action = NFT_DO_DNAT});
+	add(&(struct nft_rule){NFT_MATCHES({.test = NFT_TEST_XT_ESTABLISHED})});
+	return 0;
+}
+
+static int forget_rules(void **state)
+{
+	(void)state;
+	arena_fini(&arena);
+	return 0;
+}
+
+static void a_rule_equals_what_was_written_and_nothing_else(void **state)
+{
+	(void)state;
+	for (enum fw_family family = 0; family < FW__COUNT; family++) {
+		struct nft_batch t = scene_begin();
+
+		chain.table.family = family;
+		nft_put_rules(&t, &chain);
+		scene_end(&t);
+		assert_true(scene_next()->deleted);
+		for (size_t i = 0; i < chain.n_rules; i++) {
+			const struct nft_rule got = nft_content_get(&scene_next()->rule, &arena);
+
+			for (size_t k = 0; k < chain.n_rules; k++)
+				assert_int_equal(nft_rule_eq(&got, &chain.rules[k]), i == k);
+		}
+	}
+}
+
+/* Each bit of the expressions is turned over. The rule is then another one, unless the bit has no
+ * meaning: padding, flags of attributes, or what the kernel checks itself. */
+static void a_changed_bit_does_no_harm(void **state)
+{
+	size_t n_bits = 0, n_equal = 0;
+
+	(void)state;
+	for (size_t i = 0; i < chain.n_rules; i++) {
+		struct nft_batch t = scene_begin();
+		const struct nft_msg_rule *msg;
+
+		nft_put_rule(&t, &chain, NFT_PUT_LAST, &chain.rules[i]);
+		scene_end(&t);
+		msg = &scene_next()->rule;
+		for (size_t bit = 0; bit < 8 * msg->expressions.n; bit++, n_bits++) {
+			uint8_t *byte = (uint8_t *)msg->expressions.p + bit / 8;
+			struct arena a = {0};
+			struct nft_rule got;
+
+			*byte ^= (uint8_t)(1 << bit % 8);
+			got = nft_content_get(msg, &a);
+			n_equal += nft_rule_eq(&got, &chain.rules[i]);
+			*byte ^= (uint8_t)(1 << bit % 8);
+			arena_fini(&a);
+		}
+	}
+	assert_in_range(n_equal, 1, n_bits / 3);
+}
+
+static void chains_have_their_heads(void **state)
+{
+	(void)state;
+	for (enum fw_hook hook = 0; hook < FW_HOOK_OTHER; hook++) {
+		const struct nft_chain c = {.table = {FW_BRIDGE, "t", .comment = "ours"},
+					    .name = "c",
+					    .type = hook % 2 ? NFT_CHAIN_NAT : NFT_CHAIN_FILTER,
+					    .hook = hook,
+					    .priority = -7,
+					    .comment = "ours"};
+		struct nft_batch t = scene_begin();
+		const struct nft_msg *m;
+
+		nft_put_table(&t, &c.table);
+		nft_put_awake(&t, &c.table);
+		nft_put_chain(&t, &c);
+		nft_put_del_rule(&t, &c, 9);
+		nft_put_del_chain(&t, &c);
+		nft_put_del_table(&t, &c.table);
+		scene_end(&t);
+		assert_string_equal(scene_next()->table.name, "t");
+		assert_int_equal(scene_next()->table.family, FW_BRIDGE);
+		m = scene_next();
+		assert_true(m->type == NFT_IS_CHAIN && m->chain.base && !m->deleted);
+		assert_int_equal(m->chain.hook, hook);
+		assert_int_equal(m->chain.nat, hook % 2);
+		assert_int_equal(m->chain.priority, -7);
+		assert_int_equal(scene_next()->rule.handle, 9);
+		m = scene_next();
+		assert_true(m->type == NFT_IS_CHAIN && m->deleted);
+		m = scene_next();
+		assert_true(m->type == NFT_IS_TABLE && m->deleted);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_rule_equals_what_was_written_and_nothing_else),
+		cmocka_unit_test(a_changed_bit_does_no_harm),
+		cmocka_unit_test(chains_have_their_heads),
+	};
+
+	return cmocka_run_group_tests(tests, make_rules, forget_rules);
+}
