@@ -224,8 +224,8 @@ const struct opts_row opts_table[] = {
 	{.name = "cni-replace",
 	 BOOL(cni_replace),
 	 OURS,
-	 .help = "Also replace the plugins bridge, host-local and loopback if another project's "
-		 "are already installed"},
+	 .help = "Also replace another project's CNI plugins that have the names of Loden's, such "
+		 "as bridge and portmap. The plugin flannel is always replaced"},
 
 	{SECTION("Health and logs"), "healthz-ip", STRING(healthz_ip), .fallback = "0.0.0.0",
 	 .arg = "IP|NAME", .help = "Address on which /healthz, /readyz and /metrics answer"},

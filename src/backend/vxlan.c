@@ -44,12 +44,14 @@ static const struct conf *conf_of(const struct netconf *net)
 
 static const struct netconf_key keys[] = {
 	{"VNI", NETCONF_UINT32, offsetof(struct conf, vni), "1",
-	 "Number of the VXLAN network, the same on all nodes. The link is called flannel.VNI"},
+	 "Number of the VXLAN network, the same on all nodes: 0 to 9999999, with IPv6 0 to 9999. "
+	 "The link is called flannel.VNI"},
 	{"Port", NETCONF_UINT16, offsetof(struct conf, port), "0",
 	 "UDP port. 0 means the kernel's default, 8472"},
 	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), "0",
 	 "MTU of the network between the nodes, if it is smaller than that of their "
-	 "interfaces. Pods get 50 less. 0 means the MTU of the interface"},
+	 "interfaces: 118 to 65535, with IPv6 at least 1350. Pods get 50 less. 0 means the MTU of "
+	 "the interface"},
 	{"GBP", NETCONF_BOOL, offsetof(struct conf, gbp), "false",
 	 "Use the group policy extension of VXLAN"},
 	{"Learning", NETCONF_BOOL, offsetof(struct conf, learning), "false",

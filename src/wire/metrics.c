@@ -173,51 +173,60 @@ static void rss_bytes(struct text *t, const char *name, const struct status *s)
 }
 
 const struct metrics_row metrics_table[] = {
-	{"loden_build_info", "gauge", "version,commit", "always 1", build_info},
+	{"loden_build_info", "gauge", "version,commit",
+	 "Version and commit of the agent, as labels. The value is always 1", build_info},
 	{"loden_last_exit_info", "gauge", "reason",
-	 "how the run before this one ended: the signal, or that it left no word; always 1",
+	 "Why the previous agent ended: the signal that stopped it, or that it was killed, "
+	 "crashed or lost power. The value is always 1",
 	 last_exit_info},
-	{"loden_ready", "gauge", NULL, "1: what /readyz says yes to", ready},
+	{"loden_ready", "gauge", NULL, "1 if the node is ready, else 0. /readyz says the same",
+	 ready},
 	{"loden_family_works", "gauge", "family",
-	 "1: the fabric works for ipv4 or ipv6; a family that is not configured is left out",
+	 "1 if the pod network works in this family, ipv4 or ipv6, else 0. A family that is not "
+	 "configured has no series",
 	 family_works},
-	{"loden_uplink_up", "gauge", NULL, "1: there is an interface to send through, and it is up",
-	 uplink_up},
+	{"loden_uplink_up", "gauge", NULL,
+	 "1 if the interface to other nodes exists and is up, else 0", uplink_up},
 	{"loden_uplink_changes_total", "counter", NULL,
-	 "times that we went over to another interface, or another address of it",
-	 uplink_changes_total},
+	 "How often the agent changed to another interface or address", uplink_changes_total},
 	{"loden_peers", "gauge", "state",
-	 "other nodes: verified in the kernel; unverified, still to be; refused, for what loden "
-	 "status says",
+	 "Other nodes, by state. verified: set up; unverified: not yet set up; refused: left "
+	 "out, and loden status says why",
 	 peers},
 	{"loden_nodes_lossy", "gauge", NULL,
-	 "other nodes to which packets get lost, of the few that this one measures", nodes_lossy},
+	 "Other nodes to which packets get lost, of the few that this node measures", nodes_lossy},
 	{"loden_heals_total", "counter", "kind,actor",
-	 "repairs that found objects of this kind different, by the process whose hand it was; "
-	 "empty where that is not known",
+	 "Repairs, by the kind of object and by the program that made the change. The actor is "
+	 "empty if that program is not known",
 	 heals_total},
 	{"loden_contested", "gauge", "kind",
-	 "objects that somebody keeps changing back, which are healed with waits", contested},
-	{"loden_swept_total", "counter", NULL, "objects of ours deleted because nobody wants them",
-	 swept_total},
+	 "Objects that another program changes again and again. The agent repairs them at "
+	 "growing intervals",
+	 contested},
+	{"loden_swept_total", "counter", NULL,
+	 "Objects that the agent deleted because they were no longer needed", swept_total},
 	{"loden_verified_age_seconds", "gauge", NULL,
-	 "since the kernel was last seen to equal the plan", verified_age},
+	 "Time since the agent last checked the kernel and found everything right", verified_age},
 	{"loden_api_sync_age_seconds", "gauge", NULL,
-	 "since the API server, or etcd, was last known to answer; 0: it does", sync_age},
+	 "Time since the API server or etcd last answered. It is 0 while the server "
+	 "answers",
+	 sync_age},
 	{"loden_api_requests_total", "counter", "code",
-	 "requests to the Kubernetes API server, by the code of its answer; none: there was none",
+	 "Requests to the Kubernetes API server, by the status code of the answer. none: no "
+	 "answer came",
 	 requests_total},
 	{"loden_api_watch_restarts_total", "counter", "reason",
-	 "watches of the API server, or of etcd, that began again. ended: by the server, as all "
-	 "are in time; busy: it asked for patience; lost: the connection broke, or was left; gone: "
-	 "it no longer knew what had changed; back: it went back in time, or is another; relist: "
-	 "we wanted a complete list",
+	 "Restarts of watches of the API server or etcd, by reason. ended: the watch reached its "
+	 "time limit; busy: the server was overloaded; lost: the connection broke, or the agent "
+	 "changed to another server; gone: the server no longer had the changes; back: the "
+	 "server had older data, or that of another cluster; relist: the agent needed a complete "
+	 "list",
 	 watch_restarts_total},
 	{"loden_netlink_enobufs_total", "counter", NULL,
-	 "times that the kernel dropped notifications, because more happened than we could hear "
-	 "of; everything was looked at then",
+	 "How often the kernel dropped notifications because they came too fast. The agent then "
+	 "checks everything",
 	 netlink_enobufs_total},
-	{"loden_rss_bytes", "gauge", NULL, "resident memory of the agent", rss_bytes},
+	{"loden_rss_bytes", "gauge", NULL, "Resident memory of the agent", rss_bytes},
 };
 const size_t metrics_table_n = ARRAY_SIZE(metrics_table);
 

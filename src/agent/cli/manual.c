@@ -64,9 +64,13 @@ static const char netconf_head[] =
 
 static void write_netconf_keys(FILE *out, const struct netconf_key *keys, size_t n)
 {
-	for (size_t i = 0; i < n; i++)
-		write_key(out, keys[i].key, netconf_type_wants(keys[i].type), keys[i].help,
-			  keys[i].fallback);
+	for (const struct netconf_key *k = keys; k < keys + n; k++) {
+		/* No key takes all numbers of 32 bits: its help names the limits. */
+		bool any = k->type == NETCONF_UINT32;
+
+		write_key(out, k->key, any ? "a whole number" : netconf_type_wants(k->type),
+			  k->help, k->fallback);
+	}
 }
 
 static void write_netconf(FILE *out)
@@ -91,15 +95,11 @@ static void write_netconf(FILE *out)
 		write_netconf_keys(out, b->keys, b->n_keys);
 	}
 	fputs(".SH CHANGING THE BACKEND\n"
-	      "First see what a node would change, and which nodes it could then not reach:\n"
+	      "An agent keeps its backend until it restarts. To see what a node would change:\n"
+	      ".B loden plan new\\-net\\-conf.json\n"
 	      ".PP\n"
-	      ".RS\n"
-	      ".B loden plan new-net-conf.json\n"
-	      ".RE\n"
-	      ".PP\n"
-	      "Then change the configuration, and restart the agents one after another. Pods keep\n"
-	      "their connections: until all agents have restarted, a node accepts packets from\n"
-	      "both backends.\n"
+	      "Change Type, then restart the agents one after another. Until the last one has\n"
+	      "restarted, nodes with Loden keep the routes that they had to each other.\n"
 	      ".SH SEE ALSO\n"
 	      ".BR loden (8)\n",
 	      out);
