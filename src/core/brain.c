@@ -169,6 +169,14 @@ void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 	ret->local[0] = *uplink_source(&l->uplink, false);
 	ret->local[1] = *uplink_source(&l->uplink, true);
 	memcpy(ret->iif, l->uplink.name, sizeof(ret->iif));
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		for (size_t i = 0; l->net.enabled[v6] && i < l->leases.n; i++) {
+			if (l->leases.peers[i].state[v6] != PEER_OK)
+				continue;
+			ret->peer[v6] = l->leases.peers[i].lease.half[v6].public_ip;
+			break;
+		}
+	}
 }
 
 uint64_t brain_keep_version(const struct brain *b)

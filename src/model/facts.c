@@ -154,15 +154,17 @@ bool fact_has(const struct fact *f, const char *word)
 	return find_word(f->value, word) != NULL;
 }
 
-const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE])
+const char *fact_rest(const struct fact *f, const char *word)
 {
 	const char *at = find_word(f->value, word);
 
-	ret[0] = '\0';
-	if (!at)
-		return ret;
-	at += strlen(word);
-	at += strspn(at, " ");
+	return at ? at + strlen(word) + strspn(at + strlen(word), " ") : "";
+}
+
+const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE])
+{
+	const char *at = fact_rest(f, word);
+
 	snprintf(ret, FACT_VALUE_SIZE, "%.*s", (int)strcspn(at, " "), at);
 	return ret;
 }

@@ -54,7 +54,9 @@ bool facts_next(const char **at, const char *prefix, struct fact *ret);
 bool fact_has(const struct fact *f, const char *word);
 /* The word that follows `word`; "" = there is none. */
 const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE]);
-/* That word as a number or an address; 0 or unset = it is none. */
+/* All that follows `word`, with its blanks; "" = nothing. */
+const char *fact_rest(const struct fact *f, const char *word);
+/* The next word as a number or an address; 0 or unset = it is none. */
 uint64_t fact_number(const struct fact *f, const char *word);
 struct ip fact_ip(const struct fact *f, const char *word);
 /* Is `next` the word that follows `word`? */

@@ -165,8 +165,9 @@ void fw_table_why(const struct fw_table *want, const struct fw_table *have, stru
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)
 {
-	return a->port == b->port && ip_eq(&a->local[0], &b->local[0]) &&
-	       ip_eq(&a->local[1], &b->local[1]) && strcmp(a->iif, b->iif) == 0;
+	return a->port == b->port && memcmp(a->peer, b->peer, sizeof(a->peer)) == 0 &&
+	       ip_eq(&a->local[0], &b->local[0]) && ip_eq(&a->local[1], &b->local[1]) &&
+	       strcmp(a->iif, b->iif) == 0;
 }
 
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b)

@@ -116,23 +116,11 @@ extern const char *const fw_owner_names[FW_OWNER__COUNT];
 struct fw_arrival {
 	uint16_t port;	    /* 0 = there is no overlay, or not yet */
 	struct ip local[2]; /* this node's addresses, IPv4 and IPv6; unset = none */
+	struct ip peer[2];  /* those of some other node; unset = there is none */
 	char iif[LINK_NAME_SIZE];
 };
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b);
-
-/* A packet of which somebody wants to know what the rules do with it: the first of a connection. */
-struct fw_packet {
-	bool later; /* not the first: neither its source port nor its direction is known */
-	enum fw_hook hook;
-	bool v6;
-	struct ip saddr, daddr;			       /* unset = any */
-	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE]; /* "" = any */
-	uint32_t iif_index, oif_index;		       /* 0 = any */
-	uint8_t protocol;			       /* IPPROTO_UDP or IPPROTO_TCP */
-	uint16_t port;				       /* of the destination; 0 = any */
-	bool marked; /* some rule may give it a mark, so its mark is not known */
-};
 
 /* A foreign chain. Key: family, table, chain.
  *

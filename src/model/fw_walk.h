@@ -13,14 +13,7 @@
  * understood are passed over. If the packet is dropped, the rule of the base chain that did it, or
  * that jumped there, is the first blanket drop. At the end of the chain its default policy decides.
  *
- * At hook input it is a packet of the overlay, from a peer with an unknown address. The source
- * of a rule matches if it includes our own address, because peers are usually near, or if the
- * rule names our port.
- *
- * It can also follow one packet of which all is known that matters, and then needs no guess.
- * Whoever feeds the rules says which of them match. If a rule that perhaps matches may save the
- * packet, it is not dropped. If its fate depends on a condition that cannot be read, such as an
- * ipset, or on chains beyond the limits, the result is `unknown`.
+ * model/fw_fate.h follows one given packet instead.
  *
  * How to use it: begin, feed the rules of the base chain, then the rules of each chain that
  * fw_walk_next() returns, until it returns NULL. Each chain is read once, so loops do no harm.
@@ -29,7 +22,6 @@
 #include "model/fw.h"
 
 #define FW_WALK_NAME_SIZE    256 /* NFT_NAME_MAXLEN */
-#define FW_WALK_ZONE_SIZE    100 /* firewalld allows 96 letters */
 /* Chains, and jumps without a condition. More of them are ignored: to miss a blanket drop is better
  * than to put an accept rule in front of a policy. */
 #define LIMIT_FW_WALK_CHAINS 128
@@ -69,43 +61,19 @@ struct fw_step {
 	char chain[FW_WALK_NAME_SIZE]; /* where jump and goto lead */
 };
 
-/* Do a rule's conditions match the packet that is followed? */
-enum fw_meets {
-	FW_MEETS_NO,
-	FW_MEETS_MAYBE,	 /* it depends on something that is left open about the packet */
-	FW_MEETS_UNREAD, /* all conditions match, but for one that cannot be read */
-	FW_MEETS_YES,
-};
-
 /* A rule to feed. */
 struct fw_walk_rule {
 	const struct fw_rule *rule; /* its addresses and interfaces are read */
 	const struct fw_step *step;
 	uint64_t handle;
-	bool ours;	     /* it has our comment; only read in the base chain */
-	enum fw_meets meets; /* only read after fw_walk_begin_packet() */
+	bool ours; /* it has our comment; only read in the base chain */
 };
 
 /* What happens to the packet in a chain. */
-enum fw_fate {
-	FW_FATE_PASSES, /* it returns, or reaches the default policy */
-	FW_FATE_ACCEPTED,
-	FW_FATE_DROPPED,
-	FW_FATE_UNSURE, /* perhaps accepted */
-	FW_FATE__COUNT,
-};
-
-/* For people, if the result is `unknown`. */
-#define FW_WALK_UNKNOWN \
-	"it may drop the packet, by rules that Loden cannot read, such as those with an ipset"
-
-/* The rule that drops the packet that is followed. */
-struct fw_dropper {
-	uint64_t handle;
-	struct fw_rule rule; /* opaque: it has conditions that neither this nor `port` names */
-	uint16_t port;	     /* the UDP port that it is about; 0 = none */
-	/* firewalld's zone that the packet has entered on its way there; "" = none. */
-	char zone[FW_WALK_ZONE_SIZE];
+enum fw_end {
+	FW_END_PASSES, /* it returns, or reaches the default policy */
+	FW_END_ACCEPTED,
+	FW_END_DROPPED,
 };
 
 /* The rule that decides about the packet. */
@@ -117,35 +85,25 @@ struct fw_walk_point {
 struct fw_walk {
 	/* The result, after fw_walk_next() has returned NULL: see struct fw_chain. */
 	bool drops, drops_before_ours;
-	bool unknown; /* only for one packet: it may be dropped or not */
 	uint16_t n_before;
 	uint64_t drop_handle; /* of the first blanket drop; 0 = none, or the default policy */
-	const struct fw_dropper *dropper; /* NULL = no rule drops, but perhaps the policy */
-	const char *drop_chain;		  /* the chain of that rule; "" = the base chain */
 
 	/* Private. */
 	struct cidr networks[2];
-	struct fw_arrival arrival; /* at hook input, else port 0 */
-	bool policy_drop, by_packet;
+	bool policy_drop;
 	uint16_t n_ours;
 	size_t n_chains, reading, n_jumps;
 
 	struct {
 		uint8_t to;
-		uint8_t meets;	/* enum fw_meets */
-		uint8_t doubts; /* of its chain, before this jump */
 		struct fw_walk_point at;
 	} jumps[LIMIT_FW_WALK_JUMPS];
 
 	/* The first is the base chain. */
 	struct {
 		bool ended, judged;
-		enum fw_fate fate; /* after the jumps; once judged, of the whole chain */
+		enum fw_end fate; /* after the jumps; once judged, of the whole chain */
 		struct fw_walk_point end;
-		uint8_t by;		   /* the chain whose rule decides */
-		struct fw_dropper dropper; /* the rule at the end, if it drops */
-		/* Other fates, a bit each, that rules which cannot be read may give the packet. */
-		uint8_t doubts;
 		size_t first_jump, n_jumps;
 		char name[FW_WALK_NAME_SIZE];
 	} chains[LIMIT_FW_WALK_CHAINS];
@@ -153,10 +111,6 @@ struct fw_walk {
 
 /* `networks`: the cluster's; unset = none of that family. */
 void fw_walk_begin(struct fw_walk *w, bool policy_drop, const struct cidr networks[2]);
-/* As fw_walk_begin(), for a base chain at hook input. */
-void fw_walk_begin_input(struct fw_walk *w, bool policy_drop, const struct fw_arrival *arrival);
-/* As fw_walk_begin(), for one packet: struct fw_walk_rule has `meets`. */
-void fw_walk_begin_packet(struct fw_walk *w, bool policy_drop);
 /* The next rule of the present chain. */
 void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *rule);
 /* The present chain is complete. Returns the name of the next one to read, or NULL = the walk

@@ -5,6 +5,7 @@ model_sources = files(
 	'finding.c',
 	'fw.c',
 	'fw_exempt.c',
+	'fw_fate.c',
 	'fw_walk.c',
 	'hostport.c',
 	'ip.c',

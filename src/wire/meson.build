@@ -63,6 +63,7 @@ wire_sources = files(
 	'nft/guard.c',
 	'nft/hostport.c',
 	'nft/hostport_table.c',
+	'nft/listing.c',
 	'nft/masq.c',
 	'nft/meaning.c',
 	'nft/missing.c',

@@ -7,6 +7,7 @@
 
 #include "wire/nft/guard.h"
 #include "wire/nft/msg.h"
+#include "wire/nft/listing.h"
 #include "wire/nft/packet.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -59,38 +60,34 @@ static void walk_peers(struct nl_bytes list)
 	}
 }
 
-static void look_up(void *arg, const char *set, struct nft_lookup *l)
+/* A set has the rule itself as its data, or nothing, or cannot be read. */
+static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, struct nl_bytes *ret)
 {
-	(void)arg;
-	if (set[0] == '_')
-		nft_lookup_end(l);
+	if (!key.n || key.n > 64)
+		abort();
+	*ret = *(const struct nl_bytes *)arg;
+	return set[0] == '_' ? FW_MEETS_YES : key.p[0] & 1 ? FW_MEETS_NO : FW_MEETS_UNREAD;
 }
 
-/* What the rule does with some packets. */
-static void run(const struct nft_msg_rule *rule)
+/* What a rule does with some packets. */
+static void run(const struct nl_msg *m)
 {
-	const struct fw_packet packets[] = {
-		{.hook = FW_HOOK_INPUT, .protocol = 17, .port = 8472},
-		{.hook = FW_HOOK_FORWARD, .protocol = 6, .v6 = true, .iif = "cni0", .marked = true},
+	struct fw_packet packets[] = {
+		{.hook = FW_HOOK_INPUT, .protocol = 17, .port = 8472, .iif_index = 2},
+		{.hook = FW_HOOK_FORWARD, .protocol = 6, .v6 = true, .iif = "cni0", .later = true,
+		 .notes = {{0, 1}, {0, 1}, {0, 1}}},
 	};
+	struct nft_listing l;
+	struct fw_act act;
 
+	if (!nft_listing_decode(m, &l))
+		return;
+	(void)nft_listing_has_link(l.links, "eth0");
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
-		struct nft_run r = {
-			.packet = &packets[i], .family = rule->family, .lookup = look_up};
-
-		nft_run(&r, rule->expressions);
-		if (r.meets > FW_MEETS_YES || strlen(r.step.chain) >= FW_WALK_NAME_SIZE)
+		nft_packet_run(l.bytes, &packets[i], look_up, &l.bytes, &act);
+		if (act.meets > FW_MEETS_YES || strlen(act.chain) >= FW_WALK_NAME_SIZE)
 			abort();
 	}
-}
-
-static void feed(struct nl_bytes elements)
-{
-	static struct nft_lookup l;
-
-	l = (struct nft_lookup){.n = 4, .key = {10, 244, 1, 2}};
-	nft_lookup_feed(&l, elements);
-	nft_lookup_end(&l);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -100,11 +97,11 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct nl_msg m;
 
 	while (nl_msg_next(&rest, &m)) {
+		run(&m);
 		if (!nft_msg_decode(&m, &got))
 			continue;
 		if (got.type == NFT_IS_ELEMENTS) {
 			walk_peers(got.elements.list);
-			feed(got.elements.list);
 		}
 		if (got.type != NFT_IS_RULE)
 			continue;
@@ -112,7 +109,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		    strlen(got.rule.step.chain) >= FW_WALK_NAME_SIZE ||
 		    strlen(got.rule.rule.comment) >= FW_COMMENT_SIZE)
 			abort();
-		run(&got.rule);
 		got.rule.rule.n_packets = 0; /* counters are not written */
 		if (!got.rule.rule.opaque)
 			reencode(&got.rule);

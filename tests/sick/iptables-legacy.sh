@@ -25,7 +25,7 @@ well vxlan-port-closed 'no rule is about the overlay'
 for kind in legacy nft; do
 	on a iptables-$kind -I INPUT -p udp -m recent --rcheck -j DROP
 	want_eq "$kind: nobody is accused" '' "$(finding vxlan-port-closed)"
-	want_match 'but it is unknown' 'filter INPUT: it may drop' \
+	want_match 'but it is unknown' 'filter/INPUT .*rule.* in chain INPUT may drop it, because of recent' \
 		"$(jq -r '.unknown[] | select(.id == "vxlan-port-closed") | .missing' "$T/doctor.json")"
 	want_no_match 'also to why' 'no rule drops it' "$(on a loden why "$B")"
 	on a iptables-$kind -D INPUT 1

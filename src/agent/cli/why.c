@@ -53,11 +53,9 @@ static int usage(const char *complaint, const char *word)
 
 static void read_firewall(struct text *facts)
 {
-	struct why_ask_pass passes[WHY_ASK_PASSES];
-	size_t n = why_ask_firewall(facts->buf, passes);
+	struct fw_question passes[WHY_ASK_PASSES];
 
-	for (size_t i = 0; i < n; i++)
-		firewall_read(passes[i].group, &passes[i].packet, facts);
+	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
 }
 
 /* The port that was asked about, and the other node's kubelet where pings prove nothing. */

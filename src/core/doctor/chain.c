@@ -34,7 +34,7 @@ static bool is_in(const char *lines, const char *word)
 	return text_has_line(lines, word, strlen(word));
 }
 
-void chain_read(const char *path, struct chain_place *ret)
+static void read_place(const char *path, struct chain_place *ret)
 {
 	static const char *const programs[][2] = {
 		{"ip", "iptables"},
@@ -48,10 +48,22 @@ void chain_read(const char *path, struct chain_place *ret)
 	ret->plain &= read_part(&path, ret->table, sizeof(ret->table));
 	ret->plain &= read_part(&path, ret->chain, sizeof(ret->chain));
 	if (!is_in("filter\nmangle\nraw\nsecurity", ret->table) ||
-	    !is_in("INPUT\nFORWARD\nOUTPUT", ret->chain))
+	    !is_in("PREROUTING\nINPUT\nFORWARD\nOUTPUT\nPOSTROUTING", ret->chain))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
 		if (strcmp(ret->family, programs[i][0]) == 0)
 			ret->iptables = programs[i][1];
 	}
+}
+
+/* The list "firewall/bridge/" is named after its family. */
+struct chain_place chain_of(const struct fact *f)
+{
+	const char *path = f->name + strlen("firewall/");
+	struct chain_place c;
+
+	if (!text_begins(path, "bridge/"))
+		path += strcspn(path, "/") + (strchr(path, '/') != NULL);
+	read_place(path, &c);
+	return c;
 }

@@ -14,9 +14,9 @@ struct chain_place {
 	const char *iptables;
 };
 
-/* `path` is the end of a fact's name: "inet/filter/input". The families "legacy" and "legacy6" are
- * those of iptables-legacy. */
-void chain_read(const char *path, struct chain_place *ret);
+/* The base chain of a fact: "firewall/vxlan-in/inet/filter/input". The families "legacy" and
+ * "legacy6" are those of iptables-legacy. */
+struct chain_place chain_of(const struct fact *f);
 
 /* nft joins its arguments, and reads them as a script. It has no quotes for the names of tables and
  * chains, so a command can have only some of the names that the kernel takes. */

@@ -29,14 +29,6 @@ static const char *file_of(struct ask *a, bool nftables, bool v6, const char *ho
 	return NULL;
 }
 
-/* "firewall/vxlan-in/inet/filter/input" is of the chain "inet filter input". */
-static void read_chain(const struct fact *f, struct chain_place *ret)
-{
-	const char *packets = f->name + strlen("firewall/");
-
-	chain_read(strchr(packets, '/') + 1, ret);
-}
-
 /* Does nftables.conf make this table, although it has a name of iptables? */
 static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool v6,
 				const char *hook)
@@ -59,10 +51,9 @@ static void set_kind(struct ask *a, const struct fact *f, const char *owner, con
 {
 	char word[FACT_VALUE_SIZE];
 	const bool v6 = strchr(fact_after(f, "to", word), ':') != NULL;
-	struct chain_place c;
+	struct chain_place c = chain_of(f);
 	const char *file;
 
-	read_chain(f, &c);
 	if (strcmp(owner, "iptables") == 0 && is_in_nftables_conf(a, &c, v6, hook)) {
 		owner = "nftables";
 		c.iptables = NULL;
@@ -112,7 +103,7 @@ static bool drops(struct ask *a, const char *packets, const char *hook)
 			continue;
 		found = true;
 		set_kind(a, &f, fact_after(&f, "of", owner),
-			 strstr(f.name, "/netdev/") ? "ingress" : hook);
+			 fact_after(&f, "hook", value)[0] ? value : hook);
 		if (fact_after(&f, "network", value)[0])
 			ask_word(a, "net", value);
 		else
@@ -181,7 +172,7 @@ static bool any_drops(struct ask *a, const char *before, const char *reason)
 			if (strcmp(fact_after(&f, before, value), reason) != 0)
 				continue;
 			ask_prove(a, &f);
-			read_chain(&f, &c);
+			c = chain_of(&f);
 			ask_word(a, "tool", c.iptables ? c.iptables : "iptables");
 			return true;
 		}
@@ -212,7 +203,7 @@ static bool bridge_drops(struct ask *a)
 		if (found)
 			continue;
 		found = true;
-		chain_read(f.name + strlen("firewall/"), &c);
+		c = chain_of(&f);
 		ask_word(a, "table", c.table);
 		ask_word(a, "chain", c.chain);
 		ask_word(a, "kind", c.plain ? "nftables" : "unusual name");

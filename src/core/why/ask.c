@@ -81,20 +81,25 @@ static struct ip address_of(const char *facts, const char *name)
 }
 
 /* The packet itself, as the firewall of this node sees it. */
-static struct why_ask_pass plain_pass(const char *facts, const struct fact *in,
-				      const struct fact *out)
+static struct fw_question plain_pass(const char *facts, const struct fact *in,
+				     const struct fact *out)
 {
 	const unsigned port = walk_port(&(struct walk){.facts = facts});
-	struct why_ask_pass p = {
+	struct fw_question p = {
 		.group = "forward",
 		.packet = {.hook = FW_HOOK_FORWARD, .protocol = IPPROTO_TCP, .port = PORT_PLAIN},
 	};
+	char to[IP_STRLEN];
+	struct fact node;
 
 	if (port)
 		p.packet.port = (uint16_t)port;
 	p.packet.saddr = address_of(facts, "way/from");
 	p.packet.daddr = address_of(facts, "way/to");
 	p.packet.v6 = !ip_is_v4(&p.packet.daddr);
+	p.packet.no_service =
+		facts_find(facts, FACT_NAME("holder/%s", ip_format(&p.packet.daddr, to)), &node) &&
+		fact_has(&node, "subnet");
 	if (fact_has(in, "local")) {
 		p.group = "output";
 		p.packet.hook = FW_HOOK_OUTPUT;
@@ -112,12 +117,13 @@ static struct why_ask_pass plain_pass(const char *facts, const struct fact *in,
 
 /* A packet in the other direction: `loden why` on the other node sends people here if it gets no
  * answer. */
-static bool back_pass(const struct why_ask_pass *there, struct why_ask_pass *ret)
+static bool back_pass(const struct fw_question *there, struct fw_question *ret)
 {
 	if (there->packet.hook != FW_HOOK_FORWARD)
 		return false;
 	*ret = *there;
 	ret->group = "back";
+	ret->packet.no_service = true;
 	ret->packet.saddr = there->packet.daddr;
 	ret->packet.daddr = there->packet.saddr;
 	ret->packet.port = PORT_PLAIN;
@@ -127,13 +133,14 @@ static bool back_pass(const struct why_ask_pass *there, struct why_ask_pass *ret
 }
 
 /* A packet of the overlay. */
-static struct why_ask_pass outer_pass(const char *group, enum fw_hook hook, const struct ip *from,
-				      const struct ip *to, uint16_t port)
+static struct fw_question outer_pass(const char *group, enum fw_hook hook, const struct ip *from,
+				     const struct ip *to, uint16_t port)
 {
-	return (struct why_ask_pass){
+	return (struct fw_question){
 		.group = group,
 		.packet = {.hook = hook,
 			   .v6 = !ip_is_v4(to),
+			   .no_service = true,
 			   .saddr = *from,
 			   .daddr = *to,
 			   .protocol = IPPROTO_UDP,
@@ -141,7 +148,7 @@ static struct why_ask_pass outer_pass(const char *group, enum fw_hook hook, cons
 	};
 }
 
-size_t why_ask_firewall(const char *facts, struct why_ask_pass ret[WHY_ASK_PASSES])
+size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
 {
 	struct why_ask_peer peer;
 	struct fact under, in, out;

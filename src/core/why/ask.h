@@ -4,7 +4,7 @@
 /* What to ask the kernel next, as the facts so far say. */
 
 #include "base/arena.h"
-#include "model/fw.h"
+#include "model/fw_fate.h"
 #include "model/probe.h"
 
 /* Where `address` is; both false: on another node, or nowhere. */
@@ -21,13 +21,8 @@ struct why_ask_peer {
 void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
 /* The packets that the firewall sees on the way. */
-struct why_ask_pass {
-	const char *group;
-	struct fw_packet packet;
-};
-
 #define WHY_ASK_PASSES 4
-size_t why_ask_firewall(const char *facts, struct why_ask_pass ret[WHY_ASK_PASSES]);
+size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
 /* What to send to prove it. Nothing if the tables have already ended the way: the packets could go
  * anywhere. */

@@ -8,15 +8,6 @@
 
 /* ---- firewall ---- */
 
-/* The base chain of the fact "firewall/forward/ip/filter/FORWARD". */
-static struct chain_place base_of(const struct fact *f)
-{
-	struct chain_place c;
-
-	chain_read(strchr(f->name + strlen("firewall/"), '/') + 1, &c);
-	return c;
-}
-
 /* "ip filter FORWARD", for people and for nft. */
 static const char *name_of(struct walk *w, const struct chain_place *c)
 {
@@ -98,74 +89,90 @@ static enum hop_result result_of(struct walk *w)
 	return has_passed(w) ? HOP_UNKNOWN : HOP_ENDS;
 }
 
-static bool blame_rule(struct walk *w, const struct fact *f, const struct chain_place *c,
-		       const char *rule)
+/* The chain that has the rule: in the same family and table as the base chain. */
+static struct chain_place chain_with_rule(const struct fact *f)
 {
-	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, c);
-	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, c));
-	char handle[WALK_WORD_SIZE];
+	struct chain_place c = chain_of(f);
+	char in[FACT_VALUE_SIZE];
 
-	walk_word(f, "handle", handle);
-	if (c->plain)
-		remedy = WALK_TEXT(w,
-				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
-				   remedy, let_pass(w, f, c));
-	if (strstr(rule, "(more)"))
-		return walk_add(w, result_of(w), "firewall", remedy,
-				"rule %s in chain %s drops %s%s", handle, chain, packet, count);
-	return walk_add(w, result_of(w), "firewall", remedy, "a rule in chain %s drops %s: %s%s",
-			chain, packet, rule, count);
+	if (fact_after(f, "chain", in)[0])
+		c.plain &= text_copy(c.chain, sizeof(c.chain), in) && chain_is_plain(in);
+	return c;
+}
+
+/* As the command of show_rules() numbers it. */
+static unsigned long long number_of(const struct fact *f)
+{
+	return fact_number(f, fact_has(f, "handle") ? "handle" : "rule");
 }
 
 static bool blame_chain(struct walk *w, const struct fact *f)
 {
-	const struct chain_place base = base_of(f);
-	const char *rule = strstr(f->value, ": ");
-	struct chain_place c = base;
-	char in[FACT_VALUE_SIZE];
+	const struct chain_place base = chain_of(f), c = chain_with_rule(f);
+	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, &c);
+	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c));
 
-	if (fact_after(f, "in", in)[0]) {  /* in the same family and table */
-		in[strlen(in) - 1] = '\0'; /* the colon */
-		c.plain &= text_copy(c.chain, sizeof(c.chain), in) && chain_is_plain(in);
-	}
-	if (rule && (strstr(rule, "addr ") || strstr(rule, "dport ") || strstr(rule, "(more)")))
-		return blame_rule(w, f, &c, rule + strlen(": "));
-	/* A policy, or the last rule of a zone of firewalld: it drops what no other accepts. */
-	return walk_add(w, result_of(w), "firewall", show_chain(w, &base),
-			"chain %s drops %s: no rule accepts it%s", name_of(w, &c), packet_of(w, f),
-			count_of(w, f));
+	/* A policy, or the last rule of a zone of firewalld. */
+	if (!fact_has(f, "selective"))
+		return walk_add(w, result_of(w), "firewall", show_chain(w, &base),
+				"chain %s drops %s: no rule accepts it%s", chain, packet, count);
+	if (c.plain)
+		remedy = WALK_TEXT(w,
+				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
+				   remedy, let_pass(w, f, &c));
+	if (!fact_rest(f, "text")[0])
+		return walk_add(w, result_of(w), "firewall", remedy,
+				"rule %llu in chain %s drops %s%s", number_of(f), chain, packet,
+				count);
+	return walk_add(w, result_of(w), "firewall", remedy, "a rule in chain %s drops %s: %s%s",
+			chain, packet, fact_rest(f, "text"), count);
+}
+
+static bool name_doubt(struct walk *w, const struct fact *f)
+{
+	const struct chain_place c = chain_with_rule(f);
+	char cause[FACT_VALUE_SIZE];
+
+	if (!number_of(f))
+		return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s", f->value + 2);
+	w->rule_in_doubt = true;
+	return walk_add(w, HOP_UNKNOWN, "firewall",
+			WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c)),
+			"rule %llu in chain %s may drop %s (not known: %s)",
+			number_of(f), name_of(w, &c), packet_of(w, f), fact_after(f, "of", cause));
 }
 
 bool walk_firewall(struct walk *w)
 {
-	const char *at = w->facts, *unknown = NULL;
-	size_t n = 0;
-	struct fact f;
+	struct fact f, unknown = {.name = ""};
+	const char *at = w->facts;
+	bool read = false;
 
 	while (facts_next(&at, "firewall/", &f)) {
-		if (strncmp(f.value, "drops", 5) == 0 && has_passed(w) &&
-		    strstr(f.name, "/back/")) {
-			blame_chain(w, &f);
-			w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
-			return true;
-		}
-		if (strncmp(f.value, "drops", 5) == 0 && has_passed(w)) {
-			const struct chain_place c = base_of(&f);
+		const bool drops = text_begins(f.value, "drops");
+
+		if (drops && has_passed(w) && !strstr(f.name, "/back/")) {
+			const struct chain_place c = chain_of(&f);
 
 			return walk_add(w, HOP_OK, "firewall", "",
 					"chain %s drops packets, but a ping passes",
 					name_of(w, &c));
 		}
-		if (strncmp(f.value, "drops", 5) == 0)
-			return blame_chain(w, &f);
-		if (strncmp(f.value, "? ", 2) == 0 && !unknown)
-			unknown = WALK_TEXT(w, "%s", f.value + 2);
-		n += f.name[strlen(f.name) - 1] != '/';
+		if (drops && !blame_chain(w, &f))
+			return false;
+		if (drops) {
+			w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
+			return true;
+		}
+		if (text_begins(f.value, "? ") && !unknown.name[0])
+			unknown = f;
+		read = true;
 	}
-	if (unknown)
-		return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s", unknown);
-	return walk_add(w, HOP_OK, "firewall", "", "no rule drops it (%zu chain%s)", n,
-			n == 1 ? "" : "s");
+	if (unknown.name[0])
+		return name_doubt(w, &unknown);
+	if (!read)
+		return walk_add(w, HOP_UNKNOWN, "firewall", "", "the rules were not read");
+	return walk_add(w, HOP_OK, "firewall", "", "no rule drops it");
 }
 
 /* ---- MTU ---- */

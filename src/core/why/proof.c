@@ -66,6 +66,13 @@ static bool is_overlay(const struct walk *w)
 	return w->overlay[0] && strcmp(w->dev, w->overlay) == 0;
 }
 
+static bool is_silent(struct walk *w, const char *what)
+{
+	walk_add(w, HOP_UNKNOWN, what, ask_there(w),
+		 "node %s does not answer. If that rule is not the cause, ask there", w->node);
+	return false;
+}
+
 /* ---- the other node ---- */
 
 /* It sends packets by another link than that which has the address. */
@@ -166,6 +173,8 @@ bool walk_underlay(struct walk *w)
 				w->node);
 	if (strcmp(next, w->node) == 0 && misses_node(w, mac))
 		return false;
+	if (w->rule_in_doubt)
+		return is_silent(w, "underlay");
 	return walk_add(w, HOP_ENDS, "underlay",
 			WALK_TEXT(w, "# is the node up? If it is, run there:\nloden why %s %s",
 				  w->to, w->from),
@@ -181,6 +190,8 @@ static bool blame_port(struct walk *w)
 	struct fact f;
 	enum answer port = read_answer(w, "probe/port", &f);
 
+	if (w->rule_in_doubt && port != ANSWER_ERROR)
+		return is_silent(w, "overlay");
 	if (!w->port)
 		return walk_add(w, HOP_ENDS, "overlay", ask_there(w),
 				"node %s is up, but does not answer through %s: the overlay is "

@@ -28,6 +28,7 @@ struct walk {
 	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
 	enum place from_place, to_place;
 	bool agent_away;
+	bool rule_in_doubt; /* a rule of this node may drop the packets: silence proves nothing */
 	/* What the agent knows about `to`; "" = nothing. */
 	char subnet[WALK_WORD_SIZE], node[WALK_WORD_SIZE], mac[WALK_WORD_SIZE];
 	char own_mac[WALK_WORD_SIZE]; /* of this node's overlay, as other nodes know it */

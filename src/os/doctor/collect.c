@@ -64,10 +64,10 @@ static void start(struct worker *w, collect_fn *fn)
 }
 
 /* Waits until all children have closed their end of the pipe. */
-static void wait_for_all(int fd)
+static void wait_for_all(int fd, unsigned ms)
 {
 	struct pollfd p = {.fd = fd, .events = POLLIN};
-	uint64_t now = clock_ms(), end = now + COLLECT_MS;
+	uint64_t now = clock_ms(), end = now + ms;
 
 	while (now < end && poll(&p, 1, (int)(end - now)) < 0 && errno == EINTR)
 		now = clock_ms();
@@ -166,21 +166,32 @@ static void take(const struct worker *w, struct text *all)
 	munmap(w->facts, ROOM_BYTES);
 }
 
-const char *collect(struct arena *a)
+static void run(collect_fn *const fns[], size_t n, unsigned ms, struct text *all)
 {
 	struct worker workers[ARRAY_SIZE(collectors)];
-	const size_t size = sizeof(workers) / sizeof(workers[0]) * ROOM_BYTES + 1;
-	struct text all = {.buf = arena_array(a, char, size), .size_bytes = size};
 	int alive[2];
 
 	if (pipe2(alive, O_CLOEXEC) < 0)
 		abort();
-	for (size_t i = 0; i < ARRAY_SIZE(workers); i++)
-		start(&workers[i], collectors[i]);
+	for (size_t i = 0; i < n; i++)
+		start(&workers[i], fns[i]);
 	close(alive[1]);
-	wait_for_all(alive[0]);
+	wait_for_all(alive[0], ms);
 	close(alive[0]);
-	for (size_t i = 0; i < ARRAY_SIZE(workers); i++)
-		take(&workers[i], &all);
+	for (size_t i = 0; i < n; i++)
+		take(&workers[i], all);
+}
+
+const char *collect(struct arena *a)
+{
+	const size_t size = sizeof(collectors) / sizeof(collectors[0]) * ROOM_BYTES + 1;
+	struct text all = {.buf = arena_array(a, char, size), .size_bytes = size};
+
+	run(collectors, ARRAY_SIZE(collectors), COLLECT_MS, &all);
 	return all.buf;
+}
+
+void collect_within(collect_fn *fn, unsigned ms, struct text *facts)
+{
+	run(&fn, 1, ms, facts);
 }

@@ -176,97 +176,71 @@ bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_s
 
 /* ---- reading from the kernel ---- */
 
-/* Returns the size of the table's entries; 0 = it cannot be read, and errno says why. The caller
- * frees *ret. `ret_span` is that of the chain at `hook`. */
-static size_t read_table(const struct family *f, const char *table, unsigned hook, void **ret,
-			 struct legacy_span *ret_span)
+static int read_table(const struct family *f, const char *table, struct arena *a,
+		      struct legacy_table *ret)
 {
-	union {
-		struct ipt_getinfo v4;
-		struct ip6t_getinfo v6;
-	} info = {0};
+	_cleanup_(file_close) int fd = socket(f->domain, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct ipt_getinfo info = {0}; /* those of IPv6 have the same layout */
+	struct ipt_get_entries *get;
+	socklen_t len = sizeof(info);
 
-	socklen_t len = sizeof(info.v4); /* the same for both */
-	int fd = socket(f->domain, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-	struct ipt_get_entries *get = NULL; /* that of IPv6 begins in the same way */
-	size_t size = 0;
-
-	static_assert(sizeof(info.v4) == sizeof(info.v6), "one length for both");
+	static_assert(sizeof(info) == sizeof(struct ip6t_getinfo), "one length for both");
 	static_assert(offsetof(struct ipt_get_entries, entrytable) ==
 			      offsetof(struct ip6t_get_entries, entrytable),
 		      "one layout for both");
-	snprintf(info.v4.name, sizeof(info.v4.name), "%s", table);
+	snprintf(info.name, sizeof(info.name), "%s", table);
 	if (fd < 0 || getsockopt(fd, f->level, f->get_info, &info, &len) < 0)
-		goto out;
-	size = f->domain == AF_INET ? info.v4.size : info.v6.size;
-	errno = EFBIG;
-	if (size > LIMIT_LEGACY_BYTES)
-		goto out;
-	len = (socklen_t)(sizeof(*get) + size);
-	get = calloc(1, len);
-	if (!get)
-		goto out;
+		return -errno;
+	if (info.size > LIMIT_LEGACY_BYTES)
+		return -EFBIG;
+	len = (socklen_t)(sizeof(*get) + info.size);
+	get = arena_calloc(a, 1, len);
 	snprintf(get->name, sizeof(get->name), "%s", table);
-	get->size = (unsigned)size;
-	if (getsockopt(fd, f->level, f->get_entries, get, &len) == 0) {
-		*ret = TAKE_PTR(get);
-		*ret_span = (struct legacy_span){info.v4.hook_entry[hook], info.v4.underflow[hook]};
-		close(fd);
-		return size;
-	}
-out:
-	free(get);
-	if (fd >= 0)
-		close(fd);
-	return 0;
+	get->size = info.size;
+	if (getsockopt(fd, f->level, f->get_entries, get, &len) < 0)
+		return -errno;
+	*ret = (struct legacy_table){f->family == FW_IP6, (const uint8_t *)get->entrytable,
+				     info.size, info.valid_hooks};
+	for (size_t i = 0; i < LEGACY_HOOKS; i++)
+		ret->bases[i] = (struct legacy_span){info.hook_entry[i], info.underflow[i]};
+	return 1;
 }
 
-/* 1, 0, or -errno. */
-static int find_table(const char *proc, const struct family *f, const char *table)
+int legacy_read(const char *proc, bool v6, const char *table, struct arena *a,
+		struct legacy_table *ret)
 {
 	char path[80], names[256];
 	int r;
 
-	snprintf(path, sizeof(path), "%s/%s", proc, f->names);
+	snprintf(path, sizeof(path), "%s/%s", proc, families[v6].names);
 	r = file_read(path, names, sizeof(names), NULL);
 	if (r < 0)
 		return r == -ENOENT ? 0 : r;
-	return text_has_line(names, table, strlen(table));
+	return text_has_line(names, table, strlen(table)) ? read_table(&families[v6], table, a, ret)
+							  : 0;
 }
 
-static bool is_in_use(const char *proc, const struct family *f, const char *table)
+static void dump_forward(const char *proc, bool v6, os_object_fn *fn, void *arg)
 {
-	return find_table(proc, f, table) > 0;
-}
-
-static void dump_forward(const struct family *f, os_object_fn *fn, void *arg)
-{
-	struct fw_chain c = {.family = f->family,
+	struct fw_chain c = {.family = families[v6].family,
 			     .owner = FW_OWNER_LEGACY,
 			     .table = "filter",
 			     .chain = "FORWARD"};
-	struct ipt_get_entries *get = NULL;
-	struct legacy_span span;
-	size_t size = read_table(f, "filter", NF_INET_FORWARD, (void **)&get, &span);
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct legacy_table t = {0};
 
-	if (size && legacy_read_forward(get->entrytable, size, span, &c))
+	if (legacy_read(proc, v6, "filter", &a, &t) > 0 &&
+	    legacy_read_forward(t.entries, t.size_bytes, t.bases[NF_INET_FORWARD], &c))
 		fn(arg, &(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c});
-	free(get);
 }
 
 bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain)
 {
-	struct ipt_get_entries *get = NULL;
-	struct legacy_span span;
-	bool found;
-	size_t size;
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct legacy_table t = {0};
 
-	if (!is_in_use(proc, &families[v6], table))
-		return false;
-	size = read_table(&families[v6], table, NF_INET_FORWARD, (void **)&get, &span);
-	found = size && legacy_has_chain(get->entrytable, size, v6, chain);
-	free(get);
-	return found;
+	return legacy_read(proc, v6, table, &a, &t) > 0 &&
+	       legacy_has_chain(t.entries, t.size_bytes, v6, chain);
 }
 
 void legacy_dump(const char *proc, os_object_fn *fn, void *arg)
@@ -281,21 +255,13 @@ void legacy_dump(const char *proc, os_object_fn *fn, void *arg)
 		if (legacy_find_chain(proc, v6, flannel->table, flannel->chain))
 			fn(arg, &(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c});
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
-		if (is_in_use(proc, &families[i], "filter"))
-			dump_forward(&families[i], fn, arg);
-	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		dump_forward(proc, v6, fn, arg);
 }
 
 /* ---- following a packet: net/ipv4/netfilter/ip_tables.c, ipt_do_table ---- */
 
-/* A table as the kernel has written it. The kernel has checked all of its offsets. */
-struct table {
-	const uint8_t *entries;
-	size_t size_bytes;
-	struct legacy_span base;
-	struct fw_packet *packet;
-};
+const char *const legacy_hooks[] = {"PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"};
 
 /* What the entries of both families have. */
 struct head {
@@ -319,14 +285,14 @@ struct head {
 			false, (e)->counters.pcnt                                                  \
 	}
 
-static struct head head_at(const struct table *t, size_t at)
+static struct head head_at(const struct legacy_table *t, size_t at)
 {
 	const struct ipt_entry *e4 = (const void *)(t->entries + at);
 	const struct ip6t_entry *e6 = (const void *)(t->entries + at);
-	struct head h = t->packet->v6 ? HEAD(e6, e6->ipv6) : HEAD(e4, e4->ip);
+	struct head h = t->v6 ? HEAD(e6, e6->ipv6) : HEAD(e4, e4->ip);
 
-	h.is_goto = t->packet->v6 ? e6->ipv6.flags & IP6T_F_GOTO : e4->ip.flags & IPT_F_GOTO;
-	h.fragments = !t->packet->v6 && e4->ip.flags & IPT_F_FRAG;
+	h.is_goto = t->v6 ? e6->ipv6.flags & IP6T_F_GOTO : e4->ip.flags & IPT_F_GOTO;
+	h.fragments = !t->v6 && e4->ip.flags & IPT_F_FRAG;
 	return h;
 }
 
@@ -335,7 +301,7 @@ static enum fw_meets meets(bool yes, bool inverted)
 	return yes != inverted ? FW_MEETS_YES : FW_MEETS_NO;
 }
 
-/* `have` NULL = it is not known. */
+/* `have` NULL = it is open. */
 static enum fw_meets meets_bytes(const void *have, const void *want, const void *mask, size_t n,
 				 bool inverted)
 {
@@ -364,10 +330,10 @@ static enum fw_meets meets_link(const char *link, const char *want, const uint8_
 	char whole[IFNAMSIZ] = "";
 
 	text_copy(whole, sizeof(whole), link);
-	return meets_bytes(link[0] ? whole : NULL, want, mask, IFNAMSIZ, inverted);
+	return meets_bytes(whole, want, mask, IFNAMSIZ, inverted);
 }
 
-static enum fw_meets meets_entry(const struct head *h, const struct fw_packet *p)
+static void meet_entry(const struct head *h, const struct fw_packet *p, struct fw_act *act)
 {
 	const enum fw_meets parts[] = {
 		meets_ip(p, &p->saddr, h->src, h->src_mask, h->inverted & IPT_INV_SRCIP),
@@ -377,76 +343,85 @@ static enum fw_meets meets_entry(const struct head *h, const struct fw_packet *p
 		meets(!h->protocol || h->protocol == p->protocol, h->inverted & IPT_INV_PROTO),
 		meets(!h->fragments, h->fragments && h->inverted & IPT_INV_FRAG),
 	};
-	enum fw_meets all = FW_MEETS_YES;
 
 	for (size_t i = 0; i < ARRAY_SIZE(parts); i++)
-		all = MIN(all, parts[i]);
-	for (size_t at = h->size_bytes; at < h->target && all != FW_MEETS_NO;) {
+		fw_act_condition(act, parts[i], "");
+	for (size_t at = h->size_bytes; at < h->target && act->meets != FW_MEETS_NO;) {
 		const struct xt_entry_match *m = (const void *)(h->at + at);
 		const struct nl_bytes info = {m->data, m->u.match_size - sizeof(*m)};
 
-		all = MIN(all, nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info));
+		nft_packet_xt_match(p, m->u.user.name, m->u.user.revision, info, act);
 		at += m->u.match_size;
 	}
-	return all;
 }
 
 /* A jump leads to the entry behind that with the chain's name. */
-static size_t name_bytes(const struct table *t)
+static size_t name_bytes(const struct legacy_table *t)
 {
 	return head_at(t, 0).size_bytes + XT_ALIGN(sizeof(struct xt_error_target));
 }
 
-static const char *name_at(const struct table *t, size_t at)
+static const char *name_at(const struct legacy_table *t, size_t at)
 {
 	const struct head h = head_at(t, at);
 
 	return chain_name(h.at, h.target, h.next);
 }
 
-static void read_target(const struct table *t, size_t at, struct fw_step *ret, enum fw_meets *m)
+static void run_target(const struct legacy_table *t, size_t at, struct fw_packet *p,
+		       struct fw_act *act)
 {
 	const struct head h = head_at(t, at);
-	const struct xt_standard_target *target = (const void *)(h.at + h.target);
-	const char *name = target->target.u.user.name, *chain;
-	const int verdict = name[0] ? 0 : target->verdict;
+	const struct xt_standard_target *standard = (const void *)(h.at + h.target);
+	const struct xt_entry_target *target = &standard->target;
+	const int verdict = target->u.user.name[0] ? 0 : standard->verdict;
+	const char *chain;
 
-	*ret = (struct fw_step){0};
-	t->packet->marked |= strstr(name, "MARK") && *m != FW_MEETS_NO;
-	if (verdict == -NF_DROP - 1 || strcmp(name, "REJECT") == 0) {
-		ret->effect = FW_EFFECT_DROP;
+	if (target->u.user.name[0]) {
+		nft_packet_xt_target(
+			p, target->u.user.name, target->u.user.revision,
+			(struct nl_bytes){target->data, target->u.target_size - sizeof(*target)},
+			act);
+	} else if (verdict == -NF_DROP - 1) {
+		act->effect = FW_EFFECT_DROP;
+	} else if (verdict == -NF_ACCEPT - 1) {
+		act->effect = FW_EFFECT_ACCEPT;
 	} else if (verdict == XT_RETURN) {
-		ret->effect = FW_EFFECT_RETURN;
-	} else if (verdict < 0 || strcmp(name, "NFQUEUE") == 0 || strcmp(name, "SYNPROXY") == 0) {
-		ret->effect = FW_EFFECT_ACCEPT;
-		if (verdict != -NF_ACCEPT - 1) /* another program decides */
-			*m = MIN(*m, FW_MEETS_UNREAD);
-	} else if (verdict > 0 && (size_t)verdict != at + h.next) { /* else it has no target */
+		act->effect = FW_EFFECT_RETURN;
+	} else if (verdict < 0) {
+		fw_act_hand_over(act, "QUEUE");
+	} else if ((size_t)verdict != at + h.next) { /* else it has no target */
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL
 				: name_at(t, (size_t)verdict - name_bytes(t));
-		ret->effect = h.is_goto ? FW_EFFECT_GOTO : FW_EFFECT_JUMP;
-		text_copy(ret->chain, sizeof(ret->chain), chain ? chain : "");
+		act->effect = h.is_goto ? FW_EFFECT_GOTO : FW_EFFECT_JUMP;
+		text_copy(act->chain, sizeof(act->chain), chain ? chain : "");
 	}
 }
 
-/* Feeds the rules from `at` to the base chain's policy, or to the next chain. */
-static void walk_chain(const struct table *t, size_t at, struct fw_walk *w)
+static size_t offset_of(const struct legacy_table *t, const struct fw_fate_rule *rule)
 {
-	for (uint64_t n = 1; at < t->size_bytes && at != t->base.policy && !name_at(t, at); n++) {
-		const struct head h = head_at(t, at);
-		const struct fw_rule rule = {.n_packets = h.n_packets};
-		enum fw_meets m = meets_entry(&h, t->packet);
-		struct fw_step step;
+	return (size_t)((const uint8_t *)rule->bytes - t->entries);
+}
 
-		read_target(t, at, &step, &m);
-		fw_walk_rule(w, &(struct fw_walk_rule){&rule, &step, .handle = n, .meets = m});
-		at += h.next;
-	}
+void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, struct fw_packet *p,
+		struct fw_act *ret)
+{
+	const struct head h = head_at(t, offset_of(t, rule));
+
+	*ret = (struct fw_act){.meets = FW_MEETS_YES};
+	meet_entry(&h, p, ret);
+	if (ret->meets != FW_MEETS_NO)
+		run_target(t, offset_of(t, rule), p, ret);
+}
+
+uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule)
+{
+	return head_at(t, offset_of(t, rule)).n_packets;
 }
 
 /* The offset of its first rule; that of the end, if there is no such chain. */
-static size_t find_chain(const struct table *t, const char *chain)
+static size_t find_chain(const struct legacy_table *t, const char *chain)
 {
 	size_t at = 0;
 
@@ -455,61 +430,54 @@ static size_t find_chain(const struct table *t, const char *chain)
 	return at;
 }
 
-static const char *owner_of(const struct table *t)
+const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char *chain,
+					struct arena *a)
 {
-	if (find_chain(t, t->packet->v6 ? "ufw6-before-input" : "ufw-before-input") < t->size_bytes)
-		return "UFW";
-	return find_chain(t, "INPUT_direct") < t->size_bytes ? "firewalld" : NULL;
-}
+	const struct fw_fate_rule *first = NULL, **end = &first;
+	size_t at = SIZE_MAX, policy = SIZE_MAX;
 
-static void walk_table(const struct table *t, struct legacy_fate *ret)
-{
-	static struct fw_walk w;
-	enum fw_meets always = FW_MEETS_YES;
-	struct fw_step policy;
-
-	read_target(t, t->base.policy, &policy, &always);
-	fw_walk_begin_packet(&w, policy.effect == FW_EFFECT_DROP);
-	walk_chain(t, t->base.first, &w);
-	for (const char *chain; (chain = fw_walk_next(&w));)
-		walk_chain(t, find_chain(t, chain), &w);
-	ret->drops = w.drops;
-	ret->unknown = w.unknown;
-	ret->by = !w.dropper ? "" : w.drop_chain[0] ? w.drop_chain : ret->chain;
-	ret->rule = w.dropper ? w.dropper->handle : 0;
-	ret->n_packets =
-		w.dropper ? w.dropper->rule.n_packets : head_at(t, t->base.policy).n_packets;
-	ret->owner = w.drops ? owner_of(t) : NULL;
-}
-
-int legacy_fates(const char *proc, const struct fw_packet *packet, legacy_fate_fn *fn, void *arg,
-		 struct err *err)
-{
-	static const char *const tables[] = {"raw", "mangle", "filter", "security"};
-	const bool in = packet->hook == FW_HOOK_INPUT, out = packet->hook == FW_HOOK_OUTPUT;
-	const unsigned hook = in ? NF_INET_LOCAL_IN : out ? NF_INET_LOCAL_OUT : NF_INET_FORWARD;
-	const struct family *f = &families[packet->v6];
-	struct fw_packet p = *packet;
-
-	for (size_t i = !out; i < ARRAY_SIZE(tables); i++) { /* raw has only OUTPUT of these */
-		struct legacy_fate fate = {tables[i], in ? "INPUT" : out ? "OUTPUT" : "FORWARD"};
-		struct ipt_get_entries *get = NULL;
-		struct table t = {.packet = &p};
-		int r = find_table(proc, f, tables[i]);
-
-		if (r > 0)
-			t.size_bytes = read_table(f, tables[i], hook, (void **)&get, &t.base);
-		if (r < 0 || (r > 0 && !get))
-			return err_set(err, -EIO, "iptables-legacy, table %s: %s", tables[i],
-				       strerror(r < 0 ? -r : errno));
-		if (!get)
-			continue;
-		t.entries = (const uint8_t *)get->entrytable;
-		walk_table(&t, &fate);
-		fn(arg, &fate);
-		free(get);
+	for (size_t i = 0; i < LEGACY_HOOKS; i++) {
+		if (t->hooks & 1U << i && strcmp(chain, legacy_hooks[i]) == 0) {
+			at = t->bases[i].first;
+			policy = t->bases[i].policy;
+		}
 	}
-	return 0;
+	if (at == SIZE_MAX)
+		at = find_chain(t, chain);
+	/* The last entry of a chain is its policy, or a RETURN that nobody wrote. */
+	for (uint64_t n = 1; at < t->size_bytes && at != policy; n++) {
+		const size_t size = head_at(t, at).next;
+		struct fw_fate_rule *rule;
+
+		if (at + size >= t->size_bytes || name_at(t, at + size))
+			break;
+		rule = arena_new(a, struct fw_fate_rule);
+		*rule = (struct fw_fate_rule){NULL, chain, n, t->entries + at, size};
+		*end = rule;
+		end = &rule->next;
+		at += size;
+	}
+	return first;
+}
+
+const char *legacy_owner(const struct legacy_table *t)
+{
+	if (find_chain(t, t->v6 ? "ufw6-before-input" : "ufw-before-input") < t->size_bytes)
+		return "UFW";
+	return find_chain(t, "INPUT_direct") < t->size_bytes ? "firewalld" : "iptables-legacy";
+}
+
+bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
+		   uint64_t *ret_n_packets)
+{
+	struct fw_act act = {0};
+
+	if (!(t->hooks & 1U << hook))
+		return false;
+	run_target(t, t->bases[hook].policy, &(struct fw_packet){0}, &act);
+	*ret_drops = act.effect == FW_EFFECT_DROP;
+	*ret_n_packets = head_at(t, t->bases[hook].policy).n_packets;
+	return true;
 }
 
 /* ---- rules that exempt pods from masquerading ---- */
@@ -534,40 +502,30 @@ static struct fw_rule read_conditions(const struct head *h, size_t n)
 	return rule;
 }
 
-static void exempt_chain(const struct table *t, size_t at, struct fw_exempt *w)
+static void exempt_rule(const struct legacy_table *t, size_t at, struct fw_exempt *w)
 {
-	/* The last entry of a chain is its policy, or a RETURN that nobody wrote. */
-	for (struct head h; at < t->size_bytes && at != t->base.policy; at += h.next) {
-		enum fw_meets m = FW_MEETS_YES;
-		struct fw_rule rule;
-		struct fw_step step;
+	const struct head h = head_at(t, at);
+	const struct fw_rule rule = read_conditions(&h, t->v6 ? 16 : 4);
+	struct fw_act act = {0};
+	struct fw_step step;
 
-		h = head_at(t, at);
-		if (at + h.next >= t->size_bytes || name_at(t, at + h.next))
-			break;
-		rule = read_conditions(&h, t->packet->v6 ? 16 : 4);
-		read_target(t, at, &step, &m);
-		fw_exempt_rule(w, &rule, &step);
-	}
+	run_target(t, at, &(struct fw_packet){0}, &act);
+	step = (struct fw_step){.effect = act.effect};
+	memcpy(step.chain, act.chain, sizeof(step.chain));
+	fw_exempt_rule(w, &rule, &step);
 }
 
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found)
 {
-	struct fw_packet packet = {.v6 = !ip_is_v4(&pods->ip)};
-	const struct family *f = &families[packet.v6];
-	struct ipt_get_entries *get = NULL;
-	struct table t = {.packet = &packet};
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct legacy_table t = {0};
 	struct fw_exempt w;
 
-	if (cidr_is_set(pods) && is_in_use(proc, f, "nat"))
-		t.size_bytes = read_table(f, "nat", NF_INET_POST_ROUTING, (void **)&get, &t.base);
-	if (!get)
+	if (!cidr_is_set(pods) || legacy_read(proc, !ip_is_v4(&pods->ip), "nat", &a, &t) <= 0)
 		return;
-	t.entries = (const uint8_t *)get->entrytable;
 	fw_exempt_begin(&w, pods, true, found);
-	fw_exempt_next(&w);
-	exempt_chain(&t, t.base.first, &w);
-	for (const char *chain; (chain = fw_exempt_next(&w));)
-		exempt_chain(&t, find_chain(&t, chain), &w);
-	free(get);
+	for (const char *chain; (chain = fw_exempt_next(&w));) {
+		for (const struct fw_fate_rule *r = legacy_rules(&t, chain, &a); r; r = r->next)
+			exempt_rule(&t, offset_of(&t, r), &w);
+	}
 }

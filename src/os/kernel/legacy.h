@@ -8,7 +8,8 @@
  * /proc/net/ip_tables_names is read first.
  */
 
-#include "model/fw_walk.h"
+#include "base/arena.h"
+#include "model/fw_fate.h"
 #include "os/kernel/ops.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
@@ -36,22 +37,34 @@ bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_s
 /* Adds the rules that exempt the pods of this network from masquerading (model/fw_exempt.h). */
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found);
 
-/* What happens to a packet in one base chain. */
-struct legacy_fate {
-	const char *table, *chain;
-	bool drops;	    /* that is certain */
-	bool unknown;	    /* as in struct fw_walk */
-	const char *by;	    /* the chain whose rule drops it; "" = the default policy */
-	uint64_t rule;	    /* its number there, from 1 */
-	uint64_t n_packets; /* that the rule or the policy has dropped so far */
-	const char *owner;  /* "UFW", "firewalld"; NULL = none of these */
+/* ---- for os/nft/fates.h ---- */
+
+#define LEGACY_HOOKS 5				     /* NF_INET_NUMHOOKS */
+extern const char *const legacy_hooks[LEGACY_HOOKS]; /* "PREROUTING" "INPUT" … */
+
+/* A table as the kernel has written it. The kernel has checked all of its offsets. */
+struct legacy_table {
+	bool v6;
+	const uint8_t *entries;
+	size_t size_bytes;
+	unsigned hooks; /* a bit for each that has a chain */
+	struct legacy_span bases[LEGACY_HOOKS];
 };
 
-typedef void legacy_fate_fn(void *arg, const struct legacy_fate *fate);
-
-/* Follows a packet through the tables that have a chain at its hook, as nft_read_fates() does. A
- * table that cannot be read is an error. */
-int legacy_fates(const char *proc, const struct fw_packet *packet, legacy_fate_fn *fn, void *arg,
-		 struct err *err);
+/* 1; 0 = there is no such table; or -errno. The entries are in `a`. */
+int legacy_read(const char *proc, bool v6, const char *table, struct arena *a,
+		struct legacy_table *ret);
+/* "UFW", "firewalld", or "iptables-legacy". */
+const char *legacy_owner(const struct legacy_table *t);
+/* False: the table has no chain at this hook. */
+bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
+		   uint64_t *ret_n_packets);
+/* The rules borrow `chain`. */
+const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char *chain,
+					struct arena *a);
+void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, struct fw_packet *p,
+		struct fw_act *ret);
+/* How many have matched the rule so far. */
+uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule);
 
 #endif

@@ -2,11 +2,13 @@
 #include "os/nft/read.h"
 
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/text.h"
 #include "os/kernel/culprit.h"
+#include "os/nft/fates.h"
 #include "wire/nft/guard.h"
 
 #define LIMIT_NFT_FOREIGN 256 /* foreign base chains at hooks forward and input */
@@ -15,9 +17,6 @@ struct nft_foreign {
 	struct fw_chain chain;
 	struct nft_place place;
 	bool dormant;		/* its table is switched off: the chain has no effect */
-	bool unknown;		/* of struct nft_fate */
-	char by[NFT_NAME_SIZE]; /* of struct nft_fate */
-	struct fw_dropper dropper;
 	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* complete */
 };
 
@@ -136,7 +135,6 @@ static int add_foreign(struct nft_read *rd, const struct nft_msg_chain *c)
 		f->chain.owner = FW_OWNER_IPTABLES;
 	if (!c->base)
 		f->chain.owner = FW_OWNER_FLANNEL;
-	f->dropper.rule.n_packets = c->n_packets;
 	cut_copy(f->chain.table, sizeof(f->chain.table), c->table);
 	cut_copy(f->chain.chain, sizeof(f->chain.chain), c->name);
 	text_copy(f->table_name, sizeof(f->table_name), c->table);
@@ -166,18 +164,14 @@ static bool is_in_our_way(const struct nft_read *rd, const struct nft_msg_chain 
 {
 	const bool vxlan_arrives = rd->arrival.port != 0;
 
-	if (rd->packet)
-		return c->base && !c->nat && c->hook == rd->packet->hook &&
-		       (c->family == FW_INET || (c->family == FW_IP6) == rd->packet->v6);
 	return c->base &&
 	       (c->hook == FW_HOOK_FORWARD || (c->hook == FW_HOOK_INPUT && vxlan_arrives));
 }
 
 /* Did flannel make this chain, in a table of iptables? */
-static bool is_left_by_flannel(const struct nft_read *rd, const struct nft_msg_chain *c)
+static bool is_left_by_flannel(const struct nft_msg_chain *c)
 {
-	return !rd->packet && !c->base && c->family != FW_INET &&
-	       fw_flannel_chain(c->table, c->name);
+	return !c->base && c->family != FW_INET && fw_flannel_chain(c->table, c->name);
 }
 
 static int on_chain(void *arg, const struct nl_msg *m)
@@ -197,7 +191,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		add_own_chain(own, c);
 	else if (is_guard(rd, c->table))
 		add_guard_chain(rd, c);
-	else if (is_in_our_way(rd, c) || is_left_by_flannel(rd, c))
+	else if (is_in_our_way(rd, c) || is_left_by_flannel(c))
 		return add_foreign(rd, c);
 	return 0;
 }
@@ -290,46 +284,6 @@ static void add_ours(struct nft_foreign *f, const struct nft_msg_rule *rule)
 		f->chain.ours_extra = true;
 }
 
-static int on_element(void *arg, const struct nl_msg *m)
-{
-	static struct nft_msg msg;
-
-	if (!nft_msg_decode(m, &msg))
-		return -EBADMSG;
-	if (msg.type == NFT_IS_ELEMENTS)
-		nft_lookup_feed(arg, msg.elements.list);
-	return 0;
-}
-
-static void look_up(void *arg, const char *set, struct nft_lookup *l)
-{
-	struct nft_read *rd = arg;
-	const struct nft_msg_rule *rule = &rd->msg.rule;
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
-	struct err ignored = {0};
-
-	nft_msg_get_elements(&b, nlsock_seq(rd->set_sock), rule->family, rule->table, set);
-	if (nlsock_dump(rd->set_sock, &b, on_element, l, &ignored) == 0)
-		nft_lookup_end(l);
-}
-
-static int walk_packet(struct nft_read *rd, const struct nft_msg_rule *rule)
-{
-	struct nft_run run = {
-		.packet = rd->packet, .family = rule->family, .lookup = look_up, .lookup_arg = rd};
-
-	nft_run(&run, rule->expressions);
-	rd->packet->marked |= run.marks;
-	run.step.exact = rule->step.exact;
-	run.step.port = rule->step.port;
-	fw_walk_rule(&rd->walk, &(struct fw_walk_rule){.rule = &rule->rule,
-						       .step = &run.step,
-						       .handle = rule->handle,
-						       .meets = run.meets});
-	return 0;
-}
-
 static int on_foreign_rule(void *arg, const struct nl_msg *m)
 {
 	struct walk *w = arg;
@@ -343,11 +297,8 @@ static int on_foreign_rule(void *arg, const struct nl_msg *m)
 	if (rd->msg.type != NFT_IS_RULE || rule->family != w->f->chain.family ||
 	    strcmp(rule->table, w->f->table_name) != 0 || strcmp(rule->chain, w->chain) != 0)
 		return 0;
-	if (rd->packet)
-		return walk_packet(rd, rule);
 	step.handle = rule->handle;
-	step.ours = w->base && w->f->chain.hook == FW_HOOK_FORWARD && rd->fw_comment[0] &&
-		    strcmp(rule->rule.comment, rd->fw_comment) == 0;
+	step.ours = w->base && rd->fw_comment[0] && strcmp(rule->rule.comment, rd->fw_comment) == 0;
 	if (step.ours)
 		add_ours(w->f, rule);
 	fw_walk_rule(&rd->walk, &step);
@@ -385,18 +336,40 @@ static int read_jumps(struct nft_read *rd, struct nft_foreign *f, struct err *er
 	return r == -ENOENT ? 0 : r; /* no such base chain, so no jumps */
 }
 
+/* Does this chain at hook input drop the overlay's packets? */
+static bool closes_port(struct nft_read *rd, const struct nft_foreign *f)
+{
+	const struct fw_arrival *a = &rd->arrival;
+	bool drops = false;
+
+	for (int v6 = 0; v6 < IPV__COUNT && !drops && !f->dormant; v6++) {
+		struct fw_packet p = {.hook = FW_HOOK_INPUT,
+				      .v6 = v6,
+				      .no_service = true,
+				      .saddr = a->peer[v6],
+				      .daddr = a->local[v6],
+				      .protocol = IPPROTO_UDP,
+				      .port = a->port};
+
+		memcpy(p.iif, a->iif, sizeof(p.iif));
+		drops = cidr_is_set(&rd->networks[v6]) &&
+			fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+	}
+	return drops;
+}
+
 static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct walk w = {.rd = rd, .f = f, .chain = f->chain_name, .base = true};
 	struct fw_chain *c = &f->chain;
 
-	if (rd->packet)
-		fw_walk_begin_packet(&rd->walk, c->policy_drop);
-	else if (c->hook == FW_HOOK_INPUT)
-		fw_walk_begin_input(&rd->walk, c->policy_drop, &rd->arrival);
-	else
-		fw_walk_begin(&rd->walk, c->policy_drop, rd->networks);
+	c->ufw = rd->ufw[c->family] && strcmp(f->table_name, "filter") == 0;
+	if (c->hook == FW_HOOK_INPUT) {
+		c->drops = closes_port(rd, f);
+		return 0;
+	}
+	fw_walk_begin(&rd->walk, c->policy_drop, rd->networks);
 	for (; w.chain; w.chain = fw_walk_next(&rd->walk), w.base = false) {
 		struct nl_buf b = NL_BUF(bytes);
 		int r;
@@ -408,15 +381,8 @@ static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *
 	}
 	c->drops = rd->walk.drops && !f->dormant;
 	c->drops_before_ours = rd->walk.drops_before_ours && !f->dormant;
-	f->unknown = rd->walk.unknown && !f->dormant;
 	c->n_before = rd->walk.n_before;
-	c->ufw = rd->ufw[c->family] && strcmp(f->table_name, "filter") == 0;
 	f->place.before = rd->walk.drop_handle;
-	if (rd->walk.dropper) {
-		text_copy(f->by, sizeof(f->by),
-			  rd->walk.drop_chain[0] ? rd->walk.drop_chain : f->chain_name);
-		f->dropper = *rd->walk.dropper;
-	}
 	return 0;
 }
 
@@ -633,32 +599,6 @@ int nft_read_place(struct nft_read *rd, const struct os_names *names, const stru
 	}
 	place.generation = rd->generation;
 	*ret = place;
-	return 0;
-}
-
-int nft_read_fates(struct nft_read *rd, struct nlsock *set_sock, const struct fw_packet *packet,
-		   nft_fate_fn *fn, void *arg, struct err *err)
-{
-	static const struct os_names none;
-	struct fw_packet p = *packet;
-	int r;
-
-	rd->packet = &p;
-	rd->set_sock = set_sock;
-	rd->valid = false;
-	r = read_consistent(rd, &none, err);
-	if (r == 0 && p.marked && !packet->marked) { /* again: rules that came first ask for it */
-		rd->valid = false;
-		r = read_consistent(rd, &none, err);
-	}
-	rd->packet = NULL;
-	if (r < 0)
-		return r == -EOPNOTSUPP ? 0 : r;
-	for (size_t i = 0; i < rd->n_foreign; i++) {
-		const struct nft_foreign *f = &rd->foreign[i];
-
-		fn(arg, &(struct nft_fate){&f->chain, f->by, &f->dropper, f->unknown});
-	}
 	return 0;
 }
 

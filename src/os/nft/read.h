@@ -15,7 +15,6 @@
 #include "os/kernel/nlsock.h"
 #include "os/kernel/ops.h"
 #include "wire/nft/msg.h"
-#include "wire/nft/packet.h"
 
 /* Rules of ours that one transaction can delete from a foreign chain. The next deletes the rest. */
 #define LIMIT_NFT_HANDLES 64
@@ -69,9 +68,6 @@ struct nft_read {
 	enum fw_family family; /* of the set being read */
 	struct nft_foreign *foreign;
 	size_t n_foreign, n_space;
-	/* Set while one packet is followed, instead of all that are ours. */
-	struct fw_packet *packet;
-	struct nlsock *set_sock;
 
 	struct nft_own {
 		bool have;
@@ -92,22 +88,6 @@ int nft_read_generation(struct nft_read *rd, uint32_t *ret, struct err *err);
  * chain, there are none, and they belong at the end. */
 int nft_read_place(struct nft_read *rd, const struct os_names *names, const struct fw_chain *c,
 		   struct nft_place *ret, struct err *err);
-
-/* What happens to a packet in one base chain. */
-struct nft_fate {
-	const struct fw_chain *chain; /* `drops`: it is certain that the packet is dropped */
-	const char *by;		      /* the chain whose rule drops it; "" = the default policy */
-	/* That rule. Of the default policy only the counter: packets that it has dropped so far. */
-	const struct fw_dropper *dropper;
-	bool unknown; /* as in struct fw_walk */
-};
-
-typedef void nft_fate_fn(void *arg, const struct nft_fate *fate);
-
-/* Follows a packet through all base chains at its hook, also through ours. `set_sock` is a second
- * socket for NETLINK_NETFILTER, which reads sets. Use an nft_read of its own for this. */
-int nft_read_fates(struct nft_read *rd, struct nlsock *set_sock, const struct fw_packet *packet,
-		   nft_fate_fn *fn, void *arg, struct err *err);
 
 /* nft_dump() for all kinds but OBJECT_GUARD_PEER (os/nft/peers.h). */
 int nft_read_dump(struct nft_read *rd, const struct os_names *names, unsigned kinds,

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nft/packet.h"
 
-#include <linux/if_arp.h>
+#include <endian.h>
 #include <linux/if_ether.h>
+#include <linux/if_packet.h>
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_tables.h>
@@ -19,10 +20,19 @@ struct expr {
 
 #define REG_NONE UINT32_MAX /* absent */
 
+#define REG_BYTES 64
+
 struct machine {
-	struct nft_run *run;
+	struct fw_packet *packet;
+	nft_packet_lookup_fn *lookup;
+	void *arg;
+	struct fw_act *act;
 	bool ended;
-	uint8_t value[NFT_KEY_MAX], known[NFT_KEY_MAX]; /* known: 0xff for each known bit */
+	uint8_t value[REG_BYTES], known[REG_BYTES]; /* known: 1 for each bit that is */
+	/* Since the first register was loaded: what could not be read; NULL = all unknown bits are
+	 * open. And where the last field begins and ends. */
+	const char *unread;
+	size_t last, end;
 };
 
 /* Where a register begins. Old numbers are for 16 bytes, new ones for 4. */
@@ -32,15 +42,15 @@ static size_t reg_at(uint32_t reg)
 		return (reg - NFT_REG_1) * (size_t)16;
 	if (reg >= NFT_REG32_00 && reg <= NFT_REG32_15)
 		return (reg - NFT_REG32_00) * (size_t)4;
-	return NFT_KEY_MAX;
+	return REG_BYTES;
 }
 
 static size_t room_at(size_t at, size_t n)
 {
-	return MIN(n, NFT_KEY_MAX - at);
+	return MIN(n, REG_BYTES - at);
 }
 
-/* Loads n bytes; NULL = they are not known. */
+/* Loads n bytes; NULL = they are open. */
 static void load(struct machine *m, uint32_t dreg, const void *value, size_t n)
 {
 	size_t at = reg_at(dreg), pad = room_at(at, (n + 3) & ~(size_t)3);
@@ -52,11 +62,43 @@ static void load(struct machine *m, uint32_t dreg, const void *value, size_t n)
 		memcpy(m->value + at, value, n);
 	else
 		memset(m->known + at, 0, n);
+	if (at == 0)
+		m->unread = NULL;
+	m->last = at;
+	m->end = at + n;
 }
 
-static void condition(struct machine *m, enum fw_meets meets)
+static void load_unread(struct machine *m, uint32_t dreg, size_t n, const char *what)
 {
-	m->run->meets = MIN(m->run->meets, meets);
+	load(m, dreg, NULL, n);
+	m->unread = what;
+}
+
+static void load_bits(struct machine *m, uint32_t dreg, struct fw_bits bits, const char *what)
+{
+	const uint32_t known = ~bits.unknown;
+
+	load(m, dreg, &bits.value, sizeof(bits.value));
+	memcpy(m->known + m->last, &known, m->end - m->last);
+	if (bits.unknown)
+		m->unread = what;
+}
+
+static struct fw_bits bits_in(const struct machine *m, uint32_t sreg)
+{
+	const size_t at = reg_at(sreg);
+	uint32_t value = 0, known = 0;
+
+	memcpy(&value, m->value + at, room_at(at, sizeof(value)));
+	memcpy(&known, m->known + at, room_at(at, sizeof(known)));
+	return (struct fw_bits){value, ~known};
+}
+
+static void condition(struct machine *m, bool known, bool yes)
+{
+	const enum fw_meets doubt = m->unread ? FW_MEETS_UNREAD : FW_MEETS_MAYBE;
+
+	fw_act_condition(m->act, !known ? doubt : yes ? FW_MEETS_YES : FW_MEETS_NO, m->unread);
 }
 
 static struct nl_bytes data_value(struct nl_bytes data)
@@ -71,21 +113,22 @@ static struct nl_bytes data_value(struct nl_bytes data)
 
 struct header {
 	uint8_t value[48], known[48];
+	bool given[48]; /* by the question: known, or open */
 };
 
+/* `value` NULL = it is open. */
 static void fill(struct header *h, size_t at, const void *value, size_t n)
 {
+	memset(h->given + at, true, n);
+	if (!value)
+		return;
 	memcpy(h->value + at, value, n);
 	memset(h->known + at, 0xff, n);
 }
 
-static void fill_ip(struct header *h, size_t at, const struct ip *ip)
+static void fill_ip(struct header *h, size_t at, const struct ip *ip, size_t n)
 {
-	size_t n;
-	const uint8_t *bytes = ip_bytes(ip, &n);
-
-	if (ip_is_set(ip))
-		fill(h, at, bytes, n);
+	fill(h, at, ip_is_set(ip) ? ip_bytes(ip, &(size_t){0}) : NULL, n);
 }
 
 /* RFC 791 3.1, RFC 8200 3 */
@@ -94,8 +137,8 @@ static void network_header(const struct fw_packet *p, struct header *h)
 	static const uint8_t whole[2] = {0x40, 0}; /* it may not be fragmented, and is not */
 
 	fill(h, p->v6 ? 6 : 9, &p->protocol, 1);
-	fill_ip(h, p->v6 ? 8 : 12, &p->saddr);
-	fill_ip(h, p->v6 ? 24 : 16, &p->daddr);
+	fill_ip(h, p->v6 ? 8 : 12, &p->saddr, p->v6 ? 16 : 4);
+	fill_ip(h, p->v6 ? 24 : 16, &p->daddr, p->v6 ? 16 : 4);
 	if (!p->v6)
 		fill(h, 6, whole, sizeof(whole));
 }
@@ -103,15 +146,14 @@ static void network_header(const struct fw_packet *p, struct header *h)
 /* RFC 768, RFC 9293 3.1 */
 static void transport_header(const struct fw_packet *p, struct header *h)
 {
-	static const uint8_t syn = 0x02, from[2] = {NFT_SOURCE_PORT >> 8, NFT_SOURCE_PORT & 0xff};
+	static const uint8_t syn = 0x02,
+			     from[2] = {FW_FATE_SOURCE_PORT >> 8, FW_FATE_SOURCE_PORT & 0xff};
 	const uint8_t to[2] = {(uint8_t)(p->port >> 8), (uint8_t)p->port};
 
-	if (!p->later)
-		fill(h, 0, from, sizeof(from));
-	if (p->port)
-		fill(h, 2, to, sizeof(to));
-	if (p->protocol == IPPROTO_TCP && !p->later)
-		fill(h, 13, &syn, 1);
+	fill(h, 0, p->later ? NULL : from, sizeof(from));
+	fill(h, 2, p->port ? to : NULL, sizeof(to));
+	if (p->protocol == IPPROTO_TCP)
+		fill(h, 13, p->later ? NULL : &syn, 1);
 }
 
 static void run_payload(struct machine *m, const struct expr *e)
@@ -122,20 +164,30 @@ static void run_payload(struct machine *m, const struct expr *e)
 	if (e->sreg != REG_NONE)
 		return; /* it writes to the packet */
 	if (e->base == NFT_PAYLOAD_NETWORK_HEADER)
-		network_header(m->run->packet, &h);
+		network_header(m->packet, &h);
 	else if (e->base == NFT_PAYLOAD_TRANSPORT_HEADER)
-		transport_header(m->run->packet, &h);
+		transport_header(m->packet, &h);
 	if (e->offset >= sizeof(h.value) || e->len > sizeof(h.value) - e->offset) {
-		load(m, e->dreg, NULL, e->len);
+		load_unread(m, e->dreg, e->len, "payload");
 		return;
 	}
 	load(m, e->dreg, h.value + e->offset, e->len);
 	memcpy(m->known + at, h.known + e->offset, room_at(at, e->len));
+	if (memchr(h.given + e->offset, false, e->len))
+		m->unread = "payload";
 }
 
-static void load_u32(struct machine *m, uint32_t dreg, uint32_t v, bool known)
+/* The packet has no extension headers of IPv6. Its options are not known. */
+static void run_exthdr(struct machine *m, const struct expr *e)
 {
-	load(m, dreg, known ? &v : NULL, sizeof(v));
+	if (e->sreg != REG_NONE || e->dreg == REG_NONE)
+		return; /* it writes to the packet */
+	if (e->op != NFT_EXTHDR_OP_IPV6)
+		load_unread(m, e->dreg, e->len, "option");
+	else if (e->flags & NFT_EXTHDR_F_PRESENT)
+		load(m, e->dreg, "", 1);
+	else
+		condition(m, true, false);
 }
 
 static void load_name(struct machine *m, uint32_t dreg, const char name[LINK_NAME_SIZE])
@@ -143,72 +195,85 @@ static void load_name(struct machine *m, uint32_t dreg, const char name[LINK_NAM
 	char whole[LINK_NAME_SIZE] = "";
 
 	memcpy(whole, name, strnlen(name, sizeof(whole)));
-	load(m, dreg, name[0] ? whole : NULL, sizeof(whole));
+	load(m, dreg, whole, sizeof(whole));
 }
 
 static void run_meta(struct machine *m, const struct expr *e)
 {
-	const struct fw_packet *p = m->run->packet;
+	struct fw_packet *p = m->packet;
 	const uint16_t ether_be = htobe16(p->v6 ? ETH_P_IPV6 : ETH_P_IP);
-	const uint8_t family = p->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4;
+	const uint8_t family = p->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, host = PACKET_HOST;
 
 	if (e->sreg != REG_NONE) {
-		m->run->marks |= e->key == NFT_META_MARK && m->run->meets != FW_MEETS_NO;
-		return;
-	}
-	switch (e->key) {
-	case NFT_META_IIFNAME:
-		load_name(m, e->dreg, p->iif);
-		return;
-	case NFT_META_OIFNAME:
-		load_name(m, e->dreg, p->oif);
-		return;
-	case NFT_META_IIF:
-		load_u32(m, e->dreg, p->iif_index, p->iif_index);
-		return;
-	case NFT_META_OIF:
-		load_u32(m, e->dreg, p->oif_index, p->oif_index);
-		return;
-	case NFT_META_MARK:
-		load_u32(m, e->dreg, 0, !p->marked);
-		return;
-	case NFT_META_NFPROTO:
+		if (e->key == NFT_META_MARK)
+			p->notes[FW_NOTE_MARK] = bits_in(m, e->sreg);
+	} else if (e->key == NFT_META_IIFNAME || e->key == NFT_META_OIFNAME) {
+		load_name(m, e->dreg, e->key == NFT_META_IIFNAME ? p->iif : p->oif);
+	} else if (e->key == NFT_META_IIF || e->key == NFT_META_OIF) {
+		load(m, e->dreg, e->key == NFT_META_IIF ? &p->iif_index : &p->oif_index, 4);
+	} else if (e->key == NFT_META_MARK) {
+		load_bits(m, e->dreg, p->notes[FW_NOTE_MARK], "mark");
+	} else if (e->key == NFT_META_NFPROTO) {
 		load(m, e->dreg, &family, sizeof(family));
-		return;
-	case NFT_META_L4PROTO:
+	} else if (e->key == NFT_META_L4PROTO) {
 		load(m, e->dreg, &p->protocol, sizeof(p->protocol));
-		return;
-	case NFT_META_PROTOCOL:
+	} else if (e->key == NFT_META_PROTOCOL) {
 		load(m, e->dreg, &ether_be, sizeof(ether_be));
-		return;
-	default:
-		load(m, e->dreg, NULL, 16);
-		return;
+	} else if (e->key == NFT_META_PKTTYPE) {
+		load(m, e->dreg, &host, sizeof(host));
+	} else {
+		load_unread(m, e->dreg, 16, "meta");
 	}
 }
 
-/* No NAT has changed the packet. */
 static void run_ct(struct machine *m, const struct expr *e)
 {
-	const bool later = m->run->packet->later;
+	static const uint32_t zero;
+	struct fw_packet *p = m->packet;
+	const struct fw_bits untracked = p->notes[FW_NOTE_UNTRACKED];
+	const uint32_t state = NF_CT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
 
-	if (e->sreg != REG_NONE)
-		m->run->marks |= e->key == NFT_CT_MARK && m->run->meets != FW_MEETS_NO;
-	else if (e->key == NFT_CT_STATE)
-		load_u32(m, e->dreg, NF_CT_STATE_BIT(later ? IP_CT_ESTABLISHED : IP_CT_NEW), true);
-	else if (e->key == NFT_CT_STATUS || e->key == NFT_CT_DIRECTION)
-		load_u32(m, e->dreg, 0, !later);
-	else if (e->key == NFT_CT_MARK)
-		load_u32(m, e->dreg, 0, !m->run->packet->marked);
-	else
-		load(m, e->dreg, NULL, 16);
+	if (e->sreg != REG_NONE) {
+		if (e->key == NFT_CT_MARK)
+			p->notes[FW_NOTE_CT_MARK] = bits_in(m, e->sreg);
+	} else if (e->key == NFT_CT_STATE) {
+		load_bits(
+			m, e->dreg,
+			(struct fw_bits){untracked.value ? NF_CT_STATE_UNTRACKED_BIT : state,
+					 untracked.unknown ? NF_CT_STATE_UNTRACKED_BIT | state : 0},
+			"notrack");
+	} else if (e->key == NFT_CT_STATUS || e->key == NFT_CT_DIRECTION) {
+		load(m, e->dreg, p->later ? NULL : &zero, e->key == NFT_CT_STATUS ? 4 : 1);
+	} else if (e->key == NFT_CT_MARK) {
+		load_bits(m, e->dreg, p->notes[FW_NOTE_CT_MARK], "mark");
+	} else {
+		load_unread(m, e->dreg, 16, "conntrack");
+	}
 }
 
+static void run_notrack(struct machine *m, const struct expr *e _unused_)
+{
+	m->packet->notes[FW_NOTE_UNTRACKED] = (struct fw_bits){1, 0};
+}
+
+/* A packet arrives on the link that leads to its source. The routes are checked elsewhere. */
 static void run_fib(struct machine *m, const struct expr *e)
 {
-	bool local = m->run->packet->hook == FW_HOOK_INPUT && !(e->flags & NFTA_FIB_F_SADDR);
+	const struct fw_packet *p = m->packet;
+	const bool source = e->flags & NFTA_FIB_F_SADDR;
+	const uint32_t type =
+		p->hook == (source ? FW_HOOK_OUTPUT : FW_HOOK_INPUT) ? RTN_LOCAL : RTN_UNICAST;
 
-	load_u32(m, e->dreg, local ? RTN_LOCAL : RTN_UNICAST, e->op == NFT_FIB_RESULT_ADDRTYPE);
+	if (e->op == NFT_FIB_RESULT_ADDRTYPE)
+		load(m, e->dreg, &type, sizeof(type));
+	else if (!source || !p->iif_index)
+		load_unread(m, e->dreg, 16, "fib");
+	else if (e->flags & NFTA_FIB_F_PRESENT)
+		load(m, e->dreg, "\1", 1);
+	else if (e->op == NFT_FIB_RESULT_OIF)
+		load(m, e->dreg, &p->iif_index, sizeof(p->iif_index));
+	else
+		load_name(m, e->dreg, p->iif);
 }
 
 /* ---- work on registers ---- */
@@ -220,12 +285,31 @@ static void run_bitwise(struct machine *m, const struct expr *e)
 	struct nl_bytes mask = data_value(e->mask), xor = data_value(e->xor);
 
 	if (e->op != NFT_BITWISE_BOOL || mask.n < n || xor.n < n) {
-		load(m, e->dreg, NULL, n);
+		load_unread(m, e->dreg, n, "bitwise");
 		return;
 	}
 	for (size_t i = 0; i < n; i++) {
 		m->value[to + i] = (m->value[from + i] & mask.p[i]) ^ xor.p[i];
 		m->known[to + i] = m->known[from + i] | (uint8_t)~mask.p[i];
+	}
+}
+
+/* Sets of ranges have all numbers in network order. */
+static void run_byteorder(struct machine *m, const struct expr *e)
+{
+	const size_t at = reg_at(e->sreg), n = room_at(at, e->len);
+
+	if (at != reg_at(e->dreg) || e->key != n) {
+		load_unread(m, e->dreg, e->len, "byteorder");
+		return;
+	}
+	for (size_t i = at, j = at + n; htobe16(1) != 1 && i + 1 < j--; i++) {
+		const uint8_t value = m->value[i], known = m->known[i];
+
+		m->value[i] = m->value[j];
+		m->known[i] = m->known[j];
+		m->value[j] = value;
+		m->known[j] = known;
 	}
 }
 
@@ -254,7 +338,7 @@ static void run_cmp(struct machine *m, const struct expr *e)
 	yes |= e->op == NFT_CMP_LTE && c <= 0;
 	yes |= e->op == NFT_CMP_GT && c > 0;
 	yes |= e->op == NFT_CMP_GTE && c >= 0;
-	condition(m, !known ? FW_MEETS_MAYBE : yes ? FW_MEETS_YES : FW_MEETS_NO);
+	condition(m, known, yes);
 }
 
 static void run_range(struct machine *m, const struct expr *e)
@@ -264,122 +348,135 @@ static void run_range(struct machine *m, const struct expr *e)
 	bool in = compare(m, at, data_value(e->data), &known_from) >= 0 &&
 		  compare(m, at, data_value(e->to), &known_to) <= 0;
 
-	if (!known_from || (in && !known_to))
-		condition(m, FW_MEETS_MAYBE);
-	else if (in == (e->op == NFT_RANGE_NEQ))
-		condition(m, FW_MEETS_NO);
+	condition(m, known_from && known_to, in != (e->op == NFT_RANGE_NEQ));
 }
 
 /* ---- ends ---- */
 
-static void end(struct machine *m, enum fw_effect effect)
-{
-	m->run->step.effect = effect;
-	m->ended = true;
-}
-
-static void read_verdict(struct nl_bytes data, struct fw_step *ret)
+static void run_verdict(struct machine *m, struct nl_bytes data)
 {
 	struct nl_attr verdict, a;
 
-	*ret = (struct fw_step){0};
+	m->ended = true;
 	if (!nl_attr_find(data, NFTA_DATA_VERDICT, &verdict) ||
 	    !nl_attr_find(verdict.value, NFTA_VERDICT_CODE, &a))
 		return;
 	switch ((int32_t)nl_get_be32(&a)) {
+	case NFT_CONTINUE:
+		m->ended = false;
+		return;
+	case NFT_BREAK:
+		return;
 	case NF_ACCEPT:
-		ret->effect = FW_EFFECT_ACCEPT;
+		m->act->effect = FW_EFFECT_ACCEPT;
 		return;
 	case NF_DROP:
-		ret->effect = FW_EFFECT_DROP;
+		m->act->effect = FW_EFFECT_DROP;
 		return;
 	case NFT_RETURN:
-		ret->effect = FW_EFFECT_RETURN;
+		m->act->effect = FW_EFFECT_RETURN;
 		return;
 	case NFT_JUMP:
-		ret->effect = FW_EFFECT_JUMP;
+		m->act->effect = FW_EFFECT_JUMP;
 		break;
 	case NFT_GOTO:
-		ret->effect = FW_EFFECT_GOTO;
+		m->act->effect = FW_EFFECT_GOTO;
 		break;
 	default:
+		fw_act_hand_over(m->act, "queue");
 		return;
 	}
 	if (nl_attr_find(verdict.value, NFTA_VERDICT_CHAIN, &a))
-		nl_get_str(&a, ret->chain, sizeof(ret->chain));
+		nl_get_str(&a, m->act->chain, sizeof(m->act->chain));
 }
 
 static void run_immediate(struct machine *m, const struct expr *e)
 {
-	struct nl_bytes value = data_value(e->data);
+	const struct nl_bytes value = data_value(e->data);
 
-	if (e->dreg != NFT_REG_VERDICT) {
+	if (e->dreg == NFT_REG_VERDICT)
+		run_verdict(m, e->data);
+	else
 		load(m, e->dreg, value.p, value.n);
-		return;
-	}
-	read_verdict(e->data, &m->run->step);
-	m->ended = m->run->step.effect != FW_EFFECT_NONE;
 }
 
+/* The key is one field, or several that are each filled up to 4 bytes. */
 static void run_lookup(struct machine *m, const struct expr *e)
 {
-	static struct nft_lookup l;
-	size_t at = reg_at(e->sreg);
-	bool certain;
+	const size_t at = reg_at(e->sreg), end = m->last == at ? m->end : (m->end + 3) & ~(size_t)3;
+	const struct nl_bytes key = {m->value + at, end > at ? end - at : 0};
+	enum fw_meets found = FW_MEETS_UNREAD;
+	struct nl_bytes data = {0};
+	bool known = key.n;
 
-	memset(&l, 0, sizeof(l));
-	/* The set's elements say how long the key is. What lies behind it does not matter. */
-	for (; at + l.n < NFT_KEY_MAX && m->known[at + l.n] == 0xff; l.n++)
-		l.key[l.n] = m->value[at + l.n];
-	l.found = l.n ? FW_MEETS_UNREAD : FW_MEETS_MAYBE;
-	if (l.n && m->run->lookup)
-		m->run->lookup(m->run->lookup_arg, e->set, &l);
-	if (e->dreg != REG_NONE && e->dreg != NFT_REG_VERDICT)
-		load(m, e->dreg, NULL, NFT_KEY_MAX);
-	certain = l.found == FW_MEETS_YES || l.found == FW_MEETS_NO;
-	if (e->flags & NFT_LOOKUP_F_INV && certain)
-		l.found = l.found == FW_MEETS_YES ? FW_MEETS_NO : FW_MEETS_YES;
-	condition(m, l.found);
-	if (e->dreg != NFT_REG_VERDICT)
+	for (size_t i = 0; i < key.n; i++)
+		known &= m->known[at + i] == 0xff;
+	if (known)
+		found = m->lookup(m->arg, e->set, key, &data);
+	if (known && found == FW_MEETS_UNREAD)
+		m->unread = "set";
+	condition(m, found != FW_MEETS_UNREAD,
+		  (found == FW_MEETS_YES) != ((e->flags & NFT_LOOKUP_F_INV) != 0));
+	if (e->dreg == REG_NONE || found == FW_MEETS_NO)
 		return;
-	m->run->step = l.step;
-	if (!certain)
-		m->run->step.effect = FW_EFFECT_ACCEPT; /* for all that is known */
-	m->ended = true;
+	if (found == FW_MEETS_YES) {
+		run_immediate(m, &(struct expr){.dreg = e->dreg, .data = data});
+	} else if (e->dreg != NFT_REG_VERDICT) {
+		load_unread(m, e->dreg, REG_BYTES, "map");
+	} else { /* if the key is open, some packets may well be accepted */
+		m->act->effect = FW_EFFECT_ACCEPT;
+		m->act->any_verdict = m->unread;
+		m->ended = true;
+	}
 }
 
 static void run_match(struct machine *m, const struct expr *e)
 {
-	condition(m, nft_packet_xt_match(m->run->packet, e->name, e->revision, e->data));
+	nft_packet_xt_match(m->packet, e->name, e->revision, e->data, m->act);
 }
 
 static void run_target(struct machine *m, const struct expr *e)
 {
-	if (strcmp(e->name, "REJECT") == 0 || strcmp(e->name, "DROP") == 0)
-		end(m, FW_EFFECT_DROP);
-	m->run->marks |= strstr(e->name, "MARK") != NULL && m->run->meets != FW_MEETS_NO;
+	nft_packet_xt_target(m->packet, e->name, e->revision, e->data, m->act);
 }
 
 static void run_reject(struct machine *m, const struct expr *e _unused_)
 {
-	end(m, FW_EFFECT_DROP);
+	m->act->effect = FW_EFFECT_DROP;
+	m->ended = true;
 }
 
-/* Another program decides: perhaps it accepts the packet. */
-static void run_elsewhere(struct machine *m, const struct expr *e _unused_)
+static void run_nat(struct machine *m, const struct expr *e _unused_)
 {
-	condition(m, FW_MEETS_UNREAD);
-	end(m, FW_EFFECT_ACCEPT);
+	m->act->effect = FW_EFFECT_ACCEPT;
+	m->ended = true;
+}
+
+static void run_elsewhere(struct machine *m, const struct expr *e)
+{
+	fw_act_hand_over(m->act, e->name);
+	m->ended = true;
 }
 
 static void run_passing(struct machine *m _unused_, const struct expr *e _unused_)
 {
 }
 
-static void run_unknown(struct machine *m, const struct expr *e _unused_)
+/* Many expressions end the rule if they fail, and some load a register. */
+static void run_unknown(struct machine *m, const struct expr *e)
 {
-	condition(m, FW_MEETS_UNREAD);
+	fw_act_condition(m->act, FW_MEETS_UNREAD, e->name);
 	memset(m->known, 0, sizeof(m->known));
+	m->unread = "register";
+}
+
+/* A named counter, limit, quota and the like. */
+static void run_object(struct machine *m, const struct expr *e)
+{
+	if (e->key == NFT_OBJECT_SYNPROXY)
+		run_elsewhere(m, e);
+	else if (e->key != NFT_OBJECT_COUNTER && e->key != NFT_OBJECT_CT_HELPER)
+		run_unknown(m, e);
 }
 
 /* ---- expressions ---- */
@@ -404,6 +501,15 @@ static const struct kind {
 	 run_ct,
 	 {FIELD(NFTA_CT_DREG, NL_BE32, dreg), FIELD(NFTA_CT_SREG, NL_BE32, sreg),
 	  FIELD(NFTA_CT_KEY, NL_BE32, key)}},
+	{"exthdr",
+	 run_exthdr,
+	 {FIELD(NFTA_EXTHDR_DREG, NL_BE32, dreg), FIELD(NFTA_EXTHDR_SREG, NL_BE32, sreg),
+	  FIELD(NFTA_EXTHDR_LEN, NL_BE32, len), FIELD(NFTA_EXTHDR_FLAGS, NL_BE32, flags),
+	  FIELD(NFTA_EXTHDR_OP, NL_BE32, op)}},
+	{"byteorder",
+	 run_byteorder,
+	 {FIELD(NFTA_BYTEORDER_SREG, NL_BE32, sreg), FIELD(NFTA_BYTEORDER_DREG, NL_BE32, dreg),
+	  FIELD(NFTA_BYTEORDER_LEN, NL_BE32, len), FIELD(NFTA_BYTEORDER_SIZE, NL_BE32, key)}},
 	{"fib",
 	 run_fib,
 	 {FIELD(NFTA_FIB_DREG, NL_BE32, dreg), FIELD(NFTA_FIB_RESULT, NL_BE32, op),
@@ -432,15 +538,23 @@ static const struct kind {
 	 run_match,
 	 {FIELD(NFTA_MATCH_NAME, NL_STR, name), FIELD(NFTA_MATCH_REV, NL_BE32, revision),
 	  FIELD(NFTA_MATCH_INFO, NL_NEST, data)}},
-	{"target", run_target, {FIELD(NFTA_TARGET_NAME, NL_STR, name)}},
+	{"target",
+	 run_target,
+	 {FIELD(NFTA_TARGET_NAME, NL_STR, name), FIELD(NFTA_TARGET_REV, NL_BE32, revision),
+	  FIELD(NFTA_TARGET_INFO, NL_NEST, data)}},
+	{"objref", run_object, {FIELD(NFTA_OBJREF_IMM_TYPE, NL_BE32, key)}},
+	{"masq", run_nat, {{0}}},
+	{"nat", run_nat, {{0}}},
+	{"redir", run_nat, {{0}}},
+	{"fwd", run_elsewhere, {{0}}},
+	{"tproxy", run_elsewhere, {{0}}},
 	{"reject", run_reject, {{0}}},
 	{"queue", run_elsewhere, {{0}}},
 	{"synproxy", run_elsewhere, {{0}}},
 	{"counter", run_passing, {{0}}},
 	{"log", run_passing, {{0}}},
 	{"last", run_passing, {{0}}},
-	{"notrack", run_passing, {{0}}},
-	{"objref", run_passing, {{0}}},
+	{"notrack", run_notrack, {{0}}},
 };
 
 static void run_expr(struct machine *m, struct nl_bytes attrs)
@@ -449,14 +563,13 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 	struct expr e = {.dreg = REG_NONE, .sreg = REG_NONE};
 	const struct kind *k = &unknown;
 	struct nl_attr name_attr, data = {0};
-	char name[32] = "";
 	size_t n = 0;
 
 	if (nl_attr_find(attrs, NFTA_EXPR_NAME, &name_attr))
-		nl_get_str(&name_attr, name, sizeof(name));
+		nl_get_str(&name_attr, e.name, sizeof(e.name));
 	nl_attr_find(attrs, NFTA_EXPR_DATA, &data);
-	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
-		if (strcmp(name, kinds[i].name) == 0)
+	for (size_t i = 0; i < ARRAY_SIZE(kinds) && k == &unknown; i++) {
+		if (strcmp(e.name, kinds[i].name) == 0)
 			k = &kinds[i];
 	}
 	while (n < ARRAY_SIZE(k->fields) && k->fields[n].size)
@@ -465,68 +578,13 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 	k->run(m, &e);
 }
 
-void nft_run(struct nft_run *run, struct nl_bytes expressions)
+void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, nft_packet_lookup_fn *lookup,
+		    void *arg, struct fw_act *ret)
 {
-	struct machine m = {.run = run};
+	struct machine m = {p, lookup, arg, ret};
 	struct nl_attr elem;
 
-	run->meets = FW_MEETS_YES;
-	run->step = (struct fw_step){0};
-	run->marks = false;
-	if (run->family != FW_INET && (run->family == FW_IP6) != run->packet->v6)
-		run->meets = FW_MEETS_NO;
-	while (run->meets != FW_MEETS_NO && !m.ended && nl_attr_next(&expressions, &elem))
+	*ret = (struct fw_act){.meets = FW_MEETS_YES};
+	while (ret->meets != FW_MEETS_NO && !m.ended && nl_attr_next(&expressions, &elem))
 		run_expr(&m, elem.value);
-}
-
-/* ---- sets ---- */
-
-struct element {
-	struct nl_bytes key, key_end, data;
-	uint32_t flags;
-};
-
-void nft_lookup_feed(struct nft_lookup *l, struct nl_bytes elements)
-{
-	static const struct nl_field fields[] = {
-		NL_FIELD(NFTA_SET_ELEM_KEY, NL_NEST, element, key),
-		NL_FIELD(NFTA_SET_ELEM_KEY_END, NL_NEST, element, key_end),
-		NL_FIELD(NFTA_SET_ELEM_DATA, NL_NEST, element, data),
-		NL_FIELD(NFTA_SET_ELEM_FLAGS, NL_BE32, element, flags),
-	};
-	struct nl_attr a;
-
-	while (nl_attr_next(&elements, &a)) {
-		struct element e = {0};
-		struct nl_bytes key;
-		int c;
-
-		nl_read(fields, ARRAY_SIZE(fields), a.value, &e);
-		key = data_value(e.key);
-		/* Ranges of several fields, catch-all elements, and keys of which a part is not
-		 * known. */
-		if (e.key_end.n || !key.n || key.n > l->n) {
-			l->equal = MAX(l->equal, key.n > l->n ? FW_MEETS_MAYBE : FW_MEETS_UNREAD);
-			continue;
-		}
-		l->intervals |= e.flags & NFT_SET_ELEM_INTERVAL_END;
-		c = memcmp(key.p, l->key, key.n);
-		if (c > 0 || (l->below.set && memcmp(key.p, l->below.key, key.n) <= 0 &&
-			      !(c == 0 && l->below.end)))
-			continue;
-		if (c == 0 && !(e.flags & NFT_SET_ELEM_INTERVAL_END))
-			l->equal = FW_MEETS_YES;
-		l->below.set = true;
-		l->below.end = e.flags & NFT_SET_ELEM_INTERVAL_END;
-		memcpy(l->below.key, key.p, key.n);
-		read_verdict(e.data, &l->below.step);
-	}
-}
-
-void nft_lookup_end(struct nft_lookup *l)
-{
-	bool inside = l->intervals && l->below.set && !l->below.end;
-
-	l->found = inside ? FW_MEETS_YES : l->equal;
-	l->step = l->below.step;
 }

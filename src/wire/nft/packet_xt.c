@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The matches of xtables, for a given packet. */
+/* The matches and targets of xtables, for a given packet. */
 #include <netinet/in.h>
 
+#include <linux/if_packet.h>
 #include <linux/netfilter/nf_conntrack_common.h>
+#include <linux/netfilter/xt_CT.h>
 #include <linux/netfilter/xt_addrtype.h>
 #include <linux/netfilter/xt_conntrack.h>
 #include <linux/netfilter/xt_mark.h>
 #include <linux/netfilter/xt_multiport.h>
+#include <linux/netfilter/xt_pkttype.h>
+#include <linux/netfilter/xt_rpfilter.h>
 #include <linux/netfilter/xt_state.h>
 #include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
@@ -23,7 +27,7 @@ static enum fw_meets meets(bool yes)
 /* 0 = not known */
 static uint16_t source_port(const struct fw_packet *p)
 {
-	return p->later ? 0 : NFT_SOURCE_PORT;
+	return p->later ? 0 : FW_FATE_SOURCE_PORT;
 }
 
 static enum fw_meets in_range(unsigned port, const uint16_t range[2], bool invert)
@@ -39,15 +43,18 @@ static enum fw_meets match_tcp(const struct fw_packet *p, unsigned revision _unu
 			       const void *info)
 {
 	const struct xt_tcp *m = info;
+	const enum fw_meets ports =
+		MIN(in_range(source_port(p), m->spts, m->invflags & XT_TCP_INV_SRCPT),
+		    in_range(p->port, m->dpts, m->invflags & XT_TCP_INV_DSTPT));
 
 	if (p->protocol != IPPROTO_TCP ||
 	    (!p->later &&
 	     ((TCP_SYN & m->flg_mask) == m->flg_cmp) == ((m->invflags & XT_TCP_INV_FLAGS) != 0)))
 		return FW_MEETS_NO;
-	if (m->option || (p->later && m->flg_mask))
-		return FW_MEETS_MAYBE;
-	return MIN(in_range(source_port(p), m->spts, m->invflags & XT_TCP_INV_SRCPT),
-		   in_range(p->port, m->dpts, m->invflags & XT_TCP_INV_DSTPT));
+	return MIN(p->later && m->flg_mask ? FW_MEETS_MAYBE
+		   : m->option		   ? FW_MEETS_UNREAD
+					   : FW_MEETS_YES,
+		   ports);
 }
 
 static enum fw_meets match_udp(const struct fw_packet *p, unsigned revision _unused_,
@@ -66,31 +73,41 @@ static enum fw_meets match_multiport(const struct fw_packet *p, unsigned revisio
 	const struct xt_multiport_v1 *m = info;
 	bool found = false;
 
-	if (revision != 1 || m->count > XT_MULTI_PORTS || !p->port || p->later)
+	if (revision != 1 || m->count > XT_MULTI_PORTS)
+		return FW_MEETS_UNREAD;
+	if (!p->port || p->later)
 		return FW_MEETS_MAYBE;
 	for (unsigned i = 0; i < m->count; i++) {
 		unsigned from = m->ports[i],
 			 to = m->pflags[i] ? m->ports[++i % XT_MULTI_PORTS] : from;
 
 		found |= m->flags != XT_MULTIPORT_SOURCE && p->port >= from && p->port <= to;
-		found |= m->flags != XT_MULTIPORT_DESTINATION && NFT_SOURCE_PORT >= from &&
-			 NFT_SOURCE_PORT <= to;
+		found |= m->flags != XT_MULTIPORT_DESTINATION && FW_FATE_SOURCE_PORT >= from &&
+			 FW_FATE_SOURCE_PORT <= to;
 	}
 	return meets(found != m->invert);
 }
 
-/* No NAT has changed the packet. */
+/* `tracked` and `untracked` say whether a rule matches a packet that is so. */
+static enum fw_meets by_tracking(const struct fw_packet *p, bool tracked, bool untracked)
+{
+	const struct fw_bits note = p->notes[FW_NOTE_UNTRACKED];
+
+	return note.unknown && tracked != untracked ? FW_MEETS_UNREAD
+						    : meets(note.value ? untracked : tracked);
+}
+
 static enum fw_meets match_conntrack(const struct fw_packet *p, unsigned revision, const void *info)
 {
 	const struct xt_conntrack_mtinfo2 *m = info; /* that of revision 3 begins so */
 	const unsigned known = XT_CONNTRACK_STATE | XT_CONNTRACK_STATE_ALIAS;
 	const unsigned state = XT_CONNTRACK_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
+	const unsigned mask = m->invert_flags & XT_CONNTRACK_STATE ? ~m->state_mask : m->state_mask;
 
 	if (revision < 2 || !(m->match_flags & XT_CONNTRACK_STATE))
-		return FW_MEETS_MAYBE;
-	if (((m->state_mask & state) != 0) == ((m->invert_flags & XT_CONNTRACK_STATE) != 0))
-		return FW_MEETS_NO;
-	return m->match_flags & ~known ? FW_MEETS_MAYBE : FW_MEETS_YES;
+		return FW_MEETS_UNREAD;
+	return MIN(by_tracking(p, mask & state, mask & XT_CONNTRACK_STATE_UNTRACKED),
+		   m->match_flags & ~known ? FW_MEETS_UNREAD : FW_MEETS_YES);
 }
 
 static enum fw_meets match_state(const struct fw_packet *p, unsigned revision _unused_,
@@ -98,27 +115,61 @@ static enum fw_meets match_state(const struct fw_packet *p, unsigned revision _u
 {
 	const struct xt_state_info *m = info;
 
-	return meets(m->statemask & XT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW));
+	return by_tracking(p, m->statemask & XT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW),
+			   m->statemask & XT_STATE_UNTRACKED);
+}
+
+static enum fw_meets match_bits(struct fw_bits have, unsigned revision,
+				const struct xt_mark_mtinfo1 *m)
+{
+	const bool differs = ((have.value & m->mask) ^ m->mark) & ~(have.unknown & m->mask);
+
+	if (revision != 1 || (!differs && have.unknown & m->mask))
+		return FW_MEETS_UNREAD;
+	return meets(differs == (m->invert != 0));
 }
 
 static enum fw_meets match_mark(const struct fw_packet *p, unsigned revision, const void *info)
 {
-	const struct xt_mark_mtinfo1 *m = info;
+	return match_bits(p->notes[FW_NOTE_MARK], revision, info);
+}
 
-	if (revision != 1 || p->marked)
-		return FW_MEETS_MAYBE;
-	return meets((m->mark == 0) != (m->invert != 0));
+static enum fw_meets match_connmark(const struct fw_packet *p, unsigned revision, const void *info)
+{
+	return match_bits(p->notes[FW_NOTE_CT_MARK], revision, info); /* the same struct */
+}
+
+static bool has_type(uint16_t types, bool local, bool inverted)
+{
+	return !types ||
+	       ((types & (local ? XT_ADDRTYPE_LOCAL : XT_ADDRTYPE_UNICAST)) != 0) != inverted;
 }
 
 static enum fw_meets match_addrtype(const struct fw_packet *p, unsigned revision, const void *info)
 {
 	const struct xt_addrtype_info_v1 *m = info;
-	const uint16_t type = p->hook == FW_HOOK_INPUT ? XT_ADDRTYPE_LOCAL : XT_ADDRTYPE_UNICAST;
 
-	if (revision != 1 || m->source)
-		return FW_MEETS_MAYBE;
-	return meets(!m->dest ||
-		     ((m->dest & type) != 0) != ((m->flags & XT_ADDRTYPE_INVERT_DEST) != 0));
+	if (revision != 1)
+		return FW_MEETS_UNREAD;
+	return meets(
+		has_type(m->source, p->hook == FW_HOOK_OUTPUT,
+			 m->flags & XT_ADDRTYPE_INVERT_SOURCE) &&
+		has_type(m->dest, p->hook == FW_HOOK_INPUT, m->flags & XT_ADDRTYPE_INVERT_DEST));
+}
+
+static enum fw_meets match_pkttype(const struct fw_packet *p _unused_, unsigned revision _unused_,
+				   const void *info)
+{
+	const struct xt_pkttype_info *m = info;
+
+	return meets((m->pkttype == PACKET_HOST) != (m->invert != 0));
+}
+
+/* A packet arrives on the link that leads to its source. The routes are checked elsewhere. */
+static enum fw_meets match_rpfilter(const struct fw_packet *p _unused_, unsigned revision _unused_,
+				    const void *info)
+{
+	return meets(!(((const struct xt_rpfilter_info *)info)->flags & XT_RPFILTER_INVERT));
 }
 
 static enum fw_meets match_always(const struct fw_packet *p _unused_, unsigned revision _unused_,
@@ -133,8 +184,8 @@ static enum fw_meets match_never(const struct fw_packet *p _unused_, unsigned re
 	return FW_MEETS_NO;
 }
 
-enum fw_meets nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
-				  struct nl_bytes info)
+static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned revision,
+			   struct nl_bytes info)
 {
 	static const struct {
 		const char *name;
@@ -149,8 +200,10 @@ enum fw_meets nft_packet_xt_match(const struct fw_packet *p, const char *name, u
 		{"conntrack", sizeof(struct xt_conntrack_mtinfo2), match_conntrack},
 		{"state", sizeof(struct xt_state_info), match_state},
 		{"mark", sizeof(struct xt_mark_mtinfo1), match_mark},
-		{"connmark", sizeof(struct xt_mark_mtinfo1), match_mark}, /* the same struct */
+		{"connmark", sizeof(struct xt_mark_mtinfo1), match_connmark},
 		{"addrtype", sizeof(struct xt_addrtype_info_v1), match_addrtype},
+		{"pkttype", sizeof(struct xt_pkttype_info), match_pkttype},
+		{"rpfilter", sizeof(struct xt_rpfilter_info), match_rpfilter},
 		{"icmp", 0, match_never},
 		{"icmp6", 0, match_never},
 		{"rt", 0, match_never}, /* the packet has no routing header */
@@ -162,10 +215,45 @@ enum fw_meets nft_packet_xt_match(const struct fw_packet *p, const char *name, u
 		if (strcmp(name, matches[i].name) != 0)
 			continue;
 		if (info.n < matches[i].size)
-			return FW_MEETS_MAYBE;
+			return FW_MEETS_UNREAD;
 		if (matches[i].size) /* else there may be nothing to copy from */
 			memcpy(copy, info.p, matches[i].size);
 		return matches[i].match(p, revision, copy);
 	}
 	return FW_MEETS_UNREAD;
+}
+
+void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
+			 struct nl_bytes info, struct fw_act *act)
+{
+	fw_act_condition(act, match(p, name, revision, info),
+			 strcmp(name, "set") == 0 ? "ipset" : name);
+}
+
+void nft_packet_xt_target(struct fw_packet *p, const char *name, unsigned revision,
+			  struct nl_bytes info, struct fw_act *act)
+{
+	static const char passing[] = "AUDIT\nCHECKSUM\nCLASSIFY\nCONNSECMARK\nCT\nDSCP\nECN\nHL\n"
+				      "IDLETIMER\nLED\nLOG\nNFLOG\nRATEEST\nSECMARK\nSET\nTCPMSS\n"
+				      "TCPOPTSTRIP\nTEE\nTOS\nTRACE\nTTL";
+	struct fw_bits *mark = &p->notes[FW_NOTE_MARK];
+	struct xt_mark_tginfo2 set = {0};
+	uint16_t flags = 0; /* the first member of struct xt_ct_target_info */
+
+	if (info.n >= sizeof(set)) {
+		memcpy(&set, info.p, sizeof(set));
+		memcpy(&flags, info.p, sizeof(flags));
+	}
+	if (strcmp(name, "REJECT") == 0 || strcmp(name, "DROP") == 0)
+		act->effect = FW_EFFECT_DROP;
+	else if (strcmp(name, "MARK") == 0 && revision == 2)
+		*mark = (struct fw_bits){(mark->value & ~set.mask) ^ set.mark,
+					 mark->unknown & ~set.mask};
+	else if (text_ends(name, "MARK") && !strstr(name, "SEC"))
+		mark->unknown = p->notes[FW_NOTE_CT_MARK].unknown = UINT32_MAX;
+	else if (strcmp(name, "NOTRACK") == 0 ||
+		 (strcmp(name, "CT") == 0 && flags & (XT_CT_NOTRACK | XT_CT_NOTRACK_ALIAS)))
+		p->notes[FW_NOTE_UNTRACKED] = (struct fw_bits){1, 0};
+	else if (!text_has_line(passing, name, strlen(name)))
+		fw_act_hand_over(act, name);
 }

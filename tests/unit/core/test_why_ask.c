@@ -54,7 +54,7 @@ static void test_peer(void **state)
 
 static void test_firewall(void **state)
 {
-	struct why_ask_pass p[WHY_ASK_PASSES];
+	struct fw_question p[WHY_ASK_PASSES];
 
 	(void)state;
 	assert_int_equal(why_ask_firewall(known, p), 0);

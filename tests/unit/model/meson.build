@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_model = [
 	'fw',
+	'fw_fate',
 	'fw_walk',
 	'ip',
 	'kube',

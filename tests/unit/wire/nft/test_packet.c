@@ -18,7 +18,9 @@
 
 #include <cmocka.h>
 
+#include "wire/nft/batch.h"
 #include "wire/nft/expr.h"
+#include "wire/nft/listing.h"
 
 static struct fw_packet packet(void)
 {
@@ -45,13 +47,36 @@ static void begin(void)
 }
 
 /* Runs what was written since begin(). */
-static struct nft_run run(const struct fw_packet *p, nft_lookup_fn *lookup)
+static struct fw_act run(struct fw_packet *p, nft_packet_lookup_fn *lookup)
 {
-	struct nft_run r = {.packet = p, .family = FW_INET, .lookup = lookup};
+	struct fw_act act;
 
 	assert_true(nl_end(&b));
-	nft_run(&r, (struct nl_bytes){bytes + 16, b.len - 16}); /* struct nlmsghdr */
-	return r;
+	/* behind struct nlmsghdr */
+	nft_packet_run((struct nl_bytes){bytes + 16, b.len - 16}, p, lookup, NULL, &act);
+	return act;
+}
+
+/* An expression with numbers as its attributes: a type and a value each, then 0. */
+static void put(const char *name, ...)
+{
+	const struct nft_expr e = nft_expr_begin(&b, name);
+	va_list args;
+
+	va_start(args, name);
+	for (int type; (type = va_arg(args, int));)
+		nl_put_be32(&b, (uint16_t)type, va_arg(args, uint32_t));
+	va_end(args);
+	nft_expr_end(&b, e);
+}
+
+static enum fw_meets xt(const struct fw_packet *p, const char *name, unsigned revision,
+			struct nl_bytes info)
+{
+	struct fw_act act = {.meets = FW_MEETS_YES};
+
+	nft_packet_xt_match(p, name, revision, info, &act);
+	return act.meets;
 }
 
 static void test_meta(void **state)
@@ -70,22 +95,23 @@ static void test_meta(void **state)
 		{NFT_META_IIFNAME, "eth", 3, false, FW_MEETS_YES}, /* eth* */
 		{NFT_META_IIFNAME, "lo", 3, false, FW_MEETS_NO},
 		{NFT_META_IIFNAME, "lo", 3, true, FW_MEETS_YES},
-		{NFT_META_OIFNAME, "eth0", 5, false, FW_MEETS_MAYBE},
-		{NFT_META_OIFNAME, "eth0", 5, true, FW_MEETS_MAYBE},
+		{NFT_META_OIFNAME, "eth0", 5, false, FW_MEETS_NO},
+		{NFT_META_OIFNAME, "eth0", 5, true, FW_MEETS_YES},
 		{NFT_META_IIF, &one, 4, false, FW_MEETS_NO},
 		{NFT_META_IIF, &two, 4, false, FW_MEETS_YES},
-		{NFT_META_OIF, &two, 4, false, FW_MEETS_MAYBE},
+		{NFT_META_OIF, &two, 4, false, FW_MEETS_NO},
 		{NFT_META_MARK, &zero, 4, false, FW_MEETS_YES},
 		{NFT_META_L4PROTO, &udp, 1, false, FW_MEETS_YES},
 		{NFT_META_NFPROTO, &ip6, 1, false, FW_MEETS_NO},
 		{NFT_META_PROTOCOL, "\x08\x00", 2, false, FW_MEETS_YES},
-		{NFT_META_SKUID, &zero, 4, false, FW_MEETS_MAYBE},
+		{NFT_META_SKUID, &zero, 4, false, FW_MEETS_UNREAD},
+{NFT_META_PKTTYPE, "", 1, false, FW_MEETS_YES},
 	};
 	struct fw_packet p = packet();
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct nft_run r;
+		struct fw_act r;
 
 		begin();
 		nft_expr_meta(&b, cases[i].key, NFT_REG_1);
@@ -93,7 +119,7 @@ static void test_meta(void **state)
 		nft_expr_put_verdict(&b, NF_DROP, NULL);
 		r = run(&p, NULL);
 		assert_int_equal(r.meets, cases[i].meets);
-		assert_int_equal(r.step.effect,
+		assert_int_equal(r.effect,
 				 r.meets == FW_MEETS_NO ? FW_EFFECT_NONE : FW_EFFECT_DROP);
 	}
 }
@@ -113,7 +139,7 @@ static void test_headers(void **state)
 	nft_expr_cmp(&b, false, "\x21\x18", 2);
 	nft_expr_put_verdict(&b, NFT_JUMP, "x");
 	assert_int_equal(run(&p, NULL).meets, FW_MEETS_YES);
-	assert_string_equal(run(&p, NULL).step.chain, "x");
+	assert_string_equal(run(&p, NULL).chain, "x");
 
 	p.port = 0; /* any */
 	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
@@ -124,34 +150,33 @@ static void test_headers(void **state)
 	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
 }
 
-/* A set with the port 22, and the ports from 8000 to 8999. */
-static void find_port(void *arg, const char *set, struct nft_lookup *l)
+/* A map in which 10.0.0.1 . 8472 and the mark 1 (in network order) lead to drop. */
+static enum fw_meets find(void *arg, const char *set, struct nl_bytes key, struct nl_bytes *ret)
 {
-	static const struct {
-		uint8_t port[2];
-		uint32_t flags;
-	} elements[] = {{{35, 40}, NFT_SET_ELEM_INTERVAL_END},
-			{{31, 64}, 0},
-			{{0, 23}, NFT_SET_ELEM_INTERVAL_END},
-			{{0, 22}, 0}};
-
-	uint8_t buf[1024];
-	struct nl_buf e = NL_BUF(buf);
+	static uint8_t buf[64];
+	struct nl_buf data = NL_BUF(buf);
+	size_t verdict;
 
 	(void)arg;
-	assert_string_equal(set, "ports");
-	nl_begin(&e, 0, 0, 0, NULL, 0);
-	for (size_t i = 0; i < ARRAY_SIZE(elements); i++) {
-		size_t elem = nl_nest(&e, NFTA_LIST_ELEM), key = nl_nest(&e, NFTA_SET_ELEM_KEY);
+	nl_begin(&data, 0, 0, 0, NULL, 0);
+	verdict = nl_nest(&data, NFTA_DATA_VERDICT);
+	nl_put_be32(&data, NFTA_VERDICT_CODE, NF_DROP);
+	nl_nest_end(&data, verdict);
+	assert_true(nl_end(&data));
+	*ret = (struct nl_bytes){buf + 16, data.len - 16};
+	if (strcmp(set, "gone") == 0)
+		return FW_MEETS_UNREAD;
+	return (key.n == 8 && memcmp(key.p, "\x0a\0\0\1\x21\x18\0\0", 8) == 0) ||
+			       (key.n == 4 && memcmp(key.p, "\0\0\0\1", 4) == 0)
+		       ? FW_MEETS_YES
+		       : FW_MEETS_NO;
+}
 
-		nl_put(&e, NFTA_DATA_VALUE, elements[i].port, 2);
-		nl_nest_end(&e, key);
-		nl_put_be32(&e, NFTA_SET_ELEM_FLAGS, elements[i].flags);
-		nl_nest_end(&e, elem);
-	}
-	assert_true(nl_end(&e));
-	nft_lookup_feed(l, (struct nl_bytes){buf + 16, e.len - 16});
-	nft_lookup_end(l);
+static void put_pair(void)
+{
+	begin();
+	nft_expr_addr(&b, FW_IP, false, NFT_REG_1);
+	nft_expr_port(&b, true, NFT_REG32_01);
 }
 
 static void test_sets(void **state)
@@ -159,36 +184,102 @@ static void test_sets(void **state)
 	struct fw_packet p = packet();
 
 	(void)state;
-	begin();
-	nft_expr_port(&b, true, NFT_REG_1);
-	nft_expr_in_set(&b, "ports", false);
-	nft_expr_put_verdict(&b, NF_ACCEPT, NULL);
-	assert_int_equal(run(&p, find_port).meets, FW_MEETS_YES);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD); /* the set cannot be read */
+	put_pair();
+	nft_expr_in_set(&b, "pairs", true);
+	assert_int_equal(run(&p, find).meets, FW_MEETS_NO);
 	p.port = 9000;
-	assert_int_equal(run(&p, find_port).meets, FW_MEETS_NO);
-	p.port = 22;
-	assert_int_equal(run(&p, find_port).meets, FW_MEETS_YES);
-	p.port = 21;
-	assert_int_equal(run(&p, find_port).meets, FW_MEETS_NO);
+	assert_int_equal(run(&p, find).meets, FW_MEETS_YES);
+	p.port = 0;
+	assert_int_equal(run(&p, find).meets, FW_MEETS_MAYBE);
+	p = packet();
+	put_pair();
+	nft_expr_in_set(&b, "gone", false);
+	assert_string_equal(run(&p, find).unread, "set");
+
+	/* meta mark vmap { 1 : drop } */
+	begin();
+	nft_expr_meta(&b, NFT_META_MARK, NFT_REG_1);
+	put("byteorder", NFTA_BYTEORDER_SREG, NFT_REG_1, NFTA_BYTEORDER_DREG, NFT_REG_1,
+	    NFTA_BYTEORDER_LEN, 4, NFTA_BYTEORDER_SIZE, 4, 0);
+	put("lookup", NFTA_LOOKUP_SREG, NFT_REG_1, NFTA_LOOKUP_DREG, NFT_REG_VERDICT, 0);
+	assert_int_equal(run(&p, find).meets, FW_MEETS_NO);
+	p.notes[FW_NOTE_MARK].value = 1;
+	assert_int_equal(run(&p, find).effect, FW_EFFECT_DROP);
+	p.notes[FW_NOTE_MARK].unknown = 2;
+	assert_true(run(&p, find).any_verdict);
 }
 
 static void test_what_is_not_understood(void **state)
 {
-	struct fw_packet p = packet();
-	struct nft_expr e;
+	static const struct {
+		const char *name;
+		int attrs[6];
+		enum fw_meets meets; /* if the register is compared with 0 */
+		const char *unread;
+	} cases[] = {
+		{"limit", {0}, FW_MEETS_UNREAD, "limit"},
+		{"queue", {0}, FW_MEETS_YES, "queue"},
+		{"masq", {0}, FW_MEETS_YES, ""},
+		{"objref", {NFTA_OBJREF_IMM_TYPE, NFT_OBJECT_LIMIT}, FW_MEETS_UNREAD, "objref"},
+		{"objref", {NFTA_OBJREF_IMM_TYPE, NFT_OBJECT_SYNPROXY}, FW_MEETS_YES, "objref"},
+		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_HELPER}, FW_MEETS_UNREAD, "conntrack"},
+		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_MARK}, FW_MEETS_YES, ""},
+		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_STATUS}, FW_MEETS_YES, ""},
+		{"payload", {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 1}, FW_MEETS_UNREAD, "payload"},
+		{"payload", {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 99}, FW_MEETS_UNREAD, "payload"},
+		{"exthdr", {NFTA_EXTHDR_DREG, 1}, FW_MEETS_NO, ""},
+		{"exthdr", {NFTA_EXTHDR_DREG, 1, NFTA_EXTHDR_FLAGS, 1}, FW_MEETS_YES, ""},
+		{"exthdr", {NFTA_EXTHDR_DREG, 1, NFTA_EXTHDR_OP, 1, NFTA_EXTHDR_LEN, 1},
+		 FW_MEETS_UNREAD, "option"},
+		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_RESULT, NFT_FIB_RESULT_OIF}, FW_MEETS_UNREAD, "fib"},
+		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR | NFTA_FIB_F_PRESENT},
+		 FW_MEETS_NO, ""},
+		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR}, FW_MEETS_NO, ""},
+	};
 
 	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const int *a = cases[i].attrs;
+		struct fw_packet p = packet();
+		struct fw_act act;
+
+		begin();
+		put(cases[i].name, a[0], a[1], a[2], a[3], a[4], a[5], 0);
+		nft_expr_cmp(&b, false, "", 1);
+		act = run(&p, NULL);
+		if (act.meets != cases[i].meets || strcmp(act.unread, cases[i].unread) != 0)
+			fail_msg("case %zu: meets %d, unread %s", i, act.meets, act.unread);
+	}
+}
+
+static void test_notes(void **state)
+{
+	const struct xt_mark_tginfo2 set = {0x10, 0x30};
+	const struct xt_state_info is_new = {XT_STATE_BIT(IP_CT_NEW)};
+	const struct nl_bytes info = {(const void *)&set, sizeof(set)};
+	struct fw_packet p = packet();
+	struct fw_act act = {0};
+
+	(void)state;
+	/* meta mark set iif; ct mark set skuid; notrack */
 	begin();
-	e = nft_expr_begin(&b, "limit");
-	nft_expr_end(&b, e);
-	nft_expr_put_verdict(&b, NF_ACCEPT, NULL);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD);
-	begin();
-	e = nft_expr_begin(&b, "queue");
-	nft_expr_end(&b, e);
-	assert_int_equal(run(&p, NULL).meets, FW_MEETS_UNREAD);
-	assert_int_equal(run(&p, NULL).step.effect, FW_EFFECT_ACCEPT);
+	nft_expr_meta(&b, NFT_META_IIF, NFT_REG_1);
+	put("meta", NFTA_META_KEY, NFT_META_MARK, NFTA_META_SREG, NFT_REG_1, 0);
+	nft_expr_meta(&b, NFT_META_SKUID, NFT_REG_1);
+	put("ct", NFTA_CT_KEY, NFT_CT_MARK, NFTA_CT_SREG, NFT_REG_1, 0);
+	put("notrack", 0);
+	run(&p, NULL);
+	assert_int_equal(p.notes[FW_NOTE_CT_MARK].unknown, UINT32_MAX);
+	assert_int_equal(xt(&p, "state", 0, (struct nl_bytes){(const void *)&is_new, 4}), FW_MEETS_NO);
+	nft_packet_xt_target(&p, "MARK", 2, info, &act);
+	assert_int_equal(p.notes[FW_NOTE_MARK].value, 0x12);
+	assert_int_equal(p.notes[FW_NOTE_MARK].unknown, 0);
+	nft_packet_xt_target(&p, "CONNMARK", 2, info, &act);
+	assert_int_equal(p.notes[FW_NOTE_MARK].unknown, UINT32_MAX);
+	nft_packet_xt_target(&p, "LOG", 0, info, &act);
+	assert_false(act.any_verdict);
+	nft_packet_xt_target(&p, "TARPIT", 0, info, &act);
+	assert_true(act.any_verdict);
 }
 
 /* ---- matches of xtables ---- */
@@ -234,36 +325,39 @@ static void test_xt(void **state)
 		XT("tcp", 0, tcp, FW_MEETS_NO),
 		XT("multiport", 1, ports, FW_MEETS_YES),
 		XT("multiport", 1, others, FW_MEETS_NO),
-		XT("multiport", 0, ports, FW_MEETS_MAYBE),
+		XT("multiport", 0, ports, FW_MEETS_UNREAD),
 		XT("conntrack", 3, is_new, FW_MEETS_YES),
 		XT("conntrack", 3, old, FW_MEETS_NO),
-		XT("conntrack", 3, more, FW_MEETS_MAYBE),
-		XT("conntrack", 1, is_new, FW_MEETS_MAYBE),
+		XT("conntrack", 3, more, FW_MEETS_UNREAD),
+		XT("conntrack", 1, is_new, FW_MEETS_UNREAD),
 		XT("state", 0, state_old, FW_MEETS_NO),
 		XT("mark", 1, mark, FW_MEETS_NO),
 		XT("mark", 1, no_mark, FW_MEETS_YES),
 		XT("addrtype", 1, local, FW_MEETS_YES),
 		XT("addrtype", 1, not_local, FW_MEETS_NO),
-		XT("addrtype", 1, source, FW_MEETS_MAYBE),
+		XT("addrtype", 1, source, FW_MEETS_NO),
+		XT("connmark", 1, no_mark, FW_MEETS_YES),
+		XT("pkttype", 0, (int[2]){1}, FW_MEETS_NO),
+		XT("rpfilter", 0, (uint8_t){8}, FW_MEETS_NO),
 		XT("icmp", 0, local, FW_MEETS_NO),
 		XT("comment", 0, local, FW_MEETS_YES),
 		XT("recent", 0, local, FW_MEETS_UNREAD),
 		XT("rt", 0, local, FW_MEETS_NO),
-		{"udp", 0, {NULL, 0}, FW_MEETS_MAYBE},
+		{"udp", 0, {NULL, 0}, FW_MEETS_UNREAD},
 	};
 	struct fw_packet p = packet();
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		assert_int_equal(
-			nft_packet_xt_match(&p, cases[i].name, cases[i].revision, cases[i].info),
+			xt(&p, cases[i].name, cases[i].revision, cases[i].info),
 			cases[i].meets);
-	p.marked = true;
+	p.notes[FW_NOTE_MARK].unknown = 0x4000;
 	assert_int_equal(
-		nft_packet_xt_match(&p, "mark", 1, (struct nl_bytes){(const void *)&mark, 12}),
-		FW_MEETS_MAYBE);
+		xt(&p, "mark", 1, (struct nl_bytes){(const void *)&mark, 12}),
+		FW_MEETS_UNREAD);
 	p.protocol = IPPROTO_TCP;
-	assert_int_equal(nft_packet_xt_match(&p, "tcp", 0,
+	assert_int_equal(xt(&p, "tcp", 0,
 					     (struct nl_bytes){(const void *)&tcp, sizeof(tcp)}),
 			 FW_MEETS_YES);
 }
@@ -302,7 +396,7 @@ static void test_later_packets(void **state)
 	p.later = true;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		assert_int_equal(
-			nft_packet_xt_match(&p, cases[i].name, cases[i].revision, cases[i].info),
+			xt(&p, cases[i].name, cases[i].revision, cases[i].info),
 			cases[i].meets);
 	/* ct state == established */
 	begin();
@@ -323,12 +417,59 @@ static void test_later_packets(void **state)
 	assert_int_equal(run(&p, NULL).meets, FW_MEETS_MAYBE);
 }
 
+/* The requests have the attributes of their answers. */
+static struct nft_listing answer(unsigned type)
+{
+	struct nl_bytes rest = {bytes, b.len};
+	struct nft_listing l;
+	struct nl_msg m;
+
+	assert_true(nl_msg_next(&rest, &m));
+	m.type = (uint16_t)((m.type & 0xff00) | type);
+	assert_true(nft_listing_decode(&m, &l));
+	b = NL_BUF(bytes);
+	return l;
+}
+
+static void test_listing(void **state)
+{
+	const struct nft_listing_set set = {NFPROTO_NETDEV, "t", "s"};
+	struct nft_listing l;
+	size_t hook, links;
+
+	(void)state;
+	b = NL_BUF(bytes);
+	assert_true(nft_listing_get_rules(&b, 1, NFPROTO_NETDEV, "t", "c"));
+	assert_string_equal(answer(NFT_MSG_NEWRULE).chain, "c");
+	assert_true(nft_listing_get_all(&b, 1, NFT_MSG_GETTABLE));
+	assert_int_equal(answer(NFT_MSG_NEWTABLE).proto, NFPROTO_UNSPEC);
+	for (size_t n = 0; n < 2; n++) {
+		assert_true(nft_listing_get_element(&b, 1, &set, (struct nl_bytes){bytes + 999, n}));
+		assert_int_equal(answer(NFT_MSG_NEWSETELEM).proto, NFPROTO_NETDEV);
+	}
+
+	nft_batch_message(&b, 1, NFT_MSG_NEWCHAIN, 0, NFPROTO_NETDEV);
+	nl_put_be32(&b, NFTA_CHAIN_POLICY, NF_DROP);
+	hook = nl_nest(&b, NFTA_CHAIN_HOOK);
+	nl_put_be32(&b, NFTA_HOOK_PRIORITY, (uint32_t)-5);
+	links = nl_nest(&b, NFTA_HOOK_DEVS);
+	nl_put_str(&b, NFTA_DEVICE_NAME, "eth0");
+	nl_put_str(&b, 2, "wl"); /* NFTA_DEVICE_PREFIX */
+	nl_nest_end(&b, links);
+	nl_nest_end(&b, hook);
+	assert_true(nl_end(&b));
+	l = answer(NFT_MSG_NEWCHAIN);
+	assert_true(l.base && l.policy_drop && (int32_t)l.priority == -5);
+	assert_true(nft_listing_has_link(l.links, "eth0") && nft_listing_has_link(l.links, "wlan0"));
+	assert_false(nft_listing_has_link(l.links, "eth01") || nft_listing_has_link(l.links, ""));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_meta), cmocka_unit_test(test_headers),
 		cmocka_unit_test(test_sets), cmocka_unit_test(test_what_is_not_understood),
-		cmocka_unit_test(test_xt),   cmocka_unit_test(test_later_packets),
+		cmocka_unit_test(test_xt), cmocka_unit_test(test_notes), cmocka_unit_test(test_listing),   cmocka_unit_test(test_later_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_FW_FATE_H
+#define MODEL_FW_FATE_H
+/* What does a base chain do with a packet? It drops it, it lets it pass, or that is not known
+ * because of one rule.
+ *
+ * The walk takes the rules in the kernel's order. There are two kinds of doubt:
+ * - The question leaves something open, such as the port. It is then about many packets. They pass
+ *   if one of them does.
+ * - A rule cannot be read, or depends on more than the packet: an ipset, a limit, a queue, or a
+ * mark
+ *   that such a rule has set. Both cases are followed. The fate is known if it is the same in both.
+ */
+
+#include "model/fw_walk.h"
+
+/* Beyond these the fate is not known. */
+#define LIMIT_FW_FATE_DEPTH 32 /* of jumps; nf_tables allows 16 */
+#define LIMIT_FW_FATE_RULES 200000
+
+#define FW_FATE_SOURCE_PORT 40000 /* of all first packets: one that the kernel chooses */
+
+/* What rules can note about a packet, for later rules. */
+enum fw_note {
+	FW_NOTE_MARK,
+	FW_NOTE_CT_MARK,
+	FW_NOTE_UNTRACKED, /* 1 or 0 */
+	FW_NOTE__COUNT,
+};
+
+struct fw_bits {
+	uint32_t value, unknown;
+};
+
+/* No NAT has changed it. */
+struct fw_packet {
+	enum fw_hook hook; /* input, forward or output */
+	bool later;	   /* not the first of its connection: source port and direction are open */
+	bool v6;
+	bool no_service;			       /* it is for a pod or a node */
+	struct ip saddr, daddr;			       /* unset = open */
+	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE]; /* "" = none */
+	uint32_t iif_index, oif_index;
+	uint8_t protocol; /* IPPROTO_UDP or IPPROTO_TCP */
+	uint16_t port;	  /* of the destination; 0 = open */
+	struct fw_bits notes[FW_NOTE__COUNT];
+};
+
+/* A packet, and the name of the facts about it. */
+struct fw_question {
+	const char *group;
+	struct fw_packet packet;
+};
+
+/* Do a rule's conditions match the packet? Of several conditions, the least counts. */
+enum fw_meets {
+	FW_MEETS_NO,
+	FW_MEETS_MAYBE,	 /* it depends on something that is open */
+	FW_MEETS_UNREAD, /* it depends on something that cannot be read */
+	FW_MEETS_YES,
+};
+
+/* What one rule does with the packet. */
+struct fw_act {
+	enum fw_meets meets;
+	enum fw_effect effect;
+	bool any_verdict;	       /* in place of `effect`: a program decides, for example */
+	char unread[32];	       /* what cannot be read, in one word; "" = nothing */
+	char chain[FW_WALK_NAME_SIZE]; /* where jump and goto lead */
+};
+
+/* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
+void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what);
+/* Something else than the rules decides about the packet. */
+void fw_act_hand_over(struct fw_act *act, const char *what);
+
+struct fw_fate_rule {
+	const struct fw_fate_rule *next;
+	const char *chain;
+	uint64_t handle;   /* in iptables-legacy its number, from 1 */
+	const void *bytes; /* as the kernel has written it */
+	size_t n;
+};
+
+/* The rules of one table. */
+struct fw_ruleset {
+	/* The first rule of a chain; NULL = it has none. False: the chain cannot be read. */
+	bool (*chain)(void *arg, const char *name, const struct fw_fate_rule **ret);
+	/* Changes the packet's notes as the rule does if it matches. */
+	void (*run)(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
+		    struct fw_act *ret);
+	void *arg;
+};
+
+enum fw_result {
+	FW_PASSES,
+	FW_NOT_KNOWN,
+	FW_DROPS,
+};
+
+struct fw_fate {
+	enum fw_result result;
+	/* The rule that drops, or that leaves the doubt. NULL: the policy drops, or the base chain
+	 * cannot be read. */
+	const struct fw_fate_rule *rule;
+	char unread[32]; /* of struct fw_act */
+	char zone[100];	 /* of firewalld, that the packet has entered; "" = none */
+};
+
+/* Afterwards the packet has the notes that the chain has given it. */
+struct fw_fate fw_fate(const struct fw_ruleset *rules, const char *base, bool policy_drop,
+		       struct fw_packet *p);
+
+#endif

@@ -1,0 +1,409 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/nft/fates.h"
+
+#include <errno.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <net/if.h>
+#include <string.h>
+
+#include "os/kernel/culprit.h"
+#include "os/kernel/legacy.h"
+#include "wire/nft/batch.h"
+#include "wire/nft/packet.h"
+#include "wire/nft/rule.h"
+
+/* syscalls: ioctl */
+
+#define REQUEST_BYTES	   768	/* two names and a key */
+#define LIMIT_FATES_CHAINS 4096 /* of one table that packets get to */
+
+/* The numbers of the hooks between these two are in a packet's order, too. */
+#define HOOK_INGRESS (-1)
+#define HOOK_EGRESS  NF_INET_NUMHOOKS
+
+struct chain {
+	struct chain *next;
+	const char *name;
+	const struct fw_fate_rule *first;
+	bool unreadable;
+};
+
+struct fates_table {
+	struct fates_table *next;
+	struct fates *fates;
+	uint8_t proto;
+	const char *name, *owner; /* owner NULL = iptables or nftables */
+	bool dormant;
+	const struct legacy_table *legacy; /* NULL = of nf_tables */
+	struct chain *chains;		   /* that have been read, the last one first */
+	size_t n_chains;
+	const struct fw_fate_rule **end; /* of the rules that are being read */
+};
+
+struct fates_base {
+	struct fates_base *next;
+	struct fates_table *table;
+	const char *name;
+	int hook;
+	int32_t priority;
+	bool nat, policy_drop;
+	uint64_t n_packets;
+	struct nl_bytes links;
+};
+
+static struct nl_bytes keep(struct fates *f, struct nl_bytes bytes)
+{
+	uint8_t *copy = arena_array(f->arena, uint8_t, bytes.n + 1);
+
+	if (bytes.n)
+		memcpy(copy, bytes.p, bytes.n);
+	return (struct nl_bytes){copy, bytes.n};
+}
+
+/* ---- tables and base chains ---- */
+
+static struct fates_table *add_table(struct fates *f, uint8_t proto, const char *name)
+{
+	struct fates_table *t = arena_new(f->arena, struct fates_table);
+
+	*t = (struct fates_table){f->tables, f, proto, arena_strdup(f->arena, name)};
+	return f->tables = t;
+}
+
+static void add_base(struct fates *f, struct fates_base base)
+{
+	struct fates_base **at = &f->bases;
+
+	while (*at && ((*at)->hook < base.hook ||
+		       ((*at)->hook == base.hook && (*at)->priority <= base.priority)))
+		at = &(*at)->next;
+	base.next = *at;
+	*at = arena_new(f->arena, struct fates_base);
+	**at = base;
+}
+
+static int on_table(void *arg, const struct nl_msg *m)
+{
+	struct fates *f = arg;
+	struct fates_table *t;
+	struct culprit owner;
+
+	if (!nft_listing_decode(m, &f->last))
+		return -EBADMSG;
+	t = add_table(f, f->last.proto, f->last.table);
+	t->dormant = f->last.flags & NFT_TABLE_F_DORMANT;
+	if (strcmp(t->name, "firewalld") == 0) {
+		t->owner = t->name;
+	} else if (f->last.flags & NFT_TABLE_F_OWNER) {
+		culprit_lookup(f->last.owner, NULL, &owner);
+		t->owner = owner.comm[0] ? arena_strdup(f->arena, owner.comm) : "another-process";
+	}
+	return 0;
+}
+
+static int hook_of(const struct nft_listing *c)
+{
+	if (c->proto == NFPROTO_NETDEV)
+		return c->hook == NF_NETDEV_INGRESS ? HOOK_INGRESS : HOOK_EGRESS;
+	return c->hook < NF_INET_NUMHOOKS ? (int)c->hook : HOOK_INGRESS;
+}
+
+static int on_chain(void *arg, const struct nl_msg *m)
+{
+	struct fates *f = arg;
+	const struct nft_listing *c = &f->last;
+	struct fates_table *t = f->tables;
+	bool nat;
+
+	if (!nft_listing_decode(m, &f->last))
+		return -EBADMSG;
+	if (f->on_chain)
+		f->on_chain(f->arg, c);
+	while (t && (t->proto != c->proto || strcmp(t->name, c->table) != 0))
+		t = t->next;
+	if (!t || t->dormant || c->proto == NFPROTO_BRIDGE || c->proto == NFPROTO_ARP)
+		return 0;
+	if (strcmp(t->name, "filter") == 0 &&
+	    (text_begins(c->chain, "ufw-") || text_begins(c->chain, "ufw6-")))
+		t->owner = "UFW";
+	nat = strcmp(c->type, "nat") == 0;
+	/* iptables writes the names of base chains in capitals. */
+	if (c->base && !(nat && strcmp(t->name, "nat") == 0 && c->chain[0] < 'a'))
+		add_base(f, (struct fates_base){NULL, t, arena_strdup(f->arena, c->chain),
+						hook_of(c), (int32_t)c->priority, nat,
+						c->policy_drop, c->n_packets, keep(f, c->links)});
+	return 0;
+}
+
+static int list(struct fates *f, unsigned type, nlsock_msg_fn *fn, struct err *err)
+{
+	uint8_t bytes[REQUEST_BYTES];
+	struct nl_buf b = NL_BUF(bytes);
+
+	nft_listing_get_all(&b, nlsock_seq(f->sock), type);
+	return nlsock_dump(f->sock, &b, fn, f, err);
+}
+
+int fates_list(struct fates *f, struct err *err)
+{
+	int r = NLSOCK_INTERRUPTED;
+
+	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
+		f->tables = NULL;
+		f->bases = NULL;
+		if (f->on_chain)
+			f->on_chain(f->arg, NULL);
+		r = list(f, NFT_MSG_GETTABLE, on_table, err);
+		if (r == 0)
+			r = list(f, NFT_MSG_GETCHAIN, on_chain, err);
+	}
+	if (r == NLSOCK_INTERRUPTED)
+		return err_set(err, -EAGAIN,
+			       "nf_tables: the rules change faster than they can be read");
+	if (r == -EPERM)
+		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
+	/* The kernel has nfnetlink, but no nf_tables. */
+	return r == 0 || r == -EINVAL || r == -EOPNOTSUPP ? 0 : err_wrap(err, r, "nf_tables");
+}
+
+static void add_legacy(struct fates *f, const struct legacy_table *legacy, const char *name,
+		       int32_t priority)
+{
+	struct fates_table *t = add_table(f, legacy->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, name);
+
+	t->legacy = legacy;
+	t->owner = legacy_owner(legacy);
+	for (int hook = 0; hook < NF_INET_NUMHOOKS; hook++) {
+		struct fates_base base = {NULL, t, legacy_hooks[hook], hook, priority};
+
+		if (legacy_policy(legacy, (unsigned)hook, &base.policy_drop, &base.n_packets))
+			add_base(f, base);
+	}
+}
+
+int fates_list_legacy(struct fates *f, struct err *err)
+{
+	static const struct {
+		const char *name;
+		int32_t priority; /* linux/netfilter_ipv4.h */
+	} tables[] = {{"raw", -300}, {"mangle", -150}, {"filter", 0}, {"security", 50}};
+
+	for (size_t i = 0; i < IPV__COUNT * ARRAY_SIZE(tables); i++) {
+		const char *name = tables[i / IPV__COUNT].name;
+		struct legacy_table *legacy = arena_new(f->arena, struct legacy_table);
+		const int r = legacy_read("/proc", i % IPV__COUNT, name, f->arena, legacy);
+
+		if (r < 0)
+			return err_set(err, r, "iptables-legacy, table %s: %s", name, strerror(-r));
+		if (r > 0)
+			add_legacy(f, legacy, name, tables[i / IPV__COUNT].priority);
+	}
+	return 0;
+}
+
+/* ---- rules ---- */
+
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	struct fates_table *t = arg;
+	struct nft_listing *last = &t->fates->last;
+	struct fw_fate_rule *rule;
+
+	if (!nft_listing_decode(m, last))
+		return -EBADMSG;
+	/* Old kernels ignore the names in the request. */
+	if (strcmp(last->table, t->name) != 0 || strcmp(last->chain, t->chains->name) != 0)
+		return 0;
+	rule = arena_new(t->fates->arena, struct fw_fate_rule);
+	*rule = (struct fw_fate_rule){NULL, t->chains->name, last->handle,
+				      keep(t->fates, last->bytes).p, last->bytes.n};
+	*t->end = rule;
+	t->end = &rule->next;
+	return 0;
+}
+
+static int read_rules(struct fates_table *t, struct chain *c)
+{
+	struct nlsock *sock = t->fates->sock;
+	int r = NLSOCK_INTERRUPTED;
+
+	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
+		uint8_t bytes[REQUEST_BYTES];
+		struct nl_buf b = NL_BUF(bytes);
+
+		c->first = NULL;
+		t->end = &c->first;
+		nft_listing_get_rules(&b, nlsock_seq(sock), t->proto, t->name, c->name);
+		r = nlsock_dump(sock, &b, on_rule, t, NULL);
+	}
+	return r;
+}
+
+static bool find_chain(void *arg, const char *name, const struct fw_fate_rule **ret)
+{
+	struct fates_table *t = arg;
+	struct arena *a = t->fates->arena;
+	struct chain *c = t->chains;
+
+	while (c && strcmp(c->name, name) != 0)
+		c = c->next;
+	if (!c && t->n_chains++ >= LIMIT_FATES_CHAINS)
+		return false;
+	if (!c) {
+		c = arena_new(a, struct chain);
+		*c = (struct chain){t->chains, arena_strdup(a, name)};
+		t->chains = c;
+		if (t->legacy)
+			c->first = legacy_rules(t->legacy, c->name, a);
+		else
+			c->unreadable = read_rules(t, c) != 0;
+	}
+	*ret = c->first;
+	return !c->unreadable;
+}
+
+static int on_element(void *arg, const struct nl_msg *m)
+{
+	struct fates *f = arg;
+
+	if (!nft_listing_decode(m, &f->last))
+		return -EBADMSG;
+	f->last.bytes = keep(f, f->last.bytes);
+	return 0;
+}
+
+static int get_element(struct fates_table *t, const char *set, struct nl_bytes key)
+{
+	uint8_t bytes[REQUEST_BYTES];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_ack ack;
+
+	nft_listing_get_element(&b, nlsock_seq(t->fates->sock),
+				&(struct nft_listing_set){t->proto, t->name, set}, key);
+	return nlsock_request(t->fates->sock, &b, on_element, t->fates, &ack);
+}
+
+static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, struct nl_bytes *ret)
+{
+	struct fates_table *t = arg;
+	const int r = get_element(t, set, key);
+
+	if (r < 0 && r != -ENOENT)
+		return FW_MEETS_UNREAD;
+	/* Linux before 5.13 refuses the second question: it has no such elements. */
+	if (r < 0 && get_element(t, set, (struct nl_bytes){0}) < 0)
+		return FW_MEETS_NO;
+	*ret = t->fates->last.bytes;
+	return FW_MEETS_YES;
+}
+
+static void run(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p, struct fw_act *ret)
+{
+	struct fates_table *t = arg;
+
+	if (t->legacy)
+		legacy_run(t->legacy, rule, p, ret);
+	else
+		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p, look_up, t, ret);
+}
+
+/* ---- packets ---- */
+
+static bool sees(const struct fates_base *b, const struct fw_packet *p)
+{
+	if (b->table->proto == (p->v6 ? NFPROTO_IPV4 : NFPROTO_IPV6) || (b->nat && p->later))
+		return false;
+	switch (b->hook) {
+	case HOOK_INGRESS:
+		return nft_listing_has_link(b->links, p->iif);
+	case NF_INET_PRE_ROUTING:
+		return p->hook != FW_HOOK_OUTPUT;
+	case NF_INET_LOCAL_IN:
+		return p->hook == FW_HOOK_INPUT;
+	case NF_INET_FORWARD:
+		return p->hook == FW_HOOK_FORWARD;
+	case NF_INET_LOCAL_OUT:
+		return p->hook == FW_HOOK_OUTPUT;
+	case NF_INET_POST_ROUTING:
+		return p->hook != FW_HOOK_INPUT;
+	default:
+		return nft_listing_has_link(b->links, p->oif);
+	}
+}
+
+static struct fw_fate follow(const struct fates_base *b, struct fw_packet *packet)
+{
+	struct fw_packet p = *packet;
+	struct fw_fate fate;
+
+	if (b->hook <= NF_INET_PRE_ROUTING) /* there is no route yet */
+		p.oif[0] = '\0';
+	p.iif_index = p.iif[0] ? if_nametoindex(p.iif) : 0;
+	p.oif_index = p.oif[0] ? if_nametoindex(p.oif) : 0;
+	fate = fw_fate(&(struct fw_ruleset){find_chain, run, b->table}, b->name, b->policy_drop,
+		       &p);
+	memcpy(packet->notes, p.notes, sizeof(p.notes));
+	return fate;
+}
+
+static void describe(const struct fates_base *b, struct fates_answer *a)
+{
+	static const char *const hooks[] = {"ingress", "prerouting",  "input", "forward",
+					    "output",  "postrouting", "egress"};
+	const struct fates_table *t = b->table;
+	const struct fw_fate_rule *rule = a->fate.rule;
+	const enum fw_family family = t->proto == NFPROTO_IPV4	 ? FW_IP
+				      : t->proto == NFPROTO_IPV6 ? FW_IP6
+								 : FW_INET;
+	struct fw_step step = {0};
+
+	a->legacy = t->legacy;
+	a->family = t->legacy			 ? (family == FW_IP6 ? "legacy6" : "legacy")
+		    : t->proto == NFPROTO_NETDEV ? "netdev"
+						 : fw_family_names[family];
+	a->hook = hooks[b->hook - HOOK_INGRESS];
+	a->owner = t->owner ? t->owner : "nftables";
+	if (!t->owner && family != FW_INET && strcasecmp(b->name, a->hook) == 0 &&
+	    b->name[0] < 'a' &&
+	    text_has_line("filter\nmangle\nraw\nsecurity", t->name, strlen(t->name)))
+		a->owner = "iptables";
+	if (rule && !t->legacy)
+		nft_rule_get(family, (struct nl_bytes){rule->bytes, rule->n}, (struct nl_bytes){0},
+			     &a->rule, &step);
+	else
+		a->rule.n_packets = rule ? legacy_packets(t->legacy, rule) : b->n_packets;
+	a->rule.opaque = !step.exact || step.effect != FW_EFFECT_DROP;
+	a->rule.verdict = FW_DROP;
+	a->port = step.port;
+}
+
+void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn, void *arg)
+{
+	struct fw_packet p = *packet;
+
+	for (const struct fates_base *b = f->bases; b; b = b->next) {
+		struct fates_answer a = {.table = b->table->name, .chain = b->name};
+
+		if (sees(b, &p))
+			a.fate = follow(b, &p);
+		if (a.fate.result == FW_PASSES)
+			continue;
+		describe(b, &a);
+		fn(arg, &a);
+	}
+}
+
+bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+		       const struct fw_chain *c, const struct fw_packet *packet)
+{
+	_cleanup_(arena_fini) struct arena arena;
+	struct fates f = {sock, &arena};
+	struct fates_table t = {NULL, &f, nft_batch_proto(c->family), table};
+	const struct fates_base b = {NULL, &t, chain, NF_INET_LOCAL_IN,
+				     .policy_drop = c->policy_drop};
+	struct fw_packet p = *packet;
+
+	arena_init(&arena, 0);
+	return sees(&b, &p) && follow(&b, &p).result == FW_DROPS;
+}

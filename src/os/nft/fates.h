@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_FATES_H
+#define OS_NFT_FATES_H
+/* Follows packets through the firewalls of this node, from the link where they arrive to that where
+ * they leave: nf_tables and iptables-legacy, in the kernel's order (model/fw_fate.h). Nothing is
+ * sent. Left out are the tables of bridges, and table nat of iptables, which cannot drop.
+ *
+ * The list of chains is read once, because its time grows with the square of their number. The
+ * rules of a chain are read when the first packet gets there. Sets stay in the kernel.
+ */
+
+#include "base/arena.h"
+#include "model/fw_fate.h"
+#include "os/kernel/nlsock.h"
+#include "wire/nft/listing.h"
+
+struct fates {
+	struct nlsock *sock; /* for NETLINK_NETFILTER; borrowed */
+	struct arena *arena;
+	/* Gets each chain of nf_tables; after NULL, the list begins again. May be NULL. */
+	void (*on_chain)(void *arg, const struct nft_listing *chain);
+	void *arg;
+
+	/* Private; start with zero. */
+	struct fates_table *tables;
+	struct fates_base *bases; /* in the order in which a packet meets them */
+	struct nft_listing last;  /* the last answer of the kernel */
+};
+
+/* Finds the base chains: those of nf_tables; those of iptables-legacy. */
+int fates_list(struct fates *f, struct err *err);
+int fates_list_legacy(struct fates *f, struct err *err);
+
+/* A base chain that drops the packet, or of which that is not known. */
+struct fates_answer {
+	const char *family; /* as nft calls it; or "legacy", "legacy6" */
+	const char *table, *chain, *hook;
+	const char *owner; /* "UFW", "firewalld", "iptables", "nftables", or a process */
+	bool legacy;
+	struct fw_fate fate;
+	/* The rule that drops, as far as this can say it; of a policy only the counter. */
+	struct fw_rule rule;
+	uint16_t port; /* the UDP port that the rule names; 0 = none */
+};
+
+typedef void fates_fn(void *arg, const struct fates_answer *answer);
+
+void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn, void *arg);
+
+/* For one base chain alone, which needs no list: is it certain that it drops the packet? */
+bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+		       const struct fw_chain *c, const struct fw_packet *packet);
+
+#endif
