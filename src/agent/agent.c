@@ -53,9 +53,6 @@ static void on_kernel(void *arg, int fd)
 	if (r < 0)
 		log_warn("kernel.unheard", "why=\"%s\"", strerror(-r));
 	a->n_unheard += n.lost;
-	if (r != 0 && (n.hostports || (n.kinds & OBJECT_BIT(OBJECT_FW_TABLE))))
-		cni_hostports_changed(a->hostports, n.hostports || n.lost,
-				      n.who.pid ? &n.who : NULL);
 	if (r != 0)
 		circle_feed(a, (struct event){.type = EVENT_NOTICE,
 					      .notice = {n.kinds, n.uplink, n.host,
@@ -157,7 +154,6 @@ static int agent_open(struct agent *a, struct err *err)
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
-	a->hostports = cni_hostports_new(a->loop);
 	a->reach = reach_agent_new(a->loop, &a->ping, a->brain, on_measured, a);
 	if (!a->reach)
 		circle_feed(a, (struct event){.type = EVENT_MEASURED,
@@ -176,7 +172,6 @@ static void agent_close(struct agent *a)
 	front_free(a->front);
 	cni_keep_free(a->cni);
 	cni_bridge_free(a->cni_bridge);
-	cni_hostports_free(a->hostports);
 	reach_agent_free(a->reach);
 	ping_close(&a->ping);
 	saved_free(a->saved);

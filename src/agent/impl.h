@@ -4,7 +4,6 @@
 /* What agent.c, circle.c and answers.c share. Not for other files. */
 
 #include "agent/cni/bridge.h"
-#include "agent/cni/hostports.h"
 #include "agent/cni/keep.h"
 #include "agent/front.h"
 #include "agent/iface_flags.h"
@@ -34,9 +33,8 @@ struct agent {
 	struct saved *saved;
 	struct cni_bridge *cni_bridge;
 	struct cni_keep *cni; /* NULL without --install-cni */
-	struct cni_hostports *hostports;
-	struct ping ping;  /* until `reach` takes it */
-	char no_ping[200]; /* why it is closed */
+	struct ping ping;     /* until `reach` takes it */
+	char no_ping[200];    /* why it is closed */
 	struct reach_agent *reach;
 	struct journal journal;
 	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];

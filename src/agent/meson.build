@@ -39,7 +39,6 @@ agent_sources = files(
 	'cni/bridge.c',
 	'cni/conflist.c',
 	'cni/files.c',
-	'cni/hostports.c',
 	'cni/keep.c',
 	'cni/trial.c',
 	'etcd/access.c',

@@ -1,147 +1,116 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "cni/masq.h"
 
-#include <errno.h>
-#include <linux/netlink.h>
+#include <linux/netfilter.h>
 #include <string.h>
 
 #include "cni/nft.h"
-#include "os/nft/send.h"
-#include "wire/nft/masq.h"
 
-#define LIMIT_STALE    64 /* rules that one request deletes */
-#define BATCH_BYTES    16384
-#define N_POSTROUTING  3 /* rules in the chain postrouting, see wire/nft/masq.h */
-#define LIMIT_ATTEMPTS 5 /* another program may delete the same rules at the same time */
+#define PRIORITY_SRCNAT 100
+#define N_BASE_RULES	3
 
-static uint8_t rx[NLSOCK_RX_BYTES];
+static const struct nft_table table = {
+	FW_INET, "cni_plugins_masquerade", NFT_ROLE_OTHERS,
+	.comment = "Masquerading for plugins from github.com/containernetworking/plugins"};
 
-struct found {
-	const char *key;		/* or the part that stands for the network */
-	const struct call_valid *valid; /* of the network's, these stay */
-	uint64_t handles[LIMIT_STALE];
-	size_t n, n_postrouting;
+struct masq {
+	char key[CNI_OWNER_KEY_SIZE];	/* or the part that stands for the network */
+	const struct call_valid *valid; /* of the network's rules, these stay */
+	const struct cni_result *pod;	/* a new rule for each address; NULL = none */
+	char comment[CNI_OWNER_COMMENT_SIZE];
 };
 
-static bool is_valid(const struct call_valid *valid, const char *comment)
+static struct nft_match of_family(const struct cidr *c)
 {
-	for (size_t i = 0; valid && i < valid->n; i++) {
-		if (cni_owner_has(valid->keys[i], comment))
-			return true;
+	return nft_match_is(NFT_FIELD_FAMILY,
+			    nft_value_byte(ip_is_v4(&c->ip) ? NFPROTO_IPV4 : NFPROTO_IPV6));
+}
+
+static void put_table(struct nft_batch *t, const struct nft_chain *checks, struct arena *a)
+{
+	const struct cidr multicast[] = {{ip_from_v4(0xe0000000), 4}, {{{0xff}}, 8}};
+	struct nft_chain base = {table, "postrouting", NFT_CHAIN_NAT, FW_HOOK_POSTROUTING,
+				 .priority = PRIORITY_SRCNAT};
+
+	for (const struct cidr *m = multicast; m < multicast + ARRAY_SIZE(multicast); m++)
+		nft_chain_add(&base, a,
+			      &(struct nft_rule){NFT_MATCHES(of_family(m), nft_match_daddr(m)),
+						 .action = NFT_DO_RETURN});
+	nft_chain_add(&base, a, &(struct nft_rule){.action = NFT_DO_GOTO, .chain = checks->name});
+	nft_put_table(t, &table);
+	nft_put_chain(t, checks);
+	nft_put_chain(t, &base);
+	nft_put_rules(t, &base);
+}
+
+static int change(struct nft_change *c, void *arg, struct err *err)
+{
+	const struct nft_chain checks = {table, "masq_checks",
+					 .comment = "Masquerade traffic from certain IPs to any "
+						    "(non-multicast) IP outside their subnet"};
+	const struct masq *x = arg;
+	struct nft_listing have = {0};
+	const int r = list_rules(&c->s, &table, NULL, c->a, &have, err);
+	struct nft_batch *t = nft_change_batch(c, false);
+	size_t n_base = 0;
+
+	for (size_t i = 0; i < have.n; i++) {
+		const struct nft_rule *rule = &have.v[i].rule;
+
+		n_base += strcmp(have.v[i].chain, "postrouting") == 0;
+		if (strcmp(have.v[i].chain, checks.name) == 0 &&
+		    cni_owner_ends(x->key, x->valid->keys, x->valid->n, rule->comment))
+			nft_put_del_rule(t, &checks, rule->handle);
 	}
-	return false;
-}
+	if (x->pod && x->pod->n_ips && n_base != N_BASE_RULES)
+		put_table(t, &checks, c->a);
+	for (size_t i = 0; x->pod && i < x->pod->n_ips; i++) {
+		const struct cidr *subnet = &x->pod->ips[i].address, host = cidr_host(&subnet->ip);
 
-static int on_rule(void *arg, const struct nl_msg *m)
-{
-	struct found *f = arg;
-	struct nft_comment_rule rule;
-
-	if (nft_masq_decode(m, &rule) != 0)
-		return 0;
-	if (strcmp(rule.chain, NFT_MASQ_POSTROUTING) == 0)
-		f->n_postrouting++;
-	else if (cni_owner_has(f->key, rule.comment) && !is_valid(f->valid, rule.comment) &&
-		 f->n < LIMIT_STALE)
-		f->handles[f->n++] = rule.handle;
-	return 0;
-}
-
-/* Finds the rules for ret->key. Returns 0 also if there is no table. */
-static int find(struct nlsock *s, struct found *ret, struct err *err)
-{
-	int r = NLSOCK_INTERRUPTED;
-
-	for (int i = 0; i < LIMIT_DUMP_TRIES && r == NLSOCK_INTERRUPTED; i++) {
-		uint8_t bytes[512];
-		struct nl_buf b = NL_BUF(bytes);
-
-		ret->n = ret->n_postrouting = 0;
-		nft_masq_get(&b, nlsock_seq(s));
-		r = nlsock_dump(s, &b, on_rule, ret, err);
+		nft_put_rule(
+			t, &checks, NFT_PUT_LAST,
+			&(struct nft_rule){NFT_MATCHES(of_family(subnet), nft_match_saddr(&host),
+						       nft_match_not(nft_match_daddr(subnet))),
+					   .action = NFT_DO_MASQUERADE, .comment = x->comment});
 	}
-	if (r == NLSOCK_INTERRUPTED)
-		return err_set(err, -EAGAIN, "the rules changed each time while they were read");
-	return r == -ENOENT ? 0 : r;
-}
-
-static int send_change(struct nlsock *s, const struct nft_masq_change *c, struct err *err)
-{
-	uint8_t bytes[BATCH_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
-
-	if (!nft_masq_put(&b, nlsock_seq(s), c))
-		return err_set(err, -EMSGSIZE, "too many addresses");
-	return nft_send(s, &b, err);
-}
-
-/* Reads the rules, then changes them; begins again if they were changed meanwhile. */
-static int apply(const char *key, const struct call_valid *valid, const struct nft_masq_change *c,
-		 struct err *err)
-{
-	struct found found = {.key = key, .valid = valid};
-	struct nlsock s = NLSOCK_CLOSED;
-	struct nft_masq_change change = *c;
-	bool deleted = false;
-	int r;
-
-	r = nlsock_open(&s, NETLINK_NETFILTER, rx, err);
-	if (r < 0)
-		return r;
-	for (int n_failed = 0; n_failed < LIMIT_ATTEMPTS; n_failed += r < 0) {
-		r = find(&s, &found, err);
-		if (r < 0 || (found.n == 0 && c->n_addrs == 0))
-			break;
-		change.gone = found.handles;
-		change.n_gone = found.n;
-		change.with_table = c->n_addrs > 0 && found.n_postrouting != N_POSTROUTING;
-		r = send_change(&s, &change, err);
-		deleted |= r == 0 && found.n > 0;
-		if (r < 0 ? r != -ENOENT : found.n < LIMIT_STALE)
-			break;
-	}
-	nft_close(&s, deleted);
 	return r;
 }
+
+static const struct call_valid none;
 
 int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct arena *a,
 	     struct err *err)
 {
-	struct cidr *addrs = arena_array(a, struct cidr, r->n_ips);
-	char comment[CNI_OWNER_COMMENT_SIZE], key[CNI_OWNER_KEY_SIZE];
-	struct nft_masq_change c = {.addrs = addrs, .n_addrs = r->n_ips, .comment = comment};
+	struct masq x = {.valid = &none, .pod = r};
 	int rc;
 
-	cni_owner_key(o, key);
-	cni_owner_comment(o, comment);
-	for (size_t i = 0; i < r->n_ips; i++)
-		addrs[i] = r->ips[i].address;
-	rc = apply(key, NULL, &c, err);
+	cni_owner_key(o, x.key);
+	cni_owner_comment(o, x.comment);
+	rc = nft_change(a, change, &x, err);
 	return rc < 0 ? err_wrap(err, rc, "ipMasq: cannot masquerade the pod by nf_tables") : 0;
 }
 
-static int delete_rules(const char *key, const struct call_valid *valid, struct err *err)
+static int delete_rules(struct masq *x, struct arena *a, struct err *err)
 {
-	const struct nft_masq_change c = {0};
-	int rc = apply(key, valid, &c, err);
+	const int rc = nft_change(a, change, x, err);
 
 	if (nft_is_unsupported(rc))
 		return 0;
 	return rc < 0 ? err_wrap(err, rc, "ipMasq: cannot remove the rules of pods") : 0;
 }
 
-int masq_del(const struct cni_plan_owner *o, struct err *err)
+int masq_del(const struct cni_plan_owner *o, struct arena *a, struct err *err)
 {
-	char key[CNI_OWNER_KEY_SIZE];
+	struct masq x = {.valid = &none};
 
-	cni_owner_key(o, key);
-	return delete_rules(key, NULL, err);
+	cni_owner_key(o, x.key);
+	return delete_rules(&x, a, err);
 }
 
-int masq_gc(const char *network, const struct call_valid *valid, struct err *err)
+int masq_gc(const char *network, const struct call_valid *valid, struct arena *a, struct err *err)
 {
-	char key[CNI_OWNER_KEY_SIZE];
+	struct masq x = {.valid = valid};
 
-	cni_owner_network_key(network, key);
-	return delete_rules(key, valid, err);
+	cni_owner_network_key(network, x.key);
+	return delete_rules(&x, a, err);
 }

@@ -1,10 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CNI_MASQ_H
 #define CNI_MASQ_H
-/* Masquerades one pod, if the bridge plugin's configuration has ipMasq: rules in nf_tables.
+/* Masquerades one pod, if the bridge plugin's configuration has ipMasq:
  *
- * DEL finds the rules by network, container and interface. Call all functions in the host's
- * namespace. */
+ *	table inet cni_plugins_masquerade {
+ *		chain masq_checks {
+ *			ip saddr ADDRESS ip daddr != SUBNET masquerade comment "…"
+ *		}
+ *		chain postrouting {
+ *			type nat hook postrouting priority srcnat
+ *			ip daddr 224.0.0.0/4 return; ip6 daddr ff00::/8 return; goto masq_checks
+ *		}
+ *	}
+ *
+ * The reference plugins use the same table. So names, rules and comments are those of their
+ * nftables backend (github.com/containernetworking/plugins, pkg/ip). DEL finds the rules by
+ * network, container and interface. Call all functions in the host's namespace. */
 
 #include "base/arena.h"
 #include "cni/call.h"
@@ -14,8 +25,8 @@
 int masq_add(const struct cni_plan_owner *o, const struct cni_result *r, struct arena *a,
 	     struct err *err);
 /* Returns 0 also if there are no rules, or if the kernel has no nf_tables. */
-int masq_del(const struct cni_plan_owner *o, struct err *err);
+int masq_del(const struct cni_plan_owner *o, struct arena *a, struct err *err);
 /* The same for all attachments of a network that do not exist any more. */
-int masq_gc(const char *network, const struct call_valid *valid, struct err *err);
+int masq_gc(const char *network, const struct call_valid *valid, struct arena *a, struct err *err);
 
 #endif

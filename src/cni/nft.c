@@ -3,8 +3,18 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netlink.h>
 #include <poll.h>
+#include <string.h>
+#include <sys/socket.h>
 #include <unistd.h>
+
+#include "os/nft/send.h"
+#include "wire/nft/msg.h"
+
+#define LIMIT_ATTEMPTS 100
+#define FIRST_BYTES    32768 /* of a batch; it grows */
 
 /* While the kernel waits, no link can be deleted, and that is what the next plugin does. */
 #define CLOSE_AFTER_MS 50
@@ -14,12 +24,93 @@ bool nft_is_unsupported(int r)
 	return r == -EPROTONOSUPPORT || r == -EOPNOTSUPP || r == -EINVAL;
 }
 
-void nft_close(struct nlsock *s, bool deleted)
+static int on_generation(void *arg, const struct nl_msg *m)
+{
+	struct nft_change *c = arg;
+	struct nft_msg msg;
+
+	if (nft_msg_decode(m, &msg) && msg.type == NFT_IS_GEN)
+		c->generation = msg.gen.id;
+	return 0;
+}
+
+struct nft_batch *nft_change_batch(struct nft_change *c, bool exact)
+{
+	c->t = nft_batch_begin(&c->b, nlsock_seq(&c->s), exact ? c->generation : 0);
+	return &c->t;
+}
+
+static bool deletes(const struct nl_buf *b)
+{
+	struct nl_bytes rest = {b->bytes, b->len};
+	struct nl_msg m;
+
+	while (nl_msg_next(&rest, &m)) {
+		if ((uint8_t)m.type == NFT_MSG_DELRULE || (uint8_t)m.type == NFT_MSG_DELSETELEM)
+			return true;
+	}
+	return false;
+}
+
+static void make_room(struct nft_change *c, size_t size_bytes)
+{
+	const int room = (int)size_bytes * 2; /* the kernel counts its own data, too */
+
+	c->b = (struct nl_buf){arena_array(c->a, uint8_t, size_bytes), .size_bytes = size_bytes};
+	if (size_bytes > FIRST_BYTES) /* needs CAP_NET_ADMIN, as the change does */
+		setsockopt(c->s.fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
+}
+
+static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct err *err)
+{
+	uint8_t bytes[64];
+	struct nl_buf b = NL_BUF(bytes);
+	struct nl_ack ack;
+	int r;
+
+	nft_msg_get_gen(&b, nlsock_seq(&c->s));
+	r = nlsock_request(&c->s, &b, on_generation, c, &ack);
+	if (r < 0)
+		return err_set(err, r, "cannot read nf_tables: %s", strerror(-r));
+	c->b.len = 0;
+	c->t = (struct nft_batch){0};
+	r = fn(c, arg, err);
+	if (r < 0 || !c->t.b || c->t.ack) /* the first request takes `ack` */
+		return r;
+	if (!nft_batch_end(&c->t)) {
+		make_room(c, c->b.size_bytes * 8);
+		return -ERESTART;
+	}
+	r = nft_send(&c->s, &c->b, err);
+	c->deleted |= r == 0 && deletes(&c->b);
+	return r == -ERESTART ? err_set(err, r, "other programs change nf_tables all the time") : r;
+}
+
+int nft_change_run(struct nft_change *c, struct arena *a, nft_change_fn *fn, void *arg,
+		   struct err *err)
+{
+	static uint8_t rx[NLSOCK_RX_BYTES];
+	int r;
+
+	*c = (struct nft_change){.s = NLSOCK_CLOSED, .a = a};
+	r = nlsock_open(&c->s, NETLINK_NETFILTER, rx, err);
+	if (r < 0)
+		return r;
+	make_room(c, FIRST_BYTES);
+	for (int i = 0; i < LIMIT_ATTEMPTS; i++) {
+		r = attempt(c, fn, arg, err);
+		if (r != -ERESTART && r != -ENOENT && r != -EEXIST && r != -EBUSY)
+			break;
+	}
+	return r;
+}
+
+void nft_change_end(struct nft_change *c)
 {
 	int alive[2] = {-1, -1}; /* reading ends when this process has ended */
 	char none;
 
-	if (deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {
+	if (c->deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {
 		/* The runtime reads our output until all processes have closed it. */
 		for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 			close(fd);
@@ -30,5 +121,14 @@ void nft_close(struct nlsock *s, bool deleted)
 	}
 	if (alive[0] >= 0)
 		close(alive[0]);
-	nlsock_close(s);
+	nlsock_close(&c->s);
+}
+
+int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err)
+{
+	struct nft_change c;
+	const int r = nft_change_run(&c, a, fn, arg, err);
+
+	nft_change_end(&c);
+	return r;
 }

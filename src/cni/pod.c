@@ -10,6 +10,7 @@
 
 #include "cni/call.h"
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/netns.h"
 
 #define UP_TIMEOUT_MS  5000  /* the reference plugin waits for 2.55 s */
@@ -245,6 +246,16 @@ int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t 
 	*ret = (struct nl_route *)(void *)g.items;
 	*ret_n = g.n;
 	return r;
+}
+
+/* Without the module br_netfilter there is no such file. */
+bool pod_is_filtered(bool v6)
+{
+	const char *path = v6 ? "/proc/sys/net/bridge/bridge-nf-call-ip6tables"
+			      : "/proc/sys/net/bridge/bridge-nf-call-iptables";
+	char value[4];
+
+	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
 }
 
 /* ---- waiting ---- */

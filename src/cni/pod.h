@@ -65,6 +65,9 @@ int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, stru
 int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t *ret_n,
 	       struct err *err);
 
+/* Does the host's firewall see the packets that a bridge passes from port to port? */
+bool pod_is_filtered(bool v6);
+
 /* Carries out a plan, and enters the pod for that. POD_NAME_TAKEN: another link has the name of the
  * host's end, and no veth pair was created. < 0: p->created tells whether there is a veth pair. */
 #define POD_NAME_TAKEN 2

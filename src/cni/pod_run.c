@@ -321,7 +321,7 @@ static int run_on_host(struct run *r, const struct cni_op *op)
 	if (op->type == CNI_OP_SYSCTL)
 		return write_sysctl(op, r->err);
 	if (op->type == CNI_OP_MAC_CHECK)
-		return spoof_add(r->names->owner, r->names->host, &op->mac, r->err);
+		return spoof_add(r->names->owner, r->names->host, &op->mac, r->plan->a, r->err);
 	describe(op, what);
 	rc = pod_request(s, &b, encode_on_host(r, op, &b, nlsock_seq(s)), what, r->err);
 	/* A parallel call may have added or deleted the same address of the bridge. */

@@ -2,104 +2,89 @@
 #include "cni/spoof.h"
 
 #include <errno.h>
-#include <linux/netlink.h>
+#include <string.h>
 
 #include "cni/nft.h"
-#include "cni/pod.h"
-#include "os/nft/send.h"
-#include "wire/nft/spoof.h"
 
-#define LIMIT_STALE    16 /* an attachment has one rule; ADDs that were killed may have left more */
-#define LIMIT_ATTEMPTS 5  /* another program may delete the same rules at the same time */
+#define PRIORITY (-300) /* linux/netfilter_bridge.h: NF_BR_PRI_NAT_DST_BRIDGED */
 
-static uint8_t rx[NLSOCK_RX_BYTES];
-
-struct found {
-	const char *id;
-	uint64_t handles[LIMIT_STALE];
-	size_t n;
+struct spoof {
+	const char *id, *comment;
+	const char *link; /* NULL = only delete */
+	const struct mac *mac;
 };
 
-static int on_rule(void *arg, const struct nl_msg *m)
+static int change(struct nft_change *c, void *arg, struct err *err)
 {
-	struct found *f = arg;
+	const struct spoof *x = arg;
+	const struct nft_table table = {FW_BRIDGE, "nat", .role = NFT_ROLE_OTHERS};
+	const struct nft_chain base = {table, "PREROUTING", NFT_CHAIN_FILTER, FW_HOOK_PREROUTING,
+				       .priority = PRIORITY},
+			       of_link = {table,
+					  .name = arena_printf(c->a, "cni-br-iface-%s", x->id)},
+			       of_mac = {table, .name = arena_printf(c->a, "%s-mac", of_link.name)};
+	struct nft_listing have = {0};
+	const int r = list_rules(&c->s, &table, NULL, c->a, &have, err);
+	struct nft_batch *t = nft_change_batch(c, false);
+	bool found = false;
 
-	if (f->n < LIMIT_STALE && nft_spoof_decode(m, f->id, &f->handles[f->n]) == 0)
-		f->n++;
-	return 0;
-}
+	for (size_t i = 0; i < have.n; i++) {
+		const struct nft_rule *rule = &have.v[i].rule;
 
-static int find(struct nlsock *s, const char *id, struct found *ret, struct err *err)
-{
-	uint8_t bytes[512];
-	struct nl_buf b = NL_BUF(bytes);
-	int r;
-
-	*ret = (struct found){.id = id};
-	nft_spoof_get(&b, nlsock_seq(s));
-	r = pod_dump(s, &b, on_rule, ret, &ret->n, err);
-	return r == -ENOENT ? 0 : r;
-}
-
-/* Reads the rules, then changes them; begins again if they were changed meanwhile. */
-static int apply(struct nft_spoof_change *c, struct err *err)
-{
-	struct nlsock s = NLSOCK_CLOSED;
-	bool deleted = false;
-	int r = nlsock_open(&s, NETLINK_NETFILTER, rx, err);
-
-	if (r < 0)
-		return r;
-	for (int i = 0; i < LIMIT_ATTEMPTS; i++) {
-		uint8_t bytes[8192];
-		struct nl_buf b = NL_BUF(bytes);
-		struct found found;
-
-		r = find(&s, c->id, &found, err);
-		if (r < 0)
-			break;
-		c->gone = found.handles;
-		c->n_gone = found.n;
-		r = nft_spoof_put(&b, nlsock_seq(&s), c)
-			    ? nft_send(&s, &b, err)
-			    : err_set(err, -EMSGSIZE, "the change is too large");
-		deleted = r == 0 && found.n > 0;
-		if (r == -ENOENT && found.n == 0 && !c->link)
-			r = 0; /* there is no table */
-		if (r != -ENOENT)
-			break;
+		if (!rule->comment || strcmp(rule->comment, x->comment) != 0)
+			continue;
+		found = true;
+		if (strcmp(have.v[i].chain, base.name) == 0)
+			nft_put_del_rule(t, &base, rule->handle);
 	}
-	c->gone = NULL;
-	c->n_gone = 0;
-	nft_close(&s, deleted);
+	/* A chain that may be absent is made before it is deleted. One jumps to the other. */
+	for (int i = 0; found && i < 2; i++) {
+		nft_put_chain(t, i ? &of_mac : &of_link);
+		nft_put_del_chain(t, i ? &of_mac : &of_link);
+	}
+	if (!x->link)
+		return r;
+	nft_put_table(t, &table);
+	nft_put_chain(t, &base);
+	nft_put_chain(t, &of_link);
+	nft_put_chain(t, &of_mac);
+	nft_put_rule(t, &base, NFT_PUT_LAST,
+		     &(struct nft_rule){
+			     NFT_MATCHES(nft_match_is(NFT_FIELD_IIF, nft_value_name(x->link))),
+			     .action = NFT_DO_JUMP, .chain = of_link.name, .comment = x->comment});
+	nft_put_rule(t, &of_link, NFT_PUT_LAST,
+		     &(struct nft_rule){
+			     .action = NFT_DO_JUMP, .chain = of_mac.name, .comment = x->comment});
+	nft_put_rule(t, &of_mac, NFT_PUT_LAST,
+		     &(struct nft_rule){
+			     NFT_MATCHES(nft_match_is(NFT_FIELD_MAC_SADDR, nft_value_mac(x->mac))),
+			     .action = NFT_DO_RETURN, .comment = x->comment});
+	nft_put_rule(t, &of_mac, NFT_PUT_LAST,
+		     &(struct nft_rule){.action = NFT_DO_DROP, .comment = x->comment});
 	return r;
 }
 
-/* False: the reference has no such rules, either, because nft refuses such a long comment. */
-static bool make_id(const struct cni_plan_owner *o, char ret[NFT_SPOOF_ID_SIZE])
+static int run(const struct cni_plan_owner *o, struct spoof *x, struct arena *a, struct err *err)
 {
-	struct text t = {.buf = ret, .size_bytes = NFT_SPOOF_ID_SIZE};
-
-	text_add(&t, "%s-%s", o->container_id, o->ifname);
-	return !t.cut;
+	x->id = arena_printf(a, "%s-%s", o->container_id, o->ifname);
+	x->comment = arena_printf(a, "macspoofchk-%s", x->id);
+	/* The reference has no such rules, either: nft refuses such a long comment. */
+	if (strlen(x->comment) >= NFT_COMMENT_SIZE)
+		return err_set(err, -EINVAL, "the container's id is too long");
+	return nft_change(a, change, x, err);
 }
 
 int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac *mac,
-	      struct err *err)
+	      struct arena *a, struct err *err)
 {
-	char id[NFT_SPOOF_ID_SIZE];
-	struct nft_spoof_change c = {.id = id, .link = link, .mac = *mac};
-	int r = make_id(o, id) ? apply(&c, err)
-			       : err_set(err, -EINVAL, "the container's id is too long");
+	const int r = run(o, &(struct spoof){.link = link, .mac = mac}, a, err);
 
 	return r < 0 ? err_wrap(err, r, "failed to setup spoof-check") : 0;
 }
 
-int spoof_del(const struct cni_plan_owner *o, struct err *err)
+int spoof_del(const struct cni_plan_owner *o, struct arena *a, struct err *err)
 {
-	char id[NFT_SPOOF_ID_SIZE];
-	struct nft_spoof_change c = {.id = id};
-	int r = make_id(o, id) ? apply(&c, err) : 0;
+	const int r = run(o, &(struct spoof){0}, a, err);
 
 	if (nft_is_unsupported(r))
 		return 0;

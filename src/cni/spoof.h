@@ -2,16 +2,28 @@
 #ifndef CNI_SPOOF_H
 #define CNI_SPOOF_H
 /* Drops a pod's packets with another MAC address than its own, if the bridge plugin's configuration
- * has macspoofchk: rules in nf_tables (wire/nft/spoof.h).
+ * has macspoofchk:
  *
- * DEL finds the rules by container and interface. Call both functions in the host's namespace. */
+ *	table bridge nat {
+ *		chain PREROUTING {
+ *			type filter hook prerouting priority -300
+ *			iifname LINK jump cni-br-iface-ID
+ *		}
+ *		chain cni-br-iface-ID { jump cni-br-iface-ID-mac }
+ *		chain cni-br-iface-ID-mac { ether saddr MAC return; drop }
+ *	}
+ *
+ * ID is "<container>-<interface>". Each rule has the comment "macspoofchk-ID". The reference's
+ * bridge plugin makes the same rules, so that each plugin deletes those of the other. The table and
+ * the first chain are also those of ebtables, and stay. Call both functions in the host's
+ * namespace. */
 
 #include "core/cni/plan.h"
 
 /* `link` is the pod's port on the bridge. Replaces earlier rules of the same attachment. */
 int spoof_add(const struct cni_plan_owner *o, const char *link, const struct mac *mac,
-	      struct err *err);
+	      struct arena *a, struct err *err);
 /* Returns 0 also if there are no rules, or if the kernel has no nf_tables for bridges. */
-int spoof_del(const struct cni_plan_owner *o, struct err *err);
+int spoof_del(const struct cni_plan_owner *o, struct arena *a, struct err *err);
 
 #endif

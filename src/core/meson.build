@@ -30,6 +30,7 @@ core_sources = files(
 	'choose/uplink.c',
 	'cni/bandwidth.c',
 	'cni/firewall.c',
+	'cni/hostport_rules.c',
 	'cni/hostports.c',
 	'cni/ipam.c',
 	'cni/owner.c',

@@ -4,9 +4,19 @@
 #include <stdlib.h>
 #include <string.h>
 
-const char *const hostport_set_names[] = {"ports", "ports_at", "hairpin", "masqueraded",
-					  "services"};
+#include "model/port.h"
+
+bool hostport_is_table(enum fw_family family, const char *name)
+{
+	return (family == FW_IP || family == FW_IP6) && text_begins(name, HOSTPORT_TABLE) &&
+	       strlen(name) < FW_NAME_SIZE;
+}
+
+const char *const hostport_set_names[] = {"ports",	"ports_at", "hairpin", "masqueraded",
+					  "neighbours", "services", "guarded"};
 static_assert(ARRAY_SIZE(hostport_set_names) == HOSTPORT__COUNT, "a set without a name");
+
+/* ---- lists ---- */
 
 static bool is_map(enum hostport_set set)
 {
@@ -21,13 +31,21 @@ int hostport_cmp(const struct hostport *a, const struct hostport *b)
 		d = ip_cmp(&a->at, &b->at);
 	if (!d && is_map(a->set))
 		return a->proto != b->proto ? a->proto - b->proto : a->port - b->port;
-	return d ? d : ip_cmp(&a->pod, &b->pod);
+	if (!d)
+		d = ip_cmp(&a->pod, &b->pod);
+	return d ? d : strcmp(a->link, b->link);
 }
 
 bool hostport_eq(const struct hostport *a, const struct hostport *b)
 {
 	return hostport_cmp(a, b) == 0 && ip_eq(&a->pod, &b->pod) && a->pod_port == b->pod_port &&
-	       strcmp(a->owner, b->owner) == 0;
+	       strcmp(a->comment, b->comment) == 0;
+}
+
+void hostport_add(struct hostports *to, const struct hostport *p, struct arena *a)
+{
+	to->v = arena_room(a, to->v, to->n, &to->room, sizeof(*p));
+	to->v[to->n++] = *p;
 }
 
 static int cmp(const void *a, const void *b)
@@ -57,10 +75,145 @@ void hostport_sort(struct hostports *p)
 	p->n = n;
 }
 
-struct hostport *hostport_find(const struct hostports *in, const struct hostport *p)
+const struct hostport *hostport_find(const struct hostports *in, const struct hostport *p)
 {
 	return in->n ? bsearch(p, in->v, in->n, sizeof(*in->v), cmp) : NULL;
 }
+
+struct hostports hostport_merge(const struct hostports *old, const struct hostports *new,
+				struct arena *a)
+{
+	struct hostports all = {0};
+
+	for (size_t i = 0; i < old->n; i++) {
+		if (!hostport_find(new, &old->v[i]))
+			hostport_add(&all, &old->v[i], a);
+	}
+	for (size_t i = 0; i < new->n; i++)
+		hostport_add(&all, &new->v[i], a);
+	hostport_sort(&all);
+	return all;
+}
+
+struct hostports hostport_minus(const struct hostports *all, const struct hostports *others,
+				struct arena *a)
+{
+	struct hostports rest = {0};
+
+	for (size_t i = 0; i < all->n; i++) {
+		const struct hostport *other = hostport_find(others, &all->v[i]);
+
+		if (!other || !hostport_eq(other, &all->v[i]))
+			hostport_add(&rest, &all->v[i], a);
+	}
+	return rest;
+}
+
+/* ---- sets and elements ---- */
+
+enum _packed_ part {
+	END,
+	AT,
+	POD,
+	PROTO,
+	PORT,
+	POD_PORT,
+	LINK,
+	PART__COUNT
+};
+
+#define PARTS_MAX 5
+
+/* The fields of an element. The last two of a map are its data. */
+static const enum part layouts[HOSTPORT__COUNT][PARTS_MAX + 1] = {
+	[HOSTPORT_ANY] = {PROTO, PORT, POD, POD_PORT},
+	[HOSTPORT_AT] = {AT, PROTO, PORT, POD, POD_PORT},
+	[HOSTPORT_HAIRPIN] = {AT, POD},
+	[HOSTPORT_MASQUERADE] = {POD},
+	[HOSTPORT_NEIGHBOURS] = {LINK, POD},
+	[HOSTPORT_SERVICE] = {AT},
+	[HOSTPORT_GUARDED] = {LINK},
+};
+
+struct nft_set hostport_nft_set(const struct nft_table *table, enum hostport_set set)
+{
+	const enum nft_type ip = table->family == FW_IP6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4;
+
+	const enum nft_type types[PART__COUNT] = {
+		[AT] = ip,
+		[POD] = ip,
+		[PROTO] = NFT_TYPE_PROTO,
+		[PORT] = NFT_TYPE_PORT,
+		[POD_PORT] = NFT_TYPE_PORT,
+		[LINK] = NFT_TYPE_NAME,
+	};
+	struct nft_set s = {.table = *table, .name = hostport_set_names[set]};
+	enum nft_type *to = s.key;
+
+	for (const enum part *part = layouts[set]; *part; part++) {
+		if (*part == POD && is_map(set))
+			to = s.data;
+		*to++ = types[*part];
+	}
+	return s;
+}
+
+struct nft_element hostport_nft_element(const struct nft_set *set, const struct hostport *p,
+					struct arena *a)
+{
+	const struct nft_value all[PART__COUNT] = {
+		[AT] = nft_value_ip(&p->at),
+		[POD] = nft_value_ip(&p->pod),
+		[PROTO] = nft_value_byte(p->proto),
+		[PORT] = nft_value_port(p->port),
+		[POD_PORT] = nft_value_port(p->pod_port),
+		[LINK] = nft_value_name(p->link),
+	};
+	struct nft_value values[PARTS_MAX];
+
+	for (size_t i = 0; i < PARTS_MAX; i++)
+		values[i] = all[layouts[p->set][i]];
+	return nft_element_make(set, values, p->comment, a);
+}
+
+enum hostport_set hostport_set_of(const char *name)
+{
+	enum hostport_set set = 0;
+
+	while (set < HOSTPORT__COUNT && strcmp(name, hostport_set_names[set]) != 0)
+		set++;
+	return set;
+}
+
+bool hostport_of(const struct nft_element *e, struct hostport *ret)
+{
+	const size_t ip_size = e->set->table.family == FW_IP6 ? 16 : 4;
+	struct hostport p = {.set = hostport_set_of(e->set->name)};
+	struct nft_value v[PART__COUNT] = {0};
+	struct nft_set ours;
+
+	if (p.set == HOSTPORT__COUNT)
+		return false;
+	ours = hostport_nft_set(&e->set->table, p.set);
+	if (!nft_set_eq(&ours, e->set))
+		return false;
+	for (size_t i = 0; layouts[p.set][i]; i++) {
+		const enum part part = layouts[p.set][i];
+
+		v[part] = nft_element_value(e, i);
+		if (part == AT || part == POD)
+			*(part == AT ? &p.at : &p.pod) = ip_from_bytes(v[part].b, ip_size);
+	}
+	p.proto = v[PROTO].b[0];
+	p.port = (uint16_t)(v[PORT].b[0] << 8 | v[PORT].b[1]);
+	p.pod_port = (uint16_t)(v[POD_PORT].b[0] << 8 | v[POD_PORT].b[1]);
+	memcpy(p.link, v[LINK].b, sizeof(p.link) - 1);
+	p.comment = nft_element_comment(e);
+	*ret = p;
+	return true;
+}
+
+/* ---- connections ---- */
 
 /* As the rules do: first the port at this address, then that at all addresses. */
 static const struct hostport *port_of(const struct hostports *in, const struct connection *c)
@@ -84,4 +237,66 @@ bool hostport_misleads(const struct hostports *changed, const struct hostports *
 		return false;
 	return !ip_eq(&c->answers, p ? &p->pod : &c->to) ||
 	       c->answers_port != (p ? p->pod_port : c->to_port);
+}
+
+/* ---- pods ---- */
+
+const struct iface *hostport_link(const struct ifaces *node, const struct ip *pod)
+{
+	const struct host_route *best = NULL;
+
+	for (size_t i = 0; i < node->n_routes; i++) {
+		const struct host_route *r = &node->routes[i];
+
+		if (cidr_contains(&r->dst, pod) &&
+		    (!best || r->dst.len > best->dst.len ||
+		     (r->dst.len == best->dst.len && r->metric < best->metric)))
+			best = r;
+	}
+	for (size_t i = 0; best && best->on_link && i < node->n_ifaces; i++) {
+		if (node->ifaces[i].ifindex == best->ifindex)
+			return &node->ifaces[i];
+	}
+	return NULL;
+}
+
+/* A veth may have fallen off the bridge, or have lost its route. One with an address is the node's
+ * own. */
+static bool may_be_of_pod(const struct iface *link, const struct iface *bridge)
+{
+	if (bridge && link->master)
+		return link->master == bridge->ifindex;
+	for (size_t i = 0; i < link->n_addrs; i++) {
+		if (!ip_is_link_local(&link->addrs[i].cidr.ip))
+			return false;
+	}
+	return link->veth;
+}
+
+bool hostport_is_gone(const struct hostport *p, const struct ifaces *node,
+		      const struct cidr *network)
+{
+	const char *id = strstr(p->comment, ", id: ");
+	const bool cut = strlen(p->comment) == NFT_COMMENT_SIZE - 1;
+	const struct iface *bridge;
+	uint64_t container;
+
+	if (!id || node->routes_cut || node->n_ifaces == LIMIT_IFACES)
+		return false;
+	id += strlen(", id: ");
+	if (cut && strlen(id) < PORT_ID_CHARS)
+		return false;
+	container = port_hash_id(id, strlen(id));
+	for (size_t i = 0; i < node->n_ifaces; i++) {
+		if (node->ifaces[i].container == container)
+			return false;
+	}
+	bridge = hostport_link(node, &p->pod);
+	if (bridge ? !bridge->bridge : !cidr_is_set(network) || !cidr_contains(network, &p->pod))
+		return false;
+	for (size_t i = 0; i < node->n_ifaces; i++) {
+		if (!node->ifaces[i].container && may_be_of_pod(&node->ifaces[i], bridge))
+			return false;
+	}
+	return true;
 }

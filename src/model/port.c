@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "base/hash.h"
+
 void port_mark(const struct port *p, const char *bridge, struct text *t)
 {
 	text_add(t, " %s %s%s%s", p->place == PORT_ELSEWHERE ? "left" : "on", bridge,
@@ -26,6 +28,19 @@ bool port_read_mark(const char *text, const char *bridge, struct port *ret)
 		return true;
 	}
 	return false;
+}
+
+uint64_t port_hash_id(const char *id, size_t n)
+{
+	return hash_bytes(HASH_SEED, id, MIN(n, (size_t)PORT_ID_CHARS));
+}
+
+uint64_t port_container(const char *alias)
+{
+	const char *id = text_begins(alias, "loden:") ? strchr(alias, '/') : NULL;
+	const char *end = id ? strchr(++id, '/') : NULL;
+
+	return end ? port_hash_id(id, (size_t)(end - id)) : 0;
 }
 
 static bool has_vlans(const char *alias)

@@ -51,6 +51,13 @@ void port_mark(const struct port *p, const char *bridge, struct text *t);
 /* Does the text end in a mark for this bridge? If so, fills in place, hairpin and isolated. */
 bool port_read_mark(const char *text, const char *bridge, struct port *ret);
 
+/* A hash of a container's id of n characters. Only the first ones count, because a comment in
+ * nf_tables may lack the last ones. */
+#define PORT_ID_CHARS 32
+uint64_t port_hash_id(const char *id, size_t n);
+/* That hash for the container in the alias of a pod's link; 0 = it is no such alias. */
+uint64_t port_container(const char *alias);
+
 /* Is the link on our bridge, or was it there? If it was, fills in how. `known`: what the agent
  * remembers of it; NULL = nothing. */
 bool port_judge(struct port *p, const char *alias, const char *bridge, const struct port *known);

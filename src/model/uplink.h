@@ -35,6 +35,8 @@ struct iface {
 	bool inward;	 /* loopback or dummy: it has addresses, but no packet leaves by it */
 	bool by_address; /* WireGuard or tun: the destination decides who gets a packet */
 	bool advertised; /* it has an IPv6 default route from a router advertisement */
+	bool bridge, veth;
+	uint64_t container; /* of a link with the mark of a pod (model/port.h); 0 = none */
 	size_t n_addrs;
 	const struct iface_addr *addrs; /* in the kernel's order */
 };

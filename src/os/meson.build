@@ -71,6 +71,7 @@ os_sources = files(
 	'net/tls.c',
 	'nft/fates.c',
 	'nft/hostports.c',
+	'nft/list.c',
 	'nft/nft.c',
 	'nft/peers.c',
 	'nft/read.c',

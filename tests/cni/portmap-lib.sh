@@ -49,10 +49,11 @@ ask_udp() { # NAMESPACE ADDRESS PORT FROM
 	nsenter --net="/run/netns/$1" "$UDP" ask "$2" "$3" "$4" 2>/dev/null || echo none
 }
 
+# elements: how many the pods have
 elements() {
 	for family in ip ip6; do
 		nft -j list table $family loden_hostports 2>/dev/null |
-			jq -r '.nftables[] | (.map // .set // empty) | select(.name != "services") | .elem // [] | length'
+			jq -r '.nftables[] | (.map // .set // empty) | select(.name | test("services|guarded|neighbours") | not) | .elem // [] | length'
 	done | awk '{ n += $1 } END { print n + 0 }'
 }
 

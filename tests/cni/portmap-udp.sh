@@ -43,13 +43,15 @@ send client 192.168.9.1 5353 6
 pod a
 map DEL "$(port 5353 53 udp),$(port 5354 53 udp 192.168.9.1)"
 is 'a late DEL: not the clients of the new pod' '6 0 0 0 5' "$(all)"
+call GC portmap "$(conf 1.1.0 '"type":"portmap","cni.dev/valid-attachments":[]')"
+is 'GC' '0 0 0 0 5' "$(all)"
 
 if command -v strace >/dev/null; then
 	prev=$prev_a
 	of "$(jq -nr '[range(30000; 31000) | {hostPort: ., containerPort: ., protocol: "udp"} | tojson] | join(",")')" >"$T/conf"
 	env -i CNI_COMMAND=ADD CNI_CONTAINERID=a CNI_NETNS="$netns" CNI_IFNAME=eth0 CNI_PATH="$CNI_BIN" \
 		strace -o "$T/trace" -e trace=sendto "$CNI_BIN/portmap" <"$T/conf" >/dev/null
-	is '1,000 ports: elements' 2010 "$(elements)"
+	is '1,000 ports: elements' 2003 "$(elements)"
 	is '1,000 ports: readings' 2 "$(grep -c 'IPCTNL_MSG_CT_GET,' "$T/trace")"
 fi
 verdict

@@ -16,8 +16,6 @@ fuzz_decoders = [
 	'kubelet_config',
 	'netconf',
 	'nl_ct',
-	'nl_filter',
-	'nl_masq',
 	'nl_nft',
 	'nl_pod',
 	'nl_rt',

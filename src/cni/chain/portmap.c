@@ -1,271 +1,307 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin portmap: forwards ports of the node to the pod.
  *
- * Pods are elements of nf_tables sets (wire/nft/hostport.h), and each element names its attachment.
- * So DEL needs no addresses, and GC no files. Without ports, the plugin does nothing.
+ * Pods are elements of nf_tables sets (model/hostport.h), and each element names its attachment. So
+ * DEL needs no addresses, and GC no files. Each verb reads all tables, works out what they must
+ * have, and changes them in one batch. Without ports, the plugin does nothing.
  */
-#include <errno.h>
-#include <linux/netlink.h>
-#include <netinet/in.h>
-#include <stdio.h>
-#include <string.h>
-
 #include "cni/chain/portmap.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/prctl.h>
+#include <unistd.h>
+
 #include "cni/nft.h"
 #include "cni/plugins.h"
-#include "cni/pod.h"
-#include "core/cni/hostports.h"
+#include "core/cni/hostport_rules.h"
 #include "core/cni/owner.h"
 #include "os/file.h"
 #include "os/kernel/conntrack.h"
 #include "os/nft/hostports.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/portmap.h"
-#include "wire/nl/lookup.h"
+#include "wire/nft/set.h"
 
-#define LIMIT_ATTEMPTS 100 /* other programs change nf_tables, too */
-
-/* In IPVS mode, kube-proxy gives this link the addresses of all Services. */
-#define IPVS_LINK "kube-ipvs0"
-
-static uint8_t rx[NLSOCK_RX_BYTES];
+#define LOCK_DIR "/run/cni/portmap"
 
 struct mapping {
 	struct call *c;
 	struct portmap_conf conf;
-	struct nlsock nft;
-	bool deleted; /* something, by this socket */
-	char owner[CNI_OWNER_COMMENT_SIZE], key[CNI_OWNER_KEY_SIZE];
+	struct pod node;
+	char owner[CNI_OWNER_COMMENT_SIZE];
+	char key[CNI_OWNER_KEY_SIZE];		/* its elements go; for GC that of the network */
+	struct call_valid valid;		/* GC: these stay */
+	struct hostport_table want[IPV__COUNT]; /* ADD, CHECK: with the pod's elements */
+	struct ifaces addresses[IPV__COUNT];	/* ADD */
+	struct hostports_route route;		/* ADD: of the pod, if it needs route_localnet */
+	struct hostports_tables have, next;
 };
 
-static struct cni_plan_owner owner_of(const struct call *c)
+/* ---- what the tables must have ---- */
+
+static struct hostport_table *find(struct hostports_tables *all, const struct nft_table *table)
 {
-	return (struct cni_plan_owner){
-		.network = c->conf.name,
-		.container_id = c->env.container_id,
-		.ifname = c->env.ifname,
-	};
-}
-
-static int begin(struct mapping *x, struct call *c, struct err *err)
-{
-	const struct cni_plan_owner owner = owner_of(c);
-
-	x->c = c;
-	x->nft = NLSOCK_CLOSED;
-	cni_owner_comment(&owner, x->owner);
-	cni_owner_key(&owner, x->key);
-	return nlsock_open(&x->nft, NETLINK_NETFILTER, rx, err);
-}
-
-/* ---- the kernel's tables ---- */
-
-/* What a table must have. */
-struct target {
-	const char *table;
-	bool v6;
-	struct hostports want;
-	bool with_services;		/* `want` has all addresses of Services */
-	const struct call_valid *valid; /* for GC: only elements of other pods go */
-};
-
-static void make_plan(const struct mapping *x, const struct target *t, struct hostports *have,
-		      struct hostports_change *ret)
-{
-	char network[CNI_OWNER_KEY_SIZE];
-
-	*ret = (struct hostports_change){0};
-	if (!t->valid) {
-		hostports_plan(have, &t->want, x->key, t->with_services, x->c->arena, ret);
-		return;
+	for (size_t i = 0; i < all->n; i++) {
+		if (nft_table_cmp(&all->v[i].nft, table) == 0)
+			return &all->v[i];
 	}
-	cni_owner_network_key(x->c->conf.name, network);
-	hostports_stale(have, network, t->valid->keys, t->valid->n, x->c->arena, &ret->gone);
+	return NULL;
 }
 
-static int change_once(struct mapping *x, const struct target *t, struct err *err)
+/* Reads the tables. Those that the pod needs are added if they are missing. */
+static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 {
-	struct nft_hostport_change change = {
-		.table = t->table, .v6 = t->v6, .conditions = &x->conf.conditions[t->v6]};
-	struct hostports_change plan;
-	struct hostports_view view;
-	struct hostports have;
-	int r;
+	const int r = hostports_read(&c->s, c->a, &x->have, err);
 
-	r = hostports_read(&x->nft, t->table, t->v6, x->c->arena, &view, err);
-	if (r < 0)
-		return r;
-	have = (struct hostports){view.v, view.n};
-	make_plan(x, t, &have, &plan);
-	change.with_table = t->want.n && !view.complete;
-	change.generation = plan.gone.n ? view.generation : 0;
-	change.gone = plan.gone.v;
-	change.n_gone = plan.gone.n;
-	change.new = plan.new.v;
-	change.n_new = plan.new.n;
-	if (!change.with_table && !change.n_gone && !change.n_new)
-		return 0;
-	x->deleted |= change.n_gone > 0;
-	return hostports_change(&x->nft, &change, x->c->arena, err);
-}
-
-/* For all ports of the configuration: an earlier call may have been killed before it came here. */
-static void forget_connections(struct mapping *x)
-{
-	struct hostports changed, now = {0};
-	char table[NFT_HOSTPORT_TABLE_SIZE];
-	struct hostports_view view;
-
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const struct ip any = v6 ? (struct ip){0} : ip_from_v4(0);
-
-		hostports_want(&x->conf, &any, "", x->c->arena, &changed);
-		nft_hostport_table(&x->conf.conditions[v6], table);
-		if (hostports_read(&x->nft, table, v6, x->c->arena, &view, NULL) == 0)
-			now = (struct hostports){view.v, view.n};
-		hostport_sort(&now);
-		conntrack_forget(&x->nft, v6, &changed, &now, x->c->arena);
+	for (struct hostport_table *t = x->have.v; r == 0 && t < x->have.v + x->have.n; t++) {
+		for (size_t i = 0; i < t->rules.n; i++)
+			hostport_rules_learn(t, t->rules.v[i].chain, &t->rules.v[i].rule, c->a);
 	}
-}
+	for (const struct hostport_table *w = x->want; r == 0 && w < x->want + IPV__COUNT; w++) {
+		struct hostport_table *t = find(&x->have, &w->nft);
 
-static int change(struct mapping *x, const struct target *t, struct err *err)
-{
-	int r = HOSTPORTS_OUTDATED;
-
-	for (int i = 0; i < LIMIT_ATTEMPTS && r == HOSTPORTS_OUTDATED; i++)
-		r = change_once(x, t, err);
-	if (r == HOSTPORTS_OUTDATED)
-		r = err_set(err, -EAGAIN, "other programs change nf_tables all the time");
-	return r < 0 ? err_wrap(err, r, "cannot change the host ports in nf_tables") : 0;
-}
-
-/* Deletes what the pod has in all tables, or with `valid` what pods have that are gone. There is a
- * table for each set of conditions that a configuration had. */
-static int clean(struct mapping *x, const struct call_valid *valid, struct err *err)
-{
-	struct hostports_tables *tables = arena_new(x->c->arena, struct hostports_tables);
-	int r = NLSOCK_INTERRUPTED;
-
-	for (int i = 0; i < LIMIT_ATTEMPTS && r == NLSOCK_INTERRUPTED; i++)
-		r = hostports_tables(&x->nft, tables, err);
-	if (r != 0)
-		return nft_is_unsupported(r)
-			       ? 0
-			       : err_wrap(err, r < 0 ? r : -EAGAIN, "cannot list the tables");
-	for (size_t i = 0; r == 0 && i < tables->n; i++) {
-		const struct target t = {
-			.table = tables->v[i].name, .v6 = tables->v[i].v6, .valid = valid};
-
-		r = change(x, &t, err);
+		if (!w->elements.n)
+			continue;
+		if (!t && x->have.n == HOSTPORT_TABLES_MAX)
+			return err_set(err, -ENOSPC, "more than %d tables " HOSTPORT_TABLE "*",
+				       HOSTPORT_TABLES_MAX);
+		if (!t) {
+			t = &x->have.v[x->have.n++];
+			*t = (struct hostport_table){.nft = w->nft};
+		}
+		t->entry = w->entry;
 	}
 	return r;
 }
 
-/* ---- ADD ---- */
-
-/* Adds the addresses of Services on this node, to which host ports do not apply. */
-static int add_services(struct pod *host, struct target *t, struct arena *a, struct err *err)
+/* Gives the tables their guards. A link loses route_localnet before it loses its guard. */
+static void guard(struct mapping *x, struct arena *a)
 {
-	struct pod_addrs addrs = {0};
-	struct nl_link link;
-	struct hostport *all;
-	int r = pod_link(&host->host, 0, IPVS_LINK, &link, err);
+	struct hostports_route *routes = NULL;
+	struct hostports unneeded;
+	size_t n = 0, room = 0;
 
-	if (r == 0)
-		r = pod_addrs(&host->host, link.ifindex, t->v6, a, &addrs, err);
-	if (r != 0)
-		return MIN(r, 0);
-	t->with_services = true;
-	all = arena_array(a, struct hostport, t->want.n + addrs.n);
-	for (size_t i = 0; i < addrs.n; i++)
-		all[t->want.n + i] = (struct hostport){
-			.set = HOSTPORT_SERVICE, .at = addrs.v[i].ip, .owner = ""};
-	if (t->want.n)
-		memcpy(all, t->want.v, t->want.n * sizeof(*all));
-	t->want.v = all;
-	t->want.n += addrs.n;
+	routes = arena_room(a, routes, n, &room, sizeof(*routes));
+	routes[0] = x->route;
+	n += x->route.added;
+	for (const struct hostport_table *t = x->have.v; t < x->have.v + x->have.n; t++) {
+		for (size_t i = 0; i < t->elements.n; i++) {
+			const struct hostport *p = &t->elements.v[i];
+
+			if (p->set != HOSTPORT_GUARDED && !hostports_needs_localnet(p))
+				continue;
+			routes = arena_room(a, routes, n, &room, sizeof(*routes));
+			n += portmap_route(&x->node, p, &routes[n]);
+		}
+	}
+	unneeded = hostports_guard(x->next.v, x->next.n, routes, n, a);
+	for (size_t i = 0; i < unneeded.n; i++)
+		hostports_set_localnet(unneeded.v[i].link, false, NULL); /* the link may be gone */
+}
+
+/* ---- the batch ---- */
+
+static void put_elements(struct nft_batch *b, const struct nft_set *sets, bool del,
+			 const struct hostports *list, struct arena *a)
+{
+	struct nft_element *e = arena_array(a, struct nft_element, list->n);
+
+	for (size_t i = 0; i < list->n; i++)
+		e[i] = hostport_nft_element(&sets[list->v[i].set], &list->v[i], a);
+	nft_set_put_elements(b, del, e, list->n);
+}
+
+/* A table whose elements stay is left as it is, unless the pod needs it. */
+static void put_table(struct nft_batch *b, const struct hostport_table *have,
+		      const struct hostport_table *next, bool needed, struct arena *a)
+{
+	const struct hostports gone = hostport_minus(&have->elements, &next->elements, a);
+	const struct hostports new = hostport_minus(&next->elements, &have->elements, a);
+	struct nft_chain chains[HOSTPORT_RULES_CHAINS];
+	const size_t n = hostport_rules_chains(next, a, chains);
+	struct nft_set sets[HOSTPORT__COUNT];
+	bool stands = true;
+
+	if (!needed && !gone.n && !new.n)
+		return;
+	for (size_t i = 0; i < n; i++)
+		stands &= hostport_rules_stand(have, &chains[i]);
+	if (!stands)
+		nft_put_table(b, &next->nft);
+	for (enum hostport_set set = 0; set < HOSTPORT__COUNT; set++) {
+		sets[set] = hostport_nft_set(&next->nft, set);
+		if (!stands)
+			nft_set_put(b, &sets[set]);
+	}
+	for (size_t i = 0; !stands && i < n; i++) {
+		if (!have->rules.n || !hostport_rules_stand(have, &chains[i])) {
+			nft_put_chain(b, &chains[i]);
+			nft_put_rules(b, &chains[i]);
+		}
+	}
+	put_elements(b, sets, true, &gone, a);
+	put_elements(b, sets, false, &new, a);
+}
+
+static int change(struct nft_change *c, void *arg, struct err *err)
+{
+	struct mapping *x = arg;
+	const int r = read_tables(x, c, err);
+	struct hostport_table *needed[IPV__COUNT] = {0};
+	bool deletes = false;
+	struct nft_batch *b;
+
+	if (r < 0)
+		return r;
+	x->next.n = x->have.n;
+	for (size_t i = 0; i < x->have.n; i++) {
+		x->next.v[i] = x->have.v[i];
+		hostports_drop(&x->next.v[i], x->key, x->valid.keys, x->valid.n, c->a);
+	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		struct hostport_table *t = needed[v6] = find(&x->next, &x->want[v6].nft);
+
+		if (!t)
+			continue;
+		t->elements = hostport_merge(&t->elements, &x->want[v6].elements, c->a);
+		hostports_follow(t, &x->addresses[v6], c->a);
+	}
+	guard(x, c->a);
+	/* An element is deleted by its key, which another pod may have got meanwhile. */
+	for (size_t i = 0; i < x->have.n; i++)
+		deletes |= hostport_minus(&x->have.v[i].elements, &x->next.v[i].elements, c->a).n;
+	b = nft_change_batch(c, deletes);
+	for (size_t i = 0; i < x->have.n; i++)
+		put_table(b, &x->have.v[i], &x->next.v[i],
+			  &x->next.v[i] == needed[IPV4] || &x->next.v[i] == needed[IPV6], c->a);
 	return 0;
 }
 
-static int on_route(void *arg, const struct nl_msg *m)
+/* Also for all ports of the configuration: an earlier call may have been killed before it came
+ * here, and the reference's plugin may have made them. */
+static void forget_connections(struct mapping *x, struct nft_change *c, bool v6)
 {
-	return MIN(nl_route_decode(m, arg), 0);
-}
+	const struct ip any = v6 ? (struct ip){0} : ip_from_v4(0);
+	struct hostports changed = hostports_want(&x->conf, &any, "", NULL, c->a), now = {0};
+	bool used = !x->c->conf.prev.n_ips;
 
-/* Lets packets from 127.0.0.1 leave by the link that leads to the pod. */
-static int allow_loopback(struct pod *host, const struct ip *pod, struct err *err)
-{
-	struct nl_link link;
-	struct nl_route route = {0};
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_ack ack;
-	char path[96], value[4];
-	int r;
+	for (size_t i = 0; i < x->c->conf.prev.n_ips; i++)
+		used |= ip_is_v4(&x->c->conf.prev.ips[i].address.ip) != v6;
+	if (!used)
+		changed.n = 0;
+	for (size_t i = 0; i < x->have.n; i++) {
+		const struct hostports *next = &x->next.v[i].elements;
+		struct hostports gone;
 
-	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *pod}, nlsock_seq(&host->host));
-	if (nlsock_request(&host->host, &b, on_route, &route, &ack) < 0 || !route.oif)
-		return 0; /* no route: nobody reaches the pod */
-	r = pod_link(&host->host, route.oif, NULL, &link, err);
-	if (r != 0)
-		return MIN(r, 0);
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/route_localnet", link.name);
-	if (file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1')
-		return 0;
-	r = file_write(path, "1", err);
-	return r < 0 ? err_wrap(err, r, "unable to enable route_localnet") : 0;
-}
-
-static int add_family(struct mapping *x, struct pod *host, const struct ip *pod, struct err *err)
-{
-	char table[NFT_HOSTPORT_TABLE_SIZE];
-	struct target t = {.table = table, .v6 = !ip_is_v4(pod)};
-	int r;
-
-	nft_hostport_table(&x->conf.conditions[t.v6], table);
-	hostports_want(&x->conf, pod, x->owner, x->c->arena, &t.want);
-	if (!t.want.n)
-		return 0;
-	r = add_services(host, &t, x->c->arena, err);
-	if (r == 0)
-		r = change(x, &t, err);
-	return r == 0 && x->conf.snat && !t.v6 ? allow_loopback(host, pod, err) : r;
-}
-
-static int add(struct mapping *x, struct pod *host, struct err *err)
-{
-	struct cidr pod[IPV__COUNT];
-	int r = pod_open(host, err);
-
-	hostports_pod(&x->c->conf.prev, x->c->env.ifname, pod);
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (r == 0 && cidr_is_set(&pod[v6]))
-			r = add_family(x, host, &pod[v6].ip, err);
+		if ((x->have.v[i].nft.family == FW_IP6) != v6)
+			continue;
+		gone = hostport_minus(&x->have.v[i].elements, next, c->a);
+		changed = hostport_merge(&changed, &gone, c->a);
+		now = hostport_merge(&now, next, c->a);
 	}
-	if (r == 0 && call_stopped())
-		r = err_set(err, -EINTR, "stopped by a signal");
+	conntrack_forget(&c->s, v6, &changed, &now, c->a);
+}
+
+/* Calls take turns, because a guard and its sysctl cannot change in one batch. Without the lock
+ * they go on all the same. */
+static int lock(void)
+{
+	int fd;
+
+	file_make_dir(LOCK_DIR, 0700, NULL);
+	fd = open(LOCK_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+	if (fd >= 0)
+		flock(fd, LOCK_EX);
+	return fd;
+}
+
+static int run(struct mapping *x, struct err *err)
+{
+	int fd = lock(), r;
+	struct nft_change c;
+
+	/* By this name the agent knows whose changes it must not repair. */
+	prctl(PR_SET_NAME, HOSTPORT_PLUGIN);
+	if (x->route.added) /* without a route nobody reaches the pod */
+		x->route.added =
+			portmap_route(&x->node, &(struct hostport){.pod = x->route.pod}, &x->route);
+	r = nft_change_run(&c, x->c->arena, change, x, err);
 	if (r < 0)
-		clean(x, NULL, NULL);
-	forget_connections(x);
+		err_wrap(err, r, "cannot change the host ports in nf_tables");
+	if (r == 0 && x->route.added && !x->route.localnet &&
+	    (r = hostports_set_localnet(x->route.link, true, err)) < 0)
+		err_wrap(err, r, "unable to enable route_localnet");
+	file_close(&fd);
+	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++)
+		forget_connections(x, &c, v6);
+	nft_change_end(&c);
 	return r;
 }
 
-/* Sets c->conf.prev, too. */
-static int decode(struct call *c, struct portmap_conf *ret, struct err *err)
-{
-	int r = cni_decode_prev(c->root, c->arena, &c->conf, err);
+/* ---- the verbs ---- */
 
-	return r == 0 ? cni_portmap_conf(c->root, c->arena, ret, err) : r;
+/* Sets c->conf.prev, too. */
+static int decode(struct call *c, struct mapping **ret, struct err *err)
+{
+	const struct cni_plan_owner owner = {c->conf.name, c->env.container_id, c->env.ifname};
+	struct mapping *x = *ret = arena_new(c->arena, struct mapping);
+	const int r = cni_decode_prev(c->root, c->arena, &c->conf, err);
+
+	x->c = c;
+	cni_owner_comment(&owner, x->owner);
+	cni_owner_key(&owner, x->key);
+	return r == 0 ? cni_portmap_conf(c->root, c->arena, &x->conf, err) : r;
+}
+
+/* With `node`, also what depends on the node. */
+static int want(struct mapping *x, struct pod *node, struct err *err)
+{
+	struct arena *a = x->c->arena;
+	struct cidr pod[IPV__COUNT];
+	int r = 0;
+
+	hostports_pod(&x->c->conf.prev, x->c->env.ifname, pod);
+	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++) {
+		struct hostports elements = {0};
+
+		if (cidr_is_set(&pod[v6]))
+			elements = hostports_want(
+				&x->conf, &pod[v6].ip, x->owner,
+				node ? portmap_bridge(node, x->c, &pod[v6]) : NULL, a);
+		if (!elements.n)
+			continue;
+		x->want[v6] = hostport_rules_table(&x->conf.conditions[v6], v6, a);
+		x->want[v6].elements = elements;
+		if (!v6)
+			x->route = (struct hostports_route){pod[v6].ip, .added = x->conf.snat};
+		if (node)
+			r = portmap_addresses(node, v6, a, &x->addresses[v6], err);
+	}
+	return r;
+}
+
+/* For DEL, GC, and an ADD that has failed. */
+static int clean(struct mapping *x, struct err *err)
+{
+	int r = pod_open(&x->node, err);
+
+	x->want[IPV4] = x->want[IPV6] = (struct hostport_table){0};
+	x->route.added = false;
+	if (r == 0)
+		r = run(x, err);
+	pod_close(&x->node);
+	return nft_is_unsupported(r) ? 0 : r;
 }
 
 static int portmap_add(struct call *c, struct cni_result *ret)
 {
-	struct mapping *x = arena_new(c->arena, struct mapping);
-	struct pod *host = arena_new(c->arena, struct pod);
 	struct err err = {0};
+	struct mapping *x;
 	int r;
 
-	if (decode(c, &x->conf, &err) < 0) {
+	if (decode(c, &x, &err) < 0) {
 		err_wrap(&err, -EINVAL, "failed to parse config");
 		return call_fail(c, &err);
 	}
@@ -274,104 +310,87 @@ static int portmap_add(struct call *c, struct cni_result *ret)
 	*ret = c->conf.prev;
 	if (!x->conf.n_ports)
 		return 0;
-	r = begin(x, c, &err);
-	if (r == 0) {
-		r = add(x, host, &err);
-		pod_close(host);
-	}
-	nft_close(&x->nft, x->deleted);
-	return r < 0 ? call_fail(c, &err) : 0;
+	r = pod_open(&x->node, &err);
+	if (r == 0)
+		r = want(x, &x->node, &err);
+	if (r == 0)
+		r = run(x, &err);
+	pod_close(&x->node);
+	if (r == 0 && call_stopped())
+		r = err_set(&err, -EINTR, "stopped by a signal");
+	if (r == 0)
+		return 0;
+	clean(x, NULL);
+	return call_fail(c, &err);
 }
-
-/* ---- DEL ---- */
 
 static int portmap_del(struct call *c)
 {
-	struct mapping *x = arena_new(c->arena, struct mapping);
 	struct err err = {0};
-	int r;
+	struct mapping *x;
 
 	/* The configuration may have become invalid since the ADD. */
-	if (decode(c, &x->conf, NULL) == 0 && !x->conf.n_ports)
+	if (decode(c, &x, NULL) == 0 && !x->conf.n_ports)
 		return 0;
-	r = begin(x, c, &err);
-	if (r == 0)
-		r = clean(x, NULL, &err);
-	if (r == 0)
-		portmap_remove_reference(&x->nft, c->conf.name, c->env.container_id, c->arena);
-	forget_connections(x);
-	nft_close(&x->nft, x->deleted);
-	return r < 0 ? call_fail(c, &err) : 0;
+	portmap_remove_reference(c->conf.name, c->env.container_id, c->arena);
+	return clean(x, &err) < 0 ? call_fail(c, &err) : 0;
 }
 
-/* ---- CHECK ---- */
-
-static int check_family(struct mapping *x, const struct ip *pod, struct err *err)
+static int check(struct nft_change *c, void *arg, struct err *err)
 {
-	const bool v6 = !ip_is_v4(pod);
-	char table[NFT_HOSTPORT_TABLE_SIZE];
-	struct hostports_change plan;
-	struct hostports_view view;
-	struct hostports have, want;
-	int r;
+	struct mapping *x = arg;
+	const int r = read_tables(x, c, err);
 
-	nft_hostport_table(&x->conf.conditions[v6], table);
-	hostports_want(&x->conf, pod, x->owner, x->c->arena, &want);
-	r = hostports_read(&x->nft, table, v6, x->c->arena, &view, err);
-	if (r < 0 || !want.n)
-		return r;
-	if (!view.complete)
-		return err_set(err, -ENOENT, "the nf_tables table %s is missing or was changed",
-			       table);
-	have = (struct hostports){view.v, view.n};
-	hostports_plan(&have, &want, x->key, false, x->c->arena, &plan);
-	if (!plan.new.n)
-		return 0;
-	return err_set(err, -ENOENT, "host port %u does not lead to the pod", plan.new.v[0].port);
+	for (const struct hostport_table *w = x->want; r == 0 && w < x->want + IPV__COUNT; w++) {
+		const struct hostport_table *t = find(&x->have, &w->nft);
+		struct nft_chain chains[HOSTPORT_RULES_CHAINS];
+		struct hostports missing;
+
+		if (!t)
+			continue;
+		for (size_t i = hostport_rules_chains(t, c->a, chains); i > 0; i--) {
+			if (!hostport_rules_stand(t, &chains[i - 1]))
+				return err_set(err, -ESRCH,
+					       "the nf_tables table %s is missing or was changed",
+					       t->nft.name);
+		}
+		missing = hostport_minus(&w->elements, &t->elements, c->a);
+		if (missing.n)
+			return err_set(err, -ESRCH, "host port %u does not lead to the pod",
+				       missing.v[0].port ? missing.v[0].port
+							 : w->elements.v[0].port);
+	}
+	return r;
 }
 
 static int portmap_check(struct call *c)
 {
-	struct mapping *x = arena_new(c->arena, struct mapping);
-	struct cidr pod[IPV__COUNT];
 	struct err err = {0};
-	int r;
+	struct mapping *x;
 
-	if (decode(c, &x->conf, &err) < 0)
+	if (decode(c, &x, &err) < 0)
 		return call_fail(c, &err);
 	if (!c->conf.has_prev)
 		return cni_fail(c->error, CNI_CODE_PLAIN, "Required prevResult missing");
 	if (!x->conf.n_ports)
 		return 0;
-	hostports_pod(&c->conf.prev, c->env.ifname, pod);
-	r = begin(x, c, &err);
-	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++) {
-		if (cidr_is_set(&pod[v6]))
-			r = check_family(x, &pod[v6].ip, &err);
-	}
-	nft_close(&x->nft, x->deleted);
-	return r < 0 ? call_fail(c, &err) : 0;
+	want(x, NULL, NULL);
+	return nft_change(c->arena, check, x, &err) < 0 ? call_fail(c, &err) : 0;
 }
-
-/* ---- GC ---- */
 
 static int portmap_gc(struct call *c)
 {
-	struct mapping *x = arena_new(c->arena, struct mapping);
-	struct call_valid valid;
 	struct err err = {0};
+	struct mapping *x;
 	int r;
 
-	if (decode(c, &x->conf, &err) < 0)
+	if (decode(c, &x, &err) < 0)
 		return call_fail(c, &err);
-	r = call_decode_valid(c, &valid);
-	if (r < 0 || !valid.known)
+	r = call_decode_valid(c, &x->valid);
+	if (r < 0 || !x->valid.known)
 		return r;
-	r = begin(x, c, &err);
-	if (r == 0)
-		r = clean(x, &valid, &err);
-	nft_close(&x->nft, x->deleted);
-	return r < 0 ? call_fail(c, &err) : 0;
+	cni_owner_network_key(c->conf.name, x->key);
+	return clean(x, &err) < 0 ? call_fail(c, &err) : 0;
 }
 
 const struct cni_plugin portmap_plugin = {

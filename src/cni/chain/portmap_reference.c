@@ -17,99 +17,50 @@
 
 #include "base/sha512.h"
 #include "cni/chain/portmap.h"
+#include "cni/nft.h"
 #include "os/kernel/legacy.h"
-#include "wire/nft/batch.h"
-#include "wire/nft/comment.h"
-#include "wire/nft/msg.h"
 
-#define TABLE	    "cni_hostport" /* of the backend nftables */
-#define LIMIT_RULES 256		   /* of one pod, in one chain */
-#define BATCH_BYTES 16384
-#define CHAIN_HEX   21 /* digits of the hash: iptables allows 28 characters */
+#define CHAIN_HEX 21 /* digits of the hash: iptables allows 28 characters */
 
-struct rules {
-	struct nft_msg msg;
+struct remains {
 	enum fw_family family;
-	const char *wanted; /* the comment of the rules, or the chain to which they jump */
-	uint64_t handles[LIMIT_RULES];
-	size_t n;
+	const char *chain, *container_id;
 };
 
-static void keep(struct rules *r, uint64_t handle)
+static bool is(const char *text, const char *wanted)
 {
-	if (r->n < LIMIT_RULES)
-		r->handles[r->n++] = handle;
+	return text && strcmp(text, wanted) == 0;
 }
 
-static int on_jump(void *arg, const struct nl_msg *m)
+static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 {
-	struct rules *r = arg;
-	const struct nft_msg_rule *rule = &r->msg.rule;
+	const struct remains *x = arg;
+	struct nft_chain nat = {{x->family, "nat", .role = NFT_ROLE_OTHERS},
+				.name = "CNI-HOSTPORT-DNAT"};
+	struct nft_chain own = {.table = {x->family, "cni_hostport", .role = NFT_ROLE_OTHERS}};
+	struct nft_listing jumps = {0}, rules = {0};
+	int r = list_rules(&c->s, &nat.table, nat.name, c->a, &jumps, err);
+	struct nft_batch *t;
+	bool jumped = false;
 
-	if (nft_msg_decode(m, &r->msg) && r->msg.type == NFT_IS_RULE &&
-	    strcmp(rule->step.chain, r->wanted) == 0)
-		keep(r, rule->handle);
-	return 0;
-}
-
-static int on_comment(void *arg, const struct nl_msg *m)
-{
-	struct nft_comment_rule rule;
-	struct rules *r = arg;
-
-	if (nft_comment_decode(m, nft_batch_proto(r->family), TABLE, &rule) == 0 &&
-	    strcmp(rule.comment, r->wanted) == 0)
-		keep(r, rule.handle);
-	return 0;
-}
-
-static int find(struct nlsock *s, const char *table, const char *chain, nlsock_msg_fn *fn,
-		struct rules *ret)
-{
-	uint8_t bytes[512];
-	struct nl_buf b = NL_BUF(bytes);
-
-	ret->n = 0;
-	nft_msg_get_rules(&b, nlsock_seq(s), ret->family, table, chain);
-	return nlsock_dump(s, &b, fn, ret, NULL);
-}
-
-static void remove_chain(struct nlsock *s, const char *chain, struct rules *x)
-{
-	struct nft_msg_removal removal = {
-		.family = x->family, .table = "nat", .chain = chain, .base = "CNI-HOSTPORT-DNAT"};
-	uint8_t bytes[BATCH_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_ack ack;
-
-	x->wanted = chain;
-	if (find(s, removal.table, removal.base, on_jump, x) != 0 || !x->n)
-		return;
-	removal.handles = x->handles;
-	removal.n_handles = x->n;
-	if (nft_msg_del_chain(&b, nlsock_seq(s), &removal))
-		nlsock_transact(s, &b, &ack, NULL);
-}
-
-static void remove_rules(struct nlsock *s, const char *container_id, struct rules *x)
-{
-	static const char *const chains[] = {"hostports", "hostip_hostports", "masquerading"};
-
-	x->wanted = container_id;
-	for (size_t i = 0; i < ARRAY_SIZE(chains); i++) {
-		struct nft_msg_splice splice = {
-			.family = x->family, .table = TABLE, .chain = chains[i]};
-		uint8_t bytes[BATCH_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
-		struct nl_ack ack;
-
-		if (find(s, splice.table, splice.chain, on_comment, x) != 0 || !x->n)
+	if (r == 0)
+		r = list_rules(&c->s, &own.table, NULL, c->a, &rules, err);
+	t = nft_change_batch(c, false);
+	for (size_t i = 0; i < jumps.n; i++) {
+		if (!is(jumps.v[i].rule.chain, x->chain))
 			continue;
-		splice.handles = x->handles;
-		splice.n_handles = x->n;
-		if (nft_msg_put_splice(&b, nlsock_seq(s), &splice))
-			nlsock_transact(s, &b, &ack, NULL);
+		nft_put_del_rule(t, &nat, jumps.v[i].rule.handle);
+		jumped = true;
 	}
+	nat.name = x->chain;
+	if (jumped)
+		nft_put_del_chain(t, &nat);
+	for (size_t i = 0; i < rules.n; i++) {
+		own.name = rules.v[i].chain;
+		if (is(rules.v[i].rule.comment, x->container_id))
+			nft_put_del_rule(t, &own, rules.v[i].rule.handle);
+	}
+	return r;
 }
 
 /* Old systems have iptables-legacy under the name iptables alone. Each program takes the lock, so
@@ -136,11 +87,9 @@ static void remove_legacy_chain(const char *chain, bool v6)
 		;
 }
 
-void portmap_remove_reference(struct nlsock *s, const char *network, const char *container_id,
-			      struct arena *a)
+void portmap_remove_reference(const char *network, const char *container_id, struct arena *a)
 {
 	const char *key = arena_printf(a, "%s%s", network, container_id);
-	struct rules *x = arena_new(a, struct rules);
 	char chain[32] = "CNI-DN-";
 	uint8_t sum[SHA512_BYTES];
 
@@ -149,9 +98,8 @@ void portmap_remove_reference(struct nlsock *s, const char *network, const char 
 		snprintf(chain + strlen("CNI-DN-") + i, 2, "%x",
 			 sum[i / 2] >> (i % 2 ? 0 : 4) & 15);
 	for (int v6 = 0; v6 < 2; v6++) {
-		x->family = v6 ? FW_IP6 : FW_IP;
-		remove_chain(s, chain, x);
+		nft_change(a, remove_rules,
+			   &(struct remains){v6 ? FW_IP6 : FW_IP, chain, container_id}, NULL);
 		remove_legacy_chain(chain, v6);
-		remove_rules(s, container_id, x);
 	}
 }

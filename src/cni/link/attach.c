@@ -249,9 +249,9 @@ static void take_back(struct attach *x)
 	pod_leave(p, NULL);
 	/* Without a new link, the rules are those of an earlier ADD, whose pod may run. */
 	if (p->created && x->mac_check)
-		spoof_del(&x->owner, NULL);
+		spoof_del(&x->owner, x->c->arena, NULL);
 	if (p->created && x->ip_masq)
-		masq_del(&x->owner, NULL);
+		masq_del(&x->owner, x->c->arena, NULL);
 	if (!x->ipam || !*c.conf.ipam_type)
 		return;
 	c.error = &ignored;
@@ -341,7 +341,7 @@ int attach_del(struct attach *x)
 	struct err err = {0};
 	int r;
 
-	if (x->ip_masq && masq_del(&x->owner, &err) < 0)
+	if (x->ip_masq && masq_del(&x->owner, x->c->arena, &err) < 0)
 		return call_fail(c, &err);
 	r = pod_open(x->pod, &err);
 	if (r == 0)
@@ -351,7 +351,7 @@ int attach_del(struct attach *x)
 	pod_close(x->pod);
 	/* After the link: a pod must not have a moment without the check. */
 	if (r == 0 && x->mac_check)
-		r = spoof_del(&x->owner, &err);
+		r = spoof_del(&x->owner, x->c->arena, &err);
 	if (r < 0)
 		return call_fail(c, &err);
 	return *c->conf.ipam_type ? delegate_run(c, CNI_DEL, c->conf.ipam_type) : 0;
@@ -414,7 +414,7 @@ int attach_gc(struct call *c)
 	if (valid.known) {
 		r = pod_open(p, &err);
 		if (r == 0)
-			r = masq_gc(c->conf.name, &valid, &err);
+			r = masq_gc(c->conf.name, &valid, c->arena, &err);
 		if (r == 0)
 			r = delete_stale(c, p, &valid, &err);
 		pod_close(p);

@@ -2,14 +2,12 @@
 /* The plugin bridge: a veth pair between the pod and a Linux bridge, with addresses from an IPAM
  * plugin. */
 #include <errno.h>
-#include <stdio.h>
 
 #include "cni/delegate.h"
 #include "cni/link/attach.h"
 #include "cni/link/proxy.h"
 #include "cni/plugins.h"
 #include "core/cni/plan_bridge.h"
-#include "os/file.h"
 #include "wire/cni/conf.h"
 
 /* Finds the host's link in the VLAN. *ret_works: it is up and connected to the bridge, or somebody
@@ -89,16 +87,6 @@ static int look_at_bridge(struct attach *x, struct cni_plan_bridge *ret, struct 
 	return r == 0 && gateway ? read_addrs(x, gateway, ret, err) : r;
 }
 
-/* Does the firewall filter packets from port to port? Without the module br_netfilter there is no
- * such file. */
-static bool is_filtered(const char *family)
-{
-	char path[64], value[4];
-
-	snprintf(path, sizeof(path), "/proc/sys/net/bridge/bridge-nf-call-%s", family);
-	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
-}
-
 static int plan_and_run(struct attach *x, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
@@ -128,8 +116,8 @@ static int plan_and_run(struct attach *x, struct err *err)
 	int r;
 
 	if (conf->local_traffic == LOCAL_TRAFFIC_AUTO && conf->is_default_gateway) {
-		in.bridged_filtered = is_filtered("iptables");
-		in.bridged_filtered6 = is_filtered("ip6tables");
+		in.bridged_filtered = pod_is_filtered(false);
+		in.bridged_filtered6 = pod_is_filtered(true);
 	}
 	cni_plan_veth_name(&gateway, 0, gateway_port);
 	r = look_at_bridge(x, &in.bridge, err);

@@ -15,8 +15,6 @@
 #define COMMENT_ADMIN  "CNI firewall plugin admin overrides"
 #define COMMENT_POLICY COMMENT " (ingressPolicy: same-bridge|isolated)"
 
-#define SHARED_MAX 6
-
 const char *const firewall_chains[] = {PODS, FORWARD, STAGE_1, STAGE_2};
 static_assert(ARRAY_SIZE(firewall_chains) == FIREWALL_CHAINS, "all chains");
 
@@ -36,172 +34,181 @@ bool firewall_policy_parse(const char *name, enum firewall_policy *ret)
 
 /* ---- what is wanted ---- */
 
-static struct filter_rule jump(const char *chain, const char *to, const char *comment)
+/* With a counter, as iptables writes it. */
+static void add(struct nft_listing *to, const char *chain, struct nft_rule rule, struct arena *a)
 {
-	return (struct filter_rule){.chain = chain, .jump = to, .comment = comment, .first = true};
+	rule.counter = true;
+	to->v = arena_room(a, to->v, to->n, &to->room, sizeof(*to->v));
+	to->v[to->n++] = (struct nft_listed){chain, nft_rule_copy(&rule, a)};
 }
 
-static struct filter_rule drop(const char *chain, const char *iif, const char *oif,
-			       const char *comment)
-{
-	struct filter_rule r = {.chain = chain, .comment = comment, .first = true};
-
-	r.match.verdict = FW_DROP;
-	text_copy(r.match.iif, sizeof(r.match.iif), iif);
-	text_copy(r.match.oif, sizeof(r.match.oif), oif);
-	return r;
-}
+#define JUMP(to, why) .action = NFT_DO_JUMP, .chain = (to), .comment = (why)
+#define DROP(why)     .action = NFT_DO_DROP, .comment = (why)
 
 /* The rules that all pods need, or all of a bridge. Each is put in front of the earlier ones. */
-static size_t list_shared(const struct firewall_pod *pod, struct filter_rule ret[SHARED_MAX])
+static struct nft_listing list_shared(const struct firewall_pod *pod, struct arena *a)
 {
-	static const char *const comments[] = {
-		[FIREWALL_OPEN] = "",
-		[FIREWALL_SAME_BRIDGE] = COMMENT " (ingressPolicy: same-bridge)",
-		[FIREWALL_ISOLATED] = COMMENT " (ingressPolicy: isolated)",
-	};
-	const char *comment = comments[pod->policy];
-	struct filter_rule *r = ret;
+	const char *why = pod->policy == FIREWALL_ISOLATED ? COMMENT " (ingressPolicy: isolated)"
+							   : COMMENT
+				  " (ingressPolicy: same-bridge)";
+	struct nft_listing l = {0};
+	struct nft_match from, to;
 
-	*r++ = jump(FORWARD, PODS, COMMENT);
-	*r++ = jump(PODS, pod->admin_chain, COMMENT_ADMIN);
+	add(&l, FORWARD, (struct nft_rule){JUMP(PODS, COMMENT)}, a);
+	add(&l, PODS, (struct nft_rule){JUMP(pod->admin_chain, COMMENT_ADMIN)}, a);
 	if (pod->policy == FIREWALL_OPEN)
-		return (size_t)(r - ret);
-	*r++ = jump(FORWARD, STAGE_1, COMMENT_POLICY);
-	*r = jump(STAGE_1, STAGE_2, comment);
-	text_copy(r->match.iif, sizeof(r->match.iif), pod->bridge);
-	text_copy(r->match.oif, sizeof(r->match.oif), pod->bridge);
-	r++->oif_not = true;
+		return l;
+	from = nft_match_is(NFT_FIELD_IIF, nft_value_name(pod->bridge));
+	to = nft_match_is(NFT_FIELD_OIF, nft_value_name(pod->bridge));
+	add(&l, FORWARD, (struct nft_rule){JUMP(STAGE_1, COMMENT_POLICY)}, a);
+	add(&l, STAGE_1,
+	    (struct nft_rule){NFT_MATCHES(from, nft_match_not(to)), JUMP(STAGE_2, why)}, a);
 	if (pod->policy == FIREWALL_ISOLATED)
-		*r++ = drop(STAGE_1, pod->bridge, pod->bridge, comment);
-	*r++ = drop(STAGE_2, "", pod->bridge, COMMENT_POLICY);
-	return (size_t)(r - ret);
+		add(&l, STAGE_1, (struct nft_rule){NFT_MATCHES(from, to), DROP(why)}, a);
+	add(&l, STAGE_2, (struct nft_rule){NFT_MATCHES(to), DROP(COMMENT_POLICY)}, a);
+	return l;
 }
 
-/* The two accepts of an address. */
-static void fill_accepts(const struct firewall_pod *pod, const struct cidr *addr,
-			 struct filter_rule ret[2])
+/* Two for each address. */
+static void add_accepts(const struct firewall_pod *pod, struct nft_listing *to, struct arena *a)
 {
-	for (size_t i = 0; i < 2; i++) {
-		ret[i] = (struct filter_rule){.chain = PODS, .comment = pod->comment};
-		ret[i].match.verdict = FW_ACCEPT;
+	const struct nft_match established = {.test = NFT_TEST_XT_ESTABLISHED};
+
+	for (size_t i = 0; i < pod->n_addrs; i++) {
+		const struct cidr host = cidr_host(&pod->addrs[i].ip);
+
+		add(to, PODS,
+		    (struct nft_rule){NFT_MATCHES(nft_match_daddr(&host), established),
+				      .action = NFT_DO_ACCEPT, .comment = pod->comment},
+		    a);
+		add(to, PODS,
+		    (struct nft_rule){NFT_MATCHES(nft_match_saddr(&host)), .action = NFT_DO_ACCEPT,
+				      .comment = pod->comment},
+		    a);
 	}
-	ret[0].match.daddr = cidr_host(&addr->ip);
-	ret[0].established = true;
-	ret[1].match.saddr = cidr_host(&addr->ip);
 }
 
 /* ---- what is there ---- */
 
-static bool same_shared(const struct filter_rule *want, const struct filter_rule *have)
+/* The one host that the rule asks for as source, or as destination; unset = none. */
+static struct cidr host_of(const struct nft_rule *r, bool source)
 {
-	return strcmp(want->chain, have->chain) == 0 && strcmp(want->comment, have->comment) == 0 &&
-	       strcmp(want->jump ? want->jump : "", have->jump ? have->jump : "") == 0 &&
-	       strcmp(want->match.iif, have->match.iif) == 0 &&
-	       strcmp(want->oif_not ? "" : want->match.oif, have->match.oif) == 0;
+	for (size_t i = 0; i < r->n_matches * 2; i++) {
+		const bool v6 = i % 2;
+		const struct nft_match *m = &r->matches[i / 2];
+		const struct ip ip = ip_from_bytes(m->value.b, v6 ? 16 : 4);
+
+		if (m->key[0] == (source ? NFT_FIELD_SADDR(v6) : NFT_FIELD_DADDR(v6)) &&
+		    m->test == NFT_TEST_EQUAL && !m->negated && !m->other.b[v6 ? 15 : 3])
+			return cidr_host(&ip);
+	}
+	return (struct cidr){0};
 }
 
-static bool same_accept(const struct filter_rule *want, const struct filter_rule *have)
+static bool is_accept(const struct nft_listed *have)
 {
-	return strcmp(want->chain, have->chain) == 0 && have->match.verdict == FW_ACCEPT &&
-	       cidr_eq(&want->match.saddr, &have->match.saddr) &&
-	       cidr_eq(&want->match.daddr, &have->match.daddr);
+	return strcmp(have->chain, PODS) == 0 && have->rule.action == NFT_DO_ACCEPT;
 }
 
-static bool find(const struct firewall_rules *have, const struct filter_rule *want,
-		 bool (*same)(const struct filter_rule *want, const struct filter_rule *have))
+/* An accept is known by its address: the reference's has no comment, and nft may have translated
+ * the rest. */
+static bool is_same(const struct nft_listed *want, const struct nft_listed *have)
+{
+	const bool source = want->rule.n_matches == 1;
+	const struct cidr a = host_of(&want->rule, source), b = host_of(&have->rule, source);
+
+	if (is_accept(want))
+		return is_accept(have) && cidr_eq(&a, &b);
+	return strcmp(want->chain, have->chain) == 0 && nft_rule_eq(&want->rule, &have->rule);
+}
+
+static bool find(const struct nft_listing *have, const struct nft_listed *want)
 {
 	for (size_t i = 0; i < have->n; i++) {
-		if (same(want, &have->v[i]))
+		if (is_same(want, &have->v[i]))
 			return true;
 	}
 	return false;
 }
 
 /* Is it about one of these addresses? */
-static bool is_about(const struct filter_rule *have, const struct cidr *addrs, size_t n)
+static bool is_about(const struct nft_listed *have, const struct cidr *addrs, size_t n)
 {
-	for (size_t i = 0; i < n; i++) {
-		const struct cidr host = cidr_host(&addrs[i].ip);
+	const struct cidr from = host_of(&have->rule, true), to = host_of(&have->rule, false);
 
-		if (cidr_eq(&host, &have->match.saddr) || cidr_eq(&host, &have->match.daddr))
+	for (size_t i = 0; i < n; i++) {
+		if (ip_eq(&addrs[i].ip, &from.ip) || ip_eq(&addrs[i].ip, &to.ip))
 			return true;
 	}
 	return false;
 }
 
-static bool is_accept(const struct filter_rule *have)
+static bool has_key(const struct nft_listed *have, const char *key)
 {
-	return strcmp(have->chain, PODS) == 0 && !have->jump && have->match.verdict == FW_ACCEPT;
-}
-
-static bool has_key(const struct filter_rule *have, const char *key)
-{
-	return cni_owner_has(key, have->comment);
+	return cni_owner_ends(key, NULL, 0, have->rule.comment);
 }
 
 /* ---- plans ---- */
 
-static void begin(const struct firewall_rules *have, size_t n_new, size_t n_addrs, struct arena *a,
+static void begin(const struct nft_listing *have, size_t n_addrs, struct arena *a,
 		  struct firewall_change *ret)
 {
 	*ret = (struct firewall_change){
-		.add = {.v = arena_array(a, struct filter_rule, n_new)},
 		.gone = arena_array(a, uint64_t, have->n),
 		.addrs = arena_array(a, struct cidr, have->n + n_addrs),
 	};
 }
 
-static void add_gone(struct firewall_change *ret, const struct filter_rule *r)
+static void add_gone(struct firewall_change *ret, const struct nft_listed *r)
 {
-	ret->gone[ret->n_gone++] = r->handle;
-	if (cidr_is_set(&r->match.saddr)) /* the other rule of the pair has it, too */
-		ret->addrs[ret->n_addrs++] = r->match.saddr;
+	const struct cidr from = host_of(&r->rule, true);
+
+	ret->gone[ret->n_gone++] = r->rule.handle;
+	if (cidr_is_set(&from)) /* the other rule of the pair has it, too */
+		ret->addrs[ret->n_addrs++] = from;
 }
 
-void firewall_plan_add(const struct firewall_pod *pod, const struct firewall_rules *have,
+void firewall_plan_add(const struct firewall_pod *pod, const struct nft_listing *have,
 		       struct arena *a, struct firewall_change *ret)
 {
-	struct filter_rule shared[SHARED_MAX];
-	const size_t n = list_shared(pod, shared);
+	const struct nft_listing shared = list_shared(pod, a);
 
-	begin(have, SHARED_MAX + 2 * pod->n_addrs, 0, a, ret);
+	begin(have, 0, a, ret);
 	for (size_t i = 0; i < have->n; i++) {
-		const struct filter_rule *r = &have->v[i];
+		const struct nft_listed *r = &have->v[i];
 
 		if (is_accept(r) && (has_key(r, pod->key) || is_about(r, pod->addrs, pod->n_addrs)))
 			add_gone(ret, r);
 	}
-	for (size_t i = 0; i < n; i++) {
-		if (!find(have, &shared[i], same_shared))
-			ret->add.v[ret->add.n++] = shared[i];
+	for (size_t i = 0; i < shared.n; i++) {
+		if (!find(have, &shared.v[i]))
+			add(&ret->add, shared.v[i].chain, shared.v[i].rule, a);
 	}
 	ret->shared = ret->add.n > 0;
-	for (size_t i = 0; i < pod->n_addrs; i++, ret->add.n += 2)
-		fill_accepts(pod, &pod->addrs[i], &ret->add.v[ret->add.n]);
+	add_accepts(pod, &ret->add, a);
 }
 
 /* Has another attachment got the address since? */
-static bool is_taken(const struct firewall_rules *have, const char *key, const struct cidr *addr)
+static bool is_taken(const struct nft_listing *have, const char *key, const struct cidr *addr)
 {
 	for (size_t i = 0; i < have->n; i++) {
-		const struct filter_rule *r = &have->v[i];
+		const struct nft_listed *r = &have->v[i];
 
-		if (is_accept(r) && *r->comment && !has_key(r, key) && is_about(r, addr, 1))
+		if (is_accept(r) && r->rule.comment && !has_key(r, key) && is_about(r, addr, 1))
 			return true;
 	}
 	return false;
 }
 
-void firewall_plan_del(const struct firewall_pod *pod, const struct firewall_rules *have,
+void firewall_plan_del(const struct firewall_pod *pod, const struct nft_listing *have,
 		       struct arena *a, struct firewall_change *ret)
 {
-	begin(have, 0, pod->n_addrs, a, ret);
+	begin(have, pod->n_addrs, a, ret);
 	for (size_t i = 0; i < have->n; i++) {
-		const struct filter_rule *r = &have->v[i];
+		const struct nft_listed *r = &have->v[i];
 		/* The reference plugin's rules have no comment. A rule with one may belong to
 		 * another pod that has the address now. */
-		const bool theirs = !*r->comment && is_about(r, pod->addrs, pod->n_addrs);
+		const bool theirs = !r->rule.comment && is_about(r, pod->addrs, pod->n_addrs);
 
 		if (is_accept(r) && (has_key(r, pod->key) || theirs))
 			add_gone(ret, r);
@@ -212,69 +219,49 @@ void firewall_plan_del(const struct firewall_pod *pod, const struct firewall_rul
 	}
 }
 
-static bool is_listed(const struct filter_rule *have, const char *const *keys, size_t n)
-{
-	for (size_t i = 0; i < n; i++) {
-		if (has_key(have, keys[i]))
-			return true;
-	}
-	return false;
-}
-
 void firewall_plan_gc(const char *network, const char *const *keys, size_t n_keys,
-		      const struct firewall_rules *have, struct arena *a,
-		      struct firewall_change *ret)
+		      const struct nft_listing *have, struct arena *a, struct firewall_change *ret)
 {
 	char key[CNI_OWNER_KEY_SIZE];
 
 	cni_owner_network_key(network, key);
-	begin(have, 0, 0, a, ret);
+	begin(have, 0, a, ret);
 	for (size_t i = 0; i < have->n; i++) {
-		const struct filter_rule *r = &have->v[i];
+		const struct nft_listed *r = &have->v[i];
 
-		if (is_accept(r) && has_key(r, key) && !is_listed(r, keys, n_keys))
+		if (is_accept(r) && cni_owner_ends(key, keys, n_keys, r->rule.comment))
 			add_gone(ret, r);
 	}
 }
 
-const struct filter_rule *firewall_missing(const struct firewall_pod *pod,
-					   const struct firewall_rules *have, struct arena *a)
+const struct nft_listed *firewall_missing(const struct firewall_pod *pod,
+					  const struct nft_listing *have, struct arena *a)
 {
-	const size_t n_max = SHARED_MAX + 2 * pod->n_addrs;
-	struct filter_rule *want = arena_array(a, struct filter_rule, n_max);
-	size_t n = list_shared(pod, want);
+	struct nft_listing want = list_shared(pod, a);
 
-	for (size_t i = 0; i < n; i++) {
-		if (!find(have, &want[i], same_shared))
-			return &want[i];
-	}
-	for (size_t i = 0; i < pod->n_addrs; i++) {
-		fill_accepts(pod, &pod->addrs[i], want);
-		for (size_t k = 0; k < 2; k++) {
-			if (!find(have, &want[k], same_accept))
-				return &want[k];
-		}
+	add_accepts(pod, &want, a);
+	for (size_t i = 0; i < want.n; i++) {
+		if (!find(have, &want.v[i]))
+			return &want.v[i];
 	}
 	return NULL;
 }
 
-void firewall_format(const struct filter_rule *r, struct text *t)
+void firewall_format(const struct nft_rule *r, struct text *t)
 {
-	const struct fw_rule *m = &r->match;
 	char buf[CIDR_STRLEN];
 
-	if (cidr_is_set(&m->saddr))
-		text_add(t, "-s %s ", cidr_format(&m->saddr, buf));
-	if (cidr_is_set(&m->daddr))
-		text_add(t, "-d %s ", cidr_format(&m->daddr, buf));
-	if (m->iif[0])
-		text_add(t, "-i %s ", m->iif);
-	if (m->oif[0])
-		text_add(t, "%s-o %s ", r->oif_not ? "! " : "", m->oif);
-	if (r->established)
-		text_add(t, "-m conntrack --ctstate RELATED,ESTABLISHED ");
-	if (r->jump)
-		text_add(t, "-j %s", r->jump);
-	else
-		text_add(t, "-j %s", m->verdict == FW_DROP ? "DROP" : "ACCEPT");
+	for (const struct nft_match *m = r->matches; m < r->matches + r->n_matches; m++) {
+		const bool source = r->n_matches == 1;
+		const struct cidr host = host_of(r, source);
+
+		if (m->test == NFT_TEST_XT_ESTABLISHED)
+			text_add(t, "-m conntrack --ctstate RELATED,ESTABLISHED ");
+		else if (cidr_is_set(&host))
+			text_add(t, "-%c %s ", source ? 's' : 'd', cidr_format(&host, buf));
+		else
+			text_add(t, "%s-%c %s ", m->negated ? "! " : "",
+				 m->key[0] == NFT_FIELD_IIF ? 'i' : 'o', (const char *)m->value.b);
+	}
+	text_add(t, "-j %s", r->chain ? r->chain : r->action == NFT_DO_DROP ? "DROP" : "ACCEPT");
 }

@@ -20,7 +20,7 @@
 
 #include "base/arena.h"
 #include "core/cni/plan.h"
-#include "model/filter.h"
+#include "model/nft.h"
 
 /* The chains to read before planning: for DEL and GC the first, without an ingress policy the first
  * two, with one all. */
@@ -37,12 +37,6 @@ enum firewall_policy {
 extern const char *const firewall_policy_names[FIREWALL_POLICY__COUNT];
 bool firewall_policy_parse(const char *name, enum firewall_policy *ret);
 
-/* The rules of table filter, of one family. */
-struct firewall_rules {
-	struct filter_rule *v;
-	size_t n;
-};
-
 struct firewall_pod {
 	const char *key, *comment; /* of core/cni/owner.h */
 	const struct cidr *addrs;  /* of one family: all that is known */
@@ -53,8 +47,8 @@ struct firewall_pod {
 };
 
 struct firewall_change {
-	struct firewall_rules add; /* in the order in which they are to be added */
-	uint64_t *gone;		   /* handles of rules in CNI-FORWARD */
+	struct nft_listing add; /* in this order; accepts go last into their chain, others first */
+	uint64_t *gone;		/* handles of rules in CNI-FORWARD */
 	size_t n_gone;
 	bool shared; /* `add` has rules that other pods need, too: nobody else may add them now */
 	struct cidr *addrs; /* DEL and GC: what the attachments had, as single addresses */
@@ -62,20 +56,19 @@ struct firewall_change {
 };
 
 /* For ADD. Replaces rules of the same attachment, and of earlier ones with the same address. */
-void firewall_plan_add(const struct firewall_pod *pod, const struct firewall_rules *have,
+void firewall_plan_add(const struct firewall_pod *pod, const struct nft_listing *have,
 		       struct arena *a, struct firewall_change *ret);
 /* For DEL. By the addresses in `pod`, it also deletes rules of the reference plugin. */
-void firewall_plan_del(const struct firewall_pod *pod, const struct firewall_rules *have,
+void firewall_plan_del(const struct firewall_pod *pod, const struct nft_listing *have,
 		       struct arena *a, struct firewall_change *ret);
 /* For GC: deletes the rules of a network's attachments that are not among `keys`. */
 void firewall_plan_gc(const char *network, const char *const *keys, size_t n_keys,
-		      const struct firewall_rules *have, struct arena *a,
-		      struct firewall_change *ret);
+		      const struct nft_listing *have, struct arena *a, struct firewall_change *ret);
 
 /* For CHECK. Returns the first rule that is missing, or NULL. */
-const struct filter_rule *firewall_missing(const struct firewall_pod *pod,
-					   const struct firewall_rules *have, struct arena *a);
+const struct nft_listed *firewall_missing(const struct firewall_pod *pod,
+					  const struct nft_listing *have, struct arena *a);
 /* As iptables shows it: "-s 10.1.2.3/32 -j ACCEPT". */
-void firewall_format(const struct filter_rule *r, struct text *t);
+void firewall_format(const struct nft_rule *r, struct text *t);
 
 #endif

@@ -23,102 +23,183 @@ void hostports_pod(const struct cni_result *r, const char *ifname, struct cidr r
 	}
 }
 
-static void want_port(const struct portmap_port *port, const struct ip *pod, const char *owner,
-		      struct hostports *ret)
+struct hostports hostports_want(const struct portmap_conf *c, const struct ip *pod,
+				const char *owner, const char *bridge, struct arena *a)
 {
+	const struct hostport base = {.pod = *pod, .comment = owner};
 	const bool v6 = !ip_is_v4(pod);
-	bool any = ip_is_any(&port->at);
+	struct hostports want = {0};
+	struct hostport p;
 
-	if ((port->only_v6 && !v6) || (ip_is_set(&port->at) && ip_is_v4(&port->at) == v6))
-		return; /* for the other family */
-	ret->v[ret->n++] = (struct hostport){
-		.set = any ? HOSTPORT_ANY : HOSTPORT_AT,
-		.proto = port->proto,
-		.port = port->host,
-		.pod = *pod,
-		.pod_port = port->pod,
-		.owner = owner,
-	};
-	if (!any)
-		ret->v[ret->n - 1].at = port->at;
-}
+	for (size_t i = 0; i < c->n_ports; i++) {
+		const struct portmap_port *port = &c->ports[i];
 
-/* Without masquerading, the pod would answer itself, and answers to 127.0.0.1 would stay in the
- * pod. */
-static void want_masquerade(const struct portmap_conf *c, const struct ip *pod, const char *owner,
-			    struct hostports *ret)
-{
-	struct hostport p = {.set = HOSTPORT_HAIRPIN, .at = *pod, .pod = *pod, .owner = owner};
-
-	if (!c->snat)
-		return;
-	if (c->masquerade_all) {
+		if ((port->only_v6 && !v6) || (ip_is_set(&port->at) && ip_is_v4(&port->at) == v6))
+			continue; /* for the other family */
+		p = base;
+		p.set = ip_is_any(&port->at) ? HOSTPORT_ANY : HOSTPORT_AT;
+		if (p.set == HOSTPORT_AT)
+			p.at = port->at;
+		p.proto = port->proto;
+		p.port = port->host;
+		p.pod_port = port->pod;
+		hostport_add(&want, &p, a);
+	}
+	/* Without masquerading, the pod would answer itself, answers to 127.0.0.1 would stay in the
+	 * pod, and those to a neighbour would come from the wrong address. */
+	p = base;
+	if (want.n && c->snat && c->masquerade_all) {
 		p.set = HOSTPORT_MASQUERADE;
-		p.at = (struct ip){0};
+		hostport_add(&want, &p, a);
+	} else if (want.n && c->snat) {
+		p.set = HOSTPORT_HAIRPIN;
+		p.at = *pod;
+		hostport_add(&want, &p, a);
+		p.at = ip_from_v4(0x7f000001);
+		if (!v6)
+			hostport_add(&want, &p, a);
+		p = base;
+		p.set = HOSTPORT_NEIGHBOURS;
+		if (bridge && text_copy(p.link, sizeof(p.link), bridge))
+			hostport_add(&want, &p, a);
 	}
-	ret->v[ret->n++] = p;
-	if (c->masquerade_all || !ip_is_v4(pod))
-		return;
-	p.at = ip_from_v4(0x7f000001);
-	ret->v[ret->n++] = p;
+	hostport_sort(&want);
+	return want;
 }
 
-void hostports_want(const struct portmap_conf *c, const struct ip *pod, const char *owner,
-		    struct arena *a, struct hostports *ret)
+void hostports_drop(struct hostport_table *t, const char *key, const char *const *valid, size_t n,
+		    struct arena *a)
 {
-	*ret = (struct hostports){.v = arena_array(a, struct hostport, c->n_ports + 2)};
-	for (size_t i = 0; i < c->n_ports; i++)
-		want_port(&c->ports[i], pod, owner, ret);
-	if (ret->n)
-		want_masquerade(c, pod, owner, ret);
-	hostport_sort(ret);
+	struct hostports rest = {0};
+
+	for (size_t i = 0; i < t->elements.n; i++) {
+		if (!cni_owner_ends(key, valid, n, t->elements.v[i].comment))
+			hostport_add(&rest, &t->elements.v[i], a);
+	}
+	t->elements = rest;
 }
 
-void hostports_plan(struct hostports *have, const struct hostports *want, const char *key,
-		    bool services, struct arena *a, struct hostports_change *ret)
+/* `new` is all that the set has from now on. */
+static void replace(struct hostport_table *t, enum hostport_set set, struct hostports *new,
+		    struct arena *a)
 {
-	*ret = (struct hostports_change){
-		.gone.v = arena_array(a, struct hostport, have->n),
-		.new.v = arena_array(a, struct hostport, want->n),
-	};
-	hostport_sort(have);
-	for (size_t i = 0; i < have->n; i++) {
-		const struct hostport *h = &have->v[i], *w = hostport_find(want, h);
-		bool mine = h->set == HOSTPORT_SERVICE ? services : cni_owner_has(key, h->owner);
-
-		if (w ? !hostport_eq(w, h) : mine)
-			ret->gone.v[ret->gone.n++] = *h;
+	for (size_t i = 0; i < t->elements.n; i++) {
+		if (t->elements.v[i].set != set)
+			hostport_add(new, &t->elements.v[i], a);
 	}
-	for (size_t i = 0; i < want->n; i++) {
-		const struct hostport *h = hostport_find(have, &want->v[i]);
-
-		if (!h || !hostport_eq(h, &want->v[i]))
-			ret->new.v[ret->new.n++] = want->v[i];
-	}
+	hostport_sort(new);
+	t->elements = *new;
 }
 
-void hostports_missing(struct hostports *have, const struct hostports *want, struct arena *a,
-		       struct hostports *ret)
+void hostports_follow(struct hostport_table *t, const struct ifaces *node, struct arena *a)
 {
-	*ret = (struct hostports){.v = arena_array(a, struct hostport, want->n)};
-	hostport_sort(have);
-	for (size_t i = 0; i < want->n; i++) {
-		if (!hostport_find(have, &want->v[i]))
-			ret->v[ret->n++] = want->v[i];
+	struct hostport p = {.set = HOSTPORT_SERVICE, .at.b[15] = 1, .comment = ""};
+	const bool v6 = t->nft.family == FW_IP6;
+	struct hostports services = {0}, own = {0};
+
+	if (v6)
+		hostport_add(&services, &p, a);
+	for (size_t i = 0; i < node->n_ifaces; i++) {
+		const struct iface *link = &node->ifaces[i];
+		const bool ipvs = strcmp(link->name, HOSTPORTS_IPVS_LINK) == 0;
+
+		for (size_t j = 0; j < link->n_addrs; j++) {
+			p.at = link->addrs[j].cidr.ip;
+			if (ip_is_v4(&p.at) != v6 && !ip_is_loopback(&p.at))
+				hostport_add(ipvs ? &services : &own, &p, a);
+		}
 	}
+	hostport_sort(&own);
+	services = hostport_minus(&services, &own, a);
+	replace(t, HOSTPORT_SERVICE, &services, a);
 }
 
-void hostports_stale(const struct hostports *have, const char *network, const char *const *valid,
-		     size_t n, struct arena *a, struct hostports *ret)
-{
-	*ret = (struct hostports){.v = arena_array(a, struct hostport, have->n)};
-	for (size_t i = 0; i < have->n; i++) {
-		const struct hostport *h = &have->v[i];
-		bool lives = !cni_owner_has(network, h->owner);
+/* ---- 127.0.0.1 ---- */
 
-		for (size_t j = 0; j < n && !lives; j++)
-			lives = cni_owner_has(valid[j], h->owner);
-		if (!lives)
-			ret->v[ret->n++] = *h;
+bool hostports_needs_localnet(const struct hostport *p)
+{
+	return ip_is_v4(&p->pod) && (p->set == HOSTPORT_MASQUERADE ||
+				     (p->set == HOSTPORT_HAIRPIN && ip_is_loopback(&p->at)));
+}
+
+struct hostport hostports_own_guard(const char *link)
+{
+	struct hostport p = {.set = HOSTPORT_GUARDED, .comment = "loden has set route_localnet"};
+
+	text_copy(p.link, sizeof(p.link), link);
+	return p;
+}
+
+/* The guards of all links whose route_localnet Loden has set, or is about to. Release 0.2.0 has not
+ * noted that: its pods' links count. */
+static struct hostports find_own(const struct hostport_table *tables, size_t n_tables,
+				 const struct hostports_route *routes, size_t n_routes,
+				 struct arena *a)
+{
+	struct hostports own = {0};
+	bool guards_all = false;
+
+	for (size_t i = 0; i < n_tables; i++) {
+		guards_all |= tables[i].guards_all;
+		for (size_t j = 0; j < tables[i].elements.n; j++) {
+			const struct hostport *p = &tables[i].elements.v[j];
+			const struct hostport guard = hostports_own_guard(p->link);
+
+			if (hostport_eq(p, &guard))
+				hostport_add(&own, &guard, a);
+		}
 	}
+	for (size_t i = 0; i < n_routes; i++) {
+		const struct hostport p = hostports_own_guard(routes[i].link);
+
+		if (routes[i].localnet ? guards_all && routes[i].direct : routes[i].added)
+			hostport_add(&own, &p, a);
+	}
+	hostport_sort(&own);
+	return own;
+}
+
+/* Adds the guard that element `p` needs on the link of `r`. The route of a pod that is gone may
+ * lead anywhere, so a gateway's link gets no new one. */
+static void add_guard(const struct hostport_table *t, const struct hostport *p,
+		      const struct hostports_route *r, const struct hostports *own,
+		      struct hostports *to, struct arena *a)
+{
+	struct hostport guard = hostports_own_guard(r->link);
+	bool needed;
+
+	if (!hostport_find(own, &guard))
+		guard.comment = "";
+	if (p->set == HOSTPORT_GUARDED)
+		needed = !guard.comment[0] && r->localnet && strcmp(p->link, r->link) == 0;
+	else
+		needed = ip_eq(&r->pod, &p->pod) && (r->added || (r->direct && r->localnet) ||
+						     hostport_find(&t->elements, &guard));
+	if (needed)
+		hostport_add(to, &guard, a);
+}
+
+struct hostports hostports_guard(struct hostport_table *tables, size_t n_tables,
+				 const struct hostports_route *routes, size_t n_routes,
+				 struct arena *a)
+{
+	const struct hostports own = find_own(tables, n_tables, routes, n_routes, a);
+	struct hostports unneeded = own;
+
+	for (struct hostport_table *t = tables; t < tables + n_tables; t++) {
+		struct hostports guards = {0};
+
+		for (size_t i = 0; i < t->elements.n; i++) {
+			const struct hostport *p = &t->elements.v[i];
+
+			if (p->set != HOSTPORT_GUARDED && !hostports_needs_localnet(p))
+				continue;
+			for (size_t j = 0; j < n_routes; j++)
+				add_guard(t, p, &routes[j], &own, &guards, a);
+		}
+		replace(t, HOSTPORT_GUARDED, &guards, a);
+		t->guards_all = false;
+		unneeded = hostport_minus(&unneeded, &t->elements, a);
+	}
+	return unneeded;
 }

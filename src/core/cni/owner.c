@@ -47,6 +47,15 @@ bool cni_owner_has(const char *key, const char *comment)
 	       strncmp(comment + skip, key + skip, strlen(key + skip)) == 0;
 }
 
+bool cni_owner_ends(const char *key, const char *const *valid, size_t n, const char *comment)
+{
+	bool ends = comment && cni_owner_has(key, comment);
+
+	for (size_t i = 0; ends && i < n; i++)
+		ends = !cni_owner_has(valid[i], comment);
+	return ends;
+}
+
 void cni_owner_comment(const struct cni_plan_owner *o, char ret[CNI_OWNER_COMMENT_SIZE])
 {
 	char key[CNI_OWNER_KEY_SIZE];

@@ -19,5 +19,7 @@ void cni_owner_comment(const struct cni_plan_owner *o, char ret[CNI_OWNER_COMMEN
 /* Does this comment belong to the attachment with this key, or to the network? Container and
  * interface are enough to know an attachment: the network can have got another name since. */
 bool cni_owner_has(const char *key, const char *comment);
+/* The same, but not if it belongs to one of the n attachments in `valid`. `comment` may be NULL. */
+bool cni_owner_ends(const char *key, const char *const *valid, size_t n, const char *comment);
 
 #endif

@@ -40,7 +40,7 @@ struct nft {
 
 /* A large transaction causes many notifications, which would fill the queue. The last one, NEWGEN,
  * is enough, and is in a datagram of its own. Only those of the tables for host ports
- * (wire/nft/hostport.h) are all wanted. BPF loads in network byte order. */
+ * (model/hostport.h) are all wanted. BPF loads in network byte order. */
 static void filter_notifications(int fd)
 {
 	struct sock_filter code[] = {

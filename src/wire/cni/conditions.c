@@ -5,11 +5,37 @@
 #include <netinet/in.h>
 #include <string.h>
 
+#include "base/hash.h"
+
+/* The numbers are a part of the hash, and so of the names of tables. */
+enum field {
+	SADDR,
+	DADDR,
+	PROTO,
+	SPORT,
+	DPORT,
+	IIF,
+	MARK,
+	NO_FIELD
+};
+
+/* A condition as it is written. */
+struct said {
+	enum field field;
+	bool not;
+	struct cidr cidr;
+	uint8_t proto;
+	uint16_t first, last;
+	char name[LINK_NAME_SIZE];
+	uint32_t mark, mask;
+};
+
 /* One reading of the words, from the first to the last. */
 struct reader {
 	char *rest; /* words that are not taken yet */
 	const char *word;
 	bool v6;
+	uint64_t hash;
 	struct hostport_conditions *ret;
 	struct err *err;
 };
@@ -37,11 +63,19 @@ static int refuse(struct reader *r, const char *what)
 		       r->word ? r->word : "the end is missing");
 }
 
-static int add(struct reader *r, const struct hostport_condition *c)
+static int add(struct reader *r, const struct said *c, struct nft_match match)
 {
+	char numbers[80];
+
 	if (r->ret->n == HOSTPORT_CONDITIONS_MAX)
 		return err_set(r->err, -EINVAL, "more than %d conditions", HOSTPORT_CONDITIONS_MAX);
-	r->ret->v[r->ret->n++] = *c;
+	text_add(&TEXT(numbers), "%d%d %u %u %u-%u %u/%u", c->field, c->not, c->cidr.len, c->proto,
+		 c->first, c->last, c->mark, c->mask);
+	r->hash = hash_bytes(hash_text(r->hash, numbers), c->cidr.ip.b, sizeof(c->cidr.ip.b));
+	r->hash = hash_text(r->hash, c->name);
+	r->ret->hash = (uint32_t)r->hash;
+	match.negated = c->not;
+	r->ret->v[r->ret->n++] = match;
 	return 0;
 }
 
@@ -97,7 +131,7 @@ static bool read_addr(const struct reader *r, struct cidr *ret)
 }
 
 /* "80", "80:90" or "80-90" */
-static bool read_ports(const char *text, struct hostport_condition *c)
+static bool read_ports(const char *text, struct said *c)
 {
 	uint32_t first, last;
 
@@ -112,7 +146,7 @@ static bool read_ports(const char *text, struct hostport_condition *c)
 }
 
 /* "0x4000" or "0x4000/0xc000" */
-static bool read_mark(const char *text, struct hostport_condition *c)
+static bool read_mark(const char *text, struct said *c)
 {
 	c->mask = UINT32_MAX;
 	if (!read_number(text, UINT32_MAX, &c->mark, &text))
@@ -122,41 +156,52 @@ static bool read_mark(const char *text, struct hostport_condition *c)
 	return !*text;
 }
 
-static bool read_name(const char *text, struct hostport_condition *c)
+static bool read_name(const char *text, struct said *c)
 {
 	text_copy(c->name, sizeof(c->name), text);
 	return cni_ifname_ok(text) && !strpbrk(text, "+*"); /* no patterns */
 }
 
 /* Reads the value of c->field from the current word, and adds the condition. */
-static int read_value(struct reader *r, struct hostport_condition *c)
+static int read_value(struct reader *r, struct said *c)
 {
+	struct nft_match m = {0};
 	bool ok = false;
 
 	if (!r->word)
 		return refuse(r, "this condition");
 	switch (c->field) {
-	case HOSTPORT_SADDR:
-	case HOSTPORT_DADDR:
+	case SADDR:
+	case DADDR:
 		ok = read_addr(r, &c->cidr);
+		m = c->field == SADDR ? nft_match_saddr(&c->cidr) : nft_match_daddr(&c->cidr);
 		break;
-	case HOSTPORT_PROTO:
+	case PROTO:
 		ok = read_proto(r->word, &c->proto);
+		m = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(c->proto));
 		break;
-	case HOSTPORT_SPORT:
-	case HOSTPORT_DPORT:
+	case SPORT:
+	case DPORT:
 		ok = read_ports(r->word, c);
+		m = nft_match_is(c->field == SPORT ? NFT_FIELD_SPORT : NFT_FIELD_DPORT,
+				 nft_value_port(c->first));
+		if (c->last != c->first) {
+			m.test = NFT_TEST_RANGE;
+			m.other = nft_value_port(c->last);
+		}
 		break;
-	case HOSTPORT_IIF:
+	case IIF:
 		ok = read_name(r->word, c);
+		m = nft_match_is(NFT_FIELD_IIF, nft_value_name(c->name));
 		break;
-	case HOSTPORT_MARK:
+	case MARK:
 		ok = read_mark(r->word, c);
+		m = nft_match_bits(NFT_FIELD_MARK, c->mark, c->mask);
 		break;
-	case HOSTPORT_FIELD__COUNT:
+	case NO_FIELD:
 		break;
 	}
-	return ok ? add(r, c) : refuse(r, "this value of a condition");
+	return ok ? add(r, c, m) : refuse(r, "this value of a condition");
 }
 
 /* ---- the two spellings ---- */
@@ -165,17 +210,17 @@ static int read_iptables(struct reader *r)
 {
 	static const struct {
 		const char *names[3];
-		enum hostport_field field;
+		enum field field;
 	} options[] = {
-		{{"-s", "--source", "--src"}, HOSTPORT_SADDR},
-		{{"-d", "--destination", "--dst"}, HOSTPORT_DADDR},
-		{{"-p", "--protocol", "--proto"}, HOSTPORT_PROTO},
-		{{"--sport", "--source-port", "--sport"}, HOSTPORT_SPORT},
-		{{"--dport", "--destination-port", "--dport"}, HOSTPORT_DPORT},
-		{{"-i", "--in-interface", "-i"}, HOSTPORT_IIF},
-		{{"--mark", "--mark", "--mark"}, HOSTPORT_MARK},
+		{{"-s", "--source", "--src"}, SADDR},
+		{{"-d", "--destination", "--dst"}, DADDR},
+		{{"-p", "--protocol", "--proto"}, PROTO},
+		{{"--sport", "--source-port", "--sport"}, SPORT},
+		{{"--dport", "--destination-port", "--dport"}, DPORT},
+		{{"-i", "--in-interface", "-i"}, IIF},
+		{{"--mark", "--mark", "--mark"}, MARK},
 	};
-	struct hostport_condition c = {.field = HOSTPORT_FIELD__COUNT, .not= is(r, "!")};
+	struct said c = {.field = NO_FIELD, .not= is(r, "!")};
 	uint8_t proto;
 
 	if (c.not&&!next(r))
@@ -191,46 +236,44 @@ static int read_iptables(struct reader *r)
 				c.field = options[i].field;
 		}
 	}
-	if (c.field == HOSTPORT_FIELD__COUNT)
+	if (c.field == NO_FIELD)
 		return refuse(r, "this option of iptables");
 	next(r);
 	return read_value(r, &c);
 }
 
 /* The word after the family or the protocol: "saddr" in "ip saddr". */
-static enum hostport_field nft_field(const struct reader *r)
+static enum field nft_field(const struct reader *r)
 {
 	static const struct {
 		const char *name;
-		enum hostport_field field;
+		enum field field;
 	} fields[] = {
-		{"saddr", HOSTPORT_SADDR},    {"daddr", HOSTPORT_DADDR},
-		{"protocol", HOSTPORT_PROTO}, {"nexthdr", HOSTPORT_PROTO},
-		{"l4proto", HOSTPORT_PROTO},  {"sport", HOSTPORT_SPORT},
-		{"dport", HOSTPORT_DPORT},    {"iifname", HOSTPORT_IIF},
-		{"iif", HOSTPORT_IIF},	      {"mark", HOSTPORT_MARK},
+		{"saddr", SADDR},   {"daddr", DADDR}, {"protocol", PROTO}, {"nexthdr", PROTO},
+		{"l4proto", PROTO}, {"sport", SPORT}, {"dport", DPORT},	   {"iifname", IIF},
+		{"iif", IIF},	    {"mark", MARK},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(fields); i++) {
 		if (is(r, fields[i].name))
 			return fields[i].field;
 	}
-	return HOSTPORT_FIELD__COUNT;
+	return NO_FIELD;
 }
 
 static int read_nft(struct reader *r)
 {
-	struct hostport_condition proto = {.field = HOSTPORT_PROTO}, c = {0};
+	struct said proto = {.field = PROTO}, c = {0};
 	bool has_proto = read_proto(r->word, &proto.proto);
 	int rc;
 
 	if ((has_proto || is(r, r->v6 ? "ip6" : "ip") || is(r, "th") || is(r, "meta")) && !next(r))
 		return refuse(r, "this condition");
 	c.field = nft_field(r);
-	if (c.field == HOSTPORT_FIELD__COUNT ||
-	    (has_proto && c.field != HOSTPORT_SPORT && c.field != HOSTPORT_DPORT))
+	if (c.field == NO_FIELD || (has_proto && c.field != SPORT && c.field != DPORT))
 		return refuse(r, "this condition of nft");
-	rc = has_proto ? add(r, &proto) : 0;
+	rc = has_proto ? add(r, &proto, nft_match_is(NFT_FIELD_PROTO, nft_value_byte(proto.proto)))
+		       : 0;
 	if (next(r) && (is(r, "!=") || is(r, "=="))) {
 		c.not = is(r, "!=");
 		next(r);
@@ -246,7 +289,8 @@ bool cni_conditions_are_iptables(const struct cni_strings *words)
 int cni_conditions_decode(const struct cni_strings *words, bool v6, struct arena *a,
 			  struct hostport_conditions *ret, struct err *err)
 {
-	struct reader r = {.v6 = v6, .ret = ret, .err = err, .rest = arena_strdup(a, "")};
+	struct reader r = {
+		.v6 = v6, .hash = HASH_SEED, .ret = ret, .err = err, .rest = arena_strdup(a, "")};
 	bool iptables = cni_conditions_are_iptables(words);
 	int rc = 0;
 

@@ -5,6 +5,8 @@
 #include <net/if_arp.h>
 #include <string.h>
 
+#include "model/port.h"
+
 #include "model/netstate.h"
 
 /* Does a Loden agent of any instance, or flannel, keep the link? Links of pods have longer
@@ -35,6 +37,9 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 		.inward = l.type == ARPHRD_LOOPBACK || l.kind == NL_LINK_DUMMY,
 		/* The link has no link-layer addresses, and so cannot use a gateway. */
 		.by_address = l.type == ARPHRD_NONE,
+		.bridge = l.kind == NL_LINK_BRIDGE,
+		.veth = l.kind == NL_LINK_VETH,
+		.container = port_container(l.alias),
 	};
 	memcpy(ret->name, l.name, sizeof(ret->name));
 	return 0;

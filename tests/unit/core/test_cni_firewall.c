@@ -27,23 +27,19 @@ static const char *added(const struct firewall_change *c)
 	text_add(&t, "%s", "");
 	for (size_t i = 0; i < c->add.n; i++) {
 		text_add(&t, "%s%s ", i ? "; " : "", c->add.v[i].chain);
-		firewall_format(&c->add.v[i], &t);
+		firewall_format(&c->add.v[i].rule, &t);
 	}
 	return buf;
 }
 
 /* Has the kernel the rules that a change adds? As it returns them. */
-static struct firewall_rules have_all(const struct firewall_change *c)
+static struct nft_listing have_all(const struct firewall_change *c)
 {
-	struct firewall_rules have = {.v = arena_array(&arena, struct filter_rule, c->add.n)};
+	struct nft_listing have = {.v = arena_array(&arena, struct nft_listed, c->add.n)};
 
 	for (; have.n < c->add.n; have.n++) {
 		have.v[have.n] = c->add.v[have.n];
-		have.v[have.n].handle = 100 + have.n;
-		if (have.v[have.n].oif_not)
-			have.v[have.n].match.oif[0] = '\0';
-		have.v[have.n].oif_not = false;
-		have.v[have.n].established = false;
+		have.v[have.n].rule.handle = 100 + have.n;
 	}
 	return have;
 }
@@ -84,7 +80,7 @@ static void test_cni_firewall_adds_what_is_missing(void **state)
 			.policy = rows[i].policy,
 			.bridge = "cni0",
 		};
-		struct firewall_rules have = {0};
+		struct nft_listing have = {0};
 		struct firewall_change c;
 
 		assert_ptr_not_equal(firewall_missing(&pod, &have, &arena), NULL);
@@ -106,24 +102,27 @@ static void test_cni_firewall_adds_what_is_missing(void **state)
 }
 
 /* Rules in CNI-FORWARD: of two pods, of the reference plugin, and another one. */
-static struct firewall_rules some_rules(const char *key_a, const char *key_b)
+static struct nft_listing some_rules(const char *key_a, const char *key_b)
 {
-	static struct filter_rule v[6];
-	const struct filter_rule rows[] = {
-		{.comment = "CNI firewall plugin admin overrides", .jump = "CNI-ADMIN"},
-		{.comment = key_a, .match = {.saddr = cidr("10.0.0.1/32"), .verdict = FW_ACCEPT}},
-		{.comment = key_a, .match = {.daddr = cidr("10.0.0.1/32"), .verdict = FW_ACCEPT}},
-		{.comment = key_b, .match = {.saddr = cidr("10.0.0.2/32"), .verdict = FW_ACCEPT}},
-		{.comment = "", .match = {.saddr = cidr("10.0.0.3/32"), .verdict = FW_ACCEPT}},
-		{.comment = "", .match = {.saddr = cidr("10.0.0.3/32"), .verdict = FW_DROP}},
+	const struct cidr one = cidr("10.0.0.1/32"), two = cidr("10.0.0.2/32"),
+			  three = cidr("10.0.0.3/32"), net = cidr("10.0.0.3/24");
+	const struct nft_rule rows[] = {
+		{.comment = "admin overrides", .action = NFT_DO_JUMP, .chain = "CNI-ADMIN"},
+		{NFT_MATCHES(nft_match_saddr(&one)), .action = NFT_DO_ACCEPT, .comment = key_a},
+		{NFT_MATCHES(nft_match_daddr(&one)), .action = NFT_DO_ACCEPT, .comment = key_a},
+		{NFT_MATCHES(nft_match_saddr(&two)), .action = NFT_DO_ACCEPT, .comment = key_b},
+		{NFT_MATCHES(nft_match_saddr(&three)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_saddr(&three)), .action = NFT_DO_DROP},
+		{NFT_MATCHES(nft_match_not(nft_match_saddr(&three))), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_saddr(&net)), .action = NFT_DO_ACCEPT},
 	};
+	struct nft_listed *v = arena_array(&arena, struct nft_listed, ARRAY_SIZE(rows));
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		v[i] = rows[i];
-		v[i].chain = "CNI-FORWARD";
-		v[i].handle = i;
+		v[i] = (struct nft_listed){"CNI-FORWARD", nft_rule_copy(&rows[i], &arena)};
+		v[i].rule.handle = i;
 	}
-	return (struct firewall_rules){v, ARRAY_SIZE(rows)};
+	return (struct nft_listing){v, .n = ARRAY_SIZE(rows)};
 }
 
 static void test_cni_firewall_deletes_what_is_the_pods(void **state)
@@ -144,7 +143,7 @@ static void test_cni_firewall_deletes_what_is_the_pods(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const struct firewall_rules have = some_rules("a-1, x", "a-2, x");
+		const struct nft_listing have = some_rules("a-1, x", "a-2, x");
 		struct cidr addr = {0};
 		struct firewall_pod pod = {.key = rows[i].key, .addrs = &addr};
 		struct firewall_change c;
@@ -171,7 +170,7 @@ static void test_cni_firewall_gc(void **state)
 	char key_a[CNI_OWNER_KEY_SIZE], key_b[CNI_OWNER_KEY_SIZE];
 	const char *keys[] = {key_b};
 	struct firewall_change c;
-	struct firewall_rules have;
+	struct nft_listing have;
 
 	(void)state;
 	cni_owner_key(&a, key_a);

@@ -17,34 +17,24 @@ static int decode(const char *text, bool v6, struct hostport_conditions *ret, st
 				     err);
 }
 
-static void show_one(const struct hostport_condition *c, struct text *t)
+/* "not to 192.0.2.0 but 0.0.0.255": the second value has the bits that do not count. */
+static void show_one(const struct nft_match *m, struct text *t)
 {
-	char buf[CIDR_STRLEN];
+	static const char *const words[NFT_FIELD__COUNT] = {
+		[NFT_FIELD_SADDR4] = "from",	[NFT_FIELD_SADDR6] = "from",
+		[NFT_FIELD_DADDR4] = "to",	[NFT_FIELD_DADDR6] = "to",
+		[NFT_FIELD_PROTO] = "protocol", [NFT_FIELD_SPORT] = "from port",
+		[NFT_FIELD_DPORT] = "to port",	[NFT_FIELD_IIF] = "by",
+		[NFT_FIELD_MARK] = "mark",
+	};
+	static const struct nft_value zero;
 
-	text_add(t, "%s%s", t->len ? ", " : "", c->not? "not " : "");
-	switch (c->field) {
-	case HOSTPORT_SADDR:
-	case HOSTPORT_DADDR:
-		text_add(t, "%s %s", c->field == HOSTPORT_SADDR ? "from" : "to",
-			 cidr_format(&c->cidr, buf));
-		break;
-	case HOSTPORT_PROTO:
-		text_add(t, "protocol %u", c->proto);
-		break;
-	case HOSTPORT_SPORT:
-	case HOSTPORT_DPORT:
-		text_add(t, "%s port %u-%u", c->field == HOSTPORT_SPORT ? "from" : "to", c->first,
-			 c->last);
-		break;
-	case HOSTPORT_IIF:
-		text_add(t, "by %s", c->name);
-		break;
-	case HOSTPORT_MARK:
-		text_add(t, "mark %x/%x", c->mark, c->mask);
-		break;
-	case HOSTPORT_FIELD__COUNT:
-		fail();
-	}
+	text_add(t, "%s%s%s ", t->len ? ", " : "", m->negated ? "not " : "", words[m->key[0]]);
+	nft_value_format(nft_field_type(m->key[0]), &m->value, t);
+	if (memcmp(&m->other, &zero, sizeof(zero)) == 0)
+		return;
+	text_add(t, m->test == NFT_TEST_RANGE ? "-" : " but ");
+	nft_value_format(nft_field_type(m->key[0]), &m->other, t);
 }
 
 /* The decoded conditions, or the error. */
@@ -72,14 +62,14 @@ static void test_spellings(void **state)
 		const char *iptables, *nft, *want;
 		bool v6;
 	} rows[] = {
-		{"! -d 192.0.2.0/24", "ip daddr != 192.0.2.0/24", "not to 192.0.2.0/24", false},
-		{"--dst 192.0.2.1", "ip daddr 192.0.2.1", "to 192.0.2.1/32", false},
-		{"-s 0.0.0.0/0 --destination 10.0.0.1", "ip saddr 0.0.0.0/0 ip daddr == 10.0.0.1",
-		 "from 0.0.0.0/0, to 10.0.0.1/32", false},
-		{"--source fd00::/8 ! --src fd00::1", "ip6 saddr fd00::/8 ip6 saddr != fd00::1",
-		 "from fd00::/8, not from fd00::1/128", true},
-		{"-p tcp -m tcp --dport 8080", "tcp dport 8080", "protocol 6, to port 8080-8080",
+		{"! -d 192.0.2.0/24", "ip daddr != 192.0.2.0/24", "not to 192.0.2.0 but 0.0.0.255",
 		 false},
+		{"--dst 192.0.2.1", "ip daddr 192.0.2.1", "to 192.0.2.1", false},
+		{"-s 0.0.0.0/0 --destination 10.0.0.1", "ip saddr 0.0.0.0/0 ip daddr == 10.0.0.1",
+		 "from 0.0.0.0 but 255.255.255.255, to 10.0.0.1", false},
+		{"--source fd00::/8 ! --src fd00::1", "ip6 saddr fd00::/8 ip6 saddr != fd00::1",
+		 "from fd00:: but ff:ffff:ffff:ffff:ffff:ffff:ffff:ffff, not from fd00::1", true},
+		{"-p tcp -m tcp --dport 8080", "tcp dport 8080", "protocol 6, to port 8080", false},
 		{"-p udp --match udp ! --dport 80:90", "udp dport != 80-90",
 		 "protocol 17, not to port 80-90", true},
 		{"--protocol sctp --sport 0:65535", "sctp sport 0-65535",
@@ -88,14 +78,14 @@ static void test_spellings(void **state)
 		{"-p udp", "ip6 nexthdr udp", "protocol 17", true},
 		{"-p udp --source-port 53 --destination-port 0x35",
 		 "meta l4proto udp th sport 53 th dport 0x35",
-		 "protocol 17, from port 53-53, to port 53-53", false},
+		 "protocol 17, from port 53, to port 53", false},
 		{"-i eth0 ! --in-interface abcdefghijklmno",
 		 "iifname \"eth0\" meta iif != abcdefghijklmno", "by eth0, not by abcdefghijklmno",
 		 false},
 		{"-m mark ! --mark 0X4000/0xC000", "meta mark != 0x4000/0xc000",
-		 "not mark 4000/c000", false},
-		{"-m mark --mark 4294967295", "mark 0xffffffff", "mark ffffffff/ffffffff", true},
-		{"--mark 10/31", "meta mark 10/31", "mark a/1f", false},
+		 "not mark 16384 but 4294918143", false},
+		{"-m mark --mark 4294967295", "mark 0xffffffff", "mark 4294967295", true},
+		{"--mark 10/31", "meta mark 10/31", "mark 10 but 4294967264", false},
 		{"", " \t\n", "", false},
 	};
 
@@ -200,8 +190,8 @@ static void test_words(void **state)
 					       false, &arena, &c, NULL),
 			 0);
 	assert_int_equal(c.n, 2);
-	assert_true(c.v[0].field == HOSTPORT_DADDR && c.v[0].not&&c.v[0].cidr.len == 24);
-	assert_true(c.v[1].field == HOSTPORT_IIF && !c.v[1].not);
+	assert_true(c.v[0].key[0] == NFT_FIELD_DADDR4 && c.v[0].negated);
+	assert_true(c.v[1].key[0] == NFT_FIELD_IIF && !c.v[1].negated);
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const char *first = rows[i].first;
 
@@ -223,11 +213,23 @@ static void test_limit(void **state)
 		text = arena_printf(&arena, "%s tcp dport != %d", text, i);
 	assert_int_equal(decode(text, false, &c, &err), 0);
 	assert_int_equal(c.n, HOSTPORT_CONDITIONS_MAX);
-	assert_int_equal(c.v[HOSTPORT_CONDITIONS_MAX - 1].first, HOSTPORT_CONDITIONS_MAX / 2 - 1);
+	assert_int_equal(c.v[HOSTPORT_CONDITIONS_MAX - 1].value.b[1],
+			 HOSTPORT_CONDITIONS_MAX / 2 - 1);
 	assert_string_equal(show(arena_printf(&arena, "%s iif lo", text), false),
 			    "more than 16 conditions");
 	assert_string_equal(show(arena_printf(&arena, "%s tcp dport 1", text), false),
 			    "more than 16 conditions");
+}
+
+/* The names of tables have it, and so release 0.2.0 must find the same. */
+static void test_hash(void **state)
+{
+	struct hostport_conditions c;
+
+	(void)state;
+	decode("! -d 192.0.2.7/24 -p udp --sport 1:2 --dport 3 -i eth0 --mark 1/3", false, &c,
+	       NULL);
+	assert_int_equal(c.hash, 0x104b16d6);
 }
 
 int main(void)
@@ -238,6 +240,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_refuses_nft, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_refuses_values, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_words, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_hash, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_limit, setup, teardown),
 	};
 

@@ -96,17 +96,15 @@ static void test_keys(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct portmap_conf c;
-		char buf[CIDR_STRLEN];
 
 		assert_int_equal(decode(rows[i], &c, NULL), 0);
 		assert_true(!c.snat && c.masquerade_all);
 		assert_int_equal(c.conditions[IPV4].n, 1);
-		assert_int_equal(c.conditions[IPV4].v[0].field, HOSTPORT_DADDR);
-		assert_true(c.conditions[IPV4].v[0].not);
-		assert_string_equal(cidr_format(&c.conditions[IPV4].v[0].cidr, buf),
-				    "192.0.2.0/24");
+		assert_int_equal(c.conditions[IPV4].v[0].key[0], NFT_FIELD_DADDR4);
+		assert_true(c.conditions[IPV4].v[0].negated);
+		assert_int_equal(c.conditions[IPV4].v[0].value.b[0], 192);
 		assert_int_equal(c.conditions[IPV6].n, 1);
-		assert_string_equal(c.conditions[IPV6].v[0].name, "a");
+		assert_string_equal((char *)c.conditions[IPV6].v[0].value.b, "a");
 	}
 }
 

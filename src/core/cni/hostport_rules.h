@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_CNI_HOSTPORT_RULES_H
+#define CORE_CNI_HOSTPORT_RULES_H
+/* The rules of a table for host ports. model/hostport.h has its sets.
+ *
+ *	chain prerouting, output {	(nat, after kube-proxy)
+ *	    [1] ip daddr 127.0.0.0/8 return	(prerouting only)
+ *		CONDITIONS fib daddr type local ip daddr != @services jump hostports
+ *	}
+ *	chain hostports {
+ *		dnat ip to ip daddr . meta l4proto . th dport map @ports_at
+ *		dnat ip to meta l4proto . th dport map @ports
+ *	}
+ *	chain postrouting {	(nat)
+ *		ct status dnat ip saddr . ip daddr @hairpin masquerade
+ *		ct status dnat ip daddr @masqueraded masquerade
+ *	    [2] ct status dnat iifname . ip daddr @neighbours masquerade
+ *	}
+ *	chain loopback {	(before connection tracking; IPv4 only)
+ *	    [2] iifname @guarded ip daddr 127.0.0.0/8 drop
+ *	}
+ *
+ * Rule [1] is there while a port is only for such an address, which other hosts could send to. A
+ * rule [2] is there while its set has elements.
+ *
+ * The plugin of release 0.2.0 keeps a table that has as many rules as its own: 7, or 6 for IPv6.
+ * Else it replaces the rules of these chains. Its agent copies the last rule of prerouting into
+ * output. So a table must not have another chain, and without the guard no 7 rules.
+ */
+
+#include "model/hostport.h"
+
+#define HOSTPORT_RULES_CHAINS 5
+
+/* The table for these conditions, without elements. */
+struct hostport_table hostport_rules_table(const struct hostport_conditions *c, bool v6,
+					   struct arena *a);
+/* Learns `entry` and `guards_all` from one of the table's rules. */
+void hostport_rules_learn(struct hostport_table *t, const char *chain, const struct nft_rule *rule,
+			  struct arena *a);
+/* The chains that the table needs; returns how many. Those with conditions are left out if these
+ * are not known. A chain comes before those that jump to it. */
+size_t hostport_rules_chains(const struct hostport_table *t, struct arena *a,
+			     struct nft_chain ret[HOSTPORT_RULES_CHAINS]);
+/* Has t->rules exactly the rules of this chain? */
+bool hostport_rules_stand(const struct hostport_table *t, const struct nft_chain *c);
+
+#endif

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/nft/list.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "wire/nft/content.h"
+
+int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err)
+{
+	const int r = nlsock_dump(s, b, fn, arg, err);
+
+	if (r == NLSOCK_INTERRUPTED)
+		return err_set(err, -ERESTART, "other programs change nf_tables all the time");
+	return r == -ENOENT ? 0 : r;
+}
+
+struct reading {
+	const struct nft_table *table;
+	const char *chain;
+	struct arena *a;
+	struct nft_listing *to;
+};
+
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	const struct reading *x = arg;
+	struct nft_listing *to = x->to;
+	struct nft_msg msg;
+
+	if (!nft_msg_decode(m, &msg) || msg.type != NFT_IS_RULE ||
+	    strcmp(msg.rule.table, x->table->name) != 0 ||
+	    (x->chain && strcmp(msg.rule.chain, x->chain) != 0))
+		return 0;
+	to->v = arena_room(x->a, to->v, to->n, &to->room, sizeof(*to->v));
+	to->v[to->n].chain = arena_strdup(x->a, msg.rule.chain);
+	to->v[to->n++].rule = nft_content_get(&msg.rule, x->a);
+	return 0;
+}
+
+int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
+	       struct nft_listing *to, struct err *err)
+{
+	uint8_t bytes[512];
+	struct nl_buf b = NL_BUF(bytes);
+
+	nft_msg_get_rules(&b, nlsock_seq(s), table->family, table->name, chain);
+	return list_nft(s, &b, on_rule, &(struct reading){table, chain, a, to}, err);
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_LIST_H
+#define OS_NFT_LIST_H
+/* Reads rules of nf_tables for programs that keep nothing: the CNI plugins, and commands. `s` is a
+ * socket for NETLINK_NETFILTER. -ERESTART: something has changed meanwhile; read again. */
+
+#include "model/nft.h"
+#include "os/kernel/nlsock.h"
+
+/* Sends a request for a list. A table that does not exist is an empty one. */
+int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
+/* Appends the rules of a chain, or with NULL of the whole table. */
+int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
+	       struct nft_listing *to, struct err *err);
+
+#endif
