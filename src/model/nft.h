@@ -95,7 +95,7 @@ bool nft_chain_same_head(const struct nft_chain *a, const struct nft_chain *b);
 size_t nft_chain_equal_rules(const struct nft_chain *a, const struct nft_chain *b);
 
 /* Rules of one table, as the kernel lists them. */
-struct nft_listing {
+struct nft_rules {
 	struct nft_listed {
 		const char *chain;
 		struct nft_rule rule;

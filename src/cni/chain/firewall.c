@@ -28,11 +28,11 @@ struct firewall {
 
 /* Reads the first `n_chains` of firewall_chains. */
 static int read_rules(const struct firewall *f, struct nft_change *c, size_t n_chains,
-		      struct nft_listing *ret, struct err *err)
+		      struct nft_rules *ret, struct err *err)
 {
 	int r = 0;
 
-	*ret = (struct nft_listing){0};
+	*ret = (struct nft_rules){0};
 	for (size_t i = 0; r == 0 && i < n_chains; i++)
 		r = list_rules(&c->s, &f->table, firewall_chains[i], c->a, ret, err);
 	return r;
@@ -105,7 +105,7 @@ static int add_rules(struct nft_change *c, void *arg, struct err *err)
 {
 	const struct firewall *f = arg;
 	struct firewall_change plan;
-	struct nft_listing have;
+	struct nft_rules have;
 	const int r = read_rules(f, c, n_chains(f), &have, err);
 
 	firewall_plan_add(&f->pod, &have, c->a, &plan);
@@ -117,7 +117,7 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 {
 	const struct firewall *f = arg;
 	struct firewall_change plan;
-	struct nft_listing have;
+	struct nft_rules have;
 	int r = read_rules(f, c, 1, &have, err);
 
 	if (f->valid)
@@ -274,7 +274,7 @@ static int check_rules(struct nft_change *c, void *arg, struct err *err)
 {
 	const struct firewall *f = arg;
 	const struct nft_listed *missing;
-	struct nft_listing have;
+	struct nft_rules have;
 	char buf[256] = "";
 	const int r = read_rules(f, c, n_chains(f), &have, err);
 

@@ -38,7 +38,7 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 	struct nft_chain nat = {{x->family, "nat", .role = NFT_ROLE_OTHERS},
 				.name = "CNI-HOSTPORT-DNAT"};
 	struct nft_chain own = {.table = {x->family, "cni_hostport", .role = NFT_ROLE_OTHERS}};
-	struct nft_listing jumps = {0}, rules = {0};
+	struct nft_rules jumps = {0}, rules = {0};
 	int r = list_rules(&c->s, &nat.table, nat.name, c->a, &jumps, err);
 	struct nft_batch *t;
 	bool jumped = false;

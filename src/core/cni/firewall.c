@@ -35,7 +35,7 @@ bool firewall_policy_parse(const char *name, enum firewall_policy *ret)
 /* ---- what is wanted ---- */
 
 /* With a counter, as iptables writes it. */
-static void add(struct nft_listing *to, const char *chain, struct nft_rule rule, struct arena *a)
+static void add(struct nft_rules *to, const char *chain, struct nft_rule rule, struct arena *a)
 {
 	rule.counter = true;
 	to->v = arena_room(a, to->v, to->n, &to->room, sizeof(*to->v));
@@ -46,12 +46,12 @@ static void add(struct nft_listing *to, const char *chain, struct nft_rule rule,
 #define DROP(why)     .action = NFT_DO_DROP, .comment = (why)
 
 /* The rules that all pods need, or all of a bridge. Each is put in front of the earlier ones. */
-static struct nft_listing list_shared(const struct firewall_pod *pod, struct arena *a)
+static struct nft_rules list_shared(const struct firewall_pod *pod, struct arena *a)
 {
 	const char *why = pod->policy == FIREWALL_ISOLATED ? COMMENT " (ingressPolicy: isolated)"
 							   : COMMENT
 				  " (ingressPolicy: same-bridge)";
-	struct nft_listing l = {0};
+	struct nft_rules l = {0};
 	struct nft_match from, to;
 
 	add(&l, FORWARD, (struct nft_rule){JUMP(PODS, COMMENT)}, a);
@@ -70,7 +70,7 @@ static struct nft_listing list_shared(const struct firewall_pod *pod, struct are
 }
 
 /* Two for each address. */
-static void add_accepts(const struct firewall_pod *pod, struct nft_listing *to, struct arena *a)
+static void add_accepts(const struct firewall_pod *pod, struct nft_rules *to, struct arena *a)
 {
 	const struct nft_match established = {.test = NFT_TEST_XT_ESTABLISHED};
 
@@ -122,7 +122,7 @@ static bool is_same(const struct nft_listed *want, const struct nft_listed *have
 	return strcmp(want->chain, have->chain) == 0 && nft_rule_eq(&want->rule, &have->rule);
 }
 
-static bool find(const struct nft_listing *have, const struct nft_listed *want)
+static bool find(const struct nft_rules *have, const struct nft_listed *want)
 {
 	for (size_t i = 0; i < have->n; i++) {
 		if (is_same(want, &have->v[i]))
@@ -150,7 +150,7 @@ static bool has_key(const struct nft_listed *have, const char *key)
 
 /* ---- plans ---- */
 
-static void begin(const struct nft_listing *have, size_t n_addrs, struct arena *a,
+static void begin(const struct nft_rules *have, size_t n_addrs, struct arena *a,
 		  struct firewall_change *ret)
 {
 	*ret = (struct firewall_change){
@@ -168,10 +168,10 @@ static void add_gone(struct firewall_change *ret, const struct nft_listed *r)
 		ret->addrs[ret->n_addrs++] = from;
 }
 
-void firewall_plan_add(const struct firewall_pod *pod, const struct nft_listing *have,
+void firewall_plan_add(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret)
 {
-	const struct nft_listing shared = list_shared(pod, a);
+	const struct nft_rules shared = list_shared(pod, a);
 
 	begin(have, 0, a, ret);
 	for (size_t i = 0; i < have->n; i++) {
@@ -189,7 +189,7 @@ void firewall_plan_add(const struct firewall_pod *pod, const struct nft_listing 
 }
 
 /* Has another attachment got the address since? */
-static bool is_taken(const struct nft_listing *have, const char *key, const struct cidr *addr)
+static bool is_taken(const struct nft_rules *have, const char *key, const struct cidr *addr)
 {
 	for (size_t i = 0; i < have->n; i++) {
 		const struct nft_listed *r = &have->v[i];
@@ -200,7 +200,7 @@ static bool is_taken(const struct nft_listing *have, const char *key, const stru
 	return false;
 }
 
-void firewall_plan_del(const struct firewall_pod *pod, const struct nft_listing *have,
+void firewall_plan_del(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret)
 {
 	begin(have, pod->n_addrs, a, ret);
@@ -220,7 +220,7 @@ void firewall_plan_del(const struct firewall_pod *pod, const struct nft_listing 
 }
 
 void firewall_plan_gc(const char *network, const char *const *keys, size_t n_keys,
-		      const struct nft_listing *have, struct arena *a, struct firewall_change *ret)
+		      const struct nft_rules *have, struct arena *a, struct firewall_change *ret)
 {
 	char key[CNI_OWNER_KEY_SIZE];
 
@@ -235,9 +235,9 @@ void firewall_plan_gc(const char *network, const char *const *keys, size_t n_key
 }
 
 const struct nft_listed *firewall_missing(const struct firewall_pod *pod,
-					  const struct nft_listing *have, struct arena *a)
+					  const struct nft_rules *have, struct arena *a)
 {
-	struct nft_listing want = list_shared(pod, a);
+	struct nft_rules want = list_shared(pod, a);
 
 	add_accepts(pod, &want, a);
 	for (size_t i = 0; i < want.n; i++) {

@@ -47,8 +47,8 @@ struct firewall_pod {
 };
 
 struct firewall_change {
-	struct nft_listing add; /* in this order; accepts go last into their chain, others first */
-	uint64_t *gone;		/* handles of rules in CNI-FORWARD */
+	struct nft_rules add; /* in this order; accepts go last into their chain, others first */
+	uint64_t *gone;	      /* handles of rules in CNI-FORWARD */
 	size_t n_gone;
 	bool shared; /* `add` has rules that other pods need, too: nobody else may add them now */
 	struct cidr *addrs; /* DEL and GC: what the attachments had, as single addresses */
@@ -56,18 +56,18 @@ struct firewall_change {
 };
 
 /* For ADD. Replaces rules of the same attachment, and of earlier ones with the same address. */
-void firewall_plan_add(const struct firewall_pod *pod, const struct nft_listing *have,
+void firewall_plan_add(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
 /* For DEL. By the addresses in `pod`, it also deletes rules of the reference plugin. */
-void firewall_plan_del(const struct firewall_pod *pod, const struct nft_listing *have,
+void firewall_plan_del(const struct firewall_pod *pod, const struct nft_rules *have,
 		       struct arena *a, struct firewall_change *ret);
 /* For GC: deletes the rules of a network's attachments that are not among `keys`. */
 void firewall_plan_gc(const char *network, const char *const *keys, size_t n_keys,
-		      const struct nft_listing *have, struct arena *a, struct firewall_change *ret);
+		      const struct nft_rules *have, struct arena *a, struct firewall_change *ret);
 
 /* For CHECK. Returns the first rule that is missing, or NULL. */
 const struct nft_listed *firewall_missing(const struct firewall_pod *pod,
-					  const struct nft_listing *have, struct arena *a);
+					  const struct nft_rules *have, struct arena *a);
 /* As iptables shows it: "-s 10.1.2.3/32 -j ACCEPT". */
 void firewall_format(const struct nft_rule *r, struct text *t);
 

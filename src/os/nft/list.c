@@ -19,13 +19,13 @@ struct reading {
 	const struct nft_table *table;
 	const char *chain;
 	struct arena *a;
-	struct nft_listing *to;
+	struct nft_rules *to;
 };
 
 static int on_rule(void *arg, const struct nl_msg *m)
 {
 	const struct reading *x = arg;
-	struct nft_listing *to = x->to;
+	struct nft_rules *to = x->to;
 	struct nft_msg msg;
 
 	if (!nft_msg_decode(m, &msg) || msg.type != NFT_IS_RULE ||
@@ -39,7 +39,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 }
 
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
-	       struct nft_listing *to, struct err *err)
+	       struct nft_rules *to, struct err *err)
 {
 	uint8_t bytes[512];
 	struct nl_buf b = NL_BUF(bytes);

@@ -11,6 +11,6 @@
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 /* Appends the rules of a chain, or with NULL of the whole table. */
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
-	       struct nft_listing *to, struct err *err);
+	       struct nft_rules *to, struct err *err);
 
 #endif

@@ -33,9 +33,9 @@ static const char *added(const struct firewall_change *c)
 }
 
 /* Has the kernel the rules that a change adds? As it returns them. */
-static struct nft_listing have_all(const struct firewall_change *c)
+static struct nft_rules have_all(const struct firewall_change *c)
 {
-	struct nft_listing have = {.v = arena_array(&arena, struct nft_listed, c->add.n)};
+	struct nft_rules have = {.v = arena_array(&arena, struct nft_listed, c->add.n)};
 
 	for (; have.n < c->add.n; have.n++) {
 		have.v[have.n] = c->add.v[have.n];
@@ -80,7 +80,7 @@ static void test_cni_firewall_adds_what_is_missing(void **state)
 			.policy = rows[i].policy,
 			.bridge = "cni0",
 		};
-		struct nft_listing have = {0};
+		struct nft_rules have = {0};
 		struct firewall_change c;
 
 		assert_ptr_not_equal(firewall_missing(&pod, &have, &arena), NULL);
@@ -102,7 +102,7 @@ static void test_cni_firewall_adds_what_is_missing(void **state)
 }
 
 /* Rules in CNI-FORWARD: of two pods, of the reference plugin, and another one. */
-static struct nft_listing some_rules(const char *key_a, const char *key_b)
+static struct nft_rules some_rules(const char *key_a, const char *key_b)
 {
 	const struct cidr one = cidr("10.0.0.1/32"), two = cidr("10.0.0.2/32"),
 			  three = cidr("10.0.0.3/32"), net = cidr("10.0.0.3/24");
@@ -122,7 +122,7 @@ static struct nft_listing some_rules(const char *key_a, const char *key_b)
 		v[i] = (struct nft_listed){"CNI-FORWARD", nft_rule_copy(&rows[i], &arena)};
 		v[i].rule.handle = i;
 	}
-	return (struct nft_listing){v, .n = ARRAY_SIZE(rows)};
+	return (struct nft_rules){v, .n = ARRAY_SIZE(rows)};
 }
 
 static void test_cni_firewall_deletes_what_is_the_pods(void **state)
@@ -143,7 +143,7 @@ static void test_cni_firewall_deletes_what_is_the_pods(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
-		const struct nft_listing have = some_rules("a-1, x", "a-2, x");
+		const struct nft_rules have = some_rules("a-1, x", "a-2, x");
 		struct cidr addr = {0};
 		struct firewall_pod pod = {.key = rows[i].key, .addrs = &addr};
 		struct firewall_change c;
@@ -170,7 +170,7 @@ static void test_cni_firewall_gc(void **state)
 	char key_a[CNI_OWNER_KEY_SIZE], key_b[CNI_OWNER_KEY_SIZE];
 	const char *keys[] = {key_b};
 	struct firewall_change c;
-	struct nft_listing have;
+	struct nft_rules have;
 
 	(void)state;
 	cni_owner_key(&a, key_a);
