@@ -66,7 +66,7 @@ static void name(struct contest_entry *e, const struct op *op, const struct devm
 {
 	struct text t = TEXT(e->what);
 
-	text_add(&t, "%s%s", e->key ? "" : "each ", object_kind_names[op->object.kind]);
+	text_add(&t, "%s%s", e->key ? "" : "each ", object_kind_name(op->object.kind));
 	if (!e->key)
 		return;
 	text_add(&t, " ");
@@ -88,6 +88,7 @@ void contest_repaired(struct contest *c, const struct op *op, bool crowd, const 
 		return;
 	if (!e->until_ms) {
 		c->n_contested++;
+		e->label = object_label(&op->object);
 		name(e, op, devs);
 	}
 	for (unsigned i = 0; i < e->level && wait < CONTEST_MAX_MS; i++)
@@ -104,12 +105,12 @@ static bool is_contested(const struct contest_entry *e, uint64_t now_ms)
 	return e->kind != OBJECT__COUNT && e->until_ms && !is_quiet(e, now_ms);
 }
 
-void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT__COUNT])
+void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT_LABELS])
 {
-	memset(ret, 0, OBJECT__COUNT * sizeof(*ret));
+	memset(ret, 0, OBJECT_LABELS * sizeof(*ret));
 	for (size_t i = 0; c->n_contested && i < CONTEST_ENTRIES; i++) {
 		if (is_contested(&c->entries[i], now_ms))
-			ret[c->entries[i].kind]++;
+			ret[c->entries[i].label]++;
 	}
 }
 

@@ -24,6 +24,7 @@
 struct contest_entry {
 	uint64_t key;			       /* object_key_hash; 0 = the whole kind */
 	enum object_kind kind;		       /* OBJECT__COUNT = free */
+	size_t label;			       /* in object_labels */
 	uint64_t repaired_ms[CONTEST_REPAIRS]; /* a ring of the last repairs; 0 = none */
 	unsigned next;
 	uint64_t last_ms;
@@ -49,7 +50,7 @@ uint64_t contest_held(const struct contest *c, const struct object *o, uint64_t 
 void contest_repaired(struct contest *c, const struct op *op, bool crowd, const struct devmap *devs,
 		      const struct culprit *who, uint64_t now_ms);
 /* Counts the contested objects of each kind. */
-void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT__COUNT]);
+void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT_LABELS]);
 /* Adds a line for each contested object. */
 void contest_notes(const struct contest *c, uint64_t now_ms, struct text *notes);
 

@@ -280,7 +280,7 @@ static void wait_for_ours(struct brain *b)
 struct survey {
 	unsigned run[FAMILY__COUNT], wait[FAMILY__COUNT]; /* kinds */
 	size_t n_repairs;
-	unsigned repaired; /* kinds */
+	unsigned repaired, labels; /* their kinds, and their bits for core/repairs.h */
 	struct op first_repair;
 };
 
@@ -340,6 +340,7 @@ static void count_op(struct brain *b, const struct op *op, enum verdict verdict,
 	if (!s->n_repairs++)
 		s->first_repair = *op;
 	s->repaired |= OBJECT_BIT(kind);
+	s->labels |= 1u << object_label(&op->object);
 	b->fault[family] = true;
 }
 
@@ -381,7 +382,7 @@ static void record(struct brain *b, const struct survey *s)
 	r->who = look_who(&b->look, b->pass.kinds);
 	b->recent[b->n_recent++ % STATUS_REPAIRS_MAX] = *r;
 	b->n_repairs++;
-	repairs_add(&b->repairs, s->repaired, &r->who);
+	repairs_add(&b->repairs, s->labels, &r->who);
 }
 
 /* More than CONTEST_CROWD repairs of one kind count as one (core/contest.h): the first op clears

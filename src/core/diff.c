@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "core/adopt.h"
-#include "core/want/fw.h"
 
 void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
 		const struct adopt *sweep, struct arena *a)
@@ -15,41 +14,6 @@ void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
 		if (kinds & OBJECT_BIT(kind))
 			d->seen[kind] = arena_calloc(a, want->of[kind].n, 1);
 	}
-}
-
-static bool sysctl_is_satisfied(const struct object *want, const struct object *have)
-{
-	/* If it cannot be read, this kernel has no such file, and nobody can write it. */
-	if (!have->sysctl->value[0] || object_eq(want, have))
-		return true;
-	/* 0: a program such as networkd handles router advertisements, not the kernel. Its routes
-	 * stay when the host becomes a router. */
-	return sysctl_guards(want->sysctl) && strcmp(have->sysctl->value, "0") == 0;
-}
-
-/* Both have the same key. */
-static bool is_satisfied(const struct object *want, const struct object *have)
-{
-	switch (want->kind) {
-	case OBJECT_LINK:
-		return link_compare(want->link, have->link, NULL) == LINK_SAME;
-	case OBJECT_SYSCTL:
-		return sysctl_is_satisfied(want, have);
-	case OBJECT_FW_CHAIN:
-		return fw_chain_satisfied(want->fw_chain, have->fw_chain);
-	case OBJECT_ADDR:
-	case OBJECT_PORT:
-	case OBJECT_NEIGH:
-	case OBJECT_FDB:
-	case OBJECT_ROUTE:
-	case OBJECT_FW_TABLE:
-	case OBJECT_GUARD_PEER:
-	case OBJECT_GUARD:
-	case OBJECT_ENVFILE:
-	case OBJECT__COUNT:
-		break;
-	}
-	return object_eq(want, have);
 }
 
 static const void *keep(struct diff *d, const struct object *o)
@@ -173,17 +137,12 @@ static ptrdiff_t find(struct diff *d, const struct object *have)
  *
  * Of other kinds there is only one with a key. If one is fed again, the last counts: the kernel had
  * interrupted the dump, and it was repeated. */
-static bool can_be_several(enum object_kind kind)
-{
-	return kind == OBJECT_FDB || kind == OBJECT_ROUTE;
-}
-
 static void feed_different(struct diff *d, const struct object *have, size_t i)
 {
 	uint8_t *seen = &d->seen[have->kind][i];
 	const void **differs;
 
-	if (*seen == DIFF_EQUAL && can_be_several(have->kind)) { /* W X */
+	if (*seen == DIFF_EQUAL && object_can_be_several(have->kind)) { /* W X */
 		add_extra(d, have->kind, keep(d, have), true);
 		return;
 	}
@@ -191,7 +150,7 @@ static void feed_different(struct diff *d, const struct object *have, size_t i)
 		d->differs[have->kind] =
 			arena_array(d->arena, const void *, d->want->of[have->kind].n);
 	differs = &d->differs[have->kind][i];
-	if (*seen == DIFF_DIFFERENT && can_be_several(have->kind)) { /* X Y */
+	if (*seen == DIFF_DIFFERENT && object_can_be_several(have->kind)) { /* X Y */
 		struct object first = {.kind = have->kind, .any = *differs};
 
 		if (!object_eq(&first, have))
@@ -204,7 +163,7 @@ static void feed_different(struct diff *d, const struct object *have, size_t i)
 
 static void feed_equal(struct diff *d, enum object_kind kind, size_t i)
 {
-	if (d->seen[kind][i] == DIFF_DIFFERENT && can_be_several(kind)) /* X W, X Y W */
+	if (d->seen[kind][i] == DIFF_DIFFERENT && object_can_be_several(kind)) /* X W, X Y W */
 		add_first_extra(d, kind, d->differs[kind][i]);
 	d->seen[kind][i] = DIFF_EQUAL;
 }
@@ -259,7 +218,7 @@ void diff_feed(struct diff *d, const struct object *have)
 		return;
 	}
 	want = netstate_at(d->want, have->kind, (size_t)i);
-	if (is_satisfied(&want, have)) {
+	if (object_is_satisfied(&want, have)) {
 		feed_equal(d, have->kind, (size_t)i);
 		return;
 	}
@@ -274,12 +233,6 @@ static bool is_lost(const struct diff *d, const struct object *o)
 	return d->lost_devs && (d->lost_devs & 1u << object_dev(o));
 }
 
-/* We cannot create a foreign chain or a file of the kernel. */
-static bool can_be_absent(enum object_kind kind)
-{
-	return kind == OBJECT_FW_CHAIN || kind == OBJECT_SYSCTL;
-}
-
 bool diff_stands(const struct diff *d, enum object_kind kind)
 {
 	if (!(d->kinds & OBJECT_BIT(kind)))
@@ -287,7 +240,7 @@ bool diff_stands(const struct diff *d, enum object_kind kind)
 	for (size_t i = 0; i < d->want->of[kind].n; i++) {
 		enum diff_seen seen = d->seen[kind][i];
 
-		if (seen != DIFF_EQUAL && !(seen == DIFF_ABSENT && can_be_absent(kind)))
+		if (seen != DIFF_EQUAL && !(seen == DIFF_ABSENT && object_may_be_absent(kind)))
 			return false;
 	}
 	return true;
@@ -318,7 +271,7 @@ static bool make_op(const struct diff *d, struct order_stage stage, size_t i, st
 	} else {
 		if (stage.what != ORDER_MAKE || seen == DIFF_EQUAL)
 			return false;
-		if (seen == DIFF_ABSENT && can_be_absent(stage.kind))
+		if (seen == DIFF_ABSENT && object_may_be_absent(stage.kind))
 			return false;
 		if (seen == DIFF_DIFFERENT)
 			op.verb = OP_SET;

@@ -5,28 +5,28 @@
 
 void repairs_init(struct repairs *r)
 {
-	*r = (struct repairs){.n = OBJECT__COUNT};
-	for (size_t i = 0; i < OBJECT__COUNT; i++)
-		r->of[i].kind = (enum object_kind)i;
+	*r = (struct repairs){.n = OBJECT_LABELS};
+	for (size_t i = 0; i < OBJECT_LABELS; i++)
+		r->of[i].label = i;
 }
 
-static struct status_heals *entry_for(struct repairs *r, enum object_kind kind, const char *actor)
+static struct status_heals *entry_for(struct repairs *r, size_t label, const char *actor)
 {
-	for (size_t i = actor[0] ? OBJECT__COUNT : kind; i < r->n; i++) {
-		if (r->of[i].kind == kind && !strcmp(r->of[i].actor, actor))
+	for (size_t i = actor[0] ? OBJECT_LABELS : label; i < r->n; i++) {
+		if (r->of[i].label == label && !strcmp(r->of[i].actor, actor))
 			return &r->of[i];
 	}
 	if (r->n == STATUS_HEALS_MAX)
-		return &r->of[kind];
-	r->of[r->n] = (struct status_heals){.kind = kind};
+		return &r->of[label];
+	r->of[r->n] = (struct status_heals){.label = label};
 	memcpy(r->of[r->n].actor, actor, sizeof(r->of[r->n].actor));
 	return &r->of[r->n++];
 }
 
-void repairs_add(struct repairs *r, unsigned kinds, const struct culprit *who)
+void repairs_add(struct repairs *r, unsigned labels, const struct culprit *who)
 {
-	for (size_t i = 0; i < OBJECT__COUNT; i++) {
-		if (kinds & OBJECT_BIT(i))
-			entry_for(r, (enum object_kind)i, who->comm)->n++;
+	for (size_t i = 0; i < OBJECT_LABELS; i++) {
+		if (labels & 1u << i)
+			entry_for(r, i, who->comm)->n++;
 	}
 }

@@ -9,7 +9,7 @@
 
 #include "model/status.h"
 
-#define REPAIRS_NAMED (STATUS_HEALS_MAX - OBJECT__COUNT)
+#define REPAIRS_NAMED (STATUS_HEALS_MAX - OBJECT_LABELS)
 
 struct repairs {
 	size_t n;
@@ -18,7 +18,7 @@ struct repairs {
 };
 
 void repairs_init(struct repairs *r);
-/* One repair in which these kinds were different. */
-void repairs_add(struct repairs *r, unsigned kinds, const struct culprit *who);
+/* One repair in which objects with these labels differed: a bit for each of object_labels. */
+void repairs_add(struct repairs *r, unsigned labels, const struct culprit *who);
 
 #endif

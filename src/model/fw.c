@@ -186,6 +186,20 @@ bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b)
 	return true;
 }
 
+bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have)
+{
+	/* It drops nothing, so it needs none of our rules. If it has some, they are of an
+	 * older Network. */
+	if (!have->drops && have->n_ours == 0 && !have->ours_extra)
+		return true;
+	if (have->n_ours != want->n_ours || have->ours_extra || have->drops_before_ours)
+		return false;
+	for (size_t i = 0; i < want->n_ours; i++)
+		if (!fw_rule_eq(&want->ours[i], &have->ours[i]))
+			return false;
+	return true;
+}
+
 const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS] = {
 	{"nat", "FLANNEL-POSTRTG", "POSTROUTING", "flanneld masq", true},
 	{"filter", "FLANNEL-FWD", "FORWARD", "flanneld forward", false},

@@ -148,8 +148,12 @@ struct fw_chain {
 	struct fw_rule ours[FW_RULES_MAX];
 };
 
-/* Compares every field. Whether a chain is right, core/want/fw.h:fw_chain_satisfied decides. */
+/* Compares every field. */
 bool fw_chain_eq(const struct fw_chain *a, const struct fw_chain *b);
+/* Does the foreign chain `have` let pods' packets through, as `want` asks? Yes if it has no blanket
+ * drop (model/fw_walk.h), or if all our accept rules stand in front of the first one, in order.
+ * Other rules between them do not matter: nothing is moved because of them. */
+bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have);
 
 /* The names in flannel's firewall. With iptables it has chains in the common tables, and a jump to
  * each of them from a base chain; with nftables a table for each family (docs/flannel.md). */

@@ -104,9 +104,6 @@ enum object_kind {
 	OBJECT__COUNT,
 };
 
-/* "link" "sysctl" "addr" "port" "guard_peer" "neigh" "fdb" "route" "fw_table" "fw_chain" "guard"
- * "envfile" */
-extern const char *const object_kind_names[OBJECT__COUNT];
 #define OBJECT_BIT(kind) (1u << (kind))
 #define OBJECT_ALL	 ((1u << OBJECT__COUNT) - 1)
 
@@ -143,6 +140,18 @@ extern const char *const object_family_names[FAMILY__COUNT]; /* "both" "IPv4" "I
 
 enum ip_family object_family(const struct object *o);
 
+/* "link", "route", … */
+const char *object_kind_name(enum object_kind kind);
+/* See struct object_row in model/object/row.h. */
+bool object_can_be_several(enum object_kind kind);
+bool object_may_be_absent(enum object_kind kind);
+
+/* What repairs are counted by: the label "kind" in metrics and JSON. Users rely on these words. */
+#define OBJECT_LABELS 14
+extern const char *const object_labels[OBJECT_LABELS];
+/* Its index there. */
+size_t object_label(const struct object *o);
+
 /* The size of the value that object.any points to. */
 size_t object_size(enum object_kind kind);
 /* The role of the link that it is, or lies on; DEV_NONE = none. */
@@ -151,12 +160,17 @@ enum dev object_dev(const struct object *o);
 int object_cmp(const struct object *a, const struct object *b);
 /* Same key and same value. `a` is the wanted one. */
 bool object_eq(const struct object *a, const struct object *b);
+/* Of equal keys: can `have` stay as it is? */
+bool object_is_satisfied(const struct object *want, const struct object *have);
 /* One line with kind, key and value, as in plans, logs and tests:
  *	route 10.244.1.0/24 via 10.244.1.0 dev flannel.1 onlink
  * `m` has the names of links. Text that others control is escaped. */
 void object_format(const struct object *o, const struct devmap *m, struct text *t);
 void object_format_key(const struct object *o, const struct devmap *m, struct text *t);
 void object_format_value(const struct object *o, const struct devmap *m, struct text *t);
+/* "was …", or of long values only what differs. */
+void object_format_change(const struct object *want, const struct object *have,
+			  const struct devmap *m, struct text *t);
 
 /* A hash of kind and key, the same in every run. */
 uint64_t object_key_hash(const struct object *o);

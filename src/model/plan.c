@@ -9,31 +9,13 @@ const char *const op_verb_names[OP__COUNT] = {
 };
 static_assert(OP__COUNT == 4, "name the new verb");
 
-/* The state before. Links and tables are long, so of these only the difference. */
-static void format_old(const struct op *op, const struct devmap *m, struct text *t)
-{
-	char buf[OP_STRLEN] = "";
-	struct text was = TEXT(buf);
-
-	if (op->object.kind == OBJECT_LINK) {
-		link_compare(op->object.link, op->old.link, &was);
-	} else if (op->object.kind == OBJECT_FW_TABLE) {
-		fw_table_why(op->object.fw_table, op->old.fw_table, &was);
-	} else {
-		text_add(&was, "was ");
-		object_format_value(&op->old, m, &was);
-	}
-	if (was.len > 0)
-		text_add(t, " (%s)", buf);
-}
-
 void op_format_brief(const struct op *op, const struct devmap *m, struct text *t)
 {
 	if (op->object.kind != OBJECT_LINK && op->object.kind != OBJECT_ENVFILE) {
 		op_format(op, m, t);
 		return;
 	}
-	text_add(t, "%s.%s ", object_kind_names[op->object.kind], op_verb_names[op->verb]);
+	text_add(t, "%s.%s ", object_kind_name(op->object.kind), op_verb_names[op->verb]);
 	object_format_key(&op->object, m, t);
 	if (op->object.kind == OBJECT_LINK)
 		text_add(t, " %s", link_kind_names[op->object.link->kind]);
@@ -44,11 +26,15 @@ void op_format(const struct op *op, const struct devmap *m, struct text *t)
 	char buf[OP_STRLEN] = "";
 	struct text value = TEXT(buf);
 
-	text_add(t, "%s.%s ", object_kind_names[op->object.kind], op_verb_names[op->verb]);
+	text_add(t, "%s.%s ", object_kind_name(op->object.kind), op_verb_names[op->verb]);
 	object_format_key(&op->object, m, t);
 	object_format_value(&op->object, m, &value);
 	if (value.len > 0)
 		text_add(t, " %s", buf);
-	if (op->old.any)
-		format_old(op, m, t);
+	if (!op->old.any)
+		return;
+	value = TEXT(buf);
+	object_format_change(&op->object, &op->old, m, &value);
+	if (value.len > 0)
+		text_add(t, " (%s)", buf);
 }

@@ -28,12 +28,12 @@ struct repair {
 /* Repairs of one kind of object, after changes by one process. Metrics and JSON call
  * them "heals". */
 struct status_heals {
-	enum object_kind kind;
+	size_t label;	/* in object_labels */
 	char actor[16]; /* its name, to be escaped; "" = not known, or no room for more names */
 	uint64_t n;
 };
 
-#define STATUS_HEALS_MAX 32
+#define STATUS_HEALS_MAX (OBJECT_LABELS + 20)
 
 /* Requests to the API server, by the answer's code. If there are too many codes, the last entry
  * counts all others. */
@@ -98,7 +98,7 @@ struct status {
 	uint64_t n_uplinks; /* changes to another interface or address */
 	size_t n_heals;	    /* entries in heals[] */
 	struct status_heals heals[STATUS_HEALS_MAX];
-	size_t n_contested[OBJECT__COUNT]; /* core/contest.h */
+	size_t n_contested[OBJECT_LABELS]; /* core/contest.h */
 	size_t n_recent;		   /* entries in recent[], newest first */
 	struct repair recent[STATUS_REPAIRS_MAX];
 	uint32_t pod_mtu_bytes[IPV__COUNT];	      /* 0 = no such family */

@@ -107,24 +107,20 @@ static void nodes_lossy(struct text *t, const char *name, const struct status *s
 	add_number(t, name, s->n_lossy);
 }
 
-/* The agent makes no objects of the kind "nexthop". Release 0.1.0 has these two series. */
 static void heals_total(struct text *t, const char *name, const struct status *s)
 {
 	for (size_t i = 0; i < s->n_heals; i++) {
 		const struct status_heals *h = &s->heals[i];
 
 		add_labelled_twice(t, name, (const char *[]){"kind", "actor"},
-				   (const char *[]){object_kind_names[h->kind], h->actor}, h->n);
+				   (const char *[]){object_labels[h->label], h->actor}, h->n);
 	}
-	add_labelled_twice(t, name, (const char *[]){"kind", "actor"},
-			   (const char *[]){"nexthop", ""}, 0);
 }
 
 static void contested(struct text *t, const char *name, const struct status *s)
 {
-	for (size_t i = 0; i < OBJECT__COUNT; i++)
-		add_labelled(t, name, "kind", object_kind_names[i], s->n_contested[i]);
-	add_labelled(t, name, "kind", "nexthop", 0);
+	for (size_t i = 0; i < OBJECT_LABELS; i++)
+		add_labelled(t, name, "kind", object_labels[i], s->n_contested[i]);
 }
 
 static void swept_total(struct text *t, const char *name, const struct status *s)

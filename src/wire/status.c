@@ -107,7 +107,7 @@ static json_t *heals_json(const struct status *s)
 
 		if (h->n)
 			json_array_append_new(all, json_pack("{s:s, s:o, s:I}", "kind",
-							     object_kind_names[h->kind], "by",
+							     object_labels[h->label], "by",
 							     foreign_json(h->actor), "n",
 							     (json_int_t)h->n));
 	}
@@ -118,9 +118,9 @@ static json_t *contested_json(const struct status *s)
 {
 	json_t *o = json_object();
 
-	for (size_t i = 0; i < OBJECT__COUNT; i++) {
+	for (size_t i = 0; i < OBJECT_LABELS; i++) {
 		if (s->n_contested[i])
-			json_object_set_new(o, object_kind_names[i],
+			json_object_set_new(o, object_labels[i],
 					    json_integer((json_int_t)s->n_contested[i]));
 	}
 	return o;

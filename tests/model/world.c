@@ -449,7 +449,7 @@ bool world_has_strangers(const struct sim *k)
 
 		if (!have || memcmp(have, strangers[i].any, object_size(strangers[i].kind)) != 0) {
 			fprintf(stderr, "gone or changed: a stranger's %s\n",
-				object_kind_names[strangers[i].kind]);
+				object_kind_name(strangers[i].kind));
 			return false;
 		}
 	}

@@ -238,7 +238,7 @@ void assert_have_is_want(struct node *n, unsigned kinds)
 		}
 		if ((kinds & OBJECT_BIT(k)) && n->have.of[k].n != n->want.of[k].n)
 			fail_msg("%zu objects of kind %s, wanted %zu", n->have.of[k].n,
-				 object_kind_names[k], n->want.of[k].n);
+				 object_kind_name(k), n->want.of[k].n);
 	}
 }
 

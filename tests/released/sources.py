@@ -52,7 +52,7 @@ def label_values(source: str, everything: str) -> Iterator[str]:
         pairs = re.findall(r'add_labelled\(t, name, "(\w+)",\s*([^;]*);', body)
         pairs += re.findall(r'add_labelled_twice\(t, name, [^{]*\{"(\w+)"[^{]*\{([^,]*)', body)
         for label, value in pairs:
-            array = re.match(r'(\w*names)\[', value)
+            array = re.match(r'(\w*names|\w*labels)\[', value)
             if array:
                 value = re.search(rf'\b{array[1]}\[\w*\] = \{{(.*?)\}};', body + everything, re.S)[1]
             yield from (f'metric {metric} {label}={text}' for text in re.findall(STRING, value))

@@ -52,7 +52,7 @@ bool words_dev(const char *word, enum dev *ret)
 bool words_kind(const char *word, enum object_kind *ret)
 {
 	for (int kind = 0; word && kind < OBJECT__COUNT; kind++) {
-		if (strcmp(word, object_kind_names[kind]) == 0) {
+		if (strcmp(word, object_kind_name(kind)) == 0) {
 			*ret = (enum object_kind)kind;
 			return true;
 		}

@@ -20,7 +20,7 @@ static void on_dump(void *arg, unsigned kinds)
 	fprintf(s->out, "  %lu dump", (unsigned long)s->rig.now_ms);
 	for (int kind = 0; kind < OBJECT__COUNT && kinds != OBJECT_ALL; kind++) {
 		if (kinds & OBJECT_BIT(kind))
-			fprintf(s->out, " %s", object_kind_names[kind]);
+			fprintf(s->out, " %s", object_kind_name(kind));
 	}
 	fprintf(s->out, kinds == OBJECT_ALL ? " all\n" : "\n");
 }
@@ -63,7 +63,7 @@ static void on_failure(void *arg, const struct op *op, const struct op_failure *
 	char line[64];
 	struct text t = TEXT(line);
 
-	text_add(&t, "%s.%s ", object_kind_names[op->object.kind], op_verb_names[op->verb]);
+	text_add(&t, "%s.%s ", object_kind_name(op->object.kind), op_verb_names[op->verb]);
 	object_format_key(&op->object, devs(s), &t);
 	fprintf(s->out, "  refused %s: %s\n", line, f->text);
 }

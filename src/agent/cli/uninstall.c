@@ -337,7 +337,7 @@ static int sweep_all(struct job *j, struct err *err)
 	for (int kind = 0; kind < OBJECT__COUNT; kind++) {
 		if (j->removed[kind] > LINES_A_KIND)
 			printf("removed  %zu more objects of kind %s\n",
-			       j->removed[kind] - LINES_A_KIND, object_kind_names[kind]);
+			       j->removed[kind] - LINES_A_KIND, object_kind_name(kind));
 	}
 	return r;
 }

@@ -178,20 +178,6 @@ void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 	ret->of[OBJECT_FW_CHAIN].n = conf->forward_rules ? n : 0;
 }
 
-bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have)
-{
-	/* It drops nothing, so it needs none of our rules. If it has some, they are of an
-	 * older Network. */
-	if (!have->drops && have->n_ours == 0 && !have->ours_extra)
-		return true;
-	if (have->n_ours != want->n_ours || have->ours_extra || have->drops_before_ours)
-		return false;
-	for (size_t i = 0; i < want->n_ours; i++)
-		if (!fw_rule_eq(&want->ours[i], &have->ours[i]))
-			return false;
-	return true;
-}
-
 /* Has an administrator added accept rules for `cluster`, with our comment, in both directions? */
 static bool accepts(const struct fw_chain *have, const struct cidr *cluster)
 {

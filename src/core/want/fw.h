@@ -9,11 +9,6 @@
  * do the same as flannel's, in the same order (docs/flannel.md). */
 void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
-/* Does the foreign chain `have` let pods' packets through, as `want` asks? Yes if it has no blanket
- * drop (model/fw_walk.h), or if all our accept rules stand in front of the first one, in order.
- * Other rules between them do not matter: nothing is moved because of them. */
-bool fw_chain_satisfied(const struct fw_chain *want, const struct fw_chain *have);
-
 /* Adds a line for the status if a foreign chain may drop pods' packets, or packets to the overlay's
  * port, and we do not write to it: the chain, and the command to run. False: there is nothing to
  * say. The command adds accept rules with our comment; once they exist, there is nothing to say. */

@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_IMPL_H
 #define OS_KERNEL_IMPL_H
-/* What the files behind os/kernel/ops.h share: kernel.c, dump.c, apply.c, ifaces.c, port.c,
- * watch.c. Not for other files. */
+/* What the files behind os/kernel/ops.h share. Not for other files. */
 
 #include "os/file.h"
 #include "os/filewatch.h"
@@ -56,9 +55,6 @@ static inline struct nl_ours kernel_ours(const struct os *os)
 void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FILE_PATH_SIZE]);
 
 /* port.c: the ports of the bridge (OBJECT_PORT). */
-int kernel_port_dump(struct os *os, const struct os_dump *what, struct err *err);
-/* Puts a link back on the bridge. -EAGAIN if the link has changed since the dump. */
-int kernel_port_apply(struct os *os, const struct port *want, struct nl_ack *ret_ack);
 /* Does this bridge have any port? */
 int kernel_port_any(struct os *os, uint32_t ifindex, bool *ret, struct err *err);
 bool kernel_port_is_news(const struct os *os, const struct nl_msg *m);

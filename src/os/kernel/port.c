@@ -3,7 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "os/kernel/impl.h"
+#include "os/kernel/kinds.h"
 #include "wire/nl/port.h"
 
 static int on_link(void *arg, const struct nl_msg *m)
@@ -17,8 +17,9 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return MIN(r, 0);
 }
 
-int kernel_port_dump(struct os *os, const struct os_dump *what, struct err *err)
+int kinds_port_dump(struct kernel_dump *d, struct err *err)
 {
+	struct os *os = d->os;
 	const char *bridge = os->map.dev[DEV_BRIDGE].name;
 	int r = NLSOCK_INTERRUPTED;
 
@@ -40,9 +41,9 @@ int kernel_port_dump(struct os *os, const struct os_dump *what, struct err *err)
 		const struct port *p = &os->ports.next.v[i];
 
 		if (p->place != PORT_ELSEWHERE)
-			what->fn(what->arg, &(struct object){.kind = OBJECT_PORT, .port = p});
+			kinds_feed(d, p);
 	}
-	if (!what->peek)
+	if (!d->what->peek)
 		ports_end(&os->ports, os->names.run_dir);
 	return 0;
 }
@@ -81,7 +82,8 @@ static int on_one(void *arg, const struct nl_msg *m)
 	return MIN(nl_port_decode(m, &l->os->map, &l->found), 0);
 }
 
-int kernel_port_apply(struct os *os, const struct port *want, struct nl_ack *ret_ack)
+/* -EAGAIN if the link has changed since the dump. */
+static int put_back(struct os *os, const struct port *want, struct nl_ack *ret_ack)
 {
 	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
 	struct looking l = {.os = os};
@@ -103,6 +105,17 @@ int kernel_port_apply(struct os *os, const struct port *want, struct nl_ack *ret
 	if (r == 0 && (want->hairpin || want->isolated))
 		r = nlsock_request(&os->request, &b, NULL, NULL, ret_ack);
 	return r;
+}
+
+int kinds_port_apply(struct kernel_apply *run, size_t first, size_t end, struct err *err)
+{
+	struct nl_ack ack = {0};
+	const int r = put_back(run->os, run->plan->ops[first].object.port, &ack);
+
+	(void)end, (void)err;
+	if (r < 0)
+		kinds_fail(run, first, r, ack.text);
+	return 1;
 }
 
 bool kernel_port_is_news(const struct os *os, const struct nl_msg *m)

@@ -36,7 +36,7 @@ static void test_the_sixth_time_in_a_minute(void **state)
 	struct text t = TEXT(notes);
 	struct route r, other;
 	struct op op = route_op(&r, 1), innocent = route_op(&other, 2);
-	size_t counts[OBJECT__COUNT];
+	size_t counts[OBJECT_LABELS];
 	struct contest c;
 	uint64_t now = 1000;
 
@@ -54,7 +54,7 @@ static void test_the_sixth_time_in_a_minute(void **state)
 		       "(Network\\x0aM) of nm.service; Loden goes on repairing it, at growing "
 		       "intervals\n");
 	contest_count(&c, now, counts);
-	assert_int_equal(counts[OBJECT_ROUTE], 1);
+	assert_int_equal(counts[7 /* "route" */], 1);
 	assert_int_equal(counts[OBJECT_FDB], 0);
 
 	/* After a quiet window it is no longer contested. */
@@ -64,7 +64,7 @@ static void test_the_sixth_time_in_a_minute(void **state)
 	contest_notes(&c, now, &t);
 	assert_string_equal(notes, "");
 	contest_count(&c, now, counts);
-	assert_int_equal(counts[OBJECT_ROUTE], 0);
+	assert_int_equal(counts[7 /* "route" */], 0);
 	assert_int_equal(repair(&c, &op, false, now), 0);
 	assert_int_equal(c.n_contested, 0);
 }

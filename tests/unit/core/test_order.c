@@ -14,7 +14,7 @@ static size_t place(enum order_what what, enum object_kind kind)
 		if (s.what == what && s.kind == kind)
 			return i;
 	}
-	fail_msg("no stage for %d %s", what, object_kind_names[kind]);
+	fail_msg("no stage for %d %s", what, object_kind_name(kind));
 	return 0;
 }
 

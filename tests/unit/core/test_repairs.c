@@ -8,10 +8,17 @@
 
 #include <cmocka.h>
 
-static uint64_t count(const struct repairs *r, enum object_kind kind, const char *actor)
+enum {
+	NEIGH = 5,
+	FDB,
+	ROUTE,
+	ENVFILE = 11
+}; /* in object_labels */
+
+static uint64_t count(const struct repairs *r, size_t label, const char *actor)
 {
 	for (size_t i = 0; i < r->n; i++) {
-		if (r->of[i].kind == kind && !strcmp(r->of[i].actor, actor))
+		if (r->of[i].label == label && !strcmp(r->of[i].actor, actor))
 			return r->of[i].n;
 	}
 	return 0;
@@ -25,17 +32,17 @@ static void each_kind_and_process_is_counted(void **state)
 
 	(void)state;
 	repairs_init(&r);
-	assert_int_equal(r.n, OBJECT__COUNT);
-	repairs_add(&r, OBJECT_BIT(OBJECT_ROUTE) | OBJECT_BIT(OBJECT_NEIGH), &ip);
-	repairs_add(&r, OBJECT_BIT(OBJECT_ROUTE), &ip);
-	repairs_add(&r, OBJECT_BIT(OBJECT_ROUTE), &nft);
-	repairs_add(&r, OBJECT_BIT(OBJECT_ENVFILE), &nobody);
-	assert_int_equal(count(&r, OBJECT_ROUTE, "ip"), 2);
-	assert_int_equal(count(&r, OBJECT_NEIGH, "ip"), 1);
-	assert_int_equal(count(&r, OBJECT_ROUTE, "nft"), 1);
-	assert_int_equal(count(&r, OBJECT_ROUTE, ""), 0);
-	assert_int_equal(count(&r, OBJECT_ENVFILE, ""), 1);
-	assert_int_equal(r.n, OBJECT__COUNT + 3);
+	assert_int_equal(r.n, OBJECT_LABELS);
+	repairs_add(&r, 1u << ROUTE | 1u << NEIGH, &ip);
+	repairs_add(&r, 1u << ROUTE, &ip);
+	repairs_add(&r, 1u << ROUTE, &nft);
+	repairs_add(&r, 1u << ENVFILE, &nobody);
+	assert_int_equal(count(&r, ROUTE, "ip"), 2);
+	assert_int_equal(count(&r, NEIGH, "ip"), 1);
+	assert_int_equal(count(&r, ROUTE, "nft"), 1);
+	assert_int_equal(count(&r, ROUTE, ""), 0);
+	assert_int_equal(count(&r, ENVFILE, ""), 1);
+	assert_int_equal(r.n, OBJECT_LABELS + 3);
 }
 
 static void too_many_names_count_as_unknown(void **state)
@@ -49,11 +56,11 @@ static void too_many_names_count_as_unknown(void **state)
 		struct culprit who = {.pid = i + 1};
 
 		snprintf(who.comm, sizeof(who.comm), "p%u", i);
-		repairs_add(&r, OBJECT_BIT(OBJECT_FDB), &who);
+		repairs_add(&r, 1u << FDB, &who);
 	}
 	assert_int_equal(r.n, STATUS_HEALS_MAX);
-	assert_int_equal(count(&r, OBJECT_FDB, "p0"), 1);
-	assert_int_equal(count(&r, OBJECT_FDB, ""), 1000 - REPAIRS_NAMED);
+	assert_int_equal(count(&r, FDB, "p0"), 1);
+	assert_int_equal(count(&r, FDB, ""), 1000 - REPAIRS_NAMED);
 	for (size_t i = 0; i < r.n; i++)
 		n += r.of[i].n;
 	assert_int_equal(n, 1000);

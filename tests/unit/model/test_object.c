@@ -280,7 +280,7 @@ static void test_names(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < OBJECT__COUNT; i++)
-		assert_non_null(object_kind_names[i]);
+		assert_non_null(object_kind_name(i));
 	for (size_t i = 0; i < ROUTE__COUNT; i++)
 		assert_non_null(route_type_names[i]);
 	assert_int_equal(object_size(OBJECT_ROUTE), sizeof(struct route));

@@ -122,9 +122,8 @@ static struct status running(void)
 		.n_refused = 1,
 		.n_lossy = 2,
 		.n_heals = 2,
-		.heals = {{.kind = OBJECT_LINK},
-			  {.kind = OBJECT_ROUTE, .actor = "a\\b\"c\n\xff", .n = 3}},
-		.n_contested = {[OBJECT_ROUTE] = 2},
+		.heals = {{.label = 0}, {.label = 7, .actor = "a\\b\"c\n\xff", .n = 3}},
+		.n_contested = {[7] = 2},
 		.n_sweeps = 4,
 		.last_exit = "SIGTERM",
 		.n_uplinks = 3,
@@ -174,7 +173,6 @@ static const char golden[] =
 	"# TYPE loden_heals_total counter\n"
 	"loden_heals_total{kind=\"link\",actor=\"\"} 0\n"
 	"loden_heals_total{kind=\"route\",actor=\"a\\\\x5cb\\\\x22c\\\\x0a\\\\xff\"} 3\n"
-	"loden_heals_total{kind=\"nexthop\",actor=\"\"} 0\n"
 	"# HELP loden_contested Objects that another program changes again and again. The agent "
 	"repairs them at growing intervals\n"
 	"# TYPE loden_contested gauge\n"
@@ -190,6 +188,7 @@ static const char golden[] =
 	"loden_contested{kind=\"fw_chain\"} 0\n"
 	"loden_contested{kind=\"guard\"} 0\n"
 	"loden_contested{kind=\"envfile\"} 0\n"
+	"loden_contested{kind=\"hostport\"} 0\n"
 	"loden_contested{kind=\"nexthop\"} 0\n"
 	"# HELP loden_swept_total Objects that the agent deleted because they were no longer "
 	"needed\n"
@@ -270,10 +269,10 @@ static void the_most_there_can_be_fits(void **state)
 	memset(s.last_exit, '\\', sizeof(s.last_exit) - 1);
 	s.n_heals = STATUS_HEALS_MAX;
 	for (size_t i = 0; i < STATUS_HEALS_MAX; i++) {
-		s.heals[i] = (struct status_heals){.kind = OBJECT_GUARD_PEER, .n = UINT64_MAX};
+		s.heals[i] = (struct status_heals){.label = 4, .n = UINT64_MAX};
 		memset(s.heals[i].actor, '\\', sizeof(s.heals[i].actor) - 1);
 	}
-	for (size_t i = 0; i < OBJECT__COUNT; i++)
+	for (size_t i = 0; i < OBJECT_LABELS; i++)
 		s.n_contested[i] = SIZE_MAX;
 	s.requests.n = STATUS_CODES_MAX;
 	for (size_t i = 0; i < STATUS_CODES_MAX; i++) {

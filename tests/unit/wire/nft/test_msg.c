@@ -100,7 +100,7 @@ static void test_rule_roundtrip(void **state)
 {
 	(void)state;
 	for (int i = 0; i < 20000; i++) {
-		enum fw_family family = (enum fw_family)random_below(FW__COUNT);
+		enum fw_family family = (enum fw_family)random_below(FW_INET + 1);
 		struct fw_rule want = random_rule(family);
 		struct nft_msg_splice s = {
 			.family = family, .table = "t", .chain = "c", .ours = &want, .n_ours = 1};

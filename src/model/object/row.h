@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_OBJECT_ROW_H
+#define MODEL_OBJECT_ROW_H
+/* All that is special about a kind of object. Each file in this folder has the row of one kind;
+ * `a`, `b` and `o` are values of that kind. Functions that are marked "optional" may be NULL.
+ *
+ * A new kind needs:
+ *
+ *	model/netstate.h	its struct, and its place in enum object_kind
+ *	a file here		its row, which model/object.c lists
+ *	core/adopt.c		which objects may be deleted
+ *	os/kernel/kinds.c	how they are dumped and changed, with a codec in wire
+ *	core/want/		who wants them
+ */
+
+#include "model/netstate.h"
+
+struct object_place {
+	enum ip_family family;
+	enum dev dev;
+};
+
+struct object_row {
+	const char *name;
+	size_t size;
+	int (*key_cmp)(const void *a, const void *b);
+	/* Optional: the key as a number, if its text can change while the key stays. */
+	uint32_t (*key_number)(const void *o);
+	void (*key_format)(const void *o, const struct devmap *m, struct text *t);
+	/* Both optional, for a kind that has only a key. */
+	bool (*value_eq)(const void *a, const void *b);
+	void (*value_format)(const void *o, const struct devmap *m, struct text *t);
+	/* Optional: only what differs, for long values. */
+	void (*change_format)(const void *want, const void *have, struct text *t);
+	/* Optional: it is good enough, although it is not equal. */
+	bool (*satisfied)(const void *want, const void *have);
+	/* Optional: else it belongs to both families, and to no link. */
+	struct object_place (*place)(const void *o);
+	/* Optional: one of object_labels; else `name` is. */
+	const char *(*label)(const void *o);
+	bool several;	    /* the kernel can hold several with one key */
+	bool may_be_absent; /* we cannot create it, so that is no difference */
+};
+
+extern const struct object_row object_link_row, object_sysctl_row, object_addr_row, object_port_row,
+	object_neigh_row, object_fdb_row, object_route_row, object_fw_table_row,
+	object_fw_chain_row, object_guard_peer_row, object_guard_row, object_envfile_row;
+
+/* For the rows. */
+int row_cmp_number(uint64_t a, uint64_t b);
+void row_format_ip(const char *what, const struct ip *ip, struct text *t);
+void row_format_cidr(const struct cidr *c, struct text *t);
+void row_format_mac(const char *what, const struct mac *mac, struct text *t);
+void row_format_escaped(const char *what, const char *s, struct text *t);
+enum ip_family row_dev_family(enum dev dev);
+enum ip_family row_ip_family(const struct ip *ip);
+enum ip_family row_table_family(enum fw_family family);
+
+#endif

@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Objects that are files: sysctls and subnet.env. */
+#include <errno.h>
+#include <string.h>
+
+#include "os/kernel/kinds.h"
+#include "os/subnet_env.h"
+
+int kinds_sysctl_dump(struct kernel_dump *d, struct err *err)
+{
+	(void)err;
+	for (size_t i = 0; i < d->os->names.n_sysctls; i++) {
+		struct sysctl s = d->os->names.sysctls[i];
+		char path[FILE_PATH_SIZE];
+
+		kernel_sysctl_path(d->os, s.path, path);
+		if (file_read(path, s.value, sizeof(s.value), NULL) < 0)
+			s.value[0] = '\0';
+		s.value[strcspn(s.value, "\n")] = '\0';
+		kinds_feed(d, &s);
+	}
+	return 0;
+}
+
+/* A file that cannot be read counts as missing: the attempt to write it then tells the reason. */
+int kinds_envfile_dump(struct kernel_dump *d, struct err *err)
+{
+	struct envfile e = {0};
+
+	(void)err;
+	if (!d->os->names.envfile_path)
+		return 0;
+	filewatch_arm(&d->os->envfile, d->os->names.envfile_path);
+	if (subnet_env_read(d->os->names.envfile_path, &TEXT(e.text)) == 0)
+		kinds_feed(d, &e);
+	return 0;
+}
+
+int kinds_sysctl_apply(struct kernel_apply *run, size_t first, size_t end, struct err *err)
+{
+	const struct op *op = &run->plan->ops[first];
+	char path[FILE_PATH_SIZE];
+	struct err why = {0};
+	int r = 0;
+
+	(void)end, (void)err;
+	kernel_sysctl_path(run->os, op->object.sysctl->path, path);
+	if (op->verb != OP_DEL)
+		r = file_write(path, op->object.sysctl->value, &why);
+	if (r < 0)
+		kinds_fail(run, first, r, why.text);
+	return 1;
+}
+
+int kinds_envfile_apply(struct kernel_apply *run, size_t first, size_t end, struct err *err)
+{
+	const struct op *op = &run->plan->ops[first];
+	const char *path = run->os->names.envfile_path;
+	struct err why = {0};
+	int r = -EINVAL;
+
+	(void)end, (void)err;
+	if (path) {
+		r = subnet_env_write(path, op->verb == OP_DEL ? "" : op->object.envfile->text,
+				     &why);
+		/* Take the notifications of our own change. The next dump reads the file anyway. */
+		filewatch_arm(&run->os->envfile, path);
+		filewatch_read(&run->os->envfile);
+	}
+	if (r < 0)
+		kinds_fail(run, first, r, why.text);
+	return 1;
+}

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/kernel/kinds.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "os/clock.h"
+#include "os/kernel/legacy.h"
+
+static const struct {
+	kinds_dump_fn *dump;
+	kinds_apply_fn *apply; /* ops of kinds with the same function can share a batch */
+} kinds[OBJECT__COUNT] = {
+	[OBJECT_LINK] = {kinds_link_dump, kinds_link_apply},
+	[OBJECT_SYSCTL] = {kinds_sysctl_dump, kinds_sysctl_apply},
+	[OBJECT_ADDR] = {kinds_rt_dump, kinds_rt_apply},
+	[OBJECT_PORT] = {kinds_port_dump, kinds_port_apply},
+	[OBJECT_NEIGH] = {kinds_rt_dump, kinds_rt_apply},
+	[OBJECT_FDB] = {kinds_rt_dump, kinds_rt_apply},
+	[OBJECT_ROUTE] = {kinds_rt_dump, kinds_rt_apply},
+	[OBJECT_FW_TABLE] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_FW_CHAIN] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_GUARD_PEER] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_GUARD] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_ENVFILE] = {kinds_envfile_dump, kinds_envfile_apply},
+};
+
+/* ---- the firewall ---- */
+
+static void on_firewall(void *arg, const struct object *o)
+{
+	struct kernel_dump *d = arg;
+
+	if (o->kind == OBJECT_FW_TABLE)
+		d->flannel_firewall |= fw_is_flannel_table(o->fw_table->family, o->fw_table->name);
+	else if (o->kind == OBJECT_FW_CHAIN)
+		d->flannel_firewall |= o->fw_chain->owner == FW_OWNER_FLANNEL;
+	d->what->fn(d->what->arg, o);
+}
+
+int kinds_firewall_dump(struct kernel_dump *d, struct err *err)
+{
+	int r = nft_dump(d->os->nft, &d->os->names, OBJECT_BIT(d->kind), on_firewall, d, err);
+
+	if (r == 0 && d->kind == OBJECT_FW_CHAIN)
+		legacy_dump("/proc", d->what->fn, d->what->arg);
+	return r;
+}
+
+int kinds_firewall_apply(struct kernel_apply *run, size_t first, size_t end, struct err *err)
+{
+	const struct plan rest = {run->plan->ops + first, end - first};
+	char text[OP_WHY_SIZE] = "";
+	size_t n = 1;
+	int r = rest.ops->object.kind == OBJECT_GUARD_PEER
+			? nft_apply_peers(run->os->nft, &run->os->names, &rest, &n, text, err)
+			: nft_apply(run->os->nft, &run->os->names, rest.ops, text, err);
+
+	for (size_t i = 0; r < 0 && i < n; i++)
+		kinds_fail(run, first + i, r, text);
+	return (int)n;
+}
+
+/* ---- all kinds ---- */
+
+void kinds_feed(struct kernel_dump *d, const void *value)
+{
+	d->what->fn(d->what->arg, &(struct object){.kind = d->kind, .any = value});
+}
+
+int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_taken,
+		struct err *err)
+{
+	struct kernel_dump d = {.os = os, .what = what};
+	int r = kernel_roles(os, err);
+
+	for (d.kind = 0; d.kind < OBJECT__COUNT && r == 0; d.kind++) {
+		if (what->kinds & OBJECT_BIT(d.kind))
+			r = kinds[d.kind].dump(&d, err);
+	}
+	if (r < 0)
+		return r;
+	if (what->kinds & (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
+		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
+	*ret_taken = (struct os_taken){os->flanneld.who};
+	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
+		os->exemptions = *nft_exemptions(os->nft);
+		for (int v6 = 0; v6 < IPV__COUNT; v6++)
+			legacy_exemptions("/proc", &os->names.networks[v6], &os->exemptions);
+		ret_taken->exemptions = &os->exemptions;
+	}
+	return 0;
+}
+
+void kinds_fail(struct kernel_apply *run, size_t op, int code, const char *words)
+{
+	struct op_failure *f;
+
+	if (nl_rt_done(&run->plan->ops[op], code))
+		return;
+	run->failures = arena_room(run->arena, run->failures, run->n_failures, &run->room,
+				   sizeof(*run->failures));
+	f = &run->failures[run->n_failures++];
+	f->op = op;
+	f->code = code;
+	snprintf(f->text, sizeof(f->text), "%s", words && words[0] ? words : strerror(-code));
+}
+
+static unsigned kinds_of(const struct plan *p)
+{
+	unsigned found = 0;
+
+	for (size_t i = 0; i < p->n; i++)
+		found |= OBJECT_BIT(p->ops[i].object.kind);
+	return found;
+}
+
+int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
+		 const struct op_failure **ret_failures, size_t *ret_n_failures, struct err *err)
+{
+	struct kernel_apply run = {.os = os, .plan = plan, .arena = a};
+	unsigned mute = kinds_of(plan) & (OBJECT_BIT(OBJECT_FDB) | OBJECT_BIT(OBJECT_NEIGH));
+	int r = os->roles_known ? 0 : kernel_roles(os, err);
+
+	if (mute)
+		kernel_watch_filter(os, mute);
+	for (size_t i = 0, end = 0; i < plan->n && r >= 0; i += (size_t)r) {
+		kinds_apply_fn *apply = kinds[plan->ops[i].object.kind].apply;
+
+		while (end < plan->n && kinds[plan->ops[end].object.kind].apply == apply)
+			end++;
+		r = apply(&run, i, end, err);
+	}
+	if (mute)
+		kernel_watch_filter(os, 0);
+	if (r < 0)
+		return err_wrap(err, r, "cannot change the kernel's network state");
+	*ret_failures = run.failures;
+	*ret_n_failures = run.n_failures;
+	return 0;
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_KERNEL_KINDS_H
+#define OS_KERNEL_KINDS_H
+/* How each kind of object is dumped and changed. kinds.c has a row for each, of these functions. */
+
+#include "os/kernel/impl.h"
+
+struct kernel_dump {
+	struct os *os;
+	const struct os_dump *what;
+	enum object_kind kind;
+	bool flannel_firewall; /* a table or chain of flannel's was found */
+};
+
+/* Passes an object of d->kind on. */
+void kinds_feed(struct kernel_dump *d, const void *value);
+
+struct kernel_apply {
+	struct os *os;
+	const struct plan *plan;
+	struct arena *arena;
+	struct op_failure *failures;
+	size_t n_failures, room;
+};
+
+/* `words` NULL or "" = those of the code. */
+void kinds_fail(struct kernel_apply *run, size_t op, int code, const char *words);
+
+typedef int kinds_dump_fn(struct kernel_dump *d, struct err *err);
+/* Runs the op `first`, and perhaps some behind it, but not `end`. Returns how many, also if they
+ * failed; -errno if the kernel does not answer. */
+typedef int kinds_apply_fn(struct kernel_apply *run, size_t first, size_t end, struct err *err);
+
+kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump,
+	kinds_envfile_dump, kinds_firewall_dump;
+kinds_apply_fn kinds_link_apply, kinds_port_apply, kinds_rt_apply, kinds_sysctl_apply,
+	kinds_envfile_apply, kinds_firewall_apply;
+
+#endif

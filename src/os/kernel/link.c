@@ -1,0 +1,159 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Links. They are changed one at a time, because other objects need their index. */
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "os/kernel/kinds.h"
+#include "os/kernel/module.h"
+#include "os/kernel/offload.h"
+#include "os/kernel/port_user.h"
+
+/* A bridge that we no longer need, if it is ours. */
+static int dump_spare(struct kernel_dump *d, struct err *err)
+{
+	struct link spare = d->os->link[DEV_SPARE].link;
+
+	if (!d->os->link[DEV_SPARE].ifindex || spare.kind != LINK_BRIDGE ||
+	    strcmp(spare.alias, d->os->names.link_alias) != 0)
+		return 0;
+	if (kernel_port_any(d->os, d->os->link[DEV_SPARE].ifindex, &spare.has_ports, err) < 0)
+		return -EAGAIN;
+	kinds_feed(d, &spare);
+	return 0;
+}
+
+int kinds_link_dump(struct kernel_dump *d, struct err *err)
+{
+	static const enum dev devs[] = {DEV_OVERLAY, DEV_OVERLAY6, DEV_BRIDGE};
+
+	struct link link;
+
+	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
+		const struct nl_role *l = &d->os->link[devs[i]];
+
+		if (!d->what->peek)
+			d->os->seen[devs[i]] = *l;
+		if (!l->ifindex)
+			continue;
+		link = l->link;
+		if (link.kind == LINK_VXLAN)
+			link.sums = offload_is_on(link.name) ? LINK_SUMS_CARD : LINK_SUMS_SOFTWARE;
+		kinds_feed(d, &link);
+	}
+	return dump_spare(d, err);
+}
+
+static int request(struct os *os, struct nl_buf *b, int encoded, struct nl_ack *ret_ack)
+{
+	*ret_ack = (struct nl_ack){.code = encoded};
+	return encoded < 0 ? encoded : nlsock_request(&os->request, b, NULL, NULL, ret_ack);
+}
+
+static int change_link(struct os *os, const struct link *l, const struct link *old,
+		       struct nl_ack *ret_ack)
+{
+	struct nl_buf b = kernel_tx(os);
+	uint32_t ifindex = os->map.dev[l->dev].ifindex;
+
+	return request(os, &b, nl_link_set(&b, l, old, ifindex, nlsock_seq(&os->request)), ret_ack);
+}
+
+static int create_link(struct os *os, const struct link *l, struct nl_ack *ret_ack, struct err *err)
+{
+	struct nl_buf b = kernel_tx(os);
+	int r;
+
+	r = request(os, &b, nl_link_create(&b, l, &os->map, nlsock_seq(&os->request)), ret_ack);
+	if (r == -ENODEV && ret_ack->seq == 0)
+		snprintf(ret_ack->text, sizeof(ret_ack->text), "its lower link does not exist");
+	if (r < 0)
+		return r;
+	r = kernel_roles(os, err);
+	if (r < 0)
+		return r;
+	b = kernel_tx(os);
+	return request(
+		os, &b,
+		nl_link_set(&b, l, NULL, os->map.dev[l->dev].ifindex, nlsock_seq(&os->request)),
+		ret_ack);
+}
+
+static int delete_link(struct os *os, const struct link *l, struct nl_ack *ret_ack)
+{
+	struct nl_buf b = kernel_tx(os);
+
+	if (os->map.dev[l->dev].ifindex == 0)
+		return 0;
+	return request(os, &b,
+		       nl_link_del(&b, os->map.dev[l->dev].ifindex, nlsock_seq(&os->request)),
+		       ret_ack);
+}
+
+static int set_link(struct os *os, const struct op *op, struct nl_ack *ret_ack)
+{
+	const struct link *l = op->object.link, *old = op->old.link;
+	struct link down = *old;
+	int r;
+
+	if (os->map.dev[l->dev].ifindex == 0)
+		return -ENODEV;
+	r = l->sums && l->sums != old->sums ? offload_set(l->name, l->sums == LINK_SUMS_CARD) : 0;
+	if (r == 0)
+		r = change_link(os, l, old, ret_ack);
+	if (r != -EBUSY || strcmp(l->name, old->name) == 0)
+		return r;
+	/* Before Linux 6.2 only a link that is down can be renamed. */
+	down.up = false;
+	r = change_link(os, &down, old, ret_ack);
+	return r < 0 ? r : change_link(os, l, &down, ret_ack);
+}
+
+/* The kernel says only that the port is in use, or that a kind of link is not supported. Adds who
+ * uses the port, or which module is missing. */
+static void fail_link(struct kernel_apply *run, size_t i, int code, const char *words)
+{
+	const struct link *l = run->plan->ops[i].object.link;
+	const enum op_verb verb = run->plan->ops[i].verb;
+	struct nl_buf b = kernel_tx(run->os);
+	char who[OP_WHY_SIZE] = "";
+
+	if (code == -EOPNOTSUPP && (verb == OP_ADD || verb == OP_RECREATE))
+		module_missing(link_kind_names[l->kind], &TEXT(who));
+	else if (l->kind == LINK_VXLAN && (code == -EADDRINUSE || code == -EEXIST))
+		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
+	kinds_fail(run, i, code, who[0] ? who : words);
+}
+
+int kinds_link_apply(struct kernel_apply *run, size_t i, size_t end, struct err *err)
+{
+	const struct op *op = &run->plan->ops[i];
+	const struct link *l = op->object.link;
+	struct nl_ack ack = {0};
+	int r = 0;
+
+	(void)end;
+	switch (op->verb) {
+	case OP_ADD:
+		r = create_link(run->os, l, &ack, err);
+		break;
+	case OP_SET:
+		r = set_link(run->os, op, &ack);
+		break;
+	case OP_RECREATE:
+		r = delete_link(run->os, l, &ack);
+		if (r == 0 || r == -ENODEV)
+			r = create_link(run->os, l, &ack, err);
+		break;
+	case OP_DEL:
+		r = delete_link(run->os, l, &ack);
+		break;
+	case OP__COUNT:
+		assert(!"verb");
+	}
+	if (r < 0)
+		fail_link(run, i, r, ack.text);
+	r = kernel_roles(run->os, err);
+	run->os->seen[l->dev] = run->os->link[l->dev];
+	return r < 0 ? r : 1;
+}
