@@ -54,7 +54,7 @@ def label_values(source: str, everything: str) -> Iterator[str]:
         for label, value in pairs:
             array = re.match(r'(\w*names|\w*labels)\[', value)
             if array:
-                value = re.search(rf'\b{array[1]}\[\w*\] = \{{(.*?)\}};', body + everything, re.S)[1]
+                value = re.search(rf'\b{array[1]}\[\w*\] =\s*\{{(.*?)\}};', body + everything, re.S)[1]
             yield from (f'metric {metric} {label}={text}' for text in re.findall(STRING, value))
 
 
