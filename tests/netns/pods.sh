@@ -66,13 +66,24 @@ all_ping() {
 			tries_=20
 			until [ "$from_" = "$to_" ] || quiet pings "$from_" "$to_"; do
 				tries_=$((tries_ - 1))
-				[ $tries_ -gt 0 ] ||
-					fail "$all_what_: $from_ does not reach $to_ ($(paste -sd ' ' "$T/$to_.ip" "$T/$to_.ip6"))"
+				[ $tries_ -gt 0 ] || unreached_ "$all_what_" "$from_" "$to_"
 				sleep 0.2
 			done
 		done
 	done
 	pass "$all_what_: each of $# pods reaches each other"
+}
+
+# unreached_ WHAT POD POD: fails, and shows what the kernels on the way know
+unreached_() {
+	pings "$2" "$3" || :
+	for node_ in "${2%?}" "${3%?}"; do
+		echo "--- routes and neighbours of $node_"
+		on "$node_" sh -c 'ip route; ip -6 route; ip neigh; bridge fdb | grep dst; nstat -as' || :
+	done
+	echo '--- neighbours of the sandbox'
+	ip neigh
+	fail "$1: $2 does not reach $3 ($(cat "$T/$3.ip" "$T/$3.ip6" | paste -sd ' '))"
 }
 
 # dual_stack NODE LAST_BYTE: adds fd77::LAST_BYTE to its eth0. The sandbox has fd77::fe.
