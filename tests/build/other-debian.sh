@@ -51,7 +51,7 @@ tar -c --exclude=./build --exclude=./.git . | tar -x --no-same-owner -C "$root/l
 # in_it UID COMMAND…: runs it there, in the source tree. Not by chroot: tests could make no namespaces.
 in_it() {
 	# shellcheck disable=SC2016 # expanded by the inner shell
-	env -u TMPDIR -u BUILD -u LODEN_PEERS -u LODEN_PACKAGES_ARE_THERE HOME=/tmp \
+	env -u TMPDIR -u BUILD -u LODEN_PEERS -u LODEN_PACKAGES_ARE_THERE HOME=/tmp CFLAGS=-g0 \
 		PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
 		unshare --mount -- sh -ec 'cd "$0"
 			pivot_root . mnt

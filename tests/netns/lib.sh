@@ -157,19 +157,27 @@ want_exit() {
 	pass "$what_"
 }
 
-# wait_for SECONDS WHAT COMMAND…: tries the command every 50 ms until it succeeds. It waits four
-# times as long as SECONDS, because the machine may be busy: tests show that something happens,
-# benches how fast.
+# wait_for SECONDS WHAT COMMAND…: tries the command until it succeeds, at first every 50 ms, after a
+# second every 200 ms. It waits four times as long as SECONDS, because the machine may be busy: tests
+# show that something happens, benches how fast.
 wait_for() {
-	end_ms_=$(($(date +%s%3N) + $1 * 4000 * ${SLOW:-1})) what_=$2
+	read_clock_
+	begin_cs_=$now_cs_ end_cs_=$((now_cs_ + $1 * 400 * ${SLOW:-1})) what_=$2
 	shift 2
 	until "$@" >"$T/wait.out" 2>&1; do
-		[ "$(date +%s%3N)" -lt "$end_ms_" ] || fail "$what_
+		read_clock_
+		[ "$now_cs_" -lt "$end_cs_" ] || fail "$what_
   wanted: success of: $*
   was:    $(cat "$T/wait.out")"
-		sleep 0.05
+		if [ $((now_cs_ - begin_cs_)) -lt 100 ]; then sleep 0.05; else sleep 0.2; fi
 	done
 	pass "$what_"
+}
+
+# read_clock_: sets $now_cs_, in 1/100 s, without starting a process
+read_clock_() {
+	read -r now_cs_ _ </proc/uptime
+	now_cs_=$((${now_cs_%.*} * 100 + 1${now_cs_#*.} - 100))
 }
 
 # quiet COMMAND…: runs it without output; only its exit code counts
@@ -216,7 +224,7 @@ node_del() {
 
 # on NODE COMMAND…: runs the command in the node's namespaces, in its root directory
 on() {
-	pid_=$(cat "$T/$1.node")
+	read -r pid_ <"$T/$1.node"
 	shift
 	nsenter --target "$pid_" --net --mount --uts --root --wd -- "$@"
 }

@@ -22,17 +22,17 @@
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
 #
 # It needs only the Go module proxy. A program is built again when its version or its directory here
-# changes. Kubernetes takes four minutes on two cores, all others together two.
+# changes; until then cache.sh keeps it. On two cores Kubernetes takes ten minutes, all others together five.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-peers=${LODEN_PEERS:-$here/../../build/peers}
-work=''
-trap 'rm -rf "$work"' EXIT
-export GOTOOLCHAIN=auto GOFLAGS=-mod=mod CGO_ENABLED=0
+. "$here/cache.sh"
+export GOTOOLCHAIN=auto GOFLAGS='-mod=mod -modcacherw -buildvcs=false' GOWORK=off CGO_ENABLED=0
+# With more memory the compiler needs a sixth less time.
+export GOGC=400 GOMEMLIMIT=3GiB
 
 # describe PROGRAM: sets what it is built from, and how
 describe() {
-	sources=$1 flags='-s -w' dir=$peers output=$peers/$1 links='' make=build series=''
+	sources=$1 flags='-s -w' dir=$peers output=$1 links='' make=build series=''
 	case $1 in
 	flanneld) module=github.com/flannel-io/flannel packages=$module ;;
 	flannel-deploy) module=github.com/flannel-io/flannel packages='' ;;
@@ -51,11 +51,11 @@ describe() {
 	e2e.test) sources=kubernetes module=k8s.io/kubernetes packages=$module/test/e2e make='test -c -vet=off' ;;
 	kubernetes)
 		module=k8s.io/kubernetes packages=.
-		[ -z "${KUBERNETES:-}" ] || series=v$KUBERNETES dir=$peers/$KUBERNETES output=$peers/$KUBERNETES/$1
+		[ -z "${KUBERNETES:-}" ] || series=v$KUBERNETES dir=$peers/$KUBERNETES
 		links='kube-apiserver kube-controller-manager kube-scheduler kube-proxy kubelet kubectl kubeadm'
 		;;
 	cni)
-		module=github.com/containernetworking/plugins packages='' output=$peers/cni/
+		module=github.com/containernetworking/plugins packages='' output=cni/
 		for plugin in ipam/host-local ipam/static main/bridge main/dummy main/host-device \
 			main/ipvlan main/loopback main/macvlan main/ptp main/tap main/vlan meta/bandwidth \
 			meta/firewall meta/portmap meta/sbr meta/tuning meta/vrf; do
@@ -83,17 +83,12 @@ describe() {
 		;;
 	esac
 	# Without inlining and debug information the compiler needs a third less time. Programs that benches
-	# measure are built as their makers build them, and so is Go's own library.
+	# measure get the same code as from their makers, and so does Go's own library.
 	case $1 in
-	flanneld | cni | cnitool | netlink-peer) compiler='' ;;
+	flanneld | cni | cnitool | netlink-peer) compiler=-dwarf=false ;;
 	*) compiler='-l -dwarf=false' ;;
 	esac
 	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
-}
-
-is_there() {
-	describe "$1"
-	[ "$(cat "$dir/.$1" 2>/dev/null)" = "$stamp" ]
 }
 
 # module_file GoMod|Dir: the path of the module's go.mod or source
@@ -117,7 +112,9 @@ require() {
 
 build() { # PROGRAM
 	began=$(date +%s)
-	work=$(mktemp -d)
+	go=$("$here/go.sh")
+	work=$new/.work output=$new/$output
+	mkdir "$work"
 	[ ! -d "$here/$sources" ] || cp -r "$here/$sources/." "$work"
 	(
 		cd "$work"
@@ -133,7 +130,6 @@ build() { # PROGRAM
 	)
 	rm -rf "$work"
 	if [ "$1" = flannel-deploy ]; then
-		rm -rf "$output"
 		mkdir "$output"
 		flannel=$(module_file Dir)
 		cp -r "$flannel/chart/kube-flannel" "$output/chart"
@@ -141,35 +137,24 @@ build() { # PROGRAM
 		cp "$flannel/Documentation/kube-flannel.yml" "$output"
 		chmod -R u+w "$output"
 	fi
-	for name in $links; do ln -f "$output" "$dir/$name"; done
-	echo "$stamp" >"$dir/.$1"
+	for name in $links; do ln -f "$output" "$new/$name"; done
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
 
 if [ "$*" = versions ]; then
 	go=$("$here/go.sh")
-	grep -v '^#' "$here/versions" | while read -r module version series; do
-		newest=$("$go" list -m -f '{{.Version}}' "$module@${series:-latest}")
+	grep -v '^#' "$here/versions" | while read -r name have line; do
+		newest=$("$go" list -m -f '{{.Version}}' "$name@${line:-latest}")
 		case $newest in
-		"$version") echo "$module $version" ;;
-		*) echo "$module $version: outdated, the newest is $newest" ;;
+		"$have") echo "$name $have" ;;
+		*) echo "$name $have: outdated, the newest is $newest" ;;
 		esac
 	done
 	exit
 fi
 
-# Without a lock: a test whose programs exist does not wait for one that builds.
 for program; do
-	is_there "$program" || set -- "$@" "$program"
-	shift
-done
-[ $# -gt 0 ] || exit 0
-
-exec 9<"$0"
-flock 9 # two tests may need the same at once
-mkdir -p "$peers/cni" "$peers/${KUBERNETES:-.}"
-peers=$(cd "$peers" && pwd)
-go=$("$here/go.sh")
-for program; do
-	is_there "$program" || build "$program"
+	describe "$program"
+	provide "$program-$version-$(echo "$stamp $flags $compiler $packages $links" | cksum | cut -d ' ' -f 1)" \
+		"$dir" ".$program" "$stamp" build "$program"
 done

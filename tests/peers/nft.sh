@@ -6,15 +6,13 @@
 #	nft.sh	makes $LODEN_PEERS/nft/bullseye and trixie, for chroot
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-peers=${LODEN_PEERS:-$here/../../build/peers}/nft
-mkdir -p "$peers"
-exec 9<"$0"
-flock 9
-mirror=$("$here/../mirror.sh")
+. "$here/cache.sh"
+
+unpack() { # DEBIAN
+	mirror=$("$here/../mirror.sh")
+	mmdebstrap --quiet --variant=extract --include=nftables,base-files "$1" "$new/$1" "deb $mirror $1 main"
+}
+
 for debian in bullseye trixie; do
-	[ ! -d "$peers/$debian" ] || continue
-	rm -rf "$peers/$debian.new"
-	mmdebstrap --quiet --variant=extract --include=nftables,base-files "$debian" "$peers/$debian.new" \
-		"deb $mirror $debian main"
-	mv "$peers/$debian.new" "$peers/$debian"
+	[ -d "$peers/nft/$debian" ] || provide "nft-$debian" "$peers/nft" ".$debian" "$debian" unpack "$debian"
 done
