@@ -6,10 +6,15 @@
 
 #include "agent/cni/trial.h"
 #include "core/cni/ipam.h"
+#include "wire/cni/bandwidth.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/conf.h"
+#include "wire/cni/device.h"
+#include "wire/cni/firewall.h"
 #include "wire/cni/flannel.h"
+#include "wire/cni/links.h"
 #include "wire/cni/list.h"
+#include "wire/cni/portmap.h"
 #include "wire/cni/result.h"
 #include "wire/cni/sbr.h"
 #include "wire/cni/static.h"
@@ -86,6 +91,27 @@ static void read_flannel(const json_t *root, const char *text, size_t n, struct 
 	json_decref(d);
 }
 
+/* The plugins that make other links, and those that follow in a chain. */
+static void read_others(const json_t *root, const char *args, struct arena *a)
+{
+	struct cni_upper_conf upper;
+	const char *text;
+	struct err err;
+
+	cni_decode_version(root, &text, &(struct cni_error){0});
+	cni_conf_mac_check(root);
+	cni_links_ptp(root, a, &(struct cni_ptp_conf){0}, &err);
+	cni_links_macvlan(root, args, a, &upper, &err);
+	cni_links_ipvlan(root, a, &upper, &err);
+	cni_links_vlan(root, a, &upper, &err);
+	cni_links_device(root, a, &(struct cni_device_conf){0}, &err);
+	cni_links_tap(root, args, a, &(struct cni_tap_conf){0}, &err);
+	cni_bandwidth_conf(root, &(struct cni_bandwidth){0}, &err);
+	cni_firewall_conf(root, &(struct cni_firewall){0}, &err);
+	cni_portmap_conf(root, a, &(struct portmap_conf){0}, &err);
+	cni_tuning_dir(root, &text, &err);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct cni_conf conf = {.version = CNI_1_0_0};
@@ -127,6 +153,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		cni_tuning_load(text, &a, &old, &network);
 		if (cni_decode_error(root, &e, &err) == 0)
 			cni_encode_error(&e, &a);
+		cni_device_read(text, &(struct cni_device){0}, &err);
+		read_others(root, "", &a);
 		read_list(root);
 		read_pool(root, &a);
 		read_results(root, &a);

@@ -46,6 +46,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	if (bad == 0)
 		check(&c);
+	/* Where Kubernetes chooses the subnets, fewer keys count. */
+	must(netconf_decode_given((const char *)data, size, &c, &TEXT((char[256]){0})) == 0 || bad);
 	must((bad == 0) == (complaints.len == 0));
 	for (const char *s = buf; *s; s++)
 		must(*s == '\n' || (*s >= 0x20 && *s < 0x7f));

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each source and each test is listed in its meson.build; otherwise it is never built and never
-# fails.
+# fails. The README of each folder in src names its modules and folders.
 . "$(dirname "$0")/lib.sh"
 
 # listed FILE NAME LIST: NAME must be in LIST
@@ -29,6 +29,17 @@ listed() {
 	files 'tests/trace/*.txt' | while read -r file; do
 		listed "$file" "$(basename "$file" .txt)" "$(dirname "$file")/meson.build"
 	done
+	files 'src/*/*.[ch]' 'src/*/*/README.md' | awk '
+		{
+			path = $0
+			if (!sub(/\/README.md$/, "", path)) sub(/\.[ch]$/, "", path)
+			if (seen[path]++) next
+			name = path; sub(/.*\//, "", name)
+			readme = path; sub(/[^\/]*$/, "README.md", readme)
+			while ((getline line <readme) > 0) text[readme] = text[readme] " " line
+			if (text[readme] !~ "[`[]" name "(\\.[ch]|/)?[]`]")
+				print $0 ":1: not listed: name `" name "` in " readme
+		}'
 }
 
 verdict

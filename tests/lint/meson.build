@@ -4,6 +4,7 @@ lints = {
 	'clock': [],
 	'docs': [],
 	'format': [],
+	'fuzzed': [],
 	'headers': [],
 	'layers': [],
 	'listed': [],

@@ -1,0 +1,25 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Each decoder in src/wire is called by a fuzz test, or by other code in src/wire. A decoder has "decode",
+# "read" or "parse" in its name, or begins with a netlink message or a CNI configuration.
+. "$(dirname "$0")/lib.sh"
+
+# shellcheck disable=SC2046 # a list
+awk '
+	FILENAME ~ /\.h$/ {
+		if (!/^[a-z]/ || /^(typedef|static)/ || !match($0, /[a-z0-9_]+\(/)) next
+		name = substr($0, RSTART, RLENGTH - 1)
+		if (name ~ /_(decode|read|parse)/ || /\(const (struct nl_msg \*|json_t \*root)/)
+			header[name] = FILENAME ":" FNR
+		next
+	}
+	/^\t/ { # a call, and no definition
+		for (rest = $0; match(rest, /[a-z0-9_]+/); rest = substr(rest, RSTART + RLENGTH))
+			called[substr(rest, RSTART, RLENGTH)]
+	}
+	END {
+		for (name in header) if (!(name in called))
+			print header[name] ": no fuzz test reaches " name "(): call it in tests/fuzz"
+	}' $(files 'src/wire/*.[ch]' 'tests/fuzz/*.c') </dev/null | sort
+
+verdict
