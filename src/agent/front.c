@@ -178,7 +178,7 @@ static void add_way_in(struct text *t)
 /* The memory is for this request alone: the agent stays small. */
 static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 {
-	struct text t = {.buf = calloc(1, PAGE_MAX), .size_bytes = PAGE_MAX};
+	struct text t = {.buf = MUST(calloc(1, PAGE_MAX)), .size_bytes = PAGE_MAX};
 	char no_peers[SCREEN_MAX] = "";
 	struct reach_peer peers[REACH_PEERS];
 	struct front *f = arg;
@@ -194,8 +194,6 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	time_t now = time(NULL);
 	struct tm tm;
 
-	if (!t.buf)
-		abort();
 	status_of(f, &s);
 	drop_findings(&s);
 	arena_init(&arena, 0);

@@ -71,11 +71,9 @@ int iface_flags_init(struct iface_flags *p, const struct opts *o, struct err *er
 			   .match_arg = p,
 			   .enabled[IPV4] = true},
 		.regexes = o->iface_regex.values,
-		.limits = pcre2_match_context_create(NULL),
-		.match = pcre2_match_data_create(1, NULL),
+		.limits = MUST(pcre2_match_context_create(NULL)),
+		.match = MUST(pcre2_match_data_create(1, NULL)),
 	};
-	if (!p->limits || !p->match)
-		abort();
 	pcre2_set_match_limit(p->limits, MATCH_STEPS_MAX);
 	pcre2_set_heap_limit(p->limits, MATCH_HEAP_KIB);
 	for (size_t i = 0; i < o->iface_regex.n; i++) {

@@ -56,6 +56,7 @@ agent_sources = files(
 	'kube/agentless.c',
 	'kube/ask.c',
 	'kube/client.c',
+	'kube/credentials.c',
 	'kube/events.c',
 	'kube/exec.c',
 	'kube/fetch.c',

@@ -30,20 +30,16 @@ struct loop_watch {
 
 struct loop *loop_new(void)
 {
-	struct loop *l = calloc(1, sizeof(*l));
-	struct event_config *config = event_config_new();
+	struct loop *l = MUST(calloc(1, sizeof(*l)));
+	struct event_config *config = MUST(event_config_new());
 
-	if (!l || !config)
-		abort();
 	/* libevent must use the same clock as os/clock.h, to the microsecond. Else a timer could
 	 * fire too early, and the planner would find nothing to do. */
 	event_config_set_flag(config, EVENT_BASE_FLAG_PRECISE_TIMER);
 	event_config_set_flag(config, EVENT_BASE_FLAG_NO_CACHE_TIME);
 	event_config_set_flag(config, EVENT_BASE_FLAG_IGNORE_ENV);
-	l->base = event_base_new_with_config(config);
+	l->base = MUST(event_base_new_with_config(config));
 	event_config_free(config);
-	if (!l->base)
-		abort();
 	signal(SIGPIPE, SIG_IGN);
 	return l;
 }

@@ -254,12 +254,10 @@ _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 
 int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *err)
 {
-	struct plugin *p = calloc(1, sizeof(*p));
+	struct plugin *p = MUST(calloc(1, sizeof(*p)));
 	int pair[2], r;
 
 	assert(conf->output_bytes <= PLUGIN_OUTPUT_MAX);
-	if (!p)
-		abort();
 	if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, pair) < 0) {
 		r = err_set(err, -errno, "cannot create a socket: %s", strerror(errno));
 		free(p);

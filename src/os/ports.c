@@ -78,11 +78,9 @@ void ports_open(struct ports *p, const char *dir, const char *bridge)
 static void save(const struct ports *p, const char *dir)
 {
 	const size_t size_bytes = p->known.n * 96 + 1;
-	char path[FILE_PATH_SIZE], *bytes = calloc(1, size_bytes);
+	char path[FILE_PATH_SIZE], *bytes = MUST(calloc(1, size_bytes));
 	struct text t = {.buf = bytes, .size_bytes = size_bytes};
 
-	if (!bytes)
-		abort();
 	for (size_t i = 0; i < p->known.n; i++) {
 		const struct port *port = &p->known.v[i];
 

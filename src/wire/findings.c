@@ -3,7 +3,6 @@
 
 #include <jansson.h>
 #include <stdio.h>
-#include <stdlib.h>
 
 #include "wire/lines_json.h"
 
@@ -19,8 +18,7 @@ static json_t *finding_json(const struct finding *f)
 
 char *findings_json(const struct findings *f)
 {
-	json_t *found = json_array(), *unknown = json_array(), *all;
-	char *text;
+	json_t *found = json_array(), *unknown = json_array();
 
 	for (size_t i = 0; i < f->n; i++)
 		json_array_append_new(found, finding_json(&f->v[i]));
@@ -28,11 +26,6 @@ char *findings_json(const struct findings *f)
 		json_array_append_new(unknown,
 				      json_pack("{s:s, s:o}", "id", f->unchecked[i].id, "missing",
 						lines_json_string(f->unchecked[i].missing)));
-	all = json_pack("{s:i, s:o, s:o, s:i}", "version", 1, "findings", found, "unknown", unknown,
-			"fine", (int)f->n_fine);
-	text = json_dumps(all, JSON_INDENT(2));
-	json_decref(all);
-	if (!text)
-		abort(); /* out of memory */
-	return text;
+	return lines_json_print(json_pack("{s:i, s:o, s:o, s:i}", "version", 1, "findings", found,
+					  "unknown", unknown, "fine", (int)f->n_fine));
 }

@@ -2,14 +2,12 @@
 #include "wire/history.h"
 
 #include <jansson.h>
-#include <stdlib.h>
 
 #include "wire/lines_json.h"
 
 char *history_json(const struct history *h)
 {
-	json_t *events = json_array(), *all;
-	char *text;
+	json_t *events = json_array();
 
 	for (size_t i = 0; i < h->n; i++) {
 		const struct history_entry *e = &h->v[i];
@@ -20,11 +18,6 @@ char *history_json(const struct history *h)
 					  (json_int_t)e->lasted_s, "times", (json_int_t)e->times,
 					  "goes_on", e->open, "text", lines_json_string(e->words)));
 	}
-	all = json_pack("{s:i, s:o, s:I}", "version", 1, "events", events, "damaged",
-			(json_int_t)h->n_damaged);
-	text = json_dumps(all, JSON_INDENT(2));
-	json_decref(all);
-	if (!text)
-		abort(); /* out of memory */
-	return text;
+	return lines_json_print(json_pack("{s:i, s:o, s:I}", "version", 1, "events", events,
+					  "damaged", (json_int_t)h->n_damaged));
 }

@@ -34,3 +34,11 @@ json_t *lines_json(const char *text)
 	}
 	return lines;
 }
+
+char *lines_json_print(json_t *all)
+{
+	char *text = MUST(json_dumps(all, JSON_INDENT(2)));
+
+	json_decref(all);
+	return text;
+}

@@ -10,4 +10,7 @@ json_t *lines_json(const char *text);
 /* A string. What is not UTF-8 is escaped, because JSON must be UTF-8. */
 json_t *lines_json_string(const char *s);
 
+/* Releases `all`, and returns it as indented text, which the caller frees. */
+char *lines_json_print(json_t *all);
+
 #endif

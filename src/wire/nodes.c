@@ -2,7 +2,8 @@
 #include "wire/nodes.h"
 
 #include <jansson.h>
-#include <stdlib.h>
+
+#include "wire/lines_json.h"
 
 static json_t *number(uint64_t n)
 {
@@ -31,15 +32,9 @@ static json_t *node_json(const struct reach_peer *p, uint64_t now_ms)
 
 char *nodes_json(const struct reach_peer *peers, size_t n, uint64_t now_ms)
 {
-	json_t *nodes = json_array(), *all;
-	char *text;
+	json_t *nodes = json_array();
 
 	for (size_t i = 0; i < n; i++)
 		json_array_append_new(nodes, node_json(&peers[i], now_ms));
-	all = json_pack("{s:i, s:o}", "version", 1, "nodes", nodes);
-	text = json_dumps(all, JSON_INDENT(2));
-	json_decref(all);
-	if (!text)
-		abort(); /* out of memory */
-	return text;
+	return lines_json_print(json_pack("{s:i, s:o}", "version", 1, "nodes", nodes));
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each source and each test is listed in its meson.build; otherwise it is never built and never
-# fails. The README of each folder in src names its modules and folders.
+# fails. The README of each folder in src names its modules and folders; a folder of rows needs none.
 . "$(dirname "$0")/lib.sh"
 
 # listed FILE NAME LIST: NAME must be in LIST
@@ -30,15 +30,20 @@ listed() {
 		listed "$file" "$(basename "$file" .txt)" "$(dirname "$file")/meson.build"
 	done
 	files 'src/*/*.[ch]' 'src/*/*/README.md' | awk '
-		{
-			path = $0
-			if (!sub(/\/README.md$/, "", path)) sub(/\.[ch]$/, "", path)
-			if (seen[path]++) next
+		# look PATH: false if its folder has no README
+		function look(path,   name, readme) {
 			name = path; sub(/.*\//, "", name)
 			readme = path; sub(/[^\/]*$/, "README.md", readme)
 			while ((getline line <readme) > 0) text[readme] = text[readme] " " line
-			if (text[readme] !~ "[`[]" name "(\\.[ch]|/)?[]`]")
+			if (text[readme] == "" && path ~ /^src\/.*\/.*\//) return 0
+			if (!seen[path]++ && text[readme] !~ "[`[]" name "(\\.[ch]|/)?[]`]")
 				print $0 ":1: not listed: name `" name "` in " readme
+			return 1
+		}
+		{
+			path = $0
+			sub(/(\/README.md|\.[ch])$/, "", path)
+			while (!look(path)) sub(/\/[^\/]*$/, "", path)
 		}'
 }
 

@@ -209,10 +209,8 @@ static int request_plan(const char *file, char ret_request[SERVE_REQUEST_MAX], s
 		return err_set(err, r, "%s: %s", TEXT_VALUE(file), strerror(-r));
 	r = gojson_parse(text, n, &root, err);
 	if (r == 0) {
-		line = json_dumps(root, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII);
+		line = MUST(json_dumps(root, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII));
 		json_decref(root);
-		if (!line)
-			abort(); /* out of memory */
 		n = (size_t)snprintf(ret_request, SERVE_REQUEST_MAX, "plan %s\n", line);
 		free(line);
 		r = n < SERVE_REQUEST_MAX ? 0

@@ -99,10 +99,8 @@ static void add(struct tour *t, const struct survey_node *n)
 {
 	if (t->n == t->room) {
 		t->room = MAX(2 * t->room, (size_t)64);
-		t->nodes = realloc(t->nodes, t->room * sizeof(*t->nodes));
-		t->sent_us = realloc(t->sent_us, t->room * sizeof(*t->sent_us));
-		if (!t->nodes || !t->sent_us)
-			abort();
+		t->nodes = MUST(realloc(t->nodes, t->room * sizeof(*t->nodes)));
+		t->sent_us = MUST(realloc(t->sent_us, t->room * sizeof(*t->sent_us)));
 	}
 	t->nodes[t->n++] = *n;
 }

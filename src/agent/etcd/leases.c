@@ -8,10 +8,8 @@
 static void grow(struct etcd_leases *l)
 {
 	l->size = MAX(l->size * 2, (size_t)64);
-	l->entries = reallocarray(l->entries, l->size, sizeof(*l->entries));
-	l->versions = reallocarray(l->versions, l->size, sizeof(*l->versions));
-	if (!l->entries || !l->versions)
-		abort();
+	l->entries = MUST(reallocarray(l->entries, l->size, sizeof(*l->entries)));
+	l->versions = MUST(reallocarray(l->versions, l->size, sizeof(*l->versions)));
 }
 
 void etcd_leases_add(struct etcd_leases *l, struct pb_bytes key, const struct etcd_kv *kv,

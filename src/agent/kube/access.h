@@ -135,4 +135,7 @@ void kube_access_explain(const struct kube_access *a, unsigned http_status, stru
 /* No endpoint works: appends that a proxy is set and not used, if so. */
 void kube_access_explain_proxy(const struct kube_access *a, struct text *ret);
 
+/* Does it fit into a header, and is it one word? */
+bool kube_access_is_token(const char *token);
+
 #endif

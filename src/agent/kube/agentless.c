@@ -16,11 +16,9 @@ void kube_agentless_put(struct kube_agentless *t, uint64_t id, const char *name)
 		free(t->v[i].name);
 		t->v[i] = t->v[--t->n];
 	} else if (i == t->n && name && t->n < LIMIT_KUBE_AGENTLESS) {
-		struct kube_agentless_node *v = reallocarray(t->v, t->n + 1, sizeof(*v));
-		char *copy = strdup(name);
+		struct kube_agentless_node *v = MUST(reallocarray(t->v, t->n + 1, sizeof(*v)));
+		char *copy = MUST(strdup(name));
 
-		if (!v || !copy)
-			abort();
 		v[t->n++] = (struct kube_agentless_node){id, copy};
 		t->v = v;
 	}

@@ -256,13 +256,11 @@ static void request_send(struct kube_request *request, const char *path, const c
 struct kube_request *kube_client_send(struct kube_client *c, const struct kube_request_conf *conf)
 {
 	const char *base = c->conf.access->endpoints[dial_place(c->dial) - c->places].path;
-	struct kube_request *request = calloc(1, sizeof(*request));
+	struct kube_request *request = MUST(calloc(1, sizeof(*request)));
 	char path[KUBE_PATH_SIZE];
 	struct text t = TEXT(path);
 
 	assert(c->up);
-	if (!request)
-		abort();
 	request->client = c;
 	request->conf = *conf;
 	call_begin(&request->life, &c->calls, request_free);

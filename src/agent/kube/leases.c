@@ -498,7 +498,7 @@ static void know(struct kube_leases *t, const struct lease *l)
 
 struct kube_leases *kube_leases_new(const struct kube_leases_conf *conf)
 {
-	struct kube_leases *t = calloc(1, sizeof(*t));
+	struct kube_leases *t = MUST(calloc(1, sizeof(*t)));
 	const struct kube_watch_conf watch = {
 		.loop = conf->source->loop,
 		.client = conf->client,
@@ -514,8 +514,6 @@ struct kube_leases *kube_leases_new(const struct kube_leases_conf *conf)
 		.arg = t,
 	};
 
-	if (!t)
-		abort();
 	t->conf = *conf;
 	for (size_t i = 0; i < conf->source->n_known; i++)
 		know(t, &conf->source->known[i]);

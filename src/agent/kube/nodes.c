@@ -25,11 +25,9 @@ static void grow(struct kube_nodes *t)
 {
 	t->size = MAX(t->size * 2, (size_t)SLOTS_MIN);
 	t->room = t->size / 4 * 3;
-	t->known = reallocarray(t->known, t->room, sizeof(*t->known));
+	t->known = MUST(reallocarray(t->known, t->room, sizeof(*t->known)));
 	free(t->slots);
-	t->slots = calloc(t->size, sizeof(*t->slots));
-	if (!t->known || !t->slots)
-		abort();
+	t->slots = MUST(calloc(t->size, sizeof(*t->slots)));
 	for (size_t i = 0; i < t->n; i++)
 		t->slots[slot(t, t->known[i].id)] = (uint32_t)i + 1;
 }
