@@ -329,10 +329,12 @@ bool nl_read(const struct nl_field *fields, size_t n, struct nl_bytes attrs, voi
 	struct nl_attr a;
 
 	while (nl_attr_next(&attrs, &a)) {
-		for (size_t i = 0; i < n; i++) {
-			if (fields[i].type == a.type)
-				read_field(&fields[i], &a, (uint8_t *)ret + fields[i].offset);
-		}
+		const struct nl_field *f = fields;
+
+		while (f < fields + n && f->type != a.type)
+			f++;
+		for (; f < fields + n && f->type == a.type; f++)
+			read_field(f, &a, (uint8_t *)ret + f->offset);
 	}
 	return attrs.n == 0;
 }

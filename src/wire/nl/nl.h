@@ -126,8 +126,9 @@ struct nl_field {
 		.size = sizeof(((struct struct_ *)0)->member_), \
 	}
 
-/* Reads the attributes that are in the table into the struct `ret`. Members without an attribute
- * keep their value. An attribute of the wrong size is ignored. False: invalid attributes. */
+/* Reads the attributes that are in the table into the struct `ret`; rows of one type must stand
+ * together. Members without an attribute keep their value. An attribute of the wrong size is
+ * ignored. False: invalid attributes. */
 bool nl_read(const struct nl_field *fields, size_t n, struct nl_bytes attrs, void *ret);
 
 /* ---- acknowledgements ---- */

@@ -73,14 +73,14 @@ struct all {
 };
 
 static const struct nl_field all_fields[] = {
-	NL_FIELD(A_U8, NL_U8, all, u8),	      NL_FIELD(A_U8, NL_BOOL, all, yes),
-	NL_FIELD(A_U16, NL_U16, all, u16),    NL_FIELD(A_U32, NL_U32, all, u32),
-	NL_FIELD(A_BE16, NL_BE16, all, be16), NL_FIELD(A_BE32, NL_BE32, all, be32),
-	NL_FIELD(A_BE64, NL_BE64, all, be64), NL_FIELD(A_STR, NL_STR, all, str),
-	NL_FIELD(A_IP4, NL_IP, all, ip4),     NL_FIELD(A_IP6, NL_IP, all, ip6),
-	NL_FIELD(A_MAC, NL_MAC, all, mac),    NL_FIELD(A_FLAG, NL_PRESENT, all, flag),
-	NL_FIELD(A_NEST, NL_NEST, all, nest), NL_FIELD(A_STR, NL_STR, all, short_str),
+	NL_FIELD(A_U8, NL_U8, all, u8),		 NL_FIELD(A_U8, NL_BOOL, all, yes),
+	NL_FIELD(A_U16, NL_U16, all, u16),	 NL_FIELD(A_U32, NL_U32, all, u32),
 	NL_FIELD(A_U32, NL_BOOL, all, no), /* wrong size: left alone */
+	NL_FIELD(A_BE16, NL_BE16, all, be16),	 NL_FIELD(A_BE32, NL_BE32, all, be32),
+	NL_FIELD(A_BE64, NL_BE64, all, be64),	 NL_FIELD(A_STR, NL_STR, all, str),
+	NL_FIELD(A_STR, NL_STR, all, short_str), NL_FIELD(A_IP4, NL_IP, all, ip4),
+	NL_FIELD(A_IP6, NL_IP, all, ip6),	 NL_FIELD(A_MAC, NL_MAC, all, mac),
+	NL_FIELD(A_FLAG, NL_PRESENT, all, flag), NL_FIELD(A_NEST, NL_NEST, all, nest),
 };
 
 static void test_what_is_written_is_read_back(void **state)
