@@ -4,6 +4,7 @@ unit_core = [
 	'announce',
 	'cni_bandwidth',
 	'cni_firewall',
+	'cni_hostports',
 	'cni_owner',
 	'cni_plan',
 	'cni_sbr',
