@@ -155,7 +155,7 @@ struct front_conf answers_front(struct agent *a)
 		.opts = a->opts,
 		.arg = a,
 		.status = give_status,
-		.holder = tell_node_of,
+		.node_of = tell_node_of,
 		.plan = tell_plan,
 		.peers = give_peers,
 		.all_nodes = tell_all_nodes,

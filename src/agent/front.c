@@ -222,7 +222,7 @@ static void answer_node_of(struct front *f, const char *address, FILE *out)
 		return;
 	}
 	facts.buf = MUST(calloc(1, facts.size_bytes));
-	f->conf.holder(f->conf.arg, all ? NULL : &ip, &facts);
+	f->conf.node_of(f->conf.arg, all ? NULL : &ip, &facts);
 	fprintf(out, "%d\n%s", FRONT_READY, facts.buf);
 	free(facts.buf);
 }

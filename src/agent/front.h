@@ -32,7 +32,7 @@ struct front_conf {
 	void *arg;
 	void (*status)(void *arg, struct status *ret);
 	/* Which node has this address, as facts. NULL: the peers. */
-	void (*holder)(void *arg, const struct ip *ip, struct text *facts);
+	void (*node_of)(void *arg, const struct ip *ip, struct text *facts);
 	/* Writes what the agent would change now, or with another configuration (NULL = none). */
 	enum front_exit (*plan)(void *arg, const char *config, FILE *ret_text);
 	/* The ways to other nodes; returns their number. If it is 0, `why` says why. */

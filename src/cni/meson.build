@@ -77,6 +77,7 @@ cni_musl_sources = files(
 	'../os/nft/send.c',
 	'../os/kernel/nlsock.c',
 	'../os/netns.c',
+	'../os/proc.c',
 	'../os/reserve.c',
 	'../wire/cni/allowlist.c',
 	'../wire/cni/bandwidth.c',

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/netns.h"
 
-#include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -15,6 +14,7 @@
 #include <unistd.h>
 
 #include "os/file.h"
+#include "os/proc.h"
 
 #define OWN "/proc/self/ns/net"
 
@@ -109,19 +109,19 @@ static int add_mounted(struct living *l, struct err *err)
 	return 0;
 }
 
-static int add_of_process(struct living *l, int proc_fd, const char *pid, struct err *err)
+static int add_of_process(struct living *l, int pid, struct err *err)
 {
 	char path[FILE_PATH_SIZE], name[64];
 	uint64_t inode;
 	ssize_t n;
 
-	snprintf(path, sizeof(path), "%s/ns/net", pid);
-	n = readlinkat(proc_fd, path, name, sizeof(name) - 1);
+	snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
+	n = readlinkat(AT_FDCWD, path, name, sizeof(name) - 1);
 	/* The process has ended. */
 	if (n < 0 && (errno == ENOENT || errno == ESRCH))
 		return 0;
 	if (n < 0)
-		return file_fail(err, "read the namespace of process", pid);
+		return file_fail(err, "read", path);
 	name[n] = '\0';
 	if (sscanf(name, NAME, &inode) == 1)
 		add(l, inode);
@@ -131,19 +131,14 @@ static int add_of_process(struct living *l, int proc_fd, const char *pid, struct
 int netns_living(struct arena *a, uint64_t **ret, size_t *ret_n, struct err *err)
 {
 	struct living l = {.a = a};
-	const struct dirent *e;
-	DIR *proc;
-	int r;
+	_cleanup_(proc_end) DIR *at = NULL;
+	int r = 0;
 
 	/* Mounts last: a new namespace gets its mount, and then loses its only process. */
-	proc = opendir("/proc");
-	if (!proc)
+	for (int pid; r == 0 && proc_next(&at, "/proc", &pid);)
+		r = add_of_process(&l, pid, err);
+	if (!at)
 		return file_fail(err, "read", "/proc");
-	for (r = 0; r == 0 && (e = readdir(proc));) {
-		if (e->d_name[0] >= '1' && e->d_name[0] <= '9')
-			r = add_of_process(&l, dirfd(proc), e->d_name, err);
-	}
-	closedir(proc);
 	if (r == 0)
 		r = add_mounted(&l, err);
 	if (r < 0)

@@ -46,13 +46,13 @@ static const struct harm {
 static const struct proof {
 	const char *file, *command, *why;
 } proofs[] = {
-	{"doctor/links.c", "ip link delete {link}", "of a pod network that is gone"},
-	{"doctor/cni.c", "ip address del {address} dev {link}",
+	{"doctor/leftovers.c", "ip link delete {link}", "of a pod network that is gone"},
+	{"doctor/pods.c", "ip address del {address} dev {link}",
 	 "an old subnet on the pods' bridge"},
-	{"doctor/cni.c", "|| rm \"$i\"",
+	{"doctor/pods.c", "|| rm \"$i\"",
 	 "the runtime has listed its pods, and this is none of them"},
 	{"doctor/firewall.c", "{tool} -D KUBE-FIREWALL -j DROP", "kubelet writes no such rule"},
-	{"doctor/firewall.c", "grep -vE {pattern} | ip", "chains of a pod network that is gone"},
+	{"doctor/leftovers.c", "grep -vE {pattern} | ip", "chains of a pod network that is gone"},
 	{"doctor/api.c", "apiserver.key \"$(mktemp -d",
 	 "moved into a new directory, and made anew"},
 	{"cli/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},

@@ -59,7 +59,7 @@ static bool is_refused(const struct fact *f)
 
 static bool is_lost(const struct fact *f)
 {
-	return strncmp(f->value, "silent", 6) == 0 || strncmp(f->value, "unreachable", 11) == 0;
+	return text_begins(f->value, "silent") || text_begins(f->value, "unreachable");
 }
 
 static bool refuses(struct ask *a)

@@ -51,13 +51,8 @@ bool ask_next(struct ask *a, const char **at, const char *prefix, struct fact *r
 uint64_t ask_number(struct ask *a, const char *name)
 {
 	struct fact f;
-	uint64_t n = 0;
 
-	if (!ask_fact(a, name, &f))
-		return 0;
-	for (const char *c = f.value; *c >= '0' && *c <= '9'; c++)
-		n = n * 10 + (uint64_t)(*c - '0');
-	return n;
+	return ask_fact(a, name, &f) ? text_number(f.value) : 0;
 }
 
 bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE])
@@ -82,12 +77,42 @@ bool ask_is_our_link(struct ask *a, const char *link)
 	return false;
 }
 
-bool ask_runs(struct ask *a, const char *program)
+static bool leads_out(struct ask *a, const char *link)
 {
 	char name[FACT_NAME_SIZE];
+	const char *at = a->facts;
 	struct fact f;
 
-	snprintf(name, sizeof(name), "process/%s", program);
+	while (facts_next(&at, "peer/", &f)) {
+		if (fact_says(&f, "by", link) || fact_says(&f, "to", link))
+			return true;
+	}
+	for (at = a->facts; facts_next(&at, "network/", &f);) {
+		if (fact_says(&f, "uplink", link))
+			return true;
+	}
+	text_add(&TEXT(name), "default-route/%s", link);
+	return !ask_fact(a, "uplink", &f) || strcmp(f.value, link) == 0 ||
+	       facts_find(a->facts, name, &f);
+}
+
+bool ask_needs_link(struct ask *a, const char *link)
+{
+	const char *at = a->facts;
+	struct fact f;
+
+	while (facts_next(&at, "link/", &f)) {
+		if (fact_says(&f, "on", link) && leads_out(a, f.name + strlen("link/")))
+			return true;
+	}
+	return leads_out(a, link);
+}
+
+bool ask_runs(struct ask *a, const char *program)
+{
+	const char *name = FACT_NAME("process/%s", program);
+	struct fact f;
+
 	return facts_find(a->facts, name, &f) || (ask_fact(a, "process/", &f) && false);
 }
 
@@ -104,6 +129,15 @@ bool ask_is(struct ask *a, const char *name, const char *value)
 void ask_prove(struct ask *a, const struct fact *f)
 {
 	text_add(&a->proof, "%s: %s\n", f->name, f->value);
+}
+
+void ask_word_once(struct ask *a, const char *name, const char *value)
+{
+	for (size_t i = 0; i < a->n_words; i++) {
+		if (strcmp(a->words[i].name, name) == 0)
+			return;
+	}
+	ask_word(a, name, value);
 }
 
 void ask_word(struct ask *a, const char *name, const char *value)

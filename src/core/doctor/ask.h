@@ -37,6 +37,9 @@ uint64_t ask_number(struct ask *a, const char *name);
 bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE]);
 /* Is it the overlay or the pods' bridge? */
 bool ask_is_our_link(struct ask *a, const char *link);
+/* Does the node need this link, or a port of it, to reach other machines? Then no remedy takes it
+ * or its address away. True also if that is not known. */
+bool ask_needs_link(struct ask *a, const char *link);
 
 /* Does a program of this name run here? Names have at most 15 letters. If it is not known, the
  * result is false, and the check unknown. */
@@ -49,5 +52,7 @@ void ask_prove(struct ask *a, const struct fact *f);
 /* Gives {name} its value. Again: one more value, unless there is no room for all of it. A sentence
  * then has all of them, and the remedy has its line once for each. */
 void ask_word(struct ask *a, const char *name, const char *value);
+/* The same, unless {name} has a value: some commands take only one. */
+void ask_word_once(struct ask *a, const char *name, const char *value);
 
 #endif

@@ -36,6 +36,10 @@ struct check {
 	const char *fix;
 };
 
+/* The remedy that sets a sysctl now, and at each start. */
+#define CHECK_SET(setting, file) \
+	"sysctl -w " setting "\necho " setting " >/etc/sysctl.d/" file ".conf"
+
 struct check_group {
 	const char *title;
 	const struct check *checks;
@@ -43,12 +47,13 @@ struct check_group {
 };
 
 /* The groups, in the order in which a packet or a person meets them. */
-#define CHECK_GROUPS 8
+#define CHECK_GROUPS 14
 extern const struct check_group *const doctor_groups[CHECK_GROUPS];
 
 /* A file each. */
-extern const struct check_group doctor_kernel_checks, doctor_links_checks, doctor_firewall_checks,
-	doctor_cni_checks, doctor_cluster_checks, doctor_api_checks, doctor_service_checks,
-	doctor_agent_checks;
+extern const struct check_group doctor_kernel_checks, doctor_load_checks, doctor_links_checks,
+	doctor_routing_checks, doctor_managers_checks, doctor_leftovers_checks,
+	doctor_firewall_checks, doctor_disks_checks, doctor_cni_checks, doctor_pods_checks,
+	doctor_cluster_checks, doctor_api_checks, doctor_service_checks, doctor_agent_checks;
 
 #endif

@@ -37,7 +37,7 @@ bool cluster_begins(struct ask *a, const char *name, const char *value)
 {
 	struct fact f;
 
-	if (!ask_fact(a, name, &f) || strncmp(f.value, value, strlen(value)) != 0)
+	if (!ask_fact(a, name, &f) || !text_begins(f.value, value))
 		return false;
 	ask_prove(a, &f);
 	return true;
@@ -75,7 +75,7 @@ static bool is_ill(struct ask *a)
 	struct fact f;
 
 	if (!cluster_joined(a) || !ask_fact(a, "kubelet/healthz", &f) ||
-	    (strncmp(f.value, "silent", 6) != 0 && f.value[0] != '5'))
+	    (!text_begins(f.value, "silent") && f.value[0] != '5'))
 		return false;
 	ask_prove(a, &f);
 	return true;
@@ -141,8 +141,7 @@ static bool was_renamed(struct ask *a)
 	    !ask_fact(a, "kubelet/name", &name))
 		return false;
 	fact_after(&cert, "of", who);
-	if (strncmp(who, prefix, strlen(prefix)) != 0 ||
-	    strcmp(who + strlen(prefix), name.value) == 0)
+	if (!text_begins(who, prefix) || strcmp(who + strlen(prefix), name.value) == 0)
 		return false;
 	ask_prove(a, &cert);
 	ask_prove(a, &name);

@@ -9,8 +9,11 @@
 #define LINES_SIZE 4096
 
 const struct check_group *const doctor_groups[] = {
-	&doctor_kernel_checks,	&doctor_links_checks, &doctor_firewall_checks, &doctor_cni_checks,
-	&doctor_cluster_checks, &doctor_api_checks,   &doctor_service_checks,  &doctor_agent_checks,
+	&doctor_kernel_checks,	 &doctor_load_checks,	  &doctor_links_checks,
+	&doctor_routing_checks,	 &doctor_managers_checks, &doctor_leftovers_checks,
+	&doctor_firewall_checks, &doctor_disks_checks,	  &doctor_cni_checks,
+	&doctor_pods_checks,	 &doctor_cluster_checks,  &doctor_api_checks,
+	&doctor_service_checks,	 &doctor_agent_checks,
 };
 
 /* ---- words ---- */

@@ -5,7 +5,6 @@
 
 #include "core/doctor/chain.h"
 #include "core/doctor/check.h"
-#include "core/doctor/others.h"
 
 /* ---- who drops, and how that program is told to accept ---- */
 
@@ -439,21 +438,6 @@ static const struct check checks[] = {
 			  "drop them",
 		.remedy = "# take those of these lines out of the file that you have not written:\n"
 			  "grep -nE 'KUBE-|CNI-|cali[-:]|CILIUM_' {file}",
-	},
-	{
-		.id = "old-policies-remain",
-		.fix = "leftovers",
-		.severity = SEVERITY_RISK,
-		.pre = true,
-		.after = "old-network-left",
-		.found = others_left_rules,
-		.cause = "Firewall rules of {maker} are still there, but {maker} does not run here",
-		.effect = "A new pod that gets the address of an old one can be cut off",
-		.remedy = "{kind=gone}# a reboot removes them, too\n"
-			  "{kind=gone}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
-			  "-vE {pattern} | iptables-restore\n"
-			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
-			  "-vE {pattern} | ip6tables-restore\n" OTHERS_MAY_RETURN,
 	},
 };
 

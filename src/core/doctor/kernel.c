@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "core/doctor/check.h"
-#include "core/doctor/load.h"
 #include "model/module.h"
 
 /* ---- forwarding ---- */
@@ -20,7 +19,7 @@ static bool file_turns_it_off(struct ask *a)
 	char line[FACT_VALUE_SIZE];
 	struct fact f;
 
-	if (!ask_fact(a, "sysctl.d/net.ipv4.ip_forward", &f) || strncmp(f.value, "0 ", 2) != 0 ||
+	if (!ask_fact(a, "sysctl.d/net.ipv4.ip_forward", &f) || !text_begins(f.value, "0 ") ||
 	    !strstr(f.value, " of "))
 		return false;
 	ask_prove(a, &f);
@@ -39,7 +38,7 @@ static bool file_is_not_read(struct ask *a)
 	    !ask_fact(a, "sysctl.conf-unread/net.ipv4.ip_forward", &unread))
 		return false;
 	ask_prove(a, &unread);
-	return strcmp(read.value, "none") == 0 && strncmp(unread.value, "1 ", 2) == 0;
+	return strcmp(read.value, "none") == 0 && text_begins(unread.value, "1 ");
 }
 
 /* A packet is forwarded only if the link on which it arrives allows it. */
@@ -144,9 +143,7 @@ static bool ipv6_is_off_in_kernel(struct ask *a)
 	return ipv6_is(a, "none");
 }
 
-/* Now, and at each start. */
-#define SET(setting, file) "sysctl -w " setting "\necho " setting " >/etc/sysctl.d/" file ".conf"
-#define FORWARD		   SET("net.ipv4.ip_forward=1", "99-loden-forwarding")
+#define FORWARD CHECK_SET("net.ipv4.ip_forward=1", "99-loden-forwarding")
 
 static const struct check checks[] = {
 	{
@@ -189,7 +186,7 @@ static const struct check checks[] = {
 		.found = uplink_does_not_forward,
 		.cause = "The kernel does not forward packets that arrive on {link}",
 		.effect = "Pods on this node get no answers from outside the cluster",
-		.remedy = SET("net/ipv4/conf/{link}/forwarding=1", "99-loden-uplink"),
+		.remedy = CHECK_SET("net/ipv4/conf/{link}/forwarding=1", "99-loden-uplink"),
 	},
 	{
 		.id = "kernel-upgraded",
@@ -239,7 +236,7 @@ static const struct check checks[] = {
 		.found = ipv6_is_off_on_link,
 		.cause = "IPv6 is turned off on {link}, and the cluster uses IPv6",
 		.effect = "Pods on this node reach no other node by IPv6",
-		.remedy = SET("net/ipv6/conf/{link}/disable_ipv6=0", "99-zz-loden-ipv6"),
+		.remedy = CHECK_SET("net/ipv6/conf/{link}/disable_ipv6=0", "99-zz-loden-ipv6"),
 	},
 	{
 		.id = "ipv6-off-in-kernel",
@@ -251,101 +248,6 @@ static const struct check checks[] = {
 			"# remove ipv6.disable=1 from the kernel's command line. It is in one of:\n"
 			"grep -rls ipv6.disable=1 /etc/default/grub /etc/kernel /boot\n"
 			"# then run update-grub, if that is installed, and reboot",
-	},
-	{
-		.id = "conntrack-full",
-		.fix = "",
-		.severity = SEVERITY_FAULT,
-		.found = load_fills_conntrack,
-		.cause = "The kernel's table of connections is full",
-		.effect = "New connections of pods and to Services fail now and then",
-		.remedy = "sysctl -w net.netfilter.nf_conntrack_max={value}\n"
-			  "# kube-proxy sets it when it starts, by conntrack.maxPerCore in its\n"
-			  "# configuration: raise that, too",
-	},
-	{
-		.id = "neighbours-full",
-		.fix = "",
-		.severity = SEVERITY_FAULT,
-		.found = load_fills_neighbours,
-		.cause = "The kernel's table of neighbours is full",
-		.effect = "This node does not reach some pods and nodes",
-		.remedy = "printf 'net.ipv4.neigh.default.gc_thresh%s\\n' 3={value} 2={half} "
-			  "1={quarter} "
-			  ">/etc/sysctl.d/99-loden-neighbours.conf\n"
-			  "sysctl -p /etc/sysctl.d/99-loden-neighbours.conf",
-	},
-	{
-		.id = "inotify-used-up",
-		.fix = "",
-		.severity = SEVERITY_FAULT,
-		.pre = true,
-		.found = load_uses_up_inotify,
-		.cause = "The limit {setting} is used up",
-		.effect = "Pods fail with \"too many open files\" or \"no space left on device\"",
-		.remedy = SET("{setting}={value}", "99-loden-{setting}"),
-	},
-	{
-		.id = "memory-short",
-		.severity = SEVERITY_FAULT,
-		.pre = true,
-		.found = load_has_no_memory,
-		.cause = "All programs waited for memory for {share} % of the last five minutes",
-		.effect = "Everything on this node is slow, and programs can be killed",
-		.remedy = "# who has the most? End it, or give the node more memory.\n"
-			  "ps -eo rss,pid,comm --sort=-rss | head",
-	},
-	{
-		.id = "disk-slow",
-		.severity = SEVERITY_RISK,
-		.pre = true,
-		.found = load_has_slow_disk,
-		.cause = "Programs waited for the disk for {share} % of the last five minutes",
-		.effect = "etcd waits for it, too, so the API server answers late or not at all",
-		.remedy = "# which programs use the disk? (package sysstat)\n"
-			  "pidstat -d 5 1\n"
-			  "# etcd needs a fast disk of its own, such as an SSD",
-	},
-	{
-		.id = "killed-for-memory",
-		.severity = SEVERITY_RISK,
-		.found = load_killed_program,
-		.cause = "The kernel has killed {program} since yesterday, because memory ran out",
-		.effect = "Pods or their network stop for a while each time",
-		.remedy = "{kind=agent}# the limit of its pod is too low. Pods can talk while it "
-			  "restarts:\n"
-			  "{kind=agent}kubectl -n kube-flannel set resources daemonset "
-			  "kube-flannel-ds --limits=memory=256Mi\n"
-			  "{kind=DNS}# the limit of its pod is too low:\n"
-			  "{kind=DNS}kubectl -n kube-system set resources deployment coredns "
-			  "--limits=memory=340Mi\n"
-			  "{kind=service}# its control group has a limit, which this shows:\n"
-			  "{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
-			  "{kind=node}# who has the most? End it, or give the node more memory:\n"
-			  "{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
-	},
-	{
-		.id = "clock-not-kept",
-		.severity = SEVERITY_RISK,
-		.pre = true,
-		.found = load_has_no_time,
-		.cause = "No program on this node keeps its clock right",
-		.effect = "Certificates and tokens become invalid when the clock is wrong",
-		.remedy = "# with systemd; else install chrony:\n"
-			  "timedatectl set-ntp true",
-	},
-	{
-		.id = "time-servers-silent",
-		.severity = SEVERITY_RISK,
-		.pre = true,
-		.found = load_gets_no_time,
-		.cause = "systemd-timesyncd has had no answer from a time server since the start",
-		.effect = "Certificates and tokens become invalid when the clock is wrong",
-		.remedy = "# name a server that answers; it needs UDP port 123:\n"
-			  "mkdir -p /etc/systemd/timesyncd.conf.d\n"
-			  "printf '[Time]\\nNTP=pool.ntp.org\\n' "
-			  ">/etc/systemd/timesyncd.conf.d/loden-server.conf\n"
-			  "systemctl restart systemd-timesyncd",
 	},
 };
 

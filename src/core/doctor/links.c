@@ -1,11 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Links and routes, and other programs that change them. */
+/* Links that cannot do their work. */
 #include <stdio.h>
 #include <string.h>
 
 #include "core/doctor/check.h"
-#include "core/doctor/others.h"
-#include "core/doctor/ways.h"
 
 /* A VXLAN link for all VNIs, as Cilium has, needs its port alone while it is up. */
 static bool link_holds_port(struct ask *a)
@@ -45,12 +43,127 @@ static bool program_holds_port(struct ask *a)
 	return true;
 }
 
+static bool uplink_has_no_carrier(struct ask *a)
+{
+	struct fact uplink, link;
+	char name[FACT_NAME_SIZE];
+
+	if (!ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0)
+		return false;
+	snprintf(name, sizeof(name), "link/%.64s", uplink.value);
+	if (!ask_fact(a, name, &link) || fact_has(&link, "running"))
+		return false;
+	snprintf(name, sizeof(name), "default-route/%.64s", uplink.value);
+	ask_prove(a, &link);
+	if (ask_fact(a, name, &link))
+		ask_prove(a, &link);
+	ask_word(a, "link", uplink.value);
+	return true;
+}
+
+/* ---- two links in one network ---- */
+
+/* Finds the address of `link` that shares a network with `cidr`. */
+static bool find_addr(struct ask *a, const char *link, const struct cidr *cidr, struct fact *ret)
+{
+	char on[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct cidr other;
+
+	while (ask_next(a, &at, "addr/", ret)) {
+		if (strcmp(fact_after(ret, "on", on), link) == 0 &&
+		    cidr_parse(ret->name + strlen("addr/"), &other) && cidr_overlaps(cidr, &other))
+			return true;
+	}
+	return false;
+}
+
+/* Finds an address whose neighbours are reached by another link. One of both must be the uplink:
+ * storage networks have such pairs on purpose. */
+static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[FACT_VALUE_SIZE])
+{
+	struct fact f, same, uplink;
+	const char *at = NULL;
+	struct cidr cidr;
+
+	ask_fact(a, "uplink", &uplink);
+	while (ask_next(a, &at, "addr/", &f)) {
+		fact_after(&f, "on", link);
+		fact_after(&f, "by", other);
+		if (!other[0] || strcmp(link, other) == 0 ||
+		    (strcmp(link, uplink.value) != 0 && strcmp(other, uplink.value) != 0) ||
+		    !cidr_parse(f.name + strlen("addr/"), &cidr) ||
+		    !find_addr(a, other, &cidr, &same))
+			continue;
+		ask_prove(a, &same);
+		ask_prove(a, &f);
+		ask_word(a, "link", link);
+		ask_word(a, "other", other);
+		return true;
+	}
+	return false;
+}
+
+static bool links_share_network(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+
+	return find_crossing(a, link, other);
+}
+
+/* The kernel uses the greater one of both settings. 1: drop packets whose answers would leave by
+ * another link. */
+static bool is_strict(struct ask *a, const char *link)
+{
+	char name[FACT_NAME_SIZE];
+	struct fact own, all;
+
+	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%.64s/rp_filter", link);
+	if (!ask_fact(a, name, &own) ||
+	    !ask_fact(a, "/proc/sys/net/ipv4/conf/all/rp_filter", &all) ||
+	    strcmp(own.value, "2") == 0 || strcmp(all.value, "2") == 0)
+		return false;
+	ask_prove(a, strcmp(own.value, "1") == 0 ? &own : &all);
+	return strcmp(own.value, "1") == 0 || strcmp(all.value, "1") == 0;
+}
+
+static bool answers_are_dropped(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+
+	return find_crossing(a, link, other) && is_strict(a, link);
+}
+
+/* The other node may use the same link as this one, so only dropped packets are a proof. */
+static bool peer_is_dropped(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact peer, dropped;
+
+	while (ask_next(a, &at, "peer/", &peer)) {
+		if (!fact_after(&peer, "to", link)[0])
+			continue;
+		if (!is_strict(a, link) ||
+		    !ask_fact(a, "/proc/net/netstat/IPReversePathFilter", &dropped) ||
+		    strcmp(dropped.value, "0") == 0)
+			return false;
+		ask_prove(a, &peer);
+		ask_prove(a, &dropped);
+		ask_word(a, "peer", peer.name + strlen("peer/"));
+		ask_word(a, "link", link);
+		ask_word(a, "other", fact_after(&peer, "by", other));
+		return true;
+	}
+	return false;
+}
+
 static const struct check checks[] = {
 	{
 		.id = "uplink-no-carrier",
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
-		.found = ways_end_without_carrier,
+		.found = uplink_has_no_carrier,
 		.cause = "This node sends its packets to {link}, which has no connection",
 		.effect = "This node reaches neither other nodes nor the internet",
 		.remedy = "# plug the cable in. Or give another link the default route with the "
@@ -84,7 +197,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.after = "dhcpcd-takes-pod-links nm-takes-pod-links",
-		.found = ways_cross_in_one_network,
+		.found = links_share_network,
 		.cause = "The links {link} and {other} are in the same network",
 		.effect = "Packets to {link} are answered by {other}, and this node can change its "
 			  "address at a restart",
@@ -99,7 +212,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.after = "two-links-one-network",
-		.found = ways_cross_and_drop,
+		.found = answers_are_dropped,
 		.cause = "The kernel drops packets that arrive on {link}",
 		.effect = "Nobody in its network reaches the address of {link}",
 		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
@@ -109,7 +222,7 @@ static const struct check checks[] = {
 	{
 		.id = "other-way-back",
 		.severity = SEVERITY_BROKEN,
-		.found = ways_back_differ,
+		.found = peer_is_dropped,
 		.cause = "The kernel drops packets from the node {peer}: they arrive on {link}, "
 			 "and answers leave by {other}",
 		.effect = "Pods of this node and that one do not reach each other",
@@ -118,93 +231,6 @@ static const struct check checks[] = {
 			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
 			  "# or correct the route by {other}, which this shows:\n"
 			  "ip route get {peer}",
-	},
-	{
-		.id = "tailscale-takes-packets",
-		.severity = SEVERITY_BROKEN,
-		.found = ways_lead_into_tailscale,
-		.cause = "Tailscale takes packets that belong to this cluster",
-		.effect = "Packets to pods or to other nodes get lost in the VPN",
-		.remedy = "# until the next start, keep these packets out of the VPN:\n"
-			  "ip rule add to {network} lookup main priority 10\n"
-			  "# for good, unless this node needs the routes or the exit node of "
-			  "others:\n"
-			  "# tailscale set --accept-routes=false --exit-node=",
-	},
-	{
-		.id = "cloud-setup-takes-packets",
-		.severity = SEVERITY_FAULT,
-		.found = ways_follow_cloud_setup,
-		.cause = "The service nm-cloud-setup sends answers to pods out of the node",
-		.effect = "Pods cannot reach services of their own node, such as its API server",
-		.remedy = "systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service\n"
-			  "# then reboot, which removes its rules",
-	},
-	{
-		.id = "rule-takes-packets",
-		.severity = SEVERITY_FAULT,
-		.found = ways_follow_other_table,
-		.cause = "A routing rule of this node sends packets for pods to {link}",
-		.effect = "These packets do not arrive",
-		.remedy = "# this shows the rules:\n"
-			  "ip rule\n"
-			  "# until the next start, leave pods out of them:\n"
-			  "ip rule add to {network} lookup main priority 10",
-	},
-	{
-		.id = "mtu-too-large",
-		.severity = SEVERITY_FAULT,
-		.found = ways_are_narrow,
-		.cause = "The way to the node {peer} takes packets of at most {mtu} bytes, and "
-			 "ours are larger",
-		.effect = "Large packets to pods there are split or lost",
-		.remedy = "# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"
-			  "kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"
-			  "kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds\n"
-			  "# then restart the pods, which keep their MTU",
-	},
-	{
-		.id = "networkd-takes-pod-links",
-		.fix = "",
-		.severity = SEVERITY_RISK,
-		.found = others_have_networkd,
-		.cause = "systemd-networkd configures links of pods, because of {file}",
-		.effect = "It can take a pod off the network, or send packets of this node there",
-		.remedy = "printf '[Match]\\nName=cni* flannel* veth*\\n[Link]\\nUnmanaged=yes\\n' "
-			  ">/etc/systemd/network/00-loden-pods.network\n"
-			  "networkctl reload",
-	},
-	{
-		.id = "dhcpcd-takes-pod-links",
-		.severity = SEVERITY_FAULT,
-		.found = others_have_dhcpcd,
-		.cause = "The DHCP client dhcpcd gives addresses to links of pods, such as {link}",
-		.effect = "Packets of this node can go to a pod instead of the router",
-		.remedy = "# make this the first line of /etc/dhcpcd.conf, then reboot:\n"
-			  "# denyinterfaces cni* flannel* veth*",
-	},
-	{
-		.id = "nm-takes-pod-links",
-		.fix = "",
-		.severity = SEVERITY_FAULT,
-		.found = others_have_network_manager,
-		.cause = "NetworkManager gives addresses to links of pods, such as {link}",
-		.effect = "Packets of this node can go to a pod instead of the router",
-		.remedy = "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni*;"
-			  "interface-name:flannel*;interface-name:veth*\\n' "
-			  ">/etc/NetworkManager/conf.d/loden-pods.conf\n"
-			  "systemctl reload NetworkManager",
-	},
-	{
-		.id = "old-network-left",
-		.fix = "leftovers",
-		.severity = SEVERITY_RISK,
-		.pre = true,
-		.found = others_left_links,
-		.cause = "Links of {maker} are still there, but {maker} does not run here",
-		.effect = "Its routes and rules can take packets away from pods",
-		.remedy = "{kind=gone}ip link delete {link}\n" OTHERS_MAY_RETURN
-			  "# a reboot removes all that is left, such as firewall rules",
 	},
 };
 

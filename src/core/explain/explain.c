@@ -173,7 +173,7 @@ void explain_begin(struct explain *e, bool paste, struct arena *a)
  * line that repeats the beginning would take very long. */
 static bool is_at(struct known *k, const char *text, size_t look)
 {
-	if (k->incomplete == look || strncmp(text, k->pieces[0], strlen(k->pieces[0])) != 0)
+	if (k->incomplete == look || !text_begins(text, k->pieces[0]))
 		return false;
 	text += strlen(k->pieces[0]);
 	for (size_t i = 1; i < k->n_pieces; i++) {

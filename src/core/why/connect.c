@@ -11,7 +11,7 @@ unsigned walk_port(const struct walk *w)
 {
 	struct fact f;
 
-	return walk_fact(w, "way/port", &f) ? walk_digits(f.value) : 0;
+	return walk_fact(w, "way/port", &f) ? (unsigned)text_number(f.value) : 0;
 }
 
 /* ---- the port ---- */
@@ -23,7 +23,7 @@ bool walk_connects(const struct walk *w, struct fact *ret)
 
 bool walk_connection(struct walk *w, const struct fact *f)
 {
-	const unsigned port = walk_port(w), us = walk_number(f, "answer");
+	const unsigned port = walk_port(w), us = (unsigned)fact_number(f, "answer");
 
 	if (us)
 		return walk_add(w, HOP_OK, "arrives", "",
@@ -57,7 +57,7 @@ bool walk_tls(struct walk *w)
 
 	if (!walk_fact(w, "tls/node", &f))
 		return true;
-	us = walk_number(&f, "answer");
+	us = (unsigned)fact_number(&f, "answer");
 	if (fact_has(&f, "answer"))
 		return walk_add(w, HOP_OK, "TCP", "", "%s: " KUBELET " answers after %u.%u ms",
 				w->node, us / 1000, us / 100 % 10);

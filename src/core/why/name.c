@@ -12,7 +12,7 @@
 
 static bool is_unknown(const struct fact *f)
 {
-	return strncmp(f->value, "? ", 2) == 0;
+	return text_begins(f->value, "? ");
 }
 
 static bool is_there(const struct fact *f)

@@ -16,7 +16,7 @@ static const char *name_of(struct walk *w, const struct chain_place *c)
 
 static const char *show_rules(struct walk *w, const struct chain_place *c)
 {
-	if (c->iptables && strncmp(c->family, "legacy", 6) == 0)
+	if (c->iptables && text_begins(c->family, "legacy"))
 		return WALK_TEXT(w, "%s -t %s --line-numbers -vnL%s%s", c->iptables, c->table,
 				 c->plain ? " " : "", c->plain ? c->chain : "");
 	return c->plain ? WALK_TEXT(w, "nft -a list chain %s", name_of(w, c))
@@ -69,7 +69,7 @@ static const char *packet_of(struct walk *w, const struct fact *f)
 /* What was dropped there so far, which can be other packets, too. */
 static const char *count_of(struct walk *w, const struct fact *f)
 {
-	unsigned n = walk_number(f, "packets");
+	unsigned n = (unsigned)fact_number(f, "packets");
 
 	return n ? WALK_TEXT(w, " (%u packet%s so far)", n, n == 1 ? "" : "s") : "";
 }
@@ -115,7 +115,8 @@ static bool blame_chain(struct walk *w, const struct fact *f)
 	/* A policy, or the last rule of a zone of firewalld. */
 	if (!fact_has(f, "selective"))
 		return walk_add(w, result_of(w), "firewall", show_chain(w, &base),
-				"chain %s drops %s: no rule accepts it%s", chain, packet, count);
+				"chain %s drops %s: no rule accepts %s%s", chain, packet,
+				text_ends(packet, "packet") ? "it" : "them", count);
 	if (c.plain)
 		remedy = WALK_TEXT(w,
 				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
@@ -138,8 +139,8 @@ static bool name_doubt(struct walk *w, const struct fact *f)
 	w->rule_in_doubt = true;
 	return walk_add(w, HOP_UNKNOWN, "firewall",
 			WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c)),
-			"rule %llu in chain %s may drop %s (not known: %s)",
-			number_of(f), name_of(w, &c), packet_of(w, f), fact_after(f, "of", cause));
+			"rule %llu in chain %s may drop %s (not known: %s)", number_of(f),
+			name_of(w, &c), packet_of(w, f), fact_after(f, "of", cause));
 }
 
 bool walk_firewall(struct walk *w)
@@ -186,7 +187,7 @@ bool walk_mtu(struct walk *w)
 	if (!walk_fact(w, "route/node", &f))
 		return true;
 	walk_word(&f, "dev", under);
-	outer = walk_number(&f, "mtu");
+	outer = (unsigned)fact_number(&f, "mtu");
 	if (!outer)
 		outer = walk_mtu_of(w, under);
 	inner = walk_mtu_of(w, w->dev);
@@ -216,7 +217,7 @@ bool walk_back(struct walk *w)
 
 	if (w->to_place == PLACE_NODE || !walk_fact(w, "route/back", &f))
 		return true;
-	if (walk_number(&f, "error") == EXDEV)
+	if (fact_number(&f, "error") == EXDEV)
 		return walk_add(w, HOP_ENDS, "back", walk_loosen(w, w->dev),
 				"the kernel drops answers that come in through %s (rp_filter)",
 				w->dev);

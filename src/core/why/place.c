@@ -19,20 +19,20 @@ static bool find_network(const char *facts, const char *address, struct fact *re
 	return false;
 }
 
-enum place walk_place(const char *facts, const char *address, struct fact *ret_holder)
+enum place walk_place(const char *facts, const char *address, struct fact *ret_node)
 {
 	char name[FACT_NAME_SIZE] = "", state[WALK_WORD_SIZE], node[WALK_WORD_SIZE];
 	struct fact f;
 
 	text_add(&TEXT(name), "holder/%s", address);
-	if (!facts_find(facts, name, ret_holder))
-		*ret_holder = (struct fact){0};
+	if (!facts_find(facts, name, ret_node))
+		*ret_node = (struct fact){0};
 	name[0] = '\0';
 	text_add(&TEXT(name), "local/%s", address);
 	if (facts_find(facts, name, &f) && strcmp(f.value, "yes") == 0)
 		return PLACE_NODE;
-	walk_nth(ret_holder, 0, state);
-	walk_word(ret_holder, "node", node);
+	walk_nth(ret_node, 0, state);
+	walk_word(ret_node, "node", node);
 	if (!state[0] || strcmp(state, "?") == 0)
 		return PLACE_UNKNOWN;
 	if (strcmp(state, "none") == 0)
@@ -87,8 +87,8 @@ void walk_places(struct walk *w)
 	walk_word(&f, "mac", w->mac);
 	if (find_network(w->facts, w->to, &net) || find_network(w->facts, w->from, &net)) {
 		walk_word(&net, "link", w->overlay);
-		w->port = (uint16_t)walk_number(&net, "port");
-		w->overhead_bytes = walk_number(&net, "overhead");
+		w->port = (uint16_t)fact_number(&net, "port");
+		w->overhead_bytes = (unsigned)fact_number(&net, "overhead");
 	}
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from, describe(w, w->from_place, node),
 				 w->to, describe(w, w->to_place, w->node));

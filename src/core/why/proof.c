@@ -49,7 +49,7 @@ bool walk_arrived(const struct walk *w)
 
 static bool add_answer(struct walk *w, const char *what, const char *who, const struct fact *f)
 {
-	unsigned us = walk_number(f, "answer");
+	unsigned us = (unsigned)fact_number(f, "answer");
 
 	return walk_add(w, HOP_OK, what, "", "%s answers after %u.%u ms", who, us / 1000,
 			us / 100 % 10);
@@ -160,7 +160,7 @@ bool walk_underlay(struct walk *w)
 				"%s does not answer pings, but gets packets", w->node);
 	if (walk_fact(w, "tls/node", &f) && fact_has(&f, "stuck"))
 		return walk_tls(w);
-	if (walk_fact(w, "route/node-back", &f) && walk_number(&f, "error") == EXDEV)
+	if (walk_fact(w, "route/node-back", &f) && fact_number(&f, "error") == EXDEV)
 		return refuses_node(w);
 	walk_fact(w, is_overlay(w) ? "neighbour/node" : "neighbour/to", &neighbour);
 	walk_nth(&neighbour, 0, next);
@@ -197,11 +197,11 @@ static bool blame_port(struct walk *w)
 				"node %s is up, but does not answer through %s: the overlay is "
 				"filtered between the nodes, or something is wrong on that node",
 				w->node, w->dev);
-	if (port == ANSWER_ERROR && walk_number(&f, "error") == EPERM)
+	if (port == ANSWER_ERROR && fact_number(&f, "error") == EPERM)
 		return walk_add(w, HOP_ENDS, "overlay", "nft list ruleset | grep -n drop",
 				"the firewall of this node drops what it sends to UDP port %u",
 				w->port);
-	if (port == ANSWER_ERROR && walk_number(&f, "error") == ECONNREFUSED)
+	if (port == ANSWER_ERROR && fact_number(&f, "error") == ECONNREFUSED)
 		return walk_add(w, HOP_ENDS, "overlay", ask_there(w),
 				"node %s refuses packets to UDP port %u: it has no overlay, or its "
 				"firewall rejects them",
@@ -257,7 +257,7 @@ static bool pod_has_no_route(const struct walk *w, const struct fact *to)
 	struct fact from;
 
 	return walk_fact(w, "probe/from", &from) && strcmp(from.value, "pod") == 0 &&
-	       w->to_place != PLACE_ELSEWHERE && walk_number(to, "error") == ENETUNREACH;
+	       w->to_place != PLACE_ELSEWHERE && fact_number(to, "error") == ENETUNREACH;
 }
 
 bool walk_arrival(struct walk *w)

@@ -107,7 +107,7 @@ static bool check_ends(struct walk *w, const char *name, const struct fact *port
 	unsigned there;
 
 	walk_fact(w, name, &f);
-	there = walk_number(&f, "mtu");
+	there = (unsigned)fact_number(&f, "mtu");
 	if (there <= here)
 		return true;
 	return walk_add(w, HOP_ENDS, "port",
@@ -251,7 +251,7 @@ static const char *around(struct walk *w, const char *address)
 static bool blame_rule(struct walk *w, const struct fact *rule)
 {
 	const char *priority = rule->name + strlen("rule/"), *six = strchr(w->to, ':') ? "-6 " : "";
-	const unsigned n = walk_digits(priority);
+	const unsigned n = (unsigned)text_number(priority);
 
 	return walk_add(
 		w, HOP_ENDS, "rule",
@@ -266,7 +266,7 @@ static bool blame_rule(struct walk *w, const struct fact *rule)
 /* What the kernel answers if the route has such a type. */
 static const char *refusing_type(const struct fact *f)
 {
-	switch (walk_number(f, "error")) {
+	switch (fact_number(f, "error")) {
 	case EINVAL:
 		return "blackhole";
 	case EHOSTUNREACH:
@@ -288,7 +288,7 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 		if (find_rule(w, refusals[i], NULL, &rule))
 			return blame_rule(w, &rule);
 	}
-	if (walk_number(f, "error") == EXDEV && walk_fact(w, "route/from", &from)) {
+	if (fact_number(f, "error") == EXDEV && walk_fact(w, "route/from", &from)) {
 		walk_word(&from, "dev", link);
 		return walk_add(w, HOP_ENDS, "rp_filter", walk_loosen(w, link),
 				"the kernel drops packets from %s, because it would not send "

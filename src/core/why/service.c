@@ -50,7 +50,7 @@ static bool find_port(struct service *s, const char *wanted)
 			continue;
 		found = true;
 		s->tcp = tcp;
-		s->port = walk_digits(f.name + strlen("port/"));
+		s->port = (unsigned)text_number(f.name + strlen("port/"));
 		fact_after(&f, "name", s->port_name);
 		fact_after(&f, "target", s->target);
 	}
@@ -110,7 +110,7 @@ static void choose_family(struct service *s)
 	struct ip ip;
 
 	while (next_endpoint(s, &at, &f, &ip)) {
-		if (strncmp(f.value, "ready", 5) == 0)
+		if (text_begins(f.value, "ready"))
 			s->have[ip_is_v4(&ip)] = false;
 	}
 }
@@ -139,17 +139,12 @@ struct choice {
 	const char *words; /* that say so */
 };
 
-static bool is_in(const struct fact *f, const char *state)
-{
-	return strncmp(f->value, state, strlen(state)) == 0;
-}
-
 static bool fits(const struct fact *f, const struct choice *c)
 {
 	char list[FACT_VALUE_SIZE];
 
-	if (!is_in(f, c->state) || !c->key)
-		return is_in(f, c->state);
+	if (!text_begins(f->value, c->state) || !c->key)
+		return text_begins(f->value, c->state);
 	for (const char *at = value_of(f, c->key, list); *at; at += *at == ',') {
 		const size_t n = strcspn(at, ",");
 
@@ -178,7 +173,7 @@ static size_t take(struct service *s, const struct choice *c, struct service_way
 			continue;
 		s->have[ip_is_v4(&e.ip)] = false;
 		n++;
-		e.port = s->tcp ? (uint16_t)walk_digits(value_of(&f, "port", value)) : 0;
+		e.port = s->tcp ? (uint16_t)text_number(value_of(&f, "port", value)) : 0;
 		text_copy(e.pod, sizeof(e.pod), value_of(&f, "pod", value));
 		if (ret->n < SERVICE_ENDPOINTS_MAX)
 			ret->of[ret->n++] = e;
@@ -195,7 +190,7 @@ static bool all_have(const struct service *s, const char *key)
 	struct ip ip;
 
 	while (next_endpoint(s, &at, &f, &ip)) {
-		if (is_in(&f, "ready") && !*value_of(&f, key, value))
+		if (text_begins(f.value, "ready") && !*value_of(&f, key, value))
 			return false;
 	}
 	return true;
@@ -209,8 +204,8 @@ static void count(struct service *s)
 
 	while (next_endpoint(s, &at, &f, &ip)) {
 		s->n_all++;
-		s->n_ready += is_in(&f, "ready");
-		s->n_ending += s->proxied && is_in(&f, "ending");
+		s->n_ready += text_begins(f.value, "ready");
+		s->n_ending += s->proxied && text_begins(f.value, "ending");
 	}
 	at = s->w.facts;
 	s->n_other_port = !s->n_all && facts_next(&at, "endpoint/", &f);
@@ -341,7 +336,7 @@ static void no_endpoints(struct service *s)
 			 space, s->selector);
 	else if (n_ready == 0)
 		no_ready_pod(s, n, &first);
-	else if (s->n_other_port || !walk_digits(s->target))
+	else if (s->n_other_port || !(unsigned)text_number(s->target))
 		walk_add(&s->w, HOP_ENDS, "endpoints",
 			 WALK_TEXT(&s->w, "kubectl -n %s describe service %s", space,
 				   s->thing->name),

@@ -60,7 +60,7 @@ const char *walk_ask_agent(const struct walk *w)
 
 bool walk_fact(const struct walk *w, const char *name, struct fact *ret)
 {
-	if (facts_find(w->facts, name, ret) && strncmp(ret->value, "? ", 2) != 0)
+	if (facts_find(w->facts, name, ret) && !text_begins(ret->value, "? "))
 		return true;
 	*ret = (struct fact){0};
 	return false;
@@ -72,23 +72,6 @@ void walk_word(const struct fact *f, const char *word, char ret[WALK_WORD_SIZE])
 
 	if (!text_copy(ret, WALK_WORD_SIZE, fact_after(f, word, value)))
 		ret[0] = '\0';
-}
-
-unsigned walk_digits(const char *text)
-{
-	unsigned n = 0;
-
-	for (; *text >= '0' && *text <= '9'; text++)
-		n = n * 10 + (unsigned)(*text - '0');
-	return n;
-}
-
-unsigned walk_number(const struct fact *f, const char *word)
-{
-	char value[WALK_WORD_SIZE];
-
-	walk_word(f, word, value);
-	return walk_digits(value);
 }
 
 void walk_nth(const struct fact *f, unsigned n, char ret[WALK_WORD_SIZE])
@@ -109,5 +92,5 @@ unsigned walk_mtu_of(const struct walk *w, const char *link)
 
 	text_add(&TEXT(name), "link/%s", link);
 	walk_fact(w, name, &f);
-	return walk_number(&f, "mtu");
+	return (unsigned)fact_number(&f, "mtu");
 }

@@ -57,10 +57,6 @@ const char *walk_ask_agent(const struct walk *w);
 bool walk_fact(const struct walk *w, const char *name, struct fact *ret);
 /* Copies the word that follows `word`; "" = there is none. */
 void walk_word(const struct fact *f, const char *word, char ret[WALK_WORD_SIZE]);
-/* That word as a number; 0 = it is none. */
-unsigned walk_number(const struct fact *f, const char *word);
-/* The number at the beginning of the text; 0 = there is none. */
-unsigned walk_digits(const char *text);
 /* Copies the n-th word, from 0. */
 void walk_nth(const struct fact *f, unsigned n, char ret[WALK_WORD_SIZE]);
 
@@ -68,7 +64,7 @@ void walk_nth(const struct fact *f, unsigned n, char ret[WALK_WORD_SIZE]);
 unsigned walk_mtu_of(const struct walk *w, const char *link);
 
 /* place.c */
-enum place walk_place(const char *facts, const char *address, struct fact *ret_holder);
+enum place walk_place(const char *facts, const char *address, struct fact *ret_node);
 void walk_places(struct walk *w);
 /* route.c, in the order of a packet */
 bool walk_address(struct walk *w);

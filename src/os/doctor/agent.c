@@ -56,7 +56,7 @@ int agent_ask(const char *request, struct text *facts)
 	if (n <= 0)
 		return n < 0 ? -errno : -ECONNRESET;
 	answer[n] = '\0';
-	if (strncmp(answer, "0\n", 2) != 0)
+	if (!text_begins(answer, "0\n"))
 		return AGENT_OLDER;
 	text_add(facts, "%s", answer + 2);
 	return 0;

@@ -155,9 +155,7 @@ static SSL *tls_new(struct api *api, int fd)
 
 	/* As in os/net/tls.c. */
 	OPENSSL_init_ssl(OPENSSL_INIT_NO_LOAD_CONFIG, NULL);
-	ctx = SSL_CTX_new(TLS_client_method());
-	if (!ctx)
-		abort();
+	ctx = MUST(SSL_CTX_new(TLS_client_method()));
 	SSL_CTX_set_security_level(ctx, 1);
 	X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ctx), X509_V_FLAG_PARTIAL_CHAIN);
 	api->known_ca = true;
@@ -250,7 +248,7 @@ static void ask(struct api *api, SSL *ssl)
 {
 	static const char prefix[] = "system:node:";
 	const char *who = kubelet_identity(&api->k, &api->arena, NULL);
-	const bool known = strncmp(who, prefix, strlen(prefix)) == 0;
+	const bool known = text_begins(who, prefix);
 	char text[4096] = "";
 	size_t len = 0;
 	int r;
@@ -270,12 +268,12 @@ static void ask(struct api *api, SSL *ssl)
 		len += (size_t)MAX(r, 0);
 		text[len] = '\0';
 	}
-	if (strncmp(text, "HTTP/1.1 ", 9) != 0) {
+	if (!text_begins(text, "HTTP/1.1 ")) {
 		facts_unknown(api->facts, "api/node", "the API server has not answered in time");
 		return;
 	}
 	add_date(api->facts, text);
-	if (text[9] == '5' || strncmp(text + 9, "429", 3) == 0)
+	if (text[9] == '5' || text_begins(text + 9, "429"))
 		facts_unknown(api->facts, "api/node", "the API server cannot answer now");
 	else if (known)
 		facts_add(api->facts, "api/node", "%.3s for %s", text + 9, who + strlen(prefix));

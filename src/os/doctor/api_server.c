@@ -72,7 +72,7 @@ static bool look_up(struct text *facts, struct api_server *s)
 	}
 	if (s->n)
 		facts_add(facts, "api/name", "%s is known", s->url.host);
-	else if (strncmp(l.problem.text, "timed out", 9) == 0) /* kubelet waits much longer */
+	else if (text_begins(l.problem.text, "timed out")) /* kubelet waits much longer */
 		facts_unknown(facts, "api/name", "the nameservers have not answered in time");
 	else
 		facts_add(facts, "api/name", "%s not found: %s", s->url.host, l.problem.text);

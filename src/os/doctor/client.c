@@ -131,7 +131,7 @@ void client_http(struct text *facts, const char *name, uint16_t port, const char
 		     "GET %s HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n", path);
 	send(fd, text, (size_t)n, MSG_NOSIGNAL);
 	text[0] = '\0';
-	if (!read_all(fd, text, sizeof(text), wait_ms) || strncmp(text, "HTTP/1.", 7) != 0) {
+	if (!read_all(fd, text, sizeof(text), wait_ms) || !text_begins(text, "HTTP/1.")) {
 		facts_add(facts, name, "silent for %u ms", wait_ms);
 		return;
 	}

@@ -84,7 +84,7 @@ static void add_nameservers(struct text *facts, const struct kubelet *k)
 	for (char *line = strtok_r(text, "\r\n", &rest); line;
 	     line = strtok_r(NULL, "\r\n", &rest)) {
 		line += strspn(line, " \t");
-		if (strncmp(line, "nameserver", 10) != 0 || !isblank((unsigned char)line[10]))
+		if (!text_begins(line, "nameserver") || !isblank((unsigned char)line[10]))
 			continue;
 		line += 10 + strspn(line + 10, " \t");
 		snprintf(name, sizeof(name), "kubelet/nameserver/%zu", ++n);

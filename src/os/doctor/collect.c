@@ -125,7 +125,7 @@ static bool is_hidden(const char *line)
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		if (strncmp(line, names[i], strlen(names[i])) == 0)
+		if (text_begins(line, names[i]))
 			return true;
 	}
 	return false;

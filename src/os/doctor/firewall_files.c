@@ -44,11 +44,6 @@ static char *next_line(char **rest)
 	return NULL;
 }
 
-static bool begins(const char *line, const char *with)
-{
-	return strncmp(line, with, strlen(with)) == 0;
-}
-
 /* ---- rules of iptables-save ---- */
 
 static void read_saved(struct text *facts, const char *path, char *text, const char *service)
@@ -57,7 +52,7 @@ static void read_saved(struct text *facts, const char *path, char *text, const c
 	size_t n = 0, n_others = 0;
 
 	for (char *line; (line = next_line(&text));) {
-		if (!begins(line, "-A "))
+		if (!text_begins(line, "-A "))
 			continue;
 		n++;
 		for (size_t i = 0; i < ARRAY_SIZE(of_others); i++) {
@@ -103,12 +98,13 @@ static void read_nftables(struct text *facts, const char *path, char *text, cons
 	for (char *line; (line = next_line(&text));) {
 		const char *hook = strstr(line, " hook ");
 
-		flushes |= begins(line, "flush ruleset");
+		flushes |= text_begins(line, "flush ruleset");
 		for (size_t i = 0; hook && i < ARRAY_SIZE(hooks); i++) {
-			if (begins(hook + strlen(" hook "), hooks[i]) && !strstr(seen, hooks[i]))
+			if (text_begins(hook + strlen(" hook "), hooks[i]) &&
+			    !strstr(seen, hooks[i]))
 				text_add(&s, " %s", hooks[i]);
 		}
-		if (begins(line, "table ") && strchr(line, '{'))
+		if (text_begins(line, "table ") && strchr(line, '{'))
 			add_table(&t, line);
 	}
 	facts_add(facts, path, "%s%s %s%s tables %s", flushes ? "flush-ruleset " : "",
@@ -123,7 +119,7 @@ static void read_ufw(struct text *facts, const char *path, char *text, const cha
 
 	(void)service;
 	for (char *line; (line = next_line(&text));) {
-		if (begins(line, "ENABLED="))
+		if (text_begins(line, "ENABLED="))
 			enabled = line + strlen("ENABLED=");
 	}
 	facts_add(facts, path, "enabled=%s", enabled);

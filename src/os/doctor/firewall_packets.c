@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The packets that pods and Kubernetes need. */
 #include <netinet/in.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "os/doctor/agent.h"
 #include "os/doctor/firewall.h"
 #include "os/doctor/pod_network.h"
+#include "os/proc.h"
 
 #define PEERS_ASKED  32
 #define PORT_API     6443
@@ -43,35 +43,6 @@ static const struct question questions[] = {
 	{"api", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_API, true},
 	{"kubelet", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_KUBELET, true},
 };
-
-/* ---- the node ---- */
-
-/* Does something accept connections on this port, from other machines, too? Listening sockets come
- * first in these files (net/ipv4/tcp_ipv4.c, tcp_seq_start). */
-static bool has_listener(uint16_t port)
-{
-	static const char *const files[] = {"/proc/net/tcp", "/proc/net/tcp6"};
-	bool found = false;
-
-	for (size_t i = 0; i < ARRAY_SIZE(files) && !found; i++) {
-		FILE *f = fopen(files[i], "re");
-		char line[300], local[40];
-		unsigned at, state;
-
-		while (f && !found && fgets(line, sizeof(line), f)) {
-			if (sscanf(line, " %*[^:]: %39[^:]:%x %*s %x", local, &at, &state) != 3)
-				continue;
-			if (state != 0x0a) /* TCP_LISTEN */
-				break;
-			found = at == port && strcmp(local, "0100007F") != 0;
-		}
-		if (f)
-			fclose(f);
-	}
-	return found;
-}
-
-/* ---- packets ---- */
 
 /* The last address of a subnet that a pod can get: rules that name single pods do not name it. */
 static struct ip last_pod(const struct cidr *subnet)
@@ -156,7 +127,8 @@ static bool matters(const struct pod_network *net, const struct question *q, boo
 {
 	const struct pod_network_family *f = &net->of[v6];
 
-	if ((q->protocol == IPPROTO_UDP && !net->port) || (q->answers && !has_listener(q->port)))
+	if ((q->protocol == IPPROTO_UDP && !net->port) ||
+	    (q->answers && !proc_find_socket("/proc", true, q->port, &(struct proc_socket){0})))
 		return false;
 	if (!net->joined)
 		return !v6;

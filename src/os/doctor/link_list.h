@@ -25,8 +25,8 @@ int links_read(struct links *ret, struct nlsock *s, struct err *err);
 /* "?" if there is no such link. */
 const char *links_name(const struct links *l, uint32_t ifindex);
 
-/* Addresses and default routes, and the ways that packets take to pods and to other nodes. */
-void links_ways(struct text *facts, const struct links *l, struct nlsock *s);
+/* Addresses and default routes, and the routes that packets take to pods and to other nodes. */
+void links_routing(struct text *facts, const struct links *l, struct nlsock *s);
 
 /* Who has the UDP port that the overlay needs. */
 void links_udp_port(struct text *facts, const struct links *l);

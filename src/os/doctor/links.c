@@ -68,7 +68,7 @@ void collect_links(struct text *facts)
 	facts_add(facts, "networkd/", "%zu", n_networkd);
 	text_add(facts, "%s", pod_network()->facts);
 	if (r >= 0)
-		links_ways(facts, &links, &s);
+		links_routing(facts, &links, &s);
 	nlsock_close(&s);
 	links_udp_port(facts, &links);
 	arena_fini(&links.arena);

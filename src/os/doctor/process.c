@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/doctor/process.h"
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,40 +9,31 @@
 
 #include "os/doctor/collect.h"
 #include "os/file.h"
+#include "os/proc.h"
 
 #define WORDS_BYTES (256u << 10)
 
 bool process_next(void **at, struct process *ret)
 {
-	char path[32];
+	DIR *dir = *at;
 
-	if (!*at)
-		*at = opendir("/proc");
-	if (!*at)
-		return false;
-	for (struct dirent *e; (e = readdir(*at));) {
-		const int pid = (int)strtol(e->d_name, NULL, 10);
-		struct process p = {.pid = pid};
-
-		snprintf(path, sizeof(path), "/proc/%d/comm", pid);
-		if (pid <= 0 || file_read(path, p.name, sizeof(p.name), NULL) < 0)
+	while (proc_next(&dir, "/proc", &ret->pid)) {
+		*at = dir;
+		if (!proc_read("/proc", ret->pid, "comm", ret->name, sizeof(ret->name)))
 			continue;
-		p.name[strcspn(p.name, "\n")] = '\0';
-		*ret = p;
+		ret->name[strcspn(ret->name, "\n")] = '\0';
 		return true;
 	}
-	closedir(*at);
+	proc_end(&dir);
 	return false;
 }
 
 /* The time between the machine's start and the start of the process. */
 static uint64_t started_s(const struct process *p)
 {
-	char path[32], text[1024], *at;
+	char text[1024], *at;
 
-	snprintf(path, sizeof(path), "/proc/%d/stat", p->pid);
-	if (file_read(path, text, sizeof(text), NULL) < 0)
-		return 0;
+	proc_read("/proc", p->pid, "stat", text, sizeof(text));
 	at = strrchr(text, ')'); /* the name before it may contain anything */
 	for (int field = 2; at && field < 22; field++)
 		at = strchr(at + 1, ' ');
@@ -82,9 +72,7 @@ char **process_words(const struct process *p, const char *file)
 	int fd;
 
 	snprintf(path, sizeof(path), "/proc/%d/%s", p->pid, file);
-	text = malloc(WORDS_BYTES);
-	if (!text)
-		abort();
+	text = MUST(malloc(WORDS_BYTES));
 	fd = open(path, O_RDONLY | O_CLOEXEC);
 	if (fd >= 0)
 		len = file_read_fd(fd, text, WORDS_BYTES - 1);
@@ -93,9 +81,7 @@ char **process_words(const struct process *p, const char *file)
 	text[len] = '\0';
 	for (ssize_t i = 0; i < len; i++)
 		n += text[i] == '\0';
-	words = malloc((n + 2) * sizeof(*words) + (size_t)len + 1);
-	if (!words)
-		abort();
+	words = MUST(malloc((n + 2) * sizeof(*words) + (size_t)len + 1));
 	memcpy(words + n + 2, text, (size_t)len + 1);
 	free(text);
 	text = (char *)(words + n + 2);

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "os/file.h"
+#include "wire/proxy.h"
 #include "wire/unit.h"
 
 #define UNIT_BYTES (64u << 10)
@@ -141,13 +142,9 @@ void program_of_unit(const char *name, const char *usual, struct arena *a, struc
 
 const char *program_variable(const struct program *p, const char *name)
 {
-	const size_t n = strlen(name);
+	const char *value = proxy_environment(p->environment, name);
 
-	for (char **v = p->environment; *v; v++) {
-		if (strncmp(*v, name, n) == 0 && (*v)[n] == '=' && (*v)[n + 1])
-			return *v + n + 1;
-	}
-	return NULL;
+	return *value ? value : NULL;
 }
 
 const char *program_path(const struct program *p, const char *path)

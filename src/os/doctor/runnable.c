@@ -57,7 +57,7 @@ static bool is_foreign(uint16_t elf, struct text *seen)
 	if (uname(&name) < 0)
 		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(machines); i++) {
-		if (strncmp(name.machine, machines[i].machine, strlen(machines[i].machine)) != 0)
+		if (!text_begins(name.machine, machines[i].machine))
 			continue;
 		if (elf == machines[i].elf[0] || elf == machines[i].elf[1])
 			return false;

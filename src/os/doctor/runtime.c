@@ -162,7 +162,7 @@ static void read_cri_dockerd(const struct program *p, const struct distribution 
 
 	set_conf(r, flags_value(p->args, "cni-conf-dir"));
 	add_bins(r, flags_value(p->args, "cni-bin-dir"), &n);
-	r->socket = socket && strncmp(socket, "fd:", 3) != 0 ? socket : "/run/cri-dockerd.sock";
+	r->socket = socket && !text_begins(socket, "fd:") ? socket : "/run/cri-dockerd.sock";
 }
 
 static const struct kind {
@@ -177,9 +177,9 @@ static const struct kind {
 /* "unix:///var/run/x.sock" and "/run/x.sock" are the same. "" = it is no file. */
 static const char *socket_path(const char *value)
 {
-	if (strncmp(value, "unix://", 7) == 0)
+	if (text_begins(value, "unix://"))
 		value += 7;
-	if (strncmp(value, "/var/run/", 9) == 0)
+	if (text_begins(value, "/var/run/"))
 		value += 4;
 	return *value == '/' ? value : "";
 }

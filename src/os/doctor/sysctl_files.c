@@ -84,7 +84,7 @@ static void read_file(const char *path, struct setting *ret)
 		len = strcspn(at, "\n");
 		line++;
 		snprintf(buf, sizeof(buf), "%.*s", (int)len, at);
-		key = buf + (line == 1 && strncmp(buf, BOM, strlen(BOM)) == 0 ? strlen(BOM) : 0);
+		key = buf + (line == 1 && text_begins(buf, BOM) ? strlen(BOM) : 0);
 		key += strspn(key, BLANKS);
 		value = strchr(key, '=');
 		if (!value)

@@ -9,7 +9,7 @@
 #include "os/doctor/link_list.h"
 #include "os/doctor/pod_network.h"
 #include "os/doctor/process.h"
-#include "os/kernel/port_user.h"
+#include "os/proc.h"
 
 /* Does the process have the file "socket:[5678]"? */
 static bool has_file(const struct process *p, const char *file)
@@ -53,8 +53,7 @@ void links_udp_port(struct text *facts, const struct links *l)
 	const struct pod_network *net = pod_network();
 	const uint16_t port = net->port;
 	const char *name = FACT_NAME("udp/%u", port);
-	unsigned long inode;
-	uint32_t uid;
+	struct proc_socket socket;
 
 	if (!port)
 		return;
@@ -69,9 +68,8 @@ void links_udp_port(struct text *facts, const struct links *l)
 			return;
 		}
 	}
-	if (port_user_socket("/proc/net/udp", port, &uid, &inode) ||
-	    port_user_socket("/proc/net/udp6", port, &uid, &inode))
-		add_program(facts, name, inode);
+	if (proc_find_socket("/proc", false, port, &socket))
+		add_program(facts, name, socket.inode);
 	else
 		facts_add(facts, name, "free");
 }

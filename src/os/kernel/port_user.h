@@ -12,14 +12,9 @@
 #include "model/link.h"
 #include "os/kernel/nlsock.h"
 
-/* Appends the holder in words to `t`; nothing if it is not found. `map` has our own links, which
+/* Appends its user in words to `t`; nothing if it is not found. `map` has our own links, which
  * are ignored. `proc` is "/proc". Dumps all links, so call it only after a failure. */
 void port_user_name(struct nlsock *s, struct nl_buf *b, const struct devmap *map,
 		    const struct link *ours, const char *proc, struct text *t);
-
-/* Is a socket in a table such as /proc/net/udp bound to `port`? *ret_uid is its owner, *ret_inode
- * its number in /proc/PID/fd. */
-bool port_user_socket(const char *table, uint16_t port, uint32_t *ret_uid,
-		      unsigned long *ret_inode);
 
 #endif

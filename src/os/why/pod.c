@@ -11,6 +11,7 @@
 #include "os/file.h"
 #include "os/kernel/nlsock.h"
 #include "os/netns.h"
+#include "os/proc.h"
 #include "os/sockaddr.h"
 #include "wire/nl/pod.h"
 
@@ -104,17 +105,16 @@ static void look(struct search *s, const char *path)
 		close(fd);
 }
 
-static void look_in(struct search *s, const char *dir, const char *below)
+static void look_in(struct search *s, const char *dir)
 {
 	char path[FILE_PATH_SIZE];
 	const struct dirent *e;
 	DIR *d = opendir(dir);
 
 	while (d && (e = readdir(d))) {
-		if (e->d_name[0] == '.' || (below[0] && (e->d_name[0] < '1' || e->d_name[0] > '9')))
+		if (e->d_name[0] == '.')
 			continue;
-		snprintf(path, sizeof(path), "%s/%s%s", dir, e->d_name, below);
-		look(s, path);
+		look(s, file_in_dir(dir, e->d_name, path));
 	}
 	if (d)
 		closedir(d);
@@ -122,15 +122,19 @@ static void look_in(struct search *s, const char *dir, const char *below)
 
 void pod_find(const struct ip *ip, struct pod *ret)
 {
+	_cleanup_(proc_end) DIR *at = NULL;
 	static struct search s;
+	char path[32];
 
 	*ret = (struct pod){.fd = -1};
 	s = (struct search){.ip = ip, .ret = ret};
 	if (netns_open_own(&s.own, NULL) < 0)
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(mounts); i++)
-		look_in(&s, mounts[i], "");
-	if (ret->fd < 0)
-		look_in(&s, "/proc", "/ns/net");
+		look_in(&s, mounts[i]);
+	for (int pid; ret->fd < 0 && proc_next(&at, "/proc", &pid);) {
+		snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
+		look(&s, path);
+	}
 	close(s.own);
 }

@@ -80,32 +80,32 @@ static void add_filters(struct reader *r, uint32_t ifindex)
 /* Where the kernel would send the packet, and by which route. */
 static struct nl_route add_route(struct reader *r, const char *name, struct nl_lookup_packet p)
 {
-	struct nl_route way, match;
+	struct nl_route route, match;
 	char value[200] = "", buf[CIDR_STRLEN], link[IF_NAMESIZE];
 	struct text t = TEXT(value);
-	int code = route_ask(&p, &way);
+	int code = route_ask(&p, &route);
 
 	if (code < 0) {
 		code = name_refusal(&p, code);
 		facts_add(r->facts, name, "none error %d %s", -code, strerror(-code));
 		if (code == -EXDEV)
 			add_filters(r, p.iif);
-		return way;
+		return route;
 	}
 	p.match = true;
 	if (route_ask(&p, &match) < 0)
-		match = way;
-	text_add(&t, "%s %s", type_name(way.type),
+		match = route;
+	text_add(&t, "%s %s", type_name(route.type),
 		 match.dst.len ? cidr_format(&match.dst, buf) : "default");
-	if (ip_is_set(&way.via))
-		text_add(&t, " via %s", ip_format(&way.via, buf));
-	text_add(&t, " dev %s table %u", link_name(way.oif, link), way.table);
-	if (ip_is_set(&way.src))
-		text_add(&t, " src %s", ip_format(&way.src, buf));
-	if (way.mtu_bytes)
-		text_add(&t, " mtu %u", way.mtu_bytes);
+	if (ip_is_set(&route.via))
+		text_add(&t, " via %s", ip_format(&route.via, buf));
+	text_add(&t, " dev %s table %u", link_name(route.oif, link), route.table);
+	if (ip_is_set(&route.src))
+		text_add(&t, " src %s", ip_format(&route.src, buf));
+	if (route.mtu_bytes)
+		text_add(&t, " mtu %u", route.mtu_bytes);
 	facts_add(r->facts, name, "%s", value);
-	return way;
+	return route;
 }
 
 /* ---- rules ---- */
@@ -188,15 +188,15 @@ static void look(struct reader *r, enum object_kind kind, uint32_t ifindex, stru
 }
 
 /* Who answers for the next hop of a route. Returns its MAC address. */
-static struct mac add_neighbour(struct reader *r, const char *name, const struct nl_route *way,
+static struct mac add_neighbour(struct reader *r, const char *name, const struct nl_route *route,
 				const struct ip *to)
 {
-	struct neighbours n = {.ip = ip_is_set(&way->via) ? way->via : *to};
+	struct neighbours n = {.ip = ip_is_set(&route->via) ? route->via : *to};
 	char mac[MAC_STRLEN], ip[IP_STRLEN];
 
-	if (!way->oif || way->type != RTN_UNICAST)
+	if (!route->oif || route->type != RTN_UNICAST)
 		return n.entry.mac;
-	look(r, OBJECT_NEIGH, way->oif, &n);
+	look(r, OBJECT_NEIGH, route->oif, &n);
 	ip_format(&n.ip, ip);
 	if (n.found && mac_is_set(&n.entry.mac))
 		facts_add(r->facts, name, "%s %s%s", ip, mac_format(&n.entry.mac, mac),
@@ -207,14 +207,14 @@ static struct mac add_neighbour(struct reader *r, const char *name, const struct
 }
 
 /* Which node the overlay sends packets for this MAC address to. */
-static struct ip add_fdb(struct reader *r, const struct nl_route *way, const struct mac *mac)
+static struct ip add_fdb(struct reader *r, const struct nl_route *route, const struct mac *mac)
 {
 	struct neighbours n = {.mac = *mac};
 	char buf[IP_STRLEN];
 
 	if (!mac_is_set(mac))
 		return n.entry.ip;
-	look(r, OBJECT_FDB, way->oif, &n);
+	look(r, OBJECT_FDB, route->oif, &n);
 	facts_add(r->facts, "fdb/to", "%s",
 		  n.found && ip_is_set(&n.entry.ip) ? ip_format(&n.entry.ip, buf) : "none");
 	return n.entry.ip;
@@ -261,12 +261,12 @@ static void add_link(struct reader *r, const char *link)
 			  l.iface.master ? link_name(l.iface.master, master) : "");
 }
 
-static void add_link_of(struct reader *r, const struct nl_route *way)
+static void add_link_of(struct reader *r, const struct nl_route *route)
 {
 	char name[IF_NAMESIZE];
 
-	if (way->oif)
-		add_link(r, link_name(way->oif, name));
+	if (route->oif)
+		add_link(r, link_name(route->oif, name));
 }
 
 /* ---- all together ---- */
@@ -314,10 +314,10 @@ static void add_underlay_back(struct reader *r, const struct ip *own, const stru
 }
 
 /* The route from the overlay to the other node. */
-static void add_underlay(struct reader *r, const struct nl_route *way, const struct mac *mac,
+static void add_underlay(struct reader *r, const struct nl_route *route, const struct mac *mac,
 			 const struct tables_ends *ends)
 {
-	struct ip node = ends->by_mac ? add_fdb(r, way, mac) : ends->node;
+	struct ip node = ends->by_mac ? add_fdb(r, route, mac) : ends->node;
 	struct nl_route under;
 
 	if (!ip_is_set(&node))

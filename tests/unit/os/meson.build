@@ -8,7 +8,7 @@ unit_os = [
 	'filewatch',
 	'flanneld',
 	'h2',
-	'port_user',
+	'proc',
 	'httpd',
 	'install',
 	'legacy',

@@ -1,12 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/doctor/others.h"
-
-#include <stdio.h>
+/* What other pod networks have left behind. It may be deleted if {kind} is "gone". */
 #include <string.h>
 
-#include "core/doctor/ways.h"
-
-/* ---- other pod networks ---- */
+#include "core/doctor/check.h"
 
 static const struct network {
 	const char *name;
@@ -124,7 +120,7 @@ static bool has_links(struct ask *a, const struct network *n, bool prove)
 	while (ask_next(a, &at, "link/", &f)) {
 		const char *link = f.name + strlen("link/");
 
-		if (!is_of(n, link) || ways_need(a, link))
+		if (!is_of(n, link) || ask_needs_link(a, link))
 			continue;
 		found = true;
 		if (!prove)
@@ -135,7 +131,7 @@ static bool has_links(struct ask *a, const struct network *n, bool prove)
 	return found;
 }
 
-bool others_left_links(struct ask *a)
+static bool links_are_left(struct ask *a)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
 		const struct network *n = &networks[i];
@@ -150,7 +146,7 @@ bool others_left_links(struct ask *a)
 	return false;
 }
 
-bool others_left_rules(struct ask *a)
+static bool rules_are_left(struct ask *a)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(networks); i++) {
 		const struct network *n = &networks[i];
@@ -172,60 +168,39 @@ bool others_left_rules(struct ask *a)
 	return false;
 }
 
-/* ---- programs that configure links ---- */
+#define MAY_RETURN                                                                              \
+	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
+	"configuration, and reboot\n"                                                           \
+	"{kind=used}# pods may still use it. Restart the pods that have an address of "         \
+	"{maker}, and run this again\n"
 
-/* Is it our bridge, an overlay, or a port of the bridge? */
-static bool is_of_pods(struct ask *a, const char *link)
-{
-	char bridge[FACT_VALUE_SIZE];
-	struct fact f;
+static const struct check checks[] = {
+	{
+		.id = "old-network-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = links_are_left,
+		.cause = "Links of {maker} are still there, but {maker} does not run here",
+		.effect = "Its routes and rules can take packets away from pods",
+		.remedy = "{kind=gone}ip link delete {link}\n" MAY_RETURN
+			  "# a reboot removes all that is left, such as firewall rules",
+	},
+	{
+		.id = "old-policies-remain",
+		.fix = "leftovers",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.after = "old-network-left",
+		.found = rules_are_left,
+		.cause = "Firewall rules of {maker} are still there, but {maker} does not run here",
+		.effect = "A new pod that gets the address of an old one can be cut off",
+		.remedy = "{kind=gone}# a reboot removes them, too\n"
+			  "{kind=gone}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
+			  "-vE {pattern} | iptables-restore\n"
+			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
+			  "-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+	},
+};
 
-	return ask_is_our_link(a, link) || (facts_find(a->facts, FACT_NAME("link/%s", link), &f) &&
-					    ask_is_our_link(a, fact_after(&f, "on", bridge)));
-}
-
-bool others_have_networkd(struct ask *a)
-{
-	const char *at = NULL, *file;
-	struct fact f;
-
-	while (ask_next(a, &at, "networkd/", &f)) {
-		file = strstr(f.value, "by ");
-		if (!file || !is_of_pods(a, f.name + strlen("networkd/")))
-			continue;
-		ask_prove(a, &f);
-		ask_word(a, "link", f.name + strlen("networkd/"));
-		ask_word(a, "file", file + strlen("by "));
-		return true; /* one shows it */
-	}
-	return false;
-}
-
-/* Loden's addresses are permanent, and links of pods have none. So a DHCP client gave them an
- * address, or one that it makes up without a server: 169.254.x.x. */
-static bool has_leases(struct ask *a)
-{
-	const char *at = NULL;
-	char link[FACT_VALUE_SIZE];
-	struct fact f;
-
-	while (ask_next(a, &at, "addr/", &f)) {
-		if (!is_of_pods(a, fact_after(&f, "on", link)) ||
-		    (!fact_has(&f, "dynamic") && strncmp(f.name, "addr/169.254.", 13) != 0))
-			continue;
-		ask_prove(a, &f);
-		ask_word(a, "link", link);
-		return true;
-	}
-	return false;
-}
-
-bool others_have_dhcpcd(struct ask *a)
-{
-	return has_leases(a) && ask_runs(a, "dhcpcd");
-}
-
-bool others_have_network_manager(struct ask *a)
-{
-	return has_leases(a) && !ask_runs(a, "dhcpcd") && ask_runs(a, "NetworkManager");
-}
+const struct check_group doctor_leftovers_checks = {"leftovers", checks, ARRAY_SIZE(checks)};

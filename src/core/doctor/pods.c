@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Checks of the group cni about the pods' addresses and their bridge. */
+/* The pods' addresses, and their bridge. */
 #include <string.h>
 
-#include "core/doctor/cni_found.h"
-#include "core/doctor/ways.h"
-#include "model/ip.h"
+#include "core/doctor/check.h"
 
 /* host-local never gives the first address, the gateway and the last one. */
 #define UNUSED_ADDRS 3
@@ -19,23 +17,6 @@ static bool ask_subnet(struct ask *a, struct fact *ret, struct cidr *ret_subnet)
 	f = *ret;
 	f.value[strcspn(f.value, " ")] = '\0';
 	return cidr_parse(f.value, ret_subnet);
-}
-
-bool cni_found_subnet_missing(struct ask *a)
-{
-	const char *at = NULL;
-	struct fact subnet, f;
-
-	if (!ask_fact(a, "cni/subnet", &subnet) || strncmp(subnet.value, "none,", 5) != 0)
-		return false;
-	while (ask_next(a, &at, "cni/conf/", &f)) {
-		if (!fact_has(&f, "flannel"))
-			continue;
-		ask_prove(a, &subnet);
-		ask_word(a, "file", strrchr(subnet.value, ' ') + 1);
-		return true;
-	}
-	return false;
 }
 
 /* ---- bridges ---- */
@@ -86,7 +67,7 @@ static bool ask_bridge(struct ask *a, struct fact *ret)
 	return facts_find(a->facts, path, ret);
 }
 
-bool cni_found_bridge_of_other_subnet(struct ask *a)
+static bool bridge_of_other_subnet(struct ask *a)
 {
 	struct fact fact, bridge;
 	struct cidr subnet, addr;
@@ -101,13 +82,14 @@ bool cni_found_bridge_of_other_subnet(struct ask *a)
 	ask_prove(a, &bridge);
 	ask_prove(a, &fact);
 	ask_word(a, "link", bridge.name + strlen("cni/bridge/"));
-	ask_word(a, "kind", ways_need(a, bridge.name + strlen("cni/bridge/")) ? "uplink" : "pods");
+	ask_word(a, "kind",
+		 ask_needs_link(a, bridge.name + strlen("cni/bridge/")) ? "uplink" : "pods");
 	ask_word(a, "address", cidr_format(&addr, buf));
 	ask_word(a, "subnet", cidr_format(&subnet, buf));
 	return true;
 }
 
-bool cni_found_subnet_on_two_bridges(struct ask *a)
+static bool subnet_on_two_bridges(struct ask *a)
 {
 	struct fact fact, ours, other;
 	const char *at = NULL;
@@ -183,7 +165,7 @@ static bool most_have_pods(const struct reserved *r)
 	return r->pods + r->room / 4 > r->n;
 }
 
-bool cni_found_addresses_leaked(struct ask *a)
+static bool addresses_leaked(struct ask *a)
 {
 	struct reserved r;
 
@@ -193,7 +175,7 @@ bool cni_found_addresses_leaked(struct ask *a)
 	return true;
 }
 
-bool cni_found_addresses_used_up(struct ask *a)
+static bool addresses_used_up(struct ask *a)
 {
 	struct reserved r;
 
@@ -202,3 +184,56 @@ bool cni_found_addresses_used_up(struct ask *a)
 	prove_reserved(a, &r);
 	return true;
 }
+
+static const struct check checks[] = {
+	{
+		.id = "bridge-of-other-subnet",
+		.severity = SEVERITY_BROKEN,
+		.found = bridge_of_other_subnet,
+		.cause = "The bridge {link} has the address {address}, but this node's subnet is "
+			 "{subnet}",
+		.effect = "New pods do not start, or other nodes do not reach them",
+		.remedy = "{kind=pods}ip address del {address} dev {link}\n"
+			  "{kind=pods}# then restart the pods that have an address of the old "
+			  "subnet\n"
+			  "{kind=uplink}# this node may need that address. Give pods a bridge of "
+			  "their own, in the CNI configuration",
+	},
+	{
+		.id = "subnet-on-two-bridges",
+		.severity = SEVERITY_BROKEN,
+		.found = subnet_on_two_bridges,
+		.cause = "The bridge {link} has this node's subnet, too, not only {ours}",
+		.effect = "This node sends packets for pods to the wrong bridge",
+		.remedy = "# give that bridge another network, or remove it where it is made. Who "
+			  "uses it?\n"
+			  "ip link show master {link}",
+	},
+	{
+		.id = "pod-addresses-leaked",
+		.severity = SEVERITY_RISK,
+		.found = addresses_leaked,
+		.cause = "Most reserved addresses belong to pods that are gone",
+		.effect = "When all {room} addresses are reserved, no new pod starts",
+		.remedy =
+			"systemctl stop kubelet\n"
+			"crictl pods -q --no-trunc >/run/loden-pods && test -s /run/loden-pods &&\n"
+			"  for i in /var/lib/cni/networks/{network}/*.*.*.*; do\n"
+			"    head -n 1 \"$i\" | grep -qFf /run/loden-pods || rm \"$i\"\n"
+			"  done\n"
+			"systemctl start kubelet",
+	},
+	{
+		.id = "pod-addresses-used-up",
+		.severity = SEVERITY_FAULT,
+		.after = "pod-addresses-leaked",
+		.found = addresses_used_up,
+		.cause = "All {room} addresses of this node's subnet are in use",
+		.effect = "No new pod starts",
+		.remedy = "# let kubelet take fewer pods: set maxPods there to less than {room}\n"
+			  "vi /var/lib/kubelet/config.yaml\n"
+			  "systemctl restart kubelet",
+	},
+};
+
+const struct check_group doctor_pods_checks = {"pods", checks, ARRAY_SIZE(checks)};

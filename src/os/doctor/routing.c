@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Addresses, default routes, and the ways that packets take: the kernel is asked, because rules and
- * tables of other programs have a say, too. Nothing is sent. */
+/* Addresses, default routes, and the routes that the kernel chooses for pods and other nodes. */
 #include <stdio.h>
 #include <string.h>
 
@@ -14,11 +13,11 @@
 
 #define LIMIT_ADDRS 512
 
-struct ways {
+struct routing {
 	struct text *facts;
 	const struct links *links;
 	struct nlsock *s;
-	size_t n_addrs, n_defaults, n_ways;
+	size_t n_addrs, n_defaults, n_lookups;
 
 	struct {
 		uint32_t ifindex;
@@ -31,11 +30,11 @@ struct ways {
 	} best; /* the default route that the kernel prefers */
 };
 
-static const struct iface *find(const struct ways *w, uint32_t ifindex)
+static const struct iface *find(const struct routing *r, uint32_t ifindex)
 {
-	for (size_t i = 0; i < w->links->n; i++) {
-		if (w->links->v[i].iface.ifindex == ifindex)
-			return &w->links->v[i].iface;
+	for (size_t i = 0; i < r->links->n; i++) {
+		if (r->links->v[i].iface.ifindex == ifindex)
+			return &r->links->v[i].iface;
 	}
 	return NULL;
 }
@@ -44,155 +43,157 @@ static const struct iface *find(const struct ways *w, uint32_t ifindex)
 
 static int on_addr(void *arg, const struct nl_msg *m)
 {
-	struct ways *w = arg;
+	struct routing *r = arg;
 	const struct iface *iface;
 	struct iface_addr addr;
 	uint32_t ifindex;
 
 	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || !ip_is_v4(&addr.cidr.ip))
 		return 0;
-	iface = find(w, ifindex);
-	if (!iface || iface->inward || w->n_addrs == LIMIT_ADDRS)
+	iface = find(r, ifindex);
+	if (!iface || iface->inward || r->n_addrs == LIMIT_ADDRS)
 		return 0;
-	w->addrs[w->n_addrs].ifindex = ifindex;
-	w->addrs[w->n_addrs].cidr = addr.cidr;
-	w->addrs[w->n_addrs++].dynamic = !addr.permanent;
+	r->addrs[r->n_addrs].ifindex = ifindex;
+	r->addrs[r->n_addrs].cidr = addr.cidr;
+	r->addrs[r->n_addrs++].dynamic = !addr.permanent;
 	return 0;
 }
 
-static bool is_own(const struct ways *w, const struct ip *ip)
+static bool is_own(const struct routing *r, const struct ip *ip)
 {
-	for (size_t i = 0; i < w->n_addrs; i++) {
-		if (ip_eq(&w->addrs[i].cidr.ip, ip))
+	for (size_t i = 0; i < r->n_addrs; i++) {
+		if (ip_eq(&r->addrs[i].cidr.ip, ip))
 			return true;
 	}
 	return false;
 }
 
 /* Does the kernel drop what arrives on this link, if answers would leave by another one? */
-static void add_filter(const struct ways *w, uint32_t ifindex)
+static void add_filter(const struct routing *r, uint32_t ifindex)
 {
 	char name[FACT_NAME_SIZE];
 
 	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%s/rp_filter",
-		 links_name(w->links, ifindex));
-	collect_file(w->facts, name);
+		 links_name(r->links, ifindex));
+	collect_file(r->facts, name);
 }
 
 /* "on wlan0 dynamic neighbours by eth0": the link by which this node sends to that network. */
-static void add_addr(struct ways *w, size_t i)
+static void add_addr(struct routing *r, size_t i)
 {
-	const struct cidr *cidr = &w->addrs[i].cidr, network = cidr_masked(cidr);
-	const struct iface *iface = find(w, w->addrs[i].ifindex);
+	const struct cidr *cidr = &r->addrs[i].cidr, network = cidr_masked(cidr);
+	const struct iface *iface = find(r, r->addrs[i].ifindex);
 	struct ip neighbour = ip_add(&network.ip, 1);
 	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN], value[80];
 	struct text t = TEXT(value);
-	struct nl_route way = {0};
+	struct nl_route route = {0};
 
-	while (is_own(w, &neighbour))
+	while (is_own(r, &neighbour))
 		neighbour = ip_add(&neighbour, 1);
-	text_add(&t, "on %s%s", links_name(w->links, w->addrs[i].ifindex),
-		 w->addrs[i].dynamic ? " dynamic" : "");
+	text_add(&t, "on %s%s", links_name(r->links, r->addrs[i].ifindex),
+		 r->addrs[i].dynamic ? " dynamic" : "");
 	if (iface && iface->running && cidr_contains(cidr, &neighbour))
-		way = route_to(&neighbour);
-	if (way.oif)
-		text_add(&t, " neighbours by %s", links_name(w->links, way.oif));
+		route = route_to(&neighbour);
+	if (route.oif)
+		text_add(&t, " neighbours by %s", links_name(r->links, route.oif));
 	snprintf(name, sizeof(name), "addr/%s", cidr_format(cidr, buf));
-	facts_add(w->facts, name, "%s", value);
-	if (way.oif && way.oif != w->addrs[i].ifindex)
-		add_filter(w, w->addrs[i].ifindex);
+	facts_add(r->facts, name, "%s", value);
+	if (route.oif && route.oif != r->addrs[i].ifindex)
+		add_filter(r, r->addrs[i].ifindex);
 }
 
 /* ---- routes ---- */
 
-static void add_default(struct ways *w, const struct host_route *route)
+static void add_default(struct routing *r, const struct host_route *route)
 {
 	char name[FACT_NAME_SIZE];
 
-	snprintf(name, sizeof(name), "default-route/%s", links_name(w->links, route->ifindex));
-	facts_add(w->facts, name, "metric %u", route->metric);
-	if (!w->n_defaults || route->metric < w->best.metric) {
-		w->best.ifindex = route->ifindex;
-		w->best.metric = route->metric;
+	snprintf(name, sizeof(name), "default-route/%s", links_name(r->links, route->ifindex));
+	facts_add(r->facts, name, "metric %u", route->metric);
+	if (!r->n_defaults || route->metric < r->best.metric) {
+		r->best.ifindex = route->ifindex;
+		r->best.metric = route->metric;
 	}
-	w->n_defaults++;
+	r->n_defaults++;
 }
 
 static int on_route(void *arg, const struct nl_msg *m)
 {
-	struct ways *w = arg;
+	struct routing *r = arg;
 	struct host_route route;
 	struct nl_bytes hops;
 
 	if (nl_ifaces_route(m, &route, &hops) != 0 || !route.unicast || !ip_is_v4(&route.dst.ip))
 		return 0;
 	if (route.dst.len == 0)
-		add_default(w, &route);
+		add_default(r, &route);
 	return 0;
 }
 
 /* A host can be told to pass over routes whose link has no carrier. */
-static void pass_over_dead(struct ways *w)
+static void pass_over_dead(struct routing *r)
 {
 	const struct ip far = route_far();
-	const struct iface *iface = find(w, w->best.ifindex);
+	const struct iface *iface = find(r, r->best.ifindex);
 
 	if (iface && !iface->running && route_to(&far).oif)
-		w->best.ifindex = route_to(&far).oif;
+		r->best.ifindex = route_to(&far).oif;
 }
 
 /* Settings of the link by which packets leave the node. */
-static void add_uplink(const struct ways *w)
+static void add_uplink(const struct routing *r)
 {
-	const char *name = links_name(w->links, w->best.ifindex);
+	const char *name = links_name(r->links, r->best.ifindex);
 	const char *to_nodes = pod_network()->of[IPV6].uplink;
 
-	facts_add(w->facts, "uplink", "%s", w->n_defaults ? name : "none");
-	if (w->n_defaults)
-		collect_file(w->facts, FACT_NAME("/proc/sys/net/ipv4/conf/%s/forwarding", name));
-	if (w->n_defaults || to_nodes[0])
-		collect_file(w->facts, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6",
+	facts_add(r->facts, "uplink", "%s", r->n_defaults ? name : "none");
+	if (r->n_defaults)
+		collect_file(r->facts, FACT_NAME("/proc/sys/net/ipv4/conf/%s/forwarding", name));
+	if (r->n_defaults || to_nodes[0])
+		collect_file(r->facts, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6",
 						 to_nodes[0] ? to_nodes : name));
 }
 
 /* ---- pods and other nodes ---- */
 
-static void add_way(struct ways *w, const struct ip *to, const struct ip *from)
+static void look_up(struct routing *r, const struct ip *to, const struct ip *from)
 {
 	char name[FACT_NAME_SIZE], buf[IP_STRLEN];
 	struct text t = TEXT(name);
-	struct nl_route way;
+	struct nl_route route;
 
 	text_add(&t, "way/%s", ip_format(to, buf));
 	if (from)
 		text_add(&t, "/from/%s", ip_format(from, buf));
-	if (route_ask(&(struct nl_lookup_packet){*to, from ? *from : (struct ip){{0}}}, &way) == 0)
-		facts_add(w->facts, name, "by %s table %u", links_name(w->links, way.oif),
-			  way.table);
+	if (route_ask(&(struct nl_lookup_packet){*to, from ? *from : (struct ip){{0}}}, &route) ==
+	    0)
+		facts_add(r->facts, name, "by %s table %u", links_name(r->links, route.oif),
+			  route.table);
 	else
-		facts_add(w->facts, name, "none");
-	w->n_ways++;
+		facts_add(r->facts, name, "none");
+	r->n_lookups++;
 }
 
-/* The ways to a pod of this node, to one of another node, and from this node's services to pods. */
-static void add_pod_ways(struct ways *w)
+/* The routes to a pod of this node, to one of another node, and from this node's services to
+ * pods. */
+static void look_up_pods(struct routing *r)
 {
 	const struct pod_network_family *net = &pod_network()->of[IPV4];
 	struct ip pod;
 
 	if (net->n_peers) {
 		pod = ip_add(&net->peers[0].subnet.ip, 2);
-		add_way(w, &pod, NULL);
+		look_up(r, &pod, NULL);
 	}
 	if (cidr_is_set(&net->subnet)) {
 		pod = ip_add(&net->subnet.ip, 2);
-		add_way(w, &pod, NULL);
-		for (size_t i = 0; i < w->n_addrs; i++) {
-			if (w->n_defaults && w->addrs[i].ifindex == w->best.ifindex)
-				add_way(w, &pod, &w->addrs[i].cidr.ip);
+		look_up(r, &pod, NULL);
+		for (size_t i = 0; i < r->n_addrs; i++) {
+			if (r->n_defaults && r->addrs[i].ifindex == r->best.ifindex)
+				look_up(r, &pod, &r->addrs[i].cidr.ip);
 		}
 	}
-	facts_add(w->facts, "way/", "%zu", w->n_ways);
+	facts_add(r->facts, "way/", "%zu", r->n_lookups);
 }
 
 /* The packets that the kernel has dropped because answers would leave by another link. The file has
@@ -221,19 +222,19 @@ static void add_filtered(struct text *facts)
 /* "by eth0 mtu 1500"; or "by eth1 mtu 1500 to eth0", if our address is on another link than that to
  * the peer. "direct": packets for its pods go there by a plain route, not through an overlay. One
  * peer for each such value is enough. Returns how many are written. */
-static size_t add_peers(struct ways *w, bool v6)
+static size_t add_peers(struct routing *r, bool v6)
 {
 	const struct pod_network_family *net = &pod_network()->of[v6];
 	const uint32_t home = v6 ? 0 : route_link_with(&net->ip); /* rp_filter is only for IPv4 */
-	const char *const first = w->facts->buf + w->facts->len;
+	const char *const first = r->facts->buf + r->facts->len;
 	char buf[IP_STRLEN], value[100];
 	bool crosses = false;
 	size_t n = 0;
 
 	for (size_t i = 0; i < net->n_peers; i++) {
-		const struct nl_route way = route_to(&net->peers[i].ip);
-		const struct iface *iface = find(w, way.oif);
-		const bool other = home && home != way.oif;
+		const struct nl_route route = route_to(&net->peers[i].ip);
+		const struct iface *iface = find(r, route.oif);
+		const bool other = home && home != route.oif;
 		const char *at = first;
 		struct fact known;
 		bool is_new = true;
@@ -241,53 +242,54 @@ static size_t add_peers(struct ways *w, bool v6)
 		if (!iface)
 			continue;
 		snprintf(value, sizeof(value), "by %s mtu %u%s%s%s", iface->name,
-			 way.mtu_bytes ? MIN(way.mtu_bytes, iface->mtu_bytes) : iface->mtu_bytes,
-			 other ? " to " : "", other ? links_name(w->links, home) : "",
+			 route.mtu_bytes ? MIN(route.mtu_bytes, iface->mtu_bytes)
+					 : iface->mtu_bytes,
+			 other ? " to " : "", other ? links_name(r->links, home) : "",
 			 pod_network_is_direct(net, i) ? " direct" : "");
 		crosses |= other;
 		while (is_new && facts_next(&at, "peer/", &known))
 			is_new = strcmp(known.value, value) != 0;
 		if (is_new)
-			facts_add(w->facts, FACT_NAME("peer/%s", ip_format(&net->peers[i].ip, buf)),
+			facts_add(r->facts, FACT_NAME("peer/%s", ip_format(&net->peers[i].ip, buf)),
 				  "%s", value);
 		n += is_new;
 	}
 	if (crosses) {
-		add_filter(w, home);
-		add_filtered(w->facts);
+		add_filter(r, home);
+		add_filtered(r->facts);
 	}
 	return n;
 }
 
 /* ---- all ---- */
 
-static int dump(struct ways *w, enum object_kind kind, nlsock_msg_fn *fn)
+static int dump(struct routing *r, enum object_kind kind, nlsock_msg_fn *fn)
 {
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 
-	nl_rt_dump(&b, kind, 0, false, nlsock_seq(w->s));
-	return nlsock_dump(w->s, &b, fn, w, NULL);
+	nl_rt_dump(&b, kind, 0, false, nlsock_seq(r->s));
+	return nlsock_dump(r->s, &b, fn, r, NULL);
 }
 
-void links_ways(struct text *facts, const struct links *l, struct nlsock *s)
+void links_routing(struct text *facts, const struct links *l, struct nlsock *s)
 {
-	static struct ways w;
+	static struct routing r;
 	size_t n;
 
-	w.facts = facts;
-	w.links = l;
-	w.s = s;
-	if (dump(&w, OBJECT_ADDR, on_addr) < 0 || dump(&w, OBJECT_ROUTE, on_route) < 0)
+	r.facts = facts;
+	r.links = l;
+	r.s = s;
+	if (dump(&r, OBJECT_ADDR, on_addr) < 0 || dump(&r, OBJECT_ROUTE, on_route) < 0)
 		return;
-	facts_add(facts, "default-route/", "%zu", w.n_defaults);
-	pass_over_dead(&w);
-	add_uplink(&w);
-	for (size_t i = 0; i < w.n_addrs; i++)
-		add_addr(&w, i);
-	if (w.n_addrs < LIMIT_ADDRS)
-		facts_add(facts, "addr/", "%zu", w.n_addrs);
-	add_pod_ways(&w);
-	n = add_peers(&w, IPV4);
-	facts_end(facts, "peer/", n + add_peers(&w, IPV6), pod_network()->unknown);
+	facts_add(facts, "default-route/", "%zu", r.n_defaults);
+	pass_over_dead(&r);
+	add_uplink(&r);
+	for (size_t i = 0; i < r.n_addrs; i++)
+		add_addr(&r, i);
+	if (r.n_addrs < LIMIT_ADDRS)
+		facts_add(facts, "addr/", "%zu", r.n_addrs);
+	look_up_pods(&r);
+	n = add_peers(&r, IPV4);
+	facts_end(facts, "peer/", n + add_peers(&r, IPV6), pod_network()->unknown);
 }

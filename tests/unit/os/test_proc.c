@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/kernel/port_user.h"
+#include "os/proc.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include <cmocka.h>
@@ -30,18 +31,61 @@ static const char udp6[] =
 
 static unsigned long inode; /* of the last look() */
 
+static bool look_in(const char *table, const char *content, uint16_t port, uint32_t *ret_uid)
+{
+	char dir[] = "/tmp/loden-proc-XXXXXX", net[40], path[60];
+	struct proc_socket s = {*ret_uid};
+	bool found;
+	FILE *f;
+
+	assert_non_null(mkdtemp(dir));
+	snprintf(net, sizeof(net), "%s/net", dir);
+	snprintf(path, sizeof(path), "%s/%s", net, table);
+	assert_int_equal(mkdir(net, 0700), 0);
+	f = fopen(path, "we");
+	assert_non_null(f);
+	fputs(content, f);
+	fclose(f);
+	found = proc_find_socket(dir, table[0] == 't', port, &s);
+	unlink(path);
+	rmdir(net);
+	rmdir(dir);
+	*ret_uid = s.uid;
+	inode = s.inode;
+	return found;
+}
+
 static bool look(const char *content, uint16_t port, uint32_t *ret_uid)
 {
-	char path[] = "/tmp/loden-holder-XXXXXX";
-	int fd = mkstemp(path);
-	bool found;
+	return look_in(content == udp6 ? "udp6" : "udp", content, port, ret_uid);
+}
 
-	assert_true(fd >= 0);
-	assert_int_equal(write(fd, content, strlen(content)), strlen(content));
-	close(fd);
-	found = port_user_socket(path, port, ret_uid, &inode);
-	unlink(path);
-	return found;
+static void test_tcp_counts_if_others_can_connect(void **state)
+{
+	static const char tcp[] = "0: 0100007F:0016 00000000:0000 0A 0:0 00:0 0 0 0 7\n"
+				  "1: 00000000:0017 00000000:0000 0A 0:0 00:0 0 0 0 8\n"
+				  "2: 0100000A:0018 0200000A:0050 01 0:0 00:0 0 0 0 9\n";
+	uint32_t uid = 0;
+
+	(void)state;
+	assert_false(look_in("tcp", tcp, 22, &uid));
+	assert_true(look_in("tcp", tcp, 23, &uid));
+	assert_false(look_in("tcp", tcp, 24, &uid));
+}
+
+static void test_this_process_is_met_once(void **state)
+{
+	_cleanup_(proc_end) DIR *at = NULL;
+	char name[32];
+	int n = 0;
+
+	(void)state;
+	for (int pid; proc_next(&at, "/proc", &pid);)
+		n += pid == getpid();
+	assert_int_equal(n, 1);
+	assert_true(proc_read("/proc", getpid(), "comm", name, sizeof(name)));
+	assert_false(proc_read("/proc", getpid(), "none", name, sizeof(name)));
+	assert_string_equal(name, "");
 }
 
 static void test_a_socket_is_found_by_its_port(void **state)
@@ -67,7 +111,6 @@ static void test_no_socket_no_answer(void **state)
 	assert_false(look(udp, 8473, &uid));
 	assert_false(look("", 8472, &uid));
 	assert_false(look("nonsense\n", 8472, &uid));
-	assert_false(port_user_socket("/proc/no/such/file", 8472, &uid, &inode));
 	assert_int_equal(uid, 4711);
 }
 
@@ -75,6 +118,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_socket_is_found_by_its_port),
+		cmocka_unit_test(test_tcp_counts_if_others_can_connect),
+		cmocka_unit_test(test_this_process_is_met_once),
 		cmocka_unit_test(test_no_socket_no_answer),
 	};
 

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_PROC_H
+#define OS_PROC_H
+/* Processes and sockets, as /proc shows them. `proc` is "/proc", but for tests. */
+
+#include <dirent.h>
+
+#include "base/base.h"
+
+/* The next process. Start with `_cleanup_(proc_end) DIR *at = NULL`. If it stays NULL, the
+ * directory cannot be read, and errno says why. */
+bool proc_next(DIR **at, const char *proc, int *ret_pid);
+void proc_end(DIR **at);
+
+/* The beginning of a file of that process, as text. False, and "": it cannot be read. */
+bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t size_bytes);
+
+struct proc_socket {
+	uint32_t uid;
+	unsigned long inode; /* its number in /proc/PID/fd */
+};
+
+/* Finds a socket of either family that has this port: any of UDP; or one of TCP that listens, and
+ * not only on the loopback address. */
+bool proc_find_socket(const char *proc, bool tcp, uint16_t port, struct proc_socket *ret);
+
+#endif
