@@ -35,8 +35,8 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 	names.leftovers = brain_seeks_leftovers(b);
 	brain_networks(b, names.networks);
 	brain_arrival(b, &names.arrival);
-	names_table(&a->conf, names.fw_table);
-	names_guard_table(&a->conf, names.guard_table);
+	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
+		names_table(&a->conf, role, names.tables[role]);
 	names_comment(&a->conf, names.fw_comment);
 	for (size_t i = 0; i < names.n_sysctls; i++)
 		a->sysctls[i] = *netstate_at(want, OBJECT_SYSCTL, i).sysctl;

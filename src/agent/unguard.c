@@ -5,37 +5,33 @@
 #include "base/log.h"
 
 struct found {
-	struct guard guards[IPV__COUNT];
-	bool is_there[IPV__COUNT];
+	struct nft_table tables[FW__COUNT];
+	struct op removals[FW__COUNT];
+	size_t n;
 };
 
-static void on_guard(void *arg, const struct object *o)
+static void on_table(void *arg, const struct object *o)
 {
-	const bool v6 = o->guard->family == FW_IP6;
-	struct found *found = arg;
+	struct found *f = arg;
 
-	found->guards[v6] = *o->guard;
-	found->is_there[v6] = true;
+	if (o->nft_table->role != NFT_ROLE_GUARD || f->n == FW__COUNT)
+		return;
+	f->tables[f->n] = *o->nft_table;
+	f->removals[f->n] = (struct op){OP_DEL, {OBJECT_NFT_TABLE, {&f->tables[f->n]}}};
+	f->n++;
 }
 
 void unguard(struct os *os, struct arena *a)
 {
 	struct found found = {0};
-	const struct os_dump what = {OBJECT_BIT(OBJECT_GUARD), on_guard, &found};
+	const struct os_dump what = {OBJECT_BIT(OBJECT_NFT_TABLE), on_table, &found};
 	const struct op_failure *failures = NULL;
-	struct op removals[IPV__COUNT];
-	struct plan plan = {removals};
 	struct os_taken taken = {0};
 	size_t n_failures = 0;
 	struct err err = {0};
 	int r = kernel_dump(os, &what, &taken, &err);
+	const struct plan plan = {found.removals, found.n};
 
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const struct object guard = {.kind = OBJECT_GUARD, .guard = &found.guards[v6]};
-
-		if (found.is_there[v6])
-			removals[plan.n++] = (struct op){.verb = OP_DEL, .object = guard};
-	}
 	if (r == 0)
 		r = kernel_apply(os, &plan, a, &failures, &n_failures, &err);
 	if (r < 0)

@@ -104,8 +104,6 @@ cni_musl_sources = files(
 	'../wire/nft/msg.c',
 	'../wire/nft/batch.c',
 	'../wire/nft/content.c',
-	'../wire/nft/expr.c',
-	'../wire/nft/guard.c',
 	'../wire/nft/meaning.c',
 	'../wire/nft/missing.c',
 	'../wire/nft/put.c',

@@ -61,15 +61,12 @@ static bool neigh_may_go(const struct adopt *rule, const struct neigh *n)
 		(v6 && ip_is_link_local(&n->ip)));
 }
 
-static bool fw_table_may_go(const struct adopt *rule, const struct fw_table *t)
+static bool table_may_go(const struct adopt *rule, const struct nft_table *t)
 {
-	if (!fw_is_flannel_table(t->family, t->name))
+	if (t->role != NFT_ROLE_OTHERS)
 		return true;
-	for (size_t i = 0; i < t->n_chains; i++) {
-		if (!(t->chains[i].nat ? rule->masquerades : rule->accepts))
-			return false;
-	}
-	return rule->masquerades || rule->accepts;
+	return (rule->masquerades || rule->accepts) && (rule->masquerades || !t->nats) &&
+	       (rule->accepts || !t->filters);
 }
 
 static bool fw_chain_may_go(const struct adopt *rule, const struct fw_chain *c)
@@ -91,8 +88,8 @@ static bool fw_chain_may_go(const struct adopt *rule, const struct fw_chain *c)
 
 bool adopt_is_flannel_firewall(const struct object *have)
 {
-	if (have->kind == OBJECT_FW_TABLE)
-		return fw_is_flannel_table(have->fw_table->family, have->fw_table->name);
+	if (have->kind == OBJECT_NFT_TABLE)
+		return have->nft_table->role == NFT_ROLE_OTHERS;
 	return have->kind == OBJECT_FW_CHAIN &&
 	       (have->fw_chain->owner == FW_OWNER_FLANNEL ||
 		(have->fw_chain->owner == FW_OWNER_LEGACY &&
@@ -101,25 +98,7 @@ bool adopt_is_flannel_firewall(const struct object *have)
 
 static bool serves_peers(const struct object *o)
 {
-	switch (o->kind) {
-	case OBJECT_LINK:
-	case OBJECT_ADDR:
-		return is_vxlan(object_dev(o));
-	case OBJECT_GUARD_PEER:
-	case OBJECT_NEIGH:
-	case OBJECT_FDB:
-	case OBJECT_ROUTE:
-		return true;
-	case OBJECT_SYSCTL:
-	case OBJECT_PORT:
-	case OBJECT_FW_TABLE:
-	case OBJECT_FW_CHAIN:
-	case OBJECT_GUARD:
-	case OBJECT_ENVFILE:
-	case OBJECT__COUNT:
-		break;
-	}
-	return false;
+	return object_is_for_peer(o) || is_vxlan(object_dev(o));
 }
 
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
@@ -141,10 +120,11 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 		return is_vxlan(have->fdb->dev) && have->fdb->permanent;
 	case OBJECT_ROUTE:
 		return route_may_go(rule, have->route);
-	case OBJECT_FW_TABLE:
-		return fw_table_may_go(rule, have->fw_table);
-	case OBJECT_GUARD_PEER:
-	case OBJECT_GUARD:
+	case OBJECT_NFT_TABLE:
+		return table_may_go(rule, have->nft_table);
+	case OBJECT_NFT_SET:
+	case OBJECT_NFT_ELEMENT:
+	case OBJECT_NFT_CHAIN:
 		return true;
 	case OBJECT_FW_CHAIN:
 		return fw_chain_may_go(rule, have->fw_chain);

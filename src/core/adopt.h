@@ -22,12 +22,12 @@
  *	route		on links of the overlay those inside Network and those with our mark, but
  *			not the kernel's own. On other links those inside Network with our mark.
  *			Others are an administrator's, on our links, too
- *	fw_table	our own, and flannel's if we have rules for the same
+ *	nft_table	our own, and flannel's if we have rules for the same
+ *	nft_set, nft_element, nft_chain
+ *			all: only those in our own tables are dumped
  *	fw_chain	our accept rules in iptables' FORWARD, but not the chain. In native chains
  *			an administrator has put them there, on our advice (core/want/fw.h).
  *			flannel's chains and the jumps to them, if we have rules for the same
- *	guard_peer	all
- *	guard		all
  *	envfile		on uninstall
  *
  * A foreign route in a wanted slot is another matter: it is always deleted (core/diff.h).

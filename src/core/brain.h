@@ -15,16 +15,11 @@
 #include "core/step.h"
 #include "core/succession.h"
 
-/* Objects that depend on the leases of peers. */
-#define PEER_KINDS                                                                           \
-	(OBJECT_BIT(OBJECT_GUARD_PEER) | OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | \
-	 OBJECT_BIT(OBJECT_ROUTE))
-
 /* Objects that can disappear with a link or an address. The kernel does not
  * announce all of them. */
 #define LINK_FALLOUT                                                                     \
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
-	 OBJECT_BIT(OBJECT_PORT) | (PEER_KINDS & ~OBJECT_BIT(OBJECT_GUARD_PEER)))
+	 OBJECT_BIT(OBJECT_PORT) | (OBJECT_PEER_KINDS & ~OBJECT_NFT_KINDS))
 
 /* What follows from `struct learnt`. */
 struct wanted {

@@ -46,11 +46,13 @@
 #include "core/brain.h"
 #include "core/want/bridge.h"
 #include "core/want/fw.h"
+#include "core/want/guard.h"
 #include "core/want/names.h"
 #include "core/want/sysctls.h"
 
-#define FIREWALL_KINDS (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN))
-#define FLANNELD_MS    5000 /* how often to check whether a flanneld still runs here */
+#define FIREWALL_KINDS \
+	(OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN) | OBJECT_BIT(OBJECT_FW_CHAIN))
+#define FLANNELD_MS 5000 /* how often to check whether a flanneld still runs here */
 
 /* ---- dump ---- */
 
@@ -69,7 +71,7 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, brain_sweep(b), &p->arena);
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
 		b->chain_notes[0] = '\0';
-	if (p->kinds & OBJECT_BIT(OBJECT_FW_TABLE))
+	if (p->kinds & OBJECT_BIT(OBJECT_NFT_TABLE))
 		b->table_notes[0] = '\0';
 	if (p->kinds & OBJECT_BIT(OBJECT_ADDR))
 		b->addr_notes[0] = '\0';
@@ -121,7 +123,7 @@ static void note_chain(struct brain *b, const struct fw_chain *have)
 /* Names the rules of flannel's firewall that we leave alone although flanneld does not run. */
 static void note_left(struct brain *b, const struct object *have)
 {
-	bool table = have->kind == OBJECT_FW_TABLE;
+	bool table = have->kind == OBJECT_NFT_TABLE;
 	struct text t = table ? TEXT(b->table_notes) : TEXT(b->chain_notes);
 
 	succession_see(&b->succession, have);
@@ -133,14 +135,19 @@ static void note_left(struct brain *b, const struct object *have)
 }
 
 /* Packets that were dropped before this agent started are not reported. */
-static void note_guard(struct brain *b, const struct guard *have)
+static void note_guard(struct brain *b, const struct nft_chain *have)
 {
-	bool more = have->n_dropped > b->guard[have->family].n_dropped;
+	struct guard_count *count = &b->guard[have->table.family];
+	uint64_t n_dropped;
 
-	if (more && b->guard[have->family].seen)
-		b->guard[have->family].more_ms = b->now_ms;
-	b->guard[have->family].n_dropped = have->n_dropped;
-	b->guard[have->family].seen = true;
+	if (have->table.role != NFT_ROLE_GUARD || !have->n_rules ||
+	    strcmp(have->name, GUARD_INPUT) != 0)
+		return;
+	n_dropped = have->rules[have->n_rules - 1].n_packets;
+	if (count->seen && n_dropped > count->n_dropped)
+		count->more_ms = b->now_ms;
+	count->n_dropped = n_dropped;
+	count->seen = true;
 }
 
 /* Foreign addresses on the bridge stay, and the status names them. */
@@ -173,8 +180,8 @@ void converge_object(struct brain *b, const struct object *have)
 		note_chain(b, have->fw_chain);
 	else if (have->kind == OBJECT_ADDR)
 		note_addr(b, have->addr);
-	else if (have->kind == OBJECT_GUARD)
-		note_guard(b, have->guard);
+	else if (have->kind == OBJECT_NFT_CHAIN)
+		note_guard(b, have->nft_chain);
 	else if (have->kind == OBJECT_PORT)
 		bridge_see_port(&b->pass.ports, have->port);
 	diff_feed(&b->pass.diff, have);
@@ -265,10 +272,11 @@ static bool is_too_early(const struct brain *b, const struct op *op)
 	const struct diff *d = &b->pass.diff;
 
 	return op->verb == OP_DEL && adopt_is_flannel_firewall(&op->object) &&
-	       (!diff_stands(d, OBJECT_FW_TABLE) || !diff_stands(d, OBJECT_FW_CHAIN));
+	       (!diff_stands(d, OBJECT_NFT_TABLE) || !diff_stands(d, OBJECT_NFT_CHAIN) ||
+		!diff_stands(d, OBJECT_FW_CHAIN));
 }
 
-/* Requests a dump of both kinds of firewall objects: only that shows whether ours are in force. */
+/* Requests a dump of all kinds of firewall objects: only that shows whether ours are in force. */
 static void wait_for_ours(struct brain *b)
 {
 	if ((b->pass.kinds & FIREWALL_KINDS) == FIREWALL_KINDS)
@@ -327,7 +335,8 @@ static void count_op(struct brain *b, const struct op *op, enum verdict verdict,
 	enum object_kind kind = op->object.kind;
 
 	/* A foreign object in the place of a wanted one makes a peer unreachable, too. */
-	if (op->verb != OP_DEL || netstate_find(&b->wanted.state, &op->object) >= 0)
+	if (object_is_for_peer(&op->object) &&
+	    (op->verb != OP_DEL || netstate_find(&b->wanted.state, &op->object) >= 0))
 		b->n_bad_peers[family][kind]++;
 	if (verdict == VERDICT_WAIT) {
 		s->wait[family] |= OBJECT_BIT(kind);
@@ -379,7 +388,8 @@ static void record(struct brain *b, const struct survey *s)
 
 	*r = (struct repair){.at_ms = b->now_ms, .n_ops = (uint32_t)s->n_repairs};
 	op_format(&s->first_repair, &b->pass.devs, &t);
-	r->who = look_who(&b->look, b->pass.kinds);
+	/* What a link takes with it has no author of its own. Notices of nf_tables are exact. */
+	r->who = look_who(&b->look, s->repaired & ~OBJECT_NFT_KINDS ? b->pass.kinds : s->repaired);
 	b->recent[b->n_recent++ % STATUS_REPAIRS_MAX] = *r;
 	b->n_repairs++;
 	repairs_add(&b->repairs, s->labels, &r->who);
@@ -469,7 +479,7 @@ static void learn_ports(struct brain *b)
 		return;
 	use->looked = true;
 	if (b->learnt.net.enabled[IPV6] && use->ports.any_isolated != b->pass.ports.any_isolated)
-		brain_change_now(b, OBJECT_BIT(OBJECT_FW_TABLE));
+		brain_change_now(b, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
 	use->ports = b->pass.ports;
 	if (use->ports.mtu_bytes && use->mtu_bytes != use->ports.mtu_bytes) {
 		b->changed |= OBJECT_BIT(OBJECT_LINK);
@@ -644,7 +654,7 @@ static bool plan_new_peers(struct brain *b, struct update *ret)
 {
 	struct pass *p = &b->pass;
 	struct netstate *new = arena_new(&p->arena, struct netstate);
-	bool stands = brain_sweep(b) && !(b->changed & ~PEER_KINDS);
+	bool stands = brain_sweep(b) && !(b->changed & ~OBJECT_PEER_KINDS);
 	struct survey s;
 
 	for (size_t f = 0; f < FAMILY__COUNT; f++)
@@ -652,10 +662,10 @@ static bool plan_new_peers(struct brain *b, struct update *ret)
 	wanted_new_peers(b, &p->arena, new);
 	if (!stands)
 		return false;
-	p->kinds = PEER_KINDS;
+	p->kinds = OBJECT_PEER_KINDS;
 	p->verifying = false;
 	p->touched = 0;
-	diff_begin(&p->diff, new, PEER_KINDS, NULL, &p->arena);
+	diff_begin(&p->diff, new, OBJECT_PEER_KINDS, NULL, &p->arena);
 	survey(b, &s);
 	p->ops = arena_array(&p->arena, struct op, SLICE_OPS);
 	return next_slice(b, ret);
@@ -675,6 +685,8 @@ void converge_start(struct brain *b, unsigned kinds, struct update *ret)
 	kinds |= b->changed;
 	if (kinds & OBJECT_BIT(OBJECT_FDB)) /* neighbour entries show which FDB entries are ours */
 		kinds |= OBJECT_BIT(OBJECT_NEIGH);
+	if (kinds & OBJECT_BIT(OBJECT_NFT_CHAIN)) /* flannel's firewall may wait for ours */
+		kinds |= FIREWALL_KINDS;
 	kinds &= brain_kinds(b);
 	b->pass.kinds = kinds;
 	b->circle = CIRCLE_DUMP;

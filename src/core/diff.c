@@ -18,8 +18,7 @@ void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
 
 static const void *keep(struct diff *d, const struct object *o)
 {
-	return memcpy(arena_calloc(d->arena, 1, object_size(o->kind)), o->any,
-		      object_size(o->kind));
+	return object_copy(o, d->arena);
 }
 
 static struct diff_extra *add_extra(struct diff *d, enum object_kind kind, const void *have,

@@ -288,7 +288,7 @@ static size_t count_bad(const struct brain *b)
 
 	for (size_t f = 0; f < FAMILY__COUNT; f++) {
 		for (size_t kind = 0; kind < OBJECT__COUNT; kind++) {
-			if (PEER_KINDS & OBJECT_BIT(kind))
+			if (OBJECT_PEER_KINDS & OBJECT_BIT(kind))
 				n = MAX(n, b->n_bad_peers[f][kind]);
 		}
 	}

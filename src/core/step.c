@@ -248,7 +248,7 @@ static void on_list_end(struct brain *b, const struct event *ev)
 	l->saved.leases = false;
 	l->saved.dropped[0] = '\0';
 	if (l->listed) {
-		brain_change_now(b, PEER_KINDS);
+		brain_change_now(b, OBJECT_PEER_KINDS);
 	} else {
 		l->listed = true;
 		brain_change_now(b, OBJECT_ALL);
@@ -265,8 +265,8 @@ static bool is_moved(const struct cidr *from, const struct cidr *to)
 static void on_lease(struct brain *b)
 {
 	b->learnt.version++;
-	brain_changed(b, PEER_KINDS);
-	look_notice(&b->look, PEER_KINDS, NULL, b->now_ms);
+	brain_changed(b, OBJECT_PEER_KINDS);
+	look_notice(&b->look, OBJECT_PEER_KINDS, NULL, b->now_ms);
 }
 
 static void on_put(struct brain *b, const struct lease *lease)
@@ -493,7 +493,7 @@ static void run_timers(struct brain *b, struct update *ret)
 	if (shrink_wants_list(&l->shrink, b->now_ms))
 		ret->flags |= UPDATE_RELIST;
 	if (shrink_burst_over(&l->shrink, b->now_ms))
-		brain_change_now(b, PEER_KINDS);
+		brain_change_now(b, OBJECT_PEER_KINDS);
 	if (b->look.audit_ms == LOOK_NEVER) {
 		plan_audit(b);
 	} else if (b->look.audit_ms <= b->now_ms) {

@@ -11,9 +11,9 @@ void succession_see(struct succession *s, const struct object *have)
 {
 	const struct fw_chain *c = have->fw_chain;
 
-	if (have->kind == OBJECT_FW_TABLE)
-		s->seen |=
-			1u << (PER_FAMILY * (have->fw_table->family == FW_IP6) + FW_FLANNEL_CHAINS);
+	if (have->kind == OBJECT_NFT_TABLE)
+		s->seen |= 1u << (PER_FAMILY * (have->nft_table->family == FW_IP6) +
+				  FW_FLANNEL_CHAINS);
 	else if (c->owner == FW_OWNER_FLANNEL)
 		s->seen |= 1u << (PER_FAMILY * (c->family == FW_IP6) +
 				  fw_flannel_chain(c->table, c->chain)->masquerades);
@@ -26,7 +26,7 @@ bool succession_is_contested(const struct succession *s, uint64_t now_ms)
 
 void succession_dumped(struct succession *s, unsigned kinds, uint64_t now_ms)
 {
-	const unsigned looked = (kinds & OBJECT_BIT(OBJECT_FW_TABLE) ? TABLE_BITS : 0) |
+	const unsigned looked = (kinds & OBJECT_BIT(OBJECT_NFT_TABLE) ? TABLE_BITS : 0) |
 				(kinds & OBJECT_BIT(OBJECT_FW_CHAIN) ? ~TABLE_BITS : 0);
 
 	if (s->seen & s->absent) {

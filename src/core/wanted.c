@@ -59,7 +59,7 @@ static void judge(struct brain *b, const struct netconf *net)
 		/* The port guard depends on leases only in this: there is none while a sender is
 		 * unknown. */
 		if (!n != !w->n_unknown_senders[v6])
-			b->changed |= OBJECT_BIT(OBJECT_GUARD);
+			b->changed |= OBJECT_NFT_KINDS;
 		w->n_unknown_senders[v6] = n;
 	}
 }

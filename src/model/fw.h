@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_FW_H
 #define MODEL_FW_H
-/* Firewall: our own nf_tables table, and foreign chains that can drop our packets.
+/* Foreign chains that can drop our packets, and our accept rules in them. model/nft.h has our own
+ * tables.
  *
  * Rules have only what iptables can express, too: saddr, daddr, iifname, oifname, mark, counter,
  * comment. iptables shows a rule with a set of interfaces as one without a condition, so after
@@ -12,12 +13,10 @@
 #include "model/ip.h"
 #include "model/link.h"
 
-#define FW_NAME_SIZE	 32
-#define FW_COMMENT_SIZE	 48
-#define FW_CHAINS_MAX	 3
-#define FW_RULES_MAX	 8  /* of ours in a foreign chain */
-#define FW_NO_MASQ_MAX	 32 /* networks of --no-masq */
-#define FW_OWN_RULES_MAX (6 + FW_NO_MASQ_MAX)
+#define FW_NAME_SIZE	32
+#define FW_COMMENT_SIZE 48
+#define FW_RULES_MAX	8  /* of ours in a foreign chain */
+#define FW_NO_MASQ_MAX	32 /* networks of --no-masq */
 
 enum fw_family {
 	FW_IP,
@@ -72,33 +71,6 @@ enum fw_hook {
 
 /* "forward" "postrouting" "input" "output" "prerouting" "other" */
 extern const char *const fw_hook_names[FW_HOOK__COUNT];
-
-/* A base chain in our own table. */
-struct fw_own_chain {
-	char name[FW_NAME_SIZE];
-	bool nat; /* type nat, else filter */
-	enum fw_hook hook;
-	int32_t priority;
-	bool policy_drop;
-	uint8_t n_rules;
-	struct fw_rule rules[FW_OWN_RULES_MAX];
-};
-
-/* Our own table. It is replaced as a whole, in one transaction. Key: family and name. */
-struct fw_table {
-	enum fw_family family;
-	char name[FW_NAME_SIZE];
-	bool dormant; /* have only: somebody has disabled it */
-	bool extra;   /* have only: it has more sets, chains or rules than fit here */
-	uint8_t n_chains;
-	struct fw_own_chain chains[FW_CHAINS_MAX]; /* sorted by name */
-};
-
-bool fw_table_eq(const struct fw_table *a, const struct fw_table *b);
-/* Do only the rules differ? Then the chains can stay, and with them their hooks. */
-bool fw_table_same_chains(const struct fw_table *a, const struct fw_table *b);
-/* Adds what differs: "chain forward missing, postrouting rule 3 differs". */
-void fw_table_why(const struct fw_table *want, const struct fw_table *have, struct text *t);
 
 /* Whose chain it is, and what we may do with it. */
 enum fw_owner {
@@ -170,20 +142,5 @@ extern const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS];
 /* NULL = not one of flannel's. */
 const struct fw_flannel_chain *fw_flannel_chain(const char *table, const char *chain);
 bool fw_is_flannel_table(enum fw_family family, const char *name);
-
-/* The port guard (core/want/guard.h): an address in its set. The address is the key. */
-struct guard_peer {
-	struct ip ip;
-};
-
-/* Its rules, in a separate table: they drop packets of our VNI to `port` that come from an address
- * that is not in the set. Key: family. */
-struct guard {
-	enum fw_family family; /* FW_IP or FW_IP6 */
-	uint16_t port;
-	uint32_t vni;	    /* other networks share the port */
-	bool altered;	    /* have only: somebody has changed the rules */
-	uint64_t n_dropped; /* have only: packets; not compared */
-};
 
 #endif

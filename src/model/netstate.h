@@ -5,7 +5,7 @@
  *
  * The wanted state (`want`) is a struct netstate, made from leases. The kernel's objects (`have`)
  * are compared with it one by one. Both name links by their role (enum dev). Objects are plain
- * values without pointers.
+ * values. Only those of model/nft.h have pointers: object_copy() copies them.
  *
  * These objects are ours, by their place or a mark: links with our names; all addresses,
  * neighbours, FDB entries and routes on our links; routes with ROUTE_PROTO_LODEN; the slot of each
@@ -19,6 +19,7 @@
 #include "model/fw.h"
 #include "model/ip.h"
 #include "model/link.h"
+#include "model/nft.h"
 #include "model/port.h"
 
 #define ROUTE_PROTO_LODEN 102  /* our mark; not used in iproute2's rt_protos */
@@ -93,19 +94,27 @@ enum object_kind {
 	OBJECT_SYSCTL,
 	OBJECT_ADDR,
 	OBJECT_PORT, /* never in the wanted state: ports are put back as they were */
-	OBJECT_GUARD_PEER,
+	OBJECT_NFT_TABLE,
+	OBJECT_NFT_SET,
+	OBJECT_NFT_ELEMENT, /* early: the port guard must know a peer before we send to it */
 	OBJECT_NEIGH,
 	OBJECT_FDB,
 	OBJECT_ROUTE,
-	OBJECT_FW_TABLE, /* our own nf_tables table, as a whole */
-	OBJECT_FW_CHAIN, /* a foreign chain, and our accept rules in it */
-	OBJECT_GUARD,	 /* late: before the addresses are in its set it would drop everything */
+	OBJECT_NFT_CHAIN, /* late: its rules may drop what is not yet in a set */
+	OBJECT_FW_CHAIN,  /* a foreign chain, and our accept rules in it */
 	OBJECT_ENVFILE,
 	OBJECT__COUNT,
 };
 
 #define OBJECT_BIT(kind) (1u << (kind))
 #define OBJECT_ALL	 ((1u << OBJECT__COUNT) - 1)
+#define OBJECT_NFT_KINDS                                             \
+	(OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET) | \
+	 OBJECT_BIT(OBJECT_NFT_ELEMENT) | OBJECT_BIT(OBJECT_NFT_CHAIN))
+/* Kinds that have objects for each peer. */
+#define OBJECT_PEER_KINDS                                                                     \
+	(OBJECT_BIT(OBJECT_NFT_ELEMENT) | OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | \
+	 OBJECT_BIT(OBJECT_ROUTE))
 
 /* One object, borrowed. */
 struct object {
@@ -120,10 +129,11 @@ struct object {
 		const struct neigh *neigh;
 		const struct fdb *fdb;
 		const struct route *route;
-		const struct fw_table *fw_table;
+		const struct nft_table *nft_table;
+		const struct nft_set *nft_set;
+		const struct nft_element *nft_element;
+		const struct nft_chain *nft_chain;
 		const struct fw_chain *fw_chain;
-		const struct guard_peer *guard_peer;
-		const struct guard *guard;
 		const struct envfile *envfile;
 	};
 };
@@ -156,6 +166,12 @@ size_t object_label(const struct object *o);
 size_t object_size(enum object_kind kind);
 /* The role of the link that it is, or lies on; DEV_NONE = none. */
 enum dev object_dev(const struct object *o);
+/* The table that it is, or lies in; NULL = it is not of OBJECT_NFT_KINDS. */
+const struct nft_table *object_nft_table(const struct object *o);
+/* Is it of OBJECT_PEER_KINDS, and in no other table than the port guard's? */
+bool object_is_for_peer(const struct object *o);
+/* Its value, with what that points to. */
+void *object_copy(const struct object *o, struct arena *a);
 /* Compares the keys of two objects of one kind. */
 int object_cmp(const struct object *a, const struct object *b);
 /* Same key and same value. `a` is the wanted one. */

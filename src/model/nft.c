@@ -3,6 +3,18 @@
 
 #include <string.h>
 
+enum nft_role nft_role_of(const char names[NFT_ROLE_OTHERS][FW_NAME_SIZE], const char *table)
+{
+	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++) {
+		const char *any = strchr(names[role], '*');
+
+		if (strncmp(table, names[role], any ? (size_t)(any - names[role]) : FW_NAME_SIZE) ==
+		    0)
+			return role;
+	}
+	return NFT_ROLE_OTHERS;
+}
+
 int nft_table_cmp(const struct nft_table *a, const struct nft_table *b)
 {
 	return a->family != b->family ? (int)a->family - (int)b->family : strcmp(a->name, b->name);

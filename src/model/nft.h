@@ -20,6 +20,9 @@ enum nft_role {
 	NFT_ROLE__COUNT,
 };
 
+/* By our names for each role. "" = none; a `*` at the end stands for any rest. */
+enum nft_role nft_role_of(const char names[NFT_ROLE_OTHERS][FW_NAME_SIZE], const char *table);
+
 /* Key: family and name. */
 struct nft_table {
 	enum fw_family family;

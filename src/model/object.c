@@ -5,20 +5,20 @@
 #include "model/object/row.h"
 
 static const struct object_row *const rows[OBJECT__COUNT] = {
-	[OBJECT_LINK] = &object_link_row,	  [OBJECT_SYSCTL] = &object_sysctl_row,
-	[OBJECT_ADDR] = &object_addr_row,	  [OBJECT_PORT] = &object_port_row,
-	[OBJECT_NEIGH] = &object_neigh_row,	  [OBJECT_FDB] = &object_fdb_row,
-	[OBJECT_ROUTE] = &object_route_row,	  [OBJECT_FW_TABLE] = &object_fw_table_row,
-	[OBJECT_FW_CHAIN] = &object_fw_chain_row, [OBJECT_GUARD_PEER] = &object_guard_peer_row,
-	[OBJECT_GUARD] = &object_guard_row,	  [OBJECT_ENVFILE] = &object_envfile_row,
+	[OBJECT_LINK] = &object_link_row,	    [OBJECT_SYSCTL] = &object_sysctl_row,
+	[OBJECT_ADDR] = &object_addr_row,	    [OBJECT_PORT] = &object_port_row,
+	[OBJECT_NEIGH] = &object_neigh_row,	    [OBJECT_FDB] = &object_fdb_row,
+	[OBJECT_ROUTE] = &object_route_row,	    [OBJECT_NFT_TABLE] = &object_nft_table_row,
+	[OBJECT_NFT_SET] = &object_nft_set_row,	    [OBJECT_NFT_ELEMENT] = &object_nft_element_row,
+	[OBJECT_NFT_CHAIN] = &object_nft_chain_row,
+
+	[OBJECT_FW_CHAIN] = &object_fw_chain_row,   [OBJECT_ENVFILE] = &object_envfile_row,
 };
 
-const char
-	*const object_labels[OBJECT_LABELS] =
-		{
-			"link",	 "sysctl",  "addr",	"port",	    "guard_peer",
-			"neigh", "fdb",	    "route",	"fw_table", "fw_chain",
-			"guard", "envfile", "hostport", "nexthop", /* no object has it; release 0.1.0 has these series */
+/* No object has the label "nexthop", but release 0.1.0 has these series. */
+const char *const object_labels[OBJECT_LABELS] = {
+	"link",	 "sysctl",   "addr",	 "port",  "guard_peer", "neigh",    "fdb",
+	"route", "fw_table", "fw_chain", "guard", "envfile",	"hostport", "nexthop",
 };
 
 const char *const object_family_names[FAMILY__COUNT] = {
@@ -69,6 +69,31 @@ enum ip_family object_family(const struct object *o)
 enum dev object_dev(const struct object *o)
 {
 	return rows[o->kind]->place ? rows[o->kind]->place(o->any).dev : DEV_NONE;
+}
+
+const struct nft_table *object_nft_table(const struct object *o)
+{
+	if (o->kind == OBJECT_NFT_ELEMENT)
+		return &o->nft_element->set->table;
+	return OBJECT_BIT(o->kind) & OBJECT_NFT_KINDS ? o->nft_table : NULL; /* the first member */
+}
+
+bool object_is_for_peer(const struct object *o)
+{
+	const struct nft_table *table = object_nft_table(o);
+
+	return (OBJECT_BIT(o->kind) & OBJECT_PEER_KINDS) &&
+	       (!table || table->role == NFT_ROLE_GUARD);
+}
+
+void *object_copy(const struct object *o, struct arena *a)
+{
+	const struct object_row *row = rows[o->kind];
+	void *copy = memcpy(arena_calloc(a, 1, row->size), o->any, row->size);
+
+	if (row->copy)
+		row->copy(copy, a);
+	return copy;
 }
 
 int object_cmp(const struct object *a, const struct object *b)

@@ -39,7 +39,7 @@ if [ "$(uname -m)" = x86_64 ]; then
 	echo '--- nf_tables has no ip6'
 	on_bg a agent-a "$DENY" nftables6 -- loden agent --etcd-endpoints="$ETCD_URL" --ip-masq
 	wait_for 60 'ready' on a loden status
-	wait_for 60 'named at IPv6' lacks a ipv6 '(fw_table|guard_peer|guard)\.add .*(ip6|fd77)'
+	wait_for 60 'named at IPv6' lacks a ipv6 'nft_[a-z]+\.add .*(ip6|fd77)'
 	wait_for 60 'IPv4 works' works a ipv4
 	wait_for 60 "both families' routes are there" routes_are 3 3
 	want_match 'IPv4 masquerades' 'masquerade' "$(on a nft list table ip loden)"

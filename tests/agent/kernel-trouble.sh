@@ -30,15 +30,15 @@ lacking nftables --iptables-forward-rules=false
 wait_for 15 'without rules of ours, nothing is missing' on a loden status
 agent_stop a
 lacking nftables --ip-masq
-wait_for 15 'with --ip-masq it is named' problem_is a 'fw_table.add ip loden .*: this kernel has no nf_tables'
+wait_for 15 'with --ip-masq it is named' problem_is a 'nft_[a-z]+.add ip loden.*: this kernel has no nf_tables'
 wait_for 5 'the fabric works all the same' routes_are 8
 sleep 2
-[ "$(agent_log a | grep -c 'op.failed.*fw_table')" -le 12 ] || fail 'tried again and again without a pause'
+[ "$(agent_log a | grep -c 'op.failed.*nft_table.add ip loden"')" -le 12 ] || fail 'tried again and again without a pause'
 agent_stop a
 
 echo '--- not even nfnetlink'
 lacking nfnetlink --ip-masq
-wait_for 15 'named' problem_is a 'fw_table.add ip loden .*: this kernel has no nf_tables'
+wait_for 15 'named' problem_is a 'nft_[a-z]+.add ip loden.*: this kernel has no nf_tables'
 wait_for 5 'the fabric works all the same' routes_are 8
 want_calm 'the agent is calm' agent-a 4 150
 agent_stop a

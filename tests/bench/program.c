@@ -175,8 +175,8 @@ static void names(struct bench *b)
 
 	brain_names(b->brain, n.dev);
 	brain_networks(b->brain, n.networks);
-	names_table(&b->conf, n.fw_table);
-	names_guard_table(&b->conf, n.guard_table);
+	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
+		names_table(&b->conf, role, n.tables[role]);
 	names_comment(&b->conf, n.fw_comment);
 	for (size_t i = 0; i < n.n_sysctls; i++)
 		b->sysctls[i] = *netstate_at(want, OBJECT_SYSCTL, i).sysctl;

@@ -53,7 +53,7 @@ want_eq 'five things are broken' 5 "$(grep -c '^    # ' "$T/broken")"
 want_eq 'and for each it is told how long pods could not talk' 5 \
 	"$(grep -Ec '^    (no ping was lost|pings were lost for [0-9]+ ms)$' "$T/broken")"
 want_match 'what the agent healed is named: the route, what lay on the link, the firewall' \
-	'^route\.add (link|neigh|fdb|route)\.[a-z]+ (guard|guard_peer|fw_table)\.add$' \
+	'^route\.add (link|neigh|fdb|route)\.[a-z]+ nft_table\.add$' \
 	"$(sed -n 's/^    repaired: \([^ ]*\) .*/\1/p' "$T/broken" | xargs)"
 want_eq 'six pods reach each other, before and after' '60 0' \
 	"$(grep -E '^  [abc][12] ' "$T/demo.out" | grep -Eo ' [0-9]+\.[0-9]{3}( |$)' | wc -l) $(grep -c ' none' "$T/demo.out" || :)"

@@ -7,7 +7,7 @@ probe=$BUILD/tests/netns/nft_probe
 
 # shown CHAIN: its rules as `nft` prints them, with counters set to zero
 shown() {
-	nft -s list chain ip loden "$1" | sed -n '/policy/,/}/p' | sed '1d;/}/d;s/^[[:space:]]*//'
+	nft -s list chain ip loden "$1" | sed -n '/policy/,/}/p' | sed '1d;/}/d;s/^[[:space:]]*//;s/ comment "flanneld .*//'
 }
 
 "$probe" table 10.244.0.0/16 10.244.3.0/24 >"$T/first"
@@ -17,28 +17,36 @@ want_eq 'masquerade rules, as nft reads them' \
 ip saddr 10.244.3.0/24 ip daddr 10.244.0.0/16 return
 ip saddr 10.244.0.0/16 ip daddr 10.244.3.0/24 return
 ip saddr != 10.244.0.0/16 ip daddr 10.244.3.0/24 return
-ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 counter masquerade fully-random
-ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 masquerade fully-random comment "loden"' \
+ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 masquerade fully-random
+ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 masquerade fully-random' \
 	"$(shown postrouting)"
-want_eq 'forward rules, as nft reads them' 'iifname "cni0" ip saddr 10.244.0.0/16 accept
-oifname "cni0" ip daddr 10.244.0.0/16 counter accept' "$(shown forward)"
+want_eq 'forward rules, as nft reads them' 'ip saddr 10.244.0.0/16 accept
+ip daddr 10.244.0.0/16 accept' "$(shown forward)"
 want_eq 'base chains' 'forward filter forward 0 accept
 postrouting nat postrouting 110 accept' \
 	"$(nft -j list table ip loden | jq -r '.nftables[].chain | select(.) |
 		"\(.name) \(.type) \(.hook) \(.prio) \(.policy)"')"
 
-"$probe" dump >"$T/clean"
-want_match 'read back whole' '^table ip loden$' "$(cat "$T/clean")"
+want_match 'the map, as nft reads it' '10.0.0.1 : 80, 10.0.0.2 comment "pod" : 80' "$(nft list map ip loden m | xargs -d '\n' | tr -s '\t ' ' ')"
 
-# seen WHAT COMMAND…: after the command a dump differs; replacing the table restores it
+"$probe" dump | sort >"$T/clean"
+want_match 'read back whole' '^nft_element ip loden m 10.0.0.2 : 80 for pod$' "$(cat "$T/clean")"
+# ops: how many changes a pass makes
+ops() { "$probe" network 10.244.0.0/16 10.244.3.0/24 fill 1 2; }
+want_eq 'nothing to change' 'ops: 0' "$(ops)"
+nft list ruleset >"$T/saved"
+nft flush ruleset
+nft -f "$T/saved"
+want_eq 'saved and restored by nft, which writes other expressions: still nothing' 'ops: 0' "$(ops)"
+
+# seen WHAT COMMAND…: after the command a pass has changes, and two passes restore everything
 seen() {
 	what=$1
 	shift
 	"$@"
-	"$probe" dump >"$T/now"
-	! cmp -s "$T/clean" "$T/now" || fail "$what: the dump does not show it: $*"
-	"$probe" table 10.244.0.0/16 10.244.3.0/24 dump >"$T/now"
-	want_eq "seen and repaired: $what" "$(cat "$T/clean")" "$(cat "$T/now")"
+	[ "$(ops)" != 'ops: 0' ] || fail "$what: it is not seen: $*"
+	ops >/dev/null
+	want_eq "seen and repaired: $what" "ops: 0 $(cat "$T/clean")" "$(ops) $("$probe" dump | sort)"
 }
 
 handle() { # CHAIN INDEX
@@ -47,13 +55,13 @@ handle() { # CHAIN INDEX
 
 seen 'a rule deleted' nft delete rule ip loden postrouting handle "$(handle postrouting 2)"
 seen 'a rule altered' nft replace rule ip loden postrouting handle "$(handle postrouting 4)" \
-	ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 counter masquerade
+	ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 masquerade comment '"flanneld masq"'
 seen 'a rule added' nft add rule ip loden forward ip saddr 10.9.0.0/16 drop
-seen 'a rule doubled' nft add rule ip loden forward oifname cni0 ip daddr 10.244.0.0/16 counter accept
+seen 'a rule doubled' nft add rule ip loden forward ip daddr 10.244.0.0/16 accept comment '"flanneld forward"'
 seen 'a rule that we could not write' nft insert rule ip loden forward ct state invalid drop
 seen 'rules swapped' nft -f - <<END
 delete rule ip loden forward handle $(handle forward 0)
-add rule ip loden forward iifname cni0 ip saddr 10.244.0.0/16 accept
+add rule ip loden forward ip saddr 10.244.0.0/16 accept comment "flanneld forward"
 END
 seen 'nine rules' sh -c 'for i in 1 2 3 4 5 6 7 8; do nft add rule ip loden forward accept; done'
 seen 'a chain deleted' nft delete chain ip loden forward
@@ -61,6 +69,16 @@ seen 'a chain added' nft add chain ip loden more
 seen 'a base chain added' nft add chain ip loden in '{ type filter hook input priority 0; }'
 seen 'a policy changed' nft add chain ip loden forward '{ policy drop; }'
 seen 'a set added' nft add set ip loden s '{ type ipv4_addr; }'
+seen 'chains that jump to each other, with a set in a rule' nft 'add chain ip loden a; add chain ip loden b;
+	add rule ip loden b tcp dport { 1, 5 } jump a; add rule ip loden forward jump b'
+seen 'a chain at another hook' nft 'delete chain ip loden forward;
+	add chain ip loden forward { type filter hook input priority 0; }'
+seen 'an element deleted' nft 'delete element ip loden m { 10.0.0.1 }'
+seen 'an element added' nft 'add element ip loden m { 10.0.0.9 : 80 }'
+seen 'an element with other data' nft 'flush map ip loden m; add element ip loden m { 10.0.0.1 : 81, 10.0.0.2 : 80 }'
+seen 'the map has other types, and a rule uses it' nft 'delete map ip loden m;
+	add set ip loden m { type ipv4_addr; flags interval; }; add rule ip loden forward ip saddr @m drop'
+seen 'the table flushed' nft flush table ip loden
 seen 'switched off' nft add table ip loden '{ flags dormant; }'
 seen 'flush ruleset' nft flush ruleset
 
@@ -74,17 +92,60 @@ want_eq 'nothing else deleted' "$before" "$(nft list ruleset)"
 
 want_eq 'own transactions are not heard, foreign ones are, with their author' \
 	'notices: 0
-notice: kinds 710 by nft
+notice: ours by nft
 notices: 0' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 accepts-del notices \
 	sh 'nft flush ruleset' notices table-del notices)"
+cp "$(command -v nft)" "$T/culprit"
+want_eq 'who has changed our table is named, not who came after it; other tables are no news for ours' \
+	'notice: ours by culprit
+notice: foreign by nft' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 \
+	sh "$T/culprit 'add table ip x; flush chain ip loden forward'; nft add table ip y" notices \
+	sh 'nft delete table ip x' notices)"
+want_eq 'a plan is not applied to a table that has changed since its dump; to others it is' \
+	'apply: -11 another program has changed the table meanwhile
+ops: 1
+ops: 2
+ops: 0' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 meddle 'nft flush chain ip loden forward' fill 1 3 \
+	meddle 'nft delete table ip y' fill 1 3 fill 1 3)"
 # 20,000 messages fill the queue of a watch that reads every message of nf_tables.
 {
 	echo 'add table ip flood; add chain ip flood c;'
 	yes 'add rule ip flood c ip saddr 10.0.0.0/8 ip daddr 10.1.0.0/16 counter accept' | head -n 20000
 } >"$T/flood.nft"
-want_eq 'a transaction of 20,000 rules is one notice, nothing lost' 'notice: kinds 710 by nft' \
+want_eq 'a transaction of 20,000 rules is one notice, with its author' 'notice: ours by nft' \
 	"$("$probe" sh "nft -f $T/flood.nft" notices)"
 nft delete table ip flood
+
+# --- what is long is not read again ---------------------------------------------------------------
+
+# After the first pass: an audit; another program's chain; our own change; a base chain; an element that
+# another program deletes; more notifications than the queue holds.
+n=250000
+want_eq "$n elements" 'ops: 249998
+lists: chains 1 elements 1
+ops: 0
+lists: chains 0 elements 0
+ops: 0
+lists: chains 0 elements 0
+ops: 1400
+ops: 0
+lists: chains 0 elements 0
+ops: 0
+lists: chains 1 elements 0
+ops: 1
+ops: 0
+lists: chains 0 elements 1
+ops: 0
+lists: chains 1 elements 0' "$("$probe" network 10.244.0.0/16 10.244.3.0/24 \
+	sh 'nft add table ip flood' table 10.244.0.0/16 10.244.3.0/24 fill 1 $n lists fill 1 $n lists \
+	sh "nft 'add chain ip flood d; add rule ip flood d accept'" fill 1 $n lists \
+	fill 701 $n fill 701 $n lists \
+	sh "nft 'add chain ip flood in { type filter hook forward priority 0; }'" fill 701 $n lists \
+	sh "nft 'delete element ip loden m { 10.1.0.0 }'" fill 701 $n fill 701 $n lists \
+	sh "nft -f $T/flood.nft" fill 701 $n lists)"
+want_eq 'a new process reads the same from the kernel' 'ops: 0' \
+	"$("$probe" network 10.244.0.0/16 10.244.3.0/24 fill 701 $n)"
+nft flush ruleset
 
 # --- no gap ---------------------------------------------------------------------------------------
 
@@ -108,7 +169,7 @@ table ip t {
 }
 END
 "$probe" table 10.244.0.0/16 10.244.3.0/24
-"$probe" bench 1000000 >/dev/null &
+"$probe" churn >/dev/null &
 bench=$!
 i=0
 while [ $i -lt 200 ]; do # each ping is a new connection

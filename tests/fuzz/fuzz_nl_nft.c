@@ -5,57 +5,66 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/nft/guard.h"
-#include "wire/nft/msg.h"
+#include "wire/nft/content.h"
 #include "wire/nft/listing.h"
+#include "wire/nft/msg.h"
 #include "wire/nft/packet.h"
+#include "wire/nft/put.h"
+#include "wire/nft/set.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static void reencode(const struct nft_msg_rule *rule)
+static uint8_t bytes[1 << 16];
+
+/* The first request of a batch. */
+static const struct nft_msg *written(struct nft_batch *t)
 {
-	static uint8_t bytes[4096];
 	static struct nft_msg again;
-	struct nl_buf b = NL_BUF(bytes);
-	struct nft_msg_splice s = {
-		.family = rule->family,
-		.table = rule->table,
-		.chain = rule->chain,
-		.ours = &rule->rule,
-		.n_ours = 1,
-	};
 	struct nl_bytes rest;
 	struct nl_msg m;
 
-	if (!nft_msg_put_splice(&b, 1, &s))
+	if (!nft_batch_end(t))
 		abort();
-	rest = (struct nl_bytes){bytes, b.len};
-	nl_msg_next(&rest, &m); /* the beginning of the batch */
-	if (!nl_msg_next(&rest, &m) || !nft_msg_decode(&m, &again) || again.type != NFT_IS_RULE)
+	rest = (struct nl_bytes){bytes, t->b->len};
+	nl_msg_next(&rest, &m);
+	if (!nl_msg_next(&rest, &m) || !nft_msg_decode(&m, &again))
 		abort();
-	if (!fw_rule_eq(&again.rule.rule, &rule->rule))
-		abort();
-	/* The effect of a rule of ours is known. */
-	if (again.rule.step.effect == FW_EFFECT_DROP && rule->rule.verdict != FW_DROP)
-		abort();
+	return &again;
 }
 
-/* Whether the address is written in the same way as it was read. */
-static void walk_peers(struct nl_bytes list)
+static void rewrite_rule(const struct nft_msg_rule *msg)
 {
-	struct ip ip, again;
+	struct arena a = {0};
+	struct nl_buf b = NL_BUF(bytes);
+	struct nft_batch t = nft_batch_begin(&b, 1, 0);
+	const struct nft_rule rule = nft_content_get(msg, &a);
 
-	while (nft_guard_next_peer(&list, &ip)) {
-		uint8_t bytes[64];
-		struct nl_buf b = NL_BUF(bytes);
-		struct nl_bytes rest;
+	if (!rule.opaque) {
+		struct nft_rule again;
 
-		nl_begin(&b, 0, 0, 0, NULL, 0);
-		nft_guard_put_peer(&b, &ip);
-		if (!nl_end(&b))
+		nft_put_rule(&t, &(struct nft_chain){{msg->family, "t"}, "c"}, NFT_PUT_LAST, &rule);
+		again = nft_content_get(&written(&t)->rule, &a);
+		if (!nft_rule_eq(&rule, &again))
 			abort();
-		rest = (struct nl_bytes){bytes + 16, b.len - 16}; /* struct nlmsghdr */
-		if (!nft_guard_next_peer(&rest, &again) || !ip_eq(&ip, &again))
+	}
+	arena_fini(&a);
+}
+
+/* Elements are read with the types of the last set in the input. */
+static void rewrite_elements(struct nl_bytes list, const struct nft_set *set)
+{
+	uint8_t first[NFT_ELEMENT_MAX], second[NFT_ELEMENT_MAX];
+	const struct nft_element e = {set, first};
+
+	while (!set->opaque && nft_set_next(&list, set, first)) {
+		struct nl_buf b = NL_BUF(bytes);
+		struct nft_batch t = nft_batch_begin(&b, 1, 0);
+		struct nl_bytes again;
+
+		nft_set_put_elements(&t, false, &e, 1);
+		again = written(&t)->elements.list;
+		if (!nft_set_next(&again, set, second) ||
+		    !nft_element_eq(&e, &(struct nft_element){set, second}))
 			abort();
 	}
 }
@@ -74,7 +83,11 @@ static void run(const struct nl_msg *m)
 {
 	struct fw_packet packets[] = {
 		{.hook = FW_HOOK_INPUT, .protocol = 17, .port = 8472, .iif_index = 2},
-		{.hook = FW_HOOK_FORWARD, .protocol = 6, .v6 = true, .iif = "cni0", .later = true,
+		{.hook = FW_HOOK_FORWARD,
+		 .protocol = 6,
+		 .v6 = true,
+		 .iif = "cni0",
+		 .later = true,
 		 .notes = {{0, 1}, {0, 1}, {0, 1}}},
 	};
 	struct nft_listing l;
@@ -93,6 +106,7 @@ static void run(const struct nl_msg *m)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct nft_msg got;
+	struct nft_set set = {{FW_IP, "t"}, "s", {NFT_TYPE_IP4}};
 	struct nl_bytes rest = {data, size};
 	struct nl_msg m;
 
@@ -100,18 +114,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		run(&m);
 		if (!nft_msg_decode(&m, &got))
 			continue;
-		if (got.type == NFT_IS_ELEMENTS) {
-			walk_peers(got.elements.list);
-		}
+		if (got.type == NFT_IS_SET)
+			nft_set_get(&got.set, &set);
+		if (got.type == NFT_IS_ELEMENTS)
+			rewrite_elements(got.elements.list, &set);
 		if (got.type != NFT_IS_RULE)
 			continue;
 		if (strlen(got.rule.table) >= NFT_NAME_SIZE ||
 		    strlen(got.rule.step.chain) >= FW_WALK_NAME_SIZE ||
 		    strlen(got.rule.rule.comment) >= FW_COMMENT_SIZE)
 			abort();
-		got.rule.rule.n_packets = 0; /* counters are not written */
-		if (!got.rule.rule.opaque)
-			reencode(&got.rule);
+		rewrite_rule(&got.rule);
 	}
 	return 0;
 }

@@ -47,10 +47,11 @@ static bool writable(const struct object *o)
 	case OBJECT_LINK:
 	case OBJECT_PORT:
 	case OBJECT_SYSCTL:
-	case OBJECT_FW_TABLE:
+	case OBJECT_NFT_TABLE:
+	case OBJECT_NFT_SET:
+	case OBJECT_NFT_ELEMENT:
+	case OBJECT_NFT_CHAIN:
 	case OBJECT_FW_CHAIN:
-	case OBJECT_GUARD_PEER:
-	case OBJECT_GUARD:
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;

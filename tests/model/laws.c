@@ -147,7 +147,7 @@ static void law_strangers(uint64_t random)
 	CHECK(world_has_strangers(&k), "while running");
 	world_settle(&nothing, &uninstall, &k);
 	CHECK(world_has_strangers(&k), "at uninstall");
-	CHECK(k.of[OBJECT_FDB].n + k.of[OBJECT_FW_TABLE].n + k.of[OBJECT_ENVFILE].n == 0,
+	CHECK(k.of[OBJECT_FDB].n + k.of[OBJECT_NFT_TABLE].n + k.of[OBJECT_ENVFILE].n == 0,
 	      "uninstall left something of ours");
 	CHECK(k.of[OBJECT_LINK].n == 1, "uninstall takes the VXLAN link and leaves the bridge");
 	sim_fini(&k);
@@ -297,8 +297,8 @@ static void law_idle(uint64_t random)
 /* Ops that always fail, or are undone at once: few attempts, and all else is right. */
 static void law_stubborn(uint64_t random)
 {
-	static const char *const needles[] = {"link.add",  "addr.add",	   "route.add",
-					      "neigh.add", "fw_table.add", ".set"};
+	static const char *const needles[] = {"link.add",  "addr.add",	    "route.add",
+					      "neigh.add", "nft_chain.add", ".set"};
 	struct world w;
 	struct sim k;
 	struct rig r;

@@ -226,17 +226,20 @@ static void alter(struct object *o, uint64_t *random)
 	case OBJECT_ROUTE:
 		((struct route *)o->route)->proto = 3;
 		break;
-	case OBJECT_FW_TABLE:
-		((struct fw_table *)o->fw_table)->extra = true;
+	case OBJECT_NFT_TABLE:
+		((struct nft_table *)o->nft_table)->dormant = true;
+		break;
+	case OBJECT_NFT_SET:
+		((struct nft_set *)o->nft_set)->opaque = true;
+		break;
+	case OBJECT_NFT_CHAIN:
+		((struct nft_chain *)o->nft_chain)->n_rules /= 2;
 		break;
 	case OBJECT_ENVFILE:
 		memcpy(((struct envfile *)o->envfile)->text, "X=1\n", 5);
 		break;
-	case OBJECT_GUARD:
-		((struct guard *)o->guard)->altered = true;
-		break;
 	case OBJECT_ADDR: /* all key */
-	case OBJECT_GUARD_PEER:
+	case OBJECT_NFT_ELEMENT:
 	case OBJECT_FW_CHAIN:
 	case OBJECT__COUNT:
 		break;
@@ -362,7 +365,7 @@ unsigned world_meddle(struct sim *k, uint64_t *random)
 		sim_del(k, &o);
 	else
 		alter(&o, random);
-	return OBJECT_BIT(kind);
+	return OBJECT_BIT(kind) & OBJECT_NFT_KINDS ? OBJECT_NFT_KINDS : OBJECT_BIT(kind);
 }
 
 /* Pods, on a bridge that may be there or not. */

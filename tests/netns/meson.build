@@ -2,7 +2,11 @@
 # Programs that the scripts here use; the scripts themselves are run by tests/run.
 executable('tcp_probe', 'tcp_probe.c')
 executable('udp_probe', 'udp_probe.c')
-executable('nft_probe', 'nft_probe.c', dependencies: lib['os'])
+executable(
+	'nft_probe', 'nft_probe.c',
+	dependencies: [lib['core'], lib['os']],
+	link_args: '-Wl,--wrap=nft_msg_get_chains,--wrap=nft_msg_get_elements',
+)
 executable('kernel_speed', ['kernel_speed.c', 'kernel_test.c'], dependencies: [lib['os'], cmocka])
 executable('kernel_ops', ['kernel_ops.c', 'kernel_test.c'], dependencies: [lib['core'], lib['os'], cmocka])
 executable('kernel_heard', ['kernel_heard.c', 'kernel_test.c'], dependencies: [lib['os'], cmocka])

@@ -68,6 +68,19 @@ static bool has_key(const struct sim *k, size_t i, const struct object *key)
 	return object_cmp(&o, key) == 0;
 }
 
+/* What objects point to. It is never released, so copies of a kernel can share it. */
+static struct arena kept;
+
+/* Elements share their set. */
+static const struct nft_set *keep_set(const struct nft_set *set)
+{
+	static const struct nft_set *last;
+
+	if (!last || nft_set_cmp(last, set) != 0 || !nft_set_eq(last, set))
+		last = object_copy(&(struct object){.kind = OBJECT_NFT_SET, .nft_set = set}, &kept);
+	return last;
+}
+
 static void insert(struct sim *k, size_t i, const struct object *o)
 {
 	size_t size = object_size(o->kind), n = k->of[o->kind].n;
@@ -79,7 +92,9 @@ static void insert(struct sim *k, size_t i, const struct object *o)
 		k->of[o->kind].items = items;
 	}
 	memmove(items + (i + 1) * size, items + i * size, (n - i) * size);
-	memcpy(items + i * size, o->any, size);
+	memcpy(items + i * size, object_nft_table(o) ? object_copy(o, &kept) : o->any, size);
+	if (o->kind == OBJECT_NFT_ELEMENT)
+		((struct nft_element *)(void *)items)[i].set = keep_set(o->nft_element->set);
 	k->of[o->kind].n++;
 }
 
@@ -253,6 +268,29 @@ void sim_names(struct sim *k, char names[DEV__COUNT][LINK_NAME_SIZE])
 		memcpy(k->devs.dev[dev].name, names[dev], LINK_NAME_SIZE);
 }
 
+/* Deletes what is in a table, or in a set. */
+static void empty(struct sim *k, const struct object *of)
+{
+	for (enum object_kind kind = OBJECT__COUNT; kind-- > of->kind + 1;) {
+		for (size_t i = k->of[kind].n; (OBJECT_BIT(kind) & OBJECT_NFT_KINDS) && i-- > 0;) {
+			const struct object o = at(k, kind, i);
+
+			if (of->kind == OBJECT_NFT_TABLE
+				    ? nft_table_cmp(object_nft_table(&o), of->nft_table) == 0
+				    : kind == OBJECT_NFT_ELEMENT &&
+					      nft_set_cmp(o.nft_element->set, of->nft_set) == 0)
+				erase(k, kind, i);
+		}
+	}
+}
+
+unsigned sim_announced(const struct object *o)
+{
+	const struct nft_table *table = object_nft_table(o);
+
+	return table && table->role != NFT_ROLE_OTHERS ? OBJECT_NFT_KINDS : OBJECT_BIT(o->kind);
+}
+
 bool sim_del(struct sim *k, const struct object *key)
 {
 	size_t i = lower_bound(k, key);
@@ -269,6 +307,8 @@ bool sim_del(struct sim *k, const struct object *key)
 		erase(k, key->kind, i);
 		addr_gone(k, dev);
 	} else {
+		if (key->kind == OBJECT_NFT_TABLE || key->kind == OBJECT_NFT_SET)
+			empty(k, &o);
 		erase(k, key->kind, i);
 	}
 	return true;
@@ -405,6 +445,28 @@ static int chain_op(struct sim *k, const struct op *op, struct text *why)
 	return 0;
 }
 
+/* As wire/nft/ops.h writes it. */
+static int nft_op(struct sim *k, const struct op *op, struct text *why)
+{
+	const struct object *o = &op->object;
+	const struct object table = {OBJECT_NFT_TABLE, {object_nft_table(o)}};
+
+	if (op->verb != OP_DEL && !sim_find(k, &table))
+		sim_put(k, &table);
+	if (op->verb != OP_DEL && o->kind == OBJECT_NFT_ELEMENT) {
+		const struct object set = {OBJECT_NFT_SET, {o->nft_element->set}};
+		const struct nft_set *have = sim_find(k, &set);
+
+		if (have && !nft_set_eq(have, set.nft_set))
+			return fail(why, -EEXIST, "File exists");
+		if (!have)
+			sim_put(k, &set);
+	}
+	if (op->verb == OP_SET && o->kind == OBJECT_NFT_SET)
+		empty(k, o);
+	return plain_op(k, op, -ENOENT, why);
+}
+
 static int run(struct sim *k, const struct op *op, struct text *why)
 {
 	int r = 0;
@@ -436,11 +498,11 @@ static int run(struct sim *k, const struct op *op, struct text *why)
 		return route_op(k, op, why);
 	case OBJECT_FW_CHAIN:
 		return chain_op(k, op, why);
-	case OBJECT_GUARD_PEER:
-		r = plain_op(k, op, -ENOENT, why);
-		return op->verb == OP_DEL ? 0 : r; /* deleted with its table */
-	case OBJECT_GUARD:
-	case OBJECT_FW_TABLE:
+	case OBJECT_NFT_TABLE:
+	case OBJECT_NFT_SET:
+	case OBJECT_NFT_ELEMENT:
+	case OBJECT_NFT_CHAIN:
+		return nft_op(k, op, why);
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;

@@ -8,6 +8,7 @@
  * - A link that goes down loses its routes and neighbours.
  * - A new MAC address deletes the neighbours of the link.
  * - With the last address of a link, its routes and neighbours disappear.
+ * - With a table or set of nf_tables, all in it disappears.
  * - A slot can hold several routes.
  *
  * Of a foreign chain it knows how many rules stand in front of ours, and whether the first one is a
@@ -70,6 +71,8 @@ bool sim_del(struct sim *k, const struct object *key); /* with the side effects 
 const void *sim_find(const struct sim *k, const struct object *key);
 void sim_link_updown(struct sim *k, enum dev dev, bool up);
 void sim_flush(struct sim *k, enum object_kind kind);
+/* The kinds in the notice about a change of this object. */
+unsigned sim_announced(const struct object *o);
 
 /* A line for each object. */
 void sim_print(const struct sim *k, struct text *t);

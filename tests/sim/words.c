@@ -167,22 +167,37 @@ static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 				      .dst = ip_after(w, "dst"),
 				      .permanent = !words_has(w, "dynamic")};
 		return mac_parse(first, &o->fdb.mac);
-	case OBJECT_GUARD_PEER:
-		return ip_parse(first, &o->guard_peer.ip);
 	case OBJECT_SYSCTL:
 		o->sysctl = (struct sysctl){0};
 		return text_copy(o->sysctl.path, sizeof(o->sysctl.path), first) && w->word[i + 1] &&
 		       text_copy(o->sysctl.value, sizeof(o->sysctl.value), w->word[i + 1]);
 	case OBJECT_LINK:
 	case OBJECT_ROUTE:
-	case OBJECT_FW_TABLE:
+	case OBJECT_NFT_TABLE:
+	case OBJECT_NFT_SET:
+	case OBJECT_NFT_ELEMENT:
+	case OBJECT_NFT_CHAIN:
 	case OBJECT_FW_CHAIN:
-	case OBJECT_GUARD:
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;
 	}
 	return false;
+}
+
+/* Valid until the next call. */
+static bool parse_guard_peer(const char *word, struct nft_element *e)
+{
+	static const struct nft_set set = {
+		{FW_IP, "loden_peers", NFT_ROLE_GUARD}, "peers", {NFT_TYPE_IP4}};
+	static struct nft_value bytes;
+	struct ip ip;
+
+	if (!ip_parse(word, &ip) || !ip_is_v4(&ip))
+		return false;
+	bytes = nft_value_ip(&ip);
+	*e = (struct nft_element){&set, bytes.b};
+	return true;
 }
 
 bool words_object(const struct words *w, size_t first, struct words_object *ret)
@@ -192,9 +207,15 @@ bool words_object(const struct words *w, size_t first, struct words_object *ret)
 	bool ok = false;
 
 	if (first < w->n && strcmp(w->word[first], "table") == 0) {
-		o.kind = OBJECT_FW_TABLE;
-		o.fw_table.family = words_has(w, "ip6") ? FW_IP6 : FW_IP;
-		ok = w->word[i] && text_copy(o.fw_table.name, sizeof(o.fw_table.name), w->word[i]);
+		o.kind = OBJECT_NFT_TABLE;
+		o.nft_table.family = words_has(w, "ip6") ? FW_IP6 : FW_IP;
+		ok = w->word[i] &&
+		     text_copy(o.nft_table.name, sizeof(o.nft_table.name), w->word[i]);
+		if (fw_is_flannel_table(o.nft_table.family, o.nft_table.name))
+			o.nft_table.role = NFT_ROLE_OTHERS;
+	} else if (i < w->n && strcmp(w->word[first], "guard_peer") == 0) {
+		o.kind = OBJECT_NFT_ELEMENT;
+		ok = parse_guard_peer(w->word[i], &o.nft_element);
 	} else if (first < w->n && strcmp(w->word[first], "chain") == 0) {
 		o.kind = OBJECT_FW_CHAIN;
 		o.fw_chain.family = words_has(w, "ip6") ? FW_IP6 : FW_IP;

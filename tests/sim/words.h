@@ -14,6 +14,7 @@
  *	    [proto 3] [metric 9] [mtu 1300] [blackhole]
  *	sysctl net/ipv4/ip_forward 0
  *	table loden [ip6]
+ *	guard_peer 192.168.0.2
  *	chain filter FORWARD [ip6] [drop] [rules N] [flannel | legacy | native]
  */
 
@@ -38,9 +39,9 @@ struct words_object {
 		struct port port;
 		struct neigh neigh;
 		struct fdb fdb;
-		struct guard_peer guard_peer;
+		struct nft_element nft_element;
 		struct route route;
-		struct fw_table fw_table;
+		struct nft_table nft_table;
 		struct fw_chain fw_chain;
 		struct envfile envfile;
 	};

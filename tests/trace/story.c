@@ -471,7 +471,7 @@ static bool do_kernel_object(struct story *s, const struct words *w)
 		sim_del(&s->kernel, &b);
 	else
 		return false;
-	notice(s, OBJECT_BIT(o.kind), w);
+	notice(s, sim_announced(&b), w);
 	return true;
 }
 
@@ -503,20 +503,20 @@ static bool do_kernel_rule(struct story *s, const struct words *w, bool blanket)
 	c->n_before++;
 	c->drops |= blanket;
 	c->drops_before_ours |= blanket && c->n_ours > 0;
-	notice(s, OBJECT_BIT(OBJECT_FW_CHAIN) | OBJECT_BIT(OBJECT_FW_TABLE), w);
+	notice(s, OBJECT_BIT(OBJECT_FW_CHAIN), w);
 	return true;
 }
 
 /* The guards dropped so many more; nobody is told. */
 static bool do_kernel_strays(struct story *s, const struct words *w)
 {
-	struct guard key = {.family = FW_IP};
-	struct guard *g = (struct guard *)sim_find(
-		&s->kernel, &(struct object){.kind = OBJECT_GUARD, .guard = &key});
+	const struct nft_chain key = {{FW_IP, "loden_peers"}, "input"};
+	const struct nft_chain *c =
+		sim_find(&s->kernel, &(struct object){OBJECT_NFT_CHAIN, {&key}});
 
-	if (strcmp(w->word[1], "strays") != 0 || !g)
+	if (strcmp(w->word[1], "strays") != 0 || !c)
 		return false;
-	g->n_dropped += strtoul(w->word[2], NULL, 0);
+	c->rules[c->n_rules - 1].n_packets += strtoul(w->word[2], NULL, 0);
 	return true;
 }
 
@@ -544,7 +544,8 @@ static const char *do_kernel(struct story *s, const struct words *w)
 			return "there is no such chain";
 	} else if (strcmp(w->word[1], "flush") == 0 && words_kind(w->word[2], &kind)) {
 		sim_flush(&s->kernel, kind);
-		notice(s, OBJECT_BIT(kind), w);
+		notice(s, OBJECT_BIT(kind) & OBJECT_NFT_KINDS ? OBJECT_NFT_KINDS : OBJECT_BIT(kind),
+		       w);
 	} else if (!do_kernel_strays(s, w) && !do_kernel_object(s, w) && !do_kernel_link(s, w)) {
 		return "kernel add|append|prepend|del OBJECT, down|up|flap DEV, flush KIND, "
 		       "drops-first CHAIN, policy-first CHAIN, strays N";

@@ -234,7 +234,7 @@ static void on_firewall(void *arg, const struct object *o)
  * inside another program, as in k3s, shows only by its rules, which our agent had deleted. */
 static int refuse_beside_flannel(struct job *j, struct err *err)
 {
-	const struct os_dump what = {OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
+	const struct os_dump what = {OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
 				     on_firewall, j};
 	struct flanneld flanneld = {0};
 	struct os_taken taken;
@@ -595,8 +595,8 @@ static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 	conf_previous(j->opts, &previous);
 	j->names = (struct os_names){.envfile_path = j->opts->subnet_file,
 				     .networks = {previous.network, previous.network6}};
-	names_table(&j->conf, j->names.fw_table);
-	names_guard_table(&j->conf, j->names.guard_table);
+	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
+		names_table(&j->conf, role, j->names.tables[role]);
 	names_comment(&j->conf, j->names.fw_comment);
 	j->adopt = (struct adopt){.uninstall = true,
 				  .network[IPV4] = previous.network,

@@ -13,169 +13,154 @@
 
 /* What the rules of one family depend on. */
 struct side {
-	enum fw_family family;
+	struct nft_table table;
 	struct cidr cluster, pod, multicast;
+	struct arena *arena;
+	struct netstate *ret;
 };
 
-static struct fw_own_chain *add_chain(struct fw_table *t, const char *name, enum fw_hook hook)
+static struct nft_chain *add_chain(const struct side *s, const char *name, enum fw_hook hook)
 {
-	struct fw_own_chain *c = &t->chains[t->n_chains++];
+	struct nft_chain *c = netstate_append(s->ret, OBJECT_NFT_CHAIN, 1, s->arena);
 
-	text_copy(c->name, sizeof(c->name), name);
-	c->hook = hook;
+	*c = (struct nft_chain){s->table, name, NFT_CHAIN_FILTER, hook};
 	return c;
 }
 
-static void add_own_rule(struct fw_own_chain *c, const char *comment, struct fw_rule rule)
+static void add_rules(const struct side *s, struct nft_chain *c, const char *comment,
+		      const struct nft_rule *rules, size_t n)
 {
-	assert(c->n_rules < FW_OWN_RULES_MAX);
-	text_copy(rule.comment, sizeof(rule.comment), comment);
-	c->rules[c->n_rules++] = rule;
+	for (size_t i = 0; i < n; i++) {
+		struct nft_rule rule = rules[i];
+
+		rule.comment = comment;
+		nft_chain_add(c, s->arena, &rule);
+	}
 }
 
 /* The rules of flannel's chain FLANNEL-POSTRTG, one by one (docs/flannel.md), and one for each
  * network of --no-masq. */
-static void add_postrouting(struct fw_table *t, const struct side *s, const struct brain_conf *conf)
+static void add_postrouting(const struct side *s, const struct brain_conf *conf)
 {
-	struct fw_own_chain *c = add_chain(t, "postrouting", FW_HOOK_POSTROUTING);
-	const struct fw_rule returns[] = {
-		{.mark = KUBE_MARK, .mark_mask = KUBE_MARK, .verdict = FW_RETURN},
-		{.saddr = s->pod, .daddr = s->cluster, .verdict = FW_RETURN},
-		{.saddr = s->cluster, .daddr = s->pod, .verdict = FW_RETURN},
-		{.saddr = s->cluster, .saddr_not = true, .daddr = s->pod, .verdict = FW_RETURN},
+	const enum nft_action masq =
+		conf->masq_fully_random ? NFT_DO_MASQUERADE_RANDOM : NFT_DO_MASQUERADE;
+	const struct nft_match from = nft_match_saddr(&s->cluster),
+			       to = nft_match_daddr(&s->cluster),
+			       from_here = nft_match_saddr(&s->pod),
+			       to_here = nft_match_daddr(&s->pod);
+	const struct nft_rule returns[] = {
+		{NFT_MATCHES(nft_match_bits(NFT_FIELD_MARK, KUBE_MARK, KUBE_MARK)),
+		 .action = NFT_DO_RETURN},
+		{NFT_MATCHES(from_here, to), .action = NFT_DO_RETURN},
+		{NFT_MATCHES(from, to_here), .action = NFT_DO_RETURN},
+		{NFT_MATCHES(nft_match_not(from), to_here), .action = NFT_DO_RETURN},
 	};
-	const struct fw_rule masquerades[] = {
-		{.saddr = s->cluster,
-		 .daddr = s->multicast,
-		 .daddr_not = true,
-		 .verdict = FW_MASQUERADE,
-		 .fully_random = conf->masq_fully_random},
-		{.saddr = s->cluster,
-		 .saddr_not = true,
-		 .daddr = s->cluster,
-		 .verdict = FW_MASQUERADE,
-		 .fully_random = conf->masq_fully_random},
+	const struct nft_rule masquerades[] = {
+		{NFT_MATCHES(from, nft_match_not(nft_match_daddr(&s->multicast))), .action = masq},
+		{NFT_MATCHES(nft_match_not(from), to), .action = masq},
 	};
+	struct nft_chain *c = add_chain(s, "postrouting", FW_HOOK_POSTROUTING);
 
-	c->nat = true;
+	c->type = NFT_CHAIN_NAT;
 	c->priority = POSTROUTING_PRIORITY;
-	for (size_t i = 0; i < ARRAY_SIZE(returns); i++)
-		add_own_rule(c, COMMENT_MASQ, returns[i]);
+	add_rules(s, c, COMMENT_MASQ, returns, ARRAY_SIZE(returns));
 	for (size_t i = 0; i < conf->n_no_masq; i++) {
-		const struct cidr *to = &conf->no_masq[i];
-		struct fw_rule rule = {.saddr = s->cluster, .verdict = FW_RETURN};
+		const struct cidr *net = &conf->no_masq[i];
+		struct nft_rule rule = {NFT_MATCHES(from, nft_match_daddr(net)),
+					.action = NFT_DO_RETURN};
 
-		if (to->len > 0) /* else it is no condition */
-			rule.daddr = *to;
-		if (ip_is_v4(&to->ip) == (s->family == FW_IP))
-			add_own_rule(c, "--no-masq", rule);
+		rule.n_matches -= net->len == 0; /* that is no condition */
+		if (ip_is_v4(&net->ip) == (s->table.family == FW_IP))
+			add_rules(s, c, "--no-masq", &rule, 1);
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(masquerades); i++)
-		add_own_rule(c, COMMENT_MASQ, masquerades[i]);
-}
-
-static void forward_rules(const struct side *s, struct fw_rule ret[2])
-{
-	ret[0] = (struct fw_rule){.saddr = s->cluster, .verdict = FW_ACCEPT};
-	ret[1] = (struct fw_rule){.daddr = s->cluster, .verdict = FW_ACCEPT};
+	add_rules(s, c, COMMENT_MASQ, masquerades, ARRAY_SIZE(masquerades));
 }
 
 /* The same as flannel's table in nftables mode. These rules have no effect where another base chain
- * drops: an accept ends only its own chain. fill_iptables_chain() has those that do. */
-static void add_forward(struct fw_table *t, const struct side *s)
+ * drops: an accept ends only its own chain. add_accepts() has those that do. */
+static void add_forward(const struct side *s)
 {
-	struct fw_own_chain *c = add_chain(t, "forward", FW_HOOK_FORWARD);
-	struct fw_rule rules[2];
+	const struct nft_rule rules[] = {
+		{NFT_MATCHES(nft_match_saddr(&s->cluster)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_daddr(&s->cluster)), .action = NFT_DO_ACCEPT},
+	};
 
-	forward_rules(s, rules);
-	for (size_t i = 0; i < ARRAY_SIZE(rules); i++)
-		add_own_rule(c, NAMES_FORWARD, rules[i]);
+	add_rules(s, add_chain(s, "forward", FW_HOOK_FORWARD), NAMES_FORWARD, rules,
+		  ARRAY_SIZE(rules));
 }
 
 /* The node answers neighbour solicitations for pods on isolated ports (core/cni/plan_bridge.h). It
  * must not answer a virtual machine that looks for a duplicate of its own address, which would give
  * the address up. Such a solicitation has no source address. */
-static void add_input(struct fw_table *t, const struct side *s, const struct brain_conf *conf)
+static void add_input(const struct side *s, const struct brain_conf *conf)
 {
-	struct fw_own_chain *c = add_chain(t, "input", FW_HOOK_INPUT);
 	const struct cidr solicited = {{{0xff, 0x02, [11] = 1, 0xff}}, 104}; /* RFC 4291, 2.7.1 */
 	const struct cidr link_local = {{{0xfe, 0x80}}, 10};
-	struct fw_rule drop = {
-		.saddr = s->cluster, .saddr_not = true, .daddr = solicited, .verdict = FW_DROP};
+	const struct nft_rule rules[] = {
+		{NFT_MATCHES(nft_match_saddr(&link_local)), .action = NFT_DO_RETURN},
+		{NFT_MATCHES(nft_match_is(NFT_FIELD_IIF, nft_value_name(conf->bridge_name)),
+			     nft_match_not(nft_match_saddr(&s->cluster)),
+			     nft_match_daddr(&solicited)),
+		 .action = NFT_DO_DROP},
+	};
 
-	text_copy(drop.iif, sizeof(drop.iif), conf->bridge_name);
-	add_own_rule(c, "neighbour proxy",
-		     (struct fw_rule){.saddr = link_local, .verdict = FW_RETURN});
-	add_own_rule(c, "neighbour proxy", drop);
+	add_rules(s, add_chain(s, "input", FW_HOOK_INPUT), "neighbour proxy", rules,
+		  ARRAY_SIZE(rules));
 }
 
 /* The accept rules in iptables' own chain FORWARD, in a form that iptables can express: others
  * change in `iptables-save | iptables-restore`. It always has a counter. */
-static void fill_iptables_chain(const struct want_input *in, const struct side *s,
-				struct fw_chain *ret)
+static void add_accepts(const struct side *s, const struct brain_conf *conf)
 {
-	ret->family = s->family;
-	ret->owner = FW_OWNER_IPTABLES;
-	text_copy(ret->table, sizeof(ret->table), "filter");
-	text_copy(ret->chain, sizeof(ret->chain), "FORWARD");
-	forward_rules(s, ret->ours);
-	ret->n_ours = 2;
-	for (size_t i = 0; i < ret->n_ours; i++) {
-		ret->ours[i].counter = true;
-		names_comment(in->conf, ret->ours[i].comment);
+	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
+
+	*c = (struct fw_chain){
+		.family = s->table.family,
+		.table = "filter",
+		.chain = "FORWARD",
+		.owner = FW_OWNER_IPTABLES,
+		.n_ours = 2,
+		.ours = {{.saddr = s->cluster}, {.daddr = s->cluster}},
+	};
+	for (size_t i = 0; i < c->n_ours; i++) {
+		c->ours[i].verdict = FW_ACCEPT;
+		c->ours[i].counter = true;
+		names_comment(conf, c->ours[i].comment);
 	}
 }
 
-/* The enabled families, IPv4 first. Returns how many. */
-static size_t list_sides(const struct want_input *in, struct side ret[2])
+static void want_family(const struct want_input *in, bool v6, struct arena *a, struct netstate *ret)
 {
-	size_t n = 0;
+	const size_t n_before = ret->of[OBJECT_NFT_CHAIN].n;
+	struct side s = {
+		.table = {.family = v6 ? FW_IP6 : FW_IP, .role = NFT_ROLE_FIREWALL},
+		.cluster = in->net->network[v6],
+		.pod = in->own->half[v6].subnet,
+		.multicast =
+			v6 ? (struct cidr){{{0xff}}, 8} : (struct cidr){ip_from_v4(0xe0000000), 4},
+		.arena = a,
+		.ret = ret,
+	};
 
-	if (in->net->enabled[IPV4])
-		ret[n++] = (struct side){
-			.family = FW_IP,
-			.cluster = in->net->network[IPV4],
-			.pod = in->own->half[IPV4].subnet,
-			.multicast = {.ip = ip_from_v4(0xe0000000), .len = 4},
-		};
-	if (in->net->enabled[IPV6])
-		ret[n++] = (struct side){
-			.family = FW_IP6,
-			.cluster = in->net->network[IPV6],
-			.pod = in->own->half[IPV6].subnet,
-			.multicast = {.ip = {{0xff}}, .len = 8},
-		};
-	return n;
+	names_table(in->conf, s.table.role, s.table.name);
+	if (in->conf->forward_rules) {
+		add_forward(&s);
+		add_accepts(&s, in->conf);
+	}
+	if (in->ports_isolated && v6)
+		add_input(&s, in->conf);
+	if (in->conf->masq[v6])
+		add_postrouting(&s, in->conf);
+	if (ret->of[OBJECT_NFT_CHAIN].n > n_before)
+		*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, a) = s.table;
 }
 
 void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
-	const struct brain_conf *conf = in->conf;
-	struct side sides[2];
-	const size_t n = in->own ? list_sides(in, sides) : 0;
-	struct fw_table *tables = arena_array(a, struct fw_table, n);
-	struct fw_chain *chains = arena_array(a, struct fw_chain, n);
-	size_t n_tables = 0;
-
-	for (size_t i = 0; i < n; i++) {
-		struct fw_table *t = &tables[n_tables];
-
-		t->family = sides[i].family;
-		names_table(conf, t->name);
-		if (conf->forward_rules) {
-			add_forward(t, &sides[i]); /* chains are sorted by name */
-			fill_iptables_chain(in, &sides[i], &chains[i]);
-		}
-		if (in->ports_isolated && t->family == FW_IP6)
-			add_input(t, &sides[i], conf);
-		if (conf->masq[t->family == FW_IP6])
-			add_postrouting(t, &sides[i], conf);
-		n_tables += t->n_chains > 0;
+	for (int v6 = 0; in->own && v6 < IPV__COUNT; v6++) {
+		if (in->net->enabled[v6])
+			want_family(in, v6, a, ret);
 	}
-	ret->of[OBJECT_FW_TABLE].items = tables;
-	ret->of[OBJECT_FW_TABLE].n = n_tables;
-	ret->of[OBJECT_FW_CHAIN].items = chains;
-	ret->of[OBJECT_FW_CHAIN].n = conf->forward_rules ? n : 0;
 }
 
 /* Has an administrator added accept rules for `cluster`, with our comment, in both directions? */
@@ -384,8 +369,8 @@ void fw_left_explain(const struct object *have, struct text *ret)
 	const struct fw_chain *c = have->fw_chain;
 	const struct fw_flannel_chain *f;
 
-	if (have->kind == OBJECT_FW_TABLE) {
-		const struct fw_table *t = have->fw_table;
+	if (have->kind == OBJECT_NFT_TABLE) {
+		const struct nft_table *t = have->nft_table;
 
 		text_add(
 			ret,

@@ -1,6 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/want/guard.h"
 
+#include <netinet/in.h>
+
+#include "core/want/names.h"
+
+#define SET	 "peers"
+#define PRIORITY (-10) /* before filters (0) and masquerading, after connection tracking (-200) */
+
 bool guard_is_possible(const struct brain_conf *conf, const struct uplink *uplink, bool v6)
 {
 	return conf->vxlan_guard && ip_eq(uplink_source(uplink, v6), &uplink->public_ip[v6]);
@@ -15,33 +22,78 @@ static bool is_wanted(const struct peer *p, bool v6)
 	return (p->state[v6] == PEER_OK || changes) && ip_is_set(&p->lease.half[v6].public_ip);
 }
 
-static void want_peers(const struct want_input *in, bool v6, struct arena *a, struct netstate *ret)
+static void want_peers(const struct want_input *in, const struct nft_table *table, struct arena *a,
+		       struct netstate *ret)
 {
-	struct guard_peer *peer;
+	const bool v6 = table->family == FW_IP6;
+	struct nft_set *set = arena_new(a, struct nft_set);
+	struct nft_element *e;
+	uint8_t *bytes;
 	size_t n = 0;
 
+	*set = (struct nft_set){*table, SET, {v6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4}};
+	*(struct nft_set *)netstate_append(ret, OBJECT_NFT_SET, 1, a) = *set;
 	for (size_t i = 0; i < in->n_peers; i++)
 		n += is_wanted(&in->peers[i], v6);
-	peer = netstate_append(ret, OBJECT_GUARD_PEER, n, a);
+	e = netstate_append(ret, OBJECT_NFT_ELEMENT, n, a);
+	bytes = arena_calloc(a, n, nft_set_bytes(set->key) + 1);
 	for (size_t i = 0; i < in->n_peers; i++) {
-		if (is_wanted(&in->peers[i], v6))
-			(peer++)->ip = in->peers[i].lease.half[v6].public_ip;
+		const struct nft_value ip = nft_value_ip(&in->peers[i].lease.half[v6].public_ip);
+
+		if (!is_wanted(&in->peers[i], v6))
+			continue;
+		*e++ = (struct nft_element){set, bytes};
+		bytes += nft_element_write(set, &ip, "", bytes);
 	}
+}
+
+static struct nft_chain *add_chain(const struct nft_table *table, const char *name,
+				   enum fw_hook hook, struct arena *a, struct netstate *ret)
+{
+	struct nft_chain *c = netstate_append(ret, OBJECT_NFT_CHAIN, 1, a);
+
+	*c = (struct nft_chain){*table, name, NFT_CHAIN_FILTER, hook, PRIORITY};
+	return c;
+}
+
+/* Other VXLAN networks may share the port, so a rule accepts their packets. It is a rule of its own
+ * because of fragments of IPv6, which pass here one by one. If a first fragment ends before the
+ * VNI, that rule does not match, and the next one drops the fragment. */
+static void want_chains(const struct want_input *in, const struct nft_table *table, struct arena *a,
+			struct netstate *ret)
+{
+	const bool v6 = table->family == FW_IP6;
+	const struct transport t = backend_transport(in->net);
+	const struct nft_match peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6)),
+			       udp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP)),
+			       port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port)),
+			       other_vni = nft_match_not(
+				       nft_match_is(NFT_FIELD_VNI, nft_value_vni(t.vni)));
+	/* Release 0.2.0 knows its rules by this comment, and leaves them as they are. */
+	const char *comment = arena_printf(a, "loden guard %u vni %u 3", t.port, t.vni);
+	const struct nft_rule input[] = {
+		{NFT_MATCHES(peer), .action = NFT_DO_ACCEPT, .comment = comment}, /* for speed */
+		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT, .comment = comment},
+		{NFT_MATCHES(udp, port, nft_match_not(peer)), .counter = true,
+		 .action = NFT_DO_DROP, .comment = comment},
+	};
+	struct nft_chain *c = add_chain(table, GUARD_INPUT, FW_HOOK_INPUT, a, ret);
+
+	for (size_t i = 0; i < ARRAY_SIZE(input); i++)
+		nft_chain_add(c, a, &input[i]);
 }
 
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
-	const struct transport t = backend_transport(in->net);
-
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (!in->net->enabled[v6] || !t.guarded || in->unknown_senders[v6] ||
-		    !guard_is_possible(in->conf, in->uplink, v6))
+		struct nft_table table = {.family = v6 ? FW_IP6 : FW_IP, .role = NFT_ROLE_GUARD};
+
+		if (!in->net->enabled[v6] || !backend_transport(in->net).guarded ||
+		    in->unknown_senders[v6] || !guard_is_possible(in->conf, in->uplink, v6))
 			continue;
-		want_peers(in, v6, a, ret);
-		*(struct guard *)netstate_append(ret, OBJECT_GUARD, 1, a) = (struct guard){
-			.family = v6 ? FW_IP6 : FW_IP,
-			.port = t.port,
-			.vni = t.vni,
-		};
+		names_table(in->conf, table.role, table.name);
+		*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, a) = table;
+		want_peers(in, &table, a, ret);
+		want_chains(in, &table, a, ret);
 	}
 }

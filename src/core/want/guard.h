@@ -5,14 +5,20 @@
  *
  * VXLAN has no authentication: whoever can send to the port can send frames to pods. With the guard
  * such packets must come from the published address of a node, or pretend to. For each family there
- * is a set of these addresses (an OBJECT_GUARD_PEER each, kept together with the peers) and a rule
- * that drops and counts all other packets (OBJECT_GUARD).
+ * is a table with a set of these addresses, and a chain that drops and counts all other packets:
+ *
+ *	ip saddr @peers accept
+ *	udp dport PORT @th,96,24 != VNI accept
+ *	udp dport PORT ip saddr != @peers counter drop
  *
  * Order: a peer's address enters the set before we send anything to the peer, and the rule comes
  * last of all. Removal goes the other way.
  */
 
 #include "core/want/input.h"
+
+/* The last rule of this chain counts what it drops. */
+#define GUARD_INPUT "input"
 
 /* Can this node have a guard? Not if it publishes an address that it does not send from
  * (--public-ip behind NAT): then peers do not know its packets, and it does not know theirs. */

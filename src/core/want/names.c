@@ -10,15 +10,12 @@ void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE])
 	snprintf(ret, LINK_ALIAS_SIZE, "loden%s%s", conf->instance[0] ? ":" : "", conf->instance);
 }
 
-void names_table(const struct brain_conf *conf, char ret[FW_NAME_SIZE])
+void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE])
 {
-	snprintf(ret, FW_NAME_SIZE, "loden%s%s", conf->instance[0] ? "-" : "", conf->instance);
-}
-
-void names_guard_table(const struct brain_conf *conf, char ret[FW_NAME_SIZE])
-{
-	snprintf(ret, FW_NAME_SIZE, "loden%s%.16s_peers", conf->instance[0] ? "-" : "",
-		 conf->instance);
+	ret[0] = '\0';
+	if (role == NFT_ROLE_FIREWALL || role == NFT_ROLE_GUARD)
+		snprintf(ret, FW_NAME_SIZE, "loden%s%.16s%s", conf->instance[0] ? "-" : "",
+			 conf->instance, role == NFT_ROLE_GUARD ? "_peers" : "");
 }
 
 void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE])

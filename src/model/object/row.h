@@ -36,6 +36,8 @@ struct object_row {
 	bool (*satisfied)(const void *want, const void *have);
 	/* Optional: else it belongs to both families, and to no link. */
 	struct object_place (*place)(const void *o);
+	/* Optional: replaces what `o` points to by copies. */
+	void (*copy)(void *o, struct arena *a);
 	/* Optional: one of object_labels; else `name` is. */
 	const char *(*label)(const void *o);
 	bool several;	    /* the kernel can hold several with one key */
@@ -43,8 +45,9 @@ struct object_row {
 };
 
 extern const struct object_row object_link_row, object_sysctl_row, object_addr_row, object_port_row,
-	object_neigh_row, object_fdb_row, object_route_row, object_fw_table_row,
-	object_fw_chain_row, object_guard_peer_row, object_guard_row, object_envfile_row;
+	object_neigh_row, object_fdb_row, object_route_row, object_nft_table_row,
+	object_nft_set_row, object_nft_element_row, object_nft_chain_row, object_fw_chain_row,
+	object_envfile_row;
 
 /* For the rows. */
 int row_cmp_number(uint64_t a, uint64_t b);

@@ -18,10 +18,11 @@ static const struct {
 	[OBJECT_NEIGH] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_FDB] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_ROUTE] = {kinds_rt_dump, kinds_rt_apply},
-	[OBJECT_FW_TABLE] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_NFT_TABLE] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_NFT_SET] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_NFT_ELEMENT] = {kinds_firewall_dump, kinds_firewall_apply},
+	[OBJECT_NFT_CHAIN] = {kinds_firewall_dump, kinds_firewall_apply},
 	[OBJECT_FW_CHAIN] = {kinds_firewall_dump, kinds_firewall_apply},
-	[OBJECT_GUARD_PEER] = {kinds_firewall_dump, kinds_firewall_apply},
-	[OBJECT_GUARD] = {kinds_firewall_dump, kinds_firewall_apply},
 	[OBJECT_ENVFILE] = {kinds_envfile_dump, kinds_envfile_apply},
 };
 
@@ -31,8 +32,8 @@ static void on_firewall(void *arg, const struct object *o)
 {
 	struct kernel_dump *d = arg;
 
-	if (o->kind == OBJECT_FW_TABLE)
-		d->flannel_firewall |= fw_is_flannel_table(o->fw_table->family, o->fw_table->name);
+	if (o->kind == OBJECT_NFT_TABLE)
+		d->flannel_firewall |= o->nft_table->role == NFT_ROLE_OTHERS;
 	else if (o->kind == OBJECT_FW_CHAIN)
 		d->flannel_firewall |= o->fw_chain->owner == FW_OWNER_FLANNEL;
 	d->what->fn(d->what->arg, o);
@@ -40,7 +41,7 @@ static void on_firewall(void *arg, const struct object *o)
 
 int kinds_firewall_dump(struct kernel_dump *d, struct err *err)
 {
-	int r = nft_dump(d->os->nft, &d->os->names, OBJECT_BIT(d->kind), on_firewall, d, err);
+	int r = nft_dump(d->os->nft, d->kind, on_firewall, d, err);
 
 	if (r == 0 && d->kind == OBJECT_FW_CHAIN)
 		legacy_dump("/proc", d->what->fn, d->what->arg);
@@ -51,11 +52,10 @@ int kinds_firewall_apply(struct kernel_apply *run, size_t first, size_t end, str
 {
 	const struct plan rest = {run->plan->ops + first, end - first};
 	char text[OP_WHY_SIZE] = "";
-	size_t n = 1;
-	int r = rest.ops->object.kind == OBJECT_GUARD_PEER
-			? nft_apply_peers(run->os->nft, &run->os->names, &rest, &n, text, err)
-			: nft_apply(run->os->nft, &run->os->names, rest.ops, text, err);
+	size_t n;
+	const int r = nft_apply(run->os->nft, &rest, &n, &TEXT(text));
 
+	(void)err;
 	for (size_t i = 0; r < 0 && i < n; i++)
 		kinds_fail(run, first + i, r, text);
 	return (int)n;
@@ -74,13 +74,15 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	struct kernel_dump d = {.os = os, .what = what};
 	int r = kernel_roles(os, err);
 
+	if (r == 0 && (what->kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN))))
+		r = nft_dump_begin(os->nft, err);
 	for (d.kind = 0; d.kind < OBJECT__COUNT && r == 0; d.kind++) {
 		if (what->kinds & OBJECT_BIT(d.kind))
 			r = kinds[d.kind].dump(&d, err);
 	}
 	if (r < 0)
 		return r;
-	if (what->kinds & (OBJECT_BIT(OBJECT_FW_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
+	if (what->kinds & (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
 	*ret_taken = (struct os_taken){os->flanneld.who};
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {

@@ -30,9 +30,8 @@ struct os_names {
 	/* Find links of the overlay by the mark that have no name here: an earlier backend left
 	 * them. */
 	bool leftovers;
-	char fw_table[FW_NAME_SIZE];
-	char guard_table[FW_NAME_SIZE];	  /* of the port guard */
-	char fw_comment[FW_COMMENT_SIZE]; /* marks our accepts in foreign chains */
+	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE]; /* of nf_tables, for nft_role_of() */
+	char fw_comment[FW_COMMENT_SIZE];	    /* marks our accepts in foreign chains */
 	/* The cluster's networks, or unset. Firewall rules that cannot drop their packets are
 	 * ignored. Foreign routes to subnets in them are dumped, too. */
 	struct cidr networks[2];
@@ -71,7 +70,6 @@ struct os_notice {
 	unsigned kinds;	    /* OBJECT_BIT()s */
 	bool uplink;	    /* the host's own links, addresses or routes changed */
 	bool host;	    /* only addresses of links without a role changed */
-	bool hostports;	    /* a table for host ports changed */
 	bool lost;	    /* ENOBUFS: anything may have changed; `kinds` is OBJECT_ALL */
 	struct culprit who; /* made the last foreign change; pid 0 = the kernel, or unknown */
 };

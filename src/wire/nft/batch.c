@@ -62,15 +62,10 @@ struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t genera
 	return t;
 }
 
-void nft_batch_request_proto(struct nft_batch *t, unsigned type, unsigned flags, uint8_t proto)
-{
-	nft_batch_message(t->b, t->seq, type, flags | t->ack, proto);
-	t->ack = 0;
-}
-
 void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family)
 {
-	nft_batch_request_proto(t, type, flags, nft_batch_proto(family));
+	nft_batch_message(t->b, t->seq, type, flags | t->ack, nft_batch_proto(family));
+	t->ack = 0;
 }
 
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,

@@ -22,6 +22,10 @@ uint32_t nft_batch_hook(enum fw_hook hook);
 void nft_batch_message(struct nl_buf *b, uint32_t seq, unsigned type, unsigned flags,
 		       uint8_t proto);
 
+/* All messages of a batch have the same seq. The first request asks for an acknowledgement, because
+ * the kernel acknowledges the end only since Linux 6.10. The kernel also answers each request that
+ * fails. It does not answer an empty batch. */
+
 /* A batch that is being written. If it does not fit, all of it is removed. */
 struct nft_batch {
 	struct nl_buf *b;
@@ -35,8 +39,6 @@ struct nft_batch {
 struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t generation);
 /* Begins a request. The caller writes its attributes, and ends it with nl_end(). */
 void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family);
-/* The same for any family: `proto` is NFPROTO_…. */
-void nft_batch_request_proto(struct nft_batch *t, unsigned type, unsigned flags, uint8_t proto);
 /* The same, with family and name of a table. */
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
 			const struct nft_table *table);

@@ -1,25 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_MEANING_H
 #define WIRE_NFT_MEANING_H
-/* The conditions of an nf_tables rule ↔ those of struct fw_rule. Used by wire/nft/rule.h.
+/* The conditions of a foreign rule → those of struct fw_rule. Used by wire/nft/rule.h.
  *
- * A condition is two or three expressions: load a field into a register, mask it, compare it. Loden
- * writes:
- *
- *	source, destination	payload (the whole address), bitwise unless a single host, cmp
- *	interfaces		meta iifname/oifname, cmp of all 16 bytes
- *	mark			meta mark, bitwise unless all bits, cmp
- *	in tables of inet	first meta nfproto, cmp: the family of the addresses
- *
- * For a /8, /16 or /24, nft and iptables load only the bytes that they need. That is read, but not
- * written, because iptables-nft before 1.8.7 shows such a rule with a single host.
+ * A condition is two or three expressions: load a field into a register, mask it, compare it.
  */
 
 #include "model/fw_walk.h"
-#include "wire/nft/expr.h"
-
-/* Writes all conditions of `rule`. For its addresses see nft_rule_put(). */
-void nft_meaning_put(struct nl_buf *b, enum fw_family family, const struct fw_rule *rule);
+#include "wire/nl/nl.h"
 
 #define NFT_MEANING_FIELD_MAX 16 /* bytes of the longest field */
 

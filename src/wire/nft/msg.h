@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_MSG_H
 #define WIRE_NFT_MSG_H
-/* nf_tables messages (nfnetlink subsystem 10): requests, changes, answers and notifications.
+/* nf_tables messages (nfnetlink subsystem 10): requests, answers and notifications.
  *
  * A change is a batch: begin, requests, end, in one send(). The kernel makes all changes of a batch
  * at once, or none. Each batch begins a new generation of the rules of the network namespace: as
@@ -11,10 +11,11 @@
  * Numbers are big-endian, unlike in rtnetlink (linux/netfilter/nf_tables.h).
  */
 
-#include "model/plan.h"
+#include "model/nft.h"
 #include "wire/nft/rule.h"
 
-#define NFT_NAME_SIZE 256 /* NFT_NAME_MAXLEN, with the terminator */
+#define NFT_NAME_SIZE	  256 /* NFT_NAME_MAXLEN, with the terminator */
+#define NFT_REQUEST_BYTES 640 /* a request with two such names */
 
 /* All functions that write return false if the buffer is too small. */
 
@@ -33,63 +34,6 @@ bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, con
 /* Requests the elements of a set. If there is no such table or set, the answer is an error. */
 bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			  const char *set);
-
-/* ---- changes: each function writes one complete batch ---- */
-
-/* All messages of a batch have the same seq. The first request asks for an acknowledgement, because
- * the kernel acknowledges the end only since Linux 6.10. The kernel also answers each request that
- * fails. It does not answer an empty batch. */
-
-/* Makes the table, or replaces it. */
-bool nft_msg_put_table(struct nl_buf *b, uint32_t seq, const struct fw_table *t);
-/* Replaces only the rules in the chains of `t`, which exist. To replace a chain is slower: if it is
- * the only one at its hook, its removal takes milliseconds (the kernel patches a static key). */
-bool nft_msg_put_rules(struct nl_buf *b, uint32_t seq, const struct fw_table *t);
-bool nft_msg_del_table(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
-
-/* Deletes rules of a foreign chain by handle, and adds `n_ours` rules in their order. */
-struct nft_msg_splice {
-	enum fw_family family;
-	const char *table, *chain; /* borrowed */
-	uint32_t generation;	   /* in which the handles were read */
-	const uint64_t *handles;   /* to delete */
-	size_t n_handles;
-	uint64_t before; /* handle of the rule before which ours are added; 0 = at the end */
-	const struct fw_rule *ours;
-	size_t n_ours;
-};
-
-bool nft_msg_put_splice(struct nl_buf *b, uint32_t seq, const struct nft_msg_splice *s);
-
-/* Deletes a chain of a foreign table, and the jumps to it. */
-struct nft_msg_removal {
-	enum fw_family family;
-	const char *table, *chain; /* borrowed */
-	uint32_t generation;	   /* in which the handles were read */
-	const char *base;	   /* the chain with the jumps */
-	const uint64_t *handles;   /* of the jumps */
-	size_t n_handles;
-};
-
-bool nft_msg_del_chain(struct nl_buf *b, uint32_t seq, const struct nft_msg_removal *r);
-
-/* ---- the port guard (core/want/guard.h) ---- */
-
-/* Requests the addresses in the guard's set. If there is no such table or set, the answer is an
- * error. */
-bool nft_msg_get_peers(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table);
-/* n ops on OBJECT_GUARD_PEER, all with the same verb (OP_ADD or OP_DEL) and family. OP_ADD also
- * makes the table and the set. */
-bool nft_msg_put_peers(struct nl_buf *b, uint32_t seq, const char *table, const struct op *ops,
-		       size_t n);
-/* Makes the guard's chain and rules. `again`: replaces the chain that exists. */
-bool nft_msg_put_guard(struct nl_buf *b, uint32_t seq, const char *table, const struct guard *g,
-		       bool again);
-/* Makes only the table and the set, and enables the table if somebody disabled it (dormant). The
- * kernel refuses to do that in one batch with changes of the table's chains (EINVAL). */
-bool nft_msg_wake_guard(struct nl_buf *b, uint32_t seq, const char *table, enum fw_family family);
-
-#define NFT_GUARD_PRIORITY (-10) /* before filters (0), after connection tracking (-200) */
 
 /* ---- answers and notifications ---- */
 
@@ -157,7 +101,9 @@ struct nft_msg_elements {
 
 struct nft_msg {
 	enum nft_msg_type type;
-	bool deleted; /* a notification that it is gone */
+	enum fw_family family;
+	const char *in_table; /* points into this struct; NULL for NFT_IS_GEN and NFT_IS_OTHER */
+	bool deleted;	      /* a notification that it is gone */
 
 	union {
 		struct nft_msg_table table;

@@ -13,55 +13,6 @@
 /* User data of a rule is type, length and value, as in libnftnl. */
 #define UDATA_COMMENT 0
 
-/* ---- writing ---- */
-
-static void put_outcome(struct nl_buf *b, const struct fw_rule *rule)
-{
-	struct nft_expr e;
-
-	switch (rule->verdict) {
-	case FW_CONTINUE:
-		return;
-	case FW_ACCEPT:
-		nft_expr_put_verdict(b, NF_ACCEPT, NULL);
-		return;
-	case FW_DROP:
-		nft_expr_put_verdict(b, NF_DROP, NULL);
-		return;
-	case FW_RETURN:
-		nft_expr_put_verdict(b, NFT_RETURN, NULL);
-		return;
-	case FW_MASQUERADE:
-		e = nft_expr_begin(b, "masq");
-		if (rule->fully_random)
-			nl_put_be32(b, NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
-		nft_expr_end(b, e);
-		return;
-	case FW_VERDICT__COUNT:
-		break;
-	}
-	assert(!"verdict");
-}
-
-void nft_rule_put(struct nl_buf *b, enum fw_family family, const struct fw_rule *rule)
-{
-	size_t nest = nl_nest(b, NFTA_RULE_EXPRESSIONS);
-	struct nft_expr e;
-
-	assert(!rule->opaque);
-	nft_meaning_put(b, family, rule);
-	if (rule->counter) {
-		e = nft_expr_begin(b, "counter");
-		nft_expr_end(b, e);
-	}
-	put_outcome(b, rule);
-	nl_nest_end(b, nest);
-	if (rule->comment[0])
-		nft_batch_comment(b, NFTA_RULE_USERDATA, rule->comment);
-}
-
-/* ---- reading ---- */
-
 struct reader {
 	struct nft_meaning match;
 	struct fw_rule *rule;

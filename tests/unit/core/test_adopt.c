@@ -51,15 +51,16 @@ static void test_firewall_of_flannel(void **state)
 		.owner = FW_OWNER_FLANNEL, .table = "nat", .chain = "FLANNEL-POSTRTG"};
 	const struct fw_chain fwd = {
 		.owner = FW_OWNER_FLANNEL, .table = "filter", .chain = "FLANNEL-FWD"};
-	struct fw_table both = {.name = "flannel-ipv4", .n_chains = 2}, empty = both,
-			accepting = both, ours = {.name = "loden"};
+	const struct nft_table empty = {FW_IP, "flannel-ipv4", NFT_ROLE_OTHERS},
+			       ours = {FW_IP, "loden"};
+	struct nft_table both = empty, accepting = empty;
 	struct object o[] = {
 		{.kind = OBJECT_FW_CHAIN, .fw_chain = &masq},
 		{.kind = OBJECT_FW_CHAIN, .fw_chain = &fwd},
-		{.kind = OBJECT_FW_TABLE, .fw_table = &both},
-		{.kind = OBJECT_FW_TABLE, .fw_table = &accepting},
-		{.kind = OBJECT_FW_TABLE, .fw_table = &empty},
-		{.kind = OBJECT_FW_TABLE, .fw_table = &ours},
+		{.kind = OBJECT_NFT_TABLE, .nft_table = &both},
+		{.kind = OBJECT_NFT_TABLE, .nft_table = &accepting},
+		{.kind = OBJECT_NFT_TABLE, .nft_table = &empty},
+		{.kind = OBJECT_NFT_TABLE, .nft_table = &ours},
 	};
 
 	static const struct {
@@ -73,9 +74,7 @@ static void test_firewall_of_flannel(void **state)
 	};
 
 	(void)state;
-	both.chains[0].nat = true;
-	accepting.n_chains = 1;
-	empty.n_chains = 0;
+	both.nats = both.filters = accepting.filters = true;
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct adopt rule = {.masquerades = rows[i].masquerades,
 				     .accepts = rows[i].accepts};

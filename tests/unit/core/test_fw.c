@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "../../sim/conf.h"
+#include "../../sim/rules.h"
 #include "core/want/fw.h"
 
 #include <setjmp.h>
@@ -44,11 +45,21 @@ static void setting_init(struct setting *s)
 	arena_init(&s->arena, 0);
 }
 
-static const struct fw_table *want_tables(struct setting *s)
+/* Returns the chains, by family and name. */
+static const struct nft_chain *want_tables(struct setting *s)
 {
 	memset(&s->want, 0, sizeof(s->want));
 	fw_want(&s->in, &s->arena, &s->want);
-	return s->want.of[OBJECT_FW_TABLE].items;
+	netstate_sort(&s->want, OBJECT_NFT_CHAIN);
+	return s->want.of[OBJECT_NFT_CHAIN].items;
+}
+
+static const char *rules_of(const struct nft_chain *c)
+{
+	static char buf[900];
+
+	rules_format(c, &TEXT(buf));
+	return buf;
 }
 
 static void assert_rules(const struct fw_rule *rules, size_t n, const char *want)
@@ -67,14 +78,14 @@ static void assert_rules(const struct fw_rule *rules, size_t n, const char *want
 	"saddr 10.244.0.0/16 accept # flanneld forward\n" \
 	"daddr 10.244.0.0/16 accept # flanneld forward\n"
 #define MASQ4                                                                                \
-	"mark 0x4000/0x4000 return # flanneld masq\n"                                        \
+	"mark 16384/1 return # flanneld masq\n"                                              \
 	"saddr 10.244.1.0/24 daddr 10.244.0.0/16 return # flanneld masq\n"                   \
 	"saddr 10.244.0.0/16 daddr 10.244.1.0/24 return # flanneld masq\n"                   \
 	"saddr != 10.244.0.0/16 daddr 10.244.1.0/24 return # flanneld masq\n"                \
 	"saddr 10.244.0.0/16 daddr != 224.0.0.0/4 masquerade fully-random # flanneld masq\n" \
 	"saddr != 10.244.0.0/16 daddr 10.244.0.0/16 masquerade fully-random # flanneld masq\n"
 #define MASQ6                                                                         \
-	"mark 0x4000/0x4000 return # flanneld masq\n"                                 \
+	"mark 16384/1 return # flanneld masq\n"                                       \
 	"saddr fd00:10:244:1::/64 daddr fd00:10:244::/56 return # flanneld masq\n"    \
 	"saddr fd00:10:244::/56 daddr fd00:10:244:1::/64 return # flanneld masq\n"    \
 	"saddr != fd00:10:244::/56 daddr fd00:10:244:1::/64 return # flanneld masq\n" \
@@ -84,32 +95,32 @@ static void assert_rules(const struct fw_rule *rules, size_t n, const char *want
 static void test_table_of_one_family(void **state)
 {
 	struct setting s;
-	const struct fw_table *t;
+	const struct nft_chain *t;
 
 	(void)state;
 	setting_init(&s);
 	t = want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 1);
-	assert_int_equal(t->family, FW_IP);
-	assert_string_equal(t->name, "loden");
-	assert_int_equal(t->n_chains, 2);
-	assert_string_equal(t->chains[0].name, "forward"); /* sorted by name */
-	assert_int_equal(t->chains[0].hook, FW_HOOK_FORWARD);
-	assert_int_equal(t->chains[0].priority, 0);
-	assert_false(t->chains[0].nat);
-	assert_rules(t->chains[0].rules, t->chains[0].n_rules, FORWARD4);
-	assert_string_equal(t->chains[1].name, "postrouting");
-	assert_int_equal(t->chains[1].hook, FW_HOOK_POSTROUTING);
-	assert_int_equal(t->chains[1].priority, 110);
-	assert_true(t->chains[1].nat);
-	assert_rules(t->chains[1].rules, t->chains[1].n_rules, MASQ4);
+	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 1);
+	assert_int_equal(t->table.family, FW_IP);
+	assert_string_equal(t->table.name, "loden");
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 2);
+	assert_string_equal(t[0].name, "forward"); /* sorted by name */
+	assert_int_equal(t[0].hook, FW_HOOK_FORWARD);
+	assert_int_equal(t[0].priority, 0);
+	assert_int_equal(t[0].type, NFT_CHAIN_FILTER);
+	assert_string_equal(rules_of(&t[0]), FORWARD4);
+	assert_string_equal(t[1].name, "postrouting");
+	assert_int_equal(t[1].hook, FW_HOOK_POSTROUTING);
+	assert_int_equal(t[1].priority, 110);
+	assert_int_equal(t[1].type, NFT_CHAIN_NAT);
+	assert_string_equal(rules_of(&t[1]), MASQ4);
 	arena_fini(&s.arena);
 }
 
 static void test_both_families(void **state)
 {
 	struct setting s;
-	const struct fw_table *t;
+	const struct nft_chain *t;
 	struct fw_chain *c;
 
 	(void)state;
@@ -117,9 +128,9 @@ static void test_both_families(void **state)
 	s.net.enabled[IPV6] = true;
 	s.conf.masq_fully_random = false;
 	t = want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 2);
-	assert_int_equal(t[1].family, FW_IP6);
-	assert_rules(t[1].chains[1].rules, t[1].chains[1].n_rules, MASQ6);
+	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 2);
+	assert_int_equal(t[3].table.family, FW_IP6);
+	assert_string_equal(rules_of(&t[3]), MASQ6);
 	c = s.want.of[OBJECT_FW_CHAIN].items;
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 2);
 	assert_int_equal(c[1].family, FW_IP6);
@@ -132,7 +143,7 @@ static void test_both_families(void **state)
 static void test_no_masq(void **state _unused_)
 {
 	struct setting s;
-	const struct fw_table *t;
+	const struct nft_chain *t;
 
 	setting_init(&s);
 	s.net.enabled[IPV6] = true;
@@ -140,16 +151,16 @@ static void test_no_masq(void **state _unused_)
 	s.conf.no_masq[s.conf.n_no_masq++] = cidr("172.20.0.0/16");
 	s.conf.no_masq[s.conf.n_no_masq++] = (struct cidr){0};
 	t = want_tables(&s);
-	assert_int_equal(t[0].chains[0].n_rules, 7);
-	assert_rules(&t[0].chains[0].rules[4], 1,
-		     "saddr 10.244.0.0/16 daddr 172.20.0.0/16 return # --no-masq\n");
-	assert_rules(&t[1].chains[0].rules[4], 1, "saddr fd00:10:244::/56 return # --no-masq\n");
+	assert_int_equal(t[0].n_rules, 7);
+	assert_non_null(strstr(rules_of(&t[0]),
+			       "saddr 10.244.0.0/16 daddr 172.20.0.0/16 return # --no-masq\n"));
+	assert_non_null(strstr(rules_of(&t[1]), "saddr fd00:10:244::/56 return # --no-masq\n"));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		s.conf.masq[v6] = true;
 		s.conf.masq[!v6] = false;
 		t = want_tables(&s);
-		assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 1);
-		assert_int_equal(t->family, v6 ? FW_IP6 : FW_IP);
+		assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 1);
+		assert_int_equal(t->table.family, v6 ? FW_IP6 : FW_IP);
 	}
 	arena_fini(&s.arena);
 }
@@ -157,17 +168,17 @@ static void test_no_masq(void **state _unused_)
 static void test_isolated_ports(void **state _unused_)
 {
 	struct setting s;
-	const struct fw_table *t;
+	const struct nft_chain *t;
 
 	setting_init(&s);
 	s.net.enabled[IPV6] = s.in.ports_isolated = true;
 	text_copy(s.conf.bridge_name, sizeof(s.conf.bridge_name), "cni0");
 	t = want_tables(&s);
-	assert_int_equal(t[0].n_chains, 2);
-	assert_rules(
-		t[1].chains[1].rules, t[1].chains[1].n_rules,
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 5);
+	assert_string_equal(
+		rules_of(&t[3]),
 		"saddr fe80::/10 return # neighbour proxy\n"
-		"saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 iifname cni0 drop # neighbour "
+		"iifname cni0 saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 drop # neighbour "
 		"proxy\n");
 	arena_fini(&s.arena);
 }
@@ -175,31 +186,31 @@ static void test_isolated_ports(void **state _unused_)
 static void test_switches(void **state)
 {
 	struct setting s;
-	const struct fw_table *t;
+	const struct nft_chain *t;
 
 	(void)state;
 	setting_init(&s);
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = false;
 	t = want_tables(&s);
-	assert_int_equal(t->n_chains, 1);
-	assert_string_equal(t->chains[0].name, "forward");
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 1);
+	assert_string_equal(t[0].name, "forward");
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 1);
 
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = true;
 	s.conf.forward_rules = false;
 	t = want_tables(&s);
-	assert_int_equal(t->n_chains, 1);
-	assert_string_equal(t->chains[0].name, "postrouting");
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 1);
+	assert_string_equal(t[0].name, "postrouting");
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 0);
 
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = false;
 	want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 0);
+	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 0);
 
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = true;
 	s.in.own = NULL;
 	want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_FW_TABLE].n, 0);
+	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 0);
 	arena_fini(&s.arena);
 }
 
@@ -464,7 +475,7 @@ static void test_explain_input(void **state)
 /* Rules that flanneld left, and that Loden does not replace. */
 static void test_what_is_left_is_explained(void **state)
 {
-	static const struct fw_table table = {.family = FW_IP6, .name = "flannel-ipv6"};
+	static const struct nft_table table = {.family = FW_IP6, .name = "flannel-ipv6"};
 
 	static const struct {
 		enum fw_family family;
@@ -503,7 +514,7 @@ static void test_what_is_left_is_explained(void **state)
 		assert_string_equal(buf, rows[i].want);
 	}
 	t = (struct text)TEXT(buf);
-	fw_left_explain(&(struct object){.kind = OBJECT_FW_TABLE, .fw_table = &table}, &t);
+	fw_left_explain(&(struct object){.kind = OBJECT_NFT_TABLE, .nft_table = &table}, &t);
 	assert_string_equal(
 		buf,
 		"nf_tables table ip6 flannel-ipv6 of an earlier flanneld is still in force, and "

@@ -8,6 +8,7 @@
 #include <cmocka.h>
 
 #include "../../sim/conf.h"
+#include "../../sim/rules.h"
 #include "core/want/names.h"
 #include "core/want/want.h"
 
@@ -33,6 +34,7 @@ struct scene {
 	struct want_input in;
 	struct arena arena;
 	struct netstate want;
+	bool with_rules;
 };
 
 static void fill(struct scene *s, const struct row *rows, size_t n)
@@ -69,8 +71,13 @@ static void assert_want(struct scene *s, const char *lines)
 		for (size_t i = 0; i < s->want.of[kind].n; i++) {
 			struct object o = netstate_at(&s->want, (enum object_kind)kind, i);
 
-			object_format(&o, NULL, &t);
-			text_add(&t, "\n");
+			if (kind == OBJECT_NFT_ELEMENT ||
+			    (kind == OBJECT_NFT_CHAIN && !strcmp(o.nft_chain->name, GUARD_INPUT))) {
+				object_format_key(&o, NULL, &t);
+				text_add(&t, "\n");
+			}
+			if (kind == OBJECT_NFT_CHAIN && s->with_rules)
+				rules_format(o.nft_chain, &t);
 		}
 	}
 	assert_string_equal(buf, lines);
@@ -89,16 +96,16 @@ static void peers_alone_once_each(void **state)
 
 	(void)state;
 	fill(&s, rows, ARRAY_SIZE(rows));
-	assert_want(&s, "guard_peer 192.168.0.2\n"
-			"guard_peer 192.168.0.4\n"
-			"guard ip udp port 8472 vni 1 from peers alone\n");
+	assert_want(&s, "ip loden_peers peers 192.168.0.2\n"
+			"ip loden_peers peers 192.168.0.4\n"
+			"ip loden_peers input\n");
 	s.net.enabled[IPV6] = true;
 	conf_set(&s.net, "Port", 4789);
-	assert_want(&s, "guard_peer 192.168.0.2\n"
-			"guard_peer 192.168.0.4\n"
-			"guard_peer fd00::4\n"
-			"guard ip udp port 4789 vni 1 from peers alone\n"
-			"guard ip6 udp port 4789 vni 1 from peers alone\n");
+	assert_want(&s, "ip loden_peers peers 192.168.0.2\n"
+			"ip loden_peers peers 192.168.0.4\n"
+			"ip6 loden_peers peers fd00::4\n"
+			"ip loden_peers input\n"
+			"ip6 loden_peers input\n");
 }
 
 static void nobody_is_a_peer_at_first(void **state)
@@ -107,7 +114,14 @@ static void nobody_is_a_peer_at_first(void **state)
 
 	(void)state;
 	fill(&s, rows, 0);
-	assert_want(&s, "guard ip udp port 8472 vni 1 from peers alone\n");
+	conf_set(&s.net, "Port", 4789);
+	s.with_rules = true;
+	assert_want(
+		&s,
+		"ip loden_peers input\n"
+		"saddr @peers accept # loden guard 4789 vni 1 3\n"
+		"proto 17 dport 4789 vni != 1 accept # loden guard 4789 vni 1 3\n"
+		"proto 17 dport 4789 saddr != @peers counter drop # loden guard 4789 vni 1 3\n");
 }
 
 static void none_by_flag_or_behind_nat(void **state)
@@ -121,8 +135,8 @@ static void none_by_flag_or_behind_nat(void **state)
 	assert_want(&s, "");
 	s.conf.vxlan_guard = true;
 	s.uplink.public_ip[IPV4] = ip("203.0.113.1");
-	assert_want(&s, "guard_peer fd00::4\n"
-			"guard ip6 udp port 8472 vni 1 from peers alone\n");
+	assert_want(&s, "ip6 loden_peers peers fd00::4\n"
+			"ip6 loden_peers input\n");
 	assert_false(guard_is_possible(&s.conf, &s.uplink, false));
 	assert_true(guard_is_possible(&s.conf, &s.uplink, true));
 }
@@ -135,8 +149,8 @@ static void none_while_somebody_sends_from_who_knows_where(void **state)
 	fill(&s, rows, ARRAY_SIZE(rows));
 	s.net.enabled[IPV6] = true;
 	s.in.unknown_senders[0] = true;
-	assert_want(&s, "guard_peer fd00::4\n"
-			"guard ip6 udp port 8472 vni 1 from peers alone\n");
+	assert_want(&s, "ip6 loden_peers peers fd00::4\n"
+			"ip6 loden_peers input\n");
 	s.in.unknown_senders[1] = true;
 	assert_want(&s, "");
 }
@@ -147,11 +161,11 @@ static void its_name_is_no_other_table_s(void **state)
 	char name[FW_NAME_SIZE], table[FW_NAME_SIZE];
 
 	(void)state;
-	names_guard_table(&plain, name);
+	names_table(&plain, NFT_ROLE_GUARD, name);
 	assert_string_equal(name, "loden_peers");
-	names_table(&peers, table);
+	names_table(&peers, NFT_ROLE_FIREWALL, table);
 	assert_string_not_equal(name, table);
-	names_guard_table(&x, name);
+	names_table(&x, NFT_ROLE_GUARD, name);
 	assert_string_equal(name, "loden-x_peers");
 }
 

@@ -413,8 +413,8 @@ static void test_names_carry_the_instance(void **state)
 	text_copy(b.instance, sizeof(b.instance), "b");
 	names_link_alias(&a, alias[0]);
 	names_link_alias(&b, alias[1]);
-	names_table(&a, table[0]);
-	names_table(&b, table[1]);
+	names_table(&a, NFT_ROLE_FIREWALL, table[0]);
+	names_table(&b, NFT_ROLE_FIREWALL, table[1]);
 	names_comment(&a, comment[0]);
 	names_comment(&b, comment[1]);
 	assert_string_equal(alias[0], "loden");

@@ -74,13 +74,21 @@ static const struct route blackhole = {
 	.dst = {V4(10, 244, 0, 0), 24}, .type = ROUTE_BLACKHOLE, .proto = 3};
 static const struct route connected = {
 	.dst = {V4(10, 244, 0, 0), 24}, .proto = 2, .dev = DEV_BRIDGE};
-static const struct fw_table table = {
-	.family = FW_IP,
-	.name = "loden",
-	.n_chains = 2,
-	.chains = {{.name = "forward", .n_rules = 2}, {.name = "postrouting", .n_rules = 6}},
-};
-static const struct fw_table empty_table = {.family = FW_IP6, .name = "loden", .dormant = true};
+static const struct nft_table table = {FW_IP, "loden"}, asleep = {FW_IP6, "loden", .dormant = true};
+static const struct nft_set peers = {{FW_IP, "loden_peers", NFT_ROLE_GUARD},
+				     "peers",
+				     {NFT_TYPE_IP4}},
+			    ports = {{FW_IP, "t", NFT_ROLE_HOSTPORTS},
+				     "ports",
+				     {NFT_TYPE_NAME, NFT_TYPE_PORT},
+				     {NFT_TYPE_NUMBER}};
+static const struct nft_element
+	peer = {&peers, (const uint8_t *)"\300\250\0\2"},
+	open_port = {&ports,
+		     (const uint8_t *)"lo\0\0\0\0\0\0\0\0\0\0\0\0\0\0\1\1\0\0\1\0\0\1pod\n"};
+static struct nft_rule rules[] = {{.action = NFT_DO_ACCEPT}, {.action = NFT_DO_DROP}};
+static const struct nft_chain hooked = {
+	{FW_IP, "loden"}, "forward", NFT_CHAIN_FILTER, .rules = rules, .n_rules = 1};
 static const struct fw_chain chain = {
 	.family = FW_IP,
 	.table = "filter",
@@ -97,9 +105,6 @@ static const struct fw_chain dropping = {
 	.policy_drop = true,
 	.drops_before_ours = true,
 };
-static const struct guard_peer guard_peer = {{{[10] = 0xff, 0xff, 192, 168, 0, 2}}};
-static const struct guard guard = {.family = FW_IP, .port = 8472, .vni = 1};
-static const struct guard guard6 = {.family = FW_IP6, .port = 4789, .vni = 7, .altered = true};
 static const struct envfile envfile = {"FLANNEL_MTU=1450\nFLANNEL_IPMASQ=true\n"};
 static const struct envfile absent = {""};
 
@@ -129,16 +134,17 @@ static const struct {
 	{OBJECT_ROUTE, &by_id, "route 10.244.1.0/24 metric 5 nhid 7"},
 	{OBJECT_ROUTE, &blackhole, "route 10.244.0.0/24 blackhole proto 3"},
 	{OBJECT_ROUTE, &connected, "route 10.244.0.0/24 dev bridge proto 2"},
-	{OBJECT_FW_TABLE, &table, "fw_table ip loden chains forward:2 postrouting:6"},
-	{OBJECT_FW_TABLE, &empty_table, "fw_table ip6 loden empty dormant"},
+	{OBJECT_NFT_TABLE, &table, "nft_table ip loden"},
+	{OBJECT_NFT_TABLE, &asleep, "nft_table ip6 loden dormant"},
+	{OBJECT_NFT_SET, &peers, "nft_set ip loden_peers peers"},
+	{OBJECT_NFT_ELEMENT, &peer, "nft_element ip loden_peers peers 192.168.0.2"},
+	{OBJECT_NFT_ELEMENT, &open_port, "nft_element ip t ports lo . 257 : 16777217 for pod\\x0a"},
+	{OBJECT_NFT_CHAIN, &hooked, "nft_chain ip loden forward with 1 rule"},
 	{OBJECT_FW_CHAIN, &chain,
 	 "fw_chain ip filter FORWARD saddr 10.244.0.0/16 accept, daddr 10.244.0.0/16 accept"},
 	{OBJECT_FW_CHAIN, &dropping,
 	 "fw_chain ip filter FORWARD without our accepts, behind 3 rules, behind a drop, policy "
 	 "drop"},
-	{OBJECT_GUARD_PEER, &guard_peer, "guard_peer 192.168.0.2"},
-	{OBJECT_GUARD, &guard, "guard ip udp port 8472 vni 1 from peers alone"},
-	{OBJECT_GUARD, &guard6, "guard ip6 udp port 4789 vni 7 from peers alone altered"},
 	{OBJECT_ENVFILE, &envfile, "envfile subnet.env FLANNEL_MTU=1450 FLANNEL_IPMASQ=true"},
 	{OBJECT_ENVFILE, &absent, "envfile subnet.env absent"},
 };
@@ -242,18 +248,26 @@ static void test_each_field_is_key_or_value(void **state)
 	ASSERT_FIELD(OBJECT_ROUTE, route, route, scope, 9, true);
 	ASSERT_FIELD(OBJECT_ROUTE, route, route, mtu_bytes, 1300, true);
 	ASSERT_FIELD(OBJECT_ROUTE, route, route, via.b[15], 1, true);
-	ASSERT_FIELD(OBJECT_FW_TABLE, fw_table, table, family, FW_INET, false);
-	ASSERT_FIELD(OBJECT_FW_TABLE, fw_table, table, name[0], 'x', false);
-	ASSERT_FIELD(OBJECT_FW_TABLE, fw_table, table, n_chains, 1, true);
+	ASSERT_FIELD(OBJECT_NFT_TABLE, nft_table, table, family, FW_INET, false);
+	ASSERT_FIELD(OBJECT_NFT_TABLE, nft_table, table, name[0], 'x', false);
+	ASSERT_FIELD(OBJECT_NFT_TABLE, nft_table, table, dormant, true, true);
+	ASSERT_FIELD(OBJECT_NFT_SET, nft_set, peers, name, "x", false);
+	ASSERT_FIELD(OBJECT_NFT_SET, nft_set, peers, key[0], NFT_TYPE_IP6, true);
+	ASSERT_FIELD(OBJECT_NFT_SET, nft_set, peers, data[0], NFT_TYPE_IP6, true);
+	ASSERT_FIELD(OBJECT_NFT_SET, nft_set, peers, opaque, true, true);
+	ASSERT_FIELD(OBJECT_NFT_ELEMENT, nft_element, peer, bytes, (const uint8_t *)"abcd", false);
+	ASSERT_FIELD(OBJECT_NFT_ELEMENT, nft_element, peer, bytes, (const uint8_t *)"\300\250\0\2x",
+		     true);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, name, "x", false);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, table.family, FW_IP6, false);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, priority, 1, true);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, policy_drop, true, true);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, n_rules, 2, true);
+	ASSERT_FIELD(OBJECT_NFT_CHAIN, nft_chain, hooked, rules, rules + 1, true);
 	ASSERT_FIELD(OBJECT_FW_CHAIN, fw_chain, chain, family, FW_IP6, false);
 	ASSERT_FIELD(OBJECT_FW_CHAIN, fw_chain, chain, table[0], 'x', false);
 	ASSERT_FIELD(OBJECT_FW_CHAIN, fw_chain, chain, chain[0], 'x', false);
 	ASSERT_FIELD(OBJECT_FW_CHAIN, fw_chain, chain, n_before, 1, true);
-	ASSERT_FIELD(OBJECT_GUARD_PEER, guard_peer, guard_peer, ip.b[15], 9, false);
-	ASSERT_FIELD(OBJECT_GUARD, guard, guard, family, FW_IP6, false);
-	ASSERT_FIELD(OBJECT_GUARD, guard, guard, port, 4789, true);
-	ASSERT_FIELD(OBJECT_GUARD, guard, guard, vni, 2, true);
-	ASSERT_FIELD(OBJECT_GUARD, guard, guard, altered, true, true);
 	ASSERT_FIELD(OBJECT_ENVFILE, envfile, envfile, text[0], 'x', true);
 }
 

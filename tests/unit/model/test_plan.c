@@ -31,8 +31,9 @@ static void test_lines(void **state)
 	struct link link = {
 		.dev = DEV_BRIDGE, .kind = LINK_BRIDGE, .name = "cni0", .mtu_bytes = 1450};
 	struct link old_link = link;
-	struct fw_table table = {.name = "loden", .n_chains = 1, .chains = {{.name = "forward"}}};
-	struct fw_table old_table = {.name = "loden"};
+	struct nft_rule rules[] = {{.action = NFT_DO_ACCEPT}, {.action = NFT_DO_DROP}};
+	struct nft_chain chain = {{FW_IP, "loden"}, "c", .rules = rules, .n_rules = 1},
+			 old_chain = chain;
 
 	(void)state;
 	route.dst = (struct cidr){.ip = ip_from_v4(0x0af40100), .len = 24};
@@ -51,8 +52,12 @@ static void test_lines(void **state)
 		    "link.set cni0 bridge mtu 1450 down (mtu 1500 -> 1450)");
 	assert_line(OP_RECREATE, OBJECT_LINK, &link, &link,
 		    "link.recreate cni0 bridge mtu 1450 down");
-	assert_line(OP_SET, OBJECT_FW_TABLE, &table, &old_table,
-		    "fw_table.set ip loden chains forward:0 (chain forward missing)");
+	old_chain.rules++;
+	assert_line(OP_SET, OBJECT_NFT_CHAIN, &chain, &old_chain,
+		    "nft_chain.set ip loden c with 1 rule (rule 1 differs)");
+	old_chain.n_rules = 0;
+	assert_line(OP_SET, OBJECT_NFT_CHAIN, &chain, &old_chain,
+		    "nft_chain.set ip loden c with 1 rule (it has 0)");
 }
 
 static void test_too_long_is_cut(void **state)

@@ -12,6 +12,8 @@
 
 #include <cmocka.h>
 
+#include "expr.h"
+
 #include "wire/nft/rule.h"
 
 /* payload, cmp */

@@ -11,20 +11,13 @@
 
 #include <cmocka.h>
 
-#include "wire/nft/msg.h"
+#include "wire/nft/put.h"
 
-static const struct fw_table table = {
-	.name = "loden",
-	.chains = {{.name = "forward",
-		    .hook = FW_HOOK_FORWARD,
-		    .n_rules = 1,
-		    .rules = {{.verdict = FW_ACCEPT}}},
-		   {.name = "postrouting",
-		    .hook = FW_HOOK_POSTROUTING,
-		    .nat = true,
-		    .n_rules = 2,
-		    .rules = {{.verdict = FW_RETURN}, {.verdict = FW_MASQUERADE}}}},
-	.n_chains = 2,
+static struct nft_rule rules[] = {
+	{.action = NFT_DO_ACCEPT}, {.action = NFT_DO_RETURN}, {.action = NFT_DO_MASQUERADE}};
+static const struct nft_chain chains[] = {
+	{{FW_IP, "loden"}, "forward", NFT_CHAIN_FILTER, .rules = rules, .n_rules = 1},
+	{{FW_IP, "loden"}, "postrouting", NFT_CHAIN_NAT, .rules = rules + 1, .n_rules = 2},
 };
 
 static uint8_t bytes[8192];
@@ -70,9 +63,15 @@ static void the_module_is_named(void **state)
 		{NFT_MSG_NEWTABLE, 0, NULL, NULL, -EOPNOTSUPP},
 	};
 	struct nl_buf b = NL_BUF(bytes);
+	struct nft_batch t = nft_batch_begin(&b, 7, 0);
 
 	(void)state;
-	assert_true(nft_msg_put_table(&b, 7, &table));
+	nft_put_table(&t, &chains->table);
+	for (size_t i = 0; i < ARRAY_SIZE(chains); i++) {
+		nft_put_chain(&t, &chains[i]);
+		nft_put_rules(&t, &chains[i]);
+	}
+	assert_true(nft_batch_end(&t));
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		struct nl_ack ack = refuse(&b, rows[i].type, rows[i].n, rows[i].bad);
 		char module[NFT_MODULE_SIZE] = "";

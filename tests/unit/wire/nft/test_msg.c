@@ -14,6 +14,8 @@
 
 #include <cmocka.h>
 
+#include "wire/nft/put.h"
+
 static struct cidr cidr(const char *text)
 {
 	struct cidr c;
@@ -96,21 +98,55 @@ static enum fw_scope scope_of(const struct fw_rule *r)
 	return place ? FW_SCOPE_PLACE : FW_SCOPE_ALL;
 }
 
+/* The same rule as Loden would write it. */
+static void put_rule(struct nft_batch *t, enum fw_family family, const struct fw_rule *r)
+{
+	static const enum nft_action actions[] = {NFT_DO_NOTHING, NFT_DO_ACCEPT, NFT_DO_DROP,
+						  NFT_DO_RETURN, NFT_DO_MASQUERADE};
+	const struct cidr *net = cidr_is_set(&r->saddr) ? &r->saddr : &r->daddr;
+	struct nft_match m[6];
+	size_t n = 0;
+
+	if (r->iif[0])
+		m[n++] = nft_match_is(NFT_FIELD_IIF, nft_value_name(r->iif));
+	if (r->oif[0])
+		m[n++] = nft_match_is(NFT_FIELD_OIF, nft_value_name(r->oif));
+	if (r->mark_mask)
+		m[n++] = nft_match_bits(NFT_FIELD_MARK, r->mark, r->mark_mask);
+	if (family == FW_INET && cidr_is_set(net))
+		m[n++] = nft_match_is(
+			NFT_FIELD_FAMILY,
+			nft_value_byte(ip_is_v4(&net->ip) ? NFPROTO_IPV4 : NFPROTO_IPV6));
+	if (cidr_is_set(&r->saddr)) {
+		m[n] = nft_match_saddr(&r->saddr);
+		m[n++].negated = r->saddr_not;
+	}
+	if (cidr_is_set(&r->daddr)) {
+		m[n] = nft_match_daddr(&r->daddr);
+		m[n++].negated = r->daddr_not;
+	}
+	nft_put_rule(
+		t, &(struct nft_chain){{family, "t"}, "c"}, NFT_PUT_LAST,
+		&(struct nft_rule){m, n, r->counter,
+				   r->fully_random ? NFT_DO_MASQUERADE_RANDOM : actions[r->verdict],
+				   .comment = r->comment});
+}
+
 static void test_rule_roundtrip(void **state)
 {
 	(void)state;
 	for (int i = 0; i < 20000; i++) {
 		enum fw_family family = (enum fw_family)random_below(FW_INET + 1);
 		struct fw_rule want = random_rule(family);
-		struct nft_msg_splice s = {
-			.family = family, .table = "t", .chain = "c", .ours = &want, .n_ours = 1};
 		uint8_t bytes[1024];
 		struct nl_buf b = NL_BUF(bytes);
+		struct nft_batch t = nft_batch_begin(&b, 7, 0);
 		struct nl_bytes rest;
 		struct nl_msg m;
 		static struct nft_msg got;
 
-		assert_true(nft_msg_put_splice(&b, 7, &s));
+		put_rule(&t, family, &want);
+		assert_true(nft_batch_end(&t));
 		rest = (struct nl_bytes){bytes, b.len};
 		assert_true(next(&rest, &m, &got)); /* begin */
 		assert_int_equal(got.type, NFT_IS_OTHER);
@@ -123,187 +159,6 @@ static void test_rule_roundtrip(void **state)
 		assert_int_equal(got.rule.step.scope, scope_of(&want));
 		assert_true(next(&rest, &m, &got)); /* end */
 		assert_false(next(&rest, &m, &got));
-	}
-}
-
-/* A whole table as a batch, read back message by message into a struct fw_table. */
-static void test_table_roundtrip(void **state)
-{
-	struct fw_table want = {
-		.family = FW_IP,
-		.name = "loden",
-		.n_chains = 2,
-		.chains =
-			{
-				{.name = "forward",
-				 .hook = FW_HOOK_FORWARD,
-				 .priority = -5,
-				 .n_rules = 2},
-				{.name = "masq",
-				 .nat = true,
-				 .hook = FW_HOOK_POSTROUTING,
-				 .priority = 110,
-				 .policy_drop = true,
-				 .n_rules = FW_RULES_MAX},
-			},
-	};
-	uint8_t bytes[8192];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_bytes rest;
-	struct nl_msg m;
-	static struct nft_msg got;
-	static const unsigned head[] = {NFT_MSG_NEWTABLE, NFT_MSG_DELTABLE, NFT_MSG_NEWTABLE};
-
-	(void)state;
-	for (size_t i = 0; i < want.n_chains; i++) {
-		for (size_t j = 0; j < want.chains[i].n_rules; j++)
-			want.chains[i].rules[j] = random_rule(FW_IP);
-	}
-	assert_true(nft_msg_put_table(&b, 7, &want));
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(next(&rest, &m, &got));
-	assert_int_equal(m.type, NFNL_MSG_BATCH_BEGIN);
-	for (size_t i = 0; i < ARRAY_SIZE(head); i++) {
-		assert_true(next(&rest, &m, &got));
-		assert_int_equal(NFNL_MSG_TYPE(m.type), head[i]);
-		assert_int_equal((m.flags & NLM_F_ACK) != 0, i == 0);
-	}
-	assert_int_equal(got.type, NFT_IS_TABLE);
-	assert_string_equal(got.table.name, "loden");
-	for (size_t i = 0; i < want.n_chains; i++) {
-		const struct fw_own_chain *c = &want.chains[i];
-
-		assert_true(next(&rest, &m, &got));
-		assert_int_equal(got.type, NFT_IS_CHAIN);
-		assert_string_equal(got.chain.name, c->name);
-		assert_true(got.chain.base);
-		assert_int_equal(got.chain.nat, c->nat);
-		assert_int_equal(got.chain.hook, c->hook);
-		assert_int_equal(got.chain.priority, c->priority);
-		assert_int_equal(got.chain.policy_drop, c->policy_drop);
-		for (size_t j = 0; j < c->n_rules; j++) {
-			assert_true(next(&rest, &m, &got));
-			assert_int_equal(got.type, NFT_IS_RULE);
-			assert_true(m.flags & NLM_F_APPEND);
-			assert_string_equal(got.rule.chain, c->name);
-			assert_memory_equal(&got.rule.rule, &c->rules[j], sizeof(c->rules[j]));
-		}
-	}
-	assert_true(next(&rest, &m, &got));
-	assert_int_equal(m.type, NFNL_MSG_BATCH_END);
-	assert_false(next(&rest, &m, &got));
-}
-
-/* Rules that are added before a foreign rule keep their order. */
-static void assert_splice(uint64_t before)
-{
-	static const uint64_t handles[] = {0x1122334455667788, 9};
-	struct fw_rule ours[] = {
-		{.saddr = cidr("10.244.0.0/16"), .verdict = FW_ACCEPT, .comment = "a"},
-		{.daddr = cidr("10.244.0.0/16"), .verdict = FW_ACCEPT, .comment = "b"},
-	};
-	struct nft_msg_splice s = {FW_IP, "filter", "FORWARD", 77, handles, 2, before, ours, 2};
-	uint8_t bytes[2048];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_bytes rest, attrs;
-	struct nl_msg m;
-	struct nl_attr a;
-	struct nfgenmsg h;
-	static struct nft_msg got;
-
-	assert_true(nft_msg_put_splice(&b, 7, &s));
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(nl_msg_next(&rest, &m));
-	assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-	assert_true(nl_attr_find(attrs, NFNL_BATCH_GENID, &a));
-	assert_int_equal(nl_get_be32(&a), 77);
-	for (size_t i = 0; i < 2; i++) {
-		assert_true(nl_msg_next(&rest, &m));
-		assert_int_equal(NFNL_MSG_TYPE(m.type), NFT_MSG_DELRULE);
-		assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-		assert_true(nl_attr_find(attrs, NFTA_RULE_HANDLE, &a));
-		assert_true(nl_get_be64(&a) == handles[i]);
-	}
-	for (size_t i = 0; i < ARRAY_SIZE(ours); i++) {
-		struct nl_bytes peek = rest;
-
-		assert_true(next(&rest, &m, &got));
-		assert_string_equal(got.rule.rule.comment, ours[i].comment);
-		assert_int_equal((m.flags & NLM_F_APPEND) != 0, before == 0);
-		assert_true(nl_msg_next(&peek, &m));
-		assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-		assert_int_equal(nl_attr_find(attrs, NFTA_RULE_POSITION, &a), before != 0);
-		assert_true(before == 0 || nl_get_be64(&a) == before);
-	}
-}
-
-static void test_chain_goes_after_its_jumps(void **state)
-{
-	static const uint64_t jumps[] = {5, 8};
-
-	static const struct {
-		unsigned type;
-		const char *chain;
-		uint64_t handle;
-	} want[] = {
-		{NFT_MSG_DELRULE, "POSTROUTING", 5},
-		{NFT_MSG_DELRULE, "POSTROUTING", 8},
-		{NFT_MSG_DELRULE, "FLANNEL-POSTRTG", 0},
-		{NFT_MSG_DELCHAIN, "FLANNEL-POSTRTG", 0},
-	};
-	struct nft_msg_removal r = {FW_IP, "nat", "FLANNEL-POSTRTG", 77, "POSTROUTING", jumps, 2};
-	uint8_t bytes[2048], small[200];
-	struct nl_buf b = NL_BUF(bytes), tight = NL_BUF(small);
-	struct nl_bytes rest, attrs;
-	struct nl_msg m;
-	struct nl_attr a;
-	struct nfgenmsg h;
-
-	(void)state;
-	assert_true(nft_msg_del_chain(&b, 7, &r));
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(nl_msg_next(&rest, &m));
-	assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-	assert_true(nl_attr_find(attrs, NFNL_BATCH_GENID, &a));
-	assert_int_equal(nl_get_be32(&a), 77);
-	for (size_t i = 0; i < ARRAY_SIZE(want); i++) {
-		bool rule = want[i].type == NFT_MSG_DELRULE;
-
-		assert_true(nl_msg_next(&rest, &m));
-		assert_int_equal(NFNL_MSG_TYPE(m.type), want[i].type);
-		assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-		assert_int_equal(h.nfgen_family, NFPROTO_IPV4);
-		assert_true(nl_attr_find(attrs, rule ? NFTA_RULE_CHAIN : NFTA_CHAIN_NAME, &a));
-		assert_string_equal((const char *)a.value.p, want[i].chain);
-		assert_int_equal(rule && nl_attr_find(attrs, NFTA_RULE_HANDLE, &a),
-				 want[i].handle != 0);
-		assert_true(!want[i].handle || nl_get_be64(&a) == want[i].handle);
-	}
-	assert_false(nft_msg_del_chain(&tight, 7, &r));
-	assert_int_equal(tight.len, 0);
-}
-
-static void test_splice_is_ordered(void **state)
-{
-	(void)state;
-	assert_splice(0);
-	assert_splice(0x99);
-}
-
-static void test_too_small_leaves_nothing(void **state)
-{
-	struct fw_table t = {.family = FW_IP, .name = "loden"};
-	uint8_t bytes[2048];
-	struct nl_buf b = NL_BUF(bytes);
-	size_t need;
-
-	(void)state;
-	assert_true(nft_msg_put_table(&b, 7, &t));
-	need = b.len;
-	for (size_t size = 0; size < need; size++) {
-		b = (struct nl_buf){.bytes = bytes, .size_bytes = size};
-		assert_false(nft_msg_put_table(&b, 7, &t));
-		assert_int_equal(b.len, 0);
 	}
 }
 
@@ -756,10 +611,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_rule_roundtrip),
-		cmocka_unit_test(test_table_roundtrip),
-		cmocka_unit_test(test_splice_is_ordered),
-		cmocka_unit_test(test_chain_goes_after_its_jumps),
-		cmocka_unit_test(test_too_small_leaves_nothing),
 		cmocka_unit_test(test_effect_of_foreign_rules),
 		cmocka_unit_test(test_reads_iptables_form),
 		cmocka_unit_test(test_near_misses_are_opaque),

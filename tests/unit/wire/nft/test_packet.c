@@ -18,8 +18,8 @@
 
 #include <cmocka.h>
 
+#include "expr.h"
 #include "wire/nft/batch.h"
-#include "wire/nft/expr.h"
 #include "wire/nft/listing.h"
 
 static struct fw_packet packet(void)
@@ -105,7 +105,7 @@ static void test_meta(void **state)
 		{NFT_META_NFPROTO, &ip6, 1, false, FW_MEETS_NO},
 		{NFT_META_PROTOCOL, "\x08\x00", 2, false, FW_MEETS_YES},
 		{NFT_META_SKUID, &zero, 4, false, FW_MEETS_UNREAD},
-{NFT_META_PKTTYPE, "", 1, false, FW_MEETS_YES},
+		{NFT_META_PKTTYPE, "", 1, false, FW_MEETS_YES},
 	};
 	struct fw_packet p = packet();
 
@@ -225,15 +225,28 @@ static void test_what_is_not_understood(void **state)
 		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_HELPER}, FW_MEETS_UNREAD, "conntrack"},
 		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_MARK}, FW_MEETS_YES, ""},
 		{"ct", {NFTA_CT_DREG, 1, NFTA_CT_KEY, NFT_CT_STATUS}, FW_MEETS_YES, ""},
-		{"payload", {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 1}, FW_MEETS_UNREAD, "payload"},
-		{"payload", {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 99}, FW_MEETS_UNREAD, "payload"},
+		{"payload",
+		 {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 1},
+		 FW_MEETS_UNREAD,
+		 "payload"},
+		{"payload",
+		 {NFTA_PAYLOAD_DREG, 1, NFTA_PAYLOAD_LEN, 99},
+		 FW_MEETS_UNREAD,
+		 "payload"},
 		{"exthdr", {NFTA_EXTHDR_DREG, 1}, FW_MEETS_NO, ""},
 		{"exthdr", {NFTA_EXTHDR_DREG, 1, NFTA_EXTHDR_FLAGS, 1}, FW_MEETS_YES, ""},
-		{"exthdr", {NFTA_EXTHDR_DREG, 1, NFTA_EXTHDR_OP, 1, NFTA_EXTHDR_LEN, 1},
-		 FW_MEETS_UNREAD, "option"},
-		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_RESULT, NFT_FIB_RESULT_OIF}, FW_MEETS_UNREAD, "fib"},
-		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR | NFTA_FIB_F_PRESENT},
-		 FW_MEETS_NO, ""},
+		{"exthdr",
+		 {NFTA_EXTHDR_DREG, 1, NFTA_EXTHDR_OP, 1, NFTA_EXTHDR_LEN, 1},
+		 FW_MEETS_UNREAD,
+		 "option"},
+		{"fib",
+		 {NFTA_FIB_DREG, 1, NFTA_FIB_RESULT, NFT_FIB_RESULT_OIF},
+		 FW_MEETS_UNREAD,
+		 "fib"},
+		{"fib",
+		 {NFTA_FIB_DREG, 1, NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR | NFTA_FIB_F_PRESENT},
+		 FW_MEETS_NO,
+		 ""},
 		{"fib", {NFTA_FIB_DREG, 1, NFTA_FIB_FLAGS, NFTA_FIB_F_SADDR}, FW_MEETS_NO, ""},
 	};
 
@@ -270,7 +283,8 @@ static void test_notes(void **state)
 	put("notrack", 0);
 	run(&p, NULL);
 	assert_int_equal(p.notes[FW_NOTE_CT_MARK].unknown, UINT32_MAX);
-	assert_int_equal(xt(&p, "state", 0, (struct nl_bytes){(const void *)&is_new, 4}), FW_MEETS_NO);
+	assert_int_equal(xt(&p, "state", 0, (struct nl_bytes){(const void *)&is_new, 4}),
+			 FW_MEETS_NO);
 	nft_packet_xt_target(&p, "MARK", 2, info, &act);
 	assert_int_equal(p.notes[FW_NOTE_MARK].value, 0x12);
 	assert_int_equal(p.notes[FW_NOTE_MARK].unknown, 0);
@@ -349,16 +363,13 @@ static void test_xt(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		assert_int_equal(
-			xt(&p, cases[i].name, cases[i].revision, cases[i].info),
-			cases[i].meets);
+		assert_int_equal(xt(&p, cases[i].name, cases[i].revision, cases[i].info),
+				 cases[i].meets);
 	p.notes[FW_NOTE_MARK].unknown = 0x4000;
-	assert_int_equal(
-		xt(&p, "mark", 1, (struct nl_bytes){(const void *)&mark, 12}),
-		FW_MEETS_UNREAD);
+	assert_int_equal(xt(&p, "mark", 1, (struct nl_bytes){(const void *)&mark, 12}),
+			 FW_MEETS_UNREAD);
 	p.protocol = IPPROTO_TCP;
-	assert_int_equal(xt(&p, "tcp", 0,
-					     (struct nl_bytes){(const void *)&tcp, sizeof(tcp)}),
+	assert_int_equal(xt(&p, "tcp", 0, (struct nl_bytes){(const void *)&tcp, sizeof(tcp)}),
 			 FW_MEETS_YES);
 }
 
@@ -395,9 +406,8 @@ static void test_later_packets(void **state)
 	p.protocol = IPPROTO_TCP;
 	p.later = true;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
-		assert_int_equal(
-			xt(&p, cases[i].name, cases[i].revision, cases[i].info),
-			cases[i].meets);
+		assert_int_equal(xt(&p, cases[i].name, cases[i].revision, cases[i].info),
+				 cases[i].meets);
 	/* ct state == established */
 	begin();
 	e = nft_expr_begin(&b, "ct");
@@ -444,7 +454,8 @@ static void test_listing(void **state)
 	assert_true(nft_listing_get_all(&b, 1, NFT_MSG_GETTABLE));
 	assert_int_equal(answer(NFT_MSG_NEWTABLE).proto, NFPROTO_UNSPEC);
 	for (size_t n = 0; n < 2; n++) {
-		assert_true(nft_listing_get_element(&b, 1, &set, (struct nl_bytes){bytes + 999, n}));
+		assert_true(
+			nft_listing_get_element(&b, 1, &set, (struct nl_bytes){bytes + 999, n}));
 		assert_int_equal(answer(NFT_MSG_NEWSETELEM).proto, NFPROTO_NETDEV);
 	}
 
@@ -460,16 +471,18 @@ static void test_listing(void **state)
 	assert_true(nl_end(&b));
 	l = answer(NFT_MSG_NEWCHAIN);
 	assert_true(l.base && l.policy_drop && (int32_t)l.priority == -5);
-	assert_true(nft_listing_has_link(l.links, "eth0") && nft_listing_has_link(l.links, "wlan0"));
+	assert_true(nft_listing_has_link(l.links, "eth0") &&
+		    nft_listing_has_link(l.links, "wlan0"));
 	assert_false(nft_listing_has_link(l.links, "eth01") || nft_listing_has_link(l.links, ""));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_meta), cmocka_unit_test(test_headers),
-		cmocka_unit_test(test_sets), cmocka_unit_test(test_what_is_not_understood),
-		cmocka_unit_test(test_xt), cmocka_unit_test(test_notes), cmocka_unit_test(test_listing),   cmocka_unit_test(test_later_packets),
+		cmocka_unit_test(test_meta),	cmocka_unit_test(test_headers),
+		cmocka_unit_test(test_sets),	cmocka_unit_test(test_what_is_not_understood),
+		cmocka_unit_test(test_xt),	cmocka_unit_test(test_notes),
+		cmocka_unit_test(test_listing), cmocka_unit_test(test_later_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

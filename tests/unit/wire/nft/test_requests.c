@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The parts of wire/nft/msg.h that do not read rules: requests, deletions, invalid messages. */
+/* The parts of wire/nft/msg.h that do not read rules: requests, invalid messages. */
 #include <linux/netfilter.h>
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
@@ -27,6 +27,9 @@ static void test_requests(void **state)
 		{NFT_MSG_GETCHAIN, NFPROTO_UNSPEC, true, NULL, NULL},
 		{NFT_MSG_GETRULE, NFPROTO_INET, true, "loden", NULL},
 		{NFT_MSG_GETRULE, NFPROTO_IPV6, true, "filter", "FORWARD"},
+		{NFT_MSG_GETSET, NFPROTO_IPV4, true, "t", NULL},
+		{NFT_MSG_GETSETELEM, NFPROTO_IPV4, true, "t", "s"},
+		{NFT_MSG_GETTABLE, NFPROTO_BRIDGE, false, "t", NULL},
 	};
 
 	uint8_t bytes[1024];
@@ -42,6 +45,9 @@ static void test_requests(void **state)
 		    nft_msg_get_chains(&b, 3));
 	assert_true(nft_msg_get_rules(&b, 4, FW_INET, "loden", NULL));
 	assert_true(nft_msg_get_rules(&b, 5, FW_IP6, "filter", "FORWARD"));
+	assert_true(nft_msg_get_sets(&b, 6, FW_IP, "t") &&
+		    nft_msg_get_elements(&b, 7, FW_IP, "t", "s") &&
+		    nft_msg_get_table(&b, 8, FW_BRIDGE, "t"));
 	rest = (struct nl_bytes){bytes, b.len};
 	for (size_t i = 0; i < ARRAY_SIZE(want); i++) {
 		assert_true(nl_msg_next(&rest, &m));
@@ -60,93 +66,11 @@ static void test_requests(void **state)
 	assert_int_equal(rest.n, 0);
 }
 
-/* The chains stay: all their rules are deleted, then ours are added. */
-static void test_rules_replaced_in_place(void **state)
-{
-	struct fw_table t = {
-		.family = FW_IP6,
-		.name = "loden",
-		.n_chains = 2,
-		.chains = {{.name = "forward", .n_rules = 2}, {.name = "postrouting"}},
-	};
-
-	static const struct {
-		unsigned type;
-		const char *chain;
-	} want[] = {
-		{NFT_MSG_DELRULE, "forward"},
-		{NFT_MSG_NEWRULE, "forward"},
-		{NFT_MSG_NEWRULE, "forward"},
-		{NFT_MSG_DELRULE, "postrouting"},
-	};
-
-	uint8_t bytes[2048];
-	struct nl_buf b = NL_BUF(bytes);
-	struct nl_bytes rest, attrs;
-	struct nfgenmsg h;
-	struct nl_attr a;
-	struct nl_msg m;
-
-	(void)state;
-	for (size_t i = 0; i < 2; i++)
-		t.chains[0].rules[i] = (struct fw_rule){.verdict = FW_ACCEPT, .comment = "x"};
-	assert_true(nft_msg_put_rules(&b, 7, &t));
-	rest = (struct nl_bytes){bytes, b.len};
-	assert_true(nl_msg_next(&rest, &m));
-	assert_int_equal(m.type, NFNL_MSG_BATCH_BEGIN);
-	for (size_t i = 0; i < ARRAY_SIZE(want); i++) {
-		assert_true(nl_msg_next(&rest, &m));
-		assert_int_equal(NFNL_MSG_TYPE(m.type), want[i].type);
-		assert_int_equal((m.flags & NLM_F_ACK) != 0, i == 0);
-		assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-		assert_int_equal(h.nfgen_family, NFPROTO_IPV6);
-		assert_true(nl_attr_find(attrs, NFTA_RULE_CHAIN, &a));
-		assert_string_equal((const char *)a.value.p, want[i].chain);
-		assert_false(nl_attr_find(attrs, NFTA_RULE_HANDLE, &a));
-	}
-	assert_true(nl_msg_next(&rest, &m));
-	assert_int_equal(m.type, NFNL_MSG_BATCH_END);
-}
-
-/* A table that may be absent is made before it is deleted, so that the deletion cannot fail. */
-static void test_table_removal_cannot_fail(void **state)
-{
-	static const uint16_t want[] = {
-		NFNL_MSG_BATCH_BEGIN,
-		NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWTABLE,
-		NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_DELTABLE,
-		NFNL_MSG_BATCH_END,
-	};
-	uint8_t bytes[1024];
-
-	(void)state;
-	for (int v6 = 0; v6 < 2; v6++) {
-		struct nl_buf b = NL_BUF(bytes);
-		struct nl_bytes rest, attrs;
-		struct nfgenmsg h;
-		struct nl_attr a;
-		struct nl_msg m;
-
-		assert_true(nft_msg_del_table(&b, 7, v6 ? FW_IP6 : FW_IP, "loden"));
-		rest = (struct nl_bytes){bytes, b.len};
-		for (size_t i = 0; i < ARRAY_SIZE(want); i++) {
-			assert_true(nl_msg_next(&rest, &m));
-			assert_int_equal(m.type, want[i]);
-			assert_true(nl_header(&m, &h, sizeof(h), &attrs));
-			if (i == 0 || i == 3)
-				continue;
-			assert_true(nl_attr_find(attrs, NFTA_TABLE_NAME, &a));
-			assert_string_equal((const char *)a.value.p, "loden");
-		}
-		assert_int_equal(rest.n, 0);
-	}
-}
-
 /* A message with invalid attributes at its end is refused. */
 static void test_decode_rubbish(void **state)
 {
-	static const unsigned types[] = {NFT_MSG_NEWTABLE, NFT_MSG_NEWCHAIN, NFT_MSG_NEWRULE,
-					 NFT_MSG_NEWGEN, NFT_MSG_NEWSETELEM};
+	static const unsigned types[] = {NFT_MSG_NEWTABLE, NFT_MSG_NEWCHAIN,   NFT_MSG_NEWRULE,
+					 NFT_MSG_NEWGEN,   NFT_MSG_NEWSETELEM, NFT_MSG_NEWSET};
 	struct nfgenmsg ip = {.nfgen_family = NFPROTO_IPV4};
 	static struct nft_msg got;
 
@@ -177,8 +101,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_requests),
-		cmocka_unit_test(test_rules_replaced_in_place),
-		cmocka_unit_test(test_table_removal_cannot_fail),
 		cmocka_unit_test(test_decode_rubbish),
 	};
 

@@ -1,10 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "wire/nft/expr.h"
+#ifndef UNIT_WIRE_NFT_EXPR_H
+#define UNIT_WIRE_NFT_EXPR_H
+/* Writes single expressions, also such as Loden never writes. */
 
 #include <linux/netfilter/nf_tables.h>
-#include <string.h>
 
-struct nft_expr nft_expr_begin(struct nl_buf *b, const char *name)
+#include "model/fw.h"
+#include "wire/nl/nl.h"
+
+struct nft_expr {
+	size_t elem, data;
+};
+
+static inline struct nft_expr nft_expr_begin(struct nl_buf *b, const char *name)
 {
 	struct nft_expr e;
 
@@ -14,19 +22,20 @@ struct nft_expr nft_expr_begin(struct nl_buf *b, const char *name)
 	return e;
 }
 
-void nft_expr_end(struct nl_buf *b, struct nft_expr e)
+static inline void nft_expr_end(struct nl_buf *b, struct nft_expr e)
 {
 	nl_nest_end(b, e.data);
 	nl_nest_end(b, e.elem);
 }
 
 /* nft writes the first register of four bytes with the number of the old one of 16 bytes. */
-uint32_t nft_expr_reg(unsigned n)
+static inline uint32_t nft_expr_reg(unsigned n)
 {
 	return n ? NFT_REG32_00 + n : NFT_REG_1;
 }
 
-void nft_expr_payload(struct nl_buf *b, uint32_t base, uint32_t offset, uint32_t len, uint32_t reg)
+static inline void nft_expr_payload(struct nl_buf *b, uint32_t base, uint32_t offset, uint32_t len,
+				    uint32_t reg)
 {
 	struct nft_expr e = nft_expr_begin(b, "payload");
 
@@ -38,7 +47,7 @@ void nft_expr_payload(struct nl_buf *b, uint32_t base, uint32_t offset, uint32_t
 }
 
 /* RFC 791 3.1, RFC 8200 3 */
-void nft_expr_addr(struct nl_buf *b, enum fw_family family, bool dst, uint32_t reg)
+static inline void nft_expr_addr(struct nl_buf *b, enum fw_family family, bool dst, uint32_t reg)
 {
 	if (family == FW_IP6)
 		nft_expr_payload(b, NFT_PAYLOAD_NETWORK_HEADER, dst ? 24 : 8, 16, reg);
@@ -46,12 +55,12 @@ void nft_expr_addr(struct nl_buf *b, enum fw_family family, bool dst, uint32_t r
 		nft_expr_payload(b, NFT_PAYLOAD_NETWORK_HEADER, dst ? 16 : 12, 4, reg);
 }
 
-void nft_expr_port(struct nl_buf *b, bool dst, uint32_t reg)
+static inline void nft_expr_port(struct nl_buf *b, bool dst, uint32_t reg)
 {
 	nft_expr_payload(b, NFT_PAYLOAD_TRANSPORT_HEADER, dst ? 2 : 0, 2, reg);
 }
 
-void nft_expr_meta(struct nl_buf *b, uint32_t key, uint32_t reg)
+static inline void nft_expr_meta(struct nl_buf *b, uint32_t key, uint32_t reg)
 {
 	struct nft_expr e = nft_expr_begin(b, "meta");
 
@@ -60,7 +69,7 @@ void nft_expr_meta(struct nl_buf *b, uint32_t key, uint32_t reg)
 	nft_expr_end(b, e);
 }
 
-static void put_data(struct nl_buf *b, uint16_t type, const void *value, size_t n)
+static inline void put_data(struct nl_buf *b, uint16_t type, const void *value, size_t n)
 {
 	size_t nest = nl_nest(b, type);
 
@@ -68,7 +77,7 @@ static void put_data(struct nl_buf *b, uint16_t type, const void *value, size_t 
 	nl_nest_end(b, nest);
 }
 
-void nft_expr_mask(struct nl_buf *b, const void *mask, size_t n)
+static inline void nft_expr_mask(struct nl_buf *b, const void *mask, size_t n)
 {
 	static const uint8_t zero[16];
 	struct nft_expr e = nft_expr_begin(b, "bitwise");
@@ -82,7 +91,7 @@ void nft_expr_mask(struct nl_buf *b, const void *mask, size_t n)
 	nft_expr_end(b, e);
 }
 
-void nft_expr_cmp(struct nl_buf *b, bool not, const void *value, size_t n)
+static inline void nft_expr_cmp(struct nl_buf *b, bool not, const void *value, size_t n)
 {
 	struct nft_expr e = nft_expr_begin(b, "cmp");
 
@@ -92,7 +101,7 @@ void nft_expr_cmp(struct nl_buf *b, bool not, const void *value, size_t n)
 	nft_expr_end(b, e);
 }
 
-void nft_expr_in_set(struct nl_buf *b, const char *set, bool not)
+static inline void nft_expr_in_set(struct nl_buf *b, const char *set, bool not)
 {
 	struct nft_expr e = nft_expr_begin(b, "lookup");
 
@@ -103,7 +112,7 @@ void nft_expr_in_set(struct nl_buf *b, const char *set, bool not)
 	nft_expr_end(b, e);
 }
 
-void nft_expr_put_verdict(struct nl_buf *b, int32_t code, const char *chain)
+static inline void nft_expr_put_verdict(struct nl_buf *b, int32_t code, const char *chain)
 {
 	struct nft_expr e = nft_expr_begin(b, "immediate");
 	size_t data, verdict;
@@ -118,3 +127,5 @@ void nft_expr_put_verdict(struct nl_buf *b, int32_t code, const char *chain)
 	nl_nest_end(b, data);
 	nft_expr_end(b, e);
 }
+
+#endif

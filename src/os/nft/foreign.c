@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/nft/read.h"
+#include "os/nft/foreign.h"
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -9,42 +9,30 @@
 #include "base/text.h"
 #include "os/kernel/culprit.h"
 #include "os/nft/fates.h"
-#include "wire/nft/guard.h"
 
 #define LIMIT_NFT_FOREIGN 256 /* foreign base chains at hooks forward and input */
 
-struct nft_foreign {
+struct nft_foreign_chain {
 	struct fw_chain chain;
 	struct nft_place place;
-	bool dormant;		/* its table is switched off: the chain has no effect */
+	bool dormant; /* its table is switched off: the chain has no effect */
 	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* complete */
 };
 
-void nft_read_init(struct nft_read *rd, struct nlsock *sock)
+void nft_foreign_fini(struct nft_foreign *rd)
 {
-	/* The tables and the walk have 160 kB, of which most is never used. init_own() and
-	 * fw_walk_begin() clear the rest. */
-	memset(rd, 0, offsetof(struct nft_read, own));
-	rd->sock = sock;
-}
-
-void nft_read_fini(struct nft_read *rd)
-{
-	free(rd->foreign);
-	rd->foreign = NULL;
-	for (size_t i = 0; i < FW__COUNT; i++)
-		free(rd->peers.of[i].bytes);
-	rd->peers = (struct nft_peers){0};
+	free(rd->v);
+	nft_chains_fini(&rd->chains);
 }
 
 static int on_generation(void *arg, const struct nl_msg *m)
 {
-	struct nft_read *rd = arg;
+	struct nft_foreign *rd = arg;
 
 	return nft_msg_decode(m, &rd->msg) ? 0 : -EBADMSG;
 }
 
-int nft_read_generation(struct nft_read *rd, uint32_t *ret, struct err *err)
+int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
@@ -74,53 +62,16 @@ static void cut_copy(char *dst, size_t size_bytes, const char *s)
 	text_add(&t, "%s", s);
 }
 
-/* The table if it is ours or flannel's, else NULL. */
-static struct nft_own *find_own(struct nft_read *rd, enum fw_family family, const char *table)
+static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
-	if (strcmp(table, rd->fw_table) == 0)
-		return &rd->own[family];
-	return fw_is_flannel_table(family, table) ? &rd->flannel[family] : NULL;
-}
+	struct nft_foreign_chain *f;
 
-static void add_own_chain(struct nft_own *o, const struct nft_msg_chain *c)
-{
-	struct fw_table *t = &o->table;
-	struct fw_own_chain own = {
-		.nat = c->nat,
-		.hook = c->hook,
-		.priority = c->priority,
-		.policy_drop = c->policy_drop,
-	};
-	size_t at;
-
-	o->use++;
-	if (!c->base || t->n_chains == FW_CHAINS_MAX ||
-	    !text_copy(own.name, sizeof(own.name), c->name)) {
-		t->extra = true;
-		return;
-	}
-	for (at = t->n_chains++; at > 0 && strcmp(t->chains[at - 1].name, own.name) > 0; at--)
-		t->chains[at] = t->chains[at - 1];
-	t->chains[at] = own;
-}
-
-static int add_foreign(struct nft_read *rd, const struct nft_msg_chain *c)
-{
-	struct nft_foreign *f;
-
-	if (rd->n_foreign == LIMIT_NFT_FOREIGN)
+	if (rd->n == LIMIT_NFT_FOREIGN)
 		return -E2BIG;
-	if (rd->n_foreign == rd->n_space) {
-		size_t space = rd->n_space ? 2 * rd->n_space : 4;
-
-		f = reallocarray(rd->foreign, space, sizeof(*f));
-		if (!f)
-			return -ENOMEM;
-		rd->foreign = f;
-		rd->n_space = space;
-	}
-	f = &rd->foreign[rd->n_foreign++];
-	*f = (struct nft_foreign){
+	if (rd->n == rd->room)
+		rd->v = MUST(reallocarray(rd->v, rd->room += 4, sizeof(*f)));
+	f = &rd->v[rd->n++];
+	*f = (struct nft_foreign_chain){
 		.chain =
 			{
 				.family = c->family,
@@ -142,25 +93,9 @@ static int add_foreign(struct nft_read *rd, const struct nft_msg_chain *c)
 	return 0;
 }
 
-static bool is_guard(const struct nft_read *rd, const char *table)
-{
-	return rd->guard_table[0] && strcmp(table, rd->guard_table) == 0;
-}
-
-static void add_guard_chain(struct nft_read *rd, const struct nft_msg_chain *c)
-{
-	struct nft_guard *g = &rd->guard[c->family];
-
-	if (strcmp(c->name, NFT_GUARD_CHAIN) != 0)
-		return;
-	g->have_chain = true;
-	g->chain_altered = !c->base || c->nat || c->hook != FW_HOOK_INPUT ||
-			   c->priority != NFT_GUARD_PRIORITY || c->policy_drop;
-}
-
 /* Does this base chain see our packets, and so may drop them? Those of pods are forwarded, VXLAN
  * packets from peers are input. */
-static bool is_in_our_way(const struct nft_read *rd, const struct nft_msg_chain *c)
+static bool is_in_our_way(const struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
 	const bool vxlan_arrives = rd->arrival.port != 0;
 
@@ -176,9 +111,8 @@ static bool is_left_by_flannel(const struct nft_msg_chain *c)
 
 static int on_chain(void *arg, const struct nl_msg *m)
 {
-	struct nft_read *rd = arg;
+	struct nft_foreign *rd = arg;
 	const struct nft_msg_chain *c = &rd->msg.chain;
-	struct nft_own *own;
 
 	if (!nft_msg_decode(m, &rd->msg))
 		return -EBADMSG;
@@ -186,17 +120,15 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		return 0;
 	if (!c->base && strncmp(c->name, "ufw-", 4) == 0 && strcmp(c->table, "filter") == 0)
 		rd->ufw[c->family] = true;
-	own = find_own(rd, c->family, c->table);
-	if (own)
-		add_own_chain(own, c);
-	else if (is_guard(rd, c->table))
-		add_guard_chain(rd, c);
-	else if (is_in_our_way(rd, c) || is_left_by_flannel(c))
+	if (nft_role_of(rd->tables, c->table) != NFT_ROLE_OTHERS ||
+	    fw_is_flannel_table(c->family, c->table))
+		return 0;
+	if (is_in_our_way(rd, c) || is_left_by_flannel(c))
 		return add_foreign(rd, c);
 	return 0;
 }
 
-static void set_table(struct nft_foreign *f, const struct nft_msg_table *t)
+static void set_table(struct nft_foreign_chain *f, const struct nft_msg_table *t)
 {
 	struct culprit owner;
 
@@ -210,29 +142,15 @@ static void set_table(struct nft_foreign *f, const struct nft_msg_table *t)
 
 static int on_table(void *arg, const struct nl_msg *m)
 {
-	struct nft_read *rd = arg;
+	struct nft_foreign *rd = arg;
 	const struct nft_msg_table *t = &rd->msg.table;
-	struct nft_own *own;
 
 	if (!nft_msg_decode(m, &rd->msg))
 		return -EBADMSG;
 	if (rd->msg.type != NFT_IS_TABLE)
 		return 0;
-	own = find_own(rd, t->family, t->name);
-	if (own) {
-		own->have = true;
-		own->table.dormant = t->dormant;
-		if (t->use != own->use) /* it has more than chains, for example sets */
-			own->table.extra = true;
-		return 0;
-	}
-	if (is_guard(rd, t->name)) {
-		rd->guard[t->family].have_table = true;
-		rd->guard[t->family].dormant = t->dormant;
-		return 0;
-	}
-	for (size_t i = 0; i < rd->n_foreign; i++) {
-		struct nft_foreign *f = &rd->foreign[i];
+	for (size_t i = 0; i < rd->n; i++) {
+		struct nft_foreign_chain *f = &rd->v[i];
 
 		if (f->chain.family == t->family && strcmp(f->table_name, t->name) == 0)
 			set_table(f, t);
@@ -240,41 +158,15 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static int on_own_rule(void *arg, const struct nl_msg *m)
-{
-	struct nft_read *rd = arg;
-	const struct nft_msg_rule *rule = &rd->msg.rule;
-	struct nft_own *own;
-	struct fw_table *t;
-
-	if (!nft_msg_decode(m, &rd->msg))
-		return -EBADMSG;
-	own = rd->msg.type == NFT_IS_RULE ? find_own(rd, rule->family, rule->table) : NULL;
-	if (!own)
-		return 0;
-	t = &own->table;
-	for (size_t i = 0; i < t->n_chains; i++) {
-		struct fw_own_chain *c = &t->chains[i];
-
-		if (strcmp(c->name, rule->chain) != 0)
-			continue;
-		if (c->n_rules < FW_OWN_RULES_MAX)
-			c->rules[c->n_rules++] = rule->rule;
-		else
-			t->extra = true;
-	}
-	return 0; /* for a chain that is not listed, t->extra is set already */
-}
-
 /* The chain whose rules are being read, and the foreign base chain that leads to it. */
 struct walk {
-	struct nft_read *rd;
-	struct nft_foreign *f;
+	struct nft_foreign *rd;
+	struct nft_foreign_chain *f;
 	const char *chain;
 	bool base;
 };
 
-static void add_ours(struct nft_foreign *f, const struct nft_msg_rule *rule)
+static void add_ours(struct nft_foreign_chain *f, const struct nft_msg_rule *rule)
 {
 	if (f->place.n_handles < LIMIT_NFT_HANDLES)
 		f->place.handles[f->place.n_handles++] = rule->handle;
@@ -287,7 +179,7 @@ static void add_ours(struct nft_foreign *f, const struct nft_msg_rule *rule)
 static int on_foreign_rule(void *arg, const struct nl_msg *m)
 {
 	struct walk *w = arg;
-	struct nft_read *rd = w->rd;
+	struct nft_foreign *rd = w->rd;
 	const struct nft_msg_rule *rule = &rd->msg.rule;
 	struct fw_walk_rule step = {.rule = &rule->rule, .step = &rule->step};
 
@@ -323,7 +215,7 @@ static int on_jump(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static int read_jumps(struct nft_read *rd, struct nft_foreign *f, struct err *err)
+static int read_jumps(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
@@ -337,7 +229,7 @@ static int read_jumps(struct nft_read *rd, struct nft_foreign *f, struct err *er
 }
 
 /* Does this chain at hook input drop the overlay's packets? */
-static bool closes_port(struct nft_read *rd, const struct nft_foreign *f)
+static bool closes_port(struct nft_foreign *rd, const struct nft_foreign_chain *f)
 {
 	const struct fw_arrival *a = &rd->arrival;
 	bool drops = false;
@@ -358,7 +250,7 @@ static bool closes_port(struct nft_read *rd, const struct nft_foreign *f)
 	return drops;
 }
 
-static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *err)
+static int walk_foreign(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct walk w = {.rd = rd, .f = f, .chain = f->chain_name, .base = true};
@@ -387,7 +279,7 @@ static int walk_foreign(struct nft_read *rd, struct nft_foreign *f, struct err *
 }
 
 struct exempt_walk {
-	struct nft_read *rd;
+	struct nft_foreign *rd;
 	struct fw_exempt walk;
 };
 
@@ -403,7 +295,7 @@ static int on_nat_rule(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static int read_exemptions(struct nft_read *rd, bool v6, struct err *err)
+static int read_exemptions(struct nft_foreign *rd, bool v6, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct exempt_walk w = {.rd = rd};
@@ -422,145 +314,61 @@ static int read_exemptions(struct nft_read *rd, bool v6, struct err *err)
 	return r == -ENOENT ? 0 : r;
 }
 
-static void init_own(struct nft_own *o, enum fw_family family, const char *name)
-{
-	memset(o, 0, offsetof(struct nft_own, table.chains));
-	o->table.family = family;
-	text_copy(o->table.name, sizeof(o->table.name), name);
-}
-
-static int read_rules(struct nft_read *rd, const struct nft_own *o, struct err *err)
-{
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
-
-	if (!o->have)
-		return 0;
-	nft_msg_get_rules(&b, nlsock_seq(rd->sock), o->table.family, o->table.name, NULL);
-	return nlsock_dump(rd->sock, &b, on_own_rule, rd, err);
-}
-
-static int on_guard_rule(void *arg, const struct nl_msg *m)
-{
-	struct nft_read *rd = arg;
-	const struct nft_msg_rule *rule = &rd->msg.rule;
-	struct nft_guard *g;
-
-	if (!nft_msg_decode(m, &rd->msg))
-		return -EBADMSG;
-	if (rd->msg.type != NFT_IS_RULE || !is_guard(rd, rule->table) ||
-	    strcmp(rule->chain, NFT_GUARD_CHAIN) != 0)
-		return 0;
-	g = &rd->guard[rule->family];
-	g->n_rules++;
-	g->n_ours += nft_guard_read_comment(rule->rule.comment, &g->rule);
-	g->n_dropped = rule->rule.n_packets;
-	return 0;
-}
-
-static int read_guards(struct nft_read *rd, struct err *err)
-{
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	int r = 0;
-
-	for (unsigned i = 0; r == 0 && i < FW__COUNT; i++) {
-		struct nl_buf b = NL_BUF(bytes);
-
-		rd->guard[i].n_rules = rd->guard[i].n_ours = 0;
-		rd->guard[i].rule = (struct guard){0};
-		if (!rd->guard[i].have_chain)
-			continue;
-		nft_msg_get_rules(&b, nlsock_seq(rd->sock), (enum fw_family)i, rd->guard_table,
-				  NULL);
-		r = nlsock_dump(rd->sock, &b, on_guard_rule, rd, err);
-	}
-	return r;
-}
-
-/* Reads the counters of dropped packets again: they change without a new generation. */
-static void recount_guards(struct nft_read *rd)
-{
-	struct nft_guard was[FW__COUNT];
-	struct err ignored = {0};
-
-	memcpy(was, rd->guard, sizeof(was));
-	if (read_guards(rd, &ignored) != 0)
-		memcpy(rd->guard, was, sizeof(was));
-}
-
 /* Returns 0, NLSOCK_INTERRUPTED or -errno. */
-static int read_all(struct nft_read *rd, struct err *err)
+static int read_all(struct nft_foreign *rd, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 	int r;
 
-	rd->n_foreign = rd->exemptions.n = 0;
+	rd->n = rd->exemptions.n = 0;
 	memset(rd->ufw, 0, sizeof(rd->ufw));
-	memset(rd->guard, 0, sizeof(rd->guard));
-	for (unsigned i = 0; i < FW__COUNT; i++) {
-		init_own(&rd->own[i], (enum fw_family)i, rd->fw_table);
-		init_own(&rd->flannel[i], (enum fw_family)i,
-			 i == FW_IP6 ? "flannel-ipv6" : "flannel-ipv4");
-	}
-
-	nft_msg_get_chains(&b, nlsock_seq(rd->sock));
-	r = nlsock_dump(rd->sock, &b, on_chain, rd, err);
+	r = nft_chains_each(&rd->chains, rd->sock, on_chain, rd, err);
 	if (r != 0)
 		return r;
-	b = NL_BUF(bytes);
 	nft_msg_get_tables(&b, nlsock_seq(rd->sock));
 	r = nlsock_dump(rd->sock, &b, on_table, rd, err);
-	for (unsigned i = 0; r == 0 && i < FW__COUNT; i++)
-		r = read_rules(rd, &rd->own[i], err);
-	for (unsigned i = 0; r == 0 && i < FW__COUNT; i++)
-		r = read_rules(rd, &rd->flannel[i], err);
-	if (r == 0)
-		r = read_guards(rd, err);
 	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++)
 		r = read_exemptions(rd, v6, err);
-	for (size_t i = 0; r == 0 && i < rd->n_foreign; i++)
-		r = rd->foreign[i].chain.owner == FW_OWNER_FLANNEL
-			    ? read_jumps(rd, &rd->foreign[i], err)
-			    : walk_foreign(rd, &rd->foreign[i], err);
+	for (size_t i = 0; r == 0 && i < rd->n; i++)
+		r = rd->v[i].chain.owner == FW_OWNER_FLANNEL ? read_jumps(rd, &rd->v[i], err)
+							     : walk_foreign(rd, &rd->v[i], err);
 	return r;
 }
 
 /* Is the last reading still right? It is if generation and names are the same. But a table with the
  * owner flag disappears without a new generation when its owner ends (nft_rcv_nl_event). */
-static bool still_valid(const struct nft_read *rd, uint32_t generation,
+static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 			const struct os_names *names)
 {
 	if (!rd->valid || rd->generation != generation || rd->masquerades != names->masquerades ||
-	    strcmp(rd->fw_table, names->fw_table) != 0 ||
-	    strcmp(rd->guard_table, names->guard_table) != 0 ||
+	    memcmp(rd->tables, names->tables, sizeof(rd->tables)) != 0 ||
 	    strcmp(rd->fw_comment, names->fw_comment) != 0 ||
 	    !cidr_eq(&rd->networks[0], &names->networks[0]) ||
 	    !cidr_eq(&rd->networks[1], &names->networks[1]) ||
 	    !fw_arrival_eq(&rd->arrival, &names->arrival))
 		return false;
-	for (size_t i = 0; i < rd->n_foreign; i++) {
-		if (rd->foreign[i].chain.table_owned)
+	for (size_t i = 0; i < rd->n; i++) {
+		if (rd->v[i].chain.table_owned)
 			return false;
 	}
 	return true;
 }
 
 /* Reads everything again if it has changed, all from one generation. */
-static int read_consistent(struct nft_read *rd, const struct os_names *names, struct err *err)
+static int read_consistent(struct nft_foreign *rd, const struct os_names *names, struct err *err)
 {
 	uint32_t before = 0, after = 0;
 	int r;
 
 	for (int tries = 0; tries < LIMIT_DUMP_TRIES; tries++) {
-		r = nft_read_generation(rd, &before, err);
+		r = nft_foreign_generation(rd, &before, err);
 		if (r < 0)
 			return r;
 		if (still_valid(rd, before, names))
 			return 0;
 		rd->valid = false;
-		text_copy(rd->fw_table, sizeof(rd->fw_table), names->fw_table);
-		text_copy(rd->guard_table, sizeof(rd->guard_table), names->guard_table);
+		memcpy(rd->tables, names->tables, sizeof(rd->tables));
 		text_copy(rd->fw_comment, sizeof(rd->fw_comment), names->fw_comment);
 		memcpy(rd->networks, names->networks, sizeof(rd->networks));
 		rd->arrival = names->arrival;
@@ -570,7 +378,7 @@ static int read_consistent(struct nft_read *rd, const struct os_names *names, st
 			return err_wrap(err, r, "nf_tables");
 		if (r == NLSOCK_INTERRUPTED)
 			continue;
-		r = nft_read_generation(rd, &after, err);
+		r = nft_foreign_generation(rd, &after, err);
 		if (r < 0)
 			return r;
 		if (before == after) {
@@ -582,16 +390,16 @@ static int read_consistent(struct nft_read *rd, const struct os_names *names, st
 	return err_set(err, -EAGAIN, "nf_tables: the rules change faster than they can be read");
 }
 
-int nft_read_place(struct nft_read *rd, const struct os_names *names, const struct fw_chain *c,
-		   struct nft_place *ret, struct err *err)
+int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
+		      const struct fw_chain *c, struct nft_place *ret, struct err *err)
 {
 	struct nft_place place = {0};
 	int r = read_consistent(rd, names, err);
 
 	if (r < 0)
 		return r;
-	for (size_t i = 0; i < rd->n_foreign; i++) {
-		const struct nft_foreign *f = &rd->foreign[i];
+	for (size_t i = 0; i < rd->n; i++) {
+		const struct nft_foreign_chain *f = &rd->v[i];
 
 		if (f->chain.family == c->family && strcmp(f->table_name, c->table) == 0 &&
 		    strcmp(f->chain_name, c->chain) == 0)
@@ -602,27 +410,8 @@ int nft_read_place(struct nft_read *rd, const struct os_names *names, const stru
 	return 0;
 }
 
-static void feed_guards(const struct nft_read *rd, os_object_fn *fn, void *arg)
-{
-	for (unsigned i = 0; i < FW__COUNT; i++) {
-		const struct nft_guard *have = &rd->guard[i];
-		const struct guard g = {
-			.family = (enum fw_family)i,
-			.port = have->rule.port,
-			.vni = have->rule.vni,
-			.n_dropped = have->n_dropped,
-			.altered = have->dormant || have->chain_altered ||
-				   have->n_rules != NFT_GUARD_RULES ||
-				   have->n_ours != NFT_GUARD_RULES,
-		};
-
-		if (have->have_chain)
-			fn(arg, &(struct object){.kind = OBJECT_GUARD, .guard = &g});
-	}
-}
-
-int nft_read_dump(struct nft_read *rd, const struct os_names *names, unsigned kinds,
-		  os_object_fn *fn, void *arg, struct err *err)
+int nft_foreign_dump(struct nft_foreign *rd, const struct os_names *names, os_object_fn *fn,
+		     void *arg, struct err *err)
 {
 	int r = read_consistent(rd, names, err);
 
@@ -630,21 +419,8 @@ int nft_read_dump(struct nft_read *rd, const struct os_names *names, unsigned ki
 		return 0; /* nothing to dump */
 	if (r < 0)
 		return r;
-	for (unsigned i = 0; i < FW__COUNT && (kinds & OBJECT_BIT(OBJECT_FW_TABLE)); i++) {
-		struct object own = {.kind = OBJECT_FW_TABLE, .fw_table = &rd->own[i].table};
-		struct object left = {.kind = OBJECT_FW_TABLE, .fw_table = &rd->flannel[i].table};
-
-		if (rd->own[i].have)
-			fn(arg, &own);
-		if (rd->flannel[i].have)
-			fn(arg, &left);
-	}
-	if (kinds & OBJECT_BIT(OBJECT_GUARD)) {
-		recount_guards(rd);
-		feed_guards(rd, fn, arg);
-	}
-	for (size_t i = 0; i < rd->n_foreign && (kinds & OBJECT_BIT(OBJECT_FW_CHAIN)); i++) {
-		struct object o = {.kind = OBJECT_FW_CHAIN, .fw_chain = &rd->foreign[i].chain};
+	for (size_t i = 0; i < rd->n; i++) {
+		struct object o = {.kind = OBJECT_FW_CHAIN, .fw_chain = &rd->v[i].chain};
 
 		fn(arg, &o);
 	}

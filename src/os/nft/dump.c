@@ -1,0 +1,194 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists our tables, and what is in them. Another program may change them meanwhile. Then the dump
+ * can mix two states, but no op follows from it (nft_apply), and a notice asks for the next one. */
+#include <errno.h>
+#include <linux/netfilter/nf_tables.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/hash.h"
+#include "os/nft/impl.h"
+#include "wire/nft/content.h"
+#include "wire/nft/set.h"
+
+struct dump {
+	struct nft *n;
+	enum object_kind kind;
+	os_object_fn *fn;
+	void *arg;
+	struct err *err;
+	struct nft_found *in;
+	struct nft_mirror *old;
+	struct nft_chain chain;
+	struct arena arena; /* for its rules */
+};
+
+static void feed(struct dump *d, const void *value)
+{
+	d->fn(d->arg, &(struct object){.kind = d->kind, .any = value});
+}
+
+/* What was deleted meanwhile is no error. */
+static int list(struct nft *n, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err)
+{
+	const int r = nlsock_dump(&n->request, b, fn, arg, err);
+
+	return r == -ENOENT ? 0 : MIN(r, 0);
+}
+
+static int on_table(void *arg, const struct nl_msg *m)
+{
+	struct nft *n = arg;
+	struct nft_found found;
+	struct nft_msg msg;
+
+	if (!nft_msg_decode(m, &msg))
+		return -EBADMSG;
+	if (msg.type != NFT_IS_TABLE)
+		return 0;
+	found.handle = msg.table.handle;
+	n->tables_hash = hash_bytes(n->tables_hash, &found.handle, sizeof(found.handle));
+	if (!nft_find_table(n, msg.family, msg.table.name, &found.table))
+		return 0;
+	found.table.dormant = msg.table.dormant;
+	if (n->n_tables == n->room)
+		n->tables = MUST(reallocarray(n->tables, n->room += 4, sizeof(*n->tables)));
+	n->tables[n->n_tables++] = found;
+	return 0;
+}
+
+int nft_dump_begin(struct nft *n, struct err *err)
+{
+	const uint64_t before = n->tables_hash;
+	struct nl_buf b = NL_BUF(n->tx);
+	int r = nft_ensure_open(n, err);
+
+	nft_watch_details(n);
+	n->outdated = 0;
+	n->n_tables = 0;
+	n->tables_hash = HASH_SEED;
+	if (r == 0 && !n->generation)
+		r = nft_foreign_generation(&n->foreign, &n->generation, err);
+	if (r < 0)
+		return r == -EOPNOTSUPP ? 0 : r;
+	nft_msg_get_tables(&b, nlsock_seq(&n->request));
+	r = list(n, &b, on_table, n, err);
+	/* A table with an owner disappears without a notification. */
+	if (n->tables_hash != before)
+		nft_forget_chains(n);
+	return r < 0 ? err_wrap(err, r, "nf_tables") : 0;
+}
+
+static int on_set(void *arg, const struct nl_msg *m)
+{
+	struct dump *d = arg;
+	struct nft_set set = {d->in->table};
+	struct nft_msg msg;
+
+	if (!nft_msg_decode(m, &msg))
+		return -EBADMSG;
+	/* An anonymous set is a part of a rule. */
+	if (msg.type != NFT_IS_SET || (msg.set.flags & NFT_SET_ANONYMOUS))
+		return 0;
+	set.name = msg.set.name;
+	nft_set_get(&msg.set, &set);
+	if (d->kind == OBJECT_NFT_SET)
+		feed(d, &set);
+	else if (!set.opaque)
+		nft_mirror_keep(&d->n->mirrors, &d->old, &set,
+				d->in->handle << 32 ^ msg.set.handle);
+	return 0;
+}
+
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	struct dump *d = arg;
+	struct nft_chain *c = &d->chain;
+	struct nft_msg msg;
+
+	if (!nft_msg_decode(m, &msg))
+		return -EBADMSG;
+	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
+	if (msg.type != NFT_IS_RULE || strcmp(msg.rule.table, c->table.name) != 0 ||
+	    strcmp(msg.rule.chain, c->name) != 0)
+		return 0;
+	c->rules = arena_room(&d->arena, c->rules, c->n_rules, &c->room, sizeof(*c->rules));
+	c->rules[c->n_rules++] = nft_content_get(&msg.rule, &d->arena);
+	return 0;
+}
+
+static int on_chain(void *arg, const struct nl_msg *m)
+{
+	struct dump *d = arg;
+	struct nft_table *table = &d->in->table;
+	struct nl_buf b = NL_BUF(d->n->tx);
+	struct nft_msg msg;
+	const struct nft_msg_chain *c = &msg.chain;
+	int r;
+
+	if (!nft_msg_decode(m, &msg) || c->family != table->family ||
+	    strcmp(c->table, table->name) != 0)
+		return 0;
+	if (d->kind == OBJECT_NFT_TABLE) {
+		*(c->nat ? &table->nats : &table->filters) = true;
+		return 0;
+	}
+	d->chain = (struct nft_chain){
+		.table = *table,
+		.name = c->name,
+		.type = !c->base ? NFT_CHAIN_REGULAR
+			: c->nat ? NFT_CHAIN_NAT
+				 : NFT_CHAIN_FILTER,
+		.hook = c->hook,
+		.priority = c->priority,
+		.policy_drop = c->policy_drop,
+	};
+	nft_msg_get_rules(&b, nlsock_seq(&d->n->request), c->family, c->table, c->name);
+	r = list(d->n, &b, on_rule, d, d->err);
+	if (r == 0)
+		feed(d, &d->chain);
+	d->chain.name = NULL;
+	arena_reset(&d->arena);
+	return r;
+}
+
+/* Of flannel's table only the table itself is an object. */
+static int dump_table(struct dump *d)
+{
+	const struct nft_table *table = &d->in->table;
+	const bool ours = table->role != NFT_ROLE_OTHERS;
+	struct nft *n = d->n;
+	struct nl_buf b = NL_BUF(n->tx);
+	int r = 0;
+
+	if (d->kind == (ours ? OBJECT_NFT_CHAIN : OBJECT_NFT_TABLE))
+		r = nft_chains_each(&n->foreign.chains, &n->request, on_chain, d, d->err);
+	if (r == 0 && d->kind == OBJECT_NFT_TABLE)
+		feed(d, table);
+	if (ours && (d->kind == OBJECT_NFT_SET || d->kind == OBJECT_NFT_ELEMENT)) {
+		nft_msg_get_sets(&b, nlsock_seq(&n->request), table->family, table->name);
+		r = list(n, &b, on_set, d, d->err);
+	}
+	return r;
+}
+
+int nft_dump(struct nft *n, enum object_kind kind, os_object_fn *fn, void *arg, struct err *err)
+{
+	struct dump d = {n, kind, fn, arg, err};
+	int r = 0;
+
+	if (kind == OBJECT_FW_CHAIN)
+		return n->request.fd < 0 ? 0
+					 : nft_foreign_dump(&n->foreign, n->names, fn, arg, err);
+	if (kind == OBJECT_NFT_ELEMENT)
+		d.old = TAKE_PTR(n->mirrors);
+	for (size_t i = 0; r == 0 && i < n->n_tables; i++) {
+		d.in = &n->tables[i];
+		r = dump_table(&d);
+	}
+	nft_mirror_free(d.old);
+	arena_fini(&d.arena);
+	if (r == 0 && kind == OBJECT_NFT_ELEMENT)
+		r = nft_mirror_dump(n->mirrors, &n->request, fn, arg, err);
+	return r < 0 ? err_wrap(err, r, "nf_tables") : 0;
+}

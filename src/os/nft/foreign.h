@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_FOREIGN_H
+#define OS_NFT_FOREIGN_H
+/* Reads the foreign chains that matter to us: all base chains at hook forward, those at hook input
+ * while there is a VXLAN link, and what flannel has left. Part of os/nft/nft.h.
+ *
+ * One reading takes several dumps: tables, and of each such chain the rules that a packet may reach
+ * (model/fw_walk.h chooses them). A reading is valid if the generation is the same before and after
+ * it, and it is kept until the generation changes.
+ */
+
+#include "model/fw_walk.h"
+#include "os/kernel/nlsock.h"
+#include "os/kernel/ops.h"
+#include "os/nft/chains.h"
+
+/* Rules of ours that one transaction can delete from a foreign chain. The next deletes the rest. */
+#define LIMIT_NFT_HANDLES 64
+
+/* Where our accepts are in a foreign chain, and where they belong, in this generation. */
+struct nft_place {
+	uint32_t generation;
+	size_t n_handles;
+	uint64_t handles[LIMIT_NFT_HANDLES]; /* our accepts, or the jumps to a chain of flannel's */
+	/* The rule that they belong before: the first blanket drop (model/fw_walk.h). 0 = none. */
+	uint64_t before;
+};
+
+struct nft_foreign_chain;
+
+/* Start with `sock`, and all else zero. */
+struct nft_foreign {
+	struct nlsock *sock; /* borrowed */
+	struct nft_chains chains;
+	bool valid; /* all below was read in `generation`, and for these names */
+	uint32_t generation;
+	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE], fw_comment[FW_COMMENT_SIZE];
+	struct cidr networks[2];
+	struct fw_arrival arrival;
+	bool masquerades;
+	struct fw_exemptions exemptions;
+	bool ufw[FW__COUNT]; /* table filter has chains of UFW */
+	struct nft_foreign_chain *v;
+	size_t n, room;
+	struct nft_msg msg; /* the message that is being handled */
+	struct fw_walk walk;
+};
+
+void nft_foreign_fini(struct nft_foreign *rd);
+
+/* The current generation. -EOPNOTSUPP if this kernel has no nf_tables. */
+int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err);
+
+/* Where our accepts are now in the chain with c's key, and where they belong. If there is no such
+ * chain, there are none, and they belong at the end. */
+int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
+		      const struct fw_chain *c, struct nft_place *ret, struct err *err);
+
+/* nft_dump() for OBJECT_FW_CHAIN. */
+int nft_foreign_dump(struct nft_foreign *rd, const struct os_names *names, os_object_fn *fn,
+		     void *arg, struct err *err);
+
+#endif

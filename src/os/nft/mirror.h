@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_MIRROR_H
+#define OS_NFT_MIRROR_H
+/* Copies of the elements of our sets, because the kernel needs seconds to list 250,000.
+ *
+ * A set is read once. Our own changes are then made in the copy, too. It is read again when a
+ * notification shows that another program has changed it, or when notifications were lost. An
+ * element takes the bytes of its key and data, and one more; in a set with comments 129 more.
+ */
+
+#include "os/kernel/nlsock.h"
+#include "os/kernel/ops.h"
+
+/* Lost notifications are nearly always about other tables. So a set with more elements than this is
+ * read again at most once in NFT_MIRROR_DOUBT_MS for that reason. */
+#define NFT_MIRROR_LARGE    10000
+#define NFT_MIRROR_DOUBT_MS 300000
+
+/* A list; NULL = empty. */
+struct nft_mirror;
+
+void nft_mirror_free(struct nft_mirror *list);
+
+/* Puts the copy of a set at the head of *list. It is taken from *old if that has one with the same
+ * `identity`, which changes when the set or its table is made again. */
+void nft_mirror_keep(struct nft_mirror **list, struct nft_mirror **old, const struct nft_set *set,
+		     uint64_t identity);
+/* Calls `fn` for each element, in the order of their keys. Their sets stay valid with the list. */
+int nft_mirror_dump(struct nft_mirror *list, struct nlsock *s, os_object_fn *fn, void *arg,
+		    struct err *err);
+
+/* The kernel has accepted these ops, which are alike (wire/nft/ops.h). */
+void nft_mirror_apply(struct nft_mirror *list, const struct plan *plan);
+/* This set must be read again. */
+void nft_mirror_forget(struct nft_mirror *list, const struct nft_set *set);
+/* Notifications were lost. */
+void nft_mirror_doubt(struct nft_mirror *list);
+
+#endif

@@ -1,0 +1,141 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Notifications of nf_tables: what is outdated, and who has changed it. */
+#include <arpa/inet.h>
+#include <errno.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netlink.h>
+#include <sys/socket.h>
+
+#include "os/kernel/bpf.h"
+#include "os/kernel/culprit.h"
+#include "os/nft/impl.h"
+
+/* syscalls: setsockopt */
+
+/* NEWGEN ends a transaction, and is in a datagram of its own. The messages before it share
+ * datagrams, whatever their tables are, so a filter cannot pick those of ours. */
+static int listen_to(struct nft *n, struct nlsock *s, bool details, struct err *err)
+{
+	struct sock_filter code[] = {
+		LOAD(BPF_H, offsetof(struct nlmsghdr, nlmsg_type)),
+		JUMP_EQ(ntohs(NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWGEN), 2, details ? 0 : 3),
+		LOAD(BPF_W, offsetof(struct nlmsghdr, nlmsg_pid)),
+		JUMP_EQ(ntohl(n->request.port), 1, 0),
+		RETURN(UINT32_MAX),
+		RETURN(0),
+	};
+	struct sock_fprog filter = {ARRAY_SIZE(code), code};
+	int r = nlsock_open(s, NETLINK_NETFILTER, n->rx, err);
+
+	if (r < 0)
+		return r;
+	/* Without the filter the agent only has more to read. */
+	(void)setsockopt(s->fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter));
+	s->grown = details; /* no queue holds a large transaction, so this one stays small */
+	return nlsock_join(s, NFNLGRP_NFTABLES, err);
+}
+
+int nft_watch_open(struct nft *n, struct err *err)
+{
+	const int r = listen_to(n, &n->details, true, err);
+
+	return r < 0 ? r : listen_to(n, &n->watch, false, err);
+}
+
+int nft_watch_fd(const struct nft *n)
+{
+	return n->watch.fd;
+}
+
+/* The name of its unit is looked up later, and only for the last one. */
+static struct culprit author(const struct nft_msg_gen *gen)
+{
+	struct culprit who = {.pid = gen->pid};
+
+	text_copy(who.comm, sizeof(who.comm), gen->comm);
+	return who;
+}
+
+static int on_detail(void *arg, const struct nl_msg *m)
+{
+	struct nft *n = arg;
+	struct nft_table table;
+	struct nft_msg msg;
+
+	if (!nft_msg_decode(m, &msg) || msg.type == NFT_IS_OTHER)
+		return 0;
+	if (msg.type == NFT_IS_GEN) {
+		n->generation = msg.gen.id;
+		if (n->in_ours)
+			n->news.who = author(&msg.gen);
+		n->in_ours = false;
+		return 0;
+	}
+	if (m->port == n->request.port)
+		return 0;
+	if (msg.type == NFT_IS_CHAIN && nft_chains_has(&msg.chain))
+		nft_forget_chains(n);
+	if (!nft_find_table(n, msg.family, msg.in_table, &table))
+		return 0;
+	if (msg.type == NFT_IS_ELEMENTS)
+		nft_mirror_forget(n->mirrors, &(struct nft_set){table, msg.elements.set});
+	n->in_ours = true;
+	n->outdated |= 1u << table.role;
+	n->news.kinds |=
+		table.role == NFT_ROLE_OTHERS ? OBJECT_BIT(OBJECT_NFT_TABLE) : OBJECT_NFT_KINDS;
+	n->news.who = (struct culprit){0};
+	return 0;
+}
+
+void nft_watch_details(struct nft *n)
+{
+	if (n->details.fd < 0 || nlsock_drain(&n->details, on_detail, n) == 0)
+		return;
+	nft_forget_chains(n);
+	nft_mirror_doubt(n->mirrors);
+	n->generation = 0;
+	n->in_ours = false;
+	n->outdated = ~0u;
+	n->news = (struct os_notice){.kinds = OBJECT_NFT_KINDS};
+}
+
+struct ends {
+	uint32_t own_port;
+	bool foreign;
+	struct culprit last;
+};
+
+static int on_end(void *arg, const struct nl_msg *m)
+{
+	struct ends *e = arg;
+	struct nft_msg msg;
+
+	if (m->port != e->own_port && nft_msg_decode(m, &msg) && msg.type == NFT_IS_GEN) {
+		e->foreign = true;
+		e->last = author(&msg.gen);
+	}
+	return 0;
+}
+
+int nft_watch_read(struct nft *n, struct os_notice *ret)
+{
+	struct ends e = {.own_port = n->request.port};
+	const int r = nlsock_drain(&n->watch, on_end, &e);
+	struct culprit who;
+
+	if (r < 0 && r != -ENOBUFS)
+		return r;
+	nft_watch_details(n);
+	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.last;
+	*ret = n->news;
+	n->news = (struct os_notice){0};
+	culprit_lookup(who.pid, who.comm, &ret->who);
+	if (e.foreign)
+		ret->kinds |= OBJECT_BIT(OBJECT_FW_CHAIN);
+	if (r == -ENOBUFS) {
+		ret->lost = true;
+		ret->kinds = OBJECT_ALL;
+	}
+	return ret->kinds != 0;
+}

@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/nft/ops.h"
+
+#include "wire/nft/put.h"
+#include "wire/nft/set.h"
+
+static bool is_alike(const struct op *a, const struct op *b)
+{
+	if (a->object.kind != b->object.kind || (a->verb == OP_DEL) != (b->verb == OP_DEL))
+		return false;
+	if (a->object.kind != OBJECT_NFT_ELEMENT)
+		return nft_table_cmp(object_nft_table(&a->object), object_nft_table(&b->object)) ==
+		       0;
+	return a->verb == b->verb &&
+	       nft_set_cmp(a->object.nft_element->set, b->object.nft_element->set) == 0 &&
+	       object_cmp(&a->object, &b->object) < 0;
+}
+
+size_t nft_ops_alike(const struct plan *plan)
+{
+	size_t n = 1;
+
+	while (n < MIN(plan->n, (size_t)NFT_OPS_MAX) && is_alike(&plan->ops[n - 1], &plan->ops[n]))
+		n++;
+	return n;
+}
+
+/* The types of a set cannot be changed, and rules may use it. So the rules of its table go, and
+ * the next plan brings them back. */
+static void put_set(struct nft_batch *t, const struct op *op)
+{
+	const struct nft_set *set = op->object.nft_set;
+
+	if (op->verb == OP_SET)
+		nft_put_del_rule(t, &(struct nft_chain){.table = set->table}, 0);
+	if (op->verb != OP_ADD)
+		nft_set_put_del(t, set);
+	if (op->verb != OP_DEL)
+		nft_set_put(t, set);
+}
+
+static void put_elements(struct nft_batch *t, const struct plan *plan)
+{
+	const enum op_verb verb = plan->ops->verb;
+	struct nft_element all[NFT_OPS_MAX];
+
+	for (size_t i = 0; i < plan->n; i++)
+		all[i] = *plan->ops[i].object.nft_element;
+	if (verb != OP_ADD)
+		nft_set_put_elements(t, true, all, plan->n);
+	if (verb == OP_DEL)
+		return;
+	nft_set_put(t, plan->ops->object.nft_element->set);
+	nft_set_put_elements(t, false, all, plan->n);
+}
+
+/* A chain stays if it can: if it is the only one at its hook, its removal takes milliseconds (the
+ * kernel patches a static key). */
+static void put_chain(struct nft_batch *t, const struct op *op)
+{
+	const struct nft_chain *c = op->object.nft_chain;
+	const bool stays = op->verb == OP_SET && nft_chain_same_head(c, op->old.nft_chain);
+
+	if (op->verb != OP_ADD && !stays)
+		nft_put_del_chain(t, c);
+	if (op->verb == OP_DEL)
+		return;
+	if (!stays)
+		nft_put_chain(t, c);
+	for (size_t i = 0; i < c->n_rules; i++) {
+		if (c->rules[i].chain)
+			nft_put_chain(t, &(struct nft_chain){c->table, c->rules[i].chain});
+	}
+	nft_put_rules(t, c);
+}
+
+void nft_ops_put(struct nft_batch *t, const struct plan *plan)
+{
+	const struct op *first = plan->ops;
+	const struct nft_table *table = object_nft_table(&first->object);
+	const enum object_kind kind = first->object.kind;
+
+	if (kind == OBJECT_NFT_TABLE && first->verb == OP_DEL)
+		nft_put_del_table(t, table);
+	else if (kind == OBJECT_NFT_TABLE && first->verb == OP_SET)
+		nft_put_awake(t, table);
+	else if (first->verb != OP_DEL)
+		nft_put_table(t, table);
+	if (kind == OBJECT_NFT_ELEMENT)
+		put_elements(t, plan);
+	for (size_t i = 0; kind == OBJECT_NFT_SET && i < plan->n; i++)
+		put_set(t, &plan->ops[i]);
+	/* Chains that are deleted may jump to each other. */
+	for (size_t i = 0; kind == OBJECT_NFT_CHAIN && first->verb == OP_DEL && i < plan->n; i++)
+		nft_put_del_rule(t, plan->ops[i].object.nft_chain, 0);
+	for (size_t i = 0; kind == OBJECT_NFT_CHAIN && i < plan->n; i++)
+		put_chain(t, &plan->ops[i]);
+}
+
+/* Ours accept one network, as source or destination (core/want/fw.h). */
+static void put_accept(struct nft_batch *t, const struct nft_chain *c, uint64_t before,
+		       const struct fw_rule *ours)
+{
+	nft_put_rule(t, c, before,
+		     &(struct nft_rule){NFT_MATCHES(cidr_is_set(&ours->saddr)
+							    ? nft_match_saddr(&ours->saddr)
+							    : nft_match_daddr(&ours->daddr)),
+					.counter = ours->counter, .action = NFT_DO_ACCEPT,
+					.comment = ours->comment});
+}
+
+void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct nft_ops_place *at)
+{
+	const struct fw_chain *f = op->object.fw_chain;
+	const bool flannels = f->owner == FW_OWNER_FLANNEL;
+	struct nft_chain c = {.table = {.family = f->family}};
+
+	text_copy(c.table.name, sizeof(c.table.name), f->table);
+	c.name = flannels ? fw_flannel_chain(f->table, f->chain)->base : f->chain;
+	for (size_t i = 0; i < at->n_handles; i++)
+		nft_put_del_rule(t, &c, at->handles[i]);
+	for (size_t i = 0; op->verb != OP_DEL && i < f->n_ours; i++)
+		put_accept(t, &c, at->before, &f->ours[i]);
+	if (flannels) {
+		c.name = f->chain;
+		nft_put_del_rule(t, &c, 0);
+		nft_put_del_chain(t, &c);
+	}
+}
