@@ -14,6 +14,7 @@
 #include "core/retry.h"
 #include "core/step.h"
 #include "core/succession.h"
+#include "core/want/guard.h"
 
 /* Objects that can disappear with a link or an address. The kernel does not
  * announce all of them. */
@@ -74,7 +75,7 @@ struct brain {
 	struct guard_count {
 		bool seen;
 		uint64_t n_dropped, more_ms;
-	} guard[FW__COUNT];
+	} guard[GUARD__COUNT][IPV__COUNT];
 
 	char table_notes[240], chain_notes[1200], addr_notes[200], host_notes[1000];
 

@@ -46,7 +46,6 @@
 #include "core/brain.h"
 #include "core/want/bridge.h"
 #include "core/want/fw.h"
-#include "core/want/guard.h"
 #include "core/want/names.h"
 #include "core/want/sysctls.h"
 
@@ -137,17 +136,17 @@ static void note_left(struct brain *b, const struct object *have)
 /* Packets that were dropped before this agent started are not reported. */
 static void note_guard(struct brain *b, const struct nft_chain *have)
 {
-	struct guard_count *count = &b->guard[have->table.family];
-	uint64_t n_dropped;
+	for (size_t i = 0; have->table.role == NFT_ROLE_GUARD && i < GUARD__COUNT; i++) {
+		struct guard_count *count = &b->guard[i][have->table.family == FW_IP6];
+		const uint64_t n = have->n_rules ? have->rules[have->n_rules - 1].n_packets : 0;
 
-	if (have->table.role != NFT_ROLE_GUARD || !have->n_rules ||
-	    strcmp(have->name, GUARD_INPUT) != 0)
-		return;
-	n_dropped = have->rules[have->n_rules - 1].n_packets;
-	if (count->seen && n_dropped > count->n_dropped)
-		count->more_ms = b->now_ms;
-	count->n_dropped = n_dropped;
-	count->seen = true;
+		if (strcmp(have->name, guard_chain_names[i]) != 0)
+			continue;
+		if (count->seen && n > count->n_dropped)
+			count->more_ms = b->now_ms;
+		count->n_dropped = n;
+		count->seen = true;
+	}
 }
 
 /* Foreign addresses on the bridge stay, and the status names them. */

@@ -39,17 +39,30 @@ static bool has_guard(const struct brain *b, bool v6)
 	       backend_transport(&l->net).guarded;
 }
 
+static void add_dropped(const struct guard_count counts[IPV__COUNT], const char *key,
+			const char *age_key, uint64_t now_ms, struct text *facts)
+{
+	uint64_t n = 0, more_ms = 0;
+
+	for (const struct guard_count *c = counts; c < counts + IPV__COUNT; c++) {
+		if (c->more_ms && now_ms - c->more_ms <= DROPPED_NEWS_MS) {
+			n += c->n_dropped;
+			more_ms = MAX(more_ms, c->more_ms);
+		}
+	}
+	add_count(facts, key, n);
+	facts_add(facts, age_key, "%" PRIu64, n ? (now_ms - more_ms) / 1000 : 0);
+}
+
 /* See core/want/guard.h:guard_is_possible. */
 static void add_guard(const struct brain *b, uint64_t now_ms, struct text *facts)
 {
 	const struct uplink *u = &b->learnt.uplink;
 	char ours[IP_STRLEN], published[IP_STRLEN], source[300] = "", unknown[300] = "";
 	struct text sources = TEXT(source), unknowns = TEXT(unknown);
-	uint64_t n_dropped = 0, more_ms = 0;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const size_t n = b->wanted.n_unknown_senders[v6];
-		const struct guard_count *count = &b->guard[v6 ? FW_IP6 : FW_IP];
 
 		if (has_guard(b, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
 			text_add(&sources, "%spublishes %s and sends from %s",
@@ -59,16 +72,13 @@ static void add_guard(const struct brain *b, uint64_t now_ms, struct text *facts
 			text_add(&unknowns,
 				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
 				 unknowns.len ? ", " : "", n, v6 ? "v6" : "");
-		if (count->more_ms && now_ms - count->more_ms <= DROPPED_NEWS_MS) {
-			n_dropped += count->n_dropped;
-			more_ms = MAX(more_ms, count->more_ms);
-		}
 	}
 	facts_add(facts, "agent/guard/source", "%s", source[0] ? source : "none");
 	facts_add(facts, "agent/guard/unknown", "%s", unknown[0] ? unknown : "none");
-	add_count(facts, "agent/guard/dropped", n_dropped);
-	facts_add(facts, "agent/guard/dropped/age", "%" PRIu64,
-		  n_dropped ? (now_ms - more_ms) / 1000 : 0);
+	add_dropped(b->guard[GUARD_INPUT], "agent/guard/dropped", "agent/guard/dropped/age", now_ms,
+		    facts);
+	add_dropped(b->guard[GUARD_PODS], "agent/guard/pods", "agent/guard/pods/age", now_ms,
+		    facts);
 }
 
 static void add_leases(const struct brain *b, uint64_t now_ms, struct text *facts)

@@ -140,14 +140,24 @@ static bool senders_are_unknown(struct ask *a)
 	return says(a, "agent/guard/unknown", "nodes");
 }
 
-static bool packets_are_dropped(struct ask *a)
+static bool guard_drops(struct ask *a, const char *key, const char *age_key)
 {
 	struct fact f;
 
-	if (!says(a, "agent/guard/dropped", "n") || !ask_fact(a, "agent/guard/dropped/age", &f))
+	if (!says(a, key, "n") || !ask_fact(a, age_key, &f))
 		return false;
 	ask_word(a, "age", f.value);
 	return true;
+}
+
+static bool packets_are_dropped(struct ask *a)
+{
+	return guard_drops(a, "agent/guard/dropped", "agent/guard/dropped/age");
+}
+
+static bool packets_of_pods_are_dropped(struct ask *a)
+{
+	return guard_drops(a, "agent/guard/pods", "agent/guard/pods/age");
 }
 
 static const struct check checks[] = {
@@ -303,6 +313,17 @@ static const struct check checks[] = {
 		.effect = "If a node of this network sends them, its pods do not reach this node",
 		.remedy = "# if a node of this network sends them (NAT, several interfaces), start "
 			  "the agents with --vxlan-guard=false",
+	},
+	{
+		.id = "vxlan-of-pods-dropped",
+		.severity = SEVERITY_RISK,
+		.found = packets_of_pods_are_dropped,
+		.cause = "Pods sent {n} packets with the VXLAN port and VNI of this network to "
+			 "machines outside of it. They were dropped, the last ones {age} s ago",
+		.effect = "Such packets could pose as any pod. A VXLAN network in a pod does not "
+			  "reach other machines",
+		.remedy =
+			"# if a pod has a VXLAN network of its own, give that another VNI or port",
 	},
 	{
 		.id = "agent-notes",

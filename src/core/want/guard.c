@@ -47,28 +47,35 @@ static void want_peers(const struct want_input *in, const struct nft_table *tabl
 	}
 }
 
-static struct nft_chain *add_chain(const struct nft_table *table, const char *name,
-				   enum fw_hook hook, struct arena *a, struct netstate *ret)
+const char *const guard_chain_names[GUARD__COUNT] = {
+	[GUARD_INPUT] = "input", [GUARD_PODS] = "pods"};
+
+static struct nft_chain *add_chain(const struct nft_table *table, enum guard_chain which,
+				   struct arena *a, struct netstate *ret)
 {
 	struct nft_chain *c = netstate_append(ret, OBJECT_NFT_CHAIN, 1, a);
 
-	*c = (struct nft_chain){*table, name, NFT_CHAIN_FILTER, hook, PRIORITY};
+	*c = (struct nft_chain){*table, guard_chain_names[which], NFT_CHAIN_FILTER,
+				which == GUARD_INPUT ? FW_HOOK_INPUT : FW_HOOK_POSTROUTING,
+				PRIORITY};
 	return c;
 }
 
 /* Other VXLAN networks may share the port, so a rule accepts their packets. It is a rule of its own
- * because of fragments of IPv6, which pass here one by one. If a first fragment ends before the
- * VNI, that rule does not match, and the next one drops the fragment. */
+ * because fragments of IPv6 can pass here one by one. If a first fragment ends before the VNI, that
+ * rule does not match, and the next one drops the fragment. */
 static void want_chains(const struct want_input *in, const struct nft_table *table, struct arena *a,
 			struct netstate *ret)
 {
 	const bool v6 = table->family == FW_IP6;
 	const struct transport t = backend_transport(in->net);
-	const struct nft_match peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6)),
-			       udp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP)),
-			       port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port)),
-			       other_vni = nft_match_not(
-				       nft_match_is(NFT_FIELD_VNI, nft_value_vni(t.vni)));
+	const struct cidr *pods = &in->net->network[v6],
+			  self = cidr_host(uplink_source(in->uplink, v6));
+	const struct nft_match peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6));
+	const struct nft_match udp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP));
+	const struct nft_match port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port));
+	const struct nft_match other_vni =
+		nft_match_not(nft_match_is(NFT_FIELD_VNI, nft_value_vni(t.vni)));
 	/* Release 0.2.0 knows its rules by this comment, and leaves them as they are. */
 	const char *comment = arena_printf(a, "loden guard %u vni %u 3", t.port, t.vni);
 	const struct nft_rule input[] = {
@@ -77,10 +84,21 @@ static void want_chains(const struct want_input *in, const struct nft_table *tab
 		{NFT_MATCHES(udp, port, nft_match_not(peer)), .counter = true,
 		 .action = NFT_DO_DROP, .comment = comment},
 	};
-	struct nft_chain *c = add_chain(table, GUARD_INPUT, FW_HOOK_INPUT, a, ret);
+	const struct nft_rule leaving[] = {
+		{NFT_MATCHES(nft_match_saddr(&self)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_daddr(pods)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(udp, port, nft_match_saddr(pods)), .counter = true,
+		 .action = NFT_DO_DROP,
+		 .comment = "pods may not send with the port and VNI of the cluster"},
+	};
+	struct nft_chain *c = add_chain(table, GUARD_INPUT, a, ret);
 
 	for (size_t i = 0; i < ARRAY_SIZE(input); i++)
 		nft_chain_add(c, a, &input[i]);
+	c = add_chain(table, GUARD_PODS, a, ret);
+	for (size_t i = 0; i < ARRAY_SIZE(leaving); i++)
+		nft_chain_add(c, a, &leaving[i]);
 }
 
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret)

@@ -5,11 +5,10 @@
  *
  * VXLAN has no authentication: whoever can send to the port can send frames to pods. With the guard
  * such packets must come from the published address of a node, or pretend to. For each family there
- * is a table with a set of these addresses, and a chain that drops and counts all other packets:
+ * is a table with a set of these addresses, and a chain that drops and counts all other packets.
  *
- *	ip saddr @peers accept
- *	udp dport PORT @th,96,24 != VNI accept
- *	udp dport PORT ip saddr != @peers counter drop
+ * A pod's packet gets its node's address when it is masqueraded, and would then pass the guard of
+ * any peer. So a second chain drops packets of pods with our port and VNI, unless they go to pods.
  *
  * Order: a peer's address enters the set before we send anything to the peer, and the rule comes
  * last of all. Removal goes the other way.
@@ -17,8 +16,14 @@
 
 #include "core/want/input.h"
 
-/* The last rule of this chain counts what it drops. */
-#define GUARD_INPUT "input"
+/* The last rule of each counts what it drops. */
+enum guard_chain {
+	GUARD_INPUT,
+	GUARD_PODS,
+	GUARD__COUNT,
+};
+
+extern const char *const guard_chain_names[GUARD__COUNT];
 
 /* Can this node have a guard? Not if it publishes an address that it does not send from
  * (--public-ip behind NAT): then peers do not know its packets, and it does not know theirs. */

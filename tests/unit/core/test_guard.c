@@ -72,7 +72,7 @@ static void assert_want(struct scene *s, const char *lines)
 			struct object o = netstate_at(&s->want, (enum object_kind)kind, i);
 
 			if (kind == OBJECT_NFT_ELEMENT ||
-			    (kind == OBJECT_NFT_CHAIN && !strcmp(o.nft_chain->name, GUARD_INPUT))) {
+			    (kind == OBJECT_NFT_CHAIN && !strcmp(o.nft_chain->name, "input"))) {
 				object_format_key(&o, NULL, &t);
 				text_add(&t, "\n");
 			}
@@ -116,12 +116,18 @@ static void nobody_is_a_peer_at_first(void **state)
 	fill(&s, rows, 0);
 	conf_set(&s.net, "Port", 4789);
 	s.with_rules = true;
+	assert_true(cidr_parse("10.244.0.0/16", &s.net.network[IPV4]));
 	assert_want(
 		&s,
 		"ip loden_peers input\n"
 		"saddr @peers accept # loden guard 4789 vni 1 3\n"
 		"proto 17 dport 4789 vni != 1 accept # loden guard 4789 vni 1 3\n"
-		"proto 17 dport 4789 saddr != @peers counter drop # loden guard 4789 vni 1 3\n");
+		"proto 17 dport 4789 saddr != @peers counter drop # loden guard 4789 vni 1 3\n"
+		"saddr 192.168.0.1 accept\n"
+		"daddr 10.244.0.0/16 accept\n"
+		"proto 17 dport 4789 vni != 1 accept\n"
+		"proto 17 dport 4789 saddr 10.244.0.0/16 counter drop # pods may not send with the "
+		"port and VNI of the cluster\n");
 }
 
 static void none_by_flag_or_behind_nat(void **state)
