@@ -56,7 +56,7 @@ static void on_kernel(void *arg, int fd)
 	if (r != 0)
 		circle_feed(a, (struct event){.type = EVENT_NOTICE,
 					      .notice = {n.kinds, n.uplink, n.host,
-							 n.who.pid ? &n.who : NULL}});
+							 n.who.pid ? &n.who : NULL, n.hostports}});
 }
 
 static void on_signal(void *arg, int fd)

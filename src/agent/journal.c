@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/log.h"
+#include "core/want/hostports.h"
 
 #define FAILURES_LOGGED 3
 
@@ -22,6 +23,17 @@ void journal_repair(struct journal *j, const struct repair *r)
 	}
 	log_warn("plan.repair", "ops=%u first=\"%s\"%s", r->n_ops, r->what, by);
 	j->n_repairs = r->n_ops;
+	j->who = r->who;
+}
+
+static void count_hostport(struct journal *j, const struct op *op)
+{
+	struct hostport p;
+
+	if (op->verb != OP_DEL)
+		j->n_restored += j->n_repairs > 0;
+	else if (hostport_of(op->object.nft_element, &p) && p.port && !j->n_removed++)
+		j->removed_port = p.port;
 }
 
 void journal_slice(struct journal *j, const struct plan *slice, const struct devmap *devs)
@@ -31,6 +43,10 @@ void journal_slice(struct journal *j, const struct plan *slice, const struct dev
 	if (!j->n_ops && slice->n)
 		op_format(&slice->ops[0], devs, &TEXT(j->first));
 	j->n_ops += slice->n;
+	for (size_t i = 0; i < slice->n; i++) {
+		if (hostports_has(&slice->ops[i].object))
+			count_hostport(j, &slice->ops[i]);
+	}
 	for (size_t i = 0; j->verbose && i < slice->n; i++) {
 		op_format(&slice->ops[i], devs, &TEXT(line));
 		log_debug("plan.op", "op=\"%s\"", line);
@@ -56,5 +72,10 @@ void journal_end(struct journal *j)
 	if (j->n_ops > j->n_repairs) /* repairs are already logged */
 		log_info("plan.done", "ops=%zu repairs=%zu first=\"%s\"", j->n_ops, j->n_repairs,
 			 j->first);
-	j->n_ops = j->n_repairs = 0;
+	if (j->n_restored)
+		log_warn("hostports.restored", "n=%zu by=\"%u %s\"", j->n_restored, j->who.pid,
+			 TEXT_VALUE(j->who.comm));
+	if (j->n_removed)
+		log_info("hostports.removed", "n=%zu first=%u", j->n_removed, j->removed_port);
+	j->n_ops = j->n_repairs = j->n_restored = j->n_removed = 0;
 }

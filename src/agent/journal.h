@@ -9,6 +9,9 @@
 #include "model/status.h"
 
 struct journal {
+	struct culprit who;	      /* of the last repair */
+	size_t n_restored, n_removed; /* of host ports */
+	uint16_t removed_port;	      /* the first one */
 	bool verbose;
 	size_t n_ops;	       /* of the current plan; 0 = there is none */
 	size_t n_repairs;      /* how many of them are repairs */

@@ -103,6 +103,8 @@ static bool serves_peers(const struct object *o)
 
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 {
+	if (hostports_has(have))
+		return hostports_may_delete(rule->hostports, have);
 	if (rule->hold[object_family(have)] || (rule->changing && serves_peers(have)) ||
 	    (rule->overlay_in_use && is_vxlan(object_dev(have))))
 		return false;

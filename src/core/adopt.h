@@ -24,7 +24,9 @@
  *			Others are an administrator's, on our links, too
  *	nft_table	our own, and flannel's if we have rules for the same
  *	nft_set, nft_element, nft_chain
- *			all: only those in our own tables are dumped
+ *			all: only those in our own tables are dumped. But the plugin portmap has
+ *			made those for host ports: there only elements of pods that are gone, and
+ *			addresses that no Service has any more
  *	fw_chain	our accept rules in iptables' FORWARD, but not the chain. In native chains
  *			an administrator has put them there, on our advice (core/want/fw.h).
  *			flannel's chains and the jumps to them, if we have rules for the same
@@ -33,7 +35,7 @@
  * A foreign route in a wanted slot is another matter: it is always deleted (core/diff.h).
  */
 
-#include "model/netstate.h"
+#include "core/want/hostports.h"
 
 struct adopt {
 	struct cidr network[IPV__COUNT]; /* the cluster's; unset = none */
@@ -47,6 +49,7 @@ struct adopt {
 	/* The network changes its backend, and some nodes have another one than we. They are
 	 * reached as before until all nodes agree. */
 	bool changing;
+	const struct hostports_memory *hostports; /* NULL = none */
 	bool uninstall;
 	bool uninstall_bridge;
 	/* We have rules that masquerade, or accept, and no flanneld runs here: flannel's rules for

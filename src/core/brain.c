@@ -50,6 +50,7 @@ void brain_free(struct brain *b)
 		return;
 	leases_fini(&b->learnt.leases);
 	host_fini(&b->learnt.host);
+	arena_fini(&b->learnt.hostports.arena);
 	arena_fini(&b->wanted.arena);
 	arena_fini(&b->pass.arena);
 	arena = b->arena; /* it contains `b` */

@@ -32,7 +32,8 @@
  *	WAIT	the kernel refused it lately (core/retry.h), another process keeps changing it back,
  *		or its link cannot be used yet. It is tried again later; nothing else waits for it
  *	SKIP	like WAIT, but the difference is not essential; or it is a rule of flannel's
- *		firewall, and our firewall is not in force yet
+ *		firewall, and our firewall is not in force yet; or it is a host port that the
+ *		plugin portmap may just have changed
  *
  * Three masks of kinds say how far the state is known. `changed`: no dump has confirmed the new
  * wanted state yet. `bad`: the last dump showed differences that wait. pass.repair_kinds: a
@@ -173,7 +174,9 @@ void converge_object(struct brain *b, const struct object *have)
 	if (have->kind == OBJECT_LINK) {
 		adopt_mac(b, have->link);
 		adopt_mtu(b, have->link);
-	} else if (adopt_is_flannel_firewall(have))
+	} else if (hostports_has(have))
+		hostports_learn_object(&b->learnt.hostports, have);
+	else if (adopt_is_flannel_firewall(have))
 		note_left(b, have);
 	else if (have->kind == OBJECT_FW_CHAIN)
 		note_chain(b, have->fw_chain);
@@ -300,7 +303,7 @@ static void survey_begin(struct brain *b, struct survey *ret)
 	memset(p->n_run, 0, sizeof(p->n_run));
 	p->verdicts = NULL;
 	p->n_verdicts = p->room_verdicts = p->next_verdict = 0;
-	p->blocked_devs = 0;
+	p->blocked_devs = p->put_off = 0;
 	p->unguarded = false;
 	p->repair_kinds = repair_kinds(b);
 	for (size_t i = 0; i < OBJECT__COUNT; i++) {
@@ -318,6 +321,10 @@ static enum verdict judge_op(struct brain *b, const struct op *op)
 	retry_still(retry_of(b, op), &op->object);
 	if (is_in_use(b, op))
 		return VERDICT_SKIP;
+	if (b->pass.ports_unsure && hostports_has(&op->object)) {
+		b->pass.put_off = OBJECT_NFT_KINDS;
+		return VERDICT_SKIP;
+	}
 	if (is_too_early(b, op)) {
 		wait_for_ours(b);
 		return VERDICT_SKIP;
@@ -504,6 +511,20 @@ static void learn_flanneld(struct brain *b, const struct culprit *who)
 	wanted_succession(b);
 }
 
+/* What is new may be a pod that is gone, or a table of an earlier release: the node's links
+ * tell. */
+static void learn_hostports(struct brain *b, bool ahead)
+{
+	struct learnt *l = &b->learnt;
+
+	b->pass.ports_unsure = ahead || b->wanted.stale;
+	if (!hostports_learn_dump(&l->hostports, b->pass.kinds))
+		return;
+	b->pass.ports_unsure = true;
+	brain_change_now(b, OBJECT_NFT_KINDS);
+	l->facts_ms = b->now_ms;
+}
+
 /* Ignores the dump. Another one follows after a back-off. */
 static void dump_failed(struct brain *b, const char *problem)
 {
@@ -563,6 +584,7 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 		converge_start(b, OBJECT_ALL, ret);
 		return;
 	}
+	learn_hostports(b, ev->dump_end.hostports_ahead);
 	survey(b, &s);
 	retry_settle(&b->retry, p->kinds);
 	retry_settle(&b->retry6, p->kinds);
@@ -572,7 +594,11 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 		record(b, &s);
 		ret->repair = &p->repair;
 	}
-	look_forget_who(&b->look, p->kinds);
+	look_forget_who(&b->look, p->kinds & ~p->put_off);
+	if (p->put_off) {
+		brain_changed(b, 0); /* so this dump verifies nothing */
+		look_later(&b->look, p->put_off, b->now_ms + LOOK_BURST_MS);
+	}
 	run = s.run[FAMILY_BOTH] | s.run[FAMILY_V4] | s.run[FAMILY_V6];
 	p->ops = arena_array(&p->arena, struct op, run ? SLICE_OPS : 0);
 	if (run && next_slice(b, ret))

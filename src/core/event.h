@@ -4,6 +4,7 @@
 /* Everything that the agent can learn. step() (core/step.h) takes one event at a time. */
 
 #include "model/fw_exempt.h"
+#include "model/hostport.h"
 #include "model/netconf.h"
 #include "model/plan.h"
 #include "model/reach.h"
@@ -109,7 +110,8 @@ struct event {
 			unsigned kinds; /* that may have changed; 0: it only says who did it */
 			bool uplink;	/* links, addresses or routes of the host changed, too */
 			bool host;	/* addresses of its other links did */
-			const struct culprit *who; /* NULL = not known */
+			const struct culprit *who;	       /* NULL = not known */
+			const struct hostport_news *hostports; /* NULL = none */
 		} notice;
 
 		struct {
@@ -126,6 +128,7 @@ struct event {
 			const struct devmap *devs;	/* the links, during this dump */
 			const struct culprit *flanneld; /* one that runs here; NULL = none */
 			const struct fw_exemptions *exemptions; /* NULL = not looked for */
+			bool hostports_ahead; /* it may show what no notice has told yet */
 		} dump_end;
 
 		struct {

@@ -83,6 +83,12 @@ static const char *say_hostports(const char *text, struct arena *a)
 	return arena_printf(a, "repaired: host ports of pods%s%s", *by ? "; changed by " : "", by);
 }
 
+static const char *say_removed(const char *text, struct arena *a)
+{
+	return arena_printf(a, "removed host port %s%s: its pod is gone", get(text, "first", a),
+			    strcmp(get(text, "n", a), "1") != 0 ? " and more" : "");
+}
+
 static const char *say_installed(const char *text, struct arena *a)
 {
 	return arena_printf(a, "installed %s: %s", get(text, "file", a), get(text, "why", a));
@@ -132,6 +138,7 @@ static const char *say_no_start(const char *text, struct arena *a)
 
 static const struct history_kind kinds[] = {
 	{"plan.repair", .keys = {"comm", "unit"}, .say = say_repair},
+	{"hostports.removed", .keys = {"first"}, .say = say_removed},
 	{"hostports.restored", .say = say_hostports},
 	{"cni.installed", .keys = {"file"}, .say = say_installed},
 	{"node.silent", .end = "node.answers", .keys = {"node"}, .say = say_silent},

@@ -9,6 +9,7 @@
 #include "core/leases.h"
 #include "core/reach/cut_off.h"
 #include "core/shrink.h"
+#include "core/want/hostports.h"
 
 /* Which part of `struct learnt` is from the saved state, because the source has not sent it yet. */
 struct saved_use {
@@ -75,6 +76,7 @@ struct learnt {
 	uint64_t source_seen_ms; /* while it does not answer: when it last did; 0 = never */
 	char source[128], source_problem[400];
 	struct bridge_use bridge;
+	struct hostports_memory hostports;
 	struct self self;
 	struct reach_needs needs;
 	struct losses losses;

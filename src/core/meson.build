@@ -76,6 +76,7 @@ core_sources = files(
 	'want/envfile.c',
 	'want/fw.c',
 	'want/guard.c',
+	'want/hostports.c',
 	'want/names.c',
 	'want/sysctls.c',
 	'want/want.c',

@@ -198,6 +198,9 @@ static void on_host(struct brain *b, const struct ifaces *ifaces)
 	if (host_learn(&b->learnt.host, ifaces, names[DEV_BRIDGE]))
 		brain_note_host(b);
 	bridge_choose(b);
+	if (hostports_learn_node(&b->learnt.hostports, ifaces, b->learnt.net.network,
+				 names[DEV_BRIDGE]))
+		brain_change_now(b, OBJECT_NFT_KINDS);
 }
 
 static void on_uplink(struct brain *b, const struct event *ev)
@@ -356,15 +359,25 @@ static void on_held(struct brain *b, const struct event *ev)
 
 static void on_notice(struct brain *b, const struct event *ev)
 {
+	const struct hostport_news *ports = ev->notice.hostports;
+	struct learnt *l = &b->learnt;
 	unsigned kinds = ev->notice.kinds;
+	bool uplink = ev->notice.uplink;
 
+	/* The kernel has what the plugin wants: so no kind counts as changed, and what another
+	 * program does at the same time is still a repair. */
+	if (ports) {
+		uplink |= hostports_learn_news(&l->hostports, ports);
+		brain_changed(b, 0);
+	}
 	if (kinds & (OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ADDR)))
 		kinds |= LINK_FALLOUT;
 	look_notice(&b->look, kinds & brain_kinds(b), ev->notice.who, b->now_ms);
-	if (ev->notice.uplink)
-		b->learnt.facts_ms = MIN(b->learnt.facts_ms, b->now_ms + LOOK_BURST_MS);
-	if (ev->notice.host)
-		b->learnt.host_ms = MIN(b->learnt.host_ms, b->now_ms + HOST_MS);
+	if (uplink)
+		l->facts_ms = MIN(l->facts_ms, b->now_ms + LOOK_BURST_MS);
+	/* A pod with host ports may have come or gone. */
+	if (ev->notice.host || ports || (l->hostports.n && (kinds & OBJECT_BIT(OBJECT_PORT))))
+		l->host_ms = MIN(l->host_ms, b->now_ms + HOST_MS);
 }
 
 static void on_source(struct learnt *l, const struct event *ev)

@@ -109,6 +109,7 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.own = l->have_own ? &l->own : NULL,
 		.peers = l->leases.peers,
 		.n_peers = l->have_own ? l->leases.n : 0,
+		.hostports = &l->hostports,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],
 		.ports_isolated = l->bridge.ports.any_isolated,
@@ -152,6 +153,7 @@ void wanted_build(struct brain *b)
 	in = input(b, &net);
 	want_build(&in, &w->arena, &w->state);
 	use_networks(&w->rule, &l->net);
+	w->rule.hostports = &l->hostports;
 	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !net.enabled[IPV4];
 	w->rule.hold[FAMILY_V6] = l->net.enabled[IPV6] && !net.enabled[IPV6];
 	hold_overlay(b, &transport);

@@ -78,6 +78,18 @@ struct hostport_table {
 	struct nft_rules rules; /* have only */
 };
 
+/* What the plugin portmap, or another agent, has done to the tables: in this order. */
+struct hostport_news {
+	struct hostport_change {
+		struct hostport_table
+			table; /* with the rules and elements that are new; unsorted */
+		bool deleted;  /* instead, these elements were deleted */
+	} *v;
+
+	size_t n;
+	bool lost; /* it may have done more */
+};
+
 /* The same in the words of model/nft.h. */
 struct nft_set hostport_nft_set(const struct nft_table *table, enum hostport_set set);
 struct nft_element hostport_nft_element(const struct nft_set *set, const struct hostport *p,

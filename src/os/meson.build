@@ -74,6 +74,7 @@ os_sources = files(
 	'net/tls.c',
 	'nft/fates.c',
 	'nft/hostports.c',
+	'nft/hostports_agent.c',
 	'nft/list.c',
 	'nft/nft.c',
 	'nft/apply.c',

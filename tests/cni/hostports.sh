@@ -1,14 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Another program deletes all rules of the node. The agent restores the host ports of its pods; only
-# of those that still run. `loden uninstall` removes them. Old and new versions of `nft` read Loden's
-# tables.
+# Another program deletes host ports, or all rules of the node. The agent restores them and names the
+# program, but never undoes what the plugin has done. It follows the addresses of Services, and removes
+# the ports of a pod that is gone. `loden uninstall` removes all. Old and new versions of `nft` read
+# Loden's tables.
 here=$(cd "$(dirname "$0")" && pwd)
 LODEN_PEERS=${LODEN_PEERS:-$here/../../build/peers}
 export LODEN_PEERS
 [ -n "${LODEN_SANDBOX:-}" ] || "$here/../peers/nft.sh" >/dev/null || echo 'not run: other versions of nft cannot be had'
 . "$here/../netns/pods.sh"
 PROBE=$BUILD/tests/netns/tcp_probe
+UDP=$BUILD/tests/netns/udp_probe
 
 # portmap VERB NODE POD PORT [KEYS]: as the second plugin of the chain
 portmap() {
@@ -23,6 +25,26 @@ portmap() {
 # answers PORT: whether a pod answers at this port of node a
 answers() {
 	"$PROBE" ask 192.168.77.1 "$1"
+}
+
+# has TEXT: whether node a's rules have it
+has() {
+	on a nft list ruleset | grep -q "$1"
+}
+
+has_no() {
+	! has "$1"
+}
+
+repairs() {
+	agent_log a | grep -c plan.repair || :
+}
+
+# held COMMAND…: the agent learns of all that it does at once
+held() {
+	kill -STOP "$(pid_of agent-a)"
+	"$@"
+	kill -CONT "$(pid_of agent-a)"
 }
 
 etcd_start
@@ -52,31 +74,100 @@ for other in "$LODEN_PEERS/nft/bullseye" "$LODEN_PEERS/nft/trixie" /; do
 	esac
 done
 
-on a nft flush ruleset
-wait_for 5 'both are back' sh -c "'$PROBE' ask 192.168.77.1 8081 && '$PROBE' ask 192.168.77.1 8082"
-want_exit 'the second one with its conditions' 1 on a "$PROBE" ask 192.168.77.1 8082
-want_match 'the log says so' 'hostports.restored' "$(agent_log a)"
+want_eq 'the plugin needs no repair' 0 "$(repairs)"
+
+table='ip loden_hostports'
+for change in 'flush ruleset' "flush table $table" "flush map $table ports" "flush chain $table output" \
+	"delete element $table ports { tcp . 8081 }" "flush set $table guarded" "add table $table { flags dormant; }"; do
+	# The same object is repaired only a few times at once.
+	agent_stop a
+	: >"$T/agent-a.log"
+	agent_start a --ip-masq
+	wait_for 20 'a is ready' settled a
+	on a nft "$change"
+	wait_for 5 "$change: the log says so" grep -q 'hostports.restored.*nft' "$T/agent-a.log"
+	wait_for 5 "$change: all is right again" settled a
+	want_eq "$change: who" nft "$(fact a '[.. | .comm? // empty] | unique[]')"
+	want_eq "$change: the same rules" "$(grep -v counter "$T/rules" | tr -d ', \t\n' | fold -w1 | sort | cksum)" \
+		"$(on a nft list ruleset | grep -v counter | tr -d ', \t\n' | fold -w1 | sort | cksum)"
+done
+want_exit 'the first one answers' 0 answers 8081
+want_exit 'the second one, too' 0 answers 8082
+want_exit 'with its conditions' 1 on a "$PROBE" ask 192.168.77.1 8082
+want_match 'history has it' 'repaired: host ports of pods; changed by nft' "$(on a loden history)"
 on a ip link delete cni0
 wait_for 5 'the bridge is back' answers 8081
 want_exit 'CHECK of bridge finds the pod in order' 0 plugin CHECK a a1
 want_exit 'so does that of portmap' 0 portmap CHECK a a1 8081
+portmap ADD a a1 8081 # the new bridge gets route_localnet
 
-portmap DEL a a1 8081
-want_exit 'the port of a pod that ended' 1 answers 8081
-sleep 0.2 # the agent has seen it
-on a nft flush ruleset
-wait_for 5 'only the other one is back' answers 8082
-want_exit 'this one is not' 1 answers 8081
+echo '--- the plugin and another program, before the agent looks'
+pod_add a a3
+on_bg a serve-a3 ip netns exec a3 "$PROBE" serve 80
+all_three() {
+	portmap DEL a a1 8081
+	on a nft flush ruleset
+	portmap ADD a a3 8083
+	on a nft flush ruleset
+}
+held all_three
+wait_for 5 'the port of a new pod is back' answers 8083
+wait_for 5 'and that of an old one' answers 8082
+want_exit 'that of a pod that has ended is not' 0 has_no 8081
+
+echo '--- more changes than the kernel can tell'
+before=$(repairs)
+many() {
+	portmap "$1" a a1 0 'runtimeConfig: {portMappings: [range(10000; 20000) | {hostPort: ., containerPort: 80, protocol: "tcp"}]}'
+}
+many ADD
+wait_for 10 'the agent has seen them' on a loden plan
+many DEL
+for port in $(seq 9000 9019); do
+	portmap ADD a a1 "$port"
+done
+portmap DEL a a1 9019
+wait_for 10 'and that they are gone' on a loden plan
+want_eq 'nothing is repaired' "$before" "$(repairs)"
+want_exit 'nothing is back' 0 has_no 'tcp . \(90..\|1....\) '
+
+echo '--- a UDP client that has sent while its port was away'
+on_bg a udp-a1 ip netns exec a1 "$UDP" serve 53 a1
+portmap ADD a a1 0 'runtimeConfig: {portMappings: [{hostPort: 5353, containerPort: 53, protocol: "udp"}]}'
+wait_for 5 'it is answered' "$UDP" ask 192.168.77.1 5353 1000
+meanwhile() {
+	on a nft "flush chain $table hostports"
+	want_exit 'not without the rules' 1 "$UDP" ask 192.168.77.1 5353 1001
+}
+held meanwhile
+wait_for 5 'and then again' "$UDP" ask 192.168.77.1 5353 1001
+
+echo '--- Services in IPVS mode'
+before=$(repairs)
+on a sh -ec 'ip link add kube-ipvs0 type bridge
+	ip addr add 192.168.77.1/32 dev kube-ipvs0
+	ip addr add 192.168.77.240/32 dev kube-ipvs0'
+wait_for 5 'a new one is excluded' has 192.168.77.240
+want_exit 'the address of the node is not' 0 answers 8083
+on a ip link del kube-ipvs0
+wait_for 5 'nor one that is gone' has_no 192.168.77.240
+
+echo '--- a pod ends without DEL'
+stop serve-a3 KILL
+on a ip netns del a3
+wait_for 10 'its port is removed' has_no 'id: a3'
+want_exit 'others stay' 0 answers 8082
+want_eq 'neither is a repair' "$before" "$(repairs)"
+wait_for 5 'history has it' on a sh -c "loden history | grep 'removed host port 8083'"
 
 # The agent may be away meanwhile.
 agent_stop a
-on a nft flush ruleset
 pod_del a a1
-pod_del a a2
 agent_start a --ip-masq
-wait_for 20 'ready again' on a loden status
+wait_for 20 'the port of a pod that has ended meanwhile' has_no 'id: a1'
 agent_stop a
-on a nft add table ip loden_hostports
+pod_del a a2
 want_exit 'uninstall' 0 on a loden uninstall
 want_match 'says so' '^removed +host ports of pods: table ip loden_hostports' "$out"
+want_eq 'route_localnet has gone with its guard' '' "$(on a sh -c 'grep -lx 1 /proc/sys/net/ipv4/conf/*/route_localnet')"
 want_eq 'no table is left' '' "$(on a nft list tables | grep loden)"

@@ -47,6 +47,7 @@ call GC portmap "$(conf 1.1.0 '"type":"portmap","cni.dev/valid-attachments":[]')
 is 'GC' '0 0 0 0 5' "$(all)"
 
 if command -v strace >/dev/null; then
+	# shellcheck disable=SC2154 # set by start
 	prev=$prev_a
 	of "$(jq -nr '[range(30000; 31000) | {hostPort: ., containerPort: ., protocol: "udp"} | tojson] | join(",")')" >"$T/conf"
 	env -i CNI_COMMAND=ADD CNI_CONTAINERID=a CNI_NETNS="$netns" CNI_IFNAME=eth0 CNI_PATH="$CNI_BIN" \

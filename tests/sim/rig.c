@@ -53,6 +53,7 @@ static struct update dump(struct rig *r, unsigned kinds)
 				  .dump_end = {.code = fails ? r->fail_code : 0,
 					       .problem = "broken off",
 					       .devs = &r->kernel->devs,
+					       .hostports_ahead = r->hostports_ahead,
 					       .flanneld = r->flanneld.pid ? &r->flanneld : NULL}});
 }
 
@@ -91,9 +92,10 @@ void rig_uplink(struct rig *r)
 	if (r->hooks.choose)
 		r->hooks.choose(r->hooks.arg);
 	have = r->uplink.ifindex;
-	rig_feed(r, (struct event){.type = EVENT_UPLINK,
-				   .uplink = {have ? &r->uplink : NULL,
-					      have ? r->lacks : r->no_uplink, r->n_shortcuts}});
+	rig_feed(r,
+		 (struct event){.type = EVENT_UPLINK,
+				.uplink = {have ? &r->uplink : NULL, have ? r->lacks : r->no_uplink,
+					   r->n_shortcuts, r->ifaces}});
 }
 
 void rig_feed(struct rig *r, struct event ev)

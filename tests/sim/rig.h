@@ -31,6 +31,8 @@ struct rig {
 	const char *no_uplink;
 	const char *lacks;	     /* why it has only one family; NULL = it has both */
 	uint32_t n_shortcuts;	     /* model/uplink.h */
+	const struct ifaces *ifaces; /* NULL = they are not told */
+	bool hostports_ahead;	     /* of each dump */
 	struct cidr subnet, subnet6; /* the answer to UPDATE_PUBLISH; unset = no answer */
 	struct lease published;
 	bool is_published;

@@ -2,6 +2,7 @@
 trace = executable(
 	'trace',
 	'story.c',
+	'story_hostports.c',
 	'story_uplink.c',
 	'trace.c',
 	golden_sources,
@@ -44,6 +45,7 @@ foreach story : [
 	'from-disk',
 	'from-nothing',
 	'host-gw',
+	'host-ports',
 	'link-flap',
 	'many-peers',
 	'mass-deletion',

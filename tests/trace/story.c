@@ -162,8 +162,10 @@ static void start(struct story *s)
 {
 	struct uplink uplink = s->rig.uplink;
 	struct cidr subnet = s->rig.subnet, subnet6 = s->rig.subnet6;
+	const struct ifaces *ifaces = s->rig.ifaces;
 
 	rig_init(&s->rig, &s->conf, &s->kernel);
+	s->rig.ifaces = ifaces;
 	s->rig.uplink = uplink;
 	s->rig.subnet = subnet;
 	s->rig.subnet6 = subnet6;
@@ -703,6 +705,8 @@ static const struct {
 	{"ready", story_ready},
 	{"addresses", story_addresses},
 	{"hints", story_hints},
+	{"portmap", story_portmap},
+	{"pods", story_pods},
 };
 
 const char *story_line(struct story *s, char *line)

@@ -47,4 +47,8 @@ void story_on_witnesses(void *story);
 /* The address after this word; unset = none. */
 struct ip story_ip(const struct words *w, const char *word);
 
+/* story_hostports.c: the plugin portmap, pods' links, and addresses of Services. */
+const char *story_portmap(struct story *s, const struct words *w);
+const char *story_pods(struct story *s, const struct words *w);
+
 #endif

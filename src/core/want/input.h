@@ -5,6 +5,7 @@
 
 #include "backend/backend.h"
 #include "core/step.h"
+#include "core/want/hostports.h"
 
 struct want_input {
 	const struct brain_conf *conf;
@@ -14,7 +15,8 @@ struct want_input {
 	const struct lease *own;  /* NULL = none yet: only the overlay's links are wanted */
 	const struct peer *peers; /* all leases, after leases_judge() */
 	size_t n_peers;
-	struct mac mac[IPV__COUNT];	  /* of the overlay's links */
+	const struct hostports_memory *hostports; /* NULL = none */
+	struct mac mac[IPV__COUNT];		  /* of the overlay's links */
 	struct mac bridge_mac;		  /* of a bridge that was there; unset = derive it */
 	bool bridge_yields[IPV__COUNT];	  /* to another link with our subnet: struct bridge_use */
 	bool ports_isolated;		  /* on the bridge */

@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "model/hostport.h"
+
 #include "backend/backend.h"
 
 void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE])
@@ -12,7 +14,7 @@ void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE])
 
 void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE])
 {
-	ret[0] = '\0';
+	text_copy(ret, FW_NAME_SIZE, role == NFT_ROLE_HOSTPORTS ? HOSTPORT_TABLE "*" : "");
 	if (role == NFT_ROLE_FIREWALL || role == NFT_ROLE_GUARD)
 		snprintf(ret, FW_NAME_SIZE, "loden%s%.16s%s", conf->instance[0] ? "-" : "",
 			 conf->instance, role == NFT_ROLE_GUARD ? "_peers" : "");

@@ -84,6 +84,7 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 				want_blackhole(&in->own->half[v6].subnet, a, ret);
 		}
 		fw_want(in, a, ret);
+		hostports_want_all(in->hostports, a, ret);
 		guard_want(in, a, ret);
 		want_envfile(in, a, ret);
 	}

@@ -85,6 +85,8 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	if (what->kinds & (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
 	*ret_taken = (struct os_taken){os->flanneld.who};
+	if (what->kinds & OBJECT_NFT_KINDS)
+		ret_taken->hostports_ahead = nft_hostports_ahead(os->nft);
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
 		os->exemptions = *nft_exemptions(os->nft);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
@@ -135,6 +137,7 @@ int kernel_apply(struct os *os, const struct plan *plan, struct arena *a,
 	}
 	if (mute)
 		kernel_watch_filter(os, 0);
+	nft_hostports_applied(os->nft, plan);
 	if (r < 0)
 		return err_wrap(err, r, "cannot change the kernel's network state");
 	*ret_failures = run.failures;

@@ -15,6 +15,7 @@
 #include "base/arena.h"
 #include "base/err.h"
 #include "model/fw_exempt.h"
+#include "model/hostport.h"
 #include "model/plan.h"
 #include "model/status.h"
 #include "model/uplink.h"
@@ -61,6 +62,7 @@ struct os_dump {
 struct os_taken {
 	struct culprit flanneld;		/* pid 0 = none runs here */
 	const struct fw_exemptions *exemptions; /* borrowed; NULL = not looked for */
+	bool hostports_ahead; /* it may show changes of host ports that no notice has told yet */
 };
 
 #define OS_WATCH_FDS 3 /* rtnetlink, nf_tables, subnet.env */
@@ -72,6 +74,7 @@ struct os_notice {
 	bool host;	    /* only addresses of links without a role changed */
 	bool lost;	    /* ENOBUFS: anything may have changed; `kinds` is OBJECT_ALL */
 	struct culprit who; /* made the last foreign change; pid 0 = the kernel, or unknown */
+	const struct hostport_news *hostports; /* borrowed until the next call; NULL = none */
 };
 
 void kernel_set_names(struct os *os, const struct os_names *names);

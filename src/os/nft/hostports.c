@@ -83,14 +83,22 @@ int hostports_read(struct nlsock *s, struct arena *a, struct hostports_tables *r
 	return r;
 }
 
+int hostports_read_again(struct nlsock *s, struct arena *a, struct hostports_tables *ret,
+			 struct err *err)
+{
+	int r = -ERESTART;
+
+	for (int i = 0; i < LIMIT_DUMP_TRIES && r == -ERESTART; i++)
+		r = hostports_read(s, a, ret, err);
+	return r;
+}
+
 int hostports_remove(struct nlsock *s, hostports_table_fn *fn, void *arg, struct err *err)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct hostports_tables *all = arena_new(&a, struct hostports_tables);
-	int r = -ERESTART;
+	const int r = hostports_read_again(s, &a, all, err);
 
-	for (int i = 0; i < LIMIT_DUMP_TRIES && r == -ERESTART; i++)
-		r = hostports_read(s, &a, all, err);
 	for (const struct hostport_table *t = all->v; r == 0 && t < all->v + all->n; t++) {
 		uint8_t bytes[256];
 		struct nl_buf b = NL_BUF(bytes);

@@ -14,6 +14,9 @@ struct hostports_tables {
 /* All such tables, with their elements and rules. */
 int hostports_read(struct nlsock *s, struct arena *a, struct hostports_tables *ret,
 		   struct err *err);
+/* The same, a few times if it must be. */
+int hostports_read_again(struct nlsock *s, struct arena *a, struct hostports_tables *ret,
+			 struct err *err);
 /* Appends the elements in a message about `set`; their comments are in `a`. */
 void hostports_take(struct nl_bytes list, const struct nft_set *set, struct arena *a,
 		    struct hostports *to);

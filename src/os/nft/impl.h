@@ -15,6 +15,17 @@ struct nft_found {
 	uint64_t handle;
 };
 
+/* Changes of host ports, from notifications. Only the end of a transaction says who has made it. */
+struct nft_heard {
+	struct arena arena;
+	struct hostport_change *v;
+	size_t n, room;
+	size_t n_told, n_ended; /* the first ones: in notices; of transactions that have ended */
+	uint32_t generation;	/* up to which all is heard */
+	bool lost;		/* notifications, since the last notice */
+	struct hostport_news news;
+};
+
 struct nft {
 	const struct os_names *names;
 	/* `watch` hears only the end of each transaction, so it never misses who made one.
@@ -28,6 +39,7 @@ struct nft {
 	size_t n_tables, room;
 	uint64_t tables_hash; /* of all tables */
 	struct nft_mirror *mirrors;
+	struct nft_heard heard;
 	uint8_t *rx;
 	struct nft_foreign foreign;
 	uint8_t tx[NFT_TX_BYTES];
@@ -44,5 +56,12 @@ void nft_forget_chains(struct nft *n);
 int nft_watch_open(struct nft *n, struct err *err);
 /* Reads `details`, and forgets what it outdates. */
 void nft_watch_details(struct nft *n);
+
+/* hostports_agent.c: a message about such a table; the end of a transaction; and what is to be told
+ * of all that (NULL = nothing). `by_plugin`: portmap has made a transaction since the last call. */
+void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
+			const struct nft_msg *msg);
+void nft_hostports_end(struct nft_heard *h, const struct nft_msg_gen *gen);
+const struct hostport_news *nft_hostports_tell(struct nft_heard *h, bool by_plugin);
 
 #endif

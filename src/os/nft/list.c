@@ -15,6 +15,13 @@ int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, s
 	return r == -ENOENT ? 0 : r;
 }
 
+void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a)
+{
+	to->v = arena_room(a, to->v, to->n, &to->room, sizeof(*to->v));
+	to->v[to->n].chain = arena_strdup(a, rule->chain);
+	to->v[to->n++].rule = nft_content_get(rule, a);
+}
+
 struct reading {
 	const struct nft_table *table;
 	const char *chain;
@@ -25,16 +32,13 @@ struct reading {
 static int on_rule(void *arg, const struct nl_msg *m)
 {
 	const struct reading *x = arg;
-	struct nft_rules *to = x->to;
 	struct nft_msg msg;
 
 	if (!nft_msg_decode(m, &msg) || msg.type != NFT_IS_RULE ||
 	    strcmp(msg.rule.table, x->table->name) != 0 ||
 	    (x->chain && strcmp(msg.rule.chain, x->chain) != 0))
 		return 0;
-	to->v = arena_room(x->a, to->v, to->n, &to->room, sizeof(*to->v));
-	to->v[to->n].chain = arena_strdup(x->a, msg.rule.chain);
-	to->v[to->n++].rule = nft_content_get(&msg.rule, x->a);
+	list_add_rule(x->to, &msg.rule, x->a);
 	return 0;
 }
 

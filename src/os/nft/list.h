@@ -6,11 +6,13 @@
 
 #include "model/nft.h"
 #include "os/kernel/nlsock.h"
+#include "wire/nft/msg.h"
 
 /* Sends a request for a list. A table that does not exist is an empty one. */
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 /* Appends the rules of a chain, or with NULL of the whole table. */
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
 	       struct nft_rules *to, struct err *err);
+void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a);
 
 #endif

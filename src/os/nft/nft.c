@@ -54,6 +54,7 @@ void nft_close(struct nft *n)
 	close_sockets(n);
 	nft_foreign_fini(&n->foreign);
 	nft_mirror_free(n->mirrors);
+	arena_fini(&n->heard.arena);
 	free(n->tables);
 	free(n);
 }

@@ -35,6 +35,11 @@ const struct fw_exemptions *nft_exemptions(const struct nft *n);
  * so the ops may be wrong. */
 int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text *why);
 
+/* After a dump: has portmap made changes that no notice has told yet? */
+bool nft_hostports_ahead(struct nft *n);
+/* After a plan: forgets the UDP connections that its ops on host ports have left misled. */
+void nft_hostports_applied(struct nft *n, const struct plan *plan);
+
 /* The descriptor to watch, -1 = none; and kernel_watch_read() for it. */
 int nft_watch_fd(const struct nft *n);
 int nft_watch_read(struct nft *n, struct os_notice *ret);

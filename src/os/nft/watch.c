@@ -5,6 +5,7 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
+#include <string.h>
 #include <sys/socket.h>
 
 #include "os/kernel/bpf.h"
@@ -57,6 +58,11 @@ static struct culprit author(const struct nft_msg_gen *gen)
 	return who;
 }
 
+static bool is_plugin(const struct nft_msg_gen *gen)
+{
+	return strcmp(gen->comm, HOSTPORT_PLUGIN) == 0;
+}
+
 static int on_detail(void *arg, const struct nl_msg *m)
 {
 	struct nft *n = arg;
@@ -67,8 +73,9 @@ static int on_detail(void *arg, const struct nl_msg *m)
 		return 0;
 	if (msg.type == NFT_IS_GEN) {
 		n->generation = msg.gen.id;
-		if (n->in_ours)
+		if (n->in_ours && !is_plugin(&msg.gen))
 			n->news.who = author(&msg.gen);
+		nft_hostports_end(&n->heard, &msg.gen);
 		n->in_ours = false;
 		return 0;
 	}
@@ -80,11 +87,12 @@ static int on_detail(void *arg, const struct nl_msg *m)
 		return 0;
 	if (msg.type == NFT_IS_ELEMENTS)
 		nft_mirror_forget(n->mirrors, &(struct nft_set){table, msg.elements.set});
+	if (table.role == NFT_ROLE_HOSTPORTS)
+		nft_hostports_hear(&n->heard, &table, &msg);
 	n->in_ours = true;
 	n->outdated |= 1u << table.role;
 	n->news.kinds |=
 		table.role == NFT_ROLE_OTHERS ? OBJECT_BIT(OBJECT_NFT_TABLE) : OBJECT_NFT_KINDS;
-	n->news.who = (struct culprit){0};
 	return 0;
 }
 
@@ -97,12 +105,14 @@ void nft_watch_details(struct nft *n)
 	n->generation = 0;
 	n->in_ours = false;
 	n->outdated = ~0u;
+	n->heard.lost = true;
+	n->heard.n = n->heard.n_ended;
 	n->news = (struct os_notice){.kinds = OBJECT_NFT_KINDS};
 }
 
 struct ends {
 	uint32_t own_port;
-	bool foreign;
+	bool foreign, by_plugin;
 	struct culprit last;
 };
 
@@ -111,7 +121,10 @@ static int on_end(void *arg, const struct nl_msg *m)
 	struct ends *e = arg;
 	struct nft_msg msg;
 
-	if (m->port != e->own_port && nft_msg_decode(m, &msg) && msg.type == NFT_IS_GEN) {
+	if (m->port == e->own_port || !nft_msg_decode(m, &msg) || msg.type != NFT_IS_GEN)
+		return 0;
+	e->by_plugin |= is_plugin(&msg.gen);
+	if (!is_plugin(&msg.gen)) {
 		e->foreign = true;
 		e->last = author(&msg.gen);
 	}
@@ -127,9 +140,13 @@ int nft_watch_read(struct nft *n, struct os_notice *ret)
 	if (r < 0 && r != -ENOBUFS)
 		return r;
 	nft_watch_details(n);
+	/* `watch` may hear the end of a transaction first, and no other notice would follow. */
+	if (n->heard.n > n->heard.n_ended)
+		nft_hostports_ahead(n);
 	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.last;
 	*ret = n->news;
 	n->news = (struct os_notice){0};
+	ret->hostports = nft_hostports_tell(&n->heard, e.by_plugin || r == -ENOBUFS);
 	culprit_lookup(who.pid, who.comm, &ret->who);
 	if (e.foreign)
 		ret->kinds |= OBJECT_BIT(OBJECT_FW_CHAIN);

@@ -55,9 +55,25 @@ static void test_cni_owner_knows_its_own(void **state)
 	assert_false(cni_owner_has(key, "my own rule"));
 }
 
+/* Later versions must know a link by this address. */
+static void test_cni_plan_mark_mac(void **state)
+{
+	const struct mac any = {{2, 7, 1, 1, 1, 1}};
+	const struct mac marked = cni_plan_mark_mac("cbr0", "veth2006ac83", any);
+	struct mac other = cni_plan_mark_mac("cbr1", "veth2006ac83", marked);
+	char text[MAC_STRLEN];
+
+	(void)state;
+	assert_string_equal(mac_format(&marked, text), "02:07:b5:6e:4b:fd");
+	assert_false(mac_eq(&other, &marked));
+	other = cni_plan_mark_mac("cbr0", "veth2006ac84", marked);
+	assert_false(mac_eq(&other, &marked));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_cni_plan_mark_mac),
 		cmocka_unit_test(test_cni_owner_texts),
 		cmocka_unit_test(test_cni_owner_knows_its_own),
 	};

@@ -727,21 +727,6 @@ static void test_cni_plan_names(void **state)
 	assert_int_equal(strlen(alias), CNI_PLAN_ALIAS_SIZE - 1);
 }
 
-/* Later versions must know a link by this address. */
-static void test_cni_plan_mark_mac(void **state)
-{
-	const struct mac any = {{2, 7, 1, 1, 1, 1}};
-	const struct mac marked = cni_plan_mark_mac("cbr0", "veth2006ac83", any);
-	struct mac other = cni_plan_mark_mac("cbr1", "veth2006ac83", marked);
-	char text[MAC_STRLEN];
-
-	(void)state;
-	assert_string_equal(mac_format(&marked, text), "02:07:b5:6e:4b:fd");
-	assert_false(mac_eq(&other, &marked));
-	other = cni_plan_mark_mac("cbr0", "veth2006ac84", marked);
-	assert_false(mac_eq(&other, &marked));
-}
-
 static void test_cni_plan_route_text(void **state)
 {
 	static const struct {
@@ -797,7 +782,6 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_cni_plan_layer2, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_refuses, setup, teardown),
 		cmocka_unit_test(test_cni_plan_names),
-		cmocka_unit_test(test_cni_plan_mark_mac),
 		cmocka_unit_test_setup_teardown(test_cni_plan_route_text, setup, teardown),
 	};
 

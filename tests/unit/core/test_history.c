@@ -60,6 +60,8 @@ static void a_night_is_told_in_a_few_lines(void **state _unused_)
 		"1797767400 0000060 000001 - agent.unready problem=\"configuration: no Network\"\n"
 		"1797767500 0000000 000001 - hostports.restored n=2 by=\"77 iptables\"\n"
 		"1797767501 0000000 000001 - hostports.restored n=2 by=\"0 \"\n"
+		"1797767502 0000000 000001 - hostports.removed n=2 first=80\n"
+		"1797767503 0000000 000001 - hostports.removed n=1 first=81\n"
 		"1797767510 0000000 000001 - cni.installed file=/opt/cni/bin/x why=\"it was "
 		"missing\"\n");
 
@@ -78,6 +80,8 @@ static void a_night_is_told_in_a_few_lines(void **state _unused_)
 		"12:48:20  2 times in 30 s    etcd did not answer: refused\n"
 		"12:50:00  60 s               NOT READY: configuration: no Network\n"
 		"12:51:40  2 times in 1.0 s   repaired: host ports of pods; changed by iptables\n"
+		"12:51:42                     removed host port 80 and more: its pod is gone\n"
+		"12:51:43                     removed host port 81: its pod is gone\n"
 		"12:51:50                     installed /opt/cni/bin/x: it was missing\n");
 }
 
