@@ -128,7 +128,8 @@ static struct ends walk_rule(struct walk *w, const struct fw_fate_rule *rule, un
 		/* The other packets go on, so it does not matter whether these are dropped. */
 		*ret_leaves = e.can & BACK && !(e.can & DROP);
 		doubt = e.may_save.rule ? e.may_save : e.may_drop;
-		e = e.can & ACCEPT ? (struct ends){ACCEPT | ON, .may_save = doubt} : (struct ends){ON};
+		e = e.can & ACCEPT ? (struct ends){ACCEPT | ON, .may_save = doubt}
+				   : (struct ends){ON};
 	}
 	return e;
 }

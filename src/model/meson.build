@@ -2,6 +2,7 @@
 model_sources = files(
 	'cni.c',
 	'facts.c',
+	'facts_table.c',
 	'finding.c',
 	'fw.c',
 	'fw_exempt.c',

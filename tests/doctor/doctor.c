@@ -4,13 +4,16 @@
  *	doctor [--bless] STORY…
  *	doctor --complete STORY…
  *	doctor --law
+ *	doctor --declared [FACTS]
  *
  * A story is a paragraph of facts (model/facts.h). They replace those of a healthy node, which are
  * in tests/doctor/healthy; "-NAME" takes the facts away whose names begin so. Indented lines are
  * the findings. --complete: a healthy node has no findings and no unknown facts, each check finds
  * something in some story, has an id of its own, and names only checks that exist as its causes.
  *
- * The remedies of each story must keep the law (law.h). --law holds the sources against it.
+ * The remedies of each story must keep the law (law.h). --law holds the sources against it. All
+ * facts must be declared (declared.h); --declared holds the collectors, or a file of facts, to
+ * that.
  *
  * Stories in why.txt are about `loden why`: its facts are in healthy/why, and the indented lines
  * are what it says. Those in names.txt are about the names that it takes: "word shop/cart" is the
@@ -26,6 +29,7 @@
 #include "core/why/name.h"
 #include "core/why/service.h"
 #include "core/why/why.h"
+#include "declared.h"
 #include "golden.h"
 #include "law.h"
 
@@ -66,6 +70,29 @@ static void take_away(struct text *facts, const char *name, bool whole)
 	facts->len = (size_t)(to - facts->buf);
 }
 
+/* `loden why --facts` of 0.2.0 has two other grammars, and people send such files:
+ *	link/veth1 up master cni0
+ *	firewall/forward/ip/t/c drops packets 3 handle 12 in STRICT: daddr 10.0.0.1 drop */
+static void add_as_today(struct text *facts, const char *line)
+{
+	const char *master = strstr(line, " master "), *in = strstr(line, " in ");
+	const char *rule = in ? strstr(in, ": ") : NULL;
+
+	if (text_begins(line, "link/") && master) {
+		text_add(facts, "%.*s on %s\n", (int)(master - line), line, master + 8);
+	} else if (text_begins(line, "firewall/") && strstr(line, " drops ") && rule) {
+		text_add(facts, "%.*s chain %.*s", (int)(in - line), line, (int)(rule - in - 4),
+			 in + 4);
+		if (strstr(rule, "(more)"))
+			text_add(facts, " selective");
+		else if (strstr(rule, "addr ") || strstr(rule, "dport "))
+			text_add(facts, " selective text%s", rule + 1);
+		text_add(facts, "\n");
+	} else {
+		text_add(facts, "%s\n", line);
+	}
+}
+
 static void change(struct text *facts, const char *line)
 {
 	struct fact f;
@@ -76,7 +103,9 @@ static void change(struct text *facts, const char *line)
 	}
 	snprintf(f.name, sizeof(f.name), "%.*s", (int)strcspn(line, " "), line);
 	take_away(facts, f.name, true);
-	text_add(facts, "%s\n", line);
+	add_as_today(facts, line);
+	if (strcmp(f.name, "word") != 0 && strcmp(f.name, "sender") != 0)
+		declared_hold_facts(line);
 }
 
 static void indent(const char *said, FILE *out)
@@ -156,15 +185,17 @@ static void name(const char *facts, FILE *out)
 	struct thing thing;
 	struct fact f;
 	struct err err;
+	const char *at = facts;
 	enum name_result r;
 
-	facts_find(facts, "word", &f);
+	while (facts_next(&at, "", &f) && strcmp(f.name, "word") != 0)
+		;
 	if (thing_read(f.value, &word, &err) < 0) {
 		fprintf(out, "    %s\n", err.text);
 		return;
 	}
 	arena_init(&arena, 0);
-	r = name_choose(facts, &word, facts_find(facts, "sender", &f), &thing, &t);
+	r = name_choose(facts, &word, text_has_line(facts, "sender yes", 10), &thing, &t);
 	if (r == NAME_NONE)
 		name_near(facts, &word, &t);
 	if (r == NAME_FOUND && thing.kind == THING_SERVICE) {
@@ -307,5 +338,14 @@ int main(int argc, char **argv)
 		return complete(argc - 2, argv + 2);
 	if (argc > 1 && strcmp(argv[1], "--law") == 0)
 		return law_selftest() + law_hold_sources() > 0;
-	return golden_main(argc, argv, tell) || n_breaches;
+	if (argc == 2 && strcmp(argv[1], "--declared") == 0)
+		return declared_hold_collectors() > 0;
+	if (argc == 3 && strcmp(argv[1], "--declared") == 0) {
+		read_facts(argv[2], healthy);
+		declared_hold_facts(healthy);
+		return declared_breaches() > 0;
+	}
+	declared_hold_facts(healthy);
+	declared_hold_facts(healthy_way);
+	return golden_main(argc, argv, tell) || n_breaches || declared_breaches();
 }

@@ -1,11 +1,20 @@
 # SPDX-License-Identifier: Apache-2.0
+doctor_wraps = []
+foreach fn : [
+	'facts_find', 'facts_next', 'fact_has', 'fact_rest', 'fact_number', 'fact_ip', 'fact_after',
+	'fact_says', 'ask_is',
+]
+	doctor_wraps += '-Wl,--wrap=' + fn
+endforeach
 doctor = executable(
 	'doctor',
+	'declared.c',
 	'doctor.c',
 	'law.c',
 	golden_sources,
 	include_directories: sim_include,
 	dependencies: lib['core'],
+	link_args: doctor_wraps,
 )
 
 doctor_stories = []
@@ -27,6 +36,12 @@ test(
 test(
 	'doctor/law', doctor,
 	args: ['--law'],
+	suite: 'doctor',
+	workdir: meson.project_source_root(),
+)
+test(
+	'doctor/declared', doctor,
+	args: ['--declared'],
 	suite: 'doctor',
 	workdir: meson.project_source_root(),
 )

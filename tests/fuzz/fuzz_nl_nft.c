@@ -97,7 +97,8 @@ static void run(const struct nl_msg *m)
 		return;
 	(void)nft_listing_has_link(l.links, "eth0");
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
-		nft_packet_run(l.bytes, &packets[i], look_up, &l.bytes, &act);
+		nft_packet_run(l.bytes, &packets[i], (struct nft_packet_sets){look_up, &l.bytes},
+			       &act);
 		if (act.meets > FW_MEETS_YES || strlen(act.chain) >= FW_WALK_NAME_SIZE)
 			abort();
 	}

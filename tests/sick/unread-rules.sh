@@ -87,3 +87,7 @@ for set in kube-proxy.iptables docker.iptables ufw.iptables kube-proxy.nft firew
 	esac
 	want_eq "$set: all is known" '' "$(unknown_to_doctor)"
 done
+
+{ on a loden doctor --facts && on a loden why "$A" "$B:80" --facts; } >"$T/facts"
+cd "$ROOT" || exit
+want_exit 'all real facts are declared' 0 "$BUILD/tests/doctor/doctor" --declared "$T/facts"

@@ -5,7 +5,7 @@
  *
  * To add one:
  * 1. a row in the file of its subject (the list is in core/doctor/doctor.c);
- * 2. its facts, if nobody collects them yet: os/doctor/collect.h;
+ * 2. its facts, if nobody collects them yet: os/doctor/collect.h, and model/facts_table.c;
  * 3. a story in tests/doctor, in which it is found. In healthy.txt it must be silent;
  * 4. a test that breaks a node, and reads the finding: tests/sick.
  */

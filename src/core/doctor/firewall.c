@@ -37,9 +37,9 @@ static bool is_in_nftables_conf(struct ask *a, const struct chain_place *c, bool
 	struct fact f;
 
 	if (!file || file_of(a, false, v6, hook) || !facts_find(a->facts, file, &f) ||
-	    !(tables = strstr(f.value, " tables ")))
+	    !*(tables = fact_rest(&f, "tables")))
 		return false;
-	text_add(&TEXT(all), "; %s;", tables + strlen(" tables "));
+	text_add(&TEXT(all), "; %s;", tables);
 	text_add(&TEXT(table), "; %s %s;", c->family, c->table);
 	return strstr(all, table);
 }

@@ -20,13 +20,13 @@ static bool file_turns_it_off(struct ask *a)
 	struct fact f;
 
 	if (!ask_fact(a, "sysctl.d/net.ipv4.ip_forward", &f) || !text_begins(f.value, "0 ") ||
-	    !strstr(f.value, " of "))
+	    !fact_has(&f, "of"))
 		return false;
 	ask_prove(a, &f);
 	ask_word(a, "line", fact_after(&f, "line", line));
 	if (forwarding_is_off(a))
 		ask_word(a, "forwarding", "off");
-	ask_word(a, "file", strstr(f.value, " of ") + strlen(" of "));
+	ask_word(a, "file", fact_rest(&f, "of"));
 	return true;
 }
 
@@ -108,9 +108,9 @@ static bool module_is_forbidden(struct ask *a)
 {
 	struct fact f;
 
-	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by") || !strstr(f.value, "by "))
+	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by"))
 		return false;
-	ask_word(a, "file", strstr(f.value, "by ") + strlen("by ")); /* it may have blanks */
+	ask_word(a, "file", fact_rest(&f, "by")); /* it may have blanks */
 	return true;
 }
 

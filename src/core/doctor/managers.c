@@ -20,12 +20,12 @@ static bool networkd_takes_links(struct ask *a)
 	struct fact f;
 
 	while (ask_next(a, &at, "networkd/", &f)) {
-		file = strstr(f.value, "by ");
-		if (!file || !is_of_pods(a, f.name + strlen("networkd/")))
+		file = fact_rest(&f, "by");
+		if (!file[0] || !is_of_pods(a, f.name + strlen("networkd/")))
 			continue;
 		ask_prove(a, &f);
 		ask_word(a, "link", f.name + strlen("networkd/"));
-		ask_word(a, "file", file + strlen("by "));
+		ask_word(a, "file", file);
 		return true; /* one shows it */
 	}
 	return false;

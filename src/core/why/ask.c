@@ -52,16 +52,6 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret)
 	ret->by_mac = w->mac[0];
 }
 
-static struct ip source_of(const struct fact *route)
-{
-	char src[WALK_WORD_SIZE];
-	struct ip ip = {0};
-
-	walk_word(route, "src", src);
-	ip_parse(src, &ip);
-	return ip;
-}
-
 static void link_of(const struct fact *route, char ret[LINK_NAME_SIZE])
 {
 	char dev[WALK_WORD_SIZE], whole[FACT_VALUE_SIZE];
@@ -164,7 +154,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 	if (!peer.port || strcmp(ret[0].packet.oif, peer.link) != 0 ||
 	    !facts_find(facts, "route/node", &under))
 		return n;
-	own = source_of(&under);
+	own = fact_ip(&under, "src");
 	ret[n] = outer_pass("overlay-out", FW_HOOK_OUTPUT, &own, &peer.node, peer.port);
 	link_of(&under, ret[n++].packet.oif);
 	ret[n] = outer_pass("overlay-in", FW_HOOK_INPUT, &peer.node, &own, peer.port);

@@ -142,7 +142,7 @@ static bool check_port(struct walk *w, const char *end, const char *pod)
 				pod);
 	walk_fact(w, "route/from", &route);
 	walk_word(&route, "dev", bridge);
-	walk_word(&f, "master", master);
+	walk_word(&f, "on", master);
 	if (w->from_place == PLACE_POD && !master[0] && strcmp(bridge, port.value) != 0)
 		return walk_add(w, HOP_ENDS, "port",
 				WALK_TEXT(w, "ip link set dev %s master %s",

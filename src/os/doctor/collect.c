@@ -12,6 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "model/facts_table.h"
 #include "os/clock.h"
 #include "os/file.h"
 
@@ -103,46 +104,16 @@ bool collect_enter_node(void)
 	return true;
 }
 
-/* Is the fact on this line about files of the node that no pod of ours has? */
-static bool is_hidden(const char *line)
-{
-	static const char *const names[] = {
-		"/lib/modules ",
-		"sysctl.d/net.ipv4.ip_forward ",
-		"sysctl.conf-unread/net.ipv4.ip_forward ",
-		"networkd/ ",
-		"/etc/ufw/ufw.conf ",
-		"/etc/nftables.conf ",
-		"/etc/sysconfig/nftables.conf ",
-		"/etc/iptables/rules.v4 ",
-		"/etc/iptables/rules.v6 ",
-		"/etc/sysconfig/iptables ",
-		"/etc/sysconfig/ip6tables ",
-		"disk/ ",
-		"cni/reserved/ ",
-		"runtime/wrong-group ",
-		"kubelet/kubeconfig ",
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
-		if (text_begins(line, names[i]))
-			return true;
-	}
-	return false;
-}
-
 static void add_seen(struct text *all, const char *lines)
 {
-	char name[FACT_NAME_SIZE];
+	struct fact f;
 
-	for (size_t n; *lines; lines += n) {
-		n = strcspn(lines, "\n") + 1;
-		if (!is_hidden(lines)) {
-			text_add(all, "%.*s", (int)n, lines);
-			continue;
-		}
-		snprintf(name, sizeof(name), "%.*s", (int)strcspn(lines, " "), lines);
-		facts_unknown(all, name, "this pod does not have the node's files");
+	while (facts_next(&lines, "", &f)) {
+		const struct facts_row *row = facts_table_find(f.name);
+
+		text_add(all, "%s %s\n", f.name,
+			 row && row->of_node_files ? "? this pod does not have the node's files"
+						   : f.value);
 	}
 }
 

@@ -19,6 +19,10 @@ struct links {
 	size_t n, room;
 };
 
+/* A nlsock_msg_fn that fills a struct node_link. 1: the message has none. */
+int links_decode(void *ret, const struct nl_msg *m);
+void links_add_fact(const struct node_link *link, struct text *facts);
+
 /* Adds all links of this network namespace to `ret`. */
 int links_read(struct links *ret, struct nlsock *s, struct err *err);
 

@@ -8,25 +8,6 @@
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
 
-/* "up running mtu 1450 kind other on cni0 isolated" */
-static void add_link(struct text *facts, const struct links *l, const struct node_link *link)
-{
-	const struct iface *i = &link->iface;
-	const struct link_vxlan *vxlan = &link->link.vxlan;
-	char name[FACT_NAME_SIZE], more[160] = "";
-	struct text t = TEXT(more);
-
-	snprintf(name, sizeof(name), "link/%s", i->name);
-	if (link->link.kind == LINK_VXLAN)
-		text_add(&t, " vni %u port %u%s", vxlan->vni, vxlan->port,
-			 vxlan->external ? " external" : "");
-	if (i->master)
-		text_add(&t, " on %s%s", links_name(l, i->master), i->isolated ? " isolated" : "");
-	facts_add(facts, name, "%s%s mtu %u kind %s%s", i->up ? "up" : "down",
-		  i->running ? " running" : "", i->mtu_bytes, link_kind_names[link->link.kind],
-		  more);
-}
-
 /* systemd-networkd's state of a link, in a file of lines KEY=VALUE. It has a NETWORK_FILE if some
  * file tells networkd to configure the link. */
 static bool add_networkd(struct text *facts, const struct iface *i)
@@ -58,11 +39,8 @@ void collect_links(struct text *facts)
 	if (r == 0)
 		r = links_read(&links, &s, &err);
 	for (size_t i = 0; i < links.n; i++)
-		add_link(facts, &links, &links.v[i]);
-	if (r < 0)
-		facts_unknown(facts, "link/", err.text);
-	else
-		facts_add(facts, "link/", "%zu", links.n);
+		links_add_fact(&links.v[i], facts);
+	facts_end(facts, "link/", links.n, r < 0 ? err.text : NULL);
 	for (size_t i = 0; i < links.n; i++)
 		n_networkd += add_networkd(facts, &links.v[i].iface);
 	facts_add(facts, "networkd/", "%zu", n_networkd);

@@ -305,7 +305,8 @@ static void run(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
 	if (t->legacy)
 		legacy_run(t->legacy, rule, p, ret);
 	else
-		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p, look_up, t, ret);
+		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
+			       (struct nft_packet_sets){look_up, t}, ret);
 }
 
 /* ---- packets ---- */

@@ -11,10 +11,10 @@
 
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
+#include "os/doctor/link_list.h"
 #include "os/doctor/route.h"
 #include "os/kernel/nlsock.h"
 #include "os/subnet_env.h"
-#include "wire/nl/ifaces.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
 #include "wire/nl/rule.h"
@@ -222,43 +222,22 @@ static struct ip add_fdb(struct reader *r, const struct nl_route *route, const s
 
 /* ---- links ---- */
 
-struct seen_link {
-	struct nl_role link;
-	struct iface iface;
-};
-
-static int on_link(void *arg, const struct nl_msg *m)
-{
-	static const struct devmap none;
-	struct seen_link *l = arg;
-	int r = nl_role_decode(m, &none, &l->link);
-
-	return r < 0 ? r : MIN(nl_ifaces_iface(m, &l->iface), 0);
-}
-
 static void add_link(struct reader *r, const char *link)
 {
-	struct seen_link l = {0};
-	char name[FACT_NAME_SIZE], master[IF_NAMESIZE], mac[MAC_STRLEN];
+	const char *name = FACT_NAME("link/%s", link);
+	struct node_link l = {0};
 	uint8_t bytes[64];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
 	struct fact known;
-	int code;
 
-	snprintf(name, sizeof(name), "link/%s", link);
-	nl_link_get(&b, 0, link, nlsock_seq(&r->sock));
-	code = nlsock_request(&r->sock, &b, on_link, &l, &ack);
 	if (facts_find(r->facts->buf, name, &known))
 		return;
-	if (code < 0)
+	nl_link_get(&b, 0, link, nlsock_seq(&r->sock));
+	if (nlsock_request(&r->sock, &b, links_decode, &l, &ack) < 0)
 		facts_add(r->facts, name, "none");
 	else
-		facts_add(r->facts, name, "%s%s mtu %u kind %s mac %s%s%s",
-			  l.iface.up ? "up" : "down", l.iface.running ? " running" : "",
-			  l.iface.mtu_bytes, link_kind_names[l.link.link.kind],
-			  mac_format(&l.link.link.mac, mac), l.iface.master ? " master " : "",
-			  l.iface.master ? link_name(l.iface.master, master) : "");
+		links_add_fact(&l, r->facts);
 }
 
 static void add_link_of(struct reader *r, const struct nl_route *route)

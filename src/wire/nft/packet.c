@@ -24,8 +24,7 @@ struct expr {
 
 struct machine {
 	struct fw_packet *packet;
-	nft_packet_lookup_fn *lookup;
-	void *arg;
+	struct nft_packet_sets sets;
 	struct fw_act *act;
 	bool ended;
 	uint8_t value[REG_BYTES], known[REG_BYTES]; /* known: 1 for each bit that is */
@@ -412,7 +411,7 @@ static void run_lookup(struct machine *m, const struct expr *e)
 	for (size_t i = 0; i < key.n; i++)
 		known &= m->known[at + i] == 0xff;
 	if (known)
-		found = m->lookup(m->arg, e->set, key, &data);
+		found = m->sets.look_up(m->sets.arg, e->set, key, &data);
 	if (known && found == FW_MEETS_UNREAD)
 		m->unread = "set";
 	condition(m, found != FW_MEETS_UNREAD,
@@ -578,10 +577,10 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 	k->run(m, &e);
 }
 
-void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, nft_packet_lookup_fn *lookup,
-		    void *arg, struct fw_act *ret)
+void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, struct nft_packet_sets sets,
+		    struct fw_act *ret)
 {
-	struct machine m = {p, lookup, arg, ret};
+	struct machine m = {p, sets, ret};
 	struct nl_attr elem;
 
 	*ret = (struct fw_act){.meets = FW_MEETS_YES};

@@ -14,12 +14,15 @@
 
 /* Is the key in this set of the rule's table? Yes, no, or FW_MEETS_UNREAD. In a map, *ret_data is
  * the element's NFTA_SET_ELEM_DATA, valid until the next call. */
-typedef enum fw_meets nft_packet_lookup_fn(void *arg, const char *set, struct nl_bytes key,
-					   struct nl_bytes *ret_data);
+struct nft_packet_sets {
+	enum fw_meets (*look_up)(void *arg, const char *set, struct nl_bytes key,
+				 struct nl_bytes *ret_data);
+	void *arg;
+};
 
 /* `expressions` is the value of NFTA_RULE_EXPRESSIONS. Changes the packet's notes. */
-void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, nft_packet_lookup_fn *lookup,
-		    void *arg, struct fw_act *ret);
+void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, struct nft_packet_sets sets,
+		    struct fw_act *ret);
 
 /* A match or a target of xtables, as both kinds of iptables use them; `info` is its struct. */
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,

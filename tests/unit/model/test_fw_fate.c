@@ -168,7 +168,8 @@ static char really(const struct rules *r, size_t c, unsigned *luck, bool *mark)
 {
 	for (size_t i = 0; i < r->n[c]; i++) {
 		const char *w = r->words[c][i];
-		const bool matches = w[0] == '!' || (w[0] == 'm' && *mark) || (w[0] == '?' && *luck & 1);
+		const bool matches =
+			w[0] == '!' || (w[0] == 'm' && *mark) || (w[0] == '?' && *luck & 1);
 		char end = w[1];
 
 		*luck >>= w[0] == '?';
@@ -183,7 +184,8 @@ static char really(const struct rules *r, size_t c, unsigned *luck, bool *mark)
 	return 'r';
 }
 
-/* What the walk claims is true whatever the unread rules do. Without marks it claims all that is. */
+/* What the walk claims is true whatever the unread rules do. Without marks it claims all that
+ * is. */
 static void test_law(void **state)
 {
 	unsigned seed = 1, n_results[FW_DROPS + 1] = {0};
@@ -200,8 +202,8 @@ static void test_law(void **state)
 		for (int i = 0; i < 9; i++) { /* three chains; they jump only to later ones */
 			const char effect = "sadrjg"[rand_r(&seed) % (i < 6 ? 6 : 4)];
 
-			text_add(&t, "%c%c%d %s", "?!?-m"[rand_r(&seed) % (4 + marks)],
-				 effect, i / 3 + 1, i % 3 == 2 && i < 8 ? "| " : "");
+			text_add(&t, "%c%c%d %s", "?!?-m"[rand_r(&seed) % (4 + marks)], effect,
+				 i / 3 + 1, i % 3 == 2 && i < 8 ? "| " : "");
 		}
 		parse(text, &r);
 		for (unsigned luck = 0; luck < 2000; luck++) {
@@ -212,8 +214,9 @@ static void test_law(void **state)
 		}
 		f = fate_of(&r, policy_drop, false);
 		n_results[f.result]++;
-		if (f.result == FW_NOT_KNOWN ? !f.rule || !f.unread[0] || (!marks && drops != passes)
-					     : (f.result == FW_DROPS ? passes : drops))
+		if (f.result == FW_NOT_KNOWN
+			    ? !f.rule || !f.unread[0] || (!marks && drops != passes)
+			    : (f.result == FW_DROPS ? passes : drops))
 			fail_msg("%s, policy drop %d: result %d", text, policy_drop, f.result);
 	}
 	for (size_t i = 0; i < ARRAY_SIZE(n_results); i++)

@@ -424,8 +424,10 @@ static void test_too_much_is_not_seen(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_base_chain), cmocka_unit_test(test_place),
-		cmocka_unit_test(test_jumps),	   cmocka_unit_test(test_the_wild),
+		cmocka_unit_test(test_base_chain),
+		cmocka_unit_test(test_place),
+		cmocka_unit_test(test_jumps),
+		cmocka_unit_test(test_the_wild),
 		cmocka_unit_test(test_too_much_is_not_seen),
 	};
 

@@ -47,13 +47,16 @@ static void begin(void)
 }
 
 /* Runs what was written since begin(). */
-static struct fw_act run(struct fw_packet *p, nft_packet_lookup_fn *lookup)
+static struct fw_act run(struct fw_packet *p,
+			 enum fw_meets (*lookup)(void *, const char *, struct nl_bytes,
+						 struct nl_bytes *))
 {
 	struct fw_act act;
 
 	assert_true(nl_end(&b));
 	/* behind struct nlmsghdr */
-	nft_packet_run((struct nl_bytes){bytes + 16, b.len - 16}, p, lookup, NULL, &act);
+	nft_packet_run((struct nl_bytes){bytes + 16, b.len - 16}, p,
+		       (struct nft_packet_sets){lookup}, &act);
 	return act;
 }
 

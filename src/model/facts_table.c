@@ -1,0 +1,90 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "model/facts_table.h"
+
+#include <string.h>
+
+const struct facts_row facts_table[] = {
+	/* The agent, or its saved state. */
+	{"network/", "link port overhead module subnet node uplink bridge", "backend/node_of"},
+	{"holder/ lease/", "subnet node mac ours", "backend/node_of model/lease"},
+	{"saved", "", "os/doctor/pod_network"},
+	{"agent/silent agent/run-dir", "", "os/doctor/agent"},
+	{"agent/version agent/problem agent/flaw agent/note/", "", "agent/front"},
+	{"agent/flanneld agent/flanneld/rules-back agent/backend agent/backend/next agent/source "
+	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
+	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
+	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age",
+	 "expired", "core/facts"},
+	/* The kernel. */
+	{"/proc/sys/", "none", "os/doctor/kernel os/doctor/collect"},
+	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
+	 "os/doctor/kernel"},
+	{"/lib/modules", "upgraded since the start", "os/doctor/kernel", true},
+	{"sysctl.d/ sysctl.conf-unread/", "line of", "os/doctor/sysctl_files", true},
+	{"/proc/pressure/", "*", "os/doctor/load"},
+	{"/proc/net/stat/ /proc/uptime /run/systemd/timesync/synchronized inotify/ killed/ clock/",
+	 "used up on its own none last limit", "os/doctor/load"},
+	{"process/", "for", "os/doctor/process"},
+	/* Links and routes. */
+	{"link/", "up running mtu mac port external on", "os/doctor/link_list"},
+	{"networkd/", "by", "os/doctor/links", true},
+	{"udp/", "program process", "os/doctor/udp_port"},
+	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
+	 "on dynamic by to table mtu direct", "os/doctor/routing"},
+	/* Firewalls. */
+	{"firewall/", "port to network chain rule of zone packets hook handle selective text",
+	 "os/doctor/firewall_fates"},
+	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
+	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",
+	 "enabled no loaded-by flush-ruleset kubernetes tables input forward output",
+	 "os/doctor/firewall_files", true},
+	/* What a new pod needs. */
+	{"disk/", "ro rw free inodes", "os/doctor/pod_needs", true},
+	{"cni/reserved/ runtime/wrong-group", "", "os/doctor/pod_needs", true},
+	{"cni/pods-bridge cni/subnet cni/bridge/", "", "os/doctor/pod_needs"},
+	{"cni/conf/", "*", "os/doctor/cni"},
+	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ "
+	 "/etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
+	 "in but-in only-there loden disabled silent missing", "os/doctor/cni os/doctor/runtime"},
+	/* kubelet, its API server, and Services. */
+	{"kubelet/kubeconfig", "server", "os/doctor/cluster", true},
+	{"kubelet/ clock /proc/swaps /run/systemd/resolve/resolv.conf",
+	 "from until of true is there", "os/doctor/cluster os/doctor/certificate"},
+	{"api/", "answered not missing received unknown from until",
+	 "os/doctor/api os/doctor/api_server os/doctor/certificate os/doctor/client"},
+	{"service/ kube-proxy/healthz", "", "os/doctor/service"},
+	/* The way of one packet. */
+	{"way/from way/to way/port pod/from pod/to pod/unseen", "mtu", "agent/cli/why"},
+	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
+	 "none error local dev via src table mtu from to unreachable prohibit blackhole",
+	 "os/why/tables"},
+	{"probe/", "answer error", "os/why/probe"},
+	{"connect/ tls/node", "answer refused stuck",
+	 "os/why/connect os/doctor/client agent/cli/why"},
+	{"arp/node", "", "os/why/arp agent/cli/why"},
+	/* Names in the cluster. */
+	{"pod/ node/ svc/ port/ endpoint/",
+	 "ready ip4 ip6 node why zone name target alias traffic proxy selector",
+	 "wire/kube/things model/thing"},
+	{"here selected", "node zone", "agent/cli/names"},
+};
+
+const size_t facts_table_n = ARRAY_SIZE(facts_table);
+
+const struct facts_row *facts_table_find(const char *name)
+{
+	const struct facts_row *found = NULL;
+	size_t longest = 0, n;
+
+	for (size_t i = 0; i < ARRAY_SIZE(facts_table); i++) {
+		for (const char *at = facts_table[i].names; *at; at += n + (at[n] == ' ')) {
+			n = strcspn(at, " ");
+			if (n > longest && strncmp(name, at, n) == 0 &&
+			    (!name[n] || at[n - 1] == '/')) {
+				found = &facts_table[i];
+				longest = n;
+			}
+		}
+	}
+	return found;
+}
