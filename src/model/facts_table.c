@@ -38,6 +38,7 @@ const struct facts_row facts_table[] = {
 	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",
 	 "enabled no loaded-by flush-ruleset kubernetes tables input forward output",
 	 "os/doctor/firewall_files", true},
+	{"host-port-left/", "protocol port at family table set", "os/doctor/host_ports"},
 	/* What a new pod needs. */
 	{"disk/", "ro rw free inodes", "os/doctor/pod_needs", true},
 	{"cni/reserved/ runtime/wrong-group", "", "os/doctor/pod_needs", true},

@@ -53,6 +53,8 @@ static const struct proof {
 	 "the runtime has listed its pods, and this is none of them"},
 	{"doctor/firewall.c", "{tool} -D KUBE-FIREWALL -j DROP", "kubelet writes no such rule"},
 	{"doctor/leftovers.c", "grep -vE {pattern} | ip", "chains of a pod network that is gone"},
+	{"doctor/leftovers.c", "nft delete element {element}",
+	 "in Loden's table, and no link can be that of its pod"},
 	{"doctor/api.c", "apiserver.key \"$(mktemp -d",
 	 "moved into a new directory, and made anew"},
 	{"cli/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},

@@ -2,6 +2,7 @@
 /* What other pod networks have left behind. It may be deleted if {kind} is "gone". */
 #include <string.h>
 
+#include "core/doctor/chain.h"
 #include "core/doctor/check.h"
 
 static const struct network {
@@ -168,6 +169,29 @@ static bool rules_are_left(struct ask *a)
 	return false;
 }
 
+/* A runtime was removed with its pods, and no plugin has cleaned up after them. */
+static bool host_ports_are_left(struct ask *a)
+{
+	char w[6][FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_next(a, &at, "host-port-left/", &f)) {
+		char element[ASK_WORD_SIZE];
+
+		if (!chain_is_whole(fact_after(&f, "table", w[0])))
+			continue;
+		fact_after(&f, "at", w[1]);
+		text_add(&TEXT(element), "%s %s %s { %s%s%s . %s }", fact_after(&f, "family", w[2]),
+			 w[0], fact_after(&f, "set", w[3]), w[1], w[1][0] ? " . " : "",
+			 fact_after(&f, "protocol", w[4]), fact_after(&f, "port", w[5]));
+		ask_prove(a, &f);
+		ask_word(a, "port", w[5]);
+		ask_word(a, "element", element);
+	}
+	return a->n_words;
+}
+
 #define MAY_RETURN                                                                              \
 	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
 	"configuration, and reboot\n"                                                           \
@@ -200,6 +224,17 @@ static const struct check checks[] = {
 			  "-vE {pattern} | iptables-restore\n"
 			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
 			  "-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+	},
+	{
+		.id = "host-port-of-gone-pod",
+		.fix = "leftovers",
+		.severity = SEVERITY_FAULT,
+		.pre = true,
+		.found = host_ports_are_left,
+		.cause = "Host port {port} leads to a pod that is gone",
+		.effect = "Nothing else on this node is reached at that port",
+		.remedy = "# a running agent removes it by itself\n"
+			  "nft delete element {element}",
 	},
 };
 

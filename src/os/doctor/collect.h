@@ -38,7 +38,7 @@ void collect_processes(struct text *facts);
 /* ---- the collectors: a file each ---- */
 
 collect_fn collect_kernel, collect_links, collect_firewall, collect_cni, collect_cluster,
-	collect_api, collect_service, collect_agent;
+	collect_api, collect_service, collect_agent, collect_host_ports;
 
 /* Parts of collect_kernel(), which calls them. */
 collect_fn collect_sysctl_files, collect_load, collect_kernel_log;
