@@ -50,7 +50,8 @@ const struct facts_row facts_table[] = {
 	/* kubelet, its API server, and Services. */
 	{"kubelet/kubeconfig", "server", "os/doctor/cluster", true},
 	{"kubelet/ clock /proc/swaps /run/systemd/resolve/resolv.conf",
-	 "from until of true is there", "os/doctor/cluster os/doctor/certificate"},
+	 "from until of true is there",
+	 "os/doctor/cluster os/doctor/certificate wire/kube/kubelet_config"},
 	{"api/", "answered not missing received unknown from until",
 	 "os/doctor/api os/doctor/api_server os/doctor/certificate os/doctor/client"},
 	{"service/ kube-proxy/healthz", "", "os/doctor/service"},

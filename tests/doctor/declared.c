@@ -10,8 +10,10 @@
 #include "golden.h"
 #include "model/facts_table.h"
 
+/* NOLINTBEGIN(bugprone-macro-parentheses): `word` is declared here */
 #define EACH_WORD(word, list) \
 	for (char *rest_ = strdupa(list), *word; (word = strtok_r(rest_, " =", &rest_));)
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 static char reported[16 << 10];
 static int n_breaches;

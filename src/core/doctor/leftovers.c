@@ -179,12 +179,14 @@ static bool host_ports_are_left(struct ask *a)
 	while (ask_next(a, &at, "host-port-left/", &f)) {
 		char element[ASK_WORD_SIZE];
 
-		if (!chain_is_whole(fact_after(&f, "table", w[0])))
+		if (!chain_is_whole(fact_after(&f, "family", w[0])) ||
+		    !chain_is_whole(fact_after(&f, "table", w[1])) ||
+		    !chain_is_whole(fact_after(&f, "set", w[2])) ||
+		    !chain_is_whole(fact_after(&f, "protocol", w[3])))
 			continue;
-		fact_after(&f, "at", w[1]);
-		text_add(&TEXT(element), "%s %s %s { %s%s%s . %s }", fact_after(&f, "family", w[2]),
-			 w[0], fact_after(&f, "set", w[3]), w[1], w[1][0] ? " . " : "",
-			 fact_after(&f, "protocol", w[4]), fact_after(&f, "port", w[5]));
+		fact_after(&f, "at", w[4]);
+		text_add(&TEXT(element), "%s %s %s { %s%s%s . %s }", w[0], w[1], w[2], w[4],
+			 w[4][0] ? " . " : "", w[3], fact_after(&f, "port", w[5]));
 		ask_prove(a, &f);
 		ask_word(a, "port", w[5]);
 		ask_word(a, "element", element);

@@ -342,7 +342,7 @@ static void run_cmp(struct machine *m, const struct expr *e)
 
 static void run_range(struct machine *m, const struct expr *e)
 {
-	bool known_from, known_to;
+	bool known_from, known_to = true;
 	size_t at = reg_at(e->sreg);
 	bool in = compare(m, at, data_value(e->data), &known_from) >= 0 &&
 		  compare(m, at, data_value(e->to), &known_to) <= 0;
