@@ -521,7 +521,8 @@ void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exem
 	struct legacy_table t = {0};
 	struct fw_exempt w;
 
-	if (!cidr_is_set(pods) || legacy_read(proc, !ip_is_v4(&pods->ip), "nat", &a, &t) <= 0)
+	if (!cidr_is_set(pods) || legacy_read(proc, !ip_is_v4(&pods->ip), "nat", &a, &t) < 0 ||
+	    !t.entries)
 		return;
 	fw_exempt_begin(&w, pods, true, found);
 	for (const char *chain; (chain = fw_exempt_next(&w));) {
