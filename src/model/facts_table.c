@@ -13,7 +13,8 @@ const struct facts_row facts_table[] = {
 	{"agent/flanneld agent/flanneld/rules-back agent/backend agent/backend/next agent/source "
 	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
 	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
-	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age",
+	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age "
+	 "agent/guard/pods agent/guard/pods/age",
 	 "expired", "core/facts"},
 	/* The kernel. */
 	{"/proc/sys/", "none", "os/doctor/kernel os/doctor/collect"},
