@@ -12,10 +12,12 @@ const char *const fw_family_names[FW__COUNT] = {
 static_assert(FW__COUNT == 4, "name the new family");
 
 const char *const fw_verdict_names[FW_VERDICT__COUNT] = {
-	[FW_CONTINUE] = "continue", [FW_ACCEPT] = "accept",	    [FW_DROP] = "drop",
-	[FW_RETURN] = "return",	    [FW_MASQUERADE] = "masquerade",
+	[FW_CONTINUE] = "continue",
+	[FW_ACCEPT] = "accept",
+	[FW_DROP] = "drop",
+	[FW_RETURN] = "return",
 };
-static_assert(FW_VERDICT__COUNT == 5, "name the new verdict");
+static_assert(FW_VERDICT__COUNT == 4, "name the new verdict");
 
 const char *const fw_hook_names[FW_HOOK__COUNT] = {
 	[FW_HOOK_FORWARD] = "forward",	     [FW_HOOK_POSTROUTING] = "postrouting",
@@ -38,8 +40,8 @@ bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b)
 	       cidr_eq(&a->daddr, &b->daddr) && a->saddr_not == b->saddr_not &&
 	       a->daddr_not == b->daddr_not && strcmp(a->iif, b->iif) == 0 &&
 	       strcmp(a->oif, b->oif) == 0 && a->mark == b->mark && a->mark_mask == b->mark_mask &&
-	       a->counter == b->counter && a->fully_random == b->fully_random &&
-	       a->verdict == b->verdict && strcmp(a->comment, b->comment) == 0;
+	       a->counter == b->counter && a->verdict == b->verdict &&
+	       strcmp(a->comment, b->comment) == 0;
 }
 
 static void format_cidr(const char *what, const struct cidr *c, bool negated, struct text *t)
@@ -69,7 +71,7 @@ void fw_rule_format(const struct fw_rule *r, struct text *t)
 	format_name("oifname", r->oif, t);
 	if (r->opaque)
 		text_add(t, "(more) ");
-	text_add(t, "%s%s", fw_verdict_names[r->verdict], r->fully_random ? " fully-random" : "");
+	text_add(t, "%s", fw_verdict_names[r->verdict]);
 }
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)

@@ -33,7 +33,6 @@ enum fw_verdict {
 	FW_ACCEPT,
 	FW_DROP, /* also reject */
 	FW_RETURN,
-	FW_MASQUERADE,
 	FW_VERDICT__COUNT,
 };
 
@@ -47,7 +46,6 @@ struct fw_rule {
 	uint32_t mark, mark_mask; /* (packet mark & mask) == mark; mask 0 = no match on it */
 	bool counter;
 	uint64_t n_packets; /* have only; not compared */
-	bool fully_random;  /* masquerade only */
 	bool opaque;	    /* have only: it has expressions that we do not write */
 	enum fw_verdict verdict;
 	char comment[FW_COMMENT_SIZE];

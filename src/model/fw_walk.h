@@ -53,11 +53,8 @@ extern const char *const fw_scope_names[FW_SCOPE__COUNT];
 struct fw_step {
 	enum fw_effect effect;
 	enum fw_scope scope;
-	/* The only conditions are interfaces and addresses in struct fw_rule, that the packet is
-	 * for this node, and `udp` and `port`. */
-	bool exact;
-	bool udp;
-	uint16_t port;		       /* of the destination; 0 = any */
+	bool exact;    /* the only conditions are those in struct fw_rule, UDP, and `port` */
+	uint16_t port; /* of the destination; 0 = any */
 	char chain[FW_WALK_NAME_SIZE]; /* where jump and goto lead */
 };
 

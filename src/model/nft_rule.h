@@ -110,6 +110,7 @@ enum _packed_ nft_action {
 	NFT_DO_MASQUERADE,
 	NFT_DO_MASQUERADE_RANDOM, /* fully-random */
 	NFT_DO_DNAT,		  /* to the address and port that the last match has found */
+	NFT_DO__COUNT,
 };
 
 struct nft_rule {
@@ -122,6 +123,8 @@ struct nft_rule {
 	/* Have only, and not compared: */
 	uint64_t handle, n_packets;
 	bool opaque; /* it has expressions that we do not write, and equals no other rule */
+	/* It has conditions that are not among its matches: on links; on anything else. */
+	bool other_links, other_conditions;
 };
 
 #define NFT_MATCHES(...)                                    \

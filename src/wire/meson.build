@@ -58,7 +58,6 @@ wire_sources = files(
 	'nft/batch.c',
 	'nft/content.c',
 	'nft/listing.c',
-	'nft/meaning.c',
 	'nft/missing.c',
 	'nft/msg.c',
 	'nft/ops.c',

@@ -10,6 +10,7 @@
 #include "wire/nft/msg.h"
 #include "wire/nft/packet.h"
 #include "wire/nft/put.h"
+#include "wire/nft/rule.h"
 #include "wire/nft/set.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -107,6 +108,8 @@ static void run(const struct nl_msg *m)
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	static struct nft_msg got;
+	struct fw_rule rule;
+	struct fw_step step;
 	struct nft_set set = {{FW_IP, "t"}, "s", {NFT_TYPE_IP4}};
 	struct nl_bytes rest = {data, size};
 	struct nl_msg m;
@@ -121,9 +124,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 			rewrite_elements(got.elements.list, &set);
 		if (got.type != NFT_IS_RULE)
 			continue;
+		nft_rule_get(got.family, got.rule.expressions, got.rule.userdata, &rule, &step);
 		if (strlen(got.rule.table) >= NFT_NAME_SIZE ||
-		    strlen(got.rule.step.chain) >= FW_WALK_NAME_SIZE ||
-		    strlen(got.rule.rule.comment) >= FW_COMMENT_SIZE)
+		    strlen(step.chain) >= FW_WALK_NAME_SIZE ||
+		    strlen(rule.comment) >= FW_COMMENT_SIZE)
 			abort();
 		rewrite_rule(&got.rule);
 	}

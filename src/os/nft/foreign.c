@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "os/kernel/culprit.h"
 #include "os/nft/fates.h"
+#include "wire/nft/rule.h"
 
 #define LIMIT_NFT_FOREIGN 256 /* foreign base chains at hooks forward and input */
 
@@ -166,53 +167,68 @@ struct walk {
 	bool base;
 };
 
-static void add_ours(struct nft_foreign_chain *f, const struct nft_msg_rule *rule)
+/* A rule of the chain that is being read. */
+struct seen {
+	uint64_t handle;
+	struct fw_rule rule;
+	struct fw_step step;
+};
+
+/* 0, 1 = it is another message, or -EBADMSG. Linux before 4.15 ignores the filter of the request
+ * and dumps all rules. */
+static int see(struct nft_foreign *rd, const struct nl_msg *m, const char *table, const char *chain,
+	       struct seen *ret)
 {
-	if (f->place.n_handles < LIMIT_NFT_HANDLES)
-		f->place.handles[f->place.n_handles++] = rule->handle;
-	if (f->chain.n_ours < FW_RULES_MAX)
-		f->chain.ours[f->chain.n_ours++] = rule->rule;
-	else
-		f->chain.ours_extra = true;
+	const struct nft_msg_rule *rule = &rd->msg.rule;
+
+	if (!nft_msg_decode(m, &rd->msg))
+		return -EBADMSG;
+	if (rd->msg.type != NFT_IS_RULE || strcmp(rule->table, table) != 0 ||
+	    strcmp(rule->chain, chain) != 0)
+		return 1;
+	ret->handle = rule->handle;
+	nft_rule_get(rule->family, rule->expressions, rule->userdata, &ret->rule, &ret->step);
+	return 0;
+}
+
+static void add_handle(struct nft_place *place, uint64_t handle)
+{
+	if (place->n_handles < LIMIT_NFT_HANDLES)
+		place->handles[place->n_handles++] = handle;
 }
 
 static int on_foreign_rule(void *arg, const struct nl_msg *m)
 {
 	struct walk *w = arg;
-	struct nft_foreign *rd = w->rd;
-	const struct nft_msg_rule *rule = &rd->msg.rule;
-	struct fw_walk_rule step = {.rule = &rule->rule, .step = &rule->step};
+	struct fw_chain *c = &w->f->chain;
+	struct seen s;
+	const int r = see(w->rd, m, w->f->table_name, w->chain, &s);
+	const bool ours = r == 0 && w->base && w->rd->fw_comment[0] &&
+			  strcmp(s.rule.comment, w->rd->fw_comment) == 0;
 
-	if (!nft_msg_decode(m, &rd->msg))
-		return -EBADMSG;
-	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
-	if (rd->msg.type != NFT_IS_RULE || rule->family != w->f->chain.family ||
-	    strcmp(rule->table, w->f->table_name) != 0 || strcmp(rule->chain, w->chain) != 0)
-		return 0;
-	step.handle = rule->handle;
-	step.ours = w->base && rd->fw_comment[0] && strcmp(rule->rule.comment, rd->fw_comment) == 0;
-	if (step.ours)
-		add_ours(w->f, rule);
-	fw_walk_rule(&rd->walk, &step);
-	return 0;
+	if (ours) {
+		add_handle(&w->f->place, s.handle);
+		if (c->n_ours < FW_RULES_MAX)
+			c->ours[c->n_ours++] = s.rule;
+		else
+			c->ours_extra = true;
+	}
+	if (r == 0)
+		fw_walk_rule(&w->rd->walk,
+			     &(struct fw_walk_rule){&s.rule, &s.step, s.handle, ours});
+	return MIN(r, 0);
 }
 
 /* Collects the jumps from a base chain to the chain that flannel made. */
 static int on_jump(void *arg, const struct nl_msg *m)
 {
 	struct walk *w = arg;
-	const struct nft_msg_rule *rule = &w->rd->msg.rule;
-	struct nft_place *place = &w->f->place;
+	struct seen s;
+	const int r = see(w->rd, m, w->f->table_name, w->chain, &s);
 
-	if (!nft_msg_decode(m, &w->rd->msg))
-		return -EBADMSG;
-	if (w->rd->msg.type != NFT_IS_RULE || rule->family != w->f->chain.family ||
-	    strcmp(rule->table, w->f->table_name) != 0 || strcmp(rule->chain, w->chain) != 0)
-		return 0;
-	if ((rule->step.effect == FW_EFFECT_JUMP || rule->step.effect == FW_EFFECT_GOTO) &&
-	    strcmp(rule->step.chain, w->f->chain_name) == 0 && place->n_handles < LIMIT_NFT_HANDLES)
-		place->handles[place->n_handles++] = rule->handle;
-	return 0;
+	if (r == 0 && strcmp(s.step.chain, w->f->chain_name) == 0)
+		add_handle(&w->f->place, s.handle);
+	return MIN(r, 0);
 }
 
 static int read_jumps(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
@@ -280,35 +296,34 @@ static int walk_foreign(struct nft_foreign *rd, struct nft_foreign_chain *f, str
 
 struct exempt_walk {
 	struct nft_foreign *rd;
+	const char *chain;
 	struct fw_exempt walk;
 };
 
 static int on_nat_rule(void *arg, const struct nl_msg *m)
 {
 	struct exempt_walk *w = arg;
-	const struct nft_msg *msg = &w->rd->msg;
+	struct seen s;
+	const int r = see(w->rd, m, "nat", w->chain, &s);
 
-	if (!nft_msg_decode(m, &w->rd->msg))
-		return -EBADMSG;
-	if (msg->type == NFT_IS_RULE)
-		fw_exempt_rule(&w->walk, &msg->rule.rule, &msg->rule.step);
-	return 0;
+	if (r == 0)
+		fw_exempt_rule(&w->walk, &s.rule, &s.step);
+	return MIN(r, 0);
 }
 
 static int read_exemptions(struct nft_foreign *rd, bool v6, struct err *err)
 {
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct exempt_walk w = {.rd = rd};
-	const char *chain;
 	int r = 0;
 
 	if (!rd->masquerades || !cidr_is_set(&rd->networks[v6]))
 		return 0;
 	fw_exempt_begin(&w.walk, &rd->networks[v6], false, &rd->exemptions);
-	while (r == 0 && (chain = fw_exempt_next(&w.walk))) {
+	while (r == 0 && (w.chain = fw_exempt_next(&w.walk))) {
 		struct nl_buf b = NL_BUF(bytes);
 
-		nft_msg_get_rules(&b, nlsock_seq(rd->sock), v6 ? FW_IP6 : FW_IP, "nat", chain);
+		nft_msg_get_rules(&b, nlsock_seq(rd->sock), v6 ? FW_IP6 : FW_IP, "nat", w.chain);
 		r = nlsock_dump(rd->sock, &b, on_nat_rule, &w, err);
 	}
 	return r == -ENOENT ? 0 : r;

@@ -112,7 +112,7 @@ void nft_batch_read_comment(struct nl_bytes userdata, char ret[NFT_COMMENT_SIZE]
 			.value = {userdata.p + 2, userdata.p[1]},
 		};
 
-		if (a.type == UDATA_COMMENT)
+		if (a.type == UDATA_COMMENT && !ret[0])
 			nl_get_str(&a, ret, NFT_COMMENT_SIZE);
 		userdata.p += 2 + a.value.n;
 		userdata.n -= 2 + a.value.n;

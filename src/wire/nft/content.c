@@ -7,6 +7,7 @@
 #include <linux/netfilter/nf_tables.h>
 #include <linux/netfilter/nf_tables_compat.h>
 #include <linux/netfilter/xt_conntrack.h>
+#include <linux/netfilter/xt_tcpudp.h>
 #include <string.h>
 
 #include "wire/nft/batch.h"
@@ -191,6 +192,7 @@ static void put_action(struct nl_buf *b, enum fw_family family, const struct nft
 
 	switch (rule->action) {
 	case NFT_DO_NOTHING:
+	case NFT_DO__COUNT:
 		return;
 	case NFT_DO_ACCEPT:
 	case NFT_DO_DROP:
@@ -252,7 +254,8 @@ struct reader {
 	struct nft_match done[LIMIT_MATCHES];
 	struct nft_match open; /* its fields are loaded, but not yet tested */
 	size_t n_loaded;
-	size_t bytes; /* of the first field that are loaded */
+	size_t bytes;	  /* of the first field that are loaded */
+	bool link_loaded; /* a property of a link, but not its name */
 };
 
 static uint32_t number(struct nl_bytes attrs, uint16_t type)
@@ -359,8 +362,9 @@ static bool is_masked(const struct reader *r)
 
 static bool end_match(struct reader *r, enum nft_test test, bool negated)
 {
-	if (r->rule.n_matches == LIMIT_MATCHES || r->rule.counter)
+	if (r->rule.n_matches == LIMIT_MATCHES)
 		return false;
+	r->rule.opaque |= r->rule.counter;
 	r->open.test = test;
 	r->open.negated = negated;
 	r->done[r->rule.n_matches++] = r->open;
@@ -372,7 +376,14 @@ static bool end_match(struct reader *r, enum nft_test test, bool negated)
 static bool read_cmp(struct reader *r)
 {
 	const uint32_t op = number(r->attrs, NFTA_CMP_OP);
+	const struct nl_bytes v = inner(inner(r->attrs, NFTA_CMP_DATA), NFTA_DATA_VALUE);
 
+	/* A name without its terminator is a prefix: "eth*". */
+	if (nft_field_type(r->open.key[0]) == NFT_TYPE_NAME && v.n && v.n < r->bytes &&
+	    v.p[v.n - 1]) {
+		memset(r->open.other.b + v.n, 0xff, r->bytes - v.n);
+		r->bytes = v.n;
+	}
 	return number(r->attrs, NFTA_CMP_SREG) == NFT_REG_1 && op <= NFT_CMP_NEQ &&
 	       value(r, NFTA_CMP_DATA, &r->open.value) &&
 	       end_match(r, NFT_TEST_EQUAL, op == NFT_CMP_NEQ);
@@ -431,6 +442,8 @@ static bool read_verdict(struct reader *r)
 			r->rule.action = a;
 	}
 	r->rule.chain = text(r, v, NFTA_VERDICT_CHAIN);
+	if (r->rule.action >= NFT_DO_JUMP && !r->rule.chain)
+		r->rule.action = NFT_DO_NOTHING;
 	return r->rule.action != NFT_DO_NOTHING;
 }
 
@@ -455,7 +468,7 @@ static bool read_nat(struct reader *r)
 	       !(flags(r->attrs, NFTA_NAT_FLAGS) & ~own);
 }
 
-static bool read_expr(struct reader *r, struct nl_bytes expr)
+static bool read_ours(struct reader *r, const char *name)
 {
 	static const struct {
 		const char *name;
@@ -466,17 +479,75 @@ static bool read_expr(struct reader *r, struct nl_bytes expr)
 		{"immediate", read_verdict}, {"masq", read_masq}, {"nat", read_nat},
 	};
 
-	char name[16];
-
-	if (r->rule.action != NFT_DO_NOTHING)
-		return false;
-	nl_get_str(&(struct nl_attr){.value = inner(expr, NFTA_EXPR_NAME)}, name, sizeof(name));
-	r->attrs = inner(expr, NFTA_EXPR_DATA);
 	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
 		if (strcmp(name, known[i].name) == 0)
 			return known[i].read(r);
 	}
 	return read_load(r, name);
+}
+
+/* ---- what others write ---- */
+
+static bool is_one_of(const char *name, const char *lines)
+{
+	return name && text_has_line(lines, name, strlen(name));
+}
+
+static bool loads_link(const struct reader *r)
+{
+	static const uint8_t keys[] = {NFT_META_IIF,	 NFT_META_OIF,	    NFT_META_IIFTYPE,
+				       NFT_META_OIFTYPE, NFT_META_IIFGROUP, NFT_META_OIFGROUP,
+				       NFT_META_IIFKIND, NFT_META_OIFKIND};
+	const uint32_t key = number(r->attrs, NFTA_META_KEY);
+
+	return key <= UINT8_MAX && memchr(keys, (int)key, sizeof(keys)) &&
+	       number(r->attrs, NFTA_META_DREG) == NFT_REG_1;
+}
+
+/* Older iptables take the protocol from the IP header (RFC 791, 8200), and a port from xtables. */
+static bool read_udp(struct reader *r, const char *name)
+{
+	const struct nl_bytes info = inner(r->attrs, NFTA_MATCH_INFO);
+	struct xt_udp udp;
+
+	if (strcmp(name, "payload") == 0) {
+		r->open.key[0] = NFT_FIELD_PROTO;
+		r->bytes = 1;
+		r->n_loaded =
+			number(r->attrs, NFTA_PAYLOAD_BASE) == NFT_PAYLOAD_NETWORK_HEADER &&
+			number(r->attrs, NFTA_PAYLOAD_OFFSET) == (r->family == FW_IP6 ? 6 : 9) &&
+			number(r->attrs, NFTA_PAYLOAD_LEN) == 1;
+		return r->n_loaded;
+	}
+	if (strcmp(name, "match") != 0 || info.n < sizeof(udp) ||
+	    !is_one_of(text(r, r->attrs, NFTA_MATCH_NAME), "udp"))
+		return false;
+	memcpy(&udp, info.p, sizeof(udp));
+	r->open = nft_match_is(NFT_FIELD_DPORT, nft_value_port(udp.dpts[0]));
+	return !udp.invflags && udp.spts[0] == 0 && udp.spts[1] == UINT16_MAX &&
+	       udp.dpts[0] == udp.dpts[1] && end_match(r, NFT_TEST_EQUAL, false);
+}
+
+/* What is not known counts as a condition, because many expressions end the rule if they fail. */
+static void read_other(struct reader *r, const char *name)
+{
+	const bool link = r->link_loaded ? is_one_of(name, "bitwise\ncmp")
+					 : strcmp(name, "meta") == 0 && loads_link(r);
+	const bool target = strcmp(name, "target") == 0;
+
+	r->rule.opaque = true;
+	r->rule.other_links |= link;
+	r->link_loaded = link && strcmp(name, "cmp") != 0;
+	r->open = (struct nft_match){0};
+	r->n_loaded = 0;
+	if (strcmp(name, "reject") == 0 ||
+	    (target && is_one_of(text(r, r->attrs, NFTA_TARGET_NAME), "REJECT\nDROP")))
+		r->rule.action = NFT_DO_DROP;
+	else if (!link && !target && !is_one_of(name, "log\nlast\nnotrack\ncounter") &&
+		 !read_udp(r, name))
+		r->rule.other_conditions = true;
+	if (!r->n_loaded)
+		r->open = (struct nft_match){0};
 }
 
 struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a)
@@ -490,8 +561,15 @@ struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a)
 	nft_batch_read_comment(msg->userdata, comment);
 	if (comment[0])
 		r.rule.comment = arena_strdup(a, comment);
-	while (nl_attr_next(&rest, &expr))
-		r.rule.opaque |= !read_expr(&r, expr.value);
+	while (r.rule.action == NFT_DO_NOTHING && nl_attr_next(&rest, &expr)) {
+		char name[16];
+
+		nl_get_str(&(struct nl_attr){.value = inner(expr.value, NFTA_EXPR_NAME)}, name,
+			   sizeof(name));
+		r.attrs = inner(expr.value, NFTA_EXPR_DATA);
+		if (!read_ours(&r, name))
+			read_other(&r, name);
+	}
 	r.rule.opaque |= rest.n || r.n_loaded;
 	matches = arena_array(a, struct nft_match, r.rule.n_matches);
 	r.rule.matches = memcpy(matches, r.done, r.rule.n_matches * sizeof(*matches));

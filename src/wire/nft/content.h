@@ -17,8 +17,8 @@
 
 /* Writes NFTA_RULE_EXPRESSIONS and NFTA_RULE_USERDATA into the open message. */
 void nft_content_put(struct nl_buf *b, enum fw_family family, const struct nft_rule *rule);
-/* What the result points to is in `a`. Of an opaque rule the comment, the counter and the action
- * are still read. */
+/* What the result points to is in `a`. Of an opaque rule all that struct nft_rule can say is
+ * still read; a reject is a drop. */
 struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a);
 
 #endif

@@ -162,7 +162,6 @@ static bool decode_rule(struct nl_bytes attrs, struct nft_msg_rule *rule)
 		return false;
 	rule->expressions = r.nest;
 	rule->userdata = r.userdata;
-	nft_rule_get(rule->family, r.nest, r.userdata, &rule->rule, &rule->step);
 	return rule->table[0] != '\0';
 }
 

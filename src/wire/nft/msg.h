@@ -12,7 +12,7 @@
  */
 
 #include "model/nft.h"
-#include "wire/nft/rule.h"
+#include "wire/nl/nl.h"
 
 #define NFT_NAME_SIZE	  256 /* NFT_NAME_MAXLEN, with the terminator */
 #define NFT_REQUEST_BYTES 640 /* a request with two such names */
@@ -72,8 +72,6 @@ struct nft_msg_chain {
 struct nft_msg_rule {
 	enum fw_family family;
 	uint64_t handle;
-	struct fw_rule rule;
-	struct fw_step step;
 	/* Borrowed from the message, for wire/nft/content.h and wire/nft/packet.h. */
 	struct nl_bytes expressions, userdata;
 	char table[NFT_NAME_SIZE], chain[NFT_NAME_SIZE];

@@ -1,298 +1,137 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nft/rule.h"
 
+#include <netinet/in.h>
+
 #include <linux/netfilter.h>
-#include <linux/netfilter/nf_nat.h>
-#include <linux/netfilter/nf_tables.h>
-#include <linux/netfilter/nf_tables_compat.h>
 #include <string.h>
 
-#include "wire/nft/batch.h"
-#include "wire/nft/meaning.h"
+#include "wire/nft/content.h"
 
-/* User data of a rule is type, length and value, as in libnftnl. */
-#define UDATA_COMMENT 0
-
-struct reader {
-	struct nft_meaning match;
-	struct fw_rule *rule;
-	struct fw_step *step;
-	bool ended; /* there was a verdict */
-};
-
-/* Attributes of all expressions that are decoded here. */
-struct expr {
-	uint32_t dreg, flags;
-	struct nl_bytes data;
-	bool more; /* there is an attribute that struct fw_rule cannot express */
-	char name[32];
-};
-
-static void read_payload(struct reader *r, struct nl_bytes attrs)
+/* False: the mask is no prefix, or `net` is set already. */
+static bool take_net(const struct nft_match *m, struct cidr *net, bool *negated)
 {
-	r->rule->opaque |= !nft_meaning_payload(&r->match, attrs);
+	const size_t n = nft_type_bytes(nft_field_type(m->key[0]));
+	struct cidr c = {ip_from_bytes(m->value.b, n)};
+	struct nft_match again;
+
+	while (c.len < 8 * n && !(m->other.b[c.len / 8] & 0x80 >> c.len % 8))
+		c.len++;
+	/* struct ip cannot hold ::ffff:a.b.c.d, and :: means "unset". */
+	if (cidr_is_set(net) || !cidr_is_set(&c) || ip_is_v4(&c.ip) != (n == 4))
+		return false;
+	again = nft_match_saddr(&c);
+	if (memcmp(again.value.b, m->value.b, n) != 0 || memcmp(again.other.b, m->other.b, n) != 0)
+		return false;
+	*net = c;
+	*negated = m->negated;
+	return true;
 }
 
-static void read_meta(struct reader *r, struct nl_bytes attrs)
+/* Does it ask for this one value? */
+static bool is_plain(const struct nft_match *m)
 {
-	r->rule->opaque |= !nft_meaning_meta(&r->match, attrs);
+	static const struct nft_value zero;
+
+	return !m->negated && memcmp(m->other.b, zero.b, sizeof(zero.b)) == 0;
 }
 
-static void read_bitwise(struct reader *r, struct nl_bytes attrs)
+static bool take_name(const struct nft_match *m, char name[LINK_NAME_SIZE])
 {
-	r->rule->opaque |= !nft_meaning_bitwise(&r->match, attrs);
+	const char *is = (const char *)m->value.b;
+
+	return !name[0] && is_plain(m) && is[0] && !is[LINK_NAME_SIZE - 1] &&
+	       memcmp(nft_value_name(is).b, is, LINK_NAME_SIZE) == 0 &&
+	       text_copy(name, LINK_NAME_SIZE, is);
 }
 
-static void read_cmp(struct reader *r, struct nl_bytes attrs)
+static bool take_mark(const struct nft_match *m, struct fw_rule *rule)
 {
-	r->rule->opaque |= !nft_meaning_cmp(&r->match, attrs, r->rule);
+	uint32_t mark, ignored;
+
+	memcpy(&mark, m->value.b, sizeof(mark));
+	memcpy(&ignored, m->other.b, sizeof(ignored));
+	if (m->negated || rule->mark_mask || ignored == UINT32_MAX || (mark & ignored))
+		return false;
+	rule->mark = mark;
+	rule->mark_mask = ~ignored;
+	return true;
 }
 
-static void read_counter(struct reader *r, struct nl_bytes attrs)
+/* Returns which packets it matches. `packets`: the family of those that get so far. */
+static enum fw_scope take(const struct nft_match *m, enum fw_family packets, struct fw_rule *rule,
+			  struct fw_step *step)
 {
-	struct nl_attr packets;
+	const enum nft_field f = m->test == NFT_TEST_EQUAL ? m->key[0] : NFT_FIELD_NONE;
+	const bool link = f == NFT_FIELD_IIF || f == NFT_FIELD_OIF;
+	const bool ip = packets == FW_IP || packets == FW_IP6, v6 = packets == FW_IP6;
 
-	if (nl_attr_find(attrs, NFTA_COUNTER_PACKETS, &packets))
-		r->rule->n_packets = nl_get_be64(&packets);
-	r->rule->opaque |= r->rule->counter;
-	r->rule->counter = true;
+	if ((link && take_name(m, f == NFT_FIELD_IIF ? rule->iif : rule->oif)) ||
+	    (ip && f == NFT_FIELD_SADDR(v6) && take_net(m, &rule->saddr, &rule->saddr_not)) ||
+	    (ip && f == NFT_FIELD_DADDR(v6) && take_net(m, &rule->daddr, &rule->daddr_not)))
+		return FW_SCOPE_PLACE;
+	rule->opaque |= f != NFT_FIELD_MARK || !take_mark(m, rule);
+	if (f == NFT_FIELD_DPORT && is_plain(m) && !step->port)
+		step->port = (uint16_t)(m->value.b[0] << 8 | m->value.b[1]);
+	else if (f != NFT_FIELD_PROTO || !is_plain(m) || m->value.b[0] != IPPROTO_UDP)
+		step->exact = false;
+	return link ? FW_SCOPE_PLACE : FW_SCOPE_SOME;
 }
 
-static void set_effect(struct reader *r, enum fw_effect effect)
+/* In a table of inet an address needs the family before it. That is no condition of its own. */
+static bool is_family(const struct nft_rule *r, size_t i)
 {
-	if (r->ended)
-		return;
-	r->rule->opaque |= !nft_meaning_complete(&r->match, r->rule);
-	r->step->effect = effect;
-	r->step->scope = r->match.scope;
-	r->step->exact = !r->match.vague;
-	r->step->udp = r->match.udp;
-	r->step->port = r->match.port;
-	r->ended = true;
-}
+	bool address = false;
 
-static void read_reject(struct reader *r, struct nl_bytes attrs)
-{
-	(void)attrs;
-	r->rule->opaque = true;
-	set_effect(r, FW_EFFECT_DROP);
-}
+	for (size_t k = i + 1; k < r->n_matches; k++) {
+		const enum nft_type type = nft_field_type(r->matches[k].key[0]);
 
-/* Another program decides about the packet. */
-static void read_elsewhere(struct reader *r, struct nl_bytes attrs)
-{
-	(void)attrs;
-	r->rule->opaque = true;
-	set_effect(r, FW_EFFECT_NONE);
-}
-
-static void read_jump(struct reader *r, struct nl_bytes verdict, enum fw_effect effect)
-{
-	struct nl_attr a;
-
-	r->rule->opaque = true;
-	if (nl_attr_find(verdict, NFTA_VERDICT_CHAIN, &a) &&
-	    nl_get_str(&a, r->step->chain, sizeof(r->step->chain)))
-		set_effect(r, effect);
-	else
-		set_effect(r, FW_EFFECT_NONE);
-}
-
-static void read_verdict(struct reader *r, struct nl_bytes verdict)
-{
-	struct nl_attr a;
-	int32_t code = NFT_CONTINUE;
-
-	if (nl_attr_find(verdict, NFTA_VERDICT_CODE, &a))
-		code = (int32_t)nl_get_be32(&a);
-	r->rule->opaque |= r->ended;
-	switch (code) {
-	case NF_ACCEPT:
-		r->rule->verdict = FW_ACCEPT;
-		set_effect(r, FW_EFFECT_ACCEPT);
-		return;
-	case NF_DROP:
-		r->rule->verdict = FW_DROP;
-		set_effect(r, FW_EFFECT_DROP);
-		return;
-	case NFT_RETURN:
-		r->rule->verdict = FW_RETURN;
-		set_effect(r, FW_EFFECT_RETURN);
-		return;
-	case NFT_JUMP:
-		read_jump(r, verdict, FW_EFFECT_JUMP);
-		return;
-	case NFT_GOTO:
-		read_jump(r, verdict, FW_EFFECT_GOTO);
-		return;
-	case NFT_CONTINUE:
-		r->rule->opaque = true;
-		return;
-	default:
-		read_elsewhere(r, verdict);
-		return;
+		address |= type == NFT_TYPE_IP4 || type == NFT_TYPE_IP6;
 	}
-}
-
-static void read_immediate(struct reader *r, struct nl_bytes attrs)
-{
-	struct nl_attr data, verdict;
-
-	if (nl_attr_find(attrs, NFTA_IMMEDIATE_DATA, &data) &&
-	    nl_attr_find(data.value, NFTA_DATA_VERDICT, &verdict))
-		read_verdict(r, verdict.value);
-	else
-		r->rule->opaque = true; /* a value for a later expression */
-}
-
-static void read_masq(struct reader *r, struct nl_bytes attrs)
-{
-	static const struct nl_field fields[] = {
-		NL_FIELD(NFTA_MASQ_FLAGS, NL_BE32, expr, flags),
-		NL_FIELD(NFTA_MASQ_REG_PROTO_MIN, NL_PRESENT, expr, more),
-		NL_FIELD(NFTA_MASQ_REG_PROTO_MAX, NL_PRESENT, expr, more),
-	};
-	struct expr e = {0};
-
-	nl_read(fields, ARRAY_SIZE(fields), attrs, &e);
-	r->rule->opaque |=
-		r->ended || e.more || (e.flags & ~(uint32_t)NF_NAT_RANGE_PROTO_RANDOM_FULLY);
-	r->rule->fully_random = (e.flags & NF_NAT_RANGE_PROTO_RANDOM_FULLY) != 0;
-	r->rule->verdict = FW_MASQUERADE;
-	set_effect(r, FW_EFFECT_ACCEPT);
-}
-
-/* An xt match. iptables writes a comment as a match, which is always true. */
-static void read_match(struct reader *r, struct nl_bytes attrs)
-{
-	static const struct nl_field fields[] = {
-		NL_FIELD(NFTA_MATCH_NAME, NL_STR, expr, name),
-		NL_FIELD(NFTA_MATCH_INFO, NL_NEST, expr, data),
-	};
-	struct expr e = {.name = ""};
-	struct nl_attr info;
-
-	nl_read(fields, ARRAY_SIZE(fields), attrs, &e);
-	info.value = e.data;
-	if (strcmp(e.name, "udp") == 0) {
-		r->rule->opaque = true;
-		nft_meaning_xt_udp(&r->match, e.data);
-	} else if (strcmp(e.name, "addrtype") == 0) {
-		r->rule->opaque = true;
-		nft_meaning_xt_addrtype(&r->match, e.data);
-	} else if (strcmp(e.name, "comment") != 0) {
-		r->rule->opaque = true;
-		nft_meaning_narrow(&r->match);
-	} else if (r->rule->comment[0] ||
-		   !nl_get_str(&info, r->rule->comment, sizeof(r->rule->comment))) {
-		r->rule->opaque = true;
-	}
-}
-
-/* An xt target. Only REJECT and DROP drop packets; iptables-nft writes DROP as a verdict, but other
- * programs might not. */
-static void read_target(struct reader *r, struct nl_bytes attrs)
-{
-	static const struct nl_field fields[] = {
-		NL_FIELD(NFTA_TARGET_NAME, NL_STR, expr, name),
-	};
-	struct expr e = {.name = ""};
-
-	nl_read(fields, ARRAY_SIZE(fields), attrs, &e);
-	r->rule->opaque = true;
-	if (strcmp(e.name, "REJECT") == 0 || strcmp(e.name, "DROP") == 0)
-		set_effect(r, FW_EFFECT_DROP);
-}
-
-/* A lookup in a set is a condition. A lookup in a map of verdicts is not read any further. */
-static void read_lookup(struct reader *r, struct nl_bytes attrs)
-{
-	static const struct nl_field fields[] = {
-		NL_FIELD(NFTA_LOOKUP_DREG, NL_BE32, expr, dreg),
-	};
-	struct expr e = {.dreg = UINT32_MAX};
-
-	nl_read(fields, ARRAY_SIZE(fields), attrs, &e);
-	r->rule->opaque = true;
-	nft_meaning_narrow(&r->match);
-	if (e.dreg == NFT_REG_VERDICT)
-		set_effect(r, FW_EFFECT_NONE);
-}
-
-static void read_passing(struct reader *r, struct nl_bytes attrs)
-{
-	(void)attrs;
-	r->rule->opaque = true;
-	nft_meaning_forget(&r->match);
-}
-
-/* Counts as a condition, because many expressions end the rule if they fail. */
-static void read_other(struct reader *r, struct nl_bytes attrs)
-{
-	read_passing(r, attrs);
-	nft_meaning_narrow(&r->match);
-}
-
-/* The expressions of Linux 6.18 (net/netfilter/nft_*.c), without those for read_other(). */
-static const struct known {
-	const char *name;
-	void (*read)(struct reader *r, struct nl_bytes attrs);
-} known[] = {
-	{"payload", read_payload},     {"meta", read_meta},
-	{"bitwise", read_bitwise},     {"cmp", read_cmp},
-	{"lookup", read_lookup},       {"match", read_match},
-	{"target", read_target},       {"counter", read_counter},
-	{"immediate", read_immediate}, {"masq", read_masq},
-	{"reject", read_reject},       {"queue", read_elsewhere},
-	{"synproxy", read_elsewhere},  {"log", read_passing},
-	{"last", read_passing},	       {"notrack", read_passing},
-};
-
-static void read_expr(struct reader *r, struct nl_bytes attrs)
-{
-	struct nl_attr name_attr, data = {0};
-	char name[32] = "";
-
-	if (nl_attr_find(attrs, NFTA_EXPR_NAME, &name_attr))
-		nl_get_str(&name_attr, name, sizeof(name));
-	nl_attr_find(attrs, NFTA_EXPR_DATA, &data);
-	for (size_t i = 0; i < ARRAY_SIZE(known); i++) {
-		if (strcmp(name, known[i].name) == 0) {
-			known[i].read(r, data.value);
-			return;
-		}
-	}
-	read_other(r, data.value);
-}
-
-static void read_userdata(struct fw_rule *rule, struct nl_bytes tlv)
-{
-	while (tlv.n >= 2 && tlv.n - 2 >= tlv.p[1]) {
-		struct nl_attr a = {.type = tlv.p[0], .value = {tlv.p + 2, tlv.p[1]}};
-
-		if (a.type == UDATA_COMMENT &&
-		    (rule->comment[0] || !nl_get_str(&a, rule->comment, sizeof(rule->comment))))
-			rule->opaque = true;
-		tlv.p += 2 + tlv.p[1];
-		tlv.n -= 2 + a.value.n;
-	}
+	return address && r->matches[i].key[0] == NFT_FIELD_FAMILY && is_plain(&r->matches[i]);
 }
 
 void nft_rule_get(enum fw_family family, struct nl_bytes expressions, struct nl_bytes userdata,
 		  struct fw_rule *ret_rule, struct fw_step *ret_step)
 {
-	struct reader r = {.rule = ret_rule, .step = ret_step};
-	struct nl_attr elem;
+	static const enum fw_effect effects[NFT_DO__COUNT] = {
+		[NFT_DO_ACCEPT] = FW_EFFECT_ACCEPT, [NFT_DO_DROP] = FW_EFFECT_DROP,
+		[NFT_DO_RETURN] = FW_EFFECT_RETURN, [NFT_DO_JUMP] = FW_EFFECT_JUMP,
+		[NFT_DO_GOTO] = FW_EFFECT_GOTO,
+	};
 
-	nft_meaning_init(&r.match, family);
-	*ret_rule = (struct fw_rule){0};
-	*ret_step = (struct fw_step){0};
-	while (nl_attr_next(&expressions, &elem)) {
-		ret_rule->opaque |= r.ended; /* never runs, and Loden never writes it */
-		read_expr(&r, elem.value);
+	static const enum fw_verdict verdicts[NFT_DO__COUNT] = {
+		[NFT_DO_ACCEPT] = FW_ACCEPT, [NFT_DO_DROP] = FW_DROP, [NFT_DO_RETURN] = FW_RETURN};
+	struct arena a = {0};
+	const struct nft_rule r = nft_content_get(
+		&(struct nft_msg_rule){family, .expressions = expressions, .userdata = userdata},
+		&a);
+
+	*ret_rule = (struct fw_rule){
+		.counter = r.counter,
+		.n_packets = r.n_packets,
+		.verdict = verdicts[r.action],
+		.opaque = r.opaque || r.action > NFT_DO_RETURN,
+	};
+	*ret_step = (struct fw_step){
+		.effect = effects[r.action],
+		.scope = r.other_conditions ? FW_SCOPE_SOME
+			 : r.other_links    ? FW_SCOPE_PLACE
+					    : FW_SCOPE_ALL,
+		.exact = !r.other_conditions && !r.other_links,
+	};
+	for (size_t i = 0; i < r.n_matches; i++) {
+		enum fw_scope scope = FW_SCOPE_PLACE;
+
+		if (family == FW_INET && is_family(&r, i))
+			family = r.matches[i].value.b[0] == NFPROTO_IPV6 ? FW_IP6 : FW_IP;
+		else
+			scope = take(&r.matches[i], family, ret_rule, ret_step);
+		ret_step->scope = MAX(ret_step->scope, scope);
 	}
-	if (expressions.n)
-		read_other(&r, expressions);
-	set_effect(&r, FW_EFFECT_NONE);
-	read_userdata(ret_rule, userdata);
+	if (r.comment && !text_copy(ret_rule->comment, sizeof(ret_rule->comment), r.comment))
+		ret_rule->opaque = true;
+	if (r.chain)
+		text_copy(ret_step->chain, sizeof(ret_step->chain), r.chain);
+	arena_fini(&a);
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_NFT_RULE_H
 #define WIRE_NFT_RULE_H
-/* What a foreign rule means: expressions → struct fw_rule, and its effect on a packet (struct
- * fw_step, model/fw_walk.h).
+/* What a foreign rule means: its content (wire/nft/content.h) → struct fw_rule, and its effect on a
+ * packet (struct fw_step, model/fw_walk.h).
  *
  * iptables writes a comment as the xt match "comment", which is read, too. So our accept rules are
  * recognised after iptables-save | iptables-restore.

@@ -26,12 +26,8 @@ static void test_rule_text(void **state)
 		{{.verdict = FW_DROP}, "drop"},
 		{{.mark = 0x4000, .mark_mask = 0x4000, .verdict = FW_RETURN},
 		 "mark 0x4000/0x4000 return"},
-		{{.saddr = pods(),
-		  .daddr = multicast(),
-		  .daddr_not = true,
-		  .verdict = FW_MASQUERADE,
-		  .fully_random = true},
-		 "saddr 10.244.0.0/16 daddr != 224.0.0.0/4 masquerade fully-random"},
+		{{.saddr = pods(), .daddr = multicast(), .daddr_not = true, .verdict = FW_DROP},
+		 "saddr 10.244.0.0/16 daddr != 224.0.0.0/4 drop"},
 		{{.iif = "cni0", .oif = "e\n", .opaque = true, .verdict = FW_ACCEPT},
 		 "iifname cni0 oifname e\\x0a (more) accept"},
 	};
@@ -64,7 +60,7 @@ static void test_rule_eq_sees_every_field(void **state)
 	other[6].mark = 1;
 	other[7].mark_mask = 1;
 	other[8].counter = true;
-	other[9].fully_random = true;
+	other[9].verdict = FW_RETURN;
 	other[10].verdict = FW_RETURN;
 	other[11].comment[0] = 'x';
 	other[12].opaque = true;

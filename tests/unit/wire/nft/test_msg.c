@@ -15,6 +15,7 @@
 #include <cmocka.h>
 
 #include "wire/nft/put.h"
+#include "wire/nft/rule.h"
 
 static struct cidr cidr(const char *text)
 {
@@ -71,7 +72,6 @@ static struct fw_rule random_rule(enum fw_family family)
 		r.mark = 0x4000;
 	}
 	r.counter = random_below(2);
-	r.fully_random = r.verdict == FW_MASQUERADE && random_below(2);
 	if (random_below(2))
 		snprintf(r.comment, sizeof(r.comment), "loden %u", random_below(1000));
 	if (random_below(16) == 0)
@@ -102,7 +102,7 @@ static enum fw_scope scope_of(const struct fw_rule *r)
 static void put_rule(struct nft_batch *t, enum fw_family family, const struct fw_rule *r)
 {
 	static const enum nft_action actions[] = {NFT_DO_NOTHING, NFT_DO_ACCEPT, NFT_DO_DROP,
-						  NFT_DO_RETURN, NFT_DO_MASQUERADE};
+						  NFT_DO_RETURN};
 	const struct cidr *net = cidr_is_set(&r->saddr) ? &r->saddr : &r->daddr;
 	struct nft_match m[6];
 	size_t n = 0;
@@ -127,9 +127,7 @@ static void put_rule(struct nft_batch *t, enum fw_family family, const struct fw
 	}
 	nft_put_rule(
 		t, &(struct nft_chain){{family, "t"}, "c"}, NFT_PUT_LAST,
-		&(struct nft_rule){m, n, r->counter,
-				   r->fully_random ? NFT_DO_MASQUERADE_RANDOM : actions[r->verdict],
-				   .comment = r->comment});
+		&(struct nft_rule){m, n, r->counter, actions[r->verdict], .comment = r->comment});
 }
 
 static void test_rule_roundtrip(void **state)
@@ -144,6 +142,8 @@ static void test_rule_roundtrip(void **state)
 		struct nl_bytes rest;
 		struct nl_msg m;
 		static struct nft_msg got;
+		struct fw_rule rule;
+		struct fw_step step;
 
 		put_rule(&t, family, &want);
 		assert_true(nft_batch_end(&t));
@@ -155,8 +155,9 @@ static void test_rule_roundtrip(void **state)
 		assert_int_equal(got.rule.family, family);
 		assert_string_equal(got.rule.table, "t");
 		assert_string_equal(got.rule.chain, "c");
-		assert_memory_equal(&got.rule.rule, &want, sizeof(want));
-		assert_int_equal(got.rule.step.scope, scope_of(&want));
+		nft_rule_get(family, got.rule.expressions, got.rule.userdata, &rule, &step);
+		assert_true(fw_rule_eq(&rule, &want));
+		assert_int_equal(step.scope, scope_of(&want));
 		assert_true(next(&rest, &m, &got)); /* end */
 		assert_false(next(&rest, &m, &got));
 	}
@@ -339,15 +340,15 @@ static void test_effect_of_foreign_rules(void **state)
 		{"cmp verdict:1", FW_EFFECT_ACCEPT, FW_SCOPE_SOME, true, ""},
 		{"counter verdict:0", FW_EFFECT_DROP, FW_SCOPE_ALL, false, ""},
 		{"verdict:-5", FW_EFFECT_RETURN, FW_SCOPE_ALL, false, ""},
-		{"verdict:-1", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
+		{"verdict:-1", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
 		{"verdict:-3,DOCKER", FW_EFFECT_JUMP, FW_SCOPE_ALL, true, "DOCKER"},
 		{"ct cmp verdict:-4,x", FW_EFFECT_GOTO, FW_SCOPE_SOME, true, "x"},
-		{"verdict:-3", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
-		{"verdict:3", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""}, /* NF_QUEUE */
-		{"verdict:-2", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
+		{"verdict:-3", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
+		{"verdict:3", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""}, /* NF_QUEUE */
+		{"verdict:-2", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
 		{"reject", FW_EFFECT_DROP, FW_SCOPE_ALL, true, ""},
 		{"log reject", FW_EFFECT_DROP, FW_SCOPE_ALL, true, ""},
-		{"queue", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
+		{"queue", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
 		{"limit log", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
 		{"limit verdict:1", FW_EFFECT_ACCEPT, FW_SCOPE_SOME, true, ""},
 		{"ct lookup:1 verdict:0", FW_EFFECT_DROP, FW_SCOPE_SOME, true, ""},
@@ -363,11 +364,11 @@ static void test_effect_of_foreign_rules(void **state)
 		{"match:comment=hi counter verdict:1", FW_EFFECT_ACCEPT, FW_SCOPE_ALL, false, ""},
 		{"unheard-of", FW_EFFECT_NONE, FW_SCOPE_SOME, true, ""},
 		{"unheard-of verdict:0", FW_EFFECT_DROP, FW_SCOPE_SOME, true, ""},
-		{"queue verdict:0", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
+		{"queue verdict:0", FW_EFFECT_DROP, FW_SCOPE_SOME, true, ""},
 		{"log verdict:0", FW_EFFECT_DROP, FW_SCOPE_ALL, true, ""},
 		{"verdict:1 verdict:0", FW_EFFECT_ACCEPT, FW_SCOPE_ALL, true, ""},
 		{"verdict:1 cmp", FW_EFFECT_ACCEPT, FW_SCOPE_ALL, true, ""},
-		{"masq", FW_EFFECT_ACCEPT, FW_SCOPE_ALL, false, ""},
+		{"masq", FW_EFFECT_NONE, FW_SCOPE_ALL, true, ""},
 	};
 
 	(void)state;
@@ -548,7 +549,7 @@ static void test_comments(void **state)
 		{"\x00\x02"
 		 "a\0\0\x02"
 		 "b",
-		 8, "a", true},
+		 8, "a", false},
 		{"\x00\x31xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx", 51, "", true},
 	};
 

@@ -6,6 +6,7 @@
 #include <linux/netlink.h>
 
 #include "scene.h"
+#include "wire/nft/rule.h"
 
 static const struct nft_table table = {FW_IP, "t"}, other = {FW_IP6, "t"};
 static const struct nft_set set = {{FW_IP, "t"}, "s", {NFT_TYPE_PROTO}},
@@ -121,11 +122,15 @@ static void accepts_replace_ours(void **state)
 		scene_end(&t);
 		for (size_t i = 0; i < c.n_ours; i++) {
 			struct nl_bytes peek = scene_rest, attrs;
+			const struct nft_msg_rule *msg = &scene_next()->rule;
+			struct fw_rule rule;
+			struct fw_step step;
 			struct nl_attr position = {0};
 			struct nfgenmsg h;
 			struct nl_msg m;
 
-			assert_true(fw_rule_eq(&scene_next()->rule.rule, &c.ours[i]));
+			nft_rule_get(FW_IP, msg->expressions, msg->userdata, &rule, &step);
+			assert_true(fw_rule_eq(&rule, &c.ours[i]));
 			assert_true(nl_msg_next(&peek, &m) && nl_header(&m, &h, sizeof(h), &attrs));
 			assert_int_equal((m.flags & NLM_F_APPEND) != 0, before == 0);
 			assert_int_equal((m.flags & NLM_F_ACK) != 0, i == 0);

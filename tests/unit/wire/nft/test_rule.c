@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Conditions that only struct fw_step stores: they describe the rule that drops a packet. */
-#include "wire/nft/meaning.h"
+/* Conditions that only struct fw_step stores: model/fw_walk.h needs them for hook input. */
+#include "wire/nft/rule.h"
 
 #include <arpa/inet.h>
 #include <linux/netfilter.h>
@@ -69,23 +69,19 @@ static void test_udp(void **state)
 		const char *match;
 		const uint16_t *info;
 		size_t info_bytes;
-		bool exact, udp;
+		bool exact;
 		uint16_t port;
 	} rows[] = {
-		{17, {8472}, false, NULL, NULL, 0, true, true, 8472},
-		{0, {8472}, false, NULL, NULL, 0, true, false, 8472},
-		{17, {0}, false, "udp", PORTS(0, 65535, 8472, 8472), true, true, 8472},
-		{0, {0}, false, "udp", PORTS(0, 65535, 1, 65535), false, false, 1},
-		{0, {0}, false, "udp", PORTS(53, 53, 8472, 8472), false, false, 8472},
-		{0, {0}, false, "udp", PORTS(0, 65535, 8472, 8472, 1), false, false, 8472},
-		{0, {0}, false, "udp", KINDS(0, 65535, 8472), false, false, 0},
-		{6, {8472}, false, NULL, NULL, 0, false, false, 8472},
-		{0, {8472, 53}, false, NULL, NULL, 0, false, false, 8472},
-		{0, {8472}, true, NULL, NULL, 0, false, false, 8472},
-		{0, {0}, false, "addrtype", KINDS(0, 4), true, false, 0},
-		{0, {0}, false, "addrtype", KINDS(0, 8), false, false, 0},
-		{0, {0}, false, "addrtype", KINDS(4, 4), false, false, 0},
-		{0, {0}, false, "addrtype", KINDS(0, 4, 1), false, false, 0},
+		{17, {8472}, false, NULL, NULL, 0, true, 8472},
+		{0, {8472}, false, NULL, NULL, 0, true, 8472},
+		{17, {0}, false, "udp", PORTS(0, 65535, 8472, 8472), true, 8472},
+		{0, {0}, false, "udp", PORTS(0, 65535, 1, 65535), false, 0},
+		{0, {0}, false, "udp", PORTS(53, 53, 8472, 8472), false, 0},
+		{0, {0}, false, "udp", PORTS(0, 65535, 8472, 8472, 1), false, 0},
+		{0, {0}, false, "udp", KINDS(0, 65535, 8472), false, 0},
+		{6, {8472}, false, NULL, NULL, 0, false, 8472},
+		{0, {8472, 53}, false, NULL, NULL, 0, false, 8472},
+		{0, {8472}, true, NULL, NULL, 0, false, 8472},
 	};
 
 	(void)state;
@@ -113,25 +109,8 @@ static void test_udp(void **state)
 		assert_true(nl_end(&b));
 		read_rule(&b, &rule, &step);
 		if (!rule.opaque || step.scope != FW_SCOPE_SOME || step.exact != rows[i].exact ||
-		    step.udp != rows[i].udp || step.port != rows[i].port)
-			fail_msg("%zu: exact %d udp %d port %u", i, step.exact, step.udp,
-				 step.port);
-	}
-}
-
-/* A struct of another size than expected is not read. */
-static void test_match_of_another_size_is_vague(void **state)
-{
-	static const uint8_t info[64];
-
-	(void)state;
-	for (size_t n = 0; n < sizeof(info); n++) {
-		struct nft_meaning m;
-
-		nft_meaning_init(&m, FW_IP);
-		nft_meaning_xt_addrtype(&m, (struct nl_bytes){info, n});
-		assert_true(m.vague);
-		assert_int_equal(m.scope, FW_SCOPE_SOME);
+		    step.port != rows[i].port)
+			fail_msg("%zu: exact %d port %u", i, step.exact, step.port);
 	}
 }
 
@@ -139,7 +118,6 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_udp),
-		cmocka_unit_test(test_match_of_another_size_is_vague),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
