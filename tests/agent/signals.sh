@@ -7,7 +7,7 @@
 node_add a
 # Early signals, too: flanneld ignores them until it has its configuration.
 agent_start a
-wait_for 10 'waits for etcd' agent_says 1 a
+wait_for 10 'waits for etcd' grep -q etcd.down "$T/agent-a.log"
 started=$(date +%s%3N)
 agent_stop a
 want_eq 'SIGTERM while it waits: exit' 0 "$code"

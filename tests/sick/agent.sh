@@ -3,26 +3,30 @@
 # What only the agent knows: the doctor asks it.
 . "$(dirname "$0")/lib.sh"
 
-put() {
-	etcdctl_ put "$1" "$2" >/dev/null
-	sleep 0.3 # the agent has seen it
+# configure BACKEND REGEX: writes a configuration, and waits until the agent's notes match
+configure() {
+	etcd_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":$1}"
+	wait_for 10 "the agent has seen $1" notes_are "$2"
+}
+
+notes_are() {
+	fact a '.notes | join(" ")' | grep -Eq -- "$1"
 }
 
 healthy_node a
 start_with_bad_lease() {
 	agent_stop a
-	put /coreos.com/network/subnets/10.244.250.0-24 '{"PublicIP":"there"}'
+	etcdctl_ put /coreos.com/network/subnets/10.244.250.0-24 '{"PublicIP":"there"}' >/dev/null
 	agent_start a
-	wait_for 10 'ready without that node' on a loden status
+	wait_for 10 'ready without that node' settled a
 }
 sick leases-malformed 'malformed: 1' start_with_bad_lease
-sick backend-waits 'next: host-gw' put /coreos.com/network/config \
-	'{"Network":"10.244.0.0/16","Backend":{"Type":"host-gw"}}'
-put /coreos.com/network/config '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan","MTU":9000}}'
+sick backend-waits 'next: host-gw' configure '{"Type":"host-gw"}' 'host-gw now'
+configure '{"Type":"vxlan","MTU":9000}' 'MTU 9000'
 well backend-waits 'back again'
 agent_stop a
 agent_start a
-wait_for 10 'ready with the wrong MTU' on a loden status
+wait_for 10 'ready with the wrong MTU' settled a
 sick agent-not-ready 'problem: default route: there is none' on a ip link set eth0 down
 on a ip link set eth0 up
 on a ip route add default via 192.168.77.254

@@ -89,7 +89,7 @@ wait_for 10 'a is ready' on a loden status
 pod_add a a2
 agent_stop a
 agent_start a
-wait_for 10 'a is ready' on a loden status
+wait_for 10 'a has removed its rules' settled a
 ip addr add 203.0.113.9/32 dev lo
 ends masquerade 'answers this node, but not the pod' "$(cat "$T/a2.ip")" 203.0.113.9
 
