@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Conditions that only struct fw_step stores: model/fw_walk.h needs them for hook input. */
+/* Conditions that only struct fw_step stores: they describe the rule that drops a packet. */
 #include "wire/nft/rule.h"
 
 #include <arpa/inet.h>
