@@ -474,6 +474,8 @@ static void settle(struct brain *b, const unsigned waiting[FAMILY__COUNT])
 		b->difference[0] = '\0';
 	b->verified_generation = b->wanted.generation;
 	b->verified_ms = b->now_ms;
+	b->wanted.stale |= b->learnt.bridge.rejoined;
+	b->learnt.bridge.rejoined = false;
 }
 
 /* The bridge's MTU, its name and whether it yields to another link depend on its ports. */
@@ -665,6 +667,10 @@ void converge_applied(struct brain *b, const struct op_failure *failures, size_t
 	kinds = p->touched;
 	if (kinds & (OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ADDR)))
 		kinds |= LINK_FALLOUT;
+	if ((p->touched & OBJECT_BIT(OBJECT_PORT)) && b->learnt.hostports.n) {
+		b->learnt.bridge.rejoined = true;
+		brain_change_now(b, OBJECT_BIT(OBJECT_SYSCTL));
+	}
 	b->changed |= kinds & brain_kinds(b);
 	p->applied_generation = b->wanted.stale ? 0 : b->wanted.generation;
 	converge_start(b, kinds, ret);

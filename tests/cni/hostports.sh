@@ -99,7 +99,7 @@ on a ip link delete cni0
 wait_for 5 'the bridge is back' answers 8081
 want_exit 'CHECK of bridge finds the pod in order' 0 plugin CHECK a a1
 want_exit 'so does that of portmap' 0 portmap CHECK a a1 8081
-portmap ADD a a1 8081 # the new bridge gets route_localnet
+wait_for 5 '127.0.0.1 works on the new bridge' on a "$PROBE" ask 127.0.0.1 8081
 
 echo '--- the plugin and another program, before the agent looks'
 pod_add a a3
@@ -118,7 +118,7 @@ want_exit 'that of a pod that has ended is not' 0 has_no 8081
 echo '--- more changes than the kernel can tell'
 before=$(repairs)
 many() {
-	portmap "$1" a a1 0 'runtimeConfig: {portMappings: [range(10000; 20000) | {hostPort: ., containerPort: 80, protocol: "tcp"}]}'
+	portmap "$1" a a1 0 'runtimeConfig: {portMappings: [range(10000; 20100) | {hostPort: ., containerPort: 80, protocol: "tcp"}]}'
 }
 many ADD
 wait_for 10 'the agent has seen them' on a loden plan
@@ -129,7 +129,7 @@ done
 portmap DEL a a1 9019
 wait_for 10 'and that they are gone' on a loden plan
 want_eq 'nothing is repaired' "$before" "$(repairs)"
-want_exit 'nothing is back' 0 has_no 'tcp . \(90..\|1....\) '
+want_exit 'nothing is back' 0 has_no 'tcp . \(90..\|[12]....\) '
 
 echo '--- a UDP client that has sent while its port was away'
 on_bg a udp-a1 ip netns exec a1 "$UDP" serve 53 a1

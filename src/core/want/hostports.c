@@ -203,7 +203,7 @@ static void follow_pods(struct hostport_table *t, const struct ifaces *node,
 		last = p;
 		if (!gone)
 			hostport_add(&rest, p, a);
-		if (!link)
+		if (!link || (gone && !t->guards_all))
 			continue;
 		guard = hostports_own_guard(link->name);
 		hostport_add(&guards, &guard, a);
@@ -261,6 +261,21 @@ void hostports_want_all(const struct hostports_memory *m, struct arena *a, struc
 		if (is_used(&m->v[i].table))
 			want_table(&m->v[i].table, a, ret);
 	}
+}
+
+bool hostports_use_localnet(const struct hostports_memory *m, const char *link)
+{
+	const struct hostport guard = hostports_own_guard(link);
+
+	for (size_t i = 0; i < m->n; i++) {
+		const struct hostports *all = &m->v[i].table.elements;
+
+		for (size_t j = 0; j < all->n; j++) {
+			if (hostports_needs_localnet(&all->v[j]) && hostport_find(all, &guard))
+				return true;
+		}
+	}
+	return false;
 }
 
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have)

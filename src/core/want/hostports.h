@@ -36,6 +36,8 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 			  const struct cidr networks[IPV__COUNT], const char *bridge);
 
 void hostports_want_all(const struct hostports_memory *m, struct arena *a, struct netstate *ret);
+/* Does a pod need route_localnet, and is this link guarded? */
+bool hostports_use_localnet(const struct hostports_memory *m, const char *link);
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have);
 
 #endif

@@ -63,6 +63,7 @@ int nft_dump_begin(struct nft *n, struct err *err)
 	struct nl_buf b = NL_BUF(n->tx);
 	int r = nft_ensure_open(n, err);
 
+	nft_hostports_forget(n);
 	nft_watch_details(n);
 	n->outdated = 0;
 	n->n_tables = 0;

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What the agent needs for host ports beside dumps and ops: what the plugin portmap has done, and
  * UDP connections that are forgotten. */
+#include <netinet/in.h>
 #include <string.h>
 
 #include "os/kernel/conntrack.h"
@@ -98,43 +99,52 @@ bool nft_hostports_ahead(struct nft *n)
 
 /* ---- connections ---- */
 
-/* After a change of rules every port counts as changed. */
-static void forget(struct nft *n, const struct plan *plan, bool v6, struct arena *a)
+void nft_hostports_applied(struct nft *n, const struct plan *plan)
 {
-	struct hostports changed = {0}, now = {0};
-	struct hostports_tables *all;
-	bool rules = false;
-	struct hostport p;
+	struct nft_misled *m = &n->misled;
 
 	for (const struct op *op = plan->ops; op < plan->ops + plan->n; op++) {
 		const struct nft_table *table = object_nft_table(&op->object);
+		struct hostport p;
 
-		if (!table || table->role != NFT_ROLE_HOSTPORTS || (table->family == FW_IP6) != v6)
+		if (!table || table->role != NFT_ROLE_HOSTPORTS)
 			continue;
-		if (op->object.kind != OBJECT_NFT_ELEMENT)
-			rules |= op->object.kind != OBJECT_NFT_SET;
-		else if (hostport_of(op->object.nft_element, &p) && p.port)
-			hostport_add(&changed, &p, a);
+		if (op->object.kind != OBJECT_NFT_ELEMENT) {
+			m->all[table->family == FW_IP6] |= op->object.kind != OBJECT_NFT_SET;
+		} else if (hostport_of(op->object.nft_element, &p) && p.proto == IPPROTO_UDP) {
+			p.comment = "";
+			hostport_add(&m->ports[table->family == FW_IP6], &p, &m->arena);
+		}
 	}
-	if (!rules && !changed.n)
-		return;
-	all = arena_new(a, struct hostports_tables);
-	if (hostports_read_again(&n->request, a, all, NULL) < 0)
-		return;
-	for (size_t i = 0; i < all->n; i++) {
-		if ((all->v[i].nft.family == FW_IP6) == v6)
-			now = hostport_merge(&now, &all->v[i].elements, a);
-	}
-	hostport_sort(&changed);
-	if (rules)
-		changed = hostport_merge(&changed, &now, a);
-	conntrack_forget(&n->request, v6, &changed, &now, a);
 }
 
-void nft_hostports_applied(struct nft *n, const struct plan *plan)
+static void forget(struct nft *n, const struct hostports_tables *tables, bool v6)
 {
-	_cleanup_(arena_fini) struct arena a = {0};
+	struct nft_misled *m = &n->misled;
+	struct hostports now = {0};
 
-	for (int v6 = 0; n->request.fd >= 0 && v6 < IPV__COUNT; v6++)
-		forget(n, plan, v6, &a);
+	for (size_t i = 0; i < tables->n; i++) {
+		if ((tables->v[i].nft.family == FW_IP6) == v6)
+			now = hostport_merge(&now, &tables->v[i].elements, &m->arena);
+	}
+	hostport_sort(&m->ports[v6]);
+	if (m->all[v6])
+		m->ports[v6] = hostport_merge(&m->ports[v6], &now, &m->arena);
+	conntrack_forget(&n->request, v6, &m->ports[v6], &now, &m->arena);
+}
+
+void nft_hostports_forget(struct nft *n)
+{
+	struct nft_misled *m = &n->misled;
+	struct hostports_tables *tables;
+
+	if (!m->all[IPV4] && !m->all[IPV6] && !m->ports[IPV4].n && !m->ports[IPV6].n)
+		return;
+	tables = arena_new(&m->arena, struct hostports_tables);
+	if (hostports_read_again(&n->request, &m->arena, tables, NULL) == 0) {
+		forget(n, tables, false);
+		forget(n, tables, true);
+	}
+	arena_fini(&m->arena);
+	*m = (struct nft_misled){0};
 }

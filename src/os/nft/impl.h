@@ -26,6 +26,13 @@ struct nft_heard {
 	struct hostport_news news;
 };
 
+/* The UDP host ports that a plan has changed; after a change of rules all. */
+struct nft_misled {
+	struct arena arena;
+	struct hostports ports[IPV__COUNT];
+	bool all[IPV__COUNT];
+};
+
 struct nft {
 	const struct os_names *names;
 	/* `watch` hears only the end of each transaction, so it never misses who made one.
@@ -40,6 +47,7 @@ struct nft {
 	uint64_t tables_hash; /* of all tables */
 	struct nft_mirror *mirrors;
 	struct nft_heard heard;
+	struct nft_misled misled;
 	uint8_t *rx;
 	struct nft_foreign foreign;
 	uint8_t tx[NFT_TX_BYTES];
@@ -63,5 +71,7 @@ void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
 			const struct nft_msg *msg);
 void nft_hostports_end(struct nft_heard *h, const struct nft_msg_gen *gen);
 const struct hostport_news *nft_hostports_tell(struct nft_heard *h, bool by_plugin);
+/* Forgets the connections of `misled`. */
+void nft_hostports_forget(struct nft *n);
 
 #endif

@@ -12,7 +12,8 @@
 #include "os/kernel/ops.h"
 
 /* Lost notifications are nearly always about other tables. So a set with more elements than this is
- * read again at most once in NFT_MIRROR_DOUBT_MS for that reason. */
+ * read again at most once in NFT_MIRROR_DOUBT_MS for that reason. Not so for host
+ * ports: the plugin changes them, and the planner learns from the dump. */
 #define NFT_MIRROR_LARGE    10000
 #define NFT_MIRROR_DOUBT_MS 300000
 

@@ -55,6 +55,7 @@ void nft_close(struct nft *n)
 	nft_foreign_fini(&n->foreign);
 	nft_mirror_free(n->mirrors);
 	arena_fini(&n->heard.arena);
+	arena_fini(&n->misled.arena);
 	free(n->tables);
 	free(n);
 }

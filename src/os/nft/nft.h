@@ -37,7 +37,8 @@ int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text
 
 /* After a dump: has portmap made changes that no notice has told yet? */
 bool nft_hostports_ahead(struct nft *n);
-/* After a plan: forgets the UDP connections that its ops on host ports have left misled. */
+/* After each slice of a plan. The next dump forgets the UDP connections that its ops on host ports
+ * have left misled. */
 void nft_hostports_applied(struct nft *n, const struct plan *plan);
 
 /* The descriptor to watch, -1 = none; and kernel_watch_read() for it. */
