@@ -4,12 +4,10 @@
 #include <string.h>
 
 const char *const fw_family_names[FW__COUNT] = {
-	[FW_IP] = "ip",
-	[FW_IP6] = "ip6",
-	[FW_INET] = "inet",
-	[FW_BRIDGE] = "bridge",
+	[FW_IP] = "ip",		[FW_IP6] = "ip6",	[FW_INET] = "inet",
+	[FW_BRIDGE] = "bridge", [FW_NETDEV] = "netdev",
 };
-static_assert(FW__COUNT == 4, "name the new family");
+static_assert(FW__COUNT == 5, "name the new family");
 
 const char *const fw_verdict_names[FW_VERDICT__COUNT] = {
 	[FW_CONTINUE] = "continue",

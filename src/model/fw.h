@@ -23,6 +23,7 @@ enum fw_family {
 	FW_IP6,
 	FW_INET,
 	FW_BRIDGE,
+	FW_NETDEV,
 	FW__COUNT,
 };
 

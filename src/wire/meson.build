@@ -57,7 +57,6 @@ wire_sources = files(
 	'kube/things.c',
 	'nft/batch.c',
 	'nft/content.c',
-	'nft/listing.c',
 	'nft/missing.c',
 	'nft/msg.c',
 	'nft/ops.c',

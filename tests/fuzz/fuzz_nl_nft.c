@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "wire/nft/content.h"
-#include "wire/nft/listing.h"
 #include "wire/nft/msg.h"
 #include "wire/nft/packet.h"
 #include "wire/nft/put.h"
@@ -91,15 +90,20 @@ static void run(const struct nl_msg *m)
 		 .later = true,
 		 .notes = {{0, 1}, {0, 1}, {0, 1}}},
 	};
-	struct nft_listing l;
+	static struct nft_msg msg;
+	struct nl_bytes found = {0};
 	struct fw_act act;
 
-	if (!nft_listing_decode(m, &l))
+	if (!nft_msg_decode_any(m, &msg))
 		return;
-	(void)nft_listing_has_link(l.links, "eth0");
+	if (msg.type == NFT_IS_CHAIN)
+		(void)nft_msg_has_link(msg.chain.links, "eth0");
+	else if (msg.type == NFT_IS_RULE)
+		found = msg.rule.expressions;
+	else if (msg.type == NFT_IS_ELEMENTS)
+		found = nft_msg_first_data(&msg.elements);
 	for (size_t i = 0; i < ARRAY_SIZE(packets); i++) {
-		nft_packet_run(l.bytes, &packets[i], (struct nft_packet_sets){look_up, &l.bytes},
-			       &act);
+		nft_packet_run(found, &packets[i], (struct nft_packet_sets){look_up, &found}, &act);
 		if (act.meets > FW_MEETS_YES || strlen(act.chain) >= FW_WALK_NAME_SIZE)
 			abort();
 	}

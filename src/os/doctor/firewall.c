@@ -2,8 +2,6 @@
 /* The firewalls of this node. And chains by their names: how many has another pod network made? */
 #include "os/doctor/firewall.h"
 
-#include <linux/netfilter.h>
-
 #include "os/doctor/collect.h"
 
 #define MAKERS 4
@@ -22,7 +20,7 @@ struct leftovers {
 	struct text bridges;
 };
 
-static void on_chain(void *arg, const struct nft_listing *c)
+static void on_chain(void *arg, const struct nft_msg_chain *c)
 {
 	static char bridges[16 * FACT_VALUE_SIZE];
 	struct leftovers *l = arg;
@@ -33,17 +31,17 @@ static void on_chain(void *arg, const struct nft_listing *c)
 	}
 	/* It drops everything, because it has no rule. Packets between pods are routed, so they
 	 * never meet the hook forward of a bridge. */
-	if (c->proto == NFPROTO_BRIDGE && c->policy_drop && !c->use && c->hook != NF_INET_FORWARD) {
-		facts_add(&l->bridges,
-			  FACT_NAME("firewall/bridge/%s/%s", FACT_PART(c->table),
-				    FACT_PART(c->chain)),
-			  "drops everything by policy");
+	if (c->family == FW_BRIDGE && c->policy_drop && !c->use && c->hook != FW_HOOK_FORWARD) {
+		facts_add(
+			&l->bridges,
+			FACT_NAME("firewall/bridge/%s/%s", FACT_PART(c->table), FACT_PART(c->name)),
+			"drops everything by policy");
 		l->n_bridges++;
 	}
 	for (size_t i = 0; i < MAKERS; i++) {
 		for (size_t j = 0; j < ARRAY_SIZE(makers[i].prefixes); j++)
 			l->n_chains[i] += makers[i].prefixes[j] &&
-					  text_begins(c->chain, makers[i].prefixes[j]);
+					  text_begins(c->name, makers[i].prefixes[j]);
 	}
 }
 

@@ -3,13 +3,11 @@
 
 #include <errno.h>
 #include <linux/netfilter.h>
-#include <linux/netfilter/nf_tables.h>
 #include <net/if.h>
 #include <string.h>
 
 #include "os/kernel/culprit.h"
 #include "os/kernel/legacy.h"
-#include "wire/nft/batch.h"
 #include "wire/nft/packet.h"
 #include "wire/nft/rule.h"
 
@@ -32,7 +30,7 @@ struct chain {
 struct fates_table {
 	struct fates_table *next;
 	struct fates *fates;
-	uint8_t proto;
+	enum fw_family family;
 	const char *name, *owner; /* owner NULL = iptables or nftables */
 	bool dormant;
 	const struct legacy_table *legacy; /* NULL = of nf_tables */
@@ -63,11 +61,11 @@ static struct nl_bytes keep(struct fates *f, struct nl_bytes bytes)
 
 /* ---- tables and base chains ---- */
 
-static struct fates_table *add_table(struct fates *f, uint8_t proto, const char *name)
+static struct fates_table *add_table(struct fates *f, enum fw_family family, const char *name)
 {
 	struct fates_table *t = arena_new(f->arena, struct fates_table);
 
-	*t = (struct fates_table){f->tables, f, proto, arena_strdup(f->arena, name)};
+	*t = (struct fates_table){f->tables, f, family, arena_strdup(f->arena, name)};
 	return f->tables = t;
 }
 
@@ -86,62 +84,66 @@ static void add_base(struct fates *f, struct fates_base base)
 static int on_table(void *arg, const struct nl_msg *m)
 {
 	struct fates *f = arg;
+	const struct nft_msg_table *table = &f->last.table;
 	struct fates_table *t;
 	struct culprit owner;
 
-	if (!nft_listing_decode(m, &f->last))
+	if (!nft_msg_decode_any(m, &f->last))
 		return -EBADMSG;
-	t = add_table(f, f->last.proto, f->last.table);
-	t->dormant = f->last.flags & NFT_TABLE_F_DORMANT;
+	if (f->last.type != NFT_IS_TABLE)
+		return 0;
+	t = add_table(f, table->family, table->name);
+	t->dormant = table->dormant;
 	if (strcmp(t->name, "firewalld") == 0) {
 		t->owner = t->name;
-	} else if (f->last.flags & NFT_TABLE_F_OWNER) {
-		culprit_lookup(f->last.owner, NULL, &owner);
+	} else if (table->owned) {
+		culprit_lookup(table->owner_port, NULL, &owner);
 		t->owner = owner.comm[0] ? arena_strdup(f->arena, owner.comm) : "another-process";
 	}
 	return 0;
 }
 
-static int hook_of(const struct nft_listing *c)
+static int hook_of(const struct nft_msg_chain *c)
 {
-	if (c->proto == NFPROTO_NETDEV)
-		return c->hook == NF_NETDEV_INGRESS ? HOOK_INGRESS : HOOK_EGRESS;
-	return c->hook < NF_INET_NUMHOOKS ? (int)c->hook : HOOK_INGRESS;
+	if (c->family == FW_NETDEV)
+		return c->hook_number == NF_NETDEV_INGRESS ? HOOK_INGRESS : HOOK_EGRESS;
+	return c->hook_number < NF_INET_NUMHOOKS ? (int)c->hook_number : HOOK_INGRESS;
 }
 
 static int on_chain(void *arg, const struct nl_msg *m)
 {
 	struct fates *f = arg;
-	const struct nft_listing *c = &f->last;
+	const struct nft_msg_chain *c = &f->last.chain;
 	struct fates_table *t = f->tables;
-	bool nat;
 
-	if (!nft_listing_decode(m, &f->last))
+	if (!nft_msg_decode_any(m, &f->last))
 		return -EBADMSG;
+	if (f->last.type != NFT_IS_CHAIN)
+		return 0;
 	if (f->on_chain)
 		f->on_chain(f->arg, c);
-	while (t && (t->proto != c->proto || strcmp(t->name, c->table) != 0))
+	while (t && (t->family != c->family || strcmp(t->name, c->table) != 0))
 		t = t->next;
-	if (!t || t->dormant || c->proto == NFPROTO_BRIDGE || c->proto == NFPROTO_ARP)
+	if (!t || t->dormant || c->family == FW_BRIDGE)
 		return 0;
 	if (strcmp(t->name, "filter") == 0 &&
-	    (text_begins(c->chain, "ufw-") || text_begins(c->chain, "ufw6-")))
+	    (text_begins(c->name, "ufw-") || text_begins(c->name, "ufw6-")))
 		t->owner = "UFW";
-	nat = strcmp(c->type, "nat") == 0;
 	/* iptables writes the names of base chains in capitals. */
-	if (c->base && !(nat && strcmp(t->name, "nat") == 0 && c->chain[0] < 'a'))
-		add_base(f, (struct fates_base){NULL, t, arena_strdup(f->arena, c->chain),
-						hook_of(c), (int32_t)c->priority, nat,
-						c->policy_drop, c->n_packets, keep(f, c->links)});
+	if (c->base && !(c->nat && strcmp(t->name, "nat") == 0 && c->name[0] < 'a'))
+		add_base(f, (struct fates_base){NULL, t, arena_strdup(f->arena, c->name),
+						hook_of(c), c->priority, c->nat, c->policy_drop,
+						c->n_packets, keep(f, c->links)});
 	return 0;
 }
 
-static int list(struct fates *f, unsigned type, nlsock_msg_fn *fn, struct err *err)
+static int list(struct fates *f, bool (*get)(struct nl_buf *b, uint32_t seq), nlsock_msg_fn *fn,
+		struct err *err)
 {
 	uint8_t bytes[REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
 
-	nft_listing_get_all(&b, nlsock_seq(f->sock), type);
+	get(&b, nlsock_seq(f->sock));
 	return nlsock_dump(f->sock, &b, fn, f, err);
 }
 
@@ -154,9 +156,9 @@ int fates_list(struct fates *f, struct err *err)
 		f->bases = NULL;
 		if (f->on_chain)
 			f->on_chain(f->arg, NULL);
-		r = list(f, NFT_MSG_GETTABLE, on_table, err);
+		r = list(f, nft_msg_get_tables, on_table, err);
 		if (r == 0)
-			r = list(f, NFT_MSG_GETCHAIN, on_chain, err);
+			r = list(f, nft_msg_get_chains, on_chain, err);
 	}
 	if (r == NLSOCK_INTERRUPTED)
 		return err_set(err, -EAGAIN,
@@ -170,7 +172,7 @@ int fates_list(struct fates *f, struct err *err)
 static void add_legacy(struct fates *f, const struct legacy_table *legacy, const char *name,
 		       int32_t priority)
 {
-	struct fates_table *t = add_table(f, legacy->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, name);
+	struct fates_table *t = add_table(f, legacy->v6 ? FW_IP6 : FW_IP, name);
 
 	t->legacy = legacy;
 	t->owner = legacy_owner(legacy);
@@ -207,17 +209,17 @@ int fates_list_legacy(struct fates *f, struct err *err)
 static int on_rule(void *arg, const struct nl_msg *m)
 {
 	struct fates_table *t = arg;
-	struct nft_listing *last = &t->fates->last;
+	const struct nft_msg_rule *last = &t->fates->last.rule;
 	struct fw_fate_rule *rule;
 
-	if (!nft_listing_decode(m, last))
+	if (!nft_msg_decode_any(m, &t->fates->last))
 		return -EBADMSG;
 	/* Old kernels ignore the names in the request. */
 	if (strcmp(last->table, t->name) != 0 || strcmp(last->chain, t->chains->name) != 0)
 		return 0;
 	rule = arena_new(t->fates->arena, struct fw_fate_rule);
 	*rule = (struct fw_fate_rule){NULL, t->chains->name, last->handle,
-				      keep(t->fates, last->bytes).p, last->bytes.n};
+				      keep(t->fates, last->expressions).p, last->expressions.n};
 	*t->end = rule;
 	t->end = &rule->next;
 	return 0;
@@ -234,7 +236,7 @@ static int read_rules(struct fates_table *t, struct chain *c)
 
 		c->first = NULL;
 		t->end = &c->first;
-		nft_listing_get_rules(&b, nlsock_seq(sock), t->proto, t->name, c->name);
+		nft_msg_get_rules(&b, nlsock_seq(sock), t->family, t->name, c->name);
 		r = nlsock_dump(sock, &b, on_rule, t, NULL);
 	}
 	return r;
@@ -267,9 +269,9 @@ static int on_element(void *arg, const struct nl_msg *m)
 {
 	struct fates *f = arg;
 
-	if (!nft_listing_decode(m, &f->last))
+	if (!nft_msg_decode_any(m, &f->last))
 		return -EBADMSG;
-	f->last.bytes = keep(f, f->last.bytes);
+	f->last.elements.list = keep(f, f->last.elements.list);
 	return 0;
 }
 
@@ -279,8 +281,7 @@ static int get_element(struct fates_table *t, const char *set, struct nl_bytes k
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_ack ack;
 
-	nft_listing_get_element(&b, nlsock_seq(t->fates->sock),
-				&(struct nft_listing_set){t->proto, t->name, set}, key);
+	nft_msg_get_element(&b, nlsock_seq(t->fates->sock), t->family, t->name, set, key);
 	return nlsock_request(t->fates->sock, &b, on_element, t->fates, &ack);
 }
 
@@ -294,7 +295,7 @@ static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, st
 	/* Linux before 5.13 refuses the second question: it has no such elements. */
 	if (r < 0 && get_element(t, set, (struct nl_bytes){0}) < 0)
 		return FW_MEETS_NO;
-	*ret = t->fates->last.bytes;
+	*ret = nft_msg_first_data(&t->fates->last.elements);
 	return FW_MEETS_YES;
 }
 
@@ -313,11 +314,11 @@ static void run(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
 
 static bool sees(const struct fates_base *b, const struct fw_packet *p)
 {
-	if (b->table->proto == (p->v6 ? NFPROTO_IPV4 : NFPROTO_IPV6) || (b->nat && p->later))
+	if (b->table->family == (p->v6 ? FW_IP : FW_IP6) || (b->nat && p->later))
 		return false;
 	switch (b->hook) {
 	case HOOK_INGRESS:
-		return nft_listing_has_link(b->links, p->iif);
+		return nft_msg_has_link(b->links, p->iif);
 	case NF_INET_PRE_ROUTING:
 		return p->hook != FW_HOOK_OUTPUT;
 	case NF_INET_LOCAL_IN:
@@ -329,7 +330,7 @@ static bool sees(const struct fates_base *b, const struct fw_packet *p)
 	case NF_INET_POST_ROUTING:
 		return p->hook != FW_HOOK_INPUT;
 	default:
-		return nft_listing_has_link(b->links, p->oif);
+		return nft_msg_has_link(b->links, p->oif);
 	}
 }
 
@@ -354,15 +355,12 @@ static void describe(const struct fates_base *b, struct fates_answer *a)
 					    "output",  "postrouting", "egress"};
 	const struct fates_table *t = b->table;
 	const struct fw_fate_rule *rule = a->fate.rule;
-	const enum fw_family family = t->proto == NFPROTO_IPV4	 ? FW_IP
-				      : t->proto == NFPROTO_IPV6 ? FW_IP6
-								 : FW_INET;
+	const enum fw_family family = t->family == FW_NETDEV ? FW_INET : t->family;
 	struct fw_step step = {0};
 
 	a->legacy = t->legacy;
-	a->family = t->legacy			 ? (family == FW_IP6 ? "legacy6" : "legacy")
-		    : t->proto == NFPROTO_NETDEV ? "netdev"
-						 : fw_family_names[family];
+	a->family =
+		t->legacy ? (family == FW_IP6 ? "legacy6" : "legacy") : fw_family_names[t->family];
 	a->hook = hooks[b->hook - HOOK_INGRESS];
 	a->owner = t->owner ? t->owner : "nftables";
 	if (!t->owner && family != FW_INET && strcasecmp(b->name, a->hook) == 0 &&
@@ -400,7 +398,7 @@ bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain
 {
 	_cleanup_(arena_fini) struct arena arena;
 	struct fates f = {sock, &arena};
-	struct fates_table t = {NULL, &f, nft_batch_proto(c->family), table};
+	struct fates_table t = {NULL, &f, c->family, table};
 	const struct fates_base b = {NULL, &t, chain, NF_INET_LOCAL_IN,
 				     .policy_drop = c->policy_drop};
 	struct fw_packet p = *packet;

@@ -12,19 +12,19 @@
 #include "base/arena.h"
 #include "model/fw_fate.h"
 #include "os/kernel/nlsock.h"
-#include "wire/nft/listing.h"
+#include "wire/nft/msg.h"
 
 struct fates {
 	struct nlsock *sock; /* for NETLINK_NETFILTER; borrowed */
 	struct arena *arena;
 	/* Gets each chain of nf_tables; after NULL, the list begins again. May be NULL. */
-	void (*on_chain)(void *arg, const struct nft_listing *chain);
+	void (*on_chain)(void *arg, const struct nft_msg_chain *chain);
 	void *arg;
 
 	/* Private; start with zero. */
 	struct fates_table *tables;
 	struct fates_base *bases; /* in the order in which a packet meets them */
-	struct nft_listing last;  /* the last answer of the kernel */
+	struct nft_msg last;	  /* the last answer of the kernel */
 };
 
 /* Finds the base chains: those of nf_tables; those of iptables-legacy. */

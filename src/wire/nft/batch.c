@@ -14,10 +14,9 @@
 uint8_t nft_batch_proto(enum fw_family family)
 {
 	static const uint8_t protos[FW__COUNT] = {
-		[FW_IP] = NFPROTO_IPV4,
-		[FW_IP6] = NFPROTO_IPV6,
-		[FW_INET] = NFPROTO_INET,
-		[FW_BRIDGE] = NFPROTO_BRIDGE,
+		[FW_IP] = NFPROTO_IPV4,	      [FW_IP6] = NFPROTO_IPV6,
+		[FW_INET] = NFPROTO_INET,     [FW_BRIDGE] = NFPROTO_BRIDGE,
+		[FW_NETDEV] = NFPROTO_NETDEV,
 	};
 
 	return protos[family];

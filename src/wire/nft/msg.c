@@ -66,6 +66,28 @@ bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family,
 	return nl_end(b);
 }
 
+bool nft_msg_get_element(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
+			 const char *set, struct nl_bytes key)
+{
+	size_t list, element, value;
+
+	nft_batch_message(b, seq, NFT_MSG_GETSETELEM, 0, nft_batch_proto(family));
+	nl_put_str(b, NFTA_SET_ELEM_LIST_TABLE, table);
+	nl_put_str(b, NFTA_SET_ELEM_LIST_SET, set);
+	list = nl_nest(b, NFTA_SET_ELEM_LIST_ELEMENTS);
+	element = nl_nest(b, NFTA_LIST_ELEM);
+	if (key.n) {
+		value = nl_nest(b, NFTA_SET_ELEM_KEY);
+		nl_put(b, NFTA_DATA_VALUE, key.p, key.n);
+		nl_nest_end(b, value);
+	} else {
+		nl_put_be32(b, NFTA_SET_ELEM_FLAGS, NFT_SET_ELEM_CATCHALL);
+	}
+	nl_nest_end(b, element);
+	nl_nest_end(b, list);
+	return nl_end(b);
+}
+
 /* ---- answers and notifications ---- */
 
 /* Attributes of all messages that are decoded here, before they are converted. */
@@ -114,6 +136,7 @@ static bool decode_chain(struct nl_bytes attrs, struct nft_msg_chain *c)
 	static const struct nl_field names[] = {
 		NL_FIELD(NFTA_CHAIN_TABLE, NL_STR, nft_msg_chain, table),
 		NL_FIELD(NFTA_CHAIN_NAME, NL_STR, nft_msg_chain, name),
+		NL_FIELD(NFTA_CHAIN_USE, NL_BE32, nft_msg_chain, use),
 	};
 	static const struct nl_field fields[] = {
 		NL_FIELD(NFTA_CHAIN_POLICY, NL_BE32, raw, policy),
@@ -140,6 +163,8 @@ static bool decode_chain(struct nl_bytes attrs, struct nft_msg_chain *c)
 	c->nat = strcmp(r.type, "nat") == 0;
 	c->policy_drop = r.policy == NF_DROP;
 	c->hook = hook_from(r.hook);
+	c->hook_number = r.hook;
+	c->links = r.nest;
 	c->priority = (int32_t)r.priority;
 	return c->table[0] != '\0' && c->name[0] != '\0';
 }
@@ -242,7 +267,7 @@ static void find_type(unsigned number, struct nft_msg *ret)
 	}
 }
 
-bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
+static bool decode(bool netdev, const struct nl_msg *m, struct nft_msg *ret)
 {
 	struct nl_bytes attrs;
 	struct nfgenmsg h;
@@ -253,6 +278,8 @@ bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
 		return true;
 	if (!nl_header(m, &h, sizeof(h), &attrs))
 		return false;
+	if (h.nfgen_family == NFPROTO_NETDEV && !netdev)
+		return true;
 	if (family_from(h.nfgen_family, &ret->family) || NFNL_MSG_TYPE(m->type) == NFT_MSG_NEWGEN)
 		find_type(NFNL_MSG_TYPE(m->type), ret);
 	switch (ret->type) {
@@ -283,4 +310,41 @@ bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
 		break;
 	}
 	return true;
+}
+
+bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret)
+{
+	return decode(false, m, ret);
+}
+
+bool nft_msg_decode_any(const struct nl_msg *m, struct nft_msg *ret)
+{
+	return decode(true, m, ret);
+}
+
+struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e)
+{
+	struct nl_attr a;
+
+	return nl_attr_find(e->list, NFTA_LIST_ELEM, &a) &&
+			       nl_attr_find(a.value, NFTA_SET_ELEM_DATA, &a)
+		       ? a.value
+		       : (struct nl_bytes){0};
+}
+
+#define DEVICE_PREFIX 2 /* NFTA_DEVICE_PREFIX: "eth*", which old headers do not have */
+
+bool nft_msg_has_link(struct nl_bytes links, const char *link)
+{
+	char name[LINK_NAME_SIZE];
+	struct nl_attr list, a;
+
+	if (!link[0] || !nl_attr_find(links, NFTA_HOOK_DEVS, &list))
+		return false;
+	while (nl_attr_next(&list.value, &a)) {
+		if (nl_get_str(&a, name, sizeof(name)) &&
+		    (a.type == DEVICE_PREFIX ? text_begins(link, name) : strcmp(link, name) == 0))
+			return true;
+	}
+	return false;
 }

@@ -34,6 +34,10 @@ bool nft_msg_get_sets(struct nl_buf *b, uint32_t seq, enum fw_family family, con
 /* Requests the elements of a set. If there is no such table or set, the answer is an error. */
 bool nft_msg_get_elements(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
 			  const char *set);
+/* The kernel looks the key up as it does for a packet, also in ranges. The answer is the element,
+ * or -ENOENT. An empty key asks for the element that catches all others. */
+bool nft_msg_get_element(struct nl_buf *b, uint32_t seq, enum fw_family family, const char *table,
+			 const char *set, struct nl_bytes key);
 
 /* ---- answers and notifications ---- */
 
@@ -65,7 +69,10 @@ struct nft_msg_chain {
 	bool base, nat, policy_drop;
 	enum fw_hook hook; /* of base chains */
 	int32_t priority;
-	uint64_t n_packets; /* that met the policy, if the kernel counts them */
+	uint32_t hook_number;  /* as its family counts */
+	uint32_t use;	       /* its rules, and jumps to it */
+	struct nl_bytes links; /* borrowed from the message, for nft_msg_has_link() */
+	uint64_t n_packets;    /* that met the policy, if the kernel counts them */
 	char table[NFT_NAME_SIZE], name[NFT_NAME_SIZE];
 };
 
@@ -115,5 +122,11 @@ struct nft_msg {
 
 /* False: an invalid nf_tables message. */
 bool nft_msg_decode(const struct nl_msg *m, struct nft_msg *ret);
+/* The same, also for the family netdev, in which Loden has nothing. */
+bool nft_msg_decode_any(const struct nl_msg *m, struct nft_msg *ret);
+/* Is a chain at hook ingress or egress attached to this link? */
+bool nft_msg_has_link(struct nl_bytes links, const char *link);
+/* NFTA_SET_ELEM_DATA of the first element; empty = it has none. */
+struct nl_bytes nft_msg_first_data(const struct nft_msg_elements *e);
 
 #endif

@@ -63,7 +63,7 @@ static int forget_rules(void **state)
 static void a_rule_equals_what_was_written_and_nothing_else(void **state)
 {
 	(void)state;
-	for (enum fw_family family = 0; family < FW__COUNT; family++) {
+	for (enum fw_family family = 0; family <= FW_BRIDGE; family++) {
 		struct nft_batch t = scene_begin();
 
 		chain.table.family = family;

@@ -20,7 +20,7 @@
 
 #include "expr.h"
 #include "wire/nft/batch.h"
-#include "wire/nft/listing.h"
+#include "wire/nft/msg.h"
 
 static struct fw_packet packet(void)
 {
@@ -431,38 +431,40 @@ static void test_later_packets(void **state)
 }
 
 /* The requests have the attributes of their answers. */
-static struct nft_listing answer(unsigned type)
+static struct nft_msg answer(unsigned type)
 {
 	struct nl_bytes rest = {bytes, b.len};
-	struct nft_listing l;
+	struct nft_msg msg;
 	struct nl_msg m;
 
 	assert_true(nl_msg_next(&rest, &m));
 	m.type = (uint16_t)((m.type & 0xff00) | type);
-	assert_true(nft_listing_decode(&m, &l));
+	assert_true(nft_msg_decode(&m, &msg) && msg.type == NFT_IS_OTHER);
+	assert_true(nft_msg_decode_any(&m, &msg));
 	b = NL_BUF(bytes);
-	return l;
+	return msg;
 }
 
-static void test_listing(void **state)
+static void test_netdev(void **state)
 {
-	const struct nft_listing_set set = {NFPROTO_NETDEV, "t", "s"};
-	struct nft_listing l;
+	struct nft_msg_chain l;
 	size_t hook, links;
 
 	(void)state;
 	b = NL_BUF(bytes);
-	assert_true(nft_listing_get_rules(&b, 1, NFPROTO_NETDEV, "t", "c"));
-	assert_string_equal(answer(NFT_MSG_NEWRULE).chain, "c");
-	assert_true(nft_listing_get_all(&b, 1, NFT_MSG_GETTABLE));
-	assert_int_equal(answer(NFT_MSG_NEWTABLE).proto, NFPROTO_UNSPEC);
 	for (size_t n = 0; n < 2; n++) {
-		assert_true(
-			nft_listing_get_element(&b, 1, &set, (struct nl_bytes){bytes + 999, n}));
-		assert_int_equal(answer(NFT_MSG_NEWSETELEM).proto, NFPROTO_NETDEV);
+		struct nft_msg msg;
+
+		assert_true(nft_msg_get_element(&b, 1, FW_NETDEV, "t", "s",
+						(struct nl_bytes){bytes + 999, n}));
+		msg = answer(NFT_MSG_NEWSETELEM);
+		assert_string_equal(msg.elements.set, "s");
+		assert_int_equal(nft_msg_first_data(&msg.elements).n, 0);
 	}
 
 	nft_batch_message(&b, 1, NFT_MSG_NEWCHAIN, 0, NFPROTO_NETDEV);
+	nl_put_str(&b, NFTA_CHAIN_TABLE, "t");
+	nl_put_str(&b, NFTA_CHAIN_NAME, "c");
 	nl_put_be32(&b, NFTA_CHAIN_POLICY, NF_DROP);
 	hook = nl_nest(&b, NFTA_CHAIN_HOOK);
 	nl_put_be32(&b, NFTA_HOOK_PRIORITY, (uint32_t)-5);
@@ -472,20 +474,19 @@ static void test_listing(void **state)
 	nl_nest_end(&b, links);
 	nl_nest_end(&b, hook);
 	assert_true(nl_end(&b));
-	l = answer(NFT_MSG_NEWCHAIN);
-	assert_true(l.base && l.policy_drop && (int32_t)l.priority == -5);
-	assert_true(nft_listing_has_link(l.links, "eth0") &&
-		    nft_listing_has_link(l.links, "wlan0"));
-	assert_false(nft_listing_has_link(l.links, "eth01") || nft_listing_has_link(l.links, ""));
+	l = answer(NFT_MSG_NEWCHAIN).chain;
+	assert_true(l.base && l.policy_drop && l.priority == -5);
+	assert_true(nft_msg_has_link(l.links, "eth0") && nft_msg_has_link(l.links, "wlan0"));
+	assert_false(nft_msg_has_link(l.links, "eth01") || nft_msg_has_link(l.links, ""));
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_meta),	cmocka_unit_test(test_headers),
-		cmocka_unit_test(test_sets),	cmocka_unit_test(test_what_is_not_understood),
-		cmocka_unit_test(test_xt),	cmocka_unit_test(test_notes),
-		cmocka_unit_test(test_listing), cmocka_unit_test(test_later_packets),
+		cmocka_unit_test(test_meta),   cmocka_unit_test(test_headers),
+		cmocka_unit_test(test_sets),   cmocka_unit_test(test_what_is_not_understood),
+		cmocka_unit_test(test_xt),     cmocka_unit_test(test_notes),
+		cmocka_unit_test(test_netdev), cmocka_unit_test(test_later_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
