@@ -6,15 +6,6 @@
 #include "backend/backend.h"
 #include "core/want/names.h"
 
-const char *const phase_names[] = {
-	[PHASE_WAIT_CONFIG] = "wait-config",
-	[PHASE_WAIT_UPLINK] = "wait-uplink",
-	[PHASE_WAIT_LEASES] = "wait-leases",
-	[PHASE_WAIT_LEASE] = "wait-lease",
-	[PHASE_RUN] = "run",
-};
-static_assert(ARRAY_SIZE(phase_names) == PHASE__COUNT, "a name for each");
-
 struct brain *brain_new(const struct brain_conf *conf)
 {
 	struct arena arena;

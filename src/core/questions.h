@@ -22,8 +22,6 @@ enum phase {
 	PHASE__COUNT,
 };
 
-extern const char *const phase_names[PHASE__COUNT];
-
 enum phase brain_phase(const struct brain *b);
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
 /* Which node has this address, as facts (backend/node_of.h). NULL: the peers. */

@@ -9,28 +9,8 @@ const char *const fw_family_names[FW__COUNT] = {
 };
 static_assert(FW__COUNT == 5, "name the new family");
 
-const char *const fw_verdict_names[FW_VERDICT__COUNT] = {
-	[FW_CONTINUE] = "continue",
-	[FW_ACCEPT] = "accept",
-	[FW_DROP] = "drop",
-	[FW_RETURN] = "return",
-};
-static_assert(FW_VERDICT__COUNT == 4, "name the new verdict");
-
-const char *const fw_hook_names[FW_HOOK__COUNT] = {
-	[FW_HOOK_FORWARD] = "forward",	     [FW_HOOK_POSTROUTING] = "postrouting",
-	[FW_HOOK_INPUT] = "input",	     [FW_HOOK_OUTPUT] = "output",
-	[FW_HOOK_PREROUTING] = "prerouting", [FW_HOOK_OTHER] = "other",
-};
-static_assert(FW_HOOK__COUNT == 6, "name the new hook");
-
-const char *const fw_owner_names[FW_OWNER__COUNT] = {
-	[FW_OWNER_IPTABLES] = "iptables",
-	[FW_OWNER_NATIVE] = "native",
-	[FW_OWNER_FLANNEL] = "flannel",
-	[FW_OWNER_LEGACY] = "legacy",
-};
-static_assert(FW_OWNER__COUNT == 4, "name the new owner");
+const char *const fw_effect_names[] = {"continue", "accept", "drop", "return", "jump", "goto"};
+static_assert(ARRAY_SIZE(fw_effect_names) == FW_EFFECT__COUNT, "an effect without a name");
 
 bool fw_rule_eq(const struct fw_rule *a, const struct fw_rule *b)
 {
@@ -69,7 +49,7 @@ void fw_rule_format(const struct fw_rule *r, struct text *t)
 	format_name("oifname", r->oif, t);
 	if (r->opaque)
 		text_add(t, "(more) ");
-	text_add(t, "%s", fw_verdict_names[r->verdict]);
+	text_add(t, "%s", fw_effect_names[r->verdict]);
 }
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)

@@ -29,15 +29,18 @@ enum fw_family {
 
 extern const char *const fw_family_names[FW__COUNT]; /* as nft writes them */
 
-enum fw_verdict {
-	FW_CONTINUE,
-	FW_ACCEPT,
-	FW_DROP, /* also reject */
-	FW_RETURN,
-	FW_VERDICT__COUNT,
+/* What a rule does with a matching packet. */
+enum fw_effect {
+	FW_EFFECT_NONE, /* it counts, logs, marks or queues, or is not understood */
+	FW_EFFECT_ACCEPT,
+	FW_EFFECT_DROP, /* also reject */
+	FW_EFFECT_RETURN,
+	FW_EFFECT_JUMP,
+	FW_EFFECT_GOTO,
+	FW_EFFECT__COUNT,
 };
 
-extern const char *const fw_verdict_names[FW_VERDICT__COUNT]; /* "continue" "accept" … */
+extern const char *const fw_effect_names[FW_EFFECT__COUNT];
 
 /* All conditions must match; unset ones match everything. */
 struct fw_rule {
@@ -48,7 +51,7 @@ struct fw_rule {
 	bool counter;
 	uint64_t n_packets; /* have only; not compared */
 	bool opaque;	    /* have only: it has expressions that we do not write */
-	enum fw_verdict verdict;
+	enum fw_effect verdict;
 	char comment[FW_COMMENT_SIZE];
 };
 
@@ -68,9 +71,6 @@ enum fw_hook {
 	FW_HOOK__COUNT,
 };
 
-/* "forward" "postrouting" "input" "output" "prerouting" "other" */
-extern const char *const fw_hook_names[FW_HOOK__COUNT];
-
 /* Whose chain it is, and what we may do with it. */
 enum fw_owner {
 	FW_OWNER_IPTABLES, /* iptables-nft's `ip[6] filter FORWARD`: we may add accept rules */
@@ -79,9 +79,6 @@ enum fw_owner {
 	FW_OWNER_LEGACY,   /* flannel's or FORWARD in iptables-legacy: never changed, named */
 	FW_OWNER__COUNT,
 };
-
-/* "iptables" "native" "flannel" "legacy" */
-extern const char *const fw_owner_names[FW_OWNER__COUNT];
 
 /* How packets of the overlay come to this node: UDP to `port`, through the uplink. */
 struct fw_arrival {

@@ -3,22 +3,16 @@
 
 #include <string.h>
 
-void fw_exempt_begin(struct fw_exempt *w, const struct cidr *pods, bool legacy,
-		     struct fw_exemptions *found)
-{
-	w->pods = *pods;
-	w->found = found;
-	w->n = 1;
-	w->at = 0;
-	w->chains[0].return_ends = true;
-	w->chains[0].packets = (struct fw_exemption){
-		.v6 = !ip_is_v4(&pods->ip), .legacy = legacy, .chain = "POSTROUTING"};
-}
+struct walk {
+	struct cidr pods;
+	struct fw_exemptions *found;
+	size_t n, at;
 
-const char *fw_exempt_next(struct fw_exempt *w)
-{
-	return w->at < w->n ? w->chains[w->at++].packets.chain : NULL;
-}
+	struct {
+		struct fw_exemption packets; /* that get there */
+		bool return_ends;
+	} chains[LIMIT_FW_EXEMPT_CHAINS];
+};
 
 /* These programs exempt only packets of their own. kube-proxy has thousands of chains. */
 static bool is_known(const char *chain)
@@ -63,8 +57,9 @@ static void add_found(struct fw_exemptions *found, const struct fw_exemption *e)
 		found->v[found->n++] = *e;
 }
 
-void fw_exempt_rule(struct fw_exempt *w, const struct fw_rule *rule, const struct fw_step *step)
+static void on_rule(void *arg, const struct fw_rule *rule, const struct fw_step *step)
 {
+	struct walk *w = arg;
 	const bool return_ends = w->chains[w->at - 1].return_ends;
 	const bool leaves = step->effect == FW_EFFECT_JUMP || step->effect == FW_EFFECT_GOTO;
 	const bool to_flannel = leaves && fw_flannel_chain("nat", step->chain);
@@ -80,4 +75,14 @@ void fw_exempt_rule(struct fw_exempt *w, const struct fw_rule *rule, const struc
 	w->chains[w->n].packets = e;
 	w->chains[w->n++].return_ends =
 		to_flannel || (step->effect == FW_EFFECT_GOTO && return_ends);
+}
+
+void fw_exempt(const struct fw_table *nat, const struct cidr *pods, bool legacy,
+	       struct fw_exemptions *found)
+{
+	struct walk w = {
+		*pods, found, 1, 0, {{{!ip_is_v4(&pods->ip), legacy, "POSTROUTING"}, true}}};
+
+	while (w.at < w.n)
+		nat->each(nat->arg, w.chains[w.at++].packets.chain, on_rule, &w);
 }

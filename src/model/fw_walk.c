@@ -3,30 +3,37 @@
 
 #include <string.h>
 
-const char *const fw_effect_names[] = {"none", "accept", "drop", "return", "jump", "goto"};
-static_assert(ARRAY_SIZE(fw_effect_names) == FW_EFFECT__COUNT, "an effect without a name");
+#include "base/arena.h"
 
-const char *const fw_scope_names[] = {"all", "place", "some"};
-static_assert(ARRAY_SIZE(fw_scope_names) == FW_SCOPE__COUNT, "a scope without a name");
+/* What happens to the packet in a chain, and by which rule. */
+struct end {
+	enum fw_effect effect; /* accept, drop, or any other: it goes on behind the chain */
+	uint64_t handle;       /* 0 = the chain's end */
+	size_t n_ours;	       /* our accept rules in front of it */
+};
 
-static void start_chain(struct fw_walk *w, size_t i)
-{
-	w->reading = i;
-	w->chains[i].first_jump = w->n_jumps;
-}
+struct state {
+	const struct fw_walk *walk;
+	struct fw_chain *c;
+	struct fw_place *place;
+	size_t n_ours, n_chains, n_jumps;
+	bool in_base, ended; /* the chain that is being read */
+	struct end end;
+	struct arena arena;
 
-void fw_walk_begin(struct fw_walk *w, bool policy_drop, const struct cidr networks[2])
-{
-	/* The chains' names are 32 kB; each is written before it is read. */
-	memset(w, 0, offsetof(struct fw_walk, chains));
-	memset(&w->chains[0], 0, sizeof(w->chains[0]));
-	memcpy(w->networks, networks, sizeof(w->networks));
-	w->policy_drop = policy_drop;
-	w->n_chains = 1;
-	start_chain(w, 0);
-}
+	struct chain {
+		const char *name;
+		bool judged;
+		enum fw_effect effect;
+	} chains[LIMIT_FW_WALK_CHAINS];
 
-/* ---- reading ---- */
+	struct jump {
+		struct chain *to;
+		struct end at;
+	} *jumps;
+
+	size_t room;
+};
 
 static bool leaves_in(const struct cidr *match, bool negated, const struct cidr *network)
 {
@@ -42,7 +49,7 @@ static bool is_wide(const struct fw_walk *w, const struct fw_rule *r)
 {
 	if (!cidr_is_set(&r->saddr) && !cidr_is_set(&r->daddr))
 		return true;
-	for (size_t i = 0; i < ARRAY_SIZE(w->networks); i++) {
+	for (size_t i = 0; i < IPV__COUNT; i++) {
 		const struct cidr *network = &w->networks[i];
 
 		if (cidr_is_set(network) && leaves_in(&r->saddr, r->saddr_not, network) &&
@@ -52,128 +59,120 @@ static bool is_wide(const struct fw_walk *w, const struct fw_rule *r)
 	return false;
 }
 
-static bool catches(const struct fw_walk *w, const struct fw_walk_rule *r)
+static void add_handle(struct fw_place *place, uint64_t handle)
 {
-	bool blanket = w->reading == 0 && r->step->effect == FW_EFFECT_DROP;
-
-	return r->step->scope == FW_SCOPE_ALL ||
-	       (blanket && r->step->scope == FW_SCOPE_PLACE && is_wide(w, r->rule));
+	if (place->n_handles < LIMIT_FW_HANDLES)
+		place->handles[place->n_handles++] = handle;
 }
 
-/* The index of a chain, which is added if it is new; 0 = there is no room. (Nothing jumps to the
- * base chain, which is number 0.) */
-static size_t chain_index(struct fw_walk *w, const char *name)
+/* Notes it if it is. */
+static bool is_ours(struct state *s, const struct fw_rule *rule, const struct fw_step *step)
 {
-	size_t i;
+	const char *comment = s->walk->comment;
+	struct fw_chain *c = s->c;
 
-	for (i = 1; i < w->n_chains; i++) {
-		if (strcmp(w->chains[i].name, name) == 0)
-			return i;
+	if (comment ? !comment[0] || strcmp(rule->comment, comment) != 0
+		    : s->ended || step->effect != FW_EFFECT_ACCEPT || rule->opaque ||
+			      step->scope != FW_SCOPE_PLACE)
+		return false;
+	s->n_ours++;
+	add_handle(s->place, step->handle);
+	if (c->n_ours < FW_RULES_MAX)
+		c->ours[c->n_ours++] = *rule;
+	else
+		c->ours_extra = true;
+	return true;
+}
+
+static void add_jump(struct state *s, const char *name, struct end at)
+{
+	struct chain *to = s->chains;
+
+	while (to < s->chains + s->n_chains && strcmp(to->name, name) != 0)
+		to++;
+	if (to == s->chains + LIMIT_FW_WALK_CHAINS || s->n_jumps == LIMIT_FW_WALK_JUMPS)
+		return;
+	if (to == s->chains + s->n_chains)
+		s->chains[s->n_chains++].name = arena_strdup(&s->arena, name);
+	s->jumps = arena_room(&s->arena, s->jumps, s->n_jumps, &s->room, sizeof(*s->jumps));
+	s->jumps[s->n_jumps++] = (struct jump){to, at};
+}
+
+static void on_rule(void *arg, const struct fw_rule *rule, const struct fw_step *step)
+{
+	struct state *s = arg;
+	const struct end here = {step->effect, step->handle, s->n_ours};
+	const bool blanket = s->in_base && step->effect == FW_EFFECT_DROP &&
+			     step->scope == FW_SCOPE_PLACE && is_wide(s->walk, rule);
+
+	if (s->in_base && is_ours(s, rule, step))
+		return;
+	if (s->in_base && s->n_ours == 0 && s->c->n_before < UINT16_MAX)
+		s->c->n_before++;
+	if (s->ended || step->effect == FW_EFFECT_NONE || (step->scope != FW_SCOPE_ALL && !blanket))
+		return;
+	if (step->effect == FW_EFFECT_JUMP || step->effect == FW_EFFECT_GOTO)
+		add_jump(s, step->chain, here);
+	s->ended = step->effect != FW_EFFECT_JUMP;
+	if (s->ended)
+		s->end = here;
+}
+
+/* Each chain is judged once, so the recursion is at most LIMIT_FW_WALK_CHAINS deep. */
+static struct end judge(struct state *s, const char *name, bool base)
+{
+	size_t i = s->n_jumps;
+	struct end end;
+
+	s->in_base = base;
+	s->ended = false;
+	s->walk->table.each(s->walk->table.arg, name, on_rule, s);
+	end = s->ended ? s->end : (struct end){.n_ours = s->n_ours};
+	for (const size_t behind = s->n_jumps; i < behind; i++) {
+		struct jump j = s->jumps[i];
+
+		if (!j.to->judged) {
+			j.to->judged = true;
+			j.to->effect = judge(s, j.to->name, false).effect;
+		}
+		j.at.effect = j.to->effect;
+		if (j.at.effect == FW_EFFECT_ACCEPT || j.at.effect == FW_EFFECT_DROP)
+			return j.at;
 	}
-	if (i == LIMIT_FW_WALK_CHAINS)
-		return 0;
-	memset(&w->chains[i], 0, sizeof(w->chains[i]));
-	if (!text_copy(w->chains[i].name, sizeof(w->chains[i].name), name))
-		return 0;
-	w->n_chains++;
-	return i;
+	return end;
 }
 
-static void end_chain(struct fw_walk *w, enum fw_end fate, struct fw_walk_point at)
+void fw_walk(const struct fw_walk *walk, struct fw_chain *c, struct fw_place *ret)
 {
-	w->chains[w->reading].ended = true;
-	w->chains[w->reading].fate = fate;
-	w->chains[w->reading].end = at;
+	struct state s = {walk, c, ret};
+	struct end end;
+
+	*ret = (struct fw_place){0};
+	end = judge(&s, walk->base, true);
+	c->drops =
+		end.effect == FW_EFFECT_DROP || (end.effect != FW_EFFECT_ACCEPT && c->policy_drop);
+	c->drops_before_ours = c->drops && end.n_ours < s.n_ours;
+	ret->before = c->drops ? end.handle : 0;
+	arena_fini(&s.arena);
 }
 
-static void add_jump(struct fw_walk *w, const char *name, struct fw_walk_point at)
-{
-	size_t to = w->n_jumps == LIMIT_FW_WALK_JUMPS ? 0 : chain_index(w, name);
+struct jumps_to {
+	const char *chain;
+	struct fw_place *place;
+};
 
-	if (to == 0)
-		return;
-	w->jumps[w->n_jumps].to = (uint8_t)to;
-	w->jumps[w->n_jumps].at = at;
-	w->n_jumps++;
-	w->chains[w->reading].n_jumps++;
+static void on_jump(void *arg, const struct fw_rule *rule, const struct fw_step *step)
+{
+	const struct jumps_to *to = arg;
+
+	(void)rule;
+	if (strcmp(step->chain, to->chain) == 0)
+		add_handle(to->place, step->handle);
 }
 
-void fw_walk_rule(struct fw_walk *w, const struct fw_walk_rule *r)
+void fw_walk_jumps(const struct fw_table *table, const char *base, const char *to,
+		   struct fw_place *ret)
 {
-	struct fw_walk_point here = {.handle = r->handle, .n_ours = w->n_ours};
-
-	if (w->reading == 0 && r->ours) {
-		w->n_ours += w->n_ours < UINT16_MAX;
-		return;
-	}
-	if (w->reading == 0 && w->n_ours == 0 && w->n_before < UINT16_MAX)
-		w->n_before++;
-	if (w->chains[w->reading].ended || !catches(w, r))
-		return;
-
-	switch (r->step->effect) {
-	case FW_EFFECT_NONE:
-		return;
-	case FW_EFFECT_ACCEPT:
-		end_chain(w, FW_END_ACCEPTED, here);
-		return;
-	case FW_EFFECT_DROP:
-		end_chain(w, FW_END_DROPPED, here);
-		return;
-	case FW_EFFECT_RETURN:
-		end_chain(w, FW_END_PASSES, here);
-		return;
-	case FW_EFFECT_JUMP:
-		add_jump(w, r->step->chain, here);
-		return;
-	case FW_EFFECT_GOTO:
-		add_jump(w, r->step->chain, here);
-		end_chain(w, FW_END_PASSES, here); /* goto does not return here */
-		return;
-	case FW_EFFECT__COUNT:
-		break;
-	}
-	assert(!"effect");
-}
-
-/* ---- the answer ---- */
-
-/* Each chain is judged once, so the recursion is at most LIMIT_FW_WALK_CHAINS deep. The kernel
- * refuses loops, so nobody asks for the fate of a chain that is being judged. */
-static enum fw_end judge(struct fw_walk *w, size_t chain)
-{
-	size_t first = w->chains[chain].first_jump, n = w->chains[chain].n_jumps;
-
-	if (w->chains[chain].judged)
-		return w->chains[chain].fate;
-	w->chains[chain].judged = true;
-	for (size_t i = first; i < first + n; i++) {
-		enum fw_end fate = judge(w, w->jumps[i].to);
-
-		if (fate == FW_END_PASSES)
-			continue;
-		w->chains[chain].fate = fate;
-		w->chains[chain].end = w->jumps[i].at;
-		break;
-	}
-	return w->chains[chain].fate;
-}
-
-const char *fw_walk_next(struct fw_walk *w)
-{
-	struct fw_walk_point end = {.handle = 0, .n_ours = w->n_ours};
-	enum fw_end fate;
-
-	if (!w->chains[w->reading].ended)
-		end_chain(w, FW_END_PASSES, end);
-	if (w->reading + 1 < w->n_chains) {
-		start_chain(w, w->reading + 1);
-		return w->chains[w->reading].name;
-	}
-	fate = judge(w, 0);
-	end = w->chains[0].end;
-	w->drops = fate == FW_END_DROPPED || (fate == FW_END_PASSES && w->policy_drop);
-	w->drops_before_ours = w->drops && end.n_ours < w->n_ours;
-	w->drop_handle = w->drops ? end.handle : 0;
-	return NULL;
+	*ret = (struct fw_place){0};
+	table->each(table->arg, base, on_jump, &(struct jumps_to){to, ret});
 }

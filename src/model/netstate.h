@@ -146,8 +146,6 @@ enum ip_family {
 	FAMILY__COUNT,
 };
 
-extern const char *const object_family_names[FAMILY__COUNT]; /* "both" "IPv4" "IPv6" */
-
 enum ip_family object_family(const struct object *o);
 
 /* "link", "route", … */

@@ -21,13 +21,6 @@ const char *const object_labels[OBJECT_LABELS] = {
 	"route", "fw_table", "fw_chain", "guard", "envfile",	"hostport", "nexthop",
 };
 
-const char *const object_family_names[FAMILY__COUNT] = {
-	[FAMILY_BOTH] = "both",
-	[FAMILY_V4] = "IPv4",
-	[FAMILY_V6] = "IPv6",
-};
-static_assert(FAMILY__COUNT == 3, "name the new family");
-
 const char *object_kind_name(enum object_kind kind)
 {
 	return rows[kind]->name;

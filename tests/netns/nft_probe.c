@@ -74,9 +74,11 @@ static void print_rule(const struct fw_rule *r)
 
 static void print_chain(const struct fw_chain *c)
 {
+	static const char *const owners[] = {"iptables", "native", "flannel", "legacy"};
+
 	printf("chain %s %s %s %s priority %d policy %s%s%s%s%s n_before %u ours %u%s\n",
-	       fw_family_names[c->family], c->table, c->chain, fw_owner_names[c->owner],
-	       c->priority, c->policy_drop ? "drop" : "accept", c->drops ? " drops" : "",
+	       fw_family_names[c->family], c->table, c->chain, owners[c->owner], c->priority,
+	       c->policy_drop ? "drop" : "accept", c->drops ? " drops" : "",
 	       c->drops_before_ours ? " before_ours" : "", c->table_owned ? " owned by " : "",
 	       c->owner_name, c->n_before, c->n_ours, c->ours_extra ? " ours_extra" : "");
 	for (size_t i = 0; i < c->n_ours; i++)
@@ -214,8 +216,8 @@ static struct fw_chain accepts(const char *network)
 			     .n_ours = 2};
 
 	for (size_t i = 0; i < c.n_ours; i++)
-		c.ours[i] =
-			(struct fw_rule){.counter = true, .verdict = FW_ACCEPT, .comment = COMMENT};
+		c.ours[i] = (struct fw_rule){
+			.counter = true, .verdict = FW_EFFECT_ACCEPT, .comment = COMMENT};
 	c.ours[0].saddr = cidr(network);
 	c.ours[1].daddr = cidr(network);
 	return c;

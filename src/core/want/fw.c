@@ -123,7 +123,7 @@ static void add_accepts(const struct side *s, const struct brain_conf *conf)
 		.ours = {{.saddr = s->cluster}, {.daddr = s->cluster}},
 	};
 	for (size_t i = 0; i < c->n_ours; i++) {
-		c->ours[i].verdict = FW_ACCEPT;
+		c->ours[i].verdict = FW_EFFECT_ACCEPT;
 		c->ours[i].counter = true;
 		names_comment(conf, c->ours[i].comment);
 	}
@@ -173,10 +173,10 @@ static bool accepts(const struct fw_chain *have, const struct cidr *cluster)
 
 		r.counter = false;
 		r.comment[0] = '\0';
-		from = from ||
-		       fw_rule_eq(&r, &(struct fw_rule){.saddr = *cluster, .verdict = FW_ACCEPT});
-		to = to ||
-		     fw_rule_eq(&r, &(struct fw_rule){.daddr = *cluster, .verdict = FW_ACCEPT});
+		from = from || fw_rule_eq(&r, &(struct fw_rule){.saddr = *cluster,
+								.verdict = FW_EFFECT_ACCEPT});
+		to = to || fw_rule_eq(&r, &(struct fw_rule){.daddr = *cluster,
+							    .verdict = FW_EFFECT_ACCEPT});
 	}
 	return from && to;
 }

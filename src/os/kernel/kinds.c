@@ -44,7 +44,7 @@ int kinds_firewall_dump(struct kernel_dump *d, struct err *err)
 	int r = nft_dump(d->os->nft, d->kind, on_firewall, d, err);
 
 	if (r == 0 && d->kind == OBJECT_FW_CHAIN)
-		legacy_dump("/proc", d->what->fn, d->what->arg);
+		legacy_dump("/proc", d->os->names.networks, d->what->fn, d->what->arg);
 	return r;
 }
 

@@ -47,38 +47,6 @@ static const char *chain_name(const uint8_t *entry, size_t target, size_t next)
 	return t->errorname;
 }
 
-bool legacy_has_chain(const void *entries, size_t size_bytes, bool v6, const char *chain)
-{
-	size_t header = v6 ? sizeof(struct ip6t_entry) : sizeof(struct ipt_entry);
-	const uint8_t *p = entries;
-
-	while (size_bytes >= header) {
-		const struct ipt_entry *e4 = (const struct ipt_entry *)(const void *)p;
-		const struct ip6t_entry *e6 = (const struct ip6t_entry *)(const void *)p;
-		size_t target = v6 ? e6->target_offset : e4->target_offset;
-		size_t next = v6 ? e6->next_offset : e4->next_offset;
-		const char *name;
-
-		if (next < header || next > size_bytes || target < header)
-			return false;
-		name = chain_name(p, target, next);
-		if (name && strcmp(name, chain) == 0)
-			return true;
-		p += next;
-		size_bytes -= next;
-	}
-	return false;
-}
-
-/* ---- what FORWARD does ---- */
-
-struct entry {
-	size_t next;
-	bool plain; /* matches by these addresses alone */
-	struct cidr saddr, daddr;
-	enum fw_verdict verdict; /* FW_CONTINUE = the packet goes on, or we do not know */
-};
-
 /* False if the mask is not a prefix. */
 static bool to_cidr(const void *addr, const void *mask, size_t n, struct cidr *ret)
 {
@@ -102,76 +70,6 @@ static bool is_zero(const void *bytes, size_t n)
 			return false;
 	}
 	return true;
-}
-
-static enum fw_verdict verdict_of(const uint8_t *target, size_t size_bytes)
-{
-	struct xt_standard_target t;
-
-	if (size_bytes < sizeof(t.target))
-		return FW_CONTINUE;
-	memcpy(&t, target, MIN(size_bytes, sizeof(t)));
-	if (strncmp(t.target.u.user.name, "REJECT", sizeof(t.target.u.user.name)) == 0)
-		return FW_DROP;
-	if (t.target.u.user.name[0] || size_bytes < sizeof(t))
-		return FW_CONTINUE;
-	if (t.verdict == -NF_ACCEPT - 1)
-		return FW_ACCEPT;
-	return t.verdict == -NF_DROP - 1 ? FW_DROP : FW_CONTINUE;
-}
-
-static bool read_entry(const uint8_t *p, size_t left, bool v6, struct entry *ret)
-{
-	size_t header = v6 ? sizeof(struct ip6t_entry) : sizeof(struct ipt_entry), target;
-	struct ipt_entry e4;
-	struct ip6t_entry e6;
-	bool plain;
-
-	if (left < header)
-		return false;
-	memcpy(v6 ? (void *)&e6 : (void *)&e4, p, header);
-	target = v6 ? e6.target_offset : e4.target_offset;
-	*ret = (struct entry){.next = v6 ? e6.next_offset : e4.next_offset};
-	if (target < header || ret->next < target || ret->next > left)
-		return false;
-	if (v6)
-		plain = to_cidr(&e6.ipv6.src, &e6.ipv6.smsk, 16, &ret->saddr) &&
-			to_cidr(&e6.ipv6.dst, &e6.ipv6.dmsk, 16, &ret->daddr) &&
-			is_zero(e6.ipv6.iniface_mask, 2 * IFNAMSIZ) && !e6.ipv6.proto &&
-			!e6.ipv6.invflags;
-	else
-		plain = to_cidr(&e4.ip.src, &e4.ip.smsk, 4, &ret->saddr) &&
-			to_cidr(&e4.ip.dst, &e4.ip.dmsk, 4, &ret->daddr) &&
-			is_zero(e4.ip.iniface_mask, 2 * IFNAMSIZ) && !e4.ip.proto &&
-			!e4.ip.invflags;
-	ret->plain = plain && target == header; /* no matches */
-	ret->verdict = verdict_of(p + target, ret->next - target);
-	return true;
-}
-
-bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_span span,
-			 struct fw_chain *ret)
-{
-	bool v6 = ret->family == FW_IP6;
-	struct fw_chain c = *ret;
-	struct entry e;
-
-	for (size_t at = span.first; at <= span.policy && at < size_bytes; at += e.next) {
-		if (!read_entry((const uint8_t *)entries + at, size_bytes - at, v6, &e) || !e.next)
-			return false;
-		if (!e.plain || e.verdict == FW_CONTINUE)
-			continue;
-		if (!cidr_is_set(&e.saddr) && !cidr_is_set(&e.daddr)) {
-			c.drops = e.verdict == FW_DROP;
-			c.policy_drop = c.drops && at == span.policy;
-			*ret = c;
-			return true;
-		}
-		if (e.verdict == FW_ACCEPT && c.n_ours < FW_RULES_MAX)
-			c.ours[c.n_ours++] = (struct fw_rule){
-				.saddr = e.saddr, .daddr = e.daddr, .verdict = FW_ACCEPT};
-	}
-	return false;
 }
 
 /* ---- reading from the kernel ---- */
@@ -218,45 +116,6 @@ int legacy_read(const char *proc, bool v6, const char *table, struct arena *a,
 		return r == -ENOENT ? 0 : r;
 	return text_has_line(names, table, strlen(table)) ? read_table(&families[v6], table, a, ret)
 							  : 0;
-}
-
-static void dump_forward(const char *proc, bool v6, os_object_fn *fn, void *arg)
-{
-	struct fw_chain c = {.family = families[v6].family,
-			     .owner = FW_OWNER_LEGACY,
-			     .table = "filter",
-			     .chain = "FORWARD"};
-	_cleanup_(arena_fini) struct arena a = {0};
-	struct legacy_table t = {0};
-
-	if (legacy_read(proc, v6, "filter", &a, &t) > 0 &&
-	    legacy_read_forward(t.entries, t.size_bytes, t.bases[NF_INET_FORWARD], &c))
-		fn(arg, &(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c});
-}
-
-bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain)
-{
-	_cleanup_(arena_fini) struct arena a = {0};
-	struct legacy_table t = {0};
-
-	return legacy_read(proc, v6, table, &a, &t) > 0 &&
-	       legacy_has_chain(t.entries, t.size_bytes, v6, chain);
-}
-
-void legacy_dump(const char *proc, os_object_fn *fn, void *arg)
-{
-	for (size_t i = 0; i < ARRAY_SIZE(families) * FW_FLANNEL_CHAINS; i++) {
-		const bool v6 = i / FW_FLANNEL_CHAINS;
-		const struct fw_flannel_chain *flannel = &fw_flannel_chains[i % FW_FLANNEL_CHAINS];
-		struct fw_chain c = {.family = families[v6].family, .owner = FW_OWNER_LEGACY};
-
-		text_copy(c.table, sizeof(c.table), flannel->table);
-		text_copy(c.chain, sizeof(c.chain), flannel->chain);
-		if (legacy_find_chain(proc, v6, flannel->table, flannel->chain))
-			fn(arg, &(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c});
-	}
-	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		dump_forward(proc, v6, fn, arg);
 }
 
 /* ---- following a packet: net/ipv4/netfilter/ip_tables.c, ipt_do_table ---- */
@@ -480,53 +339,98 @@ bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
 	return true;
 }
 
-/* ---- rules that exempt pods from masquerading ---- */
+/* ---- what the agent asks ---- */
 
-static struct fw_rule read_conditions(const struct head *h, size_t n)
-{
-	struct fw_rule rule = {.saddr_not = h->inverted & IPT_INV_SRCIP,
-			       .daddr_not = h->inverted & IPT_INV_DSTIP};
-
-	(void)to_cidr(h->src, h->src_mask, n, &rule.saddr);
-	(void)to_cidr(h->dst, h->dst_mask, n, &rule.daddr);
-	if (!(h->inverted & IPT_INV_VIA_OUT))
-		text_add(&TEXT(rule.oif), "%.*s", IFNAMSIZ, h->oif);
-	for (size_t at = h->size_bytes; at < h->target;) {
-		const struct xt_entry_match *m = (const void *)(h->at + at);
-
-		if (strcmp(m->u.user.name, "comment") == 0)
-			text_add(&TEXT(rule.comment), "%.*s", FW_COMMENT_SIZE,
-				 (const char *)m->data);
-		at += m->u.match_size;
-	}
-	return rule;
-}
-
-static void exempt_rule(const struct legacy_table *t, size_t at, struct fw_exempt *w)
+static void read_rule(const struct legacy_table *t, size_t at, struct fw_rule *rule,
+		      struct fw_step *step)
 {
 	const struct head h = head_at(t, at);
-	const struct fw_rule rule = read_conditions(&h, t->v6 ? 16 : 4);
+	const size_t n = t->v6 ? 16 : 4;
+	const bool links = !is_zero(h.iif_mask, IFNAMSIZ) || !is_zero(h.oif_mask, IFNAMSIZ);
 	struct fw_act act = {0};
-	struct fw_step step;
+	bool more = h.protocol || h.fragments;
 
 	run_target(t, at, &(struct fw_packet){0}, &act);
-	step = (struct fw_step){.effect = act.effect};
-	memcpy(step.chain, act.chain, sizeof(step.chain));
-	fw_exempt_rule(w, &rule, &step);
+	*rule = (struct fw_rule){.saddr_not = h.inverted & IPT_INV_SRCIP,
+				 .daddr_not = h.inverted & IPT_INV_DSTIP,
+				 .verdict = act.effect};
+	more |= !to_cidr(h.src, h.src_mask, n, &rule->saddr);
+	more |= !to_cidr(h.dst, h.dst_mask, n, &rule->daddr);
+	if (!(h.inverted & IPT_INV_VIA_OUT))
+		text_add(&TEXT(rule->oif), "%.*s", IFNAMSIZ, h.oif);
+	for (size_t i = h.size_bytes; i < h.target;) {
+		const struct xt_entry_match *m = (const void *)(h.at + i);
+
+		if (strcmp(m->u.user.name, "comment") == 0)
+			text_add(&TEXT(rule->comment), "%.*s", FW_COMMENT_SIZE,
+				 (const char *)m->data);
+		else
+			more = true;
+		i += m->u.match_size;
+	}
+	rule->opaque = more || links;
+	*step = (struct fw_step){act.effect, more ? FW_SCOPE_SOME : FW_SCOPE_ALL};
+	if (!more && (links || cidr_is_set(&rule->saddr) || cidr_is_set(&rule->daddr)))
+		step->scope = FW_SCOPE_PLACE;
+	memcpy(step->chain, act.chain, sizeof(step->chain));
+}
+
+static void each_rule(void *table, const char *chain, fw_rule_fn *fn, void *arg)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+
+	for (const struct fw_fate_rule *r = legacy_rules(table, chain, &a); r; r = r->next) {
+		struct fw_rule rule;
+		struct fw_step step;
+
+		read_rule(table, offset_of(table, r), &rule, &step);
+		fn(arg, &rule, &step);
+	}
+}
+
+bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct legacy_table t = {0};
+
+	return legacy_read(proc, v6, table, &a, &t) > 0 && find_chain(&t, chain) < t.size_bytes;
+}
+
+static void dump_family(const char *proc, bool v6, const struct cidr *networks, os_object_fn *fn,
+			void *arg)
+{
+	struct fw_chain c = {.family = families[v6].family, .owner = FW_OWNER_LEGACY};
+	const struct object o = {.kind = OBJECT_FW_CHAIN, .fw_chain = &c};
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct legacy_table t = {0};
+	struct fw_place place;
+	uint64_t n_packets;
+
+	for (size_t i = 0; i < FW_FLANNEL_CHAINS; i++) {
+		text_copy(c.table, sizeof(c.table), fw_flannel_chains[i].table);
+		text_copy(c.chain, sizeof(c.chain), fw_flannel_chains[i].chain);
+		if (legacy_find_chain(proc, v6, c.table, c.chain))
+			fn(arg, &o);
+	}
+	c = (struct fw_chain){c.family, "filter", "FORWARD", .owner = c.owner};
+	if (legacy_read(proc, v6, c.table, &a, &t) <= 0 ||
+	    !legacy_policy(&t, NF_INET_FORWARD, &c.policy_drop, &n_packets))
+		return;
+	fw_walk(&(struct fw_walk){{each_rule, &t}, c.chain, networks}, &c, &place);
+	fn(arg, &o);
+}
+
+void legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		dump_family(proc, v6, networks, fn, arg);
 }
 
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct legacy_table t = {0};
-	struct fw_exempt w;
 
-	if (!cidr_is_set(pods) || legacy_read(proc, !ip_is_v4(&pods->ip), "nat", &a, &t) < 0 ||
-	    !t.entries)
-		return;
-	fw_exempt_begin(&w, pods, true, found);
-	for (const char *chain; (chain = fw_exempt_next(&w));) {
-		for (const struct fw_fate_rule *r = legacy_rules(&t, chain, &a); r; r = r->next)
-			exempt_rule(&t, offset_of(&t, r), &w);
-	}
+	if (cidr_is_set(pods) && legacy_read(proc, !ip_is_v4(&pods->ip), "nat", &a, &t) > 0)
+		fw_exempt(&(struct fw_table){each_rule, &t}, pods, true, found);
 }

@@ -13,26 +13,17 @@
 #include "os/kernel/ops.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
- * FORWARD in table filter. `proc` is "/proc". What cannot be read is left out. */
-void legacy_dump(const char *proc, os_object_fn *fn, void *arg);
+ * FORWARD in table filter. `proc` is "/proc"; `networks` as in struct fw_walk. What cannot be read
+ * is left out. */
+void legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg);
 
 /* Is there this chain? */
 bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain);
-
-/* Does the table have a chain of this name? `entries` is the `entrytable` of struct ipt_get_entries
- * or ip6t_get_entries. Damaged entries do no harm. */
-bool legacy_has_chain(const void *entries, size_t size_bytes, bool v6, const char *chain);
 
 /* A base chain: the offsets of its first entry and of its policy. */
 struct legacy_span {
 	uint32_t first, policy;
 };
-
-/* Does this chain drop packets that no rule accepts? Fills `drops` and `policy_drop`, and in `ours`
- * all accepts before that which depend only on addresses, whoever made them. Jumps are not
- * followed. ret->family is an input. False if the entries are damaged: `ret` is unchanged then. */
-bool legacy_read_forward(const void *entries, size_t size_bytes, struct legacy_span span,
-			 struct fw_chain *ret);
 
 /* Adds the rules that exempt the pods of this network from masquerading (model/fw_exempt.h). */
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found);

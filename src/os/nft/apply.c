@@ -19,7 +19,7 @@ static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 {
 	const struct fw_chain *c = op->object.fw_chain;
 	struct nl_buf b = NL_BUF(n->tx);
-	struct nft_place at;
+	struct fw_place at;
 	struct nft_batch t;
 	int r;
 
@@ -27,8 +27,8 @@ static int put_foreign(struct nft *n, const struct op *op, struct err *err)
 	r = nft_foreign_place(&n->foreign, n->names, c, &at, err);
 	if (r < 0 || (c->owner != FW_OWNER_FLANNEL && op->verb == OP_DEL && at.n_handles == 0))
 		return r;
-	t = nft_batch_begin(&b, nlsock_seq(&n->request), at.generation);
-	nft_ops_put_foreign(&t, op, &(struct nft_ops_place){at.handles, at.n_handles, at.before});
+	t = nft_batch_begin(&b, nlsock_seq(&n->request), n->foreign.generation);
+	nft_ops_put_foreign(&t, op, &at);
 	return nft_batch_end(&t) ? nft_send(&n->request, &b, err) : too_large(err);
 }
 

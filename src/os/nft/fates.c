@@ -373,7 +373,7 @@ static void describe(const struct fates_base *b, struct fates_answer *a)
 	else
 		a->rule.n_packets = rule ? legacy_packets(t->legacy, rule) : b->n_packets;
 	a->rule.opaque = !step.exact || step.effect != FW_EFFECT_DROP;
-	a->rule.verdict = FW_DROP;
+	a->rule.verdict = FW_EFFECT_DROP;
 	a->port = step.port;
 }
 

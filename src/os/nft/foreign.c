@@ -15,7 +15,7 @@
 
 struct nft_foreign_chain {
 	struct fw_chain chain;
-	struct nft_place place;
+	struct fw_place place;
 	bool dormant; /* its table is switched off: the chain has no effect */
 	char table_name[NFT_NAME_SIZE], chain_name[NFT_NAME_SIZE]; /* complete */
 };
@@ -55,14 +55,6 @@ int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *er
 	return 0;
 }
 
-/* Cuts a name that is too long: it is only shown to people. */
-static void cut_copy(char *dst, size_t size_bytes, const char *s)
-{
-	struct text t = {.buf = dst, .size_bytes = size_bytes};
-
-	text_add(&t, "%s", s);
-}
-
 static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
 	struct nft_foreign_chain *f;
@@ -87,8 +79,9 @@ static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 		f->chain.owner = FW_OWNER_IPTABLES;
 	if (!c->base)
 		f->chain.owner = FW_OWNER_FLANNEL;
-	cut_copy(f->chain.table, sizeof(f->chain.table), c->table);
-	cut_copy(f->chain.chain, sizeof(f->chain.chain), c->name);
+	/* A name that is too long is cut: it is only shown to people. */
+	text_add(&TEXT(f->chain.table), "%s", c->table);
+	text_add(&TEXT(f->chain.chain), "%s", c->name);
 	text_copy(f->table_name, sizeof(f->table_name), c->table);
 	text_copy(f->chain_name, sizeof(f->chain_name), c->name);
 	return 0;
@@ -159,89 +152,50 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* The chain whose rules are being read, and the foreign base chain that leads to it. */
-struct walk {
+/* For struct fw_table. After a failure nothing more is read. */
+struct reading {
 	struct nft_foreign *rd;
-	struct nft_foreign_chain *f;
-	const char *chain;
-	bool base;
+	struct err *err;
+	int result;
+	enum fw_family family;
+	const char *table, *chain;
+	fw_rule_fn *fn;
+	void *arg;
 };
 
-/* A rule of the chain that is being read. */
-struct seen {
-	uint64_t handle;
+static int on_rule(void *arg, const struct nl_msg *m)
+{
+	const struct reading *x = arg;
+	const struct nft_msg_rule *msg = &x->rd->msg.rule;
 	struct fw_rule rule;
 	struct fw_step step;
-};
 
-/* 0, 1 = it is another message, or -EBADMSG. Linux before 4.15 ignores the filter of the request
- * and dumps all rules. */
-static int see(struct nft_foreign *rd, const struct nl_msg *m, const char *table, const char *chain,
-	       struct seen *ret)
-{
-	const struct nft_msg_rule *rule = &rd->msg.rule;
-
-	if (!nft_msg_decode(m, &rd->msg))
+	if (!nft_msg_decode(m, &x->rd->msg))
 		return -EBADMSG;
-	if (rd->msg.type != NFT_IS_RULE || strcmp(rule->table, table) != 0 ||
-	    strcmp(rule->chain, chain) != 0)
-		return 1;
-	ret->handle = rule->handle;
-	nft_rule_get(rule->family, rule->expressions, rule->userdata, &ret->rule, &ret->step);
+	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
+	if (x->rd->msg.type != NFT_IS_RULE || strcmp(msg->table, x->table) != 0 ||
+	    strcmp(msg->chain, x->chain) != 0)
+		return 0;
+	nft_rule_get(msg->family, msg->expressions, msg->userdata, &rule, &step);
+	step.handle = msg->handle;
+	x->fn(x->arg, &rule, &step);
 	return 0;
 }
 
-static void add_handle(struct nft_place *place, uint64_t handle)
+static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg)
 {
-	if (place->n_handles < LIMIT_NFT_HANDLES)
-		place->handles[place->n_handles++] = handle;
-}
-
-static int on_foreign_rule(void *arg, const struct nl_msg *m)
-{
-	struct walk *w = arg;
-	struct fw_chain *c = &w->f->chain;
-	struct seen s;
-	const int r = see(w->rd, m, w->f->table_name, w->chain, &s);
-	const bool ours = r == 0 && w->base && w->rd->fw_comment[0] &&
-			  strcmp(s.rule.comment, w->rd->fw_comment) == 0;
-
-	if (ours) {
-		add_handle(&w->f->place, s.handle);
-		if (c->n_ours < FW_RULES_MAX)
-			c->ours[c->n_ours++] = s.rule;
-		else
-			c->ours_extra = true;
-	}
-	if (r == 0)
-		fw_walk_rule(&w->rd->walk,
-			     &(struct fw_walk_rule){&s.rule, &s.step, s.handle, ours});
-	return MIN(r, 0);
-}
-
-/* Collects the jumps from a base chain to the chain that flannel made. */
-static int on_jump(void *arg, const struct nl_msg *m)
-{
-	struct walk *w = arg;
-	struct seen s;
-	const int r = see(w->rd, m, w->f->table_name, w->chain, &s);
-
-	if (r == 0 && strcmp(s.step.chain, w->f->chain_name) == 0)
-		add_handle(&w->f->place, s.handle);
-	return MIN(r, 0);
-}
-
-static int read_jumps(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
-{
+	struct reading *x = arg;
 	uint8_t bytes[NFT_REQUEST_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
-	struct walk w = {
-		.rd = rd, .f = f, .chain = fw_flannel_chain(f->table_name, f->chain_name)->base};
-	int r;
 
-	nft_msg_get_rules(&b, nlsock_seq(rd->sock), f->chain.family, f->table_name, w.chain);
-	r = nlsock_dump(rd->sock, &b, on_jump, &w, err);
-	return r == -ENOENT ? 0 : r; /* no such base chain, so no jumps */
+	x->chain = chain;
+	x->fn = fn;
+	x->arg = fn_arg;
+	nft_msg_get_rules(&b, nlsock_seq(x->rd->sock), x->family, x->table, chain);
+	if (x->result == 0)
+		x->result = nlsock_dump(x->rd->sock, &b, on_rule, x, x->err);
+	if (x->result == -ENOENT)
+		x->result = 0;
 }
 
 /* Does this chain at hook input drop the overlay's packets? */
@@ -250,7 +204,7 @@ static bool closes_port(struct nft_foreign *rd, const struct nft_foreign_chain *
 	const struct fw_arrival *a = &rd->arrival;
 	bool drops = false;
 
-	for (int v6 = 0; v6 < IPV__COUNT && !drops && !f->dormant; v6++) {
+	for (int v6 = 0; v6 < IPV__COUNT && !drops; v6++) {
 		struct fw_packet p = {.hook = FW_HOOK_INPUT,
 				      .v6 = v6,
 				      .no_service = true,
@@ -266,67 +220,35 @@ static bool closes_port(struct nft_foreign *rd, const struct nft_foreign_chain *
 	return drops;
 }
 
-static int walk_foreign(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
+static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struct err *err)
 {
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct walk w = {.rd = rd, .f = f, .chain = f->chain_name, .base = true};
 	struct fw_chain *c = &f->chain;
+	struct reading x = {rd, err, 0, c->family, f->table_name};
+	const struct fw_table table = {each_rule, &x};
 
-	c->ufw = rd->ufw[c->family] && strcmp(f->table_name, "filter") == 0;
-	if (c->hook == FW_HOOK_INPUT) {
+	c->ufw = c->owner != FW_OWNER_FLANNEL && rd->ufw[c->family] &&
+		 strcmp(f->table_name, "filter") == 0;
+	if (c->owner == FW_OWNER_FLANNEL)
+		fw_walk_jumps(&table, fw_flannel_chain(c->table, c->chain)->base, c->chain,
+			      &f->place);
+	else if (c->hook == FW_HOOK_INPUT)
 		c->drops = closes_port(rd, f);
-		return 0;
-	}
-	fw_walk_begin(&rd->walk, c->policy_drop, rd->networks);
-	for (; w.chain; w.chain = fw_walk_next(&rd->walk), w.base = false) {
-		struct nl_buf b = NL_BUF(bytes);
-		int r;
-
-		nft_msg_get_rules(&b, nlsock_seq(rd->sock), c->family, f->table_name, w.chain);
-		r = nlsock_dump(rd->sock, &b, on_foreign_rule, &w, err);
-		if (r != 0)
-			return r;
-	}
-	c->drops = rd->walk.drops && !f->dormant;
-	c->drops_before_ours = rd->walk.drops_before_ours && !f->dormant;
-	c->n_before = rd->walk.n_before;
-	f->place.before = rd->walk.drop_handle;
-	return 0;
-}
-
-struct exempt_walk {
-	struct nft_foreign *rd;
-	const char *chain;
-	struct fw_exempt walk;
-};
-
-static int on_nat_rule(void *arg, const struct nl_msg *m)
-{
-	struct exempt_walk *w = arg;
-	struct seen s;
-	const int r = see(w->rd, m, "nat", w->chain, &s);
-
-	if (r == 0)
-		fw_exempt_rule(&w->walk, &s.rule, &s.step);
-	return MIN(r, 0);
+	else
+		fw_walk(&(struct fw_walk){table, f->chain_name, rd->networks, rd->fw_comment}, c,
+			&f->place);
+	if (f->dormant)
+		c->drops = c->drops_before_ours = false;
+	return x.result;
 }
 
 static int read_exemptions(struct nft_foreign *rd, bool v6, struct err *err)
 {
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct exempt_walk w = {.rd = rd};
-	int r = 0;
+	struct reading x = {rd, err, 0, v6 ? FW_IP6 : FW_IP, "nat"};
 
-	if (!rd->masquerades || !cidr_is_set(&rd->networks[v6]))
-		return 0;
-	fw_exempt_begin(&w.walk, &rd->networks[v6], false, &rd->exemptions);
-	while (r == 0 && (w.chain = fw_exempt_next(&w.walk))) {
-		struct nl_buf b = NL_BUF(bytes);
-
-		nft_msg_get_rules(&b, nlsock_seq(rd->sock), v6 ? FW_IP6 : FW_IP, "nat", w.chain);
-		r = nlsock_dump(rd->sock, &b, on_nat_rule, &w, err);
-	}
-	return r == -ENOENT ? 0 : r;
+	if (rd->masquerades && cidr_is_set(&rd->networks[v6]))
+		fw_exempt(&(struct fw_table){each_rule, &x}, &rd->networks[v6], false,
+			  &rd->exemptions);
+	return x.result;
 }
 
 /* Returns 0, NLSOCK_INTERRUPTED or -errno. */
@@ -346,8 +268,7 @@ static int read_all(struct nft_foreign *rd, struct err *err)
 	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++)
 		r = read_exemptions(rd, v6, err);
 	for (size_t i = 0; r == 0 && i < rd->n; i++)
-		r = rd->v[i].chain.owner == FW_OWNER_FLANNEL ? read_jumps(rd, &rd->v[i], err)
-							     : walk_foreign(rd, &rd->v[i], err);
+		r = read_chain(rd, &rd->v[i], err);
 	return r;
 }
 
@@ -406,9 +327,9 @@ static int read_consistent(struct nft_foreign *rd, const struct os_names *names,
 }
 
 int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
-		      const struct fw_chain *c, struct nft_place *ret, struct err *err)
+		      const struct fw_chain *c, struct fw_place *ret, struct err *err)
 {
-	struct nft_place place = {0};
+	struct fw_place place = {0};
 	int r = read_consistent(rd, names, err);
 
 	if (r < 0)
@@ -420,7 +341,6 @@ int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
 		    strcmp(f->chain_name, c->chain) == 0)
 			place = f->place;
 	}
-	place.generation = rd->generation;
 	*ret = place;
 	return 0;
 }

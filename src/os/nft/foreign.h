@@ -14,18 +14,6 @@
 #include "os/kernel/ops.h"
 #include "os/nft/chains.h"
 
-/* Rules of ours that one transaction can delete from a foreign chain. The next deletes the rest. */
-#define LIMIT_NFT_HANDLES 64
-
-/* Where our accepts are in a foreign chain, and where they belong, in this generation. */
-struct nft_place {
-	uint32_t generation;
-	size_t n_handles;
-	uint64_t handles[LIMIT_NFT_HANDLES]; /* our accepts, or the jumps to a chain of flannel's */
-	/* The rule that they belong before: the first blanket drop (model/fw_walk.h). 0 = none. */
-	uint64_t before;
-};
-
 struct nft_foreign_chain;
 
 /* Start with `sock`, and all else zero. */
@@ -43,7 +31,6 @@ struct nft_foreign {
 	struct nft_foreign_chain *v;
 	size_t n, room;
 	struct nft_msg msg; /* the message that is being handled */
-	struct fw_walk walk;
 };
 
 void nft_foreign_fini(struct nft_foreign *rd);
@@ -51,10 +38,10 @@ void nft_foreign_fini(struct nft_foreign *rd);
 /* The current generation. -EOPNOTSUPP if this kernel has no nf_tables. */
 int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err);
 
-/* Where our accepts are now in the chain with c's key, and where they belong. If there is no such
- * chain, there are none, and they belong at the end. */
+/* Where our accepts are, in rd->generation, in the chain with c's key, and where they belong. If
+ * there is no such chain, there are none, and they belong at the end. */
 int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,
-		      const struct fw_chain *c, struct nft_place *ret, struct err *err);
+		      const struct fw_chain *c, struct fw_place *ret, struct err *err);
 
 /* nft_dump() for OBJECT_FW_CHAIN. */
 int nft_foreign_dump(struct nft_foreign *rd, const struct os_names *names, os_object_fn *fn,

@@ -9,10 +9,6 @@
 
 #include "wire/nft/batch.h"
 
-const char *const nft_msg_type_names[] = {"table", "chain",    "rule", "generation",
-					  "set",   "elements", "other"};
-static_assert(ARRAY_SIZE(nft_msg_type_names) == NFT_IS__COUNT, "a type without a name");
-
 /* ---- requests ---- */
 
 bool nft_msg_get_gen(struct nl_buf *b, uint32_t seq)

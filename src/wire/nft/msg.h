@@ -52,8 +52,6 @@ enum nft_msg_type {
 	NFT_IS__COUNT,
 };
 
-extern const char *const nft_msg_type_names[NFT_IS__COUNT];
-
 struct nft_msg_table {
 	enum fw_family family;
 	bool dormant;

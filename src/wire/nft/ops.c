@@ -109,7 +109,7 @@ static void put_accept(struct nft_batch *t, const struct nft_chain *c, uint64_t 
 					.comment = ours->comment});
 }
 
-void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct nft_ops_place *at)
+void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct fw_place *at)
 {
 	const struct fw_chain *f = op->object.fw_chain;
 	const bool flannels = f->owner == FW_OWNER_FLANNEL;

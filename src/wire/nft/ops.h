@@ -6,6 +6,7 @@
  * An op also makes what its object lies in or jumps to, if that is missing. So it does not depend
  * on an earlier batch. */
 
+#include "model/fw_walk.h"
 #include "model/plan.h"
 #include "wire/nft/batch.h"
 
@@ -17,15 +18,8 @@ size_t nft_ops_alike(const struct plan *plan);
 /* For ops that are alike. */
 void nft_ops_put(struct nft_batch *t, const struct plan *plan);
 
-/* Where rules are in a foreign chain, and where ours belong. */
-struct nft_ops_place {
-	const uint64_t *handles; /* our accepts, or the jumps to a chain of flannel's */
-	size_t n_handles;
-	uint64_t before; /* handle of the rule before which ours are added; 0 = at the end */
-};
-
 /* An op on OBJECT_FW_CHAIN: replaces or deletes our accepts. A chain of flannel's is deleted, with
  * the jumps to it. */
-void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct nft_ops_place *at);
+void nft_ops_put_foreign(struct nft_batch *t, const struct op *op, const struct fw_place *at);
 
 #endif

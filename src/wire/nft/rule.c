@@ -100,8 +100,6 @@ void nft_rule_get(enum fw_family family, struct nl_bytes expressions, struct nl_
 		[NFT_DO_GOTO] = FW_EFFECT_GOTO,
 	};
 
-	static const enum fw_verdict verdicts[NFT_DO__COUNT] = {
-		[NFT_DO_ACCEPT] = FW_ACCEPT, [NFT_DO_DROP] = FW_DROP, [NFT_DO_RETURN] = FW_RETURN};
 	struct arena a = {0};
 	const struct nft_rule r = nft_content_get(
 		&(struct nft_msg_rule){family, .expressions = expressions, .userdata = userdata},
@@ -110,7 +108,7 @@ void nft_rule_get(enum fw_family family, struct nl_bytes expressions, struct nl_
 	*ret_rule = (struct fw_rule){
 		.counter = r.counter,
 		.n_packets = r.n_packets,
-		.verdict = verdicts[r.action],
+		.verdict = effects[r.action],
 		.opaque = r.opaque || r.action > NFT_DO_RETURN,
 	};
 	*ret_step = (struct fw_step){

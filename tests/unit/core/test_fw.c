@@ -365,8 +365,8 @@ static void test_explain_ends_when_the_command_was_run(void **state)
 
 	(void)state;
 	setting_init(&s);
-	have.ours[0] = (struct fw_rule){.daddr = s.net.network[IPV4], .verdict = FW_ACCEPT};
-	have.ours[1] = (struct fw_rule){.saddr = s.net.network[IPV4], .verdict = FW_ACCEPT};
+	have.ours[0] = (struct fw_rule){.daddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
+	have.ours[1] = (struct fw_rule){.saddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
 	text_copy(have.ours[0].comment, sizeof(have.ours[0].comment), "loden: flanneld forward");
 	assert_explained(&s, &have, NULL);
 	have.drops_before_ours = true;
@@ -402,8 +402,8 @@ static void test_explain_legacy(void **state)
 			 "run: iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT; "
 			 "iptables-legacy -I FORWARD -d 10.244.0.0/16 -j ACCEPT");
 	have.n_ours = 2;
-	have.ours[0] = (struct fw_rule){.daddr = s.net.network[IPV4], .verdict = FW_ACCEPT};
-	have.ours[1] = (struct fw_rule){.saddr = s.net.network[IPV4], .verdict = FW_ACCEPT};
+	have.ours[0] = (struct fw_rule){.daddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
+	have.ours[1] = (struct fw_rule){.saddr = s.net.network[IPV4], .verdict = FW_EFFECT_ACCEPT};
 	assert_explained(&s, &have, NULL);
 	arena_fini(&s.arena);
 }

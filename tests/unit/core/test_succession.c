@@ -22,24 +22,25 @@ static struct cidr cidr(const char *text)
 	return c;
 }
 
+static void each_rule(void *rows, const char *chain, fw_rule_fn *fn, void *arg)
+{
+	for (const struct row *r = rows; r->chain; r++) {
+		struct fw_rule rule = {cidr(r->from), cidr(r->to), r->from && *r->from == '!',
+				       r->to && *r->to == '!'};
+		struct fw_step step = {.effect = r->effect};
+
+		text_copy(rule.oif, sizeof(rule.oif), r->oif ? r->oif : "");
+		text_copy(step.chain, sizeof(step.chain), r->target ? r->target : "");
+		if (strcmp(r->chain, chain) == 0)
+			fn(arg, &rule, &step);
+	}
+}
+
 static void find(const struct row *rows, const char *pods, struct fw_exemptions *found)
 {
 	const struct cidr network = cidr(pods);
-	struct fw_exempt w;
 
-	fw_exempt_begin(&w, &network, false, found);
-	for (const char *chain; (chain = fw_exempt_next(&w));) {
-		for (const struct row *r = rows; r->chain; r++) {
-			struct fw_rule rule = {cidr(r->from), cidr(r->to),
-					       r->from && *r->from == '!', r->to && *r->to == '!'};
-			struct fw_step step = {.effect = r->effect};
-
-			text_copy(rule.oif, sizeof(rule.oif), r->oif ? r->oif : "");
-			text_copy(step.chain, sizeof(step.chain), r->target ? r->target : "");
-			if (strcmp(r->chain, chain) == 0)
-				fw_exempt_rule(&w, &rule, &step);
-		}
-	}
+	fw_exempt(&(struct fw_table){each_rule, (void *)rows}, &network, false, found);
 }
 
 #define BASE   "POSTROUTING"

@@ -27,7 +27,6 @@ struct chain {
 struct parsed {
 	struct fw_rule rule;
 	struct fw_step step;
-	bool ours;
 };
 
 static void parse_addresses(char *s, struct fw_rule *r)
@@ -51,7 +50,7 @@ static struct parsed parse(const char *word)
 
 	snprintf(buf, sizeof(buf), "%s", word);
 	if (strcmp(buf, "ours") == 0) {
-		p.ours = true;
+		p.rule = (struct fw_rule){.comment = "ours"};
 		p.step.effect = FW_EFFECT_ACCEPT;
 		return p;
 	}
@@ -70,7 +69,7 @@ static struct parsed parse(const char *word)
 		snprintf(p.step.chain, sizeof(p.step.chain), "%s", tail + 1);
 	}
 	for (size_t i = 0; i < FW_EFFECT__COUNT; i++) {
-		if (strcmp(buf, fw_effect_names[i]) == 0) {
+		if (strcmp(buf, i ? fw_effect_names[i] : "none") == 0) {
 			p.step.effect = (enum fw_effect)i;
 			return p;
 		}
@@ -79,34 +78,25 @@ static struct parsed parse(const char *word)
 	return p;
 }
 
-/* Rules get the handles first, first + 1, … */
-static void feed(struct fw_walk *w, const char *rules, uint64_t first)
+/* Rules get the handles 1, 2, … in the first chain, and 101, 102, … in the second. */
+static void each_rule(void *table, const char *name, fw_rule_fn *fn, void *arg)
 {
+	const struct chain *chains = table;
 	char buf[256], *save = NULL;
+	uint64_t handle = 0;
 
-	snprintf(buf, sizeof(buf), "%s", rules);
+	for (; strcmp(chains->name, name) != 0; chains++)
+		handle += 100;
+	snprintf(buf, sizeof(buf), "%s", chains->rules);
 	for (char *word = strtok_r(buf, " ", &save); word; word = strtok_r(NULL, " ", &save)) {
 		struct parsed p = parse(word);
 
-		fw_walk_rule(w, &(struct fw_walk_rule){&p.rule, &p.step, first++, p.ours});
+		p.step.handle = ++handle;
+		fn(arg, &p.rule, &p.step);
 	}
 }
 
-/* Walks on to the end, after the base chain. */
-static void walk_on(struct fw_walk *w, const char *what, const struct chain chains[CHAINS_MAX])
-{
-	const char *next;
-
-	while ((next = fw_walk_next(w)) != NULL) {
-		size_t j = 1;
-
-		while (j < CHAINS_MAX && chains[j].name && strcmp(chains[j].name, next) != 0)
-			j++;
-		if (j == CHAINS_MAX || !chains[j].name)
-			fail_msg("%s: no chain %s", what, next);
-		feed(w, chains[j].rules, 100 * j);
-	}
-}
+static const struct cidr none[2];
 
 struct row {
 	const char *what;
@@ -126,15 +116,17 @@ static void assert_rows(const struct row *rows, size_t n)
 	assert_true(cidr_parse("fd00:10:244::/56", &networks[1]));
 	for (size_t i = 0; i < n; i++) {
 		const struct row *r = &rows[i];
-		static struct fw_walk w;
+		struct fw_chain w = {.policy_drop = r->policy_drop};
+		struct fw_place at;
 
-		fw_walk_begin(&w, r->policy_drop, networks);
-		feed(&w, r->chains[0].rules, 1);
-		walk_on(&w, r->what, r->chains);
-		if (w.drops != r->drops || w.drop_handle != r->drop_handle ||
+		fw_walk(
+			&(struct fw_walk){
+				{each_rule, (void *)r->chains}, r->chains->name, networks, "ours"},
+			&w, &at);
+		if (w.drops != r->drops || at.before != r->drop_handle ||
 		    w.drops_before_ours != r->before || w.n_before != r->n_before)
 			fail_msg("%s: drops %d at %u, before ours %d, n_before %u", r->what,
-				 w.drops, (unsigned)w.drop_handle, w.drops_before_ours, w.n_before);
+				 w.drops, (unsigned)at.before, w.drops_before_ours, w.n_before);
 	}
 }
 
@@ -222,15 +214,14 @@ static void test_place(void **state)
 		 false,
 		 1},
 	};
-	static struct fw_walk w;
-	const struct cidr none[2] = {0};
+	struct chain base = {"base", "drop~s=10.0.0.0/8 drop~"};
+	struct fw_place at;
 
 	(void)state;
 	assert_rows(rows, ARRAY_SIZE(rows));
-	fw_walk_begin(&w, false, none);
-	feed(&w, "drop~s=10.0.0.0/8 drop~", 1);
-	assert_null(fw_walk_next(&w));
-	assert_int_equal(w.drop_handle, 2); /* without a network, no address can be an exception */
+	fw_walk(&(struct fw_walk){{each_rule, &base}, "base", none, "ours"}, &(struct fw_chain){0},
+		&at);
+	assert_int_equal(at.before, 2); /* without a network, no address can be an exception */
 }
 
 static void test_jumps(void **state)
@@ -383,42 +374,68 @@ static void test_the_wild(void **state)
 	assert_rows(rows, ARRAY_SIZE(rows));
 }
 
+/* The base chain has `n_jumps` jumps to `n_chains` chains, one to "last", which drops, and a
+ * drop. */
+struct many {
+	unsigned n_jumps, n_chains, n_read;
+};
+
+static void each_of_many(void *table, const char *name, fw_rule_fn *fn, void *arg)
+{
+	struct many *m = table;
+	struct parsed p = {.step.effect = FW_EFFECT_JUMP};
+
+	m->n_read++;
+	for (unsigned i = 0; strcmp(name, "base") == 0 && i <= m->n_jumps; i++) {
+		snprintf(p.step.chain, sizeof(p.step.chain), i < m->n_jumps ? "c%u" : "last",
+			 i % m->n_chains);
+		p.step.handle++;
+		fn(arg, &p.rule, &p.step);
+	}
+	p.step.effect = FW_EFFECT_DROP;
+	p.step.handle++;
+	if (name[0] != 'c')
+		fn(arg, &p.rule, &p.step);
+}
+
 static void test_too_much_is_not_seen(void **state)
 {
-	static struct fw_walk w;
-	const struct cidr none[2] = {0};
-	struct parsed jump = {.step.effect = FW_EFFECT_JUMP};
-	struct parsed drop = {.step.effect = FW_EFFECT_DROP};
-	const char *next;
-	size_t n = 0;
+	static const struct {
+		struct many table;
+		bool last_is_seen;
+	} rows[] = {
+		{{2 * LIMIT_FW_WALK_CHAINS, LIMIT_FW_WALK_CHAINS - 1}, true},
+		{{2 * LIMIT_FW_WALK_CHAINS, LIMIT_FW_WALK_CHAINS}, false},
+		{{LIMIT_FW_WALK_JUMPS - 1, 8}, true},
+		{{LIMIT_FW_WALK_JUMPS, 8}, false},
+	};
 
 	(void)state;
-	fw_walk_begin(&w, false, none);
-	for (unsigned i = 0; i < LIMIT_FW_WALK_CHAINS; i++) {
-		snprintf(jump.step.chain, sizeof(jump.step.chain), "c%u", i);
-		for (int twice = 0; twice < 2; twice++)
-			fw_walk_rule(&w, &(struct fw_walk_rule){&jump.rule, &jump.step, i + 1});
-	}
-	while ((next = fw_walk_next(&w)) != NULL) {
-		n++;
-		if (strcmp(next, "c127") == 0)
-			fw_walk_rule(&w, &(struct fw_walk_rule){&drop.rule, &drop.step, 1000});
-	}
-	assert_int_equal(n, LIMIT_FW_WALK_CHAINS - 1); /* the base chain counts, too */
-	assert_false(w.drops);
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct many m = rows[i].table;
+		struct fw_place at;
 
-	fw_walk_begin(&w, false, none);
-	for (unsigned i = 0; i < LIMIT_FW_WALK_JUMPS; i++) {
-		snprintf(jump.step.chain, sizeof(jump.step.chain), "c%u", i % 8);
-		fw_walk_rule(&w, &(struct fw_walk_rule){&jump.rule, &jump.step, i + 1});
+		fw_walk(&(struct fw_walk){{each_of_many, &m}, "base", none, ""},
+			&(struct fw_chain){0}, &at);
+		assert_int_equal(m.n_read, 1 + m.n_chains + rows[i].last_is_seen);
+		assert_int_equal(at.before, m.n_jumps + 2 - rows[i].last_is_seen);
 	}
-	snprintf(jump.step.chain, sizeof(jump.step.chain), "one more");
-	fw_walk_rule(&w, &(struct fw_walk_rule){&jump.rule, &jump.step, 513});
-	fw_walk_rule(&w, &(struct fw_walk_rule){&drop.rule, &drop.step, 514});
-	for (n = 0; fw_walk_next(&w); n++)
-		;
-	assert_int_equal(n, 8);
-	assert_int_equal(w.drop_handle, 514);
+}
+
+/* In iptables-legacy nothing is ours. Accepts of an administrator count, and jumps are found. */
+static void test_without_a_comment(void **state)
+{
+	struct chain base[] = {
+		{"base", "accept~s=10.0.0.0/8 accept jump:x drop! accept~d=10.0.0.0/8"}};
+	const struct fw_table table = {each_rule, base};
+	struct fw_chain c = {0};
+	struct fw_place at;
+
+	(void)state;
+	fw_walk(&(struct fw_walk){table, "base", none}, &c, &at);
+	assert_true(c.n_ours == 1 && c.drops && !c.drops_before_ours);
+	fw_walk_jumps(&table, "base", "x", &at);
+	assert_true(at.n_handles == 1 && at.handles[0] == 3);
 }
 
 int main(void)
@@ -428,6 +445,7 @@ int main(void)
 		cmocka_unit_test(test_place),
 		cmocka_unit_test(test_jumps),
 		cmocka_unit_test(test_the_wild),
+		cmocka_unit_test(test_without_a_comment),
 		cmocka_unit_test(test_too_much_is_not_seen),
 	};
 

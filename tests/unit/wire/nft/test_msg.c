@@ -50,7 +50,7 @@ static struct cidr random_cidr(enum fw_family family)
 
 static struct fw_rule random_rule(enum fw_family family)
 {
-	struct fw_rule r = {.verdict = (enum fw_verdict)random_below(FW_VERDICT__COUNT)};
+	struct fw_rule r = {.verdict = (enum fw_effect)random_below(FW_EFFECT_RETURN + 1)};
 
 	if (family == FW_INET)
 		family = random_below(2) ? FW_IP : FW_IP6; /* of this rule's packets */
@@ -380,9 +380,9 @@ static void test_effect_of_foreign_rules(void **state)
 		build_end(&t, FW_IP, (struct nl_bytes){0});
 		if (t.step.effect != rows[i].effect || t.step.scope != rows[i].scope ||
 		    t.rule.opaque != rows[i].opaque || strcmp(t.step.chain, rows[i].chain) != 0)
-			fail_msg("\"%s\": %s scope %s opaque %d chain \"%s\"", rows[i].words,
-				 fw_effect_names[t.step.effect], fw_scope_names[t.step.scope],
-				 t.rule.opaque, t.step.chain);
+			fail_msg("\"%s\": %s scope %d opaque %d chain \"%s\"", rows[i].words,
+				 fw_effect_names[t.step.effect], t.step.scope, t.rule.opaque,
+				 t.step.chain);
 	}
 }
 
@@ -411,7 +411,7 @@ static void test_reads_iptables_form(void **state)
 	assert_false(t.rule.daddr_not);
 	assert_string_equal(t.rule.comment, "loden");
 	assert_true(t.rule.counter);
-	assert_int_equal(t.rule.verdict, FW_ACCEPT);
+	assert_int_equal(t.rule.verdict, FW_EFFECT_ACCEPT);
 	assert_int_equal(t.step.scope, FW_SCOPE_PLACE);
 }
 
@@ -528,8 +528,8 @@ static void test_near_misses_are_opaque(void **state)
 		verdict(&t, NF_ACCEPT, NULL);
 		build_end(&t, family, (struct nl_bytes){0});
 		if (!t.rule.opaque || t.step.scope != scope)
-			fail_msg("near miss %d: opaque %d scope %s", i, t.rule.opaque,
-				 fw_scope_names[t.step.scope]);
+			fail_msg("near miss %d: opaque %d scope %d", i, t.rule.opaque,
+				 t.step.scope);
 	}
 }
 

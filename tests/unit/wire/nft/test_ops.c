@@ -33,13 +33,15 @@ static const struct nft_chain chain = {{FW_IP, "t"}, "c", .rules = &jump, .n_rul
 /* A word for each request: + or -, the type, and for a rule or chain its name and handle. */
 static const char *requests(struct nft_batch *t)
 {
+	static const char *const names[] = {"table",	  "chain", "rule",
+					    "generation", "set",   "elements"};
 	static char buf[400];
 	struct text all = TEXT(buf);
 
 	scene_end(t);
 	for (const struct nft_msg *m; (m = scene_next())->type != NFT_IS_OTHER;) {
 		text_add(&all, "%s%c%s", all.len ? " " : "", m->deleted ? '-' : '+',
-			 nft_msg_type_names[m->type]);
+			 names[m->type]);
 		if (m->type == NFT_IS_CHAIN)
 			text_add(&all, ":%s", m->chain.name);
 		if (m->type == NFT_IS_RULE && m->rule.handle)
@@ -96,7 +98,7 @@ static void ops_become_requests(void **state)
 	}
 }
 
-static const uint64_t handles[] = {5, 8};
+static const struct fw_place two_rules = {2, {5, 8}};
 
 /* Rules that are added before a foreign rule keep their order. */
 static void accepts_replace_ours(void **state)
@@ -106,10 +108,10 @@ static void accepts_replace_ours(void **state)
 		.chain = "FORWARD",
 		.n_ours = 2,
 		.ours = {{.saddr = scene_cidr("10.244.0.0/16"),
-			  .verdict = FW_ACCEPT,
+			  .verdict = FW_EFFECT_ACCEPT,
 			  .comment = "a"},
 			 {.daddr = scene_cidr("10.244.0.0/16"),
-			  .verdict = FW_ACCEPT,
+			  .verdict = FW_EFFECT_ACCEPT,
 			  .counter = true}},
 	};
 	struct op op = {OP_SET, {OBJECT_FW_CHAIN, {&c}}};
@@ -118,7 +120,7 @@ static void accepts_replace_ours(void **state)
 	(void)state;
 	for (uint64_t before = 0; before < 10; before += 9) {
 		t = scene_begin();
-		nft_ops_put_foreign(&t, &op, &(struct nft_ops_place){NULL, 0, before});
+		nft_ops_put_foreign(&t, &op, &(struct fw_place){.before = before});
 		scene_end(&t);
 		for (size_t i = 0; i < c.n_ours; i++) {
 			struct nl_bytes peek = scene_rest, attrs;
@@ -140,7 +142,7 @@ static void accepts_replace_ours(void **state)
 	}
 	op.verb = OP_DEL;
 	t = scene_begin();
-	nft_ops_put_foreign(&t, &op, &(struct nft_ops_place){handles, 2});
+	nft_ops_put_foreign(&t, &op, &two_rules);
 	assert_string_equal(requests(&t), "-rule:FORWARD:5 -rule:FORWARD:8");
 }
 
@@ -151,8 +153,7 @@ static void a_chain_of_flannel_goes_after_its_jumps(void **state)
 	struct nft_batch t = scene_begin();
 
 	(void)state;
-	nft_ops_put_foreign(&t, &(struct op){OP_DEL, {OBJECT_FW_CHAIN, {&c}}},
-			    &(struct nft_ops_place){handles, 2});
+	nft_ops_put_foreign(&t, &(struct op){OP_DEL, {OBJECT_FW_CHAIN, {&c}}}, &two_rules);
 	assert_string_equal(requests(&t),
 			    "-rule:POSTROUTING:5 -rule:POSTROUTING:8 -rule -chain:FLANNEL-POSTRTG");
 }
