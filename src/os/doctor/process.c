@@ -50,20 +50,6 @@ uint64_t process_age_s(const struct process *p)
 	return strtoull(text, NULL, 10) - started;
 }
 
-bool process_find(const char *name, struct process *ret)
-{
-	struct process p;
-	bool found = false;
-
-	for (void *at = NULL; process_next(&at, &p);) {
-		if (strcmp(p.name, name) != 0 || (found && process_age_s(&p) <= process_age_s(ret)))
-			continue;
-		*ret = p;
-		found = true;
-	}
-	return found;
-}
-
 char **process_words(const struct process *p, const char *file)
 {
 	char path[48], *text, **words;

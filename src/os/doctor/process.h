@@ -14,8 +14,6 @@ struct process {
 
 /* The next process. Start with *at = NULL; the last call frees what it needs. */
 bool process_next(void **at, struct process *ret);
-/* The oldest process of this name. */
-bool process_find(const char *name, struct process *ret);
 /* 0 if it cannot be read. */
 uint64_t process_age_s(const struct process *p);
 
