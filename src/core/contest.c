@@ -61,11 +61,17 @@ static struct contest_entry *entry_for(struct contest *c, enum object_kind kind,
 	return oldest;
 }
 
-/* "route 10.244.1.0/24"; of a crowd "each route" */
+/* "route 10.244.1.0/24"; of a crowd "each route"; "table ip loden" for all that is in it */
 static void name(struct contest_entry *e, const struct op *op, const struct devmap *devs)
 {
+	const struct nft_table *table = object_nft_table(&op->object);
 	struct text t = TEXT(e->what);
 
+	if (table) {
+		text_add(&t, "table %s %s", fw_family_names[table->family],
+			 TEXT_ESCAPED(table->name));
+		return;
+	}
 	text_add(&t, "%s%s", e->key ? "" : "each ", object_kind_name(op->object.kind));
 	if (!e->key)
 		return;
@@ -114,12 +120,21 @@ void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT_L
 	}
 }
 
+static bool is_named(const struct contest *c, const struct contest_entry *e, uint64_t now_ms)
+{
+	const struct contest_entry *first = c->entries;
+
+	while (first < e && (!is_contested(first, now_ms) || strcmp(first->what, e->what) != 0))
+		first++;
+	return first < e;
+}
+
 void contest_notes(const struct contest *c, uint64_t now_ms, struct text *notes)
 {
 	for (size_t i = 0; c->n_contested && i < CONTEST_ENTRIES; i++) {
 		const struct contest_entry *e = &c->entries[i];
 
-		if (!is_contested(e, now_ms))
+		if (!is_contested(e, now_ms) || is_named(c, e, now_ms))
 			continue;
 		text_add(notes, "contested: %s is changed again and again", e->what);
 		if (e->who.pid) {

@@ -114,6 +114,11 @@ ops: 0' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 meddle 'nft flush chain ip
 } >"$T/flood.nft"
 want_eq 'a transaction of 20,000 rules is one notice, with its author' 'notice: ours by nft' \
 	"$("$probe" sh "nft -f $T/flood.nft" notices)"
+want_eq 'after an overflow a program is named only if it was heard, or if there is no other' \
+	'notice: ours by culprit
+notice: ours by ' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 \
+	sh "$T/culprit flush chain ip loden forward; nft -f $T/flood.nft" notices \
+	sh "nft -f $T/flood.nft; $T/culprit flush table ip loden; nft flush table ip flood" notices)"
 nft delete table ip flood
 
 # --- what is long is not read again ---------------------------------------------------------------

@@ -107,13 +107,13 @@ void nft_watch_details(struct nft *n)
 	n->outdated = ~0u;
 	n->heard.lost = true;
 	n->heard.n = n->heard.n_ended;
-	n->news = (struct os_notice){.kinds = OBJECT_NFT_KINDS};
+	n->news.kinds = OBJECT_NFT_KINDS;
 }
 
 struct ends {
 	uint32_t own_port;
 	bool foreign, by_plugin;
-	struct culprit last;
+	struct culprit only; /* all zero if there were several programs */
 };
 
 static int on_end(void *arg, const struct nl_msg *m)
@@ -124,10 +124,13 @@ static int on_end(void *arg, const struct nl_msg *m)
 	if (m->port == e->own_port || !nft_msg_decode(m, &msg) || msg.type != NFT_IS_GEN)
 		return 0;
 	e->by_plugin |= is_plugin(&msg.gen);
-	if (!is_plugin(&msg.gen)) {
-		e->foreign = true;
-		e->last = author(&msg.gen);
-	}
+	if (is_plugin(&msg.gen))
+		return 0;
+	if (!e->foreign || strcmp(e->only.comm, msg.gen.comm) == 0)
+		e->only = author(&msg.gen);
+	else
+		e->only = (struct culprit){0};
+	e->foreign = true;
 	return 0;
 }
 
@@ -143,7 +146,7 @@ int nft_watch_read(struct nft *n, struct os_notice *ret)
 	/* `watch` may hear the end of a transaction first, and no other notice would follow. */
 	if (n->heard.n > n->heard.n_ended)
 		nft_hostports_ahead(n);
-	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.last;
+	who = n->news.kinds && n->news.who.comm[0] ? n->news.who : e.only;
 	*ret = n->news;
 	n->news = (struct os_notice){0};
 	ret->hostports = nft_hostports_tell(&n->heard, e.by_plugin || r == -ENOBUFS);

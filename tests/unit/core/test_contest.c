@@ -69,6 +69,22 @@ static void test_the_sixth_time_in_a_minute(void **state)
 	assert_int_equal(c.n_contested, 0);
 }
 
+static void test_a_table_is_named_once(void **state)
+{
+	const struct nft_chain chains[] = {{{FW_IP, "loden"}, "a"}, {{FW_IP, "loden"}, "b"}};
+	char notes[400] = "";
+	struct contest c;
+
+	(void)state;
+	contest_init(&c);
+	for (uint64_t i = 0; i < 20; i++)
+		repair(&c, &(struct op){OP_ADD, {OBJECT_NFT_CHAIN, {&chains[i % 2]}}}, false,
+		       1000 + i);
+	contest_notes(&c, 2000, &TEXT(notes));
+	assert_true(text_begins(notes, "contested: table ip loden is changed"));
+	assert_string_equal(strchr(notes, '\n'), "\n");
+}
+
 static void test_now_and_then_is_no_war(void **state)
 {
 	struct route r;
@@ -122,6 +138,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_the_sixth_time_in_a_minute),
+		cmocka_unit_test(test_a_table_is_named_once),
 		cmocka_unit_test(test_now_and_then_is_no_war),
 		cmocka_unit_test(test_others_do_not_push_it_out),
 		cmocka_unit_test(test_a_crowd_is_a_war_over_the_kind),
