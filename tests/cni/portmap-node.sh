@@ -68,6 +68,22 @@ ip link del "$veth"
 call GC portmap "$(conf 1.1.0 '"type":"portmap","cni.dev/valid-attachments":[]')"
 is 'GC after that link is gone' /0/ "$(guarded)"
 
+# A guard and its sysctl change in two steps, so calls take turns.
+if [ -e /proc/sys/net/ipv4/route/flush ]; then
+	/usr/bin/python3 -c 'import fcntl, time
+file = open("/proc/sys/net/ipv4/route/flush", "w")
+fcntl.flock(file, fcntl.LOCK_EX)
+time.sleep(60)' &
+	holder=$!
+	wait_for 10 'another call has the lock' grep -q "FLOCK.* $holder " /proc/locks
+	pod a
+	map ADD "$WEB" &
+	wait_for 10 'ADD waits for it' grep -q -- '-> FLOCK' /proc/locks
+	kill $holder
+	wait $!
+	map DEL "$WEB"
+fi
+
 # --- a Service has an address of the node ---------------------------------------------------------
 
 pod a

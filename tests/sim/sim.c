@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/hostport.h"
+
 #define UPLINK_INDEX 2
 
 void sim_init(struct sim *k)
@@ -352,6 +354,10 @@ static int link_make(struct sim *k, const struct link *want, struct text *why)
 	sim_put(k, &o);
 	put_sysctl(k, "ipv4", want->name, "forwarding", "0");
 	put_sysctl(k, "ipv4", want->name, "rp_filter", "1");
+	/* Only where it matters, so that other stories need not show it. */
+	if (sim_find(k, &(struct object){OBJECT_NFT_TABLE,
+					 {&(struct nft_table){.name = HOSTPORT_TABLE}}}))
+		put_sysctl(k, "ipv4", want->name, "route_localnet", "0");
 	put_sysctl(k, "ipv6", want->name, "accept_ra", "1");
 	put_sysctl(k, "ipv6", want->name, "disable_ipv6", "0");
 	return 0;

@@ -24,7 +24,8 @@
 #include "wire/cni/portmap.h"
 #include "wire/nft/set.h"
 
-#define LOCK_DIR "/run/cni/portmap"
+/* Each network namespace has this file, and only root can open it. Nothing is written. */
+#define LOCK_FILE "/proc/sys/net/ipv4/route/flush"
 
 struct mapping {
 	struct call *c;
@@ -208,10 +209,8 @@ static void forget_connections(struct mapping *x, struct nft_change *c, bool v6)
  * they go on all the same. */
 static int lock(void)
 {
-	int fd;
+	const int fd = open(LOCK_FILE, O_WRONLY | O_CLOEXEC);
 
-	file_make_dir(LOCK_DIR, 0700, NULL);
-	fd = open(LOCK_DIR, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
 	if (fd >= 0)
 		flock(fd, LOCK_EX);
 	return fd;
