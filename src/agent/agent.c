@@ -12,6 +12,7 @@
 #include "agent/subnet_file.h"
 #include "agent/unguard.h"
 #include "base/log.h"
+#include "os/nft/hostports.h"
 
 /* ---- what happens ---- */
 
@@ -106,9 +107,13 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 /* Starts from the saved state, before the source answers. */
 static int start(struct agent *a, struct err *err)
 {
+	const struct hostport_news ports = hostports_load(a->opts->run_dir, &a->arena);
 	struct saved_state found = {0};
 	int r;
 
+	a->hostports_hash = ports.n ? 2 : 0; /* no hash is even */
+	if (ports.n)
+		circle_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
 	if (saved_load(a->opts, &found))
 		circle_feed(a, found.event);
 	r = open_source(a, &found, err);

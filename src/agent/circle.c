@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "core/want/names.h"
 #include "os/kernel/ipv6.h"
+#include "os/nft/hostports.h"
 
 #define TRIM_PAD_BYTES (16 << 10)
 
@@ -170,6 +171,8 @@ void circle_feed(struct agent *a, struct event ev)
 		u = dump(a);
 		dumped = true;
 	}
+	if (dumped && brain_phase(a->brain) == PHASE_RUN)
+		hostports_save(a->opts->run_dir, brain_want(a->brain), &a->hostports_hash);
 	arena_reset(&a->arena);
 	if (dumped)
 		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */

@@ -37,6 +37,7 @@ struct agent {
 	char no_ping[200];    /* why it is closed */
 	struct reach_agent *reach;
 	struct journal journal;
+	uint64_t hostports_hash; /* of their file */
 	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];
 	struct arena arena; /* for one event */
 

@@ -28,11 +28,13 @@ void journal_repair(struct journal *j, const struct repair *r)
 
 static void count_hostport(struct journal *j, const struct op *op)
 {
-	struct hostport p;
+	struct hostport p = {0};
 
+	if (op->object.kind == OBJECT_NFT_ELEMENT)
+		hostport_of(op->object.nft_element, &p);
 	if (op->verb != OP_DEL)
-		j->n_restored += j->n_repairs > 0;
-	else if (hostport_of(op->object.nft_element, &p) && p.port && !j->n_removed++)
+		j->n_restored += j->n_repairs || p.port;
+	else if (p.port && !j->n_removed++)
 		j->removed_port = p.port;
 }
 
@@ -77,5 +79,5 @@ void journal_end(struct journal *j)
 			 TEXT_VALUE(j->who.comm));
 	if (j->n_removed)
 		log_info("hostports.removed", "n=%zu first=%u", j->n_removed, j->removed_port);
-	j->n_ops = j->n_repairs = j->n_restored = j->n_removed = 0;
+	*j = (struct journal){.verbose = j->verbose};
 }

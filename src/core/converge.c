@@ -321,8 +321,10 @@ static enum verdict judge_op(struct brain *b, const struct op *op)
 	retry_still(retry_of(b, op), &op->object);
 	if (is_in_use(b, op))
 		return VERDICT_SKIP;
-	if (b->pass.ports_unsure && hostports_has(&op->object)) {
-		b->pass.put_off = OBJECT_NFT_KINDS;
+	if (b->pass.ports_unsure &&
+	    (hostports_has(&op->object) || (op->object.kind == OBJECT_SYSCTL &&
+					    text_ends(op->object.sysctl->path, "localnet")))) {
+		b->pass.put_off |= OBJECT_NFT_KINDS | OBJECT_BIT(op->object.kind);
 		return VERDICT_SKIP;
 	}
 	if (is_too_early(b, op)) {
@@ -474,8 +476,6 @@ static void settle(struct brain *b, const unsigned waiting[FAMILY__COUNT])
 		b->difference[0] = '\0';
 	b->verified_generation = b->wanted.generation;
 	b->verified_ms = b->now_ms;
-	b->wanted.stale |= b->learnt.bridge.rejoined;
-	b->learnt.bridge.rejoined = false;
 }
 
 /* The bridge's MTU, its name and whether it yields to another link depend on its ports. */
@@ -667,10 +667,6 @@ void converge_applied(struct brain *b, const struct op_failure *failures, size_t
 	kinds = p->touched;
 	if (kinds & (OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ADDR)))
 		kinds |= LINK_FALLOUT;
-	if ((p->touched & OBJECT_BIT(OBJECT_PORT)) && b->learnt.hostports.n) {
-		b->learnt.bridge.rejoined = true;
-		brain_change_now(b, OBJECT_BIT(OBJECT_SYSCTL));
-	}
 	b->changed |= kinds & brain_kinds(b);
 	p->applied_generation = b->wanted.stale ? 0 : b->wanted.generation;
 	converge_start(b, kinds, ret);

@@ -27,7 +27,6 @@ struct bridge_use {
 	char next[LINK_NAME_SIZE]; /* the name in the CNI configuration; "" = none */
 	bool used;		   /* some CNI configuration names our bridge */
 	bool looked;		   /* its ports are known */
-	bool rejoined; /* pods were put back on it, and its sysctls are not verified since */
 	struct port_summary ports;
 	uint32_t mtu_bytes; /* its own, as last seen */
 	bool yields[IPV__COUNT];

@@ -238,6 +238,8 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	text_add(&t, "%s%s%s", b->table_notes, b->chain_notes, b->succession.note);
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
+	if (l->have_config)
+		hostports_note_port(&l->hostports, backend_transport(&l->net).port, &t);
 	if (b->conf.n_no_masq && !brain_conf_masquerades(&b->conf))
 		text_add(
 			&t,

@@ -200,7 +200,7 @@ static void on_host(struct brain *b, const struct ifaces *ifaces)
 	bridge_choose(b);
 	if (hostports_learn_node(&b->learnt.hostports, ifaces, b->learnt.net.network,
 				 names[DEV_BRIDGE]))
-		brain_change_now(b, OBJECT_NFT_KINDS);
+		brain_change_now(b, OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_SYSCTL));
 }
 
 static void on_uplink(struct brain *b, const struct event *ev)

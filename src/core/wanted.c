@@ -113,7 +113,6 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],
 		.ports_isolated = l->bridge.ports.any_isolated,
-		.rejoined = l->bridge.rejoined,
 		.needs = l->needs,
 		.spread = w->spread,
 		.unknown_senders = {w->n_unknown_senders[IPV4] > 0, w->n_unknown_senders[IPV6] > 0},

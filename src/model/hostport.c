@@ -244,6 +244,7 @@ bool hostport_misleads(const struct hostports *changed, const struct hostports *
 const struct iface *hostport_link(const struct ifaces *node, const struct ip *pod)
 {
 	const struct host_route *best = NULL;
+	const struct iface *found = NULL;
 
 	for (size_t i = 0; i < node->n_routes; i++) {
 		const struct host_route *r = &node->routes[i];
@@ -253,11 +254,18 @@ const struct iface *hostport_link(const struct ifaces *node, const struct ip *po
 		     (r->dst.len == best->dst.len && r->metric < best->metric)))
 			best = r;
 	}
-	for (size_t i = 0; best && best->on_link && i < node->n_ifaces; i++) {
-		if (node->ifaces[i].ifindex == best->ifindex)
-			return &node->ifaces[i];
+	for (const struct iface *l = node->ifaces; l < node->ifaces + node->n_ifaces; l++) {
+		if (best && best->on_link && l->ifindex == best->ifindex)
+			found = l;
+		/* `node` has no routes of an agent's own bridge. */
+		for (size_t i = 0; l->bridge && l->overlay && i < l->n_addrs; i++) {
+			const struct cidr *subnet = &l->addrs[i].cidr;
+
+			if (cidr_contains(subnet, pod) && (!best || best->dst.len < subnet->len))
+				return l;
+		}
 	}
-	return NULL;
+	return found;
 }
 
 /* A veth may have fallen off the bridge, or have lost its route. One with an address is the node's
@@ -273,24 +281,35 @@ static bool may_be_of_pod(const struct iface *link, const struct iface *bridge)
 	return link->veth;
 }
 
-bool hostport_is_gone(const struct hostport *p, const struct ifaces *node,
-		      const struct cidr *network)
+/* 0 = the comment does not say it. */
+static uint64_t container_of(const struct hostport *p)
 {
 	const char *id = strstr(p->comment, ", id: ");
 	const bool cut = strlen(p->comment) == NFT_COMMENT_SIZE - 1;
-	const struct iface *bridge;
-	uint64_t container;
+	const size_t n = id ? strlen(id += strlen(", id: ")) : 0;
 
-	if (!id || node->routes_cut || node->n_ifaces == LIMIT_IFACES)
-		return false;
-	id += strlen(", id: ");
-	if (cut && strlen(id) < PORT_ID_CHARS)
-		return false;
-	container = port_hash_id(id, strlen(id));
-	for (size_t i = 0; i < node->n_ifaces; i++) {
+	return !id || (cut && n < PORT_ID_CHARS) ? 0 : port_hash_id(id, n);
+}
+
+bool hostport_lives(const struct hostport *p, const struct ifaces *node)
+{
+	const uint64_t container = container_of(p);
+
+	for (size_t i = 0; container && i < node->n_ifaces; i++) {
 		if (node->ifaces[i].container == container)
-			return false;
+			return true;
 	}
+	return false;
+}
+
+bool hostport_is_gone(const struct hostport *p, const struct ifaces *node,
+		      const struct cidr *network)
+{
+	const struct iface *bridge;
+
+	if (!container_of(p) || node->routes_cut || node->n_ifaces == LIMIT_IFACES ||
+	    hostport_lives(p, node))
+		return false;
 	bridge = hostport_link(node, &p->pod);
 	if (bridge ? !bridge->bridge : !cidr_is_set(network) || !cidr_contains(network, &p->pod))
 		return false;

@@ -87,7 +87,8 @@ struct hostport_news {
 	} *v;
 
 	size_t n;
-	bool lost; /* it may have done more */
+	bool lost;  /* it may have done more */
+	bool saved; /* it is what the last agent has wanted */
 };
 
 /* The same in the words of model/nft.h. */
@@ -114,6 +115,8 @@ bool hostport_misleads(const struct hostports *changed, const struct hostports *
 /* The link on which this address is a neighbour of the node; NULL = none. */
 const struct iface *hostport_link(const struct ifaces *node, const struct ip *pod);
 
+/* Has a link the mark of the element's container? */
+bool hostport_lives(const struct hostport *p, const struct ifaces *node);
 /* Do the node's links prove that the element's pod is gone? No link has the mark of its container,
  * and none without a mark can be its link. A pod outside of `network` may also be behind a router:
  * then only its bridge can prove it. */

@@ -99,10 +99,11 @@ on a ip link delete cni0
 wait_for 5 'the bridge is back' answers 8081
 want_exit 'CHECK of bridge finds the pod in order' 0 plugin CHECK a a1
 want_exit 'so does that of portmap' 0 portmap CHECK a a1 8081
-wait_for 5 '127.0.0.1 works on the new bridge' on a "$PROBE" ask 127.0.0.1 8081
+wait_for 10 '127.0.0.1 works on the new bridge' on a "$PROBE" ask 127.0.0.1 8081
 
 echo '--- the plugin and another program, before the agent looks'
 pod_add a a3
+on a sh -c 'ip link add docker0 type bridge; ip link add of-docker master docker0 type veth peer name peer netns a2'
 on_bg a serve-a3 ip netns exec a3 "$PROBE" serve 80
 all_three() {
 	portmap DEL a a1 8081
@@ -160,11 +161,35 @@ want_exit 'others stay' 0 answers 8082
 want_eq 'neither is a repair' "$before" "$(repairs)"
 wait_for 5 'history has it' on a sh -c "loden history | grep 'removed host port 8083'"
 
-# The agent may be away meanwhile.
+echo '--- a pod takes the port of the overlay'
+portmap ADD a a1 0 'runtimeConfig: {portMappings: [{hostPort: 8472, containerPort: 53, protocol: "udp"}]}'
+wait_for 5 'the status says so' on a sh -c 'loden status | grep "host port 8472/udp"'
+portmap ADD a a1 8081
+
+echo '--- while no agent runs'
+pod_add a a4
+portmap ADD a a4 8084
+wait_for 5 'the agent has saved it' on a grep -q 'id: a4' /run/loden/hostports
+agent_kill a
+on a nft flush ruleset
+pod_del a a4
+: >"$T/agent-a.log"
+agent_start a --ip-masq
+wait_for 20 'ports that another program has deleted are back' answers 8081
+wait_for 5 'all of them' answers 8082
+want_exit 'with their conditions' 1 on a "$PROBE" ask 192.168.77.1 8082
+want_exit 'but not those of a pod that has ended' 0 has_no 'id: a4'
+want_no_match 'not even for a moment' hostports.removed "$(agent_log a)"
+agent_stop a
+portmap DEL a a1 8081
+agent_start a --ip-masq
+wait_for 20 'a is ready' settled a
+want_exit 'nor those that the plugin has deleted' 0 has_no 'id: a1'
+portmap ADD a a1 8081
 agent_stop a
 pod_del a a1
 agent_start a --ip-masq
-wait_for 20 'the port of a pod that has ended meanwhile' has_no 'id: a1'
+wait_for 20 'the port of a pod that has ended without DEL is removed' has_no 'id: a1'
 agent_stop a
 pod_del a a2
 want_exit 'uninstall' 0 on a loden uninstall

@@ -67,7 +67,7 @@ static void change(struct story *s, const struct words *w, bool add)
 	struct hostport_table t =
 		hostport_rules_table(&(struct hostport_conditions){.n = 0}, false, &arena);
 	struct hostports_route route = {.link = "cni0", .added = true};
-	struct portmap_port port = {.pod = 80, .proto = IPPROTO_TCP};
+	struct portmap_port port = {.pod = 80};
 	struct hostports have = {0}, want;
 
 	sim_dump(&s->kernel, OBJECT_BIT(OBJECT_NFT_ELEMENT), on_element, &have);
@@ -76,6 +76,7 @@ static void change(struct story *s, const struct words *w, bool add)
 	t.guards_all = words_has(w, "old");
 	hostports_drop(&t, key, NULL, 0, &arena);
 	if (add) {
+		port.proto = words_has(w, "udp") ? IPPROTO_UDP : IPPROTO_TCP;
 		port.host = (uint16_t)strtoul(w->word[3], NULL, 10);
 		ip_parse(w->word[4], &route.pod);
 		want = hostports_want(&(struct portmap_conf){&port, 1, .snat = true}, &route.pod,
@@ -93,8 +94,9 @@ static void change(struct story *s, const struct words *w, bool add)
 		put_rules(&s->kernel, &t, &changes[1].table.rules);
 	put_elements(&s->kernel, &changes[0]);
 	put_elements(&s->kernel, &changes[1]);
-	news.lost = words_has(w, "lost");
-	news.n = news.lost ? 0 : ARRAY_SIZE(changes);
+	news.saved = words_has(w, "saved");
+	news.lost = news.saved || words_has(w, "lost");
+	news.n = words_has(w, "lost") ? 0 : ARRAY_SIZE(changes);
 }
 
 const char *story_portmap(struct story *s, const struct words *w)

@@ -559,9 +559,11 @@ static void print_unreached(const struct opts *o)
 
 static void remove_files(struct job *j)
 {
-	static const char *const names[] = {
-		"loden.sock", "last-exit",	     "last-exit.new", "lock",
-		SAVED_NAME,   "." SAVED_NAME ".tmp", PORTS_NAME,      "." PORTS_NAME ".tmp"};
+	static const char *const names[] = {"loden.sock",    "last-exit",
+					    "last-exit.new", "lock",
+					    SAVED_NAME,	     "." SAVED_NAME ".tmp",
+					    PORTS_NAME,	     "." PORTS_NAME ".tmp",
+					    HOSTPORTS_NAME,  "." HOSTPORTS_NAME ".tmp"};
 	const struct opts *o = j->opts;
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)

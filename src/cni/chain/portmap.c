@@ -38,6 +38,7 @@ struct mapping {
 	struct ifaces addresses[IPV__COUNT];	/* ADD */
 	struct hostports_route route;		/* ADD: of the pod, if it needs route_localnet */
 	struct hostports_tables have, next;
+	bool again, is_second; /* see guard() */
 };
 
 /* ---- what the tables must have ---- */
@@ -77,7 +78,8 @@ static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 	return r;
 }
 
-/* Gives the tables their guards. A link loses route_localnet before it loses its guard. */
+/* Gives the tables their guards. First a link loses its last pod, so that the agent no longer wants
+ * route_localnet there. In a second batch it loses that, and then its guard. */
 static void guard(struct mapping *x, struct arena *a)
 {
 	struct hostports_route *routes = NULL;
@@ -98,7 +100,14 @@ static void guard(struct mapping *x, struct arena *a)
 		}
 	}
 	unneeded = hostports_guard(x->next.v, x->next.n, routes, n, a);
-	for (size_t i = 0; i < unneeded.n; i++)
+	x->again = unneeded.n && !x->is_second;
+	for (size_t i = 0; x->again && i < x->next.n; i++) {
+		struct hostport_table *t = &x->next.v[i];
+
+		if (t->nft.family == FW_IP)
+			t->elements = hostport_merge(&t->elements, &unneeded, a);
+	}
+	for (size_t i = 0; !x->again && i < unneeded.n; i++)
 		hostports_set_localnet(unneeded.v[i].link, false, NULL); /* the link may be gone */
 }
 
@@ -216,7 +225,7 @@ static int lock(void)
 	return fd;
 }
 
-static int run(struct mapping *x, struct err *err)
+static int run_once(struct mapping *x, struct err *err)
 {
 	int fd = lock(), r;
 	struct nft_change c;
@@ -237,6 +246,17 @@ static int run(struct mapping *x, struct err *err)
 		forget_connections(x, &c, v6);
 	nft_change_end(&c);
 	return r;
+}
+
+static int run(struct mapping *x, struct err *err)
+{
+	const int r = run_once(x, err);
+
+	if (r < 0 || !x->again)
+		return r;
+	x->is_second = true;
+	x->conf.n_ports = 0; /* their connections are forgotten */
+	return run_once(x, err);
 }
 
 /* ---- the verbs ---- */

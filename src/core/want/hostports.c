@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/want/hostports.h"
 
+#include <netinet/in.h>
 #include <string.h>
 
 #include "core/cni/hostport_rules.h"
@@ -13,6 +14,7 @@ struct hostports_kept {
 	/* The next dump shows what is wanted of it, unless somebody has deleted it whole. */
 	bool in_doubt;
 	bool relearns; /* this dump does */
+	bool saved;    /* it is from the last agent, and its pods were not looked for yet */
 };
 
 bool hostports_has(const struct object *o)
@@ -64,7 +66,7 @@ static struct hostports copy(const struct hostports *list, struct arena *a)
 /* Moves all into a new arena: so nothing stays borrowed, and no earlier list takes memory. */
 static void compact(struct hostports_memory *m)
 {
-	struct hostports_memory to = {.n = m->n, .room = m->n};
+	struct hostports_memory to = {.n = m->n, .room = m->n, .localnet = m->localnet};
 
 	if (!m->n)
 		return;
@@ -104,8 +106,11 @@ bool hostports_learn_news(struct hostports_memory *m, const struct hostport_news
 					     &said->rules.v[j].rule, a);
 		rules |= said->rules.n > 0;
 	}
-	for (size_t i = 0; i < m->n; i++)
+	for (size_t i = 0; i < m->n; i++) {
 		m->v[i].in_doubt |= news->lost;
+		m->v[i].saved |= news->saved;
+	}
+	m->localnet = false;
 	compact(m);
 	return rules;
 }
@@ -182,9 +187,11 @@ static bool is_used(const struct hostport_table *t)
 
 /* Takes out pods that are gone. Adds the guards that release 0.2.0 does not write. Only the plugin
  * takes a guard away, because route_localnet must go first. */
-static void follow_pods(struct hostport_table *t, const struct ifaces *node,
-			const struct cidr *network, const char *bridge, struct arena *a)
+static void follow_pods(struct hostports_memory *m, struct hostports_kept *k,
+			const struct ifaces *node, const struct cidr *network, const char *bridge)
 {
+	struct hostport_table *t = &k->table;
+	struct arena *a = &m->arena;
 	struct hostport guard = hostports_own_guard(bridge);
 	struct hostports rest = {0}, guards = {0};
 	const struct hostport *last = NULL;
@@ -199,12 +206,16 @@ static void follow_pods(struct hostport_table *t, const struct ifaces *node,
 
 		/* A pod may have thousands of ports. */
 		if (!last || !ip_eq(&last->pod, &p->pod) || strcmp(last->comment, p->comment) != 0)
-			gone = hostport_is_gone(p, node, network);
+			gone = k->saved ? ip_is_set(&p->pod) && !hostport_lives(p, node)
+					: hostport_is_gone(p, node, network);
 		last = p;
 		if (!gone)
 			hostport_add(&rest, p, a);
+		else
+			m->localnet = false; /* until the next call */
 		if (!link || (gone && !t->guards_all))
 			continue;
+		m->localnet |= !gone && strcmp(link->name, bridge) == 0;
 		guard = hostports_own_guard(link->name);
 		hostport_add(&guards, &guard, a);
 	}
@@ -217,6 +228,7 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 			  const struct cidr networks[IPV__COUNT], const char *bridge)
 {
 	struct arena *a = &m->arena;
+	const bool localnet = m->localnet;
 	bool changed = false;
 
 	for (size_t i = 0; i < m->n; i++) {
@@ -226,14 +238,16 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 
 		if (!is_used(&before))
 			continue;
-		follow_pods(&k->table, node, &networks[before.nft.family == FW_IP6], bridge, a);
+		follow_pods(m, k, node, &networks[before.nft.family == FW_IP6], bridge);
 		hostports_follow(&k->table, node, a);
 		out = hostport_minus(&before.elements, &k->table.elements, a);
-		k->needless = hostport_merge(&k->needless, &out, a);
+		if (!k->saved) /* else it is only not known whether their pods live */
+			k->needless = hostport_merge(&k->needless, &out, a);
+		k->saved = false;
 		changed |= out.n || before.elements.n != k->table.elements.n || before.guards_all;
 	}
 	compact(m);
-	return changed;
+	return changed || localnet != m->localnet;
 }
 
 /* ---- what follows from it ---- */
@@ -263,19 +277,21 @@ void hostports_want_all(const struct hostports_memory *m, struct arena *a, struc
 	}
 }
 
-bool hostports_use_localnet(const struct hostports_memory *m, const char *link)
+void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct text *notes)
 {
-	const struct hostport guard = hostports_own_guard(link);
+	char pod[IP_STRLEN];
 
 	for (size_t i = 0; i < m->n; i++) {
-		const struct hostports *all = &m->v[i].table.elements;
+		for (size_t j = 0; j < m->v[i].table.elements.n; j++) {
+			const struct hostport *p = &m->v[i].table.elements.v[j];
 
-		for (size_t j = 0; j < all->n; j++) {
-			if (hostports_needs_localnet(&all->v[j]) && hostport_find(all, &guard))
-				return true;
+			if (p->proto == IPPROTO_UDP && p->port == port && !ip_is_loopback(&p->at))
+				text_add(notes,
+					 "the pod %s has the host port %u/udp, and so gets the "
+					 "packets of the overlay: give it another hostPort\n",
+					 ip_format(&p->pod, pod), port);
 		}
 	}
-	return false;
 }
 
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have)

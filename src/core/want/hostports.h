@@ -6,6 +6,7 @@
  *
  *	- What the plugin adds is wanted, and what it deletes is not. Notifications tell both.
  *	- A pod's element that a dump shows for the first time is wanted, too.
+ *	- So is a table that the last agent had and that is gone, with the pods that are still there.
  *	- What anybody else deletes or changes stays wanted, and so is repaired.
  *	- The node's links say which addresses are those of Services, and which pods are gone. Only
  *	  elements that have become needless in this way may be deleted.
@@ -19,6 +20,9 @@ struct hostports_memory {
 	struct arena arena;
 	struct hostports_kept *v;
 	size_t n, room;
+	/* A pod needs route_localnet on our bridge. Not just after news: the plugin is setting
+	 * it. */
+	bool localnet;
 };
 
 /* Does the object lie in a table for host ports? */
@@ -36,8 +40,8 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 			  const struct cidr networks[IPV__COUNT], const char *bridge);
 
 void hostports_want_all(const struct hostports_memory *m, struct arena *a, struct netstate *ret);
-/* Does a pod need route_localnet, and is this link guarded? */
-bool hostports_use_localnet(const struct hostports_memory *m, const char *link);
+/* Adds a note if a pod has taken this UDP port, the overlay's. */
+void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct text *notes);
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have);
 
 #endif

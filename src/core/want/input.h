@@ -20,7 +20,6 @@ struct want_input {
 	struct mac bridge_mac;		  /* of a bridge that was there; unset = derive it */
 	bool bridge_yields[IPV__COUNT];	  /* to another link with our subnet: struct bridge_use */
 	bool ports_isolated;		  /* on the bridge */
-	bool rejoined;			  /* struct bridge_use */
 	struct reach_needs needs;	  /* what probes have shown */
 	bool spread;			  /* there are many peers: give their routes scopes */
 	bool unknown_senders[IPV__COUNT]; /* some node sends from an address that is not known */

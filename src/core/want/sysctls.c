@@ -43,8 +43,7 @@ static void want4(const struct want_input *in, struct arena *a, struct netstate 
 	/* New links do not forward if the host has set conf/default/forwarding to 0. */
 	if (bridge[0])
 		add_link(ret, a, "ipv4", bridge, "forwarding", "1");
-	/* A new bridge lacks it. At other times it is the plugin's, which may be clearing it. */
-	if (in->rejoined && hostports_use_localnet(in->hostports, bridge))
+	if (in->hostports && in->hostports->localnet)
 		add_link(ret, a, "ipv4", bridge, "route_localnet", "1");
 	if (overlay[0]) {
 		accept_from(overlay, a, ret);

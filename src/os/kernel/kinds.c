@@ -85,7 +85,7 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	if (what->kinds & (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
 	*ret_taken = (struct os_taken){os->flanneld.who};
-	if (what->kinds & OBJECT_NFT_KINDS)
+	if (what->kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_SYSCTL)))
 		ret_taken->hostports_ahead = nft_hostports_ahead(os->nft);
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
 		os->exemptions = *nft_exemptions(os->nft);

@@ -1,14 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the agent needs for host ports beside dumps and ops: what the plugin portmap has done, and
- * UDP connections that are forgotten. */
+/* What the agent needs for host ports beside dumps and ops: what the plugin portmap has done, what
+ * the last agent knew, and UDP connections that are forgotten. */
 #include <netinet/in.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "base/hash.h"
+#include "os/file.h"
 #include "os/kernel/conntrack.h"
 #include "os/nft/hostports.h"
 #include "os/nft/impl.h"
 #include "os/nft/list.h"
-#include "wire/nft/batch.h"
+#include "wire/nft/put.h"
+#include "wire/nft/set.h"
+
+#define LIMIT_FILE_BYTES (256 << 20) /* all ports of all protocols and families need 100 MB */
 
 /* ---- notifications ---- */
 
@@ -29,7 +35,8 @@ void nft_hostports_hear(struct nft_heard *h, const struct nft_table *table,
 
 	if (set == HOSTPORT__COUNT && (msg->type != NFT_IS_RULE || msg->deleted))
 		return;
-	forget_told(h);
+	if (h->n)
+		forget_told(h);
 	if (h->n == h->n_ended || h->v[h->n - 1].deleted != msg->deleted ||
 	    nft_table_cmp(&h->v[h->n - 1].table.nft, table) != 0) {
 		h->v = arena_room(&h->arena, h->v, h->n, &h->room, sizeof(*h->v));
@@ -95,6 +102,76 @@ bool nft_hostports_ahead(struct nft *n)
 	}
 	forget_told(&n->heard);
 	return n->heard.n_told < n->heard.n || n->heard.lost;
+}
+
+/* ---- the file ---- */
+
+/* Returns the hash of the messages; 0 = there are none. */
+static uint64_t write_all(const struct netstate *want, struct file_new *to)
+{
+	uint64_t hash = 0;
+
+	for (enum object_kind kind = OBJECT_NFT_ELEMENT; kind <= OBJECT_NFT_CHAIN; kind++) {
+		for (size_t i = 0; i < want->of[kind].n; i++) {
+			const struct object o = netstate_at(want, kind, i);
+			uint8_t bytes[8192];
+			struct nl_buf b = NL_BUF(bytes);
+
+			if (object_nft_table(&o)->role != NFT_ROLE_HOSTPORTS)
+				continue;
+			if (kind == OBJECT_NFT_CHAIN)
+				nft_put_rules(&(struct nft_batch){.b = &b}, o.nft_chain);
+			else
+				nft_set_put_elements(&(struct nft_batch){.b = &b}, false,
+						     o.nft_element, 1);
+			hash = hash_bytes(hash, bytes, b.len) | 1;
+			if (to)
+				file_new_write(to, bytes, b.len);
+		}
+	}
+	return hash;
+}
+
+void hostports_save(const char *dir, const struct netstate *want, uint64_t *hash)
+{
+	const uint64_t before = *hash;
+	char path[FILE_PATH_SIZE];
+	struct file_new f;
+
+	*hash = write_all(want, NULL);
+	if (*hash == before)
+		return;
+	file_in_dir(dir, HOSTPORTS_NAME, path);
+	if (!*hash) {
+		file_remove(path, NULL);
+	} else if (file_new_open(path, &f, NULL) == 0) {
+		write_all(want, &f);
+		file_new_commit(&f, NULL);
+	}
+}
+
+struct hostport_news hostports_load(const char *dir, struct arena *a)
+{
+	struct nft_heard h = {.arena = *a};
+	struct nl_bytes rest = {0};
+	char path[FILE_PATH_SIZE];
+	uint8_t *bytes = NULL;
+	struct nft_msg msg;
+	struct nl_msg m;
+
+	file_load(file_in_dir(dir, HOSTPORTS_NAME, path), LIMIT_FILE_BYTES, &bytes, &rest.n, NULL);
+	for (rest.p = bytes; nl_msg_next(&rest, &m);) {
+		struct nft_table table = {.role = NFT_ROLE_HOSTPORTS};
+
+		if (!nft_msg_decode(&m, &msg) || msg.type == NFT_IS_OTHER || msg.type == NFT_IS_GEN)
+			continue;
+		table.family = msg.family;
+		text_copy(table.name, sizeof(table.name), msg.in_table);
+		nft_hostports_hear(&h, &table, &msg);
+	}
+	free(bytes);
+	*a = h.arena;
+	return (struct hostport_news){h.v, h.n, .lost = true, .saved = true};
 }
 
 /* ---- connections ---- */

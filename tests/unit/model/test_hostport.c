@@ -120,6 +120,7 @@ static void test_is_gone(void **state)
 		{"10.200.0.3", "", 0, false, false}, /* behind the router */
 	};
 	const struct iface_addr own = {.cidr = cidr("192.0.2.1/24")};
+	const struct iface_addr wide = {.cidr = cidr("10.1.0.1/16")};
 	const struct iface_addr local = {.cidr = cidr("fe80::1/64")};
 	const struct host_route routes[] = {
 		{cidr("0.0.0.0/0"), .ifindex = 1},
@@ -143,6 +144,12 @@ static void test_is_gone(void **state)
 		p.pod = ip(rows[i].pod);
 		assert_int_equal(hostport_is_gone(&p, &node, &network), rows[i].want);
 	}
+	/* The agent's own bridge is known by its address, unless a route is narrower. */
+	links[2] = (struct iface){3, .overlay = true, .bridge = true, .n_addrs = 1, .addrs = &wide};
+	p.pod = ip("10.1.9.3");
+	assert_ptr_equal(hostport_link(&node, &p.pod), &links[2]);
+	p.pod = ip("10.1.2.3");
+	assert_ptr_equal(hostport_link(&node, &p.pod), &links[1]);
 	/* A long name of the network leaves less and less of the id. */
 	p.pod = ip("10.1.2.3");
 	for (int left = 64; left > 0; left--) {
