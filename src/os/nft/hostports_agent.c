@@ -109,17 +109,18 @@ bool nft_hostports_ahead(struct nft *n)
 /* Returns the hash of the messages; 0 = there are none. */
 static uint64_t write_all(const struct netstate *want, struct file_new *to)
 {
+	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_NFT_CHAIN};
 	uint64_t hash = 0;
 
-	for (enum object_kind kind = OBJECT_NFT_ELEMENT; kind <= OBJECT_NFT_CHAIN; kind++) {
-		for (size_t i = 0; i < want->of[kind].n; i++) {
-			const struct object o = netstate_at(want, kind, i);
+	for (size_t k = 0; k < ARRAY_SIZE(kinds); k++) {
+		for (size_t i = 0; i < want->of[kinds[k]].n; i++) {
+			const struct object o = netstate_at(want, kinds[k], i);
 			uint8_t bytes[8192];
 			struct nl_buf b = NL_BUF(bytes);
 
 			if (object_nft_table(&o)->role != NFT_ROLE_HOSTPORTS)
 				continue;
-			if (kind == OBJECT_NFT_CHAIN)
+			if (o.kind == OBJECT_NFT_CHAIN)
 				nft_put_rules(&(struct nft_batch){.b = &b}, o.nft_chain);
 			else
 				nft_set_put_elements(&(struct nft_batch){.b = &b}, false,
