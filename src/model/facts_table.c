@@ -33,7 +33,8 @@ const struct facts_row facts_table[] = {
 	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
 	 "on dynamic by to table mtu direct", "os/doctor/routing"},
 	/* Firewalls. */
-	{"firewall/", "port to network chain rule of zone packets hook handle selective text",
+	{"firewall/",
+	 "port to network chain rule of zone packets hook handle selective text may divert and",
 	 "os/doctor/firewall_fates"},
 	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
 	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",

@@ -1,7 +1,27 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "model/fw_fate.h"
 
+#include <netinet/in.h>
 #include <string.h>
+
+uint16_t fw_packet_port(const struct fw_packet *p, bool source)
+{
+	return source == p->answer ? p->port : p->later && !p->answer ? 0 : FW_FATE_SOURCE_PORT;
+}
+
+/* Echo and its reply (RFC 792, RFC 4443 4); SYN, and SYN with ACK (RFC 9293 3.1). */
+int fw_packet_kind(const struct fw_packet *p)
+{
+	if (p->protocol != IPPROTO_TCP)
+		return p->v6 ? 128 + p->answer : 8 * !p->answer;
+	return p->answer ? 0x12 : p->later ? -1 : 0x02;
+}
+
+bool fw_packet_is_local(const struct fw_packet *p, bool source)
+{
+	return p->hook == (source ? FW_HOOK_OUTPUT : FW_HOOK_INPUT) ||
+	       strcmp(source ? p->iif : p->oif, "lo") == 0;
+}
 
 void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what)
 {
@@ -26,7 +46,7 @@ enum {
 
 struct doubt {
 	const struct fw_fate_rule *rule;
-	char unread[sizeof(((struct fw_act *)0)->unread)];
+	char unread[FW_FATE_WORD_SIZE];
 };
 
 struct ends {
@@ -122,6 +142,8 @@ static struct ends walk_rule(struct walk *w, const struct fw_fate_rule *rule, un
 	memcpy(doubt.unread, w->act.unread, sizeof(doubt.unread));
 	e = follow(w, rule, depth);
 	if (*ret_meets == FW_MEETS_UNREAD) {
+		if (e.can != ON && w->ret->n_all < ARRAY_SIZE(w->ret->all))
+			w->ret->all[w->ret->n_all++] = rule;
 		e = (struct ends){e.can | ON, .may_drop = e.can & DROP ? doubt : e.may_drop,
 				  .may_save = e.can & (ACCEPT | BACK) ? doubt : e.may_save};
 	} else if (*ret_meets == FW_MEETS_MAYBE && e.can != ACCEPT) {

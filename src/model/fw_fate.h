@@ -8,8 +8,8 @@
  * - The question leaves something open, such as the port. It is then about many packets. They pass
  *   if one of them does.
  * - A rule cannot be read, or depends on more than the packet: an ipset, a limit, a queue, or a
- * mark
- *   that such a rule has set. Both cases are followed. The fate is known if it is the same in both.
+ *   mark that such a rule has set. Both cases are followed. The fate is known if it is the same in
+ * both.
  */
 
 #include "model/fw_walk.h"
@@ -18,6 +18,8 @@
 #define LIMIT_FW_FATE_DEPTH 32 /* of jumps; nf_tables allows 16 */
 #define LIMIT_FW_FATE_RULES 200000
 
+#define FW_FATE_WORD_SIZE   56	  /* for "DNAT:" and an address */
+#define FW_FATE_PLAIN_PORT  9	  /* for tests of the network (RFC 863): no rule names it */
 #define FW_FATE_SOURCE_PORT 40000 /* of all first packets: one that the kernel chooses */
 
 /* What rules can note about a packet, for later rules. */
@@ -36,15 +38,26 @@ struct fw_bits {
 struct fw_packet {
 	enum fw_hook hook; /* input, forward or output */
 	bool later;	   /* not the first of its connection: source port and direction are open */
+	bool answer;	   /* a later one: the first answer to the packet with `port` */
 	bool v6;
-	bool no_service;			       /* it is for a pod or a node */
-	struct ip saddr, daddr;			       /* unset = open */
-	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE]; /* "" = none */
+	bool no_service;	/* it is for a pod or a node */
+	bool nat;		/* it is asked whether a DNAT takes it away */
+	struct ip saddr, daddr; /* unset = open */
+	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];		/* "" = none */
+	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */
 	uint32_t iif_index, oif_index;
-	uint8_t protocol; /* IPPROTO_UDP or IPPROTO_TCP */
-	uint16_t port;	  /* of the destination; 0 = open */
+	uint16_t iif_type, oif_type; /* ARPHRD_…; 0 = not known */
+	uint8_t protocol;	     /* IPPROTO_UDP, IPPROTO_TCP, or ICMP for a ping */
+	uint16_t port;		     /* of the destination; 0 = open */
 	struct fw_bits notes[FW_NOTE__COUNT];
 };
+
+/* Its ports; 0 = open. */
+uint16_t fw_packet_port(const struct fw_packet *p, bool source);
+/* The flags of TCP, or the type of ICMP; -1 = open. */
+int fw_packet_kind(const struct fw_packet *p);
+/* Is this address one of the node's own? */
+bool fw_packet_is_local(const struct fw_packet *p, bool source);
 
 /* A packet, and the name of the facts about it. */
 struct fw_question {
@@ -64,9 +77,9 @@ enum fw_meets {
 struct fw_act {
 	enum fw_meets meets;
 	enum fw_effect effect;
-	bool any_verdict;	       /* in place of `effect`: a program decides, for example */
-	char unread[32];	       /* what cannot be read, in one word; "" = nothing */
-	char chain[FW_WALK_NAME_SIZE]; /* where jump and goto lead */
+	bool any_verdict;		/* in place of `effect`: a program decides, for example */
+	char unread[FW_FATE_WORD_SIZE]; /* what cannot be read, in one word; "" = nothing */
+	char chain[FW_WALK_NAME_SIZE];	/* where jump and goto lead */
 };
 
 /* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
@@ -103,8 +116,10 @@ struct fw_fate {
 	/* The rule that drops, or that leaves the doubt. NULL: the policy drops, or the base chain
 	 * cannot be read. */
 	const struct fw_fate_rule *rule;
-	char unread[32]; /* of struct fw_act */
-	char zone[100];	 /* of firewalld, that the packet has entered; "" = none */
+	char unread[FW_FATE_WORD_SIZE];	   /* of struct fw_act */
+	const struct fw_fate_rule *all[8]; /* the first unread rules that could decide */
+	size_t n_all;
+	char zone[100]; /* of firewalld, that the packet has entered; "" = none */
 };
 
 /* Afterwards the packet has the notes that the chain has given it. */

@@ -75,6 +75,65 @@ if rules ip "$(at forward 'queue num 7')"; then in_doubt 'a queue' 'ip t c' queu
 rules ip "$(at forward 'limit rate 1/second counter; limit rate 1/second return')"
 passes 'limits that change nothing'
 
+rules ip "$(at forward 'limit rate over 1000/second drop; ip ttl 1 drop')"
+in_doubt 'two rules' 'ip t c' 'payload.*Not known either: rule 2 in chain c$'
+
+echo '--- answers, pings and DNAT'
+# says WHAT HEADLINE A B: no other cause is stated
+says() {
+	what=$1 headline=$2
+	shift 2
+	out=$(on a loden why "$@") || :
+	want_match "$what" "^$headline" "$out"
+	want_no_match 'and no other cause' '^ok +firewall|^ENDS +[^f ]|listens|NetworkPolicy|it is off' "$out"
+}
+rules ip "$(at input 'ip saddr 10.0.0.0/8 drop')"
+says 'the answer' "BROKEN: .*ip t c drops the answers of $A" "$A:80"
+rules ip "$(at prerouting "ip saddr $B icmp type echo-reply drop")"
+says 'the answer to a ping' "NOT SURE: .*ip t c drops the answers of $B to pings" "$A" "$B"
+rules ip "$(at output 'icmp type echo-request ip length 1000-1500 drop')"
+says 'large pings' 'NOT SURE: .*ip t c may drop pings to node' "$A" "$B"
+rules ip "$(at output "tcp dport 81 drop")"
+says 'this node to itself' 'BROKEN: .*ip t c drops the packet' 192.168.77.1:81
+rules ip "$(at input 'policy drop; iif lo accept; ct state established accept')"
+ends port 'no program listens' 192.168.77.1:81
+rules ip "$(at output 'policy drop; ct state established accept; meta l4proto icmp accept; tcp dport 53 accept')"
+ends firewall 'no rule accepts it' "$A:80"
+remedy >/dev/null
+ends port 'no program listens' "$A:80"
+rules ip ''
+on a iptables-nft -t nat -A OUTPUT -p tcp --dport 81 -j DNAT --to-destination "$A:80"
+says 'a DNAT' 'NOT SURE: .*ip nat OUTPUT may divert the packet' 192.168.77.1:81
+on a nft delete table ip nat
+printf '{"cniVersion":"1.0.0","name":"cbr0","type":"portmap","prevResult":%s,"runtimeConfig":%s}' \
+	"$(cat "$T/a1.json")" '{"portMappings":[{"hostPort":81,"containerPort":80,"protocol":"tcp"}]}' |
+	on a env CNI_COMMAND=ADD CNI_CONTAINERID=a1 CNI_NETNS=/run/netns/a1 CNI_IFNAME=eth0 \
+		CNI_PATH="$BUILD/cni" "$BUILD/cni/portmap" >/dev/null
+says 'a host port' "NOT SURE: a host port of the pod $A takes the packet" 192.168.77.1:81
+
+echo '--- bridges'
+if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | on a nft -f -; then
+	dropped 'a rule of a bridge' 'bridge t c'
+	on a nft 'flush chain bridge t c; add rule bridge t c ether saddr != 2:0:0:0:0:1 ip daddr' "$B" drop
+	in_doubt 'a MAC address' 'bridge t c' payload
+	on a nft 'flush chain bridge t c; add chain bridge t cni-br-iface-x { ether saddr 2:0:0:0:0:1 drop; }
+		add rule bridge t c iifname "vnet0" drop; add rule bridge t c jump cni-br-iface-x'
+	passes 'another port, and macspoofchk'
+	on a nft delete table bridge t
+fi
+
+echo '--- the notes of status'
+noted() { on a loden status | grep -q 'chain inet t c .*may drop'; }
+not_noted() { ! noted; }
+rules inet "$(at input 'policy drop; iiftype loopback accept; ct state established accept')"
+dropped 'the type of a link' 'inet t c'
+rules inet "$(at forward 'policy drop')"
+wait_for 5 'a chain that forwards nothing' noted
+on a nft 'add rule inet t c iifname cni0 accept; add rule inet t c ip daddr 10.0.0.0/8 accept'
+wait_for 5 'accepts in any form end the note' not_noted
+rules inet "$(at input 'policy drop; iifgroup 7 accept; ct state established accept')"
+wait_for 5 'only an unread rule may save the overlay' noted
+
 echo '--- healthy nodes stay known'
 rules inet "$(at prerouting 'fib saddr . mark . iif oif missing drop; meta pkttype broadcast drop')"
 passes 'the reverse path filter of firewalld'

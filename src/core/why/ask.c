@@ -7,10 +7,6 @@
 #include "backend/node_of.h"
 #include "core/why/walk.h"
 
-/* Nobody has said which port it is about, so rules about single ports must not decide. This one is
- * for tests of the network (RFC 863): no rule names it. */
-#define PORT_PLAIN 9
-
 bool why_ask_is_here(const char *facts, const char *address)
 {
 	struct fact f;
@@ -60,106 +56,149 @@ static void link_of(const struct fact *route, char ret[LINK_NAME_SIZE])
 	text_copy(ret, LINK_NAME_SIZE, fact_unescape(dev, strlen(dev), whole));
 }
 
-static struct ip address_of(const char *facts, const char *name)
+/* The packet itself, as the firewall of this node sees it. */
+static struct fw_packet plain_pass(struct walk *w, const struct fact *in, const struct fact *out)
 {
-	struct ip ip = {0};
+	const bool sent = fact_has(in, "local"), taken = fact_has(out, "local");
+	struct fw_packet p = {.hook = sent    ? FW_HOOK_OUTPUT
+				      : taken ? FW_HOOK_INPUT
+					      : FW_HOOK_FORWARD,
+			      .v6 = strchr(w->to, ':'),
+			      .no_service = w->subnet[0],
+			      .nat = w->to_place != PLACE_ELSEWHERE,
+			      .protocol = IPPROTO_TCP,
+			      .port = walk_port(w) ? (uint16_t)walk_port(w) : FW_FATE_PLAIN_PORT};
 	struct fact f;
 
-	if (facts_find(facts, name, &f))
-		ip_parse(f.value, &ip);
-	return ip;
-}
-
-/* The packet itself, as the firewall of this node sees it. */
-static struct fw_question plain_pass(const char *facts, const struct fact *in,
-				     const struct fact *out)
-{
-	const unsigned port = walk_port(&(struct walk){.facts = facts});
-	struct fw_question p = {
-		.group = "forward",
-		.packet = {.hook = FW_HOOK_FORWARD, .protocol = IPPROTO_TCP, .port = PORT_PLAIN},
-	};
-	char to[IP_STRLEN];
-	struct fact node;
-
-	if (port)
-		p.packet.port = (uint16_t)port;
-	p.packet.saddr = address_of(facts, "way/from");
-	p.packet.daddr = address_of(facts, "way/to");
-	p.packet.v6 = !ip_is_v4(&p.packet.daddr);
-	p.packet.no_service =
-		facts_find(facts, FACT_NAME("holder/%s", ip_format(&p.packet.daddr, to)), &node) &&
-		fact_has(&node, "subnet");
-	if (fact_has(in, "local")) {
-		p.group = "output";
-		p.packet.hook = FW_HOOK_OUTPUT;
-	} else {
-		link_of(in, p.packet.iif);
-	}
-	if (fact_has(out, "local")) {
-		p.group = "input";
-		p.packet.hook = FW_HOOK_INPUT;
-	} else {
-		link_of(out, p.packet.oif);
-	}
+	ip_parse(w->from, &p.saddr);
+	ip_parse(w->to, &p.daddr);
+	if (!sent)
+		link_of(in, p.iif);
+	if (!taken)
+		link_of(out, p.oif);
+	else if (sent)
+		text_copy(p.oif, sizeof(p.oif), "lo");
+	/* The links of all pods begin so. */
+	if (w->from_place == PLACE_POD)
+		text_copy(p.in_port, sizeof(p.in_port),
+			  walk_fact(w, "port/from", &f) ? f.value : "veth");
+	if (w->to_place == PLACE_POD)
+		text_copy(p.out_port, sizeof(p.out_port),
+			  walk_fact(w, "port/to", &f) ? f.value : "veth");
 	return p;
 }
 
-/* A packet in the other direction: `loden why` on the other node sends people here if it gets no
- * answer. */
-static bool back_pass(const struct fw_question *there, struct fw_question *ret)
+/* A packet in the other direction: the answer, or a new one. */
+static struct fw_packet turned(struct fw_packet there, bool answer)
 {
-	if (there->packet.hook != FW_HOOK_FORWARD)
-		return false;
-	*ret = *there;
-	ret->group = "back";
-	ret->packet.no_service = true;
-	ret->packet.saddr = there->packet.daddr;
-	ret->packet.daddr = there->packet.saddr;
-	ret->packet.port = PORT_PLAIN;
-	text_copy(ret->packet.iif, sizeof(ret->packet.iif), there->packet.oif);
-	text_copy(ret->packet.oif, sizeof(ret->packet.oif), there->packet.iif);
-	return true;
+	struct fw_packet p = there;
+
+	if (p.hook != FW_HOOK_FORWARD)
+		p.hook = p.hook == FW_HOOK_INPUT ? FW_HOOK_OUTPUT : FW_HOOK_INPUT;
+	p.no_service = true;
+	p.later = p.answer = answer;
+	p.notes[FW_NOTE_CT_MARK].unknown = answer ? UINT32_MAX : 0;
+	p.saddr = there.daddr;
+	p.daddr = there.saddr;
+	memcpy(p.iif, there.oif, sizeof(p.iif));
+	memcpy(p.oif, there.iif, sizeof(p.oif));
+	memcpy(p.in_port, there.out_port, sizeof(p.in_port));
+	memcpy(p.out_port, there.in_port, sizeof(p.out_port));
+	return p;
 }
 
-/* A packet of the overlay. */
-static struct fw_question outer_pass(const char *group, enum fw_hook hook, const struct ip *from,
-				     const struct ip *to, uint16_t port)
+/* One that this node sends along `route`. */
+static struct fw_packet own_pass(const struct fact *route, struct ip to, uint16_t port)
 {
-	return (struct fw_question){
-		.group = group,
-		.packet = {.hook = hook,
-			   .v6 = !ip_is_v4(to),
-			   .no_service = true,
-			   .saddr = *from,
-			   .daddr = *to,
-			   .protocol = IPPROTO_UDP,
-			   .port = port},
-	};
+	struct fw_packet p = {.hook = FW_HOOK_OUTPUT,
+			      .v6 = !ip_is_v4(&to),
+			      .no_service = true,
+			      .nat = true,
+			      .saddr = fact_ip(route, "src"),
+			      .daddr = to,
+			      .protocol = IPPROTO_UDP,
+			      .port = port};
+
+	link_of(route, p.oif);
+	return p;
+}
+
+/* Asks about a ping and its answer if none came. Returns how many questions that are. */
+static size_t add_ping(struct walk *w, const char *probe, const char *there, const char *back,
+		       struct fw_packet p, struct fw_question *ret)
+{
+	struct fact f;
+
+	p.protocol = p.v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
+	p.port = FW_FATE_PLAIN_PORT;
+	p.nat = false;
+	ret[0] = (struct fw_question){there, p};
+	ret[1] = (struct fw_question){back, turned(p, true)};
+	return walk_fact(w, probe, &f) && !fact_has(&f, "answer") ? 2 : 0;
+}
+
+/* The overlay's packets are new ones in both directions. Then this node's own pings. */
+static size_t add_peer(struct walk *w, const struct fw_packet *plain, const struct fact *in,
+		       const struct fact *out, struct fw_question *ret)
+{
+	struct cidr own = {0}, there = {0};
+	char subnet[WALK_WORD_SIZE];
+	struct fw_packet p;
+	struct fact f;
+	struct ip node;
+	size_t n = 0;
+
+	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
+		return 0;
+	p = own_pass(walk_fact(w, "route/node", &f) ? &f : out, node, w->port);
+	if (w->port && f.name[0] && strcmp(plain->oif, w->overlay) == 0) {
+		ret[n++] = (struct fw_question){"overlay-out", p};
+		ret[n++] = (struct fw_question){"overlay-in", turned(p, false)};
+	}
+	n += add_ping(w, "probe/node", "ping-node", "ping-node-answer", p, ret + n);
+	cidr_parse(w->subnet, &there);
+	p = own_pass(out, node_of_gateway(&there, w->overlay[0]), 0);
+	walk_place(w->facts, w->from, &f);
+	walk_word(&f, "subnet", subnet);
+	if (w->overlay[0] && cidr_parse(subnet, &own))
+		p.saddr = node_of_gateway(&own, true);
+	/* If small ones get no answer, large ones get none. */
+	n += add_ping(w, "probe/full", "ping-overlay", "ping-overlay-answer", p, ret + n);
+	p = own_pass(in, plain->saddr, 0);
+	memcpy(p.out_port, plain->in_port, sizeof(p.out_port));
+	return n + add_ping(w, "probe/own", "ping-own", "ping-own-answer", p, ret + n);
 }
 
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
 {
-	struct why_ask_peer peer;
-	struct fact under, in, out;
-	struct ip own;
-	size_t n = 1;
+	static const char *const groups[FW_HOOK__COUNT] = {[FW_HOOK_FORWARD] = "forward",
+							   [FW_HOOK_INPUT] = "input",
+							   [FW_HOOK_OUTPUT] = "output"};
+	_cleanup_(end) struct question q;
+	struct walk *w = &q.w;
+	struct fw_packet p;
+	struct fact in, out;
+	size_t n = 0;
 
+	begin(facts, &q);
 	if (!facts_find(facts, "route/from", &in) || !facts_find(facts, "route/to", &out) ||
 	    fact_has(&out, "none"))
 		return 0;
-	ret[0] = plain_pass(facts, &in, &out);
-	n += back_pass(&ret[0], &ret[1]);
-	why_ask_peer(facts, &peer);
-	if (!peer.port || strcmp(ret[0].packet.oif, peer.link) != 0 ||
-	    !facts_find(facts, "route/node", &under))
-		return n;
-	own = fact_ip(&under, "src");
-	ret[n] = outer_pass("overlay-out", FW_HOOK_OUTPUT, &own, &peer.node, peer.port);
-	link_of(&under, ret[n++].packet.oif);
-	ret[n] = outer_pass("overlay-in", FW_HOOK_INPUT, &peer.node, &own, peer.port);
-	link_of(&under, ret[n++].packet.iif);
-	return n;
+	p = plain_pass(w, &in, &out);
+	ret[n++] = (struct fw_question){groups[p.hook], p};
+	/* `loden why` on the other node sends people here if it gets no answer. What this node
+	 * sends to itself comes in again. */
+	if (p.hook == FW_HOOK_FORWARD || strcmp(p.oif, "lo") == 0) {
+		ret[n] = (struct fw_question){p.iif[0] ? "back" : "input", turned(p, false)};
+		ret[n].packet.nat = false;
+		ret[n++].packet.port = p.iif[0] ? FW_FATE_PLAIN_PORT : p.port;
+	}
+	if (p.iif[0] && (w->to_place == PLACE_PEER || w->to_place == PLACE_ELSEWHERE))
+		p.saddr = (struct ip){{0}}; /* it may be masqueraded */
+	if (!walk_arrived(w))
+		ret[n++] = (struct fw_question){"answer", turned(p, true)};
+	n += add_ping(w, "probe/to", "ping", "ping-answer", p, ret + n);
+	return n + add_peer(w, &p, &in, &out, ret + n);
 }
 
 size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES])

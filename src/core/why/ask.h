@@ -20,8 +20,8 @@ struct why_ask_peer {
 /* About way/to. */
 void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
-/* The packets that the firewall sees on the way. */
-#define WHY_ASK_PASSES 4
+/* The packets that the firewall sees on the way, and the pings that got no answer. */
+#define WHY_ASK_PASSES 14
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
 /* What to send to prove it. Nothing if the tables have already ended the way: the packets could go

@@ -29,16 +29,16 @@ bool walk_connection(struct walk *w, const struct fact *f)
 		return walk_add(w, HOP_OK, "arrives", "",
 				"%s accepts connections to port %u after %u.%u ms", w->to, port,
 				us / 1000, us / 100 % 10);
+	w->pings_in_doubt = false;
 	if (fact_has(f, "refused"))
-		return walk_add(w, HOP_ENDS, "port",
-				"# which ports are open? In the pod, or on the node:\nss -ltn",
-				"%s refuses connections to port %u: no program listens there, or "
-				"only on 127.0.0.1",
-				w->to, port);
-	return walk_add(w, HOP_ENDS, "port", "kubectl get networkpolicies -A",
-			"%s answers pings, but not connections to port %u: a NetworkPolicy or a "
-			"firewall there drops them",
-			w->to, port);
+		return walk_blame(w, "port",
+				  "# which ports are open? In the pod, or on the node:\nss -ltn",
+				  WALK_TEXT(w, "%s refuses connections to port %u", w->to, port),
+				  "no program listens there, or only on 127.0.0.1");
+	return walk_blame(
+		w, "port", "kubectl get networkpolicies -A",
+		WALK_TEXT(w, "%s answers pings, but not connections to port %u", w->to, port),
+		"a NetworkPolicy or a firewall there drops them");
 }
 
 /* ---- the other node's kubelet ---- */

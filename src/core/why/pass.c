@@ -5,6 +5,9 @@
 
 #include "core/doctor/chain.h"
 #include "core/why/walk.h"
+#include "model/hostport.h"
+
+#define DOUBTS_MAX 4 /* lines */
 
 /* ---- firewall ---- */
 
@@ -23,20 +26,24 @@ static const char *show_rules(struct walk *w, const struct chain_place *c)
 			: "nft -a list ruleset";
 }
 
-static const char *show_chain(struct walk *w, const struct chain_place *c)
+/* Which packet: the second part of the fact's name says so. */
+static bool is_about(const struct fact *f, const char *group)
 {
-	const char *agent = w->agent_away ? walk_ask_agent(w)
-					  : "loden doctor\n"
-					    "# names the command that lets pods' packets pass";
+	return text_begins(f->name + strlen("firewall/"), group);
+}
 
-	return WALK_TEXT(w, "%s\n# to see the rules:\n%s", agent, show_rules(w, c));
+static bool is_answer(const struct fact *f)
+{
+	const char *end = strchr(f->name + strlen("firewall/"), '/');
+
+	return end && strncmp(end - strlen("answer"), "answer", strlen("answer")) == 0;
 }
 
 /* Somebody may need the rule, so it stays. The remedy makes an exception for this packet. */
 static const char *let_pass(struct walk *w, const struct fact *f, const struct chain_place *c)
 {
-	const bool out = strstr(f->name, "/overlay-out/"), back = strstr(f->name, "/back/");
-	const bool overlay = out || strstr(f->name, "/overlay-in/");
+	const bool out = is_about(f, "overlay-out/"), overlay = is_about(f, "overlay-");
+	const bool back = is_about(f, "back/") || is_answer(f);
 	const char *from = back ? w->to : w->from, *to = back ? w->from : w->to;
 	const char *ip = strchr(overlay ? w->node : to, ':') ? "ip6" : "ip";
 
@@ -54,16 +61,22 @@ static const char *let_pass(struct walk *w, const struct fact *f, const struct c
 			 from, ip, to);
 }
 
-/* Which packet: the second part of the fact's name says so. */
 static const char *packet_of(struct walk *w, const struct fact *f)
 {
-	if (strstr(f->name, "/overlay-out/"))
-		return WALK_TEXT(w, "the overlay's packets to %s", w->node);
-	if (strstr(f->name, "/overlay-in/"))
-		return WALK_TEXT(w, "the overlay's packets from %s", w->node);
-	if (strstr(f->name, "/back/"))
+	const char *who = is_about(f, "ping-own") ? w->from
+			  : is_about(f, "ping-node") || is_about(f, "ping-overlay")
+				  ? WALK_TEXT(w, "node %s", w->node)
+				  : w->to;
+
+	if (is_about(f, "overlay-"))
+		return WALK_TEXT(w, "the overlay's packets %s %s",
+				 is_about(f, "overlay-in/") ? "from" : "to", w->node);
+	if (is_about(f, "back/"))
 		return WALK_TEXT(w, "new connections from %s to %s", w->to, w->from);
-	return "the packet";
+	if (is_answer(f))
+		return WALK_TEXT(w, "the answers of %s%s", who,
+				 is_about(f, "ping") ? " to pings" : "");
+	return is_about(f, "ping") ? WALK_TEXT(w, "pings to %s", who) : "the packet";
 }
 
 /* What was dropped there so far, which can be other packets, too. */
@@ -83,12 +96,6 @@ static bool has_passed(struct walk *w)
 	return walk_arrived(w) && (!walk_port(w) || walk_fact(w, "connect/to", &f));
 }
 
-/* What others do not reach does not end our way, if answers come back. */
-static enum hop_result result_of(struct walk *w)
-{
-	return has_passed(w) ? HOP_UNKNOWN : HOP_ENDS;
-}
-
 /* The chain that has the rule: in the same family and table as the base chain. */
 static struct chain_place chain_with_rule(const struct fact *f)
 {
@@ -106,74 +113,99 @@ static unsigned long long number_of(const struct fact *f)
 	return fact_number(f, fact_has(f, "handle") ? "handle" : "rule");
 }
 
+/* What others do not reach does not end our way, if answers come back. Nor do lost pings. */
 static bool blame_chain(struct walk *w, const struct fact *f)
 {
-	const struct chain_place base = chain_of(f), c = chain_with_rule(f);
+	const bool selective = fact_has(f, "selective"), ping = is_about(f, "ping");
+	const struct chain_place c = chain_with_rule(f), at = selective ? c : chain_of(f);
+	const enum hop_result result = has_passed(w) || ping ? HOP_UNKNOWN : HOP_ENDS;
 	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, &c);
-	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c));
+	const char *remedy =
+		WALK_TEXT(w, "# to see the rule%s:\n%s", selective ? "" : "s", show_rules(w, &at));
 
 	/* A policy, or the last rule of a zone of firewalld. */
-	if (!fact_has(f, "selective"))
-		return walk_add(w, result_of(w), "firewall", show_chain(w, &base),
-				"chain %s drops %s: no rule accepts %s%s", chain, packet,
-				text_ends(packet, "packet") ? "it" : "them", count);
-	if (c.plain)
+	if (!selective && !ping &&
+	    (w->agent_away || !walk_port(w) || is_about(f, "overlay-") ||
+	     fact_says(f, "of", "firewalld") || fact_says(f, "of", "UFW")))
+		remedy = WALK_TEXT(
+			w, "%s%s\n%s", walk_ask_agent(w),
+			w->agent_away ? ""
+				      : "\n# names the command if no packet of this kind passes",
+			remedy);
+	else if (at.plain && !ping && strcmp(at.family, "bridge") != 0)
 		remedy = WALK_TEXT(w,
 				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
-				   remedy, let_pass(w, f, &c));
+				   remedy, let_pass(w, f, &at));
+	if (!selective)
+		return walk_add(w, result, "firewall", remedy,
+				"chain %s drops %s: no rule accepts %s%s", chain, packet,
+				text_ends(packet, "packet") ? "it" : "them", count);
 	if (!fact_rest(f, "text")[0])
-		return walk_add(w, result_of(w), "firewall", remedy,
-				"rule %llu in chain %s drops %s%s", number_of(f), chain, packet,
-				count);
-	return walk_add(w, result_of(w), "firewall", remedy, "a rule in chain %s drops %s: %s%s",
-			chain, packet, fact_rest(f, "text"), count);
+		return walk_add(w, result, "firewall", remedy, "rule %llu in chain %s drops %s%s",
+				number_of(f), chain, packet, count);
+	return walk_add(w, result, "firewall", remedy, "a rule in chain %s drops %s: %s%s", chain,
+			packet, fact_rest(f, "text"), count);
 }
 
 static bool name_doubt(struct walk *w, const struct fact *f)
 {
 	const struct chain_place c = chain_with_rule(f);
+	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c));
+	const char *others = fact_rest(f, "and");
 	char cause[FACT_VALUE_SIZE];
 
 	if (!number_of(f))
 		return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s", f->value + 2);
-	w->rule_in_doubt = true;
-	return walk_add(w, HOP_UNKNOWN, "firewall",
-			WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c)),
-			"rule %llu in chain %s may drop %s (not known: %s)", number_of(f),
-			name_of(w, &c), packet_of(w, f), fact_after(f, "of", cause));
+	if (text_begins(fact_after(f, "of", cause), "DNAT:") && hostport_is_table(FW_IP, c.table))
+		return walk_add(w, HOP_UNKNOWN, "firewall",
+				WALK_TEXT(w,
+					  "# its name:\nkubectl get pods -A -o wide | grep -wF %s",
+					  walk_shell(w, cause + 5)),
+				"a host port of the pod %s takes %s", cause + 5, packet_of(w, f));
+	return walk_add(w, HOP_UNKNOWN, "firewall", remedy,
+			"rule %llu in chain %s may %s %s (not known: %s)%s%s", number_of(f),
+			name_of(w, &c), fact_says(f, "may", "divert") ? "divert" : "drop",
+			packet_of(w, f), cause, others[0] ? ". Not known either: " : "", others);
 }
 
+/* Behind a DNAT it is another packet, of which the facts say nothing. */
 bool walk_firewall(struct walk *w)
 {
-	struct fact f, unknown = {.name = ""};
+	const size_t before = w->ret->n;
 	const char *at = w->facts;
+	struct fact f, last = {0};
 	bool read = false;
 
-	while (facts_next(&at, "firewall/", &f)) {
-		const bool drops = text_begins(f.value, "drops");
+	while (facts_next(&at, "firewall/", &f) && !fact_says(&f, "may", "divert")) {
+		const struct chain_place c = chain_of(&f);
 
-		if (drops && has_passed(w) && !strstr(f.name, "/back/")) {
-			const struct chain_place c = chain_of(&f);
-
+		read = true;
+		if (!text_begins(f.value, "drops") || is_about(&f, "ping"))
+			continue;
+		if (has_passed(w) && !is_about(&f, "back/"))
 			return walk_add(w, HOP_OK, "firewall", "",
 					"chain %s drops packets, but a ping passes",
 					name_of(w, &c));
-		}
-		if (drops && !blame_chain(w, &f))
+		if (!blame_chain(w, &f))
 			return false;
-		if (drops) {
-			w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
-			return true;
-		}
-		if (text_begins(f.value, "? ") && !unknown.name[0])
-			unknown = f;
-		read = true;
+		w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
+		return true;
 	}
-	if (unknown.name[0])
-		return name_doubt(w, &unknown);
-	if (!read)
-		return walk_add(w, HOP_UNKNOWN, "firewall", "", "the rules were not read");
-	return walk_add(w, HOP_OK, "firewall", "", "no rule drops it");
+	for (at = w->facts;
+	     !fact_says(&last, "may", "divert") && facts_next(&at, "firewall/", &f);) {
+		const bool drops = text_begins(f.value, "drops");
+
+		if (!drops && !text_begins(f.value, "? "))
+			continue;
+		*(is_about(&f, "ping") ? &w->pings_in_doubt : &w->rule_in_doubt) |=
+			drops || number_of(&f);
+		if (w->ret->n < before + DOUBTS_MAX && strcmp(f.value, last.value) != 0)
+			(drops ? blame_chain : name_doubt)(w, &f);
+		last = f;
+	}
+	return w->ret->n > before ||
+	       walk_add(w, read ? HOP_OK : HOP_UNKNOWN, "firewall", "",
+			read ? "no rule drops it" : "the rules were not read");
 }
 
 /* ---- MTU ---- */

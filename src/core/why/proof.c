@@ -66,10 +66,13 @@ static bool is_overlay(const struct walk *w)
 	return w->overlay[0] && strcmp(w->dev, w->overlay) == 0;
 }
 
-static bool is_silent(struct walk *w, const char *what)
+bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
+		const char *cause)
 {
-	walk_add(w, HOP_UNKNOWN, what, ask_there(w),
-		 "node %s does not answer. If that rule is not the cause, ask there", w->node);
+	if (!w->rule_in_doubt && !w->pings_in_doubt)
+		return walk_add(w, HOP_ENDS, what, remedy, "%s: %s", seen, cause);
+	walk_add(w, HOP_UNKNOWN, what, w->to_place == PLACE_PEER_POD ? ask_there(w) : "",
+		 "%s. A rule above may be the cause", seen);
 	return false;
 }
 
@@ -173,14 +176,11 @@ bool walk_underlay(struct walk *w)
 				w->node);
 	if (strcmp(next, w->node) == 0 && misses_node(w, mac))
 		return false;
-	if (w->rule_in_doubt)
-		return is_silent(w, "underlay");
-	return walk_add(w, HOP_ENDS, "underlay",
-			WALK_TEXT(w, "# is the node up? If it is, run there:\nloden why %s %s",
-				  w->to, w->from),
-			"node %s answers neither pings nor the overlay: it is off, or something "
-			"between the nodes drops all packets",
-			w->node);
+	return walk_blame(w, "underlay",
+			  WALK_TEXT(w, "# is the node up? If it is, run there:\nloden why %s %s",
+				    w->to, w->from),
+			  WALK_TEXT(w, "node %s answers neither pings nor the overlay", w->node),
+			  "it is off, or something between the nodes drops all packets");
 }
 
 /* ---- its end of the overlay ---- */
@@ -189,14 +189,14 @@ static bool blame_port(struct walk *w)
 {
 	struct fact f;
 	enum answer port = read_answer(w, "probe/port", &f);
+	const char *seen =
+		WALK_TEXT(w, "node %s is up, but does not answer through %s", w->node, w->dev);
 
-	if (w->rule_in_doubt && port != ANSWER_ERROR)
-		return is_silent(w, "overlay");
 	if (!w->port)
-		return walk_add(w, HOP_ENDS, "overlay", ask_there(w),
-				"node %s is up, but does not answer through %s: the overlay is "
-				"filtered between the nodes, or something is wrong on that node",
-				w->node, w->dev);
+		return walk_blame(
+			w, "overlay", ask_there(w), seen,
+			"the overlay is filtered between the nodes, or something is wrong on that "
+			"node");
 	if (port == ANSWER_ERROR && fact_number(&f, "error") == EPERM)
 		return walk_add(w, HOP_ENDS, "overlay", "nft list ruleset | grep -n drop",
 				"the firewall of this node drops what it sends to UDP port %u",
@@ -206,14 +206,18 @@ static bool blame_port(struct walk *w)
 				"node %s refuses packets to UDP port %u: it has no overlay, or its "
 				"firewall rejects them",
 				w->node, w->port);
-	return walk_add(w, HOP_ENDS, "overlay",
-			WALK_TEXT(w,
-				  "%s\n# if it finds no more than this, a firewall between the "
-				  "nodes drops UDP port %u, such as a security group",
-				  ask_there(w), w->port),
-			"node %s is up, but does not answer through %s: UDP port %u is filtered "
-			"between the nodes, or something is wrong on that node",
-			w->node, w->dev, w->port);
+	return walk_blame(
+		w, "overlay",
+		WALK_TEXT(w,
+			  "%s\n# if it finds no more than this, a firewall between the "
+			  "nodes drops UDP port %u, such as a security group",
+			  ask_there(w), w->port),
+		seen,
+		WALK_TEXT(
+			w,
+			"UDP port %u is filtered between the nodes, or something is wrong on that "
+			"node",
+			w->port));
 }
 
 bool walk_overlay(struct walk *w)
@@ -237,16 +241,15 @@ bool walk_size(struct walk *w)
 		return true;
 	if (fact_has(&f, "answer"))
 		return walk_add(w, HOP_OK, "size", "", "packets of %u bytes arrive, too", mtu);
-	return walk_add(w, HOP_ENDS, "size",
-			WALK_TEXT(w,
-				  "# find the largest that arrives:\n"
-				  "ping -c 1 -M do -s 1372 %s\n"
-				  "# then make that link's MTU larger, or set MTU in the "
-				  "configuration's Backend",
-				  w->node),
-			"small packets arrive, those of %u bytes do not: a link between the nodes "
-			"has a smaller MTU",
-			mtu);
+	return walk_blame(w, "size",
+			  WALK_TEXT(w,
+				    "# find the largest that arrives:\n"
+				    "ping -c 1 -M do -s 1372 %s\n"
+				    "# then make that link's MTU larger, or set MTU in the "
+				    "configuration's Backend",
+				    w->node),
+			  WALK_TEXT(w, "small packets arrive, those of %u bytes do not", mtu),
+			  "a link between the nodes has a smaller MTU");
 }
 
 /* ---- the address itself ---- */
@@ -298,6 +301,9 @@ bool walk_arrival(struct walk *w)
 				"the pod %s has no route to %s: somebody deleted the routes in the "
 				"pod",
 				w->from, w->to);
+	if ((w->rule_in_doubt || w->pings_in_doubt) && !walk_meets_kubelet(w))
+		return walk_blame(w, "arrives", "", WALK_TEXT(w, "%s does not answer pings", w->to),
+				  "");
 	if (w->to_place == PLACE_ELSEWHERE && answers(w, "probe/near") &&
 	    walk_is(w, "masquerade", "true"))
 		return walk_add(

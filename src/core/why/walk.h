@@ -28,7 +28,8 @@ struct walk {
 	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
 	enum place from_place, to_place;
 	bool agent_away;
-	bool rule_in_doubt; /* a rule of this node may drop the packets: silence proves nothing */
+	/* A rule of this node may drop the packets, or pings: silence proves nothing. */
+	bool rule_in_doubt, pings_in_doubt;
 	/* What the agent knows about `to`; "" = nothing. */
 	char subnet[WALK_WORD_SIZE], node[WALK_WORD_SIZE], mac[WALK_WORD_SIZE];
 	char own_mac[WALK_WORD_SIZE]; /* of this node's overlay, as other nodes know it */
@@ -77,6 +78,9 @@ bool walk_firewall(struct walk *w);
 bool walk_mtu(struct walk *w);
 bool walk_back(struct walk *w);
 /* proof.c: what probes have shown */
+/* Ends the way with what was `seen`, and its cause, unless a rule of this node may be that. */
+bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
+		const char *cause);
 bool walk_underlay(struct walk *w);
 bool walk_overlay(struct walk *w);
 bool walk_size(struct walk *w);

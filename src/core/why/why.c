@@ -14,13 +14,14 @@ void why(const char *facts, struct arena *a, struct why *ret)
 		walk_size,     walk_tls,   walk_arrival,
 	};
 	struct walk w = {.facts = facts, .a = a, .ret = ret};
+	size_t i = 0;
 
 	*ret = (struct why){0};
 	walk_places(&w);
-	for (size_t i = 0; i < ARRAY_SIZE(hops) && hops[i](&w); i++)
-		;
+	while (i < ARRAY_SIZE(hops) && hops[i](&w))
+		i++;
 	/* What could not be read does not matter if packets arrive. */
-	if (ret->result == HOP_UNKNOWN && walk_arrived(&w))
+	if (ret->result == HOP_UNKNOWN && i == ARRAY_SIZE(hops) && walk_arrived(&w))
 		ret->result = HOP_OK;
 }
 

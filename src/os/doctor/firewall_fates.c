@@ -24,13 +24,22 @@ void firewall_open(struct firewall *fw)
 static void add_doubt(const struct fates_answer *a, struct text *t)
 {
 	const struct fw_fate_rule *rule = a->fate.rule;
+	const char *kind = a->legacy ? "rule" : "the rule with handle", *also = " and";
 
-	if (rule)
-		text_add(t, "? %s %" PRIu64 " in chain %s may drop it, because of %s",
-			 a->legacy ? "rule" : "the rule with handle", rule->handle,
-			 FACT_WORD(rule->chain), FACT_WORD(a->fate.unread));
-	else
+	if (!rule) {
 		text_add(t, "? its rules keep changing");
+		return;
+	}
+	text_add(t, "? %s %" PRIu64 " in chain %s may %s it, because of %s", kind, rule->handle,
+		 FACT_WORD(rule->chain), a->diverts ? "divert" : "drop", FACT_WORD(a->fate.unread));
+	for (const struct fw_fate_rule *const *r = a->fate.all; r < a->fate.all + a->fate.n_all;
+	     r++) {
+		if (*r == rule)
+			continue;
+		text_add(t, "%s rule %" PRIu64 " in chain %s", also, (*r)->handle,
+			 FACT_WORD((*r)->chain));
+		also = ",";
+	}
 }
 
 static void add_packet(const struct firewall_list *l, struct text *t)

@@ -5,6 +5,7 @@
 #include <linux/netfilter.h>
 #include <net/if.h>
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "os/kernel/culprit.h"
 #include "os/kernel/legacy.h"
@@ -124,13 +125,12 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		f->on_chain(f->arg, c);
 	while (t && (t->family != c->family || strcmp(t->name, c->table) != 0))
 		t = t->next;
-	if (!t || t->dormant || c->family == FW_BRIDGE)
+	if (!t || t->dormant)
 		return 0;
 	if (strcmp(t->name, "filter") == 0 &&
 	    (text_begins(c->name, "ufw-") || text_begins(c->name, "ufw6-")))
 		t->owner = "UFW";
-	/* iptables writes the names of base chains in capitals. */
-	if (c->base && !(c->nat && strcmp(t->name, "nat") == 0 && c->name[0] < 'a'))
+	if (c->base)
 		add_base(f, (struct fates_base){NULL, t, arena_strdup(f->arena, c->name),
 						hook_of(c), c->priority, c->nat, c->policy_drop,
 						c->n_packets, keep(f, c->links)});
@@ -177,7 +177,8 @@ static void add_legacy(struct fates *f, const struct legacy_table *legacy, const
 	t->legacy = legacy;
 	t->owner = legacy_owner(legacy);
 	for (int hook = 0; hook < NF_INET_NUMHOOKS; hook++) {
-		struct fates_base base = {NULL, t, legacy_hooks[hook], hook, priority};
+		struct fates_base base = {NULL, t,	  legacy_hooks[hook],
+					  hook, priority, strcmp(name, "nat") == 0};
 
 		if (legacy_policy(legacy, (unsigned)hook, &base.policy_drop, &base.n_packets))
 			add_base(f, base);
@@ -189,7 +190,8 @@ int fates_list_legacy(struct fates *f, struct err *err)
 	static const struct {
 		const char *name;
 		int32_t priority; /* linux/netfilter_ipv4.h */
-	} tables[] = {{"raw", -300}, {"mangle", -150}, {"filter", 0}, {"security", 50}};
+	} tables[] = {
+		{"raw", -300}, {"mangle", -150}, {"nat", -100}, {"filter", 0}, {"security", 50}};
 
 	for (size_t i = 0; i < IPV__COUNT * ARRAY_SIZE(tables); i++) {
 		const char *name = tables[i / IPV__COUNT].name;
@@ -308,14 +310,30 @@ static void run(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
 	else
 		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
 			       (struct nft_packet_sets){look_up, t}, ret);
+	/* The chains of macspoofchk drop only what a pod has forged. */
+	if ((t->fates->skips_unread && ret->meets == FW_MEETS_UNREAD) ||
+	    text_begins(ret->chain, "cni-br-iface-"))
+		ret->meets = FW_MEETS_NO;
 }
 
 /* ---- packets ---- */
+
+static bool diverts(const struct fates_base *b, const struct fw_packet *p)
+{
+	return b->nat && p->nat && (b->hook == NF_INET_PRE_ROUTING || b->hook == NF_INET_LOCAL_OUT);
+}
 
 static bool sees(const struct fates_base *b, const struct fw_packet *p)
 {
 	if (b->table->family == (p->v6 ? FW_IP : FW_IP6) || (b->nat && p->later))
 		return false;
+	/* iptables writes the names of base chains in capitals. Its table nat cannot drop. */
+	if (b->nat && strcmp(b->table->name, "nat") == 0 && b->name[0] < 'a' && !diverts(b, p))
+		return false;
+	if (b->table->family == FW_BRIDGE) /* its hooks have the same numbers */
+		return b->hook == NF_INET_FORWARD
+			       ? p->in_port[0] && p->out_port[0] && strcmp(p->iif, p->oif) == 0
+			       : (b->hook < NF_INET_FORWARD ? p->in_port : p->out_port)[0];
 	switch (b->hook) {
 	case HOOK_INGRESS:
 		return nft_msg_has_link(b->links, p->iif);
@@ -334,15 +352,31 @@ static bool sees(const struct fates_base *b, const struct fw_packet *p)
 	}
 }
 
+/* Returns its index; 0 = there is none. */
+static uint32_t find_link(const struct fates *f, const char *name, uint16_t *ret_type)
+{
+	struct ifreq link = {0};
+
+	text_copy(link.ifr_name, sizeof(link.ifr_name), name);
+	*ret_type = name[0] && ioctl(f->sock->fd, SIOCGIFHWADDR, &link) == 0
+			    ? link.ifr_hwaddr.sa_family
+			    : 0;
+	return *ret_type ? if_nametoindex(name) : 0;
+}
+
 static struct fw_fate follow(const struct fates_base *b, struct fw_packet *packet)
 {
 	struct fw_packet p = *packet;
 	struct fw_fate fate;
 
+	if (b->table->family == FW_BRIDGE) {
+		text_copy(p.iif, sizeof(p.iif), b->hook <= NF_INET_FORWARD ? p.in_port : "");
+		text_copy(p.oif, sizeof(p.oif), b->hook >= NF_INET_FORWARD ? p.out_port : "");
+	}
 	if (b->hook <= NF_INET_PRE_ROUTING) /* there is no route yet */
 		p.oif[0] = '\0';
-	p.iif_index = p.iif[0] ? if_nametoindex(p.iif) : 0;
-	p.oif_index = p.oif[0] ? if_nametoindex(p.oif) : 0;
+	p.iif_index = find_link(b->table->fates, p.iif, &p.iif_type);
+	p.oif_index = find_link(b->table->fates, p.oif, &p.oif_type);
 	fate = fw_fate(&(struct fw_ruleset){find_chain, run, b->table}, b->name, b->policy_drop,
 		       &p);
 	memcpy(packet->notes, p.notes, sizeof(p.notes));
@@ -382,7 +416,8 @@ void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn,
 	struct fw_packet p = *packet;
 
 	for (const struct fates_base *b = f->bases; b; b = b->next) {
-		struct fates_answer a = {.table = b->table->name, .chain = b->name};
+		struct fates_answer a = {
+			.table = b->table->name, .chain = b->name, .diverts = diverts(b, &p)};
 
 		if (sees(b, &p))
 			a.fate = follow(b, &p);
@@ -397,12 +432,13 @@ bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain
 		       const struct fw_chain *c, const struct fw_packet *packet)
 {
 	_cleanup_(arena_fini) struct arena arena;
-	struct fates f = {sock, &arena};
+	struct fates f = {sock, &arena, .skips_unread = true};
 	struct fates_table t = {NULL, &f, c->family, table};
-	const struct fates_base b = {NULL, &t, chain, NF_INET_LOCAL_IN,
-				     .policy_drop = c->policy_drop};
+	const struct fates_base b = {
+		NULL, &t, chain, packet->hook == FW_HOOK_INPUT ? NF_INET_LOCAL_IN : NF_INET_FORWARD,
+		.policy_drop = c->policy_drop};
 	struct fw_packet p = *packet;
 
 	arena_init(&arena, 0);
-	return sees(&b, &p) && follow(&b, &p).result == FW_DROPS;
+	return sees(&b, &p) && follow(&b, &p).result >= (c->policy_drop ? FW_NOT_KNOWN : FW_DROPS);
 }

@@ -3,7 +3,7 @@
 #define OS_NFT_FATES_H
 /* Follows packets through the firewalls of this node, from the link where they arrive to that where
  * they leave: nf_tables and iptables-legacy, in the kernel's order (model/fw_fate.h). Nothing is
- * sent. Left out are the tables of bridges, and table nat of iptables, which cannot drop.
+ * sent. The tables of bridges, and DNAT, count only for packets that ask for them.
  *
  * The list of chains is read once, because its time grows with the square of their number. The
  * rules of a chain are read when the first packet gets there. Sets stay in the kernel.
@@ -22,6 +22,7 @@ struct fates {
 	void *arg;
 
 	/* Private; start with zero. */
+	bool skips_unread; /* such rules do not match */
 	struct fates_table *tables;
 	struct fates_base *bases; /* in the order in which a packet meets them */
 	struct nft_msg last;	  /* the last answer of the kernel */
@@ -35,8 +36,8 @@ int fates_list_legacy(struct fates *f, struct err *err);
 struct fates_answer {
 	const char *family; /* as nft calls it; or "legacy", "legacy6" */
 	const char *table, *chain, *hook;
-	const char *owner; /* "UFW", "firewalld", "iptables", "nftables", or a process */
-	bool legacy;
+	const char *owner;    /* "UFW", "firewalld", "iptables", "nftables", or a process */
+	bool legacy, diverts; /* diverts: the chain is one for DNAT */
 	struct fw_fate fate;
 	/* The rule that drops, as far as this can say it; of a policy only the counter. */
 	struct fw_rule rule;
@@ -47,7 +48,8 @@ typedef void fates_fn(void *arg, const struct fates_answer *answer);
 
 void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn, void *arg);
 
-/* For one base chain alone, which needs no list: is it certain that it drops the packet? */
+/* For one base chain alone, which needs no list: does it drop the packet, unless a rule that cannot
+ * be read saves it? */
 bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
 		       const struct fw_chain *c, const struct fw_packet *packet);
 

@@ -198,22 +198,33 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 		x->result = 0;
 }
 
-/* Does this chain at hook input drop the overlay's packets? */
-static bool closes_port(struct nft_foreign *rd, const struct nft_foreign_chain *f)
+/* Does this chain drop the overlay's packets at hook input, or those of pods at hook forward: to
+ * other nodes, from them, or to the outside? */
+static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f, bool v6)
 {
 	const struct fw_arrival *a = &rd->arrival;
+	const char *bridge = rd->dev[DEV_BRIDGE], *uplink = rd->dev[DEV_UPLINK],
+		   *overlay = rd->dev[v6 ? DEV_OVERLAY6 : DEV_OVERLAY],
+		   *far = overlay[0] ? overlay : uplink;
+	const char *const links[][2] = {
+		{a->iif, ""}, {bridge, far}, {far, bridge}, {bridge, uplink}};
+	const struct ip pod = cidr_last(&rd->networks[v6]);
+	const bool input = f->chain.hook == FW_HOOK_INPUT;
 	bool drops = false;
 
-	for (int v6 = 0; v6 < IPV__COUNT && !drops; v6++) {
-		struct fw_packet p = {.hook = FW_HOOK_INPUT,
+	for (size_t i = !input; i < (input ? 1 : 4) && !drops; i++) {
+		struct fw_packet p = {.hook = f->chain.hook,
 				      .v6 = v6,
 				      .no_service = true,
-				      .saddr = a->peer[v6],
-				      .daddr = a->local[v6],
-				      .protocol = IPPROTO_UDP,
-				      .port = a->port};
+				      .saddr = input ? a->peer[v6] : pod,
+				      .daddr = input   ? a->local[v6]
+					       : i < 3 ? pod
+						       : (struct ip){{0}},
+				      .protocol = input ? IPPROTO_UDP : IPPROTO_TCP,
+				      .port = input ? a->port : FW_FATE_PLAIN_PORT};
 
-		memcpy(p.iif, a->iif, sizeof(p.iif));
+		text_copy(p.iif, sizeof(p.iif), links[i][0]);
+		text_copy(p.oif, sizeof(p.oif), links[i][1]);
 		drops = cidr_is_set(&rd->networks[v6]) &&
 			fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 	}
@@ -231,11 +242,12 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 	if (c->owner == FW_OWNER_FLANNEL)
 		fw_walk_jumps(&table, fw_flannel_chain(c->table, c->chain)->base, c->chain,
 			      &f->place);
-	else if (c->hook == FW_HOOK_INPUT)
-		c->drops = closes_port(rd, f);
-	else
+	else if (c->hook != FW_HOOK_INPUT)
 		fw_walk(&(struct fw_walk){table, f->chain_name, rd->networks, rd->fw_comment}, c,
 			&f->place);
+	/* Where we add no accepts, those of the administrator count, in whatever form. */
+	if (c->hook == FW_HOOK_INPUT || (c->drops && c->owner == FW_OWNER_NATIVE))
+		c->drops = drops_ours(rd, f, false) || drops_ours(rd, f, true);
 	if (f->dormant)
 		c->drops = c->drops_before_ours = false;
 	return x.result;
@@ -279,6 +291,7 @@ static bool still_valid(const struct nft_foreign *rd, uint32_t generation,
 {
 	if (!rd->valid || rd->generation != generation || rd->masquerades != names->masquerades ||
 	    memcmp(rd->tables, names->tables, sizeof(rd->tables)) != 0 ||
+	    memcmp(rd->dev, names->dev, sizeof(rd->dev)) != 0 ||
 	    strcmp(rd->fw_comment, names->fw_comment) != 0 ||
 	    !cidr_eq(&rd->networks[0], &names->networks[0]) ||
 	    !cidr_eq(&rd->networks[1], &names->networks[1]) ||
@@ -307,6 +320,7 @@ static int read_consistent(struct nft_foreign *rd, const struct os_names *names,
 		memcpy(rd->tables, names->tables, sizeof(rd->tables));
 		text_copy(rd->fw_comment, sizeof(rd->fw_comment), names->fw_comment);
 		memcpy(rd->networks, names->networks, sizeof(rd->networks));
+		memcpy(rd->dev, names->dev, sizeof(rd->dev));
 		rd->arrival = names->arrival;
 		rd->masquerades = names->masquerades;
 		r = read_all(rd, err);

@@ -25,6 +25,7 @@ struct nft_foreign {
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE], fw_comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
 	struct fw_arrival arrival;
+	char dev[DEV__COUNT][LINK_NAME_SIZE];
 	bool masquerades;
 	struct fw_exemptions exemptions;
 	bool ufw[FW__COUNT]; /* table filter has chains of UFW */

@@ -142,17 +142,20 @@ static void network_header(const struct fw_packet *p, struct header *h)
 		fill(h, 6, whole, sizeof(whole));
 }
 
-/* RFC 768, RFC 9293 3.1 */
+/* RFC 768, RFC 9293 3.1. A ping has type and code in place of the first port, and then any
+ * checksum. */
 static void transport_header(const struct fw_packet *p, struct header *h)
 {
-	static const uint8_t syn = 0x02,
-			     from[2] = {FW_FATE_SOURCE_PORT >> 8, FW_FATE_SOURCE_PORT & 0xff};
-	const uint8_t to[2] = {(uint8_t)(p->port >> 8), (uint8_t)p->port};
+	const uint16_t from = htobe16(fw_packet_port(p, true)),
+		       to = htobe16(fw_packet_port(p, false));
+	const uint8_t kind[2] = {(uint8_t)fw_packet_kind(p)};
 
-	fill(h, 0, p->later ? NULL : from, sizeof(from));
-	fill(h, 2, p->port ? to : NULL, sizeof(to));
+	fill(h, 0, from ? &from : NULL, sizeof(from));
+	fill(h, 2, to ? &to : NULL, sizeof(to));
 	if (p->protocol == IPPROTO_TCP)
-		fill(h, 13, p->later ? NULL : &syn, 1);
+		fill(h, 13, fw_packet_kind(p) < 0 ? NULL : kind, 1);
+	else if (p->protocol != IPPROTO_UDP)
+		fill(h, 0, kind, sizeof(kind));
 }
 
 static void run_payload(struct machine *m, const struct expr *e)
@@ -202,6 +205,7 @@ static void run_meta(struct machine *m, const struct expr *e)
 	struct fw_packet *p = m->packet;
 	const uint16_t ether_be = htobe16(p->v6 ? ETH_P_IPV6 : ETH_P_IP);
 	const uint8_t family = p->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, host = PACKET_HOST;
+	const bool in = e->key == NFT_META_IIFTYPE, typed = in || e->key == NFT_META_OIFTYPE;
 
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_META_MARK)
@@ -210,6 +214,10 @@ static void run_meta(struct machine *m, const struct expr *e)
 		load_name(m, e->dreg, e->key == NFT_META_IIFNAME ? p->iif : p->oif);
 	} else if (e->key == NFT_META_IIF || e->key == NFT_META_OIF) {
 		load(m, e->dreg, e->key == NFT_META_IIF ? &p->iif_index : &p->oif_index, 4);
+	} else if (typed && !(in ? p->iif : p->oif)[0]) {
+		condition(m, true, false);
+	} else if (typed && (in ? p->iif_type : p->oif_type)) {
+		load(m, e->dreg, in ? &p->iif_type : &p->oif_type, 2);
 	} else if (e->key == NFT_META_MARK) {
 		load_bits(m, e->dreg, p->notes[FW_NOTE_MARK], "mark");
 	} else if (e->key == NFT_META_NFPROTO) {
@@ -260,8 +268,7 @@ static void run_fib(struct machine *m, const struct expr *e)
 {
 	const struct fw_packet *p = m->packet;
 	const bool source = e->flags & NFTA_FIB_F_SADDR;
-	const uint32_t type =
-		p->hook == (source ? FW_HOOK_OUTPUT : FW_HOOK_INPUT) ? RTN_LOCAL : RTN_UNICAST;
+	const uint32_t type = fw_packet_is_local(p, source) ? RTN_LOCAL : RTN_UNICAST;
 
 	if (e->op == NFT_FIB_RESULT_ADDRTYPE)
 		load(m, e->dreg, &type, sizeof(type));
@@ -445,8 +452,17 @@ static void run_reject(struct machine *m, const struct expr *e _unused_)
 	m->ended = true;
 }
 
-static void run_nat(struct machine *m, const struct expr *e _unused_)
+static void run_nat(struct machine *m, const struct expr *e)
 {
+	const size_t at = reg_at(e->sreg), n = m->packet->v6 ? 16 : 4;
+	const bool known = room_at(at, n) == n && m->known[at];
+	const struct ip to = known ? ip_from_bytes(m->value + at, n) : (struct ip){{0}};
+	char what[FW_FATE_WORD_SIZE] = "DNAT", buf[IP_STRLEN];
+
+	if (known)
+		text_add(&TEXT(what), "DNAT:%s", ip_format(&to, buf));
+	if (m->packet->nat && (e->key == NFT_NAT_DNAT || strcmp(e->name, "redir") == 0))
+		fw_act_hand_over(m->act, what);
 	m->act->effect = FW_EFFECT_ACCEPT;
 	m->ended = true;
 }
@@ -455,10 +471,6 @@ static void run_elsewhere(struct machine *m, const struct expr *e)
 {
 	fw_act_hand_over(m->act, e->name);
 	m->ended = true;
-}
-
-static void run_passing(struct machine *m _unused_, const struct expr *e _unused_)
-{
 }
 
 /* Many expressions end the rule if they fail, and some load a register. */
@@ -484,7 +496,7 @@ static void run_object(struct machine *m, const struct expr *e)
 
 static const struct kind {
 	const char *name;
-	void (*run)(struct machine *m, const struct expr *e);
+	void (*run)(struct machine *m, const struct expr *e); /* NULL = it decides nothing */
 	struct nl_field fields[6];
 } kinds[] = {
 	{"payload",
@@ -543,16 +555,18 @@ static const struct kind {
 	  FIELD(NFTA_TARGET_INFO, NL_NEST, data)}},
 	{"objref", run_object, {FIELD(NFTA_OBJREF_IMM_TYPE, NL_BE32, key)}},
 	{"masq", run_nat, {{0}}},
-	{"nat", run_nat, {{0}}},
+	{"nat",
+	 run_nat,
+	 {FIELD(NFTA_NAT_TYPE, NL_BE32, key), FIELD(NFTA_NAT_REG_ADDR_MIN, NL_BE32, sreg)}},
 	{"redir", run_nat, {{0}}},
 	{"fwd", run_elsewhere, {{0}}},
 	{"tproxy", run_elsewhere, {{0}}},
 	{"reject", run_reject, {{0}}},
 	{"queue", run_elsewhere, {{0}}},
 	{"synproxy", run_elsewhere, {{0}}},
-	{"counter", run_passing, {{0}}},
-	{"log", run_passing, {{0}}},
-	{"last", run_passing, {{0}}},
+	{"counter", NULL, {{0}}},
+	{"log", NULL, {{0}}},
+	{"last", NULL, {{0}}},
 	{"notrack", run_notrack, {{0}}},
 };
 
@@ -574,7 +588,8 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 	while (n < ARRAY_SIZE(k->fields) && k->fields[n].size)
 		n++;
 	nl_read(k->fields, n, data.value, &e);
-	k->run(m, &e);
+	if (k->run)
+		k->run(m, &e);
 }
 
 void nft_packet_run(struct nl_bytes expressions, struct fw_packet *p, struct nft_packet_sets sets,

@@ -17,17 +17,9 @@
 
 #include "wire/nft/packet.h"
 
-#define TCP_SYN 0x02 /* RFC 9293 3.1 */
-
 static enum fw_meets meets(bool yes)
 {
 	return yes ? FW_MEETS_YES : FW_MEETS_NO;
-}
-
-/* 0 = not known */
-static uint16_t source_port(const struct fw_packet *p)
-{
-	return p->later ? 0 : FW_FATE_SOURCE_PORT;
 }
 
 static enum fw_meets in_range(unsigned port, const uint16_t range[2], bool invert)
@@ -39,22 +31,27 @@ static enum fw_meets in_range(unsigned port, const uint16_t range[2], bool inver
 	return meets((port >= range[0] && port <= range[1]) != invert);
 }
 
+/* struct xt_udp begins as that of TCP does, and inverts with the same bits. */
+static enum fw_meets in_ranges(const struct fw_packet *p, const struct xt_udp *m, unsigned inverted)
+{
+	return MIN(in_range(fw_packet_port(p, true), m->spts, inverted & XT_UDP_INV_SRCPT),
+		   in_range(fw_packet_port(p, false), m->dpts, inverted & XT_UDP_INV_DSTPT));
+}
+
 static enum fw_meets match_tcp(const struct fw_packet *p, unsigned revision _unused_,
 			       const void *info)
 {
 	const struct xt_tcp *m = info;
-	const enum fw_meets ports =
-		MIN(in_range(source_port(p), m->spts, m->invflags & XT_TCP_INV_SRCPT),
-		    in_range(p->port, m->dpts, m->invflags & XT_TCP_INV_DSTPT));
+	const int flags = fw_packet_kind(p);
+	const bool inverted = m->invflags & XT_TCP_INV_FLAGS;
 
 	if (p->protocol != IPPROTO_TCP ||
-	    (!p->later &&
-	     ((TCP_SYN & m->flg_mask) == m->flg_cmp) == ((m->invflags & XT_TCP_INV_FLAGS) != 0)))
+	    (flags >= 0 && ((flags & m->flg_mask) == m->flg_cmp) == inverted))
 		return FW_MEETS_NO;
-	return MIN(p->later && m->flg_mask ? FW_MEETS_MAYBE
-		   : m->option		   ? FW_MEETS_UNREAD
-					   : FW_MEETS_YES,
-		   ports);
+	return MIN(flags < 0 && m->flg_mask ? FW_MEETS_MAYBE
+		   : m->option		    ? FW_MEETS_UNREAD
+					    : FW_MEETS_YES,
+		   in_ranges(p, info, m->invflags));
 }
 
 static enum fw_meets match_udp(const struct fw_packet *p, unsigned revision _unused_,
@@ -62,28 +59,35 @@ static enum fw_meets match_udp(const struct fw_packet *p, unsigned revision _unu
 {
 	const struct xt_udp *m = info;
 
-	if (p->protocol != IPPROTO_UDP)
-		return FW_MEETS_NO;
-	return MIN(in_range(source_port(p), m->spts, m->invflags & XT_UDP_INV_SRCPT),
-		   in_range(p->port, m->dpts, m->invflags & XT_UDP_INV_DSTPT));
+	return p->protocol == IPPROTO_UDP ? in_ranges(p, m, m->invflags) : FW_MEETS_NO;
+}
+
+/* struct ipt_icmp and struct ip6t_icmp: type (255 = any), first and last code, inverted. */
+static enum fw_meets match_icmp(const struct fw_packet *p, unsigned revision _unused_,
+				const void *info)
+{
+	const uint8_t *m = info;
+	const bool is = (m[0] == UINT8_MAX && !p->v6) || (m[0] == fw_packet_kind(p) && m[1] == 0);
+
+	return meets(p->protocol != IPPROTO_TCP && p->protocol != IPPROTO_UDP && is != (m[3] & 1));
 }
 
 static enum fw_meets match_multiport(const struct fw_packet *p, unsigned revision, const void *info)
 {
 	const struct xt_multiport_v1 *m = info;
+	const unsigned source = fw_packet_port(p, true), port = fw_packet_port(p, false);
 	bool found = false;
 
 	if (revision != 1 || m->count > XT_MULTI_PORTS)
 		return FW_MEETS_UNREAD;
-	if (!p->port || p->later)
+	if (!port || !source)
 		return FW_MEETS_MAYBE;
 	for (unsigned i = 0; i < m->count; i++) {
 		unsigned from = m->ports[i],
 			 to = m->pflags[i] ? m->ports[++i % XT_MULTI_PORTS] : from;
 
-		found |= m->flags != XT_MULTIPORT_SOURCE && p->port >= from && p->port <= to;
-		found |= m->flags != XT_MULTIPORT_DESTINATION && FW_FATE_SOURCE_PORT >= from &&
-			 FW_FATE_SOURCE_PORT <= to;
+		found |= m->flags != XT_MULTIPORT_SOURCE && port >= from && port <= to;
+		found |= m->flags != XT_MULTIPORT_DESTINATION && source >= from && source <= to;
 	}
 	return meets(found != m->invert);
 }
@@ -151,10 +155,10 @@ static enum fw_meets match_addrtype(const struct fw_packet *p, unsigned revision
 
 	if (revision != 1)
 		return FW_MEETS_UNREAD;
-	return meets(
-		has_type(m->source, p->hook == FW_HOOK_OUTPUT,
-			 m->flags & XT_ADDRTYPE_INVERT_SOURCE) &&
-		has_type(m->dest, p->hook == FW_HOOK_INPUT, m->flags & XT_ADDRTYPE_INVERT_DEST));
+	return meets(has_type(m->source, fw_packet_is_local(p, true),
+			      m->flags & XT_ADDRTYPE_INVERT_SOURCE) &&
+		     has_type(m->dest, fw_packet_is_local(p, false),
+			      m->flags & XT_ADDRTYPE_INVERT_DEST));
 }
 
 static enum fw_meets match_pkttype(const struct fw_packet *p _unused_, unsigned revision _unused_,
@@ -172,18 +176,6 @@ static enum fw_meets match_rpfilter(const struct fw_packet *p _unused_, unsigned
 	return meets(!(((const struct xt_rpfilter_info *)info)->flags & XT_RPFILTER_INVERT));
 }
 
-static enum fw_meets match_always(const struct fw_packet *p _unused_, unsigned revision _unused_,
-				  const void *info _unused_)
-{
-	return FW_MEETS_YES;
-}
-
-static enum fw_meets match_never(const struct fw_packet *p _unused_, unsigned revision _unused_,
-				 const void *info _unused_)
-{
-	return FW_MEETS_NO;
-}
-
 static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned revision,
 			   struct nl_bytes info)
 {
@@ -193,7 +185,6 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 		enum fw_meets (*match)(const struct fw_packet *p, unsigned revision,
 				       const void *info);
 	} matches[] = {
-		{"comment", 0, match_always},
 		{"tcp", sizeof(struct xt_tcp), match_tcp},
 		{"udp", sizeof(struct xt_udp), match_udp},
 		{"multiport", sizeof(struct xt_multiport_v1), match_multiport},
@@ -204,20 +195,20 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 		{"addrtype", sizeof(struct xt_addrtype_info_v1), match_addrtype},
 		{"pkttype", sizeof(struct xt_pkttype_info), match_pkttype},
 		{"rpfilter", sizeof(struct xt_rpfilter_info), match_rpfilter},
-		{"icmp", 0, match_never},
-		{"icmp6", 0, match_never},
-		{"rt", 0, match_never}, /* the packet has no routing header */
+		{"icmp", 4, match_icmp},
+		{"icmp6", 4, match_icmp},
 	};
 
 	_Alignas(uint64_t) uint8_t copy[sizeof(struct xt_conntrack_mtinfo2)];
 
+	if (strcmp(name, "comment") == 0 || strcmp(name, "rt") == 0) /* it has no routing header */
+		return meets(name[0] == 'c');
 	for (size_t i = 0; i < ARRAY_SIZE(matches); i++) {
 		if (strcmp(name, matches[i].name) != 0)
 			continue;
 		if (info.n < matches[i].size)
 			return FW_MEETS_UNREAD;
-		if (matches[i].size) /* else there may be nothing to copy from */
-			memcpy(copy, info.p, matches[i].size);
+		memcpy(copy, info.p, matches[i].size);
 		return matches[i].match(p, revision, copy);
 	}
 	return FW_MEETS_UNREAD;

@@ -65,7 +65,7 @@ static void test_firewall(void **state)
 			     "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"
 			     "route/node unicast 192.168.0.0/24 dev eth0 src 192.168.0.1\n"),
 			p),
-		4);
+		5);
 	assert_int_equal(p[0].packet.hook, FW_HOOK_FORWARD);
 	assert_string_equal(p[0].packet.iif, "cni0");
 	assert_string_equal(p[0].packet.oif, "flannel.1");
@@ -73,22 +73,35 @@ static void test_firewall(void **state)
 	assert_string_equal(p[1].packet.iif, "flannel.1");
 	assert_string_equal(p[1].packet.oif, "cni0");
 	assert_true(ip_eq(&p[1].packet.saddr, &p[0].packet.daddr));
-	assert_int_equal(p[2].packet.hook, FW_HOOK_OUTPUT);
-	assert_int_equal(p[2].packet.port, 8472);
-	assert_string_equal(p[2].packet.oif, "eth0");
-	assert_true(ip_is_set(&p[2].packet.saddr));
+	assert_int_equal(fw_packet_port(&p[2].packet, true), p[0].packet.port);
+	assert_int_equal(p[3].packet.hook, FW_HOOK_OUTPUT);
+	assert_int_equal(p[3].packet.port, 8472);
+	assert_string_equal(p[3].packet.oif, "eth0");
+	assert_true(ip_is_set(&p[3].packet.saddr));
+	assert_int_equal(
+		why_ask_firewall(
+			with("way/from 10.244.1.5\nway/to 10.244.2.7\nprobe/to silent\n"
+			     "probe/node silent\nprobe/full silent\nprobe/own silent\n"
+			     "route/from unicast 10.244.1.0/24 dev cni0\n"
+			     "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"
+			     "route/node unicast 192.168.0.0/24 dev eth0 src 192.168.0.1\n"),
+			p),
+		13);
+	assert_string_equal(p[4].group, "ping-answer");
+	assert_int_equal(fw_packet_kind(&p[3].packet), 8);
+	assert_int_equal(fw_packet_kind(&p[4].packet), 0);
 	assert_int_equal(why_ask_firewall(with("way/from 192.168.0.1\nway/to 192.168.0.2\n"
 					       "route/from local 192.168.0.1/32 dev lo\n"
 					       "route/to unicast 192.168.0.0/24 dev eth0\n"),
 					  p),
-			 1);
+			 2);
 	assert_int_equal(p[0].packet.hook, FW_HOOK_OUTPUT);
 	assert_string_equal(p[0].packet.iif, "");
 	assert_int_equal(why_ask_firewall(with("way/from 10.244.1.5\nway/to 192.168.0.1\n"
 					       "route/from unicast 10.244.1.0/24 dev cni0\n"
 					       "route/to local 192.168.0.1/32 dev lo\n"),
 					  p),
-			 1);
+			 2);
 	assert_int_equal(p[0].packet.hook, FW_HOOK_INPUT);
 }
 

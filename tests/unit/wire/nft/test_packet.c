@@ -411,6 +411,17 @@ static void test_later_packets(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++)
 		assert_int_equal(xt(&p, cases[i].name, cases[i].revision, cases[i].info),
 				 cases[i].meets);
+	p.answer = true;
+	p.port = 6443;
+	assert_int_equal(xt(&p, "tcp", 0, cases[1].info), FW_MEETS_YES);
+	assert_int_equal(xt(&p, "tcp", 0, cases[2].info), FW_MEETS_NO);
+	p.protocol = IPPROTO_ICMP;
+	assert_int_equal(xt(&p, "icmp", 0, (struct nl_bytes){(const uint8_t *)"\0\0\xff", 4}),
+			 FW_MEETS_YES);
+	assert_int_equal(xt(&p, "icmp", 0, (struct nl_bytes){(const uint8_t *)"\10\0\xff", 4}),
+			 FW_MEETS_NO);
+	p.protocol = IPPROTO_TCP;
+	p.answer = false;
 	/* ct state == established */
 	begin();
 	e = nft_expr_begin(&b, "ct");
