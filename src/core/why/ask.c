@@ -43,8 +43,8 @@ void why_ask_peer(const char *facts, struct why_ask_peer *ret)
 	begin(facts, &q);
 	if (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER)
 		ip_parse(w->node, &ret->node);
-	if (w->to_place == PLACE_PEER_POD && text_copy(ret->link, sizeof(ret->link), w->overlay))
-		ret->port = w->port;
+	if (w->to_place == PLACE_PEER_POD)
+		text_copy(ret->link, sizeof(ret->link), w->overlay);
 	ret->by_mac = w->mac[0];
 }
 
@@ -171,9 +171,6 @@ static size_t add_peer(struct walk *w, const struct fw_packet *plain, const stru
 
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
 {
-	static const char *const groups[FW_HOOK__COUNT] = {[FW_HOOK_FORWARD] = "forward",
-							   [FW_HOOK_INPUT] = "input",
-							   [FW_HOOK_OUTPUT] = "output"};
 	_cleanup_(end) struct question q;
 	struct walk *w = &q.w;
 	struct fw_packet p;
@@ -185,7 +182,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 	    fact_has(&out, "none"))
 		return 0;
 	p = plain_pass(w, &in, &out);
-	ret[n++] = (struct fw_question){groups[p.hook], p};
+	ret[n++] = (struct fw_question){!p.iif[0] ? "output" : p.oif[0] ? "forward" : "input", p};
 	/* `loden why` on the other node sends people here if it gets no answer. What this node
 	 * sends to itself comes in again. */
 	if (p.hook == FW_HOOK_FORWARD || strcmp(p.oif, "lo") == 0) {

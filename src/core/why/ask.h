@@ -13,7 +13,6 @@ bool why_ask_is_here(const char *facts, const char *address);
 struct why_ask_peer {
 	struct ip node;		   /* that has the address; unset = unknown, or none */
 	char link[LINK_NAME_SIZE]; /* of the overlay; "" = none */
-	uint16_t port;		   /* of the overlay; 0 = none */
 	bool by_mac;		   /* the overlay finds the node by a MAC address */
 };
 

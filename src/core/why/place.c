@@ -21,15 +21,12 @@ static bool find_network(const char *facts, const char *address, struct fact *re
 
 enum place walk_place(const char *facts, const char *address, struct fact *ret_node)
 {
-	char name[FACT_NAME_SIZE] = "", state[WALK_WORD_SIZE], node[WALK_WORD_SIZE];
+	char state[WALK_WORD_SIZE], node[WALK_WORD_SIZE];
 	struct fact f;
 
-	text_add(&TEXT(name), "holder/%s", address);
-	if (!facts_find(facts, name, ret_node))
+	if (!facts_find(facts, FACT_NAME("holder/%s", address), ret_node))
 		*ret_node = (struct fact){0};
-	name[0] = '\0';
-	text_add(&TEXT(name), "local/%s", address);
-	if (facts_find(facts, name, &f) && strcmp(f.value, "yes") == 0)
+	if (facts_find(facts, FACT_NAME("local/%s", address), &f) && strcmp(f.value, "yes") == 0)
 		return PLACE_NODE;
 	walk_nth(ret_node, 0, state);
 	walk_word(ret_node, "node", node);

@@ -78,44 +78,43 @@ bool walk_blame(struct walk *w, const char *what, const char *remedy, const char
 
 /* ---- the other node ---- */
 
-/* It sends packets by another link than that which has the address. */
-static bool refuses_node(struct walk *w)
+/* What follows `word` in the route to it. */
+static const char *under(struct walk *w, const char *word)
 {
-	char dev[WALK_WORD_SIZE], own[WALK_WORD_SIZE];
+	char value[FACT_VALUE_SIZE];
 	struct fact f;
 
 	walk_fact(w, "route/node", &f);
-	walk_word(&f, "dev", dev);
-	walk_word(&f, "src", own);
+	return arena_strdup(w->a, fact_after(&f, word, value));
+}
+
+/* It sends packets by another link than that which has the address. */
+static bool refuses_node(struct walk *w)
+{
 	return walk_add(w, HOP_ENDS, "rp_filter", walk_loosen(w, "all"),
 			"the kernel drops packets from node %s to %s, because this node answers "
 			"through another link, %s",
-			w->node, own, dev);
+			w->node, under(w, "src"), under(w, "dev"));
 }
 
 static bool lacks_gateway(struct walk *w, const char *gateway)
 {
-	char dev[WALK_WORD_SIZE];
-	struct fact f;
-
-	walk_fact(w, "route/node", &f);
-	walk_word(&f, "dev", dev);
 	return walk_add(w, HOP_ENDS, "underlay",
 			WALK_TEXT(w, "# is this route right?\nip route get %s", w->node),
 			"the route to node %s leads to the gateway %s on %s, which does not answer",
-			w->node, gateway, dev);
+			w->node, gateway, under(w, "dev"));
 }
 
 /* This node sends to a wrong MAC address: another one answers for the node. */
 static bool misses_node(struct walk *w, const char *mac)
 {
-	char dev[WALK_WORD_SIZE], real[WALK_WORD_SIZE];
-	struct fact arp, under;
+	const char *dev = under(w, "dev");
+	char real[WALK_WORD_SIZE];
+	struct fact arp;
 
 	if (!walk_fact(w, "arp/node", &arp) || !strchr(arp.value, ':') ||
-	    strcmp(arp.value, mac) == 0 || !walk_fact(w, "route/node", &under))
+	    strcmp(arp.value, mac) == 0 || !dev[0])
 		return false;
-	walk_word(&under, "dev", dev);
 	walk_nth(&arp, 0, real);
 	walk_add(w, HOP_ENDS, "neighbour",
 		 WALK_TEXT(w, "ip neigh del %s dev %s", w->node, walk_shell(w, dev)),
@@ -149,15 +148,10 @@ bool walk_underlay(struct walk *w)
 	if (!walk_arrived(w) && walk_fact(w, "arp/node", &f) && strchr(f.value, ' '))
 		return meets_two(w, &f);
 
-	switch (read_answer(w, "probe/node", &f)) {
-	case ANSWER_UNKNOWN:
+	if (!walk_fact(w, "probe/node", &f))
 		return true;
-	case ANSWER_YES:
+	if (fact_has(&f, "answer"))
 		return add_answer(w, "underlay", w->node, &f);
-	case ANSWER_SILENCE:
-	case ANSWER_ERROR:
-		break;
-	}
 	if (overlay || walk_arrived(w) || walk_meets_kubelet(w))
 		return walk_add(w, HOP_OK, "underlay", "",
 				"%s does not answer pings, but gets packets", w->node);
@@ -271,27 +265,21 @@ bool walk_arrival(struct walk *w)
 	if (walk_fact(w, "connect/to", &port) &&
 	    (ping == ANSWER_YES || fact_has(&port, "answer") || fact_has(&port, "refused")))
 		return walk_connection(w, &port);
-	switch (ping) {
-	case ANSWER_YES:
-		if (walk_arrived(w))
-			return add_answer(w, "arrives", w->to, &f);
-		if (walk_is(w, "pod/unseen", "yes"))
-			return walk_add(
-				w, HOP_UNKNOWN, "arrives", "",
+	if (ping == ANSWER_YES && walk_arrived(w))
+		return add_answer(w, "arrives", w->to, &f);
+	if (ping == ANSWER_YES && walk_is(w, "pod/unseen", "yes"))
+		return walk_add(w, HOP_UNKNOWN, "arrives", "",
 				"%s answers this node. The agent's pod cannot look into other "
 				"pods, so it is not known whether %s gets answers",
 				w->to, w->from);
+	if (ping == ANSWER_YES)
 		return walk_add(w, HOP_UNKNOWN, "arrives", "",
 				"%s answers this node. No pod with the address %s was found here, "
 				"so it is not known whether that one gets answers",
 				w->to, w->from);
-	case ANSWER_UNKNOWN:
+	if (ping == ANSWER_UNKNOWN)
 		return walk_add(w, HOP_UNKNOWN, "arrives", "", "nothing could be sent to %s",
 				w->to);
-	case ANSWER_SILENCE:
-	case ANSWER_ERROR:
-		break;
-	}
 	if (pod_has_no_route(w, &f))
 		return walk_add(w, HOP_ENDS, "pod",
 				WALK_TEXT(w,

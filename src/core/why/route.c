@@ -65,11 +65,9 @@ static const char *known_problem(struct walk *w, const char *link)
 
 static bool check_link(struct walk *w, const char *link)
 {
-	char name[FACT_NAME_SIZE] = "";
 	struct fact f;
 
-	text_add(&TEXT(name), "link/%s", link);
-	if (!walk_fact(w, name, &f) || fact_has(&f, "up"))
+	if (!walk_fact(w, FACT_NAME("link/%s", link), &f) || fact_has(&f, "up"))
 		return true;
 	if (strcmp(f.value, "none") == 0)
 		return walk_add(w, HOP_ENDS, "link", walk_ask_agent(w), "there is no link %s%s",
@@ -84,13 +82,12 @@ static bool check_link(struct walk *w, const char *link)
 /* Other nodes send packets to the MAC address in this node's lease. */
 static bool check_overlay(struct walk *w)
 {
-	char name[FACT_NAME_SIZE] = "", mac[WALK_WORD_SIZE];
+	char mac[WALK_WORD_SIZE];
 	struct fact f;
 
 	if (!check_link(w, w->overlay))
 		return false;
-	text_add(&TEXT(name), "link/%s", w->overlay);
-	walk_fact(w, name, &f);
+	walk_fact(w, FACT_NAME("link/%s", w->overlay), &f);
 	walk_word(&f, "mac", mac);
 	if (!mac[0] || !w->own_mac[0] || strcmp(mac, w->own_mac) == 0)
 		return true;
@@ -123,15 +120,11 @@ static bool check_ends(struct walk *w, const char *name, const struct fact *port
 /* The link from this node to a pod. `end`: "from" or "to". */
 static bool check_port(struct walk *w, const char *end, const char *pod)
 {
-	char path[FACT_NAME_SIZE] = "", name[FACT_NAME_SIZE] = "", bridge[WALK_WORD_SIZE],
-	     master[WALK_WORD_SIZE];
+	char bridge[WALK_WORD_SIZE], master[WALK_WORD_SIZE];
 	struct fact port, f, route;
 
-	text_add(&TEXT(name), "port/%s", end);
-	if (!walk_fact(w, name, &port))
-		return true;
-	text_add(&TEXT(path), "link/%s", port.value);
-	if (!walk_fact(w, path, &f))
+	if (!walk_fact(w, FACT_NAME("port/%s", end), &port) ||
+	    !walk_fact(w, FACT_NAME("link/%s", port.value), &f))
 		return true;
 	if (!fact_has(&f, "up"))
 		return walk_add(w, HOP_ENDS, "port",
@@ -149,7 +142,7 @@ static bool check_port(struct walk *w, const char *end, const char *pod)
 					  walk_shell(w, port.value), walk_shell(w, bridge)),
 				"%s, which leads to pod %s, is not on the bridge %s", port.value,
 				pod, bridge);
-	return check_ends(w, strcmp(end, "from") == 0 ? "pod/from" : "pod/to", &port, pod);
+	return check_ends(w, FACT_NAME("pod/%s", end), &port, pod);
 }
 
 /* `name`: the setting that is off. IPv6 is left to the agent: with forwarding, the kernel drops

@@ -87,10 +87,8 @@ void walk_nth(const struct fact *f, unsigned n, char ret[WALK_WORD_SIZE])
 
 unsigned walk_mtu_of(const struct walk *w, const char *link)
 {
-	char name[FACT_NAME_SIZE] = "";
 	struct fact f;
 
-	text_add(&TEXT(name), "link/%s", link);
-	walk_fact(w, name, &f);
+	walk_fact(w, FACT_NAME("link/%s", link), &f);
 	return (unsigned)fact_number(&f, "mtu");
 }

@@ -43,7 +43,6 @@ static void test_peer(void **state)
 	why_ask_peer(with("way/from 10.244.1.5\nway/to 10.244.2.7\n"), &p);
 	assert_true(ip_is_set(&p.node));
 	assert_string_equal(p.link, "flannel.1");
-	assert_int_equal(p.port, 8472);
 	/* Packets to a node do not go through the overlay. */
 	why_ask_peer(with("way/from 10.244.1.5\nway/to 192.168.0.2\n"), &p);
 	assert_true(ip_is_set(&p.node));
