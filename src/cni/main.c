@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "cni/nft.h"
 #include "cni/plugins.h"
 #include "os/install.h"
 #include "os/netns.h"
@@ -330,6 +331,7 @@ int main(int argc, char **argv)
 	c.env.path = variable("CNI_PATH");
 	c.env.netns_override = is_true(variable("CNI_NETNS_OVERRIDE"));
 	r = run(&c, name, &text);
+	nft_end();
 	if (r < 0)
 		text = cni_encode_error(&error, &arena);
 	return print(text) < 0 || r < 0 ? 1 : 0;

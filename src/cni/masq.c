@@ -50,7 +50,7 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 						    "(non-multicast) IP outside their subnet"};
 	const struct masq *x = arg;
 	struct nft_rules have = {0};
-	const int r = list_rules(&c->s, &table, NULL, c->a, &have, err);
+	const int r = list_rules(c->s, &table, NULL, c->a, &have, err);
 	struct nft_batch *t = nft_change_batch(c, false);
 	size_t n_base = 0;
 

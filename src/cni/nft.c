@@ -19,6 +19,14 @@
 /* While the kernel waits, no link can be deleted, and that is what the next plugin does. */
 #define CLOSE_AFTER_MS 50
 
+static struct nlsock sock = {.fd = -1};
+static bool deleted;
+
+struct nlsock *nft_socket(void)
+{
+	return &sock;
+}
+
 bool nft_is_unsupported(int r)
 {
 	return r == -EPROTONOSUPPORT || r == -EOPNOTSUPP || r == -EINVAL;
@@ -36,7 +44,7 @@ static int on_generation(void *arg, const struct nl_msg *m)
 
 struct nft_batch *nft_change_batch(struct nft_change *c, bool exact)
 {
-	c->t = nft_batch_begin(&c->b, nlsock_seq(&c->s), exact ? c->generation : 0);
+	c->t = nft_batch_begin(&c->b, nlsock_seq(&sock), exact ? c->generation : 0);
 	return &c->t;
 }
 
@@ -58,7 +66,7 @@ static void make_room(struct nft_change *c, size_t size_bytes)
 
 	c->b = (struct nl_buf){arena_array(c->a, uint8_t, size_bytes), .size_bytes = size_bytes};
 	if (size_bytes > FIRST_BYTES) /* needs CAP_NET_ADMIN, as the change does */
-		setsockopt(c->s.fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
+		setsockopt(sock.fd, SOL_SOCKET, SO_SNDBUFFORCE, &room, sizeof(room));
 }
 
 static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct err *err)
@@ -68,8 +76,8 @@ static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct er
 	struct nl_ack ack;
 	int r;
 
-	nft_msg_get_gen(&b, nlsock_seq(&c->s));
-	r = nlsock_request(&c->s, &b, on_generation, c, &ack);
+	nft_msg_get_gen(&b, nlsock_seq(&sock));
+	r = nlsock_request(&sock, &b, on_generation, c, &ack);
 	if (r < 0)
 		return err_set(err, r, "cannot read nf_tables: %s", strerror(-r));
 	c->b.len = 0;
@@ -81,36 +89,34 @@ static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct er
 		make_room(c, c->b.size_bytes * 8);
 		return -ERESTART;
 	}
-	r = nft_send(&c->s, &c->b, err);
-	c->deleted |= r == 0 && deletes(&c->b);
+	r = nft_send(&sock, &c->b, err);
+	deleted |= r == 0 && deletes(&c->b);
 	return r == -ERESTART ? err_set(err, r, "other programs change nf_tables all the time") : r;
 }
 
-int nft_change_run(struct nft_change *c, struct arena *a, nft_change_fn *fn, void *arg,
-		   struct err *err)
+int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err)
 {
 	static uint8_t rx[NLSOCK_RX_BYTES];
-	int r;
+	struct nft_change c = {.s = &sock, .a = a};
+	int r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_NETFILTER, rx, err) : 0;
 
-	*c = (struct nft_change){.s = NLSOCK_CLOSED, .a = a};
-	r = nlsock_open(&c->s, NETLINK_NETFILTER, rx, err);
 	if (r < 0)
 		return r;
-	make_room(c, FIRST_BYTES);
+	make_room(&c, FIRST_BYTES);
 	for (int i = 0; i < LIMIT_ATTEMPTS; i++) {
-		r = attempt(c, fn, arg, err);
+		r = attempt(&c, fn, arg, err);
 		if (r != -ERESTART && r != -ENOENT && r != -EEXIST && r != -EBUSY)
 			break;
 	}
 	return r;
 }
 
-void nft_change_end(struct nft_change *c)
+void nft_end(void)
 {
 	int alive[2] = {-1, -1}; /* reading ends when this process has ended */
 	char none;
 
-	if (c->deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {
+	if (deleted && pipe2(alive, O_CLOEXEC) == 0 && fork() == 0) {
 		/* The runtime reads our output until all processes have closed it. */
 		for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
 			close(fd);
@@ -121,14 +127,5 @@ void nft_change_end(struct nft_change *c)
 	}
 	if (alive[0] >= 0)
 		close(alive[0]);
-	nlsock_close(&c->s);
-}
-
-int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err)
-{
-	struct nft_change c;
-	const int r = nft_change_run(&c, a, fn, arg, err);
-
-	nft_change_end(&c);
-	return r;
+	nlsock_close(&sock);
 }

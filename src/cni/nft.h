@@ -9,27 +9,25 @@
 #include "wire/nft/put.h"
 
 struct nft_change {
-	struct nlsock s;
+	struct nlsock *s;
 	struct arena *a;
 	uint32_t generation; /* before the function began to read */
 	struct nl_buf b;
 	struct nft_batch t;
-	bool deleted;
 };
 
 typedef int nft_change_fn(struct nft_change *c, void *arg, struct err *err);
 
-/* Opens the socket, and runs `fn` until its batch is made. nft_change_end() must follow. */
-int nft_change_run(struct nft_change *c, struct arena *a, nft_change_fn *fn, void *arg,
-		   struct err *err);
+/* Runs `fn` until its batch is made. Call it in the host's namespace. */
+int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err);
 /* For `fn`: begins the batch. `exact`: it is only right if nothing at all has changed since. */
 struct nft_batch *nft_change_batch(struct nft_change *c, bool exact);
-/* Closes the socket. If something was deleted by it, the kernel then waits until no processor uses
- * that any more, which takes 10 ms (nft_rcv_nl_event() in net/netfilter), and changes nothing that
- * can be seen. So a child process closes it, after this one has ended. */
-void nft_change_end(struct nft_change *c);
-/* Runs and ends. */
-int nft_change(struct arena *a, nft_change_fn *fn, void *arg, struct err *err);
+/* The one socket of this process, after nft_change(). */
+struct nlsock *nft_socket(void);
+/* Closes it, at the end. If something was deleted lately, the kernel then waits until no processor
+ * uses that any more, which takes 10 ms (nft_rcv_nl_event() in net/netfilter), and changes nothing
+ * that can be seen. So after a deletion a child process closes it, after this one has ended. */
+void nft_end(void);
 
 /* Does the kernel answer so because it has no nf_tables? Then it has no rules to delete. */
 bool nft_is_unsupported(int r);

@@ -24,7 +24,7 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 					  .name = arena_printf(c->a, "cni-br-iface-%s", x->id)},
 			       of_mac = {table, .name = arena_printf(c->a, "%s-mac", of_link.name)};
 	struct nft_rules have = {0};
-	const int r = list_rules(&c->s, &table, NULL, c->a, &have, err);
+	const int r = list_rules(c->s, &table, NULL, c->a, &have, err);
 	struct nft_batch *t = nft_change_batch(c, false);
 	bool found = false;
 

@@ -34,7 +34,7 @@ static int read_rules(const struct firewall *f, struct nft_change *c, size_t n_c
 
 	*ret = (struct nft_rules){0};
 	for (size_t i = 0; r == 0 && i < n_chains; i++)
-		r = list_rules(&c->s, &f->table, firewall_chains[i], c->a, ret, err);
+		r = list_rules(c->s, &f->table, firewall_chains[i], c->a, ret, err);
 	return r;
 }
 

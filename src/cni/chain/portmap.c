@@ -55,7 +55,7 @@ static struct hostport_table *find(struct hostports_tables *all, const struct nf
 /* Reads the tables. Those that the pod needs are added if they are missing. */
 static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 {
-	const int r = hostports_read(&c->s, c->a, &x->have, err);
+	const int r = hostports_read(c->s, c->a, &x->have, err);
 
 	for (struct hostport_table *t = x->have.v; r == 0 && t < x->have.v + x->have.n; t++) {
 		for (size_t i = 0; i < t->rules.n; i++)
@@ -96,6 +96,7 @@ static void guard(struct mapping *x, struct arena *a)
 			if (p->set != HOSTPORT_GUARDED && !hostports_needs_localnet(p))
 				continue;
 			routes = arena_room(a, routes, n, &room, sizeof(*routes));
+			routes[n] = n ? routes[n - 1] : (struct hostports_route){0};
 			n += portmap_route(&x->node, p, &routes[n]);
 		}
 	}
@@ -191,10 +192,11 @@ static int change(struct nft_change *c, void *arg, struct err *err)
 
 /* Also for all ports of the configuration: an earlier call may have been killed before it came
  * here, and the reference's plugin may have made them. */
-static void forget_connections(struct mapping *x, struct nft_change *c, bool v6)
+static void forget_connections(struct mapping *x, bool v6)
 {
+	struct arena *a = x->c->arena;
 	const struct ip any = v6 ? (struct ip){0} : ip_from_v4(0);
-	struct hostports changed = hostports_want(&x->conf, &any, "", NULL, c->a), now = {0};
+	struct hostports changed = hostports_want(&x->conf, &any, "", NULL, a), now = {0};
 	bool used = !x->c->conf.prev.n_ips;
 
 	for (size_t i = 0; i < x->c->conf.prev.n_ips; i++)
@@ -207,11 +209,11 @@ static void forget_connections(struct mapping *x, struct nft_change *c, bool v6)
 
 		if ((x->have.v[i].nft.family == FW_IP6) != v6)
 			continue;
-		gone = hostport_minus(&x->have.v[i].elements, next, c->a);
-		changed = hostport_merge(&changed, &gone, c->a);
-		now = hostport_merge(&now, next, c->a);
+		gone = hostport_minus(&x->have.v[i].elements, next, a);
+		changed = hostport_merge(&changed, &gone, a);
+		now = hostport_merge(&now, next, a);
 	}
-	conntrack_forget(&c->s, v6, &changed, &now, c->a);
+	conntrack_forget(nft_socket(), v6, &changed, &now, a);
 }
 
 /* Calls take turns, because a guard and its sysctl cannot change in one batch. Without the lock
@@ -228,14 +230,13 @@ static int lock(void)
 static int run_once(struct mapping *x, struct err *err)
 {
 	int fd = lock(), r;
-	struct nft_change c;
 
 	/* By this name the agent knows whose changes it must not repair. */
 	prctl(PR_SET_NAME, HOSTPORT_PLUGIN);
 	if (x->route.added) /* without a route nobody reaches the pod */
 		x->route.added =
 			portmap_route(&x->node, &(struct hostport){.pod = x->route.pod}, &x->route);
-	r = nft_change_run(&c, x->c->arena, change, x, err);
+	r = nft_change(x->c->arena, change, x, err);
 	if (r < 0)
 		err_wrap(err, r, "cannot change the host ports in nf_tables");
 	if (r == 0 && x->route.added && !x->route.localnet &&
@@ -243,8 +244,7 @@ static int run_once(struct mapping *x, struct err *err)
 		err_wrap(err, r, "unable to enable route_localnet");
 	file_close(&fd);
 	for (int v6 = 0; r == 0 && v6 < IPV__COUNT; v6++)
-		forget_connections(x, &c, v6);
-	nft_change_end(&c);
+		forget_connections(x, v6);
 	return r;
 }
 
@@ -255,7 +255,8 @@ static int run(struct mapping *x, struct err *err)
 	if (r < 0 || !x->again)
 		return r;
 	x->is_second = true;
-	x->conf.n_ports = 0; /* their connections are forgotten */
+	x->route.ifindex = 0; /* route_localnet may have changed */
+	x->conf.n_ports = 0;  /* their connections are forgotten */
 	return run_once(x, err);
 }
 

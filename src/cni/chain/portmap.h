@@ -9,8 +9,9 @@
 
 /* ---- portmap_node.c: asks the node. `p` is open. ---- */
 
-/* Of an element's pod, or of a guard's link. False: there is no route to the pod. */
-bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *ret);
+/* Of an element's pod, or of a guard's link. False: there is no route to the pod. `r` may have
+ * the route of another pod: most use the same link. */
+bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *r);
 /* The bridge on which the pod answers its neighbours directly, so that the firewall cannot give
  * the answers the node's address; NULL = none. */
 const char *portmap_bridge(struct pod *p, const struct call *c, const struct cidr *pod);

@@ -14,30 +14,28 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return MIN(nl_route_decode(m, arg), 0);
 }
 
-static bool find_link(struct pod *p, const struct ip *pod, struct nl_link *ret, bool *ret_direct)
+bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *r)
 {
 	uint8_t bytes[128];
 	struct nl_buf b = NL_BUF(bytes);
 	struct nl_route route = {0};
+	struct nl_link link;
 	struct nl_ack ack;
 
-	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *pod}, nlsock_seq(&p->host));
-	if (nlsock_request(&p->host, &b, on_route, &route, &ack) < 0 || route.type != RTN_UNICAST)
+	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = of->pod}, nlsock_seq(&p->host));
+	if (ip_is_set(&of->pod) &&
+	    (nlsock_request(&p->host, &b, on_route, &route, &ack) < 0 || route.type != RTN_UNICAST))
 		return false;
-	*ret_direct = !ip_is_set(&route.via) && !route.indirect;
-	return pod_link(&p->host, route.oif, "the pod's link", ret, NULL) == 0;
-}
-
-bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *ret)
-{
-	struct hostports_route r = {.pod = of->pod};
-	struct nl_link link;
-
-	if (ip_is_set(&of->pod) && !find_link(p, &of->pod, &link, &r.direct))
-		return false;
-	memcpy(r.link, ip_is_set(&of->pod) ? link.name : of->link, sizeof(r.link));
-	r.localnet = hostports_localnet(r.link);
-	*ret = r;
+	if (!route.oif || route.oif != r->ifindex) {
+		if (route.oif && pod_link(&p->host, route.oif, "the pod's link", &link, NULL) != 0)
+			return false;
+		memcpy(r->link, route.oif ? link.name : of->link, sizeof(r->link));
+		r->localnet = hostports_localnet(r->link);
+		r->ifindex = route.oif;
+	}
+	r->pod = of->pod;
+	r->direct = route.oif && !ip_is_set(&route.via) && !route.indirect;
+	r->added = false;
 	return true;
 }
 
@@ -61,13 +59,13 @@ static bool is_routed(struct pod *p, const struct call *c, const struct cidr *po
 
 const char *portmap_bridge(struct pod *p, const struct call *c, const struct cidr *pod)
 {
-	struct nl_link link;
-	bool direct;
+	struct hostports_route r = {0};
 
-	if (pod_is_filtered(!ip_is_v4(&pod->ip)) || !find_link(p, &pod->ip, &link, &direct) ||
-	    !direct || is_routed(p, c, pod))
+	if (pod_is_filtered(!ip_is_v4(&pod->ip)) ||
+	    !portmap_route(p, &(struct hostport){.pod = pod->ip}, &r) || !r.direct ||
+	    is_routed(p, c, pod))
 		return NULL;
-	return arena_strdup(c->arena, link.name);
+	return arena_strdup(c->arena, r.link);
 }
 
 struct addresses {

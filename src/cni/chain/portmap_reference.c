@@ -39,12 +39,12 @@ static int remove_rules(struct nft_change *c, void *arg, struct err *err)
 				.name = "CNI-HOSTPORT-DNAT"};
 	struct nft_chain own = {.table = {x->family, "cni_hostport", .role = NFT_ROLE_OTHERS}};
 	struct nft_rules jumps = {0}, rules = {0};
-	int r = list_rules(&c->s, &nat.table, nat.name, c->a, &jumps, err);
+	int r = list_rules(c->s, &nat.table, nat.name, c->a, &jumps, err);
 	struct nft_batch *t;
 	bool jumped = false;
 
 	if (r == 0)
-		r = list_rules(&c->s, &own.table, NULL, c->a, &rules, err);
+		r = list_rules(c->s, &own.table, NULL, c->a, &rules, err);
 	t = nft_change_batch(c, false);
 	for (size_t i = 0; i < jumps.n; i++) {
 		if (!is(jumps.v[i].rule.chain, x->chain))

@@ -46,6 +46,7 @@ struct hostports_route {
 	bool direct;   /* without a gateway */
 	bool localnet; /* the link has route_localnet */
 	bool added;    /* the caller adds this pod, and sets route_localnet afterwards */
+	uint32_t ifindex;
 };
 
 /* The guard of a link whose route_localnet Loden has set. */
