@@ -48,7 +48,8 @@ held() {
 }
 
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
+etcd_conf '{"Network":"10.244.0.0/16","SubnetMax":"10.244.200.0","Backend":{"Type":"vxlan"}}'
+etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:f0
 node_add a 1
 agent_start a --ip-masq
 wait_for 20 'a is ready' on a loden status

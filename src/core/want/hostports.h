@@ -6,7 +6,7 @@
  *
  *	- What the plugin adds is wanted, and what it deletes is not. Notifications tell both.
  *	- A pod's element that a dump shows for the first time is wanted, too.
- *	- So is a table that the last agent had and that is gone, with the pods that are still there.
+ *	- So is a lost table of the last agent, with the pods that are still there.
  *	- What anybody else deletes or changes stays wanted, and so is repaired.
  *	- The node's links say which addresses are those of Services, and which pods are gone. Only
  *	  elements that have become needless in this way may be deleted.
