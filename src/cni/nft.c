@@ -71,8 +71,7 @@ static void make_room(struct nft_change *c, size_t size_bytes)
 
 static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct err *err)
 {
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	int r;
 

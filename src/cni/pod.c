@@ -98,8 +98,7 @@ int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_lin
 	     struct err *err)
 {
 	struct looking l = {.seq = nlsock_seq(s), .port = s->port};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	int r;
 
@@ -196,8 +195,7 @@ int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *r
 		.item_bytes = sizeof(struct nl_link),
 		.decode = decode_link,
 	};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	nl_link_dump(&b, nlsock_seq(s));
@@ -216,8 +214,7 @@ int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, stru
 		.ifindex = ifindex,
 		.decode = decode_addr,
 	};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	nl_pod_dump_addrs(&b, v6, ifindex, nlsock_seq(s));
@@ -237,8 +234,7 @@ int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t 
 	int r = 0;
 
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
-		uint8_t bytes[POD_REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		nl_pod_dump_routes(&b, v6, nlsock_seq(s));
 		r = pod_dump(s, &b, on_object, &g, &g.n, err);
@@ -328,8 +324,7 @@ int pod_wait_dad(struct pod *p, const char *ifname, struct err *err)
 		struct pollfd fd = {.fd = p->inside.fd, .events = POLLIN};
 		struct dad d = {.ifindex = p->index[CNI_PLAN_POD]};
 		const uint64_t t = clock_ms();
-		uint8_t bytes[POD_REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		char text[IP_STRLEN];
 
 		nl_pod_dump_addrs(&b, true, d.ifindex, nlsock_seq(&p->inside));
@@ -361,8 +356,7 @@ int pod_wait_dad(struct pod *p, const char *ifname, struct err *err)
  * (inetdev_event(), NETDEV_CHANGEADDR). */
 void pod_announce(struct pod *p, const struct mac *mac)
 {
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	bool fits = nl_pod_set_mac(&b, p->index[CNI_PLAN_POD], mac, nlsock_seq(&p->inside));
 
 	pod_request(&p->inside, &b, fits, "announcing", NULL);

@@ -29,8 +29,6 @@ int pod_enter(struct pod *p, struct err *err);
 /* Returns to the host. Does nothing if the process is there. */
 int pod_leave(struct pod *p, struct err *err);
 
-#define POD_REQUEST_BYTES 1024 /* the largest request creates a veth pair and needs 250 */
-
 /* Sends the message in `b`. `fits` is the result of the function that wrote it, and `what` begins
  * the error's text. */
 int pod_request(struct nlsock *s, struct nl_buf *b, bool fits, const char *what, struct err *err);

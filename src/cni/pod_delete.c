@@ -59,8 +59,7 @@ static bool is_gone(const struct deleting *d)
 static void make_request(struct deleting *d)
 {
 	struct nl_ack ack = {0};
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	/* The runtime reads our output until all processes have closed it. */
 	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)

@@ -128,8 +128,7 @@ static int write_sysctl(const struct cni_op *op, struct err *err)
 
 static int add_bridge(struct run *r, const struct cni_op *op)
 {
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_link link = {0};
 	bool fits;
 	int rc;
@@ -168,8 +167,7 @@ static int add_gateway(struct run *r, const struct cni_op *op)
 		.netns_fd = -1,
 	};
 	struct nlsock *s = &r->p->host;
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_link link = {0};
 	int rc;
 
@@ -181,7 +179,7 @@ static int add_gateway(struct run *r, const struct cni_op *op)
 		rc = err_set(r->err, -EEXIST, "%s: another interface has this name",
 			     r->names->gateway_port);
 	if (rc == 0) {
-		b = NL_BUF(bytes);
+		b.len = 0;
 		rc = pod_request(s, &b, nl_port_attach(&b, link.peer, bridge, nlsock_seq(s)),
 				 r->names->gateway_port, r->err);
 	}
@@ -223,8 +221,7 @@ static int add_veth(struct run *r, const struct cni_op *op)
 		.master = r->p->index[CNI_PLAN_BRIDGE],
 		.netns_fd = r->p->netns_fd,
 	};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	const uint32_t seq = nlsock_seq(&r->p->host);
 	struct nl_link *made = &r->p->made;
 	struct nl_ack ack;
@@ -307,8 +304,7 @@ static bool encode_on_host(struct run *r, const struct cni_op *op, struct nl_buf
 static int run_on_host(struct run *r, const struct cni_op *op)
 {
 	struct nlsock *s = &r->p->host;
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	char what[CNI_PLAN_ALIAS_SIZE];
 	int rc;
 

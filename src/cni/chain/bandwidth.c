@@ -16,8 +16,6 @@
 #include "wire/cni/cni.h"
 #include "wire/nl/shaper.h"
 
-#define REQUEST_BYTES 1024
-
 /* ---- requests ---- */
 
 /* The first failure of a batch. */
@@ -48,8 +46,7 @@ static int request(struct nlsock *s, struct nl_buf *b, const char *what, const c
 /* Removes what an earlier ADD has made, also an incomplete one. `veth` 0 = it is gone. */
 static int clear(struct nlsock *s, uint32_t veth, const char *ifb, struct err *err)
 {
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack = {0};
 	int r;
 
@@ -58,7 +55,7 @@ static int clear(struct nlsock *s, uint32_t veth, const char *ifb, struct err *e
 		nl_shaper_del_ingress(&b, veth, nlsock_seq(s));
 		nlsock_batch(s, &b, NULL, NULL, NULL);
 	}
-	b = NL_BUF(bytes);
+	b.len = 0;
 	nl_shaper_del_ifb(&b, ifb, nlsock_seq(s));
 	r = nlsock_request(s, &b, NULL, NULL, &ack);
 	return r < 0 && r != -ENODEV ? err_set(err, r, "cannot delete %s: %s", ifb, strerror(-r))
@@ -111,8 +108,7 @@ static int limit_ingress(struct nlsock *s, uint32_t ifindex, const struct cni_ba
 			 struct err *err)
 {
 	const struct shaper shaper = bandwidth_shaper(l->rate_bits, l->burst_bits);
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	nl_shaper_add(&b, ifindex, &shaper, nlsock_seq(s));
 	return request(s, &b, "create qdisc", "sch_tbf", err);
@@ -122,8 +118,7 @@ static int limit_egress(struct nlsock *s, const struct nl_link *veth,
 			const struct bandwidth_ifb *ifb, const struct cni_bandwidth_limit *l,
 			struct err *err)
 {
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_link link = {0};
 	int r;
 
@@ -138,12 +133,12 @@ static int limit_egress(struct nlsock *s, const struct nl_link *veth,
 	r = limit_ingress(s, link.ifindex, l, err);
 	if (r < 0)
 		return err_wrap(err, r, "create ifb qdisc");
-	b = NL_BUF(bytes);
+	b.len = 0;
 	nl_shaper_add_ingress(&b, veth->ifindex, nlsock_seq(s));
 	r = request(s, &b, "create ingress qdisc", "sch_ingress", err);
 	if (r < 0)
 		return r;
-	b = NL_BUF(bytes);
+	b.len = 0;
 	nl_shaper_redirect(&b, veth->ifindex, link.ifindex, nlsock_seq(s));
 	return request(s, &b, "add filter", "cls_u32 or act_mirred", err);
 }
@@ -260,8 +255,7 @@ static int check_limit(struct nlsock *s, uint32_t ifindex, const struct cni_band
 {
 	const struct shaper want = bandwidth_shaper(l->rate_bits, l->burst_bits);
 	struct search have = {.ifindex = ifindex};
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	if (!l->rate_bits)
@@ -358,8 +352,7 @@ static int bandwidth_gc(struct call *c)
 	struct pod *p = arena_new(c->arena, struct pod);
 	struct sweep w = {.c = c};
 	struct cni_attachment *valid;
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct err err = {0};
 	bool known = false;
 	int r, worst;

@@ -9,8 +9,6 @@
 #include "cni/pod.h"
 #include "os/netns.h"
 
-#define REQUEST_BYTES 4096 /* far more than a route or a rule has */
-
 static uint8_t rx[NLSOCK_RX_BYTES];
 
 int inside_enter(const char *netns, struct arena *a, struct inside *ret, struct err *err)
@@ -93,8 +91,7 @@ void inside_undo(struct inside *in)
 {
 	while (in->done.n > 0) {
 		const struct nl_msg *m = &in->done.v[--in->done.n];
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		/* RTM_NEW… is an even number, and RTM_DEL… the next one (linux/rtnetlink.h). */
 		nl_begin(&b, m->type ^ 1, NLM_F_REQUEST | (m->type & 1 ? NLM_F_CREATE : 0),

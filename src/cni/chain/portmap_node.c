@@ -16,8 +16,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 
 bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *r)
 {
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_route route = {0};
 	struct nl_link link;
 	struct nl_ack ack;
@@ -96,8 +95,7 @@ static int on_addr(void *arg, const struct nl_msg *m)
 int portmap_addresses(struct pod *p, bool v6, struct arena *a, struct ifaces *ret, struct err *err)
 {
 	struct addresses x = {.a = a, .links = arena_array(a, struct iface, 2)};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_link ipvs;
 	const int r = pod_link(&p->host, 0, HOSTPORTS_IPVS_LINK, &ipvs, err);
 

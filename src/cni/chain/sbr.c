@@ -12,8 +12,6 @@
 #include "wire/cni/sbr.h"
 #include "wire/nl/rule.h"
 
-#define REQUEST_BYTES 4096
-
 struct adding {
 	struct call *c;
 	struct inside in;
@@ -33,8 +31,7 @@ static int read_all(struct inside *in, dump_fn *write, struct inside_list *ret, 
 
 	*ret = (struct inside_list){0};
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
-		uint8_t bytes[256];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		write(&b, v6, nlsock_seq(&in->sock));
 		r = inside_dump(in, &b, ret, err);
@@ -157,8 +154,7 @@ static int run(struct adding *x, const struct sbr_plan *plan, struct err *err)
 {
 	for (size_t i = 0; i < plan->n; i++) {
 		const struct sbr_op *op = &plan->ops[i];
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		int r;
 
 		/* The optional ones come last, and are not undone. */
@@ -238,8 +234,7 @@ static int del_rules(struct call *c, struct inside *in, uint32_t table, struct e
 	for (size_t i = 0; i < rules.n; i++) {
 		struct nl_rule rule = {0};
 		const struct pod_addrs *own;
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		size_t k = 0;
 
 		nl_rule_decode(&rules.v[i], &rule);

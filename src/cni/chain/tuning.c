@@ -53,8 +53,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 /* Enters the pod, and reads the settings of its interface. Without one, t->ifindex is 0. */
 static int enter(struct call *c, struct target *t, struct err *err)
 {
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	int r;
 
@@ -75,8 +74,7 @@ static int set_link(struct target *t, const struct nl_settings *s, struct err *e
 	int first = 0;
 
 	for (int i = 0; i < NL_SETTING__COUNT; i++) {
-		uint8_t bytes[256];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		char what[40] = "";
 		bool fits;
 		int r;

@@ -14,7 +14,6 @@
 #include "wire/nl/rule.h"
 #include "wire/nl/vrf.h"
 
-#define REQUEST_BYTES	4096
 #define SETTLE_LIMIT_MS 2000 /* the last wait; all together twice as long */
 
 struct vrf {
@@ -35,8 +34,7 @@ struct vrf {
 static int read_links(struct vrf *x, struct err *err)
 {
 	struct inside_list list = {0};
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	nl_link_dump(&b, nlsock_seq(&x->in.sock));
@@ -73,8 +71,7 @@ static const char *name_of(const struct vrf *x, uint32_t ifindex)
 static int read_addrs(struct vrf *x, struct inside_list *ret, bool *ret_tentative, struct err *err)
 {
 	struct inside_list all = {0};
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	nl_pod_dump_addrs(&b, true, x->iface->ifindex, nlsock_seq(&x->in.sock));
@@ -102,8 +99,7 @@ static int read_routes(struct vrf *x, struct err *err)
 	int r = 0;
 
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
-		uint8_t bytes[256];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		nl_pod_dump_routes(&b, v6, nlsock_seq(&x->in.sock));
 		r = inside_dump(&x->in, &b, &all, err);
@@ -140,8 +136,7 @@ static uint32_t free_table(const struct vrf *x)
 /* The VRF, as it is or new. */
 static int make_device(struct vrf *x, struct err *err)
 {
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	uint32_t table = x->conf.table;
 	char what[60] = "";
 	bool fits;
@@ -169,8 +164,7 @@ static int make_device(struct vrf *x, struct err *err)
 
 static int move(struct vrf *x, uint32_t vrf, struct err *err)
 {
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	bool fits = nl_vrf_move(&b, x->iface->ifindex, vrf, nlsock_seq(&x->in.sock));
 	char what[100] = "";
 
@@ -210,8 +204,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 	int worst = 0, r;
 
 	for (size_t i = 0; i < x->addrs.n; i++) {
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		bool fits = nl_vrf_restore_addr(&b, &x->addrs.v[i], nlsock_seq(&x->in.sock));
 
 		r = inside_request(&x->in, &b, fits, "could not restore address", err);
@@ -222,8 +215,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 	if (worst == 0 && x->addrs.n > 0)
 		worst = settle(x, err);
 	for (size_t i = 0; i < x->n_routes; i++) {
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		bool fits = nl_rule_set_route(&b, &x->routes[i], table, nlsock_seq(&x->in.sock));
 
 		r = inside_request(&x->in, &b, fits, "could not add route", err);
@@ -292,8 +284,7 @@ static bool is_member(const struct vrf *x, const struct nl_link *link)
 
 static int detach(struct vrf *x, struct err *err)
 {
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	size_t n_others = 0;
 	bool fits;
 	int r = 0;

@@ -117,8 +117,7 @@ static int create_from_host(struct attach *x, const struct nl_pod_new *wanted, c
 
 	l.name = name;
 	for (unsigned attempt = 0; r == -EEXIST && attempt < NAME_TRIES; attempt++) {
-		uint8_t bytes[POD_REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		cni_plan_veth_name(&x->owner, attempt, name);
 		r = pod_request(&p->host, &b, nl_pod_add_link(&b, &l, nlsock_seq(&p->host)), what,
@@ -130,8 +129,7 @@ static int create_from_host(struct attach *x, const struct nl_pod_new *wanted, c
 	r = attach_find(x, name, err);
 	if (r == 0) {
 		const struct nl_pod_change rename = {.netns_fd = -1, .name = x->owner.ifname};
-		uint8_t bytes[POD_REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		bool fits = nl_pod_change(&b, p->made.ifindex, &rename, nlsock_seq(&p->inside));
 		r = pod_request(&p->inside, &b, fits, x->owner.ifname, err);
 	}
@@ -140,8 +138,7 @@ static int create_from_host(struct attach *x, const struct nl_pod_new *wanted, c
 
 int attach_create(struct attach *x, struct nl_pod_new *l, struct err *err)
 {
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct pod *p = x->pod;
 	char what[64];
 	int r;

@@ -159,8 +159,7 @@ static int find_moved(struct attach *x, struct nlsock *s, const struct cni_devic
 static int change(struct nlsock *s, const struct nl_link *link, const struct nl_pod_change *c,
 		  struct err *err)
 {
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	return pod_request(s, &b, nl_pod_change(&b, link->ifindex, c, nlsock_seq(s)), link->name,
 			   err);
@@ -180,8 +179,7 @@ static int move_out(struct attach *x, const struct cni_device *d, const struct n
 	};
 	struct nlsock *s = &x->pod->inside;
 	struct nl_link other;
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r = pod_link(&x->pod->host, 0, d->name, &other, err);
 
 	if (r < 0)

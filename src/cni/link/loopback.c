@@ -30,8 +30,7 @@ static int look_up(struct pod *p, struct nl_link *ret, struct err *err)
 static int set_up(struct pod *p, bool up, struct err *err)
 {
 	struct nl_link lo;
-	uint8_t bytes[256];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	int r;
 

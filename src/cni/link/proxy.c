@@ -31,8 +31,7 @@ static int on_entry(void *arg, const struct nl_msg *m)
 
 static void change(struct nlsock *s, uint32_t bridge, const struct ip *ip, bool add)
 {
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	pod_request(s, &b, nl_proxy_put(&b, bridge, ip, add, nlsock_seq(s)), "proxy", NULL);
 }
@@ -71,8 +70,7 @@ void proxy_follow(struct call *c)
 {
 	_cleanup_(reserve_close) struct reserve store = RESERVE_CLOSED;
 	struct entries have = {.a = c->arena};
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct reserve_view want = {0};
 	struct nl_link link;
 	struct bridge_conf conf;

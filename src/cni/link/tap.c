@@ -48,8 +48,7 @@ static int complete(struct attach *x, const struct cni_tap_conf *conf, struct er
 	};
 	struct nlsock *s = &x->pod->inside;
 	struct nl_link bridge;
-	uint8_t bytes[POD_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	if (*conf->bridge) {

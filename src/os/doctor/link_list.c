@@ -59,8 +59,7 @@ const char *links_name(const struct links *l, uint32_t ifindex)
 
 int links_read(struct links *ret, struct nlsock *s, struct err *err)
 {
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	nl_link_dump(&b, nlsock_seq(s));
 	return nlsock_dump(s, &b, on_link, ret, err);

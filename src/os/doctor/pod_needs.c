@@ -176,12 +176,11 @@ static void add_bridges(struct text *facts)
 	static uint8_t rx[NLSOCK_RX_BYTES];
 	static struct bridges bridges;
 	struct nlsock s = NLSOCK_CLOSED;
-	uint8_t bytes[64];
 	struct err err = {0};
 	int r = nlsock_open(&s, NETLINK_ROUTE, rx, &err);
 
 	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(fns); i++) {
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		if (fns[i] == on_addr)
 			nl_rt_dump(&b, OBJECT_ADDR, 0, false, nlsock_seq(&s));

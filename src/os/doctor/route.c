@@ -14,8 +14,7 @@ int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
 {
 	static struct nlsock sock = {.fd = -1};
 	static uint8_t rx[NLSOCK_RX_BYTES];
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	const int r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) : 0;
 

@@ -265,8 +265,7 @@ static size_t add_peers(struct routing *r, bool v6)
 
 static int dump(struct routing *r, enum object_kind kind, nlsock_msg_fn *fn)
 {
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	nl_rt_dump(&b, kind, 0, false, nlsock_seq(r->s));
 	return nlsock_dump(r->s, &b, fn, r, NULL);

@@ -36,8 +36,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
 	struct nl_route route = {0};
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 
 	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *ip}, nlsock_seq(routes));
@@ -72,8 +71,7 @@ void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed
 		      const struct hostports *now, struct arena *a)
 {
 	struct found f = {.changed = changed, .now = now, .a = a};
-	uint8_t bytes[128];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	uint16_t port = 0;
 	size_t n_udp = 0;
 

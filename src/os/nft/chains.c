@@ -42,8 +42,7 @@ int nft_chains_each(struct nft_chains *c, struct nlsock *s, nlsock_msg_fn *fn, v
 	int r = 0;
 
 	for (int tries = 0; !c->valid; tries++) {
-		uint8_t bytes[NFT_REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		if (tries == LIMIT_DUMP_TRIES)
 			return err_set(err, -EAGAIN,

@@ -14,7 +14,6 @@
 
 /* syscalls: ioctl */
 
-#define REQUEST_BYTES	   768	/* two names and a key */
 #define LIMIT_FATES_CHAINS 4096 /* of one table that packets get to */
 
 /* The numbers of the hooks between these two are in a packet's order, too. */
@@ -140,8 +139,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 static int list(struct fates *f, bool (*get)(struct nl_buf *b, uint32_t seq), nlsock_msg_fn *fn,
 		struct err *err)
 {
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	get(&b, nlsock_seq(f->sock));
 	return nlsock_dump(f->sock, &b, fn, f, err);
@@ -233,8 +231,7 @@ static int read_rules(struct fates_table *t, struct chain *c)
 	int r = NLSOCK_INTERRUPTED;
 
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
-		uint8_t bytes[REQUEST_BYTES];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		c->first = NULL;
 		t->end = &c->first;
@@ -279,8 +276,7 @@ static int on_element(void *arg, const struct nl_msg *m)
 
 static int get_element(struct fates_table *t, const char *set, struct nl_bytes key)
 {
-	uint8_t bytes[REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 
 	nft_msg_get_element(&b, nlsock_seq(t->fates->sock), t->family, t->name, set, key);

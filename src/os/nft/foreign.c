@@ -35,8 +35,7 @@ static int on_generation(void *arg, const struct nl_msg *m)
 
 int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err)
 {
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	int r;
 
@@ -185,8 +184,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg)
 {
 	struct reading *x = arg;
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	x->chain = chain;
 	x->fn = fn;
@@ -266,8 +264,7 @@ static int read_exemptions(struct nft_foreign *rd, bool v6, struct err *err)
 /* Returns 0, NLSOCK_INTERRUPTED or -errno. */
 static int read_all(struct nft_foreign *rd, struct err *err)
 {
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	rd->n = rd->exemptions.n = 0;

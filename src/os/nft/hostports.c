@@ -44,8 +44,7 @@ static int read_table(struct nlsock *s, struct arena *a, struct hostport_table *
 
 	for (enum hostport_set set = 0; r == 0 && set < HOSTPORT__COUNT; set++) {
 		struct reading x = {hostport_nft_set(&t->nft, set), a, &t->elements};
-		uint8_t bytes[256];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 
 		nft_msg_get_elements(&b, nlsock_seq(s), t->nft.family, t->nft.name, x.set.name);
 		r = list_nft(s, &b, on_elements, &x, err);
@@ -71,8 +70,7 @@ static int on_table(void *arg, const struct nl_msg *m)
 
 int hostports_read(struct nlsock *s, struct arena *a, struct hostports_tables *ret, struct err *err)
 {
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	ret->n = 0;
@@ -100,8 +98,7 @@ int hostports_remove(struct nlsock *s, hostports_table_fn *fn, void *arg, struct
 	const int r = hostports_read_again(s, &a, all, err);
 
 	for (const struct hostport_table *t = all->v; r == 0 && t < all->v + all->n; t++) {
-		uint8_t bytes[256];
-		struct nl_buf b = NL_BUF(bytes);
+		struct nl_buf b = NL_REQUEST;
 		struct nft_batch batch = nft_batch_begin(&b, nlsock_seq(s), 0);
 
 		for (size_t i = 0; i < t->elements.n; i++) {

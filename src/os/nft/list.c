@@ -45,8 +45,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
 	       struct nft_rules *to, struct err *err)
 {
-	uint8_t bytes[512];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	nft_msg_get_rules(&b, nlsock_seq(s), table->family, table->name, chain);
 	return list_nft(s, &b, on_rule, &(struct reading){table, chain, a, to}, err);

@@ -101,8 +101,7 @@ static int by_key(const void *a, const void *b, void *key_bytes)
  * kernel lists some elements twice while it resizes its hash table. */
 static int read_set(struct nft_mirror *m, struct nlsock *s, struct err *err)
 {
-	uint8_t bytes[NFT_REQUEST_BYTES];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	size_t n = 0;
 	int r;
 

@@ -69,14 +69,13 @@ static int on_link(void *arg, const struct nl_msg *m)
 static void find_port(struct search *s)
 {
 	struct nlsock sock = NLSOCK_CLOSED;
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 
 	if (nlsock_open(&sock, NETLINK_ROUTE, s->rx, NULL) == 0) {
 		nl_pod_dump_addrs(&b, !ip_is_v4(s->ip), 0, nlsock_seq(&sock));
 		nlsock_dump(&sock, &b, on_addr, s, NULL);
-		b = NL_BUF(bytes);
+		b.len = 0;
 		if (s->ifindex && nl_link_get(&b, s->ifindex, NULL, nlsock_seq(&sock)))
 			nlsock_request(&sock, &b, on_link, s, &ack);
 	}

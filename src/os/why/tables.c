@@ -144,8 +144,7 @@ static int on_rule(void *arg, const struct nl_msg *m)
 
 static void add_rules(struct reader *r, bool v6)
 {
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	nl_rule_dump(&b, v6, nlsock_seq(&r->sock));
 	nlsock_dump(&r->sock, &b, on_rule, r, NULL);
@@ -178,8 +177,7 @@ static int on_neighbour(void *arg, const struct nl_msg *m)
 
 static void look(struct reader *r, enum object_kind kind, uint32_t ifindex, struct neighbours *n)
 {
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 
 	n->ifindex = ifindex;
 	n->found = false;
@@ -226,8 +224,7 @@ static void add_link(struct reader *r, const char *link)
 {
 	const char *name = FACT_NAME("link/%s", link);
 	struct node_link l = {0};
-	uint8_t bytes[64];
-	struct nl_buf b = NL_BUF(bytes);
+	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 	struct fact known;
 

@@ -14,8 +14,7 @@
 #include "model/nft.h"
 #include "wire/nl/nl.h"
 
-#define NFT_NAME_SIZE	  256 /* NFT_NAME_MAXLEN, with the terminator */
-#define NFT_REQUEST_BYTES 640 /* a request with two such names */
+#define NFT_NAME_SIZE 256 /* NFT_NAME_MAXLEN, with the terminator */
 
 /* All functions that write return false if the buffer is too small. */
 

@@ -30,6 +30,8 @@ struct nl_buf {
 };
 
 #define NL_BUF(array) ((struct nl_buf){.bytes = (array), .size_bytes = sizeof(array)})
+/* Room for any one request, until the end of the block. The largest ones repeat a route. */
+#define NL_REQUEST    NL_BUF((uint8_t[4096]){0})
 
 /* Begins a message: netlink header, then the family's header (n bytes). The caller gives all flags,
  * also NLM_F_REQUEST. */
