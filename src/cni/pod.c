@@ -128,119 +128,56 @@ int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link 
 
 /* ---- dumps ---- */
 
-int pod_dump(struct nlsock *s, const struct nl_buf *request, nlsock_msg_fn *fn, void *arg,
-	     size_t *n, struct err *err)
-{
-	const size_t before = *n;
-	int r = NLSOCK_INTERRUPTED;
-
-	for (int i = 0; i < LIMIT_DUMP_TRIES && r == NLSOCK_INTERRUPTED; i++) {
-		struct nl_buf b = *request;
-
-		*n = before;
-		r = nlsock_dump(s, &b, fn, arg, err);
-	}
-	if (r == NLSOCK_INTERRUPTED)
-		return err_set(err, -EAGAIN, "netlink dump: interrupted %d times",
-			       LIMIT_DUMP_TRIES);
-	return r;
-}
-
-/* The objects of a dump. decode() writes one to `item`; false: do not keep it. */
-struct gather {
-	struct arena *a;
-	uint8_t *items;
-	size_t n, room, item_bytes;
-	uint32_t ifindex; /* 0 = any */
-	bool (*decode)(const struct gather *g, const struct nl_msg *m, void *item);
-};
-
-static int on_object(void *arg, const struct nl_msg *m)
-{
-	struct gather *g = arg;
-
-	g->items = arena_room(g->a, g->items, g->n, &g->room, g->item_bytes);
-	if (g->decode(g, m, g->items + g->n * g->item_bytes))
-		g->n++;
-	return 0;
-}
-
-static bool decode_addr(const struct gather *g, const struct nl_msg *m, void *item)
-{
-	struct nl_addr addr;
-
-	if (nl_addr_decode(m, &addr) != 0 || addr.ifindex != g->ifindex)
-		return false;
-	memcpy(item, &addr.cidr, sizeof(addr.cidr));
-	return true;
-}
-
-static bool decode_route(const struct gather *g, const struct nl_msg *m, void *item)
-{
-	(void)g;
-	return nl_route_decode(m, item) == 0;
-}
-
-static bool decode_link(const struct gather *g, const struct nl_msg *m, void *item)
-{
-	(void)g;
-	return nl_link_decode(m, item) == 0;
-}
-
 int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *ret_n,
 	      struct err *err)
 {
-	struct gather g = {
-		.a = a,
-		.item_bytes = sizeof(struct nl_link),
-		.decode = decode_link,
-	};
 	struct nl_buf b = NL_REQUEST;
+	struct nl_list all = {a};
 	int r;
 
 	nl_link_dump(&b, nlsock_seq(s));
-	r = pod_dump(s, &b, on_object, &g, &g.n, err);
-	*ret = (struct nl_link *)(void *)g.items;
-	*ret_n = g.n;
+	r = nlsock_list(s, &b, &all, err);
+	*ret = arena_array(a, struct nl_link, all.n);
+	*ret_n = 0;
+	for (size_t i = 0; i < all.n; i++)
+		*ret_n += nl_link_decode(&all.v[i], *ret + *ret_n) == 0;
 	return r;
 }
 
 int pod_addrs(struct nlsock *s, uint32_t ifindex, bool v6, struct arena *a, struct pod_addrs *ret,
 	      struct err *err)
 {
-	struct gather g = {
-		.a = a,
-		.item_bytes = sizeof(struct cidr),
-		.ifindex = ifindex,
-		.decode = decode_addr,
-	};
 	struct nl_buf b = NL_REQUEST;
+	struct nl_list all = {a};
+	struct nl_addr addr;
 	int r;
 
 	nl_pod_dump_addrs(&b, v6, ifindex, nlsock_seq(s));
-	r = pod_dump(s, &b, on_object, &g, &g.n, err);
-	*ret = (struct pod_addrs){.v = (struct cidr *)(void *)g.items, .n = g.n};
+	r = nlsock_list(s, &b, &all, err);
+	*ret = (struct pod_addrs){.v = arena_array(a, struct cidr, all.n)};
+	for (size_t i = 0; i < all.n; i++) {
+		if (nl_addr_decode(&all.v[i], &addr) == 0 && addr.ifindex == ifindex)
+			ret->v[ret->n++] = addr.cidr;
+	}
 	return r;
 }
 
 int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t *ret_n,
 	       struct err *err)
 {
-	struct gather g = {
-		.a = a,
-		.item_bytes = sizeof(struct nl_route),
-		.decode = decode_route,
-	};
+	struct nl_list all = {a};
 	int r = 0;
 
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
 		struct nl_buf b = NL_REQUEST;
 
 		nl_pod_dump_routes(&b, v6, nlsock_seq(s));
-		r = pod_dump(s, &b, on_object, &g, &g.n, err);
+		r = nlsock_list(s, &b, &all, err);
 	}
-	*ret = (struct nl_route *)(void *)g.items;
-	*ret_n = g.n;
+	*ret = arena_array(a, struct nl_route, all.n);
+	*ret_n = 0;
+	for (size_t i = 0; i < all.n; i++)
+		*ret_n += nl_route_decode(&all.v[i], *ret + *ret_n) == 0;
 	return r;
 }
 

@@ -44,11 +44,6 @@ int pod_create(struct nlsock *s, struct nl_buf *b, uint32_t seq, struct nl_link 
 int pod_link(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret,
 	     struct err *err);
 
-/* Reads a complete dump: all messages go to `fn`. If the kernel reports that it was interrupted,
- * sets *n, the number of objects that `fn` has kept, back to what it was, and reads again. */
-int pod_dump(struct nlsock *s, const struct nl_buf *request, nlsock_msg_fn *fn, void *arg,
-	     size_t *n, struct err *err);
-
 /* All links of a namespace. */
 int pod_links(struct nlsock *s, struct arena *a, struct nl_link **ret, size_t *ret_n,
 	      struct err *err);

@@ -15,7 +15,7 @@ int inside_enter(const char *netns, struct arena *a, struct inside *ret, struct 
 {
 	int r;
 
-	*ret = (struct inside){.sock = NLSOCK_CLOSED, .netns_fd = -1, .arena = a};
+	*ret = (struct inside){.sock = NLSOCK_CLOSED, .netns_fd = -1, .done = {a}};
 	r = netns_open(netns, &ret->netns_fd, err);
 	if (r == 0)
 		r = netns_enter(ret->netns_fd, err);
@@ -30,47 +30,6 @@ int inside_lock(struct inside *in, struct err *err)
 	return 0;
 }
 
-int inside_request(struct inside *in, struct nl_buf *b, bool fits, const char *what,
-		   struct err *err)
-{
-	return pod_request(&in->sock, b, fits, what, err);
-}
-
-/* ---- lists ---- */
-
-static void append(struct inside *in, struct inside_list *list, const struct nl_msg *m)
-{
-	struct nl_msg copy = *m;
-	uint8_t *body = arena_calloc(in->arena, 1, m->body.n);
-
-	if (m->body.n > 0)
-		memcpy(body, m->body.p, m->body.n);
-	copy.body.p = body;
-	list->v = arena_room(in->arena, list->v, list->n, &list->room, sizeof(copy));
-	list->v[list->n++] = copy;
-}
-
-struct gather {
-	struct inside *in;
-	struct inside_list *list;
-};
-
-static int on_message(void *arg, const struct nl_msg *m)
-{
-	struct gather *g = arg;
-
-	append(g->in, g->list, m);
-	return 0;
-}
-
-int inside_dump(struct inside *in, const struct nl_buf *b, struct inside_list *list,
-		struct err *err)
-{
-	struct gather g = {.in = in, .list = list};
-
-	return pod_dump(&in->sock, b, on_message, &g, &list->n, err);
-}
-
 /* ---- changes that can be undone ---- */
 
 int inside_change(struct inside *in, struct nl_buf *b, bool fits, const char *what, struct err *err)
@@ -81,9 +40,9 @@ int inside_change(struct inside *in, struct nl_buf *b, bool fits, const char *wh
 
 	if (fits && !nl_msg_next(&bytes, &m))
 		fits = false;
-	r = inside_request(in, b, fits, what, err);
+	r = pod_request(&in->sock, b, fits, what, err);
 	if (r == 0)
-		append(in, &in->done, &m);
+		nl_list_add(&in->done, &m);
 	return r;
 }
 
@@ -96,6 +55,6 @@ void inside_undo(struct inside *in)
 		/* RTM_NEW… is an even number, and RTM_DEL… the next one (linux/rtnetlink.h). */
 		nl_begin(&b, m->type ^ 1, NLM_F_REQUEST | (m->type & 1 ? NLM_F_CREATE : 0),
 			 nlsock_seq(&in->sock), m->body.p, m->body.n);
-		inside_request(in, &b, nl_end(&b), "undo", NULL);
+		pod_request(&in->sock, &b, nl_end(&b), "undo", NULL);
 	}
 }

@@ -22,19 +22,16 @@ struct adding {
 
 /* ---- reading ---- */
 
-typedef bool dump_fn(struct nl_buf *b, bool v6, uint32_t seq);
-
 /* Both families. */
-static int read_all(struct inside *in, dump_fn *write, struct inside_list *ret, struct err *err)
+static int read_rules(struct inside *in, struct nl_list *to, struct err *err)
 {
 	int r = 0;
 
-	*ret = (struct inside_list){0};
 	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
 		struct nl_buf b = NL_REQUEST;
 
-		write(&b, v6, nlsock_seq(&in->sock));
-		r = inside_dump(in, &b, ret, err);
+		nl_rule_dump(&b, v6, nlsock_seq(&in->sock));
+		r = nlsock_list(&in->sock, &b, to, err);
 	}
 	return r;
 }
@@ -72,7 +69,8 @@ static int find_link(struct inside *in, const char *ifname, uint32_t *ret, struc
 /* Tables are in use if a rule or a route names them. */
 static int read_tables(struct adding *x, struct err *err)
 {
-	struct inside_list rules, routes;
+	struct nl_list rules = {x->c->arena};
+	size_t n_routes;
 	struct sbr_route *own;
 	uint32_t *tables;
 	int r;
@@ -83,24 +81,21 @@ static int read_tables(struct adding *x, struct err *err)
 			     : err_set(err, -ENODEV,
 				       "Cannot find network interface %s: Link not found",
 				       x->c->env.ifname);
-	if ((r = read_all(&x->in, nl_rule_dump, &rules, err)) < 0)
+	if ((r = read_rules(&x->in, &rules, err)) < 0)
 		return err_wrap(err, r, "Failed to list all rules");
-	if ((r = read_all(&x->in, nl_pod_dump_routes, &routes, err)) < 0)
+	if ((r = pod_routes(&x->in.sock, x->c->arena, &x->routes, &n_routes, err)) < 0)
 		return err_wrap(err, r, "Failed to list all routes");
-	x->input.tables = tables = arena_array(x->c->arena, uint32_t, rules.n + routes.n);
-	x->input.routes = own = arena_array(x->c->arena, struct sbr_route, routes.n);
-	x->routes = arena_array(x->c->arena, struct nl_route, routes.n);
+	x->input.tables = tables = arena_array(x->c->arena, uint32_t, rules.n + n_routes);
+	x->input.routes = own = arena_array(x->c->arena, struct sbr_route, n_routes);
 	for (size_t i = 0; i < rules.n; i++) {
 		struct nl_rule rule;
 
 		if (nl_rule_decode(&rules.v[i], &rule) == 0)
 			tables[x->input.n_tables++] = rule.table;
 	}
-	for (size_t i = 0; i < routes.n; i++) {
-		struct nl_route route;
+	for (size_t i = 0; i < n_routes; i++) {
+		const struct nl_route route = x->routes[i];
 
-		if (nl_route_decode(&routes.v[i], &route) != 0)
-			continue;
 		tables[x->input.n_tables++] = route.table;
 		if (route.table != RT_TABLE_MAIN || route.oif != x->ifindex)
 			continue;
@@ -220,7 +215,7 @@ static int sbr_add(struct call *c, struct cni_result *ret)
 static int del_rules(struct call *c, struct inside *in, uint32_t table, struct err *err)
 {
 	struct pod_addrs addrs[IPV__COUNT];
-	struct inside_list rules;
+	struct nl_list rules = {c->arena};
 	uint32_t ifindex;
 	int r, worst = 0;
 
@@ -228,7 +223,7 @@ static int del_rules(struct call *c, struct inside *in, uint32_t table, struct e
 	for (int v = 0; r == 0 && v < IPV__COUNT; v++)
 		r = pod_addrs(&in->sock, ifindex, v == IPV6, c->arena, &addrs[v], err);
 	if (r == 0)
-		r = read_all(in, nl_rule_dump, &rules, err);
+		r = read_rules(in, &rules, err);
 	if (r != 0)
 		return MIN(r, 0);
 	for (size_t i = 0; i < rules.n; i++) {
@@ -243,8 +238,8 @@ static int del_rules(struct call *c, struct inside *in, uint32_t table, struct e
 			k++;
 		if (k == own->n || (table && rule.table != table))
 			continue;
-		r = inside_request(in, &b, nl_rule_del(&b, &rules.v[i], nlsock_seq(&in->sock)),
-				   "Failed to delete rule", err);
+		r = pod_request(&in->sock, &b, nl_rule_del(&b, &rules.v[i], nlsock_seq(&in->sock)),
+				"Failed to delete rule", err);
 		if (r != -ENOENT)
 			worst = MIN(worst, r);
 	}

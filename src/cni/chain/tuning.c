@@ -14,6 +14,7 @@
 
 #include "cni/chain/inside.h"
 #include "cni/plugins.h"
+#include "cni/pod.h"
 #include "os/file.h"
 #include "wire/cni/allowlist.h"
 #include "wire/cni/cni.h"
@@ -84,7 +85,7 @@ static int set_link(struct target *t, const struct nl_settings *s, struct err *e
 		text_add(&TEXT(what), "cannot set %s", cni_tuning_keys[i]);
 		fits = nl_settings_put(&b, t->ifindex, s, (enum nl_setting)i,
 				       nlsock_seq(&t->in.sock));
-		r = inside_request(&t->in, &b, fits, what, first ? NULL : err);
+		r = pod_request(&t->in.sock, &b, fits, what, first ? NULL : err);
 		first = first ? first : r;
 	}
 	return first;

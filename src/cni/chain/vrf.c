@@ -8,6 +8,7 @@
 
 #include "cni/chain/inside.h"
 #include "cni/plugins.h"
+#include "cni/pod.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/vrf.h"
 #include "wire/nl/pod.h"
@@ -24,7 +25,7 @@ struct vrf {
 	size_t n_links;
 	struct nl_link *device, *iface; /* the VRF, and CNI_IFNAME; NULL = missing */
 	/* What the interface loses when it moves. */
-	struct inside_list addrs;
+	struct nl_list addrs;
 	struct nl_route *routes;
 	size_t n_routes;
 };
@@ -33,29 +34,16 @@ struct vrf {
 
 static int read_links(struct vrf *x, struct err *err)
 {
-	struct inside_list list = {0};
-	struct nl_buf b = NL_REQUEST;
-	int r;
+	const int r = pod_links(&x->in.sock, x->c->arena, &x->links, &x->n_links, err);
 
-	nl_link_dump(&b, nlsock_seq(&x->in.sock));
-	r = inside_dump(&x->in, &b, &list, err);
-	if (r < 0)
-		return r;
-	x->n_links = 0;
 	x->device = x->iface = NULL;
-	x->links = arena_array(x->c->arena, struct nl_link, list.n);
-	for (size_t i = 0; i < list.n; i++) {
-		struct nl_link *link = &x->links[x->n_links];
-
-		if (nl_link_decode(&list.v[i], link) != 0)
-			continue;
-		x->n_links++;
+	for (struct nl_link *link = x->links; link < x->links + x->n_links; link++) {
 		if (strcmp(link->name, x->conf.name) == 0)
 			x->device = link;
 		if (strcmp(link->name, x->c->env.ifname) == 0)
 			x->iface = link;
 	}
-	return 0;
+	return r;
 }
 
 static const char *name_of(const struct vrf *x, uint32_t ifindex)
@@ -68,14 +56,14 @@ static const char *name_of(const struct vrf *x, uint32_t ifindex)
 }
 
 /* Reads the interface's global IPv6 addresses. */
-static int read_addrs(struct vrf *x, struct inside_list *ret, bool *ret_tentative, struct err *err)
+static int read_addrs(struct vrf *x, struct nl_list *ret, bool *ret_tentative, struct err *err)
 {
-	struct inside_list all = {0};
+	struct nl_list all = {x->c->arena};
 	struct nl_buf b = NL_REQUEST;
 	int r;
 
 	nl_pod_dump_addrs(&b, true, x->iface->ifindex, nlsock_seq(&x->in.sock));
-	r = inside_dump(&x->in, &b, &all, err);
+	r = nlsock_list(&x->in.sock, &b, &all, err);
 	*ret_tentative = false;
 	ret->n = 0;
 	for (size_t i = 0; r == 0 && i < all.n; i++) {
@@ -95,22 +83,13 @@ static int read_addrs(struct vrf *x, struct inside_list *ret, bool *ret_tentativ
  * "host" again. */
 static int read_routes(struct vrf *x, struct err *err)
 {
-	struct inside_list all = {0};
-	int r = 0;
+	size_t n;
+	const int r = pod_routes(&x->in.sock, x->c->arena, &x->routes, &n, err);
 
-	for (int v6 = 0; r == 0 && v6 < 2; v6++) {
-		struct nl_buf b = NL_REQUEST;
-
-		nl_pod_dump_routes(&b, v6, nlsock_seq(&x->in.sock));
-		r = inside_dump(&x->in, &b, &all, err);
-	}
-	x->routes = arena_array(x->c->arena, struct nl_route, all.n);
-	for (size_t i = 0; r == 0 && i < all.n; i++) {
-		struct nl_route *route = &x->routes[x->n_routes];
-
-		x->n_routes += nl_route_decode(&all.v[i], route) == 0 &&
-			       route->table == RT_TABLE_MAIN && route->oif == x->iface->ifindex &&
-			       route->scope == RT_SCOPE_UNIVERSE;
+	for (const struct nl_route *route = x->routes; route < x->routes + n; route++) {
+		if (route->table == RT_TABLE_MAIN && route->oif == x->iface->ifindex &&
+		    route->scope == RT_SCOPE_UNIVERSE)
+			x->routes[x->n_routes++] = *route;
 	}
 	return r;
 }
@@ -170,14 +149,14 @@ static int move(struct vrf *x, uint32_t vrf, struct err *err)
 
 	text_add(&TEXT(what), "could not set vrf %s as master of %s", x->conf.name,
 		 x->c->env.ifname);
-	return inside_request(&x->in, &b, fits, what, err);
+	return pod_request(&x->in.sock, &b, fits, what, err);
 }
 
 /* Waits until the kernel has looked for duplicates of the addresses. Before, they cannot be the
  * source address of a route. */
 static int settle(struct vrf *x, struct err *err)
 {
-	struct inside_list addrs;
+	struct nl_list addrs;
 	bool tentative = true;
 
 	for (long ms = 1;; ms *= 2) {
@@ -207,7 +186,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 		struct nl_buf b = NL_REQUEST;
 		bool fits = nl_vrf_restore_addr(&b, &x->addrs.v[i], nlsock_seq(&x->in.sock));
 
-		r = inside_request(&x->in, &b, fits, "could not restore address", err);
+		r = pod_request(&x->in.sock, &b, fits, "could not restore address", err);
 		/* With the sysctl keep_addr_on_down they are not lost. */
 		if (r != -EEXIST)
 			worst = MIN(worst, r);
@@ -218,7 +197,7 @@ static int restore(struct vrf *x, uint32_t table, struct err *err)
 		struct nl_buf b = NL_REQUEST;
 		bool fits = nl_rule_set_route(&b, &x->routes[i], table, nlsock_seq(&x->in.sock));
 
-		r = inside_request(&x->in, &b, fits, "could not add route", err);
+		r = pod_request(&x->in.sock, &b, fits, "could not add route", err);
 		worst = MIN(worst, r);
 	}
 	return worst;
@@ -298,7 +277,7 @@ static int detach(struct vrf *x, struct err *err)
 	if (r < 0 || n_others > 0)
 		return r;
 	fits = nl_pod_del(&b, x->device->ifindex, nlsock_seq(&x->in.sock));
-	r = inside_request(&x->in, &b, fits, "could not delete VRF", err);
+	r = pod_request(&x->in.sock, &b, fits, "could not delete VRF", err);
 	return r == -ENODEV ? 0 : r;
 }
 

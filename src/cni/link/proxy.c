@@ -10,25 +10,6 @@
 #include "wire/cni/conf.h"
 #include "wire/nl/proxy.h"
 
-struct entries {
-	struct arena *a;
-	uint32_t bridge;
-	struct nl_neigh *v;
-	size_t n, room;
-};
-
-static int on_entry(void *arg, const struct nl_msg *m)
-{
-	struct entries *e = arg;
-	struct nl_neigh entry;
-
-	if (nl_neigh_decode(m, &entry) == 0 && entry.ifindex == e->bridge) {
-		e->v = arena_room(e->a, e->v, e->n, &e->room, sizeof(entry));
-		e->v[e->n++] = entry;
-	}
-	return 0;
-}
-
 static void change(struct nlsock *s, uint32_t bridge, const struct ip *ip, bool add)
 {
 	struct nl_buf b = NL_REQUEST;
@@ -36,25 +17,30 @@ static void change(struct nlsock *s, uint32_t bridge, const struct ip *ip, bool 
 	pod_request(s, &b, nl_proxy_put(&b, bridge, ip, add, nlsock_seq(s)), "proxy", NULL);
 }
 
-static void follow(struct nlsock *s, const struct entries *have, const struct reserve_view *want)
+static void follow(struct nlsock *s, uint32_t bridge, const struct nl_list *all,
+		   const struct reserve_view *want)
 {
-	bool *is_wanted = arena_array(have->a, bool, have->n);
+	struct nl_neigh *have = arena_array(all->a, struct nl_neigh, all->n);
+	bool *is_wanted = arena_array(all->a, bool, all->n);
+	size_t n = 0;
 
+	for (size_t i = 0; i < all->n; i++)
+		n += nl_neigh_decode(&all->v[i], &have[n]) == 0 && have[n].ifindex == bridge;
 	for (size_t i = 0; i < want->n_taken; i++) {
 		size_t at = 0;
 
 		if (ip_is_v4(&want->taken[i]))
 			continue;
-		while (at < have->n && !ip_eq(&have->v[at].ip, &want->taken[i]))
+		while (at < n && !ip_eq(&have[at].ip, &want->taken[i]))
 			at++;
-		if (at < have->n)
+		if (at < n)
 			is_wanted[at] = true;
 		else
-			change(s, have->bridge, &want->taken[i], true);
+			change(s, bridge, &want->taken[i], true);
 	}
-	for (size_t i = 0; i < have->n; i++) {
-		if (have->v[i].protocol == ROUTE_PROTO_LODEN && !is_wanted[i])
-			change(s, have->bridge, &have->v[i].ip, false);
+	for (size_t i = 0; i < n; i++) {
+		if (have[i].protocol == ROUTE_PROTO_LODEN && !is_wanted[i])
+			change(s, bridge, &have[i].ip, false);
 	}
 }
 
@@ -69,7 +55,7 @@ static bool is_on(const char *bridge)
 void proxy_follow(struct call *c)
 {
 	_cleanup_(reserve_close) struct reserve store = RESERVE_CLOSED;
-	struct entries have = {.a = c->arena};
+	struct nl_list all = {c->arena};
 	struct nl_buf b = NL_REQUEST;
 	struct reserve_view want = {0};
 	struct nl_link link;
@@ -83,10 +69,9 @@ void proxy_follow(struct call *c)
 	    host_local_look_up(c, &store, &want, &err) < 0 || pod_open(&p, &err) < 0)
 		return;
 	if (pod_link(&p.host, 0, conf.gateway, &link, &err) == 0) {
-		have.bridge = link.ifindex;
 		nl_proxy_dump(&b, nlsock_seq(&p.host));
-		if (pod_dump(&p.host, &b, on_entry, &have, &have.n, &err) == 0)
-			follow(&p.host, &have, &want);
+		if (nlsock_list(&p.host, &b, &all, &err) == 0)
+			follow(&p.host, link.ifindex, &all, &want);
 	}
 	pod_close(&p);
 }

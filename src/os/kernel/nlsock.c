@@ -249,6 +249,33 @@ int nlsock_dump(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg
 
 /* ---- notifications ---- */
 
+int nl_list_add(void *list, const struct nl_msg *m)
+{
+	struct nl_list *l = list;
+
+	l->v = arena_room(l->a, l->v, l->n, &l->room, sizeof(*m));
+	l->v[l->n] = *m;
+	l->v[l->n++].body.p = memcpy(arena_calloc(l->a, 1, m->body.n + 1), m->body.p, m->body.n);
+	return 0;
+}
+
+int nlsock_list(struct nlsock *s, const struct nl_buf *request, struct nl_list *to, struct err *err)
+{
+	const size_t before = to->n;
+	int r = NLSOCK_INTERRUPTED;
+
+	for (int i = 0; i < LIMIT_DUMP_TRIES && r == NLSOCK_INTERRUPTED; i++) {
+		struct nl_buf b = *request;
+
+		to->n = before;
+		r = nlsock_dump(s, &b, nl_list_add, to, err);
+	}
+	if (r == NLSOCK_INTERRUPTED)
+		return err_set(err, -EAGAIN, "netlink dump: interrupted %d times",
+			       LIMIT_DUMP_TRIES);
+	return r;
+}
+
 int nlsock_drain(struct nlsock *s, nlsock_msg_fn *fn, void *arg)
 {
 	bool lost = false;

@@ -12,6 +12,7 @@
  * callback gets is in this buffer, and borrowed for the call.
  */
 
+#include "base/arena.h"
 #include "base/err.h"
 #include "wire/nl/nl.h"
 
@@ -72,6 +73,19 @@ int nlsock_transact(struct nlsock *s, struct nl_buf *b, struct nl_ack *ret_ack, 
  * changed during the dump: some may be missing, or have come twice (NLM_F_DUMP_INTR). */
 #define NLSOCK_INTERRUPTED 1
 int nlsock_dump(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
+
+/* Messages, copied into an arena. */
+struct nl_list {
+	struct arena *a;
+	struct nl_msg *v;
+	size_t n, room;
+};
+
+/* A nlsock_msg_fn that appends to a struct nl_list. */
+int nl_list_add(void *list, const struct nl_msg *m);
+/* Appends a whole dump to `to`. Reads again if it was interrupted. */
+int nlsock_list(struct nlsock *s, const struct nl_buf *request, struct nl_list *to,
+		struct err *err);
 
 /* Passes notifications to `fn` until the queue is empty, or until very many were read: then the
  * descriptor is still readable. -ENOBUFS if some were lost; the receive buffer grows once. */
