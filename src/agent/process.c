@@ -246,9 +246,7 @@ uint64_t process_watchdog_ms(void)
 
 void process_fini(struct process *p)
 {
-	if (p->lock_fd >= 0)
-		close(p->lock_fd);
-	if (p->signal_fd >= 0)
-		close(p->signal_fd);
+	file_close(&p->lock_fd);
+	file_close(&p->signal_fd);
 	*p = (struct process)PROCESS_INIT;
 }

@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "cni/plugins.h"
+#include "os/file.h"
 #include "os/install.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/result.h"
@@ -55,8 +56,7 @@ static bool is_us(const char *path)
 		    pread(fd, theirs, n, sizeof(ElfW(Ehdr))) == (ssize_t)n &&
 		    memcmp(theirs, ours, n) == 0;
 
-	if (fd >= 0)
-		close(fd);
+	file_close(&fd);
 	return same;
 }
 
@@ -133,10 +133,8 @@ static int stdin_file(const struct call *c)
 
 static void close_pair(int fd[2])
 {
-	for (int i = 0; i < 2; i++) {
-		if (fd[i] >= 0)
-			close(TAKE_FD(fd[i]));
-	}
+	for (int i = 0; i < 2; i++)
+		file_close(&fd[i]);
 }
 
 /* *ret_errno: the error of execve(). After vfork() the child shares our memory and can store it. */
@@ -213,12 +211,9 @@ static int run_once(struct call *c, const char *path, char **env, struct output 
 		failed = errno;
 	else
 		pid = spawn(path, env, in, out[1], err[1], &failed);
-	if (in >= 0)
-		close(in);
-	if (out[1] >= 0)
-		close(TAKE_FD(out[1]));
-	if (err[1] >= 0)
-		close(TAKE_FD(err[1]));
+	file_close(&in);
+	file_close(&out[1]);
+	file_close(&err[1]);
 	if (pid >= 0 && !failed)
 		read_output(pid, out[0], err[0], &o, c->arena);
 	while (pid >= 0 && waitpid(pid, &o.status, 0) < 0 && errno == EINTR)

@@ -142,8 +142,7 @@ static int load_scratch(struct call *c, int dir_fd, json_t **ret_root, bool *ret
 	if (fd < 0 || fstat(fd, &st) < 0 || st.st_size > LIMIT_SCRATCH) {
 		cni_fail(c->error, CNI_CODE_PLAIN, "dataDir: cannot read %s: %s", name,
 			 fd < 0 ? strerror(errno) : "it is too long");
-		if (fd >= 0)
-			close(fd);
+		file_close(&fd);
 		return -EINVAL;
 	}
 	text = arena_calloc(c->arena, 1, (size_t)st.st_size + 1);
@@ -181,8 +180,7 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 		if (r < 0)
 			unlinkat(dir_fd, c->env.container_id, 0);
 	}
-	if (dir_fd >= 0)
-		close(dir_fd);
+	file_close(&dir_fd);
 	return r;
 }
 
@@ -224,8 +222,7 @@ static int flannel_del(struct call *c)
 	}
 	if (r == 0 && ours)
 		unlinkat(dir_fd, c->env.container_id, 0);
-	if (dir_fd >= 0)
-		close(dir_fd);
+	file_close(&dir_fd);
 	return r;
 }
 
@@ -245,8 +242,7 @@ static int flannel_check(struct call *c)
 		r = open_dir(c, conf.data_dir, false, &dir_fd);
 	if (r == 0 && dir_fd >= 0)
 		r = load_scratch(c, dir_fd, &saved, &ours);
-	if (dir_fd >= 0)
-		close(dir_fd);
+	file_close(&dir_fd);
 	if (r < 0 || !saved)
 		return r;
 	prev = gojson_get(c->root, "prevResult");

@@ -33,10 +33,8 @@ void pod_close(struct pod *p)
 {
 	nlsock_close(&p->host);
 	nlsock_close(&p->inside);
-	if (p->netns_fd >= 0)
-		close(TAKE_FD(p->netns_fd));
-	if (p->host_fd >= 0)
-		close(TAKE_FD(p->host_fd));
+	file_close(&p->netns_fd);
+	file_close(&p->host_fd);
 }
 
 int pod_enter(struct pod *p, struct err *err)

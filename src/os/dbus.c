@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "os/clock.h"
+#include "os/file.h"
 
 #define ADDRESS	     "unix:path=/run/dbus/system_bus_socket"
 #define CALL_BYTES   1024
@@ -29,8 +30,7 @@ const char *dbus_address(void)
 
 void dbus_close(struct dbus *d)
 {
-	if (d->fd >= 0)
-		close(TAKE_FD(d->fd));
+	file_close(&d->fd);
 }
 
 /* Calls here are small, and fit the buffer of a socket whose other side reads. */

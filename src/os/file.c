@@ -21,10 +21,10 @@ const char *file_in_dir(const char *dir, const char *name, char ret_path[FILE_PA
 	return ret_path;
 }
 
-void file_close(const int *fd)
+void file_close(int *fd)
 {
 	if (*fd >= 0)
-		close(*fd);
+		close(TAKE_FD(*fd));
 }
 
 int file_fail(struct err *err, const char *what, const char *path)

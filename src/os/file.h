@@ -17,8 +17,8 @@
 
 /* "<dir>/<name>", cut if it is too long. Returns `ret_path`. */
 const char *file_in_dir(const char *dir, const char *name, char ret_path[FILE_PATH_SIZE]);
-/* For _cleanup_: closes the descriptor unless it is -1. */
-void file_close(const int *fd);
+/* Closes the descriptor unless it is -1, and sets it to -1. Also for _cleanup_. */
+void file_close(int *fd);
 /* Makes an error of errno: "cannot <what> <path>: <reason>". Returns -errno. */
 int file_fail(struct err *err, const char *what, const char *path);
 /* read(2) until the buffer is full or the file ends. Returns the number of bytes; -1 as read(2). */

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "os/file.h"
 
 /* syscalls: inotify_init1 inotify_add_watch inotify_rm_watch read close */
 
@@ -23,8 +24,7 @@ int filewatch_open(struct filewatch *w, struct err *err)
 
 void filewatch_close(struct filewatch *w)
 {
-	if (w->fd >= 0)
-		close(w->fd);
+	file_close(&w->fd);
 	*w = (struct filewatch)FILEWATCH_INIT;
 }
 

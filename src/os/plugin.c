@@ -17,6 +17,7 @@
 #include "base/text.h"
 #include "os/child.h"
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/sandbox.h"
 
 /* Only those of the agent: the keeper is not in the sandbox.
@@ -104,20 +105,13 @@ static bool job_start(struct job *j)
 	return j->pid > 0;
 }
 
-static void shut(int *fd)
-{
-	if (*fd >= 0)
-		close(*fd);
-	*fd = -1;
-}
-
 /* Reads once. Closes the descriptor at the end of the file, or after an error. */
 static size_t take(int *fd, char *buf, size_t size)
 {
 	const ssize_t n = *fd >= 0 ? read(*fd, buf, size) : -1;
 
 	if (n == 0 || (n < 0 && errno != EAGAIN && errno != EINTR))
-		shut(fd);
+		file_close(fd);
 	return n > 0 ? (size_t)n : 0;
 }
 
@@ -214,8 +208,8 @@ static bool serve(const struct plugin_conf *conf, int fd)
 		job_judge(&j, &answer);
 		answer.n = answer.problem[0] ? 0 : j.n;
 	}
-	shut(&j.out);
-	shut(&j.err);
+	file_close(&j.out);
+	file_close(&j.err);
 	there = there && send_all(fd, &answer, sizeof(answer)) && send_all(fd, j.output, answer.n);
 	if (j.output)
 		explicit_bzero(j.output, j.n);

@@ -69,10 +69,8 @@ int reserve_open(const char *data_dir, const char *network, bool create, struct 
 
 void reserve_close(struct reserve *r)
 {
-	if (r->lock_fd >= 0)
-		close(TAKE_FD(r->lock_fd));
-	if (r->dir_fd >= 0)
-		close(TAKE_FD(r->dir_fd));
+	file_close(&r->lock_fd);
+	file_close(&r->dir_fd);
 }
 
 /* ---- the pod's boot and namespace ---- */
@@ -200,8 +198,7 @@ int reserve_read(const struct reserve *r, struct arena *a, struct reserve_view *
 	if (!dir) {
 		int rc = file_fail(err, "read", "the directory of reservations");
 
-		if (fd >= 0)
-			close(fd);
+		file_close(&fd);
 		return rc;
 	}
 	for (errno = 0; (entry = readdir(dir)); errno = 0)

@@ -16,6 +16,7 @@
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/pod_network.h"
+#include "os/file.h"
 #include "os/why/arp.h"
 #include "os/why/connect.h"
 #include "os/why/firewall.h"
@@ -118,10 +119,8 @@ static void gather(const struct way *way, struct text *facts)
 	if (why_ask_arp(facts->buf, &node, link))
 		arp_ask("arp/node", &node, link, facts);
 	read_firewall(facts);
-	if (from_pod.fd >= 0)
-		close(from_pod.fd);
-	if (to_pod.fd >= 0)
-		close(to_pod.fd);
+	file_close(&from_pod.fd);
+	file_close(&to_pod.fd);
 }
 
 static struct text facts_new(struct arena *a)
@@ -221,8 +220,7 @@ static void ask_own(const struct ip *from, const struct service_ways *ways, stru
 		pod_find(from, &pod);
 	connect_tcp("connect/service", &ways->ip, ways->port, pod.fd, &facts);
 	service_add_own(facts.buf, ways, a, ret);
-	if (pod.fd >= 0)
-		close(pod.fd);
+	file_close(&pod.fd);
 }
 
 static bool is_elsewhere(const struct names_end *sender, struct arena *a)

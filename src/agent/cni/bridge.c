@@ -165,7 +165,6 @@ void cni_bridge_free(struct cni_bridge *c)
 		return;
 	loop_watch_free(c->watch);
 	loop_watch_free(c->timer);
-	if (c->fd >= 0)
-		close(c->fd);
+	file_close(&c->fd);
 	free(c);
 }

@@ -11,6 +11,7 @@
 #include "base/log.h"
 #include "base/text.h"
 #include "os/dirwatch.h"
+#include "os/file.h"
 
 /* syscalls: close */
 
@@ -166,8 +167,7 @@ void cni_keep_free(struct cni_keep *k)
 		return;
 	loop_watch_free(k->watch);
 	loop_watch_free(k->timer);
-	if (k->fd >= 0)
-		close(k->fd);
+	file_close(&k->fd);
 	json_decref(k->files.extended);
 	free(k);
 }

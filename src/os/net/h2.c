@@ -18,6 +18,7 @@
 #include <unistd.h>
 
 #include "base/text.h"
+#include "os/file.h"
 #include "os/net/zone.h"
 #include "os/sockaddr.h"
 
@@ -569,8 +570,7 @@ static int tcp_connect(struct h2 *c)
 	fd = socket(to.any.sa_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 	if (fd < 0 || (connect(fd, &to.any, size) < 0 && errno != EINPROGRESS)) {
 		set_problem_errno(c, errno);
-		if (fd >= 0)
-			close(fd);
+		file_close(&fd);
 		return -1;
 	}
 	/* A request is small, and waits for its answer: a delay to collect data gains nothing. */

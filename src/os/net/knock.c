@@ -11,6 +11,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "os/file.h"
 #include "os/sockaddr.h"
 
 /* syscalls: socket setsockopt sendto recvmsg close */
@@ -50,10 +51,8 @@ void knock_open(struct knock *ret)
 
 void knock_close(struct knock *k)
 {
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (k->fd[v6] >= 0)
-			close(k->fd[v6]);
-	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		file_close(&k->fd[v6]);
 	*k = KNOCK_CLOSED;
 }
 

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/sockaddr.h"
 #include "wire/icmp.h"
 
@@ -70,10 +71,8 @@ int ping_open(struct ping *ret, struct err *err)
 
 void ping_close(struct ping *p)
 {
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (p->fd[v6] >= 0)
-			close(p->fd[v6]);
-	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		file_close(&p->fd[v6]);
 	*p = PING_CLOSED;
 }
 

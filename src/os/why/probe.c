@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/netns.h"
 #include "os/sockaddr.h"
 #include "wire/icmp.h"
@@ -50,8 +51,7 @@ static void configure(int fd, bool v6)
 static void finish(struct flight *f, int error)
 {
 	f->error = error;
-	if (f->fd >= 0)
-		close(TAKE_FD(f->fd));
+	file_close(&f->fd);
 }
 
 static void take_off(struct flight *f, const struct probe *p, uint16_t id)
@@ -181,6 +181,5 @@ void probe_run(const struct probe *probes, size_t n, int pod_fd, struct text *fa
 	}
 	for (size_t i = 0; i < n; i++)
 		add_fact(&flights[i], facts);
-	if (own_fd >= 0)
-		close(own_fd);
+	file_close(&own_fd);
 }
