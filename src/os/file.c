@@ -207,7 +207,6 @@ int file_new_write(void *file_new, const void *bytes, size_t n)
 void file_new_drop(struct file_new *f)
 {
 	file_close(&f->fd);
-	f->fd = -1;
 	(void)unlink(f->temp);
 }
 
@@ -221,7 +220,6 @@ int file_new_commit(struct file_new *f, struct err *err)
 		return r;
 	}
 	file_close(&f->fd);
-	f->fd = -1;
 	sync_parent(f->path);
 	return 0;
 }

@@ -10,11 +10,9 @@
 #include <sys/statvfs.h>
 
 #include "model/facts.h"
+#include "os/doctor/link_list.h"
 #include "os/doctor/process.h"
-#include "os/kernel/nlsock.h"
 #include "os/subnet_env.h"
-#include "wire/nl/ifaces.h"
-#include "wire/nl/link.h"
 #include "wire/nl/rt.h"
 
 #define RESERVED_DIR "/var/lib/cni/networks"
@@ -105,102 +103,50 @@ static void add_reserved(struct text *facts, const struct cidr *subnet)
 
 /* ---- bridges ---- */
 
-struct bridge {
-	uint32_t ifindex;
-	char name[LINK_NAME_SIZE], addrs[200];
-	size_t n_ports;
-};
-
-struct bridges {
-	struct bridge v[BRIDGES_MAX];
-	size_t n;
-	struct devmap none;
-};
-
-static struct bridge *find_bridge(struct bridges *b, uint32_t ifindex)
+static void add_bridge(struct text *facts, const struct iface *bridge, const struct links *links,
+		       const struct nl_list *addrs)
 {
-	for (size_t i = 0; ifindex && i < b->n; i++) {
-		if (b->v[i].ifindex == ifindex)
-			return &b->v[i];
+	char list[200] = "", buf[CIDR_STRLEN];
+	struct text t = TEXT(list);
+	size_t n_ports = 0;
+	struct nl_addr a;
+
+	for (size_t i = 0; i < links->n; i++)
+		n_ports += links->v[i].iface.master == bridge->ifindex;
+	for (size_t i = 0; i < addrs->n; i++) {
+		if (nl_addr_decode(&addrs->v[i], &a) == 0 && a.ifindex == bridge->ifindex &&
+		    !ip_is_link_local(&a.cidr.ip))
+			text_add(&t, " %s", cidr_format(&a.cidr, buf));
 	}
-	return NULL;
-}
-
-static int on_bridge(void *arg, const struct nl_msg *m)
-{
-	struct bridges *b = arg;
-	struct nl_role link;
-
-	if (nl_role_decode(m, &b->none, &link) != 0 || link.link.kind != LINK_BRIDGE ||
-	    b->n == BRIDGES_MAX)
-		return 0;
-	b->v[b->n].ifindex = link.ifindex;
-	memcpy(b->v[b->n++].name, link.link.name, LINK_NAME_SIZE);
-	return 0;
-}
-
-static int on_port(void *arg, const struct nl_msg *m)
-{
-	struct bridge *bridge;
-	struct iface iface;
-
-	if (nl_ifaces_iface(m, &iface) != 0)
-		return 0;
-	bridge = find_bridge(arg, iface.master);
-	if (bridge)
-		bridge->n_ports++;
-	return 0;
-}
-
-static int on_addr(void *arg, const struct nl_msg *m)
-{
-	struct iface_addr addr;
-	struct bridge *bridge;
-	char buf[CIDR_STRLEN];
-	uint32_t ifindex;
-
-	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || ip_is_link_local(&addr.cidr.ip))
-		return 0;
-	bridge = find_bridge(arg, ifindex);
-	if (bridge)
-		text_add(&(struct text){.buf = bridge->addrs,
-					.size_bytes = sizeof(bridge->addrs),
-					.len = strlen(bridge->addrs)},
-			 " %s", cidr_format(&addr.cidr, buf));
-	return 0;
+	facts_add(facts, FACT_NAME("cni/bridge/%s", bridge->name), "%zu port%s, addresses%s",
+		  n_ports, n_ports == 1 ? "" : "s", list);
 }
 
 static void add_bridges(struct text *facts)
 {
-	static nlsock_msg_fn *const fns[] = {on_bridge, on_port, on_addr};
 	static uint8_t rx[NLSOCK_RX_BYTES];
-	static struct bridges bridges;
 	struct nlsock s = NLSOCK_CLOSED;
-	struct err err = {0};
+	struct nl_buf b = NL_REQUEST;
+	struct links links = {0};
+	struct nl_list addrs = {&links.arena};
+	struct err err = {"links keep changing"};
 	int r = nlsock_open(&s, NETLINK_ROUTE, rx, &err);
+	size_t n = 0;
 
-	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(fns); i++) {
-		struct nl_buf b = NL_REQUEST;
-
-		if (fns[i] == on_addr)
-			nl_rt_dump(&b, OBJECT_ADDR, 0, false, nlsock_seq(&s));
-		else
-			nl_link_dump(&b, nlsock_seq(&s));
-		r = nlsock_dump(&s, &b, fns[i], &bridges, &err);
+	nl_rt_dump(&b, OBJECT_ADDR, 0, false, nlsock_seq(&s));
+	if (r == 0)
+		r = nlsock_list(&s, &b, &addrs, &err);
+	if (r == 0)
+		r = links_read(&links, &s, &err);
+	for (size_t i = 0; r == 0 && i < links.n && n < BRIDGES_MAX; i++) {
+		if (links.v[i].link.kind != LINK_BRIDGE)
+			continue;
+		add_bridge(facts, &links.v[i].iface, &links, &addrs);
+		n++;
 	}
+	facts_end(facts, "cni/bridge/", n, r != 0 ? err.text : NULL);
 	nlsock_close(&s);
-	if (r != 0) {
-		facts_unknown(facts, "cni/bridge/", r < 0 ? err.text : "links keep changing");
-		return;
-	}
-	for (size_t i = 0; i < bridges.n; i++) {
-		char name[40];
-
-		snprintf(name, sizeof(name), "cni/bridge/%s", bridges.v[i].name);
-		facts_add(facts, name, "%zu port%s, addresses%s", bridges.v[i].n_ports,
-			  bridges.v[i].n_ports == 1 ? "" : "s", bridges.v[i].addrs);
-	}
-	facts_add(facts, "cni/bridge/", "%zu", bridges.n);
+	arena_fini(&links.arena);
 }
 
 /* ---- control groups ---- */

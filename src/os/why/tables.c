@@ -36,24 +36,14 @@ static const char *link_name(uint32_t ifindex, char ret[IF_NAMESIZE])
 
 static const char *type_name(uint8_t type)
 {
-	switch (type) {
-	case RTN_UNICAST:
-		return "unicast";
-	case RTN_LOCAL:
-		return "local";
-	case RTN_BROADCAST:
-		return "broadcast";
-	case RTN_MULTICAST:
-		return "multicast";
-	case RTN_BLACKHOLE:
-		return "blackhole";
-	case RTN_UNREACHABLE:
-		return "unreachable";
-	case RTN_PROHIBIT:
-		return "prohibit";
-	default: /* other types of the kernel */
-		return "other";
-	}
+	static const char *const names[] = {
+		[RTN_UNICAST] = "unicast",     [RTN_LOCAL] = "local",
+		[RTN_BROADCAST] = "broadcast", [RTN_MULTICAST] = "multicast",
+		[RTN_BLACKHOLE] = "blackhole", [RTN_UNREACHABLE] = "unreachable",
+		[RTN_PROHIBIT] = "prohibit",
+	};
+
+	return type < ARRAY_SIZE(names) && names[type] ? names[type] : "other";
 }
 
 /* Since Linux 6.13 the kernel says EINVAL for whatever it refuses of a packet that comes in. If it
