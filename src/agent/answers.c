@@ -6,7 +6,6 @@
 #include "agent/impl.h"
 #include "agent/plan.h"
 #include "backend/backend.h"
-#include "core/leases.h"
 #include "core/preview.h"
 #include "core/reach/survey.h"
 

@@ -4,7 +4,6 @@
 
 #include <errno.h>
 #include <pcre2.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "base/log.h"

@@ -12,7 +12,6 @@
 #include "base/backoff.h"
 #include "base/log.h"
 #include "base/text.h"
-#include "core/leases.h"
 #include "os/child.h"
 #include "os/file.h"
 #include "wire/etcd/keys.h"

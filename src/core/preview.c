@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/preview.h"
 
-#include "core/leases.h"
-
 /* Longer than each wait that delays a part of the plan. */
 #define SETTLED_MS 60000
 

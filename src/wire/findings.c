@@ -2,7 +2,6 @@
 #include "wire/findings.h"
 
 #include <jansson.h>
-#include <stdio.h>
 
 #include "wire/lines_json.h"
 

@@ -4,7 +4,6 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/text.h"
 #include "wire/server_url.h"
 
 const char *proxy_environment(char *const environment[], const char *name)

@@ -25,7 +25,6 @@
  */
 #include "agent/etcd/own.h"
 
-#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

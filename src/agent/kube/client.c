@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/kube/client.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 

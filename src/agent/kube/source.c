@@ -7,7 +7,6 @@
  * restored from a backup.
  */
 #include <errno.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 

@@ -2,8 +2,6 @@
 /* The plugin bandwidth: limits the rates at which a pod receives and sends. It follows a plugin
  * that connects the pod by a veth pair. */
 #include <errno.h>
-#include <linux/netlink.h>
-#include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "base/text.h"

@@ -19,7 +19,6 @@
 #include "wire/cni/allowlist.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/tuning.h"
-#include "wire/nl/pod.h"
 
 #define ALLOWLIST	"/etc/cni/tuning/allowlist.conf"
 #define LIMIT_ALLOWLIST (1 << 20)

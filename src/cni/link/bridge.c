@@ -3,7 +3,6 @@
  * plugin. */
 #include <errno.h>
 
-#include "cni/delegate.h"
 #include "cni/link/attach.h"
 #include "cni/link/proxy.h"
 #include "cni/plugins.h"

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The plugin ptp: a veth pair between the pod and the host, which routes the pod's packets. */
-#include "cni/delegate.h"
 #include "cni/link/attach.h"
 #include "cni/link/check.h"
 #include "cni/plugins.h"

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/cni/bandwidth.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "base/sha512.h"

@@ -2,7 +2,6 @@
 #include "core/doctor/ask.h"
 
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 static bool is_unknown(const struct fact *f)

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/doctor/doctor.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #include "core/doctor/words.h"

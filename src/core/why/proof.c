@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What probes have shown. */
 #include <errno.h>
-#include <stdio.h>
 #include <string.h>
 
 #include "core/why/walk.h"

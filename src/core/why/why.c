@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/why/why.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "core/why/walk.h"

@@ -6,7 +6,6 @@
 #include <netinet/in.h>
 #include <openssl/ssl.h>
 #include <openssl/x509v3.h>
-#include <poll.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -17,7 +16,6 @@
 #include "os/doctor/client.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/kubelet.h"
-#include "os/file.h"
 
 #define CONNECT_MS 500
 #define ANSWER_MS  1300

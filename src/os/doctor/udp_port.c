@@ -2,7 +2,6 @@
 /* Which program has the UDP port that the overlay needs? */
 #include <dirent.h>
 #include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 

@@ -2,7 +2,6 @@
 #include "os/kernel/module.h"
 
 #include <dirent.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/utsname.h>
 

@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/kernel/port_user.h"
 
-#include <errno.h>
-#include <linux/rtnetlink.h>
 #include <string.h>
 
 #include "os/proc.h"

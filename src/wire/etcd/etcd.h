@@ -21,7 +21,6 @@
 #define ETCD_METHOD_LEASE_GRANT	 "/etcdserverpb.Lease/LeaseGrant"
 #define ETCD_METHOD_LEASE_REVOKE "/etcdserverpb.Lease/LeaseRevoke"
 #define ETCD_METHOD_LEASE_RENEW	 "/etcdserverpb.Lease/LeaseKeepAlive"
-#define ETCD_METHOD_LEASE_TTL	 "/etcdserverpb.Lease/LeaseTimeToLive"
 #define ETCD_METHOD_AUTHENTICATE "/etcdserverpb.Auth/Authenticate"
 
 struct etcd_header {

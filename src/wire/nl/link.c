@@ -6,7 +6,6 @@
 #include <linux/rtnetlink.h>
 #include <net/if.h>
 #include <string.h>
-#include <sys/socket.h>
 
 /* LINK_OTHER is never created. */
 static const enum nl_link_kind kinds[LINK__COUNT] = {
