@@ -110,6 +110,7 @@ bool nft_hostports_ahead(struct nft *n)
 static uint64_t write_all(const struct netstate *want, struct file_new *to)
 {
 	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_NFT_CHAIN};
+
 	uint64_t hash = 0;
 
 	for (size_t k = 0; k < ARRAY_SIZE(kinds); k++) {
