@@ -11,7 +11,6 @@
 #include <unistd.h>
 
 #include "os/nft/send.h"
-#include "wire/nft/msg.h"
 
 #define LIMIT_ATTEMPTS 100
 #define FIRST_BYTES    32768 /* of a batch; it grows */
@@ -30,16 +29,6 @@ struct nlsock *nft_socket(void)
 bool nft_is_unsupported(int r)
 {
 	return r == -EPROTONOSUPPORT || r == -EOPNOTSUPP || r == -EINVAL;
-}
-
-static int on_generation(void *arg, const struct nl_msg *m)
-{
-	struct nft_change *c = arg;
-	struct nft_msg msg;
-
-	if (nft_msg_decode(m, &msg) && msg.type == NFT_IS_GEN)
-		c->generation = msg.gen.id;
-	return 0;
 }
 
 struct nft_batch *nft_change_batch(struct nft_change *c, bool exact)
@@ -71,14 +60,10 @@ static void make_room(struct nft_change *c, size_t size_bytes)
 
 static int attempt(struct nft_change *c, nft_change_fn *fn, void *arg, struct err *err)
 {
-	struct nl_buf b = NL_REQUEST;
-	struct nl_ack ack;
-	int r;
+	int r = list_generation(&sock, &c->generation, err);
 
-	nft_msg_get_gen(&b, nlsock_seq(&sock));
-	r = nlsock_request(&sock, &b, on_generation, c, &ack);
 	if (r < 0)
-		return err_set(err, r, "cannot read nf_tables: %s", strerror(-r));
+		return r;
 	c->b.len = 0;
 	c->t = (struct nft_batch){0};
 	r = fn(c, arg, err);

@@ -29,10 +29,8 @@ static void feed(struct dump *d, const void *value)
 }
 
 /* What was deleted meanwhile is no error. */
-static int list(struct nft *n, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err)
+static int result_of(int r)
 {
-	const int r = nlsock_dump(&n->request, b, fn, arg, err);
-
 	return r == -ENOENT ? 0 : MIN(r, 0);
 }
 
@@ -69,11 +67,11 @@ int nft_dump_begin(struct nft *n, struct err *err)
 	n->n_tables = 0;
 	n->tables_hash = HASH_SEED;
 	if (r == 0 && !n->generation)
-		r = nft_foreign_generation(&n->foreign, &n->generation, err);
+		r = list_generation(&n->request, &n->generation, err);
 	if (r < 0)
 		return r == -EOPNOTSUPP ? 0 : r;
 	nft_msg_get_tables(&b, nlsock_seq(&n->request));
-	r = list(n, &b, on_table, n, err);
+	r = result_of(nlsock_dump(&n->request, &b, on_table, n, err));
 	/* A table with an owner disappears without a notification. */
 	if (n->tables_hash != before)
 		nft_forget_chains(n);
@@ -101,28 +99,19 @@ static int on_set(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static int on_rule(void *arg, const struct nl_msg *m)
+static void on_rule(void *arg, const struct nft_msg_rule *rule)
 {
 	struct dump *d = arg;
 	struct nft_chain *c = &d->chain;
-	struct nft_msg msg;
 
-	if (!nft_msg_decode(m, &msg))
-		return -EBADMSG;
-	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
-	if (msg.type != NFT_IS_RULE || strcmp(msg.rule.table, c->table.name) != 0 ||
-	    strcmp(msg.rule.chain, c->name) != 0)
-		return 0;
 	c->rules = arena_room(&d->arena, c->rules, c->n_rules, &c->room, sizeof(*c->rules));
-	c->rules[c->n_rules++] = nft_content_get(&msg.rule, &d->arena);
-	return 0;
+	c->rules[c->n_rules++] = nft_content_get(rule, &d->arena);
 }
 
 static int on_chain(void *arg, const struct nl_msg *m)
 {
 	struct dump *d = arg;
 	struct nft_table *table = &d->in->table;
-	struct nl_buf b = NL_BUF(d->n->tx);
 	struct nft_msg msg;
 	const struct nft_msg_chain *c = &msg.chain;
 	int r;
@@ -144,8 +133,8 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		.priority = c->priority,
 		.policy_drop = c->policy_drop,
 	};
-	nft_msg_get_rules(&b, nlsock_seq(&d->n->request), c->family, c->table, c->name);
-	r = list(d->n, &b, on_rule, d, d->err);
+	r = result_of(
+		list_each_rule(&d->n->request, c->family, c->table, c->name, on_rule, d, d->err));
 	if (r == 0)
 		feed(d, &d->chain);
 	d->chain.name = NULL;
@@ -168,7 +157,7 @@ static int dump_table(struct dump *d)
 		feed(d, table);
 	if (ours && (d->kind == OBJECT_NFT_SET || d->kind == OBJECT_NFT_ELEMENT)) {
 		nft_msg_get_sets(&b, nlsock_seq(&n->request), table->family, table->name);
-		r = list(n, &b, on_set, d, d->err);
+		r = result_of(nlsock_dump(&n->request, &b, on_set, d, d->err));
 	}
 	return r;
 }

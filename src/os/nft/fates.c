@@ -9,6 +9,7 @@
 
 #include "os/kernel/culprit.h"
 #include "os/kernel/legacy.h"
+#include "os/nft/list.h"
 #include "wire/nft/packet.h"
 #include "wire/nft/rule.h"
 
@@ -206,23 +207,15 @@ int fates_list_legacy(struct fates *f, struct err *err)
 
 /* ---- rules ---- */
 
-static int on_rule(void *arg, const struct nl_msg *m)
+static void on_rule(void *arg, const struct nft_msg_rule *msg)
 {
 	struct fates_table *t = arg;
-	const struct nft_msg_rule *last = &t->fates->last.rule;
-	struct fw_fate_rule *rule;
+	struct fw_fate_rule *rule = arena_new(t->fates->arena, struct fw_fate_rule);
 
-	if (!nft_msg_decode_any(m, &t->fates->last))
-		return -EBADMSG;
-	/* Old kernels ignore the names in the request. */
-	if (strcmp(last->table, t->name) != 0 || strcmp(last->chain, t->chains->name) != 0)
-		return 0;
-	rule = arena_new(t->fates->arena, struct fw_fate_rule);
-	*rule = (struct fw_fate_rule){NULL, t->chains->name, last->handle,
-				      keep(t->fates, last->expressions).p, last->expressions.n};
+	*rule = (struct fw_fate_rule){NULL, t->chains->name, msg->handle,
+				      keep(t->fates, msg->expressions).p, msg->expressions.n};
 	*t->end = rule;
 	t->end = &rule->next;
-	return 0;
 }
 
 static int read_rules(struct fates_table *t, struct chain *c)
@@ -231,12 +224,9 @@ static int read_rules(struct fates_table *t, struct chain *c)
 	int r = NLSOCK_INTERRUPTED;
 
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
-		struct nl_buf b = NL_REQUEST;
-
 		c->first = NULL;
 		t->end = &c->first;
-		nft_msg_get_rules(&b, nlsock_seq(sock), t->family, t->name, c->name);
-		r = nlsock_dump(sock, &b, on_rule, t, NULL);
+		r = list_each_rule(sock, t->family, t->name, c->name, on_rule, t, NULL);
 	}
 	return r;
 }

@@ -9,6 +9,7 @@
 #include "base/text.h"
 #include "os/kernel/culprit.h"
 #include "os/nft/fates.h"
+#include "os/nft/list.h"
 #include "wire/nft/rule.h"
 
 #define LIMIT_NFT_FOREIGN 256 /* foreign base chains at hooks forward and input */
@@ -24,34 +25,6 @@ void nft_foreign_fini(struct nft_foreign *rd)
 {
 	free(rd->v);
 	nft_chains_fini(&rd->chains);
-}
-
-static int on_generation(void *arg, const struct nl_msg *m)
-{
-	struct nft_foreign *rd = arg;
-
-	return nft_msg_decode(m, &rd->msg) ? 0 : -EBADMSG;
-}
-
-int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err)
-{
-	struct nl_buf b = NL_REQUEST;
-	struct nl_ack ack;
-	int r;
-
-	rd->msg.type = NFT_IS_OTHER;
-	nft_msg_get_gen(&b, nlsock_seq(rd->sock));
-	r = nlsock_request(rd->sock, &b, on_generation, rd, &ack);
-	if (r == -EINVAL || r == -EOPNOTSUPP) /* nfnetlink without nf_tables */
-		return err_set(err, -EOPNOTSUPP, "this kernel has no nf_tables");
-	if (r == -EPERM)
-		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
-	if (r == 0 && rd->msg.type != NFT_IS_GEN)
-		r = -ENOMSG;
-	if (r < 0)
-		return err_set(err, r, "nf_tables: cannot read the generation: %s", strerror(-r));
-	*ret = rd->msg.gen.id;
-	return 0;
 }
 
 static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
@@ -157,41 +130,31 @@ struct reading {
 	struct err *err;
 	int result;
 	enum fw_family family;
-	const char *table, *chain;
+	const char *table;
 	fw_rule_fn *fn;
 	void *arg;
 };
 
-static int on_rule(void *arg, const struct nl_msg *m)
+static void on_rule(void *arg, const struct nft_msg_rule *msg)
 {
 	const struct reading *x = arg;
-	const struct nft_msg_rule *msg = &x->rd->msg.rule;
 	struct fw_rule rule;
 	struct fw_step step;
 
-	if (!nft_msg_decode(m, &x->rd->msg))
-		return -EBADMSG;
-	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
-	if (x->rd->msg.type != NFT_IS_RULE || strcmp(msg->table, x->table) != 0 ||
-	    strcmp(msg->chain, x->chain) != 0)
-		return 0;
 	nft_rule_get(msg->family, msg->expressions, msg->userdata, &rule, &step);
 	step.handle = msg->handle;
 	x->fn(x->arg, &rule, &step);
-	return 0;
 }
 
 static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg)
 {
 	struct reading *x = arg;
-	struct nl_buf b = NL_REQUEST;
 
-	x->chain = chain;
 	x->fn = fn;
 	x->arg = fn_arg;
-	nft_msg_get_rules(&b, nlsock_seq(x->rd->sock), x->family, x->table, chain);
 	if (x->result == 0)
-		x->result = nlsock_dump(x->rd->sock, &b, on_rule, x, x->err);
+		x->result =
+			list_each_rule(x->rd->sock, x->family, x->table, chain, on_rule, x, x->err);
 	if (x->result == -ENOENT)
 		x->result = 0;
 }
@@ -308,7 +271,7 @@ static int read_consistent(struct nft_foreign *rd, const struct os_names *names,
 	int r;
 
 	for (int tries = 0; tries < LIMIT_DUMP_TRIES; tries++) {
-		r = nft_foreign_generation(rd, &before, err);
+		r = list_generation(rd->sock, &before, err);
 		if (r < 0)
 			return r;
 		if (still_valid(rd, before, names))
@@ -325,7 +288,7 @@ static int read_consistent(struct nft_foreign *rd, const struct os_names *names,
 			return err_wrap(err, r, "nf_tables");
 		if (r == NLSOCK_INTERRUPTED)
 			continue;
-		r = nft_foreign_generation(rd, &after, err);
+		r = list_generation(rd->sock, &after, err);
 		if (r < 0)
 			return r;
 		if (before == after) {

@@ -36,9 +36,6 @@ struct nft_foreign {
 
 void nft_foreign_fini(struct nft_foreign *rd);
 
-/* The current generation. -EOPNOTSUPP if this kernel has no nf_tables. */
-int nft_foreign_generation(struct nft_foreign *rd, uint32_t *ret, struct err *err);
-
 /* Where our accepts are, in rd->generation, in the chain with c's key, and where they belong. If
  * there is no such chain, there are none, and they belong at the end. */
 int nft_foreign_place(struct nft_foreign *rd, const struct os_names *names,

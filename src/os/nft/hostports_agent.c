@@ -80,7 +80,7 @@ static void wait_for_commit(struct nft *n)
 	struct nft_batch t;
 	struct nl_ack ack;
 
-	if (nft_foreign_generation(&n->foreign, &generation, NULL) < 0 ||
+	if (list_generation(&n->request, &generation, NULL) < 0 ||
 	    generation == n->heard.generation)
 		return;
 	t = nft_batch_begin(&b, nlsock_seq(&n->request), generation - 1);

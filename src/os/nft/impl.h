@@ -4,6 +4,7 @@
 /* What the files behind os/nft/nft.h share. Not for other files. */
 
 #include "os/nft/foreign.h"
+#include "os/nft/list.h"
 #include "os/nft/mirror.h"
 #include "os/nft/nft.h"
 

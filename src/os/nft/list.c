@@ -6,13 +6,70 @@
 
 #include "wire/nft/content.h"
 
-int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err)
+static int on_generation(void *arg, const struct nl_msg *m)
 {
-	const int r = nlsock_dump(s, b, fn, arg, err);
+	struct nft_msg msg;
 
+	if (!nft_msg_decode(m, &msg) || msg.type != NFT_IS_GEN)
+		return -EBADMSG;
+	*(uint32_t *)arg = msg.gen.id;
+	return 0;
+}
+
+int list_generation(struct nlsock *s, uint32_t *ret, struct err *err)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_ack ack;
+	int r;
+
+	nft_msg_get_gen(&b, nlsock_seq(s));
+	r = nlsock_request(s, &b, on_generation, ret, &ack);
+	if (r == -EINVAL || r == -EOPNOTSUPP) /* nfnetlink without nf_tables */
+		return err_set(err, -EOPNOTSUPP, "this kernel has no nf_tables");
+	if (r == -EPERM)
+		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
+	return r < 0 ? err_set(err, r, "cannot read nf_tables: %s", strerror(-r)) : 0;
+}
+
+static int result_of(int r, struct err *err)
+{
 	if (r == NLSOCK_INTERRUPTED)
 		return err_set(err, -ERESTART, "other programs change nf_tables all the time");
 	return r == -ENOENT ? 0 : r;
+}
+
+int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err)
+{
+	return result_of(nlsock_dump(s, b, fn, arg, err), err);
+}
+
+struct asking {
+	const char *table, *chain;
+	list_rule_fn *fn;
+	void *arg;
+};
+
+static int on_message(void *arg, const struct nl_msg *m)
+{
+	const struct asking *x = arg;
+	struct nft_msg msg;
+
+	if (!nft_msg_decode_any(m, &msg))
+		return -EBADMSG;
+	/* Linux before 4.15 ignores the filter of the request and dumps all rules. */
+	if (msg.type == NFT_IS_RULE && strcmp(msg.rule.table, x->table) == 0 &&
+	    (!x->chain || strcmp(msg.rule.chain, x->chain) == 0))
+		x->fn(x->arg, &msg.rule);
+	return 0;
+}
+
+int list_each_rule(struct nlsock *s, enum fw_family family, const char *table, const char *chain,
+		   list_rule_fn *fn, void *arg, struct err *err)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	nft_msg_get_rules(&b, nlsock_seq(s), family, table, chain);
+	return nlsock_dump(s, &b, on_message, &(struct asking){table, chain, fn, arg}, err);
 }
 
 void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a)
@@ -23,30 +80,22 @@ void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct
 }
 
 struct reading {
-	const struct nft_table *table;
-	const char *chain;
 	struct arena *a;
 	struct nft_rules *to;
 };
 
-static int on_rule(void *arg, const struct nl_msg *m)
+static void on_rule(void *arg, const struct nft_msg_rule *rule)
 {
 	const struct reading *x = arg;
-	struct nft_msg msg;
 
-	if (!nft_msg_decode(m, &msg) || msg.type != NFT_IS_RULE ||
-	    strcmp(msg.rule.table, x->table->name) != 0 ||
-	    (x->chain && strcmp(msg.rule.chain, x->chain) != 0))
-		return 0;
-	list_add_rule(x->to, &msg.rule, x->a);
-	return 0;
+	list_add_rule(x->to, rule, x->a);
 }
 
 int list_rules(struct nlsock *s, const struct nft_table *table, const char *chain, struct arena *a,
 	       struct nft_rules *to, struct err *err)
 {
-	struct nl_buf b = NL_REQUEST;
+	struct reading x = {a, to};
 
-	nft_msg_get_rules(&b, nlsock_seq(s), table->family, table->name, chain);
-	return list_nft(s, &b, on_rule, &(struct reading){table, chain, a, to}, err);
+	return result_of(list_each_rule(s, table->family, table->name, chain, on_rule, &x, err),
+			 err);
 }

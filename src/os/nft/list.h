@@ -1,13 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_NFT_LIST_H
 #define OS_NFT_LIST_H
-/* Reads rules of nf_tables for programs that keep nothing: the CNI plugins, and commands. `s` is a
- * socket for NETLINK_NETFILTER. -ERESTART: something has changed meanwhile; read again. */
+/* Reads nf_tables, and keeps nothing. `s` is a socket for NETLINK_NETFILTER. -ERESTART: something
+ * has changed meanwhile; read again. */
 
 #include "model/nft.h"
 #include "os/kernel/nlsock.h"
 #include "wire/nft/msg.h"
 
+/* -EOPNOTSUPP: the kernel has no nf_tables. */
+int list_generation(struct nlsock *s, uint32_t *ret, struct err *err);
+
+typedef void list_rule_fn(void *arg, const struct nft_msg_rule *rule);
+/* Passes on the rules of a chain, or with NULL of the whole table. Returns as nlsock_dump(). */
+int list_each_rule(struct nlsock *s, enum fw_family family, const char *table, const char *chain,
+		   list_rule_fn *fn, void *arg, struct err *err);
 /* Sends a request for a list. A table that does not exist is an empty one. */
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 /* Appends the rules of a chain, or with NULL of the whole table. */

@@ -65,7 +65,7 @@ bool nft_is_there(struct nft *n)
 	uint32_t generation;
 
 	return nft_ensure_open(n, NULL) != -EOPNOTSUPP &&
-	       nft_foreign_generation(&n->foreign, &generation, NULL) != -EOPNOTSUPP;
+	       list_generation(&n->request, &generation, NULL) != -EOPNOTSUPP;
 }
 
 bool nft_find_table(const struct nft *n, enum fw_family family, const char *name,
