@@ -50,31 +50,21 @@ uint64_t process_age_s(const struct process *p)
 	return strtoull(text, NULL, 10) - started;
 }
 
-char **process_words(const struct process *p, const char *file)
+char **process_words(const struct process *p, const char *file, struct arena *a)
 {
-	char path[48], *text, **words;
-	ssize_t len = 0;
+	_cleanup_(file_close) int fd =
+		open(arena_printf(a, "/proc/%d/%s", p->pid, file), O_RDONLY | O_CLOEXEC);
+	char *text = MUST(calloc(1, WORDS_BYTES)), **words;
+	const ssize_t len = fd < 0 ? 0 : file_read_fd(fd, text, WORDS_BYTES - 1);
 	size_t n = 0;
-	int fd;
 
-	snprintf(path, sizeof(path), "/proc/%d/%s", p->pid, file);
-	text = MUST(malloc(WORDS_BYTES));
-	fd = open(path, O_RDONLY | O_CLOEXEC);
-	if (fd >= 0)
-		len = file_read_fd(fd, text, WORDS_BYTES - 1);
-	file_close(&fd);
-	len = MAX(len, 0);
-	text[len] = '\0';
 	for (ssize_t i = 0; i < len; i++)
 		n += text[i] == '\0';
-	words = MUST(malloc((n + 2) * sizeof(*words) + (size_t)len + 1));
-	memcpy(words + n + 2, text, (size_t)len + 1);
-	free(text);
-	text = (char *)(words + n + 2);
+	words = arena_array(a, char *, n + 2);
 	n = 0;
-	for (const char *end = text + len; text < end; text += strlen(text) + 1)
-		words[n++] = text;
-	words[n] = NULL;
+	for (const char *at = text; at < text + MAX(len, 0); at += strlen(at) + 1)
+		words[n++] = arena_strdup(a, at);
+	free(text);
 	return words;
 }
 

@@ -3,7 +3,7 @@
 #define OS_DOCTOR_PROCESS_H
 /* Processes of this node, as /proc shows them to collectors. */
 
-#include "base/base.h"
+#include "base/arena.h"
 
 #define PROCESS_NAME_SIZE 16 /* TASK_COMM_LEN */
 
@@ -17,8 +17,8 @@ bool process_next(void **at, struct process *ret);
 /* 0 if it cannot be read. */
 uint64_t process_age_s(const struct process *p);
 
-/* The words in "cmdline" or "environ" of the process, as an array that ends with NULL. To be freed
- * with one free(). Never NULL; empty if it cannot be read. */
-char **process_words(const struct process *p, const char *file);
+/* The words in "cmdline" or "environ" of the process, as an array that ends with NULL. It is empty
+ * if the file cannot be read. */
+char **process_words(const struct process *p, const char *file, struct arena *a);
 
 #endif

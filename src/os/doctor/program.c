@@ -17,20 +17,6 @@
 
 /* ---- one that runs ---- */
 
-static char **words_of(const struct process *p, const char *file, struct arena *a)
-{
-	char **words = process_words(p, file), **copy;
-	size_t n = 0;
-
-	while (words[n])
-		n++;
-	copy = arena_array(a, char *, n + 1);
-	for (size_t i = 0; i < n; i++)
-		copy[i] = arena_strdup(a, words[i]);
-	free(words);
-	return copy;
-}
-
 /* Pods, and the nodes of kind or minikube, can have a kubelet or a containerd, too. */
 static bool is_elsewhere(const struct process *p)
 {
@@ -44,13 +30,13 @@ static bool is_elsewhere(const struct process *p)
 
 bool program_read(const struct process *p, struct arena *a, struct program *ret)
 {
-	char dir[FILE_PATH_SIZE] = "", **args = words_of(p, "cmdline", a);
+	char dir[FILE_PATH_SIZE] = "", **args = process_words(p, "cmdline", a);
 
 	if (!args[0])
 		return false;
 	if (readlink(arena_printf(a, "/proc/%d/cwd", p->pid), dir, sizeof(dir) - 1) < 0)
 		dir[0] = '\0';
-	*ret = (struct program){*p, args, words_of(p, "environ", a), arena_strdup(a, dir), a};
+	*ret = (struct program){*p, args, process_words(p, "environ", a), arena_strdup(a, dir), a};
 	return true;
 }
 

@@ -53,15 +53,10 @@ static bool find_address(struct ip *ret_ip, uint16_t *ret_port, struct process *
 		return true;
 	}
 	for (void *at = NULL; process_next(&at, ret);) {
-		char **words;
-		bool found;
+		_cleanup_(arena_fini) struct arena a = {0};
 
-		if (!is_of_pod(ret))
-			continue;
-		words = process_words(ret, "environ");
-		found = take_address(words, ret_ip, ret_port);
-		free(words);
-		if (found)
+		if (is_of_pod(ret) &&
+		    take_address(process_words(ret, "environ", &a), ret_ip, ret_port))
 			return true;
 	}
 	return false;
