@@ -182,11 +182,7 @@ int pod_routes(struct nlsock *s, struct arena *a, struct nl_route **ret, size_t 
 /* Without the module br_netfilter there is no such file. */
 bool pod_is_filtered(bool v6)
 {
-	const char *path = v6 ? "/proc/sys/net/bridge/bridge-nf-call-ip6tables"
-			      : "/proc/sys/net/bridge/bridge-nf-call-iptables";
-	char value[4];
-
-	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+	return file_is_on("/proc/sys/net/bridge/bridge-nf-call-%s", v6 ? "ip6tables" : "iptables");
 }
 
 /* ---- waiting ---- */

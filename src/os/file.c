@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -76,6 +77,17 @@ int file_read(const char *path, char *buf, size_t size_bytes, struct err *err)
 		return file_fail(err, "read", path);
 	buf[n] = '\0';
 	return (size_t)n == size_bytes - 1 && read(fd, &more, 1) == 1 ? FILE_LONGER : 0;
+}
+
+bool file_is_on(const char *path_fmt, ...)
+{
+	char path[FILE_PATH_SIZE], value[4];
+	va_list args;
+
+	va_start(args, path_fmt);
+	vsnprintf(path, sizeof(path), path_fmt, args);
+	va_end(args);
+	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
 }
 
 int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n, struct err *err)

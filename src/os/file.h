@@ -30,6 +30,8 @@ ssize_t file_read_fd(int fd, void *buf, size_t size_bytes);
  * holds its beginning. */
 #define FILE_LONGER 1
 int file_read(const char *path, char *buf, size_t size_bytes, struct err *err);
+/* Is the kernel's setting at this path 1? A missing one is not. */
+bool file_is_on(const char *path_fmt, ...) _printf_(1, 2);
 
 /* Reads a regular file of at most `limit_bytes` into memory that the caller frees; a NUL byte
  * follows the content. -EFBIG for a longer file, and for anything that is not a regular file. */

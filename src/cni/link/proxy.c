@@ -44,14 +44,6 @@ static void follow(struct nlsock *s, uint32_t bridge, const struct nl_list *all,
 	}
 }
 
-static bool is_on(const char *bridge)
-{
-	char path[64], value[4];
-
-	text_add(&TEXT(path), "/proc/sys/net/ipv6/conf/%s/proxy_ndp", bridge);
-	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
-}
-
 void proxy_follow(struct call *c)
 {
 	_cleanup_(reserve_close) struct reserve store = RESERVE_CLOSED;
@@ -65,7 +57,8 @@ void proxy_follow(struct call *c)
 
 	/* The lock on the reservations also keeps other calls away from the entries. */
 	if (!c->subnet_file || strcmp(c->conf.ipam_type, "host-local") != 0 ||
-	    cni_conf_bridge(c->root, "", c->arena, &conf, &err) < 0 || !is_on(conf.gateway) ||
+	    cni_conf_bridge(c->root, "", c->arena, &conf, &err) < 0 ||
+	    !file_is_on("/proc/sys/net/ipv6/conf/%s/proxy_ndp", conf.gateway) ||
 	    host_local_look_up(c, &store, &want, &err) < 0 || pod_open(&p, &err) < 0)
 		return;
 	if (pod_link(&p.host, 0, conf.gateway, &link, &err) == 0) {

@@ -214,10 +214,7 @@ static int collect(struct os *os, struct found *f, enum part part, struct err *e
 /* Do packets that a bridge forwards pass the firewall? Without br_netfilter the file is missing. */
 static bool is_filtered(const char *family)
 {
-	char path[64], value[4];
-
-	snprintf(path, sizeof(path), "/proc/sys/net/bridge/bridge-nf-call-%s", family);
-	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+	return file_is_on("/proc/sys/net/bridge/bridge-nf-call-%s", family);
 }
 
 static uint32_t count_shortcuts(const struct os *os, const struct found *f)

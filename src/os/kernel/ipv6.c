@@ -10,7 +10,7 @@
 
 void ipv6_explain_off(const char *proc_sys, const char *link, struct text *t)
 {
-	char path[FILE_PATH_SIZE], value[4] = "";
+	char path[FILE_PATH_SIZE] = "";
 
 	snprintf(path, sizeof(path), "%s/net/ipv6", proc_sys);
 	if (access(path, F_OK) < 0) {
@@ -20,8 +20,7 @@ void ipv6_explain_off(const char *proc_sys, const char *link, struct text *t)
 			"line (/proc/cmdline), and reboot");
 		return;
 	}
-	snprintf(path, sizeof(path), "%s/net/ipv6/conf/%s/disable_ipv6", proc_sys, link);
-	if (file_read(path, value, sizeof(value), NULL) == 0 && value[0] == '1')
+	if (file_is_on("%s/net/ipv6/conf/%s/disable_ipv6", proc_sys, link))
 		text_add(t,
 			 "; IPv6 is turned off on %s. Run: sysctl net.ipv6.conf.%s.disable_ipv6=0",
 			 link, link);

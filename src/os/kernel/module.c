@@ -31,7 +31,6 @@ static bool is_upgraded(const char *module_dir, const char *release)
 struct kernel_build module_kernel(const char *module_dir)
 {
 	struct kernel_build k = {0};
-	char disabled[4] = "";
 	struct utsname u;
 
 	if (uname(&u) < 0)
@@ -39,9 +38,7 @@ struct kernel_build module_kernel(const char *module_dir)
 	text_copy(k.release, sizeof(k.release), u.release);
 	text_copy(k.version, sizeof(k.version), u.version);
 	k.upgraded = is_upgraded(module_dir, u.release);
-	k.locked = file_read("/proc/sys/kernel/modules_disabled", disabled, sizeof(disabled),
-			     NULL) == 0 &&
-		   disabled[0] == '1';
+	k.locked = file_is_on("/proc/sys/kernel/modules_disabled");
 	return k;
 }
 

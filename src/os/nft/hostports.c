@@ -116,10 +116,7 @@ int hostports_remove(struct nlsock *s, hostports_table_fn *fn, void *arg, struct
 
 bool hostports_localnet(const char *link)
 {
-	char path[96], value[4];
-
-	text_add(&TEXT(path), LOCALNET, link);
-	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+	return file_is_on(LOCALNET, link);
 }
 
 int hostports_set_localnet(const char *link, bool on, struct err *err)
