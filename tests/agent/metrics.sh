@@ -29,6 +29,7 @@ wait_for 10 'there is an answer before there is a network' metric_is loden_ready
 want_eq 'the first start has no past' none "$(metric loden_last_exit_info)"
 want_eq 'nothing was ever verified' none "$(metric loden_verified_age_seconds)"
 want_eq 'at that address alone' 192.168.77.1:8081 "$(on a ss -Hltn sport = :8081 | awk '{ print $4 }')"
+wait_for 10 'it has found no configuration' grep -q 'agent.unready problem="configuration' "$T/agent-a.log"
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 wait_for 20 'ready' metric_is loden_ready '' 1
