@@ -130,7 +130,7 @@ static bool blame_chain(struct walk *w, const struct fact *f)
 		remedy = WALK_TEXT(
 			w, "%s%s\n%s", walk_ask_agent(w),
 			w->agent_away ? ""
-				      : "\n# names the command if no packet of this kind passes",
+				      : "\n# names the remedy if the chain drops all such packets",
 			remedy);
 	else if (at.plain && !ping && strcmp(at.family, "bridge") != 0)
 		remedy = WALK_TEXT(w,
