@@ -133,8 +133,9 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		.priority = c->priority,
 		.policy_drop = c->policy_drop,
 	};
-	r = result_of(
-		list_each_rule(&d->n->request, c->family, c->table, c->name, on_rule, d, d->err));
+	r = result_of(list_each_rule(&d->n->request,
+				     (struct list_chain){c->family, c->table, c->name, on_rule, d},
+				     d->err));
 	if (r == 0)
 		feed(d, &d->chain);
 	d->chain.name = NULL;

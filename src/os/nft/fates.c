@@ -226,7 +226,8 @@ static int read_rules(struct fates_table *t, struct chain *c)
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
 		c->first = NULL;
 		t->end = &c->first;
-		r = list_each_rule(sock, t->family, t->name, c->name, on_rule, t, NULL);
+		r = list_each_rule(
+			sock, (struct list_chain){t->family, t->name, c->name, on_rule, t}, NULL);
 	}
 	return r;
 }

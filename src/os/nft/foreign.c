@@ -153,8 +153,9 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 	x->fn = fn;
 	x->arg = fn_arg;
 	if (x->result == 0)
-		x->result =
-			list_each_rule(x->rd->sock, x->family, x->table, chain, on_rule, x, x->err);
+		x->result = list_each_rule(
+			x->rd->sock, (struct list_chain){x->family, x->table, chain, on_rule, x},
+			x->err);
 	if (x->result == -ENOENT)
 		x->result = 0;
 }

@@ -43,15 +43,9 @@ int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, s
 	return result_of(nlsock_dump(s, b, fn, arg, err), err);
 }
 
-struct asking {
-	const char *table, *chain;
-	list_rule_fn *fn;
-	void *arg;
-};
-
 static int on_message(void *arg, const struct nl_msg *m)
 {
-	const struct asking *x = arg;
+	const struct list_chain *x = arg;
 	struct nft_msg msg;
 
 	if (!nft_msg_decode_any(m, &msg))
@@ -63,13 +57,12 @@ static int on_message(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-int list_each_rule(struct nlsock *s, enum fw_family family, const char *table, const char *chain,
-		   list_rule_fn *fn, void *arg, struct err *err)
+int list_each_rule(struct nlsock *s, struct list_chain c, struct err *err)
 {
 	struct nl_buf b = NL_REQUEST;
 
-	nft_msg_get_rules(&b, nlsock_seq(s), family, table, chain);
-	return nlsock_dump(s, &b, on_message, &(struct asking){table, chain, fn, arg}, err);
+	nft_msg_get_rules(&b, nlsock_seq(s), c.family, c.table, c.chain);
+	return nlsock_dump(s, &b, on_message, &c, err);
 }
 
 void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a)
@@ -95,7 +88,7 @@ int list_rules(struct nlsock *s, const struct nft_table *table, const char *chai
 	       struct nft_rules *to, struct err *err)
 {
 	struct reading x = {a, to};
+	const struct list_chain c = {table->family, table->name, chain, on_rule, &x};
 
-	return result_of(list_each_rule(s, table->family, table->name, chain, on_rule, &x, err),
-			 err);
+	return result_of(list_each_rule(s, c, err), err);
 }

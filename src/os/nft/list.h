@@ -11,10 +11,15 @@
 /* -EOPNOTSUPP: the kernel has no nf_tables. */
 int list_generation(struct nlsock *s, uint32_t *ret, struct err *err);
 
-typedef void list_rule_fn(void *arg, const struct nft_msg_rule *rule);
-/* Passes on the rules of a chain, or with NULL of the whole table. Returns as nlsock_dump(). */
-int list_each_rule(struct nlsock *s, enum fw_family family, const char *table, const char *chain,
-		   list_rule_fn *fn, void *arg, struct err *err);
+struct list_chain {
+	enum fw_family family;
+	const char *table, *chain; /* chain NULL = all of the table */
+	void (*fn)(void *arg, const struct nft_msg_rule *rule);
+	void *arg;
+};
+
+/* Passes its rules to `fn`. Returns as nlsock_dump(). */
+int list_each_rule(struct nlsock *s, struct list_chain c, struct err *err);
 /* Sends a request for a list. A table that does not exist is an empty one. */
 int list_nft(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 /* Appends the rules of a chain, or with NULL of the whole table. */
