@@ -230,8 +230,8 @@ chain ip6 filter FORWARD iptables priority 0 policy drop drops n_before 0 ours 0
 want_eq 'and left as it is' "$rules" "$(nft list ruleset)"
 nft insert rule inet firewalld filter_FORWARD ip daddr $net accept comment loden
 nft insert rule inet firewalld filter_FORWARD ip saddr $net accept comment loden
-want_eq 'accepts that somebody put there by hand are read' \
-	"chain inet firewalld filter_FORWARD native priority 10 policy accept drops n_before 0 ours 2
+want_eq 'accepts that somebody put there by hand are read, and end the drops' \
+	"chain inet firewalld filter_FORWARD native priority 10 policy accept n_before 0 ours 2
 saddr $net accept # loden
 daddr $net accept # loden" "$("$probe" dump | grep -A 2 firewalld | tr -d '\t')"
 nft flush ruleset

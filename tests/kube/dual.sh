@@ -156,7 +156,7 @@ wait_for 30 'a: settled' settled a
 
 echo '--- and what its packets come from is not known: no guard, as long as that is so'
 guards() { # NODE COUNT
-	[ "$(on "$1" nft list ruleset | grep -c 'udp dport 8472.*counter')" = "$2" ]
+	[ "$(on "$1" nft list ruleset | grep -c 'udp dport 8472 .* != @peers counter')" = "$2" ]
 }
 for i in a c; do
 	wait_for 30 "$i: no guard" guards $i 0

@@ -123,7 +123,7 @@ static void accepts_replace_ours(void **state)
 		nft_ops_put_foreign(&t, &op, &(struct fw_place){.before = before});
 		scene_end(&t);
 		for (size_t i = 0; i < c.n_ours; i++) {
-			struct nl_bytes peek = scene_rest, attrs;
+			struct nl_bytes peek = scene_rest, attrs = {0};
 			const struct nft_msg_rule *msg = &scene_next()->rule;
 			struct fw_rule rule;
 			struct fw_step step;
