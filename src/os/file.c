@@ -81,7 +81,7 @@ int file_read(const char *path, char *buf, size_t size_bytes, struct err *err)
 
 bool file_is_on(const char *path_fmt, ...)
 {
-	char path[FILE_PATH_SIZE], value[4];
+	char path[FILE_PATH_SIZE], value[4] = "";
 	va_list args;
 
 	va_start(args, path_fmt);
