@@ -23,7 +23,7 @@ static bool is_map(enum hostport_set set)
 	return set == HOSTPORT_ANY || set == HOSTPORT_AT;
 }
 
-int hostport_cmp(const struct hostport *a, const struct hostport *b)
+static int hostport_cmp(const struct hostport *a, const struct hostport *b)
 {
 	int d = (int)a->set - (int)b->set;
 
@@ -83,14 +83,19 @@ const struct hostport *hostport_find(const struct hostports *in, const struct ho
 struct hostports hostport_merge(const struct hostports *old, const struct hostports *new,
 				struct arena *a)
 {
-	struct hostports all = {0};
+	const size_t room = old->n + new->n;
+	struct hostports all = {arena_array(a, struct hostport, room), .room = room};
+	size_t j = 0;
 
+	/* In order, which makes the sorting quick. */
 	for (size_t i = 0; i < old->n; i++) {
+		while (j < new->n && hostport_cmp(&new->v[j], &old->v[i]) < 0)
+			hostport_add(&all, &new->v[j++], a);
 		if (!hostport_find(new, &old->v[i]))
 			hostport_add(&all, &old->v[i], a);
 	}
-	for (size_t i = 0; i < new->n; i++)
-		hostport_add(&all, &new->v[i], a);
+	while (j < new->n)
+		hostport_add(&all, &new->v[j++], a);
 	hostport_sort(&all);
 	return all;
 }

@@ -47,14 +47,12 @@ struct hostport {
 	const char *comment; /* with `pod`: its attachment (core/cni/owner.h) */
 };
 
-/* Of one family, sorted by hostport_cmp(). */
+/* Of one family, sorted by set and key. */
 struct hostports {
 	struct hostport *v;
 	size_t n, room;
 };
 
-/* By set and key. */
-int hostport_cmp(const struct hostport *a, const struct hostport *b);
 /* The same element, with the same data and comment? */
 bool hostport_eq(const struct hostport *a, const struct hostport *b);
 /* Appends an element; its comment is borrowed. hostport_sort() must follow. */

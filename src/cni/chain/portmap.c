@@ -9,6 +9,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <string.h>
 #include <sys/file.h>
 #include <sys/prctl.h>
 #include <unistd.h>
@@ -78,10 +79,34 @@ static int read_tables(struct mapping *x, struct nft_change *c, struct err *err)
 	return r;
 }
 
+/* Does the new pod need the only guard that there is? Then the routes of others do not matter. */
+static bool joins_the_guard(const struct mapping *x)
+{
+	bool guarded = false, needs = false;
+
+	for (size_t i = 0; i < x->want[IPV4].elements.n; i++)
+		needs |= hostports_needs_localnet(&x->want[IPV4].elements.v[i]);
+	for (const struct hostport_table *t = x->have.v; t < x->have.v + x->have.n; t++) {
+		if (t->nft.family != FW_IP)
+			continue;
+		if (t->guards_all || nft_table_cmp(&t->nft, &x->want[IPV4].nft) != 0)
+			return false;
+		for (size_t i = 0; i < t->elements.n; i++) {
+			if (t->elements.v[i].set != HOSTPORT_GUARDED)
+				continue;
+			if (strcmp(t->elements.v[i].link, x->route.link) != 0)
+				return false;
+			guarded = true;
+		}
+	}
+	return x->route.added && needs && guarded;
+}
+
 /* Gives the tables their guards. First a link loses its last pod, so that the agent no longer wants
  * route_localnet there. In a second batch it loses that, and then its guard. */
 static void guard(struct mapping *x, struct arena *a)
 {
+	const bool joins = joins_the_guard(x);
 	struct hostports_route *routes = NULL;
 	struct hostports unneeded;
 	size_t n = 0, room = 0;
@@ -93,7 +118,7 @@ static void guard(struct mapping *x, struct arena *a)
 		for (size_t i = 0; i < t->elements.n; i++) {
 			const struct hostport *p = &t->elements.v[i];
 
-			if (p->set != HOSTPORT_GUARDED && !hostports_needs_localnet(p))
+			if (p->set != HOSTPORT_GUARDED && (joins || !hostports_needs_localnet(p)))
 				continue;
 			routes = arena_room(a, routes, n, &room, sizeof(*routes));
 			routes[n] = n ? routes[n - 1] : (struct hostports_route){0};

@@ -42,7 +42,7 @@ bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link)
 	return *text_of(i->mac) && !(mac_parse(i->mac, &want) && mac_eq(&want, &link->mac));
 }
 
-const struct cni_iface *check_pod_iface(const struct check *x)
+static const struct cni_iface *check_pod_iface(const struct check *x)
 {
 	const struct cni_iface *found = NULL;
 

@@ -26,8 +26,6 @@ int check_link(struct nlsock *s, const struct cni_iface *i, bool in_pod, struct 
 	       struct err *err);
 bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link);
 
-/* The pod's interface in prevResult; NULL = missing. */
-const struct cni_iface *check_pod_iface(const struct check *x);
 /* Enters the pod, reads its link into x->link, and compares it. NL_LINK_OTHER: any kind is
  * right. */
 int check_pod_link(struct check *x, enum nl_link_kind kind, struct err *err);

@@ -70,7 +70,7 @@ struct hostports hostports_want(const struct portmap_conf *c, const struct ip *p
 void hostports_drop(struct hostport_table *t, const char *key, const char *const *valid, size_t n,
 		    struct arena *a)
 {
-	struct hostports rest = {0};
+	struct hostports rest = {arena_array(a, struct hostport, t->elements.n), 0, t->elements.n};
 
 	for (size_t i = 0; i < t->elements.n; i++) {
 		if (!cni_owner_ends(key, valid, n, t->elements.v[i].comment))
@@ -83,12 +83,14 @@ void hostports_drop(struct hostport_table *t, const char *key, const char *const
 static void replace(struct hostport_table *t, enum hostport_set set, struct hostports *new,
 		    struct arena *a)
 {
+	struct hostports rest = {arena_array(a, struct hostport, t->elements.n), 0, t->elements.n};
+
 	for (size_t i = 0; i < t->elements.n; i++) {
 		if (t->elements.v[i].set != set)
-			hostport_add(new, &t->elements.v[i], a);
+			hostport_add(&rest, &t->elements.v[i], a);
 	}
 	hostport_sort(new);
-	t->elements = *new;
+	t->elements = hostport_merge(&rest, new, a);
 }
 
 void hostports_follow(struct hostport_table *t, const struct ifaces *node, struct arena *a)

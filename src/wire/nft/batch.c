@@ -61,7 +61,7 @@ struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t genera
 	return t;
 }
 
-void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family)
+static void begin(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family)
 {
 	nft_batch_message(t->b, t->seq, type, flags | t->ack, nft_batch_proto(family));
 	t->ack = 0;
@@ -70,7 +70,7 @@ void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum 
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
 			const struct nft_table *table)
 {
-	nft_batch_request(t, type, flags, table->family);
+	begin(t, type, flags, table->family);
 	nl_put_str(t->b, NFT_BATCH_TABLE, table->name);
 }
 

@@ -37,9 +37,7 @@ struct nft_batch {
 
 /* `generation` for which the batch is made; 0 = any. */
 struct nft_batch nft_batch_begin(struct nl_buf *b, uint32_t seq, uint32_t generation);
-/* Begins a request. The caller writes its attributes, and ends it with nl_end(). */
-void nft_batch_request(struct nft_batch *t, unsigned type, unsigned flags, enum fw_family family);
-/* The same, with family and name of a table. */
+/* Begins a request about a table. The caller writes its attributes, and ends it with nl_end(). */
 void nft_batch_in_table(struct nft_batch *t, unsigned type, unsigned flags,
 			const struct nft_table *table);
 /* False: the batch does not fit into the buffer. */
