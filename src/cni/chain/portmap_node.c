@@ -9,21 +9,14 @@
 #include "os/nft/hostports.h"
 #include "wire/nl/lookup.h"
 
-static int on_route(void *arg, const struct nl_msg *m)
-{
-	return MIN(nl_route_decode(m, arg), 0);
-}
-
 bool portmap_route(struct pod *p, const struct hostport *of, struct hostports_route *r)
 {
-	struct nl_buf b = NL_REQUEST;
+	const struct nl_lookup_packet packet = {.to = of->pod};
 	struct nl_route route = {0};
 	struct nl_link link;
-	struct nl_ack ack;
 
-	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = of->pod}, nlsock_seq(&p->host));
 	if (ip_is_set(&of->pod) &&
-	    (nlsock_request(&p->host, &b, on_route, &route, &ack) < 0 || route.type != RTN_UNICAST))
+	    (nlsock_route(&p->host, &packet, &route) < 0 || route.type != RTN_UNICAST))
 		return false;
 	if (!route.oif || route.oif != r->ifindex) {
 		if (route.oif && pod_link(&p->host, route.oif, "the pod's link", &link, NULL) != 0)

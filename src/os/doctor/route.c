@@ -5,22 +5,14 @@
 
 #include "os/kernel/nlsock.h"
 
-static int on_route(void *arg, const struct nl_msg *m)
-{
-	return MIN(nl_route_decode(m, arg), 0);
-}
-
 int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret)
 {
 	static struct nlsock sock = {.fd = -1};
 	static uint8_t rx[NLSOCK_RX_BYTES];
-	struct nl_buf b = NL_REQUEST;
-	struct nl_ack ack;
 	const int r = sock.fd < 0 ? nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) : 0;
 
 	*ret = (struct nl_route){0};
-	nl_lookup_ask(&b, p, nlsock_seq(&sock));
-	return r < 0 ? r : nlsock_request(&sock, &b, on_route, ret, &ack);
+	return r < 0 ? r : nlsock_route(&sock, p, ret);
 }
 
 struct nl_route route_to(const struct ip *to)

@@ -27,20 +27,13 @@ static int on_connection(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-static int on_route(void *arg, const struct nl_msg *m)
-{
-	return MIN(nl_route_decode(m, arg), 0);
-}
-
 /* As `fib daddr type local` in the rules. Other hosts may use the same port. */
 static bool is_local(struct nlsock *routes, const struct ip *ip)
 {
-	struct nl_route route = {0};
-	struct nl_buf b = NL_REQUEST;
-	struct nl_ack ack;
+	struct nl_route route;
 
-	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *ip}, nlsock_seq(routes));
-	return nlsock_request(routes, &b, on_route, &route, &ack) == 0 && route.type == RTN_LOCAL;
+	return nlsock_route(routes, &(struct nl_lookup_packet){.to = *ip}, &route) == 0 &&
+	       route.type == RTN_LOCAL;
 }
 
 static void delete_local(struct nlsock *s, const struct found *f)

@@ -230,20 +230,12 @@ static uint32_t count_shortcuts(const struct os *os, const struct found *f)
 	return n;
 }
 
-static int on_reach(void *arg, const struct nl_msg *m)
-{
-	return MIN(nl_route_decode(m, arg), 0);
-}
-
 /* If there is no route to `to`, the ifaces say so: that is not an error. */
 static void find_reach(struct os *os, const struct ip *to, struct ifaces *ifaces)
 {
-	struct nl_buf b = kernel_tx(os);
-	struct nl_route reach = {0};
-	struct nl_ack ack;
+	struct nl_route reach;
 
-	nl_lookup_ask(&b, &(struct nl_lookup_packet){.to = *to}, nlsock_seq(&os->request));
-	if (nlsock_request(&os->request, &b, on_reach, &reach, &ack) < 0)
+	if (nlsock_route(&os->request, &(struct nl_lookup_packet){.to = *to}, &reach) < 0)
 		return;
 	ifaces->reach_ifindex = reach.oif;
 	ifaces->reach_src = reach.src;

@@ -249,6 +249,21 @@ int nlsock_dump(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg
 
 /* ---- notifications ---- */
 
+static int on_route(void *arg, const struct nl_msg *m)
+{
+	return MIN(nl_route_decode(m, arg), 0);
+}
+
+int nlsock_route(struct nlsock *s, const struct nl_lookup_packet *p, struct nl_route *ret)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_ack ack;
+
+	*ret = (struct nl_route){0};
+	nl_lookup_ask(&b, p, nlsock_seq(s));
+	return nlsock_request(s, &b, on_route, ret, &ack);
+}
+
 int nl_list_add(void *list, const struct nl_msg *m)
 {
 	struct nl_list *l = list;

@@ -14,7 +14,7 @@
 
 #include "base/arena.h"
 #include "base/err.h"
-#include "wire/nl/nl.h"
+#include "wire/nl/lookup.h"
 
 /* The kernel's limit per recv() of a dump (net/netlink/af_netlink.c, netlink_recvmsg). */
 #define NLSOCK_RX_BYTES 32768
@@ -56,6 +56,9 @@ uint32_t nlsock_seq(struct nlsock *s);
  * ret_ack->seq is that of the request; for all other errors ret_ack->seq is 0. */
 int nlsock_request(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg,
 		   struct nl_ack *ret_ack);
+
+/* Asks by which route the kernel would send a packet. -errno says why it would not. */
+int nlsock_route(struct nlsock *s, const struct nl_lookup_packet *p, struct nl_route *ret);
 
 /* Sends all messages in `b`, at most NLSOCK_BATCH: so many answers fit the default receive buffer.
  * Asks for an acknowledgement of the last one only, because the kernel always reports a failure;
