@@ -87,16 +87,14 @@ struct hostports hostport_merge(const struct hostports *old, const struct hostpo
 	struct hostports all = {arena_array(a, struct hostport, room), .room = room};
 	size_t j = 0;
 
-	/* In order, which makes the sorting quick. */
 	for (size_t i = 0; i < old->n; i++) {
 		while (j < new->n && hostport_cmp(&new->v[j], &old->v[i]) < 0)
 			hostport_add(&all, &new->v[j++], a);
-		if (!hostport_find(new, &old->v[i]))
+		if (j == new->n || hostport_cmp(&new->v[j], &old->v[i]) != 0)
 			hostport_add(&all, &old->v[i], a);
 	}
 	while (j < new->n)
 		hostport_add(&all, &new->v[j++], a);
-	hostport_sort(&all);
 	return all;
 }
 
