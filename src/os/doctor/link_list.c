@@ -48,13 +48,20 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-const char *links_name(const struct links *l, uint32_t ifindex)
+const struct iface *links_find(const struct links *l, uint32_t ifindex)
 {
 	for (size_t i = 0; i < l->n; i++) {
 		if (l->v[i].iface.ifindex == ifindex)
-			return l->v[i].iface.name;
+			return &l->v[i].iface;
 	}
-	return "?";
+	return NULL;
+}
+
+const char *links_name(const struct links *l, uint32_t ifindex)
+{
+	const struct iface *link = links_find(l, ifindex);
+
+	return link ? link->name : "?";
 }
 
 int links_read(struct links *ret, struct nlsock *s, struct err *err)

@@ -26,7 +26,8 @@ void links_add_fact(const struct node_link *link, struct text *facts);
 /* Adds all links of this network namespace to `ret`. */
 int links_read(struct links *ret, struct nlsock *s, struct err *err);
 
-/* "?" if there is no such link. */
+/* If there is no such link, these return NULL and "?". */
+const struct iface *links_find(const struct links *l, uint32_t ifindex);
 const char *links_name(const struct links *l, uint32_t ifindex);
 
 /* Addresses and default routes, and the routes that packets take to pods and to other nodes. */

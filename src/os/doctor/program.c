@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/text.h"
 #include "os/file.h"
 #include "wire/proxy.h"
 #include "wire/unit.h"
@@ -188,8 +189,7 @@ void program_files_walk(struct program_files *f, const char *dir, const char *en
 
 		if (lstat(path, &st) == 0 && S_ISDIR(st.st_mode))
 			program_files_walk(f, path, ending, a);
-		else if (strlen(path) >= strlen(ending) &&
-			 strcmp(path + strlen(path) - strlen(ending), ending) == 0)
+		else if (text_ends(path, ending))
 			program_files_add(f, path, a);
 		free(entries[i]);
 	}

@@ -30,15 +30,6 @@ struct routing {
 	} best; /* the default route that the kernel prefers */
 };
 
-static const struct iface *find(const struct routing *r, uint32_t ifindex)
-{
-	for (size_t i = 0; i < r->links->n; i++) {
-		if (r->links->v[i].iface.ifindex == ifindex)
-			return &r->links->v[i].iface;
-	}
-	return NULL;
-}
-
 /* ---- addresses ---- */
 
 static int on_addr(void *arg, const struct nl_msg *m)
@@ -50,7 +41,7 @@ static int on_addr(void *arg, const struct nl_msg *m)
 
 	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || !ip_is_v4(&addr.cidr.ip))
 		return 0;
-	iface = find(r, ifindex);
+	iface = links_find(r->links, ifindex);
 	if (!iface || iface->inward || r->n_addrs == LIMIT_ADDRS)
 		return 0;
 	r->addrs[r->n_addrs].ifindex = ifindex;
@@ -82,7 +73,7 @@ static void add_filter(const struct routing *r, uint32_t ifindex)
 static void add_addr(struct routing *r, size_t i)
 {
 	const struct cidr *cidr = &r->addrs[i].cidr, network = cidr_masked(cidr);
-	const struct iface *iface = find(r, r->addrs[i].ifindex);
+	const struct iface *iface = links_find(r->links, r->addrs[i].ifindex);
 	struct ip neighbour = ip_add(&network.ip, 1);
 	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN], value[80];
 	struct text t = TEXT(value);
@@ -134,7 +125,7 @@ static int on_route(void *arg, const struct nl_msg *m)
 static void pass_over_dead(struct routing *r)
 {
 	const struct ip far = route_far();
-	const struct iface *iface = find(r, r->best.ifindex);
+	const struct iface *iface = links_find(r->links, r->best.ifindex);
 
 	if (iface && !iface->running && route_to(&far).oif)
 		r->best.ifindex = route_to(&far).oif;
@@ -233,7 +224,7 @@ static size_t add_peers(struct routing *r, bool v6)
 
 	for (size_t i = 0; i < net->n_peers; i++) {
 		const struct nl_route route = route_to(&net->peers[i].ip);
-		const struct iface *iface = find(r, route.oif);
+		const struct iface *iface = links_find(r->links, route.oif);
 		const bool other = home && home != route.oif;
 		const char *at = first;
 		struct fact known;

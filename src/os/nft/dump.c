@@ -138,7 +138,6 @@ static int on_chain(void *arg, const struct nl_msg *m)
 				     d->err));
 	if (r == 0)
 		feed(d, &d->chain);
-	d->chain.name = NULL;
 	arena_reset(&d->arena);
 	return r;
 }

@@ -84,7 +84,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		return -EBADMSG;
 	if (rd->msg.type != NFT_IS_CHAIN || c->family == FW_BRIDGE)
 		return 0;
-	if (!c->base && strncmp(c->name, "ufw-", 4) == 0 && strcmp(c->table, "filter") == 0)
+	if (!c->base && text_begins(c->name, "ufw-") && strcmp(c->table, "filter") == 0)
 		rd->ufw[c->family] = true;
 	if (nft_role_of(rd->tables, c->table) != NFT_ROLE_OTHERS ||
 	    fw_is_flannel_table(c->family, c->table))
