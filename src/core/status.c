@@ -206,7 +206,8 @@ enum ready status_judge(const struct brain *b, struct text *problem)
 	return cut_off_is_proven(&b->learnt.cut_off) ? READY_NO : READY_YES;
 }
 
-/* What probes have changed, and the problem that their losses hide. */
+/* Adds notes on what Loden has changed because of probes. While packets get lost, the status shows
+ * only that problem, so the node's other problem becomes a note, too. */
 static void say_measured(const struct brain *b, struct text *t)
 {
 	const struct learnt *l = &b->learnt;

@@ -154,10 +154,10 @@ const char *object_kind_name(enum object_kind kind);
 bool object_can_be_several(enum object_kind kind);
 bool object_may_be_absent(enum object_kind kind);
 
-/* What repairs are counted by: the label "kind" in metrics and JSON. Users rely on these words. */
+/* Metrics and JSON count repairs by these values of the label "kind". Users rely on them. */
 #define OBJECT_LABELS 14
 extern const char *const object_labels[OBJECT_LABELS];
-/* Its index there. */
+/* Returns the index of the object's label. */
 size_t object_label(const struct object *o);
 
 /* The size of the value that object.any points to. */

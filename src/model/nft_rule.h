@@ -91,7 +91,7 @@ struct nft_match {
 };
 
 struct nft_match nft_match_is(enum nft_field field, struct nft_value value);
-/* For a field of NFT_TYPE_NUMBER: (field & mask) == bits. */
+/* Matches if (field & mask) == bits. The field must be of NFT_TYPE_NUMBER. */
 struct nft_match nft_match_bits(enum nft_field field, uint32_t bits, uint32_t mask);
 struct nft_match nft_match_saddr(const struct cidr *net);
 struct nft_match nft_match_daddr(const struct cidr *net);

@@ -327,7 +327,7 @@ static int want(struct mapping *x, struct pod *node, struct err *err)
 	return r;
 }
 
-/* For DEL, GC, and an ADD that has failed. */
+/* Removes the host ports that have x->key. DEL and GC do this, and so does an ADD that fails. */
 static int clean(struct mapping *x, struct err *err)
 {
 	int r = pod_open(&x->node, err);

@@ -236,7 +236,7 @@ bool walk_size(struct walk *w)
 		return walk_add(w, HOP_OK, "size", "", "packets of %u bytes arrive, too", mtu);
 	return walk_blame(w, "size",
 			  WALK_TEXT(w,
-				    "# find the largest that arrives:\n"
+				    "# find the largest packet that arrives:\n"
 				    "ping -c 1 -M do -s 1372 %s\n"
 				    "# then make that link's MTU larger, or set MTU in the "
 				    "configuration's Backend",

@@ -2,7 +2,7 @@
 #ifndef OS_DOCTOR_FIREWALL_H
 #define OS_DOCTOR_FIREWALL_H
 /* What the firewalls of this node do with packets (os/nft/fates.h), for doctor and why. Each
- * question has a list of the base chains that drop its packets, or of which that is not known:
+ * question has a list of the base chains that drop its packets, or may drop them:
  *
  *	firewall/forward/ip/filter/FORWARD drops port 80 from 10.244.1.5 to 10.244.2.7 by chain
  *		STRICT of iptables packets 3 hook forward handle 12 selective text daddr … drop

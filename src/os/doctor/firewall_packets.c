@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The packets that pods and Kubernetes need. */
+/* Asks the firewalls about each packet that must pass for pods and Kubernetes to work. */
 #include <netinet/in.h>
 #include <string.h>
 

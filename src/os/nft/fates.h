@@ -32,7 +32,7 @@ struct fates {
 int fates_list(struct fates *f, struct err *err);
 int fates_list_legacy(struct fates *f, struct err *err);
 
-/* A base chain that drops the packet, or of which that is not known. */
+/* A base chain that drops the packet, or may drop it. */
 struct fates_answer {
 	const char *family; /* as nft calls it; or "legacy", "legacy6" */
 	const char *table, *chain, *hook;
