@@ -23,6 +23,7 @@
 #	tests/kube/kube.sh		and a real Kubernetes API server
 #	tests/kube/kubelet.sh	and kubelet, containerd and kube-proxy on each node
 #	tests/cni/lib.sh		CNI plugins by themselves, without an agent
+#	tests/guest/lib.sh		flannel.sh, on a kernel that has WireGuard and ipip
 #
 # Variables:
 #

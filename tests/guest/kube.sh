@@ -1,0 +1,15 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# The helpers of tests/kube/kube.sh, for tests in the guest. The control plane runs outside of it.
+# shellcheck disable=SC2034 # for lib.sh
+GUEST_HELPERS_=kube/kube.sh
+. "$(dirname "$0")/../guest/lib.sh"
+
+run_outside kube kubectl kube_node_add kube_node kube_api_start kube_forget kube_asked kube_patches
+
+kube_up() {
+	outside kube_up
+	outside sh -c "tar c -C '$T' kube certs | base64 -w 512" | base64 -d | tar xm -C "$T"
+	# The guest's clock lags, and the certificates are new.
+	date -s "@$(($(outside date +%s) + 1))" >/dev/null
+}

@@ -1,0 +1,41 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Unpacks Debian's kernel, for tests/guest. Nothing is installed.
+#
+#	kernel.sh	makes $LODEN_PEERS/kernel: vmlinux, and lib/modules with the modules for networks and for QEMU
+set -eu
+here=$(cd "$(dirname "$0")" && pwd)
+. "$here/cache.sh"
+
+download() {
+	package=$(apt-cache depends linux-image-amd64 | awk '/Depends: linux-image/ { print $2; exit }')
+	[ -n "$package" ] && apt-get -qq -o APT::Sandbox::User=root download "$package"
+}
+
+unpack() {
+	mkdir "$new/all" "$new/kernel"
+	cd "$new/all"
+	# The first try fails if the package lists are missing or old.
+	download || { apt-get -qq update && download; }
+	dpkg-deb --fsys-tarfile ./*.deb | tar x --wildcards --transform 's|^./usr/lib|./lib|' ./boot '*/modules.*' \
+		'*/kernel/arch' '*/kernel/crypto' '*/kernel/lib' '*/kernel/net' '*/kernel/fs' '*/drivers/net' '*/drivers/virtio' ||
+		[ -d lib/modules ]
+	rm -r lib/modules/*/kernel/drivers/net/ethernet lib/modules/*/kernel/drivers/net/wireless
+	mv lib ../kernel
+	depmod -b ../kernel "${package#linux-image-}" 2>/dev/null
+	# An emulated processor needs seconds for xz.
+	if grep -qx CONFIG_KERNEL_XZ=y boot/config-*; then
+		offset=$(LC_ALL=C grep -abo "$(printf '\3757zXZ')" boot/vmlinuz-* | head -n 1)
+		tail -c "+$((${offset%%:*} + 1))" boot/vmlinuz-* | xz -d --single-stream >../kernel/vmlinux
+	else
+		mv boot/vmlinuz-* ../kernel/vmlinux
+	fi
+	cd ..
+	rm -r all
+}
+
+# shellcheck source=/dev/null
+debian=$(. /etc/os-release && echo "$VERSION_CODENAME")
+# It has a lock of its own, so that it does not wait for Kubernetes to be built.
+cache=$cache/kernels
+provide "$debian" "$peers" .kernel "$debian" unpack
