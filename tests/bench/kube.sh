@@ -31,12 +31,21 @@ end() {
 	case $1 in f) flanneld_stop f ;; l) agent_stop l ;; esac
 }
 
-# routes NODE N: whether it has at least N routes; one more may lead to the other agent's node. The
-# kernel's own count is asked first: listing all routes takes processor time from the measured
-# agent.
+# routes NODE N: whether it has routes to N Nodes; the other agent's node does not count. The kernel's own
+# count is asked first: listing all routes takes processor time from the measured agent.
 routes() {
 	[ "$(on "$1" grep -m 1 Prefixes /proc/net/fib_triestat | tr -dc 0-9)" -ge "$2" ] &&
-		[ "$(on "$1" ip -4 route show dev flannel.1 | grep -c via)" -ge "$2" ]
+		[ "$(on "$1" ip -4 route show dev flannel.1 | grep -v '^10[.]127[.]' | grep -c via)" -ge "$2" ]
+}
+
+# subnet_of N: that of the Nth Node
+subnet_of() {
+	echo "10.$((64 + $1 / 256)).$(($1 % 256)).0/24"
+}
+
+# got_route NODE SUBNET: prints when its kernel reported this route; fails until then
+got_route() {
+	sed -n "s|^\[\([^]]*\)\] *$2 via.* dev flannel.1.*|\1|p" "$T/monitor-$1.log" | grep -m 1 .
 }
 
 # received NODE: bytes that arrived on the node, with TLS and TCP headers
@@ -126,13 +135,16 @@ during() {
 	done
 }
 
-# late NODE WHAT: the time from when the API server has stored the Node until the kernel reports its
-# route
+# late NODE WHAT: the time from when the API server got the Node until the kernel reports its route. The end
+# of the server's answer is no start: the route can be there before it.
 late() {
-	sed -n 's/^\[\([^]]*\)\] *\(10[^ ]*\) via.* dev flannel.1.*/\2 \1/p' "$T/monitor-$1.log" >"$T/seen"
-	paste -d ' ' "$T/created" "$T/seen" | while read -r made _ seen; do
+	i=$have
+	while read -r made; do
+		i=$((i + 1))
+		seen=$(got_route "$1" "$(subnet_of $i)")
 		echo $(($(date -d "${seen%Z}" +%s%6N) - $(date -d "$made" +%s%6N)))
-	done | sort -n >"$T/late"
+	done <"$T/created" | sort -n >"$T/late"
+	want_eq "$2: $(who "$1") has $NEW times, and none is negative" $NEW "$(grep -c '^[0-9]' "$T/late")"
 	result "$1" "$2, to its route" ".p50_us = $(sed -n "$(((NEW + 1) / 2))p" "$T/late") |
 		.most_us = $(sed -n '$p' "$T/late") | .n = $(wc -l <"$T/late")"
 }
@@ -145,10 +157,12 @@ new_nodes() {
 	for i in $(seq $NEW); do
 		# shellcheck disable=SC2086 # there may be none
 		kube ${2:-} nodes 1 $((have + i)) >/dev/null
-		for n in f l; do wait_for 20 "another Node, $i, for $(who $n)" routes $n $((have + i)); done
+		for n in f l; do
+			wait_for 20 "another Node, $i, for $(who $n)" got_route $n "$(subnet_of $((have + i)))"
+		done
 	done
-	jq -r 'select(.verb == "create" and .objectRef.name and .stage == "ResponseComplete") | .stageTimestamp' \
-		"$T/audit.json" >"$T/created"
+	jq -r 'select(.verb == "create" and .objectRef.name and .stage == "ResponseComplete") |
+		.requestReceivedTimestamp' "$T/audit.json" >"$T/created"
 	for n in f l; do
 		stop "monitor-$n"
 		stop "nft-$n"
