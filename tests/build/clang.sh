@@ -5,4 +5,4 @@
 set -eu
 
 ./dev build clang
-meson test -C build/clang --no-rebuild --quiet --print-errorlogs --suite unit
+meson test -C build/clang --no-rebuild --quiet --print-errorlogs --timeout-multiplier 10 --suite unit

@@ -4,6 +4,7 @@
 # its packages when root calls it, and then works for an ordinary user. Not with sanitizers, which would take
 # minutes: ./dev check does that by hand.
 # timeout: 2700
+# seldom: it installs a system, and builds everything again
 set -eu
 
 skip() {

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The same sources give the same programs, byte for byte, in any directory.
 # timeout: 1800
+# seldom: it builds the programs again
 set -eu
 
 copy=$TMPDIR/some/where/else

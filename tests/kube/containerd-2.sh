@@ -3,6 +3,7 @@
 # timeout: 600
 # containerd 2 asks the plugins for their STATUS, if the network has cniVersion 1.1.0. The Node is not
 # ready before the agent has a subnet, and is ready then. Pods start and end.
+# seldom: it builds containerd
 KUBE_CONTAINERD=new
 . "$(dirname "$0")/kubelet.sh"
 

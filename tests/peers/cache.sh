@@ -12,6 +12,7 @@ cache=${XDG_CACHE_HOME:-${HOME:-}/.cache}/loden
 
 # provide NAME DIRECTORY STAMP TEXT COMMAND…: puts the entry NAME of the cache into DIRECTORY, and then TEXT into the
 # file STAMP there. If the entry is missing, COMMAND… fills the empty directory $new, which becomes the entry.
+# With LODEN_MISSING=FILE it builds nothing: it makes that file, and ends the script.
 # Do not call it in a condition, where errors do not end a script.
 # shellcheck disable=SC2094 # the directory is only a lock
 provide() {
@@ -19,6 +20,7 @@ provide() {
 	shift 4
 	[ "$(cat "$stamp_file" 2>/dev/null)" != "$text" ] || return 0
 	mkdir -p "$cache" "$into"
+	[ -d "$entry" ] || [ -z "${LODEN_MISSING:-}" ] || { : >"$LODEN_MISSING" && exit 1; }
 	# One build at a time. Who needs only what exists does not wait for it.
 	[ -d "$entry" ] || (
 		flock 9
