@@ -2,6 +2,7 @@
 base_sources = files(
 	'arena.c',
 	'backoff.c',
+	'base64.c',
 	'encoding.c',
 	'err.c',
 	'log.c',

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 wire_sources = files(
 	'backend_data.c',
-	'base64.c',
 	'dbus_msg.c',
 	'envfile.c',
 	'findings.c',

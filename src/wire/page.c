@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "backend/backend.h"
+#include "base/base64.h"
 #include "base/sha512.h"
-#include "wire/base64.h"
 
 /* The policy has its hash, so no other style has an effect, and no style attribute. */
 static const char style[] =

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "agent/kube/access.h"
+#include "base/base64.h"
 #include "base/hash.h"
 #include "base/log.h"
-#include "wire/base64.h"
 
 /* The credential plugin is run again this long before its answer expires, but waits for
  * EXEC_PAUSE_S at least. */

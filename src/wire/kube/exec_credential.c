@@ -4,8 +4,8 @@
 #include <errno.h>
 #include <string.h>
 
+#include "base/base64.h"
 #include "base/text.h"
-#include "wire/base64.h"
 #include "wire/gojson.h"
 
 /* ---- times: RFC 3339, 5.6 ---- */

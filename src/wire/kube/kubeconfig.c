@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "wire/base64.h"
+#include "base/base64.h"
 #include "wire/gojson.h"
 #include "wire/yaml_tree.h"
 

@@ -2,6 +2,7 @@
 unit_base = [
 	'arena',
 	'backoff',
+	'base64',
 	'encoding',
 	'err',
 	'log',

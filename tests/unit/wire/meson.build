@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_wire = [
-	'base64',
 	'dbus_msg',
 	'envfile',
 	'flags',

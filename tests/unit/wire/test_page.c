@@ -11,8 +11,8 @@
 #include <cmocka.h>
 
 #include "backend/backend.h"
+#include "base/base64.h"
 #include "base/sha512.h"
-#include "wire/base64.h"
 
 #define NOW_MS 100000000
 

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef WIRE_BASE64_H
-#define WIRE_BASE64_H
-/* Base64 with padding (RFC 4648, section 4), for kubeconfigs and HTTP basic authentication. */
+#ifndef BASE_BASE64_H
+#define BASE_BASE64_H
+/* Base64 with padding (RFC 4648, section 4), for keys, kubeconfigs and HTTP basic
+ * authentication. */
 
 #include "base/base.h"
 
