@@ -182,8 +182,9 @@ void circle_feed(struct agent *a, struct event ev)
 		choose_uplink(a);
 	if (a->source && take_todo(a, UPDATE_PUBLISH)) {
 		const struct lease publish = a->publish;
+		const struct offer offer = *brain_offer(a->brain);
 
-		a->source_ops->publish(a->source, &publish);
+		a->source_ops->publish(a->source, &publish, &offer);
 	}
 	if (a->source && take_todo(a, UPDATE_RELIST))
 		a->source_ops->relist(a->source);

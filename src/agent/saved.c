@@ -188,6 +188,25 @@ static int check(const struct opts *o, const struct peers_file *f, struct err *e
 	return 0;
 }
 
+static size_t take_leases(struct peers_file *f, struct saved_state *ret)
+{
+	struct offer offer;
+	size_t n = 0;
+
+	arena_init(&ret->arena, 0);
+	ret->offers = NULL;
+	ret->leases = arena_array(&ret->arena, struct lease, f->n_leases + 1);
+	for (; peers_file_next(f, &ret->leases[n], &offer); n++) {
+		const size_t size = offer_size(&offer);
+
+		if (size && !ret->offers)
+			ret->offers = arena_array(&ret->arena, const struct offer *, f->n_leases);
+		if (size)
+			ret->offers[n] = memcpy(arena_calloc(&ret->arena, 1, size), &offer, size);
+	}
+	return n;
+}
+
 static int take(const struct opts *o, struct peers_file *f, struct saved_state *ret,
 		struct err *err)
 {
@@ -196,7 +215,7 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 	time_t written = (time_t)f->written_s;
 	int64_t now_s = (int64_t)time(NULL);
 	struct tm tm;
-	size_t n = 0;
+	size_t n;
 
 	if (conf_decode_network(o, (const char *)f->netconf.p, f->netconf.n, &ret->conf, &bad) > 0)
 		return err_set(err, -EINVAL, "its network configuration is not valid: %.*s",
@@ -206,13 +225,12 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 	ret->own = f->own;
 	ret->given[IPV4] = f->told_ip;
 	ret->given[IPV6] = f->told_ip6;
-	ret->leases = MUST(calloc(MAX(f->n_leases, (uint64_t)1), sizeof(*ret->leases)));
-	while (peers_file_next(f, &ret->leases[n]))
-		n++;
+	n = take_leases(f, ret);
 	ret->event = (struct event){.type = EVENT_SAVED,
 				    .saved = {
 					    .conf = &ret->conf,
 					    .leases = ret->leases,
+					    .offers = ret->offers,
 					    .n = n,
 					    .own = &ret->own,
 					    .given = ret->given,
@@ -298,7 +316,8 @@ bool saved_load(const struct opts *o, struct saved_state *ret)
 
 void saved_state_free(struct saved_state *f)
 {
-	free(TAKE_PTR(f->leases));
+	arena_fini(&f->arena);
+	f->leases = NULL;
 }
 
 /* ---- writing ---- */
@@ -332,7 +351,8 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 				     (keep->own_expires_ms - (int64_t)loop_now_ms(s->loop)) / 1000;
 	peers_file_begin(&out, &head, file_new_write, &file);
 	for (size_t i = 0; i < keep->n; i++)
-		peers_file_add(&out, &keep->peers[i].lease);
+		peers_file_add(&out, &keep->peers[i].lease,
+			       offers_at(keep->offers, keep->peers[i].offer));
 	r = peers_file_end(&out);
 	if (r < 0) {
 		file_new_drop(&file);

@@ -28,7 +28,9 @@ struct saved_state {
 	struct event event; /* EVENT_SAVED; borrows from this struct */
 	struct netconf conf;
 	struct lease own;
+	struct arena arena; /* owns the next two */
 	struct lease *leases;
+	const struct offer **offers;
 	struct ip given[IPV__COUNT]; /* see struct uplink_hints */
 	char when[32];
 };

@@ -94,6 +94,17 @@ struct transport backend_transport(const struct netconf *net)
 	return t;
 }
 
+bool backend_is_complete(const struct backend *b, const struct lease_half *half,
+			 const struct offer_half *offer)
+{
+	for (const struct backend_member *m = b->data; m && m < b->data + b->n_data; m++) {
+		if ((m->type == BACKEND_DATA_MAC && !mac_is_set(&half->mac)) ||
+		    (m->type == BACKEND_DATA_KEY && !wg_key_is_set(&offer->key)))
+			return false;
+	}
+	return true;
+}
+
 uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, bool v6)
 {
 	const struct transport t = backend_transport(net);

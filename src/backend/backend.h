@@ -48,6 +48,7 @@ struct backend_input {
 	/* The whole lease table. Only halves with the state PEER_OK are wanted. */
 	const struct peer *peers;
 	size_t n_peers;
+	const struct offers *offers; /* of the peers */
 	/* Of the overlay's links; the alias marks them as ours. */
 	struct mac mac[IPV__COUNT];
 	uint32_t mtu_bytes[IPV__COUNT];
@@ -61,8 +62,10 @@ struct backend_member {
 	const char *name;
 
 	enum {
-		BACKEND_DATA_MAC, /* lease_half.mac */
-		BACKEND_DATA_VNI, /* uint32_t of the configuration; lease_half.vni_mark */
+		BACKEND_DATA_MAC,  /* lease_half.mac */
+		BACKEND_DATA_VNI,  /* uint32_t of the configuration; lease_half.vni_mark */
+		BACKEND_DATA_KEY,  /* offer_half.key */
+		BACKEND_DATA_PORT, /* offer_half.port */
 	} type;
 
 	size_t offset; /* in netconf.backend_conf */
@@ -102,6 +105,10 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 const char *backend_name(uint8_t number);
 /* All zero without a backend. */
 struct transport backend_transport(const struct netconf *net);
+
+/* Does a half have all members of the backend's data? Else it cannot be published. */
+bool backend_is_complete(const struct backend *b, const struct lease_half *half,
+			 const struct offer_half *offer);
 
 /* The largest packet that pods can send to pods of other nodes. */
 uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, bool v6);

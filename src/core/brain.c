@@ -190,6 +190,7 @@ void brain_keep(struct brain *b, struct brain_keep *ret)
 		.conf = &l->net,
 		.peers = l->leases.peers,
 		.n = l->leases.n,
+		.offers = &l->leases.offers,
 		.own = &l->own,
 		.given = l->self.hints.given,
 		.own_expires_ms = l->own_expires_ms,
@@ -237,6 +238,11 @@ void brain_note_host(struct brain *b)
 const struct lease *brain_own(const struct brain *b)
 {
 	return b->learnt.have_own ? &b->learnt.own : NULL;
+}
+
+const struct offer *brain_offer(const struct brain *b)
+{
+	return &b->published_offer;
 }
 
 const struct uplink *brain_uplink(const struct brain *b)

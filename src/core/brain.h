@@ -36,6 +36,7 @@ struct wanted {
 	 * whose MAC address we keep. */
 	struct mac mac[DEV__COUNT];
 	bool mac_decided[DEV__COUNT];
+	struct offer offer; /* of this node, as far as it is known */
 	uint64_t generation;
 	uint64_t overlay_ms; /* how long other nodes may use an earlier backend's overlay */
 };
@@ -80,6 +81,7 @@ struct brain {
 	char table_notes[240], chain_notes[1200], addr_notes[200], host_notes[1000];
 
 	struct lease published;
+	struct offer published_offer;
 	uint64_t n_repairs, n_sweeps, n_audits, n_uplinks;
 	struct repairs repairs;
 	struct repair recent[STATUS_REPAIRS_MAX]; /* a ring */

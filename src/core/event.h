@@ -65,6 +65,7 @@ struct event {
 
 		struct {
 			const struct lease *lease;
+			const struct offer *offer;
 		} put;
 
 		struct {
@@ -104,6 +105,7 @@ struct event {
 			int64_t expires_s;	/* from now; 0 = it has expired; -1 = never */
 			uint64_t store_id;	/* where it came from */
 			const char *when;	/* it was saved, for the status */
+			const struct offer *const *offers; /* of `leases`; NULL = none */
 		} saved;
 
 		struct {

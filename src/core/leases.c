@@ -6,7 +6,8 @@
 
 #include "backend/backend.h"
 
-#define NAMED_MAX 4 /* refused peers that the notes name; the others are counted */
+#define NAMED_MAX	   4 /* refused peers that the notes name; the others are counted */
+#define OFFERS_SLACK_BYTES 16384
 
 void leases_init(struct leases *t)
 {
@@ -17,6 +18,7 @@ void leases_init(struct leases *t)
 void leases_fini(struct leases *t)
 {
 	arena_fini(&t->arena);
+	arena_fini(&t->offer_arena);
 }
 
 static int peer_cmp(const void *a, const void *b)
@@ -59,14 +61,47 @@ static struct peer *known(const struct leases *t, const struct lease *key)
 	return find(t, key);
 }
 
-static void push(struct leases *t, const struct lease *l, bool gone)
+/* Returns peer.offer. */
+static uint32_t keep_offer(struct leases *t, const struct offer *offer)
+{
+	const size_t size = offer_size(offer), at = t->offers.n_bytes;
+	struct offers *all = &t->offers;
+
+	if (!size)
+		return 0;
+	while (at + sizeof(*offer) > all->room_bytes)
+		all->bytes = arena_room(&t->offer_arena, all->bytes, all->room_bytes,
+					&all->room_bytes, 1);
+	memcpy(all->bytes + at, offer, size);
+	all->n_bytes += size;
+	return (uint32_t)at + 1;
+}
+
+/* Offers of leases that have changed or gone stay in memory until they may be half of it. */
+static void tidy_offers(struct leases *t)
+{
+	struct arena old_arena = t->offer_arena;
+	const struct offers old = t->offers;
+
+	if (old.n_bytes <
+	    2 * MAX(t->tidy_bytes, t->n * offsetof(struct offer, text)) + OFFERS_SLACK_BYTES)
+		return;
+	arena_init(&t->offer_arena, 0);
+	t->offers = (struct offers){0};
+	for (size_t i = 0; i < t->n; i++)
+		t->peers[i].offer = keep_offer(t, offers_at(&old, t->peers[i].offer));
+	t->tidy_bytes = t->offers.n_bytes;
+	arena_fini(&old_arena);
+}
+
+static void push(struct leases *t, const struct lease *l, const struct offer *offer, bool gone)
 {
 	if (t->n_tail == LEASES_TAIL)
 		leases_settle(t);
 	if (!t->tail)
 		t->tail = arena_array(&t->arena, struct leases_change, LEASES_TAIL);
-	t->tail[t->n_tail++] =
-		(struct leases_change){{.lease = *l, .listed = true, .is_new = true}, gone};
+	t->tail[t->n_tail++] = (struct leases_change){
+		{.lease = *l, .listed = true, .is_new = true, .offer = keep_offer(t, offer)}, gone};
 }
 
 /* Saved leases have no mark. A node that gets its first one has not changed. */
@@ -83,15 +118,16 @@ static bool take_marks(struct lease *have, const struct lease *l)
 	return changed;
 }
 
-bool leases_put(struct leases *t, const struct lease *l)
+bool leases_put(struct leases *t, const struct lease *l, const struct offer *offer)
 {
 	struct peer *before = known(t, l);
 
-	if (before && lease_eq(&before->lease, l)) {
+	if (before && lease_eq(&before->lease, l) &&
+	    offer_eq(offers_at(&t->offers, before->offer), offer)) {
 		before->listed = true;
 		return take_marks(&before->lease, l);
 	}
-	push(t, l, false);
+	push(t, l, offer, false);
 	return true;
 }
 
@@ -107,7 +143,7 @@ bool leases_gone(struct leases *t, const struct lease *key)
 {
 	if (!known(t, key))
 		return false;
-	push(t, key, true);
+	push(t, key, NULL, true);
 	return true;
 }
 
@@ -195,6 +231,7 @@ void leases_settle(struct leases *t)
 			t->n_tail--;
 		}
 	}
+	tidy_offers(t);
 }
 
 void leases_list_begin(struct leases *t)
@@ -216,11 +253,12 @@ size_t leases_list_end(struct leases *t)
 	return t->n_before;
 }
 
-void leases_replace(struct leases *t, const struct lease *leases, size_t n)
+void leases_replace(struct leases *t, const struct lease *leases, const struct offer *const *offers,
+		    size_t n)
 {
 	leases_list_begin(t);
 	for (size_t i = 0; i < n; i++)
-		leases_put(t, &leases[i]);
+		leases_put(t, &leases[i], offers ? offers[i] : NULL);
 	leases_list_end(t);
 }
 

@@ -28,8 +28,11 @@ struct leases {
 	size_t n, room;
 	struct leases_change *tail; /* newest last */
 	size_t n_tail;
-	size_t n_before; /* leases when the last list began */
-	bool any_gone;	 /* since the last leases_take_new() */
+	struct arena offer_arena;
+	struct offers offers;
+	size_t tidy_bytes; /* of `offers`, when those of earlier leases were last removed */
+	size_t n_before;   /* leases when the last list began */
+	bool any_gone;	   /* since the last leases_take_new() */
 };
 
 void leases_init(struct leases *t);
@@ -39,11 +42,12 @@ void leases_fini(struct leases *t);
  * leases there were at the beginning. O(n). */
 void leases_list_begin(struct leases *t);
 size_t leases_list_end(struct leases *t);
-/* A complete list at once. Of equal keys the last one counts. */
-void leases_replace(struct leases *t, const struct lease *leases, size_t n);
+/* A complete list at once. Of equal keys the last one counts. `offers` may be NULL. */
+void leases_replace(struct leases *t, const struct lease *leases, const struct offer *const *offers,
+		    size_t n);
 /* Both return whether the table has changed; a renewed lease is no change. O(log n +
  * LEASES_TAIL). */
-bool leases_put(struct leases *t, const struct lease *l);
+bool leases_put(struct leases *t, const struct lease *l, const struct offer *offer);
 bool leases_gone(struct leases *t, const struct lease *key);
 /* The lease is in the list, but cannot be read: it stays as it was. */
 void leases_same(struct leases *t, const struct lease *key);

@@ -36,7 +36,8 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 			l.backend = net->backend;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
 			l.half[v6].vni_mark = 0; /* they get the new one, too */
-		feed(b, (struct event){now_ms, EVENT_LEASE_PUT, .put = {&l}});
+		feed(b, (struct event){now_ms, EVENT_LEASE_PUT,
+				       .put = {&l, offers_at(known.offers, known.peers[i].offer)}});
 	}
 	feed(b, (struct event){now_ms, EVENT_LIST_END});
 	if (now && brain_own(now))

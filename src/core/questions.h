@@ -53,11 +53,15 @@ void brain_networks(const struct brain *b, struct cidr ret_networks[2]);
 /* How packets of peers come to this node; port 0 = not known yet. */
 void brain_arrival(const struct brain *b, struct fw_arrival *ret);
 
+/* What this node publishes beside its lease. */
+const struct offer *brain_offer(const struct brain *b);
+
 /* What the saved state holds. */
 struct brain_keep {
 	const struct netconf *conf;
 	const struct peer *peers; /* core/leases.h */
 	size_t n;
+	const struct offers *offers;
 	const struct lease *own;
 	const struct ip *given; /* see struct uplink_hints */
 	int64_t own_expires_ms; /* -1 = never */

@@ -31,7 +31,7 @@ static void drop(struct brain *b)
 	if (s->conf)
 		l->have_config = false;
 	if (s->leases)
-		leases_replace(&l->leases, NULL, 0);
+		leases_replace(&l->leases, NULL, NULL, 0);
 	if (s->own)
 		l->have_own = false;
 	s->conf = s->leases = s->own = false;
@@ -60,7 +60,7 @@ void saved_start(struct brain *b, const struct event *ev)
 		l->store_id = ev->saved.store_id;
 	l->have_config = true;
 	l->net = *net;
-	leases_replace(&l->leases, ev->saved.leases, ev->saved.n);
+	leases_replace(&l->leases, ev->saved.leases, ev->saved.offers, ev->saved.n);
 	l->have_own = true;
 	l->own = *ev->saved.own;
 	l->own_expires_ms = expires_s < 0 ? -1 : (int64_t)b->now_ms + expires_s * 1000;

@@ -272,9 +272,9 @@ static void on_lease(struct brain *b)
 	look_notice(&b->look, OBJECT_PEER_KINDS, NULL, b->now_ms);
 }
 
-static void on_put(struct brain *b, const struct lease *lease)
+static void on_put(struct brain *b, const struct event *ev)
 {
-	if (!leases_put(&b->learnt.leases, lease) || b->learnt.listing)
+	if (!leases_put(&b->learnt.leases, ev->put.lease, ev->put.offer) || b->learnt.listing)
 		return;
 	shrink_put(&b->learnt.shrink);
 	on_lease(b);
@@ -422,7 +422,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		break;
 	case EVENT_LEASE_PUT:
 		if (!l->foreign_config)
-			on_put(b, ev->put.lease);
+			on_put(b, ev);
 		break;
 	case EVENT_LEASE_SAME:
 		leases_same(&l->leases, ev->gone.lease);
@@ -534,14 +534,12 @@ static bool is_reachable(const struct brain *b, const struct transport *t)
 	       (b->wanted.mac_decided[dev_overlay(leader)] && !(pending & OBJECT_BIT(OBJECT_LINK)));
 }
 
-/* Can a half of our lease be published? An overlay needs its link's MAC address. */
-static bool has_half(const struct brain *b, const struct transport *t, bool v6)
+/* Can a half of our lease be published? */
+static bool has_half(const struct brain *b, const struct lease_half *half, bool v6)
 {
-	bool needs_mac = t->link[v6][0];
-	bool has_room = !v6 || brain_has_room6(b);
-
-	return b->learnt.net.enabled[v6] && has_room &&
-	       (!needs_mac || mac_is_set(&b->wanted.mac[dev_overlay(v6)]));
+	return b->learnt.net.enabled[v6] && (!v6 || brain_has_room6(b)) &&
+	       backend_is_complete(backend_find(b->learnt.net.backend), half,
+				   &b->wanted.offer.half[v6]);
 }
 
 /* Publishes both halves together, once the leading family is reachable: nodes are known by that. */
@@ -550,18 +548,23 @@ static void publish(struct brain *b, struct update *ret)
 	const struct learnt *l = &b->learnt;
 	const struct transport t = backend_transport(&l->net);
 	struct lease mine = {.backend = l->net.backend};
+	struct offer offer = b->wanted.offer;
 
 	if (!is_reachable(b, &t))
 		return;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (!has_half(b, &t, v6))
-			continue;
-		mine.half[v6].public_ip = l->uplink.public_ip[v6];
-		mine.half[v6].mac = b->wanted.mac[dev_overlay(v6)];
+		const struct lease_half half = {.public_ip = l->uplink.public_ip[v6],
+						.mac = b->wanted.mac[dev_overlay(v6)]};
+
+		if (has_half(b, &half, v6))
+			mine.half[v6] = half;
+		else
+			offer.half[v6] = (struct offer_half){0};
 	}
-	if (lease_eq(&mine, &b->published))
+	if (lease_eq(&mine, &b->published) && offer_eq(&offer, &b->published_offer))
 		return;
 	b->published = mine;
+	b->published_offer = offer;
 	ret->publish = mine;
 	ret->flags |= UPDATE_PUBLISH;
 }

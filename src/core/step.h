@@ -36,7 +36,7 @@ struct update {
 	unsigned flags;
 	struct plan plan; /* borrowed; a long plan comes in slices, one after each APPLIED */
 	unsigned dump_kinds;
-	struct lease publish; /* everything but the subnets, which the source chooses */
+	struct lease publish; /* without the subnets, which the source chooses; see brain_offer() */
 	uint64_t wake_ms;     /* when to send EVENT_TIMER; UINT64_MAX = never. Always set */
 	/* What this plan repairs, and who changed it, for the log; NULL = it repairs nothing. */
 	const struct repair *repair;

@@ -109,6 +109,7 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.own = l->have_own ? &l->own : NULL,
 		.peers = l->leases.peers,
 		.n_peers = l->have_own ? l->leases.n : 0,
+		.offers = &l->leases.offers,
 		.hostports = &l->hostports,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],

@@ -10,6 +10,7 @@
 #include "base/err.h"
 #include "model/ip.h"
 #include "model/netconf.h"
+#include "model/offer.h"
 
 /* One family's part of a lease. If all is unset, the lease has no such half. */
 struct lease_half {
@@ -70,8 +71,9 @@ extern const char *const peer_state_names[PEER__COUNT];
 struct peer {
 	struct lease lease;
 	enum peer_state state[IPV__COUNT];
-	bool listed; /* it came since the last list began */
-	bool is_new; /* since the last leases_take_new() */
+	bool listed;	/* it came since the last list began */
+	bool is_new;	/* since the last leases_take_new() */
+	uint32_t offer; /* for offers_at(); 0 = none */
 };
 
 #endif

@@ -19,6 +19,7 @@ model_sources = files(
 	'nft.c',
 	'nft_rule.c',
 	'object.c',
+	'offer.c',
 	'plan.c',
 	'port.c',
 	'reach.c',

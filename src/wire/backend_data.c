@@ -4,31 +4,46 @@
 #include <errno.h>
 #include <string.h>
 
-void backend_data_format(uint8_t number, const struct netconf *net, const struct lease_half *half,
-			 struct text *ret)
+static void format_member(const struct backend_member *m, const struct netconf *net,
+			  const struct lease_half *half, const struct offer_half *offer,
+			  struct text *ret)
 {
-	const struct backend *b = backend_find(number);
-	struct netconf defaults = {0};
-	char mac[MAC_STRLEN];
+	char buf[WG_KEY_STRLEN];
+	uint32_t value;
 
-	if (net->backend != number) {
-		backend_choose(&defaults, number);
+	switch (m->type) {
+	case BACKEND_DATA_VNI:
+		memcpy(&value, net->backend_conf + m->offset, sizeof(value));
+		text_add(ret, "%u", value);
+		break;
+	case BACKEND_DATA_MAC:
+		text_add(ret, "\"%s\"", mac_format(&half->mac, buf));
+		break;
+	case BACKEND_DATA_KEY:
+		text_add(ret, "\"%s\"", wg_key_format(&offer->key, buf));
+		break;
+	case BACKEND_DATA_PORT:
+		text_add(ret, "%u", offer->port);
+		break;
+	}
+}
+
+void backend_data_format(const struct lease *l, const struct offer *offer, bool v6,
+			 const struct netconf *net, struct text *ret)
+{
+	const struct backend *b = backend_find(l->backend);
+	const struct offer_half *half = &(offer ? offer : &offer_none)->half[v6];
+	struct netconf defaults;
+
+	if (!b || !backend_is_complete(b, &l->half[v6], half))
+		return;
+	if (net->backend != l->backend) {
+		backend_choose(&defaults, l->backend);
 		net = &defaults;
 	}
-	for (size_t i = 0; b && i < b->n_data; i++) {
-		const struct backend_member *m = &b->data[i];
-		uint32_t value;
-
-		text_add(ret, "%s\"%s\":", i == 0 ? "{" : ",", m->name);
-		switch (m->type) {
-		case BACKEND_DATA_VNI:
-			memcpy(&value, net->backend_conf + m->offset, sizeof(value));
-			text_add(ret, "%u", value);
-			break;
-		case BACKEND_DATA_MAC:
-			text_add(ret, "\"%s\"", mac_format(&half->mac, mac));
-			break;
-		}
+	for (size_t i = 0; i < b->n_data; i++) {
+		text_add(ret, "%s\"%s\":", i == 0 ? "{" : ",", b->data[i].name);
+		format_member(&b->data[i], net, &l->half[v6], half, ret);
 		text_add(ret, "%s", i + 1 == b->n_data ? "}" : "");
 	}
 }
@@ -40,28 +55,46 @@ bool backend_data_exists(uint8_t number)
 	return b && b->n_data > 0;
 }
 
-int backend_data_decode(uint8_t number, const json_t *data, const char *name,
-			struct lease_half *ret, struct err *err)
+/* NULL, or what the member should be. */
+static const char *decode_member(const struct backend_member *m, const json_t *data,
+				 struct lease_half *half, struct offer_half *offer)
+{
+	const char *text = "";
+	uint64_t number = 0;
+
+	switch (m->type) {
+	case BACKEND_DATA_VNI:
+		if (gojson_get(data, m->name) && gojson_get_u64(data, m->name, &number, NULL) == 0)
+			half->vni_mark = lease_vni_mark((uint32_t)number);
+		break;
+	case BACKEND_DATA_MAC:
+		if (gojson_get_text(data, m->name, &text, NULL) < 0 || !mac_parse(text, &half->mac))
+			return "MAC address";
+		break;
+	case BACKEND_DATA_KEY:
+		if (gojson_get_text(data, m->name, &text, NULL) < 0 ||
+		    !wg_key_parse(text, strlen(text), &offer->key))
+			return "key of 32 bytes in base64";
+		break;
+	case BACKEND_DATA_PORT:
+		if (gojson_get_u64(data, m->name, &number, NULL) < 0 || number > UINT16_MAX)
+			return "port";
+		offer->port = (uint16_t)number;
+		break;
+	}
+	return NULL;
+}
+
+int backend_data_decode(uint8_t number, const json_t *data, struct lease_half *ret,
+			struct offer_half *ret_offer, struct err *err)
 {
 	const struct backend *b = backend_find(number);
 
 	for (size_t i = 0; b && i < b->n_data; i++) {
-		const char *text = NULL;
-		uint64_t vni;
-		int r;
+		const char *wanted = decode_member(&b->data[i], data, ret, ret_offer);
 
-		if (b->data[i].type == BACKEND_DATA_VNI) {
-			if (gojson_get(data, b->data[i].name) &&
-			    gojson_get_u64(data, b->data[i].name, &vni, NULL) == 0)
-				ret->vni_mark = lease_vni_mark((uint32_t)vni);
-			continue;
-		}
-		r = gojson_get_text(data, b->data[i].name, &text, err);
-		if (r < 0)
-			return r;
-		if (!text || !mac_parse(text, &ret->mac))
-			return err_set(err, -EINVAL, "%s.%s is no MAC address", name,
-				       b->data[i].name);
+		if (wanted)
+			return err_set(err, -EINVAL, "%s is no %s", b->data[i].name, wanted);
 	}
 	return 0;
 }

@@ -10,15 +10,15 @@
 #include "backend/backend.h"
 #include "wire/gojson.h"
 
-/* Writes the data of the backend `number`, or nothing if it has no members. Values of the
- * configuration come from `net`; if `net` has another backend, they are the defaults. */
-void backend_data_format(uint8_t number, const struct netconf *net, const struct lease_half *half,
-			 struct text *ret);
+/* Writes the data of one half of a lease, or nothing if its backend has no members, or the half
+ * lacks one. Values of the configuration come from `net`; if `net` has another backend, they are
+ * the defaults. */
+void backend_data_format(const struct lease *l, const struct offer *offer, bool v6,
+			 const struct netconf *net, struct text *ret);
 /* Does the data of the backend `number` have members? */
 bool backend_data_exists(uint8_t number);
-/* Sets the members of `ret` that `data` contains. `name` is that of `data`, for messages. 0 or
- * -EINVAL. */
-int backend_data_decode(uint8_t number, const json_t *data, const char *name,
-			struct lease_half *ret, struct err *err);
+/* Sets the members that `data` contains. 0, or -EINVAL: "VtepMAC is no MAC address". */
+int backend_data_decode(uint8_t number, const json_t *data, struct lease_half *ret,
+			struct offer_half *ret_offer, struct err *err);
 
 #endif

@@ -12,8 +12,9 @@
 
 #define FIELD_HEAD     1
 #define FIELD_LEASE    2
-/* An encoded lease is shorter: its addresses take 77 bytes, its numbers and tags less than 51. */
-#define LEASE_BYTES    128
+/* An encoded lease is shorter: its addresses take 77 bytes, its numbers and tags less than 51, the
+ * tags of its offer less than 16. */
+#define LEASE_BYTES    (128 + sizeof(struct offer) + 16)
 #define HEAD_INT_BYTES 240 /* of the head, without its texts */
 
 /* ---- checksum ---- */
@@ -55,7 +56,9 @@ struct raw_lease {
 	struct pb_bytes public_ip, public_ip6;
 	struct pb_bytes vtep_mac, vtep_mac6;
 	int64_t backend, node, since;
-	int64_t overwritten; /* 1 = IPv4, 2 = IPv6 */
+	int64_t overwritten;		 /* 1 = IPv4, 2 = IPv6 */
+	struct pb_bytes key, key6, text; /* the offer */
+	int64_t port, port6;
 };
 
 static const struct pb_want lease_wants[] = {
@@ -69,6 +72,11 @@ static const struct pb_want lease_wants[] = {
 	PB_WANT_INT(8, struct raw_lease, node),
 	PB_WANT_INT(9, struct raw_lease, since),
 	PB_WANT_INT(10, struct raw_lease, overwritten),
+	PB_WANT_BYTES(11, struct raw_lease, key),
+	PB_WANT_BYTES(12, struct raw_lease, key6),
+	PB_WANT_INT(13, struct raw_lease, port),
+	PB_WANT_INT(14, struct raw_lease, port6),
+	PB_WANT_BYTES(15, struct raw_lease, text),
 	PB_WANT_END,
 };
 
@@ -100,8 +108,28 @@ static bool get_mac(struct pb_bytes in, struct mac *ret)
 	return in.n == 0 || in.n == sizeof(ret->b);
 }
 
-static bool get_lease(struct pb_bytes in, struct lease *ret)
+static bool get_offer_half(struct pb_bytes key, int64_t port, struct offer_half *ret)
 {
+	if (key.n == WG_KEY_BYTES)
+		memcpy(ret->key.b, key.p, WG_KEY_BYTES);
+	ret->port = (uint16_t)port;
+	return (key.n == 0 || key.n == WG_KEY_BYTES) && ret->port == port;
+}
+
+static bool get_offer(const struct raw_lease *raw, struct offer *ret)
+{
+	if (raw->text.n >= sizeof(ret->text) ||
+	    (raw->text.n && memchr(raw->text.p, 0, raw->text.n)))
+		return false;
+	if (raw->text.n)
+		memcpy(ret->text, raw->text.p, raw->text.n);
+	return get_offer_half(raw->key, raw->port, &ret->half[IPV4]) &&
+	       get_offer_half(raw->key6, raw->port6, &ret->half[IPV6]);
+}
+
+static bool get_lease(struct pb_bytes in, struct lease *ret, struct offer *ret_offer)
+{
+	struct offer offer = {0};
 	struct raw_lease raw = {0};
 	struct lease l = {0};
 
@@ -111,7 +139,7 @@ static bool get_lease(struct pb_bytes in, struct lease *ret)
 	    !get_ip(raw.public_ip6, &l.half[IPV6].public_ip) ||
 	    !get_mac(raw.vtep_mac, &l.half[IPV4].mac) ||
 	    !get_mac(raw.vtep_mac6, &l.half[IPV6].mac) || raw.backend < 0 ||
-	    raw.backend > UINT8_MAX)
+	    raw.backend > UINT8_MAX || !get_offer(&raw, &offer))
 		return false;
 	l.backend = backend_find((uint8_t)raw.backend) ? (uint8_t)raw.backend : BACKEND_NONE;
 	l.node = (uint64_t)raw.node;
@@ -119,6 +147,8 @@ static bool get_lease(struct pb_bytes in, struct lease *ret)
 	l.half[IPV4].overwritten = raw.overwritten & 1;
 	l.half[IPV6].overwritten = raw.overwritten & 2;
 	*ret = l;
+	if (ret_offer)
+		*ret_offer = offer;
 	return true;
 }
 
@@ -151,9 +181,25 @@ static void put_mac(struct pb_out *o, uint32_t number, const struct mac *m)
 		pb_put_bytes(o, number, (struct pb_bytes){m->b, sizeof(m->b)});
 }
 
+static void put_offer(struct pb_out *o, const struct offer *offer)
+{
+	for (uint32_t v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct offer_half *half = &offer->half[v6];
+
+		if (wg_key_is_set(&half->key))
+			pb_put_bytes(o, 11 + v6, (struct pb_bytes){half->key.b, WG_KEY_BYTES});
+		if (half->port)
+			pb_put_int(o, 13 + v6, half->port);
+	}
+	if (offer->text[0])
+		pb_put_bytes(o, 15,
+			     (struct pb_bytes){(const uint8_t *)offer->text, strlen(offer->text)});
+}
+
 /* Earlier versions refuse the whole file if a lease has a backend that they do not know. So a lease
  * of another backend than `ours` is written without its backend. It gets no routes either way. */
-static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l, uint8_t ours)
+static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
+		      const struct offer *offer, uint8_t ours)
 {
 	size_t begin = pb_begin(o, number);
 
@@ -171,6 +217,8 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l, 
 		pb_put_int(o, 9, (int64_t)l->since);
 	if (l->half[IPV4].overwritten || l->half[IPV6].overwritten)
 		pb_put_int(o, 10, l->half[IPV4].overwritten | l->half[IPV6].overwritten << 1);
+	if (offer && l->backend == ours)
+		put_offer(o, offer);
 	pb_end(o, begin);
 }
 
@@ -201,7 +249,7 @@ static bool get_head(struct pb_bytes *in, struct peers_file *ret)
 	struct pb_field f;
 
 	if (pb_next(in, &f) <= 0 || f.number != FIELD_HEAD || f.type != PB_BYTES ||
-	    pb_decode(head_wants, f.bytes, &raw) < 0 || !get_lease(raw.own, &ret->own) ||
+	    pb_decode(head_wants, f.bytes, &raw) < 0 || !get_lease(raw.own, &ret->own, NULL) ||
 	    !get_ip(raw.told_ip, &ret->told_ip) || !get_ip(raw.told_ip6, &ret->told_ip6))
 		return false;
 	ret->source = raw.source;
@@ -215,21 +263,22 @@ static bool get_head(struct pb_bytes *in, struct peers_file *ret)
 }
 
 /* 1 = `ret` is set, 0 = there are no more leases, or -EBADMSG. */
-static int next_lease(struct pb_bytes *in, struct lease *ret)
+static int next_lease(struct pb_bytes *in, struct lease *ret, struct offer *ret_offer)
 {
 	struct pb_field f;
 	int r;
 
 	while ((r = pb_next(in, &f)) > 0) {
 		if (f.number == FIELD_LEASE)
-			return f.type == PB_BYTES && get_lease(f.bytes, ret) ? 1 : -EBADMSG;
+			return f.type == PB_BYTES && get_lease(f.bytes, ret, ret_offer) ? 1
+											: -EBADMSG;
 	}
 	return r;
 }
 
-bool peers_file_next(struct peers_file *f, struct lease *ret)
+bool peers_file_next(struct peers_file *f, struct lease *ret, struct offer *ret_offer)
 {
-	return next_lease(&f->rest, ret) > 0;
+	return next_lease(&f->rest, ret, ret_offer) > 0;
 }
 
 int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err *err)
@@ -258,7 +307,7 @@ int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err 
 	if (version != PEERS_FILE_VERSION || !get_head(&in, &f))
 		return err_set(err, -EBADMSG, "has a head that makes no sense");
 	f.rest = in;
-	while ((r = next_lease(&in, &l)) > 0)
+	while ((r = next_lease(&in, &l, NULL)) > 0)
 		n++;
 	if (r < 0 || n != f.n_leases)
 		return err_set(err, -EBADMSG, "has a lease that makes no sense, behind %llu others",
@@ -341,7 +390,7 @@ void peers_file_begin(struct peers_file_out *o, const struct peers_file *head,
 	put_raw(o, start, sizeof(start));
 	pb_put_int(&numbers, 3, (int64_t)head->store_id);
 	pb_put_int(&numbers, 4, head->written_s);
-	put_lease(&numbers, 6, &head->own, o->backend);
+	put_lease(&numbers, 6, &head->own, NULL, o->backend);
 	pb_put_int(&numbers, 7, head->own_expires_s);
 	pb_put_int(&numbers, 8, (int64_t)head->n_leases);
 	put_ip(&numbers, 9, &head->told_ip);
@@ -356,14 +405,14 @@ void peers_file_begin(struct peers_file_out *o, const struct peers_file *head,
 	put_raw(o, ints, numbers.n);
 }
 
-void peers_file_add(struct peers_file_out *o, const struct lease *l)
+void peers_file_add(struct peers_file_out *o, const struct lease *l, const struct offer *offer)
 {
 	uint8_t buf[LEASE_BYTES];
 	struct pb_out out = PB_OUT(buf);
 
 	assert(o->n_leases > 0);
 	o->n_leases--;
-	put_lease(&out, FIELD_LEASE, l, o->backend);
+	put_lease(&out, FIELD_LEASE, l, offer, o->backend);
 	assert(!out.cut);
 	put_raw(o, buf, out.n);
 }

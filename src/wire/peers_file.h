@@ -25,9 +25,9 @@
 
 #define PEERS_FILE_MAGIC       "LodenPf\n"
 #define PEERS_FILE_VERSION     1
-/* Room for 65,536 dual-stack leases of 102 bytes and a configuration of 64 KiB. Readers of the file
- * must stop here. */
-#define LIMIT_PEERS_FILE_BYTES (8 << 20)
+/* Room for 65,536 dual-stack leases of 102 bytes, their offers, and a configuration of 64 KiB.
+ * Readers of the file must stop here. */
+#define LIMIT_PEERS_FILE_BYTES (32 << 20)
 
 struct peers_file {
 	struct pb_bytes source;	 /* where the leases came from, as configured */
@@ -52,8 +52,8 @@ enum peers_file_outcome {
  * PEERS_FILE_NEWER, or -EBADMSG if the file is cut short, damaged or of another kind: `err` says
  * more. */
 int peers_file_decode(struct pb_bytes bytes, struct peers_file *ret, struct err *err);
-/* Returns one lease after another; false = there are no more. */
-bool peers_file_next(struct peers_file *f, struct lease *ret);
+/* Returns one lease after another; false = there are no more. `ret_offer` may be NULL. */
+bool peers_file_next(struct peers_file *f, struct lease *ret, struct offer *ret_offer);
 
 /* Writes n bytes, at most 4 KiB. 0 or -errno. */
 typedef int peers_file_write_fn(void *arg, const void *bytes, size_t n);
@@ -73,7 +73,7 @@ struct peers_file_out {
  * peers_file_end() returns 0, or the first failure of `fn`. */
 void peers_file_begin(struct peers_file_out *o, const struct peers_file *head,
 		      peers_file_write_fn *fn, void *arg);
-void peers_file_add(struct peers_file_out *o, const struct lease *l);
+void peers_file_add(struct peers_file_out *o, const struct lease *l, const struct offer *offer);
 int peers_file_end(struct peers_file_out *o);
 
 #endif

@@ -29,7 +29,7 @@ static void range(struct pb_bytes in)
 		if (pb_apply(etcd_range_wants, &f, &reply) < 0)
 			return;
 		if (f.number == ETCD_RANGE_KVS && etcd_decode_kv(f.bytes, &kv) == 0)
-			etcd_lease_decode(kv.key, kv.value, &l, &err);
+			etcd_lease_decode(kv.key, kv.value, &l, NULL, &err);
 	}
 }
 
@@ -45,7 +45,7 @@ static void watch(struct pb_bytes in)
 		if (pb_apply(etcd_watch_wants, &f, &reply) < 0)
 			return;
 		if (f.number == ETCD_WATCH_EVENTS && etcd_decode_event(f.bytes, &ev) == 0)
-			etcd_lease_decode(ev.kv.key, ev.kv.value, &l, &err);
+			etcd_lease_decode(ev.kv.key, ev.kv.value, &l, NULL, &err);
 	}
 	must(memchr(reply.cancel_reason, '\0', sizeof(reply.cancel_reason)) != NULL);
 }
@@ -74,7 +74,7 @@ static void value(struct pb_bytes in)
 	if (etcd_lease_value_decode(in, &l, NULL) < 0)
 		return;
 	backend_choose(&net, l.backend);
-	etcd_lease_value_format(&l, &net, &t);
+	etcd_lease_value_format(&l, NULL, &net, &t);
 	must(!t.cut);
 	must(etcd_lease_value_decode((struct pb_bytes){(uint8_t *)buf, t.len}, &again, NULL) == 0);
 	/* "PublicIP" is always written. */

@@ -57,17 +57,17 @@ static void write_again(struct peers_file f)
 	struct lease l, m;
 
 	peers_file_begin(&out, &f, into_buf, &b);
-	while (peers_file_next(&from, &l)) {
+	while (peers_file_next(&from, &l, NULL)) {
 		check_lease(&l);
-		peers_file_add(&out, &l);
+		peers_file_add(&out, &l, NULL);
 	}
 	must(peers_file_end(&out) == 0);
 	must(peers_file_decode((struct pb_bytes){b.p, b.n}, &again, NULL) == 0);
 	must(again.n_leases == f.n_leases && again.store_id == f.store_id);
 	must(again.own_expires_s == f.own_expires_s && lease_eq(&again.own, &f.own));
 	must(again.netconf.n == f.netconf.n);
-	while (peers_file_next(&f, &l))
-		must(peers_file_next(&again, &m) && lease_eq(&l, &m));
+	while (peers_file_next(&f, &l, NULL))
+		must(peers_file_next(&again, &m, NULL) && lease_eq(&l, &m));
 	free(b.p);
 }
 

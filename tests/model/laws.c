@@ -450,7 +450,7 @@ static void list_leases(struct leases *t, bool have[64], struct lease value[64],
 		if (rest == broken)
 			leases_list_begin(t);
 		if (have[at])
-			leases_put(t, &value[at]);
+			leases_put(t, &value[at], NULL);
 	}
 	leases_list_begin(t);
 	for (unsigned i = 0; i < 64; i++) {
@@ -458,7 +458,7 @@ static void list_leases(struct leases *t, bool have[64], struct lease value[64],
 		if (have[i])
 			value[i] = world_lease(i, (unsigned)world_below(random, 3));
 		if (have[i])
-			leases_put(t, &value[i]);
+			leases_put(t, &value[i], NULL);
 	}
 	CHECK(leases_list_end(t) == before, "the end tells how many there were");
 }
@@ -478,7 +478,7 @@ static void law_leases(uint64_t random)
 		bool same = have[at] && lease_eq(&value[at], &l);
 
 		if (world_below(&random, 3)) {
-			CHECK(leases_put(&t, &l) == !same, "put tells whether it changes");
+			CHECK(leases_put(&t, &l, NULL) == !same, "put tells whether it changes");
 			have[at] = true;
 			value[at] = l;
 		} else {

@@ -70,7 +70,7 @@ static void build(struct world *w)
 	};
 
 	leases_init(&table);
-	leases_replace(&table, w->peers, w->n_peers);
+	leases_replace(&table, w->peers, NULL, w->n_peers);
 	leases_judge(&table, &self, &w->arena, &t, &verdict);
 	in.peers = table.peers;
 	in.n_peers = table.n;

@@ -52,6 +52,7 @@ struct etcd_own {
 	struct etcd_own_conf conf;
 	struct netconf net;
 	struct lease wanted; /* without subnet */
+	struct offer offer;
 	/* What `wanted` follows: the last configuration with its backend. An agent changes its
 	 * backend when it starts, not when the configuration does. */
 	struct netconf wanted_net;
@@ -301,7 +302,7 @@ static void write_next(struct etcd_own *o)
 	};
 	struct etcd_write put = txn.writes[0];
 
-	etcd_lease_value_format(&o->next.lease, &o->wanted_net, &value);
+	etcd_lease_value_format(&o->next.lease, &o->offer, &o->wanted_net, &value);
 	if (o->next.mod_revision == 0)
 		txn.compares[0].target = ETCD_COMPARE_VERSION;
 	if (o->stale_key[0]) {
@@ -538,7 +539,7 @@ static bool is_outdated(const struct etcd_own *o)
 	const struct lease l = lease_to_publish(o);
 	char value[ETCD_LEASE_VALUE_SIZE];
 
-	etcd_lease_value_format(&l, &o->wanted_net, &TEXT(value));
+	etcd_lease_value_format(&l, &o->offer, &o->wanted_net, &TEXT(value));
 	return strcmp(value, o->have.value) != 0;
 }
 
@@ -756,8 +757,9 @@ void etcd_own_net(struct etcd_own *o, const struct netconf *net)
 	kick(o);
 }
 
-void etcd_own_publish(struct etcd_own *o, const struct lease *l)
+void etcd_own_publish(struct etcd_own *o, const struct lease *l, const struct offer *offer)
 {
+	o->offer = offer_copy(offer);
 	o->wanted = *l;
 	o->wanted.half[IPV4].subnet = o->wanted.half[IPV6].subnet = (struct cidr){0};
 	o->have_wanted = true;

@@ -154,13 +154,13 @@ static struct pb_bytes lease_key(const struct source *s, struct pb_bytes key)
 
 /* False: malformed; it was reported, and is to be skipped. */
 static bool lease_decode(struct source *s, struct pb_bytes key, const struct etcd_kv *kv,
-			 bool broken, struct lease *ret)
+			 bool broken, struct lease *ret, struct offer *ret_offer)
 {
 	char shown[100] = "";
 	struct text t = TEXT(shown);
 	struct err err;
 
-	if (!broken && etcd_lease_decode(key, kv->value, ret, &err) == 0) {
+	if (!broken && etcd_lease_decode(key, kv->value, ret, ret_offer, &err) == 0) {
 		etcd_malformed_gone(&s->malformed, key);
 		ret->since = (uint64_t)kv->create_revision;
 		return true;
@@ -213,7 +213,8 @@ static void on_config_kv(void *arg, const struct etcd_kv *kv, bool broken)
 static void on_lease_kv(void *arg, const struct etcd_kv *kv, bool broken)
 {
 	struct source *s = arg;
-	struct event ev = {.type = EVENT_LEASE_PUT};
+	struct offer offer;
+	struct event ev = {.type = EVENT_LEASE_PUT, .put.offer = &offer};
 	struct pb_bytes key;
 	struct lease l;
 
@@ -223,7 +224,7 @@ static void on_lease_kv(void *arg, const struct etcd_kv *kv, bool broken)
 	etcd_own_saw(s->own, kv);
 	if (!s->config_seen && !s->held_there)
 		return;
-	if (!lease_decode(s, key, kv, broken, &l)) {
+	if (!lease_decode(s, key, kv, broken, &l, &offer)) {
 		report_same(s, key);
 		return;
 	}
@@ -362,11 +363,12 @@ static void on_config_event(void *arg, const struct etcd_event *ev, bool broken)
 
 static void on_lease_put(struct source *s, const struct etcd_kv *kv, bool broken)
 {
-	struct event ev = {.type = EVENT_LEASE_PUT};
+	struct offer offer;
+	struct event ev = {.type = EVENT_LEASE_PUT, .put.offer = &offer};
 	struct lease l;
 
 	/* A lease that cannot be read changes nothing: the peer stays as it was. */
-	if (lease_decode(s, lease_key(s, kv->key), kv, broken, &l)) {
+	if (lease_decode(s, lease_key(s, kv->key), kv, broken, &l, &offer)) {
 		ev.put.lease = &l;
 		report(s, &ev);
 	}
@@ -682,7 +684,7 @@ static int etcd_open(const struct source_conf *conf, struct source **ret, struct
 	return 0;
 }
 
-static void etcd_publish(struct source *s, const struct lease *l)
+static void etcd_publish(struct source *s, const struct lease *l, const struct offer *offer)
 {
 	bool moved = ip_is_set(&s->public_ip) && (!ip_eq(&s->public_ip, &l->half[IPV4].public_ip) ||
 						  !ip_eq(&s->public_ip6, &l->half[IPV6].public_ip));
@@ -692,7 +694,7 @@ static void etcd_publish(struct source *s, const struct lease *l)
 	/* A connection from the old address may look alive, though no packet comes back. */
 	if (moved)
 		etcd_client_fail(s->client, "this node's address has changed");
-	etcd_own_publish(s->own, l);
+	etcd_own_publish(s->own, l, offer);
 }
 
 static void etcd_relist(struct source *s)

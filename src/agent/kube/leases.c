@@ -155,9 +155,10 @@ static void report_same(struct kube_leases *t, struct kube_known *k)
 	report_key(t, EVENT_LEASE_SAME, k);
 }
 
-static void put(struct kube_leases *t, struct kube_known *k, const struct lease *l)
+static void put(struct kube_leases *t, struct kube_known *k, const struct lease *l,
+		const struct offer *offer)
 {
-	struct event ev = {.type = EVENT_LEASE_PUT, .put.lease = l};
+	struct event ev = {.type = EVENT_LEASE_PUT, .put = {l, offer}};
 	bool told = cidr_is_set(&l->half[IPV4].subnet), told6 = cidr_is_set(&l->half[IPV6].subnet);
 
 	if (k->told != told || k->told6 != told6) /* another key */
@@ -298,6 +299,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	const char *manager = kube_anns_get(&n->anns, KUBE_ANN_SUBNET_MANAGER);
 	char version[REACH_VERSION_SIZE];
 	struct kube_known *k;
+	struct offer offer;
 	struct lease l;
 	struct err err = {""};
 	int r;
@@ -333,7 +335,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 		if (!cidr_is_set(&k->subnet) && !cidr_is_set(&k->subnet6))
 			return;
 	}
-	r = kube_lease_of(n, &k->subnet, &k->subnet6, &l, &err);
+	r = kube_lease_of(n, &k->subnet, &k->subnet6, &l, &offer, &err);
 	if (err.text[0])
 		bad(t, id, err.text);
 	if (r != KUBE_LEASE_WHOLE && r != KUBE_LEASE_HALF) {
@@ -344,7 +346,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	k->anns = anns;
 	sum(k, &l);
 	compare(t, &l, n->name);
-	put(t, k, &l);
+	put(t, k, &l, &offer);
 }
 
 /* ---- the list, the watch ---- */

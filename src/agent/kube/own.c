@@ -23,6 +23,7 @@ struct kube_own {
 	bool have_net, have_publish;
 	struct netconf net;
 	struct lease publish;
+	struct offer offer;
 	struct netconf publish_net; /* the last configuration with its backend, as in etcd/own.c */
 
 	bool have_node;
@@ -169,7 +170,7 @@ static bool patch_annotations(struct kube_own *o, const struct lease *l)
 	char version[KUBE_ANN_SIZE];
 	unsigned bits;
 
-	kube_lease_annotations(l, &o->publish_net, &o->node.anns, &want);
+	kube_lease_annotations(l, &o->offer, &o->publish_net, &o->node.anns, &want);
 	kube_lease_claim(&o->node, &want);
 	snprintf(version, sizeof(version), "%s, commit %s", LODEN_VERSION, commit_id);
 	kube_anns_set(&want, KUBE_ANN_VERSION, version);
@@ -349,12 +350,13 @@ void kube_own_net(struct kube_own *o, const struct netconf *net)
 	work(o);
 }
 
-void kube_own_publish(struct kube_own *o, const struct lease *l)
+void kube_own_publish(struct kube_own *o, const struct lease *l, const struct offer *offer)
 {
-	if (o->have_publish && lease_eq(&o->publish, l))
+	if (o->have_publish && lease_eq(&o->publish, l) && offer_eq(&o->offer, offer))
 		return;
 	o->have_publish = true;
 	o->publish = *l;
+	o->offer = offer_copy(offer);
 	work(o);
 }
 

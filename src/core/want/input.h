@@ -12,8 +12,9 @@ struct want_input {
 	/* The families that are enabled have an uplink and a subnet. */
 	const struct netconf *net;
 	const struct uplink *uplink;
-	const struct lease *own;  /* NULL = none yet: only the overlay's links are wanted */
-	const struct peer *peers; /* all leases, after leases_judge() */
+	const struct lease *own;     /* NULL = none yet: only the overlay's links are wanted */
+	const struct offers *offers; /* of the peers */
+	const struct peer *peers;    /* all leases, after leases_judge() */
 	size_t n_peers;
 	const struct hostports_memory *hostports; /* NULL = none */
 	struct mac mac[IPV__COUNT];		  /* of the overlay's links */

@@ -46,6 +46,7 @@ static void want_backend(const struct want_input *in, struct arena *a, struct ne
 		.own = in->own,
 		.peers = in->peers,
 		.n_peers = in->n_peers,
+		.offers = in->offers,
 		.mac = {in->mac[IPV4], in->mac[IPV6]},
 		.mtu_bytes = {backend_mtu(in->net, in->uplink, false),
 			      backend_mtu(in->net, in->uplink, true)},

@@ -53,7 +53,7 @@ static void add_saved(struct peers_file *f, const struct ip *ip, struct text *fa
 				 &TEXT(complaints)) == 0)
 		add_networks(&net, &f->own, facts);
 	if (!ip) {
-		while (n++ < NODE_OF_PEERS && peers_file_next(f, &l)) {
+		while (n++ < NODE_OF_PEERS && peers_file_next(f, &l, NULL)) {
 			for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 				if (!ip_eq(&l.half[v6].public_ip, &f->own.half[v6].public_ip))
 					node_of_peer(&l.half[v6], facts);
@@ -61,7 +61,7 @@ static void add_saved(struct peers_file *f, const struct ip *ip, struct text *fa
 		}
 		return;
 	}
-	for (l = f->own; !node_of_has(&l, ip) && peers_file_next(f, &l);)
+	for (l = f->own; !node_of_has(&l, ip) && peers_file_next(f, &l, NULL);)
 		;
 	node_of_fact(ip, node_of_has(&l, ip) ? &l : NULL,
 		     node_of_has(&f->own, ip) ? PEER_OURS : PEER_OK, facts);

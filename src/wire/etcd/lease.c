@@ -78,7 +78,8 @@ int etcd_lease_key_parse(struct pb_bytes key, struct lease *ret, struct err *err
 	return 0;
 }
 
-void etcd_lease_value_format(const struct lease *l, const struct netconf *net, struct text *ret)
+void etcd_lease_value_format(const struct lease *l, const struct offer *offer,
+			     const struct netconf *net, struct text *ret)
 {
 	const struct lease_half *v4 = &l->half[IPV4], *v6 = &l->half[IPV6];
 	char ip[IP_STRLEN];
@@ -91,11 +92,12 @@ void etcd_lease_value_format(const struct lease *l, const struct netconf *net, s
 		text_add(ret, "null");
 	if (l->backend != BACKEND_NONE)
 		text_add(ret, ",\"BackendType\":\"%s\"", backend_name(l->backend));
-	for (size_t i = 0; i < IPV__COUNT && backend_data_exists(l->backend); i++) {
-		if (!mac_is_set(&l->half[i].mac))
-			continue;
-		text_add(ret, ",\"%s\":", data_keys[i]);
-		backend_data_format(l->backend, net, &l->half[i], ret);
+	for (int i = 0; i < IPV__COUNT; i++) {
+		char data[ETCD_LEASE_VALUE_SIZE] = "";
+
+		backend_data_format(l, offer, i, net, &TEXT(data));
+		if (data[0])
+			text_add(ret, ",\"%s\":%s", data_keys[i], data);
 	}
 	text_add(ret, "}");
 }
@@ -114,17 +116,23 @@ static int ip_decode(json_t *object, const char *name, bool v4, struct ip *ret, 
 	return 0;
 }
 
-static int data_decode(json_t *object, uint8_t backend, bool v6, struct lease_half *ret,
+static int data_decode(json_t *object, bool v6, struct lease *ret, struct offer *ret_offer,
 		       struct err *err)
 {
 	json_t *data = NULL;
+	struct err why;
 	int r = gojson_get_object(object, data_keys[v6], &data, err);
 
-	return r < 0 || !data ? r : backend_data_decode(backend, data, data_keys[v6], ret, err);
+	if (r < 0 || !data)
+		return r;
+	r = backend_data_decode(ret->backend, data, &ret->half[v6], &ret_offer->half[v6], &why);
+	return r < 0 ? err_set(err, r, "%s.%s", data_keys[v6], why.text) : 0;
 }
 
-static int object_decode(json_t *object, struct lease *ret, struct err *err)
+static int object_decode(json_t *object, struct lease *ret, struct offer *ret_offer,
+			 struct err *err)
 {
+	struct offer offer = {0};
 	struct lease l = {0};
 	int r;
 
@@ -141,15 +149,18 @@ static int object_decode(json_t *object, struct lease *ret, struct err *err)
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		/* If the backend has no members, whatever is there is ignored. */
 		if (r == 0 && backend_data_exists(l.backend))
-			r = data_decode(object, l.backend, v6, &l.half[v6], err);
+			r = data_decode(object, v6, &l, &offer, err);
 		l.half[v6].subnet = ret->half[v6].subnet;
 	}
 	if (r == 0)
 		*ret = l;
+	if (r == 0 && ret_offer)
+		*ret_offer = offer;
 	return r;
 }
 
-int etcd_lease_value_decode(struct pb_bytes value, struct lease *ret, struct err *err)
+static int value_decode(struct pb_bytes value, struct lease *ret, struct offer *ret_offer,
+			struct err *err)
 {
 	json_t *object;
 	int r = gojson_parse((const char *)value.p, value.n, &object, NULL);
@@ -158,13 +169,18 @@ int etcd_lease_value_decode(struct pb_bytes value, struct lease *ret, struct err
 	 * etcd_lease_decode(). */
 	if (r < 0)
 		return err_set(err, -EINVAL, "no JSON object");
-	r = object_decode(object, ret, err);
+	r = object_decode(object, ret, ret_offer, err);
 	json_decref(object);
 	return r;
 }
 
+int etcd_lease_value_decode(struct pb_bytes value, struct lease *ret, struct err *err)
+{
+	return value_decode(value, ret, NULL, err);
+}
+
 int etcd_lease_decode(struct pb_bytes key, struct pb_bytes value, struct lease *ret,
-		      struct err *err)
+		      struct offer *ret_offer, struct err *err)
 {
 	char key_text[SHOWN_SIZE] = "", value_text[SHOWN_SIZE] = "";
 	struct text shown_key = TEXT(key_text), shown_value = TEXT(value_text);
@@ -175,7 +191,7 @@ int etcd_lease_decode(struct pb_bytes key, struct pb_bytes value, struct lease *
 
 	if (r == 0) {
 		what = "value";
-		r = etcd_lease_value_decode(value, &l, &why);
+		r = value_decode(value, &l, ret_offer, &why);
 	}
 	if (r < 0) {
 		text_add_escaped(&shown_key, (const char *)key.p, key.n);

@@ -19,7 +19,7 @@
 #include "wire/pb.h"
 
 #define ETCD_LEASE_KEY_SIZE   100 /* both subnets and a terminator, without the prefix */
-#define ETCD_LEASE_VALUE_SIZE 400 /* the longest value that we write, with a terminator */
+#define ETCD_LEASE_VALUE_SIZE 512 /* the longest value that we write, with a terminator */
 
 /* The key without "<prefix>/subnets/": "10.5.52.0-24". */
 void etcd_lease_key_format(const struct lease *l, struct text *ret);
@@ -27,14 +27,15 @@ void etcd_lease_key_format(const struct lease *l, struct text *ret);
 int etcd_lease_key_parse(struct pb_bytes key, struct lease *ret, struct err *err);
 
 /* The value of our own lease in the network `net`. */
-void etcd_lease_value_format(const struct lease *l, const struct netconf *net, struct text *ret);
+void etcd_lease_value_format(const struct lease *l, const struct offer *offer,
+			     const struct netconf *net, struct text *ret);
 /* Sets everything in `ret` but its subnets. JSON follows Go's rules: names match in any case,
  * unknown names are ignored, null leaves a field unset. A backend that this build does not have
  * becomes BACKEND_NONE. 0 or -EINVAL. */
 int etcd_lease_value_decode(struct pb_bytes value, struct lease *ret, struct err *err);
 
-/* Decodes key and value. An error message shows both. */
+/* Decodes key and value. An error message shows both. `ret_offer` may be NULL. */
 int etcd_lease_decode(struct pb_bytes key, struct pb_bytes value, struct lease *ret,
-		      struct err *err);
+		      struct offer *ret_offer, struct err *err);
 
 #endif

@@ -181,7 +181,7 @@ static int value_get(const struct kube_node *n, enum kube_ann ann, const char **
 }
 
 static int data_decode(const struct kube_node *n, enum kube_ann ann, uint8_t backend,
-		       struct lease_half *ret, struct err *err)
+		       struct lease_half *ret, struct offer_half *ret_offer, struct err *err)
 {
 	const char *text = "";
 	struct err why;
@@ -193,20 +193,17 @@ static int data_decode(const struct kube_node *n, enum kube_ann ann, uint8_t bac
 	/* The message of gojson_parse() is not used: it quotes the input, and so does ours. */
 	if (gojson_parse(text, strlen(text), &data, NULL) < 0)
 		return complain(err, n, kube_ann_suffixes[ann], "no JSON", text);
-	r = json_is_object(data)
-		    ? backend_data_decode(backend, data, kube_ann_suffixes[ann], ret, &why)
-		    : 1;
+	r = backend_data_decode(backend, json_is_object(data) ? data : NULL, ret, ret_offer, &why);
 	json_decref(data);
-	if (r != 0)
-		return complain(err, n, kube_ann_suffixes[ann], "VtepMAC is no MAC address", text);
-	return 0;
+	return r < 0 ? complain(err, n, kube_ann_suffixes[ann], why.text, text) : 0;
 }
 
 /* Fills in the rest of a half whose subnet is known. If the half is missing or bad, its subnet
  * becomes unset. 0, also if it is missing. */
 static int half_decode(const struct kube_node *n, const struct half *h, uint8_t backend,
-		       struct lease_half *half, struct err *err)
+		       struct lease_half *half, struct offer *offer, struct err *err)
 {
+	struct offer_half offered = {0};
 	struct lease_half found = {.subnet = half->subnet};
 	const char *text = "";
 	int r;
@@ -222,11 +219,12 @@ static int half_decode(const struct kube_node *n, const struct half *h, uint8_t 
 		r = complain(err, n, kube_ann_suffixes[h->ip],
 			     h->v6 ? "no IPv6 address" : "no IPv4 address", text);
 	if (r == 0 && backend_data_exists(backend))
-		r = data_decode(n, h->data, backend, &found, err);
+		r = data_decode(n, h->data, backend, &found, &offered, err);
 	if (r < 0)
 		return r;
 	found.overwritten = kube_lease_is_overwritten(&n->anns, h->v6, &(struct ip){0});
 	*half = found;
+	offer->half[h->v6] = offered;
 	return 0;
 }
 
@@ -247,26 +245,28 @@ static bool is_managed(const struct kube_node *n)
 }
 
 int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const struct cidr *subnet6,
-		  struct lease *ret, struct err *err)
+		  struct lease *ret, struct offer *ret_offer, struct err *err)
 {
+	struct offer offer = {0};
 	struct lease l = {
 		.half = {{.subnet = *subnet}, {.subnet = *subnet6}},
 		.backend = backend_named(kube_anns_get(&n->anns, KUBE_ANN_BACKEND_TYPE), false),
 		.since = (uint64_t)MAX(0, n->created_s),
 	};
 	struct err e, e6;
-	int r, r6;
+	int r = 0, r6 = 0;
 
 	if (!is_managed(n))
 		return KUBE_LEASE_IGNORED;
-	if (l.backend == BACKEND_NONE) {
-		*ret = l;
-		return KUBE_LEASE_WHOLE;
+	if (l.backend != BACKEND_NONE) {
+		r = half_decode(n, &halves[IPV4], l.backend, &l.half[IPV4], &offer, &e);
+		r6 = half_decode(n, &halves[IPV6], l.backend, &l.half[IPV6], &offer, &e6);
 	}
-	r = half_decode(n, &halves[IPV4], l.backend, &l.half[IPV4], &e);
-	r6 = half_decode(n, &halves[IPV6], l.backend, &l.half[IPV6], &e6);
-	if (cidr_is_set(&l.half[IPV4].subnet) || cidr_is_set(&l.half[IPV6].subnet)) {
+	if (l.backend == BACKEND_NONE || cidr_is_set(&l.half[IPV4].subnet) ||
+	    cidr_is_set(&l.half[IPV6].subnet)) {
 		*ret = l;
+		if (ret_offer)
+			*ret_offer = offer;
 		return join(r, &e, r6, &e6, err);
 	}
 	if (r == 0 && r6 == 0)
@@ -288,7 +288,7 @@ int kube_lease_decode(const struct kube_node *n, struct lease *ret, struct err *
 	r = kube_lease_cidrs(n, &subnet, &subnet6, &e);
 	if (r < 0 || r == KUBE_LEASE_UNASSIGNED)
 		return err_set(err, r, "%s", e.text);
-	r2 = kube_lease_of(n, &subnet, &subnet6, ret, &e2);
+	r2 = kube_lease_of(n, &subnet, &subnet6, ret, NULL, &e2);
 	if (r == KUBE_LEASE_HALF && r2 == KUBE_LEASE_WHOLE)
 		return err_set(err, r, "%s", e.text);
 	if (r == KUBE_LEASE_HALF)
@@ -298,8 +298,9 @@ int kube_lease_decode(const struct kube_node *n, struct lease *ret, struct err *
 
 /* ---- annotations of our Node ---- */
 
-static void half_publish(const struct half *h, const struct lease *lease, const struct netconf *net,
-			 const struct kube_anns *have, struct kube_anns *ret)
+static void half_publish(const struct half *h, const struct lease *lease, const struct offer *offer,
+			 const struct netconf *net, const struct kube_anns *have,
+			 struct kube_anns *ret)
 {
 	const struct lease_half *l = &lease->half[h->v6];
 	char ip[IP_STRLEN], data[KUBE_ANN_SIZE] = "", said[KUBE_ANN_SIZE];
@@ -308,7 +309,7 @@ static void half_publish(const struct half *h, const struct lease *lease, const 
 
 	if (!ip_is_set(&l->public_ip))
 		return;
-	backend_data_format(lease->backend, net, l, &t);
+	backend_data_format(lease, offer, h->v6, net, &t);
 	kube_anns_set(ret, h->data, data[0] ? data : "null"); /* as flannel writes it */
 	trim(kube_anns_get(have, h->overwrite), said);
 	if (kube_lease_address(have, h->overwrite, h->v6, &was) < 0)
@@ -317,12 +318,13 @@ static void half_publish(const struct half *h, const struct lease *lease, const 
 		      is_address(said, h->v6, &was) ? said : ip_format(&l->public_ip, ip));
 }
 
-void kube_lease_annotations(const struct lease *l, const struct netconf *net,
-			    const struct kube_anns *have, struct kube_anns *ret)
+void kube_lease_annotations(const struct lease *l, const struct offer *offer,
+			    const struct netconf *net, const struct kube_anns *have,
+			    struct kube_anns *ret)
 {
 	*ret = (struct kube_anns){0};
 	kube_anns_set(ret, KUBE_ANN_SUBNET_MANAGER, "true");
 	kube_anns_set(ret, KUBE_ANN_BACKEND_TYPE, backend_name(l->backend));
 	for (size_t i = 0; i < ARRAY_SIZE(halves); i++)
-		half_publish(&halves[i], l, net, have, ret);
+		half_publish(&halves[i], l, offer, net, have, ret);
 }

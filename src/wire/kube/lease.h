@@ -41,9 +41,9 @@ void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret);
 /* The lease of a Node whose networks the caller knows. The subnet of a half that is missing or bad
  * becomes unset: `ret` has only the subnets that the node uses. WHOLE, HALF, IGNORED, or -EINVAL if
  * no half is left. If this build does not have the lease's backend, both subnets stay, and the
- * other annotations are not read. */
+ * other annotations are not read. `ret_offer` may be NULL. */
 int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const struct cidr *subnet6,
-		  struct lease *ret, struct err *err);
+		  struct lease *ret, struct offer *ret_offer, struct err *err);
 
 /* kube_lease_cidrs() and kube_lease_of() in one. A Node that is both IGNORED and UNASSIGNED is
  * IGNORED. */
@@ -64,7 +64,8 @@ bool kube_lease_is_overwritten(const struct kube_anns *anns, bool v6, const stru
  * writes, for each half that exists. `have` are its present annotations. An address in
  * public-ip-overwrite or public-ipv6-overwrite is published instead of the lease's. If the text
  * there is no address, the published address stays as it is; an empty text has no effect. */
-void kube_lease_annotations(const struct lease *l, const struct netconf *net,
-			    const struct kube_anns *have, struct kube_anns *ret);
+void kube_lease_annotations(const struct lease *l, const struct offer *offer,
+			    const struct netconf *net, const struct kube_anns *have,
+			    struct kube_anns *ret);
 
 #endif

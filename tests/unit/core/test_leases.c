@@ -76,7 +76,7 @@ static void test_who_is_a_peer(void **state)
 			l.backend = BACKEND_NONE;
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_put(&t, &l);
+		leases_put(&t, &l, NULL);
 		leases_judge(&t, &self, &a, &text, &v);
 		if (t.n != 1 || t.peers[0].state[IPV4] != rows[i].state)
 			fail_msg("%s: %s", rows[i].subnet,
@@ -144,8 +144,8 @@ static void test_of_two_that_cannot_be_both(void **state)
 		self.own = net.given ? &own : NULL;
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_put(&t, &both[i % 2]);
-		leases_put(&t, &both[1 - i % 2]);
+		leases_put(&t, &both[i % 2], NULL);
+		leases_put(&t, &both[1 - i % 2], NULL);
 		leases_judge(&t, &self, &a, &text, &v);
 		if ((t.peers[0].state[IPV4] == PEER_OK) != rows[row].first_ok ||
 		    (t.peers[1].state[IPV4] == PEER_OK) != rows[row].second_ok)
@@ -180,7 +180,7 @@ static void test_of_two_with_one_mac_the_older_stays(void **state)
 		both[1].since = rows[i].since[1];
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_replace(&t, both, 2);
+		leases_replace(&t, both, NULL, 2);
 		leases_judge(&t, &self, &a, &text, &v);
 		assert_int_equal(t.peers[rows[i].stays].state[IPV4], PEER_OK);
 		assert_int_equal(t.peers[1 - rows[i].stays].state[IPV4], PEER_REFUSED);
@@ -215,7 +215,7 @@ static void test_our_address_in_a_subnet(void **state)
 
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_put(&t, &l);
+		leases_put(&t, &l, NULL);
 		leases_judge(&t, &self, &a, &text, &v);
 		if (t.n != 1 || t.peers[0].state[IPV4] != rows[i].state)
 			fail_msg("%s: %s", rows[i].subnet, notes);
@@ -289,8 +289,8 @@ static void test_halves(void **state)
 
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_put(&t, &first);
-		leases_put(&t, &l);
+		leases_put(&t, &first, NULL);
+		leases_put(&t, &l, NULL);
 		leases_judge(&t, &self, &a, &text, &v);
 		p = &t.peers[t.n - 1];
 		if (rows[i].subnet[3] == '9') /* 10.99 comes before 10.244 */
@@ -324,7 +324,7 @@ static void test_a_family_that_is_off(void **state)
 	(void)state;
 	arena_init(&a, 0);
 	leases_init(&t);
-	leases_put(&t, &l);
+	leases_put(&t, &l, NULL);
 	leases_judge(&t, &self, &a, &text, &v);
 	assert_int_equal(t.peers[0].state[IPV4], PEER_OK);
 	assert_int_equal(t.peers[0].state[IPV6], PEER_ABSENT);
@@ -351,7 +351,7 @@ static void test_many_refused_are_counted(void **state)
 		struct lease l = lease("10.99.0.0/24", "192.168.0.9", MAC(5));
 
 		l.half[IPV4].subnet.ip = ip_add(&l.half[IPV4].subnet.ip, i << 8);
-		leases_put(&t, &l);
+		leases_put(&t, &l, NULL);
 	}
 	leases_judge(&t, &self, &a, &text, &v);
 	assert_int_equal(v.n_refused, 300);
@@ -374,16 +374,16 @@ static void test_changes_and_what_is_none(void **state)
 	(void)state;
 	leases_init(&t);
 	assert_false(leases_gone(&t, &a));
-	assert_true(leases_put(&t, &a));
-	assert_false(leases_put(&t, &a));
+	assert_true(leases_put(&t, &a, NULL));
+	assert_false(leases_put(&t, &a, NULL));
 	leases_settle(&t);
-	assert_false(leases_put(&t, &a));
-	assert_true(leases_put(&t, &b));
+	assert_false(leases_put(&t, &a, NULL));
+	assert_true(leases_put(&t, &b, NULL));
 	assert_true(leases_gone(&t, &b));
 	assert_false(leases_gone(&t, &b));
 	leases_settle(&t);
 	assert_int_equal(t.n, 0);
-	leases_replace(&t, two, 2);
+	leases_replace(&t, two, NULL, 2);
 	assert_int_equal(t.n, 2);
 	assert_true(lease_eq(&t.peers[0].lease, &a));
 	assert_ptr_equal(leases_find_earlier(&t, 0, &a.half[IPV4].public_ip), &t.peers[0].lease);
@@ -396,7 +396,7 @@ static void test_changes_and_what_is_none(void **state)
 	assert_int_equal(leases_list_end(&t), 2);
 	assert_int_equal(t.n, 1);
 	assert_true(lease_eq(&t.peers[0].lease, &a));
-	leases_replace(&t, NULL, 0);
+	leases_replace(&t, NULL, NULL, 0);
 	assert_int_equal(t.n, 0);
 	leases_fini(&t);
 }
@@ -413,22 +413,22 @@ static void test_which_are_new(void **state)
 	(void)state;
 	arena_init(&arena, 0);
 	leases_init(&t);
-	leases_put(&t, &a);
+	leases_put(&t, &a, NULL);
 	assert_int_equal(leases_take_new(&t, &arena, &new), 1);
 	assert_true(lease_eq(&new[0].lease, &a));
 	assert_int_equal(leases_take_new(&t, &arena, &new), 0);
-	leases_put(&t, &changed);
-	leases_put(&t, &b);
+	leases_put(&t, &changed, NULL);
+	leases_put(&t, &b, NULL);
 	assert_int_equal(leases_take_new(&t, &arena, &new), 1);
 	assert_true(lease_eq(&new[0].lease, &b));
 	/* The new one may have the subnet of the one that is gone. */
 	leases_gone(&t, &b);
-	leases_put(&t, &(struct lease){.node = 7, .half[IPV4] = b.half[IPV4]});
+	leases_put(&t, &(struct lease){.node = 7, .half[IPV4] = b.half[IPV4]}, NULL);
 	assert_int_equal(leases_take_new(&t, &arena, &new), 0);
 	assert_int_equal(leases_take_new(&t, &arena, &new), 0);
 	for (uint32_t i = 0; i <= LEASES_TAIL; i++) {
 		b.half[IPV4].subnet.ip = ip_from_v4(0x0af50000 + (i << 8));
-		leases_put(&t, &b);
+		leases_put(&t, &b, NULL);
 	}
 	assert_int_equal(leases_take_new(&t, &arena, &new), 0);
 	leases_fini(&t);
@@ -447,7 +447,7 @@ static void test_earlier_lease_of_our_node(void **state)
 	all[0].node = 11;
 	all[1].node = 12;
 	leases_init(&t);
-	leases_replace(&t, all, 2);
+	leases_replace(&t, all, NULL, 2);
 	assert_true(lease_eq(leases_find_earlier(&t, 12, &ip), &all[1]));
 	assert_null(leases_find_earlier(&t, 13, &ip));
 	assert_null(leases_find_earlier(&t, 0, &ip));
@@ -455,7 +455,7 @@ static void test_earlier_lease_of_our_node(void **state)
 	all[0] = (struct lease){.backend = BACKEND_VXLAN};
 	cidr_parse("fd00:10:244:1::/64", &all[0].half[IPV6].subnet);
 	ip_parse("2001:db8::2", &all[0].half[IPV6].public_ip);
-	leases_replace(&t, all, 1);
+	leases_replace(&t, all, NULL, 1);
 	assert_true(lease_eq(leases_find_earlier(&t, 0, &all[0].half[IPV6].public_ip), &all[0]));
 	ip_parse("2001:db8::3", &ip);
 	assert_null(leases_find_earlier(&t, 0, &ip));
@@ -508,7 +508,7 @@ static void test_ipv6_alone(void **state)
 		mac_parse(rows[i].mac6, &l.half[IPV6].mac);
 		arena_init(&a, 0);
 		leases_init(&t);
-		leases_put(&t, &l);
+		leases_put(&t, &l, NULL);
 		leases_judge(&t, &self, &a, &text, &v);
 		if (t.peers[0].state[IPV6] != rows[i].want || t.peers[0].state[IPV4] != PEER_ABSENT)
 			fail_msg("%s: %s", rows[i].subnet6,
@@ -543,8 +543,8 @@ static void test_one_subnet_of_two_nodes(void **state)
 	a.since = 200;
 	b.node = 7;
 	b.since = 100; /* the older one keeps it, in any order of the table */
-	assert_true(leases_put(&t, &a));
-	assert_true(leases_put(&t, &b));
+	assert_true(leases_put(&t, &a, NULL));
+	assert_true(leases_put(&t, &b, NULL));
 	leases_judge(&t, &self, &arena, &text, &v);
 	assert_int_equal(t.n, 2);
 	assert_int_equal(v.n_ok, 1);
@@ -576,7 +576,7 @@ static void test_a_list_holds_each_subnet_once(void **state)
 
 	(void)state;
 	leases_init(&t);
-	leases_replace(&t, all, ARRAY_SIZE(all));
+	leases_replace(&t, all, NULL, ARRAY_SIZE(all));
 	assert_int_equal(t.n, 3);
 	for (size_t i = 0; i < t.n; i++) {
 		char buf[CIDR_STRLEN], want[CIDR_STRLEN];

@@ -90,7 +90,7 @@ static struct buf encode(const struct peers_file *h, const struct lease *leases,
 	with_n.n_leases = n;
 	peers_file_begin(&out, &with_n, into_buf, &b);
 	for (size_t i = 0; i < n; i++)
-		peers_file_add(&out, &leases[i]);
+		peers_file_add(&out, &leases[i], NULL);
 	assert_int_equal(peers_file_end(&out), 0);
 	return b;
 }
@@ -135,11 +135,11 @@ static void what_is_written_is_read(void **state _unused_)
 	assert_true(ip_eq(&f.told_ip6, &head()->told_ip6));
 	assert_int_equal(f.n_leases, n);
 	for (size_t i = 0; i < n; i++) {
-		assert_true(peers_file_next(&f, &l));
+		assert_true(peers_file_next(&f, &l, NULL));
 		assert_true(lease_eq(&l, &leases[i]));
 		assert_int_equal(l.since, leases[i].since);
 	}
-	assert_false(peers_file_next(&f, &l));
+	assert_false(peers_file_next(&f, &l, NULL));
 	free(b.p);
 }
 
@@ -152,7 +152,7 @@ static void nothing_is_a_file_too(void **state _unused_)
 	assert_int_equal(decode(&b, &f, NULL), 0);
 	assert_int_equal(f.own_expires_s, -1);
 	assert_int_equal(f.source.n + f.machine.n + f.netconf.n + f.n_leases, 0);
-	assert_false(peers_file_next(&f, &l));
+	assert_false(peers_file_next(&f, &l, NULL));
 	free(b.p);
 }
 
@@ -204,7 +204,7 @@ static void many_are_streamed(void **state _unused_)
 	assert_in_range(b.longest, 1, 4096);
 	assert_in_range(b.n, 1, n * 30);
 	assert_int_equal(decode(&b, &f, NULL), 0);
-	for (i = 0; peers_file_next(&f, &l); i++)
+	for (i = 0; peers_file_next(&f, &l, NULL); i++)
 		assert_true(lease_eq(&l, &leases[i]));
 	assert_int_equal(i, n);
 	free(b.p);
@@ -220,7 +220,7 @@ static void a_full_disk_is_told(void **state _unused_)
 	h.n_leases = 1000;
 	peers_file_begin(&out, &h, into_buf, &b);
 	for (int i = 0; i < 1000; i++)
-		peers_file_add(&out, &h.own);
+		peers_file_add(&out, &h.own, NULL);
 	assert_int_equal(peers_file_end(&out), -ENOSPC);
 	assert_int_equal(b.pieces, 2); /* not once more */
 	free(b.p);

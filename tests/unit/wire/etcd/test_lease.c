@@ -127,7 +127,7 @@ static void value_round_trips_byte_for_byte(void **state _unused_)
 		assert_int_equal(etcd_lease_value_decode(bytes(rows[i].text), &l, NULL), 0);
 		backend_choose(&net, BACKEND_VXLAN);
 		conf_set(&net, "VNI", rows[i].vni);
-		etcd_lease_value_format(&l, &net, &t);
+		etcd_lease_value_format(&l, NULL, &net, &t);
 		assert_string_equal(buf, rows[i].text);
 	}
 }
@@ -170,7 +170,7 @@ static const struct {
 	{"{" V4 ",\"BackendType\":\"vxlan\",\"BackendData\":{\"VtepMAC\":\"c6:d2:32:6f:8f\"}}",
 	 "BackendData.VtepMAC is no MAC address"},
 	{"{" V4 ",\"BackendType\":\"vxlan\",\"BackendV6Data\":{\"VtepMAC\":7}}",
-	 "VtepMAC: must be a string, is a number"},
+	 "BackendV6Data.VtepMAC is no MAC address"},
 };
 
 static void decodes_values(void **state _unused_)
@@ -199,18 +199,20 @@ static void story_names_key_and_value_escaped(void **state _unused_)
 	struct lease l;
 	struct err err;
 
-	assert_int_equal(etcd_lease_decode(bytes("10.5.1.0"), bytes("{}"), &l, &err), -EINVAL);
+	assert_int_equal(etcd_lease_decode(bytes("10.5.1.0"), bytes("{}"), &l, NULL, &err),
+			 -EINVAL);
 	assert_string_equal(err.text,
 			    "bad key: no subnet of the form 10.5.52.0-24: key \"10.5.1.0\", "
 			    "value \"{}\"");
-	assert_int_equal(etcd_lease_decode(bytes("10.5.1.0-24"), bytes("\"\n\x1b[2J"), &l, &err),
-			 -EINVAL);
+	assert_int_equal(
+		etcd_lease_decode(bytes("10.5.1.0-24"), bytes("\"\n\x1b[2J"), &l, NULL, &err),
+		-EINVAL);
 	assert_string_equal(err.text, "bad value: no JSON object: key \"10.5.1.0-24\", value "
 				      "\"\\x22\\x0a\\x1b[2J\"");
 	/* The reason survives a long key and a long value. */
 	memset(text, '\n', sizeof(text) - 1);
 	text[sizeof(text) - 1] = '\0';
-	assert_int_equal(etcd_lease_decode(bytes(text), bytes(text), &l, &err), -EINVAL);
+	assert_int_equal(etcd_lease_decode(bytes(text), bytes(text), &l, NULL, &err), -EINVAL);
 	assert_memory_equal(err.text, "bad key: too long for a lease's key: key \"\\x0a", 46);
 	assert_non_null(strstr(err.text, ", value \"\\x0a\\x0a"));
 }
@@ -236,7 +238,7 @@ static void longest_fits(void **state _unused_)
 	t = (struct text)TEXT(value);
 	backend_choose(&net, BACKEND_VXLAN);
 	conf_set(&net, "VNI", UINT32_MAX);
-	etcd_lease_value_format(&l, &net, &t);
+	etcd_lease_value_format(&l, NULL, &net, &t);
 	assert_false(t.cut);
 }
 
@@ -245,9 +247,9 @@ static void key_and_value_make_a_lease(void **state _unused_)
 	char subnet[CIDR_STRLEN], ip[IP_STRLEN];
 	struct lease l = {0};
 
-	assert_int_equal(
-		etcd_lease_decode(bytes("10.5.1.0-24&fd00:5:1::-64"), bytes(value_v6), &l, NULL),
-		0);
+	assert_int_equal(etcd_lease_decode(bytes("10.5.1.0-24&fd00:5:1::-64"), bytes(value_v6), &l,
+					   NULL, NULL),
+			 0);
 	assert_string_equal(cidr_format(&l.half[IPV4].subnet, subnet), "10.5.1.0/24");
 	assert_string_equal(cidr_format(&l.half[IPV6].subnet, subnet), "fd00:5:1::/64");
 	assert_string_equal(ip_format(&l.half[IPV4].public_ip, ip), "192.168.64.3");
@@ -256,7 +258,8 @@ static void key_and_value_make_a_lease(void **state _unused_)
 	assert_int_equal(l.half[IPV4].mac.b[5], 0x44);
 	assert_int_equal(l.half[IPV6].mac.b[5], 0x45);
 	/* A broken value leaves what was there. */
-	assert_int_equal(etcd_lease_decode(bytes("10.5.2.0-24"), bytes("{}"), &l, NULL), -EINVAL);
+	assert_int_equal(etcd_lease_decode(bytes("10.5.2.0-24"), bytes("{}"), &l, NULL, NULL),
+			 -EINVAL);
 	assert_string_equal(cidr_format(&l.half[IPV4].subnet, subnet), "10.5.1.0/24");
 }
 

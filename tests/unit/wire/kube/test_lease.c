@@ -251,11 +251,11 @@ static void takes_networks_from_elsewhere(void **state _unused_)
 	assert_int_equal(kube_lease_cidrs(&n, &subnet, &subnet6, NULL), KUBE_LEASE_UNASSIGNED);
 	assert_true(cidr_parse("10.244.1.0/24", &subnet));
 	assert_true(cidr_parse("fd00:244:1::/64", &subnet6));
-	assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL), KUBE_LEASE_WHOLE);
+	assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL, NULL), KUBE_LEASE_WHOLE);
 	assert_string_equal(lease_format(&l, text), V4 ", " V6);
 	assert_int_equal(l.since, 0);
 	kube_anns_set(&n.anns, KUBE_ANN_SUBNET_MANAGER, "false");
-	assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL), KUBE_LEASE_IGNORED);
+	assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL, NULL), KUBE_LEASE_IGNORED);
 }
 
 /* All ten, as "suffix=value ". */
@@ -281,7 +281,7 @@ static void publishes_what_flannel_would(void **state _unused_)
 	};
 
 	backend_choose(&net, BACKEND_VXLAN);
-	kube_lease_annotations(&l, &net, &have, &anns);
+	kube_lease_annotations(&l, NULL, &net, &have, &anns);
 	print_anns(&anns, got, sizeof(got));
 	assert_string_equal(got, "kube-subnet-manager=true backend-type=vxlan backend-data=" DATA
 				 " public-ip=192.168.64.1 ");
@@ -289,7 +289,7 @@ static void publishes_what_flannel_would(void **state _unused_)
 	l.half[IPV6].mac = (struct mac){{0xc6, 0xd2, 0x32, 0x6f, 0x8f, 0x45}};
 	kube_anns_set(&have, KUBE_ANN_PUBLIC_IP_OVERWRITE, "203.0.113.9");
 	kube_anns_set(&have, KUBE_ANN_PUBLIC_IPV6_OVERWRITE, "");
-	kube_lease_annotations(&l, &net, &have, &anns);
+	kube_lease_annotations(&l, NULL, &net, &have, &anns);
 	print_anns(&anns, got, sizeof(got));
 	assert_string_equal(got, "kube-subnet-manager=true backend-type=vxlan backend-data=" DATA
 				 " backend-v6-data=" DATA6
@@ -297,14 +297,14 @@ static void publishes_what_flannel_would(void **state _unused_)
 	/* host-gw has no data, and flannel writes that as null. */
 	l.backend = net.backend = BACKEND_HOST_GW;
 	have = (struct kube_anns){0};
-	kube_lease_annotations(&l, &net, &have, &anns);
+	kube_lease_annotations(&l, NULL, &net, &have, &anns);
 	print_anns(&anns, got, sizeof(got));
 	assert_string_equal(got, "kube-subnet-manager=true backend-type=host-gw backend-data=null "
 				 "backend-v6-data=null public-ip=192.168.64.1 "
 				 "public-ipv6=fd00:64::1 ");
 	/* IPv6 alone says nothing of IPv4. */
 	l.half[IPV4] = (struct lease_half){0};
-	kube_lease_annotations(&l, &net, &have, &anns);
+	kube_lease_annotations(&l, NULL, &net, &have, &anns);
 	assert_null(kube_anns_get(&anns, KUBE_ANN_PUBLIC_IP));
 	assert_null(kube_anns_get(&anns, KUBE_ANN_BACKEND_DATA));
 }
@@ -334,7 +334,7 @@ static void overwrites_as_people_write_them(void **state _unused_)
 		kube_anns_set(&have, KUBE_ANN_PUBLIC_IP_OVERWRITE, writings[i].overwrite);
 		if (writings[i].was)
 			kube_anns_set(&have, KUBE_ANN_PUBLIC_IP, writings[i].was);
-		kube_lease_annotations(&l, &net, &have, &anns);
+		kube_lease_annotations(&l, NULL, &net, &have, &anns);
 		assert_string_equal(kube_anns_get(&anns, KUBE_ANN_PUBLIC_IP), writings[i].want);
 	}
 }
@@ -436,13 +436,13 @@ static void knows_overwrites(void **state _unused_)
 			      "{\"VtepMAC\":\"02:00:00:00:00:02\"}");
 		if (words[i].value)
 			kube_anns_set(&n.anns, KUBE_ANN_PUBLIC_IP_OVERWRITE, words[i].value);
-		assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, &err), 0);
+		assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL, &err), 0);
 		assert_int_equal(l.half[IPV4].overwritten, words[i].peers);
 		assert_false(l.half[IPV6].overwritten);
 		assert_int_equal(kube_lease_is_overwritten(&n.anns, false, &ours), words[i].ours);
 		assert_false(kube_lease_is_overwritten(&n.anns, true, &ours));
 		kube_anns_set(&n.anns, KUBE_ANN_PUBLIC_IPV6_OVERWRITE, "2001:db8::8");
-		assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, &err), 0);
+		assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL, &err), 0);
 		assert_true(l.half[IPV6].overwritten);
 	}
 }

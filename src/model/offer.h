@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_OFFER_H
+#define MODEL_OFFER_H
+/* An offer: what a node publishes for its backend, and what has no room in its lease.
+ *
+ * It travels beside the lease; NULL means an empty one. The lease table keeps only the bytes that
+ * are in use, so a cluster whose backend needs no offers pays nothing for them.
+ */
+
+#include "model/ip.h"
+
+#define WG_KEY_BYTES  32
+#define WG_KEY_STRLEN 45 /* as base64, terminated */
+
+/* A key of WireGuard: public, private or shared. */
+struct wg_key {
+	uint8_t b[WG_KEY_BYTES];
+};
+
+bool wg_key_is_set(const struct wg_key *k);
+int wg_key_cmp(const struct wg_key *a, const struct wg_key *b);
+bool wg_key_eq(const struct wg_key *a, const struct wg_key *b);
+/* Base64 of 32 bytes; white space is ignored. */
+bool wg_key_parse(const char *text, size_t n, struct wg_key *ret);
+const char *wg_key_format(const struct wg_key *k, char buf[WG_KEY_STRLEN]);
+
+#define OFFER_TEXT_SIZE 256
+
+struct offer_half {
+	struct wg_key key; /* public */
+	uint16_t port;	   /* on which the node listens; 0 = the configured one */
+};
+
+struct offer {
+	struct offer_half half[IPV__COUNT];
+	char text[OFFER_TEXT_SIZE]; /* what follows its terminator may not be there */
+};
+
+extern const struct offer offer_none;
+
+/* The bytes that are in use, an even number; 0 = it is empty. */
+size_t offer_size(const struct offer *o);
+bool offer_eq(const struct offer *a, const struct offer *b);
+/* A whole struct, also of an offer that is kept without its unused bytes. */
+struct offer offer_copy(const struct offer *o);
+
+/* The offers of a lease table, one behind the other. */
+struct offers {
+	uint8_t *bytes;
+	size_t n_bytes, room_bytes;
+};
+
+/* `at`: peer.offer. Never NULL; valid until the table changes. */
+const struct offer *offers_at(const struct offers *all, uint32_t at);
+
+#endif
