@@ -56,15 +56,23 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 	case NETCONF_NETWORK6:
 	case NETCONF_IP:
 	case NETCONF_IP6:
+	case NETCONF_TEXT:
+	case NETCONF_SECRET:
 	case NETCONF__COUNT:
-		abort(); /* no backend has such a key */
+		abort(); /* no number */
 	}
 }
 
-/* The value of a default such as "0", "8472" or "true". */
-static uint32_t number_of(const char *fallback)
+/* A default is JSON: 8472, true, or a text without escapes. */
+static void set_default(struct netconf *net, const struct netconf_key *key)
 {
-	return strcmp(fallback, "true") == 0 ? 1 : (uint32_t)text_number(fallback);
+	const char *json = key->fallback;
+
+	if (json[0] == '"')
+		memcpy(net->backend_conf + key->offset, json + 1, strlen(json) - 2);
+	else
+		backend_configure(net, key,
+				  strcmp(json, "true") == 0 ? 1 : (uint32_t)text_number(json));
 }
 
 void backend_choose(struct netconf *net, uint8_t number)
@@ -74,7 +82,7 @@ void backend_choose(struct netconf *net, uint8_t number)
 	net->backend = number;
 	memset(net->backend_conf, 0, sizeof(net->backend_conf));
 	for (size_t i = 0; b && i < b->n_keys; i++)
-		backend_configure(net, &b->keys[i], number_of(b->keys[i].fallback));
+		set_default(net, &b->keys[i]);
 }
 
 const char *backend_name(uint8_t number)

@@ -10,7 +10,8 @@
 #include "base/text.h"
 #include "model/ip.h"
 
-#define BACKEND_CONF_BYTES 32 /* room for the configuration of any backend */
+#define NETCONF_TEXT_SIZE  512
+#define BACKEND_CONF_BYTES (4 * NETCONF_TEXT_SIZE) /* room for the configuration of any backend */
 
 struct netconf {
 	bool enabled[IPV__COUNT];
@@ -34,6 +35,8 @@ enum netconf_type {
 	NETCONF_NETWORK6,
 	NETCONF_IP,
 	NETCONF_IP6,
+	NETCONF_TEXT,	/* char[NETCONF_TEXT_SIZE] */
+	NETCONF_SECRET, /* struct wg_key; unset = none. No message shows its value */
 	NETCONF__COUNT,
 };
 

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 #include <string.h>
+#include <strings.h>
 
 #include "backend/backend.h"
 #include "wire/gojson.h"
@@ -15,8 +16,10 @@ static const char *const type_wants[NETCONF__COUNT] = {
 	[NETCONF_NETWORK6] = "an IPv6 network such as \"fd00:10:244::/56\"",
 	[NETCONF_IP] = "an IPv4 address such as \"10.244.16.0\"",
 	[NETCONF_IP6] = "an IPv6 address such as \"fd00:10:244:16::\"",
+	[NETCONF_TEXT] = "a string of at most 511 bytes",
+	[NETCONF_SECRET] = "32 bytes in base64, as `wg genpsk` prints them",
 };
-static_assert(NETCONF__COUNT == 7, "say what the new type wants");
+static_assert(NETCONF__COUNT == 9 && NETCONF_TEXT_SIZE == 512, "say what the new type wants");
 
 static const struct netconf_key keys[] = {
 	{"EnableIPv4", NETCONF_BOOL, offsetof(struct netconf, enabled[IPV4]), "true",
@@ -61,15 +64,25 @@ const char *netconf_type_wants(enum netconf_type type)
 
 #define SHOWN_MAX 60 /* bytes of a value: enough to find it */
 
+static bool mentions_psk(const char *text)
+{
+	while (*text && strncasecmp(text, "psk", 3) != 0)
+		text++;
+	return *text;
+}
+
+/* `v` NULL = it is a secret. An object in the wrong place may contain one, too. */
 static int complain(struct text *t, const char *prefix, const char *key, const char *wanted,
 		    const json_t *v)
 {
-	char *value = MUST(json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII));
+	char *value =
+		v ? MUST(json_dumps(v, JSON_COMPACT | JSON_ENCODE_ANY | JSON_ENSURE_ASCII)) : NULL;
+	const char *shown = value && !mentions_psk(value) ? value : "(not shown)";
 
-	for (char *del = value; (del = strchr(del, 0x7f));)
+	for (char *del = value; del && (del = strchr(del, 0x7f));)
 		*del = '?'; /* the only control character that jansson does not escape */
-	text_add(t, "%s%s: must be %s: %.*s%s\n", prefix, key, wanted, SHOWN_MAX, value,
-		 strlen(value) > SHOWN_MAX ? "..." : "");
+	text_add(t, "%s%s: must be %s: %.*s%s\n", prefix, key, wanted, SHOWN_MAX, shown,
+		 strlen(shown) > SHOWN_MAX ? "..." : "");
 	free(value);
 	return 1;
 }
@@ -119,6 +132,7 @@ static bool decode_ip(const json_t *v, bool v4, struct ip *ret)
 static bool decode_value(const json_t *v, const struct netconf_key *key, void *base)
 {
 	void *p = (char *)base + key->offset;
+	const char *text = decode_text(v);
 	uint32_t number;
 
 	switch (key->type) {
@@ -138,6 +152,13 @@ static bool decode_value(const json_t *v, const struct netconf_key *key, void *b
 	case NETCONF_IP:
 	case NETCONF_IP6:
 		return decode_ip(v, key->type == NETCONF_IP, p);
+	case NETCONF_TEXT:
+		if (!text || strlen(text) >= NETCONF_TEXT_SIZE)
+			return false;
+		memcpy(memset(p, 0, NETCONF_TEXT_SIZE), text, strlen(text));
+		return true;
+	case NETCONF_SECRET:
+		return text && (!text[0] || wg_key_parse(text, strlen(text), p));
 	case NETCONF__COUNT:
 		break;
 	}
@@ -162,7 +183,8 @@ static int decode_keys(const json_t *o, const struct netconf_key *list, size_t n
 		const json_t *v = gojson_get(o, list[i].key);
 
 		if (v && !decode_value(v, &list[i], base))
-			bad += complain(complaints, prefix, list[i].key, key_wants(&list[i], v), v);
+			bad += complain(complaints, prefix, list[i].key, key_wants(&list[i], v),
+					list[i].type == NETCONF_SECRET ? NULL : v);
 	}
 	return bad;
 }
@@ -345,11 +367,23 @@ int netconf_decode_given(const char *json, size_t n, struct netconf *ret, struct
 	return decode(json, n, true, ret, complaints);
 }
 
+static void encode_text(const char *s, struct text *t)
+{
+	text_add(t, "\"");
+	for (; *s; s++) {
+		if ((unsigned char)*s < ' ')
+			text_add(t, "\\u%04x", (unsigned)*s);
+		else
+			text_add(t, "%s%c", *s == '"' || *s == '\\' ? "\\" : "", *s);
+	}
+	text_add(t, "\"");
+}
+
 static void encode_value(const struct netconf_key *key, const void *base, struct text *t)
 {
 	const void *p = (const char *)base + key->offset;
 	const char *comma = t->len && t->buf[t->len - 1] != '{' ? "," : "";
-	char buf[CIDR_STRLEN];
+	char buf[CIDR_STRLEN], secret[WG_KEY_STRLEN];
 
 	switch (key->type) {
 	case NETCONF_BOOL:
@@ -370,6 +404,14 @@ static void encode_value(const struct netconf_key *key, const void *base, struct
 	case NETCONF_IP6:
 		if (ip_is_set(p))
 			text_add(t, "%s\"%s\":\"%s\"", comma, key->key, ip_format(p, buf));
+		break;
+	case NETCONF_TEXT:
+		text_add(t, "%s\"%s\":", comma, key->key);
+		encode_text(p, t);
+		break;
+	case NETCONF_SECRET:
+		if (wg_key_is_set(p))
+			text_add(t, "%s\"%s\":\"%s\"", comma, key->key, wg_key_format(p, secret));
 		break;
 	case NETCONF__COUNT:
 		break;
