@@ -99,6 +99,10 @@ struct transport backend_transport(const struct netconf *net)
 
 	if (b)
 		b->transport(net, &t);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		t.dev[v6] = t.link[v6][0] ? dev_overlay(v6) : DEV_NONE;
+	if (net->enabled[IPV4] && strcmp(t.link[IPV4], t.link[IPV6]) == 0)
+		t.dev[IPV6] = t.dev[IPV4];
 	return t;
 }
 
@@ -122,6 +126,29 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 	if (t.mtu_bytes && t.mtu_bytes < base)
 		base = t.mtu_bytes;
 	return base > t.overhead_bytes[v6] ? base - t.overhead_bytes[v6] : 0;
+}
+
+struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
+			  struct netstate *ret)
+{
+	struct link *l = netstate_append(ret, OBJECT_LINK, 1, a);
+
+	*l = (struct link){
+		.dev = in->transport->dev[v6],
+		.kind = in->transport->kind,
+		.mac = in->mac[v6],
+		.mtu_bytes = in->mtu_bytes[v6],
+		.up = true,
+	};
+	text_copy(l->name, sizeof(l->name), in->transport->link[v6]);
+	text_copy(l->alias, sizeof(l->alias), in->alias);
+	return l;
+}
+
+void backend_addr(const struct backend_input *in, bool v6, struct arena *a, struct netstate *ret)
+{
+	*(struct addr *)netstate_append(ret, OBJECT_ADDR, 1, a) = (struct addr){
+		.dev = in->transport->dev[v6], .cidr = cidr_host(&in->own->half[v6].subnet.ip)};
 }
 
 /* The kernel hashes routes by protocol, scope, preferred source, metric and device, but not by

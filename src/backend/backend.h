@@ -26,14 +26,21 @@ enum {
 
 #define BACKEND_USUAL BACKEND_VXLAN /* of the configurations that Loden comes with */
 
+#define TRANSPORT_UDP 17
+
 /* What other modules need to know about the way between nodes. All zero: plain routes. */
 struct transport {
-	char link[IPV__COUNT][LINK_NAME_SIZE]; /* the overlay's link; "" = none */
-	uint32_t overhead_bytes[IPV__COUNT];   /* what the overlay adds to a packet */
-	uint32_t mtu_bytes;		       /* between nodes, as configured; 0 = the uplink's */
-	const char *module;		       /* of the kernel, that the link needs; NULL = none */
+	/* Of the overlay's links, and the name of the kernel's module; LINK_OTHER = it has none. */
+	enum link_kind kind;
+	/* The link that carries each family; "" = none. Both may have the same. */
+	char link[IPV__COUNT][LINK_NAME_SIZE];
+	enum dev dev[IPV__COUNT];	     /* its role; backend_transport() sets it */
+	uint32_t overhead_bytes[IPV__COUNT]; /* what the overlay adds to a packet */
+	uint32_t mtu_bytes;		     /* between nodes, as configured; 0 = the uplink's */
 	uint32_t vni;
-	uint16_t port;	/* UDP port that other nodes send to; 0 = none */
+	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
+	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
+	bool encrypted;		   /* no packet of pods may go between nodes in any other way */
 	bool guarded;	/* the port needs the port guard: who sends to it, can send to pods */
 	bool by_routes; /* needs uplink.segment, to know which nodes have plain routes */
 };
@@ -117,6 +124,11 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 
 extern const struct backend backend_vxlan, backend_host_gw;
 
+/* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
+struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
+			  struct netstate *ret);
+/* Adds its address, the first one of this node's subnet. */
+void backend_addr(const struct backend_input *in, bool v6, struct arena *a, struct netstate *ret);
 /* The route to the pods of a node on the uplink's segment: through the node's public address. */
 struct route backend_route(const struct backend_input *in, const struct lease_half *half, bool v6);
 

@@ -49,12 +49,12 @@ void node_of_network(const struct netconf *net, const struct lease *own,
 		text_add(&t, "%s", backend_name(net->backend));
 		if (transport.link[v6][0])
 			text_add(&t, " link %s", transport.link[v6]);
-		if (transport.port)
-			text_add(&t, " port %u", transport.port);
+		if (transport.port[v6])
+			text_add(&t, " port %u", transport.port[v6]);
 		if (transport.overhead_bytes[v6])
 			text_add(&t, " overhead %u", transport.overhead_bytes[v6]);
-		if (transport.module)
-			text_add(&t, " module %s", transport.module);
+		if (transport.kind != LINK_OTHER)
+			text_add(&t, " module %s", link_kind_names[transport.kind]);
 		if (own && cidr_is_set(&own->half[v6].subnet))
 			text_add(&t, " subnet %s", cidr_format(&own->half[v6].subnet, buf));
 		if (uplink && ip_is_set(uplink_source(uplink, v6)))

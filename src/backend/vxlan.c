@@ -97,9 +97,10 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->overhead_bytes[IPV4] = OVERHEAD_BYTES;
 	ret->overhead_bytes[IPV6] = OVERHEAD6_BYTES;
 	ret->mtu_bytes = c->mtu_bytes;
-	ret->module = "vxlan";
+	ret->kind = LINK_VXLAN;
 	ret->vni = c->vni;
-	ret->port = c->port ? c->port : PORT_DEFAULT;
+	ret->protocol = TRANSPORT_UDP;
+	ret->port[IPV4] = ret->port[IPV6] = c->port ? c->port : PORT_DEFAULT;
 	ret->guarded = true;
 	ret->by_routes = c->direct_routing;
 }
@@ -143,29 +144,19 @@ struct side {
 
 static void want_link(const struct side *s, struct arena *a, struct netstate *ret)
 {
-	struct link *l = netstate_append(ret, OBJECT_LINK, 1, a);
+	struct link *l = backend_link(s->in, s->v6, a, ret);
 	const struct backend_input *in = s->in;
 	const struct conf *c = conf_of(in->net);
 
-	*l = (struct link){
-		.dev = s->dev,
-		.kind = LINK_VXLAN,
-		.mac = in->mac[s->v6],
-		.mtu_bytes = in->mtu_bytes[s->v6],
-		.up = true,
-		.sums = in->needs.sums,
-		.vxlan =
-			{
-				.vni = c->vni,
-				.port = in->transport->port,
-				.local = *uplink_source(in->uplink, s->v6),
-				.lower = in->uplink->wider_way ? DEV_NONE : DEV_UPLINK,
-				.learning = c->learning,
-				.gbp = c->gbp,
-			},
+	l->sums = in->needs.sums;
+	l->vxlan = (struct link_vxlan){
+		.vni = c->vni,
+		.port = in->transport->port[s->v6],
+		.local = *uplink_source(in->uplink, s->v6),
+		.lower = in->uplink->wider_way ? DEV_NONE : DEV_UPLINK,
+		.learning = c->learning,
+		.gbp = c->gbp,
 	};
-	text_copy(l->name, sizeof(l->name), in->transport->link[s->v6]);
-	text_copy(l->alias, sizeof(l->alias), in->alias);
 }
 
 static bool is_ok(const struct side *s, size_t i)
@@ -250,13 +241,12 @@ static void want_routes(const struct side *s, struct arena *a, struct netstate *
 static void want_side(const struct backend_input *in, bool v6, struct arena *a,
 		      struct netstate *ret)
 {
-	struct side s = {.in = in, .dev = v6 ? DEV_OVERLAY6 : DEV_OVERLAY, .v6 = v6};
+	struct side s = {.in = in, .dev = in->transport->dev[v6], .v6 = v6};
 
 	want_link(&s, a, ret);
 	if (!in->own)
 		return;
-	*(struct addr *)netstate_append(ret, OBJECT_ADDR, 1, a) =
-		(struct addr){.dev = s.dev, .cidr = cidr_host(&in->own->half[v6].subnet.ip)};
+	backend_addr(in, v6, a, ret);
 	for (size_t i = 0; i < in->n_peers; i++) {
 		s.n += is_ok(&s, i);
 		s.n_overlaid += is_overlaid(&s, i);

@@ -5,11 +5,6 @@
 #define RTPROT_KERNEL 2
 #define RTPROT_RA     9
 
-static bool is_vxlan(enum dev dev)
-{
-	return dev == DEV_OVERLAY || dev == DEV_OVERLAY6;
-}
-
 static bool covers(const struct cidr *network, const struct cidr *c)
 {
 	return cidr_is_set(network) && cidr_covers(network, c);
@@ -24,8 +19,8 @@ static bool link_may_go(const struct adopt *rule, const struct link *l)
 {
 	if (l->dev == DEV_SPARE)
 		return !l->has_ports;
-	if (is_vxlan(l->dev))
-		return rule->uninstall || rule->no_overlay;
+	if (dev_is_overlay(l->dev))
+		return rule->uninstall || rule->no_overlay[l->dev == DEV_OVERLAY6];
 	return l->dev == DEV_BRIDGE && rule->uninstall_bridge;
 }
 
@@ -33,7 +28,7 @@ static bool addr_may_go(const struct adopt *rule, const struct addr *a)
 {
 	struct cidr host = cidr_host(&a->cidr.ip);
 
-	if (is_vxlan(a->dev))
+	if (dev_is_overlay(a->dev))
 		return ip_is_v4(&a->cidr.ip) || !ip_is_link_local(&a->cidr.ip);
 	if (a->dev == DEV_BRIDGE)
 		return in_network(rule, &host);
@@ -44,7 +39,7 @@ static bool route_may_go(const struct adopt *rule, const struct route *r)
 {
 	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA)
 		return false;
-	if (is_vxlan(r->dev))
+	if (dev_is_overlay(r->dev))
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
 	/* On a foreign link only the mark shows that it is ours. Another instance has the same
 	 * mark, but another Network. */
@@ -56,7 +51,7 @@ static bool neigh_may_go(const struct adopt *rule, const struct neigh *n)
 	const struct cidr host = cidr_host(&n->ip);
 	const bool v6 = !ip_is_v4(&n->ip);
 
-	return is_vxlan(n->dev) && n->permanent &&
+	return dev_is_overlay(n->dev) && n->permanent &&
 	       (in_network(rule, &host) || covers(&rule->earlier[v6], &host) ||
 		(v6 && ip_is_link_local(&n->ip)));
 }
@@ -98,7 +93,7 @@ bool adopt_is_flannel_firewall(const struct object *have)
 
 static bool serves_peers(const struct object *o)
 {
-	return object_is_for_peer(o) || is_vxlan(object_dev(o));
+	return object_is_for_peer(o) || dev_is_overlay(object_dev(o));
 }
 
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
@@ -106,7 +101,7 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 	if (hostports_has(have))
 		return hostports_may_delete(rule->hostports, have);
 	if (rule->hold[object_family(have)] || (rule->changing && serves_peers(have)) ||
-	    (rule->overlay_in_use && is_vxlan(object_dev(have))))
+	    (rule->overlay_in_use && dev_is_overlay(object_dev(have))))
 		return false;
 	switch (have->kind) {
 	case OBJECT_LINK:
@@ -119,7 +114,7 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 	case OBJECT_NEIGH:
 		return neigh_may_go(rule, have->neigh);
 	case OBJECT_FDB:
-		return is_vxlan(have->fdb->dev) && have->fdb->permanent;
+		return dev_is_overlay(have->fdb->dev) && have->fdb->permanent;
 	case OBJECT_ROUTE:
 		return route_may_go(rule, have->route);
 	case OBJECT_NFT_TABLE:

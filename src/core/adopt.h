@@ -43,9 +43,9 @@ struct adopt {
 	/* The family is enabled, but has no uplink or subnet now. None of its
 	 * objects is deleted. */
 	bool hold[FAMILY__COUNT];
-	/* The backend needs no overlay. The links of an earlier backend stay while other nodes may
-	 * still send through them. */
-	bool no_overlay, overlay_in_use;
+	/* The backend needs no link for the family. If it needs none at all, the links of an
+	 * earlier backend stay while other nodes may still send through them. */
+	bool no_overlay[IPV__COUNT], overlay_in_use;
 	/* The network changes its backend, and some nodes have another one than we. They are
 	 * reached as before until all nodes agree. */
 	bool changing;

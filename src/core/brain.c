@@ -137,8 +137,9 @@ void brain_names(const struct brain *b, char ret_names[DEV__COUNT][LINK_NAME_SIZ
 
 bool brain_seeks_leftovers(const struct brain *b)
 {
-	return b->learnt.have_config && !backend_transport(&b->learnt.net).link[IPV4][0] &&
-	       !b->swept;
+	const struct transport t = backend_transport(&b->learnt.net);
+
+	return b->learnt.have_config && !b->swept && t.dev[IPV6] != DEV_OVERLAY6;
 }
 
 void brain_networks(const struct brain *b, struct cidr ret_networks[2])
@@ -157,7 +158,7 @@ void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 	*ret = (struct fw_arrival){0};
 	if (!l->have_config || !l->have_uplink)
 		return;
-	ret->port = backend_transport(&l->net).port;
+	ret->port = backend_transport(&l->net).port[netconf_leads6(&l->net)];
 	ret->local[0] = *uplink_source(&l->uplink, false);
 	ret->local[1] = *uplink_source(&l->uplink, true);
 	memcpy(ret->iif, l->uplink.name, sizeof(ret->iif));

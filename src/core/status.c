@@ -240,7 +240,8 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
 	if (l->have_config)
-		hostports_note_port(&l->hostports, backend_transport(&l->net).port, &t);
+		hostports_note_port(&l->hostports,
+				    backend_transport(&l->net).port[netconf_leads6(&l->net)], &t);
 	if (b->conf.n_no_masq && !brain_conf_masquerades(&b->conf))
 		text_add(
 			&t,

@@ -530,8 +530,8 @@ static bool is_reachable(const struct brain *b, const struct transport *t)
 
 	if (!brain_kinds(b) || !ip_is_set(&l->uplink.public_ip[leader]))
 		return false;
-	return !t->link[leader][0] ||
-	       (b->wanted.mac_decided[dev_overlay(leader)] && !(pending & OBJECT_BIT(OBJECT_LINK)));
+	return !t->dev[leader] ||
+	       (b->wanted.mac_decided[t->dev[leader]] && !(pending & OBJECT_BIT(OBJECT_LINK)));
 }
 
 /* Can a half of our lease be published? */

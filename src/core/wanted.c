@@ -92,10 +92,11 @@ static void hold_overlay(struct brain *b, const struct transport *t)
 {
 	struct wanted *w = &b->wanted;
 
-	w->rule.no_overlay = !t->link[IPV4][0];
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		w->rule.no_overlay[v6] = t->dev[v6] != dev_overlay(v6);
 	if (!w->overlay_ms || w->rule.changing)
 		w->overlay_ms = b->now_ms + OVERLAY_MS;
-	w->rule.overlay_in_use = w->rule.no_overlay && !b->swept && b->now_ms < w->overlay_ms;
+	w->rule.overlay_in_use = t->kind == LINK_OTHER && !b->swept && b->now_ms < w->overlay_ms;
 }
 
 static struct want_input input(const struct brain *b, const struct netconf *net)
@@ -130,9 +131,9 @@ void wanted_judge(struct brain *b)
 	struct netconf net;
 
 	brain_net(b, &net);
-	if (l->net.enabled[IPV4] && transport.link[IPV4][0])
+	if (l->net.enabled[IPV4] && transport.kind == LINK_VXLAN)
 		choose_mac(b, false);
-	if (l->net.enabled[IPV6] && transport.link[IPV6][0] &&
+	if (l->net.enabled[IPV6] && transport.kind == LINK_VXLAN &&
 	    ip_is_set(&l->uplink.public_ip[IPV6]))
 		choose_mac(b, true);
 	b->wanted.notes[0] = '\0';

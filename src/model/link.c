@@ -11,11 +11,10 @@ const char *const dev_names[DEV__COUNT] = {
 static_assert(DEV__COUNT == 6, "name the new role");
 
 const char *const link_kind_names[LINK__COUNT] = {
-	[LINK_OTHER] = "other",
-	[LINK_VXLAN] = "vxlan",
-	[LINK_BRIDGE] = "bridge",
+	[LINK_OTHER] = "other",		[LINK_VXLAN] = "vxlan", [LINK_BRIDGE] = "bridge",
+	[LINK_WIREGUARD] = "wireguard", [LINK_IPIP] = "ipip",	[LINK_TUN] = "tun",
 };
-static_assert(LINK__COUNT == 3, "name the new kind");
+static_assert(LINK__COUNT == 6, "name the new kind");
 
 enum dev devmap_find(const struct devmap *m, uint32_t ifindex)
 {

@@ -18,8 +18,8 @@
 enum _packed_ dev {
 	DEV_NONE,
 	DEV_UPLINK,   /* carries packets between nodes; we never change it */
-	DEV_OVERLAY,  /* flannel.<VNI> */
-	DEV_OVERLAY6, /* flannel-v6.<VNI> */
+	DEV_OVERLAY,  /* flannel.<VNI>, flannel-wg, …; it may carry both families */
+	DEV_OVERLAY6, /* flannel-v6.<VNI>, flannel-wg-v6 */
 	DEV_BRIDGE,   /* cni0 */
 	DEV_SPARE,    /* our earlier bridge, after the CNI configuration has named another one */
 	DEV__COUNT,
@@ -32,6 +32,11 @@ extern const char
 static inline enum dev dev_overlay(bool v6)
 {
 	return v6 ? DEV_OVERLAY6 : DEV_OVERLAY;
+}
+
+static inline bool dev_is_overlay(enum dev dev)
+{
+	return dev == DEV_OVERLAY || dev == DEV_OVERLAY6;
 }
 
 struct devmap {
@@ -49,10 +54,19 @@ enum link_kind {
 	LINK_OTHER, /* another kind of link that has the name of ours: it is recreated */
 	LINK_VXLAN,
 	LINK_BRIDGE,
+	LINK_WIREGUARD,
+	LINK_IPIP,
+	LINK_TUN,
 	LINK__COUNT,
 };
 
 extern const char *const link_kind_names[LINK__COUNT];
+
+/* Does some backend have links of this kind? */
+static inline bool link_is_overlay(enum link_kind kind)
+{
+	return kind != LINK_OTHER && kind != LINK_BRIDGE;
+}
 
 /* Most of this cannot be changed after the link was created. */
 struct link_vxlan {

@@ -60,14 +60,16 @@ static json_t *uplink_json(const struct uplink *u)
 static json_t *backend_json(const struct status *s)
 {
 	struct transport t;
+	uint16_t port;
 
 	if (!s->have_config)
 		return json_null();
 	t = backend_transport(&s->config);
+	port = t.port[netconf_leads6(&s->config)];
 	return json_pack(
 		"{s:s, s:o, s:o, s:i, s:o, s:o, s:o}", "type", backend_name(s->config.backend),
-		"vni", t.port ? json_integer(t.vni) : json_null(), "port",
-		t.port ? json_integer(t.port) : json_null(), "mtu", (int)s->pod_mtu_bytes[IPV4],
+		"vni", t.kind == LINK_VXLAN ? json_integer(t.vni) : json_null(), "port",
+		port ? json_integer(port) : json_null(), "mtu", (int)s->pod_mtu_bytes[IPV4],
 		"vtep_mac", mac_json(&s->mac[IPV4]), "mtu6",
 		s->pod_mtu_bytes[IPV6] ? json_integer(s->pod_mtu_bytes[IPV6]) : json_null(),
 		"vtep_mac6", mac_json(&s->mac[IPV6]));
@@ -317,8 +319,10 @@ static void add_backend(struct text *t, const struct status *s)
 		return;
 	transport = backend_transport(&s->config);
 	text_add(t, LABEL "%s", "backend", backend_name(s->config.backend));
-	if (transport.port)
-		text_add(t, ", VNI %u, port %u", transport.vni, transport.port);
+	if (transport.kind == LINK_VXLAN)
+		text_add(t, ", VNI %u", transport.vni);
+	if (transport.port[netconf_leads6(&s->config)])
+		text_add(t, ", port %u", transport.port[netconf_leads6(&s->config)]);
 	if (s->pod_mtu_bytes[IPV4])
 		text_add(t, ", MTU %u", s->pod_mtu_bytes[IPV4]);
 	if (mac_is_set(&s->mac[IPV4]))

@@ -256,7 +256,7 @@ static void add_table_owner(const struct fw_chain *have, struct text *t)
 static void explain_input(const struct fw_chain *have, const struct netconf *net, struct text *t)
 {
 	bool firewalld = strcmp(have->table, "firewalld") == 0;
-	unsigned port = backend_transport(net).port;
+	unsigned port = backend_transport(net).port[have->family == FW_IP6];
 
 	text_add(t, "nf_tables chain %s", fw_family_names[have->family]);
 	add_name(have->table, t);

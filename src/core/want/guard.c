@@ -73,11 +73,11 @@ static void want_chains(const struct want_input *in, const struct nft_table *tab
 			  self = cidr_host(uplink_source(in->uplink, v6));
 	const struct nft_match peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6));
 	const struct nft_match udp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP));
-	const struct nft_match port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port));
+	const struct nft_match port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port[v6]));
 	const struct nft_match other_vni =
 		nft_match_not(nft_match_is(NFT_FIELD_VNI, nft_value_vni(t.vni)));
 	/* Release 0.2.0 knows its rules by this comment, and leaves them as they are. */
-	const char *comment = arena_printf(a, "loden guard %u vni %u 3", t.port, t.vni);
+	const char *comment = arena_printf(a, "loden guard %u vni %u 3", t.port[v6], t.vni);
 	const struct nft_rule input[] = {
 		{NFT_MATCHES(peer), .action = NFT_DO_ACCEPT, .comment = comment}, /* for speed */
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT, .comment = comment},

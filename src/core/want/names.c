@@ -35,8 +35,10 @@ void names_link(const struct brain_conf *conf, const struct netconf *net, enum d
 	switch (dev) {
 	case DEV_OVERLAY:
 	case DEV_OVERLAY6:
-		if (net->enabled[dev == DEV_OVERLAY6])
-			name = t.link[dev == DEV_OVERLAY6];
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			if (net->enabled[v6] && t.dev[v6] == dev)
+				name = t.link[v6];
+		}
 		break;
 	case DEV_BRIDGE:
 		name = conf->bridge ? conf->bridge_name : "";

@@ -45,7 +45,7 @@ static int dump_neigh(struct kernel_dump *d, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(devs) && r == 0; i++) {
 		uint32_t ifindex = d->os->map.dev[devs[i]].ifindex;
 
-		if (ifindex)
+		if (ifindex && d->os->link[devs[i]].link.kind == LINK_VXLAN)
 			r = dump_rt(d, ifindex, false, err);
 	}
 	return r == -ENODEV ? 0 : r; /* the link was deleted meanwhile, with its entries */

@@ -26,10 +26,18 @@ static bool is_prefix(const struct cidr *c)
 #define OPERSTATE_UP 6 /* IF_OPER_UP */
 
 const char *const nl_link_kind_names[] = {
-	[NL_LINK_OTHER] = "",	   [NL_LINK_BRIDGE] = "bridge",	  [NL_LINK_VETH] = "veth",
-	[NL_LINK_DUMMY] = "dummy", [NL_LINK_MACVLAN] = "macvlan", [NL_LINK_IPVLAN] = "ipvlan",
-	[NL_LINK_VLAN] = "vlan",   [NL_LINK_TUN] = "tun",	  [NL_LINK_VRF] = "vrf",
+	[NL_LINK_OTHER] = "",
+	[NL_LINK_BRIDGE] = "bridge",
+	[NL_LINK_VETH] = "veth",
+	[NL_LINK_DUMMY] = "dummy",
+	[NL_LINK_MACVLAN] = "macvlan",
+	[NL_LINK_IPVLAN] = "ipvlan",
+	[NL_LINK_VLAN] = "vlan",
+	[NL_LINK_TUN] = "tun",
+	[NL_LINK_VRF] = "vrf",
 	[NL_LINK_VXLAN] = "vxlan",
+	[NL_LINK_WIREGUARD] = "wireguard",
+	[NL_LINK_IPIP] = "ipip",
 };
 
 struct raw_link {

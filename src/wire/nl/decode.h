@@ -23,6 +23,8 @@ enum nl_link_kind {
 	NL_LINK_TUN, /* also a tap */
 	NL_LINK_VRF,
 	NL_LINK_VXLAN,
+	NL_LINK_WIREGUARD,
+	NL_LINK_IPIP,
 	NL_LINK_KIND__COUNT,
 };
 

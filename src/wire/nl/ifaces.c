@@ -14,7 +14,7 @@
 static bool is_overlay(const struct nl_link *l)
 {
 	return (text_begins(l->alias, "loden") && strlen(l->alias) < LINK_ALIAS_SIZE) ||
-	       (l->kind == NL_LINK_VXLAN && text_begins(l->name, "flannel"));
+	       (l->is_virtual && l->kind != NL_LINK_BRIDGE && text_begins(l->name, "flannel"));
 }
 
 int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)

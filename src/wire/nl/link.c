@@ -11,6 +11,9 @@
 static const enum nl_link_kind kinds[LINK__COUNT] = {
 	[LINK_VXLAN] = NL_LINK_VXLAN,
 	[LINK_BRIDGE] = NL_LINK_BRIDGE,
+	[LINK_WIREGUARD] = NL_LINK_WIREGUARD,
+	[LINK_IPIP] = NL_LINK_IPIP,
+	[LINK_TUN] = NL_LINK_TUN,
 };
 
 /* ---- reading ---- */

@@ -14,7 +14,7 @@ int nl_neigh_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 	if (r != 0)
 		return r;
 	dev = devmap_find(ours->map, n.ifindex);
-	if (dev != DEV_OVERLAY && dev != DEV_OVERLAY6)
+	if (!dev_is_overlay(dev))
 		return NL_NOT_OURS;
 	if (n.what == NL_NEIGH_FDB) {
 		ret->fdb = (struct fdb){

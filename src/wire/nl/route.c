@@ -54,7 +54,7 @@ int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 	if (r.table != RT_TABLE_MAIN || r.tos != 0 || r.cloned)
 		return NL_NOT_OURS;
 	dev = devmap_find(ours->map, r.oif);
-	if (r.protocol != ROUTE_PROTO_LODEN && dev != DEV_OVERLAY && dev != DEV_OVERLAY6 &&
+	if (r.protocol != ROUTE_PROTO_LODEN && !dev_is_overlay(dev) &&
 	    !may_be_in_our_slot(ours, &r.dst))
 		return NL_NOT_OURS;
 	ret->route = (struct route){

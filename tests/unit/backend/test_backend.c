@@ -55,13 +55,13 @@ static void transport_by_default(void **state _unused_)
 
 	assert_string_equal(t.link[IPV4], "flannel.1");
 	assert_string_equal(t.link[IPV6], "flannel-v6.1");
-	assert_int_equal(t.port, 8472);
+	assert_int_equal(t.port[IPV4], 8472);
 	assert_true(t.guarded);
 	assert_false(t.by_routes);
 	c = conf(BACKEND_HOST_GW);
 	t = backend_transport(&c);
 	assert_string_equal(t.link[IPV4], "");
-	assert_int_equal(t.port, 0);
+	assert_int_equal(t.port[IPV4], 0);
 	assert_false(t.guarded);
 	assert_true(t.by_routes);
 	c = conf(BACKEND_NONE);
