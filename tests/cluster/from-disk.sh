@@ -8,16 +8,6 @@
 
 STATE=/var/lib/loden/peers
 
-# reboot NODE [LAST_BYTE]: a new network stack and an empty /run; the disk stays
-reboot() {
-	rm -rf "$T/disk" "$T/bytes"
-	mkdir "$T/disk"
-	on "$1" tar -C /var/lib -cf - loden >"$T/bytes" 2>/dev/null || :
-	node_del "$1"
-	node_add "$1" "${2:-}"
-	on "$1" tar -C /var/lib -xf - <"$T/bytes"
-}
-
 routes() {
 	on "$1" ip -4 route show proto 102 dev flannel.1 | awk '{ print $1 }' | sort | tr '\n' ' '
 }
@@ -65,7 +55,7 @@ cp "/proc/$(cat "$T/a.node")/root$STATE" "$T/good"
 
 echo '--- the node reboots, etcd is dead'
 etcd_stop KILL
-reboot a 1
+node_reboot a 1
 : >"$T/agent-a.log"
 agent_start a --ip-masq
 wait_for 5 'ready' on a loden status
@@ -126,7 +116,7 @@ try() {
 put() {
 	on a sh -c "mkdir -p /var/lib/loden && cat >$STATE"
 }
-reboot a 1
+node_reboot a 1
 size=$(wc -c <"$T/good")
 head -c $((size / 2)) "$T/good" | put
 try 'cut in half' 'damaged, or cut short'
@@ -135,9 +125,9 @@ try 'empty' 'cut short after 0 bytes'
 { head -c 11 "$T/good"; printf '\002'; tail -c +13 "$T/good"; } | put
 try 'of a newer version' 'of version 2, which a later loden wrote'
 put <"$T/good"
-reboot a 99
+node_reboot a 99
 try 'of another node: a cloned disk' 'from the node at 192.168.77.1, and this one is at 192.168.77.99'
-reboot a 1
+node_reboot a 1
 echo 00000000000000000000000000000001 >"$T/machine-id"
 [ ! -e /etc/machine-id ] || {
 	on a mount --bind "$T/machine-id" /etc/machine-id

@@ -5,7 +5,7 @@
 GUEST_HELPERS_=kube/kube.sh
 . "$(dirname "$0")/../guest/lib.sh"
 
-run_outside kube kubectl kube_node_add kube_node kube_api_start kube_forget kube_asked kube_patches
+run_outside kube kubectl kube_node_add kube_node_del kube_node kube_api_start kube_forget kube_asked kube_patches
 
 kube_up() {
 	outside kube_up

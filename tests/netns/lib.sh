@@ -223,6 +223,14 @@ node_del() {
 	rm -f "$T/$1.node" "$T/$1.up"
 }
 
+# node_reboot NODE [LAST_BYTE]: a new network stack and an empty /run; /var/lib/loden stays
+node_reboot() {
+	on "$1" tar -C /var/lib -cf - loden >"$T/bytes" 2>/dev/null || :
+	node_del "$1"
+	node_add "$1" "${2:-}"
+	on "$1" tar -C /var/lib -xf - <"$T/bytes"
+}
+
 # on NODE COMMAND…: runs the command in the node's namespaces, in its root directory
 on() {
 	read -r pid_ <"$T/$1.node"
