@@ -135,13 +135,114 @@ static const struct explain_row rows[] = {
 		.texts = "Error registering network: operation not supported\n"
 			 "failed to create vxlan interface: operation not supported\n"
 			 "flannel exited: operation not supported",
-		.means = "The kernel cannot create a VXLAN link.",
+		.means = "The kernel cannot create the link of the backend: VXLAN, or ipip.",
 		.causes = "Ubuntu on a Raspberry Pi has the module in a package of its own: apt "
 			  "install linux-modules-extra-raspi\n"
 			  "The kernel was updated: reboot.\n"
-			  "The kernel was built without VXLAN: use the backend host-gw if all "
+			  "The kernel was built without it: use the backend host-gw if all "
 			  "nodes are in one network.",
-		.next = "modprobe vxlan",
+		.next = "modprobe vxlan\n"
+			"# or, with the backend ipip: modprobe ipip",
+	},
+	{
+		.texts = "could not create wireguard interface: operation not supported",
+		.means = "The kernel cannot create a WireGuard link.",
+		.causes = "The kernel is older than Linux 5.6, as in RHEL 8 and Debian 10, or was "
+			  "built without WireGuard.\nUbuntu on a Raspberry Pi has modules in a "
+			  "package of their own: apt install linux-modules-extra-raspi\nThe kernel "
+			  "was updated: reboot.",
+		.next = "uname -r; modprobe wireguard",
+	},
+	{
+		.texts = "could not parse psk",
+		.means = "Backend.PSK in net-conf.json is not a key of WireGuard: 32 bytes in "
+			 "base64, which are 44 characters.",
+		.next = "# this makes one; all nodes need the same:\n"
+			"head -c 32 /dev/urandom | base64",
+	},
+	{
+		.texts = "could not parse private key from file\n"
+			 "could not write key file",
+		.means = "flanneld cannot use the file with this node's WireGuard key: "
+			 "/run/flannel/wgkey, or what WIREGUARD_KEY_FILE names.",
+		.causes = "The file is empty or cut, because the disk was full. Without the file, "
+			  "flanneld makes a new key.\nIts directory is read-only in the pod.",
+		.next = "ls -l /run/flannel; df /run/flannel",
+	},
+	{
+		.texts = "no valid Mode configured",
+		.means = "Backend.Mode in net-conf.json is misspelt. It is separate, auto, ipv4 or "
+			 "ipv6.",
+		.next = "kubectl -n kube-flannel get configmap kube-flannel-cfg -o yaml",
+	},
+	{
+		.texts = "failed to setup ... peer ... failed to parse publicKey",
+		.means = "Another node has published no valid WireGuard key, so its pods are not "
+			 "reached from here.",
+		.causes = "That node still has the annotations of another backend: restart its "
+			  "agent.",
+		.next = "kubectl get nodes -o yaml | grep -e backend-type -e backend-data",
+	},
+	{
+		.texts = "Ignoring non- ... subnet: type=\n"
+			 "have another BackendType than",
+		.means = "Another node uses another backend than this one, so their pods may not "
+			 "reach each other.",
+		.causes = "Backend.Type was changed, and not all agents have restarted since.\n"
+			  "It is the lease of a node that is gone.",
+		.next = "kubectl get nodes -o yaml | grep -e backend-type -e public-ip:",
+	},
+	{
+		.texts = "isn't an ipip mode device",
+		.means = "Another kind of link has the name flannel.ipip, and flanneld gives up. "
+			 "Loden replaces the link.",
+		.next = "ip -details link show flannel.ipip",
+	},
+	{
+		.texts = "is too small for ipip mode to work",
+		.means = "The interface that flanneld has chosen has no room for the 20 bytes that "
+			 "ipip adds.",
+		.causes = "It is the wrong interface: name the right one with --iface.",
+		.next = "ip link; ip route show default",
+	},
+	{
+		.texts = "failed to open TUN device",
+		.means = "The backend udp needs /dev/net/tun, and the agent cannot open it. "
+			 "flanneld uses udp if the configuration names no backend.",
+		.causes = "The pod does not have the device, or is not privileged.\n"
+			  "The module tun is not loaded.",
+		.next = "ls -l /dev/net/tun; modprobe tun",
+	},
+	{
+		.texts = "UDP backend is not supported on this architecture",
+		.means = "flanneld has the backend udp only on amd64. It uses udp if the "
+			 "configuration names no backend.",
+		.next = "# name one, such as \"Backend\": {\"Type\": \"vxlan\"}:\n"
+			"kubectl -n kube-flannel edit configmap kube-flannel-cfg",
+	},
+	{
+		.texts = "failed to start listening on UDP socket ... address already in use",
+		.means = "Another program has the port of the backend udp.",
+		.causes = "Another flanneld, or Loden, runs on this node.",
+		.next = "ss -ulnp 'sport = 8285'",
+	},
+	{
+		.texts = "failed to run command: ... Err:",
+		.means = "A command of the backend extension has failed. Its own words follow "
+			 "\"Output:\".",
+		.causes =
+			"The program is not in the agent's container: the line says \"executable "
+			"file not found\".\nThe command has quotes, pipes or semicolons. No shell "
+			"reads it: put it into a script.",
+		.next = "kubectl -n kube-flannel get configmap kube-flannel-cfg -o yaml",
+	},
+	{
+		.texts = "no valid charon executable found at paths\n"
+			 "config error, password is too short",
+		.means = "The backend ipsec needs strongSwan, and a PSK of at least 96 characters. "
+			 "Loden does not have it: the backend wireguard encrypts, too, and needs "
+			 "neither.",
+		.next = "modprobe wireguard",
 	},
 	{
 		.texts = "Error registering network: operation not permitted\n"
@@ -183,10 +284,19 @@ static const struct explain_row rows[] = {
 		.next = "iptables -w -t nat -S POSTROUTING",
 	},
 	{
-		.texts = "already exists with incompatible configuration ... recreating device",
-		.means = "The configuration of the network has changed, and flanneld replaces "
-			 "flannel.1. This is harmless.",
-		.next = "ip -details link show flannel.1",
+		.texts = "already exists with incompatible configuration ... recreating device\n"
+			 "already exists with incompatible attributes ... recreating device",
+		.means = "The configuration of the network or the node's address has changed, and "
+			 "flanneld replaces its link. This is harmless.",
+		.next = "ip -details link show",
+	},
+	{
+		.texts = "already exists; recreating device",
+		.means =
+			"flanneld replaces its WireGuard link at each start. Until it has done so, "
+			"packets of pods are lost, or leave in clear by the default route. Loden "
+			"keeps the link.",
+		.next = "ip route get POD-ADDRESS",
 	},
 	{
 		.texts = "10-flannel.conflist': Permission denied",

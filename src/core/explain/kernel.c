@@ -78,6 +78,22 @@ static const struct explain_row rows[] = {
 			"ufw allow from SRC to any port 8472 proto udp",
 	},
 	{
+		.texts = "[UFW BLOCK] ... PROTO=UDP ... DPT=51820\n"
+			 "[UFW BLOCK] ... PROTO=UDP ... DPT=51821",
+		.means = "UFW drops packets of WireGuard. If SRC is another node, there is no "
+			 "handshake with it, and its pods are cut off.",
+		.next = "# allow each node, or the network of all nodes:\n"
+			"ufw allow from SRC to any port 51820:51821 proto udp",
+	},
+	{
+		.texts = "[UFW BLOCK] ... PROTO=UDP ... DPT=8285",
+		.means =
+			"UFW drops packets to the port of the backend udp. If SRC is another node, "
+			"its pods are cut off.",
+		.next = "# allow each node, or the network of all nodes:\n"
+			"ufw allow from SRC to any port 8285 proto udp",
+	},
+	{
 		.texts = "[UFW BLOCK]",
 		.means = "UFW dropped a packet: IN, SRC and DPT say from where and to which port.",
 		.causes = "IN=cni0 or IN=flannel.1: the packet is from a pod, and pods are cut "
