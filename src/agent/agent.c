@@ -144,9 +144,11 @@ static int agent_open(struct agent *a, struct err *err)
 	r = kernel_open(&a->os, err);
 	if (r < 0)
 		return r;
-	if (a->conf.vxlan_guard && !kernel_has_nf_tables(a->os)) {
-		log_warn("guard.impossible", "why=\"this kernel has no nf_tables: anybody who "
-					     "reaches the VXLAN port can send to pods\"");
+	a->conf.no_nf_tables = !kernel_has_nf_tables(a->os);
+	if (a->conf.vxlan_guard && a->conf.no_nf_tables) {
+		log_warn("guard.impossible",
+			 "why=\"this kernel has no nf_tables: with vxlan, ipip or udp, anybody who "
+			 "reaches this node can send to pods\"");
 		a->conf.vxlan_guard = false;
 	}
 	a->brain = brain_new(&a->conf);

@@ -26,7 +26,8 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 		.proc_sys = a->opts->proc_sys,
 		.sysctls = a->sysctls,
 		.masquerades = brain_conf_masquerades(&a->conf),
-		.host_routes = net && backend_transport(net).by_routes,
+		.host_routes = net && (backend_transport(net).by_routes ||
+				       backend_transport(net).encrypted),
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
 	};
 

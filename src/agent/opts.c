@@ -141,8 +141,8 @@ const struct opts_row opts_table[] = {
 	 BOOL(vxlan_guard),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Accept VXLAN packets only from the addresses of known nodes. Otherwise everybody "
-		 "who reaches the port can send packets to pods"},
+	 .help = "With vxlan, ipip or udp, accept the overlay's packets only from the addresses of "
+		 "known nodes. Otherwise everybody who reaches the node can send packets to pods"},
 	{.name = "vxlan-guard-stays",
 	 BOOL(vxlan_guard_stays),
 	 OURS,

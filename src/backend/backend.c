@@ -9,6 +9,7 @@
 static const struct backend *const backends[BACKEND__COUNT] = {
 	[BACKEND_VXLAN] = &backend_vxlan,
 	[BACKEND_HOST_GW] = &backend_host_gw,
+	[BACKEND_IPIP] = &backend_ipip,
 };
 
 const struct backend *backend_find(uint8_t number)

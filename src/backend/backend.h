@@ -21,12 +21,14 @@ enum {
 	BACKEND_NONE, /* one that this build does not have */
 	BACKEND_VXLAN,
 	BACKEND_HOST_GW,
+	BACKEND_IPIP,
 	BACKEND__COUNT,
 };
 
 #define BACKEND_USUAL BACKEND_VXLAN /* of the configurations that Loden comes with */
 
-#define TRANSPORT_UDP 17
+#define TRANSPORT_IPIP 4
+#define TRANSPORT_UDP  17
 
 /* What other modules need to know about the way between nodes. All zero: plain routes. */
 struct transport {
@@ -91,7 +93,7 @@ struct backend {
 	 * many. NULL: all values are good. */
 	int (*check_conf)(const struct netconf *net, struct text *complaints);
 	/* Can this node reach another one by this half of its lease? 0, or -EINVAL with the reason.
-	 * The half has passed lease_check(). */
+	 * The half has passed lease_check(). NULL: it always can. */
 	int (*check_peer)(const struct uplink *uplink, const struct lease_half *half, bool v6,
 			  struct err *err);
 	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. */
@@ -122,7 +124,7 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 
 /* ---- for backends ---- */
 
-extern const struct backend backend_vxlan, backend_host_gw;
+extern const struct backend backend_vxlan, backend_host_gw, backend_ipip;
 
 /* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,

@@ -2,6 +2,7 @@
 backend_sources = files(
 	'backend.c',
 	'host_gw.c',
+	'ipip.c',
 	'node_of.c',
 	'vxlan.c',
 )

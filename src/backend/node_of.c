@@ -51,6 +51,10 @@ void node_of_network(const struct netconf *net, const struct lease *own,
 			text_add(&t, " link %s", transport.link[v6]);
 		if (transport.port[v6])
 			text_add(&t, " port %u", transport.port[v6]);
+		if (transport.protocol && transport.protocol != TRANSPORT_UDP)
+			text_add(&t, " protocol %u", transport.protocol);
+		if (transport.encrypted)
+			text_add(&t, " encrypted");
 		if (transport.overhead_bytes[v6])
 			text_add(&t, " overhead %u", transport.overhead_bytes[v6]);
 		if (transport.kind != LINK_OTHER)

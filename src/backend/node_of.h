@@ -10,7 +10,8 @@
  *	holder/10.244.2.7 ok subnet 10.244.2.0/24 node 192.168.0.2 mac 02:00:00:00:00:02
  *	holder/10.9.9.9 none
  *
- * What a backend does not have is left out. A network that is not known is called "network/any".
+ * In place of a UDP port there may be "protocol 4"; "encrypted" may follow. What a backend does not
+ * have is left out. A network that is not known is called "network/any".
  */
 
 #include "model/lease.h"

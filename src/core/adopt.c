@@ -41,6 +41,9 @@ static bool route_may_go(const struct adopt *rule, const struct route *r)
 		return false;
 	if (dev_is_overlay(r->dev))
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
+	if (r->type == ROUTE_UNREACHABLE && r->proto == ROUTE_PROTO_LODEN &&
+	    cidr_eq(&r->dst, &rule->earlier[!ip_is_v4(&r->dst.ip)]))
+		return true; /* the seal of the Network before a change */
 	/* On a foreign link only the mark shows that it is ours. Another instance has the same
 	 * mark, but another Network. */
 	return r->proto == ROUTE_PROTO_LODEN && in_network(rule, &r->dst);

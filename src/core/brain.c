@@ -154,11 +154,13 @@ void brain_networks(const struct brain *b, struct cidr ret_networks[2])
 void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 {
 	const struct learnt *l = &b->learnt;
+	const struct transport t = backend_transport(&l->net);
 
 	*ret = (struct fw_arrival){0};
 	if (!l->have_config || !l->have_uplink)
 		return;
-	ret->port = backend_transport(&l->net).port[netconf_leads6(&l->net)];
+	ret->protocol = t.protocol;
+	memcpy(ret->port, t.port, sizeof(ret->port));
 	ret->local[0] = *uplink_source(&l->uplink, false);
 	ret->local[1] = *uplink_source(&l->uplink, true);
 	memcpy(ret->iif, l->uplink.name, sizeof(ret->iif));

@@ -15,6 +15,7 @@
 #include "core/step.h"
 #include "core/succession.h"
 #include "core/want/guard.h"
+#include "core/want/seal.h"
 
 /* Objects that can disappear with a link or an address. The kernel does not
  * announce all of them. */
@@ -30,6 +31,7 @@ struct wanted {
 	struct adopt rule;
 	struct leases_verdict verdict;
 	char notes[1000]; /* peers that are left out */
+	struct seal_gaps gaps;
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
 	/* Of our links; unset = not chosen yet. Decided: a dump has shown whether there was a link
@@ -78,6 +80,11 @@ struct brain {
 		uint64_t n_dropped, more_ms;
 	} guard[GUARD__COUNT][IPV__COUNT];
 
+	/* Of SEAL_KINDS, those whose last dump showed the seal; and the packets that it has held
+	 * back. The kernel's counter begins anew when a chain is written. */
+	unsigned sealed;
+	uint64_t n_held_back, seal_counters[SEAL__COUNT][IPV__COUNT];
+
 	char table_notes[240], chain_notes[1200], addr_notes[200], host_notes[1000];
 
 	struct lease published;
@@ -124,6 +131,8 @@ void saved_check_store(struct brain *b, uint64_t id, bool of_node);
 void wanted_judge(struct brain *b);
 void wanted_build(struct brain *b);
 void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret);
+/* Finds the gaps of the seal again. Returns whether they have changed. */
+bool wanted_gaps(struct brain *b);
 /* Decides whether our firewall replaces flannel's. */
 void wanted_succession(struct brain *b);
 

@@ -150,6 +150,20 @@ static void note_guard(struct brain *b, const struct nft_chain *have)
 	}
 }
 
+/* Packets that were held back before this agent started count, too. */
+static void note_seal(struct brain *b, const struct nft_chain *have)
+{
+	for (size_t i = 0; i < SEAL__COUNT && have->n_rules; i++) {
+		uint64_t *last = &b->seal_counters[i][have->table.family == FW_IP6];
+		const uint64_t n = have->rules[have->n_rules - 1].n_packets;
+
+		if (strcmp(have->name, seal_chain_names[i]) != 0)
+			continue;
+		b->n_held_back += n < *last ? n : n - *last;
+		*last = n;
+	}
+}
+
 /* Foreign addresses on the bridge stay, and the status names them. */
 static void note_addr(struct brain *b, const struct addr *have)
 {
@@ -182,6 +196,8 @@ void converge_object(struct brain *b, const struct object *have)
 		note_chain(b, have->fw_chain);
 	else if (have->kind == OBJECT_ADDR)
 		note_addr(b, have->addr);
+	else if (have->kind == OBJECT_NFT_CHAIN && have->nft_chain->table.role == NFT_ROLE_SEAL)
+		note_seal(b, have->nft_chain);
 	else if (have->kind == OBJECT_NFT_CHAIN)
 		note_guard(b, have->nft_chain);
 	else if (have->kind == OBJECT_PORT)
@@ -204,10 +220,10 @@ static unsigned repair_kinds(const struct brain *b)
 	return kinds;
 }
 
-/* Where the kernel's refusals of this op are kept. Two sorts of ops are optional. Packets get
- * through without some sysctls, and /proc/sys is read-only in many containers. And flannel's
- * firewall may stay: the kernel refuses to delete a chain that a rule of an administrator jumps
- * to. */
+/* Where the kernel's refusals of this op are kept. Beside optional chains, two sorts of ops are
+ * optional. Packets get through without some sysctls, and /proc/sys is read-only in many
+ * containers. And flannel's firewall may stay: the kernel refuses to delete a chain that a rule of
+ * an administrator jumps to. */
 static struct retry *retry_of(struct brain *b, const struct op *op)
 {
 	const struct object *o = &op->object;
@@ -215,7 +231,7 @@ static struct retry *retry_of(struct brain *b, const struct op *op)
 				? !strstr(o->sysctl->path, "forward") && !sysctl_guards(o->sysctl)
 				: adopt_is_flannel_firewall(o);
 
-	if (optional)
+	if (optional || (o->kind == OBJECT_NFT_CHAIN && o->nft_chain->optional))
 		return &b->tolerated;
 	return object_family(o) == FAMILY_V6 && brain_leader(b) == FAMILY_V4 ? &b->retry6
 									     : &b->retry;
@@ -241,13 +257,20 @@ static bool is_unguarded(const struct pass *p, const struct op *op)
 	       strcmp(op->object.sysctl->path, SYSCTLS_FORWARDING6) == 0;
 }
 
+/* Pods start once there is a subnet.env. The next dump shows whether the seal is there by then. */
+static bool is_unsealed(const struct pass *p, const struct op *op)
+{
+	return p->unsealed && op->object.kind == OBJECT_ENVFILE;
+}
+
 /* May this op run now? If it must wait until some time, the next look is planned for then. */
 static bool may_run(struct brain *b, const struct op *op)
 {
 	struct pass *p = &b->pass;
 	uint64_t until;
 
-	if ((p->blocked_devs & 1u << object_dev(&op->object)) || is_unguarded(p, op))
+	if ((p->blocked_devs & 1u << object_dev(&op->object)) || is_unguarded(p, op) ||
+	    is_unsealed(p, op))
 		return false;
 	until = retry_until(retry_of(b, op), &op->object);
 	if (p->verifying || is_repair(b, op))
@@ -303,7 +326,7 @@ static void survey_begin(struct brain *b, struct survey *ret)
 	memset(p->n_run, 0, sizeof(p->n_run));
 	p->verdicts = NULL;
 	p->n_verdicts = p->room_verdicts = p->next_verdict = 0;
-	p->blocked_devs = p->put_off = 0;
+	p->blocked_devs = p->put_off = p->unsealed = 0;
 	p->unguarded = false;
 	p->repair_kinds = repair_kinds(b);
 	for (size_t i = 0; i < OBJECT__COUNT; i++) {
@@ -332,6 +355,8 @@ static enum verdict judge_op(struct brain *b, const struct op *op)
 		return VERDICT_SKIP;
 	}
 	b->pass.unguarded |= op->object.kind == OBJECT_SYSCTL && sysctl_guards(op->object.sysctl);
+	if (seal_needs(&op->object) && netstate_find(&b->wanted.state, &op->object) >= 0)
+		b->pass.unsealed |= OBJECT_BIT(op->object.kind);
 	if (!may_run(b, op))
 		return optional ? VERDICT_SKIP : VERDICT_WAIT;
 	return is_repair(b, op) ? VERDICT_REPAIR : VERDICT_RUN;
@@ -588,6 +613,7 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 	}
 	learn_hostports(b, ev->dump_end.hostports_ahead);
 	survey(b, &s);
+	b->sealed = (b->sealed | p->kinds) & ~p->unsealed;
 	retry_settle(&b->retry, p->kinds);
 	retry_settle(&b->retry6, p->kinds);
 	retry_settle(&b->tolerated, p->kinds);
@@ -714,6 +740,8 @@ void converge_start(struct brain *b, unsigned kinds, struct update *ret)
 		kinds |= OBJECT_BIT(OBJECT_NEIGH);
 	if (kinds & OBJECT_BIT(OBJECT_NFT_CHAIN)) /* flannel's firewall may wait for ours */
 		kinds |= FIREWALL_KINDS;
+	if (b->bad[FAMILY_BOTH] & OBJECT_BIT(OBJECT_ENVFILE) && kinds & SEAL_KINDS)
+		kinds |= SEAL_KINDS | OBJECT_BIT(OBJECT_ENVFILE); /* it may wait for the seal */
 	kinds &= brain_kinds(b);
 	b->pass.kinds = kinds;
 	b->circle = CIRCLE_DUMP;

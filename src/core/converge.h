@@ -36,6 +36,7 @@ struct pass {
 	unsigned repair_kinds; /* a difference in these kinds is a repair */
 	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
 	bool unguarded;	   /* some link would lose its routes if the host became an IPv6 router */
+	unsigned unsealed; /* kinds in which the seal differs */
 	bool ports_unsure; /* the wanted host ports are older than what the dump shows */
 	unsigned put_off;  /* kinds with ops that wait for that reason */
 	uint64_t applied_generation; /* of the last plan */

@@ -78,10 +78,52 @@ static void collect(const struct ifaces *f, const char *bridge, struct host *ret
 	ret->n_ports = count_ports(f, bridge);
 }
 
+static bool is_connected(const struct host *h, const struct cidr *dst)
+{
+	for (size_t i = 0; i < h->n; i++) {
+		if (h->addrs[i].cidr.len == dst->len && cidr_contains(dst, &h->addrs[i].cidr.ip))
+			return true;
+	}
+	return false;
+}
+
+static int inner_cmp(const void *a, const void *b)
+{
+	const struct host_inner *x = a, *y = b;
+
+	return x->connected != y->connected ? y->connected - x->connected
+					    : cidr_cmp(&x->dst, &y->dst);
+}
+
+static void collect_inner(const struct ifaces *f, const struct cidr *networks, struct host *ret)
+{
+	size_t room = 0;
+
+	for (size_t i = 0; i < f->n_routes + f->n_others; i++) {
+		const struct host_route *r =
+			i < f->n_routes ? &f->routes[i] : &f->others[i - f->n_routes];
+		const struct cidr *network = &networks[!ip_is_v4(&r->dst.ip)];
+
+		if (!r->unicast || !cidr_is_set(network) || r->dst.len <= network->len ||
+		    !cidr_covers(network, &r->dst))
+			continue;
+		ret->inner = arena_room(&ret->arena, ret->inner, ret->n_inner, &room,
+					sizeof(*ret->inner));
+		ret->inner[ret->n_inner++] =
+			(struct host_inner){r->dst, r->on_link && is_connected(ret, &r->dst)};
+	}
+	if (ret->n_inner)
+		qsort(ret->inner, ret->n_inner, sizeof(*ret->inner), inner_cmp);
+}
+
 static bool host_eq(const struct host *a, const struct host *b)
 {
-	if (a->n != b->n || a->n_ports != b->n_ports)
+	if (a->n != b->n || a->n_ports != b->n_ports || a->n_inner != b->n_inner)
 		return false;
+	for (size_t i = 0; i < a->n_inner; i++) {
+		if (inner_cmp(&a->inner[i], &b->inner[i]) != 0)
+			return false;
+	}
 	for (size_t i = 0; i < a->n; i++) {
 		const struct host_addr *x = &a->addrs[i], *y = &b->addrs[i];
 
@@ -92,13 +134,16 @@ static bool host_eq(const struct host *a, const struct host *b)
 	return true;
 }
 
-bool host_learn(struct host *h, const struct ifaces *f, const char *bridge)
+bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
+		const struct cidr *networks)
 {
 	struct host new;
 	bool same;
 
 	host_init(&new);
 	collect(f, bridge, &new);
+	if (networks)
+		collect_inner(f, networks, &new);
 	same = host_eq(h, &new);
 	host_fini(same ? &new : h);
 	if (!same)

@@ -19,19 +19,29 @@ struct host_addr {
 	bool up;
 };
 
+/* A route to a part of Network, not through our links. */
+struct host_inner {
+	struct cidr dst;
+	bool connected; /* to the network of one of the host's addresses */
+};
+
 struct host {
 	struct arena arena;
 	/* Sorted by address; without those of our bridge and of links of the overlay. */
 	struct host_addr *addrs;
 	size_t n;
 	char (*links)[LINK_NAME_SIZE]; /* printable */
-	uint32_t n_ports;	       /* of our bridge */
+	struct host_inner *inner;      /* the connected ones first */
+	size_t n_inner;
+	uint32_t n_ports; /* of our bridge */
 };
 
 void host_init(struct host *h);
 void host_fini(struct host *h);
-/* `bridge`: the name of ours, "" = none. Returns whether anything has changed. */
-bool host_learn(struct host *h, const struct ifaces *f, const char *bridge);
+/* `bridge`: the name of ours, "" = none. `networks`: those of both families, to keep the routes
+ * into them; NULL = none. Returns whether anything has changed. */
+bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
+		const struct cidr *networks);
 
 /* The name of a foreign link that is up and has an address in `subnet`; NULL = none. */
 const char *host_link_in(const struct host *h, const struct cidr *subnet);

@@ -370,6 +370,7 @@ static bool judge_whole(struct judge *j, const struct lease *l, enum peer_state 
 static void judge_alone(struct judge *j, struct peer *p)
 {
 	const struct leases_self *self = j->self;
+	const struct backend *backend = backend_find(self->net->backend);
 	const struct lease *own = self->own;
 	const struct mac *mac = &self->mac[j->v6];
 	const struct lease_half *half = &p->lease.half[j->v6];
@@ -384,8 +385,8 @@ static void judge_alone(struct judge *j, struct peer *p)
 	} else if (!cidr_is_set(&half->subnet)) {
 		p->state[j->v6] = PEER_ABSENT;
 	} else if (lease_check(&p->lease, j->v6, self->net, &err) < 0 ||
-		   backend_find(self->net->backend)->check_peer(self->uplink, half, j->v6, &err) <
-			   0) {
+		   (backend->check_peer &&
+		    backend->check_peer(self->uplink, half, j->v6, &err) < 0)) {
 		refuse(j, p, err.text);
 	} else if (cidr_is_set(&own_subnet) && cidr_overlaps(&own_subnet, &half->subnet)) {
 		refuse_for(j, p, "its subnet overlaps this node's", own);

@@ -78,6 +78,7 @@ core_sources = files(
 	'want/guard.c',
 	'want/hostports.c',
 	'want/names.c',
+	'want/seal.c',
 	'want/sysctls.c',
 	'want/want.c',
 	'why/ask.c',

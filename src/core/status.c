@@ -242,6 +242,12 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	if (l->have_config)
 		hostports_note_port(&l->hostports,
 				    backend_transport(&l->net).port[netconf_leads6(&l->net)], &t);
+	if (b->wanted.gaps.n_left_out)
+		text_add(&t,
+			 "this host has routes to more than %d networks inside Network. The rest "
+			 "count as pods: their packets are dropped unless they are encrypted. "
+			 "Choose a Network that only pods use\n",
+			 LIMIT_SEAL_GAPS);
 	if (b->conf.n_no_masq && !brain_conf_masquerades(&b->conf))
 		text_add(
 			&t,
@@ -299,6 +305,16 @@ static size_t count_bad(const struct brain *b)
 	return n;
 }
 
+static enum status_seal judge_seal(const struct brain *b)
+{
+	if (!b->learnt.have_config || !backend_transport(&b->learnt.net).encrypted)
+		return STATUS_SEAL_NONE;
+	if ((b->sealed & SEAL_KINDS) != SEAL_KINDS || b->dump_problem[0] ||
+	    brain_phase(b) != PHASE_RUN)
+		return STATUS_SEAL_UNSEEN;
+	return b->conf.no_nf_tables ? STATUS_SEAL_ROUTE : STATUS_SEAL_WHOLE;
+}
+
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 {
 	const struct learnt *l = &b->learnt;
@@ -322,6 +338,8 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.n_sweeps = b->n_sweeps,
 		.n_audits = b->n_audits,
 		.n_uplinks = b->n_uplinks,
+		.seal = judge_seal(b),
+		.n_held_back = b->n_held_back,
 		.n_lossy = l->losses.n,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),

@@ -192,11 +192,16 @@ static void wait_for_uplink(struct brain *b, const struct uplink *u)
 
 static void on_host(struct brain *b, const struct ifaces *ifaces)
 {
+	const bool sealed = backend_transport(&b->learnt.net).encrypted;
 	char names[DEV__COUNT][LINK_NAME_SIZE];
 
 	brain_names(b, names);
-	if (host_learn(&b->learnt.host, ifaces, names[DEV_BRIDGE]))
+	if (host_learn(&b->learnt.host, ifaces, names[DEV_BRIDGE],
+		       sealed ? b->learnt.net.network : NULL)) {
 		brain_note_host(b);
+		if (wanted_gaps(b))
+			brain_change_now(b, OBJECT_BIT(OBJECT_NFT_CHAIN));
+	}
 	bridge_choose(b);
 	if (hostports_learn_node(&b->learnt.hostports, ifaces, b->learnt.net.network,
 				 names[DEV_BRIDGE]))

@@ -31,6 +31,20 @@ static void choose_mac(struct brain *b, bool v6)
 	*mac = mac_is_unicast(&earlier) ? earlier : mac_from_random(brain_random(b));
 }
 
+bool wanted_gaps(struct brain *b)
+{
+	const struct learnt *l = &b->learnt;
+	struct seal_gaps gaps;
+	bool same;
+
+	seal_find_gaps(&l->host, &l->own, l->leases.peers, l->leases.n, &gaps);
+	same = gaps.n == b->wanted.gaps.n;
+	for (size_t i = 0; i < gaps.n; i++)
+		same = same && cidr_eq(&gaps.v[i], &b->wanted.gaps.v[i]);
+	b->wanted.gaps = gaps;
+	return !same;
+}
+
 static void judge(struct brain *b, const struct netconf *net)
 {
 	struct learnt *l = &b->learnt;
@@ -50,6 +64,8 @@ static void judge(struct brain *b, const struct netconf *net)
 	if (notes.cut)		     /* the next note begins on its own line */
 		w->notes[notes.len - 1] = '\n';
 	w->spread = choose_spread(b);
+	if (wanted_gaps(b))
+		b->changed |= OBJECT_BIT(OBJECT_NFT_CHAIN);
 	if (w->rule.changing != (w->verdict.n_changing > 0))
 		b->changed |= OBJECT_ALL; /* affects which objects may be deleted */
 	w->rule.changing = w->verdict.n_changing > 0;
@@ -112,6 +128,7 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.n_peers = l->have_own ? l->leases.n : 0,
 		.offers = &l->leases.offers,
 		.hostports = &l->hostports,
+		.gaps = &w->gaps,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],
 		.ports_isolated = l->bridge.ports.any_isolated,

@@ -5,7 +5,8 @@
 
 const struct facts_row facts_table[] = {
 	/* The agent, or its saved state. */
-	{"network/", "link port overhead module subnet node uplink bridge", "backend/node_of"},
+	{"network/", "link port protocol encrypted overhead module subnet node uplink bridge",
+	 "backend/node_of"},
 	{"holder/ lease/", "subnet node mac ours", "backend/node_of model/lease"},
 	{"saved", "", "os/doctor/pod_network"},
 	{"agent/silent agent/run-dir", "", "os/doctor/agent"},
@@ -14,8 +15,8 @@ const struct facts_row facts_table[] = {
 	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
 	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
 	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age "
-	 "agent/guard/pods agent/guard/pods/age",
-	 "expired", "core/facts"},
+	 "agent/guard/pods agent/guard/pods/age agent/seal",
+	 "expired no nf_tables", "core/facts"},
 	/* The kernel. */
 	{"/proc/sys/", "none", "os/doctor/kernel os/doctor/collect"},
 	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
@@ -34,7 +35,8 @@ const struct facts_row facts_table[] = {
 	 "on dynamic by to table mtu direct", "os/doctor/routing"},
 	/* Firewalls. */
 	{"firewall/",
-	 "port to network chain rule of zone packets hook handle selective text may divert and",
+	 "port to network chain rule of zone packets hook handle selective text may "
+	 "divert and",
 	 "os/doctor/firewall_fates"},
 	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
 	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",

@@ -54,7 +54,8 @@ void fw_rule_format(const struct fw_rule *r, struct text *t)
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)
 {
-	return a->port == b->port && memcmp(a->peer, b->peer, sizeof(a->peer)) == 0 &&
+	return a->protocol == b->protocol && memcmp(a->port, b->port, sizeof(a->port)) == 0 &&
+	       memcmp(a->peer, b->peer, sizeof(a->peer)) == 0 &&
 	       ip_eq(&a->local[0], &b->local[0]) && ip_eq(&a->local[1], &b->local[1]) &&
 	       strcmp(a->iif, b->iif) == 0;
 }

@@ -80,9 +80,10 @@ enum fw_owner {
 	FW_OWNER__COUNT,
 };
 
-/* How packets of the overlay come to this node: UDP to `port`, through the uplink. */
+/* How packets of the overlay come to this node, through the uplink. */
 struct fw_arrival {
-	uint16_t port;	    /* 0 = there is no overlay, or not yet */
+	uint8_t protocol;   /* 0 = there is no overlay, or not yet */
+	uint16_t port[2];   /* of UDP, for IPv4 and IPv6; 0 = none */
 	struct ip local[2]; /* this node's addresses, IPv4 and IPv6; unset = none */
 	struct ip peer[2];  /* those of some other node; unset = there is none */
 	char iif[LINK_NAME_SIZE];

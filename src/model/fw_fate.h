@@ -47,7 +47,7 @@ struct fw_packet {
 	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */
 	uint32_t iif_index, oif_index;
 	uint16_t iif_type, oif_type; /* ARPHRD_…; 0 = not known */
-	uint8_t protocol;	     /* IPPROTO_UDP, IPPROTO_TCP, or ICMP for a ping */
+	uint8_t protocol;	     /* IPPROTO_UDP, _TCP, _IPIP, or ICMP for a ping */
 	uint16_t port;		     /* of the destination; 0 = open */
 	struct fw_bits notes[FW_NOTE__COUNT];
 };

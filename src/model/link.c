@@ -64,16 +64,30 @@ static void compare_flag(struct comparison *c, enum link_change change, const ch
 		differs(c, change, what, have ? "on" : "off", want ? "on" : "off");
 }
 
-static void compare_vxlan(struct comparison *c, const struct link_vxlan *want,
-			  const struct link_vxlan *have)
+static void compare_ip(struct comparison *c, const char *what, const struct ip *have,
+		       const struct ip *want)
 {
 	char a[IP_STRLEN], b[IP_STRLEN];
 
+	if (!ip_eq(have, want))
+		differs(c, LINK_RECREATE, what, ip_is_set(have) ? ip_format(have, a) : "any",
+			ip_is_set(want) ? ip_format(want, b) : "any");
+}
+
+static void compare_ipip(struct comparison *c, const struct link_ipip *want,
+			 const struct link_ipip *have)
+{
+	compare_ip(c, "local", &have->local, &want->local);
+	compare_ip(c, "remote", &have->remote, &want->remote);
+	compare_flag(c, LINK_RECREATE, "external", have->external, want->external);
+}
+
+static void compare_vxlan(struct comparison *c, const struct link_vxlan *want,
+			  const struct link_vxlan *have)
+{
 	compare_number(c, LINK_RECREATE, "vni", have->vni, want->vni);
 	compare_number(c, LINK_RECREATE, "port", have->port, want->port);
-	if (!ip_eq(&have->local, &want->local))
-		differs(c, LINK_RECREATE, "local", ip_format(&have->local, a),
-			ip_format(&want->local, b));
+	compare_ip(c, "local", &have->local, &want->local);
 	if (have->lower != want->lower)
 		differs(c, LINK_RECREATE, "lower", dev_names[have->lower], dev_names[want->lower]);
 	compare_flag(c, LINK_RECREATE, "gbp", have->gbp, want->gbp);
@@ -107,6 +121,8 @@ enum link_change link_compare(const struct link *want, const struct link *have, 
 			link_kind_names[want->kind]);
 	else if (want->kind == LINK_VXLAN)
 		compare_vxlan(&c, &want->vxlan, &have->vxlan);
+	else if (want->kind == LINK_IPIP)
+		compare_ipip(&c, &want->ipip, &have->ipip);
 	compare_text(&c, "name", have->name, want->name);
 	if (want->mtu_bytes > 0)
 		compare_number(&c, LINK_SET, "mtu", have->mtu_bytes, want->mtu_bytes);

@@ -79,6 +79,12 @@ struct link_vxlan {
 	bool l2miss, l3miss, proxy, rsc, external, group; /* want: all false */
 };
 
+struct link_ipip {
+	struct ip local;
+	struct ip remote; /* want: unset, which means any */
+	bool external;	  /* want: false */
+};
+
 /* Who makes the checksums of the packets that a link sends? */
 enum link_sums {
 	LINK_SUMS_ANY, /* want: it stays as it is */
@@ -97,6 +103,7 @@ struct link {
 	bool has_ports;		     /* only known of DEV_SPARE */
 	char alias[LINK_ALIAS_SIZE]; /* our mark, "loden:<instance>" */
 	struct link_vxlan vxlan;     /* if kind is LINK_VXLAN */
+	struct link_ipip ipip;	     /* if kind is LINK_IPIP */
 };
 
 /* The smallest change that turns `have` into `want`. */

@@ -7,20 +7,38 @@
 static const struct {
 	const char *release, *version; /* parts of struct kernel_build's; "" = any */
 	const char *tool, *package;    /* the release is added if it ends in "-" */
+	bool backport;		       /* of WireGuard, for kernels from before it */
 } packages[] = {
+	{".el", "", "dnf", "kmod-wireguard", true}, /* of ELRepo */
+	{"", "Ubuntu", "apt", "wireguard-dkms", true},
+	{"", "Debian", "apt", "wireguard-dkms", true},
 	{"-raspi", "Ubuntu", "apt", "linux-modules-extra-raspi"},
 	{"", "Ubuntu", "apt", "linux-modules-extra-"},
 	{".fc", "", "dnf", "kernel-modules-"},
 	{".el", "", "dnf", "kernel-modules-"},
 };
 
-bool module_package(const struct kernel_build *k, const char **ret_tool, struct text *ret_package)
+/* WireGuard came with Linux 5.6. */
+static bool needs_backport(const struct kernel_build *k, const char *module)
+{
+	const char *at = k->release;
+	uint32_t major = 0, minor = 0;
+
+	text_take_number(&at, UINT32_MAX, &major);
+	at += *at == '.';
+	text_take_number(&at, UINT32_MAX, &minor);
+	return strcmp(module, "wireguard") == 0 && (major < 5 || (major == 5 && minor < 6));
+}
+
+bool module_package(const struct kernel_build *k, const char *module, const char **ret_tool,
+		    struct text *ret_package)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(packages); i++) {
 		const char *package = packages[i].package;
 
 		if (!strstr(k->release, packages[i].release) ||
-		    !strstr(k->version, packages[i].version))
+		    !strstr(k->version, packages[i].version) ||
+		    packages[i].backport != needs_backport(k, module))
 			continue;
 		*ret_tool = packages[i].tool;
 		text_add(ret_package, "%s%s", package,
@@ -52,8 +70,11 @@ void module_explain_remedy(const struct kernel_build *k, const char *module, str
 			 module);
 		return;
 	}
-	if (module_package(k, &tool, &TEXT(package)))
-		text_add(t, "run: %s install %s", tool, package);
+	if (module_package(k, module, &tool, &TEXT(package)))
+		text_add(t, "run: %s install %s%s", tool, package,
+			 text_begins(package, "kmod-") ? " (from ELRepo)" : "");
+	else if (needs_backport(k, module))
+		text_add(t, "it came with Linux 5.6. Install a newer kernel");
 	else
 		text_add(t, "run: modprobe %s, which says why", module);
 }

@@ -20,6 +20,7 @@ void module_explain(const struct kernel_build *k, const char *module, struct tex
 
 /* The package that has modules which the distribution leaves out, and the tool that installs it:
  * "apt", "linux-modules-extra-raspi". False: none is known. */
-bool module_package(const struct kernel_build *k, const char **ret_tool, struct text *ret_package);
+bool module_package(const struct kernel_build *k, const char *module, const char **ret_tool,
+		    struct text *ret_package);
 
 #endif

@@ -49,6 +49,7 @@ struct fdb {
 enum _packed_ route_type {
 	ROUTE_UNICAST,
 	ROUTE_BLACKHOLE,
+	ROUTE_UNREACHABLE,
 	ROUTE_OTHER,
 	ROUTE__COUNT,
 };
@@ -62,7 +63,7 @@ struct route {
 	enum route_type type;
 	uint8_t proto;
 	bool onlink;
-	enum dev dev;	    /* DEV_NONE for blackhole routes, and for routes with nhid */
+	enum dev dev;	    /* DEV_NONE for routes that lead nowhere, or have nhid */
 	uint8_t rtn;	    /* have only: the kernel's type, for deletions; not compared */
 	uint8_t scope;	    /* of an IPv4 route with a gateway, else 0 */
 	uint32_t metric;    /* if none is given: 0 for IPv4, ROUTE_METRIC6 for IPv6 */
@@ -97,11 +98,11 @@ enum object_kind {
 	OBJECT_NFT_TABLE,
 	OBJECT_NFT_SET,
 	OBJECT_NFT_ELEMENT, /* early: the port guard must know a peer before we send to it */
+	OBJECT_NFT_CHAIN,   /* its rules may drop what is not yet in a set */
 	OBJECT_NEIGH,
 	OBJECT_FDB,
 	OBJECT_ROUTE,
-	OBJECT_NFT_CHAIN, /* late: its rules may drop what is not yet in a set */
-	OBJECT_FW_CHAIN,  /* a foreign chain, and our accept rules in it */
+	OBJECT_FW_CHAIN, /* a foreign chain, and our accept rules in it */
 	OBJECT_ENVFILE,
 	OBJECT__COUNT,
 };

@@ -15,6 +15,7 @@
 enum nft_role {
 	NFT_ROLE_FIREWALL,  /* core/want/fw.h */
 	NFT_ROLE_GUARD,	    /* core/want/guard.h */
+	NFT_ROLE_SEAL,	    /* core/want/seal.h */
 	NFT_ROLE_HOSTPORTS, /* model/hostport.h */
 	NFT_ROLE_OTHERS,    /* not Loden's: flannel's, or one that the CNI plugins share */
 	NFT_ROLE__COUNT,
@@ -85,6 +86,7 @@ struct nft_chain {
 	enum fw_hook hook;
 	int32_t priority;
 	bool policy_drop;    /* have only */
+	bool optional;	     /* want only: all works if the kernel refuses it */
 	const char *comment; /* want only; NULL = none */
 	struct nft_rule *rules;
 	size_t n_rules, room;

@@ -63,7 +63,9 @@ enum _packed_ nft_field {
 	NFT_FIELD_MARK,
 	NFT_FIELD_MAC_SADDR,
 	NFT_FIELD_DADDR_TYPE, /* RTN_… */
-	NFT_FIELD_CT_STATUS,  /* IPS_… */
+	NFT_FIELD_DADDR_OIF,  /* index of the link that the route leads to; 0 = none */
+	NFT_FIELD_PRIORITY,
+	NFT_FIELD_CT_STATUS, /* IPS_… */
 	NFT_FIELD__COUNT,
 };
 
@@ -100,6 +102,10 @@ struct nft_match nft_match_not(struct nft_match m);
 #define NFT_MATCH_IN(set_, ...) \
 	((struct nft_match){.key = {__VA_ARGS__}, .test = NFT_TEST_SET, .set = (set_)})
 
+/* The priority of a packet outlasts the end of a tunnel, as its mark does. But other programs use
+ * all bits of the mark, and only queues for sending read the priority. */
+#define NFT_TAG 0x4c440004
+
 enum _packed_ nft_action {
 	NFT_DO_NOTHING,
 	NFT_DO_ACCEPT,
@@ -110,6 +116,7 @@ enum _packed_ nft_action {
 	NFT_DO_MASQUERADE,
 	NFT_DO_MASQUERADE_RANDOM, /* fully-random */
 	NFT_DO_DNAT,		  /* to the address and port that the last match has found */
+	NFT_DO_TAG,		  /* sets NFT_FIELD_PRIORITY to NFT_TAG; the next rule follows */
 	NFT_DO__COUNT,
 };
 

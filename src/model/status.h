@@ -72,6 +72,15 @@ struct status_family {
 	char problem[240]; /* "" = none */
 };
 
+/* May packets between pods of two nodes travel in clear? See core/want/seal.h. */
+enum status_seal {
+	STATUS_SEAL_NONE,   /* the backend does not encrypt */
+	STATUS_SEAL_UNSEEN, /* the last look did not show all of it */
+	STATUS_SEAL_ROUTE,  /* the kernel has no nf_tables */
+	STATUS_SEAL_WHOLE,
+	STATUS_SEAL__COUNT,
+};
+
 struct status {
 	enum ready ready;
 	char problem[400]; /* the cause, in one line; "" = all is well */
@@ -104,6 +113,8 @@ struct status {
 	uint32_t pod_mtu_bytes[IPV__COUNT];	      /* 0 = no such family */
 	struct mac mac[IPV__COUNT];		      /* of our links of the overlay */
 	struct status_family families[FAMILY__COUNT]; /* FAMILY_V4 and FAMILY_V6 */
+	enum status_seal seal;
+	uint64_t n_held_back; /* packets, by the seal */
 	struct status_requests requests;
 	uint64_t n_restarts[STATUS_RESTART__COUNT]; /* of watches */
 	uint64_t n_unheard; /* how often the kernel dropped notifications (ENOBUFS) */

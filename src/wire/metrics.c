@@ -107,6 +107,18 @@ static void nodes_lossy(struct text *t, const char *name, const struct status *s
 	add_number(t, name, s->n_lossy);
 }
 
+static void never_in_clear(struct text *t, const char *name, const struct status *s)
+{
+	if (s->seal != STATUS_SEAL_NONE)
+		add_number(t, name, s->seal == STATUS_SEAL_WHOLE);
+}
+
+static void held_back_total(struct text *t, const char *name, const struct status *s)
+{
+	if (s->seal != STATUS_SEAL_NONE && s->seal != STATUS_SEAL_ROUTE)
+		add_number(t, name, s->n_held_back);
+}
+
 static void heals_total(struct text *t, const char *name, const struct status *s)
 {
 	for (size_t i = 0; i < s->n_heals; i++) {
@@ -191,6 +203,14 @@ const struct metrics_row metrics_table[] = {
 	 peers},
 	{"loden_nodes_lossy", "gauge", NULL,
 	 "Other nodes to which packets get lost, of the few that this node measures", nodes_lossy},
+	{"loden_never_in_clear", "gauge", NULL,
+	 "1 if the route and the rules against clear packets between pods of two nodes are in "
+	 "place, else 0. Only with a backend that encrypts",
+	 never_in_clear},
+	{"loden_held_back_packets_total", "counter", NULL,
+	 "Packets that these have held back, because they would have left in clear, or came in "
+	 "clear",
+	 held_back_total},
 	{"loden_heals_total", "counter", "kind,actor",
 	 "Repairs, by the kind of object and by the program that made the change. The actor is "
 	 "empty if that program is not known",

@@ -6,6 +6,7 @@
 #include "backend/backend.h"
 #include "base/base64.h"
 #include "base/sha512.h"
+#include "wire/status.h"
 
 /* The policy has its hash, so no other style has an effect, and no style attribute. */
 static const char style[] =
@@ -343,7 +344,7 @@ static void add_node(struct text *t, const struct page *p)
 	const struct status *s = p->status;
 	char subnets[200] = "", networks[200] = "", addresses[200] = "", backend[100] = "";
 	struct text of_pods = TEXT(subnets), of_all = TEXT(networks), ours = TEXT(addresses);
-	char buf[CIDR_STRLEN];
+	char buf[CIDR_STRLEN], seal[200] = "";
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct cidr *subnet = &s->own.half[v6].subnet;
@@ -361,12 +362,15 @@ static void add_node(struct text *t, const struct page *p)
 	if (s->have_config)
 		text_add(&TEXT(backend), "%s, MTU %u", backend_name(s->config.backend),
 			 MAX(s->pod_mtu_bytes[IPV4], s->pod_mtu_bytes[IPV6]));
+	if (s->seal != STATUS_SEAL_NONE)
+		status_format_seal(s, &TEXT(seal));
 	text_add(t, "<section>\n<h2>This node</h2>\n<dl class=\"card facts\">\n");
 	add_fact(t, "Address", addresses[0] ? addresses : "none yet");
 	add_fact(t, "Interface", s->uplink.ifindex ? TEXT_ESCAPED(s->uplink.name) : "");
 	add_fact(t, "Subnet of its pods", subnets[0] ? subnets : "none yet");
 	add_fact(t, "Network of all pods", networks);
 	add_fact(t, "Backend", backend);
+	add_fact(t, "Encryption", seal);
 	add_fact(t, "Source of subnets", s->source);
 	add_fact(t, "Last exit", s->last_exit);
 	text_add(t, "</dl>\n</section>\n");

@@ -157,6 +157,15 @@ static json_t *family_json(const struct status_family *f)
 			 f->problem);
 }
 
+static json_t *seal_json(const struct status *s)
+{
+	if (s->seal == STATUS_SEAL_NONE)
+		return json_null();
+	return json_pack("{s:b, s:o}", "in_force", s->seal == STATUS_SEAL_WHOLE, "held_back",
+			 s->seal == STATUS_SEAL_ROUTE ? json_null()
+						      : json_integer((json_int_t)s->n_held_back));
+}
+
 static void set(json_t *o, const char *key, json_t *value)
 {
 	json_object_set_new(o, key, value);
@@ -183,6 +192,7 @@ char *status_encode(const struct status *s)
 	set(o, "uplink", uplink_json(&s->uplink));
 	set(o, "uplink_changes", json_integer((json_int_t)s->n_uplinks));
 	set(o, "backend", backend_json(s));
+	set(o, "never_in_clear", seal_json(s));
 	set(o, "source",
 	    json_pack("{s:s, s:b, s:o}", "name", s->source, "up", s->source_up, "seen_age_ms",
 		      age_json(s, s->source_seen_ms)));
@@ -333,6 +343,21 @@ static void add_backend(struct text *t, const struct status *s)
 	text_add(t, "\n");
 }
 
+void status_format_seal(const struct status *s, struct text *t)
+{
+	if (s->seal == STATUS_SEAL_WHOLE)
+		text_add(t, "never in clear between pods of two nodes; %llu packet%s held back",
+			 (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
+	else if (s->seal == STATUS_SEAL_ROUTE)
+		text_add(t,
+			 "NOT GUARDED: this kernel has no nf_tables, so clear packets come in, and "
+			 "a stray route lets them out");
+	else
+		text_add(t,
+			 "NOT GUARDED YET: the route and the rules against clear packets are not "
+			 "all in place");
+}
+
 static void add_repairs(struct text *t, const struct status *s)
 {
 	if (s->last_exit[0])
@@ -380,6 +405,11 @@ void status_format(const struct status *s, struct text *t)
 	add_subnet(t, s);
 	add_uplink(t, s);
 	add_backend(t, s);
+	if (s->seal != STATUS_SEAL_NONE) {
+		text_add(t, LABEL, "encryption");
+		status_format_seal(s, t);
+		text_add(t, "\n");
+	}
 	text_add(t, LABEL "%zu, %zu of them verified", "peers", s->n_peers, s->n_verified);
 	if (s->saved_at[0])
 		text_add(t, "; from the saved state of %s", s->saved_at);

@@ -17,5 +17,7 @@ char *status_encode(const struct status *s);
 
 /* The most important parts as text, problems first. */
 void status_format(const struct status *s, struct text *t);
+/* Of that, the line about clear packets, without label and newline. Not for STATUS_SEAL_NONE. */
+void status_format_seal(const struct status *s, struct text *t);
 
 #endif

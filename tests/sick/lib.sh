@@ -71,3 +71,9 @@ program() {
 	cp "$(readlink -f "$(command -v sleep)")" "$T/$2"
 	on_bg "$1" "$2" "$T/$2" infinity
 }
+
+# network_findings: the ids in $T/doctor.json, without those that any node of these tests has: it has neither kubelet
+# nor CNI configuration, and shares the machine
+network_findings() {
+	jq -r '.findings[].id' "$T/doctor.json" | grep -Ev '^(cni|kubelet|runtime|clock|swap|cpu|memory|disk|io)-' | paste -sd ' '
+}

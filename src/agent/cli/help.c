@@ -146,7 +146,7 @@ static const char man_head[] =
 	".SH DESCRIPTION\n"
 	"Pods on all nodes of a cluster can reach each other: each node has a subnet for its\n"
 	"pods, and an agent that knows the subnets of the other nodes. The agent sets up what the\n"
-	"kernel needs to reach them: a VXLAN link, addresses, routes, neighbours, firewall rules,\n"
+	"kernel needs to reach them: a tunnel, addresses, routes, neighbours, firewall rules,\n"
 	"sysctls and the bridge of the pods. It also writes the file\n"
 	".IR subnet.env ,\n"
 	"which tells the CNI plugins the subnet. When another program changes any of this, the\n"

@@ -33,7 +33,7 @@
 
 #define SLICE	      256
 #define LINES_A_KIND  4
-#define VXLAN_MAX     16
+#define OVERLAYS_MAX  16
 #define EXIT_FAILED   1
 #define EXIT_USAGE    2
 #define HOST_ROOT     "/host" /* as in the pods of `kubectl debug node` */
@@ -47,8 +47,8 @@ struct job {
 	struct os *os;
 	struct adopt adopt;
 	struct os_names names;
-	char vxlans[VXLAN_MAX][LINK_NAME_SIZE]; /* names of our VXLAN links */
-	size_t n_vxlans;
+	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* names of their links */
+	size_t n_overlays;
 	struct link found; /* by the last look(); all zeroes = no such link */
 	size_t removed[OBJECT__COUNT];
 	size_t n_failed;
@@ -109,8 +109,8 @@ static void print_unmarked(const struct job *j, const char *what, const char *na
 
 static bool is_found(const struct job *j, const char *name)
 {
-	for (size_t i = 0; i < j->n_vxlans; i++) {
-		if (!strcmp(j->vxlans[i], name))
+	for (size_t i = 0; i < j->n_overlays; i++) {
+		if (!strcmp(j->overlays[i], name))
 			return true;
 	}
 	return false;
@@ -121,29 +121,30 @@ static int find_renamed(struct job *j, enum dev dev, struct err *err)
 {
 	int r = look(j, dev, NO_NAME, err);
 
-	if (r == 0 && j->n_vxlans < VXLAN_MAX && j->found.dev == dev && !is_found(j, j->found.name))
-		text_copy(j->vxlans[j->n_vxlans++], LINK_NAME_SIZE, j->found.name);
+	if (r == 0 && j->n_overlays < OVERLAYS_MAX && j->found.dev == dev &&
+	    !is_found(j, j->found.name))
+		text_copy(j->overlays[j->n_overlays++], LINK_NAME_SIZE, j->found.name);
 	return r;
 }
 
 /* flannel has links with the same names. The alias says which are ours. */
-static int find_vxlans(struct job *j, struct err *err)
+static int find_overlays(struct job *j, struct err *err)
 {
 	struct if_nameindex *links = if_nameindex();
 	int r = links ? 0 : err_set(err, -errno, "cannot list links: %s", strerror(errno));
 
 	names_link_alias(&j->conf, j->names.link_alias);
-	for (size_t i = 0; links && links[i].if_name && j->n_vxlans < VXLAN_MAX; i++) {
+	for (size_t i = 0; links && links[i].if_name && j->n_overlays < OVERLAYS_MAX; i++) {
 		const char *name = links[i].if_name;
 
-		if (!text_begins(name, "flannel.") && !text_begins(name, "flannel-v6."))
+		if (!text_begins(name, "flannel"))
 			continue;
 		r = look(j, DEV_OVERLAY, name, err);
 		if (r < 0)
 			break;
-		if (j->found.kind == LINK_VXLAN && is_marked(j))
-			text_copy(j->vxlans[j->n_vxlans++], LINK_NAME_SIZE, name);
-		else
+		if (link_is_overlay(j->found.kind) && is_marked(j))
+			text_copy(j->overlays[j->n_overlays++], LINK_NAME_SIZE, name);
+		else if (j->found.kind != LINK_BRIDGE)
 			print_unmarked(j, "link", name);
 	}
 	if_freenameindex(links);
@@ -328,10 +329,10 @@ static int sweep_all(struct job *j, struct err *err)
 {
 	int r = 0;
 
-	for (size_t i = 0; r == 0 && i < MAX(j->n_vxlans, (size_t)1); i++) {
+	for (size_t i = 0; r == 0 && i < MAX(j->n_overlays, (size_t)1); i++) {
 		j->names.dev[DEV_OVERLAY][0] = '\0';
-		if (i < j->n_vxlans)
-			text_copy(j->names.dev[DEV_OVERLAY], LINK_NAME_SIZE, j->vxlans[i]);
+		if (i < j->n_overlays)
+			text_copy(j->names.dev[DEV_OVERLAY], LINK_NAME_SIZE, j->overlays[i]);
 		r = sweep(j, err);
 	}
 	for (int kind = 0; kind < OBJECT__COUNT; kind++) {
@@ -607,7 +608,7 @@ static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 		r = refuse_beside_flannel(j, err);
 	if (r == 0) {
 		handle_lease(j, o);
-		r = find_vxlans(j, err);
+		r = find_overlays(j, err);
 	}
 	if (r == 0)
 		r = judge_bridge(j, all, err);

@@ -7,7 +7,7 @@
  * lists what may be deleted. Then it removes the agent's files. It refuses to work while an agent
  * runs, and can be run again.
  *
- * Our objects are found by their marks: VXLAN links by their alias; addresses, neighbours, FDB
+ * Our objects are found by their marks: links by their alias; addresses, neighbours, FDB
  * entries and routes through these links; firewall rules by the name of our table and by our
  * comment; CNI plugins, with --cni, by the mark in their program.
  */

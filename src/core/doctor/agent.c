@@ -160,6 +160,14 @@ static bool packets_of_pods_are_dropped(struct ask *a)
 	return guard_drops(a, "agent/guard/pods", "agent/guard/pods/age");
 }
 
+/* Agents of earlier releases do not have the fact. */
+static bool seal_has_no_rules(struct ask *a)
+{
+	struct fact f;
+
+	return facts_find(a->facts, "agent/seal", &f) && ask_is(a, "agent/seal", "no nf_tables");
+}
+
 static const struct check checks[] = {
 	{
 		.id = "agent-away",
@@ -227,9 +235,10 @@ static const struct check checks[] = {
 			"The configuration has Backend.Type {next} now, and this agent keeps {now} "
 			"until it restarts",
 		.effect = "Nodes that have restarted use another backend",
-		.remedy = "# restart the agents of all nodes, one after the other. Pods reach each "
-			  "other meanwhile.\n"
-			  "# loden plan FILE shows what this one will change",
+		.remedy =
+			"# restart the agents of all nodes, one after the other. Between vxlan and "
+			"host-gw,\n# pods reach each other meanwhile.\n"
+			"# loden plan FILE shows what this one will change",
 	},
 	{
 		.id = "saved-state-unused",
@@ -290,25 +299,25 @@ static const struct check checks[] = {
 		.id = "vxlan-port-open",
 		.severity = SEVERITY_RISK,
 		.found = port_is_open,
-		.cause = "The VXLAN port is not guarded: this node {source}, so the addresses that "
+		.cause = "The overlay is not guarded: this node {source}, so the addresses that "
 			 "other nodes send from are not known either",
-		.effect = "Any machine that reaches the port can send packets to pods",
+		.effect = "Any machine that reaches this node can send packets to pods",
 		.remedy = "",
 	},
 	{
 		.id = "senders-unknown",
 		.severity = SEVERITY_RISK,
 		.found = senders_are_unknown,
-		.cause = "The VXLAN port is not guarded: {nodes}, and it is not known which "
+		.cause = "The overlay is not guarded: {nodes}, and it is not known which "
 			 "addresses these send from",
-		.effect = "Any machine that reaches the port can send packets to pods",
+		.effect = "Any machine that reaches this node can send packets to pods",
 		.remedy = "",
 	},
 	{
 		.id = "strangers-dropped",
 		.severity = SEVERITY_RISK,
 		.found = packets_are_dropped,
-		.cause = "{n} packets to the VXLAN port came from addresses that no node "
+		.cause = "{n} packets to the overlay came from addresses that no node "
 			 "publishes, and were dropped, the last ones {age} s ago",
 		.effect = "If a node of this network sends them, its pods do not reach this node",
 		.remedy = "# if a node of this network sends them (NAT, several interfaces), start "
@@ -318,12 +327,22 @@ static const struct check checks[] = {
 		.id = "vxlan-of-pods-dropped",
 		.severity = SEVERITY_RISK,
 		.found = packets_of_pods_are_dropped,
-		.cause = "Pods sent {n} packets with the VXLAN port and VNI of this network to "
-			 "machines outside of it. They were dropped, the last ones {age} s ago",
-		.effect = "Such packets could pose as any pod. A VXLAN network in a pod does not "
-			  "reach other machines",
-		.remedy =
-			"# if a pod has a VXLAN network of its own, give that another VNI or port",
+		.cause = "Pods sent {n} packets that other nodes would take for those of the "
+			 "overlay. They were dropped, the last ones {age} s ago",
+		.effect = "Such packets could pose as any pod. A tunnel in a pod that sends them "
+			  "does not work",
+		.remedy = "# if a pod has a tunnel of its own, give that another VNI, port or "
+			  "protocol",
+	},
+	{
+		.id = "clear-packets-pass",
+		.severity = SEVERITY_RISK,
+		.found = seal_has_no_rules,
+		.cause = "This kernel has no nf_tables, so no rule drops packets of pods that are "
+			 "not encrypted",
+		.effect = "Such packets come in, and a stray route lets them out",
+		.remedy = "modprobe nf_tables\n"
+			  "# then restart the agent",
 	},
 	{
 		.id = "agent-notes",

@@ -90,25 +90,38 @@ static void set_kind(struct ask *a, const struct fact *f, const char *owner, con
  */
 static bool drops(struct ask *a, const char *packets, const char *hook)
 {
+	char first[FACT_VALUE_SIZE] = "", port[FACT_VALUE_SIZE] = "";
 	const char *at = NULL;
 	struct fact f;
-	bool found = false;
 
 	while (ask_next(a, &at, packets, &f)) {
 		char owner[FACT_VALUE_SIZE], value[FACT_VALUE_SIZE];
 
 		ask_prove(a, &f);
-		if (found)
+		/* Each family may have a port of its own. One program or chain opens both. */
+		if (port[0] && !fact_says(&f, "port", port) &&
+		    (strcmp(f.name, first) == 0 || fact_says(&f, "of", first)))
+			ask_word(a, "port", fact_after(&f, "port", port));
+		if (first[0])
 			continue;
-		found = true;
 		set_kind(a, &f, fact_after(&f, "of", owner),
 			 fact_after(&f, "hook", value)[0] ? value : hook);
+		text_copy(first, sizeof(first), strcmp(owner, "UFW") == 0 ? owner : f.name);
 		if (fact_after(&f, "network", value)[0])
 			ask_word(a, "net", value);
 		else
-			ask_word(a, "port", fact_after(&f, "port", value));
+			ask_word(a, "port", fact_after(&f, "port", port));
 	}
-	return found;
+	return first[0];
+}
+
+/* Has the overlay a protocol of its own, in place of a UDP port? */
+static bool is_portless(const struct ask *a)
+{
+	const char *at = a->facts;
+	struct fact net;
+
+	return facts_next(&at, "network/", &net) && fact_has(&net, "protocol");
 }
 
 /* ---- the checks ---- */
@@ -120,12 +133,22 @@ static bool open_connections_are_dropped(struct ask *a)
 
 static bool port_is_closed(struct ask *a)
 {
-	return drops(a, "firewall/vxlan-in/", "input");
+	return !is_portless(a) && drops(a, "firewall/vxlan-in/", "input");
 }
 
 static bool sending_is_closed(struct ask *a)
 {
-	return drops(a, "firewall/vxlan-out/", "output");
+	return !is_portless(a) && drops(a, "firewall/vxlan-out/", "output");
+}
+
+static bool protocol_is_closed(struct ask *a)
+{
+	return is_portless(a) && drops(a, "firewall/vxlan-in/", "input");
+}
+
+static bool protocol_is_not_sent(struct ask *a)
+{
+	return is_portless(a) && drops(a, "firewall/vxlan-out/", "output");
 }
 
 static bool pods_are_not_forwarded(struct ask *a)
@@ -283,6 +306,12 @@ static bool boot_restores_old_rules(struct ask *a)
 	"{zoned=no zone}# open the port in the uplink's zone. firewall-cmd --get-active-zones " \
 	"names it\n" ACCEPT_PORT(protocol) ELSE
 
+/* The command ufw takes only a few protocols, by name. */
+#define ACCEPT_IPIP(hook)                                                                     \
+	"{kind=UFW}loden edit /etc/ufw/before.rules iptables-rule ip filter ufw-before-" hook \
+	" -p 4 -j ACCEPT\n"                                                                   \
+	"{kind=UFW}ufw reload\n" ACCEPT("-p 4", "meta l4proto 4") ELSE
+
 #define BY_POLICY \
 	"{kind=firewalld}# a policy of firewalld does it: firewall-cmd --list-all-policies\n"
 
@@ -351,6 +380,32 @@ static const struct check checks[] = {
 		.cause = "{owner} drops what this node sends to UDP port {port} of other nodes",
 		.effect = "Pods on this node reach no pod on another node",
 		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" BY_POLICY ACCEPT_PORT("udp") ELSE,
+	},
+	{
+		.id = "ipip-closed",
+		.fix = "firewall",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.after = CAUSES,
+		.found = protocol_is_closed,
+		.cause = "{owner} drops the ipip packets of other nodes, IP protocol 4",
+		.effect = "Pods on this node get nothing from pods on other nodes",
+		.remedy = KEEP_SSH
+		"{zoned=firewalld}firewall-cmd --zone={zone} --add-protocol=4\n"
+		"{zoned=firewalld}firewall-cmd --permanent --zone={zone} --add-protocol=4\n"
+		"{zoned=no zone}# allow the protocol in the uplink's zone. firewall-cmd "
+		"--get-active-zones names it\n" ACCEPT_IPIP("input"),
+	},
+	{
+		.id = "ipip-sending-closed",
+		.fix = "firewall",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.after = CAUSES,
+		.found = protocol_is_not_sent,
+		.cause = "{owner} drops the ipip packets that this node sends, IP protocol 4",
+		.effect = "Pods on this node reach no pod on another node",
+		.remedy = BY_POLICY ACCEPT_IPIP("output"),
 	},
 	{
 		.id = "pods-not-forwarded",

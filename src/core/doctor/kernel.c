@@ -96,7 +96,7 @@ static bool module_is_missing(struct ask *a)
 	ask_prove(a, &release);
 	snprintf(k.release, sizeof(k.release), "%.64s", release.value);
 	snprintf(k.version, sizeof(k.version), "%.64s", version.value);
-	if (module_package(&k, &tool, &TEXT(package)))
+	if (module_package(&k, module.name + strlen("module/"), &tool, &TEXT(package)))
 		verb = "install";
 	ask_word(a, "tool", tool);
 	ask_word(a, "verb", verb);

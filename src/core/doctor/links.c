@@ -31,16 +31,20 @@ static bool link_holds_port(struct ask *a)
 static bool program_holds_port(struct ask *a)
 {
 	char ours[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
-	struct fact user;
+	const char *at = NULL;
+	struct fact net, user;
 
-	if (!ask_network(a, "port", ours) || !ask_fact(a, FACT_NAME("udp/%s", ours), &user) ||
-	    !fact_has(&user, "program"))
-		return false;
-	ask_prove(a, &user);
-	ask_word(a, "port", ours);
-	ask_word(a, "program", fact_after(&user, "program", word));
-	ask_word(a, "process", fact_after(&user, "process", word));
-	return true;
+	while (ask_next(a, &at, "network/", &net)) {
+		if (!fact_after(&net, "port", ours)[0] ||
+		    !ask_fact(a, FACT_NAME("udp/%s", ours), &user) || !fact_has(&user, "program"))
+			continue;
+		ask_prove(a, &user);
+		ask_word(a, "port", ours);
+		ask_word(a, "program", fact_after(&user, "program", word));
+		ask_word(a, "process", fact_after(&user, "process", word));
+		return true;
+	}
+	return false;
 }
 
 static bool uplink_has_no_carrier(struct ask *a)

@@ -166,10 +166,12 @@ static const struct check checks[] = {
 		.cause = "The way to the node {peer} takes packets of at most {mtu} bytes, and "
 			 "ours are larger",
 		.effect = "Large packets to pods there are split or lost",
-		.remedy = "# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"
-			  "kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"
-			  "kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds\n"
-			  "# then restart the pods, which keep their MTU",
+		.remedy =
+			"# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"
+			"kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"
+			"kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds\n"
+			"# then restart the pods, which keep their MTU. The backends ipip and udp "
+			"have no\n# such key: lower the MTU of the uplink instead",
 	},
 };
 

@@ -76,7 +76,8 @@ static bool dns_is_silent(struct ask *a)
 /* These cut this node off from pods on other nodes. */
 #define CAUSES_OF_CUT_PODS                                                         \
 	"forwarding-off port-held-by-link port-held-by-program vxlan-port-closed " \
-	"vxlan-sending-closed pods-not-forwarded node-to-pods-closed"
+	"vxlan-sending-closed ipip-closed ipip-sending-closed pods-not-forwarded " \
+	"node-to-pods-closed"
 
 static const struct check checks[] = {
 	{

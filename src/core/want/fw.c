@@ -251,35 +251,65 @@ static void add_table_owner(const struct fw_chain *have, struct text *t)
 	text_add(t, " can write to it; configure that process to accept");
 }
 
-/* A chain at hook input that may close the overlay's port. If the administrator opens the port,
+/* The overlay's packets, in the words of each program. */
+struct outer_words {
+	char people[32], ufw[24], iptables[48], nft[32];
+};
+
+static struct outer_words outer_words(const struct fw_chain *have, const struct netconf *net)
+{
+	const struct transport t = backend_transport(net);
+	const unsigned v4 = net->enabled[IPV4] && have->family != FW_IP6 ? t.port[IPV4] : 0,
+		       v6 = net->enabled[IPV6] && have->family != FW_IP ? t.port[IPV6] : 0,
+		       port = v4 ? v4 : v6;
+	struct outer_words w = {""};
+
+	if (t.protocol != TRANSPORT_UDP) {
+		text_add(&TEXT(w.people), "IP protocol %u", t.protocol);
+		text_add(&TEXT(w.iptables), "-p %u", t.protocol);
+		text_add(&TEXT(w.nft), "meta l4proto %u", t.protocol);
+	} else if (v6 && v6 != port) { /* only a table of inet sees both */
+		text_add(&TEXT(w.people), "UDP ports %u and %u", v4, v6);
+		text_add(&TEXT(w.nft), "udp dport '{ %u, %u }'", v4, v6);
+	} else {
+		text_add(&TEXT(w.people), "UDP port %u", port);
+		text_add(&TEXT(w.ufw), "%u/udp", port);
+		text_add(&TEXT(w.iptables), "-p udp --dport %u", port);
+		text_add(&TEXT(w.nft), "udp dport %u", port);
+	}
+	return w;
+}
+
+/* A chain at hook input that may drop the overlay's packets. If the administrator lets them in,
  * fw_walk sees that, and this line is gone. */
 static void explain_input(const struct fw_chain *have, const struct netconf *net, struct text *t)
 {
+	const struct outer_words w = outer_words(have, net);
 	bool firewalld = strcmp(have->table, "firewalld") == 0;
-	unsigned port = backend_transport(net).port[have->family == FW_IP6];
 
 	text_add(t, "nf_tables chain %s", fw_family_names[have->family]);
 	add_name(have->table, t);
 	add_name(have->chain, t);
-	text_add(t, " (%spriority %d, policy %s) may drop the overlay's packets, UDP port %u: ",
+	text_add(t, " (%spriority %d, policy %s) may drop the overlay's packets, %s: ",
 		 have->ufw ? "of UFW, " : "", have->priority, have->policy_drop ? "drop" : "accept",
-		 port);
+		 w.people);
 	if (firewalld) {
 		text_add(t, "open it in the uplink's zone; loden doctor prints the commands");
 	} else if (have->table_owned) {
 		add_table_owner(have, t);
-		text_add(t, " that port");
+		text_add(t, " %s", w.ufw[0] ? "that port" : "them");
 	} else if (have->ufw) {
-		text_add(t, "run: ufw allow %u/udp", port);
+		text_add(t, "%s%s",
+			 w.ufw[0] ? "run: ufw allow " : "loden doctor prints the commands", w.ufw);
 	} else if (have->family != FW_INET && strcmp(have->table, "filter") == 0 &&
 		   strcmp(have->chain, "INPUT") == 0) {
-		text_add(t, "run: %s -I INPUT -p udp --dport %u -j ACCEPT",
-			 have->family == FW_IP6 ? "ip6tables" : "iptables", port);
+		text_add(t, "run: %s -I INPUT %s -j ACCEPT",
+			 have->family == FW_IP6 ? "ip6tables" : "iptables", w.iptables);
 	} else if (can_name(have, t)) {
 		text_add(t, "run: nft insert rule %s", fw_family_names[have->family]);
 		add_name(have->table, t);
 		add_name(have->chain, t);
-		text_add(t, " udp dport %u accept", port);
+		text_add(t, " %s accept", w.nft);
 	}
 }
 

@@ -1,12 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/want/guard.h"
 
-#include <netinet/in.h>
-
 #include "core/want/names.h"
 
 #define SET	 "peers"
-#define PRIORITY (-10) /* before filters (0) and masquerading, after connection tracking (-200) */
+#define PRIORITY (-10) /* before filters (0) and masquerading, after DNAT (-100) */
 
 bool guard_is_possible(const struct brain_conf *conf, const struct uplink *uplink, bool v6)
 {
@@ -50,34 +48,41 @@ static void want_peers(const struct want_input *in, const struct nft_table *tabl
 const char *const guard_chain_names[GUARD__COUNT] = {
 	[GUARD_INPUT] = "input", [GUARD_PODS] = "pods"};
 
-static struct nft_chain *add_chain(const struct nft_table *table, enum guard_chain which,
-				   struct arena *a, struct netstate *ret)
-{
-	struct nft_chain *c = netstate_append(ret, OBJECT_NFT_CHAIN, 1, a);
+/* What the rules of one family depend on. */
+struct side {
+	struct nft_table table;
+	struct transport transport;
+	bool v6;
+	struct cidr pods, self;
+	struct nft_match from_peer, protocol, port;
+	struct arena *a;
+	struct netstate *ret;
+};
 
-	*c = (struct nft_chain){*table, guard_chain_names[which], NFT_CHAIN_FILTER,
-				which == GUARD_INPUT ? FW_HOOK_INPUT : FW_HOOK_POSTROUTING,
-				PRIORITY};
-	return c;
+static void add_chain(const struct side *s, const char *name, enum fw_hook hook,
+		      const struct nft_rule *rules, size_t n)
+{
+	struct nft_chain *c = netstate_append(s->ret, OBJECT_NFT_CHAIN, 1, s->a);
+
+	*c = (struct nft_chain){s->table, name, NFT_CHAIN_FILTER, hook, PRIORITY};
+	for (size_t i = 0; i < n; i++)
+		nft_chain_add(c, s->a, &rules[i]);
 }
+
+#define ADD_CHAIN(s, which, hook, rules) \
+	add_chain(s, guard_chain_names[which], hook, rules, ARRAY_SIZE(rules))
 
 /* Other VXLAN networks may share the port, so a rule accepts their packets. It is a rule of its own
  * because fragments of IPv6 can pass here one by one. If a first fragment ends before the VNI, that
  * rule does not match, and the next one drops the fragment. */
-static void want_chains(const struct want_input *in, const struct nft_table *table, struct arena *a,
-			struct netstate *ret)
+static void want_by_vni(const struct side *s)
 {
-	const bool v6 = table->family == FW_IP6;
-	const struct transport t = backend_transport(in->net);
-	const struct cidr *pods = &in->net->network[v6],
-			  self = cidr_host(uplink_source(in->uplink, v6));
-	const struct nft_match peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6));
-	const struct nft_match udp = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(IPPROTO_UDP));
-	const struct nft_match port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port[v6]));
+	const struct nft_match udp = s->protocol, port = s->port, peer = s->from_peer;
 	const struct nft_match other_vni =
-		nft_match_not(nft_match_is(NFT_FIELD_VNI, nft_value_vni(t.vni)));
+		nft_match_not(nft_match_is(NFT_FIELD_VNI, nft_value_vni(s->transport.vni)));
 	/* Release 0.2.0 knows its rules by this comment, and leaves them as they are. */
-	const char *comment = arena_printf(a, "loden guard %u vni %u 3", t.port[v6], t.vni);
+	const char *comment = arena_printf(s->a, "loden guard %u vni %u 3",
+					   s->transport.port[s->v6], s->transport.vni);
 	const struct nft_rule input[] = {
 		{NFT_MATCHES(peer), .action = NFT_DO_ACCEPT, .comment = comment}, /* for speed */
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT, .comment = comment},
@@ -85,20 +90,95 @@ static void want_chains(const struct want_input *in, const struct nft_table *tab
 		 .action = NFT_DO_DROP, .comment = comment},
 	};
 	const struct nft_rule leaving[] = {
-		{NFT_MATCHES(nft_match_saddr(&self)), .action = NFT_DO_ACCEPT},
-		{NFT_MATCHES(nft_match_daddr(pods)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_saddr(&s->self)), .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_daddr(&s->pods)), .action = NFT_DO_ACCEPT},
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT},
-		{NFT_MATCHES(udp, port, nft_match_saddr(pods)), .counter = true,
+		{NFT_MATCHES(udp, port, nft_match_saddr(&s->pods)), .counter = true,
 		 .action = NFT_DO_DROP,
 		 .comment = "pods may not send with the port and VNI of the cluster"},
 	};
-	struct nft_chain *c = add_chain(table, GUARD_INPUT, a, ret);
 
-	for (size_t i = 0; i < ARRAY_SIZE(input); i++)
-		nft_chain_add(c, a, &input[i]);
-	c = add_chain(table, GUARD_PODS, a, ret);
-	for (size_t i = 0; i < ARRAY_SIZE(leaving); i++)
-		nft_chain_add(c, a, &leaving[i]);
+	ADD_CHAIN(s, GUARD_INPUT, FW_HOOK_INPUT, input);
+	ADD_CHAIN(s, GUARD_PODS, FW_HOOK_POSTROUTING, leaving);
+}
+
+#define STRANGERS "only nodes may send through the overlay"
+
+/* The overlay takes packets only at the address of its node. So pods may send the same sort to all
+ * other machines. */
+static void want_pods(const struct side *s)
+{
+	const struct nft_match all[] = {s->protocol, nft_match_not(nft_match_saddr(&s->self)),
+					nft_match_saddr(&s->pods),
+					NFT_MATCH_IN(SET, NFT_FIELD_DADDR(s->v6)), s->port};
+	const struct nft_rule leaving[] = {
+		{all, ARRAY_SIZE(all) - !s->transport.port[s->v6], .counter = true,
+		 .action = NFT_DO_DROP, .comment = STRANGERS},
+	};
+
+	ADD_CHAIN(s, GUARD_PODS, FW_HOOK_POSTROUTING, leaving);
+}
+
+static void want_by_port(const struct side *s)
+{
+	const struct nft_rule input[] = {
+		{NFT_MATCHES(s->protocol, s->port, nft_match_not(s->from_peer)), .counter = true,
+		 .action = NFT_DO_DROP, .comment = STRANGERS},
+	};
+
+	ADD_CHAIN(s, GUARD_INPUT, FW_HOOK_INPUT, input);
+	want_pods(s);
+}
+
+/* A protocol without ports is shared with all other tunnels of the host, and only the kernel knows
+ * whose a packet is. So the packets of strangers get a tag, and are dropped if they come out of our
+ * link. That link also gets the packets of tunnels that name neither end, such as Calico's tunl0.
+ * They pass unless, after DNAT, they are for our pods or claim to be from them. */
+static void want_by_link(const struct side *s)
+{
+	const struct nft_rule tag[] = {
+		{NFT_MATCHES(s->protocol, nft_match_not(s->from_peer)), .action = NFT_DO_TAG},
+	};
+	const struct nft_rule input[] = {
+		{NFT_MATCHES(nft_match_not(
+			 nft_match_is(NFT_FIELD_IIF, nft_value_name(s->transport.link[s->v6])))),
+		 .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_not(nft_match_saddr(&s->pods)),
+			     nft_match_not(nft_match_daddr(&s->pods))),
+		 .action = NFT_DO_ACCEPT},
+		{NFT_MATCHES(nft_match_is(NFT_FIELD_PRIORITY, nft_value_number(NFT_TAG))),
+		 .counter = true, .action = NFT_DO_DROP, .comment = STRANGERS},
+	};
+
+	add_chain(s, "tag", FW_HOOK_INPUT, tag, ARRAY_SIZE(tag));
+	ADD_CHAIN(s, GUARD_INPUT, FW_HOOK_PREROUTING, input);
+	want_pods(s);
+}
+
+static void want_chains(const struct want_input *in, const struct nft_table *table, struct arena *a,
+			struct netstate *ret)
+{
+	const bool v6 = table->family == FW_IP6;
+	const struct transport t = backend_transport(in->net);
+	const struct side s = {
+		.table = *table,
+		.transport = t,
+		.v6 = v6,
+		.pods = in->net->network[v6],
+		.self = cidr_host(uplink_source(in->uplink, v6)),
+		.from_peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6)),
+		.protocol = nft_match_is(NFT_FIELD_PROTO, nft_value_byte(t.protocol)),
+		.port = nft_match_is(NFT_FIELD_DPORT, nft_value_port(t.port[v6])),
+		.a = a,
+		.ret = ret,
+	};
+
+	if (t.kind == LINK_VXLAN)
+		want_by_vni(&s);
+	else if (t.port[v6])
+		want_by_port(&s);
+	else
+		want_by_link(&s);
 }
 
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret)

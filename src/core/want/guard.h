@@ -1,17 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_GUARD_H
 #define CORE_WANT_GUARD_H
-/* The port guard: the overlay's UDP port takes packets from known nodes only.
+/* The port guard: the overlay takes packets from known nodes only.
  *
- * VXLAN has no authentication: whoever can send to the port can send frames to pods. With the guard
- * such packets must come from the published address of a node, or pretend to. For each family there
- * is a table with a set of these addresses, and a chain that drops and counts all other packets.
+ * An overlay that does not encrypt has no authentication: whoever can send to its UDP port, or with
+ * its protocol, can send packets to pods. With the guard such packets must come from the published
+ * address of a node, or pretend to. For each family there is a table with a set of these addresses,
+ * and a chain that drops and counts all other packets.
  *
  * A pod's packet gets its node's address when it is masqueraded, and would then pass the guard of
- * any peer. So a second chain drops packets of pods with our port and VNI, unless they go to pods.
+ * any peer. So a second chain drops packets of pods that a peer would take for the overlay's.
  *
- * Order: a peer's address enters the set before we send anything to the peer, and the rule comes
- * last of all. Removal goes the other way.
+ * Order: a peer's address enters the set before we send anything to the peer, and before the rules
+ * are made. Removal goes the other way.
  */
 
 #include "core/want/input.h"

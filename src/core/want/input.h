@@ -6,6 +6,7 @@
 #include "backend/backend.h"
 #include "core/step.h"
 #include "core/want/hostports.h"
+#include "core/want/seal.h"
 
 struct want_input {
 	const struct brain_conf *conf;
@@ -17,6 +18,7 @@ struct want_input {
 	const struct peer *peers;    /* all leases, after leases_judge() */
 	size_t n_peers;
 	const struct hostports_memory *hostports; /* NULL = none */
+	const struct seal_gaps *gaps;		  /* if the backend encrypts */
 	struct mac mac[IPV__COUNT];		  /* of the overlay's links */
 	struct mac bridge_mac;		  /* of a bridge that was there; unset = derive it */
 	bool bridge_yields[IPV__COUNT];	  /* to another link with our subnet: struct bridge_use */

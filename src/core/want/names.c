@@ -14,10 +14,13 @@ void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE])
 
 void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE])
 {
+	static const char *const ends[NFT_ROLE__COUNT] = {
+		[NFT_ROLE_FIREWALL] = "", [NFT_ROLE_GUARD] = "_peers", [NFT_ROLE_SEAL] = "_seal"};
+
 	text_copy(ret, FW_NAME_SIZE, role == NFT_ROLE_HOSTPORTS ? HOSTPORT_TABLE "*" : "");
-	if (role == NFT_ROLE_FIREWALL || role == NFT_ROLE_GUARD)
+	if (ends[role])
 		snprintf(ret, FW_NAME_SIZE, "loden%s%.16s%s", conf->instance[0] ? "-" : "",
-			 conf->instance, role == NFT_ROLE_GUARD ? "_peers" : "");
+			 conf->instance, ends[role]);
 }
 
 void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE])

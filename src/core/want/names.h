@@ -10,7 +10,8 @@
 #define NAMES_FORWARD "flanneld forward"
 
 void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
-/* "loden[-x]"; for the port guard "loden[-x]_peers". An instance has no "_" in its name. */
+/* "loden[-x]"; for the port guard "loden[-x]_peers", for the seal "loden[-x]_seal". An instance has
+ * no "_" in its name. */
 void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
 /* "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. */
 void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE]);

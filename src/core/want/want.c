@@ -87,6 +87,7 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 		fw_want(in, a, ret);
 		hostports_want_all(in->hostports, a, ret);
 		guard_want(in, a, ret);
+		seal_want(in, a, ret);
 		want_envfile(in, a, ret);
 	}
 	want_backend(in, a, ret); /* last: netstate_append() would copy its long arrays */

@@ -151,7 +151,8 @@ static size_t add_peer(struct walk *w, const struct fw_packet *plain, const stru
 	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
 		return 0;
 	p = own_pass(walk_fact(w, "route/node", &f) ? &f : out, node, w->port);
-	if (w->port && f.name[0] && strcmp(plain->oif, w->overlay) == 0) {
+	if (w->protocol && f.name[0] && strcmp(plain->oif, w->overlay) == 0) {
+		p.protocol = w->protocol;
 		ret[n++] = (struct fw_question){"overlay-out", p};
 		ret[n++] = (struct fw_question){"overlay-in", turned(p, false)};
 	}

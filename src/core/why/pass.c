@@ -48,15 +48,17 @@ static const char *let_pass(struct walk *w, const struct fact *f, const struct c
 	const char *ip = strchr(overlay ? w->node : to, ':') ? "ip6" : "ip";
 
 	if (c->iptables && overlay)
-		return WALK_TEXT(w, "%s -t %s -I %s -%c %s -p udp --dport %u -j ACCEPT",
-				 c->iptables, c->table, c->chain, out ? 'd' : 's', w->node,
-				 w->port);
+		return WALK_TEXT(w, "%s -t %s -I %s -%c %s -p %s%u -j ACCEPT", c->iptables,
+				 c->table, c->chain, out ? 'd' : 's', w->node,
+				 w->port ? "udp --dport " : "", w->port ? w->port : w->protocol);
 	if (c->iptables)
 		return WALK_TEXT(w, "%s -t %s -I %s -s %s -d %s -j ACCEPT", c->iptables, c->table,
 				 c->chain, from, to);
 	if (overlay)
-		return WALK_TEXT(w, "nft insert rule %s %s %caddr %s udp dport %u accept",
-				 name_of(w, c), ip, out ? 'd' : 's', w->node, w->port);
+		return WALK_TEXT(w, "nft insert rule %s %s %caddr %s %s %u accept", name_of(w, c),
+				 ip, out ? 'd' : 's', w->node,
+				 w->port ? "udp dport" : "meta l4proto",
+				 w->port ? w->port : w->protocol);
 	return WALK_TEXT(w, "nft insert rule %s %s saddr %s %s daddr %s accept", name_of(w, c), ip,
 			 from, ip, to);
 }

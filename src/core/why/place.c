@@ -2,6 +2,7 @@
 /* Where the two addresses are. */
 #include <string.h>
 
+#include "backend/backend.h"
 #include "core/why/walk.h"
 #include "model/ip.h"
 
@@ -85,8 +86,11 @@ void walk_places(struct walk *w)
 	if (find_network(w->facts, w->to, &net) || find_network(w->facts, w->from, &net)) {
 		walk_word(&net, "link", w->overlay);
 		w->port = (uint16_t)fact_number(&net, "port");
+		w->protocol = w->port ? TRANSPORT_UDP : (uint8_t)fact_number(&net, "protocol");
 		w->overhead_bytes = (unsigned)fact_number(&net, "overhead");
 	}
+	w->encrypted = facts_next(&(const char *){w->facts}, "network/", &net) &&
+		       fact_has(&net, "encrypted");
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from, describe(w, w->from_place, node),
 				 w->to, describe(w, w->to_place, w->node));
 }

@@ -184,12 +184,10 @@ static bool blame_port(struct walk *w)
 	enum answer port = read_answer(w, "probe/port", &f);
 	const char *seen =
 		WALK_TEXT(w, "node %s is up, but does not answer through %s", w->node, w->dev);
+	const char *sort = w->port	 ? WALK_TEXT(w, "UDP port %u", w->port)
+			   : w->protocol ? WALK_TEXT(w, "IP protocol %u", w->protocol)
+					 : "the overlay";
 
-	if (!w->port)
-		return walk_blame(
-			w, "overlay", ask_there(w), seen,
-			"the overlay is filtered between the nodes, or something is wrong on that "
-			"node");
 	if (port == ANSWER_ERROR && fact_number(&f, "error") == EPERM)
 		return walk_add(w, HOP_ENDS, "overlay", "nft list ruleset | grep -n drop",
 				"the firewall of this node drops what it sends to UDP port %u",
@@ -203,14 +201,11 @@ static bool blame_port(struct walk *w)
 		w, "overlay",
 		WALK_TEXT(w,
 			  "%s\n# if it finds no more than this, a firewall between the "
-			  "nodes drops UDP port %u, such as a security group",
-			  ask_there(w), w->port),
+			  "nodes drops %s, such as a security group",
+			  ask_there(w), sort),
 		seen,
-		WALK_TEXT(
-			w,
-			"UDP port %u is filtered between the nodes, or something is wrong on that "
-			"node",
-			w->port));
+		WALK_TEXT(w, "%s is filtered between the nodes, or something is wrong on that node",
+			  sort));
 }
 
 bool walk_overlay(struct walk *w)

@@ -288,6 +288,13 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 				"answers through %s",
 				w->from, link);
 	}
+	/* The seal's route refuses what the overlay's route should take. */
+	if (w->encrypted && w->to_place == PLACE_PEER_POD && walk_is(w, "route/overlay", "none"))
+		return walk_add(
+			w, HOP_ENDS, "route", walk_ask_agent(w),
+			"the route through %s is missing, so packets to %s are held back: they "
+			"would leave in clear",
+			w->overlay, w->to);
 	if (type)
 		return walk_add(w, HOP_ENDS, "route",
 				WALK_TEXT(w, UNMAKE "ip %sroute show table all type %s match %s",

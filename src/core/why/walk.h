@@ -35,7 +35,9 @@ struct walk {
 	char own_mac[WALK_WORD_SIZE]; /* of this node's overlay, as other nodes know it */
 	char overlay[WALK_WORD_SIZE]; /* the link of the overlay; "" = there is none */
 	uint16_t port;		      /* of the overlay; 0 = none */
-	unsigned overhead_bytes;      /* that it adds to a packet; 0 = none, or not known */
+	uint8_t protocol;	      /* of the overlay's packets; 0 = there are none */
+	bool encrypted;
+	unsigned overhead_bytes; /* that it adds to a packet; 0 = none, or not known */
 	/* As the kernel sends the packet. */
 	char dev[WALK_WORD_SIZE], via[WALK_WORD_SIZE];
 };

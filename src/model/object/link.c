@@ -37,6 +37,10 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 			 v->l3miss ? " l3miss" : "", v->proxy ? " proxy" : "", v->rsc ? " rsc" : "",
 			 v->external ? " external" : "", v->group ? " group" : "");
 	}
+	if (ip_is_set(&l->ipip.local))
+		row_format_ip(" local ", &l->ipip.local, t);
+	if (ip_is_set(&l->ipip.remote))
+		row_format_ip(" remote ", &l->ipip.remote, t);
 	if (l->mtu_bytes > 0)
 		text_add(t, " mtu %u", l->mtu_bytes);
 	if (mac_is_set(&l->mac))

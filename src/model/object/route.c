@@ -4,9 +4,10 @@
 const char *const route_type_names[ROUTE__COUNT] = {
 	[ROUTE_UNICAST] = "unicast",
 	[ROUTE_BLACKHOLE] = "blackhole",
+	[ROUTE_UNREACHABLE] = "unreachable",
 	[ROUTE_OTHER] = "other",
 };
-static_assert(ROUTE__COUNT == 3, "name the new type");
+static_assert(ROUTE__COUNT == 4, "name the new type");
 
 static void format_via(const struct ip *via, enum dev dev, bool onlink, const struct devmap *m,
 		       struct text *t)

@@ -2,6 +2,7 @@
 /* What the firewalls do with a packet, as facts. */
 #include <inttypes.h>
 #include <linux/netlink.h>
+#include <netinet/in.h>
 
 #include "os/doctor/firewall.h"
 
@@ -49,6 +50,8 @@ static void add_packet(const struct firewall_list *l, struct text *t)
 
 	if (p->port)
 		text_add(t, " port %u", p->port);
+	if (p->protocol == IPPROTO_IPIP)
+		text_add(t, " protocol %u", p->protocol);
 	if (ip_is_set(&p->saddr))
 		text_add(t, " from %s", ip_format(&p->saddr, buf));
 	if (ip_is_set(&p->daddr))

@@ -9,6 +9,7 @@
 #include "os/proc.h"
 
 #define PEERS_ASKED  32
+#define OVERLAY	     0
 #define PORT_API     6443
 #define PORT_KUBELET 10250
 
@@ -24,7 +25,7 @@ enum end {
 struct question {
 	const char *name; /* of the fact */
 	enum fw_hook hook;
-	uint8_t protocol;
+	uint8_t protocol; /* OVERLAY = that of the backend */
 	enum end from, to;
 	uint16_t port; /* 0 = any */
 	bool answers;  /* ask only if something on this node listens to the port */
@@ -33,10 +34,10 @@ struct question {
 
 static const struct question questions[] = {
 	{"open", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, 0, false, .later = true},
-	{"vxlan-in", FW_HOOK_INPUT, IPPROTO_UDP, END_PEER, END_NODE, 0, false},
+	{"vxlan-in", FW_HOOK_INPUT, OVERLAY, END_PEER, END_NODE, 0, false},
 	{"pods-out", FW_HOOK_FORWARD, IPPROTO_TCP, END_POD, END_OTHER_POD, 0, false},
 	{"pods-in", FW_HOOK_FORWARD, IPPROTO_TCP, END_OTHER_POD, END_POD, 0, false},
-	{"vxlan-out", FW_HOOK_OUTPUT, IPPROTO_UDP, END_NODE, END_PEER, 0, false},
+	{"vxlan-out", FW_HOOK_OUTPUT, OVERLAY, END_NODE, END_PEER, 0, false},
 	{"node-to-pods", FW_HOOK_OUTPUT, IPPROTO_TCP, END_NODE, END_POD, 0, false},
 	{"pods-to-api", FW_HOOK_INPUT, IPPROTO_TCP, END_POD, END_NODE, PORT_API, true},
 	{"pods-to-node", FW_HOOK_INPUT, IPPROTO_TCP, END_POD, END_NODE, 0, false},
@@ -117,8 +118,10 @@ static struct fw_packet make(const struct pod_network *net, const struct questio
 
 	set_end(&net->of[v6], q->from, peer, &p.saddr, p.iif);
 	set_end(&net->of[v6], q->to, peer, &p.daddr, p.oif);
-	if (q->protocol == IPPROTO_UDP)
-		p.port = net->port;
+	if (q->protocol == OVERLAY) {
+		p.protocol = net->of[v6].protocol;
+		p.port = net->of[v6].port;
+	}
 	return p;
 }
 
@@ -127,12 +130,12 @@ static bool matters(const struct pod_network *net, const struct question *q, boo
 {
 	const struct pod_network_family *f = &net->of[v6];
 
-	if ((q->protocol == IPPROTO_UDP && !net->port) ||
+	if ((q->protocol == OVERLAY && !f->protocol) ||
 	    (q->answers && !proc_find_socket("/proc", true, q->port, &(struct proc_socket){0})))
 		return false;
 	if (!net->joined)
 		return !v6;
-	return cidr_is_set(&f->subnet) && (q->protocol != IPPROTO_UDP || f->n_peers);
+	return cidr_is_set(&f->subnet) && (q->protocol != OVERLAY || f->n_peers);
 }
 
 /* Asks about each peer until the packets of one are dropped. */
@@ -173,7 +176,7 @@ static void ask(struct firewall *fw, const struct question *q, struct text *fact
 			ask_family(fw, q, v6, &l);
 	}
 	facts_end(facts, name, l.n,
-		  !fw->unknown && q->protocol == IPPROTO_UDP ? net->unknown : fw->unknown);
+		  !fw->unknown && q->protocol == OVERLAY ? net->unknown : fw->unknown);
 }
 
 void firewall_packets(struct firewall *fw, struct text *facts)

@@ -139,7 +139,9 @@ static void take_network(const struct fact *f, struct pod_network *net)
 	take_link(f, "link", of->overlay);
 	take_link(f, "uplink", of->uplink);
 	take_link(f, "bridge", of->bridge);
-	net->port = (uint16_t)fact_number(f, "port");
+	of->port = (uint16_t)fact_number(f, "port");
+	of->protocol = of->port ? TRANSPORT_UDP : (uint8_t)fact_number(f, "protocol");
+	net->encrypted = fact_has(f, "encrypted");
 	text_copy(net->module, sizeof(net->module), fact_after(f, "module", word));
 }
 

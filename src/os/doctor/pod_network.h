@@ -18,12 +18,14 @@ struct pod_network {
 	const char *facts;   /* the list "network/" */
 	const char *unknown; /* why the backend is not known; NULL = it is */
 	bool joined;	     /* this node has a subnet */
-	uint16_t port;	     /* UDP port of the overlay; 0 = none */
-	char module[32];     /* that the overlay needs; "" = none */
+	bool encrypted;
+	char module[32]; /* that the overlay needs; "" = none */
 
 	struct pod_network_family {
 		struct cidr network, subnet; /* of the cluster, of this node; unset = none */
 		struct ip ip;		     /* that other nodes send to */
+		uint8_t protocol; /* of the overlay's packets in this family; 0 = there are none */
+		uint16_t port;	  /* if that is UDP */
 		char uplink[LINK_NAME_SIZE], overlay[LINK_NAME_SIZE], bridge[LINK_NAME_SIZE];
 
 		struct pod_network_peer {

@@ -47,28 +47,33 @@ static void add_program(struct text *facts, const char *name, unsigned long inod
 	facts_unknown(facts, name, "its program cannot be seen from here");
 }
 
-void links_udp_port(struct text *facts, const struct links *l)
+static void add_port(struct text *facts, const struct links *l, const struct pod_network_family *of)
 {
-	const struct pod_network *net = pod_network();
-	const uint16_t port = net->port;
-	const char *name = FACT_NAME("udp/%u", port);
+	const char *name = FACT_NAME("udp/%u", of->port);
 	struct proc_socket socket;
 
-	if (!port)
-		return;
 	/* A link has its port while it is up. */
 	for (size_t i = 0; i < l->n; i++) {
 		const struct link *link = &l->v[i].link;
 
-		if (link->up && (strcmp(link->name, net->of[IPV4].overlay) == 0 ||
-				 strcmp(link->name, net->of[IPV6].overlay) == 0 ||
-				 (link->kind == LINK_VXLAN && link->vxlan.port == port))) {
+		if (link->up && (strcmp(link->name, of->overlay) == 0 ||
+				 (link->kind == LINK_VXLAN && link->vxlan.port == of->port))) {
 			facts_add(facts, name, "by link %s", link->name);
 			return;
 		}
 	}
-	if (proc_find_socket("/proc", false, port, &socket))
+	if (proc_find_socket("/proc", false, of->port, &socket))
 		add_program(facts, name, socket.inode);
 	else
 		facts_add(facts, name, "free");
+}
+
+void links_udp_port(struct text *facts, const struct links *l)
+{
+	const struct pod_network_family *of = pod_network()->of;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (of[v6].port && (!v6 || of[IPV6].port != of[IPV4].port))
+			add_port(facts, l, &of[v6]);
+	}
 }

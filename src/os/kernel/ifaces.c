@@ -270,7 +270,9 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	if (ip_is_set(reach))
 		find_reach(os, reach, &ifaces);
 	ifaces.n_shortcuts = count_shortcuts(os, &f);
-	ifaces.tunnel[0] = os->link[DEV_OVERLAY].link.vxlan.local;
+	ifaces.tunnel[0] = os->link[DEV_OVERLAY].link.kind == LINK_IPIP
+				   ? os->link[DEV_OVERLAY].link.ipip.local
+				   : os->link[DEV_OVERLAY].link.vxlan.local;
 	ifaces.tunnel[1] = os->link[DEV_OVERLAY6].link.vxlan.local;
 	ifaces.ifaces = f.ifaces;
 	ifaces.n_ifaces = f.n;

@@ -122,6 +122,10 @@ static void fail_link(struct kernel_apply *run, size_t i, int code, const char *
 		module_missing(link_kind_names[l->kind], &TEXT(who));
 	else if (l->kind == LINK_VXLAN && (code == -EADDRINUSE || code == -EEXIST))
 		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
+	else if (l->kind == LINK_IPIP && code == -EEXIST)
+		text_add(&TEXT(who),
+			 "another ipip link takes all packets to this address; ip tunnel shows it, "
+			 "with \"remote any\"");
 	kinds_fail(run, i, code, who[0] ? who : words);
 }
 

@@ -39,7 +39,8 @@ struct os_names {
 	bool masquerades; /* then rules that exempt pods from it are looked for */
 	/* The host's routes decide how peers are reached, so changes of them are reported. */
 	bool host_routes;
-	/* The VXLAN packets from peers. Rules at hook input that cannot drop them are ignored. */
+	/* The overlay's packets from peers. Rules at hook input that cannot drop them are
+	 * ignored. */
 	struct fw_arrival arrival;
 	const char *envfile_path;
 	const char *run_dir;	      /* for the file with the bridge's ports; NULL = no file */

@@ -59,14 +59,12 @@ static int add_foreign(struct nft_foreign *rd, const struct nft_msg_chain *c)
 	return 0;
 }
 
-/* Does this base chain see our packets, and so may drop them? Those of pods are forwarded, VXLAN
- * packets from peers are input. */
+/* Does this base chain see our packets, and so may drop them? Those of pods are forwarded, the
+ * overlay's packets from peers are input. */
 static bool is_in_our_way(const struct nft_foreign *rd, const struct nft_msg_chain *c)
 {
-	const bool vxlan_arrives = rd->arrival.port != 0;
-
 	return c->base &&
-	       (c->hook == FW_HOOK_FORWARD || (c->hook == FW_HOOK_INPUT && vxlan_arrives));
+	       (c->hook == FW_HOOK_FORWARD || (c->hook == FW_HOOK_INPUT && rd->arrival.protocol));
 }
 
 /* Did flannel make this chain, in a table of iptables? */
@@ -166,7 +164,7 @@ static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f
 {
 	const struct fw_arrival *a = &rd->arrival;
 	const char *bridge = rd->dev[DEV_BRIDGE], *uplink = rd->dev[DEV_UPLINK],
-		   *overlay = rd->dev[v6 ? DEV_OVERLAY6 : DEV_OVERLAY],
+		   *overlay = rd->dev[dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0])],
 		   *far = overlay[0] ? overlay : uplink;
 	const char *const links[][2] = {
 		{a->iif, ""}, {bridge, far}, {far, bridge}, {bridge, uplink}};
@@ -174,6 +172,8 @@ static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f
 	const bool input = f->chain.hook == FW_HOOK_INPUT;
 	bool drops = false;
 
+	if (input && a->protocol == IPPROTO_UDP && !a->port[v6])
+		return false;
 	for (size_t i = !input; i < (input ? 1 : 4) && !drops; i++) {
 		struct fw_packet p = {.hook = f->chain.hook,
 				      .v6 = v6,
@@ -182,8 +182,8 @@ static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f
 				      .daddr = input   ? a->local[v6]
 					       : i < 3 ? pod
 						       : (struct ip){{0}},
-				      .protocol = input ? IPPROTO_UDP : IPPROTO_TCP,
-				      .port = input ? a->port : FW_FATE_PLAIN_PORT};
+				      .protocol = input ? a->protocol : IPPROTO_TCP,
+				      .port = input ? a->port[v6] : FW_FATE_PLAIN_PORT};
 
 		text_copy(p.iif, sizeof(p.iif), links[i][0]);
 		text_copy(p.oif, sizeof(p.oif), links[i][1]);

@@ -2,7 +2,7 @@
 #ifndef OS_NFT_FOREIGN_H
 #define OS_NFT_FOREIGN_H
 /* Reads the foreign chains that matter to us: all base chains at hook forward, those at hook input
- * while there is a VXLAN link, and what flannel has left. Part of os/nft/nft.h.
+ * while there is an overlay, and what flannel has left. Part of os/nft/nft.h.
  *
  * One reading takes several dumps: tables, and of each such chain the rules that a packet may reach
  * (model/fw_walk.h chooses them). A reading is valid if the generation is the same before and after

@@ -296,6 +296,34 @@ static void add_underlay(struct reader *r, const struct nl_route *route, const s
 	add_link_of(r, &under);
 }
 
+struct overlay_routes {
+	uint32_t ifindex;
+	bool v6;
+	size_t n;
+};
+
+static int on_route(void *arg, const struct nl_msg *m)
+{
+	struct overlay_routes *o = arg;
+	struct nl_route route;
+
+	o->n += nl_route_decode(m, &route) == 0 && route.oif == o->ifindex && route.v6 == o->v6 &&
+		route.table == RT_TABLE_MAIN && route.protocol != RTPROT_KERNEL;
+	return 0;
+}
+
+/* The kernel does not say which route has refused a packet. So this says whether the overlay has
+ * any. */
+static void add_overlay_route(struct reader *r, const struct tables_ends *ends)
+{
+	struct overlay_routes o = {if_nametoindex(ends->link), !ip_is_v4(&ends->to)};
+	struct nl_buf b = NL_REQUEST;
+
+	nl_rt_dump(&b, OBJECT_ROUTE, 0, o.v6, nlsock_seq(&r->sock));
+	if (o.ifindex && nlsock_dump(&r->sock, &b, on_route, &o, NULL) == 0 && !o.n)
+		facts_add(r->facts, "route/overlay", "none");
+}
+
 static void add_port(struct reader *r, const char *name, uint32_t ifindex)
 {
 	char link[IF_NAMESIZE];
@@ -326,6 +354,8 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 	add_rules(r, !ip_is_v4(&ends->to));
 	if (ends->link[0])
 		add_link(r, ends->link);
+	if (ends->link[0] && !out.oif)
+		add_overlay_route(r, ends);
 	if (out.type != RTN_UNICAST)
 		return;
 	mac = add_neighbour(r, "neighbour/to", &out, &ends->to);

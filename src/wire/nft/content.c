@@ -45,6 +45,8 @@ static const struct field {
 	[NFT_FIELD_MARK] = {&meta, {NFT_META_MARK}},
 	[NFT_FIELD_MAC_SADDR] = {&payload, {NFT_PAYLOAD_LL_HEADER, 6, 6}},
 	[NFT_FIELD_DADDR_TYPE] = {&fib, {NFT_FIB_RESULT_ADDRTYPE, NFTA_FIB_F_DADDR}},
+	[NFT_FIELD_DADDR_OIF] = {&fib, {NFT_FIB_RESULT_OIF, NFTA_FIB_F_DADDR}},
+	[NFT_FIELD_PRIORITY] = {&meta, {NFT_META_PRIORITY}},
 	[NFT_FIELD_CT_STATUS] = {&ct, {NFT_CT_STATUS}},
 };
 
@@ -52,6 +54,8 @@ static const int32_t verdicts[] = {
 	[NFT_DO_ACCEPT] = NF_ACCEPT, [NFT_DO_DROP] = NF_DROP,  [NFT_DO_RETURN] = NFT_RETURN,
 	[NFT_DO_JUMP] = NFT_JUMP,    [NFT_DO_GOTO] = NFT_GOTO,
 };
+
+static const uint32_t tag = NFT_TAG;
 
 #define XT_CONNTRACK_REVISION 3
 
@@ -214,6 +218,15 @@ static void put_action(struct nl_buf *b, enum fw_family family, const struct nft
 		if (rule->action == NFT_DO_MASQUERADE_RANDOM)
 			nl_put_be32(b, NFTA_MASQ_FLAGS, NF_NAT_RANGE_PROTO_RANDOM_FULLY);
 		break;
+	case NFT_DO_TAG:
+		e = begin(b, "immediate");
+		nl_put_be32(b, NFTA_IMMEDIATE_DREG, NFT_REG_1);
+		nft_batch_value(b, NFTA_IMMEDIATE_DATA, &tag, sizeof(tag));
+		end(b, e);
+		e = begin(b, "meta");
+		nl_put_be32(b, NFTA_META_KEY, NFT_META_PRIORITY);
+		nl_put_be32(b, NFTA_META_SREG, NFT_REG_1);
+		break;
 	case NFT_DO_DNAT:
 		e = begin(b, "nat");
 		nl_put_be32(b, NFTA_NAT_TYPE, NFT_NAT_DNAT);
@@ -254,7 +267,8 @@ struct reader {
 	struct nft_match done[LIMIT_MATCHES];
 	struct nft_match open; /* its fields are loaded, but not yet tested */
 	size_t n_loaded;
-	size_t bytes;	  /* of the first field that are loaded */
+	size_t bytes; /* of the first field that are loaded */
+	bool tag_loaded;
 	bool link_loaded; /* a property of a link, but not its name */
 };
 
@@ -468,6 +482,23 @@ static bool read_nat(struct reader *r)
 	       !(flags(r->attrs, NFTA_NAT_FLAGS) & ~own);
 }
 
+/* It takes two expressions. */
+static bool read_tag(struct reader *r, const char *name)
+{
+	const struct nl_bytes v = inner(inner(r->attrs, NFTA_IMMEDIATE_DATA), NFTA_DATA_VALUE);
+	const bool sets = r->tag_loaded && strcmp(name, "meta") == 0 &&
+			  number(r->attrs, NFTA_META_KEY) == NFT_META_PRIORITY &&
+			  number(r->attrs, NFTA_META_SREG) == NFT_REG_1;
+
+	r->rule.opaque |= r->tag_loaded && !sets;
+	r->tag_loaded = strcmp(name, "immediate") == 0 &&
+			number(r->attrs, NFTA_IMMEDIATE_DREG) == NFT_REG_1 && v.n == sizeof(tag) &&
+			memcmp(v.p, &tag, v.n) == 0;
+	if (sets)
+		r->rule.action = NFT_DO_TAG;
+	return sets || r->tag_loaded;
+}
+
 static bool read_ours(struct reader *r, const char *name)
 {
 	static const struct {
@@ -567,10 +598,10 @@ struct nft_rule nft_content_get(const struct nft_msg_rule *msg, struct arena *a)
 		nl_get_str(&(struct nl_attr){.value = inner(expr.value, NFTA_EXPR_NAME)}, name,
 			   sizeof(name));
 		r.attrs = inner(expr.value, NFTA_EXPR_DATA);
-		if (!read_ours(&r, name))
+		if (!read_tag(&r, name) && !read_ours(&r, name))
 			read_other(&r, name);
 	}
-	r.rule.opaque |= rest.n || r.n_loaded;
+	r.rule.opaque |= rest.n || r.n_loaded || r.tag_loaded;
 	matches = arena_array(a, struct nft_match, r.rule.n_matches);
 	r.rule.matches = memcpy(matches, r.done, r.rule.n_matches * sizeof(*matches));
 	return r.rule;

@@ -8,6 +8,9 @@ static bool is_alike(const struct op *a, const struct op *b)
 {
 	if (a->object.kind != b->object.kind || (a->verb == OP_DEL) != (b->verb == OP_DEL))
 		return false;
+	if (a->object.kind == OBJECT_NFT_CHAIN &&
+	    a->object.nft_chain->optional != b->object.nft_chain->optional)
+		return false;
 	if (a->object.kind != OBJECT_NFT_ELEMENT)
 		return nft_table_cmp(object_nft_table(&a->object), object_nft_table(&b->object)) ==
 		       0;

@@ -150,6 +150,8 @@ static void transport_header(const struct fw_packet *p, struct header *h)
 		       to = htobe16(fw_packet_port(p, false));
 	const uint8_t kind[2] = {(uint8_t)fw_packet_kind(p)};
 
+	if (p->protocol == IPPROTO_IPIP)
+		return;
 	fill(h, 0, from ? &from : NULL, sizeof(from));
 	fill(h, 2, to ? &to : NULL, sizeof(to));
 	if (p->protocol == IPPROTO_TCP)
@@ -226,6 +228,8 @@ static void run_meta(struct machine *m, const struct expr *e)
 		load(m, e->dreg, &p->protocol, sizeof(p->protocol));
 	} else if (e->key == NFT_META_PROTOCOL) {
 		load(m, e->dreg, &ether_be, sizeof(ether_be));
+	} else if (e->key == NFT_META_PRIORITY && p->iif[0]) {
+		load(m, e->dreg, &(uint32_t){0}, 4);
 	} else if (e->key == NFT_META_PKTTYPE) {
 		load(m, e->dreg, &host, sizeof(host));
 	} else {

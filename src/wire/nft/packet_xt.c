@@ -69,7 +69,8 @@ static enum fw_meets match_icmp(const struct fw_packet *p, unsigned revision _un
 	const uint8_t *m = info;
 	const bool is = (m[0] == UINT8_MAX && !p->v6) || (m[0] == fw_packet_kind(p) && m[1] == 0);
 
-	return meets(p->protocol != IPPROTO_TCP && p->protocol != IPPROTO_UDP && is != (m[3] & 1));
+	return meets((p->protocol == IPPROTO_ICMP || p->protocol == IPPROTO_ICMPV6) &&
+		     is != (m[3] & 1));
 }
 
 static enum fw_meets match_multiport(const struct fw_packet *p, unsigned revision, const void *info)

@@ -97,6 +97,25 @@ static const struct nl_field vxlan_fields[] = {
 	NL_FIELD(IFLA_VXLAN_GROUP6, NL_PRESENT, nl_link, vxlan.group),
 };
 
+static const struct nl_field ipip_fields[] = {
+	NL_FIELD(NL_IPTUN_LOCAL, NL_IP, link_ipip, local),
+	NL_FIELD(NL_IPTUN_REMOTE, NL_IP, link_ipip, remote),
+	NL_FIELD(NL_IPTUN_COLLECT_METADATA, NL_PRESENT, link_ipip, external),
+};
+
+/* The kernel writes 0.0.0.0 for any address. */
+static bool read_ipip(struct nl_bytes data, struct link_ipip *ret)
+{
+	const struct ip any = zero(AF_INET);
+	const bool good = READ(ipip_fields, data, ret);
+
+	if (ip_eq(&ret->local, &any))
+		ret->local = (struct ip){0};
+	if (ip_eq(&ret->remote, &any))
+		ret->remote = (struct ip){0};
+	return good;
+}
+
 static enum nl_link_kind kind_of(const char *name)
 {
 	enum nl_link_kind kind = NL_LINK_KIND__COUNT - 1;
@@ -126,6 +145,8 @@ int nl_link_decode(const struct nl_msg *m, struct nl_link *ret)
 	if (!READ(port_fields, raw.port, l) && l->master_kind == NL_LINK_BRIDGE)
 		return -EBADMSG;
 	if (l->kind == NL_LINK_VXLAN && !READ(vxlan_fields, raw.data, l))
+		return -EBADMSG;
+	if (l->kind == NL_LINK_IPIP && !read_ipip(raw.data, &l->ipip))
 		return -EBADMSG;
 	if (nl_link_modes[l->kind].size)
 		nl_read(&nl_link_modes[l->kind], 1, raw.data, &raw);

@@ -33,6 +33,14 @@ extern const char *const nl_link_kind_names[NL_LINK_KIND__COUNT];
 /* The attribute of each kind that has nl_link.mode; size 0 = none. */
 extern const struct nl_field nl_link_modes[NL_LINK_KIND__COUNT];
 
+/* IFLA_IPTUN_…: linux/if_tunnel.h clashes with net/if.h. */
+enum {
+	NL_IPTUN_LOCAL = 2,
+	NL_IPTUN_REMOTE = 3,
+	NL_IPTUN_PMTUDISC = 10,
+	NL_IPTUN_COLLECT_METADATA = 19,
+};
+
 struct nl_link {
 	uint32_t ifindex, master;
 	uint32_t peer;	     /* a veth's other end, as an index in its namespace */
@@ -48,6 +56,7 @@ struct nl_link {
 	bool hairpin, isolated;	 /* as a port of a bridge */
 	struct link_vxlan vxlan; /* without `lower` */
 	uint32_t vxlan_lower;
+	struct link_ipip ipip;
 	struct mac mac, permanent_mac; /* permanent_mac: of hardware */
 	char name[LINK_NAME_SIZE], alias[NL_LINK_ALIAS_SIZE];
 };

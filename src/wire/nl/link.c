@@ -28,7 +28,11 @@ int nl_role_decode(const struct nl_msg *m, const struct devmap *map, struct nl_r
 	*ret = (struct nl_role){
 		.ifindex = l.ifindex,
 		.running = l.running,
-		.link = {.mac = l.mac, .mtu_bytes = l.mtu_bytes, .up = l.up, .vxlan = l.vxlan},
+		.link = {.mac = l.mac,
+			 .mtu_bytes = l.mtu_bytes,
+			 .up = l.up,
+			 .vxlan = l.vxlan,
+			 .ipip = l.ipip},
 	};
 	for (enum link_kind k = 0; k < LINK__COUNT; k++) {
 		if (kinds[k] != NL_LINK_OTHER && kinds[k] == l.kind)
@@ -90,6 +94,16 @@ static void put_vxlan(struct nl_buf *b, const struct link_vxlan *v, uint32_t low
 	nl_nest_end(b, data);
 }
 
+/* As flannel's, without discovery of the path's MTU: routers may cut its packets. */
+static void put_ipip(struct nl_buf *b, const struct link_ipip *ipip)
+{
+	const size_t data = nl_nest(b, IFLA_INFO_DATA);
+
+	nl_put_ip(b, NL_IPTUN_LOCAL, &ipip->local);
+	nl_put_u8(b, NL_IPTUN_PMTUDISC, 0);
+	nl_nest_end(b, data);
+}
+
 int nl_link_create(struct nl_buf *b, const struct link *l, const struct devmap *map, uint32_t seq)
 {
 	uint32_t lower = map->dev[l->vxlan.lower].ifindex;
@@ -108,6 +122,8 @@ int nl_link_create(struct nl_buf *b, const struct link *l, const struct devmap *
 	nl_put_str(b, IFLA_INFO_KIND, nl_link_kind_names[kinds[l->kind]]);
 	if (l->kind == LINK_VXLAN)
 		put_vxlan(b, &l->vxlan, lower);
+	else if (l->kind == LINK_IPIP)
+		put_ipip(b, &l->ipip);
 	nl_nest_end(b, info);
 	return end(b);
 }

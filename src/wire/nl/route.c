@@ -18,9 +18,10 @@ static enum route_type route_type(const struct nl_route *r)
 {
 	if (is_special(r) || r->hops.n)
 		return ROUTE_OTHER;
-	return r->type == RTN_UNICAST	  ? ROUTE_UNICAST
-	       : r->type == RTN_BLACKHOLE ? ROUTE_BLACKHOLE
-					  : ROUTE_OTHER;
+	return r->type == RTN_UNICAST	    ? ROUTE_UNICAST
+	       : r->type == RTN_BLACKHOLE   ? ROUTE_BLACKHOLE
+	       : r->type == RTN_UNREACHABLE ? ROUTE_UNREACHABLE
+					    : ROUTE_OTHER;
 }
 
 /* The longest prefixes that a lease can have (model/netconf.c). */
@@ -69,7 +70,8 @@ int nl_route_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 	/* The kernel finds a route with several hops by the first one. */
 	nl_route_hop(&r.hops, &r.oif, &r.via);
 	/* A route with a nexthop object repeats the values of that object: ignore them. */
-	if (r.nhid == 0 && ret->route.type != ROUTE_BLACKHOLE) {
+	if (r.nhid == 0 && ret->route.type != ROUTE_BLACKHOLE &&
+	    ret->route.type != ROUTE_UNREACHABLE) {
 		ret->route.dev = dev;
 		ret->route.oif = dev == DEV_NONE ? r.oif : 0;
 		ret->route.via = r.via;
@@ -107,6 +109,7 @@ void nl_route_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 	static const uint8_t types[ROUTE__COUNT] = {
 		[ROUTE_UNICAST] = RTN_UNICAST,
 		[ROUTE_BLACKHOLE] = RTN_BLACKHOLE,
+		[ROUTE_UNREACHABLE] = RTN_UNREACHABLE,
 		[ROUTE_OTHER] = RTN_UNSPEC, /* only to delete */
 	};
 	const struct route *r = op->object.route;

@@ -21,6 +21,8 @@ static bool same_link(const struct nl_role *a, const struct nl_role *b, bool car
 	       a->link.kind == b->link.kind && a->link.up == b->link.up &&
 	       a->link.mtu_bytes == b->link.mtu_bytes && mac_eq(&a->link.mac, &b->link.mac) &&
 	       a->link.vxlan.learning == b->link.vxlan.learning &&
+	       ip_eq(&a->link.ipip.local, &b->link.ipip.local) &&
+	       ip_eq(&a->link.ipip.remote, &b->link.ipip.remote) &&
 	       strcmp(a->link.name, b->link.name) == 0 && strcmp(a->link.alias, b->link.alias) == 0;
 }
 

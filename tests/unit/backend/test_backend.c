@@ -41,7 +41,6 @@ static void every_row_is_complete(void **state _unused_)
 
 		assert_non_null(b->help);
 		assert_non_null(b->transport);
-		assert_non_null(b->check_peer);
 		assert_non_null(b->want);
 		for (size_t k = 0; k < b->n_keys; k++)
 			assert_non_null(b->keys[k].fallback);
@@ -187,6 +186,17 @@ static void notes(void **state _unused_)
 			    "Backend.MTU 9000 is more than the uplink's 1500 and was lowered\n");
 }
 
+static void ipip_has_no_ipv6(void **state _unused_)
+{
+	struct netconf c = conf(BACKEND_IPIP);
+	char buf[200] = "";
+
+	assert_int_equal(backend_ipip.check_conf(&c, &TEXT(buf)), 0);
+	c.enabled[IPV6] = true;
+	assert_int_equal(backend_ipip.check_conf(&c, &TEXT(buf)), 1);
+	assert_non_null(strstr(buf, "ipip carries only IPv4"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -197,6 +207,7 @@ int main(void)
 		cmocka_unit_test(vxlan_configuration),
 		cmocka_unit_test(peers),
 		cmocka_unit_test(notes),
+		cmocka_unit_test(ipip_has_no_ipv6),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

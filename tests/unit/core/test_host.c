@@ -39,7 +39,7 @@ static bool learn(struct host *h, const struct row *rows, size_t n)
 		links[i].n_addrs = 1;
 		addrs[i].cidr = cidr(rows[i].addr);
 	}
-	return host_learn(h, &facts, "cni0");
+	return host_learn(h, &facts, "cni0", NULL);
 }
 
 static struct peer peer(const char *subnet, const char *ip)

@@ -409,16 +409,16 @@ static void test_networks_and_arrival_are_known_once_learnt(void **state)
 	brain_networks(n.b, networks);
 	brain_arrival(n.b, &arrival);
 	assert_false(cidr_is_set(&networks[0]) || cidr_is_set(&networks[1]));
-	assert_int_equal(arrival.port, 0);
+	assert_int_equal(arrival.port[IPV4], 0);
 	feed(&n, (struct event){.type = EVENT_CONFIG});
 	brain_networks(n.b, networks);
 	brain_arrival(n.b, &arrival);
 	assert_true(cidr_eq(&networks[0], &n.net.network[IPV4]));
 	assert_false(cidr_is_set(&networks[1]));
-	assert_int_equal(arrival.port, 0); /* without the uplink it is not known where */
+	assert_int_equal(arrival.port[IPV4], 0); /* without the uplink it is not known where */
 	feed(&n, (struct event){.type = EVENT_UPLINK});
 	brain_arrival(n.b, &arrival);
-	assert_int_equal(arrival.port, 4789);
+	assert_int_equal(arrival.port[IPV4], 4789);
 	assert_true(ip_eq(&arrival.local[0], &n.uplink.ip[IPV4]));
 	assert_true(ip_eq(&arrival.local[1], &n.uplink.ip[IPV6]));
 	assert_string_equal(arrival.iif, "eth0");

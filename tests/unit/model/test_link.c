@@ -49,7 +49,7 @@ static void test_each_field_has_its_class(void **state)
 	ASSERT_CHANGE(vxlan.learning, true, LINK_SET, "learning on -> off");
 	ASSERT_CHANGE(vxlan.vni, 2, LINK_RECREATE, "vni 2 -> 1");
 	ASSERT_CHANGE(vxlan.port, 4789, LINK_RECREATE, "port 4789 -> 8472");
-	ASSERT_CHANGE(vxlan.local, ip_from_v4(0x0a000001), LINK_RECREATE, "local 10.0.0.1 -> -");
+	ASSERT_CHANGE(vxlan.local, ip_from_v4(0x0a000001), LINK_RECREATE, "local 10.0.0.1 -> any");
 	ASSERT_CHANGE(vxlan.lower, DEV_NONE, LINK_RECREATE, "lower none -> uplink");
 	ASSERT_CHANGE(vxlan.gbp, true, LINK_RECREATE, "gbp on -> off");
 	ASSERT_CHANGE(vxlan.l2miss, true, LINK_RECREATE, "l2miss on -> off");

@@ -164,24 +164,23 @@ static void test_refused(void **state)
 		{"{", "JSON: unexpected end of JSON input\n"},
 		{"[1,\"\\u00e9\"]", "JSON: must be an object: [1,\"\\u00E9\"]\n"},
 		{"{} x", "JSON: line 1, column 4: end of file expected near 'x'\n"},
-		{"{}",
-		 "Network: must be an IPv4 network such as 10.244.0.0/16: -\n"
-		 "Backend.Type: must be vxlan or host-gw (flannel takes udp if it is missing): "
-		 "udp\n"},
+		{"{}", "Network: must be an IPv4 network such as 10.244.0.0/16: -\n"
+		       "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
+		       "missing): udp\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{}}",
-		 "Backend.Type: must be vxlan or host-gw (flannel takes udp if it is missing): "
-		 "\"\"\n"},
+		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
+		 "missing): \"\"\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":\"vxlan\"}",
 		 "Backend: must be an object such as {\"Type\":\"vxlan\"}: \"vxlan\"\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":7}}",
 		 "Backend.Type: must be a string such as \"vxlan\": 7\n"},
-		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"ipip\",\"VNI\":\"x\"}}",
-		 "Backend.Type: must be vxlan or host-gw (flannel takes udp if it is missing): "
-		 "ipip\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"gre\",\"VNI\":\"x\"}}",
+		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
+		 "missing): gre\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":"
 		 "\"a-very-long-name-of-a-backend-that-nobody-has\"}}",
-		 "Backend.Type: must be vxlan or host-gw (flannel takes udp if it is missing): "
-		 "a-very-long-name-of-a-backend-t\n"},
+		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
+		 "missing): a-very-long-name-of-a-backend-t\n"},
 		{"{\"Network\":\"10.1.0.0\",\"SubnetLen\":\"24\",\"SubnetMin\":\"fd00::\","
 		 "\"SubnetMax\":10,\"EnableIPv6\":\"true\",\"EnableNFTables\":1,"
 		 "\"Backend\":{\"Type\":\"vxlan\",\"VNI\":1.0,\"Port\":65536,\"MTU\":-1,"
@@ -219,8 +218,8 @@ static void test_refused(void **state)
 		{"{\"EnableIPv4\":\"false\",\"EnableIPv6\":true,\"IPv6Network\":\"fc00::/48\","
 		 "\"Backend\":{\"Type\":\"vxlan \"}}",
 		 "EnableIPv4: must be true or false: \"false\"\n"
-		 "Backend.Type: must be vxlan or host-gw (flannel takes udp if it is missing): "
-		 "\"vxlan \"\n"},
+		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
+		 "missing): \"vxlan \"\n"},
 		{"{\"Network\":\"10.244.0.0/16\",\"SubnetMin\":\"10.244.9\","
 		 "\"SubnetMax\":\"10.244.0.0\","
 		 "\"Backend\":{\"Type\":\"vxlan\",\"VNI\":0}}",

@@ -146,7 +146,7 @@ static const struct {
 	{"{" V4 ",\"PublicIP\":\"1.2.3.4\"}", "1.2.3.4 none -"},
 	/* Other backends: their data is none of our business. */
 	{"{" V4 ",\"BackendType\":\"host-gw\"}", "192.168.64.3 host-gw -"},
-	{"{" V4 ",\"BackendType\":\"ipip\"}", "192.168.64.3 none -"},
+	{"{" V4 ",\"BackendType\":\"ipsec\"}", "192.168.64.3 none -"},
 	{"{" V4 ",\"BackendType\":\"wireguard\",\"BackendData\":{\"PublicKey\":\"x\"}}",
 	 "192.168.64.3 none -"},
 	{"{" V4 ",\"BackendType\":\"VXLAN\"}", "192.168.64.3 none -"},

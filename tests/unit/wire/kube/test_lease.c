@@ -172,7 +172,7 @@ static const struct {
 	 "-22  | node \"n\": podCIDR: no network of the form 10.244.1.0/24: \"bad\""},
 	/* Other backends hold their networks, whatever they say of them. */
 	{DUAL,
-	 {[KUBE_ANN_BACKEND_TYPE] = "ipip", [KUBE_ANN_BACKEND_DATA] = "null"},
+	 {[KUBE_ANN_BACKEND_TYPE] = "ipsec", [KUBE_ANN_BACKEND_DATA] = "null"},
 	 "0 10.244.1.0/24 via -, fd00:244:1::/64 via -"},
 	/* A public address is all that host-gw has to say. */
 	{DUAL,

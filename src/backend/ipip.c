@@ -1,0 +1,79 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The ipip backend: an overlay of IPv4 packets in IPv4 packets (RFC 2003).
+ *
+ * The link has no remote address. It sends each packet to the gateway of its route, so a peer needs
+ * only a route through its public address. With DirectRouting that route uses the uplink if the
+ * peer is on its segment.
+ */
+#include "backend/backend.h"
+
+#define OVERHEAD_BYTES 20
+
+struct conf {
+	bool direct_routing;
+};
+
+static const struct netconf_key keys[] = {
+	{"DirectRouting", NETCONF_BOOL, offsetof(struct conf, direct_routing), "false",
+	 "Send packets to nodes in the same network segment as they are, which is faster"},
+};
+
+static int check_conf(const struct netconf *net, struct text *complaints)
+{
+	if (!net->enabled[IPV6])
+		return 0;
+	text_add(complaints,
+		 "Backend.Type: ipip carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
+		 "or wireguard\n");
+	return 1;
+}
+
+static void transport(const struct netconf *net, struct transport *ret)
+{
+	ret->kind = LINK_IPIP;
+	text_copy(ret->link[IPV4], LINK_NAME_SIZE, "flannel.ipip");
+	ret->overhead_bytes[IPV4] = OVERHEAD_BYTES;
+	ret->protocol = TRANSPORT_IPIP;
+	ret->guarded = true;
+	ret->by_routes = ((const struct conf *)net->backend_conf)->direct_routing;
+}
+
+static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)
+{
+	struct route *route;
+	size_t n = 0;
+
+	if (!in->net->enabled[IPV4])
+		return;
+	backend_link(in, IPV4, a, ret)->ipip.local = *uplink_source(in->uplink, IPV4);
+	if (!in->own)
+		return;
+	backend_addr(in, IPV4, a, ret);
+	for (size_t i = 0; i < in->n_peers; i++)
+		n += in->peers[i].state[IPV4] == PEER_OK;
+	route = netstate_append(ret, OBJECT_ROUTE, n, a);
+	for (size_t i = 0; i < in->n_peers; i++) {
+		const struct lease_half *half = &in->peers[i].lease.half[IPV4];
+
+		if (in->peers[i].state[IPV4] != PEER_OK)
+			continue;
+		*route = backend_route(in, half, IPV4);
+		if (!in->transport->by_routes ||
+		    !segment_holds(&in->uplink->segment, &half->public_ip, &half->subnet)) {
+			route->dev = DEV_OVERLAY;
+			route->onlink = true;
+		}
+		route++;
+	}
+}
+
+const struct backend backend_ipip = {
+	.name = "ipip",
+	.help = "Packets travel inside IP packets of protocol 4, so nodes can be in different "
+		"networks. It adds only 20 bytes, but has no IPv6, and does not pass NAT",
+	.keys = keys,
+	.n_keys = ARRAY_SIZE(keys),
+	.check_conf = check_conf,
+	.transport = transport,
+	.want = want,
+};
