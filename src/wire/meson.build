@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 wire_sources = files(
 	'backend_data.c',
+	'command.c',
 	'dbus_msg.c',
 	'envfile.c',
 	'findings.c',
@@ -20,6 +21,7 @@ wire_sources = files(
 	'server_url.c',
 	'status.c',
 	'toml.c',
+	'tunnel.c',
 	'unit.c',
 	'yaml_tree.c',
 	'cni/allowlist.c',

@@ -3,6 +3,7 @@
 # corpus/<decoder>/; `./dev fuzz <decoder> <seconds>` links libFuzzer instead and adds what it finds.
 fuzz_decoders = [
 	'cni',
+	'command',
 	'dbus_msg',
 	'envfile',
 	'etcd',
@@ -24,6 +25,7 @@ fuzz_decoders = [
 	'peers_file',
 	'server_url',
 	'toml',
+	'tunnel',
 ]
 
 foreach decoder : fuzz_decoders

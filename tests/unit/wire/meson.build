@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_wire = [
+	'command',
 	'dbus_msg',
 	'envfile',
 	'flags',
@@ -17,6 +18,7 @@ unit_wire = [
 	'server_url',
 	'status',
 	'toml',
+	'tunnel',
 	'unit',
 	'yaml_tree',
 	'cni/allowlist',
