@@ -25,6 +25,7 @@
 
 #define TICK_MS	  50  /* between two checks whether the program has ended */
 #define LINE_SIZE 200 /* of its standard error */
+#define READS_MAX 32  /* between two looks at the clock; a pipe holds 16 */
 #define KEEPER_FD 3
 
 /* The keeper's answer. The program's output follows it. */
@@ -48,6 +49,7 @@ struct plugin {
 /* One run of the program. */
 struct job {
 	const struct plugin_conf *conf;
+	struct plugin_program program;
 	pid_t pid;
 	bool ended;
 	int status;
@@ -59,23 +61,25 @@ struct job {
 	bool too_much;
 };
 
-_Noreturn static void execute(const struct plugin_conf *conf, int out, int err)
+_Noreturn static void execute(const struct plugin_program *p, int out, int err)
 {
-	int null = open("/dev/null", O_RDONLY | O_CLOEXEC);
+	int in[2];
 
+	if (pipe2(in, O_CLOEXEC) < 0 || (p->input && write(in[1], p->input, strlen(p->input)) < 0))
+		_exit(127);
 	setpgid(0, 0);
 	prctl(PR_SET_PDEATHSIG, SIGKILL);
 	signal(SIGPIPE, SIG_DFL);
 	signal(SIGTERM, SIG_DFL);
 	signal(SIGINT, SIG_DFL);
 	signal(SIGHUP, SIG_DFL);
-	dup2(null, STDIN_FILENO);
+	dup2(in[0], STDIN_FILENO);
 	dup2(out, STDOUT_FILENO);
 	dup2(err, STDERR_FILENO);
 	/* All other descriptors are close-on-exec. */
-	environ = (char **)(uintptr_t)conf->environment;
-	execvp(conf->argv[0], (char *const *)(uintptr_t)conf->argv);
-	dprintf(STDERR_FILENO, "cannot execute %s: %s\n", conf->argv[0], strerror(errno));
+	environ = (char **)(uintptr_t)p->environment;
+	execvp(p->argv[0], (char *const *)(uintptr_t)p->argv);
+	dprintf(STDERR_FILENO, "cannot execute %s: %s\n", p->argv[0], strerror(errno));
 	_exit(127);
 }
 
@@ -92,7 +96,7 @@ static bool job_start(struct job *j)
 	}
 	j->pid = fork();
 	if (j->pid == 0)
-		execute(j->conf, out[1], err[1]);
+		execute(&j->program, out[1], j->conf->menu ? out[1] : err[1]);
 	close(out[1]);
 	close(err[1]);
 	j->out = out[0];
@@ -115,22 +119,20 @@ static size_t take(int *fd, char *buf, size_t size)
 	return n > 0 ? (size_t)n : 0;
 }
 
-/* Reads all that has arrived. */
+/* Reads what has arrived. */
 static void job_read(struct job *j)
 {
 	char buf[4096];
 	size_t n;
 
-	while ((n = take(&j->out, buf, sizeof(buf))) > 0) {
-		if (n > j->conf->output_bytes - j->n) {
-			j->too_much = true;
-			return;
-		}
+	for (int i = 0; i < READS_MAX && (n = take(&j->out, buf, sizeof(buf))) > 0; i++) {
+		j->too_much |= n > j->conf->output_bytes - j->n && !j->conf->menu;
+		n = MIN(n, j->conf->output_bytes - j->n);
 		memcpy(j->output + j->n, buf, n);
 		j->n += n;
 	}
-	while ((n = take(&j->err, buf, sizeof(buf))) > 0) {
-		n = MIN(n, sizeof(j->line) - j->n_line);
+	for (int i = 0; i < READS_MAX && (n = take(&j->err, buf, sizeof(buf))) > 0; i++) {
+		n = MIN(n, sizeof(j->line) - 1 - j->n_line);
 		memcpy(j->line + j->n_line, buf, n);
 		j->n_line += n;
 	}
@@ -140,19 +142,34 @@ static void job_read(struct job *j)
 static bool job_wait(struct job *j, int fd)
 {
 	const uint64_t until_ms = clock_ms() + j->conf->deadline_ms;
+	int n_closed = 0; /* rounds since it has closed its output, as it does at its end */
 
-	while (!j->too_much) {
-		struct pollfd fds[] = {{fd, POLLIN, 0}, {j->out, POLLIN, 0}, {j->err, POLLIN, 0}};
+	for (;;) {
+		struct pollfd fds[] = {{fd, POLLIN, 0}, {-1, POLLIN, 0}, {-1, POLLIN, 0}};
 
-		j->ended = j->ended || waitpid(j->pid, &j->status, WNOHANG) == j->pid;
+		j->ended = waitpid(j->pid, &j->status, WNOHANG) == j->pid;
 		job_read(j);
-		if (j->ended || clock_ms() >= until_ms)
+		if (j->ended || j->too_much || clock_ms() >= until_ms)
 			return true;
-		poll(fds, ARRAY_SIZE(fds), TICK_MS);
+		fds[1].fd = j->out;
+		fds[2].fd = j->err;
+		n_closed += j->out < 0;
+		poll(fds, ARRAY_SIZE(fds), n_closed ? MIN(n_closed, TICK_MS) : TICK_MS);
 		if (fds[0].revents != 0)
 			return false;
 	}
-	return true;
+}
+
+static void take_last_line(struct job *j)
+{
+	size_t end = j->n, begin;
+
+	while (end && (j->output[end - 1] == '\n' || j->output[end - 1] == '\r'))
+		end--;
+	for (begin = end; begin && j->output[begin - 1] != '\n';)
+		begin--;
+	j->n_line = MIN(end - begin, sizeof(j->line) - 1);
+	memcpy(j->line, j->output + begin, j->n_line);
 }
 
 static void job_judge(const struct job *j, struct answer *ret)
@@ -193,18 +210,23 @@ static bool send_all(int fd, const void *bytes, size_t n)
 }
 
 /* Runs the program once. False = the agent has ended. */
-static bool serve(const struct plugin_conf *conf, int fd)
+static bool serve(const struct plugin_conf *conf, const struct plugin_program *program, int fd)
 {
-	struct job j = {.conf = conf, .out = -1, .err = -1};
+	struct job j = {.conf = conf, .program = *program, .out = -1, .err = -1};
 	struct answer answer = {"cannot be started: out of memory, or too many processes", 0};
 	bool there = true;
 
 	j.output = malloc(conf->output_bytes);
-	if (j.output && job_start(&j)) {
+	if (!program->argv[0]) {
+		answer.problem[0] = '\0';
+	} else if (j.output && job_start(&j)) {
 		there = job_wait(&j, fd);
-		kill(-j.pid, SIGKILL);
+		if (!conf->menu || !j.ended || j.status != 0)
+			kill(-j.pid, SIGKILL);
 		if (!j.ended)
 			waitpid(j.pid, NULL, 0);
+		if (conf->menu)
+			take_last_line(&j);
 		job_judge(&j, &answer);
 		answer.n = answer.problem[0] ? 0 : j.n;
 	}
@@ -217,13 +239,37 @@ static bool serve(const struct plugin_conf *conf, int fd)
 	return there;
 }
 
+/* False = the agent has ended. */
+static bool receive(int fd, void *bytes, size_t n)
+{
+	return file_read_fd(fd, bytes, n) == (ssize_t)n;
+}
+
+static void serve_menu(const struct plugin_conf *conf, int fd)
+{
+	const struct plugin_menu *m = conf->menu;
+	char *menu = MUST(malloc(m->menu_bytes)), *order = MUST(malloc(m->order_bytes + 1));
+	bool there = receive(fd, menu, m->menu_bytes);
+	struct plugin_program program;
+	struct arena a;
+
+	arena_init(&a, 0);
+	while (there && receive(fd, order, m->order_bytes + 1)) { /* and the question */
+		m->choose(menu, order, &a, &program);
+		there = serve(conf, &program, fd);
+		arena_reset(&a);
+	}
+	arena_fini(&a);
+	free(order);
+	free(menu);
+}
+
 _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 {
 	/* No filter for system calls: the program would inherit it. */
 	const struct sandbox s = {.capabilities = 1ull << CAP_DAC_READ_SEARCH};
 	sigset_t none;
 	char question;
-	ssize_t n;
 
 	sigemptyset(&none);
 	sigprocmask(SIG_SETMASK, &none, NULL);
@@ -237,10 +283,13 @@ _Noreturn static void keep(const struct plugin_conf *conf, int fd)
 	}
 	fcntl(fd, F_SETFD, FD_CLOEXEC);
 	child_close_fds(KEEPER_FD + 1);
+	if (conf->menu) {
+		serve_menu(conf, fd);
+		_exit(0);
+	}
 	(void)sandbox_enter(&s, NULL);
-	do
-		n = read(fd, &question, 1);
-	while ((n < 0 && errno == EINTR) || (n == 1 && serve(conf, fd)));
+	while (receive(fd, &question, 1) && serve(conf, &conf->program, fd))
+		;
 	_exit(0);
 }
 
@@ -325,13 +374,18 @@ static void on_answer(void *arg, int fd)
 		tell(p, NULL);
 }
 
+/* The socket is empty, so this does not block. If the keeper has ended, on_answer() finds out. */
+void plugin_send(struct plugin *p, const void *bytes, size_t n)
+{
+	(void)send_all(p->fd, bytes, n);
+}
+
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg)
 {
 	assert(!p->watch);
 	p->done = done;
 	p->arg = arg;
-	/* If the keeper has ended, on_answer() finds out. */
-	(void)!send(p->fd, "?", 1, MSG_NOSIGNAL);
+	plugin_send(p, "?", 1);
 	p->watch = loop_readable(loop, p->fd, on_answer, p);
 }
 

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PLUGIN_H
 #define OS_PLUGIN_H
-/* A credential plugin: another project's program, which is run whenever a new token is needed, and
- * writes it to standard output.
+/* Runs programs of other projects: a credential plugin, which writes a token to standard output; or
+ * the commands of the configuration (agent/extension.h).
  *
  * The program needs system calls that the agent's sandbox refuses, and would inherit the sandbox.
  * So a child process, the keeper, starts it. The keeper is forked before the agent enters the
  * sandbox, and the program and its arguments are fixed at that time. An attacker who controls the
  * agent can only run the same program again. The keeper, and so the program, has at most
- * CAP_DAC_READ_SEARCH. Both end together with the agent.
+ * CAP_DAC_READ_SEARCH. Both end together with the agent. struct plugin_menu says how commands
+ * differ.
  *
  *	plugin_new ─▶ (sandbox, loop) ─▶ plugin_run ─▶ done ─▶ plugin_run … ─▶ plugin_free
  *
@@ -16,27 +17,45 @@
  * are killed.
  */
 
+#include "base/arena.h"
 #include "base/err.h"
 #include "os/loop.h"
 
 struct plugin;
 
-/* Needed only during plugin_new(): the keeper has its own copy. */
-struct plugin_conf {
+struct plugin_program {
 	const char *const *argv;  /* ends with NULL; the first is searched in PATH */
 	char *const *environment; /* "NAME=value"; ends with NULL */
+	const char *input;	  /* at most 4096 bytes; NULL = none */
+};
+
+/* For commands, which are not known at the fork. The agent sends a menu once, and later only orders
+ * from it. A command has all capabilities of the agent's start, and may leave processes behind if
+ * it succeeds. Its standard error is part of its output, and too much output is cut. */
+struct plugin_menu {
+	size_t menu_bytes, order_bytes;
+	/* Called in the keeper. It must not trust the order. No words: there is nothing to run. */
+	void (*choose)(void *menu, void *order, struct arena *a, struct plugin_program *ret);
+};
+
+/* Needed only during plugin_new(): the keeper has its own copy. */
+struct plugin_conf {
+	struct plugin_program program;
 	uint32_t deadline_ms;
-	size_t output_bytes; /* at most PLUGIN_OUTPUT_MAX */
+	size_t output_bytes;		/* at most PLUGIN_OUTPUT_MAX */
+	const struct plugin_menu *menu; /* in place of `program`; NULL = none */
 };
 
 #define PLUGIN_OUTPUT_MAX (1 << 20)
 
 /* `output` is borrowed. `problem` is NULL if the program ended with 0; else one line, which
- * contains the first line of the program's standard error. */
+ * contains the first line of the program's standard error; of a command, the last line. */
 typedef void plugin_done_fn(void *arg, const char *output, size_t n, const char *problem);
 
 /* Forks the keeper. Call it before there are threads, locks or a sandbox. */
 int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *err);
+/* With a menu: sends that, once, and then an order before each plugin_run(). */
+void plugin_send(struct plugin *p, const void *bytes, size_t n);
 /* Runs the program; `done` is called once, from the loop. Only one run at a time. */
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg);
 bool plugin_is_running(const struct plugin *p);

@@ -90,8 +90,7 @@ static int start(const struct kubeconfig *c, struct arena *a, struct kube_exec *
 		 struct err *err)
 {
 	const struct plugin_conf conf = {
-		.argv = argv_of(c, a),
-		.environment = environment_of(c, a),
+		.program = {.argv = argv_of(c, a), .environment = environment_of(c, a)},
 		.deadline_ms = KUBE_EXEC_DEADLINE_MS,
 		.output_bytes = LIMIT_EXEC_CREDENTIAL_BYTES,
 	};

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -56,7 +57,7 @@ static void start(struct scene *s, const char *script, uint32_t deadline_ms)
 	const char *const argv[] = {"sh", "-c", script, "sh", "an argument", NULL};
 	char path[] = "PATH=/usr/bin:/bin", b[] = "B=of the plugin";
 	char *const environment[] = {path, b, NULL};
-	const struct plugin_conf conf = {argv, environment, deadline_ms, 100000};
+	const struct plugin_conf conf = {{argv, environment}, deadline_ms, 100000};
 
 	assert_int_equal(plugin_new(&conf, &s->plugin, NULL), 0);
 }
@@ -126,7 +127,7 @@ static void there_is_none(void **state)
 {
 	const char *const argv[] = {"/none/plugin", NULL};
 	char *const environment[] = {NULL};
-	const struct plugin_conf conf = {argv, environment, 60000, 1000};
+	const struct plugin_conf conf = {{argv, environment}, 60000, 1000};
 	struct scene *s = *state;
 
 	assert_int_equal(plugin_new(&conf, &s->plugin, NULL), 0);
@@ -146,6 +147,44 @@ static void given_up(void **state)
 	assert_string_equal(s->told, "");
 }
 
+/* The menu is a script, and the order its standard input. */
+static void choose(void *menu, void *order, struct arena *a, struct plugin_program *ret)
+{
+	const char **argv = arena_array(a, const char *, 4);
+
+	memcpy(argv, (const char *[]){*(char *)order ? "sh" : NULL, "-c", menu}, 3 * sizeof(*argv));
+	*ret = (struct plugin_program){argv, environ, order};
+}
+
+static const char *order(struct scene *s, const char *text)
+{
+	char bytes[100] = "";
+
+	text_copy(bytes, sizeof(bytes), text);
+	plugin_send(s->plugin, bytes, sizeof(bytes));
+	return run(s);
+}
+
+static void commands_are_ordered_from_a_menu(void **state)
+{
+	static const char script[] = "eval \"$(cat)\"";
+	static const struct plugin_menu menu = {sizeof(script), 100, choose};
+	const struct plugin_conf conf = {.deadline_ms = 60000, .output_bytes = 40, .menu = &menu};
+	struct scene *s = *state;
+	pid_t left;
+
+	assert_int_equal(plugin_new(&conf, &s->plugin, NULL), 0);
+	plugin_send(s->plugin, script, sizeof(script));
+	assert_string_equal(order(s, "echo a; echo b >&2; echo c"), "a\\x0ab\\x0ac\\x0a");
+	assert_string_equal(order(s, "echo a; echo b >&2; exit 2"), "! ended with code 2: b");
+	assert_string_equal(order(s, ""), "");
+	assert_int_not_equal(order(s, "head -c 1000000 /dev/zero")[0], '!');
+	assert_int_equal(s->n, 40);
+	left = (pid_t)text_number(order(s, "sleep 100 >/dev/null 2>&1 & echo $!"));
+	assert_true(left > 1);
+	assert_int_equal(kill(left, SIGKILL), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -154,6 +193,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(it_hangs, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(there_is_none, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(given_up, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(commands_are_ordered_from_a_menu, set_up,
+						tear_down),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
