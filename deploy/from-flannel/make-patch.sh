@@ -144,8 +144,8 @@ cat >"$work/patch.jq" <<'END'
 def refuse($why): error({refused: $why});
 def SAVED: "loden-flannel-template";
 
-def FLAGS: "audit-interval bridge cni-bin-dir cni-conf-dir cni-conf-file cni-replace etcd-cafile etcd-certfile
-  etcd-endpoints etcd-keyfile etcd-lease-ttl etcd-password etcd-password-file etcd-prefix etcd-username
+def FLAGS: "allow-extension audit-interval bridge cni-bin-dir cni-conf-dir cni-conf-file cni-replace etcd-cafile etcd-certfile
+  etcd-endpoints etcd-keyfile etcd-lease-ttl etcd-password etcd-password-file etcd-prefix etcd-username extension-timeout
   healthz-details healthz-ip healthz-port help iface iface-can-reach iface-regex install-cni instance
   ip-blackhole-route ip-masq ip-masq-fully-random-disable iptables-forward-rules iptables-resync ipv6-masq
   kube-annotation-prefix kube-api-url kube-subnet-mgr kubeconfig-file log_backtrace_at net-config-path no-masq

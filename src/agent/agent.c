@@ -11,6 +11,7 @@
 #include "agent/subnet_file.h"
 #include "agent/unguard.h"
 #include "base/log.h"
+#include "os/kernel/tun.h"
 #include "os/nft/hostports.h"
 
 /* ---- what happens ---- */
@@ -175,6 +176,8 @@ static void agent_close(struct agent *a)
 	if (a->source)
 		a->source_ops->close(a->source);
 	kube_exec_free(a->kube_exec);
+	extension_free(a->extension);
+	tun_close();
 	front_free(a->front);
 	cni_keep_free(a->cni);
 	cni_bridge_free(a->cni_bridge);
@@ -215,7 +218,9 @@ int agent_run(const struct opts *o, struct err *err)
 		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}
-	if (o->kube_subnet_mgr && kube_exec_new(o, &a.kube_exec, err) < 0) {
+	if ((o->kube_subnet_mgr && kube_exec_new(o, &a.kube_exec, err) < 0) ||
+	    extension_new(o, &a.extension, err) < 0) {
+		kube_exec_free(a.kube_exec);
 		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}

@@ -8,6 +8,7 @@
 #include "backend/backend.h"
 #include "core/preview.h"
 #include "core/reach/survey.h"
+#include "os/kernel/tun.h"
 
 static void give_status(void *arg, struct status *ret)
 {
@@ -24,6 +25,7 @@ static void give_status(void *arg, struct status *ret)
 	notes = TEXT_MORE(ret->notes);
 	if (problem[0])
 		text_add(&notes, "%s\n", problem);
+	tun_notes(&notes);
 	if (a->source && a->source_ops->notes)
 		a->source_ops->notes(a->source, &notes);
 	text_add(&notes, "%s", a->opts->notes);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/conf.h"
+#include "agent/confine.h"
 #include "agent/impl.h"
 #include "agent/recorder.h"
 #include "agent/subnet_file.h"
@@ -120,6 +121,8 @@ static struct update tell(struct agent *a, struct event ev)
 		a->dump_kinds |= u.dump_kinds;
 	if (u.flags & UPDATE_PUBLISH)
 		a->publish = u.publish;
+	if (u.flags & UPDATE_COMMAND)
+		a->command = u.command;
 	if (u.dropped)
 		log_warn("last_good.dropped", "why=\"%s\"", u.dropped);
 	if (u.other_store)
@@ -154,6 +157,21 @@ static void tell_ready(struct agent *a)
 		a->source_ops->ready(a->source, s.ready, s.problem);
 }
 
+static void on_command(void *arg, const struct event *ev)
+{
+	circle_feed(arg, *ev);
+}
+
+/* The backend does not change any more, so what only others need is given up. */
+static void fix_backend(struct agent *a)
+{
+	const struct netconf *net = brain_config(a->brain);
+
+	a->backend_known = true;
+	a->extension = extension_fix(a->extension, net);
+	confine_to_backend(net);
+}
+
 /* publish() and relist() can call this again, so they come after everything that this event still
  * needs. */
 void circle_feed(struct agent *a, struct event ev)
@@ -161,6 +179,8 @@ void circle_feed(struct agent *a, struct event ev)
 	struct update u = tell(a, ev);
 	bool dumped = false;
 
+	if (!a->backend_known && brain_backend_stays(a->brain))
+		fix_backend(a);
 	for (;;) {
 		if (u.flags & UPDATE_PLAN) {
 			u = apply(a, &u);
@@ -179,6 +199,8 @@ void circle_feed(struct agent *a, struct event ev)
 		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */
 	loop_timer_at(a->timer, a->wake_ms);
 	recorder_write(false);
+	if (take_todo(a, UPDATE_COMMAND))
+		extension_run(a->extension, a->command, a->loop, on_command, a);
 	if (take_todo(a, UPDATE_UPLINK))
 		choose_uplink(a);
 	if (a->source && take_todo(a, UPDATE_PUBLISH)) {

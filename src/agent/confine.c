@@ -4,6 +4,7 @@
 #include <linux/capability.h>
 #include <sys/syscall.h>
 
+#include "backend/backend.h"
 #include "base/log.h"
 
 #define PRIVILEGED_PORTS 1024 /* ports below this one need a capability, ip(7) */
@@ -38,4 +39,14 @@ void confine_agent(const struct opts *o)
 		log_warn("sandbox.off", "why=\"--sandbox=false\"");
 	else if (sandbox_enter(&s, &err) != 0)
 		log_warn("sandbox.partly", "why=\"%s\"", err.text);
+}
+
+void confine_to_backend(const struct netconf *net)
+{
+	const struct sandbox s = {0, confine_calls, confine_calls_n};
+	struct err err = {0};
+
+	if (sandbox_is_entered() && backend_transport(net).kind != LINK_TUN &&
+	    sandbox_refuse_forwarder(&s, &err) != 0)
+		log_warn("sandbox.wider", "why=\"%s\"", err.text);
 }

@@ -11,6 +11,7 @@
  */
 
 #include "agent/opts.h"
+#include "model/netconf.h"
 #include "os/sandbox.h"
 
 /* The capabilities that the agent keeps:
@@ -27,5 +28,7 @@ extern const size_t confine_calls_n;
 
 /* Restricts this process as `o` says. Logs what is not possible. */
 void confine_agent(const struct opts *o);
+/* Once the source has named the backend: takes away what only other backends need. */
+void confine_to_backend(const struct netconf *net);
 
 #endif

@@ -5,6 +5,7 @@
 
 #include "agent/cni/bridge.h"
 #include "agent/cni/keep.h"
+#include "agent/extension.h"
 #include "agent/front.h"
 #include "agent/iface_flags.h"
 #include "agent/journal.h"
@@ -28,6 +29,8 @@ struct agent {
 	const struct source_ops *source_ops;
 	struct source *source;	     /* NULL = not open */
 	struct kube_exec *kube_exec; /* a credential plugin; NULL = none */
+	struct extension *extension; /* NULL = no commands are run */
+	bool backend_known;	     /* the source has named it, and it stays */
 	struct brain *brain;
 	struct front *front;
 	struct saved *saved;
@@ -45,6 +48,7 @@ struct agent {
 	unsigned todo; /* UPDATE_* */
 	unsigned dump_kinds;
 	struct lease publish;
+	const struct command *command;
 	uint64_t wake_ms;
 
 	struct status_requests requests;

@@ -5,6 +5,7 @@ agent_sources = files(
 	'circle.c',
 	'conf.c',
 	'confine.c',
+	'extension.c',
 	'front.c',
 	'iface_flags.c',
 	'journal.c',

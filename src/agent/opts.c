@@ -246,6 +246,18 @@ const struct opts_row opts_table[] = {
 	 .fallback = "true",
 	 .help = "Send small packets to a few other nodes every 20 seconds, for loden nodes, and "
 		 "for the MTU of routes and the checksums of the overlay"},
+	{.name = "allow-extension",
+	 BOOL(allow_extension),
+	 OURS,
+	 .fallback = "false",
+	 .help = "Allow the backend extension. Whoever can change the network's configuration can "
+		 "then run commands as root on this node, from the agent's next start on"},
+	{.name = "extension-timeout",
+	 INT(extension_timeout_s, 1, 3600),
+	 OURS,
+	 .fallback = "60",
+	 .arg = "SECONDS",
+	 .help = "Kill a command of the backend extension after this time, and try it again later"},
 	{.name = "sandbox",
 	 BOOL(sandbox),
 	 OURS,

@@ -51,6 +51,8 @@ struct opts {
 	const char *healthz_ip;
 	int64_t healthz_port;
 	int64_t spread_threshold, audit_interval_s;
+	bool allow_extension;
+	int64_t extension_timeout_s;
 	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe;
 
 	int64_t verbosity;

@@ -7,9 +7,9 @@
 #include "base/text.h"
 
 static const struct backend *const backends[BACKEND__COUNT] = {
-	[BACKEND_VXLAN] = &backend_vxlan,
-	[BACKEND_HOST_GW] = &backend_host_gw,
-	[BACKEND_IPIP] = &backend_ipip,
+	[BACKEND_VXLAN] = &backend_vxlan, [BACKEND_HOST_GW] = &backend_host_gw,
+	[BACKEND_IPIP] = &backend_ipip,	  [BACKEND_UDP] = &backend_udp,
+	[BACKEND_ALLOC] = &backend_alloc, [BACKEND_EXTENSION] = &backend_extension,
 };
 
 const struct backend *backend_find(uint8_t number)
@@ -36,6 +36,46 @@ uint8_t backend_named(const char *name, bool any_case)
 			return i;
 	}
 	return BACKEND_NONE;
+}
+
+const char *backend_type(uint8_t number)
+{
+	const struct backend *b = backend_find(number);
+
+	return b && b->untyped ? "" : backend_name(number);
+}
+
+uint8_t backend_of_type(const char *type)
+{
+	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++) {
+		if (strcmp(type ? type : "", backend_type(i)) == 0)
+			return i;
+	}
+	return BACKEND_NONE;
+}
+
+bool backend_is_alike(uint8_t a, uint8_t b)
+{
+	return a == b || (!backend_type(a)[0] && !backend_type(b)[0]);
+}
+
+const char *backend_instead(const char *name)
+{
+	if (same_word(name, "ipsec", true))
+		return "use wireguard, which encrypts, too";
+	if (same_word(name, "tencent-vpc", true))
+		return "use vxlan; or alloc, and add a route for each node to the VPC yourself";
+	return NULL;
+}
+
+const char *backend_command(const struct netconf *net, enum command_kind kind)
+{
+	return (const char *)net->backend_conf + backend_find(net->backend)->keys[kind].offset;
+}
+
+const char *backend_command_key(const struct netconf *net, enum command_kind kind)
+{
+	return backend_find(net->backend)->keys[kind].key;
 }
 
 void backend_configure(struct netconf *net, const struct netconf_key *key, uint32_t value)

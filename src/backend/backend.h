@@ -11,6 +11,7 @@
 
 #include "base/arena.h"
 #include "base/err.h"
+#include "model/command.h"
 #include "model/lease.h"
 #include "model/netstate.h"
 #include "model/reach.h"
@@ -22,6 +23,9 @@ enum {
 	BACKEND_VXLAN,
 	BACKEND_HOST_GW,
 	BACKEND_IPIP,
+	BACKEND_UDP,
+	BACKEND_ALLOC,
+	BACKEND_EXTENSION,
 	BACKEND__COUNT,
 };
 
@@ -29,6 +33,8 @@ enum {
 
 #define TRANSPORT_IPIP 4
 #define TRANSPORT_UDP  17
+
+#define BACKEND_UNNAMED BACKEND_UDP /* of a configuration without Backend, as in flannel */
 
 /* What other modules need to know about the way between nodes. All zero: plain routes. */
 struct transport {
@@ -43,8 +49,10 @@ struct transport {
 	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
 	bool encrypted;		   /* no packet of pods may go between nodes in any other way */
-	bool guarded;	/* the port needs the port guard: who sends to it, can send to pods */
-	bool by_routes; /* needs uplink.segment, to know which nodes have plain routes */
+	bool guarded;	  /* the port needs the port guard: who sends to it, can send to pods */
+	bool by_routes;	  /* needs uplink.segment, to know which nodes have plain routes */
+	bool unrouted;	  /* others make the routes to peers, in ways that Loden does not know */
+	bool own_address; /* the interface's address is published, whatever --public-ip says */
 };
 
 /* What a backend builds the wanted objects from. Borrowed. */
@@ -64,6 +72,7 @@ struct backend_input {
 	const char *alias;
 	struct reach_needs needs; /* what probes have shown */
 	bool spread;		  /* there are many peers: spread their routes over scopes */
+	bool only_peers; /* `peers` are the new ones: leave out routes that belong to none */
 };
 
 /* One member of BackendData: what other nodes need beside the public address. */
@@ -88,6 +97,9 @@ struct backend {
 	size_t n_keys;
 	const struct backend_member *data;
 	size_t n_data;
+	bool untyped; /* its leases have no BackendType */
+	/* Its keys are the commands of enum command_kind, and its data is a text: offer.text. */
+	bool commands;
 	void (*transport)(const struct netconf *net, struct transport *ret);
 	/* Adds a line for each bad value, "Backend.<key>: <what is wrong>: <value>\n"; returns how
 	 * many. NULL: all values are good. */
@@ -96,7 +108,7 @@ struct backend {
 	 * The half has passed lease_check(). NULL: it always can. */
 	int (*check_peer)(const struct uplink *uplink, const struct lease_half *half, bool v6,
 			  struct err *err);
-	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. */
+	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. NULL: none. */
 	void (*want)(const struct backend_input *in, struct arena *a, struct netstate *ret);
 	/* Adds a line for each thing that an operator should know. NULL: there are none. */
 	void (*notes)(const struct netconf *net, const struct uplink *uplink, struct text *notes);
@@ -106,6 +118,18 @@ struct backend {
 const struct backend *backend_find(uint8_t number);
 /* Its number; BACKEND_NONE = there is none. With `any_case` upper and lower case are equal. */
 uint8_t backend_named(const char *name, bool any_case);
+/* BackendType of its leases; "" = they have none. */
+const char *backend_type(uint8_t number);
+/* The backend of a lease with this BackendType, which may be NULL. Leases without one cannot be
+ * told apart: they get the first backend that has such leases. */
+uint8_t backend_of_type(const char *type);
+/* Do their leases have the same BackendType? */
+bool backend_is_alike(uint8_t a, uint8_t b);
+/* For a backend of flannel that Loden does not have: what to use instead. Else NULL. */
+const char *backend_instead(const char *name);
+/* Of a backend with commands: the text of one, "" = none; and its key. */
+const char *backend_command(const struct netconf *net, enum command_kind kind);
+const char *backend_command_key(const struct netconf *net, enum command_kind kind);
 /* Sets the backend of a configuration, with the defaults of its keys. */
 void backend_choose(struct netconf *net, uint8_t number);
 /* Sets one of its keys to a number, or to a boolean. */
@@ -124,7 +148,8 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 
 /* ---- for backends ---- */
 
-extern const struct backend backend_vxlan, backend_host_gw, backend_ipip;
+extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backend_udp,
+	backend_alloc, backend_extension;
 
 /* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,

@@ -266,8 +266,7 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_vxlan = {
 	.name = "vxlan",
-	.help = "Packets travel inside UDP, so nodes can be in different networks. The type is "
-		"required, because flannel's default is udp, which Loden does not have",
+	.help = "Packets travel inside UDP, so nodes can be in different networks",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.data = data,

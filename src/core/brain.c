@@ -41,6 +41,7 @@ void brain_free(struct brain *b)
 		return;
 	leases_fini(&b->learnt.leases);
 	host_fini(&b->learnt.host);
+	commands_fini(b->commands);
 	arena_fini(&b->learnt.hostports.arena);
 	arena_fini(&b->wanted.arena);
 	arena_fini(&b->pass.arena);
@@ -258,11 +259,17 @@ const struct netconf *brain_config(const struct brain *b)
 	return b->learnt.net.backend != BACKEND_NONE ? &b->learnt.net : NULL;
 }
 
+bool brain_backend_stays(const struct brain *b)
+{
+	return b->learnt.have_config && !b->learnt.saved.conf;
+}
+
 int brain_choose_uplink(const struct brain *b, const struct netconf *net,
 			const struct uplink_flags *flags, const struct ifaces *ifaces,
 			struct uplink *ret, struct err *err)
 {
 	struct uplink_flags p = *flags;
+	int r;
 
 	p.last = brain_uplink(b);
 	p.enabled[IPV4] = !net || net->enabled[IPV4];
@@ -270,7 +277,12 @@ int brain_choose_uplink(const struct brain *b, const struct netconf *net,
 	p.direct_routing = net && backend_transport(net).by_routes;
 	p.no_overlay = net && !backend_transport(net).link[IPV4][0];
 	self_prefer(&b->learnt.self, ifaces, &p);
-	return uplink_choose(&p, ifaces, ret, err);
+	r = uplink_choose(&p, ifaces, ret, err);
+	for (int v6 = 0; v6 < IPV__COUNT && (r == 0 || r == UPLINK_HALF); v6++) {
+		if (net && backend_transport(net).own_address && ip_is_set(&ret->ip[v6]))
+			ret->public_ip[v6] = ret->ip[v6];
+	}
+	return r;
 }
 
 size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS])

@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "core/adopt.h"
+#include "core/commands.h"
 #include "core/contest.h"
 #include "core/converge.h"
 #include "core/learnt.h"
@@ -58,6 +59,7 @@ struct brain {
 	struct retry retry, retry6, tolerated;
 	struct contest contest;
 	struct succession succession;
+	struct commands *commands; /* NULL = the source has named no backend with commands */
 	struct backoff dump_backoff;
 	char dump_problem[240];
 

@@ -13,7 +13,8 @@ struct brain_conf {
 	struct cidr no_masq[FW_NO_MASQ_MAX]; /* pods reach these with their own addresses */
 	size_t n_no_masq;
 	bool forward_rules, blackhole_route, bridge, vxlan_guard;
-	bool no_nf_tables;					      /* the kernel has none */
+	bool no_nf_tables; /* the kernel has none */
+	bool allow_commands;
 	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
 	uint32_t spread_threshold; /* with more peers, routes have different scopes */
 	uint64_t audit_ms;	   /* ± 20 % */

@@ -31,6 +31,7 @@ enum event_type {
 	EVENT_DUMP_END,	  /* the dump is complete, or has failed */
 	EVENT_APPLIED,	  /* the plan was applied */
 	EVENT_MEASURED,	  /* a round of probes has ended */
+	EVENT_COMMAND,	  /* the command of UPDATE_COMMAND has ended */
 	EVENT_TIMER,	  /* wake_ms has come */
 	EVENT__COUNT,
 };
@@ -138,6 +139,11 @@ struct event {
 			size_t n;
 			const struct reach_needs *needs;
 		} measured;
+
+		struct {
+			const char *problem; /* "ended with code 1"; NULL = it has succeeded */
+			const char *data;    /* to publish; NULL = it gives none */
+		} command;
 
 		const struct uplink_hints *hints;
 		uint64_t ready_node; /* its lease.node */

@@ -353,7 +353,7 @@ static bool judge_whole(struct judge *j, const struct lease *l, enum peer_state 
 		own = self->own->half[self->leads6].subnet;
 	if (cidr_is_set(&own) && cidr_eq(&own, &half->subnet)) {
 		*ret = PEER_OURS;
-	} else if (l->backend != self->net->backend) {
+	} else if (!backend_is_alike(l->backend, self->net->backend)) {
 		*ret = PEER_OTHER;
 		if (j->v6 == self->leads6 && !j->n_other++)
 			j->other = l;

@@ -3,6 +3,7 @@ core_sources = files(
 	'adopt.c',
 	'announce.c',
 	'brain.c',
+	'commands.c',
 	'contest.c',
 	'converge.c',
 	'diff.c',

@@ -35,6 +35,8 @@ const struct adopt *brain_sweep(const struct brain *b);
 void brain_names(const struct brain *b, char ret_names[DEV__COUNT][LINK_NAME_SIZE]);
 /* The configuration in use, or the last one; NULL = there was none. */
 const struct netconf *brain_config(const struct brain *b);
+/* Is it from the source? Then its backend stays until the agent restarts. */
+bool brain_backend_stays(const struct brain *b);
 /* As uplink_choose(), with what the brain knows about this node's addresses. `flags` has only what
  * the flags say, and `pods`. `net` NULL = no configuration is known yet. */
 int brain_choose_uplink(const struct brain *b, const struct netconf *net,

@@ -59,7 +59,9 @@ static void say_waiting(const struct brain *b, struct text *t)
 			 l->source_problem);
 		break;
 	case PHASE_WAIT_LEASE:
-		if (l->own_problem[0])
+		if (b->commands && !commands_may_publish(b->commands))
+			commands_say_start(b->commands, t);
+		else if (l->own_problem[0])
 			say_own(l, t);
 		else if (l->net.enabled[IPV4] && !ip_is_set(&l->uplink.public_ip[IPV4]))
 			say_no_uplink4(l, t);
@@ -105,6 +107,11 @@ static void say_fault(const struct brain *b, struct text *t)
 		text_add(t, "repairing: %s", b->difference);
 	else if (!b->verified_generation)
 		text_add(t, "setting up");
+	else if (b->commands && !commands_have_started(b->commands))
+		commands_say_start(b->commands, t);
+	else if (!b->commands && backend_find(l->net.backend)->commands)
+		text_add(t, "the commands wait for the configuration%s%s",
+			 l->source_problem[0] ? ": " : "", l->source_problem);
 }
 
 /* The same for IPv6 beside IPv4. */
@@ -152,6 +159,10 @@ static enum ready judge_objects(const struct brain *b, struct text *problem)
 		say_fault(b, problem);
 	if (problem->len)
 		return READY_NO;
+	if (b->commands)
+		commands_say_peers(b->commands, problem);
+	if (problem->len)
+		return READY_YES;
 	say_fault6(b, &ipv6);
 	if (ipv6.len)
 		text_add(problem, "IPv6 does not work: %s", ipv6.buf);
@@ -220,10 +231,13 @@ static void say_measured(const struct brain *b, struct text *t)
 		text_add(t, "%s\n", hidden);
 	for (size_t i = 0; i < l->needs.n; i++)
 		text_add(t,
-			 "a link on the way to %s loses packets larger than %u bytes, so the route "
-			 "there has that MTU. For full speed find the link: its MTU is too small\n",
+			 "a link on the way to %s loses packets larger than %u bytes%s the link: "
+			 "its MTU is too small\n",
 			 cidr_format(&l->needs.narrow[i].subnet, subnet),
-			 l->needs.narrow[i].mtu_bytes);
+			 l->needs.narrow[i].mtu_bytes,
+			 backend_transport(&l->net).unrouted
+				 ? ". Find"
+				 : ", so the route there has that MTU. For full speed find");
 	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0])
 		text_add(t,
 			 "packets get lost if the network card makes their checksums, so %s makes "
@@ -265,6 +279,8 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	doctor_notes(&doctor_agent_checks, s->facts, &t);
 	if (l->have_config && l->have_uplink && backend_find(l->net.backend)->notes)
 		backend_find(l->net.backend)->notes(&l->net, &l->uplink, &t);
+	if (b->commands)
+		commands_notes(b->commands, &t);
 	say_measured(b, &t);
 }
 
@@ -370,4 +386,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 	ret->n_refused = b->wanted.verdict.n_refused;
 	if (b->verified_generation)
 		ret->n_verified = ret->n_peers - MIN(count_bad(b), ret->n_peers);
+	if (l->have_config && backend_find(l->net.backend)->commands)
+		ret->n_verified =
+			b->commands ? MIN(ret->n_verified, commands_count_added(b->commands)) : 0;
 }

@@ -54,6 +54,7 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 	const struct netconf *net = ev->config.conf;
 	struct learnt *l = &b->learnt;
 	char problem[sizeof(l->config_problem)];
+	struct netconf used;
 	bool loses;
 
 	if (!net) {
@@ -68,6 +69,14 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 		return;
 	}
 	l->next_backend = BACKEND_NONE;
+	if (backend_find(net->backend)->commands && !b->conf.allow_commands) {
+		text_add(
+			&TEXT(l->config_problem),
+			"the backend %s runs commands as root. If you trust all who can change the "
+			"configuration, start the agent with --allow-extension",
+			backend_name(net->backend));
+		return;
+	}
 	loses = l->have_own && loses_own(net, &l->own, &TEXT(problem));
 	if (loses && !l->saved.own) {
 		SAY(l->config_problem, problem, "");
@@ -83,10 +92,15 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 	l->foreign_config = false;
 	l->config_problem[0] = '\0';
 	l->saved.conf = false;
-	if (l->have_config && netconf_eq(&l->net, net))
+	used = *net;
+	if (b->commands)
+		commands_keep(b->commands, &used);
+	else if (backend_find(net->backend)->commands)
+		b->commands = commands_new(net, &b->arena);
+	if (l->have_config && netconf_eq(&l->net, &used))
 		return;
 	l->have_config = true;
-	l->net = *net;
+	l->net = used;
 	l->version++;
 	ret->flags |= UPDATE_UPLINK; /* families may have changed */
 	brain_change_now(b, OBJECT_ALL);
@@ -407,6 +421,17 @@ static void on_measured(struct brain *b, const struct event *ev, struct update *
 	brain_change_now(b, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ROUTE));
 }
 
+static void on_command(struct brain *b, const struct event *ev)
+{
+	struct offer *offer = &b->wanted.offer;
+
+	if (!b->commands)
+		return;
+	if (ev->command.data)
+		text_copy(offer->text, sizeof(offer->text), ev->command.data);
+	commands_done(b->commands, ev->command.problem, b->now_ms, brain_random(b));
+}
+
 static void learn(struct brain *b, const struct event *ev, struct update *ret)
 {
 	struct learnt *l = &b->learnt;
@@ -478,6 +503,9 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 	case EVENT_MEASURED:
 		on_measured(b, ev, ret);
 		break;
+	case EVENT_COMMAND:
+		on_command(b, ev);
+		break;
 	case EVENT_NODE_READY:
 		cut_off_node_ready(&l->cut_off, ev->ready_node);
 		break;
@@ -535,6 +563,8 @@ static bool is_reachable(const struct brain *b, const struct transport *t)
 
 	if (!brain_kinds(b) || !ip_is_set(&l->uplink.public_ip[leader]))
 		return false;
+	if (backend_find(l->net.backend)->commands)
+		return b->commands && commands_may_publish(b->commands);
 	return !t->dev[leader] ||
 	       (b->wanted.mac_decided[t->dev[leader]] && !(pending & OBJECT_BIT(OBJECT_LINK)));
 }
@@ -574,6 +604,26 @@ static void publish(struct brain *b, struct update *ret)
 	ret->flags |= UPDATE_PUBLISH;
 }
 
+static void run_commands(struct brain *b, struct update *ret)
+{
+	const struct learnt *l = &b->learnt;
+	const bool judged =
+		brain_phase(b) == PHASE_RUN && l->listed && !l->listing && !b->wanted.stale;
+	const struct commands_input in = {
+		.net = &l->net,
+		.uplink = l->have_uplink ? &l->uplink : NULL,
+		.own = l->have_own && !l->saved.own ? &l->own : NULL,
+		.leases = judged ? &l->leases : NULL,
+		.generation = b->wanted.generation,
+		.may_remove = brain_sweep(b) && !b->wanted.rule.changing,
+		.now_ms = b->now_ms,
+	};
+
+	ret->command = commands_next(b->commands, &in);
+	if (ret->command)
+		ret->flags |= UPDATE_COMMAND;
+}
+
 static void report(struct brain *b, struct update *ret)
 {
 	char problem[sizeof(b->reported_problem)] = "";
@@ -593,6 +643,8 @@ static uint64_t next_wake(const struct brain *b)
 	uint64_t wake =
 		MIN(MIN(l->next_ms, shrink_next_ms(&l->shrink)), MIN(l->facts_ms, l->host_ms));
 
+	if (b->commands)
+		wake = MIN(wake, commands_wake_ms(b->commands));
 	if (b->wanted.rule.overlay_in_use)
 		wake = MIN(wake, b->wanted.overlay_ms);
 	if (b->circle != CIRCLE_IDLE)
@@ -634,6 +686,8 @@ void step(struct brain *b, const struct event *ev, struct update *ret)
 		ret->other_store = &b->learnt.self.saved;
 	b->learnt.saved.tell_dropped = false;
 	publish(b, ret);
+	if (b->commands)
+		run_commands(b, ret);
 	report(b, ret);
 	ret->wake_ms = next_wake(b);
 }

@@ -21,6 +21,7 @@
 #include "core/brain_conf.h"
 #include "core/event.h"
 #include "core/questions.h"
+#include "model/command.h"
 
 enum {
 	UPDATE_PLAN = 1 << 0,	   /* apply `plan`, then send EVENT_APPLIED */
@@ -30,6 +31,7 @@ enum {
 	UPDATE_UPLINK = 1 << 4,	   /* read the host's interfaces, then send EVENT_UPLINK */
 	UPDATE_STATUS = 1 << 5,	   /* `ready` or `problem` of the status has changed */
 	UPDATE_WITNESSES = 1 << 6, /* ask the source which of brain_witnesses() are Ready */
+	UPDATE_COMMAND = 1 << 7,   /* run `command`, then send EVENT_COMMAND */
 };
 
 struct update {
@@ -38,6 +40,7 @@ struct update {
 	unsigned dump_kinds;
 	struct lease publish; /* without the subnets, which the source chooses; see brain_offer() */
 	uint64_t wake_ms;     /* when to send EVENT_TIMER; UINT64_MAX = never. Always set */
+	const struct command *command; /* borrowed until EVENT_COMMAND */
 	/* What this plan repairs, and who changed it, for the log; NULL = it repairs nothing. */
 	const struct repair *repair;
 	/* Why the saved state is dropped in this step, for the log; NULL = it is not. */

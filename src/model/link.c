@@ -100,6 +100,17 @@ static void compare_vxlan(struct comparison *c, const struct link_vxlan *want,
 	compare_flag(c, LINK_SET, "learning", have->learning, want->learning);
 }
 
+static void compare_tunnel(struct comparison *c, const struct link_tunnel *want,
+			   const struct link_tunnel *have)
+{
+	char a[IP_STRLEN], b[IP_STRLEN];
+
+	compare_number(c, LINK_RECREATE, "port", have->port, want->port);
+	if (!ip_eq(&have->local, &want->local))
+		differs(c, LINK_RECREATE, "local", ip_format(&have->local, a),
+			ip_format(&want->local, b));
+}
+
 static void compare_text(struct comparison *c, const char *what, const char *have, const char *want)
 {
 	char escaped[4 * LINK_ALIAS_SIZE] = "";
@@ -123,6 +134,8 @@ enum link_change link_compare(const struct link *want, const struct link *have, 
 		compare_vxlan(&c, &want->vxlan, &have->vxlan);
 	else if (want->kind == LINK_IPIP)
 		compare_ipip(&c, &want->ipip, &have->ipip);
+	else if (want->kind == LINK_TUN)
+		compare_tunnel(&c, &want->tunnel, &have->tunnel);
 	compare_text(&c, "name", have->name, want->name);
 	if (want->mtu_bytes > 0)
 		compare_number(&c, LINK_SET, "mtu", have->mtu_bytes, want->mtu_bytes);

@@ -85,6 +85,12 @@ struct link_ipip {
 	bool external;	  /* want: false */
 };
 
+/* Of a link whose packets a process carries. */
+struct link_tunnel {
+	struct ip local; /* unset = not known: the process is not ours */
+	uint16_t port;
+};
+
 /* Who makes the checksums of the packets that a link sends? */
 enum link_sums {
 	LINK_SUMS_ANY, /* want: it stays as it is */
@@ -104,6 +110,7 @@ struct link {
 	char alias[LINK_ALIAS_SIZE]; /* our mark, "loden:<instance>" */
 	struct link_vxlan vxlan;     /* if kind is LINK_VXLAN */
 	struct link_ipip ipip;	     /* if kind is LINK_IPIP */
+	struct link_tunnel tunnel;   /* if kind is LINK_TUN */
 };
 
 /* The smallest change that turns `have` into `want`. */

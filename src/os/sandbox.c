@@ -5,10 +5,12 @@
 #include <linux/audit.h>
 #include <linux/capability.h>
 #include <linux/filter.h>
+#include <linux/if_tun.h>
 #include <linux/sched.h>
 #include <linux/seccomp.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <ucontext.h>
@@ -24,6 +26,9 @@
  * syscalls (libevent): timerfd_settime pipe2 read write readv writev recvfrom sendto sendmsg fcntl
  * syscalls (libevent): ioctl getsockopt socket connect accept4 close
  * syscalls (libevent): getuid geteuid getgid getegid
+ *
+ * To restrict the process once more.
+ * syscalls (forwarder): seccomp prctl capget capset
  */
 
 #if defined(__x86_64__)
@@ -37,6 +42,12 @@
 /* ---- system calls ---- */
 
 static volatile sig_atomic_t n_refused, last_refused;
+static bool entered;
+
+bool sandbox_is_entered(void)
+{
+	return entered;
+}
 
 unsigned sandbox_refused(int *ret_nr)
 {
@@ -80,9 +91,20 @@ static void add(struct sock_fprog *p, struct sock_filter instruction)
 	p->filter[p->len++] = instruction;
 }
 
-static int filter(const struct sandbox *s, struct err *err)
+static int install(struct sock_fprog *p, struct err *err)
 {
 	const struct sigaction action = {.sa_sigaction = on_refused, .sa_flags = SA_SIGINFO};
+
+	if (sigaction(SIGSYS, &action, NULL) < 0 ||
+	    syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, p) < 0)
+		return err_set(err, SANDBOX_PARTLY, "system calls are not filtered: %s",
+			       strerror(errno));
+	entered = true;
+	return 0;
+}
+
+static int filter(const struct sandbox *s, struct err *err)
+{
 	struct sock_filter code[2 * SANDBOX_CALLS_MAX + 16];
 	struct sock_fprog p = {0, code};
 
@@ -119,14 +141,40 @@ static int filter(const struct sandbox *s, struct err *err)
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)getpid(), 0, 1));
 	add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
 	add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
-	if (sigaction(SIGSYS, &action, NULL) < 0 ||
-	    syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &p) < 0)
-		return err_set(err, SANDBOX_PARTLY, "system calls are not filtered: %s",
-			       strerror(errno));
-	return 0;
+	return install(&p, err);
+}
+
+/* Of several filters the strictest counts, so the first one still checks the architecture. */
+int sandbox_refuse_forwarder(const struct sandbox *s, struct err *err)
+{
+	struct sock_filter code[2 * SANDBOX_CALLS_MAX + 8];
+	struct sock_fprog p = {0, code};
+
+	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
+					     offsetof(struct seccomp_data, nr)));
+	for (size_t i = 0; i < s->n_calls; i++) {
+		const uint32_t nr = (uint32_t)s->calls[i].nr;
+
+		if (!s->calls[i].of_forwarder)
+			continue;
+		add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, nr, 0, 1));
+		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
+	}
+	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_ioctl, 0, 3));
+	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
+					     offsetof(struct seccomp_data, args[1])));
+	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, TUNSETIFF, 0, 1));
+	add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
+	add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW));
+	return install(&p, err);
 }
 
 #else
+
+int sandbox_refuse_forwarder(const struct sandbox *s _unused_, struct err *err _unused_)
+{
+	return 0;
+}
 
 static int filter(const struct sandbox *s _unused_, struct err *err)
 {

@@ -18,6 +18,7 @@
 struct sandbox_call {
 	int nr;
 	const char *name;
+	bool of_forwarder; /* only the forwarder needs it (os/kernel/tun.h) */
 };
 
 struct sandbox {
@@ -32,6 +33,12 @@ struct sandbox {
  * the other parts are in force. */
 #define SANDBOX_PARTLY 1
 int sandbox_enter(const struct sandbox *s, struct err *err);
+
+/* Is this process, or was its parent, in a sandbox that filters system calls? */
+bool sandbox_is_entered(void);
+
+/* After sandbox_enter(): also refuses the calls of the forwarder, and to make a TUN link. */
+int sandbox_refuse_forwarder(const struct sandbox *s, struct err *err);
 
 /* Returns how many calls were refused, and the number of the last one in *ret_nr (unchanged if
  * there was none). */

@@ -28,13 +28,61 @@ static void format_member(const struct backend_member *m, const struct netconf *
 	}
 }
 
+/* Returns the length, also if it does not fit; 0 = it is no UTF-8. */
+static size_t quote(const char *text, size_t n, char ret[OFFER_TEXT_SIZE])
+{
+	json_t *string = json_stringn(text, n);
+
+	n = string ? json_dumpb(string, ret, OFFER_TEXT_SIZE, JSON_ENCODE_ANY) : 0;
+	json_decref(string);
+	return n;
+}
+
+bool backend_data_is_text(uint8_t number)
+{
+	const struct backend *b = backend_find(number);
+
+	return b && b->commands;
+}
+
+/* With its quotes it must fit an annotation. */
+int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err)
+{
+	char quoted[OFFER_TEXT_SIZE];
+	const size_t len = quote(bytes, n, quoted);
+
+	if (!len || memchr(bytes, '\0', n))
+		return err_set(err, -EINVAL, "no text in UTF-8");
+	if (len >= OFFER_TEXT_SIZE)
+		return err_set(err, -EINVAL, "%zu bytes as JSON, and %d are allowed", len,
+			       OFFER_TEXT_SIZE - 1);
+	memcpy(ret->text, bytes, n);
+	ret->text[n] = '\0';
+	return 0;
+}
+
+int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *err)
+{
+	if (!data || json_is_null(data))
+		return 0;
+	if (!json_is_string(data))
+		return err_set(err, -EINVAL, "no string");
+	return backend_data_text_take(json_string_value(data), json_string_length(data), ret, err);
+}
+
 void backend_data_format(const struct lease *l, const struct offer *offer, bool v6,
 			 const struct netconf *net, struct text *ret)
 {
 	const struct backend *b = backend_find(l->backend);
 	const struct offer_half *half = &(offer ? offer : &offer_none)->half[v6];
+	char quoted[OFFER_TEXT_SIZE];
 	struct netconf defaults;
 
+	if (backend_data_is_text(l->backend) && offer && offer->text[0] && !v6) {
+		const size_t len = quote(offer->text, strlen(offer->text), quoted);
+
+		text_add(ret, "%.*s", (int)MIN(len, sizeof(quoted)), quoted);
+	}
 	if (!b || !backend_is_complete(b, &l->half[v6], half))
 		return;
 	if (net->backend != l->backend) {

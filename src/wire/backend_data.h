@@ -21,4 +21,11 @@ bool backend_data_exists(uint8_t number);
 int backend_data_decode(uint8_t number, const json_t *data, struct lease_half *ret,
 			struct offer_half *ret_offer, struct err *err);
 
+/* The data of a backend with commands is a JSON string, one for both halves: offer.text. */
+bool backend_data_is_text(uint8_t number);
+/* Makes it of these bytes. 0, or -EINVAL with the reason. */
+int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struct err *err);
+/* The same of a JSON value, which may be NULL. */
+int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *err);
+
 #endif

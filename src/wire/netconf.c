@@ -189,7 +189,7 @@ static int decode_keys(const json_t *o, const struct netconf_key *list, size_t n
 	return bad;
 }
 
-/* "vxlan or host-gw". */
+/* "a, b or c". */
 static void list_backends(struct text *t)
 {
 	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++)
@@ -213,9 +213,14 @@ static int check_backend(const struct netconf *c, struct text *complaints)
 
 	if (b)
 		return b->check_conf ? b->check_conf(c, complaints) : 0;
+	if (backend_instead(c->backend_text)) {
+		text_add(complaints, "Backend.Type: Loden does not have %s; %s\n", c->backend_text,
+			 backend_instead(c->backend_text));
+		return 1;
+	}
 	text_add(complaints, "Backend.Type: must be ");
 	list_backends(complaints);
-	text_add(complaints, " (flannel takes udp if it is missing): ");
+	text_add(complaints, ": ");
 	text_add(complaints, is_word(c->backend_text) ? "%s\n" : "\"%s\"\n",
 		 TEXT_ESCAPED(c->backend_text));
 	return 1;
@@ -227,8 +232,10 @@ static int decode_backend(const json_t *root, struct netconf *c, struct text *co
 	const struct backend *b;
 	const char *text;
 
-	if (!backend)
+	if (!backend) {
+		backend_choose(c, BACKEND_UNNAMED);
 		return 0;
+	}
 	if (!json_is_object(backend))
 		return complain(complaints, "", "Backend", "an object such as {\"Type\":\"vxlan\"}",
 				backend);

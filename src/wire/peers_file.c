@@ -207,7 +207,7 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 	put_cidr(o, 2, &l->half[IPV6].subnet);
 	put_ip(o, 3, &l->half[IPV4].public_ip);
 	put_ip(o, 4, &l->half[IPV6].public_ip);
-	if (l->backend && l->backend == ours)
+	if (l->backend && backend_is_alike(l->backend, ours))
 		pb_put_int(o, 5, l->backend);
 	put_mac(o, 6, &l->half[IPV4].mac);
 	put_mac(o, 7, &l->half[IPV6].mac);

@@ -31,7 +31,7 @@ if command -v systemd-analyze >/dev/null; then
 	{ systemd-analyze syscall-filter --no-pager @default $sets; unit SystemCallFilter | tr ' ' '\n'; } |
 		grep -o '[a-z0-9_]*$' | sort -u >"$T/allowed"
 	{
-		sed -n 's/^{__NR_[a-z0-9_]*, "\(.*\)"},/\1/p' "$BUILD/src/agent/calls.h"
+		sed -n 's/^{__NR_[a-z0-9_]*, "\(.*\)".*/\1/p' "$BUILD/src/agent/calls.h"
 		printf 'seccomp\ncapset\nprctl\n'
 	} | sort -u >"$T/made"
 	[ "$(wc -l <"$T/made")" -gt 50 ] || fail 'the list of system calls is not to be found'

@@ -2,6 +2,7 @@
 # Programs that the scripts here use; the scripts themselves are run by tests/run.
 executable('tcp_probe', 'tcp_probe.c')
 executable('udp_probe', 'udp_probe.c')
+executable('flow_probe', 'flow_probe.c')
 executable(
 	'nft_probe', 'nft_probe.c',
 	dependencies: [lib['core'], lib['os']],

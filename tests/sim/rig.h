@@ -17,6 +17,7 @@ struct rig_hooks {
 	void (*failure)(void *arg, const struct op *op, const struct op_failure *f);
 	void (*publish)(void *arg, const struct lease *l);
 	void (*relist)(void *arg);
+	void (*command)(void *arg, const struct command *c);
 	void (*witnesses)(void *arg);
 	void (*choose)(void *arg); /* may set rig.uplink, before it is sent */
 	void (*dropped)(void *arg, const char *why);

@@ -251,10 +251,19 @@ struct object words_borrow(const struct words_object *o)
 	return (struct object){.kind = o->kind, .any = &o->link};
 }
 
+uint8_t words_backend(const struct words *w)
+{
+	for (size_t i = 0; i < w->n; i++) {
+		if (backend_named(w->word[i], false))
+			return backend_named(w->word[i], false);
+	}
+	return BACKEND_VXLAN;
+}
+
 bool words_lease(const struct words *w, size_t first, struct lease *ret)
 {
 	struct words rest = {.n = w->n - first};
-	struct lease l = {.backend = BACKEND_VXLAN};
+	struct lease l = {0};
 
 	if (first >= w->n)
 		return false;
@@ -276,8 +285,7 @@ bool words_lease(const struct words *w, size_t first, struct lease *ret)
 	l.half[IPV6].overwritten = words_has(&rest, "overwritten6");
 	if (words_has(&rest, "vni"))
 		l.half[IPV4].vni_mark = lease_vni_mark(words_number(&rest, "vni", 1));
-	if (words_has(&rest, "host-gw"))
-		l.backend = BACKEND_HOST_GW;
+	l.backend = words_backend(&rest);
 	if (words_has(&rest, "other"))
 		l.backend = BACKEND_NONE;
 	*ret = l;

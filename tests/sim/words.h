@@ -61,5 +61,7 @@ struct object words_borrow(const struct words_object *o);
 bool words_lease(const struct words *w, size_t first, struct lease *ret);
 bool words_dev(const char *word, enum dev *ret);
 bool words_kind(const char *word, enum object_kind *ret);
+/* The backend that one of the words names; else vxlan. */
+uint8_t words_backend(const struct words *w);
 
 #endif

@@ -88,6 +88,22 @@ static void on_publish(void *arg, const struct lease *l)
 	fprintf(s->out, "\n");
 }
 
+static void on_command(void *arg, const struct command *c)
+{
+	static const char *const names[COMMAND__COUNT] = {"pre", "post", "add", "remove"};
+	struct story *s = arg;
+	char subnet[CIDR_STRLEN], ip[IP_STRLEN];
+
+	s->command_runs = true;
+	fprintf(s->out, "  %lu run %s", (unsigned long)s->rig.now_ms, names[c->kind]);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (cidr_is_set(&c->node.subnet[v6]))
+			fprintf(s->out, " %s at %s", cidr_format(&c->node.subnet[v6], subnet),
+				ip_format(&c->node.public_ip[v6], ip));
+	}
+	fprintf(s->out, "%s%s\n", c->data[0] ? " data " : "", c->data);
+}
+
 static void on_relist(void *arg)
 {
 	struct story *s = arg;
@@ -176,6 +192,7 @@ static void start(struct story *s)
 		.failure = on_failure,
 		.publish = on_publish,
 		.relist = on_relist,
+		.command = on_command,
 		.dropped = on_dropped,
 		.witnesses = story_on_witnesses,
 		.choose = story_on_choose,
@@ -210,6 +227,7 @@ static const char *do_agent(struct story *s, const struct words *w)
 		s->conf.blackhole_route = true;
 	if (words_has(w, "vxlan-guard"))
 		s->conf.vxlan_guard = true;
+	s->conf.allow_commands = words_has(w, "allow-extension");
 	s->conf.spread_threshold = words_number(w, "scopes-above", s->conf.spread_threshold);
 	text_copy(s->conf.instance, sizeof(s->conf.instance), instance ? instance : "");
 	return s->running ? "the agent runs already" : NULL;
@@ -221,7 +239,7 @@ static bool take_config(const struct words *w, struct netconf *ret)
 	struct netconf net = netconf_defaults();
 	char complaints[400];
 
-	backend_choose(&net, words_has(w, "host-gw") ? BACKEND_HOST_GW : BACKEND_VXLAN);
+	backend_choose(&net, words_backend(w));
 	text_copy(net.backend_text, sizeof(net.backend_text), backend_name(net.backend));
 	net.enabled[IPV6] = words_has(w, "network6");
 	net.enabled[IPV4] = words_has(w, "network");
@@ -235,6 +253,14 @@ static bool take_config(const struct words *w, struct netconf *ret)
 		conf_set(&net, "MTU", words_number(w, "mtu", 0));
 		conf_set(&net, "Learning", words_has(w, "learning"));
 		conf_set(&net, "DirectRouting", words_has(w, "direct"));
+	}
+	if (net.backend == BACKEND_UDP && words_has(w, "port"))
+		conf_set(&net, "Port", words_number(w, "port", 0));
+	for (size_t i = 0; net.backend == BACKEND_EXTENSION && i < COMMAND__COUNT; i++) {
+		const char *word = (const char *[]){"pre", "post", "add", "remove"}[i];
+
+		if (words_has(w, word))
+			strcpy((char *)net.backend_conf + backend_extension.keys[i].offset, word);
 	}
 	*ret = net;
 	return netconf_derive(ret, &TEXT(complaints)) == 0;
@@ -395,14 +421,31 @@ static const char *do_list(struct story *s, const struct words *w)
 	return NULL;
 }
 
+static const char *do_command(struct story *s, const struct words *w)
+{
+	struct event ev = {.type = EVENT_COMMAND, .command.data = words_after(w, "data")};
+	char why[200];
+
+	if (!s->command_runs)
+		return "no command runs";
+	story_join(w, 2, why, sizeof(why));
+	ev.command.problem = words_has(w, "fails") ? why : NULL;
+	s->command_runs = false;
+	rig_feed(&s->rig, ev);
+	return NULL;
+}
+
 static const char *do_put(struct story *s, const struct words *w)
 {
+	struct offer offer = {0};
 	struct lease l;
 
 	if (!words_lease(w, 1, &l))
 		return "put CIDR via ADDRESS mac MAC";
+	if (words_after(w, "data"))
+		text_copy(offer.text, sizeof(offer.text), words_after(w, "data"));
 	set_peer(s, &l);
-	rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_PUT, .put = {&l}});
+	rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_PUT, .put = {&l, &offer}});
 	return NULL;
 }
 
@@ -686,6 +729,7 @@ static const struct {
 	{"peers", do_peers},
 	{"list", do_list},
 	{"put", do_put},
+	{"command", do_command},
 	{"gone", do_gone},
 	{"unpeer", do_gone},
 	{"kernel", do_kernel},

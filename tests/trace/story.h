@@ -20,6 +20,7 @@ struct story {
 	struct lease peers[STORY_PEERS_MAX];
 	size_t n_peers;
 	char status[600], notes[1200]; /* as last shown */
+	bool command_runs;
 	char no_uplink[120];
 	/* With addresses of eth0 the brain chooses the uplink. */
 	struct iface_addr addrs[4];

@@ -81,7 +81,7 @@ static void write_netconf(FILE *out)
 	fputs(netconf_head, out);
 	write_netconf_keys(out, keys, n);
 	write_key(out, "Backend", "an object", "How packets get to other nodes. Needs a Type",
-		  NULL);
+		  "{\"Type\":\"udp\"}");
 	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++) {
 		const struct backend *b = backend_find(i);
 		char type[LINK_NAME_SIZE + 2];

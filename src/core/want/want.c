@@ -35,8 +35,10 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 		      brain_conf_masquerades(in->conf), &t);
 }
 
-static void want_backend(const struct want_input *in, struct arena *a, struct netstate *ret)
+static void want_backend(const struct want_input *in, bool only_peers, struct arena *a,
+			 struct netstate *ret)
 {
+	const struct backend *backend = backend_find(in->net->backend);
 	const struct transport transport = backend_transport(in->net);
 	char alias[LINK_ALIAS_SIZE];
 	struct backend_input input = {
@@ -53,10 +55,12 @@ static void want_backend(const struct want_input *in, struct arena *a, struct ne
 		.alias = alias,
 		.needs = in->needs,
 		.spread = in->spread,
+		.only_peers = only_peers,
 	};
 
 	names_link_alias(in->conf, alias);
-	backend_find(in->net->backend)->want(&input, a, ret);
+	if (backend->want)
+		backend->want(&input, a, ret);
 }
 
 static void sort(struct netstate *s)
@@ -69,7 +73,7 @@ void want_build_peers(const struct want_input *in, struct arena *a, struct netst
 {
 	*ret = (struct netstate){0};
 	guard_want(in, a, ret);
-	want_backend(in, a, ret);
+	want_backend(in, true, a, ret);
 	sort(ret);
 }
 
@@ -90,6 +94,6 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 		seal_want(in, a, ret);
 		want_envfile(in, a, ret);
 	}
-	want_backend(in, a, ret); /* last: netstate_append() would copy its long arrays */
+	want_backend(in, false, a, ret); /* last: netstate_append() would copy its long arrays */
 	sort(ret);
 }

@@ -41,6 +41,10 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 		row_format_ip(" local ", &l->ipip.local, t);
 	if (ip_is_set(&l->ipip.remote))
 		row_format_ip(" remote ", &l->ipip.remote, t);
+	if (l->tunnel.port) {
+		text_add(t, " port %u", l->tunnel.port);
+		row_format_ip(" local ", &l->tunnel.local, t);
+	}
 	if (l->mtu_bytes > 0)
 		text_add(t, " mtu %u", l->mtu_bytes);
 	if (mac_is_set(&l->mac))

@@ -8,6 +8,7 @@
 #include "os/kernel/module.h"
 #include "os/kernel/offload.h"
 #include "os/kernel/port_user.h"
+#include "os/kernel/tun.h"
 
 /* A bridge that we no longer need, if it is ours. */
 static int dump_spare(struct kernel_dump *d, struct err *err)
@@ -39,6 +40,8 @@ int kinds_link_dump(struct kernel_dump *d, struct err *err)
 		link = l->link;
 		if (link.kind == LINK_VXLAN)
 			link.sums = offload_is_on(link.name) ? LINK_SUMS_CARD : LINK_SUMS_SOFTWARE;
+		if (link.kind == LINK_TUN)
+			tun_describe(l->ifindex, &link);
 		kinds_feed(d, &link);
 	}
 	return dump_spare(d, err);
@@ -59,6 +62,15 @@ static int change_link(struct os *os, const struct link *l, const struct link *o
 	return request(os, &b, nl_link_set(&b, l, old, ifindex, nlsock_seq(&os->request)), ret_ack);
 }
 
+/* Gives a new link its mark, and sets it up. */
+static int finish_link(struct os *os, const struct link *l, const struct link *old,
+		       struct nl_ack *ret_ack, struct err *err)
+{
+	const int r = kernel_roles(os, err);
+
+	return r < 0 ? r : change_link(os, l, old, ret_ack);
+}
+
 static int create_link(struct os *os, const struct link *l, struct nl_ack *ret_ack, struct err *err)
 {
 	struct nl_buf b = kernel_tx(os);
@@ -67,16 +79,7 @@ static int create_link(struct os *os, const struct link *l, struct nl_ack *ret_a
 	r = request(os, &b, nl_link_create(&b, l, &os->map, nlsock_seq(&os->request)), ret_ack);
 	if (r == -ENODEV && ret_ack->seq == 0)
 		snprintf(ret_ack->text, sizeof(ret_ack->text), "its lower link does not exist");
-	if (r < 0)
-		return r;
-	r = kernel_roles(os, err);
-	if (r < 0)
-		return r;
-	b = kernel_tx(os);
-	return request(
-		os, &b,
-		nl_link_set(&b, l, NULL, os->map.dev[l->dev].ifindex, nlsock_seq(&os->request)),
-		ret_ack);
+	return r < 0 ? r : finish_link(os, l, NULL, ret_ack, err);
 }
 
 static int delete_link(struct os *os, const struct link *l, struct nl_ack *ret_ack)
@@ -88,6 +91,22 @@ static int delete_link(struct os *os, const struct link *l, struct nl_ack *ret_a
 	return request(os, &b,
 		       nl_link_del(&b, os->map.dev[l->dev].ifindex, nlsock_seq(&os->request)),
 		       ret_ack);
+}
+
+/* In the place of the link that has its role, if there is one. */
+static int make_tun(struct os *os, const struct link *l, struct text *why, struct nl_ack *ret_ack,
+		    struct err *err)
+{
+	struct link made = {.kind = LINK_TUN};
+	int r = tun_bind(l, why);
+
+	if (r < 0)
+		return r;
+	delete_link(os, l, ret_ack); /* if it stays, its name is not free */
+	*ret_ack = (struct nl_ack){0};
+	r = tun_create(l, r, why);
+	memcpy(made.name, l->name, sizeof(made.name));
+	return r < 0 ? r : finish_link(os, l, &made, ret_ack, err);
 }
 
 static int set_link(struct os *os, const struct op *op, struct nl_ack *ret_ack)
@@ -134,20 +153,24 @@ int kinds_link_apply(struct kernel_apply *run, size_t i, size_t end, struct err 
 	const struct op *op = &run->plan->ops[i];
 	const struct link *l = op->object.link;
 	struct nl_ack ack = {0};
+	char why[OP_WHY_SIZE] = "";
 	int r = 0;
 
 	(void)end;
 	switch (op->verb) {
 	case OP_ADD:
-		r = create_link(run->os, l, &ack, err);
+	case OP_RECREATE:
+		if (l->kind == LINK_TUN) {
+			r = make_tun(run->os, l, &TEXT(why), &ack, err);
+			break;
+		}
+		if (op->verb == OP_RECREATE)
+			r = delete_link(run->os, l, &ack);
+		if (r == 0 || r == -ENODEV)
+			r = create_link(run->os, l, &ack, err);
 		break;
 	case OP_SET:
 		r = set_link(run->os, op, &ack);
-		break;
-	case OP_RECREATE:
-		r = delete_link(run->os, l, &ack);
-		if (r == 0 || r == -ENODEV)
-			r = create_link(run->os, l, &ack, err);
 		break;
 	case OP_DEL:
 		r = delete_link(run->os, l, &ack);
@@ -156,7 +179,7 @@ int kinds_link_apply(struct kernel_apply *run, size_t i, size_t end, struct err 
 		assert(!"verb");
 	}
 	if (r < 0)
-		fail_link(run, i, r, ack.text);
+		fail_link(run, i, r, why[0] ? why : ack.text);
 	r = kernel_roles(run->os, err);
 	run->os->seen[l->dev] = run->os->link[l->dev];
 	return r < 0 ? r : 1;

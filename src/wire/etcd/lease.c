@@ -90,8 +90,8 @@ void etcd_lease_value_format(const struct lease *l, const struct offer *offer,
 		text_add(ret, "\"%s\"", ip_format(&v6->public_ip, ip));
 	else
 		text_add(ret, "null");
-	if (l->backend != BACKEND_NONE)
-		text_add(ret, ",\"BackendType\":\"%s\"", backend_name(l->backend));
+	if (l->backend != BACKEND_NONE && backend_type(l->backend)[0])
+		text_add(ret, ",\"BackendType\":\"%s\"", backend_type(l->backend));
 	for (int i = 0; i < IPV__COUNT; i++) {
 		char data[ETCD_LEASE_VALUE_SIZE] = "";
 
@@ -134,6 +134,7 @@ static int object_decode(json_t *object, struct lease *ret, struct offer *ret_of
 {
 	struct offer offer = {0};
 	struct lease l = {0};
+	const json_t *type;
 	int r;
 
 	if (!json_is_object(object))
@@ -145,7 +146,12 @@ static int object_decode(json_t *object, struct lease *ret, struct offer *ret_of
 		return r;
 	if (!ip_is_set(&l.half[IPV4].public_ip) && !ip_is_set(&l.half[IPV6].public_ip))
 		return err_set(err, -EINVAL, "PublicIP is missing");
-	l.backend = backend_named(json_string_value(gojson_get(object, "BackendType")), false);
+	type = gojson_get(object, "BackendType");
+	if (!type || json_is_string(type))
+		l.backend = backend_of_type(json_string_value(type));
+	if (backend_data_is_text(l.backend) &&
+	    backend_data_text_decode(gojson_get(object, data_keys[IPV4]), &offer, err) < 0)
+		return err_wrap(err, -EINVAL, "%s", data_keys[IPV4]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		/* If the backend has no members, whatever is there is ignored. */
 		if (r == 0 && backend_data_exists(l.backend))

@@ -198,6 +198,26 @@ static int data_decode(const struct kube_node *n, enum kube_ann ann, uint8_t bac
 	return r < 0 ? complain(err, n, kube_ann_suffixes[ann], why.text, text) : 0;
 }
 
+/* For no data flannel writes an empty annotation. */
+static int text_decode(const struct kube_node *n, struct offer *ret, struct err *err)
+{
+	const char *field = kube_ann_suffixes[KUBE_ANN_BACKEND_DATA];
+	const char *text = kube_anns_get(&n->anns, KUBE_ANN_BACKEND_DATA);
+	struct err why;
+	json_t *data;
+	int r;
+
+	if (n->anns.cut & KUBE_ANN_BIT(KUBE_ANN_BACKEND_DATA))
+		return value_get(n, KUBE_ANN_BACKEND_DATA, &text, err);
+	if (!text || !text[0])
+		return 0;
+	if (gojson_parse(text, strlen(text), &data, NULL) < 0)
+		return complain(err, n, field, "no JSON", text);
+	r = backend_data_text_decode(data, ret, &why);
+	json_decref(data);
+	return r < 0 ? complain(err, n, field, why.text, text) : 0;
+}
+
 /* Fills in the rest of a half whose subnet is known. If the half is missing or bad, its subnet
  * becomes unset. 0, also if it is missing. */
 static int half_decode(const struct kube_node *n, const struct half *h, uint8_t backend,
@@ -250,7 +270,7 @@ int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const st
 	struct offer offer = {0};
 	struct lease l = {
 		.half = {{.subnet = *subnet}, {.subnet = *subnet6}},
-		.backend = backend_named(kube_anns_get(&n->anns, KUBE_ANN_BACKEND_TYPE), false),
+		.backend = backend_of_type(kube_anns_get(&n->anns, KUBE_ANN_BACKEND_TYPE)),
 		.since = (uint64_t)MAX(0, n->created_s),
 	};
 	struct err e, e6;
@@ -258,6 +278,8 @@ int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const st
 
 	if (!is_managed(n))
 		return KUBE_LEASE_IGNORED;
+	if (backend_data_is_text(l.backend) && text_decode(n, &offer, err) < 0)
+		return -EINVAL;
 	if (l.backend != BACKEND_NONE) {
 		r = half_decode(n, &halves[IPV4], l.backend, &l.half[IPV4], &offer, &e);
 		r6 = half_decode(n, &halves[IPV6], l.backend, &l.half[IPV6], &offer, &e6);
@@ -307,10 +329,13 @@ static void half_publish(const struct half *h, const struct lease *lease, const 
 	struct text t = TEXT(data);
 	struct ip was;
 
-	if (!ip_is_set(&l->public_ip))
+	/* A text is in the annotation of IPv4, whichever families the node has. */
+	if (!ip_is_set(&l->public_ip) && (h->v6 || !backend_data_is_text(lease->backend)))
 		return;
 	backend_data_format(lease, offer, h->v6, net, &t);
 	kube_anns_set(ret, h->data, data[0] ? data : "null"); /* as flannel writes it */
+	if (!ip_is_set(&l->public_ip))
+		return;
 	trim(kube_anns_get(have, h->overwrite), said);
 	if (kube_lease_address(have, h->overwrite, h->v6, &was) < 0)
 		trim(kube_anns_get(have, h->ip), said);
@@ -324,7 +349,7 @@ void kube_lease_annotations(const struct lease *l, const struct offer *offer,
 {
 	*ret = (struct kube_anns){0};
 	kube_anns_set(ret, KUBE_ANN_SUBNET_MANAGER, "true");
-	kube_anns_set(ret, KUBE_ANN_BACKEND_TYPE, backend_name(l->backend));
+	kube_anns_set(ret, KUBE_ANN_BACKEND_TYPE, backend_type(l->backend));
 	for (size_t i = 0; i < ARRAY_SIZE(halves); i++)
 		half_publish(&halves[i], l, offer, net, have, ret);
 }

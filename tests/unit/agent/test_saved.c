@@ -393,7 +393,7 @@ static void times_and_clocks(void **state)
 	assert_string_equal(f.event.saved.when, "2026-11-21 12:00:00Z");
 	saved_state_free(&f);
 	/* A configuration that this version refuses. */
-	plant(other, 1795262400, -1, "{\"Network\":\"10.244.0.0/16\"}");
+	plant(other, 1795262400, -1, "{\"Network\":\"10.244.0.0/16\",\"Backend\":{}}");
 	assert_false(saved_load(&n->opts, &f));
 }
 

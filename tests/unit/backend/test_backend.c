@@ -34,14 +34,24 @@ static void names_and_numbers(void **state _unused_)
 	assert_string_equal(backend_name(200), "none");
 }
 
+static void leases_without_a_type_are_alike(void **state _unused_)
+{
+	assert_int_equal(backend_of_type(""), BACKEND_UDP);
+	assert_int_equal(backend_of_type("alloc"), BACKEND_NONE);
+	assert_true(backend_is_alike(BACKEND_UDP, BACKEND_ALLOC));
+	assert_false(backend_is_alike(BACKEND_UDP, BACKEND_NONE));
+	assert_false(backend_is_alike(BACKEND_VXLAN, BACKEND_ALLOC));
+}
+
 static void every_row_is_complete(void **state _unused_)
 {
 	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++) {
 		const struct backend *b = backend_find(i);
+		const struct netconf c = conf(i);
 
 		assert_non_null(b->help);
 		assert_non_null(b->transport);
-		assert_non_null(b->want);
+		assert_true(b->want || backend_transport(&c).unrouted);
 		for (size_t k = 0; k < b->n_keys; k++)
 			assert_non_null(b->keys[k].fallback);
 	}
@@ -201,6 +211,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(names_and_numbers),
+		cmocka_unit_test(leases_without_a_type_are_alike),
 		cmocka_unit_test(every_row_is_complete),
 		cmocka_unit_test(transport_by_default),
 		cmocka_unit_test(mtu),

@@ -2,6 +2,7 @@
 #include "os/sandbox.h"
 
 #include <errno.h>
+#include <linux/if_tun.h>
 #include <sched.h>
 #include <setjmp.h>
 #include <signal.h>
@@ -9,6 +10,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -32,6 +34,10 @@ static const struct sandbox_call calls[] = {
 	{SYS_rt_sigprocmask, "rt_sigprocmask"},
 	{SYS_clone, "clone"},
 	{SYS_wait4, "wait4"},
+	{SYS_rt_sigaction, "rt_sigaction"},
+	{SYS_ioctl, "ioctl"},
+	{SYS_seccomp, "seccomp", true},
+	{SYS_sendmmsg, "sendmmsg", true},
 	{SYS_sigaltstack, "sigaltstack"}, /* AddressSanitizer's, at the end */
 };
 
@@ -104,6 +110,19 @@ static int has_no_rights(void)
 	return 0;
 }
 
+static int loses_the_forwarder(void)
+{
+	const struct sandbox s = {0, calls, ARRAY_SIZE(calls)};
+
+	EXPECT(sandbox_is_entered());
+	EXPECT(!is_refused(SYS_sendmmsg, -1, 0) && !is_refused(SYS_ioctl, -1, TUNSETIFF));
+	EXPECT(sandbox_refuse_forwarder(&s, NULL) == 0);
+	EXPECT(is_refused(SYS_sendmmsg, -1, 0) && is_refused(SYS_ioctl, -1, TUNSETIFF));
+	EXPECT(is_refused(SYS_seccomp, 0, 0) && is_refused(SYS_socket, 2, 1));
+	EXPECT(!is_refused(SYS_ioctl, -1, FIONREAD) && syscall(SYS_getppid) > 0);
+	return 0;
+}
+
 static int run(int (*inside)(void))
 {
 	const struct sandbox s = {0, calls, ARRAY_SIZE(calls)};
@@ -163,13 +182,19 @@ static void there_is_no_way_back(void **state)
 	assert_int_equal(WEXITSTATUS(status), 0);
 }
 
+static void it_can_become_narrower(void **state)
+{
+	(void)state;
+	assert_false(sandbox_is_entered());
+	assert_int_equal(run(loses_the_forwarder), 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_rest_is_refused),
-		cmocka_unit_test(abort_works),
-		cmocka_unit_test(a_plain_fork_works),
-		cmocka_unit_test(there_is_no_way_back),
+		cmocka_unit_test(the_rest_is_refused),	  cmocka_unit_test(abort_works),
+		cmocka_unit_test(a_plain_fork_works),	  cmocka_unit_test(there_is_no_way_back),
+		cmocka_unit_test(it_can_become_narrower),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

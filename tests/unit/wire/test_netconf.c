@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#define NO_TYPE "Backend.Type: must be vxlan, host-gw, ipip, udp, alloc or extension: "
+
 static int decode(const char *json, size_t n, struct netconf *ret, const char *want)
 {
 	char buf[2000] = "";
@@ -164,23 +166,27 @@ static void test_refused(void **state)
 		{"{", "JSON: unexpected end of JSON input\n"},
 		{"[1,\"\\u00e9\"]", "JSON: must be an object: [1,\"\\u00E9\"]\n"},
 		{"{} x", "JSON: line 1, column 4: end of file expected near 'x'\n"},
-		{"{}", "Network: must be an IPv4 network such as 10.244.0.0/16: -\n"
-		       "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
-		       "missing): udp\n"},
-		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{}}",
-		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
-		 "missing): \"\"\n"},
+		{"{}", "Network: must be an IPv4 network such as 10.244.0.0/16: -\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"IPsec\",\"PSK\":\"x\"}}",
+		 "Backend.Type: Loden does not have IPsec; use wireguard, which encrypts, too\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"tencent-vpc\"}}",
+		 "Backend.Type: Loden does not have tencent-vpc; use vxlan; or alloc, and add a "
+		 "route for each node to the VPC yourself\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"udp\",\"Port\":0}}",
+		 "Backend.Port: must be 1 to 65535: 0\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"EnableIPv6\":true,\"IPv6Network\":\"fd00::/48\"}",
+		 "Backend.Type: udp carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
+		 "or wireguard\n"},
+		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{}}", NO_TYPE "\"\"\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":\"vxlan\"}",
 		 "Backend: must be an object such as {\"Type\":\"vxlan\"}: \"vxlan\"\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":7}}",
 		 "Backend.Type: must be a string such as \"vxlan\": 7\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"gre\",\"VNI\":\"x\"}}",
-		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
-		 "missing): gre\n"},
+		 NO_TYPE "gre\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":"
 		 "\"a-very-long-name-of-a-backend-that-nobody-has\"}}",
-		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
-		 "missing): a-very-long-name-of-a-backend-t\n"},
+		 NO_TYPE "a-very-long-name-of-a-backend-t\n"},
 		{"{\"Network\":\"10.1.0.0\",\"SubnetLen\":\"24\",\"SubnetMin\":\"fd00::\","
 		 "\"SubnetMax\":10,\"EnableIPv6\":\"true\",\"EnableNFTables\":1,"
 		 "\"Backend\":{\"Type\":\"vxlan\",\"VNI\":1.0,\"Port\":65536,\"MTU\":-1,"
@@ -217,9 +223,7 @@ static void test_refused(void **state)
 		 "EnableIPv6: must be true or false: \"true\"\n"},
 		{"{\"EnableIPv4\":\"false\",\"EnableIPv6\":true,\"IPv6Network\":\"fc00::/48\","
 		 "\"Backend\":{\"Type\":\"vxlan \"}}",
-		 "EnableIPv4: must be true or false: \"false\"\n"
-		 "Backend.Type: must be vxlan, host-gw or ipip (flannel takes udp if it is "
-		 "missing): \"vxlan \"\n"},
+		 "EnableIPv4: must be true or false: \"false\"\n" NO_TYPE "\"vxlan \"\n"},
 		{"{\"Network\":\"10.244.0.0/16\",\"SubnetMin\":\"10.244.9\","
 		 "\"SubnetMax\":\"10.244.0.0\","
 		 "\"Backend\":{\"Type\":\"vxlan\",\"VNI\":0}}",

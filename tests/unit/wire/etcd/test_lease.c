@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "wire/backend_data.h"
+
 static struct pb_bytes bytes(const char *text)
 {
 	return (struct pb_bytes){(const uint8_t *)text, strlen(text)};
@@ -137,13 +139,16 @@ static const struct {
 	const char *want; /* public_ip type mac, or the story */
 } values[] = {
 	{value_v4, "192.168.64.3 vxlan " MAC},
-	{" { " V4 " } ", "192.168.64.3 none -"},
+	{" { " V4 " } ", "192.168.64.3 udp -"},
 	/* Go's rules: any case, unknown names, null = default, the last one counts. */
 	{"{\"publicip\":\"1.2.3.4\",\"BACKENDTYPE\":\"vxlan\",\"backenddata\":{\"vtepmac\":\"" MAC
 	 "\"}}",
 	 "1.2.3.4 vxlan " MAC},
-	{"{" V4 ",\"X\":[{}],\"BackendData\":null,\"BackendType\":null}", "192.168.64.3 none -"},
-	{"{" V4 ",\"PublicIP\":\"1.2.3.4\"}", "1.2.3.4 none -"},
+	{"{" V4 ",\"X\":[{}],\"BackendData\":null,\"BackendType\":null}", "192.168.64.3 udp -"},
+	{"{" V4 ",\"PublicIP\":\"1.2.3.4\"}", "1.2.3.4 udp -"},
+	{"{" V4 ",\"BackendType\":7}", "192.168.64.3 none -"},
+	{"{" V4 ",\"BackendType\":\"extension\"}", "192.168.64.3 extension -"},
+	{"{" V4 ",\"BackendType\":\"extension\",\"BackendData\":{}}", "BackendData: no string"},
 	/* Other backends: their data is none of our business. */
 	{"{" V4 ",\"BackendType\":\"host-gw\"}", "192.168.64.3 host-gw -"},
 	{"{" V4 ",\"BackendType\":\"ipsec\"}", "192.168.64.3 none -"},
@@ -191,6 +196,30 @@ static void decodes_values(void **state _unused_)
 		if (strcmp(got, values[i].want) != 0)
 			fail_msg("%s: got %s, want %s", values[i].value, got, values[i].want);
 	}
+}
+
+static void a_text_is_a_json_string(void **state _unused_)
+{
+	static const char head[] = "{" V4 ",\"PublicIPv6\":null,\"BackendType\":\"extension\"";
+	char value[ETCD_LEASE_VALUE_SIZE], again[ETCD_LEASE_VALUE_SIZE], long_text[255];
+	struct offer offer = {0};
+	struct lease l;
+	struct err err;
+
+	snprintf(value, sizeof(value), "%s,\"BackendData\":\"a\\n\\\"b\\\"\"}", head);
+	assert_int_equal(etcd_lease_decode(bytes("10.1.0.0-24"), bytes(value), &l, &offer, NULL),
+			 0);
+	assert_string_equal(offer.text, "a\n\"b\"");
+	etcd_lease_value_format(&l, &offer, &(struct netconf){0}, &TEXT(again));
+	assert_string_equal(again, value);
+
+	memset(long_text, 'x', sizeof(long_text));
+	assert_int_equal(backend_data_text_take(long_text, 253, &offer, &err), 0);
+	assert_int_equal(backend_data_text_take(long_text, 254, &offer, &err), -EINVAL);
+	assert_string_equal(err.text, "256 bytes as JSON, and 255 are allowed");
+	assert_int_equal(backend_data_text_take("\xff", 1, &offer, &err), -EINVAL);
+	assert_int_equal(backend_data_text_take("a\0b", 3, &offer, &err), -EINVAL);
+	assert_int_equal(strlen(offer.text), 253);
 }
 
 static void story_names_key_and_value_escaped(void **state _unused_)
@@ -271,6 +300,7 @@ int main(void)
 		cmocka_unit_test(refuses_a_key_with_a_nul_in_it),
 		cmocka_unit_test(value_round_trips_byte_for_byte),
 		cmocka_unit_test(decodes_values),
+		cmocka_unit_test(a_text_is_a_json_string),
 		cmocka_unit_test(story_names_key_and_value_escaped),
 		cmocka_unit_test(longest_fits),
 		cmocka_unit_test(key_and_value_make_a_lease),

@@ -180,9 +180,9 @@ static const struct {
 	  [KUBE_ANN_BACKEND_DATA] = "null",
 	  [KUBE_ANN_BACKEND_V6_DATA] = "-"},
 	 "0 10.244.1.0/24 via 192.168.64.1, fd00:244:1::/64 via fd00:64::1"},
-	{ANNS_IPV4, {[KUBE_ANN_BACKEND_TYPE] = ""}, "0 10.244.1.0/24 via -"},
+	{ANNS_IPV4, {[KUBE_ANN_BACKEND_TYPE] = ""}, "0 10.244.1.0/24 via 192.168.64.1"},
 	{ANNS_IPV4, {[KUBE_ANN_BACKEND_TYPE] = "VXLAN"}, "0 10.244.1.0/24 via -"},
-	{ANNS_IPV4, {[KUBE_ANN_BACKEND_TYPE] = "-"}, "0 10.244.1.0/24 via -"},
+	{ANNS_IPV4, {[KUBE_ANN_BACKEND_TYPE] = "-"}, "0 10.244.1.0/24 via 192.168.64.1"},
 };
 
 static void node_set_anns(struct kube_node *n, const char *const anns[KUBE_ANN__COUNT])
@@ -256,6 +256,32 @@ static void takes_networks_from_elsewhere(void **state _unused_)
 	assert_int_equal(l.since, 0);
 	kube_anns_set(&n.anns, KUBE_ANN_SUBNET_MANAGER, "false");
 	assert_int_equal(kube_lease_of(&n, &subnet, &subnet6, &l, NULL, NULL), KUBE_LEASE_IGNORED);
+}
+
+/* It is in the annotation of IPv4, also with IPv6 alone. */
+static void a_text_is_a_json_string(void **state _unused_)
+{
+	static const struct {
+		const char *data, *want; /* NULL = refused */
+	} texts[] = {{"\"a\\u003c\"", "a<"}, {"", ""}, {"null", ""}, {"a"}, {"7"}, {TOO_LONG}};
+	struct lease l = {.backend = BACKEND_EXTENSION};
+	struct kube_node n = {.name = "n"};
+	struct offer offer = {.text = "x"};
+	struct cidr subnet6;
+
+	assert_true(cidr_parse("fd00:244:1::/64", &subnet6));
+	assert_true(ip_parse("fd00:64::1", &l.half[IPV6].public_ip));
+	kube_lease_annotations(&l, &offer, &(struct netconf){0}, &(struct kube_anns){0}, &n.anns);
+	assert_string_equal(kube_anns_get(&n.anns, KUBE_ANN_BACKEND_DATA), "\"x\"");
+	assert_string_equal(kube_anns_get(&n.anns, KUBE_ANN_BACKEND_V6_DATA), "null");
+	assert_null(kube_anns_get(&n.anns, KUBE_ANN_PUBLIC_IP));
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+		kube_anns_set(&n.anns, KUBE_ANN_BACKEND_DATA, texts[i].data);
+		assert_int_equal(kube_lease_of(&n, &(struct cidr){0}, &subnet6, &l, &offer, NULL),
+				 texts[i].want ? KUBE_LEASE_WHOLE : -EINVAL);
+		if (texts[i].want)
+			assert_string_equal(offer.text, texts[i].want);
+	}
 }
 
 /* All ten, as "suffix=value ". */
@@ -456,6 +482,7 @@ int main(void)
 		cmocka_unit_test(versions),
 		cmocka_unit_test(reads_networks),
 		cmocka_unit_test(reads_leases),
+		cmocka_unit_test(a_text_is_a_json_string),
 		cmocka_unit_test(what_was_cut_is_never_used),
 		cmocka_unit_test(takes_networks_from_elsewhere),
 		cmocka_unit_test(publishes_what_flannel_would),
