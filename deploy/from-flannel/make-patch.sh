@@ -17,6 +17,7 @@ one. It changes nothing itself. Without names it takes all DaemonSets that run f
   --back                print the commands that bring flannel back
   --image IMAGE         another image of Loden
   --backend NAME        flannel's backend, if its configuration is not in a ConfigMap
+  --allow-extension     let the agents run the commands of the backend extension; needs --image
   --cni-bin-dir DIR     the nodes' directory of CNI plugins, if the DaemonSet does not show it
   --cni-conf-dir DIR    the same for CNI configurations
   --cni-conf-file FILE  the container's file that Loden installs as 10-flannel.conflist; /dev/null: none
@@ -30,13 +31,14 @@ die() {
 	exit "$1"
 }
 
-back=false backend='' bin_dir='' conf_dir='' conf_file='' names=''
+back=false allow_extension=false own_image=false backend='' bin_dir='' conf_dir='' conf_file='' names=''
 while [ $# -gt 0 ]; do
 	word=$1
 	shift
 	case $word in
 	-h | --help) usage && exit ;;
 	--back) back=true && continue ;;
+	--allow-extension) allow_extension=true && continue ;;
 	--*=*) value=${word#*=} ;;
 	--image | --backend | --cni-bin-dir | --cni-conf-dir | --cni-conf-file)
 		[ $# -gt 0 ] || die 2 "$word needs a value"
@@ -48,7 +50,7 @@ while [ $# -gt 0 ]; do
 	*) die 2 "$word: write NAMESPACE/DAEMONSET, such as kube-flannel/kube-flannel-ds" ;;
 	esac
 	case ${word%%=*}=$value in
-	--image=?*) image=$value cpus=amd64,arm64 ;;
+	--image=?*) image=$value cpus=amd64,arm64 own_image=true ;;
 	--backend=?*) backend=$value ;;
 	--cni-bin-dir=/*) bin_dir=$value ;;
 	--cni-conf-dir=/*) conf_dir=$value ;;
@@ -57,6 +59,8 @@ while [ $# -gt 0 ]; do
 	*) die 2 "cannot use $word; see make-patch.sh --help" ;;
 	esac
 done
+[ $allow_extension = false ] || [ $own_image = true ] ||
+	die 2 '--allow-extension needs --image, with an image that has the programs of your commands'
 for program in kubectl jq; do
 	command -v $program >/dev/null || die 2 "this needs $program, which is not in the PATH"
 done
@@ -143,6 +147,9 @@ END
 cat >"$work/patch.jq" <<'END'
 def refuse($why): error({refused: $why});
 def SAVED: "loden-flannel-template";
+def STRATEGY: "loden-flannel-strategy";
+def restoring:
+  [{op: "replace", path: "/spec/updateStrategy", value: .}, {op: "remove", path: "/metadata/annotations/\(STRATEGY)"}];
 
 def FLAGS: "allow-extension audit-interval bridge cni-bin-dir cni-conf-dir cni-conf-file cni-replace etcd-cafile etcd-certfile
   etcd-endpoints etcd-keyfile etcd-lease-ttl etcd-password etcd-password-file etcd-prefix etcd-username extension-timeout
@@ -151,6 +158,7 @@ def FLAGS: "allow-extension audit-interval bridge cni-bin-dir cni-conf-dir cni-c
   kube-annotation-prefix kube-api-url kube-subnet-mgr kubeconfig-file log_backtrace_at net-config-path no-masq
   probe proc-sys public-ip public-ipv6 run-dir sandbox set-node-network-unavailable spread-threshold state-dir
   subnet-file subnet-lease-renew-margin v version vmodule vxlan-guard vxlan-guard-stays" | [splits("\\s+")];
+def BACKENDS: ["vxlan", "host-gw", "wireguard", "ipip", "udp", "alloc", "extension"];
 def PATHS: ["/opt/bin/flanneld", "/usr/local/bin/flanneld", "/usr/bin/flanneld", "/flanneld"];
 
 # The words of a shell's command that only starts flanneld; or null. Kubernetes takes over the variables.
@@ -197,19 +205,24 @@ def check_source:
       refuse("flannel 0.\($minor) keeps its data in etcd's API v2, and Loden has only v3. First move to flannel 0.18 or later.")
     else empty end;
 
-def check_backend($pod; $maps; $nodes):
+# The backend, in lower case. With udp and alloc the annotation of a Node is empty.
+def backend_of($pod; $maps; $nodes):
   flag("kube-annotation-prefix"; "flannel.alpha.coreos.com") as $prefix
   | (if any(words[]; test("^--?kube-subnet-mgr(=(1|t|true))?$"; "i")) or flag("kube-subnet-mgr"; "") == "true"
      then text_of($pod; $maps; flag("net-config-path"; "/etc/kube-flannel/net-conf.json")) | json else null end) as $net
   | [($net | objects | member("backend") | member("type") // "udp"),
-     ($nodes[].metadata.annotations["\($prefix)/backend-type"] | values), ($backend | select(. != ""))]
+     ($nodes[].metadata.annotations["\($prefix)/backend-type"] | values | select(. != "")), ($backend | select(. != ""))]
   | map(tostring | ascii_downcase) as $all
-  | ($all - ["vxlan", "host-gw"])[0] as $other
+  | ($all - BACKENDS)[0] as $other
   | if $other then
-      refuse("flannel has the backend \($other), and Loden has only vxlan and host-gw. Keep flannel, or first change its backend.")
+      refuse("flannel has the backend \($other), which Loden does not have. Keep flannel, or first change its backend"
+        + ({ipsec: " to wireguard, which encrypts, too", "tencent-vpc": " to vxlan"}[$other] // "") + ".")
     elif $all == [] then
-      refuse("its backend is not known: neither a ConfigMap nor a Node shows it. If it is vxlan or host-gw, say so: --backend vxlan")
-    else empty end;
+      refuse("its backend is not known: neither a ConfigMap nor a Node shows it. Name it, for example: --backend vxlan")
+    elif $all[0] == "extension" and ($allow_extension | not) then
+      refuse("its backend extension runs commands as root, and Loden's image has no other programs. Make an image that "
+        + "has them (docs/backends/extension.md), and add: --image IMAGE --allow-extension")
+    else $all[0] end;
 
 # {from, to}, if the container does nothing but copy one file
 def copied:
@@ -272,7 +285,21 @@ def as_agent($file):
       runAsUser: 0, runAsNonRoot: false, capabilities: {drop: ["ALL"], add: ["NET_ADMIN", "NET_RAW", "DAC_OVERRIDE"]},
       seccompProfile: {type: "RuntimeDefault"}, seLinuxOptions: {type: "spc_t"}};
 
-# From flannel's pod to {pod, notes}.
+# What only one backend needs. The input is the pod with Loden; $was is flannel's container.
+def for_backend($type; $i; $was):
+  . as $pod
+  | if $type == "udp" then mount($i; "loden-tun"; "/dev/net/tun"; "/dev/net/tun"; "CharDevice")
+    # The commands keep the rights and the memory that they had.
+    elif $type == "extension" then .containers[$i] |= (. + ($was | {resources, securityContext})
+      | default_env({name: "FLANNELD_ALLOW_EXTENSION", value: "true"}))
+    # In flannel's image /var/run is a link to /run. Loden's has neither.
+    elif $type == "wireguard" then
+      (.containers[$i].env[] | select(.name == "WIREGUARD_KEY_FILE").value | strings) |= (. as $path
+        | [$path, ($path | sub("^/var/run/"; "/run/"), sub("^/run/"; "/var/run/"))
+           | . as $form | select($pod.containers[$i] | resolve($pod; $form))][0] // $path)
+    else . end;
+
+# From flannel's pod to {pod, type, notes}.
 def switched($maps; $nodes):
   . as $pod | agent_index as $i
   | if any(.containers[]; .name == "calico-node" or (.image | test("calico[/-]node")) or (image_name | test("(^|-)calico$"))) then
@@ -285,7 +312,7 @@ def switched($maps; $nodes):
         + "Move that work to another container.")
     else . end
   | (.containers[$i] | with_command) as $agent
-  | [(.containers[$i] | check_source), ($agent | check_backend($pod; $maps; $nodes))] as $checked
+  | [(.containers[$i] | check_source), ($agent | backend_of($pod; $maps; $nodes))][0] as $type
   | ($agent | flag("subnet-file"; "/run/flannel/subnet.env") | sub("/[^/]*$"; "")) as $run
   | [.initContainers[]? | installs_conf($pod; $maps; $agent)][0] as $conf
   | [select($conf_file == "") | conf_of_entry_point($maps; $i)][0] as $guess
@@ -309,7 +336,8 @@ def switched($maps; $nodes):
   | mount($i; "loden-run"; "/run/loden"; "/run/loden")
   | mount($i; "loden-state"; "/var/lib/loden"; "/var/lib/loden")
   | mount($i; "loden-proc-sys-net"; "/host/proc/sys/net"; "/proc/sys/net"; "Directory")
-  | {pod: ., notes: [
+  | for_backend($type; $i; $agent)
+  | {pod: ., type: $type, notes: [
       (select($pod.containers[$i].command == null) | $agent
         | "it has no command, and Loden does not run the entry point of its image. If that adds flags, first write them "
           + "into args. On a node, `pgrep -a flanneld` shows them.",
@@ -325,7 +353,24 @@ def switched($maps; $nodes):
       (select($file == "/dev/null") | "the CNI configuration comes from where it came before. Loden installs none."),
       ([.initContainers[].name] + [.containers[].name] - [$agent.name] | select(. != []) | "these containers stay: \(join(", "))")]};
 
-# From a DaemonSet to {operations, notes}: a JSON patch.
+# flanneld deletes its WireGuard link when it is told to stop, and Kubernetes always tells it. So Loden starts beside
+# it, and makes the link again at once. Two agents of Loden cannot share a node: `after` undoes that strategy.
+def with_surge($set):
+  $set.spec.updateStrategy as $strategy
+  | if .type != "wireguard" or $strategy.type == "OnDelete" then .
+    elif .pod.containers | length > 1 then
+      .notes += ["with other containers in its pod, Loden cannot start beside flanneld. Each node is cut off from "
+        + "the end of flanneld until Loden runs."]
+    else
+      # The scheduler would wait for the ports of the old pod.
+      del(.pod.containers[0].ports)
+      | .before = [{op: "replace", path: "/spec/updateStrategy", value: {type: "RollingUpdate", rollingUpdate: {
+          maxUnavailable: 0, maxSurge: ([$strategy.rollingUpdate.maxUnavailable | select(. != 0)][0] // 1)}}},
+        {op: "add", path: "/metadata/annotations/\(STRATEGY)", value: ($strategy | tojson)}]
+      | .after = ($strategy | restoring)
+    end;
+
+# From a DaemonSet to {operations, after, notes}: JSON patches for before and after the rollout.
 def forward($maps; $nodes):
   . as $set | .spec.template as $template | $template.spec as $pod | ($pod | agent_index) as $i
   | ($cpus / ",") as $cpus
@@ -346,10 +391,10 @@ def forward($maps; $nodes):
       elif $second then
         refuse("the node \($second.node) also has a pod of \($second.id), and this script cannot set up two networks on a node. "
           + "If one of the two DaemonSets is left from an older flannel, delete it first. Otherwise keep flannel.")
-      else $pod | switched($maps; $its)
-        | {notes, operations: [{op: "replace", path: "/spec/template/spec", value: .pod},
+      else $pod | switched($maps; $its) | with_surge($set)
+        | {notes, after, operations: [{op: "replace", path: "/spec/template/spec", value: .pod},
             (select($set.metadata.annotations == null) | {op: "add", path: "/metadata/annotations", value: {}}),
-            {op: "add", path: "/metadata/annotations/\(SAVED)", value: ($template | tojson)}]}
+            {op: "add", path: "/metadata/annotations/\(SAVED)", value: ($template | tojson)}, .before[]?]}
       end
       | .operations += [{op: "add", path: "/spec/template/metadata/labels/loden-part", value: "agent"}]
       # A Node lists only its largest images, so this proves nothing.
@@ -394,8 +439,10 @@ def rights:
   | . + ($set | {id: id, namespace: .metadata.namespace, name: .metadata.name,
       rolls: (.spec.updateStrategy.type != "OnDelete")})
   | if .operations == null then . else
+      # An earlier run was stopped before its end.
+      .operations += ($set.metadata.annotations[STRATEGY] | json | if . then restoring else [] end)
       # The patch fails if somebody has changed the DaemonSet since it was read.
-      .operations |= [{op: "test", path: "/metadata/uid", value: $set.metadata.uid},
+      | .operations |= [{op: "test", path: "/metadata/uid", value: $set.metadata.uid},
         {op: "test", path: "/metadata/generation", value: $set.metadata.generation}] + .
       # All pods of a namespace share the account "default".
       | if $back then . elif ($account // "default") == "default" then
@@ -457,6 +504,7 @@ ask pods '.items[] | select(.spec.nodeName and .metadata.deletionTimestamp == nu
 	--slurpfile sets "$work/flannels" >"$work/daemons"
 cat "$work/read.jq" "$work/patch.jq" >"$work/plan.jq"
 jq --slurpfile maps "$work/maps" --slurpfile nodes "$work/nodes" --argjson back "$back" --arg image "$image" \
+	--argjson allow_extension $allow_extension \
 	--arg cpus "$cpus" --arg backend "$backend" --arg bin_dir "$bin_dir" --arg conf_dir "$conf_dir" \
 	--arg conf_file "$conf_file" --slurpfile daemons "$work/daemons" -f "$work/plan.jq" "$work/sets" >"$work/plan"
 
@@ -466,15 +514,15 @@ plan '.sets[] | .id as $id | (.refused // .notes[]) | "\($id): \(.)"' >&2
 [ "$(plan 'any(.sets[]; .operations)')" = true ] || die 1 'there is nothing to do'
 
 # JSON has no line "END", so the here-documents hold any text. Names of objects need no quotes.
-patches() {
-	plan '.sets[] | select(.operations) | "\(.namespace) \(.name)"' | while read -r namespace name; do
+# shellcheck disable=SC2016 # jq's
+patches() { # operations|after
+	plan --arg key "$1" '.sets[] | select(.[$key]) | "\(.namespace) \(.name)"' | while read -r namespace name; do
 		echo "kubectl -n $namespace patch daemonset $name --type=json --patch-file /dev/stdin <<'END'"
-		# shellcheck disable=SC2016 # jq's
-		plan --arg id "$namespace/$name" '.sets[] | select(.id == $id).operations'
+		plan --arg id "$namespace/$name" --arg key "$1" '.sets[] | select(.id == $id)[$key]'
 		echo END
 	done
 }
-patches >"$work/patches"
+patches operations >"$work/patches"
 sed 's/^kubectl .* --type=json/& --dry-run=server/' "$work/patches" | sh -e >/dev/null 2>"$work/said" ||
 	die 1 "the API server would refuse the patch. No commands were printed, and nothing has changed:
 $(cat "$work/said")"
@@ -488,3 +536,4 @@ if [ "$(plan '.rights != null')" = true ]; then
 fi
 cat "$work/patches"
 plan '.sets[] | select(.operations and .rolls) | "kubectl -n \(.namespace) rollout status daemonset/\(.name)"'
+patches after

@@ -4,7 +4,7 @@
 #	kubectl -n kube-flannel patch daemonset kube-flannel-ds --patch-file patch.yml
 #
 # A patch cannot check these three things. make-patch.sh checks them, and fits other shapes:
-#	- the backend is vxlan or host-gw;
+#	- the backend is vxlan, host-gw, wireguard, ipip or alloc;
 #	- the command is /opt/bin/flanneld, because Loden's image has no shell;
 #	- install-cni, which this removes, only copies cni-conf.json to 10-flannel.conflist.
 # If flannel's container or its volumes have other names, the API server refuses the patch, and nothing changes.

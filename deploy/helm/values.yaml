@@ -14,6 +14,9 @@ loden:
   # Helm stops if network, backend, VNI or port would change, or if a setting of the cluster would get lost.
   # It then prints a code. To make that change, write the code here.
   confirm: ""
+  # The backend extension runs commands as root on all nodes. It needs this, and an image that has their programs.
+  allowExtension: false
+  # extension: {PostStartupCommand: "tailscale set --accept-routes --advertise-routes=$SUBNET"}
 
 global:
   imagePullSecrets: []
@@ -21,14 +24,22 @@ global:
 flannel:
   # image and flannel_cni are ignored: there is loden.image.
 
-  # vxlan or host-gw
+  # vxlan, host-gw, wireguard, ipip, udp, alloc or extension. net-conf.json(5) explains the values below.
   # backend: vxlan
-  # For vxlan; net-conf.json(5) explains them:
+  # For vxlan, wireguard and udp:
   # backendPort: 8472
-  # vni: 1
+  # For vxlan and wireguard:
   # mtu: 1500
+  # For vxlan and ipip:
   # directRouting: true
+  # For vxlan:
+  # vni: 1
   # GBP: true
+  # For wireguard. As with flannel, whoever may read the ConfigMap can read psk.
+  # backendPortv6: 51821
+  # tunnelMode: separate
+  # keepaliveInterval: 25
+  # psk: the output of `wg genpsk`
   # It is written to net-conf.json, for the way back to flannel. Loden always uses nf_tables.
   # enableNFTables: true
 

@@ -31,8 +31,17 @@ same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
-want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" --set flannel.backend=wireguard
-want_match 'is named' 'flannel.backend is wireguard. Loden has only vxlan and host-gw' "$out"
+want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" --set flannel.backend=ipsec
+want_match 'is named' 'flannel.backend is ipsec, which Loden does not have. Use wireguard' "$out"
+want_exit 'extension by itself' 1 helm template flannel "$chart" --set flannel.backend=extension
+want_match 'needs a value' 'loden.allowExtension=true' "$out"
+extras='.spec.template.spec | values | [.volumes[].hostPath.path, .containers[0].args[] | strings | select(test("tun|extension"))]'
+want_eq 'rights come only with their backend' '["/dev/net/tun"] ["--allow-extension"] []' "$(for name in udp extension wireguard; do
+	ours "$extras" --set flannel.backend=$name,loden.allowExtension=true
+done | paste -sd ' ')"
+want_eq 'the commands' '{"SubnetAddCommand":"a b","Type":"extension"}' \
+	"$(ours '.data["net-conf.json"] | values | fromjson.Backend' \
+		--set 'flannel.backend=extension,loden.allowExtension=true,loden.extension.SubnetAddCommand=a b')"
 want_exit 'a misspelt value' 1 helm template flannel "$chart" --set flannel.podCIDR=10.1.0.0/16
 want_match 'is named' podCIDR "$out"
 want_eq "values that flannel's chart ignores" "$(made)" "$(made --set mtu=1400,flannel.replicas=2)"
@@ -48,9 +57,12 @@ configuration() {
 }
 for values in flannel.backendPort=4789,flannel.vni=16000000,flannel.mtu=1400,flannel.macPrefix=0E-2B \
 	flannel.directRouting=false,flannel.GBP=true,flannel.enableNFTables=true \
+	flannel.backend=udp,flannel.backendPort=7890,flannel.mtu=1400 flannel.backend=alloc \
+	flannel.backend=wireguard,flannel.backendPort=1,flannel.backendPortv6=2,flannel.psk=aGk=,flannel.mtu=1400 \
+	'flannel.backend=wireguard,flannel.tunnelMode="ipv4",flannel.keepaliveInterval=25' \
 	flannel.backend=host-gw,flannel.vni=2; do
-	want_eq "in quotes, as flannel's chart: $values" "$(configuration "$LODEN_PEERS/flannel-deploy/chart" $values)" \
-		"$(configuration "$chart" $values)"
+	want_eq "in quotes, as flannel's chart: $values" "$(configuration "$LODEN_PEERS/flannel-deploy/chart" "$values")" \
+		"$(configuration "$chart" "$values")"
 done
 want_exit 'a text that is no number' 1 helm template flannel "$chart" --set flannel.mtu=auto
 want_match 'is named' 'flannel.mtu is "auto", but must be a whole number' "$out"
@@ -179,6 +191,11 @@ stops 'which fits no other change' 'podCidrv6: the cluster has none, and would g
 	--reset-then-reuse-values --set "$word,podCidrv6=fd00::/48"
 want_match "the cluster's CNI configuration stays" 'cni-conf.json: .*theirs' \
 	"$(helm upgrade flannel "$chart" --dry-run=server --set flannel.vni=4096,flannel.mtu=1400 --reset-then-reuse-values)"
+quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg --patch "$(jq -n '{data: {"net-conf.json":
+	{Network: "10.244.0.0/16", Backend: {Type: "wireguard", PSK: "hush"}} | tojson}}')"
+stops 'another PSK' 'flannel.psk: the cluster has one, and would get another one$' --reset-then-reuse-values \
+	--set flannel.backend=wireguard,flannel.psk=whisper
+want_no_match 'neither is printed' 'hush|whisper' "$out"
 
 echo '--- a new cluster'
 want_exit 'helm uninstall' 0 helm uninstall flannel --wait

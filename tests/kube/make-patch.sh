@@ -152,11 +152,37 @@ refuses 'a flag that Loden lacks' '.containers[0].args = ["--charon-exec-path=x"
 refuses 'a hook' '.containers[0].lifecycle.postStart.exec.command = ["sysctl"]' 'lifecycle hook'
 refuses etcd '.containers[0].command |= .[:1]' 'backend is not known.*--backend'
 refuses 'a wrong name' . 'there is no DaemonSet net/other' net/other
-configure '{"Network": "10.244.0.0/16", "backend": {"type": "wireguard", "PSK": "secret"}}'
-refuses wireguard . 'has the backend wireguard' --backend vxlan
+configure '{"Network": "10.244.0.0/16", "backend": {"type": "ipsec", "PSK": "secret"}}'
+refuses ipsec . 'has the backend ipsec, .* to wireguard' --backend vxlan
+
+echo '--- what only one backend needs'
+EXTRAS='[.volumes[].hostPath.path, .containers[0].env[].name | select(. == "/dev/net/tun" or . == "FLANNELD_ALLOW_EXTENSION")]'
+strategy() {
+	kubectl -n net get daemonset one -o json | jq -c '[.spec.updateStrategy.rollingUpdate, .metadata.annotations["loden-flannel-strategy"] != null]'
+}
 configure '{"Network": "10.244.0.0/16"}'
-refuses 'no backend' . 'has the backend udp'
+becomes 'no backend means udp' . "$EXTRAS" '["/dev/net/tun"]'
+configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "extension"}}'
+refuses extension . 'no other programs.* --allow-extension'
+becomes 'with the option' . "$EXTRAS + [.containers[0] | .securityContext.privileged, .resources.limits]" \
+	'["FLANNELD_ALLOW_EXTENSION",true,null]' --allow-extension --image mine.example/loden:1
+configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "wireguard", "PSK": "hush"}}'
+KEY='.containers[0] |= (.ports = [{containerPort: 8081}] | .env += [{name: "WIREGUARD_KEY_FILE", value: "/var/run/keys/wg"}]
+	| .volumeMounts += [{name: "keys", mountPath: "/run/keys"}]) | .volumes += [{name: "keys", hostPath: {path: "/etc/keys"}}]'
+becomes 'wireguard keeps its key' "$KEY" "$EXTRAS"' + [.containers[0] | .ports, (.env[] | select(.name == "WIREGUARD_KEY_FILE").value),
+	(.volumeMounts[] | select(.name == "keys").mountPath)]' '[null,"/run/keys/wg","/run/keys"]'
+want_no_match 'the PSK is not printed' hush "$(cat "$T/switch.sh" "$T/notes")"
+want_eq 'afterwards the strategy is as before' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
+only "$KEY"
+quiet make_patch
+sed -i '/rollout status/,$d' "$T/switch.sh"
+apply
+want_eq 'during the rollout Loden starts beside flanneld' '[{"maxSurge":1,"maxUnavailable":0},true]' "$(strategy)"
+quiet make_patch --back
+apply
+want_eq 'the next run undoes that' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
 configure "$VXLAN"
+becomes 'vxlan gets none of it' . "$EXTRAS" '[]'
 
 echo '--- processors'
 kube_node_add pi 10.244.9.0/24

@@ -27,6 +27,20 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $_ := set $is "flannel.GBP" ($backend.gbp | default false) }}
 {{- $_ := set $is "flannel.mtu" (int $backend.mtu | default "none") }}
 {{- $_ := set $is "flannel.directRouting" ($backend.directrouting | default false) }}
+{{- else if eq (toString $backend.type) "wireguard" }}
+{{- $_ := set $is "flannel.backendPort" (int $backend.listenport | default 51820) }}
+{{- $_ := set $is "flannel.backendPortv6" (int $backend.listenportv6 | default 51821) }}
+{{- $_ := set $is "flannel.tunnelMode" ($backend.mode | default "separate") }}
+{{- $_ := set $is "flannel.psk" ($backend.psk | default "none") }}
+{{- $_ := set $is "flannel.mtu" (int $backend.mtu | default "none") }}
+{{- $_ := set $is "flannel.keepaliveInterval" (int $backend.persistentkeepaliveinterval | default "none") }}
+{{- else if eq (toString $backend.type) "ipip" }}
+{{- $_ := set $is "flannel.directRouting" ($backend.directrouting | default false) }}
+{{- else if eq (toString $backend.type) "extension" }}
+{{- $commands := pick $backend "prestartupcommand" "poststartupcommand" "subnetaddcommand" "subnetremovecommand" }}
+{{- $_ := set $is "loden.extension" (empty $commands | ternary "none" (toJson $commands)) }}
+{{- else if eq (get $is "flannel.backend") "udp" }}
+{{- $_ := set $is "flannel.backendPort" (int $backend.port | default 8285) }}
 {{- end }}
 {{- range $name, $value := $is }}{{ $_ := set $is $name (toString $value) }}{{ end }}
 {{- toJson ($net.Error | empty | ternary $is (dict "podCidr" "not known (net-conf.json is no JSON)")) }}
@@ -42,7 +56,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $flags := list }}
 {{- range without (rest $words) "agent" }}
 {{- $flag := regexReplaceAll "^--?" . "--" | trimSuffix "=true" }}
-{{- if not (regexMatch "^--(healthz-port=|install-cni|proc-sys=|vxlan-guard-stays=|cni-conf-file=/dev/null)" $flag) }}
+{{- if not (regexMatch "^--(healthz-port=|install-cni|proc-sys=|vxlan-guard-stays=|allow-extension|cni-conf-file=/dev/null)" $flag) }}
 {{- $flags = append $flags $flag }}
 {{- end }}
 {{- end }}
@@ -112,15 +126,25 @@ belong to another chart. `helm template` cannot tell, and stops only if one of t
 {{- end }}
 
 {{- /* A change of the first ones cuts pods off. The others may change, but must not get lost. */}}
-{{- $grave := list "podCidr" "podCidrv6" "flannel.backend" "flannel.vni" "flannel.backendPort" "flannel.GBP" }}
+{{- $grave := list "podCidr" "podCidrv6" "flannel.backend" "flannel.vni" "flannel.backendPort" "flannel.GBP"
+	"flannel.backendPortv6" "flannel.tunnelMode" "flannel.psk" }}
+{{- /* flannel's chart ignores this value with ipip, so a release may have it by mistake. */}}
+{{- if eq (get $new "flannel.backend") "ipip" }}{{ $grave = append $grave "flannel.directRouting" }}{{ end }}
 {{- $changes := "" }}
 {{- range $name, $was := $old }}
 {{- $path := splitList "." $name }}
 {{- $given := and (eq (len $path) 2) (hasKey (get $top.Values (first $path) | default dict) (last $path)) }}
 {{- if eq $name "netpol.enabled" }}{{ $given = eq $was "false" }}{{ end }}
 {{- if eq $name "loden.image" }}{{ $given = not (empty ($top.Values.loden).image) }}{{ end }}
-{{- if and (hasKey $new $name) (ne $was (get $new $name)) (or (has $name $grave) (not $given)) }}
-{{- $changes = printf "%s\t%s: the cluster has %s, and would get %s\n" $changes $name $was (get $new $name) }}
+{{- if eq $name "loden.extension" }}{{ $given = not (empty ($top.Values.loden).extension) }}{{ end }}
+{{- $next := get $new $name }}
+{{- if and (hasKey $new $name) (ne $was $next) (or (has $name $grave) (not $given)) }}
+{{- /* These are secrets, or may hold some. */}}
+{{- if has $name (list "flannel.psk" "loden.extension") }}
+{{- $next = eq $next "none" | ternary $next (eq $was "none" | ternary "one" "another one") }}
+{{- $was = eq $was "none" | ternary $was "one" }}
+{{- end }}
+{{- $changes = printf "%s\t%s: the cluster has %s, and would get %s\n" $changes $name $was $next }}
 {{- end }}
 {{- end }}
 

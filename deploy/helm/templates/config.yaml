@@ -14,21 +14,37 @@
 {{- if $flannel.enableNFTables }}{{ $_ := set $net "EnableNFTables" true }}{{ end }}
 
 {{- $backend := dict "Type" ($flannel.backend | default "vxlan" | toString) }}
-{{- if eq $backend.Type "vxlan" }}
-{{- /* flannel's chart writes these without quotes, so "4789" is a number there, and "true" is true. */}}
-{{- range $value, $key := dict "backendPort" "Port" "vni" "VNI" "mtu" "MTU" "directRouting" "DirectRouting" "GBP" "GBP" }}
+{{- $type := lower $backend.Type }}
+{{- /* The values of each backend, and their keys. */}}
+{{- $keys := dict "host-gw" dict "alloc" dict "extension" dict
+	"vxlan" (dict "backendPort" "Port" "vni" "VNI" "mtu" "MTU" "directRouting" "DirectRouting" "GBP" "GBP" "macPrefix" "MacPrefix")
+	"wireguard" (dict "backendPort" "ListenPort" "backendPortv6" "ListenPortV6" "mtu" "MTU" "psk" "PSK" "tunnelMode" "Mode"
+		"keepaliveInterval" "PersistentKeepaliveInterval")
+	"ipip" (dict "directRouting" "DirectRouting")
+	"udp" (dict "backendPort" "Port") }}
+{{- if not (hasKey $keys $type) }}
+{{- $instead := get (dict "ipsec" "Use wireguard, which encrypts, too" "tencent-vpc" "Use vxlan") $type }}
+{{- fail (printf "\n\nflannel.backend is %s, which Loden does not have. %s. Nothing was changed.\nTo go on, first change the backend in your release of flannel; or keep flannel.\n" $backend.Type ($instead | default (print "It has " (keys $keys | sortAlpha | join ", ")))) }}
+{{- end }}
+{{- range $value, $key := get $keys $backend.Type | default dict }}
 {{- with get $flannel $value }}
 {{- $text := kindIs "string" . | ternary . (toJson .) | trim }}
 {{- $switch := has $key (list "DirectRouting" "GBP") }}
-{{- if not (regexMatch ($switch | ternary "^(true|false)$" "^(0|[1-9][0-9]{0,8})$") $text) }}
+{{- /* flannel's chart writes most without quotes: "4789" is a number there, and a mode needs quotes of its own. */}}
+{{- if has $key (list "MacPrefix" "PSK" "Mode") }}
+{{- $_ := set $backend $key (trimAll "\"" $text) }}
+{{- else if regexMatch ($switch | ternary "^(true|false)$" "^(0|[1-9][0-9]{0,8})$") $text }}
+{{- $_ := set $backend $key ($switch | ternary (eq $text "true") (atoi $text)) }}
+{{- else }}
 {{- fail (printf "\n\nflannel.%s is %s, but must be %s. Nothing was changed.\n" $value (toJson .) ($switch | ternary "true or false" "a whole number")) }}
 {{- end }}
-{{- $_ := set $backend $key ($switch | ternary (eq $text "true") (atoi $text)) }}
 {{- end }}
 {{- end }}
-{{- with $flannel.macPrefix }}{{ $_ := set $backend "MacPrefix" (toString .) }}{{ end }}
-{{- else if not (has (lower $backend.Type) (list "vxlan" "host-gw")) }}
-{{- fail (printf "\n\nflannel.backend is %s. Loden has only vxlan and host-gw. Nothing was changed.\nTo go on, first change the backend in your release of flannel; or keep flannel.\n" $backend.Type) }}
+{{- if eq $type "extension" }}
+{{- if ne (toString (.Values.loden).allowExtension) "true" }}
+{{- fail "\n\nThe backend extension runs commands as root on all nodes, and Loden's image has no other programs. Nothing was changed.\nName an image that has them in loden.image, the commands in loden.extension, and add: --set loden.allowExtension=true\n" }}
+{{- end }}
+{{- $backend = merge $backend (.Values.loden.extension | default dict) }}
 {{- end }}
 {{- $_ := set $net "Backend" $backend }}
 {{- $_ := set $object.data "net-conf.json" (toPrettyJson $net) }}

@@ -17,6 +17,17 @@
 {{- if $flannel.skipCNIConfigInstallation }}
 {{- $_ := set $agent "args" (append $agent.args "--cni-conf-file=/dev/null") }}
 {{- end }}
+{{- /* What only one backend needs. */}}
+{{- $backend := $flannel.backend | default "" | toString | lower }}
+{{- if eq $backend "udp" }}
+{{- $_ := set $agent "volumeMounts" (append $agent.volumeMounts (dict "name" "tun" "mountPath" "/dev/net/tun")) }}
+{{- $tun := dict "name" "tun" "hostPath" (dict "path" "/dev/net/tun" "type" "CharDevice") }}
+{{- $_ := set $pod "volumes" (append $pod.volumes $tun) }}
+{{- else if eq $backend "extension" }}
+{{- $_ := set $agent "args" (append $agent.args "--allow-extension") }}
+{{- /* The commands count towards the limit. */}}
+{{- if not $flannel.resources }}{{ $_ := unset $agent.resources "limits" }}{{ end }}
+{{- end }}
 {{- $healthz := $flannel.healthz | default dict }}
 {{- if hasKey $healthz "port" }}
 {{- $_ := set $agent "args" (append $agent.args (printf "--healthz-port=%d" (int $healthz.port))) }}
