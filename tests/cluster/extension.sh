@@ -41,6 +41,10 @@ is_alone() { # NODE
 	! pgrep -P "$(pid_of "agent-$1")"
 }
 
+filters() { # PID
+	awk '/^Seccomp_filters/ { print $2 }' "/proc/$1/status"
+}
+
 noted() { # NODE REGEX
 	fact "$1" '.notes[]' | grep -Eq -- "$2"
 }
@@ -131,6 +135,7 @@ wait_for 60 'flanneld runs' flanneld_runs f
 agent_start l --ip-masq --allow-extension
 wait_for 20 'Loden is ready' settled l
 wait_for 5 'no process is left that could start programs' is_alone l
+want_eq 'a second filter refuses what only udp needs' $(($(filters self) + 2)) "$(filters "$(pid_of agent-l)")"
 want_eq 'etcd has what flannel would write' '{"PublicIP":"192.168.77.2","PublicIPv6":null}' \
 	"$(etcdctl_ get --prefix --print-value-only /coreos.com/network/subnets/ | grep '"192.168.77.2"')"
 want_eq 'the other node is a peer' 1 "$(fact l .peers)"

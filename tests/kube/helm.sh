@@ -201,5 +201,6 @@ echo '--- a new cluster'
 want_exit 'helm uninstall' 0 helm uninstall flannel --wait
 want_exit 'a misplaced value' 1 helm install loden "$chart" --set backend=host-gw
 want_match 'is named' 'does not have these values: backend\.' "$out"
-want_exit 'helm install' 0 helm install loden "$chart"
+want_exit 'helm install, with udp' 0 helm install loden "$chart" --set flannel.backend=udp
 wait_for 120 'it runs' runs "$loden_image"
+want_exit 'the pod could open the device' 0 on a ip link show flannel0

@@ -4,8 +4,8 @@
  *	flow_probe serve PORT
  *	flow_probe tcp ADDRESS PORT MB	sends so many megabytes, and prints how many a second; fails
  *					if one byte arrives wrong, or nothing moves for 20 seconds
- *	flow_probe udp ADDRESS PORT N	sends N packets of 64 bytes as fast as it can, and prints how
- *					many a second have arrived
+ *	flow_probe udp ADDRESS PORT N	sends N packets of 64 bytes as fast as it can, and prints
+ *					how many a second have arrived
  */
 #include <arpa/inet.h>
 #include <err.h>

@@ -72,7 +72,7 @@ static bool decode(struct virtio_net_hdr head, size_t n, struct tunnel_cut *ret)
 }
 
 #define PLAIN		   ((struct virtio_net_hdr){0})
-#define TSO(size)	   ((struct virtio_net_hdr){1, VIRTIO_NET_HDR_GSO_TCPV4, HEADERS, size, 20, 16})
+#define TSO(size)	   ((struct virtio_net_hdr){1, 1 /* TCPV4 */, HEADERS, size, 20, 16})
 #define SUM(start, offset) ((struct virtio_net_hdr){1, 0, 0, 0, start, offset})
 
 static void a_packet_loses_one_hop_at_each_end(void **state)
