@@ -48,7 +48,7 @@ for folder in "$ROOT"/deploy/kustomize/*; do
 	while read -r object; do
 		want_eq "dry run: $(printf '%s' "$object" | jq -r .kind)" 200 "$(apply "$object" '&dryRun=All')"
 	done <"$T/$folder.objects"
-	want_eq 'its net-conf.json is JSON' vxlan \
+	want_eq 'its net-conf.json is JSON' "$([ "$folder" = udp ] && echo udp || echo vxlan)" \
 		"$(jq -r '.data["net-conf.json"] // empty | fromjson.Backend.Type' "$T/$folder.objects")"
 done
 
