@@ -26,6 +26,8 @@ static void give_status(void *arg, struct status *ret)
 	if (problem[0])
 		text_add(&notes, "%s\n", problem);
 	tun_notes(&notes);
+	if (a->key.problem[0])
+		text_add(&notes, "%s\n", a->key.problem);
 	if (a->source && a->source_ops->notes)
 		a->source_ops->notes(a->source, &notes);
 	text_add(&notes, "%s", a->opts->notes);
@@ -105,6 +107,39 @@ static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
 	return n == 0 ? FRONT_READY : FRONT_NOT_READY;
 }
 
+/* Other nodes learn a key only from the source. Without it, a new key would cut this node off. */
+static enum front_exit rotate_key(void *arg, struct text *ret)
+{
+	char key[WG_KEY_STRLEN];
+	struct agent *a = arg;
+	struct err err = {0};
+	struct status s;
+
+	give_status(a, &s);
+	if (!wg_key_is_set(&s.public_key))
+		err_set(&err, 0, "%s",
+			s.have_config && backend_transport(&s.config).encrypted
+				? s.problem
+				: "only the backend wireguard has one");
+	else if (!s.source_up || s.saved_at[0])
+		err_set(&err, 0, "%s does not answer, so other nodes would not learn a new one",
+			a->opts->kube_subnet_mgr ? "the API server" : "etcd");
+	else if (private_key_rotate(&a->key, a->opts, &err) == 0)
+		circle_feed(a, (struct event){.type = EVENT_KEY});
+	if (err.text[0]) {
+		text_add(ret, "This node's key is not changed: %s\n", err.text);
+		return FRONT_NOT_READY;
+	}
+	wg_key_format(&s.public_key, key);
+	give_status(a, &s);
+	if (strcmp(key, wg_key_format(&s.public_key, (char[WG_KEY_STRLEN]){0})) == 0) {
+		text_add(ret, "The new key is saved, but not in use yet: %s\n", s.problem);
+		return FRONT_NOT_READY;
+	}
+	text_add(ret, "This node's new public key is %s\n", wg_key_format(&s.public_key, key));
+	return FRONT_READY;
+}
+
 static const char *version_of(const struct agent *a, uint64_t node)
 {
 	return a->source && a->source_ops->version ? a->source_ops->version(a->source, node) : "";
@@ -158,6 +193,7 @@ struct front_conf answers_front(struct agent *a)
 		.status = give_status,
 		.node_of = tell_node_of,
 		.plan = tell_plan,
+		.rotate_key = rotate_key,
 		.peers = give_peers,
 		.all_nodes = tell_all_nodes,
 	};

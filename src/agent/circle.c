@@ -25,6 +25,8 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 		.envfile_path = a->opts->subnet_file,
 		.run_dir = a->opts->run_dir,
 		.proc_sys = a->opts->proc_sys,
+		.private_key = wg_key_is_set(&a->key.key) ? &a->key.key : NULL,
+		.psk = net ? backend_transport(net).psk : NULL,
 		.sysctls = a->sysctls,
 		.masquerades = brain_conf_masquerades(&a->conf),
 		.host_routes = net && (backend_transport(net).by_routes ||
@@ -48,7 +50,12 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 
 void circle_own_names(struct agent *a)
 {
-	circle_names(a, a->os, a->brain, brain_config(a->brain));
+	const struct netconf *net = brain_config(a->brain);
+	const struct transport t = net ? backend_transport(net) : (struct transport){0};
+
+	if (t.kind == LINK_WIREGUARD)
+		private_key_load(&a->key, a->opts, t.link[netconf_leads6(net)]);
+	circle_names(a, a->os, a->brain, net);
 }
 
 static struct update tell(struct agent *a, struct event ev);

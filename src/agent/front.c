@@ -264,6 +264,14 @@ static void answer_all_nodes(struct front *f, FILE *out)
 	f->conf.all_nodes(f->conf.arg, out);
 }
 
+static void answer_rotate_key(struct front *f, FILE *out)
+{
+	char words[600] = "";
+	const enum front_exit code = f->conf.rotate_key(f->conf.arg, &TEXT(words));
+
+	fprintf(out, "%d\n%s", code, words);
+}
+
 static void answer(void *arg, const struct serve_request *from, FILE *out)
 {
 	const char *request = from->text;
@@ -286,12 +294,14 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 		answer_plan(arg, NULL, out);
 	else if (text_begins(request, "plan "))
 		answer_plan(arg, request + 5, out);
+	else if (!strcmp(request, "rotate-key\n"))
+		answer_rotate_key(arg, out);
 	else if (!strcmp(request, "alive\n"))
 		fprintf(out, "%d\n", FRONT_READY);
 	else
 		fprintf(out,
 			"%d\nthis agent (version %s) answers only: status, status json, facts, "
-			"nodes, peers, plan, alive\n",
+			"nodes, peers, plan, rotate-key, alive\n",
 			FRONT_NO_AGENT, LODEN_VERSION);
 }
 

@@ -7,8 +7,9 @@
  *
  * Protocol of <run-dir>/loden.sock (mode 0660): the client sends one line: "status", "status json",
  * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "plan", "plan CONFIGURATION"
- * (net-conf.json in one line) or "alive". The first line of the answer is the exit code for the
- * client, the rest is the text to print. So the client can be of another version than the agent.
+ * (net-conf.json in one line), "rotate-key" or "alive". The first line of the answer is the exit
+ * code for the client, the rest is the text to print. So the client can be of another version than
+ * the agent.
  *
  * The network does not need any of this. If the socket or a port is not available, the status gets
  * a note, and the agent tries again.
@@ -35,6 +36,8 @@ struct front_conf {
 	void (*node_of)(void *arg, const struct ip *ip, struct text *facts);
 	/* Writes what the agent would change now, or with another configuration (NULL = none). */
 	enum front_exit (*plan)(void *arg, const char *config, FILE *ret_text);
+	/* Gives the node a new key, and says which, or why not. */
+	enum front_exit (*rotate_key)(void *arg, struct text *ret);
 	/* The ways to other nodes; returns their number. If it is 0, `why` says why. */
 	size_t (*peers)(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why);
 	/* Writes a line for each other node (core/reach/survey.h). */

@@ -10,6 +10,7 @@
 #include "agent/iface_flags.h"
 #include "agent/journal.h"
 #include "agent/kube/exec.h"
+#include "agent/private_key.h"
 #include "agent/process.h"
 #include "agent/reach.h"
 #include "agent/saved.h"
@@ -39,6 +40,7 @@ struct agent {
 	struct ping ping;     /* until `reach` takes it */
 	char no_ping[200];    /* why it is closed */
 	struct reach_agent *reach;
+	struct private_key key;
 	struct journal journal;
 	uint64_t hostports_hash; /* of their file */
 	struct loop_watch *timer, *signals, *kernel[OS_WATCH_FDS];

@@ -14,6 +14,7 @@ agent_sources = files(
 	'opts_names.c',
 	'opts_notes.c',
 	'plan.c',
+	'private_key.c',
 	'process.c',
 	'reach.c',
 	'recorder.c',

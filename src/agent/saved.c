@@ -9,6 +9,7 @@
 
 #include "agent/conf.h"
 #include "agent/subnet_file.h"
+#include "backend/backend.h"
 #include "base/backoff.h"
 #include "base/log.h"
 #include "base/text.h"
@@ -340,8 +341,11 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 	};
 	struct peers_file_out out;
 	struct file_new file;
-	int r = file_new_open(file_in_dir(dir, SAVED_NAME, path), &file, err);
+	int r;
 
+	file_in_dir(dir, SAVED_NAME, path);
+	r = backend_transport(keep->conf).psk ? file_new_open_secret(path, 0600, &file, err)
+					      : file_new_open(path, &file, err);
 	if (r < 0)
 		return r;
 	netconf_encode(keep->conf, &t);

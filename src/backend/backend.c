@@ -7,9 +7,10 @@
 #include "base/text.h"
 
 static const struct backend *const backends[BACKEND__COUNT] = {
-	[BACKEND_VXLAN] = &backend_vxlan, [BACKEND_HOST_GW] = &backend_host_gw,
-	[BACKEND_IPIP] = &backend_ipip,	  [BACKEND_UDP] = &backend_udp,
-	[BACKEND_ALLOC] = &backend_alloc, [BACKEND_EXTENSION] = &backend_extension,
+	[BACKEND_VXLAN] = &backend_vxlan,	  [BACKEND_HOST_GW] = &backend_host_gw,
+	[BACKEND_IPIP] = &backend_ipip,		  [BACKEND_UDP] = &backend_udp,
+	[BACKEND_ALLOC] = &backend_alloc,	  [BACKEND_EXTENSION] = &backend_extension,
+	[BACKEND_WIREGUARD] = &backend_wireguard,
 };
 
 const struct backend *backend_find(uint8_t number)
@@ -167,6 +168,20 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 	if (t.mtu_bytes && t.mtu_bytes < base)
 		base = t.mtu_bytes;
 	return base > t.overhead_bytes[v6] ? base - t.overhead_bytes[v6] : 0;
+}
+
+/* The smallest MTU is 68 for IPv4 (RFC 791) and 1280 for IPv6 (RFC 8200, section 5). */
+int backend_check_mtu(const struct netconf *net, struct text *complaints)
+{
+	const struct transport t = backend_transport(net);
+	const bool v6 = net->enabled[IPV6];
+	const uint32_t least = t.overhead_bytes[v6] + (v6 ? 1280 : 68);
+
+	if (t.mtu_bytes == 0 || (t.mtu_bytes >= least && t.mtu_bytes <= UINT16_MAX))
+		return 0;
+	text_add(complaints, "Backend.MTU: must be %u to %u, or 0 for the uplink's: %u\n", least,
+		 UINT16_MAX, t.mtu_bytes);
+	return 1;
 }
 
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,

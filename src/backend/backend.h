@@ -26,6 +26,7 @@ enum {
 	BACKEND_UDP,
 	BACKEND_ALLOC,
 	BACKEND_EXTENSION,
+	BACKEND_WIREGUARD,
 	BACKEND__COUNT,
 };
 
@@ -48,6 +49,7 @@ struct transport {
 	uint32_t vni;
 	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
+	const struct wg_key *psk;  /* in the configuration; NULL = none */
 	bool encrypted;		   /* no packet of pods may go between nodes in any other way */
 	bool guarded;	  /* the port needs the port guard: who sends to it, can send to pods */
 	bool by_routes;	  /* needs uplink.segment, to know which nodes have plain routes */
@@ -105,7 +107,7 @@ struct backend {
 	 * many. NULL: all values are good. */
 	int (*check_conf)(const struct netconf *net, struct text *complaints);
 	/* Can this node reach another one by this half of its lease? 0, or -EINVAL with the reason.
-	 * The half has passed lease_check(). NULL: it always can. */
+	 * The half has passed lease_check(). NULL: it can, if its data is complete. */
 	int (*check_peer)(const struct uplink *uplink, const struct lease_half *half, bool v6,
 			  struct err *err);
 	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. NULL: none. */
@@ -149,8 +151,10 @@ uint32_t backend_mtu(const struct netconf *net, const struct uplink *uplink, boo
 /* ---- for backends ---- */
 
 extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backend_udp,
-	backend_alloc, backend_extension;
+	backend_alloc, backend_extension, backend_wireguard;
 
+/* For check_conf(): does transport.mtu_bytes leave room for pods' packets? */
+int backend_check_mtu(const struct netconf *net, struct text *complaints);
 /* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret);

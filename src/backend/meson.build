@@ -8,4 +8,5 @@ backend_sources = files(
 	'node_of.c',
 	'udp.c',
 	'vxlan.c',
+	'wireguard.c',
 )

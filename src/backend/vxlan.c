@@ -19,10 +19,6 @@
 #define PORT_DEFAULT	8472	/* the kernel's (drivers/net/vxlan), and flannel's */
 #define VNI_MAX		9999999 /* "flannel.<VNI>" must fit IFNAMSIZ - 1 = 15 */
 #define VNI_MAX6	9999	/* "flannel-v6.<VNI>" */
-/* The smallest MTU is 68 for IPv4 (RFC 791) and 1280 for IPv6 (RFC 8200, section 5). */
-#define MTU_MIN		(OVERHEAD_BYTES + 68)
-#define MTU_MIN6	(OVERHEAD6_BYTES + 1280)
-#define MTU_MAX		65535
 
 /* ---- configuration ---- */
 
@@ -70,7 +66,6 @@ static const struct backend_member data[] = {
 static int check_conf(const struct netconf *net, struct text *complaints)
 {
 	uint32_t vni_max = net->enabled[IPV6] ? VNI_MAX6 : VNI_MAX;
-	uint32_t mtu_min = net->enabled[IPV6] ? MTU_MIN6 : MTU_MIN;
 	const struct conf *c = conf_of(net);
 	int n = 0;
 
@@ -80,12 +75,7 @@ static int check_conf(const struct netconf *net, struct text *complaints)
 			 c->vni);
 		n++;
 	}
-	if (c->mtu_bytes != 0 && (c->mtu_bytes < mtu_min || c->mtu_bytes > MTU_MAX)) {
-		text_add(complaints, "Backend.MTU: must be %u to %u, or 0 for the uplink's: %u\n",
-			 mtu_min, MTU_MAX, c->mtu_bytes);
-		n++;
-	}
-	return n;
+	return n + backend_check_mtu(net, complaints);
 }
 
 static void transport(const struct netconf *net, struct transport *ret)

@@ -59,6 +59,11 @@ static bool neigh_may_go(const struct adopt *rule, const struct neigh *n)
 		(v6 && ip_is_link_local(&n->ip)));
 }
 
+static bool wg_peer_may_go(const struct wg_peer *p)
+{
+	return cidr_is_set(&p->allowed[IPV4]) || cidr_is_set(&p->allowed[IPV6]) || !p->more_allowed;
+}
+
 static bool table_may_go(const struct adopt *rule, const struct nft_table *t)
 {
 	if (t->role != NFT_ROLE_OTHERS)
@@ -118,6 +123,8 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 		return neigh_may_go(rule, have->neigh);
 	case OBJECT_FDB:
 		return dev_is_overlay(have->fdb->dev) && have->fdb->permanent;
+	case OBJECT_WG_PEER:
+		return wg_peer_may_go(have->wg_peer);
 	case OBJECT_ROUTE:
 		return route_may_go(rule, have->route);
 	case OBJECT_NFT_TABLE:

@@ -19,6 +19,8 @@
  *			an administrator's. The kernel itself removes those that are not permanent
  *	fdb		permanent ones with the MAC address of a neighbour that is deleted or
  *			changed: an FDB entry does not show who made it (core/diff.c)
+ *	wg_peer		those with an address inside Network, and those without any: flanneld leaves
+ *			them when a node has a new key. Others are an administrator's
  *	route		on links of the overlay those inside Network and those with our mark, but
  *			not the kernel's own. On other links those inside Network with our mark.
  *			Others are an administrator's, on our links, too

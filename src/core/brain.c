@@ -45,6 +45,7 @@ void brain_free(struct brain *b)
 	arena_fini(&b->learnt.hostports.arena);
 	arena_fini(&b->wanted.arena);
 	arena_fini(&b->pass.arena);
+	arena_fini(&b->silence.arena);
 	arena = b->arena; /* it contains `b` */
 	arena_fini(&arena);
 }

@@ -13,6 +13,7 @@
 #include "core/look.h"
 #include "core/repairs.h"
 #include "core/retry.h"
+#include "core/silence.h"
 #include "core/step.h"
 #include "core/succession.h"
 #include "core/want/guard.h"
@@ -58,6 +59,7 @@ struct brain {
 	 * and those that we can do without. */
 	struct retry retry, retry6, tolerated;
 	struct contest contest;
+	struct silence silence;
 	struct succession succession;
 	struct commands *commands; /* NULL = the source has named no backend with commands */
 	struct backoff dump_backoff;

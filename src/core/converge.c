@@ -44,6 +44,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "backend/backend.h"
 #include "core/brain.h"
 #include "core/want/bridge.h"
 #include "core/want/fw.h"
@@ -68,6 +69,7 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	p->touched = 0;
 	p->ports = (struct port_summary){0};
 	b->succession.seen = 0;
+	b->silence.n_resets = 0;
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, brain_sweep(b), &p->arena);
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
 		b->chain_notes[0] = '\0';
@@ -94,6 +96,26 @@ static void adopt_mac(struct brain *b, const struct link *have)
 		return;
 	want->mac = have->mac;
 	w->mac[have->dev] = have->mac;
+}
+
+/* The kernel makes the public key of the private one. So a key is published only when the link has
+ * it. */
+static void adopt_key(struct brain *b, const struct link *have)
+{
+	const struct transport t = backend_transport(&b->learnt.net);
+
+	if (!have->up)
+		silence_link_down(&b->silence, have->dev);
+	for (int v6 = 0; v6 < IPV__COUNT && have->wireguard.keyed; v6++) {
+		struct offer_half *ours = &b->wanted.offer.half[v6];
+
+		if (t.dev[v6] != have->dev)
+			continue;
+		if (!wg_key_eq(&ours->key,
+			       &have->wireguard.public_key)) /* a peer may have it, too */
+			brain_change_now(b, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_WG_PEER));
+		*ours = (struct offer_half){have->wireguard.public_key, t.port[v6]};
+	}
 }
 
 /* The bridge's MTU is the smallest MTU of its ports. A dump of the ports shows it, and the next
@@ -187,8 +209,12 @@ void converge_object(struct brain *b, const struct object *have)
 		return;
 	if (have->kind == OBJECT_LINK) {
 		adopt_mac(b, have->link);
+		adopt_key(b, have->link);
 		adopt_mtu(b, have->link);
-	} else if (hostports_has(have))
+	} else if (have->kind == OBJECT_WG_PEER)
+		look_later(&b->look, OBJECT_BIT(OBJECT_WG_PEER),
+			   silence_see(&b->silence, &b->wanted.state, have->wg_peer, b->now_ms));
+	else if (hostports_has(have))
 		hostports_learn_object(&b->learnt.hostports, have);
 	else if (adopt_is_flannel_firewall(have))
 		note_left(b, have);
@@ -239,6 +265,8 @@ static struct retry *retry_of(struct brain *b, const struct op *op)
 
 static bool is_repair(struct brain *b, const struct op *op)
 {
+	if (op->object.kind == OBJECT_WG_PEER && op->object.wg_peer->need != WG_NEED_NOTHING)
+		return false; /* nobody has changed it */
 	return (b->pass.repair_kinds & OBJECT_BIT(op->object.kind)) &&
 	       !retry_until(retry_of(b, op), &op->object);
 }

@@ -32,6 +32,7 @@ enum event_type {
 	EVENT_APPLIED,	  /* the plan was applied */
 	EVENT_MEASURED,	  /* a round of probes has ended */
 	EVENT_COMMAND,	  /* the command of UPDATE_COMMAND has ended */
+	EVENT_KEY,	  /* this node has a new private key */
 	EVENT_TIMER,	  /* wake_ms has come */
 	EVENT__COUNT,
 };

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/leases.h"
 
+#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -305,6 +306,7 @@ struct judge {
 	size_t n_shared;	   /* leases with our public address but not our subnet */
 	size_t n_other;		   /* leases of other backends */
 	const struct lease *other; /* the first of them */
+	const struct lease *twin;  /* the oldest one of another node with our key */
 	size_t n_changing;	   /* see struct leases_verdict */
 };
 
@@ -367,10 +369,34 @@ static bool judge_whole(struct judge *j, const struct lease *l, enum peer_state 
 	return true;
 }
 
+static const struct wg_key *key_of(const struct judge *j, const struct peer *p)
+{
+	return &offers_at(&j->t->offers, p->offer)->half[j->v6].key;
+}
+
+static int check_peer(const struct judge *j, const struct peer *p, struct err *err)
+{
+	const struct backend *b = backend_find(j->self->net->backend);
+	const struct lease_half *half = &p->lease.half[j->v6];
+	int r = lease_check(&p->lease, j->v6, j->self->net, err);
+
+	if (r == 0 && b->check_peer)
+		r = b->check_peer(j->self->uplink, half, j->v6, err);
+	if (r == 0 &&
+	    !backend_is_complete(b, half, &offers_at(&j->t->offers, p->offer)->half[j->v6]))
+		r = err_set(err, -EINVAL, "it publishes no %s", b->data[0].name);
+	return r;
+}
+
+static bool has_our_key(const struct judge *j, const struct peer *p)
+{
+	return p->offer && j->self->offer && wg_key_is_set(key_of(j, p)) &&
+	       wg_key_eq(key_of(j, p), &j->self->offer->half[j->v6].key);
+}
+
 static void judge_alone(struct judge *j, struct peer *p)
 {
 	const struct leases_self *self = j->self;
-	const struct backend *backend = backend_find(self->net->backend);
 	const struct lease *own = self->own;
 	const struct mac *mac = &self->mac[j->v6];
 	const struct lease_half *half = &p->lease.half[j->v6];
@@ -384,9 +410,7 @@ static void judge_alone(struct judge *j, struct peer *p)
 		p->state[j->v6] = state;
 	} else if (!cidr_is_set(&half->subnet)) {
 		p->state[j->v6] = PEER_ABSENT;
-	} else if (lease_check(&p->lease, j->v6, self->net, &err) < 0 ||
-		   (backend->check_peer &&
-		    backend->check_peer(self->uplink, half, j->v6, &err) < 0)) {
+	} else if (check_peer(j, p, &err) < 0) {
 		refuse(j, p, err.text);
 	} else if (cidr_is_set(&own_subnet) && cidr_overlaps(&own_subnet, &half->subnet)) {
 		refuse_for(j, p, "its subnet overlaps this node's", own);
@@ -400,6 +424,10 @@ static void judge_alone(struct judge *j, struct peer *p)
 			   own);
 	} else if (mac_is_set(mac) && mac_eq(mac, &half->mac)) {
 		refuse(j, p, "its VtepMAC is this node's, too");
+	} else if (has_our_key(j, p)) {
+		refuse(j, p, "its PublicKey is this node's, too. On that node: loden rotate-key");
+		if (!j->twin || p->lease.since < j->twin->since)
+			j->twin = &p->lease;
 	} else if (j->v6 && ip_eq(&self->uplink->public_ip[IPV6], &half->public_ip)) {
 		refuse(j, p, "its PublicIPv6 is this node's, too");
 	} else {
@@ -545,36 +573,54 @@ static void judge_addresses(struct judge *j)
 	}
 }
 
-static int by_mac(const void *a, const void *b, void *v6)
+/* A backend tells nodes apart by their MAC addresses, or by their keys. */
+static int identity_cmp(const struct judge *j, const struct peer *x, const struct peer *y)
+{
+	const int c = mac_cmp(&x->lease.half[j->v6].mac, &y->lease.half[j->v6].mac);
+
+	return c ? c : wg_key_cmp(key_of(j, x), key_of(j, y));
+}
+
+static int by_identity(const void *a, const void *b, void *j)
 {
 	const struct peer *x = *(struct peer *const *)a, *y = *(struct peer *const *)b;
-	int c = mac_cmp(&x->lease.half[*(bool *)v6].mac, &y->lease.half[*(bool *)v6].mac);
+	int c = identity_cmp(j, x, y);
 
 	if (c == 0)
 		c = (x->lease.since > y->lease.since) - (x->lease.since < y->lease.since);
 	return c ? c : by_place(x, y);
 }
 
-static void judge_macs(struct judge *j)
+static void judge_identities(struct judge *j)
 {
-	struct peer **all = arena_array(j->scratch, struct peer *, j->t->n);
-	const struct lease *first = NULL;
+	struct peer **all = arena_array(j->scratch, struct peer *, j->t->n), *stays = NULL;
 	size_t n = 0;
 
 	for (size_t i = 0; i < j->t->n; i++) {
 		struct peer *p = &j->t->peers[i];
 
-		if (is_ok(j, p) && mac_is_set(&p->lease.half[j->v6].mac))
+		if (is_ok(j, p) &&
+		    (mac_is_set(&p->lease.half[j->v6].mac) || wg_key_is_set(key_of(j, p))))
 			all[n++] = p;
 	}
-	qsort_r(all, n, sizeof(struct peer *), by_mac, &j->v6);
+	qsort_r(all, n, sizeof(struct peer *), by_identity, j);
 	for (size_t i = 0; i < n; i++) {
 		const struct lease_half *half = &all[i]->lease.half[j->v6];
+		const bool keyed = !mac_is_set(&half->mac);
 
-		if (!first || !mac_eq(&first->half[j->v6].mac, &half->mac))
-			first = &all[i]->lease;
-		else if (!ip_eq(&first->half[j->v6].public_ip, &half->public_ip))
-			refuse_for(j, all[i], "its VtepMAC is also that of", first);
+		if (!stays || identity_cmp(j, stays, all[i]) != 0) {
+			stays = all[i];
+		} else if (!ip_eq(&stays->lease.half[j->v6].public_ip, &half->public_ip)) {
+			refuse_for(
+				j, all[i],
+				keyed ? "it needs loden rotate-key: its PublicKey is also that of"
+				      : "its VtepMAC is also that of",
+				&stays->lease);
+		} else if (keyed) {
+			refuse_for(j, stays, "the node with its key has a newer lease,",
+				   &all[i]->lease);
+			stays = all[i];
+		}
 	}
 }
 
@@ -590,7 +636,7 @@ static void judge_family(struct judge *j, bool v6)
 		judge_alone(j, &j->t->peers[i]);
 	judge_overlaps(j);
 	judge_addresses(j);
-	judge_macs(j);
+	judge_identities(j);
 }
 
 /* flannel does not look at it, either: so nobody else says why these nodes are silent. */
@@ -656,6 +702,8 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 				p->state[v6] == PEER_OK && p->lease.half[v6].overwritten;
 		v.n_refused += p->state[IPV4] == PEER_REFUSED || p->state[IPV6] == PEER_REFUSED;
 		v.n_all_refused += p->state[self->leads6] == PEER_REFUSED;
+		if (j.twin && p->state[self->leads6] == PEER_OURS && j.twin->since < p->lease.since)
+			v.key_twin = j.twin->half[self->leads6].public_ip;
 		has_peer |= p->state[self->leads6] == PEER_OK;
 	}
 	if (has_peer)

@@ -60,6 +60,7 @@ struct leases_self {
 	const struct lease *own; /* NULL = none yet */
 	const struct uplink *uplink;
 	struct mac mac[IPV__COUNT]; /* of our links of the overlay */
+	const struct offer *offer;  /* ours; NULL = none */
 	bool leads6;		    /* netconf_leads6() of the configuration as it was read */
 };
 
@@ -68,7 +69,8 @@ struct leases_verdict {
 	size_t n_ok, n_refused;
 	size_t n_all_refused; /* in the leading family, if it has no peer at all; else 0 */
 	size_t n_overwritten[IPV__COUNT]; /* peers with public-ip-overwrite; these are halves */
-	size_t n_changing;		  /* leases of another backend that this build has, too */
+	struct ip key_twin; /* of a node with our key and an older lease; unset = none */
+	size_t n_changing;  /* leases of another backend that this build has, too */
 };
 
 /* Sets the states of all leases, for each family by itself. All nodes must decide alike:
@@ -81,6 +83,7 @@ struct leases_verdict {
  * - Of overlapping subnets one stays: the one of the usual length, which is SubnetLen, or that of
  *   our own subnet where Kubernetes chooses subnets. Else the first in order stays, and of equal
  *   subnets the oldest.
+ * - Of leases with one key the oldest stays; but of those of one public address the newest.
  * - Of leases with one MAC address and different public addresses the oldest stays, else the first
  *   in order: an FDB entry has one destination.
  *

@@ -19,6 +19,7 @@ core_sources = files(
 	'retry.c',
 	'saved.c',
 	'shrink.c',
+	'silence.c',
 	'status.c',
 	'step.c',
 	'succession.c',

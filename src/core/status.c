@@ -84,6 +84,7 @@ static void say_fault(const struct brain *b, struct text *t)
 	const struct learnt *l = &b->learnt;
 	bool leads6 = netconf_leads6(&l->net);
 	const struct lease_half *own = &l->own.half[leads6];
+	char twin[IP_STRLEN];
 
 	if (l->own_problem[0])
 		say_own(l, t);
@@ -93,6 +94,11 @@ static void say_fault(const struct brain *b, struct text *t)
 		text_add(t, "IPv4 has no uplink: %s", l->uplink_lacks);
 	else if (!cidr_is_set(&own->subnet))
 		text_add(t, "this node's lease has no %s subnet", leads6 ? "IPv6" : "IPv4");
+	else if (ip_is_set(&b->wanted.verdict.key_twin))
+		text_add(t,
+			 "the node at %s has this node's key, too, and had it first: other nodes "
+			 "leave this one out. Give it a new key: loden rotate-key",
+			 ip_format(&b->wanted.verdict.key_twin, twin));
 	else if (b->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
 		text_add(t, "all %zu other nodes are left out; %.*s",
 			 b->wanted.verdict.n_all_refused, (int)strcspn(b->wanted.notes, "\n"),
@@ -245,6 +251,25 @@ static void say_measured(const struct brain *b, struct text *t)
 			 overlay, TEXT_SHELL(overlay));
 }
 
+static void say_unanswered(const struct brain *b, struct status *s, struct text *t)
+{
+	const struct silence_count count = silence_count(&b->silence);
+	char node[IP_STRLEN], to[IP_STRLEN];
+	const struct wg_peer *p;
+
+	s->n_greeted = count.n_greeted;
+	s->n_unanswered = count.n_unanswered;
+	if (!count.n_unanswered)
+		return;
+	p = netstate_at(&b->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
+	text_add(
+		t,
+		"no handshake with %s port %u%s: packets go there, and none comes back. Try: loden "
+		"why %s\n",
+		ip_format(&p->endpoint, node), p->port, count.n_unanswered > 1 ? " and others" : "",
+		ip_format(&p->allowed[!cidr_is_set(&p->allowed[IPV4])].ip, to));
+}
+
 static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 {
 	const struct learnt *l = &b->learnt;
@@ -282,6 +307,7 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	if (b->commands)
 		commands_notes(b->commands, &t);
 	say_measured(b, &t);
+	say_unanswered(b, s, &t);
 }
 
 static void say_families(const struct brain *b, struct status *s)
@@ -359,6 +385,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.n_lossy = l->losses.n,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),
+		.public_key = b->wanted.offer.half[netconf_leads6(&l->net)].key,
 		.mac[IPV4] = b->wanted.mac[DEV_OVERLAY],
 		.mac[IPV6] = b->wanted.mac[DEV_OVERLAY6],
 	};

@@ -513,6 +513,9 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		l->version += self_learn(&l->self, ev->hints);
 		ret->flags |= UPDATE_UPLINK;
 		break;
+	case EVENT_KEY:
+		brain_change_now(b, OBJECT_BIT(OBJECT_LINK));
+		break;
 	case EVENT_TIMER:
 	case EVENT__COUNT:
 		break;

@@ -55,6 +55,7 @@ static void judge(struct brain *b, const struct netconf *net)
 		.own = &l->own,
 		.uplink = &l->uplink,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
+		.offer = &w->offer,
 		.leads6 = netconf_leads6(&l->net),
 	};
 
@@ -171,6 +172,7 @@ void wanted_build(struct brain *b)
 	arena_reset(&w->arena);
 	in = input(b, &net);
 	want_build(&in, &w->arena, &w->state);
+	silence_follow(&b->silence, &w->state);
 	use_networks(&w->rule, &l->net);
 	w->rule.hostports = &l->hostports;
 	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !net.enabled[IPV4];

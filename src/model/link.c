@@ -111,6 +111,15 @@ static void compare_tunnel(struct comparison *c, const struct link_tunnel *want,
 			ip_format(&want->local, b));
 }
 
+static void compare_wireguard(struct comparison *c, const struct link_wireguard *want,
+			      const struct link_wireguard *have)
+{
+	compare_number(c, LINK_SET, "port", have->port, want->port);
+	if (want->keyed && !have->keyed)
+		differs(c, LINK_SET, "key", wg_key_is_set(&have->public_key) ? "another" : "none",
+			"this node's");
+}
+
 static void compare_text(struct comparison *c, const char *what, const char *have, const char *want)
 {
 	char escaped[4 * LINK_ALIAS_SIZE] = "";
@@ -136,6 +145,8 @@ enum link_change link_compare(const struct link *want, const struct link *have, 
 		compare_ipip(&c, &want->ipip, &have->ipip);
 	else if (want->kind == LINK_TUN)
 		compare_tunnel(&c, &want->tunnel, &have->tunnel);
+	else if (want->kind == LINK_WIREGUARD)
+		compare_wireguard(&c, &want->wireguard, &have->wireguard);
 	compare_text(&c, "name", have->name, want->name);
 	if (want->mtu_bytes > 0)
 		compare_number(&c, LINK_SET, "mtu", have->mtu_bytes, want->mtu_bytes);

@@ -10,7 +10,7 @@
  */
 
 #include "base/text.h"
-#include "model/ip.h"
+#include "model/offer.h"
 
 #define LINK_NAME_SIZE	16 /* IFNAMSIZ */
 #define LINK_ALIAS_SIZE 64
@@ -91,6 +91,12 @@ struct link_tunnel {
 	uint16_t port;
 };
 
+struct link_wireguard {
+	uint16_t port;
+	bool keyed;		  /* it has the node's private key; want: true */
+	struct wg_key public_key; /* have only */
+};
+
 /* Who makes the checksums of the packets that a link sends? */
 enum link_sums {
 	LINK_SUMS_ANY, /* want: it stays as it is */
@@ -111,12 +117,13 @@ struct link {
 	struct link_vxlan vxlan;     /* if kind is LINK_VXLAN */
 	struct link_ipip ipip;	     /* if kind is LINK_IPIP */
 	struct link_tunnel tunnel;   /* if kind is LINK_TUN */
+	struct link_wireguard wireguard;
 };
 
 /* The smallest change that turns `have` into `want`. */
 enum link_change {
 	LINK_SAME,
-	LINK_SET,      /* change name, MTU, MAC address, up, alias or learning */
+	LINK_SET, /* change name, MTU, MAC address, up, alias, learning, or WireGuard's key and port */
 	LINK_RECREATE, /* delete and create: another kind, VNI, port, local, lower, flag */
 };
 /* A wanted MAC address that is unset, or a wanted MTU of 0, equals any. If `why` is not NULL, adds

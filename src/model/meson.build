@@ -37,4 +37,5 @@ model_sources = files(
 	'object/route.c',
 	'object/row.c',
 	'object/sysctl.c',
+	'object/wg_peer.c',
 )

@@ -8,10 +8,10 @@
  * values. Only those of model/nft.h have pointers: object_copy() copies them.
  *
  * These objects are ours, by their place or a mark: links with our names; all addresses,
- * neighbours, FDB entries and routes on our links; routes with ROUTE_PROTO_LODEN; the slot of each
- * wanted route; the nf_tables tables of our instance; accept rules with our comment. Decoders hand
- * over only such objects, and foreign routes inside Network, because they may stand in a wanted
- * slot (docs/design/planner.md).
+ * neighbours, FDB entries, WireGuard peers and routes on our links; routes with ROUTE_PROTO_LODEN;
+ * the slot of each wanted route; the nf_tables tables of our instance; accept rules with our
+ * comment. Decoders hand over only such objects, and foreign routes inside Network, because they
+ * may stand in a wanted slot (docs/design/planner.md).
  */
 
 #include "base/arena.h"
@@ -21,6 +21,7 @@
 #include "model/link.h"
 #include "model/nft.h"
 #include "model/port.h"
+#include "model/wg_peer.h"
 
 #define ROUTE_PROTO_LODEN 102  /* our mark; not used in iproute2's rt_protos */
 #define ROUTE_METRIC6	  1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
@@ -101,6 +102,7 @@ enum object_kind {
 	OBJECT_NFT_CHAIN,   /* its rules may drop what is not yet in a set */
 	OBJECT_NEIGH,
 	OBJECT_FDB,
+	OBJECT_WG_PEER,
 	OBJECT_ROUTE,
 	OBJECT_FW_CHAIN, /* a foreign chain, and our accept rules in it */
 	OBJECT_ENVFILE,
@@ -115,7 +117,7 @@ enum object_kind {
 /* Kinds that have objects for each peer. */
 #define OBJECT_PEER_KINDS                                                                     \
 	(OBJECT_BIT(OBJECT_NFT_ELEMENT) | OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_FDB) | \
-	 OBJECT_BIT(OBJECT_ROUTE))
+	 OBJECT_BIT(OBJECT_WG_PEER) | OBJECT_BIT(OBJECT_ROUTE))
 
 /* One object, borrowed. */
 struct object {
@@ -129,6 +131,7 @@ struct object {
 		const struct port *port;
 		const struct neigh *neigh;
 		const struct fdb *fdb;
+		const struct wg_peer *wg_peer;
 		const struct route *route;
 		const struct nft_table *nft_table;
 		const struct nft_set *nft_set;
@@ -156,7 +159,7 @@ bool object_can_be_several(enum object_kind kind);
 bool object_may_be_absent(enum object_kind kind);
 
 /* Metrics and JSON count repairs by these values of the label "kind". Users rely on them. */
-#define OBJECT_LABELS 14
+#define OBJECT_LABELS 15
 extern const char *const object_labels[OBJECT_LABELS];
 /* Returns the index of the object's label. */
 size_t object_label(const struct object *o);

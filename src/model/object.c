@@ -10,15 +10,14 @@ static const struct object_row *const rows[OBJECT__COUNT] = {
 	[OBJECT_NEIGH] = &object_neigh_row,	    [OBJECT_FDB] = &object_fdb_row,
 	[OBJECT_ROUTE] = &object_route_row,	    [OBJECT_NFT_TABLE] = &object_nft_table_row,
 	[OBJECT_NFT_SET] = &object_nft_set_row,	    [OBJECT_NFT_ELEMENT] = &object_nft_element_row,
-	[OBJECT_NFT_CHAIN] = &object_nft_chain_row,
-
+	[OBJECT_NFT_CHAIN] = &object_nft_chain_row, [OBJECT_WG_PEER] = &object_wg_peer_row,
 	[OBJECT_FW_CHAIN] = &object_fw_chain_row,   [OBJECT_ENVFILE] = &object_envfile_row,
 };
 
 /* No object has the label "nexthop", but release 0.1.0 has these series. */
 const char *const object_labels[OBJECT_LABELS] = {
-	"link",	 "sysctl",   "addr",	 "port",  "guard_peer", "neigh",    "fdb",
-	"route", "fw_table", "fw_chain", "guard", "envfile",	"hostport", "nexthop",
+	"link",	    "sysctl",	"addr",	 "port",    "guard_peer", "neigh",   "fdb",	"route",
+	"fw_table", "fw_chain", "guard", "envfile", "hostport",	  "nexthop", "wg_peer",
 };
 
 const char *object_kind_name(enum object_kind kind)

@@ -22,6 +22,13 @@ bool wg_key_eq(const struct wg_key *a, const struct wg_key *b)
 	return wg_key_cmp(a, b) == 0;
 }
 
+struct wg_key wg_key_clamped(struct wg_key k)
+{
+	k.b[0] &= 248;
+	k.b[WG_KEY_BYTES - 1] = (k.b[WG_KEY_BYTES - 1] & 127) | 64;
+	return k;
+}
+
 bool wg_key_parse(const char *text, size_t n, struct wg_key *ret)
 {
 	uint8_t bytes[BASE64_DECODED_SIZE(KEY_TEXT_MAX)];

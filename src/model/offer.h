@@ -20,6 +20,8 @@ struct wg_key {
 bool wg_key_is_set(const struct wg_key *k);
 int wg_key_cmp(const struct wg_key *a, const struct wg_key *b);
 bool wg_key_eq(const struct wg_key *a, const struct wg_key *b);
+/* A private key with five bits fixed, as the kernel keeps it (RFC 7748, section 5). */
+struct wg_key wg_key_clamped(struct wg_key k);
 /* Base64 of 32 bytes; white space is ignored. */
 bool wg_key_parse(const char *text, size_t n, struct wg_key *ret);
 const char *wg_key_format(const struct wg_key *k, char buf[WG_KEY_STRLEN]);

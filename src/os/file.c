@@ -183,11 +183,10 @@ static void sync_parent(const char *path)
 	}
 }
 
-int file_new_open(const char *path, struct file_new *ret, struct err *err)
+int file_new_open_secret(const char *path, unsigned mode, struct file_new *ret, struct err *err)
 {
 	const char *slash = strrchr(path, '/');
 	int dir_len = slash ? (int)(slash - path) + 1 : 0, r;
-	struct stat st;
 
 	ret->fd = -1;
 	/* In the same directory, so that rename() is atomic; hidden, so that others ignore it. */
@@ -199,14 +198,22 @@ int file_new_open(const char *path, struct file_new *ret, struct err *err)
 	if (r < 0)
 		return r;
 	(void)unlink(ret->temp);
-	ret->fd = open(ret->temp, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0644);
+	ret->fd = open(ret->temp, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode & 0644);
 	if (ret->fd < 0)
 		return fail_change(err, "write", path);
-	if (fchmod(ret->fd, stat(path, &st) == 0 ? st.st_mode & 07777 : 0644) < 0) {
+	if (fchmod(ret->fd, mode) < 0) {
 		r = fail_change(err, "write", path);
 		file_new_drop(ret);
 	}
 	return r;
+}
+
+int file_new_open(const char *path, struct file_new *ret, struct err *err)
+{
+	struct stat st;
+
+	return file_new_open_secret(path, stat(path, &st) == 0 ? st.st_mode & 07777 : 0644, ret,
+				    err);
 }
 
 int file_new_write(void *file_new, const void *bytes, size_t n)

@@ -61,6 +61,8 @@ struct file_new {
 };
 
 int file_new_open(const char *path, struct file_new *ret, struct err *err);
+/* The file has this mode from its first moment on, whatever the old one had. */
+int file_new_open_secret(const char *path, unsigned mode, struct file_new *ret, struct err *err);
 /* `file_new` is a struct file_new: the function can be passed as a callback. */
 int file_new_write(void *file_new, const void *bytes, size_t n);
 /* Puts the file in its place. On failure it is dropped. */

@@ -64,6 +64,7 @@ os_sources = files(
 	'kernel/port_user.c',
 	'kernel/tun.c',
 	'kernel/watch.c',
+	'kernel/wireguard.c',
 	'net/ask.c',
 	'net/call.c',
 	'net/dial.c',

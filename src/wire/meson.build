@@ -84,4 +84,5 @@ wire_sources = files(
 	'nl/shaper.c',
 	'nl/vrf.c',
 	'nl/watch.c',
+	'nl/wg.c',
 )

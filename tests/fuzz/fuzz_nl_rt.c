@@ -52,6 +52,7 @@ static bool writable(const struct object *o)
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_NFT_CHAIN:
 	case OBJECT_FW_CHAIN:
+	case OBJECT_WG_PEER:
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;

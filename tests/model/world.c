@@ -241,6 +241,7 @@ static void alter(struct object *o, uint64_t *random)
 	case OBJECT_ADDR: /* all key */
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_FW_CHAIN:
+	case OBJECT_WG_PEER:
 	case OBJECT__COUNT:
 		break;
 	}

@@ -20,4 +20,15 @@ static inline void conf_set(struct netconf *net, const char *key, uint32_t value
 	abort();
 }
 
+static inline void conf_set_text(struct netconf *net, const char *key, const char *text)
+{
+	const struct backend *b = backend_find(net->backend);
+
+	for (size_t i = 0; i < b->n_keys; i++) {
+		if (strcmp(b->keys[i].key, key) == 0)
+			text_copy((char *)net->backend_conf + b->keys[i].offset, NETCONF_TEXT_SIZE,
+				  text);
+	}
+}
+
 #endif

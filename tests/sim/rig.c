@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "rig.h"
+#include "backend/backend.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -133,11 +134,25 @@ void rig_feed(struct rig *r, struct event ev)
 		r->hooks.relist(r->hooks.arg);
 }
 
+void rig_put(struct rig *r, const struct lease *lease)
+{
+	struct offer offer = {0};
+	struct lease l = *lease;
+
+	if (l.backend == BACKEND_WIREGUARD && l.half[IPV4].mac.b[0]) {
+		offer.half[IPV4].key = offer.half[IPV6].key = sim_key(l.half[IPV4].mac.b[0] - 'A');
+		offer.half[IPV4].port = 51820;
+		offer.half[IPV6].port = 51821;
+		l.half[IPV4].mac = (struct mac){0};
+	}
+	rig_feed(r, (struct event){.type = EVENT_LEASE_PUT, .put = {&l, &offer}});
+}
+
 void rig_list(struct rig *r, const struct lease *leases, size_t n, size_t n_malformed)
 {
 	rig_feed(r, (struct event){.type = EVENT_LIST_BEGIN});
 	for (size_t i = 0; i < n && !r->dead; i++)
-		rig_feed(r, (struct event){.type = EVENT_LEASE_PUT, .put = {&leases[i]}});
+		rig_put(r, &leases[i]);
 	if (!r->dead)
 		rig_feed(r, (struct event){.type = EVENT_LIST_END, .list_end = {n_malformed}});
 }

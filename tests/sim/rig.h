@@ -53,6 +53,7 @@ void rig_fini(struct rig *r);
 /* Handles one event, and all that follows from it at the same time. now_ms is filled in. */
 void rig_feed(struct rig *r, struct event ev);
 /* A complete list of leases. */
+void rig_put(struct rig *r, const struct lease *lease);
 void rig_list(struct rig *r, const struct lease *leases, size_t n, size_t n_malformed);
 /* Lets time pass. */
 void rig_run(struct rig *r, uint64_t until_ms);

@@ -213,6 +213,7 @@ static void link_gone(struct sim *k, enum dev dev)
 	lose(k, OBJECT_ROUTE, dev);
 	lose(k, OBJECT_NEIGH, dev);
 	lose(k, OBJECT_FDB, dev);
+	lose(k, OBJECT_WG_PEER, dev);
 	lose(k, OBJECT_ADDR, dev);
 	k->devs.dev[dev].ifindex = 0;
 	if (!l)
@@ -341,6 +342,12 @@ static bool is_too_wide(const struct sim *k, const struct link *want)
 	       want->mtu_bytes > k->uplink_mtu_bytes - (want->dev == DEV_OVERLAY6 ? 70 : 50);
 }
 
+static void give_key(const struct sim *k, struct link *l)
+{
+	if (l->kind == LINK_WIREGUARD)
+		l->wireguard.public_key = sim_key(k->key);
+}
+
 static int link_make(struct sim *k, const struct link *want, struct text *why)
 {
 	const struct object o = {.kind = OBJECT_LINK, .link = want};
@@ -352,6 +359,7 @@ static int link_make(struct sim *k, const struct link *want, struct text *why)
 	if (is_too_wide(k, want))
 		return fail(why, -EINVAL, "Invalid argument");
 	sim_put(k, &o);
+	give_key(k, (struct link *)find_link(k, want->dev));
 	put_sysctl(k, "ipv4", want->name, "forwarding", "0");
 	put_sysctl(k, "ipv4", want->name, "rp_filter", "1");
 	/* Only where it matters, so that other stories need not show it. */
@@ -384,6 +392,7 @@ static int link_op(struct sim *k, const struct op *op, struct text *why)
 	if (!mac_eq(&have->mac, &want->mac))
 		lose(k, OBJECT_NEIGH, want->dev);
 	*have = *want;
+	give_key(k, have);
 	return 0;
 }
 
@@ -417,6 +426,29 @@ static int plain_op(struct sim *k, const struct op *op, int gone_code, struct te
 	if (op->verb == OP_DEL)
 		return sim_del(k, &op->object) ? 0 : fail(why, gone_code, "No such thing");
 	sim_put(k, &op->object);
+	return 0;
+}
+
+static int wg_peer_op(struct sim *k, const struct op *op, struct text *why)
+{
+	const struct wg_peer *have = sim_find(k, &op->object);
+	struct wg_peer p = *op->object.wg_peer;
+	const int r = needs_link(k, p.dev, false, why);
+
+	if (r || op->verb == OP_DEL)
+		return r ? r : plain_op(k, op, -ENOENT, why);
+	if (have && p.need != WG_NEED_ENDPOINT && p.need != WG_NEED_ALL &&
+	    !wg_peer_is_astray(&p, have)) {
+		p.endpoint = have->endpoint;
+		p.port = have->port;
+	}
+	if (have && p.need < WG_NEED_RESET) {
+		p.rx_bytes = have->rx_bytes;
+		p.tx_bytes = have->tx_bytes;
+		p.handshake_s = have->handshake_s;
+	}
+	p.need = WG_NEED_NOTHING;
+	sim_put(k, &(struct object){OBJECT_WG_PEER, {&p}});
 	return 0;
 }
 
@@ -500,6 +532,8 @@ static int run(struct sim *k, const struct op *op, struct text *why)
 			return del_exact(k, &op->object, why);
 		r = needs_link(k, op->object.fdb->dev, false, why);
 		return r ? r : plain_op(k, op, -ENOENT, why);
+	case OBJECT_WG_PEER:
+		return wg_peer_op(k, op, why);
 	case OBJECT_ROUTE:
 		return route_op(k, op, why);
 	case OBJECT_FW_CHAIN:

@@ -36,6 +36,7 @@ struct sim {
 	uint32_t last_index;
 	uint32_t uplink_mtu_bytes;
 	bool uplink_down;
+	uint8_t key; /* the node's, for sim_key() */
 	struct sim_fault faults[SIM_FAULTS_MAX];
 	size_t n_faults;
 	/* `fail_n` ops fail, beginning with number fail_at; the first one is 1. */
@@ -44,6 +45,12 @@ struct sim {
 	size_t ops_to_live; /* the agent dies after so many ops; SIM_NEVER */
 	size_t n_ops;	    /* applied so far */
 };
+
+/* A public key that begins with the letter: 0 is "A…", 1 is "B…". */
+static inline struct wg_key sim_key(unsigned number)
+{
+	return (struct wg_key){{(uint8_t)(number << 2), 1}};
+}
 
 typedef void sim_object_fn(void *arg, const struct object *o);
 

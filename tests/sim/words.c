@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "words.h"
 #include "backend/backend.h"
+#include "sim.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -110,6 +111,12 @@ static bool parse_link(const struct words *w, size_t i, struct link *l)
 			.learning = words_has(w, "learning"),
 			.gbp = words_has(w, "gbp"),
 		};
+	} else if (strcmp(w->word[i + 1], "wireguard") == 0) {
+		l->kind = LINK_WIREGUARD;
+		l->wireguard = (struct link_wireguard){(uint16_t)words_number(w, "port", 51820),
+						       !words_has(w, "other-key"),
+						       sim_key(words_has(w, "other-key") ? 25 : 0)};
+		return text_copy(l->name, sizeof(l->name), "flannel-wg");
 	} else if (strcmp(w->word[i + 1], "bridge") == 0) {
 		l->kind = LINK_BRIDGE;
 	}
@@ -141,6 +148,25 @@ static bool parse_route(const struct words *w, size_t i, struct route *r)
 	return true;
 }
 
+static bool parse_wg_peer(const struct words *w, const char *key, struct wg_peer *p)
+{
+	const char *allowed = words_after(w, "allowed");
+
+	*p = (struct wg_peer){
+		.dev = dev_after(w),
+		.key = sim_key((unsigned)(key[0] - 'A')),
+		.endpoint = ip_after(w, "endpoint"),
+		.port = (uint16_t)words_number(w, "port", 51820),
+		.keepalive_s = (uint16_t)words_number(w, "keepalive", 0),
+		.psk = words_has(w, "psk") ? WG_PSK_OTHER : WG_PSK_NONE,
+		.more_allowed = words_has(w, "others"),
+		.rx_bytes = words_number(w, "rx", 0),
+		.tx_bytes = words_number(w, "tx", 0),
+		.handshake_s = words_has(w, "rx"),
+	};
+	return !allowed || cidr_parse(allowed, &p->allowed[strchr(allowed, ':') != NULL]);
+}
+
 static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 {
 	const char *first = w->word[i];
@@ -167,6 +193,8 @@ static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 				      .dst = ip_after(w, "dst"),
 				      .permanent = !words_has(w, "dynamic")};
 		return mac_parse(first, &o->fdb.mac);
+	case OBJECT_WG_PEER:
+		return parse_wg_peer(w, first, &o->wg_peer);
 	case OBJECT_SYSCTL:
 		o->sysctl = (struct sysctl){0};
 		return text_copy(o->sysctl.path, sizeof(o->sysctl.path), first) && w->word[i + 1] &&
@@ -281,6 +309,9 @@ bool words_lease(const struct words *w, size_t first, struct lease *ret)
 		return false;
 	l.half[IPV6].public_ip = ip_after(&rest, "via6");
 	l.half[IPV6].mac = mac_after(&rest, "mac6");
+	l.since = words_number(&rest, "since", 0);
+	if (words_after(&rest, "key")) /* rig_put() makes an offer of it */
+		l.half[IPV4].mac.b[0] = (uint8_t)words_after(&rest, "key")[0];
 	l.half[IPV4].overwritten = words_has(&rest, "overwritten");
 	l.half[IPV6].overwritten = words_has(&rest, "overwritten6");
 	if (words_has(&rest, "vni"))

@@ -10,6 +10,9 @@
  *	port veth1 index 9 [mtu 1300] [off] [hairpin] [isolated]
  *	neigh 10.244.1.0 mac 02:… dev vxlan [dynamic]
  *	fdb 02:… dst 192.168.0.2 dev vxlan [dynamic]
+ *	link overlay wireguard [port N] [other-key] mtu 1420
+ *	wg_peer B dev overlay [allowed CIDR] [others] endpoint ADDRESS [port N] [keepalive N] [psk]
+ *	    [rx N] [tx N]
  *	route 10.244.1.0/24 [via 10.244.1.0] [dev vxlan | oif 9] [onlink] [nhid 7] [scope 9]
  *	    [proto 3] [metric 9] [mtu 1300] [blackhole]
  *	sysctl net/ipv4/ip_forward 0
@@ -39,6 +42,7 @@ struct words_object {
 		struct port port;
 		struct neigh neigh;
 		struct fdb fdb;
+		struct wg_peer wg_peer;
 		struct nft_element nft_element;
 		struct route route;
 		struct nft_table nft_table;

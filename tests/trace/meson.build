@@ -72,6 +72,10 @@ foreach story : [
 	'vxlan-guard',
 	'war',
 	'what-status-says',
+	'wireguard',
+	'wireguard-modes',
+	'wireguard-one-key',
+	'wireguard-silence',
 	'wrong-device',
 ]
 	test(

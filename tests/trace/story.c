@@ -13,13 +13,20 @@ static const struct devmap *devs(const struct story *s)
 	return &s->kernel.devs;
 }
 
+static bool has_key(const struct story *s)
+{
+	const struct netconf *net = brain_config(s->rig.brain);
+
+	return net && net->backend == BACKEND_WIREGUARD;
+}
+
 static void on_dump(void *arg, unsigned kinds)
 {
 	struct story *s = arg;
 
 	fprintf(s->out, "  %lu dump", (unsigned long)s->rig.now_ms);
 	for (int kind = 0; kind < OBJECT__COUNT && kinds != OBJECT_ALL; kind++) {
-		if (kinds & OBJECT_BIT(kind))
+		if ((kinds & OBJECT_BIT(kind)) && (kind != OBJECT_WG_PEER || has_key(s)))
 			fprintf(s->out, " %s", object_kind_name(kind));
 	}
 	fprintf(s->out, kinds == OBJECT_ALL ? " all\n" : "\n");
@@ -72,7 +79,7 @@ static void on_publish(void *arg, const struct lease *l)
 {
 	struct story *s = arg;
 	char ip[IP_STRLEN], mac[MAC_STRLEN];
-
+	const struct offer *offer = brain_offer(s->rig.brain);
 	const char *before = "  publish ";
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -83,6 +90,10 @@ static void on_publish(void *arg, const struct lease *l)
 		fprintf(s->out, "%s%s", before, ip_format(&half->public_ip, ip));
 		if (mac_is_set(&half->mac))
 			fprintf(s->out, " mac %s", mac_format(&half->mac, mac));
+		if (has_key(s))
+			fprintf(s->out, " key %.4s port %u",
+				wg_key_format(&offer->half[v6].key, (char[WG_KEY_STRLEN]){0}),
+				offer->half[v6].port);
 		before = ", ";
 	}
 	fprintf(s->out, "\n");
@@ -262,6 +273,11 @@ static bool take_config(const struct words *w, struct netconf *ret)
 		if (words_has(w, word))
 			strcpy((char *)net.backend_conf + backend_extension.keys[i].offset, word);
 	}
+	if (net.backend == BACKEND_WIREGUARD) {
+		conf_set(&net, "PersistentKeepaliveInterval", words_number(w, "keepalive", 0));
+		if (words_after(w, "mode"))
+			conf_set_text(&net, "Mode", words_after(w, "mode"));
+	}
 	*ret = net;
 	return netconf_derive(ret, &TEXT(complaints)) == 0;
 }
@@ -319,6 +335,17 @@ static const char *do_source(struct story *s, const struct words *w)
 	rig_feed(&s->rig,
 		 (struct event){.type = EVENT_SOURCE,
 				.source = {strcmp(w->word[1], "up") == 0, w->word[2], why}});
+	return NULL;
+}
+
+static const char *do_rotate(struct story *s, const struct words *w _unused_)
+{
+	struct link *links = (struct link *)(void *)s->kernel.of[OBJECT_LINK].items;
+
+	s->kernel.key += 10;
+	for (size_t i = 0; i < s->kernel.of[OBJECT_LINK].n; i++)
+		links[i].wireguard.keyed = false;
+	rig_feed(&s->rig, (struct event){.type = EVENT_KEY});
 	return NULL;
 }
 
@@ -445,7 +472,10 @@ static const char *do_put(struct story *s, const struct words *w)
 	if (words_after(w, "data"))
 		text_copy(offer.text, sizeof(offer.text), words_after(w, "data"));
 	set_peer(s, &l);
-	rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_PUT, .put = {&l, &offer}});
+	if (offer.text[0])
+		rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_PUT, .put = {&l, &offer}});
+	else
+		rig_put(&s->rig, &l);
 	return NULL;
 }
 
@@ -742,6 +772,7 @@ static const struct {
 	{"reboot", do_restart},
 	{"disk", do_disk},
 	{"store", do_store},
+	{"rotate-key", do_rotate},
 	{"dual-cluster", do_dual_cluster},
 	{"bridge", do_bridge},
 	{"needs", story_needs},

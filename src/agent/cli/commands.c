@@ -246,6 +246,23 @@ int commands_plan(int argc, char *argv[])
 	return commands_relay("plan", request, o.run_dir);
 }
 
+int commands_rotate_key(int argc, char *argv[])
+{
+	struct opts o;
+	struct err err;
+
+	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
+		return usage("rotate-key", err.text);
+	if (o.help) {
+		puts("Usage: loden rotate-key [--run-dir DIR]\n"
+		     "Gives this node a new WireGuard key. Its pods' packets wait until other "
+		     "nodes have learnt it.\n"
+		     "Exit code: 0 done, 1 the key is not changed, 2 no agent answers.");
+		return 0;
+	}
+	return commands_relay("rotate-key", "rotate-key\n", o.run_dir);
+}
+
 int commands_alive(int argc, char *argv[])
 {
 	struct opts o;

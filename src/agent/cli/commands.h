@@ -12,6 +12,7 @@
 int commands_agent(int argc, char *argv[]);
 int commands_status(int argc, char *argv[]);
 int commands_plan(int argc, char *argv[]);
+int commands_rotate_key(int argc, char *argv[]);
 int commands_alive(int argc, char *argv[]);
 
 /* Sends a request to the agent's socket (agent/front.h). Returns the answer behind its first line,

@@ -74,6 +74,7 @@ static const struct command {
 	{"bundle", bundle_main, "print all that is known about this node, to attach to a question"},
 	{"plan", commands_plan,
 	 "show what the agent would change now, or with another configuration"},
+	{"rotate-key", commands_rotate_key, "give this node a new WireGuard key"},
 	{"alive", commands_alive, "does the agent answer? for liveness probes"},
 	{"install-cni", cni_keep_main, "install the CNI plugins and their configuration"},
 	{"uninstall", uninstall_main, "remove everything that Loden has set up on this node"},

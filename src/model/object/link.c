@@ -45,6 +45,8 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 		text_add(t, " port %u", l->tunnel.port);
 		row_format_ip(" local ", &l->tunnel.local, t);
 	}
+	if (l->kind == LINK_WIREGUARD)
+		text_add(t, " port %u", l->wireguard.port);
 	if (l->mtu_bytes > 0)
 		text_add(t, " mtu %u", l->mtu_bytes);
 	if (mac_is_set(&l->mac))

@@ -17,6 +17,7 @@ static const struct {
 	[OBJECT_PORT] = {kinds_port_dump, kinds_port_apply},
 	[OBJECT_NEIGH] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_FDB] = {kinds_rt_dump, kinds_rt_apply},
+	[OBJECT_WG_PEER] = {kinds_wg_peer_dump, kinds_wg_peer_apply},
 	[OBJECT_ROUTE] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_NFT_TABLE] = {kinds_firewall_dump, kinds_firewall_apply},
 	[OBJECT_NFT_SET] = {kinds_firewall_dump, kinds_firewall_apply},

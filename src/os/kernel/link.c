@@ -29,6 +29,7 @@ int kinds_link_dump(struct kernel_dump *d, struct err *err)
 	static const enum dev devs[] = {DEV_OVERLAY, DEV_OVERLAY6, DEV_BRIDGE};
 
 	struct link link;
+	int r;
 
 	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
 		const struct nl_role *l = &d->os->link[devs[i]];
@@ -42,7 +43,11 @@ int kinds_link_dump(struct kernel_dump *d, struct err *err)
 			link.sums = offload_is_on(link.name) ? LINK_SUMS_CARD : LINK_SUMS_SOFTWARE;
 		if (link.kind == LINK_TUN)
 			tun_describe(l->ifindex, &link);
-		kinds_feed(d, &link);
+		r = link.kind == LINK_WIREGUARD ? kinds_wg_link_read(d->os, &link, err) : 0;
+		if (r < 0 && r != -ENODEV)
+			return r;
+		if (r == 0)
+			kinds_feed(d, &link);
 	}
 	return dump_spare(d, err);
 }
@@ -66,8 +71,10 @@ static int change_link(struct os *os, const struct link *l, const struct link *o
 static int finish_link(struct os *os, const struct link *l, const struct link *old,
 		       struct nl_ack *ret_ack, struct err *err)
 {
-	const int r = kernel_roles(os, err);
+	int r = kernel_roles(os, err);
 
+	if (r == 0 && l->kind == LINK_WIREGUARD)
+		r = kinds_wg_link_set(os, l, NULL, ret_ack);
 	return r < 0 ? r : change_link(os, l, old, ret_ack);
 }
 
@@ -118,6 +125,8 @@ static int set_link(struct os *os, const struct op *op, struct nl_ack *ret_ack)
 	if (os->map.dev[l->dev].ifindex == 0)
 		return -ENODEV;
 	r = l->sums && l->sums != old->sums ? offload_set(l->name, l->sums == LINK_SUMS_CARD) : 0;
+	if (r == 0 && l->kind == LINK_WIREGUARD)
+		r = kinds_wg_link_set(os, l, old, ret_ack);
 	if (r == 0)
 		r = change_link(os, l, old, ret_ack);
 	if (r != -EBUSY || strcmp(l->name, old->name) == 0)
@@ -139,7 +148,7 @@ static void fail_link(struct kernel_apply *run, size_t i, int code, const char *
 
 	if (code == -EOPNOTSUPP && (verb == OP_ADD || verb == OP_RECREATE))
 		module_missing(link_kind_names[l->kind], &TEXT(who));
-	else if (l->kind == LINK_VXLAN && (code == -EADDRINUSE || code == -EEXIST))
+	else if (code == -EADDRINUSE || (code == -EEXIST && l->kind == LINK_VXLAN))
 		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
 	else if (l->kind == LINK_IPIP && code == -EEXIST)
 		text_add(&TEXT(who),

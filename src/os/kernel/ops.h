@@ -42,6 +42,7 @@ struct os_names {
 	/* The overlay's packets from peers. Rules at hook input that cannot drop them are
 	 * ignored. */
 	struct fw_arrival arrival;
+	const struct wg_key *private_key, *psk; /* of WireGuard; NULL = none */
 	const char *envfile_path;
 	const char *run_dir;	      /* for the file with the bridge's ports; NULL = no file */
 	const char *proc_sys;	      /* the directory of sysctls; NULL = /proc/sys */

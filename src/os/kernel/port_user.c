@@ -33,21 +33,23 @@ void port_user_name(struct nlsock *s, struct nl_buf *b, const struct devmap *map
 {
 	struct search search = {.map = map, .ours = ours};
 	const struct link *found = &search.found;
+	const unsigned port =
+		ours->kind == LINK_WIREGUARD ? ours->wireguard.port : ours->vxlan.port;
 	struct proc_socket socket;
 
 	nl_link_dump(b, nlsock_seq(s));
 	if (nlsock_dump(s, b, on_link, &search, NULL) < 0)
 		return;
 	if (found->name[0]) {
-		text_add(t, "UDP port %u is held by the VXLAN device ", ours->vxlan.port);
+		text_add(t, "UDP port %u is held by the VXLAN device ", port);
 		text_add_escaped(t, found->name, strnlen(found->name, LINK_NAME_SIZE));
 		if (found->vxlan.external)
 			text_add(t, ", for all VNIs");
 		else
 			text_add(t, ", VNI %u", found->vxlan.vni);
-	} else if (proc_find_socket(proc, false, ours->vxlan.port, &socket)) {
+	} else if (proc_find_socket(proc, false, port, &socket)) {
 		text_add(t,
 			 "UDP port %u is held by a socket of uid %u; see: ss -ulpn 'sport = :%u'",
-			 ours->vxlan.port, socket.uid, ours->vxlan.port);
+			 port, socket.uid, port);
 	}
 }

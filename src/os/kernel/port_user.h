@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_KERNEL_PORT_USER_H
 #define OS_KERNEL_PORT_USER_H
-/* Finds out who uses the UDP port of our VXLAN link. The kernel says only that it is in use.
+/* Finds out who uses the UDP port of our link. The kernel says only that it is in use.
  *
  * Two VXLAN links cannot have the same VNI and port: the second cannot be created (EEXIST). A link
  * for all VNIs ("external": Cilium, Antrea, Calico's eBPF) or a plain UDP socket needs the port

@@ -85,6 +85,7 @@ static inline void on_event(void *arg, const struct event *ev)
 	case EVENT_OBJECT:
 	case EVENT_DUMP_END:
 	case EVENT_APPLIED:
+	case EVENT_KEY:
 	case EVENT_TIMER:
 	case EVENT__COUNT:
 		fail();

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#define NO_TYPE "Backend.Type: must be vxlan, host-gw, ipip, udp, alloc or extension: "
+#define NO_TYPE "Backend.Type: must be vxlan, host-gw, ipip, udp, alloc, extension or wireguard: "
 
 static int decode(const char *json, size_t n, struct netconf *ret, const char *want)
 {

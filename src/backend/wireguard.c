@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The wireguard backend: packets between nodes are encrypted by the kernel.
+ *
+ * Each family has a link of its own, or one link carries both (Mode). One route leads all of
+ * Network into the link, and the allowed addresses of its peers choose the node.
+ */
+#include <stdlib.h>
+#include <string.h>
+
+#include "backend/backend.h"
+
+/* Outer IPv6 40, UDP 8, WireGuard 32. As in flannel also with IPv4, which needs 20 less. */
+#define OVERHEAD_BYTES 80
+
+/* ---- configuration ---- */
+
+struct conf {
+	struct wg_key psk;
+	uint32_t mtu_bytes; /* 0 = the uplink's */
+	uint16_t port[IPV__COUNT];
+	uint16_t keepalive_s;
+	char mode[NETCONF_TEXT_SIZE];
+};
+
+static_assert(sizeof(struct conf) <= BACKEND_CONF_BYTES, "");
+
+static const struct conf *conf_of(const struct netconf *net)
+{
+	return (const void *)net->backend_conf;
+}
+
+enum mode {
+	MODE_SEPARATE,
+	MODE_AUTO,
+	MODE_IPV4,
+	MODE_IPV6,
+	MODE__COUNT,
+};
+
+/* MODE__COUNT = there is no such mode. */
+static enum mode mode_of(const struct netconf *net)
+{
+	static const char *const names[MODE__COUNT] = {"separate", "auto", "ipv4", "ipv6"};
+	enum mode mode = 0;
+
+	while (mode < MODE__COUNT && strcmp(conf_of(net)->mode, names[mode]) != 0)
+		mode++;
+	return mode;
+}
+
+static const struct netconf_key keys[] = {
+	{"ListenPort", NETCONF_UINT16, offsetof(struct conf, port[IPV4]), "51820",
+	 "UDP port of the link flannel-wg"},
+	{"ListenPortV6", NETCONF_UINT16, offsetof(struct conf, port[IPV6]), "51821",
+	 "UDP port of the link flannel-wg-v6"},
+	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), "0",
+	 "MTU of the network between the nodes, if it is smaller than that of their "
+	 "interfaces: 148 to 65535, with IPv6 at least 1360. Pods get 80 less. 0 means the MTU of "
+	 "the interface"},
+	{"PSK", NETCONF_SECRET, offsetof(struct conf, psk), "\"\"",
+	 "A secret that all nodes share. It adds a second layer to the encryption"},
+	{"PersistentKeepaliveInterval", NETCONF_UINT16, offsetof(struct conf, keepalive_s), "0",
+	 "Seconds between packets that keep the way through NAT open. 0 means none"},
+	{"Mode", NETCONF_TEXT, offsetof(struct conf, mode), "\"separate\"",
+	 "With separate, IPv4 and IPv6 each have their own link and port. With ipv4 or ipv6, one "
+	 "link carries both, and reaches other nodes in that family. With auto, it takes IPv6 only "
+	 "if the other node's IPv4 address is private, and both have a public IPv6 address"},
+};
+
+/* As flannel writes it: {"PublicKey":"…","Port":51820}. */
+static const struct backend_member data[] = {
+	{"PublicKey", BACKEND_DATA_KEY, 0},
+	{"Port", BACKEND_DATA_PORT, 0},
+};
+
+static int check_conf(const struct netconf *net, struct text *complaints)
+{
+	const bool separate = mode_of(net) == MODE_SEPARATE;
+	const struct conf *c = conf_of(net);
+	int n = backend_check_mtu(net, complaints);
+
+	if (mode_of(net) == MODE__COUNT) {
+		text_add(complaints, "Backend.Mode: must be separate, auto, ipv4 or ipv6: \"%s\"\n",
+			 TEXT_ESCAPED(c->mode));
+		n++;
+	}
+	if (!c->port[IPV4] && (net->enabled[IPV4] || !separate)) {
+		text_add(complaints, "Backend.ListenPort: must be 1 to 65535: 0\n");
+		n++;
+	}
+	if (separate && net->enabled[IPV6] &&
+	    (!c->port[IPV6] || (net->enabled[IPV4] && c->port[IPV6] == c->port[IPV4]))) {
+		text_add(complaints,
+			 "Backend.ListenPortV6: must be 1 to 65535, and not ListenPort: %u\n",
+			 c->port[IPV6]);
+		n++;
+	}
+	return n;
+}
+
+static void transport(const struct netconf *net, struct transport *ret)
+{
+	const bool separate = mode_of(net) == MODE_SEPARATE;
+	const struct conf *c = conf_of(net);
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		text_copy(ret->link[v6], LINK_NAME_SIZE,
+			  v6 && separate ? "flannel-wg-v6" : "flannel-wg");
+		ret->overhead_bytes[v6] = OVERHEAD_BYTES;
+		ret->port[v6] = c->port[v6 && separate];
+	}
+	ret->kind = LINK_WIREGUARD;
+	ret->mtu_bytes = c->mtu_bytes;
+	ret->protocol = TRANSPORT_UDP;
+	ret->encrypted = true;
+	ret->psk = wg_key_is_set(&c->psk) ? &c->psk : NULL;
+}
+
+/* ---- peers ---- */
+
+/* RFC 1918 and RFC 4193. */
+static bool is_private(const struct ip *ip)
+{
+	const uint32_t v4 = ip_is_v4(ip) ? ip_to_v4(ip) : 0;
+
+	if (!ip_is_v4(ip))
+		return ip->b[0] >> 1 == 0xfc >> 1;
+	return v4 >> 24 == 10 || v4 >> 20 == 0xac1 || v4 >> 16 == 0xc0a8;
+}
+
+/* In which family is the peer reached, for its pods of the family `v6`? */
+static bool outer_family(const struct backend_input *in, const struct peer *p, enum mode mode,
+			 bool v6)
+{
+	if (mode == MODE_SEPARATE || p->state[!v6] != PEER_OK)
+		return v6;
+	if (mode != MODE_AUTO)
+		return mode == MODE_IPV6;
+	return is_private(&p->lease.half[IPV4].public_ip) &&
+	       !is_private(&p->lease.half[IPV6].public_ip) &&
+	       !is_private(&in->uplink->public_ip[IPV6]);
+}
+
+static struct wg_peer peer_of(const struct backend_input *in, const struct peer *p, enum mode mode,
+			      bool v6)
+{
+	const struct offer *offer = offers_at(in->offers, p->offer);
+	/* With one link, flanneld publishes ListenPortV6 for IPv6, but does not listen there. */
+	const uint16_t port = offer->half[v6 && mode == MODE_SEPARATE].port;
+	struct wg_peer peer = {
+		.dev = in->transport->dev[v6],
+		.key = offer->half[v6].key,
+		.endpoint = p->lease.half[outer_family(in, p, mode, v6)].public_ip,
+		.port = port ? port : in->transport->port[v6],
+		.keepalive_s = conf_of(in->net)->keepalive_s,
+		.psk = in->transport->psk ? WG_PSK_OURS : WG_PSK_NONE,
+		.greet = in->n_peers <= WG_GREET_MAX,
+	};
+
+	peer.allowed[v6] = p->lease.half[v6].subnet;
+	return peer;
+}
+
+/* On one link, the two halves of a lease are one peer. Returns how many are left. */
+static size_t join_halves(struct wg_peer *peers, size_t n)
+{
+	size_t left = 0;
+
+	qsort(peers, n, sizeof(*peers), wg_peer_cmp);
+	for (size_t i = 0; i < n; i++) {
+		const bool v6 = cidr_is_set(&peers[i].allowed[IPV6]);
+
+		if (left && wg_peer_cmp(&peers[left - 1], &peers[i]) == 0)
+			peers[left - 1].allowed[v6] = peers[i].allowed[v6];
+		else
+			peers[left++] = peers[i];
+	}
+	return left;
+}
+
+static void want_peers(const struct backend_input *in, struct arena *a, struct netstate *ret)
+{
+	const enum mode mode = mode_of(in->net);
+	struct wg_peer *peers;
+	size_t n = 0;
+
+	for (size_t i = 0; i < in->n_peers; i++)
+		n += (in->peers[i].state[IPV4] == PEER_OK) + (in->peers[i].state[IPV6] == PEER_OK);
+	if (!n)
+		return;
+	peers = netstate_append(ret, OBJECT_WG_PEER, n, a);
+	for (size_t i = 0, at = 0; i < 2 * in->n_peers; i++) {
+		if (in->peers[i / 2].state[i % 2] == PEER_OK)
+			peers[at++] = peer_of(in, &in->peers[i / 2], mode, i % 2);
+	}
+	ret->of[OBJECT_WG_PEER].n = join_halves(peers, n);
+}
+
+static void want_route(const struct backend_input *in, const struct cidr *dst, struct arena *a,
+		       struct netstate *ret)
+{
+	const bool v6 = !ip_is_v4(&dst->ip);
+
+	*(struct route *)netstate_append(ret, OBJECT_ROUTE, 1, a) = (struct route){
+		.dst = *dst,
+		.type = ROUTE_UNICAST,
+		.proto = ROUTE_PROTO_LODEN,
+		.metric = v6 ? ROUTE_METRIC6 : 0,
+		.dev = in->transport->dev[v6],
+		.mtu_bytes = reach_mtu(&in->needs, dst),
+		.any_mtu = !in->needs.measured,
+	};
+}
+
+static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)
+{
+	const struct transport *t = in->transport;
+
+	if (in->own)
+		want_peers(in, a, ret);
+	if (in->only_peers)
+		return;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!in->net->enabled[v6])
+			continue;
+		if (t->dev[v6] == dev_overlay(v6))
+			backend_link(in, v6, a, ret)->wireguard =
+				(struct link_wireguard){.port = t->port[v6], .keyed = true};
+		if (!in->own)
+			continue;
+		backend_addr(in, v6, a, ret);
+		want_route(in, &in->net->network[v6], a, ret);
+	}
+	/* A peer with a narrow way has a route of its own, for the MTU. */
+	for (size_t i = 0; in->own && i < in->needs.n; i++) {
+		if (in->net->enabled[!ip_is_v4(&in->needs.narrow[i].subnet.ip)])
+			want_route(in, &in->needs.narrow[i].subnet, a, ret);
+	}
+}
+
+const struct backend backend_wireguard = {
+	.name = "wireguard",
+	.help = "Packets travel encrypted inside UDP, so nodes can be anywhere. No packet between "
+		"pods of two nodes leaves in clear. Needs the kernel's module wireguard",
+	.keys = keys,
+	.n_keys = ARRAY_SIZE(keys),
+	.data = data,
+	.n_data = ARRAY_SIZE(data),
+	.transport = transport,
+	.check_conf = check_conf,
+	.want = want,
+};

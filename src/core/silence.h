@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_SILENCE_H
+#define CORE_SILENCE_H
+/* What WireGuard peers need although their values are right. Their counters show it, from one dump
+ * to the next.
+ *
+ *	its lease has another address	it gets that endpoint, and a handshake
+ *	the link was down		a handshake: the peer does not know that its session is gone
+ *	it does not answer		it is made anew, with the endpoint of its lease and a handshake
+ *	it is idle			it is made anew, once
+ *
+ * The kernel remembers the time in a peer's last request for a handshake, and ignores earlier ones.
+ * So a node whose clock went back is not heard, and looks idle. A new peer has no such memory.
+ */
+
+#include "model/netstate.h"
+
+#define SILENCE_UNANSWERED_MS 20000  /* the kernel asks for a handshake by itself after 15 s */
+#define SILENCE_IDLE_MS	      180000 /* no session is left then, so no packet is lost */
+#define SILENCE_RESETS_MAX    64     /* for each dump: removing a peer takes milliseconds */
+
+struct silence_peer;
+
+struct silence {
+	struct arena arena;
+	struct silence_peer *peers; /* one for each wanted peer, in that order */
+	size_t n;
+	size_t n_resets; /* in this dump */
+};
+
+/* Call it for each new wanted state. */
+void silence_follow(struct silence *s, struct netstate *want);
+void silence_link_down(struct silence *s, enum dev dev);
+/* Sets `need` of the wanted peer. Returns when to look again; UINT64_MAX = at the next audit. Set
+ * n_resets to 0 before each dump. */
+uint64_t silence_see(struct silence *s, struct netstate *want, const struct wg_peer *have,
+		     uint64_t now_ms);
+
+struct silence_count {
+	size_t n_greeted;    /* peers that have had a handshake */
+	size_t n_unanswered; /* packets to them got no answer, and none has come since */
+	size_t first;	     /* of these: its index in the wanted state */
+};
+
+struct silence_count silence_count(const struct silence *s);
+
+#endif

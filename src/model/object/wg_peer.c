@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "model/object/row.h"
+
+int wg_peer_cmp(const void *a, const void *b)
+{
+	const struct wg_peer *x = a, *y = b;
+	int d = row_cmp_number(x->dev, y->dev);
+
+	return d ? d : wg_key_cmp(&x->key, &y->key);
+}
+
+bool wg_peer_same_endpoint(const struct wg_peer *a, const struct wg_peer *b)
+{
+	return ip_eq(&a->endpoint, &b->endpoint) && a->port == b->port;
+}
+
+bool wg_peer_is_astray(const struct wg_peer *want, const struct wg_peer *have)
+{
+	return !have->rx_bytes && !want->was_heard && !wg_peer_same_endpoint(want, have);
+}
+
+static bool same_settings(const struct wg_peer *a, const struct wg_peer *b)
+{
+	return a->keepalive_s == b->keepalive_s && a->psk == b->psk &&
+	       cidr_eq(&a->allowed[IPV4], &b->allowed[IPV4]) &&
+	       cidr_eq(&a->allowed[IPV6], &b->allowed[IPV6]) && a->more_allowed == b->more_allowed;
+}
+
+static bool value_eq(const void *a, const void *b)
+{
+	return same_settings(a, b) && wg_peer_same_endpoint(a, b);
+}
+
+static bool satisfied(const void *want, const void *have)
+{
+	return same_settings(want, have) && !wg_peer_is_astray(want, have) &&
+	       ((const struct wg_peer *)want)->need == WG_NEED_NOTHING;
+}
+
+static void key_format(const void *o, const struct devmap *m, struct text *t)
+{
+	const struct wg_peer *p = o;
+	char key[WG_KEY_STRLEN];
+
+	text_add(t, "%s dev %s", wg_key_format(&p->key, key), TEXT_ESCAPED(devmap_name(m, p->dev)));
+}
+
+static void value_format(const void *o, const struct devmap *m, struct text *t)
+{
+	const struct wg_peer *p = o;
+	bool any = p->more_allowed;
+
+	(void)m;
+	text_add(t, "allowed");
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!cidr_is_set(&p->allowed[v6]))
+			continue;
+		text_add(t, " ");
+		row_format_cidr(&p->allowed[v6], t);
+		any = true;
+	}
+	text_add(t, "%s", p->more_allowed ? " others" : any ? "" : " none");
+	if (ip_is_set(&p->endpoint)) {
+		row_format_ip(" endpoint ", &p->endpoint, t);
+		text_add(t, " port %u", p->port);
+	}
+	if (p->keepalive_s)
+		text_add(t, " keepalive %u", p->keepalive_s);
+	if (p->psk != WG_PSK_NONE)
+		text_add(t, " psk%s", p->psk == WG_PSK_OTHER ? " other" : "");
+}
+
+static void change_format(const void *want, const void *have, struct text *t)
+{
+	const enum wg_need need = ((const struct wg_peer *)want)->need;
+
+	if (need == WG_NEED_HANDSHAKE && same_settings(want, have)) {
+		text_add(t, "a handshake: the link was down");
+		return;
+	}
+	if (need == WG_NEED_RESET || need == WG_NEED_ALL) {
+		text_add(t, "made anew: it %s",
+			 need == WG_NEED_ALL ? "does not answer" : "is idle; its endpoint stays");
+		return;
+	}
+	text_add(t, "was ");
+	value_format(have, NULL, t);
+}
+
+static struct object_place place(const void *o)
+{
+	const struct wg_peer *p = o;
+
+	return (struct object_place){row_dev_family(p->dev), p->dev};
+}
+
+const struct object_row object_wg_peer_row = {
+	.name = "wg_peer",
+	.size = sizeof(struct wg_peer),
+	.key_cmp = wg_peer_cmp,
+	.key_format = key_format,
+	.value_eq = value_eq,
+	.value_format = value_format,
+	.change_format = change_format,
+	.satisfied = satisfied,
+	.place = place,
+};

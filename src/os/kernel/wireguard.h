@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_KERNEL_WIREGUARD_H
+#define OS_KERNEL_WIREGUARD_H
+/* Reads a WireGuard link. The kernel announces no changes of its keys and peers. */
+
+#include "base/err.h"
+#include "wire/nl/wg.h"
+
+/* Calls r->fn for each peer, and sets r->link, which has the private key. Needs CAP_NET_ADMIN.
+ * -ENODEV if there is no WireGuard link of this name. If peers change meanwhile, some are passed
+ * twice. */
+int wireguard_read(const char *link, struct nl_wg_reader *r, struct err *err);
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_NL_WG_H
+#define WIRE_NL_WG_H
+/* WireGuard's messages of generic netlink (linux/wireguard.h). They contain secrets; the objects
+ * that they become do not. */
+
+#include "model/plan.h"
+#include "wire/nl/nl.h"
+
+/* The kernel chooses the type of these messages when the module is loaded. */
+bool nl_wg_type_get(struct nl_buf *b, uint32_t seq);
+/* 0 = the answer has none. */
+uint16_t nl_wg_type_decode(const struct nl_msg *m);
+
+/* Where a request goes. */
+struct nl_wg_to {
+	uint16_t type;
+	const char *link;
+	uint32_t seq;
+};
+
+bool nl_wg_dump(struct nl_buf *b, const struct nl_wg_to *to);
+
+struct nl_wg_link {
+	struct wg_key private_key, public_key; /* unset = it has none */
+	uint16_t port;
+};
+
+/* Reads the messages of one dump. A peer can continue in the next message. */
+struct nl_wg_reader {
+	const struct wg_key *psk; /* of the configuration; NULL = none */
+	struct cidr networks[IPV__COUNT];
+	void (*fn)(void *arg, const struct wg_peer *p); /* its dev is not set; may be NULL */
+	void *arg;
+
+	struct nl_wg_link link;
+	struct wg_peer peer;
+	bool has_peer;
+};
+
+/* 0 or -EBADMSG. */
+int nl_wg_read(struct nl_wg_reader *r, const struct nl_msg *m);
+/* Passes the last peer on. */
+void nl_wg_read_end(struct nl_wg_reader *r);
+
+/* `private_key` NULL = it stays. */
+bool nl_wg_set_link(struct nl_buf *b, const struct nl_wg_to *to, const struct wg_key *private_key,
+		    uint16_t port);
+/* One message with the first ops of a plan, which are about peers of one link. Returns how many.
+ * The kernel stops at the first peer that it refuses, and does not say which. */
+size_t nl_wg_set_peers(struct nl_buf *b, const struct nl_wg_to *to, const struct plan *plan,
+		       const struct wg_key *psk);
+
+#endif
