@@ -21,6 +21,7 @@ fuzz_decoders = [
 	'nl_pod',
 	'nl_rt',
 	'nl_shaper',
+	'nl_wg',
 	'pb',
 	'peers_file',
 	'server_url',

@@ -3,6 +3,7 @@ trace = executable(
 	'trace',
 	'story.c',
 	'story_hostports.c',
+	'story_tell.c',
 	'story_uplink.c',
 	'trace.c',
 	golden_sources,

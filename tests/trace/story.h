@@ -36,6 +36,10 @@ const char *story_line(struct story *s, char *line);
 /* The rest of the line from word i on. */
 void story_join(const struct words *w, size_t i, char *buf, size_t size);
 
+/* story_tell.c: prints what the brain does; and the status and notes, if they have changed. */
+struct rig_hooks story_hooks(struct story *s);
+void story_tell(struct story *s);
+
 /* story_uplink.c: the words about the uplink, and about probes through it. */
 const char *story_uplink(struct story *s, const struct words *w);
 const char *story_addresses(struct story *s, const struct words *w);

@@ -2,4 +2,5 @@
 unit_backend = [
 	'backend',
 	'node_of',
+	'wireguard',
 ]

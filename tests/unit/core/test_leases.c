@@ -587,10 +587,33 @@ static void test_a_list_holds_each_subnet_once(void **state)
 	leases_fini(&t);
 }
 
+/* Nodes with flannel get a new key at each boot, for years. */
+static void test_old_offers_take_no_room(void **state _unused_)
+{
+	const struct lease a = lease("10.244.1.0/24", "192.168.0.2", MAC(2));
+	const struct lease b = lease("10.244.2.0/24", "192.168.0.3", MAC(3));
+	const struct offer stays = {.text = "stays"};
+	struct offer offer = {0};
+	struct leases t;
+
+	leases_init(&t);
+	assert_true(leases_put(&t, &a, &stays));
+	for (offer.half[IPV4].port = 1; offer.half[IPV4].port < 10000; offer.half[IPV4].port++) {
+		assert_true(leases_put(&t, &b, &offer));
+		assert_false(leases_put(&t, &b, &offer));
+	}
+	leases_settle(&t);
+	assert_in_range(t.offers.n_bytes, 1, 32768);
+	assert_true(offer_eq(offers_at(&t.offers, t.peers[0].offer), &stays));
+	assert_int_equal(offers_at(&t.offers, t.peers[1].offer)->half[IPV4].port, 9999);
+	leases_fini(&t);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_who_is_a_peer),
+		cmocka_unit_test(test_old_offers_take_no_room),
 		cmocka_unit_test(test_of_two_that_cannot_be_both),
 		cmocka_unit_test(test_of_two_with_one_mac_the_older_stays),
 		cmocka_unit_test(test_our_address_in_a_subnet),

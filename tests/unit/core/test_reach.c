@@ -378,17 +378,17 @@ static void the_table(void **state _unused_)
 	choose(&p, 0, 2);
 	run(&p, &(struct way){0}, &now_ms, 1);
 	text_copy(p.peers[0].version, REACH_VERSION_SIZE, "0.2.0");
-	reach_format(&p.peers[0], now_ms + 300000, &TEXT(text));
+	reach_format(&p.peers[0], now_ms + 300000, false, &TEXT(text));
 	assert_string_equal(text,
 			    "192.168.0.2        10.244.1.0/24      yes         0.30 ms   -     "
 			    "0.2.0    5 min\n");
 	run(&p, &cut, &now_ms, MINUTE);
 	reach_heard(&p, &p.peers[0].node, now_ms); /* it asks our own address */
-	reach_format(&p.peers[0], now_ms, &TEXT(text));
+	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
 	assert_non_null(strstr(text, "the node answers, but not through the pods' network"));
 	assert_non_null(strstr(text, "; try: loden why 10.244.1.0\n"));
 	reach_heard(&p, &p.peers[0].to, now_ms); /* after the first loss */
-	reach_format(&p.peers[0], now_ms, &TEXT(text));
+	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
 	assert_non_null(strstr(text, "its packets arrive here, ours do not arrive there"));
 }
 

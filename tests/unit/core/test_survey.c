@@ -42,7 +42,7 @@ static void sizes(void **state _unused_)
 	measure(&n[4], 500, 0);
 	survey_results(n, ARRAY_SIZE(n), found);
 	for (size_t i = 0; i < ARRAY_SIZE(n); i++)
-		reach_format(&found[i], 0, &t);
+		reach_format(&found[i], 0, false, &t);
 	assert_string_equal(
 		text,
 		"192.168.0.2        10.244.2.0/24      unknown     -         -     -        no "

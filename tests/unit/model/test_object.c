@@ -134,6 +134,8 @@ static const struct {
 	{OBJECT_ROUTE, &by_id, "route 10.244.1.0/24 metric 5 nhid 7"},
 	{OBJECT_ROUTE, &blackhole, "route 10.244.0.0/24 blackhole proto 3"},
 	{OBJECT_ROUTE, &connected, "route 10.244.0.0/24 dev bridge proto 2"},
+	{OBJECT_WG_PEER, &(const struct wg_peer){.dev = DEV_OVERLAY, .psk = WG_PSK_OURS},
+	 "wg_peer AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA= dev flannel.1 allowed none psk"},
 	{OBJECT_NFT_TABLE, &table, "nft_table ip loden"},
 	{OBJECT_NFT_TABLE, &asleep, "nft_table ip6 loden dormant"},
 	{OBJECT_NFT_SET, &peers, "nft_set ip loden_peers peers"},

@@ -10,6 +10,7 @@ unit_wire = [
 	'metrics',
 	'netconf',
 	'nodes',
+	'offers',
 	'page',
 	'pb',
 	'pb_walk',
@@ -75,4 +76,5 @@ unit_wire = [
 	'nl/shaper',
 	'nl/vrf',
 	'nl/watch',
+	'nl/wg',
 ]

@@ -152,7 +152,7 @@ static const struct {
 	/* Other backends: their data is none of our business. */
 	{"{" V4 ",\"BackendType\":\"host-gw\"}", "192.168.64.3 host-gw -"},
 	{"{" V4 ",\"BackendType\":\"ipsec\"}", "192.168.64.3 none -"},
-	{"{" V4 ",\"BackendType\":\"wireguard\",\"BackendData\":{\"PublicKey\":\"x\"}}",
+	{"{" V4 ",\"BackendType\":\"ipsec\",\"BackendData\":{\"PublicKey\":\"x\"}}",
 	 "192.168.64.3 none -"},
 	{"{" V4 ",\"BackendType\":\"VXLAN\"}", "192.168.64.3 none -"},
 	/* No MAC: lease_check() refuses it, by name. */

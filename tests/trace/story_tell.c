@@ -1,0 +1,175 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes down what the brain does. */
+#include "story.h"
+
+#include <string.h>
+
+#include "backend/backend.h"
+
+static const struct devmap *devs(const struct story *s)
+{
+	return &s->kernel.devs;
+}
+
+static bool has_key(const struct story *s)
+{
+	const struct netconf *net = brain_config(s->rig.brain);
+
+	return net && net->backend == BACKEND_WIREGUARD;
+}
+
+static void on_dump(void *arg, unsigned kinds)
+{
+	struct story *s = arg;
+
+	fprintf(s->out, "  %lu dump", (unsigned long)s->rig.now_ms);
+	for (int kind = 0; kind < OBJECT__COUNT && kinds != OBJECT_ALL; kind++) {
+		if ((kinds & OBJECT_BIT(kind)) && (kind != OBJECT_WG_PEER || has_key(s)))
+			fprintf(s->out, " %s", object_kind_name(kind));
+	}
+	fprintf(s->out, kinds == OBJECT_ALL ? " all\n" : "\n");
+}
+
+static void on_plan(void *arg, const struct plan *plan, const struct repair *repair)
+{
+	struct story *s = arg;
+	char line[1024];
+
+	if (repair) {
+		fprintf(s->out, "  repair %u: %s", repair->n_ops, repair->what);
+		if (repair->who.pid)
+			fprintf(s->out, ", by %u %s%s%s", repair->who.pid, repair->who.comm,
+				repair->who.unit[0] ? " of " : "", repair->who.unit);
+		fprintf(s->out, "\n");
+	}
+	for (size_t i = 0, n; i < plan->n; i += n) {
+		const struct op *op = &plan->ops[i];
+
+		for (n = 1; i + n < plan->n; n++) {
+			const struct op *next = &plan->ops[i + n];
+
+			if (next->verb != op->verb || next->object.kind != op->object.kind)
+				break;
+		}
+		for (size_t j = i; j < i + n && (j < i + 1 || n <= 4); j++) {
+			struct text t = TEXT(line);
+
+			op_format(&plan->ops[j], devs(s), &t);
+			fprintf(s->out, "  plan %s\n", line);
+		}
+		if (n > 4)
+			fprintf(s->out, "  plan … and %zu more such\n", n - 1);
+	}
+}
+
+static void on_failure(void *arg, const struct op *op, const struct op_failure *f)
+{
+	struct story *s = arg;
+	char line[64];
+	struct text t = TEXT(line);
+
+	text_add(&t, "%s.%s ", object_kind_name(op->object.kind), op_verb_names[op->verb]);
+	object_format_key(&op->object, devs(s), &t);
+	fprintf(s->out, "  refused %s: %s\n", line, f->text);
+}
+
+static void on_publish(void *arg, const struct lease *l)
+{
+	struct story *s = arg;
+	char ip[IP_STRLEN], mac[MAC_STRLEN];
+	const struct offer *offer = brain_offer(s->rig.brain);
+	const char *before = "  publish ";
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct lease_half *half = &l->half[v6];
+
+		if (!ip_is_set(&half->public_ip))
+			continue;
+		fprintf(s->out, "%s%s", before, ip_format(&half->public_ip, ip));
+		if (mac_is_set(&half->mac))
+			fprintf(s->out, " mac %s", mac_format(&half->mac, mac));
+		if (has_key(s))
+			fprintf(s->out, " key %.4s port %u",
+				wg_key_format(&offer->half[v6].key, (char[WG_KEY_STRLEN]){0}),
+				offer->half[v6].port);
+		before = ", ";
+	}
+	fprintf(s->out, "\n");
+}
+
+static void on_command(void *arg, const struct command *c)
+{
+	static const char *const names[COMMAND__COUNT] = {"pre", "post", "add", "remove"};
+	struct story *s = arg;
+	char subnet[CIDR_STRLEN], ip[IP_STRLEN];
+
+	s->command_runs = true;
+	fprintf(s->out, "  %lu run %s", (unsigned long)s->rig.now_ms, names[c->kind]);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (cidr_is_set(&c->node.subnet[v6]))
+			fprintf(s->out, " %s at %s", cidr_format(&c->node.subnet[v6], subnet),
+				ip_format(&c->node.public_ip[v6], ip));
+	}
+	fprintf(s->out, "%s%s\n", c->data[0] ? " data " : "", c->data);
+}
+
+static void on_relist(void *arg)
+{
+	struct story *s = arg;
+
+	fprintf(s->out, "  %lu relist\n", (unsigned long)s->rig.now_ms);
+}
+
+static void on_dropped(void *arg, const char *why)
+{
+	struct story *s = arg;
+
+	fprintf(s->out, "  dropped: %s\n", why);
+}
+
+void story_tell(struct story *s)
+{
+	char line[sizeof(s->status)];
+	struct text t = TEXT(line);
+	struct status st;
+
+	if (!s->running)
+		return;
+	brain_status(s->rig.brain, s->rig.now_ms, &st);
+	text_add(&t, "%s", st.ready == READY_YES ? "ready" : "not ready");
+	if (st.problem[0])
+		text_add(&t, ": %s", st.problem);
+	if (st.have_lease)
+		text_add(&t, "; %zu of %zu peers verified, generation %lu", st.n_verified,
+			 st.n_peers, (unsigned long)st.generation);
+	if (st.families[FAMILY_V6].enabled)
+		text_add(&t, "; IPv4 %s, IPv6 %s",
+			 st.families[FAMILY_V4].works ? "works" : "does not",
+			 st.families[FAMILY_V6].works ? "works" : "does not");
+	if (strcmp(line, s->status) != 0)
+		fprintf(s->out, "  status %s\n", line);
+	memcpy(s->status, line, sizeof(line));
+	if (strcmp(st.notes, s->notes) != 0) {
+		if (!st.notes[0])
+			fprintf(s->out, "  note nothing more\n");
+		for (const char *p = st.notes; *p; p += strcspn(p, "\n") + 1)
+			fprintf(s->out, "  note %.*s\n", (int)strcspn(p, "\n"), p);
+	}
+	memcpy(s->notes, st.notes, sizeof(s->notes));
+}
+
+struct rig_hooks story_hooks(struct story *s)
+{
+	return (struct rig_hooks){
+		.arg = s,
+		.dump = on_dump,
+		.plan = on_plan,
+		.failure = on_failure,
+		.publish = on_publish,
+		.relist = on_relist,
+		.command = on_command,
+		.dropped = on_dropped,
+		.witnesses = story_on_witnesses,
+		.choose = story_on_choose,
+	};
+}
