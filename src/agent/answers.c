@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/conf.h"
+#include "agent/handshakes.h"
 #include "agent/impl.h"
 #include "agent/plan.h"
 #include "backend/backend.h"
@@ -149,7 +150,11 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 {
 	const struct agent *a = arg;
 	const size_t n = reach_agent_peers(a->reach, ret);
+	struct arena arena = {0};
+	struct reach_handshakes last = handshakes_read(brain_config(a->brain), &arena);
 
+	reach_handshakes_give(&last, ret, n);
+	arena_fini(&arena);
 	for (size_t i = 0; i < n; i++)
 		text_copy(ret[i].version, sizeof(ret[i].version), version_of(a, ret[i].id));
 	if (!a->reach)
@@ -184,6 +189,19 @@ static void tell_all_nodes(void *arg, FILE *out)
 	}
 }
 
+static void tell_handshakes(void *arg, FILE *out)
+{
+	const struct agent *a = arg;
+	struct arena arena = {0};
+	const struct reach_handshakes all = handshakes_read(brain_config(a->brain), &arena);
+	char subnet[CIDR_STRLEN];
+
+	for (size_t i = 0; i < all.n; i++)
+		fprintf(out, "%s %lld\n", cidr_format(&all.of[i].subnet, subnet),
+			all.of[i].last.state == REACH_HANDSHAKE_MADE ? all.of[i].last.age_s : -1ll);
+	arena_fini(&arena);
+}
+
 struct front_conf answers_front(struct agent *a)
 {
 	return (struct front_conf){
@@ -196,5 +214,6 @@ struct front_conf answers_front(struct agent *a)
 		.rotate_key = rotate_key,
 		.peers = give_peers,
 		.all_nodes = tell_all_nodes,
+		.handshakes = tell_handshakes,
 	};
 }

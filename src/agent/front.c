@@ -91,11 +91,14 @@ static void print_nodes(struct front *f, FILE *out)
 	char screen[SCREEN_MAX] = "";
 	struct text t = TEXT(screen);
 	const size_t n = f->conf.peers(f->conf.arg, peers, &t);
+	bool greets = false;
 
-	if (n)
-		reach_format_head(now_ms, &t);
 	for (size_t i = 0; i < n; i++)
-		reach_format(&peers[i], now_ms, &t);
+		greets |= peers[i].handshake.state != REACH_HANDSHAKE_UNKNOWN;
+	if (n)
+		reach_format_head(now_ms, greets, &t);
+	for (size_t i = 0; i < n; i++)
+		reach_format(&peers[i], now_ms, greets, &t);
 	fputs(screen, out);
 }
 
@@ -258,10 +261,10 @@ static void answer_nodes(struct front *f, bool json, FILE *out)
 	free(text);
 }
 
-static void answer_all_nodes(struct front *f, FILE *out)
+static void answer_lines(struct front *f, void (*write)(void *arg, FILE *out), FILE *out)
 {
 	fprintf(out, "%d\n", FRONT_READY);
-	f->conf.all_nodes(f->conf.arg, out);
+	write(f->conf.arg, out);
 }
 
 static void answer_rotate_key(struct front *f, FILE *out)
@@ -275,6 +278,7 @@ static void answer_rotate_key(struct front *f, FILE *out)
 static void answer(void *arg, const struct serve_request *from, FILE *out)
 {
 	const char *request = from->text;
+	struct front *f = arg;
 
 	if (!strcmp(request, "status\n"))
 		answer_status(arg, false, out);
@@ -287,7 +291,9 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 	else if (!strcmp(request, "nodes json\n"))
 		answer_nodes(arg, true, out);
 	else if (!strcmp(request, "peers\n"))
-		answer_all_nodes(arg, out);
+		answer_lines(f, f->conf.all_nodes, out);
+	else if (!strcmp(request, "handshakes\n"))
+		answer_lines(f, f->conf.handshakes, out);
 	else if (text_begins(request, "facts "))
 		answer_node_of(arg, request + 6, out);
 	else if (!strcmp(request, "plan\n"))
@@ -301,7 +307,7 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 	else
 		fprintf(out,
 			"%d\nthis agent (version %s) answers only: status, status json, facts, "
-			"nodes, peers, plan, rotate-key, alive\n",
+			"nodes, peers, handshakes, plan, rotate-key, alive\n",
 			FRONT_NO_AGENT, LODEN_VERSION);
 }
 

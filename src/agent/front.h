@@ -6,10 +6,10 @@
  * for systemd. It also logs each change of readiness or of its cause.
  *
  * Protocol of <run-dir>/loden.sock (mode 0660): the client sends one line: "status", "status json",
- * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "plan", "plan CONFIGURATION"
- * (net-conf.json in one line), "rotate-key" or "alive". The first line of the answer is the exit
- * code for the client, the rest is the text to print. So the client can be of another version than
- * the agent.
+ * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "handshakes", "plan", "plan
+ * CONFIGURATION" (net-conf.json in one line), "rotate-key" or "alive". The first line of the answer
+ * is the exit code for the client, the rest is the text to print. So the client can be of another
+ * version than the agent.
  *
  * The network does not need any of this. If the socket or a port is not available, the status gets
  * a note, and the agent tries again.
@@ -42,6 +42,8 @@ struct front_conf {
 	size_t (*peers)(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why);
 	/* Writes a line for each other node (core/reach/survey.h). */
 	void (*all_nodes)(void *arg, FILE *out);
+	/* Writes "SUBNET SECONDS" for the last handshake with each node; -1 = there was none. */
+	void (*handshakes)(void *arg, FILE *out);
 };
 
 struct front;

@@ -7,6 +7,7 @@ agent_sources = files(
 	'confine.c',
 	'extension.c',
 	'front.c',
+	'handshakes.c',
 	'iface_flags.c',
 	'journal.c',
 	'lease_record.c',

@@ -8,8 +8,8 @@
  *
  *	1. flannel's file, /run/flannel/wgkey or $WIREGUARD_KEY_FILE
  *	2. the key of the link
- *	3. <state-dir>/wgkey, a copy for the time after a reboot. Its second line names the machine, so
- *	   that a clone of the disk does not use it
+ *	3. <state-dir>/wgkey, a copy for the time after a reboot. Its second line names the
+ *	   machine, so that a clone of the disk does not use it
  *	4. a new one
  */
 

@@ -6,7 +6,7 @@
  *
  *	its lease has another address	it gets that endpoint, and a handshake
  *	the link was down		a handshake: the peer does not know that its session is gone
- *	it does not answer		it is made anew, with the endpoint of its lease and a handshake
+ *	it does not answer		it is made anew, and gets both
  *	it is idle			it is made anew, once
  *
  * The kernel remembers the time in a peer's last request for a handshake, and ignores earlier ones.

@@ -123,7 +123,7 @@ struct link {
 /* The smallest change that turns `have` into `want`. */
 enum link_change {
 	LINK_SAME,
-	LINK_SET, /* change name, MTU, MAC address, up, alias, learning, or WireGuard's key and port */
+	LINK_SET,      /* change name, MTU, MAC address, up, alias, learning, key or its port */
 	LINK_RECREATE, /* delete and create: another kind, VNI, port, local, lower, flag */
 };
 /* A wanted MAC address that is unset, or a wanted MTU of 0, equals any. If `why` is not NULL, adds

@@ -2,6 +2,7 @@
 #include "model/reach.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
 #define HEARD_MS 30000 /* a node sends more often */
 
@@ -54,27 +55,66 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 		text_add(t, "%s", words[cause]);
 }
 
-#define COLUMNS "%-18s %-18s %-11s %-9s %-5s %-*s"
-
-void reach_format_head(uint64_t now_ms, struct text *t)
+void reach_format_handshake(const struct reach_handshake *h, struct text *t)
 {
-	text_add(t, COLUMNS "%s\n", "NODE", "SUBNET", "ANSWERS", "AFTER", "MTU", now_ms ? 9 : 0,
+	if (h->state == REACH_HANDSHAKE_MADE)
+		text_add_duration(t, h->age_s * 1000ull);
+	text_add(t, "%s", h->state == REACH_HANDSHAKE_MADE ? " ago" : h->state ? "never" : "-");
+}
+
+void reach_handshakes_add(struct reach_handshakes *all, const struct cidr *subnet,
+			  struct reach_handshake last, struct arena *a)
+{
+	all->of = arena_room(a, all->of, all->n, &all->room, sizeof(*all->of));
+	all->of[all->n++] = (struct reach_handshake_of){*subnet, last};
+}
+
+/* The subnet is the first member. */
+static int by_subnet(const void *a, const void *b)
+{
+	return cidr_cmp(a, b);
+}
+
+void reach_handshakes_give(struct reach_handshakes *all, struct reach_peer *peers, size_t n)
+{
+	if (!all->n)
+		return;
+	qsort(all->of, all->n, sizeof(*all->of), by_subnet);
+	for (size_t i = 0; i < n; i++) {
+		const struct reach_handshake_of *found =
+			bsearch(&peers[i].subnet, all->of, all->n, sizeof(*all->of), by_subnet);
+
+		if (found)
+			peers[i].handshake = found->last;
+	}
+}
+
+#define COLUMNS		  "%-18s %-18s %-11s %-9s %-5s %-*s%-*s"
+#define HANDSHAKE_COLUMNS 17
+
+void reach_format_head(uint64_t now_ms, bool greets, struct text *t)
+{
+	text_add(t, COLUMNS "%s\n", "NODE", "SUBNET", "ANSWERS", "AFTER", "MTU",
+		 greets ? HANDSHAKE_COLUMNS : 0, greets ? "HANDSHAKE" : "", now_ms ? 9 : 0,
 		 "VERSION", now_ms ? "SINCE" : "");
 }
 
-void reach_format(const struct reach_peer *p, uint64_t now_ms, struct text *t)
+void reach_format(const struct reach_peer *p, uint64_t now_ms, bool greets, struct text *t)
 {
+	char handshake[32] = "";
 	char node[IP_STRLEN], subnet[CIDR_STRLEN], took[16] = "-", mtu[12] = "-", why[240] = "";
 
 	reach_explain(p, now_ms, &TEXT(why));
+	if (greets)
+		reach_format_handshake(&p->handshake, &TEXT(handshake));
 	if (p->took_us)
 		snprintf(took, sizeof(took), "%u.%02u ms", p->took_us / 1000,
 			 p->took_us % 1000 / 10);
 	if (p->fits_bytes)
 		snprintf(mtu, sizeof(mtu), "%u", p->fits_bytes);
 	text_add(t, COLUMNS, ip_format(&p->node, node), cidr_format(&p->subnet, subnet),
-		 reach_state_names[p->state], took, mtu, now_ms || why[0] ? 9 : 0,
-		 p->version[0] ? p->version : "-");
+		 reach_state_names[p->state], took, mtu, greets ? HANDSHAKE_COLUMNS : 0, handshake,
+		 now_ms || why[0] ? 9 : 0, p->version[0] ? p->version : "-");
 	if (now_ms && p->since_ms)
 		text_add_duration(t, now_ms - p->since_ms);
 	else if (now_ms)

@@ -3,6 +3,7 @@
 #define MODEL_REACH_H
 /* What the agent has measured about the way to another node, and back. */
 
+#include "base/arena.h"
 #include "base/text.h"
 #include "model/link.h"
 
@@ -36,6 +37,17 @@ enum reach_cause {
 	REACH_CAUSE__COUNT,
 };
 
+/* The last one of WireGuard. */
+struct reach_handshake {
+	enum _packed_ {
+		REACH_HANDSHAKE_UNKNOWN, /* also with other backends */
+		REACH_HANDSHAKE_NEVER,
+		REACH_HANDSHAKE_MADE,
+	} state;
+
+	uint32_t age_s;
+};
+
 struct reach_peer {
 	struct cidr subnet;
 	struct ip node; /* its public address */
@@ -49,6 +61,7 @@ struct reach_peer {
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
 	/* Of Loden there; "" = unknown, as with flannel. Has no characters to escape. */
 	char version[REACH_VERSION_SIZE];
+	struct reach_handshake handshake;
 	/* The largest packet that arrives, if links between the nodes carry less than their
 	 * interfaces say; else 0. */
 	uint32_t mtu_bytes;
@@ -70,9 +83,25 @@ enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms);
 /* In words, with what to do; "" for REACH_FINE. */
 void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t);
 /* The table for people: its head, and a line for a peer. now_ms 0 = all was measured right now, so
- * there is no column SINCE. */
-void reach_format_head(uint64_t now_ms, struct text *t);
-void reach_format(const struct reach_peer *p, uint64_t now_ms, struct text *t);
+ * there is no column SINCE. `greets`: there is a column HANDSHAKE. */
+void reach_format_head(uint64_t now_ms, bool greets, struct text *t);
+void reach_format(const struct reach_peer *p, uint64_t now_ms, bool greets, struct text *t);
+/* "12 s ago", "never", or "-". */
+void reach_format_handshake(const struct reach_handshake *h, struct text *t);
+
+struct reach_handshakes {
+	struct reach_handshake_of {
+		struct cidr subnet;
+		struct reach_handshake last;
+	} *of;
+
+	size_t n, room;
+};
+
+void reach_handshakes_add(struct reach_handshakes *all, const struct cidr *subnet,
+			  struct reach_handshake last, struct arena *a);
+/* Gives each peer its own. Sorts `all`. */
+void reach_handshakes_give(struct reach_handshakes *all, struct reach_peer *peers, size_t n);
 
 /* What the kernel's objects need because of it. */
 struct reach_needs {

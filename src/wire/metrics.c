@@ -119,6 +119,14 @@ static void held_back_total(struct text *t, const char *name, const struct statu
 		add_number(t, name, s->n_held_back);
 }
 
+static void handshakes(struct text *t, const char *name, const struct status *s)
+{
+	if (!wg_key_is_set(&s->public_key))
+		return;
+	add_labelled(t, name, "state", "made", s->n_greeted);
+	add_labelled(t, name, "state", "unanswered", s->n_unanswered);
+}
+
 static void heals_total(struct text *t, const char *name, const struct status *s)
 {
 	for (size_t i = 0; i < s->n_heals; i++) {
@@ -211,6 +219,10 @@ const struct metrics_row metrics_table[] = {
 	 "Packets that these have held back, because they would have left in clear, or came in "
 	 "clear",
 	 held_back_total},
+	{"loden_handshakes", "gauge", "state",
+	 "WireGuard peers at the last check. made: there has been a handshake; unanswered: packets "
+	 "go there, and none comes back",
+	 handshakes},
 	{"loden_heals_total", "counter", "kind,actor",
 	 "Repairs, by the kind of object and by the program that made the change. The actor is "
 	 "empty if that program is not known",

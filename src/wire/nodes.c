@@ -19,15 +19,21 @@ static json_t *node_json(const struct reach_peer *p, uint64_t now_ms)
 		[REACH_SILENT] = "no",
 	};
 	char node[IP_STRLEN], subnet[CIDR_STRLEN], why[240] = "";
+	json_t *o;
 
 	static_assert(ARRAY_SIZE(answers) == REACH__COUNT, "a state without a name");
 	reach_explain(p, now_ms, &TEXT(why));
-	return json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o, s:o}", "node",
-			 ip_format(&p->node, node), "subnet", cidr_format(&p->subnet, subnet),
-			 "answers", answers[p->state], "why", why, "round_trip_us",
-			 number(p->took_us), "mtu", number(p->fits_bytes), "loden_version",
-			 p->version[0] ? json_string(p->version) : json_null(), "age_ms",
-			 number(p->since_ms ? now_ms - p->since_ms : 0));
+	o = json_pack("{s:s, s:s, s:s, s:s, s:o, s:o, s:o, s:o}", "node", ip_format(&p->node, node),
+		      "subnet", cidr_format(&p->subnet, subnet), "answers", answers[p->state],
+		      "why", why, "round_trip_us", number(p->took_us), "mtu", number(p->fits_bytes),
+		      "loden_version", p->version[0] ? json_string(p->version) : json_null(),
+		      "age_ms", number(p->since_ms ? now_ms - p->since_ms : 0));
+	if (p->handshake.state != REACH_HANDSHAKE_UNKNOWN)
+		json_object_set_new(o, "handshake_age_ms",
+				    p->handshake.state == REACH_HANDSHAKE_MADE
+					    ? json_integer(p->handshake.age_s * 1000ll)
+					    : json_null());
+	return o;
 }
 
 char *nodes_json(const struct reach_peer *peers, size_t n, uint64_t now_ms)

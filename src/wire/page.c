@@ -260,6 +260,11 @@ static void add_peer(struct text *t, const struct page *p, const struct reach_pe
 	if (peer->took_us)
 		text_add(t, " <small>after %u.%02u ms</small>", peer->took_us / 1000,
 			 peer->took_us % 1000 / 10);
+	if (peer->handshake.state != REACH_HANDSHAKE_UNKNOWN) {
+		text_add(t, " <small>handshake ");
+		reach_format_handshake(&peer->handshake, t);
+		text_add(t, "</small>");
+	}
 	text_add(t, "</td><td>");
 	if (peer->since_ms)
 		text_add_duration(t, now_ms - peer->since_ms);

@@ -59,20 +59,31 @@ static json_t *uplink_json(const struct uplink *u)
 
 static json_t *backend_json(const struct status *s)
 {
+	char key[WG_KEY_STRLEN];
 	struct transport t;
 	uint16_t port;
+	json_t *o;
 
 	if (!s->have_config)
 		return json_null();
 	t = backend_transport(&s->config);
 	port = t.port[netconf_leads6(&s->config)];
-	return json_pack(
-		"{s:s, s:o, s:o, s:i, s:o, s:o, s:o}", "type", backend_name(s->config.backend),
-		"vni", t.kind == LINK_VXLAN ? json_integer(t.vni) : json_null(), "port",
-		port ? json_integer(port) : json_null(), "mtu", (int)s->pod_mtu_bytes[IPV4],
-		"vtep_mac", mac_json(&s->mac[IPV4]), "mtu6",
-		s->pod_mtu_bytes[IPV6] ? json_integer(s->pod_mtu_bytes[IPV6]) : json_null(),
-		"vtep_mac6", mac_json(&s->mac[IPV6]));
+	o = json_pack("{s:s, s:o, s:o, s:i, s:o, s:o, s:o}", "type",
+		      backend_name(s->config.backend), "vni",
+		      t.kind == LINK_VXLAN ? json_integer(t.vni) : json_null(), "port",
+		      port ? json_integer(port) : json_null(), "mtu", (int)s->pod_mtu_bytes[IPV4],
+		      "vtep_mac", mac_json(&s->mac[IPV4]), "mtu6",
+		      s->pod_mtu_bytes[IPV6] ? json_integer(s->pod_mtu_bytes[IPV6]) : json_null(),
+		      "vtep_mac6", mac_json(&s->mac[IPV6]));
+	if (wg_key_is_set(&s->public_key)) {
+		json_object_set_new(o, "public_key",
+				    json_string(wg_key_format(&s->public_key, key)));
+		json_object_set_new(o, "peers_with_handshake",
+				    json_integer((json_int_t)s->n_greeted));
+		json_object_set_new(o, "peers_unanswered",
+				    json_integer((json_int_t)s->n_unanswered));
+	}
+	return o;
 }
 
 static json_t *lease_json(const struct status *s)
@@ -322,8 +333,8 @@ static void add_uplink(struct text *t, const struct status *s)
 
 static void add_backend(struct text *t, const struct status *s)
 {
+	char mac[MAC_STRLEN], key[WG_KEY_STRLEN];
 	struct transport transport;
-	char mac[MAC_STRLEN];
 
 	if (!s->have_config)
 		return;
@@ -335,6 +346,8 @@ static void add_backend(struct text *t, const struct status *s)
 		text_add(t, ", port %u", transport.port[netconf_leads6(&s->config)]);
 	if (s->pod_mtu_bytes[IPV4])
 		text_add(t, ", MTU %u", s->pod_mtu_bytes[IPV4]);
+	if (wg_key_is_set(&s->public_key))
+		text_add(t, ", key %s", wg_key_format(&s->public_key, key));
 	if (mac_is_set(&s->mac[IPV4]))
 		text_add(t, ", MAC %s", mac_format(&s->mac[IPV4], mac));
 	if (s->pod_mtu_bytes[IPV6] && mac_is_set(&s->mac[IPV6]))

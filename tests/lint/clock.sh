@@ -6,7 +6,7 @@
 . "$(dirname "$0")/lib.sh"
 
 may='src/os/logger.c src/agent/process.c src/agent/saved.c src/os/net/tls.c src/agent/kube/own.c'
-may="$may src/agent/recorder.c src/agent/cli/history.c src/agent/front.c"
+may="$may src/agent/recorder.c src/agent/cli/history.c src/agent/front.c src/agent/handshakes.c"
 may="$may src/os/net/ping.c src/agent/kube/events.c src/agent/kube/exec.c src/os/doctor/certificate.c"
 
 # shellcheck disable=SC2086 # words

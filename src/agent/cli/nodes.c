@@ -125,12 +125,41 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 	return code == FRONT_READY ? 0 : -EPROTO;
 }
 
-static void print(const struct tour *t, bool json)
+/* After the tour, whose packets cause handshakes. False: the backend has none. */
+static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t n)
+{
+	int code;
+	FILE *answer = commands_ask(run_dir, "handshakes\n", &code, NULL);
+	struct reach_handshakes all = {0};
+	struct arena arena = {0};
+	char line[200];
+
+	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+		char *rest, *word = strtok_r(line, " ", &rest);
+		const long long age_s = word ? strtoll(rest, NULL, 10) : -1;
+		const struct reach_handshake last = {age_s < 0 ? REACH_HANDSHAKE_NEVER
+							       : REACH_HANDSHAKE_MADE,
+						     (uint32_t)MAX(age_s, 0)};
+		struct cidr subnet;
+
+		if (word && cidr_parse(word, &subnet))
+			reach_handshakes_add(&all, &subnet, last, &arena);
+	}
+	if (answer)
+		fclose(answer);
+	reach_handshakes_give(&all, peers, n);
+	arena_fini(&arena);
+	return all.n > 0;
+}
+
+static void print(const struct tour *t, const char *run_dir, bool json)
 {
 	struct reach_peer *found = MUST(calloc(t->n + 1, sizeof(*found)));
 	char line[400], *text;
+	bool greets;
 
 	survey_results(t->nodes, t->n, found);
+	greets = add_handshakes(run_dir, found, t->n);
 	if (json) {
 		text = nodes_json(found, t->n, 0);
 		puts(text);
@@ -138,11 +167,11 @@ static void print(const struct tour *t, bool json)
 	} else if (!t->n) {
 		puts("No other node is known yet.");
 	} else {
-		reach_format_head(0, &TEXT(line));
+		reach_format_head(0, greets, &TEXT(line));
 		fputs(line, stdout);
 	}
 	for (size_t i = 0; i < t->n && !json; i++) {
-		reach_format(&found[i], 0, &TEXT(line));
+		reach_format(&found[i], 0, greets, &TEXT(line));
 		fputs(line, stdout);
 	}
 	free(found);
@@ -162,7 +191,7 @@ static int measure_all(const char *run_dir, bool json)
 	while (make_pass(&t))
 		;
 	show_progress(&t, t.n);
-	print(&t, json);
+	print(&t, run_dir, json);
 	ping_close(&t.ping);
 	free(t.nodes);
 	free(t.sent_us);
