@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/adopt.h"
 
+#include <stdlib.h>
+
 /* linux/rtnetlink.h: the kernel made the route, for an address or after a router advertisement. */
 #define RTPROT_KERNEL 2
 #define RTPROT_RA     9
@@ -13,6 +15,41 @@ static bool covers(const struct cidr *network, const struct cidr *c)
 static bool in_network(const struct adopt *rule, const struct cidr *c)
 {
 	return covers(&rule->network[!ip_is_v4(&c->ip)], c);
+}
+
+/* The subnet is the first member. */
+static int by_subnet(const void *a, const void *b)
+{
+	return cidr_cmp(a, b);
+}
+
+void adopt_ways(struct adopt *rule, const struct peer *peers, size_t n, bool encrypted,
+		struct arena *a)
+{
+	rule->n_subnets = 0;
+	if (!encrypted && !rule->changing)
+		return;
+	rule->subnets = arena_array(a, struct adopt_subnet, IPV__COUNT * n + 1);
+	for (size_t i = 0; i < IPV__COUNT * n; i++) {
+		const struct peer *p = &peers[i / IPV__COUNT];
+		const struct cidr *subnet = &p->lease.half[i % IPV__COUNT].subnet;
+
+		if (p->state[i % IPV__COUNT] == (encrypted ? PEER_OK : PEER_OTHER) &&
+		    cidr_is_set(subnet))
+			rule->subnets[rule->n_subnets++] = (struct adopt_subnet){
+				*subnet, encrypted ? ADOPT_WAY_SEALED : ADOPT_WAY_EARLIER};
+	}
+	qsort(rule->subnets, rule->n_subnets, sizeof(*rule->subnets), by_subnet);
+}
+
+static enum adopt_way way_to(const struct adopt *rule, const struct cidr *dst)
+{
+	const struct adopt_subnet *found =
+		rule->n_subnets
+			? bsearch(dst, rule->subnets, rule->n_subnets, sizeof(*found), by_subnet)
+			: NULL;
+
+	return found ? found->way : ADOPT_WAY_NONE;
 }
 
 static bool link_may_go(const struct adopt *rule, const struct link *l)
@@ -37,8 +74,12 @@ static bool addr_may_go(const struct adopt *rule, const struct addr *a)
 
 static bool route_may_go(const struct adopt *rule, const struct route *r)
 {
-	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA)
+	const enum adopt_way way = way_to(rule, &r->dst);
+
+	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA || way == ADOPT_WAY_EARLIER)
 		return false;
+	if (way == ADOPT_WAY_SEALED && r->type == ROUTE_UNICAST)
+		return true;
 	if (dev_is_overlay(r->dev))
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
 	if (r->type == ROUTE_UNREACHABLE && r->proto == ROUTE_PROTO_LODEN &&
@@ -101,6 +142,8 @@ bool adopt_is_flannel_firewall(const struct object *have)
 
 static bool serves_peers(const struct object *o)
 {
+	if (o->kind == OBJECT_ROUTE) /* but one route can lead to all of them */
+		return dev_is_overlay(o->route->dev) && !ip_is_set(&o->route->via);
 	return object_is_for_peer(o) || dev_is_overlay(object_dev(o));
 }
 

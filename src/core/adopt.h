@@ -23,7 +23,9 @@
  *			them when a node has a new key. Others are an administrator's
  *	route		on links of the overlay those inside Network and those with our mark, but
  *			not the kernel's own. On other links those inside Network with our mark.
- *			Others are an administrator's, on our links, too
+ *			With a backend that encrypts, all to the subnet of a peer: they would take
+ *			its packets away from the link. Others are an administrator's, on our links,
+ *			too
  *	nft_table	our own, and flannel's if we have rules for the same
  *	nft_set, nft_element, nft_chain
  *			all: only those in our own tables are dumped. But the plugin portmap has
@@ -38,6 +40,19 @@
  */
 
 #include "core/want/hostports.h"
+#include "model/lease.h"
+
+/* How the pods of a lease are reached. */
+enum _packed_ adopt_way {
+	ADOPT_WAY_NONE,
+	ADOPT_WAY_EARLIER, /* its node has another backend: as before, until all nodes agree */
+	ADOPT_WAY_SEALED,  /* only through the overlay's link, which encrypts */
+};
+
+struct adopt_subnet {
+	struct cidr subnet;
+	enum adopt_way way;
+};
 
 struct adopt {
 	struct cidr network[IPV__COUNT]; /* the cluster's; unset = none */
@@ -48,8 +63,10 @@ struct adopt {
 	/* The backend needs no link for the family. If it needs none at all, the links of an
 	 * earlier backend stay while other nodes may still send through them. */
 	bool no_overlay[IPV__COUNT], overlay_in_use;
-	/* The network changes its backend, and some nodes have another one than we. They are
-	 * reached as before until all nodes agree. */
+	/* Those with a way, sorted. Other objects than routes do not show whose they are: all of
+	 * them stay while some node is reached as before. */
+	struct adopt_subnet *subnets;
+	size_t n_subnets;
 	bool changing;
 	const struct hostports_memory *hostports; /* NULL = none */
 	bool uninstall;
@@ -58,6 +75,10 @@ struct adopt {
 	 * the same may be deleted. */
 	bool masquerades, accepts;
 };
+
+/* Sets rule->subnets, after leases_judge(). */
+void adopt_ways(struct adopt *rule, const struct peer *peers, size_t n, bool encrypted,
+		struct arena *a);
 
 /* May `have`, which is not wanted, be deleted? */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);

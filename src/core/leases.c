@@ -688,7 +688,7 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 			 "%zu node(s) have another BackendType than %s and are left out: %s%s\n",
 			 j.n_other, backend_name(self->net->backend),
 			 cidr_format(&j.other->half[self->leads6].subnet, subnet),
-			 j.n_changing
+			 j.n_changing && !backend_transport(self->net).encrypted
 				 ? "; routes that this node had to them stay until their agents "
 				   "have restarted"
 				 : "");

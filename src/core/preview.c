@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/preview.h"
 
+#include "backend/backend.h"
+
 /* Longer than each wait that delays a part of the plan. */
 #define SETTLED_MS 60000
 
@@ -32,6 +34,9 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 	for (size_t i = 0; i < known.n; i++) {
 		struct lease l = known.peers[i].lease;
 
+		/* Its key is not known before its agent has restarted. */
+		if (l.backend != net->backend && backend_transport(net).encrypted)
+			continue;
 		if (l.backend != 0)
 			l.backend = net->backend;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)

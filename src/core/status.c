@@ -244,7 +244,8 @@ static void say_measured(const struct brain *b, struct text *t)
 			 backend_transport(&l->net).unrouted
 				 ? ". Find"
 				 : ", so the route there has that MTU. For full speed find");
-	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0])
+	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] &&
+	    backend_transport(&l->net).kind == LINK_VXLAN)
 		text_add(t,
 			 "packets get lost if the network card makes their checksums, so %s makes "
 			 "them: ethtool -K %s tx off\n",

@@ -58,6 +58,7 @@ static void judge(struct brain *b, const struct netconf *net)
 		.offer = &w->offer,
 		.leads6 = netconf_leads6(&l->net),
 	};
+	bool changing;
 
 	arena_reset(&b->pass.arena);
 	leases_judge(&l->leases, &self, &b->pass.arena, &notes, &w->verdict);
@@ -67,9 +68,11 @@ static void judge(struct brain *b, const struct netconf *net)
 	w->spread = choose_spread(b);
 	if (wanted_gaps(b))
 		b->changed |= OBJECT_BIT(OBJECT_NFT_CHAIN);
-	if (w->rule.changing != (w->verdict.n_changing > 0))
+	/* No earlier way gets past the seal. */
+	changing = w->verdict.n_changing > 0 && !backend_transport(net).encrypted;
+	if (w->rule.changing != changing)
 		b->changed |= OBJECT_ALL; /* affects which objects may be deleted */
-	w->rule.changing = w->verdict.n_changing > 0;
+	w->rule.changing = changing;
 	for (int v6 = 0; v6 < 2; v6++) {
 		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
 
@@ -173,6 +176,7 @@ void wanted_build(struct brain *b)
 	in = input(b, &net);
 	want_build(&in, &w->arena, &w->state);
 	silence_follow(&b->silence, &w->state);
+	adopt_ways(&w->rule, in.peers, in.n_peers, transport.encrypted, &w->arena);
 	use_networks(&w->rule, &l->net);
 	w->rule.hostports = &l->hostports;
 	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !net.enabled[IPV4];

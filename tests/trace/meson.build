@@ -74,6 +74,7 @@ foreach story : [
 	'war',
 	'what-status-says',
 	'wireguard',
+	'wireguard-arrives',
 	'wireguard-modes',
 	'wireguard-one-key',
 	'wireguard-silence',
