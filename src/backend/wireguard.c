@@ -196,12 +196,11 @@ static void want_peers(const struct backend_input *in, struct arena *a, struct n
 	ret->of[OBJECT_WG_PEER].n = join_halves(peers, n);
 }
 
-static void want_route(const struct backend_input *in, const struct cidr *dst, struct arena *a,
-		       struct netstate *ret)
+static struct route route_to(const struct backend_input *in, const struct cidr *dst)
 {
 	const bool v6 = !ip_is_v4(&dst->ip);
 
-	*(struct route *)netstate_append(ret, OBJECT_ROUTE, 1, a) = (struct route){
+	return (struct route){
 		.dst = *dst,
 		.type = ROUTE_UNICAST,
 		.proto = ROUTE_PROTO_LODEN,
@@ -212,14 +211,35 @@ static void want_route(const struct backend_input *in, const struct cidr *dst, s
 	};
 }
 
+/* A peer has a route of its own if its way is narrow, for the MTU. All have one if a route to
+ * Network could replace that of the uplink, or of the pods' bridge. */
+static void want_routes(const struct backend_input *in, bool v6, struct arena *a,
+			struct netstate *ret)
+{
+	const struct cidr *network = &in->net->network[v6];
+	const bool each = cidr_contains(network, &in->uplink->ip[v6]) ||
+			  cidr_eq(network, &in->own->half[v6].subnet);
+	struct route *routes =
+		netstate_append(ret, OBJECT_ROUTE, each ? in->n_peers : 1 + in->needs.n, a);
+	size_t n = 0;
+
+	for (size_t i = 0; each && i < in->n_peers; i++) {
+		if (in->peers[i].state[v6] == PEER_OK)
+			routes[n++] = route_to(in, &in->peers[i].lease.half[v6].subnet);
+	}
+	for (size_t i = 0; !each && !in->only_peers && i <= in->needs.n; i++) {
+		const struct cidr *dst = i < in->needs.n ? &in->needs.narrow[i].subnet : network;
+
+		if (cidr_covers(network, dst))
+			routes[n++] = route_to(in, dst);
+	}
+	ret->of[OBJECT_ROUTE].n -= (each ? in->n_peers : 1 + in->needs.n) - n;
+}
+
 static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)
 {
 	const struct transport *t = in->transport;
 
-	if (in->own)
-		want_peers(in, a, ret);
-	if (in->only_peers)
-		return;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!in->net->enabled[v6])
 			continue;
@@ -229,13 +249,10 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 		if (!in->own)
 			continue;
 		backend_addr(in, v6, a, ret);
-		want_route(in, &in->net->network[v6], a, ret);
+		want_routes(in, v6, a, ret);
 	}
-	/* A peer with a narrow way has a route of its own, for the MTU. */
-	for (size_t i = 0; in->own && i < in->needs.n; i++) {
-		if (in->net->enabled[!ip_is_v4(&in->needs.narrow[i].subnet.ip)])
-			want_route(in, &in->needs.narrow[i].subnet, a, ret);
-	}
+	if (in->own)
+		want_peers(in, a, ret);
 }
 
 const struct backend backend_wireguard = {

@@ -75,6 +75,7 @@ foreach story : [
 	'what-status-says',
 	'wireguard',
 	'wireguard-arrives',
+	'wireguard-in-lan',
 	'wireguard-modes',
 	'wireguard-one-key',
 	'wireguard-silence',
