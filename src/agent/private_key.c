@@ -21,7 +21,7 @@ static const char *flannel_path(void)
 {
 	const char *path = getenv("WIREGUARD_KEY_FILE");
 
-	return path && path[0] ? path : "/run/flannel/" PRIVATE_KEY_NAME;
+	return path && path[0] ? path : PRIVATE_KEY_DIR "/" PRIVATE_KEY_NAME;
 }
 
 static int read_file(struct wg_key *ret, struct err *err)

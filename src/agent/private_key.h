@@ -16,6 +16,7 @@
 #include "agent/opts.h"
 #include "model/offer.h"
 
+#define PRIVATE_KEY_DIR	 "/run/flannel"
 #define PRIVATE_KEY_NAME "wgkey"
 
 struct private_key {

@@ -55,6 +55,8 @@ void node_of_network(const struct netconf *net, const struct lease *own,
 			text_add(&t, " protocol %u", transport.protocol);
 		if (transport.encrypted)
 			text_add(&t, " encrypted");
+		if (transport.unrouted)
+			text_add(&t, " unrouted");
 		if (transport.overhead_bytes[v6])
 			text_add(&t, " overhead %u", transport.overhead_bytes[v6]);
 		if (transport.kind != LINK_OTHER)

@@ -153,6 +153,18 @@ void brain_networks(const struct brain *b, struct cidr ret_networks[2])
 		ret_networks[v6] = net.enabled[v6] ? net.network[v6] : (struct cidr){0};
 }
 
+/* One link may carry both families, and reach all nodes in only one of them. */
+static bool is_unused(const struct netstate *want, bool v6)
+{
+	const size_t n = want->of[OBJECT_WG_PEER].n;
+
+	for (size_t i = 0; i < n; i++) {
+		if (ip_is_v4(&netstate_at(want, OBJECT_WG_PEER, i).wg_peer->endpoint) != v6)
+			return false;
+	}
+	return n;
+}
+
 void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 {
 	const struct learnt *l = &b->learnt;
@@ -167,6 +179,8 @@ void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 	ret->local[1] = *uplink_source(&l->uplink, true);
 	memcpy(ret->iif, l->uplink.name, sizeof(ret->iif));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (t.dev[IPV4] == t.dev[IPV6] && is_unused(&b->wanted.state, v6))
+			ret->port[v6] = 0;
 		for (size_t i = 0; l->net.enabled[v6] && i < l->leases.n; i++) {
 			if (l->leases.peers[i].state[v6] != PEER_OK)
 				continue;

@@ -99,6 +99,8 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 		b->commands = commands_new(net, &b->arena);
 	if (l->have_config && netconf_eq(&l->net, &used))
 		return;
+	if (backend_transport(&l->net).dev[IPV6] != backend_transport(&used).dev[IPV6])
+		b->swept = false; /* a link may be left over */
 	l->have_config = true;
 	l->net = used;
 	l->version++;

@@ -5,7 +5,8 @@
 
 const struct facts_row facts_table[] = {
 	/* The agent, or its saved state. */
-	{"network/", "link port protocol encrypted overhead module subnet node uplink bridge",
+	{"network/",
+	 "link port protocol encrypted unrouted overhead module subnet node uplink bridge",
 	 "backend/node_of"},
 	{"holder/ lease/", "subnet node mac ours", "backend/node_of model/lease"},
 	{"saved", "", "os/doctor/pod_network"},
@@ -30,7 +31,9 @@ const struct facts_row facts_table[] = {
 	/* Links and routes. */
 	{"link/", "up running mtu mac port external on", "os/doctor/link_list"},
 	{"networkd/", "by", "os/doctor/links", true},
-	{"udp/", "program process", "os/doctor/udp_port"},
+	{"handshake/ endpoint-of/to", "session unanswered at none",
+	 "os/doctor/handshakes agent/cli/why"},
+	{"udp/", "program process wireguard", "os/doctor/udp_port"},
 	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
 	 "on dynamic by to table mtu direct", "os/doctor/routing"},
 	/* Firewalls. */

@@ -29,6 +29,7 @@ os_sources = files(
 	'doctor/firewall_fates.c',
 	'doctor/firewall_files.c',
 	'doctor/firewall_packets.c',
+	'doctor/handshakes.c',
 	'doctor/host_ports.c',
 	'doctor/kernel.c',
 	'doctor/kubelet.c',

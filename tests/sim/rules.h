@@ -8,11 +8,19 @@
 static inline void rules_format_match(const struct nft_match *m, struct text *t)
 {
 	static const char *const names[NFT_FIELD__COUNT] = {
-		[NFT_FIELD_SADDR4] = "saddr", [NFT_FIELD_SADDR6] = "saddr",
-		[NFT_FIELD_DADDR4] = "daddr", [NFT_FIELD_DADDR6] = "daddr",
-		[NFT_FIELD_PROTO] = "proto",  [NFT_FIELD_DPORT] = "dport",
-		[NFT_FIELD_VNI] = "vni",      [NFT_FIELD_IIF] = "iifname",
-		[NFT_FIELD_OIF] = "oifname",  [NFT_FIELD_MARK] = "mark",
+		[NFT_FIELD_SADDR4] = "saddr",
+		[NFT_FIELD_SADDR6] = "saddr",
+		[NFT_FIELD_DADDR4] = "daddr",
+		[NFT_FIELD_DADDR6] = "daddr",
+		[NFT_FIELD_PROTO] = "proto",
+		[NFT_FIELD_DPORT] = "dport",
+		[NFT_FIELD_VNI] = "vni",
+		[NFT_FIELD_IIF] = "iifname",
+		[NFT_FIELD_OIF] = "oifname",
+		[NFT_FIELD_MARK] = "mark",
+		[NFT_FIELD_PRIORITY] = "priority",
+		[NFT_FIELD_DADDR_OIF] = "route-oif",
+		[NFT_FIELD_DADDR_TYPE] = "route-type",
 	};
 	const enum nft_type type = nft_field_type(m->key[0]);
 	size_t bits = 8 * nft_type_bytes(type);
@@ -35,7 +43,8 @@ static inline void rules_format(const struct nft_chain *c, struct text *t)
 {
 	static const char *const actions[] = {
 		"continue", "accept", "drop",	    "return",
-		"jump",	    "goto",   "masquerade", "masquerade fully-random"};
+		"jump",	    "goto",   "masquerade", "masquerade fully-random",
+		"dnat",	    "tag"};
 
 	for (const struct nft_rule *r = c->rules; r < c->rules + c->n_rules; r++) {
 		for (size_t i = 0; i < r->n_matches; i++)

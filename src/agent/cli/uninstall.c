@@ -16,6 +16,7 @@
 #include "agent/kube/servers.h"
 #include "agent/lease_record.h"
 #include "agent/opts_notes.h"
+#include "agent/private_key.h"
 #include "agent/process.h"
 #include "agent/recorder.h"
 #include "agent/saved.h"
@@ -558,6 +559,21 @@ static void print_unreached(const struct opts *o)
 		     ", as with kubectl debug: loden uninstall --host");
 }
 
+/* flannel's file goes, too, if it has the same key: nothing else shows that the key is ours. */
+static void remove_key(const struct opts *o)
+{
+	char path[FILE_PATH_SIZE], ours[400], flannels[400];
+
+	if (file_read(file_in_dir(o->state_dir, PRIVATE_KEY_NAME, path), ours, sizeof(ours),
+		      NULL) == 0 &&
+	    file_read(PRIVATE_KEY_DIR "/" PRIVATE_KEY_NAME, flannels, sizeof(flannels), NULL) ==
+		    0 &&
+	    strncmp(ours, flannels, WG_KEY_STRLEN - 1) == 0)
+		remove_file(PRIVATE_KEY_DIR, PRIVATE_KEY_NAME);
+	remove_file(o->state_dir, PRIVATE_KEY_NAME);
+	remove_file(o->state_dir, "." PRIVATE_KEY_NAME ".tmp");
+}
+
 static void remove_files(struct job *j)
 {
 	static const char *const names[] = {"loden.sock",    "last-exit",
@@ -572,6 +588,7 @@ static void remove_files(struct job *j)
 	remove_dir(o->run_dir);
 	remove_file(o->state_dir, SAVED_NAME);
 	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
+	remove_key(o);
 	remove_file(o->state_dir, KUBE_SERVERS_NAME);
 	remove_file(o->state_dir, RECORDER_NAME);
 	remove_file(o->state_dir, RECORDER_OLD_NAME);

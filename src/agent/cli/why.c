@@ -15,6 +15,7 @@
 #include "core/why/why.h"
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
+#include "os/doctor/handshakes.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
 #include "os/why/arp.h"
@@ -94,6 +95,10 @@ static void gather(const struct way *way, struct text *facts)
 		facts_add(facts, "way/port", "%u", way->port);
 	agent_ask("facts\n", facts);
 	why_ask_peer(facts->buf, &peer);
+	if (peer.link[0]) {
+		handshakes_of("endpoint-of/to", peer.link, &way->to, facts);
+		why_ask_peer(facts->buf, &peer);
+	}
 	ends.node = peer.node;
 	ends.by_mac = peer.by_mac;
 	text_copy(ends.link, sizeof(ends.link), peer.link);
@@ -116,6 +121,8 @@ static void gather(const struct way *way, struct text *facts)
 		connect_to(from_pod.fd, facts);
 		tables_read(&ends, facts);
 	}
+	if (peer.link[0])
+		handshakes_of("handshake/to", peer.link, &way->to, facts);
 	if (why_ask_arp(facts->buf, &node, link))
 		arp_ask("arp/node", &node, link, facts);
 	read_firewall(facts);
@@ -288,6 +295,15 @@ static int help(void)
 	return 0;
 }
 
+/* Of this node, if `to` is in the pods' network. */
+static struct ip own_address(const struct ip *to)
+{
+	const struct pod_network_family *f = &pod_network()->of[!ip_is_v4(to)];
+
+	return cidr_is_set(&f->network) && cidr_contains(&f->network, to) ? f->ip
+									  : (struct ip){{0}};
+}
+
 /* Both ends have an address. */
 static int follow_addresses(struct names_end ends[2], int n, bool raw, struct arena *a)
 {
@@ -309,6 +325,8 @@ static int follow_addresses(struct names_end ends[2], int n, bool raw, struct ar
 		return usage("one address is IPv4 and the other IPv6", NULL);
 	if (n == 1)
 		way.from = tables_source(&way.to);
+	if (!ip_is_set(&way.from)) /* the hops say why a pod has no route */
+		way.from = own_address(&way.to);
 	if (!ip_is_set(&way.from)) {
 		printf("This node has no route to %s\n", ip_format(&way.to, buf));
 		return EXIT_ENDS;

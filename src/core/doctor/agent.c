@@ -197,7 +197,7 @@ static const struct check checks[] = {
 	{
 		.id = "agent-partly-ready",
 		.severity = SEVERITY_FAULT,
-		.after = "flanneld-runs-too source-silent other-way-back",
+		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
 		.found = agent_is_partly_ready,
 		.cause = "The network of this node works only in part: {problem}",
 		.effect = "Some pods may not reach each other, or not soon",

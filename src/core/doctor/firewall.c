@@ -151,6 +151,42 @@ static bool protocol_is_not_sent(struct ask *a)
 	return is_portless(a) && drops(a, "firewall/vxlan-out/", "output");
 }
 
+static bool is_dropped(const struct ask *a, const char *packets)
+{
+	const char *at = a->facts;
+	struct fact f;
+
+	while (facts_next(&at, packets, &f)) {
+		if (text_begins(f.value, "drops"))
+			return true;
+	}
+	return false;
+}
+
+/* Peers that have nothing to say need no handshake. That counts only if they could not have one. */
+static bool handshake_is_missing(struct ask *a)
+{
+	const bool closed =
+		is_dropped(a, "firewall/vxlan-in/") || is_dropped(a, "firewall/vxlan-out/");
+	char word[FACT_VALUE_SIZE];
+	const char *at = a->facts;
+	bool encrypted = false, found = false;
+	struct fact f;
+
+	while (facts_next(&at, "network/", &f) && fact_has(&f, "encrypted"))
+		encrypted = true;
+	for (at = NULL; encrypted && ask_next(a, &at, "handshake/", &f);) {
+		if (!closed && !fact_has(&f, "unanswered"))
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "node", fact_after(&f, "at", word));
+		found = true;
+	}
+	if (found && ask_network(a, "port", word))
+		ask_word(a, "port", word);
+	return found;
+}
+
 static bool pods_are_not_forwarded(struct ask *a)
 {
 	return drops(a, "firewall/pods-out/", "forward") ||
@@ -380,6 +416,19 @@ static const struct check checks[] = {
 		.cause = "{owner} drops what this node sends to UDP port {port} of other nodes",
 		.effect = "Pods on this node reach no pod on another node",
 		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" BY_POLICY ACCEPT_PORT("udp") ELSE,
+	},
+	{
+		.id = "no-handshake",
+		.severity = SEVERITY_FAULT,
+		.after = CAUSES " vxlan-port-closed vxlan-sending-closed",
+		.found = handshake_is_missing,
+		.cause = "WireGuard has no handshake with {node}",
+		.effect = "Pods here and there do not reach each other. Nothing travels in clear "
+			  "instead",
+		.remedy =
+			"# is that node up? Then run loden doctor there. If it finds no more than "
+			"this,\n# a firewall between the nodes drops UDP port {port}, or their "
+			"PSKs differ\nloden nodes",
 	},
 	{
 		.id = "ipip-closed",

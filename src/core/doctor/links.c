@@ -5,6 +5,24 @@
 
 #include "core/doctor/check.h"
 
+/* Value: "by wireguard wg0". */
+static bool wireguard_holds_port(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE];
+	const char *at = a->facts;
+	struct fact user;
+
+	while (facts_next(&at, "udp/", &user)) {
+		if (!fact_after(&user, "wireguard", link)[0])
+			continue;
+		ask_prove(a, &user);
+		ask_word(a, "link", link);
+		ask_word(a, "port", user.name + strlen("udp/"));
+		return true;
+	}
+	return false;
+}
+
 /* A VXLAN link for all VNIs, as Cilium has, needs its port alone while it is up. */
 static bool link_holds_port(struct ask *a)
 {
@@ -15,6 +33,8 @@ static bool link_holds_port(struct ask *a)
 
 	if (!ask_network(a, "port", ours))
 		return false;
+	if (wireguard_holds_port(a))
+		return true;
 	while (ask_next(a, &at, "link/", &link)) {
 		if (!fact_has(&link, "external") || !fact_has(&link, "up") ||
 		    !fact_says(&link, "port", ours))
@@ -180,9 +200,9 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "old-network-left",
 		.found = link_holds_port,
-		.cause = "The VXLAN link {link} of another network uses our UDP port {port}",
+		.cause = "The link {link} of another network uses our UDP port {port}",
 		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
-		.remedy = "# remove that network, or set another Port in our Backend. This shows "
+		.remedy = "# remove that network, or set another port in our Backend. This shows "
 			  "the link:\n"
 			  "ip -details link show dev {link}",
 	},

@@ -77,7 +77,7 @@ static bool dns_is_silent(struct ask *a)
 #define CAUSES_OF_CUT_PODS                                                         \
 	"forwarding-off port-held-by-link port-held-by-program vxlan-port-closed " \
 	"vxlan-sending-closed ipip-closed ipip-sending-closed pods-not-forwarded " \
-	"node-to-pods-closed"
+	"node-to-pods-closed no-handshake"
 
 static const struct check checks[] = {
 	{

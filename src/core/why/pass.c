@@ -122,6 +122,7 @@ static bool blame_chain(struct walk *w, const struct fact *f)
 	const struct chain_place c = chain_with_rule(f), at = selective ? c : chain_of(f);
 	const enum hop_result result = has_passed(w) || ping ? HOP_UNKNOWN : HOP_ENDS;
 	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, &c);
+	const char *first = is_about(f, "overlay-") ? walk_no_handshake(w) : "";
 	const char *remedy =
 		WALK_TEXT(w, "# to see the rule%s:\n%s", selective ? "" : "s", show_rules(w, &at));
 
@@ -140,13 +141,13 @@ static bool blame_chain(struct walk *w, const struct fact *f)
 				   remedy, let_pass(w, f, &at));
 	if (!selective)
 		return walk_add(w, result, "firewall", remedy,
-				"chain %s drops %s: no rule accepts %s%s", chain, packet,
+				"%schain %s drops %s: no rule accepts %s%s", first, chain, packet,
 				text_ends(packet, "packet") ? "it" : "them", count);
 	if (!fact_rest(f, "text")[0])
-		return walk_add(w, result, "firewall", remedy, "rule %llu in chain %s drops %s%s",
-				number_of(f), chain, packet, count);
-	return walk_add(w, result, "firewall", remedy, "a rule in chain %s drops %s: %s%s", chain,
-			packet, fact_rest(f, "text"), count);
+		return walk_add(w, result, "firewall", remedy, "%srule %llu in chain %s drops %s%s",
+				first, number_of(f), chain, packet, count);
+	return walk_add(w, result, "firewall", remedy, "%sa rule in chain %s drops %s: %s%s", first,
+			chain, packet, fact_rest(f, "text"), count);
 }
 
 static bool name_doubt(struct walk *w, const struct fact *f)

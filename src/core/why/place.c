@@ -68,7 +68,7 @@ static const char *describe(struct walk *w, enum place place, const char *node)
 void walk_places(struct walk *w)
 {
 	struct fact f, net, from;
-	char node[WALK_WORD_SIZE];
+	char node[WALK_WORD_SIZE], at[FACT_VALUE_SIZE];
 
 	if (facts_find(w->facts, "way/from", &f))
 		walk_nth(&f, 0, w->from);
@@ -89,8 +89,14 @@ void walk_places(struct walk *w)
 		w->protocol = w->port ? TRANSPORT_UDP : (uint8_t)fact_number(&net, "protocol");
 		w->overhead_bytes = (unsigned)fact_number(&net, "overhead");
 	}
-	w->encrypted = facts_next(&(const char *){w->facts}, "network/", &net) &&
-		       fact_has(&net, "encrypted");
+	if (facts_next(&(const char *){w->facts}, "network/", &net)) {
+		w->encrypted = fact_has(&net, "encrypted");
+		w->unrouted = fact_has(&net, "unrouted");
+	}
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from, describe(w, w->from_place, node),
 				 w->to, describe(w, w->to_place, w->node));
+	/* Packets go to where the node was last heard from: behind NAT, or in the other family. */
+	if (walk_fact(w, "endpoint-of/to", &f) &&
+	    ip_parse(fact_after(&f, "at", at), &(struct ip){{0}}))
+		walk_word(&f, "at", w->node);
 }

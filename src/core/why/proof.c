@@ -182,30 +182,34 @@ static bool blame_port(struct walk *w)
 {
 	struct fact f;
 	enum answer port = read_answer(w, "probe/port", &f);
+	const char *first = walk_no_handshake(w);
 	const char *seen =
-		WALK_TEXT(w, "node %s is up, but does not answer through %s", w->node, w->dev);
+		first[0] ? WALK_TEXT(w, "no handshake with node %s, although it is up", w->node)
+			 : WALK_TEXT(w, "node %s is up, but does not answer through %s", w->node,
+				     w->dev);
 	const char *sort = w->port	 ? WALK_TEXT(w, "UDP port %u", w->port)
 			   : w->protocol ? WALK_TEXT(w, "IP protocol %u", w->protocol)
 					 : "the overlay";
 
 	if (port == ANSWER_ERROR && fact_number(&f, "error") == EPERM)
 		return walk_add(w, HOP_ENDS, "overlay", "nft list ruleset | grep -n drop",
-				"the firewall of this node drops what it sends to UDP port %u",
-				w->port);
+				"%sthe firewall of this node drops what it sends to UDP port %u",
+				first, w->port);
 	if (port == ANSWER_ERROR && fact_number(&f, "error") == ECONNREFUSED)
-		return walk_add(w, HOP_ENDS, "overlay", ask_there(w),
-				"node %s refuses packets to UDP port %u: it has no overlay, or its "
-				"firewall rejects them",
-				w->node, w->port);
-	return walk_blame(
-		w, "overlay",
-		WALK_TEXT(w,
-			  "%s\n# if it finds no more than this, a firewall between the "
-			  "nodes drops %s, such as a security group",
-			  ask_there(w), sort),
-		seen,
-		WALK_TEXT(w, "%s is filtered between the nodes, or something is wrong on that node",
-			  sort));
+		return walk_add(
+			w, HOP_ENDS, "overlay", ask_there(w),
+			"%snode %s refuses packets to UDP port %u: it has no overlay, or its "
+			"firewall rejects them",
+			first, w->node, w->port);
+	return walk_blame(w, "overlay",
+			  WALK_TEXT(w,
+				    "%s\n# if it finds no more than this, a firewall between the "
+				    "nodes drops %s, such as a security group",
+				    ask_there(w), sort),
+			  seen,
+			  WALK_TEXT(w, "%s is filtered between the nodes, or %s", sort,
+				    first[0] ? "that node has another key or PSK"
+					     : "something is wrong on that node"));
 }
 
 bool walk_overlay(struct walk *w)
@@ -311,6 +315,12 @@ bool walk_arrival(struct walk *w)
 				"%s does not even answer its own node: the pod itself, a policy or "
 				"a rule of the bridge drops packets",
 				w->from);
+	if (w->to_place == PLACE_PEER_POD && w->unrouted && !answers(w, "probe/overlay"))
+		return walk_add(
+			w, HOP_UNKNOWN, "arrives", ask_there(w),
+			"nothing in %s answers through %s. With this backend, others than Loden "
+			"make the routes there and back",
+			w->subnet, w->dev);
 	if (w->to_place == PLACE_PEER_POD)
 		return walk_add(w, HOP_UNKNOWN, "arrives", ask_there(w),
 				"%s does not answer pings. Its node gets them, so ask there: the "

@@ -300,6 +300,11 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 				WALK_TEXT(w, UNMAKE "ip %sroute show table all type %s match %s",
 					  six, type, w->to),
 				"a route of the type \"%s\" drops all packets to %s", type, w->to);
+	if (w->unrouted && w->to_place == PLACE_PEER_POD)
+		return walk_add(
+			w, HOP_ENDS, "route", "ip route",
+			"there is no route to %s: with this backend, others than Loden make it",
+			w->subnet);
 	return walk_add(w, HOP_ENDS, "route", walk_ask_agent(w), "there is no route to %s",
 			w->subnet[0] ? w->subnet : w->to);
 }
@@ -307,7 +312,7 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 /* Does the route lead to the node that has the address? */
 static bool leads_there(const struct walk *w)
 {
-	if (w->to_place != PLACE_PEER_POD)
+	if (w->to_place != PLACE_PEER_POD || w->unrouted)
 		return true;
 	return (w->overlay[0] && strcmp(w->dev, w->overlay) == 0) || strcmp(w->via, w->node) == 0;
 }
@@ -411,4 +416,32 @@ bool walk_fdb(struct walk *w)
 				"%s sends the packet to %s, but the pod is on %s", w->dev, f.value,
 				w->node);
 	return walk_add(w, HOP_OK, "FDB", "", "%s is at %s", w->mac, f.value);
+}
+
+/* ---- encryption ---- */
+
+const char *walk_no_handshake(struct walk *w)
+{
+	struct fact f;
+
+	return walk_was_probed(w) && walk_fact(w, "handshake/to", &f) && !fact_has(&f, "session")
+		       ? WALK_TEXT(w, "no handshake with node %s: ", w->node)
+		       : "";
+}
+
+bool walk_handshake(struct walk *w)
+{
+	struct fact f;
+
+	if (w->encrypted && w->to_place == PLACE_PEER)
+		return walk_add(w, HOP_OK, "clear", "",
+				"packets to the addresses of nodes are not encrypted");
+	if (walk_is(w, "endpoint-of/to", "none"))
+		return walk_add(w, HOP_ENDS, "peer", walk_ask_agent(w),
+				"%s has no peer for %s, so packets to it are dropped", w->overlay,
+				w->subnet);
+	if (!walk_fact(w, "handshake/to", &f) || !fact_has(&f, "session"))
+		return true;
+	return walk_add(w, HOP_OK, "handshake", "", "with %s, %u s ago: packets are encrypted",
+			w->node, (unsigned)fact_number(&f, "session"));
 }

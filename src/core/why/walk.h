@@ -36,8 +36,8 @@ struct walk {
 	char overlay[WALK_WORD_SIZE]; /* the link of the overlay; "" = there is none */
 	uint16_t port;		      /* of the overlay; 0 = none */
 	uint8_t protocol;	      /* of the overlay's packets; 0 = there are none */
-	bool encrypted;
-	unsigned overhead_bytes; /* that it adds to a packet; 0 = none, or not known */
+	bool encrypted, unrouted;     /* see struct transport */
+	unsigned overhead_bytes;      /* that it adds to a packet; 0 = none, or not known */
 	/* As the kernel sends the packet. */
 	char dev[WALK_WORD_SIZE], via[WALK_WORD_SIZE];
 };
@@ -75,6 +75,9 @@ bool walk_links(struct walk *w);
 bool walk_route(struct walk *w);
 bool walk_neighbour(struct walk *w);
 bool walk_fdb(struct walk *w);
+bool walk_handshake(struct walk *w);
+/* "no handshake with node X: " if that is so, else "". */
+const char *walk_no_handshake(struct walk *w);
 /* pass.c */
 bool walk_firewall(struct walk *w);
 bool walk_mtu(struct walk *w);

@@ -8,9 +8,9 @@
 void why(const char *facts, struct arena *a, struct why *ret)
 {
 	static bool (*const hops[])(struct walk *w) = {
-		walk_address,  walk_links, walk_route,	 walk_neighbour, walk_fdb,
-		walk_firewall, walk_mtu,   walk_back,	 walk_underlay,	 walk_overlay,
-		walk_size,     walk_tls,   walk_arrival,
+		walk_address,	walk_links,    walk_route, walk_neighbour, walk_fdb,
+		walk_handshake, walk_firewall, walk_mtu,   walk_back,	   walk_underlay,
+		walk_overlay,	walk_size,     walk_tls,   walk_arrival,
 	};
 	struct walk w = {.facts = facts, .a = a, .ret = ret};
 	size_t i = 0;

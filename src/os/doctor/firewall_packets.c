@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Asks the firewalls about each packet that must pass for pods and Kubernetes to work. */
+#include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
 
 #include "os/doctor/agent.h"
 #include "os/doctor/firewall.h"
 #include "os/doctor/pod_network.h"
+#include "os/doctor/route.h"
 #include "os/proc.h"
 
 #define PEERS_ASKED  32
@@ -101,6 +103,8 @@ static void set_end(const struct pod_network_family *f, enum end end, const stru
 			  f->overlay[0] && !(f->n_peers && pod_network_is_direct(f, 0))
 				  ? f->overlay
 				  : f->uplink);
+		if (pod_network()->unrouted && f->n_peers)
+			if_indextoname(route_to(&f->peers[0].subnet.ip).oif, link);
 		return;
 	}
 }

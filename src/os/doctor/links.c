@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "os/doctor/collect.h"
+#include "os/doctor/handshakes.h"
 #include "os/doctor/link_list.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
@@ -49,5 +50,6 @@ void collect_links(struct text *facts)
 		links_routing(facts, &links, &s);
 	nlsock_close(&s);
 	links_udp_port(facts, &links);
+	handshakes_missing(facts);
 	arena_fini(&links.arena);
 }

@@ -9,6 +9,7 @@
 
 #include "backend/backend.h"
 #include "os/doctor/agent.h"
+#include "os/doctor/handshakes.h"
 #include "os/doctor/route.h"
 #include "os/file.h"
 #include "os/subnet_env.h"
@@ -141,6 +142,7 @@ static void take_network(const struct fact *f, struct pod_network *net)
 	take_link(f, "bridge", of->bridge);
 	of->port = (uint16_t)fact_number(f, "port");
 	of->protocol = of->port ? TRANSPORT_UDP : (uint8_t)fact_number(f, "protocol");
+	net->unrouted = fact_has(f, "unrouted");
 	net->encrypted = fact_has(f, "encrypted");
 	text_copy(net->module, sizeof(net->module), fact_after(f, "module", word));
 }
@@ -178,6 +180,12 @@ const struct pod_network *pod_network(void)
 	facts_end(&list, "network/", n, net.unknown);
 	for (at = all; facts_next(&at, "lease/", &f);)
 		take_peer(&f, &net);
+	/* One link may carry both families, and reach all nodes in only one of them. */
+	for (int v6 = 0; v6 < IPV__COUNT && net.encrypted; v6++) {
+		if (strcmp(net.of[IPV4].overlay, net.of[IPV6].overlay) == 0 &&
+		    handshakes_avoid(net.of[v6].overlay, v6))
+			net.of[v6].n_peers = 0;
+	}
 	net.facts = networks;
 	return &net;
 }

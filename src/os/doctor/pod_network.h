@@ -15,11 +15,11 @@
 void pod_network_ask(const struct ip *ip, struct text *facts);
 
 struct pod_network {
-	const char *facts;   /* the list "network/" */
-	const char *unknown; /* why the backend is not known; NULL = it is */
-	bool joined;	     /* this node has a subnet */
-	bool encrypted;
-	char module[32]; /* that the overlay needs; "" = none */
+	const char *facts;	  /* the list "network/" */
+	const char *unknown;	  /* why the backend is not known; NULL = it is */
+	bool joined;		  /* this node has a subnet */
+	bool encrypted, unrouted; /* see struct transport */
+	char module[32];	  /* that the overlay needs; "" = none */
 
 	struct pod_network_family {
 		struct cidr network, subnet; /* of the cluster, of this node; unset = none */

@@ -172,7 +172,7 @@ static void look_up_pods(struct routing *r)
 	const struct pod_network_family *net = &pod_network()->of[IPV4];
 	struct ip pod;
 
-	if (net->n_peers) {
+	if (net->n_peers && !pod_network()->unrouted) {
 		pod = ip_add(&net->peers[0].subnet.ip, 2);
 		look_up(r, &pod, NULL);
 	}

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "os/doctor/handshakes.h"
 #include "os/doctor/link_list.h"
 #include "os/doctor/pod_network.h"
 #include "os/doctor/process.h"
@@ -59,6 +60,11 @@ static void add_port(struct text *facts, const struct links *l, const struct pod
 		if (link->up && (strcmp(link->name, of->overlay) == 0 ||
 				 (link->kind == LINK_VXLAN && link->vxlan.port == of->port))) {
 			facts_add(facts, name, "by link %s", link->name);
+			return;
+		}
+		if (link->up && link->kind == LINK_WIREGUARD &&
+		    handshakes_port(link->name) == of->port) {
+			facts_add(facts, name, "by wireguard %s", FACT_WORD(link->name));
 			return;
 		}
 	}

@@ -17,6 +17,7 @@ unit_core = [
 	'explain',
 	'fw',
 	'guard',
+	'seal',
 	'history',
 	'host',
 	'ipam',

@@ -522,6 +522,42 @@ static void test_what_is_left_is_explained(void **state)
 		"nft delete table ip6 flannel-ipv6");
 }
 
+static void advice_has_the_backend_s_packets(void **state _unused_)
+{
+	struct fw_chain have = {.family = FW_IP,
+				.table = "filter",
+				.chain = "INPUT",
+				.hook = FW_HOOK_INPUT,
+				.owner = FW_OWNER_NATIVE,
+				.drops = true};
+	struct setting s;
+
+	setting_init(&s);
+	backend_choose(&s.net, BACKEND_IPIP);
+	assert_explained(&s, &have,
+			 "nf_tables chain ip filter INPUT (priority 0, policy accept) may drop the "
+			 "overlay's packets, IP protocol 4: run: iptables -I INPUT -p 4 -j ACCEPT");
+	have.ufw = true;
+	assert_explained(
+		&s, &have,
+		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy accept) may drop the "
+		"overlay's packets, IP protocol 4: loden doctor prints the commands");
+	backend_choose(&s.net, BACKEND_WIREGUARD);
+	s.net.enabled[IPV6] = true;
+	have.family = FW_IP6;
+	assert_explained(
+		&s, &have,
+		"nf_tables chain ip6 filter INPUT (of UFW, priority 0, policy accept) may drop the "
+		"overlay's packets, UDP port 51821: run: ufw allow 51821/udp");
+	have.ufw = false;
+	have.family = FW_INET;
+	assert_explained(
+		&s, &have,
+		"nf_tables chain inet filter INPUT (priority 0, policy accept) may drop the "
+		"overlay's packets, UDP ports 51820 and 51821: run: nft insert rule inet filter "
+		"INPUT udp dport '{ 51820, 51821 }' accept");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -537,6 +573,7 @@ int main(void)
 		cmocka_unit_test(test_explain_legacy),
 		cmocka_unit_test(test_explain_ends_when_the_command_was_run),
 		cmocka_unit_test(test_what_is_left_is_explained),
+		cmocka_unit_test(advice_has_the_backend_s_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

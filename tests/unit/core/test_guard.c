@@ -175,6 +175,26 @@ static void its_name_is_no_other_table_s(void **state)
 	assert_string_equal(name, "loden-x_peers");
 }
 
+static void ipip_is_guarded_behind_its_link(void **state _unused_)
+{
+	struct scene s;
+
+	fill(&s, rows, 0);
+	backend_choose(&s.net, BACKEND_IPIP);
+	s.with_rules = true;
+	assert_true(cidr_parse("10.244.0.0/16", &s.net.network[IPV4]));
+	assert_want(
+		&s,
+		"ip loden_peers input\n"
+		"iifname != flannel.ipip accept\n"
+		"saddr != 10.244.0.0/16 daddr != 10.244.0.0/16 accept\n"
+		"priority 1279524868 counter drop # only nodes may send through the overlay\n"
+		"proto 4 saddr != 192.168.0.1 saddr 10.244.0.0/16 daddr @peers counter drop # only "
+		"nodes may send through the overlay\nproto 4 saddr != @peers tag\n");
+	backend_choose(&s.net, BACKEND_WIREGUARD);
+	assert_want(&s, "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -183,6 +203,7 @@ int main(void)
 		cmocka_unit_test(none_by_flag_or_behind_nat),
 		cmocka_unit_test(none_while_somebody_sends_from_who_knows_where),
 		cmocka_unit_test(its_name_is_no_other_table_s),
+		cmocka_unit_test(ipip_is_guarded_behind_its_link),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -41,10 +41,43 @@ static void what_brings_a_module(void **state)
 	}
 }
 
+static void old_kernels_need_a_backport_of_wireguard(void **state _unused_)
+{
+	static const struct {
+		struct kernel_build kernel;
+		const char *module, *says;
+	} rows[] = {
+		{{"4.18.0-553.el8_10.x86_64", "#1 SMP"},
+		 "wireguard",
+		 "run: dnf install kmod-wireguard (from ELRepo)"},
+		{{"4.18.0-553.el8_10.x86_64", "#1 SMP"},
+		 "ipip",
+		 "run: dnf install kernel-modules-4.18.0-553.el8_10.x86_64"},
+		{{"4.19.0-27-amd64", "#1 SMP Debian"},
+		 "wireguard",
+		 "run: apt install wireguard-dkms"},
+		{{"5.4.0-nas", "#1 SMP"},
+		 "wireguard",
+		 "it came with Linux 5.6. Install a newer kernel"},
+		{{"5.15.0-1034-raspi", "#37-Ubuntu"},
+		 "wireguard",
+		 "run: apt install linux-modules-extra-raspi"},
+		{{"6.1.0-18-amd64", "#1 SMP Debian"}, "tun", "run: modprobe tun, which says why"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		char buf[240] = "";
+
+		module_explain_remedy(&rows[i].kernel, rows[i].module, &TEXT(buf));
+		assert_string_equal(buf, rows[i].says);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_brings_a_module),
+		cmocka_unit_test(old_kernels_need_a_backport_of_wireguard),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -9,6 +9,8 @@
 #include <string.h>
 
 #include <cmocka.h>
+
+#include "wire/metrics.h"
 #include <jansson.h>
 
 #define NOW_MS 1000000
@@ -368,6 +370,36 @@ static void json_of_two_families(void **state)
 	free(text);
 }
 
+static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
+{
+	static const char *const lines[STATUS_SEAL__COUNT] = {
+		[STATUS_SEAL_UNSEEN] = "\nencryption NOT GUARDED YET: ",
+		[STATUS_SEAL_ROUTE] = "\nencryption NOT GUARDED: this kernel has no nf_tables",
+		[STATUS_SEAL_WHOLE] =
+			"\nencryption never in clear between pods of two nodes; 7 packets held "
+			"back\n",
+	};
+	struct status s = running();
+
+	s.n_held_back = 7;
+	for (s.seal = STATUS_SEAL_UNSEEN; s.seal < STATUS_SEAL__COUNT; s.seal++) {
+		char screen[4000] = "", metrics[20000] = "", *json = status_encode(&s);
+		const bool whole = s.seal == STATUS_SEAL_WHOLE,
+			   counts = s.seal != STATUS_SEAL_ROUTE;
+
+		status_format(&s, &TEXT(screen));
+		assert_non_null(strstr(screen, lines[s.seal]));
+		assert_non_null(strstr(json, whole ? "\"in_force\": true" : "\"in_force\": false"));
+		assert_non_null(strstr(json, counts ? "\"held_back\": 7" : "\"held_back\": null"));
+		free(json);
+		metrics_format(&s, &TEXT(metrics));
+		assert_non_null(strstr(metrics, whole ? "\nloden_never_in_clear 1\n"
+						      : "\nloden_never_in_clear 0\n"));
+		assert_int_equal(strstr(metrics, "\nloden_held_back_packets_total 7\n") != NULL,
+				 counts);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -380,6 +412,7 @@ int main(void)
 		cmocka_unit_test(screen_without_details),
 		cmocka_unit_test(durations_are_rounded_to_what_matters),
 		cmocka_unit_test(json_of_two_families),
+		cmocka_unit_test(the_seal_is_claimed_only_if_it_is_whole),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

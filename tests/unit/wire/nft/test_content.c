@@ -31,7 +31,7 @@ static int make_rules(void **state)
 		add(&(struct nft_rule){NFT_MATCHES(nft_match_is(f, nft_value_byte(7)))});
 		add(&(struct nft_rule){NFT_MATCHES(NFT_MATCH_IN("s", NFT_FIELD_IIF, f))});
 	}
-	for (enum nft_action a = NFT_DO_NOTHING; a <= NFT_DO_DNAT; a++)
+	for (enum nft_action a = NFT_DO_NOTHING; a < NFT_DO__COUNT; a++)
 		add(&(struct nft_rule){.action = a,
 				       .chain = a == NFT_DO_JUMP || a == NFT_DO_GOTO ? "x" : NULL});
 	add(&(struct nft_rule){.action = NFT_DO_JUMP, .chain = "y"});

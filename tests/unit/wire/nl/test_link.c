@@ -311,6 +311,30 @@ static void test_link_goes(void **state)
 	assert_int_equal(nl_link_del(&b, 5, 9), -ENOBUFS);
 }
 
+static void test_ipip_reads_back(void **state _unused_)
+{
+	struct link want = {.kind = LINK_IPIP, .name = "flannel.ipip"};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_role l;
+	struct nl_msg m;
+	char why[100] = "";
+
+	want.ipip.local = ip_from_v4(0xc0a80001);
+	assert_int_equal(nl_link_create(&b, &want, &map, 7), 0);
+	m = message(&b);
+	assert_int_equal(nl_role_decode(&m, &map, &l), 0);
+	assert_int_equal(link_compare(&want, &l.link, NULL), LINK_SAME);
+
+	l.link.ipip.local = ip_from_v4(0); /* the kernel's word for any */
+	b = NL_REQUEST;
+	assert_int_equal(nl_link_create(&b, &l.link, &map, 8), 0);
+	m = message(&b);
+	assert_int_equal(nl_role_decode(&m, &map, &l), 0);
+	l.link.ipip.remote = ip_from_v4(0xc0a80002);
+	assert_int_equal(link_compare(&want, &l.link, &TEXT(why)), LINK_RECREATE);
+	assert_string_equal(why, "local any -> 192.168.0.1, remote 192.168.0.2 -> any");
+}
+
 int main(void)
 {
 	static const struct CMUnitTest tests[] = {
@@ -323,6 +347,7 @@ int main(void)
 		cmocka_unit_test(test_lengths_that_lie),
 		cmocka_unit_test(test_vxlan_without_a_choice),
 		cmocka_unit_test(test_link_goes),
+		cmocka_unit_test(test_ipip_reads_back),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
