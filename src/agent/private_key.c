@@ -149,6 +149,12 @@ int private_key_rotate(struct private_key *k, const struct opts *o, struct err *
 	char text[WG_KEY_STRLEN];
 	const int r = write_file(flannel_path(), wg_key_format(&key, text), err);
 
+	if (r == -EROFS || r == -EBUSY)
+		return err_set(
+			err, r,
+			"%s is mounted read-only. Change the key at its origin, such as a Secret, "
+			"and restart the agent",
+			TEXT_VALUE(flannel_path()));
 	if (r < 0)
 		return r;
 	*k = (struct private_key){.key = key};

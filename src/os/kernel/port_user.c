@@ -3,24 +3,29 @@
 
 #include <string.h>
 
+#include "os/kernel/wireguard.h"
 #include "os/proc.h"
 #include "wire/nl/link.h"
 
 struct search {
 	const struct devmap *map;
 	const struct link *ours;
+	unsigned port;
 	struct link found; /* name "" = none */
 };
 
 static int on_link(void *arg, const struct nl_msg *m)
 {
 	struct search *s = arg;
+	struct nl_wg_reader wg = {0};
 	struct nl_role l;
 
-	if (nl_role_decode(m, s->map, &l) != 0)
+	if (nl_role_decode(m, s->map, &l) != 0 || devmap_find(s->map, l.ifindex) != DEV_NONE)
 		return 0;
-	if (l.link.kind != LINK_VXLAN || l.link.vxlan.port != s->ours->vxlan.port ||
-	    devmap_find(s->map, l.ifindex) != DEV_NONE)
+	if (l.link.kind == LINK_WIREGUARD && l.link.up &&
+	    wireguard_read(l.link.name, &wg, NULL) == 0 && wg.link.port == s->port)
+		s->found = l.link;
+	if (l.link.kind != LINK_VXLAN || l.link.vxlan.port != s->port)
 		return 0;
 	/* If there are several, report the one for all VNIs. */
 	if (l.link.vxlan.external || (l.link.vxlan.vni == s->ours->vxlan.vni && !s->found.name[0]))
@@ -31,16 +36,24 @@ static int on_link(void *arg, const struct nl_msg *m)
 void port_user_name(struct nlsock *s, struct nl_buf *b, const struct devmap *map,
 		    const struct link *ours, const char *proc, struct text *t)
 {
-	struct search search = {.map = map, .ours = ours};
-	const struct link *found = &search.found;
 	const unsigned port =
 		ours->kind == LINK_WIREGUARD ? ours->wireguard.port : ours->vxlan.port;
+	struct search search = {.map = map, .ours = ours, .port = port};
+	const struct link *found = &search.found;
 	struct proc_socket socket;
 
 	nl_link_dump(b, nlsock_seq(s));
 	if (nlsock_dump(s, b, on_link, &search, NULL) < 0)
 		return;
-	if (found->name[0]) {
+	if (found->kind == LINK_WIREGUARD) {
+		text_add(t,
+			 "UDP port %u is held by the WireGuard link %s. Give that link another "
+			 "port, or set Backend.%s in the network's configuration",
+			 port, TEXT_ESCAPED(found->name),
+			 ours->kind != LINK_WIREGUARD	? "Port"
+			 : text_ends(ours->name, "-v6") ? "ListenPortV6"
+							: "ListenPort");
+	} else if (found->name[0]) {
 		text_add(t, "UDP port %u is held by the VXLAN device ", port);
 		text_add_escaped(t, found->name, strnlen(found->name, LINK_NAME_SIZE));
 		if (found->vxlan.external)
