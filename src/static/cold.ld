@@ -65,6 +65,16 @@ SECTIONS
 		*src_core_preview*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)
+		/* Backends other than vxlan and host-gw. */
+		*src_backend_alloc*(.text .text.*)
+		*src_backend_extension*(.text .text.*)
+		*src_backend_ipip*(.text .text.*)
+		*src_backend_udp*(.text .text.*)
+		*src_backend_wireguard*(.text .text.*)
+		*src_wire_tunnel*(.text .text.*)
+		*src_wire_command.*(.text .text.*)
+		*src_wire_nl_wg*(.text .text.*)
+		*src_os_net_forward*(.text .text.*)
 		/* Configurations of CNI plugins that a network seldom has. */
 		*src_core_cni_ipam*(.text .text.*)
 		*src_wire_cni_bandwidth*(.text .text.*)

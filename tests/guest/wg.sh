@@ -54,14 +54,15 @@ ready() {
 # all_ways WHAT NODE NODE: in each family and both directions, pods with the number 1 get packets from the other pod,
 # also of full size, from the other node, and through a port of the other node, as with a NodePort
 all_ways() {
-	ip neigh flush dev sw # of earlier nodes with these addresses
 	all_ping "$1" "${2}1" "${3}1"
-	one_way_ "$1: $2 to $3" "$2" "$3"
-	one_way_ "$1: $3 to $2" "$3" "$2"
+	one_way "$1: $2 to $3" "$2" "$3"
+	one_way "$1: $3 to $2" "$3" "$2"
 }
 
+# one_way WHAT NODE NODE: the same from the first node to the second
 # shellcheck disable=SC2016,SC2154 # of awk; of want_exit
-one_way_() {
+one_way() {
+	ip neigh flush dev sw # of earlier nodes with these addresses
 	on_bg "$3" server ip netns exec "${3}1" "$BUILD/tests/netns/tcp_probe" serve 80
 	for v_ in '' 6; do
 		read -r to_ <"$T/${3}1.ip$v_" || continue
