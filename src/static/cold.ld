@@ -75,6 +75,10 @@ SECTIONS
 		*src_wire_command.*(.text .text.*)
 		*src_wire_nl_wg*(.text .text.*)
 		*src_os_net_forward*(.text .text.*)
+		*src_agent_handshakes*(.text .text.*)
+		*src_agent_private_key*(.text .text.*)
+		*src_core_commands*(.text .text.*)
+		*src_model_object_wg_peer*(.text .text.*)
 		/* Configurations of CNI plugins that a network seldom has. */
 		*src_core_cni_ipam*(.text .text.*)
 		*src_wire_cni_bandwidth*(.text .text.*)
