@@ -101,6 +101,11 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 		return;
 	if (backend_transport(&l->net).dev[IPV6] != backend_transport(&used).dev[IPV6])
 		b->swept = false; /* a link may be left over */
+	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != used.backend; v6++) {
+		/* The saved state had another one. Links of other kinds refuse a MAC address. */
+		b->wanted.mac[dev_overlay(v6)] = (struct mac){0};
+		b->wanted.mac_decided[dev_overlay(v6)] = false;
+	}
 	l->have_config = true;
 	l->net = used;
 	l->version++;
