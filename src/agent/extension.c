@@ -145,6 +145,16 @@ static void log_run(const struct extension *e, const char *output, size_t n, con
 			 problem);
 }
 
+static const char *hint_for(const struct extension *e, const char *problem)
+{
+	if (command_expects_shell(backend_command(&e->net, e->command.kind)))
+		return ". There is no shell, so |, &&, ; and quotes are plain text: put the "
+		       "command into a script";
+	if (strstr(problem, "127: cannot execute") && getenv("POD_NAME"))
+		return ". Loden's image has no other programs";
+	return "";
+}
+
 static void on_answer(void *arg, const char *output, size_t n, const char *problem)
 {
 	struct extension *e = arg;
@@ -153,17 +163,15 @@ static void on_answer(void *arg, const char *output, size_t n, const char *probl
 	struct err err;
 
 	n = command_trim(&output, n);
-	if (!problem && e->command.kind == COMMAND_PRE) {
+	if (problem) {
+		err_set(&err, 0, "%.170s%s", problem, hint_for(e, problem));
+		problem = err.text;
+	} else if (e->command.kind == COMMAND_PRE) {
 		ev.command.data = offer.text;
 		if (backend_data_text_take(output, n, &offer, &err) < 0) {
 			err_wrap(&err, 0, "wrote data that cannot be published");
 			problem = err.text;
 		}
-	}
-	if (problem && problem != err.text && strstr(problem, "127: cannot execute") &&
-	    getenv("POD_NAME")) {
-		err_set(&err, 0, "%s. Loden's image has no other programs", problem);
-		problem = err.text;
 	}
 	ev.command.problem = problem;
 	log_run(e, output, n, problem);

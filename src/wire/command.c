@@ -105,3 +105,11 @@ char **command_parse(const char *text, char *const environment[], struct arena *
 	}
 	return words;
 }
+
+bool command_expects_shell(const char *text)
+{
+	const size_t blanks = strspn(text, " \t\r\n");
+
+	return strpbrk(text, "|&;<>`'\"") || strstr(text, "$(") ||
+	       strncmp(text + blanks, "export ", strlen("export ")) == 0;
+}

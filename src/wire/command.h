@@ -11,6 +11,9 @@
  * not have is empty. */
 char **command_parse(const char *text, char *const environment[], struct arena *a);
 
+/* Does it look as if it was written for a shell? */
+bool command_expects_shell(const char *text);
+
 /* Takes white space off both ends of a command's output (Go's strings.TrimSpace). Moves *text, and
  * returns how many bytes are left. */
 size_t command_trim(const char **text, size_t n);

@@ -59,6 +59,13 @@ wait_for 10 'the flag is named' problem_is l '^configuration: the backend extens
 want_exit 'nothing has run' 1 test -e "$T/l.ran"
 agent_stop l
 
+echo '--- a command for a shell'
+etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"extension","PreStartupCommand":"export A=1; echo"}}'
+agent_start l --allow-extension
+wait_for 10 'the remedy is named' problem_is l 'cannot execute export: .* There is no shell, .* into a script$'
+agent_stop l
+conf one
+
 echo '--- a first command that fails'
 touch "$T/l.fail"
 agent_start l --ip-masq --allow-extension --extension-timeout=2 --public-ip=203.0.113.1 --iface=eth0

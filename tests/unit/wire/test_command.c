@@ -58,11 +58,21 @@ static void output_is_trimmed(void **state)
 	assert_int_equal(command_trim(&text, 2), 0);
 }
 
+static void a_shell_is_missed(void **state)
+{
+	(void)state;
+	assert_true(command_expects_shell("wg genkey | tee key"));
+	assert_true(command_expects_shell("ip route add $(cat)"));
+	assert_true(command_expects_shell(" export A=1"));
+	assert_false(command_expects_shell("exportfs --routes=$SUBNET,${IPV6SUBNET}"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(words_are_flannels),
 		cmocka_unit_test(output_is_trimmed),
+		cmocka_unit_test(a_shell_is_missed),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
