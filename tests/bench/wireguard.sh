@@ -49,6 +49,8 @@ etcd_start
 quiet outside leases vxlan "$peers"
 node_add a 1
 start vxlan
+agent_stop a
+start vxlan-restart
 node_del a
 
 outside leases wireguard "$peers" | base64 -d | gunzip >"$T/peers.conf"

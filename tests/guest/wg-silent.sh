@@ -6,11 +6,12 @@
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 
+# Probes of the agents would end the silence sooner.
 etcd_start
 etcd_conf "$(wg_conf 4)"
 for n in a b c; do
 	node_add $n
-	agent_start $n --audit-interval=5
+	agent_start $n --audit-interval=5 --probe=false
 done
 ready a b c
 all_ping 'at first' a1 b1 c1
@@ -21,7 +22,7 @@ wait_for 10 'b makes a handshake' pings b1 a1
 agent_stop b
 date -s '-1 hour' >/dev/null
 node_reboot b 2
-agent_start b --audit-interval=5
+agent_start b --audit-interval=5 --probe=false
 ready b
 want_exit 'a ignores b, whose clock is an hour back' 1 in_pod b1 ping -qnc 1 -w 2 "$(cat "$T/a1.ip")"
 
@@ -35,3 +36,4 @@ want_exit 'and then where its lease says' 0 in_pod a1 ping -qnc 1 -w 60 "$(cat "
 want_match 'the agent has done that' 'made anew: it does not answer' "$(agent_log a)"
 
 wait_for 60 'b is heard again' pings b1 a1
+want_match 'the agent has done that, too' 'made anew: it is idle' "$(agent_log a)"
