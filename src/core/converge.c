@@ -239,6 +239,8 @@ static unsigned repair_kinds(const struct brain *b)
 {
 	unsigned kinds = ~b->changed;
 
+	if ((b->sealed & SEAL_KINDS) != SEAL_KINDS) /* subnet.env may have waited for that */
+		kinds &= ~OBJECT_BIT(OBJECT_ENVFILE);
 	for (size_t i = 0; b->pass.verifying && i < OBJECT__COUNT; i++) {
 		if (b->look.who_ms[i])
 			kinds |= OBJECT_BIT(i);

@@ -4,8 +4,8 @@
  *	nfnetlink	no such netlink protocol: no nf_tables, no iptables-nft
  *	nftables	nfnetlink without nf_tables
  *	nftables6	nf_tables without the family ip6
- *	vxlan, bridge	rtnetlink without links of this kind
- *	nft_masq, nft_chain_nat	nf_tables without this module
+ *	vxlan, ipip, wireguard, bridge	rtnetlink without links of this kind
+ *	nft_masq, nft_fib, nft_chain_nat	nf_tables without this module
  *
  * And: deny hold PORT: holds this UDP port with a socket until it is killed.
  *
@@ -53,10 +53,13 @@ static struct {
 	const char *bytes;
 	bool denied;
 } parts[] = {
-	{"vxlan", false, 10, "\12\0\1\0vxlan", false},	   /* IFLA_INFO_KIND */
-	{"bridge", false, 11, "\13\0\1\0bridge", false},   /* IFLA_INFO_KIND */
-	{"nft_masq", true, 9, "\11\0\1\0masq", false},	   /* NFTA_EXPR_NAME */
-	{"nft_chain_nat", true, 8, "\10\0\7\0nat", false}, /* NFTA_CHAIN_TYPE */
+	{"vxlan", false, 10, "\12\0\1\0vxlan", false},	       /* IFLA_INFO_KIND */
+	{"bridge", false, 11, "\13\0\1\0bridge", false},       /* IFLA_INFO_KIND */
+	{"ipip", false, 9, "\11\0\1\0ipip", false},	       /* IFLA_INFO_KIND */
+	{"wireguard", false, 14, "\16\0\1\0wireguard", false}, /* IFLA_INFO_KIND */
+	{"nft_fib", true, 8, "\10\0\1\0fib", false},	       /* NFTA_EXPR_NAME */
+	{"nft_masq", true, 9, "\11\0\1\0masq", false},	       /* NFTA_EXPR_NAME */
+	{"nft_chain_nat", true, 8, "\10\0\7\0nat", false},     /* NFTA_CHAIN_TYPE */
 };
 
 static bool no_part;

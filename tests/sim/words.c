@@ -130,7 +130,9 @@ static bool parse_link(const struct words *w, size_t i, struct link *l)
 static bool parse_route(const struct words *w, size_t i, struct route *r)
 {
 	*r = (struct route){
-		.type = words_has(w, "blackhole") ? ROUTE_BLACKHOLE : ROUTE_UNICAST,
+		.type = words_has(w, "blackhole")     ? ROUTE_BLACKHOLE
+			: words_has(w, "unreachable") ? ROUTE_UNREACHABLE
+						      : ROUTE_UNICAST,
 		.proto = (uint8_t)words_number(w, "proto", ROUTE_PROTO_LODEN),
 		.onlink = words_has(w, "onlink"),
 		.dev = dev_after(w),

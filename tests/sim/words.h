@@ -14,7 +14,7 @@
  *	wg_peer B dev overlay [allowed CIDR] [others] endpoint ADDRESS [port N] [keepalive N] [psk]
  *	    [rx N] [tx N]
  *	route 10.244.1.0/24 [via 10.244.1.0] [dev vxlan | oif 9] [onlink] [nhid 7] [scope 9]
- *	    [proto 3] [metric 9] [mtu 1300] [blackhole]
+ *	    [proto 3] [metric 9] [mtu 1300] [blackhole|unreachable]
  *	sysctl net/ipv4/ip_forward 0
  *	table loden [ip6]
  *	guard_peer 192.168.0.2

@@ -55,6 +55,7 @@ foreach story : [
 	'many-peers',
 	'mass-deletion',
 	'narrow-ways',
+	'never-in-clear',
 	'node-made-anew',
 	'node-replaced',
 	'other-bridges',

@@ -1,0 +1,40 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A kernel without ipip or wireguard: the status names the module. With wireguard, but without nf_tables, it does not
+# claim that nothing travels in clear. Without nft_fib it only counts less.
+. "$(dirname "$0")/../guest/lib.sh"
+
+# lacking WHAT BACKEND: starts the agent as on a kernel without WHAT
+lacking() {
+	stop agent-a KILL
+	etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"'"$2"'"}}'
+	on_bg a agent-a "$BUILD/tests/netns/deny" "$1" -- loden agent --etcd-endpoints="$ETCD_URL" \
+		--iptables-forward-rules=false --run-dir="/run/$1" --state-dir="/run/$1/state"
+	status="on a loden status --run-dir=/run/$1"
+}
+
+says() {
+	$status | grep -E "$1"
+}
+
+[ "$(uname -m)" = x86_64 ] || {
+	pass 'deny.c knows the registers of x86-64 only'
+	exit
+}
+etcd_start
+node_add a
+for module in ipip wireguard; do
+	lacking $module $module
+	wait_for 10 "$module is named" says "this kernel has no module $module; run: "
+done
+
+lacking nftables wireguard
+wait_for 10 'without nf_tables the node is ready' $status
+want_exit 'but the status warns' 0 says '^encryption NOT GUARDED: this kernel has no nf_tables'
+want_match 'the route is there' 'unreachable 10.244.0.0/16' "$(on a ip route)"
+
+lacking nft_fib wireguard
+wait_for 10 'without nft_fib the node is ready' $status
+want_exit 'and sealed' 0 says '^encryption never in clear'
+want_exit 'a note names the module' 0 says 'not essential.*no module nft_fib'
+want_eq 'the rules that drop are there' 2 "$(on a nft list table ip loden_seal | grep -c ' drop ')"
