@@ -82,7 +82,8 @@ struct brain {
 	struct guard_count {
 		bool seen;
 		uint64_t n_dropped, more_ms;
-	} guard[GUARD__COUNT][IPV__COUNT];
+	} guard[GUARD__COUNT][IPV__COUNT],
+		clear[IPV__COUNT]; /* the same of the seal's chain "in" */
 
 	/* Of SEAL_KINDS, those whose last dump showed the seal; and the packets that it has held
 	 * back. The kernel's counter begins anew when a chain is written. */

@@ -157,18 +157,23 @@ static void note_left(struct brain *b, const struct object *have)
 }
 
 /* Packets that were dropped before this agent started are not reported. */
+static void note_drops(struct brain *b, const struct nft_chain *have,
+		       struct guard_count counts[IPV__COUNT])
+{
+	struct guard_count *count = &counts[have->table.family == FW_IP6];
+	const uint64_t n = have->n_rules ? have->rules[have->n_rules - 1].n_packets : 0;
+
+	if (count->seen && n > count->n_dropped)
+		count->more_ms = b->now_ms;
+	count->n_dropped = n;
+	count->seen = true;
+}
+
 static void note_guard(struct brain *b, const struct nft_chain *have)
 {
 	for (size_t i = 0; have->table.role == NFT_ROLE_GUARD && i < GUARD__COUNT; i++) {
-		struct guard_count *count = &b->guard[i][have->table.family == FW_IP6];
-		const uint64_t n = have->n_rules ? have->rules[have->n_rules - 1].n_packets : 0;
-
-		if (strcmp(have->name, guard_chain_names[i]) != 0)
-			continue;
-		if (count->seen && n > count->n_dropped)
-			count->more_ms = b->now_ms;
-		count->n_dropped = n;
-		count->seen = true;
+		if (strcmp(have->name, guard_chain_names[i]) == 0)
+			note_drops(b, have, b->guard[i]);
 	}
 }
 
@@ -183,6 +188,8 @@ static void note_seal(struct brain *b, const struct nft_chain *have)
 			continue;
 		b->n_held_back += n < *last ? n : n - *last;
 		*last = n;
+		if (i == SEAL_IN)
+			note_drops(b, have, b->clear);
 	}
 }
 

@@ -120,6 +120,8 @@ void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
 	add_count(facts, "agent/bridge/shortcuts", l->n_shortcuts);
 	facts_add(facts, "agent/refused", "%s", b->tolerated.n ? b->tolerated.last : "none");
 	add_guard(b, now_ms, facts);
+	if (backend_transport(&l->net).encrypted)
+		add_dropped(b->clear, "agent/seal/in", "agent/seal/in/age", now_ms, facts);
 	if (b->conf.no_nf_tables && backend_transport(&l->net).encrypted)
 		facts_add(facts, "agent/seal", "no nf_tables");
 }

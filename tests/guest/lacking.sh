@@ -8,13 +8,13 @@
 lacking() {
 	stop agent-a KILL
 	etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"'"$2"'"}}'
+	on a rm -f /run/loden/peers /var/lib/loden/peers
 	on_bg a agent-a "$BUILD/tests/netns/deny" "$1" -- loden agent --etcd-endpoints="$ETCD_URL" \
-		--iptables-forward-rules=false --run-dir="/run/$1" --state-dir="/run/$1/state"
-	status="on a loden status --run-dir=/run/$1"
+		--iptables-forward-rules=false
 }
 
 says() {
-	$status | grep -E "$1"
+	on a loden status | grep -E "$1"
 }
 
 [ "$(uname -m)" = x86_64 ] || {
@@ -29,12 +29,12 @@ for module in ipip wireguard; do
 done
 
 lacking nftables wireguard
-wait_for 10 'without nf_tables the node is ready' $status
+wait_for 10 'without nf_tables the node is ready' settled a
 want_exit 'but the status warns' 0 says '^encryption NOT GUARDED: this kernel has no nf_tables'
 want_match 'the route is there' 'unreachable 10.244.0.0/16' "$(on a ip route)"
 
 lacking nft_fib wireguard
-wait_for 10 'without nft_fib the node is ready' $status
+wait_for 10 'without nft_fib the node is ready' settled a
 want_exit 'and sealed' 0 says '^encryption never in clear'
 want_exit 'a note names the module' 0 says 'not essential.*no module nft_fib'
 want_eq 'the rules that drop are there' 2 "$(on a nft list table ip loden_seal | grep -c ' drop ')"

@@ -60,6 +60,21 @@ why_works 'two links'
 want_exit 'why: to a node' 0 on a loden why "$a1" 192.168.77.2
 want_match 'that is not encrypted' 'addresses of nodes are not encrypted' "$out"
 
+agent_stop a
+agent_start a --probe=false
+wait_for 20 'a runs without masquerade' settled a
+want_exit "why: from the pod to a node" 1 on a loden why "$a1" 192.168.77.2
+want_match 'needs it' '^BROKEN: .* only through masquerade' "$out"
+want_exit "why: from the node's address to a pod" 1 on a loden why 192.168.77.1 "$b1"
+want_match 'needs it, too' '^BROKEN: .* only through masquerade' "$out"
+on b nft 'add chain ip loden_seal more' # the agent looks now
+is_named() { on b loden status | grep 'came in without encryption.*--ip-masq'; }
+wait_for 10 'the other node names the packets' is_named
+agent_stop a
+agent_start a --ip-masq --probe=false
+wait_for 20 'a masquerades again' settled a
+want_exit "and its address reaches the pod" 0 on a loden why 192.168.77.1 "$b1"
+
 on a nft delete table inet wall
 wall ip6
 etcd_conf "$(wg_conf 46 '"Mode":"ipv4"')"

@@ -51,6 +51,7 @@ foreach story : [
 	'from-nothing',
 	'host-gw',
 	'host-ports',
+	'ipip',
 	'link-flap',
 	'many-peers',
 	'mass-deletion',

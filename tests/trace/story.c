@@ -99,6 +99,8 @@ static bool take_config(const struct words *w, struct netconf *ret)
 		conf_set(&net, "Learning", words_has(w, "learning"));
 		conf_set(&net, "DirectRouting", words_has(w, "direct"));
 	}
+	if (net.backend == BACKEND_IPIP)
+		conf_set(&net, "DirectRouting", words_has(w, "direct"));
 	if (net.backend == BACKEND_UDP && words_has(w, "port"))
 		conf_set(&net, "Port", words_number(w, "port", 0));
 	for (size_t i = 0; net.backend == BACKEND_EXTENSION && i < COMMAND__COUNT; i++) {
@@ -419,11 +421,13 @@ static bool do_kernel_rule(struct story *s, const struct words *w, bool blanket)
 /* The guards dropped so many more; nobody is told. */
 static bool do_kernel_strays(struct story *s, const struct words *w)
 {
-	const struct nft_chain key = {{FW_IP, "loden_peers"}, "input"};
+	const bool clear = strcmp(w->word[1], "clear") == 0;
+	const struct nft_chain key = clear ? (struct nft_chain){{FW_IP, "loden_seal"}, "in"}
+					   : (struct nft_chain){{FW_IP, "loden_peers"}, "input"};
 	const struct nft_chain *c =
 		sim_find(&s->kernel, &(struct object){OBJECT_NFT_CHAIN, {&key}});
 
-	if (strcmp(w->word[1], "strays") != 0 || !c)
+	if ((!clear && strcmp(w->word[1], "strays") != 0) || !c)
 		return false;
 	c->rules[c->n_rules - 1].n_packets += strtoul(w->word[2], NULL, 0);
 	return true;
@@ -457,7 +461,7 @@ static const char *do_kernel(struct story *s, const struct words *w)
 		       w);
 	} else if (!do_kernel_strays(s, w) && !do_kernel_object(s, w) && !do_kernel_link(s, w)) {
 		return "kernel add|append|prepend|del OBJECT, down|up|flap DEV, flush KIND, "
-		       "drops-first CHAIN, policy-first CHAIN, strays N";
+		       "drops-first CHAIN, policy-first CHAIN, strays|clear N";
 	}
 	return NULL;
 }

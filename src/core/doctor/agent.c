@@ -168,6 +168,14 @@ static bool seal_has_no_rules(struct ask *a)
 	return facts_find(a->facts, "agent/seal", &f) && ask_is(a, "agent/seal", "no nf_tables");
 }
 
+static bool clear_packets_come(struct ask *a)
+{
+	struct fact f;
+
+	return facts_find(a->facts, "agent/seal/in", &f) &&
+	       guard_drops(a, "agent/seal/in", "agent/seal/in/age");
+}
+
 static const struct check checks[] = {
 	{
 		.id = "agent-away",
@@ -333,6 +341,18 @@ static const struct check checks[] = {
 			  "does not work",
 		.remedy = "# if a pod has a tunnel of its own, give that another VNI, port or "
 			  "protocol",
+	},
+	{
+		.id = "clear-packets-dropped",
+		.severity = SEVERITY_RISK,
+		.found = clear_packets_come,
+		.cause = "{n} packets from the address of a pod came in without encryption, and "
+			 "were dropped, the last ones {age} s ago",
+		.effect =
+			"If pods of another node send them, these do not reach the address of this "
+			"node",
+		.remedy = "# such packets need masquerade: give all agents --ip-masq, and keep the "
+			  "nodes out of --no-masq",
 	},
 	{
 		.id = "clear-packets-pass",

@@ -216,11 +216,15 @@ size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES])
 	/* First, because hosts limit how often they say that a port is closed. */
 	if (w->to_place == PLACE_PEER_POD && w->port && ip_parse(w->node, &node))
 		ret[n++] = (struct probe){.name = "probe/port", .to = node, .port = w->port};
+	if (walk_is_foreign_source(w))
+		ip_parse(w->from, &to.from);
 	ret[n++] = to;
 	/* This node asks, too: then its table of neighbours says whether anybody is there. Outside,
 	 * others may know the node, but not the pod. */
-	if ((w->to_place == PLACE_POD || w->to_place == PLACE_ELSEWHERE) &&
-	    w->from_place == PLACE_POD)
+	if (walk_is_foreign_source(w) ||
+	    (w->from_place == PLACE_POD &&
+	     (w->to_place == PLACE_POD || w->to_place == PLACE_ELSEWHERE ||
+	      (w->to_place == PLACE_PEER && w->encrypted))))
 		ret[n++] = (struct probe){.name = "probe/near", .to = to.to};
 	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
 		return n;

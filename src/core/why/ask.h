@@ -25,7 +25,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 
 /* What to send to prove it. Nothing if the tables have already ended the way: the packets could go
  * anywhere. */
-#define WHY_ASK_PROBES 6
+#define WHY_ASK_PROBES 7
 size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES]);
 
 /* If no answer came: the other node, and the link in whose network it is. False: do not ask. */

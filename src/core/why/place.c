@@ -100,3 +100,11 @@ void walk_places(struct walk *w)
 	    ip_parse(fact_after(&f, "at", at), &(struct ip){{0}}))
 		walk_word(&f, "at", w->node);
 }
+
+bool walk_is_foreign_source(const struct walk *w)
+{
+	struct fact net;
+
+	return w->encrypted && w->from_place == PLACE_NODE && w->to_place == PLACE_PEER_POD &&
+	       !find_network(w->facts, w->from, &net);
+}

@@ -255,6 +255,39 @@ static bool pod_has_no_route(const struct walk *w, const struct fact *to)
 	       w->to_place != PLACE_ELSEWHERE && fact_number(to, "error") == ENETUNREACH;
 }
 
+#define SET_IP_MASQ                                                     \
+	"# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n" \
+	"systemctl restart loden\n"                                     \
+	"# or where it runs as a pod: add --ip-masq to its args"
+
+/* With encryption, the address of a pod and that of a node can talk only through masquerade. */
+static bool needs_masquerade(const struct walk *w)
+{
+	return walk_is_foreign_source(w) ||
+	       (w->encrypted && w->from_place == PLACE_POD && w->to_place == PLACE_PEER);
+}
+
+static bool blame_masquerade(struct walk *w)
+{
+	const bool on = walk_is(w, "masquerade", "true");
+	const char *remedy =
+		on ? "# does --no-masq name the nodes, or does a policy drop the packets?\nloden "
+		     "status"
+		   : SET_IP_MASQ;
+	const char *seen = WALK_TEXT(w, "%s answers this node, but not its %s %s", w->to,
+				     w->from_place == PLACE_POD ? "pod" : "address", w->from);
+
+	if (!answers(w, "probe/near"))
+		return walk_add(
+			w, HOP_UNKNOWN, "arrives", "",
+			"%s does not answer pings, so it is not known whether %s gets answers",
+			w->to, w->from);
+	return walk_blame(
+		w, "masquerade", remedy, seen,
+		"with encryption, addresses of pods and of other nodes reach each other only "
+		"through masquerade");
+}
+
 bool walk_arrival(struct walk *w)
 {
 	struct fact f, port;
@@ -287,6 +320,8 @@ bool walk_arrival(struct walk *w)
 				"the pod %s has no route to %s: somebody deleted the routes in the "
 				"pod",
 				w->from, w->to);
+	if (needs_masquerade(w) && (answers(w, "probe/near") || !walk_is(w, "masquerade", "true")))
+		return blame_masquerade(w);
 	if ((w->rule_in_doubt || w->pings_in_doubt) && !walk_meets_kubelet(w))
 		return walk_blame(w, "arrives", "", WALK_TEXT(w, "%s does not answer pings", w->to),
 				  "");
@@ -300,10 +335,7 @@ bool walk_arrival(struct walk *w)
 			"%s answers this node, but not the pod, although masquerading is on",
 			w->to);
 	if (w->to_place == PLACE_ELSEWHERE && answers(w, "probe/near"))
-		return walk_add(w, HOP_ENDS, "masquerade",
-				"# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
-				"systemctl restart loden\n"
-				"# or where it runs as a pod: add --ip-masq to its args",
+		return walk_add(w, HOP_ENDS, "masquerade", SET_IP_MASQ,
 				"%s answers this node, but not the pod: packets leave with the "
 				"address of the pod, which nobody outside knows",
 				w->to);

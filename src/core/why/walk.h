@@ -69,6 +69,9 @@ unsigned walk_mtu_of(const struct walk *w, const char *link);
 /* place.c */
 enum place walk_place(const char *facts, const char *address, struct fact *ret_node);
 void walk_places(struct walk *w);
+/* Does this node send into an encrypted overlay from an address outside of its subnet? The other
+ * node takes that only if it is masqueraded. */
+bool walk_is_foreign_source(const struct walk *w);
 /* route.c, in the order of a packet */
 bool walk_address(struct walk *w);
 bool walk_links(struct walk *w);

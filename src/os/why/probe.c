@@ -57,7 +57,7 @@ static void take_off(struct flight *f, const struct probe *p, uint16_t id)
 {
 	const bool v6 = !ip_is_v4(&p->to);
 	const int icmp = v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
-	union sockaddr_ip to;
+	union sockaddr_ip to, from;
 	socklen_t n = sockaddr_fill(&p->to, p->port, &to);
 
 	*f = (struct flight){.probe = p, .id = id};
@@ -69,6 +69,11 @@ static void take_off(struct flight *f, const struct probe *p, uint16_t id)
 		return;
 	}
 	configure(f->fd, v6);
+	if (ip_is_set(&p->from) && bind(f->fd, &from.any, sockaddr_fill(&p->from, 0, &from)) < 0) {
+		f->unable = errno;
+		file_close(&f->fd);
+		return;
+	}
 	if (connect(f->fd, &to.any, n) < 0)
 		finish(f, errno);
 }

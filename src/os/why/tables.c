@@ -345,9 +345,9 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 	if (in.type != RTN_LOCAL) {
 		there.iif = in.oif;
 		add_forwarding(r, !ip_is_v4(&ends->to), &in);
-		add_masquerade(r);
 		add_link_of(r, &in);
 	}
+	add_masquerade(r);
 	add_port(r, "port/from", ends->from_port);
 	add_port(r, "port/to", ends->to_port);
 	out = add_route(r, "route/to", there);
