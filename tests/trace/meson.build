@@ -40,6 +40,7 @@ foreach story : [
 	'extension',
 	'extension-fails',
 	'extension-refused',
+	'extension-shell',
 	'families-change',
 	'flannel-built-in',
 	'flannel-firewall',
