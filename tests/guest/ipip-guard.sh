@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The guard of ipip: neither a stranger nor a pod can send to pods through the tunnel, and the host's other ipip
-# tunnels work as before. doctor and why find nothing on a healthy node, and name the rule that drops protocol 4.
+# The guard of ipip: neither a stranger nor a pod can send with the address of a pod through the tunnel. Load balancers
+# and the host's other ipip tunnels work as before. doctor and why find nothing on a healthy node, and name the rule
+# that drops protocol 4.
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/../sick/lib.sh"
 
@@ -44,7 +45,9 @@ for n in a b; do
 	wait_for 20 "and is ready" settled $n
 done
 want_eq 'with the guard the stranger does not' 0 "$(arrive 'on far' "$b1")"
-want_eq 'nor through a Service' 0 "$(arrive 'on far' 10.96.0.9 172.30.0.3)"
+want_eq 'nor from its own address' 0 "$(arrive 'on far' "$b1" 172.30.0.3)"
+want_eq 'nor as a pod through a Service' 0 "$(arrive 'on far' 10.96.0.9)"
+want_eq 'a load balancer reaches the Service' 2 "$(arrive 'on far' 10.96.0.9 172.30.0.3)"
 want_eq 'nor does the pod' 0 "$(arrive 'in_pod a1' "$b1")"
 tunnel 'in_pod b1' 192.168.77.2
 in_pod b1 sh -c "ip route add $a1 dev pipe"
@@ -52,7 +55,7 @@ want_exit 'nor through its own node' 1 in_pod b1 ping -qnc 1 -W 0.3 "$a1"
 in_pod a1 ip link del pipe
 in_pod b1 ip link del pipe
 says() { on "$1" loden status | grep "$2"; }
-wait_for 10 'the status names the stranger' says b '5 packets to the overlay came from addresses that no node'
+wait_for 10 'the status names the stranger' says b '7 packets to the overlay came from addresses that no node'
 wait_for 10 'and the pod' says a 'Pods sent 2 packets'
 all_ping 'pods reach each other' a1 b1
 

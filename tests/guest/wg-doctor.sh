@@ -63,7 +63,7 @@ want_match 'that is not encrypted' 'addresses of nodes are not encrypted' "$out"
 agent_stop a
 agent_start a --probe=false
 wait_for 20 'a runs without masquerade' settled a
-want_exit "why: from the pod to a node" 1 on a loden why "$a1" 192.168.77.2
+want_exit "why: from the pod to a node" 1 on a loden why "$a1" 192.168.77.2:6443
 want_match 'needs it' '^BROKEN: .* only through masquerade' "$out"
 want_exit "why: from the node's address to a pod" 1 on a loden why 192.168.77.1 "$b1"
 want_match 'needs it, too' '^BROKEN: .* only through masquerade' "$out"

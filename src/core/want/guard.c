@@ -3,8 +3,9 @@
 
 #include "core/want/names.h"
 
-#define SET	 "peers"
-#define PRIORITY (-10) /* before filters (0) and masquerading, after DNAT (-100) */
+#define SET	     "peers"
+#define PRIORITY     (-10)  /* before filters (0) and masquerading */
+#define PRIORITY_RAW (-300) /* before connection tracking (-200) and DNAT */
 
 bool guard_is_possible(const struct brain_conf *conf, const struct uplink *uplink, bool v6)
 {
@@ -64,7 +65,8 @@ static void add_chain(const struct side *s, const char *name, enum fw_hook hook,
 {
 	struct nft_chain *c = netstate_append(s->ret, OBJECT_NFT_CHAIN, 1, s->a);
 
-	*c = (struct nft_chain){s->table, name, NFT_CHAIN_FILTER, hook, PRIORITY};
+	*c = (struct nft_chain){s->table, name, NFT_CHAIN_FILTER, hook,
+				hook == FW_HOOK_PREROUTING ? PRIORITY_RAW : PRIORITY};
 	for (size_t i = 0; i < n; i++)
 		nft_chain_add(c, s->a, &rules[i]);
 }
@@ -132,8 +134,8 @@ static void want_by_port(const struct side *s)
 
 /* A protocol without ports is shared with all other tunnels of the host, and only the kernel knows
  * whose a packet is. So the packets of strangers get a tag, and are dropped if they come out of our
- * link. That link also gets the packets of tunnels that name neither end, such as Calico's tunl0.
- * They pass unless, after DNAT, they are for our pods or claim to be from them. */
+ * link. That link also gets the packets of tunnels that name neither end, such as Calico's tunl0,
+ * and those of load balancers. They pass unless, before DNAT, they have the address of a pod. */
 static void want_by_link(const struct side *s)
 {
 	const struct nft_rule tag[] = {
