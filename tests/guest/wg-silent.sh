@@ -18,6 +18,8 @@ all_ping 'at first' a1 b1 c1
 # a remembers the time of b's last request for a handshake.
 on b ip link set flannel-wg down
 wait_for 10 'b makes a handshake' pings b1 a1
+# Until keepalives have answered the last packets. Otherwise a's kernel would ask for a handshake by itself.
+sleep 12
 
 agent_stop b
 date -s '-1 hour' >/dev/null
@@ -28,8 +30,6 @@ want_exit 'a ignores b, whose clock is an hour back' 1 in_pod b1 ping -qnc 1 -w 
 
 # c must not show a where it is.
 agent_kill c
-all_ping 'a and c have nothing more to say' a1 c1
-sleep 11
 on a wg set flannel-wg peer "$(key_of c)" endpoint 192.168.77.3:9
 want_exit 'a looks for c in a wrong place' 1 in_pod a1 ping -qnc 1 -w 2 "$(cat "$T/c1.ip")"
 want_exit 'and then where its lease says' 0 in_pod a1 ping -qnc 1 -w 60 "$(cat "$T/c1.ip")"
