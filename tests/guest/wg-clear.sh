@@ -107,7 +107,7 @@ want_exit "the nodes' network inside Network" 0 ping -qnc 1 -W 5 10.244.250.1
 ip addr add 10.244.251.1/32 dev lo
 on a ip route add 10.244.251.0/24 via 192.168.77.254
 wait_for 10 'a network there behind a router' on a ping -qnc 1 -W 1 -I 192.168.77.1 10.244.251.1
-one_way_ 'ports of the node' a b
+one_way 'ports of the node' a b
 want_eq 'nothing was held back' 0 "$(fact a .never_in_clear.held_back)"
 
 echo '--- the agent runs'
