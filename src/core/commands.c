@@ -317,18 +317,6 @@ bool commands_have_started(const struct commands *c)
 	return c->stage == COMMAND_ADD;
 }
 
-/* For a command that has failed. */
-static void say_shell(const struct commands *c, enum command_kind kind, struct text *t)
-{
-	const char *command = backend_command(&c->net, kind);
-
-	if (strpbrk(command, "|;`") || strstr(command, "&&") || strstr(command, "$("))
-		text_add(
-			t,
-			". No shell reads this command, so |, ;, && and $( have no meaning: put it "
-			"into a script");
-}
-
 void commands_say_start(const struct commands *c, struct text *t)
 {
 	const char *key = backend_command_key(&c->net, c->stage);
@@ -339,8 +327,6 @@ void commands_say_start(const struct commands *c, struct text *t)
 		text_add(t, "%s runs", key);
 	else
 		text_add(t, "the commands wait for this node's lease");
-	if (c->tries.n_failures)
-		say_shell(c, c->stage, t);
 }
 
 void commands_say_peers(const struct commands *c, struct text *t)
@@ -360,7 +346,6 @@ void commands_say_peers(const struct commands *c, struct text *t)
 		 cidr_format(&first->subnet, subnet), first->tries.problem);
 	if (n > 1)
 		text_add(t, " (and %zu more)", n - 1);
-	say_shell(c, first->want.data ? COMMAND_ADD : COMMAND_REMOVE, t);
 }
 
 void commands_notes(const struct commands *c, struct text *notes)

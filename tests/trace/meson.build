@@ -40,7 +40,6 @@ foreach story : [
 	'extension',
 	'extension-fails',
 	'extension-refused',
-	'extension-shell',
 	'families-change',
 	'flannel-built-in',
 	'flannel-firewall',

@@ -107,8 +107,7 @@ static bool take_config(const struct words *w, struct netconf *ret)
 		const char *word = (const char *[]){"pre", "post", "add", "remove"}[i];
 
 		if (words_has(w, word))
-			strcpy((char *)net.backend_conf + backend_extension.keys[i].offset,
-			       words_has(w, "pipe") ? "a | b" : word);
+			strcpy((char *)net.backend_conf + backend_extension.keys[i].offset, word);
 	}
 	if (net.backend == BACKEND_WIREGUARD) {
 		conf_set(&net, "PersistentKeepaliveInterval", words_number(w, "keepalive", 0));
