@@ -9,7 +9,7 @@
 struct reading {
 	struct reach_handshakes all;
 	struct arena *arena;
-	int64_t now_s; /* the kernel notes handshakes by the wall clock */
+	int64_t now_s;
 };
 
 static void on_peer(void *arg, const struct wg_peer *p)
@@ -17,7 +17,7 @@ static void on_peer(void *arg, const struct wg_peer *p)
 	struct reading *r = arg;
 	const struct reach_handshake h = {
 		.state = p->handshake_s ? REACH_HANDSHAKE_MADE : REACH_HANDSHAKE_NEVER,
-		.age_s = p->handshake_s ? (uint32_t)MAX(r->now_s - p->handshake_s, 0) : 0,
+		.age_s = p->handshake_s ? (uint32_t)wg_peer_age_s(p, r->now_s) : 0,
 	};
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {

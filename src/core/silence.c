@@ -3,8 +3,6 @@
 
 #include "base/hash.h"
 
-/* Sizes of WireGuard's messages. */
-#define REQUEST_BYTES	148 /* for a handshake; its answer and a keepalive together are smaller */
 #define KEEPALIVE_BYTES 32
 
 #define AGAIN_MS 5000
@@ -86,14 +84,14 @@ static bool has_asked(const struct silence_peer *p, const struct wg_peer *have, 
 		1 + (have->keepalive_s ? quiet_ms / 1000 / have->keepalive_s : 0);
 
 	return have->tx_bytes - p->tx_bytes >=
-	       2ull * REQUEST_BYTES + n_keepalives * KEEPALIVE_BYTES;
+	       2ull * WG_REQUEST_BYTES + n_keepalives * KEEPALIVE_BYTES;
 }
 
 /* What would help? A peer that was made anew, and has not been heard since, needs nothing. */
 static enum wg_need remedy(const struct silence_peer *p, const struct wg_peer *want,
 			   const struct wg_peer *have, uint64_t quiet_ms)
 {
-	const bool has_memory = have->rx_bytes >= REQUEST_BYTES;
+	const bool has_memory = have->rx_bytes >= WG_REQUEST_BYTES;
 
 	if (p->unanswered && (has_memory || !wg_peer_same_endpoint(want, have)))
 		return WG_NEED_ALL;

@@ -6,7 +6,9 @@
 #include "model/link.h"
 
 /* With more new peers at once, none is greeted: a handshake costs twice as much as adding one. */
-#define WG_GREET_MAX 1000
+#define WG_GREET_MAX	 1000
+/* A request for a handshake. Its answer and a keepalive together are smaller. */
+#define WG_REQUEST_BYTES 148
 
 enum _packed_ wg_psk {
 	WG_PSK_NONE,
@@ -45,6 +47,9 @@ struct wg_peer {
 /* Is the endpoint of `have` neither the wanted one, nor learnt from a packet? */
 bool wg_peer_is_astray(const struct wg_peer *want, const struct wg_peer *have);
 bool wg_peer_same_endpoint(const struct wg_peer *a, const struct wg_peer *b);
+/* Seconds since its last handshake; INT64_MAX = it had none. The kernel notes handshakes by the
+ * wall clock, which may have gone back since. */
+int64_t wg_peer_age_s(const struct wg_peer *p, int64_t now_s);
 int wg_peer_cmp(const void *a, const void *b);
 
 #endif

@@ -14,6 +14,11 @@ bool wg_peer_same_endpoint(const struct wg_peer *a, const struct wg_peer *b)
 	return ip_eq(&a->endpoint, &b->endpoint) && a->port == b->port;
 }
 
+int64_t wg_peer_age_s(const struct wg_peer *p, int64_t now_s)
+{
+	return p->handshake_s ? MAX(now_s - p->handshake_s, 0) : INT64_MAX;
+}
+
 bool wg_peer_is_astray(const struct wg_peer *want, const struct wg_peer *have)
 {
 	return !have->rx_bytes && !want->was_heard && !wg_peer_same_endpoint(want, have);

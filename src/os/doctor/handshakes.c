@@ -7,9 +7,8 @@
 #include "os/doctor/pod_network.h"
 #include "os/kernel/wireguard.h"
 
-#define SESSION_S     180 /* REJECT_AFTER_TIME, drivers/net/wireguard/messages.h */
-#define REQUEST_BYTES 148 /* for a handshake; the next one follows after 5 s */
-#define LISTED_MAX    8	  /* of each sort */
+#define SESSION_S  180 /* REJECT_AFTER_TIME, drivers/net/wireguard/messages.h */
+#define LISTED_MAX 8   /* of each sort */
 
 struct search {
 	const char *name;
@@ -34,15 +33,9 @@ static int each_peer(const char *link, void (*fn)(void *arg, const struct wg_pee
 	return code;
 }
 
-/* The kernel notes handshakes by the wall clock, which may have gone back since. */
-static int64_t age_s(const struct wg_peer *p)
-{
-	return p->handshake_s ? MAX(time(NULL) - (int64_t)p->handshake_s, 0) : INT64_MAX;
-}
-
 static bool is_unanswered(const struct wg_peer *p)
 {
-	return !p->handshake_s && p->tx_bytes >= 2 * REQUEST_BYTES;
+	return !p->handshake_s && p->tx_bytes >= 2 * WG_REQUEST_BYTES;
 }
 
 static void add_peer(const char *name, const struct wg_peer *p, struct text *facts)
@@ -50,8 +43,9 @@ static void add_peer(const char *name, const struct wg_peer *p, struct text *fac
 	char ip[IP_STRLEN];
 
 	ip_format(&p->endpoint, ip);
-	if (age_s(p) <= SESSION_S)
-		facts_add(facts, name, "session %u at %s", (unsigned)age_s(p), ip);
+	if (wg_peer_age_s(p, time(NULL)) <= SESSION_S)
+		facts_add(facts, name, "session %u at %s", (unsigned)wg_peer_age_s(p, time(NULL)),
+			  ip);
 	else
 		facts_add(facts, name, "%s at %s", is_unanswered(p) ? "unanswered" : "idle", ip);
 }
@@ -80,7 +74,7 @@ static void on_missing(void *arg, const struct wg_peer *p)
 	size_t *n = &s->n[is_unanswered(p)];
 	char buf[CIDR_STRLEN];
 
-	if (age_s(p) <= SESSION_S || !cidr_is_set(subnet) || *n == LISTED_MAX)
+	if (wg_peer_age_s(p, time(NULL)) <= SESSION_S || !cidr_is_set(subnet) || *n == LISTED_MAX)
 		return;
 	add_peer(FACT_NAME("handshake/%s", cidr_format(subnet, buf)), p, s->facts);
 	++*n;
