@@ -7,6 +7,7 @@
 #include <sys/random.h>
 
 #include "base/text.h"
+#include "os/file.h"
 #include "os/subnet_env.h"
 #include "wire/netconf.h"
 
@@ -140,4 +141,12 @@ void conf_previous(const struct opts *o, struct envfile_previous *ret)
 	*ret = (struct envfile_previous){0};
 	if (subnet_env_read(o->subnet_file, &TEXT(text)) == 0)
 		envfile_decode_previous(text, strlen(text), ret);
+}
+
+const char *conf_machine_id(char buf[CONF_MACHINE_ID_SIZE])
+{
+	if (file_read("/etc/machine-id", buf, CONF_MACHINE_ID_SIZE, NULL) != 0)
+		buf[0] = '\0';
+	buf[strcspn(buf, "\n")] = '\0';
+	return buf;
 }

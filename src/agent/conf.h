@@ -21,4 +21,8 @@ int conf_decode_network(const struct opts *o, const char *json, size_t n, struct
 /* Reads subnet.env as an earlier run of Loden or flanneld left it. */
 void conf_previous(const struct opts *o, struct envfile_previous *ret);
 
+/* The text of /etc/machine-id; "" = there is none, as in many containers. Returns `buf`. */
+#define CONF_MACHINE_ID_SIZE 40
+const char *conf_machine_id(char buf[CONF_MACHINE_ID_SIZE]);
+
 #endif

@@ -7,6 +7,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "agent/conf.h"
 #include "base/encoding.h"
 #include "base/log.h"
 #include "os/file.h"
@@ -60,15 +61,12 @@ static int write_file(const char *path, const char *text, struct err *err)
 /* Clones often have the same machine id, and a container may have none: so the name counts, too. */
 static void copy_text(const struct wg_key *key, char ret[COPY_SIZE])
 {
-	char machine[40], host[256] = "", shown[WG_KEY_STRLEN];
+	char machine[CONF_MACHINE_ID_SIZE], host[256] = "", shown[WG_KEY_STRLEN];
 	const char *node = getenv("NODE_NAME");
 
-	if (file_read("/etc/machine-id", machine, sizeof(machine), NULL) != 0)
-		machine[0] = '\0';
 	gethostname(host, sizeof(host) - 1);
-	text_add(&(struct text){.buf = ret, .size_bytes = COPY_SIZE}, "%s\n%.*s %s\n",
-		 wg_key_format(key, shown), (int)strcspn(machine, "\n"), machine,
-		 node ? node : host);
+	text_add(&(struct text){.buf = ret, .size_bytes = COPY_SIZE}, "%s\n%s %s\n",
+		 wg_key_format(key, shown), conf_machine_id(machine), node ? node : host);
 }
 
 static struct wg_key read_copy(const struct opts *o)

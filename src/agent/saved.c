@@ -146,15 +146,6 @@ static enum origin compare_sources(struct pb_bytes was, struct pb_bytes is)
 	return share_a_word(was_endpoints, is_endpoints) ? ORIGIN_SAME : ORIGIN_UNKNOWN;
 }
 
-/* "" = there is none, as in many containers. */
-static const char *machine_of(char buf[40])
-{
-	if (file_read("/etc/machine-id", buf, 40, NULL) != 0)
-		buf[0] = '\0';
-	buf[strcspn(buf, "\n")] = '\0';
-	return buf;
-}
-
 /* ---- reading ---- */
 
 static int other_subnet(const struct opts *o, const struct cidr *was, const struct cidr *is,
@@ -169,14 +160,14 @@ static int other_subnet(const struct opts *o, const struct cidr *was, const stru
 static int check(const struct opts *o, const struct peers_file *f, struct err *err)
 {
 	const struct cidr *was = &f->own.half[IPV4].subnet, *was6 = &f->own.half[IPV6].subnet;
-	char source[SOURCE_MAX], machine[40];
+	char source[SOURCE_MAX], machine[CONF_MACHINE_ID_SIZE];
 	struct envfile_previous now;
 
 	if (compare_sources(f->source, bytes_of(source_of(o, source))) != ORIGIN_SAME)
 		return err_set(err, -EXDEV,
 			       "it may belong to another network or Node: --etcd-endpoints, "
 			       "--etcd-prefix or NODE_NAME have changed since it was written");
-	if (!bytes_are(f->machine, machine_of(machine)))
+	if (!bytes_are(f->machine, conf_machine_id(machine)))
 		return err_set(err, -EXDEV,
 			       "it was written on a machine with another /etc/machine-id");
 	/* Loden wrote subnet.env just before a crash, or flanneld did: pods use that subnet. */
@@ -326,11 +317,12 @@ void saved_state_free(struct saved_state *f)
 static int write_to(const struct saved *s, const char *dir, const struct brain_keep *keep,
 		    struct err *err)
 {
-	char source[SOURCE_MAX], machine[40], json[NETCONF_JSON_SIZE], path[FILE_PATH_SIZE];
+	char source[SOURCE_MAX], machine[CONF_MACHINE_ID_SIZE], json[NETCONF_JSON_SIZE],
+		path[FILE_PATH_SIZE];
 	struct text t = TEXT(json);
 	struct peers_file head = {
 		.source = bytes_of(source_of(s->opts, source)),
-		.machine = bytes_of(machine_of(machine)),
+		.machine = bytes_of(conf_machine_id(machine)),
 		.store_id = s->store_id,
 		.told_ip = keep->given[IPV4],
 		.told_ip6 = keep->given[IPV6],
