@@ -184,6 +184,17 @@ int backend_check_mtu(const struct netconf *net, struct text *complaints)
 	return 1;
 }
 
+int backend_check_ipv4(const struct netconf *net, struct text *complaints)
+{
+	if (!net->enabled[IPV6])
+		return 0;
+	text_add(complaints,
+		 "Backend.Type: %s carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
+		 "or wireguard\n",
+		 backend_name(net->backend));
+	return 1;
+}
+
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret)
 {

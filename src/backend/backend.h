@@ -155,6 +155,8 @@ extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backen
 
 /* For check_conf(): does transport.mtu_bytes leave room for pods' packets? */
 int backend_check_mtu(const struct netconf *net, struct text *complaints);
+/* For check_conf() of a backend without IPv6. */
+int backend_check_ipv4(const struct netconf *net, struct text *complaints);
 /* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret);

@@ -18,16 +18,6 @@ static const struct netconf_key keys[] = {
 	 "Send packets to nodes in the same network segment as they are, which is faster"},
 };
 
-static int check_conf(const struct netconf *net, struct text *complaints)
-{
-	if (!net->enabled[IPV6])
-		return 0;
-	text_add(complaints,
-		 "Backend.Type: ipip carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
-		 "or wireguard\n");
-	return 1;
-}
-
 static void transport(const struct netconf *net, struct transport *ret)
 {
 	ret->kind = LINK_IPIP;
@@ -73,7 +63,7 @@ const struct backend backend_ipip = {
 		"networks. It adds only 20 bytes, but has no IPv6, and does not pass NAT",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
-	.check_conf = check_conf,
+	.check_conf = backend_check_ipv4,
 	.transport = transport,
 	.want = want,
 };

@@ -26,11 +26,7 @@ static int check_conf(const struct netconf *net, struct text *complaints)
 {
 	if (!conf_of(net)->port)
 		text_add(complaints, "Backend.Port: must be 1 to 65535: 0\n");
-	if (net->enabled[IPV6])
-		text_add(complaints,
-			 "Backend.Type: udp carries only IPv4, but EnableIPv6 is true. Use vxlan, "
-			 "host-gw or wireguard\n");
-	return !conf_of(net)->port + net->enabled[IPV6];
+	return !conf_of(net)->port + backend_check_ipv4(net, complaints);
 }
 
 static void transport(const struct netconf *net, struct transport *ret)
