@@ -21,16 +21,16 @@
 void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net)
 {
 	const struct netstate *want = brain_want(b);
+	const struct transport t = net ? backend_transport(net) : (struct transport){0};
 	struct os_names names = {
 		.envfile_path = a->opts->subnet_file,
 		.run_dir = a->opts->run_dir,
 		.proc_sys = a->opts->proc_sys,
 		.private_key = wg_key_is_set(&a->key.key) ? &a->key.key : NULL,
-		.psk = net ? backend_transport(net).psk : NULL,
+		.psk = t.psk,
 		.sysctls = a->sysctls,
 		.masquerades = brain_conf_masquerades(&a->conf),
-		.host_routes = net && (backend_transport(net).by_routes ||
-				       backend_transport(net).encrypted),
+		.host_routes = t.by_routes || t.encrypted,
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
 	};
 
