@@ -5,7 +5,8 @@
 
 #include "model/link.h"
 
-/* With more new peers at once, none is greeted: a handshake costs twice as much as adding one. */
+/* A new peer gets a handshake, unless more than so many are new at once. That would slow down
+ * the start of a large cluster. */
 #define WG_GREET_MAX	 1000
 /* A request for a handshake. Its answer and a keepalive together are smaller. */
 #define WG_REQUEST_BYTES 148
