@@ -70,6 +70,7 @@ core_sources = files(
 	'explain/proxy.c',
 	'explain/report.c',
 	'explain/runtime.c',
+	'explain/target.c',
 	'reach/cut_off.c',
 	'reach/reach.c',
 	'reach/survey.c',

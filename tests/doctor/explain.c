@@ -24,6 +24,8 @@ static void look_up(const char *line, size_t n, FILE *out)
 	explain_feed(&e, line, n);
 	explain_end(&e);
 	fprintf(out, "    %s\n", e.n_found ? e.found[0].text : "nothing");
+	if (e.n_found && e.found[0].target.word[0])
+		fprintf(out, "      target %s\n", e.found[0].target.word);
 	arena_fini(&a);
 }
 

@@ -19,6 +19,7 @@ static const char usage[] =
 	"       loden explain ID\n"
 	"       journalctl -u kubelet -b | loden explain -\n"
 	"What does this line of a log mean, what causes it, and which command is next?\n"
+	"That command has the address of the line, if a program could not reach it.\n"
 	"Knows texts of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the kernel,\n"
 	"kubectl, kubeadm, CoreDNS and Loden. Needs no network, and no agent.\n"
 	"ID is what loden doctor prints in brackets; without arguments, all are listed.\n"

@@ -16,6 +16,7 @@ static const struct explain_row rows[] = {
 			  "Only names on the internet: CoreDNS does not reach the node's DNS "
 			  "server.",
 		.next = "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"
+			"loden why {target}\n"
 			"loden doctor",
 	},
 	{
@@ -26,7 +27,7 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "lookup ... no such host",
-		.means = "DNS works, and says that this name does not exist.",
+		.means = "A DNS server answers, and says that this name does not exist.",
 		.causes = "The name is misspelt, or lacks its namespace: SERVICE.NAMESPACE.svc\n"
 			  "The name of a node is not in DNS: the API server then needs "
 			  "--kubelet-preferred-address-types=InternalIP.",
@@ -54,6 +55,7 @@ static const struct explain_row rows[] = {
 			  "The DNS server does not answer at all: then names do not work on the "
 			  "node, either.",
 		.next = "# on the node of the CoreDNS pod:\n"
+			"loden why kube-system/POD {target}\n"
 			"loden doctor",
 	},
 	{
@@ -74,7 +76,8 @@ static const struct explain_row rows[] = {
 		.causes = "A firewall drops them, on this node, on the other one or in between.\n"
 			  "The other machine or pod is gone.\n"
 			  "The address is a Service's, and kube-proxy does not run here.",
-		.next = "# on the nodes at both ends:\n"
+		.next = "loden why {target}\n"
+			"# on the nodes at both ends:\n"
 			"loden doctor",
 		.vague = EXPLAIN_GENERAL,
 	},
@@ -86,19 +89,22 @@ static const struct explain_row rows[] = {
 		.causes = "firewalld or another firewall rejects them, on this node or on the "
 			  "other one.\n"
 			  "The other machine or pod is off or gone.",
-		.next = "# on the nodes at both ends:\n"
+		.next = "loden why {target}\n"
+			"# on the nodes at both ends:\n"
 			"loden doctor",
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
 		.texts = "connect: connection refused\n"
 			 "Connection refused",
-		.means = "The other machine or pod can be reached, but no program listens on this "
-			 "port. The network works.",
+		.means = "Something refused the connection: the other machine or pod, or a rule "
+			 "on the way.",
 		.causes = "The program does not run, or is still starting.\n"
 			  "It listens on another port or only on 127.0.0.1.\n"
-			  "The address is a Service's that has no ready pod.",
-		.next = "# on the other machine:\n"
+			  "The address is a Service's that has no ready pod.\n"
+			  "A firewall rejects the connection, or redirects it.",
+		.next = "loden why {target}\n"
+			"# on the other machine:\n"
 			"ss -ltnp",
 		.vague = EXPLAIN_GENERAL,
 	},
@@ -106,10 +112,14 @@ static const struct explain_row rows[] = {
 		.texts = "connect: network is unreachable\n"
 			 "Network is unreachable",
 		.means = "This machine or pod has no route to the address.",
-		.causes = "The address is IPv6, and the cluster has only IPv4. Then IPv4 is tried "
+		.causes = "{IPv6}The address is IPv6, and the cluster has only IPv4. Then IPv4 is "
+			  "tried "
 			  "next, and this is harmless.\n"
-			  "The default route is missing.",
-		.next = "ip route; ip -6 route",
+			  "The default route is missing. A node needs one even for the addresses "
+			  "of Services.\n"
+			  "A pod has lost its routes.",
+		.next = "loden why {target}\n"
+			"ip route; ip -6 route",
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
@@ -124,12 +134,13 @@ static const struct explain_row rows[] = {
 			  "Always: the pod does not run, or listens on another port.",
 		.next = "# on the node of the proxy:\n"
 			"loden nodes\n"
-			"loden why PROXY POD",
+			"loden why {target}",
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
 		.texts = "Could not resolve host\n"
-			 "wget: bad address",
+			 "wget: bad address\n"
+			 "nslookup: can't resolve",
 		.means = "DNS gave the program no address for this name.",
 		.causes = "The name is misspelt, or lacks its namespace: SERVICE.NAMESPACE.svc\n"
 			  "No DNS server answers: then nslookup says \"timed out\".",

@@ -273,7 +273,8 @@ static void look(struct explain *e)
 		k->found = found_before(e, k->row);
 	if (!k->found) {
 		k->found = &e->found[e->n_found++];
-		*k->found = (struct explain_found){.row = k->row, .text = k->text};
+		*k->found = (struct explain_found){
+			.row = k->row, .text = k->text, .target = target_find(x->squeezed)};
 		cut_out(x, at, k->found->line);
 	}
 	k->found->n++;

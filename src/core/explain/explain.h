@@ -17,6 +17,7 @@
 
 #include "base/arena.h"
 #include "base/text.h"
+#include "core/explain/target.h"
 
 /* Where several rows know a line, the least vague one wins, then the one with the longest text. */
 enum explain_vague {
@@ -32,9 +33,12 @@ struct explain_row {
 	/* The check (core/doctor/check.h) whose words explain it. Then `means` may be NULL, and
 	 * `next` is the check's. */
 	const char *check;
-	const char *means;  /* whole sentences */
-	const char *causes; /* a line each, the likeliest first, and how to recognise it; or NULL */
-	const char *next;   /* commands, a line each; # explains */
+	const char *means; /* whole sentences */
+	/* A line each, the likeliest first, and how to recognise it; or NULL. A line that begins
+	 * with {IPv6} is left out if the target is an IPv4 address. */
+	const char *causes;
+	/* Commands, a line each; # explains. A line that ends in {target} needs one. */
+	const char *next;
 	enum explain_vague vague;
 };
 
@@ -58,6 +62,7 @@ struct explain_found {
 	const char *text;	      /* the one of row->texts that was there */
 	char line[EXPLAIN_LINE_SIZE]; /* where it was, without control characters */
 	size_t n;		      /* lines in which it was */
+	struct target target;	      /* of the first of them */
 };
 
 struct explain {

@@ -61,6 +61,15 @@ static const struct explain_row rows[] = {
 			"# compare the MAC addresses with those of the other nodes",
 	},
 	{
+		.texts = "UDP: bad checksum. From ... :8472 ulen",
+		.means = "A packet of the overlay came with a wrong checksum, and the kernel "
+			 "dropped it. Connections from that node hang, while pings may arrive.",
+		.causes = "The sender's kernel or network card gets the checksums of VXLAN wrong, "
+			  "often only for packets to Services.",
+		.next = "# on the node that stands behind \"From\":\n"
+			"ethtool -K flannel.1 tx-checksum-ip-generic off",
+	},
+	{
 		.texts = "martian source",
 		.means = "The kernel received a packet from an address that should not come from "
 			 "there. With rp_filter=1 it drops the packet.",

@@ -17,8 +17,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "The connection to the server ... was refused",
-		.means = "The control plane can be reached, but the API server does not run. Pods "
-			 "keep running, and can talk.",
+		.means = "The control plane refuses the connection, most often because the API "
+			 "server does not run. Pods keep running without it.",
 		.causes = "It is still starting: wait two minutes after a reboot.\n"
 			  "It or etcd stops again and again: its log says why. Full disks and "
 			  "expired certificates are frequent.\n"
@@ -191,13 +191,18 @@ static const struct explain_row rows[] = {
 			  "The control plane has no agent of the pod network.\n"
 			  "The pod is overloaded.",
 		.next = "kubectl -n kube-flannel get pods -o wide\n"
+			"# on the machine of the API server:\n"
+			"loden why {target}\n"
 			"loden doctor",
 	},
 	{
 		.texts = "failed calling webhook ... connection refused\n"
 			 "failed calling webhook ... no endpoints available",
-		.means = "The API server asks a pod for permission, and that pod does not run. "
-			 "The network works.",
+		.means = "The API server asks a pod for permission, and no ready pod takes the "
+			 "request.",
+		.causes = "The pod does not run, or is not ready: kubectl describe pod says why.\n"
+			  "The pod is gone for good, and the configuration of its webhook was "
+			  "left behind.",
 		.next = "kubectl get pods -A | grep -v -e Running -e Completed\n"
 			"kubectl get "
 			"validatingwebhookconfigurations,mutatingwebhookconfigurations",
@@ -210,6 +215,7 @@ static const struct explain_row rows[] = {
 			  "The control plane's machine does not reach pods on other nodes: run "
 			  "loden doctor on both.",
 		.next = "kubectl get apiservices | grep False\n"
+			"loden why {target}\n"
 			"loden doctor",
 	},
 	{

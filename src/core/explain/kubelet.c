@@ -121,7 +121,8 @@ static const struct explain_row rows[] = {
 			  "The pod has just ended.\n"
 			  "The pods' bridge or its route is gone: loden status shows whether Loden "
 			  "repairs it.",
-		.next = "loden doctor",
+		.next = "loden why {target}\n"
+			"loden doctor",
 	},
 	{
 		.texts = "probe failed ... i/o timeout\n"
@@ -133,20 +134,27 @@ static const struct explain_row rows[] = {
 			  "only some pods are affected.\n"
 			  "A firewall on the node drops packets to pods. Then all pods of the node "
 			  "are affected: loden doctor names it.",
-		.next = "loden doctor",
+		.next = "loden why {target}\n"
+			"loden doctor",
 	},
 	{
 		.texts = "probe failed ... connection refused",
-		.means = "The pod can be reached, but its program does not listen on this port. "
-			 "The network works.",
+		.means = "The kubelet's connection to a pod on its own node was refused.",
 		.causes = "The program is still starting, or has crashed.\n"
-			  "It listens on another port, or only on 127.0.0.1.",
-		.next = "kubectl logs POD",
+			  "It listens on another port, or only on 127.0.0.1.\n"
+			  "It waits for something that it does not reach, such as the API server: "
+			  "its log says so.",
+		.next = "kubectl logs POD\n"
+			"loden why {target}",
 	},
 	{
 		.texts = "probe failed ... statuscode: ",
-		.means = "The pod answers, and says itself that it is not well. The network works.",
-		.next = "kubectl logs POD",
+		.means = "The kubelet reaches the pod, which says itself that it is not well. "
+			 "That says nothing about the pod's way to others.",
+		.causes = "The program is still starting, or has a fault of its own.\n"
+			  "It does not reach something that it needs. CoreDNS answers 503 until "
+			  "it reaches the API server.",
+		.next = "kubectl logs POD | loden explain -",
 	},
 	{
 		.texts = "Nameserver limits were exceeded\n"

@@ -8,6 +8,9 @@
 #define LABEL  "  %-8s"
 #define INDENT 10
 
+#define ONLY_IPV6 "{IPv6}"
+#define TARGET	  "{target}"
+
 /* Writes sentences in lines that fit, the first one behind the label. */
 static void add_wrapped(struct text *t, const char *label, const char *words)
 {
@@ -38,20 +41,34 @@ static const char *next_line(const char *lines)
 	return end ? end + 1 : NULL;
 }
 
-static void add_causes(struct text *t, const char *lines, struct arena *a)
+static void add_causes(struct text *t, const char *lines, const struct target *to, struct arena *a)
 {
 	const char *label = strchr(lines, '\n') ? "causes" : "cause";
 
-	for (; lines; lines = next_line(lines), label = "")
-		add_wrapped(t, label, arena_printf(a, "- %.*s", (int)strcspn(lines, "\n"), lines));
+	for (; lines; lines = next_line(lines)) {
+		const char *cause = lines + (text_begins(lines, ONLY_IPV6) ? strlen(ONLY_IPV6) : 0);
+
+		if (cause != lines && ip_is_set(&to->ip) && ip_is_v4(&to->ip))
+			continue;
+		add_wrapped(t, label, arena_printf(a, "- %.*s", (int)strcspn(cause, "\n"), cause));
+		label = "";
+	}
 }
 
-static void add_commands(struct text *t, const char *lines)
+static void add_commands(struct text *t, const char *lines, const char *target)
 {
 	const char *label = "do";
 
-	for (; lines && *lines; lines = next_line(lines), label = "")
-		text_add(t, LABEL "%.*s\n", label, (int)strcspn(lines, "\n"), lines);
+	for (; lines && *lines; lines = next_line(lines)) {
+		const size_t n = strcspn(lines, "\n");
+		const char *place = memmem(lines, n, TARGET, strlen(TARGET));
+
+		if (place && !target[0])
+			continue;
+		text_add(t, LABEL "%.*s%s\n", label, (int)(place ? (size_t)(place - lines) : n),
+			 lines, place ? target : "");
+		label = "";
+	}
 }
 
 static void add_check(struct text *t, const struct check *c, struct arena *a)
@@ -89,7 +106,7 @@ void explain_check(const char *id, struct text *t, struct arena *a)
 
 	text_add(t, "%s\n", id);
 	add_check(t, c, a);
-	add_commands(t, c->remedy[0] ? doctor_remedy(c, a) : "loden doctor");
+	add_commands(t, c->remedy[0] ? doctor_remedy(c, a) : "loden doctor", "");
 }
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a)
@@ -108,7 +125,7 @@ void explain_report(const struct explain_found *f, struct text *t, struct arena 
 	if (row->means)
 		add_wrapped(t, c ? "" : "means", row->means);
 	if (row->causes)
-		add_causes(t, row->causes, a);
+		add_causes(t, row->causes, &f->target, a);
 	if (row->next || c)
-		add_commands(t, row->next ? row->next : doctor_remedy(c, a));
+		add_commands(t, row->next ? row->next : doctor_remedy(c, a), f->target.word);
 }

@@ -162,6 +162,39 @@ static void reports_are_for_people(void **state)
 		"          loden status\n");
 }
 
+static const char *report_of(const char *line)
+{
+	return reported(&read_text(line).found[0]);
+}
+
+static void reports_use_the_address(void **state _unused_)
+{
+	const char *v4 = report_of("dial tcp 10.96.0.1:443: connect: network is unreachable");
+	const char *v6 = report_of("dial tcp [fd00::1]:443: connect: network is unreachable");
+	const char *none = report_of("connect: network is unreachable");
+
+	assert_non_null(strstr(v4, "  do      loden why 10.96.0.1:443\n"));
+	assert_null(strstr(v4, "IPv6"));
+	assert_non_null(strstr(v6, "loden why '[fd00::1]:443'\n"));
+	assert_non_null(strstr(v6, "- The address is IPv6"));
+	assert_non_null(strstr(none, "- The address is IPv6"));
+	assert_non_null(strstr(none, "  do      ip route"));
+}
+
+/* One line of a log cannot show that. */
+static void no_row_says_that_the_network_works(void **state _unused_)
+{
+	for (size_t g = 0; g < EXPLAIN_GROUPS; g++) {
+		for (size_t i = 0; i < explain_groups[g]->n; i++) {
+			const struct explain_row *row = &explain_groups[g]->rows[i];
+
+			if (strstr(row->means ?: "", "he network works") ||
+			    strstr(row->causes ?: "", "he network works"))
+				fail_msg("%s", row->texts);
+		}
+	}
+}
+
 static void words_of_checks_are_used(void **state)
 {
 	struct explain e = read_text("ip_forward contents are not set to 1");
@@ -201,6 +234,8 @@ int main(void)
 		cmocka_unit_test_setup_teardown(long_lines_are_searched_to_the_end, begin, end),
 		cmocka_unit_test_setup_teardown(binary_input_does_no_harm, begin, end),
 		cmocka_unit_test_setup_teardown(reports_are_for_people, begin, end),
+		cmocka_unit_test_setup_teardown(reports_use_the_address, begin, end),
+		cmocka_unit_test(no_row_says_that_the_network_works),
 		cmocka_unit_test_setup_teardown(words_of_checks_are_used, begin, end),
 		cmocka_unit_test_setup_teardown(rare_words_lead_to_texts, begin, end),
 	};
