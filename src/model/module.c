@@ -8,10 +8,13 @@ static const struct {
 	const char *release, *version; /* parts of struct kernel_build's; "" = any */
 	const char *tool, *package;    /* the release is added if it ends in "-" */
 	bool backport;		       /* of WireGuard, for kernels from before it */
+	const char *repository;
 } packages[] = {
-	{".el", "", "dnf", "kmod-wireguard", true}, /* of ELRepo */
 	{"", "Ubuntu", "apt", "wireguard-dkms", true},
-	{"", "Debian", "apt", "wireguard-dkms", true},
+	{"", "Debian", "apt", "wireguard-dkms", true, "buster-backports"},
+	/* These fit only the kernels of RHEL 7 and 8, not those of Oracle or of ELRepo itself. */
+	{"3.10.0-", "", "yum", "kmod-wireguard", true, "ELRepo"},
+	{"4.18.0-", "", "dnf", "kmod-wireguard", true, "ELRepo"},
 	{"-raspi", "Ubuntu", "apt", "linux-modules-extra-raspi"},
 	{"", "Ubuntu", "apt", "linux-modules-extra-"},
 	{".fc", "", "dnf", "kernel-modules-"},
@@ -30,8 +33,7 @@ static bool needs_backport(const struct kernel_build *k, const char *module)
 	return strcmp(module, "wireguard") == 0 && (major < 5 || (major == 5 && minor < 6));
 }
 
-bool module_package(const struct kernel_build *k, const char *module, const char **ret_tool,
-		    struct text *ret_package)
+bool module_package(const struct kernel_build *k, const char *module, struct module_package *ret)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(packages); i++) {
 		const char *package = packages[i].package;
@@ -40,8 +42,8 @@ bool module_package(const struct kernel_build *k, const char *module, const char
 		    !strstr(k->version, packages[i].version) ||
 		    packages[i].backport != needs_backport(k, module))
 			continue;
-		*ret_tool = packages[i].tool;
-		text_add(ret_package, "%s%s", package,
+		*ret = (struct module_package){packages[i].tool, packages[i].repository};
+		text_add(&TEXT(ret->name), "%s%s", package,
 			 package[strlen(package) - 1] == '-' ? k->release : "");
 		return true;
 	}
@@ -56,8 +58,7 @@ void module_explain(const struct kernel_build *k, const char *module, struct tex
 
 void module_explain_remedy(const struct kernel_build *k, const char *module, struct text *t)
 {
-	char package[128] = "";
-	const char *tool;
+	struct module_package p;
 
 	if (k->upgraded) {
 		text_add(t, "its modules were removed by an upgrade. Run: reboot");
@@ -70,11 +71,13 @@ void module_explain_remedy(const struct kernel_build *k, const char *module, str
 			 module);
 		return;
 	}
-	if (module_package(k, module, &tool, &TEXT(package)))
-		text_add(t, "run: %s install %s%s", tool, package,
-			 text_begins(package, "kmod-") ? " (from ELRepo)" : "");
-	else if (needs_backport(k, module))
+	if (module_package(k, module, &p)) {
+		text_add(t, "run: %s install %s", p.tool, p.name);
+		if (p.repository)
+			text_add(t, " (from %s)", p.repository);
+	} else if (needs_backport(k, module)) {
 		text_add(t, "it came with Linux 5.6. Install a newer kernel");
-	else
+	} else {
 		text_add(t, "run: modprobe %s, which says why", module);
+	}
 }

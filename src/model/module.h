@@ -18,9 +18,14 @@ void module_explain_remedy(const struct kernel_build *k, const char *module, str
 /* "this kernel has no module vxlan; run: apt install linux-modules-extra-raspi" */
 void module_explain(const struct kernel_build *k, const char *module, struct text *t);
 
-/* The package that has modules which the distribution leaves out, and the tool that installs it:
- * "apt", "linux-modules-extra-raspi". False: none is known. */
-bool module_package(const struct kernel_build *k, const char *module, const char **ret_tool,
-		    struct text *ret_package);
+/* The package that has modules which the distribution leaves out. */
+struct module_package {
+	const char *tool;	/* "apt" */
+	const char *repository; /* which the user must add first: "ELRepo"; or NULL */
+	char name[96];		/* "linux-modules-extra-raspi" */
+};
+
+/* False: none is known. */
+bool module_package(const struct kernel_build *k, const char *module, struct module_package *ret);
 
 #endif

@@ -86,21 +86,22 @@ static bool module_is_missing(struct ask *a)
 {
 	struct kernel_build k = {0};
 	struct fact module, release, version;
-	const char *tool = "modprobe", *verb = "-v";
-	char package[ASK_WORD_SIZE];
+	struct module_package p = {.tool = "modprobe"};
+	const char *verb = "-v";
 
 	if (!ask_module(a, &module) || strcmp(module.value, "missing") != 0 ||
 	    !ask_fact(a, "kernel/release", &release) || !ask_fact(a, "kernel/version", &version))
 		return false;
-	text_copy(package, sizeof(package), module.name + strlen("module/"));
+	text_copy(p.name, sizeof(p.name), module.name + strlen("module/"));
 	ask_prove(a, &release);
 	snprintf(k.release, sizeof(k.release), "%.64s", release.value);
 	snprintf(k.version, sizeof(k.version), "%.64s", version.value);
-	if (module_package(&k, module.name + strlen("module/"), &tool, &TEXT(package)))
+	if (module_package(&k, module.name + strlen("module/"), &p))
 		verb = "install";
-	ask_word(a, "tool", tool);
+	ask_word(a, "tool", p.tool);
 	ask_word(a, "verb", verb);
-	ask_word(a, "package", package);
+	ask_word(a, "package", p.name);
+	ask_word(a, "repository", p.repository ?: "none");
 	return true;
 }
 
@@ -216,7 +217,10 @@ static const struct check checks[] = {
 		.found = module_is_missing,
 		.cause = "The module {module} of this kernel is not installed",
 		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
-		.remedy = "{tool} {verb} {package}",
+		.remedy =
+			"{repository=ELRepo}# first add the repository ELRepo\n"
+			"{repository=buster-backports}# first add the repository buster-backports\n"
+			"{tool} {verb} {package}",
 	},
 	{
 		.id = "vxlan-forbidden",
