@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_BRAIN_H
 #define CORE_BRAIN_H
-/* What the planner remembers between two steps. Private to step.c, brain.c, saved.c, wanted.c,
- * converge.c, status.c and want/bridge_choose.c. */
+/* What the planner remembers between two steps. Private to the files that it names below, and to
+ * step.c and converge.c. */
 
 #include "base/arena.h"
 #include "core/adopt.h"
@@ -140,6 +140,9 @@ void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret);
 bool wanted_gaps(struct brain *b);
 /* Decides whether our firewall replaces flannel's. */
 void wanted_succession(struct brain *b);
+
+/* seen.c: learns from an object of a dump, before it is compared. */
+void seen_object(struct brain *b, const struct object *have);
 
 /* status.c, which also has brain_status(); facts.c has brain_node_of(). */
 enum ready status_judge(const struct brain *b, struct text *problem);

@@ -18,6 +18,7 @@ core_sources = files(
 	'repairs.c',
 	'retry.c',
 	'saved.c',
+	'seen.c',
 	'shrink.c',
 	'silence.c',
 	'status.c',

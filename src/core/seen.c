@@ -1,0 +1,166 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the objects of a dump teach, beside their differences: MAC addresses and keys that stay,
+ * counters of dropped packets, and notes on what others have made. */
+#include <string.h>
+
+#include "backend/backend.h"
+#include "core/brain.h"
+#include "core/want/bridge.h"
+#include "core/want/fw.h"
+#include "core/want/names.h"
+
+/* A link that need not be replaced keeps its MAC address, because peers or pods know it. */
+static void adopt_mac(struct brain *b, const struct link *have)
+{
+	struct wanted *w = &b->wanted;
+	struct object o = {.kind = OBJECT_LINK, .link = have};
+	ptrdiff_t i = netstate_find(&w->state, &o);
+	struct link *want, as_is;
+
+	if (i < 0 || w->mac_decided[have->dev] || !mac_is_unicast(&have->mac))
+		return;
+	want = (struct link *)w->state.of[OBJECT_LINK].items + i;
+	as_is = *want;
+	as_is.mac = have->mac;
+	if (link_compare(&as_is, have, NULL) == LINK_RECREATE)
+		return;
+	want->mac = have->mac;
+	w->mac[have->dev] = have->mac;
+}
+
+/* The kernel makes the public key of the private one. So a key is published only when the link has
+ * it. */
+static void adopt_key(struct brain *b, const struct link *have)
+{
+	const struct transport t = backend_transport(&b->learnt.net);
+
+	if (!have->up)
+		silence_link_down(&b->silence, have->dev);
+	for (int v6 = 0; v6 < IPV__COUNT && have->wireguard.keyed; v6++) {
+		struct offer_half *ours = &b->wanted.offer.half[v6];
+
+		if (t.dev[v6] != have->dev)
+			continue;
+		if (!wg_key_eq(&ours->key,
+			       &have->wireguard.public_key)) /* a peer may have it, too */
+			brain_change_now(b, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_WG_PEER));
+		*ours = (struct offer_half){have->wireguard.public_key, t.port[v6]};
+	}
+}
+
+/* The bridge's MTU is the smallest MTU of its ports. A dump of the ports shows it, and the next
+ * dump of links corrects the bridge if the kernel has not done so itself. */
+static void adopt_mtu(struct brain *b, const struct link *have)
+{
+	struct object o = {.kind = OBJECT_LINK, .link = have};
+	ptrdiff_t i = netstate_find(&b->wanted.state, &o);
+	struct bridge_use *use = &b->learnt.bridge;
+
+	if (i < 0 || have->dev != DEV_BRIDGE)
+		return;
+	use->mtu_bytes = have->mtu_bytes;
+	((struct link *)b->wanted.state.of[OBJECT_LINK].items)[i].mtu_bytes =
+		b->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports.mtu_bytes;
+}
+
+static void note_chain(struct brain *b, const struct fw_chain *have)
+{
+	struct text t = TEXT(b->chain_notes);
+
+	t.len = strlen(t.buf);
+	if (fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
+		text_add(&t, "\n");
+}
+
+/* Names the rules of flannel's firewall that we leave alone although flanneld does not run. */
+static void note_left(struct brain *b, const struct object *have)
+{
+	bool table = have->kind == OBJECT_NFT_TABLE;
+	struct text t = table ? TEXT(b->table_notes) : TEXT(b->chain_notes);
+
+	succession_see(&b->succession, have);
+	if (b->learnt.flanneld.pid || adopt_may_delete(&b->wanted.rule, have))
+		return;
+	t.len = strlen(t.buf);
+	fw_left_explain(have, &t);
+	text_add(&t, "\n");
+}
+
+/* Packets that were dropped before this agent started are not reported. */
+static void note_drops(struct brain *b, const struct nft_chain *have,
+		       struct guard_count counts[IPV__COUNT])
+{
+	struct guard_count *count = &counts[have->table.family == FW_IP6];
+	const uint64_t n = have->n_rules ? have->rules[have->n_rules - 1].n_packets : 0;
+
+	if (count->seen && n > count->n_dropped)
+		count->more_ms = b->now_ms;
+	count->n_dropped = n;
+	count->seen = true;
+}
+
+static void note_guard(struct brain *b, const struct nft_chain *have)
+{
+	for (size_t i = 0; have->table.role == NFT_ROLE_GUARD && i < GUARD__COUNT; i++) {
+		if (strcmp(have->name, guard_chain_names[i]) == 0)
+			note_drops(b, have, b->guard[i]);
+	}
+}
+
+/* Packets that were held back before this agent started count, too. */
+static void note_seal(struct brain *b, const struct nft_chain *have)
+{
+	for (size_t i = 0; i < SEAL__COUNT && have->n_rules; i++) {
+		uint64_t *last = &b->seal_counters[i][have->table.family == FW_IP6];
+		const uint64_t n = have->rules[have->n_rules - 1].n_packets;
+
+		if (strcmp(have->name, seal_chain_names[i]) != 0)
+			continue;
+		b->n_held_back += n < *last ? n : n - *last;
+		*last = n;
+		if (i == SEAL_IN)
+			note_drops(b, have, b->clear);
+	}
+}
+
+/* Foreign addresses on the bridge stay, and the status names them. */
+static void note_addr(struct brain *b, const struct addr *have)
+{
+	struct object o = {.kind = OBJECT_ADDR, .addr = have};
+	struct text t = TEXT(b->addr_notes);
+	char cidr[CIDR_STRLEN], bridge[LINK_NAME_SIZE];
+
+	if (have->dev != DEV_BRIDGE || ip_is_link_local(&have->cidr.ip) ||
+	    b->wanted.rule.hold[object_family(&o)] || netstate_find(&b->wanted.state, &o) >= 0 ||
+	    adopt_may_delete(&b->wanted.rule, &o))
+		return;
+	t.len = strlen(t.buf);
+	names_link(&b->conf, &b->learnt.net, DEV_BRIDGE, bridge);
+	text_add(&t, "%s has the foreign address %s; it is left alone\n", bridge,
+		 cidr_format(&have->cidr, cidr));
+}
+
+void seen_object(struct brain *b, const struct object *have)
+{
+	if (have->kind == OBJECT_LINK) {
+		adopt_mac(b, have->link);
+		adopt_key(b, have->link);
+		adopt_mtu(b, have->link);
+	} else if (have->kind == OBJECT_WG_PEER)
+		look_later(&b->look, OBJECT_BIT(OBJECT_WG_PEER),
+			   silence_see(&b->silence, &b->wanted.state, have->wg_peer, b->now_ms));
+	else if (hostports_has(have))
+		hostports_learn_object(&b->learnt.hostports, have);
+	else if (adopt_is_flannel_firewall(have))
+		note_left(b, have);
+	else if (have->kind == OBJECT_FW_CHAIN)
+		note_chain(b, have->fw_chain);
+	else if (have->kind == OBJECT_ADDR)
+		note_addr(b, have->addr);
+	else if (have->kind == OBJECT_NFT_CHAIN && have->nft_chain->table.role == NFT_ROLE_SEAL)
+		note_seal(b, have->nft_chain);
+	else if (have->kind == OBJECT_NFT_CHAIN)
+		note_guard(b, have->nft_chain);
+	else if (have->kind == OBJECT_PORT)
+		bridge_see_port(&b->pass.ports, have->port);
+}
