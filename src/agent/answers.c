@@ -178,11 +178,12 @@ static void tell_all_nodes(void *arg, FILE *out)
 	brain_keep(a->brain, &know);
 	for (size_t i = 0; i < know.n; i++) {
 		const struct peer *peer = &know.peers[i];
+		const struct netconf *net = peer->second && know.second ? know.second : know.conf;
 
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			char line[200] = "";
 
-			if (survey_write(know.conf, peer, v6, backend_mtu(know.conf, uplink, v6),
+			if (survey_write(net, peer, v6, backend_mtu(net, uplink, v6),
 					 version_of(a, peer->lease.node), &TEXT(line)))
 				fputs(line, out);
 		}

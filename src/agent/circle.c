@@ -30,7 +30,7 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 		.psk = t.psk,
 		.sysctls = a->sysctls,
 		.masquerades = brain_conf_masquerades(&a->conf),
-		.host_routes = t.by_routes || t.encrypted,
+		.host_routes = t.by_routes || t.encrypted || brain_second_by_routes(b),
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),
 	};
 

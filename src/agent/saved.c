@@ -230,6 +230,9 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 					    .store_id = f->store_id,
 					    .when = ret->when,
 				    }};
+	if (f->second.n &&
+	    conf_decode_network(o, (const char *)f->second.p, f->second.n, &ret->second, &bad) == 0)
+		ret->event.saved.second = &ret->second;
 	/* A clock that was set back says nothing about how much time has passed. */
 	if (f->own_expires_s >= 0 && now_s < f->written_s)
 		ret->event.saved.expires_s = f->own_expires_s - f->written_s;
@@ -318,7 +321,7 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 		    struct err *err)
 {
 	char source[SOURCE_MAX], machine[CONF_MACHINE_ID_SIZE], json[NETCONF_JSON_SIZE],
-		path[FILE_PATH_SIZE];
+		second[NETCONF_JSON_SIZE] = "", path[FILE_PATH_SIZE];
 	struct text t = TEXT(json);
 	struct peers_file head = {
 		.source = bytes_of(source_of(s->opts, source)),
@@ -342,6 +345,9 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 		return r;
 	netconf_encode(keep->conf, &t);
 	head.netconf = bytes_of(json);
+	if (keep->second)
+		netconf_encode(keep->second, &TEXT(second));
+	head.second = bytes_of(second);
 	if (keep->own_expires_ms >= 0)
 		head.own_expires_s = head.written_s +
 				     (keep->own_expires_ms - (int64_t)loop_now_ms(s->loop)) / 1000;

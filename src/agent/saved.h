@@ -26,7 +26,7 @@
 /* A saved state that was read. */
 struct saved_state {
 	struct event event; /* EVENT_SAVED; borrows from this struct */
-	struct netconf conf;
+	struct netconf conf, second;
 	struct lease own;
 	struct arena arena; /* owns the next two */
 	struct lease *leases;

@@ -142,10 +142,49 @@ struct transport backend_transport(const struct netconf *net)
 	if (b)
 		b->transport(net, &t);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		t.dev[v6] = t.link[v6][0] ? dev_overlay(v6) : DEV_NONE;
+		t.dev[v6] = !t.link[v6][0] ? DEV_NONE
+			    : net->second  ? dev_second(v6)
+					   : dev_overlay(v6);
 	if (net->enabled[IPV4] && strcmp(t.link[IPV4], t.link[IPV6]) == 0)
 		t.dev[IPV6] = t.dev[IPV4];
 	return t;
+}
+
+uint8_t backend_vni_mark(const struct netconf *net)
+{
+	const struct backend *b = backend_find(net->backend);
+	uint32_t vni;
+
+	for (size_t i = 0; b && i < b->n_data; i++) {
+		if (b->data[i].type != BACKEND_DATA_VNI)
+			continue;
+		memcpy(&vni, net->backend_conf + b->data[i].offset, sizeof(vni));
+		return lease_vni_mark(vni);
+	}
+	return 0;
+}
+
+bool backend_is_named(const struct netconf *net, const struct lease *l)
+{
+	const uint8_t mark = lease_vni_of(l);
+
+	return backend_is_alike(l->backend, net->backend) &&
+	       (!mark || mark == backend_vni_mark(net));
+}
+
+bool backend_runs_beside(const struct netconf *net, const struct netconf *second)
+{
+	const struct transport t = backend_transport(net), s = backend_transport(second);
+
+	/* No clear way stays beside one that encrypts. And only the main transport can have a key,
+	 * a thread or commands. */
+	if (!backend_find(second->backend) || t.encrypted || s.encrypted || s.kind == LINK_TUN ||
+	    s.unrouted)
+		return false;
+	if (net->backend == second->backend && backend_vni_mark(net) == backend_vni_mark(second))
+		return false;
+	return !s.port[IPV4] || s.port[IPV4] != t.port[IPV4] ||
+	       (s.kind == t.kind && s.gbp == t.gbp);
 }
 
 bool backend_is_complete(const struct backend *b, const struct lease_half *half,
@@ -203,7 +242,6 @@ struct link *backend_link(const struct backend_input *in, bool v6, struct arena 
 	*l = (struct link){
 		.dev = in->transport->dev[v6],
 		.kind = in->transport->kind,
-		.mac = in->mac[v6],
 		.mtu_bytes = in->mtu_bytes[v6],
 		.up = true,
 	};

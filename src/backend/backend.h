@@ -30,6 +30,8 @@ enum {
 	BACKEND__COUNT,
 };
 
+static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
+
 #define BACKEND_USUAL BACKEND_VXLAN /* of the configurations that Loden comes with */
 
 #define TRANSPORT_IPIP 4
@@ -47,6 +49,7 @@ struct transport {
 	uint32_t overhead_bytes[IPV__COUNT]; /* what the overlay adds to a packet */
 	uint32_t mtu_bytes;		     /* between nodes, as configured; 0 = the uplink's */
 	uint32_t vni;
+	bool gbp;		   /* VXLAN links share a port only if they agree in this */
 	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
 	const struct wg_key *psk;  /* in the configuration; NULL = none */
@@ -64,7 +67,7 @@ struct backend_input {
 	const struct transport *transport;
 	const struct uplink *uplink;
 	const struct lease *own; /* NULL = none yet: only links are wanted then */
-	/* The whole lease table. Only halves with the state PEER_OK are wanted. */
+	/* The whole lease table. peer_goes_by() says which halves are wanted. */
 	const struct peer *peers;
 	size_t n_peers;
 	const struct offers *offers; /* of the peers */
@@ -140,6 +143,12 @@ void backend_configure(struct netconf *net, const struct netconf_key *key, uint3
 const char *backend_name(uint8_t number);
 /* All zero without a backend. */
 struct transport backend_transport(const struct netconf *net);
+/* lease_vni_mark() of its VNI; 0 = the backend has none. */
+uint8_t backend_vni_mark(const struct netconf *net);
+/* Does the lease name this backend, and no other VNI? */
+bool backend_is_named(const struct netconf *net, const struct lease *l);
+/* Can a node have both transports at once, and tell by a lease which one leads to a peer? */
+bool backend_runs_beside(const struct netconf *net, const struct netconf *second);
 
 /* Does a half have all members of the backend's data? Else it cannot be published. */
 bool backend_is_complete(const struct backend *b, const struct lease_half *half,

@@ -34,11 +34,38 @@ struct ip node_of_gateway(const struct cidr *subnet, bool overlay)
 	return ip_add(&subnet->ip, overlay ? 0 : 1);
 }
 
-void node_of_network(const struct netconf *net, const struct lease *own,
-		     const struct uplink *uplink, const char *bridge, struct text *facts)
+static void add_transport(const struct netconf *net, bool v6, struct text *t)
 {
 	const struct transport transport = backend_transport(net);
 
+	text_add(t, "%s", backend_name(net->backend));
+	if (transport.link[v6][0])
+		text_add(t, " link %s", transport.link[v6]);
+	if (transport.port[v6])
+		text_add(t, " port %u", transport.port[v6]);
+	if (transport.protocol && transport.protocol != TRANSPORT_UDP)
+		text_add(t, " protocol %u", transport.protocol);
+	if (transport.encrypted)
+		text_add(t, " encrypted");
+	if (transport.unrouted)
+		text_add(t, " unrouted");
+	if (transport.overhead_bytes[v6])
+		text_add(t, " overhead %u", transport.overhead_bytes[v6]);
+	if (transport.kind != LINK_OTHER)
+		text_add(t, " module %s", link_kind_names[transport.kind]);
+}
+
+void node_of_second(const struct ip *ip, const struct netconf *second, struct text *facts)
+{
+	char value[FACT_VALUE_SIZE], buf[IP_STRLEN];
+
+	add_transport(second, !ip_is_v4(ip), &TEXT(value));
+	facts_add(facts, FACT_NAME("transport/%s", ip_format(ip, buf)), "%s", value);
+}
+
+void node_of_network(const struct netconf *net, const struct lease *own,
+		     const struct uplink *uplink, const char *bridge, struct text *facts)
+{
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct cidr *network = &net->network[v6];
 		char value[FACT_VALUE_SIZE], buf[CIDR_STRLEN];
@@ -46,21 +73,7 @@ void node_of_network(const struct netconf *net, const struct lease *own,
 
 		if (!net->enabled[v6])
 			continue;
-		text_add(&t, "%s", backend_name(net->backend));
-		if (transport.link[v6][0])
-			text_add(&t, " link %s", transport.link[v6]);
-		if (transport.port[v6])
-			text_add(&t, " port %u", transport.port[v6]);
-		if (transport.protocol && transport.protocol != TRANSPORT_UDP)
-			text_add(&t, " protocol %u", transport.protocol);
-		if (transport.encrypted)
-			text_add(&t, " encrypted");
-		if (transport.unrouted)
-			text_add(&t, " unrouted");
-		if (transport.overhead_bytes[v6])
-			text_add(&t, " overhead %u", transport.overhead_bytes[v6]);
-		if (transport.kind != LINK_OTHER)
-			text_add(&t, " module %s", link_kind_names[transport.kind]);
+		add_transport(net, v6, &t);
 		if (own && cidr_is_set(&own->half[v6].subnet))
 			text_add(&t, " subnet %s", cidr_format(&own->half[v6].subnet, buf));
 		if (uplink && ip_is_set(uplink_source(uplink, v6)))

@@ -9,6 +9,7 @@
  *	lease/192.168.0.2 10.244.2.0/24
  *	holder/10.244.2.7 ok subnet 10.244.2.0/24 node 192.168.0.2 mac 02:00:00:00:00:02
  *	holder/10.9.9.9 none
+ *	transport/10.244.2.7 vxlan link flannel.7 port 8472 overhead 50 module vxlan
  *
  * In place of a UDP port there may be "protocol 4"; "encrypted" may follow. What a backend does not
  * have is left out. A network that is not known is called "network/any".
@@ -26,6 +27,8 @@ bool node_of_has(const struct lease *l, const struct ip *ip);
 /* `l` NULL = no node has the address. */
 void node_of_fact(const struct ip *ip, const struct lease *l, enum peer_state state,
 		  struct text *facts);
+/* The second transport leads to this address, not that of its network (core/second.h). */
+void node_of_second(const struct ip *ip, const struct netconf *second, struct text *facts);
 /* The address that a node has in its subnet, and that answers echo requests: with an overlay the
  * first one, which its link has; else that of the pods' bridge. */
 struct ip node_of_gateway(const struct cidr *subnet, bool overlay);

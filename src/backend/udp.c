@@ -59,10 +59,10 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 		*(struct route *)netstate_append(ret, OBJECT_ROUTE, 1, a) = (struct route){
 			.dst = *network, .proto = ROUTE_PROTO_LODEN, .dev = DEV_OVERLAY};
 	for (size_t i = 0; i < in->n_peers; i++)
-		n += in->peers[i].state[IPV4] == PEER_OK;
+		n += peer_goes_by(&in->peers[i], IPV4, in->net);
 	route = netstate_append(ret, OBJECT_ROUTE, n, a);
 	for (size_t i = 0; i < in->n_peers; i++) {
-		if (in->peers[i].state[IPV4] != PEER_OK)
+		if (!peer_goes_by(&in->peers[i], IPV4, in->net))
 			continue;
 		*route = backend_route(in, &in->peers[i].lease.half[IPV4], false);
 		route->dev = DEV_OVERLAY;

@@ -89,6 +89,7 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->mtu_bytes = c->mtu_bytes;
 	ret->kind = LINK_VXLAN;
 	ret->vni = c->vni;
+	ret->gbp = c->gbp;
 	ret->protocol = TRANSPORT_UDP;
 	ret->port[IPV4] = ret->port[IPV6] = c->port ? c->port : PORT_DEFAULT;
 	ret->guarded = true;
@@ -138,6 +139,7 @@ static void want_link(const struct side *s, struct arena *a, struct netstate *re
 	const struct backend_input *in = s->in;
 	const struct conf *c = conf_of(in->net);
 
+	l->mac = in->mac[s->v6];
 	l->sums = in->needs.sums;
 	l->vxlan = (struct link_vxlan){
 		.vni = c->vni,
@@ -151,7 +153,7 @@ static void want_link(const struct side *s, struct arena *a, struct netstate *re
 
 static bool is_ok(const struct side *s, size_t i)
 {
-	return s->in->peers[i].state[s->v6] == PEER_OK;
+	return peer_goes_by(&s->in->peers[i], s->v6, s->in->net);
 }
 
 static const struct lease_half *nth(const struct side *s, size_t i)

@@ -17,39 +17,30 @@ static bool in_network(const struct adopt *rule, const struct cidr *c)
 	return covers(&rule->network[!ip_is_v4(&c->ip)], c);
 }
 
-/* The subnet is the first member. */
 static int by_subnet(const void *a, const void *b)
 {
 	return cidr_cmp(a, b);
 }
 
-void adopt_ways(struct adopt *rule, const struct peer *peers, size_t n, bool encrypted,
-		struct arena *a)
+void adopt_seal(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a)
 {
-	rule->n_subnets = 0;
-	if (!encrypted && !rule->changing)
+	rule->n_sealed = 0;
+	if (!n)
 		return;
-	rule->subnets = arena_array(a, struct adopt_subnet, IPV__COUNT * n + 1);
+	rule->sealed = arena_array(a, struct cidr, IPV__COUNT * n);
 	for (size_t i = 0; i < IPV__COUNT * n; i++) {
 		const struct peer *p = &peers[i / IPV__COUNT];
-		const struct cidr *subnet = &p->lease.half[i % IPV__COUNT].subnet;
 
-		if (p->state[i % IPV__COUNT] == (encrypted ? PEER_OK : PEER_OTHER) &&
-		    cidr_is_set(subnet))
-			rule->subnets[rule->n_subnets++] = (struct adopt_subnet){
-				*subnet, encrypted ? ADOPT_WAY_SEALED : ADOPT_WAY_EARLIER};
+		if (p->state[i % IPV__COUNT] == PEER_OK)
+			rule->sealed[rule->n_sealed++] = p->lease.half[i % IPV__COUNT].subnet;
 	}
-	qsort(rule->subnets, rule->n_subnets, sizeof(*rule->subnets), by_subnet);
+	qsort(rule->sealed, rule->n_sealed, sizeof(*rule->sealed), by_subnet);
 }
 
-static enum adopt_way way_to(const struct adopt *rule, const struct cidr *dst)
+static bool is_sealed(const struct adopt *rule, const struct cidr *dst)
 {
-	const struct adopt_subnet *found =
-		rule->n_subnets
-			? bsearch(dst, rule->subnets, rule->n_subnets, sizeof(*found), by_subnet)
-			: NULL;
-
-	return found ? found->way : ADOPT_WAY_NONE;
+	return rule->n_sealed &&
+	       bsearch(dst, rule->sealed, rule->n_sealed, sizeof(*dst), by_subnet);
 }
 
 static bool link_may_go(const struct adopt *rule, const struct link *l)
@@ -57,7 +48,7 @@ static bool link_may_go(const struct adopt *rule, const struct link *l)
 	if (l->dev == DEV_SPARE)
 		return !l->has_ports;
 	if (dev_is_overlay(l->dev))
-		return rule->uninstall || rule->no_overlay[l->dev == DEV_OVERLAY6];
+		return rule->uninstall || dev_is_second(l->dev);
 	return l->dev == DEV_BRIDGE && rule->uninstall_bridge;
 }
 
@@ -74,11 +65,9 @@ static bool addr_may_go(const struct adopt *rule, const struct addr *a)
 
 static bool route_may_go(const struct adopt *rule, const struct route *r)
 {
-	const enum adopt_way way = way_to(rule, &r->dst);
-
-	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA || way == ADOPT_WAY_EARLIER)
+	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA)
 		return false;
-	if (way == ADOPT_WAY_SEALED && r->type == ROUTE_UNICAST)
+	if (r->type == ROUTE_UNICAST && is_sealed(rule, &r->dst))
 		return true;
 	if (dev_is_overlay(r->dev))
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
@@ -140,19 +129,11 @@ bool adopt_is_flannel_firewall(const struct object *have)
 		 fw_flannel_chain(have->fw_chain->table, have->fw_chain->chain)));
 }
 
-static bool serves_peers(const struct object *o)
-{
-	if (o->kind == OBJECT_ROUTE) /* but one route can lead to all of them */
-		return dev_is_overlay(o->route->dev) && !ip_is_set(&o->route->via);
-	return object_is_for_peer(o) || dev_is_overlay(object_dev(o));
-}
-
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 {
 	if (hostports_has(have))
 		return hostports_may_delete(rule->hostports, have);
-	if (rule->hold[object_family(have)] || (rule->changing && serves_peers(have)) ||
-	    (rule->overlay_in_use && dev_is_overlay(object_dev(have))))
+	if (rule->hold[object_family(have)])
 		return false;
 	switch (have->kind) {
 	case OBJECT_LINK:

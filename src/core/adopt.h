@@ -6,9 +6,9 @@
  * Decoders hand over only objects that lie on our links, carry our mark, or stand in the slot of a
  * wanted route. If nobody wants such an object, this list decides:
  *
- *	link		our earlier bridge (DEV_SPARE) once it has no ports; links of the overlay
- *			once the backend needs none, and on uninstall; the bridge on uninstall, if
- *			asked for
+ *	link		our earlier bridge (DEV_SPARE) once it has no ports; links that an earlier
+ *			configuration left (DEV_SECOND); the overlay's on uninstall; the bridge on
+ *			uninstall, if asked for
  *	sysctl		never
  *	addr		on links of the overlay all but IPv6 link-local ones: a foreign address
  *			there can become the source of packets into the tunnel. On the bridge those
@@ -42,32 +42,15 @@
 #include "core/want/hostports.h"
 #include "model/lease.h"
 
-/* How the pods of a lease are reached. */
-enum _packed_ adopt_way {
-	ADOPT_WAY_NONE,
-	ADOPT_WAY_EARLIER, /* its node has another backend: as before, until all nodes agree */
-	ADOPT_WAY_SEALED,  /* only through the overlay's link, which encrypts */
-};
-
-struct adopt_subnet {
-	struct cidr subnet;
-	enum adopt_way way;
-};
-
 struct adopt {
 	struct cidr network[IPV__COUNT]; /* the cluster's; unset = none */
 	struct cidr earlier[IPV__COUNT]; /* the same before the configuration changed */
 	/* The family is enabled, but has no uplink or subnet now. None of its
 	 * objects is deleted. */
 	bool hold[FAMILY__COUNT];
-	/* The backend needs no link for the family. If it needs none at all, the links of an
-	 * earlier backend stay while other nodes may still send through them. */
-	bool no_overlay[IPV__COUNT], overlay_in_use;
-	/* Those with a way, sorted. Other objects than routes do not show whose they are: all of
-	 * them stay while some node is reached as before. */
-	struct adopt_subnet *subnets;
-	size_t n_subnets;
-	bool changing;
+	/* Subnets of peers that only an encrypting link may lead to; sorted. */
+	struct cidr *sealed;
+	size_t n_sealed;
 	const struct hostports_memory *hostports; /* NULL = none */
 	bool uninstall;
 	bool uninstall_bridge;
@@ -76,9 +59,8 @@ struct adopt {
 	bool masquerades, accepts;
 };
 
-/* Sets rule->subnets, after leases_judge(). */
-void adopt_ways(struct adopt *rule, const struct peer *peers, size_t n, bool encrypted,
-		struct arena *a);
+/* Sets rule->sealed, after leases_judge(). */
+void adopt_seal(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a);
 
 /* May `have`, which is not wanted, be deleted? */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);

@@ -102,6 +102,35 @@ void brain_net(const struct brain *b, struct netconf *ret)
 	}
 }
 
+bool brain_second(const struct brain *b, struct netconf *ret)
+{
+	struct netconf net;
+
+	if (b->learnt.second.net.backend == BACKEND_NONE)
+		return false;
+	brain_net(b, &net);
+	second_net(&b->learnt.second, &net, ret);
+	if (backend_mtu(ret, &b->learnt.uplink, true) < MTU_MIN6_BYTES)
+		ret->enabled[IPV6] = false;
+	return true;
+}
+
+bool brain_second_by_routes(const struct brain *b)
+{
+	return backend_transport(&b->learnt.second.net).by_routes;
+}
+
+enum dev brain_mac_role(enum dev dev)
+{
+	return dev_is_second(dev) ? dev_overlay(dev_is_ipv6(dev)) : dev;
+}
+
+struct mac brain_mac(const struct brain *b, bool v6)
+{
+	return backend_transport(&b->learnt.net).kind == LINK_VXLAN ? b->wanted.mac[dev_overlay(v6)]
+								    : (struct mac){0};
+}
+
 unsigned brain_kinds(const struct brain *b)
 {
 	switch (brain_phase(b)) {
@@ -133,15 +162,17 @@ void brain_names(const struct brain *b, char ret_names[DEV__COUNT][LINK_NAME_SIZ
 		if (b->learnt.have_config)
 			names_link(&b->conf, &net, (enum dev)dev, ret_names[dev]);
 	}
+	if (brain_second(b, &net)) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++)
+			names_link(&b->conf, &net, dev_second(v6), ret_names[dev_second(v6)]);
+	}
 	if (b->learnt.have_uplink)
 		memcpy(ret_names[DEV_UPLINK], b->learnt.uplink.name, LINK_NAME_SIZE);
 }
 
 bool brain_seeks_leftovers(const struct brain *b)
 {
-	const struct transport t = backend_transport(&b->learnt.net);
-
-	return b->learnt.have_config && !b->swept && t.dev[IPV6] != DEV_OVERLAY6;
+	return b->learnt.have_config && !b->swept;
 }
 
 void brain_networks(const struct brain *b, struct cidr ret_networks[2])
@@ -182,7 +213,7 @@ void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 		if (t.dev[IPV4] == t.dev[IPV6] && is_unused(&b->wanted.state, v6))
 			ret->port[v6] = 0;
 		for (size_t i = 0; l->net.enabled[v6] && i < l->leases.n; i++) {
-			if (l->leases.peers[i].state[v6] != PEER_OK)
+			if (!peer_goes_by(&l->leases.peers[i], v6, &l->net))
 				continue;
 			ret->peer[v6] = l->leases.peers[i].lease.half[v6].public_ip;
 			break;
@@ -207,6 +238,7 @@ void brain_keep(struct brain *b, struct brain_keep *ret)
 	leases_settle(&l->leases);
 	*ret = (struct brain_keep){
 		.conf = &l->net,
+		.second = l->second.net.backend != BACKEND_NONE ? &l->second.net : NULL,
 		.peers = l->leases.peers,
 		.n = l->leases.n,
 		.offers = &l->leases.offers,
@@ -289,7 +321,7 @@ int brain_choose_uplink(const struct brain *b, const struct netconf *net,
 	p.last = brain_uplink(b);
 	p.enabled[IPV4] = !net || net->enabled[IPV4];
 	p.enabled[IPV6] = net && net->enabled[IPV6];
-	p.direct_routing = net && backend_transport(net).by_routes;
+	p.direct_routing = net && (backend_transport(net).by_routes || brain_second_by_routes(b));
 	p.no_overlay = net && !backend_transport(net).link[IPV4][0];
 	self_prefer(&b->learnt.self, ifaces, &p);
 	r = uplink_choose(&p, ifaces, ret, err);

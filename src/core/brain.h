@@ -37,12 +37,11 @@ struct wanted {
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
 	/* Of our links; unset = not chosen yet. Decided: a dump has shown whether there was a link
-	 * whose MAC address we keep. */
+	 * whose MAC address we keep. By brain_mac_role(). */
 	struct mac mac[DEV__COUNT];
 	bool mac_decided[DEV__COUNT];
 	struct offer offer; /* of this node, as far as it is known */
 	uint64_t generation;
-	uint64_t overlay_ms; /* how long other nodes may use an earlier backend's overlay */
 };
 
 struct brain {
@@ -74,7 +73,7 @@ struct brain {
 	/* The last time that the state was verified; IPv6 beside IPv4 does not count. */
 	uint64_t verified_generation, verified_ms;
 	bool stood6; /* IPv6 beside IPv4 has been verified since it is enabled */
-	bool swept;  /* no links of an earlier backend are left */
+	bool swept;  /* no links of an earlier configuration are left */
 	size_t n_bad_peers[FAMILY__COUNT][OBJECT__COUNT];
 	char difference[OP_STRLEN]; /* the first one in the last dump that showed any */
 
@@ -113,6 +112,13 @@ const struct ip *brain_leading_ip(const struct brain *b, const struct uplink *u)
 bool brain_has_room6(const struct brain *b);
 /* The configuration, with only those families enabled that have an uplink and a subnet. */
 void brain_net(const struct brain *b, struct netconf *ret);
+/* The same of the second transport; false = there is none. */
+bool brain_second(const struct brain *b, struct netconf *ret);
+/* The links of both transports have one MAC address: flanneld does not look at the VNI in a lease,
+ * and sends to the new address with its old VNI. */
+enum dev brain_mac_role(enum dev dev);
+/* That of the main transport; unset = its links have none. */
+struct mac brain_mac(const struct brain *b, bool v6);
 /* The kinds of objects that we keep in the present phase. */
 unsigned brain_kinds(const struct brain *b);
 /* Something new is wanted of these kinds. The second one also looks at the kernel at once. */

@@ -141,7 +141,7 @@ static void learn_peers(struct commands *c, const struct commands_input *in)
 	size_t n = 0, n_wanted;
 
 	for (const struct peer *p = t->peers; p && p < t->peers + t->n; p++) {
-		if (p->state[lead] == PEER_OK)
+		if (peer_goes_by(p, lead, in->net))
 			entries[n++] =
 				(struct entry){p->lease.half[lead].subnet, side_of(t, p, &a)};
 	}

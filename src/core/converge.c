@@ -100,10 +100,10 @@ static unsigned repair_kinds(const struct brain *b)
 	return kinds;
 }
 
-/* Where the kernel's refusals of this op are kept. Beside optional chains, two sorts of ops are
- * optional. Packets get through without some sysctls, and /proc/sys is read-only in many
- * containers. And flannel's firewall may stay: the kernel refuses to delete a chain that a rule of
- * an administrator jumps to. */
+/* Where the kernel's refusals of this op are kept. Beside optional chains and the second transport
+ * (core/second.h), two sorts of ops are optional. Packets get through without some sysctls, and
+ * /proc/sys is read-only in many containers. And flannel's firewall may stay: the kernel refuses to
+ * delete a chain that a rule of an administrator jumps to. */
 static struct retry *retry_of(struct brain *b, const struct op *op)
 {
 	const struct object *o = &op->object;
@@ -111,7 +111,8 @@ static struct retry *retry_of(struct brain *b, const struct op *op)
 				? !strstr(o->sysctl->path, "forward") && !sysctl_guards(o->sysctl)
 				: adopt_is_flannel_firewall(o);
 
-	if (optional || (o->kind == OBJECT_NFT_CHAIN && o->nft_chain->optional))
+	if (optional || dev_is_second(object_dev(o)) ||
+	    (o->kind == OBJECT_NFT_CHAIN && o->nft_chain->optional))
 		return &b->tolerated;
 	return object_family(o) == FAMILY_V6 && brain_leader(b) == FAMILY_V4 ? &b->retry6
 									     : &b->retry;
@@ -244,15 +245,19 @@ static enum verdict judge_op(struct brain *b, const struct op *op)
 	return is_repair(b, op) ? VERDICT_REPAIR : VERDICT_RUN;
 }
 
+/* A foreign object in the place of a wanted one makes a peer unreachable, too. */
+static void count_peer(struct brain *b, const struct op *op)
+{
+	if (object_is_for_peer(&op->object) &&
+	    (op->verb != OP_DEL || netstate_find(&b->wanted.state, &op->object) >= 0))
+		b->n_bad_peers[object_family(&op->object)][op->object.kind]++;
+}
+
 static void count_op(struct brain *b, const struct op *op, enum verdict verdict, struct survey *s)
 {
 	enum ip_family family = object_family(&op->object);
 	enum object_kind kind = op->object.kind;
 
-	/* A foreign object in the place of a wanted one makes a peer unreachable, too. */
-	if (object_is_for_peer(&op->object) &&
-	    (op->verb != OP_DEL || netstate_find(&b->wanted.state, &op->object) >= 0))
-		b->n_bad_peers[family][kind]++;
 	if (verdict == VERDICT_WAIT) {
 		s->wait[family] |= OBJECT_BIT(kind);
 		return;
@@ -283,6 +288,8 @@ static void survey(struct brain *b, struct survey *ret)
 		p->verdicts = arena_room(&p->arena, p->verdicts, p->n_verdicts, &p->room_verdicts,
 					 sizeof(*p->verdicts));
 		p->verdicts[p->n_verdicts++] = verdict;
+		if (verdict != VERDICT_SKIP || dev_is_second(object_dev(&op.object)))
+			count_peer(b, &op);
 		if (verdict == VERDICT_SKIP)
 			continue;
 		if (first)
@@ -363,17 +370,18 @@ static void settle(struct brain *b, const unsigned waiting[FAMILY__COUNT])
 	arena_reset(&b->pass.arena);
 	if (!b->wanted.stale) /* else the next dump has to show what is wanted now */
 		b->changed &= ~kinds;
-	b->swept = b->swept || ((kinds & OBJECT_BIT(OBJECT_LINK)) && brain_sweep(b) &&
-				!b->wanted.rule.overlay_in_use);
+	b->swept = b->swept ||
+		   ((kinds & OBJECT_BIT(OBJECT_LINK)) && brain_sweep(b) && !b->wanted.stale);
 	for (size_t f = 0; f < FAMILY__COUNT; f++) {
 		b->bad[f] = (b->bad[f] & ~kinds) | waiting[f];
 		bad |= b->bad[f];
 		b->fault[f] = b->fault[f] && (b->changed || b->bad[f]);
 	}
 	for (size_t i = 0; i < b->wanted.state.of[OBJECT_LINK].n; i++) {
+		const enum dev dev = netstate_at(&b->wanted.state, OBJECT_LINK, i).link->dev;
+
 		if (kinds & OBJECT_BIT(OBJECT_LINK))
-			b->wanted.mac_decided[netstate_at(&b->wanted.state, OBJECT_LINK, i)
-						      .link->dev] = true;
+			b->wanted.mac_decided[brain_mac_role(dev)] = true;
 	}
 	if (!b->changed && !b->bad[FAMILY_BOTH] && !b->bad[FAMILY_V6])
 		b->stood6 = true;

@@ -108,6 +108,7 @@ struct event {
 			uint64_t store_id;	/* where it came from */
 			const char *when;	/* it was saved, for the status */
 			const struct offer *const *offers; /* of `leases`; NULL = none */
+			const struct netconf *second;	   /* core/second.h; NULL = none */
 		} saved;
 
 		struct {

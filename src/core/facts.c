@@ -162,4 +162,6 @@ void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 	}
 	node_of_fact(ip, found ? &found->lease : NULL, found ? found->state[half] : PEER_ABSENT,
 		     facts);
+	if (found && found->second && l->second.net.backend != BACKEND_NONE)
+		node_of_second(ip, &l->second.net, facts);
 }

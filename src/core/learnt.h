@@ -8,6 +8,7 @@
 #include "core/host.h"
 #include "core/leases.h"
 #include "core/reach/cut_off.h"
+#include "core/second.h"
 #include "core/shrink.h"
 #include "core/want/hostports.h"
 
@@ -41,6 +42,7 @@ struct losses {
 struct learnt {
 	bool have_config;
 	struct netconf net;
+	struct second second;
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is */
 	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
 	uint64_t store_id;	  /* 0 = not known yet */

@@ -39,6 +39,7 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 			continue;
 		if (l.backend != 0)
 			l.backend = net->backend;
+		l.earlier = BACKEND_NONE;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
 			l.half[v6].vni_mark = 0; /* they get the new one, too */
 		feed(b, (struct event){now_ms, EVENT_LEASE_PUT,

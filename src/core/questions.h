@@ -48,7 +48,9 @@ size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS]);
 const struct uplink *brain_uplink(const struct brain *b);
 /* This node's lease; NULL = it has none. */
 const struct lease *brain_own(const struct brain *b);
-/* Must a dump look for links that an earlier backend left? */
+/* Does the second transport (core/second.h) depend on the host's routes? */
+bool brain_second_by_routes(const struct brain *b);
+/* Must a dump look for links that an earlier configuration left? */
 bool brain_seeks_leftovers(const struct brain *b);
 /* The cluster's networks, IPv4 and IPv6; unset = none, or not known yet. */
 void brain_networks(const struct brain *b, struct cidr ret_networks[2]);
@@ -61,7 +63,8 @@ const struct offer *brain_offer(const struct brain *b);
 /* What the saved state holds. */
 struct brain_keep {
 	const struct netconf *conf;
-	const struct peer *peers; /* core/leases.h */
+	const struct netconf *second; /* core/second.h; NULL = none */
+	const struct peer *peers;     /* core/leases.h */
 	size_t n;
 	const struct offers *offers;
 	const struct lease *own;

@@ -34,6 +34,7 @@ static void drop(struct brain *b)
 		leases_replace(&l->leases, NULL, NULL, 0);
 	if (s->own)
 		l->have_own = false;
+	l->second = (struct second){0};
 	s->conf = s->leases = s->own = false;
 	s->tell_dropped = true;
 	brain_changed(b, OBJECT_ALL);
@@ -60,6 +61,8 @@ void saved_start(struct brain *b, const struct event *ev)
 		l->store_id = ev->saved.store_id;
 	l->have_config = true;
 	l->net = *net;
+	if (ev->saved.second)
+		second_follow(&l->second, ev->saved.second, net);
 	leases_replace(&l->leases, ev->saved.leases, ev->saved.offers, ev->saved.n);
 	l->have_own = true;
 	l->own = *ev->saved.own;

@@ -12,20 +12,23 @@
 /* A link that need not be replaced keeps its MAC address, because peers or pods know it. */
 static void adopt_mac(struct brain *b, const struct link *have)
 {
+	const enum dev role = brain_mac_role(have->dev);
 	struct wanted *w = &b->wanted;
-	struct object o = {.kind = OBJECT_LINK, .link = have};
-	ptrdiff_t i = netstate_find(&w->state, &o);
-	struct link *want, as_is;
+	struct link *links = w->state.of[OBJECT_LINK].items, as_is;
+	const ptrdiff_t i = netstate_find(&w->state, &(struct object){OBJECT_LINK, {have}});
 
-	if (i < 0 || w->mac_decided[have->dev] || !mac_is_unicast(&have->mac))
+	if (i < 0 || w->mac_decided[role] || !mac_is_unicast(&have->mac))
 		return;
-	want = (struct link *)w->state.of[OBJECT_LINK].items + i;
-	as_is = *want;
+	as_is = links[i];
 	as_is.mac = have->mac;
 	if (link_compare(&as_is, have, NULL) == LINK_RECREATE)
 		return;
-	want->mac = have->mac;
-	w->mac[have->dev] = have->mac;
+	for (struct link *l = links; l < links + w->state.of[OBJECT_LINK].n; l++) {
+		if (brain_mac_role(l->dev) == role && l->kind == have->kind)
+			l->mac = have->mac;
+	}
+	w->mac[role] = have->mac;
+	w->mac_decided[role] = true;
 }
 
 /* The kernel makes the public key of the private one. So a key is published only when the link has

@@ -387,8 +387,8 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),
 		.public_key = b->wanted.offer.half[netconf_leads6(&l->net)].key,
-		.mac[IPV4] = b->wanted.mac[DEV_OVERLAY],
-		.mac[IPV6] = b->wanted.mac[DEV_OVERLAY6],
+		.mac[IPV4] = brain_mac(b, IPV4),
+		.mac[IPV6] = brain_mac(b, IPV6),
 	};
 	problem = TEXT(ret->problem);
 	ret->ready = status_judge(b, &problem);

@@ -99,13 +99,11 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 		b->commands = commands_new(net, &b->arena);
 	if (l->have_config && netconf_eq(&l->net, &used))
 		return;
-	if (backend_transport(&l->net).dev[IPV6] != backend_transport(&used).dev[IPV6])
-		b->swept = false; /* a link may be left over */
-	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != used.backend; v6++) {
-		/* The saved state had another one. Links of other kinds refuse a MAC address. */
-		b->wanted.mac[dev_overlay(v6)] = (struct mac){0};
-		b->wanted.mac_decided[dev_overlay(v6)] = false;
-	}
+	if (l->have_config)
+		second_follow(&l->second, &l->net, &used);
+	b->swept = false; /* a link may be left over */
+	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != used.backend; v6++)
+		b->wanted.mac_decided[dev_overlay(v6)] = false; /* the saved state had another */
 	l->have_config = true;
 	l->net = used;
 	l->version++;
@@ -544,8 +542,11 @@ static void run_timers(struct brain *b, struct update *ret)
 		adopt_uplink(b, &l->next);
 		b->n_uplinks++;
 	}
-	if (b->wanted.rule.overlay_in_use && b->wanted.overlay_ms <= b->now_ms)
+	if (second_ends(&l->second, b->now_ms)) {
+		b->swept = false;
+		l->version++;
 		brain_change_now(b, OBJECT_ALL);
+	}
 	if (shrink_wants_list(&l->shrink, b->now_ms))
 		ret->flags |= UPDATE_RELIST;
 	if (shrink_burst_over(&l->shrink, b->now_ms))
@@ -599,14 +600,16 @@ static void publish(struct brain *b, struct update *ret)
 		return;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct lease_half half = {.public_ip = l->uplink.public_ip[v6],
-						.mac = b->wanted.mac[dev_overlay(v6)]};
+						.mac = brain_mac(b, v6),
+						.vni_mark = backend_vni_mark(&l->net)};
 
 		if (has_half(b, &half, v6))
 			mine.half[v6] = half;
 		else
 			offer.half[v6] = (struct offer_half){0};
 	}
-	if (lease_eq(&mine, &b->published) && offer_eq(&offer, &b->published_offer))
+	if (lease_eq(&mine, &b->published) && backend_is_named(&l->net, &b->published) &&
+	    offer_eq(&offer, &b->published_offer))
 		return;
 	b->published = mine;
 	b->published_offer = offer;
@@ -625,7 +628,7 @@ static void run_commands(struct brain *b, struct update *ret)
 		.own = l->have_own && !l->saved.own ? &l->own : NULL,
 		.leases = judged ? &l->leases : NULL,
 		.generation = b->wanted.generation,
-		.may_remove = brain_sweep(b) && !b->wanted.rule.changing,
+		.may_remove = brain_sweep(b),
 		.now_ms = b->now_ms,
 	};
 
@@ -655,8 +658,8 @@ static uint64_t next_wake(const struct brain *b)
 
 	if (b->commands)
 		wake = MIN(wake, commands_wake_ms(b->commands));
-	if (b->wanted.rule.overlay_in_use)
-		wake = MIN(wake, b->wanted.overlay_ms);
+	if (l->second.end_ms)
+		wake = MIN(wake, l->second.end_ms);
 	if (b->circle != CIRCLE_IDLE)
 		return wake; /* the answer to the last update comes by itself */
 	/* While nothing is kept yet, only the audit needs a timer. */

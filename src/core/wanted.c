@@ -45,20 +45,20 @@ bool wanted_gaps(struct brain *b)
 	return !same;
 }
 
-static void judge(struct brain *b, const struct netconf *net)
+static void judge(struct brain *b, const struct netconf *net, const struct netconf *second)
 {
 	struct learnt *l = &b->learnt;
 	struct wanted *w = &b->wanted;
 	struct text notes = TEXT(w->notes);
 	struct leases_self self = {
 		.net = net,
+		.second = second,
 		.own = &l->own,
 		.uplink = &l->uplink,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.offer = &w->offer,
 		.leads6 = netconf_leads6(&l->net),
 	};
-	bool changing;
 
 	arena_reset(&b->pass.arena);
 	leases_judge(&l->leases, &self, &b->pass.arena, &notes, &w->verdict);
@@ -68,11 +68,6 @@ static void judge(struct brain *b, const struct netconf *net)
 	w->spread = choose_spread(b);
 	if (wanted_gaps(b))
 		b->changed |= OBJECT_BIT(OBJECT_NFT_CHAIN);
-	/* No earlier way gets past the seal. */
-	changing = w->verdict.n_changing > 0 && !backend_transport(net).encrypted;
-	if (w->rule.changing != changing)
-		b->changed |= OBJECT_ALL; /* affects which objects may be deleted */
-	w->rule.changing = changing;
 	for (int v6 = 0; v6 < 2; v6++) {
 		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
 
@@ -104,28 +99,15 @@ void wanted_succession(struct brain *b)
 	b->wanted.rule.accepts = heir && b->conf.forward_rules;
 }
 
-/* Nodes change their backend one after another. For so long after the last change some may still
- * send through the earlier overlay. */
-#define OVERLAY_MS 10000
-
-static void hold_overlay(struct brain *b, const struct transport *t)
-{
-	struct wanted *w = &b->wanted;
-
-	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		w->rule.no_overlay[v6] = t->dev[v6] != dev_overlay(v6);
-	if (!w->overlay_ms || w->rule.changing)
-		w->overlay_ms = b->now_ms + OVERLAY_MS;
-	w->rule.overlay_in_use = t->kind == LINK_OTHER && !b->swept && b->now_ms < w->overlay_ms;
-}
-
-static struct want_input input(const struct brain *b, const struct netconf *net)
+/* The input borrows `nets`. */
+static struct want_input input(const struct brain *b, struct netconf nets[2])
 {
 	const struct wanted *w = &b->wanted;
 	const struct learnt *l = &b->learnt;
 	struct want_input in = {
 		.conf = &b->conf,
-		.net = net,
+		.net = &nets[0],
+		.second = brain_second(b, &nets[1]) ? &nets[1] : NULL,
 		.uplink = &l->uplink,
 		.own = l->have_own ? &l->own : NULL,
 		.peers = l->leases.peers,
@@ -141,6 +123,7 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 		.unknown_senders = {w->n_unknown_senders[IPV4] > 0, w->n_unknown_senders[IPV6] > 0},
 	};
 
+	brain_net(b, &nets[0]);
 	memcpy(in.bridge_yields, l->bridge.yields, sizeof(in.bridge_yields));
 	return in;
 }
@@ -148,54 +131,51 @@ static struct want_input input(const struct brain *b, const struct netconf *net)
 void wanted_judge(struct brain *b)
 {
 	const struct learnt *l = &b->learnt;
-	const struct transport transport = backend_transport(&l->net);
-	struct netconf net;
+	const bool macs = backend_transport(&l->net).kind == LINK_VXLAN ||
+			  backend_transport(&l->second.net).kind == LINK_VXLAN;
+	struct netconf net, second;
 
 	brain_net(b, &net);
-	if (l->net.enabled[IPV4] && transport.kind == LINK_VXLAN)
+	if (l->net.enabled[IPV4] && macs)
 		choose_mac(b, false);
-	if (l->net.enabled[IPV6] && transport.kind == LINK_VXLAN &&
-	    ip_is_set(&l->uplink.public_ip[IPV6]))
+	if (l->net.enabled[IPV6] && macs && ip_is_set(&l->uplink.public_ip[IPV6]))
 		choose_mac(b, true);
 	b->wanted.notes[0] = '\0';
 	if (l->have_own)
-		judge(b, &net);
+		judge(b, &net, brain_second(b, &second) ? &second : NULL);
 }
 
 void wanted_build(struct brain *b)
 {
 	struct wanted *w = &b->wanted;
-	const struct learnt *l = &b->learnt;
-	const struct transport transport = backend_transport(&l->net);
-	struct netconf net;
+	struct learnt *l = &b->learnt;
+	struct netconf nets[2];
 	struct want_input in;
 
-	brain_net(b, &net);
 	brain_note_host(b);
 	arena_reset(&w->arena);
-	in = input(b, &net);
+	in = input(b, nets);
 	want_build(&in, &w->arena, &w->state);
 	silence_follow(&b->silence, &w->state);
-	adopt_ways(&w->rule, in.peers, in.n_peers, transport.encrypted, &w->arena);
+	adopt_seal(&w->rule, in.peers, backend_transport(in.net).encrypted ? in.n_peers : 0,
+		   &w->arena);
 	use_networks(&w->rule, &l->net);
 	w->rule.hostports = &l->hostports;
-	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !net.enabled[IPV4];
-	w->rule.hold[FAMILY_V6] = l->net.enabled[IPV6] && !net.enabled[IPV6];
-	hold_overlay(b, &transport);
+	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !in.net->enabled[IPV4];
+	w->rule.hold[FAMILY_V6] = l->net.enabled[IPV6] && !in.net->enabled[IPV6];
+	second_needed(&l->second, !brain_sweep(b) || w->verdict.second_named, b->now_ms);
 	wanted_succession(b);
-	b->stood6 = b->stood6 && net.enabled[IPV6];
+	b->stood6 = b->stood6 && in.net->enabled[IPV6];
 	w->stale = false;
 	w->generation++;
 }
 
 void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret)
 {
-	struct netconf net;
-	struct want_input in;
+	struct netconf nets[2];
+	struct want_input in = input(b, nets);
 	struct peer *new;
 
-	brain_net(b, &net);
-	in = input(b, &net);
 	in.n_peers = leases_take_new(&b->learnt.leases, a, &new);
 	in.peers = new;
 	want_build_peers(&in, a, ret);

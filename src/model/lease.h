@@ -32,7 +32,10 @@ struct lease {
 	uint64_t since : 56;
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
-	uint64_t backend : 8;
+	uint64_t backend : 4;
+	/* The backend that the node had before, and still hears; 0 = none. The lease table keeps
+	 * it, with its data (core/leases.h). lease_eq() ignores it. */
+	uint64_t earlier : 4;
 };
 
 static_assert(sizeof(struct lease) == 96, "a cluster has thousands");
@@ -41,6 +44,12 @@ static_assert(sizeof(struct lease) == 96, "a cluster has thousands");
 static inline uint8_t lease_vni_mark(uint32_t vni)
 {
 	return (uint8_t)(1 + vni % 127);
+}
+
+/* The mark of a whole lease; 0 = unknown. */
+static inline uint8_t lease_vni_of(const struct lease *l)
+{
+	return l->half[IPV4].vni_mark ? l->half[IPV4].vni_mark : l->half[IPV6].vni_mark;
 }
 
 #define LEASE_STRLEN 200
@@ -60,7 +69,7 @@ const char *lease_format(const struct lease *l, char buf[LEASE_STRLEN]);
 enum _packed_ peer_state {
 	PEER_OK,
 	PEER_OURS,    /* it belongs to this node */
-	PEER_OTHER,   /* it has another backend */
+	PEER_OTHER,   /* no transport of this node leads there */
 	PEER_REFUSED, /* it makes no sense, or conflicts with another; the status names it */
 	PEER_ABSENT,  /* there is no such half, or the family is not enabled */
 	PEER__COUNT,
@@ -71,9 +80,16 @@ extern const char *const peer_state_names[PEER__COUNT];
 struct peer {
 	struct lease lease;
 	enum peer_state state[IPV__COUNT];
-	bool listed;	/* it came since the last list began */
-	bool is_new;	/* since the last leases_take_new() */
-	uint32_t offer; /* for offers_at(); 0 = none */
+	bool second : 1; /* the second transport leads there */
+	bool listed : 1; /* it came since the last list began */
+	bool is_new : 1; /* since the last leases_take_new() */
+	uint32_t offer;	 /* for offers_at(); 0 = none */
 };
+
+/* Do packets go to this half by the transport of this configuration? */
+static inline bool peer_goes_by(const struct peer *p, bool v6, const struct netconf *net)
+{
+	return p->state[v6] == PEER_OK && p->second == net->second;
+}
 
 #endif

@@ -20,13 +20,14 @@ enum _packed_ dev {
 	DEV_UPLINK,   /* carries packets between nodes; we never change it */
 	DEV_OVERLAY,  /* flannel.<VNI>, flannel-wg, …; it may carry both families */
 	DEV_OVERLAY6, /* flannel-v6.<VNI>, flannel-wg-v6 */
+	DEV_SECOND,   /* the same two of the second transport (core/second.h); */
+	DEV_SECOND6,  /* while there is none, links that it has left */
 	DEV_BRIDGE,   /* cni0 */
 	DEV_SPARE,    /* our earlier bridge, after the CNI configuration has named another one */
 	DEV__COUNT,
 };
 
-extern const char
-	*const dev_names[DEV__COUNT]; /* "none" "uplink" "overlay" "overlay6" "bridge" "spare" */
+extern const char *const dev_names[DEV__COUNT]; /* "none", "uplink", "overlay", "overlay6", … */
 
 /* The link of the overlay, for IPv4 or IPv6. */
 static inline enum dev dev_overlay(bool v6)
@@ -34,9 +35,25 @@ static inline enum dev dev_overlay(bool v6)
 	return v6 ? DEV_OVERLAY6 : DEV_OVERLAY;
 }
 
+static inline enum dev dev_second(bool v6)
+{
+	return v6 ? DEV_SECOND6 : DEV_SECOND;
+}
+
+/* Of either transport. These roles follow each other. */
 static inline bool dev_is_overlay(enum dev dev)
 {
-	return dev == DEV_OVERLAY || dev == DEV_OVERLAY6;
+	return dev >= DEV_OVERLAY && dev <= DEV_SECOND6;
+}
+
+static inline bool dev_is_second(enum dev dev)
+{
+	return dev == DEV_SECOND || dev == DEV_SECOND6;
+}
+
+static inline bool dev_is_ipv6(enum dev dev)
+{
+	return dev == DEV_OVERLAY6 || dev == DEV_SECOND6;
 }
 
 struct devmap {

@@ -12,10 +12,10 @@
 
 #define FIELD_HEAD     1
 #define FIELD_LEASE    2
-/* An encoded lease is shorter: its addresses take 77 bytes, its numbers and tags less than 51, the
+/* An encoded lease is shorter: its addresses take 77 bytes, its numbers and tags less than 63, the
  * tags of its offer less than 16. */
-#define LEASE_BYTES    (128 + sizeof(struct offer) + 16)
-#define HEAD_INT_BYTES 240 /* of the head, without its texts */
+#define LEASE_BYTES    (140 + sizeof(struct offer) + 16)
+#define HEAD_INT_BYTES 256 /* of the head, without its texts */
 
 /* ---- checksum ---- */
 
@@ -59,6 +59,7 @@ struct raw_lease {
 	int64_t overwritten;		 /* 1 = IPv4, 2 = IPv6 */
 	struct pb_bytes key, key6, text; /* the offer */
 	int64_t port, port6;
+	int64_t other_backend, earlier, vni_mark;
 };
 
 static const struct pb_want lease_wants[] = {
@@ -77,6 +78,9 @@ static const struct pb_want lease_wants[] = {
 	PB_WANT_INT(13, struct raw_lease, port),
 	PB_WANT_INT(14, struct raw_lease, port6),
 	PB_WANT_BYTES(15, struct raw_lease, text),
+	PB_WANT_INT(16, struct raw_lease, other_backend),
+	PB_WANT_INT(17, struct raw_lease, earlier),
+	PB_WANT_INT(18, struct raw_lease, vni_mark),
 	PB_WANT_END,
 };
 
@@ -127,6 +131,11 @@ static bool get_offer(const struct raw_lease *raw, struct offer *ret)
 	       get_offer_half(raw->key6, raw->port6, &ret->half[IPV6]);
 }
 
+static uint8_t known_backend(int64_t number)
+{
+	return number > 0 && number < BACKEND__COUNT ? (uint8_t)number : BACKEND_NONE;
+}
+
 static bool get_lease(struct pb_bytes in, struct lease *ret, struct offer *ret_offer)
 {
 	struct offer offer = {0};
@@ -141,7 +150,10 @@ static bool get_lease(struct pb_bytes in, struct lease *ret, struct offer *ret_o
 	    !get_mac(raw.vtep_mac6, &l.half[IPV6].mac) || raw.backend < 0 ||
 	    raw.backend > UINT8_MAX || !get_offer(&raw, &offer))
 		return false;
-	l.backend = backend_find((uint8_t)raw.backend) ? (uint8_t)raw.backend : BACKEND_NONE;
+	l.backend = known_backend(raw.backend ? raw.backend : raw.other_backend);
+	l.earlier = known_backend(raw.earlier);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		l.half[v6].vni_mark = mac_is_set(&l.half[v6].mac) ? raw.vni_mark & 0x7f : 0;
 	l.node = (uint64_t)raw.node;
 	l.since = (uint64_t)raw.since;
 	l.half[IPV4].overwritten = raw.overwritten & 1;
@@ -196,8 +208,8 @@ static void put_offer(struct pb_out *o, const struct offer *offer)
 			     (struct pb_bytes){(const uint8_t *)offer->text, strlen(offer->text)});
 }
 
-/* Earlier versions refuse the whole file if a lease has a backend that they do not know. So a lease
- * of another backend than `ours` is written without its backend. It gets no routes either way. */
+/* Earlier versions refuse the whole file if a lease has a backend that they do not know. So
+ * another backend than `ours` stands in a field that they skip. */
 static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 		      const struct offer *offer, uint8_t ours)
 {
@@ -207,8 +219,8 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 	put_cidr(o, 2, &l->half[IPV6].subnet);
 	put_ip(o, 3, &l->half[IPV4].public_ip);
 	put_ip(o, 4, &l->half[IPV6].public_ip);
-	if (l->backend && backend_is_alike(l->backend, ours))
-		pb_put_int(o, 5, l->backend);
+	if (l->backend)
+		pb_put_int(o, backend_is_alike(l->backend, ours) ? 5 : 16, l->backend);
 	put_mac(o, 6, &l->half[IPV4].mac);
 	put_mac(o, 7, &l->half[IPV6].mac);
 	if (l->node)
@@ -217,15 +229,19 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 		pb_put_int(o, 9, (int64_t)l->since);
 	if (l->half[IPV4].overwritten || l->half[IPV6].overwritten)
 		pb_put_int(o, 10, l->half[IPV4].overwritten | l->half[IPV6].overwritten << 1);
-	if (offer && l->backend == ours)
+	if (offer && (l->backend == ours || l->earlier == ours))
 		put_offer(o, offer);
+	if (l->earlier)
+		pb_put_int(o, 17, l->earlier);
+	if (lease_vni_of(l))
+		pb_put_int(o, 18, lease_vni_of(l));
 	pb_end(o, begin);
 }
 
 /* ---- reading ---- */
 
 struct raw_head {
-	struct pb_bytes source, machine, netconf, own, told_ip, told_ip6;
+	struct pb_bytes source, machine, netconf, own, told_ip, told_ip6, second;
 	int64_t store_id, written_s, own_expires_s, n_leases;
 };
 
@@ -240,6 +256,7 @@ static const struct pb_want head_wants[] = {
 	PB_WANT_INT(8, struct raw_head, n_leases),
 	PB_WANT_BYTES(9, struct raw_head, told_ip),
 	PB_WANT_BYTES(10, struct raw_head, told_ip6),
+	PB_WANT_BYTES(11, struct raw_head, second),
 	PB_WANT_END,
 };
 
@@ -255,6 +272,7 @@ static bool get_head(struct pb_bytes *in, struct peers_file *ret)
 	ret->source = raw.source;
 	ret->machine = raw.machine;
 	ret->netconf = raw.netconf;
+	ret->second = raw.second;
 	ret->store_id = (uint64_t)raw.store_id;
 	ret->written_s = raw.written_s;
 	ret->own_expires_s = raw.own_expires_s;
@@ -398,10 +416,13 @@ void peers_file_begin(struct peers_file_out *o, const struct peers_file *head,
 	assert(!numbers.cut);
 	put_tag(o, FIELD_HEAD,
 		numbers.n + text_bytes(head->source) + text_bytes(head->machine) +
-			text_bytes(head->netconf));
+			text_bytes(head->netconf) +
+			(head->second.n ? text_bytes(head->second) : 0));
 	put_text(o, 1, head->source);
 	put_text(o, 2, head->machine);
 	put_text(o, 5, head->netconf);
+	if (head->second.n)
+		put_text(o, 11, head->second);
 	put_raw(o, ints, numbers.n);
 }
 

@@ -10,7 +10,7 @@
  *	bytes	what
  *	8	PEERS_FILE_MAGIC
  *	4	version, big-endian
- *	…	protocol buffers: the head (field 1), then each lease (field 2): 30 bytes for a peer
+ *	…	protocol buffers: the head (field 1), then each lease (field 2): 33 bytes for a peer
  *	4	CRC-32 (IEEE 802.3) of everything before it, big-endian
  *
  * A file is used as a whole or not at all. Readers skip fields that they do not know, so
@@ -25,7 +25,7 @@
 
 #define PEERS_FILE_MAGIC       "LodenPf\n"
 #define PEERS_FILE_VERSION     1
-/* Room for 65,536 dual-stack leases of 102 bytes, their offers, and a configuration of 64 KiB.
+/* Room for 65,536 dual-stack leases of 111 bytes, their offers, and a configuration of 64 KiB.
  * Readers of the file must stop here. */
 #define LIMIT_PEERS_FILE_BYTES (32 << 20)
 
@@ -35,6 +35,7 @@ struct peers_file {
 	uint64_t store_id;	 /* the id of the etcd or cluster; 0 = not known */
 	int64_t written_s;	 /* Unix time */
 	struct pb_bytes netconf; /* JSON */
+	struct pb_bytes second;	 /* the same of the second transport (core/second.h); "" = none */
 	/* The public addresses that the operator has set at the source; unset = none. */
 	struct ip told_ip, told_ip6;
 	struct lease own;

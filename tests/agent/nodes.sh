@@ -87,7 +87,7 @@ want_match 'the problem is gone' '^READY      all is set up' "$(on a loden statu
 etcdctl_ put /coreos.com/network/subnets/10.244.250.0-24 '{"PublicIP":"192.168.77.9","BackendType":"vxlan",
 	"BackendData":{"VNI":7,"VtepMAC":"02:00:00:00:00:09"}}' >/dev/null
 names_vni() {
-	on a loden status | grep -q '^note  *1 node(s) do not use the VNI 1 of this node, .* 192\.168\.77\.9\.'
+	on a loden status | grep -q '^note  *1 node(s) do not use the VNI 1 of this node: 192\.168\.77\.9\.'
 }
 wait_for 5 'a node with another VNI is named' names_vni
 

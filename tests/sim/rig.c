@@ -45,7 +45,7 @@ static struct update dump(struct rig *r, unsigned kinds)
 	r->n_dumps++;
 	fails = r->n_dumps >= r->fail_at && r->n_dumps - r->fail_at < r->fail_n;
 	brain_names(r->brain, names);
-	sim_names(r->kernel, names);
+	sim_names(r->kernel, names, brain_seeks_leftovers(r->brain));
 	if (r->hooks.dump)
 		r->hooks.dump(r->hooks.arg, kinds);
 	tell(r, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});

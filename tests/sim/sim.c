@@ -228,7 +228,7 @@ static void addr_gone(struct sim *k, enum dev dev)
 		if (at(k, OBJECT_ADDR, i).addr->dev == dev)
 			return;
 	}
-	if (dev == DEV_OVERLAY6)
+	if (dev_is_ipv6(dev))
 		return;		    /* it still has its link-local address */
 	lose(k, OBJECT_ROUTE, dev); /* without an address the kernel removes the device from IPv4 */
 	lose(k, OBJECT_NEIGH, dev);
@@ -257,16 +257,77 @@ void sim_uplink(struct sim *k, const char *name, uint32_t mtu_bytes)
 	k->uplink_down = false;
 	if (!name) {
 		link_gone(k, DEV_UPLINK);
-		link_gone(k, DEV_OVERLAY);
-		link_gone(k, DEV_OVERLAY6);
+		for (enum dev dev = DEV_OVERLAY; dev_is_overlay(dev); dev++)
+			link_gone(k, dev);
 		return;
 	}
 	k->devs.dev[DEV_UPLINK].ifindex = UPLINK_INDEX;
 	text_copy(k->devs.dev[DEV_UPLINK].name, LINK_NAME_SIZE, name);
 }
 
-void sim_names(struct sim *k, char names[DEV__COUNT][LINK_NAME_SIZE])
+static enum dev *dev_of(const struct object *o)
 {
+	if (o->kind == OBJECT_LINK)
+		return (enum dev *)&o->link->dev;
+	if (o->kind == OBJECT_ADDR)
+		return (enum dev *)&o->addr->dev;
+	if (o->kind == OBJECT_NEIGH)
+		return (enum dev *)&o->neigh->dev;
+	if (o->kind == OBJECT_FDB)
+		return (enum dev *)&o->fdb->dev;
+	if (o->kind == OBJECT_WG_PEER)
+		return (enum dev *)&o->wg_peer->dev;
+	return o->kind == OBJECT_ROUTE ? (enum dev *)&o->route->dev : NULL;
+}
+
+/* Two links exchange their roles. */
+static void swap_roles(struct sim *k, enum dev a, enum dev b)
+{
+	const uint32_t ifindex = k->devs.dev[a].ifindex;
+	struct sim old;
+
+	sim_copy(&old, k);
+	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++) {
+		k->of[kind].n = 0;
+		for (size_t i = 0; i < old.of[kind].n; i++) {
+			const struct object o = at(&old, kind, i);
+			enum dev *dev = dev_of(&o);
+
+			if (dev && (*dev == a || *dev == b))
+				*dev = *dev == a ? b : a;
+			sim_append(k, &o);
+		}
+	}
+	sim_fini(&old);
+	k->devs.dev[a].ifindex = k->devs.dev[b].ifindex;
+	k->devs.dev[b].ifindex = ifindex;
+}
+
+/* As os/kernel/kernel.c:kernel_roles gives them. */
+static bool has_other_role(const struct link *main, const struct link *second,
+			   const char *main_name, const char *second_name, bool leftovers)
+{
+	if (main && strcmp(main->name, main_name) == 0)
+		return false;
+	if (second && strcmp(second->name, second_name) == 0)
+		return false;
+	if ((main && strcmp(main->name, second_name) == 0) ||
+	    (second && strcmp(second->name, main_name) == 0))
+		return true;
+	if (main_name[0])
+		return !main && second && second->alias[0];
+	return leftovers && main && !second && main->alias[0];
+}
+
+void sim_names(struct sim *k, char names[DEV__COUNT][LINK_NAME_SIZE], bool leftovers)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const enum dev main = dev_overlay(v6), second = dev_second(v6);
+
+		if (has_other_role(find_link(k, main), find_link(k, second), names[main],
+				   names[second], leftovers))
+			swap_roles(k, main, second);
+	}
 	for (int dev = 0; dev < DEV__COUNT; dev++)
 		memcpy(k->devs.dev[dev].name, names[dev], LINK_NAME_SIZE);
 }
@@ -339,7 +400,7 @@ static int fail(struct text *why, int code, const char *text)
 static bool is_too_wide(const struct sim *k, const struct link *want)
 {
 	return want->kind == LINK_VXLAN &&
-	       want->mtu_bytes > k->uplink_mtu_bytes - (want->dev == DEV_OVERLAY6 ? 70 : 50);
+	       want->mtu_bytes > k->uplink_mtu_bytes - (dev_is_ipv6(want->dev) ? 70 : 50);
 }
 
 static void give_key(const struct sim *k, struct link *l)

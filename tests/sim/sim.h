@@ -61,7 +61,7 @@ void sim_copy(struct sim *to, const struct sim *from);
 /* Adds the uplink. NULL deletes it, and the links that need it. */
 void sim_uplink(struct sim *k, const char *name, uint32_t mtu_bytes);
 /* The links that the agent looks for. */
-void sim_names(struct sim *k, char names[DEV__COUNT][LINK_NAME_SIZE]);
+void sim_names(struct sim *k, char names[DEV__COUNT][LINK_NAME_SIZE], bool leftovers);
 
 void sim_dump(const struct sim *k, unsigned kinds, sim_object_fn *fn, void *arg);
 /* Returns 0, or -errno with the kernel's message. */

@@ -557,8 +557,40 @@ static const char *do_dual_cluster(struct story *s, const struct words *w)
 
 /* alone: the source is not there to give us our lease. A reboot takes the kernel's objects
  * along. */
+/* What the agent that ends has saved, as the next one reads it. */
+static struct event saved_by(struct brain *b, struct arena *a)
+{
+	struct netconf *conf = arena_array(a, struct netconf, 2);
+	struct brain_keep keep;
+	struct lease *leases;
+
+	brain_keep(b, &keep);
+	leases = arena_array(a, struct lease, keep.n + 1);
+	for (size_t i = 0; i < keep.n; i++)
+		leases[i] = keep.peers[i].lease;
+	leases[keep.n] = *keep.own;
+	conf[0] = *keep.conf;
+	if (keep.second)
+		conf[1] = *keep.second;
+	return (struct event){.type = EVENT_SAVED,
+			      .saved = {
+				      .conf = conf,
+				      .second = keep.second ? &conf[1] : NULL,
+				      .leases = leases,
+				      .n = keep.n,
+				      .own = &leases[keep.n],
+				      .expires_s = 3600,
+				      .when = "just now",
+			      }};
+}
+
 static const char *do_restart(struct story *s, const struct words *w)
 {
+	struct arena a = {0};
+	struct event saved = {0};
+
+	if (words_has(w, "saved"))
+		saved = saved_by(s->rig.brain, &a);
 	rig_fini(&s->rig);
 	if (strcmp(w->word[0], "reboot") == 0) {
 		sim_fini(&s->kernel);
@@ -568,6 +600,9 @@ static const char *do_restart(struct story *s, const struct words *w)
 		s->rig.subnet = (struct cidr){0};
 	start(s);
 	s->status[0] = '\0';
+	if (words_has(w, "saved"))
+		rig_feed(&s->rig, saved);
+	arena_fini(&a);
 	return NULL;
 }
 

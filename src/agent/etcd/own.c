@@ -8,6 +8,7 @@
 #include "agent/etcd/leases.h"
 #include "agent/etcd/rival.h"
 #include "agent/etcd/send.h"
+#include "backend/backend.h"
 #include "base/backoff.h"
 #include "base/log.h"
 #include "wire/etcd/lease.h"
@@ -581,7 +582,7 @@ static enum stage stage_of(const struct etcd_own *o)
 /* Decides what to do next. To be called after each change. */
 static void kick(struct etcd_own *o)
 {
-	if (o->net.backend == o->wanted.backend)
+	if (backend_is_named(&o->net, &o->wanted))
 		o->wanted_net = o->net;
 	switch (stage_of(o)) {
 	case STAGE_BUSY:

@@ -6,6 +6,7 @@
 #include <string.h>
 #include <time.h>
 
+#include "backend/backend.h"
 #include "base/backoff.h"
 #include "base/commit.h"
 #include "base/hash.h"
@@ -307,7 +308,7 @@ static void work(struct kube_own *o)
 	char words[sizeof(o->problem)] = "";
 	struct lease l;
 
-	if (o->net.backend == o->publish.backend)
+	if (backend_is_named(&o->net, &o->publish))
 		o->publish_net = o->net;
 	if (!o->synced || o->request || now_ms(o) < o->retry_ms)
 		return;
@@ -352,7 +353,8 @@ void kube_own_net(struct kube_own *o, const struct netconf *net)
 
 void kube_own_publish(struct kube_own *o, const struct lease *l, const struct offer *offer)
 {
-	if (o->have_publish && lease_eq(&o->publish, l) && offer_eq(&o->offer, offer))
+	if (o->have_publish && lease_eq(&o->publish, l) && offer_eq(&o->offer, offer) &&
+	    backend_is_named(&o->publish_net, l))
 		return;
 	o->have_publish = true;
 	o->publish = *l;

@@ -243,10 +243,9 @@ static const struct check checks[] = {
 			"The configuration has Backend.Type {next} now, and this agent keeps {now} "
 			"until it restarts",
 		.effect = "Nodes that have restarted use another backend",
-		.remedy =
-			"# restart the agents of all nodes, one after the other. Between vxlan and "
-			"host-gw,\n# pods reach each other meanwhile.\n"
-			"# loden plan FILE shows what this one will change",
+		.remedy = "# restart the agents of all nodes, one after the other. Among vxlan, "
+			  "host-gw\n# and ipip, pods reach each other meanwhile.\n"
+			  "# loden plan FILE shows what this one will change",
 	},
 	{
 		.id = "saved-state-unused",

@@ -85,7 +85,7 @@ void reach_choose(struct reach *p, const struct netconf *net, const struct lease
 	for (size_t i = 0; i < n; i++) {
 		uint64_t distance;
 
-		if (peers[i].state[lead] != PEER_OK)
+		if (!peer_goes_by(&peers[i], lead, net))
 			continue;
 		distance = place(&peers[i].lease.half[lead].public_ip) - ours;
 		insert(&sides[0], &peers[i], distance);

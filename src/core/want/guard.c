@@ -53,7 +53,7 @@ const char *const guard_chain_names[GUARD__COUNT] = {
 struct side {
 	struct nft_table table;
 	struct transport transport;
-	bool v6;
+	bool v6, second;
 	struct cidr pods, self;
 	struct nft_match from_peer, protocol, port;
 	struct arena *a;
@@ -65,6 +65,8 @@ static void add_chain(const struct side *s, const char *name, enum fw_hook hook,
 {
 	struct nft_chain *c = netstate_append(s->ret, OBJECT_NFT_CHAIN, 1, s->a);
 
+	if (s->second)
+		name = arena_printf(s->a, "%s2", name);
 	*c = (struct nft_chain){s->table, name, NFT_CHAIN_FILTER, hook,
 				hook == FW_HOOK_PREROUTING ? PRIORITY_RAW : PRIORITY};
 	for (size_t i = 0; i < n; i++)
@@ -157,15 +159,16 @@ static void want_by_link(const struct side *s)
 	want_pods(s);
 }
 
-static void want_chains(const struct want_input *in, const struct nft_table *table, struct arena *a,
-			struct netstate *ret)
+static void want_chains(const struct want_input *in, const struct netconf *net,
+			const struct nft_table *table, struct arena *a, struct netstate *ret)
 {
 	const bool v6 = table->family == FW_IP6;
-	const struct transport t = backend_transport(in->net);
+	const struct transport t = backend_transport(net);
 	const struct side s = {
 		.table = *table,
 		.transport = t,
 		.v6 = v6,
+		.second = net->second,
 		.pods = in->net->network[v6],
 		.self = cidr_host(uplink_source(in->uplink, v6)),
 		.from_peer = NFT_MATCH_IN(SET, NFT_FIELD_SADDR(v6)),
@@ -183,17 +186,25 @@ static void want_chains(const struct want_input *in, const struct nft_table *tab
 		want_by_link(&s);
 }
 
+static bool is_guarded(const struct netconf *net, bool v6)
+{
+	return net && net->enabled[v6] && backend_transport(net).guarded;
+}
+
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		struct nft_table table = {.family = v6 ? FW_IP6 : FW_IP, .role = NFT_ROLE_GUARD};
 
-		if (!in->net->enabled[v6] || !backend_transport(in->net).guarded ||
+		if ((!is_guarded(in->net, v6) && !is_guarded(in->second, v6)) ||
 		    in->unknown_senders[v6] || !guard_is_possible(in->conf, in->uplink, v6))
 			continue;
 		names_table(in->conf, table.role, table.name);
 		*(struct nft_table *)netstate_append(ret, OBJECT_NFT_TABLE, 1, a) = table;
 		want_peers(in, &table, a, ret);
-		want_chains(in, &table, a, ret);
+		if (is_guarded(in->net, v6))
+			want_chains(in, in->net, &table, a, ret);
+		if (is_guarded(in->second, v6))
+			want_chains(in, in->second, &table, a, ret);
 	}
 }

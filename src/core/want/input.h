@@ -12,6 +12,7 @@ struct want_input {
 	const struct brain_conf *conf;
 	/* The families that are enabled have an uplink and a subnet. */
 	const struct netconf *net;
+	const struct netconf *second; /* the same of the second transport; NULL = none */
 	const struct uplink *uplink;
 	const struct lease *own;     /* NULL = none yet: only the overlay's links are wanted */
 	const struct offers *offers; /* of the peers */

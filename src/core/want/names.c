@@ -38,6 +38,8 @@ void names_link(const struct brain_conf *conf, const struct netconf *net, enum d
 	switch (dev) {
 	case DEV_OVERLAY:
 	case DEV_OVERLAY6:
+	case DEV_SECOND:
+	case DEV_SECOND6:
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			if (net->enabled[v6] && t.dev[v6] == dev)
 				name = t.link[v6];

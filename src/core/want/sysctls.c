@@ -33,33 +33,8 @@ static void accept_from(const char *link, struct arena *a, struct netstate *ret)
 	add_link(ret, a, "ipv4", link, "rp_filter", "2");
 }
 
-static void want4(const struct want_input *in, struct arena *a, struct netstate *ret)
+static void want_link6(const char *link, struct arena *a, struct netstate *ret)
 {
-	char overlay[LINK_NAME_SIZE], bridge[LINK_NAME_SIZE];
-
-	names_link(in->conf, in->net, DEV_OVERLAY, overlay);
-	names_link(in->conf, in->net, DEV_BRIDGE, bridge);
-	add(ret, a, "net/ipv4/ip_forward", "1");
-	/* New links do not forward if the host has set conf/default/forwarding to 0. */
-	if (bridge[0])
-		add_link(ret, a, "ipv4", bridge, "forwarding", "1");
-	if (in->hostports && in->hostports->localnet)
-		add_link(ret, a, "ipv4", bridge, "route_localnet", "1");
-	if (overlay[0]) {
-		accept_from(overlay, a, ret);
-		/* Else a pod of another node could advertise itself as our IPv6 router. */
-		add_link(ret, a, "ipv6", overlay, "accept_ra", "0");
-	}
-	if (backend_transport(in->net).by_routes)
-		accept_from(in->uplink->name, a, ret);
-}
-
-static void want_link6(const struct want_input *in, enum dev dev, struct arena *a,
-		       struct netstate *ret)
-{
-	char link[LINK_NAME_SIZE];
-
-	names_link(in->conf, in->net, dev, link);
 	if (!link[0])
 		return;
 	add_link(ret, a, "ipv6", link, "accept_ra", "0");
@@ -67,7 +42,35 @@ static void want_link6(const struct want_input *in, enum dev dev, struct arena *
 	add_link(ret, a, "ipv6", link, "disable_ipv6", "0");
 }
 
-static void want6(const struct want_input *in, struct arena *a, struct netstate *ret)
+static void want_transport(const struct want_input *in, const struct netconf *net, struct arena *a,
+			   struct netstate *ret)
+{
+	const struct transport t = backend_transport(net);
+
+	if (net->enabled[IPV4] && t.link[IPV4][0]) {
+		accept_from(t.link[IPV4], a, ret);
+		/* Else a pod of another node could advertise itself as our IPv6 router. */
+		add_link(ret, a, "ipv6", t.link[IPV4], "accept_ra", "0");
+	}
+	if (net->enabled[IPV4] && t.by_routes)
+		accept_from(in->uplink->name, a, ret);
+	if (net->enabled[IPV6] && dev_is_ipv6(t.dev[IPV6]))
+		want_link6(t.link[IPV6], a, ret);
+}
+
+static void want4(const struct want_input *in, const char *bridge, struct arena *a,
+		  struct netstate *ret)
+{
+	add(ret, a, "net/ipv4/ip_forward", "1");
+	/* New links do not forward if the host has set conf/default/forwarding to 0. */
+	if (bridge[0])
+		add_link(ret, a, "ipv4", bridge, "forwarding", "1");
+	if (in->hostports && in->hostports->localnet)
+		add_link(ret, a, "ipv4", bridge, "route_localnet", "1");
+}
+
+static void want6(const struct want_input *in, const char *bridge, struct arena *a,
+		  struct netstate *ret)
 {
 	const struct uplink *u = in->uplink;
 
@@ -77,14 +80,19 @@ static void want6(const struct want_input *in, struct arena *a, struct netstate 
 	for (size_t i = 0; i < UPLINK_ADVERTISED_MAX && u->advertised[i][0]; i++)
 		add_link(ret, a, "ipv6", u->advertised[i], "accept_ra", "2");
 	add(ret, a, SYSCTLS_FORWARDING6, "1"); /* IPv6 has no such sysctl for one link */
-	want_link6(in, DEV_OVERLAY6, a, ret);
-	want_link6(in, DEV_BRIDGE, a, ret);
+	want_link6(bridge, a, ret);
 }
 
 void sysctls_want(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
+	char bridge[LINK_NAME_SIZE];
+
+	names_link(in->conf, in->net, DEV_BRIDGE, bridge);
 	if (in->net->enabled[IPV4])
-		want4(in, a, ret);
+		want4(in, bridge, a, ret);
 	if (in->net->enabled[IPV6])
-		want6(in, a, ret);
+		want6(in, bridge, a, ret);
+	want_transport(in, in->net, a, ret);
+	if (in->second)
+		want_transport(in, in->second, a, ret);
 }

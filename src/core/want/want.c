@@ -35,14 +35,14 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 		      brain_conf_masquerades(in->conf), &t);
 }
 
-static void want_backend(const struct want_input *in, bool only_peers, struct arena *a,
-			 struct netstate *ret)
+static void want_transport(const struct want_input *in, const struct netconf *net, bool only_peers,
+			   struct arena *a, struct netstate *ret)
 {
-	const struct backend *backend = backend_find(in->net->backend);
-	const struct transport transport = backend_transport(in->net);
+	const struct backend *backend = backend_find(net->backend);
+	const struct transport transport = backend_transport(net);
 	char alias[LINK_ALIAS_SIZE];
 	struct backend_input input = {
-		.net = in->net,
+		.net = net,
 		.transport = &transport,
 		.uplink = in->uplink,
 		.own = in->own,
@@ -50,8 +50,8 @@ static void want_backend(const struct want_input *in, bool only_peers, struct ar
 		.n_peers = in->n_peers,
 		.offers = in->offers,
 		.mac = {in->mac[IPV4], in->mac[IPV6]},
-		.mtu_bytes = {backend_mtu(in->net, in->uplink, false),
-			      backend_mtu(in->net, in->uplink, true)},
+		.mtu_bytes = {backend_mtu(net, in->uplink, false),
+			      backend_mtu(net, in->uplink, true)},
 		.alias = alias,
 		.needs = in->needs,
 		.spread = in->spread,
@@ -61,6 +61,14 @@ static void want_backend(const struct want_input *in, bool only_peers, struct ar
 	names_link_alias(in->conf, alias);
 	if (backend->want)
 		backend->want(&input, a, ret);
+}
+
+static void want_backend(const struct want_input *in, bool only_peers, struct arena *a,
+			 struct netstate *ret)
+{
+	if (in->second)
+		want_transport(in, in->second, only_peers, a, ret);
+	want_transport(in, in->net, only_peers, a, ret);
 }
 
 static void sort(struct netstate *s)

@@ -83,7 +83,8 @@ void walk_places(struct walk *w)
 	walk_word(&f, "subnet", w->subnet);
 	walk_word(&f, "node", w->node);
 	walk_word(&f, "mac", w->mac);
-	if (find_network(w->facts, w->to, &net) || find_network(w->facts, w->from, &net)) {
+	if (facts_find(w->facts, FACT_NAME("transport/%s", w->to), &net) ||
+	    find_network(w->facts, w->to, &net) || find_network(w->facts, w->from, &net)) {
 		walk_word(&net, "link", w->overlay);
 		w->port = (uint16_t)fact_number(&net, "port");
 		w->protocol = w->port ? TRANSPORT_UDP : (uint8_t)fact_number(&net, "protocol");

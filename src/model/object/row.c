@@ -37,7 +37,7 @@ void row_format_escaped(const char *what, const char *s, struct text *t)
 
 enum ip_family row_dev_family(enum dev dev)
 {
-	return dev == DEV_OVERLAY ? FAMILY_V4 : dev == DEV_OVERLAY6 ? FAMILY_V6 : FAMILY_BOTH;
+	return dev_is_ipv6(dev) ? FAMILY_V6 : dev_is_overlay(dev) ? FAMILY_V4 : FAMILY_BOTH;
 }
 
 enum ip_family row_ip_family(const struct ip *ip)

@@ -43,7 +43,7 @@ static void add_saved(struct peers_file *f, const struct ip *ip, struct text *fa
 {
 	const time_t written = (time_t)f->written_s;
 	char when[32], complaints[200] = "";
-	struct netconf net;
+	struct netconf net = {0}, second;
 	struct lease l;
 	struct tm tm;
 	size_t n = 0;
@@ -66,6 +66,10 @@ static void add_saved(struct peers_file *f, const struct ip *ip, struct text *fa
 		;
 	node_of_fact(ip, node_of_has(&l, ip) ? &l : NULL,
 		     node_of_has(&f->own, ip) ? PEER_OURS : PEER_OK, facts);
+	if (f->second.n && node_of_has(&l, ip) && !backend_is_named(&net, &l) &&
+	    netconf_decode_given((const char *)f->second.p, f->second.n, &second,
+				 &TEXT(complaints)) == 0)
+		node_of_second(ip, &second, facts);
 }
 
 static bool read_saved(const struct ip *ip, struct text *facts)

@@ -60,12 +60,15 @@ static bool is_marked(const struct lookup *l, const struct nl_role *found)
 	}
 	if (l->dev == DEV_BRIDGE)
 		return link->kind == LINK_BRIDGE;
+	for (enum dev d = DEV_OVERLAY; d < l->dev; d++) {
+		if (found->ifindex == l->os->map.dev[d].ifindex)
+			return false;
+	}
 	if (link->kind == LINK_VXLAN)
-		return ip_is_v4(&link->vxlan.local) == (l->dev == DEV_OVERLAY);
+		return ip_is_v4(&link->vxlan.local) != dev_is_ipv6(l->dev);
 	/* Only its name tells the family. A link that was renamed has the first free role. */
 	return link_is_overlay(link->kind) &&
-	       (l->dev == DEV_OVERLAY ? !text_ends(link->name, "-v6")
-				      : found->ifindex != l->os->map.dev[DEV_OVERLAY].ifindex);
+	       (dev_is_ipv6(l->dev) || !text_ends(link->name, "-v6"));
 }
 
 static int maybe_marked(void *arg, const struct nl_msg *m)
@@ -94,7 +97,7 @@ static int by_mark(struct lookup *l, struct err *err)
 
 static bool seeks_mark(const struct os *os, enum dev dev)
 {
-	return os->names.dev[dev][0] || (os->names.leftovers && dev_is_overlay(dev));
+	return os->names.dev[dev][0] || (os->names.leftovers && dev_is_second(dev));
 }
 
 int kernel_roles(struct os *os, struct err *err)

@@ -26,16 +26,14 @@ static int dump_spare(struct kernel_dump *d, struct err *err)
 
 int kinds_link_dump(struct kernel_dump *d, struct err *err)
 {
-	static const enum dev devs[] = {DEV_OVERLAY, DEV_OVERLAY6, DEV_BRIDGE};
-
 	struct link link;
 	int r;
 
-	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
-		const struct nl_role *l = &d->os->link[devs[i]];
+	for (enum dev dev = DEV_OVERLAY; dev <= DEV_BRIDGE; dev++) {
+		const struct nl_role *l = &d->os->link[dev];
 
 		if (!d->what->peek)
-			d->os->seen[devs[i]] = *l;
+			d->os->seen[dev] = *l;
 		if (!l->ifindex)
 			continue;
 		link = l->link;

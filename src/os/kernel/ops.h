@@ -28,8 +28,8 @@ struct os_names {
 	/* Our mark on links. If no link has the name of a role, a link with the mark is used: it
 	 * was renamed, or the VNI has changed. "" = find links by name only. */
 	char link_alias[LINK_ALIAS_SIZE];
-	/* Find links of the overlay by the mark that have no name here: an earlier backend left
-	 * them. */
+	/* Links of the overlay with the mark and none of these names get the free roles of the
+	 * second transport: an earlier configuration left them. */
 	bool leftovers;
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE]; /* of nf_tables, for nft_role_of() */
 	char fw_comment[FW_COMMENT_SIZE];	    /* marks our accepts in foreign chains */

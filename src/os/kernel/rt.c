@@ -38,14 +38,12 @@ static int dump_rt(struct kernel_dump *d, uint32_t ifindex, bool v6, struct err 
 /* One dump per VXLAN link: the kernel then leaves out other links, which may have thousands. */
 static int dump_neigh(struct kernel_dump *d, struct err *err)
 {
-	static const enum dev devs[] = {DEV_OVERLAY, DEV_OVERLAY6};
-
 	int r = 0;
 
-	for (size_t i = 0; i < ARRAY_SIZE(devs) && r == 0; i++) {
-		uint32_t ifindex = d->os->map.dev[devs[i]].ifindex;
+	for (enum dev dev = DEV_OVERLAY; dev_is_overlay(dev) && r == 0; dev++) {
+		uint32_t ifindex = d->os->map.dev[dev].ifindex;
 
-		if (ifindex && d->os->link[devs[i]].link.kind == LINK_VXLAN)
+		if (ifindex && d->os->link[dev].link.kind == LINK_VXLAN)
 			r = dump_rt(d, ifindex, false, err);
 	}
 	return r == -ENODEV ? 0 : r; /* the link was deleted meanwhile, with its entries */

@@ -35,9 +35,11 @@ int kernel_watch_open(struct os *os, struct err *err)
 #define AT_FAMILY  (NLMSG_HDRLEN + offsetof(struct ndmsg, ndm_family))
 #define AT_IFINDEX (NLMSG_HDRLEN + offsetof(struct ndmsg, ndm_ifindex))
 
-/* Lines of the program below. */
-#define KEEP 10
-#define DROP 11
+/* Lines of the program below, and the jump from one line to another. */
+#define LINKS	     8
+#define DROP	     (LINKS + DEV_SECOND6 - DEV_OVERLAY + 1)
+#define KEEP	     (DROP + 1)
+#define GO(from, to) ((to) - (from) - 1)
 
 /* A busy host changes its neighbours all the time, and we make thousands of changes ourselves. Most
  * notifications of our own changes contain our netlink port. Those of FDB entries and of deleted
@@ -45,24 +47,27 @@ int kernel_watch_open(struct os *os, struct err *err)
  * order, netlink uses that of the host: hence htonl(). */
 void kernel_watch_filter(struct os *os, unsigned muted)
 {
-	const uint8_t fdb = muted & OBJECT_BIT(OBJECT_FDB) ? DROP - 7 : 0;
-	const uint8_t neigh = muted & OBJECT_BIT(OBJECT_NEIGH) ? DROP - 7 : 0;
+	const uint8_t fdb = muted & OBJECT_BIT(OBJECT_FDB) ? GO(6, DROP) : 0;
+	const uint8_t neigh = muted & OBJECT_BIT(OBJECT_NEIGH) ? GO(6, DROP) : 0;
 	struct sock_filter f[] = {
 		LOAD(BPF_W, AT_PORT),
-		JUMP_EQ(htonl(os->request.port), DROP - 2, 0),
+		JUMP_EQ(htonl(os->request.port), GO(1, DROP), 0),
 		LOAD(BPF_H, AT_TYPE),
 		JUMP_EQ(htons(RTM_NEWNEIGH), 1, 0),
-		JUMP_EQ(htons(RTM_DELNEIGH), 0, KEEP - 5),
+		JUMP_EQ(htons(RTM_DELNEIGH), 0, GO(4, KEEP)),
 		LOAD(BPF_B, AT_FAMILY),
 		JUMP_EQ(AF_BRIDGE, fdb, neigh),
 		LOAD(BPF_W, AT_IFINDEX),
-		JUMP_EQ(htonl(os->map.dev[DEV_OVERLAY].ifindex), KEEP - 9, 0),
-		JUMP_EQ(htonl(os->map.dev[DEV_OVERLAY6].ifindex), KEEP - 10, DROP - 10),
-		[KEEP] = RETURN(UINT32_MAX),
 		[DROP] = RETURN(0),
+		[KEEP] = RETURN(UINT32_MAX),
 	};
 	struct sock_fprog prog = {.len = ARRAY_SIZE(f), .filter = f};
 
+	for (uint8_t line = LINKS; line < DROP; line++) {
+		const uint32_t ifindex = os->map.dev[DEV_OVERLAY + line - LINKS].ifindex;
+
+		f[line] = (struct sock_filter)JUMP_EQ(htonl(ifindex), GO(line, KEEP), 0);
+	}
 	/* Without the filter the agent only wakes up more often. */
 	(void)setsockopt(os->watch.fd, SOL_SOCKET, SO_ATTACH_FILTER, &prog, sizeof(prog));
 	os->muted = muted;

@@ -207,6 +207,35 @@ static void ipip_has_no_ipv6(void **state _unused_)
 	assert_non_null(strstr(buf, "ipip carries only IPv4"));
 }
 
+static void which_run_beside_each_other(void **state _unused_)
+{
+	const struct netconf vxlan = conf(BACKEND_VXLAN);
+	struct netconf other = vxlan;
+
+	for (uint8_t main = 1; main < BACKEND__COUNT; main++) {
+		for (uint8_t second = 0; second < BACKEND__COUNT; second++) {
+			const struct netconf a = conf(main), b = conf(second);
+			const bool plain = second == BACKEND_VXLAN || second == BACKEND_HOST_GW ||
+					   second == BACKEND_IPIP;
+
+			assert_int_equal(backend_runs_beside(&a, &b),
+					 plain && main != second && main != BACKEND_WIREGUARD);
+		}
+	}
+	conf_set(&other, "Port", 4789);
+	assert_false(backend_runs_beside(&other, &vxlan)); /* one name */
+	conf_set(&other, "VNI", 2);
+	conf_set(&other, "GBP", true);
+	assert_true(backend_runs_beside(&other, &vxlan));
+	conf_set(&other, "Port", 8472);
+	assert_false(backend_runs_beside(&other, &vxlan));
+	conf_set(&other, "GBP", false);
+	assert_true(backend_runs_beside(&other, &vxlan));
+	other = conf(BACKEND_UDP);
+	conf_set(&other, "Port", 8472);
+	assert_false(backend_runs_beside(&other, &vxlan));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -219,6 +248,7 @@ int main(void)
 		cmocka_unit_test(peers),
 		cmocka_unit_test(notes),
 		cmocka_unit_test(ipip_has_no_ipv6),
+		cmocka_unit_test(which_run_beside_each_other),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -100,8 +100,8 @@ static void assert_want(uint8_t backend, bool nf_tables, const char *lines)
 	const struct seal_gaps gaps = {{cidr("10.244.250.0/24"), cidr("fd00::/64")}, 2};
 	const struct brain_conf conf = {.no_nf_tables = !nf_tables};
 	struct netconf net = netconf_defaults();
-	const struct want_input in = {&conf, &net, &(struct uplink){.name = "eth0"}, &own,
-				      .gaps = &gaps};
+	const struct want_input in = {&conf, &net,	   NULL, &(struct uplink){.name = "eth0"},
+				      &own,  .gaps = &gaps};
 	struct netstate want = {0};
 	struct arena arena;
 	char buf[1000] = "";

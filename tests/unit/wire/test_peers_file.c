@@ -143,6 +143,31 @@ static void what_is_written_is_read(void **state _unused_)
 	free(b.p);
 }
 
+/* In the middle of a change: this node has vxlan, and another has gone on to host-gw. */
+static void a_change_is_kept(void **state _unused_)
+{
+	struct lease leases[2] = {dual(), dual()}, l;
+	struct peers_file h = *head(), f;
+	struct buf b;
+
+	h.second = text("{\"Backend\":{}}");
+	leases[0].half[IPV4].vni_mark = leases[0].half[IPV6].vni_mark = lease_vni_mark(126);
+	leases[1].backend = BACKEND_HOST_GW;
+	leases[1].earlier = BACKEND_VXLAN;
+	b = encode(&h, leases, 2);
+	assert_int_equal(decode(&b, &f, NULL), 0);
+	assert_text("{\"Backend\":{}}", f.second);
+	for (size_t i = 0; i < 2; i++) {
+		assert_true(peers_file_next(&f, &l, NULL));
+		assert_true(lease_eq(&l, &leases[i]));
+		assert_int_equal(l.earlier, leases[i].earlier);
+		assert_int_equal(l.half[IPV6].vni_mark, leases[i].half[IPV6].vni_mark);
+	}
+	/* Earlier versions refuse a file whose field 5 has a backend that they lack. */
+	assert_null(memmem(b.p, b.n, (uint8_t[]){5 << 3, BACKEND_HOST_GW}, 2));
+	free(b.p);
+}
+
 static void nothing_is_a_file_too(void **state _unused_)
 {
 	struct peers_file none = {.own_expires_s = -1}, f;
@@ -356,6 +381,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_is_written_is_read),
+		cmocka_unit_test(a_change_is_kept),
 		cmocka_unit_test(nothing_is_a_file_too),
 		cmocka_unit_test(bytes_are_what_they_are),
 		cmocka_unit_test(many_are_streamed),
