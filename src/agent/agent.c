@@ -30,7 +30,11 @@ static void on_source(void *arg, const struct event *ev)
 
 static void on_measured(void *arg, const struct event *ev)
 {
-	circle_feed(arg, *ev);
+	struct agent *a = arg;
+
+	for (size_t i = 0; i < ev->measured.n; i++)
+		answers_name(a, ev->measured.peers[i].id); /* so that it is known when people ask */
+	circle_feed(a, *ev);
 }
 
 static void on_bridge(void *arg, const struct cni_bridge_found *found)

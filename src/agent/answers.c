@@ -146,6 +146,12 @@ static const char *version_of(const struct agent *a, uint64_t node)
 	return a->source && a->source_ops->version ? a->source_ops->version(a->source, node) : "";
 }
 
+const char *answers_name(const struct agent *a, uint64_t node)
+{
+	return a->source && a->source_ops->node_name ? a->source_ops->node_name(a->source, node)
+						     : "";
+}
+
 static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct text *why)
 {
 	const struct agent *a = arg;
@@ -155,8 +161,10 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 
 	reach_handshakes_give(&last, ret, n);
 	arena_fini(&arena);
-	for (size_t i = 0; i < n; i++)
+	for (size_t i = 0; i < n; i++) {
 		text_copy(ret[i].version, sizeof(ret[i].version), version_of(a, ret[i].id));
+		text_copy(ret[i].name, sizeof(ret[i].name), answers_name(a, ret[i].id));
+	}
 	if (!a->reach)
 		text_add(why, "This agent does not measure the ways to other nodes: %s\n",
 			 a->no_ping);

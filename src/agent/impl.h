@@ -76,5 +76,7 @@ int circle_find_uplink(struct agent *a, struct os *os, const struct netconf *net
 
 /* answers.c */
 struct front_conf answers_front(struct agent *a);
+/* The name of the node with this lease.node; "" = unknown. */
+const char *answers_name(const struct agent *a, uint64_t node);
 
 #endif

@@ -65,6 +65,7 @@ agent_sources = files(
 	'kube/fetch.c',
 	'kube/learn.c',
 	'kube/leases.c',
+	'kube/names.c',
 	'kube/nodes.c',
 	'kube/own.c',
 	'kube/remarks.c',

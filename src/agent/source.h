@@ -81,6 +81,9 @@ struct source_ops {
 	/* The version of Loden on the node with this lease.node; "" = unknown, or flannel runs
 	 * there. Borrowed until the next event. NULL = it never knows. */
 	const char *(*version)(const struct source *s, uint64_t node);
+	/* The same for its name. In a large cluster it is known only some minutes after the first
+	 * call. */
+	const char *(*node_name)(struct source *s, uint64_t node);
 	/* Appends lines for `loden status`: what is wrong with entries of the source, and the
 	 * remedy. NULL = never anything. */
 	void (*notes)(const struct source *s, struct text *t);

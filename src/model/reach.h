@@ -12,6 +12,7 @@
 #define REACH_SUMS_STAY 6  /* they still do, although the overlay's link has stopped offloading */
 
 #define REACH_VERSION_SIZE 16 /* of Loden, "0.2.0" */
+#define REACH_NAME_SIZE	   64 /* as a host's name; a longer one is cut */
 
 enum reach_state {
 	REACH_UNKNOWN, /* it has never answered; it may ignore echo requests */
@@ -61,6 +62,7 @@ struct reach_peer {
 	uint32_t fits_bytes; /* the largest packet that gets there and back; 0 = unknown */
 	/* Of Loden there; "" = unknown, as with flannel. Has no characters to escape. */
 	char version[REACH_VERSION_SIZE];
+	char name[REACH_NAME_SIZE]; /* of its Node, to be escaped; "" = unknown, as with etcd */
 	struct reach_handshake handshake;
 	/* The largest packet that arrives, if links between the nodes carry less than their
 	 * interfaces say; else 0. */

@@ -6,6 +6,7 @@
 
 #include "agent/kube/agentless.h"
 #include "agent/kube/fetch.h"
+#include "agent/kube/names.h"
 #include "agent/kube/nodes.h"
 #include "agent/kube/remarks.h"
 #include "base/hash.h"
@@ -41,6 +42,7 @@ struct kube_leases {
 	struct kube_remarks wrong; /* Nodes that cannot be read, at least in part */
 	struct kube_remarks twins; /* Nodes with our address or our VTEP MAC */
 	struct kube_agentless agentless;
+	struct kube_names names;
 };
 
 static void bad(struct kube_leases *t, uint64_t id, const char *problem)
@@ -177,6 +179,7 @@ static void forget(struct kube_leases *t, uint64_t id)
 	kube_remarks_put(&t->wrong, id, NULL);
 	kube_remarks_put(&t->twins, id, NULL);
 	kube_agentless_put(&t->agentless, id, NULL);
+	kube_names_put(&t->names, id, NULL);
 	if (!k)
 		return;
 	was = *k;
@@ -291,6 +294,11 @@ const char *kube_leases_version(const struct kube_leases *t, uint64_t id)
 	return t->nodes.versions[k ? k->version : 0];
 }
 
+const char *kube_leases_name(struct kube_leases *t, uint64_t id)
+{
+	return kube_names_ask(&t->names, id);
+}
+
 /* A Node was listed, added, changed or fetched; whole, or its metadata. */
 static void take(struct kube_leases *t, const struct kube_node *n)
 {
@@ -311,6 +319,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 		return;
 	}
 	kube_agentless_put(&t->agentless, id, NULL);
+	kube_names_put(&t->names, id, n->name);
 	look_whether_ready(t, id, n);
 	k = t->nodes.n < LIMIT_KUBE_NODES ? kube_nodes_add(&t->nodes, id)
 					  : kube_nodes_find(&t->nodes, id);
@@ -539,6 +548,7 @@ void kube_leases_free(struct kube_leases *t)
 	kube_fetch_free(t->fetch);
 	kube_watch_free(t->watch);
 	kube_nodes_fini(&t->nodes);
+	kube_names_fini(&t->names);
 	kube_agentless_clear(&t->agentless);
 	free(t);
 }

@@ -48,6 +48,8 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l);
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
 /* The version of Loden on a Node; "" = unknown. */
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
+/* See kube_names_ask(). */
+const char *kube_leases_name(struct kube_leases *t, uint64_t id);
 /* Appends lines for `loden status`: what is wrong with Nodes. */
 void kube_leases_notes(const struct kube_leases *t, struct text *ret);
 /* Only the line about Nodes without an agent. */

@@ -572,6 +572,11 @@ static const char *kube_version(const struct source *s, uint64_t node)
 	return kube_leases_version(s->leases, node);
 }
 
+static const char *kube_node_name(struct source *s, uint64_t node)
+{
+	return kube_leases_name(s->leases, node);
+}
+
 static void kube_notes(const struct source *s, struct text *t)
 {
 	const uint64_t busy_ms = kube_client_busy_ms(s->client);
@@ -601,6 +606,7 @@ const struct source_ops source_kube = {
 	.ready = kube_ready,
 	.ask_ready = kube_ask_ready,
 	.version = kube_version,
+	.node_name = kube_node_name,
 	.notes = kube_notes,
 	.absent = kube_absent,
 };

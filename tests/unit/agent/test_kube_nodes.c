@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#include "agent/kube/names.h"
+
 #define MANY 3000
 
 /* Ids that crowd around few homes, the last slot's among them, so that what is moved goes round the
@@ -93,12 +95,29 @@ static void test_versions(void **state _unused_)
 	assert_int_equal(kube_nodes_version(&t, "0.3.0"), 0);
 }
 
+static void test_names(void **state _unused_)
+{
+	struct kube_names t = {0};
+
+	for (uint64_t id = 1; id <= MANY; id++)
+		kube_names_put(&t, id, "early");
+	assert_string_equal(kube_names_ask(&t, 1), "early");
+	assert_string_equal(kube_names_ask(&t, MANY), "");
+	kube_names_put(&t, MANY, "late");
+	assert_string_equal(kube_names_ask(&t, MANY), "late");
+	assert_string_equal(kube_names_ask(&t, 1), "early");
+	kube_names_put(&t, 1, NULL);
+	assert_string_equal(kube_names_ask(&t, 1), "");
+	kube_names_fini(&t);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_beside_a_plain_map),
 		cmocka_unit_test(test_sweep),
 		cmocka_unit_test(test_versions),
+		cmocka_unit_test(test_names),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
