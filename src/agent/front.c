@@ -188,12 +188,14 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	struct findings found;
 	struct arena arena;
 	struct status s;
-	struct page page = {.status = &s,
-			    .whole = here || f->conf.opts->healthz_details,
-			    .peers = peers,
-			    .no_peers = no_peers,
-			    .found = &found,
-			    .notes = s.notes};
+	struct page page = {
+		.status = &s,
+		.whole = here || f->conf.opts->healthz_details,
+		.port = f->conf.opts->healthz_details ? (uint16_t)f->conf.opts->healthz_port : 0,
+		.peers = peers,
+		.no_peers = no_peers,
+		.found = &found,
+		.notes = s.notes};
 	time_t now = time(NULL);
 	struct tm tm;
 
@@ -202,7 +204,10 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	arena_init(&arena, 0);
 	doctor(s.facts, false, &arena, &found);
 	page.n_peers = f->conf.peers(f->conf.arg, peers, &TEXT(no_peers));
-	gethostname(page.node, sizeof(page.node) - 1);
+	if (getenv("NODE_NAME"))
+		text_copy(page.node, sizeof(page.node), getenv("NODE_NAME"));
+	else
+		gethostname(page.node, sizeof(page.node) - 1);
 	add_way_in(&TEXT(page.prefix));
 	strftime(page.time, sizeof(page.time), "%Y-%m-%d %H:%M:%S UTC", gmtime_r(&now, &tm));
 	page_format(&page, &t);

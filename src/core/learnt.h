@@ -35,8 +35,9 @@ struct bridge_use {
 
 /* What the last round of probes has shown. */
 struct losses {
-	size_t n;	   /* ways on which packets get lost */
-	char problem[400]; /* "" = none */
+	size_t n;	    /* ways on which packets get lost */
+	size_t n_answering; /* ways on which some arrive */
+	char problem[400];  /* "" = none */
 };
 
 struct learnt {

@@ -193,6 +193,8 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 
 	*ret = (struct losses){0};
 	for (size_t i = 0; i < n; i++) {
+		ret->n_answering +=
+			peers[i].state == REACH_ANSWERS || peers[i].state == REACH_SMALL;
 		if (peers[i].state < REACH_SMALL && reach_cause(&peers[i], b->now_ms) != REACH_CARD)
 			continue;
 		first = first ? first : &peers[i];
@@ -384,6 +386,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.seal = judge_seal(b),
 		.n_held_back = b->n_held_back,
 		.n_lossy = l->losses.n,
+		.n_answering = l->losses.n_answering,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),
 		.public_key = b->wanted.offer.half[netconf_leads6(&l->net)].key,

@@ -99,6 +99,7 @@ struct status {
 	size_t n_peers, n_verified;
 	size_t n_refused;	  /* peers that are left out; the notes say why */
 	size_t n_lossy;		  /* of the peers that are measured: packets to them get lost */
+	size_t n_answering;	  /* of the same: some packets get there and back */
 	struct wg_key public_key; /* unset = the backend has none */
 	size_t n_greeted, n_unanswered; /* see struct silence_count */
 	uint64_t generation, verified_generation;

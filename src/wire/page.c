@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/page.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "backend/backend.h"
 #include "base/base64.h"
 #include "base/sha512.h"
 #include "wire/status.h"
+
+#define LINE_SIZE 1024
 
 /* The policy has its hash, so no other style has an effect, and no style attribute. */
 static const char style[] =
@@ -17,33 +20,36 @@ static const char style[] =
 	"*{box-sizing:border-box;margin:0}"
 	"body{background:var(--bg);color:var(--ink);font:1rem/1.5 system-ui,sans-serif;"
 	"max-width:56rem;margin:auto;padding:1.5rem 1rem 3rem;overflow-wrap:anywhere}"
-	"header{display:flex;gap:1.25rem;align-items:flex-start;padding:1rem 0 1.5rem}"
+	"header{display:flex;gap:1.25rem;align-items:flex-start;padding:1rem 0 0}"
 	"header svg{flex:none;width:3.5rem;height:3.5rem;padding:.8rem;border-radius:50%;"
 	"background:var(--now);fill:none;stroke:var(--bg);stroke-width:3;stroke-linecap:round;"
 	"stroke-linejoin:round}"
-	".ok{--now:var(--ok)}.part{--now:var(--part)}.bad{--now:var(--bad)}"
+	".soft{--now:var(--soft)}.ok{--now:var(--ok)}.part{--now:var(--part)}.bad{--now:var(--bad)}"
 	"h1{font-size:1.75rem;line-height:1.25}h2{font-size:1.1rem;margin:2rem 0 .6rem}"
-	"h1 small{display:block;font-size:1rem;font-weight:400}"
+	"h1 small{display:block;font-size:1.1rem;font-weight:400;margin-bottom:.15rem}"
+	"h1 b{color:var(--ink)}h3{font-size:1rem}"
 	"header p{margin-top:.4rem}small,dt,th,time,footer,.soft{color:var(--soft)}"
 	"small{font-size:.875rem}"
 	".card,li[class],.sums div{background:var(--card);border:1px solid var(--line);"
 	"border-radius:.6rem;padding:.9rem 1.1rem}.card{overflow-x:auto}"
 	"ul{list-style:none;padding:0}"
 	"li[class]{border-left:.3rem solid var(--now);margin-bottom:.6rem}"
-	"li[class] p+p{color:var(--soft)}li+li:not([class]){border-top:1px solid "
+	"li[class] "
+	"p+p,code+p{color:var(--soft);margin-top:.4rem}li+li:not([class]){border-top:1px solid "
 	"var(--line);margin-top:.6rem;padding-top:.6rem}"
-	"header p::first-letter,.more td::first-letter{text-transform:uppercase}"
+	"header p::first-letter,.more span::first-letter{text-transform:uppercase}"
 	".sums{display:grid;gap:.6rem;grid-template-columns:repeat(auto-fit,minmax(9rem,1fr))}"
-	"section+.sums{margin-top:2rem}"
+	".sums{margin-top:2rem}"
 	".sums dd{font-size:1.5rem;font-weight:600;line-height:1.3}"
 	".sums dd+dd{font-size:.875rem;font-weight:400;color:var(--soft)}"
 	".facts{display:grid;grid-template-columns:auto 1fr;gap:.35rem 1.25rem}"
 	"table{width:100%;border-collapse:collapse}th,td{text-align:left;vertical-align:top;"
-	"padding:.5rem .75rem .5rem 0}tbody tr:not(.more){border-top:1px solid var(--line)}"
+	"padding:.5rem .75rem .5rem 0}tbody tr:not([class]){border-top:1px solid var(--line)}"
 	"thead th{font-size:.875rem;font-weight:400;padding-top:0}"
-	"tbody th{color:var(--ink);font-weight:400}th span,td b{margin-right:.75rem}"
+	"tbody th{color:var(--ink);font-weight:400}th span,th a,td b{margin-right:.75rem}"
 	"td,thead th{overflow-wrap:normal}tbody th{min-width:8.5rem}td b{color:var(--now)}"
 	"td small{white-space:nowrap}"
+	".more span{display:block}.same>*{padding-top:0}"
 	".more td{padding:0 0 .6rem;color:var(--soft);overflow-wrap:anywhere}"
 	"code{display:block;font:.875rem/1.5 ui-monospace,monospace;color:var(--ink);"
 	"background:var(--bg);border-radius:.35rem;padding:.4rem .7rem;margin:.5rem 0 0;"
@@ -91,7 +97,7 @@ static void add_command(struct text *t, const struct page *p, const char *comman
 static void each_line(struct text *t, const struct page *p, const char *lines,
 		      void (*add)(struct text *t, const struct page *p, const char *line))
 {
-	char line[1024];
+	char line[LINE_SIZE];
 
 	for (size_t n; *lines; lines += n + (lines[n] == '\n')) {
 		n = strcspn(lines, "\n");
@@ -102,34 +108,96 @@ static void each_line(struct text *t, const struct page *p, const char *lines,
 	}
 }
 
+/* The agent's sentences have their command behind "run: ". NULL = this one has none. */
+static const char *find_run(const char *line)
+{
+	return strstr(line, "run: ") ?: strstr(line, "Run: ") ?: strstr(line, "Try: ");
+}
+
+/* The words in front of the command, as a sentence. */
+static void add_sentence(struct text *t, const char *line)
+{
+	const char *run = find_run(line);
+	size_t n = run ? (size_t)(run - line) : strlen(line);
+	char words[LINE_SIZE] = "";
+
+	while (n && strchr(" .,:;", line[n - 1]))
+		n--;
+	text_add(&TEXT(words), "%.*s.", (int)n, line);
+	add_element(t, "p", words);
+}
+
+/* The command in a box. Words may follow it, behind a comma or a full stop, or in brackets. */
+static void add_run(struct text *t, const struct page *p, const char *run)
+{
+	const char *begin = run + strlen("run: "), *end = begin;
+	char command[LINE_SIZE] = "";
+
+	for (bool quoted = false; *end; quoted ^= *end++ == '\'') {
+		if (!quoted &&
+		    (text_begins(end, ", ") || text_begins(end, ". ") || text_begins(end, " (")))
+			break;
+	}
+	text_add(&TEXT(command), "%.*s", (int)(end - begin), begin);
+	add_command(t, p, command);
+	if (*end)
+		add_element(t, "p", end + strspn(end, ",. "));
+}
+
 /* ---- does it work? ---- */
 
 enum health {
 	HEALTH_OK,
-	HEALTH_PART, /* ready, with a problem */
+	HEALTH_PART,
 	HEALTH_BAD,
 	HEALTH__COUNT,
 };
 
 static const struct {
-	const char *class, *icon, *color, *says;
+	const char *class, *icon, *color;
 } healths[HEALTH__COUNT] = {
-	[HEALTH_OK] = {"ok", "M4 13l5 5L20 7", "137a48", "The pod network works"},
-	[HEALTH_PART] = {"part", "M12 4v10M12 20v0", "b87a00", "The pod network works in part"},
-	[HEALTH_BAD] = {"bad", "M6 6l12 12M18 6L6 18", "c02718", "The pod network does not work"},
+	[HEALTH_OK] = {"ok", "M4 13l5 5L20 7", "137a48"},
+	[HEALTH_PART] = {"part", "M12 4v10M12 20v0", "b87a00"},
+	[HEALTH_BAD] = {"bad", "M6 6l12 12M18 6L6 18", "c02718"},
 };
 
-static enum health health(const struct status *s)
+/* Its words have no name and no address: everybody may see them. */
+struct verdict {
+	enum health health;
+	const char *title;
+	const char *below; /* NULL = the status has the words */
+};
+
+static bool may_drop(const char *note)
 {
-	if (s->ready != READY_YES)
-		return HEALTH_BAD;
-	return s->problem[0] ? HEALTH_PART : HEALTH_OK;
+	return strstr(note, " may drop ") != NULL;
 }
 
-static void add_top(struct text *t, const struct page *p)
+/* The network "works" only if another node has answered. */
+static struct verdict judge(const struct status *s)
+{
+	if (s->n_lossy && !s->n_answering &&
+	    (s->families[FAMILY_V4].works || s->families[FAMILY_V6].works))
+		return (struct verdict){
+			HEALTH_BAD, "This node reaches no other node",
+			"None of the nodes that it watches answers through the pod network."};
+	if (s->ready != READY_YES)
+		return (struct verdict){HEALTH_BAD, "The pod network does not work"};
+	if (s->n_lossy)
+		return (struct verdict){HEALTH_PART, "Packets to some nodes get lost",
+					"Pods on this node may not reach the pods there."};
+	if (s->problem[0])
+		return (struct verdict){HEALTH_PART, "The pod network works in part"};
+	if (may_drop(s->notes))
+		return (struct verdict){HEALTH_PART, "A firewall may drop packets of pods",
+					"No probe has shown yet that they pass it."};
+	return (struct verdict){HEALTH_OK, s->n_answering ? "The pod network works"
+							  : "The pod network is set up"};
+}
+
+static void add_top(struct text *t, const struct page *p, const struct verdict *v)
 {
 	const struct status *s = p->status;
-	const enum health h = health(s);
 
 	text_add(t, "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
 		    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>");
@@ -143,20 +211,23 @@ static void add_top(struct text *t, const struct page *p)
 		 "%%3Ccircle cx='4' cy='4' r='4' fill='%%23%s'/%%3E%%3C/svg%%3E\">\n"
 		 "<style>%s</style>\n</head>\n<body>\n<header class=\"%s\">\n"
 		 "<svg viewBox=\"0 0 24 24\" aria-hidden=\"true\"><path d=\"%s\"/></svg>\n<div>\n"
-		 "<h1>",
-		 healths[h].says, healths[h].color, style, healths[h].class, healths[h].icon);
+		 "<h1><small>Loden%s",
+		 v->title, healths[v->health].color, style, healths[v->health].class,
+		 healths[v->health].icon, p->whole ? " on " : "");
 	if (p->whole)
-		add_element(t, "small", p->node);
-	text_add(t, "%s</h1>\n<p>", healths[h].says);
-	if (p->whole && s->problem[0]) {
-		add_html(t, s->problem);
-	} else if (s->ready == READY_YES) {
-		text_add(t, "All is set up as planned; checked ");
-		add_ago(t, s, s->verified_at_ms);
-	} else {
-		text_add(t, "Pods on this node may not reach other nodes");
-	}
-	text_add(t, ".</p>\n</div>\n</header>\n");
+		add_element(t, "b", p->node);
+	text_add(t, "</small>%s</h1>\n", v->title);
+	if (v->below)
+		add_element(t, "p", v->below);
+	else if (p->whole && s->problem[0])
+		add_sentence(t, s->problem);
+	else if (v->health != HEALTH_OK)
+		add_element(t, "p", "Pods on this node may not reach other nodes.");
+	else if (s->n_answering)
+		add_element(t, "p", "All is set up as planned, and other nodes answer.");
+	else
+		add_element(t, "p", "No other node has answered yet.");
+	text_add(t, "\n</div>\n</header>\n");
 }
 
 /* ---- numbers that /metrics has, too ---- */
@@ -165,7 +236,9 @@ static void add_sums(struct text *t, const struct status *s)
 {
 	text_add(t, "<dl class=\"sums\">\n<div><dt>Other nodes</dt><dd>%zu</dd><dd>",
 		 s->n_peers + s->n_refused);
-	if (s->n_refused)
+	if (s->n_lossy)
+		text_add(t, "packets get lost");
+	else if (s->n_refused)
 		text_add(t, "%zu set up, %zu left out", s->n_verified, s->n_refused);
 	else if (!s->n_peers)
 		text_add(t, "none known yet");
@@ -176,15 +249,15 @@ static void add_sums(struct text *t, const struct status *s)
 	text_add(t, "</dd></div>\n<div><dt>Repairs</dt><dd>%llu</dd><dd>in ",
 		 (unsigned long long)s->n_repairs);
 	text_add_duration(t, s->now_ms - s->started_ms);
-	text_add(t, "</dd></div>\n<div><dt>Source of subnets</dt><dd>%s</dd><dd>",
-		 s->source_up ? "answers" : "silent");
-	if (!s->source_up && s->source_seen_ms) {
-		text_add(t, "last answer ");
-		add_ago(t, s, s->source_seen_ms);
-	} else {
-		text_add(t, s->source_up ? "changes arrive at once" : "no answer yet");
-	}
-	text_add(t, "</dd></div>\n<div><dt>Agent</dt><dd>%s</dd><dd>version", LODEN_VERSION);
+	text_add(t, "</dd></div>\n<div><dt>Last check</dt><dd>");
+	if (s->verified_at_ms)
+		add_ago(t, s, s->verified_at_ms);
+	else
+		text_add(t, "never");
+	text_add(t,
+		 "</dd><dd>of links and rules</dd></div>\n"
+		 "<div><dt>Agent</dt><dd>%s</dd><dd>version",
+		 LODEN_VERSION);
 	if (s->rss_bytes)
 		text_add(t, ", %.1f MB of memory", (double)s->rss_bytes / 1e6);
 	text_add(t, "</dd></div>\n</dl>\n");
@@ -200,63 +273,111 @@ static void add_remedy_line(struct text *t, const struct page *p, const char *li
 		add_command(t, p, line);
 }
 
-static void add_note(struct text *t, const struct page *p _unused_, const char *line)
+static void add_note(struct text *t, const struct page *p, const char *line)
 {
 	text_add(t, "<li class=\"part\">");
-	add_element(t, "p", line);
+	if (may_drop(line))
+		add_element(t, "h3", "A firewall on this node may be in the way");
+	add_sentence(t, line);
+	if (find_run(line))
+		add_run(t, p, find_run(line));
 	text_add(t, "</li>\n");
 }
 
-static void add_trouble(struct text *t, const struct page *p)
+/* What the agent knows comes first. `loden doctor` is for what it does not know. */
+static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
-	const enum health h = health(p->status);
+	const char *run = find_run(p->status->problem);
 
-	if (h == HEALTH_OK && !p->found->n && !p->notes[0])
+	if (!run && !p->found->n && !p->notes[0] && (v->health == HEALTH_OK || p->status->n_lossy))
 		return;
-	text_add(t, "<section>\n<h2>What to do</h2>\n<ul>\n");
-	if (h != HEALTH_OK) {
-		text_add(t, "<li class=\"%s\">", healths[h].class);
-		text_add(t, "<p>This makes more than 100 checks on the node, and names the cause "
-			    "and the command that mends it.</p>");
-		add_command(t, p, "loden doctor");
+	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
+		 v->health == HEALTH_OK ? "Worth knowing" : "What to do");
+	if (run) {
+		text_add(t, "<li class=\"%s\"><p>Run this on the node:</p>",
+			 healths[v->health].class);
+		add_run(t, p, run);
 		text_add(t, "</li>\n");
 	}
 	for (size_t i = 0; i < p->found->n; i++) {
 		const struct finding *f = &p->found->v[i];
 
-		text_add(t, "<li class=\"%s\"><p>",
-			 f->severity == SEVERITY_BROKEN ? "bad" : "part");
-		add_html(t, f->cause);
-		text_add(t, ".</p><p>");
+		text_add(t, "<li class=\"%s\">", f->severity == SEVERITY_BROKEN ? "bad" : "part");
+		add_element(t, "h3", f->cause);
+		text_add(t, "<p>");
 		add_html(t, f->effect);
 		text_add(t, ".</p>");
 		each_line(t, p, f->remedy, add_remedy_line);
 		text_add(t, "</li>\n");
 	}
 	each_line(t, p, p->notes, add_note);
+	if (v->health != HEALTH_OK && !run && !p->status->n_lossy) {
+		text_add(t,
+			 "<li class=\"soft\"><p>This looks for the cause on the whole node:</p>");
+		add_command(t, p, "loden doctor");
+		text_add(t, "</li>\n");
+	}
 	text_add(t, "</ul>\n</section>\n");
 }
 
 /* ---- the ways to other nodes ---- */
 
-static void add_peer(struct text *t, const struct page *p, const struct reach_peer *peer)
-{
-	static const char *const classes[REACH__COUNT] = {
-		[REACH_UNKNOWN] = "soft",
-		[REACH_ANSWERS] = "ok",
-		[REACH_SMALL] = "part",
-		[REACH_SILENT] = "bad",
-	};
-	const uint64_t now_ms = p->status->now_ms;
-	char node[IP_STRLEN], subnet[CIDR_STRLEN], command[IP_STRLEN + 16], why[240] = "";
+/* Ways with the same fault get one explanation. */
+struct way {
+	const struct reach_peer *peer;
+	char why[240]; /* "" = there is no fault */
+};
 
-	reach_explain(peer, now_ms, &TEXT(why));
-	text_add(t,
-		 "<tr><th scope=\"row\"><span>%s</span> <small>%s%s%s</small></th>"
-		 "<td class=\"%s\"><b>%s</b>",
-		 ip_format(&peer->node, node), cidr_format(&peer->subnet, subnet),
-		 peer->version[0] ? ", version " : "", peer->version, classes[peer->state],
-		 reach_state_names[peer->state]);
+/* The worst first, then by fault, name and address. */
+static int by_fault(const void *one, const void *other)
+{
+	static const int ranks[REACH__COUNT] = {
+		[REACH_SILENT] = 0, [REACH_SMALL] = 1, [REACH_UNKNOWN] = 2, [REACH_ANSWERS] = 3};
+	const struct way *a = one, *b = other;
+
+	return ranks[a->peer->state] - ranks[b->peer->state] ?: strcmp(b->why, a->why) ?:
+		strverscmp(a->peer->name, b->peer->name) ?: ip_cmp(&a->peer->node, &b->peer->node);
+}
+
+static bool is_same(const struct way *a, const struct way *b)
+{
+	return a->why[0] && a->peer->state == b->peer->state && strcmp(a->why, b->why) == 0;
+}
+
+static void add_name(struct text *t, const struct page *p, const struct reach_peer *peer)
+{
+	const bool linked = p->port && (peer->version[0] || peer->heard_ms),
+		   v6 = !ip_is_v4(&peer->node);
+	char node[IP_STRLEN], subnet[CIDR_STRLEN];
+
+	ip_format(&peer->node, node);
+	if (linked)
+		text_add(t, "<a href=\"http://%s%s%s:%u/\">", v6 ? "[" : "", node, v6 ? "]" : "",
+			 p->port);
+	else
+		text_add(t, "<span>");
+	add_html(t, peer->name[0] ? peer->name : node);
+	text_add(t, "</%s> <small>%s%s%s%s%s</small>", linked ? "a" : "span",
+		 peer->name[0] ? node : "", peer->name[0] ? ", " : "",
+		 cidr_format(&peer->subnet, subnet), peer->version[0] ? ", version " : "",
+		 peer->version);
+}
+
+static void add_peer(struct text *t, const struct page *p, const struct reach_peer *peer, bool same)
+{
+	static const struct {
+		const char *class, *says;
+	} states[REACH__COUNT] = {
+		[REACH_UNKNOWN] = {"soft", "not known"},
+		[REACH_ANSWERS] = {"ok", "arrive"},
+		[REACH_SMALL] = {"part", "only small ones"},
+		[REACH_SILENT] = {"bad", "lost"},
+	};
+
+	text_add(t, "<tr%s><th scope=\"row\">", same ? " class=\"same\"" : "");
+	add_name(t, p, peer);
+	text_add(t, "</th><td class=\"%s\"><b>%s</b>", states[peer->state].class,
+		 states[peer->state].says);
 	if (peer->took_us)
 		text_add(t, " <small>after %u.%02u ms</small>", peer->took_us / 1000,
 			 peer->took_us % 1000 / 10);
@@ -267,36 +388,60 @@ static void add_peer(struct text *t, const struct page *p, const struct reach_pe
 	}
 	text_add(t, "</td><td>");
 	if (peer->since_ms)
-		text_add_duration(t, now_ms - peer->since_ms);
+		text_add_duration(t, p->status->now_ms - peer->since_ms);
 	else
 		text_add(t, "start");
 	text_add(t, "</td></tr>\n");
-	if (!why[0])
-		return;
-	text_add(t, "<tr class=\"more\"><td colspan=\"3\">%s", why);
-	if (peer->state >= REACH_SMALL) {
-		command[0] = '\0';
-		text_add(&TEXT(command), "loden why %s", ip_format(&peer->to, node));
+}
+
+/* `first` is the first of `n` ways with this fault. */
+static void add_fault(struct text *t, const struct page *p, const struct way *first, size_t n)
+{
+	char to[IP_STRLEN], command[IP_STRLEN + 16] = "";
+
+	text_add(t, "<tr class=\"more\"><td colspan=\"3\"><span>%s%s.",
+		 n > 1 ? "for each of these, " : "", first->why);
+	if (first->peer->state >= REACH_SMALL && n > 1 && n == p->n_peers && p->status->n_peers > 1)
+		text_add(t, " All have this fault, so look at this node first.");
+	text_add(t, "</span>");
+	if (first->peer->state >= REACH_SMALL) {
+		text_add(&TEXT(command), "loden why %s", ip_format(&first->peer->to, to));
 		add_command(t, p, command);
 	}
 	text_add(t, "</td></tr>\n");
+}
+
+static void add_table(struct text *t, const struct page *p)
+{
+	struct way ways[REACH_PEERS] = {0};
+	const size_t n = MIN(p->n_peers, (size_t)REACH_PEERS);
+
+	for (size_t i = 0; i < n; i++) {
+		ways[i].peer = &p->peers[i];
+		reach_explain(&p->peers[i], p->status->now_ms, &TEXT(ways[i].why));
+	}
+	qsort(ways, n, sizeof(*ways), by_fault);
+	text_add(t, "<table>\n<thead><tr><th scope=\"col\">Node</th><th scope=\"col\">Packets"
+		    "</th><th scope=\"col\">Since</th></tr></thead>\n<tbody>\n");
+	for (size_t i = 0, first = 0; i < n; i++) {
+		add_peer(t, p, ways[i].peer, i > first);
+		if (i + 1 < n && is_same(&ways[i], &ways[i + 1]))
+			continue;
+		if (ways[i].why[0])
+			add_fault(t, p, &ways[first], i + 1 - first);
+		first = i + 1;
+	}
+	text_add(t, "</tbody>\n</table>\n");
 }
 
 static void add_peers(struct text *t, const struct page *p)
 {
 	text_add(t, "<section>\n<h2>Do packets get to other nodes, and back?</h2>\n"
 		    "<div class=\"card\">\n");
-	if (!p->n_peers) {
+	if (p->n_peers)
+		add_table(t, p);
+	else
 		add_element(t, "p", p->no_peers);
-	} else {
-		text_add(t,
-			 "<table>\n<thead><tr><th scope=\"col\">Node</th><th scope=\"col\">Answers"
-			 "</th><th scope=\"col\">Since</th></tr>"
-			 "</thead>\n<tbody>\n");
-		for (size_t i = 0; i < p->n_peers; i++)
-			add_peer(t, p, &p->peers[i]);
-		text_add(t, "</tbody>\n</table>\n");
-	}
 	text_add(t, "</div>\n</section>\n");
 }
 
@@ -349,7 +494,8 @@ static void add_node(struct text *t, const struct page *p)
 	const struct status *s = p->status;
 	char subnets[200] = "", networks[200] = "", addresses[200] = "", backend[100] = "";
 	struct text of_pods = TEXT(subnets), of_all = TEXT(networks), ours = TEXT(addresses);
-	char buf[CIDR_STRLEN], seal[200] = "";
+	char buf[CIDR_STRLEN], seal[200] = "", source[sizeof(s->source) + 60] = "";
+	struct text of_source = TEXT(source);
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct cidr *subnet = &s->own.half[v6].subnet;
@@ -369,6 +515,13 @@ static void add_node(struct text *t, const struct page *p)
 			 MAX(s->pod_mtu_bytes[IPV4], s->pod_mtu_bytes[IPV6]));
 	if (s->seal != STATUS_SEAL_NONE)
 		status_format_seal(s, &TEXT(seal));
+	if (s->source[0])
+		text_add(&of_source, "%s, %s", s->source,
+			 s->source_up ? "answers" : "does not answer");
+	if (s->source[0] && !s->source_up && s->source_seen_ms) {
+		text_add(&of_source, "; it last did ");
+		add_ago(&of_source, s, s->source_seen_ms);
+	}
 	text_add(t, "<section>\n<h2>This node</h2>\n<dl class=\"card facts\">\n");
 	add_fact(t, "Address", addresses[0] ? addresses : "none yet");
 	add_fact(t, "Interface", s->uplink.ifindex ? TEXT_ESCAPED(s->uplink.name) : "");
@@ -376,19 +529,25 @@ static void add_node(struct text *t, const struct page *p)
 	add_fact(t, "Network of all pods", networks);
 	add_fact(t, "Backend", backend);
 	add_fact(t, "Encryption", seal);
-	add_fact(t, "Source of subnets", s->source);
+	add_fact(t, "Source of subnets", source);
 	add_fact(t, "Last exit", s->last_exit);
 	text_add(t, "</dl>\n</section>\n");
 }
 
 void page_format(const struct page *p, struct text *t)
 {
-	add_top(t, p);
-	if (p->whole)
-		add_trouble(t, p);
-	add_sums(t, p->status);
+	const struct verdict v = judge(p->status);
+	/* While something is wrong, the numbers give up their place. */
+	const bool sums_first = !p->whole || v.health == HEALTH_OK;
+
+	add_top(t, p, &v);
+	if (sums_first)
+		add_sums(t, p->status);
 	if (p->whole) {
+		add_trouble(t, p, &v);
 		add_peers(t, p);
+		if (!sums_first)
+			add_sums(t, p->status);
 		add_repairs(t, p->status);
 		add_node(t, p);
 	} else {

@@ -20,6 +20,7 @@ struct page {
 	bool whole;
 	char node[65];	  /* its name */
 	char prefix[600]; /* what to write in front of "loden" to run it on this node */
+	uint16_t port;	  /* on which other agents show their whole page; 0 = they do not */
 	const struct reach_peer *peers;
 	size_t n_peers;
 	const char *no_peers;	      /* why there are none */

@@ -56,6 +56,8 @@ static int setup(void **state)
 		.source = "etcd http://192.0.2.9:2379",
 		.n_peers = 4,
 		.n_verified = 4,
+		.n_answering = 1,
+		.families[FAMILY_V4] = {.enabled = true, .works = true},
 		.verified_at_ms = NOW_MS - 3100,
 		.now_ms = NOW_MS,
 		.started_ms = NOW_MS - 93000000,
@@ -109,7 +111,7 @@ static int teardown(void **state)
 static void check_elements(const char *html)
 {
 	static const char known[] =
-		" html head title style body header svg div h1 h2 small p dl dt "
+		" html head title style body header svg div h1 h2 h3 small p dl dt "
 		"dd section ul li code table thead tbody tr th td b span time a "
 		"footer ";
 	static const char empty[] = " !doctype meta link path ";
@@ -166,11 +168,12 @@ static void a_node_that_works(void **state)
 
 	has(html, "<title>node1: The pod network works</title>");
 	has(html, "<header class=\"ok\">");
-	has(html, "<p>All is set up as planned; checked 3.1 s ago.</p>");
+	has(html, "<small>Loden on <b>node1</b></small>");
+	has(html, "<dd>3.1 s ago</dd>");
 	has(html, "<dt>Other nodes</dt><dd>4</dd><dd>all set up</dd>");
 	has(html, "<dt>Repairs</dt><dd>14</dd><dd>in 25 h 50 min</dd>");
 	has(html, "<span>192.0.2.2</span> <small>10.244.2.0/24, version 0.2.0</small></th>"
-		  "<td class=\"ok\"><b>yes</b> <small>after 0.41 ms</small></td><td>start</td>");
+		  "<td class=\"ok\"><b>arrive</b> <small>after 0.41 ms</small></td><td>start</td>");
 	has(html, "<time>12 min ago</time>, changed by <b>dhclient</b> "
 		  "<small>pid 812, ifup@eth0.service</small>"
 		  "<p>route.add 10.244.2.0/24 and 2 more</p>");
@@ -180,6 +183,8 @@ static void a_node_that_works(void **state)
 	has(html, "As of 2026-12-20 11:30:15 UTC.");
 	has_not(html, "What to do");
 	has_not(html, "<code>");
+	x->s.n_answering = 0;
+	has_not(format(x), "network works");
 	/* It had ended before its name could be read. */
 	x->s.recent[0].who = (struct culprit){.pid = 812};
 	has(format(x), ", changed by <small>pid 812</small>");
@@ -208,16 +213,80 @@ static void what_is_wrong_and_the_command(void **state)
 	has(html, "<header class=\"bad\">");
 	has(html, "The pod network does not work</h1>\n<p>the uplink eth0 is down.</p>");
 	has(html, "<code>kubectl exec pod1 -- /loden doctor</code>");
-	has(html, "<li class=\"bad\"><p>Two agents run.</p><p>Both change routes.</p>"
+	has(html, "<li class=\"bad\"><h3>Two agents run</h3><p>Both change routes.</p>"
 		  "<p>either of them:</p><code>systemctl stop one</code>"
 		  "<code>kubectl exec pod1 -- /loden status</code></li>");
-	has(html, "<p>first</p></li>\n<li class=\"part\"><p>second</p></li>\n</ul>");
-	has(html, "<dd>silent</dd><dd>no answer yet</dd>");
+	has(html, "<p>first.</p></li>\n<li class=\"part\"><p>second.</p></li>\n");
+	assert_true(strstr(html, "second.") < strstr(html, "loden doctor"));
+	has(html, ":2379, does not answer</dd>");
 	x->s.source_seen_ms = NOW_MS - 200000;
 	x->finding.severity = SEVERITY_FAULT;
 	html = format(x);
-	has(html, "<dd>silent</dd><dd>last answer 3 min ago</dd>");
-	has(html, "<li class=\"part\"><p>Two agents run.</p>");
+	has(html, ":2379, does not answer; it last did 3 min ago</dd>");
+	has(html, "<li class=\"part\"><h3>Two agents run</h3>");
+}
+
+static void commands_get_a_box(void **state)
+{
+	struct scene *x = *state;
+	const char *html;
+
+	x->page.notes = "chain c may drop them: run: nft add rule dport '{ 1, 2 }' accept\n";
+	strcpy(x->s.notes, x->page.notes);
+	html = format(x);
+	has(html, "<header class=\"part\">");
+	has(html,
+	    "<p>chain c may drop them.</p><code>nft add rule dport '{ 1, 2 }' accept</code></li>");
+	x->s.ready = READY_NO;
+	strcpy(x->s.problem, "this kernel has no module ipip; run: modprobe ipip, which says why");
+	html = format(x);
+	has(html, "</h1>\n<p>this kernel has no module ipip.</p>");
+	has(html, "<code>modprobe ipip</code><p>which says why</p>");
+	has_not(html, "loden doctor");
+}
+
+static size_t count(const char *html, const char *part)
+{
+	size_t n = 0;
+
+	for (; (html = strstr(html, part)); html++)
+		n++;
+	return n;
+}
+
+static void many_nodes_with_one_fault(void **state)
+{
+	static const char *const names[] = {"n10", "n2", "n1"};
+	struct scene *x = *state;
+	const char *html;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
+		x->peers[i] = x->peers[0];
+		x->peers[i].state = REACH_SILENT;
+		strcpy(x->peers[i].name, names[i]);
+	}
+	x->page.n_peers = x->s.n_lossy = 3;
+	x->s.n_answering = 0;
+	strcpy(x->s.problem, "packets get lost");
+	html = format(x);
+	has(html, "<header class=\"bad\">");
+	has(html, "This node reaches no other node</h1>");
+	has(html, "<span>n1</span> <small>192.0.2.2, 10.244.2.0/24");
+	has(html, "look at this node first");
+	has_not(html, "all set up");
+	assert_int_equal(count(html, "<code>"), 1);
+	assert_true(strstr(html, ">n1<") < strstr(html, ">n2<"));
+	assert_true(strstr(html, ">n2<") < strstr(html, ">n10<"));
+	assert_true(strstr(html, "<table>") < strstr(html, "<dt>Repairs"));
+
+	x->peers[2].state = REACH_ANSWERS;
+	x->s.n_answering = 1;
+	x->page.port = 8081;
+	html = format(x);
+	has(html, "<header class=\"part\">");
+	has(html, "<a href=\"http://192.0.2.2:8081/\">n2</a>");
+	has_not(html, "look at this node first");
+	assert_true(strstr(html, ">n10<") < strstr(html, ">n1<"));
 }
 
 static void nodes_that_do_not_answer(void **state)
@@ -229,12 +298,14 @@ static void nodes_that_do_not_answer(void **state)
 	x->peers[0].since_ms = NOW_MS - 240000;
 	x->peers[0].took_us = 0;
 	strcpy(x->s.problem, "packets get lost");
+	x->s.n_lossy = 1;
 	html = format(x);
 	has(html, "<header class=\"part\">");
-	has(html, "<td class=\"bad\"><b>NO</b></td><td>4 min</td>");
-	has(html, "the network between the nodes is<code>loden why 10.244.2.0</code>");
+	has(html, "<td class=\"bad\"><b>lost</b></td><td>4 min</td>");
+	has(html, "the network between the nodes is.</span><code>loden why 10.244.2.0</code>");
 	x->peers[0].state = REACH_UNKNOWN;
 	x->s.problem[0] = '\0';
+	x->s.n_lossy = 0;
 	has_not(format(x), "<code>"); /* it is no fault */
 	x->page.n_peers = 0;
 	x->page.no_peers = "No other node is known yet.\n";
@@ -323,12 +394,14 @@ static void text_is_no_markup(void **state)
 	x->finding = (struct finding){.cause = long_line, .effect = long_line, .remedy = long_line};
 	x->found.n = 1;
 	x->page.n_peers = REACH_PEERS;
-	for (size_t i = 0; i < REACH_PEERS; i++)
+	for (size_t i = 0; i < REACH_PEERS; i++) {
 		x->peers[i].state = REACH_SILENT;
+		FILL(x->peers[i].name);
+	}
 	html = format(x);
 	has(html, "<p>&#60;/code&#62;&#60;/style&#62;&#60;script&#62;x&#60;/script&#62;"
 		  "&#60;img src=x onerror=&#34;y&#34;&#62;&#38;lt;?[31m???"
-		  "?</p>");
+		  "?.</p>");
 }
 
 /* The policy allows the page's own style, and the page needs nothing else. */
@@ -352,10 +425,11 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
 	const struct CMUnitTest tests[] = {
-		TEST(a_node_that_works),	TEST(what_is_wrong_and_the_command),
-		TEST(nodes_that_do_not_answer), TEST(what_is_not_known_yet),
-		TEST(others_see_only_numbers),	TEST(text_is_no_markup),
-		TEST(the_policy_fits),
+		TEST(a_node_that_works),	 TEST(what_is_wrong_and_the_command),
+		TEST(nodes_that_do_not_answer),	 TEST(what_is_not_known_yet),
+		TEST(others_see_only_numbers),	 TEST(text_is_no_markup),
+		TEST(the_policy_fits),		 TEST(commands_get_a_box),
+		TEST(many_nodes_with_one_fault),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
