@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The backend ipip beside the real flanneld, with Kubernetes: both publish the same, and pods reach each other. Then
-# the file names wireguard and a PSK, and no command shows that PSK, before the agent has restarted or after.
+# The backend ipip beside the real flanneld, with Kubernetes: both publish the same, and pods reach each other, also
+# with DirectRouting. Then the file names wireguard and a PSK, and no command shows that PSK, before the agent has
+# restarted or after.
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/wg.sh"
 
@@ -31,6 +32,26 @@ pod_add b b1
 ready a
 all_ways 'beside flanneld' a b
 want_eq 'the annotations are the same' "$(published b)" "$(published a)"
+
+echo '--- DirectRouting; c is behind a router'
+kube_conf '{"Network":"10.244.0.0/16","EnableNFTables":true,"Backend":{"Type":"ipip","DirectRouting":true}}'
+sysctl -qw net.ipv4.ip_forward=1 net.ipv4.conf.all.send_redirects=0 net.ipv4.conf.sw.send_redirects=0
+ip addr add 192.168.78.254/24 dev sw
+node_add c
+on c sh -ec 'ip addr flush dev eth0; ip addr add 192.168.78.3/24 dev eth0; ip route add default via 192.168.78.254'
+kube_node_add c 10.244.3.0/24
+kube_agent_start c --ip-masq
+flanneld_stop b
+kube_flanneld_start b --ip-masq
+ready c
+leads() { on "$1" ip route show "10.244.$2.0/24" | grep "dev $3"; }
+for way in 'a 2 eth0' 'b 1 eth0' 'a 3 flannel.ipip' 'b 3 flannel.ipip' 'c 1 flannel.ipip' 'c 2 flannel.ipip'; do
+	# shellcheck disable=SC2086 # several words
+	wait_for 20 "node, subnet and link: $way" leads $way
+done
+all_ping 'with DirectRouting' a1 b1 c1
+want_eq 'the annotations are still the same' "$(published b)" "$(published a)"
+agent_stop c
 
 kube_conf "$(wg_conf 4 "\"PSK\":\"$PSK\"")"
 waits() { on a loden status | grep 'Backend.Type wireguard now'; }
