@@ -2,6 +2,8 @@
 #include "agent/agent.h"
 
 #include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
 
 #include "agent/conf.h"
 #include "agent/confine.h"
@@ -13,6 +15,7 @@
 #include "base/log.h"
 #include "os/kernel/tun.h"
 #include "os/nft/hostports.h"
+#include "os/why/own.h"
 
 /* ---- what happens ---- */
 
@@ -200,6 +203,20 @@ static void agent_close(struct agent *a)
 	iface_flags_fini(&a->iface_flags);
 }
 
+/* What a killed `loden why` has left. A child does it, so that this code takes none of the agent's
+ * memory. */
+static void sweep_why(void)
+{
+	const pid_t pid = fork();
+
+	if (pid == 0) {
+		own_sweep();
+		_exit(0);
+	}
+	if (pid > 0)
+		waitpid(pid, NULL, 0);
+}
+
 static void open_ping(struct agent *a)
 {
 	struct err err = {0};
@@ -228,6 +245,7 @@ int agent_run(const struct opts *o, struct err *err)
 		iface_flags_fini(&a.iface_flags);
 		return AGENT_BAD_OPTION;
 	}
+	sweep_why();
 	open_ping(&a); /* before the sandbox, which takes the right to do it */
 	confine_agent(o);
 	arena_init(&a.arena, 0);

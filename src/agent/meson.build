@@ -39,6 +39,7 @@ agent_sources = files(
 	'cli/target.c',
 	'cli/uninstall.c',
 	'cli/why.c',
+	'cli/way.c',
 	'cni/bridge.c',
 	'cni/conflist.c',
 	'cni/files.c',

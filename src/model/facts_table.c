@@ -32,13 +32,13 @@ const struct facts_row facts_table[] = {
 	{"link/", "up running mtu mac port external on", "os/doctor/link_list"},
 	{"networkd/", "by", "os/doctor/links", true},
 	{"handshake/ endpoint-of/to", "session unanswered at none",
-	 "os/doctor/handshakes agent/cli/why"},
+	 "os/doctor/handshakes agent/cli/way"},
 	{"udp/", "program process wireguard", "os/doctor/udp_port"},
 	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
 	 "on dynamic by to table mtu direct", "os/doctor/routing"},
 	/* Firewalls. */
 	{"firewall/",
-	 "port to network chain rule of zone packets hook handle selective text may "
+	 "port from to network chain rule of zone packets hook handle selective text may "
 	 "divert and",
 	 "os/doctor/firewall_fates"},
 	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
@@ -63,14 +63,24 @@ const struct facts_row facts_table[] = {
 	 "os/doctor/api os/doctor/api_server os/doctor/certificate os/doctor/client"},
 	{"service/ kube-proxy/healthz", "", "os/doctor/service"},
 	/* The way of one packet. */
-	{"way/from way/to way/port pod/from pod/to pod/unseen", "mtu", "agent/cli/why"},
+	{"way/from way/to way/port way/turned way/service pod/from pod/to pod/unseen",
+	 "mtu port udp", "agent/cli/way"},
 	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
 	 "none error local dev via src table mtu from to unreachable prohibit blackhole",
 	 "os/why/tables"},
-	{"probe/", "answer error", "os/why/probe"},
-	{"connect/ tls/node", "answer refused stuck",
-	 "os/why/connect os/doctor/client agent/cli/why"},
-	{"arp/node", "", "os/why/arp agent/cli/why"},
+	{"probe/ connect/to", "answer error silent by packets which reactions reset rcode",
+	 "os/why/probe core/why/ask"},
+	{"seen/ traced/", "which from to port in out on mark reset for-others",
+	 "os/why/watch os/why/marks"},
+	{"met/",
+	 "which counted probe place wrapped hook from to chain handle rule selective uses comment "
+	 "text",
+	 "os/why/watch os/why/marks os/why/counters"},
+	{"counted/ conntrack/", "", "os/why/counters"},
+	{"between/", "xdp queue dropped program", "os/why/between"},
+	{"connect/whole tls/node", "answer refused stuck",
+	 "os/why/connect os/doctor/client agent/cli/way"},
+	{"arp/node arp/pod far/", "", "os/why/arp agent/cli/way"},
 	/* Names in the cluster. */
 	{"pod/ node/ svc/ port/ endpoint/",
 	 "ready ip4 ip6 node why zone name target alias traffic proxy selector",

@@ -154,6 +154,8 @@ int thing_read(const char *word, struct thing_word *ret, struct err *err)
 
 	if (!text_copy(text, sizeof(text), word))
 		return err_set(err, -EINVAL, "too long for a name: %s", TEXT_VALUE(word));
+	if (strchr(text, ':') && (text_ends(text, "/udp") || text_ends(text, "/tcp")))
+		*strrchr(text, '/') = '\0';
 	memcpy(address, text, sizeof(address));
 	if (!read_ip(&w, address)) {
 		w = (struct thing_word){.n = 0};
@@ -168,6 +170,7 @@ int thing_read(const char *word, struct thing_word *ret, struct err *err)
 	}
 	if (strchr(word, ':') && !ip_parse(word, &(struct ip){0}) && !is_name(w.port))
 		return err_set(err, -EINVAL, "no port follows the colon: %s", TEXT_VALUE(word));
+	w.udp = w.port[0] && text_ends(word, "/udp");
 	*ret = w;
 	return 0;
 }

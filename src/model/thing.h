@@ -3,7 +3,7 @@
 #define MODEL_THING_H
 /* Things in the cluster that people name, as kubectl and DNS write them.
  *
- *	10.244.2.7, 10.244.2.7:8080		an address
+ *	10.244.2.7, 10.244.2.7:8080		an address; a port may end with /udp or /tcp
  *	web-7d9f				a node, or a pod or Service in "default"
  *	shop/cart, shop/cart:80			a pod or a Service in the namespace shop
  *	pod/shop/cart, svc/cart, node/a		only that
@@ -47,6 +47,7 @@ bool thing_parse(const char *text, struct thing *ret);
 struct thing_word {
 	struct ip ip;		    /* set: an address, and nothing else */
 	char port[THING_PORT_SIZE]; /* a number or a name; "" = none is given */
+	bool udp;		    /* "/udp" follows it */
 	struct thing of[THING_MEANINGS];
 	size_t n;
 };

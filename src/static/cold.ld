@@ -26,6 +26,7 @@ SECTIONS
 		*src_wire_toml*(.rodata .rodata.*)
 		*src_wire_unit*(.rodata .rodata.*)
 		*src_os_why_*(.rodata .rodata.*)
+		*src_wire_why_*(.rodata .rodata.*)
 		*src_wire_nft_packet*(.rodata .rodata.*)
 		*src_wire_page*(.rodata .rodata.*)
 		*libc.a:regex*(.rodata .rodata.*)
@@ -56,6 +57,7 @@ SECTIONS
 		*src_wire_toml*(.text .text.*)
 		*src_wire_unit*(.text .text.*)
 		*src_os_why_*(.text .text.*)
+		*src_wire_why_*(.text .text.*)
 		/* What a packet meets in the rules of others; the page; plans that are only shown. */
 		*src_os_nft_fates*(.text .text.*)
 		*src_wire_nft_packet*(.text .text.*)

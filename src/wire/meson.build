@@ -85,4 +85,7 @@ wire_sources = files(
 	'nl/vrf.c',
 	'nl/watch.c',
 	'nl/wg.c',
+	'why/between.c',
+	'why/packet.c',
+	'why/trace.c',
 )

@@ -16,8 +16,9 @@
  * that.
  *
  * Stories in why.txt are about `loden why`: its facts are in healthy/why, and the indented lines
- * are what it says. Those in names.txt are about the names that it takes: "word shop/cart" is the
- * name, "sender" says that packets come from there, and nothing is healthy before. */
+ * are what it says; "last NAME" takes the sightings away that follow this one. Those in names.txt
+ * are about the names that it takes: "word shop/cart" is the name, "sender" says that packets come
+ * from there, and nothing is healthy before. */
 #include "core/doctor/doctor.h"
 
 #include <glob.h>
@@ -31,6 +32,7 @@
 #include "core/why/why.h"
 #include "declared.h"
 #include "golden.h"
+#include "honest.h"
 #include "law.h"
 
 #define FACTS_SIZE (256 << 10)
@@ -101,6 +103,14 @@ static void change(struct text *facts, const char *line)
 		take_away(facts, line + 1, false);
 		return;
 	}
+	if (text_begins(line, "last ")) {
+		const char *at = strstr(facts->buf, line + strlen("last "));
+
+		at += strcspn(at, "\n") + 1;
+		for (const char *next = at; facts_next(&next, "seen/", &f); next = at)
+			take_away(facts, f.name, true);
+		return;
+	}
 	snprintf(f.name, sizeof(f.name), "%.*s", (int)strcspn(line, " "), line);
 	take_away(facts, f.name, true);
 	add_as_today(facts, line);
@@ -149,7 +159,7 @@ static void follow(const char *facts, FILE *out)
 	arena_init(&arena, 0);
 	why(facts, &arena, &found);
 	why_report(&found, &TEXT(said));
-	n_breaches += law_hold_story(facts, why_remedies);
+	n_breaches += law_hold_story(facts, why_remedies) + honest_hold_story(facts);
 	indent(said, out);
 	arena_fini(&arena);
 }
@@ -337,7 +347,7 @@ int main(int argc, char **argv)
 	if (argc > 1 && strcmp(argv[1], "--complete") == 0)
 		return complete(argc - 2, argv + 2);
 	if (argc > 1 && strcmp(argv[1], "--law") == 0)
-		return law_selftest() + law_hold_sources() > 0;
+		return law_selftest() + law_hold_sources() + honest_hold_sources() > 0;
 	if (argc == 2 && strcmp(argv[1], "--declared") == 0)
 		return declared_hold_collectors() > 0;
 	if (argc == 3 && strcmp(argv[1], "--declared") == 0) {

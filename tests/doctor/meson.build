@@ -10,6 +10,7 @@ doctor = executable(
 	'doctor',
 	'declared.c',
 	'doctor.c',
+	'honest.c',
 	'law.c',
 	golden_sources,
 	include_directories: sim_include,

@@ -27,6 +27,7 @@ fuzz_decoders = [
 	'server_url',
 	'toml',
 	'tunnel',
+	'why',
 ]
 
 foreach decoder : fuzz_decoders

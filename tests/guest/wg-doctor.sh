@@ -47,7 +47,7 @@ want_match 'the status names both ports' "inet wall in .* UDP ports 51820 and 51
 want_exit 'why: the port is closed' 1 on a loden why "$a1" "$b1"
 want_match 'no handshake, and the rule' '^BROKEN: no handshake with node 192.168.77.2: .*chain inet wall in drops' "$out"
 want_exit 'why on the other node' 1 on b loden why "$b1" "$a1"
-want_match 'no handshake, and the port' '^BROKEN: no handshake with node 192.168.77.1.*UDP port 51820 is filtered' "$out"
+want_match 'no handshake, and the port' '^BROKEN: no handshake with node 192.168.77.1.*drops UDP port 51820' "$out"
 out=$(on a loden doctor || :)
 want_match 'doctor names the rule' 'inet/wall/in: drops port 51820 .* handle [0-9]+' "$out"
 want_match 'and says no handshake' 'so also WireGuard has no handshake with 192.168.77.2' "$out"

@@ -27,14 +27,13 @@ for kind in legacy nft; do
 	want_eq "$kind: nobody is accused" '' "$(finding vxlan-port-closed)"
 	want_match 'but it is unknown' 'filter/INPUT .*rule.* in chain INPUT may drop it, because of recent' \
 		"$(jq -r '.unknown[] | select(.id == "vxlan-port-closed") | .missing' "$T/doctor.json")"
-	want_no_match 'also to why' 'no rule drops it' "$(on a loden why "$B")"
 	on a iptables-$kind -D INPUT 1
 done
 
 sick vxlan-port-closed 'legacy/filter/INPUT: .* by chain strict rule 6 of iptables-legacy' \
 	legacy -A strict -i eth+ -p udp -m multiport --dports 53,8000:9000 -j REJECT
 want_exit 'why' 1 on a loden why "$B"
-want_match 'names the rule, too' '^BROKEN: rule 6 in chain legacy filter strict drops the overlay' "$out"
+want_match 'names the rule, too' '^BROKEN: rule 6 in chain legacy filter strict .REJECT. drops the overlay' "$out"
 cure vxlan-port-closed
 well vxlan-port-closed 'the remedy helps'
 wait_for 5 'a reaches b again' on a ping -qnc 1 -W 1 "$B"

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# What why and doctor say about a rule is held against what real packets do. Of a rule that cannot
-# be read they say so, and name it.
+# What doctor reads in a rule is held against what `loden why` sees real packets do. Of a rule that
+# cannot be read it says so, and names it.
 . "$(dirname "$0")/why.sh"
 
 two_nodes vxlan
@@ -23,21 +23,26 @@ at() { printf 'chain %s { type filter hook %s priority 0; %s; }\n' "${3:-c}" "$1
 said() { out=$(on a loden why "$A" "$B") || :; }
 unknown_to_doctor() { on a loden doctor --all | grep '^UNKNOWN.*firewall/' || :; }
 
+accused() { on a loden doctor | grep -E '^BROKEN.*(pods-not-forwarded|vxlan-[a-z]*-closed)' || :; }
+
 passes() {
 	said
-	want_match "$1: passes" '^ok +firewall +no rule drops it' "$out"
-	want_match 'and packets arrive' '^ok +arrives' "$out"
+	want_match "$1: packets arrive" '^ok +arrives' "$out"
+	want_eq 'doctor agrees' '' "$(accused)"
 }
-# dropped WHAT CHAIN: `why` is certain, and right
+# seen WHAT CHAIN: real packets end there
+seen() {
+	said
+	want_match "$1: dropped" "^BROKEN: .*chain $2 (\\(.*\\) )?drops" "$out"
+}
 dropped() {
-	said
-	want_match "$1: dropped" "^BROKEN: .*chain $2 drops" "$out"
+	seen "$@"
+	want_match 'doctor agrees' . "$(accused)"
 }
-# in_doubt WHAT CHAIN CAUSE
+# in_doubt WHAT CAUSE
 in_doubt() {
-	said
-	want_match "$1: not known" "^\\? +firewall +rule [0-9]+ in chain $2 may drop .*not known: $3" "$out"
-	want_no_match 'and nobody else is accused' '^(BROKEN|ENDS|ok +firewall)' "$out"
+	want_match "$1: not known" "may drop it, because of $2" "$(unknown_to_doctor)"
+	want_eq 'and nobody is accused' '' "$(accused)"
 }
 
 echo '--- sets'
@@ -46,7 +51,6 @@ rules ip "$(pairs '10.0.0.0/24 . 10.244.0.0/16'; at forward 'ip saddr . ip daddr
 passes 'ranges of two fields'
 rules ip "$(pairs '10.244.0.0/16 . 10.244.0.0/16'; at forward 'ip saddr . ip daddr @s drop')"
 dropped 'ranges of two fields' 'ip t c'
-want_match 'doctor agrees' 'pods-not-forwarded' "$(on a loden doctor)"
 rules inet "$(at input 'udp dport { 1-53, 8000-8471, 8473-9000 } drop; meta mark { 1-9, 20 } drop')"
 passes 'between two ranges'
 rules inet "$(at input 'meta mark set 5; udp dport { 53, 8472-9000 } meta mark { 1-9, 20 } drop')"
@@ -61,22 +65,23 @@ rules netdev "$(echo 'set s { type ipv4_addr; elements = { 192.168.77.2 }; }'
 	echo 'chain ban { ip saddr @s drop; }'; at 'ingress device eth0' 'jump ban')"
 dropped 'a set behind a jump, at the network card' 'netdev t ban'
 rules ip "$(at prerouting "ip daddr $B meta mark set 7" pre; at postrouting 'meta mark 7 drop')"
-dropped 'a mark from an earlier hook' 'ip t c'
+seen 'a mark from an earlier hook' 'ip t c'
 
 echo '--- what cannot be read'
 rules ip "$(at forward 'limit rate 1000/second meta mark set 1; meta mark 1 drop')"
-in_doubt 'a mark that a rule may have set' 'ip t c' mark
+in_doubt 'a mark that a rule may have set' mark
+seen 'why sees it' 'ip t c'
 want_match 'doctor names it' 'pods-not-forwarded.*rule with handle 3 in chain c' "$(unknown_to_doctor)"
 rules netdev "$(at 'ingress device eth0' 'udp dport 8472 ip ttl 64 drop')"
-in_doubt 'at the network card' 'netdev t c' payload
+in_doubt 'at the network card' payload
 rules ip "$(at forward 'limit rate over 1000/second drop')"
-in_doubt 'a limit' 'ip t c' limit
-if rules ip "$(at forward 'queue num 7')"; then in_doubt 'a queue' 'ip t c' queue; fi
+in_doubt 'a limit' limit
+if rules ip "$(at forward 'queue num 7')"; then in_doubt 'a queue' queue; fi
 rules ip "$(at forward 'limit rate 1/second counter; limit rate 1/second return')"
 passes 'limits that change nothing'
 
 rules ip "$(at forward 'limit rate over 1000/second drop; ip ttl 1 drop')"
-in_doubt 'two rules' 'ip t c' 'payload.*Not known either: rule 2 in chain c$'
+in_doubt 'two rules' 'payload and rule 2 in chain c'
 
 echo '--- answers, pings and DNAT'
 # says WHAT HEADLINE A B: no other cause is stated
@@ -85,37 +90,37 @@ says() {
 	shift 2
 	out=$(on a loden why "$@") || :
 	want_match "$what" "^$headline" "$out"
-	want_no_match 'and no other cause' '^ok +firewall|^ENDS +[^f ]|listens|NetworkPolicy|it is off' "$out"
+	want_no_match 'and no other cause' 'NetworkPolicy|it is off' "$out"
 }
 rules ip "$(at input 'ip saddr 10.0.0.0/8 drop')"
 says 'the answer' "BROKEN: .*ip t c drops the answers of $A" "$A:80"
 rules ip "$(at prerouting "ip saddr $B icmp type echo-reply drop")"
-says 'the answer to a ping' "NOT SURE: .*ip t c drops the answers of $B to pings" "$A" "$B"
+says 'the answer to a ping' "BROKEN: .*ip t c drops the answers of $B" "$A" "$B"
 rules ip "$(at output 'icmp type echo-request ip length 1000-1500 drop')"
-says 'large pings' 'NOT SURE: .*ip t c may drop pings to node' "$A" "$B"
+says 'large pings' 'BROKEN: .*ip t c drops pings of 1450 bytes' "$A" "$B"
 rules ip "$(at output "tcp dport 81 drop")"
 says 'this node to itself' 'BROKEN: .*ip t c drops the packet' 192.168.77.1:81
 rules ip "$(at input 'policy drop; iif lo accept; ct state established accept')"
 ends port 'no program listens' 192.168.77.1:81
 rules ip "$(at output 'policy drop; ct state established accept; meta l4proto icmp accept; tcp dport 53 accept')"
-ends firewall 'no rule accepts it' "$A:80"
+ends firewall 'no rule accepts them' "$A:80"
 remedy >/dev/null
 ends port 'no program listens' "$A:80"
 rules ip ''
 on a iptables-nft -t nat -A OUTPUT -p tcp --dport 81 -j DNAT --to-destination "$A:80"
-says 'a DNAT' 'NOT SURE: .*ip nat OUTPUT may divert the packet' 192.168.77.1:81
+says 'a DNAT' "BROKEN: .*ip nat OUTPUT .DNAT. sends the packets to $A port 80" 192.168.77.1:81
 on a nft delete table ip nat
 printf '{"cniVersion":"1.0.0","name":"cbr0","type":"portmap","prevResult":%s,"runtimeConfig":%s}' \
 	"$(cat "$T/a1.json")" '{"portMappings":[{"hostPort":81,"containerPort":80,"protocol":"tcp"}]}' |
 	on a env CNI_COMMAND=ADD CNI_CONTAINERID=a1 CNI_NETNS=/run/netns/a1 CNI_IFNAME=eth0 \
 		CNI_PATH="$BUILD/cni" "$BUILD/cni/portmap" >/dev/null
-says 'a host port' "NOT SURE: a host port of the pod $A takes the packet" 192.168.77.1:81
+says 'a host port' "BROKEN: a host port sends the packets to $A port 80" 192.168.77.1:81
 
 echo '--- bridges'
 if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | on a nft -f -; then
-	dropped 'a rule of a bridge' 'bridge t c'
+	seen 'a rule of a bridge' 'bridge t c'
 	on a nft 'flush chain bridge t c; add rule bridge t c ether saddr != 2:0:0:0:0:1 ip daddr' "$B" drop
-	in_doubt 'a MAC address' 'bridge t c' payload
+	seen 'a MAC address' 'bridge t c'
 	on a nft 'flush chain bridge t c; add chain bridge t cni-br-iface-x { ether saddr 2:0:0:0:0:1 drop; }
 		add rule bridge t c iifname "vnet0" drop; add rule bridge t c jump cni-br-iface-x'
 	passes 'another port, and macspoofchk'

@@ -31,7 +31,7 @@ WHY_CONF='' WHY_DUAL='' two_nodes host-gw
 all_ping 'pods with host-gw' a1 b1
 A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip")
 arrives 'host-gw: pod to pod' "$A" "$B"
-want_match 'host-gw: the route leads to the node' '^ok +route .* via 192.168.77.2 dev eth0' "$out"
+want_match 'host-gw: the route leads to the node' '^ok +there +on this node: .*, eth0$' "$out"
 agent_stop a
 on a ip route del "${B%.*}.0/24"
 ends route 'is missing' "$A" "$B"

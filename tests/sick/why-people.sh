@@ -17,15 +17,16 @@ A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip")
 echo '--- a firewall here drops what comes from there'
 on a nft "add table inet x; add chain inet x f { type filter hook forward priority 5; }
 	add rule inet x f ip saddr $B drop"
-ends firewall "drops new connections from $B to $A" "$A" "$B"
-first "^BROKEN: a rule in chain inet x f drops new connections from $B"
+ends firewall "drops the answers of $B" "$A" "$B"
+first "^BROKEN: rule 2 in chain inet x f drops the answers of $B"
 remedy
 on a nft flush chain inet x f
 on a nft "add rule inet x f ct state established accept; add rule inet x f ip saddr $B drop"
-arrives 'answers pass' "$A" "$B"
-first "^ONE WAY: a rule in chain inet x f drops new connections from $B"
+arrives 'answers pass' "$B" "$A"
+want_match 'the rules explain the other direction' "^ONE WAY: .*chain inet x f drops new connections from $B" "$out"
 remedy
-arrives 'past the rule' "$A" "$B"
+arrives 'past the rule' "$B" "$A"
+want_no_match 'in both directions' '^ONE WAY' "$out"
 on a nft 'add chain inet x o { type filter hook output priority 5; }; add rule inet x o tcp dport 2379 drop'
 ends firewall 'in chain inet x o drops the packet' 192.168.77.254:2379
 on a nft delete table inet x
@@ -44,8 +45,7 @@ in_pod a1 ip route add default via "${A%.*}.1"
 
 echo '--- a pod with a firewall of its own'
 in_pod a1 nft 'add table inet x; add chain inet x i { type filter hook input priority 0; policy drop; }'
-want_exit 'it gets no answers' 3 on a loden why "$A" "$B"
-first "^NOT SURE: $A does not even answer its own node"
+ends firewall "chain inet x i in the pod $A drops the answers" "$A" "$B"
 in_pod a1 nft delete table inet x
 arrives 'without it' "$A" "$B"
 
@@ -66,7 +66,7 @@ on a ip link set eth1 up
 on a ip addr add 192.168.88.1/24 dev eth1
 on a sysctl -qw net.ipv4.conf.all.rp_filter=1
 on a ip route add 192.168.77.2 via 192.168.88.254 src 192.168.77.1
-ends rp_filter 'drops packets from node 192.168.77.2 .* another link, eth1' "$A" "$B"
+ends '(lost|rp_filter)' 'from (node )?192.168.77.2 .*(rp_filter refuses|another link, eth1)' "$A" "$B"
 remedy
 on a ip link del eth1
 arrives 'with one link' "$A" "$B"
@@ -91,7 +91,7 @@ agent_stop a
 agent_start a
 wait_for 10 'a has removed its rules' settled a
 ip addr add 203.0.113.9/32 dev lo
-ends masquerade 'answers this node, but not the pod' "$(cat "$T/a2.ip")" 203.0.113.9
+ends masquerade 'answers this node, but not its pod' "$(cat "$T/a2.ip")" 203.0.113.9
 
 echo '--- etcd is away'
 etcd_stop

@@ -21,7 +21,7 @@ arrives 'the way back, from the other side' "$B" "$A"
 want_match 'it says that it is the way back' "^loden why $B $A" "$out"
 
 echo '--- on this node'
-ends neighbour 'no pod has this address' "$A" "${A%.*}.250"
+ends neighbour 'nobody answers for .* on cni0' "$A" "${A%.*}.250"
 port=$(on a loden why "$A" "$B" --facts | sed -n 's,^port/from ,,p')
 on a ip link set "$port" down
 ends port "$port.* is down" "$A" "$B"
@@ -55,7 +55,7 @@ want_exit 'why: a port that is open' 0 on a loden why "$A" "$B:8080"
 want_match 'and says so' '^ok +arrives .* accepts connections to port 8080' "$out"
 in_pod b1 nft 'add table inet x; add chain inet x i { type filter hook input priority 0; }
 	add rule inet x i tcp dport 8080 drop'
-ends port 'answers pings, but not connections to port 8080' "$A" "$B:8080"
+ends arrives 'answers pings, but not connections to port 8080' "$A" "$B:8080"
 in_pod b1 nft 'flush chain inet x i; add rule inet x i icmp type echo-request drop'
 want_exit 'why: a pod that drops pings' 0 on a loden why "$A" "$B:8080"
 in_pod b1 nft delete table inet x
@@ -80,8 +80,8 @@ on b nft 'add table inet x; add chain inet x i { type filter hook input priority
 	add rule inet x i icmp type echo-request drop'
 want_exit 'why: it ignores pings' 0 on a loden why 192.168.77.2
 on b nft add rule inet x i udp dport 8472 drop
-ends overlay 'UDP port 8472 is filtered' "$A" "$B"
-want_match 'the node is there' '^ok +underlay .* does not answer pings, but gets packets' "$out"
+ends overlay 'does not answer through flannel.1. Not known: .* drops UDP port 8472' "$A" "$B"
+want_match 'the node is there' '^BROKEN: node 192.168.77.2 is up' "$out"
 on b nft 'flush chain inet x i; add rule inet x i tcp dport 10250 tcp flags != syn ct state established ct original packets > 2 drop'
 ends TCP 'TLS gets no answer' 192.168.77.2
 on b nft delete table inet x
@@ -89,19 +89,19 @@ on b nft delete table inet x
 on b ip link set eth0 gso_max_segs 1
 nft 'add table bridge x; add chain bridge x f { type filter hook forward priority 0; }
 	add rule bridge x f ether type ip meta length > 1400 drop'
-ends TCP 'large packets get lost: a link between the nodes has a smaller MTU' 192.168.77.2
+ends TCP 'large packets get lost. Not known: which link between the nodes has a smaller MTU' 192.168.77.2
 nft delete table bridge x
 stop kubelet
 
 echo '--- between the nodes, and there'
 out=$(on a loden why "$A" "${B%.*}.250") || :
-want_match 'nobody there has the address' '^\? +arrives .*ask there' "$out"
+want_match 'nobody there has the address' '^\? +arrives .*Not known: whether the pod is gone' "$out"
 on b nft 'add table inet x; add chain inet x i { type filter hook input priority -300; }
 	add rule inet x i udp dport 8472 drop'
-ends overlay 'UDP port 8472 is filtered' "$A" "$B"
-want_match 'it says where to ask' "loden why $B $A" "$out"
-want_exit 'there' 1 on b loden why "$B" "$A"
-want_match 'the other node knows the rule' "a rule .* drops the overlay's packets from 192.168.77.1" "$out"
+ends overlay 'does not answer through flannel.1. Not known: .* drops UDP port 8472' "$A" "$B"
+want_match 'it says where to ask' "loden why $A $B" "$out"
+want_exit 'there' 1 on b loden why "$A" "$B"
+want_match 'the other node knows the rule' "rule .* drops the overlay's packets from 192.168.77.1" "$out"
 on b nft 'flush chain inet x i; add rule inet x i udp dport 8472 reject'
 ends overlay 'refuses packets to UDP port 8472' "$A" "$B"
 on b nft 'flush chain inet x i; add rule inet x i icmp type echo-request ip saddr 192.168.77.1 drop'
@@ -115,12 +115,12 @@ ip link set sw-b mtu 1500
 arrives 'all is well again' "$A" "$B"
 agent_stop b
 on b ip link set flannel.1 address 02:00:00:00:00:99
-ends overlay 'something is wrong on that node' "$A" "$B"
+ends overlay 'or that node does' "$A" "$B"
 want_exit 'there' 1 on b loden why "$B" "$A"
 want_match 'the other node knows why' '^ENDS +link .* 02:00:00:00:00:99, but other nodes' "$out"
 on b ip link del flannel.1
-ends overlay 'it has no overlay' "$A" "$B"
+ends overlay 'or it has no overlay' "$A" "$B"
 node_del b
 on a ip neigh flush dev eth0
-ends underlay 'nobody answers for its address' "$A" "$B"
+ends underlay 'nobody answers for the address of node' "$A" "$B"
 ends neighbour 'does not answer on eth0' "$A" 192.168.77.2

@@ -78,21 +78,21 @@ on a nft 'add table inet x; add chain inet x f { type filter hook forward priori
 	add rule inet x strict ip daddr 192.0.2.1 drop; add rule inet x strict tcp dport 22 drop'
 goes_on 'rules about others do not matter' "$A" "$B"
 on a nft add rule inet x strict ip daddr "$B" drop
-ends 'firewall' "a rule in chain inet x strict drops the packet: daddr $B/32 drop" "$A" "$B"
+ends 'firewall' "rule [0-9]+ in chain inet x strict drops the pings to $B: daddr $B/32 drop" "$A" "$B"
 remedy
 goes_on 'past the rule' "$A" "$B"
 on a nft flush chain inet x strict
 on a nft "add rule inet x strict ip daddr { $B, 192.0.2.7 } counter drop"
-ends 'firewall' 'rule [0-9]+ in chain inet x strict drops the packet .[0-9]+ packets? so far' "$A" "$B"
+ends 'firewall' 'rule [0-9]+ in chain inet x strict drops the pings' "$A" "$B"
 remedy
 goes_on 'past the rule that has a set' "$A" "$B"
 on a nft flush chain inet x strict
 on a nft 'add chain inet x o { type filter hook output priority 0; }
 	add rule inet x o udp dport 8472 drop'
-ends 'firewall' 'a rule in chain inet x o drops the overlay.s packets to 192.168.77.2: udp dport 8472 drop' "$A" "$B"
+ends 'firewall' 'in chain inet x o drops the overlay.s packets to 192.168.77.2: udp dport 8472 drop' "$A" "$B"
 remedy
 on a nft 'add chain inet x f { type filter hook forward priority 5; policy drop; }
 	add rule inet x strict tcp dport 443 accept'
-ends 'firewall' 'chain inet x f drops the packet: no rule accepts it' "$A" "$B"
+ends 'firewall' 'chain inet x f drops the pings .*: no rule accepts them' "$A" "$B"
 on a nft 'add table inet x { flags dormant; }'
 arrives 'a table that is switched off' "$A" "$B"

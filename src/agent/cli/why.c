@@ -9,24 +9,17 @@
 
 #include "agent/cli/names.h"
 #include "agent/cli/target.h"
+#include "agent/cli/way.h"
 #include "agent/opts.h"
-#include "base/arena.h"
-#include "core/why/ask.h"
+#include "core/doctor/doctor.h"
 #include "core/why/why.h"
-#include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
-#include "os/doctor/handshakes.h"
 #include "os/doctor/pod_network.h"
-#include "os/file.h"
-#include "os/why/arp.h"
-#include "os/why/connect.h"
-#include "os/why/firewall.h"
-#include "os/why/pod.h"
-#include "os/why/probe.h"
 #include "os/why/tables.h"
 
-#define FACTS_SIZE  (64u << 10)
 #define REPORT_SIZE (16u << 10)
+#define FAR_SIZE    (2u << 20)
+#define DOCTOR_MS   1600
 
 enum {
 	EXIT_ARRIVES = 0,
@@ -35,9 +28,11 @@ enum {
 	EXIT_UNKNOWN = 3,
 };
 
-struct way {
-	struct ip from, to;
-	uint16_t port; /* TCP; 0 = any */
+struct run {
+	bool raw;   /* --facts */
+	bool watch; /* --watch */
+	bool far;   /* --far */
+	struct arena arena;
 };
 
 static const int exits[HOP__COUNT] = {
@@ -53,195 +48,119 @@ static int usage(const char *complaint, const char *word)
 	return EXIT_USAGE;
 }
 
-static void read_firewall(struct text *facts)
+static int explain(struct why *w, struct run *r)
 {
-	struct fw_question passes[WHY_ASK_PASSES];
+	struct text t = {.buf = arena_array(&r->arena, char, REPORT_SIZE),
+			 .size_bytes = REPORT_SIZE};
+	struct findings found;
 
-	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
-}
-
-/* The port that was asked about, and the other node's kubelet where pings prove nothing. */
-static void connect_to(int pod_fd, struct text *facts)
-{
-	struct why_ask_tcp ask;
-
-	if (why_ask_port(facts->buf, &ask))
-		connect_tcp("connect/to", &ask.to, ask.port, pod_fd, facts);
-	if (why_ask_kubelet(facts->buf, &ask))
-		connect_tls("tls/node", &ask.to, ask.port, facts);
-}
-
-static void add_pod(const char *name, const struct pod *pod, struct text *facts)
-{
-	if (pod->port)
-		facts_add(facts, name, "mtu %u", pod->mtu_bytes);
-}
-
-/* Reads the tables, sends probes if they lead there, and reads the tables again: by then the kernel
- * knows which neighbours answer. */
-static void gather(const struct way *way, struct text *facts)
-{
-	struct tables_ends ends = {.from = way->from, .to = way->to};
-	struct probe probes[WHY_ASK_PROBES];
-	struct pod from_pod = {.fd = -1}, to_pod = {.fd = -1};
-	struct why_ask_peer peer;
-	char buf[IP_STRLEN], link[LINK_NAME_SIZE];
-	struct ip node;
-	size_t n, before;
-
-	facts_add(facts, "way/from", "%s", ip_format(&way->from, buf));
-	facts_add(facts, "way/to", "%s", ip_format(&way->to, buf));
-	if (way->port)
-		facts_add(facts, "way/port", "%u", way->port);
-	agent_ask("facts\n", facts);
-	why_ask_peer(facts->buf, &peer);
-	if (peer.link[0]) {
-		handshakes_of("endpoint-of/to", peer.link, &way->to, facts);
-		why_ask_peer(facts->buf, &peer);
+	if (why_needs_doctor(w)) {
+		doctor(collect_all_within(DOCTOR_MS, &r->arena), false, &r->arena, &found);
+		why_add_findings(w, &found, &r->arena);
 	}
-	ends.node = peer.node;
-	ends.by_mac = peer.by_mac;
-	text_copy(ends.link, sizeof(ends.link), peer.link);
-	pod_find(&way->from, &from_pod);
-	if (why_ask_is_here(facts->buf, buf))
-		pod_find(&way->to, &to_pod);
-	if (from_pod.fd < 0 && !collect_sees_node())
-		facts_add(facts, "pod/unseen", "yes");
-	add_pod("pod/from", &from_pod, facts);
-	add_pod("pod/to", &to_pod, facts);
-	ends.from_port = from_pod.port;
-	ends.to_port = to_pod.port;
-	before = facts->len;
-	tables_read(&ends, facts);
-	n = why_ask_probes(facts->buf, probes);
-	if (n) {
-		facts->len = before;
-		facts->buf[before] = '\0';
-		probe_run(probes, n, from_pod.fd, facts);
-		connect_to(from_pod.fd, facts);
-		tables_read(&ends, facts);
-	}
-	if (peer.link[0])
-		handshakes_of("handshake/to", peer.link, &way->to, facts);
-	if (why_ask_arp(facts->buf, &node, link))
-		arp_ask("arp/node", &node, link, facts);
-	read_firewall(facts);
-	file_close(&from_pod.fd);
-	file_close(&to_pod.fd);
-}
-
-static struct text facts_new(struct arena *a)
-{
-	return (struct text){.buf = arena_array(a, char, FACTS_SIZE), .size_bytes = FACTS_SIZE};
-}
-
-static void look_up(const struct way *way, struct text *facts)
-{
-	pod_network_ask(&way->from, facts);
-	tables_read_local(&way->from, facts);
-	pod_network_ask(&way->to, facts);
-	tables_read_local(&way->to, facts);
-}
-
-static int explain(const struct why *w, struct arena *a)
-{
-	struct text t = {.buf = arena_array(a, char, REPORT_SIZE), .size_bytes = REPORT_SIZE};
-
 	why_report(w, &t);
 	fputs(t.buf, stdout);
 	return exits[w->result];
 }
 
+/* What `loden why --watch` has printed on other nodes. Some proxies lose the end of the input. */
+static const char *read_far(struct run *r)
+{
+	struct text all = {.buf = arena_array(&r->arena, char, FAR_SIZE), .size_bytes = FAR_SIZE};
+	char line[2 * FACT_VALUE_SIZE];
+
+	if (!r->far)
+		return "";
+	puts("sent");
+	fflush(stdout);
+	while (fgets(line, sizeof(line), stdin) && strcmp(line, "end\n") != 0)
+		text_add(&all, "%s", line);
+	return all.buf;
+}
+
+static int ask_elsewhere(const struct way *way)
+{
+	char from[IP_STRLEN], to[IP_STRLEN];
+
+	printf("Neither %s nor %s is on this node. Run on the node of one of them:\n"
+	       "loden why %s %s\n",
+	       ip_format(&way->from, from), ip_format(&way->to, to), from, to);
+	return EXIT_UNKNOWN;
+}
+
 /* ---- between two addresses ---- */
 
 /* Only the way that begins on this node can be followed. */
-static int follow(struct way way, bool raw, struct arena *a)
+static int follow(struct way way, struct run *r)
 {
-	struct text facts = facts_new(a);
-	const struct way back = {.from = way.to, .to = way.from};
+	struct text facts = way_begin(&way, &r->arena);
 	char from[IP_STRLEN], to[IP_STRLEN];
 	struct why w;
 
-	look_up(&way, &facts);
-	ip_format(&way.from, from);
-	ip_format(&way.to, to);
-	if (why_ask_is_here(facts.buf, from)) {
-		gather(&way, &facts);
-	} else if (why_ask_is_here(facts.buf, to)) {
-		if (!raw)
+	if (r->watch && way_is_here(&way.to, &facts) && !way_is_here(&way.from, &facts)) {
+		way_watch(&way, &r->arena);
+		return 0;
+	}
+	if (r->watch)
+		return usage("--watch is for the node of B, while A sends from another node", NULL);
+	if (way_is_here(&way.from, &facts)) {
+		way_gather(&way, &facts);
+		way_add_far(&way, read_far(r), &facts);
+	} else if (way_is_here(&way.to, &facts)) {
+		if (!r->raw)
 			printf("%s is not on this node, so this is the way back. For the way "
 			       "there, run on its node:\nloden why %s %s\n\n",
-			       from, from, to);
-		gather(&back, &facts);
-	} else if (!raw) {
-		printf("Neither %s nor %s is on this node. Run on the node of one of them:\n"
-		       "loden why %s %s\n",
-		       from, to, from, to);
-		return EXIT_UNKNOWN;
+			       ip_format(&way.from, from), from, ip_format(&way.to, to));
+		way_gather(&(struct way){way.to, way.from, way.port, way.udp, .turned = true},
+			   &facts);
+	} else if (!r->raw) {
+		return ask_elsewhere(&way);
 	}
-	if (raw) {
+	if (r->raw) {
 		fputs(facts.buf, stdout);
 		return 0;
 	}
-	why(facts.buf, a, &w);
-	return explain(&w, a);
+	why(facts.buf, &r->arena, &w);
+	return explain(&w, r);
 }
 
 /* ---- to a Service ---- */
 
-/* False: the sender is not on this node. */
-static bool ask_endpoint(struct way way, const struct service_endpoint *e, bool raw,
-			 struct arena *a, struct why *ret)
-{
-	struct text facts = facts_new(a);
-	char from[IP_STRLEN];
-	struct why w;
+struct part {
+	struct way way;
+	struct text facts;
+};
 
-	way.to = e->ip;
-	way.port = e->port;
-	if (!ip_is_set(&way.from))
+/* False: the sender is not on this node. */
+static bool gather(struct way way, struct run *r, struct part *ret)
+{
+	/* An endpoint can ask its own Service. */
+	if (!ip_is_set(&way.from) || ip_eq(&way.from, &way.to))
 		way.from = tables_source(&way.to);
-	if (ip_eq(&way.from, &way.to)) /* an endpoint asks its own Service */
-		way.from = tables_source(&way.to);
-	look_up(&way, &facts);
-	if (!why_ask_is_here(facts.buf, ip_format(&way.from, from)))
+	*ret = (struct part){way, way_begin(&way, &r->arena)};
+	if (!way_is_here(&way.from, &ret->facts))
 		return false;
-	gather(&way, &facts);
-	if (raw)
-		fputs(facts.buf, stdout);
-	why(facts.buf, a, &w);
-	service_add_way(e, &w, a, ret);
+	way_gather(&way, &ret->facts);
 	return true;
 }
 
-/* Does the Service's own address lead to the endpoints? */
-static void ask_own(const struct ip *from, const struct service_ways *ways, struct arena *a,
-		    struct why *ret)
+static void judge(struct part *p, const char *far, struct run *r, struct why *ret)
 {
-	struct text facts = facts_new(a);
-	struct pod pod = {.fd = -1};
-
-	if (!ways->port)
-		return;
-	if (ip_is_set(from))
-		pod_find(from, &pod);
-	connect_tcp("connect/service", &ways->ip, ways->port, pod.fd, &facts);
-	service_add_own(facts.buf, ways, a, ret);
-	file_close(&pod.fd);
+	way_add_far(&p->way, far, &p->facts);
+	if (r->raw)
+		fputs(p->facts.buf, stdout);
+	why(p->facts.buf, &r->arena, ret);
 }
 
 static bool is_elsewhere(const struct names_end *sender, struct arena *a)
 {
 	const struct ip *ip = &sender->ip[!ip_is_set(&sender->ip[IPV4])];
-	struct text facts = facts_new(a);
-	char buf[IP_STRLEN];
+	const struct text facts = way_begin(&(struct way){*ip, *ip}, a);
 
-	pod_network_ask(ip, &facts);
-	tables_read_local(ip, &facts);
-	return !why_ask_is_here(facts.buf, ip_format(ip, buf));
+	return !way_is_here(ip, &facts);
 }
 
-static int follow_service(struct names *names, struct names_end ends[2], bool raw, struct arena *a)
+static int follow_service(struct names *names, struct names_end ends[2], struct run *r)
 {
 	const bool here = !ip_is_set(&ends[0].ip[IPV4]) && !ip_is_set(&ends[0].ip[IPV6]);
 	const struct service_ask ask = {
@@ -249,39 +168,51 @@ static int follow_service(struct names *names, struct names_end ends[2], bool ra
 		.port = ends[1].word.port,
 		.have = {here || ip_is_set(&ends[0].ip[IPV4]),
 			 here || ip_is_set(&ends[0].ip[IPV6])},
-		.elsewhere = !here && is_elsewhere(&ends[0], a),
+		.elsewhere = !here && is_elsewhere(&ends[0], &r->arena),
+		.udp = ends[1].word.udp,
 	};
-	char from[IP_STRLEN];
-	struct why w = {.n = 0};
+	struct part parts[SERVICE_ENDPOINTS_MAX], own;
+	struct why w = {.n = 0}, one;
 	struct service_ways ways;
-	struct way way = {.port = 0};
+	struct ip from = {0};
+	char buf[IP_STRLEN];
+	const char *far;
 
-	names_endpoints(names, &ends[1], &ask, a, &w, &ways);
-	if (raw)
+	names_endpoints(names, &ends[1], &ask, &r->arena, &w, &ways);
+	if (r->raw)
 		fputs(ends[1].facts, stdout);
-	if (ways.n)
-		way.from = ends[0].ip[!ip_is_v4(&ways.of[0].ip)];
 	for (size_t i = 0; i < ways.n; i++) {
-		if (ask_endpoint(way, &ways.of[i], raw, a, &w))
+		const struct service_endpoint *e = &ways.of[i];
+
+		from = ends[0].ip[!ip_is_v4(&e->ip)];
+		if (gather((struct way){from, e->ip, e->port, e->udp}, r, &parts[i]))
 			continue;
 		printf("%s is not on this node. Run the same command on its node\n",
-		       ip_format(&way.from, from));
+		       ip_format(&from, buf));
 		return EXIT_UNKNOWN;
 	}
-	if (ways.n)
-		ask_own(&way.from, &ways, a, &w);
-	return raw ? 0 : explain(&w, a);
+	far = read_far(r);
+	for (size_t i = 0; i < ways.n; i++) {
+		judge(&parts[i], far, r, &one);
+		service_add_way(&ways.of[i], &one, &r->arena, &w);
+	}
+	/* Does the Service's own address lead to the endpoints? */
+	if (ways.port && w.result != HOP_ENDS &&
+	    gather((struct way){from, ways.ip, ways.port, ways.of[0].udp, true}, r, &own)) {
+		judge(&own, "", r, &one);
+		service_add_own(&one, &ways, &r->arena, &w);
+	}
+	return r->raw ? 0 : explain(&w, r);
 }
 
 /* ---- the command line ---- */
 
 static int help(void)
 {
-	puts("Usage: loden why [A] B[:PORT] [--facts] [--kubeconfig-file FILE]\n"
-	     "Why can these two not talk? Follows a packet from A to B, hop by hop, and says "
-	     "where it\n"
-	     "ends and what to do. Without A it is this node. With PORT, it also tries a TCP "
-	     "connection.\n"
+	puts("Usage: loden why [A] B[:PORT[/udp]] [--facts] [--kubeconfig-file FILE]\n"
+	     "Why can these two not talk? Sends packets from A to B, watches them, and says where\n"
+	     "they end and what to do. Without A it is this node. It sends pings; with PORT, TCP;\n"
+	     "with PORT/udp, DNS queries.\n"
 	     "A and B are addresses, or names in the cluster:\n"
 	     "  web-7d9f, shop/web-7d9f          a pod; the namespace is \"default\" if none is "
 	     "given\n"
@@ -290,7 +221,9 @@ static int help(void)
 	     "answer?\n"
 	     "  pod/NAME, node/NAME, svc/NAME    if a name means several things\n"
 	     "Names are looked up in the Kubernetes API, as the agent logs in there.\n"
-	     "--facts prints what was read. --run-dir or --instance chooses an agent.\n"
+	     "--facts prints what was read and seen. --run-dir or --instance chooses an agent.\n"
+	     "kubectl loden why watches both nodes. On B's it runs --watch, which watches until\n"
+	     "its input ends. On A's it runs --far, which sends, and reads what that has seen.\n"
 	     "Exit code: 0 packets arrive, 1 they do not, 2 wrong usage, 3 not known.");
 	return 0;
 }
@@ -305,21 +238,21 @@ static struct ip own_address(const struct ip *to)
 }
 
 /* Both ends have an address. */
-static int follow_addresses(struct names_end ends[2], int n, bool raw, struct arena *a)
+static int follow_addresses(struct names_end ends[2], int n, struct run *r)
 {
-	struct way way = {.port = 0};
+	struct way way = {.udp = ends[1].word.udp};
 	char *end, buf[IP_STRLEN];
 
 	if (ends[1].word.port[0]) {
 		const unsigned long port = strtoul(ends[1].word.port, &end, 10);
 
 		if (*end || port < 1 || port > 65535)
-			return usage("this is no TCP port: ", ends[1].word.port);
+			return usage("this is no port: ", ends[1].word.port);
 		way.port = (uint16_t)port;
 	}
 	for (int v6 = 0; v6 < IPV__COUNT && !ip_is_set(&way.to); v6++) {
 		if (n == 1 || ip_is_set(&ends[0].ip[v6]))
-			way = (struct way){ends[0].ip[v6], ends[1].ip[v6], way.port};
+			way = (struct way){ends[0].ip[v6], ends[1].ip[v6], way.port, way.udp};
 	}
 	if (!ip_is_set(&way.to))
 		return usage("one address is IPv4 and the other IPv6", NULL);
@@ -333,36 +266,36 @@ static int follow_addresses(struct names_end ends[2], int n, bool raw, struct ar
 	}
 	if (n == 2 && ip_eq(&way.from, &way.to))
 		return usage("the two addresses are the same", NULL);
-	return follow(way, raw, a);
+	return follow(way, r);
 }
 
 /* `n`: 1 or 2 words. */
 static int find_and_follow(const struct opts *o, struct names_end ends[2], char *const words[],
-			   int n, bool raw)
+			   int n, struct run *r)
 {
 	struct names *names = names_new(o);
 	char complaint[2000] = "";
-	struct arena arena;
 	int code = 0;
 
 	for (int i = 2 - n; i < 2 && code == 0; i++)
 		code = names_find(names, &ends[i], i == 0, &TEXT(complaint));
-	arena_init(&arena, 0);
+	arena_init(&r->arena, 0);
 	if (code < 0) {
 		fprintf(stderr, "loden why: %s", complaint);
 		code = code == -EINVAL ? EXIT_USAGE : EXIT_UNKNOWN;
 	} else if (names_is_service(&ends[1])) {
-		code = follow_service(names, ends, raw, &arena);
+		code = r->watch ? usage("--watch needs the address of an endpoint", NULL)
+				: follow_service(names, ends, r);
 	} else {
-		code = follow_addresses(ends, n, raw, &arena);
+		code = follow_addresses(ends, n, r);
 	}
 	if (code == EXIT_UNKNOWN && !complaint[0] && n == 2 && !collect_sees_node()) {
 		puts("\nThe agent's pod cannot look into other "
 		     "pods. This can, where kubectl works:");
-		target_print_debug(arena_printf(&arena, "why %s %s", TEXT_SHELL(words[0]),
+		target_print_debug(arena_printf(&r->arena, "why %s %s", TEXT_SHELL(words[0]),
 						TEXT_SHELL(words[1])));
 	}
-	arena_fini(&arena);
+	arena_fini(&r->arena);
 	names_free(names);
 	return code;
 }
@@ -370,11 +303,13 @@ static int find_and_follow(const struct opts *o, struct names_end ends[2], char 
 int why_main(int argc, char *argv[])
 {
 	static struct names_end ends[2];
-	const bool raw = opts_take(&argc, argv, "facts");
+	struct run r = {.raw = opts_take(&argc, argv, "facts")};
 	struct opts o;
 	struct err err;
 	int n;
 
+	r.watch = opts_take(&argc, argv, "watch");
+	r.far = opts_take(&argc, argv, "far");
 	opts_flags_first(argc, argv);
 	if (opts_parse(argc, argv, &o, &err) < 0)
 		return usage(err.text, NULL);
@@ -400,5 +335,5 @@ int why_main(int argc, char *argv[])
 	if (ends[0].word.port[0])
 		return usage("a port belongs to the second address, not to the first", NULL);
 	target_choose(&o);
-	return find_and_follow(&o, ends, argv + o.n_read, n, raw);
+	return find_and_follow(&o, ends, argv + o.n_read, n, &r);
 }

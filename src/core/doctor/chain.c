@@ -47,7 +47,7 @@ static void read_place(const char *path, struct chain_place *ret)
 	ret->plain &= read_part(&path, ret->family, sizeof(ret->family));
 	ret->plain &= read_part(&path, ret->table, sizeof(ret->table));
 	ret->plain &= read_part(&path, ret->chain, sizeof(ret->chain));
-	if (!is_in("filter\nmangle\nraw\nsecurity", ret->table) ||
+	if (!is_in("filter\nmangle\nraw\nsecurity\nnat", ret->table) ||
 	    !is_in("PREROUTING\nINPUT\nFORWARD\nOUTPUT\nPOSTROUTING", ret->chain))
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(programs); i++) {
@@ -59,7 +59,7 @@ static void read_place(const char *path, struct chain_place *ret)
 /* The list "firewall/bridge/" is named after its family. */
 struct chain_place chain_of(const struct fact *f)
 {
-	const char *path = f->name + strlen("firewall/");
+	const char *path = strchr(f->name, '/') + 1;
 	struct chain_place c;
 
 	if (!text_begins(path, "bridge/"))

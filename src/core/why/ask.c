@@ -66,7 +66,7 @@ static struct fw_packet plain_pass(struct walk *w, const struct fact *in, const 
 			      .v6 = strchr(w->to, ':'),
 			      .no_service = w->subnet[0],
 			      .nat = w->to_place != PLACE_ELSEWHERE,
-			      .protocol = IPPROTO_TCP,
+			      .protocol = walk_is_udp(w) ? IPPROTO_UDP : IPPROTO_TCP,
 			      .port = walk_port(w) ? (uint16_t)walk_port(w) : FW_FATE_PLAIN_PORT};
 	struct fact f;
 
@@ -123,51 +123,21 @@ static struct fw_packet own_pass(const struct fact *route, struct ip to, uint16_
 	return p;
 }
 
-/* Asks about a ping and its answer if none came. Returns how many questions that are. */
-static size_t add_ping(struct walk *w, const char *probe, const char *there, const char *back,
-		       struct fw_packet p, struct fw_question *ret)
+/* The overlay's packets are new ones in both directions. */
+static size_t add_overlay(struct walk *w, struct fw_question *ret)
 {
-	struct fact f;
-
-	p.protocol = p.v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
-	p.port = FW_FATE_PLAIN_PORT;
-	p.nat = false;
-	ret[0] = (struct fw_question){there, p};
-	ret[1] = (struct fw_question){back, turned(p, true)};
-	return walk_fact(w, probe, &f) && !fact_has(&f, "answer") ? 2 : 0;
-}
-
-/* The overlay's packets are new ones in both directions. Then this node's own pings. */
-static size_t add_peer(struct walk *w, const struct fw_packet *plain, const struct fact *in,
-		       const struct fact *out, struct fw_question *ret)
-{
-	struct cidr own = {0}, there = {0};
-	char subnet[WALK_WORD_SIZE];
 	struct fw_packet p;
 	struct fact f;
 	struct ip node;
-	size_t n = 0;
 
-	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
+	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node) || !w->protocol ||
+	    !walk_fact(w, "route/node", &f))
 		return 0;
-	p = own_pass(walk_fact(w, "route/node", &f) ? &f : out, node, w->port);
-	if (w->protocol && f.name[0] && strcmp(plain->oif, w->overlay) == 0) {
-		p.protocol = w->protocol;
-		ret[n++] = (struct fw_question){"overlay-out", p};
-		ret[n++] = (struct fw_question){"overlay-in", turned(p, false)};
-	}
-	n += add_ping(w, "probe/node", "ping-node", "ping-node-answer", p, ret + n);
-	cidr_parse(w->subnet, &there);
-	p = own_pass(out, node_of_gateway(&there, w->overlay[0]), 0);
-	walk_place(w->facts, w->from, &f);
-	walk_word(&f, "subnet", subnet);
-	if (w->overlay[0] && cidr_parse(subnet, &own))
-		p.saddr = node_of_gateway(&own, true);
-	/* If small ones get no answer, large ones get none. */
-	n += add_ping(w, "probe/full", "ping-overlay", "ping-overlay-answer", p, ret + n);
-	p = own_pass(in, plain->saddr, 0);
-	memcpy(p.out_port, plain->in_port, sizeof(p.out_port));
-	return n + add_ping(w, "probe/own", "ping-own", "ping-own-answer", p, ret + n);
+	p = own_pass(&f, node, w->port);
+	p.protocol = w->protocol;
+	ret[0] = (struct fw_question){"overlay-out", p};
+	ret[1] = (struct fw_question){"overlay-in", turned(p, false)};
+	return 2;
 }
 
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
@@ -175,71 +145,136 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 	_cleanup_(end) struct question q;
 	struct walk *w = &q.w;
 	struct fw_packet p;
-	struct fact in, out;
+	struct fact in, out, f;
 	size_t n = 0;
+	bool blind;
 
 	begin(facts, &q);
-	if (!facts_find(facts, "route/from", &in) || !facts_find(facts, "route/to", &out) ||
-	    fact_has(&out, "none"))
+	if (!walk_was_probed(w) || !facts_find(facts, "route/from", &in) ||
+	    !facts_find(facts, "route/to", &out) || fact_has(&out, "none"))
 		return 0;
 	p = plain_pass(w, &in, &out);
-	ret[n++] = (struct fw_question){!p.iif[0] ? "output" : p.oif[0] ? "forward" : "input", p};
-	/* `loden why` on the other node sends people here if it gets no answer. What this node
-	 * sends to itself comes in again. */
-	if (p.hook == FW_HOOK_FORWARD || strcmp(p.oif, "lo") == 0) {
-		ret[n] = (struct fw_question){p.iif[0] ? "back" : "input", turned(p, false)};
-		ret[n].packet.nat = false;
-		ret[n++].packet.port = p.iif[0] ? FW_FATE_PLAIN_PORT : p.port;
+	if (!walk_has_loss(w)) {
+		if (!walk_fact(w, "way/turned", &f))
+			return 0;
+		ret[0] = (struct fw_question){"inbound", turned(p, false)};
+		ret[0].packet.nat = false;
+		ret[0].packet.protocol = fact_has(&f, "udp") ? IPPROTO_UDP : IPPROTO_TCP;
+		ret[0].packet.port = fact_has(&f, "port") ? (uint16_t)fact_number(&f, "port")
+							  : FW_FATE_PLAIN_PORT;
+		return 1;
 	}
-	if (p.iif[0] && (w->to_place == PLACE_PEER || w->to_place == PLACE_ELSEWHERE))
-		p.saddr = (struct ip){{0}}; /* it may be masqueraded */
-	if (!walk_arrived(w))
+	blind = !walk_is(w, "traced/node", "yes");
+	walk_seen(w);
+	/* A pod keeps its packets if a rule of the bridge drops its ARP. */
+	if (blind || (w->last.node && !w->last.back && strcmp(w->last.place, "pod") == 0))
+		ret[n++] = (struct fw_question){"packet", p};
+	if (blind)
 		ret[n++] = (struct fw_question){"answer", turned(p, true)};
-	n += add_ping(w, "probe/to", "ping", "ping-answer", p, ret + n);
-	return n + add_peer(w, &p, &in, &out, ret + n);
+	if (blind ||
+	    (walk_has_left(w) && !walk_sees_wrapped(w) && !walk_answers(w, "probe/overlay")))
+		n += add_overlay(w, ret + n);
+	return n;
 }
 
-size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES])
+void why_ask_way(const char *facts, struct probe_way *ret)
 {
-	struct probe to = {.name = "probe/to", .inside = true};
-	struct ip node = {0}, gateway;
-	struct cidr subnet = {0};
 	_cleanup_(end) struct question q;
 	struct walk *w = &q.w;
-	struct why so_far;
+
+	begin(facts, &q);
+	*ret = (struct probe_way){.port = (uint16_t)walk_port(w)};
+	ip_parse(w->from, &ret->from);
+	ip_parse(w->to, &ret->to);
+	if (ret->port)
+		ret->protocol = walk_is_udp(w) ? IPPROTO_UDP : IPPROTO_TCP;
+	if (!walk_sees_wrapped(w))
+		return;
+	ret->wrap.protocol = w->protocol;
+	ret->wrap.bytes = (uint8_t)w->overhead_bytes;
+	ret->wrap.port = w->port;
+}
+
+#define FEW 3 /* one can get lost; more would run into the limits of hosts */
+
+/* What tells how far packets get towards a pod on another node. */
+static size_t add_peer(struct walk *w, const struct probe *asked, struct probe *ret)
+{
+	struct cidr subnet = {0};
+	struct ip node, gateway;
 	size_t n = 0;
+
+	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
+		return 0;
+	cidr_parse(w->subnet, &subnet);
+	gateway = node_of_gateway(&subnet, w->overlay[0]);
+	walk_route(w); /* finds the link */
+	ret[n++] = (struct probe){"probe/full", gateway, .size_bytes = walk_mtu_of(w, w->dev)};
+	ret[n++] = (struct probe){"probe/overlay", gateway};
+	ret[n++] = (struct probe){"probe/node", node};
+	if (asked->protocol == IPPROTO_TCP)
+		ret[n++] = (struct probe){"probe/like", gateway, .protocol = IPPROTO_TCP,
+					  .port = FW_FATE_PLAIN_PORT};
+	/* Else an error would show which of our packets it is about. */
+	if (w->port && !walk_sees_wrapped(w))
+		ret[n++] = (struct probe){"probe/port", node, .protocol = IPPROTO_UDP,
+					  .port = w->port, .mute = true};
+	return n;
+}
+
+size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
+{
+	_cleanup_(end) struct question q;
+	struct walk *w = &q.w;
+	struct probe_way way;
+	struct why so_far;
+	struct fact f;
+	size_t n = 1;
 
 	begin(facts, &q);
 	why(facts, &q.arena, &so_far);
-	if (so_far.result == HOP_ENDS || !ip_parse(w->to, &to.to))
-		return n;
-	/* First, because hosts limit how often they say that a port is closed. */
-	if (w->to_place == PLACE_PEER_POD && w->port && ip_parse(w->node, &node))
-		ret[n++] = (struct probe){.name = "probe/port", .to = node, .port = w->port};
-	if (walk_is_foreign_source(w))
-		ip_parse(w->from, &to.from);
-	ret[n++] = to;
-	/* This node asks, too: then its table of neighbours says whether anybody is there. Outside,
-	 * others may know the node, but not the pod. */
+	why_ask_way(facts, &way);
+	if (so_far.result == HOP_ENDS || !ip_is_set(&way.to))
+		return 0;
+	ret[0] = (struct probe){way.port ? "connect/to" : "probe/to", way.to,
+				.protocol = way.protocol, .port = way.port, .inside = true};
+	if (w->from_place == PLACE_NODE)
+		ret[0].from = way.from;
+	static_assert(WALK_PROBE_FULL == 1, "the first of these");
+	n += add_peer(w, ret, ret + n);
+	/* Outside, others may know the node, but not the pod. And this node's table of neighbours
+	 * says whether a pod is there. */
 	if (walk_is_foreign_source(w) ||
-	    (w->from_place == PLACE_POD &&
+	    (w->from_place == PLACE_POD && !walk_is(w, "way/service", "yes") &&
 	     (w->to_place == PLACE_POD || w->to_place == PLACE_ELSEWHERE ||
-	      (w->to_place == PLACE_PEER && w->encrypted))))
-		ret[n++] = (struct probe){.name = "probe/near", .to = to.to};
-	if (w->to_place != PLACE_PEER_POD || !ip_parse(w->node, &node))
-		return n;
-	/* Else each of two nodes could say that the other one's pod is silent. */
-	if (w->from_place == PLACE_POD && ip_parse(w->from, &to.to))
-		ret[n++] = (struct probe){.name = "probe/own", .to = to.to};
-	cidr_parse(w->subnet, &subnet);
-	gateway = node_of_gateway(&subnet, w->overlay[0]);
-	ret[n++] = (struct probe){.name = "probe/node", .to = node};
-	ret[n++] = (struct probe){.name = "probe/overlay", .to = gateway};
-	walk_route(w); /* finds the link */
-	if (walk_mtu_of(w, w->dev))
-		ret[n++] = (struct probe){
-			.name = "probe/full", .to = gateway, .size_bytes = walk_mtu_of(w, w->dev)};
+	      w->to_place == PLACE_NOBODY || (w->to_place == PLACE_PEER && w->encrypted))))
+		ret[n++] = (struct probe){"probe/near", way.to, .protocol = way.protocol,
+					  .port = way.port, .mute = way.protocol == IPPROTO_UDP};
+	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER))
+		ret[n++] = (struct probe){"probe/to", way.to, ret[0].from, .inside = true,
+					  .mute = true};
+	if (walk_fact(w, "way/turned", &f) && fact_has(&f, "port") && !fact_has(&f, "udp"))
+		ret[n++] = (struct probe){"probe/own", way.from, .protocol = IPPROTO_TCP,
+					  .port = (uint16_t)fact_number(&f, "port")};
+	else if (walk_is(w, "pod/unseen", "yes") && way.protocol != IPPROTO_TCP)
+		ret[n++] = (struct probe){"probe/own", way.from};
+	for (size_t i = 0; i < n; i++)
+		ret[i].n_packets = FEW;
+	if ((w->to_place == PLACE_POD || w->to_place == PLACE_PEER_POD ||
+	     walk_is(w, "way/service", "yes")) &&
+	    (way.protocol != IPPROTO_UDP || way.port == 53))
+		ret[0].n_packets = PROBE_PACKETS_MAX;
 	return n;
+}
+
+uint32_t why_ask_mark(const char *facts)
+{
+	struct fact f;
+
+	return facts_find(facts, "seen/there/node/prerouting-end", &f) ||
+			       facts_find(facts, "seen/there/node/output-end", &f)
+		       ? (uint32_t)fact_number(&f, "mark")
+		       : 0;
 }
 
 bool why_ask_port(const char *facts, struct why_ask_tcp *ret)
@@ -248,11 +283,13 @@ bool why_ask_port(const char *facts, struct why_ask_tcp *ret)
 	struct walk *w = &q.w;
 
 	begin(facts, &q);
+	walk_seen(w);
 	*ret = (struct why_ask_tcp){.port = (uint16_t)walk_port(w)};
-	/* Others may not want connections from here. */
-	return ret->port && ip_parse(w->to, &ret->to) &&
-	       (w->to_place == PLACE_NODE || w->to_place == PLACE_POD ||
-		w->to_place == PLACE_PEER || w->to_place == PLACE_PEER_POD);
+	if (!ret->port || walk_is_udp(w) || !ip_parse(w->to, &ret->to) ||
+	    walk_is(w, "probe/from", "link"))
+		return false;
+	/* BPF programs can lead a program's socket to a Service's endpoint. */
+	return walk_arrived(w) ? !w->n_lost : walk_is(w, "way/service", "yes") && !w->diverted.node;
 }
 
 bool why_ask_kubelet(const char *facts, struct why_ask_tcp *ret)
@@ -261,9 +298,14 @@ bool why_ask_kubelet(const char *facts, struct why_ask_tcp *ret)
 	struct walk *w = &q.w;
 
 	begin(facts, &q);
+	walk_seen(w);
 	*ret = (struct why_ask_tcp){.port = 10250}; /* k8s.io/kubernetes, pkg/cluster/ports */
-	return ip_parse(w->node, &ret->to) &&
-	       (w->to_place == PLACE_PEER || (w->to_place == PLACE_PEER_POD && !walk_arrived(w)));
+	if (!ip_parse(w->node, &ret->to) || (walk_has_loss(w) && !walk_has_left(w)))
+		return false;
+	return w->to_place == PLACE_PEER ? !walk_port(w) || !walk_has_loss(w)
+					 : w->to_place == PLACE_PEER_POD && !walk_arrived(w) &&
+						   !walk_answers(w, "probe/node") &&
+						   !walk_answers(w, "probe/overlay");
 }
 
 bool why_ask_arp(const char *facts, struct ip *ret_node, char ret_link[LINK_NAME_SIZE])
@@ -274,8 +316,8 @@ bool why_ask_arp(const char *facts, struct ip *ret_node, char ret_link[LINK_NAME
 	bool asks;
 
 	begin(facts, &q);
-	asks = !walk_arrived(w) && walk_was_probed(w) && ip_parse(w->node, ret_node) &&
-	       ip_is_v4(ret_node) &&
+	asks = walk_has_loss(w) && !walk_answers(w, "probe/overlay") &&
+	       ip_parse(w->node, ret_node) && ip_is_v4(ret_node) &&
 	       walk_fact(w, w->to_place == PLACE_PEER ? "route/to" : "route/node", &under) &&
 	       fact_has(&under, "dev") && !fact_has(&under, "via");
 	link_of(&under, ret_link);

@@ -19,25 +19,30 @@ struct why_ask_peer {
 /* About way/to. */
 void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
-/* The packets that the firewall sees on the way, and the pings that got no answer. */
-#define WHY_ASK_PASSES 14
-size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
+void why_ask_way(const char *facts, struct probe_way *ret);
 
-/* What to send to prove it. Nothing if the tables have already ended the way: the packets could go
- * anywhere. */
-#define WHY_ASK_PROBES 7
-size_t why_ask_probes(const char *facts, struct probe ret[WHY_ASK_PROBES]);
+/* What to send. Nothing if the tables have already ended the way: the packets could go anywhere. */
+size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX]);
+
+/* ---- after the probes ---- */
+
+/* That the firewall has given the packets before their route was chosen. */
+uint32_t why_ask_mark(const char *facts);
+
+/* Packets that could not be watched, to follow them through the rules. Most often none. */
+#define WHY_ASK_PASSES 4
+size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES]);
 
 /* If no answer came: the other node, and the link in whose network it is. False: do not ask. */
 bool why_ask_arp(const char *facts, struct ip *ret_node, char ret_link[LINK_NAME_SIZE]);
 
-/* After the probes: the TCP connections to try. False: none. */
+/* The TCP connections to try. False: none. */
 struct why_ask_tcp {
 	struct ip to;
 	uint16_t port;
 };
 
-/* To the port in way/port; only to pods and nodes of this cluster. */
+/* To the port in way/port; as a program would, whose packets the network card finishes. */
 bool why_ask_port(const char *facts, struct why_ask_tcp *ret);
 /* To the other node's kubelet, if it is about that node, or if no answer came so far. Nodes may
  * ignore pings, but each API server needs this port. */

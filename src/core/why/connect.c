@@ -1,44 +1,246 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What TCP connections have shown: to the port that was asked about, and to the other node's
- * kubelet where pings prove nothing. */
+/* The address itself: what it has answered, and what its silence means. And the other node's
+ * kubelet, where pings prove nothing. */
+#include <errno.h>
 #include <string.h>
 
 #include "core/why/walk.h"
 
-#define KUBELET "its kubelet (port 10250)"
+#define KUBELET	     "its kubelet (port 10250)"
+#define DNS_SERVFAIL 2
 
-unsigned walk_port(const struct walk *w)
+/* "connections to port 80" */
+static const char *asked_for(struct walk *w)
+{
+	if (!walk_port(w))
+		return "pings";
+	if (!walk_is_udp(w))
+		return WALK_TEXT(w, "connections to port %u", walk_port(w));
+	return walk_port(w) == 53 ? "DNS queries" : WALK_TEXT(w, "UDP to port %u", walk_port(w));
+}
+
+const char *walk_find_pod(struct walk *w, const char *ip)
+{
+	return WALK_TEXT(w, "# does the pod run?\nkubectl get pods -A -o wide | grep -wF %s", ip);
+}
+
+/* ---- answers ---- */
+
+/* From a link of our own, only the pod's reaction shows that it has got the answer. */
+static bool reaches_pod(struct walk *w, const struct fact *asked)
+{
+	const bool tcp = walk_port(w) && !walk_is_udp(w);
+
+	if (tcp ? fact_has(asked, "reactions") : walk_answers(w, "probe/own"))
+		return true;
+	walk_add(w, HOP_UNKNOWN, "pod", walk_find_pod(w, w->from),
+		 "the answers of %s are handed to the pod %s, which does not react. Not known: its "
+		 "routes and rules",
+		 w->to, w->from);
+	return false;
+}
+
+static bool arrives(struct walk *w, const struct fact *asked)
 {
 	struct fact f;
 
-	return walk_fact(w, "way/port", &f) ? (unsigned)text_number(f.value) : 0;
+	if (!walk_takes_way(w))
+		return walk_add(w, HOP_UNKNOWN, "arrives", "",
+				"%s answers this node. Not known: whether it answers %s", w->to,
+				w->from);
+	if (walk_is(w, "probe/from", "link") && !reaches_pod(w, asked))
+		return false;
+	if (walk_fact(w, "connect/whole", &f) && !fact_has(&f, "answer"))
+		return walk_blame(w, "arrives", "ethtool -k eth0 | grep checksum",
+				  WALK_TEXT(w,
+					    "%s answers single packets, but a program's connection "
+					    "to port %u fails (%s)",
+					    w->to, walk_port(w), f.value),
+				  "whether checksum offload damages it, or a limit or a rule about "
+				  "programs stops it");
+	if (w->n_lost)
+		walk_add(w, HOP_UNKNOWN, "loss", "", "1 of %u packets got no answer", w->n_sent);
+	if (walk_port(w) == 53 && fact_number(asked, "rcode") == DNS_SERVFAIL) {
+		walk_add(w, HOP_UNKNOWN, "DNS", "kubectl -n kube-system logs -l k8s-app=kube-dns",
+			 "%s gets the queries, but says SERVFAIL for "
+			 "kubernetes.default.svc.cluster.local. Not known: why it fails",
+			 w->to);
+		return false;
+	}
+	if (!walk_port(w))
+		return walk_add(w, HOP_OK, "arrives", "", "%s answers after %s", w->to,
+				walk_time(w, asked));
+	return walk_add(w, HOP_OK, "arrives", "", "%s %s %s after %s", w->to,
+			walk_is_udp(w) ? "answers" : "accepts", asked_for(w), walk_time(w, asked));
 }
 
-/* ---- the port ---- */
-
-bool walk_connects(const struct walk *w, struct fact *ret)
+static bool refuses(struct walk *w, const struct fact *asked)
 {
-	return walk_fact(w, "connect/to", ret) && fact_has(ret, "answer");
+	const char *seen = WALK_TEXT(w, "%s refuses %s", w->to, asked_for(w));
+
+	if (!w->reset && fact_number(asked, "error") != ECONNREFUSED)
+		return walk_blame(w, "route", w->node[0] ? walk_ask_there(w) : "",
+				  WALK_TEXT(w, "%s says about %s: %s", walk_refuser(w, asked),
+					    w->to, walk_error(w, asked)),
+				  "which route, neighbour or rule there makes it say so");
+	if (walk_is_delivered(w))
+		return walk_end(w, "port", WALK_LISTEN,
+				"%s: no program listens there on this address", seen);
+	if (walk_is_handed_over(w))
+		return walk_blame(w, "port", WALK_LISTEN,
+				  WALK_TEXT(w, "%s, and the refusal comes from the pod", seen),
+				  WALK_WHO_REFUSES);
+	return walk_blame(w, "port", w->node[0] ? walk_ask_there(w) : WALK_LISTEN,
+			  WALK_TEXT(w, "%s, and the refusal comes from beyond this node", seen),
+			  WALK_WHO_REFUSES);
 }
 
-bool walk_connection(struct walk *w, const struct fact *f)
-{
-	const unsigned port = walk_port(w), us = (unsigned)fact_number(f, "answer");
+/* ---- silence ---- */
 
-	if (us)
-		return walk_add(w, HOP_OK, "arrives", "",
-				"%s accepts connections to port %u after %u.%u ms", w->to, port,
-				us / 1000, us / 100 % 10);
-	w->pings_in_doubt = false;
-	if (fact_has(f, "refused"))
-		return walk_blame(w, "port",
-				  "# which ports are open? In the pod, or on the node:\nss -ltn",
-				  WALK_TEXT(w, "%s refuses connections to port %u", w->to, port),
-				  "no program listens there, or only on 127.0.0.1");
-	return walk_blame(
-		w, "port", "kubectl get networkpolicies -A",
-		WALK_TEXT(w, "%s answers pings, but not connections to port %u", w->to, port),
-		"a NetworkPolicy or a firewall there drops them");
+const char *walk_masquerade(const struct walk *w)
+{
+	if (walk_is(w, "masquerade", "true"))
+		return "# does --no-masq name this address?\nloden status";
+	return "# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
+	       "systemctl restart loden\n"
+	       "# or where it runs as a pod: add --ip-masq to its args";
+}
+
+/* They have left with a source that the other end cannot answer. */
+static bool lacks_masquerade(struct walk *w)
+{
+	const bool sealed =
+		walk_is_foreign_source(w) ||
+		(w->encrypted && w->from_place == PLACE_POD && w->to_place == PLACE_PEER);
+	const char *remedy = walk_masquerade(w), *rule = walk_untracked(w, &remedy);
+	const char *seen = WALK_TEXT(w, "%s answers this node, but not its %s %s", w->to,
+				     w->from_place == PLACE_POD ? "pod" : "address", w->from);
+
+	if (!walk_has_left(w) || !fact_says(&w->last.fact, "from", w->from) ||
+	    !walk_answers(w, "probe/near") || (!sealed && w->to_place != PLACE_ELSEWHERE))
+		return false;
+	if (sealed)
+		walk_end(w, "masquerade", remedy,
+			 "%s: with encryption, addresses of pods and of other nodes reach each "
+			 "other only through masquerade",
+			 seen);
+	else if (rule)
+		walk_end(w, "masquerade", remedy,
+			 "%s: %s keeps its packets from being tracked, so they are not masqueraded",
+			 seen, rule);
+	else
+		walk_end(w, "masquerade", remedy,
+			 "%s: the packets leave with the address of the pod%s", seen,
+			 !walk_is(w, "masquerade", "true") ? ", as masquerading is off"
+			 : walk_is(w, "conntrack/node", "none")
+				 ? ", as conntrack does not know them"
+				 : ", although masquerading is on");
+	return true;
+}
+
+/* They were last seen at the door of the pod, or inside. */
+static bool ignores(struct walk *w)
+{
+	const struct sighting *s = &w->last;
+	char to[WALK_WORD_SIZE];
+
+	walk_word(&s->fact, "to", to);
+	if (walk_is_delivered(w))
+		return walk_blame(w, "arrives", "",
+				  WALK_TEXT(w, "%s pass all rules %s, and no answer is sent",
+					    asked_for(w), walk_where(w, s->node, s->place)),
+				  "whether the program ignores them, or there is no route back");
+	return walk_blame(w, "pod", walk_find_pod(w, to),
+			  WALK_TEXT(w, "%s reach the pod %s through %s, and it does not answer",
+				    asked_for(w), to, s->link),
+			  "the routes, rules and programs in the pod");
+}
+
+static bool is_silent_there(struct walk *w)
+{
+	const char *seen = WALK_TEXT(w, "%s does not answer %s", w->to, asked_for(w));
+	const char *open = "whether the pod is gone, or a NetworkPolicy, a rule on its node or the "
+			   "pod itself drops them";
+	struct fact like;
+
+	if (w->unrouted && !walk_answers(w, "probe/overlay"))
+		return walk_add(w, HOP_UNKNOWN, "arrives", walk_ask_there(w),
+				"nothing in %s answers through %s. With this backend, others than "
+				"Loden make the routes there and back",
+				w->subnet, w->dev);
+	if (walk_port(w) && walk_answers(w, "probe/to")) {
+		seen = WALK_TEXT(w, "%s answers pings, but not %s", w->to, asked_for(w));
+		open = "whether a NetworkPolicy, a rule on its node or the pod itself drops them";
+	}
+	if (walk_fact(w, "probe/like", &like) && fact_has(&like, "silent") &&
+	    walk_answers(w, "probe/overlay")) {
+		seen = WALK_TEXT(w, "%s, and its node answers only pings, too", seen);
+		open = "whether something between the nodes drops TCP, or a firewall on that node";
+	}
+	return walk_blame(w, "arrives", walk_ask_there(w), seen, open);
+}
+
+static bool is_silent(struct walk *w)
+{
+	const char *left = WALK_TEXT(w, "leave this node through %s", w->last.link);
+
+	if (w->n_lost < w->n_sent && walk_has_left(w))
+		return walk_blame(w, "loss", w->node[0] ? walk_ask_there(w) : "",
+				  WALK_TEXT(w, "they %s, and their answers do not come in", left),
+				  "whether they get lost on the way there or back");
+	if (lacks_masquerade(w))
+		return false;
+	/* Nobody has to answer a ping, or UDP that it does not understand. */
+	w->unsure |=
+		w->n_lost == w->n_sent && (!walk_port(w) || (walk_is_udp(w) && walk_port(w) != 53));
+	if (!walk_has_left(w))
+		return ignores(w);
+	if (w->to_place == PLACE_PEER_POD)
+		return is_silent_there(w);
+	if (w->to_place == PLACE_PEER && !walk_port(w) && walk_meets_kubelet(w) &&
+	    w->from_place == PLACE_NODE) {
+		w->reached = true;
+		return walk_add(w, HOP_OK, "arrives", "", "%s answers, though not to pings", w->to);
+	}
+	if (w->to_place == PLACE_ELSEWHERE && !w->nat && walk_is(w, "way/service", "yes"))
+		return walk_end(w, "Service",
+				"kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide",
+				"no rule sends the packets to an endpoint, so they %s: kube-proxy "
+				"has not set the Service up here",
+				left);
+	if (w->to_place == PLACE_ELSEWHERE && !w->nat)
+		return walk_blame(w, "arrives",
+				  WALK_TEXT(w,
+					    "# if it is a Service, ask for its name and port:\n"
+					    "kubectl get services -A -o wide | grep -wF %s",
+					    w->to),
+				  WALK_TEXT(w, "%s to %s %s, and no answer comes in",
+					    walk_port(w) ? "the packets" : "pings", w->to, left),
+				  "what happens beyond this node, and whether it is a Service that "
+				  "no rule here knows");
+	return walk_blame(w, "arrives", w->node[0] ? walk_ask_there(w) : "",
+			  WALK_TEXT(w, "%s %s %s: they %s, and no answer comes in", w->to,
+				    walk_port(w) && walk_answers(w, "probe/to")
+					    ? "answers pings, but not"
+					    : "does not answer",
+				    asked_for(w), left),
+			  "whether a firewall on the way drops them, or that machine does");
+}
+
+bool walk_arrival(struct walk *w)
+{
+	struct fact asked, whole;
+
+	if (!walk_asked(w, &asked))
+		return walk_add(w, HOP_UNKNOWN, "arrives", "", "nothing could be sent to %s",
+				w->to);
+	if (walk_connects(w) && walk_fact(w, "connect/whole", &whole) &&
+	    !fact_has(&asked, "answer"))
+		return walk_add(w, HOP_OK, "arrives", "", "%s accepts %s after %s", w->to,
+				asked_for(w), walk_time(w, &whole));
+	if (!walk_has_loss(w))
+		return arrives(w, &asked);
+	return w->reset || fact_has(&asked, "by") ? refuses(w, &asked) : is_silent(w);
 }
 
 /* ---- the other node's kubelet ---- */
@@ -53,26 +255,24 @@ bool walk_meets_kubelet(const struct walk *w)
 bool walk_tls(struct walk *w)
 {
 	struct fact f;
-	unsigned us;
 
 	if (!walk_fact(w, "tls/node", &f))
 		return true;
-	us = (unsigned)fact_number(&f, "answer");
 	if (fact_has(&f, "answer"))
-		return walk_add(w, HOP_OK, "TCP", "", "%s: " KUBELET " answers after %u.%u ms",
-				w->node, us / 1000, us / 100 % 10);
+		return walk_add(w, HOP_OK, "TCP", "", "%s: " KUBELET " answers after %s", w->node,
+				walk_time(w, &f));
 	if (!fact_has(&f, "stuck"))
 		return true; /* there may be no kubelet, or a firewall that knows who may ask it */
-	return walk_add(w, HOP_ENDS, "TCP",
-			WALK_TEXT(w,
-				  "# does a large packet arrive? If not, find the largest:\n"
-				  "ping -c 3 -M do -s 1472 %s",
-				  w->node),
-			strstr(f.value, "missing")
-				? "%s: " KUBELET " accepts connections, but then large packets get "
-				  "lost: a link between the nodes has a smaller MTU"
-				: "%s: " KUBELET " accepts connections, but TLS gets no answer: a "
-				  "link between the nodes has a smaller MTU, or a firewall there "
-				  "lets only the first packets pass",
-			w->node);
+	return walk_blame(w, "TCP",
+			  WALK_TEXT(w,
+				    "# does a large packet arrive? If not, find the largest:\n"
+				    "ping -c 3 -M do -s 1472 %s",
+				    w->node),
+			  WALK_TEXT(w, "%s: " KUBELET " accepts connections, but %s", w->node,
+				    strstr(f.value, "missing") ? "then large packets get lost"
+							       : "TLS gets no answer"),
+			  strstr(f.value, "missing")
+				  ? "which link between the nodes has a smaller MTU"
+				  : "whether a link between the nodes has a smaller MTU, or a "
+				    "firewall there lets only the first packets pass");
 }

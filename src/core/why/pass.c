@@ -1,15 +1,41 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the packet must pass on its way out, and what is known of its way back. */
-#include <errno.h>
+/* Rules of firewalls: those that the packets have met, and, where they could not be watched, those
+ * that would drop them. */
 #include <string.h>
 
 #include "core/doctor/chain.h"
 #include "core/why/walk.h"
 #include "model/hostport.h"
 
-#define DOUBTS_MAX 4 /* lines */
+/* ---- a rule, and what to do about it ---- */
 
-/* ---- firewall ---- */
+struct rule {
+	const struct fact *fact;
+	struct walk *node;
+	struct chain_place base, in; /* `in` has the rule */
+	char place[WALK_WORD_SIZE];
+	unsigned long long number; /* as show() numbers it; 0 = the policy */
+	bool back, wrapped;
+};
+
+static struct rule rule_of(struct walk *node, const struct fact *f)
+{
+	const char *group = strchr(f->name, '/') + 1;
+	struct rule r = {f, node, chain_of(f), chain_of(f), "node"};
+	char in[FACT_VALUE_SIZE];
+
+	if (fact_after(f, "chain", in)[0])
+		r.in.plain &= text_copy(r.in.chain, sizeof(r.in.chain), in) && chain_is_plain(in);
+	r.number = fact_number(f, fact_has(f, "handle") ? "handle" : "rule");
+	r.back = text_begins(group, "back/") || text_begins(group, "answer/") ||
+		 text_begins(group, "overlay-in/");
+	r.wrapped = text_begins(group, "overlay-");
+	if (text_begins(f->name, "met/")) {
+		r.wrapped = fact_has(f, "wrapped");
+		walk_word(f, "place", r.place);
+	}
+	return r;
+}
 
 /* "ip filter FORWARD", for people and for nft. */
 static const char *name_of(struct walk *w, const struct chain_place *c)
@@ -17,248 +43,299 @@ static const char *name_of(struct walk *w, const struct chain_place *c)
 	return WALK_TEXT(w, "%s %s %s", c->family, c->table, c->chain);
 }
 
-static const char *show_rules(struct walk *w, const struct chain_place *c)
+static const char *show(struct walk *w, const struct rule *r)
 {
-	if (c->iptables && text_begins(c->family, "legacy"))
-		return WALK_TEXT(w, "%s -t %s --line-numbers -vnL%s%s", c->iptables, c->table,
+	const struct chain_place *c = &r->in;
+	const char *what = r->number ? "# to see the rule:" : "# to see the rules:";
+
+	if (text_begins(c->family, "legacy"))
+		return WALK_TEXT(w, "%s\nip%stables-legacy -t %s --line-numbers -vnL%s%s", what,
+				 c->family + strlen("legacy"), walk_shell(w, c->table),
 				 c->plain ? " " : "", c->plain ? c->chain : "");
-	return c->plain ? WALK_TEXT(w, "nft -a list chain %s", name_of(w, c))
-			: "nft -a list ruleset";
+	return WALK_TEXT(w, "%s\nnft -a list %s%s", what, c->plain ? "chain " : "ruleset",
+			 c->plain ? name_of(w, c) : "");
 }
 
-/* Which packet: the second part of the fact's name says so. */
-static bool is_about(const struct fact *f, const char *group)
+/* Somebody may need the rule, so it stays. The remedy makes an exception for these packets. */
+static const char *let_pass(struct walk *w, const struct rule *r)
 {
-	return text_begins(f->name + strlen("firewall/"), group);
-}
+	const struct chain_place *c = &r->in;
+	const bool in = r->back == (r->node == w);
+	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
+	const char *ip, *node = in ? from : to;
 
-static bool is_answer(const struct fact *f)
-{
-	const char *end = strchr(f->name + strlen("firewall/"), '/');
-
-	return end && strncmp(end - strlen("answer"), "answer", strlen("answer")) == 0;
-}
-
-/* Somebody may need the rule, so it stays. The remedy makes an exception for this packet. */
-static const char *let_pass(struct walk *w, const struct fact *f, const struct chain_place *c)
-{
-	const bool out = is_about(f, "overlay-out/"), overlay = is_about(f, "overlay-");
-	const bool back = is_about(f, "back/") || is_answer(f);
-	const char *from = back ? w->to : w->from, *to = back ? w->from : w->to;
-	const char *ip = strchr(overlay ? w->node : to, ':') ? "ip6" : "ip";
-
-	if (c->iptables && overlay)
+	walk_word(r->fact, "from", from);
+	walk_word(r->fact, "to", to);
+	ip = strchr(to, ':') ? "ip6" : "ip";
+	if (!c->plain || !from[0] || !to[0])
+		return "";
+	if (c->iptables && r->wrapped)
 		return WALK_TEXT(w, "%s -t %s -I %s -%c %s -p %s%u -j ACCEPT", c->iptables,
-				 c->table, c->chain, out ? 'd' : 's', w->node,
+				 c->table, c->chain, in ? 's' : 'd', node,
 				 w->port ? "udp --dport " : "", w->port ? w->port : w->protocol);
 	if (c->iptables)
 		return WALK_TEXT(w, "%s -t %s -I %s -s %s -d %s -j ACCEPT", c->iptables, c->table,
 				 c->chain, from, to);
-	if (overlay)
+	if (text_begins(c->family, "legacy") || strcmp(c->family, "bridge") == 0)
+		return ""; /* ebtables could no longer read its table */
+	if (r->wrapped)
 		return WALK_TEXT(w, "nft insert rule %s %s %caddr %s %s %u accept", name_of(w, c),
-				 ip, out ? 'd' : 's', w->node,
-				 w->port ? "udp dport" : "meta l4proto",
+				 ip, in ? 's' : 'd', node, w->port ? "udp dport" : "meta l4proto",
 				 w->port ? w->port : w->protocol);
 	return WALK_TEXT(w, "nft insert rule %s %s saddr %s %s daddr %s accept", name_of(w, c), ip,
 			 from, ip, to);
 }
 
-static const char *packet_of(struct walk *w, const struct fact *f)
+static bool is_of_policy(const struct rule *r)
 {
-	const char *who = is_about(f, "ping-own") ? w->from
-			  : is_about(f, "ping-node") || is_about(f, "ping-overlay")
-				  ? WALK_TEXT(w, "node %s", w->node)
-				  : w->to;
-
-	if (is_about(f, "overlay-"))
-		return WALK_TEXT(w, "the overlay's packets %s %s",
-				 is_about(f, "overlay-in/") ? "from" : "to", w->node);
-	if (is_about(f, "back/"))
-		return WALK_TEXT(w, "new connections from %s to %s", w->to, w->from);
-	if (is_answer(f))
-		return WALK_TEXT(w, "the answers of %s%s", who,
-				 is_about(f, "ping") ? " to pings" : "");
-	return is_about(f, "ping") ? WALK_TEXT(w, "pings to %s", who) : "the packet";
+	return text_begins(r->in.chain, "KUBE-POD-FW-") || text_begins(r->in.chain, "cali-tw-") ||
+	       text_begins(r->in.chain, "cali-fw-") || strstr(r->in.table, "network-policies");
 }
 
-/* What was dropped there so far, which can be other packets, too. */
-static const char *count_of(struct walk *w, const struct fact *f)
+static const char *remedy_of(struct walk *w, const struct rule *r)
 {
-	unsigned n = (unsigned)fact_number(f, "packets");
+	const char *pass = let_pass(w, r), *remedy = show(w, r);
 
-	return n ? WALK_TEXT(w, " (%u packet%s so far)", n, n == 1 ? "" : "s") : "";
-}
-
-/* Has a packet of this kind passed? Nothing connects to ports outside of the cluster, and pings say
- * little about ports. */
-static bool has_passed(struct walk *w)
-{
-	struct fact f;
-
-	return walk_arrived(w) && (!walk_port(w) || walk_fact(w, "connect/to", &f));
-}
-
-/* The chain that has the rule: in the same family and table as the base chain. */
-static struct chain_place chain_with_rule(const struct fact *f)
-{
-	struct chain_place c = chain_of(f);
-	char in[FACT_VALUE_SIZE];
-
-	if (fact_after(f, "chain", in)[0])
-		c.plain &= text_copy(c.chain, sizeof(c.chain), in) && chain_is_plain(in);
-	return c;
-}
-
-/* As the command of show_rules() numbers it. */
-static unsigned long long number_of(const struct fact *f)
-{
-	return fact_number(f, fact_has(f, "handle") ? "handle" : "rule");
-}
-
-/* What others do not reach does not end our way, if answers come back. Nor do lost pings. */
-static bool blame_chain(struct walk *w, const struct fact *f)
-{
-	const bool selective = fact_has(f, "selective"), ping = is_about(f, "ping");
-	const struct chain_place c = chain_with_rule(f), at = selective ? c : chain_of(f);
-	const enum hop_result result = has_passed(w) || ping ? HOP_UNKNOWN : HOP_ENDS;
-	const char *packet = packet_of(w, f), *count = count_of(w, f), *chain = name_of(w, &c);
-	const char *first = is_about(f, "overlay-") ? walk_no_handshake(w) : "";
-	const char *remedy =
-		WALK_TEXT(w, "# to see the rule%s:\n%s", selective ? "" : "s", show_rules(w, &at));
-
-	/* A policy, or the last rule of a zone of firewalld. */
-	if (!selective && !ping &&
-	    (w->agent_away || !walk_port(w) || is_about(f, "overlay-") ||
-	     fact_says(f, "of", "firewalld") || fact_says(f, "of", "UFW")))
-		remedy = WALK_TEXT(
-			w, "%s%s\n%s", walk_ask_agent(w),
-			w->agent_away ? ""
-				      : "\n# names the remedy if the chain drops all such packets",
-			remedy);
-	else if (at.plain && !ping && strcmp(at.family, "bridge") != 0)
+	if (is_of_policy(r))
+		return "# the chain is that of a NetworkPolicy:\nkubectl get networkpolicies -A";
+	if (pass[0])
 		remedy = WALK_TEXT(w,
 				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
-				   remedy, let_pass(w, f, &at));
-	if (!selective)
-		return walk_add(w, result, "firewall", remedy,
-				"%schain %s drops %s: no rule accepts %s%s", first, chain, packet,
-				text_ends(packet, "packet") ? "it" : "them", count);
-	if (!fact_rest(f, "text")[0])
-		return walk_add(w, result, "firewall", remedy, "%srule %llu in chain %s drops %s%s",
-				first, number_of(f), chain, packet, count);
-	return walk_add(w, result, "firewall", remedy, "%sa rule in chain %s drops %s: %s%s", first,
-			chain, packet, fact_rest(f, "text"), count);
+				   remedy, pass);
+	return walk_there(w, r->node, r->place, remedy);
 }
 
-static bool name_doubt(struct walk *w, const struct fact *f)
+/* "rule 12 in chain ip filter FORWARD (set,REJECT) on node 192.168.0.2" */
+static const char *subject_of(struct walk *w, const struct rule *r)
 {
-	const struct chain_place c = chain_with_rule(f);
-	const char *remedy = WALK_TEXT(w, "# to see the rule:\n%s", show_rules(w, &c));
-	const char *others = fact_rest(f, "and");
+	char uses[FACT_VALUE_SIZE] = "", word[FACT_VALUE_SIZE], whole[FACT_VALUE_SIZE];
+	const bool here = r->node == w && strcmp(r->place, "node") == 0;
+	struct text t = TEXT(uses);
+
+	if (text_begins(r->fact->name, "met/")) {
+		text_add(&t, "%s", fact_after(r->fact, "uses", word));
+		fact_unescape(word, strlen(fact_after(r->fact, "comment", word)), whole);
+		if (whole[0])
+			text_add(&t, "%s%.100s", t.len ? ", " : "", TEXT_VALUE(whole));
+	}
+	return WALK_TEXT(w, "%schain %s%s%s%s%s%s",
+			 r->number ? WALK_TEXT(w, "rule %llu in ", r->number) : "",
+			 name_of(w, &r->in), t.len ? " (" : "", uses, t.len ? ")" : "",
+			 here ? "" : " ", here ? "" : walk_where(w, r->node, r->place));
+}
+
+static const char *drops(struct walk *w, const struct rule *r, const char *packets)
+{
+	const char *text = fact_rest(r->fact, "text");
+
+	return WALK_TEXT(w, "%s drops %s%s%s", subject_of(w, r), packets,
+			 !r->number ? ": no rule accepts them"
+			 : text[0]  ? ": "
+				    : "",
+			 text);
+}
+
+/* ---- rules that the packets have met ---- */
+
+/* A counter of iptables-legacy proves something only in the hook where the packet got lost. */
+static bool counts(const struct walk *w, const struct rule *r, bool lost)
+{
+	const struct sighting *s = &w->last;
+
+	if (fact_number(r->fact, "probe"))
+		return false;
+	if (!fact_has(r->fact, "counted"))
+		return r->wrapped || walk_is_followed(w, r->fact);
+	return fact_number(r->fact, "counted") >= MAX(w->n_lost, 1u) &&
+	       (!lost ||
+		(s->node == r->node && strcmp(s->place, r->place) == 0 && s->back == r->back &&
+		 ((r->wrapped && w->n_lost < w->n_sent) ||
+		  (s->wrapped == r->wrapped && fact_says(r->fact, "hook", s->point)))));
+}
+
+/* The first rule that has done this to the packet that is followed, or to its answer. */
+static bool find(struct walk *w, const char *verb, struct fact *f, struct rule *ret)
+{
+	for (struct walk *node = w; node; node = node->far) {
+		for (const char *at = node->facts; facts_next(&at, "met/", f);) {
+			*ret = rule_of(node, f);
+			if (text_begins(f->value, verb) && !(ret->back && w->reset) &&
+			    counts(w, ret, strcmp(verb, "drops") == 0))
+				return true;
+		}
+	}
+	return false;
+}
+
+/* Loden's own tables say why they drop. */
+static bool blame_own(struct walk *w, const struct rule *r, const char *packets)
+{
+	const char *where = walk_where(w, r->node, r->place);
+	char from[WALK_WORD_SIZE];
+
+	walk_word(r->fact, "from", from);
+	if (text_ends(r->in.table, "_seal"))
+		return walk_end(w, "seal", walk_masquerade(w),
+				"Loden drops %s %s, because they would travel in clear: with "
+				"encryption, addresses of pods and of other nodes reach each other "
+				"only through masquerade",
+				packets, where);
+	return walk_end(w, "guard",
+			WALK_TEXT(w,
+				  "# on the node that sends from %s: remove the NAT or the route "
+				  "that does so,\n# or start its agent with --iface=%s",
+				  from, from),
+			"Loden's guard %s drops %s: they come from %s, which no node publishes",
+			where, packets, from);
+}
+
+static bool blame_rule(struct walk *w, const struct rule *r)
+{
+	const char *packets = walk_packets(w, r->back, r->wrapped);
+
+	if (text_begins(r->in.table, "loden") &&
+	    (text_ends(r->in.table, "_seal") || (text_ends(r->in.table, "_peers") && r->wrapped)))
+		return blame_own(w, r, packets);
+	walk_end(w, "firewall", remedy_of(w, r), "%s", drops(w, r, packets));
+	/* Doctor knows UFW, firewalld, and the files that bring a policy back. */
+	if (r->node == w && strcmp(r->place, "node") == 0 &&
+	    (!fact_has(r->fact, "selective") || text_begins(r->in.chain, "ufw")) &&
+	    (r->wrapped || !walk_port(w) || fact_says(r->fact, "hook", "forward")))
+		walk_ask_doctor(
+			w, WALK_TEXT(w, "/%s/%s/%s", r->base.family, r->base.table, r->base.chain));
+	return false;
+}
+
+static const char *new_address(struct walk *w, const struct fact *f)
+{
+	const unsigned port = (unsigned)fact_number(f, "port");
+	char to[WALK_WORD_SIZE];
+
+	walk_word(f, "to", to);
+	return port ? WALK_TEXT(w, "%s port %u", to, port) : arena_strdup(w->a, to);
+}
+
+/* It is the work of Services and host ports. But what is sent to a pod should get there. */
+static bool follow_nat(struct walk *w)
+{
+	const struct sighting *s = &w->diverted;
+	const bool to_pod = w->to_place == PLACE_POD || w->to_place == PLACE_PEER_POD;
+	const char *who = "NAT", *remedy = "", *text;
+	struct fact f;
+	struct rule r;
+
+	if (!s->node || (strcmp(s->place, "target") == 0 && !walk_has_loss(w)))
+		return true;
+	if (find(w, "translates", &f, &r)) {
+		who = hostport_is_table(FW_IP, r.in.table) ? "a host port" : subject_of(w, &r);
+		remedy = remedy_of(w, &r);
+	}
+	text = WALK_TEXT(w, "%s sends the packets to %s", who, new_address(w, &s->fact));
+	if (!to_pod) {
+		w->nat = text;
+		return walk_add(w, HOP_OK, "NAT", "", "%s", text);
+	}
+	if (walk_has_loss(w))
+		return walk_end(w, "NAT", remedy, "%s", text);
+	walk_add(w, HOP_UNKNOWN, "NAT", remedy, "%s. Not known: whether they get to %s from there",
+		 text, w->to);
+	return false;
+}
+
+bool walk_rules(struct walk *w)
+{
+	struct fact f;
+	struct rule r;
+
+	if (walk_has_loss(w) && find(w, "drops", &f, &r))
+		return blame_rule(w, &r);
+	if (!follow_nat(w))
+		return false;
+	if (!walk_has_loss(w) || !w->last.point || strchr(w->last.point, '-') ||
+	    !(find(w, "queues", &f, &r) || find(w, "takes", &f, &r)) ||
+	    !fact_says(&f, "hook", w->last.point))
+		return true;
+	return walk_end(w, "firewall", remedy_of(w, &r),
+			"%s hands %s to a program, and they do not come back", subject_of(w, &r),
+			walk_packets(w, r.back, r.wrapped));
+}
+
+const char *walk_untracked(struct walk *w, const char **ret_remedy)
+{
+	struct fact f;
+	struct rule r;
+
+	if (!find(w, "untracks", &f, &r))
+		return NULL;
+	*ret_remedy = remedy_of(w, &r);
+	return subject_of(w, &r);
+}
+
+bool walk_large_dropped(struct walk *w, unsigned size_bytes)
+{
+	struct fact f;
+
+	for (const char *at = w->facts; facts_next(&at, "met/", &f);) {
+		const struct rule r = rule_of(w, &f);
+
+		if (!text_begins(f.value, "drops") || fact_number(&f, "probe") != WALK_PROBE_FULL)
+			continue;
+		walk_end(w, "size", show(w, &r), "%s",
+			 drops(w, &r, WALK_TEXT(w, "pings of %u bytes", size_bytes)));
+		return true;
+	}
+	return false;
+}
+
+/* ---- rules that were only read ---- */
+
+const char *walk_predict(struct walk *w, bool *ret_sure, const char **ret_remedy)
+{
+	const char *text = NULL;
 	char cause[FACT_VALUE_SIZE];
-
-	if (!number_of(f))
-		return walk_add(w, HOP_UNKNOWN, "firewall", "", "cannot be read: %s", f->value + 2);
-	if (text_begins(fact_after(f, "of", cause), "DNAT:") && hostport_is_table(FW_IP, c.table))
-		return walk_add(w, HOP_UNKNOWN, "firewall",
-				WALK_TEXT(w,
-					  "# its name:\nkubectl get pods -A -o wide | grep -wF %s",
-					  walk_shell(w, cause + 5)),
-				"a host port of the pod %s takes %s", cause + 5, packet_of(w, f));
-	return walk_add(w, HOP_UNKNOWN, "firewall", remedy,
-			"rule %llu in chain %s may %s %s (not known: %s)%s%s", number_of(f),
-			name_of(w, &c), fact_says(f, "may", "divert") ? "divert" : "drop",
-			packet_of(w, f), cause, others[0] ? ". Not known either: " : "", others);
-}
-
-/* Behind a DNAT it is another packet, of which the facts say nothing. */
-bool walk_firewall(struct walk *w)
-{
-	const size_t before = w->ret->n;
-	const char *at = w->facts;
-	struct fact f, last = {0};
-	bool read = false;
-
-	while (facts_next(&at, "firewall/", &f) && !fact_says(&f, "may", "divert")) {
-		const struct chain_place c = chain_of(&f);
-
-		read = true;
-		if (!text_begins(f.value, "drops") || is_about(&f, "ping"))
-			continue;
-		if (has_passed(w) && !is_about(&f, "back/"))
-			return walk_add(w, HOP_OK, "firewall", "",
-					"chain %s drops packets, but a ping passes",
-					name_of(w, &c));
-		if (!blame_chain(w, &f))
-			return false;
-		w->ret->one_way = w->ret->hops[w->ret->n - 1].text;
-		return true;
-	}
-	for (at = w->facts;
-	     !fact_says(&last, "may", "divert") && facts_next(&at, "firewall/", &f);) {
-		const bool drops = text_begins(f.value, "drops");
-
-		if (!drops && !text_begins(f.value, "? "))
-			continue;
-		*(is_about(&f, "ping") ? &w->pings_in_doubt : &w->rule_in_doubt) |=
-			drops || number_of(&f);
-		if (w->ret->n < before + DOUBTS_MAX && strcmp(f.value, last.value) != 0)
-			(drops ? blame_chain : name_doubt)(w, &f);
-		last = f;
-	}
-	return w->ret->n > before ||
-	       walk_add(w, read ? HOP_OK : HOP_UNKNOWN, "firewall", "",
-			read ? "no rule drops it" : "the rules were not read");
-}
-
-/* ---- MTU ---- */
-
-bool walk_mtu(struct walk *w)
-{
-	char under[WALK_WORD_SIZE];
-	unsigned outer, inner;
 	struct fact f;
 
-	if (!walk_fact(w, "route/node", &f))
-		return true;
-	walk_word(&f, "dev", under);
-	outer = (unsigned)fact_number(&f, "mtu");
-	if (!outer)
-		outer = walk_mtu_of(w, under);
-	inner = walk_mtu_of(w, w->dev);
-	if (!outer || !inner || !w->overhead_bytes)
-		return true;
-	if (inner + w->overhead_bytes > outer && walk_fact(w, "probe/full", &f) &&
-	    fact_has(&f, "answer"))
-		return walk_add(
-			w, HOP_OK, "MTU", "",
-			"packets of %u bytes become %u in the overlay, and are cut for %s's "
-			"%u: that is slow",
-			inner, inner + w->overhead_bytes, under, outer);
-	if (inner + w->overhead_bytes > outer)
-		return walk_add(w, HOP_UNKNOWN, "MTU", walk_ask_agent(w),
-				"packets of %u bytes become %u in the overlay, and %s carries %u: "
-				"large packets may be lost",
-				inner, inner + w->overhead_bytes, under, outer);
-	return walk_add(w, HOP_OK, "MTU", "", "%u fits into %s's %u", inner, under, outer);
+	for (const char *at = w->facts; !*ret_sure && facts_next(&at, "firewall/", &f);) {
+		const struct rule r = rule_of(w, &f);
+		const char *packets =
+			text_begins(f.name, "firewall/inbound/")
+				? WALK_TEXT(w, "new connections from %s to %s", w->to, w->from)
+				: walk_packets(w, r.back, r.wrapped);
+
+		if (text_begins(f.value, "drops")) {
+			*ret_sure = true;
+			*ret_remedy = remedy_of(w, &r);
+			text = drops(w, &r, packets);
+		} else if (!text && text_begins(f.value, "? ") && r.number) {
+			*ret_remedy = show(w, &r);
+			text = WALK_TEXT(w, "whether %s %ss %s (it uses %s)", subject_of(w, &r),
+					 fact_says(&f, "may", "divert") ? "divert" : "drop",
+					 packets, fact_after(&f, "of", cause));
+		}
+	}
+	return text;
 }
 
-/* ---- the way back ---- */
-
-bool walk_back(struct walk *w)
+/* The sender is on another node, so this was the way back. */
+bool walk_inbound(struct walk *w)
 {
-	char dev[WALK_WORD_SIZE];
-	struct fact f;
+	const char *remedy = "", *text;
+	bool sure = false;
+	struct fact way, own;
 
-	if (w->to_place == PLACE_NODE || !walk_fact(w, "route/back", &f))
+	if (!walk_fact(w, "way/turned", &way) || !walk_arrived(w))
 		return true;
-	if (fact_number(&f, "error") == EXDEV)
-		return walk_add(w, HOP_ENDS, "back", walk_loosen(w, w->dev),
-				"the kernel drops answers that come in through %s (rp_filter)",
-				w->dev);
-	if (fact_has(&f, "error"))
-		return walk_add(w, HOP_ENDS, "back", "", "the kernel would not deliver answers: %s",
-				f.value);
-	walk_word(&f, "dev", dev);
-	return walk_add(w, HOP_OK, "back", "", "answers through %s go to %s", w->dev, dev);
+	if (walk_fact(w, "probe/own", &own) && fact_has(&own, "reset"))
+		return walk_blame(w, "port", WALK_LISTEN,
+				  WALK_TEXT(w,
+					    "%s refuses connections to port %u from its own node",
+					    w->from, (unsigned)fact_number(&way, "port")),
+				  WALK_WHO_REFUSES);
+	text = walk_predict(w, &sure, &remedy);
+	if (!text)
+		return true;
+	walk_add(w, HOP_UNKNOWN, "firewall", remedy, sure ? "by the rules, %s" : "Not known: %s",
+		 text);
+	w->ret->one_way = sure ? w->ret->hops[w->ret->n - 1].text : NULL;
+	return true;
 }

@@ -93,6 +93,7 @@ void walk_places(struct walk *w)
 	if (facts_next(&(const char *){w->facts}, "network/", &net)) {
 		w->encrypted = fact_has(&net, "encrypted");
 		w->unrouted = fact_has(&net, "unrouted");
+		walk_word(&net, "bridge", w->bridge);
 	}
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from, describe(w, w->from_place, node),
 				 w->to, describe(w, w->to_place, w->node));
@@ -100,6 +101,7 @@ void walk_places(struct walk *w)
 	if (walk_fact(w, "endpoint-of/to", &f) &&
 	    ip_parse(fact_after(&f, "at", at), &(struct ip){{0}}))
 		walk_word(&f, "at", w->node);
+	walk_count(w);
 }
 
 bool walk_is_foreign_source(const struct walk *w)

@@ -27,7 +27,16 @@ bool walk_address(struct walk *w)
 				"this node does not know where %s is, because it does not learn of "
 				"changes in the cluster: %s",
 				w->to, source.value);
-	if (w->to_place == PLACE_NOBODY)
+	if (w->to_place == PLACE_NOBODY && walk_has_loss(w) && walk_answers(w, "probe/near"))
+		return walk_add(
+			w, HOP_ENDS, "address",
+			"# give that machine another address, or the pods another Network",
+			"two networks overlap: %s is in the pods' network, and no node has it, "
+			"but another machine answers this node for it",
+			w->to);
+	/* First see whether anybody answers. */
+	if (w->to_place == PLACE_NOBODY &&
+	    (walk_has_loss(w) || !walk_fact(w, "route/to", &source) || fact_has(&source, "none")))
 		return walk_add(
 			w, HOP_ENDS, "address",
 			WALK_TEXT(w,
@@ -241,19 +250,23 @@ static const char *around(struct walk *w, const char *address)
 }
 
 /* The priority is the end of its name. The rule stays: it may lead to this node's default route. */
+static const char *leave_out(struct walk *w, const struct fact *rule, const char *to)
+{
+	const unsigned n = (unsigned)text_number(rule->name + strlen("rule/"));
+	const char *six = strchr(to, ':') ? "-6 " : "";
+
+	return n ? WALK_TEXT(w,
+			     "# unless it is meant for these packets, leave them out of it:\n"
+			     "ip %srule add to %s lookup main priority %u",
+			     six, around(w, to), n - 1)
+		 : WALK_TEXT(w, "ip %srule", six);
+}
+
 static bool blame_rule(struct walk *w, const struct fact *rule)
 {
-	const char *priority = rule->name + strlen("rule/"), *six = strchr(w->to, ':') ? "-6 " : "";
-	const unsigned n = (unsigned)text_number(priority);
-
-	return walk_add(
-		w, HOP_ENDS, "rule",
-		n ? WALK_TEXT(w,
-			      "# unless it is meant for these packets, leave them out of it:\n"
-			      "ip %srule add to %s lookup main priority %u",
-			      six, around(w, w->to), n - 1)
-		  : WALK_TEXT(w, "ip %srule", six),
-		"the ip rule with priority %s takes the packet away: %s", priority, rule->value);
+	return walk_add(w, HOP_ENDS, "rule", leave_out(w, rule, w->to),
+			"the ip rule with priority %s takes the packet away: %s",
+			rule->name + strlen("rule/"), rule->value);
 }
 
 /* What the kernel answers if the route has such a type. */
@@ -270,10 +283,18 @@ static const char *refusing_type(const struct fact *f)
 	return NULL;
 }
 
+static bool refused_by_type(struct walk *w, const char *type, const char *to)
+{
+	return walk_add(w, HOP_ENDS, "route",
+			WALK_TEXT(w, UNMAKE "ip %sroute show table all type %s match %s",
+				  strchr(to, ':') ? "-6 " : "", type, to),
+			"a route of the type \"%s\" drops all packets to %s", type, to);
+}
+
 static bool has_no_route(struct walk *w, const struct fact *f)
 {
 	static const char *const refusals[] = {"unreachable", "prohibit", "blackhole"};
-	const char *type = refusing_type(f), *six = strchr(w->to, ':') ? "-6 " : "";
+	const char *type = refusing_type(f);
 	char link[WALK_WORD_SIZE];
 	struct fact rule, from;
 
@@ -296,10 +317,7 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 			"would leave in clear",
 			w->overlay, w->to);
 	if (type)
-		return walk_add(w, HOP_ENDS, "route",
-				WALK_TEXT(w, UNMAKE "ip %sroute show table all type %s match %s",
-					  six, type, w->to),
-				"a route of the type \"%s\" drops all packets to %s", type, w->to);
+		return refused_by_type(w, type, w->to);
 	if (w->unrouted && w->to_place == PLACE_PEER_POD)
 		return walk_add(
 			w, HOP_ENDS, "route", "ip route",
@@ -343,6 +361,8 @@ bool walk_route(struct walk *w)
 	char dst[WALK_WORD_SIZE];
 	struct fact f;
 
+	if (walk_fact(w, "route/from", &f) && refusing_type(&f))
+		return refused_by_type(w, refusing_type(&f), w->from);
 	if (!walk_fact(w, "route/to", &f))
 		return walk_add(w, HOP_UNKNOWN, "route", "", "the kernel was not asked");
 	if (fact_has(&f, "none"))
@@ -350,12 +370,38 @@ bool walk_route(struct walk *w)
 	walk_nth(&f, 1, dst);
 	walk_word(&f, "dev", w->dev);
 	walk_word(&f, "via", w->via);
-	if (w->to_place == PLACE_NODE)
-		return walk_add(w, HOP_OK, "route", "", "%s is an address of this node", w->to);
-	if (!leads_there(w))
-		return leads_astray(w, &f);
-	return walk_add(w, HOP_OK, "route", "", "%s%s%s dev %s", dst, w->via[0] ? " via " : "",
-			w->via, w->dev);
+	return leads_there(w) || leads_astray(w, &f);
+}
+
+bool walk_detour(struct walk *w)
+{
+	char dev[WALK_WORD_SIZE], uplink[WALK_WORD_SIZE], table[WALK_WORD_SIZE],
+		dst[WALK_WORD_SIZE];
+	struct fact f, net, rule;
+
+	facts_next(&(const char *){w->facts}, "network/", &net);
+	walk_word(&net, "uplink", uplink);
+	walk_fact(w, w->to_place == PLACE_PEER ? "route/to" : "route/node", &f);
+	walk_word(&f, "dev", dev);
+	walk_word(&f, "table", table);
+	walk_nth(&f, 1, dst);
+	if (fact_has(&f, "none"))
+		return walk_end(w, "route", WALK_TEXT(w, "ip route get %s", w->node),
+				"there is no route to node %s (%s)", w->node,
+				refusing_type(&f) ? refusing_type(&f) : "none");
+	if (!dev[0] || !uplink[0] || strcmp(dev, uplink) == 0)
+		return true;
+	if (strcmp(table, TABLE_MAIN) == 0 || !find_rule(w, "table", table, &rule))
+		return walk_end(w, "route",
+				WALK_TEXT(w, UNMAKE "ip %sroute show %s dev %s",
+					  strchr(dst, ':') ? "-6 " : "", dst, walk_shell(w, dev)),
+				"the route %s takes the packets for node %s to %s, and not to the "
+				"uplink %s. No answer comes",
+				dst, w->node, dev, uplink);
+	return walk_end(w, "rule", leave_out(w, &rule, w->node),
+			"the ip rule with priority %s (table %s) takes the packets for node %s to "
+			"%s, and not to the uplink %s. No answer comes",
+			rule.name + strlen("rule/"), table, w->node, dev, uplink);
 }
 
 /* ---- the next hop ---- */
@@ -363,20 +409,24 @@ bool walk_route(struct walk *w)
 static bool has_neighbour(struct walk *w, const char *ip, const char *mac)
 {
 	/* An entry from before says nothing. */
-	if (strcmp(mac, "silent") == 0 && !walk_was_probed(w))
+	if (strcmp(mac, "silent") == 0 && (!walk_was_probed(w) || !walk_has_loss(w)))
 		return true;
 	if (strcmp(mac, "silent") == 0 && w->to_place == PLACE_POD)
-		return walk_add(w, HOP_ENDS, "neighbour",
-				WALK_TEXT(w,
-					  "# is the address right, and does the pod run?\n"
-					  "kubectl get pods -A -o wide | grep -wF %s",
-					  ip),
-				"nobody answers for %s on %s: no pod has this address", ip, w->dev);
+		return walk_add(
+			w, HOP_ENDS, "neighbour",
+			WALK_TEXT(w,
+				  "# is the address right, and does the pod run?\n"
+				  "kubectl get pods -A -o wide | grep -wF %s",
+				  ip),
+			"nobody answers for %s on %s. Not known: whether a pod has this address",
+			ip, w->dev);
 	if (strcmp(mac, "silent") == 0)
-		return walk_add(w, HOP_ENDS, "neighbour", "",
-				"%s does not answer on %s: it is off, or not in this network", ip,
-				w->dev);
-	return walk_add(w, HOP_OK, "neighbour", "", "%s is at %s", ip, mac);
+		return walk_add(
+			w, HOP_ENDS, "neighbour", "",
+			"%s does not answer on %s. Not known: whether it is off, or in another "
+			"network",
+			ip, w->dev);
+	return true;
 }
 
 bool walk_neighbour(struct walk *w)
@@ -399,7 +449,7 @@ bool walk_neighbour(struct walk *w)
 		return walk_add(w, HOP_ENDS, "neighbour", walk_ask_agent(w),
 				"%s is at %s here, but the node has %s", ip, mac, w->mac);
 	text_copy(w->mac, sizeof(w->mac), mac);
-	return walk_add(w, HOP_OK, "neighbour", "", "%s is at %s", ip, mac);
+	return true;
 }
 
 bool walk_fdb(struct walk *w)
@@ -415,7 +465,7 @@ bool walk_fdb(struct walk *w)
 		return walk_add(w, HOP_ENDS, "FDB", walk_ask_agent(w),
 				"%s sends the packet to %s, but the pod is on %s", w->dev, f.value,
 				w->node);
-	return walk_add(w, HOP_OK, "FDB", "", "%s is at %s", w->mac, f.value);
+	return true;
 }
 
 /* ---- encryption ---- */
@@ -433,7 +483,7 @@ bool walk_handshake(struct walk *w)
 {
 	struct fact f;
 
-	if (w->encrypted && w->to_place == PLACE_PEER)
+	if (w->encrypted && w->to_place == PLACE_PEER && walk_was_probed(w))
 		return walk_add(w, HOP_OK, "clear", "",
 				"packets to the addresses of nodes are not encrypted");
 	if (walk_is(w, "endpoint-of/to", "none"))
@@ -444,4 +494,21 @@ bool walk_handshake(struct walk *w)
 		return true;
 	return walk_add(w, HOP_OK, "handshake", "", "with %s, %u s ago: packets are encrypted",
 			w->node, (unsigned)fact_number(&f, "session"));
+}
+
+/* ---- the way back ---- */
+
+bool walk_back(struct walk *w)
+{
+	struct fact f;
+
+	if (w->to_place == PLACE_NODE || w->to_place == PLACE_ELSEWHERE ||
+	    !walk_fact(w, "route/back", &f) || !fact_has(&f, "error"))
+		return true;
+	if (fact_number(&f, "error") == EXDEV)
+		return walk_add(w, HOP_ENDS, "back", walk_loosen(w, w->dev),
+				"the kernel drops answers that come in through %s (rp_filter)",
+				w->dev);
+	return walk_add(w, HOP_ENDS, "back", "", "the kernel would not deliver answers: %s",
+			f.value);
 }

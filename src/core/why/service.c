@@ -16,7 +16,7 @@ struct service {
 	char port_name[FACT_VALUE_SIZE]; /* "-" = it has no name, or there is no port */
 	char target[FACT_VALUE_SIZE];
 	unsigned port;
-	bool tcp;
+	bool tcp, udp;
 	bool have[IPV__COUNT]; /* the families that count */
 	bool proxied, local;   /* it has an address; its internalTrafficPolicy is Local */
 	char node[FACT_VALUE_SIZE], zone[FACT_VALUE_SIZE]; /* of the sender; "" = not known */
@@ -37,7 +37,7 @@ static bool is_port(const struct fact *f, const char *wanted)
 }
 
 /* One that takes TCP connections, if there is a choice. */
-static bool find_port(struct service *s, const char *wanted)
+static bool find_port(struct service *s, const char *wanted, bool only_udp)
 {
 	const char *at = s->w.facts;
 	bool found = false;
@@ -45,11 +45,13 @@ static bool find_port(struct service *s, const char *wanted)
 
 	while (!s->tcp && facts_next(&at, "port/", &f)) {
 		const bool tcp = strstr(f.name, "/TCP") != NULL;
+		const bool udp = strstr(f.name, "/UDP") != NULL;
 
-		if (!is_port(&f, wanted) || (found && !tcp))
+		if (!is_port(&f, wanted) || (found && !tcp) || (only_udp && !udp))
 			continue;
 		found = true;
 		s->tcp = tcp;
+		s->udp = udp;
 		s->port = (unsigned)text_number(f.name + strlen("port/"));
 		fact_after(&f, "name", s->port_name);
 		fact_after(&f, "target", s->target);
@@ -173,7 +175,8 @@ static size_t take(struct service *s, const struct choice *c, struct service_way
 			continue;
 		s->have[ip_is_v4(&e.ip)] = false;
 		n++;
-		e.port = s->tcp ? (uint16_t)text_number(value_of(&f, "port", value)) : 0;
+		e.udp = s->udp;
+		e.port = s->tcp || s->udp ? (uint16_t)text_number(value_of(&f, "port", value)) : 0;
 		text_copy(e.pod, sizeof(e.pod), value_of(&f, "pod", value));
 		if (ret->n < SERVICE_ENDPOINTS_MAX)
 			ret->of[ret->n++] = e;
@@ -376,7 +379,7 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 	*ret = (struct service_ways){.n = 0};
 	facts_find(facts, thing_format(ask->service, name), &s.fact);
 	fact_after(&s.fact, "selector", s.selector);
-	found = find_port(&s, ask->port);
+	found = find_port(&s, ask->port, ask->udp);
 	describe(&s);
 	if (*fact_after(&s.fact, "alias", value)) {
 		walk_add(&s.w, HOP_UNKNOWN, "alias", WALK_TEXT(&s.w, "getent hosts %s", value),
@@ -384,7 +387,7 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 		return;
 	}
 	if (*ask->port && !found) {
-		no_port(&s, ask->port);
+		no_port(&s, WALK_TEXT(&s.w, "%s%s", ask->port, ask->udp ? "/udp" : ""));
 		return;
 	}
 	if (!has_family(&s, ask->have)) {
@@ -419,45 +422,47 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 	if (*fact_after(&s.fact, "proxy", value))
 		ret->proxy = arena_strdup(a, value);
 	ip_parse(fact_after(&s.fact, ip_is_v4(&ret->of[0].ip) ? "ip4" : "ip6", value), &ret->ip);
-	ret->port = s.tcp && ip_is_set(&ret->ip) ? (uint16_t)s.port : 0;
+	ret->port = (s.tcp || s.udp) && ip_is_set(&ret->ip) ? (uint16_t)s.port : 0;
+}
+
+/* The last hop is where a way ends, or arrives. */
+static void add_way(const char *what, const char *name, const struct why *way, struct arena *a,
+		    struct why *why)
+{
+	const struct hop *last = &way->hops[way->n - 1];
+	struct walk w = {.a = a, .ret = why};
+
+	walk_add(&w, way->result, what, last->remedy, "%s: %s", name, last->text);
+	if (way->caveat)
+		why->caveat = way->caveat;
 }
 
 void service_add_way(const struct service_endpoint *e, const struct why *way, struct arena *a,
+		     struct why *why)
+{
+	char ip[IP_STRLEN];
+
+	add_way("endpoint", e->pod[0] ? e->pod : ip_format(&e->ip, ip), way, a, why);
+}
+
+void service_add_own(const struct why *way, const struct service_ways *ways, struct arena *a,
 		     struct why *why)
 {
 	const struct hop *last = &way->hops[way->n - 1];
 	struct walk w = {.a = a, .ret = why};
 	char ip[IP_STRLEN];
 
-	/* The last hop is where the way ends, or arrives. */
-	if (e->pod[0])
-		walk_add(&w, way->result, "endpoint", last->remedy, "%s: %s", e->pod, last->text);
-	else
-		walk_add(&w, way->result, "endpoint", last->remedy, "%s: %s", ip_format(&e->ip, ip),
-			 last->text);
-}
-
-void service_add_own(const char *facts, const struct service_ways *ways, struct arena *a,
-		     struct why *why)
-{
-	struct walk w = {.facts = facts, .a = a, .ret = why};
-	char ip[IP_STRLEN];
-	struct fact f;
-
 	ip_format(&ways->ip, ip);
-	if (!walk_fact(&w, "connect/service", &f))
-		return;
-	if (fact_has(&f, "answer"))
+	if (way->result == HOP_OK)
 		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, ways->port);
-	else if (why->result == HOP_OK && ways->proxy)
-		walk_add(&w, HOP_ENDS, "Service", "# look at the log of that program on this node",
-			 "%s port %u does not lead to them (%s). Its label "
-			 "service-proxy-name leaves it to %s, not to kube-proxy",
-			 ip, ways->port, f.value, ways->proxy);
+	else if (ways->proxy && strcmp(last->what, "Service") == 0)
+		walk_add(&w, way->result, "Service",
+			 "# look at the log of that program on this node",
+			 "%s port %u does not lead to them. Its label service-proxy-name leaves it "
+			 "to %s, not to kube-proxy",
+			 ip, ways->port, ways->proxy);
 	else if (why->result == HOP_OK)
-		walk_add(&w, HOP_ENDS, "Service",
-			 "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide",
-			 "%s port %u does not lead to them (%s): kube-proxy has not set it up on "
-			 "this node",
-			 ip, ways->port, f.value);
+		add_way("Service",
+			WALK_TEXT(&w, "%s port %u does not lead to them", ip, ways->port), way, a,
+			why);
 }

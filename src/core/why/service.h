@@ -12,7 +12,8 @@
 
 struct service_endpoint {
 	struct ip ip;
-	uint16_t port; /* 0 = it has none that takes TCP connections */
+	uint16_t port; /* 0 = it has none of TCP or UDP */
+	bool udp;
 	char pod[THING_NAME_SIZE];
 };
 
@@ -32,6 +33,7 @@ struct service_ask {
 	const char *port;      /* a number or a name; "" = the first */
 	bool have[IPV__COUNT]; /* the families of the sender */
 	bool elsewhere;	       /* the sender is not on this node */
+	bool udp;	       /* else TCP, if there is a choice */
 };
 
 /* Do nodes use different endpoints? Then service_find() needs the fact "here node NODE [zone ZONE]"
@@ -47,8 +49,8 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 void service_add_way(const struct service_endpoint *e, const struct why *way, struct arena *a,
 		     struct why *why);
 
-/* Adds a hop about the Service's own address. `facts`: "connect/service". */
-void service_add_own(const char *facts, const struct service_ways *ways, struct arena *a,
+/* Adds a hop about the Service's own address. */
+void service_add_own(const struct why *way, const struct service_ways *ways, struct arena *a,
 		     struct why *why);
 
 #endif

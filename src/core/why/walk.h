@@ -21,6 +21,22 @@ enum place {
 
 #define WALK_WORD_SIZE 64
 
+#define WALK_PROBE_FULL 1 /* the number of the probe in full size */
+
+#define WALK_LISTEN "# which ports are open? In the pod, or on the node:\nss -ltun"
+#define WALK_WHO_REFUSES \
+	"whether no program listens there on this address, or a rule there rejects them"
+
+/* A point where the packet was: os/why/watch.h. */
+struct sighting {
+	struct walk *node; /* whose facts say so; NULL = none */
+	const char *place, *point;
+	bool back, wrapped;
+	bool hooked; /* a hook of this place has seen it */
+	char link[WALK_WORD_SIZE];
+	struct fact fact;
+};
+
 struct walk {
 	const char *facts;
 	struct arena *a;
@@ -28,8 +44,15 @@ struct walk {
 	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
 	enum place from_place, to_place;
 	bool agent_away;
-	/* A rule of this node may drop the packets, or pings: silence proves nothing. */
-	bool rule_in_doubt, pings_in_doubt;
+	struct walk *far; /* the way back, as the other node has seen it; NULL = it has not */
+	/* Of the packets that were asked about. */
+	unsigned n_sent, n_lost, followed;
+	struct sighting last, diverted; /* the first sighting with another destination */
+	const char *nat;		/* says where NAT has sent them; NULL = it has not */
+	bool reset;			/* is the answer */
+	bool reached;			/* although no answer came */
+	bool unsure;			/* what is found does not prove that the way ends */
+	char bridge[WALK_WORD_SIZE];	/* of the pods */
 	/* What the agent knows about `to`; "" = nothing. */
 	char subnet[WALK_WORD_SIZE], node[WALK_WORD_SIZE], mac[WALK_WORD_SIZE];
 	char own_mac[WALK_WORD_SIZE]; /* of this node's overlay, as other nodes know it */
@@ -45,6 +68,14 @@ struct walk {
 /* Returns whether the way goes on. `remedy` may be "". */
 bool walk_add(struct walk *w, enum hop_result result, const char *what, const char *remedy,
 	      const char *fmt, ...) _printf_(5, 6);
+/* Ends the way with something that was seen. Returns false. */
+bool walk_end(struct walk *w, const char *what, const char *remedy, const char *fmt, ...)
+	_printf_(4, 5);
+/* The same where the cause was not seen. `open` says what is not known. */
+bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
+		const char *open);
+/* Doctor may have a better remedy for the last hop: struct hop. */
+void walk_ask_doctor(struct walk *w, const char *proof);
 /* A text in the arena, for remedies. */
 #define WALK_TEXT(w, ...) arena_printf((w)->a, __VA_ARGS__)
 /* A name from the facts as one word of a command. */
@@ -55,6 +86,11 @@ const char *walk_loosen(struct walk *w, const char *link);
 bool walk_is(const struct walk *w, const char *name, const char *value);
 /* The remedy if something is missing that the agent sets up. */
 const char *walk_ask_agent(const struct walk *w);
+/* The remedy if only the other node can tell. */
+const char *walk_ask_there(struct walk *w);
+/* Says where to run a remedy, unless that is on this node. */
+const char *walk_there(struct walk *w, const struct walk *node, const char *place,
+		       const char *remedy);
 
 /* The fact; false = it is not there, or not known. */
 bool walk_fact(const struct walk *w, const char *name, struct fact *ret);
@@ -79,29 +115,64 @@ bool walk_route(struct walk *w);
 bool walk_neighbour(struct walk *w);
 bool walk_fdb(struct walk *w);
 bool walk_handshake(struct walk *w);
+bool walk_back(struct walk *w);
+/* False: a rule or a route takes the packets for the other node off the uplink. */
+bool walk_detour(struct walk *w);
 /* "no handshake with node X: " if that is so, else "". */
 const char *walk_no_handshake(struct walk *w);
+/* sent.c: what was sent, and what came of it */
+unsigned walk_port(const struct walk *w); /* that is asked about; 0 = none */
+bool walk_is_udp(const struct walk *w);
+/* The fact about the packets that were asked about. False: none were sent. */
+bool walk_asked(const struct walk *w, struct fact *ret);
+bool walk_was_probed(const struct walk *w);
+bool walk_answers(const struct walk *w, const char *probe);
+/* A program's connection was opened. */
+bool walk_connects(const struct walk *w);
+/* They took the sender's way; an answer came back on it; more than one got none. */
+bool walk_takes_way(const struct walk *w);
+bool walk_arrived(const struct walk *w);
+bool walk_has_loss(const struct walk *w);
+bool walk_sees_wrapped(const struct walk *w);
+bool walk_sender(struct walk *w);
+/* In words: "the answers"; "0.3 ms"; the error in a probe's fact, and who has sent it. */
+const char *walk_packets(struct walk *w, bool back, bool wrapped);
+const char *walk_time(struct walk *w, const struct fact *f);
+const char *walk_error(struct walk *w, const struct fact *f);
+const char *walk_refuser(struct walk *w, const struct fact *f);
+/* seen.c */
+void walk_count(struct walk *w);
+bool walk_is_followed(const struct walk *w, const struct fact *f);
+const char *walk_where(struct walk *w, const struct walk *node, const char *place);
+bool walk_seen(struct walk *w);
 /* pass.c */
-bool walk_firewall(struct walk *w);
-bool walk_mtu(struct walk *w);
-bool walk_back(struct walk *w);
-/* proof.c: what probes have shown */
-/* Ends the way with what was `seen`, and its cause, unless a rule of this node may be that. */
-bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
-		const char *cause);
+bool walk_rules(struct walk *w);
+/* The rule that has kept the packets from conntrack; NULL = none. */
+const char *walk_untracked(struct walk *w, const char **ret_remedy);
+/* True: it has ended the way. */
+bool walk_large_dropped(struct walk *w, unsigned size_bytes);
+/* What the rules that were read say; NULL = nothing. Unless it is sure, it follows "Not known". */
+const char *walk_predict(struct walk *w, bool *ret_sure, const char **ret_remedy);
+bool walk_inbound(struct walk *w);
+/* lost.c. They were last seen as they left a node; on the link to a pod; behind its firewall. */
+bool walk_has_left(const struct walk *w);
+bool walk_is_handed_over(const struct walk *w);
+bool walk_is_delivered(const struct walk *w);
+/* What gets packets before that node can see them; "" = nothing. */
+const char *walk_before_links(struct walk *w, struct walk *node);
+bool walk_lost(struct walk *w);
+/* proof.c */
+bool walk_next_hop(struct walk *w);
 bool walk_underlay(struct walk *w);
 bool walk_overlay(struct walk *w);
+bool walk_mtu(struct walk *w);
 bool walk_size(struct walk *w);
-bool walk_arrival(struct walk *w);
-bool walk_was_probed(const struct walk *w);
-/* A packet went this way, and an answer came back. */
-bool walk_arrived(const struct walk *w);
-/* connect.c: what TCP connections have shown */
-unsigned walk_port(const struct walk *w); /* that is asked about; 0 = none */
-bool walk_connects(const struct walk *w, struct fact *ret);
-bool walk_connection(struct walk *w, const struct fact *f);
-/* The other node answers TCP. */
+/* connect.c */
+/* Remedies. */
+const char *walk_masquerade(const struct walk *w);
+const char *walk_find_pod(struct walk *w, const char *ip);
 bool walk_meets_kubelet(const struct walk *w);
 bool walk_tls(struct walk *w);
+bool walk_arrival(struct walk *w);
 
 #endif

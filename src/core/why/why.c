@@ -3,25 +3,97 @@
 
 #include <string.h>
 
+#include "core/doctor/check.h"
 #include "core/why/walk.h"
+
+typedef bool hop_fn(struct walk *w);
+
+static hop_fn *const tables[] = {walk_address, walk_links,     walk_route, walk_neighbour,
+				 walk_fdb,     walk_handshake, walk_back,  NULL};
+
+static bool pass_all(struct walk *w, hop_fn *const hops[])
+{
+	while (*hops && (*hops)(w))
+		hops++;
+	return !*hops;
+}
+
+/* The other node's tables, on the way back. */
+static bool walk_far(struct walk *w)
+{
+	const struct hop *h;
+
+	if (!w->far || !walk_has_loss(w) || pass_all(w->far, tables) ||
+	    (w->last.node == w && !walk_has_left(w)))
+		return true;
+	h = &w->far->ret->hops[w->far->ret->n - 1];
+	return walk_end(w, h->what, walk_there(w, w->far, "node", h->remedy), "on node %s: %s",
+			w->node, h->text);
+}
+
+/* The lines that begin with "far/", without that; NULL = there are none. */
+static const char *far_facts(const char *facts, struct arena *a)
+{
+	struct text t = {arena_array(a, char, strlen(facts) + 1), strlen(facts) + 1};
+	struct fact f;
+
+	while (facts_next(&facts, "far/", &f))
+		text_add(&t, "%s %s\n", f.name + strlen("far/"), f.value);
+	return t.len ? t.buf : NULL;
+}
 
 void why(const char *facts, struct arena *a, struct why *ret)
 {
-	static bool (*const hops[])(struct walk *w) = {
-		walk_address,	walk_links,    walk_route, walk_neighbour, walk_fdb,
-		walk_handshake, walk_firewall, walk_mtu,   walk_back,	   walk_underlay,
-		walk_overlay,	walk_size,     walk_tls,   walk_arrival,
-	};
+	static hop_fn *const packets[] = {walk_sender, walk_seen,     walk_rules,   walk_far,
+					  walk_lost,   walk_underlay, walk_overlay, walk_mtu,
+					  walk_size,   walk_tls,      walk_inbound, walk_arrival,
+					  NULL};
 	struct walk w = {.facts = facts, .a = a, .ret = ret};
-	size_t i = 0;
+	struct walk far = {.facts = far_facts(facts, a), .a = a, .ret = arena_new(a, struct why)};
 
 	*ret = (struct why){0};
 	walk_places(&w);
-	while (i < ARRAY_SIZE(hops) && hops[i](&w))
-		i++;
-	/* What could not be read does not matter if packets arrive. */
-	if (ret->result == HOP_UNKNOWN && i == ARRAY_SIZE(hops) && walk_arrived(&w))
+	if (far.facts) {
+		w.far = &far;
+		walk_places(&far);
+	}
+	/* What could not be seen does not matter if packets arrive. */
+	if (pass_all(&w, tables) && pass_all(&w, packets) && (walk_arrived(&w) || w.reached))
 		ret->result = HOP_OK;
+	ret->beyond = ret->result != HOP_OK && walk_has_left(&w);
+}
+
+/* Doctor's findings about the way, not those about kubelet or disks. */
+static bool is_about_network(const struct finding *f)
+{
+	static const struct check_group *const groups[] = {
+		&doctor_agent_checks,	&doctor_kernel_checks,	  &doctor_links_checks,
+		&doctor_routing_checks, &doctor_leftovers_checks, &doctor_managers_checks};
+	bool found = strcmp(f->id, "source-silent") == 0;
+
+	for (size_t g = 0; g < ARRAY_SIZE(groups); g++) {
+		for (size_t i = 0; i < groups[g]->n; i++)
+			found |= strcmp(groups[g]->checks[i].id, f->id) == 0;
+	}
+	return found && f->severity != SEVERITY_RISK;
+}
+
+bool why_needs_doctor(const struct why *w)
+{
+	return w->result != HOP_OK && w->n && w->hops[w->n - 1].doctor;
+}
+
+void why_add_findings(struct why *w, const struct findings *found, struct arena *a)
+{
+	struct hop *h = &w->hops[w->n - 1];
+
+	for (const struct finding *f = found->v; f < found->v + found->n; f++) {
+		if (h->doctor[0] ? !strstr(f->proof, h->doctor) || f->severity == SEVERITY_RISK
+				 : !is_about_network(f))
+			continue;
+		h->remedy = arena_printf(a, "# %s [%s]\n%s", f->cause, f->id, f->remedy);
+		return;
+	}
 }
 
 /* The cause first, for people who read one line. */
@@ -36,10 +108,13 @@ static void add_verdict(const struct why *w, struct text *t)
 
 	static_assert(ARRAY_SIZE(words) == HOP__COUNT, "a word for each");
 	for (size_t i = 0; i < w->n && w->result != HOP_OK; i++) {
-		cause = w->hops[i].text;
 		if (w->hops[i].result == w->result)
+			cause = w->hops[i].text;
+		if (cause && w->result == HOP_ENDS)
 			break;
 	}
+	if (w->caveat)
+		text_add(t, "%s\n", w->caveat);
 	if (cause)
 		text_add(t, "%s: %s\n", words[w->result], cause);
 }

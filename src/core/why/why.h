@@ -1,25 +1,30 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WHY_WHY_H
 #define CORE_WHY_WHY_H
-/* Why can two addresses not talk? Follows a packet from hop to hop, as the facts about this node
- * say (model/facts.h), until it arrives or something ends its way.
+/* Why can two addresses not talk? Follows a packet from hop to hop, as the facts say
+ * (model/facts.h), until it arrives or something ends its way. docs/design/why.md has the rules.
  *
  *	way/from 10.244.1.5		the packet; it begins on this node
  *	way/to 10.244.2.7
- *	way/port 8080			if it is about one TCP port
+ *	way/port 8080			if it is about a port; "53 udp"
+ *	way/service yes			`to` is the address of a Service
+ *	way/turned port 8080		the question was about the other direction
  *	holder/…, network/…, saved	os/doctor/pod_network.h
  *	pod/from, pod/to mtu 1450	of their links, as the pods have them
  *	route/…, neighbour/…, fdb/…	os/why/tables.h
+ *	probe/…, connect/to		os/why/probe.h
+ *	seen/…, met/…, between/…	os/why/watch.h
  *	firewall/…			os/why/firewall.h
- *	probe/…				os/why/probe.h
- *	connect/to, tls/node		os/why/connect.h
- *	arp/node			os/why/arp.h
+ *	connect/whole, tls/node		os/why/connect.h
+ *	arp/node, arp/pod		os/why/arp.h
  *	masquerade true			FLANNEL_IPMASQ of subnet.env
  *	agent/problem			of this node, if the agent runs
+ *	far/…				the same from the other node, whose way is the way back
  */
 
 #include "base/arena.h"
 #include "model/facts.h"
+#include "model/finding.h"
 
 enum hop_result {
 	HOP_OK,
@@ -33,6 +38,9 @@ struct hop {
 	const char *what; /* one word: what decides here */
 	const char *text;
 	const char *remedy; /* commands, a line each; "" = none */
+	/* A finding of doctor with this in its proof has a better one; "" = any about the network;
+	 * NULL = none. */
+	const char *doctor;
 };
 
 #define WHY_HOPS_MAX 24
@@ -43,10 +51,16 @@ struct why {
 	size_t n;
 	enum hop_result result; /* HOP_OK: packets arrive */
 	const char *one_way;	/* they do, but what comes from there does not; else NULL */
+	const char *caveat;	/* the packets could not take the sender's way; else NULL */
+	bool beyond;		/* they were last seen as they left a node */
 };
 
 /* The texts are in `a`. */
 void why(const char *facts, struct arena *a, struct why *ret);
+
+/* If the first says so, the second can give the last hop doctor's remedy. */
+bool why_needs_doctor(const struct why *w);
+void why_add_findings(struct why *w, const struct findings *found, struct arena *a);
 
 /* As people read it. */
 void why_report(const struct why *w, struct text *t);

@@ -154,10 +154,15 @@ static void run(collect_fn *const fns[], size_t n, unsigned ms, struct text *all
 
 const char *collect(struct arena *a)
 {
+	return collect_all_within(COLLECT_MS, a);
+}
+
+const char *collect_all_within(unsigned ms, struct arena *a)
+{
 	const size_t size = sizeof(collectors) / sizeof(collectors[0]) * ROOM_BYTES + 1;
 	struct text all = {.buf = arena_array(a, char, size), .size_bytes = size};
 
-	run(collectors, ARRAY_SIZE(collectors), COLLECT_MS, &all);
+	run(collectors, ARRAY_SIZE(collectors), ms, &all);
 	return all.buf;
 }
 

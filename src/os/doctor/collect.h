@@ -22,6 +22,8 @@ typedef void collect_fn(struct text *facts);
 bool collect_enter_node(void);
 /* Returns the facts of all collectors, in `a`. */
 const char *collect(struct arena *a);
+/* The same, as far as they get within `ms`. */
+const char *collect_all_within(unsigned ms, struct arena *a);
 /* Adds the facts of one collector, as far as it gets within `ms`. */
 void collect_within(collect_fn *fn, unsigned ms, struct text *facts);
 /* False: this process is in a pod, and facts about the node's files are unknown. */

@@ -274,6 +274,13 @@ void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, s
 		run_target(t, offset_of(t, rule), p, ret);
 }
 
+const char *legacy_target(const struct legacy_table *t, const struct fw_fate_rule *rule)
+{
+	const struct head h = head_at(t, offset_of(t, rule));
+
+	return ((const struct xt_entry_target *)(const void *)(h.at + h.target))->u.user.name;
+}
+
 uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule)
 {
 	return head_at(t, offset_of(t, rule)).n_packets;

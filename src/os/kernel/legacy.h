@@ -55,6 +55,8 @@ const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char
 					struct arena *a);
 void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, struct fw_packet *p,
 		struct fw_act *ret);
+/* The name of its target; "" = a verdict or a jump. */
+const char *legacy_target(const struct legacy_table *t, const struct fw_fate_rule *rule);
 /* How many have matched the rule so far. */
 uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule);
 

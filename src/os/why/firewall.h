@@ -6,7 +6,7 @@
 #include "model/facts.h"
 #include "model/fw_fate.h"
 
-#define FIREWALL_MS 5000 /* rules that are not read within this time are unknown */
+#define FIREWALL_MS 600 /* rules that are not read within this time are unknown */
 
 /* Adds a list for each of the `n` packets. */
 void firewall_read(const struct fw_question *questions, size_t n, struct text *facts);

@@ -119,6 +119,13 @@ static void look_in(struct search *s, const char *dir)
 		closedir(d);
 }
 
+bool pod_may_enter(void)
+{
+	_cleanup_(file_close) int own = -1;
+
+	return netns_open_own(&own, NULL) == 0 && netns_enter(own, NULL) == 0;
+}
+
 void pod_find(const struct ip *ip, struct pod *ret)
 {
 	_cleanup_(proc_end) DIR *at = NULL;

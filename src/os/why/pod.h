@@ -12,6 +12,8 @@ struct pod {
 	uint32_t mtu_bytes; /* of its end in the pod */
 };
 
+/* False: this process may not enter namespaces. */
+bool pod_may_enter(void);
 /* Close ret->fd. */
 void pod_find(const struct ip *ip, struct pod *ret);
 

@@ -2,188 +2,307 @@
 #include "os/why/probe.h"
 
 #include <errno.h>
+#include <net/ethernet.h>
 #include <netinet/in.h>
-#include <poll.h>
+#include <netpacket/packet.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "os/clock.h"
 #include "os/file.h"
-#include "os/netns.h"
 #include "os/sockaddr.h"
-#include "wire/icmp.h"
 
-#define PROBES_MAX  8
-#define AGAIN_MS    300 /* a packet can get lost */
-#define SMALL_BYTES 64
-#define LARGE_BYTES 65535
-/* No overlay takes a header of zeros for its own, so the other side drops the packet. */
-#define ZERO_BYTES  8
+#define SENDING_MS  200 /* the packets of each probe are spread over this time */
+#define REACTION_MS 20
 
 struct flight {
 	const struct probe *probe;
-	int fd;	    /* -1 = done */
-	int error;  /* of the packet */
-	int unable; /* why nothing could be sent: it says nothing about the way */
-	uint16_t id, n_sent;
-	uint64_t sent_us[PROBE_MS / AGAIN_MS + 1];
-	uint64_t took_us; /* 0 = no answer */
+	struct packet packet;
+	int fd;	      /* -1 = it sends nothing */
+	bool by_link; /* then the answers go to the pod */
+	int error;    /* of a packet */
+	struct ip by; /* who has said so; unset = this kernel */
+	int unable;   /* why nothing could be sent: it says nothing about the way */
+	bool left, refused;
+	unsigned n_sent, n_reactions, dns_error;
+	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
+	uint32_t answered, failed;
 };
 
-/* Errors that hosts on the way report are errors of the socket; packets are never cut. */
-static void configure(int fd, bool v6)
+struct run {
+	const struct probe_way *way;
+	struct watch *watch;
+	struct flight flights[PROBES_MAX];
+	size_t n;
+	struct sockaddr_ll link;
+	uint32_t bridge;
+	struct packet refusal; /* of a wrapped packet */
+};
+
+/* ---- sending ---- */
+
+/* Of a packet from the namespace in which this process is. -errno: it has no route. */
+static int find_source(const struct probe *p, struct ip *ret)
 {
+	union sockaddr_ip address;
+	socklen_t n = sockaddr_fill(&p->to, 9, &address);
+	_cleanup_(file_close) int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	*ret = p->from;
+	if (ip_is_set(ret))
+		return 0;
+	if (connect(fd, &address.any, n) < 0 || getsockname(fd, &address.any, &n) < 0)
+		return -errno;
+	*ret = sockaddr_address(&address);
+	return 0;
+}
+
+/* It is not connected, so errors of other packets are none of its own. Nothing is cut. */
+static void open_raw(const struct run *r, struct flight *f)
+{
+	const bool v6 = !ip_is_v4(&f->packet.to);
 	const int on = 1, whole = IP_PMTUDISC_PROBE;
+	union sockaddr_ip from;
 
 	static_assert(IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "the same for both");
-	if (v6) {
-		setsockopt(fd, IPPROTO_IPV6, IPV6_RECVERR, &on, sizeof(on));
-		setsockopt(fd, IPPROTO_IPV6, IPV6_MTU_DISCOVER, &whole, sizeof(whole));
-		setsockopt(fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
-	} else {
-		setsockopt(fd, IPPROTO_IP, IP_RECVERR, &on, sizeof(on));
-		setsockopt(fd, IPPROTO_IP, IP_MTU_DISCOVER, &whole, sizeof(whole));
-	}
-}
-
-static void finish(struct flight *f, int error)
-{
-	f->error = error;
-	file_close(&f->fd);
-}
-
-static void take_off(struct flight *f, const struct probe *p, uint16_t id)
-{
-	const bool v6 = !ip_is_v4(&p->to);
-	const int icmp = v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP;
-	union sockaddr_ip to, from;
-	socklen_t n = sockaddr_fill(&p->to, p->port, &to);
-
-	*f = (struct flight){.probe = p, .id = id};
-	f->fd = socket(v6 ? AF_INET6 : AF_INET,
-		       (p->port ? SOCK_DGRAM : SOCK_RAW) | SOCK_CLOEXEC | SOCK_NONBLOCK,
-		       p->port ? 0 : icmp);
-	if (f->fd < 0) {
-		f->unable = errno;
+	f->error = -find_source(f->probe, &f->packet.from);
+	if (f->error)
 		return;
-	}
-	configure(f->fd, v6);
-	if (ip_is_set(&p->from) && bind(f->fd, &from.any, sockaddr_fill(&p->from, 0, &from)) < 0) {
+	f->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
+		       f->packet.protocol);
+	if (f->fd < 0 || bind(f->fd, &from.any, sockaddr_fill(&f->packet.from, 0, &from)) < 0) {
 		f->unable = errno;
 		file_close(&f->fd);
 		return;
 	}
-	if (connect(f->fd, &to.any, n) < 0)
-		finish(f, errno);
+	watch_filter(f->fd, r->way, v6 ? packet_header_bytes(v6) : 0);
+	if (v6)
+		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
+	setsockopt(f->fd, v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER,
+		   &whole, sizeof(whole));
 }
 
-static void send_one(struct flight *f)
+static void take_off(struct run *r, const struct probe *p, int pod_fd)
 {
-	static uint8_t buf[LARGE_BYTES];
-	const bool v6 = !ip_is_v4(&f->probe->to);
-	const size_t header = v6 ? 40 : 20; /* of IP */
-	size_t n = (f->probe->size_bytes ? f->probe->size_bytes : SMALL_BYTES) - header;
+	const uint8_t icmp = ip_is_v4(&p->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
+	struct flight *f = &r->flights[r->n];
 
-	if (f->probe->port) {
-		memset(buf, 0, ZERO_BYTES);
-		memcpy(buf + ZERO_BYTES, ICMP_PAYLOAD, strlen(ICMP_PAYLOAD));
-		n = ZERO_BYTES + strlen(ICMP_PAYLOAD);
-	} else {
-		icmp_request(buf, MIN(n, sizeof(buf)), v6, f->id, f->n_sent);
-	}
+	*f = (struct flight){p, .fd = -1, .by_link = p->inside && r->bridge};
+	f->packet = (struct packet){.probe = (uint8_t)r->n++,
+				    .run = watch_run(r->watch),
+				    .from = r->way->from,
+				    .to = p->to,
+				    .protocol = p->protocol ? p->protocol : icmp,
+				    .to_port = p->port};
+	/* Other ports than the last run's, which conntrack may still know. */
+	f->packet.from_port =
+		(uint16_t)(PACKET_PORTS + PROBE_PACKETS_MAX * arc4random_uniform(128));
+	if (f->by_link)
+		f->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	else if (watch_enter(p->inside ? pod_fd : -1)) /* a socket stays where it was opened */
+		open_raw(r, f);
+	watch_enter(-1);
+}
+
+static void send_one(const struct run *r, struct flight *f)
+{
+	static uint8_t buf[65535];
+	const size_t skip = f->by_link ? 0 : packet_header_bytes(!ip_is_v4(&f->packet.to));
+	struct packet p = f->packet;
+	union sockaddr_ip to;
+	const socklen_t n_to = sockaddr_fill(&p.to, 0, &to);
+	size_t n;
+
+	p.number = (uint8_t)f->n_sent;
+	p.from_port += p.number;
+	n = packet_write(r->way, &p, f->probe->size_bytes, buf) - skip;
 	f->sent_us[f->n_sent++] = clock_us();
-	if (send(f->fd, buf, n, MSG_NOSIGNAL) < 0)
-		finish(f, errno);
+	if (sendto(f->fd, buf + skip, n, 0,
+		   f->by_link ? (const struct sockaddr *)&r->link : &to.any,
+		   f->by_link ? sizeof(r->link) : n_to) >= 0)
+		return;
+	f->error = errno;
+	f->failed |= 1u << p.number;
 }
 
-static void receive(struct flight *f)
+/* ---- answers ---- */
+
+static void answer(struct flight *f, const struct packet *p)
 {
-	static uint8_t buf[LARGE_BYTES];
-	uint16_t seq;
+	if ((p->kind != PACKET_ANSWER && p->kind != PACKET_RESET) || p->number >= f->n_sent ||
+	    (!f->packet.probe && !ip_eq(&p->from, &f->packet.to)))
+		return;
+	if (!f->answered)
+		f->took_us = MAX(clock_us() - f->sent_us[p->number], 1);
+	f->refused |= p->kind == PACKET_RESET;
+	if (p->kind == PACKET_RESET && !f->packet.probe) {
+		f->failed |= 1u << p->number;
+	} else {
+		f->answered |= 1u << p->number;
+	}
+	f->dns_error = p->dns_error;
+}
+
+static void on_link(void *arg, const struct packet *p, const struct nl_link *link, bool leaves)
+{
+	struct run *r = arg;
+	struct flight *f = &r->flights[p->probe];
+
+	if (p->probe >= r->n)
+		return;
+	if (p->kind == PACKET_ERROR && p->wrapped) {
+		r->refusal = *p;
+	} else if (p->kind == PACKET_ERROR) {
+		f->error = p->error;
+		f->by = p->from;
+		f->failed |= 1u << p->number;
+	} else if (p->kind == PACKET_REQUEST) {
+		f->left |= leaves;
+	} else if (p->kind == PACKET_REACTION) {
+		f->n_reactions += !leaves && r->bridge && link->master == r->bridge;
+	} else if (p->probe ? !leaves
+			    : f->by_link && leaves && link->master == r->bridge &&
+				      ip_eq(&p->to, &r->way->from)) {
+		answer(f, p);
+	}
+}
+
+/* IPv6 gives a socket no header. */
+static void receive(const struct run *r, struct flight *f)
+{
+	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : packet_header_bytes(true);
+	uint8_t buf[PACKET_HEAD_BYTES];
+	union sockaddr_ip from = {0};
+	struct packet p;
 	ssize_t n;
 
-	while (f->fd >= 0) {
-		n = recv(f->fd, buf, sizeof(buf), 0);
-		if (n < 0 && (errno == EAGAIN || errno == EINTR))
-			return;
-		if (n < 0) {
-			finish(f, errno);
-		} else if (!f->probe->port &&
-			   icmp_is_answer(buf, (size_t)n, !ip_is_v4(&f->probe->to), f->id, &seq) &&
-			   seq < f->n_sent) {
-			f->took_us = MAX(clock_us() - f->sent_us[seq], 1);
-			finish(f, 0);
-		}
+	while ((n = recvfrom(f->fd, buf + skip, sizeof(buf) - skip, 0, &from.any,
+			     &(socklen_t){sizeof(from)})) >= 0) {
+		p = (struct packet){.from = sockaddr_address(&from),
+				    .to = f->packet.from,
+				    .protocol = f->packet.protocol};
+		if (skip)
+			packet_write_header(&p, (size_t)n, buf);
+		if (packet_read(r->way, buf, skip + (size_t)n, &p) && p.probe == f->packet.probe &&
+		    watch_takes(r->watch, &p))
+			answer(f, &p);
 	}
 }
 
-/* Waits until `end_us`, or until all have an answer. False: they have. */
-static bool wait_until(struct flight *flights, size_t n, uint64_t end_us)
+static uint32_t all_of(const struct flight *f)
 {
-	struct pollfd p[PROBES_MAX];
+	return UINT32_MAX >> (PROBE_PACKETS_MAX - f->probe->n_packets);
+}
+
+/* One answer is enough for those that only help to understand the first. */
+static bool is_done(const struct flight *f)
+{
+	if (f->fd < 0 || (f->packet.probe && (f->answered || f->failed)))
+		return true;
+	return f->probe->mute ? f->n_sent : (f->answered | f->failed) == all_of(f);
+}
+
+static void fly(struct run *r)
+{
+	const uint64_t start_ms = clock_ms();
 	bool waits = true;
 
-	while (waits && clock_us() < end_us) {
-		waits = false;
-		for (size_t i = 0; i < n; i++) {
-			p[i] = (struct pollfd){.fd = flights[i].fd, .events = POLLIN};
-			/* Silence is what a UDP port says if all is well. */
-			waits |= flights[i].fd >= 0 && !flights[i].probe->port;
+	for (uint64_t ms = 0; waits && ms < PROBE_MS; ms = clock_ms() - start_ms) {
+		struct pollfd fds[PROBES_MAX];
+		uint64_t next_ms = PROBE_MS;
+
+		for (size_t i = 0; i < r->n; i++) {
+			struct flight *f = &r->flights[i];
+			const unsigned gap_ms = SENDING_MS / f->probe->n_packets;
+
+			fds[i] = (struct pollfd){f->by_link ? -1 : f->fd, POLLIN};
+			if (is_done(f) || f->n_sent == f->probe->n_packets)
+				continue;
+			if (f->n_sent * gap_ms <= ms)
+				send_one(r, f);
+			next_ms = MIN(next_ms, (uint64_t)f->n_sent * gap_ms);
 		}
-		if (waits && poll(p, n, (int)((end_us - clock_us()) / 1000) + 1) > 0) {
-			for (size_t i = 0; i < n; i++)
-				receive(&flights[i]);
+		watch_wait(r->watch, fds, r->n, next_ms > ms ? (unsigned)(next_ms - ms) : 0,
+			   on_link, r);
+		waits = false;
+		for (size_t i = 0; i < r->n; i++) {
+			if (fds[i].revents)
+				receive(r, &r->flights[i]);
+			waits |= !is_done(&r->flights[i]);
 		}
 	}
-	return waits;
+	for (uint64_t end_ms = clock_ms() + REACTION_MS; r->bridge && clock_ms() < end_ms;)
+		watch_wait(r->watch, NULL, 0, REACTION_MS, on_link, r);
 }
 
 static void add_fact(struct flight *f, struct text *facts)
 {
-	const struct probe *p = f->probe;
+	char value[FACT_VALUE_SIZE], buf[IP_STRLEN];
+	struct text t = TEXT(value);
 
+	file_close(&f->fd);
 	if (f->unable)
-		facts_unknown(facts, p->name, strerror(f->unable));
+		text_add(&t, "? %s", strerror(f->unable));
 	else if (f->took_us)
-		facts_add(facts, p->name, "answer %llu", (unsigned long long)f->took_us);
+		text_add(&t, "%s %llu", f->answered ? "answer" : "refused",
+			 (unsigned long long)f->took_us);
 	else if (f->error)
-		facts_add(facts, p->name, "error %d %s", f->error, strerror(f->error));
+		text_add(&t, "error %d %s", f->error, strerror(f->error));
 	else
-		facts_add(facts, p->name, "silent");
-	finish(f, 0);
+		text_add(&t, "%s", f->left || !f->packet.probe ? "silent" : "? it has not left");
+	if (ip_is_set(&f->by))
+		text_add(&t, " by %s", ip_format(&f->by, buf));
+	if (!f->packet.probe && f->n_sent)
+		text_add(&t, " packets %u which %x", f->n_sent, f->answered);
+	if (f->refused && f->packet.probe)
+		text_add(&t, " reset");
+	if (f->n_reactions)
+		text_add(&t, " reactions %u", f->n_reactions);
+	if (f->dns_error)
+		text_add(&t, " rcode %u", f->dns_error);
+	facts_add(facts, f->probe->name, "%s", value);
 }
 
-void probe_run(const struct probe *probes, size_t n, int pod_fd, struct text *facts)
+/* ---- */
+
+static void join_bridge(struct run *r, const struct probe_sender *sender, struct text *facts)
 {
-	struct flight flights[PROBES_MAX];
-	uint64_t start_us = clock_us();
-	int own_fd = -1;
+	struct mac to;
+	const int code = own_add_link(watch_own(r->watch), sender->bridge, &to);
 
-	assert(n <= PROBES_MAX);
-	if (pod_fd >= 0 && netns_open_own(&own_fd, NULL) < 0)
-		pod_fd = -1;
-	/* A socket stays in the namespace where it was opened. */
-	for (size_t i = 0; i < n; i++) {
-		bool inside = probes[i].inside && pod_fd >= 0 && netns_enter(pod_fd, NULL) == 0;
+	if (code < 0) {
+		facts_unknown(facts, "probe/link", strerror(-code));
+		return;
+	}
+	r->bridge = sender->bridge;
+	r->link = (struct sockaddr_ll){AF_PACKET,
+				       htons(ip_is_v4(&r->way->to) ? ETH_P_IP : ETH_P_IPV6),
+				       (int)watch_own(r->watch)->ifindex, .sll_halen = ETH_ALEN};
+	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
+}
 
-		take_off(&flights[i], &probes[i], (uint16_t)(getpid() + (int)i));
-		if (inside && netns_enter(own_fd, NULL) < 0)
-			_exit(3);
-	}
-	facts_add(facts, "probe/from", "%s", pod_fd >= 0 ? "pod" : "node");
-	for (unsigned again = 1; again * AGAIN_MS <= PROBE_MS; again++) {
-		for (size_t i = 0; i < n; i++) {
-			if (flights[i].fd >= 0)
-				send_one(&flights[i]);
-		}
-		if (!wait_until(flights, n,
-				start_us + (again + 1) * AGAIN_MS > PROBE_MS
-					? start_us + PROBE_MS * 1000
-					: start_us + again * AGAIN_MS * 1000))
-			break;
-	}
+bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+	       const struct probe_sender *sender, struct text *facts)
+{
+	struct run r = {.way = way, .watch = w};
+	char buf[IP_STRLEN];
+
+	assert(n >= 1 && n <= PROBES_MAX);
+	if (sender->pod_fd < 0 && sender->bridge)
+		join_bridge(&r, sender, facts);
+	facts_add(facts, "probe/from", "%s",
+		  sender->pod_fd >= 0 ? "pod"
+		  : r.bridge	      ? "link"
+				      : "node");
 	for (size_t i = 0; i < n; i++)
-		add_fact(&flights[i], facts);
-	file_close(&own_fd);
+		take_off(&r, &probes[i], sender->pod_fd);
+	fly(&r);
+	for (size_t i = 0; i < n; i++)
+		add_fact(&r.flights[i], facts);
+	if (r.refusal.error)
+		facts_add(facts, "probe/port", "error %d %s by %s", r.refusal.error,
+			  strerror(r.refusal.error), ip_format(&r.refusal.from, buf));
+	return r.flights[0].answered == all_of(&r.flights[0]);
 }

@@ -3,19 +3,31 @@
 #define OS_WHY_PROBE_H
 /* Sends probes and waits for their answers, all at the same time, for PROBE_MS at most:
  *
- *	probe/node answer 312
+ *	probe/from pod
+ *	connect/to answer 312 packets 32 which fffffffe
+ *	probe/to error 113 No route to host by 192.168.0.254
  *	probe/overlay silent
- *	probe/port error 111 Connection refused
+ *	probe/node ? it has not left this node
  *
- * The number after "answer" is the time in µs. An error is what the kernel says, or a host on the
- * way. */
+ * The number after "answer" or "refused" is the time in µs; "which" has a bit for each packet that
+ * got one. An error is what the kernel says, or a host on the way. The first probe has an answer if
+ * its sender gets it. For the others it is enough that it reaches a link of this node.
+ *
+ * "probe/from": who has sent what should take the sender's way. That is the "pod", a "link" of our
+ * own on its bridge, or this "node". */
 
-#include "model/facts.h"
-#include "model/probe.h"
+#include "os/why/watch.h"
 
-#define PROBE_MS 1000
+#define PROBE_MS WATCH_ANSWERS_MS
 
-/* `pod_fd`: the network namespace of the pod, -1 = unknown: then this node sends all. */
-void probe_run(const struct probe *probes, size_t n, int pod_fd, struct text *facts);
+struct probe_sender {
+	int pod_fd;	 /* its network namespace; -1 = it cannot be entered */
+	uint32_t bridge; /* then: its bridge; 0 = this node sends all */
+	struct mac next; /* of the pod on that bridge that gets the packets; unset = none */
+};
+
+/* Returns whether each packet of the first probe got an answer. */
+bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+	       const struct probe_sender *sender, struct text *facts);
 
 #endif

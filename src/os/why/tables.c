@@ -243,12 +243,14 @@ static void add_forwarding(struct reader *r, bool v6, const struct nl_route *in)
 
 	if (v6) {
 		collect_file(r->facts, "/proc/sys/net/ipv6/conf/all/forwarding");
+		collect_file(r->facts, "/proc/sys/net/bridge/bridge-nf-call-ip6tables");
 		return;
 	}
 	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/forwarding",
 		 link_name(in->oif, link));
 	collect_file(r->facts, path);
 	collect_file(r->facts, "/proc/sys/net/ipv4/ip_forward");
+	collect_file(r->facts, "/proc/sys/net/bridge/bridge-nf-call-iptables");
 }
 
 static void add_masquerade(struct reader *r)
@@ -336,7 +338,7 @@ static void add_port(struct reader *r, const char *name, uint32_t ifindex)
 
 static void read_way(struct reader *r, const struct tables_ends *ends)
 {
-	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from};
+	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from, .mark = ends->mark};
 	struct nl_lookup_packet back = {.to = ends->from, .from = ends->to};
 	struct nl_route in, out;
 	struct mac mac;
@@ -377,6 +379,18 @@ void tables_read_local(const struct ip *ip, struct text *facts)
 struct ip tables_source(const struct ip *to)
 {
 	return route_to(to).src;
+}
+
+struct mac tables_mac(const struct ip *ip, uint32_t ifindex)
+{
+	static struct reader r;
+	struct neighbours n = {.ip = *ip};
+
+	if (nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, NULL) < 0)
+		return n.entry.mac;
+	look(&r, OBJECT_NEIGH, ifindex, &n);
+	nlsock_close(&r.sock);
+	return n.entry.mac;
 }
 
 void tables_read(const struct tables_ends *ends, struct text *facts)

@@ -24,12 +24,15 @@ struct tables_ends {
 	bool by_mac;	/* the overlay finds that node by a MAC address */
 	/* The links that lead to the two pods, if they are on this node; 0 = not known. */
 	uint32_t from_port, to_port;
+	uint32_t mark; /* of the packets, by which rules can choose their route */
 };
 
 /* Is it an address of this node? "local/10.244.1.5 no" */
 void tables_read_local(const struct ip *ip, struct text *facts);
 /* The address from which this node would send packets to `to`; unset = there is no route. */
 struct ip tables_source(const struct ip *to);
+/* Of a neighbour on a link; unset = it is not known. */
+struct mac tables_mac(const struct ip *ip, uint32_t ifindex);
 void tables_read(const struct tables_ends *ends, struct text *facts);
 
 #endif

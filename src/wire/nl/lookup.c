@@ -24,5 +24,7 @@ bool nl_lookup_ask(struct nl_buf *b, const struct nl_lookup_packet *p, uint32_t 
 		nl_put_u32(b, RTA_IIF, p->iif);
 	if (p->oif)
 		nl_put_u32(b, RTA_OIF, p->oif);
+	if (p->mark)
+		nl_put_u32(b, RTA_MARK, p->mark);
 	return nl_end(b);
 }

@@ -12,6 +12,7 @@ struct nl_lookup_packet {
 	/* Ask for the route as it is in the table, not for what follows from it (Linux 4.13; older
 	 * kernels ignore it). */
 	bool match;
+	uint32_t mark;
 };
 
 /* False: the message does not fit. The answer is one RTM_NEWROUTE, or an error that says why the

@@ -51,72 +51,82 @@ static void test_peer(void **state)
 	assert_false(ip_is_set(&p.node));
 }
 
+#define TO_POD                                                     \
+	"way/from 10.244.1.5\nway/to 10.244.2.7\nprobe/from pod\n" \
+	"route/from unicast 10.244.1.0/24 dev cni0\n"              \
+	"route/to unicast 10.244.2.0/24 dev flannel.1\n"           \
+	"route/node unicast 192.168.0.0/24 dev eth0 src 192.168.0.1\n"
+
+/* Rules are read only for what could not be watched. */
 static void test_firewall(void **state)
 {
 	struct fw_question p[WHY_ASK_PASSES];
 
 	(void)state;
 	assert_int_equal(why_ask_firewall(known, p), 0);
-	assert_int_equal(
-		why_ask_firewall(
-			with("way/from 10.244.1.5\nway/to 10.244.2.7\n"
-			     "route/from unicast 10.244.1.0/24 dev cni0\n"
-			     "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"
-			     "route/node unicast 192.168.0.0/24 dev eth0 src 192.168.0.1\n"),
-			p),
-		5);
+	assert_int_equal(why_ask_firewall(with(TO_POD "probe/to answer 7\n"), p), 0);
+	assert_int_equal(why_ask_firewall(with(TO_POD "probe/to silent\ntraced/node yes\n"), p), 0);
+	assert_int_equal(why_ask_firewall(with(TO_POD "probe/to silent\n"), p), 4);
 	assert_int_equal(p[0].packet.hook, FW_HOOK_FORWARD);
 	assert_string_equal(p[0].packet.iif, "cni0");
 	assert_string_equal(p[0].packet.oif, "flannel.1");
-	assert_int_equal(p[1].packet.hook, FW_HOOK_FORWARD);
 	assert_string_equal(p[1].packet.iif, "flannel.1");
-	assert_string_equal(p[1].packet.oif, "cni0");
 	assert_true(ip_eq(&p[1].packet.saddr, &p[0].packet.daddr));
-	assert_int_equal(fw_packet_port(&p[2].packet, true), p[0].packet.port);
-	assert_int_equal(p[3].packet.hook, FW_HOOK_OUTPUT);
-	assert_int_equal(p[3].packet.port, 8472);
-	assert_string_equal(p[3].packet.oif, "eth0");
-	assert_true(ip_is_set(&p[3].packet.saddr));
+	assert_int_equal(fw_packet_port(&p[1].packet, true), p[0].packet.port);
+	assert_int_equal(p[2].packet.hook, FW_HOOK_OUTPUT);
+	assert_int_equal(p[2].packet.port, 8472);
+	assert_string_equal(p[2].packet.oif, "eth0");
+	assert_int_equal(p[3].packet.hook, FW_HOOK_INPUT);
+	/* Nobody can look into the packets of this overlay. */
+	assert_int_equal(why_ask_firewall(with(TO_POD "probe/to silent\ntraced/node yes\n"
+						      "seen/there/node/out/flannel.1 which 1\n"),
+					  p),
+			 2);
 	assert_int_equal(
-		why_ask_firewall(
-			with("way/from 10.244.1.5\nway/to 10.244.2.7\nprobe/to silent\n"
-			     "probe/node silent\nprobe/full silent\nprobe/own silent\n"
-			     "route/from unicast 10.244.1.0/24 dev cni0\n"
-			     "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"
-			     "route/node unicast 192.168.0.0/24 dev eth0 src 192.168.0.1\n"),
-			p),
-		13);
-	assert_string_equal(p[4].group, "ping-answer");
-	assert_int_equal(fw_packet_kind(&p[3].packet), 8);
-	assert_int_equal(fw_packet_kind(&p[4].packet), 0);
+		why_ask_firewall(with(TO_POD "probe/to answer 7\nway/turned port 53 udp\n"), p), 1);
+	assert_int_equal(p[0].packet.port, 53);
+	assert_int_equal(p[0].packet.protocol, 17);
+	assert_string_equal(p[0].packet.oif, "cni0");
 	assert_int_equal(why_ask_firewall(with("way/from 192.168.0.1\nway/to 192.168.0.2\n"
+					       "probe/to silent\n"
 					       "route/from local 192.168.0.1/32 dev lo\n"
 					       "route/to unicast 192.168.0.0/24 dev eth0\n"),
 					  p),
 			 2);
 	assert_int_equal(p[0].packet.hook, FW_HOOK_OUTPUT);
-	assert_string_equal(p[0].packet.iif, "");
-	assert_int_equal(why_ask_firewall(with("way/from 10.244.1.5\nway/to 192.168.0.1\n"
-					       "route/from unicast 10.244.1.0/24 dev cni0\n"
-					       "route/to local 192.168.0.1/32 dev lo\n"),
-					  p),
-			 2);
-	assert_int_equal(p[0].packet.hook, FW_HOOK_INPUT);
 }
 
-/* "name address port size", a line each */
+static void test_way(void **state)
+{
+	struct probe_way way;
+
+	(void)state;
+	why_ask_way("network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50\n"
+		    "way/from 10.244.1.5\nway/to 10.244.2.7\nway/port 53 udp\n",
+		    &way);
+	assert_true(way.protocol == 17 && way.port == 53);
+	assert_true(way.wrap.protocol == 17 && way.wrap.port == 8472 && way.wrap.bytes == 50);
+	why_ask_way("network/10.244.0.0/16 wireguard port 51820 encrypted overhead 80\n"
+		    "way/from 10.244.1.5\nway/to 10.244.2.7\n",
+		    &way);
+	assert_true(!way.protocol && !way.wrap.bytes);
+	assert_int_equal(why_ask_mark("seen/there/node/prerouting-end packets 3 mark 7\n"), 7);
+	assert_int_equal(why_ask_mark(known), 0);
+}
+
+/* "name address port size packets", a line each */
 static const char *probes(const char *more)
 {
 	static char said[1000];
-	struct probe p[WHY_ASK_PROBES];
+	struct probe p[PROBES_MAX];
 	struct text t = TEXT(said);
 	char buf[IP_STRLEN];
 	size_t n = why_ask_probes(with(more), p);
 
 	said[0] = '\0';
 	for (size_t i = 0; i < n; i++)
-		text_add(&t, "%s %s %u %u\n", p[i].name, ip_format(&p[i].to, buf), p[i].port,
-			 p[i].size_bytes);
+		text_add(&t, "%s %s %u %u %u\n", p[i].name, ip_format(&p[i].to, buf), p[i].port,
+			 p[i].size_bytes, p[i].n_packets);
 	return said;
 }
 
@@ -126,9 +136,15 @@ static void test_probes(void **state)
 	assert_string_equal(
 		probes("way/from 10.244.1.5\nway/to 10.244.2.7\nlink/flannel.1 up mtu 1450\n"
 		       "route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1\n"),
-		"probe/port 192.168.0.2 8472 0\nprobe/to 10.244.2.7 0 0\n"
-		"probe/own 10.244.1.5 0 0\nprobe/node 192.168.0.2 0 0\n"
-		"probe/overlay 10.244.2.0 0 0\nprobe/full 10.244.2.0 0 1450\n");
+		"probe/to 10.244.2.7 0 0 32\nprobe/full 10.244.2.0 0 1450 3\n"
+		"probe/overlay 10.244.2.0 0 0 3\nprobe/node 192.168.0.2 0 0 3\n"
+		"probe/port 192.168.0.2 8472 0 3\n");
+	/* As many as there can be. */
+	assert_string_equal(probes(TO_POD "way/port 80\nway/turned port 81\n"),
+			    "connect/to 10.244.2.7 80 0 32\nprobe/full 10.244.2.0 0 0 3\n"
+			    "probe/overlay 10.244.2.0 0 0 3\nprobe/node 192.168.0.2 0 0 3\n"
+			    "probe/like 10.244.2.0 9 0 3\nprobe/port 192.168.0.2 8472 0 3\n"
+			    "probe/to 10.244.2.7 0 0 3\nprobe/own 10.244.1.5 81 0 3\n");
 	/* Nothing is sent where it could go anywhere. */
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 10.244.2.7\n"
 				   "route/to unicast default via 192.168.0.254 dev eth0\n"),
@@ -136,15 +152,15 @@ static void test_probes(void **state)
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 10.244.1.6\n"
 				   "holder/10.244.1.6 ours subnet 10.244.1.0/24\n"
 				   "route/to unicast 10.244.1.0/24 dev cni0\n"),
-			    "probe/to 10.244.1.6 0 0\nprobe/near 10.244.1.6 0 0\n");
+			    "probe/to 10.244.1.6 0 0 32\nprobe/near 10.244.1.6 0 0 3\n");
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 192.168.0.2\n"
 				   "route/to unicast 192.168.0.0/24 dev eth0\n"),
-			    "probe/to 192.168.0.2 0 0\n");
+			    "probe/to 192.168.0.2 0 0 3\n");
 	/* Outside, others may know the node, but not the pod. */
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 203.0.113.9\n"
 				   "holder/203.0.113.9 none\n"
 				   "route/to unicast default via 192.168.0.254 dev eth0\n"),
-			    "probe/to 203.0.113.9 0 0\nprobe/near 203.0.113.9 0 0\n");
+			    "probe/to 203.0.113.9 0 0 3\nprobe/near 203.0.113.9 0 0 3\n");
 }
 
 /* "address link"; "" = it does not ask */
@@ -194,17 +210,17 @@ static void test_connections(void **state)
 	struct why_ask_tcp ask;
 
 	(void)state;
-	assert_true(
-		why_ask_port(with("way/from 10.244.1.5\nway/to 10.244.2.7\nway/port 80\n"), &ask));
+	assert_true(why_ask_port(with(TO_POD "way/port 80\nconnect/to answer 7\n"), &ask));
 	assert_int_equal(ask.port, 80);
-	assert_false(why_ask_port(with("way/from 10.244.1.5\nway/to 10.244.2.7\n"), &ask));
-	/* Nobody outside of the cluster. */
-	assert_false(why_ask_port(with("way/from 10.244.1.5\nway/to 10.0.0.1\nway/port 80\n"
-				       "holder/10.0.0.1 none\n"),
-				  &ask));
+	assert_false(why_ask_port(with(TO_POD "way/port 80\nconnect/to silent\n"), &ask));
+	assert_true(why_ask_port(with(TO_POD "way/port 80\nway/service yes\nconnect/to silent\n"),
+				 &ask));
+	assert_false(why_ask_port(with(TO_POD "way/port 53 udp\nconnect/to answer 7\n"), &ask));
+	assert_false(why_ask_port(with(TO_POD "probe/to answer 7\n"), &ask));
 	assert_string_equal(kubelet("way/from 10.244.1.5\nway/to 192.168.0.2\n"), "192.168.0.2");
-	assert_string_equal(kubelet("way/from 10.244.1.5\nway/to 10.244.2.7\nprobe/to silent\n"),
+	assert_string_equal(kubelet(TO_POD "probe/to silent\nseen/there/node/out/eth0 which 1\n"),
 			    "192.168.0.2");
+	assert_string_equal(kubelet(TO_POD "probe/to silent\n"), ""); /* they have not left */
 	/* Not if all is well, and no other machine. */
 	assert_string_equal(kubelet("way/from 10.244.1.5\nway/to 10.244.2.7\nprobe/from pod\n"
 				    "probe/to answer 7\n"),
@@ -221,6 +237,7 @@ int main(void)
 		cmocka_unit_test(test_here),	    cmocka_unit_test(test_peer),
 		cmocka_unit_test(test_firewall),    cmocka_unit_test(test_probes),
 		cmocka_unit_test(test_connections), cmocka_unit_test(test_arp),
+		cmocka_unit_test(test_way),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

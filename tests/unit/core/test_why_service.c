@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 /* The report, if the way to the one endpoint ends so, and the Service's own address answers so. */
-static const char *report(enum hop_result way, const char *own)
+static const char *report(enum hop_result way, enum hop_result own)
 {
 	static char said[1000];
 	struct service_ways ways = {.of = {{.port = 8080, .pod = "cart-1"}}, .n = 1, .port = 80};
@@ -27,7 +27,10 @@ static const char *report(enum hop_result way, const char *own)
 	service_add_way(&ways.of[0], &one, &arena, &why);
 	ways.of[0].pod[0] = '\0'; /* written by hand */
 	service_add_way(&ways.of[0], &one, &arena, &why);
-	service_add_own(own, &ways, &arena, &why);
+	service_add_own(&(struct why){.hops = {{own, "Service", "kube-proxy has no rule", ""}},
+				      .n = 1,
+				      .result = own},
+			&ways, &arena, &why);
 	why_report(&why, &TEXT(said));
 	arena_fini(&arena);
 	return said;
@@ -37,18 +40,16 @@ static const char *report(enum hop_result way, const char *own)
 
 static void ways_and_own_address(void **state _unused_)
 {
-	assert_string_equal(report(HOP_OK, "connect/service answer 312\n"),
+	assert_string_equal(report(HOP_OK, HOP_OK),
 			    "Service shop/cart\n"
 			    "ok    endpoint   cart-1: 10.244.2.7 says something\n" REMEDY
 			    "ok    endpoint   10.244.2.7: 10.244.2.7 says something\n" REMEDY
 			    "ok    Service    10.96.0.7 port 80 leads to them\n");
-	assert_non_null(
-		strstr(report(HOP_OK, "connect/service refused\n"),
-		       "ENDS  Service    10.96.0.7 port 80 does not lead to them (refused): "
-		       "kube-proxy has not set it up"));
+	assert_non_null(strstr(report(HOP_OK, HOP_ENDS),
+			       "ENDS  Service    10.96.0.7 port 80 does not lead to them: "
+			       "kube-proxy has no rule"));
 	/* If the endpoints do not answer, it says nothing about kube-proxy. */
-	assert_null(strstr(report(HOP_ENDS, "connect/service refused\n"), "kube-proxy"));
-	assert_null(strstr(report(HOP_OK, ""), "port 80"));
+	assert_null(strstr(report(HOP_ENDS, HOP_ENDS), "kube-proxy"));
 }
 
 int main(void)

@@ -7,6 +7,7 @@ unit_wire = [
 	'gojson',
 	'history',
 	'icmp',
+	'why',
 	'metrics',
 	'netconf',
 	'nodes',

@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/cli/way.h"
+
+#include <net/if.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "core/why/ask.h"
+#include "os/clock.h"
+#include "os/doctor/agent.h"
+#include "os/doctor/collect.h"
+#include "os/doctor/handshakes.h"
+#include "os/doctor/pod_network.h"
+#include "os/doctor/route.h"
+#include "os/file.h"
+#include "os/why/arp.h"
+#include "os/why/connect.h"
+#include "os/why/firewall.h"
+#include "os/why/pod.h"
+#include "os/why/probe.h"
+#include "os/why/tables.h"
+
+#define FACTS_SIZE (512u << 10)
+#define WATCH_MS   30000
+
+struct text way_begin(const struct way *way, struct arena *a)
+{
+	struct text facts = {.buf = arena_array(a, char, FACTS_SIZE), .size_bytes = FACTS_SIZE};
+
+	pod_network_ask(&way->from, &facts);
+	tables_read_local(&way->from, &facts);
+	pod_network_ask(&way->to, &facts);
+	tables_read_local(&way->to, &facts);
+	return facts;
+}
+
+bool way_is_here(const struct ip *ip, const struct text *facts)
+{
+	char buf[IP_STRLEN];
+
+	return why_ask_is_here(facts->buf, ip_format(ip, buf));
+}
+
+/* ---- what both ends read ---- */
+
+struct ends {
+	struct tables_ends tables;
+	struct pod from, to;
+	uint32_t from_bridge, to_bridge; /* of a pod on this node that was not found; else 0 */
+};
+
+static void close_ends(struct ends *e)
+{
+	file_close(&e->from.fd);
+	file_close(&e->to.fd);
+}
+
+/* Returns the bridge of a pod on this node that was not found; else 0. */
+static uint32_t add_pod(const char *name, const struct ip *ip, struct pod *pod, struct text *facts)
+{
+	if (!way_is_here(ip, facts) || route_link_with(ip))
+		return 0;
+	pod_find(ip, pod);
+	if (pod->port)
+		facts_add(facts, name, "mtu %u", pod->mtu_bytes);
+	return pod->fd < 0 ? route_to(ip).oif : 0;
+}
+
+static void find_ends(const struct way *way, struct ends *e, struct text *facts)
+{
+	const char *udp = way->udp ? " udp" : "";
+	struct why_ask_peer peer;
+	char buf[IP_STRLEN];
+
+	*e = (struct ends){{way->from, way->to}, {.fd = -1}, {.fd = -1}};
+	facts_add(facts, "way/from", "%s", ip_format(&way->from, buf));
+	facts_add(facts, "way/to", "%s", ip_format(&way->to, buf));
+	if (way->turned)
+		facts_add(facts, "way/turned", way->port ? "port %u%s" : "yes", way->port, udp);
+	else if (way->port)
+		facts_add(facts, "way/port", "%u%s", way->port, udp);
+	if (way->service)
+		facts_add(facts, "way/service", "yes");
+	agent_ask("facts\n", facts);
+	why_ask_peer(facts->buf, &peer);
+	if (peer.link[0]) {
+		handshakes_of("endpoint-of/to", peer.link, &way->to, facts);
+		why_ask_peer(facts->buf, &peer);
+	}
+	e->tables.node = peer.node;
+	e->tables.by_mac = peer.by_mac;
+	text_copy(e->tables.link, sizeof(e->tables.link), peer.link);
+	e->from_bridge = add_pod("pod/from", &way->from, &e->from, facts);
+	e->to_bridge = add_pod("pod/to", &way->to, &e->to, facts);
+	e->tables.from_port = e->from.port;
+	e->tables.to_port = e->to.port;
+}
+
+static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
+{
+	struct watch_ask ask = {.pod_fd = e->from.fd, .target_fd = e->to.fd, .ms = PROBE_MS};
+
+	why_ask_way(facts->buf, &ask.way);
+	ask.links[0] = route_to(&e->tables.to).oif;
+	ask.links[1] = route_to(&e->tables.from).oif;
+	ask.links[2] = ip_is_set(&e->tables.node) ? route_to(&e->tables.node).oif : 0;
+	ask.links[3] = e->from.port;
+	ask.links[4] = e->to.port;
+	return ask;
+}
+
+/* The kernel remembers the MAC address of a pod that is gone. */
+static void ask_for_pod(const struct ip *ip, uint32_t bridge, struct text *facts)
+{
+	char link[IF_NAMESIZE];
+
+	if (bridge && if_indextoname(bridge, link))
+		arp_ask("arp/pod", ip, link, facts);
+}
+
+/* ---- the end that sends ---- */
+
+static bool send_probes(const struct ends *e, const struct probe *probes, size_t n, bool unseen,
+			struct text *facts)
+{
+	const struct watch_ask ask = watch_of(e, facts);
+	struct probe_sender sender = {e->from.fd, unseen ? e->from_bridge : 0};
+	struct watch *w;
+	bool all;
+
+	if (sender.bridge && sender.bridge == e->to_bridge) {
+		sender.next = tables_mac(&e->tables.to, sender.bridge);
+		sender.bridge = mac_is_set(&sender.next) ? sender.bridge : 0;
+	}
+	w = watch_begin(&ask);
+	all = probe_run(w, &ask.way, probes, n, &sender, facts);
+	watch_end(w, !all, facts);
+	return all;
+}
+
+static void ask_more(const struct ends *e, struct text *facts)
+{
+	struct fw_question passes[WHY_ASK_PASSES];
+	char link[LINK_NAME_SIZE];
+	struct why_ask_tcp ask;
+	struct ip node;
+
+	if (why_ask_port(facts->buf, &ask))
+		connect_tcp("connect/whole", &ask.to, ask.port, e->from.fd, facts);
+	if (why_ask_kubelet(facts->buf, &ask))
+		connect_tls("tls/node", &ask.to, ask.port, facts);
+	if (why_ask_arp(facts->buf, &node, link))
+		arp_ask("arp/node", &node, link, facts);
+	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
+}
+
+/* Reads the tables, sends probes if they lead there, and reads the tables again: by then the kernel
+ * knows which neighbours answer. */
+void way_gather(const struct way *way, struct text *facts)
+{
+	_cleanup_(close_ends) struct ends e;
+	struct probe probes[PROBES_MAX];
+	size_t n, before;
+	bool unseen;
+
+	find_ends(way, &e, facts);
+	unseen = e.from_bridge && (!collect_sees_node() || !pod_may_enter());
+	if (unseen)
+		facts_add(facts, "pod/unseen", "yes");
+	before = facts->len;
+	tables_read(&e.tables, facts);
+	n = why_ask_probes(facts->buf, probes);
+	if (n) {
+		facts->len = before;
+		facts->buf[before] = '\0';
+		if (!send_probes(&e, probes, n, unseen, facts))
+			ask_for_pod(&way->to, e.to_bridge, facts);
+		e.tables.mark = why_ask_mark(facts->buf);
+		tables_read(&e.tables, facts);
+	}
+	if (e.tables.link[0])
+		handshakes_of("handshake/to", e.tables.link, &way->to, facts);
+	if (n)
+		ask_more(&e, facts);
+}
+
+/* ---- the other end ---- */
+
+static const char *head_of(const struct way *way, char ret[FACT_NAME_SIZE])
+{
+	char from[IP_STRLEN], to[IP_STRLEN];
+
+	return fact_name(ret, "watched %s %s %u%s\n", ip_format(&way->from, from),
+			 ip_format(&way->to, to), way->port, way->udp ? " udp" : "");
+}
+
+void way_watch(const struct way *way, struct arena *a)
+{
+	const struct way back = {way->to, way->from, way->port, way->udp};
+	const uint64_t end_ms = clock_ms() + WATCH_MS;
+	struct pollfd input = {STDIN_FILENO, POLLIN};
+	struct text facts = way_begin(&back, a);
+	_cleanup_(close_ends) struct ends e;
+	char line[FACT_NAME_SIZE];
+	struct watch_ask ask;
+	struct watch *w;
+
+	find_ends(&back, &e, &facts);
+	ask = watch_of(&e, &facts);
+	ask.way.from = way->from;
+	ask.way.to = way->to;
+	ask.target_fd = ask.pod_fd;
+	ask.pod_fd = -1;
+	ask.receives = true;
+	ask.ms = WATCH_MS;
+	w = watch_begin(&ask);
+	puts("watching");
+	fflush(stdout);
+	for (uint64_t now_ms; (now_ms = clock_ms()) < end_ms;) {
+		watch_wait(w, &input, 1, (unsigned)(end_ms - now_ms), NULL, NULL);
+		if (input.revents) /* "end", or the end */
+			break;
+	}
+	watch_end(w, true, &facts);
+	if (!strstr(facts.buf, "\nseen/back/"))
+		ask_for_pod(&way->to, e.from_bridge, &facts);
+	tables_read(&e.tables, &facts);
+	/* A watch that has ended too early proves nothing. */
+	if (clock_ms() < end_ms)
+		printf("%s%swatched all\n", head_of(way, line), facts.buf);
+}
+
+void way_add_far(const struct way *way, const char *outputs, struct text *facts)
+{
+	char head[FACT_NAME_SIZE];
+	const char *at = strstr(outputs, head_of(way, head));
+	const char *end = at ? strstr(at, "\nwatched ") : NULL;
+	struct fact f;
+
+	if (!end || !text_begins(end, "\nwatched all\n"))
+		return;
+	for (at += strlen(head); at < end && facts_next(&at, "", &f);)
+		facts_add(facts, FACT_NAME("far/%s", f.name), "%s", f.value);
+}

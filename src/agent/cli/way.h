@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_CLI_WAY_H
+#define AGENT_CLI_WAY_H
+/* Gathers the facts about the way between two addresses (core/why/why.h): reads, sends and
+ * watches what core/why/ask.h asks for. */
+
+#include "base/arena.h"
+#include "base/text.h"
+#include "model/ip.h"
+
+struct way {
+	struct ip from, to;
+	uint16_t port; /* 0 = none: pings */
+	bool udp, service;
+	bool turned; /* the question was about the other direction; the port is one of `from` */
+};
+
+/* Begins the facts with where the two addresses are. */
+struct text way_begin(const struct way *way, struct arena *a);
+bool way_is_here(const struct ip *ip, const struct text *facts);
+/* way->from is on this node. */
+void way_gather(const struct way *way, struct text *facts);
+
+/* For the node of way->to: prints "watching", watches until the standard input has a line or ends,
+ * and prints what it has seen. */
+void way_watch(const struct way *way, struct arena *a);
+/* Adds those of the outputs of way_watch() that are about this way. */
+void way_add_far(const struct way *way, const char *outputs, struct text *facts);
+
+#endif

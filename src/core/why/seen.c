@@ -1,0 +1,187 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Where the packets and their answers were seen. The story follows one of them: the first that got
+ * no answer. */
+#include <string.h>
+
+#include "core/why/walk.h"
+
+/* In the order of a packet. One that a place sends to itself comes in after it went out. */
+static const char *const points[] = {
+	"wrapped-in",
+	"wrapped-prerouting",
+	"wrapped-prerouting-end",
+	"wrapped-input",
+	"wrapped-input-end",
+	"wrapped-forward",
+	"wrapped-forward-end",
+	"in",
+	"prerouting",
+	"prerouting-end",
+	"forward",
+	"forward-end",
+	"input",
+	"input-end",
+	"output",
+	"output-end",
+	"postrouting",
+	"postrouting-end",
+	"out",
+	"wrapped-output",
+	"wrapped-output-end",
+	"wrapped-postrouting",
+	"wrapped-postrouting-end",
+	"wrapped-out",
+};
+#define POINT_OUTPUT 14
+
+static uint32_t which(const struct fact *f)
+{
+	char word[WALK_WORD_SIZE];
+	uint32_t bits = 0;
+
+	walk_word(f, "which", word);
+	for (const char *at = word; text_hex_digit(*at) >= 0; at++)
+		bits = bits << 4 | (uint32_t)text_hex_digit(*at);
+	return bits;
+}
+
+bool walk_is_followed(const struct walk *w, const struct fact *f)
+{
+	return fact_has(f, "which") ? which(f) >> w->followed & 1 : w->n_lost == w->n_sent;
+}
+
+void walk_count(struct walk *w)
+{
+	struct fact f;
+
+	walk_asked(w, &f);
+	w->n_sent = (unsigned)MIN(fact_number(&f, "packets"), (uint64_t)32);
+	for (unsigned i = w->n_sent; i-- > 0;) {
+		if (which(&f) >> i & 1)
+			continue;
+		w->n_lost++;
+		w->followed = i;
+	}
+}
+
+const char *walk_where(struct walk *w, const struct walk *node, const char *place)
+{
+	if (strcmp(place, "node") != 0)
+		return WALK_TEXT(w, "in the pod %s", strcmp(place, "pod") == 0 ? w->from : w->to);
+	return node == w ? "on this node" : WALK_TEXT(w, "on node %s", w->node);
+}
+
+/* ---- one place, in one direction ---- */
+
+struct leg {
+	struct sighting at;
+	char said[600];
+	size_t n;
+	bool traced;
+};
+
+/* Notes what NAT has done since the last sighting. */
+static void add_change(struct walk *w, struct leg *l, const struct fact *f)
+{
+	const struct fact *before = &l->at.fact;
+	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
+	struct text said = TEXT_MORE(l->said);
+	const unsigned port = (unsigned)fact_number(f, "port");
+
+	walk_word(f, "from", from);
+	walk_word(f, "to", to);
+	if (!fact_says(before, "from", from))
+		text_add(&said, " (now from %s)", from);
+	if (fact_says(before, "to", to) && (l->at.back || fact_number(before, "port") == port))
+		return;
+	text_add(&said, " (now to %s)", to);
+	if (l->at.back || w->diverted.node)
+		return;
+	w->diverted = l->at;
+	w->diverted.fact = *f;
+}
+
+static bool follows_on(const struct leg *l, const struct fact *f, const char *point, bool on_link)
+{
+	/* Without a number it can be any packet of ours, also one of an earlier run. */
+	if (!fact_has(f, "which"))
+		return l->n;
+	/* Only a bridge passes a packet on without a hook. Else a filter has turned it aside. */
+	return !on_link || !l->n || l->at.hooked || !l->traced || fact_has(&l->at.fact, "on") ||
+	       strcmp(l->at.point, "in") != 0 ||
+	       (strcmp(point, "in") == 0 && !text_ends(f->name, "/lo"));
+}
+
+static void add_sighting(struct walk *w, struct leg *l, const char *point, const struct fact *f)
+{
+	const bool wrapped = text_begins(point, "wrapped-");
+	const char *plain = point + (wrapped ? strlen("wrapped-") : 0);
+	const char *link = strstr(strstr(f->name, l->at.place), point) + strlen(point);
+	const bool on_link = strcmp(plain, "in") == 0 || strcmp(plain, "out") == 0;
+	struct text said = TEXT_MORE(l->said);
+
+	if (!follows_on(l, f, plain, on_link))
+		return;
+	text_add(&TEXT(l->at.link), "%.*s", on_link ? (int)strcspn(link + 1, "/") : 0, link + 1);
+	if (on_link && !text_ends(l->said, " lo"))
+		text_add(&said, "%s%s", said.len ? ", " : "", l->at.link);
+	else if (text_ends(plain, "-end") && !wrapped)
+		text_add(&said, "%s%.*s", said.len ? ", " : "", (int)strcspn(plain, "-"), plain);
+	if (on_link && wrapped)
+		text_add(&said, " (wrapped)");
+	if (l->n++ && !wrapped && !l->at.wrapped)
+		add_change(w, l, f);
+	l->at.point = plain;
+	l->at.wrapped = wrapped;
+	l->at.fact = *f;
+	l->at.hooked |= !on_link;
+}
+
+static void follow_leg(struct walk *w, struct sighting at)
+{
+	const char *way = at.back ? "back" : "there";
+	const char *list = WALK_TEXT(w, "seen/%s/%s/", way, at.place);
+	struct leg l = {at, .traced = walk_is(at.node, WALK_TEXT(w, "traced/%s", at.place), "yes")};
+	struct fact f;
+	const size_t first =
+		walk_fact(at.node, WALK_TEXT(w, "%sout/lo", list), &f) ? POINT_OUTPUT : 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(points); i++) {
+		const char *point = points[(first + i) % ARRAY_SIZE(points)];
+
+		for (const char *facts = at.node->facts; facts_next(&facts, list, &f);) {
+			const char *name = f.name + strlen(list);
+
+			if (text_begins(name, point) && strchr("/", name[strlen(point)]) &&
+			    walk_is_followed(w, &f))
+				add_sighting(w, &l, point, &f);
+		}
+	}
+	if (!l.n)
+		return;
+	if (at.back && fact_has(&l.at.fact, "reset") && walk_asked(w, &f) &&
+	    !fact_has(&f, "silent")) {
+		w->reset = true;
+		return;
+	}
+	w->last = l.at;
+	if (l.said[0])
+		walk_add(w, HOP_OK, way, "", "%s: %s", walk_where(w, at.node, at.place), l.said);
+}
+
+bool walk_seen(struct walk *w)
+{
+	struct walk *end = w->far ? w->far : w;
+	const struct sighting places[] = {
+		{w, "pod"}, {w, "node"}, {w->far, "node"}, {end, "target"}};
+	const size_t n = ARRAY_SIZE(places);
+
+	for (size_t i = 0; i < 2 * n; i++) {
+		struct sighting at = places[i < n ? i : 2 * n - 1 - i];
+
+		at.back = i >= n;
+		if (at.node)
+			follow_leg(w, at);
+	}
+	return true;
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_WHY_IMPL_H
+#define OS_WHY_IMPL_H
+/* What the files behind os/why/watch.h share. Their functions that begin and end are called in
+ * the namespace of the place. */
+
+#include "os/kernel/legacy.h"
+#include "os/kernel/nlsock.h"
+#include "os/why/watch.h"
+#include "wire/why/trace.h"
+
+#define LIMIT_WATCH_LINKS   300 /* a flood passes all ports of a bridge */
+#define WATCH_LEGACY_TABLES 5
+
+/* Packets about which the same is to be said. */
+struct tally {
+	struct tally *next;
+	const char *name, *words;
+	unsigned n;
+	uint32_t which;
+	const struct trace *rule; /* to be described; may be NULL */
+	struct packet first;
+	struct trace *hook; /* at whose beginning they were; may be NULL */
+};
+
+/* A packet that is in a hook. */
+struct traced {
+	uint32_t id;
+	struct packet packet;
+	int hook; /* -1 = of another family */
+	char base[NFT_NAME_SIZE];
+	struct trace first; /* of our chain in this hook */
+};
+
+struct place {
+	struct watch *watch;
+	const char *name;
+	int fd; /* of the namespace; -1 = this node's */
+	int links_fd;
+	struct nlsock route, nft, trace;
+	int marked;				  /* 0 or -errno */
+	bool lost;				  /* sightings */
+	struct nl_link *links[LIMIT_WATCH_LINKS]; /* that packets have passed */
+	size_t n_links;
+	struct traced traced[64];
+	size_t n_traced;
+	struct tally *tallies;
+	struct legacy_table legacy[WATCH_LEGACY_TABLES];
+	const char *counters;
+};
+
+struct watch {
+	struct watch_ask ask;
+	struct own own;
+	uint8_t run;	   /* PACKET_RUNS = no request has come yet */
+	uint64_t first_ms; /* when that has come from another node; 0 = it has not */
+	bool late;
+	char table[FW_NAME_SIZE];
+	struct place places[3];
+	size_t n_places, n_tallies;
+	struct arena arena;
+	uint8_t rx[NLSOCK_RX_BYTES], trace_rx[NLSOCK_RX_BYTES];
+};
+
+/* watch.c */
+const struct nl_link *watch_link(struct place *p, uint32_t ifindex);
+bool watch_is_back(const struct packet *packet);
+/* Begins the words of a tally with the packet's addresses. */
+void watch_describe(const struct packet *packet, struct text *words);
+/* NULL: there are too many. `numbered`: packet->number is known. */
+struct tally *watch_count(struct place *p, const char *name, const char *words,
+			  const struct packet *packet, bool numbered);
+/* Writes a fact under a name that no other has. */
+void watch_add(struct text *facts, const char *name, const char *value);
+
+/* marks.c: the trace */
+void marks_begin(struct place *p);
+void marks_read(struct place *p);
+/* "drops", or NULL if the rule has decided nothing. Adds the rest of its fact to `words`. */
+const char *marks_describe(struct place *p, const struct trace *t, struct text *words);
+
+/* counters.c: iptables-legacy, the kernel's counters of losses, conntrack */
+void counters_begin(struct place *p);
+void counters_end(struct place *p, struct text *facts);
+
+/* between.c */
+void between_read(struct place *p, struct text *facts);
+
+#endif

@@ -1,0 +1,260 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/why/own.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "os/clock.h"
+#include "os/file.h"
+#include "os/kernel/nlsock.h"
+#include "os/netns.h"
+#include "wire/nft/msg.h"
+#include "wire/nft/put.h"
+#include "wire/nl/pod.h"
+
+#define TABLE	  "loden_why_"
+#define LINK	  "vethwhy" /* rules and network managers take it for a pod's */
+#define DIGITS	  7
+#define UP_MS	  500
+#define FOUND_MAX 32
+
+/* A bridge takes the lowest address of its ports, so these are high ones. */
+static struct mac mac_of(uint32_t number, uint8_t end)
+{
+	return (struct mac){{0xfe, 0xff, (uint8_t)(0xf0 | end), (uint8_t)(number >> 16),
+			     (uint8_t)(number >> 8), (uint8_t)number}};
+}
+
+/* -1 = its run goes on. */
+static int lock(uint32_t number)
+{
+	struct sockaddr_un name = {.sun_family = AF_UNIX};
+	int fd = socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	snprintf(name.sun_path + 1, sizeof(name.sun_path) - 1, TABLE "%07x", number);
+	if (fd >= 0 && bind(fd, (struct sockaddr *)&name, sizeof(name)) < 0)
+		file_close(&fd);
+	return fd;
+}
+
+/* ---- sweeping ---- */
+
+struct sweep {
+	uint32_t own; /* the run that has ended for sure; 0 = none */
+	struct nft_table tables[FOUND_MAX];
+	uint32_t links[FOUND_MAX];
+	size_t n_tables, n_links;
+};
+
+/* The number in a name, if its run has ended; else 0. */
+static uint32_t ended(const struct sweep *s, const char *name, const char *prefix, const char *end)
+{
+	_cleanup_(file_close) int fd = -1;
+	uint32_t number = 0;
+
+	if (!text_begins(name, prefix))
+		return 0;
+	name += strlen(prefix);
+	for (size_t i = 0; i < DIGITS; i++) {
+		if (text_hex_digit(*name) < 0)
+			return 0;
+		number = number * 16 + (uint32_t)text_hex_digit(*name++);
+	}
+	if (strcmp(name, end) != 0 || (number != s->own && (fd = lock(number)) < 0))
+		return 0;
+	return number;
+}
+
+static int on_table(void *arg, const struct nl_msg *m)
+{
+	struct sweep *s = arg;
+	struct nft_table *t = &s->tables[s->n_tables];
+	struct nft_msg msg;
+
+	if (s->n_tables < FOUND_MAX && nft_msg_decode_any(m, &msg) && msg.type == NFT_IS_TABLE &&
+	    !msg.table.owned && ended(s, msg.table.name, TABLE, "")) {
+		t->family = msg.table.family;
+		s->n_tables += text_copy(t->name, sizeof(t->name), msg.table.name);
+	}
+	return 0;
+}
+
+static int on_link(void *arg, const struct nl_msg *m)
+{
+	struct sweep *s = arg;
+	struct nl_link l;
+	struct mac mac;
+
+	if (nl_link_decode(m, &l) != 0 || l.kind != NL_LINK_VETH || s->n_links == FOUND_MAX)
+		return 0;
+	mac = mac_of(ended(s, l.name, LINK, "a"), 0);
+	if (text_begins(l.name, LINK) && mac_eq(&l.mac, &mac))
+		s->links[s->n_links++] = l.ifindex;
+	return 0;
+}
+
+static void sweep(uint32_t own)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_buf b = NL_REQUEST;
+	struct sweep s = {.own = own};
+	struct nl_ack ack;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && nl_link_dump(&b, nlsock_seq(&sock)))
+		nlsock_dump(&sock, &b, on_link, &s, NULL);
+	for (size_t i = 0; i < s.n_links; i++) {
+		b.len = 0;
+		nl_pod_del(&b, s.links[i], nlsock_seq(&sock));
+		nlsock_request(&sock, &b, NULL, NULL, &ack);
+	}
+	nlsock_close(&sock);
+	b.len = 0;
+	if (nlsock_open(&sock, NETLINK_NETFILTER, rx, NULL) == 0 &&
+	    nft_msg_get_tables(&b, nlsock_seq(&sock)))
+		nlsock_dump(&sock, &b, on_table, &s, NULL);
+	for (size_t i = 0; i < s.n_tables; i++) {
+		struct nft_batch t;
+
+		b.len = 0;
+		t = nft_batch_begin(&b, nlsock_seq(&sock), 0);
+		nft_put_del_table(&t, &s.tables[i]);
+		if (nft_batch_end(&t))
+			nlsock_transact(&sock, &b, &ack, NULL);
+	}
+	nlsock_close(&sock);
+}
+
+void own_sweep(void)
+{
+	sweep(0);
+}
+
+/* ---- a run ---- */
+
+/* A session of its own keeps the terminal's signals away. Nobody waits for its output. */
+static void tidy_up(uint32_t number, int alive, const int places[2])
+{
+	char byte;
+
+	setsid();
+	for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++)
+		close(fd);
+	while (read(alive, &byte, 1) < 0 && errno == EINTR)
+		;
+	sweep(number);
+	for (size_t i = 0; i < 2; i++) {
+		if (places[i] >= 0 && netns_enter(places[i], NULL) == 0)
+			sweep(number);
+	}
+	_exit(0);
+}
+
+void own_begin(struct own *o, const int places[2])
+{
+	int ends[2];
+
+	*o = (struct own){.number = arc4random_uniform((1u << 4 * DIGITS) - 1) + 1};
+	if (pipe2(ends, O_CLOEXEC) < 0 || (o->pid = fork()) < 0)
+		abort();
+	close(ends[o->pid == 0]);
+	if (o->pid == 0)
+		tidy_up(o->number, ends[0], places);
+	o->alive = ends[1];
+}
+
+void own_claim(struct own *o)
+{
+	assert(o->n_locks < (int)ARRAY_SIZE(o->locks));
+	o->locks[o->n_locks++] = lock(o->number);
+}
+
+void own_end(struct own *o)
+{
+	close(o->alive);
+	waitpid(o->pid, NULL, 0);
+	while (o->n_locks)
+		file_close(&o->locks[--o->n_locks]);
+}
+
+void own_table_name(const struct own *o, char ret[FW_NAME_SIZE])
+{
+	snprintf(ret, FW_NAME_SIZE, TABLE "%07x", o->number);
+}
+
+/* ---- the link ---- */
+
+static int keep_link(void *ret, const struct nl_msg *m)
+{
+	return MIN(nl_link_decode(m, ret), 0);
+}
+
+/* Sends what is in `b`, and empties it. */
+static int request(struct nlsock *s, struct nl_buf *b, struct nl_link *ret)
+{
+	struct nl_ack ack;
+	const int r = nlsock_request(s, b, ret ? keep_link : NULL, ret, &ack);
+
+	b->len = 0;
+	return r;
+}
+
+static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t bridge, uint32_t *ret)
+{
+	const uint64_t end_ms = clock_ms() + UP_MS;
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port = {0};
+	int r;
+
+	nl_pod_add_veth(&b, v, nlsock_seq(s));
+	r = request(s, &b, NULL);
+	if (r < 0)
+		return r;
+	*ret = if_nametoindex(v->pod_name);
+	nl_link_begin(&b, RTM_NEWLINK, 0, *ret, IFF_UP | IFF_NOARP, nlsock_seq(s));
+	nl_end(&b);
+	/* The bridge takes nothing from a port until the kernel has noticed its carrier. */
+	for (r = request(s, &b, NULL); r == 0 && !port.operational; usleep(1000)) {
+		nl_link_get(&b, 0, v->host_name, nlsock_seq(s));
+		r = clock_ms() < end_ms ? request(s, &b, &port) : -ETIMEDOUT;
+	}
+	if (r < 0)
+		return r;
+	nl_pod_change(&b, port.ifindex, &(struct nl_pod_change){-1, .master = bridge},
+		      nlsock_seq(s));
+	r = request(s, &b, NULL);
+	nl_pod_stop_floods(&b, port.ifindex, nlsock_seq(s));
+	return r < 0 ? r : request(s, &b, NULL);
+}
+
+int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
+{
+	static uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
+	char names[2][LINK_NAME_SIZE];
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link l = {0};
+	int r = nlsock_open(&s, NETLINK_ROUTE, rx, NULL);
+
+	nl_link_get(&b, bridge, "", nlsock_seq(&s));
+	if (r < 0 || (r = request(&s, &b, &l)) < 0)
+		return r;
+	if (l.kind != NL_LINK_BRIDGE)
+		return -EOPNOTSUPP;
+	for (int i = 0; i < 2; i++)
+		text_add(&TEXT(names[i]), LINK "%07x%c", o->number, 'a' + i);
+	*ret_bridge = l.mac;
+	return join(&s,
+		    &(struct nl_pod_veth){names[0], names[1], mac_of(o->number, 0),
+					  mac_of(o->number, 1), l.mtu_bytes, .netns_fd = -1},
+		    bridge, &o->ifindex);
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_WHY_OWN_H
+#define OS_WHY_OWN_H
+/* What a run of `loden why` puts into the kernel, and how it goes again: tables that mark its
+ * packets, and a link on the pods' bridge.
+ *
+ * Their names have the number of the run, which also holds an abstract socket of that name. If the
+ * run is killed, the kernel deletes the tables (Linux 5.12), and a child process the rest. If both
+ * are killed, the next run or the next agent finds objects whose socket is free. */
+
+#include "model/fw.h"
+
+struct own {
+	uint32_t number;
+	int locks[3], n_locks; /* one in each namespace */
+	uint32_t ifindex;      /* of the link's end by which it sends; 0 = none */
+	int pid, alive;	       /* of the child, and its pipe */
+};
+
+/* `places`: the network namespaces other than this one; -1 = none. */
+void own_begin(struct own *o, const int places[2]);
+/* Before anything is made in the namespace in which this process is now. */
+void own_claim(struct own *o);
+/* Returns when all is gone. */
+void own_end(struct own *o);
+
+void own_table_name(const struct own *o, char ret[FW_NAME_SIZE]);
+
+/* Nothing is flooded to it, and it answers nothing. -errno, also if `bridge` is no bridge. */
+int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge);
+
+/* Deletes what runs that have ended have left in this namespace. */
+void own_sweep(void);
+
+#endif

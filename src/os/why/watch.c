@@ -1,0 +1,344 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/why/watch.h"
+
+#include <errno.h>
+#include <linux/netlink.h>
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <netpacket/packet.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "os/clock.h"
+#include "os/file.h"
+#include "os/kernel/bpf.h"
+#include "os/netns.h"
+#include "os/why/impl.h"
+#include "wire/nl/link.h"
+
+#define LIMIT_WATCH_TALLIES 600
+#define READS_MAX	    4096 /* in a row */
+
+bool watch_enter(int fd)
+{
+	static int node = -1;
+
+	if (fd >= 0)
+		return (node >= 0 || netns_open_own(&node, NULL) == 0) &&
+		       netns_enter(fd, NULL) == 0;
+	if (node >= 0 && netns_enter(node, NULL) < 0)
+		_exit(3); /* all that follows would be about the pod */
+	file_close(&node);
+	return true;
+}
+
+/* ---- counting ---- */
+
+static int on_link(void *ret, const struct nl_msg *m)
+{
+	return MIN(nl_link_decode(m, ret), 0);
+}
+
+const struct nl_link *watch_link(struct place *p, uint32_t ifindex)
+{
+	static const struct nl_link none = {.name = "none"};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link l;
+	struct nl_ack ack;
+
+	for (size_t i = 0; i < p->n_links; i++) {
+		if (p->links[i]->ifindex == ifindex)
+			return p->links[i];
+	}
+	if (!ifindex || p->n_links == LIMIT_WATCH_LINKS ||
+	    !nl_link_get(&b, ifindex, NULL, nlsock_seq(&p->route)) ||
+	    nlsock_request(&p->route, &b, on_link, &l, &ack) < 0)
+		return &none;
+	p->links[p->n_links] = arena_new(&p->watch->arena, struct nl_link);
+	*p->links[p->n_links] = l;
+	return p->links[p->n_links++];
+}
+
+bool watch_is_back(const struct packet *packet)
+{
+	return packet->kind != PACKET_REQUEST;
+}
+
+void watch_describe(const struct packet *packet, struct text *words)
+{
+	const uint16_t port =
+		watch_is_back(packet) && !packet->wrapped ? packet->from_port : packet->to_port;
+	char from[IP_STRLEN], to[IP_STRLEN];
+
+	text_add(words, "from %s to %s", ip_format(&packet->from, from),
+		 ip_format(&packet->to, to));
+	if (port)
+		text_add(words, " port %u", port);
+	if (packet->kind == PACKET_RESET)
+		text_add(words, " reset");
+}
+
+struct tally *watch_count(struct place *p, const char *name, const char *words,
+			  const struct packet *packet, bool numbered)
+{
+	struct arena *a = &p->watch->arena;
+	struct tally **at = &p->tallies;
+
+	while (*at && (strcmp((*at)->name, name) != 0 || strcmp((*at)->words, words) != 0))
+		at = &(*at)->next;
+	if (!*at && p->watch->n_tallies++ >= LIMIT_WATCH_TALLIES) {
+		p->lost = true;
+		return NULL;
+	}
+	if (!*at) {
+		*at = arena_new(a, struct tally);
+		**at = (struct tally){NULL, arena_strdup(a, name), arena_strdup(a, words),
+				      .first = *packet};
+	}
+	(*at)->n++;
+	(*at)->which |= (uint32_t)numbered << packet->number;
+	return *at;
+}
+
+void watch_add(struct text *facts, const char *name, const char *value)
+{
+	char free_name[FACT_NAME_SIZE];
+	struct fact f;
+
+	fact_name(free_name, "%s", name);
+	for (unsigned i = 2; facts_find(facts->buf, free_name, &f); i++) {
+		if (strcmp(f.value, value) == 0)
+			return;
+		fact_name(free_name, "%.*s/%u", FACT_NAME_SIZE - 16, name, i);
+	}
+	facts_add(facts, free_name, "%s", value);
+}
+
+static void add_tally(struct place *p, const struct tally *t, struct text *facts)
+{
+	char value[FACT_VALUE_SIZE] = "", rule[FACT_VALUE_SIZE] = "";
+	const char *verb = t->rule ? marks_describe(p, t->rule, &TEXT(rule)) : "";
+	struct text out = TEXT(value);
+
+	if (!verb)
+		return;
+	text_add(&out, "%s packets %u", verb, t->n);
+	if (t->which)
+		text_add(&out, " which %x", t->which);
+	text_add(&out, " %s%s", t->words, rule);
+	watch_add(facts, t->name, value);
+}
+
+/* ---- links ---- */
+
+void watch_filter(int fd, const struct probe_way *way, size_t skip)
+{
+	struct sock_filter code[2 * PACKET_SIGNS_MAX * (3 * PACKET_TESTS_MAX + 3) + 1];
+	struct packet_sign signs[2 * PACKET_SIGNS_MAX];
+	size_t n_signs = packet_signs(way, true, false, signs);
+	const int room = NLSOCK_RCVBUF_BYTES;
+	unsigned short n = 0;
+
+	n_signs += skip ? 0 : packet_signs(way, false, false, signs + n_signs);
+	for (const struct packet_sign *s = signs; s < signs + n_signs; s++) {
+		const unsigned short first = n;
+		uint32_t end = 0;
+
+		n += 2;
+		for (const struct packet_test *t = s->tests; t < s->tests + s->n; t++) {
+			if (t->at < skip)
+				continue;
+			end = MAX(end, t->at + 4u - (uint32_t)skip);
+			code[n++] = (struct sock_filter)LOAD(BPF_W, t->at - (uint32_t)skip);
+			code[n++] = (struct sock_filter)BPF_STMT(BPF_ALU | BPF_AND, t->mask);
+			code[n++] = (struct sock_filter)JUMP_EQ(t->value, 0, 0);
+		}
+		code[n++] = (struct sock_filter)RETURN(PACKET_HEAD_BYTES);
+		/* To load from beyond the end would end the whole filter. */
+		code[first] = (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_LEN, 0);
+		code[first + 1] = (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JGE, end, 0, 0);
+		for (unsigned short i = first + 1; i < n; i += 3)
+			code[i].jf = (uint8_t)(n - i - 1);
+	}
+	code[n++] = (struct sock_filter)RETURN(0);
+	setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &(struct sock_fprog){n, code},
+		   sizeof(struct sock_fprog));
+	setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &room, sizeof(room));
+}
+
+/* It gets nothing before it is bound. */
+static int open_links(const struct probe_way *way)
+{
+	const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
+	int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+	if (fd < 0)
+		return -errno;
+	watch_filter(fd, way, 0);
+	return bind(fd, (const struct sockaddr *)&all, sizeof(all)) == 0 ? fd : (close(fd), -EIO);
+}
+
+static void count_on_link(struct place *p, const struct packet *packet, const struct nl_link *l,
+			  uint8_t type)
+{
+	char words[FACT_VALUE_SIZE];
+	struct text t = TEXT(words);
+
+	if (packet->probe || packet->kind == PACKET_REACTION || packet->kind == PACKET_ERROR)
+		return;
+	watch_describe(packet, &t);
+	if (l->master)
+		text_add(&t, " on %s", FACT_WORD(watch_link(p, l->master)->name));
+	if (type == PACKET_OTHERHOST)
+		text_add(&t, " for-others");
+	watch_count(p,
+		    FACT_NAME("seen/%s/%s/%s%s/%s", watch_is_back(packet) ? "back" : "there",
+			      p->name, packet->wrapped ? "wrapped-" : "",
+			      type == PACKET_OUTGOING ? "out" : "in", FACT_PART(l->name)),
+		    words, packet, true);
+}
+
+static void read_links(struct place *p, watch_fn *fn, void *arg)
+{
+	uint8_t bytes[PACKET_HEAD_BYTES];
+
+	for (size_t i = 0; i < READS_MAX; i++) {
+		struct sockaddr_ll at = {0};
+		const ssize_t n = recvfrom(p->links_fd, bytes, sizeof(bytes), 0,
+					   (struct sockaddr *)&at, &(socklen_t){sizeof(at)});
+		const struct nl_link *l;
+		struct packet packet;
+
+		if (n < 0)
+			return;
+		if (!packet_read(&p->watch->ask.way, bytes, (size_t)n, &packet) ||
+		    !watch_takes(p->watch, &packet))
+			continue;
+		l = watch_link(p, (uint32_t)at.sll_ifindex);
+		if (!l->ifindex || l->ifindex == p->watch->own.ifindex)
+			continue;
+		count_on_link(p, &packet, l, at.sll_pkttype);
+		if (fn && p->fd < 0)
+			fn(arg, &packet, l, at.sll_pkttype == PACKET_OUTGOING);
+	}
+}
+
+/* ---- all places ---- */
+
+static void add_place(struct watch *w, const char *name, int fd)
+{
+	struct place *p = &w->places[w->n_places];
+
+	if (!watch_enter(fd))
+		return;
+	w->n_places++;
+	*p = (struct place){w, name, fd, .route = NLSOCK_CLOSED, NLSOCK_CLOSED, NLSOCK_CLOSED};
+	own_claim(&w->own);
+	nlsock_open(&p->route, NETLINK_ROUTE, w->rx, NULL);
+	p->links_fd = open_links(&w->ask.way);
+	marks_begin(p);
+	counters_begin(p);
+	watch_enter(-1);
+}
+
+struct watch *watch_begin(const struct watch_ask *ask)
+{
+	struct watch *w = calloc(1, sizeof(*w));
+
+	if (!w)
+		abort();
+	w->ask = *ask;
+	w->run = ask->receives ? PACKET_RUNS : clock_ms() / 1000 % PACKET_RUNS;
+	arena_init(&w->arena, 0);
+	own_begin(&w->own, (int[]){ask->pod_fd, ask->target_fd});
+	own_table_name(&w->own, w->table);
+	if (ask->pod_fd >= 0)
+		add_place(w, "pod", ask->pod_fd);
+	add_place(w, "node", -1);
+	if (ask->target_fd >= 0)
+		add_place(w, "target", ask->target_fd);
+	return w;
+}
+
+struct own *watch_own(struct watch *w)
+{
+	return &w->own;
+}
+
+uint8_t watch_run(const struct watch *w)
+{
+	return w->run;
+}
+
+bool watch_takes(struct watch *w, const struct packet *p)
+{
+	if (w->run == PACKET_RUNS && p->kind == PACKET_REQUEST) {
+		w->run = p->run;
+		w->first_ms = clock_ms();
+	}
+	if (w->late && p->kind == PACKET_ANSWER)
+		return false;
+	return p->run == PACKET_RUNS || p->run == w->run;
+}
+
+void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, watch_fn *fn,
+		void *arg)
+{
+	struct pollfd all[PROBES_MAX + 2 * ARRAY_SIZE(w->places)];
+	size_t n_all = 0;
+
+	assert(n <= PROBES_MAX);
+	for (; n_all < n; n_all++)
+		all[n_all] = more[n_all];
+	for (struct place *p = w->places; p < w->places + w->n_places; p++) {
+		all[n_all++] = (struct pollfd){p->links_fd, POLLIN};
+		all[n_all++] = (struct pollfd){p->trace.fd, POLLIN};
+	}
+	poll(all, n_all, (int)(w->first_ms && !w->late ? MIN(ms, 20u) : ms));
+	for (size_t i = 0; i < n; i++)
+		more[i] = all[i];
+	for (struct place *p = w->places; p < w->places + w->n_places; p++) {
+		read_links(p, fn, arg);
+		marks_read(p);
+	}
+	w->late = w->first_ms && clock_ms() > w->first_ms + WATCH_ANSWERS_MS;
+}
+
+static void end_place(struct place *p, bool all, struct text *facts)
+{
+	const char *traced = FACT_NAME("traced/%s", p->name);
+	const int r = p->links_fd < 0 ? p->links_fd : p->marked;
+	unsigned counts[2] = {0}; /* struct tpacket_stats */
+
+	getsockopt(p->links_fd, SOL_PACKET, PACKET_STATISTICS, counts,
+		   &(socklen_t){sizeof(counts)});
+	if (r < 0)
+		facts_unknown(facts, traced, strerror(-r));
+	else if (p->lost || counts[1])
+		facts_unknown(facts, traced, "more came than could be read");
+	else
+		facts_add(facts, traced, "yes");
+	for (const struct tally *t = p->tallies; t; t = t->next)
+		add_tally(p, t, facts);
+	if (all && watch_enter(p->fd)) {
+		counters_end(p, facts);
+		between_read(p, facts);
+		watch_enter(-1);
+	}
+	file_close(&p->links_fd);
+	nlsock_close(&p->trace);
+	nlsock_close(&p->nft);
+	nlsock_close(&p->route);
+}
+
+void watch_end(struct watch *w, bool all, struct text *facts)
+{
+	watch_wait(w, NULL, 0, 0, NULL, NULL);
+	for (size_t i = 0; i < w->n_places; i++)
+		end_place(&w->places[i], all, facts);
+	own_end(&w->own);
+	arena_fini(&w->arena);
+	free(w);
+}

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_WHY_WATCH_H
+#define OS_WHY_WATCH_H
+/* Watches the packets of a way (wire/why/packet.h) in network namespaces: "pod" is the sender's,
+ * "node" this one, "target" that of the pod that gets them.
+ *
+ * Where the packets of the first probe were, and their answers ("back"). "which" has a bit for
+ * each; the trace does not tell wrapped ones apart.
+ *	seen/there/node/in/cni0 packets 32 which ffffffff from 10.244.1.5 to 10.244.2.7 port 80
+ *	seen/there/node/forward packets 32 which ffffffff from … in cni0 out flannel.1 mark 16384
+ *	seen/there/node/forward-end …
+ *	seen/back/node/wrapped-in/eth0 …
+ *	traced/node yes
+ * Rules that have decided about packets of any probe. In iptables-legacy, "counted" is by how much
+ * the counter of a rule that can match them has risen.
+ *	met/there/ip/filter/FORWARD drops packets 32 which ffffffff probe 0 place node hook forward
+ *		from … chain STRICT handle 12 selective uses set,REJECT text …
+ *	met/there/legacy/nat/PREROUTING translates counted 32 probe 0 place node … rule 3
+ * What else lies on their way, and which counters of losses have risen:
+ *	between/node/in/eth0/49152 tc bpf cil_from_netdev
+ *	between/node/ipsec/1 out encrypts from 0.0.0.0/0 to 10.0.0.0/8
+ *	counted/node/IPReversePathFilter 32
+ */
+
+#include <poll.h>
+
+#include "model/facts.h"
+#include "os/why/own.h"
+#include "wire/nl/decode.h"
+#include "wire/why/packet.h"
+
+/* Later answers do not count: after a second TCP repeats those that got lost. */
+#define WATCH_ANSWERS_MS 900
+
+/* Is told of each packet on a link of this node. */
+typedef void watch_fn(void *arg, const struct packet *p, const struct nl_link *link, bool leaves);
+
+struct watch_ask {
+	struct probe_way way;
+	int pod_fd, target_fd; /* -1 = none */
+	bool receives;	       /* the sender is on another node */
+	uint32_t links[5];     /* by which packets are expected to come in or leave; 0 = none */
+	unsigned ms;	       /* after which the marks expire */
+};
+
+struct watch *watch_begin(const struct watch_ask *ask);
+struct own *watch_own(struct watch *w);
+/* For packets that are sent now. */
+uint8_t watch_run(const struct watch *w);
+/* False: it is of an earlier run. */
+bool watch_takes(struct watch *w, const struct packet *p);
+/* Takes what comes within `ms`. Returns as soon as something has, or one of `more` is ready. */
+void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, watch_fn *fn,
+		void *arg);
+/* `all`: also what only explains a loss. */
+void watch_end(struct watch *w, bool all, struct text *facts);
+
+/* Lets a socket get only packets of the way. Its packets lack the first `skip` bytes. */
+void watch_filter(int fd, const struct probe_way *way, size_t skip);
+/* Moves this process into a namespace; -1 = back to this node's. */
+bool watch_enter(int fd);
+
+#endif

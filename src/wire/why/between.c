@@ -1,0 +1,101 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/why/between.h"
+
+#include <linux/gen_stats.h>
+#include <linux/pkt_cls.h>
+#include <linux/pkt_sched.h>
+#include <linux/rtnetlink.h>
+#include <linux/xfrm.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#define DUMP (NLM_F_REQUEST | NLM_F_DUMP)
+
+bool between_get_queues(struct nl_buf *b, uint32_t seq)
+{
+	nl_begin(b, RTM_GETQDISC, DUMP, seq, &(struct tcmsg){0}, sizeof(struct tcmsg));
+	return nl_end(b);
+}
+
+bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool out)
+{
+	const struct tcmsg h = {
+		.tcm_ifindex = (int)ifindex,
+		.tcm_parent = TC_H_MAKE(TC_H_CLSACT, out ? TC_H_MIN_EGRESS : TC_H_MIN_INGRESS)};
+
+	nl_begin(b, RTM_GETTFILTER, DUMP, seq, &h, sizeof(h));
+	return nl_end(b);
+}
+
+/* The attribute `inner` in the attribute `outer`; empty = there is none. */
+static struct nl_attr find_in(struct nl_bytes attrs, uint16_t outer, uint16_t inner)
+{
+	struct nl_attr nest = {0}, a = {0};
+
+	nl_attr_find(attrs, outer, &nest);
+	nl_attr_find(nest.value, inner, &a);
+	return a;
+}
+
+bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret)
+{
+	const bool filter = m->type == RTM_NEWTFILTER;
+	struct gnet_stats_queue queue = {0};
+	struct nl_attr a = {0};
+	struct nl_bytes attrs;
+	struct tcmsg h;
+
+	if ((!filter && m->type != RTM_NEWQDISC) || !nl_header(m, &h, sizeof(h), &attrs) ||
+	    (filter && !h.tcm_handle) || !nl_attr_find(attrs, TCA_KIND, &a))
+		return false;
+	*ret = (struct between_tc){(uint32_t)h.tcm_ifindex, filter, .priority = h.tcm_info >> 16};
+	nl_get_str(&a, ret->kind, sizeof(ret->kind));
+	a = find_in(attrs, TCA_OPTIONS, TCA_BPF_NAME);
+	if (strcmp(ret->kind, "bpf") == 0)
+		nl_get_str(&a, ret->program, sizeof(ret->program));
+	a = find_in(attrs, TCA_STATS2, TCA_STATS_QUEUE);
+	if (a.value.n >= sizeof(queue))
+		memcpy(&queue, a.value.p, sizeof(queue));
+	ret->n_drops = queue.drops;
+	return true;
+}
+
+uint32_t between_decode_xdp(const struct nl_msg *m)
+{
+	struct nl_bytes attrs;
+	struct ifinfomsg h;
+	struct nl_attr id;
+
+	if (m->type != RTM_NEWLINK || !nl_header(m, &h, sizeof(h), &attrs))
+		return 0;
+	id = find_in(attrs, IFLA_XDP, IFLA_XDP_PROG_ID);
+	return nl_get_u32(&id);
+}
+
+bool between_get_policies(struct nl_buf *b, uint32_t seq)
+{
+	nl_begin(b, XFRM_MSG_GETPOLICY, DUMP, seq, "", 0);
+	return nl_end(b);
+}
+
+bool between_decode_policy(const struct nl_msg *m, struct between_policy *ret)
+{
+	static const char *const directions[] = {"in", "out", "fwd"};
+	struct xfrm_userpolicy_info h;
+	struct nl_bytes attrs;
+	struct nl_attr a;
+	size_t n;
+
+	if (m->type != XFRM_MSG_NEWPOLICY || !nl_header(m, &h, sizeof(h), &attrs) ||
+	    h.dir >= ARRAY_SIZE(directions) ||
+	    (h.action != XFRM_POLICY_BLOCK && !nl_attr_find(attrs, XFRMA_TMPL, &a)))
+		return false;
+	n = h.sel.family == AF_INET ? 4 : 16;
+	if (h.sel.prefixlen_s > 8 * n || h.sel.prefixlen_d > 8 * n)
+		return false;
+	*ret = (struct between_policy){{ip_from_bytes(&h.sel.saddr, n), h.sel.prefixlen_s},
+				       {ip_from_bytes(&h.sel.daddr, n), h.sel.prefixlen_d},
+				       directions[h.dir],
+				       h.action == XFRM_POLICY_BLOCK};
+	return true;
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_WHY_BETWEEN_H
+#define WIRE_WHY_BETWEEN_H
+/* What can take a packet without a word in the trace: filters and queues of tc, programs of XDP,
+ * and policies of IPsec. Decoders return false for other messages, and for invalid ones. */
+
+#include "wire/nl/nl.h"
+
+bool between_get_queues(struct nl_buf *b, uint32_t seq);
+/* `out`: those that see what leaves by the link. */
+bool between_get_filters(struct nl_buf *b, uint32_t seq, uint32_t ifindex, bool out);
+
+/* A queue or a filter. */
+struct between_tc {
+	uint32_t ifindex;
+	bool is_filter;
+	char kind[16];	   /* "netem", "bpf" */
+	char program[64];  /* of a filter; "" = none */
+	uint16_t priority; /* of a filter */
+	uint32_t n_drops;  /* of a queue, so far */
+};
+
+/* False also for the head of a list of filters. */
+bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret);
+
+/* The id of the program in a message about a link; 0 = it has none. */
+uint32_t between_decode_xdp(const struct nl_msg *m);
+
+/* For NETLINK_XFRM. */
+bool between_get_policies(struct nl_buf *b, uint32_t seq);
+
+struct between_policy {
+	struct cidr from, to;
+	const char *direction; /* "in", "out", "fwd" */
+	bool blocks;	       /* else it asks for encryption */
+};
+
+/* False also for a policy that lets packets pass as they are, or is one of a socket. */
+bool between_decode_policy(const struct nl_msg *m, struct between_policy *ret);
+
+#endif

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "honest.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/why/why.h"
+#include "golden.h"
+
+static bool quiet;
+
+static int breach(const char *what, const char *text)
+{
+	if (!quiet)
+		fprintf(stderr, "loden why %s (tests/doctor/honest.h):\n\t%s\n", what, text);
+	return 1;
+}
+
+static int hold_sentence(const char *text)
+{
+	static const char *const doubts[] = {" may ",  " might ", "probably", "perhaps",
+					     "likely", "seems",	  "whether",  ", or "};
+	const char *end = strstr(text, "Not known: ");
+
+	for (size_t i = 0; i < ARRAY_SIZE(doubts); i++) {
+		const char *at = strstr(text, doubts[i]);
+
+		if (at && (!end || at < end))
+			return breach("guesses", text);
+	}
+	return 0;
+}
+
+/* ---- a story ---- */
+
+/* `lists`: their names, a line each. Also those of the other node. */
+static struct why without(const char *facts, const char *lists, struct arena *a)
+{
+	struct text t = {arena_array(a, char, strlen(facts) + 2), strlen(facts) + 2};
+	struct fact f;
+	struct why w;
+
+	while (facts_next(&facts, "", &f)) {
+		const char *name = f.name + (text_begins(f.name, "far/") ? 4 : 0);
+
+		if (!text_has_line(lists, name, strcspn(name, "/")))
+			text_add(&t, "%s %s\n", f.name, f.value);
+	}
+	why(t.buf, a, &w);
+	return w;
+}
+
+/* The first hop with this result that has these words; NULL = none. */
+static const char *says(const struct why *w, enum hop_result result, const char *words)
+{
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		if (h->result == result && strstr(h->text, words))
+			return h->text;
+	}
+	return NULL;
+}
+
+int honest_hold_story(const char *facts)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	const struct why all = without(facts, "", &a);
+	struct why w = without(facts, "seen\nprobe\nconnect\ntls\nhandshake", &a);
+	const char *text;
+	int n = 0;
+
+	for (const struct hop *h = all.hops; h < all.hops + all.n; h++)
+		n += h->result != HOP_UNKNOWN && hold_sentence(h->text);
+	if ((text = says(&w, HOP_OK, "")) || w.result == HOP_OK)
+		n += breach("says ok of what it has not seen", text ? text : w.head);
+	w = without(facts, "seen\ntraced\nmet", &a);
+	if ((text = says(&w, HOP_ENDS, "get lost o")) ||
+	    (text = says(&w, HOP_ENDS, "lost between")) ||
+	    (text = says(&w, HOP_ENDS, "get lost in")))
+		n += breach("blames a place where it has seen nothing", text);
+	w = without(facts, "met\nfirewall", &a);
+	if ((text = says(&w, HOP_ENDS, "chain ")))
+		n += breach("blames a rule that no packet has met", text);
+	w = without(facts, "firewall", &a);
+	if (all.result == HOP_ENDS && w.result != HOP_ENDS)
+		n += breach("ends the way by rules that it has only read",
+			    says(&all, HOP_ENDS, ""));
+	return n;
+}
+
+/* ---- the sources ---- */
+
+/* The texts of one call. Remedies may have doubts: they begin with # or a command. */
+static int hold_call(const char *c)
+{
+	char text[2000] = "";
+	struct text t = TEXT(text);
+	int n = 0;
+
+	for (; *c != ';'; c++) {
+		if (*c == ',' && t.len) {
+			n += text[0] != '#' && hold_sentence(text);
+			t.len = 0;
+		}
+		for (const bool open = *c == '"'; open && *++c != '"';)
+			text_add(&t, "%c", *c);
+	}
+	return n + (t.len && hold_sentence(text));
+}
+
+static int hold_code(const char *code)
+{
+	static const char *const calls[] = {"walk_end(w, \"", "HOP_OK, \"", "HOP_ENDS, \""};
+	int n = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(calls); i++) {
+		for (const char *at = code; (at = strstr(at, calls[i])); at++)
+			n += hold_call(at);
+	}
+	return n;
+}
+
+int honest_hold_sources(void)
+{
+	glob_t files;
+	int n = 0;
+
+	if (glob("src/core/why/*.c", 0, NULL, &files) != 0)
+		abort();
+	for (size_t i = 0; i < files.gl_pathc; i++) {
+		char *code = golden_read(files.gl_pathv[i]);
+
+		n += hold_code(code);
+		free(code);
+	}
+	globfree(&files);
+	quiet = true;
+	if (hold_code(
+		    "walk_end(w, \"x\", \"# it may\", \"it is off, \"\n\"or a rule drops it\");") !=
+		    1 ||
+	    hold_code("HOP_ENDS, \"x\", \"\", \"silent. Not known: whether it is off\");") != 0) {
+		fputs("tests/doctor/honest.c does not find a guess\n", stderr);
+		n++;
+	}
+	quiet = false;
+	return n;
+}

@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What `loden why` reads: packets, which anybody can send to a node, and messages of the kernel,
+ * in which others choose the names. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "wire/why/between.h"
+#include "wire/why/trace.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void must(bool ok)
+{
+	if (!ok)
+		abort();
+}
+
+static void read_packet(const uint8_t *data, size_t size)
+{
+	static const struct probe_way ways[] = {
+		{.protocol = 6, .port = 80, .wrap = {17, 70, 8472}},
+		{.protocol = 17, .port = 53, .wrap = {4, 20}},
+		{.protocol = 17, .port = 514},
+	};
+	struct packet p;
+
+	for (size_t i = 0; i < ARRAY_SIZE(ways); i++) {
+		if (packet_read(&ways[i], data, size, &p))
+			must(p.probe < PROBES_MAX && p.number < PROBE_PACKETS_MAX &&
+			     p.run <= PACKET_RUNS);
+	}
+}
+
+static void read_message(const struct nl_msg *m)
+{
+	struct between_policy policy;
+	struct between_tc tc;
+	struct trace_rule rule;
+	struct nft_msg msg;
+	struct trace t;
+
+	if (trace_decode(m, &t)) {
+		must(t.family < FW__COUNT && t.n_head <= sizeof(t.head));
+		read_packet(t.head, t.n_head);
+	}
+	if (nft_msg_decode_any(m, &msg) && msg.type == NFT_IS_RULE) {
+		trace_read_rule(&msg.rule, &rule);
+		must(strlen(rule.uses) < sizeof(rule.uses));
+		trace_verb(rule.uses);
+	}
+	if (between_decode_tc(m, &tc))
+		must(strlen(tc.program) < sizeof(tc.program));
+	if (between_decode_policy(m, &policy))
+		must(policy.to.len <= 128 && policy.direction[0]);
+	between_decode_xdp(m);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+	struct nl_bytes rest = {data, size};
+	struct nl_msg m;
+
+	read_packet(data, size);
+	while (nl_msg_next(&rest, &m))
+		read_message(&m);
+	return 0;
+}

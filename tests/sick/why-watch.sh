@@ -1,0 +1,147 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `loden why` sees where a real packet ends, also with the rights of the agent's pod, and at both nodes.
+# It marks only its own packets, and leaves nothing behind.
+. "$(dirname "$0")/why.sh"
+
+two_nodes vxlan
+pod_add a a2
+all_ping pods a1 a2 b1
+A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip") A2=$(cat "$T/a2.ip")
+TCP=$BUILD/tests/netns/tcp_probe
+for pod in a2 b1; do
+	on_bg "${pod%?}" "web-$pod" ip netns exec "$pod" "$TCP" serve 80
+	wait_for 10 "$pod listens" in_pod a1 "$TCP" ask "$(cat "$T/$pod.ip")" 80
+done
+FEW='--bounding-set=-all,+net_admin,+net_raw,+dac_override'
+
+# says CODE REGEX COMMAND…: its exit code, and its first line
+says() {
+	code=$1 regex=$2
+	shift 2
+	want_exit "$*" "$code" "$@"
+	want_match "$regex" "$regex" "$(printf '%s\n' "$out" | head -n 1)"
+}
+why() { on a loden why "$@"; }
+in_agent() { on a setpriv "$FEW" loden why "$@"; }
+# As `kubectl loden why` does it.
+both() {
+	rm -f "$T/to-a" "$T/to-b" "$T/from-a" "$T/from-b"
+	mkfifo "$T/to-a" "$T/to-b" "$T/from-a" "$T/from-b"
+	on b setpriv "$FEW" loden why --watch "$@" <"$T/to-b" >"$T/from-b" &
+	exec 5>"$T/to-b" 6<"$T/from-b"
+	read -r _ <&6
+	in_agent --far "$@" <"$T/to-a" >"$T/from-a" &
+	exec 7>"$T/to-a" 8<"$T/from-a"
+	read -r _ <&8
+	echo end >&5
+	{ cat <&6 && echo end; } >&7
+	cat <&8
+	wait $!
+}
+# rule NODE HOOK RULE: the only one of this kind in the cluster
+rule() {
+	for node in a b; do on "$node" nft 'add table inet x; delete table inet x'; done
+	[ $# = 0 ] || on "$1" nft "table inet x { chain c { type filter hook $2 priority 0; $3; }; }"
+}
+switch() {
+	nft 'add table bridge x; delete table bridge x'
+	nft "table bridge x { chain f { type filter hook forward priority 0; $1; }; }"
+}
+
+echo '--- rules that cannot be read'
+rule a forward 'tcp flags syn tcp dport 80 numgen inc mod 4 0 drop'
+says 1 '^BROKEN: [0-9]+ of 32 packets get no answer: rule 2 in chain inet x c .numgen. drops' why "$A" "$B:80"
+rule
+for kind in nft legacy; do
+	on a iptables-$kind -t nat -A PREROUTING -p tcp --dport 80 -j REDIRECT --to-ports 8080
+	says 1 '^BROKEN: rule . in chain .* nat PREROUTING .REDIRECT. sends the packets to .* port 8080' why "$A" "$B:80"
+	on a iptables-$kind -t nat -F
+done
+on a iptables-legacy -A FORWARD -p udp -m u32 --u32 '0>>22&0x3C@0&0xFFFF=53' -j DROP
+says 1 '^BROKEN: rule 1 in chain legacy filter FORWARD drops the packets to UDP port 53' why "$A" "$B:53/udp"
+on a iptables-legacy -F
+
+echo '--- a DNS server'
+on_bg b dns ip netns exec b1 python3 -c 'import socket
+s = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
+s.bind(("", 53))
+while True:
+    query, client = s.recvfrom(512)
+    if query[12:].lower() == b"\nkubernetes\7default\3svc\7cluster\5local\0\0\1\0\1":
+        s.sendto(query[:2] + b"\x81\x83" + query[4:], client)'
+wait_for 10 'it answers' why "$A" "$B:53/udp"
+
+echo '--- what is no firewall'
+on a tc qdisc add dev eth0 clsact
+on a tc filter add dev eth0 ingress u32 match ip dport 8472 0xffff action mirred egress redirect dev lo
+says 1 "overlay's packets from .* have come in through eth0. What lies there: the tc filter u32 on eth0\$" why "$A" "$B"
+on a tc qdisc del dev eth0 clsact
+on a tc qdisc add dev flannel.1 root pfifo limit 0
+says 1 'before they leave through flannel.1. What lies there: the tc queue pfifo' why "$A" "$B"
+on a tc qdisc del dev flannel.1 root
+if on a ip xfrm policy add dst 10.0.0.0/8 dir out tmpl src 192.168.77.1 dst 192.168.77.254 proto esp mode tunnel; then
+	says 1 'get lost on this node, .*the IPsec policy "out" that encrypts .* to 10.0.0.0/8' why "$A" "$B"
+	on a ip xfrm policy flush
+fi
+
+echo "--- in the agent's pod"
+for to in "$B:80" "$B:53/udp" "$A2" 192.168.77.2; do
+	want_exit "it reaches $to" 0 in_agent "$A" "$to"
+done
+want_match 'it says what it does not see' '^\? +pod .*Not known: the routes and rules in the pod' "$out"
+rule a forward "iifname cni0 ip saddr $A drop"
+says 1 '^BROKEN: rule 2 in chain inet x c drops' in_agent "$A" "$B:80"
+rule
+in_pod a1 ip route flush via "${A%.*}.1"
+says 3 "^NOT SURE: .* handed to the pod $A, which does not react" in_agent "$A" "$B:80"
+in_pod a1 ip route add default via "${A%.*}.1"
+
+echo '--- at both nodes'
+want_exit 'all is well' 0 both "$A" "$B:80"
+want_match 'the story goes on there' '^ok +there +on node 192.168.77.2: eth0 .wrapped., flannel.1, .*cni0, veth' "$out"
+rule b forward 'tcp sport 80 drop'
+says 1 "^BROKEN: rule 2 in chain inet x c on node 192.168.77.2 drops the answers of $B" both "$A" "$B:80"
+rule
+switch 'ip saddr 192.168.77.1 udp dport 8472 drop'
+says 1 'get lost between the nodes, on the way there' both "$A" "$B:80"
+switch 'ip saddr 192.168.77.2 udp dport 8472 numgen inc mod 4 0 drop'
+says 1 '^BROKEN: [0-9]+ of 32 .* get lost between the nodes, on the way back' both "$A" "$B:80"
+nft delete table bridge x
+
+echo '--- only its own packets, and nothing stays'
+state() { on a sh -c 'nft -s list ruleset; ip -o link | cut -d: -f2; cat /sys/class/net/cni0/address'; }
+before=$(state)
+is_as_before() { [ "$(state)" = "$before" ]; }
+has_link() { on a ip link | grep -q vethwhy; }
+rule b forward drop
+on_bg a trace nft monitor trace
+on_bg a others ip netns exec a1 ping -qi 0.01 "$A2"
+in_agent "$A" "$B" >/dev/null || :
+stop others
+stop trace
+want_match 'its pings are traced' "ip daddr $B" "$(cat "$T/trace.log")"
+want_no_match 'other pings are not' "ip daddr $A2" "$(cat "$T/trace.log")"
+want_exit 'nothing stays' 0 is_as_before
+# stopped_run: a run that has made its link, and stands still. Its process is $pid.
+stopped_run() {
+	until
+		on a sh -c "echo \$\$ >$T/pid; exec setpriv $FEW loden why $A $B" >/dev/null &
+		wait_for 10 'it has a link' has_link
+		pid=$(cat "$T/pid")
+		kill -STOP "$pid" && has_link
+	do kill -CONT "$pid" || :; done
+}
+stopped_run
+kill -KILL "$pid"
+wait_for 10 'nothing stays of a run that is killed' is_as_before
+stopped_run
+kill -KILL "$(pgrep -P "$pid")" "$pid"
+on a nft add table inet loden_why_000abcd # as before Linux 5.12
+agent_stop a
+agent_start a
+wait_for 10 'the next agent sweeps the rest' is_as_before
+
+why "$A" "$B:80" --facts >"$T/facts"
+cd "$ROOT" || exit
+want_exit 'all real facts are declared' 0 "$BUILD/tests/doctor/doctor" --declared "$T/facts"
