@@ -6,6 +6,10 @@
 #include "base/text.h"
 #include "os/proc.h"
 
+/* PID_MAX_LIMIT. The kernel gives a netlink socket a random, larger number if that of its process
+ * is taken, as by a process in another container. */
+#define PID_MAX (4u << 20)
+
 /* `lines` are "id:controllers:path" (cgroups(7)). Returns the path of the unified hierarchy
  * ("0::"), else that of systemd's own. */
 static const char *cgroup_path(char *lines)
@@ -29,8 +33,8 @@ void culprit_lookup(uint32_t pid, const char *comm, struct culprit *ret)
 	char name[sizeof(ret->comm)], lines[2048];
 	const char *path, *last;
 
-	*ret = (struct culprit){.pid = pid};
-	if (pid == 0)
+	*ret = (struct culprit){.pid = pid <= PID_MAX ? pid : 0};
+	if (ret->pid == 0)
 		return;
 	proc_read("/proc", (int)pid, "comm", name, sizeof(name));
 	name[strcspn(name, "\n")] = '\0';

@@ -39,6 +39,7 @@ static void test_kernel_and_the_dead_have_no_name(void **state)
 	assert_int_equal(c.pid, 0);
 	assert_string_equal(c.comm, "");
 	culprit_lookup(UINT32_MAX, NULL, &c); /* above PID_MAX_LIMIT */
+	assert_int_equal(c.pid, 0);
 	assert_string_equal(c.comm, "");
 	assert_string_equal(c.unit, "");
 }
