@@ -5,21 +5,24 @@
 
 #include "base/text.h"
 
+#define DNS_PORT 53
+
 /* The surest first. */
 static const struct mark {
 	const char *before;
-	const char *port; /* what is between address and port; NULL = it is no port of TCP */
+	const char *port; /* what is between address and port; NULL = no port follows */
+	bool udp;	  /* it may be UDP, of which `loden why` speaks only DNS */
 } marks[] = {
 	{"dialtcp", ":"},	    /* Go */
-	{"dialudp", NULL},	    /* Go */
-	{"->", NULL},		    /* Go: "read udp FROM->TO" */
+	{"dialudp", ":", true},	    /* Go */
+	{"->", ":", true},	    /* Go: "read udp FROM->TO" */
 	{"upstream:", ":"},	    /* nginx */
 	{"upstream:http://", ":"},  /* nginx */
 	{"upstream:https://", ":"}, /* nginx */
 	{"connectto", "port"},	    /* curl, nc */
 	{"connecttohost", "port"},  /* ssh */
 	{"remotehost(", NULL},	    /* busybox */
-	{"errorto", NULL},	    /* dig */
+	{"errorto", "#", true},	    /* dig */
 	{"gethttp://", ":"},	    /* Go, when the request's own time is over */
 	{"gethttps://", ":"},	    /* the same */
 	{"posthttps://", ":"},	    /* the same */
@@ -47,10 +50,10 @@ static uint32_t port_at(const char *at, const struct mark *m)
 	if (!m->port || !text_begins(at, m->port))
 		return 0;
 	at += strlen(m->port);
-	return text_take_number(&at, UINT16_MAX, &port) ? port : 0;
+	return text_take_number(&at, UINT16_MAX, &port) && (!m->udp || port == DNS_PORT) ? port : 0;
 }
 
-static struct target target_of(const struct ip *ip, uint32_t port)
+static struct target target_of(const struct ip *ip, uint32_t port, const char *protocol)
 {
 	struct target t = {.ip = *ip};
 	char buf[IP_STRLEN];
@@ -61,9 +64,9 @@ static struct target target_of(const struct ip *ip, uint32_t port)
 	if (!port)
 		text_add(&TEXT(t.word), "%s", buf);
 	else if (ip_is_v4(ip))
-		text_add(&TEXT(t.word), "%s:%u", buf, port);
+		text_add(&TEXT(t.word), "%s:%u%s", buf, port, protocol);
 	else
-		text_add(&TEXT(t.word), "'[%s]:%u'", buf, port);
+		text_add(&TEXT(t.word), "'[%s]:%u%s'", buf, port, protocol);
 	return t;
 }
 
@@ -75,7 +78,7 @@ struct target target_find(const char *line)
 
 			at += strlen(m->before);
 			if (take_ip(&at, &ip))
-				return target_of(&ip, port_at(at, m));
+				return target_of(&ip, port_at(at, m), m->udp ? "/udp" : "");
 		}
 	}
 	return (struct target){0};

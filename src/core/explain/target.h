@@ -5,7 +5,7 @@
 
 #include "model/ip.h"
 
-#define TARGET_SIZE (IP_STRLEN + sizeof("'[]:65535'"))
+#define TARGET_SIZE (IP_STRLEN + sizeof("'[]:65535/udp'"))
 
 struct target {
 	struct ip ip;		/* unset = the line names none */
