@@ -41,6 +41,12 @@ kube_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:99::
 wait_for 30 'a podCIDR outside of the network is named' notes 'lies outside IPv6Network fd00:99::/56'
 agent_stop a
 kube_conf "$DUAL_CONF"
-kube_agent_start a --iface=eth0
+kube_agent_start a --iface=eth0 --healthz-port=8081
 wait_for 30 'ready' settled a
 wait_for 10 'when all is right, nothing is noted' lacks_note '(podCIDR|InternalIP|no agent)'
+
+page_names() {
+	on a bash -c 'exec 3<>/dev/tcp/127.0.0.1/8081; printf "GET / HTTP/1.1\r\nHost: localhost\r\n\r\n" >&3; cat <&3' |
+		grep '<span>new6</span> <small>192.168.77.6, '
+}
+wait_for 10 'the page shows the other Node by name' page_names
