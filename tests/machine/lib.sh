@@ -21,7 +21,7 @@
 export LODEN_MACHINE=yes
 . "$(dirname "$0")/../netns/pods.sh"
 
-nsenter --target 1 --net ip link set eth1 netns $$
+wait_for 30 'udev has loaded the driver' nsenter --target 1 --net ip link set eth1 netns $$
 ip link set eth1 master sw up
 echo 1 >"$T/a.node"
 
