@@ -12,6 +12,9 @@
 #include "os/doctor/program.h"
 #include "os/file.h"
 
+/* For remedies: the image's PATH does not find a node's programs. */
+#define NODE_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
+
 static struct arena arena; /* for the texts of agents' flags */
 
 /* ---- which agent ---- */
@@ -80,8 +83,11 @@ void target_choose(struct opts *o)
 	int pid;
 
 	read_variables(environ, o);
-	if (collect_enter_node() && text_begins(o->kubeconfig_file, "/host/"))
-		o->kubeconfig_file += strlen("/host");
+	if (collect_enter_node()) {
+		setenv("PATH", NODE_PATH, true);
+		if (text_begins(o->kubeconfig_file, "/host/"))
+			o->kubeconfig_file += strlen("/host");
+	}
 	if (*o->instance && !opts_is_given(o, "run-dir") && find_instance(o->instance, &its))
 		o->run_dir = its.run_dir;
 	agent_place = (struct agent_place){o->run_dir, o->state_dir, o->subnet_file};
@@ -136,6 +142,9 @@ void target_print_debug(const char *arguments)
 	const char *space = name_or(getenv("POD_NAMESPACE"), "kube-flannel");
 	const char *pod = name_or(getenv("POD_NAME"), NULL);
 
+	if (text_begins(arguments, "doctor"))
+		printf("  kubectl loden %s %s\nor without the plugin:\n", arguments,
+		       name_or(getenv("NODE_NAME"), "NODE"));
 	printf("  image=$(kubectl -n %s get %s%s -o 'jsonpath=%s')\n", space,
 	       pod ? "pod/" : "daemonset/", pod ? pod : "kube-flannel-ds",
 	       arena_printf(&arena, "{..spec.containers[%s].image}", own_container()));
