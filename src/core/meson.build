@@ -14,6 +14,7 @@ core_sources = files(
 	'look.c',
 	'macs.c',
 	'order.c',
+	'overview.c',
 	'peers.c',
 	'preview.c',
 	'repairs.c',

@@ -25,6 +25,7 @@ unit_core = [
 	'look',
 	'macs',
 	'order',
+	'overview',
 	'preview',
 	'reach',
 	'repairs',

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/overview.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#define NOW   "now 1709251500\n" /* 2024-03-01T00:05:00Z, after a leap day */
+#define LODEN "node/a ready leased version 0.3.0\n"
+#define RUNS  LODEN "pod/a 1/1 Running\n"
+#define FINE  RUNS "condition/a False\n"
+#define EVENT "event/a 2024-02-29T23:59:00Z lost\n"
+
+static const struct {
+	const char *facts;
+	enum overview_state state;
+	const char *why; /* a part of it */
+	bool old;
+} nodes[] = {
+	{FINE, OVERVIEW_OK, ""},
+	{RUNS "said/a 0\n", OVERVIEW_OK, ""},
+	{"node/a ready\n", OVERVIEW_NO_AGENT, "no agent has announced itself"},
+	{LODEN, OVERVIEW_NO_AGENT, "has run there"},
+	{"node/a ready\nos/a other\n", OVERVIEW_NOT_LINUX, ""},
+	{LODEN "pod/a 0/1 ImagePullBackOff\n", OVERVIEW_AGENT_DOWN, "is ImagePullBackOff"},
+	{LODEN "pod/a 0/1 Running\n", OVERVIEW_NOT_READY, "has not said why"},
+	{LODEN "pod/a 0/1 Terminating\npod/a 1/1 Running\npod/a 0/1 Error\n", OVERVIEW_OK, ""},
+	{RUNS "condition/a True\n", OVERVIEW_NOT_READY, "has not said why"},
+	{RUNS "condition/a True no uplink\n", OVERVIEW_NOT_READY, "no uplink", true},
+	{RUNS "condition/a False lost\n", OVERVIEW_PROBLEM, "lost", true},
+	/* What a dead node has last said counts for nothing. */
+	{"node/a leased version 0.3.0\npod/a 1/1 Running\ncondition/a False\n", OVERVIEW_NOT_KNOWN,
+	 "OLD"},
+	{"node/a leased version 0.3.0\npod/a 0/1 Running\ncondition/a True x\n", OVERVIEW_NOT_READY,
+	 "x", true},
+	{"node/a\npod/a 0/1 Running\n", OVERVIEW_NOT_READY, "has not said why"},
+	{FINE "said/a 2 no answer\n", OVERVIEW_NOT_KNOWN, "could not be asked: no answer"},
+	{"node/a ready leased\npod/a 1/1 Running\nsaid/a 2 no /loden\n", OVERVIEW_FLANNEL,
+	 "flannel"},
+	/* An answer wins over reports. */
+	{FINE "said/a 1 no uplink\n", OVERVIEW_NOT_READY, "no uplink"},
+	{FINE "said/a 0 lost\n", OVERVIEW_PROBLEM, "lost"},
+	{FINE "said/a 0 pods here are cut off from\n", OVERVIEW_CUT_OFF, "cut off"},
+	{LODEN "pod/a 0/1 Running\ncondition/a True x\nsaid/a 0\n", OVERVIEW_OK, ""},
+	{LODEN "pod/a 1/2 Error\nsaid/a 0\n", OVERVIEW_PROBLEM, "its pod is Error"},
+	{FINE EVENT, OVERVIEW_EARLIER, "lost", true},
+	{RUNS EVENT "said/a 0\n", OVERVIEW_EARLIER, "lost", true},
+	{RUNS "event/a 2024-02-29T23:50:00Z first\n" EVENT, OVERVIEW_PROBLEM, "lost", true},
+	{RUNS "event/a 2024-02-29T23:50:00Z first\n", OVERVIEW_EARLIER, "first", true},
+	{RUNS "event/a <nil> x\nevent/b 2024-02-29T23:59:00Z x\n", OVERVIEW_OK, ""},
+	{RUNS "event/a 2024-02 x\n", OVERVIEW_OK, ""},
+	{FINE "said/a 0 \033[2J\n", OVERVIEW_PROBLEM, "\\x1b[2J"},
+	{"node/a ready leased version 0.3.0 ip4 10.0.0.1 ip6 fd00::1\n"
+	 "said/a 0 to 10.0.0.1: fd00::1, 10.0.0.9 10.0.0.1:80; loden why 10.0.0.1; -s 10.0.0.1 .\n",
+	 OVERVIEW_PROBLEM,
+	 "to a (10.0.0.1): a (fd00::1), 10.0.0.9 10.0.0.1:80; loden why 10.0.0.1; -s 10.0.0.1 ."},
+};
+
+static void one_node(void **state _unused_)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(nodes); i++) {
+		struct arena a = {0};
+		struct overview o;
+
+		overview(arena_printf(&a, NOW "%s", nodes[i].facts), &a, &o);
+		assert_int_equal(o.n, 1);
+		if (o.v->state != nodes[i].state || !strstr(o.v->why, nodes[i].why) ||
+		    o.v->old != nodes[i].old)
+			fail_msg("%sgives state %d, old %d: %s", nodes[i].facts, o.v->state,
+				 o.v->old, o.v->why);
+		arena_fini(&a);
+	}
+}
+
+static const char *screen(const char *facts, bool all)
+{
+	static char buf[1 << 20];
+	struct arena a = {0};
+	struct overview o;
+
+	overview(facts, &a, &o);
+	overview_report(&o, all, &TEXT(buf));
+	arena_fini(&a);
+	return buf;
+}
+
+static void worst_first(void **state _unused_)
+{
+	assert_string_equal(screen(NOW RUNS "said/a 0\n", false),
+			    "No fault is reported on 1 node.\n"
+			    "ok          a\n"
+			    "version     0.3.0 on 1\n");
+	assert_string_equal(
+		screen(NOW RUNS EVENT "condition/a False packets get lost on the way to 1 of 8\n"
+				      "node/b ready leased version 0.2.0\npod/b 1/1 Running\n"
+				      "condition/b False packets get lost on the way to 8 of 8\n"
+				      "node/c ready leased version 0.3.0\npod/c 1/1 Running\n"
+				      "condition/c False packets get lost on the way to 1 of 8\n"
+				      "node/d ready leased\nnode/e ready\nos/e other\n",
+		       false),
+		"4 of 5 nodes need a look.\n"
+		"NO AGENT    d\n"
+		"            the Node has no agent's pod. An agent or flanneld has run there, or "
+		"runs outside of the DaemonSet\n"
+		"PROBLEM     b  [OLD: as last reported]\n"
+		"            packets get lost on the way to 8 of 8\n"
+		"PROBLEM     a, c  [OLD: reported up to 6 min ago]\n"
+		"            packets get lost on the way to 1 of 8\n"
+		"not Linux   e\n"
+		"version     0.2.0 on 1, 0.3.0 on 2\n"
+		"source      what agents have reported; a new fault shows after 30 s to 10 min\n"
+		"next        kubectl loden doctor d\n");
+}
+
+static size_t count_lines(const char *text)
+{
+	size_t n = 0;
+
+	for (; (text = strchr(text, '\n')); text++)
+		n++;
+	return n;
+}
+
+static void thousands_fit_one_screen(void **state _unused_)
+{
+	static char facts[1 << 20];
+	struct text t = TEXT(facts);
+
+	for (int i = 0; i < 5000; i++)
+		text_add(&t,
+			 "node/n%d ready leased version 0.%d.0\npod/n%d 1/1 Running\n"
+			 "condition/n%d False fault %d\n",
+			 i, i % 9, i, i, i % 500);
+	assert_in_range(count_lines(screen(facts, false)), 1, 24);
+	assert_non_null(strstr(screen(facts, false), "n0, n1000, n1500, n2000 and 6 more"));
+	assert_non_null(strstr(screen(facts, false), "not shown   4920 "));
+	assert_in_range(count_lines(screen(facts, true)), 1000, 1010);
+	assert_null(strstr(screen(facts, true), "more"));
+	assert_non_null(strstr(screen("", false), " 0 nodes"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(one_node),
+		cmocka_unit_test(worst_first),
+		cmocka_unit_test(thousands_fit_one_screen),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
