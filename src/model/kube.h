@@ -61,6 +61,10 @@ struct kube_condition {
 	char message[400];
 };
 
+/* If the network works. As flannel writes them: other software looks for them. */
+#define KUBE_UP_REASON	"FlannelIsUp"
+#define KUBE_UP_MESSAGE "Flannel is running on this node"
+
 #define KUBE_NAME_SIZE	  254 /* DNS subdomain: 253 (k8s.io/apimachinery validation) */
 #define KUBE_UID_SIZE	  64  /* RFC 4122 text in practice: 36 */
 #define KUBE_VERSION_SIZE 32  /* a decimal uint64 in practice */

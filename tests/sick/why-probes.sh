@@ -18,7 +18,7 @@ arrives 'pod to this node' "$A" 192.168.77.1
 arrives 'pod to the other node' "$A" 192.168.77.2
 arrives 'node to node' 192.168.77.2
 arrives 'the way back, from the other side' "$B" "$A"
-want_match 'it says that it is the way back' "^loden why $B $A" "$out"
+want_match 'it says that it is the way back' "^  loden why $B $A" "$out"
 
 echo '--- on this node'
 ends neighbour 'nobody answers for .* on cni0' "$A" "${A%.*}.250"

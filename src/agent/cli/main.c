@@ -16,6 +16,7 @@
 #include <yaml.h>
 
 #include "agent/cli/bundle.h"
+#include "agent/cli/cluster.h"
 #include "agent/cli/commands.h"
 #include "agent/cli/doctor.h"
 #include "agent/cli/edit.h"
@@ -82,6 +83,7 @@ static const struct command {
 	{"help", help_main, "print this list"},
 	{"h", help_main, NULL},
 	{"man", manual_main, NULL},
+	{"cluster", cluster_main, NULL},
 	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };

@@ -10,6 +10,7 @@
 #include "agent/cli/names.h"
 #include "agent/cli/target.h"
 #include "agent/cli/way.h"
+#include "agent/cli/where.h"
 #include "agent/opts.h"
 #include "core/doctor/doctor.h"
 #include "core/why/why.h"
@@ -32,6 +33,9 @@ struct run {
 	bool raw;   /* --facts */
 	bool watch; /* --watch */
 	bool far;   /* --far */
+	const struct opts *opts;
+	char *const *words; /* A and B, or B */
+	int n_words;
 	struct arena arena;
 };
 
@@ -78,13 +82,9 @@ static const char *read_far(struct run *r)
 	return all.buf;
 }
 
-static int ask_elsewhere(const struct way *way)
+static int ask_elsewhere(const struct ip *sender, const struct run *r)
 {
-	char from[IP_STRLEN], to[IP_STRLEN];
-
-	printf("Neither %s nor %s is on this node. Run on the node of one of them:\n"
-	       "loden why %s %s\n",
-	       ip_format(&way->from, from), ip_format(&way->to, to), from, to);
+	where_print(r->opts, sender, r->words, r->n_words);
 	return EXIT_UNKNOWN;
 }
 
@@ -94,7 +94,6 @@ static int ask_elsewhere(const struct way *way)
 static int follow(struct way way, struct run *r)
 {
 	struct text facts = way_begin(&way, &r->arena);
-	char from[IP_STRLEN], to[IP_STRLEN];
 	struct why w;
 
 	if (r->watch && way_is_here(&way.to, &facts) && !way_is_here(&way.from, &facts)) {
@@ -107,14 +106,14 @@ static int follow(struct way way, struct run *r)
 		way_gather(&way, &facts);
 		way_add_far(&way, read_far(r), &facts);
 	} else if (way_is_here(&way.to, &facts)) {
-		if (!r->raw)
-			printf("%s is not on this node, so this is the way back. For the way "
-			       "there, run on its node:\nloden why %s %s\n\n",
-			       ip_format(&way.from, from), from, ip_format(&way.to, to));
+		if (!r->raw) {
+			ask_elsewhere(&way.from, r);
+			puts("\nThis node sees only the way back:");
+		}
 		way_gather(&(struct way){way.to, way.from, way.port, way.udp, .turned = true},
 			   &facts);
 	} else if (!r->raw) {
-		return ask_elsewhere(&way);
+		return ask_elsewhere(&way.from, r);
 	}
 	if (r->raw) {
 		fputs(facts.buf, stdout);
@@ -175,7 +174,6 @@ static int follow_service(struct names *names, struct names_end ends[2], struct 
 	struct why w = {.n = 0}, one;
 	struct service_ways ways;
 	struct ip from = {0};
-	char buf[IP_STRLEN];
 	const char *far;
 
 	names_endpoints(names, &ends[1], &ask, &r->arena, &w, &ways);
@@ -185,11 +183,8 @@ static int follow_service(struct names *names, struct names_end ends[2], struct 
 		const struct service_endpoint *e = &ways.of[i];
 
 		from = ends[0].ip[!ip_is_v4(&e->ip)];
-		if (gather((struct way){from, e->ip, e->port, e->udp}, r, &parts[i]))
-			continue;
-		printf("%s is not on this node. Run the same command on its node\n",
-		       ip_format(&from, buf));
-		return EXIT_UNKNOWN;
+		if (!gather((struct way){from, e->ip, e->port, e->udp}, r, &parts[i]))
+			return ask_elsewhere(&from, r);
 	}
 	far = read_far(r);
 	for (size_t i = 0; i < ways.n; i++) {
@@ -269,11 +264,10 @@ static int follow_addresses(struct names_end ends[2], int n, struct run *r)
 	return follow(way, r);
 }
 
-/* `n`: 1 or 2 words. */
-static int find_and_follow(const struct opts *o, struct names_end ends[2], char *const words[],
-			   int n, struct run *r)
+static int find_and_follow(struct names_end ends[2], struct run *r)
 {
-	struct names *names = names_new(o);
+	const int n = r->n_words;
+	struct names *names = names_new(r->opts);
 	char complaint[2000] = "";
 	int code = 0;
 
@@ -292,8 +286,8 @@ static int find_and_follow(const struct opts *o, struct names_end ends[2], char 
 	if (code == EXIT_UNKNOWN && !complaint[0] && n == 2 && !collect_sees_node()) {
 		puts("\nThe agent's pod cannot look into other "
 		     "pods. This can, where kubectl works:");
-		target_print_debug(arena_printf(&r->arena, "why %s %s", TEXT_SHELL(words[0]),
-						TEXT_SHELL(words[1])));
+		target_print_debug(arena_printf(&r->arena, "why %s %s", TEXT_SHELL(r->words[0]),
+						TEXT_SHELL(r->words[1])));
 	}
 	arena_fini(&r->arena);
 	names_free(names);
@@ -335,5 +329,8 @@ int why_main(int argc, char *argv[])
 	if (ends[0].word.port[0])
 		return usage("a port belongs to the second address, not to the first", NULL);
 	target_choose(&o);
-	return find_and_follow(&o, ends, argv + o.n_read, n, &r);
+	r.opts = &o;
+	r.words = argv + o.n_read;
+	r.n_words = n;
+	return find_and_follow(ends, &r);
 }

@@ -14,6 +14,7 @@
 #define PLUGIN_MS   20	 /* between two looks whether it has ended */
 #define PAGES	    1000 /* of a list, at most */
 #define NAME_PAGES  64	 /* the same for names, which are only proposed */
+#define TABLE	    "application/json;as=Table;g=meta.k8s.io;v=v1"
 #define ACCOUNT_DIR "/var/run/secrets/kubernetes.io/serviceaccount"
 
 struct kube_ask {
@@ -29,6 +30,9 @@ struct kube_ask {
 	char *json; /* owned */
 	size_t n, room;
 	bool too_long;
+	kube_ask_node_fn *node;
+	void *node_arg;
+	FILE *table;
 	int result;
 	struct err *err;
 };
@@ -250,6 +254,73 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 			       "in deploy/kube-loden.yml",
 			       things_resource(what, t->kind));
 	return r;
+}
+
+/* ---- lists of any length ---- */
+
+static void on_item(void *arg, enum kube_read_type type, const struct kube_read *r,
+		    const struct err *err)
+{
+	struct kube_ask *a = arg;
+
+	(void)err;
+	if (type == KUBE_READ_NODE)
+		a->node(a->node_arg, &r->node);
+	loop_timer_at(a->limit, loop_now_ms(a->loop) + KUBE_ASK_MS);
+}
+
+static void on_table(void *arg, const void *bytes, size_t n)
+{
+	struct kube_ask *a = arg;
+
+	fwrite(bytes, 1, n, a->table);
+	loop_timer_at(a->limit, loop_now_ms(a->loop) + KUBE_ASK_MS);
+}
+
+static int list(struct kube_ask *a, struct kube_request_conf conf, struct err *err)
+{
+	struct kube_request *request;
+	int r = connect_first(a, err);
+
+	if (r < 0)
+		return r;
+	conf.method = "GET";
+	conf.done = on_done;
+	conf.arg = a;
+	request = kube_client_send(a->client, &conf);
+	r = wait_for_server(a, err);
+	if (r == -ETIMEDOUT)
+		kube_client_cancel(request);
+	if (r == -EACCES || r == KUBE_ASK_NOTHING)
+		return err_set(err, -EACCES, "this account may not list %.*s",
+			       (int)strcspn(conf.path, "?"), conf.path);
+	return r;
+}
+
+int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err)
+{
+	a->node = node;
+	a->node_arg = arg;
+	return list(a,
+		    (struct kube_request_conf){.path = "/api/v1/nodes?resourceVersion=0",
+					       .accept = KUBE_ACCEPT,
+					       .item = on_item},
+		    err);
+}
+
+int kube_ask_pods(struct kube_ask *a, const char *space, const char *selector, FILE *out,
+		  struct err *err)
+{
+	char path[KUBE_PATH_SIZE];
+
+	if (snprintf(path, sizeof(path),
+		     "/api/v1/namespaces/%s/pods?labelSelector=%s&includeObject=None"
+		     "&resourceVersion=0",
+		     space, selector) >= (int)sizeof(path))
+		return err_set(err, -ENAMETOOLONG, "the selector is too long");
+	a->table = out;
+	return list(a, (struct kube_request_conf){.path = path, .accept = TABLE, .data = on_table},
+		    err);
 }
 
 /* ---- life ---- */

@@ -7,7 +7,10 @@
  * of that process. Its own --kubeconfig-file or --kube-api-url wins.
  */
 
+#include <stdio.h>
+
 #include "agent/opts.h"
+#include "model/kube.h"
 #include "model/thing.h"
 #include "wire/kube/things.h"
 
@@ -24,5 +27,12 @@ void kube_ask_free(struct kube_ask *a);
 #define KUBE_ASK_NOTHING 1 /* there is no such thing */
 int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
 		    const char *selector, struct text *facts, struct err *err);
+
+/* Passes on each Node while the list comes, from the server's cache. 0 or -errno. */
+typedef void kube_ask_node_fn(void *arg, const struct kube_node *n);
+int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err);
+/* Writes the server's table of these pods, as JSON, without their metadata. 0 or -errno. */
+int kube_ask_pods(struct kube_ask *a, const char *space, const char *selector, FILE *out,
+		  struct err *err);
 
 #endif

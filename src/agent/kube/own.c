@@ -14,8 +14,6 @@
 #include "wire/kube/lease.h"
 #include "wire/kube/patch.h"
 
-#define UP_REASON   "FlannelIsUp" /* as flannel writes it: other software looks for it */
-#define UP_MESSAGE  "Flannel is running on this node"
 #define DOWN_REASON "NetworkNotReady"
 
 struct kube_own {
@@ -195,13 +193,13 @@ static bool message_is_right(const struct kube_own *o)
 {
 	if (o->wrong[0])
 		return !o->tell || strcmp(o->told, o->wrong) == 0;
-	return strcmp(o->node.network_unavailable.message, UP_MESSAGE) == 0;
+	return strcmp(o->node.network_unavailable.message, KUBE_UP_MESSAGE) == 0;
 }
 
 static bool condition_is_right(const struct kube_own *o, bool unavailable)
 {
 	const struct kube_condition *c = &o->node.network_unavailable;
-	const bool ours = strcmp(c->reason, unavailable ? DOWN_REASON : UP_REASON) == 0;
+	const bool ours = strcmp(c->reason, unavailable ? DOWN_REASON : KUBE_UP_REASON) == 0;
 
 	if (!c->present || strcmp(c->status, unavailable ? "True" : "False") != 0)
 		return false;
@@ -215,7 +213,7 @@ static bool patch_condition(struct kube_own *o)
 	char body[KUBE_PATCH_SIZE];
 	struct text t = TEXT(body);
 	int64_t now_s = (int64_t)time(NULL);
-	const char *message = o->wrong[0] && (unavailable || o->tell) ? o->wrong : UP_MESSAGE;
+	const char *message = o->wrong[0] && (unavailable || o->tell) ? o->wrong : KUBE_UP_MESSAGE;
 
 	if (!o->conf.source->opts->set_node_network_unavailable || !o->ready_known)
 		return false;
@@ -230,7 +228,7 @@ static bool patch_condition(struct kube_own *o)
 	kube_patch_condition(
 		&(struct kube_patch_condition){
 			.unavailable = unavailable,
-			.reason = unavailable ? DOWN_REASON : UP_REASON,
+			.reason = unavailable ? DOWN_REASON : KUBE_UP_REASON,
 			.message = message,
 			.now_s = now_s,
 			.transition_s = now_s,

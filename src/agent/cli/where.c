@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/cli/where.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/cli/cluster.h"
+#include "agent/cli/commands.h"
+#include "agent/cli/names.h"
+#include "agent/cli/target.h"
+#include "agent/front.h"
+#include "agent/kube/ask.h"
+#include "core/reach/survey.h"
+#include "wire/kube/lease.h"
+#include "wire/proxy.h"
+
+#define EXIT_USAGE 2
+
+struct places {
+	struct place {
+		struct ip ip;
+		char port[THING_PORT_SIZE + sizeof("/udp")];
+		char node[KUBE_NAME_SIZE]; /* "" = no Node has it */
+		struct ip at;		   /* that node's address */
+	} of[1 + SERVICE_ENDPOINTS_MAX];
+
+	size_t n;
+};
+
+/* ---- addresses to Nodes ---- */
+
+struct ip where_address(const struct kube_node *n, bool v6)
+{
+	struct ip ip = {{0}};
+
+	kube_lease_address(&n->anns, v6 ? KUBE_ANN_PUBLIC_IPV6 : KUBE_ANN_PUBLIC_IP, v6, &ip);
+	return ip_is_set(&ip) ? ip : n->internal_ip[v6];
+}
+
+static void on_node(void *arg, const struct kube_node *n)
+{
+	struct cidr subnet[IPV__COUNT] = {0};
+	struct places *all = arg;
+
+	(void)kube_lease_cidrs(n, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
+	for (struct place *p = all->of; p < all->of + all->n; p++) {
+		const bool v6 = !ip_is_v4(&p->ip);
+		const struct ip own = where_address(n, v6);
+
+		if (ip_eq(&p->ip, &own) || ip_eq(&p->ip, &n->internal_ip[v6]) ||
+		    (cidr_is_set(&subnet[v6]) && cidr_contains(&subnet[v6], &p->ip))) {
+			text_copy(p->node, sizeof(p->node), n->name);
+			p->at = own;
+		}
+	}
+}
+
+static int find_nodes(const struct opts *o, struct places *all, struct err *err)
+{
+	struct kube_ask *ask = NULL;
+	int r = kube_ask_new(o, &ask, err);
+
+	if (r == 0)
+		r = kube_ask_nodes(ask, on_node, all, err);
+	kube_ask_free(ask);
+	return r;
+}
+
+/* ---- on the wrong node ---- */
+
+/* As the agent knows it; unset = it has no such peer. */
+static struct ip peer_with(const char *run_dir, const struct ip *ip)
+{
+	struct ip found = {{0}};
+	struct survey_node peer;
+	char line[200];
+	int code;
+	FILE *answer = commands_ask(run_dir, "peers\n", &code, NULL);
+
+	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+		if (survey_read(line, &peer) &&
+		    (cidr_contains(&peer.subnet, ip) || ip_eq(&peer.node, ip)))
+			found = peer.node;
+	}
+	if (answer)
+		fclose(answer);
+	return found;
+}
+
+void where_print(const struct opts *o, const struct ip *ip, char *const words[], int n)
+{
+	struct places all = {.of[0].ip = *ip, .n = 1};
+	const struct ip peer = peer_with(o->run_dir, ip);
+	const char *node = all.of[0].node, *space;
+	char *const *environment = environ;
+	char why[2 * TEXT_SHOWN_SIZE + 8] = "why", buf[IP_STRLEN], address[IP_STRLEN];
+	struct text t = TEXT_MORE(why);
+	struct opts its = *o;
+	int pid;
+
+	for (int i = 0; i < n; i++)
+		text_add(&t, " %s", TEXT_SHELL(words[i]));
+	target_agent(&its, &environment, &pid);
+	space = proxy_environment(environment, "POD_NAMESPACE");
+	if (its.kube_subnet_mgr || *o->kubeconfig_file)
+		find_nodes(o, &all, &(struct err){""});
+	ip_format(ip, buf);
+	if (*node && *space)
+		printf("%s is on node %s. Run this where kubectl works:\n"
+		       "  kubectl loden %s\n"
+		       "or without the plugin:\n"
+		       "  kubectl -n %s exec \"$(kubectl -n %s get pods -l loden-part=agent "
+		       "--field-selector spec.nodeName=%s -o name)\" -- /loden %s\n",
+		       buf, TEXT_VALUE(node), why, TEXT_SHELL(space), TEXT_SHELL(space),
+		       TEXT_SHELL(node), why);
+	else if (*node || ip_is_set(&peer))
+		printf("%s is on node %s. Run this there:\n  loden %s\n", buf,
+		       *node ? TEXT_VALUE(node) : ip_format(&peer, address), why);
+	else
+		printf("%s is on no node that is known here. Packets can be followed only from a "
+		       "pod or a node.\n",
+		       buf);
+}
+
+/* ---- for the plugin ---- */
+
+/* kubectl's namespace counts for a word that names none. */
+static void move(struct thing_word *w, const char *word, const char *space)
+{
+	for (struct thing *t = w->of; t < w->of + w->n; t++) {
+		if (strcmp(t->space, "default") == 0 && !strstr(word, "default/") &&
+		    !strstr(word, ".default"))
+			text_copy(t->space, sizeof(t->space), space);
+	}
+}
+
+/* Returns the exit code. */
+static int find_end(struct names *names, const char *space, const char *word, bool sends,
+		    struct names_end *ret)
+{
+	char complaint[2000] = "";
+	struct err err;
+	int r;
+
+	if (thing_read(word, &ret->word, &err) < 0) {
+		fprintf(stderr, "%s\n", err.text);
+		return EXIT_USAGE;
+	}
+	move(&ret->word, word, space);
+	r = names_find(names, ret, sends, &TEXT(complaint));
+	fputs(complaint, stderr);
+	return r == 0 ? 0 : r == -EINVAL ? EXIT_USAGE : CLUSTER_CANNOT;
+}
+
+static void add_place(struct places *all, const struct ip *ip, const char *port, bool udp)
+{
+	struct place *p = &all->of[all->n++];
+
+	p->ip = *ip;
+	text_add(&TEXT(p->port), "%s%s", port, udp ? "/udp" : "");
+}
+
+/* The sender first, then where its packets go. */
+static void list_places(struct names *names, struct names_end ends[2], struct places *ret)
+{
+	const struct ip *from = ends[0].ip, *to = ends[1].ip;
+	bool v6 = !ip_is_set(&from[IPV4]) ||
+		  (!ip_is_set(&to[IPV4]) && ip_is_set(&to[IPV6]) && ip_is_set(&from[IPV6]));
+	struct service_ways ways = {.n = 0};
+	struct arena arena = {0};
+
+	if (names_is_service(&ends[1]))
+		names_endpoints(names, &ends[1],
+				&(struct service_ask){
+					.service = &ends[1].thing,
+					.port = ends[1].word.port,
+					.have = {ip_is_set(&from[IPV4]), ip_is_set(&from[IPV6])},
+					.elsewhere = true,
+					.udp = ends[1].word.udp,
+				},
+				&arena, &(struct why){.n = 0}, &ways);
+	v6 = ways.n ? !ip_is_v4(&ways.of[0].ip) : v6;
+	add_place(ret, &from[v6], "", false);
+	if (ip_is_set(&to[v6]))
+		add_place(ret, &to[v6], ends[1].word.port, ends[1].word.udp);
+	for (const struct service_endpoint *e = ways.of; e < ways.of + ways.n; e++)
+		add_place(ret, &e->ip, e->port ? arena_printf(&arena, "%u", e->port) : "", e->udp);
+	arena_fini(&arena);
+}
+
+/* The word that means the same in any namespace. */
+static void print_word(const struct names_end *e, const char *word)
+{
+	char name[THING_SIZE];
+
+	if (ip_is_set(&e->word.ip))
+		printf(" %s", word);
+	else
+		printf(" %s%s", thing_format(&e->thing, name), word + strcspn(word, ":"));
+}
+
+static void print_watch(const struct place *from, const struct place *to)
+{
+	const bool brackets = *to->port && !ip_is_v4(&to->ip);
+	char at[IP_STRLEN], a[IP_STRLEN], b[IP_STRLEN];
+
+	if (*to->node && strcmp(to->node, from->node) != 0)
+		printf("%s %s %s %s%s%s%s%s\n", TEXT_ESCAPED(to->node), ip_format(&to->at, at),
+		       ip_format(&from->ip, a), brackets ? "[" : "", ip_format(&to->ip, b),
+		       brackets ? "]" : "", *to->port ? ":" : "", to->port);
+}
+
+int where_tell(const struct opts *o, const char *space, char *const words[2])
+{
+	static struct names_end ends[2];
+	struct names *names = names_new(o);
+	struct places all = {.n = 0};
+	struct err err;
+	int code = 0;
+
+	for (int i = 0; i < 2 && code == 0; i++)
+		code = find_end(names, space, words[i], i == 0, &ends[i]);
+	if (code == 0)
+		list_places(names, ends, &all);
+	names_free(names);
+	if (code != 0)
+		return code;
+	if (find_nodes(o, &all, &err) < 0) {
+		fprintf(stderr, "%s\n", err.text);
+		return CLUSTER_CANNOT;
+	}
+	fputs(*all.of[0].node ? TEXT_ESCAPED(all.of[0].node) : "-", stdout);
+	print_word(&ends[0], words[0]);
+	print_word(&ends[1], words[1]);
+	putchar('\n');
+	for (size_t i = 1; i < all.n; i++)
+		print_watch(&all.of[0], &all.of[i]);
+	return 0;
+}
