@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Writes the files that install an image, for `./dev image`: flat manifests for each distribution, the way from
-# flannel, and the chart. It needs neither kubectl nor Helm, and gives the same bytes each time.
+# flannel, the chart, and kubectl's plugin. It needs neither kubectl nor Helm, and gives the same bytes each time.
 #
 #	deploy/manifests.sh FOLDER IMAGE CPU[,CPU] [NETWORK]
 #
@@ -125,5 +125,6 @@ distribution microk8s microk8s
 for file in "$here"/from-flannel/*; do
 	with_image <"$file" | sed "s/^cpus=amd64,arm64/cpus=$cpus/" >"$out/${file##*/}"
 done
-chmod 755 "$out/make-patch.sh"
+cp "$here/kubectl-loden" "$out"
+chmod 755 "$out/make-patch.sh" "$out/kubectl-loden"
 chart

@@ -33,6 +33,7 @@ jobs:
         docker run --rm --volume "$PWD:/loden" --workdir /loden \
           --volume "$RUNNER_TEMP/auth:/auth:ro" --env REGISTRY_AUTH_FILE=/auth/config.json \
           --env GIT_CONFIG_COUNT=1 --env GIT_CONFIG_KEY_0=safe.directory --env GIT_CONFIG_VALUE_0=/loden \
+          --env LODEN_REPOSITORY="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" \
           debian:13 ./dev release --push "ghcr.io/${GITHUB_REPOSITORY_OWNER,,}/loden"
     - name: Publish the files
       env:

@@ -16,10 +16,15 @@ v=$("$BUILD/loden" version | sed -n '1s/loden //p')
 	cd "$TMPDIR/release"
 	sha256sum --check --quiet SHA256SUMS
 	for file in * loden-oci.tar loden-chart.tgz kubeadm.yml k3s-upgrade.yml make-patch.sh patch.yml rights.yml \
+		kubectl-loden "kubectl-loden-$v.tar.gz" krew-loden.yaml \
 		"loden_${v}_amd64.deb" "loden-$v-1.aarch64.rpm" "loden-$v-linux-arm64.tar.gz" "loden-$v-linux-amd64.spdx.json"; do
 		[ "$file" = SHA256SUMS ] || grep -q "  $file\$" SHA256SUMS || fail "$file is missing, or has no checksum"
 	done
 	grep -q '^cpus=amd64,arm64 ' make-patch.sh || fail 'the image is not for both processors'
+	grep -q "sha256: $(sha256sum <"kubectl-loden-$v.tar.gz" | cut -d ' ' -f 1)" krew-loden.yaml ||
+		fail "krew's manifest has another checksum"
+	[ "$(tar -xOf "kubectl-loden-$v.tar.gz" kubectl-loden | sh -s version)" = "kubectl-loden $v" ] ||
+		fail 'the plugin has another version'
 )
 
 tests/peers/build.sh actionlint || { echo 'skip: actionlint could not be built' && exit 77; }
