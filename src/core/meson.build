@@ -90,6 +90,7 @@ core_sources = files(
 	'want/want.c',
 	'why/ask.c',
 	'why/connect.c',
+	'why/findings.c',
 	'why/lost.c',
 	'why/name.c',
 	'why/pass.c',

@@ -66,7 +66,7 @@ const struct facts_row facts_table[] = {
 	{"way/from way/to way/port way/turned way/service pod/from pod/to pod/unseen",
 	 "mtu port udp", "agent/cli/way"},
 	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
-	 "none error local dev via src table mtu from to unreachable prohibit blackhole",
+	 "none error local dev via src table mtu from to unreachable prohibit blackhole more",
 	 "os/why/tables"},
 	{"probe/ connect/to", "answer error silent by packets which reactions reset rcode",
 	 "os/why/probe core/why/ask"},

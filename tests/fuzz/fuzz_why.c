@@ -53,6 +53,7 @@ static void read_message(const struct nl_msg *m)
 	if (between_decode_policy(m, &policy))
 		must(policy.to.len <= 128 && policy.direction[0]);
 	between_decode_xdp(m);
+	between_decode_arp_table(m, tc.program, sizeof(tc.program));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

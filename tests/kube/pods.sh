@@ -122,9 +122,11 @@ want_exit 'from a pod to the Service' 0 on a loden why "$from" svc/web
 want_match 'by kube-proxy' '^ok +Service .* port 80 leads to them' "$out"
 want_exit 'to a node' 0 on a loden why b
 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=a -o name)" -- \
-	/loden why "$from" b >"$T/why" || :
+	/loden why "$from" 10.96.0.99 >"$T/why" || :
+want_match "the agent's pod sends on the pod's way" '^ok +there +on this node: vethwhy' "$(cat "$T/why")"
 want_match "the agent's pod cannot look into pods" 'cannot look into other pods' "$(cat "$T/why")"
-want_match 'the command that it prints can, also with names' '^ok +arrives' "$(eval "$(sed -n '/^  image=/,$p' "$T/why")")"
+want_match 'the command that it prints can, also with names' '^ok +there +in the pod' \
+	"$(eval "$(sed -n '/^  image=/,$p' "$T/why")")"
 want_match 'its kubelet answers' '^ok +TCP .* its kubelet .port 10250. answers' "$out"
 want_no_match 'and saw no error' 'TLS handshake error' "$(cat "$T/kubelet-b.log")"
 

@@ -76,6 +76,8 @@ echo '--- what is no firewall'
 on a tc qdisc add dev eth0 clsact
 on a tc filter add dev eth0 ingress u32 match ip dport 8472 0xffff action mirred egress redirect dev lo
 says 1 "overlay's packets from .* have come in through eth0. What lies there: the tc filter u32 on eth0\$" why "$A" "$B"
+doctor_knows() { on a loden doctor | grep 'A packet shows: .*the tc filter u32 on eth0'; }
+wait_for 90 'doctor follows a packet to the silent node' doctor_knows
 on a tc qdisc del dev eth0 clsact
 on a tc qdisc add dev flannel.1 root pfifo limit 0
 says 1 'before they leave through flannel.1. What lies there: the tc queue pfifo' why "$A" "$B"

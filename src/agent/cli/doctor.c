@@ -6,6 +6,7 @@
 
 #include "agent/cli/fix.h"
 #include "agent/cli/target.h"
+#include "agent/cli/way.h"
 #include "agent/opts.h"
 #include "core/doctor/doctor.h"
 #include "core/doctor/report.h"
@@ -123,6 +124,8 @@ int doctor_main(int argc, char *argv[])
 	arena_init(&arena, 0);
 	facts = collect(&arena);
 	doctor(facts, pre, &arena, &found);
+	if (!pre && !raw && !fix)
+		way_explain_silence(&found, &arena);
 	if (raw)
 		fputs(facts, stdout);
 	else if (json)

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "core/why/ask.h"
+#include "core/why/why.h"
 #include "os/clock.h"
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
@@ -184,6 +185,43 @@ void way_gather(const struct way *way, struct text *facts)
 		handshakes_of("handshake/to", e.tables.link, &way->to, facts);
 	if (n)
 		ask_more(&e, facts);
+}
+
+static const char *peers(struct arena *a)
+{
+	struct text t = {arena_array(a, char, NODE_OF_FACTS_SIZE), NODE_OF_FACTS_SIZE};
+	const struct pod_network *net = pod_network();
+
+	text_add(&t, "%s", net->facts);
+	for (const struct pod_network_family *f = net->of; f < net->of + IPV__COUNT; f++) {
+		for (const struct pod_network_peer *p = f->peers; p < f->peers + f->n_peers; p++)
+			node_of_peer(&(struct lease_half){.subnet = p->subnet, .public_ip = p->ip},
+				     &t);
+	}
+	return t.buf;
+}
+
+/* From a pod, if there is one: only their packets are forwarded. */
+void way_explain_silence(struct findings *found, struct arena *a)
+{
+	struct way way = {0};
+	struct finding *f = found->n ? why_find_silence(peers(a), found, &way.to, &way.port) : NULL;
+	const struct pod_network_family *net;
+	struct text seen;
+	struct why w;
+
+	if (!f || geteuid() != 0)
+		return;
+	net = &pod_network()->of[!ip_is_v4(&way.to)];
+	way.from = tables_any_pod(&net->subnet, if_nametoindex(net->bridge));
+	if (!ip_is_set(&way.from))
+		way.from = tables_source(&way.to);
+	seen = way_begin(&way, a);
+	if (!way_is_here(&way.from, &seen))
+		return;
+	way_gather(&way, &seen);
+	why(seen.buf, a, &w);
+	why_explain_finding(&w, f, a);
 }
 
 /* ---- the other end ---- */

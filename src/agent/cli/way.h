@@ -6,6 +6,7 @@
 
 #include "base/arena.h"
 #include "base/text.h"
+#include "model/finding.h"
 #include "model/ip.h"
 
 struct way {
@@ -20,6 +21,9 @@ struct text way_begin(const struct way *way, struct arena *a);
 bool way_is_here(const struct ip *ip, const struct text *facts);
 /* way->from is on this node. */
 void way_gather(const struct way *way, struct text *facts);
+
+/* For `loden doctor`: follows a packet to a node that the agent misses. */
+void way_explain_silence(struct findings *found, struct arena *a);
 
 /* For the node of way->to: prints "watching", watches until the standard input has a line or ends,
  * and prints what it has seen. */

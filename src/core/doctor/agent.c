@@ -53,8 +53,9 @@ static bool is_guess(struct ask *a, const struct fact *note)
 {
 	struct fact f;
 
-	return text_begins(note->value, "nf_tables ") && strstr(note->value, " may drop ") &&
-	       facts_find(a->facts, "firewall/pods-out/", &f);
+	return (text_begins(note->value, "nf_tables ") ||
+		text_begins(note->value, "iptables-legacy ")) &&
+	       strstr(note->value, " may drop ") && facts_find(a->facts, "firewall/pods-out/", &f);
 }
 
 static bool agent_has_notes(struct ask *a)

@@ -247,7 +247,8 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	if (walk_is_foreign_source(w) ||
 	    (w->from_place == PLACE_POD && !walk_is(w, "way/service", "yes") &&
 	     (w->to_place == PLACE_POD || w->to_place == PLACE_ELSEWHERE ||
-	      w->to_place == PLACE_NOBODY || (w->to_place == PLACE_PEER && w->encrypted))))
+	      w->to_place == PLACE_NOBODY || (w->to_place == PLACE_PEER_POD && !w->port) ||
+	      (w->to_place == PLACE_PEER && w->encrypted))))
 		ret[n++] = (struct probe){"probe/near", way.to, .protocol = way.protocol,
 					  .port = way.port, .mute = way.protocol == IPPROTO_UDP};
 	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER))

@@ -163,6 +163,14 @@ static bool is_silent_there(struct walk *w)
 			   "pod itself drops them";
 	struct fact like;
 
+	if (walk_answers(w, "probe/near")) {
+		w->unsure = false;
+		return walk_blame(
+			w, "arrives", walk_ask_there(w),
+			WALK_TEXT(w, "%s answers this node, but not its pod %s", w->to, w->from),
+			"whether something between the nodes drops packets whose source is a "
+			"pod, or a NetworkPolicy does");
+	}
 	if (w->unrouted && !walk_answers(w, "probe/overlay"))
 		return walk_add(w, HOP_UNKNOWN, "arrives", walk_ask_there(w),
 				"nothing in %s answers through %s. With this backend, others than "

@@ -31,7 +31,8 @@ bool walk_has_left(const struct walk *w)
 	const struct sighting *s = &w->last;
 
 	if (!is_on(s, "node") || !is_at(s, "out") || walk_is_handed_over(w) ||
-	    strcmp(s->link, s->node->bridge) == 0 || strcmp(s->link, "lo") == 0)
+	    (s->node == w) == s->back || strcmp(s->link, s->node->bridge) == 0 ||
+	    strcmp(s->link, "lo") == 0)
 		return false;
 	return s->wrapped || strcmp(s->link, w->overlay) != 0 || !walk_sees_wrapped(w);
 }
@@ -61,7 +62,8 @@ static const struct counter {
 	{"InHdrErrors", ROUTING, "the kernel refuses their header, as when they have no hops left"},
 	{"InCsumErrors", "input-end\nin", "their checksum is wrong"},
 	{"InNoRoutes", ROUTING, "there is no route for them", "ip rule; ip route show table all"},
-	{"ListenDrops", "input-end", "the program does not accept connections fast enough",
+	{"OutNoRoutes", "input-end", "there is no route for the answers", "ip route"},
+	{"ListenOverflows", "input-end", "the program does not accept connections fast enough",
 	 "# in the pod or on the node, Recv-Q has those that wait:\nss -ltn"},
 	{"RcvbufErrors", "input-end", "the program does not read them fast enough"},
 	{"Xfrm", ROUTING "\nforward-end\ninput-end\npostrouting-end\n", "IPsec refuses them",
@@ -116,6 +118,12 @@ static void add_thing(struct walk *w, const char *side, const char *link, const 
 	if (strcmp(side, "ipsec") == 0) {
 		text_add(&said, "the IPsec policy \"%s\" that %s", link, f->value);
 		show = "ip xfrm policy";
+	} else if (strcmp(side, "arp") == 0) {
+		text_add(&said, "the table arp %s of this node", link);
+		show = "nft list ruleset arp";
+	} else if (strcmp(side, "port") == 0) {
+		text_add(&said, "the isolated port %s", link);
+		show = "bridge -d link";
 	} else if (fact_has(f, "xdp")) {
 		text_add(&said, "the XDP program %s on %s", kind, link);
 		show = WALK_TEXT(w, "ip link show dev %s", walk_shell(w, link));
@@ -161,7 +169,9 @@ static void find_things(struct walk *w, struct things *ret)
 {
 	const struct sighting *s = &w->last;
 	const bool blind = !walk_is(s->node, WALK_TEXT(w, "traced/%s", s->place), "yes");
+	const struct sighting node = {s->node, "node"};
 	char in[WALK_WORD_SIZE], out[WALK_WORD_SIZE];
+	struct fact port;
 
 	add_counters(w, ret);
 	walk_word(&s->fact, "in", in);
@@ -176,7 +186,14 @@ static void find_things(struct walk *w, struct things *ret)
 	else if (is_at(s, "postrouting-end\nout") || (is_at(s, "in") && (blind || !s->hooked)))
 		add_things(w, s, "out", NULL, ret);
 	if (is_at(s, "out") && !is_on(s, "node"))
-		add_things(w, &(struct sighting){s->node, "node"}, "before", NULL, ret);
+		add_things(w, &node, "before", NULL, ret);
+	/* A pod keeps its packets while its ARP gets no answer. */
+	if (is_at(s, "postrouting-end") && is_on(s, "pod") && walk_fact(w, "port/from", &port))
+		add_things(w, &node, "in", port.value, ret);
+	if (is_at(s, "postrouting-end") && !ret->said[0])
+		add_things(w, &node, "arp", NULL, ret);
+	if (is_at(s, ROUTING) && w->to_place == PLACE_POD)
+		add_things(w, s, "port", NULL, ret);
 	if (!is_at(s, HOOKS "\nin") || blind)
 		add_things(w, s, "ipsec", NULL, ret);
 }
@@ -194,7 +211,7 @@ static const char *gap_of(struct walk *w)
 	if (is_at(s, "in"))
 		return WALK_TEXT(w, "right after they have come in through %s", s->link);
 	if (is_at(s, "out"))
-		return WALK_TEXT(w, "in the link %s", s->link);
+		return WALK_TEXT(w, "in or behind the link %s", s->link);
 	if (is_at(s, HOOKS))
 		return WALK_TEXT(w, "in the hook %s, outside of nf_tables", s->point);
 	if (is_at(s, "prerouting-end"))
@@ -252,6 +269,44 @@ static bool misses_nat(struct walk *w)
 	return true;
 }
 
+/* The sender's node has taken the answers for its own. */
+static bool keeps_answers(struct walk *w)
+{
+	const struct sighting *s = &w->last;
+	const char *remedy = "", *rule = walk_untracked(w, &remedy);
+
+	if (!s->back || s->wrapped || s->node != w || !is_at(s, "input-end") ||
+	    fact_says(&s->fact, "to", w->from) || !walk_takes_way(w))
+		return false;
+	walk_end(w, "NAT", remedy,
+		 "the answers of %s stay on this node: their NAT is not undone%s%s%s", w->to,
+		 rule ? ", because " : "", rule ? rule : "",
+		 rule ? " keeps them from being tracked" : "");
+	return true;
+}
+
+/* The kernel has named another link than that which they took. */
+static bool go_astray(struct walk *w)
+{
+	const struct sighting *s = &w->last;
+	struct fact f;
+
+	if (s->back || s->node != w || w->diverted.node || !is_on(s, "node") || !is_at(s, "out") ||
+	    !w->dev[0] || w->to_place == PLACE_POD ||
+	    walk_fact(w, WALK_TEXT(w, "seen/there/node/out/%s", w->dev), &f))
+		return false;
+	if (walk_is_handed_over(w))
+		walk_end(w, "pod", walk_there(w, w, "pod", "ip neigh; ip route"),
+			 "the pod %s sends its packets to another MAC address than that of %s, so "
+			 "they stay on the bridge",
+			 w->from, w->bridge);
+	else if (w->to_place == PLACE_PEER_POD)
+		walk_end(w, "rule", "ip rule",
+			 "%s leave through %s, although the route of other packets leads to %s%s",
+			 walk_packets(w, false, false), s->link, w->dev, walk_picky_rule(w));
+	return walk_is_handed_over(w) || w->to_place == PLACE_PEER_POD;
+}
+
 static bool lacks_route(struct walk *w, const struct fact *asked)
 {
 	if (fact_number(asked, "error") != ENETUNREACH || !walk_is(w, "probe/from", "pod"))
@@ -274,7 +329,8 @@ bool walk_lost(struct walk *w)
 
 	if (!walk_asked(w, &asked) || !walk_has_loss(w))
 		return true;
-	if ((!s->node && lacks_route(w, &asked)) || misses_nat(w))
+	if ((!s->node && lacks_route(w, &asked)) || misses_nat(w) || keeps_answers(w) ||
+	    go_astray(w))
 		return false;
 	if (!s->node)
 		*s = (struct sighting){w, walk_is(w, "probe/from", "pod") ? "pod" : "node"};

@@ -153,13 +153,24 @@ static bool counts(const struct walk *w, const struct rule *r, bool lost)
 		  (s->wrapped == r->wrapped && fact_says(r->fact, "hook", s->point)))));
 }
 
+/* "translates" is about the source in these hooks, and about the destination in the others. */
+static bool does(const struct rule *r, const char *verb)
+{
+	const bool source =
+		fact_says(r->fact, "hook", "postrouting") || fact_says(r->fact, "hook", "input");
+
+	if (text_begins(r->fact->value, "translates"))
+		return strcmp(verb, source ? "masks" : r->wrapped ? "steals" : "translates") == 0;
+	return text_begins(r->fact->value, verb);
+}
+
 /* The first rule that has done this to the packet that is followed, or to its answer. */
 static bool find(struct walk *w, const char *verb, struct fact *f, struct rule *ret)
 {
 	for (struct walk *node = w; node; node = node->far) {
 		for (const char *at = node->facts; facts_next(&at, "met/", f);) {
 			*ret = rule_of(node, f);
-			if (text_begins(f->value, verb) && !(ret->back && w->reset) &&
+			if (does(ret, verb) && !(ret->back && w->reset) &&
 			    counts(w, ret, strcmp(verb, "drops") == 0))
 				return true;
 		}
@@ -251,6 +262,12 @@ bool walk_rules(struct walk *w)
 		return blame_rule(w, &r);
 	if (!follow_nat(w))
 		return false;
+	if (walk_has_loss(w) && find(w, "steals", &f, &r))
+		return walk_end(w, "NAT", remedy_of(w, &r), "%s sends %s to another address",
+				subject_of(w, &r), walk_packets(w, r.back, true));
+	if (w->to_place == PLACE_PEER_POD && w->source[0] && !walk_is_of_cluster(w, w->source))
+		w->nat = WALK_TEXT(w, "%s gives the packets the source %s",
+				   find(w, "masks", &f, &r) ? subject_of(w, &r) : "NAT", w->source);
 	if (!walk_has_loss(w) || !w->last.point || strchr(w->last.point, '-') ||
 	    !(find(w, "queues", &f, &r) || find(w, "takes", &f, &r)) ||
 	    !fact_says(&f, "hook", w->last.point))

@@ -111,3 +111,11 @@ bool walk_is_foreign_source(const struct walk *w)
 	return w->encrypted && w->from_place == PLACE_NODE && w->to_place == PLACE_PEER_POD &&
 	       !find_network(w->facts, w->from, &net);
 }
+
+bool walk_is_of_cluster(const struct walk *w, const char *address)
+{
+	struct fact net;
+
+	return find_network(w->facts, address, &net) ||
+	       (find_network(w->facts, w->to, &net) && fact_says(&net, "node", address));
+}

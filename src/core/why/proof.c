@@ -214,7 +214,8 @@ bool walk_overlay(struct walk *w)
 						: "the gateway of its pods",
 				  &f);
 	return !is_between(w) || w->unrouted || walk_answers(w, "probe/to") ||
-	       walk_answers(w, "probe/like") || walk_arrived(w) || blame_overlay(w);
+	       walk_answers(w, "probe/like") || walk_answers(w, "probe/near") || walk_arrived(w) ||
+	       blame_overlay(w);
 }
 
 bool walk_size(struct walk *w)

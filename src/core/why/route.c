@@ -373,6 +373,16 @@ bool walk_route(struct walk *w)
 	return leads_there(w) || leads_astray(w, &f);
 }
 
+const char *walk_picky_rule(struct walk *w)
+{
+	struct fact rule;
+
+	return find_rule(w, "more", NULL, &rule)
+		       ? WALK_TEXT(w, ". The ip rule with priority %s picks packets out",
+				   rule.name + strlen("rule/"))
+		       : "";
+}
+
 bool walk_detour(struct walk *w)
 {
 	char dev[WALK_WORD_SIZE], uplink[WALK_WORD_SIZE], table[WALK_WORD_SIZE],

@@ -90,8 +90,11 @@ static void add_change(struct walk *w, struct leg *l, const struct fact *f)
 
 	walk_word(f, "from", from);
 	walk_word(f, "to", to);
-	if (!fact_says(before, "from", from))
+	if (!fact_says(before, "from", from)) {
 		text_add(&said, " (now from %s)", from);
+		if (!l->at.back)
+			text_copy(w->source, sizeof(w->source), from);
+	}
 	if (fact_says(before, "to", to) && (l->at.back || fact_number(before, "port") == port))
 		return;
 	text_add(&said, " (now to %s)", to);
@@ -105,7 +108,7 @@ static bool follows_on(const struct leg *l, const struct fact *f, const char *po
 {
 	/* Without a number it can be any packet of ours, also one of an earlier run. */
 	if (!fact_has(f, "which"))
-		return l->n;
+		return l->n && (l->at.wrapped || strcmp(l->at.link, l->at.node->overlay) == 0);
 	/* Only a bridge passes a packet on without a hook. Else a filter has turned it aside. */
 	return !on_link || !l->n || l->at.hooked || !l->traced || fact_has(&l->at.fact, "on") ||
 	       strcmp(l->at.point, "in") != 0 ||

@@ -77,6 +77,9 @@ bool walk_sender(struct walk *w)
 
 	if (!walk_was_probed(w))
 		return true;
+	if (facts_find(w->facts, "traced/node", &f) && text_begins(f.value, "? "))
+		walk_add(w, HOP_UNKNOWN, "trace", "",
+			 "Not known: which rules the packets meet (%s)", f.value + 2);
 	if (walk_is(w, "probe/from", "link"))
 		return walk_add(w, HOP_UNKNOWN, "pod", "",
 				"sent with its address from a link on its bridge, not from inside "

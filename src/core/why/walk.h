@@ -48,6 +48,7 @@ struct walk {
 	/* Of the packets that were asked about. */
 	unsigned n_sent, n_lost, followed;
 	struct sighting last, diverted; /* the first sighting with another destination */
+	char source[WALK_WORD_SIZE];	/* that NAT has given them; "" = none */
 	const char *nat;		/* says where NAT has sent them; NULL = it has not */
 	bool reset;			/* is the answer */
 	bool reached;			/* although no answer came */
@@ -105,6 +106,8 @@ unsigned walk_mtu_of(const struct walk *w, const char *link);
 /* place.c */
 enum place walk_place(const char *facts, const char *address, struct fact *ret_node);
 void walk_places(struct walk *w);
+/* Is it in the pods' network, or the address of this node? */
+bool walk_is_of_cluster(const struct walk *w, const char *address);
 /* Does this node send into an encrypted overlay from an address outside of its subnet? The other
  * node takes that only if it is masqueraded. */
 bool walk_is_foreign_source(const struct walk *w);
@@ -116,6 +119,8 @@ bool walk_neighbour(struct walk *w);
 bool walk_fdb(struct walk *w);
 bool walk_handshake(struct walk *w);
 bool walk_back(struct walk *w);
+/* A sentence about a rule that asks for more than addresses; "" = there is none. */
+const char *walk_picky_rule(struct walk *w);
 /* False: a rule or a route takes the packets for the other node off the uplink. */
 bool walk_detour(struct walk *w);
 /* "no handshake with node X: " if that is so, else "". */

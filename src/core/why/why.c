@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "core/doctor/check.h"
 #include "core/why/walk.h"
 
 typedef bool hop_fn(struct walk *w);
@@ -61,39 +60,6 @@ void why(const char *facts, struct arena *a, struct why *ret)
 	if (pass_all(&w, tables) && pass_all(&w, packets) && (walk_arrived(&w) || w.reached))
 		ret->result = HOP_OK;
 	ret->beyond = ret->result != HOP_OK && walk_has_left(&w);
-}
-
-/* Doctor's findings about the way, not those about kubelet or disks. */
-static bool is_about_network(const struct finding *f)
-{
-	static const struct check_group *const groups[] = {
-		&doctor_agent_checks,	&doctor_kernel_checks,	  &doctor_links_checks,
-		&doctor_routing_checks, &doctor_leftovers_checks, &doctor_managers_checks};
-	bool found = strcmp(f->id, "source-silent") == 0;
-
-	for (size_t g = 0; g < ARRAY_SIZE(groups); g++) {
-		for (size_t i = 0; i < groups[g]->n; i++)
-			found |= strcmp(groups[g]->checks[i].id, f->id) == 0;
-	}
-	return found && f->severity != SEVERITY_RISK;
-}
-
-bool why_needs_doctor(const struct why *w)
-{
-	return w->result != HOP_OK && w->n && w->hops[w->n - 1].doctor;
-}
-
-void why_add_findings(struct why *w, const struct findings *found, struct arena *a)
-{
-	struct hop *h = &w->hops[w->n - 1];
-
-	for (const struct finding *f = found->v; f < found->v + found->n; f++) {
-		if (h->doctor[0] ? !strstr(f->proof, h->doctor) || f->severity == SEVERITY_RISK
-				 : !is_about_network(f))
-			continue;
-		h->remedy = arena_printf(a, "# %s [%s]\n%s", f->cause, f->id, f->remedy);
-		return;
-	}
 }
 
 /* The cause first, for people who read one line. */

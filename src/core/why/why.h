@@ -62,6 +62,14 @@ void why(const char *facts, struct arena *a, struct why *ret);
 bool why_needs_doctor(const struct why *w);
 void why_add_findings(struct why *w, const struct findings *found, struct arena *a);
 
+/* The other way round. If the agent misses answers and doctor has found no cause, this is the
+ * finding that says so, and `ret_to` an address on a silent node; else NULL. `facts`:
+ * backend/node_of.h. */
+struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
+				 uint16_t *ret_port);
+/* Gives that finding the cause and the remedy, if the way ends. */
+void why_explain_finding(const struct why *w, struct finding *f, struct arena *a);
+
 /* As people read it. */
 void why_report(const struct why *w, struct text *t);
 

@@ -15,6 +15,9 @@ void nft_chains_fini(struct nft_chains *c)
 
 bool nft_chains_has(const struct nft_msg_chain *chain)
 {
+	/* Those of `loden why` decide nothing, and the list can take seconds. */
+	if (text_begins(chain->table, "loden_why_"))
+		return false;
 	return chain->base || text_begins(chain->table, "loden") ||
 	       text_begins(chain->name, "ufw-") || fw_flannel_chain(chain->table, chain->name);
 }

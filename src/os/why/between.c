@@ -60,6 +60,9 @@ static void add_link(struct look *l)
 	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 
+	l->side = "port";
+	if (l->link->isolated)
+		add(l, "isolated");
 	l->side = "before";
 	nl_link_get(&b, l->link->ifindex, NULL, nlsock_seq(s));
 	nlsock_request(s, &b, on_link, l, &ack);
@@ -94,6 +97,17 @@ static int on_policy(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
+static int on_table(void *arg, const struct nl_msg *m)
+{
+	const struct look *l = arg;
+	char name[64];
+
+	if (between_decode_arp_table(m, name, sizeof(name)))
+		watch_add(l->facts, FACT_NAME("between/%s/arp/%s", l->place->name, FACT_PART(name)),
+			  "table");
+	return 0;
+}
+
 void between_read(struct place *p, struct text *facts)
 {
 	_cleanup_(nlsock_close) struct nlsock xfrm = NLSOCK_CLOSED;
@@ -106,6 +120,9 @@ void between_read(struct place *p, struct text *facts)
 		l.link = p->links[i];
 		add_link(&l);
 	}
+	nft_msg_get_tables(&b, nlsock_seq(&p->nft));
+	nlsock_dump(&p->nft, &b, on_table, &l, NULL);
+	b.len = 0;
 	if (nlsock_open(&xfrm, NETLINK_XFRM, p->watch->rx, NULL) == 0 &&
 	    between_get_policies(&b, nlsock_seq(&xfrm)))
 		nlsock_dump(&xfrm, &b, on_policy, &l, NULL);

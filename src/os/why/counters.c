@@ -20,7 +20,7 @@ static const struct file {
 	int base;
 } files[] = {
 	{"/proc/net/snmp", "InHdrErrors\nInCsumErrors\nRcvbufErrors\nOutNoRoutes", 10},
-	{"/proc/net/netstat", "IPReversePathFilter\nListenDrops\nInNoRoutes", 10},
+	{"/proc/net/netstat", "IPReversePathFilter\nListenOverflows\nInNoRoutes", 10},
 	{"/proc/net/stat/nf_conntrack", "drop\ninsert_failed", 16},
 	{"/proc/net/stat/arp_cache", "table_fulls", 16},
 	{"/proc/net/stat/ndisc_cache", "table_fulls", 16},

@@ -1,18 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Marks the packets of a way, and reads what nf_tables says about them. */
+/* Must come before the kernel's headers, which then leave out what it defines. */
+#include <netinet/in.h>
+
 #include <errno.h>
 #include <inttypes.h>
 #include <linux/netfilter.h>
+#include <linux/netfilter/ipset/ip_set.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netlink.h>
 #include <string.h>
 #include <time.h>
 
+#include "os/file.h"
 #include "os/why/impl.h"
 #include "wire/nft/rule.h"
 #include "wire/nl/link.h"
 
 #define LIMIT_MARKS_LINKS 32 /* with chains of the family netdev */
+
+/* All packets come at once if they have waited for ARP. Each causes some 50 messages of 8 kB. */
+#define TRACE_ROOM_BYTES (32 << 20)
 
 /* ---- marking ---- */
 
@@ -104,6 +112,7 @@ void marks_begin(struct place *p)
 		p->marked = nlsock_open(&p->trace, NETLINK_NETFILTER, w->trace_rx, NULL);
 	if (p->marked == 0)
 		p->marked = nlsock_join(&p->trace, NFNLGRP_NFTRACE, NULL);
+	setsockopt(p->trace.fd, SOL_SOCKET, SO_RCVBUFFORCE, &(int){TRACE_ROOM_BYTES}, sizeof(int));
 	if (p->marked == 0 && put_table(p, &t) < 0) {
 		t.owned = false;
 		p->marked = put_table(p, &t);
@@ -268,6 +277,18 @@ static int on_rule(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
+/* As iptables asks for it. */
+static void add_ipset(uint16_t index, struct text *words)
+{
+	_cleanup_(file_close) int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	struct ip_set_req_get_set ask = {
+		IP_SET_OP_GET_BYINDEX, IPSET_PROTOCOL_MIN, {.index = index}};
+
+	if (getsockopt(fd, SOL_IP, SO_IP_SET, &ask, &(socklen_t){sizeof(ask)}) == 0 &&
+	    ask.set.name[0])
+		text_add(words, ",@%s", FACT_WORD(ask.set.name));
+}
+
 const char *marks_describe(struct place *p, const struct trace *t, struct text *words)
 {
 	static const char *const verbs[] = {
@@ -282,6 +303,8 @@ const char *marks_describe(struct place *p, const struct trace *t, struct text *
 		text_add(words, " selective");
 	if (r.said.uses[0])
 		text_add(words, " uses %s", FACT_WORD(r.said.uses));
+	if (r.said.has_ipset && p->fd < 0)
+		add_ipset(r.said.ipset, words);
 	if (r.said.comment[0])
 		text_add(words, " comment %s", FACT_WORD(r.said.comment));
 	if (r.said.selective && r.step.exact && r.step.effect == FW_EFFECT_DROP) {

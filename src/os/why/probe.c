@@ -5,7 +5,6 @@
 #include <net/ethernet.h>
 #include <netinet/in.h>
 #include <netpacket/packet.h>
-#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
 #include <unistd.h>
@@ -96,9 +95,9 @@ static void take_off(struct run *r, const struct probe *p, int pod_fd)
 				    .to = p->to,
 				    .protocol = p->protocol ? p->protocol : icmp,
 				    .to_port = p->port};
-	/* Other ports than the last run's, which conntrack may still know. */
+	/* Other ports than in the last two minutes, which conntrack may still know. */
 	f->packet.from_port =
-		(uint16_t)(PACKET_PORTS + PROBE_PACKETS_MAX * arc4random_uniform(128));
+		(uint16_t)(PACKET_PORTS + PROBE_PACKETS_MAX * (clock_ms() / 1000 % 128));
 	if (f->by_link)
 		f->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
 	else if (watch_enter(p->inside ? pod_fd : -1)) /* a socket stays where it was opened */

@@ -143,8 +143,9 @@ static void add_rules(struct reader *r, bool v6)
 /* ---- neighbours and FDB entries ---- */
 
 struct neighbours {
-	struct ip ip;	/* of the neighbour that is looked for */
-	struct mac mac; /* of the FDB entry that is looked for */
+	struct ip ip;	    /* of the neighbour that is looked for */
+	struct cidr within; /* or any one in this network */
+	struct mac mac;	    /* of the FDB entry that is looked for */
 	uint32_t ifindex;
 	struct nl_neigh entry;
 	bool found;
@@ -155,9 +156,13 @@ static int on_neighbour(void *arg, const struct nl_msg *m)
 	struct neighbours *n = arg;
 	struct nl_neigh e;
 	const int r = nl_neigh_decode(m, &e);
+	/* Links of Loden's own have addresses that begin with fe:ff. */
+	const bool any = r == 0 && cidr_is_set(&n->within) && cidr_contains(&n->within, &e.ip) &&
+			 mac_is_set(&e.mac) && memcmp(e.mac.b, "\xfe\xff", 2) != 0 &&
+			 (!n->found || ip_cmp(&e.ip, &n->entry.ip) < 0);
 
 	if (r == 0 && e.ifindex == n->ifindex &&
-	    ((e.what == NL_NEIGH_PLAIN && ip_eq(&e.ip, &n->ip)) ||
+	    ((e.what == NL_NEIGH_PLAIN && (any || ip_eq(&e.ip, &n->ip))) ||
 	     (e.what == NL_NEIGH_FDB && mac_eq(&e.mac, &n->mac)))) {
 		n->entry = e;
 		n->found = true;
@@ -381,16 +386,25 @@ struct ip tables_source(const struct ip *to)
 	return route_to(to).src;
 }
 
-struct mac tables_mac(const struct ip *ip, uint32_t ifindex)
+static struct nl_neigh look_once(struct neighbours n, uint32_t ifindex)
 {
 	static struct reader r;
-	struct neighbours n = {.ip = *ip};
 
-	if (nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, NULL) < 0)
-		return n.entry.mac;
-	look(&r, OBJECT_NEIGH, ifindex, &n);
-	nlsock_close(&r.sock);
-	return n.entry.mac;
+	if (ifindex && nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, NULL) == 0) {
+		look(&r, OBJECT_NEIGH, ifindex, &n);
+		nlsock_close(&r.sock);
+	}
+	return n.entry;
+}
+
+struct mac tables_mac(const struct ip *ip, uint32_t ifindex)
+{
+	return look_once((struct neighbours){.ip = *ip}, ifindex).mac;
+}
+
+struct ip tables_any_pod(const struct cidr *subnet, uint32_t ifindex)
+{
+	return look_once((struct neighbours){.within = *subnet}, ifindex).ip;
 }
 
 void tables_read(const struct tables_ends *ends, struct text *facts)

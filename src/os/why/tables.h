@@ -33,6 +33,8 @@ void tables_read_local(const struct ip *ip, struct text *facts);
 struct ip tables_source(const struct ip *to);
 /* Of a neighbour on a link; unset = it is not known. */
 struct mac tables_mac(const struct ip *ip, uint32_t ifindex);
+/* The lowest address in `subnet` that is a known neighbour on the link; unset = none. */
+struct ip tables_any_pod(const struct cidr *subnet, uint32_t ifindex);
 void tables_read(const struct tables_ends *ends, struct text *facts);
 
 #endif

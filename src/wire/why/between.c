@@ -2,6 +2,9 @@
 #include "wire/why/between.h"
 
 #include <linux/gen_stats.h>
+#include <linux/netfilter.h>
+#include <linux/netfilter/nf_tables.h>
+#include <linux/netfilter/nfnetlink.h>
 #include <linux/pkt_cls.h>
 #include <linux/pkt_sched.h>
 #include <linux/rtnetlink.h>
@@ -70,6 +73,17 @@ uint32_t between_decode_xdp(const struct nl_msg *m)
 		return 0;
 	id = find_in(attrs, IFLA_XDP, IFLA_XDP_PROG_ID);
 	return nl_get_u32(&id);
+}
+
+bool between_decode_arp_table(const struct nl_msg *m, char *ret, size_t size_bytes)
+{
+	struct nl_bytes attrs;
+	struct nfgenmsg h;
+	struct nl_attr a;
+
+	return m->type == (NFNL_SUBSYS_NFTABLES << 8 | NFT_MSG_NEWTABLE) &&
+	       nl_header(m, &h, sizeof(h), &attrs) && h.nfgen_family == NFPROTO_ARP &&
+	       nl_attr_find(attrs, NFTA_TABLE_NAME, &a) && nl_get_str(&a, ret, size_bytes);
 }
 
 bool between_get_policies(struct nl_buf *b, uint32_t seq)

@@ -26,6 +26,9 @@ bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret);
 /* The id of the program in a message about a link; 0 = it has none. */
 uint32_t between_decode_xdp(const struct nl_msg *m);
 
+/* The name of a table of nf_tables, if its family is arp. */
+bool between_decode_arp_table(const struct nl_msg *m, char *ret, size_t size_bytes);
+
 /* For NETLINK_XFRM. */
 bool between_get_policies(struct nl_buf *b, uint32_t seq);
 

@@ -239,6 +239,11 @@ static void read_expression(struct nl_bytes element, struct trace_rule *ret)
 				 (const char *)a.value.p);
 		return;
 	}
+	if (strcmp(name, "set") == 0 && nl_attr_find(data.value, NFTA_MATCH_INFO, &a) &&
+	    a.value.n >= sizeof(ret->ipset)) {
+		memcpy(&ret->ipset, a.value.p, sizeof(ret->ipset));
+		ret->has_ipset = true;
+	}
 	ret->selective |= is_in("cmp\nrange\nlookup\nmatch\nlimit\nquota\nconnlimit", kind);
 	if (!kind[0] || text_begins(name, "__") || /* a set without a name */
 	    is_in("payload\nmeta\ncmp\nrange\nbitwise\nbyteorder\nimmediate\ncounter", kind))
@@ -262,7 +267,7 @@ const char *trace_verb(const char *uses)
 {
 	const char *last = strrchr(uses, ',') ? strrchr(uses, ',') + 1 : uses;
 
-	if (is_in("nat\nredir\nDNAT\nREDIRECT\nNETMAP", last))
+	if (is_in("nat\nredir\nDNAT\nREDIRECT\nNETMAP\nSNAT\nMASQUERADE\nmasq", last))
 		return "translates";
 	if (is_in("notrack\nNOTRACK\nCT", last))
 		return "untracks";

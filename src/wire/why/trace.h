@@ -63,10 +63,12 @@ struct trace_rule {
 	/* Its sets, matches and targets, with commas: "@banned,limit,REJECT". */
 	char uses[200];
 	char comment[NFT_COMMENT_SIZE];
+	bool has_ipset;
+	uint16_t ipset; /* its index */
 };
 
 void trace_read_rule(const struct nft_msg_rule *msg, struct trace_rule *ret);
-/* What a rule that uses these does with a packet: "translates" its destination, "untracks" it, or
+/* What a rule that uses these does with a packet: "translates" an address, "untracks" it, or
  * "queues" it; else NULL. */
 const char *trace_verb(const char *uses);
 

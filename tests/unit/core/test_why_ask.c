@@ -6,6 +6,7 @@
 #include <cmocka.h>
 
 #include "core/why/ask.h"
+#include "core/why/why.h"
 
 static const char known[] = "network/10.244.0.0/16 vxlan link flannel.1 port 8472\n"
 			    "holder/10.244.1.5 ours subnet 10.244.1.0/24 node 192.168.0.1\n"
@@ -231,13 +232,50 @@ static void test_connections(void **state)
 			    "");
 }
 
+static void test_doctor(void **state)
+{
+	static const char facts[] = "network/10.244.0.0/16 vxlan link flannel.1\n"
+				    "lease/192.168.0.2 10.244.2.0/24\n"
+				    "lease/192.168.0.22 10.244.22.0/24\n";
+	struct finding v[] = {
+		{"disk-full", SEVERITY_BROKEN, "The disk is full", "disk/\n", .remedy = "df\n"},
+		{"agent-partly-ready", SEVERITY_FAULT, "192.168.0.22 is silent",
+		 "/ip/filter/INPUT\n", .remedy = "loden status\n"}};
+	struct why w = {"A to B", {{HOP_ENDS, "lost", "it gets lost", "tc"}}, 1, HOP_ENDS};
+	const struct findings found = {v, 2};
+	_cleanup_(arena_fini) struct arena a = {0};
+	char buf[IP_STRLEN];
+	uint16_t port;
+	struct ip to;
+
+	(void)state;
+	assert_false(why_needs_doctor(&w));
+	assert_ptr_equal(why_find_silence(facts, &found, &to, &port), &v[1]);
+	assert_string_equal(ip_format(&to, buf), "10.244.22.0");
+	why_explain_finding(&w, &v[1], &a);
+	assert_string_equal(v[1].cause, "192.168.0.22 is silent. A packet shows: it gets lost");
+	assert_string_equal(v[1].remedy, "tc\n");
+	v[1].cause = "TCP of pods reaches no other node";
+	assert_non_null(why_find_silence(facts, &found, &to, &port));
+	assert_true(port && strcmp(ip_format(&to, buf), "10.244.2.0") == 0);
+	v[1].after = "no-handshake";
+	assert_null(why_find_silence(facts, &found, &to, &port));
+
+	w.hops[0].doctor = "/inet/x/y";
+	why_add_findings(&w, &found, &a);
+	assert_string_equal(w.hops[0].remedy, "tc");
+	w.hops[0].doctor = ""; /* not the disk */
+	why_add_findings(&w, &found, &a);
+	assert_non_null(strstr(w.hops[0].remedy, "[agent-partly-ready]"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_here),	    cmocka_unit_test(test_peer),
 		cmocka_unit_test(test_firewall),    cmocka_unit_test(test_probes),
 		cmocka_unit_test(test_connections), cmocka_unit_test(test_arp),
-		cmocka_unit_test(test_way),
+		cmocka_unit_test(test_way),	    cmocka_unit_test(test_doctor),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -145,7 +145,7 @@ static void requests_fit(void **state _unused_)
 		    between_get_policies(&b, 6));
 	assert_string_equal(trace_verb("addrtype,DNAT"), "translates");
 	assert_string_equal(trace_verb("notrack"), "untracks");
-	assert_null(trace_verb("@nat,MASQUERADE"));
+	assert_null(trace_verb("@nat,LOG"));
 }
 
 int main(void)
