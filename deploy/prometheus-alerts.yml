@@ -25,6 +25,17 @@ groups:
         The other family works. For the cause and the command that mends it, run on {{ $labels.instance }}:
         {{ with $labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden doctor
 
+  - alert: LodenPodsCutOff
+    expr: loden_pods_cut_off == 1
+    for: 1m
+    labels: {severity: critical}
+    annotations:
+      summary: "Pods on {{ $labels.instance }} reach no other node by {{ $labels.family }}"
+      description: >-
+        The node does not forward their new connections. Most often a firewall rule drops them. For the cause and
+        the command that mends it, run on {{ $labels.instance }}:
+        {{ with $labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden doctor
+
   # A node that is off is lossy for its neighbours, too: LodenAgentAway is enough then.
   - alert: LodenPacketsLost
     expr: >-

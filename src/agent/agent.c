@@ -168,7 +168,8 @@ static int agent_open(struct agent *a, struct err *err)
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
-	a->reach = reach_agent_new(a->loop, &a->ping, a->brain, on_measured, a);
+	standin_detach(&a->standin); /* that of an agent that was killed */
+	a->reach = reach_agent_new(a->loop, &a->ping, &a->standin, a->brain, on_measured, a);
 	if (!a->reach)
 		circle_feed(a, (struct event){.type = EVENT_MEASURED,
 					      .measured.needs =
@@ -190,6 +191,7 @@ static void agent_close(struct agent *a)
 	cni_bridge_free(a->cni_bridge);
 	reach_agent_free(a->reach);
 	ping_close(&a->ping);
+	standin_close(&a->standin);
 	saved_free(a->saved);
 	for (size_t i = 0; i < ARRAY_SIZE(a->kernel); i++)
 		loop_watch_free(a->kernel[i]);
@@ -222,6 +224,7 @@ static void open_ping(struct agent *a)
 	struct err err = {0};
 
 	a->ping = PING_CLOSED;
+	standin_open(&a->standin, a->conf.instance, a->opts->probe);
 	if (!a->opts->probe)
 		text_copy(a->no_ping, sizeof(a->no_ping), "--probe=false");
 	else if (ping_open(&a->ping, &err) < 0)

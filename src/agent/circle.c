@@ -201,6 +201,9 @@ void circle_feed(struct agent *a, struct event ev)
 	}
 	if (dumped && brain_phase(a->brain) == PHASE_RUN)
 		hostports_save(a->opts->run_dir, brain_want(a->brain), &a->hostports_hash);
+	if (a->standin.ifindex && !brain_pods_bridge(a->brain, IPV4) &&
+	    !brain_pods_bridge(a->brain, IPV6))
+		standin_detach(&a->standin); /* as the only port it would give the bridge its MTU */
 	arena_reset(&a->arena);
 	if (dumped)
 		malloc_trim(TRIM_PAD_BYTES); /* free() returns only memory at the end of the heap */

@@ -39,6 +39,7 @@ struct agent {
 	struct cni_keep *cni; /* NULL without --install-cni */
 	struct ping ping;     /* until `reach` takes it */
 	char no_ping[200];    /* why it is closed */
+	struct standin standin;
 	struct reach_agent *reach;
 	struct private_key key;
 	struct journal journal;

@@ -17,6 +17,7 @@ agent_sources = files(
 	'plan.c',
 	'private_key.c',
 	'process.c',
+	'outbound.c',
 	'reach.c',
 	'recorder.c',
 	'reported.c',

@@ -9,15 +9,17 @@
 #include "model/reach.h"
 #include "os/loop.h"
 #include "os/net/ping.h"
+#include "os/net/standin.h"
 
 struct reach_agent;
 
-/* Gets EVENT_MEASURED after each round. */
+/* Gets EVENT_MEASURED after each round, and EVENT_OUTBOUND. */
 typedef void reach_agent_fn(void *arg, const struct event *ev);
 
-/* Takes over `ping`, whose sockets were opened before the sandbox. NULL if they are closed. */
-struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct brain *brain,
-				    reach_agent_fn *fn, void *arg);
+/* Takes over `ping`, whose sockets were opened before the sandbox. NULL if they are closed.
+ * `standin` is borrowed. */
+struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct standin *standin,
+				    struct brain *brain, reach_agent_fn *fn, void *arg);
 /* NULL is fine. */
 void reach_agent_free(struct reach_agent *p);
 /* Copies what was measured, and returns the number of peers; 0 if `p` is NULL. */

@@ -131,6 +131,37 @@ struct mac brain_mac(const struct brain *b, bool v6)
 								    : (struct mac){0};
 }
 
+bool brain_has_seen_pass(const struct brain *b, enum fw_hook hook)
+{
+	const struct learnt *l = &b->learnt;
+
+	if (hook == FW_HOOK_INPUT)
+		return l->losses.all_answer && !backend_transport(&l->net).by_routes;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (l->net.enabled[v6] && l->pods.outbound[v6] != REACH_OUTBOUND_PASSES)
+			return false;
+	}
+	return true;
+}
+
+const char *brain_pods_bridge(const struct brain *b, bool v6)
+{
+	const struct learnt *l = &b->learnt;
+	const bool has_pods =
+		brain_phase(b) == PHASE_RUN && b->conf.bridge && l->bridge.ports.mtu_bytes;
+
+	return has_pods && cidr_is_set(&l->own.half[v6].subnet) && !l->bridge.yields[v6] &&
+			       !backend_transport(&l->net).unrouted
+		       ? b->conf.bridge_name
+		       : NULL;
+}
+
+bool brain_is_verified(const struct brain *b)
+{
+	return b->verified_generation && !b->fault[FAMILY_BOTH] && !b->fault[FAMILY_V4] &&
+	       !b->fault[FAMILY_V6];
+}
+
 unsigned brain_kinds(const struct brain *b)
 {
 	switch (brain_phase(b)) {

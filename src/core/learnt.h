@@ -35,6 +35,7 @@ struct bridge_use {
 
 /* What the last round of probes has shown. */
 struct losses {
+	bool all_answer;    /* and there is at least one */
 	size_t n;	    /* ways on which packets get lost */
 	size_t n_answering; /* ways on which some arrive */
 	char problem[400];  /* "" = none */
@@ -83,6 +84,7 @@ struct learnt {
 	struct self self;
 	struct reach_needs needs;
 	struct losses losses;
+	struct reach_pods pods;
 	struct cut_off cut_off;
 	struct culprit flanneld; /* one that runs on this node; pid 0 = none */
 	uint64_t version;	 /* counts changes of what brain_keep() returns */

@@ -42,6 +42,10 @@ bool brain_backend_stays(const struct brain *b);
 int brain_choose_uplink(const struct brain *b, const struct netconf *net,
 			const struct uplink_flags *flags, const struct ifaces *ifaces,
 			struct uplink *ret, struct err *err);
+/* The bridge, if it has pods whose packets of this family Loden routes; else NULL. */
+const char *brain_pods_bridge(const struct brain *b, bool v6);
+/* Is nothing being set up or repaired, but for new peers? */
+bool brain_is_verified(const struct brain *b);
 /* The nodes whose readiness decides whether this one is cut off (core/reach/cut_off.h). */
 size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS]);
 /* The uplink in use, or the last one; NULL = there was none. */

@@ -69,9 +69,15 @@ static void adopt_mtu(struct brain *b, const struct link *have)
 static void note_chain(struct brain *b, const struct fw_chain *have)
 {
 	struct text t = TEXT(b->chain_notes);
+	const size_t len = strlen(t.buf);
 
-	t.len = strlen(t.buf);
-	if (fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
+	t.len = len;
+	if (!fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
+		return;
+	b->doubts_chains = true;
+	if (brain_has_seen_pass(b, have->hook))
+		t.buf[len] = '\0';
+	else
 		text_add(&t, "\n");
 }
 

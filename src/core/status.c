@@ -191,8 +191,9 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 	struct text t = TEXT(ret->problem);
 	char node[IP_STRLEN];
 
-	*ret = (struct losses){0};
+	*ret = (struct losses){.all_answer = n > 0};
 	for (size_t i = 0; i < n; i++) {
+		ret->all_answer &= peers[i].state == REACH_ANSWERS;
 		ret->n_answering +=
 			peers[i].state == REACH_ANSWERS || peers[i].state == REACH_SMALL;
 		if (peers[i].state < REACH_SMALL && reach_cause(&peers[i], b->now_ms) != REACH_CARD)
@@ -213,15 +214,47 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 			 TEXT_SHELL(b->learnt.uplink.name));
 }
 
+static bool say_cut_off(const struct brain *b, struct text *t)
+{
+	const struct reach_pods *pods = &b->learnt.pods;
+	const bool v6 = pods->outbound[IPV4] != REACH_OUTBOUND_LOST;
+	const bool both = pods->outbound[IPV4] == pods->outbound[IPV6];
+
+	if (pods->outbound[v6] != REACH_OUTBOUND_LOST)
+		return false;
+	text_add(t,
+		 "pods here are cut off from other nodes%s: their new connections enter %s, and do "
+		 "not leave by %s. Something on this node drops them, or sends them elsewhere. "
+		 "Try: loden doctor",
+		 both || !b->learnt.net.enabled[!v6] ? ""
+		 : v6				     ? " in IPv6"
+						     : " in IPv4",
+		 TEXT_ESCAPED(b->conf.bridge_name), TEXT_ESCAPED(pods->link[v6]));
+	return true;
+}
+
+/* What probes have shown; false = nothing is wrong. Pods that are cut off win over some nodes that
+ * are silent, but not over all. */
+static bool say_lost(const struct brain *b, struct text *t)
+{
+	const struct losses *losses = &b->learnt.losses;
+
+	if ((!losses->n || losses->n_answering) && say_cut_off(b, t))
+		return true;
+	text_add(t, "%s", losses->problem);
+	return losses->n;
+}
+
 /* Lost packets win over the other problems of a node that is ready: those become a note. */
 enum ready status_judge(const struct brain *b, struct text *problem)
 {
 	const enum ready ready = judge_objects(b, problem);
+	char lost[sizeof(b->reported_problem)];
 
-	if (ready == READY_NO || !b->learnt.losses.n)
+	if (ready == READY_NO || !say_lost(b, &TEXT(lost)))
 		return ready;
 	problem->len = 0;
-	text_add(problem, "%s", b->learnt.losses.problem);
+	text_add(problem, "%s", lost);
 	return cut_off_is_proven(&b->learnt.cut_off) ? READY_NO : READY_YES;
 }
 
@@ -230,12 +263,12 @@ enum ready status_judge(const struct brain *b, struct text *problem)
 static void say_measured(const struct brain *b, struct text *t)
 {
 	const struct learnt *l = &b->learnt;
-	char subnet[CIDR_STRLEN], hidden[sizeof(b->reported_problem)] = "";
+	char subnet[CIDR_STRLEN], hidden[sizeof(b->reported_problem)] = "", lost[sizeof(hidden)];
 	char names[DEV__COUNT][LINK_NAME_SIZE];
 	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
 
 	brain_names(b, names);
-	if (l->losses.n && judge_objects(b, &TEXT(hidden)) == READY_YES && hidden[0])
+	if (say_lost(b, &TEXT(lost)) && judge_objects(b, &TEXT(hidden)) == READY_YES && hidden[0])
 		text_add(t, "%s\n", hidden);
 	for (size_t i = 0; i < l->needs.n; i++)
 		text_add(t,
@@ -386,6 +419,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.seal = judge_seal(b),
 		.n_held_back = b->n_held_back,
 		.n_lossy = l->losses.n,
+		.outbound = {l->pods.outbound[IPV4], l->pods.outbound[IPV6]},
 		.n_answering = l->losses.n_answering,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),

@@ -413,11 +413,21 @@ static void on_source(struct learnt *l, const struct event *ev)
 	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
 }
 
+/* Notes on foreign chains depend on probes (core/seen.c). */
+static void look_again_at_notes(struct brain *b)
+{
+	if (b->doubts_chains)
+		look_now(&b->look, OBJECT_BIT(OBJECT_FW_CHAIN), b->now_ms);
+}
+
 static void on_measured(struct brain *b, const struct event *ev, struct update *ret)
 {
+	const bool arrived = brain_has_seen_pass(b, FW_HOOK_INPUT);
 	struct learnt *l = &b->learnt;
 
 	status_losses(b, ev->measured.peers, ev->measured.n, &l->losses);
+	if (arrived != brain_has_seen_pass(b, FW_HOOK_INPUT))
+		look_again_at_notes(b);
 	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
 		ret->flags |= UPDATE_WITNESSES;
 	if (reach_needs_eq(&l->needs, ev->measured.needs))
@@ -507,6 +517,10 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		break;
 	case EVENT_MEASURED:
 		on_measured(b, ev, ret);
+		break;
+	case EVENT_OUTBOUND:
+		l->pods = *ev->outbound;
+		look_again_at_notes(b);
 		break;
 	case EVENT_COMMAND:
 		on_command(b, ev);

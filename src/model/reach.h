@@ -11,6 +11,8 @@
 #define REACH_SUMS_LOST 4  /* rounds that prove that checksums get damaged */
 #define REACH_SUMS_STAY 6  /* they still do, although the overlay's link has stopped offloading */
 
+#define REACH_PORT 33434 /* traceroute's first one: nobody listens there */
+
 #define REACH_VERSION_SIZE 16 /* of Loden, "0.2.0" */
 #define REACH_NAME_SIZE	   64 /* as a host's name; a longer one is cut */
 
@@ -104,6 +106,24 @@ void reach_handshakes_add(struct reach_handshakes *all, const struct cidr *subne
 			  struct reach_handshake last, struct arena *a);
 /* Gives each peer its own. Sorts `all`. */
 void reach_handshakes_give(struct reach_handshakes *all, struct reach_peer *peers, size_t n);
+
+/* A packet that takes a pod's way (core/reach/outbound.h). */
+struct reach_syn {
+	struct ip from, to;
+	uint16_t port;
+};
+
+enum reach_outbound {
+	REACH_OUTBOUND_UNKNOWN,
+	REACH_OUTBOUND_PASSES,
+	REACH_OUTBOUND_LOST,
+};
+
+/* What such packets have shown, for each family. */
+struct reach_pods {
+	enum reach_outbound outbound[IPV__COUNT];
+	char link[IPV__COUNT][LINK_NAME_SIZE]; /* by which they should leave */
+};
 
 /* What the kernel's objects need because of it. */
 struct reach_needs {

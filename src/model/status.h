@@ -6,6 +6,7 @@
 #include "model/lease.h"
 #include "model/netconf.h"
 #include "model/plan.h"
+#include "model/reach.h"
 #include "model/uplink.h"
 
 /* The process that changed something, if the kernel says so. */
@@ -97,11 +98,12 @@ struct status {
 	char source[128];	 /* "etcd http://…", without secrets */
 	char saved_at[32];	 /* if the peers are from the saved state: its time; else "" */
 	size_t n_peers, n_verified;
-	size_t n_refused;	  /* peers that are left out; the notes say why */
-	size_t n_lossy;		  /* of the peers that are measured: packets to them get lost */
-	size_t n_answering;	  /* of the same: some packets get there and back */
-	struct wg_key public_key; /* unset = the backend has none */
-	size_t n_greeted, n_unanswered; /* see struct silence_count */
+	size_t n_refused;   /* peers that are left out; the notes say why */
+	size_t n_lossy;	    /* of the peers that are measured: packets to them get lost */
+	size_t n_answering; /* of the same: some packets get there and back */
+	enum reach_outbound outbound[IPV__COUNT]; /* of probes on a pod's way */
+	struct wg_key public_key;		  /* unset = the backend has none */
+	size_t n_greeted, n_unanswered;		  /* see struct silence_count */
 	uint64_t generation, verified_generation;
 	uint64_t verified_at_ms; /* 0 = never */
 	uint64_t now_ms, started_ms;

@@ -76,6 +76,7 @@ os_sources = files(
 	'net/knock.c',
 	'net/ping.c',
 	'net/serve.c',
+	'net/standin.c',
 	'net/tls.c',
 	'nft/fates.c',
 	'nft/hostports.c',

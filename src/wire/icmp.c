@@ -9,8 +9,7 @@
 #define ECHO_REQUEST_6 128
 #define ECHO_REPLY_6   129
 
-/* RFC 1071 */
-static uint16_t checksum(const uint8_t *p, size_t n)
+uint16_t icmp_checksum(const uint8_t *p, size_t n)
 {
 	uint32_t sum = 0;
 
@@ -37,7 +36,7 @@ void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq)
 	memcpy(buf + ICMP_HEADER_BYTES, ICMP_PAYLOAD,
 	       MIN(n - ICMP_HEADER_BYTES, strlen(ICMP_PAYLOAD)));
 	if (!v6)
-		put(buf + 2, checksum(buf, n));
+		put(buf + 2, icmp_checksum(buf, n));
 }
 
 /* NULL: the packet is too short. */

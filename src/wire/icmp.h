@@ -9,6 +9,8 @@
 #define ICMP_PAYLOAD	  "loden"
 #define ICMP_HEADER_BYTES 8
 
+/* RFC 1071. IP and TCP have the same. */
+uint16_t icmp_checksum(const uint8_t *p, size_t n);
 /* Writes a request of n bytes, at least ICMP_HEADER_BYTES. For IPv6 the kernel adds the
  * checksum. */
 void icmp_request(uint8_t *buf, size_t n, bool v6, uint16_t id, uint16_t seq);

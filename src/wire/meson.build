@@ -20,6 +20,7 @@ wire_sources = files(
 	'proxy.c',
 	'server_url.c',
 	'status.c',
+	'syn.c',
 	'toml.c',
 	'tunnel.c',
 	'unit.c',

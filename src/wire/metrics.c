@@ -107,6 +107,15 @@ static void nodes_lossy(struct text *t, const char *name, const struct status *s
 	add_number(t, name, s->n_lossy);
 }
 
+static void pods_cut_off(struct text *t, const char *name, const struct status *s)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (s->outbound[v6] != REACH_OUTBOUND_UNKNOWN)
+			add_labelled(t, name, "family", v6 ? "ipv6" : "ipv4",
+				     s->outbound[v6] == REACH_OUTBOUND_LOST);
+	}
+}
+
 static void never_in_clear(struct text *t, const char *name, const struct status *s)
 {
 	if (s->seal != STATUS_SEAL_NONE)
@@ -211,6 +220,10 @@ const struct metrics_row metrics_table[] = {
 	 peers},
 	{"loden_nodes_lossy", "gauge", NULL,
 	 "Other nodes to which packets get lost, of the few that this node measures", nodes_lossy},
+	{"loden_pods_cut_off", "gauge", "family",
+	 "1 if this node does not forward new connections of its pods to other nodes, 0 if it "
+	 "does. Absent while that is not known, as without pods",
+	 pods_cut_off},
 	{"loden_never_in_clear", "gauge", NULL,
 	 "1 if the route and the rules against clear packets between pods of two nodes are in "
 	 "place, else 0. Only with a backend that encrypts",

@@ -183,6 +183,8 @@ static struct verdict judge(const struct status *s)
 			"None of the nodes that it watches answers through the pod network."};
 	if (s->ready != READY_YES)
 		return (struct verdict){HEALTH_BAD, "The pod network does not work"};
+	if (s->outbound[netconf_leads6(&s->config)] == REACH_OUTBOUND_LOST)
+		return (struct verdict){HEALTH_BAD, "Pods on this node are cut off"};
 	if (s->n_lossy)
 		return (struct verdict){HEALTH_PART, "Packets to some nodes get lost",
 					"Pods on this node may not reach the pods there."};
@@ -287,9 +289,11 @@ static void add_note(struct text *t, const struct page *p, const char *line)
 /* What the agent knows comes first. `loden doctor` is for what it does not know. */
 static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
-	const char *run = find_run(p->status->problem);
+	const char *remedy = find_run(p->status->problem);
+	const bool only_peers = p->status->n_lossy && !remedy; /* their table has the command */
+	const char *run = remedy && !strstr(remedy, ": loden doctor") ? remedy : NULL;
 
-	if (!run && !p->found->n && !p->notes[0] && (v->health == HEALTH_OK || p->status->n_lossy))
+	if (!run && !p->found->n && !p->notes[0] && (v->health == HEALTH_OK || only_peers))
 		return;
 	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
 		 v->health == HEALTH_OK ? "Worth knowing" : "What to do");
@@ -311,7 +315,7 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 		text_add(t, "</li>\n");
 	}
 	each_line(t, p, p->notes, add_note);
-	if (v->health != HEALTH_OK && !run && !p->status->n_lossy) {
+	if (v->health != HEALTH_OK && !run && !only_peers) {
 		text_add(t,
 			 "<li class=\"soft\"><p>This looks for the cause on the whole node:</p>");
 		add_command(t, p, "loden doctor");

@@ -43,7 +43,7 @@ $page"
 
 # traces: what there is of containers
 traces() {
-	on a ip -br link show type veth | grep ^veth || :
+	on a ip -br link show type veth | grep ^veth | grep -v ^vethloden || :
 	on a nft list ruleset 2>/dev/null | grep eth0 || :
 	on a find /var/lib/cni -type f ! -name lock ! -name 'last_reserved*'
 }

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* ICMP packets. Anybody can send them to a node. */
+/* ICMP packets, which anybody can send to a node; and SYNs, which any pod can. */
 
 #include "wire/icmp.h"
+#include "wire/syn.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -30,6 +31,10 @@ static void decode(const uint8_t *data, size_t size, bool v6)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
+	struct reach_syn syn;
+
+	if (syn_read(data, size, &syn))
+		must(size >= 34);
 	decode(data, size, false);
 	decode(data, size, true);
 	return 0;

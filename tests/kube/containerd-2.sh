@@ -36,4 +36,4 @@ serves() {
 }
 wait_for 5 'its host port' serves
 want_exit 'it ends' 0 kubectl delete pod web
-want_eq 'nothing is left' '' "$(on a sh -c 'nft list ruleset | grep "id: "; ip -br link | grep ^veth' || :)"
+want_eq 'nothing is left' '' "$(on a sh -c 'nft list ruleset | grep "id: "; ip -br link | grep ^veth | grep -v ^vethloden' || :)"

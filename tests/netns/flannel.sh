@@ -116,11 +116,11 @@ at_rest() {
 }
 
 # state_of NODE: kernel objects and files of the node, without what changes by itself or between two
-# runs: counters, indexes, the MAC of flannel's device, link-local addresses
+# runs: counters, indexes, the MAC of flannel's device, link-local addresses, the link that sends probes
 # shellcheck disable=SC2016
 state_of() {
 	on "$1" sh -c '
-		ip -o -d link | sed -E "s/^[0-9]+: //; s/ state [A-Z]+ / /; /flannel/s/link.ether [^ ]+//; s/@if[0-9]+//
+		ip -o -d link | sed -E "/ vethloden/d; s/^[0-9]+: //; s/ state [A-Z]+ / /; /flannel/s/link.ether [^ ]+//; s/@if[0-9]+//
 			s/ (port_id|root_id|bridge_id|designated_[a-z]+|link-netnsid|[a-z_]*timer) +[^ ]+//g" | sort
 		ip -o addr show scope global | sed -E "s/^[0-9]+: //" | sort
 		ip route show table all | grep -v "^local fe80\|fe80::\|^multicast\|^anycast" | sort

@@ -51,6 +51,22 @@ tests:
         description: >-
           The other family works. For the cause and the command that mends it, run on b: loden doctor
 
+# A node stops forwarding for its pods.
+- interval: 1m
+  input_series:
+  - {series: 'loden_pods_cut_off{job="loden", instance="a", family="ipv4"}', values: '0x9 1x10'}
+  alert_rule_test:
+  - {eval_time: 9m, alertname: LodenPodsCutOff}
+  - eval_time: 12m
+    alertname: LodenPodsCutOff
+    exp_alerts:
+    - exp_labels: {severity: critical, job: loden, instance: a, family: ipv4}
+      exp_annotations:
+        summary: Pods on a reach no other node by ipv4
+        description: >-
+          The node does not forward their new connections. Most often a firewall rule drops them. For the cause and
+          the command that mends it, run on a: loden doctor
+
 # Packets get lost between two nodes. In the second case, the other node is just off.
 - interval: 1m
   input_series:

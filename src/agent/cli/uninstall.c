@@ -26,6 +26,7 @@
 #include "core/want/names.h"
 #include "os/kernel/flanneld.h"
 #include "os/kernel/kernel.h"
+#include "os/net/standin.h"
 #include "os/nft/hostports.h"
 #include "os/ports.h"
 #include "wire/cni/merge.h"
@@ -605,6 +606,16 @@ static void remove_files(struct job *j)
 	printf("left     sysctls such as net.ipv4.ip_forward: other programs may need them\n");
 }
 
+/* An agent that is killed leaves it. */
+static void remove_standin(const struct job *j)
+{
+	struct standin s;
+
+	standin_open(&s, j->conf.instance, false);
+	if (standin_detach(&s))
+		printf("removed  link %s\n", s.name);
+}
+
 static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 {
 	struct envfile_previous previous;
@@ -624,6 +635,7 @@ static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 	if (j->cni)
 		r = refuse_beside_flannel(j, err);
 	if (r == 0) {
+		remove_standin(j);
 		handle_lease(j, o);
 		r = find_overlays(j, err);
 	}

@@ -11,12 +11,12 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "model/reach.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
 
 /* syscalls: socket setsockopt sendto recvmsg close */
 
-#define PORT	   33434 /* traceroute's first one: nobody listens there */
 #define UDP_BYTES  8
 #define PACKET_MAX 9216
 #define READ_MAX   256
@@ -76,7 +76,7 @@ int knock_send(const struct knock *k, const struct knock_packet *p)
 	const size_t headers = (v6 ? 40 : 20) + UDP_BYTES;
 	const struct mark mark = {"loden", p->software, p->number, p->size_bytes};
 	union sockaddr_ip to;
-	const socklen_t size = sockaddr_fill(&p->to, PORT, &to);
+	const socklen_t size = sockaddr_fill(&p->to, REACH_PORT, &to);
 	uint8_t bytes[PACKET_MAX] = {0};
 	size_t n = MAX(p->size_bytes, headers + sizeof(mark) + 1) - headers;
 	int r = -ECONNREFUSED;

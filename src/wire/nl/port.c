@@ -18,6 +18,8 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 
 	if (r != 0)
 		return r;
+	if (text_begins(l.name, PORT_STANDIN))
+		return 1;
 	on = l.master && l.master == map->dev[DEV_BRIDGE].ifindex;
 	ret->port = (struct port){
 		.ifindex = l.ifindex,
@@ -48,6 +50,23 @@ bool nl_port_attach(struct nl_buf *b, uint32_t ifindex, uint32_t bridge, uint32_
 {
 	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, IFF_UP, seq);
 	nl_put_u32(b, IFLA_MASTER, bridge);
+	return nl_end(b);
+}
+
+bool nl_port_mute(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
+{
+	static const uint16_t off[] = {IFLA_BRPORT_LEARNING, IFLA_BRPORT_UNICAST_FLOOD,
+				       IFLA_BRPORT_MCAST_FLOOD, IFLA_BRPORT_BCAST_FLOOD};
+	size_t info, data;
+
+	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
+	info = nl_nest(b, IFLA_LINKINFO);
+	nl_put_str(b, IFLA_INFO_SLAVE_KIND, "bridge");
+	data = nl_nest(b, IFLA_INFO_SLAVE_DATA);
+	for (size_t i = 0; i < ARRAY_SIZE(off); i++)
+		nl_put_u8(b, off[i], 0);
+	nl_nest_end(b, data);
+	nl_nest_end(b, info);
 	return nl_end(b);
 }
 

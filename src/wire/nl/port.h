@@ -32,5 +32,7 @@ bool nl_port_add_vlans(struct nl_buf *b, uint32_t ifindex, const struct port_vla
 		       uint32_t seq);
 bool nl_port_del_vlans(struct nl_buf *b, uint32_t ifindex, const struct port_vlans *v,
 		       uint32_t seq);
+/* The bridge then passes nothing from other ports to this one. */
+bool nl_port_mute(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 
 #endif

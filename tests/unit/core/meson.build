@@ -11,6 +11,7 @@ unit_core = [
 	'cni_plan_ptp',
 	'contest',
 	'cut_off',
+	'outbound',
 	'diff',
 	'doctor_words',
 	'envfile',

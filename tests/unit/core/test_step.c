@@ -319,7 +319,8 @@ static void test_events_out_of_turn_are_ignored(void **state)
 		struct event ev = {.type = (enum event_type)type};
 
 		if (type == EVENT_CONFIG || type == EVENT_UPLINK || type == EVENT_LEASE_PUT ||
-		    type == EVENT_OWN || type == EVENT_MEASURED || type == EVENT_HINTS)
+		    type == EVENT_OWN || type == EVENT_MEASURED || type == EVENT_OUTBOUND ||
+		    type == EVENT_HINTS)
 			continue;
 		if (type == EVENT_OBJECT)
 			ev.object.object = (struct object){.kind = OBJECT_ADDR, .addr = &addr};

@@ -8,6 +8,7 @@ unit_wire = [
 	'history',
 	'icmp',
 	'why',
+	'syn',
 	'metrics',
 	'netconf',
 	'nodes',

@@ -121,6 +121,7 @@ static struct status running(void)
 		.n_verified = 5,
 		.n_refused = 1,
 		.n_lossy = 2,
+		.outbound = {REACH_OUTBOUND_LOST},
 		.n_heals = 2,
 		.heals = {{.label = 0}, {.label = 7, .actor = "a\\b\"c\n\xff", .n = 3}},
 		.n_contested = {[7] = 2},
@@ -168,6 +169,10 @@ static const char golden[] =
 	"measures\n"
 	"# TYPE loden_nodes_lossy gauge\n"
 	"loden_nodes_lossy 2\n"
+	"# HELP loden_pods_cut_off 1 if this node does not forward new connections of its pods to "
+	"other nodes, 0 if it does. Absent while that is not known, as without pods\n"
+	"# TYPE loden_pods_cut_off gauge\n"
+	"loden_pods_cut_off{family=\"ipv4\"} 1\n"
 	"# HELP loden_never_in_clear 1 if the route and the rules against clear packets between "
 	"pods of two nodes are in place, else 0. Only with a backend that encrypts\n"
 	"# TYPE loden_never_in_clear gauge\n"

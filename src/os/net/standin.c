@@ -1,0 +1,238 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/net/standin.h"
+
+#include <arpa/inet.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/hash.h"
+#include "model/port.h"
+#include "os/file.h"
+#include "os/kernel/nlsock.h"
+#include "wire/nl/pod.h"
+#include "wire/nl/port.h"
+#include "wire/syn.h"
+
+/* syscalls: socket setsockopt bind sendto recvfrom close */
+
+/* A bridge takes the smallest MTU of its ports. The other end is too small for IPv6, so the kernel
+ * never sends by it. */
+#define PORT_MTU_BYTES UINT16_MAX
+#define END_MTU_BYTES  128
+#define READ_MAX       256 /* packets in one call that are no SYNs */
+
+/* A bridge takes the lowest address of its ports, so these are high ones. They mark the link. */
+static const struct mac port_mac = {{0xfe, 0xff, 'l', 'o', 'd', 0}};
+static const struct mac end_mac = {{0xfe, 0xff, 'l', 'o', 'd', 1}};
+
+/* ---- the link ---- */
+
+static int keep_link(void *ret, const struct nl_msg *m)
+{
+	return MIN(nl_link_decode(m, ret), 0);
+}
+
+/* Sends what is in `b`, and empties it. */
+static bool request(struct nlsock *s, struct nl_buf *b, struct nl_link *ret)
+{
+	struct nl_ack ack;
+	const int r = nlsock_request(s, b, ret ? keep_link : NULL, ret, &ack);
+
+	b->len = 0;
+	return r == 0;
+}
+
+static bool find(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	*ret = (struct nl_link){0};
+	nl_link_get(&b, ifindex, name, nlsock_seq(s));
+	return request(s, &b, ret);
+}
+
+static bool find_port(struct nlsock *s, const char *name, struct nl_link *ret)
+{
+	return find(s, 0, name, ret) && ret->kind == NL_LINK_VETH && mac_eq(&ret->mac, &port_mac);
+}
+
+static bool delete(struct nlsock *s, const char *name)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port;
+
+	return find_port(s, name, &port) && nl_pod_del(&b, port.ifindex, nlsock_seq(s)) &&
+	       request(s, &b, NULL);
+}
+
+/* The other end goes up last: until then nothing that the bridge floods reaches it. */
+static uint32_t make(struct nlsock *s, const char *name, uint32_t bridge)
+{
+	char end[LINK_NAME_SIZE];
+	const struct nl_pod_veth v = {name, end, port_mac, end_mac, PORT_MTU_BYTES, bridge, -1};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port;
+
+	text_add(&TEXT(end), "%sp", name);
+	nl_pod_add_veth(&b, &v, nlsock_seq(s));
+	if (!request(s, &b, NULL) || !find_port(s, name, &port))
+		return 0;
+	nl_port_mute(&b, port.ifindex, nlsock_seq(s));
+	if (!request(s, &b, NULL))
+		return 0;
+	nl_pod_change(&b, port.peer,
+		      &(struct nl_pod_change){-1, .mtu_bytes = END_MTU_BYTES, .up = true},
+		      nlsock_seq(s));
+	return request(s, &b, NULL) ? port.peer : 0;
+}
+
+bool standin_attach(struct standin *s, const char *bridge_name)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_link bridge, port;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0 ||
+	    !find(&sock, 0, bridge_name, &bridge))
+		return false;
+	s->bridge_mac = bridge.mac;
+	if (s->ifindex && find_port(&sock, s->name, &port) && port.peer == s->ifindex &&
+	    port.master == bridge.ifindex && port.operational)
+		return true;
+	delete (&sock, s->name);
+	s->ifindex = make(&sock, s->name, bridge.ifindex);
+	return false;
+}
+
+bool standin_detach(struct standin *s)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+
+	s->ifindex = 0;
+	return nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && delete (&sock, s->name);
+}
+
+uint32_t standin_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE])
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_route route;
+	struct nl_link link;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0 ||
+	    nlsock_route(&sock, &(struct nl_lookup_packet){*to}, &route) != 0 ||
+	    !find(&sock, route.oif, "", &link) || !link.running)
+		return 0;
+	memcpy(ret_name, link.name, LINK_NAME_SIZE);
+	return route.oif;
+}
+
+/* ---- the socket ---- */
+
+#define LOAD_BYTE(how, at)    BPF_STMT(BPF_LD | BPF_B | (how), (uint32_t)(at))
+#define JUMP(how, k, yes, no) BPF_JUMP(BPF_JMP | (how) | BPF_K, k, yes, no)
+
+/* Only what may be a SYN or ESP, on its way out, gets into the queue. */
+static bool accept_syns(int fd)
+{
+	struct sock_filter code[] = {
+		LOAD_BYTE(BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
+		JUMP(BPF_JEQ, PACKET_OUTGOING, 0, 12),
+		LOAD_BYTE(BPF_ABS, 0),
+		JUMP(BPF_JSET, 0x20, 0, 3), /* version 6 */
+		BPF_STMT(BPF_LDX | BPF_IMM, 40),
+		LOAD_BYTE(BPF_ABS, 6),
+		BPF_STMT(BPF_JMP | BPF_JA, 2),
+		BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
+		LOAD_BYTE(BPF_ABS, 9),
+		JUMP(BPF_JEQ, IPPROTO_ESP, 3, 0),
+		JUMP(BPF_JEQ, IPPROTO_TCP, 0, 3),
+		LOAD_BYTE(BPF_IND, 13),
+		JUMP(BPF_JSET, 0x02, 0, 1),
+		BPF_STMT(BPF_RET | BPF_K, 128),
+		BPF_STMT(BPF_RET | BPF_K, 0),
+	};
+	const struct sock_fprog filter = {ARRAY_SIZE(code), code};
+
+	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0;
+}
+
+void standin_open(struct standin *ret, const char *instance, bool with_socket)
+{
+	*ret = (struct standin){.fd = -1, .name = PORT_STANDIN};
+	if (instance[0])
+		text_add(&TEXT(ret->name), PORT_STANDIN "%05x",
+			 (unsigned)hash_text(HASH_SEED, instance) & 0xfffff);
+	if (with_socket)
+		ret->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (ret->fd >= 0 && !accept_syns(ret->fd))
+		file_close(&ret->fd);
+}
+
+void standin_close(struct standin *s)
+{
+	file_close(&s->fd);
+	if (s->ifindex)
+		standin_detach(s);
+}
+
+static bool bind_to(struct standin *s, uint16_t protocol)
+{
+	const struct sockaddr_ll to = {AF_PACKET, htons(protocol)};
+
+	return bind(s->fd, (const struct sockaddr *)&to, sizeof(to)) == 0;
+}
+
+bool standin_watch(struct standin *s)
+{
+	s->watches = s->watches || bind_to(s, ETH_P_ALL);
+	return s->watches;
+}
+
+/* A socket cannot be bound to nothing. No packet has this protocol. */
+void standin_rest(struct standin *s)
+{
+	struct reach_syn late;
+
+	if (!s->watches)
+		return;
+	s->watches = !bind_to(s, ETH_P_802_EX1);
+	while (standin_read(s, &late))
+		;
+}
+
+bool standin_send(const struct standin *s, const struct reach_syn *syn)
+{
+	struct sockaddr_ll to = {AF_PACKET, htons(ip_is_v4(&syn->to) ? ETH_P_IP : ETH_P_IPV6),
+				 (int)s->ifindex, .sll_halen = ETH_ALEN};
+	uint8_t bytes[SYN_BYTES];
+	const size_t n = syn_write(syn, bytes);
+
+	memcpy(to.sll_addr, s->bridge_mac.b, ETH_ALEN);
+	return sendto(s->fd, bytes, n, 0, (const struct sockaddr *)&to, sizeof(to)) >= 0;
+}
+
+uint32_t standin_read(const struct standin *s, struct reach_syn *ret)
+{
+	struct sockaddr_ll by = {0};
+	socklen_t size = sizeof(by);
+	uint8_t bytes[128];
+
+	for (int i = 0; i < READ_MAX; i++) {
+		const ssize_t n =
+			recvfrom(s->fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&by, &size);
+
+		if (n < 0)
+			return 0;
+		if (syn_read(bytes, (size_t)n, ret))
+			return (uint32_t)by.sll_ifindex;
+		size = sizeof(by);
+	}
+	return 0;
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NET_STANDIN_H
+#define OS_NET_STANDIN_H
+/* A veth pair that stands in for a pod: packets enter the pods' bridge by it. And a socket that
+ * sends them, and sees which SYNs leave by another link.
+ *
+ * The link has no address, and pods cannot send to it. The socket looks at links only between
+ * standin_watch() and standin_rest(), because that slows their packets down. Only to open it
+ * needs CAP_NET_RAW.
+ */
+
+#include "model/reach.h"
+
+struct standin {
+	int fd;			   /* -1 = closed */
+	char name[LINK_NAME_SIZE]; /* of the bridge's port */
+	uint32_t ifindex;	   /* of the other end; 0 = there is no link */
+	bool watches;
+	struct mac bridge_mac;
+};
+
+/* `instance`: --instance. Without `socket`, or if the kernel refuses it, fd is -1. */
+void standin_open(struct standin *ret, const char *instance, bool socket);
+/* Also deletes the link. */
+void standin_close(struct standin *s);
+
+/* Makes the link, or makes it again. True: it was on the bridge before, and packets can enter. */
+bool standin_attach(struct standin *s, const char *bridge);
+/* Deletes the link, also that of an earlier run. Returns whether there was one. */
+bool standin_detach(struct standin *s);
+
+/* The link by which this node's own packets to the address leave; 0 = none that works. */
+uint32_t standin_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE]);
+
+/* Each of the two waits for a grace period of RCU, some 10 ms. */
+bool standin_watch(struct standin *s);
+void standin_rest(struct standin *s);
+bool standin_send(const struct standin *s, const struct reach_syn *syn);
+/* The next SYN that has left (wire/syn.h). Returns the link; 0 = there is none. */
+uint32_t standin_read(const struct standin *s, struct reach_syn *ret);
+
+#endif

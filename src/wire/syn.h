@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_SYN_H
+#define WIRE_SYN_H
+/* The first packet of a TCP connection (RFC 9293), from the start of its IP header. */
+
+#include "model/reach.h"
+
+#define SYN_BYTES 60 /* with IPv6 */
+
+/* It survives one router, and no second one. Returns its length. */
+size_t syn_write(const struct reach_syn *syn, uint8_t buf[SYN_BYTES]);
+/* Also takes a packet of IPsec (ESP): its port is 0. False = it is neither. */
+bool syn_read(const uint8_t *packet, size_t n, struct reach_syn *ret);
+
+#endif

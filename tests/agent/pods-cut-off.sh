@@ -1,0 +1,90 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The agent's probes take a pod's way. Each node here has another fault that cuts its pods off, or another unusual
+# set-up that does not. The status, the metric and the page tell them apart, and no node becomes unready.
+. "$(dirname "$0")/../netns/pods.sh"
+
+cut_off() { fact "$1" '[.pods_cut_off[]] | map(tostring) | join(" ")'; }
+is() { [ "$(cut_off "$1")" = "$2" ]; }
+has_link() { on "$1" test -e /sys/class/net/vethloden; }
+lacks_link() { ! has_link "$1"; }
+may_drop() { fact "$1" '.notes[]' | grep -q 'may drop'; }
+trusts() { ! may_drop "$1"; }
+forward() { on "$1" nft "table $2 filter { chain forward { type filter hook forward priority 0; policy drop; $3 }; }"; }
+listen() { on "$1" nft "table inet filter { chain input { type filter hook input priority 0; policy drop; $2 }; }"; }
+
+etcd_start
+etcd_conf '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
+nodes='a b c d e f g h i j k'
+n=0
+for i in $nodes; do
+	node_add "$i" $((n += 1))
+	dual_stack "$i" "$n"
+done
+forward b inet 'ct state established,related accept;'
+on c iptables-legacy -P FORWARD DROP
+on d ip route add default via 192.168.77.254 table 7
+on d ip rule add iif cni0 lookup 7
+on e nft 'table bridge filter { chain input { type filter hook input priority 0; policy drop; }; }'
+forward f ip6 ''
+on g sh -c 'iptables-legacy -A FORWARD -i cni0 -j ACCEPT; iptables-legacy -A FORWARD -i flannel.1 -j ACCEPT
+	iptables-legacy -P FORWARD DROP'
+listen g 'iif lo accept; ct state established,related accept; meta l4proto { icmp, icmpv6 } accept;
+	ip saddr 192.168.77.0/24 accept; ip6 saddr fd77::/64 accept;'
+forward h inet 'tcp dport 443 accept;'
+forward i inet 'ip saddr & 0.0.0.255 == 0.0.0.2 accept; meta nfproto ipv6 accept;'
+on j nft 'table inet nat { chain post { type nat hook postrouting priority 90; iifname cni0 masquerade; }; }'
+for i in $nodes; do agent_start "$i" --ip-masq --healthz-port=8471; done
+for i in $nodes; do
+	wait_for 30 "$i is ready" on "$i" loden status
+	[ "$i" = k ] || pod_add "$i" "${i}1"
+done
+
+wait_for 60 'a healthy node forwards' is a 'false false'
+want_match 'its status says so' '^READY +all is set up' "$(on a loden status)"
+wait_for 60 'only old connections pass' is b 'true true'
+wait_for 60 'iptables-legacy drops' is c 'true false'
+wait_for 60 'a routing rule takes the packets away' is d 'true false'
+wait_for 60 'the bridge drops' is e 'true true'
+wait_for 60 'only IPv6 is dropped' is f 'false true'
+want_match 'the first line names it' '^READY, BUT pods here are cut off from other nodes in IPv6: .* enter cni0' \
+	"$(on f loden status | head -n 1)"
+want_match 'the metric' 'loden_pods_cut_off.family="ipv4". 1' \
+	"$(on b curl -s http://127.0.0.1:8471/metrics)"
+want_match 'the page' 'Pods on this node are cut off' "$(on b curl -s http://127.0.0.1:8471/)"
+want_match 'the log' 'pods.cut_off family=ipv4 link=flannel.1' "$(agent_log b)"
+want_exit 'the chain is named' 0 may_drop b
+for i in $nodes; do want_eq "$i stays ready" true "$(fact "$i" .ready)"; done
+
+wait_for 60 'a firewall that accepts by links' is g 'false false'
+wait_for 60 'is no longer doubted' trusts g
+wait_for 60 'only one port may leave' is h 'false false'
+wait_for 60 'only known pods may send' is i 'false false'
+wait_for 60 'all is masqueraded' is j 'false false'
+want_eq 'without pods nothing is known' 'null null' "$(cut_off k)"
+want_exit 'and there is no link' 1 has_link k
+
+echo '--- the link is no way into the node, and no part of the bridge that counts'
+gateway=$(on a sed -n 's,^FLANNEL_SUBNET=\(.*\)/24,\1,p' /run/flannel/subnet.env)
+in_pod a1 ip neigh replace "$gateway" lladdr "$(on a cat /sys/class/net/vethlodenp/address)" dev eth0
+want_exit 'a pod cannot send to it' 1 in_pod a1 ping -qnc 1 -W 0.5 "$gateway"
+in_pod a1 ip neigh del "$gateway" dev eth0
+want_exit 'but to the bridge' 0 in_pod a1 ping -qnc 1 -W 5 "$gateway"
+want_eq 'the bridge knows no address behind it' '' "$(on a bridge fdb show brport vethloden dynamic)"
+want_eq 'the bridge keeps its MTU' 1450 "$(on a cat /sys/class/net/cni0/mtu)"
+want_no_match 'doctor says nothing about it' 'vethloden' "$(on a loden doctor --all || :)"
+
+echo '--- changes'
+forward a inet ''
+on b nft delete table inet filter
+on g ip link del vethloden
+pod_del h h1
+agent_stop i
+want_exit 'the link goes with the agent' 1 has_link i
+agent_kill j
+want_match 'or with uninstall' 'removed  link vethloden' "$(on j loden uninstall)"
+wait_for 60 'a new rule is noticed' is a 'true true'
+wait_for 60 'and its end' is b 'false false'
+wait_for 60 'a deleted link is made again' has_link g
+want_eq 'without an alarm' 0 "$(grep -c pods.cut_off "$T/agent-g.log" || :)"
+wait_for 60 'the link goes with the last pod' lacks_link h

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/syn.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "wire/icmp.h"
+
+static void round_trip(const char *from, const char *to, size_t header, size_t at_protocol)
+{
+	const size_t addresses = header == 20 ? 8 : 32;
+	uint8_t buf[SYN_BYTES], pseudo[SYN_BYTES] = {0, 6, 0, 20};
+	struct reach_syn syn = {.port = 443}, read;
+
+	assert_true(ip_parse(from, &syn.from) && ip_parse(to, &syn.to));
+	assert_int_equal(syn_write(&syn, buf), header + 20);
+	memcpy(pseudo + 4, buf + header - addresses, addresses + 20);
+	assert_int_equal(icmp_checksum(pseudo, 4 + addresses + 20), 0);
+	assert_true(header != 20 || icmp_checksum(buf, 20) == 0);
+	assert_true(syn_read(buf, header + 20, &read));
+	assert_true(ip_eq(&read.from, &syn.from) && ip_eq(&read.to, &syn.to) && read.port == 443);
+	for (size_t n = 0; n < header + 14; n++)
+		assert_false(syn_read(buf, n, &read));
+	buf[header + 13] |= 0x10; /* ACK */
+	assert_false(syn_read(buf, header + 20, &read));
+	buf[at_protocol] = 50;
+	assert_true(syn_read(buf, header + 20, &read) && !read.port);
+	buf[at_protocol] = 17;
+	assert_false(syn_read(buf, header + 20, &read));
+}
+
+static void what_is_written_is_read(void **state _unused_)
+{
+	round_trip("10.244.1.254", "10.244.2.255", 20, 9);
+	round_trip("fd00:1::fe", "fd00:2::ffff:ffff:ffff:ffff", 40, 6);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {cmocka_unit_test(what_is_written_is_read)};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
