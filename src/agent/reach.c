@@ -38,8 +38,10 @@ static void on_packet(void *arg, const struct ping_echo *e)
 
 static void on_refusal(void *arg, const struct knock_packet *k)
 {
-	const struct reach_ask ask = {k->to, k->software ? REACH_UDP_SOFTWARE : REACH_UDP,
-				      k->size_bytes};
+	const enum reach_packet packet = k->expires    ? REACH_EXPIRING
+					 : k->software ? REACH_UDP_SOFTWARE
+						       : REACH_UDP;
+	const struct reach_ask ask = {k->to, packet, k->size_bytes};
 	struct reach_agent *p = arg;
 
 	reach_answered(&p->reach, &ask, k->number, 0);
@@ -74,13 +76,14 @@ static void send_all(struct reach_agent *p)
 
 		for (size_t j = 0; j < n; j++) {
 			const struct reach_ask *a = &asks[j];
+			const struct knock_packet udp = {a->to, round, a->size_bytes,
+							 a->packet != REACH_UDP,
+							 a->packet == REACH_EXPIRING};
 
 			if (a->packet == REACH_ECHO)
 				ping_send(&p->ping, &a->to, round, a->size_bytes);
-			else
-				knock_send(&p->knock,
-					   &(struct knock_packet){a->to, round, a->size_bytes,
-								  a->packet == REACH_UDP_SOFTWARE});
+			else if (knock_send(&p->knock, &udp) < 0)
+				reach_not_sent(&p->reach, a);
 		}
 	}
 }

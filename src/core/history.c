@@ -102,6 +102,12 @@ static const char *say_silent(const char *text, struct arena *a)
 			    get(text, "subnet", a), small ? " large packets" : "");
 }
 
+static const char *say_cut_off(const char *text, struct arena *a)
+{
+	return arena_printf(a, "this node did not forward its pods' connections (%s)",
+			    get(text, "family", a));
+}
+
 static const char *say_api_away(const char *text, struct arena *a)
 {
 	return arena_printf(a, "the API server did not answer: %s", get(text, "problem", a));
@@ -142,6 +148,7 @@ static const struct history_kind kinds[] = {
 	{"hostports.restored", .say = say_hostports},
 	{"cni.installed", .keys = {"file"}, .say = say_installed},
 	{"node.silent", .end = "node.answers", .keys = {"node"}, .say = say_silent},
+	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"}, .say = say_cut_off},
 	{"kube.down", .end = "kube.up", .say = say_api_away},
 	{"etcd.down", .end = "etcd.up", .say = say_etcd_away},
 	/* A node is not ready for some milliseconds while something is repaired. */

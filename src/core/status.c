@@ -196,7 +196,7 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 		ret->all_answer &= peers[i].state == REACH_ANSWERS;
 		ret->n_answering +=
 			peers[i].state == REACH_ANSWERS || peers[i].state == REACH_SMALL;
-		if (peers[i].state < REACH_SMALL && reach_cause(&peers[i], b->now_ms) != REACH_CARD)
+		if (!reach_is_lossy(&peers[i], b->now_ms))
 			continue;
 		first = first ? first : &peers[i];
 		ret->n++;

@@ -17,6 +17,8 @@ enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms)
 	case REACH_ANSWERS:
 		if (p->n_sums_lost >= REACH_SUMS_LOST)
 			return p->n_sums_lost < REACH_SUMS_STAY ? REACH_CHECKSUM : REACH_CARD;
+		if (p->n_unexpired == REACH_LOST)
+			return REACH_PINGS;
 		return p->mtu_bytes ? REACH_NARROW : REACH_FINE;
 	case REACH_SMALL:
 		return REACH_LARGE;
@@ -31,6 +33,13 @@ enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms)
 	return heard ? REACH_ONE_WAY : REACH_NEVER;
 }
 
+bool reach_is_lossy(const struct reach_peer *p, uint64_t now_ms)
+{
+	const enum reach_cause cause = reach_cause(p, now_ms);
+
+	return p->state >= REACH_SMALL || cause == REACH_CARD || cause == REACH_PINGS;
+}
+
 void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 {
 	static const char *const words[REACH_CAUSE__COUNT] = {
@@ -39,6 +48,8 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 				"MTU, or a firewall drops them",
 		[REACH_CHECKSUM] = "packets get lost if the network card makes their checksums",
 		[REACH_CARD] = "the network card damages checksums, so only pings arrive",
+		[REACH_PINGS] = "pings arrive, but UDP for its pods no longer does: something "
+				"between the nodes drops it, or that node does not forward",
 		[REACH_ONE_WAY] = "its packets arrive here, ours do not arrive there",
 		[REACH_OVERLAY] = "the node answers, but not through the pods' network: a firewall "
 				  "drops it, or it is broken there",
@@ -120,7 +131,7 @@ void reach_format(const struct reach_peer *p, uint64_t now_ms, bool greets, stru
 	else if (now_ms)
 		text_add(t, "start");
 	text_add(t, "%s%s", now_ms && why[0] ? "  " : "", why);
-	if (p->state != REACH_ANSWERS)
+	if (p->state != REACH_ANSWERS || reach_is_lossy(p, now_ms))
 		text_add(t, "; try: loden why %s", ip_format(&p->to, node));
 	text_add(t, "\n");
 }

@@ -8,6 +8,7 @@
 #include "model/link.h"
 
 #define REACH_PEERS	10 /* ways that one node watches; each family has its own */
+#define REACH_LOST	3  /* answers that are missing before a node counts as silent */
 #define REACH_SUMS_LOST 4  /* rounds that prove that checksums get damaged */
 #define REACH_SUMS_STAY 6  /* they still do, although the overlay's link has stopped offloading */
 
@@ -33,6 +34,7 @@ enum reach_cause {
 	REACH_LARGE,	/* large packets get lost, and no size was found that arrives */
 	REACH_CHECKSUM, /* packets with checksums by the network card get lost */
 	REACH_CARD,	/* the same, and no link of ours can help */
+	REACH_PINGS,	/* echo requests arrive, UDP for its pods no longer does */
 	REACH_ONE_WAY,	/* its packets arrive here, ours do not arrive there */
 	REACH_OVERLAY,	/* the node answers, but not the pods' network on it */
 	REACH_NODE,	/* the node itself does not answer, either */
@@ -78,12 +80,17 @@ struct reach_peer {
 	bool sums_pass;	     /* others were, the last time */
 	bool node_answers;   /* at its own address; asked only while `to` is silent */
 	bool by_udp;	     /* it answers no echo requests, but UDP packets */
+	bool expires;	     /* it has answered REACH_EXPIRING */
+	uint8_t n_unexpired; /* rounds since, in which it has answered only others */
 	/* In this round. */
+	bool asked_expiring, got_expiring;
 	uint32_t got_bytes; /* the largest packet with an answer; 0 = none */
 	bool got_node, got_echo, got_sums, got_software_sums;
 };
 
 enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms);
+/* Is it known that packets of pods get lost on the way there? */
+bool reach_is_lossy(const struct reach_peer *p, uint64_t now_ms);
 /* In words, with what to do; "" for REACH_FINE. */
 void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t);
 /* The table for people: its head, and a line for a peer. now_ms 0 = all was measured right now, so

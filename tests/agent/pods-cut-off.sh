@@ -10,6 +10,7 @@ has_link() { on "$1" test -e /sys/class/net/vethloden; }
 lacks_link() { ! has_link "$1"; }
 may_drop() { fact "$1" '.notes[]' | grep -q 'may drop'; }
 trusts() { ! may_drop "$1"; }
+only_pings() { on "$1" loden nodes | grep -v '^192\.168\.77\.3 ' | grep -q 'pings arrive, but UDP'; }
 forward() { on "$1" nft "table $2 filter { chain forward { type filter hook forward priority 0; policy drop; $3 }; }"; }
 listen() { on "$1" nft "table inet filter { chain input { type filter hook input priority 0; policy drop; $2 }; }"; }
 
@@ -79,6 +80,10 @@ forward a inet ''
 on b nft delete table inet filter
 on g ip link del vethloden
 pod_del h h1
+# Between the nodes, only pings pass in the overlay of c. In k, only a firewall for the node itself begins.
+nft 'table bridge between { chain f { type filter hook forward priority 0; ip daddr 192.168.77.3 udp dport 8472 @th,312,8 { 6, 17 } drop
+	ip saddr 192.168.77.3 udp dport 8472 @th,312,8 { 6, 17 } drop; }; }'
+listen k 'iifname != "flannel*" accept; ct state established,related accept; meta l4proto { icmp, icmpv6 } accept;'
 agent_stop i
 want_exit 'the link goes with the agent' 1 has_link i
 agent_kill j
@@ -88,3 +93,6 @@ wait_for 60 'and its end' is b 'false false'
 wait_for 60 'a deleted link is made again' has_link g
 want_eq 'without an alarm' 0 "$(grep -c pods.cut_off "$T/agent-g.log" || :)"
 wait_for 60 'the link goes with the last pod' lacks_link h
+wait_for 60 'pings alone are not enough' only_pings c
+for i in a b d e f g h k; do want_exit "$i: a firewall for a node is no such fault" 1 only_pings "$i"; done
+want_match 'the history has the end of the fault' "did not forward its pods' connections" "$(on b loden history)"

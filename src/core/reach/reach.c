@@ -176,16 +176,48 @@ static size_t ask_sizes(const struct reach *r, const struct reach_peer *p, uint3
 	return n;
 }
 
+/* Who gets REACH_EXPIRING in a family: a peer that has stopped answering it, else one that answers
+ * it, else each in turn. */
+static size_t choose_expiring(const struct reach *r, bool v6)
+{
+	size_t chosen = r->round % r->n;
+
+	for (size_t i = 0; i < r->n; i++) {
+		const struct reach_peer *p = &r->peers[i];
+
+		if (ip_is_v4(&p->to) == v6)
+			continue;
+		if (p->n_unexpired)
+			return i;
+		if (p->expires && !p->n_lost && !p->by_udp)
+			chosen = i;
+	}
+	return chosen;
+}
+
 uint16_t reach_begin(struct reach *p)
 {
+	const bool all = p->round < FIRST_LARGE || p->expiring_news;
+
 	for (size_t i = 0; i < p->n; i++) {
 		struct reach_peer *peer = &p->peers[i];
 
 		peer->got_bytes = 0;
-		peer->got_node = peer->got_echo = false;
+		peer->got_node = peer->got_echo = peer->got_expiring = false;
 		peer->got_sums = peer->got_software_sums = false;
+		peer->asked_expiring = !peer->n_lost && !peer->by_udp &&
+				       (all || choose_expiring(p, !ip_is_v4(&peer->to)) == i);
 	}
 	return ++p->round;
+}
+
+/* The last address but one: pods get it last, and it is no broadcast address. */
+static struct ip pod_of(const struct reach_peer *p)
+{
+	struct ip ip = cidr_last(&p->subnet);
+
+	ip.b[sizeof(ip.b) - 1]--;
+	return ip;
 }
 
 size_t reach_asks(const struct reach *r, size_t peer, struct reach_ask ret[REACH_ASKS])
@@ -200,6 +232,8 @@ size_t reach_asks(const struct reach *r, size_t peer, struct reach_ask ret[REACH
 		ret[n++] = (struct reach_ask){p->node, REACH_ECHO, REACH_SMALL_BYTES};
 	if ((p->n_lost && p->n_lost < REACH_LOST) || p->by_udp)
 		ret[n++] = (struct reach_ask){p->to, REACH_UDP_SOFTWARE, REACH_SMALL_BYTES};
+	if (p->asked_expiring)
+		ret[n++] = (struct reach_ask){pod_of(p), REACH_EXPIRING, REACH_SMALL_BYTES};
 	if (!is_large(r, p))
 		return n;
 	n_sizes = ask_sizes(r, p, sizes);
@@ -220,6 +254,8 @@ void reach_answered(struct reach *r, const struct reach_ask *ask, uint16_t round
 		struct reach_peer *p = &r->peers[i];
 
 		p->got_node |= ip_eq(&p->node, &ask->to);
+		p->got_expiring |=
+			ask->packet == REACH_EXPIRING && cidr_contains(&p->subnet, &ask->to);
 		if (!ip_eq(&p->to, &ask->to))
 			continue;
 		p->got_bytes = MAX(p->got_bytes, ask->size_bytes);
@@ -229,6 +265,12 @@ void reach_answered(struct reach *r, const struct reach_ask *ask, uint16_t round
 		if (ask->packet == REACH_ECHO && ask->size_bytes <= REACH_SMALL_BYTES)
 			p->took_us = MAX(took_us, 1u);
 	}
+}
+
+void reach_not_sent(struct reach *r, const struct reach_ask *ask)
+{
+	for (size_t i = 0; i < r->n && ask->packet == REACH_EXPIRING; i++)
+		r->peers[i].expires &= !cidr_contains(&r->peers[i].subnet, &ask->to);
 }
 
 /* Without an overlay, packets come from the node's own address. With one they say nothing about it:
@@ -327,6 +369,19 @@ static void weigh_card(struct reach *r)
 		r->sums = passes && !damages ? LINK_SUMS_ANY : LINK_SUMS_SOFTWARE;
 }
 
+/* Returns whether the others may have changed, too. */
+static bool weigh_expiring(struct reach_peer *p)
+{
+	const uint8_t before = p->n_unexpired;
+
+	p->expires |= p->got_expiring;
+	if (p->got_expiring || !p->expires || p->n_lost)
+		p->n_unexpired = 0;
+	else if (p->asked_expiring && p->got_bytes)
+		p->n_unexpired = MIN(p->n_unexpired + 1, REACH_LOST);
+	return p->n_unexpired % REACH_LOST || (before == REACH_LOST && !p->n_unexpired);
+}
+
 static void end_peer(struct reach *r, struct reach_peer *p, uint64_t now_ms)
 {
 	const bool large = is_large(r, p);
@@ -357,11 +412,13 @@ void reach_end(struct reach *r, uint64_t now_ms)
 {
 	bool open = false;
 
+	r->expiring_news = false;
 	for (size_t i = 0; i < r->n; i++) {
 		struct reach_peer *p = &r->peers[i];
 		enum reach_state state;
 
 		end_peer(r, p, now_ms);
+		r->expiring_news |= weigh_expiring(p);
 		state = judge(p);
 		if (state != p->state)
 			p->since_ms = now_ms;
@@ -403,7 +460,8 @@ void reach_find_needs(const struct reach *r, struct reach_needs *ret)
 
 uint64_t reach_wait_ms(const struct reach *r)
 {
-	uint64_t wait_ms = r->round <= FIRST_LARGE ? REACH_SOON_MS : REACH_EVERY_MS;
+	uint64_t wait_ms =
+		r->round <= FIRST_LARGE || r->expiring_news ? REACH_SOON_MS : REACH_EVERY_MS;
 
 	if (r->sums == LINK_SUMS_CARD)
 		return TRY_MS;

@@ -25,6 +25,10 @@
  *   the overlay makes the checksums. Another uplink is tried again: if it is bad, too, packets get
  *   lost for half a second. Only this run of the agent does so: later nobody knows who has turned
  *   it off.
+ *
+ * Pings may pass where all else is dropped. So in each round one peer of each family also gets a
+ * UDP packet for one of its pods, whose TTL ends there. Its kernel answers before a firewall for
+ * the node or for the pods sees the packet. If that answer stays away, all peers get one.
  */
 
 #include "backend/backend.h"
@@ -35,7 +39,6 @@
 #define REACH_SOON_MS	 3000
 #define REACH_OPEN_MS	 1000
 #define REACH_LARGE_EACH 6 /* every two minutes */
-#define REACH_LOST	 3 /* answers that are missing before a node counts as silent */
 
 #define REACH_SMALL_BYTES 64
 /* No link between nodes carries less than 1280 bytes, the least for IPv6 and what VPNs choose. An
@@ -47,8 +50,9 @@ struct reach {
 	size_t n;
 	uint16_t round;
 	uint32_t mtu_bytes[IPV__COUNT]; /* of pods, as the links say */
-	bool apart;    /* what comes from a node's own address is not of the pods' network */
-	bool measured; /* all peers, once */
+	bool apart;	    /* what comes from a node's own address is not of the pods' network */
+	bool measured;	    /* all peers, once */
+	bool expiring_news; /* all peers get REACH_EXPIRING in the next round */
 	/* Who makes the checksums: LINK_SUMS_SOFTWARE after they got damaged, LINK_SUMS_CARD while
 	 * the card is tried again. */
 	enum link_sums sums;
@@ -59,6 +63,7 @@ enum reach_packet {
 	REACH_ECHO,
 	REACH_UDP,
 	REACH_UDP_SOFTWARE, /* with a checksum made in software */
+	REACH_EXPIRING,	    /* the same with a TTL of 1, to an address of its pods */
 };
 
 struct reach_ask {
@@ -67,7 +72,7 @@ struct reach_ask {
 	uint32_t size_bytes; /* with the IP header */
 };
 
-#define REACH_ASKS 8
+#define REACH_ASKS 9
 
 /* Chooses the peers to watch. What is known of those that stay is kept. O(n). */
 void reach_choose(struct reach *p, const struct netconf *net, const struct lease *own,
@@ -79,6 +84,8 @@ uint16_t reach_begin(struct reach *p);
 size_t reach_asks(const struct reach *p, size_t peer, struct reach_ask ret[REACH_ASKS]);
 /* An answer to this packet of this round (`to` has answered), or a request from there. */
 void reach_answered(struct reach *p, const struct reach_ask *ask, uint16_t round, uint32_t took_us);
+/* This node itself has refused the packet, so it says nothing about the way. */
+void reach_not_sent(struct reach *p, const struct reach_ask *ask);
 void reach_heard(struct reach *p, const struct ip *from, uint64_t now_ms);
 /* The time for answers is over. */
 void reach_end(struct reach *p, uint64_t now_ms);

@@ -25,7 +25,7 @@
 /* The packet's payload begins with it. ICMP brings it back. */
 struct mark {
 	char name[5];
-	uint8_t software;
+	bool software : 1, expires : 1;
 	uint16_t number;
 	uint32_t size_bytes;
 };
@@ -70,11 +70,18 @@ static int send_one(int fd, const uint8_t *bytes, size_t n, bool software,
 	return 0;
 }
 
+/* -1 = the default. */
+static void set_hops(int fd, bool v6, int n)
+{
+	setsockopt(fd, v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_UNICAST_HOPS : IP_TTL, &n,
+		   sizeof(n));
+}
+
 int knock_send(const struct knock *k, const struct knock_packet *p)
 {
 	const bool v6 = !ip_is_v4(&p->to);
 	const size_t headers = (v6 ? 40 : 20) + UDP_BYTES;
-	const struct mark mark = {"loden", p->software, p->number, p->size_bytes};
+	const struct mark mark = {"loden", p->software, p->expires, p->number, p->size_bytes};
 	union sockaddr_ip to;
 	const socklen_t size = sockaddr_fill(&p->to, REACH_PORT, &to);
 	uint8_t bytes[PACKET_MAX] = {0};
@@ -82,14 +89,18 @@ int knock_send(const struct knock *k, const struct knock_packet *p)
 	int r = -ECONNREFUSED;
 
 	memcpy(bytes, &mark, sizeof(mark));
+	if (p->expires)
+		set_hops(k->fd[v6], v6, 1);
 	/* An answer that has just come makes the next call fail, once. */
 	for (int i = 0; i < TRIES && (r == -ECONNREFUSED || r == -EHOSTUNREACH); i++)
 		r = send_one(k->fd[v6], bytes, MIN(n, sizeof(bytes)), p->software, &to, size);
+	if (p->expires)
+		set_hops(k->fd[v6], v6, -1);
 	return r;
 }
 
 /* Did the receiver itself say that it got the packet? A firewall that refuses it counts, too. */
-static bool is_answer(struct msghdr *m, const struct ip *to)
+static bool is_answer(struct msghdr *m, const struct knock_packet *p)
 {
 	struct {
 		struct sock_extended_err e;
@@ -102,13 +113,18 @@ static bool is_answer(struct msghdr *m, const struct ip *to)
 		if (c->cmsg_type == IP_RECVERR || c->cmsg_type == IPV6_RECVERR)
 			memcpy(&said, CMSG_DATA(c), MIN(sizeof(said), c->cmsg_len - CMSG_LEN(0)));
 	}
+	if (p->expires)
+		return said.e.ee_origin == SO_EE_ORIGIN_ICMP
+			       ? said.e.ee_type == ICMP_TIME_EXCEEDED
+			       : said.e.ee_origin == SO_EE_ORIGIN_ICMP6 &&
+					 said.e.ee_type == ICMPV6_TIME_EXCEED;
 	if (said.e.ee_origin == SO_EE_ORIGIN_ICMP
 		    ? said.e.ee_type != ICMP_DEST_UNREACH || said.e.ee_code == ICMP_FRAG_NEEDED
 		    : said.e.ee_origin != SO_EE_ORIGIN_ICMP6 ||
 			      said.e.ee_type != ICMPV6_DEST_UNREACH)
 		return false;
 	from = sockaddr_address(&said.from);
-	return ip_eq(&from, to);
+	return ip_eq(&from, &p->to);
 }
 
 /* False: there is none. */
@@ -139,9 +155,10 @@ static bool read_one(int fd, knock_fn *fn, void *arg)
 		.number = mark.number,
 		.size_bytes = mark.size_bytes,
 		.software = mark.software,
+		.expires = mark.expires,
 	};
 	if ((size_t)n == sizeof(mark) && memcmp(mark.name, "loden", sizeof(mark.name)) == 0 &&
-	    is_answer(&m, &p.to))
+	    is_answer(&m, &p))
 		fn(arg, &p);
 	return true;
 }

@@ -20,6 +20,7 @@ struct knock_packet {
 	/* Make its checksum here. Otherwise the kernel leaves it to the network card, if the link
 	 * offers that. */
 	bool software;
+	bool expires; /* at the first router, whose "time exceeded" is the answer */
 };
 
 void knock_open(struct knock *ret);

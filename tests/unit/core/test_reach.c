@@ -83,6 +83,7 @@ struct way {
 	uint32_t mtu_bytes, echo_max_bytes; /* 0 = no limit */
 	bool cut, node_cut;		    /* the overlay; the node's own address */
 	bool no_echo, no_udp;		    /* firewalls */
+	bool only_pings;		    /* between the nodes */
 	bool bad_sums;			    /* by the network card */
 };
 
@@ -94,6 +95,8 @@ static bool passes(const struct way *w, const struct reach_ask *ask, const struc
 		return false;
 	if (ask->packet == REACH_ECHO)
 		return !w->no_echo && !(w->echo_max_bytes && ask->size_bytes > w->echo_max_bytes);
+	if (w->only_pings || ask->packet == REACH_EXPIRING)
+		return !w->only_pings;
 	return !w->no_udp && !(w->bad_sums && ask->packet == REACH_UDP);
 }
 
@@ -101,7 +104,7 @@ static bool passes(const struct way *w, const struct reach_ask *ask, const struc
 
 static const uint32_t mtu[IPV__COUNT] = {MTU, MTU - 20};
 
-/* Time passes. Returns how many packets were sent to the first peer. */
+/* Time passes. Returns how many packets were sent. */
 static size_t run(struct reach *p, const struct way *w, uint64_t *now_ms, uint64_t for_ms)
 {
 	const uint64_t end_ms = *now_ms + for_ms;
@@ -116,7 +119,7 @@ static size_t run(struct reach *p, const struct way *w, uint64_t *now_ms, uint64
 			const size_t n = reach_asks(p, i, asks);
 
 			assert_in_range(n, 1, REACH_ASKS);
-			sent += i ? 0 : n;
+			sent += n;
 			for (size_t k = 0; k < n; k++) {
 				/* Too late: it does not count. */
 				reach_answered(p, &asks[k], (uint16_t)(round - 1), 1);
@@ -175,6 +178,8 @@ static void what_answers_say(void **state _unused_)
 		{{.no_echo = true}, {.cut = true}, REACH_SILENT, REACH_OVERLAY, 0, false},
 		/* A firewall drops both UDP packets, a bad network card only one. */
 		{{0}, {.no_udp = true}, REACH_ANSWERS, REACH_FINE, 0, false},
+		{{0}, {.only_pings = true}, REACH_ANSWERS, REACH_PINGS, 0, false},
+		{{.only_pings = true}, {.only_pings = true}, REACH_ANSWERS, REACH_FINE, 0, false},
 		{{0}, {.bad_sums = true}, REACH_ANSWERS, REACH_CARD, 0, true},
 		{{.bad_sums = true}, {.bad_sums = true}, REACH_ANSWERS, REACH_CARD, 0, true},
 	};
@@ -203,6 +208,26 @@ static void what_answers_say(void **state _unused_)
 		assert_true(needs.measured);
 		assert_int_equal(needs.n, 0);
 		assert_int_equal(needs.sums, rows[i].sums); /* it cannot be seen any more */
+	}
+}
+
+/* Whenever it begins, and for all peers. */
+static void only_pings_are_noticed_within_a_minute(void **state _unused_)
+{
+	for (uint64_t begin_ms = MINUTE; begin_ms < 4 * MINUTE; begin_ms += 10000) {
+		struct reach p = {.n = 0};
+		uint64_t now_ms = 1000;
+
+		reach_forget(&p, mtu);
+		choose(&p, 0, NODES);
+		run(&p, &(struct way){0}, &now_ms, begin_ms);
+		/* A fault begins at most one round before a packet meets it. */
+		run(&p, &(struct way){.only_pings = true}, &now_ms, 30000);
+		for (size_t i = 0; i < p.n; i++)
+			assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_PINGS);
+		run(&p, &(struct way){0}, &now_ms, 23000);
+		for (size_t i = 0; i < p.n; i++)
+			assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_FINE);
 	}
 }
 
@@ -266,6 +291,7 @@ static void the_cost_is_limited(void **state _unused_)
 		{.no_udp = true},
 		{.no_echo = true},
 		{.bad_sums = true},
+		{.only_pings = true},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(ways); i++) {
@@ -280,10 +306,9 @@ static void the_cost_is_limited(void **state _unused_)
 		run(&p, &ways[i], &now_ms, 3 * MINUTE);
 		before = p.round;
 		sent = run(&p, &ways[i], &now_ms, 10 * MINUTE);
-		print_message("row %zu: %d rounds, %zu packets to each\n", i, p.round - before,
-			      sent);
+		print_message("row %zu: %d rounds, %zu packets\n", i, p.round - before, sent);
 		assert_in_range(p.round - before, 30, 45);
-		assert_in_range(sent * REACH_PEERS, 1, 600);
+		assert_in_range(sent * REACH_PEERS / p.n, 1, 600);
 	}
 }
 
@@ -399,6 +424,7 @@ int main(void)
 		cmocka_unit_test(a_small_cluster_is_watched_whole),
 		cmocka_unit_test(the_address_depends_on_the_backend),
 		cmocka_unit_test(what_answers_say),
+		cmocka_unit_test(only_pings_are_noticed_within_a_minute),
 		cmocka_unit_test(the_card_is_tried_again),
 		cmocka_unit_test(the_cost_is_limited),
 		cmocka_unit_test(the_rest_follows),
