@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# The helpers of tests/kube/kube.sh, for tests in the guest. The control plane runs outside of it.
-# shellcheck disable=SC2034 # for lib.sh
-GUEST_HELPERS_=kube/kube.sh
+# The helpers of tests/kube/kube.sh, for tests in the guest. The control plane runs outside of it. Set
+# GUEST_HELPERS=kube/kubelet.sh first for real kubelets in the guest.
+: "${GUEST_HELPERS:=kube/kube.sh}"
 . "$(dirname "$0")/../guest/lib.sh"
 
 run_outside kube kubectl kube_node_add kube_node_del kube_node kube_api_start kube_forget kube_asked kube_patches

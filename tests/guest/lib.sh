@@ -21,7 +21,7 @@ if [ -z "${LODEN_SANDBOX:-}${LODEN_PREPARE:-}" ]; then
 	fi
 fi
 # shellcheck source=../netns/flannel.sh
-. "$GUEST_/../${GUEST_HELPERS_:-netns/flannel.sh}"
+. "$GUEST_/../${GUEST_HELPERS:-netns/flannel.sh}"
 # shellcheck disable=SC2034 # for the helpers
 ETCD_URL=http://192.168.77.252:2379
 
