@@ -269,4 +269,9 @@ run_command(
 )
 
 # What a cross build makes cannot run here. `./dev machine` runs these.
-subdir(meson.is_cross_build() ? 'tests/assume' : 'tests')
+if meson.is_cross_build()
+	subdir('tests/assume')
+	subdir('tests/netns')
+else
+	subdir('tests')
+endif

@@ -3,6 +3,9 @@
 executable('tcp_probe', 'tcp_probe.c')
 executable('udp_probe', 'udp_probe.c')
 executable('flow_probe', 'flow_probe.c')
+if meson.is_cross_build()
+	subdir_done()
+endif
 executable(
 	'nft_probe', 'nft_probe.c',
 	dependencies: [lib['core'], lib['os']],
