@@ -1,0 +1,27 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# With each backend that Loden routes for, the probe on a pod's way passes a healthy node, and not one that forwards
+# nothing. agent/pods-cut-off has vxlan.
+. "$(dirname "$0")/../guest/lib.sh"
+
+is() { [ "$(fact "$1" .pods_cut_off.ipv4)" = "$2" ]; }
+
+etcd_start
+n=0
+set -- wireguard:a:b ipip:c:d udp:e:f host-gw:g:h
+for pair; do
+	backend=${pair%%:*} good=$(echo "$pair" | cut -d : -f 2) bad=${pair##*:}
+	etcdctl_ put "/$backend/config" '{"Network":"10.244.0.0/16","Backend":{"Type":"'"$backend"'"}}' >/dev/null
+	for i in "$good" "$bad"; do node_add "$i" $((n += 1)); done
+	on "$bad" nft 'table inet filter { chain forward { type filter hook forward priority 0; policy drop; }; }'
+	for i in "$good" "$bad"; do
+		agent_start "$i" --ip-masq "--etcd-prefix=/$backend"
+		wait_for 20 "$i is ready" on "$i" loden status
+		pod_add "$i" "${i}1"
+	done
+done
+for pair; do
+	wait_for 60 "${pair%%:*}: it passes" is "$(echo "$pair" | cut -d : -f 2)" false
+	wait_for 60 "${pair%%:*}: it is dropped" is "${pair##*:}" true
+done
+want_eq 'nothing was held back as clear' 0 "$(fact a .never_in_clear.held_back)"
