@@ -121,8 +121,9 @@ from=$(pods 'select(.spec.nodeName == "a").metadata.name')
 want_exit 'from a pod to the Service' 0 on a loden why "$from" svc/web
 want_match 'by kube-proxy' '^ok +Service .* port 80 leads to them' "$out"
 want_exit 'to a node' 0 on a loden why b
+ip route add blackhole 198.51.100.9 # silence leaves the cause open
 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selector spec.nodeName=a -o name)" -- \
-	/loden why "$from" 10.96.0.99 >"$T/why" || :
+	/loden why "$from" 198.51.100.9 >"$T/why" || :
 want_match "the agent's pod sends on the pod's way" '^ok +there +on this node: vethwhy' "$(cat "$T/why")"
 want_match "the agent's pod cannot look into pods" 'cannot look into other pods' "$(cat "$T/why")"
 want_match 'the command that it prints can, also with names' '^ok +there +in the pod' \
