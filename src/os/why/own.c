@@ -20,6 +20,7 @@
 #include "wire/nft/msg.h"
 #include "wire/nft/put.h"
 #include "wire/nl/pod.h"
+#include "wire/nl/port.h"
 
 #define TABLE	  "loden_why_"
 #define LINK	  "vethwhy" /* rules and network managers take it for a pod's */
@@ -69,9 +70,10 @@ static uint32_t ended(const struct sweep *s, const char *name, const char *prefi
 			return 0;
 		number = number * 16 + (uint32_t)text_hex_digit(*name++);
 	}
-	if (strcmp(name, end) != 0 || (number != s->own && (fd = lock(number)) < 0))
+	if (strcmp(name, end) != 0)
 		return 0;
-	return number;
+	fd = lock(number);
+	return fd >= 0 || number == s->own ? number : 0;
 }
 
 static int on_table(void *arg, const struct nl_msg *m)
@@ -232,7 +234,7 @@ static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t bridge, 
 	nl_pod_change(&b, port.ifindex, &(struct nl_pod_change){-1, .master = bridge},
 		      nlsock_seq(s));
 	r = request(s, &b, NULL);
-	nl_pod_stop_floods(&b, port.ifindex, nlsock_seq(s));
+	nl_port_mute(&b, port.ifindex, nlsock_seq(s));
 	return r < 0 ? r : request(s, &b, NULL);
 }
 

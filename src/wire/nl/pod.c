@@ -182,22 +182,6 @@ bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool
 	return nl_end(b);
 }
 
-bool nl_pod_stop_floods(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
-{
-	size_t info, data;
-
-	nl_link_begin(b, RTM_NEWLINK, 0, ifindex, 0, seq);
-	info = nl_nest(b, IFLA_LINKINFO);
-	nl_put_str(b, IFLA_INFO_SLAVE_KIND, "bridge");
-	data = nl_nest(b, IFLA_INFO_SLAVE_DATA);
-	nl_put_u8(b, IFLA_BRPORT_UNICAST_FLOOD, 0);
-	nl_put_u8(b, IFLA_BRPORT_MCAST_FLOOD, 0);
-	nl_put_u8(b, IFLA_BRPORT_BCAST_FLOOD, 0);
-	nl_nest_end(b, data);
-	nl_nest_end(b, info);
-	return nl_end(b);
-}
-
 bool nl_pod_set_arp_notify(struct nl_buf *b, uint32_t ifindex, uint32_t seq)
 {
 	size_t spec, inet, conf;

@@ -71,9 +71,6 @@ bool nl_pod_add_veth(struct nl_buf *b, const struct nl_pod_veth *v, uint32_t seq
 bool nl_pod_set_port(struct nl_buf *b, uint32_t ifindex, const char *alias, bool hairpin,
 		     bool isolated, uint32_t seq);
 
-/* A port of a bridge then gets only packets for the addresses behind it. */
-bool nl_pod_stop_floods(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
-
 /* Sets net.ipv4.conf.<link>.arp_notify to 1: the kernel then announces the link's addresses when
  * the link goes up or gets a MAC. */
 bool nl_pod_set_arp_notify(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
