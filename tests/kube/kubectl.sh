@@ -34,6 +34,9 @@ machine_add a 1
 machine_add b 2
 want_exit 'no network yet' 2 kubectl loden status
 want_match 'it says so' 'no DaemonSet runs Loden' "$out"
+wait_for 60 'the Node a' kubectl get node a
+want_exit 'check, without a DaemonSet of flannel' 3 kubectl loden check --image "$image" a
+want_match 'still looks at the node' '^[0-9]+ checks found' "$out"
 kube_flannel_manifest | quiet kubectl apply -f -
 rolled_out
 for pod in client:a web:b; do
@@ -44,7 +47,6 @@ for pod in client:a web:b; do
 done
 quiet kubectl -n web expose pod web --name=shop --port=80 --target-port=8080
 quiet kubectl wait pods -A -l run --for=condition=Ready --timeout=10m
-# --- ready
 
 echo '--- before the switch'
 want_exit 'status' 2 kubectl loden status
@@ -89,6 +91,12 @@ sed 's/^LIST_MAX=[0-9]*/LIST_MAX=0/; s/start "pods$n_sets" get/exit 9;: /' "$ROO
 want_eq 'in a large cluster an agent lists the pods' "$out" "$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/large" status)"
 want_exit 'Windows gets no pod' 2 kubectl loden doctor windows
 quiet kubectl delete node new windows
+kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |
+	jq '.metadata = {name: "twin", namespace: "web"} | .spec.template.spec.nodeSelector = {no: "node"}' | quiet kubectl create -f -
+want_exit 'a second DaemonSet of Loden' 2 kubectl loden doctor
+want_match 'is not taken by chance' 'several namespaces .* kube-flannel web' "$out"
+want_exit 'but by its name' 0 kubectl loden status --loden-namespace kube-flannel
+quiet kubectl -n web delete daemonset twin
 want_exit 'nodes' 0 kubectl loden nodes a
 want_match 'by name' '^b +192.168.77.2 ' "$out"
 want_exit 'history' 0 kubectl loden history --since 1h
@@ -111,6 +119,10 @@ for node in a b; do on $node sh -c 'mkdir -p /etc/sysctl.d && echo net.ipv4.ip_f
 want_exit 'a file on both hosts' 1 kubectl loden doctor
 want_eq 'is one finding' '  on      a, b' "$(echo "$out" | grep -A 1 '^RISK: .*forwarding-set-off' | sed 1d)"
 for node in a b; do on $node rm /etc/sysctl.d/99-x.conf; done
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=baseline --overwrite
+want_exit 'Pod Security refuses its pod' 2 kubectl loden doctor a
+want_match 'it says so' '^NOT KNOWN: .*violates PodSecurity' "$out"
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=privileged --overwrite
 want_exit '--fix without a node' 2 kubectl loden doctor --fix --yes
 no_pod_stays || fail 'a pod has stayed'
 
@@ -119,7 +131,6 @@ on b iptables -A INPUT -p udp --dport 8472 -j DROP
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the rule at the other end' '^BROKEN: .*INPUT.* node b|^BROKEN: .*node b.* INPUT' "$out"
 wait_for 120 'status, by name' status_has 'packets get lost.* b \(192.168.77.2\)'
-want_exit 'doctor' 4 kubectl loden doctor b
 want_exit '--fix without --yes' 0 kubectl loden doctor b --fix --allow firewall
 remedy=$(echo "$out" | sed -n 's/^To run this: //p')
 want_exit 'changes nothing' 4 kubectl loden doctor b
