@@ -34,7 +34,7 @@ machine_add a 1
 machine_add b 2
 want_exit 'no network yet' 2 kubectl loden status
 want_match 'it says so' 'no DaemonSet runs Loden' "$out"
-wait_for 60 'the Node a' kubectl get node a
+wait_for 60 'the Node a, and an account' kubectl -n kube-system get node/a serviceaccount/default
 want_exit 'check, without a DaemonSet of flannel' 3 kubectl loden check --image "$image" a
 want_match 'still looks at the node' '^[0-9]+ checks found' "$out"
 kube_flannel_manifest | quiet kubectl apply -f -
