@@ -440,7 +440,7 @@ static void add_table(struct text *t, const struct page *p)
 
 static void add_peers(struct text *t, const struct page *p)
 {
-	text_add(t, "<section>\n<h2>Do packets get to other nodes, and back?</h2>\n"
+	text_add(t, "<section>\n<h2>Do the node's own packets get to others, and back?</h2>\n"
 		    "<div class=\"card\">\n");
 	if (p->n_peers)
 		add_table(t, p);
