@@ -17,8 +17,8 @@ static struct kube_name *find(struct kube_names *t, uint64_t id)
 
 static void forget(struct kube_name *k)
 {
-	free(k->name);
-	*k = (struct kube_name){0};
+	free(TAKE_PTR(k->name));
+	k->id = k->asked = 0;
 }
 
 void kube_names_put(struct kube_names *t, uint64_t id, const char *name)
