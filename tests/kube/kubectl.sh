@@ -166,10 +166,14 @@ want_match 'where no kubelet takes its pod' 'Is the node down' "$out"
 quiet kubectl delete node new
 no_pod_stays || fail 'a pod has stayed'
 
+echo '--- b forwards nothing'
+on b nft 'add table ip other; add chain ip other forward { type filter hook forward priority 0; policy drop; }'
+wait_for 30 'its pods are cut off' status_has '^CUT OFF +b$'
+
 echo '--- a dead machine'
 machine_kill b
 want_exit 'status' 1 kubectl loden status --timeout 3
-want_match 'does not wait for it' '^NOT KNOWN +b$' "$out"
+want_match 'does not wait for it' '^NOT KNOWN +b$|^CUT OFF +b +.OLD' "$out"
 # interrupt SIGNAL PLUGIN: while its pod waits
 interrupt() {
 	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf TMPDIR=$T env --default-signal=INT "$2" doctor b --timeout 300 &
