@@ -35,12 +35,13 @@ want_exit 'nobody answers' 2 on a loden status
 
 : >"$T/agent-a.log"
 agent_start a
-wait_for 10 'ready again' on a loden status
+wait_for 10 'ready again' settled a
 want_match 'the next start tells' 'agent.last_exit signal=SIGTERM' "$(agent_log a)"
 want_no_match 'and had nothing to repair' 'plan.repair' "$(agent_log a)"
 # It still runs when the agent looks who it was.
 { echo route del 10.244.9.0/24; sleep 0.5; } | on a ip -batch -
 wait_for 10 'a repair' has_route a 10.244.9.0/24
+on a loden status >/dev/null # it answers only after it has recorded the repair
 agent_kill a
 
 : >"$T/agent-a.log"
