@@ -75,7 +75,7 @@ static void note_chain(struct brain *b, const struct fw_chain *have)
 	if (!fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
 		return;
 	b->doubts_chains = true;
-	if (brain_has_seen_pass(b, have->hook))
+	if (!have->drops_unprobed && brain_has_seen_pass(b, have->hook))
 		t.buf[len] = '\0';
 	else
 		text_add(&t, "\n");

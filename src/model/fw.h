@@ -111,6 +111,7 @@ struct fw_chain {
 	bool policy_drop;
 	bool drops;		/* by its policy, or by a blanket drop */
 	bool drops_before_ours; /* the blanket drop stands in front of some of our accept rules */
+	bool drops_unprobed;	/* packets from other nodes, or to the outside: it surely does */
 	uint16_t n_before;	/* foreign rules in front of our first one */
 	uint8_t n_ours;		/* accept rules with our comment */
 	bool ours_extra;	/* there are more than fit here */

@@ -60,6 +60,7 @@ for i in $nodes; do want_eq "$i stays ready" true "$(fact "$i" .ready)"; done
 wait_for 60 'a firewall that accepts by links' is g 'false false'
 wait_for 60 'is no longer doubted' trusts g
 wait_for 60 'only one port may leave' is h 'false false'
+want_exit 'but its chain drops what comes in, and stays named' 0 may_drop h
 wait_for 60 'only known pods may send' is i 'false false'
 wait_for 60 'all is masqueraded' is j 'false false'
 want_eq 'without pods nothing is known' 'null null' "$(cut_off k)"

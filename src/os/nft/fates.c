@@ -415,8 +415,8 @@ void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn,
 	}
 }
 
-bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
-		       const struct fw_chain *c, const struct fw_packet *packet)
+enum fw_result fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+				 const struct fw_chain *c, const struct fw_packet *packet)
 {
 	_cleanup_(arena_fini) struct arena arena;
 	struct fates f = {sock, &arena, .skips_unread = true};
@@ -425,7 +425,9 @@ bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain
 		NULL, &t, chain, packet->hook == FW_HOOK_INPUT ? NF_INET_LOCAL_IN : NF_INET_FORWARD,
 		.policy_drop = c->policy_drop};
 	struct fw_packet p = *packet;
+	enum fw_result result;
 
 	arena_init(&arena, 0);
-	return sees(&b, &p) && follow(&b, &p).result >= (c->policy_drop ? FW_NOT_KNOWN : FW_DROPS);
+	result = sees(&b, &p) ? follow(&b, &p).result : FW_PASSES;
+	return result == FW_NOT_KNOWN && !c->policy_drop ? FW_PASSES : result;
 }

@@ -48,9 +48,9 @@ typedef void fates_fn(void *arg, const struct fates_answer *answer);
 
 void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn, void *arg);
 
-/* For one base chain alone, which needs no list: does it drop the packet, unless a rule that cannot
- * be read saves it? */
-bool fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
-		       const struct fw_chain *c, const struct fw_packet *packet);
+/* For one base chain alone, which needs no list: does it drop the packet? FW_NOT_KNOWN: it does,
+ * unless a rule that cannot be read saves it. */
+enum fw_result fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+				 const struct fw_chain *c, const struct fw_packet *packet);
 
 #endif

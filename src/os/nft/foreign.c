@@ -160,7 +160,7 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 
 /* Does this chain drop the overlay's packets at hook input, or those of pods at hook forward: to
  * other nodes, from them, or to the outside? */
-static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f, bool v6)
+static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
 {
 	const struct fw_arrival *a = &rd->arrival;
 	const char *bridge = rd->dev[DEV_BRIDGE], *uplink = rd->dev[DEV_UPLINK],
@@ -172,9 +172,10 @@ static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f
 	const bool input = f->chain.hook == FW_HOOK_INPUT;
 	bool drops = false;
 
-	if (input && a->protocol == IPPROTO_UDP && !a->port[v6])
+	if ((input && a->protocol == IPPROTO_UDP && !a->port[v6]) ||
+	    !cidr_is_set(&rd->networks[v6]))
 		return false;
-	for (size_t i = !input; i < (input ? 1 : 4) && !drops; i++) {
+	for (size_t i = !input; i < (input ? 1 : 4) && !f->chain.drops_unprobed; i++) {
 		struct fw_packet p = {.hook = f->chain.hook,
 				      .v6 = v6,
 				      .no_service = true,
@@ -184,11 +185,13 @@ static bool drops_ours(struct nft_foreign *rd, const struct nft_foreign_chain *f
 						       : (struct ip){{0}},
 				      .protocol = input ? a->protocol : IPPROTO_TCP,
 				      .port = input ? a->port[v6] : FW_FATE_PLAIN_PORT};
+		enum fw_result result;
 
 		text_copy(p.iif, sizeof(p.iif), links[i][0]);
 		text_copy(p.oif, sizeof(p.oif), links[i][1]);
-		drops = cidr_is_set(&rd->networks[v6]) &&
-			fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+		result = fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+		drops |= result != FW_PASSES;
+		f->chain.drops_unprobed = i >= 2 && result == FW_DROPS;
 	}
 	return drops;
 }
@@ -209,7 +212,7 @@ static int read_chain(struct nft_foreign *rd, struct nft_foreign_chain *f, struc
 			&f->place);
 	/* Where we add no accepts, those of the administrator count, in whatever form. */
 	if (c->hook == FW_HOOK_INPUT || (c->drops && c->owner == FW_OWNER_NATIVE))
-		c->drops = drops_ours(rd, f, false) || drops_ours(rd, f, true);
+		c->drops = drops_ours(rd, f, false) + drops_ours(rd, f, true) > 0;
 	if (f->dormant)
 		c->drops = c->drops_before_ours = false;
 	return x.result;
