@@ -35,7 +35,7 @@ static void on_measured(void *arg, const struct event *ev)
 {
 	struct agent *a = arg;
 
-	for (size_t i = 0; i < ev->measured.n; i++)
+	for (size_t i = 0; ev->type == EVENT_MEASURED && i < ev->measured.n; i++)
 		answers_name(a, ev->measured.peers[i].id); /* so that it is known when people ask */
 	circle_feed(a, *ev);
 }
