@@ -176,6 +176,13 @@ static size_t ask_sizes(const struct reach *r, const struct reach_peer *p, uint3
 	return n;
 }
 
+/* A kernel answers only one such packet in a second, after a burst of six. The rounds about sizes
+ * and checksums need all of them. */
+static bool may_expire(const struct reach *r, const struct reach_peer *p)
+{
+	return !p->n_lost && !p->by_udp && !is_open(p) && r->sums != LINK_SUMS_CARD;
+}
+
 /* Who gets REACH_EXPIRING in a family: a peer that has stopped answering it, else one that answers
  * it, else each in turn. */
 static size_t choose_expiring(const struct reach *r, bool v6)
@@ -189,7 +196,7 @@ static size_t choose_expiring(const struct reach *r, bool v6)
 			continue;
 		if (p->n_unexpired)
 			return i;
-		if (p->expires && !p->n_lost && !p->by_udp)
+		if (p->expires && may_expire(r, p))
 			chosen = i;
 	}
 	return chosen;
@@ -205,7 +212,7 @@ uint16_t reach_begin(struct reach *p)
 		peer->got_bytes = 0;
 		peer->got_node = peer->got_echo = peer->got_expiring = false;
 		peer->got_sums = peer->got_software_sums = false;
-		peer->asked_expiring = !peer->n_lost && !peer->by_udp &&
+		peer->asked_expiring = may_expire(p, peer) &&
 				       (all || choose_expiring(p, !ip_is_v4(&peer->to)) == i);
 	}
 	return ++p->round;
@@ -379,7 +386,8 @@ static bool weigh_expiring(struct reach_peer *p)
 		p->n_unexpired = 0;
 	else if (p->asked_expiring && p->got_bytes)
 		p->n_unexpired = MIN(p->n_unexpired + 1, REACH_LOST);
-	return p->n_unexpired % REACH_LOST || (before == REACH_LOST && !p->n_unexpired);
+	return (p->n_unexpired % REACH_LOST && p->asked_expiring) ||
+	       (before == REACH_LOST && !p->n_unexpired);
 }
 
 static void end_peer(struct reach *r, struct reach_peer *p, uint64_t now_ms)
