@@ -155,6 +155,7 @@ on a ip link del kube-ipvs0
 wait_for 5 'nor one that is gone' has_no 192.168.77.240
 
 echo '--- a pod ends without DEL'
+wait_for 30 'the link for probes is no pod that may own the port' on a test -e /sys/class/net/vethloden
 stop serve-a3 KILL
 on a ip netns del a3
 wait_for 10 'its port is removed' has_no 'id: a3'

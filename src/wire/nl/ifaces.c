@@ -24,6 +24,8 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 
 	if (r != 0)
 		return r;
+	if (text_begins(l.name, PORT_STANDIN))
+		return 1;
 	*ret = (struct iface){
 		.ifindex = l.ifindex,
 		.mtu_bytes = l.mtu_bytes,
