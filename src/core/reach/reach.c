@@ -382,12 +382,11 @@ static bool weigh_expiring(struct reach_peer *p)
 	const uint8_t before = p->n_unexpired;
 
 	p->expires |= p->got_expiring;
-	if (p->got_expiring || !p->expires || p->n_lost)
+	if (p->got_expiring || !p->expires || p->n_lost || p->by_udp)
 		p->n_unexpired = 0;
 	else if (p->asked_expiring && p->got_bytes)
 		p->n_unexpired = MIN(p->n_unexpired + 1, REACH_LOST);
-	return (p->n_unexpired % REACH_LOST && p->asked_expiring) ||
-	       (before == REACH_LOST && !p->n_unexpired);
+	return p->n_unexpired % REACH_LOST || (before == REACH_LOST && !p->n_unexpired);
 }
 
 static void end_peer(struct reach *r, struct reach_peer *p, uint64_t now_ms)
