@@ -38,10 +38,9 @@ static void try_side(struct outbound_agent *a, struct outbound_side *s)
 	s->seen = OUTBOUND_NOTHING;
 }
 
-static void tell(struct outbound_agent *a)
+/* `news`: the tries of a round have ended. */
+static void tell(struct outbound_agent *a, bool news)
 {
-	bool news = false;
-
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const enum reach_outbound was = a->pods.outbound[v6], is = a->of[v6].is.state;
 
@@ -79,9 +78,11 @@ static bool can_try(struct outbound_agent *a)
 static void on_time(void *arg)
 {
 	struct outbound_agent *a = arg;
+	bool tries;
 
 	look(a);
-	if (can_try(a)) {
+	tries = can_try(a);
+	if (tries) {
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			if (a->of[v6].link)
 				try_side(a, &a->of[v6]);
@@ -94,7 +95,7 @@ static void on_time(void *arg)
 		loop_timer_at(a->timer, loop_now_ms(a->loop) + OUTBOUND_AGAIN_MS);
 	else
 		standin_rest(a->standin);
-	tell(a);
+	tell(a, tries && !a->of[IPV4].link && !a->of[IPV6].link);
 }
 
 void outbound_agent_round(struct outbound_agent *a, const struct reach *r)

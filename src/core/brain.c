@@ -131,19 +131,6 @@ struct mac brain_mac(const struct brain *b, bool v6)
 								    : (struct mac){0};
 }
 
-bool brain_has_seen_pass(const struct brain *b, enum fw_hook hook)
-{
-	const struct learnt *l = &b->learnt;
-
-	if (hook == FW_HOOK_INPUT)
-		return l->losses.all_answer && !backend_transport(&l->net).by_routes;
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (l->net.enabled[v6] && l->pods.outbound[v6] != REACH_OUTBOUND_PASSES)
-			return false;
-	}
-	return true;
-}
-
 const char *brain_pods_bridge(const struct brain *b, bool v6)
 {
 	const struct learnt *l = &b->learnt;

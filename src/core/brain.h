@@ -11,6 +11,7 @@
 #include "core/converge.h"
 #include "core/learnt.h"
 #include "core/look.h"
+#include "core/reach/doubt.h"
 #include "core/repairs.h"
 #include "core/retry.h"
 #include "core/silence.h"
@@ -89,7 +90,7 @@ struct brain {
 	unsigned sealed;
 	uint64_t n_held_back, seal_counters[SEAL__COUNT][IPV__COUNT];
 
-	bool doubts_chains; /* one may drop packets, also if probes have passed it */
+	struct doubt input_doubt, forward_doubt;
 	char table_notes[240], chain_notes[1200], addr_notes[200], host_notes[1000];
 
 	struct lease published;
@@ -120,8 +121,6 @@ bool brain_second(const struct brain *b, struct netconf *ret);
 enum dev brain_mac_role(enum dev dev);
 /* That of the main transport; unset = its links have none. */
 struct mac brain_mac(const struct brain *b, bool v6);
-/* Have probes passed the chains of this hook, in all families? */
-bool brain_has_seen_pass(const struct brain *b, enum fw_hook hook);
 /* The kinds of objects that we keep in the present phase. */
 unsigned brain_kinds(const struct brain *b);
 /* Something new is wanted of these kinds. The second one also looks at the kernel at once. */

@@ -67,10 +67,8 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	b->succession.seen = 0;
 	b->silence.n_resets = 0;
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, brain_sweep(b), &p->arena);
-	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN)) {
-		b->chain_notes[0] = '\0';
-		b->doubts_chains = false;
-	}
+	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
+		b->chain_notes[0] = b->input_doubt.notes[0] = b->forward_doubt.notes[0] = '\0';
 	if (p->kinds & OBJECT_BIT(OBJECT_NFT_TABLE))
 		b->table_notes[0] = '\0';
 	if (p->kinds & OBJECT_BIT(OBJECT_ADDR))

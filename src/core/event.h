@@ -31,7 +31,7 @@ enum event_type {
 	EVENT_DUMP_END,	  /* the dump is complete, or has failed */
 	EVENT_APPLIED,	  /* the plan was applied */
 	EVENT_MEASURED,	  /* a round of probes has ended */
-	EVENT_OUTBOUND,	  /* probes on a pod's way have shown something new */
+	EVENT_OUTBOUND,	  /* so have the probes on a pod's way */
 	EVENT_COMMAND,	  /* the command of UPDATE_COMMAND has ended */
 	EVENT_KEY,	  /* this node has a new private key */
 	EVENT_TIMER,	  /* wake_ms has come */

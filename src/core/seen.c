@@ -68,16 +68,10 @@ static void adopt_mtu(struct brain *b, const struct link *have)
 
 static void note_chain(struct brain *b, const struct fw_chain *have)
 {
-	struct text t = TEXT(b->chain_notes);
-	const size_t len = strlen(t.buf);
+	struct doubt *doubt = have->hook == FW_HOOK_INPUT ? &b->input_doubt : &b->forward_doubt;
+	struct text t = have->drops_unprobed ? TEXT_MORE(b->chain_notes) : TEXT_MORE(doubt->notes);
 
-	t.len = len;
-	if (!fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
-		return;
-	b->doubts_chains = true;
-	if (!have->drops_unprobed && brain_has_seen_pass(b, have->hook))
-		t.buf[len] = '\0';
-	else
+	if (fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
 		text_add(&t, "\n");
 }
 

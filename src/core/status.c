@@ -193,7 +193,8 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 
 	*ret = (struct losses){.all_answer = n > 0};
 	for (size_t i = 0; i < n; i++) {
-		ret->all_answer &= peers[i].state == REACH_ANSWERS;
+		ret->all_answer &= peers[i].state == REACH_ANSWERS && !peers[i].n_lost &&
+				   !peers[i].n_large_lost;
 		ret->n_answering +=
 			peers[i].state == REACH_ANSWERS || peers[i].state == REACH_SMALL;
 		if (!reach_is_lossy(&peers[i], b->now_ms))
@@ -311,7 +312,8 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	const struct learnt *l = &b->learnt;
 	struct text t = TEXT(s->notes);
 
-	text_add(&t, "%s%s%s", b->table_notes, b->chain_notes, b->succession.note);
+	text_add(&t, "%s%s%s%s%s", b->table_notes, doubt_notes(&b->input_doubt, 2),
+		 doubt_notes(&b->forward_doubt, 1), b->chain_notes, b->succession.note);
 	contest_notes(&b->contest, now_ms, &t);
 	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
 	if (l->have_config)

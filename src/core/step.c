@@ -413,21 +413,24 @@ static void on_source(struct learnt *l, const struct event *ev)
 	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
 }
 
-/* Notes on foreign chains depend on probes (core/seen.c). */
-static void look_again_at_notes(struct brain *b)
+static void on_outbound(struct brain *b, const struct reach_pods *pods)
 {
-	if (b->doubts_chains)
-		look_now(&b->look, OBJECT_BIT(OBJECT_FW_CHAIN), b->now_ms);
+	bool passed = true;
+
+	b->learnt.pods = *pods;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		passed &= !b->learnt.net.enabled[v6] || pods->outbound[v6] == REACH_OUTBOUND_PASSES;
+	doubt_probed(&b->forward_doubt, passed);
 }
 
 static void on_measured(struct brain *b, const struct event *ev, struct update *ret)
 {
-	const bool arrived = brain_has_seen_pass(b, FW_HOOK_INPUT);
 	struct learnt *l = &b->learnt;
 
 	status_losses(b, ev->measured.peers, ev->measured.n, &l->losses);
-	if (arrived != brain_has_seen_pass(b, FW_HOOK_INPUT))
-		look_again_at_notes(b);
+	/* Answers by a plain route do not come to the overlay's port. */
+	doubt_probed(&b->input_doubt,
+		     l->losses.all_answer && !backend_transport(&l->net).by_routes);
 	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
 		ret->flags |= UPDATE_WITNESSES;
 	if (reach_needs_eq(&l->needs, ev->measured.needs))
@@ -519,8 +522,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		on_measured(b, ev, ret);
 		break;
 	case EVENT_OUTBOUND:
-		l->pods = *ev->outbound;
-		look_again_at_notes(b);
+		on_outbound(b, ev->outbound);
 		break;
 	case EVENT_COMMAND:
 		on_command(b, ev);
