@@ -121,7 +121,7 @@ make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip
 says 1 '^ENDS +endpoint +cart-2: .* refuses connections to port 8080' shop/web-7d9f cart.shop
 on_bg b cart ip netns exec b1 "$BUILD/tests/netns/tcp_probe" serve 8080 cart-2
 wait_for 10 'the pod listens' in_pod a1 "$BUILD/tests/netns/tcp_probe" ask "$(cat "$T/b1.ip")" 8080
-says 1 '^ENDS +Service +10.96.* kube-proxy has not set it up' shop/web-7d9f cart.shop
+says 1 '^ENDS +Service +10.96.* kube-proxy has not set the Service up' shop/web-7d9f cart.shop
 address=$(kube request GET /api/v1/namespaces/shop/services/cart 2>/dev/null | jq -r .spec.clusterIP)
 on a nft "add chain ip kube-service in { type nat hook prerouting priority -100; }
 	add rule ip kube-service in ip daddr $address tcp dport 80 dnat to $(cat "$T/b1.ip"):8080"
