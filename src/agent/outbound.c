@@ -110,7 +110,7 @@ void outbound_agent_round(struct outbound_agent *a, const struct reach *r)
 
 		if (peer && brain_pods_bridge(a->brain, v6))
 			s->link = standin_link_to(&peer->to, a->pods.link[v6]);
-		if (!s->link) {
+		if (!peer || !s->link) {
 			*s = (struct outbound_side){0};
 			continue;
 		}
