@@ -254,6 +254,20 @@ static int on_route(void *arg, const struct nl_msg *m)
 	return MIN(nl_route_decode(m, arg), 0);
 }
 
+static int keep_link(void *ret, const struct nl_msg *m)
+{
+	return MIN(nl_link_decode(m, ret), 0);
+}
+
+int nlsock_link(struct nlsock *s, struct nl_buf *b, struct nl_link *ret)
+{
+	struct nl_ack ack;
+	const int r = nlsock_request(s, b, ret ? keep_link : NULL, ret, &ack);
+
+	b->len = 0;
+	return r;
+}
+
 int nlsock_route(struct nlsock *s, const struct nl_lookup_packet *p, struct nl_route *ret)
 {
 	struct nl_buf b = NL_REQUEST;

@@ -57,6 +57,10 @@ uint32_t nlsock_seq(struct nlsock *s);
 int nlsock_request(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg,
 		   struct nl_ack *ret_ack);
 
+/* As nlsock_request(), and empties `b`. `ret` gets the link in the answer; NULL = there is none. */
+struct nl_link;
+int nlsock_link(struct nlsock *s, struct nl_buf *b, struct nl_link *ret);
+
 /* Asks by which route the kernel would send a packet. -errno says why it would not. */
 int nlsock_route(struct nlsock *s, const struct nl_lookup_packet *p, struct nl_route *ret);
 

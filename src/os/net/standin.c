@@ -32,28 +32,13 @@ static const struct mac end_mac = {{0xfe, 0xff, 'l', 'o', 'd', 1}};
 
 /* ---- the link ---- */
 
-static int keep_link(void *ret, const struct nl_msg *m)
-{
-	return MIN(nl_link_decode(m, ret), 0);
-}
-
-/* Sends what is in `b`, and empties it. */
-static bool request(struct nlsock *s, struct nl_buf *b, struct nl_link *ret)
-{
-	struct nl_ack ack;
-	const int r = nlsock_request(s, b, ret ? keep_link : NULL, ret, &ack);
-
-	b->len = 0;
-	return r == 0;
-}
-
 static bool find(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret)
 {
 	struct nl_buf b = NL_REQUEST;
 
 	*ret = (struct nl_link){0};
 	nl_link_get(&b, ifindex, name, nlsock_seq(s));
-	return request(s, &b, ret);
+	return nlsock_link(s, &b, ret) == 0;
 }
 
 static bool find_port(struct nlsock *s, const char *name, struct nl_link *ret)
@@ -67,7 +52,7 @@ static bool delete(struct nlsock *s, const char *name)
 	struct nl_link port;
 
 	return find_port(s, name, &port) && nl_pod_del(&b, port.ifindex, nlsock_seq(s)) &&
-	       request(s, &b, NULL);
+	       nlsock_link(s, &b, NULL) == 0;
 }
 
 /* The other end goes up last: until then nothing that the bridge floods reaches it. */
@@ -80,15 +65,15 @@ static uint32_t make(struct nlsock *s, const char *name, uint32_t bridge)
 
 	text_add(&TEXT(end), "%sp", name);
 	nl_pod_add_veth(&b, &v, nlsock_seq(s));
-	if (!request(s, &b, NULL) || !find_port(s, name, &port))
+	if (nlsock_link(s, &b, NULL) != 0 || !find_port(s, name, &port))
 		return 0;
 	nl_port_mute(&b, port.ifindex, nlsock_seq(s));
-	if (!request(s, &b, NULL))
+	if (nlsock_link(s, &b, NULL) != 0)
 		return 0;
 	nl_pod_change(&b, port.peer,
 		      &(struct nl_pod_change){-1, .mtu_bytes = END_MTU_BYTES, .up = true},
 		      nlsock_seq(s));
-	return request(s, &b, NULL) ? port.peer : 0;
+	return nlsock_link(s, &b, NULL) == 0 ? port.peer : 0;
 }
 
 bool standin_attach(struct standin *s, const char *bridge_name)

@@ -195,21 +195,6 @@ void own_table_name(const struct own *o, char ret[FW_NAME_SIZE])
 
 /* ---- the link ---- */
 
-static int keep_link(void *ret, const struct nl_msg *m)
-{
-	return MIN(nl_link_decode(m, ret), 0);
-}
-
-/* Sends what is in `b`, and empties it. */
-static int request(struct nlsock *s, struct nl_buf *b, struct nl_link *ret)
-{
-	struct nl_ack ack;
-	const int r = nlsock_request(s, b, ret ? keep_link : NULL, ret, &ack);
-
-	b->len = 0;
-	return r;
-}
-
 static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t bridge, uint32_t *ret)
 {
 	const uint64_t end_ms = clock_ms() + UP_MS;
@@ -218,24 +203,24 @@ static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t bridge, 
 	int r;
 
 	nl_pod_add_veth(&b, v, nlsock_seq(s));
-	r = request(s, &b, NULL);
+	r = nlsock_link(s, &b, NULL);
 	if (r < 0)
 		return r;
 	*ret = if_nametoindex(v->pod_name);
 	nl_link_begin(&b, RTM_NEWLINK, 0, *ret, IFF_UP | IFF_NOARP, nlsock_seq(s));
 	nl_end(&b);
 	/* The bridge takes nothing from a port until the kernel has noticed its carrier. */
-	for (r = request(s, &b, NULL); r == 0 && !port.operational; usleep(1000)) {
+	for (r = nlsock_link(s, &b, NULL); r == 0 && !port.operational; usleep(1000)) {
 		nl_link_get(&b, 0, v->host_name, nlsock_seq(s));
-		r = clock_ms() < end_ms ? request(s, &b, &port) : -ETIMEDOUT;
+		r = clock_ms() < end_ms ? nlsock_link(s, &b, &port) : -ETIMEDOUT;
 	}
 	if (r < 0)
 		return r;
 	nl_pod_change(&b, port.ifindex, &(struct nl_pod_change){-1, .master = bridge},
 		      nlsock_seq(s));
-	r = request(s, &b, NULL);
+	r = nlsock_link(s, &b, NULL);
 	nl_port_mute(&b, port.ifindex, nlsock_seq(s));
-	return r < 0 ? r : request(s, &b, NULL);
+	return r < 0 ? r : nlsock_link(s, &b, NULL);
 }
 
 int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
@@ -248,7 +233,7 @@ int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
 	int r = nlsock_open(&s, NETLINK_ROUTE, rx, NULL);
 
 	nl_link_get(&b, bridge, "", nlsock_seq(&s));
-	if (r < 0 || (r = request(&s, &b, &l)) < 0)
+	if (r < 0 || (r = nlsock_link(&s, &b, &l)) < 0)
 		return r;
 	if (l.kind != NL_LINK_BRIDGE)
 		return -EOPNOTSUPP;
