@@ -50,7 +50,7 @@ static void read_nodes(const char *facts, struct arena *a, struct overview *o)
 	qsort(o->v, o->n, sizeof(*o->v), by_name);
 }
 
-/* Of several facts about a node, the greatest counts: the pod that is ready, the latest Event. */
+/* A node may have several such facts. The greatest wins: a ready pod, or the latest Event. */
 static void attach(const char *facts, const char *prefix, size_t member, struct arena *a,
 		   struct overview *o)
 {

@@ -2,7 +2,7 @@
 #ifndef CORE_REACH_DOUBT_H
 #define CORE_REACH_DOUBT_H
 /* Notes on foreign chains of one hook that may drop packets. They are not shown once probes have
- * passed that hook. Only probes count that were sent since the notes are what they are. */
+ * passed that hook. A probe counts only if it was sent after the notes last changed. */
 
 #include "base/hash.h"
 

@@ -40,7 +40,7 @@ const struct reach_peer *outbound_peer(const struct reach_peer *peers, size_t n,
 size_t outbound_count(const struct outbound *o);
 struct reach_syn outbound_packet(const struct outbound *o, size_t i, const struct cidr *own,
 				 const struct reach_peer *peer);
-/* What a SYN is that leaves this node. */
+/* Tells whose SYN has left this node. */
 enum outbound_seen outbound_sort(const struct reach_syn *left, const struct cidr *own,
 				 const struct reach_peer *peer);
 /* A try has ended with packet `i`. True: another one follows after OUTBOUND_AGAIN_MS. Until then

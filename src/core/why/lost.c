@@ -240,7 +240,7 @@ static const char *unseen_at(const struct sighting *s)
 	return "what takes them there";
 }
 
-/* The packet went through NAT, and its answer does not. */
+/* NAT has changed the packet, but not its answer. */
 static bool misses_nat(struct walk *w)
 {
 	char from[WALK_WORD_SIZE];

@@ -29,7 +29,7 @@
 #include "wire/nl/decode.h"
 #include "wire/why/packet.h"
 
-/* Later answers do not count: after a second TCP repeats those that got lost. */
+/* Later answers do not count, because TCP sends a lost answer again after one second. */
 #define WATCH_ANSWERS_MS 900
 
 /* Is told of each packet on a link of this node. */
