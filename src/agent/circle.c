@@ -112,6 +112,7 @@ static struct update dump(struct agent *a)
 	end.dump_end.devs = kernel_devmap(a->os);
 	end.dump_end.flanneld = taken.flanneld.pid ? &taken.flanneld : NULL;
 	end.dump_end.exemptions = taken.exemptions;
+	end.dump_end.enforcers = taken.enforcers;
 	end.dump_end.hostports_ahead = taken.hostports_ahead;
 	end.dump_end.problem = err.text;
 	if (end.dump_end.code < 0)

@@ -62,6 +62,7 @@ struct brain {
 	struct contest contest;
 	struct silence silence;
 	struct succession succession;
+	unsigned enforcers;	   /* a set of fw_enforcers */
 	struct commands *commands; /* NULL = the source has named no backend with commands */
 	struct backoff dump_backoff;
 	char dump_problem[240];

@@ -501,6 +501,8 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 	succession_dumped(&b->succession, p->kinds, b->now_ms);
 	if (ev->dump_end.exemptions)
 		succession_exemptions(&b->succession, ev->dump_end.exemptions, &b->conf);
+	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
+		b->enforcers = ev->dump_end.enforcers;
 	p->devs = *ev->dump_end.devs;
 	if (!p->devs.dev[DEV_UPLINK].ifindex) {
 		/* The overlay's link refers to the uplink, so it would look wrong. */

@@ -135,6 +135,7 @@ struct event {
 			const struct devmap *devs;	/* the links, during this dump */
 			const struct culprit *flanneld; /* one that runs here; NULL = none */
 			const struct fw_exemptions *exemptions; /* NULL = not looked for */
+			unsigned enforcers;   /* a set of fw_enforcers, with OBJECT_FW_CHAIN */
 			bool hostports_ahead; /* it may show what no notice has told yet */
 		} dump_end;
 

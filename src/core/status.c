@@ -357,6 +357,7 @@ static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
 	if (b->commands)
 		commands_notes(b->commands, &t);
 	netpol_status(&l->netpol, &s->netpol, &t);
+	s->netpol.others = b->enforcers;
 	if (l->netpol.needs_pods && !brain_conf_masquerades(&b->conf))
 		text_add(&t, "without --ip-masq the CNI plugin masquerades packets to other nodes, "
 			     "unless its configuration has \"ipMasq\": false. Selectors of "

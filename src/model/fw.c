@@ -110,3 +110,25 @@ bool fw_is_flannel_table(enum fw_family family, const char *name)
 	return (family == FW_IP && strcmp(name, "flannel-ipv4") == 0) ||
 	       (family == FW_IP6 && strcmp(name, "flannel-ipv6") == 0);
 }
+
+/* From kube-router's pkg/controllers/netpol, Calico's felix/dataplane/linux and felix/rules,
+ * and pkg/networkpolicy/controller.go of kube-network-policies. */
+const struct fw_enforcer fw_enforcers[FW_ENFORCERS] = {
+	{"kube-router", "kube-router-filter-ipv", "KUBE-ROUTER-FORWARD"},
+	{"Calico", "calico", "cali-to-wl-dispatch"},
+	{"kube-network-policies", "kube-network-policies"},
+};
+
+unsigned fw_enforcers_of(const char *table, const char *chain, bool base)
+{
+	unsigned set = 0;
+
+	for (size_t i = 0; i < FW_ENFORCERS; i++) {
+		const struct fw_enforcer *e = &fw_enforcers[i];
+
+		if (base ? text_begins(table, e->table)
+			 : e->chain && !strcmp(table, "filter") && !strcmp(chain, e->chain))
+			set |= 1u << i;
+	}
+	return set;
+}

@@ -141,4 +141,18 @@ extern const struct fw_flannel_chain fw_flannel_chains[FW_FLANNEL_CHAINS];
 const struct fw_flannel_chain *fw_flannel_chain(const char *table, const char *chain);
 bool fw_is_flannel_table(enum fw_family family, const char *name);
 
+/* Other programs that enforce NetworkPolicies, by names that they always use. A set of them has the
+ * bit 1 << i for row i. */
+struct fw_enforcer {
+	const char *name;
+	const char *table; /* how its own tables of nf_tables begin */
+	const char *chain; /* in the table filter of iptables; NULL = it does not use that */
+};
+
+#define FW_ENFORCERS 3
+extern const struct fw_enforcer fw_enforcers[FW_ENFORCERS];
+
+/* The set of those that a chain of nf_tables shows. */
+unsigned fw_enforcers_of(const char *table, const char *chain, bool base);
+
 #endif

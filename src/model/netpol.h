@@ -201,6 +201,7 @@ struct netpol_status {
 	bool known;    /* all lists are complete */
 	bool in_force; /* a dump has shown the tables as they are wanted */
 	size_t n_policies, n_isolated;
+	unsigned others; /* the set of fw_enforcers that have rules on this node */
 	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been */
 };
 

@@ -184,16 +184,21 @@ static json_t *seal_json(const struct status *s)
 
 static json_t *netpol_json(const struct netpol_status *p)
 {
-	json_t *denied = json_object();
+	json_t *denied = json_object(), *others = json_array();
 
+	for (size_t i = 0; i < FW_ENFORCERS; i++) {
+		if (p->others & 1u << i)
+			json_array_append_new(others, json_string(fw_enforcers[i].name));
+	}
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o}", "mode", netpol_mode_names[p->mode],
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o}", "mode", netpol_mode_names[p->mode],
 			 "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
-			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied);
+			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
+			 "other_enforcers", others);
 }
 
 static void set(json_t *o, const char *key, json_t *value)
@@ -395,26 +400,41 @@ void status_format_seal(const struct status *s, struct text *t)
 			 "all in place");
 }
 
+/* Rules can outlive their program, so this does not say that it runs. */
+static void add_enforcers(const struct netpol_status *p, struct text *t)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < FW_ENFORCERS; i++) {
+		if (p->others & 1u << i)
+			text_add(t, "%s%s", n++ ? " and " : ". Rules of ", fw_enforcers[i].name);
+	}
+	text_add(t, " enforce policies here%s",
+		 p->mode == NETPOL_ON ? ", too: a connection must pass all"
+				      : ", and Loden may not see what they drop");
+}
+
 void status_format_netpol(const struct netpol_status *p, struct text *t)
 {
+	const bool any = p->known && p->n_policies;
 	unsigned long long n = 0;
 
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		n += p->n_dropped[i];
 	text_add(t, "%s; ", netpol_mode_names[p->mode]);
-	if (!p->known || !p->n_policies) {
-		text_add(t, p->known ? "the cluster has none" : "they are not known yet");
-		return;
-	}
-	text_add(t, "%zu in the cluster, %zu pod%s isolated here%s; ", p->n_policies, p->n_isolated,
-		 p->n_isolated == 1 ? "" : "s", p->in_force ? "" : ", NOT IN FORCE YET");
-	if (p->mode == NETPOL_ON)
-		text_add(t, "%llu packet%s dropped", n, n == 1 ? "" : "s");
+	if (any)
+		text_add(t, "%zu in the cluster, %zu pod%s isolated here%s; %llu %s%s %sdropped",
+			 p->n_policies, p->n_isolated, p->n_isolated == 1 ? "" : "s",
+			 p->in_force ? "" : ", NOT IN FORCE YET", n,
+			 p->mode == NETPOL_ON ? "packet" : "connection", n == 1 ? "" : "s",
+			 p->mode == NETPOL_ON ? "" : "would have been ");
 	else
-		text_add(t,
-			 "%llu connection%s would have been dropped. To enforce them, set the key "
-			 "network-policy of the ConfigMap to \"on\"",
-			 n, n == 1 ? "" : "s");
+		text_add(t, p->known ? "the cluster has none" : "they are not known yet");
+	if (p->others)
+		add_enforcers(p, t);
+	else if (any && p->mode == NETPOL_AUDIT)
+		text_add(t, ". To enforce them, set the key network-policy of the ConfigMap to "
+			    "\"on\"");
 }
 
 static void add_repairs(struct text *t, const struct status *s)

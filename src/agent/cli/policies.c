@@ -192,8 +192,7 @@ void policies_explain(const struct opts *o, const struct netpol_flow *flow)
 	}
 	if (story[0])
 		printf("\n%s%s",
-		       mode == NETPOL_AUDIT ? "The mode is audit, so policies drop nothing yet.\n"
-					    : "",
+		       mode == NETPOL_AUDIT ? "The mode is audit, so Loden drops nothing.\n" : "",
 		       story);
 	policies_fini(&p);
 }

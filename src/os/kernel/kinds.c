@@ -45,7 +45,9 @@ int kinds_firewall_dump(struct kernel_dump *d, struct err *err)
 	int r = nft_dump(d->os->nft, d->kind, on_firewall, d, err);
 
 	if (r == 0 && d->kind == OBJECT_FW_CHAIN)
-		legacy_dump("/proc", d->os->names.networks, d->what->fn, d->what->arg);
+		d->enforcers =
+			nft_enforcers(d->os->nft) |
+			legacy_dump("/proc", d->os->names.networks, d->what->fn, d->what->arg);
 	return r;
 }
 
@@ -85,7 +87,7 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 		return r;
 	if (what->kinds & (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		flanneld_look(&os->flanneld, "/proc", d.flannel_firewall, clock_ms());
-	*ret_taken = (struct os_taken){os->flanneld.who};
+	*ret_taken = (struct os_taken){os->flanneld.who, .enforcers = d.enforcers};
 	if (what->kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_SYSCTL)))
 		ret_taken->hostports_ahead = nft_hostports_ahead(os->nft);
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {

@@ -10,6 +10,7 @@ struct kernel_dump {
 	const struct os_dump *what;
 	enum object_kind kind;
 	bool flannel_firewall; /* a table or chain of flannel's was found */
+	unsigned enforcers;
 };
 
 /* Passes an object of d->kind on. */

@@ -403,14 +403,15 @@ bool legacy_find_chain(const char *proc, bool v6, const char *table, const char 
 	return legacy_read(proc, v6, table, &a, &t) > 0 && find_chain(&t, chain) < t.size_bytes;
 }
 
-static void dump_family(const char *proc, bool v6, const struct cidr *networks, os_object_fn *fn,
-			void *arg)
+static unsigned dump_family(const char *proc, bool v6, const struct cidr *networks,
+			    os_object_fn *fn, void *arg)
 {
 	struct fw_chain c = {.family = families[v6].family, .owner = FW_OWNER_LEGACY};
 	const struct object o = {.kind = OBJECT_FW_CHAIN, .fw_chain = &c};
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct legacy_table t = {0};
 	struct fw_place place;
+	unsigned enforcers = 0;
 	uint64_t n_packets;
 
 	for (size_t i = 0; i < FW_FLANNEL_CHAINS; i++) {
@@ -422,15 +423,23 @@ static void dump_family(const char *proc, bool v6, const struct cidr *networks, 
 	c = (struct fw_chain){c.family, "filter", "FORWARD", .owner = c.owner};
 	if (legacy_read(proc, v6, c.table, &a, &t) <= 0 ||
 	    !legacy_policy(&t, NF_INET_FORWARD, &c.policy_drop, &n_packets))
-		return;
+		return 0;
 	fw_walk(&(struct fw_walk){{each_rule, &t}, c.chain, networks}, &c, &place);
 	fn(arg, &o);
+	for (size_t i = 0; i < FW_ENFORCERS; i++) {
+		if (fw_enforcers[i].chain && find_chain(&t, fw_enforcers[i].chain) < t.size_bytes)
+			enforcers |= 1u << i;
+	}
+	return enforcers;
 }
 
-void legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg)
+unsigned legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg)
 {
+	unsigned enforcers = 0;
+
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		dump_family(proc, v6, networks, fn, arg);
+		enforcers |= dump_family(proc, v6, networks, fn, arg);
+	return enforcers;
 }
 
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found)

@@ -14,8 +14,8 @@
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
  * FORWARD in table filter. `proc` is "/proc"; `networks` as in struct fw_walk. What cannot be read
- * is left out. */
-void legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg);
+ * is left out. Returns the set of fw_enforcers that have their chain there. */
+unsigned legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg);
 
 /* Is there this chain? */
 bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain);

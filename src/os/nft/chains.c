@@ -19,7 +19,8 @@ bool nft_chains_has(const struct nft_msg_chain *chain)
 	if (text_begins(chain->table, "loden_why_"))
 		return false;
 	return chain->base || text_begins(chain->table, "loden") ||
-	       text_begins(chain->name, "ufw-") || fw_flannel_chain(chain->table, chain->name);
+	       text_begins(chain->name, "ufw-") || fw_flannel_chain(chain->table, chain->name) ||
+	       fw_enforcers_of(chain->table, chain->name, false);
 }
 
 static int keep(void *arg, const struct nl_msg *m)

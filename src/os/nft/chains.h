@@ -2,7 +2,8 @@
 #ifndef OS_NFT_CHAINS_H
 #define OS_NFT_CHAINS_H
 /* The list of chains. The kernel can only list all of them, and kube-proxy makes 90,000 in a large
- * cluster. So the few that matter are kept: base chains, and those of Loden, flannel and UFW. */
+ * cluster. So the few that matter are kept: base chains, those of Loden, flannel and UFW, and
+ * those that show another enforcer of policies. */
 
 #include "os/kernel/nlsock.h"
 #include "wire/nft/msg.h"

@@ -84,6 +84,7 @@ static int on_chain(void *arg, const struct nl_msg *m)
 		return 0;
 	if (!c->base && text_begins(c->name, "ufw-") && strcmp(c->table, "filter") == 0)
 		rd->ufw[c->family] = true;
+	rd->enforcers |= fw_enforcers_of(c->table, c->name, c->base);
 	if (nft_role_of(rd->tables, c->table) != NFT_ROLE_OTHERS ||
 	    fw_is_flannel_table(c->family, c->table))
 		return 0;
@@ -234,7 +235,7 @@ static int read_all(struct nft_foreign *rd, struct err *err)
 	struct nl_buf b = NL_REQUEST;
 	int r;
 
-	rd->n = rd->exemptions.n = 0;
+	rd->n = rd->exemptions.n = rd->enforcers = 0;
 	memset(rd->ufw, 0, sizeof(rd->ufw));
 	r = nft_chains_each(&rd->chains, rd->sock, on_chain, rd, err);
 	if (r != 0)

@@ -28,6 +28,7 @@ struct nft_foreign {
 	char dev[DEV__COUNT][LINK_NAME_SIZE];
 	bool masquerades;
 	struct fw_exemptions exemptions;
+	unsigned enforcers;  /* a set of fw_enforcers */
 	bool ufw[FW__COUNT]; /* table filter has chains of UFW */
 	struct nft_foreign_chain *v;
 	size_t n, room;

@@ -88,3 +88,8 @@ const struct fw_exemptions *nft_exemptions(const struct nft *n)
 {
 	return &n->foreign.exemptions;
 }
+
+unsigned nft_enforcers(const struct nft *n)
+{
+	return n->foreign.enforcers;
+}

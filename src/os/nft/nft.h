@@ -29,6 +29,7 @@ int nft_dump(struct nft *n, enum object_kind kind, os_object_fn *fn, void *arg, 
 
 /* What the last dump has found. Borrowed. */
 const struct fw_exemptions *nft_exemptions(const struct nft *n);
+unsigned nft_enforcers(const struct nft *n);
 
 /* Applies the first op and those behind it that fit, together *ret_n, in one transaction. 0, or
  * -errno with the reason in `why`. -EAGAIN: another program has changed their table since the dump,

@@ -1,0 +1,57 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The status names other programs that enforce NetworkPolicies, wherever they have their rules. These stay as they
+# are, and go on dropping, in audit and in on.
+. "$(dirname "$0")/policies.sh"
+
+others_are() {
+	fact a '.network_policy.other_enforcers | join(" ")' | grep -x -- "$1"
+}
+
+# names WHAT NAME: it is named, until the command on standard input has run
+names() {
+	wait_for 10 "$1 is named" others_are "$2"
+	want_match 'also in the text' "^policies +audit; .*dropped. Rules of $2 enforce policies here, and Loden may not see" \
+		"$(on a loden status)"
+	on a sh -e
+	wait_for 10 'until it is gone' others_are ''
+}
+
+kube_up
+policy_rights
+kube_conf "$DUAL_CONF"
+policy_mode audit
+policy_node a 1
+on a sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0 || : # pods are routed
+kube_agent_start a --ip-masq
+wait_for 20 'a is ready' settled a
+namespace shop ''
+pod shop a1 '"app":"db"'
+pod shop a2 ''
+policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{ports: [{port: 80}, {protocol: UDP, port: 53}]}]}'
+wait_for 20 'the policy is audited' in_force a 1
+want_match 'alone, the status says how to enforce it' '^policies +audit; .* To enforce them' "$(on a loden status)"
+
+for row in kube-router:KUBE-ROUTER-FORWARD Calico:cali-to-wl-dispatch; do
+	on a iptables-nft -N "${row#*:}"
+	echo "iptables-nft -X ${row#*:}" | names "${row%:*} in iptables-nft" "${row%:*}"
+done
+for row in kube-router:ip:kube-router-filter-ipv4 Calico:ip6:calico kube-network-policies:inet:kube-network-policies; do
+	table=$(echo "${row#*:}" | tr : ' ')
+	on a nft "add table $table; add chain $table base { type filter hook postrouting priority 95; }"
+	echo "nft delete table $table" | names "the table $table" "${row%%:*}"
+done
+
+# No notification tells of iptables-legacy: a change in nf_tables makes the agent look.
+for tool in iptables-legacy ip6tables-legacy; do
+	on a sh -ec "$tool -N KUBE-ROUTER-FORWARD; $tool -A FORWARD -j KUBE-ROUTER-FORWARD
+		$tool -A KUBE-ROUTER-FORWARD -p udp --dport 53 -j DROP"
+done
+on a sh -ec 'iptables-nft -N cali-to-wl-dispatch'
+wait_for 10 'two are named, one of them in iptables-legacy' others_are 'kube-router Calico'
+want_no_match 'audit gives no advice then' 'To enforce' "$(on a loden status)"
+reaches 'in audit only the other one drops' a2 'a1:80 a1:81' a1:53u
+policy_mode on
+reaches 'in on a connection must pass both' a2 a1:80 'a1:81 a1:53u'
+want_match 'the status says so' \
+	'^policies +on; .* Rules of kube-router and Calico enforce policies here, too: a connection must pass all$' "$(on a loden status)"
