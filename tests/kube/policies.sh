@@ -81,9 +81,13 @@ pod_patch() { # POD[/status] JSON
 		"--subresource=$(echo "$1" | sed -n 's|.*/||p')" >"$T/api.out" 2>&1 || fail "patch of $1: $(cat "$T/api.out")"
 }
 
+addresses() { # POD: with a comma between them
+	cat "$T/$1.ip" "$T/$1.ip6" | paste -sd ,
+}
+
 pod_status() { # POD
-	pod_patch "$1/status" "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/$1.ip")\",
-		\"podIPs\":[{\"ip\":\"$(cat "$T/$1.ip")\"},{\"ip\":\"$(cat "$T/$1.ip6")\"}]}}"
+	pod_patch "$1/status" "$(addresses "$1" |
+		jq -Rc 'split(",") | {status: {phase: "Running", podIP: .[0], podIPs: map({ip: .})}}')"
 }
 
 # pod NAMESPACE POD LABELS …: all three
@@ -104,7 +108,7 @@ reached() {
 	from_=$1 all_=
 	shift
 	for to_; do
-		all_="$all_ $to_=$(cat "$T/${to_%:*}.ip"),$(cat "$T/${to_%:*}.ip6"):${to_#*:}"
+		all_="$all_ $to_=$(addresses "${to_%:*}"):${to_#*:}"
 	done
 	# shellcheck disable=SC2086 # a list
 	if [ -e "$T/$from_.node" ]; then on "$from_" "$TALK" try $all_; else in_pod "$from_" "$TALK" try $all_; fi

@@ -1,6 +1,6 @@
 #!/usr/bin/python3
 # SPDX-License-Identifier: Apache-2.0
-"""Connections for tests of policies. A port is 80 or 53u.
+"""Connections for tests of policies. A port is 80, 53u (UDP) or 80s (SCTP).
 
 talk.py serve PORT...                     answers on these, and prints "PORT SOURCE" for each client
 talk.py try NAME=ADDRESS[,ADDRESS]:PORT...  prints the names that answer; NAME/4 if only IPv4 does
@@ -19,7 +19,8 @@ FREEBIND = {socket.AF_INET: (socket.SOL_IP, 19), socket.AF_INET6: (41, 78)}
 def new(address, port):
     family = socket.AF_INET6 if ":" in address else socket.AF_INET
     kind = socket.SOCK_DGRAM if port.endswith("u") else socket.SOCK_STREAM
-    return socket.socket(family, kind), socket.getaddrinfo(address, port.rstrip("u"), family)[0][4]
+    protocol = socket.IPPROTO_SCTP if port.endswith("s") else 0
+    return socket.socket(family, kind, protocol), socket.getaddrinfo(address, port.rstrip("us"), family)[0][4]
 
 
 def serve(ports):
