@@ -6,6 +6,7 @@
 #include "agent/handshakes.h"
 #include "agent/impl.h"
 #include "agent/plan.h"
+#include "agent/traffic.h"
 #include "backend/backend.h"
 #include "core/netpol/netpol.h"
 #include "core/preview.h"
@@ -220,6 +221,14 @@ static void tell_denied(void *arg, FILE *out)
 	netpol_agent_denied(a->netpol, out);
 }
 
+static const struct page_flows *give_flows(void *arg)
+{
+	static struct traffic_picture picture; /* it takes no memory until it is used */
+	const struct agent *a = arg;
+
+	return traffic_draw(&picture, brain_netpol(a->brain), a->netpol);
+}
+
 /* The circle runs at once, so the first answer is nearly always yes. The addresses count if the
  * link is no port of our bridge. */
 static enum front_exit admit(void *arg, const char *request, struct text *why)
@@ -267,6 +276,7 @@ struct front_conf answers_front(struct agent *a)
 		.all_nodes = tell_all_nodes,
 		.handshakes = tell_handshakes,
 		.denied = tell_denied,
+		.flows = give_flows,
 		.admit = admit,
 	};
 }

@@ -203,6 +203,8 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	arena_init(&arena, 0);
 	doctor(s.facts, false, &arena, &found);
 	page.n_peers = f->conf.peers(f->conf.arg, peers, &TEXT(no_peers));
+	if (page.whole)
+		page.flows = f->conf.flows(f->conf.arg);
 	if (getenv("NODE_NAME"))
 		text_copy(page.node, sizeof(page.node), getenv("NODE_NAME"));
 	else

@@ -29,6 +29,8 @@ enum front_exit {
 	FRONT_NO_AGENT = 2,  /* also: it cannot answer such a request */
 };
 
+struct page_flows;
+
 struct front_conf {
 	struct loop *loop;
 	const struct opts *opts; /* borrowed */
@@ -48,6 +50,8 @@ struct front_conf {
 	void (*handshakes)(void *arg, FILE *out);
 	/* As netpol_agent_denied(). */
 	void (*denied)(void *arg, FILE *out);
+	/* As traffic_draw(). */
+	const struct page_flows *(*flows)(void *arg);
 	/* Are the policies of a new pod in force? `pod`: the rest of the request. */
 	enum front_exit (*admit)(void *arg, const char *pod, struct text *why);
 };

@@ -24,6 +24,7 @@ agent_sources = files(
 	'reported.c',
 	'saved.c',
 	'subnet_file.c',
+	'traffic.c',
 	'unguard.c',
 	'cli/bundle.c',
 	'cli/check.c',

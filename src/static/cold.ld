@@ -68,6 +68,7 @@ SECTIONS
 		*src_model_fw_fate*(.text .text.*)
 		*src_model_fw_walk*(.text .text.*)
 		*src_wire_page*(.text .text.*)
+		*src_agent_traffic*(.text .text.*)
 		*src_core_preview*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)

@@ -54,6 +54,12 @@ static const char style[] =
 	"code{display:block;font:.875rem/1.5 ui-monospace,monospace;color:var(--ink);"
 	"background:var(--bg);border-radius:.35rem;padding:.4rem .7rem;margin:.5rem 0 0;"
 	"white-space:pre-wrap;user-select:all;-webkit-user-select:all}"
+	".flows{display:block;width:100%;min-width:36rem;margin-bottom:1rem;font-size:14px}"
+	".flows text{fill:var(--ink)}.flows .soft{fill:var(--soft)}"
+	".flows path{fill:none;stroke:var(--now);stroke-linecap:round}"
+	".flows circle{fill:var(--soft)}"
+	".flows+table td{overflow-wrap:anywhere}.flows+table td+td+td{white-space:nowrap}"
+	".flows+table{min-width:36rem}.flows+table td small{display:block;white-space:normal}"
 	"footer{margin-top:2rem;font-size:.875rem}a{color:inherit}";
 
 /* ---- text ---- */
@@ -262,7 +268,14 @@ static void add_sums(struct text *t, const struct status *s)
 		 LODEN_VERSION);
 	if (s->rss_bytes)
 		text_add(t, ", %.1f MB of memory", (double)s->rss_bytes / 1e6);
-	text_add(t, "</dd></div>\n</dl>\n");
+	text_add(t, "</dd></div>\n");
+	if (s->netpol.mode != NETPOL_OFF && s->netpol.n_policies)
+		text_add(
+			t,
+			"<div><dt>Policies</dt><dd>%llu</dd><dd>%s, at the last check</dd></div>\n",
+			status_denied(&s->netpol),
+			s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
+	text_add(t, "</dl>\n");
 }
 
 /* ---- what is wrong, and what to do ---- */
@@ -449,6 +462,137 @@ static void add_peers(struct text *t, const struct page *p)
 	text_add(t, "</div>\n</section>\n");
 }
 
+/* ---- who talks to whom ---- */
+
+/* The drawing has sources on the left, targets on the right, and a line for each pair. */
+#define DRAWING_WIDTH 820
+#define COLUMN_WIDTH  290
+#define ROW_HEIGHT    30
+#define LABEL_BYTES   32
+
+struct column {
+	const char *names[PAGE_FLOWS_MAX];
+	size_t n;
+};
+
+/* The height of its row, which is added if it is new. The first row is the heading. */
+static size_t place(struct column *c, const char *name)
+{
+	size_t i = 0;
+
+	while (i < c->n && strcmp(c->names[i], name) != 0)
+		i++;
+	if (i == c->n)
+		c->names[c->n++] = name;
+	return (i + 1) * ROW_HEIGHT + ROW_HEIGHT / 2;
+}
+
+/* Pods of one Deployment differ only in the ends of their names, so the middle is left out. */
+static void add_column(struct text *t, struct column *c, bool left)
+{
+	const int x = left ? COLUMN_WIDTH : DRAWING_WIDTH - COLUMN_WIDTH;
+
+	text_add(t, "<g text-anchor=\"%s\"><text class=\"soft\" x=\"%d\" y=\"18\">%s</text>\n",
+		 left ? "end" : "start", x + (left ? -12 : 12), left ? "from" : "to");
+	for (size_t i = 0; i < c->n; i++) {
+		const char *name = c->names[i];
+		const size_t n = strlen(name), y = place(c, name);
+		char label[LABEL_BYTES + 1] = "";
+
+		text_add(&TEXT(label), "%.*s%s%s", n > LABEL_BYTES ? LABEL_BYTES - 9 : LABEL_BYTES,
+			 name, n > LABEL_BYTES ? "..." : "", n > LABEL_BYTES ? name + n - 6 : "");
+		text_add(t, "<circle cx=\"%d\" cy=\"%zu\" r=\"4\"/><text x=\"%d\" y=\"%zu\">", x, y,
+			 x + (left ? -12 : 12), y + 5);
+		add_html(t, label);
+		text_add(t, "</text>\n");
+	}
+	text_add(t, "</g>\n");
+}
+
+static const char *class_of(const struct page *p, const struct page_flow *f)
+{
+	return !f->denied ? "ok" : p->status->netpol.mode == NETPOL_ON ? "bad" : "part";
+}
+
+/* A pair may have both kinds of line, so a dashed one hangs lower. */
+static void add_drawing(struct text *t, const struct page *p)
+{
+	const struct page_flow *first = p->flows->v, *end = first + p->flows->n;
+	struct column from = {0}, to = {0};
+
+	for (const struct page_flow *f = first; f < end; f++) {
+		place(&from, f->from);
+		place(&to, f->to);
+	}
+	text_add(t, "<svg class=\"flows\" viewBox=\"0 0 %d %zu\" aria-hidden=\"true\">\n",
+		 DRAWING_WIDTH, (MAX(from.n, to.n) + 1) * ROW_HEIGHT);
+	for (const struct page_flow *f = end; f-- > first;) {
+		const size_t y1 = place(&from, f->from), y2 = place(&to, f->to),
+			     sag = f->denied ? 12 : 0;
+
+		text_add(t, "<path class=\"%s\" d=\"M%d %zuC%d %zu %d %zu %d %zu\" %s/>\n",
+			 class_of(p, f), COLUMN_WIDTH, y1, DRAWING_WIDTH / 2, y1 + sag,
+			 DRAWING_WIDTH / 2, y2 + sag, DRAWING_WIDTH - COLUMN_WIDTH, y2,
+			 f->denied   ? "stroke-width=\"2\" stroke-dasharray=\"5 6\""
+			 : f->n < 10 ? "stroke-width=\"1.5\""
+				     : "stroke-width=\"3.5\"");
+	}
+	add_column(t, &from, true);
+	add_column(t, &to, false);
+	text_add(t, "</svg>\n");
+}
+
+static void add_flow(struct text *t, const struct page *p, const struct page_flow *f)
+{
+	const bool on = p->status->netpol.mode == NETPOL_ON;
+
+	text_add(t, "<tr>");
+	add_element(t, "td", f->from);
+	add_element(t, "td", f->to);
+	add_element(t, "td", f->port);
+	if (f->n)
+		text_add(t, "<td>%zu</td>", f->n);
+	else
+		text_add(t, "<td></td>");
+	text_add(t, "<td class=\"%s\"><b>%s</b>", class_of(p, f),
+		 f->denied ? (on ? "dropped" : "would be dropped")
+			   : (f->policies[0] ? "allowed" : "open"));
+	add_element(t, "small", f->policies);
+	text_add(t, "</td></tr>\n");
+}
+
+static void add_flows(struct text *t, const struct page *p)
+{
+	const struct page_flows *all = p->flows;
+
+	text_add(t, "<section>\n<h2>Who talks to whom?</h2>\n<div class=\"card\">\n");
+	if (all->n) {
+		add_drawing(t, p);
+		text_add(t,
+			 "<table>\n<thead><tr><th scope=\"col\">From</th><th scope=\"col\">To</th>"
+			 "<th scope=\"col\">Port</th><th scope=\"col\">Connections</th>"
+			 "<th scope=\"col\">Policies</th></tr></thead>\n<tbody>\n");
+		for (size_t i = 0; i < all->n; i++)
+			add_flow(t, p, &all->v[i]);
+		text_add(t, "</tbody>\n</table>\n");
+	}
+	if (all->problem[0]) {
+		text_add(t, "<p>Connections are not known: ");
+		add_html(t, all->problem);
+		text_add(t, "</p>");
+	} else if (!all->n) {
+		add_element(t, "p", "No pod of this node has a connection now.");
+	}
+	if (all->n) {
+		text_add(t,
+			 "<p><small>%sWhere a pod of another node has only an address here, its "
+			 "policies are not judged. This shows all, by name:</small></p>",
+			 all->more ? "There are more. " : "");
+		add_command(t, p, "loden flows");
+	}
+	text_add(t, "</div>\n</section>\n");
+}
+
 /* ---- repairs ---- */
 
 static void add_repairs(struct text *t, const struct status *s)
@@ -556,6 +700,8 @@ void page_format(const struct page *p, struct text *t)
 		add_peers(t, p);
 		if (!sums_first)
 			add_sums(t, p->status);
+		if (p->flows)
+			add_flows(t, p);
 		add_repairs(t, p->status);
 		add_node(t, p);
 	} else {

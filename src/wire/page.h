@@ -10,8 +10,24 @@
 #include "model/reach.h"
 #include "model/status.h"
 
-#define PAGE_MAX	 (128u << 10) /* bytes; enough for any status */
+#define PAGE_MAX	 (192u << 10) /* bytes; enough for any status */
 #define PAGE_POLICY_SIZE 300
+
+#define PAGE_FLOWS_MAX ((size_t)24)
+
+/* Longer texts are cut. */
+struct page_flow {
+	char from[100], to[100], port[12], policies[100];
+	size_t n; /* connections that the kernel tracks */
+	bool denied;
+};
+
+struct page_flows {
+	struct page_flow v[PAGE_FLOWS_MAX];
+	size_t n;
+	bool more;
+	char problem[120]; /* why connections are missing; "" = none are */
+};
 
 struct page {
 	const struct status *status;
@@ -23,9 +39,10 @@ struct page {
 	uint16_t port;	  /* on which other agents show their whole page; 0 = they do not */
 	const struct reach_peer *peers;
 	size_t n_peers;
-	const char *no_peers;	      /* why there are none */
-	const struct findings *found; /* what the agent knows to be wrong */
-	const char *notes;	      /* lines */
+	const char *no_peers;		/* why there are none */
+	const struct findings *found;	/* what the agent knows to be wrong */
+	const char *notes;		/* lines */
+	const struct page_flows *flows; /* NULL = the agent knows no pods */
 };
 
 void page_format(const struct page *p, struct text *t);

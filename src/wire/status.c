@@ -414,13 +414,20 @@ static void add_enforcers(const struct netpol_status *p, struct text *t)
 				      : ", and Loden may not see what they drop");
 }
 
-void status_format_netpol(const struct netpol_status *p, struct text *t)
+unsigned long long status_denied(const struct netpol_status *p)
 {
-	const bool any = p->known && p->n_policies;
 	unsigned long long n = 0;
 
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		n += p->n_dropped[i];
+	return n;
+}
+
+void status_format_netpol(const struct netpol_status *p, struct text *t)
+{
+	const bool any = p->known && p->n_policies;
+	const unsigned long long n = status_denied(p);
+
 	text_add(t, "%s; ", netpol_mode_names[p->mode]);
 	if (any)
 		text_add(t, "%zu in the cluster, %zu pod%s isolated here%s; %llu %s%s %sdropped",

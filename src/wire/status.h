@@ -21,5 +21,7 @@ void status_format(const struct status *s, struct text *t);
 void status_format_seal(const struct status *s, struct text *t);
 /* The same about NetworkPolicies, if they are not off. */
 void status_format_netpol(const struct netpol_status *p, struct text *t);
+/* For all reasons together. */
+unsigned long long status_denied(const struct netpol_status *p);
 
 #endif

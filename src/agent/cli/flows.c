@@ -10,13 +10,10 @@
 #include "agent/cli/commands.h"
 #include "agent/cli/policies.h"
 #include "agent/cli/target.h"
-#include "base/hash.h"
+#include "agent/traffic.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
-#include "os/kernel/flows.h"
 #include "wire/kube/netpol_yaml.h"
-
-#define DENIED_S 600 /* so long a denied connection is shown */
 
 enum {
 	EXIT_ENDS = 1,
@@ -38,74 +35,26 @@ static const char policy_usage[] =
 	"it replaces the one with its name. --namespace is for policies that name none.\n"
 	"Exit code: 0 none would end, 1 some would, 2 wrong usage or a wrong file, 3 not known.\n";
 
-/* ---- this node's connections ---- */
-
-struct seen {
-	struct arena *a;
-	struct review_flow *v;
-	size_t n, room;
-	struct index by_flow;
-};
-
-static struct review_flow *see(struct seen *s, const struct netpol_flow *f)
-{
-	const uint64_t hash =
-		hash_bytes(hash_bytes(f->port * 256u + f->protocol, &f->from, sizeof(f->from)),
-			   &f->to, sizeof(f->to));
-	const struct pod_network_family *pods = &pod_network()->of[!ip_is_v4(&f->to)];
-	size_t i;
-
-	for (struct index_walk w = index_walk(&s->by_flow, hash); index_next(&w, &i);) {
-		if (netpol_flow_eq(&s->v[i].flow, f))
-			return &s->v[i];
-	}
-	s->v = arena_room(s->a, s->v, s->n, &s->room, sizeof(*s->v));
-	s->v[s->n] = (struct review_flow){*f, cidr_contains(&pods->subnet, &f->to) &&
-						      flows_is_local(&f->from)};
-	index_add(&s->by_flow, hash, s->n);
-	return &s->v[s->n++];
-}
-
-static bool on_connection(void *arg, const struct flows_connection *c)
-{
-	see(arg, &c->flow)->n++;
-	return c->ended;
-}
-
-static void add_denied(struct seen *s, const struct opts *o)
-{
-	char line[200], from[IP_STRLEN], to[IP_STRLEN];
-	struct netpol_flow f;
-	unsigned age_s;
-	int code;
-	FILE *answer = commands_ask(o->run_dir, "denied\n", &code, NULL);
-
-	while (answer && code == 0 && fgets(line, sizeof(line), answer)) {
-		if (sscanf(line, "%45s %45s %hhu %hu %u", from, to, &f.protocol, &f.port, &age_s) ==
-			    5 &&
-		    ip_parse(from, &f.from) && ip_parse(to, &f.to) && age_s < DENIED_S)
-			see(s, &f)->seen_denied = true;
-	}
-	if (answer)
-		fclose(answer);
-}
-
 static int load(struct policies *p, struct opts *o, const char *command)
 {
-	struct seen s = {&p->arena};
+	struct traffic t = {&p->arena};
 	struct err err;
-	int r = geteuid() == 0
-			? 0
-			: err_set(&err, -EPERM, "this needs root. Try: sudo loden %s", command);
+	FILE *denied;
+	int code, r = geteuid() == 0 ? 0
+				     : err_set(&err, -EPERM, "this needs root. Try: sudo loden %s",
+					       command);
 
 	target_choose(o);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		t.subnet[v6] = pod_network()->of[v6].subnet;
+	denied = commands_ask(o->run_dir, "denied\n", &code, NULL);
 	if (r == 0)
-		r = flows_each(on_connection, &s, &err);
-	add_denied(&s, o);
-	index_fini(&s.by_flow);
-	p->flows = s.v;
-	p->n_flows = s.n;
-	if (r >= 0)
+		r = traffic_read(&t, denied, &err);
+	if (denied)
+		fclose(denied);
+	p->flows = t.v;
+	p->n_flows = t.n;
+	if (r == 0)
 		r = policies_load(p, o, &err);
 	if (r < 0)
 		fprintf(stderr, "loden %s: %s\n", command, err.text);
@@ -165,7 +114,7 @@ int flows_main(int argc, char *argv[])
 	struct review review;
 	struct opts o;
 	struct err err;
-	size_t n = 0;
+	size_t n;
 	int r;
 
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
@@ -174,11 +123,8 @@ int flows_main(int argc, char *argv[])
 		return fputs(flows_usage, stdout) < 0;
 	r = load(&p, &o, "flows");
 	review = review_begin(&p.store, &p.arena);
-	/* What was denied, and is allowed now, is no connection. */
-	for (size_t i = 0, all = review_rows(&review, p.flows, p.n_flows, &rows); i < all; i++) {
-		if (rows[i].n || rows[i].denied)
-			rows[n++] = rows[i];
-	}
+	n = review_rows(&review, p.flows, p.n_flows, &rows);
+	n = review_drop_past(rows, n);
 	if (r == 0 && json)
 		print_json(rows, n, policies_mode(&o, false));
 	else if (r == 0 && n)

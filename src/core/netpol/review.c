@@ -225,20 +225,28 @@ size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 			.port = arena_strdup(r->a, port),
 			.n = f->n,
 			.denied = v.denied,
-			.seen_denied = f->seen_denied,
 			.why = why_of(r, &v),
 			.first = f,
 		};
 	}
 	qsort(rows, n_rows, sizeof(*rows), by_names);
 	for (size_t i = 0; i < n_rows; i++) {
-		if (!n_kept || by_names(&rows[n_kept - 1], &rows[i]) != 0) {
+		if (!n_kept || by_names(&rows[n_kept - 1], &rows[i]) != 0)
 			rows[n_kept++] = rows[i];
-			continue;
-		}
-		rows[n_kept - 1].n += rows[i].n;
-		rows[n_kept - 1].seen_denied |= rows[i].seen_denied;
+		else
+			rows[n_kept - 1].n += rows[i].n;
 	}
 	*ret = rows;
+	return n_kept;
+}
+
+size_t review_drop_past(struct review_row *rows, size_t n)
+{
+	size_t n_kept = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		if (rows[i].n || rows[i].denied)
+			rows[n_kept++] = rows[i];
+	}
 	return n_kept;
 }

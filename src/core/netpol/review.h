@@ -19,9 +19,8 @@ const struct judge_pod *review_pod(struct review *r, const struct netpol_item *i
 
 struct review_flow {
 	struct netpol_flow flow;
-	bool from_node;	  /* from the node of its target, which always reaches its pods */
-	size_t n;	  /* connections of this kind */
-	bool seen_denied; /* the kernel has reported that */
+	bool from_node; /* from the node of its target, which always reaches its pods */
+	size_t n;	/* connections of this kind; 0 = only packets that were denied */
 };
 
 /* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
@@ -42,13 +41,15 @@ void review_explain(struct review *r, const struct review_flow *f, const struct 
 struct review_row {
 	const char *from, *to, *port;
 	size_t n;
-	bool denied, seen_denied;
+	bool denied;
 	const char *why;
 	const struct review_flow *first;
 };
 
-/* Sorted by their names. Connections without a pod at either end are left out. */
+/* Sorted by their names. Flows without a pod at either end are left out. */
 size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 		   struct review_row **ret);
+/* What was denied, and is allowed now, is no connection. Returns how many rows are left. */
+size_t review_drop_past(struct review_row *rows, size_t n);
 
 #endif

@@ -22,6 +22,7 @@ struct scene {
 	struct reach_peer peers[REACH_PEERS];
 	struct finding finding;
 	struct findings found;
+	struct page_flows flows;
 	struct page page;
 };
 
@@ -113,8 +114,8 @@ static void check_elements(const char *html)
 	static const char known[] =
 		" html head title style body header svg div h1 h2 h3 small p dl dt "
 		"dd section ul li code table thead tbody tr th td b span time a "
-		"footer ";
-	static const char empty[] = " !doctype meta link path ";
+		"footer g text ";
+	static const char empty[] = " !doctype meta link path circle ";
 	char open[20][12], name[12], word[14];
 	size_t depth = 0;
 
@@ -312,6 +313,47 @@ static void nodes_that_do_not_answer(void **state)
 	has(format(x), "<p>No other node is known yet.\n</p>");
 }
 
+static void flows_are_drawn(void **state)
+{
+	struct scene *x = *state;
+	const char *html;
+
+	has_not(format(x), "Who talks");
+	has_not(format(x), "<dt>Policies");
+	x->s.netpol = (struct netpol_status){NETPOL_ON, .n_policies = 1, .n_dropped = {3, 4}};
+	x->page.flows = &x->flows;
+	has(format(x), "No pod of this node has a connection now.");
+	strcpy(x->flows.problem, "no conntrack");
+	has(format(x), "<p>Connections are not known: no conntrack</p></div>");
+	x->flows = (struct page_flows){
+		{{"ops/agent", "shop/db", "9187/tcp", "ingress: db", 0, true},
+		 {"shop/web", "shop/db", "5432/tcp", "ingress: db", 12},
+		 {"shop/web", "kube-system/coredns-with-a-long-name-66bc5c9577-x7k2p", "53/udp", "",
+		  1}},
+		3};
+	html = format(x);
+	has(html, "<dt>Policies</dt><dd>7</dd><dd>packets dropped, at the last check</dd>");
+	has(html, "<path class=\"bad\" d=\"M290 45C410 57 410 57 530 45\" ");
+	has(html, "<path class=\"ok\" d=\"M290 75C410 75 410 45 530 45\" stroke-width=\"3.5\"/>");
+	assert_int_equal(count(html, "<circle"), 4);
+	has(html, "y=\"80\">kube-system/coredns-wit...-x7k2p</text>");
+	has(html, "<td>ops/agent</td><td>shop/db</td><td>9187/tcp</td><td></td>"
+		  "<td class=\"bad\"><b>dropped</b><small>ingress: db</small>");
+	has(html, "<td>12</td><td class=\"ok\"><b>allowed</b>");
+	has(html, "<td>1</td><td class=\"ok\"><b>open</b>");
+	has_not(html, "There are more");
+	x->flows.more = true;
+	x->s.netpol.mode = NETPOL_AUDIT;
+	html = format(x);
+	has(html, "There are more");
+	has(html, "<td class=\"part\"><b>would be dropped</b>");
+	has_not(html, "class=\"bad\"");
+	x->page.whole = false;
+	html = format(x);
+	has(html, "<dd>7</dd><dd>would be dropped, ");
+	has_not(html, "shop");
+}
+
 /* A node that has just started. */
 static void what_is_not_known_yet(void **state)
 {
@@ -398,6 +440,16 @@ static void text_is_no_markup(void **state)
 		x->peers[i].state = REACH_SILENT;
 		FILL(x->peers[i].name);
 	}
+	x->page.flows = &x->flows;
+	x->flows.n = PAGE_FLOWS_MAX;
+	FILL(x->flows.problem);
+	for (size_t i = 0; i < PAGE_FLOWS_MAX; i++) {
+		FILL(x->flows.v[i].from);
+		FILL(x->flows.v[i].to);
+		FILL(x->flows.v[i].port);
+		FILL(x->flows.v[i].policies);
+		x->flows.v[i].from[1] = x->flows.v[i].to[1] = (char)('a' + i);
+	}
 	html = format(x);
 	has(html, "<p>&#60;/code&#62;&#60;/style&#62;&#60;script&#62;x&#60;/script&#62;"
 		  "&#60;img src=x onerror=&#34;y&#34;&#62;&#38;lt;?[31m???"
@@ -429,7 +481,7 @@ int main(void)
 		TEST(nodes_that_do_not_answer),	 TEST(what_is_not_known_yet),
 		TEST(others_see_only_numbers),	 TEST(text_is_no_markup),
 		TEST(the_policy_fits),		 TEST(commands_get_a_box),
-		TEST(many_nodes_with_one_fault),
+		TEST(many_nodes_with_one_fault), TEST(flows_are_drawn),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,39 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The agent's page draws allowed and dropped connections. Others see only the number of drops.
+. "$(dirname "$0")/policies.sh"
+
+page_has() { # NODE ADDRESS REGEX
+	on "$1" /usr/bin/python3 -c 'import sys, urllib.request as r; print(r.build_opener(r.ProxyHandler({})).open(sys.argv[1]).read().decode())' \
+		"http://$2:8081/" >"$T/page"
+	grep -Eq -- "$3" "$T/page"
+}
+
+kube_up
+policy_rights
+kube_conf "$DUAL_CONF"
+policy_mode on
+policy_node a 1
+node_add c 3
+kube_agent_start a --ip-masq --healthz-port=8081
+wait_for 20 'a is ready' settled a
+namespace shop ''
+pod shop a1 '"app":"db"'
+pod shop a2 '"app":"web"'
+want_exit 'without policies it has no flows' 1 page_has a 127.0.0.1 'Who talks'
+policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{ports: [{port: 80}]}]}'
+reaches 'the policy is in force' a2 a1:80 a1:81
+reaches 'the node passes' a a1:81
+
+wait_for 5 'a drop is there, with its policy' page_has a 127.0.0.1 \
+	'<td>shop/a2</td><td>shop/a1</td><td>81/tcp</td>.*<b>dropped</b><small>ingress: db<'
+want_match 'so is what is allowed' '<td>shop/a2</td><td>shop/a1</td><td>80/tcp</td><td>[0-9]+</td>.*<b>allowed<' "$(cat "$T/page")"
+want_match 'the node is not taken for a stranger' '<td>this-node</td><td>shop/a1</td><td>81/tcp</td>.*<b>open<' "$(cat "$T/page")"
+want_exit 'others see the number' 0 page_has c 192.168.77.1 '<dt>Policies</dt><dd>[0-9]+</dd><dd>packets dropped'
+want_no_match 'and no name' 'shop|10\.244|Who talks' "$(cat "$T/page")"
+
+in_pod a2 /usr/bin/python3 -c 'import socket
+for port in range(1, 3000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", ("192.168.77.3", port))'
+wait_for 5 'of 3,000 flows it shows some' page_has a 127.0.0.1 'There are more'
+want_eq 'as many as it may' 24 "$(grep -c '^<tr><td>' "$T/page")"
+want_match 'the drop comes first' '81/tcp.*dropped' "$(grep -m 1 '^<tr><td>' "$T/page")"
