@@ -104,6 +104,8 @@ core_sources = files(
 	'want/want.c',
 	'why/ask.c',
 	'why/between.c',
+	'why/causes.c',
+	'why/inside.c',
 	'why/compare.c',
 	'why/connect.c',
 	'why/end.c',

@@ -64,7 +64,7 @@ const struct facts_row facts_table[] = {
 	{"service/ kube-proxy/healthz", "", "os/doctor/service"},
 	/* The way of one packet. */
 	{"way/from way/to way/port way/turned way/service pod/from pod/to pod/unseen",
-	 "mtu port udp", "agent/cli/way"},
+	 "mtu link port udp", "agent/cli/way"},
 	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
 	 "none error local dev via src table mtu from to unreachable prohibit blackhole more",
 	 "os/why/tables"},
@@ -84,6 +84,7 @@ const struct facts_row facts_table[] = {
 	 "os/why/between os/why/programs"},
 	{"inside/", "address", "os/why/pod agent/cli/way"},
 	{"outer/in outer/out", "", "os/why/outer"},
+	{"listens/", "", "os/why/inside"},
 	{"dropped/", "packets which", "os/why/reasons"},
 	{"heard/", "answer for by in out on local", "os/why/neighbours"},
 	{"connect/whole connect/near tls/node", "answer refused stuck",

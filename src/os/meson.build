@@ -93,6 +93,7 @@ os_sources = files(
 	'nft/foreign.c',
 	'nft/send.c',
 	'why/between.c',
+	'why/inside.c',
 	'why/connect.c',
 	'why/counters.c',
 	'why/firewall.c',

@@ -114,7 +114,7 @@ says 1 'no pod in the namespace shop has the labels app=cart' shop/web-7d9f shop
 make $PODS "$(pod_object cart-1 cart)"
 says 1 'finds 1 pod, but none is ready. cart-1 is Pending' shop/web-7d9f cart.shop.svc.cluster.local:80
 make $PODS "$(pod_object cart-2 cart "$(cat "$T/b1.ip")")"
-says 1 'kube-controller-manager does not write them' shop/web-7d9f svc/shop/cart
+says 1 'why kube-controller-manager does not write them' shop/web-7d9f svc/shop/cart
 make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip "$(cat "$T/b1.ip")" '
 	{metadata: {name: "cart-x", labels: {"kubernetes.io/service-name": "cart"}}, addressType: "IPv4", ports: [{port: 8080}],
 	endpoints: [{addresses: [$ip], conditions: {ready: true}, targetRef: {kind: "Pod", name: "cart-2"}}]}')"

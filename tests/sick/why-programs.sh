@@ -30,7 +30,7 @@ echo "--- the kernel's reason"
 if has_reasons; then
 	in_pod a1 sysctl -qw net.ipv4.conf.eth0.drop_unicast_in_l2_multicast=1
 	on a ip neigh replace "$A" lladdr ff:ff:ff:ff:ff:ff dev cni0
-	says 1 "get lost in the pod $A, .* The kernel gives the reason UNICAST_IN_L2_MULTICAST" why "$A" "$B:80"
+	says 1 "get lost in the pod $A, .* is on .the kernel gives the reason UNICAST_IN_L2_MULTICAST" why "$A" "$B:80"
 	on a ip neigh del "$A" dev cni0
 fi
 

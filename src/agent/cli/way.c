@@ -79,7 +79,7 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod *pod, 
 	if (entered.fd >= 0)
 		*pod = entered;
 	if (pod->port)
-		facts_add(facts, name, "mtu %u", pod->mtu_bytes);
+		facts_add(facts, name, "mtu %u link %s", pod->mtu_bytes, FACT_WORD(pod->link));
 	return pod->fd < 0 ? route_to(ip).oif : 0;
 }
 
@@ -172,6 +172,8 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 		facts_unknown(facts, "probe/link", "STP would hold it");
 		sender.bridge = 0;
 	}
+	if (why_ask_is_outside(facts->buf, &e->tables.from, &e->tables.to))
+		sender.inlet = route_to(&e->tables.from).oif;
 	ask.questions[0] = ask_pod("arp/sender", &e->tables.from, facts);
 	ask.questions[1] = ask_pod("arp/pod", &e->tables.to, facts);
 	ask.questions[2] = ask_node(&e->tables.node);

@@ -14,9 +14,11 @@
 #include "agent/cli/where.h"
 #include "agent/opts.h"
 #include "core/doctor/doctor.h"
+#include "core/why/ask.h"
 #include "core/why/why.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/pod_network.h"
+#include "os/doctor/route.h"
 #include "os/why/tables.h"
 
 #define REPORT_SIZE (16u << 10)
@@ -99,19 +101,28 @@ static int ask_elsewhere(const struct way *way, const char *facts, struct run *r
 	return EXIT_UNKNOWN;
 }
 
+static struct netpol_flow flow_of(const struct why *w, const struct way *way)
+{
+	return policies_flow(&w->judged.from, &w->judged.to, w->judged.port, way->udp);
+}
+
 /* ---- between two addresses ---- */
 
 /* Only the way that begins on this node can be followed. */
 static int follow(struct way way, struct run *r)
 {
 	struct text facts = way_begin(&way, &r->arena);
+	const bool outside = why_ask_is_outside(facts.buf, &way.from, &way.to);
+	const bool sends =
+		way_is_here(&way.from, &facts) || (outside && way.port && route_to(&way.from).oif);
 	struct why w;
+	int code;
 
 	if (r->watch) {
 		way_watch(&way, &r->arena);
 		return 0;
 	}
-	if (way_is_here(&way.from, &facts)) {
+	if (sends) {
 		way_gather(&way, &facts);
 		way_add_far(&way, read_far(r), &facts);
 	} else if (way_is_here(&way.to, &facts)) {
@@ -131,8 +142,9 @@ static int follow(struct way way, struct run *r)
 		return 0;
 	}
 	why(facts.buf, &r->arena, &w);
-	r->flow = policies_flow(&way.from, &way.to, way.port, way.udp);
-	return explain(&w, r);
+	r->flow = sends ? flow_of(&w, &way) : policies_flow(&way.from, &way.to, way.port, way.udp);
+	code = explain(&w, r);
+	return code == EXIT_ARRIVES && outside ? EXIT_UNKNOWN : code;
 }
 
 /* ---- to a Service ---- */
@@ -214,7 +226,7 @@ static int follow_service(struct names *names, struct names_end ends[2], struct 
 	for (size_t i = 0; i < ways.n; i++) {
 		judge(&all[i], &facts[i], far, r, &one);
 		if (!i || one.result == HOP_ENDS)
-			r->flow = policies_flow(&all[i].from, &all[i].to, all[i].port, all[i].udp);
+			r->flow = flow_of(&one, &all[i]);
 		service_add_way(&ways.of[i], &one, &r->arena, &w);
 	}
 	if (own && w.result != HOP_ENDS) {
@@ -245,6 +257,9 @@ static int help(void)
 	     "  shop/cart:80, cart.shop          B can be a Service: which of its endpoints "
 	     "answer?\n"
 	     "  pod/NAME, node/NAME, svc/NAME    if a name means several things\n"
+	     "With PORT, A can be a client outside of the cluster. Then this node seems to "
+	     "receive\n"
+	     "its packets, as those for a NodePort, a hostPort or a load balancer.\n"
 	     "Names are looked up in the Kubernetes API, as the agent logs in there.\n"
 	     "--facts prints what was read and seen. --run-dir or --instance chooses an agent.\n"
 	     "kubectl loden why watches both nodes. On B's it runs --watch, which watches until\n"
@@ -329,6 +344,12 @@ static int find_and_follow(struct names_end ends[2], struct run *r)
 	return code;
 }
 
+/* 169.254.0.0/16, where NodeLocal DNSCache listens. */
+static bool is_on_link(const struct ip *ip)
+{
+	return ip_is_v4(ip) && ip->b[12] == 169 && ip->b[13] == 254;
+}
+
 int why_main(int argc, char *argv[])
 {
 	static struct names_end ends[2];
@@ -352,7 +373,7 @@ int why_main(int argc, char *argv[])
 
 		if (thing_read(argv[o.n_read + i], w, &err) < 0)
 			return usage(err.text, NULL);
-		if (ip_is_set(&w->ip) && !ip_is_global_unicast(&w->ip))
+		if (ip_is_set(&w->ip) && !ip_is_global_unicast(&w->ip) && !is_on_link(&w->ip))
 			return usage("this is no address of a pod or a node: ", argv[o.n_read + i]);
 	}
 	if (geteuid() != 0) {

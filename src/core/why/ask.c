@@ -15,6 +15,17 @@ bool why_ask_is_here(const char *facts, const char *address)
 	return place == PLACE_NODE || place == PLACE_POD;
 }
 
+bool why_ask_is_outside(const char *facts, const struct ip *from, const struct ip *to)
+{
+	char buf[IP_STRLEN];
+	struct fact f;
+
+	return walk_place(facts, ip_format(from, buf), &f) == PLACE_ELSEWHERE &&
+	       !facts_find(facts, "named/from", &f) &&
+	       (why_ask_is_here(facts, ip_format(to, buf)) ||
+		walk_place(facts, buf, &f) == PLACE_ELSEWHERE);
+}
+
 /* The walk so far, for one question about it. */
 struct question {
 	struct arena arena;
@@ -268,6 +279,11 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 				.protocol = way.protocol, .port = way.port, .inside = true};
 	if (w->from_place == PLACE_NODE)
 		ret[0].from = way.from;
+	/* The answers go to a machine that has not asked for them. */
+	if (w->from_place == PLACE_ELSEWHERE) {
+		ret[0].n_packets = way.port == SSH ? FEW : 2 * FEW;
+		return n;
+	}
 	static_assert(WALK_PROBE_FULL == 1, "the first of these");
 	n += add_peer(w, ret, ret + n);
 	/* Outside, others may know the node, but not the pod. And this node's table of neighbours
@@ -282,6 +298,12 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER))
 		ret[n++] = (struct probe){"probe/to", way.to, ret[0].from, .inside = true,
 					  .mute = true};
+	/* No pod has it. Does a machine outside? */
+	if (w->to_place == PLACE_POD && !walk_fact(w, "pod/to", &f) && ip_is_v4(&way.to) &&
+	    !w->encrypted && !walk_is(w, "way/service", "yes"))
+		ret[n++] =
+			(struct probe){"probe/beside",	 way.to,	 .protocol = way.protocol,
+				       .port = way.port, .beside = true, .mute = true};
 	if (walk_fact(w, "way/turned", &f) && fact_has(&f, "port") && !fact_has(&f, "udp"))
 		ret[n++] = (struct probe){"probe/own", way.from, .protocol = IPPROTO_TCP,
 					  .port = (uint16_t)fact_number(&f, "port")};
@@ -320,7 +342,7 @@ bool why_ask_port(const char *facts, struct why_ask_tcp *ret)
 	walk_seen(w);
 	*ret = (struct why_ask_tcp){.port = (uint16_t)walk_port(w)};
 	if (!ret->port || walk_is_udp(w) || !ip_parse(w->to, &ret->to) ||
-	    walk_is(w, "probe/from", "link"))
+	    walk_is(w, "probe/from", "link") || w->from_place == PLACE_ELSEWHERE)
 		return false;
 	/* BPF programs can lead a program's socket to a Service's endpoint. */
 	return walk_arrived(w) ? !w->n_lost : walk_is(w, "way/service", "yes") && !w->diverted.node;

@@ -2,60 +2,7 @@
 /* What lies between the point where a packet was last seen and the next one. */
 #include <string.h>
 
-#include "core/why/walk.h"
-
-#define ROUTING "prerouting-end\nin"
-
-/* Where the kernel counts each loss: net/ipv4, net/netfilter and net/xfrm. */
-static const struct counter {
-	const char *name, *points, *text, *remedy;
-} counters[] = {
-	{"IPReversePathFilter", ROUTING, "rp_filter refuses their source"},
-	{"drop", WALK_HOOKS, "the table of conntrack is full",
-	 "# raise this limit:\nsysctl net.netfilter.nf_conntrack_max"},
-	{"insert_failed", "input-end\npostrouting-end", "conntrack cannot add their connection"},
-	{"table_fulls", "postrouting-end", "the table of neighbours is full",
-	 "# raise these limits:\nsysctl -ar 'neigh.default.gc_thresh'"},
-	{"InHdrErrors", ROUTING, "the kernel refuses their header, as when they have no hops left"},
-	{"InCsumErrors", "input-end\nin", "their checksum is wrong"},
-	{"InNoRoutes", ROUTING, "there is no route for them", "ip rule; ip route show table all"},
-	{"OutNoRoutes", "input-end", "there is no route for the answers", "ip route"},
-	{"ListenOverflows", "input-end", "the program does not accept connections fast enough",
-	 "# in the pod or on the node, Recv-Q has those that wait:\nss -ltn"},
-	{"RcvbufErrors", "input-end", "the program does not read them fast enough"},
-	{"kept/", "in\nout", "they wait in a netfilter queue, whose program does not answer",
-	 "# the first number is the queue, the second most often the process:\n"
-	 "cat /proc/net/netfilter/nfnetlink_queue"},
-	{"Xfrm", ROUTING "\nforward-end\ninput-end\npostrouting-end\n", "IPsec refuses them",
-	 "ip xfrm policy; ip xfrm state"},
-};
-
-static void add_counters(struct walk *w, struct things *ret)
-{
-	const struct sighting *s = &w->last;
-	const char *list = WALK_TEXT(w, "counted/%s/", s->place);
-	char in[WALK_WORD_SIZE];
-	struct fact f;
-
-	for (const char *at = s->node->facts; !ret->proven && facts_next(&at, list, &f);) {
-		const struct counter *c = counters;
-
-		while (c < counters + ARRAY_SIZE(counters) &&
-		       !(text_begins(f.name + strlen(list), c->name) &&
-			 (!s->point || walk_is_at(s, c->points))))
-			c++;
-		if (c == counters + ARRAY_SIZE(counters) || text_number(f.value) < w->n_lost)
-			continue;
-		ret->proven = true;
-		text_add(&TEXT(ret->said), "%s (%s rose by %s)", c->text, f.name + strlen(list),
-			 f.value);
-		walk_word(&s->fact, "in", in);
-		text_add(&TEXT(ret->remedy), "%s",
-			 c == counters ? walk_loosen(s->node, in[0] ? in : "all")
-			 : c->remedy   ? c->remedy
-				       : "");
-	}
-}
+#include "core/why/between.h"
 
 /* One of the facts "between/PLACE/SIDE/NAME". */
 struct thing_said {
@@ -193,8 +140,8 @@ static void add_thing(struct thing_said t, struct things *ret)
 			 t.remedy);
 }
 
-void walk_add_things(struct walk *w, const struct sighting *s, const char *side, const char *link,
-		     struct things *ret)
+void between_add_things(struct walk *w, const struct sighting *s, const char *side,
+			const char *link, struct things *ret)
 {
 	const char *list = WALK_TEXT(w, "between/%s/%s/", s->place, side);
 	char name[WALK_WORD_SIZE];
@@ -214,15 +161,15 @@ void walk_add_things(struct walk *w, const struct sighting *s, const char *side,
 	}
 }
 
-void walk_add_bridge(struct walk *w, struct walk *node, const char *port, struct things *ret)
+void between_add_bridge(struct walk *w, struct walk *node, const char *port, struct things *ret)
 {
 	const struct sighting s = {node, "node"};
 
-	walk_add_things(w, &s, "port", port, ret);
-	walk_add_things(w, &s, "bridge", node->bridge, ret);
+	between_add_things(w, &s, "port", port, ret);
+	between_add_things(w, &s, "bridge", node->bridge, ret);
 }
 
-const char *walk_port_of(struct walk *w, struct walk *node, const char *address)
+const char *between_port_of(struct walk *w, struct walk *node, const char *address)
 {
 	struct fact f;
 
@@ -232,15 +179,15 @@ const char *walk_port_of(struct walk *w, struct walk *node, const char *address)
 		       : NULL;
 }
 
-const char *walk_before_links(struct walk *w, struct walk *node)
+const char *between_before_links(struct walk *w, struct walk *node)
 {
 	struct things found = {0};
 
-	walk_add_things(w, &(struct sighting){node, "node"}, "before", NULL, &found);
+	between_add_things(w, &(struct sighting){node, "node"}, "before", NULL, &found);
 	return arena_strdup(w->a, found.said);
 }
 
-const char *walk_unmet_program(struct walk *w)
+const char *between_unmet_program(struct walk *w)
 {
 	struct fact f;
 
@@ -249,26 +196,6 @@ const char *walk_unmet_program(struct walk *w)
 			return of_link(w, "cgroup", "", &f).text;
 	}
 	return NULL;
-}
-
-/* Other packets are dropped, too. So a reason counts if it fits each lost packet, and few others.
- * Our own rule drops the resets to later packets. */
-static void add_reasons(struct walk *w, struct things *ret)
-{
-	struct text t = TEXT(ret->reason);
-	struct fact f;
-
-	for (const char *at = w->last.node->facts; facts_next(&at, "dropped/", &f);) {
-		const char *name = f.name + strlen("dropped/");
-
-		if (w->n_lost > 1 && walk_is_of_all_lost(w, &f) &&
-		    fact_number(&f, "packets") >= w->n_lost &&
-		    fact_number(&f, "packets") <= 4 * w->n_lost + 16 &&
-		    strcmp(name, "NOT_SPECIFIED") != 0 &&
-		    (w->n_lost > 3 || strcmp(name, "NO_SOCKET") != 0) &&
-		    !(w->later && strcmp(name, "NETFILTER_DROP") == 0))
-			text_add(&t, "%s%s", t.len ? ", " : "", name);
-	}
 }
 
 /* Without the trace nothing says which queue has got them. */
@@ -289,7 +216,7 @@ static void add_queues(struct walk *w, struct things *ret)
 	}
 }
 
-void walk_find_things(struct walk *w, struct things *ret)
+void between_find_things(struct walk *w, struct things *ret)
 {
 	const struct sighting *s = &w->last;
 	const bool blind = !walk_is(s->node, WALK_TEXT(w, "traced/%s", s->place), "yes");
@@ -297,42 +224,40 @@ void walk_find_things(struct walk *w, struct things *ret)
 	char in[WALK_WORD_SIZE], out[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
 	struct fact port;
 
-	add_counters(w, ret);
+	between_add_causes(w, ret);
 	walk_word(&s->fact, "in", in);
 	walk_word(&s->fact, "out", out);
 	walk_word(&s->fact, "to", to);
 	if (walk_is_at(s, "in") && fact_says(&s->fact, "on", s->node->bridge))
-		walk_add_bridge(w, s->node, s->link, ret);
+		between_add_bridge(w, s->node, s->link, ret);
 	if (walk_is_on(s, "node") &&
 	    ((walk_is_at(s, "out") && strcmp(s->link, s->node->bridge) == 0) ||
-	     (walk_is_at(s, ROUTING) && w->to_place == PLACE_POD)))
-		walk_add_bridge(w, s->node, walk_port_of(w, s->node, to), ret);
+	     (walk_is_at(s, WALK_ROUTING) && w->to_place == PLACE_POD)))
+		between_add_bridge(w, s->node, between_port_of(w, s->node, to), ret);
 	if (walk_is_at(s, "in"))
-		walk_add_things(w, s, "in", s->link, ret);
+		between_add_things(w, s, "in", s->link, ret);
 	/* A bridge calls the hook before its own link gets the packet. */
 	if (walk_is_at(s, "prerouting-end") && strcmp(in, s->node->bridge) == 0)
-		walk_add_things(w, s, "in", in, ret);
+		between_add_things(w, s, "in", in, ret);
 	if (walk_is_at(s, "postrouting-end") && strcmp(out, s->node->bridge) != 0)
-		walk_add_things(w, s, "out", out, ret);
+		between_add_things(w, s, "out", out, ret);
 	else if (walk_is_at(s, "postrouting-end\nout") ||
 		 (walk_is_at(s, "in") && (blind || !s->hooked)))
-		walk_add_things(w, s, "out", NULL, ret);
+		between_add_things(w, s, "out", NULL, ret);
 	if (walk_is_at(s, "out") && !walk_is_on(s, "node"))
-		walk_add_things(w, &node, "before", NULL, ret);
+		between_add_things(w, &node, "before", NULL, ret);
 	/* A pod keeps its packets while its ARP gets no answer. */
 	if (walk_is_at(s, "postrouting-end") && walk_is_on(s, "pod") &&
 	    walk_fact(w, "port/from", &port))
-		walk_add_things(w, &node, "in", port.value, ret);
+		between_add_things(w, &node, "in", port.value, ret);
 	if (walk_is_at(s, "postrouting-end") && !ret->said[0])
-		walk_add_things(w, &node, "arp", NULL, ret);
+		between_add_things(w, &node, "arp", NULL, ret);
 	if (!walk_is_at(s, WALK_HOOKS "\nin") || blind)
-		walk_add_things(w, s, "ipsec", NULL, ret);
+		between_add_things(w, s, "ipsec", NULL, ret);
 	if (walk_is_at(s, "input-end") && !s->wrapped)
-		walk_add_things(w, s, "cgroup", "in", ret);
+		between_add_things(w, s, "cgroup", "in", ret);
 	if (walk_is_at(s, "postrouting-end") && !s->wrapped && !in[0] &&
 	    (!walk_is_on(s, "node") || w->from_place == PLACE_NODE))
-		walk_add_things(w, s, "cgroup", "out", ret);
+		between_add_things(w, s, "cgroup", "out", ret);
 	add_queues(w, ret);
-	if (!w->reset)
-		add_reasons(w, ret);
 }

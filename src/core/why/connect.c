@@ -4,11 +4,10 @@
 #include <errno.h>
 #include <string.h>
 
-#include "core/why/walk.h"
+#include "core/why/between.h"
 
 #define KUBELET	     "its kubelet (port 10250)"
 #define DNS_SERVFAIL 2
-#define ROUTES	     "ip route show table all"
 
 /* "connections to port 80" */
 static const char *asked_for(struct walk *w)
@@ -48,7 +47,7 @@ static bool passes_bridge(struct walk *w)
 		return false;
 	if (w->to_place == PLACE_POD || !facts_next(&(const char *){w->facts}, list, &in) ||
 	    (walk_fact(w, FACT_NAME("%s%s", list, w->bridge), &f) && !fact_has(&f, "for-others")) ||
-	    (w->nat && facts_next(&(const char *){w->facts}, "seen/reaction/node/out/", &f)))
+	    (w->nat && !walk_fact(w, FACT_NAME("seen/there/node/in/%s", w->bridge), &f)))
 		return true;
 	port = in.name + strlen(list);
 	seen = WALK_TEXT(w, "the packets of the pod %s come in through %s, and do not get to %s",
@@ -57,8 +56,8 @@ static bool passes_bridge(struct walk *w)
 	    facts_next(&(const char *){w->facts}, "seen/reaction/node/out/", &f))
 		return walk_end(w, "pod", walk_there(w, w, "pod", "ip neigh; ip route"),
 				"%s: it sends them to another MAC address", seen);
-	walk_add_bridge(w, w, port, &found);
-	walk_add_things(w, &node, "in", port, &found);
+	between_add_bridge(w, w, port, &found);
+	between_add_things(w, &node, "in", port, &found);
 	if (found.said[0])
 		return walk_end(w, "lost", found.remedy, "%s. %s: %s", seen,
 				found.proven ? "The cause" : "What lies there", found.said);
@@ -68,13 +67,13 @@ static bool passes_bridge(struct walk *w)
 /* From a link of our own, only the pod's reaction shows that it has got the answer. */
 static bool reaches_pod(struct walk *w)
 {
-	const char *xdp = walk_before_links(w, w);
+	const char *xdp = between_before_links(w, w);
 	const bool alive = walk_answers(w, "probe/own");
 
 	if (walk_pod_reacts(w))
 		return passes_bridge(w);
 	walk_add(w, HOP_UNKNOWN, "pod",
-		 alive ? walk_in_pod(w, "from", ROUTES) : walk_find_pod(w, w->from),
+		 alive ? walk_in_pod(w, "from", WALK_ROUTES) : walk_find_pod(w, w->from),
 		 "the answers of %s are handed to the pod %s, which does not react%s%s. Not known: "
 		 "its "
 		 "routes and rules%s",
@@ -146,6 +145,35 @@ static bool loses_later(struct walk *w)
 			  "whether they get lost between the nodes, or on the other one");
 }
 
+/* Nothing shows what happens before this node, unless the client's kernel refuses the answers. */
+static bool answers_outside(struct walk *w, const struct fact *asked)
+{
+	char in[WALK_WORD_SIZE];
+	struct fact f;
+
+	walk_fact(w, "route/from", &f);
+	walk_word(&f, "dev", in);
+	if (strcmp(in, w->last.link) != 0 && !fact_has(asked, "reactions"))
+		return walk_blame(
+			w, "back", "ip rule; ip route show table all",
+			WALK_TEXT(w,
+				  "the packets of %s come in through %s, but their answers leave "
+				  "through %s, and %s does not react",
+				  w->from, in, w->last.link, w->from),
+			"whether that way leads to it");
+	walk_add(w, HOP_UNKNOWN, "before",
+		 WALK_TEXT(w,
+			   "# while it tries, see whether they come:\n"
+			   "tcpdump -ni any host %s and port %u",
+			   w->from, walk_port(w)),
+		 "this node answers %s of %s to %s%s. So nothing on this node stops them. Not "
+		 "known: whether they get here, or end at a security group, a router or a load "
+		 "balancer",
+		 asked_for(w), w->from, w->to,
+		 fact_has(asked, "reactions") ? ", and the answers get there" : "");
+	return false;
+}
+
 static bool arrives(struct walk *w, const struct fact *asked)
 {
 	struct fact f;
@@ -154,6 +182,8 @@ static bool arrives(struct walk *w, const struct fact *asked)
 		return walk_add(w, HOP_UNKNOWN, "arrives", "",
 				"%s answers this node. Not known: whether it answers %s", w->to,
 				w->from);
+	if (w->from_place == PLACE_ELSEWHERE)
+		return answers_outside(w, asked);
 	if (walk_is(w, "probe/from", "link") && !reaches_pod(w))
 		return false;
 	if (walk_fact(w, "connect/whole", &f) && !fact_has(&f, "answer"))
@@ -166,11 +196,11 @@ static bool arrives(struct walk *w, const struct fact *asked)
 				  "programs stops it");
 	if (!add_later(w))
 		return false;
-	if (walk_unmet_program(w)) {
+	if (between_unmet_program(w)) {
 		walk_add(w, HOP_UNKNOWN, "pod", "bpftool cgroup tree",
 			 "%s answers our packets. Not known: what %s does "
 			 "with those of the pod's own programs",
-			 w->to, walk_unmet_program(w));
+			 w->to, between_unmet_program(w));
 		return false;
 	}
 	if (w->n_lost)
@@ -189,6 +219,39 @@ static bool arrives(struct walk *w, const struct fact *asked)
 			walk_is_udp(w) ? "answers" : "accepts", asked_for(w), walk_time(w, asked));
 }
 
+/* The kernel there has refused them, behind all rules. */
+static bool is_closed(struct walk *w, const char *seen)
+{
+	const bool node = walk_is_on(&w->last, "node");
+	bool has_port;
+	const char *cause = walk_listeners(w, &has_port);
+
+	if (!cause)
+		return walk_blame(
+			w, "port", WALK_LISTEN,
+			WALK_TEXT(w, "%s: they pass all rules, and no socket takes them", seen),
+			"whether no program listens on this address, or its socket is bound to "
+			"another link");
+	if (has_port)
+		return walk_end(
+			w, "port",
+			"# make the program listen on all addresses, such as 0.0.0.0 or [::]",
+			"%s: %s", seen, cause);
+	if (!node)
+		return walk_end(
+			w, "port",
+			"# compare the port, or the Service's targetPort, with the program's "
+			"settings",
+			"%s: %s", seen, cause);
+	return walk_end(
+		w, "port",
+		"# if it is a NodePort: does kube-proxy run there, and has nodePortAddresses this "
+		"address?\n"
+		"# if it is a pod's hostPort, its rules are gone: delete the pod, so that a new "
+		"one starts",
+		"%s: no rule of a hostPort or a NodePort sends them to a pod, and %s", seen, cause);
+}
+
 static bool refuses(struct walk *w, const struct fact *asked)
 {
 	const char *seen = WALK_TEXT(w, "%s refuses %s", w->to, asked_for(w));
@@ -198,18 +261,8 @@ static bool refuses(struct walk *w, const struct fact *asked)
 				  WALK_TEXT(w, "%s says about %s: %s", walk_refuser(w, asked),
 					    w->to, walk_error(w, asked)),
 				  "which route, neighbour or rule there makes it say so");
-	if (walk_is_delivered(w) && walk_is_on(&w->last, "node"))
-		return walk_end(
-			w, "port",
-			WALK_LISTEN
-			"\n# if it is a pod's hostPort, its rules are gone: delete the pod, so "
-			"that a new one starts",
-			"%s: no rule of a hostPort or a NodePort sends them to a pod, and no "
-			"program listens there on this address",
-			seen);
 	if (walk_is_delivered(w))
-		return walk_end(w, "port", WALK_LISTEN,
-				"%s: no program listens there on this address", seen);
+		return is_closed(w, seen);
 	if (walk_is_handed_over(w))
 		return walk_blame(
 			w, "port", walk_in_pod(w, "to", "netstat -ltun"),
@@ -288,6 +341,12 @@ static bool ignores(struct walk *w)
 	struct fact f;
 
 	walk_word(&s->fact, "to", to);
+	if (walk_is_delivered(w) && walk_is(s->node, FACT_NAME("listens/%s/ping", s->place), "no"))
+		return walk_end(
+			w, "arrives", "# ask for a port: B:PORT",
+			"pings arrive %s, where the setting echo_ignore_all keeps the kernel from "
+			"answering",
+			walk_where(w, s->node, s->place));
 	if (walk_is_delivered(w))
 		return walk_blame(w, "arrives", "",
 				  WALK_TEXT(w, "%s pass all rules %s, and no answer is sent",
@@ -296,7 +355,7 @@ static bool ignores(struct walk *w)
 	if (walk_answers(s->node, "connect/near") ||
 	    (s->node == w && walk_answers(w, "probe/near")))
 		return walk_blame(
-			w, "pod", walk_in_pod(w, "to", ROUTES),
+			w, "pod", walk_in_pod(w, "to", WALK_ROUTES),
 			WALK_TEXT(w,
 				  "the pod %s answers its own node. It gets the %s from %s, too, "
 				  "and its routes or rules let no answer come back%s",
@@ -306,7 +365,7 @@ static bool ignores(struct walk *w)
 			"which of them");
 	return walk_blame(w, "pod",
 			  walk_fact(s->node, "arp/pod", &f) && !fact_has(&f, "silent")
-				  ? walk_in_pod(w, "to", ROUTES)
+				  ? walk_in_pod(w, "to", WALK_ROUTES)
 				  : walk_find_pod(w, to),
 			  WALK_TEXT(w, "%s reach the pod %s through %s, and it does not answer",
 				    asked_for(w), to, s->link),
@@ -410,8 +469,12 @@ bool walk_arrival(struct walk *w)
 	struct fact asked, whole;
 
 	if (!walk_asked(w, &asked))
-		return walk_add(w, HOP_UNKNOWN, "arrives", "", "nothing could be sent to %s",
-				w->to);
+		return walk_add(w, HOP_UNKNOWN, "arrives", "", "nothing could be sent to %s%s",
+				w->to,
+				facts_find(w->facts, "probe/link", &whole)
+					? WALK_TEXT(w, ": no link of our own can be made (%s)",
+						    whole.value + 2)
+					: "");
 	if (walk_connects(w) && walk_fact(w, "connect/whole", &whole) &&
 	    !fact_has(&asked, "answer"))
 		return walk_add(w, HOP_OK, "arrives", "", "%s accepts %s after %s", w->to,

@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "core/why/walk.h"
+#include "core/why/between.h"
 
 static const char *gap_of(struct walk *w)
 {
@@ -174,19 +174,6 @@ static bool lacks_hairpin(struct walk *w)
 	return false;
 }
 
-static bool lacks_route(struct walk *w, const struct fact *asked)
-{
-	if (fact_number(asked, "error") != ENETUNREACH || !walk_is(w, "probe/from", "pod"))
-		return false;
-	walk_end(w, "pod",
-		 WALK_TEXT(w,
-			   "# delete the pod, so that a new one starts. Its name:\n"
-			   "kubectl get pods -A -o wide | grep -wF %s",
-			   w->from),
-		 "the pod %s has no route to %s", w->from, w->to);
-	return true;
-}
-
 bool walk_lost(struct walk *w)
 {
 	struct sighting *s = &w->last;
@@ -196,15 +183,14 @@ bool walk_lost(struct walk *w)
 
 	if (!walk_asked(w, &asked) || !walk_has_loss(w))
 		return true;
-	if ((!s->node && lacks_route(w, &asked)) || misses_nat(w) || keeps_answers(w) ||
-	    go_astray(w) || miss_bridge(w) || lacks_hairpin(w))
+	if (misses_nat(w) || keeps_answers(w) || go_astray(w) || miss_bridge(w) || lacks_hairpin(w))
 		return false;
 	if (!s->node)
 		*s = (struct sighting){w, walk_is(w, "probe/from", "pod") ? "pod" : "node"};
 	if (walk_has_left(w) ||
 	    (walk_is_handed_over(w) && !s->back && !walk_fact(s->node, "traced/target", &f)))
 		return true;
-	walk_find_things(w, &found);
+	between_find_things(w, &found);
 	if (walk_is_delivered(w) && !found.proven &&
 	    (w->reset || fact_has(&asked, "by") ||
 	     (!found.reason[0] && !strstr(found.said, "cgroup"))))

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "backend/node_of.h"
-#include "core/why/walk.h"
+#include "core/why/between.h"
 
 /* ---- who has an address ---- */
 
@@ -99,7 +99,7 @@ static enum step step_of(const struct sighting *s)
 static bool follow(struct walk *node, const char *asker, const char *about, struct sighting *ret)
 {
 	static const char *const places[] = {"pod", "node", "target"};
-	const char *port = walk_port_of(node, node, about);
+	const char *port = between_port_of(node, node, about);
 	struct sighting s = {node};
 
 	*ret = (struct sighting){0};
@@ -173,23 +173,23 @@ static const char *look_behind(struct walk *w, const struct sighting *s, const c
 					 "the question comes in through %s, and nobody "
 					 "there has this address",
 					 s->link);
-		walk_add_things(w, s, "answers", s->link, ret);
-		walk_add_things(w, s, "arp", NULL, ret);
-		walk_add_things(w, s, "in", s->link, ret);
+		between_add_things(w, s, "answers", s->link, ret);
+		between_add_things(w, s, "arp", NULL, ret);
+		between_add_things(w, s, "in", s->link, ret);
 		return WALK_TEXT(w, "the question comes in through %s %s, and is not answered",
 				 s->link, walk_where(w, s->node, s->place));
 	}
 	if (fact_has(&s->fact, "in")) {
-		walk_add_bridge(w, s->node, s->link, ret);
-		walk_add_things(w, s, "in", s->link, ret);
+		between_add_bridge(w, s->node, s->link, ret);
+		between_add_things(w, s, "in", s->link, ret);
 		return WALK_TEXT(w, "%s comes in through %s, and the bridge does not pass it on",
 				 what, s->link);
 	}
 	if (!walk_is_on(s, "node")) {
-		walk_add_things(w, &node, "before", port, ret);
+		between_add_things(w, &node, "before", port, ret);
 	} else if (!fact_has(&s->fact, "on")) {
-		walk_add_bridge(w, s->node, port, ret);
-		walk_add_things(w, s, "out", port, ret);
+		between_add_bridge(w, s->node, port, ret);
+		between_add_things(w, s, "out", port, ret);
 	}
 	return WALK_TEXT(w, "%s is last seen as it leaves through %s", what, s->link);
 }
@@ -198,12 +198,19 @@ static const char *look_behind(struct walk *w, const struct sighting *s, const c
  * on. */
 static bool blame_nobody(struct walk *w, struct walk *node, const char *pod, bool lost)
 {
-	const char *port = walk_port_of(w, node, pod);
+	const char *port = between_port_of(w, node, pod);
 	const char *seen = WALK_TEXT(w, "nobody answers for %s on %s %s", pod, node->bridge,
 				     walk_where(w, node, "node"));
 	struct things found = {0};
 
-	walk_add_bridge(w, node, port, &found);
+	if (lost && node == w && walk_answers(w, "probe/beside"))
+		return walk_end(
+			w, "address",
+			"# give that machine another address, or the pods another Network",
+			"two networks overlap: no pod has %s, and a machine behind the default "
+			"route answers for it. But the route of this node's subnet %s leads to %s",
+			pod, w->subnet, w->bridge);
+	between_add_bridge(w, node, port, &found);
 	if (!found.said[0])
 		return port || !lost ||
 		       walk_blame(w, "neighbour", walk_find_pod(w, pod), seen,
@@ -226,7 +233,7 @@ static bool blame(struct walk *w, const struct sighting *s, const char *pod, boo
 	walk_word(&s->fact, "for", about);
 	if (step_of(s) == ASKS_NODE && w->to_place == PLACE_POD && strcmp(about, w->to) == 0)
 		return !blame_nobody(w, w, about, true);
-	seen = look_behind(w, s, walk_port_of(w, s->node, pod), &found);
+	seen = look_behind(w, s, between_port_of(w, s->node, pod), &found);
 	seen = asks ? WALK_TEXT(w, "the pod %s asks for %s by %s, and gets no answer: %s", pod,
 				about, by, seen)
 		    : WALK_TEXT(w, "the pod %s does not answer %s: %s", pod, by, seen);
@@ -242,7 +249,7 @@ static bool blame(struct walk *w, const struct sighting *s, const char *pod, boo
 					      "ip address show dev %s",
 					      walk_shell(w, s->link))),
 			 "%s", seen);
-	else if (asks || step_of(s) > ASKS_TO_PORT || walk_port_of(w, s->node, pod))
+	else if (asks || step_of(s) > ASKS_TO_PORT || between_port_of(w, s->node, pod))
 		walk_blame(w, "neighbour", "", seen, "what drops it there");
 	else
 		return false; /* there may be no such pod */
@@ -277,7 +284,7 @@ bool walk_unanswered(struct walk *w)
 		return true;
 	walk_word(&s->fact, "from", from);
 	walk_word(&s->fact, "to", to);
-	walk_find_things(w, &others);
+	between_find_things(w, &others);
 	if (!walk_is_on(s, "node"))
 		return !(walk_is_at(s, "postrouting-end") &&
 			 follow_pod(s->node, from, !others.said[0], &last) &&

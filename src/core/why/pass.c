@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "core/doctor/chain.h"
-#include "core/why/walk.h"
+#include "core/why/between.h"
 #include "model/hostport.h"
 
 /* ---- a rule, and what to do about it ---- */
@@ -92,17 +92,52 @@ static bool is_of_policy(const struct rule *r)
 	       text_begins(r->in.chain, "cali-fw-") || strstr(r->in.table, "network-policies");
 }
 
+/* kube-proxy writes its chains anew, and means what they do. Its rules by their chain or comment:
+ * pkg/proxy/iptables and pkg/proxy/nftables. */
+static const struct meaning {
+	const char *words, *text, *remedy;
+} meanings[] = {
+	{"has\\x20no\\x20local\\x20endpoints",
+	 "The Service's traffic policy is Local, and that node has no endpoint",
+	 "# ask a node that runs one of its pods,\n"
+	 "# or set externalTrafficPolicy and internalTrafficPolicy to Cluster"},
+	{" chain KUBE-PROXY-FIREWALL \n chain firewall-",
+	 "The Service's loadBalancerSourceRanges do not have the sender's address",
+	 "# add the sender's network to loadBalancerSourceRanges, or ask the cluster IP"},
+	{" chain KUBE-FORWARD ",
+	 "kube-proxy drops what conntrack finds invalid, such as an answer to a packet that it "
+	 "has not seen so",
+	 "# make both directions take one way, as by masquerading"},
+	{" chain KUBE-FIREWALL ",
+	 "It is kubelet's rule against packets for 127.0.0.0/8, and those with its drop mark",
+	 "# look for a rule that translates to 127.0.0.1, or sets the mark 0x8000"},
+	{" chain cluster-ips-check ", "No Service has this address with this port",
+	 "kubectl get services -A"},
+};
+
+static const struct meaning *meaning_of(const struct rule *r)
+{
+	for (const struct meaning *m = meanings; m < meanings + ARRAY_SIZE(meanings); m++) {
+		for (const char *at = m->words; *at; at += *at == '\n') {
+			const size_t n = strcspn(at, "\n");
+
+			if (text_begins(r->fact->value, "drops") &&
+			    strstr(r->fact->value, FACT_NAME("%.*s", (int)n, at)))
+				return m;
+			at += n;
+		}
+	}
+	return NULL;
+}
+
 static const char *remedy_of(struct walk *w, const struct rule *r)
 {
 	const char *pass = let_pass(w, r), *remedy = show(w, r);
 
 	if (is_of_policy(r))
 		return "# the chain is that of a NetworkPolicy:\nkubectl get networkpolicies -A";
-	/* kube-proxy writes its chains anew, and means what they do. */
-	if (strstr(r->fact->value, "has\\x20no\\x20local\\x20endpoints"))
-		return "# the Service's traffic policy is Local. Ask a node that runs one of "
-		       "its pods,\n"
-		       "# or set externalTrafficPolicy and internalTrafficPolicy to Cluster";
+	if (meaning_of(r))
+		return meaning_of(r)->remedy;
 	if (pass[0] && !text_begins(r->in.chain, "KUBE-") && strcmp(r->in.table, "kube-proxy") != 0)
 		remedy = WALK_TEXT(w,
 				   "%s\n# unless it is meant for these packets, let them pass:\n%s",
@@ -147,7 +182,8 @@ static bool counts(const struct walk *w, const struct rule *r, bool lost)
 {
 	const struct sighting *s = &w->last;
 
-	if (fact_number(r->fact, "probe") || text_begins(r->fact->name, "met/reaction/"))
+	if (fact_number(r->fact, "probe") || text_begins(r->fact->name, "met/reaction/") ||
+	    text_begins(r->fact->name, "met/neighbour/"))
 		return false;
 	if (!fact_has(r->fact, "counted"))
 		return r->wrapped || walk_is_followed(w, r->fact);
@@ -202,6 +238,10 @@ static bool blame_own(struct walk *w, const struct rule *r, const char *packets)
 			"Loden drops %s %s: while NetworkPolicies exist, a pod may use only its "
 			"own address",
 			packets, where);
+	if (text_ends(r->in.table, "_policy") && !r->back)
+		w->ret->judged =
+			(struct why_packet){fact_ip(r->fact, "from"), fact_ip(r->fact, "to"),
+					    (uint16_t)fact_number(r->fact, "port")};
 	if (text_ends(r->in.table, "_policy"))
 		return walk_end(
 			w, "policy", "", "NetworkPolicies drop %s %s, as %s", packets, where,
@@ -217,6 +257,23 @@ static bool blame_own(struct walk *w, const struct rule *r, const char *packets)
 			where, packets, from);
 }
 
+/* Some machine beyond this node has translated the packets, and their answers have not passed
+ * it. */
+static const char *other_source(struct walk *w, const struct rule *r)
+{
+	char from[WALK_WORD_SIZE];
+
+	walk_word(r->fact, "from", from);
+	if (!r->back || r->wrapped || r->node != w || !from[0] || strcmp(from, w->to) == 0 ||
+	    (w->diverted.node == w))
+		return "";
+	return WALK_TEXT(
+		w,
+		". They come straight from %s: NAT beyond this node has sent the packets there, "
+		"and the way back does not pass it",
+		from);
+}
+
 static bool blame_rule(struct walk *w, const struct rule *r)
 {
 	const char *packets = walk_packets(w, r->back, r->wrapped);
@@ -225,7 +282,9 @@ static bool blame_rule(struct walk *w, const struct rule *r)
 	    (text_ends(r->in.table, "_seal") || text_ends(r->in.table, "_policy") ||
 	     (text_ends(r->in.table, "_peers") && r->wrapped)))
 		return blame_own(w, r, packets);
-	walk_end(w, "firewall", remedy_of(w, r), "%s", drops(w, r, packets));
+	walk_end(w, "firewall", remedy_of(w, r), "%s%s%s%s", drops(w, r, packets),
+		 meaning_of(r) ? ". " : "", meaning_of(r) ? meaning_of(r)->text : "",
+		 other_source(w, r));
 	/* Doctor knows UFW, firewalld, and the files that bring a policy back. */
 	if (r->node == w && strcmp(r->place, "node") == 0 && !w->later &&
 	    (!fact_has(r->fact, "selective") || text_begins(r->in.chain, "ufw")) &&
@@ -322,6 +381,40 @@ bool walk_reaction_dropped(struct walk *w)
 	return true;
 }
 
+/* Packets wait behind the firewall for their next hop. A pod does not even send its own. */
+bool walk_discovery(struct walk *w)
+{
+	char from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
+	struct fact f;
+
+	if (walk_has_loss(w)
+		    ? w->reset || w->later ||
+			      !(walk_is_at(&w->last, "postrouting-end") || walk_is_handed_over(w))
+		    : walk_takes_way(w) &&
+			      (!walk_is(w, "probe/from", "link") || walk_pod_reacts(w)))
+		return true;
+	for (struct walk *node = w; node; node = node->far) {
+		struct rule r;
+
+		if ((walk_has_loss(w) ? w->last.node : w) != node ||
+		    !facts_next(&(const char *){node->facts}, "met/neighbour/", &f))
+			continue;
+		r = rule_of(node, &f);
+		walk_word(&f, "from", from);
+		walk_word(&f, "to", to);
+		return walk_end(
+			w, "neighbour",
+			walk_there(w, node, r.place,
+				   WALK_TEXT(w, "# let the types 135 and 136 of ICMPv6 pass\n%s",
+					     show(w, &r))),
+			"%s",
+			drops(w, &r,
+			      WALK_TEXT(w, "the packets of neighbour discovery from %s to %s", from,
+					to)));
+	}
+	return true;
+}
+
 bool walk_large_dropped(struct walk *w, unsigned size_bytes)
 {
 	struct fact f;
@@ -382,7 +475,7 @@ const char *walk_predict(struct walk *w, bool *ret_sure, const char **ret_remedy
 bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
 		const char *open)
 {
-	const char *xdp = walk_has_left(w) ? walk_before_links(w, w) : "", *rule;
+	const char *xdp = walk_has_left(w) ? between_before_links(w, w) : "", *rule;
 	bool sure = false;
 
 	rule = walk_has_loss(w) && !w->reset ? walk_predict(w, &sure, &remedy) : NULL;

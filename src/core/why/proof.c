@@ -4,7 +4,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "core/why/walk.h"
+#include "core/why/between.h"
 
 static bool add_answer(struct walk *w, const char *what, const char *who, const struct fact *f)
 {
@@ -71,6 +71,19 @@ static bool meets_two(struct walk *w, const struct fact *arp)
 			second);
 }
 
+/* The other node's own address on its way to this one, if it publishes another; else NULL. */
+static const char *real_address(struct walk *w)
+{
+	char src[WALK_WORD_SIZE];
+	struct fact f;
+
+	if (!w->far)
+		return NULL;
+	walk_fact(w->far, w->far->overlay[0] ? "route/node" : "route/own", &f);
+	walk_word(&f, "src", src);
+	return src[0] && strcmp(src, w->node) != 0 ? arena_strdup(w->a, src) : NULL;
+}
+
 bool walk_next_hop(struct walk *w)
 {
 	char mac[WALK_WORD_SIZE], next[WALK_WORD_SIZE];
@@ -96,6 +109,15 @@ bool walk_next_hop(struct walk *w)
 			w->node, next, under(w, "dev"));
 	if (!walk_detour(w))
 		return false;
+	if (strcmp(mac, "silent") == 0 && real_address(w))
+		return walk_end(
+			w, "underlay",
+			"# correct its annotation public-ip-overwrite, or --public-ip, and "
+			"restart that agent:\n"
+			"kubectl get nodes -o yaml | grep public-ip",
+			"node %s publishes the address %s, for which nobody answers on %s. Its "
+			"own address is %s",
+			w->node, w->node, under(w, "dev"), real_address(w));
 	if (strcmp(mac, "silent") == 0 && w->far)
 		return walk_blame(
 			w, "underlay",
@@ -172,7 +194,7 @@ static const char *publish_other(struct walk *w)
 static bool blame_network(struct walk *w)
 {
 	const struct sighting *s = &w->last;
-	const char *xdp = walk_before_links(w, s->back ? w : w->far), *how = "";
+	const char *xdp = between_before_links(w, s->back ? w : w->far), *how = "";
 	const char *remedy = open_way(w);
 
 	if (w->n_lost < w->n_sent)
@@ -184,7 +206,9 @@ static bool blame_network(struct walk *w)
 		how = w->later ? "" : ". Pings pass",
 		remedy = "# look for a device that filters what is inside";
 	else if (!walk_answers(w, "probe/node") && !walk_meets_kubelet(w) && !s->back && !xdp[0])
-		how = WALK_TEXT(w, ". Its published address %s answers nothing at all", w->node),
+		how = WALK_TEXT(w, ". Its published address %s answers nothing at all%s%s", w->node,
+				real_address(w) ? ", and it sends from " : "",
+				real_address(w) ? real_address(w) : ""),
 		remedy = publish_other(w);
 	else if (walk_answers(w, "probe/node"))
 		how = WALK_TEXT(w, ". Pings between the nodes pass, so %s drops %s",

@@ -208,7 +208,9 @@ bool walk_links(struct walk *w)
 	char link[WALK_WORD_SIZE];
 	struct fact f;
 
-	if (w->from_place != PLACE_NODE && w->to_place != PLACE_NODE && !check_forwarding(w))
+	/* Two pods of one node need only the bridge. */
+	if (w->from_place != PLACE_NODE && w->to_place != PLACE_NODE && w->to_place != PLACE_POD &&
+	    !check_forwarding(w))
 		return false;
 	if (w->from_place == PLACE_POD && walk_fact(w, "route/from", &f)) {
 		walk_word(&f, "dev", link);
@@ -288,7 +290,7 @@ static bool blame_rule(struct walk *w, const struct fact *rule)
 }
 
 /* What the kernel answers if the route has such a type. */
-static const char *refusing_type(const struct fact *f)
+const char *walk_refusing_type(const struct fact *f)
 {
 	switch (fact_number(f, "error")) {
 	case EINVAL:
@@ -309,15 +311,42 @@ static bool refused_by_type(struct walk *w, const char *type, const char *to)
 			"a route of the type \"%s\" drops all packets to %s", type, to);
 }
 
+/* net/ipv6/ndisc.c, ndisc_router_discovery(): a router takes advertisements only with the value
+ * 2. */
+static bool has_no_default(struct walk *w)
+{
+	const bool v6 = strchr(w->to, ':');
+	char uplink[WALK_WORD_SIZE];
+	struct fact net;
+
+	facts_next(&(const char *){w->facts}, "network/", &net);
+	walk_word(&net, "uplink", uplink);
+	if (v6 && walk_is(w, FACT_NAME("/proc/sys/net/ipv6/conf/%s/accept_ra", uplink), "1") &&
+	    walk_is(w, "/proc/sys/net/ipv6/conf/all/forwarding", "1"))
+		return walk_add(
+			w, HOP_ENDS, "route",
+			WALK_TEXT(w,
+				  "# if a router advertises the default route:\n"
+				  "sysctl -w net/ipv6/conf/%s/accept_ra=2",
+				  walk_shell(w, uplink)),
+			"there is no route to %s: this node has no default route of IPv6, and "
+			"ignores routers' advertisements, because forwarding is on and accept_ra "
+			"of %s is 1",
+			w->to, uplink);
+	return walk_add(w, HOP_ENDS, "route", v6 ? "ip -6 route" : "ip route",
+			"there is no route to %s: this node has no default route of IPv%d", w->to,
+			v6 ? 6 : 4);
+}
+
 static bool has_no_route(struct walk *w, const struct fact *f)
 {
 	static const char *const refusals[] = {"unreachable", "prohibit", "blackhole"};
-	const char *type = refusing_type(f);
+	const char *type = walk_refusing_type(f);
 	char link[WALK_WORD_SIZE];
 	struct fact rule, from;
 
 	for (size_t i = 0; i < ARRAY_SIZE(refusals); i++) {
-		if (find_rule(w, refusals[i], NULL, &rule))
+		if (find_rule(w, refusals[i], NULL, &rule) && !fact_has(&rule, "more"))
 			return blame_rule(w, &rule);
 	}
 	if (fact_number(f, "error") == EXDEV && walk_fact(w, "route/from", &from)) {
@@ -351,6 +380,8 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 			"this node has no route to %s, not even a default route. So its programs "
 			"fail before kube-proxy's rules see the packet",
 			w->to);
+	if (w->to_place == PLACE_ELSEWHERE)
+		return has_no_default(w);
 	return walk_add(w, HOP_ENDS, "route", walk_ask_agent(w), "there is no route to %s",
 			w->subnet[0] ? w->subnet : w->to);
 }
@@ -389,8 +420,8 @@ bool walk_route(struct walk *w)
 	char dst[WALK_WORD_SIZE];
 	struct fact f;
 
-	if (walk_fact(w, "route/from", &f) && refusing_type(&f))
-		return refused_by_type(w, refusing_type(&f), w->from);
+	if (walk_fact(w, "route/from", &f) && walk_refusing_type(&f))
+		return refused_by_type(w, walk_refusing_type(&f), w->from);
 	if (!walk_fact(w, "route/to", &f))
 		return walk_add(w, HOP_UNKNOWN, "route", "", "the kernel was not asked");
 	if (fact_has(&f, "none"))
@@ -440,7 +471,7 @@ bool walk_detour(struct walk *w)
 	if (fact_has(&f, "none"))
 		return walk_end(w, "route", WALK_TEXT(w, "ip route get %s", w->node),
 				"there is no route to node %s (%s)", w->node,
-				refusing_type(&f) ? refusing_type(&f) : "none");
+				walk_refusing_type(&f) ? walk_refusing_type(&f) : "none");
 	if (!dev[0] || !uplink[0] || strcmp(dev, uplink) == 0)
 		return true;
 	if (strcmp(table, TABLE_MAIN) == 0 || !find_rule(w, "table", table, &rule))

@@ -310,7 +310,7 @@ static void no_ready_pod(struct service *s, size_t n, const struct fact *first)
 			   s->thing->space, name),
 		 "none: the selector finds %zu pod%s, but none is ready. %s is %.*s%s%s", n,
 		 n == 1 ? "" : "s", name, (int)strcspn(first->value, " "), first->value,
-		 *why ? ", " : "", *why ? why : ", and its readiness probe fails");
+		 *why ? ", " : "", *why ? why : ", and not Ready");
 }
 
 static void no_endpoints(struct service *s)
@@ -370,8 +370,8 @@ static void no_endpoints(struct service *s)
 		walk_add(&s->w, HOP_ENDS, "endpoints",
 			 "kubectl -n kube-system get pods -o wide "
 			 "-l component=kube-controller-manager",
-			 "none, although pods are ready (%zu): kube-controller-manager does not "
-			 "write them",
+			 "none, although pods are ready (%zu). Not known: why "
+			 "kube-controller-manager does not write them",
 			 n_ready);
 }
 

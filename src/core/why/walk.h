@@ -24,8 +24,10 @@ enum place {
 
 #define WALK_PROBE_FULL 1 /* the number of the probe in full size */
 
-#define WALK_HOOKS  "prerouting\ninput\nforward\noutput\npostrouting"
-#define WALK_LISTEN "# which ports are open? In the pod, or on the node:\nss -ltun"
+#define WALK_HOOKS   "prerouting\ninput\nforward\noutput\npostrouting"
+#define WALK_ROUTING "prerouting-end\nin"
+#define WALK_ROUTES  "ip route show table all"
+#define WALK_LISTEN  "# which ports are open? In the pod, or on the node:\nss -ltun"
 #define WALK_WHO_REFUSES \
 	"whether no program listens there on this address, or a rule there rejects them"
 
@@ -183,6 +185,8 @@ bool walk_neighbour(struct walk *w);
 bool walk_fdb(struct walk *w);
 bool walk_handshake(struct walk *w);
 bool walk_back(struct walk *w);
+/* Of the route that has refused a packet: "blackhole"; NULL = there is none. */
+const char *walk_refusing_type(const struct fact *route);
 /* A sentence about a rule that asks for more than addresses; "" = there is none. */
 const char *walk_picky_rule(struct walk *w);
 /* The same about one that chooses another table for these addresses. It sets the remedy. */
@@ -191,28 +195,11 @@ const char *walk_rule_for(struct walk *w, const char *from, const char *to,
 /* False: a rule or a route takes the packets for the other node off the uplink. */
 bool walk_detour(struct walk *w);
 
-/* between.c */
-struct things {
-	char said[600], remedy[600];
-	char reason[200]; /* that the kernel gives */
-	bool proven;	  /* the first of them is the cause */
-};
-
-/* Those on one side of a link in the place of `s`; NULL = of any link. */
-void walk_add_things(struct walk *w, const struct sighting *s, const char *side, const char *link,
-		     struct things *ret);
-void walk_add_bridge(struct walk *w, struct walk *node, const char *port, struct things *ret);
-/* The link of a node that leads to the pod with this address; NULL = not known. */
-const char *walk_port_of(struct walk *w, struct walk *node, const char *address);
-/* One of the sender's control group, which our packets do not meet; NULL = none. */
-const char *walk_unmet_program(struct walk *w);
-/* Those behind the last sighting. */
-void walk_find_things(struct walk *w, struct things *ret);
-/* What gets packets before that node can see them; "" = nothing. */
-const char *walk_before_links(struct walk *w, struct walk *node);
+/* causes.c, between.c: between.h */
 
 /* pass.c */
 bool walk_rules(struct walk *w);
+bool walk_discovery(struct walk *w);
 /* The rule that has kept the packets from conntrack; NULL = none. */
 const char *walk_untracked(struct walk *w, const char **ret_remedy);
 /* True: it has ended the way. */
@@ -224,6 +211,11 @@ const char *walk_predict(struct walk *w, bool *ret_sure, const char **ret_remedy
 bool walk_blame(struct walk *w, const char *what, const char *remedy, const char *seen,
 		const char *open);
 bool walk_inbound(struct walk *w);
+
+/* inside.c */
+bool walk_pod_routes(struct walk *w);
+/* Why no socket has taken the packets where they were delivered; NULL = not known. */
+const char *walk_listeners(struct walk *w, bool *ret_has_port);
 
 /* neighbours.c */
 bool walk_owners(struct walk *w);

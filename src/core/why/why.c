@@ -41,13 +41,27 @@ static const char *far_facts(const char *facts, struct arena *a)
 	return t.len ? t.buf : NULL;
 }
 
+/* A pod's packets get another source only after its own node has judged them. */
+static struct why_packet behind_nat(const struct walk *w)
+{
+	struct why_packet p = {.port = (uint16_t)(w->diverted.node
+							  ? fact_number(&w->diverted.fact, "port")
+							  : walk_port(w))};
+
+	ip_parse(w->source[0] && w->from_place == PLACE_NODE ? w->source : w->from, &p.from);
+	ip_parse(w->to, &p.to);
+	p.to = w->diverted.node ? w->ret->nat : p.to;
+	return p;
+}
+
 void why(const char *facts, struct arena *a, struct why *ret)
 {
 	static hop_fn *const packets[] = {
-		walk_owners,  walk_sender, walk_seen,	    walk_rules, walk_pattern,
-		walk_compare, walk_far,	   walk_unanswered, walk_lost,	walk_underlay,
-		walk_overlay, walk_mtu,	   walk_size,	    walk_tls,	walk_inbound,
-		walk_arrival, NULL};
+		walk_owners,	walk_sender,	 walk_seen, walk_rules,
+		walk_pattern,	walk_compare,	 walk_far,  walk_pod_routes,
+		walk_discovery, walk_unanswered, walk_lost, walk_underlay,
+		walk_overlay,	walk_mtu,	 walk_size, walk_tls,
+		walk_inbound,	walk_arrival,	 NULL};
 	struct walk w = {.facts = facts, .a = a, .ret = ret};
 	struct walk far = {.facts = far_facts(facts, a), .a = a, .ret = arena_new(a, struct why)};
 
@@ -61,6 +75,8 @@ void why(const char *facts, struct arena *a, struct why *ret)
 	if (pass_all(&w, tables) && pass_all(&w, packets) && (walk_arrived(&w) || w.reached))
 		ret->result = HOP_OK;
 	ret->nat = fact_ip(&w.diverted.fact, "to");
+	if (!ip_is_set(&ret->judged.to))
+		ret->judged = behind_nat(&w);
 	ret->beyond = ret->result != HOP_OK && walk_has_left(&w);
 }
 

@@ -10,7 +10,7 @@
  *	way/service yes			`to` is the address of a Service
  *	way/turned port 8080		the question was about the other direction
  *	holder/…, network/…, saved	os/doctor/pod_network.h
- *	pod/from, pod/to mtu 1450	of their links, as the pods have them
+ *	pod/from, pod/to mtu 1450 link eth0	of their links, as the pods have them
  *	route/…, neighbour/…, fdb/…	os/why/tables.h
  *	probe/…, connect/to		os/why/probe.h
  *	seen/…, met/…, between/…	os/why/watch.h
@@ -55,8 +55,14 @@ struct why {
 	const char *caveat;	/* the packets could not take the sender's way; else NULL */
 	const char *blind;	/* what was not seen of the sender; else NULL */
 	struct ip nat;		/* where NAT has sent the packets; unset = nowhere else */
-	bool nat_is_foreign;	/* by a rule that is not kube-proxy's */
-	bool beyond;		/* they were last seen as they left a node */
+
+	struct why_packet { /* as NetworkPolicies see it, behind NAT */
+		struct ip from, to;
+		uint16_t port;
+	} judged;
+
+	bool nat_is_foreign; /* by a rule that is not kube-proxy's */
+	bool beyond;	     /* they were last seen as they left a node */
 };
 
 /* The texts are in `a`. */

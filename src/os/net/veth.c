@@ -22,8 +22,10 @@ int veth_add(struct nlsock *s, const struct nl_pod_veth *v, uint32_t end_mtu_byt
 	r = nlsock_link(s, &b, &port);
 	if (r < 0)
 		return r;
-	nl_port_mute(&b, port.ifindex, nlsock_seq(s));
-	r = nlsock_link(s, &b, NULL);
+	if (port.master) {
+		nl_port_mute(&b, port.ifindex, nlsock_seq(s));
+		r = nlsock_link(s, &b, NULL);
+	}
 	if (r < 0)
 		return r;
 	nl_link_begin(&b, RTM_NEWLINK, 0, port.peer, IFF_UP | IFF_NOARP, nlsock_seq(s));

@@ -6,10 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "os/clock.h"
 #include "os/file.h"
 #include "os/why/impl.h"
 #include "wire/nl/ct.h"
 
+#define QUEUES_MS     1000
 #define COUNTERS_SIZE (8u << 10)
 #define DEPTH_MAX     16 /* of jumps */
 
@@ -19,8 +21,14 @@ static const struct file {
 	const char *path, *names;
 	int base;
 } files[] = {
-	{"/proc/net/snmp", "InHdrErrors\nInCsumErrors\nRcvbufErrors\nOutNoRoutes", 10},
-	{"/proc/net/netstat", "IPReversePathFilter\nListenOverflows\nInNoRoutes", 10},
+	{"/proc/net/snmp",
+	 "InHdrErrors\nInAddrErrors\nOutNoRoutes\nFragFails\nReasmFails\nInCsumErrors\n"
+	 "RcvbufErrors\nMemErrors\nNoPorts",
+	 10},
+	{"/proc/net/netstat",
+	 "IPReversePathFilter\nInNoRoutes\nInTruncatedPkts\nListenOverflows\nTCPReqQFullDrop\n"
+	 "TCPBacklogDrop\nTCPMinTTLDrop\nTCPMD5NotFound\nPFMemallocDrop",
+	 10},
 	{"/proc/net/stat/nf_conntrack", "drop\ninsert_failed", 16},
 	{"/proc/net/stat/arp_cache", "table_fulls", 16},
 	{"/proc/net/stat/ndisc_cache", "table_fulls", 16},
@@ -66,6 +74,20 @@ bool counters_has_queue(void)
 	return file_read(QUEUES, text, sizeof(text), NULL) >= 0 && text[0];
 }
 
+void counters_await_queues(void)
+{
+	const uint64_t end_ms = clock_ms() + QUEUES_MS;
+	bool waits = true;
+	char text[4096];
+
+	while (waits && clock_ms() < end_ms && file_read(QUEUES, text, sizeof(text), NULL) >= 0) {
+		waits = false;
+		for (const char *line = text; *line; line = next_line(line))
+			waits |= text_number(next_word(next_word(line + strspn(line, " ")))) > 0;
+		poll(NULL, 0, waits);
+	}
+}
+
 static void add_queue(const struct place *p, const char *line, struct text *all)
 {
 	uint64_t n[8];
@@ -76,6 +98,20 @@ static void add_queue(const struct place *p, const char *line, struct text *all)
 	text_add(all, "counted/%s/queued/%" PRIu64 " %" PRIu64 "\n", p->name, n[0], n[5] + n[7]);
 	text_add(all, "counted/%s/kept/%" PRIu64 " %" PRIu64 "\n", p->name, n[0],
 		 n[2] + n[5] + n[6]);
+}
+
+/* A name and a number on each line. */
+static const char *const lists[] = {"/proc/net/xfrm_stat", "/proc/net/snmp6"};
+
+static void add_list(const struct place *p, const char *text, struct text *all)
+{
+	for (const char *line = text; *line; line = next_line(line)) {
+		const size_t n = strcspn(line, " \t\n");
+
+		if (!text_begins(line, "Icmp6") || text_begins(line, "Icmp6InCsum"))
+			text_add(all, "counted/%s/%.*s %" PRIu64 "\n", p->name, (int)n, line,
+				 text_number(line + n + strspn(line + n, " \t")));
+	}
 }
 
 static const char *read_counters(struct place *p)
@@ -93,11 +129,10 @@ static const char *read_counters(struct place *p)
 				 column(text, name, n, f->base));
 		}
 	}
-	if (file_read("/proc/net/xfrm_stat", text, sizeof(text), NULL) < 0)
-		text[0] = '\0';
-	for (const char *line = text; *line; line = next_line(line))
-		text_add(&all, "counted/%s/%.*s %" PRIu64 "\n", p->name, (int)strcspn(line, " \t"),
-			 line, text_number(line + strcspn(line, "0123456789")));
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+		if (file_read(lists[i], text, sizeof(text), NULL) >= 0)
+			add_list(p, text, &all);
+	}
 	if (file_read(QUEUES, text, sizeof(text), NULL) < 0)
 		text[0] = '\0';
 	for (const char *line = text; *line; line = next_line(line))

@@ -102,6 +102,8 @@ const char *marks_describe(struct place *p, const struct trace *t, struct text *
 /* counters.c: iptables-legacy, the kernel's counters of losses, conntrack */
 /* Does a program take packets from a netfilter queue? */
 bool counters_has_queue(void);
+/* Until no packet waits in one, for a second at most. */
+void counters_await_queues(void);
 void counters_begin(struct place *p);
 void counters_add_flows(struct place *p, struct text *facts);
 void counters_end(struct place *p, struct text *facts);
@@ -126,6 +128,9 @@ void reasons_end(struct reasons *r, bool all, struct text *facts);
 /* programs.c */
 void programs_of_link(const struct place *p, const struct nl_link *l, struct text *facts);
 void programs_of_cgroups(const struct place *p, struct text *facts);
+
+/* inside.c */
+void inside_read(struct place *p, struct text *facts);
 
 /* between.c */
 void between_read(struct place *p, struct text *facts);

@@ -97,7 +97,7 @@ static void mark_earlier(struct place *p, struct trace_table *t)
 void marks_begin(struct place *p)
 {
 	struct watch *w = p->watch;
-	struct packet_sign signs[PACKET_SIGNS_MAX];
+	struct packet_sign signs[PACKET_SIGNS_MAX + PACKET_NEIGHBOUR_SIGNS];
 	struct trace_table t = {
 		.table = {FW_INET},
 		.owned = true,
@@ -106,6 +106,7 @@ void marks_begin(struct place *p)
 		.n_signs = packet_signs(&w->ask.way, !ip_is_v4(&w->ask.way.to), true, signs),
 	};
 
+	t.n_signs += packet_neighbour_signs(&w->ask.way, signs + t.n_signs);
 	text_copy(t.table.name, sizeof(t.table.name), w->table);
 	p->marked = nlsock_open(&p->nft, NETLINK_NETFILTER, w->rx, NULL);
 	/* When a base chain goes, the kernel drops all packets that wait in a queue of the
@@ -136,6 +137,13 @@ static struct traced *find(struct place *p, uint32_t id)
 	return NULL;
 }
 
+/* The trace ends before the address in question. */
+static bool is_discovery(const struct trace *t)
+{
+	return t->n_head > 40 && t->head[0] >> 4 == 6 && t->head[6] == IPPROTO_ICMPV6 &&
+	       (t->head[40] == 135 || t->head[40] == 136);
+}
+
 /* Of a wrapped packet the trace has only the outer headers. But our rule has matched it. */
 static struct traced *recognise(struct place *p, const struct trace *t, bool own, int hook)
 {
@@ -145,7 +153,10 @@ static struct traced *recognise(struct place *p, const struct trace *t, bool own
 
 	if (!t->n_head)
 		return known;
-	if (!packet_read(&ask->way, t->head, t->n_head, &packet)) {
+	if (is_discovery(t)) {
+		packet = (struct packet){PACKET_NEIGHBOUR, .from = ip_from_bytes(t->head + 8, 16),
+					 .to = ip_from_bytes(t->head + 24, 16)};
+	} else if (!packet_read(&ask->way, t->head, t->n_head, &packet)) {
 		if (packet.protocol != ask->way.wrap.protocol ||
 		    (!(own && t->handle) && !(known && known->packet.wrapped)))
 			return NULL;
@@ -218,9 +229,10 @@ static void count_rule(struct place *p, const struct trace *t, const struct trac
 		text_add(&out, " handle %" PRIu64, t->handle);
 	tally = watch_count(p,
 			    FACT_NAME("met/%s/%s/%s/%s",
-				      watch_is_reaction(p, packet) ? "reaction"
-				      : watch_is_back(packet)	   ? "back"
-								   : "there",
+				      packet->kind == PACKET_NEIGHBOUR ? "neighbour"
+				      : watch_is_reaction(p, packet)   ? "reaction"
+				      : watch_is_back(packet)	       ? "back"
+								       : "there",
 				      fw_family_names[t->family], FACT_PART(t->table),
 				      FACT_PART(known->base)),
 			    words, packet, !packet->wrapped);
@@ -239,11 +251,16 @@ static int on_trace(void *arg, const struct nl_msg *m)
 		return 0;
 	own = strcmp(t.table, p->watch->table) == 0;
 	known = recognise(p, &t, own, own ? hook_of(&t) : -1);
-	if (!known || (known->packet.kind > PACKET_RESET && !watch_is_reaction(p, &known->packet)))
+	if (!known ||
+	    (known->packet.kind > PACKET_RESET && known->packet.kind != PACKET_NEIGHBOUR &&
+	     !watch_is_reaction(p, &known->packet)))
 		return 0;
 	if (!known->base[0])
 		text_copy(known->base, sizeof(known->base), t.chain);
-	if (watch_is_reaction(p, &known->packet)) {
+	if (known->packet.kind == PACKET_NEIGHBOUR) {
+		if (t.verdict == TRACE_DROPS)
+			count_rule(p, &t, known);
+	} else if (watch_is_reaction(p, &known->packet)) {
 		if (t.family >= FW_BRIDGE && t.verdict == TRACE_DROPS)
 			count_rule(p, &t, known);
 	} else if (own && hook_of(&t) >= 0) {

@@ -18,11 +18,13 @@
 #include "os/netns.h"
 #include "wire/nft/msg.h"
 #include "wire/nft/put.h"
+#include "wire/nl/shaper.h"
 
-#define TABLE	  "loden_why_"
-#define DIGITS	  7
-#define UP_MS	  500
-#define FOUND_MAX 32
+#define TABLE		"loden_why_"
+#define DIGITS		7
+#define UP_MS		500
+#define FOUND_MAX	32
+#define INLET_MTU_BYTES 1000 /* too small for IPv6, so the kernel never sends by it */
 
 /* A bridge takes the lowest address of its ports, so these are high ones. */
 static struct mac mac_of(uint32_t number, uint8_t end)
@@ -191,7 +193,10 @@ void own_table_name(const struct own *o, char ret[FW_NAME_SIZE])
 
 /* ---- the link ---- */
 
-static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t *ret)
+static uint8_t link_rx[NLSOCK_RX_BYTES];
+
+static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t *ret,
+		struct nl_link *ret_port)
 {
 	const uint64_t end_ms = clock_ms() + UP_MS;
 	struct nl_buf b = NL_REQUEST;
@@ -202,28 +207,53 @@ static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t *ret)
 		nl_link_get(&b, 0, v->host_name, nlsock_seq(s));
 		r = clock_ms() < end_ms ? nlsock_link(s, &b, &port) : -ETIMEDOUT;
 	}
+	*ret_port = port;
 	return r;
+}
+
+static int add_pair(struct own *o, struct nlsock *s, uint32_t bridge, uint32_t mtu_bytes,
+		    struct nl_link *ret_port)
+{
+	char names[2][LINK_NAME_SIZE];
+
+	for (int i = 0; i < 2; i++)
+		text_add(&TEXT(names[i]), OWN_LINK "%07x%c", o->number, 'a' + i);
+	return join(s,
+		    &(struct nl_pod_veth){names[0], names[1], mac_of(o->number, 0),
+					  mac_of(o->number, 1), mtu_bytes, bridge, -1},
+		    &o->ifindex, ret_port);
 }
 
 int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
 {
-	static uint8_t rx[NLSOCK_RX_BYTES];
 	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
-	char names[2][LINK_NAME_SIZE];
 	struct nl_buf b = NL_REQUEST;
 	struct nl_link l = {0};
-	int r = nlsock_open(&s, NETLINK_ROUTE, rx, NULL);
+	int r = nlsock_open(&s, NETLINK_ROUTE, link_rx, NULL);
 
 	nl_link_get(&b, bridge, "", nlsock_seq(&s));
 	if (r < 0 || (r = nlsock_link(&s, &b, &l)) < 0)
 		return r;
 	if (l.kind != NL_LINK_BRIDGE)
 		return -EOPNOTSUPP;
-	for (int i = 0; i < 2; i++)
-		text_add(&TEXT(names[i]), OWN_LINK "%07x%c", o->number, 'a' + i);
 	*ret_bridge = l.mac;
-	return join(&s,
-		    &(struct nl_pod_veth){names[0], names[1], mac_of(o->number, 0),
-					  mac_of(o->number, 1), l.mtu_bytes, bridge, -1},
-		    &o->ifindex);
+	return add_pair(o, &s, bridge, l.mtu_bytes, &l);
+}
+
+int own_add_inlet(struct own *o, uint32_t link, bool v6, struct mac *ret_to)
+{
+	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port = {0};
+	int r = nlsock_open(&s, NETLINK_ROUTE, link_rx, NULL);
+
+	if (r < 0 || (r = add_pair(o, &s, 0, INLET_MTU_BYTES, &port)) < 0)
+		return r;
+	*ret_to = port.mac;
+	nl_shaper_add_ingress(&b, port.ifindex, nlsock_seq(&s));
+	r = nlsock_link(&s, &b, NULL);
+	if (r < 0)
+		return r;
+	nl_shaper_hand_over(&b, port.ifindex, link, v6, 0, nlsock_seq(&s));
+	return nlsock_link(&s, &b, NULL);
 }

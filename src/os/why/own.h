@@ -31,6 +31,9 @@ void own_table_name(const struct own *o, char ret[FW_NAME_SIZE]);
 /* Nothing is flooded to it, and it answers nothing. -errno, also if `bridge` is no bridge. */
 int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge);
 
+/* What is sent by it to `ret_to`, `link` seems to receive. */
+int own_add_inlet(struct own *o, uint32_t link, bool v6, struct mac *ret_to);
+
 /* Deletes what runs that have ended have left in this namespace. */
 void own_sweep(void);
 

@@ -66,6 +66,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 		return 0;
 	s->ret->port = l.peer;
 	s->ret->mtu_bytes = l.mtu_bytes;
+	text_copy(s->ret->link, sizeof(s->ret->link), l.name);
 	return 0;
 }
 

@@ -5,11 +5,13 @@
  * nothing there. */
 
 #include "model/facts.h"
+#include "model/link.h"
 
 struct pod {
-	int fd;		    /* its network namespace; -1 = not found */
-	uint32_t port;	    /* the link on this node that leads there; 0 = not known */
-	uint32_t mtu_bytes; /* of its end in the pod */
+	int fd;			   /* its network namespace; -1 = not found */
+	uint32_t port;		   /* the link on this node that leads there; 0 = not known */
+	uint32_t mtu_bytes;	   /* of its end in the pod */
+	char link[LINK_NAME_SIZE]; /* the name of that end */
 };
 
 /* False: this process may not enter namespaces. */

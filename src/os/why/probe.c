@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "os/clock.h"
+#include "os/doctor/route.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
 
@@ -59,6 +60,7 @@ struct run {
 	uint16_t left_ports
 		[PROBE_LATER]; /* the source ports with which the first packets have left */
 	uint32_t bridge;
+	bool outside;	       /* the sender is */
 	struct packet refusal; /* of a wrapped packet */
 };
 
@@ -85,10 +87,15 @@ static void open_raw(const struct run *r, struct flight *f)
 {
 	const bool v6 = !ip_is_v4(&f->packet.to);
 	const int on = 1, whole = IP_PMTUDISC_PROBE;
+	const struct ip far = route_far();
+	const struct nl_route outside = f->probe->beside ? route_to(&far) : (struct nl_route){0};
 	union sockaddr_ip from;
 
 	static_assert(IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "the same for both");
-	f->error = -find_source(f->probe, &f->packet.from);
+	if (f->probe->beside)
+		f->packet.from = outside.src;
+	else
+		f->error = -find_source(f->probe, &f->packet.from);
 	if (f->error)
 		return;
 	f->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
@@ -98,6 +105,8 @@ static void open_raw(const struct run *r, struct flight *f)
 		file_close(&f->fd);
 		return;
 	}
+	if (outside.oif)
+		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
 	watch_filter(f->fd, r->way, v6 ? packet_header_bytes(v6) : 0);
 	if (v6)
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
@@ -109,7 +118,7 @@ static void take_off(struct run *r, const struct probe *p, int pod_fd, struct fl
 {
 	const uint8_t icmp = ip_is_v4(&p->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
 
-	*f = (struct flight){p, .fd = -1, .by_link = p->inside && r->bridge};
+	*f = (struct flight){p, .fd = -1, .by_link = p->inside && (r->bridge || r->outside)};
 	f->packet = (struct packet){.probe = f == &r->pairs.pings ? 0 : (uint8_t)r->n++,
 				    .run = watch_run(r->watch),
 				    .from = r->way->from,
@@ -217,8 +226,8 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 {
 	struct run *r = arg;
 	struct flight *f = &r->flights[p->probe];
-	const bool home =
-		f->by_link && leaves && link->master == r->bridge && ip_eq(&p->to, &r->way->from);
+	const bool door = r->outside || (r->bridge && link->master == r->bridge);
+	const bool home = f->by_link && leaves && door && ip_eq(&p->to, &r->way->from);
 
 	if (p->probe >= r->n)
 		return;
@@ -246,7 +255,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 		if (leaves && !p->probe && !p->wrapped)
 			r->left_ports[p->number] = p->from_port;
 	} else if (p->kind == PACKET_REACTION) {
-		f->n_reactions += !leaves && r->bridge && link->master == r->bridge;
+		f->n_reactions += !leaves && door;
 	} else if (p->probe ? !leaves : home) {
 		answer(f, p);
 	}
@@ -372,7 +381,8 @@ static void fly(struct run *r)
 		}
 		waits |= fly_pairs(r) > 0;
 	}
-	for (uint64_t end_ms = clock_ms() + REACTION_MS; r->bridge && clock_ms() < end_ms;)
+	for (uint64_t end_ms = clock_ms() + REACTION_MS;
+	     r->flights[0].by_link && clock_ms() < end_ms;)
 		watch_wait(r->watch, NULL, 0, REACTION_MS, on_link, r);
 }
 
@@ -433,22 +443,25 @@ static void add_ports(const struct run *r, struct text *facts)
 		facts_add(facts, "probe/card", "yes");
 }
 
-static void join_bridge(struct run *r, const struct probe_sender *sender, struct text *facts)
+static void join_link(struct run *r, const struct probe_sender *sender, struct text *facts)
 {
+	const bool v6 = !ip_is_v4(&r->way->to);
+	struct own *own = watch_own(r->watch);
 	struct mac to;
-	const int code = own_add_link(watch_own(r->watch), sender->bridge, &to);
+	const int code = sender->inlet ? own_add_inlet(own, sender->inlet, v6, &to)
+				       : own_add_link(own, sender->bridge, &to);
 
 	if (code < 0) {
 		facts_unknown(facts, "probe/link", strerror(-code));
 		return;
 	}
+	r->outside = sender->inlet;
 	r->bridge = sender->bridge;
 	r->bridged = mac_is_set(&sender->next);
-	r->link = (struct sockaddr_ll){AF_PACKET,
-				       htons(ip_is_v4(&r->way->to) ? ETH_P_IP : ETH_P_IPV6),
-				       (int)watch_own(r->watch)->ifindex, .sll_halen = ETH_ALEN};
+	r->link = (struct sockaddr_ll){AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
+				       (int)own->ifindex, .sll_halen = ETH_ALEN};
 	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
-	if (r->way->port)
+	if (r->way->port && r->bridge)
 		open_card(r);
 }
 
@@ -472,10 +485,13 @@ bool probe_run(struct watch *w, const struct probe_way *way, const struct probe 
 	assert(n >= 1 && n <= PROBES_MAX);
 	/* Other ports than in the last two minutes, which conntrack may still know. */
 	r.ports = (clock_ms() / 1000 + (sender->other_ports ? 64 : 0)) % 128;
-	if (sender->pod_fd < 0 && sender->bridge)
-		join_bridge(&r, sender, facts);
+	if (sender->pod_fd < 0 && (sender->bridge || sender->inlet))
+		join_link(&r, sender, facts);
+	if (sender->inlet && !r.outside)
+		return false;
 	facts_add(facts, "probe/from", "%s",
 		  sender->pod_fd >= 0 ? "pod"
+		  : r.outside	      ? "outside"
 		  : r.bridge	      ? "link"
 				      : "node");
 	for (size_t i = 0; i < n; i++)

@@ -15,7 +15,7 @@
  * its sender gets it. For the others it is enough that it reaches a link of this node.
  *
  * "probe/from": who has sent what should take the sender's way. That is the "pod", a "link" of our
- * own on its bridge, or this "node". */
+ * own on its bridge, or this "node". For a sender "outside", a link of our own hands them over. */
 
 #include "os/why/watch.h"
 
@@ -24,6 +24,7 @@
 struct probe_sender {
 	int pod_fd;	  /* its network namespace; -1 = it cannot be entered */
 	uint32_t bridge;  /* then: its bridge; 0 = this node sends all */
+	uint32_t inlet;	  /* the sender is outside, and its packets come in by this link; else 0 */
 	struct mac next;  /* of the pod on that bridge that gets the packets; unset = none */
 	bool other_ports; /* than a run at the same time, which may reach the same pod */
 };

@@ -49,42 +49,60 @@ static const char *type_name(uint8_t type)
 
 /* Since Linux 6.13 the kernel says EINVAL for whatever it refuses of a packet that comes in. If it
  * would send a packet of its own there, it was the source that it refused. */
-static int name_refusal(const struct nl_lookup_packet *p, int code)
+static int name_refusal(struct reader *r, const struct nl_lookup_packet *p, int code)
 {
 	struct nl_route plain;
 
 	if (code != -EINVAL || !p->iif)
 		return code;
-	return route_ask(&(struct nl_lookup_packet){.to = p->to}, &plain) < 0 ? code : -EXDEV;
+	return nlsock_route(&r->sock, &(struct nl_lookup_packet){.to = p->to}, &plain) < 0 ? code
+											   : -EXDEV;
+}
+
+static void add_setting(struct reader *r, const char *family, const char *link, const char *name)
+{
+	const char *path = FACT_NAME("/proc/sys/net/%s/conf/%s/%s", family, link, name);
+
+	if (!facts_find(r->facts->buf, path, &(struct fact){0}))
+		collect_file(r->facts, path);
 }
 
 static void add_filters(struct reader *r, uint32_t ifindex)
 {
-	char path[FACT_NAME_SIZE], link[IF_NAMESIZE];
+	char link[IF_NAMESIZE];
 
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/rp_filter",
-		 link_name(ifindex, link));
-	collect_file(r->facts, path);
-	collect_file(r->facts, "/proc/sys/net/ipv4/conf/all/rp_filter");
+	add_setting(r, "ipv4", link_name(ifindex, link), "rp_filter");
+	add_setting(r, "ipv4", "all", "rp_filter");
+}
+
+/* Does the uplink learn routes from routers? */
+static void add_advertisements(struct reader *r)
+{
+	char link[FACT_VALUE_SIZE];
+	struct fact net;
+
+	if (facts_next(&(const char *){r->facts->buf}, "network/", &net) &&
+	    *fact_after(&net, "uplink", link))
+		add_setting(r, "ipv6", link, "accept_ra");
 }
 
 /* Where the kernel would send the packet, and by which route. */
 static struct nl_route add_route(struct reader *r, const char *name, struct nl_lookup_packet p)
 {
-	struct nl_route route, match;
+	struct nl_route route = {0}, match;
 	char value[200] = "", buf[CIDR_STRLEN], link[IF_NAMESIZE];
 	struct text t = TEXT(value);
-	int code = route_ask(&p, &route);
+	int code = nlsock_route(&r->sock, &p, &route);
 
 	if (code < 0) {
-		code = name_refusal(&p, code);
+		code = name_refusal(r, &p, code);
 		facts_add(r->facts, name, "none error %d %s", -code, strerror(-code));
 		if (code == -EXDEV)
 			add_filters(r, p.iif);
 		return route;
 	}
 	p.match = true;
-	if (route_ask(&p, &match) < 0)
+	if (nlsock_route(&r->sock, &p, &match) < 0)
 		match = route;
 	text_add(&t, "%s %s", type_name(route.type),
 		 match.dst.len ? cidr_format(&match.dst, buf) : "default");
@@ -245,16 +263,14 @@ static void add_link_of(struct reader *r, const struct nl_route *route)
 
 static void add_forwarding(struct reader *r, bool v6, const struct nl_route *in)
 {
-	char path[FACT_NAME_SIZE], link[IF_NAMESIZE];
+	char link[IF_NAMESIZE];
 
 	if (v6) {
 		collect_file(r->facts, "/proc/sys/net/ipv6/conf/all/forwarding");
 		collect_file(r->facts, "/proc/sys/net/bridge/bridge-nf-call-ip6tables");
 		return;
 	}
-	snprintf(path, sizeof(path), "/proc/sys/net/ipv4/conf/%s/forwarding",
-		 link_name(in->oif, link));
-	collect_file(r->facts, path);
+	add_setting(r, "ipv4", link_name(in->oif, link), "forwarding");
 	collect_file(r->facts, "/proc/sys/net/ipv4/ip_forward");
 	collect_file(r->facts, "/proc/sys/net/bridge/bridge-nf-call-iptables");
 }
@@ -346,6 +362,7 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 {
 	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from, .mark = ends->mark};
 	struct nl_lookup_packet back = {.to = ends->from, .from = ends->to};
+	char link[IF_NAMESIZE];
 	struct nl_route in, out;
 	struct mac mac;
 
@@ -365,14 +382,32 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 		add_link(r, ends->link);
 	if (ends->link[0] && !out.oif)
 		add_overlay_route(r, ends);
+	if (!out.oif && !ip_is_v4(&ends->to))
+		add_advertisements(r);
 	if (out.type != RTN_UNICAST)
 		return;
+	if (in.type != RTN_LOCAL && ip_is_v4(&ends->to))
+		add_setting(r, "ipv4", link_name(out.oif, link), "forwarding");
 	mac = add_neighbour(r, "neighbour/to", &out, &ends->to);
 	add_link_of(r, &out);
 	if (ends->link[0] && out.oif == if_nametoindex(ends->link))
 		add_underlay(r, &out, &mac, ends);
 	back.iif = out.oif;
 	add_route(r, "route/back", back);
+}
+
+void tables_read_pod(const char *place, const struct ip *own, const struct ip *other, bool answers,
+		     struct text *facts)
+{
+	static struct reader r;
+
+	r = (struct reader){.sock = NLSOCK_CLOSED, .facts = facts};
+	if (nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, NULL) < 0)
+		return;
+	add_route(
+		&r, FACT_NAME("route/%s/out", place),
+		(struct nl_lookup_packet){.to = *other, .from = answers ? *own : (struct ip){{0}}});
+	nlsock_close(&r.sock);
 }
 
 void tables_read_local(const struct ip *ip, struct text *facts)

@@ -39,4 +39,8 @@ struct ip tables_any_pod(const struct cidr *subnet, uint32_t ifindex);
 bool tables_has_stp(uint32_t bridge);
 void tables_read(const struct tables_ends *ends, struct text *facts);
 
+/* In the namespace of a pod: "route/PLACE/out", for its own packets or for its answers. */
+void tables_read_pod(const char *place, const struct ip *own, const struct ip *other, bool answers,
+		     struct text *facts);
+
 #endif

@@ -251,7 +251,8 @@ static void read_links(struct place *p, watch_fn *fn, void *arg)
 		    !watch_takes(p->watch, &packet))
 			continue;
 		l = watch_link(p, (uint32_t)at.sll_ifindex);
-		if (!l->ifindex || l->ifindex == p->watch->own.ifindex)
+		if (!l->ifindex || l->ifindex == p->watch->own.ifindex ||
+		    (text_begins(l->name, OWN_LINK) && !l->master))
 			continue;
 		count_on_link(p, &packet, l, at.sll_pkttype);
 		if (!packet.probe && packet.kind <= PACKET_ANSWER)
@@ -385,15 +386,19 @@ static void end_place(struct place *p, bool all, struct text *facts)
 	if (all) {
 		counters_end(p, facts);
 		between_read(p, facts);
+		inside_read(p, facts);
 	}
 	if (p->watch->ask.flows && p->fd < 0)
 		counters_add_flows(p, facts);
 	if (all || p->fd >= 0)
 		programs_of_cgroups(p, facts);
+	/* A queue may have been bound meanwhile, and our chains take its packets along. */
+	if (p->marked == 0)
+		counters_await_queues();
+	nlsock_close(&p->nft);
 	watch_enter(-1);
 	file_close(&p->links_fd);
 	nlsock_close(&p->trace);
-	nlsock_close(&p->nft);
 	nlsock_close(&p->route);
 }
 

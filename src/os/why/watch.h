@@ -13,6 +13,7 @@
  *	traced/node yes
  * If a link of our own sends for a pod, "seen/reaction/" and "met/reaction/" are about what that
  * pod itself sends then.
+ * "met/neighbour/" has the rules that drop neighbour discovery of IPv6.
  * Rules that have decided about packets of any probe. In iptables-legacy, "counted" is by how much
  * the counter of a rule that can match them has risen.
  *	met/there/ip/filter/FORWARD drops packets 32 which ffffffff probe 0 place node hook forward
@@ -23,6 +24,10 @@
  *	between/node/ipsec/1 out encrypts from 0.0.0.0/0 to 10.0.0.0/8
  *	between/pod/cgroup/out cgroup 57 unmet program sd_fw_egress
  *	counted/node/IPReversePathFilter 32
+ * At an end of the way, the route of a pod, and the addresses of the sockets by their ports:
+ *	route/target/out unicast 0.0.0.0/1 dev tun0 table 254
+ *	listens/target/80 127.0.0.1
+ *	listens/target/ all
  * How many packets the kernel has dropped for a reason, and which of ours were seen just before:
  *	dropped/TC_INGRESS packets 27 which ffffff
  * ARP and neighbour discovery about the two ends. "local": this place has the address, on that

@@ -200,7 +200,7 @@ bool nl_shaper_hand_over(struct nl_buf *b, uint32_t ifindex, uint32_t to, bool v
 	const struct redirect some = {
 		FILTER_PRIORITY + v6,
 		v6 ? ETH_P_IPV6 : ETH_P_IP,
-		{.mask = htonl(0xffff0000),
+		{.mask = port ? htonl(0xffff0000) : 0,
 		 .val = htonl((uint32_t)port << 16),
 		 .off = v6 ? 40 : 20},
 		TCA_INGRESS_REDIR,

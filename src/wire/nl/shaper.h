@@ -26,7 +26,7 @@ bool nl_shaper_add_ingress(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 bool nl_shaper_del_ingress(struct nl_buf *b, uint32_t ifindex, uint32_t seq);
 /* Redirects all that the link receives to the ifb `to`. Needs nl_shaper_add_ingress(). */
 bool nl_shaper_redirect(struct nl_buf *b, uint32_t ifindex, uint32_t to, uint32_t seq);
-/* Likewise, but only packets from this port, and the link `to` seems to receive them. */
+/* Likewise, but only packets from this port (0 = any), and the link `to` seems to receive them. */
 bool nl_shaper_hand_over(struct nl_buf *b, uint32_t ifindex, uint32_t to, bool v6, uint16_t port,
 			 uint32_t seq);
 

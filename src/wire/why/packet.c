@@ -247,6 +247,22 @@ size_t packet_signs(const struct probe_way *way, bool v6, bool few,
 	return n;
 }
 
+size_t packet_neighbour_signs(const struct probe_way *way,
+			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS])
+{
+	const size_t b = packet_header_bytes(true);
+	const struct packet_sign icmp =
+		with_ip((struct packet_sign){.n = 0}, 0, true, IPPROTO_ICMPV6);
+	/* The last 32 bits of the source, of the destination, and of the address in question. */
+	const size_t places[] = {20, 36, b + 20};
+	size_t n = 0;
+
+	for (size_t i = 0; i < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&way->to); i++)
+		ret[n++] = with(with(icmp, b, 0xff000000, (135u + i % 2) << 24), places[i / 4],
+				UINT32_MAX, get((i & 2 ? way->to.b : way->from.b) + 12, 4));
+	return n;
+}
+
 /* ---- reading ---- */
 
 /* A trace of nf_tables ends before the name in a query, so a further test may lie beyond the

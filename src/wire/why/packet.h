@@ -21,6 +21,7 @@ enum packet_kind {
 	PACKET_REACTION,  /* the sender's kernel refuses the answer that it has not asked for */
 	PACKET_ERROR,	  /* ICMP, about a request */
 	PACKET_HANDSHAKE, /* the SYN that a later segment needs, or its answer */
+	PACKET_NEIGHBOUR, /* a question or an answer of neighbour discovery */
 };
 
 struct packet {
@@ -72,6 +73,12 @@ struct packet_sign {
 /* `few`: no errors, and of wrapped packets only those of the first probe. Returns how many. */
 size_t packet_signs(const struct probe_way *way, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX]);
+
+#define PACKET_NEIGHBOUR_SIGNS 12
+
+/* Of IPv6's neighbour discovery by the two ends, and about them. Returns how many. */
+size_t packet_neighbour_signs(const struct probe_way *way,
+			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS]);
 
 /* False: it is none of this way. Then *ret has what the headers say, if they are there. */
 bool packet_read(const struct probe_way *way, const uint8_t *bytes, size_t n, struct packet *ret);

@@ -26,7 +26,7 @@ struct trace_table {
 	const char *link; /* for the family netdev */
 };
 
-#define TRACE_TABLE_BYTES (128u << 10)
+#define TRACE_TABLE_BYTES (256u << 10)
 /* Writes one batch. In the family netdev, each batch adds a link. */
 bool trace_put_table(struct nl_buf *b, uint32_t seq, const struct trace_table *t);
 

@@ -1,0 +1,102 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What decides at an end of the way: the routes of a pod, and the sockets that take packets. */
+#include <string.h>
+
+#include "core/why/walk.h"
+
+bool walk_pod_routes(struct walk *w)
+{
+	const struct sighting *s = &w->last;
+	const bool sender = !s->node || (walk_is_on(s, "pod") && !s->back);
+	const char *end = sender ? "from" : "to", *pod = sender ? w->from : w->to;
+	const char *packets = walk_packets(w, !sender, false);
+	struct walk *node = sender ? w : s->node;
+	char dst[WALK_WORD_SIZE], dev[WALK_WORD_SIZE], table[WALK_WORD_SIZE], own[WALK_WORD_SIZE];
+	struct fact route, link;
+
+	if (!walk_has_loss(w) || w->n_lost < w->n_sent || w->reset || w->later ||
+	    w->diverted.node || !(sender || walk_is_on(s, "target")) ||
+	    !walk_fact(node, sender ? "route/pod/out" : "route/target/out", &route))
+		return true;
+	if (fact_has(&route, "none"))
+		return walk_end(
+			w, "pod",
+			WALK_TEXT(w,
+				  "# unless a program in the pod has made it so, delete the pod. "
+				  "Its routes:\n%s",
+				  walk_in_pod(w, end, WALK_ROUTES)),
+			"the pod %s has no route to %s%s", pod,
+			sender	       ? w->to
+			: w->source[0] ? w->source
+				       : w->from,
+			walk_refusing_type(&route) ? WALK_TEXT(w, " but one of the type \"%s\"",
+							       walk_refusing_type(&route))
+						   : "");
+	walk_fact(node, sender || node != w ? "pod/from" : "pod/to", &link);
+	walk_word(&link, "link", own);
+	walk_nth(&route, 1, dst);
+	walk_word(&route, "dev", dev);
+	walk_word(&route, "table", table);
+	if (!own[0] || strcmp(dev, own) == 0)
+		return true;
+	return walk_end(
+		w, "pod",
+		WALK_TEXT(w,
+			  "# where that route is made, as by a VPN or a second network, leave the "
+			  "cluster's\n"
+			  "# networks on %s. The pod's routes:\n%s",
+			  own, walk_in_pod(w, end, WALK_ROUTES)),
+		"in the pod %s, the route %s%s takes %s to %s, and not to %s, which leads to its "
+		"node%s",
+		pod, dst, strcmp(table, "254") != 0 ? WALK_TEXT(w, " of table %s", table) : "",
+		packets, dev, own,
+		sender && w->to_place == PLACE_ELSEWHERE && !walk_is(w, "way/service", "yes")
+			? ". No answer comes. Not known: what happens beyond that link"
+			: "");
+}
+
+static void add_once(struct text *list, const char *word)
+{
+	if (!strstr(FACT_NAME(" %s,", list->buf), FACT_NAME(" %s,", word)))
+		text_add(list, "%s%s", list->len ? ", " : "", word);
+}
+
+const char *walk_listeners(struct walk *w, bool *ret_has_port)
+{
+	const struct sighting *s = &w->last;
+	const char *list = WALK_TEXT(w, "listens/%s/", s->place),
+		   *protocol = walk_is_udp(w) ? "UDP" : "TCP";
+	const unsigned port = (unsigned)fact_number(&s->fact, "port");
+	char addresses[150] = "", ports[150] = "", to[WALK_WORD_SIZE];
+	struct text at_addresses = TEXT(addresses), on_ports = TEXT(ports);
+	struct fact all, f;
+
+	*ret_has_port = false;
+	walk_word(&s->fact, "to", to);
+	if (!walk_fact(s->node, list, &all))
+		return NULL;
+	for (const char *at = s->node->facts; facts_next(&at, list, &f);) {
+		const char *name = f.name + strlen(list);
+		const char *number = WALK_TEXT(w, "%.*s", (int)strcspn(name, "/"), name);
+
+		if (text_number(number) == port)
+			add_once(&at_addresses, f.value);
+		else if (number[0])
+			add_once(&on_ports, number);
+		if (text_number(number) == port &&
+		    (strcmp(f.value, to) == 0 ||
+		     strcmp(f.value, strchr(to, ':') ? "::" : "0.0.0.0") == 0))
+			return NULL;
+	}
+	*ret_has_port = addresses[0];
+	if (addresses[0])
+		return WALK_TEXT(w, "the program listens on %s port %u only at %s%s, and not at %s",
+				 protocol, port, addresses,
+				 !strchr(addresses, ':') == !strchr(to, ':') ? ""
+				 : strchr(to, ':')			     ? " (IPv4)"
+									     : " (IPv6)",
+				 to);
+	return WALK_TEXT(w, "no program listens there on %s port %u. %s %s ports: %s", protocol,
+			 port, strcmp(all.value, "all") == 0 ? "Its open" : "Some of its open",
+			 protocol, ports[0] ? ports : "none");
+}

@@ -1,0 +1,67 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `loden why` at the ends of a way: routes and sockets in pods, neighbour discovery, and a client outside.
+. "$(dirname "$0")/why.sh"
+
+WHY_DUAL=1
+WHY_CONF='{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
+watched_nodes
+A6=$(cat "$T/a1.ip6") B6=$(cat "$T/b1.ip6")
+with_rights() { FEW=--no-new-privs && both "$@"; }
+
+echo '--- sockets'
+says 1 'no program listens there on TCP port 81. Its open TCP ports: 80$' with_rights "$A" "$B:81"
+on_bg b local ip netns exec b1 python3 -c 'import socket, time
+all = [socket.create_server(at) for at in (("127.0.0.1", 82), ("0.0.0.0", 83), ("0.0.0.0", 84))]
+all[2].setsockopt(socket.IPPROTO_IP, 21, 255); time.sleep(99)'
+wait_for 10 'it listens' in_pod b1 sh -c 'ss -Hltn | grep :83'
+says 1 "listens on TCP port 82 only at 127.0.0.1, and not at $B" with_rights "$A" "$B:82"
+wait_for 10 'IPv6 works' why "$A6" "$B6"
+says 1 'listens on TCP port 83 only at 0.0.0.0 \(IPv4\)' with_rights "$A6" "[$B6]:83"
+in_pod b1 sysctl -qw net.ipv4.icmp_echo_ignore_all=1
+says 3 'the setting echo_ignore_all' with_rights "$A" "$B"
+
+echo '--- routes'
+vpn() { in_pod "$1" sh -ec "ip link add vpn up type veth peer name vpn2; ip link set vpn2 up; ip route add ${2%.*}.0/24 dev vpn"; }
+vpn b1 "$A"
+says 1 "in the pod $B, the route ${A%.*}.0/24 takes the answers .* to vpn, and not to eth0" with_rights "$A" "$B:80"
+in_pod b1 ip link del vpn
+vpn a1 "$B"
+says 1 "in the pod $A, the route ${B%.*}.0/24 takes the packets .* to vpn, and not to eth0" why "$A" "$B:80"
+in_pod a1 sh -ec "ip link del vpn; ip route add prohibit $B"
+says 1 "the pod $A has no route to $B but one of the type \"prohibit\"" why "$A" "$B:80"
+in_pod a1 ip route del prohibit "$B"
+
+echo '--- neighbour discovery'
+rule a input 'iifname cni0 icmpv6 type { nd-neighbor-solicit, nd-neighbor-advert } drop'
+on a ip -6 neigh flush dev cni0
+in_pod a1 ip -6 neigh flush dev eth0
+says 1 '^BROKEN: rule . in chain inet x c drops the packets of neighbour discovery' why "$A6" "[$B6]:80"
+rule
+
+echo '--- a client outside'
+CLIENT=192.168.77.254
+on a nft "table ip port { chain c { type nat hook prerouting priority 0; tcp dport 30080 dnat to $B:80; }
+	chain m { type nat hook postrouting priority 0; ct status dnat masquerade; }; }"
+says 3 'this node answers connections to port 30080 .* the answers get there' in_agent $CLIENT 192.168.77.1:30080
+rule a forward "iifname eth0 ip saddr $CLIENT drop"
+says 1 '^BROKEN: rule 2 in chain inet x c drops the packets to TCP port 30080' in_agent $CLIENT 192.168.77.1:30080
+rule
+says 1 'no rule of a hostPort or a NodePort .* no program listens there on TCP port 30081' \
+	in_agent $CLIENT 192.168.77.1:30081
+want_no_match 'no link stays' vethwhy "$(on a ip link)"
+
+echo '--- a pod asks its own Service; an address of the node that is only for its link'
+on_bg a own ip netns exec a1 "$BUILD/tests/netns/tcp_probe" serve 80
+on a nft add rule ip port c ip daddr 10.96.0.9 dnat to "$A"
+wait_for 10 'it reaches itself' in_pod a1 "$BUILD/tests/netns/tcp_probe" ask 10.96.0.9 80
+want_exit 'and why sees that' 0 in_agent "$A" 10.96.0.9:80
+on a ip address add 169.254.20.10/32 dev lo
+want_exit 'as that of NodeLocal DNSCache' 0 why "$A" 169.254.20.10
+
+echo '--- what the kernel counts'
+says 1 'only packets with more hops left .*TCPMinTTLDrop rose' with_rights "$A" "$B:84"
+
+echo '--- a machine outside has an address of the pods'
+ip address add "${A%.*}.53/32" dev lo
+says 1 "two networks overlap: no pod has ${A%.*}.53" why "${A%.*}.53"
