@@ -135,6 +135,11 @@ want_match 'by a rule at the other end' '^BROKEN: .*other dns.* node b|^BROKEN: 
 want_exit 'IPv6 is dropped' 1 kubectl loden why "$(address6 client client)" "[$(address6 web web)]:8080"
 want_match 'by another one' '^BROKEN: .*other six.* node b|^BROKEN: .*node b.* other six' "$out"
 on b nft delete table inet other
+want_exit 'a closed port' 1 kubectl loden why client/client web/web:8081
+want_match 'short-lived pods look into the pod' '^BROKEN: .* no program listens .* Its open TCP ports: 8080' "$out"
+no_pod_stays || fail 'a pod has stayed'
+want_exit 'a client outside' 1 kubectl loden why 192.168.77.254 b:30999
+want_match 'its packets come in on that node' '^BROKEN: .* no rule of a hostPort or a NodePort' "$out"
 want_exit 'no such pod' 2 kubectl loden why client/clent b
 want_match 'but a similar one' 'pod/client/client' "$out"
 want_exit 'plain why, on the wrong node' 3 on b loden why client/client svc/web/shop

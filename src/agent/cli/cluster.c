@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "agent/cli/check.h"
 #include "agent/cli/target.h"
@@ -13,6 +14,7 @@
 #include "wire/kube/lease.h"
 
 #define EXIT_USAGE 2
+#define WAIT_S	   120 /* JOB_S of the plugin */
 /* The command shares 32 MiB with the agent, and the overview copies each fact twice. 5,000 nodes
  * need 1 MiB, or 4 MiB if all have a problem. */
 #define FACTS_SIZE (6u << 20)
@@ -128,6 +130,8 @@ int cluster_main(int argc, char *argv[])
 
 	if (strcmp(what, "check") == 0)
 		return check_main(argc - 1, argv + 1);
+	if (strcmp(what, "wait") == 0)
+		return (int)sleep(WAIT_S);
 	opts_parse(1, argv, &o, NULL);
 	target_choose(&o);
 	if (strcmp(what, "status") == 0)

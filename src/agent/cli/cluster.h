@@ -7,6 +7,7 @@
  *	order			"NAME ADDRESS ADDRESS6" of each Linux node, the worst first
  *	pods NAMESPACE LABELS	the API server's table of these pods, as JSON
  *	where NAMESPACE A B	agent/cli/where.h
+ *	wait			keeps a short-lived pod running, for `kubectl exec`
  *	check FACT… -- WORD…	agent/cli/check.h
  *
  * The first two read the plugin's facts from standard input, up to a line "end": some proxies lose

@@ -225,6 +225,7 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 	struct names *names = names_new(o);
 	struct places all = {.n = 0};
 	struct err err;
+	bool outside;
 	int code = 0;
 
 	for (int i = 0; i < 2 && code == 0; i++)
@@ -238,7 +239,11 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 		fprintf(stderr, "%s\n", err.text);
 		return CLUSTER_CANNOT;
 	}
-	fputs(*all.of[0].node ? TEXT_ESCAPED(all.of[0].node) : "-", stdout);
+	/* The packets of a client outside come in where they go to, or on any node. */
+	outside = !*all.of[0].node && !names_is_service(&ends[1]) && *all.of[1].port;
+	if (outside)
+		memcpy(all.of[0].node, all.of[1].node, sizeof(all.of[0].node));
+	fputs(*all.of[0].node ? TEXT_ESCAPED(all.of[0].node) : outside ? "+" : "-", stdout);
 	print_word(&ends[0], words[0]);
 	print_word(&ends[1], words[1]);
 	putchar('\n');
