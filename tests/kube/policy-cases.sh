@@ -10,7 +10,7 @@ SCTP=''
 
 # cases_up [sctp]
 cases_up() {
-	[ -z "${LODEN_GUEST:-}" ] || run_outside policy policy_rights api_forgets_neighbours
+	[ -z "${LODEN_GUEST:-}" ] || run_outside policy policy_rights
 	[ -z "${1:-}" ] || SCTP=yes PORTS="$PORTS 80s 81s"
 	kube_up
 	policy_rights
@@ -65,11 +65,7 @@ cases_end() {
 	api DELETE /api/v1/namespaces/shop/pods >/dev/null
 	ip neigh flush dev sw
 	on c ip neigh flush dev eth0
-	api_forgets_neighbours
-}
-
-api_forgets_neighbours() {
-	on api ip neigh flush dev eth0
+	${LODEN_GUEST:+outside} on api ip neigh flush dev eth0
 }
 
 # both NUMBER PORT…: prints these ports of the pods with this number, for `reaches`
