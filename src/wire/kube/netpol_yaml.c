@@ -9,6 +9,7 @@
 #include "wire/yaml_tree.h"
 
 #define SPEC_BYTES (3u << 19) /* etcd takes no larger object */
+#define MERGES_MAX 100	      /* mappings that "<<" brings into one selector */
 
 enum shape {
 	SHAPE_TEXT,
@@ -68,17 +69,53 @@ static bool goes_on(const struct reader *r)
 static void put_message(struct reader *r, const struct key *keys, const yaml_node_t *map,
 			const char *name);
 
-static void put_labels(struct reader *r, const struct key *key, const yaml_node_t *map)
+/* Without quotes, kubectl takes true and 1.0 for no text, and the API server refuses them. */
+static bool is_text(struct reader *r, const yaml_node_t *node, const char *name)
 {
-	const char *name;
+	json_t *value =
+		node->type == YAML_SCALAR_NODE ? yaml_tree_json(&r->tree, node, name) : NULL;
+	const bool is = !json_is_boolean(value) && !json_is_number(value);
 
-	for (size_t i = 0; goes_on(r) && i < yaml_tree_n_keys(map); i++) {
-		const size_t begin = pb_begin(&r->out, key->number);
+	json_decref(value);
+	return is;
+}
 
-		name = yaml_tree_text(&r->tree, yaml_tree_key(&r->tree, map, i), key->name, false);
-		pb_put_text(&r->out, 1, name);
-		pb_put_text(&r->out, 2, yaml_tree_get_text(&r->tree, map, name, false));
-		pb_end(&r->out, begin);
+struct labels {
+	const struct key *key;
+	const yaml_node_t *map;
+	unsigned n_merges;
+};
+
+static void put_label(struct reader *r, const struct labels *l, const yaml_node_t *key)
+{
+	const char *name = yaml_tree_text(&r->tree, key, l->key->name, false);
+	const yaml_node_t *value = yaml_tree_get(&r->tree, l->map, name);
+	const size_t begin = pb_begin(&r->out, l->key->number);
+
+	if (value && !is_text(r, value, name))
+		yaml_tree_bad(&r->tree, value, l->key->name, "this value needs quotes", false);
+	pb_put_text(&r->out, 1, name);
+	pb_put_text(&r->out, 2, value ? yaml_tree_text(&r->tree, value, l->key->name, false) : "");
+	pb_end(&r->out, begin);
+}
+
+/* `part` has some of the keys: it is the mapping, or what that merges in. A key may come twice. */
+static void put_labels(struct reader *r, struct labels *l, const yaml_node_t *part)
+{
+	if (!part)
+		return;
+	if (l->n_merges++ > MERGES_MAX || part->type == YAML_SCALAR_NODE)
+		yaml_tree_bad(&r->tree, part, "<<", "must name a few mappings", false);
+	for (size_t i = 0; goes_on(r) && part->type == YAML_SEQUENCE_NODE && i < yaml_tree_n(part);
+	     i++)
+		put_labels(r, l, yaml_tree_at(&r->tree, part, i));
+	for (size_t i = 0; goes_on(r) && i < yaml_tree_n_keys(part); i++) {
+		const yaml_node_t *key = yaml_tree_key(&r->tree, part, i);
+
+		if (yaml_tree_is(key, "<<"))
+			put_labels(r, l, yaml_tree_get(&r->tree, part, "<<"));
+		else
+			put_label(r, l, key);
 	}
 }
 
@@ -89,7 +126,12 @@ static void put_scalar(struct reader *r, const struct key *key, const yaml_node_
 	const bool is_number = text_take_number(&rest, INT32_MAX, &number) && !*rest;
 	size_t begin;
 
-	if (key->shape == SHAPE_TEXT) {
+	if (key->shape == SHAPE_TEXT && !is_text(r, node, key->name)) {
+		yaml_tree_bad(&r->tree, node, key->name, "this value needs quotes", false);
+	} else if (key->shape != SHAPE_TEXT && is_number &&
+		   node->data.scalar.style != YAML_PLAIN_SCALAR_STYLE) {
+		yaml_tree_bad(&r->tree, node, key->name, "a number must not have quotes", false);
+	} else if (key->shape == SHAPE_TEXT) {
 		pb_put_text(&r->out, key->number, text);
 	} else if (key->shape == SHAPE_PORT) {
 		begin = pb_begin(&r->out, key->number);
@@ -143,7 +185,8 @@ static void put_message(struct reader *r, const struct key *keys, const yaml_nod
 		const yaml_node_t *node = yaml_tree_get(&r->tree, map, key->name);
 
 		if (key->shape == SHAPE_LABELS) {
-			put_labels(r, key, yaml_tree_get_map(&r->tree, map, key->name));
+			node = yaml_tree_get_map(&r->tree, map, key->name);
+			put_labels(r, &(struct labels){key, node}, node);
 		} else if (key->repeated) {
 			node = yaml_tree_get_list(&r->tree, map, key->name);
 			for (size_t i = 0; goes_on(r) && i < yaml_tree_n(node); i++)
@@ -197,13 +240,16 @@ static void read_policy(struct reader *r, const yaml_node_t *root)
 /* Calico has a kind of the same name. Items of a list of one kind need not name it. */
 static void read_object(struct reader *r, const yaml_node_t *root, bool is_policy)
 {
-	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);
+	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false),
+		   *kind = yaml_tree_get_text(&r->tree, root, "kind", false);
 
 	if (root->type != YAML_MAPPING_NODE)
 		yaml_tree_bad(&r->tree, root, "", "is no object of Kubernetes", false);
-	else if (!is_policy &&
-		 strcmp(yaml_tree_get_text(&r->tree, root, "kind", false), "NetworkPolicy") != 0)
+	else if (!is_policy && strcasecmp(kind, "NetworkPolicy") != 0)
 		r->y->n_others++;
+	else if (!is_policy && strcmp(kind, "NetworkPolicy") != 0)
+		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "kind"), "kind",
+			      "must be NetworkPolicy", false);
 	else if (is_policy || strcmp(version, "networking.k8s.io/v1") == 0)
 		read_policy(r, root);
 	else
