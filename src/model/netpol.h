@@ -126,9 +126,12 @@ const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, st
 
 /* A port of a Service. */
 struct netpol_service {
-	const char *namespace, *name, *selector;
+	const char *namespace, *name, *selector; /* "" = it has none */
 	uint16_t port;
 	struct netpol_port target;
+	/* Those that kube-proxy translates. The ClusterIPs come first. */
+	const struct ip *ips;
+	size_t n_ips, n_cluster_ips;
 };
 
 /* The first packet of a connection: after DNAT, and before SNAT. */

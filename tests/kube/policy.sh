@@ -218,12 +218,17 @@ want_exit 'a misspelt key is refused' 2 on a loden policy try "$T/typo.yml"
 want_match 'with its line' 'typo.yml:15:3: spec: has no such key, only podSelector, ingress, egress, policyTypes: "ingres"' "$out"
 quiet kubectl apply -n shop -f "$T/try.yml"
 policy shop nobody '{podSelector: {matchLabels: {app: bd}}}'
-wait_for 5 'five policies are in force' in_force a 5
+quiet kubectl -n shop run exporter --image=i --overrides='{"spec":{"nodeName":"a","hostNetwork":true}}'
+policy shop hosts '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress],
+	egress: [{to: [{podSelector: {matchLabels: {run: exporter}}}], ports: [{port: 9100}]},
+		{to: [{ipBlock: {cidr: 10.96.0.1/32}}], ports: [{port: 443}]}]}'
+wait_for 5 'six policies are in force' in_force a 6
 want_eq 'doctor names the usual mistakes' \
-	'policy-peer-unmatched policy-port-unnamed policy-selects-nothing policy-service-port policy-without-dns' \
-	"$(on a loden doctor --json | jq -r '.findings[].id' | grep ^policy- | sort | paste -sd ' ')"
+	'host-network peer-unmatched port-unnamed selects-nothing service-address service-port without-dns' \
+	"$(on a loden doctor --json | jq -r '.findings[].id' | sed -n 's/^policy-//p' | sort | paste -sd ' ')"
 quiet kubectl -n shop delete -f "$T/try.yml" -f "$T/allow.yml"
 policy_del shop nobody
+policy_del shop hosts
 
 # --- audit, and off -------------------------------------------------------------------------------
 

@@ -468,7 +468,7 @@ static void mistakes_are_named_and_nothing_else(void **state)
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
 		const uint64_t id = node_put_policy(&n, "shop", "db", rows[i][0]);
 		struct review r = review_begin(&n.np.store, &arena);
-		struct mistakes m = {&r, all, n_services};
+		struct mistakes m = {&r, all, n_services, &(struct store){.n = 0}};
 		struct text t = TEXT(words);
 
 		words[0] = '\0';

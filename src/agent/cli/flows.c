@@ -25,7 +25,8 @@ static const char flows_usage[] =
 	"Usage: loden flows [--json]\n"
 	"Who talks to whom on this node, by name, and what NetworkPolicies say about it. It shows\n"
 	"the connections that the kernel knows now, which includes those of the last two minutes,\n"
-	"and those that policies have denied in the last ten.\n"
+	"and those that policies have denied in the last ten. The verdict is that of the policies\n"
+	"and pods as they are now. COUNT is 0 if only packets were seen, and no connection.\n"
 	"Exit code: 0, 2 wrong usage, 3 not known.\n";
 
 static const char policy_usage[] =
@@ -206,7 +207,7 @@ static int compare(struct policies *p, struct netpol_yaml *y)
 {
 	bool *was_denied = arena_array(&p->arena, bool, p->n_flows);
 	struct review review = review_begin(&p->store, &p->arena);
-	struct mistakes m = {&review, p->services, p->n_services};
+	struct mistakes m = policies_mistakes(p, &review);
 	struct review_row *rows;
 	const size_t n_before = review_rows(&review, p->flows, p->n_flows, &rows);
 	size_t n_ended;
@@ -217,7 +218,8 @@ static int compare(struct policies *p, struct netpol_yaml *y)
 	review = review_begin(&p->store, &p->arena);
 	n_ended = print_changes(p, &review, was_denied, true);
 	if (!n_ended)
-		printf("None of the %zu flows that this node knows now would end.\n", n_before);
+		printf("No connection would end. This node knows %zu flow%s now.\n", n_before,
+		       n_before == 1 ? "" : "s");
 	print_changes(p, &review, was_denied, false);
 	for (size_t i = 0; i < y->n; i++)
 		mistakes_find(&m, store_find(&p->store, y->v[i].id));

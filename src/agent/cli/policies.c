@@ -2,6 +2,7 @@
 #include "agent/cli/policies.h"
 
 #include <jansson.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <string.h>
 
@@ -50,6 +51,17 @@ static void on_item(void *arg, struct pb_bytes object)
 	if (kube_netpol_decode(l->kind, object, &l->arena, &item) == 0 &&
 	    (l->kind != NETPOL_POD || is_needed(l, &item)))
 		store_put(&l->p->store, &item);
+	arena_reset(&l->arena);
+}
+
+static void on_host_pod(void *arg, struct pb_bytes object)
+{
+	struct loading *l = arg;
+	struct netpol_item item;
+
+	if (kube_netpol_decode(NETPOL_POD, object, &l->arena, &item) == KUBE_NETPOL_NONE &&
+	    is_needed(l, &item))
+		store_put(&l->p->host_pods, &item);
 	arena_reset(&l->arena);
 }
 
@@ -124,7 +136,11 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 		r = list_ends(ask, &l, &found, err);
 	if (r == 0 && !found)
 		r = list(ask, &l, NETPOL_POD, "", err);
-	if (r == 0 && p->profiles) /* without them one mistake is not found */
+	if (r == 0 && p->profiles)
+		r = kube_ask_objects(
+			ask, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.hostNetwork%3Dtrue",
+			"Pod", on_host_pod, &l, err);
+	if (r == 0 && p->profiles) /* without them two mistakes are not found */
 		kube_ask_objects(ask, "/api/v1/services?resourceVersion=0", "Service", on_service,
 				 &l, NULL);
 	kube_ask_free(ask);
@@ -137,7 +153,14 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 void policies_fini(struct policies *p)
 {
 	store_fini(&p->store);
+	store_fini(&p->host_pods);
 	arena_fini(&p->arena);
+}
+
+struct mistakes policies_mistakes(const struct policies *p, struct review *r)
+{
+	return (struct mistakes){r, p->services, p->n_services, &p->host_pods,
+				 if_nametoindex("nodelocaldns") != 0};
 }
 
 enum netpol_mode policies_mode(const struct opts *o, bool any)
@@ -218,7 +241,7 @@ void policies_check(const struct opts *o, struct findings *found, struct arena *
 		return;
 	}
 	review = review_begin(&p.store, &p.arena);
-	m = (struct mistakes){&review, p.services, p.n_services};
+	m = policies_mistakes(&p, &review);
 	for (size_t i = 0; i < review.policies.n && m.n < FINDINGS_MAX; i++)
 		mistakes_find(&m, review.policies.v[i]);
 	all = arena_array(a, struct finding, found->n + m.n);

@@ -9,18 +9,20 @@
 
 struct policies {
 	struct arena arena;
-	struct store store;
+	struct store store, host_pods;
 	struct netpol_service *services;
 	size_t n_services, room_services;
 	/* Set before policies_load(): the pods at the ends of these are read. */
 	const struct review_flow *flows;
 	size_t n_flows;
-	bool profiles; /* the same: also a pod of each profile, and the Services */
+	bool profiles; /* the same: also a pod of each profile, host_pods and the Services */
 };
 
 /* 0 or -errno. */
 int policies_load(struct policies *p, const struct opts *o, struct err *err);
 void policies_fini(struct policies *p);
+/* For mistakes_find(). It needs `profiles`. */
+struct mistakes policies_mistakes(const struct policies *p, struct review *r);
 
 /* The agent's mode; NETPOL_OFF also if no agent answers, or if it knows no policy and `any`. */
 enum netpol_mode policies_mode(const struct opts *o, bool any);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/judge.h"
 
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -124,10 +125,20 @@ static enum judge_verdict judge_rule(const struct netpol_rule *r, const char *na
 	return has_port ? JUDGE_OTHER_PEER : JUDGE_NO_RULE;
 }
 
+/* A rule that names the peer, or the port, is nearer than one that is for all of them. */
+static unsigned distance(enum judge_verdict v, const struct netpol_rule *r)
+{
+	const bool for_all =
+		(v == JUDGE_OTHER_PORT && !r->n_peers) || (v == JUDGE_OTHER_PEER && !r->n_ports);
+
+	return v == JUDGE_NO_RULE ? UINT_MAX : v + (for_all ? JUDGE_NO_RULE : 0);
+}
+
 struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_direction d,
 			       const struct judge_peer *peer, const struct netpol_flow *flow)
 {
 	struct judge_reason best = {JUDGE_NO_RULE};
+	unsigned nearest = UINT_MAX;
 
 	if (!pod->isolated[d])
 		return (struct judge_reason){JUDGE_OPEN};
@@ -143,8 +154,10 @@ struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_directio
 				&side->rules[k], pod->item->profile->namespace, peer,
 				d == NETPOL_IN ? pod->item->profile : peer->profile, flow);
 
-			if (v < best.verdict)
-				best = (struct judge_reason){v, pod->policies[i], k};
+			if (distance(v, &side->rules[k]) >= nearest)
+				continue;
+			nearest = distance(v, &side->rules[k]);
+			best = (struct judge_reason){v, pod->policies[i], k};
 		}
 	}
 	return best;

@@ -75,24 +75,37 @@ static bool is_target(const struct place *p, const struct netpol_item *pod)
 	return is;
 }
 
-static const struct netpol_item *first_match(const struct place *p, const struct netpol_peer *peer)
+static const struct netpol_item *first_match(const struct place *p, const struct store *pods,
+					     const struct netpol_peer *peer)
 {
 	const struct netpol_item *pod;
 
-	for (size_t at = 0;
-	     (pod = store_next(p->m->review->store, PODS, &at)) && !matches(p, peer, pod);)
+	for (size_t at = 0; (pod = store_next(pods, PODS, &at)) && !matches(p, peer, pod);)
 		;
 	return pod;
 }
 
 static void check_peer(struct place *p, const struct netpol_peer *peer)
 {
+	const struct store *pods = p->m->review->store;
 	struct arena *a = p->m->review->a;
-	const struct netpol_item *elsewhere;
+	const struct netpol_item *elsewhere, *host;
 
-	if (!peer->pods || first_match(p, peer))
+	if (!peer->pods || first_match(p, pods, peer))
 		return;
-	elsewhere = peer->pods[0] ? first_match(p, &(struct netpol_peer){"", peer->pods}) : NULL;
+	host = first_match(p, p->m->host_pods, peer);
+	if (host) {
+		find(p, "policy-host-network",
+		     arena_printf(a,
+				  "a peer of %s matches only pods with hostNetwork, such as %s/%s",
+				  p->name, host->profile->namespace, host->name),
+		     "that peer allows nothing: such a pod counts as its node",
+		     p->d == NETPOL_OUT ? "Write an ipBlock with the addresses of the nodes"
+					: "Write an ipBlock for the nodes. loden why prints one");
+		return;
+	}
+	elsewhere =
+		peer->pods[0] ? first_match(p, pods, &(struct netpol_peer){"", peer->pods}) : NULL;
 	find(p, "policy-peer-unmatched", arena_printf(a, "a peer of %s matches no pod", p->name),
 	     "that peer allows nothing, until such a pod exists",
 	     elsewhere ? arena_printf(a,
@@ -165,8 +178,53 @@ static void check_service(struct place *p, const struct netpol_service *s)
 	}
 }
 
+/* Other addresses than ClusterIPs may be a node's, too, so the rule must name the port. */
+static const struct netpol_service *service_at(const struct place *p,
+					       const struct netpol_peer *peer)
+{
+	for (size_t i = 0; peer->is_block && i < p->m->n_services; i++) {
+		const struct netpol_service *s = &p->m->services[i];
+		const bool named =
+			p->rule->n_ports && has_port(p->rule, s->target.protocol, s->port, NULL);
+
+		for (size_t k = 0; k < (named ? s->n_ips : s->n_cluster_ips); k++) {
+			if (cidr_eq(&peer->block, &(struct cidr[]){cidr_host(&s->ips[k])}[0]))
+				return s;
+		}
+	}
+	return NULL;
+}
+
+/* A rule with other peers, too, may have the pods among them. A DNS cache on the node answers
+ * at a ClusterIP itself. */
+static void check_addresses(struct place *p)
+{
+	const struct netpol_service *s = NULL;
+	struct arena *a = p->m->review->a;
+
+	for (size_t i = 0; i < p->rule->n_peers; i++) {
+		s = service_at(p, &p->rule->peers[i]);
+		if (!s || (p->m->dns_cache && has_port(p->rule, IPPROTO_UDP, DNS_PORT, NULL)))
+			return;
+	}
+	if (s)
+		find(p, "policy-service-address",
+		     arena_printf(a, "%s has an address of Service %s/%s", p->name, s->namespace,
+				  s->name),
+		     "this rule does not allow connections to the Service: policies see "
+		     "the address "
+		     "and the port of its endpoint",
+		     s->selector[0] ? "Select the Service's pods instead"
+				    : arena_printf(a,
+						   "Write the addresses and ports from: "
+						   "kubectl -n %s get endpointslices",
+						   s->namespace));
+}
+
 static void check_rule(struct place *p)
 {
+	if (p->d == NETPOL_OUT)
+		check_addresses(p);
 	for (size_t i = 0; i < p->rule->n_peers; i++)
 		check_peer(p, &p->rule->peers[i]);
 	for (const struct netpol_port *port = p->rule->ports;
@@ -179,7 +237,7 @@ static void check_rule(struct place *p)
 		     i++) {
 			const struct netpol_service *s = &p->m->services[i];
 
-			if (s->port == port->first && s->port == port->last &&
+			if (s->selector[0] && s->port == port->first && s->port == port->last &&
 			    s->target.protocol == port->protocol &&
 			    (s->target.name || s->target.first != s->port))
 				check_service(p, s);
@@ -201,23 +259,47 @@ static bool is_dns(const struct netpol_rule *r, const struct mistakes *m)
 	return is;
 }
 
+static bool is_only_for_pods(const struct netpol_rule *r)
+{
+	for (size_t i = 0; i < r->n_peers; i++) {
+		if (r->peers[i].is_block)
+			return false;
+	}
+	return r->n_peers > 0;
+}
+
 /* It is said of the first policy that isolates the pod. */
 static void check_dns(struct place *p, const struct netpol_item *item)
 {
 	const struct judge_pod *pod = review_pod(p->m->review, item);
 	const struct netpol_item *first = NULL;
+	bool to_pods = false;
 
 	for (size_t i = 0; i < pod->n_policies; i++) {
 		const struct netpol_side *out = &pod->policies[i]->policy->of[NETPOL_OUT];
 
 		for (size_t k = 0; k < out->n; k++) {
-			if (is_dns(&out->rules[k], p->m))
+			if (!is_dns(&out->rules[k], p->m))
+				continue;
+			if (!p->m->dns_cache || !is_only_for_pods(&out->rules[k]))
 				return;
+			to_pods = true;
 		}
 		if (!first && out->isolates)
 			first = pod->policies[i];
 	}
-	if (first == p->policy)
+	if (first == p->policy && to_pods)
+		find(p, "policy-without-dns",
+		     arena_printf(
+			     p->m->review->a,
+			     "pod %s may use port 53 only of pods, but this node has a DNS cache "
+			     "(link nodelocaldns), which is no pod",
+			     item->name),
+		     "the pod cannot look up names through that cache",
+		     "Add an egress rule for port 53, UDP and TCP, with an ipBlock for "
+		     "each address in: "
+		     "ip address show nodelocaldns");
+	else if (first == p->policy)
 		find(p, "policy-without-dns",
 		     arena_printf(
 			     p->m->review->a,
@@ -242,7 +324,16 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 		if (policy->policy->of[NETPOL_OUT].isolates)
 			check_dns(&p, pod);
 	}
-	if (!any && policy->policy->pods[0])
+	pod = any ? NULL
+		  : first_match(&p, m->host_pods,
+				&(struct netpol_peer){.pods = policy->policy->pods});
+	if (pod)
+		find(&p, "policy-host-network",
+		     arena_printf(m->review->a, "it selects only pods with hostNetwork, such as %s",
+				  pod->name),
+		     "it protects nothing: such a pod counts as its node",
+		     "Protect their ports with the firewall of the nodes");
+	else if (!any && policy->policy->pods[0])
 		find(&p, "policy-selects-nothing",
 		     "its podSelector matches no pod of its namespace",
 		     "it protects nothing, until such a pod exists",

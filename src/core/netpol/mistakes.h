@@ -11,6 +11,8 @@ struct mistakes {
 	struct review *review;
 	const struct netpol_service *services;
 	size_t n_services;
+	const struct store *host_pods; /* those with hostNetwork */
+	bool dns_cache;		       /* this node has NodeLocal DNSCache */
 	/* Results; at most one for each policy and sort of mistake. */
 	struct finding *v;
 	size_t n, room;

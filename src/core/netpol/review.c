@@ -89,7 +89,7 @@ static void add_selector(const struct netpol_item *pod, struct text *t)
 
 /* The name depends on all that is allowed, so that no other such policy is replaced. */
 static void add_yaml(const struct review_verdict *v, const struct netpol_flow *f,
-		     enum netpol_direction d, struct text *t)
+		     enum netpol_direction d, const struct cidr *network, struct text *t)
 {
 	const struct netpol_item *pod = v->pod[d], *peer = v->pod[!d];
 	const char *protocol = netpol_protocol_name(f->protocol);
@@ -104,8 +104,11 @@ static void add_yaml(const struct review_verdict *v, const struct netpol_flow *f
 	if (peer)
 		add_selector(peer, &s);
 	else
-		text_add(&s, "{cidr: \"%s\"}\n",
-			 cidr_format(&(struct cidr[]){cidr_host(end_of(f, !d))}[0], cidr));
+		text_add(&s, "{cidr: \"%s\"}%s\n",
+			 cidr_format(&(struct cidr[]){cidr_host(end_of(f, !d))}[0], cidr),
+			 d == NETPOL_IN && cidr_contains(network, &f->from)
+				 ? " # also all clients of NodePorts that come through that node"
+				 : "");
 	if (peer && strcmp(peer->profile->namespace, pod->profile->namespace) != 0)
 		text_add(&s,
 			 "      namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: "
@@ -145,7 +148,7 @@ void review_explain(struct review *r, const struct review_flow *f, const struct 
 				 cidr_contains(network, end_of(&f->flow, d))
 					 ? ". Nodes send from such addresses, also for "
 					   "hostNetwork pods, webhooks and clients of NodePorts"
-					 : "");
+					 : ". A pod with hostNetwork counts as its node");
 			continue;
 		}
 		if (v.reason[d].verdict != JUDGE_OPEN) {
@@ -160,7 +163,7 @@ void review_explain(struct review *r, const struct review_flow *f, const struct 
 		text_add(t, "This would allow it (kubectl apply -f -):\n");
 	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
 		if (judge_denies(&v.reason[on_the_way[i]]))
-			add_yaml(&v, &f->flow, on_the_way[i], t);
+			add_yaml(&v, &f->flow, on_the_way[i], network, t);
 	}
 }
 

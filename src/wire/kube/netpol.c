@@ -418,6 +418,34 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 
 /* ---- Services ---- */
 
+static size_t take_ip(struct pb_bytes text, struct ip *ret)
+{
+	char buf[IP_STRLEN + 1];
+
+	text_add(&TEXT(buf), "%.*s", SHOWN(text));
+	return ip_parse(buf, ret);
+}
+
+/* clusterIPs, externalIPs, and the load balancer's, unless that is a proxy. */
+static void read_ips(struct reader *r, struct pb_bytes object, struct netpol_service *s)
+{
+	const struct pb_bytes spec = field(r, object, 2);
+	struct pb_bytes balancer = field(r, field(r, object, 3), 1), entry;
+	struct ip *ips = arena_array(
+		r->a, struct ip, count(r, spec, 18) + count(r, spec, 5) + count(r, balancer, 1));
+
+	for (struct pb_bytes rest = spec; next(r, &rest, 18, &entry);)
+		s->n_ips += take_ip(entry, &ips[s->n_ips]);
+	s->n_cluster_ips = s->n_ips;
+	for (struct pb_bytes rest = spec; next(r, &rest, 5, &entry);)
+		s->n_ips += take_ip(entry, &ips[s->n_ips]);
+	while (next(r, &balancer, 1, &entry)) {
+		if (!is(field(r, entry, 3), "Proxy"))
+			s->n_ips += take_ip(field(r, entry, 1), &ips[s->n_ips]);
+	}
+	s->ips = ips;
+}
+
 size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpol_service **ret)
 {
 	struct reader r = {.a = a};
@@ -425,13 +453,14 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 			      namespace = field(&r, meta, 3);
 	struct pb_bytes spec = field(&r, object, 2), rest = spec, entry;
 	struct text selector = new_text(&r, 2 * spec.n);
+	struct netpol_service all = {0};
 	size_t n = 0;
 
+	read_ips(&r, object, &all);
 	*ret = arena_array(a, struct netpol_service, count(&r, spec, 1));
 	while (next(&r, &rest, 2, &entry))
 		add_label(&r, entry, &selector);
-	while (selector.len && !r.flaw && is_key(name) && is_key(namespace) &&
-	       next(&r, &spec, 1, &entry)) {
+	while (!r.flaw && is_key(name) && is_key(namespace) && next(&r, &spec, 1, &entry)) {
 		const struct pb_bytes target = field(&r, entry, 4),
 				      target_name = field(&r, target, 3);
 		const uint16_t number = (uint16_t)number_of(&r, target, 2);
@@ -446,6 +475,9 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 			 is_key(target_name)
 				 ? arena_printf(a, "%.*s/%u", SHOWN(target_name), protocol)
 				 : NULL},
+			all.ips,
+			all.n_ips,
+			all.n_cluster_ips,
 		};
 	}
 	return n;

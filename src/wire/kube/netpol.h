@@ -18,7 +18,7 @@ extern const struct kube_netpol_resource kube_netpol_resources[NETPOL_KIND__COUN
 void kube_netpol_selector(enum netpol_kind kind, const char *node, struct text *t);
 
 /* The result is in `a`, and borrows from `object`. KUBE_NETPOL_NONE: it is a Pod that policies
- * ignore; only id and kind are set. -EBADMSG: it has no valid name. */
+ * ignore; it has no ports and no addresses. -EBADMSG: it has no valid name. */
 #define KUBE_NETPOL_NONE 1
 int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct arena *a,
 		       struct netpol_item *ret);
@@ -26,7 +26,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 /* A NetworkPolicySpec. One that is not valid protobuf closes all pods of its namespace. */
 const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena *a);
 
-/* The ports of a Service that has a selector. Returns their number. */
+/* The ports of a Service. Returns their number. */
 size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpol_service **ret);
 
 /* Has it only the characters that names, labels and their values may have? */
