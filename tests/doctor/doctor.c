@@ -230,7 +230,7 @@ static const struct book {
 	const char *file;
 	const char *healthy;
 	void (*tell)(const char *facts, FILE *out);
-} books[] = {{"/why.txt", healthy_way, follow}, {"/names.txt", "", name}, {"", healthy, judge}};
+} books[] = {{"why.txt", healthy_way, follow}, {"/names.txt", "", name}, {"", healthy, judge}};
 
 static char *tell(const char *path, const char *text)
 {

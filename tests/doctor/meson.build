@@ -19,7 +19,7 @@ doctor = executable(
 )
 
 doctor_stories = []
-foreach group : ['kernel', 'links', 'firewall', 'cni', 'cluster', 'agent', 'why', 'names']
+foreach group : ['kernel', 'links', 'firewall', 'cni', 'cluster', 'agent', 'why', 'policy-why', 'names']
 	doctor_stories += files(group + '.txt')
 	test(
 		'doctor' / group, doctor,
@@ -65,6 +65,22 @@ test(
 test(
 	'doctor/explain-complete', explain,
 	args: ['--complete', explain_lines],
+	suite: 'doctor',
+	workdir: meson.project_source_root(),
+)
+
+# What why and doctor say about NetworkPolicies. These go through the codecs.
+test(
+	'doctor/policies',
+	executable(
+		'policies',
+		'policies.c',
+		'../model/policy_node.c',
+		golden_sources,
+		include_directories: sim_include,
+		dependencies: [lib['core'], lib['wire'], dependency('cmocka')],
+	),
+	args: files('policies/why.txt', 'policies/mistakes.txt'),
 	suite: 'doctor',
 	workdir: meson.project_source_root(),
 )

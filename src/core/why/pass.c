@@ -235,7 +235,7 @@ static bool blame_own(struct walk *w, const struct rule *r, const char *packets)
 	if (text_ends(r->in.table, "_policy") && strcmp(r->in.chain, "other_address") == 0)
 		return walk_end(
 			w, "policy", "# if the pod routes for others, exempt it: docs/policies.md",
-			"Loden drops %s %s: while NetworkPolicies exist, a pod may use only its "
+			"Loden drops %s %s: while NetworkPolicies exist, a pod must use its "
 			"own address",
 			packets, where);
 	if (text_ends(r->in.table, "_policy") && !r->back)

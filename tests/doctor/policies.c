@@ -1,0 +1,242 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What `loden why` and `loden doctor` say about NetworkPolicies.
+ *
+ *	policies [--bless] STORY…
+ *
+ * A story is a paragraph, and begins with an empty cluster. Pods have addresses in 10.0.0.0/16, and
+ * this node has 10.0.1.0/24. LABELS are as in ../model/policy_node.h; "-" is none.
+ *
+ *	pod NAMESPACE NAME LABELS ADDRESS|host [PORTS]
+ *	service NAMESPACE NAME LABEL PORT TARGET CLUSTER_IP [EXTERNAL_IP [BALANCER_IP [IP_MODE]]]
+ *	policy NAMESPACE NAME SPEC
+ *	dns-cache
+ *	why FROM TO PORT	port 0 is a ping. The kernel's rules must agree, and obey the advice
+ *	doctor
+ */
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../model/policy_node.h"
+#include "core/netpol/mistakes.h"
+#include "golden.h"
+#include "wire/kube/netpol.h"
+#include "wire/kube/netpol_yaml.h"
+
+#define WORDS_MAX    10
+#define SERVICES_MAX 8
+
+static struct {
+	struct arena arena;
+	struct store store, host_pods;
+	struct netpol_service services[SERVICES_MAX];
+	struct mistakes mistakes;
+} story;
+
+static void begin(void)
+{
+	store_fini(&story.store);
+	store_fini(&story.host_pods);
+	arena_fini(&story.arena);
+	memset(&story, 0, sizeof(story));
+	story.mistakes = (struct mistakes){NULL, story.services, 0, &story.host_pods};
+}
+
+static void add_pod(char **w)
+{
+	const bool host = strcmp(w[4], "host") == 0;
+	const struct node_pod pod = {w[1],
+				     w[2],
+				     strcmp(w[3], "-") ? w[3] : NULL,
+				     w[5],
+				     host ? NULL : w[4],
+				     .host_network = host};
+	const struct netpol_profile namespace = {
+		w[1], arena_printf(&story.arena, "kubernetes.io/metadata.name %s\n", w[1]), ""};
+	struct netpol_item item = {netpol_id(w[1], ""), w[1], &namespace, .kind = NETPOL_NAMESPACE};
+
+	store_put(&story.store, &item);
+	if (kube_netpol_decode(NETPOL_POD, node_encode_pod(&pod), &story.arena, &item) >= 0)
+		store_put(host ? &story.host_pods : &story.store, &item);
+}
+
+static bool add_policy(char **w, const char *spec)
+{
+	struct netpol_yaml y = {"story", w[1], &story.arena};
+	const char *yaml = arena_printf(&story.arena,
+					"apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n"
+					"metadata: {name: %s}\nspec: %s",
+					w[2], spec);
+
+	if (netpol_yaml_read(&y, yaml, strlen(yaml), NULL) < 0)
+		return false;
+	store_put(&story.store, y.v);
+	return true;
+}
+
+static void add_service(char **w)
+{
+	uint8_t *bytes = arena_calloc(&story.arena, 1, 1000);
+	struct pb_out o = {bytes, 1000};
+	size_t outer = pb_begin(&o, 1), middle, inner;
+	struct netpol_service *ports;
+
+	pb_put_text(&o, 1, w[2]);
+	pb_put_text(&o, 3, w[1]);
+	pb_end(&o, outer);
+	outer = pb_begin(&o, 2);
+	middle = pb_begin(&o, 1);
+	pb_put_int(&o, 3, strtol(w[4], NULL, 10));
+	inner = pb_begin(&o, 4);
+	pb_put_int(&o, 2, strtol(w[5], NULL, 10));
+	pb_end(&o, inner);
+	pb_end(&o, middle);
+	if (strchr(w[3], '=')) {
+		middle = pb_begin(&o, 2);
+		pb_put_text(&o, 1, strtok(w[3], "="));
+		pb_put_text(&o, 2, strtok(NULL, "="));
+		pb_end(&o, middle);
+	}
+	pb_put_text(&o, 18, w[6]);
+	pb_put_text(&o, 5, w[7] ?: "");
+	pb_end(&o, outer);
+	outer = pb_begin(&o, 3);
+	middle = pb_begin(&o, 1);
+	inner = pb_begin(&o, 1);
+	pb_put_text(&o, 1, w[8] ?: "");
+	pb_put_text(&o, 3, w[9] ?: "");
+	pb_end(&o, inner);
+	pb_end(&o, middle);
+	pb_end(&o, outer);
+	if (kube_netpol_service((struct pb_bytes){bytes, o.n}, &story.arena, &ports) == 1 &&
+	    story.mistakes.n_services < SERVICES_MAX)
+		story.services[story.mistakes.n_services++] = *ports;
+}
+
+static void indent(const char *lines, FILE *out)
+{
+	for (size_t n; *lines; lines += n + (lines[n] == '\n')) {
+		n = strcspn(lines, "\n");
+		fprintf(out, "    %.*s\n", (int)n, lines);
+	}
+}
+
+/* By the kernel's rules on this node, with more policies. */
+static bool passes(const struct netpol_flow *f, const char *advice)
+{
+	const struct cidr subnet = {node_ip("10.0.1.0"), 24};
+	struct netpol_yaml y = {"advice", "default", &story.arena};
+	const struct netpol_item *item;
+	static struct node node;
+	bool passed = netpol_yaml_read(&y, advice, strlen(advice), NULL) == 0;
+
+	node_init(&node, NETPOL_ON);
+	for (size_t i = 0; i < y.n; i++)
+		node_tell(&node, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_POLICY, &y.v[i]});
+	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
+		for (size_t at = 0; (item = store_next(&story.store, ~0u, &at));) {
+			struct netpol_item copy = *item;
+
+			if (cidr_contains(&subnet, &copy.ip[IPV4]))
+				copy.kind = NETPOL_OWN_POD;
+			if (copy.kind == kind)
+				node_tell(&node,
+					  (struct netpol_news){NETPOL_NEWS_PUT, kind, &copy});
+		}
+		node_list(&node, NETPOL_BIT(kind));
+		node_settle(&node);
+	}
+	passed = passed && node_passes(&node, f);
+	node_fini(&node);
+	return passed;
+}
+
+static bool why(char **w, FILE *out)
+{
+	const uint16_t port = (uint16_t)strtol(w[3], NULL, 10);
+	const struct review_flow f = {
+		{node_ip(w[1]), node_ip(w[2]), port ? IPPROTO_TCP : IPPROTO_ICMP, port},
+		.from_node = strcmp(w[1], "10.0.1.1") == 0};
+	struct review review = review_begin(&story.store, &story.arena);
+	char said[8000] = "";
+	const char *advice;
+
+	review_explain(&review, &f, &(struct cidr){node_ip("10.0.0.0"), 16}, &TEXT(said));
+	indent(said[0] ? said : "nothing", out);
+	advice = strstr(said, "\n---");
+	return f.from_node ||
+	       (advice ? !passes(&f.flow, "") && passes(&f.flow, advice + 1) : passes(&f.flow, ""));
+}
+
+static void doctor(FILE *out)
+{
+	struct review review = review_begin(&story.store, &story.arena);
+	struct mistakes m = story.mistakes;
+
+	m.review = &review;
+	for (size_t i = 0; i < review.policies.n; i++)
+		mistakes_find(&m, review.policies.v[i]);
+	for (size_t i = 0; i < m.n; i++)
+		indent(arena_printf(&story.arena, "%s [%s]\n  so %s\n  %.*s", m.v[i].cause,
+				    m.v[i].id, m.v[i].effect, (int)strcspn(m.v[i].remedy, "\n"),
+				    m.v[i].remedy),
+		       out);
+	if (!m.n)
+		indent("nothing", out);
+}
+
+static bool run(char *line, FILE *out)
+{
+	const size_t n_max = text_begins(line, "policy ") ? 3 : WORDS_MAX;
+	char *w[WORDS_MAX] = {0};
+	size_t n = 0;
+
+	while (line && n < n_max)
+		w[n++] = strsep(&line, " ");
+	if (!strcmp(w[0], "pod") && n >= 5)
+		add_pod(w);
+	else if (!strcmp(w[0], "service") && n >= 7)
+		add_service(w);
+	else if (!strcmp(w[0], "policy") && line)
+		return add_policy(w, line);
+	else if (!strcmp(w[0], "dns-cache"))
+		story.mistakes.dns_cache = true;
+	else if (!strcmp(w[0], "doctor"))
+		doctor(out);
+	else
+		return !strcmp(w[0], "why") && n == 4 && why(w, out);
+	return true;
+}
+
+static char *tell(const char *path, const char *text)
+{
+	char *told = NULL;
+	size_t n_told, n;
+	FILE *out = open_memstream(&told, &n_told);
+	bool good = true;
+
+	begin();
+	for (const char *line = text; good && *line; line += n + (line[n] == '\n')) {
+		n = strcspn(line, "\n");
+		if (line[0] == ' ')
+			continue;
+		fprintf(out, "%.*s\n", (int)n, line);
+		if (!n)
+			begin();
+		else if (line[0] != '#')
+			good = run(arena_printf(&story.arena, "%.*s", (int)n, line), out);
+		if (!good)
+			fprintf(stderr, "%s: not understood, or the rules say otherwise: %.*s\n",
+				path, (int)n, line);
+	}
+	fclose(out);
+	if (!good)
+		free(TAKE_PTR(told));
+	return told;
+}
+
+int main(int argc, char **argv)
+{
+	return golden_main(argc, argv, tell);
+}
