@@ -1,0 +1,101 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `kubectl rollout undo` to release 0.2.0, and to flannel, without any preparation, while a policy closes all pods.
+# The tables stay behind. New pods start and are open.
+# seldom: policy-back.sh does the same without kubelets
+# timeout: 900
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
+. "$(dirname "$0")/kubelet.sh"
+OLD=$ROOT/build/released/32796390
+LODEN=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
+
+agents() {
+	kubectl -n kube-flannel "$@" daemonset/kube-flannel-ds
+}
+
+runs() { # IMAGE
+	want_exit "$1 is rolled out" 0 agents rollout status --timeout=10m
+	want_eq 'on both nodes' "$1 $1" "$(kubectl -n kube-flannel get pods -o 'jsonpath={.items[*].spec.containers[0].image}')"
+}
+
+# start POD…: each runs on the node that its name begins with
+start() {
+	for pod; do
+		quiet kubectl run "$pod" --image=localhost/test:1 --command \
+			--overrides="{\"spec\":{\"nodeName\":\"${pod%?}\",\"terminationGracePeriodSeconds\":0}}" -- httpd -f -p 80
+	done
+	want_exit "$* run" 0 kubectl wait --for=condition=Ready pods --all --timeout=5m
+}
+
+address() {
+	kubectl get pod "$1" -o 'jsonpath={.status.podIP}'
+}
+
+connects() { # POD POD yes|no
+	[ "$(kubectl exec "$1" -- sh -c "echo | nc -w 2 $(address "$2") 80 >&2 && echo yes || echo no")" = "$3" ]
+}
+
+in_force() {
+	[ "$(fact "$1" '.network_policy | "\(.mode) \(.policies) \(.in_force)"')" = 'on 1 true' ]
+}
+
+# there_and_back IMAGE: from that to this version, and back
+there_and_back() {
+	runs "$1"
+	start a1 a2 b1
+	wait_for 10 'pods are open at first' connects b1 a1 yes
+	upgrade
+	quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg -p '{"data":{"network-policy":"on"}}'
+	runs "$LODEN"
+	for i in a b; do
+		wait_for 60 "$i: the policy is in force" in_force $i
+	done
+	want_exit 'it closes the pods' 0 connects b1 a1 no
+
+	want_exit 'kubectl rollout undo' 0 agents rollout undo
+	runs "$1"
+	start a3 a4 b2
+	for pair in 'a3 a4' 'a3 b2' 'b2 a3'; do
+		# shellcheck disable=SC2086 # two words
+		wait_for 10 "new pods are open: $pair" connects $pair yes
+	done
+	want_exit 'an old pod stays closed' 0 connects a3 a2 no
+
+	for i in a b; do
+		on $i sh -c "$(grep '^for family' "$ROOT/docs/policies.md")" 2>/dev/null || : # the cluster has no IPv6
+	done
+	wait_for 10 'the command of the manual opens the old pods' connects b1 a1 yes
+	quiet kubectl delete pods --all
+}
+
+cluster_up
+image_test
+image_loden
+image_flannel
+mkdir "$T/old"
+cp "$OLD/build/loden" "$OLD/build/loden-cni" "$BUILD/copyright" "$BUILD/sbom.spdx.json" "$T/old"
+quiet "$OLD/deploy/image.sh" "$T/images/old.tar" localhost/loden:0.2.0 "$T/old" "$T/old"
+machine_add a 1
+machine_add b 2
+kubectl apply -f - <<'END'
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: all}
+spec: {podSelector: {}, policyTypes: [Ingress, Egress]}
+END
+
+echo '--- flannel'
+kube_flannel_manifest | quiet kubectl apply -f -
+upgrade() {
+	quiet kubectl apply -f "$ROOT/deploy/from-flannel/rights.yml"
+	quiet agents patch --patch-file "$ROOT/deploy/from-flannel/patch.yml"
+}
+there_and_back localhost/flannel:1
+
+echo '--- 0.2.0'
+quiet agents delete --cascade=foreground
+quiet kubectl apply -f "$OLD/deploy/kube-loden.yml"
+upgrade() {
+	quiet kubectl apply -f "$ROOT/deploy/kube-loden.yml"
+}
+there_and_back localhost/loden:0.2.0
