@@ -21,7 +21,8 @@ enum {
 };
 
 #define PROBE_PAIR(number) (3u << (number))
-/* From a link of our own, the checksums of these are left to the network card, as a program's are.
+/* From a link of our own, and with UDP, the checksums of these are left to the network card, as a
+ * program's are.
  * They follow no pattern that another loss would have. */
 #define PROBE_BY_CARD	   0x860460u
 #define PROBE_SEGMENTS	   (PROBE_PAIR(PROBE_LATER) | PROBE_PAIR(PROBE_LATER_FULL))

@@ -106,13 +106,15 @@ bool reserve_is_untraced(int dir_fd, const char *name)
 {
 	_cleanup_(file_close) int fd =
 		openat(dir_fd, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	char boot[BOOT_ID_SIZE] = "", first;
+	static char boot[BOOT_ID_SIZE]; /* no process outlives it */
+	char first;
 	struct ipam_origin o;
 
 	if (fd < 0 || read(fd, &first, 1) != 1 || !first)
 		return false;
 	o = read_origin(fd, NULL);
-	file_read(BOOT_ID, boot, sizeof(boot), NULL);
+	if (!boot[0])
+		file_read(BOOT_ID, boot, sizeof(boot), NULL);
 	return !o.boot[0] || (!o.netns && strcmp(o.boot, boot) == 0);
 }
 

@@ -65,3 +65,14 @@ says 1 'only packets with more hops left .*TCPMinTTLDrop rose' with_rights "$A" 
 echo '--- a machine outside has an address of the pods'
 ip address add "${A%.*}.53/32" dev lo
 says 1 "two networks overlap: no pod has ${A%.*}.53" why "${A%.*}.53"
+
+echo '--- what differs from a probe that passes'
+on a ip route add 203.0.113.0/24 via $CLIENT
+ip address add 203.0.113.9/32 dev lo
+nft 'table ip far { chain c { type filter hook input priority 0; tcp dport 81 drop; }; }'
+says 1 'by the route 203.0.113.0/24, .* Pings get answers, so the way is there' why 203.0.113.9:81
+on a sh -ec "ip link add vpn up type veth peer name vpn2; ip link set vpn2 up
+	ip route add default dev vpn table 51
+	ip rule add priority 10 fwmark 7 table 51"
+rule a prerouting "ip saddr $A meta mark set 7"
+says 1 'routed to vpn on this node, .* the mark 0x7. The ip rule with priority 10' why "$A" 192.168.77.1:30080

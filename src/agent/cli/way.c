@@ -83,6 +83,22 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod *pod, 
 	return pod->fd < 0 ? route_to(ip).oif : 0;
 }
 
+/* The link by which a client outside reaches this address. lo and dummies get no packets. */
+static uint32_t find_inlet(const struct way *way, struct text *facts)
+{
+	const uint32_t own = route_link_with(&way->to);
+	const struct ip *node = &pod_network()->of[!ip_is_v4(&way->to)].ip;
+	char name[IF_NAMESIZE] = "";
+	uint32_t link = own;
+
+	if (!if_indextoname(own, name) || strcmp(name, "lo") == 0 ||
+	    strcmp(name, "kube-ipvs0") == 0)
+		link = route_link_with(node) ? route_link_with(node) : route_to(&way->from).oif;
+	if (if_indextoname(link, name))
+		facts_add(facts, "way/inlet", "%s", FACT_WORD(name));
+	return link;
+}
+
 static void find_ends(const struct way *way, struct ends *e, struct text *facts)
 {
 	const char *udp = way->udp ? " udp" : "";
@@ -104,6 +120,8 @@ static void find_ends(const struct way *way, struct ends *e, struct text *facts)
 		handshakes_of("endpoint-of/to", peer.link, &way->to, facts);
 		why_ask_peer(facts->buf, &peer);
 	}
+	if (why_ask_is_outside(facts->buf, &way->from, &way->to))
+		e->tables.inlet = find_inlet(way, facts);
 	e->service = way->service;
 	e->sealed_port = peer.sealed_port;
 	e->tables.node = peer.node;
@@ -172,11 +190,11 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 		facts_unknown(facts, "probe/link", "STP would hold it");
 		sender.bridge = 0;
 	}
-	if (why_ask_is_outside(facts->buf, &e->tables.from, &e->tables.to))
-		sender.inlet = route_to(&e->tables.from).oif;
+	sender.inlet = e->tables.inlet;
 	ask.questions[0] = ask_pod("arp/sender", &e->tables.from, facts);
 	ask.questions[1] = ask_pod("arp/pod", &e->tables.to, facts);
-	ask.questions[2] = ask_node(&e->tables.node);
+	ask.questions[2] = ask_node(
+		sender.inlet && !route_link_with(&e->tables.to) ? &e->tables.to : &e->tables.node);
 	ask.flows = e->service && ask.way.protocol == IPPROTO_UDP;
 	w = watch_begin(&ask);
 	all = probe_run(w, &ask.way, probes, n, &sender, facts);

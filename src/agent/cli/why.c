@@ -18,7 +18,6 @@
 #include "core/why/why.h"
 #include "os/doctor/collect.h"
 #include "os/doctor/pod_network.h"
-#include "os/doctor/route.h"
 #include "os/why/tables.h"
 
 #define REPORT_SIZE (16u << 10)
@@ -113,8 +112,7 @@ static int follow(struct way way, struct run *r)
 {
 	struct text facts = way_begin(&way, &r->arena);
 	const bool outside = why_ask_is_outside(facts.buf, &way.from, &way.to);
-	const bool sends =
-		way_is_here(&way.from, &facts) || (outside && way.port && route_to(&way.from).oif);
+	const bool sends = way_is_here(&way.from, &facts) || (outside && way.port);
 	struct why w;
 	int code;
 

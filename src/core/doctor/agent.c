@@ -131,6 +131,10 @@ static bool change_is_refused(struct ask *a)
 	return says(a, "agent/refused", "change");
 }
 
+#define GUARD_ELSEWHERE                                                                \
+	"# let only the nodes reach the overlay's port, as in their security group.\n" \
+	"# Then --vxlan-guard=false says so, and ends this warning"
+
 static bool port_is_open(struct ask *a)
 {
 	return says(a, "agent/guard/source", "source");
@@ -310,7 +314,7 @@ static const struct check checks[] = {
 		.cause = "The overlay is not guarded: this node {source}, so the addresses that "
 			 "other nodes send from are not known either",
 		.effect = "Any machine that reaches this node can send packets to pods",
-		.remedy = "",
+		.remedy = GUARD_ELSEWHERE,
 	},
 	{
 		.id = "senders-unknown",
@@ -319,7 +323,7 @@ static const struct check checks[] = {
 		.cause = "The overlay is not guarded: {nodes}, and it is not known which "
 			 "addresses these send from",
 		.effect = "Any machine that reaches this node can send packets to pods",
-		.remedy = "",
+		.remedy = GUARD_ELSEWHERE,
 	},
 	{
 		.id = "strangers-dropped",

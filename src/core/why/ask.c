@@ -268,11 +268,14 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	struct probe_way way;
 	struct why so_far;
 	struct fact f;
+	struct ip gateway;
 	size_t n = 1;
+	bool outside;
 
 	begin(facts, &q);
 	why(facts, &q.arena, &so_far);
 	why_ask_way(facts, &way);
+	outside = w->to_place == PLACE_ELSEWHERE && !walk_is(w, "way/service", "yes");
 	if (so_far.result == HOP_ENDS || !ip_is_set(&way.to))
 		return 0;
 	ret[0] = (struct probe){way.port ? "connect/to" : "probe/to", way.to,
@@ -295,9 +298,12 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	      (w->to_place == PLACE_PEER && w->encrypted))))
 		ret[n++] = (struct probe){"probe/near", way.to, .protocol = way.protocol,
 					  .port = way.port, .mute = way.protocol == IPPROTO_UDP};
-	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER))
+	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER || outside))
 		ret[n++] = (struct probe){"probe/to", way.to, ret[0].from, .inside = true,
 					  .mute = true};
+	if (outside && walk_route(w) && ip_parse(w->via, &gateway) &&
+	    ip_is_global_unicast(&gateway))
+		ret[n++] = (struct probe){"probe/gateway", gateway, .mute = true};
 	/* No pod has it. Does a machine outside? */
 	if (w->to_place == PLACE_POD && !walk_fact(w, "pod/to", &f) && ip_is_v4(&way.to) &&
 	    !w->encrypted && !walk_is(w, "way/service", "yes"))

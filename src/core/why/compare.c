@@ -234,7 +234,8 @@ static bool ports_pass(struct walk *w)
 	struct fact f;
 
 	if (!walk_fact(w, "probe/ports", &f) || w->n_lost < 2 || w->n_lost + 2 > w->n_sent ||
-	    !walk_has_left(w) || !w->source[0])
+	    !walk_has_left(w) || !(w->source[0] || w->last.wrapped) ||
+	    (w->last.wrapped && w->last.back))
 		return true;
 	for (unsigned i = 0; i < w->n_sent; i++) {
 		const bool lost = w->lost >> i & 1;
@@ -247,6 +248,15 @@ static bool ports_pass(struct walk *w)
 	if ((most[1] > least[0] && least[1] < most[0]) || !least[1] ||
 	    MAX(most[0], most[1]) - MIN(least[0], least[1]) < PROBE_PACKETS_MAX)
 		return true;
+	if (w->last.wrapped)
+		return walk_end(
+			w, "network",
+			WALK_TEXT(w,
+				  "# let UDP port %u pass between the nodes, from all source ports",
+				  w->port),
+			"the overlay's packets with the source ports from %u to %u leave this "
+			"node and get no answer, and all from %u to %u get one",
+			least[1], most[1], least[0], most[0]);
 	return walk_end(
 		w, "NAT",
 		"# let answers to all ports from 1024 on pass the firewall before this node",
@@ -264,8 +274,7 @@ bool walk_pattern(struct walk *w)
 	if (!walk_is(w, "probe/card", "yes") || w->lost != by_card)
 		return ports_pass(w);
 	return walk_end(
-		w, "checksum",
-		WALK_TEXT(w, "ethtool -K %s tx-checksum-ip-generic off", walk_shell(w, w->dev)),
+		w, "checksum", walk_no_offload(w),
 		"exactly those whose checksum is left to the network card, as that of programs is. "
 		"Checksum offload damages them when they leave this node");
 }

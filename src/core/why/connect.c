@@ -151,8 +151,9 @@ static bool answers_outside(struct walk *w, const struct fact *asked)
 	char in[WALK_WORD_SIZE];
 	struct fact f;
 
-	walk_fact(w, "route/from", &f);
-	walk_word(&f, "dev", in);
+	w->nat = NULL; /* it has worked */
+	walk_fact(w, "way/inlet", &f);
+	walk_nth(&f, 0, in);
 	if (strcmp(in, w->last.link) != 0 && !fact_has(asked, "reactions"))
 		return walk_blame(
 			w, "back", "ip rule; ip route show table all",
@@ -161,6 +162,16 @@ static bool answers_outside(struct walk *w, const struct fact *asked)
 				  "through %s, and %s does not react",
 				  w->from, in, w->last.link, w->from),
 			"whether that way leads to it");
+	if (walk_is(w, "arp/node", "silent") && !fact_has(asked, "reactions"))
+		return walk_blame(
+			w, "before",
+			"# does the load balancer announce the address, as MetalLB with an "
+			"L2Advertisement?",
+			WALK_TEXT(w,
+				  "this node would answer such packets, but no machine on %s "
+				  "answers ARP for %s",
+				  in, w->to),
+			"whether a program on this node does, or a router has a route for it");
 	walk_add(w, HOP_UNKNOWN, "before",
 		 WALK_TEXT(w,
 			   "# while it tries, see whether they come:\n"
@@ -187,7 +198,8 @@ static bool arrives(struct walk *w, const struct fact *asked)
 	if (walk_is(w, "probe/from", "link") && !reaches_pod(w))
 		return false;
 	if (walk_fact(w, "connect/whole", &f) && !fact_has(&f, "answer"))
-		return walk_blame(w, "arrives", "ethtool -k eth0 | grep checksum",
+		return walk_blame(w, "arrives",
+				  WALK_TEXT(w, "# does this mend it?\n%s", walk_no_offload(w)),
 				  WALK_TEXT(w,
 					    "%s answers single packets, but a program's connection "
 					    "to port %u fails (%s)",
@@ -404,6 +416,56 @@ static bool is_silent_there(struct walk *w)
 	return walk_blame(w, "arrives", walk_ask_there(w), seen, open);
 }
 
+/* Other probes differ from ours in one thing each: the protocol, the sender, the distance. */
+static bool is_silent_outside(struct walk *w)
+{
+	const bool pings = walk_port(w) && walk_answers(w, "probe/to"),
+		   no_service = pings || walk_is(w, "named/to", "none");
+	const char
+		*remedy = "",
+		*seen = WALK_TEXT(
+			w,
+			"%s to %s leave this node through %s by the route %s, and no answer comes "
+			"in%s",
+			walk_port(w) ? "the packets" : "pings", w->to, w->last.link,
+			walk_route_name(w), walk_off_uplink(w, w->last.link));
+	struct fact near;
+
+	if (walk_fact(w, "probe/near", &near))
+		seen = WALK_TEXT(w,
+				 fact_has(&near, "answer")
+					 ? "%s. This node's own packets get answers"
+					 : "%s. This node's own packets get none, either",
+				 seen);
+	if (pings)
+		return walk_blame(
+			w, "arrives",
+			WALK_TEXT(w, "# let %s port %u pass the firewalls from this node to %s",
+				  walk_is_udp(w) ? "UDP" : "TCP", walk_port(w), w->to),
+			WALK_TEXT(
+				w,
+				"%s. Pings get answers, so the way is there, and only %s get none",
+				seen, asked_for(w)),
+			"whether a firewall beyond this node drops them, or that machine does");
+	if (walk_answers(w, "probe/gateway"))
+		seen = WALK_TEXT(w, "%s. The gateway %s answers", seen, w->via);
+	if (!no_service)
+		remedy = WALK_TEXT(w,
+				   "# if it is a Service, ask for its name and port:\n"
+				   "kubectl get services -A -o wide | grep -wF %s",
+				   w->to);
+	else if (walk_port(w) == 53)
+		remedy = "# if it should be the cluster's DNS, compare kubelet's clusterDNS with "
+			 "this:\nkubectl -n kube-system get service kube-dns";
+	return walk_blame(
+		w, "arrives", remedy,
+		WALK_TEXT(w, "%s%s", seen,
+			  no_service ? ". It is not the cluster IP of a Service" : ""),
+		no_service ? "what happens beyond this node"
+			   : "what happens beyond this node, and whether it is a Service that no "
+			     "rule here knows");
+}
+
 static bool is_silent(struct walk *w)
 {
 	const char *left = WALK_TEXT(w, "leave this node through %s", w->last.link);
@@ -432,29 +494,8 @@ static bool is_silent(struct walk *w)
 				"no rule sends the packets to an endpoint, so they %s: kube-proxy "
 				"has not set the Service up here",
 				left);
-	if (w->to_place == PLACE_ELSEWHERE && !w->nat && walk_is(w, "named/to", "none"))
-		return walk_blame(
-			w, "arrives",
-			walk_port(w) == 53
-				? "# if it should be the cluster's DNS, compare kubelet's "
-				  "clusterDNS with this:\n"
-				  "kubectl -n kube-system get service kube-dns"
-				: "",
-			WALK_TEXT(w,
-				  "the packets to %s %s, and no answer comes in. It is not the "
-				  "cluster IP of a Service",
-				  w->to, left),
-			"what happens beyond this node");
 	if (w->to_place == PLACE_ELSEWHERE && !w->nat)
-		return walk_blame(w, "arrives",
-				  WALK_TEXT(w,
-					    "# if it is a Service, ask for its name and port:\n"
-					    "kubectl get services -A -o wide | grep -wF %s",
-					    w->to),
-				  WALK_TEXT(w, "%s to %s %s, and no answer comes in",
-					    walk_port(w) ? "the packets" : "pings", w->to, left),
-				  "what happens beyond this node, and whether it is a Service that "
-				  "no rule here knows");
+		return is_silent_outside(w);
 	return walk_blame(w, "arrives", w->node[0] ? walk_ask_there(w) : "",
 			  WALK_TEXT(w, "%s %s %s: they %s, and no answer comes in", w->to,
 				    walk_port(w) && walk_answers(w, "probe/to")

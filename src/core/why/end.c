@@ -86,6 +86,15 @@ const char *walk_loosen(struct walk *w, const char *link)
 			 setting, setting);
 }
 
+const char *walk_no_offload(struct walk *w)
+{
+	const bool wrapped =
+		walk_fact(w, FACT_NAME("seen/there/node/out/%s", w->overlay), &(struct fact){0});
+
+	return WALK_TEXT(w, "ethtool -K %s tx-checksum-ip-generic off",
+			 walk_shell(w, wrapped ? w->overlay : w->dev));
+}
+
 const char *walk_masquerade(const struct walk *w)
 {
 	if (walk_is(w, "masquerade", "true"))

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What decides at an end of the way: the routes of a pod, and the sockets that take packets. */
+#include <errno.h>
 #include <string.h>
 
 #include "core/why/walk.h"
@@ -7,7 +8,12 @@
 bool walk_pod_routes(struct walk *w)
 {
 	const struct sighting *s = &w->last;
-	const bool sender = !s->node || (walk_is_on(s, "pod") && !s->back);
+	/* The parent of a macvlan link shows them, too. */
+	const bool sender =
+		!s->node ||
+		(s->node == w && !s->back &&
+		 (walk_is_on(s, "pod") ||
+		  (walk_is_at(s, "out") && !strstr(w->facts, "\nseen/there/node/in/"))));
 	const char *end = sender ? "from" : "to", *pod = sender ? w->from : w->to;
 	const char *packets = walk_packets(w, !sender, false);
 	struct walk *node = sender ? w : s->node;
@@ -18,6 +24,10 @@ bool walk_pod_routes(struct walk *w)
 	    w->diverted.node || !(sender || walk_is_on(s, "target")) ||
 	    !walk_fact(node, sender ? "route/pod/out" : "route/target/out", &route))
 		return true;
+	/* The kernel has found no port for the socket that asks for the source: inet_autobind(). */
+	if (!s->node && walk_asked(w, &link) && fact_number(&link, "error") == EAGAIN)
+		return walk_end(w, "pod", walk_in_pod(w, end, "sysctl -a | grep ip_local"),
+				"the pod %s has no free source port", pod);
 	if (fact_has(&route, "none"))
 		return walk_end(
 			w, "pod",

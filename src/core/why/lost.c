@@ -147,6 +147,41 @@ static bool miss_bridge(struct walk *w)
 	return true;
 }
 
+/* Packets for pods have only some links to take. The kernel's answer about their route was for
+ * another address or mark. */
+static bool take_other_link(struct walk *w)
+{
+	const struct sighting *s = &w->last;
+	char link[WALK_WORD_SIZE], from[WALK_WORD_SIZE], to[WALK_WORD_SIZE];
+	const char *remedy = "ip rule; ip route show table all", *rule;
+	struct fact f;
+
+	if (!walk_is_on(s, "node") || !walk_is_at(s, "postrouting-end\nout") ||
+	    fact_has(&s->fact, "on") || w->unrouted || w->n_lost < w->n_sent)
+		return false;
+	walk_word(&s->fact, "out", link);
+	if (!link[0])
+		text_copy(link, sizeof(link), s->link);
+	walk_word(&s->fact, "from", from);
+	walk_word(&s->fact, "to", to);
+	if (!walk_off_uplink(s->node, link)[0] || strcmp(link, s->node->overlay) == 0 ||
+	    strcmp(link, s->node->bridge) == 0 || text_begins(link, "veth") ||
+	    text_begins(link, "flannel") || strcmp(link, "lo") == 0 ||
+	    (walk_fact(s->node, s->wrapped ? "route/node" : "route/to", &f) &&
+	     fact_says(&f, "dev", link) && !w->diverted.node) ||
+	    !(s->wrapped || walk_is_of_cluster(w, to)))
+		return false;
+	rule = walk_rule_for(s->node, from, to, &remedy);
+	walk_end(w, "route", walk_there(w, s->node, "node", remedy),
+		 "%s are routed to %s %s, which is no link of the pods' network%s%s",
+		 walk_packets(w, s->back, s->wrapped), link, walk_where(w, s->node, "node"),
+		 fact_has(&s->fact, "mark") ? WALK_TEXT(w, ". They have the mark %#x",
+							(unsigned)fact_number(&s->fact, "mark"))
+					    : "",
+		 rule);
+	return true;
+}
+
 /* A Service has sent a pod's packets to that pod itself. */
 static bool lacks_hairpin(struct walk *w)
 {
@@ -183,7 +218,8 @@ bool walk_lost(struct walk *w)
 
 	if (!walk_asked(w, &asked) || !walk_has_loss(w))
 		return true;
-	if (misses_nat(w) || keeps_answers(w) || go_astray(w) || miss_bridge(w) || lacks_hairpin(w))
+	if (misses_nat(w) || keeps_answers(w) || go_astray(w) || miss_bridge(w) ||
+	    take_other_link(w) || lacks_hairpin(w))
 		return false;
 	if (!s->node)
 		*s = (struct sighting){w, walk_is(w, "probe/from", "pod") ? "pod" : "node"};

@@ -202,6 +202,7 @@ static bool blame_nobody(struct walk *w, struct walk *node, const char *pod, boo
 	const char *seen = WALK_TEXT(w, "nobody answers for %s on %s %s", pod, node->bridge,
 				     walk_where(w, node, "node"));
 	struct things found = {0};
+	struct fact named;
 
 	if (lost && node == w && walk_answers(w, "probe/beside"))
 		return walk_end(
@@ -211,6 +212,13 @@ static bool blame_nobody(struct walk *w, struct walk *node, const char *pod, boo
 			"route answers for it. But the route of this node's subnet %s leads to %s",
 			pod, w->subnet, w->bridge);
 	between_add_bridge(w, node, port, &found);
+	if (!found.said[0] && !port && lost && walk_fact(w, "named/to", &named) &&
+	    text_begins(named.value, "pod/"))
+		return walk_end(
+			w, "address", "# delete the pod, so that a new one starts",
+			"%s: the API gives this address to %.*s, but no pod on that bridge has it "
+			"on a link",
+			seen, (int)strcspn(named.value, " "), named.value);
 	if (!found.said[0])
 		return port || !lost ||
 		       walk_blame(w, "neighbour", walk_find_pod(w, pod), seen,

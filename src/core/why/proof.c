@@ -118,6 +118,18 @@ bool walk_next_hop(struct walk *w)
 			"node %s publishes the address %s, for which nobody answers on %s. Its "
 			"own address is %s",
 			w->node, w->node, under(w, "dev"), real_address(w));
+	if (strcmp(mac, "silent") == 0 && w->far && walk_fact(w->far, "route/node", &f) &&
+	    fact_says(&f, "src", w->node))
+		return walk_blame(
+			w, "underlay",
+			"# compare the VLANs and the netmasks of both nodes:\nip -brief address",
+			WALK_TEXT(
+				w,
+				"node %s runs and has the address %s, but no answer to ARP for it "
+				"comes in through %s",
+				w->node, w->node, under(w, "dev")),
+			"whether the two are in different segments, or a switch or that node "
+			"drops ARP");
 	if (strcmp(mac, "silent") == 0 && w->far)
 		return walk_blame(
 			w, "underlay",

@@ -351,6 +351,8 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 	}
 	if (fact_number(f, "error") == EXDEV && walk_fact(w, "route/from", &from)) {
 		walk_word(&from, "dev", link);
+		if (walk_fact(w, "way/inlet", &from))
+			walk_nth(&from, 0, link);
 		return walk_add(w, HOP_ENDS, "rp_filter", walk_loosen(w, link),
 				"the kernel drops packets from %s, because it would not send "
 				"answers through %s",
@@ -487,6 +489,31 @@ bool walk_detour(struct walk *w)
 			rule.name + strlen("rule/"), table, w->node, dev, uplink);
 }
 
+const char *walk_route_name(struct walk *w)
+{
+	char dst[WALK_WORD_SIZE], table[WALK_WORD_SIZE];
+	struct fact f, rule;
+
+	walk_fact(w, "route/to", &f);
+	walk_nth(&f, 1, dst);
+	walk_word(&f, "table", table);
+	if (strcmp(table, TABLE_MAIN) == 0 || !find_rule(w, "table", table, &rule))
+		return arena_strdup(w->a, dst);
+	return WALK_TEXT(w, "%s of table %s (ip rule %s)", dst, table, rule.name + strlen("rule/"));
+}
+
+const char *walk_off_uplink(struct walk *w, const char *link)
+{
+	char uplink[WALK_WORD_SIZE];
+	struct fact net;
+
+	facts_next(&(const char *){w->facts}, "network/", &net);
+	walk_word(&net, "uplink", uplink);
+	return uplink[0] && strcmp(uplink, link) != 0
+		       ? WALK_TEXT(w, ". That is not the uplink %s", uplink)
+		       : "";
+}
+
 /* ---- the next hop ---- */
 
 static bool has_neighbour(struct walk *w, const char *ip, const char *mac)
@@ -505,13 +532,15 @@ static bool has_neighbour(struct walk *w, const char *ip, const char *mac)
 				  ip),
 			"nobody answers for %s on %s. Not known: whether a pod has this address",
 			ip, w->dev);
-	if (strcmp(mac, "silent") == 0)
-		return walk_add(
-			w, HOP_ENDS, "neighbour", "",
-			"%s does not answer on %s. Not known: whether it is off, or in another "
-			"network",
-			ip, w->dev);
-	return true;
+	if (strcmp(mac, "silent") != 0 || facts_find(w->facts, "way/inlet", &(struct fact){0}))
+		return true;
+	return walk_add(
+		w, HOP_ENDS, "neighbour",
+		WALK_TEXT(w, "# is this route right?\nip route get %s", w->to),
+		"%s%s does not answer on %s, where the route %s leads%s. Not known: whether it is "
+		"off, or in another network",
+		w->via[0] ? "the gateway " : "", ip, w->dev, walk_route_name(w),
+		walk_off_uplink(w, w->dev));
 }
 
 bool walk_neighbour(struct walk *w)

@@ -138,6 +138,7 @@ const char *walk_loosen(struct walk *w, const char *link);
 /* Remedies. */
 /* A command in the network of the pod at that end, "from" or "to". */
 const char *walk_in_pod(struct walk *w, const char *end, const char *command);
+const char *walk_no_offload(struct walk *w);
 const char *walk_masquerade(const struct walk *w);
 
 /* seen.c */
@@ -192,6 +193,9 @@ const char *walk_picky_rule(struct walk *w);
 /* The same about one that chooses another table for these addresses. It sets the remedy. */
 const char *walk_rule_for(struct walk *w, const char *from, const char *to,
 			  const char **ret_remedy);
+/* "default of table 51 (ip rule 10)"; and a sentence if the link is not the uplink, else "". */
+const char *walk_route_name(struct walk *w);
+const char *walk_off_uplink(struct walk *w, const char *link);
 /* False: a rule or a route takes the packets for the other node off the uplink. */
 bool walk_detour(struct walk *w);
 

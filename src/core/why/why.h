@@ -8,6 +8,7 @@
  *	way/to 10.244.2.7
  *	way/port 8080			if it is about a port; "53 udp"
  *	way/service yes			`to` is the address of a Service
+ *	way/inlet eth0			`from` is outside, and its packets come in there
  *	way/turned port 8080		the question was about the other direction
  *	holder/…, network/…, saved	os/doctor/pod_network.h
  *	pod/from, pod/to mtu 1450 link eth0	of their links, as the pods have them

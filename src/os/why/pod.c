@@ -40,6 +40,7 @@ static bool has_address(const struct ip *ip)
 
 	if (fd < 0)
 		return false;
+	setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &(int){1}, sizeof(int));
 	found = bind(fd, &addr.any, n) == 0;
 	close(fd);
 	return found;

@@ -16,9 +16,10 @@
 #include "os/file.h"
 #include "os/sockaddr.h"
 
-#define SENDING_MS  200 /* the packets of each probe are spread over this time */
-#define REACTION_MS 20
-#define PAIR_MS	    100 /* between its two packets: the first may only make the MTU known */
+#define SENDING_MS	 200 /* the packets of each probe are spread over this time */
+#define UDP_HEADER_BYTES 8
+#define REACTION_MS	 20
+#define PAIR_MS		 100 /* between its two packets: the first may only make the MTU known */
 
 struct flight {
 	const struct probe *probe;
@@ -56,6 +57,7 @@ struct run {
 	size_t n;
 	struct sockaddr_ll link;
 	struct ether_header frame;
+	int pod_fd;  /* of the sender; -1 = this node */
 	int card_fd; /* for PROBE_BY_CARD; -1 = none */
 	uint16_t left_ports
 		[PROBE_LATER]; /* the source ports with which the first packets have left */
@@ -145,6 +147,26 @@ static bool send_by_card(const struct run *r, const struct packet *p, uint8_t *b
 	return writev(r->card_fd, parts, ARRAY_SIZE(parts)) > 0;
 }
 
+/* As a program sends it, so the kernel leaves its checksum to the card. False: it was not sent. */
+static bool send_datagram(const struct run *r, const struct packet *p, const uint8_t *buf, size_t n)
+{
+	const size_t skip = packet_header_bytes(!ip_is_v4(&p->to)) + UDP_HEADER_BYTES;
+	_cleanup_(file_close) int fd = -1;
+	union sockaddr_ip from, to;
+	const socklen_t size = sockaddr_fill(&p->to, p->to_port, &to);
+
+	if (watch_enter(r->pod_fd))
+		fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	watch_enter(-1);
+	return bind(fd, &from.any, sockaddr_fill(&p->from, p->from_port, &from)) == 0 &&
+	       sendto(fd, buf + skip, n - skip, 0, &to.any, size) >= 0;
+}
+
+static bool sends_datagrams(const struct run *r)
+{
+	return r->way->protocol == IPPROTO_UDP && !r->flights[0].by_link;
+}
+
 /* `opened`: the answer to its SYN, if it is a later segment. Returns its size; 0 = see errno. */
 static size_t send_packet(const struct run *r, const struct flight *f, unsigned number,
 			  const struct packet *opened, enum packet_kind kind)
@@ -167,6 +189,9 @@ static size_t send_packet(const struct run *r, const struct flight *f, unsigned 
 		watch_sends(r->watch, number);
 	if (!p.probe && r->card_fd >= 0 && PROBE_BY_CARD >> number & 1)
 		return send_by_card(r, &p, buf, n) ? n : 0;
+	if (!p.probe && sends_datagrams(r) && PROBE_BY_CARD >> number & 1 &&
+	    send_datagram(r, &p, buf, n))
+		return n;
 	/* A rule of the sender's own makes this fail, and then the packet counts as lost. */
 	return sendto(f->fd, buf + skip, n - skip, 0,
 		      f->by_link ? (const struct sockaddr *)&r->link : &to.any,
@@ -252,7 +277,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 		f->failed |= 1u << p->number;
 	} else if (p->kind == PACKET_REQUEST) {
 		f->left |= leaves;
-		if (leaves && !p->probe && !p->wrapped)
+		if (leaves && !p->probe)
 			r->left_ports[p->number] = p->from_port;
 	} else if (p->kind == PACKET_REACTION) {
 		f->n_reactions += !leaves && door;
@@ -439,7 +464,7 @@ static void add_ports(const struct run *r, struct text *facts)
 		text_add(&t, " %u", r->left_ports[i]);
 	if (r->way->port)
 		facts_add(facts, "probe/ports", "%s", value);
-	if (r->card_fd >= 0)
+	if (r->card_fd >= 0 || sends_datagrams(r))
 		facts_add(facts, "probe/card", "yes");
 }
 
@@ -478,7 +503,7 @@ static bool is_well(const struct run *r)
 bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
 	       const struct probe_sender *sender, struct text *facts)
 {
-	struct run r = {.way = way, .watch = w, .card_fd = -1};
+	struct run r = {.way = way, .watch = w, .pod_fd = sender->pod_fd, .card_fd = -1};
 	struct probe pings = probes[0];
 	char buf[IP_STRLEN];
 

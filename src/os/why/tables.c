@@ -368,7 +368,7 @@ static void read_way(struct reader *r, const struct tables_ends *ends)
 
 	in = add_route(r, "route/from", (struct nl_lookup_packet){.to = ends->from});
 	if (in.type != RTN_LOCAL) {
-		there.iif = in.oif;
+		there.iif = in.oif = ends->inlet ? ends->inlet : in.oif;
 		add_forwarding(r, !ip_is_v4(&ends->to), &in);
 		add_link_of(r, &in);
 	}

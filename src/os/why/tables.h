@@ -24,7 +24,8 @@ struct tables_ends {
 	bool by_mac;	/* the overlay finds that node by a MAC address */
 	/* The links that lead to the two pods, if they are on this node; 0 = not known. */
 	uint32_t from_port, to_port;
-	uint32_t mark; /* of the packets, by which rules can choose their route */
+	uint32_t mark;	/* of the packets, by which rules can choose their route */
+	uint32_t inlet; /* by which the packets of a sender outside come in; else 0 */
 };
 
 /* Is it an address of this node? "local/10.244.1.5 no", or "yes dev eth0" */
