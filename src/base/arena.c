@@ -47,7 +47,7 @@ void *arena_calloc(struct arena *a, size_t n, size_t size)
 
 	if (__builtin_mul_overflow(n, size, &bytes) || bytes > SIZE_MAX / 2)
 		abort();
-	bytes = (bytes + sizeof(max_align_t) - 1) & ~(sizeof(max_align_t) - 1);
+	bytes = (bytes + _Alignof(max_align_t) - 1) & ~(_Alignof(max_align_t) - 1);
 	check_limit(a, bytes);
 	if (!a->chunk || a->chunk->size_bytes - a->chunk->used_bytes < bytes) {
 		a->chunk = chunk_new(bytes, a->chunk);
