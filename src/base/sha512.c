@@ -51,9 +51,10 @@ static uint64_t read_be64(const uint8_t *p)
 }
 
 /* FIPS 180-4, 6.4.2; the letters are the standard's. */
-static void block(uint64_t h[8], const uint8_t *p)
+static void block(uint64_t sum[8], const uint8_t *p)
 {
-	uint64_t w[ROUNDS], v[8];
+	uint64_t a = sum[0], b = sum[1], c = sum[2], d = sum[3];
+	uint64_t e = sum[4], f = sum[5], g = sum[6], h = sum[7], w[ROUNDS];
 
 	for (size_t t = 0; t < 16; t++)
 		w[t] = read_be64(p + 8 * t);
@@ -63,20 +64,17 @@ static void block(uint64_t h[8], const uint8_t *p)
 		w[t] = (rotate(y, 19) ^ rotate(y, 61) ^ y >> 6) + w[t - 7] +
 		       (rotate(x, 1) ^ rotate(x, 8) ^ x >> 7) + w[t - 16];
 	}
-	memcpy(v, h, sizeof(v));
 	for (size_t t = 0; t < ROUNDS; t++) {
-		uint64_t a = v[0], e = v[4];
-		uint64_t t1 = v[7] + (rotate(e, 14) ^ rotate(e, 18) ^ rotate(e, 41)) +
-			      ((e & v[5]) ^ (~e & v[6])) + k[t] + w[t];
-		uint64_t t2 = (rotate(a, 28) ^ rotate(a, 34) ^ rotate(a, 39)) +
-			      ((a & v[1]) ^ (a & v[2]) ^ (v[1] & v[2]));
+		const uint64_t t1 = h + (rotate(e, 14) ^ rotate(e, 18) ^ rotate(e, 41)) +
+				    ((e & f) ^ (~e & g)) + k[t] + w[t];
+		const uint64_t t2 = (rotate(a, 28) ^ rotate(a, 34) ^ rotate(a, 39)) +
+				    ((a & b) ^ (a & c) ^ (b & c));
 
-		memmove(v + 1, v, 7 * sizeof(v[0]));
-		v[4] += t1;
-		v[0] = t1 + t2;
+		h = g, g = f, f = e, e = d + t1;
+		d = c, c = b, b = a, a = t1 + t2;
 	}
-	for (size_t i = 0; i < 8; i++)
-		h[i] += v[i];
+	sum[0] += a, sum[1] += b, sum[2] += c, sum[3] += d;
+	sum[4] += e, sum[5] += f, sum[6] += g, sum[7] += h;
 }
 
 void sha512(const void *data, size_t n, uint8_t ret[SHA512_BYTES])
