@@ -109,7 +109,21 @@ static const char *copy_text(const char *s, struct arena *a)
 	return !s ? NULL : s[0] ? arena_strdup(a, s) : "";
 }
 
-static void copy_rule(struct netpol_rule *r, struct arena *a)
+static uint64_t hash_peer(const struct netpol_peer *p, const char *namespace)
+{
+	const char *where = p->namespaces ? p->namespaces : namespace;
+
+	if (p->is_block)
+		return netpol_hash(netpol_hash(1, &p->block, sizeof(p->block)),
+				   p->n_except ? (const void *)p->except : "",
+				   p->n_except * sizeof(*p->except));
+	if (!p->pods)
+		return 0;
+	return netpol_hash(netpol_hash(p->namespaces ? 2 : 3, where, strlen(where)), p->pods,
+			   strlen(p->pods));
+}
+
+static void copy_rule(struct netpol_rule *r, const char *namespace, struct arena *a)
 {
 	struct netpol_peer *peers = copy_array(r->peers, r->n_peers, sizeof(*peers), a);
 	struct netpol_port *ports = copy_array(r->ports, r->n_ports, sizeof(*ports), a);
@@ -117,6 +131,7 @@ static void copy_rule(struct netpol_rule *r, struct arena *a)
 	for (size_t i = 0; i < r->n_peers; i++) {
 		struct netpol_peer *p = &peers[i];
 
+		p->hash = hash_peer(p, namespace);
 		p->namespaces = copy_text(p->namespaces, a);
 		p->pods = copy_text(p->pods, a);
 		p->except = copy_array(p->except, p->n_except, sizeof(*p->except), a);
@@ -127,7 +142,8 @@ static void copy_rule(struct netpol_rule *r, struct arena *a)
 	r->ports = ports;
 }
 
-const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, struct arena *a)
+const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, const char *namespace,
+					       struct arena *a)
 {
 	struct netpol_policy *copy = arena_new(a, struct netpol_policy);
 
@@ -140,7 +156,7 @@ const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, st
 			copy_array(p->of[d].rules, p->of[d].n, sizeof(*rules), a);
 
 		for (size_t i = 0; i < p->of[d].n; i++)
-			copy_rule(&rules[i], a);
+			copy_rule(&rules[i], namespace, a);
 		copy->of[d].rules = rules;
 	}
 	return copy;

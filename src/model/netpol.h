@@ -45,6 +45,7 @@ struct netpol_peer {
 	struct cidr block;	   /* host bits are clear; ::/0 is all zero */
 	const struct cidr *except; /* in the block's family, and sorted */
 	size_t n_except;
+	uint64_t hash; /* in a copy: equal for peers that match the same, in any namespace */
 };
 
 /* A protocol of 0 matches nothing. */
@@ -122,7 +123,8 @@ bool netpol_selects(const char *selector, const char *labels);
 uint16_t netpol_resolve(const char *ports, const char *name);
 
 /* With all that it points to. */
-const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, struct arena *a);
+const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, const char *namespace,
+					       struct arena *a);
 
 /* A port of a Service. */
 struct netpol_service {

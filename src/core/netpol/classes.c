@@ -49,20 +49,6 @@ void classes_fini(struct classes *c)
 
 /* ---- tests ---- */
 
-static uint64_t hash_peer(const struct netpol_peer *p, const char *namespace)
-{
-	const char *where = p->namespaces ? p->namespaces : namespace;
-
-	if (p->is_block)
-		return netpol_hash(netpol_hash(1, &p->block, sizeof(p->block)),
-				   p->n_except ? (const void *)p->except : "",
-				   p->n_except * sizeof(*p->except));
-	if (!p->pods)
-		return 0;
-	return netpol_hash(netpol_hash(p->namespaces ? 2 : 3, where, strlen(where)), p->pods,
-			   strlen(p->pods));
-}
-
 static uint64_t hash_port(const char *name)
 {
 	return netpol_hash(4, name, strlen(name));
@@ -79,10 +65,9 @@ static const struct classes_test *find_test(const struct classes *c, uint64_t ha
 	return NULL;
 }
 
-const struct classes_test *classes_of_peer(const struct classes *c, const struct netpol_peer *peer,
-					   const char *namespace)
+const struct classes_test *classes_of_peer(const struct classes *c, const struct netpol_peer *peer)
 {
-	return find_test(c, hash_peer(peer, namespace));
+	return find_test(c, peer->hash);
 }
 
 const struct classes_test *classes_of_port(const struct classes *c, const char *name)
@@ -179,8 +164,8 @@ static void add_tests(struct build *b, const struct netpol_item *policy, enum ne
 		const struct netpol_rule *r = &side->rules[k];
 
 		for (size_t i = 0; i < r->n_peers; i++)
-			add_test(b, (struct classes_test){hash_peer(&r->peers[i], namespace),
-							  &r->peers[i], namespace});
+			add_test(b,
+				 (struct classes_test){r->peers[i].hash, &r->peers[i], namespace});
 		for (size_t i = 0; d == NETPOL_OUT && i < r->n_ports; i++) {
 			if (r->ports[i].name)
 				add_test(b, (struct classes_test){hash_port(r->ports[i].name),

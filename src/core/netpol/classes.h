@@ -50,8 +50,7 @@ void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn
 void classes_fini(struct classes *c);
 
 /* The test of a peer or a named egress port of a pod that has an address of the family. */
-const struct classes_test *classes_of_peer(const struct classes *c, const struct netpol_peer *peer,
-					   const char *namespace);
+const struct classes_test *classes_of_peer(const struct classes *c, const struct netpol_peer *peer);
 const struct classes_test *classes_of_port(const struct classes *c, const char *name);
 
 #endif

@@ -91,9 +91,7 @@ static void allow_test(struct cells *c, const struct netpol_rule *r, const struc
 static void allow_rule(struct cells *c, const struct netpol_rule *r)
 {
 	for (size_t i = 0; i < r->n_peers; i++)
-		allow_test(c, r,
-			   classes_of_peer(&c->classes, &r->peers[i],
-					   c->pod->pod.item->profile->namespace));
+		allow_test(c, r, classes_of_peer(&c->classes, &r->peers[i]));
 	if (r->n_peers)
 		return;
 	allow_class(c, r, &(struct classes_class){CLASSES_ANY});

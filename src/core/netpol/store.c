@@ -150,8 +150,9 @@ static bool put(struct store *s, const struct netpol_item *item)
 			   ? at->name
 			   : arena_strdup(&s->arena, item->name);
 	new.policy = same_policy(at->policy, item->policy) ? at->policy
-		     : item->policy ? netpol_policy_copy(item->policy, &s->arena)
-				    : NULL;
+		     : item->policy
+			     ? netpol_policy_copy(item->policy, item->profile->namespace, &s->arena)
+			     : NULL;
 	same = !at->gone && at->profile == new.profile && at->policy == new.policy &&
 	       at->kind == new.kind &&
 	       at->routes == new.routes &&memcmp(at->ip, new.ip, sizeof(new.ip)) == 0;
