@@ -46,8 +46,7 @@ int pb_head_decode(struct pb_bytes in, struct pb_field *ret)
 {
 	const uint8_t *p = in.p;
 	size_t n = in.n;
-	struct pb_field f = {0};
-	uint64_t tag;
+	uint64_t tag, value = 0;
 	int used = varint_decode(p, n, &tag);
 	int more;
 
@@ -55,13 +54,12 @@ int pb_head_decode(struct pb_bytes in, struct pb_field *ret)
 		return used;
 	if (tag >> 3 == 0 || tag >> 3 > NUMBER_MAX)
 		return -EBADMSG;
-	f.number = (uint32_t)(tag >> 3);
 	p += used;
 	n -= (size_t)used;
 	switch (tag & 7) {
 	case PB_VARINT:
 	case PB_BYTES:
-		more = varint_decode(p, n, &f.value);
+		more = varint_decode(p, n, &value);
 		if (more <= 0)
 			return more;
 		break;
@@ -70,13 +68,12 @@ int pb_head_decode(struct pb_bytes in, struct pb_field *ret)
 		more = (tag & 7) == PB_FIXED64 ? 8 : 4;
 		if (n < (size_t)more)
 			return 0;
-		f.value = fixed_decode(p, (size_t)more);
+		value = fixed_decode(p, (size_t)more);
 		break;
 	default: /* groups, and two types that do not exist */
 		return -EBADMSG;
 	}
-	f.type = (enum pb_type)(tag & 7);
-	*ret = f;
+	*ret = (struct pb_field){(uint32_t)(tag >> 3), (enum pb_type)(tag & 7), value};
 	return used + more;
 }
 
@@ -86,22 +83,26 @@ static void skip(struct pb_bytes *in, size_t n)
 	in->n -= n;
 }
 
-/* Takes a field off `in`. 1 = a field, 0 = incomplete, -EBADMSG. */
+/* Takes a field off `in`. 1 = a field, 0 = incomplete, -EBADMSG. It copies no struct as a whole:
+ * the processor would wait for the stores of the members. */
 static int field_decode(struct pb_bytes *in, struct pb_field *ret)
 {
 	struct pb_field f;
-	int used = pb_head_decode(*in, &f);
+	const int used = pb_head_decode(*in, &f);
+	size_t n;
 
 	if (used <= 0)
 		return used;
-	if (f.type == PB_BYTES) {
-		if (f.value > in->n - (size_t)used)
-			return 0;
-		f.bytes = (struct pb_bytes){in->p + used, (size_t)f.value};
-		f.value = 0;
+	if (f.type != PB_BYTES) {
+		*ret = (struct pb_field){f.number, f.type, f.value};
+		skip(in, (size_t)used);
+		return 1;
 	}
-	skip(in, (size_t)used + f.bytes.n);
-	*ret = f;
+	if (f.value > in->n - (size_t)used)
+		return 0;
+	n = (size_t)f.value;
+	*ret = (struct pb_field){f.number, PB_BYTES, 0, {in->p + used, n}};
+	skip(in, (size_t)used + n);
 	return 1;
 }
 
