@@ -114,6 +114,14 @@ static struct text new_text(struct reader *r, size_t bytes)
 	return (struct text){.buf = arena_calloc(r->a, 1, bytes + 1), .size_bytes = bytes + 1};
 }
 
+/* The same as printing them with "%.*s", which takes ten times as long. */
+static const char *as_text(struct reader *r, struct pb_bytes bytes)
+{
+	char *text = arena_calloc(r->a, 1, bytes.n + 1);
+
+	return bytes.n ? memcpy(text, bytes.p, bytes.n) : text;
+}
+
 static void flaw(struct reader *r, const char *what, struct pb_bytes value)
 {
 	char shown[200] = "";
@@ -358,13 +366,11 @@ static size_t add_ports(struct reader *r, struct pb_bytes spec, struct text *t)
 	return bytes;
 }
 
-static void add_address(struct pb_bytes text, struct netpol_item *pod)
+static void add_address(struct reader *r, struct pb_bytes text, struct netpol_item *pod)
 {
-	char buf[IP_STRLEN + 1];
 	struct ip ip;
 
-	text_add(&TEXT(buf), "%.*s", SHOWN(text));
-	if (ip_parse(buf, &ip) && !ip_is_set(&pod->ip[!ip_is_v4(&ip)]))
+	if (ip_parse(as_text(r, text), &ip) && !ip_is_set(&pod->ip[!ip_is_v4(&ip)]))
 		pod->ip[!ip_is_v4(&ip)] = ip;
 }
 
@@ -382,9 +388,9 @@ static int read_pod(struct reader *r, struct pb_bytes object, struct netpol_prof
 	ports = new_text(r, add_ports(r, spec, NULL));
 	add_ports(r, spec, &ports);
 	profile->ports = ports.buf;
-	add_address(field(r, status, 6), pod);
+	add_address(r, field(r, status, 6), pod);
 	while (next(r, &status, 12, &entry))
-		add_address(field(r, entry, 1), pod);
+		add_address(r, field(r, entry, 1), pod);
 	pod->routes = is(annotation(r, field(r, object, 1), NETPOL_ROUTER), "true");
 	return 0;
 }
@@ -403,11 +409,11 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 		uid = field(&r, meta, 5);
 	if (!is_key(name) || !is_key(namespace))
 		return -EBADMSG;
-	*profile = (struct netpol_profile){arena_printf(a, "%.*s", SHOWN(namespace)),
+	*profile = (struct netpol_profile){as_text(&r, namespace),
 					   kind == NETPOL_POLICY ? "" : read_labels(&r, meta), ""};
 	*ret = (struct netpol_item){
-		.id = netpol_id(profile->namespace, arena_printf(a, "%.*s", SHOWN(uid))),
-		.name = arena_printf(a, "%.*s", SHOWN(name)),
+		.id = netpol_id(profile->namespace, as_text(&r, uid)),
+		.name = as_text(&r, name),
 		.profile = profile,
 		.policy = kind == NETPOL_POLICY ? kube_netpol_spec(field(&r, object, 2), a) : NULL,
 		.created_s = (uint32_t)number_of(&r, field(&r, meta, 8), 1),
@@ -467,8 +473,8 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 		const uint8_t protocol = protocol_of(field(&r, entry, 2));
 
 		(*ret)[n++] = (struct netpol_service){
-			arena_printf(a, "%.*s", SHOWN(namespace)),
-			arena_printf(a, "%.*s", SHOWN(name)),
+			as_text(&r, namespace),
+			as_text(&r, name),
 			selector.buf,
 			(uint16_t)number_of(&r, entry, 3),
 			{protocol, number, number,
