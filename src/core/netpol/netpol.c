@@ -260,8 +260,9 @@ static void learn_ports(struct netpol *np)
 {
 	const struct netpol_ports old = np->ports;
 	struct netpol_ports *next = &np->next_ports;
-	bool same = old.n == next->n;
 	const struct netpol_item *item;
+	bool same = true;
+	size_t n = 0;
 
 	if (next->n > 1)
 		qsort(next->v, next->n, sizeof(*next->v), by_index);
@@ -272,13 +273,17 @@ static void learn_ports(struct netpol *np)
 
 		if (!p->owner)
 			p->owner = guess_owner(np, p, before);
+		if (!p->owner)
+			continue; /* its plugin is about to tell */
 		same = same && before && before->owner == p->owner &&
 		       memcmp(before->ip, p->ip, sizeof(p->ip)) == 0;
+		next->v[n++] = *p;
 	}
+	next->n = n;
 	np->ports = *next;
 	*next = old;
 	np->ports_known = true;
-	if (same)
+	if (same && n == old.n)
 		return;
 	for (size_t at = 0; (item = store_next(&np->left, ~0u, &at));) {
 		if (!has_link(np, item->id) && store_delete(&np->left, item->id))

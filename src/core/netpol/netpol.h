@@ -14,7 +14,7 @@
 
 struct netpol_ports {
 	struct arena arena;
-	struct port *v; /* by index */
+	struct port *v; /* by index; only those that have an owner */
 	size_t n, room;
 };
 
