@@ -78,6 +78,7 @@ enum _packed_ nft_field {
 	NFT_FIELD_PACKET_TYPE, /* PACKET_… */
 	NFT_FIELD_HOP_LIMIT,   /* of IPv6 */
 	NFT_FIELD_ICMP_TYPE,
+	NFT_FIELD_REALM, /* of the packet's route; no match holds for a packet without a route */
 	NFT_FIELD__COUNT,
 };
 

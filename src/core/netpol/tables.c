@@ -10,6 +10,7 @@
 #define PRIORITY_POST	95
 #define PRIORITY_INPUT	101
 #define PRIORITY_BRIDGE (-200) /* before br_netfilter */
+#define PRIORITY_DETOUR 10     /* after it */
 
 #define LOGS_PER_S 50
 
@@ -272,14 +273,17 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 /* ---- the table of the bridge ---- */
 
 /* A bridge sends packets between its ports past the tables above, unless br_netfilter is on. So
- * those of isolated pods are given to the node, which routes them. */
+ * those of isolated pods are given to the node, which routes them. br_netfilter gives each packet
+ * that it handles a dummy route, so the packet itself tells whether it needs the detour. */
 static void want_detour(struct writer *w, const struct tables_bridge *t)
 {
-	begin_chain(w, "local");
-	if (w->conf->audit)
-		return;
+	begin_chain(w, "filtered");
+	w->chain->optional = true; /* it needs CONFIG_IP_ROUTE_CLASSID */
+	RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
+	begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
 	RULE(w, NFT_MATCHES(nft_match_not(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_OTHER))),
 	     ACCEPT);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "filtered");
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const char *isolated = t->isolated[v6].name;
@@ -319,10 +323,9 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
 				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_IIF_INDEX,
 					      NFT_FIELD_SADDR(v6))),
-		     GOTO("local"));
+		     ACCEPT);
 	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF_INDEX)),
 	     GOTO(counters[NETPOL_DROP_ADDRESS]));
-	RULE(w, GOTO("local"));
 	begin_hook(w, "to_pod", FW_HOOK_POSTROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
@@ -343,7 +346,8 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 	accept_icmp6(w, 1, MLD_QUERY, MLD_DONE);
 	accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
 	deny(w, "with NetworkPolicies a pod uses only its own address");
-	want_detour(w, t);
+	if (!w->conf->audit)
+		want_detour(w, t);
 }
 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,

@@ -59,6 +59,7 @@ static const struct field {
 	[NFT_FIELD_PACKET_TYPE] = {&meta, {NFT_META_PKTTYPE}},
 	[NFT_FIELD_HOP_LIMIT] = {&payload, {NFT_PAYLOAD_NETWORK_HEADER, 7, 1}},
 	[NFT_FIELD_ICMP_TYPE] = {&payload, {NFT_PAYLOAD_TRANSPORT_HEADER, 0, 1}},
+	[NFT_FIELD_REALM] = {&meta, {NFT_META_RTCLASSID}},
 };
 
 static const int32_t verdicts[] = {
