@@ -98,6 +98,7 @@ static void open_path(struct path *p, const char *from, const char *to, const ch
 		die(address);
 	p->udp[1] = socket_in(to, SOCK_DGRAM);
 	listener = socket_in(to, SOCK_STREAM);
+	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
 	if (bind(p->udp[1], (void *)&any, sizeof(any)) < 0 ||
 	    bind(listener, (void *)&any, sizeof(any)) < 0 || listen(listener, 1) < 0)
 		die("bind");
