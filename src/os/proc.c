@@ -9,8 +9,9 @@
 
 /* syscalls: openat newfstatat fstat getdents64 read close */
 
-#define PATH_SIZE  128
-#define TCP_LISTEN 0x0a
+#define PATH_SIZE      128
+#define TCP_LISTEN     0x0a
+#define NO_LIMIT_BYTES (1ull << 60) /* version 1 writes about 2^63 */
 
 bool proc_next(DIR **at, const char *proc, int *ret_pid)
 {
@@ -43,6 +44,34 @@ bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t si
 		return true;
 	ret[0] = '\0';
 	return false;
+}
+
+/* A container has only its own cgroup, at the root. Version 2 writes "max" for no limit. */
+static uint64_t smallest_limit(const char *root, char *cgroup, const char *file)
+{
+	char path[FILE_PATH_SIZE], number[32];
+	uint64_t least = UINT64_MAX;
+
+	for (char *end = cgroup + strcspn(cgroup, "\n"); end; end = strrchr(cgroup, '/')) {
+		*end = '\0';
+		snprintf(path, sizeof(path), "%s%s/%s", root, cgroup, file);
+		if (file_read(path, number, sizeof(number), NULL) >= 0 && text_number(number))
+			least = MIN(least, text_number(number));
+	}
+	return least < NO_LIMIT_BYTES ? least : 0;
+}
+
+/* The lines are "id:controllers:path" (cgroups(7)). */
+uint64_t proc_memory_limit_bytes(void)
+{
+	char lines[2048] = "\n", *at;
+
+	file_read("/proc/self/cgroup", lines + 1, sizeof(lines) - 1, NULL);
+	if ((at = strstr(lines, ":memory:")))
+		return smallest_limit("/sys/fs/cgroup/memory", at + strlen(":memory:"),
+				      "memory.limit_in_bytes");
+	at = strstr(lines, "\n0::");
+	return at ? smallest_limit("/sys/fs/cgroup", at + strlen("\n0::"), "memory.max") : 0;
 }
 
 static bool find_in(const char *path, bool tcp, uint16_t port, struct proc_socket *ret)

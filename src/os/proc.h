@@ -15,6 +15,9 @@ void proc_end(DIR **at);
 /* The beginning of a file of that process, as text. False, and "": it cannot be read. */
 bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t size_bytes);
 
+/* The smallest limit of this process's cgroup and those above it; 0 = none is known. */
+uint64_t proc_memory_limit_bytes(void);
+
 struct proc_socket {
 	uint32_t uid;
 	unsigned long inode; /* its number in /proc/PID/fd */
