@@ -175,7 +175,8 @@ struct netpol_news {
 	enum netpol_kind kind;
 	const struct netpol_item *item;
 	enum netpol_mode mode;
-	bool keeps_mode;     /* the new one cannot be read */
+	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
+	bool keeps_mode;      /* the new one cannot be read */
 	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
 	const char *problem; /* with the mode, or a refusal; NULL = none */
 	unsigned kinds;	     /* that the saved state has */
@@ -203,6 +204,7 @@ extern const char *const netpol_drop_names[NETPOL_DROP__COUNT];
 
 struct netpol_status {
 	enum netpol_mode mode;
+	bool stopped;  /* NETPOL_AUDIT lacks memory or rights */
 	bool known;    /* all lists are complete */
 	bool in_force; /* a dump has shown the tables as they are wanted */
 	size_t n_policies, n_isolated;

@@ -62,7 +62,7 @@ static void build(struct store *store)
 	put(store, &pod);
 	own_build(&own, &(struct own_input){store, store,
 					    .subnet = {conf.subnet[IPV4], conf.subnet[IPV6]}, ""});
-	elements_build(&elements, &own, &conf);
+	elements_build(&elements, &own, &conf, SIZE_MAX);
 	elements_fini(&elements);
 	own_fini(&own);
 }

@@ -302,6 +302,72 @@ static void a_large_policy_closes_only_its_own_pods(void **state)
 	assert_has(notes(), "too large");
 }
 
+static void set_mode(enum netpol_mode mode, uint64_t limit_mib)
+{
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode,
+					   .limit_bytes = limit_mib << 20});
+}
+
+static void put_many_pods(void)
+{
+	for (unsigned i = 0; i < 6000; i++)
+		node_put_pod(&n,
+			     &(struct node_pod){"ops", arena_printf(&arena, "p%u", i),
+						arena_printf(&arena, "app=a%u", i), .far = true});
+}
+
+static void put_many_cells(void)
+{
+	struct text t = TEXT(words);
+
+	text_add(&t, "{ingress: [{ports: [");
+	for (unsigned i = 0; i < 200; i++)
+		text_add(&t, "{port: %u, endPort: %u}, ", 100 * i + 1, 100 * i + 31);
+	text_add(&t, "], from: [{ipBlock: {cidr: 10.8.0.0/16}}, {podSelector: {}}]}]}");
+	node_put_policy(&n, "shop", "cells", words);
+}
+
+static void put_many_prefixes(void)
+{
+	struct text t = TEXT(words);
+
+	text_add(&t, "{ingress: [{from: [{ipBlock: {cidr: 0.0.0.0/0, except: [");
+	for (unsigned i = 0; i < 250; i++)
+		text_add(&t, "%u.1.2.3/32, ", i);
+	text_add(&t, "]}}]}]}");
+	node_put_policy(&n, "shop", "prefixes", words);
+}
+
+static void an_audit_gives_way_when_memory_is_short(void **state)
+{
+	static void (*const loads[])(void) = {put_many_pods, put_many_cells, put_many_prefixes};
+
+	for (size_t i = 0; i < ARRAY_SIZE(loads); i++) {
+		set_mode(NETPOL_AUDIT, 15);
+		node_settle(&n);
+		assert_true(n.np.has_tables);
+		loads[i]();
+		node_settle(&n);
+		assert_has(notes(), "not audited: they and their pods need more than the agent's "
+				    "memory limit of 15Mi");
+		assert_false(n.np.has_tables || n.np.store.n || netpol_needs(&n.np) ||
+			     netpol_for_plugin(&n.np));
+		set_mode(NETPOL_AUDIT, 15);
+		assert_false(netpol_needs(&n.np));
+		set_mode(NETPOL_ON, 15);
+		assert_true(netpol_needs(&n.np));
+
+		teardown(state);
+		setup(state);
+		set_mode(NETPOL_ON, 15);
+		loads[i]();
+		assert_false(passes("10.1.2.3", "10.0.1.2", 0));
+		assert_has(notes(), "but the agent's memory limit is 15Mi. Raise it");
+		teardown(state);
+		setup(state);
+	}
+}
+
 static void churn_takes_no_more_memory(void **state)
 {
 	(void)state;
@@ -653,6 +719,7 @@ int main(void)
 		CASE(a_router_needs_annotation_and_namespace),
 		CASE(new_pods_are_told_early),
 		CASE(a_large_policy_closes_only_its_own_pods),
+		CASE(an_audit_gives_way_when_memory_is_short),
 		CASE(churn_takes_no_more_memory),
 		CASE(why_names_the_rule_and_its_advice_works),
 		CASE(the_log_names_both_pods),

@@ -8,6 +8,7 @@
 #include "agent/kube/watch.h"
 #include "base/log.h"
 #include "os/file.h"
+#include "os/proc.h"
 #include "wire/kube/netpol.h"
 #include "wire/netpol_mode.h"
 
@@ -212,7 +213,8 @@ static bool read_key(const struct opts *o, const char *key, char **ret_text, siz
 
 void kube_policies_tell_mode(const struct opts *o, source_event_fn *fn, void *arg)
 {
-	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT};
+	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT,
+				   .limit_bytes = proc_memory_limit_bytes()};
 	char routers[NETPOL_ROUTERS_SIZE] = "", *text = NULL;
 	struct err err = {""};
 	size_t n;

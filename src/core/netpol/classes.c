@@ -47,6 +47,11 @@ void classes_fini(struct classes *c)
 	*c = (struct classes){0};
 }
 
+bool classes_are_complete(const struct classes *c)
+{
+	return c->arena.used_bytes <= c->most_bytes;
+}
+
 /* ---- tests ---- */
 
 static uint64_t hash_port(const char *name)
@@ -111,6 +116,8 @@ static void add_prefix(void *arg, const struct cidr *prefix)
 {
 	struct build *b = arg;
 
+	if (!classes_are_complete(b->c))
+		return;
 	b->lengths |= 1ull << prefix->len / BLOCKS_STEP;
 	add_candidate(b, hash_prefix(prefix), prefix);
 }
@@ -300,7 +307,7 @@ static uint32_t class_of(struct classes *c, struct passed *p, const struct netpo
 /* A pod that passes no test of its own has the class of its prefix. */
 static bool has_own_class(struct build *b, const struct netpol_item *pod)
 {
-	return pod && try_profile(b, pod)->n;
+	return pod && classes_are_complete(b->c) && try_profile(b, pod)->n;
 }
 
 /* `pod` NULL = the members are those of a prefix. */
@@ -327,7 +334,6 @@ void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn
 	const struct netpol_item *item;
 	bool *done;
 
-	*c = (struct classes){0};
 	b.of_profile = arena_array(&c->arena, struct passed, own->store->n_profiles);
 	done = arena_array(&c->arena, bool, own->store->n);
 	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
@@ -340,7 +346,7 @@ void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn
 			add_tests(&b, item, NETPOL_OUT);
 		}
 	}
-	for (size_t i = 0; i < b.n; i++) {
+	for (size_t i = 0; i < b.n && classes_are_complete(c); i++) {
 		const struct cidr *prefix = &b.all[i].prefix;
 		const bool host = prefix->len == cidr_max_len(prefix);
 

@@ -38,6 +38,7 @@ struct classes_test {
 typedef void classes_fn(void *arg, const struct cidr *members, uint32_t number);
 
 struct classes {
+	size_t most_bytes; /* set by the caller. Beyond it, the classes stay incomplete */
 	struct arena arena;
 	struct classes_test *tests;
 	size_t n_tests, room_tests;
@@ -47,6 +48,7 @@ struct classes {
 };
 
 void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn *fn, void *arg);
+bool classes_are_complete(const struct classes *c);
 void classes_fini(struct classes *c);
 
 /* The test of a peer or a named egress port of a pod that has an address of the family. */

@@ -18,6 +18,9 @@ static void add(struct elements *e, const struct nft_set *set, const struct nft_
 {
 	size_t n;
 
+	e->cut |= e->n == e->most;
+	if (e->cut)
+		return;
 	if (e->spare_bytes < NFT_ELEMENT_MAX) {
 		e->spare = arena_calloc(&e->arena, 1, SPARE_BYTES);
 		e->spare_bytes = SPARE_BYTES;
@@ -143,11 +146,12 @@ static void add_members(void *arg, const struct cidr *members, uint32_t number)
 	    nft_value_number(number));
 }
 
-static void build_ip(struct elements *e, struct own *own, bool v6)
+static void build_ip(struct elements *e, struct own *own, bool v6, size_t most_bytes)
 {
-	struct cells c = {.e = e, .sets = &e->tables.ip[v6], .v6 = v6};
+	struct cells c = {e, &e->tables.ip[v6], {most_bytes}, v6};
 
 	classes_build(&c.classes, own, v6, add_members, &c);
+	e->cut |= !classes_are_complete(&c.classes);
 	close_largest(&c, own);
 	c.write = true;
 	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
@@ -191,15 +195,17 @@ static struct netstate as_state(const struct elements *e)
 	return (struct netstate){.of[OBJECT_NFT_ELEMENT] = {e->v, e->n}};
 }
 
-void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf)
+void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf,
+		    size_t most_bytes)
 {
 	struct netstate all;
 
 	elements_fini(e);
+	e->most = most_bytes / ELEMENTS_EACH_BYTES;
 	tables_init(&e->tables, conf, &e->arena);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (e->tables.ip[v6].used)
-			build_ip(e, own, v6);
+			build_ip(e, own, v6, most_bytes / 2);
 	}
 	for (size_t i = 0; mac_is_set(&conf->bridge_mac) && i < own->n; i++)
 		build_port(e, &own->v[i]);

@@ -10,17 +10,23 @@
 /* In one family. Beyond it, the pods with the most cells are closed until the rest fits. */
 #define LIMIT_NETPOL_CELLS 500000
 
+/* At the peak: wanted, planned, in the copy of the kernel's, and in the kernel, which charges it to
+ * the agent. */
+#define ELEMENTS_EACH_BYTES 200
+
 struct elements {
 	struct arena arena, array_arena;
 	struct tables tables;
 	struct nft_element *v; /* sorted */
-	size_t n, room;
+	size_t n, room, most;
+	bool cut;	/* they need more than the memory that was given */
 	uint8_t *spare; /* for their bytes */
 	size_t spare_bytes;
 };
 
 /* Sets `too_large` of the pods. `e` must not move afterwards. */
-void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf);
+void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf,
+		    size_t most_bytes);
 void elements_fini(struct elements *e);
 
 /* Has an address of the pod a class of its own? */

@@ -6,6 +6,8 @@
 
 #define ITEMS_PER_MS 150 /* of the wait between two builds; a build takes a tenth of that time */
 
+#define AGENT_BYTES (14 << 20) /* that its cgroup needs with 5,000 nodes and without policies */
+
 #define POLICIES NETPOL_BIT(NETPOL_POLICY)
 
 void netpol_fini(struct netpol *np)
@@ -19,15 +21,20 @@ void netpol_fini(struct netpol *np)
 	elements_fini(&np->elements);
 }
 
+static bool is_off(const struct netpol *np)
+{
+	return np->mode == NETPOL_OFF || np->stopped;
+}
+
 static bool has_policies(const struct netpol *np)
 {
-	return np->mode != NETPOL_OFF && np->store.n_of[NETPOL_POLICY];
+	return !is_off(np) && np->store.n_of[NETPOL_POLICY];
 }
 
 unsigned netpol_needs(const struct netpol *np)
 {
 	if (!has_policies(np))
-		return np->mode == NETPOL_OFF ? 0 : POLICIES;
+		return is_off(np) ? 0 : POLICIES;
 	return POLICIES | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
 	       (np->needs_pods ? NETPOL_BIT(NETPOL_POD) : 0);
 }
@@ -47,6 +54,28 @@ static void changed(struct netpol *np)
 {
 	np->dirty = np->own_stale = true;
 	np->version++;
+}
+
+/* ---- memory ---- */
+
+/* Without the elements. The store is there twice while it is tidied, or saved by a child. */
+static uint64_t needed_bytes(const struct netpol *np)
+{
+	return AGENT_BYTES + 2 * store_bytes(&np->store);
+}
+
+/* Only an audit gives way. Without NETPOL_ON pods would be open. */
+static size_t spare_bytes(const struct netpol *np)
+{
+	if (np->mode != NETPOL_AUDIT || !np->limit_bytes)
+		return SIZE_MAX;
+	return (size_t)MIN(np->limit_bytes - MIN(needed_bytes(np), np->limit_bytes), SIZE_MAX);
+}
+
+static void stop(struct netpol *np)
+{
+	np->stopped = true;
+	changed(np);
 }
 
 /* ---- items ---- */
@@ -81,8 +110,7 @@ static void end_list(struct netpol *np, enum netpol_kind kind)
 
 static void forget_needless(struct netpol *np)
 {
-	if (!np->version || has_policies(np) ||
-	    (np->mode != NETPOL_OFF && !(np->listed & POLICIES)))
+	if (!np->version || has_policies(np) || (!is_off(np) && !(np->listed & POLICIES)))
 		return;
 	store_fini(&np->store);
 	store_fini(&np->left);
@@ -100,8 +128,11 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 
 	np->mode_problem[0] = '\0';
 	text_add(&TEXT(np->mode_problem), "%s", news->problem ? news->problem : "");
-	if (np->mode == mode && strcmp(np->routers, routers) == 0)
+	if (np->mode == mode && strcmp(np->routers, routers) == 0 &&
+	    np->limit_bytes == news->limit_bytes)
 		return;
+	np->limit_bytes = news->limit_bytes;
+	np->stopped = false;
 	np->mode = mode;
 	text_copy(np->routers, sizeof(np->routers), routers);
 	changed(np);
@@ -170,6 +201,8 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		np->ports_known = false;
 		return OBJECT_BIT(OBJECT_PORT);
 	}
+	if (has_policies(np) && !spare_bytes(np))
+		stop(np);
 	forget_needless(np);
 	/* A link gets its address after it was announced, and its owner from the Pods. */
 	if (np->version != before && news->kind == NETPOL_OWN_POD)
@@ -403,7 +436,14 @@ static void build(struct netpol *np)
 	elements_fini(&np->elements);
 	if (!np->has_tables)
 		return;
-	elements_build(&np->elements, &np->own, &np->conf);
+	elements_build(&np->elements, &np->own, &np->conf, spare_bytes(np));
+	if (np->elements.cut) {
+		elements_fini(&np->elements);
+		np->has_tables = false;
+		stop(np);
+		forget_needless(np);
+		return;
+	}
 	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++)
 		np->n_isolated += (p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT]) &&
 				  (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
@@ -426,7 +466,7 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 
 bool netpol_may_sweep(const struct netpol *np)
 {
-	return np->built || (np->mode == NETPOL_OFF && !np->mode_problem[0]);
+	return np->built || (is_off(np) && !np->mode_problem[0]);
 }
 
 enum netpol_mode netpol_for_plugin(const struct netpol *np)
@@ -494,12 +534,30 @@ const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *a
 	return item;
 }
 
+static void note_memory(const struct netpol *np, struct text *t)
+{
+	const uint64_t need_bytes = needed_bytes(np) + np->elements.n * ELEMENTS_EACH_BYTES;
+	const unsigned long long limit_mib = np->limit_bytes >> 20, need_mib = need_bytes >> 20;
+
+	if (np->stopped)
+		text_add(t,
+			 "NetworkPolicies are not audited: they and their pods need more than the "
+			 "agent's memory limit of %lluMi. Raise it, or set the mode to off\n",
+			 limit_mib);
+	else if (np->has_tables && limit_mib && need_mib > limit_mib)
+		text_add(t,
+			 "NetworkPolicies and their pods may need %lluMi, but the agent's memory "
+			 "limit is %lluMi. Raise it: no pod starts while the agent is down\n",
+			 need_mib, limit_mib);
+}
+
 void netpol_status(const struct netpol *np, struct netpol_status *ret, struct text *notes)
 {
 	*ret = (struct netpol_status){
 		.mode = np->mode,
-		.known = is_known(np),
-		.in_force = np->built && !np->unverified,
+		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
+		.known = is_known(np) && !np->stopped,
+		.in_force = np->built && !np->unverified && !np->stopped,
 		.n_policies = np->store.n_of[NETPOL_POLICY],
 		.n_isolated = np->n_isolated,
 	};
@@ -512,5 +570,6 @@ void netpol_status(const struct netpol *np, struct netpol_status *ret, struct te
 			 : np->mode == NETPOL_ON	   ? "NOT enforced"
 							   : "not audited",
 			 np->refusal);
+	note_memory(np, notes);
 	text_add(notes, "%s", np->notes);
 }

@@ -21,6 +21,8 @@ struct netpol_ports {
 /* All zero = off. */
 struct netpol {
 	enum netpol_mode mode;
+	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
+	bool stopped;	      /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
 	char routers[NETPOL_ROUTERS_SIZE];
 	char mode_problem[200], refusal[400];
 	struct store store;

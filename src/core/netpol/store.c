@@ -17,6 +17,12 @@ void store_fini(struct store *s)
 	*s = (struct store){0};
 }
 
+size_t store_bytes(const struct store *s)
+{
+	return s->arena.used_bytes + s->n * sizeof(*s->items) + s->by_id.arena.used_bytes +
+	       s->by_address.arena.used_bytes + s->by_profile.arena.used_bytes;
+}
+
 /* ---- finding ---- */
 
 /* Also one that is gone. */
