@@ -50,7 +50,7 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [list]
-# For NetworkPolicies (docs/policies.md). While they are off, only `loden flows` and `loden policy` use these.
+# For NetworkPolicies (docs/policies.md). Without these two rules the agent neither enforces nor audits them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list, watch]
@@ -73,7 +73,7 @@ subjects:
   name: loden
   namespace: kube-flannel
 ---
-# The same keys as in flannel's ConfigMap. To keep the one that the cluster has, apply this file
+# It has the keys of flannel's ConfigMap. To keep the one that the cluster has, apply this file
 # with -l 'loden-part!=config'.
 apiVersion: v1
 kind: ConfigMap
@@ -89,7 +89,8 @@ data:
   # Flags of your own belong here, as variables. Then upgrades keep them. Agents read them at their start.
   # FLANNELD_IFACE: eth1
   # NetworkPolicies: off, audit or on (docs/policies.md). A change needs no restart.
-  # network-policy: "on"
+  # In a cluster that has ignored its policies so far, begin with audit.
+  network-policy: "on"
   cni-conf.json: |
     {
       "name": "cbr0",
@@ -209,14 +210,15 @@ spec:
           periodSeconds: 20
           timeoutSeconds: 10
         # With 5,000 nodes the agent needs up to 7 MiB. The cgroup also counts pages of the program,
-        # buffers of netlink and the child that writes to disk: as much again. The limit is twice
-        # the sum. There is no CPU limit, because it would slow down repairs.
+        # buffers of netlink and the child that writes to disk: as much again. The request is twice
+        # the sum. The limit is for NetworkPolicies with 150,000 pods (docs/measurements.md). There
+        # is no CPU limit, because it would slow down repairs.
         resources:
           requests:
             cpu: 10m
             memory: 32Mi
           limits:
-            memory: 32Mi
+            memory: 160Mi
         securityContext:
           privileged: false
           allowPrivilegeEscalation: false

@@ -47,6 +47,7 @@ spec:
           timeoutSeconds: 10
         resources:
           requests: {cpu: 10m, memory: 32Mi}
+          # Below the request of flannel's manifest, so that the API server refuses to mix that in.
           limits: {cpu: null, memory: 32Mi}
         securityContext:
           privileged: false

@@ -11,7 +11,7 @@ loden:
   # Declares the port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
   # declares the same number.
   declarePort: false
-  # NetworkPolicies: "off", "audit" or "on". "" = the chart writes no mode, which means off.
+  # NetworkPolicies: "off", "audit" or "on". "" = the cluster keeps its mode; a new one has audit.
   networkPolicy: ""
   # Namespaces in which pods may route for others.
   networkPolicyRouters: []

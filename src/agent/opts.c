@@ -311,7 +311,7 @@ const struct opts_row opts_table[] = {
 	 .arg = "MODE",
 	 .help = "NetworkPolicies: on enforces them, audit counts and logs what on would drop, "
 		 "off ignores them. Default: what the file network-policy beside "
-		 "--net-config-path says, or off"},
+		 "--net-config-path says, or audit"},
 	{.name = "set-node-network-unavailable",
 	 BOOL(set_node_network_unavailable),
 	 .fallback = "true",

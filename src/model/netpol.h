@@ -22,7 +22,7 @@ enum netpol_mode {
 	NETPOL_MODE__COUNT,
 };
 
-#define NETPOL_DEFAULT NETPOL_OFF /* without the flag and the key */
+#define NETPOL_DEFAULT NETPOL_AUDIT /* without the flag and the key */
 
 extern const char *const netpol_mode_names[NETPOL_MODE__COUNT];
 

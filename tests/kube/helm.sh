@@ -27,10 +27,12 @@ ours() {
 echo '--- values'
 # Account and role have flannel's names, and one more right. The CNI version is that of flannel's chart.
 same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.spec.serviceAccountName)
-	| if .data then .data |= map_values(fromjson | del(.cniVersion)) else . end'
+	| if .data then del(.data["network-policy"]) | .data |= map_values(fromjson | del(.cniVersion)) else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
+mode='select(.kind == "ConfigMap").data["network-policy"]'
+want_eq 'but it has a mode for policies only if one is given' ' on' "$(ours "$mode") $(ours "$mode" --set loden.networkPolicy=on)"
 want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" --set flannel.backend=ipsec
 want_match 'is named' 'flannel.backend is ipsec, which Loden does not have. Use wireguard' "$out"
 want_exit 'extension by itself' 1 helm template flannel "$chart" --set flannel.backend=extension

@@ -22,7 +22,7 @@ rules() {
 # What decides how the agent runs. Variables count as flags, and volumes by their paths.
 # shellcheck disable=SC2016 # jq's
 AGENT='.spec.template | .metadata.labels["loden-part"] as $part | .spec | $part, .initContainers, (INDEX(.volumes[]; .name) as $volumes | .containers[0]
-	| del(.command, .args, .env, .envFrom, .ports, .volumeMounts),
+	| del(.resources.limits, .command, .args, .env, .envFrom, .ports, .volumeMounts),
 	(.args + [.env[] | select(.name | startswith("FLANNELD_"))
 		| "--\(.name[9:] | ascii_downcase | gsub("_"; "-"))=\(.value)" | rtrimstr("=true")] | unique),
 	([.env[] | select(.valueFrom)] | sort),

@@ -146,6 +146,20 @@ api DELETE /api/v1/namespaces/shop/pods/b1 >/dev/null
 reaches "a deleted pod loses its rights on other nodes" b1 a2:80 a4:80
 reaches 'it keeps its policies while it has its link' a2 a1:80 a1:81
 
+# --- without the key, and short of memory ---------------------------------------------------------
+
+rm "$T/network-policy"
+reaches 'without the key nothing is dropped' b2 a4:80
+want_exit 'the mode is audit' 0 status_has a '^policies +audit'
+agent_stop a
+on a sh -ec 'mount -t tmpfs none /sys/fs/cgroup; cd /sys/fs/cgroup; mkdir memory
+	echo 14680064 | tee memory.max >memory/memory.limit_in_bytes'
+kube_agent_start a --ip-masq
+wait_for 20 'a small limit of memory stops the audit' status_has a 'not audited: .* memory limit of 14Mi'
+wait_for 20 'its tables go' no_tables a
+policy_mode on
+reaches 'the mode on does not give way' b2 a2:80 a4:80
+
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
 want_exit 'removes the tables' 0 no_tables a

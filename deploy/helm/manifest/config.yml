@@ -1,4 +1,4 @@
-# The same keys as in flannel's ConfigMap. To keep the one that the cluster has, apply this file
+# It has the keys of flannel's ConfigMap. To keep the one that the cluster has, apply this file
 # with -l 'loden-part!=config'.
 apiVersion: v1
 kind: ConfigMap
@@ -14,7 +14,8 @@ data:
   # Flags of your own belong here, as variables. Then upgrades keep them. Agents read them at their start.
   # FLANNELD_IFACE: eth1
   # NetworkPolicies: off, audit or on (docs/policies.md). A change needs no restart.
-  # network-policy: "on"
+  # In a cluster that has ignored its policies so far, begin with audit.
+  network-policy: "on"
   cni-conf.json: |
     {
       "name": "cbr0",

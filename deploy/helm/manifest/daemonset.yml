@@ -88,14 +88,15 @@ spec:
           periodSeconds: 20
           timeoutSeconds: 10
         # With 5,000 nodes the agent needs up to 7 MiB. The cgroup also counts pages of the program,
-        # buffers of netlink and the child that writes to disk: as much again. The limit is twice
-        # the sum. There is no CPU limit, because it would slow down repairs.
+        # buffers of netlink and the child that writes to disk: as much again. The request is twice
+        # the sum. The limit is for NetworkPolicies with 150,000 pods (docs/measurements.md). There
+        # is no CPU limit, because it would slow down repairs.
         resources:
           requests:
             cpu: 10m
             memory: 32Mi
           limits:
-            memory: 32Mi
+            memory: 160Mi
         securityContext:
           privileged: false
           allowPrivilegeEscalation: false

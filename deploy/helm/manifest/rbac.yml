@@ -34,7 +34,7 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [list]
-# For NetworkPolicies (docs/policies.md). While they are off, only `loden flows` and `loden policy` use these.
+# For NetworkPolicies (docs/policies.md). Without these two rules the agent neither enforces nor audits them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [list, watch]

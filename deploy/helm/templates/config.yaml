@@ -49,13 +49,16 @@
 {{- $_ := set $net "Backend" $backend }}
 {{- $_ := set $object.data "net-conf.json" (toPrettyJson $net) }}
 
-{{- /* In a file of values, an on or off without quotes is a boolean. */}}
+{{- $there := include "loden.configuration" . | fromJson }}
+
+{{- /* An upgrade neither begins to drop packets, nor opens pods: without a value, the mode stays as it is. */}}
 {{- $mode := (.Values.loden).networkPolicy }}
+{{- /* In a file of values, an on or off without quotes is a boolean. */}}
 {{- if kindIs "bool" $mode }}{{ $mode = ternary "on" "off" $mode }}{{ end }}
-{{- with $mode }}{{ $_ := set $object.data "network-policy" . }}{{ end }}
+{{- $_ := unset $object.data "network-policy" }}
+{{- with $mode | default (get $there "network-policy") }}{{ $_ := set $object.data "network-policy" . }}{{ end }}
 {{- with (.Values.loden).networkPolicyRouters }}{{ $_ := set $object.data "network-policy-routers" (join "," .) }}{{ end }}
 
-{{- $there := include "loden.configuration" . | fromJson }}
 {{- include "loden.check" (dict "top" . "there" $there "new" $object.data) }}
 
 {{- /* The default has the CNI version of flannel's chart. */}}
