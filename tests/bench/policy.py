@@ -6,11 +6,18 @@ policy.py pods URL CERTS N              N Pods of another node, in 100 applicati
 policy.py policies URL CERTS FROM TO    policies that each select the servers, and allow one application one port
 policy.py saved N                       prints more items for the saved state: N pods that the first policy allows
 policy.py add CNI_ARGS...               calls ADD for each, on this node, and prints the microseconds
+policy.py change URL CERTS NAMESPACE FROM TO ADDRESS
+                                        opens and closes a port in the policy p, and prints the microseconds
+                                        until a packet gets from the network namespace FROM to TO
+policy.py flood SECONDS                 sends to ever new addresses of the pod network
 """
+import ctypes
 import http.client
 import ipaddress
 import json
 import os
+import select
+import socket
 import ssl
 import subprocess
 import sys
@@ -21,19 +28,26 @@ THREADS = 4
 PODS = "/api/v1/namespaces/far/pods"
 
 
-def send_all(url, certs, requests):
+def connect(url, certs):
     context = ssl.create_default_context(cafile=f"{certs}/ca.pem")
     context.load_cert_chain(f"{certs}/admin.pem", f"{certs}/admin.key")
+    return http.client.HTTPSConnection(url.removeprefix("https://"), context=context)
 
+
+def request(server, method, path, body):
+    kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
+    server.request(method, path, json.dumps(body), {"Content-Type": kind})
+    answer = server.getresponse()
+    text = answer.read()
+    if answer.status >= 300:
+        sys.exit(text)
+
+
+def send_all(url, certs, requests):
     def send(first):
-        server = http.client.HTTPSConnection(url.removeprefix("https://"), context=context)
-        for method, path, body in requests[first::THREADS]:
-            kind = "application/merge-patch+json" if method == "PATCH" else "application/json"
-            server.request(method, path, json.dumps(body), {"Content-Type": kind})
-            answer = server.getresponse()
-            text = answer.read()
-            if answer.status >= 300:
-                sys.exit(text)
+        server = connect(url, certs)
+        for one in requests[first::THREADS]:
+            request(server, *one)
 
     with ThreadPoolExecutor(THREADS) as pool:
         list(pool.map(send, range(THREADS)))
@@ -95,4 +109,38 @@ def add(*all_args):
         print(round((time.monotonic() - begin) * 1e6))
 
 
-{"pods": pods, "policies": policies, "saved": saved, "add": add}[sys.argv[1]](*sys.argv[2:])
+def socket_in(path):
+    with open("/proc/self/ns/net") as home, open(path) as there:
+        ctypes.CDLL(None).setns(there.fileno(), 0)
+        made = socket.socket(type=socket.SOCK_DGRAM)
+        ctypes.CDLL(None).setns(home.fileno(), 0)
+    return made
+
+
+def change(url, certs, namespace, source, target, ip):
+    path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/networkpolicies/p"
+    server = connect(url, certs)
+    for _ in range(5):
+        client, listener = socket_in(source), socket_in(target)
+        listener.bind((ip, 7))
+        request(server, "PATCH", path, {"spec": {"ingress": [{"ports": [{"port": 7, "protocol": "UDP"}]}]}})
+        begin = time.monotonic()
+        while not select.select([listener], [], [], 0.0005)[0]:
+            if time.monotonic() > begin + 30:
+                sys.exit("the change has no effect")
+            client.sendto(b"?", (ip, 7))
+        print(round((time.monotonic() - begin) * 1e6))
+        listener.close()
+        request(server, "PATCH", path, {"spec": {"ingress": None}})
+        time.sleep(0.7)
+
+
+def flood(seconds):
+    out = socket.socket(type=socket.SOCK_DGRAM)
+    end = time.monotonic() + int(seconds)
+    while time.monotonic() < end:
+        for i in range(500):
+            out.sendto(b"?", (f"10.244.{1 + i % 2 * 2}.{2 + i // 2}", 9))
+
+
+{"change": change, "flood": flood, "pods": pods, "policies": policies, "saved": saved, "add": add}[sys.argv[1]](*sys.argv[2:])

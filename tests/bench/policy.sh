@@ -61,6 +61,33 @@ connections connect-1 p l k
 # shellcheck disable=SC2046 # four words for each
 "$BUILD/tests/bench/bench-traffic" 500 $(path p) $(path l) | jq -r 'select(.what == "rtt") | "= later \(.path) \(.median)"'
 
+# A change: from the API server's answer to the first connection that it allows.
+for i in l k; do
+	namespace "change-$i" ''
+	pod "change-$i" "${i}0" ''
+	policy "change-$i" p '{podSelector: {}}'
+done
+for i in l k; do
+	reaches "$i: the pod is closed" "${i}1" "${i}2:9" "${i}0:9"
+done
+policy bench out '{podSelector: {matchLabels: {app: client}}, policyTypes: [Egress], egress: [{ports: [{port: 7, protocol: UDP}]}]}'
+for round in 1 2 3; do
+	for i in l k; do
+		"$MANY" change "$KUBE_URL" "$C" "change-$i" "/proc/$(pid_of "serve-${i}1")/ns/net" \
+			"/proc/$(pid_of "serve-${i}0")/ns/net" "$(cat "$T/${i}0.ip")" | sed "s/^/= change $i /"
+	done
+done
+policy_del bench out
+for i in l k; do
+	policy_del "change-$i"
+	pod_end "${i}0"
+done
+
+# A flood of denied packets, to many addresses. The agent's share of one core, in percent.
+before=$(cpu flood l agent-l)
+in_pod l2 "$MANY" flood 10
+cpu flood l agent-l | awk -v before="${before##* }" '{ print "= flood l", ($4 - before) / 100 }'
+
 "$MANY" policies "$KUBE_URL" "$C" 0 100
 wait_for 60 '101 policies are in force' in_force l 101
 connections connect-101 p l k
