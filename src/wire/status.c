@@ -435,6 +435,8 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 			 p->in_force ? "" : ", NOT IN FORCE YET", n,
 			 p->mode == NETPOL_ON ? "packet" : "connection", n == 1 ? "" : "s",
 			 p->mode == NETPOL_ON ? "" : "would have been ");
+	else if (p->stopped)
+		text_add(t, "stopped, and a note says why");
 	else
 		text_add(t, p->known ? "the cluster has none" : "they are not known yet");
 	if (p->others)
