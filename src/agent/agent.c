@@ -125,7 +125,7 @@ static int start(struct agent *a, struct err *err)
 	if (a->opts->kube_subnet_mgr)
 		kube_policies_tell_mode(a->opts, on_source, a);
 	if (saved_load(a->opts, &found)) {
-		netpol_agent_load(a->netpol, on_source, a);
+		netpol_agent_load(a->netpol);
 		circle_feed(a, found.event);
 	}
 	r = open_source(a, &found, err);
@@ -170,7 +170,7 @@ static int agent_open(struct agent *a, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
 	a->saved = saved_new(a->loop, a->opts, a->brain);
-	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain);
+	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain, on_source, a);
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);

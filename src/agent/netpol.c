@@ -14,7 +14,10 @@
 #include "os/kernel/flows.h"
 #include "wire/netpol_file.h"
 
-#define RECHECK_SHARE 20 /* so many times as long as it took, the next one waits */
+#define RECHECK_SHARE 20  /* so many times as long as it took, the next one waits */
+#define COUNT_SHARE   200 /* the same for reading the counters */
+#define COUNT_MS      1000
+#define ANSWER_MS     10 /* a plugin that waits gets its answer first */
 #define RETRY_MS      30000
 #define SAVE_MS	      1000
 #define SAVE_ITEMS    5 /* for so many, a save waits one more ms */
@@ -32,6 +35,8 @@ struct netpol_agent {
 	struct loop *loop;
 	const struct opts *opts;
 	struct netpol *np;
+	source_event_fn *fn;
+	void *arg;
 
 	struct nlsock log;
 	struct loop_watch *log_watch;
@@ -39,6 +44,8 @@ struct netpol_agent {
 	struct denied *denied;
 	uint64_t burst_ms;
 	unsigned n_in_burst;
+	struct loop_watch *count;
+	uint64_t count_ms; /* not before */
 
 	struct loop_watch *recheck;
 	uint64_t n_rechecks, recheck_ms;
@@ -109,6 +116,18 @@ static void on_log(void *arg, int fd)
 
 	(void)fd;
 	flows_hear(&n->log, on_denied, n);
+	loop_timer_at(n->count, n->count_ms);
+}
+
+/* The counters are in the chains. The status must not say 0 beside a drop in the log. */
+static void count(void *arg)
+{
+	struct netpol_agent *n = arg;
+	const uint64_t began_ms = clock_ms();
+
+	n->fn(n->arg, &(struct event){.type = EVENT_NETPOL,
+				      .netpol = &(struct netpol_news){NETPOL_NEWS_DENIED}});
+	n->count_ms = loop_now_ms(n->loop) + COUNT_MS + COUNT_SHARE * (clock_ms() - began_ms);
 }
 
 static void listen_if(struct netpol_agent *n, bool wanted)
@@ -246,21 +265,16 @@ static void save(void *arg)
 		on_written(n, -ECHILD, &err);
 }
 
-struct loading {
-	source_event_fn *fn;
-	void *arg;
-};
-
 static void on_saved_item(void *arg, const struct netpol_item *item)
 {
-	const struct loading *l = arg;
+	const struct netpol_agent *n = arg;
 
-	l->fn(l->arg,
+	n->fn(n->arg,
 	      &(struct event){.type = EVENT_NETPOL,
 			      .netpol = &(struct netpol_news){NETPOL_NEWS_PUT, item->kind, item}});
 }
 
-void netpol_agent_load(struct netpol_agent *n, source_event_fn *fn, void *arg)
+void netpol_agent_load(struct netpol_agent *n)
 {
 	struct err err = {"it is damaged, or of a later version"};
 	struct netpol_news news = {NETPOL_NEWS_SAVED};
@@ -276,11 +290,10 @@ void netpol_agent_load(struct netpol_agent *n, source_event_fn *fn, void *arg)
 	}
 	r = file_load(path, LIMIT_NETPOL_FILE_BYTES, &bytes, &n_bytes, &err);
 	if (r == 0)
-		news.kinds = netpol_file_read((struct pb_bytes){bytes, n_bytes}, on_saved_item,
-					      &(struct loading){fn, arg});
+		news.kinds = netpol_file_read((struct pb_bytes){bytes, n_bytes}, on_saved_item, n);
 	free(bytes);
 	if (news.kinds)
-		fn(arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
+		n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 	else if (r != -ENOENT)
 		log_warn("policy.saved_unused", "file=%s why=\"%s\"", TEXT_VALUE(path), err.text);
 }
@@ -292,7 +305,7 @@ void netpol_agent_follow(struct netpol_agent *n)
 	listen_if(n, n->np->has_tables);
 	if (n->n_rechecks != n->np->n_rechecks) {
 		n->n_rechecks = n->np->n_rechecks;
-		loop_timer_at(n->recheck, n->recheck_ms);
+		loop_timer_at(n->recheck, MAX(n->recheck_ms, loop_now_ms(n->loop) + ANSWER_MS));
 	}
 	if (is_unsaved(n) && !n->save_armed && !n->child)
 		save_in(n, SAVE_MS + n->np->store.n / SAVE_ITEMS);
@@ -314,11 +327,13 @@ void netpol_agent_notes(const struct netpol_agent *n, struct text *t)
 			 n->save_problem.text);
 }
 
-struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b)
+struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
+				      source_event_fn *fn, void *arg)
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_agent){loop, o, brain_netpol(b), NLSOCK_CLOSED};
+	*n = (struct netpol_agent){loop, o, brain_netpol(b), fn, arg, NLSOCK_CLOSED};
+	n->count = loop_timer(loop, count, n);
 	n->recheck = loop_timer(loop, recheck, n);
 	n->save = loop_timer(loop, save, n);
 	return n;
@@ -336,6 +351,7 @@ void netpol_agent_free(struct netpol_agent *n)
 		log_warn("policy.not_saved", "why=\"%s\"", err.text);
 	child_free(n->child);
 	listen_if(n, false);
+	loop_watch_free(n->count);
 	loop_watch_free(n->recheck);
 	loop_watch_free(n->save);
 	free(n->denied);

@@ -12,15 +12,16 @@
 
 struct netpol_agent;
 
-/* All borrowed. Never NULL. */
-struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b);
+/* All borrowed. Events go to `fn`. Never NULL. */
+struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
+				      source_event_fn *fn, void *arg);
 /* Saves what has changed. NULL is fine. */
 void netpol_agent_free(struct netpol_agent *n);
 
 /* Call it after each event. O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
 /* Reports the saved state, if there is one. */
-void netpol_agent_load(struct netpol_agent *n, source_event_fn *fn, void *arg);
+void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */
 void netpol_agent_notes(const struct netpol_agent *n, struct text *t);
 /* The connections that were denied last, a line for each: "FROM TO PROTOCOL PORT SECONDS". */

@@ -167,6 +167,7 @@ struct netpol_news {
 		NETPOL_NEWS_END,
 		NETPOL_NEWS_REFUSED, /* the API server does not give this kind */
 		NETPOL_NEWS_SAVED,   /* the items so far were the saved state, which is complete */
+		NETPOL_NEWS_DENIED,  /* the kernel has logged a packet */
 		/* Id and addresses of a pod, before its status has them: */
 		NETPOL_NEWS_EARLY,    /* from its node (core/netpol/early.h) */
 		NETPOL_NEWS_ATTACHED, /* from its plugin, on this node */

@@ -245,7 +245,7 @@ would_drop() {
 	agent_log b | grep 'policy.would_drop from=[^ ]* to=shop/b1 port=81/tcp'
 }
 wait_for 5 'it logs what would be dropped' would_drop
-want_match 'the status says how to turn it on' '^policies +audit; .* would have been dropped. To enforce' "$(on b loden status)"
+wait_for 2 'the status counts it, and says how to turn it on' status_has b '^policies +audit; .*; [1-9][0-9]* conn.* dropped. To enforce'
 agent_stop a
 pod ops a4 ''
 pass 'a pod starts without the agent'

@@ -156,8 +156,10 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	const unsigned bit = NETPOL_BIT(news->kind);
 	const uint64_t before = np->version;
 
-	np->own_stale = true; /* the store may move */
+	np->own_stale |= news->type != NETPOL_NEWS_DENIED; /* the store may move */
 	switch (news->type) {
+	case NETPOL_NEWS_DENIED:
+		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* they have the counters */
 	case NETPOL_NEWS_MODE:
 		learn_mode(np, news);
 		break;
