@@ -84,6 +84,10 @@ for node in a b; do on $node sh -c 'mkdir -p /etc/sysctl.d && echo net.ipv4.ip_f
 want_exit 'a file on both hosts' 1 kubectl loden doctor
 want_eq 'is one finding' '  on      a, b' "$(echo "$out" | grep -A 1 '^RISK: .*forwarding-set-off' | sed 1d)"
 for node in a b; do on $node rm /etc/sysctl.d/99-x.conf; done
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=baseline --overwrite
+want_exit 'Pod Security refuses its pod' 2 kubectl loden doctor a
+want_match 'it says so' '^NOT KNOWN: .*violates PodSecurity' "$out"
+quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=privileged --overwrite
 
 echo '--- the firewall of b is closed'
 on b iptables -A INPUT -p udp --dport 8472 -j DROP
@@ -92,10 +96,6 @@ want_match 'names the rule at the other end' '^BROKEN: .*INPUT.* node b|^BROKEN:
 # The probes need half a minute to notice that, and again to notice its end. Other checks fill the time.
 want_exit 'history' 0 kubectl loden history --since 1h
 want_eq 'of both' '==== node a ==== node b' "$(echo "$out" | grep ^==== | xargs)"
-quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=baseline --overwrite
-want_exit 'Pod Security refuses its pod' 2 kubectl loden doctor a
-want_match 'it says so' '^NOT KNOWN: .*violates PodSecurity' "$out"
-quiet kubectl label namespace kube-flannel pod-security.kubernetes.io/enforce=privileged --overwrite
 want_exit '--fix without a node' 2 kubectl loden doctor --fix --yes
 no_pod_stays || fail 'a pod has stayed'
 kube_user ann /CN=ann
