@@ -259,7 +259,10 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 		if (np->early.text)
 			a->source_ops->new_pods(a->source, np->early.text);
 	}
-	return netpol_admits(np, pod.id, why) ? FRONT_READY : FRONT_NOT_READY;
+	if (!netpol_admits(np, pod.id, why))
+		return FRONT_NOT_READY;
+	netpol_agent_start_pod(a->netpol, pod.ip);
+	return FRONT_READY;
 }
 
 struct front_conf answers_front(struct agent *a)

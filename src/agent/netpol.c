@@ -188,6 +188,13 @@ static void recheck(void *arg)
 		log_info("policy.ended", "connections=%d", r);
 }
 
+/* After a failure the pod starts all the same: the recheck follows, or its note. */
+void netpol_agent_start_pod(struct netpol_agent *n, const struct ip ip[IPV__COUNT])
+{
+	if (n->np->mode == NETPOL_ON && reused_has(&n->np->reused, ip, loop_now_ms(n->loop)))
+		flows_forget(ip, &n->recheck_problem);
+}
+
 /* ---- the saved state ---- */
 
 static int put(struct file_new *file, struct pb_bytes bytes, struct arena *a)

@@ -519,7 +519,7 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 	learn_hostports(b, ev->dump_end.hostports_ahead);
 	survey(b, &s);
 	b->sealed = (b->sealed | p->kinds) & ~p->unsealed;
-	netpol_dump_end(&b->learnt.netpol, p->kinds, p->unenforced);
+	netpol_dump_end(&b->learnt.netpol, p->kinds, p->unenforced, b->now_ms);
 	retry_settle(&b->retry, p->kinds);
 	retry_settle(&b->retry6, p->kinds);
 	retry_settle(&b->tolerated, p->kinds);

@@ -228,6 +228,26 @@ static void a_deleted_pod_keeps_its_policies_with_its_link(void **state)
 	assert_int_equal(n.np.left.n_of[NETPOL_OWN_POD], 0);
 }
 
+static void an_address_counts_as_reused_for_some_minutes(void **state)
+{
+	const struct ip old[IPV__COUNT] = {node_ip("10.0.1.2")},
+			other[IPV__COUNT] = {node_ip("10.0.1.3")};
+	const struct reused *r = &n.np.reused;
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		add_port("10.0.1.2", db);
+		node_settle(&n);
+		assert_int_equal(reused_has(r, old, 2), i);
+		n.n_ports = 0;
+		node_settle(&n);
+		assert_true(reused_has(r, old, REUSED_MS));
+	}
+	assert_false(reused_has(r, other, 2) || reused_has(r, old, 1 + REUSED_MS));
+	reused_add(&n.np.reused, other, 1 + REUSED_MS);
+	assert_int_equal(r->n, 1);
+}
+
 static void a_router_needs_annotation_and_namespace(void **state)
 {
 	(void)state;
@@ -716,6 +736,7 @@ int main(void)
 		CASE(counters_outlast_their_chains),
 		CASE(a_link_decides_who_has_an_address),
 		CASE(a_deleted_pod_keeps_its_policies_with_its_link),
+		CASE(an_address_counts_as_reused_for_some_minutes),
 		CASE(a_router_needs_annotation_and_namespace),
 		CASE(new_pods_are_told_early),
 		CASE(a_large_policy_closes_only_its_own_pods),

@@ -243,7 +243,7 @@ static void dump(struct node *n, unsigned differ)
 		netpol_see(&n->np, &(struct object){OBJECT_NFT_TABLE, {&table}});
 	for (size_t i = 0; i < n->n_ports; i++)
 		netpol_see(&n->np, &(struct object){OBJECT_PORT, {&n->ports[i]}});
-	netpol_dump_end(&n->np, OBJECT_ALL, differ);
+	netpol_dump_end(&n->np, OBJECT_ALL, differ, 1);
 }
 
 void node_settle(struct node *n)

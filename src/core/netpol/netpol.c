@@ -18,6 +18,7 @@ void netpol_fini(struct netpol *np)
 	arena_fini(&np->next_ports.arena);
 	own_fini(&np->own);
 	arena_fini(&np->early.arena);
+	arena_fini(&np->reused.arena);
 	elements_fini(&np->elements);
 }
 
@@ -291,7 +292,12 @@ static uint64_t guess_owner(const struct netpol *np, const struct port *p,
 	return before ? before->owner : 0;
 }
 
-static void learn_ports(struct netpol *np)
+static const struct port *find_port(const struct netpol_ports *ports, const struct port *p)
+{
+	return ports->n ? bsearch(p, ports->v, ports->n, sizeof(*p), by_index) : NULL;
+}
+
+static void learn_ports(struct netpol *np, uint64_t now_ms)
 {
 	const struct netpol_ports old = np->ports;
 	struct netpol_ports *next = &np->next_ports;
@@ -303,8 +309,7 @@ static void learn_ports(struct netpol *np)
 		qsort(next->v, next->n, sizeof(*next->v), by_index);
 	for (size_t i = 0; i < next->n; i++) {
 		struct port *p = &next->v[i];
-		const struct port *before =
-			old.n ? bsearch(p, old.v, old.n, sizeof(*p), by_index) : NULL;
+		const struct port *before = find_port(&old, p);
 
 		if (!p->owner)
 			p->owner = guess_owner(np, p, before);
@@ -315,6 +320,10 @@ static void learn_ports(struct netpol *np)
 		next->v[n++] = *p;
 	}
 	next->n = n;
+	for (size_t i = 0; i < old.n; i++) {
+		if (!find_port(next, &old.v[i]))
+			reused_add(&np->reused, old.v[i].ip, now_ms);
+	}
 	np->ports = *next;
 	*next = old;
 	np->ports_known = true;
@@ -327,12 +336,14 @@ static void learn_ports(struct netpol *np)
 	changed(np);
 }
 
-void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ)
+void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms)
 {
 	if ((kinds & OBJECT_BIT(OBJECT_NFT_TABLE)) && !np->tables_seen)
 		np->use_saved = true;
 	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && has_policies(np))
-		learn_ports(np);
+		learn_ports(np, now_ms);
+	if (np->tables_seen && !np->built)
+		np->reused.all_until_ms = now_ms + REUSED_MS;
 	if (np->build)
 		return;
 	np->unverified = (np->unverified & ~kinds) | differ;

@@ -11,6 +11,7 @@
 
 #include "core/netpol/early.h"
 #include "core/netpol/elements.h"
+#include "core/netpol/reused.h"
 
 struct netpol_ports {
 	struct arena arena;
@@ -35,6 +36,7 @@ struct netpol {
 	bool ports_known, tables_seen;
 	struct mac bridge_mac;
 	struct early early;
+	struct reused reused;
 	struct own own;
 	bool own_stale;
 
@@ -72,7 +74,7 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds);
 /* For each object of a dump. */
 void netpol_see(struct netpol *np, const struct object *have);
 /* `differ`: the kinds in which what they depend on is not as wanted. */
-void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ);
+void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms);
 
 /* ---- wanting ---- */
 

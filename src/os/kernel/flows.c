@@ -46,35 +46,84 @@ static int on_connection(void *arg, const struct nl_msg *m)
 	return nl_list_add(&l->wrong, m);
 }
 
+/* Leaves the socket open. */
+static int list(struct nlsock *s, struct arena *a, nlsock_msg_fn *fn, void *arg, struct err *err)
+{
+	const int r = nlsock_open(s, NETLINK_NETFILTER, arena_calloc(a, 1, NLSOCK_RX_BYTES), err);
+	struct nl_buf b = NL_REQUEST;
+
+	nl_ct_get_all(&b, nlsock_seq(s));
+	return r < 0 ? r : nlsock_dump(s, &b, fn, arg, err);
+}
+
+/* 1 = done, 0 = the connection has ended meanwhile. */
+static int change(struct nlsock *s, struct nl_buf *b, struct err *err)
+{
+	struct nl_ack ack;
+	const int r = nlsock_request(s, b, NULL, NULL, &ack);
+
+	if (r < 0 && r != -ENOENT)
+		return err_set(err, r, "cannot change a connection: %s", strerror(-r));
+	return r == 0;
+}
+
 int flows_each(flows_fn *fn, void *arg, struct err *err)
 {
 	struct arena a = {0};
 	struct listing l = {fn, arg, {&a}};
 	struct nlsock s = NLSOCK_CLOSED;
-	struct nl_buf b = NL_REQUEST;
-	int n = 0,
-	    r = nlsock_open(&s, NETLINK_NETFILTER, arena_calloc(&a, 1, NLSOCK_RX_BYTES), err);
+	int n = 0, r = list(&s, &a, on_connection, &l, err);
 
-	nl_ct_get_all(&b, nlsock_seq(&s));
-	if (r == 0)
-		r = nlsock_dump(&s, &b, on_connection, &l, err);
 	for (size_t i = 0; r >= 0 && i < l.wrong.n; i++) {
-		struct nl_buf mark = NL_REQUEST;
-		struct nl_ack ack;
+		struct nl_buf b = NL_REQUEST;
 		struct nl_ct ct;
-		int set;
 
 		nl_ct_decode(&l.wrong.v[i], &ct);
-		nl_ct_mark(&mark, nlsock_seq(&s), &l.wrong.v[i], ~ct.mark & NETPOL_ENDED,
+		nl_ct_mark(&b, nlsock_seq(&s), &l.wrong.v[i], ~ct.mark & NETPOL_ENDED,
 			   NETPOL_ENDED);
-		set = nlsock_request(&s, &mark, NULL, NULL, &ack);
-		n += set == 0 && !(ct.mark & NETPOL_ENDED);
-		if (set < 0 && set != -ENOENT)
-			r = err_set(err, set, "cannot mark a connection: %s", strerror(-set));
+		r = change(&s, &b, err);
+		n += r > 0 && !(ct.mark & NETPOL_ENDED);
 	}
 	nlsock_close(&s);
 	arena_fini(&a);
 	return r < 0 ? err_wrap(err, r, "conntrack") : n;
+}
+
+struct forgetting {
+	const struct ip *ip;
+	struct nl_list found;
+};
+
+static int on_old_connection(void *arg, const struct nl_msg *m)
+{
+	struct forgetting *f = arg;
+	const struct ip *ip;
+	struct nl_ct ct;
+
+	if (nl_ct_decode(m, &ct) != 0)
+		return 0;
+	ip = &f->ip[!ip_is_v4(&ct.from)];
+	if (!ip_is_set(ip) || (!ip_eq(ip, &ct.from) && !ip_eq(ip, &ct.connection.answers)))
+		return 0;
+	return nl_list_add(&f->found, m);
+}
+
+int flows_forget(const struct ip ip[IPV__COUNT], struct err *err)
+{
+	struct arena a = {0};
+	struct forgetting f = {ip, {&a}};
+	struct nlsock s = NLSOCK_CLOSED;
+	int r = list(&s, &a, on_old_connection, &f, err);
+
+	for (size_t i = 0; r >= 0 && i < f.found.n; i++) {
+		struct nl_buf b = NL_REQUEST;
+
+		nl_ct_del_listed(&b, nlsock_seq(&s), &f.found.v[i]);
+		r = change(&s, &b, err);
+	}
+	nlsock_close(&s);
+	arena_fini(&a);
+	return r < 0 ? err_wrap(err, r, "conntrack") : 0;
 }
 
 /* ---- denied packets ---- */

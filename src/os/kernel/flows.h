@@ -20,6 +20,9 @@ typedef bool flows_fn(void *arg, const struct flows_connection *c);
  * have got the mark, or -errno. */
 int flows_each(flows_fn *fn, void *arg, struct err *err);
 
+/* Deletes the connections from and to these addresses. */
+int flows_forget(const struct ip ip[IPV__COUNT], struct err *err);
+
 /* Is the address one of this node's? */
 bool flows_is_local(const struct ip *ip);
 

@@ -131,8 +131,7 @@ int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret)
 	return 0;
 }
 
-bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uint32_t bits,
-		uint32_t mask)
+static bool begin_listed(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uint8_t type)
 {
 	struct nl_attr tuple, zone;
 	struct nl_bytes attrs;
@@ -141,10 +140,23 @@ bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uin
 	if (!nl_header(listed, &h, sizeof(h), &attrs) ||
 	    !nl_attr_find(attrs, CTA_TUPLE_ORIG, &tuple))
 		return false;
-	begin(b, seq, h.nfgen_family == AF_INET6, IPCTNL_MSG_CT_NEW, 0);
+	begin(b, seq, h.nfgen_family == AF_INET6, type, 0);
 	nl_put(b, CTA_TUPLE_ORIG | NLA_F_NESTED, tuple.value.p, tuple.value.n);
 	if (nl_attr_find(attrs, CTA_ZONE, &zone))
 		nl_put_be16(b, CTA_ZONE, nl_get_be16(&zone));
+	return true;
+}
+
+bool nl_ct_del_listed(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed)
+{
+	return begin_listed(b, seq, listed, IPCTNL_MSG_CT_DELETE) && nl_end(b);
+}
+
+bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uint32_t bits,
+		uint32_t mask)
+{
+	if (!begin_listed(b, seq, listed, IPCTNL_MSG_CT_NEW))
+		return false;
 	nl_put_be32(b, CTA_MARK, bits);
 	nl_put_be32(b, CTA_MARK_MASK, mask);
 	return nl_end(b);

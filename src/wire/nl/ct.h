@@ -31,6 +31,9 @@ int nl_ct_decode(const struct nl_msg *m, struct nl_ct *ret);
 bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uint32_t bits,
 		uint32_t mask);
 
+/* Of any protocol; nl_ct_del() only of those with ports. */
+bool nl_ct_del_listed(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed);
+
 #define NL_CT_DEL_BYTES 128 /* at most */
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
 
