@@ -256,12 +256,12 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 		circle_feed(a, (struct event){.type = EVENT_NETPOL,
 					      .netpol = &(struct netpol_news){
 						      NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod}});
-		if (np->early.text)
-			a->source_ops->new_pods(a->source, np->early.text);
 	}
 	if (!netpol_admits(np, pod.id, why))
 		return FRONT_NOT_READY;
-	netpol_agent_start_pod(a->netpol, pod.ip);
+	netpol_agent_start_pod(a->netpol, &pod);
+	if (np->early.text)
+		a->source_ops->new_pods(a->source, np->early.text);
 	return FRONT_READY;
 }
 

@@ -189,10 +189,10 @@ static void recheck(void *arg)
 }
 
 /* After a failure the pod starts all the same: the recheck follows, or its note. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct ip ip[IPV__COUNT])
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod)
 {
-	if (n->np->mode == NETPOL_ON && reused_has(&n->np->reused, ip, loop_now_ms(n->loop)))
-		flows_forget(ip, &n->recheck_problem);
+	if (netpol_start_pod(n->np, pod, loop_now_ms(n->loop)))
+		flows_forget(pod->ip, &n->recheck_problem);
 }
 
 /* ---- the saved state ---- */

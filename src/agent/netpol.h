@@ -20,8 +20,8 @@ void netpol_agent_free(struct netpol_agent *n);
 
 /* Call it after each event. O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
-/* A new pod is about to start at these addresses (core/netpol/reused.h). */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct ip ip[IPV__COUNT]);
+/* As netpol_start_pod(). It deletes the connections. */
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
 /* Reports the saved state, if there is one. */
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */

@@ -269,11 +269,16 @@ static void new_pods_are_told_early(void **state)
 	(void)state;
 	pod.id = node_put_pod(&n, &(struct node_pod){"shop", "other", "app=other"});
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
+	assert_false(netpol_start_pod(&n.np, &pod, 1));
 	assert_null(n.np.early.text);
+	reused_add(&n.np.reused, pod.ip, 1);
+	assert_true(netpol_start_pod(&n.np, &pod, 1));
+	assert_has(n.np.early.text, "=10.0.1.9,");
 	for (int i = 0; i < 2 * EARLY_MAX; i++) {
 		pod.id = node_put_pod(
 			&n, &(struct node_pod){"shop", arena_printf(&arena, "w%d", i), "app=web"});
 		node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
+		netpol_start_pod(&n.np, &pod, 1 + REUSED_MS);
 	}
 	text = n.np.early.text;
 	for (int i = 0; i < EARLY_MAX; i++)
@@ -289,6 +294,16 @@ static void new_pods_are_told_early(void **state)
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_EARLY, NETPOL_POD, &pod});
 	node_put_pod(&n, &(struct node_pod){"shop", "job", "app=web,more=1", .far = true});
 	assert_true(passes("10.0.2.7", "10.0.1.2", 80));
+
+	for (int i = 0; i < 8; i++) { /* each takes the address over, whatever its id */
+		const struct node_pod next = {"shop", arena_printf(&arena, "n%d", i),
+					      i % 2 ? "app=web" : "app=other", .far = true};
+
+		pod.id = node_put_pod(&n, &next);
+		node_tell(&n, (struct netpol_news){NETPOL_NEWS_EARLY, NETPOL_POD, &pod});
+		node_put_pod(&n, &next);
+		assert_int_equal(passes("10.0.2.7", "10.0.1.2", 80), i % 2);
+	}
 }
 
 /* ---- limits ---- */

@@ -58,12 +58,12 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod)
 	return false;
 }
 
-void early_add(struct early *e, const struct store *s, uint64_t id)
+void early_add(struct early *e, const struct store *s, uint64_t id, bool reused)
 {
 	const struct netpol_item *pod = store_find(s, id);
 	struct text t;
 
-	if (!pod || !has_address(pod) || !is_selected(s, pod))
+	if (!pod || !has_address(pod) || !(reused || is_selected(s, pod)))
 		return;
 	forget(e, id);
 	if (e->n == EARLY_MAX)

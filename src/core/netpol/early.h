@@ -5,7 +5,8 @@
  * only after its containers have started, and a Job would find its database closed until then.
  *
  * All agents watch the Nodes already, and tenants cannot write them. So the address goes into an
- * annotation of the Node, if an ingress rule selects the pod. An entry is not removed by a write of
+ * annotation of the Node, if an ingress rule selects the pod, or if other nodes may take it for
+ * an earlier pod. An entry is not removed by a write of
  * its own, because it counts only for a Pod that has no address yet.
  */
 
@@ -21,8 +22,8 @@ struct early {
 	char *text; /* for the annotation (model/netpol.h); NULL = there never was one */
 };
 
-/* The pod has got its addresses. */
-void early_add(struct early *e, const struct store *s, uint64_t id);
+/* The pod has got its addresses. `reused`: another pod has had them lately. */
+void early_add(struct early *e, const struct store *s, uint64_t id, bool reused);
 /* For each item from the API server. */
 void early_see(struct early *e, const struct netpol_item *item);
 /* Does another node's word count for this pod? NULL is fine. */

@@ -148,6 +148,15 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 		return;
 	item = *known;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
+	/* Its node knows better than the age of a Pod who has an address now. */
+	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct netpol_item *holder =
+			ip_is_set(&item.ip[v6]) ? store_pod_at(&np->store, &item.ip[v6]) : NULL;
+
+		if (holder && holder != known)
+			item.created_s = MAX(item.created_s, holder->created_s + 1);
+	}
 	if (store_put(&np->store, &item))
 		changed(np);
 }
@@ -199,7 +208,6 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_ATTACHED:
 		learn_address(np, news->item);
-		early_add(&np->early, &np->store, news->item->id);
 		np->due_ms = 0;
 		np->ports_known = false;
 		return OBJECT_BIT(OBJECT_PORT);
@@ -530,6 +538,14 @@ bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
 	else if (!is_known(np) || np->dirty || np->build || np->unverified)
 		say_missing(np, why);
 	return !why->len;
+}
+
+bool netpol_start_pod(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
+{
+	const bool reused = reused_has(&np->reused, pod->ip, now_ms);
+
+	early_add(&np->early, &np->store, pod->id, reused);
+	return reused && np->mode == NETPOL_ON;
 }
 
 uint64_t netpol_version(const struct netpol *np)

@@ -104,6 +104,9 @@ struct netpol_pod_name {
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
 /* Are its policies in force? If not, `why` gets the reason. `id` may be 0. */
 bool netpol_admits(struct netpol *np, uint64_t id, struct text *why);
+/* Call it with id and addresses of a pod that is admitted. Adds it to `early` if other nodes need
+ * that. Returns whether the connections of its addresses must be deleted. */
+bool netpol_start_pod(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
 
 /* Changes with what is to be saved; 0 = nothing complete can be saved now. */
 uint64_t netpol_version(const struct netpol *np);

@@ -151,6 +151,8 @@ static bool put(struct store *s, const struct netpol_item *item)
 		at = add(s, item->id);
 	if (!at->gone && !ip_is_set(&new.ip[IPV4]) && !ip_is_set(&new.ip[IPV6]))
 		memcpy(new.ip, at->ip, sizeof(new.ip));
+	if (!at->gone)
+		new.created_s = MAX(new.created_s, at->created_s);
 	new.profile = share(s, item->profile);
 	new.name = at->name &&strcmp(at->name, item->name) == 0
 			   ? at->name
