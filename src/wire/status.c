@@ -407,11 +407,13 @@ static void add_enforcers(const struct netpol_status *p, struct text *t)
 
 	for (size_t i = 0; i < FW_ENFORCERS; i++) {
 		if (p->others & 1u << i)
-			text_add(t, "%s%s", n++ ? " and " : ". Rules of ", fw_enforcers[i].name);
+			text_add(t, "%s%s", n++ ? ", " : ". Another enforcer has rules here (",
+				 fw_enforcers[i].name);
 	}
-	text_add(t, " enforce policies here%s",
-		 p->mode == NETPOL_ON ? ", too: a connection must pass all"
-				      : ", and Loden may not see what they drop");
+	text_add(t, "): %s",
+		 p->mode == NETPOL_ON
+			 ? "a connection must pass these, too"
+			 : "they apply in audit, too, and their drops may be missing here");
 }
 
 unsigned long long status_denied(const struct netpol_status *p)

@@ -20,12 +20,12 @@ for i in a b; do
 		"$LODEN_PEERS/netpol" --hostname-override=$i --disable-nri
 done
 for i in a b; do
-	wait_for 60 "$i: the status names it" status_has $i '^policies +audit; .* Rules of kube-network-policies enforce'
+	wait_for 60 "$i: the status names it" status_has $i '^policies +audit; .* has rules here .kube-network-policies'
 done
 cases_verdicts
 policy_mode on
 for i in a b; do
-	wait_for 20 "$i: both enforce" status_has $i '^policies +on; .*here; .* kube-network-policies .* must pass all'
+	wait_for 20 "$i: both enforce" status_has $i '^policies +on; .*here; .* .kube-network-policies.: a connection must pass'
 done
 cases_verdicts
 stop netpol-a KILL

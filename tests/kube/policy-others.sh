@@ -11,7 +11,7 @@ others_are() {
 # names WHAT NAME: it is named, until the command on standard input has run
 names() {
 	wait_for 10 "$1 is named" others_are "$2"
-	want_match 'also in the text' "^policies +audit; .*dropped. Rules of $2 enforce policies here, and Loden may not see" \
+	want_match 'also in the text' "^policies +audit; .*dropped. Another enforcer has rules here .$2.: they apply" \
 		"$(on a loden status)"
 	on a sh -e
 	wait_for 10 'until it is gone' others_are ''
@@ -54,4 +54,21 @@ reaches 'in audit only the other one drops' a2 'a1:80 a1:81' a1:53u
 policy_mode on
 reaches 'in on a connection must pass both' a2 a1:80 'a1:81 a1:53u'
 want_match 'the status says so' \
-	'^policies +on; .* Rules of kube-router and Calico enforce policies here, too: a connection must pass all$' "$(on a loden status)"
+	'^policies +on; .* has rules here .kube-router, Calico.: a connection must pass these, too$' "$(on a loden status)"
+
+# Canal's pods have Calico's plugin: a link and a route each, and no bridge.
+pod_object shop a3 '"app":"db"'
+echo 10.244.1.200 >"$T/a3.ip"
+: >"$T/a3.ip6"
+on a sh -ec 'ip netns add a3; ip link add cali1 up type veth peer name eth0 netns a3; ip route add 10.244.1.200 dev cali1'
+in_pod a3 ip -batch - <<-END
+	link set eth0 up
+	address add 10.244.1.200/32 dev eth0
+	route add default via 169.254.1.1 dev eth0 onlink
+	neighbour add 169.254.1.1 lladdr $(on a cat /sys/class/net/cali1/address) dev eth0
+END
+on_bg a serve-a3 ip netns exec a3 "$TALK" serve 80 81
+reaches "a pod of Calico's plugin is open until its status has the address" a2 'a3:80 a3:81'
+pod_status a3
+reaches 'then its policies count' a2 a3:80 a3:81
+want_eq 'it reaches what it may' a1:80/4 "$(reached a3 a1:80 a1:81)"
