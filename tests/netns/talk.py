@@ -7,6 +7,7 @@ talk.py try NAME=ADDRESS[,ADDRESS]:PORT...  prints the names that answer; NAME/4
 talk.py hold ADDRESS PORT                 talks over one connection, and prints a line for each answer
 talk.py send SOURCE ADDRESS PORT          sends a datagram from any address
 """
+import errno
 import selectors
 import socket
 import sys
@@ -66,11 +67,12 @@ def attempt(targets):
         for address in addresses.split(","):
             s, place = new(address, port)
             s.setblocking(False)
-            s.connect_ex(place)
-            if s.type == socket.SOCK_DGRAM:
-                s.send(b"?")
             family = "6" if ":" in address else "4"
             answers[name][family] = False
+            if s.connect_ex(place) not in (0, errno.EINPROGRESS):
+                continue
+            if s.type == socket.SOCK_DGRAM:
+                s.send(b"?")
             event = selectors.EVENT_READ if s.type == socket.SOCK_DGRAM else selectors.EVENT_WRITE
             waiting.register(s, event, (name, family))
     end = time.monotonic() + PATIENCE_S
