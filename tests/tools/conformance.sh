@@ -3,6 +3,7 @@
 # Kubernetes' own end-to-end tests for networks, on two machines with real kubelets and Loden.
 #
 #	conformance.sh TALLY [REGEX]
+#	conformance.sh TALLY cyclonus [TAG…]	its generated cases for NetworkPolicies: all, or those with a tag
 #
 # REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
 # and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
@@ -10,7 +11,9 @@
 # The images of the tests are not to be had without a registry. One image takes their place: with the
 # real agnhost and CoreDNS, and Debian's programs instead of Alpine's.
 export KUBE_FAMILY="${KUBE_FAMILY:-46}"
-"$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test ginkgo || exit 1
+runner=ginkgo
+[ "${2:-}" != cyclonus ] || runner=cyclonus
+"$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $runner || exit 1
 . "$(dirname "$0")/../kube/kubelet.sh"
 KUBE_DNS=${KUBE_SERVICE}0
 # As in real clusters, if this machine has the module br_netfilter.
@@ -57,7 +60,8 @@ image_loden
 image_e2e
 for n in a:1 b:2; do
 	machine_add "${n%:*}" "${n#*:}"
-	for image in $("$E2E" --list-images | grep -E '^registry.k8s.io/.*(agnhost|busybox|glibc-dns-testing|pause):'); do
+	for image in localhost/e2e-test-images/agnhost:2.43 \
+		$("$E2E" --list-images | grep -E '^registry.k8s.io/.*(agnhost|busybox|glibc-dns-testing|pause):'); do
 		quiet on "${n%:*}" ctr -n k8s.io images tag localhost/e2e:1 "$image"
 	done
 done
@@ -110,25 +114,38 @@ want_exit 'it answers' 0 kubectl -n kube-system rollout status deployment/coredn
 
 # --- the tests ------------------------------------------------------------------------------------
 
-echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
-HOME=$T "$LODEN_PEERS/ginkgo" --procs=4 --timeout=6h --no-color -v --focus="$focus" \
-	--skip="$skip" "$E2E" -- --kubeconfig="$KUBE_CONF/admin.conf" --kubectl-path="$KUBE_BIN/kubectl" \
-	--provider=skeleton --num-nodes=2 2>&1 |
-	tee "$BUILD/conformance.log" | awk -v tally="$tally" '
-	function end() {
-		if (name) {
-			printf "%-6s %6.1f s  %s\n", result, seconds, name
-			printf "%s\t%s\t%s\n", result, name, why >tally
-			fflush()
+run_ginkgo() {
+	HOME=$T "$LODEN_PEERS/ginkgo" --procs=4 --timeout=6h --no-color -v --focus="$focus" \
+		--skip="$skip" "$E2E" -- --kubeconfig="$KUBE_CONF/admin.conf" \
+		--kubectl-path="$KUBE_BIN/kubectl" --provider=skeleton --num-nodes=2 2>&1 |
+		tee "$BUILD/conformance.log" | awk -v tally="$tally" '
+		function end() {
+			if (name) {
+				printf "%-6s %6.1f s  %s\n", result, seconds, name
+				printf "%s\t%s\t%s\n", result, name, why >tally
+				fflush()
+			}
+			result = name = why = ""
 		}
-		result = name = why = ""
-	}
-	/^------/ { end() }
-	/^(•|S) .*\[[0-9.]+ seconds\]$/ {
-		result = /^S/ ? "skip" : /^• \[[0-9]/ ? "ok" : "not ok"
-		seconds = substr($(NF - 1), 2)
-	}
-	/^\[sig-/ && result && !name { name = $0; sub(/ \[[^]]*\]$/, "", name); sub(/ \[(It|BeforeEach)\]/, "", name) }
-	/^  \[[A-Z]+\] / { why = $0; sub(/^  \[[A-Z]+\] /, "", why) }
-	END { end() }'
+		/^------/ { end() }
+		/^(•|S) .*\[[0-9.]+ seconds\]$/ {
+			result = /^S/ ? "skip" : /^• \[[0-9]/ ? "ok" : "not ok"
+			seconds = substr($(NF - 1), 2)
+		}
+		/^\[sig-/ && result && !name {
+			name = $0; sub(/ \[[^]]*\]$/, "", name); sub(/ \[(It|BeforeEach)\]/, "", name)
+		}
+		/^  \[[A-Z]+\] / { why = $0; sub(/^  \[[A-Z]+\] /, "", why) }
+		END { end() }'
+}
+
+run_cyclonus() {
+	shift 2
+	{ KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/cyclonus" "$tally" "$@" 2>&1 && : >"$T/whole"; } |
+		tee "$BUILD/conformance.log" | sed -un 's/^result: //p'
+	[ -e "$T/whole" ] || fail "cyclonus has ended early; see $BUILD/conformance.log"
+}
+
+echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
+"run_$runner" "$@"
 [ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"
