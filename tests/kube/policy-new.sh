@@ -1,0 +1,35 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# 200 pods send from the moment ADD returns, and their status comes only after that. No forbidden packet arrives,
+# and no allowed one is lost on the node. The same if they all get one address.
+. "$(dirname "$0")/policies.sh"
+
+kube_up
+policy_rights
+kube_conf "$DUAL_CONF"
+policy_mode on
+policy_node a 1
+policy_node b 2
+namespace shop ''
+policy shop db '{podSelector: {matchLabels: {app: db}},
+	ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{protocol: UDP, port: 6000}]}]}'
+policy shop jail '{podSelector: {matchLabels: {app: jail}}, policyTypes: [Ingress, Egress],
+	egress: [{to: [{podSelector: {matchLabels: {app: open}}}], ports: [{protocol: UDP, port: 6000}]}]}'
+for i in a b; do
+	kube_agent_start $i --ip-masq
+done
+for i in a b; do
+	wait_for 20 "$i has the policies" in_force $i 2
+	pod shop ${i}1 '"app":"db"'
+	pod shop ${i}2 '"app":"open"'
+done
+reaches 'the nodes reach each other' a2 b2:80 b1:80
+
+newcomers() { # many|one
+	want_exit "$1: no allowed packet is lost" 0 on a "$ROOT/tests/netns/newcomers.py" "$T" "$BUILD/cni" 200 "$1"
+}
+newcomers many
+want_no_match 'many: no forbidden packet arrives' '^forbidden' "$out"
+newcomers one
+# The other node takes an address for the old pod's, until the API server tells it that this pod has ended.
+want_no_match 'one: no forbidden packet passes the node' '^forbidden' "$(echo "$out" | grep -v ' other-one-[0-9]* b1 6000 ')"
