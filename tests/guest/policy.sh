@@ -4,11 +4,12 @@
 # mode ipvs. Then without the module br_netfilter.
 # seldom: the rules are those of kube/policy.sh, and the guest is slow
 # timeout: 1800
-GUEST_HELPERS=kube/policies.sh KUBE_FAMILY=46
+export KUBE_FAMILY=46
+GUEST_HELPERS=kube/policies.sh
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/../kube/policy-cases.sh"
 
-cases_up sctp
+cases_up
 cases_begin 'wireguard, and kube-proxy with ipvs' wireguard
 cases_verdicts
 cases_change

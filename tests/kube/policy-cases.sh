@@ -6,12 +6,12 @@
 # Nodes a and b have three pods each: 1 is db, 2 is web, 3 is jail. The node c is a client outside of the cluster.
 # a has br_netfilter on and b has it off, unless the kernel lacks it.
 
-SCTP=''
+# The guest's kernels have SCTP.
+SCTP=${LODEN_GUEST:+yes}
+PORTS="$PORTS ${SCTP:+80s 81s}"
 
-# cases_up [sctp]
 cases_up() {
 	[ -z "${LODEN_GUEST:-}" ] || run_outside policy policy_rights
-	[ -z "${1:-}" ] || SCTP=yes PORTS="$PORTS 80s 81s"
 	kube_up
 	policy_rights
 	policy_mode on
@@ -20,11 +20,11 @@ cases_up() {
 	dual_stack c 3
 }
 
-# cases_begin WHAT BACKEND: new nodes with db and web, which are older than the policies
+# cases_begin WHAT BACKEND [4]: new nodes with db and web, which are older than the policies. 4: only IPv4.
 cases_begin() {
 	echo "--- $1"
-	case $2 in
-	udp | ipip) kube_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"$2\"}}" ;;
+	case $2${3:-} in
+	udp | ipip | *4) kube_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"$2\"}}" ;;
 	*) kube_conf "$(echo "$DUAL_CONF" | sed "s/vxlan/$2/")" ;;
 	esac
 	policy_node a 1
@@ -172,8 +172,15 @@ cases_reload() {
 	cases_verdicts
 }
 
-# service NODE NODE_PORT: the Service NODEs leads its ports 8080 and 8081 to 80 and 81 of the node's db. NODEn is a
-# name for the node's address.
+# node_status NODE LAST_BYTE: gives its Node the addresses. NODEn is a name for them, for `reaches`.
+node_status() {
+	echo "192.168.77.$2" >"$T/${1}n.ip"
+	echo "fd77::$2" >"$T/${1}n.ip6"
+	kubectl patch node "$1" --subresource=status --type=merge -p "$(addresses "${1}n" |
+		jq -Rc '{status: {addresses: split(",") | map({type: "InternalIP", address: .})}}')" >/dev/null
+}
+
+# service NODE NODE_PORT: the Service NODEs leads its ports 8080 and 8081 to 80 and 81 of the node's db
 service() {
 	api POST /api/v1/namespaces/shop/services "{\"metadata\":{\"name\":\"$1\"},\"spec\":{\"type\":\"NodePort\",
 		\"ipFamilyPolicy\":\"RequireDualStack\",
@@ -193,10 +200,7 @@ cases_services() {
 	service a 30001
 	service b 30002
 	for case_ in a:1 b:2; do
-		echo "192.168.77.${case_#*:}" >"$T/${case_%:*}n.ip"
-		echo "fd77::${case_#*:}" >"$T/${case_%:*}n.ip6"
-		kubectl patch node "${case_%:*}" --subresource=status --type=merge -p "$(addresses "${case_%:*}n" |
-			jq -Rc '{status: {addresses: split(",") | map({type: "InternalIP", address: .})}}')" >/dev/null
+		node_status "${case_%:*}" "${case_#*:}"
 		on_bg "${case_%:*}" "kube-proxy-${case_%:*}" "$KUBE_BIN/kube-proxy" --kubeconfig="$KUBE_CONF/admin.conf" \
 			--hostname-override="${case_%:*}" --proxy-mode="$1" --cluster-cidr=10.244.0.0/16,fd00:10:244::/56 \
 			--conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0s \

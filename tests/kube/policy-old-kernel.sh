@@ -9,7 +9,7 @@ GUEST_HELPERS=kube/policies.sh
 . "$(dirname "$0")/../kube/policy-cases.sh"
 
 want_match 'the kernel is old' '^5\.10\.' "$(uname -r)"
-cases_up sctp
+cases_up
 cases_begin vxlan vxlan
 cases_verdicts
 cases_change

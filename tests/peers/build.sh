@@ -16,6 +16,7 @@
 #	e2e.test	Kubernetes' own end-to-end tests
 #	ginkgo		runs several of them at once
 #	agnhost		the program that most of their containers run
+#	kube-router	k3s contains its controller for NetworkPolicies
 #	cyclonus	runs generated cases for NetworkPolicies
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
 #	flannel-deploy	a directory with flannel's chart and manifests
@@ -39,6 +40,7 @@ describe() {
 	flannel-deploy) module=github.com/flannel-io/flannel packages='' ;;
 	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
 	cyclonus) module=github.com/mattfenwick/cyclonus packages=. ;;
+	kube-router) module=github.com/cloudnativelabs/kube-router/v2 packages=$module/cmd/kube-router ;;
 	actionlint) module=github.com/rhysd/actionlint packages=$module/cmd/actionlint ;;
 	helm) module=helm.sh/helm/v4 packages=$module/cmd/helm ;;
 	netlink-peer) module=github.com/vishvananda/netlink packages=. ;;
