@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# 200 pods send from the moment ADD returns, and their status comes only after that. No forbidden packet arrives,
-# and no allowed one is lost on the node. The same if they all get one address.
+# Pods send from the moment ADD returns, and their status comes only after that. No forbidden packet arrives,
+# and no allowed one is lost on the node. The same if they all get one address. They are 40, or 200 with
+# ./dev test --all.
 . "$(dirname "$0")/policies.sh"
 
 kube_up
@@ -25,11 +26,13 @@ for i in a b; do
 done
 reaches 'the nodes reach each other' a2 b2:80 b1:80
 
+count=40
+[ -z "${LODEN_SELDOM:-}" ] || count=200
 newcomers() { # many|one
-	want_exit "$1: no allowed packet is lost" 0 on a "$ROOT/tests/netns/newcomers.py" "$T" "$BUILD/cni" 200 "$1"
+	want_exit "$1: no allowed packet is lost" 0 on a "$ROOT/tests/netns/newcomers.py" "$T" "$BUILD/cni" $count "$1"
 }
 newcomers many
 want_no_match 'many: no forbidden packet arrives' '^forbidden' "$out"
 newcomers one
-# The other node takes an address for the old pod's, until the API server tells it that this pod has ended.
+# The other node takes an address for the old pod's, until it has heard of the new one.
 want_no_match 'one: no forbidden packet passes the node' '^forbidden' "$(echo "$out" | grep -v ' other-one-[0-9]* b1 6000 ')"
