@@ -270,11 +270,9 @@ static void add_sums(struct text *t, const struct status *s)
 		text_add(t, ", %.1f MB of memory", (double)s->rss_bytes / 1e6);
 	text_add(t, "</dd></div>\n");
 	if (s->netpol.mode != NETPOL_OFF && s->netpol.n_policies)
-		text_add(
-			t,
-			"<div><dt>Policies</dt><dd>%llu</dd><dd>%s, at the last check</dd></div>\n",
-			status_denied(&s->netpol),
-			s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
+		text_add(t, "<div><dt>Policies</dt><dd>%llu</dd><dd>%s</dd></div>\n",
+			 status_denied(&s->netpol),
+			 s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
 	text_add(t, "</dl>\n");
 }
 

@@ -29,7 +29,7 @@ wait_for 5 'a drop is there, with its policy' page_has a 127.0.0.1 \
 	'<td>shop/a2</td><td>shop/a1</td><td>81/tcp</td>.*<b>dropped</b><small>ingress: db<'
 want_match 'so is what is allowed' '<td>shop/a2</td><td>shop/a1</td><td>80/tcp</td><td>[0-9]+</td>.*<b>allowed<' "$(cat "$T/page")"
 want_match 'the node is not taken for a stranger' '<td>this-node</td><td>shop/a1</td><td>81/tcp</td>.*<b>open<' "$(cat "$T/page")"
-want_exit 'others see the number' 0 page_has c 192.168.77.1 '<dt>Policies</dt><dd>[0-9]+</dd><dd>packets dropped'
+wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policies</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
 want_no_match 'and no name' 'shop|10\.244|Who talks' "$(cat "$T/page")"
 
 in_pod a2 /usr/bin/python3 -c 'import socket

@@ -332,7 +332,7 @@ static void flows_are_drawn(void **state)
 		  1}},
 		3};
 	html = format(x);
-	has(html, "<dt>Policies</dt><dd>7</dd><dd>packets dropped, at the last check</dd>");
+	has(html, "<dt>Policies</dt><dd>7</dd><dd>packets dropped</dd>");
 	has(html, "<path class=\"bad\" d=\"M290 45C410 57 410 57 530 45\" ");
 	has(html, "<path class=\"ok\" d=\"M290 75C410 75 410 45 530 45\" stroke-width=\"3.5\"/>");
 	assert_int_equal(count(html, "<circle"), 4);
@@ -350,7 +350,7 @@ static void flows_are_drawn(void **state)
 	has_not(html, "class=\"bad\"");
 	x->page.whole = false;
 	html = format(x);
-	has(html, "<dd>7</dd><dd>would be dropped, ");
+	has(html, "<dd>7</dd><dd>would be dropped</dd>");
 	has_not(html, "shop");
 }
 
