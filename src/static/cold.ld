@@ -31,7 +31,7 @@ SECTIONS
 		*src_wire_nft_packet*(.rodata .rodata.*)
 		*src_wire_page*(.rodata .rodata.*)
 		EXCLUDE_FILE(*_netpol_netpol.c.o) *src_core_netpol_*(.rodata .rodata.*)
-		*src_wire_kube_netpol*(.rodata .rodata.*)
+		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
 		*libc.a:regex*(.rodata .rodata.*)
 		EXCLUDE_FILE(*pcre2_context.o) *libpcre2-8.a:*(.rodata .rodata.*)
 		*libcrypto.a:*curve448_tables*(.rodata .rodata.*)
@@ -72,11 +72,11 @@ SECTIONS
 		*src_core_preview*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)
-		/* NetworkPolicies, once one exists. */
-		EXCLUDE_FILE(*_netpol_netpol.c.o) *src_core_netpol_*(.text .text.*)
+		/* NetworkPolicies, once one exists. An audit without any runs the rest. */
+		EXCLUDE_FILE(*_netpol_netpol.c.o *_store.c.o *_index.c.o *_own.c.o *_elements.c.o)
+			*src_core_netpol_*(.text .text.*)
 		*src_model_netpol*(.text .text.*)
-		*src_wire_kube_netpol*(.text .text.*)
-		*src_wire_netpol_*(.text .text.*)
+		*src_wire_kube_netpol_yaml*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)
 		*src_os_kernel_flows*(.text .text.*)
 		/* Backends other than vxlan and host-gw. */
