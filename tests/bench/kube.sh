@@ -175,6 +175,7 @@ new_nodes() {
 # --- the run --------------------------------------------------------------------------------------
 
 kube_up
+policy_rights
 kube_conf '{"Network":"10.64.0.0/10","EnableNFTables":true,"Backend":{"Type":"vxlan"}}'
 for n in f l; do
 	node_add $n

@@ -397,3 +397,12 @@ kube_with_() {
 		kube_flags_="$kube_flags_ --kubeconfig-file=$KUBE_CONF/flannel.conf"
 	fi
 }
+
+# policy_rights: gives the agents' account the rights for policies
+policy_rights() {
+	quiet kube request POST /apis/rbac.authorization.k8s.io/v1/clusterroles '{"metadata":{"name":"policies"},"rules":[
+		{"apiGroups":["","networking.k8s.io"],"resources":["pods","namespaces","networkpolicies","services"],"verbs":["list","watch"]}]}'
+	quiet kube request POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings '{"metadata":{"name":"policies"},
+		"roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"policies"},
+		"subjects":[{"kind":"ServiceAccount","name":"flannel","namespace":"kube-flannel"}]}'
+}

@@ -10,15 +10,6 @@ TALK=$ROOT/tests/netns/talk.py
 PORTS='80 81 53u 5023u 5024u 7000u 7001u'
 POLICIES=/apis/networking.k8s.io/v1/namespaces
 
-# policy_rights: gives the agents' account the rights for policies
-policy_rights() {
-	quiet kube request POST /apis/rbac.authorization.k8s.io/v1/clusterroles '{"metadata":{"name":"policies"},"rules":[
-		{"apiGroups":["","networking.k8s.io"],"resources":["pods","namespaces","networkpolicies","services"],"verbs":["list","watch"]}]}'
-	quiet kube request POST /apis/rbac.authorization.k8s.io/v1/clusterrolebindings '{"metadata":{"name":"policies"},
-		"roleRef":{"apiGroup":"rbac.authorization.k8s.io","kind":"ClusterRole","name":"policies"},
-		"subjects":[{"kind":"ServiceAccount","name":"flannel","namespace":"kube-flannel"}]}'
-}
-
 # policy_mode MODE: sets the key of the ConfigMap, as kubelet replaces its file
 policy_mode() {
 	echo "$1" >"$T/mode.new"
