@@ -159,6 +159,11 @@ static void follow(const char *facts, FILE *out)
 	arena_init(&arena, 0);
 	why(facts, &arena, &found);
 	why_report(&found, &TEXT(said));
+	if (strstr(said, "NetworkPolicies drop") || ip_is_set(&found.nat))
+		snprintf(said + strlen(said), sizeof(said) - strlen(said),
+			 "(policies judge %s to %s port %u)\n",
+			 ip_format(&found.judged.from, (char[IP_STRLEN]){""}),
+			 ip_format(&found.judged.to, (char[IP_STRLEN]){""}), found.judged.port);
 	n_breaches += law_hold_story(facts, why_remedies) + honest_hold_story(facts);
 	indent(said, out);
 	arena_fini(&arena);

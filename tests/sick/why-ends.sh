@@ -67,6 +67,16 @@ ip address add "${A%.*}.53/32" dev lo
 says 1 "two networks overlap: no pod has ${A%.*}.53" why "${A%.*}.53"
 
 echo '--- what differs from a probe that passes'
+# This server takes only queries whose checksum is complete, as if a card had spoilt the others.
+on_bg b dns ip netns exec b1 python3 -c 'import socket, struct
+raw, udp = socket.socket(type=socket.SOCK_RAW, proto=17), socket.socket(type=socket.SOCK_DGRAM)
+udp.bind(("", 53))
+while p := raw.recv(999):
+    summed = p[12:20] + b"\0\21" + p[24:26] + p[20:] + bytes(len(p) % 2)
+    if int.from_bytes(summed, "big") % 0xffff == 0:
+        udp.sendto(p[28:30] + b"\x81\x80" + p[32:], (socket.inet_ntoa(p[12:16]), struct.unpack("!H", p[20:22])[0]))'
+wait_for 10 'it listens' in_pod b1 sh -c 'ss -Hlun | grep :53'
+says 1 '6 of 24 .* exactly those whose checksum is left to the network card' why "$B:53/udp"
 on a ip route add 203.0.113.0/24 via $CLIENT
 ip address add 203.0.113.9/32 dev lo
 nft 'table ip far { chain c { type filter hook input priority 0; tcp dport 81 drop; }; }'

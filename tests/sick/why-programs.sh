@@ -51,6 +51,21 @@ if group=$(mktemp -d /mnt/groups/loden-why-XXXXXX); then
 	stop hinder
 fi
 
+echo '--- a netfilter queue that is bound during a run'
+mkfifo "$T/end"
+on b loden why --watch "$A" "$B" <"$T/end" >"$T/watched" &
+watcher=$!
+exec 5>"$T/end"
+wait_for 10 'it watches' grep -q watching "$T/watched"
+hinder b queue 7
+on b iptables-legacy -I OUTPUT -p udp --dport 9 -j NFQUEUE --queue-num 7
+echo | on b socat -u - UDP:127.0.0.1:9
+sleep 1.2 # until then a run waits for ARP
+began=$(date +%s%N)
+echo end >&5
+wait $watcher
+want_eq 'the run gives its packets a second to leave' 1 $(($(date +%s%N) - began >= 1000000000))
+
 echo '--- a netfilter queue'
 hinder a queue 7
 on a iptables-legacy -I FORWARD -p udp --dport 9 -j NFQUEUE --queue-num 7

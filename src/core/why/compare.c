@@ -248,6 +248,9 @@ static bool ports_pass(struct walk *w)
 	if ((most[1] > least[0] && least[1] < most[0]) || !least[1] ||
 	    MAX(most[0], most[1]) - MIN(least[0], least[1]) < PROBE_PACKETS_MAX)
 		return true;
+	/* A few packets can be lost so by chance. */
+	if (w->last.wrapped && MIN(w->n_lost, w->n_sent - w->n_lost) < 4)
+		return true;
 	if (w->last.wrapped)
 		return walk_end(
 			w, "network",

@@ -152,6 +152,7 @@ static bool answers_outside(struct walk *w, const struct fact *asked)
 	struct fact f;
 
 	w->nat = NULL; /* it has worked */
+	w->unsure = true;
 	walk_fact(w, "way/inlet", &f);
 	walk_nth(&f, 0, in);
 	if (strcmp(in, w->last.link) != 0 && !fact_has(asked, "reactions"))

@@ -67,7 +67,9 @@ void why(const char *facts, struct arena *a, struct why *ret)
 
 	*ret = (struct why){0};
 	walk_places(&w);
-	if (far.facts) {
+	/* It has missed probes that it has answered, so it did not watch at that time. */
+	if (far.facts &&
+	    !(walk_is(&far, "traced/nothing", "yes") && walk_answers(&w, "probe/overlay"))) {
 		w.far = &far;
 		walk_places(&far);
 	}

@@ -69,7 +69,7 @@ struct watch {
 	uint8_t run;	   /* PACKET_RUNS = no request has come yet */
 	uint64_t first_ms; /* when that has come from another node; 0 = it has not */
 	uint64_t asked_ms; /* when all places were watched */
-	bool late;
+	bool late, saw_any;
 	char table[FW_NAME_SIZE];
 	struct place places[3];
 	size_t n_places, n_tallies;

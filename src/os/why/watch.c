@@ -250,6 +250,7 @@ static void read_links(struct place *p, watch_fn *fn, void *arg)
 		if (!packet_read(&p->watch->ask.way, bytes, (size_t)n, &packet) ||
 		    !watch_takes(p->watch, &packet))
 			continue;
+		p->watch->saw_any = true;
 		l = watch_link(p, (uint32_t)at.sll_ifindex);
 		if (!l->ifindex || l->ifindex == p->watch->own.ifindex ||
 		    (text_begins(l->name, OWN_LINK) && !l->master))
@@ -407,6 +408,8 @@ void watch_end(struct watch *w, bool all, struct text *facts)
 	watch_wait(w, NULL, 0, 0, NULL, NULL);
 	for (size_t i = 0; i < w->n_places; i++)
 		end_place(&w->places[i], all, facts);
+	if (w->ask.receives && !w->saw_any)
+		facts_add(facts, "traced/nothing", "yes");
 	reasons_end(w->reasons, all, facts);
 	outer_end(w, facts);
 	own_end(&w->own);

@@ -11,6 +11,7 @@
  *	seen/there/node/forward-end …
  *	seen/back/node/wrapped-in/eth0 …
  *	traced/node yes
+ *	traced/nothing yes		the sender is on another node, and no probe has come
  * If a link of our own sends for a pod, "seen/reaction/" and "met/reaction/" are about what that
  * pod itself sends then.
  * "met/neighbour/" has the rules that drop neighbour discovery of IPv6.
