@@ -211,14 +211,14 @@ spec:
           timeoutSeconds: 10
         # With 5,000 nodes the agent needs up to 7 MiB. The cgroup also counts pages of the program,
         # buffers of netlink and the child that writes to disk: as much again. The request is twice
-        # the sum. The limit is for NetworkPolicies with 150,000 pods (docs/measurements.md). There
+        # the sum. The limit is twice what NetworkPolicies take with 150,000 pods. There
         # is no CPU limit, because it would slow down repairs.
         resources:
           requests:
             cpu: 10m
             memory: 32Mi
           limits:
-            memory: 160Mi
+            memory: 128Mi
         securityContext:
           privileged: false
           allowPrivilegeEscalation: false

@@ -12,7 +12,7 @@
 
 /* At the peak: wanted, planned, in the copy of the kernel's, and in the kernel, which charges it to
  * the agent. */
-#define ELEMENTS_EACH_BYTES 200
+#define ELEMENTS_EACH_BYTES 150
 
 struct elements {
 	struct arena arena, array_arena;
