@@ -84,7 +84,7 @@ const struct facts_row facts_table[] = {
 	 "os/why/between os/why/programs"},
 	{"inside/", "address", "os/why/pod agent/cli/way"},
 	{"outer/in outer/out", "", "os/why/outer"},
-	{"listens/", "", "os/why/inside"},
+	{"listens/ gone/", "", "os/why/inside"},
 	{"dropped/", "packets which", "os/why/reasons"},
 	{"heard/", "answer for by in out on local", "os/why/neighbours"},
 	{"connect/whole connect/near tls/node", "answer refused stuck",

@@ -60,7 +60,7 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 			"there and back: a firewall drops them, or a cloud's "
 			"source/destination check",
 		[REACH_NODE] = "the node does not answer at all: it is off, or the network "
-			       "between the nodes is",
+			       "drops pings, too",
 		[REACH_NEVER] = "no answer yet: it is away, or ignores echo requests",
 	};
 	const enum reach_cause cause = reach_cause(p, now_ms);

@@ -65,6 +65,11 @@ kube_node_add windows
 quiet kubectl label node windows kubernetes.io/os=windows
 want_exit 'a Node without an agent' 1 kubectl loden status
 want_eq 'comes first' 'NO AGENT    new' "$(echo "$out" | sed -n 2p)"
+quiet kubectl taint node new example.org/db=yes:NoExecute tolerated=yes:NoSchedule
+# The manifest tolerates all, and to change that would restart the agents.
+sed "s/^TOLERATIONS=.*/TOLERATIONS=' :NoSchedule'/" "$ROOT/deploy/kubectl-loden" >"$T/picky"
+want_match 'with the taint that keeps agents away' 'not tolerate the taint example.org/db:NoExecute of new$' \
+	"$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/picky" status || :)"
 want_match 'Windows needs none' '^not Linux +windows' "$out"
 # shellcheck disable=SC2016 # the plugin's
 sed 's/^LIST_MAX=[0-9]*/LIST_MAX=0/; s/start "pods$n_sets" get/exit 9;: /' "$ROOT/deploy/kubectl-loden" >"$T/large"

@@ -49,6 +49,9 @@ says 1 '^BROKEN: rule 2 in chain inet x c drops the packets to TCP port 30080' i
 rule
 says 1 'no rule of a hostPort or a NodePort .* no program listens there on TCP port 30081' \
 	in_agent $CLIENT 192.168.77.1:30081
+on a nft add rule ip port c tcp dport 30082 dnat to "${A%.*}.77:80"
+on a ip neigh add "${A%.*}.77" lladdr 02:00:00:00:00:77 dev cni0
+says 1 "no pod on cni0 on this node has the address ${A%.*}.77" in_agent $CLIENT 192.168.77.1:30082
 want_no_match 'no link stays' vethwhy "$(on a ip link)"
 
 echo '--- a pod asks its own Service; an address of the node that is only for its link'

@@ -432,6 +432,27 @@ static bool is_silent_outside(struct walk *w)
 			walk_route_name(w), walk_off_uplink(w, w->last.link));
 	struct fact near;
 
+	if (w->far && w->far->from_place == PLACE_NODE &&
+	    facts_next(&(const char *){w->far->facts}, "network/", &near)) {
+		char node[WALK_WORD_SIZE];
+
+		walk_word(&near, "node", node);
+		if (w->last.back)
+			return walk_end(
+				w, "network",
+				"# ask the address that it publishes, or give the network a route "
+				"back",
+				"%s is an address of node %s. Its answers leave there through %s, "
+				"and do not reach this node",
+				w->to, node, w->last.link);
+		return walk_end(
+			w, "network",
+			"# ask the address that it publishes, give the network a route, or change "
+			"kubelet's --node-ip",
+			"%s. %s is an address of node %s, and the network does not bring them "
+			"there. That node publishes another one, %s",
+			seen, w->to, node, node);
+	}
 	if (walk_fact(w, "probe/near", &near))
 		seen = WALK_TEXT(w,
 				 fact_has(&near, "answer")
@@ -497,6 +518,18 @@ static bool is_silent(struct walk *w)
 				left);
 	if (w->to_place == PLACE_ELSEWHERE && !w->nat)
 		return is_silent_outside(w);
+	if (w->diverted.node == w && !w->last.wrapped && w->nat &&
+	    strstr(w->nat, "default/kubernetes"))
+		return walk_blame(
+			w, "arrives",
+			"# can nodes reach that address? Else correct the API server's "
+			"--advertise-address",
+			WALK_TEXT(
+				w,
+				"that is the address which the API server advertises. The packets "
+				"%s, and no answer comes in",
+				left),
+			"whether the network has a way there, or a firewall drops them");
 	return walk_blame(w, "arrives", w->node[0] ? walk_ask_there(w) : "",
 			  WALK_TEXT(w, "%s %s %s: they %s, and no answer comes in", w->to,
 				    walk_port(w) && walk_answers(w, "probe/to")

@@ -292,6 +292,14 @@ bool walk_unanswered(struct walk *w)
 		return true;
 	walk_word(&s->fact, "from", from);
 	walk_word(&s->fact, "to", to);
+	if (!s->back && walk_is(s->node, FACT_NAME("gone/%s", to), "yes") &&
+	    (walk_is_handed_over(w) || strcmp(s->link, s->node->bridge) == 0 ||
+	     fact_says(&s->fact, "out", s->node->bridge)))
+		return walk_end(
+			w, "address",
+			"# if the rule is that of a pod that is gone, remove it where it is made",
+			"no pod on %s %s has the address %s, so the rule is a stale one",
+			s->node->bridge, walk_where(w, s->node, "node"), to);
 	between_find_things(w, &others);
 	if (!walk_is_on(s, "node"))
 		return !(walk_is_at(s, "postrouting-end") &&

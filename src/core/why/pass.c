@@ -98,9 +98,10 @@ static const struct meaning {
 	const char *words, *text, *remedy;
 } meanings[] = {
 	{"has\\x20no\\x20local\\x20endpoints",
-	 "The Service's traffic policy is Local, and that node has no endpoint",
+	 "The Service's traffic policy is Local, and kube-proxy knows of no endpoint on that node",
 	 "# ask a node that runs one of its pods,\n"
-	 "# or set externalTrafficPolicy and internalTrafficPolicy to Cluster"},
+	 "# or set externalTrafficPolicy and internalTrafficPolicy to Cluster.\n"
+	 "# If one does run there, kube-proxy has another name for the Node: --hostname-override"},
 	{" chain KUBE-PROXY-FIREWALL \n chain firewall-",
 	 "The Service's loadBalancerSourceRanges do not have the sender's address",
 	 "# add the sender's network to loadBalancerSourceRanges, or ask the cluster IP"},
@@ -318,6 +319,7 @@ static bool follow_nat(struct walk *w)
 	if (find(w, "translates", &f, &r)) {
 		who = hostport_is_table(FW_IP, r.in.table) ? "a host port" : subject_of(w, &r);
 		remedy = remedy_of(w, &r);
+		w->ret->nat_rule = who;
 		w->ret->nat_is_foreign =
 			!text_begins(r.in.chain, "KUBE-") && strcmp(r.in.table, "kube-proxy") != 0;
 	}

@@ -514,12 +514,18 @@ void service_add_own(const struct why *way, const struct service_ways *ways, str
 	why->result = so_far;
 	if (way->result != HOP_OK && ip_is_set(&way->nat) && !way->nat_is_foreign &&
 	    !is_endpoint(ways, ip_format(&way->nat, to)))
-		walk_add(&w, HOP_ENDS, "Service",
-			 "# kube-proxy on this node is behind. Its log says why:\n"
-			 "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide",
-			 "%s port %u leads to %s, which is no endpoint: the rules of kube-proxy "
-			 "on this node are out of date",
-			 ip, ways->port, to);
+		walk_add(
+			&w, HOP_ENDS, "Service",
+			way->nat_rule && strstr(way->nat_rule, "chain legacy")
+				? "# does kube-proxy use iptables-legacy? If its rules are in "
+				  "nf_tables, these are left from before:\n"
+				  "iptables-legacy-save | grep -c KUBE-; nft list ruleset | grep "
+				  "-c KUBE-"
+				: "# does kube-proxy run on this node, and what does its log say?\n"
+				  "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide",
+			"%s port %u leads to %s, which is no endpoint: kube-proxy's %s on this "
+			"node is out of date",
+			ip, ways->port, to, way->nat_rule ? way->nat_rule : "rule");
 	else if (way->result == HOP_OK)
 		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, ways->port);
 	else if (ways->proxy && strcmp(last->what, "Service") == 0)

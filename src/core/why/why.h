@@ -62,8 +62,9 @@ struct why {
 		uint16_t port;
 	} judged;
 
-	bool nat_is_foreign; /* by a rule that is not kube-proxy's */
-	bool beyond;	     /* they were last seen as they left a node */
+	const char *nat_rule; /* that has done so; NULL = not known */
+	bool nat_is_foreign;  /* by a rule that is not kube-proxy's */
+	bool beyond;	      /* they were last seen as they left a node */
 };
 
 /* The texts are in `a`. */

@@ -6,12 +6,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "os/doctor/pod_network.h"
+#include "os/doctor/route.h"
 #include "os/file.h"
 #include "os/why/impl.h"
+#include "os/why/pod.h"
 #include "os/why/tables.h"
 
 #define LIMIT_INSIDE_SOCKETS 4096 /* of one list */
-#define LIMIT_INSIDE_PORTS   12	  /* beside the one that was asked about */
+#define LIMIT_INSIDE_PODS    8
+#define LIMIT_INSIDE_PORTS   12 /* beside the one that was asked about */
 
 /* " 0: 0100007F:0050 00000000:0000 0A …". Each 32 bits of an address are in the host's order.
  * Returns the state; 0 = it is the heading. */
@@ -79,6 +83,30 @@ static void add_listeners(const struct place *p, const struct packet *request, s
 	}
 }
 
+/* NAT can lead to a pod that is gone. The bridge then floods its packets to other pods. */
+static void add_gone(const struct place *p, struct text *facts)
+{
+	const struct probe_way *way = &p->watch->ask.way;
+	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(&way->to)].subnet;
+	char buf[IP_STRLEN], links[FACT_VALUE_SIZE];
+	size_t n = 0;
+
+	for (const struct tally *t = p->tallies; t && cidr_is_set(subnet); t = t->next) {
+		const struct ip *to = &t->first.to;
+		struct pod pod = {.fd = -1};
+
+		if (!text_ends(t->name, "there/node/prerouting-end") &&
+		    !text_ends(t->name, "there/node/output-end"))
+			continue;
+		if (ip_eq(to, &way->to) || !cidr_contains(subnet, to) || route_link_with(to) ||
+		    n++ >= LIMIT_INSIDE_PODS)
+			continue;
+		pod_look(to, "inside/gone", &pod, &TEXT(links));
+		if (!pod.port)
+			watch_add(facts, FACT_NAME("gone/%s", ip_format(to, buf)), "yes");
+	}
+}
+
 void inside_read(struct place *p, struct text *facts)
 {
 	const struct probe_way *way = &p->watch->ask.way;
@@ -89,6 +117,8 @@ void inside_read(struct place *p, struct text *facts)
 		    (!request || text_ends(t->name, "/input-end")))
 			request = &t->first;
 	}
+	if (p->fd < 0)
+		add_gone(p, facts);
 	if (strcmp(p->name, "pod") == 0)
 		tables_read_pod(p->name, &way->from, &way->to, false, facts);
 	else if (request && p->fd >= 0)

@@ -29,6 +29,7 @@
  *	route/target/out unicast 0.0.0.0/1 dev tun0 table 254
  *	listens/target/80 127.0.0.1
  *	listens/target/ all
+ *	gone/10.244.2.3 yes		NAT leads there, and no pod on the bridge has it
  * How many packets the kernel has dropped for a reason, and which of ours were seen just before:
  *	dropped/TC_INGRESS packets 27 which ffffff
  * ARP and neighbour discovery about the two ends. "local": this place has the address, on that

@@ -303,7 +303,7 @@ static void nodes_that_do_not_answer(void **state)
 	html = format(x);
 	has(html, "<header class=\"part\">");
 	has(html, "<td class=\"bad\"><b>lost</b></td><td>4 min</td>");
-	has(html, "the network between the nodes is.</span><code>loden why 10.244.2.0</code>");
+	has(html, "the network drops pings, too.</span><code>loden why 10.244.2.0</code>");
 	x->peers[0].state = REACH_UNKNOWN;
 	x->s.problem[0] = '\0';
 	x->s.n_lossy = 0;
