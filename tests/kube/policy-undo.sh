@@ -62,7 +62,7 @@ there_and_back() {
 	want_exit 'an old pod stays closed' 0 connects a3 a2 no
 
 	for i in a b; do
-		on $i sh -c "$(grep '^for family' "$ROOT/docs/policies.md")" 2>/dev/null || : # the cluster has no IPv6
+		on $i sh -c "$(grep '^for family' "$ROOT/docs/policies.md")"
 	done
 	wait_for 10 'the command of the manual opens the old pods' connects b1 a1 yes
 	quiet kubectl delete pods --all
