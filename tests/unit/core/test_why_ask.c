@@ -153,7 +153,8 @@ static void test_probes(void **state)
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 10.244.1.6\n"
 				   "holder/10.244.1.6 ours subnet 10.244.1.0/24\n"
 				   "route/to unicast 10.244.1.0/24 dev cni0\n"),
-			    "probe/to 10.244.1.6 0 0 24\nprobe/near 10.244.1.6 0 0 3\n");
+			    "probe/to 10.244.1.6 0 0 24\nprobe/near 10.244.1.6 0 0 3\n"
+			    "probe/beside 10.244.1.6 0 0 3\n");
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 192.168.0.2\n"
 				   "route/to unicast 192.168.0.0/24 dev eth0\n"),
 			    "probe/to 192.168.0.2 0 0 3\n");
@@ -161,7 +162,8 @@ static void test_probes(void **state)
 	assert_string_equal(probes("way/from 10.244.1.5\nway/to 203.0.113.9\n"
 				   "holder/203.0.113.9 none\n"
 				   "route/to unicast default via 192.168.0.254 dev eth0\n"),
-			    "probe/to 203.0.113.9 0 0 3\nprobe/near 203.0.113.9 0 0 3\n");
+			    "probe/to 203.0.113.9 0 0 3\nprobe/near 203.0.113.9 0 0 3\n"
+			    "probe/gateway 192.168.0.254 0 0 3\n");
 }
 
 static const char *kubelet(const char *more)
