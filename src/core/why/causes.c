@@ -8,9 +8,8 @@
 #define SENT   "postrouting-end\nout"
 
 /* From include/net/dropreason-core.h, include/uapi/linux/snmp.h, and the places that use them.
- * Those
- * for rules, filters and programs are not here: between.c names these. Nor are those of an open TCP
- * connection, which no probe has. */
+ * Those for rules, filters and programs are not here: between.c names these. Nor are those of an
+ * open TCP connection, which no probe has. */
 static const struct cause {
 	const char *names;  /* of counters and reasons, a line each. "*" ends a prefix */
 	const char *points; /* where a packet is last seen before; "wrapped" = only such a one */
@@ -135,8 +134,7 @@ static void add_cause(struct walk *w, const char *name, uint64_t n, const char *
 }
 
 /* A reason counts if it fits each lost packet, and few others. Our own rule drops the resets to
- * later
- * packets. */
+ * later packets. */
 static bool is_ours(const struct walk *w, const char *name, const struct fact *f)
 {
 	return w->n_lost > 1 && !w->reset && walk_is_of_all_lost(w, f) &&
