@@ -270,8 +270,9 @@ third_leads() {
 	return 1
 }
 wait_for 20 'the third leads' third_leads
-peer() {
-	tls_etcdctl put "/coreos.com/network/subnets/10.244.$1.0-24" \
+peer() { # the node's own subnet is chosen by chance
+	own=$(on a sed -n 's/^FLANNEL_SUBNET=10.244.\([0-9]*\).*/\1/p' /run/flannel/subnet.env)
+	tls_etcdctl put "/coreos.com/network/subnets/10.244.$(((own + $1) % 254 + 1)).0-24" \
 		"{\"PublicIP\":\"192.168.77.$1\",\"PublicIPv6\":null,\"BackendType\":\"vxlan\",\"BackendData\":{\"VNI\":1,\"VtepMAC\":\"02:00:00:00:00:0$1\"}}"
 }
 : >"$T/agent-a.log"
