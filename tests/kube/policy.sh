@@ -96,6 +96,10 @@ on a nft -f - <<-END
 			ip daddr 10.96.0.7 tcp dport 444 dnat ip to $(cat "$T/b1.ip"):80
 			ip daddr 192.168.77.1 tcp dport 30080 meta mark set 1 dnat ip to $(cat "$T/a1.ip"):80
 		}
+		chain out {
+			type nat hook output priority -100
+			ip daddr 192.168.77.1 tcp dport 30080 dnat ip to $(cat "$T/a1.ip"):80
+		}
 		chain post {
 			type nat hook postrouting priority 100
 			meta mark 1 masquerade
@@ -115,6 +119,8 @@ policy shop db '{podSelector: {matchLabels: {app: db}}}'
 wait_for 5 'both policies are in force' in_force a 2
 wait_for 5 'on both nodes' in_force b 2
 want_eq 'its client does not count as the node, though it is masqueraded' '' "$(on b "$TALK" try port=192.168.77.1:30080)"
+want_exit 'why follows a node to its own NodePort' 0 on a loden why 192.168.77.1 192.168.77.1:30080
+want_match 'and says who answers' "^ok +arrives +$(cat "$T/a1.ip") accepts .* in place of 192.168.77.1" "$out"
 
 # --- other addresses ------------------------------------------------------------------------------
 
@@ -178,6 +184,11 @@ reaches 'and it allows nothing else' a3 'a1:81 b1:81' 'a1:80 a1:53u'
 want_exit 'why judges the other end, too' 1 on a loden why shop/a2 shop/b1:80 "$KUBECONFIG_FLAG"
 want_match 'and names the nearest rule' 'from shop/a2, isolated by web: egress rule 1 of shop/web allows this target, but not this port' "$out"
 want_eq 'with YAML for each end' 2 "$(echo "$out" | grep -c '^kind: NetworkPolicy')"
+
+pod_object ops a9 ''
+pod_patch a9/status '{"status":{"phase":"Running","podIP":"10.244.1.99"}}'
+want_exit 'why names a family that a pod lacks' 1 on a loden why ops/a9 "[$(cat "$T/b2.ip6")]:80" "$KUBECONFIG_FLAG"
+want_match 'as the cause' '^BROKEN: the pod a9 has only an IPv4 address' "$out"
 
 on_bg a held ip netns exec a3 "$TALK" hold "$(cat "$T/b2.ip")" 80
 wait_for 5 'a connection is open' goes_on held

@@ -292,6 +292,14 @@ static int follow_addresses(struct names_end ends[2], int n, struct run *r)
 		if (n == 1 || ip_is_set(&ends[0].ip[v6]))
 			way = (struct way){ends[0].ip[v6], ends[1].ip[v6], way.port, way.udp};
 	}
+	if (!ip_is_set(&way.to) && ends[0].node[0] && !r->watch) {
+		const bool four = ip_is_set(&ends[0].ip[IPV4]);
+
+		printf("BROKEN: the pod %s has only an IPv%d address, and the target only one of "
+		       "IPv%d\n",
+		       ends[0].thing.name, four ? 4 : 6, four ? 6 : 4);
+		return EXIT_ENDS;
+	}
 	if (!ip_is_set(&way.to))
 		return usage("one address is IPv4 and the other IPv6", NULL);
 	if (n == 1)
@@ -302,7 +310,7 @@ static int follow_addresses(struct names_end ends[2], int n, struct run *r)
 		printf("This node has no route to %s\n", ip_format(&way.to, buf));
 		return EXIT_ENDS;
 	}
-	if (n == 2 && ip_eq(&way.from, &way.to))
+	if (n == 2 && ip_eq(&way.from, &way.to) && !way.port)
 		return usage("the two addresses are the same", NULL);
 	way.named = r->named;
 	return follow(way, r);

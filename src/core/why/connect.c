@@ -228,6 +228,14 @@ static bool arrives(struct walk *w, const struct fact *asked)
 	if (!walk_port(w))
 		return walk_add(w, HOP_OK, "arrives", "", "%s answers after %s", w->to,
 				walk_time(w, asked));
+	if (w->diverted.node && !walk_is(w, "way/service", "yes")) {
+		char other[WALK_WORD_SIZE];
+
+		walk_word(&w->diverted.fact, "to", other);
+		return walk_add(w, HOP_OK, "arrives", "", "%s %s %s in place of %s, after %s",
+				other, walk_is_udp(w) ? "answers" : "accepts", asked_for(w), w->to,
+				walk_time(w, asked));
+	}
 	return walk_add(w, HOP_OK, "arrives", "", "%s %s %s after %s", w->to,
 			walk_is_udp(w) ? "answers" : "accepts", asked_for(w), walk_time(w, asked));
 }
