@@ -67,10 +67,13 @@ for i in l k; do
 	pod "change-$i" "${i}0" ''
 	policy "change-$i" p '{podSelector: {}}'
 done
+policy bench out '{podSelector: {matchLabels: {app: client}}, policyTypes: [Egress], egress: [{}]}'
+is_closed() { # NODE
+	[ -z "$(in_pod "${1}1" "$TALK" try it="$(cat "$T/${1}0.ip"):9")" ]
+}
 for i in l k; do
-	reaches "$i: the pod is closed" "${i}1" "${i}2:9" "${i}0:9"
+	wait_for 5 "$i: the pod is closed" is_closed $i
 done
-policy bench out '{podSelector: {matchLabels: {app: client}}, policyTypes: [Egress], egress: [{ports: [{port: 7, protocol: UDP}]}]}'
 for round in 1 2 3; do
 	for i in l k; do
 		"$MANY" change "$KUBE_URL" "$C" "change-$i" "/proc/$(pid_of "serve-${i}1")/ns/net" \
