@@ -23,6 +23,16 @@ policy_node() {
 	kube_node_add "$1" "10.244.$2.0/24,fd00:10:244:$2::/64"
 }
 
+# policy_cluster: an API server, and the nodes a and b with both families and the mode on. No agent runs yet.
+policy_cluster() {
+	kube_up
+	policy_rights
+	kube_conf "$DUAL_CONF"
+	policy_mode on
+	policy_node a 1
+	policy_node b 2
+}
+
 api() {
 	kube request "$@" 2>"$T/api.out" || fail "the API server refuses $1 $2: $(cat "$T/api.out")"
 }

@@ -18,12 +18,7 @@ not_cut_off() {
 	[ "$(fact a '.pods_cut_off | "\(.ipv4) \(.ipv6)"')" = 'false false' ]
 }
 
-kube_up
-policy_rights
-kube_conf "$DUAL_CONF"
-policy_mode on
-policy_node a 1
-policy_node b 2
+policy_cluster
 kube_agent_start a --ip-masq
 kube_agent_start b --ip-masq --network-policy=off
 for i in a b; do

@@ -5,12 +5,7 @@
 # ./dev test --all.
 . "$(dirname "$0")/policies.sh"
 
-kube_up
-policy_rights
-kube_conf "$DUAL_CONF"
-policy_mode on
-policy_node a 1
-policy_node b 2
+policy_cluster
 namespace shop ''
 policy shop db '{podSelector: {matchLabels: {app: db}},
 	ingress: [{from: [{podSelector: {matchLabels: {app: web}}}], ports: [{protocol: UDP, port: 6000}]}]}'

@@ -4,12 +4,7 @@
 # and on two, with br_netfilter on (a) and off (b). A pod cannot get around them by other addresses.
 . "$(dirname "$0")/policies.sh"
 
-kube_up
-policy_rights
-kube_conf "$DUAL_CONF"
-policy_mode on
-policy_node a 1
-policy_node b 2
+policy_cluster
 # The pods of b get plain ports, as with the reference plugins: then the bridge skips the firewall.
 on b sysctl -qw net.bridge.bridge-nf-call-iptables=1 net.bridge.bridge-nf-call-ip6tables=1 || :
 kube_forget
