@@ -148,7 +148,7 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 		return;
 	item = *known;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
-	/* Its node knows better than the age of a Pod who has an address now. */
+	/* The youngest Pod owns an address. So a pod that its node names becomes that. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct netpol_item *holder =

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the kernel itself says about a loss: by its counters, and by its reasons for drops. */
+/* Finds the cause of a loss in the kernel's counters and drop reasons. */
 #include <string.h>
 
 #include "core/why/between.h"
@@ -34,7 +34,7 @@ static const struct cause {
 	{"OutNoRoutes\nIp6OutNoRoutes\nIP_OUTNOROUTES", SOCKET, "there is no route for the answers",
 	 "ip route", true},
 	{"InHdrErrors\nIp6InHdrErrors\nIP_INHDR", WALK_ROUTING,
-	 "the kernel refuses their header, as when they have no hops left", NULL, true},
+	 "their IP header is not valid, or their TTL has run out", NULL, true},
 	{"InTruncatedPkts\nIp6InTruncatedPkts\nPKT_TOO_SMALL", "in",
 	 "they are shorter than their header says"},
 	{"IPV6DISABLED", "in\n" SENT, "IPv6 is turned off on their link",

@@ -108,7 +108,7 @@ static const struct meaning {
 	{" chain KUBE-FORWARD ",
 	 "kube-proxy drops what conntrack finds invalid, such as an answer to a packet that it "
 	 "has not seen so",
-	 "# make both directions take one way, as by masquerading"},
+	 "# let the answers return through this node, for example by masquerading"},
 	{" chain KUBE-FIREWALL ",
 	 "It is kubelet's rule against packets for 127.0.0.0/8, and those with its drop mark",
 	 "# look for a rule that translates to 127.0.0.1, or sets the mark 0x8000"},

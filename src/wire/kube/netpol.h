@@ -26,7 +26,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 /* A NetworkPolicySpec. One that is not valid protobuf closes all pods of its namespace. */
 const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena *a);
 
-/* The ports of a Service. Returns their number. */
+/* Decodes the ports of a Service, and returns how many there are. */
 size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpol_service **ret);
 
 /* Has it only the characters that names, labels and their values may have? */
