@@ -37,6 +37,7 @@ agent_sources = files(
 	'cli/explain.c',
 	'cli/fix.c',
 	'cli/flows.c',
+	'cli/follow.c',
 	'cli/help.c',
 	'cli/history.c',
 	'cli/manual.c',

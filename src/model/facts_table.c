@@ -106,7 +106,7 @@ const struct facts_row facts_table[] = {
 	{"named/",
 	 "on published external cidr4 cidr6 ip4 ip6 dns port NodePort balancer proxy-protocol "
 	 "hostPort at host internal",
-	 "agent/cli/why agent/cli/names wire/kube/things"},
+	 "agent/cli/follow agent/cli/names wire/kube/things"},
 };
 
 const size_t facts_table_n = ARRAY_SIZE(facts_table);
