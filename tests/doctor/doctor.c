@@ -258,13 +258,13 @@ static void name(const char *facts, FILE *out)
 }
 
 /* "word KIND NAME [ADDRESS]", from a pod in shop. The way to the server, if one is suspected, is a
- * silent one. */
+ * silent one. So is that to 192.0.2.99. */
 static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 {
 	const struct ip server = lookup_suspect(facts, &(bool){false});
 	struct why way = {.hops = {{HOP_ENDS, "", "it ends", "mend it"}}, .n = 1, HOP_ENDS};
 	char kind[16], name[64], meant[IP_STRLEN] = "";
-	struct lookup_name n = {.name = name, .policy = ""};
+	struct lookup_name n = {.name = name, .typed = true, .policy = ""};
 	struct thing pod, service;
 
 	sscanf(word_of(facts).value, "%15s %63s %45s", kind, name, meant);
@@ -274,7 +274,7 @@ static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 	n.space = text_begins(kind, "svc/") ? kind + strlen("svc/") : NULL;
 	ip_parse(meant, &n.meant);
 	way.result = strstr(facts, "rcode 2") ? HOP_OK : HOP_ENDS;
-	n.way = ip_is_set(&server) ? &way : NULL;
+	n.way = ip_is_set(&server) || strstr(facts, "address 192.0.2.99") ? &way : NULL;
 	if (lookup_is_unknown(facts) && thing_member(name, "shop", &pod, &service))
 		n.member = member_explain(facts, &pod, &service, a);
 	lookup_judge(facts, &n, a, ret);

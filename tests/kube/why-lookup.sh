@@ -45,7 +45,9 @@ want_match 'its name is looked up' '^ok +DNS +web resolves to 10.96.0.50$' "$out
 says 0 "^www.example.org resolves to $B\. " why a1 www.example.org:81
 says 1 'the name no.example.org does not resolve' why a1 no.example.org:81
 echo '10.96.0.7 old web' >"$T/hosts"
-says 3 "web resolves to 10.96.0.7 by the sender's /etc/hosts" why a1 web:81
+says 1 "web resolves to 10.96.0.7 by the sender's /etc/hosts, .* get no answer" why a1 web:81
+echo "$B web" >"$T/hosts"
+says 3 "web resolves to $B by the sender's /etc/hosts" why a1 web:81
 : >"$T/hosts"
 in_pod a2 nft 'table ip x { chain c { type filter hook input priority 0; udp dport 53 drop; }; }'
 says 1 "the name web.default.svc does not resolve: $B, .* The way there: rule . in chain ip x c" why a1 svc/web:81
@@ -58,12 +60,18 @@ says 1 'search domain lan, which has an answer for www.example.org.lan, 192.168.
 kubectl create service clusterip other --clusterip=10.96.0.51 --tcp=81 >/dev/null
 conf 10.96.0.51
 says 1 'That is the address of the Service default/other, which has no port for DNS' why a1 www.example.org:81
+conf 169.254.20.10
+says 1 'no DNS cache has the link-local address 169.254.20.10 on this node' why a1 web:81
+printf 'search default.cluster.local\nnameserver %s\n' "$B" >"$T/conf"
+says 1 'lacks the search domains .* Its resolv.conf has default.cluster.local$' why a1 web:81
 conf 127.0.0.53
 says 1 '127.0.0.53, .* That address is the sender itself' why a1 www.example.org:81
 conf "$B"
 
 echo "--- a pod's name under a Service"
 kubectl create service clusterip db --clusterip=None --tcp=81 >/dev/null
+says 2 'there is no Service default/a2' why a1 a2.default.svc:81
+want_match 'but a pod' '^a2 is a pod, and DNS knows no pod by its name alone' "$out"
 says 1 'a2.db does not resolve: the pod a2 has no subdomain' why a1 a2.db:81
 kubectl run db-0 --image=i --overrides='{"spec":{"nodeName":"a","hostname":"db-0","subdomain":"db"}}' >/dev/null
 kubectl patch pod db-0 --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$B\"}}" >/dev/null
@@ -95,7 +103,7 @@ echo "--- the node's own files"
 on a sh -ec "echo '192.168.77.98 a' >$T/node-hosts; mount --bind $T/node-hosts /etc/hosts"
 on_bg a own "$BUILD/tests/netns/tcp_probe" serve 82
 wait_for 10 'the node listens' on a "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 82
-says 3 "a resolves to 192.168.77.98 by the sender's /etc/hosts, and not to 192.168.77.1" why a:82
+says 1 "a resolves to 192.168.77.98 by the sender's /etc/hosts, and not to 192.168.77.1" why a:82
 
 echo "--- a pod in the node's network has a resolv.conf of its own"
 on_bg a hosted unshare --mount sh -ec "mount --bind $T/conf /etc/resolv.conf; touch $T/hosted; exec sleep 1000"

@@ -197,6 +197,8 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		ways.ip = own.to;
 		ways.port = own.port;
 		judge(&all[ways.n], &facts[ways.n], far, r, &one);
+		if (one.by_policy && w.result != HOP_ENDS)
+			flow = flow_of(&one, &own);
 		if (one.lacks_upstream && r->endpoint)
 			r->next = arena_printf(&r->arena, "%s " LOOKUP_NAME_OUTSIDE, r->endpoint);
 		if (door && service_door_tells(&one, &ways, &w)) {

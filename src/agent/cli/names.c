@@ -86,6 +86,12 @@ static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 			kube_ask_things(n->ask, THINGS_NAMESAKES, &e->word.of[i], "", &facts, &err);
 		kube_ask_things(n->ask, THINGS_BESIDE, &e->word.of[i], "", &facts, &err);
 	}
+	if (e->word.n == 1 && e->word.of[0].kind == THING_SERVICE) {
+		struct thing pod = e->word.of[0];
+
+		pod.kind = THING_POD;
+		kube_ask_things(n->ask, THINGS_NAMESAKES, &pod, "", &facts, &err);
+	}
 	name_near(e->facts, &e->word, ret_why);
 	return ret_why->len > before;
 }

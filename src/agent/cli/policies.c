@@ -194,7 +194,8 @@ struct netpol_flow policies_flow(const struct ip *from, const struct ip *to, uin
 				    port};
 }
 
-const char *policies_explain(const struct opts *o, const struct netpol_flow *flow, struct arena *a)
+const char *policies_explain(const struct opts *o, const struct netpol_flow *flow, struct arena *a,
+			     bool *ret_denied)
 {
 	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->to)];
 	const enum netpol_mode mode = policies_mode(o, true);
@@ -205,6 +206,7 @@ const char *policies_explain(const struct opts *o, const struct netpol_flow *flo
 	struct review review;
 	struct err err;
 
+	*ret_denied = false;
 	if (mode == NETPOL_OFF)
 		return "";
 	f.from_node = cidr_contains(&family->subnet, &flow->to) && flows_is_local(&flow->from);
@@ -212,7 +214,7 @@ const char *policies_explain(const struct opts *o, const struct netpol_flow *flo
 		said = arena_printf(a, "\nWhat NetworkPolicies say is not known: %s\n", err.text);
 	} else {
 		review = review_begin(&p.store, &p.arena);
-		review_explain(&review, &f, &family->network, &TEXT(story));
+		*ret_denied = review_explain(&review, &f, &family->network, &TEXT(story));
 	}
 	if (story[0])
 		said = arena_printf(

@@ -32,7 +32,8 @@ enum netpol_mode policies_mode(const struct opts *o, bool any);
 struct netpol_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
 				 bool udp);
 /* For `loden why`. Returns what policies say about the connection; "" = nothing. */
-const char *policies_explain(const struct opts *o, const struct netpol_flow *flow, struct arena *a);
+const char *policies_explain(const struct opts *o, const struct netpol_flow *flow, struct arena *a,
+			     bool *ret_denied);
 /* For `loden doctor`: appends the mistakes in policies. */
 void policies_check(const struct opts *o, struct findings *found, struct arena *a);
 

@@ -24,11 +24,12 @@
 static void tell(struct why *w, struct follow *r)
 {
 	struct text t = {arena_array(&r->arena, char, REPORT_SIZE), REPORT_SIZE};
+	bool denied = false;
 	const char *policies =
-		r->flow.protocol ? policies_explain(r->opts, &r->flow, &r->arena) : "";
+		r->flow.protocol ? policies_explain(r->opts, &r->flow, &r->arena, &denied) : "";
 	struct findings found;
 
-	if (strstr(policies, "NetworkPolicies deny"))
+	if (denied)
 		why_unmask(w, &r->arena);
 	if (why_needs_doctor(w)) {
 		doctor(collect_all_within(DOCTOR_MS, &r->arena), false, &r->arena, &found);
@@ -69,7 +70,7 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 	const struct names_end *to = &ends[1];
 	const struct ip internal = names_internal(to);
 	const bool v6 = ip_is_set(&ends[0].ip[IPV6]) && !ip_is_set(&ends[0].ip[IPV4]);
-	struct lookup_name n = {LOOKUP_OUTSIDE, r->typed,
+	struct lookup_name n = {LOOKUP_OUTSIDE, r->typed, r->typed && ends[0].node[0],
 				.policy = names_dns_policy(&ends[0], &r->arena)};
 
 	if (to->outside)
@@ -151,6 +152,13 @@ static int look_up(struct names_end ends[2], struct follow *r)
 		n.way = r->story;
 		if (n.way && names_is_service(&ends[1]))
 			r->next = next_way(&n, &found, udp, word.port, r);
+	}
+	found = lookup_stranger(facts.buf, &n.meant);
+	if (ip_is_set(&found) && text_number(word.port)) {
+		const struct netpol_flow flow = r->flow;
+
+		follow_found(ends, &found, word.port, word.udp, r);
+		n.way = r->story, r->flow = flow;
 	}
 	story->head = story->head ? story->head : alias;
 	found = lookup_judge(facts.buf, &n, &r->arena, story);

@@ -127,13 +127,13 @@ static void add_yaml(const struct review_verdict *v, const struct netpol_flow *f
 		 pod->profile->namespace, spec);
 }
 
-void review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
+bool review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
 		    struct text *t)
 {
 	const struct review_verdict v = review_judge(r, f);
 
 	if (v.reason[NETPOL_OUT].verdict == JUDGE_OPEN && v.reason[NETPOL_IN].verdict == JUDGE_OPEN)
-		return;
+		return false;
 	text_add(t, "NetworkPolicies %s ", v.denied ? "deny" : "allow");
 	netpol_format_port(&f->flow, t);
 	text_add(t, ":\n");
@@ -165,6 +165,7 @@ void review_explain(struct review *r, const struct review_flow *f, const struct 
 		if (judge_denies(&v.reason[on_the_way[i]]))
 			add_yaml(&v, &f->flow, on_the_way[i], network, t);
 	}
+	return v.denied;
 }
 
 /* ---- rows ---- */

@@ -39,8 +39,9 @@ struct review_verdict {
 struct review_verdict review_judge(struct review *r, const struct review_flow *f);
 
 /* For `loden why`: the verdict at both ends, and the policies that would allow the connection.
- * `network`: the pods', in the family of the flow. Adds nothing if no policy isolates an end. */
-void review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
+ * `network`: the pods', in the family of the flow. Adds nothing if no policy isolates an end.
+ * Returns whether they deny it. */
+bool review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
 		    struct text *t);
 
 /* A line of `loden flows`. Connections between the same names and to the same port are one. */

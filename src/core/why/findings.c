@@ -52,6 +52,13 @@ static bool names(const char *text, const char *address)
 	return false;
 }
 
+/* The words of connect()'s errors. */
+static bool is_unanswered(const char *problem)
+{
+	return strstr(problem, "timed out") || strstr(problem, "connection refused") ||
+	       strstr(problem, "unreachable") || strstr(problem, "no route");
+}
+
 /* The agent's problem names the server that it waits for as ADDRESS:PORT. */
 static bool find_server(const char *problem, struct ip *ret_to, uint16_t *ret_port)
 {
@@ -83,7 +90,7 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 		f++;
 	if (f == found->v + found->n || f->after)
 		return NULL;
-	if (strstr(f->cause, "timed out") && find_server(f->cause, ret_to, ret_port))
+	if (is_unanswered(f->cause) && find_server(f->cause, ret_to, ret_port))
 		return f;
 	if (!facts_next(&(const char *){facts}, "network/", &net))
 		return NULL;
@@ -107,8 +114,8 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 {
 	const struct hop *last = &w->hops[w->n - 1];
 
-	/* A refusal is an answer. Where the agent is in trouble, it knows more. */
-	if (w->result != HOP_ENDS || strcmp(last->what, "port") == 0 ||
+	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
+	if (w->result != HOP_ENDS || (strcmp(last->what, "port") == 0 && !ip_is_set(&w->nat)) ||
 	    (last->doctor && !last->doctor[0]))
 		return;
 	f->cause = arena_printf(a, "%s. A packet shows: %s", f->cause, last->text);

@@ -5,6 +5,8 @@
 
 #include "core/why/walk.h"
 
+#define NODE_PORT_MIN 30000 /* by default */
+
 bool walk_pod_routes(struct walk *w)
 {
 	const struct sighting *s = &w->last;
@@ -149,6 +151,10 @@ static bool closed_on_node(struct walk *w, const char *seen, const char *cause)
 {
 	struct fact f;
 
+	if (walk_is_dns_cache(w))
+		return walk_end(w, "port", "# start its pod on this node again:\n" WALK_DNS_CACHE,
+				"%s: NodeLocal DNSCache has left that address on this node, but %s",
+				seen, cause);
 	if (w->to_place == PLACE_NODE && walk_answers(w, "probe/published") &&
 	    !walk_has(w, "probe/published", "reset"))
 		return walk_end(
@@ -173,10 +179,13 @@ static bool closed_on_node(struct walk *w, const char *seen, const char *cause)
 		return misses_host_port(w, seen, &f);
 	return walk_end(
 		w, "port",
-		"# if it is a NodePort: does kube-proxy run there, and has nodePortAddresses this "
-		"address?\n"
-		"# if it is a pod's hostPort, its rules are gone: delete the pod, so that a new "
-		"one starts",
+		walk_port(w) >= NODE_PORT_MIN
+			? "# if it is a NodePort: does kube-proxy run there, and has "
+			  "nodePortAddresses this "
+			  "address?"
+			: "# start the program there, or let it open that port.\n"
+			  "# If it is a pod's hostPort, delete the pod, so that a new one gets "
+			  "new rules",
 		"%s: no rule of a hostPort or a NodePort sends them to a pod, and %s", seen, cause);
 }
 
@@ -193,6 +202,15 @@ bool walk_closed(struct walk *w, const char *seen)
 			WALK_TEXT(w, "%s: they pass all rules, and no socket takes them", seen),
 			"whether no program listens on this address, or its socket is bound to "
 			"another link");
+	if (w->ret->nat_rule.for_api && w->last.node == w && walk_is_on(&w->last, "node") &&
+	    !has_port)
+		return walk_end(
+			w, "port",
+			"# if the API server runs on another machine, correct its "
+			"--advertise-address. Else start it",
+			"the API server advertises that address, but this node has it itself, "
+			"and %s",
+			cause);
 	if (w->diverted.node && !walk_is_on(&w->diverted, "node"))
 		remedy = "# the rule is that of a proxy in the pod, such as a sidecar. Does it "
 			 "run yet?";

@@ -26,6 +26,18 @@ bool lookup_is_unknown(const char *facts)
 	return facts_find(facts, "lookup/asked/1", &f) && !find_end(facts, &f);
 }
 
+struct ip lookup_stranger(const char *facts, const struct ip *meant)
+{
+	struct fact f;
+	struct ip ip;
+
+	if (!facts_find(facts, "lookup/hosts", &f))
+		find_end(facts, &f);
+	ip = fact_ip(&f, "address");
+	return !ip_is_set(meant) || ip_eq(&ip, meant) || ip_is_loopback(&ip) ? (struct ip){{0}}
+									     : ip;
+}
+
 struct ip lookup_suspect(const char *facts, bool *ret_udp)
 {
 	struct fact f;
@@ -99,7 +111,7 @@ static struct hop fails(struct walk *w, const struct lookup_name *n, const struc
 				    fact_has(f, "tcp") ? " over TCP, which so large an answer needs"
 						       : ""));
 
-	if (cause && text_begins(cause->text, "the Service has no port 53"))
+	if (cause && n->way->lacks_port)
 		return (struct hop){
 			HOP_ENDS, "DNS",
 			WALK_TEXT(w, "%s. That is the address of the %s, which has no port for DNS",
@@ -171,6 +183,52 @@ static struct hop unknown_name(struct walk *w, const struct lookup_name *n)
 		remedy};
 }
 
+static struct hop lacks_search(struct walk *w, const struct lookup_name *n)
+{
+	const char *seen = WALK_TEXT(
+		w,
+		"the name %s does not resolve: the pod asks %s, and lacks the search domains of "
+		"the cluster's DNS",
+		n->name, walk_get(w, "lookup/conf", "server"));
+	struct fact search;
+
+	if (strcmp(n->policy, "ClusterFirst") == 0)
+		return (struct hop){
+			HOP_ENDS, "DNS",
+			WALK_TEXT(w, "%s, as it has hostNetwork and the dnsPolicy ClusterFirst",
+				  seen),
+			"# the pod has hostNetwork, so set its dnsPolicy to "
+			"ClusterFirstWithHostNet"};
+	if (n->policy[0])
+		return (struct hop){HOP_ENDS, "DNS",
+				    WALK_TEXT(w, "%s, as its dnsPolicy is %s", seen, n->policy),
+				    "# set the pod's dnsPolicy to ClusterFirst"};
+	return (struct hop){
+		HOP_ENDS, "DNS",
+		WALK_TEXT(w, "%s, NAMESPACE.svc.DOMAIN and svc.DOMAIN. Its resolv.conf has %s",
+			  seen, walk_fact(w, "lookup/search", &search) ? search.value : "none"),
+		"# kubelet writes that file: give it a clusterDNS and a clusterDomain"};
+}
+
+/* `asked`: the question that has got the address; NULL = it is from /etc/hosts. */
+static struct hop leads_elsewhere(struct walk *w, const struct lookup_name *n, const char *found,
+				  const struct fact *asked)
+{
+	const struct hop *cause = n->way && n->way->result == HOP_ENDS ? why_verdict(n->way) : NULL;
+	const char *seen = WALK_TEXT(
+		w, "%s, and not to %s%s", found, ip_format(&n->meant, (char[IP_STRLEN]){""}),
+		asked ? WALK_TEXT(w, ": that is the address of %s", walk_nth(w, asked, 0)) : "");
+	const char *remedy = asked ? "# correct that record, or the search domains"
+				   : "# correct that file; in a pod, its hostAliases";
+
+	if (!cause)
+		return (struct hop){HOP_UNKNOWN, "DNS", seen, remedy};
+	return (struct hop){HOP_ENDS, "DNS",
+			    WALK_TEXT(w, "%s. Packets to the address that is found %s", seen,
+				      cause->refused ? "are refused" : "get no answer"),
+			    remedy};
+}
+
 struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct arena *a,
 		       struct why *why)
 {
@@ -198,35 +256,15 @@ struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct ar
 		h = caught(&w, n, &first);
 	else if (!ip_is_set(&ip) && n->kind == LOOKUP_SERVICE &&
 		 !*walk_get(&w, "lookup/conf", "domain"))
-		h = (struct hop){
-			HOP_ENDS, "DNS",
-			WALK_TEXT(&w,
-				  "the name %s does not resolve: the pod asks %s, and lacks the "
-				  "search domains of the cluster's DNS%s%s",
-				  n->name, walk_get(&w, "lookup/conf", "server"),
-				  strcmp(n->policy, "ClusterFirst") == 0
-					  ? ", as it has hostNetwork and the dnsPolicy "
-				  : n->policy[0] ? ", as its dnsPolicy is "
-						 : "",
-				  n->policy),
-			strcmp(n->policy, "ClusterFirst") == 0
-				? "# the pod has hostNetwork, so set its dnsPolicy to "
-				  "ClusterFirstWithHostNet"
-				: "# give kubelet a clusterDNS, and the pod the "
-				  "dnsPolicy ClusterFirst"};
+		h = lacks_search(&w, n);
 	else if (!ended && misnamed(&w, n).text)
 		h = misnamed(&w, n), needed = true,
 		h.text = WALK_TEXT(&w, "the name %s does not resolve: %s", n->name, h.text);
 	else if (!ip_is_set(&ip))
 		h = ended ? fails(&w, n, &f) : unknown_name(&w, n);
 	else if (ip_is_set(&n->meant) && !ip_eq(&ip, &n->meant))
-		h = (struct hop){HOP_UNKNOWN, "DNS",
-				 WALK_TEXT(&w, "%s, and not to %s%s", found,
-					   ip_format(&n->meant, (char[IP_STRLEN]){""}),
-					   hosts ? ""
-						 : WALK_TEXT(&w, ": that is the address of %s",
-							     walk_nth(&w, &f, 0))),
-				 ""};
+		h = leads_elsewhere(&w, n, found, hosts ? NULL : &f),
+		needed |= h.result == HOP_ENDS;
 	else if (walk_fact(&w, "lookup/other", &first))
 		h = (struct hop){
 			HOP_UNKNOWN, "DNS",
@@ -237,10 +275,11 @@ struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct ar
 				  found, fact_has(&first, "rcode") ? "an error" : "no answer"),
 			"# mend the server behind the cluster's DNS, or let CoreDNS answer: "
 			"template ANY AAAA"};
-	/* The user may have typed a name that only kubectl needs. But programs find no Service at
-	 * all if their DNS server fails, or if they ask the node's server by mistake. */
+	/* Only kubectl may need the name of a Node, or a short one from another namespace. But
+	 * programs find no Service if their DNS server fails, or is the node's by mistake. */
 	needed |= n->kind == LOOKUP_SERVICE && !ip_is_set(&ip) &&
-		  (ended || strcmp(n->policy, "ClusterFirst") == 0);
+		  (ended || strcmp(n->policy, "ClusterFirst") == 0 ||
+		   (n->typed && (!n->space || strchr(n->name, '.'))));
 	if (!needed && h.result != HOP_OK)
 		h.result = HOP_UNKNOWN,
 		h.text = WALK_TEXT(&w, "packets to its address arrive. But %s", h.text);

@@ -14,10 +14,11 @@ enum lookup_kind {
 struct lookup_name {
 	enum lookup_kind kind;
 	const char *name;
+	bool typed;	 /* the user has written it so, and named the pod */
 	struct ip meant; /* what it should lead to; unset = anything */
 	const char
 		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
-	const struct why *way; /* to lookup_suspect(); NULL = there is none */
+	const struct why *way; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
 	struct hop member;     /* core/why/member.h */
 	const char *space;     /* of a Service, if the sender is in another one; else NULL */
 };
@@ -27,6 +28,9 @@ bool lookup_is_unknown(const char *facts);
 
 /* The server, if it is silent or fails: the way there may tell why. Else unset. */
 struct ip lookup_suspect(const char *facts, bool *ret_udp);
+
+/* The address that is found, if it is not the one that is meant. Else unset. */
+struct ip lookup_stranger(const char *facts, const struct ip *meant);
 
 /* Adds a hop, unless nothing was asked. Returns the address; unset = it is not ok. */
 struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct arena *a,

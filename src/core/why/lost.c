@@ -182,6 +182,16 @@ static bool take_other_link(struct walk *w)
 	    !(s->wrapped || walk_is_of_cluster(w, to)))
 		return false;
 	rule = walk_rule_for(s->node, from, to, &remedy);
+	if (!rule[0] && !s->wrapped && strcmp(to, s->node->from) == 0 &&
+	    walk_fact(s->node, "route/from", &f) && fact_says(&f, "dev", link)) {
+		rule = WALK_TEXT(
+			w, ": its route %s covers the pod's address, and wins over that of %s",
+			walk_nth(w, &f, 1), s->node->bridge);
+		remedy = WALK_TEXT(w,
+				   "# give %s another network; Docker has the settings bip and "
+				   "default-address-pools",
+				   walk_shell(w, link));
+	}
 	walk_end(w, "route", walk_there(w, s->node, "node", remedy),
 		 "%s are routed to %s %s, which is no link of the pods' network%s%s",
 		 walk_packets(w, s->back, s->wrapped), link, walk_where(w, s->node, "node"),

@@ -162,6 +162,36 @@ static size_t distance(const char *typed, const char *name)
 	return text_distance(typed, n, name);
 }
 
+/* Programs ask DNS for a name with a port. It knows less than kubectl does. */
+static void add_namesake(const char *facts, const struct thing_word *w, struct text *ret)
+{
+	const struct thing *meant = w->of;
+	struct thing t;
+	struct fact f;
+
+	while (meant < w->of + w->n && meant->kind != THING_SERVICE)
+		meant++;
+	while (w->port[0] && meant < w->of + w->n && facts_next(&facts, "", &f)) {
+		if (!thing_parse(f.name, &t) || strcmp(f.value, "listed") != 0 ||
+		    strcmp(t.name, meant->name) != 0)
+			continue;
+		if (t.kind == THING_SERVICE)
+			text_add(ret,
+				 "The Service %s is in the namespace %s. Pods of other namespaces "
+				 "must ask for %s.%s\n",
+				 t.name, t.space, t.name, t.space);
+		else if (t.kind == THING_POD && strcmp(t.space, meant->space) == 0)
+			text_add(ret,
+				 "%s is a pod, and DNS knows no pod by its name alone. Give it a "
+				 "hostname, and a headless Service as its subdomain. Then ask for "
+				 "%s.SERVICE.%s\n",
+				 t.name, t.name, t.space);
+		else
+			continue;
+		return;
+	}
+}
+
 void name_near(const char *facts, const struct thing_word *w, struct text *ret)
 {
 	struct near near = {.n = 0};
@@ -169,6 +199,7 @@ void name_near(const char *facts, const struct thing_word *w, struct text *ret)
 	struct thing t;
 	struct fact f;
 
+	add_namesake(facts, w, ret);
 	while (facts_next(&at, "", &f)) {
 		size_t least = SIZE_MAX;
 

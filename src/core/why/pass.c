@@ -291,20 +291,25 @@ static bool blame_own(struct walk *w, const struct rule *r, const char *packets)
 			"Loden drops %s %s: while NetworkPolicies exist, a pod must use its "
 			"own address",
 			packets, where);
-	if (text_ends(r->in.table, "_policy") && !r->back)
+	w->ret->by_policy = text_ends(r->in.table, "_policy");
+	if (w->ret->by_policy && !r->back)
 		w->ret->judged =
 			(struct why_packet){fact_ip(r->fact, "from"), fact_ip(r->fact, "to"),
 					    (uint16_t)fact_number(r->fact, "port")};
-	if (text_ends(r->in.table, "_policy"))
-		return walk_end(w, "policy", "", "NetworkPolicies drop %s%s %s, as %s", packets,
-				!r->back && w->ret->judged.port != walk_port(w)
-					? WALK_TEXT(w, " (after NAT, port %u)", w->ret->judged.port)
-					: "",
-				where,
-				strcmp(r->in.chain, "in_denied") == 0 ? "ingress"
-				: strcmp(r->in.chain, "out_denied") == 0
-					? "egress"
-					: "those of an ended connection");
+	if (w->ret->by_policy)
+		return walk_end(
+			w, "policy", "", "NetworkPolicies drop %s%s %s, as %s%s", packets,
+			!r->back && w->ret->judged.port != walk_port(w)
+				? WALK_TEXT(w, " (after NAT, port %u)", w->ret->judged.port)
+				: "",
+			where,
+			strcmp(r->in.chain, "in_denied") == 0	 ? "ingress"
+			: strcmp(r->in.chain, "out_denied") == 0 ? "egress"
+								 : "those of an ended connection",
+			!r->back && walk_is_dns_cache(w)
+				? ". They are for NodeLocal DNSCache on this node, which is no "
+				  "pod. So a rule for the DNS pods does not allow them"
+				: "");
 	return walk_end(
 		w, "guard",
 		WALK_TEXT(w,

@@ -130,6 +130,12 @@ bool walk_is_foreign_source(const struct walk *w)
 	       !find_network(w->facts, w->from, &net);
 }
 
+bool walk_is_dns_cache(const struct walk *w)
+{
+	return walk_port(w) == 53 && !w->diverted.node &&
+	       walk_is(w, FACT_NAME("local/%s", w->to), "yes dev nodelocaldns");
+}
+
 bool walk_is_of_cluster(const struct walk *w, const char *address)
 {
 	struct fact net;

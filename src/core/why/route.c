@@ -33,10 +33,27 @@ static bool is_left_out(struct walk *w)
 			reason);
 }
 
+/* Such an address is not routed. Clouds serve DNS in 169.254.169.0/24, beside the node. */
+static bool lacks_dns_cache(const struct walk *w)
+{
+	return w->to_place == PLACE_ELSEWHERE && walk_port(w) == 53 &&
+	       text_begins(w->to, "169.254.") && !text_begins(w->to, "169.254.169.") &&
+	       walk_has_loss(w) && w->n_lost == w->n_sent && !w->later;
+}
+
 bool walk_address(struct walk *w)
 {
 	struct fact source;
 
+	if (lacks_dns_cache(w))
+		return walk_add(
+			w, HOP_ENDS, "address",
+			"# run NodeLocal DNSCache on this node, also if that has a taint.\n"
+			"# Else correct kubelet's clusterDNS. Where it runs:\n" WALK_DNS_CACHE,
+			"no DNS cache has the link-local address %s on this node, and nobody "
+			"else answers for it. NodeLocal DNSCache adds its address on each node "
+			"where its pod runs",
+			w->to);
 	if (w->to_place == PLACE_NOBODY && w->agent_away)
 		return walk_add(w, HOP_ENDS, "agent", walk_ask_agent(w),
 				"the agent of this node does not run, so this node does not know "

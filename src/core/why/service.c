@@ -72,6 +72,7 @@ static void no_port(struct service *s, const char *wanted)
 				 f.name + strlen("port/"),
 				 in_brackets(s, walk_after(&s->w, &f, "name")));
 	walk_add(&s->w, HOP_ENDS, "port", "", "the Service has no port %s, only %s", wanted, list);
+	s->w.ret->lacks_port = true;
 }
 
 /* ---- the endpoints ---- */

@@ -4,6 +4,7 @@
 /* What the files of core/why share. Each hop is a function that reads facts and adds what it has
  * seen; false: the way ends here. A file calls only those that stand before it here. */
 
+#include "core/why/remedies.h"
 #include "core/why/why.h"
 #include "model/probe.h"
 
@@ -26,13 +27,6 @@ enum place {
 
 #define WALK_HOOKS   "prerouting\ninput\nforward\noutput\npostrouting"
 #define WALK_ROUTING "prerouting-end\nin"
-#define WALK_ROUTES  "ip route show table all"
-#define WALK_PROXY   "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide"
-#define WALK_LISTEN  "# which ports are open? In the pod, or on the node:\nss -ltun"
-#define WALK_UPSTREAM                                                               \
-	"# the Corefile needs a line \"forward\" with servers that answer:\n"       \
-	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
-	"kubectl -n kube-system logs -l k8s-app=kube-dns"
 #define WALK_WHO_REFUSES \
 	"whether no program listens there on this address, or a rule there rejects them"
 
@@ -184,6 +178,8 @@ enum place walk_place(const char *facts, const char *address, struct fact *ret_n
 void walk_places(struct walk *w);
 /* "the NodePort of the Service shop/cart", if that was asked about; else NULL. */
 const char *walk_door(struct walk *w);
+/* Has NodeLocal DNSCache put the address on its link on this node? */
+bool walk_is_dns_cache(const struct walk *w);
 /* Is it in the pods' network, or the address of this node? */
 bool walk_is_of_cluster(const struct walk *w, const char *address);
 /* Does this node send into an encrypted overlay from an address outside of its subnet? The other

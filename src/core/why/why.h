@@ -81,6 +81,8 @@ struct why {
 	bool answered, lossy;	  /* whoever has answered; more than one packet got no answer */
 	bool unchanged;		  /* those packets have left this node with the same destination */
 	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
+	bool lacks_port;	  /* the Service has none with that number */
+	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
 	bool lacks_tcp;		  /* pings get answers, and TCP gets not even a refusal */
 };
 

@@ -187,6 +187,8 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 	sscanf(search, "%*s svc.%255s", domain);
 	facts_add(facts, "lookup/conf", "server %s%s%s", server, domain[0] ? " domain " : "",
 		  domain);
+	if (!domain[0] && search[0])
+		facts_add(facts, "lookup/search", "%s", search);
 
 	for (const char *c = a->name; *c; c++)
 		dots += *c == '.';

@@ -5,6 +5,7 @@
  * resolv.conf, with each search domain. The questions are numbered in their order:
  *
  *	lookup/conf server 10.96.0.10 domain cluster.local
+ *	lookup/search lan example.org			if it lacks the cluster's domain
  *	lookup/asked/1 www.example.org.svc.cluster.local rcode 3
  *	lookup/asked/2 www.example.org.lan rcode 0 address 203.0.113.9
  *	lookup/asked/3 www.example.org silent		or "refused"; "tcp": after a cut answer

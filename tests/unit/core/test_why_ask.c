@@ -228,6 +228,9 @@ static void test_doctor(void **state)
 	v[1].cause = "waiting for leases: 10.96.0.1:443 (HOST): timed out";
 	assert_non_null(why_find_silence("", &found, &to, &port));
 	assert_true(port == 443 && strcmp(ip_format(&to, buf), "10.96.0.1") == 0);
+	v[1].cause = "waiting for leases: 10.96.0.2:443 (HOST): connection refused";
+	assert_non_null(why_find_silence("", &found, &to, &port));
+	assert_string_equal(ip_format(&to, buf), "10.96.0.2");
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));
 
