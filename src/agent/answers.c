@@ -270,6 +270,13 @@ static const struct page_flows *give_flows(void *arg)
 	return traffic_draw(&picture, brain_netpol(a->brain), a->netpol);
 }
 
+static void announce(void *arg, const char *new_pods)
+{
+	const struct agent *a = arg;
+
+	a->source_ops->new_pods(a->source, new_pods);
+}
+
 /* The circle runs at once, so the first answer is nearly always yes. The addresses count if the
  * link is no port of our bridge. */
 static enum front_exit admit(void *arg, const char *request, struct text *why)
@@ -293,16 +300,14 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 	pod.id = netpol_find_pod(
 		np, &(struct netpol_pod_name){namespace, name, strcmp(uid, "-") ? uid : ""});
 	if (pod.id) {
-		kernel_port_claim(a->os, link, pod.id);
-		circle_feed(a, (struct event){.type = EVENT_NETPOL,
-					      .netpol = &(struct netpol_news){
-						      NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod}});
+		const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod,
+						 kernel_port_claim(a->os, link, pod.id, pod.ip)};
+
+		circle_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
 	}
 	if (!netpol_admits(np, pod.id, why))
 		return FRONT_NOT_READY;
-	netpol_agent_start_pod(a->netpol, &pod);
-	if (np->early.text)
-		a->source_ops->new_pods(a->source, np->early.text);
+	netpol_agent_start_pod(a->netpol, &pod, announce);
 	return FRONT_READY;
 }
 

@@ -18,6 +18,8 @@
 #define COUNT_SHARE   200 /* the same for reading the counters */
 #define COUNT_MS      1000
 #define ANSWER_MS     10 /* a plugin that waits gets its answer first */
+#define ANNOUNCE_MS   5	 /* the same for telling other nodes */
+#define STARTED_MAX   8
 #define RETRY_MS      30000
 #define SUCCESSOR_MS  2000 /* an agent that ends waits so long for the API server */
 #define SAVE_MS	      1000
@@ -52,6 +54,11 @@ struct netpol_agent {
 
 	struct loop_watch *recheck;
 	uint64_t n_rechecks, recheck_ms;
+
+	struct loop_watch *announce;
+	netpol_announce_fn *announce_fn;
+	struct netpol_item started[STARTED_MAX]; /* that are not announced yet */
+	size_t n_started;
 
 	struct loop_watch *save;
 	struct child *child;
@@ -202,11 +209,31 @@ static void recheck(void *arg)
 		log_info("policy.ended", "connections=%d", r);
 }
 
-/* After a failure the pod starts all the same: the recheck follows, or its note. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod)
+/* ---- new pods ---- */
+
+static void announce(void *arg)
 {
-	if (netpol_start_pod(n->np, pod, loop_now_ms(n->loop)))
+	struct netpol_agent *n = arg;
+
+	for (size_t i = 0; i < n->n_started; i++)
+		netpol_announce(n->np, &n->started[i], loop_now_ms(n->loop));
+	n->n_started = 0;
+	if (n->np->early.text)
+		n->announce_fn(n->arg, n->np->early.text);
+}
+
+/* After a failure the pod starts all the same: the recheck follows, or its note. */
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod,
+			    netpol_announce_fn *fn)
+{
+	if (netpol_must_forget(n->np, pod, loop_now_ms(n->loop)))
 		flows_forget(pod->ip, &n->recheck_problem);
+	n->announce_fn = fn;
+	if (n->n_started == STARTED_MAX)
+		announce(n);
+	if (!n->n_started)
+		loop_timer_at(n->announce, loop_now_ms(n->loop) + ANNOUNCE_MS);
+	n->started[n->n_started++] = *pod;
 }
 
 /* ---- the saved state ---- */
@@ -391,6 +418,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 	*n = (struct netpol_agent){loop, o, brain_netpol(b), fn, node, arg, NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
 	n->recheck = loop_timer(loop, recheck, n);
+	n->announce = loop_timer(loop, announce, n);
 	n->save = loop_timer(loop, save, n);
 	return n;
 }
@@ -409,6 +437,7 @@ void netpol_agent_free(struct netpol_agent *n)
 	listen_if(n, false);
 	loop_watch_free(n->count);
 	loop_watch_free(n->recheck);
+	loop_watch_free(n->announce);
 	loop_watch_free(n->save);
 	free(n->denied);
 	free(n);

@@ -21,8 +21,11 @@ void netpol_agent_free(struct netpol_agent *n);
 
 /* Call it after each event. O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
-/* As netpol_start_pod(). It deletes the connections. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
+/* Call it with id and addresses of a pod that is admitted. Deletes their old connections. A moment
+ * later, `fn` gets the text that tells other nodes (core/netpol/early.h), if there is one. */
+typedef void netpol_announce_fn(void *arg, const char *new_pods);
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod,
+			    netpol_announce_fn *fn);
 /* Reports the saved state, if there is one. */
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */

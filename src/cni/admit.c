@@ -20,32 +20,59 @@ static const char *word(const char *text)
 }
 
 /* The node's end of the pod's link is the last interface outside of the pod. */
-static void describe(const struct cni_result *result, struct text *t)
+static const char *link_of(const struct cni_result *result)
 {
 	const char *link = NULL;
-	char ip[IP_STRLEN];
 
 	for (size_t i = 0; i < result->n_ifaces; i++) {
 		if (!result->ifaces[i].sandbox || !result->ifaces[i].sandbox[0])
 			link = result->ifaces[i].name;
 	}
-	text_add(t, " %s", word(link));
+	return link;
+}
+
+static void send_request(struct admit *a)
+{
+	a->fd = ask_socket(a->env->policy_socket, a->request,
+			   a->env->policy_waits ? ADMIT_MS / 1000 : 0);
+}
+
+void admit_ask(struct admit *a, const char *link, const struct cni_result *result)
+{
+	struct cni_arg args[] = {{"K8S_POD_NAMESPACE"}, {"K8S_POD_NAME"}, {"K8S_POD_UID"}};
+	char request[sizeof(a->request)], ip[IP_STRLEN];
+	struct text t = TEXT(request);
+
+	if (!a)
+		return;
+	cni_decode_args(arena_printf(a->c->arena, "IgnoreUnknown=1;%s",
+				     a->c->env.args ? a->c->env.args : ""),
+			args, ARRAY_SIZE(args), a->c->arena, NULL);
+	if (!args[0].value || !args[1].value)
+		return;
+	text_add(&t, "pod %s %s %s %s", word(args[0].value), word(args[1].value),
+		 word(args[2].value), word(link));
 	for (size_t i = 0; i < MIN(result->n_ips, (size_t)IPV__COUNT); i++)
-		text_add(t, " %s", ip_format(&result->ips[i].address.ip, ip));
-	text_add(t, "\n");
+		text_add(&t, " %s", ip_format(&result->ips[i].address.ip, ip));
+	text_add(&t, "\n");
+	if (strcmp(a->request, request) == 0)
+		return;
+	text_copy(a->request, sizeof(a->request), request);
+	file_close(&a->fd);
+	send_request(a);
 }
 
 /* An agent that does not know the request has no policies. */
-static bool is_admitted(const char *socket, const char *request, struct err *why)
+static bool is_admitted(struct admit *a, struct err *why)
 {
-	_cleanup_(file_close) int fd = -1;
 	char answer[sizeof(why->text)] = "";
-	const int r = ask_socket(socket, request, ADMIT_MS / 1000);
+	const int code = MIN(a->fd, 0);
+	const bool answers = !code && file_read_fd(a->fd, answer, sizeof(answer) - 1) >= 2;
 
-	fd = MAX(r, -1);
-	if (fd < 0 || file_read_fd(fd, answer, sizeof(answer) - 1) < 2)
-		err_set(why, 0, "no agent answers at %s%s%s", socket, fd < 0 ? ": " : "",
-			fd < 0 ? strerror(-r) : "");
+	file_close(&a->fd);
+	if (!answers)
+		err_set(why, 0, "no agent answers at %s%s%s", a->env->policy_socket,
+			code ? ": " : "", code ? strerror(-code) : "");
 	else if (answer[0] == NOT_YET)
 		err_set(why, 0, "%.*s", (int)strcspn(answer + 2, "\n"), answer + 2);
 	else
@@ -53,30 +80,16 @@ static bool is_admitted(const char *socket, const char *request, struct err *why
 	return false;
 }
 
-int admit_pod(struct call *c, const struct flannel_env *env, const struct cni_result *result)
+int admit_pod(struct call *c, const struct cni_result *result)
 {
-	struct cni_arg args[] = {{"K8S_POD_NAMESPACE"}, {"K8S_POD_NAME"}, {"K8S_POD_UID"}};
 	const uint64_t end_ms = clock_ms() + ADMIT_MS;
-	char request[800];
-	struct text t = TEXT(request);
+	struct admit *a = c->admit;
 	struct err why;
 
-	cni_decode_args(
-		arena_printf(c->arena, "IgnoreUnknown=1;%s", c->env.args ? c->env.args : ""), args,
-		ARRAY_SIZE(args), c->arena, NULL);
-	if (!args[0].value || !args[1].value)
+	admit_ask(a, link_of(result), result);
+	if (!a || !a->request[0] || !a->env->policy_waits)
 		return 0;
-	text_add(&t, "pod %s %s %s", word(args[0].value), word(args[1].value), word(args[2].value));
-	describe(result, &t);
-	if (!env->policy_waits) {
-		const int fd = ask_socket(env->policy_socket, request, 0);
-
-		if (fd >= 0)
-			close(fd);
-		return 0;
-	}
-	for (long ms = 1; !is_admitted(env->policy_socket, request, &why);
-	     ms = MIN(2 * ms, PAUSE_MAX_MS)) {
+	for (long ms = 1; !is_admitted(a, &why); ms = MIN(2 * ms, PAUSE_MAX_MS)) {
 		if (clock_ms() >= end_ms || call_stopped())
 			return cni_fail(
 				c->error, CNI_CODE_TRY_AGAIN,
@@ -84,6 +97,7 @@ int admit_pod(struct call *c, const struct flannel_env *env, const struct cni_re
 				"yet: %s. See loden status on this node",
 				why.text);
 		nanosleep(&(struct timespec){.tv_nsec = ms * 1000000}, NULL);
+		send_request(a);
 	}
 	return 0;
 }

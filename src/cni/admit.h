@@ -8,8 +8,19 @@
 
 #define ADMIT_MS 5000
 
+struct admit {
+	const struct call *c;
+	const struct flannel_env *env;
+	char request[800]; /* that is under way; "" = none */
+	int fd;		   /* for its answer, or -errno */
+};
+
+/* Asks ahead, so that the agent works while the plugin does. Call it when the node's end of the
+ * pod's link is complete. `a` may be NULL. */
+void admit_ask(struct admit *a, const char *link, const struct cni_result *result);
+
 /* Returns 0, also for a container that is no pod of Kubernetes; or < 0 and c->error. If policies
  * are only audited, it tells the agent, and neither waits nor fails. */
-int admit_pod(struct call *c, const struct flannel_env *env, const struct cni_result *result);
+int admit_pod(struct call *c, const struct cni_result *result);
 
 #endif

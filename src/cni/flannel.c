@@ -161,11 +161,11 @@ static int load_scratch(struct call *c, int dir_fd, json_t **ret_root, bool *ret
 /* ---- verbs ---- */
 
 /* A pod that may not start gives its link and its address back. */
-static int admit(struct call *d, const struct flannel_env *env, const struct cni_result *result)
+static int admit(struct call *d, const struct cni_result *result)
 {
 	struct cni_error ignored;
 	struct call del = *d;
-	const int r = env->policy_socket[0] ? admit_pod(d, env, result) : 0;
+	const int r = admit_pod(d, result);
 
 	del.error = &ignored;
 	if (r < 0)
@@ -177,6 +177,7 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 {
 	struct cni_flannel conf = {0};
 	struct flannel_env env = {0};
+	struct admit asking = {c, &env, .fd = -1};
 	struct call d = {0};
 	int r, dir_fd = -1;
 
@@ -191,12 +192,14 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 		r = save(c, dir_fd, d.text);
 	if (r == 0) {
 		d.subnet_file = conf.subnet_file;
+		d.admit = env.policy_socket[0] ? &asking : NULL;
 		r = delegate_add(&d, type_of(&d), ret);
 		if (r == 0)
-			r = admit(&d, &env, ret);
+			r = admit(&d, ret);
 		if (r < 0)
 			unlinkat(dir_fd, c->env.container_id, 0);
 	}
+	file_close(&asking.fd);
 	file_close(&dir_fd);
 	if (r == 0 && env.route_mtu_bytes)
 		route_mtu_set(c, env.route_mtu_bytes);

@@ -70,6 +70,7 @@ struct pod_names {
 	const char *host, *ifname, *alias;
 	const char *gateway, *gateway_port; /* for CNI_OP_GATEWAY */
 	const struct cni_plan_owner *owner; /* for CNI_OP_MAC_CHECK */
+	struct admit *admit;		    /* is asked before the work in the pod; may be NULL */
 };
 
 int pod_run(struct pod *p, const struct cni_plan *plan, const struct pod_names *names,

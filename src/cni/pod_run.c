@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "cni/admit.h"
 #include "cni/call.h"
 #include "cni/pod.h"
 #include "cni/spoof.h"
@@ -339,6 +340,8 @@ int pod_run(struct pod *p, const struct cni_plan *plan, const struct pod_names *
 
 		if (call_stopped())
 			return err_set(err, -EINTR, "stopped by a signal");
+		if (op->link == CNI_PLAN_POD && p->created && p->host_fd < 0)
+			admit_ask(names->admit, names->host, &plan->result);
 		if (op->link == CNI_PLAN_POD)
 			rc = pod_enter(p, err);
 		if (rc < 0)

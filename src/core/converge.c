@@ -14,8 +14,9 @@
  * difference. A crash in the middle costs nothing for the same reason: the next agent dumps, and
  * continues from what is there.
  *
- * CIRCLE_IDLE: notices, timers and leases only say which kinds of objects to look at, and when. One
- * plan comes before its dump: that for a new peer while the state is verified (plan_new_peers).
+ * CIRCLE_IDLE: notices, timers and leases only say which kinds of objects to look at, and when. Two
+ * plans come before their dump, while the state is verified: that for a new peer (plan_new_peers),
+ * and that for a new pod (converge_new_pod).
  *
  * CIRCLE_DUMP: objects arrive one by one and are compared at once; the kernel's state is never kept
  * as a whole. If the wanted state changes meanwhile, this dump is still compared with the old one,
@@ -613,6 +614,17 @@ static bool learn_failures(struct brain *b, const struct op_failure *failures, s
 	return !dead_devs;
 }
 
+/* The next build brings the dump. If the kernel has refused something, that is due at once, and
+ * the ordinary circle learns why. */
+static void new_pod_applied(struct brain *b, bool accepted)
+{
+	b->circle = CIRCLE_IDLE;
+	b->pass.new_pod = false;
+	arena_reset(&b->pass.arena);
+	if (!accepted)
+		netpol_start_failed(&b->learnt.netpol);
+}
+
 void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
 		      struct update *ret)
 {
@@ -621,6 +633,10 @@ void converge_applied(struct brain *b, const struct op_failure *failures, size_t
 
 	if (b->circle != CIRCLE_APPLY)
 		return;
+	if (p->new_pod) {
+		new_pod_applied(b, n_failures == 0);
+		return;
+	}
 	if (learn_failures(b, failures, n_failures) && next_slice(b, ret))
 		return;
 	kinds = p->touched;
@@ -655,6 +671,32 @@ static bool plan_new_peers(struct brain *b, struct update *ret)
 	survey(b, &s);
 	p->ops = arena_array(&p->arena, struct op, SLICE_OPS);
 	return next_slice(b, ret);
+}
+
+bool converge_new_pod(struct brain *b, const struct netpol_news *news, struct update *ret)
+{
+	/* Routes come last: they need the kernel's lock for links, which the plugin often holds. */
+	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_WITNESS};
+	struct pass *p = &b->pass;
+	struct netstate new = {0};
+
+	if (b->circle != CIRCLE_IDLE || brain_phase(b) != PHASE_RUN ||
+	    !netpol_start_prepared(&b->learnt.netpol, news, b->now_ms, &p->arena, &new))
+		return false;
+	brain_changed(b, 0); /* else a dump would take the new objects for leftovers */
+	netstate_sort(&new, OBJECT_NFT_ELEMENT);
+	p->ops = arena_array(&p->arena, struct op, new.of[kinds[0]].n + new.of[kinds[1]].n);
+	p->n_ops = 0;
+	for (size_t k = 0; k < ARRAY_SIZE(kinds); k++) {
+		for (size_t i = 0; i < new.of[kinds[k]].n; i++)
+			p->ops[p->n_ops++] = (struct op){OP_ADD, netstate_at(&new, kinds[k], i)};
+	}
+	look_put_off(&b->look, OBJECT_BIT(OBJECT_PORT), b->now_ms + NETPOL_START_MS);
+	p->new_pod = true;
+	b->circle = CIRCLE_APPLY;
+	ret->flags |= UPDATE_PLAN;
+	ret->plan = (struct plan){.ops = p->ops, .n = p->n_ops};
+	return true;
 }
 
 void converge_start(struct brain *b, unsigned kinds, struct update *ret)

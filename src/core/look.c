@@ -42,6 +42,14 @@ void look_later(struct look *l, unsigned kinds, uint64_t at_ms)
 	}
 }
 
+void look_put_off(struct look *l, unsigned kinds, uint64_t at_ms)
+{
+	l->soon_kinds &= ~kinds;
+	if (!l->soon_kinds)
+		l->soon_ms = LOOK_NEVER;
+	look_later(l, kinds, at_ms);
+}
+
 unsigned look_take(struct look *l, uint64_t now_ms)
 {
 	unsigned kinds = 0;

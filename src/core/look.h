@@ -33,6 +33,8 @@ void look_notice(struct look *l, unsigned kinds, const struct culprit *who, uint
 void look_now(struct look *l, unsigned kinds, uint64_t now_ms);
 /* At the latest at that time. */
 void look_later(struct look *l, unsigned kinds, uint64_t at_ms);
+/* The same, but the notices so far need no earlier look. */
+void look_put_off(struct look *l, unsigned kinds, uint64_t at_ms);
 /* The kinds that are due, which are then taken as looked at. Ignores the audit. */
 unsigned look_take(struct look *l, uint64_t now_ms);
 /* When the next kind is due, or the audit. */

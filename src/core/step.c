@@ -561,7 +561,9 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		brain_change_now(b, OBJECT_BIT(OBJECT_LINK));
 		break;
 	case EVENT_NETPOL:
-		look_now(&b->look, netpol_learn(&l->netpol, ev->netpol), b->now_ms);
+		if (ev->netpol->type != NETPOL_NEWS_ATTACHED ||
+		    !converge_new_pod(b, ev->netpol, ret))
+			look_now(&b->look, netpol_learn(&l->netpol, ev->netpol), b->now_ms);
 		break;
 	case EVENT_TIMER:
 	case EVENT__COUNT:

@@ -169,6 +169,8 @@ void netpol_format_port(const struct netpol_flow *f, struct text *t);
 /* This bit in the mark of a connection ends it. */
 #define NETPOL_ENDED 0x00100000u
 
+struct port;
+
 /* What the source of policies reports. */
 struct netpol_news {
 	enum netpol_news_type {
@@ -187,6 +189,7 @@ struct netpol_news {
 
 	enum netpol_kind kind;
 	const struct netpol_item *item;
+	const struct port *port; /* of a pod that is attached; NULL = it is not on our bridge */
 	enum netpol_mode mode;
 	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
 	bool keeps_mode;      /* the new one cannot be read */

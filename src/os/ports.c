@@ -118,6 +118,21 @@ void ports_begin(struct ports *p)
 	p->next.n = 0;
 }
 
+static void complete(const struct ports *p, const struct port *known, struct port *port)
+{
+	if (known) {
+		memcpy(port->ip, known->ip, sizeof(port->ip));
+		port->owner = known->owner;
+	}
+	if (strcmp(port->name, p->claim.name) != 0)
+		return;
+	port->owner = p->claim.owner;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!ip_is_set(&port->ip[v6]))
+			port->ip[v6] = p->claim.ip[v6];
+	}
+}
+
 struct port *ports_link(struct ports *p, const struct port *seen, const char *alias)
 {
 	const struct port *known = find(p, seen);
@@ -125,12 +140,7 @@ struct port *ports_link(struct ports *p, const struct port *seen, const char *al
 
 	if (!port_judge(&port, alias, p->bridge, known))
 		return NULL;
-	if (known) {
-		memcpy(port.ip, known->ip, sizeof(port.ip));
-		port.owner = known->owner;
-	}
-	if (strcmp(port.name, p->claim.name) == 0)
-		port.owner = p->claim.owner;
+	complete(p, known, &port);
 	add(&p->next, &port);
 	return &p->next.v[p->next.n - 1];
 }
@@ -158,6 +168,22 @@ void ports_end(struct ports *p, const char *dir)
 	p->claim.name[0] = '\0';
 	if (!same && dir)
 		save(p, dir);
+}
+
+const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir)
+{
+	const struct port *known = find(p, seen);
+	struct port port = *seen;
+
+	complete(p, known, &port);
+	if (known)
+		p->known.v[known - p->known.v] = port;
+	else
+		add(&p->known, &port);
+	sort(&p->known);
+	if (dir)
+		save(p, dir);
+	return find(p, seen);
 }
 
 bool ports_is_news(const struct ports *p, const struct port *seen)

@@ -27,7 +27,7 @@ struct ports {
 		size_t n, room;
 	} known, next; /* next: of the dump that is under way */
 
-	struct port claim; /* name and owner of a new link; the next dump takes it */
+	struct port claim; /* name, owner and addresses of a new link; the next dump takes it */
 };
 
 /* Reads the file of an earlier agent, once for each name of a bridge. `dir` NULL = no file. */
@@ -40,6 +40,9 @@ void ports_begin(struct ports *p);
 /* NULL = it is not ours. */
 struct port *ports_link(struct ports *p, const struct port *seen, const char *alias);
 void ports_end(struct ports *p, const char *dir);
+
+/* Takes the claim without a dump, for a link that is on the bridge, and writes the file. */
+const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir);
 
 /* Does a notification about one link differ from the table? */
 bool ports_is_news(const struct ports *p, const struct port *seen);

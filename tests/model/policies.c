@@ -7,6 +7,7 @@
  *	- a node that starts from nothing, or from the saved state.
  *
  * And between any two ops of a plan, each end of a connection has its old verdict or its new one.
+ * When a new pod is admitted, all verdicts are right, but for changes of pods on other nodes.
  *
  *	policies [SEEDS]
  */
@@ -23,6 +24,7 @@
 #define PODS	 10
 #define POLICIES 5
 #define STEPS	 25
+#define STARTS	 10
 #define FLOWS	 150
 #define KEYS	 2 /* of labels: "a" and "b" */
 #define ABSENT	 3 /* beside the values "", "x" and "y" */
@@ -78,7 +80,7 @@ static struct world {
 	unsigned space_labels[SPACES][KEYS];
 
 	struct pod {
-		bool exists;
+		bool exists, waits; /* for its address */
 		unsigned space, labels[KEYS], host, created_s;
 		uint16_t web; /* its named port; 0 = none */
 	} pods[PODS];	      /* the even ones are on this node */
@@ -184,7 +186,8 @@ static const struct pod *pod_at(const struct ip *ip)
 		const struct pod *p = &world.pods[i];
 		const struct ip has = node_ip(address(i, p->host, !ip_is_v4(ip), buf));
 
-		if (p->exists && ip_eq(&has, ip) && (!best || p->created_s > best->created_s))
+		if (p->exists && !p->waits && ip_eq(&has, ip) &&
+		    (!best || p->created_s > best->created_s))
 			best = p;
 	}
 	return best;
@@ -326,18 +329,19 @@ static void tell_space(struct node *n, unsigned i)
 	node_put_namespace(n, space_names[i], labels_of(world.space_labels[i], (char[20]){0}));
 }
 
-static void tell_pod(struct node *n, unsigned i)
+static uint64_t tell_pod(struct node *n, unsigned i)
 {
 	const struct pod *p = &world.pods[i];
 	char name[20], web[20], ip[IP_STRLEN], ip6[IP_STRLEN];
 
 	snprintf(name, sizeof(name), "p%u", i);
 	snprintf(web, sizeof(web), p->web ? "web=%u" : "other=80", p->web);
-	node_put_pod(n, &(struct node_pod){
-				space_names[p->space], name, labels_of(p->labels, (char[20]){0}),
-				web, address(i, p->host, false, ip), address(i, p->host, true, ip6),
-				.phase = p->exists ? NULL : "Succeeded", .created_s = p->created_s,
-				.far = i % 2});
+	return node_put_pod(n, &(struct node_pod){space_names[p->space], name,
+						  labels_of(p->labels, (char[20]){0}), web,
+						  p->waits ? NULL : address(i, p->host, false, ip),
+						  p->waits ? NULL : address(i, p->host, true, ip6),
+						  .phase = p->exists ? NULL : "Succeeded",
+						  .created_s = p->created_s, .far = i % 2});
 }
 
 static void tell_policy(struct node *n, unsigned i)
@@ -382,16 +386,22 @@ static void tell_all(struct node *n)
 
 /* ---- changes ---- */
 
-static void change_pod(unsigned i)
+static unsigned later_s(void)
 {
 	static unsigned clock_s;
+
+	return clock_s += 10; /* the planner may make a pod a little younger */
+}
+
+static void change_pod(unsigned i)
+{
 	struct pod *p = &world.pods[i];
 	const unsigned what = p->exists ? below(4) : 0;
 
 	if (what == 0) {
 		p->exists = !p->exists;
 		p->host = 2 + below(4);
-		p->created_s = ++clock_s;
+		p->created_s = later_s();
 	} else if (what == 1) {
 		p->web = below(3) ? ports[below(ARRAY_SIZE(ports))] : 0;
 	} else {
@@ -413,7 +423,8 @@ static void change_policy(unsigned i)
 		p->rules[k / 2][k % 2] = random_rule();
 }
 
-static void change(struct node *n)
+/* Returns the pod that has changed; PODS = none. */
+static unsigned change(struct node *n)
 {
 	const unsigned what = below(8), i = below(what < 3 ? POLICIES : what < 7 ? PODS : SPACES);
 
@@ -427,13 +438,14 @@ static void change(struct node *n)
 		world.space_labels[i][below(KEYS)] = below(4);
 		tell_space(n, i);
 	}
+	return what >= 3 && what < 7 ? i : PODS;
 }
 
 /* ---- the laws ---- */
 
 static struct netpol_flow flows[FLOWS];
-static unsigned before[FLOWS], after[FLOWS]; /* the ends that deny, a bit for each */
-static size_t n_allowed, n_judged;
+static unsigned before[FLOWS], after[FLOWS];	 /* the ends that deny, a bit for each */
+static size_t n_allowed, n_judged, n_started[2]; /* by whether they were prepared */
 static unsigned seed;
 
 static void must(bool holds, const char *law, const struct netpol_flow *f)
@@ -507,6 +519,73 @@ static void check(struct node *n, const char *law)
 	}
 }
 
+/* ---- new pods ---- */
+
+/* Returns the id of a Pod that takes the place of this one. */
+static uint64_t schedule(struct node *n, unsigned i)
+{
+	world.pods[i].exists = false;
+	tell_pod(n, i);
+	world.pods[i].exists = world.pods[i].waits = true;
+	world.pods[i].labels[below(KEYS)] = below(4);
+	return tell_pod(n, i);
+}
+
+static bool attach(struct node *n, unsigned i, uint64_t id)
+{
+	struct port port = {100 + (uint32_t)n->n_ports, .pod = true, .owner = id};
+	struct pod *p = &world.pods[i];
+
+	p->waits = false;
+	p->host = 2 + below(4);
+	p->created_s = later_s();
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		port.ip[v6] = node_ip(address(i, p->host, v6, (char[IP_STRLEN]){0}));
+	return node_attach(n, &port);
+}
+
+/* Two pods start, and something may change just before. At the end their links go, so that again
+ * their status counts. */
+static void start_pods(struct node *n)
+{
+	const unsigned first = 2 * below(PODS / 2), pods[] = {first, (first + 2) % PODS};
+	const uint64_t ids[] = {schedule(n, pods[0]), schedule(n, pods[1])};
+	struct world built;
+	unsigned late;
+
+	node_settle(n);
+	built = world;
+	late = below(2) ? change(n) : PODS;
+	late = late % 2 ? late : PODS; /* only a pod of another node may be */
+	for (int k = 0; k < 2 && world.pods[pods[k]].exists; k++) {
+		const bool prepared = attach(n, pods[k], ids[k]);
+		const struct world now = world;
+
+		n_started[prepared]++;
+		late = prepared ? late : PODS;
+		if (late < PODS)
+			world.pods[late] = built.pods[late];
+		judge_naively(after);
+		world = now;
+		for (size_t i = 0; i < FLOWS; i++)
+			must(node_passes(n, &flows[i]) == !after[i],
+			     "a pod is admitted before its policies", &flows[i]);
+		must(below(2) || !node_look(n), "a look undoes the start of a pod", flows);
+	}
+	node_settle(n);
+	judge_naively(after);
+	check(n, "the build after a start is wrong");
+	n->n_ports = 0;
+	for (int k = 0; k < 2; k++) {
+		world.pods[pods[k]].exists &= !world.pods[pods[k]].waits;
+		world.pods[pods[k]].waits = false;
+		tell_pod(n, pods[k]);
+	}
+	node_settle(n);
+}
+
+/* ---- a life ---- */
+
 static void on_saved(void *n, const struct netpol_item *item)
 {
 	node_tell(n, (struct netpol_news){NETPOL_NEWS_PUT, item->kind, item});
@@ -568,6 +647,10 @@ static void live(void)
 		node_settle(&n);
 		check(&n, "the rules do not give the naive verdict");
 	}
+	n.after_op = NULL;
+	for (int step = 0; step < STARTS; step++)
+		start_pods(&n);
+	judge_naively(after);
 	tell_all(&fresh);
 	must(fresh.n_elements == n.n_elements, "a new node has other elements", flows);
 	for (size_t i = 0; i < n.n_elements; i++)
@@ -585,6 +668,9 @@ int main(int argc, char *argv[])
 	for (seed = 0; seed < seeds; seed++)
 		live();
 	printf("%zu connections, %zu of them allowed\n", n_judged, n_allowed);
+	printf("%zu new pods were prepared, %zu not\n", n_started[true], n_started[false]);
+	if (n_started[true] < seeds || n_started[false] < seeds)
+		return 1;
 	/* A world that allows all, or nothing, would show nothing. */
 	return n_allowed < n_judged / 10 || n_allowed > n_judged / 100 * 95;
 }

@@ -207,6 +207,28 @@ static void a_router_needs_annotation_and_namespace(void **state)
 	assert_true(netpol_own(&n.np)->v->routes);
 }
 
+static bool starts_prepared(const char *name, uint32_t host)
+{
+	const struct port port = {
+		100 + host, .pod = true,
+		.ip = {node_ip(arena_printf(&arena, "10.0.1.%u", host)),
+		       node_ip(arena_printf(&arena, "fd00:1::%u", host))},
+		.owner = node_put_pod(&n, &(struct node_pod){"shop", name, "app=web"})};
+
+	node_settle(&n);
+	return node_attach(&n, &port);
+}
+
+static void a_pod_is_prepared_unless_its_address_matters(void **state)
+{
+	(void)state;
+	assert_true(starts_prepared("first", 8));
+	node_put_policy(&n, "shop", "one",
+			"{podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.0.1.9/32}}]}]}");
+	assert_false(starts_prepared("second", 9));
+	assert_true(passes("10.0.1.9", "10.0.1.8", 80));
+}
+
 static void new_pods_are_told_early(void **state)
 {
 	struct netpol_item pod = {.ip = {node_ip("10.0.1.9"), node_ip("fd00:1::9")}}, read;
@@ -215,16 +237,18 @@ static void new_pods_are_told_early(void **state)
 	(void)state;
 	pod.id = node_put_pod(&n, &(struct node_pod){"shop", "other", "app=other"});
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
-	assert_false(netpol_start_pod(&n.np, &pod, 1));
+	assert_false(netpol_must_forget(&n.np, &pod, 1));
+	netpol_announce(&n.np, &pod, 1);
 	assert_null(n.np.early.text);
 	reused_add(&n.np.reused, pod.ip, 1);
-	assert_true(netpol_start_pod(&n.np, &pod, 1));
+	assert_true(netpol_must_forget(&n.np, &pod, 1));
+	netpol_announce(&n.np, &pod, 1);
 	assert_has(n.np.early.text, "=10.0.1.9,");
 	for (int i = 0; i < 2 * EARLY_MAX; i++) {
 		pod.id = node_put_pod(
 			&n, &(struct node_pod){"shop", arena_printf(&arena, "w%d", i), "app=web"});
 		node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
-		netpol_start_pod(&n.np, &pod, 1 + REUSED_MS);
+		netpol_announce(&n.np, &pod, 1 + REUSED_MS);
 	}
 	text = n.np.early.text;
 	for (int i = 0; i < EARLY_MAX; i++)
@@ -633,6 +657,7 @@ int main(void)
 		CASE(an_address_counts_as_reused_for_some_minutes),
 		CASE(a_router_needs_annotation_and_namespace),
 		CASE(replicas_keep_their_names),
+		CASE(a_pod_is_prepared_unless_its_address_matters),
 		CASE(new_pods_are_told_early),
 		CASE(an_address_may_come_before_its_pod),
 		CASE(a_large_policy_closes_only_its_own_pods),

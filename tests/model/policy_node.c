@@ -247,6 +247,22 @@ static void dump(struct node *n, unsigned differ)
 	netpol_dump_end(&n->np, OBJECT_ALL, differ, 1);
 }
 
+bool node_look(struct node *n)
+{
+	bool differs;
+
+	arena_reset(&n->wanted_arena);
+	n->wanted = (struct netstate){0};
+	netpol_want(&n->np, &n->wanted_arena, &n->wanted);
+	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++)
+		netstate_sort(&n->wanted, kind);
+	differs = apply(n);
+	if (differs)
+		dump(n, OBJECT_BIT(OBJECT_NFT_ELEMENT));
+	dump(n, 0);
+	return differs;
+}
+
 void node_settle(struct node *n)
 {
 	const struct tables_conf conf = {"loden_policy",
@@ -255,16 +271,28 @@ void node_settle(struct node *n)
 
 	dump(n, 0);
 	n->now_ms += 10000;
-	if (!netpol_take(&n->np, &conf, n->now_ms))
-		return;
-	arena_reset(&n->wanted_arena);
-	n->wanted = (struct netstate){0};
-	netpol_want(&n->np, &n->wanted_arena, &n->wanted);
-	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++)
-		netstate_sort(&n->wanted, kind);
-	if (apply(n))
-		dump(n, OBJECT_BIT(OBJECT_NFT_ELEMENT));
-	dump(n, 0);
+	if (netpol_take(&n->np, &conf, n->now_ms))
+		node_look(n);
+}
+
+bool node_attach(struct node *n, const struct port *port)
+{
+	const struct netpol_item pod = {port->owner, .ip = {port->ip[IPV4], port->ip[IPV6]}};
+	const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod, port};
+	struct netstate new = {0};
+	const bool prepared =
+		netpol_start_prepared(&n->np, &news, n->now_ms, &n->wanted_arena, &new);
+
+	n->ports[n->n_ports++] = *port;
+	for (size_t i = 0; i < new.of[OBJECT_NFT_ELEMENT].n; i++)
+		put_element(n, netstate_at(&new, OBJECT_NFT_ELEMENT, i).nft_element);
+	if (!prepared) {
+		node_tell(n, news);
+		node_settle(n);
+	}
+	if (!netpol_admits(&n->np, pod.id, &TEXT((char[200]){0})))
+		abort();
+	return prepared;
 }
 
 struct packet {

@@ -47,6 +47,11 @@ void node_delete(struct node *n, uint64_t id, enum netpol_kind kind);
 
 /* Dumps, builds and applies, as the planner's circle does. */
 void node_settle(struct node *n);
+/* A plugin tells about this port, and waits until the pod is admitted. Returns whether the pod was
+ * prepared; then nothing else has changed in the kernel. */
+bool node_attach(struct node *n, const struct port *port);
+/* Dumps and applies without a build. Returns whether anything has differed. */
+bool node_look(struct node *n);
 /* Does the first packet pass the table of its family? */
 bool node_passes(const struct node *n, const struct netpol_flow *f);
 /* The same for a later packet of a connection that the kernel does not track. */

@@ -103,6 +103,7 @@ static int plan_and_run(struct attach *x, struct err *err)
 		.owner = &x->owner,
 		.gateway = conf->gateway,
 		.gateway_port = gateway_port,
+		.admit = x->c->admit,
 	};
 	struct cni_plan_input in = {
 		.conf = conf,

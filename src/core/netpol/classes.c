@@ -311,7 +311,8 @@ static bool has_own_class(struct build *b, const struct netpol_item *pod)
 }
 
 /* `pod` NULL = the members are those of a prefix. */
-static void sort_in(struct build *b, const struct cidr *members, const struct netpol_item *pod)
+static uint32_t number_of(struct build *b, const struct cidr *members,
+			  const struct netpol_item *pod)
 {
 	const struct passed *own = pod ? try_profile(b, pod) : &(struct passed){0};
 
@@ -319,13 +320,36 @@ static void sort_in(struct build *b, const struct cidr *members, const struct ne
 	for (size_t i = 0; i < own->n; i++)
 		pass(b, &b->passed, own->v[i]);
 	try_blocks(b, members);
-	b->fn(b->arg, members, class_of(b->c, &b->passed, pod ? pod->profile : NULL));
+	return class_of(b->c, &b->passed, pod ? pod->profile : NULL);
+}
+
+static void sort_in(struct build *b, const struct cidr *members, const struct netpol_item *pod)
+{
+	b->fn(b->arg, members, number_of(b, members, pod));
 }
 
 static void sort_pod(struct build *b, const struct netpol_item *pod, const struct ip *ip)
 {
 	if (ip_is_set(ip) && has_own_class(b, pod) && own_item_at(b->own, ip) == pod)
 		sort_in(b, &(struct cidr[]){cidr_host(ip)}[0], pod);
+}
+
+static void sort_waiting(struct build *b)
+{
+	const struct own *own = b->own;
+	const struct cidr *subnet = &own->subnet[b->v6];
+
+	for (size_t i = 0; i < b->n; i++) {
+		const struct cidr *prefix = &b->all[i].prefix;
+
+		if (prefix->len > subnet->len && cidr_contains(subnet, &prefix->ip))
+			return;
+	}
+	b->c->of_waiting = arena_array(&b->c->arena, uint32_t, own->n);
+	for (size_t i = 0; i < own->n; i++) {
+		if (own_waits(&own->v[i]) && has_own_class(b, own->v[i].pod.item))
+			b->c->of_waiting[i] = number_of(b, subnet, own->v[i].pod.item);
+	}
 }
 
 void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn *fn, void *arg)
@@ -337,7 +361,9 @@ void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn
 	b.of_profile = arena_array(&c->arena, struct passed, own->store->n_profiles);
 	done = arena_array(&c->arena, bool, own->store->n);
 	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
-		for (size_t i = 0; ip_is_set(&p->ip[v6]) && i < p->pod.n_policies; i++) {
+		if (!ip_is_set(&p->ip[v6]) && !own_waits(p))
+			continue;
+		for (size_t i = 0; i < p->pod.n_policies; i++) {
 			item = p->pod.policies[i];
 			if (done[item - own->store->items])
 				continue;
@@ -357,5 +383,6 @@ void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn
 		sort_pod(&b, own->v[i].pod.item, &own->v[i].ip[v6]);
 	for (size_t at = 0; (item = store_next(own->store, NETPOL_BIT(NETPOL_POD), &at));)
 		sort_pod(&b, item, &item->ip[v6]);
+	sort_waiting(&b);
 	index_fini(&b.by_hash);
 }

@@ -10,6 +10,9 @@
  *
  * A block becomes prefixes that leave its exceptions out (core/netpol/blocks.h). The longest prefix
  * counts, so its class has the tests of the shorter ones, too.
+ *
+ * A pod that waits for its address has its tests and its class already, unless the class depends on
+ * which address it gets.
  */
 
 #include "core/netpol/own.h"
@@ -45,13 +48,16 @@ struct classes {
 	struct classes_class *v;
 	size_t n, room;
 	struct index by_test, by_passed, by_number;
+	/* For each own pod that waits: its class, or CLASSES_ANY if it has none of its own.
+	 * NULL = a block tells the addresses of the node's subnet apart. */
+	uint32_t *of_waiting;
 };
 
 void classes_build(struct classes *c, const struct own *own, bool v6, classes_fn *fn, void *arg);
 bool classes_are_complete(const struct classes *c);
 void classes_fini(struct classes *c);
 
-/* The test of a peer or a named egress port of a pod that has an address of the family. */
+/* The test of a peer or a named egress port of a pod that waits, or has the family. */
 const struct classes_test *classes_of_peer(const struct classes *c, const struct netpol_peer *peer);
 const struct classes_test *classes_of_port(const struct classes *c, const char *name);
 

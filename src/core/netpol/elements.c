@@ -8,39 +8,45 @@
 
 #define SPARE_BYTES 4000
 
+static void draft_fini(struct elements_draft *d)
+{
+	arena_fini(&d->arena);
+	arena_fini(&d->array_arena);
+}
+
 void elements_fini(struct elements *e)
 {
 	arena_fini(&e->arena);
+	draft_fini(&e->prepared);
+	draft_fini(&e->started);
 	memset(e, 0, sizeof(*e));
 }
 
-/* The elements in the order in which they are made. */
-struct draft {
-	struct arena arena, array_arena;
-	const struct tables *tables;
-	struct nft_element *v;
-	size_t n, room, most;
-	bool cut;
-	uint8_t *spare; /* for their bytes */
-	size_t spare_bytes;
-};
-
-static void add(struct draft *e, const struct nft_set *set, const struct nft_value *values)
+/* Returns the room for the bytes of one more element; NULL = the draft is full. */
+static uint8_t *append(struct elements_draft *e, const struct nft_set *set)
 {
-	size_t n;
+	const size_t n = nft_set_bytes(set->key) + nft_set_bytes(set->data) + 1;
 
 	e->cut |= e->n == e->most;
 	if (e->cut)
-		return;
-	if (e->spare_bytes < NFT_ELEMENT_MAX) {
+		return NULL;
+	if (e->spare_bytes < n) {
 		e->spare = arena_calloc(&e->arena, 1, SPARE_BYTES);
 		e->spare_bytes = SPARE_BYTES;
 	}
 	e->v = arena_room(&e->array_arena, e->v, e->n, &e->room, sizeof(*e->v));
 	e->v[e->n++] = (struct nft_element){set, e->spare};
-	n = nft_element_write(set, values, "", e->spare);
 	e->spare += n;
 	e->spare_bytes -= n;
+	return e->spare - n;
+}
+
+static void add(struct elements_draft *e, const struct nft_set *set, const struct nft_value *values)
+{
+	uint8_t *bytes = append(e, set);
+
+	if (bytes)
+		nft_element_write(set, values, "", bytes);
 }
 
 #define ADD(e, set, ...) add(e, set, (const struct nft_value[]){__VA_ARGS__})
@@ -49,7 +55,7 @@ static void add(struct draft *e, const struct nft_set *set, const struct nft_val
 
 /* The cells of one pod are first only counted. */
 struct cells {
-	struct draft *e;
+	struct elements_draft *e;
 	const struct tables_ip *sets;
 	struct classes classes;
 	bool v6, write;
@@ -157,33 +163,64 @@ static void add_members(void *arg, const struct cidr *members, uint32_t number)
 	    nft_value_number(number));
 }
 
-static void build_ip(struct draft *e, struct own *own, bool v6, size_t most_bytes)
+static void add_pod(struct cells *c, const struct own_pod *p)
 {
-	struct cells c = {e, &e->tables->ip[v6], {most_bytes}, v6};
+	const struct nft_value ip = nft_value_ip(&p->ip[c->v6]);
+
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		if (p->pod.isolated[d])
+			ADD(c->e, &c->sets->selected[d], ip);
+		else /* it stays selected until the end of a plan */
+			ADD(c->e, &c->sets->all[d], ip, nft_value_number(CLASSES_ANY));
+	}
+	if (!p->pod.too_large[c->v6])
+		allow_pod(c, p);
+}
+
+/* The subnet's address stands for the pod's. It is the first field of each element. */
+static void prepare(struct cells *c, const struct own *own, struct elements *e)
+{
+	for (size_t i = 0; c->classes.of_waiting && i < e->n_waiting; i++) {
+		struct elements_waiting *w = &e->waiting[i];
+		struct own_pod p = own->v[w->place];
+		const struct cidr host = cidr_host(&own->subnet[c->v6].ip);
+		const size_t first = c->e->n;
+
+		p.ip[c->v6] = host.ip;
+		if (c->classes.of_waiting[w->place] != CLASSES_ANY)
+			add_members(c, &host, c->classes.of_waiting[w->place]);
+		add_pod(c, &p);
+		if (c->e->cut || is_full(c))
+			return;
+		w->first[c->v6] = first;
+		w->end[c->v6] = c->e->n;
+	}
+}
+
+static void build_ip(struct elements *e, struct elements_draft *d, struct own *own, bool v6)
+{
+	struct cells c = {d, &e->tables.ip[v6], {d->most * ELEMENTS_EACH_BYTES / 2}, v6};
 
 	classes_build(&c.classes, own, v6, add_members, &c);
-	e->cut |= !classes_are_complete(&c.classes);
+	d->cut |= !classes_are_complete(&c.classes);
 	close_largest(&c, own);
 	c.write = true;
 	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
-		for (size_t d = 0; ip_is_set(&p->ip[v6]) && d < NETPOL_DIRECTION__COUNT; d++) {
-			if (p->pod.isolated[d])
-				ADD(e, &c.sets->selected[d], nft_value_ip(&p->ip[v6]));
-			else /* it stays selected until the end of a plan */
-				ADD(e, &c.sets->all[d], nft_value_ip(&p->ip[v6]),
-				    nft_value_number(CLASSES_ANY));
-		}
-		if (!p->pod.too_large[v6])
-			allow_pod(&c, p);
+		if (ip_is_set(&p->ip[v6]))
+			add_pod(&c, p);
 	}
+	c.e = &e->prepared;
+	c.e->most = c.e->n + LIMIT_NETPOL_PREPARED;
+	c.e->cut = false;
+	prepare(&c, own, e);
 	classes_fini(&c.classes);
 }
 
 /* ---- the bridge ---- */
 
-static void build_port(struct draft *e, const struct own_pod *p)
+static void build_port(struct elements_draft *e, const struct tables_bridge *t,
+		       const struct own_pod *p)
 {
-	const struct tables_bridge *t = &e->tables->bridge;
 	const struct nft_value port = nft_value_number(p->ifindex);
 	const bool bound = p->ifindex && !p->routes;
 
@@ -201,20 +238,15 @@ static void build_port(struct draft *e, const struct own_pod *p)
 		ADD(e, &t->unicast, port);
 }
 
-/* A Pod without a link gets only the marker, unless a link on the bridge may be its own. */
-static void build_witnesses(struct elements *e, const struct own *own,
-			    const struct tables_conf *conf)
+static void add_witnesses(struct elements *e, const struct own_pod *p,
+			  const struct tables_conf *conf)
 {
-	e->witnesses = arena_array(&e->arena, struct witness, IPV__COUNT * own->n);
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
-		if ((!p->pod.isolated[NETPOL_IN] && !p->pod.isolated[NETPOL_OUT]) ||
-		    (!p->ifindex && !own->all_links))
-			continue;
-		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-			if (ip_is_set(&p->ip[v6]) && tables_has_witnesses(conf, v6))
-				e->witnesses[e->n_witnesses++] =
-					(struct witness){witness_shadow(&p->ip[v6]), p->ifindex};
-		}
+	if (!p->pod.isolated[NETPOL_IN] && !p->pod.isolated[NETPOL_OUT])
+		return;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (ip_is_set(&p->ip[v6]) && tables_has_witnesses(conf, v6))
+			e->witnesses[e->n_witnesses++] =
+				(struct witness){witness_shadow(&p->ip[v6]), p->ifindex};
 	}
 }
 
@@ -240,41 +272,120 @@ static void pack(struct elements *e, const struct nft_element *v, size_t n)
 	e->n = n;
 }
 
+static void list_waiting(struct elements *e, const struct own *own)
+{
+	size_t room = 0;
+
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		struct elements_waiting w = {0};
+
+		if (!own_waits(p))
+			continue;
+		w.id = p->pod.item->id;
+		w.place = (size_t)(p - own->v);
+		w.pod.routes = p->routes;
+		memcpy(w.pod.pod.isolated, p->pod.isolated, sizeof(p->pod.isolated));
+		e->waiting = arena_room(&e->arena, e->waiting, e->n_waiting, &room, sizeof(w));
+		e->waiting[e->n_waiting++] = w;
+	}
+}
+
 void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf,
 		    size_t most_bytes)
 {
-	struct draft d = {.tables = &e->tables, .most = most_bytes / ELEMENTS_EACH_BYTES};
+	struct elements_draft d = {.most = most_bytes / ELEMENTS_EACH_BYTES};
 	struct netstate all;
 
 	elements_fini(e);
 	tables_init(&e->tables, conf, &e->arena);
+	e->started.most = SIZE_MAX;
+	list_waiting(e, own);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (e->tables.ip[v6].used)
-			build_ip(&d, own, v6, most_bytes / 2);
+			build_ip(e, &d, own, v6);
 	}
-	for (size_t i = 0; mac_is_set(&conf->bridge_mac) && i < own->n; i++)
-		build_port(&d, &own->v[i]);
-	build_witnesses(e, own, conf);
+	e->witnesses = arena_array(&e->arena, struct witness, IPV__COUNT * own->n);
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		if (mac_is_set(&conf->bridge_mac))
+			build_port(&d, &e->tables.bridge, p);
+		/* A Pod without a link gets only the marker, unless a link on the bridge may be its
+		 * own. */
+		if (p->ifindex || own->all_links)
+			add_witnesses(e, p, conf);
+	}
 	all = (struct netstate){.of[OBJECT_NFT_ELEMENT] = {d.v, d.n}};
 	netstate_sort(&all, OBJECT_NFT_ELEMENT);
 	pack(e, d.v, all.of[OBJECT_NFT_ELEMENT].n);
 	e->cut = d.cut;
-	arena_fini(&d.arena);
-	arena_fini(&d.array_arena);
+	draft_fini(&d);
+}
+
+/* Adds the elements of started pods and the witnesses, from these places on. */
+static void want_rest(const struct elements *e, size_t element, size_t witness, struct arena *a,
+		      struct netstate *ret)
+{
+	const size_t n = e->started.n - element, n_witnesses = e->n_witnesses - witness;
+
+	if (n)
+		memcpy(netstate_append(ret, OBJECT_NFT_ELEMENT, n, a), e->started.v + element,
+		       n * sizeof(*e->started.v));
+	memcpy(netstate_append(ret, OBJECT_WITNESS, n_witnesses, a), e->witnesses + witness,
+	       n_witnesses * sizeof(*e->witnesses));
 }
 
 void elements_want(const struct elements *e, struct arena *a, struct netstate *ret)
 {
-	struct nft_element *to = netstate_append(ret, OBJECT_NFT_ELEMENT, e->n, a);
+	struct nft_element *to;
 
-	memcpy(netstate_append(ret, OBJECT_WITNESS, e->n_witnesses, a), e->witnesses,
-	       e->n_witnesses * sizeof(*e->witnesses));
+	want_rest(e, 0, 0, a, ret);
+	to = netstate_append(ret, OBJECT_NFT_ELEMENT, e->n, a);
 	for (size_t r = 0; r < e->n_runs; r++) {
 		const struct elements_run *run = &e->runs[r];
 
 		for (size_t i = 0; i < run->n; i++)
 			*to++ = (struct nft_element){run->set, run->bytes + i * run->each_bytes};
 	}
+}
+
+static bool is_prepared(const struct elements_waiting *w, const struct port *port,
+			const struct tables_conf *conf)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const bool has = w->first[v6] != w->end[v6] &&
+				 cidr_contains(&conf->subnet[v6], &port->ip[v6]);
+
+		if (!has && (cidr_is_set(&conf->subnet[v6]) || ip_is_set(&port->ip[v6])))
+			return false;
+	}
+	return !w->pod.ifindex && mac_is_set(&conf->bridge_mac);
+}
+
+bool elements_start_pod(struct elements *e, const struct port *port, const struct tables_conf *conf,
+			struct arena *a, struct netstate *ret)
+{
+	const size_t n_elements = e->started.n, n_witnesses = e->n_witnesses;
+	struct elements_waiting *w = NULL;
+
+	for (size_t i = 0; i < e->n_waiting; i++)
+		w = e->waiting[i].id == port->owner ? &e->waiting[i] : w;
+	if (!w || !is_prepared(w, port, conf))
+		return false;
+	w->pod.ifindex = port->ifindex;
+	memcpy(w->pod.ip, port->ip, sizeof(port->ip));
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		for (size_t i = w->first[v6]; i < w->end[v6]; i++) {
+			const struct nft_element *blank = &e->prepared.v[i];
+			uint8_t *bytes = append(&e->started, blank->set);
+
+			memcpy(bytes, blank->bytes, nft_element_bytes(blank));
+			memcpy(bytes, nft_value_ip(&port->ip[v6]).b,
+			       nft_type_bytes(blank->set->key[0]));
+		}
+	}
+	build_port(&e->started, &e->tables.bridge, &w->pod);
+	add_witnesses(e, &w->pod, conf);
+	want_rest(e, n_elements, n_witnesses, a, ret);
+	return true;
 }
 
 static int by_address(const void *key, const void *bytes)

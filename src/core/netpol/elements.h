@@ -2,7 +2,11 @@
 #ifndef CORE_NETPOL_ELEMENTS_H
 #define CORE_NETPOL_ELEMENTS_H
 /* Turns pods and policies into the elements of core/netpol/tables.h. A cell is an element that
- * says: this pod may talk with this class, on these ports. */
+ * says: this pod may talk with this class, on these ports.
+ *
+ * A pod that waits for its addresses is prepared: its elements are made without them, and kept
+ * aside. So what is left for its start does not depend on the size of the cluster.
+ */
 
 #include "core/netpol/own.h"
 #include "core/netpol/tables.h"
@@ -13,6 +17,26 @@
 /* At the peak: wanted, planned, in the copy of the kernel's, and in the kernel, which charges it to
  * the agent. */
 #define ELEMENTS_EACH_BYTES 150
+
+/* In one family, for all pods that wait. The pods beyond it are not prepared. */
+#define LIMIT_NETPOL_PREPARED 10000
+
+/* Elements in the order in which they are made. */
+struct elements_draft {
+	struct arena arena, array_arena;
+	struct nft_element *v;
+	size_t n, room, most;
+	bool cut;
+	uint8_t *spare; /* for their bytes */
+	size_t spare_bytes;
+};
+
+struct elements_waiting {
+	uint64_t id;
+	size_t place;				   /* among the own pods of the build */
+	struct own_pod pod;			   /* without item and policies */
+	size_t first[IPV__COUNT], end[IPV__COUNT]; /* in `prepared`; equal = it is not prepared */
+};
 
 struct elements {
 	struct arena arena;
@@ -29,6 +53,11 @@ struct elements {
 	struct witness *witnesses;
 	size_t n_witnesses;
 	bool cut; /* they need more than the memory that was given */
+
+	struct elements_waiting *waiting;
+	size_t n_waiting;
+	struct elements_draft prepared;
+	struct elements_draft started; /* of pods that have started since the build */
 };
 
 /* Sets `too_large` of the pods. `e` must not move afterwards. */
@@ -37,6 +66,11 @@ void elements_build(struct elements *e, struct own *own, const struct tables_con
 void elements_fini(struct elements *e);
 /* What it adds to `ret` borrows from `e`. */
 void elements_want(const struct elements *e, struct arena *a, struct netstate *ret);
+
+/* Adds the elements and witnesses of a prepared pod to `e` and to `ret`, which borrows them. No
+ * other pod may have the port's addresses. False: the pod is not prepared for them. */
+bool elements_start_pod(struct elements *e, const struct port *port, const struct tables_conf *conf,
+			struct arena *a, struct netstate *ret);
 
 /* Has an address of the pod a class of its own? */
 bool elements_has_pod(const struct elements *e, const struct netpol_item *pod);

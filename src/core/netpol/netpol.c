@@ -52,10 +52,26 @@ static bool is_known(const struct netpol *np)
 	return !missing(np) && (np->ports_known || !has_policies(np));
 }
 
-static void changed(struct netpol *np)
+/* A prepared pod need not wait for this change. It follows for all pods with the next build. */
+static void peer_changed(struct netpol *np)
 {
 	np->dirty = np->own_stale = true;
 	np->version++;
+}
+
+static void changed(struct netpol *np)
+{
+	peer_changed(np);
+	np->prepared = false;
+}
+
+/* `is_idle`: it is new, and has no address. */
+static void item_changed(struct netpol *np, enum netpol_kind kind, bool is_idle)
+{
+	if (kind == NETPOL_POD || (kind == NETPOL_OWN_POD && is_idle))
+		peer_changed(np);
+	else
+		changed(np);
 }
 
 /* ---- memory ---- */
@@ -162,7 +178,18 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 			item.created_s = MAX(item.created_s, holder->created_s + 1);
 	}
 	if (store_put(&np->store, &item))
-		changed(np);
+		peer_changed(np);
+}
+
+static void learn_item(struct netpol *np, const struct netpol_item *item)
+{
+	const bool is_idle = !store_find(&np->store, item->id) && !ip_is_set(&item->ip[IPV4]) &&
+			     !ip_is_set(&item->ip[IPV6]);
+
+	early_see(&np->early, item);
+	if (store_put(&np->store, item))
+		item_changed(np, item->kind, is_idle);
+	learn_address(np, early_kept(&np->early, &np->store, item->id));
 }
 
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
@@ -181,15 +208,12 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		store_list_begin(&np->store, news->kind);
 		break;
 	case NETPOL_NEWS_PUT:
-		early_see(&np->early, news->item);
-		if (store_put(&np->store, news->item))
-			changed(np);
-		learn_address(np, early_kept(&np->early, &np->store, news->item->id));
+		learn_item(np, news->item);
 		break;
 	case NETPOL_NEWS_GONE:
 		keep_for_link(np, store_find(&np->store, news->item->id));
 		if (store_delete(&np->store, news->item->id))
-			changed(np);
+			item_changed(np, news->kind, false);
 		break;
 	case NETPOL_NEWS_END:
 		end_list(np, news->kind);
@@ -214,7 +238,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	case NETPOL_NEWS_ATTACHED:
 		learn_address(np, news->item);
 		np->due_ms = 0;
-		np->ports_known = false;
+		np->prepared = np->ports_known = false;
 		return OBJECT_BIT(OBJECT_PORT);
 	}
 	if (has_policies(np) && !spare_bytes(np))
@@ -432,7 +456,9 @@ unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t
 	if (!is_known(np) || (has_policies(np) && !netpol_own(np)))
 		return 0;
 	np->dirty = false;
-	np->build = true;
+	np->build = np->prepared = true;
+	np->changed |= np->started != 0;
+	np->started = 0;
 	np->due_ms = now_ms + 1 + (np->store.n + np->elements.n) / ITEMS_PER_MS;
 	np->unverified |=
 		OBJECT_BIT(OBJECT_WITNESS) |
@@ -482,6 +508,7 @@ static void build(struct netpol *np)
 	np->build = false;
 	if (!is_known(np) || (has_policies(np) && !netpol_own(np))) {
 		np->dirty = true;
+		np->prepared = false;
 		return;
 	}
 	if (!np->built || np->has_tables != has_policies(np))
@@ -522,6 +549,48 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 			       n * object_size(kind));
 	}
 	elements_want(&np->elements, a, ret);
+}
+
+/* Does neither a link nor a Pod have the addresses? Else the kernel has elements for them. */
+static bool is_free(const struct netpol *np, const struct port *port)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!ip_is_set(&port->ip[v6]))
+			continue;
+		if (store_pod_at(&np->store, &port->ip[v6]))
+			return false;
+		for (size_t i = 0; i < np->ports.n; i++) {
+			if (ip_eq(&np->ports.v[i].ip[v6], &port->ip[v6]))
+				return false;
+		}
+	}
+	return !find_port(&np->ports, port);
+}
+
+bool netpol_start_prepared(struct netpol *np, const struct netpol_news *news, uint64_t now_ms,
+			   struct arena *a, struct netstate *ret)
+{
+	struct netpol_ports *ports = &np->ports;
+	const struct port *port = news->port;
+
+	if (!port || !np->prepared || np->build || np->unverified || !is_known(np) ||
+	    !is_free(np, port) || !elements_start_pod(&np->elements, port, &np->conf, a, ret))
+		return false;
+	ports->v = arena_room(&ports->arena, ports->v, ports->n, &ports->room, sizeof(*port));
+	ports->v[ports->n++] = *port;
+	qsort(ports->v, ports->n, sizeof(*port), by_index);
+	if (!np->dirty)
+		np->due_ms = MAX(np->due_ms, now_ms + NETPOL_START_MS);
+	np->started = port->owner;
+	peer_changed(np);
+	learn_address(np, news->item);
+	return true;
+}
+
+void netpol_start_failed(struct netpol *np)
+{
+	np->due_ms = 0;
+	changed(np);
 }
 
 bool netpol_may_sweep(const struct netpol *np)
@@ -572,6 +641,8 @@ bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
 {
 	if (netpol_for_plugin(np) != NETPOL_ON)
 		return true;
+	if (id && id == np->started && np->prepared && !np->unverified)
+		return true;
 	if (is_known(np) && !id)
 		text_add(why, "the API server has not told the agent about this pod");
 	else if (!is_known(np) || np->dirty || np->build || np->unverified)
@@ -579,12 +650,14 @@ bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
 	return !why->len;
 }
 
-bool netpol_start_pod(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
+bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
 {
-	const bool reused = reused_has(&np->reused, pod->ip, now_ms);
+	return np->mode == NETPOL_ON && reused_has(&np->reused, pod->ip, now_ms);
+}
 
-	early_add(&np->early, &np->store, pod->id, reused);
-	return reused && np->mode == NETPOL_ON;
+void netpol_announce(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
+{
+	early_add(&np->early, &np->store, pod->id, reused_has(&np->reused, pod->ip, now_ms));
 }
 
 uint64_t netpol_version(const struct netpol *np)

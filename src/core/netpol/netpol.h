@@ -14,6 +14,9 @@
 #include "core/netpol/reused.h"
 #include "model/plan.h"
 
+/* After a prepared pod has started, other work waits so long, because its plugin is still busy. */
+#define NETPOL_START_MS 10
+
 struct netpol_ports {
 	struct arena arena;
 	struct port *v; /* by index; only those that have an owner */
@@ -43,6 +46,8 @@ struct netpol {
 	bool own_stale;
 
 	bool dirty;		/* the elements are older than all this */
+	bool prepared;		/* but only by pods that have come, or are on other nodes */
+	uint64_t started;	/* the last pod that has got its prepared elements; 0 = none */
 	bool build;		/* the next netpol_want() makes them anew */
 	uint64_t due_ms;	/* not before */
 	bool built, has_tables; /* else the tables are left alone; else none are wanted */
@@ -90,6 +95,13 @@ uint64_t netpol_due_ms(const struct netpol *np);
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms);
 /* What it adds to `ret` is valid until the next call. */
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret);
+/* Instead of netpol_learn() for NETPOL_NEWS_ATTACHED, if the kernel has the elements of the last
+ * build, and the pod was prepared by it (core/netpol/elements.h). Adds what the pod needs to `ret`.
+ * That counts as in force; if the kernel refuses it, call netpol_start_failed(). False: nothing is
+ * done. */
+bool netpol_start_prepared(struct netpol *np, const struct netpol_news *news, uint64_t now_ms,
+			   struct arena *a, struct netstate *ret);
+void netpol_start_failed(struct netpol *np);
 /* May tables and elements that are not wanted be deleted? */
 bool netpol_may_sweep(const struct netpol *np);
 /* What subnet.env says to the plugin: off while no policy exists. */
@@ -109,9 +121,10 @@ struct netpol_pod_name {
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
 /* Are its policies in force? If not, `why` gets the reason. `id` may be 0. */
 bool netpol_admits(struct netpol *np, uint64_t id, struct text *why);
-/* Call it with id and addresses of a pod that is admitted. Adds it to `early` if other nodes need
- * that. Returns whether the connections of its addresses must be deleted. */
-bool netpol_start_pod(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
+/* These take id and addresses of a pod that is admitted. Must their connections be deleted? */
+bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
+/* Adds it to `early` if other nodes need that. */
+void netpol_announce(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
 
 /* Changes with what is to be saved; 0 = nothing complete can be saved now. */
 uint64_t netpol_version(const struct netpol *np);

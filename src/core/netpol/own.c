@@ -81,17 +81,12 @@ void own_build(struct own *own, const struct own_input *in)
 	/* The newest link first: an old one may have lost its address. */
 	for (size_t i = in->n_ports; i-- > 0;) {
 		const struct port *port = &in->ports[i];
-		struct own_pod *pod;
 
 		if (!port->owner)
 			continue;
 		item = store_find(in->store, port->owner);
 		item = item ? item : store_find(in->left, port->owner);
-		pod = add(own, &all, item, port->ip);
-		pod->ifindex = port->ifindex;
-		pod->routes = item && item->routes &&
-			      text_has_line(in->routers, item->profile->namespace,
-					    strlen(item->profile->namespace));
+		add(own, &all, item, port->ip)->ifindex = port->ifindex;
 	}
 	for (size_t at = 0; (item = store_next(in->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
 		struct ip ip[IPV__COUNT] = {0};
@@ -103,6 +98,12 @@ void own_build(struct own *own, const struct own_input *in)
 		}
 		if (!has_link(in, item->id))
 			add(own, &all, item, ip);
+	}
+	for (struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		item = p->pod.item;
+		p->routes = item && item->routes &&
+			    text_has_line(in->routers, item->profile->namespace,
+					  strlen(item->profile->namespace));
 	}
 }
 

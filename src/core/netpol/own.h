@@ -38,6 +38,12 @@ struct own {
 	bool all_links; /* the pod of each link on the bridge is known */
 };
 
+/* Is its plugin still to come? */
+static inline bool own_waits(const struct own_pod *p)
+{
+	return !p->ifindex && !ip_is_set(&p->ip[IPV4]) && !ip_is_set(&p->ip[IPV6]);
+}
+
 /* The result points into the stores. */
 void own_build(struct own *own, const struct own_input *in);
 void own_fini(struct own *own);

@@ -52,8 +52,11 @@ struct os_names {
 	size_t n_sysctls;
 };
 
-/* The next dump of ports says that this link belongs to this pod (struct port). */
-void kernel_port_claim(struct os *os, const char *link, uint64_t owner);
+/* From now on this link belongs to this pod, and has these addresses (struct port). Returns the
+ * port, which is valid until the next dump; NULL = it is no pod on our bridge, or that is not known
+ * before that dump. */
+const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t owner,
+				     const struct ip ip[IPV__COUNT]);
 
 /* Called for each object that a dump finds. The object is borrowed for the call. */
 typedef void os_object_fn(void *arg, const struct object *o);

@@ -54,12 +54,6 @@ static int on_link(void *arg, const struct nl_msg *m)
 	return MIN(r, 0);
 }
 
-void kernel_port_claim(struct os *os, const char *link, uint64_t owner)
-{
-	text_copy(os->ports.claim.name, sizeof(os->ports.claim.name), link);
-	os->ports.claim.owner = owner;
-}
-
 int kinds_port_dump(struct kernel_dump *d, struct err *err)
 {
 	struct os *os = d->os;
@@ -123,6 +117,29 @@ static int on_one(void *arg, const struct nl_msg *m)
 	struct looking *l = arg;
 
 	return MIN(nl_port_decode(m, &l->os->map, &l->found), 0);
+}
+
+const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t owner,
+				     const struct ip ip[IPV__COUNT])
+{
+	struct port *claim = &os->ports.claim;
+	struct looking l = {.os = os};
+	struct nl_buf b = kernel_tx(os);
+	struct nl_ack ack;
+
+	*claim = (struct port){.owner = owner};
+	text_copy(claim->name, sizeof(claim->name), link);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (cidr_contains(&os->names.pod_subnets[v6], &ip[v6]))
+			claim->ip[v6] = ip[v6];
+	}
+	if (!os->roles_known || !os->ports.bridge[0])
+		return NULL;
+	nl_link_get(&b, 0, claim->name, nlsock_seq(&os->request));
+	if (nlsock_request(&os->request, &b, on_one, &l, &ack) < 0 || !l.found.port.pod ||
+	    l.found.port.place != PORT_ON)
+		return NULL;
+	return ports_put(&os->ports, &l.found.port, os->names.run_dir);
 }
 
 /* -EAGAIN if the link has changed since the dump. */

@@ -149,18 +149,36 @@ static struct nft_mirror *find(struct nft_mirror *list, const struct nft_set *se
 	return list;
 }
 
+/* How many elements come before this key? */
+static size_t count_less(const struct nft_mirror *m, const uint8_t *key)
+{
+	size_t first = 0;
+
+	for (size_t end = m->n; first < end;) {
+		const size_t middle = first + (end - first) / 2;
+
+		if (memcmp(at(m, middle), key, m->key_bytes) < 0)
+			first = middle + 1;
+		else
+			end = middle;
+	}
+	return first;
+}
+
 bool nft_mirror_apply(struct nft_mirror *list, const struct plan *plan)
 {
 	struct nft_mirror *m = find(list, plan->ops->object.nft_element->set);
-	size_t from = plan->n, to = 0, end;
+	size_t from, to, end;
 
 	if (!m || !m->valid || !nft_set_eq(&m->set, plan->ops->object.nft_element->set))
 		return false;
 	for (size_t i = 0; i < plan->n; i++)
 		make_room(m, m->n + plan->n, plan->ops[i].object.nft_element);
-	/* The old elements move back, and are merged with the ops towards the front. */
-	end = from + m->n;
-	memmove(at(m, from), m->bytes, m->n * m->stride);
+	/* The later elements move back, and are merged with the ops towards the front. */
+	to = count_less(m, plan->ops->object.nft_element->bytes);
+	from = to + plan->n;
+	end = m->n + plan->n;
+	memmove(at(m, from), at(m, to), (m->n - to) * m->stride);
 	for (size_t i = 0; i < plan->n; i++) {
 		const struct nft_element *e = plan->ops[i].object.nft_element;
 		size_t less = 0;
