@@ -700,6 +700,10 @@ void step(struct brain *b, const struct event *ev, struct update *ret)
 	learn(b, ev, ret);
 	if (ev->type == EVENT_OBJECT)
 		return;
+	if (ev->type == EVENT_NETPOL && netpol_is_listing(&b->learnt.netpol, ev->netpol)) {
+		ret->wake_ms = next_wake(b);
+		return;
+	}
 	run_timers(b, ret);
 	run_change(b, ret);
 	wanted_netpol(b);

@@ -250,6 +250,12 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	return has_policies(np) && !missing(np) && !np->ports_known ? OBJECT_BIT(OBJECT_PORT) : 0;
 }
 
+bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
+{
+	return news->type == NETPOL_NEWS_PUT && news->kind == NETPOL_POD && !np->stopped &&
+	       !(np->listed & NETPOL_BIT(NETPOL_POD));
+}
+
 void netpol_source_is_away(struct netpol *np)
 {
 	np->use_saved = true;

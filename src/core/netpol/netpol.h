@@ -71,6 +71,8 @@ void netpol_fini(struct netpol *np);
 
 /* Returns the kinds of objects to look at now. */
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news);
+/* Is it one of the many Pods of a first list? Nothing follows from it before the list's end. */
+bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
 void netpol_source_is_away(struct netpol *np);
 /* The kinds of items to watch. */
 unsigned netpol_needs(const struct netpol *np);
