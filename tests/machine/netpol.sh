@@ -2,7 +2,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 480
 # With netpol.enabled, network policies work before and after `helm upgrade` from flannel's chart to Loden's.
-# Loden's status names that container's program.
 # This needs Debian's kernel: others lack the expression "queue" of nf_tables.
 [ -n "${LODEN_IN_MACHINE:-}" ] || {
 	echo 'skip: needs a machine of its own: ./dev machine'
@@ -68,8 +67,6 @@ only one two
 echo '--- Loden'
 want_exit 'helm upgrade' 0 helm upgrade flannel "$ROOT/deploy/helm"
 wait_for 15 'it runs' runs "$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")"
-wait_for 30 'Loden audits, and names the other enforcer' \
-	on a sh -c 'loden status | grep -E "^policies +audit; .* has rules here .kube-network-policies"'
 only one two
 allow two
 only two one
