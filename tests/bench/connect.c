@@ -5,6 +5,8 @@
  *
  * As in traffic.c, the paths take turns, and one thread connects, accepts and resets. Prints for
  * each path its name and the microseconds of a connection: the tenth percentile of the rounds.
+ * The second path differs little from the first, so it is compared round by round: its figure is
+ * the first one's, times the median of their ratios.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -97,9 +99,13 @@ int main(int argc, char *argv[])
 		open_path(&paths[i], argv + 2 + 4 * i);
 	for (size_t round = 0; round < rounds * n; round++)
 		paths[round % n].us[round / n] = batch_us(&paths[round % n]);
+	for (size_t round = 0; n > 1 && round < rounds; round++)
+		paths[1].us[round] /= paths[0].us[round];
 	for (size_t i = 0; i < n; i++) {
 		qsort(paths[i].us, rounds, sizeof(double), by_value);
-		printf("%s %.1f\n", argv[2 + 4 * i], paths[i].us[rounds / 10]);
+		printf("%s %.1f\n", argv[2 + 4 * i],
+		       i == 1 ? paths[0].us[rounds / 10] * paths[1].us[rounds / 2]
+			      : paths[i].us[rounds / 10]);
 	}
 	return 0;
 }

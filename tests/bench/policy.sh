@@ -81,7 +81,7 @@ is_closed() { # NODE
 for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i
 done
-for round in 1 2 3; do
+for _ in 1 2 3; do
 	for i in l k; do
 		"$MANY" change "$KUBE_URL" "$C" "change-$i" "/proc/$(pid_of "serve-${i}1")/ns/net" \
 			"/proc/$(pid_of "serve-${i}0")/ns/net" "$(cat "$T/${i}0.ip")" | sed "s/^/= change $i /"
@@ -102,14 +102,16 @@ cpu flood l agent-l | awk -v before="${before##* }" '{ print "= flood l", ($4 - 
 wait_for 60 '101 policies are in force' in_force l 101
 beside_peer connect-101
 
-for round in 3 5 7; do
+for n in a b c d e f g h i j k l m n o p q r s t u; do
 	for i in p l; do
-		set --
-		for n in $round $((round + 1)); do
-			pod_object bench "$i$n" '"app":"client"'
-			set -- "$@" "$(pod_args "$i$n")"
-		done
-		on "$i" "$MANY" add "$@" | sed "s/^/= add $i /"
+		pod_object bench "$i$n" '"app":"client"'
+		on "$i" "$MANY" add "$(pod_args "$i$n")" | sed "s/^/= add $i /"
+	done
+done
+for n in a b c d e f g h i j k l m n o p q r s t u; do
+	for i in p l; do
+		on "$i" ip netns del "$i$n"
+		api DELETE "/api/v1/namespaces/bench/pods/$i$n" >/dev/null
 	done
 done
 
