@@ -84,6 +84,8 @@ quiet kubectl taint node new example.org/db=yes:NoExecute tolerated=yes:NoSchedu
 sed "s/^TOLERATIONS=.*/TOLERATIONS=' :NoSchedule'/" "$ROOT/deploy/kubectl-loden" >"$T/picky"
 want_match 'with the taint that keeps agents away' 'not tolerate the taint example.org/db:NoExecute of new$' \
 	"$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/picky" status || :)"
+want_match 'doctor names it, too' '^BROKEN: No agent runs on this node: .* example.org/db:NoExecute of new$' \
+	"$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/picky" doctor new --timeout 3 || :)"
 want_match 'Windows needs none' '^not Linux +windows' "$out"
 # shellcheck disable=SC2016 # the plugin's
 sed 's/^LIST_MAX=[0-9]*/LIST_MAX=0/; s/start "pods$n_sets" get/exit 9;: /' "$ROOT/deploy/kubectl-loden" >"$T/large"
