@@ -105,7 +105,7 @@ const struct facts_row facts_table[] = {
 	{"here selected unselected", "node zone", "agent/cli/names"},
 	{"named/",
 	 "on published external cidr4 cidr6 ip4 ip6 dns port NodePort balancer proxy-protocol "
-	 "hostPort at host internal",
+	 "hostPort at host internal instead of",
 	 "agent/cli/follow agent/cli/names wire/kube/things"},
 };
 

@@ -60,6 +60,15 @@ says 1 'search domain lan, which has an answer for www.example.org.lan, 192.168.
 kubectl create service clusterip other --clusterip=10.96.0.51 --tcp=81 >/dev/null
 conf 10.96.0.51
 says 1 'That is the address of the Service default/other, which has no port for DNS' why a1 www.example.org:81
+on a ip route replace default via 192.168.77.254
+ip route add blackhole 10.96.0.10
+conf 10.96.0.10
+says 1 "kubelet gives pods that address as the cluster's DNS. But no Service has it" why a1 www.example.org:81
+kubectl run dns --image=i --overrides='{"spec":{"nodeName":"a","dnsPolicy":"Default"}}' >/dev/null
+kubectl patch pod dns --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
+printf 'nameserver %s\n' "$B" 10.96.0.10 >"$T/conf"
+says 3 'But 10.96.0.10, a further server in the sender.s resolv.conf, gives no answer' why dns www.example.org:81
+kubectl delete pod dns --force 2>/dev/null >&2
 conf 169.254.20.10
 says 1 'no DNS cache has the link-local address 169.254.20.10 on this node' why a1 web:81
 printf 'search default.cluster.local\nnameserver %s\n' "$B" >"$T/conf"

@@ -63,6 +63,7 @@ echo '--- a NodePort is its Service'
 kubectl delete service --wait=false $(seq -f heavy%g 0 39) >/dev/null
 kubectl create service nodeport door --tcp=80 --node-port=30080 >/dev/null
 want_match 'it has no endpoint' '^BROKEN: no endpoint: no pod .* has the labels app=door' "$(why node/a:30080)"
+want_match 'its own port is not on nodes' 'default/door has that port, but on nodes only as the NodePort 30080' "$(why node/a:80)"
 
 kubectl patch service door -p '{"spec":{"externalIPs":["192.168.77.171"]}}' >/dev/null
 want_match 'its external IP takes no pings' '^That is an address of the Service default/door' "$(why 192.168.77.171)"

@@ -172,6 +172,12 @@ static void ask_door(struct text *facts)
 		    0 &&
 	    facts_find(all.buf, FACT_NAME("door/host/%s/%s", e->word.port, protocol), &f))
 		facts_add(facts, "named/door", "%s", f.value);
+	for (const char *at = all.buf; !facts->len && facts_next(&at, "door/node/", &f);) {
+		if (fact_says(&f, "port", e->word.port) && text_ends(f.name, protocol))
+			facts_add(facts, "named/door", "instead %u of %s",
+				  (unsigned)text_number(f.name + strlen("door/node/")),
+				  f.value + strlen("svc/"));
+	}
 }
 
 static bool is_of_node(const struct ip *ip)

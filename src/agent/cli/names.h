@@ -33,7 +33,8 @@ void names_free(struct names *n);
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why);
 
 /* Are the address and the port a NodePort, a load balancer or an external IP? Then `ret` is that
- * Service, with its own port. A hostPort gives only end->door. It gets little time. */
+ * Service, with its own port. A hostPort gives only end->door. So does the own port of a Service
+ * with a NodePort: "instead 30080 of shop/cart". It gets little time. */
 bool names_find_door(struct names *n, struct names_end *end, struct names_end *ret);
 
 /* Of a pod that was given by its name, adds a fact with its Node and all about that:

@@ -135,6 +135,8 @@ static int look_up(struct names_end ends[2], struct follow *r)
 		lookup_name(&(struct lookup_ask){n.name, pod.fd, space,
 						 ip_is_set(&n.meant) ? !ip_is_v4(&n.meant)
 								     : in_pod && !ip_is_v4(from),
+						 .spares = n.kind == LOOKUP_OUTSIDE &&
+							   strcmp(n.policy, "Default") == 0,
 						 .all = n.kind == LOOKUP_OUTSIDE ||
 							text_number(word.port) == 53,
 						 .any = !space && (n.kind == LOOKUP_OUTSIDE ||
@@ -150,7 +152,8 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);
 		n.way = r->story;
-		if (n.way && names_is_service(&ends[1]))
+		n.by_service = n.way && names_is_service(&ends[1]);
+		if (n.by_service)
 			r->next = next_way(&n, &found, udp, word.port, r);
 	}
 	found = lookup_stranger(facts.buf, &n.meant);
@@ -195,7 +198,10 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 		memcpy(&ends[i], as_given[i], sizeof(as_given[i]));
 	if (ends[1].alias[0]) /* programs ask for the Service's own name */
 		ends[1].outside = false, r->typed = NULL;
-	if (code == EXIT_ARRIVES && r->story && (goes_on || ends[1].alias[0]))
+	/* A doubt about the answer does not hide that a name which was typed is not found. */
+	if (r->story && (goes_on || ends[1].alias[0]) &&
+	    (code == EXIT_ARRIVES || (code == EXIT_UNKNOWN && r->typed && !ends[1].word.udp &&
+				      why_verdict(r->story)->judged)))
 		code = look_up(ends, r);
 	if (code == EXIT_ARRIVES && r->story && proxy) {
 		why_add_proxy(r->story, proxy, host, &r->arena);

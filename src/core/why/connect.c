@@ -509,11 +509,13 @@ static bool is_silent_outside(struct walk *w)
 	if (walk_answers(w, "probe/gateway"))
 		seen = WALK_TEXT(w, "%s. The gateway %s answers", seen, w->via);
 	if (walk_is(w, "named/to", "none") && walk_answers(w, "probe/gateway") &&
-	    fact_has(&near, "silent") && !walk_off_uplink(w, w->last.link)[0])
+	    fact_has(&near, "silent") && !walk_off_uplink(w, w->last.link)[0]) {
+		w->ret->unheld = true;
 		open = "whether that machine is off, or the network behind the gateway drops "
-		       "all packets to it",
+		       "all packets to it";
 		seen = WALK_TEXT(w, "nothing answers at %s, outside of the cluster: %s", w->to,
 				 seen);
+	}
 	if (!no_service)
 		remedy = WALK_TEXT(w,
 				   "# if it is a Service, ask for its name and port:\n"
@@ -521,7 +523,7 @@ static bool is_silent_outside(struct walk *w)
 				   w->to);
 	else if (walk_port(w) == 53)
 		remedy = "# if it should be the cluster's DNS, compare kubelet's clusterDNS with "
-			 "this:\nkubectl -n kube-system get service kube-dns";
+			 "this:\n" WALK_DNS_SERVICE;
 	return walk_blame(
 		w, "arrives", remedy,
 		WALK_TEXT(w, "%s%s", seen,

@@ -177,6 +177,16 @@ static bool closed_on_node(struct walk *w, const char *seen, const char *cause)
 			seen, walk_door(w), walk_where(w, w->last.node, "node"));
 	if (walk_fact(w, "named/door", &f) && fact_has(&f, "hostPort"))
 		return misses_host_port(w, seen, &f);
+	if (fact_has(&f, "instead"))
+		return walk_end(
+			w, "port",
+			WALK_TEXT(w,
+				  "# if you mean that Service, ask port %u. Port %u of nodes needs "
+				  "a hostPort or a load balancer",
+				  (unsigned)fact_number(&f, "instead"), walk_port(w)),
+			"%s: %s. The Service %s has that port, but on nodes only as the NodePort "
+			"%u",
+			seen, cause, walk_after(w, &f, "of"), (unsigned)fact_number(&f, "instead"));
 	return walk_end(
 		w, "port",
 		walk_port(w) >= NODE_PORT_MIN

@@ -116,11 +116,23 @@ static struct hop fails(struct walk *w, const struct lookup_name *n, const struc
 			HOP_ENDS, "DNS",
 			WALK_TEXT(w, "%s. That is the address of the %s, which has no port for DNS",
 				  seen, n->way->head),
-			"# set kubelet's clusterDNS to this address:\n"
-			"kubectl -n kube-system get service kube-dns"};
+			"# set kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE};
+	if (cause && n->way->unheld && *walk_get(w, "lookup/conf", "domain"))
+		return (struct hop){
+			HOP_ENDS, "DNS",
+			WALK_TEXT(w,
+				  "%s. kubelet gives pods that address as the cluster's DNS. But "
+				  "no Service has it, and nothing else answers for it",
+				  seen),
+			"# install the cluster's DNS, such as CoreDNS. If it is there, set "
+			"kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE};
 	if (cause)
 		return (struct hop){
-			HOP_ENDS, "DNS", WALK_TEXT(w, "%s. The way there: %s", seen, cause->text),
+			HOP_ENDS, "DNS",
+			WALK_TEXT(w, "%s. %s: %s", seen,
+				  n->by_service ? WALK_TEXT(w, "That is the %s", n->way->head)
+						: "The way there",
+				  cause->text),
 			cause->remedy, .open = cause->open || cause->result != HOP_ENDS};
 	if (!n->way && !fact_has(f, "rcode"))
 		return (struct hop){
@@ -265,6 +277,16 @@ struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct ar
 	else if (ip_is_set(&n->meant) && !ip_eq(&ip, &n->meant))
 		h = leads_elsewhere(&w, n, found, hosts ? NULL : &f),
 		needed |= h.result == HOP_ENDS;
+	else if (walk_fact(&w, "lookup/spare", &first))
+		h = (struct hop){
+			HOP_UNKNOWN, "DNS",
+			WALK_TEXT(&w,
+				  "%s. But %s, a further server in the sender's resolv.conf, gives "
+				  "no answer. Not known: whether the program asks it, too, as "
+				  "CoreDNS does at random",
+				  found, walk_nth(&w, &first, 0)),
+			"# take that server out of the resolv.conf that kubelet reads, and "
+			"delete the pod"};
 	else if (walk_fact(&w, "lookup/other", &first))
 		h = (struct hop){
 			HOP_UNKNOWN, "DNS",

@@ -19,6 +19,7 @@ struct lookup_name {
 	const char
 		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
 	const struct why *way; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
+	bool by_service;       /* that way leads to a Service */
 	struct hop member;     /* core/why/member.h */
 	const char *space;     /* of a Service, if the sender is in another one; else NULL */
 };

@@ -143,9 +143,11 @@ static const char *publish_other(struct walk *w)
 {
 	const char *node = walk_get(w, "named/to", "on"),
 		   *external = walk_get(w, "named/to", "external");
+	const char *internal = walk_get(w, "named/to", "internal");
 
-	if (!external[0]) /* the API has it only if it is not the published one */
-		external = walk_get(w, "named/to", "internal");
+	/* The API has it only if it is not the published one. Behind NAT, it sends from that. */
+	if (!external[0] && !(real_address(w) && strcmp(real_address(w), internal) == 0))
+		external = internal;
 	return WALK_TEXT(
 		w,
 		"# if it is behind NAT, or has another link to this node, publish that address:\n"

@@ -64,14 +64,20 @@ static const char *in_brackets(struct service *s, const char *port_name)
 
 static void no_port(struct service *s, const char *wanted)
 {
-	const char *list = "";
+	const char *list = "", *remedy = "";
 	struct fact f;
 
-	for (const char *at = s->w.facts; facts_next(&at, "port/", &f);)
+	for (const char *at = s->w.facts; facts_next(&at, "port/", &f);) {
+		if (fact_says(&f, "target", wanted))
+			remedy = WALK_TEXT(
+				&s->w, "# %s is the port of its pods. Ask the Service for port %u",
+				wanted, (unsigned)text_number(f.name + strlen("port/")));
 		list = WALK_TEXT(&s->w, "%s%s%s%s", list, *list ? ", " : "",
 				 f.name + strlen("port/"),
 				 in_brackets(s, walk_after(&s->w, &f, "name")));
-	walk_add(&s->w, HOP_ENDS, "port", "", "the Service has no port %s, only %s", wanted, list);
+	}
+	walk_add(&s->w, HOP_ENDS, "port", remedy, "the Service has no port %s, only %s", wanted,
+		 list);
 	s->w.ret->lacks_port = true;
 }
 

@@ -83,7 +83,8 @@ struct why {
 	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
 	bool lacks_port;	  /* the Service has none with that number */
 	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
-	bool lacks_tcp;		  /* pings get answers, and TCP gets not even a refusal */
+	bool unheld;	/* no Service has the address, and nothing outside answers for it */
+	bool lacks_tcp; /* pings get answers, and TCP gets not even a refusal */
 };
 
 /* The texts are in `a`. */

@@ -19,11 +19,13 @@
 #include "os/why/pod.h"
 #include "os/why/watch.h"
 
-#define QUERY_MS  450
-#define FILE_SIZE 8192
-#define CUT	  2 /* the bit TC */
-#define SILENT	  (-1)
-#define CLOSED	  (-2)
+#define QUERY_MS    450
+#define FILE_SIZE   8192
+#define CUT	    2 /* the bit TC */
+#define SILENT	    (-1)
+#define SERVERS_MAX 3 /* MAXNS */
+#define NAMESERVER  "nameserver %45[0-9a-fA-F.:]"
+#define CLOSED	    (-2)
 
 struct asker {
 	struct ip server;
@@ -162,6 +164,23 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 	return false;
 }
 
+/* The servers behind the first one. */
+static void ask_spares(const struct lookup_ask *a, int pid, const char *name, struct text *facts)
+{
+	char text[FILE_SIZE], server[IP_STRLEN], words[FACT_VALUE_SIZE], *rest = text;
+	struct asker asker = {.pod_fd = a->pod_fd};
+	unsigned n = 0;
+
+	read_etc(pid, "resolv.conf", text);
+	for (const char *line; n < SERVERS_MAX && (line = strsep(&rest, "\n"));) {
+		if (sscanf(line, NAMESERVER, server) == 1 && n++ &&
+		    ip_parse(server, &asker.server) && ask(&asker, name, a->v6, &TEXT(words)) < 0) {
+			facts_add(facts, "lookup/spare", "%s %s", server, words);
+			return;
+		}
+	}
+}
+
 /* resolv.conf(5) */
 void lookup_name(const struct lookup_ask *a, struct text *facts)
 {
@@ -177,7 +196,7 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 	read_etc(pid, "resolv.conf", text);
 	for (const char *line; (line = strsep(&rest, "\n"));) {
 		if (!server[0])
-			sscanf(line, "nameserver %45[0-9a-fA-F.:]", server);
+			sscanf(line, NAMESERVER, server);
 		sscanf(line, "search %2047[-A-Za-z0-9._ ]", search);
 		if (text_begins(line, "options") && strstr(line, "ndots:"))
 			ndots = (unsigned)text_number(strstr(line, "ndots:") + strlen("ndots:"));
@@ -209,6 +228,8 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 		if (found || !strstr(words, " address "))
 			continue;
 		found = true;
+		if (a->spares)
+			ask_spares(a, pid, name, facts);
 		if (ask(&asker, name, !a->v6, &TEXT(words)) != 0)
 			facts_add(facts, "lookup/other", "%s %s", name, words);
 	}

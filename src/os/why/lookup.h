@@ -10,6 +10,7 @@
  *	lookup/asked/2 www.example.org.lan rcode 0 address 203.0.113.9
  *	lookup/asked/3 www.example.org silent		or "refused"; "tcp": after a cut answer
  *	lookup/other www.example.org silent		for the other family, if that fails
+ *	lookup/spare 192.0.2.53 silent			a further server that does not answer
  *	lookup/hosts address 203.0.113.9
  *
  * "domain" is that of the cluster, if kubelet has written it.  */
@@ -24,8 +25,9 @@ struct lookup_ask {
 	const char
 		*space; /* of a pod in this node's network that has the cluster's DNS; else NULL */
 	bool v6;
-	bool all; /* go on after an address has come */
-	bool any; /* ask also if the file is the node's */
+	bool all;    /* go on after an address has come */
+	bool spares; /* also ask the further servers for the name that is found */
+	bool any;    /* ask also if the file is the node's */
 };
 
 void lookup_name(const struct lookup_ask *ask, struct text *facts);
