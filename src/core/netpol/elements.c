@@ -315,7 +315,7 @@ void elements_build(struct elements *e, struct own *own, const struct tables_con
 	}
 	all = (struct netstate){.of[OBJECT_NFT_ELEMENT] = {d.v, d.n}};
 	netstate_sort(&all, OBJECT_NFT_ELEMENT);
-	pack(e, d.v, all.of[OBJECT_NFT_ELEMENT].n);
+	pack(e, all.of[OBJECT_NFT_ELEMENT].items, all.of[OBJECT_NFT_ELEMENT].n);
 	e->cut = d.cut;
 	draft_fini(&d);
 }
