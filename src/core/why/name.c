@@ -152,13 +152,16 @@ static void insert(struct near *near, const char *name, size_t distance)
 	near->distance[i] = distance;
 }
 
-/* SIZE_MAX = they are not similar. "web" may mean "web-7d9f-x2x". */
+/* SIZE_MAX = they are not similar. "web" may mean "web-7d9f-x2x". A chart may or may not put the
+ * name of its release in front. */
 static size_t distance(const char *typed, const char *name)
 {
 	const size_t n = strlen(typed);
 
 	if (strncmp(typed, name, n) == 0 && (!name[n] || name[n] == '-'))
 		return name[n] ? 1 : 0;
+	if (text_ends(name, FACT_NAME("-%s", typed)) || text_ends(typed, FACT_NAME("-%s", name)))
+		return 1;
 	return text_distance(typed, n, name);
 }
 
