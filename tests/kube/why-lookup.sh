@@ -45,7 +45,7 @@ want_match 'its name is looked up' '^ok +DNS +web resolves to 10.96.0.50$' "$out
 says 0 "^www.example.org resolves to $B\. " why a1 www.example.org:81
 says 1 'the name no.example.org does not resolve' why a1 no.example.org:81
 echo '10.96.0.7 old web' >"$T/hosts"
-says 1 "web resolves to 10.96.0.7 by the sender's /etc/hosts, .* get no answer" why a1 web:81
+says 1 "web resolves to 10.96.0.7 by the sender's /etc/hosts, .* The way to the address that is found: " why a1 web:81
 echo "$B web" >"$T/hosts"
 says 3 "web resolves to $B by the sender's /etc/hosts" why a1 web:81
 : >"$T/hosts"

@@ -191,8 +191,7 @@ static bool closed_on_node(struct walk *w, const char *seen, const char *cause)
 		w, "port",
 		walk_port(w) >= NODE_PORT_MIN
 			? "# if it is a NodePort: does kube-proxy run there, and has "
-			  "nodePortAddresses this "
-			  "address?"
+			  "nodePortAddresses this address?"
 			: "# start the program there, or let it open that port.\n"
 			  "# If it is a pod's hostPort, delete the pod, so that a new one gets "
 			  "new rules",

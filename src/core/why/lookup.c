@@ -124,8 +124,8 @@ static struct hop fails(struct walk *w, const struct lookup_name *n, const struc
 				  "%s. kubelet gives pods that address as the cluster's DNS. But "
 				  "no Service has it, and nothing else answers for it",
 				  seen),
-			"# install the cluster's DNS, such as CoreDNS. If it is there, set "
-			"kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE};
+			"# set kubelet's clusterDNS to the address of this Service. If it is "
+			"missing, install CoreDNS:\n" WALK_DNS_SERVICE};
 	if (cause)
 		return (struct hop){
 			HOP_ENDS, "DNS",
@@ -235,10 +235,10 @@ static struct hop leads_elsewhere(struct walk *w, const struct lookup_name *n, c
 
 	if (!cause)
 		return (struct hop){HOP_UNKNOWN, "DNS", seen, remedy};
-	return (struct hop){HOP_ENDS, "DNS",
-			    WALK_TEXT(w, "%s. Packets to the address that is found %s", seen,
-				      cause->refused ? "are refused" : "get no answer"),
-			    remedy};
+	return (struct hop){
+		HOP_ENDS, "DNS",
+		WALK_TEXT(w, "%s. The way to the address that is found: %s", seen, cause->text),
+		remedy, .open = cause->open};
 }
 
 struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct arena *a,
