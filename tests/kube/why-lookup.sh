@@ -114,6 +114,11 @@ on_bg a own "$BUILD/tests/netns/tcp_probe" serve 82
 wait_for 10 'the node listens' on a "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 82
 says 1 "a resolves to 192.168.77.98 by the sender's /etc/hosts, and not to 192.168.77.1" why a:82
 
+on_bg a plain "$BUILD/tests/netns/tcp_probe" serve 10250
+wait_for 10 'the node listens' on a sh -c 'ss -Hltn | grep -q :10250'
+says 3 'the name a does not resolve' why a1 a:10250
+want_match 'beside a doubt about the program' '^[?] +program ' "$out"
+
 echo "--- a pod in the node's network has a resolv.conf of its own"
 on_bg a hosted unshare --mount sh -ec "mount --bind $T/conf /etc/resolv.conf; touch $T/hosted; exec sleep 1000"
 wait_for 10 'it runs' test -e "$T/hosted"
