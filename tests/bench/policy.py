@@ -125,8 +125,9 @@ def socket_in(path):
 
 
 def arrive(client, listener):
+    """A faster probe would fill the queue of kube-network-policies."""
     begin = time.monotonic()
-    while not select.select([listener], [], [], 0.0005)[0]:
+    while not select.select([listener], [], [], 0.00015)[0]:
         if time.monotonic() > begin + 30:
             sys.exit("no packet arrives")
         client.sendto(b"?", listener.getsockname())

@@ -81,7 +81,7 @@ is_closed() { # NODE
 for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i
 done
-for _ in 1 2 3; do
+for _ in 1 2 3 4 5 6 7; do
 	for i in l k; do
 		"$MANY" change "$KUBE_URL" "$C" "change-$i" "/proc/$(pid_of "serve-${i}1")/ns/net" \
 			"/proc/$(pid_of "serve-${i}0")/ns/net" "$(cat "$T/${i}0.ip")" | sed "s/^/= change $i /"
