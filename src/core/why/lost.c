@@ -187,10 +187,7 @@ static bool take_other_link(struct walk *w)
 		rule = WALK_TEXT(
 			w, ": its route %s covers the pod's address, and wins over that of %s",
 			walk_nth(w, &f, 1), s->node->bridge);
-		remedy = WALK_TEXT(w,
-				   "# give %s another network; Docker has the settings bip and "
-				   "default-address-pools",
-				   walk_shell(w, link));
+		remedy = WALK_TEXT(w, WALK_OTHER_NETWORK, walk_shell(w, link));
 	}
 	walk_end(w, "route", walk_there(w, s->node, "node", remedy),
 		 "%s are routed to %s %s, which is no link of the pods' network%s%s",

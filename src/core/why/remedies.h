@@ -13,4 +13,8 @@
 	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
 	"kubectl -n kube-system logs -l k8s-app=kube-dns"
 
+/* A format, for the name of a link. */
+#define WALK_OTHER_NETWORK \
+	"# give %s another network; Docker has the settings bip and default-address-pools"
+
 #endif

@@ -527,10 +527,7 @@ static bool has_neighbour(struct walk *w, const char *ip, const char *mac)
 	if (walk_answers(w, "probe/beside"))
 		return walk_add(
 			w, HOP_ENDS, "address",
-			WALK_TEXT(w,
-				  "# give %s another network; Docker has the settings bip and "
-				  "default-address-pools",
-				  walk_shell(w, w->dev)),
+			WALK_TEXT(w, WALK_OTHER_NETWORK, walk_shell(w, w->dev)),
 			"two networks overlap: a machine behind the default route answers for "
 			"%s. But the route %s leads to %s, where nobody does",
 			ip, walk_route_name(w, "route/to"), w->dev);
