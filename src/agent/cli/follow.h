@@ -38,7 +38,7 @@ struct follow {
 
 /* These return the exit code. */
 int follow_one(struct names_end ends[2], struct follow *r);
-/* If packets arrive, also the ways that programs need beside that one. It changes the ends. */
+/* If packets arrive, it also follows the other ways that programs need. It changes the ends. */
 int follow_all(struct names_end ends[2], struct follow *r);
 int follow_exit(const struct why *w);
 /* Prints the complaint. `word` may be NULL. */

@@ -177,7 +177,7 @@ static void add_pod(struct cells *c, const struct own_pod *p)
 		allow_pod(c, p);
 }
 
-/* The subnet's address stands for the pod's. It is the first field of each element. */
+/* Each element begins with the pod's address. The subnet's address takes its place for now. */
 static void prepare(struct cells *c, const struct own *own, struct elements *e)
 {
 	for (size_t i = 0; c->classes.of_waiting && i < e->n_waiting; i++) {

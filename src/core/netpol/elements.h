@@ -18,7 +18,7 @@
  * the agent. */
 #define ELEMENTS_EACH_BYTES 150
 
-/* In one family, for all pods that wait. The pods beyond it are not prepared. */
+/* All waiting pods get at most so many elements in each family. Further pods are not prepared. */
 #define LIMIT_NETPOL_PREPARED 10000
 
 /* Elements in the order in which they are made. */

@@ -165,7 +165,7 @@ static size_t distance(const char *typed, const char *name)
 	return text_distance(typed, n, name);
 }
 
-/* Programs ask DNS for a name with a port. It knows less than kubectl does. */
+/* A word with a port is what a program uses. DNS knows fewer names than kubectl does. */
 static void add_namesake(const char *facts, const struct thing_word *w, struct text *ret)
 {
 	const struct thing *meant = w->of;

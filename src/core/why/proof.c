@@ -145,7 +145,7 @@ static const char *publish_other(struct walk *w)
 		   *external = walk_get(w, "named/to", "external");
 	const char *internal = walk_get(w, "named/to", "internal");
 
-	/* The API has it only if it is not the published one. Behind NAT, it sends from that. */
+	/* The InternalIP does not help if the node sends from it already, as behind NAT. */
 	if (!external[0] && !(real_address(w) && strcmp(real_address(w), internal) == 0))
 		external = internal;
 	return WALK_TEXT(

@@ -23,9 +23,9 @@
 #define FILE_SIZE   8192
 #define CUT	    2 /* the bit TC */
 #define SILENT	    (-1)
+#define CLOSED	    (-2)
 #define SERVERS_MAX 3 /* MAXNS */
 #define NAMESERVER  "nameserver %45[0-9a-fA-F.:]"
-#define CLOSED	    (-2)
 
 struct asker {
 	struct ip server;
