@@ -91,6 +91,21 @@ bool netpol_selects(const char *selector, const char *labels)
 	return true;
 }
 
+bool netpol_next_term(const char **selector, const char *labels, struct netpol_term *ret)
+{
+	const char *line = *selector, *verb, *rest;
+
+	if (!*line)
+		return false;
+	verb = line + strcspn(line, " ") + 1;
+	rest = verb + strcspn(verb, " \n");
+	*ret = (struct netpol_term){
+		line, *rest == ' ' ? rest + 1 : NULL, value_of(labels, line, strcspn(line, " ")),
+		text_begins(verb, "NotIn") || text_begins(verb, "DoesNot"), holds(line, labels)};
+	*selector = next_line(line);
+	return true;
+}
+
 uint16_t netpol_resolve(const char *ports, const char *name)
 {
 	const char *number = value_of(ports, name, strlen(name));

@@ -128,6 +128,17 @@ uint64_t netpol_id(const char *namespace, const char *uid);
 uint64_t netpol_hash(uint64_t before, const void *bytes, size_t n);
 
 bool netpol_selects(const char *selector, const char *labels);
+
+/* One line of a selector, beside the labels. Texts end with a blank or a line. */
+struct netpol_term {
+	const char *key;
+	const char *values; /* "web,db"; NULL = it asks only whether the label is there */
+	const char *has;    /* the label's value; NULL = there is no such label */
+	bool excludes, holds;
+};
+
+/* False: the selector has ended. */
+bool netpol_next_term(const char **selector, const char *labels, struct netpol_term *ret);
 /* The number of a named port; 0 = there is none. */
 uint16_t netpol_resolve(const char *ports, const char *name);
 

@@ -125,13 +125,62 @@ static enum judge_verdict judge_rule(const struct netpol_rule *r, const char *na
 	return has_port ? JUDGE_OTHER_PEER : JUDGE_NO_RULE;
 }
 
-/* A rule that names the peer, or the port, is nearer than one that is for all of them. */
-static unsigned distance(enum judge_verdict v, const struct netpol_rule *r)
-{
-	const bool for_all =
-		(v == JUDGE_OTHER_PORT && !r->n_peers) || (v == JUDGE_OTHER_PEER && !r->n_ports);
+#define MISSED_MAX 9
 
-	return v == JUDGE_NO_RULE ? UINT_MAX : v + (for_all ? JUDGE_NO_RULE : 0);
+/* How far a pod is from a rule's peers. */
+struct gap {
+	const struct netpol_peer
+		*peer;	   /* the nearest; NULL = none is about pods, or it is no pod */
+	unsigned n_missed; /* labels, and the namespace */
+	bool alike;	   /* it has another label that the peer asks for */
+};
+
+static void add_terms(const char *selector, const char *labels, struct gap *g)
+{
+	const bool counts = !g->n_missed;
+
+	for (struct netpol_term term; netpol_next_term(&selector, labels, &term);) {
+		g->n_missed = MIN(g->n_missed + !term.holds, (unsigned)MISSED_MAX);
+		g->alike |= counts && term.holds && !term.excludes;
+	}
+}
+
+/* The right namespace does not make a pod with other labels alike. */
+static struct gap gap_to(const struct netpol_rule *r, const char *namespace,
+			 const struct judge_peer *peer)
+{
+	struct gap best = {NULL, MISSED_MAX};
+
+	for (const struct netpol_peer *p = r->peers; peer->profile && p < r->peers + r->n_peers;
+	     p++) {
+		struct gap g = {p};
+
+		if (!p->pods || (p->namespaces && p->namespaces[0] && !peer->namespace_labels))
+			continue;
+		add_terms(p->pods, peer->profile->labels, &g);
+		if (p->namespaces)
+			add_terms(p->namespaces, peer->namespace_labels, &g);
+		else
+			g.n_missed += strcmp(namespace, peer->profile->namespace) != 0;
+		if (!best.peer || (g.alike != best.alike ? g.alike : g.n_missed < best.n_missed))
+			best = g;
+	}
+	return best;
+}
+
+/* A rule that names the peer is nearest. Then comes one whose peer is alike, and then one that
+ * names the port. Rules for all peers or all ports come last. */
+static unsigned distance(enum judge_verdict v, const struct netpol_rule *r, const struct gap *g)
+{
+	const unsigned step = 2 * (MISSED_MAX + 2), within = 2 * g->n_missed + !r->n_ports;
+
+	if (v == JUDGE_ALLOWED)
+		return 0;
+	if (v == JUDGE_OTHER_PORT)
+		return r->n_peers ? 1 : 4 * step;
+	if (v == JUDGE_NO_RULE)
+		return g->alike && g->n_missed == 1 ? 2 * step : UINT_MAX;
+	return (g->alike ? 1 : r->n_ports ? 3 : 5) * step + within;
 }
 
 static uint8_t other_protocol(const struct netpol_rule *r, const struct netpol_profile *target,
@@ -177,13 +226,20 @@ struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_directio
 			const struct netpol_rule *r = &side->rules[k];
 			const enum judge_verdict v =
 				judge_rule(r, pod->item->profile->namespace, peer, target, flow);
+			const struct gap g =
+				v < JUDGE_OTHER_PEER
+					? (struct gap){0}
+					: gap_to(r, pod->item->profile->namespace, peer);
 
 			best.no_rules = false;
-			if (distance(v, r) >= nearest)
+			if (distance(v, r, &g) >= nearest)
 				continue;
-			nearest = distance(v, r);
+			nearest = distance(v, r, &g);
 			best = (struct judge_reason){
-				v, pod->policies[i], k,
+				v,
+				pod->policies[i],
+				k,
+				g.peer,
 				v == JUDGE_OTHER_PORT ? other_protocol(r, target, flow) : 0,
 				v == JUDGE_OTHER_PEER && !peer->profile &&
 					is_other_family(r, &peer->ip)};

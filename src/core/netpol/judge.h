@@ -49,13 +49,14 @@ struct judge_reason {
 		/* All others deny. */
 		JUDGE_OTHER_PORT, /* `rule` allows the peer, but on other ports */
 		JUDGE_OTHER_PEER, /* `rule` allows the port, but to other peers */
-		JUDGE_NO_RULE,	  /* no rule comes near */
+		JUDGE_NO_RULE,	  /* no rule allows either; `rule` may have a peer that is near */
 		JUDGE_UNKNOWN_POD,
 		JUDGE_TOO_LARGE,
 	} verdict;
 
 	const struct netpol_item *policy;
-	size_t rule; /* from 0 */
+	size_t rule;			/* from 0 */
+	const struct netpol_peer *near; /* of `rule`: the selectors that the pod misses least */
 	/* What is easily overlooked: */
 	uint8_t other_protocol; /* for which `rule` has the port's number; 0 = none */
 	bool other_family;	/* `rule` has blocks, but none of the peer's family */

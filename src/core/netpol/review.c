@@ -158,6 +158,8 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 		text_add(t, ": ");
 		say_reason(&v.reason[d], d, t);
 		text_add(t, "\n");
+		if (v.reason[d].near)
+			say_gap(&v.reason[d], r->store, v.pod[!d], t);
 	}
 	if (v.denied)
 		text_add(t, "This would allow it (kubectl apply -f -):\n");

@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/say.h"
 
+#include <string.h>
+
 #define NAMES_MAX 3
+#define INDENT	  "       "
 
 void say_end(const struct netpol_item *pod, const struct ip *ip, struct text *t)
 {
@@ -56,6 +59,9 @@ void say_reason(const struct judge_reason *r, enum netpol_direction d, struct te
 		if (r->no_rules)
 			text_add(t, "no policy of the pod has an %s rule, so all %s is denied",
 				 side, side);
+		else if (r->policy)
+			text_add(t, "comes nearest, but allows neither this %s nor this port",
+				 peer);
 		else
 			text_add(t, "no %s rule allows this %s or this port", side, peer);
 		break;
@@ -66,6 +72,52 @@ void say_reason(const struct judge_reason *r, enum netpol_direction d, struct te
 		text_add(t, "the pod is closed, because its policies are too large");
 		break;
 	}
+}
+
+#define WORD(s) (int)strcspn(s, " \n"), (s)
+
+static void say_terms(const char *who, const char *selector, const char *labels, struct text *t)
+{
+	for (struct netpol_term term; netpol_next_term(&selector, labels, &term);) {
+		const bool several = term.values && term.values[strcspn(term.values, ",\n")] == ',';
+
+		if (term.holds)
+			continue;
+		text_add(t, INDENT);
+		if (text_begins(term.key, NETPOL_SELECT_NONE))
+			text_add(t, "the rule has a selector that Loden does not understand");
+		else if (term.has)
+			text_add(t, "%s has the label %.*s=%.*s, ", who, WORD(term.key),
+				 WORD(term.has));
+		else
+			text_add(t, "%s lacks the label %.*s", who, WORD(term.key));
+		if (term.excludes)
+			text_add(t, "which the rule excludes");
+		else if (term.values && (term.has || several))
+			text_add(t, "%sand the rule asks for %s%.*s", term.has ? "" : ", ",
+				 several ? "one of " : "", WORD(term.values));
+		else if (term.values)
+			text_add(t, "=%.*s", WORD(term.values));
+		text_add(t, "\n");
+	}
+}
+
+void say_gap(const struct judge_reason *r, const struct store *s, const struct netpol_item *pod,
+	     struct text *t)
+{
+	const char *own = r->policy->profile->namespace, *its = pod->profile->namespace;
+	char name[400], space[100];
+
+	say_end(pod, NULL, &TEXT(name));
+	text_add(&TEXT(space), "the namespace %s", its);
+	say_terms(name, r->near->pods, pod->profile->labels, t);
+	if (r->near->namespaces)
+		say_terms(space, r->near->namespaces, store_namespace(s, its), t);
+	else if (strcmp(its, own) != 0)
+		text_add(t,
+			 INDENT "%s is not in the namespace %s, and the rule has no "
+				"namespaceSelector for it\n",
+			 name, own);
 }
 
 static void say_named(const struct say_names *names, const struct netpol_item *pod,

@@ -13,6 +13,10 @@ void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct t
 /* "ingress rule 1 of shop/db allows this source, but not this port" */
 void say_reason(const struct judge_reason *r, enum netpol_direction d, struct text *t);
 
+/* A line for each thing that keeps `pod` from being r->near, which is not NULL. */
+void say_gap(const struct judge_reason *r, const struct store *s, const struct netpol_item *pod,
+	     struct text *t);
+
 struct say_names {
 	const struct own *own;
 	review_node_fn *node; /* may be NULL */
