@@ -269,8 +269,8 @@ struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct ar
 	else if (!ip_is_set(&ip) && n->kind == LOOKUP_SERVICE &&
 		 !*walk_get(&w, "lookup/conf", "domain"))
 		h = lacks_search(&w, n);
-	else if (!ended && misnamed(&w, n).text)
-		h = misnamed(&w, n), needed = true,
+	else if (!ended && (h = misnamed(&w, n)).text)
+		needed = true,
 		h.text = WALK_TEXT(&w, "the name %s does not resolve: %s", n->name, h.text);
 	else if (!ip_is_set(&ip))
 		h = ended ? fails(&w, n, &f) : unknown_name(&w, n);

@@ -25,7 +25,6 @@
 #define SILENT	    (-1)
 #define CLOSED	    (-2)
 #define SERVERS_MAX 3 /* MAXNS */
-#define NAMESERVER  "nameserver %45[0-9a-fA-F.:]"
 
 struct asker {
 	struct ip server;
@@ -165,17 +164,16 @@ static bool is_in_hosts(int pid, const struct lookup_ask *a, struct text *facts)
 }
 
 /* The servers behind the first one. */
-static void ask_spares(const struct lookup_ask *a, int pid, const char *name, struct text *facts)
+static void ask_spares(const struct lookup_ask *a, char servers[SERVERS_MAX][IP_STRLEN],
+		       const char *name, struct text *facts)
 {
-	char text[FILE_SIZE], server[IP_STRLEN], words[FACT_VALUE_SIZE], *rest = text;
 	struct asker asker = {.pod_fd = a->pod_fd};
-	unsigned n = 0;
+	char words[FACT_VALUE_SIZE];
 
-	read_etc(pid, "resolv.conf", text);
-	for (const char *line; n < SERVERS_MAX && (line = strsep(&rest, "\n"));) {
-		if (sscanf(line, NAMESERVER, server) == 1 && n++ &&
-		    ip_parse(server, &asker.server) && ask(&asker, name, a->v6, &TEXT(words)) < 0) {
-			facts_add(facts, "lookup/spare", "%s %s", server, words);
+	for (size_t i = 1; i < SERVERS_MAX; i++) {
+		if (ip_parse(servers[i], &asker.server) &&
+		    ask(&asker, name, a->v6, &TEXT(words)) < 0) {
+			facts_add(facts, "lookup/spare", "%s %s", servers[i], words);
 			return;
 		}
 	}
@@ -185,18 +183,20 @@ static void ask_spares(const struct lookup_ask *a, int pid, const char *name, st
 void lookup_name(const struct lookup_ask *a, struct text *facts)
 {
 	const int own = find_process(a), pid = own ? own : getpid();
-	char text[FILE_SIZE], search[2048] = "", server[IP_STRLEN] = "", domain[256] = "";
+	char text[FILE_SIZE], search[2048] = "", domain[256] = "";
+	char servers[SERVERS_MAX][IP_STRLEN] = {""}, *server = servers[0];
 	char order[sizeof(search) + 4] = "", *rest = text;
 	struct asker asker = {.pod_fd = a->pod_fd};
 	bool found = false;
-	unsigned dots = 0, ndots = 1, n = 0;
+	unsigned dots = 0, ndots = 1, n = 0, n_servers = 0;
 
 	if ((!own && !a->any) || is_in_hosts(pid, a, facts))
 		return;
 	read_etc(pid, "resolv.conf", text);
 	for (const char *line; (line = strsep(&rest, "\n"));) {
-		if (!server[0])
-			sscanf(line, NAMESERVER, server);
+		if (n_servers < SERVERS_MAX)
+			n_servers += sscanf(line, "nameserver %45[0-9a-fA-F.:]",
+					    servers[n_servers]) == 1;
 		sscanf(line, "search %2047[-A-Za-z0-9._ ]", search);
 		if (text_begins(line, "options") && strstr(line, "ndots:"))
 			ndots = (unsigned)text_number(strstr(line, "ndots:") + strlen("ndots:"));
@@ -229,7 +229,7 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 			continue;
 		found = true;
 		if (a->spares)
-			ask_spares(a, pid, name, facts);
+			ask_spares(a, servers, name, facts);
 		if (ask(&asker, name, !a->v6, &TEXT(words)) != 0)
 			facts_add(facts, "lookup/other", "%s %s", name, words);
 	}
