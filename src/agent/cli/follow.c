@@ -448,7 +448,7 @@ int follow_one(struct names_end ends[2], struct follow *r)
 					  : follow_addresses(ends, r->n_words, r);
 }
 
-int follow_all(struct names_end ends[2], struct follow *r)
+int follow_all(struct names_end ends[2], follow_fn *first, bool goes_on, struct follow *r)
 {
 	static const char *(*const seconds[])(struct names_end[2],
 					      struct follow *) = {to_other_address, to_tcp};
@@ -458,15 +458,16 @@ int follow_all(struct names_end ends[2], struct follow *r)
 
 	for (int i = 0; i < 2; i++)
 		memcpy(as_given[i], &ends[i], sizeof(as_given[i]));
-	code = follow_one(ends, r);
-	for (size_t s = 0; s < ARRAY_SIZE(seconds) && code == EXIT_ARRIVES && r->story; s++) {
+	code = first(ends, r);
+	for (size_t s = 0;; s++) {
 		for (int i = 0; i < 2; i++)
 			memcpy(&ends[i], as_given[i], sizeof(as_given[i]));
+		if (!goes_on || s == ARRAY_SIZE(seconds) || code != EXIT_ARRIVES || !r->story)
+			return code;
 		ends[1].facts[n_facts] = '\0';
 		r->need = WHY_USUAL;
 		r->second = seconds[s](ends, r);
 		r->behind = NULL;
 		code = r->second ? follow_one(ends, r) : code;
 	}
-	return code;
 }

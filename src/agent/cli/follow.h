@@ -37,9 +37,11 @@ struct follow {
 };
 
 /* These return the exit code. */
-int follow_one(struct names_end ends[2], struct follow *r);
-/* If packets arrive, it also follows the other ways that programs need. It changes the ends. */
-int follow_all(struct names_end ends[2], struct follow *r);
+typedef int follow_fn(struct names_end ends[2], struct follow *r);
+follow_fn follow_one;
+/* If the packets of `first` arrive and it `goes_on`, it also follows the other ways that programs
+ * need. Afterwards the ends are as they were given. */
+int follow_all(struct names_end ends[2], follow_fn *first, bool goes_on, struct follow *r);
 int follow_exit(const struct why *w);
 /* Prints the complaint. `word` may be NULL. */
 int follow_usage(const char *complaint, const char *word);

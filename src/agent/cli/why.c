@@ -183,19 +183,12 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 	const bool goes_on =
 		!ends[1].outside && (r->n_words == 1 || !follow_is_elsewhere(&ends[0], &r->arena));
 	const struct thing *for_pings = ends[1].for_pings && r->behind ? &r->behind->thing : NULL;
-	char as_given[2][offsetof(struct names_end, facts)];
 	const char *host = NULL, *proxy = names_proxy(ends, r->typed, &r->arena, &host);
 	int code;
 
 	if (names_is_service(&ends[1]) && r->watch)
 		return follow_usage("--watch needs the address of an endpoint", NULL);
-	for (int i = 0; i < 2; i++)
-		memcpy(as_given[i], &ends[i], sizeof(as_given[i]));
-	code = ends[1].outside ? look_up(ends, r)
-	       : goes_on       ? follow_all(ends, r)
-			       : follow_one(ends, r);
-	for (int i = 0; i < 2; i++)
-		memcpy(&ends[i], as_given[i], sizeof(as_given[i]));
+	code = follow_all(ends, ends[1].outside ? look_up : follow_one, goes_on, r);
 	if (ends[1].alias[0]) /* programs ask for the Service's own name */
 		ends[1].outside = false, r->typed = NULL;
 	/* A doubt about the answer does not hide that a name which was typed is not found. */
