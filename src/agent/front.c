@@ -153,6 +153,8 @@ static void answer_facts(struct front *f, FILE *out)
 
 	status_of(f, &s);
 	drop_findings(&s);
+	status_cut_advice(s.problem);
+	status_cut_advice(s.notes);
 	facts_add(&facts, "agent/version", "%s", LODEN_VERSION);
 	facts_add(&facts, "agent/problem", "%s",
 		  s.ready == READY_YES || s.bad_config ? "none" : s.problem);

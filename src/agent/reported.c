@@ -40,6 +40,8 @@ void reported_send_source(struct reported *r)
 
 	ev.source.name = r->up ? r->name : r->kind;
 	ev.source.problem = r->up ? NULL : r->problem;
+	ev.source.unreached = r->unreached.ip;
+	ev.source.unreached_port = r->up ? 0 : r->unreached.port;
 	reported_send(r, &ev);
 }
 

@@ -9,6 +9,7 @@
  */
 
 #include "agent/source.h"
+#include "os/net/dial.h"
 
 #define REPORTED_NAME_SIZE	 300
 #define REPORTED_PROBLEM_SIZE	 600
@@ -22,6 +23,7 @@ struct reported {
 	bool up;
 	char name[REPORTED_NAME_SIZE];
 	char problem[REPORTED_PROBLEM_SIZE]; /* "" = up, or nothing reported yet */
+	struct dial_unreached unreached;
 
 	struct uplink_hints hints;
 	bool have_net;

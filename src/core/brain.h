@@ -151,6 +151,7 @@ void saved_check_store(struct brain *b, uint64_t id, bool of_node);
 /* wanted.c: first decides which leases are peers; then builds the wanted state, or only the part of
  * it that belongs to peers that are new since the last call. */
 void wanted_judge(struct brain *b);
+void wanted_explain(struct brain *b, const struct peer *p, bool v6, struct text *t); /* leases.h */
 void wanted_build(struct brain *b);
 void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret);
 /* Finds the gaps of the seal again. Returns whether they have changed. */

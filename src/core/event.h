@@ -87,8 +87,10 @@ struct event {
 
 		struct {
 			bool up;
-			const char *name;    /* for the status, without secrets */
-			const char *problem; /* if it does not answer */
+			const char *name;	 /* for the status, without secrets */
+			const char *problem;	 /* if it does not answer */
+			struct ip unreached;	 /* a server to which no connection came about */
+			uint16_t unreached_port; /* 0 = there is none */
 		} source;
 
 		struct {

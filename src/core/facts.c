@@ -115,6 +115,9 @@ void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
 		  brain_phase(b) == PHASE_RUN && !l->source_up && l->source_problem[0]
 			  ? l->source_problem
 			  : "none");
+	if (l->unreached_port)
+		facts_add(facts, "agent/source/unreached", "address %s port %u",
+			  ip_format(&l->unreached, (char[IP_STRLEN]){""}), l->unreached_port);
 	add_leases(b, now_ms, facts);
 	facts_add(facts, "agent/bridge", "%s", b->conf.bridge_name);
 	add_count(facts, "agent/bridge/shortcuts", l->n_shortcuts);
@@ -136,6 +139,33 @@ static void add_peers(const struct learnt *l, struct text *facts)
 	}
 }
 
+static void add_no_masq(const struct brain_conf *c, const struct ip *ip, struct text *facts)
+{
+	const bool v6 = !ip_is_v4(ip);
+	char flag[CIDR_STRLEN + 16] = "", buf[CIDR_STRLEN];
+
+	for (const struct cidr *n = c->no_masq; n < c->no_masq + c->n_no_masq; n++) {
+		if (c->masq[v6] && ip_is_v4(&n->ip) != v6 && (!n->len || cidr_contains(n, ip)))
+			text_add(&TEXT(flag), "--no-masq=%s", cidr_format(n, buf));
+	}
+	if (v6 && !c->masq[IPV6] && c->masq[IPV4])
+		text_add(&TEXT(flag), "--ipv6-masq=false");
+	if (flag[0])
+		facts_add(facts, FACT_NAME("agent/no-masq/%s", ip_format(ip, buf)), "%s", flag);
+}
+
+/* The notes of the status name only the first few. */
+static void add_left_out(struct brain *b, const struct peer *p, const struct ip *ip,
+			 struct text *facts)
+{
+	char note[400] = "", address[IP_STRLEN];
+
+	wanted_explain(b, p, !ip_is_v4(ip), &TEXT(note));
+	if (note[0])
+		facts_add(facts, FACT_NAME("agent/note/%s", ip_format(ip, address)), "%.*s",
+			  (int)strcspn(note, "\n"), note);
+}
+
 void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 {
 	struct learnt *l = &b->learnt;
@@ -150,6 +180,7 @@ void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 			add_peers(l, facts);
 		return;
 	}
+	add_no_masq(&b->conf, ip, facts);
 	if (l->have_own && node_of_has(&l->own, ip)) {
 		node_of_fact(ip, &l->own, PEER_OURS, facts);
 		return;
@@ -162,6 +193,9 @@ void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 	}
 	node_of_fact(ip, found ? &found->lease : NULL, found ? found->state[half] : PEER_ABSENT,
 		     facts);
+	if (found && l->have_own &&
+	    (found->state[half] == PEER_REFUSED || found->state[half] == PEER_OTHER))
+		add_left_out(b, found, ip, facts);
 	if (found && found->second && change_is_on(&l->change))
 		node_of_second(ip, &l->change.second, facts);
 }

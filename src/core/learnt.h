@@ -83,6 +83,8 @@ struct learnt {
 	bool source_up;
 	uint64_t source_seen_ms; /* while it does not answer: when it last did; 0 = never */
 	char source[128], source_problem[400];
+	struct ip unreached; /* as in EVENT_SOURCE */
+	uint16_t unreached_port;
 	struct bridge_use bridge;
 	struct hostports_memory hostports;
 	struct netpol netpol;

@@ -95,6 +95,11 @@ struct leases_verdict {
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
 		  struct text *notes, struct leases_verdict *ret_verdict);
 
+/* The note about one lease that is left out in this family; nothing if it is not known. Judges it
+ * beside each peer, and changes nothing. O(n). */
+void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
+		    bool v6, struct text *note);
+
 /* Copies the peers that are new since the last call, and returns how many. Copies none if there are
  * more than LEASES_TAIL, or if others are gone: a new one may have the subnet of one of these.
  * O(n). */

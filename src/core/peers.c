@@ -437,18 +437,28 @@ static void note_strangers(const struct leases *t, const struct leases_self *sel
 	}
 }
 
+static struct judge judge_of(struct leases *t, const struct leases_self *self,
+			     struct arena *scratch, struct text *notes)
+{
+	const bool by_second = self->second && backend_transport(self->second).encrypted;
+	const struct transport transport = backend_transport(by_second ? self->second : self->net);
+
+	return (struct judge){.t = t,
+			      .self = self,
+			      .scratch = scratch,
+			      .notes = notes,
+			      .encrypted = transport.encrypted,
+			      .relays = ip_is_set(&transport.relay)};
+}
+
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
 		  struct text *notes, struct leases_verdict *ret_verdict)
 {
-	struct judge j = {.t = t, .self = self, .scratch = scratch, .notes = notes};
-	const bool by_second = self->second && backend_transport(self->second).encrypted;
-	const struct transport transport = backend_transport(by_second ? self->second : self->net);
+	struct judge j = judge_of(t, self, scratch, notes);
 	struct leases_verdict v = {0};
 	bool has_peer = false;
 	char public_ip[IP_STRLEN];
 
-	j.encrypted = transport.encrypted;
-	j.relays = ip_is_set(&transport.relay);
 	leases_settle(t);
 	judge_family(&j, false);
 	judge_family(&j, true);
@@ -480,4 +490,28 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 	if (has_peer)
 		v.n_all_refused = 0;
 	*ret_verdict = v;
+}
+
+void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
+		    bool v6, struct text *note)
+{
+	_cleanup_(arena_fini) struct arena scratch = {0};
+
+	if (p->state[v6] == PEER_OTHER) {
+		note_stranger(self, STRANGER_LEFT_OUT, 1, &p->lease, note);
+		return;
+	}
+	for (const struct peer *other = t->peers; other < t->peers + t->n && !note->len; other++) {
+		struct peer two[] = {*MIN(p, other), *MAX(p, other)};
+		struct leases pair = {.peers = two, .n = 1 + (other != p), .offers = t->offers};
+		char words[400] = "";
+		struct judge j = judge_of(&pair, self, &scratch, &TEXT(words));
+
+		if (other != p && other->state[v6] != PEER_OK)
+			continue;
+		judge_family(&j, v6);
+		if (two[other < p].state[v6] == PEER_REFUSED)
+			text_add(note, "%s", words);
+		arena_reset(&scratch);
+	}
 }

@@ -419,6 +419,8 @@ static void on_source(struct learnt *l, const struct event *ev)
 	l->source_up = ev->source.up;
 	if (!ev->source.up && ev->source.problem && ev->source.problem[0])
 		netpol_source_is_away(&l->netpol);
+	l->unreached = ev->source.unreached;
+	l->unreached_port = ev->source.unreached_port;
 	SAY(l->source, ev->source.name, "");
 	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
 }

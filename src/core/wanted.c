@@ -46,13 +46,13 @@ bool wanted_gaps(struct brain *b)
 	return !same;
 }
 
-static void judge(struct brain *b, const struct netconf *net, const struct netconf *second)
+static struct leases_self self_of(const struct brain *b, const struct netconf *net,
+				  const struct netconf *second)
 {
-	struct learnt *l = &b->learnt;
-	struct wanted *w = &b->wanted;
-	const struct ip overwritten = w->verdict.overwritten;
-	struct text notes = TEXT(w->notes);
-	struct leases_self self = {
+	const struct learnt *l = &b->learnt;
+	const struct wanted *w = &b->wanted;
+
+	return (struct leases_self){
 		.net = net,
 		.second = second,
 		.own = &l->own,
@@ -61,6 +61,25 @@ static void judge(struct brain *b, const struct netconf *net, const struct netco
 		.offer = &w->offer,
 		.leads6 = netconf_leads6(&l->net),
 	};
+}
+
+void wanted_explain(struct brain *b, const struct peer *p, bool v6, struct text *t)
+{
+	struct netconf net, second;
+	struct leases_self self;
+
+	brain_net(b, &net);
+	self = self_of(b, &net, brain_second(b, &second) ? &second : NULL);
+	leases_explain(&b->learnt.leases, &self, p, v6, t);
+}
+
+static void judge(struct brain *b, const struct netconf *net, const struct netconf *second)
+{
+	struct learnt *l = &b->learnt;
+	struct wanted *w = &b->wanted;
+	const struct ip overwritten = w->verdict.overwritten;
+	const struct leases_self self = self_of(b, net, second);
+	struct text notes = TEXT(w->notes);
 
 	arena_reset(&b->pass.arena);
 	change_choose(b);

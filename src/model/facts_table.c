@@ -18,8 +18,9 @@ const struct facts_row facts_table[] = {
 	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
 	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
 	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age "
-	 "agent/guard/pods agent/guard/pods/age agent/seal agent/seal/in agent/seal/in/age",
-	 "expired no nf_tables", "core/facts"},
+	 "agent/guard/pods agent/guard/pods/age agent/seal agent/seal/in agent/seal/in/age "
+	 "agent/source/unreached agent/no-masq/",
+	 "expired no nf_tables address port", "core/facts"},
 	/* The kernel. */
 	{"/proc/sys/", "none", "os/doctor/kernel os/doctor/collect"},
 	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",

@@ -154,4 +154,8 @@ struct status {
 	uint64_t rss_bytes; /* memory of the agent; 0 = not known */
 };
 
+/* The problem and the notes name commands that tell more. Doctor and why quote these texts, and are
+ * such commands, so this takes that advice out. */
+void status_cut_advice(char *text);
+
 #endif

@@ -9,6 +9,7 @@
 
 #include "golden.h"
 #include "model/facts.h"
+#include "model/status.h"
 
 #define TEXT_SIZE (64 << 10)
 #define COMMAND	  "(^|[ ;(|&:])"
@@ -68,6 +69,28 @@ static const struct proof {
 	{"explain/cni.c", "kubectl delete pod POD", "it never started, and comes again"},
 };
 
+/* The other commands, and the texts of the status. Doctor and why quote only the latter. */
+#define NO_ANSWERS                                                               \
+	"^src/(core/(explain/|overview|history)|wire/(page|metrics)|agent/opts|" \
+	"agent/cli/(bundle|check|commands|explain|flows|history|main|nodes)\\.)"
+#define STATUS_TEXTS "^src/(core/(status|change_say|want/fw)|model/status)\\.c"
+#define POINTS	     "loden (doctor|status|nodes|why|history|flows|bundle)([^:]|$)"
+#define SENDS_ON     "sends the user to another command for the cause"
+
+/* Where an answer may name such a command. */
+static const struct proof pointers[] = {
+	{"why/remedies.h", "kubectl loden why %s %s", "only the plugin reaches the other end"},
+	{"why/why.h", "kubectl loden why ", "the same; the plugin goes there by itself"},
+	{"why/end.c", "# or on node %s: loden why", "the same, without Kubernetes"},
+	{"cli/where.c", "loden why", "it was asked on the wrong node"},
+	{"netpol/review.c", "To ask about one port: loden why", "that is another question"},
+	{"model/reach.c", "; try: loden why %s", "a row of `loden nodes`"},
+	{"cli/doctor.c", "loden doctor", "its help, its flags, and headings of the bundle"},
+	{"cli/fix.c", "loden doctor --", "its flags"},
+	{"cli/why.c", "loden why", "its help"},
+	{"cli/follow.c", "loden why --help", "wrong usage"},
+};
+
 static bool quiet, used[ARRAY_SIZE(proofs)];
 
 static int breach(const char *where, const char *line, const char *what)
@@ -84,7 +107,7 @@ static bool matches(const char *regex, const char *line, char ret[FACT_VALUE_SIZ
 	static struct {
 		const char *text;
 		regex_t compiled;
-	} known[ARRAY_SIZE(harms) + 16];
+	} known[ARRAY_SIZE(harms) + 24];
 
 	regmatch_t groups[8];
 	size_t i = 0;
@@ -129,11 +152,33 @@ static bool is_proven(const char *path, const char *line)
 	return proven;
 }
 
+static bool sends_on(const char *path, const char *line)
+{
+	static char quoted[TEXT_SIZE];
+
+	if (matches(NO_ANSWERS, path, NULL) || !matches(POINTS, line, NULL))
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(pointers); i++) {
+		if (strstr(path, pointers[i].file) && strstr(line, pointers[i].command))
+			return false;
+	}
+	if (!matches(STATUS_TEXTS, path, NULL))
+		return true;
+	/* It may be the end of a sentence that another text has begun. */
+	for (const char *mark = ".:"; *mark; mark++) {
+		text_add(&TEXT(quoted), "%c %s", *mark, line);
+		status_cut_advice(quoted);
+		if (!matches(POINTS, quoted, NULL))
+			return false;
+	}
+	return true;
+}
+
 /* `arguments`: the code from the text to the end of its statement. */
 static int hold_line(const char *path, const char *line, const char *arguments)
 {
 	char file[FACT_VALUE_SIZE];
-	int n = 0;
+	int n = sends_on(path, line) ? breach(path, line, SENDS_ON) : 0;
 
 	if (matches("^\\{[a-z]+=[^}]*\\}", line, NULL))
 		line = strchr(line, '}') + 1;
@@ -207,8 +252,26 @@ static int on_file(const char *path, const struct stat *st _unused_, int type _u
 	return 0;
 }
 
+/* Its part for why. It takes these lines out of the answers of `loden why`. */
+static int hold_plugin(void)
+{
+	static char line[TEXT_SIZE];
+	char *script = golden_read("deploy/kubectl-loden");
+	const char *at = strstr(script, "\nstart_fed() {"), *end = strstr(at, "\nSHAPE=");
+	int n = 0;
+
+	while (at < end && next_line(&at, line)) {
+		if (matches("^[^#]*(kubectl|note .*) " POINTS, line, NULL) &&
+		    !matches("die 'why needs two|awk 'skips", line, NULL))
+			n += breach("deploy/kubectl-loden", line, SENDS_ON);
+	}
+	free(script);
+	return n;
+}
+
 int law_hold_sources(void)
 {
+	n_in_sources = hold_plugin();
 	if (ftw("src", on_file, 8) != 0)
 		abort();
 	for (size_t i = 0; i < ARRAY_SIZE(proofs); i++) {
@@ -309,6 +372,9 @@ static int hold_node(const char *facts, law_say_fn *say, char said[TEXT_SIZE])
 			n += breach("a story", line, BLIND);
 		if (is_on(facts, line))
 			n += breach("a story", line, "turns on what is on");
+		if (matches(POINTS, line, NULL) &&
+		    !matches("^(kubectl|# or on node [^ ]*) loden why ", line, NULL))
+			n += breach("a story", line, SENDS_ON);
 		if (!is_quoted(line))
 			n += breach("a story", line, "has a name that is cut, or not quoted");
 	}
@@ -425,6 +491,10 @@ int law_selftest(void)
 		"\"sed -E -i s/a/b/ {file}\"",
 		"\"echo x >>/etc/dhcpcd.conf\"",
 		"text_add(t, \"run: ethtool -K %s tx off\", name);",
+		"\"# this says why:\\nloden doctor\"",
+		"\"{kind=other}loden status\"",
+		"\"kubectl loden doctor %s\"",
+		"\"it is silent: loden nodes says since when\"",
 	};
 	static const char *const remedies[] = {
 		"ip link delete bridge",
@@ -434,6 +504,7 @@ int law_selftest(void)
 		"sysctl -w fs.inotify.max_user_instances=8192",
 		"ip link set dev cni0 up",
 		"echo FLANNELD_IP_MASQ=true",
+		"loden status --run-dir=/run/b",
 		"ip link show dev @",
 		"ip link show dev '@'", /* the escape in it makes it another name */
 	};

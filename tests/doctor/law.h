@@ -8,6 +8,8 @@
  * - turns on what is on;
  * - has a name that is cut, or not quoted.
  *
+ * No text that `doctor` or `why` can print names another command of Loden as the way to the cause.
+ *
  * The functions print each breach, and return how many there are. */
 
 #include "base/text.h"

@@ -149,6 +149,13 @@ in_pod a1 sh -c 'ip address add 172.30.0.5/32 dev eth0; ip route replace 10.244.
 kubectl run a4 --image=i --overrides='{"spec":{"nodeName":"a"}}' >/dev/null
 kubectl patch pod a4 --subresource=status -p '{"status":{"phase":"Running","podIP":"172.30.0.5"}}' >/dev/null
 says 1 '^BROKEN: pod/default/a4 has the address 172.30.0.5, which is not in the subnet' why a4 a2:81
+cp -a /etc "$T/etc" && rm -rf "$T/etc/cni" && mkdir -p "$T/etc/cni/net.d"
+echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":[{"type":"flannel"}]}' >"$T/etc/cni/net.d/10-flannel.conflist"
+on a mount --bind "$T/etc" /etc
+want_match 'doctor has looked' "doctor's checks of this node find no cause" "$(why a4 a2:81 || :)"
+echo '{"name":"podman","cniVersion":"1.0.0","plugins":[{"type":"bridge"}]}' >"$T/etc/cni/net.d/00-podman.conflist"
+want_match 'and names the file' '00-podman.conflist of another network' "$(why a4 a2:81 || :)"
+on a umount /etc
 in_pod a2 ip route add 172.30.0.5 dev eth0
 on a ip route add 172.30.0.5 dev cni0
 says 0 '^pod/default/a4 has the address 172.30.0.5' why a4 a2:81

@@ -10,6 +10,8 @@ first() {
 	want_match 'the first line is the cause' "$1" "$(printf '%s\n' "$out" | head -n 1)"
 }
 
+# Subnets above are free for nodes that the test makes up.
+WHY_CONF='{"Network":"10.244.0.0/16","SubnetMax":"10.244.199.0","Backend":{"Type":"vxlan"}}'
 two_nodes vxlan
 all_ping 'pods' a1 b1
 A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip")
@@ -92,6 +94,28 @@ agent_start a
 wait_for 10 'a has removed its rules' settled a
 ip addr add 203.0.113.9/32 dev lo
 ends masquerade 'answers this node, but not its pod' "$(cat "$T/a2.ip")" 203.0.113.9
+
+want_match 'it names the setting' 'as masquerading is off' "$out"
+agent_stop a
+agent_start a --ip-masq --no-masq=198.51.100.0/24,203.0.113.0/24
+wait_for 10 'a has its rules' settled a
+ends masquerade 'as the agent has --no-masq=203.0.113.0/24' "$(cat "$T/a2.ip")" 203.0.113.9
+want_match 'and the remedy' 'start the agent without --no-masq=203.0.113.0/24' "$out"
+
+echo '--- more nodes are left out than the status names'
+for i in 1 2 3 4 5 6; do etcd_peer "10.244.20$i.0/24" "192.168.77.10$i" 02:00:00:00:07:07; done
+wait_for 10 'a counts them' on a sh -c 'loden status | grep "1 more peers are left out"'
+ends address 'leaves it out: .*192.168.77.106 .*VtepMAC .* 192.168.77.101' "$A" 10.244.206.9
+
+echo '--- a rule keeps the agent from etcd: doctor follows a packet there'
+on a nft 'table inet x { chain o { type filter hook output priority 5; tcp dport 2379 drop; }; }'
+agent_stop a
+agent_start a
+follows() { on a loden doctor | tee "$T/doctor" | grep 'A packet shows: rule . in chain inet x o drops'; }
+wait_for 20 'and names the rule' follows
+want_no_match 'it sends nobody on' 'loden (status|nodes|why)' "$(cat "$T/doctor")"
+on a nft delete table inet x
+wait_for 20 'a is ready again' settled a
 
 echo '--- etcd is away'
 etcd_stop

@@ -24,6 +24,7 @@ ends() {
 	shift 2
 	want_exit "why: $hop_: $regex_" 1 on a loden why "$@"
 	want_match "it ends there" "^ENDS +$hop_ +.*$regex_" "$out"
+	want_no_match 'and sends nobody on' 'loden (doctor|status|nodes)' "$out"
 }
 
 # arrives WHAT A B: packets arrive, and the command says so

@@ -333,6 +333,7 @@ static const char *peers(struct arena *a)
 	struct text t = {arena_array(a, char, NODE_OF_FACTS_SIZE), NODE_OF_FACTS_SIZE};
 	const struct pod_network *net = pod_network();
 
+	agent_ask("facts\n", &t);
 	text_add(&t, "%s", net->facts);
 	for (const struct pod_network_family *f = net->of; f < net->of + IPV__COUNT; f++) {
 		for (const struct pod_network_peer *p = f->peers; p < f->peers + f->n_peers; p++)

@@ -28,7 +28,7 @@ void way_gather(const struct way *way, struct text *facts);
 
 /* The same for several ways, all at the same time. */
 void way_gather_all(const struct way *ways, struct text *facts, size_t n);
-/* For `loden doctor`: follows a packet to a node that the agent misses. */
+/* For `loden doctor`: follows a packet to a node or a server that the agent misses. */
 void way_explain_silence(struct findings *found, struct arena *a);
 
 /* For the node of way->to: prints "watching", watches until the standard input has a line or ends,

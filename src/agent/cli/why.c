@@ -40,9 +40,10 @@ static void tell(struct why *w, struct follow *r)
 		r->next = why_verdict(w)->remedy + strlen(WHY_NEXT);
 	printf("%s%s", t.buf, policies);
 	if (r->far)
-		printf("story%s%s%s%s%s\n",
+		printf("story%s%s%s%s%s%s\n",
 		       w->result == HOP_UNKNOWN || why_verdict(w)->open ? " open" : "",
 		       w->blind ? " blind" : "", why_verdict(w)->judged ? " judged" : "",
+		       strstr(t.buf, WHY_UNEXPLAINED) ? " unexplained" : "",
 		       r->next ? " next " : "", r->next ? r->next : "");
 }
 

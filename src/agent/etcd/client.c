@@ -415,6 +415,11 @@ bool etcd_client_is_up(const struct etcd_client *c)
 	return c->up;
 }
 
+struct dial_unreached etcd_client_unreached(const struct etcd_client *c)
+{
+	return dial_unreached(c->dial);
+}
+
 const char *etcd_client_name(const struct etcd_client *c)
 {
 	return dial_place(c->dial)->name;

@@ -13,6 +13,7 @@
 
 #include "agent/etcd/access.h"
 #include "os/loop.h"
+#include "os/net/dial.h"
 #include "wire/etcd/etcd.h"
 #include "wire/etcd/grpc.h"
 
@@ -46,6 +47,7 @@ void etcd_client_free(struct etcd_client *c);
 bool etcd_client_is_up(const struct etcd_client *c);
 /* "etcd-1:2379": the endpoint that is connected, or tried next. */
 const char *etcd_client_name(const struct etcd_client *c);
+struct dial_unreached etcd_client_unreached(const struct etcd_client *c);
 /* This endpoint works. */
 void etcd_client_confirm(struct etcd_client *c);
 /* This endpoint is connected, but does not work: go on to the next one. `lost` is called. From the

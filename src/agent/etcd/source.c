@@ -96,6 +96,7 @@ static void on_failed(void *arg, const char *problem)
 
 	if (!reported_down(&s->reported, problem))
 		return;
+	s->reported.unreached = etcd_client_unreached(s->client);
 	log_warn("etcd.down", "problem=\"%s\"", s->reported.problem);
 	reported_send_source(&s->reported);
 }

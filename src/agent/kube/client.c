@@ -373,6 +373,11 @@ bool kube_client_is_up(const struct kube_client *c)
 	return c->up;
 }
 
+struct dial_unreached kube_client_unreached(const struct kube_client *c)
+{
+	return dial_unreached(c->dial);
+}
+
 const char *kube_client_name(const struct kube_client *c)
 {
 	return dial_place(c->dial)->name;

@@ -18,6 +18,7 @@
 #include "base/backoff.h"
 #include "model/status.h"
 #include "os/loop.h"
+#include "os/net/dial.h"
 #include "wire/kube/read.h"
 
 #define KUBE_CLIENT_SILENCE_S 30
@@ -56,6 +57,7 @@ void kube_client_free(struct kube_client *c);
 bool kube_client_is_up(const struct kube_client *c);
 /* The endpoint that is connected, or tried next. */
 const char *kube_client_name(const struct kube_client *c);
+struct dial_unreached kube_client_unreached(const struct kube_client *c);
 /* This endpoint works. */
 void kube_client_confirm(struct kube_client *c);
 /* This endpoint is connected, but does not work: go on to the next one. `lost` is called. May be

@@ -96,6 +96,7 @@ static void on_failed(void *arg, const char *problem)
 
 	if (!reported_down(&s->reported, problem))
 		return;
+	s->reported.unreached = kube_client_unreached(s->client);
 	log_warn("kube.down", "problem=\"%s\"", s->reported.problem);
 	reported_send_source(&s->reported);
 }

@@ -17,21 +17,12 @@ static bool says(struct ask *a, const char *name, const char *word)
 	return true;
 }
 
-/* {agent}: "usual", or "other" if it has the --run-dir {dir}. */
-static void name_agent(struct ask *a)
-{
-	struct fact dir = {.value = ""};
-
-	ask_word(a, "agent", facts_find(a->facts, "agent/run-dir", &dir) ? "other" : "usual");
-	ask_word(a, "dir", dir.value);
-}
-
-#define ASK(command) \
-	"{agent=usual}loden " command "\n{agent=other}loden " command " --run-dir={dir}"
+#define KEEPS_TRYING "# the agent keeps trying. Not known: any cause beyond what it says"
 
 static bool agent_is_away(struct ask *a)
 {
-	name_agent(a);
+	ask_word(a, "agent",
+		 facts_find(a->facts, "agent/run-dir", &(struct fact){0}) ? "other" : "usual");
 	return says(a, "agent/silent", "why");
 }
 
@@ -50,13 +41,11 @@ static bool configuration_is_bad(struct ask *a)
 
 static bool agent_is_not_ready(struct ask *a)
 {
-	name_agent(a);
 	return says(a, "agent/problem", "problem");
 }
 
 static bool agent_is_partly_ready(struct ask *a)
 {
-	name_agent(a);
 	return says(a, "agent/flaw", "problem");
 }
 
@@ -223,7 +212,7 @@ static const struct check checks[] = {
 		.found = agent_is_not_ready,
 		.cause = "The network of this node does not work: {problem}",
 		.effect = "Pods on this node may not reach other nodes",
-		.remedy = ASK("status"),
+		.remedy = KEEPS_TRYING,
 	},
 	{
 		.id = "configuration-refused",
@@ -241,7 +230,7 @@ static const struct check checks[] = {
 		.found = agent_is_partly_ready,
 		.cause = "The network of this node works only in part: {problem}",
 		.effect = "Some pods may not reach each other, or not soon",
-		.remedy = ASK("status") "\n" ASK("nodes"),
+		.remedy = KEEPS_TRYING,
 	},
 	{
 		.id = "flanneld-runs-too",
@@ -302,8 +291,8 @@ static const struct check checks[] = {
 		.found = lease_has_expired,
 		.cause = "This node's lease has expired",
 		.effect = "Another node may have its subnet by now",
-		.remedy = "# another node may have its subnet by now; loden status says why the "
-			  "lease cannot be renewed",
+		.remedy = "# another node may have its subnet by now. The agent renews the lease "
+			  "as soon as etcd lets it",
 	},
 	{
 		.id = "leases-vanished",

@@ -290,10 +290,10 @@ static const struct check checks[] = {
 		.cause = "Connections to the API server open, but what this node then sends does "
 			 "not arrive",
 		.effect = CUT_OFF,
-		.remedy = "# a firewall accepts new connections, and drops what follows. On the "
-			  "API server's\n"
-			  "# machine, this names it:\n"
-			  "loden doctor",
+		.remedy = "# a firewall accepts new connections, and drops what follows: let it "
+			  "accept established ones.\n"
+			  "# Not known: whether it is on the API server's machine, or on "
+			  "the way there",
 	},
 	{
 		.id = "api-silent",

@@ -173,23 +173,14 @@ static bool dns_asks_itself(struct ask *a)
 
 /* ---- does this node learn of others? ---- */
 
-/* The value mostly begins with the server: "10.0.0.1:2379: connection refused". */
 static bool source_is_silent(struct ask *a)
 {
-	char server[FACT_VALUE_SIZE], host[FACT_VALUE_SIZE];
-	const char *end;
 	struct fact source;
-	struct ip ip;
 
 	if (!ask_fact(a, "agent/source", &source) || strcmp(source.value, "none") == 0)
 		return false;
 	ask_prove(a, &source);
 	ask_word(a, "problem", source.value);
-	end = strstr(source.value, ": ");
-	snprintf(server, sizeof(server), "%.*s", end ? (int)(end - source.value) : 0, source.value);
-	snprintf(host, sizeof(host), "%.*s", (int)strcspn(server, ":"), server);
-	ask_word(a, "kind", ip_parse(host, &ip) ? "address" : "other");
-	ask_word(a, "server", server);
 	return true;
 }
 
@@ -216,10 +207,7 @@ static const struct check checks[] = {
 		.found = source_is_silent,
 		.cause = "This node does not learn of changes in the cluster: {problem}",
 		.effect = "Pods here do not reach nodes that are new, or have another subnet now",
-		.remedy = "# start that server, or open the way to it. This looks for what is in "
-			  "the way:\n"
-			  "{kind=address}loden why {server}\n"
-			  "{kind=other}loden status",
+		.remedy = "# start that server, or open the way to it",
 	},
 	{
 		.id = "swap-stops-kubelet",

@@ -444,9 +444,8 @@ static const struct check checks[] = {
 		.found = conf_missing,
 		.cause = "There is no CNI configuration in {dir}",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy = "{kind=none}# the agent installs it when the network is ready. Is it?\n"
-			  "{kind=none}loden status\n"
-			  "{kind=none}# without --install-cni it does not. Then:\n"
+		.remedy = "{kind=none}# the agent installs it when the network is ready, but only "
+			  "with --install-cni. Else:\n"
 			  "{kind=none}loden install-cni --cni-conf-dir={dir}\n"
 			  "{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent "
 			  "the runtime's directories, too:\n"
@@ -554,8 +553,8 @@ static const struct check checks[] = {
 		.found = subnet_missing,
 		.cause = "This node has no subnet for pods: there is no {file}",
 		.effect = "No pod starts",
-		.remedy = "# the agent writes it when it has a subnet. What does it wait for?\n"
-			  "loden status",
+		.remedy = "# the agent writes it when it has a subnet, where its --subnet-file "
+			  "says. Not known: why it has not",
 	},
 };
 

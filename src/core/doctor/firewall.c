@@ -427,11 +427,10 @@ static const struct check checks[] = {
 		.cause = "WireGuard has no handshake with {node}",
 		.effect = "Pods here and there do not reach each other. Nothing travels in clear "
 			  "instead",
-		.remedy =
-			"# is that node up? Then run loden doctor there. If it finds no more than "
-			"this,\n# a firewall between the nodes drops UDP port {port}, or their "
-			"PSKs differ.\n# Nodes behind different NATs need Backend.Relay\n"
-			"loden nodes",
+		.remedy = "# Not known: whether that node is off, a firewall there or on the way "
+			  "drops UDP port {port},\n"
+			  "# or the two PSKs differ. Nodes behind different NATs need "
+			  "Backend.Relay",
 	},
 	{
 		.id = "ipip-closed",

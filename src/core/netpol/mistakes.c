@@ -137,8 +137,10 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 				  "a peer of %s matches only pods with hostNetwork, such as %s/%s",
 				  p->name, host->profile->namespace, NETPOL_NAME(host)),
 		     "that peer allows nothing: such a pod counts as its node",
-		     p->d == NETPOL_OUT ? "Write an ipBlock with the addresses of the nodes"
-					: "Write an ipBlock for the nodes. loden why prints one");
+		     p->d == NETPOL_OUT
+			     ? "Write an ipBlock with the addresses of the nodes"
+			     : "Write an ipBlock for the nodes. They send from the first "
+			       "address of their subnet, or with host-gw from their own");
 		return;
 	}
 	elsewhere =

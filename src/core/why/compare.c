@@ -43,6 +43,45 @@ static bool has_its_subnet(struct walk *w, const struct named *n, const struct f
 			n->pod, n->node, n->cidr, walk_after(w, holder, "subnet"), node, n->node);
 }
 
+static bool is_on_this_node(const struct walk *w, const struct named *n)
+{
+	struct fact net;
+
+	for (const char *at = w->facts; facts_next(&at, "network/", &net);) {
+		if (fact_has(&net, "node") && fact_has(&n->fact, walk_after(w, &net, "node")))
+			return true;
+	}
+	return false;
+}
+
+/* Only doctor on the pod's node can tell where the address is from. */
+static bool has_wrong_address(struct walk *w, const struct named *n, const char *address,
+			      bool foreign)
+{
+	const bool here = is_on_this_node(w, n);
+	const char *remedy = WALK_TEXT(
+		w, "# mend the cause, and delete the pod, so that a new one starts\n%s%s",
+		WHY_UNEXPLAINED,
+		foreign ? "whether the first file in /etc/cni/net.d is Loden's, and the runtime "
+			  "uses CNI"
+			: "whether the address is of an earlier subnet, or from another file in "
+			  "/etc/cni/net.d");
+
+	if (!here)
+		remedy = WALK_TEXT(w, "# on the Node %s:\n%s", n->node, remedy);
+	if (!here && w->from[0] && !w->far)
+		remedy = WALK_TEXT(w, "%s\n" WALK_BOTH, remedy, w->from, walk_shell(w, n->pod));
+	walk_add(w, HOP_ENDS, "address", remedy,
+		 "%s has the address %s, which is not in the subnet %s of its Node %s. %s", n->pod,
+		 address, n->cidr, n->node,
+		 foreign ? "It is not even in the pods' network, so Loden has not given it"
+			 : "No route leads there");
+	if (here)
+		walk_ask_doctor(w, "cni-conf-of-others crio-uses-other-network cni-conf-elsewhere "
+				   "bridge-of-other-subnet subnet-on-two-bridges");
+	return false;
+}
+
 static bool is_in_place(struct walk *w, const char *name, const char *address)
 {
 	struct fact holder;
@@ -53,22 +92,7 @@ static bool is_in_place(struct walk *w, const char *name, const char *address)
 	if (!find(w, name, address, &n) || !ip_parse(address, &ip) || !cidr_is_set(&n.subnet))
 		return true;
 	if (!cidr_contains(&n.subnet, &ip))
-		return walk_add(
-			w, HOP_ENDS, "address",
-			WALK_TEXT(w, "%s\nkubectl loden doctor %s",
-				  place == PLACE_ELSEWHERE
-					  ? "# is the first file in /etc/cni/net.d of that node "
-					    "Loden's, and does the runtime use CNI?\n"
-					    "# Mend that, and delete the pod, so that a new one "
-					    "starts:"
-					  : "# delete the pod, so that a new one starts. Others "
-					    "may have old addresses, too:",
-				  walk_shell(w, n.node)),
-			"%s has the address %s, which is not in the subnet %s of its Node %s. %s",
-			n.pod, address, n.cidr, n.node,
-			place == PLACE_ELSEWHERE
-				? "It is not even in the pods' network, so Loden has not given it"
-				: "No route leads there");
+		return has_wrong_address(w, &n, address, place == PLACE_ELSEWHERE);
 	if (place == PLACE_ELSEWHERE)
 		return walk_add(
 			w, HOP_ENDS, "address",

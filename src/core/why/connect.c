@@ -356,6 +356,10 @@ static bool lacks_masquerade(struct walk *w)
 		walk_end(w, "masquerade", remedy,
 			 "%s: %s keeps its packets from being tracked, so they are not masqueraded",
 			 seen, rule.name);
+	else if (*walk_no_masq(w))
+		walk_end(w, "masquerade", remedy,
+			 "%s: the packets leave with the address of the pod, as the agent has %s",
+			 seen, walk_no_masq(w));
 	else if (walk_is(w, "masquerade", "true") && walk_off_uplink(w, w->last.link)[0])
 		takes_own_way(w, seen);
 	else

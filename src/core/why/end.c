@@ -56,7 +56,7 @@ const char *walk_ask_agent(const struct walk *w)
 	return w->agent_away
 		       ? "systemctl restart loden\n"
 			 "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide"
-		       : "loden doctor";
+		       : WHY_UNEXPLAINED "why the agent, which sets this up, has not repaired it";
 }
 
 const char *walk_ask_there(struct walk *w)
@@ -68,10 +68,8 @@ const char *walk_ask_there(struct walk *w)
 	if (walk_port(w))
 		to = WALK_TEXT(w, strchr(to, ':') ? "'[%s]:%u%s'" : "%s:%u%s", to, walk_port(w),
 			       walk_is_udp(w) ? "/udp" : "");
-	return WALK_TEXT(w,
-			 "# this watches both nodes:\nkubectl loden why %s %s\n"
-			 "# or on node %s: loden why %s %s",
-			 w->from, to, w->node, w->from, to);
+	return WALK_TEXT(w, WALK_BOTH "\n# or on node %s: loden why %s %s", w->from, to, w->node,
+			 w->from, to);
 }
 
 const char *walk_there(struct walk *w, const struct walk *node, const char *place,
@@ -122,10 +120,25 @@ const char *walk_find_mtu(struct walk *w, const char *to)
 					 : "give the route that MTU");
 }
 
-const char *walk_masquerade(const struct walk *w)
+const char *walk_no_masq(const struct walk *w)
 {
+	struct fact f;
+
+	walk_fact(w, FACT_NAME("agent/no-masq/%s", w->to), &f);
+	return walk_nth(w, &f, 0);
+}
+
+const char *walk_masquerade(struct walk *w)
+{
+	if (*walk_no_masq(w))
+		return WALK_TEXT(w, "# start the agent without %s%s", walk_no_masq(w),
+				 w->to_place == PLACE_ELSEWHERE
+					 ? ", or give that network a route back to the pods"
+					 : "");
 	if (walk_is(w, "masquerade", "true"))
-		return "# does --no-masq name this address?\nloden status";
+		return w->agent_away ? walk_ask_agent(w)
+				     : WHY_UNEXPLAINED
+			       "why the agent's rule does not masquerade them";
 	return "# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
 	       "systemctl restart loden\n"
 	       "# or where it runs as a pod: add --ip-masq to its args";

@@ -6,7 +6,6 @@
 #include "core/doctor/check.h"
 #include "core/why/why.h"
 #include "model/fw_fate.h"
-#include "model/thing.h"
 
 /* Doctor's findings about the way, not those about kubelet or disks. */
 static bool is_about_network(const struct finding *f)
@@ -25,19 +24,42 @@ static bool is_about_network(const struct finding *f)
 
 bool why_needs_doctor(const struct why *w)
 {
-	return w->result != HOP_OK && w->n && w->hops[w->n - 1].doctor;
+	bool asks = false;
+
+	for (size_t i = 0; i < w->n; i++)
+		asks |= w->hops[i].doctor != NULL;
+	return asks && w->result != HOP_OK;
+}
+
+/* A cause stands before what follows from it. */
+static const struct finding *find_cause(const char *wanted, const struct findings *found)
+{
+	const struct finding *cause = found->v;
+
+	for (const struct finding *f = found->v; f < found->v + found->n; f++) {
+		cause = f->after ? cause : f;
+		if (!wanted[0] && is_about_network(f))
+			return cause;
+		if (wanted[0] && f->severity != SEVERITY_RISK &&
+		    (strstr(f->proof, wanted) || strstr(wanted, f->id)))
+			return f;
+	}
+	return NULL;
 }
 
 void why_add_findings(struct why *w, const struct findings *found, struct arena *a)
 {
-	struct hop *h = &w->hops[w->n - 1];
+	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		const struct finding *f = h->doctor ? find_cause(h->doctor, found) : NULL;
+		const char *open = strstr(h->remedy, WHY_UNEXPLAINED);
 
-	for (const struct finding *f = found->v; f < found->v + found->n; f++) {
-		if (h->doctor[0] ? !strstr(f->proof, h->doctor) || f->severity == SEVERITY_RISK
-				 : !is_about_network(f))
-			continue;
-		h->remedy = arena_printf(a, "# %s [%s]\n%s", f->cause, f->id, f->remedy);
-		return;
+		if (f)
+			h->remedy = arena_printf(a, "%.*s# %s [%s]\n%s",
+						 open ? (int)(open - h->remedy) : 0, h->remedy,
+						 f->cause, f->id, f->remedy);
+		else if (h->doctor && open)
+			h->remedy = arena_printf(
+				a, "%s\n# doctor's checks of this node find no cause", h->remedy);
 	}
 }
 
@@ -52,30 +74,11 @@ static bool names(const char *text, const char *address)
 	return false;
 }
 
-/* The words of connect()'s errors. */
-static bool is_unanswered(const char *problem)
+static bool is_silence(const struct finding *f)
 {
-	return strstr(problem, "timed out") || strstr(problem, "connection refused") ||
-	       strstr(problem, "unreachable") || strstr(problem, "no route");
-}
-
-/* The agent's problem names the server that it waits for as ADDRESS:PORT. */
-static bool find_server(const char *problem, struct ip *ret_to, uint16_t *ret_port)
-{
-	struct thing_word w;
-
-	for (const char *at = problem; *at; at += strcspn(at, " "), at += *at == ' ') {
-		size_t n = strcspn(at, " ");
-
-		n -= n && at[n - 1] == ':';
-		if (thing_read(FACT_NAME("%.*s", (int)n, at), &w, NULL) < 0 || !ip_is_set(&w.ip) ||
-		    !text_number(w.port))
-			continue;
-		*ret_to = w.ip;
-		*ret_port = (uint16_t)text_number(w.port);
-		return true;
-	}
-	return false;
+	return !f->after &&
+	       (strcmp(f->id, "agent-partly-ready") == 0 || strcmp(f->id, "agent-not-ready") == 0 ||
+		strcmp(f->id, "source-silent") == 0);
 }
 
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
@@ -83,15 +86,24 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 {
 	struct finding *f = found->v;
 	struct cidr subnet = {0};
-	struct fact lease, net;
+	struct fact lease, net, server, source;
+	bool by_source;
 
-	while (f < found->v + found->n && strcmp(f->id, "agent-partly-ready") != 0 &&
-	       strcmp(f->id, "agent-not-ready") != 0)
+	while (f < found->v + found->n && !is_silence(f))
 		f++;
-	if (f == found->v + found->n || f->after)
+	if (f == found->v + found->n)
 		return NULL;
-	if (is_unanswered(f->cause) && find_server(f->cause, ret_to, ret_port))
+	/* An agent that still waits for its first list has no finding of its own for that. */
+	by_source = strcmp(f->id, "source-silent") == 0;
+	if (facts_find(facts, "agent/source/unreached", &server) &&
+	    (by_source ||
+	     (facts_find(facts, "agent/source", &source) && strcmp(source.value, "none") == 0))) {
+		*ret_to = fact_ip(&server, "address");
+		*ret_port = (uint16_t)fact_number(&server, "port");
 		return f;
+	}
+	if (by_source)
+		return NULL;
 	if (!facts_next(&(const char *){facts}, "network/", &net))
 		return NULL;
 	/* The node that the agent names. Else all are silent, and any will do. */
@@ -114,6 +126,10 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 {
 	const struct hop *last = &w->hops[w->n - 1];
 
+	if (w->result == HOP_OK)
+		f->remedy =
+			arena_printf(a, "%s# packets that doctor has just sent get answers: %s\n",
+				     f->remedy, w->head);
 	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
 	if (w->result != HOP_ENDS || (strcmp(last->what, "port") == 0 && !ip_is_set(&w->nat)) ||
 	    (last->doctor && !last->doctor[0]))

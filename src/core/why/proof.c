@@ -338,7 +338,10 @@ bool walk_mtu(struct walk *w)
 	    inner + w->overhead_bytes <= outer)
 		return true;
 	walk_add(
-		w, HOP_UNKNOWN, "MTU", walk_ask_agent(w),
+		w, HOP_UNKNOWN, "MTU",
+		w->agent_away
+			? walk_ask_agent(w)
+			: WALK_TEXT(w, "# set MTU in the configuration's Backend to %u", outer),
 		"packets of %u bytes become %u in the overlay, and %s carries %u: at best they are "
 		"cut, which is slow",
 		inner, inner + w->overhead_bytes, link, outer);

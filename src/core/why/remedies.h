@@ -13,6 +13,9 @@
 	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
 	"kubectl -n kube-system logs -l k8s-app=kube-dns"
 
+/* A format, for the two ends. The plugin takes it out of its own answer. */
+#define WALK_BOTH "# this watches both nodes:\nkubectl loden why %s %s"
+
 /* A format, for the name of a link. */
 #define WALK_OTHER_NETWORK \
 	"# give %s another network; Docker has the settings bip and default-address-pools"

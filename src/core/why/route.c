@@ -13,14 +13,15 @@
 /* Nothing proves that nobody needs a route, so no remedy deletes it. */
 #define UNMAKE "# unless somebody needs this route, remove it where it is made:\n"
 
-/* The agent's notes have the reason. */
+/* The agent has the reason in a note. */
 static bool is_left_out(struct walk *w)
 {
 	const char *reason = "";
 	struct fact f;
 
 	for (const char *at = w->facts; !reason[0] && facts_next(&at, "agent/note/", &f);) {
-		if (strstr(f.value, w->subnet))
+		if (strcmp(f.name, FACT_NAME("agent/note/%s", w->to)) == 0 ||
+		    strstr(f.value, w->subnet))
 			reason = WALK_TEXT(w, ": %s", f.value);
 	}
 	return walk_add(w, HOP_ENDS, "address",
@@ -28,7 +29,7 @@ static bool is_left_out(struct walk *w)
 				? "# the pods' network overlaps with that of the nodes: "
 				  "give the pods another Network"
 			: reason[0] ? ""
-				    : "loden status",
+				    : WHY_UNEXPLAINED "why. The agent gives no reason",
 			"node %s has the subnet %s, but Loden leaves it out%s", w->node, w->subnet,
 			reason);
 }
@@ -61,7 +62,7 @@ bool walk_address(struct walk *w)
 				w->to);
 	if (w->to_place == PLACE_NOBODY && walk_fact(w, "agent/source", &source) &&
 	    strcmp(source.value, "none") != 0)
-		return walk_add(w, HOP_ENDS, "source", "loden doctor",
+		return walk_add(w, HOP_ENDS, "source", WHY_UNEXPLAINED "what is in the way",
 				"this node does not know where %s is, because it does not learn of "
 				"changes in the cluster: %s",
 				w->to, source.value);
@@ -79,10 +80,8 @@ bool walk_address(struct walk *w)
 			w, HOP_ENDS, "address",
 			WALK_TEXT(w,
 				  "# is the address right?\n"
-				  "kubectl get pods -A -o wide | grep -wF %s\n"
-				  "# if it is, this node has not learnt of it. In a minute, "
-				  "this says why:\n"
-				  "loden doctor",
+				  "kubectl get pods -A -o wide | grep -wF %s\n" WHY_UNEXPLAINED
+				  "if it is, why this node has not learnt of it",
 				  w->to),
 			"%s is in the pods' network, but no node has a subnet with it", w->to);
 	if (w->to_place == PLACE_LEFT_OUT)

@@ -8,6 +8,7 @@
 bool walk_add(struct walk *w, enum hop_result result, const char *what, const char *remedy,
 	      const char *fmt, ...)
 {
+	const bool asks = strstr(remedy, WHY_UNEXPLAINED) && !text_begins(remedy, "# on ");
 	char text[1200];
 	va_list args;
 
@@ -15,9 +16,8 @@ bool walk_add(struct walk *w, enum hop_result result, const char *what, const ch
 	vsnprintf(text, sizeof(text), fmt, args);
 	va_end(args);
 	assert(w->ret->n < WHY_HOPS_MAX);
-	w->ret->hops[w->ret->n++] =
-		(struct hop){result, what, arena_strdup(w->a, text), arena_strdup(w->a, remedy),
-			     text_ends(remedy, "loden doctor") ? "" : NULL};
+	w->ret->hops[w->ret->n++] = (struct hop){result, what, arena_strdup(w->a, text),
+						 arena_strdup(w->a, remedy), asks ? "" : NULL};
 	w->ret->result = MAX(w->ret->result, result);
 	return result != HOP_ENDS;
 }

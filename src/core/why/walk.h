@@ -146,7 +146,8 @@ const char *walk_find_pod(struct walk *w, const char *ip);
 const char *walk_in_pod(struct walk *w, const char *end, const char *command);
 const char *walk_find_mtu(struct walk *w, const char *to);
 const char *walk_no_offload(struct walk *w);
-const char *walk_masquerade(const struct walk *w);
+const char *walk_no_masq(const struct walk *w); /* the flag that exempts `to`; "" = none */
+const char *walk_masquerade(struct walk *w);
 
 /* seen.c */
 enum pair_fate {

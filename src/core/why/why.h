@@ -20,6 +20,7 @@
  *	arp/node, arp/pod, arp/sender	who has the address: os/why/watch.h
  *	named/from, named/to		agent/cli/names.h
  *	masquerade true			FLANNEL_IPMASQ of subnet.env
+ *	agent/no-masq/ADDRESS		the flag that exempts it
  *	agent/problem			of this node, if the agent runs
  *	far/…				the same from the other node, whose way is the way back
  */
@@ -40,8 +41,8 @@ struct hop {
 	const char *what; /* one word: what decides here */
 	const char *text;
 	const char *remedy; /* commands, a line each; "" = none */
-	/* A finding of doctor with this in its proof has a better one; "" = any about the network;
-	 * NULL = none. */
+	/* A finding of doctor has a better one if its proof has this, or this has its id; "" = any
+	 * about the network; NULL = none. */
 	const char *doctor;
 	bool open;    /* the way ends here, but the cause is not proven */
 	bool refused; /* the packets get there, and nobody takes the port */
@@ -58,6 +59,10 @@ struct why_rule {
 
 /* A remedy that is this and two addresses names a way that another node can tell more about. */
 #define WHY_NEXT "kubectl loden why "
+
+/* Begins the last lines of a remedy if doctor may know more. It runs here, unless the remedy begins
+ * with "# on ": that is another node, which only `kubectl loden why` can ask. */
+#define WHY_UNEXPLAINED "# Not known: "
 
 #define WHY_HOPS_MAX 28
 
@@ -94,13 +99,13 @@ void why(const char *facts, struct arena *a, struct why *ret);
  * either. */
 bool why_is_misplaced(const char *facts, const char *from, struct arena *a, struct why *ret);
 
-/* If the first says so, the second can give the last hop doctor's remedy. */
+/* If the first says so, the second can give hops doctor's remedy, or say that it has none. */
 bool why_needs_doctor(const struct why *w);
 void why_add_findings(struct why *w, const struct findings *found, struct arena *a);
 
 /* The other way round. If the agent misses answers and doctor has found no cause, this is the
  * finding that says so, and `ret_to` an address on a silent node, or of its server; else
- * NULL. `facts`: backend/node_of.h. */
+ * NULL. `facts`: the agent's, and those of backend/node_of.h. */
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
 				 uint16_t *ret_port);
 /* Gives that finding the cause and the remedy, if the way ends. */

@@ -24,8 +24,9 @@ struct dial {
 	struct dns_lookup *lookup; /* of the place's name; NULL = none */
 	struct ip addresses[DNS_ADDRESSES_MAX];
 	size_t n_addresses, address;
-	size_t n_failed;	  /* places in this round */
-	char problem[600];	  /* of this round */
+	size_t n_failed;   /* places in this round */
+	char problem[600]; /* of this round */
+	struct dial_unreached unreached;
 	uint64_t serves_since_ms; /* 0 = it does not serve yet */
 	uint64_t silence_ms;	  /* before the last connection that served was lost */
 	unsigned n_silences;	  /* equal ones in a row */
@@ -37,6 +38,11 @@ struct dial {
 const struct dial_place *dial_place(const struct dial *d)
 {
 	return &d->conf.places[d->place];
+}
+
+struct dial_unreached dial_unreached(const struct dial *d)
+{
+	return d->unreached;
 }
 
 /* Tries the next address, place, or round. `served`: the last connection was a success. */
@@ -71,6 +77,8 @@ static void add_problem(struct dial *d, const char *problem)
 	struct text t = TEXT_MORE(d->problem);
 	char ip[IP_STRLEN];
 
+	if (!t.len)
+		d->unreached.port = 0;
 	text_add(&t, "%s%s", t.len ? "; " : "", p->name);
 	if (!ip_is_set(&p->ip) && d->n_addresses > 0)
 		text_add(&t, " (%s)", ip_format(&d->addresses[d->address], ip));
@@ -111,6 +119,9 @@ static void leave(struct dial *d, const char *why)
 		d->conf.broken(d->conf.arg, problem);
 	if (!served)
 		add_problem(d, problem);
+	if (!was_connected && !d->unreached.port)
+		d->unreached =
+			(struct dial_unreached){d->addresses[d->address], dial_place(d)->port};
 	go_on(d, served);
 }
 

@@ -54,6 +54,11 @@ struct dial_conf {
 	void *arg;
 };
 
+struct dial_unreached {
+	struct ip ip;
+	uint16_t port; /* 0 = there is none */
+};
+
 struct dial;
 
 /* Never NULL. Connecting begins in the loop. */
@@ -68,6 +73,8 @@ void dial_set_places(struct dial *d, const struct dial_place *places, size_t n);
 struct h2 *dial_conn(const struct dial *d);
 /* The place of the connection, or of the next try. */
 const struct dial_place *dial_place(const struct dial *d);
+/* In `failed`: the first server of that round to which no connection came about. */
+struct dial_unreached dial_unreached(const struct dial *d);
 /* The place serves. */
 void dial_well(struct dial *d);
 /* The place does not serve: `broken` is called, then the next is tried. Only if connected. */

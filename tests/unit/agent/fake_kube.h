@@ -36,6 +36,11 @@ bool kube_client_is_up(const struct kube_client *c)
 	return c->up;
 }
 
+struct dial_unreached kube_client_unreached(const struct kube_client *c _unused_)
+{
+	return (struct dial_unreached){0};
+}
+
 const char *kube_client_name(const struct kube_client *c)
 {
 	(void)c;

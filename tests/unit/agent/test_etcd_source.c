@@ -38,6 +38,11 @@ void etcd_client_free(struct etcd_client *c _unused_)
 {
 }
 
+struct dial_unreached etcd_client_unreached(const struct etcd_client *c _unused_)
+{
+	return (struct dial_unreached){0};
+}
+
 const char *etcd_client_name(const struct etcd_client *c _unused_)
 {
 	return "etcd-1:2379";

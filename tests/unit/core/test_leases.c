@@ -150,6 +150,13 @@ static void test_of_two_that_cannot_be_both(void **state)
 		if ((t.peers[0].state[IPV4] == PEER_OK) != rows[row].first_ok ||
 		    (t.peers[1].state[IPV4] == PEER_OK) != rows[row].second_ok)
 			fail_msg("%s and %s: %s", rows[row].first, rows[row].second, rows[row].why);
+		for (const struct peer *p = t.peers; p < t.peers + t.n; p++) {
+			char note[400] = "";
+
+			leases_explain(&t, &self, p, false, &TEXT(note));
+			assert_int_equal(note[0] != '\0', p->state[IPV4] == PEER_REFUSED);
+			assert_non_null(strstr(notes, note));
+		}
 		leases_fini(&t);
 		arena_fini(&a);
 	}

@@ -199,6 +199,8 @@ static void test_connections(void **state)
 			    "");
 }
 
+#define SERVER "agent/source/unreached address 10.96.0.1 port 443\n"
+
 static void test_doctor(void **state)
 {
 	static const char facts[] = "network/10.244.0.0/16 vxlan link flannel.1\n"
@@ -207,7 +209,7 @@ static void test_doctor(void **state)
 	struct finding v[] = {
 		{"disk-full", SEVERITY_BROKEN, "The disk is full", "disk/\n", .remedy = "df\n"},
 		{"agent-partly-ready", SEVERITY_FAULT, "192.168.0.22 is silent",
-		 "/ip/filter/INPUT\n", .remedy = "loden status\n"}};
+		 "/ip/filter/INPUT\n", .remedy = "# wait\n"}};
 	struct why w = {"A to B", {{HOP_ENDS, "lost", "it gets lost", "tc"}}, 1, HOP_ENDS};
 	const struct findings found = {v, 2};
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -225,21 +227,36 @@ static void test_doctor(void **state)
 	v[1].cause = "TCP of pods reaches no other node";
 	assert_non_null(why_find_silence(facts, &found, &to, &port));
 	assert_true(port && strcmp(ip_format(&to, buf), "10.244.2.0") == 0);
-	v[1].cause = "waiting for leases: 10.96.0.1:443 (HOST): timed out";
-	assert_non_null(why_find_silence("", &found, &to, &port));
+	assert_non_null(why_find_silence(SERVER "agent/source none\n", &found, &to, &port));
 	assert_true(port == 443 && strcmp(ip_format(&to, buf), "10.96.0.1") == 0);
-	v[1].cause = "waiting for leases: 10.96.0.2:443 (HOST): connection refused";
-	assert_non_null(why_find_silence("", &found, &to, &port));
-	assert_string_equal(ip_format(&to, buf), "10.96.0.2");
+	/* An agent that runs has a finding for its source. */
+	assert_null(why_find_silence(SERVER "agent/source timed out\n", &found, &to, &port));
+	v[1].id = "source-silent";
+	assert_non_null(why_find_silence(SERVER "agent/source timed out\n", &found, &to, &port));
+	assert_null(why_find_silence(facts, &found, &to, &port));
+	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
+	assert_string_equal(v[1].remedy,
+			    "tc\n# packets that doctor has just sent get answers: A to B\n");
+	v[1].id = "agent-partly-ready";
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));
 
 	w.hops[0].doctor = "/inet/x/y";
 	why_add_findings(&w, &found, &a);
 	assert_string_equal(w.hops[0].remedy, "tc");
-	w.hops[0].doctor = ""; /* not the disk */
+	w.hops[0].remedy = "tc\n" WHY_UNEXPLAINED "why";
+	why_add_findings(&w, &found, &a);
+	assert_string_equal(w.hops[0].remedy,
+			    "tc\n# Not known: why\n# doctor's checks of this node find no cause");
+	w.hops[0].doctor = ""; /* the disk counts only as the cause of another finding */
+	why_add_findings(&w, &found, &a);
+	assert_string_equal(w.hops[0].remedy, "tc\n# The disk is full [disk-full]\ndf\n");
+	v[1].after = NULL;
 	why_add_findings(&w, &found, &a);
 	assert_non_null(strstr(w.hops[0].remedy, "[agent-partly-ready]"));
+	w.hops[0].doctor = "disk-read-only disk-full";
+	why_add_findings(&w, &found, &a);
+	assert_non_null(strstr(w.hops[0].remedy, "[disk-full]"));
 }
 
 static void test_unmask(void **state)
