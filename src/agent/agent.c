@@ -171,7 +171,9 @@ static int agent_open(struct agent *a, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
 	a->saved = saved_new(a->loop, a->opts, a->brain);
-	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain, on_source, answers_node_at, a);
+	a->netpol = netpol_agent_new(
+		a->loop, a->opts, a->brain,
+		&(struct netpol_agent_calls){on_source, answers_node_at, answers_new_pods, a});
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);

@@ -270,7 +270,7 @@ static const struct page_flows *give_flows(void *arg)
 	return traffic_draw(&picture, brain_netpol(a->brain), a->netpol);
 }
 
-static void announce(void *arg, const char *new_pods)
+void answers_new_pods(void *arg, const char *new_pods)
 {
 	const struct agent *a = arg;
 
@@ -307,7 +307,7 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 	}
 	if (!netpol_admits(np, pod.id, why))
 		return FRONT_NOT_READY;
-	netpol_agent_start_pod(a->netpol, &pod, announce);
+	netpol_agent_start_pod(a->netpol, &pod);
 	return FRONT_READY;
 }
 

@@ -19,7 +19,6 @@
 #define COUNT_MS      1000
 #define ANSWER_MS     10 /* a plugin that waits gets its answer first */
 #define ANNOUNCE_MS   5	 /* the same for telling other nodes */
-#define STARTED_MAX   8
 #define RETRY_MS      30000
 #define SUCCESSOR_MS  2000 /* an agent that ends waits so long for the API server */
 #define SAVE_MS	      1000
@@ -41,6 +40,7 @@ struct netpol_agent {
 	struct netpol *np;
 	source_event_fn *fn;
 	review_node_fn *node;
+	netpol_announce_fn *announce_fn;
 	void *arg;
 
 	struct nlsock log;
@@ -56,9 +56,7 @@ struct netpol_agent {
 	uint64_t n_rechecks, recheck_ms;
 
 	struct loop_watch *announce;
-	netpol_announce_fn *announce_fn;
-	struct netpol_item started[STARTED_MAX]; /* that are not announced yet */
-	size_t n_started;
+	bool announce_armed;
 
 	struct loop_watch *save;
 	struct child *child;
@@ -214,26 +212,18 @@ static void recheck(void *arg)
 static void announce(void *arg)
 {
 	struct netpol_agent *n = arg;
+	const char *text = netpol_announce(n->np, loop_now_ms(n->loop));
 
-	for (size_t i = 0; i < n->n_started; i++)
-		netpol_announce(n->np, &n->started[i], loop_now_ms(n->loop));
-	n->n_started = 0;
-	if (n->np->early.text)
-		n->announce_fn(n->arg, n->np->early.text);
+	n->announce_armed = false;
+	if (text)
+		n->announce_fn(n->arg, text);
 }
 
 /* After a failure the pod starts all the same: the recheck follows, or its note. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod,
-			    netpol_announce_fn *fn)
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod)
 {
 	if (netpol_must_forget(n->np, pod, loop_now_ms(n->loop)))
 		flows_forget(pod->ip, &n->recheck_problem);
-	n->announce_fn = fn;
-	if (n->n_started == STARTED_MAX)
-		announce(n);
-	if (!n->n_started)
-		loop_timer_at(n->announce, loop_now_ms(n->loop) + ANNOUNCE_MS);
-	n->started[n->n_started++] = *pod;
 }
 
 /* ---- the saved state ---- */
@@ -390,6 +380,10 @@ void netpol_agent_follow(struct netpol_agent *n)
 		n->n_rechecks = n->np->n_rechecks;
 		loop_timer_at(n->recheck, MAX(n->recheck_ms, loop_now_ms(n->loop) + ANSWER_MS));
 	}
+	if (n->np->has_tables && n->np->early.stale && !n->announce_armed) {
+		n->announce_armed = true;
+		loop_timer_at(n->announce, loop_now_ms(n->loop) + ANNOUNCE_MS);
+	}
 	if (is_unsaved(n) && !n->save_armed && !n->child)
 		save_in(n, SAVE_MS + n->np->store.n / SAVE_ITEMS);
 }
@@ -411,11 +405,12 @@ void netpol_agent_notes(const struct netpol_agent *n, struct text *t)
 }
 
 struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
-				      source_event_fn *fn, review_node_fn *node, void *arg)
+				      const struct netpol_agent_calls *c)
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_agent){loop, o, brain_netpol(b), fn, node, arg, NLSOCK_CLOSED};
+	*n = (struct netpol_agent){loop,    o,		 brain_netpol(b), c->event,
+				   c->node, c->announce, c->arg,	  NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
 	n->recheck = loop_timer(loop, recheck, n);
 	n->announce = loop_timer(loop, announce, n);

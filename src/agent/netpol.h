@@ -13,19 +13,26 @@
 
 struct netpol_agent;
 
-/* All borrowed. Events go to `fn`. Never NULL. */
+/* `new_pods` is the text for other nodes (core/netpol/early.h). */
+typedef void netpol_announce_fn(void *arg, const char *new_pods);
+
+struct netpol_agent_calls {
+	source_event_fn *event;
+	review_node_fn *node;
+	netpol_announce_fn *announce;
+	void *arg;
+};
+
+/* All but `c` is borrowed. Never NULL. */
 struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
-				      source_event_fn *fn, review_node_fn *node, void *arg);
+				      const struct netpol_agent_calls *c);
 /* Saves what has changed. NULL is fine. */
 void netpol_agent_free(struct netpol_agent *n);
 
 /* Call it after each event. O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
-/* Call it with id and addresses of a pod that is admitted. Deletes their old connections. A moment
- * later, `fn` gets the text that tells other nodes (core/netpol/early.h), if there is one. */
-typedef void netpol_announce_fn(void *arg, const char *new_pods);
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod,
-			    netpol_announce_fn *fn);
+/* Call it with id and addresses of a pod that is admitted. Deletes their old connections. */
+void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
 /* Reports the saved state, if there is one. */
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */

@@ -180,11 +180,20 @@ const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, co
 
 /* ---- new pods ---- */
 
+uint16_t netpol_ending(const struct ip ip[IPV__COUNT])
+{
+	const struct ip *first = &ip[!ip_is_set(&ip[IPV4])];
+
+	return (uint16_t)(first->b[14] << 8 | first->b[15]);
+}
+
 void netpol_early_add(const struct netpol_item *pod, struct text *t)
 {
 	char ip[IP_STRLEN], before = '=';
 
 	text_add(t, "%s%016llx", t->len ? " " : "", (unsigned long long)pod->id);
+	if (pod->status)
+		text_add(t, "/%x", pod->status);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!ip_is_set(&pod->ip[v6]))
 			continue;
@@ -202,6 +211,8 @@ bool netpol_early_next(const char **text, struct netpol_item *ret)
 
 	for (; text_hex_digit(*s) >= 0; s++)
 		pod.id = pod.id << 4 | (unsigned)text_hex_digit(*s);
+	for (s += *s == '/'; text_hex_digit(*s) >= 0; s++)
+		pod.status = (uint16_t)(pod.status << 4 | text_hex_digit(*s));
 	if (*s != '=')
 		return false;
 	do {

@@ -105,17 +105,22 @@ struct netpol_item {
 	struct ip ip[IPV__COUNT];
 	uint32_t created_s;
 	enum netpol_kind kind;
-	bool routes; /* the pod has the annotation NETPOL_ROUTER */
+	bool routes : 1; /* the pod has the annotation NETPOL_ROUTER */
+	bool told : 1;	 /* `ip` is from its plugin or its node, and newer than its status */
 	/* In a store: */
-	bool unlisted; /* the list under way has not had it yet */
-	bool gone;
-	char tail[8]; /* replaces the end of `name`, which replicas share */
+	bool unlisted : 1; /* the list under way has not had it yet */
+	bool gone : 1;
+	uint16_t status; /* netpol_ending() of the addresses in its status */
+	char tail[8];	 /* replaces the end of `name`, which replicas share */
 };
 
 #define NETPOL_NAME_SIZE  254
 #define NETPOL_NAME(item) netpol_name(item, (char[NETPOL_NAME_SIZE]){0})
 
 const char *netpol_name(const struct netpol_item *item, char buf[NETPOL_NAME_SIZE]);
+
+/* Tells the addresses of one node's pods apart: the end of the first one. 0 = there is none. */
+uint16_t netpol_ending(const struct ip ip[IPV__COUNT]);
 
 #define NETPOL_ROUTER "flannel.alpha.coreos.com/loden-router"
 
@@ -209,13 +214,13 @@ struct netpol_news {
 	unsigned kinds;	     /* that the saved state has */
 };
 
-/* New pods of a node, for its annotation "loden-new-pods": "ID=ADDRESS,ADDRESS ID=ADDRESS", with
- * ids in 16 hexadecimal digits. */
+/* New pods of a node, for its annotation "loden-new-pods": "ID=ADDRESS,ADDRESS ID/STATUS=ADDRESS",
+ * with hexadecimal numbers. STATUS is the item's `status`, unless that is 0. */
 #define NETPOL_EARLY_SIZE 2048
 
 void netpol_early_add(const struct netpol_item *pod, struct text *t);
-/* Takes the next pod off the text, and sets its id and addresses. False at the end, and where the
- * text is not valid. */
+/* Takes the next pod off the text, and sets its id, status and addresses. False at the end, and
+ * where the text is not valid. */
 bool netpol_early_next(const char **text, struct netpol_item *ret);
 
 /* Why packets are dropped. */

@@ -62,6 +62,12 @@ pod_sandbox a5
 want_eq 'a new pod has the address of an old one' "$(cat "$T/a3.ip")" "$(cat "$T/a5.ip")"
 want_eq 'and none of its rights' '' "$(first a5 a1)"
 
+# From here on the status of b1 names the address of its first sandbox.
+stop serve-b1 KILL
+pod_del b b1
+pod_sandbox b1
+reaches 'another node learns the address of a second sandbox' b1 a1:80 a1:81
+
 echo shop >"$T/a6.namespace"
 echo 0 >"$T/a6.uid"
 on a ip netns add a6

@@ -229,32 +229,136 @@ static void a_pod_is_prepared_unless_its_address_matters(void **state)
 	assert_true(passes("10.0.1.9", "10.0.1.8", 80));
 }
 
+/* What the node tells now; "-" = nothing. */
+static const char *announced(void)
+{
+	const char *text;
+
+	node_settle(&n);
+	text = netpol_announce(&n.np, 1);
+	assert_null(netpol_announce(&n.np, 1));
+	return text ? text : "-";
+}
+
+static void attach(uint64_t id, uint32_t host)
+{
+	static uint32_t ifindex = 100;
+
+	node_attach(&n, &(struct port){++ifindex, .pod = true,
+				       .ip = {node_ip(arena_printf(&arena, "10.0.1.%u", host))},
+				       .owner = id});
+}
+
+static const char *entry(uint64_t id, const char *rest)
+{
+	return arena_printf(&arena, "%016llx%s", (unsigned long long)id, rest);
+}
+
+static void a_pod_is_told_when_other_nodes_need_it(void **state)
+{
+	struct node_pod pod = {"shop", "new", "app=other", "http=80"};
+	const uint64_t id = node_put_pod(&n, &pod);
+	uint64_t policy;
+
+	(void)state;
+	assert_string_equal(announced(), ""); /* in place of an earlier agent's text */
+	attach(id, 9);
+	assert_string_equal(announced(), "-");
+	pod.labels = "app=web";
+	node_put_pod(&n, &pod);
+	assert_string_equal(announced(), entry(id, "=10.0.1.9"));
+	pod.ip = "10.0.1.9";
+	node_put_pod(&n, &pod);
+	assert_string_equal(announced(), "-");
+
+	pod = (struct node_pod){"shop", "new", "app=other", "http=80"};
+	for (int by_port = 0; by_port < 2; by_port++) { /* as the mirror of a static pod */
+		node_delete(&n, id, NETPOL_OWN_POD);
+		assert_string_equal(announced(), "");
+		node_put_pod(&n, &pod);
+		assert_string_equal(announced(), "-");
+		policy = node_put_policy(
+			&n, "shop", "out",
+			by_port ? "{podSelector: {}, egress: [{ports: [{port: http}]}]}"
+				: "{podSelector: {}, egress: [{to: [{podSelector: {}}]}]}");
+		assert_string_equal(announced(), entry(id, "=10.0.1.9"));
+		node_delete(&n, policy, NETPOL_POLICY);
+	}
+}
+
+static void a_new_sandbox_is_told(void **state)
+{
+	struct node_pod pod = {"shop", "old", "app=other", NULL, "10.0.1.9"};
+	const uint64_t id = node_put_pod(&n, &pod),
+		       heir = node_put_pod(&n, &(struct node_pod){"shop", "heir", "app=other"});
+
+	(void)state;
+	announced();
+	attach(heir, 9);
+	assert_string_equal(announced(), entry(heir, "=10.0.1.9"));
+	n.n_ports = 0;
+	node_delete(&n, heir, NETPOL_OWN_POD);
+	attach(id, 10);
+	assert_string_equal(announced(), entry(id, "/109=10.0.1.10"));
+	attach(id, 9); /* the second link is still there */
+	assert_string_equal(announced(), entry(id, "/109=10.0.1.9"));
+	attach(id, 11);
+	node_put_pod(&n, &pod);
+	assert_string_equal(announced(), entry(id, "/109=10.0.1.11"));
+	pod.ip = "10.0.1.11";
+	node_put_pod(&n, &pod);
+	assert_string_equal(announced(), "");
+}
+
+static void an_entry_counts_while_the_pod_has_its_status(void **state)
+{
+	struct node_pod pod = {"shop", "again", "app=web", NULL, "10.0.2.7", .far = true};
+	const char *text = entry(node_put_pod(&n, &pod), "/207=10.0.2.8");
+	struct netpol_item told;
+	const struct netpol_news news = {NETPOL_NEWS_EARLY, NETPOL_POD, &told};
+
+	(void)state;
+	assert_true(netpol_early_next(&text, &told));
+	node_put_pod(&n, &(struct node_pod){"shop", "again", "app=web", NULL, "10.0.2.8",
+					    .far = true}); /* as it was saved */
+	node_tell(&n, news);
+	node_put_pod(&n, &pod);
+	pod.labels = "app=web,more=1";
+	node_put_pod(&n, &pod);
+	assert_true(passes("10.0.2.8", "10.0.1.2", 80));
+	assert_false(passes("10.0.2.7", "10.0.1.2", 80));
+	pod.ip = "10.0.2.9";
+	node_put_pod(&n, &pod);
+	node_tell(&n, news);
+	assert_true(passes("10.0.2.9", "10.0.1.2", 80));
+	assert_false(passes("10.0.2.8", "10.0.1.2", 80));
+}
+
 static void new_pods_are_told_early(void **state)
 {
 	struct netpol_item pod = {.ip = {node_ip("10.0.1.9"), node_ip("fd00:1::9")}}, read;
 	const char *text;
 
 	(void)state;
+	announced();
 	pod.id = node_put_pod(&n, &(struct node_pod){"shop", "other", "app=other"});
-	node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
 	assert_false(netpol_must_forget(&n.np, &pod, 1));
-	netpol_announce(&n.np, &pod, 1);
-	assert_null(n.np.early.text);
 	reused_add(&n.np.reused, pod.ip, 1);
 	assert_true(netpol_must_forget(&n.np, &pod, 1));
-	netpol_announce(&n.np, &pod, 1);
-	assert_has(n.np.early.text, "=10.0.1.9,");
-	for (int i = 0; i < 2 * EARLY_MAX; i++) {
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
+	assert_string_equal(announced(), entry(pod.id, "=10.0.1.9,fd00:1::9"));
+	for (uint32_t i = 0; i <= EARLY_MAX; i++) {
 		pod.id = node_put_pod(
-			&n, &(struct node_pod){"shop", arena_printf(&arena, "w%d", i), "app=web"});
-		node_tell(&n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod});
-		netpol_announce(&n.np, &pod, 1 + REUSED_MS);
+			&n, &(struct node_pod){"shop", arena_printf(&arena, "w%u", i), "app=web"});
+		attach(pod.id, 20 + i);
 	}
-	text = n.np.early.text;
+	text = announced();
+	assert_true(text_begins(text, entry(pod.id, "=")));
 	for (int i = 0; i < EARLY_MAX; i++)
 		assert_true(netpol_early_next(&text, &read));
 	assert_string_equal(text, "");
-	assert_true(read.id == pod.id && ip_eq(&read.ip[IPV6], &pod.ip[IPV6]));
+	node_delete(&n, read.id, NETPOL_OWN_POD);
+	assert_has(announced(), "=10.0.1.20"); /* it has waited for a place */
 	assert_false(netpol_early_next(&(const char *){"12=10.0.0"}, &read));
 
 	pod = (struct netpol_item){web, .ip = {node_ip("10.0.2.7")}};
@@ -289,7 +393,7 @@ static void an_address_may_come_before_its_pod(void **state)
 		node_tell(&n, (struct netpol_news){NETPOL_NEWS_GONE, NETPOL_POD, &pod});
 		node_tell(&n, news);
 		for (size_t i = 0; i < 2 * n_others; i++) { /* each heartbeat repeats them */
-			pod.id = 1 + i / 2;
+			pod.id = 1000 * n_others + i / 2;
 			node_tell(&n, news);
 		}
 		assert_false(passes("10.0.2.7", "10.0.1.2", 80));
@@ -659,6 +763,9 @@ int main(void)
 		CASE(replicas_keep_their_names),
 		CASE(a_pod_is_prepared_unless_its_address_matters),
 		CASE(new_pods_are_told_early),
+		CASE(a_pod_is_told_when_other_nodes_need_it),
+		CASE(a_new_sandbox_is_told),
+		CASE(an_entry_counts_while_the_pod_has_its_status),
 		CASE(an_address_may_come_before_its_pod),
 		CASE(a_large_policy_closes_only_its_own_pods),
 		CASE(an_audit_gives_way_when_memory_is_short),

@@ -3,18 +3,12 @@
 
 #include <string.h>
 
-#include "core/netpol/judge.h"
-
-static bool has_address(const struct netpol_item *pod)
-{
-	return ip_is_set(&pod->ip[IPV4]) || ip_is_set(&pod->ip[IPV6]);
-}
-
 /* ---- pods of other nodes ---- */
 
-static bool is_news(const struct netpol_item *pod)
+static bool is_news(const struct netpol_item *pod, const struct netpol_item *told)
 {
-	return pod && pod->kind == NETPOL_POD && !has_address(pod);
+	return pod && pod->kind == NETPOL_POD && pod->status == told->status &&
+	       memcmp(pod->ip, told->ip, sizeof(pod->ip)) != 0;
 }
 
 static struct netpol_item *find_kept(const struct early *e, uint64_t id)
@@ -31,8 +25,9 @@ bool early_hear(struct early *e, const struct store *s, const struct netpol_item
 	const struct netpol_item *pod = store_find(s, told->id);
 	struct netpol_item *place;
 
-	if (pod || !s->n_of[NETPOL_POLICY])
-		return is_news(pod);
+	/* The saved state has only a pod's addresses. Its status comes with the list. */
+	if ((pod && (!told->status || pod->status == told->status)) || !s->n_of[NETPOL_POLICY])
+		return is_news(pod, told);
 	if (!e->kept)
 		e->kept = arena_array(&e->arena, struct netpol_item, EARLY_KEPT);
 	place = find_kept(e, told->id);
@@ -40,35 +35,28 @@ bool early_hear(struct early *e, const struct store *s, const struct netpol_item
 	return false;
 }
 
-const struct netpol_item *early_kept(const struct early *e, const struct store *s, uint64_t id)
+bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret)
 {
-	return e->n_kept && is_news(store_find(s, id)) ? find_kept(e, id) : NULL;
+	struct netpol_item *kept = find_kept(e, id);
+
+	if (!kept)
+		return false;
+	*ret = *kept;
+	kept->id = 0;
+	return is_news(store_find(s, id), ret);
 }
 
 /* ---- pods of this node ---- */
 
-static void forget(struct early *e, uint64_t id)
-{
-	size_t n = 0;
-
-	for (size_t i = 0; i < e->n; i++) {
-		if (e->ids[i] != id)
-			e->ids[n++] = e->ids[i];
-	}
-	e->n = n;
-}
-
-void early_see(struct early *e, const struct netpol_item *item)
-{
-	if (item->kind == NETPOL_OWN_POD && has_address(item))
-		forget(e, item->id);
-}
-
-static bool rule_selects(const struct netpol_rule *r, const char *namespace,
-			 const struct judge_peer *pod)
+static bool rule_selects(const struct netpol_rule *r, enum netpol_direction d,
+			 const char *namespace, const struct judge_peer *pod)
 {
 	for (size_t i = 0; i < r->n_peers; i++) {
 		if (r->peers[i].pods && judge_matches(&r->peers[i], namespace, pod))
+			return true;
+	}
+	for (size_t i = 0; d == NETPOL_OUT && i < r->n_ports; i++) {
+		if (r->ports[i].name && netpol_resolve(pod->profile->ports, r->ports[i].name))
 			return true;
 	}
 	return false;
@@ -80,33 +68,99 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod)
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY), &at));) {
-		const struct netpol_side *in = &policy->policy->of[NETPOL_IN];
+		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+			const struct netpol_side *side = &policy->policy->of[d];
 
-		for (size_t i = 0; i < in->n; i++) {
-			if (rule_selects(&in->rules[i], policy->profile->namespace, &peer))
-				return true;
+			for (size_t i = 0; i < side->n; i++) {
+				if (rule_selects(&side->rules[i], d, policy->profile->namespace,
+						 &peer))
+					return true;
+			}
 		}
 	}
 	return false;
 }
 
-void early_add(struct early *e, const struct store *s, uint64_t id, bool reused)
+/* Of two links of one pod only the newer one counts, which comes first. A new sandbox may have the
+ * address of the status, after other nodes were told another one. */
+static bool lags(const struct own *own, const struct own_pod *p)
 {
-	const struct netpol_item *pod = store_find(s, id);
-	struct text t;
+	const struct netpol_item *pod = p->pod.item;
 
-	if (!pod || !has_address(pod) || !(reused || is_selected(s, pod)))
-		return;
-	forget(e, id);
-	if (e->n == EARLY_MAX)
-		forget(e, e->ids[0]);
-	e->ids[e->n++] = id;
+	if (!netpol_ending(p->ip) ||
+	    !(pod->told || (p->ifindex && pod->status != netpol_ending(p->ip))))
+		return false;
+	for (const struct own_pod *newer = own->v; newer < p; newer++) {
+		if (newer->pod.item == pod)
+			return false;
+	}
+	return true;
+}
+
+static bool is_named_by_another(const struct own *own, const struct own_pod *p)
+{
+	for (const struct own_pod *q = own->v; q < own->v + own->n; q++) {
+		if (q != p && q->pod.item && netpol_ending(q->pod.item->ip) == netpol_ending(p->ip))
+			return true;
+	}
+	return false;
+}
+
+/* Id 0 = the text has none for this pod. */
+static struct netpol_item find_entry(const char *text, uint64_t id)
+{
+	struct netpol_item entry;
+
+	while (text && netpol_early_next(&text, &entry)) {
+		if (entry.id == id)
+			return entry;
+	}
+	return (struct netpol_item){0};
+}
+
+static bool is_told(const char *text, const struct netpol_item *entry)
+{
+	const struct netpol_item old = find_entry(text, entry->id);
+
+	return old.status == entry->status && memcmp(old.ip, entry->ip, sizeof(old.ip)) == 0;
+}
+
+bool early_write(struct early *e, const struct own *own, const struct reused *r, uint64_t now_ms)
+{
+	char text[NETPOL_EARLY_SIZE] = "";
+	struct text t = TEXT(text);
+	bool is_new = !e->text;
+	size_t n = 0;
+
+	e->stale = false;
+	for (const struct own_pod *p = own->v; p < own->v + own->n && n < EARLY_MAX; p++) {
+		struct netpol_item entry;
+
+		if (!p->pod.item)
+			continue;
+		entry = *p->pod.item;
+		if (!store_find(own->store, entry.id)) {
+			/* The mirror of a static pod comes back. Then its entry must be new. */
+			is_new |= find_entry(e->text, entry.id).id != 0;
+			continue;
+		}
+		if (!lags(own, p))
+			continue;
+		memcpy(entry.ip, p->ip, sizeof(entry.ip));
+		if (!is_told(e->text, &entry)) {
+			if (!entry.status && !reused_has(r, p->ip, now_ms) &&
+			    !is_named_by_another(own, p) && !is_selected(own->store, &entry))
+				continue;
+			is_new = true;
+		}
+		netpol_early_add(&entry, &t);
+		n++;
+	}
+	/* An entry that names a status must go, because the Pod may get that status again. */
+	if (!is_new && (!strchr(e->text, '/') || strcmp(e->text, text) == 0))
+		return false;
 	if (!e->text)
 		e->text = arena_calloc(&e->arena, 1, NETPOL_EARLY_SIZE);
-	t = (struct text){.buf = e->text, .size_bytes = NETPOL_EARLY_SIZE};
-	for (size_t i = 0; i < e->n; i++) {
-		pod = store_find(s, e->ids[i]);
-		if (pod)
-			netpol_early_add(pod, &t);
-	}
+	memcpy(e->text, text, sizeof(text));
+	return true;
 }

@@ -1,39 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_EARLY_H
 #define CORE_NETPOL_EARLY_H
-/* Tells other nodes the address of a new pod before kubelet does. kubelet writes a Pod's status
- * only after its containers have started, and a Job would find its database closed until then.
+/* Tells other nodes the address of a pod before kubelet does. kubelet writes a Pod's status only
+ * after its containers have started, and a Job would find its database closed until then. After a
+ * reboot, or with a new sandbox, the status even names an address that another pod may have by now.
  *
- * All agents watch the Nodes already, and tenants cannot write them. So the address goes into an
- * annotation of the Node, if an ingress rule selects the pod, or if other nodes may take it for
- * an earlier pod. An entry is not removed by a write of its own, because it counts only for a Pod
- * that has no address yet.
+ * All agents watch the Nodes already, and tenants cannot write them. So an annotation of the Node
+ * lists the pods whose status lags, if a rule selects them, or if other nodes may take one pod for
+ * another. An entry says which status it corrects, and counts only while the Pod has that status.
+ * So the usual entry, for a status without addresses, is not removed by a write of its own.
  *
  * Nodes and Pods come by different watches, so an entry can come before its Pod. Then it is kept.
  */
 
-#include "core/netpol/store.h"
+#include "core/netpol/own.h"
+#include "core/netpol/reused.h"
 
-#define EARLY_MAX  24  /* pods whose status is still to come; then the oldest goes */
-#define EARLY_KEPT 256 /* entries of other nodes that wait for their Pod; the same */
+#define EARLY_MAX  24  /* entries, of the newest pods; others wait for a place */
+#define EARLY_KEPT 256 /* entries of other nodes that wait for their Pod; then the oldest goes */
 
 /* All zero = none. */
 struct early {
 	struct arena arena;
-	uint64_t ids[EARLY_MAX];
-	size_t n;
-	char *text; /* for the annotation (model/netpol.h); NULL = there never was one */
+	bool stale; /* early_write() may have something new */
+	char *text; /* for the annotation (model/netpol.h); NULL = none was made yet */
 	struct netpol_item *kept;
 	size_t n_kept; /* ever */
 };
 
-/* The pod has got its addresses. `reused`: another pod has had them lately. */
-void early_add(struct early *e, const struct store *s, uint64_t id, bool reused);
-/* For each item from the API server. */
-void early_see(struct early *e, const struct netpol_item *item);
-/* Another node has told id and addresses of a pod. Returns whether they count now. */
+/* Returns whether `text` is new. The first one is, because an earlier agent has left its own. */
+bool early_write(struct early *e, const struct own *own, const struct reused *r, uint64_t now_ms);
+/* Another node has told an entry. Returns whether it counts now. */
 bool early_hear(struct early *e, const struct store *s, const struct netpol_item *told);
-/* What was told before this Pod came, if it counts now; else NULL. */
-const struct netpol_item *early_kept(const struct early *e, const struct store *s, uint64_t id);
+/* For each item that was put. Does an entry that came before it count now? */
+bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret);
 
 #endif

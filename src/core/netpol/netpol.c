@@ -63,6 +63,7 @@ static void changed(struct netpol *np)
 {
 	peer_changed(np);
 	np->prepared = false;
+	np->early.stale = true;
 }
 
 /* `is_idle`: it is new, and has no address. */
@@ -167,7 +168,9 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	if (!known)
 		return;
 	item = *known;
+	item.told = true;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
+	np->early.stale |= item.kind == NETPOL_OWN_POD;
 	/* The youngest Pod owns an address. So a pod that its node names becomes that. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -185,11 +188,13 @@ static void learn_item(struct netpol *np, const struct netpol_item *item)
 {
 	const bool is_idle = !store_find(&np->store, item->id) && !ip_is_set(&item->ip[IPV4]) &&
 			     !ip_is_set(&item->ip[IPV6]);
+	struct netpol_item kept;
 
-	early_see(&np->early, item);
+	np->early.stale |= item->kind == NETPOL_OWN_POD; /* also if only its status has changed */
 	if (store_put(&np->store, item))
 		item_changed(np, item->kind, is_idle);
-	learn_address(np, early_kept(&np->early, &np->store, item->id));
+	if (early_take(&np->early, &np->store, item->id, &kept))
+		learn_address(np, &kept);
 }
 
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
@@ -661,9 +666,11 @@ bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, 
 	return np->mode == NETPOL_ON && reused_has(&np->reused, pod->ip, now_ms);
 }
 
-void netpol_announce(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
+const char *netpol_announce(struct netpol *np, uint64_t now_ms)
 {
-	early_add(&np->early, &np->store, pod->id, reused_has(&np->reused, pod->ip, now_ms));
+	const struct own *own = netpol_own(np);
+
+	return own && early_write(&np->early, own, &np->reused, now_ms) ? np->early.text : NULL;
 }
 
 uint64_t netpol_version(const struct netpol *np)

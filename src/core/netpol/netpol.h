@@ -123,10 +123,10 @@ struct netpol_pod_name {
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name);
 /* Are its policies in force? If not, `why` gets the reason. `id` may be 0. */
 bool netpol_admits(struct netpol *np, uint64_t id, struct text *why);
-/* These take id and addresses of a pod that is admitted. Must their connections be deleted? */
+/* Takes id and addresses of a pod that is admitted. Must their connections be deleted? */
 bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
-/* Adds it to `early` if other nodes need that. */
-void netpol_announce(struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
+/* What other nodes must hear now (core/netpol/early.h); NULL = nothing. */
+const char *netpol_announce(struct netpol *np, uint64_t now_ms);
 
 /* Changes with what is to be saved; 0 = nothing complete can be saved now. */
 uint64_t netpol_version(const struct netpol *np);

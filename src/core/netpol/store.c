@@ -173,7 +173,9 @@ static bool put(struct store *s, const struct netpol_item *item)
 
 	if (!at)
 		at = add(s, item->id);
-	if (!at->gone && !ip_is_set(&new.ip[IPV4]) && !ip_is_set(&new.ip[IPV6]))
+	new.told |= !at->gone && at->told && at->status == new.status;
+	if (!at->gone && !item->told &&
+	    (new.told || (!ip_is_set(&new.ip[IPV4]) && !ip_is_set(&new.ip[IPV6]))))
 		memcpy(new.ip, at->ip, sizeof(new.ip));
 	if (!at->gone)
 		new.created_s = MAX(new.created_s, at->created_s);
@@ -221,6 +223,8 @@ bool store_put(struct store *s, const struct netpol_item *item)
 	bool changed;
 
 	new.unlisted = new.gone = false;
+	if (!new.told)
+		new.status = netpol_ending(new.ip);
 	changed = put(s, &new);
 	tidy(s);
 	return changed;

@@ -23,8 +23,8 @@ void store_fini(struct store *s);
 
 size_t store_bytes(const struct store *s);
 
-/* These return whether something has changed. A pod keeps its addresses if `item` has none, and
- * never gets older. */
+/* These return whether something has changed. A pod keeps its addresses if `item` has none, or if
+ * they were `told` and its status has not changed since. It never gets older. */
 bool store_put(struct store *s, const struct netpol_item *item);
 bool store_delete(struct store *s, uint64_t id);
 
