@@ -187,7 +187,7 @@ while read -r command; do want_exit "$command" 0 eval "$command" </dev/null; don
 echo '--- flows'
 web=$(kubectl -n web get pod web -o 'jsonpath={.status.podIP}')
 quiet kubectl -n client exec client -- sh -c "(sleep 60 | nc $web 8080) >/dev/null 2>&1 &"
-on_bg b held socat -u "TCP:$web:8080" -
+on_bg b held bash -c "exec sleep 1000 <>/dev/tcp/$web/8080"
 wait_for 10 'a node is named' has_flow 'node/b +web/web +8080/tcp'
 wait_for 10 'a connection between two nodes is seen' has_flow 'client/client +web/web +8080/tcp +[0-9]+ +open '
 want_eq 'once, in one table' '1 1' "$(grep -c '^client/client .* 8080/' "$T/flows") $(grep -c '^FROM ' "$T/flows")"

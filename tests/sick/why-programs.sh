@@ -61,7 +61,7 @@ exec 5>"$T/end"
 wait_for 10 'it watches' grep -q watching "$T/watched"
 hinder b queue 7
 on b iptables-legacy -I OUTPUT -p udp --dport 9 -j NFQUEUE --queue-num 7
-echo | on b socat -u - UDP:127.0.0.1:9
+on b bash -c 'echo >/dev/udp/127.0.0.1/9'
 echo end >&5
 wait $watcher
 want_eq 'its packet still waits' 1 "$(on b cat /proc/net/netfilter/nfnetlink_queue | awk '{ print $3 }')"
@@ -74,7 +74,7 @@ echo '--- a netfilter queue'
 hinder a queue 7
 on a iptables-legacy -I FORWARD -p udp --dport 9 -j NFQUEUE --queue-num 7
 waiting() { on a cat /proc/net/netfilter/nfnetlink_queue | awk '{ print $3 }'; }
-echo other | in_pod a1 socat -u - "UDP:$B:9"
+in_pod a1 bash -c "echo other >/dev/udp/$B/9"
 want_eq 'a packet waits' 1 "$(waiting)"
 want_exit 'why needs no trace to see that packets arrive' 0 why "$A" "$B:80"
 want_match 'it says what it leaves out' '^\? +trace .*netfilter queue' "$out"
