@@ -66,6 +66,8 @@ wait_for 60 'the bridge drops' is e 'true true'
 wait_for 60 'only IPv6 is dropped' is f 'false true'
 want_match 'the first line names it' '^READY, BUT pods here are cut off from other nodes in IPv6: .* enter cni0' \
 	"$(on f loden status | head -n 1)"
+want_match 'doctor gets it without the advice to run doctor' '^agent/flaw pods here .* sends them elsewhere$' \
+	"$(on f loden doctor --facts)"
 wait_for 60 'pods may only open connections' is l 'true true'
 wait_for 60 'what comes in is refused' is m 'true false'
 want_match 'the first line has the direction' 'cut off .* to them enter flannel.1, and do not leave by cni0' \

@@ -110,3 +110,8 @@ wait_for 10 'the next agent sweeps the rest' is_as_before
 why "$A" "$B:80" --facts >"$T/facts"
 cd "$ROOT" || exit
 want_exit 'all real facts are declared' 0 "$BUILD/tests/doctor/doctor" --declared "$T/facts"
+
+echo "--- the agent's pod cannot take the pod's way"
+on a ip link set cni0 type bridge stp_state 1
+want_match 'the first line says so' "^These packets come from this node, and do not take the way of the pod $A" \
+	"$(in_agent "$A" "$B" | head -n 1)"
