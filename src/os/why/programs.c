@@ -3,50 +3,18 @@
  * them needs CAP_NET_ADMIN, and that seccomp allows bpf(). Their names need CAP_SYS_ADMIN. */
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/bpf.h>
 #include <string.h>
 #include <sys/stat.h>
-#include <sys/syscall.h>
 #include <unistd.h>
 
+#include "os/bpf_call.h"
 #include "os/file.h"
 
 #include "os/proc.h"
 #include "os/why/impl.h"
 #include "os/why/pod.h"
 
-#define TCX_INGRESS	46  /* BPF_TCX_INGRESS of Linux 6.6; egress is the next */
-#define LIMIT_PROGRAMS	64  /* at one place: BPF_CGROUP_MAX_PROGS */
 #define LIMIT_PROCESSES 256 /* of one pod */
-
-struct programs {
-	uint32_t ids[LIMIT_PROGRAMS];
-	size_t n;
-};
-
-static int call(int command, union bpf_attr *attr)
-{
-	const long r = syscall(SYS_bpf, command, attr, sizeof(*attr));
-
-	return r < 0 ? -errno : (int)r;
-}
-
-/* `target`: the index of a link, or the directory of a control group. */
-static int list(uint32_t target, uint32_t type, uint32_t flags, struct programs *ret)
-{
-	union bpf_attr attr;
-	int r;
-
-	memset(&attr, 0, sizeof(attr));
-	attr.query.target_fd = target;
-	attr.query.attach_type = type;
-	attr.query.query_flags = flags;
-	attr.query.prog_ids = (uintptr_t)ret->ids;
-	attr.query.prog_cnt = LIMIT_PROGRAMS;
-	r = call(BPF_PROG_QUERY, &attr);
-	ret->n = r < 0 ? 0 : MIN(attr.query.prog_cnt, (uint32_t)LIMIT_PROGRAMS);
-	return r;
-}
 
 static void add(const char *name, const char *kind, uint32_t id, const char *more,
 		struct text *facts)
@@ -56,14 +24,10 @@ static void add(const char *name, const char *kind, uint32_t id, const char *mor
 	union bpf_attr attr;
 	char value[FACT_VALUE_SIZE];
 
-	memset(&info, 0, sizeof(info));
 	memset(&attr, 0, sizeof(attr));
 	attr.prog_id = id;
-	fd = MAX(call(BPF_PROG_GET_FD_BY_ID, &attr), -1);
-	attr.info.bpf_fd = (uint32_t)fd;
-	attr.info.info_len = sizeof(info);
-	attr.info.info = (uintptr_t)&info;
-	call(BPF_OBJ_GET_INFO_BY_FD, &attr);
+	fd = MAX(bpf_call(BPF_PROG_GET_FD_BY_ID, &attr), -1);
+	info = bpf_call_info(fd);
 	text_add(&TEXT(value), "%s %u%s%s%s", kind, id, more, info.name[0] ? " program " : "",
 		 FACT_WORD(info.name));
 	watch_add(facts, name, value);
@@ -71,11 +35,11 @@ static void add(const char *name, const char *kind, uint32_t id, const char *mor
 
 void programs_of_link(const struct place *p, const struct nl_link *l, struct text *facts)
 {
-	struct programs found;
+	struct bpf_call_list found;
 
 	for (uint32_t out = 0; out < 2; out++) {
 		/* EINVAL: the kernel has no tcx. */
-		if (list(l->ifindex, TCX_INGRESS + out, 0, &found) == -EPERM)
+		if (bpf_call_list(l->ifindex, BPF_CALL_TCX_INGRESS + out, 0, &found) == -EPERM)
 			watch_add(facts, FACT_NAME("between/%s/bpf", p->name), "? not permitted");
 		for (size_t i = 0; i < found.n; i++)
 			add(FACT_NAME("between/%s/%s/%s", p->name, out ? "out" : "in",
@@ -112,11 +76,11 @@ static void add_cgroup(const struct place *p, int fd, int own_fd, struct text *f
 	} sides[] = {{BPF_CGROUP_INET_INGRESS, "in"},
 		     {BPF_CGROUP_INET_EGRESS, "out"},
 		     {v6 ? BPF_CGROUP_INET6_CONNECT : BPF_CGROUP_INET4_CONNECT, "connect"}};
-	struct programs found, own;
+	struct bpf_call_list found, own;
 
 	for (size_t s = 0; s < ARRAY_SIZE(sides); s++) {
-		list((uint32_t)fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &found);
-		list((uint32_t)own_fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &own);
+		bpf_call_list((uint32_t)fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &found);
+		bpf_call_list((uint32_t)own_fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &own);
 		for (size_t i = 0; i < found.n; i++) {
 			bool met = false;
 

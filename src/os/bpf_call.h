@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_BPF_CALL_H
+#define OS_BPF_CALL_H
+/* bpf(2). The kernel refuses an attribute whose unused bytes are not zero. */
+
+#include <errno.h>
+#include <linux/bpf.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "base/base.h"
+
+#define BPF_CALL_TCX_INGRESS 46 /* of Linux 6.6; egress is the next */
+#define BPF_CALL_PROGRAMS    64 /* at one place: BPF_MPROG_MAX, BPF_CGROUP_MAX_PROGS */
+
+/* Returns what the kernel does, or -errno. */
+static inline int bpf_call(int command, union bpf_attr *attr)
+{
+	const long r = syscall(SYS_bpf, command, attr, sizeof(*attr));
+
+	return r < 0 ? -errno : (int)r;
+}
+
+struct bpf_call_list {
+	uint32_t ids[BPF_CALL_PROGRAMS]; /* in the order in which they run */
+	size_t n;
+};
+
+/* `target`: the index of a link, or the directory of a control group. -EINVAL: the kernel has no
+ * such type. */
+static inline int bpf_call_list(uint32_t target, uint32_t type, uint32_t flags,
+				struct bpf_call_list *ret)
+{
+	union bpf_attr attr;
+	int r;
+
+	memset(&attr, 0, sizeof(attr));
+	attr.query.target_fd = target;
+	attr.query.attach_type = type;
+	attr.query.query_flags = flags;
+	attr.query.prog_ids = (uintptr_t)ret->ids;
+	attr.query.prog_cnt = BPF_CALL_PROGRAMS;
+	r = bpf_call(BPF_PROG_QUERY, &attr);
+	ret->n = r < 0 ? 0 : MIN(attr.query.prog_cnt, (uint32_t)BPF_CALL_PROGRAMS);
+	return r;
+}
+
+/* All zero if the kernel does not say. */
+static inline struct bpf_prog_info bpf_call_info(int fd)
+{
+	struct bpf_prog_info info;
+	union bpf_attr attr;
+
+	memset(&info, 0, sizeof(info));
+	memset(&attr, 0, sizeof(attr));
+	attr.info.bpf_fd = (uint32_t)fd;
+	attr.info.info_len = sizeof(info);
+	attr.info.info = (uintptr_t)&info;
+	bpf_call(BPF_OBJ_GET_INFO_BY_FD, &attr);
+	return info;
+}
+
+#endif
