@@ -14,7 +14,20 @@ int fw_packet_kind(const struct fw_packet *p)
 {
 	if (p->protocol != IPPROTO_TCP)
 		return p->v6 ? 128 + p->answer : 8 * !p->answer;
-	return p->answer ? 0x12 : p->later ? -1 : 0x02;
+	return p->steady ? 0x18 : p->answer ? 0x12 : p->later ? -1 : 0x02;
+}
+
+size_t fw_packet_address(const struct fw_packet *p, bool source, uint8_t ret[16],
+			 uint8_t ret_known[16])
+{
+	const struct ip *ip = source ? &p->saddr : &p->daddr;
+	const size_t n = p->v6 ? 16 : 4, len = source ? p->saddr_len : p->daddr_len;
+	const size_t bits = !ip_is_set(ip) ? 0 : len ? len : 8 * n;
+
+	memcpy(ret, ip->b + 16 - n, n);
+	for (size_t i = 0; i < n; i++)
+		ret_known[i] = (uint8_t)(0xff00 >> MIN(bits - MIN(bits, 8 * i), (size_t)8));
+	return n;
 }
 
 bool fw_packet_is_local(const struct fw_packet *p, bool source)
@@ -212,5 +225,53 @@ struct fw_fate fw_fate(const struct fw_ruleset *rules, const char *base, bool po
 		fate.rule = doubt->rule;
 		memcpy(fate.unread, doubt->unread, sizeof(fate.unread));
 	}
+	return fate;
+}
+
+/* ---- rules that must see every packet ---- */
+
+/* Returns whether any packet goes back from the chain. All packets have the same notes: those that
+ * rules can set are not known. The chain "" has all rules, so it needs no jump. */
+static bool reach(struct walk *w, const char *name, unsigned depth)
+{
+	const struct fw_fate_rule *rule = NULL;
+	bool back = false;
+
+	if (depth > LIMIT_FW_FATE_DEPTH || !w->rules->chain(w->rules->arg, name, &rule))
+		w->ret->result = FW_NOT_KNOWN;
+	for (; rule && w->ret->result == FW_PASSES; rule = rule->next) {
+		struct fw_packet p = *w->packet;
+		struct fw_act act;
+		bool goes_on;
+
+		w->rules->run(w->rules->arg, rule, &p, &act);
+		if (++w->n_rules > LIMIT_FW_FATE_RULES) {
+			w->ret->result = FW_NOT_KNOWN;
+		} else if (act.meets != FW_MEETS_NO && act.watches[0]) {
+			*w->ret = (struct fw_fate){FW_DROPS, rule};
+			text_copy(w->ret->unread, sizeof(w->ret->unread), act.watches);
+		}
+		if (act.meets == FW_MEETS_NO || !name[0] || w->ret->result != FW_PASSES)
+			continue;
+		back |= act.effect == FW_EFFECT_RETURN || (act.any_chain && reach(w, "", depth));
+		goes_on = act.effect == FW_EFFECT_NONE || act.any_verdict;
+		if (act.effect == FW_EFFECT_JUMP)
+			goes_on = reach(w, act.chain, depth + 1);
+		else if (act.effect == FW_EFFECT_GOTO)
+			back |= reach(w, act.chain, depth + 1);
+		if (act.meets == FW_MEETS_YES && !goes_on)
+			return back;
+	}
+	return true;
+}
+
+struct fw_fate fw_fate_watcher(const struct fw_ruleset *rules, const char *base,
+			       const struct fw_packet *p)
+{
+	struct fw_fate fate = {FW_PASSES};
+	struct fw_packet any = *p;
+
+	any.notes[FW_NOTE_MARK].unknown = any.notes[FW_NOTE_CT_MARK].unknown = UINT32_MAX;
+	reach(&(struct walk){rules, &any, .ret = &fate}, base, 0);
 	return fate;
 }

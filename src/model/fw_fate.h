@@ -39,10 +39,12 @@ struct fw_packet {
 	enum fw_hook hook; /* input, forward or output */
 	bool later;	   /* not the first of its connection: source port and direction are open */
 	bool answer;	   /* a later one: the first answer to the packet with `port` */
+	bool steady;	   /* a later one of TCP that carries data, and neither opens nor closes */
 	bool v6;
-	bool no_service;	/* it is for a pod or a node */
-	bool nat;		/* it is asked whether a DNAT takes it away */
-	struct ip saddr, daddr; /* unset = open */
+	bool no_service;	      /* it is for a pod or a node */
+	bool nat;		      /* it is asked whether a DNAT takes it away */
+	struct ip saddr, daddr;	      /* unset = open */
+	uint8_t saddr_len, daddr_len; /* the bits behind so many are open; 0 = none is */
 	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];		/* "" = none */
 	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */
 	uint32_t iif_index, oif_index;
@@ -56,6 +58,10 @@ struct fw_packet {
 uint16_t fw_packet_port(const struct fw_packet *p, bool source);
 /* The flags of TCP, or the type of ICMP; -1 = open. */
 int fw_packet_kind(const struct fw_packet *p);
+/* The bytes of an address as in its header, and a 1 for each bit that is known. Returns their
+ * number. */
+size_t fw_packet_address(const struct fw_packet *p, bool source, uint8_t ret[16],
+			 uint8_t ret_known[16]);
 /* Is this address one of the node's own? */
 bool fw_packet_is_local(const struct fw_packet *p, bool source);
 
@@ -80,6 +86,8 @@ struct fw_act {
 	bool any_verdict;		/* in place of `effect`: a program decides, for example */
 	char unread[FW_FATE_WORD_SIZE]; /* what cannot be read, in one word; "" = nothing */
 	char chain[FW_WALK_NAME_SIZE];	/* where jump and goto lead */
+	bool any_chain;			/* a map may lead to any chain of the table */
+	char watches[16]; /* what in it must see every packet: "limit"; "" = nothing */
 };
 
 /* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
@@ -97,7 +105,8 @@ struct fw_fate_rule {
 
 /* The rules of one table. */
 struct fw_ruleset {
-	/* The first rule of a chain; NULL = it has none. False: the chain cannot be read. */
+	/* The first rule of a chain, or with "" of the table; NULL = it has none. False: the chain
+	 * cannot be read. */
 	bool (*chain)(void *arg, const char *name, const struct fw_fate_rule **ret);
 	/* Changes the packet's notes as the rule does if it matches. */
 	void (*run)(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
@@ -125,5 +134,10 @@ struct fw_fate {
 /* Afterwards the packet has the notes that the chain has given it. */
 struct fw_fate fw_fate(const struct fw_ruleset *rules, const char *base, bool policy_drop,
 		       struct fw_packet *p);
+
+/* Can any of these packets get to a rule that must see every one? Then the result is FW_DROPS, with
+ * that rule, and `watches` as `unread`. FW_NOT_KNOWN: a chain cannot be read. */
+struct fw_fate fw_fate_watcher(const struct fw_ruleset *rules, const char *base,
+			       const struct fw_packet *p);
 
 #endif

@@ -118,6 +118,18 @@ int legacy_read(const char *proc, bool v6, const char *table, struct arena *a,
 							  : 0;
 }
 
+bool legacy_is_used(const char *proc)
+{
+	char path[80], names[256];
+
+	for (size_t i = 0; i < ARRAY_SIZE(families); i++) {
+		snprintf(path, sizeof(path), "%s/%s", proc, families[i].names);
+		if (file_read(path, names, sizeof(names), NULL) >= 0 && names[0])
+			return true;
+	}
+	return false;
+}
+
 /* ---- following a packet: net/ipv4/netfilter/ip_tables.c, ipt_do_table ---- */
 
 const char *const legacy_hooks[] = {"PREROUTING", "INPUT", "FORWARD", "OUTPUT", "POSTROUTING"};
@@ -160,43 +172,38 @@ static enum fw_meets meets(bool yes, bool inverted)
 	return yes != inverted ? FW_MEETS_YES : FW_MEETS_NO;
 }
 
-/* `have` NULL = it is open. */
-static enum fw_meets meets_bytes(const void *have, const void *want, const void *mask, size_t n,
-				 bool inverted)
+static enum fw_meets meets_ip(const struct fw_packet *p, bool source, const uint8_t *want,
+			      const uint8_t *mask, bool inverted)
 {
-	const uint8_t *a = have, *b = want, *m = mask;
-	bool same = true;
+	uint8_t have[16], known[16];
+	const size_t n = fw_packet_address(p, source, have, known);
+	bool open = false;
 
-	if (!have && !is_zero(mask, n))
-		return FW_MEETS_MAYBE;
-	for (size_t i = 0; have && i < n; i++)
-		same &= ((a[i] ^ b[i]) & m[i]) == 0;
-	return meets(same, inverted);
-}
-
-static enum fw_meets meets_ip(const struct fw_packet *p, const struct ip *ip, const void *want,
-			      const void *mask, bool inverted)
-{
-	size_t n;
-
-	return meets_bytes(ip_is_set(ip) ? ip_bytes(ip, &n) : NULL, want, mask, p->v6 ? 16 : 4,
-			   inverted);
+	for (size_t i = 0; i < n; i++) {
+		if ((have[i] ^ want[i]) & mask[i] & known[i])
+			return meets(false, inverted);
+		open |= mask[i] & ~known[i];
+	}
+	return open ? FW_MEETS_MAYBE : meets(true, inverted);
 }
 
 static enum fw_meets meets_link(const char *link, const char *want, const uint8_t *mask,
 				bool inverted)
 {
 	char whole[IFNAMSIZ] = "";
+	bool same = true;
 
 	text_copy(whole, sizeof(whole), link);
-	return meets_bytes(whole, want, mask, IFNAMSIZ, inverted);
+	for (size_t i = 0; i < IFNAMSIZ; i++)
+		same &= ((whole[i] ^ want[i]) & mask[i]) == 0;
+	return meets(same, inverted);
 }
 
 static void meet_entry(const struct head *h, const struct fw_packet *p, struct fw_act *act)
 {
 	const enum fw_meets parts[] = {
-		meets_ip(p, &p->saddr, h->src, h->src_mask, h->inverted & IPT_INV_SRCIP),
-		meets_ip(p, &p->daddr, h->dst, h->dst_mask, h->inverted & IPT_INV_DSTIP),
+		meets_ip(p, true, h->src, h->src_mask, h->inverted & IPT_INV_SRCIP),
+		meets_ip(p, false, h->dst, h->dst_mask, h->inverted & IPT_INV_DSTIP),
 		meets_link(p->iif, h->iif, h->iif_mask, h->inverted & IPT_INV_VIA_IN),
 		meets_link(p->oif, h->oif, h->oif_mask, h->inverted & IPT_INV_VIA_OUT),
 		meets(!h->protocol || h->protocol == p->protocol, h->inverted & IPT_INV_PROTO),
@@ -249,6 +256,7 @@ static void run_target(const struct legacy_table *t, size_t at, struct fw_packet
 		act->effect = FW_EFFECT_RETURN;
 	} else if (verdict < 0) {
 		fw_act_hand_over(act, "QUEUE");
+		text_copy(act->watches, sizeof(act->watches), "QUEUE");
 	} else if ((size_t)verdict != at + h.next) { /* else it has no target */
 		chain = (size_t)verdict < name_bytes(t)
 				? NULL

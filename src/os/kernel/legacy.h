@@ -17,6 +17,8 @@
  * is left out. Returns the set of fw_enforcers that have their chain there. */
 unsigned legacy_dump(const char *proc, const struct cidr *networks, os_object_fn *fn, void *arg);
 
+/* Is there any table? */
+bool legacy_is_used(const char *proc);
 /* Is there this chain? */
 bool legacy_find_chain(const char *proc, bool v6, const char *table, const char *chain);
 

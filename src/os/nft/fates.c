@@ -195,7 +195,10 @@ int fates_list_legacy(struct fates *f, struct err *err)
 	for (size_t i = 0; i < IPV__COUNT * ARRAY_SIZE(tables); i++) {
 		const char *name = tables[i / IPV__COUNT].name;
 		struct legacy_table *legacy = arena_new(f->arena, struct legacy_table);
-		const int r = legacy_read("/proc", i % IPV__COUNT, name, f->arena, legacy);
+		const int r =
+			f->without_nat && strcmp(name, "nat") == 0
+				? 0
+				: legacy_read("/proc", i % IPV__COUNT, name, f->arena, legacy);
 
 		if (r < 0)
 			return err_set(err, r, "iptables-legacy, table %s: %s", name, strerror(-r));
@@ -214,6 +217,8 @@ static void on_rule(void *arg, const struct nft_msg_rule *msg)
 
 	*rule = (struct fw_fate_rule){NULL, t->chains->name, msg->handle,
 				      keep(t->fates, msg->expressions).p, msg->expressions.n};
+	if (!rule->chain[0])
+		rule->chain = arena_strdup(t->fates->arena, msg->chain);
 	*t->end = rule;
 	t->end = &rule->next;
 }
@@ -226,8 +231,10 @@ static int read_rules(struct fates_table *t, struct chain *c)
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
 		c->first = NULL;
 		t->end = &c->first;
-		r = list_each_rule(
-			sock, (struct list_chain){t->family, t->name, c->name, on_rule, t}, NULL);
+		r = list_each_rule(sock,
+				   (struct list_chain){t->family, t->name,
+						       c->name[0] ? c->name : NULL, on_rule, t},
+				   NULL);
 	}
 	return r;
 }
@@ -351,10 +358,10 @@ static uint32_t find_link(const struct fates *f, const char *name, uint16_t *ret
 	return *ret_type ? if_nametoindex(name) : 0;
 }
 
-static struct fw_fate follow(const struct fates_base *b, struct fw_packet *packet)
+/* The packet as this chain sees it. */
+static struct fw_packet at_chain(const struct fates_base *b, const struct fw_packet *packet)
 {
 	struct fw_packet p = *packet;
-	struct fw_fate fate;
 
 	if (b->table->family == FW_BRIDGE) {
 		text_copy(p.iif, sizeof(p.iif), b->hook <= NF_INET_FORWARD ? p.in_port : "");
@@ -364,8 +371,15 @@ static struct fw_fate follow(const struct fates_base *b, struct fw_packet *packe
 		p.oif[0] = '\0';
 	p.iif_index = find_link(b->table->fates, p.iif, &p.iif_type);
 	p.oif_index = find_link(b->table->fates, p.oif, &p.oif_type);
-	fate = fw_fate(&(struct fw_ruleset){find_chain, run, b->table}, b->name, b->policy_drop,
-		       &p);
+	return p;
+}
+
+static struct fw_fate follow(const struct fates_base *b, struct fw_packet *packet)
+{
+	struct fw_packet p = at_chain(b, packet);
+	const struct fw_fate fate = fw_fate(&(struct fw_ruleset){find_chain, run, b->table},
+					    b->name, b->policy_drop, &p);
+
 	memcpy(packet->notes, p.notes, sizeof(p.notes));
 	return fate;
 }
@@ -413,6 +427,34 @@ void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn,
 		describe(b, &a);
 		fn(arg, &a);
 	}
+}
+
+int fates_find_watcher(struct fates *f, const struct fw_packet *packet, struct fates_answer *ret)
+{
+	for (const struct fates_base *b = f->bases; b; b = b->next) {
+		const bool of_links = b->table->family == FW_BRIDGE || b->hook == HOOK_INGRESS ||
+				      b->hook == HOOK_EGRESS;
+		struct fates_answer a = {.table = b->table->name, .chain = b->name};
+		struct fw_packet p;
+
+		if (b->nat || text_begins(b->table->name, "loden") || !sees(b, packet) ||
+		    (packet->in_port[0] && !of_links))
+			continue;
+		p = at_chain(b, packet);
+		/* It may be for a Service, or masqueraded. */
+		if (p.hook == FW_HOOK_FORWARD && b->hook <= NF_INET_PRE_ROUTING)
+			p.daddr = (struct ip){{0}};
+		else if (p.hook == FW_HOOK_FORWARD && b->hook >= NF_INET_POST_ROUTING)
+			p.saddr = (struct ip){{0}};
+		a.fate = fw_fate_watcher(&(struct fw_ruleset){find_chain, run, b->table}, b->name,
+					 &p);
+		if (a.fate.result == FW_PASSES)
+			continue;
+		describe(b, &a);
+		*ret = a;
+		return a.fate.result == FW_DROPS ? 1 : -EAGAIN;
+	}
+	return 0;
 }
 
 enum fw_result fates_chain_drops(struct nlsock *sock, const char *table, const char *chain,

@@ -20,6 +20,7 @@ struct fates {
 	/* Gets each chain of nf_tables; after NULL, the list begins again. May be NULL. */
 	void (*on_chain)(void *arg, const struct nft_msg_chain *chain);
 	void *arg;
+	bool without_nat; /* iptables-legacy's largest table is not read */
 
 	/* Private; start with zero. */
 	bool skips_unread; /* such rules do not match */
@@ -47,6 +48,11 @@ struct fates_answer {
 typedef void fates_fn(void *arg, const struct fates_answer *answer);
 
 void fates_follow(struct fates *f, const struct fw_packet *packet, fates_fn *fn, void *arg);
+
+/* Finds a rule of another program that must see every one of these packets (fw_fate_watcher()).
+ * Packets with ports of a bridge are only followed through chains of bridges and links. 1 = found,
+ * 0 = there is none, -EAGAIN = the chain in `ret` cannot be read to its end. */
+int fates_find_watcher(struct fates *f, const struct fw_packet *packet, struct fates_answer *ret);
 
 /* For one base chain alone, which needs no list: does it drop the packet? FW_NOT_KNOWN: it does,
  * unless a rule that cannot be read saves it. */

@@ -100,6 +100,11 @@ static void condition(struct machine *m, bool known, bool yes)
 	fw_act_condition(m->act, !known ? doubt : yes ? FW_MEETS_YES : FW_MEETS_NO, m->unread);
 }
 
+static void watch(struct machine *m, const char *what)
+{
+	text_copy(m->act->watches, sizeof(m->act->watches), what);
+}
+
 static struct nl_bytes data_value(struct nl_bytes data)
 {
 	struct nl_attr a;
@@ -125,9 +130,9 @@ static void fill(struct header *h, size_t at, const void *value, size_t n)
 	memset(h->known + at, 0xff, n);
 }
 
-static void fill_ip(struct header *h, size_t at, const struct ip *ip, size_t n)
+static void fill_ip(struct header *h, size_t at, const struct fw_packet *p, bool source)
 {
-	fill(h, at, ip_is_set(ip) ? ip_bytes(ip, &(size_t){0}) : NULL, n);
+	fill(h, at, NULL, fw_packet_address(p, source, h->value + at, h->known + at));
 }
 
 /* RFC 791 3.1, RFC 8200 3 */
@@ -136,8 +141,8 @@ static void network_header(const struct fw_packet *p, struct header *h)
 	static const uint8_t whole[2] = {0x40, 0}; /* it may not be fragmented, and is not */
 
 	fill(h, p->v6 ? 6 : 9, &p->protocol, 1);
-	fill_ip(h, p->v6 ? 8 : 12, &p->saddr, p->v6 ? 16 : 4);
-	fill_ip(h, p->v6 ? 24 : 16, &p->daddr, p->v6 ? 16 : 4);
+	fill_ip(h, p->v6 ? 8 : 12, p, true);
+	fill_ip(h, p->v6 ? 24 : 16, p, false);
 	if (!p->v6)
 		fill(h, 6, whole, sizeof(whole));
 }
@@ -171,6 +176,10 @@ static void run_payload(struct machine *m, const struct expr *e)
 		network_header(m->packet, &h);
 	else if (e->base == NFT_PAYLOAD_TRANSPORT_HEADER)
 		transport_header(m->packet, &h);
+	if (e->base == NFT_PAYLOAD_TRANSPORT_HEADER
+		    ? e->offset >= (m->packet->protocol == IPPROTO_TCP ? 20 : 8)
+		    : e->base > NFT_PAYLOAD_TRANSPORT_HEADER)
+		watch(m, "payload");
 	if (e->offset >= sizeof(h.value) || e->len > sizeof(h.value) - e->offset) {
 		load_unread(m, e->dreg, e->len, "payload");
 		return;
@@ -209,6 +218,10 @@ static void run_meta(struct machine *m, const struct expr *e)
 	const uint8_t family = p->v6 ? NFPROTO_IPV6 : NFPROTO_IPV4, host = PACKET_HOST;
 	const bool in = e->key == NFT_META_IIFTYPE, typed = in || e->key == NFT_META_OIFTYPE;
 
+	if (e->key == NFT_META_LEN || e->key == NFT_META_PRANDOM || e->key == NFT_META_NFTRACE)
+		watch(m, e->key == NFT_META_LEN	      ? "length"
+			 : e->key == NFT_META_PRANDOM ? "random"
+						      : "nftrace");
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_META_MARK)
 			p->notes[FW_NOTE_MARK] = bits_in(m, e->sreg);
@@ -244,6 +257,8 @@ static void run_ct(struct machine *m, const struct expr *e)
 	const struct fw_bits untracked = p->notes[FW_NOTE_UNTRACKED];
 	const uint32_t state = NF_CT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
 
+	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
+		watch(m, "ct bytes");
 	if (e->sreg != REG_NONE) {
 		if (e->key == NFT_CT_MARK)
 			p->notes[FW_NOTE_CT_MARK] = bits_in(m, e->sreg);
@@ -394,6 +409,7 @@ static void run_verdict(struct machine *m, struct nl_bytes data)
 		break;
 	default:
 		fw_act_hand_over(m->act, "queue");
+		watch(m, "queue");
 		return;
 	}
 	if (nl_attr_find(verdict.value, NFTA_VERDICT_CHAIN, &a))
@@ -436,6 +452,7 @@ static void run_lookup(struct machine *m, const struct expr *e)
 	} else { /* if the key is open, some packets may well be accepted */
 		m->act->effect = FW_EFFECT_ACCEPT;
 		m->act->any_verdict = m->unread;
+		m->act->any_chain = true;
 		m->ended = true;
 	}
 }
@@ -488,6 +505,8 @@ static void run_unknown(struct machine *m, const struct expr *e)
 /* A named counter, limit, quota and the like. */
 static void run_object(struct machine *m, const struct expr *e)
 {
+	if (e->key == NFT_OBJECT_QUOTA || e->key == NFT_OBJECT_LIMIT)
+		watch(m, e->key == NFT_OBJECT_QUOTA ? "quota" : "limit");
 	if (e->key == NFT_OBJECT_SYNPROXY)
 		run_elsewhere(m, e);
 	else if (e->key != NFT_OBJECT_COUNTER && e->key != NFT_OBJECT_CT_HELPER)
@@ -584,6 +603,9 @@ static void run_expr(struct machine *m, struct nl_bytes attrs)
 
 	if (nl_attr_find(attrs, NFTA_EXPR_NAME, &name_attr))
 		nl_get_str(&name_attr, e.name, sizeof(e.name));
+	if (text_has_line("limit\nquota\nqueue\nlog\ndup\ndynset\nnumgen\ninner", e.name,
+			  strlen(e.name)))
+		watch(m, e.name);
 	nl_attr_find(attrs, NFTA_EXPR_DATA, &data);
 	for (size_t i = 0; i < ARRAY_SIZE(kinds) && k == &unknown; i++) {
 		if (strcmp(e.name, kinds[i].name) == 0)

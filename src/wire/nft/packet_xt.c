@@ -215,9 +215,18 @@ static enum fw_meets match(const struct fw_packet *p, const char *name, unsigned
 	return FW_MEETS_UNREAD;
 }
 
+static void note_watcher(const char *watchers, const char *name, struct fw_act *act)
+{
+	if (text_has_line(watchers, name, strlen(name)))
+		text_copy(act->watches, sizeof(act->watches), name);
+}
+
 void nft_packet_xt_match(const struct fw_packet *p, const char *name, unsigned revision,
 			 struct nl_bytes info, struct fw_act *act)
 {
+	note_watcher("limit\nhashlimit\nquota\nquota2\nconnbytes\nstatistic\nrecent\nstring\nu32\n"
+		     "bpf\nlength",
+		     name, act);
 	fw_act_condition(act, match(p, name, revision, info),
 			 strcmp(name, "set") == 0 ? "ipset" : name);
 }
@@ -232,6 +241,7 @@ void nft_packet_xt_target(struct fw_packet *p, const char *name, unsigned revisi
 	struct xt_mark_tginfo2 set = {0};
 	uint16_t flags = 0; /* the first member of struct xt_ct_target_info */
 
+	note_watcher("LOG\nNFLOG\nAUDIT\nNFQUEUE\nTEE\nTRACE\nSET\nRATEEST", name, act);
 	if (info.n >= sizeof(set)) {
 		memcpy(&set, info.p, sizeof(set));
 		memcpy(&flags, info.p, sizeof(flags));

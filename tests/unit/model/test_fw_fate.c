@@ -19,6 +19,7 @@
  *	m  matches if the packet has the mark
  *
  *	a  accept   d  drop   r  return   q  queue   s  sets the mark   j1, g1  jump, goto
+ *	l  log   v  looks in a map
  */
 struct rules {
 	struct fw_fate_rule of[CHAINS][RULES];
@@ -53,7 +54,7 @@ static void parse(const char *text, struct rules *r)
 static bool find_chain(void *arg, const char *name, const struct fw_fate_rule **ret)
 {
 	const struct rules *r = arg;
-	const size_t c = name[1] ? 1 : (size_t)(name[0] - '0');
+	const size_t c = !name[0] ? CHAINS - 1 : name[1] ? 1 : (size_t)(name[0] - '0');
 
 	*ret = c < CHAINS && r->n[c] ? r->of[c] : NULL;
 	return c < CHAINS;
@@ -75,6 +76,10 @@ static void run(void *arg, const struct fw_fate_rule *rule, struct fw_packet *p,
 		fw_act_condition(ret, mark->unknown ? FW_MEETS_UNREAD : FW_MEETS_NO, "mark");
 	if (w[1] == 'q')
 		fw_act_hand_over(ret, "queue");
+	else if (w[1] == 'l')
+		text_copy(ret->watches, sizeof(ret->watches), "log");
+	else if (w[1] == 'v')
+		ret->any_chain = true;
 	else
 		ret->effect = (enum fw_effect)(strchr(effects, w[1]) - effects);
 	if (w[1] == 's' && ret->meets != FW_MEETS_NO)
@@ -223,10 +228,54 @@ static void test_law(void **state)
 		assert_true(n_results[i] > 500);
 }
 
+/* The last chain stands for all rules of the table. */
+static void test_watchers(void **state)
+{
+	static const struct {
+		const char *rules;
+		unsigned handle; /* 0 = none */
+	} rows[] = {
+		{"-l ~l", 2},
+		{"!a !l", 0},
+		{"~a ?d !l", 3},
+		{"!j1 !l | !a", 0},
+		{"!j1 !l | ~r !a", 2},
+		{"~j1 !l | !d", 2},
+		{"!j1 | -a ?l", 12},
+		{"!g1 !l | -a", 0},
+		{"!j1 !l | ~g2 !a | -a", 2},
+		{"!j1 !l | !g2 | !a", 0},
+		{"ml", 1},
+		{"!q !l", 2},
+		{"~v !a | | | !a ~l", 32},
+		{"-v | | | !l", 0},
+	};
+	struct rules loop = {0};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		struct rules r = {0};
+		struct fw_fate fate;
+
+		parse(rows[i].rules, &r);
+		fate = fw_fate_watcher(&(struct fw_ruleset){find_chain, run, &r}, "0",
+				       &(struct fw_packet){0});
+		if (fate.result != (rows[i].handle ? FW_DROPS : FW_PASSES) ||
+		    (fate.rule ? fate.rule->handle : 0) != rows[i].handle)
+			fail_msg("%s", rows[i].rules);
+	}
+	parse("~j0", &loop);
+	assert_int_equal(fw_fate_watcher(&(struct fw_ruleset){find_chain, run, &loop}, "0",
+					 &(struct fw_packet){0})
+				 .result,
+			 FW_NOT_KNOWN);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_cases),
+		cmocka_unit_test(test_watchers),
 		cmocka_unit_test(test_chains_of_others),
 		cmocka_unit_test(test_law),
 	};
