@@ -101,6 +101,8 @@ layers = {
 }
 pure_layers = ['base', 'model', 'backend', 'core', 'wire']
 
+subdir('src/bpf')
+
 lib = {} # layer -> dependency to declare: its own library and all below
 all_archives = []
 pure_archives = []

@@ -15,6 +15,8 @@ loden:
   networkPolicy: ""
   # Namespaces in which pods may route for others.
   networkPolicyRouters: []
+  # Speeds up busy connections between pods, from Linux 6.6 on. The agent gets the capability BPF.
+  fastPath: false
   # With wireguard: the public address of a node that relays for nodes behind NAT.
   relay: ""
   # Helm stops if network, backend, VNI or port would change, or if a setting of the cluster would get lost.

@@ -62,6 +62,8 @@ static void on_kernel(void *arg, int fd)
 	if (r < 0)
 		log_warn("kernel.unheard", "why=\"%s\"", strerror(-r));
 	a->n_unheard += n.lost;
+	if (r != 0 && n.kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN)))
+		fast_agent_new_rules(a->fast);
 	if (r != 0)
 		circle_feed(a, (struct event){.type = EVENT_NOTICE,
 					      .notice = {n.kinds, n.uplink, n.host,
@@ -171,9 +173,10 @@ static int agent_open(struct agent *a, struct err *err)
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
 	a->saved = saved_new(a->loop, a->opts, a->brain);
-	a->netpol = netpol_agent_new(
-		a->loop, a->opts, a->brain,
-		&(struct netpol_agent_calls){on_source, answers_node_at, answers_new_pods, a});
+	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain,
+				     &(struct netpol_agent_calls){on_source, answers_node_at,
+								  answers_new_pods, a, a->fast});
+	fast_agent_start(a->fast, a->loop, a->brain);
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
@@ -190,6 +193,7 @@ static int agent_open(struct agent *a, struct err *err)
 static void agent_close(struct agent *a)
 {
 	recorder_write(true);
+	fast_agent_free(TAKE_PTR(a->fast));
 	if (a->source)
 		a->source_ops->close(a->source);
 	kube_exec_free(a->kube_exec);
@@ -260,7 +264,8 @@ int agent_run(const struct opts *o, struct err *err)
 	}
 	sweep_why();
 	open_ping(&a); /* before the sandbox, which takes the right to do it */
-	confine_agent(o);
+	a.fast = fast_agent_new(o);
+	confine_agent(o, fast_agent_is_loaded(a.fast));
 	arena_init(&a.arena, 0);
 	a.loop = loop_new();
 	a.timer = loop_timer(a.loop, on_timer, &a);

@@ -27,6 +27,7 @@ static void give_status(void *arg, struct status *ret)
 	ret->requests = a->requests;
 	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
 	ret->n_unheard = a->n_unheard;
+	fast_agent_status(a->fast, &ret->fast);
 	notes = TEXT_MORE(ret->notes);
 	if (problem[0])
 		text_add(&notes, "%s\n", problem);
@@ -236,6 +237,13 @@ static void tell_denied(void *arg, FILE *out)
 	netpol_agent_denied(a->netpol, out);
 }
 
+static void tell_fast(void *arg, FILE *out)
+{
+	const struct agent *a = arg;
+
+	fast_agent_tell(a->fast, out);
+}
+
 static bool sends_from(const struct lease *l, const struct ip *ip)
 {
 	const struct lease_half *h = &l->half[!ip_is_v4(ip)];
@@ -325,6 +333,7 @@ struct front_conf answers_front(struct agent *a)
 		.all_nodes = tell_all_nodes,
 		.handshakes = tell_handshakes,
 		.denied = tell_denied,
+		.fast = tell_fast,
 		.name_node = answers_node_at,
 		.flows = give_flows,
 		.admit = admit,

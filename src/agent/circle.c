@@ -96,6 +96,7 @@ static struct update apply(struct agent *a, const struct update *u)
 		failures = all;
 		n_failures = u->plan.n;
 	}
+	fast_agent_doubt(a->fast);
 	journal_failures(&u->plan, kernel_devmap(a->os), failures, n_failures);
 	return tell(a, (struct event){.type = EVENT_APPLIED, .applied = {failures, n_failures}});
 }
@@ -244,6 +245,7 @@ void circle_feed(struct agent *a, struct event ev)
 	recorder_write(false);
 	saved_look(a->saved);
 	netpol_agent_follow(a->netpol);
+	fast_agent_follow(a->fast, a->os);
 	if (a->source && a->source_ops->watch_policies)
 		a->source_ops->watch_policies(a->source, netpol_needs(brain_netpol(a->brain)));
 	if (take_todo(a, UPDATE_COMMAND))

@@ -30,9 +30,10 @@ uint64_t confine_capabilities(const struct opts *o)
 	return keep;
 }
 
-void confine_agent(const struct opts *o)
+void confine_agent(const struct opts *o, bool attaches)
 {
-	const struct sandbox s = {confine_capabilities(o), confine_calls, confine_calls_n};
+	const struct sandbox s = {confine_capabilities(o), confine_calls, confine_calls_n,
+				  attaches};
 	struct err err = {0};
 
 	if (!o->sandbox)

@@ -26,8 +26,9 @@ uint64_t confine_capabilities(const struct opts *o);
 extern const struct sandbox_call confine_calls[];
 extern const size_t confine_calls_n;
 
-/* Restricts this process as `o` says. Logs what is not possible. */
-void confine_agent(const struct opts *o);
+/* Restricts this process as `o` says. Logs what is not possible. `attaches`: it has loaded the fast
+ * path's programs. */
+void confine_agent(const struct opts *o, bool attaches);
 /* Once the source has named the backend: takes away what only other backends need. */
 void confine_to_backend(const struct netconf *net);
 

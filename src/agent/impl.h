@@ -6,6 +6,7 @@
 #include "agent/cni/bridge.h"
 #include "agent/cni/keep.h"
 #include "agent/extension.h"
+#include "agent/fast/fast.h"
 #include "agent/front.h"
 #include "agent/iface_flags.h"
 #include "agent/journal.h"
@@ -37,6 +38,7 @@ struct agent {
 	struct front *front;
 	struct saved *saved;
 	struct netpol_agent *netpol;
+	struct fast_agent *fast; /* NULL without --fast-path */
 	struct cni_bridge *cni_bridge;
 	struct cni_keep *cni; /* NULL without --install-cni */
 	struct ping ping;     /* until `reach` takes it */

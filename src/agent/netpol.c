@@ -42,6 +42,7 @@ struct netpol_agent {
 	review_node_fn *node;
 	netpol_announce_fn *announce_fn;
 	void *arg;
+	struct fast_agent *fast;
 
 	struct nlsock log;
 	struct loop_watch *log_watch;
@@ -203,6 +204,8 @@ static void recheck(void *arg)
 		loop_now_ms(n->loop) + (r < 0 ? RETRY_MS : RECHECK_SHARE * (clock_ms() - began_ms));
 	if (r < 0)
 		loop_timer_at(n->recheck, n->recheck_ms);
+	if (r != 0)
+		fast_agent_doubt(n->fast);
 	if (r > 0)
 		log_info("policy.ended", "connections=%d", r);
 }
@@ -409,8 +412,8 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_agent){loop,    o,		 brain_netpol(b), c->event,
-				   c->node, c->announce, c->arg,	  NLSOCK_CLOSED};
+	*n = (struct netpol_agent){loop,	o,	brain_netpol(b), c->event,     c->node,
+				   c->announce, c->arg, c->fast,	 NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
 	n->recheck = loop_timer(loop, recheck, n);
 	n->announce = loop_timer(loop, announce, n);

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 
+#include "agent/fast/fast.h"
 #include "agent/source.h"
 #include "core/netpol/review.h"
 
@@ -21,6 +22,7 @@ struct netpol_agent_calls {
 	review_node_fn *node;
 	netpol_announce_fn *announce;
 	void *arg;
+	struct fast_agent *fast; /* it must hear of connections that have ended */
 };
 
 /* All but `c` is borrowed. Never NULL. */

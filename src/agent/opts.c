@@ -247,6 +247,18 @@ const struct opts_row opts_table[] = {
 	 .help = "Send small packets to a few other nodes every 20 seconds, for loden nodes, and "
 		 "for the MTU of routes and the checksums of the overlay. While there are pods, "
 		 "two more packets take their way, by the link vethloden on the bridge"},
+	{.name = "fast-path",
+	 BOOL(fast_path),
+	 OURS,
+	 .help = "Speed up busy connections between pods: repeat what the kernel did to one of "
+		 "their packets within the last second. Needs Linux 6.6 and the capability BPF. "
+		 "Counters of the firewall miss these packets"},
+	{.name = "fast-path-packets",
+	 INT(fast_path_packets, 1, 60000),
+	 OURS,
+	 .fallback = "16",
+	 .arg = "NUMBER",
+	 .help = "With --fast-path: so many packets in a second make a connection busy"},
 	{.name = "allow-extension",
 	 BOOL(allow_extension),
 	 OURS,

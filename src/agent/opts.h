@@ -51,10 +51,10 @@ struct opts {
 	const char *cni_bin_dir, *cni_conf_dir, *cni_conf_file, *proc_sys;
 	const char *healthz_ip;
 	int64_t healthz_port;
-	int64_t spread_threshold, audit_interval_s;
+	int64_t spread_threshold, audit_interval_s, fast_path_packets;
 	bool allow_extension;
 	int64_t extension_timeout_s;
-	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe;
+	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe, fast_path;
 
 	int64_t verbosity;
 	const char *vmodule, *log_backtrace_at;

@@ -31,6 +31,7 @@ static void see(struct reading *r, const struct review_flow *seen)
 	for (struct index_walk w = index_walk(&r->by_flow, hash); index_next(&w, &i);) {
 		if (netpol_flow_eq(&t->v[i].flow, f) && t->v[i].passed == seen->passed) {
 			t->v[i].n += seen->n;
+			t->v[i].n_fast += seen->n_fast;
 			return;
 		}
 	}
@@ -58,6 +59,7 @@ int traffic_read(struct traffic *t, FILE *denied, struct err *err)
 	char line[200], from[IP_STRLEN], to[IP_STRLEN];
 	struct traffic likely = *t;
 	struct reading probes = {&likely}, reading = {t, .probes = &probes};
+	struct fast_agent_flow fast;
 	struct netpol_flow f;
 	unsigned age_s;
 	int r;
@@ -70,6 +72,8 @@ int traffic_read(struct traffic *t, FILE *denied, struct err *err)
 			see(&reading, &(struct review_flow){f});
 	}
 	r = flows_each(on_connection, &reading, err);
+	while (t->fast && fast_agent_next_flow(t->fast, &fast))
+		see(&reading, &(struct review_flow){fast.flow, .passed = t->enforced, .n_fast = 1});
 	for (size_t i = 0; i < likely.n; i++) {
 		if (likely.v[i].n < PROBES_MIN && !likely.v[i].from_node)
 			see(&reading, &likely.v[i]);

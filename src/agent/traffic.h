@@ -17,6 +17,7 @@ struct traffic {
 	/* NULL = all flows. Else only those of these pods, and at most LIMIT_TRAFFIC_FLOWS. */
 	const struct own *own;
 	bool enforced; /* the mode is on */
+	FILE *fast;    /* lines of fast_agent_tell(), or NULL */
 
 	struct review_flow *v; /* in `a` */
 	size_t n, room;

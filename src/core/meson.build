@@ -80,6 +80,8 @@ core_sources = files(
 	'explain/target.c',
 	'netpol/blocks.c',
 	'netpol/classes.c',
+	'fast/grants.c',
+	'fast/links.c',
 	'netpol/early.c',
 	'netpol/elements.c',
 	'netpol/index.c',

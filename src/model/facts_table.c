@@ -66,8 +66,9 @@ const struct facts_row facts_table[] = {
 	 "os/doctor/api os/doctor/api_server os/doctor/certificate os/doctor/client"},
 	{"service/ kube-proxy/healthz", "", "os/doctor/service"},
 	/* The way of one packet. */
-	{"way/from way/to way/port way/turned way/service way/inlet pod/from pod/to pod/unseen",
-	 "mtu link port udp", "agent/cli/way"},
+	{"way/from way/to way/port way/turned way/service way/inlet way/fast connect/fast "
+	 "pod/from pod/to pod/unseen",
+	 "mtu link port udp flows packets", "agent/cli/way"},
 	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
 	 "none error local dev via src table mtu from to unreachable prohibit blackhole more "
 	 "permanent limit",

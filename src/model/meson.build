@@ -4,6 +4,7 @@ model_sources = files(
 	'facts.c',
 	'facts_table.c',
 	'finding.c',
+	'fast.c',
 	'fw.c',
 	'fw_exempt.c',
 	'fw_fate.c',

@@ -3,6 +3,7 @@
 #define MODEL_STATUS_H
 /* What the agent knows about itself, for `loden status`, /readyz and /metrics. */
 
+#include "model/fast.h"
 #include "model/lease.h"
 #include "model/netconf.h"
 #include "model/netpol.h"
@@ -148,6 +149,7 @@ struct status {
 	uint64_t n_held_back; /* packets, by the seal */
 	struct status_change change;
 	struct netpol_status netpol;
+	struct fast_status fast;
 	struct status_requests requests;
 	uint64_t n_restarts[STATUS_RESTART__COUNT]; /* of watches */
 	uint64_t n_unheard; /* how often the kernel dropped notifications (ENOBUFS) */

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -110,4 +111,14 @@ void child_free(struct child *c)
 {
 	if (c)
 		forget(c, WNOHANG); /* a child that still runs is inherited by init later */
+}
+
+/* syscalls: getrusage */
+uint64_t child_cpu_ms(void)
+{
+	struct rusage r = {0};
+
+	getrusage(RUSAGE_CHILDREN, &r);
+	return (uint64_t)(r.ru_utime.tv_sec + r.ru_stime.tv_sec) * 1000 +
+	       (uint64_t)(r.ru_utime.tv_usec + r.ru_stime.tv_usec) / 1000;
 }

@@ -15,7 +15,7 @@
 
 struct child;
 
-/* Called in the child. Returns 0 or -errno. */
+/* Called in the child. Returns 0, -errno, or another result. */
 typedef int child_work_fn(void *arg, struct err *err);
 /* Called in the parent with the result, after the child has ended or was killed. The struct child
  * is freed already. */
@@ -32,6 +32,9 @@ struct child_conf {
 struct child *child_start(const struct child_conf *conf, struct err *err);
 /* Does not end the child, but `done` is not called. NULL is fine. */
 void child_free(struct child *c);
+
+/* The processor time of all children that have ended. */
+uint64_t child_cpu_ms(void);
 
 /* Closes this descriptor and all above it. For use in a child. */
 void child_close_fds(unsigned from);

@@ -47,6 +47,9 @@ os_sources = files(
 	'doctor/service.c',
 	'doctor/sysctl_files.c',
 	'doctor/udp_port.c',
+	'fast/entries.c',
+	'fast/programs.c',
+	'fast/inventory.c',
 	'kernel/files.c',
 	'kernel/kinds.c',
 	'kernel/link.c',
@@ -112,3 +115,4 @@ os_sources = files(
 	'why/tables.c',
 	'why/watch.c',
 )
+os_sources += bpf_code

@@ -9,8 +9,8 @@
  * call of a rare code path, and the network needs a running agent. For an attacker it makes no
  * difference: the call is not made either way.
  *
- * Two calls are limited: tgkill to this process, for abort(); and clone to what fork() does,
- * without new namespaces (os/child.h).
+ * Three calls are limited: tgkill to this process, for abort(); clone to what fork() does, without
+ * new namespaces (os/child.h); and bpf to attaching and listing programs.
  */
 
 #include "base/err.h"
@@ -25,6 +25,7 @@ struct sandbox {
 	uint64_t capabilities;		  /* to keep, if the process has them: bits 1ull << CAP_… */
 	const struct sandbox_call *calls; /* to allow; NULL = all */
 	size_t n_calls;			  /* at most SANDBOX_CALLS_MAX */
+	bool attaches;			  /* it may use bpf */
 };
 
 #define SANDBOX_CALLS_MAX 256

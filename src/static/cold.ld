@@ -32,6 +32,7 @@ SECTIONS
 		*src_wire_page*(.rodata .rodata.*)
 		EXCLUDE_FILE(*_netpol_netpol.c.o) *src_core_netpol_*(.rodata .rodata.*)
 		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
+		*src_os_fast_*(.rodata .rodata.*)
 		*libc.a:regex*(.rodata .rodata.*)
 		EXCLUDE_FILE(*pcre2_context.o) *libpcre2-8.a:*(.rodata .rodata.*)
 		*libcrypto.a:*curve448_tables*(.rodata .rodata.*)
@@ -82,6 +83,11 @@ SECTIONS
 		*src_agent_kube_successor*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)
 		*src_os_kernel_flows*(.text .text.*)
+		/* The fast path. An agent without it only learns that it is off. */
+		EXCLUDE_FILE(*_fast_fast.c.o) *src_agent_fast_*(.text .text.*)
+		*src_core_fast_*(.text .text.*)
+		*src_os_fast_*(.text .text.*)
+		*src_model_fast*(.text .text.*)
 		/* Backends other than vxlan and host-gw. */
 		*src_backend_alloc*(.text .text.*)
 		*src_backend_extension*(.text .text.*)

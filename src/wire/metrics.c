@@ -149,6 +149,42 @@ static void policy_denied_total(struct text *t, const char *name, const struct s
 		add_labelled(t, name, "reason", netpol_drop_names[i], s->netpol.n_dropped[i]);
 }
 
+static void fast_path_on(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.asked)
+		add_number(t, name, s->fast.on);
+}
+
+static void fast_flows(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.asked)
+		add_number(t, name, s->fast.n_flows);
+}
+
+static void fast_packets_total(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.asked)
+		add_number(t, name, s->fast.n_packets);
+}
+
+static void fast_bytes_total(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.asked)
+		add_number(t, name, s->fast.n_bytes);
+}
+
+static void fast_busy_flows_total(struct text *t, const char *name, const struct status *s)
+{
+	for (size_t i = 0; s->fast.asked && i < FAST_ANSWER__COUNT; i++)
+		add_labelled(t, name, "answer", fast_answer_names[i], s->fast.n_answers[i]);
+}
+
+static void fast_links_alone(struct text *t, const char *name, const struct status *s)
+{
+	for (size_t i = FAST_ALONE_NOT + 1; s->fast.asked && i < FAST_ALONE__COUNT; i++)
+		add_labelled(t, name, "reason", fast_alone_names[i], s->fast.n_alone[i]);
+}
+
 static void handshakes(struct text *t, const char *name, const struct status *s)
 {
 	if (!wg_key_is_set(&s->public_key))
@@ -265,6 +301,19 @@ const struct metrics_row metrics_table[] = {
 	 "egress: no rule allows it; address: it is not from or to the pod's own address; ended: "
 	 "a change has forbidden its connection",
 	 policy_denied_total},
+	{"loden_fast_path_on", "gauge", NULL,
+	 "1 if the fast path works, else 0. All its metrics are absent without --fast-path",
+	 fast_path_on},
+	{"loden_fast_flows", "gauge", NULL, "Flows whose packets take the fast path now",
+	 fast_flows},
+	{"loden_fast_packets_total", "counter", NULL,
+	 "Packets that have taken the fast path. A merged packet counts once", fast_packets_total},
+	{"loden_fast_bytes_total", "counter", NULL, "Bytes of these packets", fast_bytes_total},
+	{"loden_fast_busy_flows_total", "counter", "answer",
+	 "How often a flow was busy, by what became of it. One that stays plain counts each second",
+	 fast_busy_flows_total},
+	{"loden_fast_links_alone", "gauge", "reason",
+	 "Links that the fast path leaves alone, wholly or in part", fast_links_alone},
 	{"loden_handshakes", "gauge", "state",
 	 "WireGuard peers at the last check. made: there has been a handshake; unanswered: packets "
 	 "go there, and none comes back",

@@ -276,6 +276,9 @@ static void add_sums(struct text *t, const struct status *s)
 		text_add(t, "<div><dt>Policies</dt><dd>%llu</dd><dd>%s</dd></div>\n",
 			 status_denied(&s->netpol),
 			 s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
+	if (s->fast.asked)
+		text_add(t, "<div><dt>Fast path</dt><dd>%zu</dd><dd>%s</dd></div>\n",
+			 s->fast.n_flows, s->fast.on ? "fast flows" : "flows: it is off");
 	text_add(t, "</dl>\n");
 }
 
@@ -639,6 +642,18 @@ static void add_fact(struct text *t, const char *name, const char *text)
 	text_add(t, "\n");
 }
 
+static void add_fast(struct text *t, const struct fast_status *f)
+{
+	char lines[STATUS_FAST_SIZE] = "", *rest = lines;
+
+	if (f->asked)
+		status_format_fast(f, &TEXT(lines));
+	for (char *end; (end = strchr(rest, '\n')); rest = end + 1) {
+		*end = '\0';
+		add_fact(t, rest == lines ? "Fast path" : "", rest);
+	}
+}
+
 static void add_node(struct text *t, const struct page *p)
 {
 	const struct status *s = p->status;
@@ -686,6 +701,7 @@ static void add_node(struct text *t, const struct page *p)
 	add_fact(t, "Change", change);
 	add_fact(t, "Encryption", seal);
 	add_fact(t, "NetworkPolicies", policies);
+	add_fast(t, &s->fast);
 	add_fact(t, "Source of subnets", source);
 	add_fact(t, "Last exit", s->last_exit);
 	text_add(t, "</dl>\n</section>\n");

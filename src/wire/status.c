@@ -213,6 +213,28 @@ static json_t *netpol_json(const struct netpol_status *p)
 			 "other_enforcers", others);
 }
 
+static json_t *fast_json(const struct fast_status *f)
+{
+	json_t *answers, *alone;
+
+	if (!f->asked)
+		return json_null();
+	answers = json_object();
+	alone = json_array();
+	for (size_t i = 0; i < FAST_ANSWER__COUNT; i++)
+		json_object_set_new(answers, fast_answer_names[i],
+				    json_integer((json_int_t)f->n_answers[i]));
+	for (size_t i = 0; i < f->n_shown; i++)
+		json_array_append_new(alone, json_pack("{s:o, s:s}", "link",
+						       foreign_json(f->shown[i].name), "reason",
+						       fast_alone_names[f->shown[i].why]));
+	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o}", "on", f->on, "problem",
+			 f->problem, "flows", (json_int_t)f->n_flows, "tended",
+			 (json_int_t)f->n_tended, "packets", (json_int_t)f->n_packets, "bytes",
+			 (json_int_t)f->n_bytes, "busy_flows", answers, "links",
+			 (json_int_t)f->n_links, "left_alone", alone);
+}
+
 static void set(json_t *o, const char *key, json_t *value)
 {
 	json_object_set_new(o, key, value);
@@ -247,6 +269,7 @@ char *status_encode(const struct status *s)
 	set(o, "pods_with_old_mtu", json_integer((json_int_t)s->change.n_old_mtu));
 	set(o, "never_in_clear", seal_json(s));
 	set(o, "network_policy", netpol_json(&s->netpol));
+	set(o, "fast_path", fast_json(&s->fast));
 	set(o, "source",
 	    json_pack("{s:s, s:b, s:o}", "name", s->source, "up", s->source_up, "seen_age_ms",
 		      age_json(s, s->source_seen_ms)));
@@ -487,6 +510,28 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 			    "\"on\"");
 }
 
+void status_format_fast(const struct fast_status *f, struct text *t)
+{
+	size_t n_alone = 0;
+
+	if (!f->on) {
+		text_add(t, "OFF: %s\n", f->problem);
+		return;
+	}
+	text_add(t, "on; %zu fast flow%s now, %llu fast packets so far, %zu link%s\n", f->n_flows,
+		 f->n_flows == 1 ? "" : "s", (unsigned long long)f->n_packets, f->n_links,
+		 f->n_links == 1 ? "" : "s");
+	if (f->problem[0])
+		text_add(t, "slower between nodes: %s\n", f->problem);
+	for (size_t i = 0; i < f->n_shown; i++)
+		text_add(t, "%s is left alone: %s\n", TEXT_ESCAPED(f->shown[i].name),
+			 fast_alone_texts[f->shown[i].why]);
+	for (size_t i = 0; i < FAST_ALONE__COUNT; i++)
+		n_alone += f->n_alone[i];
+	if (n_alone > f->n_shown)
+		text_add(t, "%zu more are left alone\n", n_alone - f->n_shown);
+}
+
 static void add_repairs(struct text *t, const struct status *s)
 {
 	if (s->last_exit[0])
@@ -551,6 +596,12 @@ void status_format(const struct status *s, struct text *t)
 		text_add(t, LABEL, "policies");
 		status_format_netpol(&s->netpol, t);
 		text_add(t, "\n");
+	}
+	if (s->fast.asked) {
+		char lines[STATUS_FAST_SIZE];
+
+		status_format_fast(&s->fast, &TEXT(lines));
+		add_lines(t, "fast path", lines);
 	}
 	text_add(t, LABEL "%zu, %zu of them verified", "peers", s->n_peers, s->n_verified);
 	if (s->saved_at[0])

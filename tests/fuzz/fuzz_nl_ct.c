@@ -33,9 +33,18 @@ static void delete(const struct nl_ct *ct, uint16_t listed)
 	must(again.id == ct->id && again.zone == ct->zone && again.own_zone == ct->own_zone);
 }
 
+static void ask_again(const struct fast_entry *e)
+{
+	struct nl_buf get = NL_BUF((uint8_t[NL_CT_FAST_BYTES]){0});
+	struct nl_buf mend = NL_BUF((uint8_t[NL_CT_FAST_BYTES]){0});
+
+	must(nl_ct_get_one(&get, 1, &e->tuples[1]) && nl_ct_mend(&mend, 2, &e->tuples[0], 1));
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
 	struct nl_bytes rest = {data, size};
+	struct fast_entry entry;
 	struct nl_msg m;
 	struct nl_ct ct;
 
@@ -46,6 +55,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 		nl_ct_remake(&b, 1, 2, &m);
 		if (nl_ct_decode(&m, &ct) == 0)
 			delete (&ct, m.type);
+		if (nl_ct_decode_fast(&m, &entry) == 0)
+			ask_again(&entry);
 	}
 	return 0;
 }

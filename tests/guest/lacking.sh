@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A kernel without ipip or wireguard: the status names the module. With wireguard, but without nf_tables, it does not
-# claim that nothing travels in clear. Without nft_fib it only counts less.
+# claim that nothing travels in clear. Without nft_fib it only counts less. Without tcx it has no fast path.
 . "$(dirname "$0")/../guest/lib.sh"
 
 # lacking WHAT BACKEND: starts the agent as on a kernel without WHAT
@@ -38,3 +38,11 @@ wait_for 10 'without nft_fib the node is ready' settled a
 want_exit 'and sealed' 0 says '^encryption never in clear'
 want_exit 'a note names the module' 0 says 'not essential.*no module nft_fib'
 want_eq 'the rules that drop are there' 2 "$(on a nft list table ip loden_seal | grep -c ' drop ')"
+
+stop agent-a KILL
+agent_start a --fast-path
+wait_for 10 'with --fast-path the node is ready' settled a
+case $(uname -r) in
+5.* | 6.[0-5].*) want_exit 'and the status says why it is off' 0 says '^fast path  OFF: this kernel has no tcx' ;;
+*) wait_for 10 'and it is on' says '^fast path  on' ;;
+esac

@@ -41,6 +41,9 @@ extras='.spec.template.spec | values | [.volumes[].hostPath.path, .containers[0]
 want_eq 'rights come only with their backend' '["/dev/net/tun"] ["--allow-extension"] []' "$(for name in udp extension wireguard; do
 	ours "$extras" --set flannel.backend=$name,loden.allowExtension=true
 done | paste -sd ' ')"
+rights='.spec.template.spec.containers[0] | values | [.args[-1], .securityContext.capabilities.add[-1]]'
+want_eq 'the fast path brings its capability' '["--fast-path","BPF"] ["--vxlan-guard-stays=false","DAC_OVERRIDE"]' \
+	"$(ours "$rights" --set loden.fastPath=true) $(ours "$rights")"
 want_eq 'the commands' '{"SubnetAddCommand":"a b","Type":"extension"}' \
 	"$(ours '.data["net-conf.json"] | values | fromjson.Backend' \
 		--set 'flannel.backend=extension,loden.allowExtension=true,loden.extension.SubnetAddCommand=a b')"

@@ -66,8 +66,11 @@ for n in a:1 b:2; do
 	done
 done
 # The machines have the reference plugins. Ours replace them.
+# With FLANNELD_FAST_PATH=true, as for all other tests, each flow that can be fast is.
+[ "${FLANNELD_FAST_PATH:-}" != true ] ||
+	fast='s/^\( *\)- --ip-masq$/&\n\1- --fast-path\n\1- --fast-path-packets=1/; s/^\( *\)- NET_RAW$/&\n\1- BPF/'
 kubectl kustomize "$ROOT/deploy/kustomize/$overlay" |
-	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace\n\1- --network-policy=on/' >"$T/loden.yml"
+	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace\n\1- --network-policy=on/;'"${fast:-}" >"$T/loden.yml"
 want_exit 'Loden is installed' 0 kubectl apply -f "$T/loden.yml"
 want_exit 'its DaemonSet is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
 want_exit 'the nodes are Ready' 0 kubectl wait --for=condition=Ready node --all --timeout=5m

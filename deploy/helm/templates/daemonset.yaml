@@ -17,6 +17,10 @@
 {{- if $flannel.skipCNIConfigInstallation }}
 {{- $_ := set $agent "args" (append $agent.args "--cni-conf-file=/dev/null") }}
 {{- end }}
+{{- if (.Values.loden).fastPath | toString | eq "true" }}
+{{- $_ := set $agent "args" (append $agent.args "--fast-path") }}
+{{- $_ := set $agent.securityContext.capabilities "add" (append $agent.securityContext.capabilities.add "BPF") }}
+{{- end }}
 {{- /* What only one backend needs. */}}
 {{- $backend := $flannel.backend | default "" | toString | lower }}
 {{- if eq $backend "udp" }}

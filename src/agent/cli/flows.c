@@ -28,6 +28,7 @@ static const char flows_usage[] =
 	"and those that policies have denied in the last ten. The verdict is that of the policies\n"
 	"and pods as they are now; ENDED connections had passed before. COUNT is 0 if only\n"
 	"packets were seen, and no connection. Probes of loden why do not count.\n"
+	"(N fast) says how many of them take the fast path.\n"
 	"Exit code: 0, 2 wrong usage, 3 not known.\n";
 
 static const char policy_usage[] =
@@ -52,8 +53,11 @@ static int load(struct policies *p, struct opts *o, const char *command)
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		t.subnet[v6] = pod_network()->of[v6].subnet;
 	denied = commands_ask(o->run_dir, "denied\n", &code, NULL);
+	t.fast = commands_ask(o->run_dir, "fast\n", &code, NULL);
 	if (r == 0)
 		r = traffic_read(&t, denied, &err);
+	if (t.fast)
+		fclose(t.fast);
 	if (denied)
 		fclose(denied);
 	p->flows = t.v;
@@ -109,9 +113,13 @@ static void print_table(const struct review_row *rows, size_t n, enum netpol_mod
 	}
 	printf("%-*s  %-*s  %-10s %5s  %-10s  POLICIES\n", from, "FROM", to, "TO", "PORT", "COUNT",
 	       "VERDICT");
-	for (const struct review_row *r = rows; r < rows + n; r++)
-		printf("%-*s  %-*s  %-10s %5zu  %-10s  %s\n", from, r->from, to, r->to, r->port,
-		       r->n, verdict_of(r, mode), r->why[0] ? r->why : "-");
+	for (const struct review_row *r = rows; r < rows + n; r++) {
+		printf("%-*s  %-*s  %-10s %5zu  %-10s  %s", from, r->from, to, r->to, r->port, r->n,
+		       verdict_of(r, mode), r->why[0] ? r->why : "-");
+		if (r->n_fast)
+			printf(" (%zu fast)", r->n_fast);
+		putchar('\n');
+	}
 }
 
 static void print_json(const struct review_row *rows, size_t n, enum netpol_mode mode)
@@ -119,11 +127,11 @@ static void print_json(const struct review_row *rows, size_t n, enum netpol_mode
 	json_t *all = json_array();
 
 	for (const struct review_row *r = rows; r < rows + n; r++)
-		json_array_append_new(all,
-				      json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s}", "from",
-						r->from, "to", r->to, "port", r->port,
-						"connections", (json_int_t)r->n, "allowed",
-						!r->denied, "ended", r->ended, "policies", r->why));
+		json_array_append_new(all, json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I}",
+						     "from", r->from, "to", r->to, "port", r->port,
+						     "connections", (json_int_t)r->n, "allowed",
+						     !r->denied, "ended", r->ended, "policies",
+						     r->why, "fast", (json_int_t)r->n_fast));
 	all = json_pack("{s:s, s:o}", "mode", netpol_mode_names[mode], "flows", all);
 	json_dumpf(all, stdout, JSON_INDENT(2));
 	putchar('\n');

@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "agent/cli/commands.h"
+#include "agent/fast/fast.h"
 #include "core/why/ask.h"
 #include "core/why/why.h"
 #include "os/clock.h"
@@ -113,6 +115,36 @@ static uint32_t find_inlet(const struct way *way, struct text *facts)
 	return link;
 }
 
+static bool joins(const struct fast_agent_flow *f, const struct ip *client, const struct ip *server)
+{
+	return ip_eq(&f->flow.from, client) &&
+	       (ip_eq(&f->flow.to, server) || ip_eq(&f->asked, server));
+}
+
+static void add_fast(const struct way *way, struct text *facts)
+{
+	unsigned long long n_packets = 0;
+	struct fast_agent_flow f;
+	char programs[64];
+	size_t n = 0;
+	int code;
+	FILE *told = commands_ask(agent_place.run_dir, "fast\n", &code, NULL);
+
+	if (!told)
+		return;
+	if (code == 0 && fgets(programs, sizeof(programs), told))
+		facts_add(facts, "way/fast", "%.*s", (int)strcspn(programs, "\n"), programs);
+	while (fast_agent_next_flow(told, &f)) {
+		if (joins(&f, &way->from, &way->to) || joins(&f, &way->to, &way->from)) {
+			n++;
+			n_packets += f.n_packets;
+		}
+	}
+	fclose(told);
+	if (n)
+		facts_add(facts, "connect/fast", "flows %zu packets %llu", n, n_packets);
+}
+
 static void find_ends(const struct way *way, struct ends *e, struct text *facts)
 {
 	const char *udp = way->udp ? " udp" : "";
@@ -128,7 +160,8 @@ static void find_ends(const struct way *way, struct ends *e, struct text *facts)
 		facts_add(facts, "way/port", "%u%s", way->port, udp);
 	if (way->service)
 		facts_add(facts, "way/service", "yes");
-	agent_ask("facts\n", facts);
+	if (agent_ask("facts\n", facts) == 0)
+		add_fast(way, facts);
 	why_ask_peer(facts->buf, &peer);
 	if (peer.link[0]) {
 		handshakes_of("endpoint-of/to", peer.link, &way->to, facts);

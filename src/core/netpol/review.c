@@ -235,6 +235,7 @@ size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 			.to = name_of(r, v.pod[NETPOL_IN], &f->flow.to),
 			.port = arena_strdup(r->a, port),
 			.n = f->n,
+			.n_fast = f->n_fast,
 			.denied = v.denied,
 			.ended = v.denied && f->passed,
 			.why = why_of(r, &v),
@@ -243,10 +244,12 @@ size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 	}
 	qsort(rows, n_rows, sizeof(*rows), by_names);
 	for (size_t i = 0; i < n_rows; i++) {
-		if (!n_kept || by_names(&rows[n_kept - 1], &rows[i]) != 0)
+		if (!n_kept || by_names(&rows[n_kept - 1], &rows[i]) != 0) {
 			rows[n_kept++] = rows[i];
-		else
-			rows[n_kept - 1].n += rows[i].n;
+			continue;
+		}
+		rows[n_kept - 1].n += rows[i].n;
+		rows[n_kept - 1].n_fast += rows[i].n_fast;
 	}
 	*ret = rows;
 	return n_kept;

@@ -27,6 +27,7 @@ struct review_flow {
 	bool from_node; /* from the node of its target, which always reaches its pods */
 	size_t n;	/* connections of this kind; 0 = only packets that were denied */
 	bool passed;	/* they were answered, though policies are enforced */
+	size_t n_fast;	/* those of them that take the fast path */
 };
 
 /* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
@@ -47,7 +48,7 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 /* A line of `loden flows`. Connections between the same names and to the same port are one. */
 struct review_row {
 	const char *from, *to, *port;
-	size_t n;
+	size_t n, n_fast;
 	bool denied;
 	bool ended; /* they are denied now, and had passed before */
 	const char *why;

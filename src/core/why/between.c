@@ -150,7 +150,8 @@ void between_add_things(struct walk *w, const struct sighting *s, const char *si
 		text_add(&TEXT(name), "%.*s", (int)strcspn(f.name + strlen(list), "/"),
 			 f.name + strlen(list));
 		if ((link && strcmp(link, name) != 0) ||
-		    (fact_has(&f, "unmet") && walk_is_on(s, "pod")))
+		    (fact_has(&f, "unmet") && walk_is_on(s, "pod")) ||
+		    (fact_has(&f, "tcx") && walk_has(s->node, "way/fast", walk_nth(w, &f, 1))))
 			continue;
 		t = describe(w, s, side, name, &f);
 		t.proven &= link != NULL;

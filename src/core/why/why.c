@@ -18,6 +18,18 @@ static bool pass_all(struct walk *w, walk_fn *const hops[])
 	return !*hops;
 }
 
+static bool walk_fast(struct walk *w)
+{
+	struct fact f;
+
+	return !walk_fact(w, "connect/fast", &f) ||
+	       walk_add(w, HOP_OK, "fast", "",
+			"on this node the fast path carries %llu of their connections, with %llu "
+			"packets so far. New ones, as the packets below, take the plain path",
+			(unsigned long long)fact_number(&f, "flows"),
+			(unsigned long long)fact_number(&f, "packets"));
+}
+
 /* The other node's tables, on the way back. */
 static bool walk_far(struct walk *w)
 {
@@ -57,13 +69,13 @@ static struct why_packet behind_nat(const struct walk *w)
 
 void why(const char *facts, struct arena *a, struct why *ret)
 {
-	static walk_fn *const packets[] = {walk_owners,	    walk_sender,    walk_seen,
-					   walk_rules,	    walk_machines,  walk_sent_on,
-					   walk_pattern,    walk_compare,   walk_far,
-					   walk_pod_routes, walk_discovery, walk_unanswered,
-					   walk_lost,	    walk_underlay,  walk_overlay,
-					   walk_mtu,	    walk_size,	    walk_tls,
-					   walk_inbound,    walk_arrival,   NULL};
+	static walk_fn *const packets[] = {
+		walk_owners,	 walk_sender,	walk_fast,	 walk_seen,
+		walk_rules,	 walk_machines, walk_sent_on,	 walk_pattern,
+		walk_compare,	 walk_far,	walk_pod_routes, walk_discovery,
+		walk_unanswered, walk_lost,	walk_underlay,	 walk_overlay,
+		walk_mtu,	 walk_size,	walk_tls,	 walk_inbound,
+		walk_arrival,	 NULL};
 	struct walk w = {.facts = facts, .a = a, .ret = ret};
 	struct walk far = {.facts = far_facts(facts, a), .a = a, .ret = arena_new(a, struct why)};
 

@@ -10,6 +10,8 @@
  *	way/service yes			`to` is the address of a Service
  *	way/inlet eth0			`from` is outside, and its packets come in there
  *	way/turned port 8080		the question was about the other direction
+ *	way/fast 7 8 9			the ids of the fast path's programs
+ *	connect/fast flows 2 packets 90	connections of the two that take it
  *	holder/…, network/…, saved	os/doctor/pod_network.h
  *	pod/from, pod/to mtu 1450 link eth0	of their links, as the pods have them
  *	route/…, neighbour/…, fdb/…	os/why/tables.h

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/ct.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <linux/netfilter/nf_conntrack_common.h>
 #include <linux/netfilter/nf_conntrack_tcp.h>
@@ -8,6 +9,7 @@
 #include <linux/netfilter/nfnetlink_conntrack.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
+#include <string.h>
 #include <sys/socket.h>
 
 /* Which fields of a tuple must match: bits of the kernel's CTA_FILTER_F_…, which no header for
@@ -101,14 +103,22 @@ static uint8_t tcp_state(struct nl_bytes info)
 	return nl_get_u8(&state);
 }
 
-/* Without the handshake the kernel does not know the window's scale, and so checks no window. */
-static bool is_picked_up(struct nl_bytes info)
+static uint8_t tcp_flags(struct nl_bytes info)
 {
 	struct nl_attr tcp, flags;
 
-	return nl_attr_find(info, CTA_PROTOINFO_TCP, &tcp) &&
-	       nl_attr_find(tcp.value, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &flags) && flags.value.n &&
-	       (flags.value.p[0] & IP_CT_TCP_FLAG_BE_LIBERAL);
+	if (!nl_attr_find(info, CTA_PROTOINFO_TCP, &tcp) ||
+	    !nl_attr_find(tcp.value, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &flags) || !flags.value.n)
+		return 0;
+	return flags.value.p[0];
+}
+
+/* Without the handshake the kernel does not know the window's scale, and so checks no window. The
+ * fast path makes it liberal, too, but then the scale is known. */
+static bool is_picked_up(struct nl_bytes info)
+{
+	return (tcp_flags(info) & (IP_CT_TCP_FLAG_BE_LIBERAL | IP_CT_TCP_FLAG_WINDOW_SCALE)) ==
+	       IP_CT_TCP_FLAG_BE_LIBERAL;
 }
 
 static bool read_raw(const struct nl_msg *m, struct nl_bytes *ret_attrs, struct raw_ct *ret)
@@ -192,16 +202,16 @@ bool nl_ct_mark(struct nl_buf *b, uint32_t seq, const struct nl_msg *listed, uin
 	return nl_end(b);
 }
 
-static void put_back(struct nl_buf *b, const struct tuple *t)
+static void put_tuple(struct nl_buf *b, uint16_t type, const struct tuple *t)
 {
 	const bool v6 = !ip_is_v4(&t->to);
-	const size_t tuple = nl_nest(b, CTA_TUPLE_REPLY);
+	const size_t tuple = nl_nest(b, type);
 	size_t inner = nl_nest(b, CTA_TUPLE_IP);
 
 	nl_put_ip(b, v6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC, &t->from);
 	nl_put_ip(b, v6 ? CTA_IP_V6_DST : CTA_IP_V4_DST, &t->to);
 	nl_nest_end(b, inner);
-	if (t->proto == IPPROTO_ICMP || t->proto == IPPROTO_ICMPV6) {
+	if (t->ports.n && (t->proto == IPPROTO_ICMP || t->proto == IPPROTO_ICMPV6)) {
 		nl_put(b, CTA_TUPLE_PROTO | NLA_F_NESTED, t->ports.p, t->ports.n);
 	} else {
 		inner = nl_nest(b, CTA_TUPLE_PROTO);
@@ -234,13 +244,15 @@ static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *po
 	*port = port_before;
 }
 
-static void put_tcp(struct nl_buf *b, uint8_t state)
+/* TCP_CONNTRACK_NONE: the state stays. */
+static void put_tcp(struct nl_buf *b, uint8_t state, uint8_t set, uint8_t clear)
 {
-	const uint8_t flags = IP_CT_TCP_FLAG_BE_LIBERAL | IP_CT_TCP_FLAG_SACK_PERM;
-	const struct nf_ct_tcp_flags liberal = {flags, flags};
+	const struct nf_ct_tcp_flags liberal = {set | IP_CT_TCP_FLAG_BE_LIBERAL,
+						set | IP_CT_TCP_FLAG_BE_LIBERAL | clear};
 	const size_t info = nl_nest(b, CTA_PROTOINFO), tcp = nl_nest(b, CTA_PROTOINFO_TCP);
 
-	nl_put_u8(b, CTA_PROTOINFO_TCP_STATE, state);
+	if (state != TCP_CONNTRACK_NONE)
+		nl_put_u8(b, CTA_PROTOINFO_TCP_STATE, state);
 	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &liberal, sizeof(liberal));
 	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_REPLY, &liberal, sizeof(liberal));
 	nl_nest_end(b, tcp);
@@ -265,7 +277,7 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq, const st
 		put_nat(b, CTA_NAT_DST, &back.from, &back.from_port, &there.to, there.to_port);
 	if (raw.status & IPS_SRC_NAT)
 		put_nat(b, CTA_NAT_SRC, &back.to, &back.to_port, &there.from, there.from_port);
-	put_back(b, &back);
+	put_tuple(b, CTA_TUPLE_REPLY, &back);
 	nl_put_be32(b, CTA_TIMEOUT, MAX(raw.timeout_s, 1u));
 	nl_put_be32(b, CTA_STATUS, raw.status & (IPS_CONFIRMED | IPS_SEEN_REPLY | IPS_ASSURED));
 	if (raw.mark)
@@ -273,33 +285,94 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq, const st
 	if (nl_attr_find(attrs, CTA_LABELS, &a))
 		nl_put(b, CTA_LABELS, a.value.p, a.value.n);
 	if (tcp_state(raw.info))
-		put_tcp(b, tcp_state(raw.info));
+		put_tcp(b, tcp_state(raw.info), IP_CT_TCP_FLAG_SACK_PERM, 0);
 	return nl_end(b);
 }
 
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 {
 	const struct connection *c = &ct->connection;
-	const bool v6 = !ip_is_v4(&c->to);
-	size_t tuple, inner;
 
-	begin(b, seq, v6, IPCTNL_MSG_CT_DELETE, 0);
-	tuple = nl_nest(b, CTA_TUPLE_ORIG);
-	inner = nl_nest(b, CTA_TUPLE_IP);
-	nl_put_ip(b, v6 ? CTA_IP_V6_SRC : CTA_IP_V4_SRC, &ct->from);
-	nl_put_ip(b, v6 ? CTA_IP_V6_DST : CTA_IP_V4_DST, &c->to);
-	nl_nest_end(b, inner);
-	inner = nl_nest(b, CTA_TUPLE_PROTO);
-	nl_put_u8(b, CTA_PROTO_NUM, c->proto);
-	nl_put_be16(b, CTA_PROTO_SRC_PORT, ct->from_port);
-	nl_put_be16(b, CTA_PROTO_DST_PORT, c->to_port);
-	nl_nest_end(b, inner);
+	begin(b, seq, !ip_is_v4(&c->to), IPCTNL_MSG_CT_DELETE, 0);
 	/* A kernel without zones refuses both. */
-	if (ct->own_zone)
-		nl_put_be16(b, CTA_TUPLE_ZONE, ct->own_zone);
-	nl_nest_end(b, tuple);
+	put_tuple(b, CTA_TUPLE_ORIG,
+		  &(struct tuple){.from = ct->from,
+				  c->to,
+				  ct->from_port,
+				  c->to_port,
+				  ct->own_zone,
+				  c->proto});
 	if (ct->zone)
 		nl_put_be16(b, CTA_ZONE, ct->zone);
 	nl_put_be32(b, CTA_ID, ct->id);
 	return nl_end(b);
+}
+
+/* ---- for the fast path ---- */
+
+static void begin_fast(struct nl_buf *b, uint32_t seq, unsigned type, const struct fast_tuple *t)
+{
+	begin(b, seq, t->v6, type, 0);
+	put_tuple(b, CTA_TUPLE_ORIG,
+		  &(struct tuple){.from = fast_ip(t->from_be),
+				  fast_ip(t->to_be),
+				  be16toh(t->from_port_be),
+				  be16toh(t->to_port_be),
+				  .proto = (uint8_t)t->protocol});
+}
+
+bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t)
+{
+	begin_fast(b, seq, IPCTNL_MSG_CT_GET, t);
+	return nl_end(b);
+}
+
+bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, uint32_t timeout_s)
+{
+	begin_fast(b, seq, IPCTNL_MSG_CT_NEW, t);
+	if (timeout_s)
+		nl_put_be32(b, CTA_TIMEOUT, timeout_s);
+	put_tcp(b, TCP_CONNTRACK_NONE, 0,
+		IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET);
+	return nl_end(b);
+}
+
+static struct fast_tuple to_fast(const struct tuple *t)
+{
+	struct fast_tuple f = {.from_port_be = htobe16(t->from_port),
+			       htobe16(t->to_port),
+			       t->proto,
+			       !ip_is_v4(&t->to)};
+
+	memcpy(f.from_be, &t->from, sizeof(f.from_be));
+	memcpy(f.to_be, &t->to, sizeof(f.to_be));
+	return f;
+}
+
+int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret)
+{
+	struct tuple there = {0}, back = {0};
+	struct raw_ct raw = {0};
+	struct nl_bytes attrs;
+
+	if (m->type != (NFNL_SUBSYS_CTNETLINK << 8 | IPCTNL_MSG_CT_NEW))
+		return NL_CT_OTHER;
+	if (!read_raw(m, &attrs, &raw) || !read_tuple(raw.there, &there) ||
+	    !read_tuple(raw.back, &back))
+		return -EBADMSG;
+	*ret = (struct fast_entry){
+		{to_fast(&there), to_fast(&back)},
+		raw.timeout_s,
+		raw.mark,
+		.established = (raw.status & (IPS_SEEN_REPLY | IPS_DYING)) == IPS_SEEN_REPLY &&
+			       (there.proto == IPPROTO_UDP ||
+				tcp_state(raw.info) == TCP_CONNTRACK_ESTABLISHED),
+		.liberal = tcp_flags(raw.info) & IP_CT_TCP_FLAG_BE_LIBERAL,
+		.picked_up = is_picked_up(raw.info),
+		.special = raw.status & (IPS_SEQ_ADJUST | IPS_OFFLOAD) || raw.zone || there.zone ||
+			   back.zone || nl_attr_find(attrs, CTA_HELP, &(struct nl_attr){0}),
+		.snat = raw.status & IPS_SRC_NAT,
+		.dnat = raw.status & IPS_DST_NAT,
+	};
+	return 0;
 }

@@ -3,6 +3,7 @@
 #define WIRE_NL_CT_H
 /* Connection tracking (nfnetlink subsystem 1): lists connections, marks and deletes them. */
 
+#include "model/fast.h"
 #include "model/hostport.h"
 #include "wire/nl/nl.h"
 
@@ -46,5 +47,16 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq,
 
 #define NL_CT_DEL_BYTES 128 /* at most */
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
+
+/* ---- for the fast path ---- */
+
+#define NL_CT_FAST_BYTES 256 /* of a request, at most */
+/* The tuple of either direction finds it. */
+bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t);
+/* As nl_ct_decode(). */
+int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret);
+/* For TCP. The kernel stops checking sequence numbers. It forgets that data was not acknowledged,
+ * and which RST would be too old. `timeout_s` 0 = that stays. */
+bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, uint32_t timeout_s);
 
 #endif

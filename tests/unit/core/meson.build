@@ -15,6 +15,8 @@ unit_core = [
 	'doctor_words',
 	'envfile',
 	'explain',
+	'fast_grants',
+	'fast_links',
 	'fw',
 	'guard',
 	'seal',

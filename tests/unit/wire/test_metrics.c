@@ -189,6 +189,21 @@ static const char golden[] =
 	"mode audit would have. ingress, egress: no rule allows it; address: it is not from or "
 	"to the pod's own address; ended: a change has forbidden its connection\n"
 	"# TYPE loden_policy_denied_total counter\n"
+	"# HELP loden_fast_path_on 1 if the fast path works, else 0. All its metrics are absent "
+	"without --fast-path\n"
+	"# TYPE loden_fast_path_on gauge\n"
+	"# HELP loden_fast_flows Flows whose packets take the fast path now\n"
+	"# TYPE loden_fast_flows gauge\n"
+	"# HELP loden_fast_packets_total Packets that have taken the fast path. A merged packet "
+	"counts once\n"
+	"# TYPE loden_fast_packets_total counter\n"
+	"# HELP loden_fast_bytes_total Bytes of these packets\n"
+	"# TYPE loden_fast_bytes_total counter\n"
+	"# HELP loden_fast_busy_flows_total How often a flow was busy, by what became of it. One "
+	"that stays plain counts each second\n"
+	"# TYPE loden_fast_busy_flows_total counter\n"
+	"# HELP loden_fast_links_alone Links that the fast path leaves alone, wholly or in part\n"
+	"# TYPE loden_fast_links_alone gauge\n"
 	"# HELP loden_handshakes WireGuard peers at the last check. made: there has been a "
 	"handshake; unanswered: packets go there, and none comes back\n"
 	"# TYPE loden_handshakes gauge\n"
@@ -306,7 +321,31 @@ static void the_most_there_can_be_fits(void **state)
 		s.requests.of[i].n = UINT64_MAX;
 	}
 	memset(s.n_restarts, 0xff, sizeof(s.n_restarts));
+	s.fast =
+		(struct fast_status){.asked = true, .n_packets = UINT64_MAX, .n_bytes = UINT64_MAX};
+	memset(s.fast.n_answers, 0xff, sizeof(s.fast.n_answers));
 	check(format(&s));
+}
+
+static void the_fast_path(void **state)
+{
+	struct status s = running();
+
+	(void)state;
+	s.fast = (struct fast_status){true,
+				      true,
+				      .n_flows = 2,
+				      .n_packets = 30,
+				      .n_bytes = 4000,
+				      .n_answers[FAST_FULL] = 5,
+				      .n_alone[FAST_ALONE_IPSEC] = 6};
+	check(format(&s));
+	for (const char *const *line =
+		     (const char *[]){"_path_on 1\n", "_flows 2\n", "_packets_total 30\n",
+				      "_bytes_total 4000\n", "{answer=\"full\"} 5\n",
+				      "{reason=\"ipsec\"} 6\n", NULL};
+	     *line; line++)
+		assert_non_null(strstr(format(&s), *line));
 }
 
 int main(void)
@@ -315,6 +354,7 @@ int main(void)
 		cmocka_unit_test(all_that_the_status_says),
 		cmocka_unit_test(what_is_not_known_has_no_sample),
 		cmocka_unit_test(the_most_there_can_be_fits),
+		cmocka_unit_test(the_fast_path),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -402,6 +402,35 @@ static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
 	}
 }
 
+static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
+{
+	struct status s = running();
+	char screen[4000], *json;
+
+	s.fast = (struct fast_status){true, false, "no tcx"};
+	status_format(&s, &TEXT(screen));
+	assert_non_null(strstr(screen, "\nfast path  OFF: no tcx\npeers"));
+	s.fast = (struct fast_status){true,
+				      true,
+				      "a rule",
+				      .n_flows = 1,
+				      .n_packets = 9,
+				      .n_links = 2,
+				      .n_alone[FAST_ALONE_IPSEC] = 3,
+				      .n_shown = 1,
+				      .shown = {{"eth\033", FAST_ALONE_IPSEC}}};
+	status_format(&s, &TEXT(screen));
+	assert_non_null(strstr(screen,
+			       "\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 links\n"
+			       "           slower between nodes: a rule\n"
+			       "           eth\\x1b is left alone: a policy of IPsec must see what "
+			       "comes in\n"
+			       "           2 more are left alone\npeers"));
+	json = status_encode(&s);
+	assert_true(strstr(json, "\"packets\": 9") && strstr(json, "\"reason\": \"ipsec\""));
+	free(json);
+}
+
 static void a_change_shows_its_progress(void **state _unused_)
 {
 	char screen[4000] = "", metrics[20000] = "", *json;
@@ -439,6 +468,7 @@ int main(void)
 		cmocka_unit_test(durations_are_rounded_to_what_matters),
 		cmocka_unit_test(json_of_two_families),
 		cmocka_unit_test(the_seal_is_claimed_only_if_it_is_whole),
+		cmocka_unit_test(the_fast_path_says_what_it_leaves_alone),
 		cmocka_unit_test(a_change_shows_its_progress),
 	};
 

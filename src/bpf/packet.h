@@ -1,0 +1,170 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef BPF_PACKET_H
+#define BPF_PACKET_H
+/* Headers, read and written in place. `f` points to an Ethernet frame. `v6` is a constant wherever
+ * it is passed, so each function is compiled once for each family. Sums are those of RFC 1071, of
+ * words as they lie in memory. */
+
+#include "bpf/kernel.h"
+
+#define U8(p, at)  (((uint8_t *)(p))[at])
+#define U16(p, at) (*(uint16_t *)(void *)((uint8_t *)(p) + (at)))
+#define U32(p, at) (*(uint32_t *)(void *)((uint8_t *)(p) + (at)))
+#define SWAP(n)	   __builtin_bswap16(n)
+
+enum {
+	TCP = 6,
+	UDP = 17,
+	ETH_BYTES = 14,
+	TCP_BYTES = 20,
+	UDP_BYTES = 8,
+	VXLAN_BYTES = 8,
+	VXLAN_FLAGS_BE = 0x08, /* "it has a VNI", and no other (RFC 7348 5) */
+	FIN_SYN_RST = 0x07,
+	PSH = 0x08,
+	ACK = 0x10,
+};
+
+/* Offsets in a frame (RFC 791 3.1, RFC 8200 3, RFC 9293 3.1, RFC 768). */
+#define AT_TYPE	      12
+#define AT_LENGTH     (v6 ? 18 : 16)
+#define AT_ID	      18
+#define AT_HOP_LIMIT  (v6 ? 21 : 22)
+#define AT_PROTOCOL   (v6 ? 20 : 23)
+#define AT_IP_SUM     24
+#define AT_FROM	      (v6 ? 22 : 26)
+#define AT_TO	      (v6 ? 38 : 30)
+#define AT_L4	      (v6 ? 54 : 34)
+#define AT_UDP_LENGTH (AT_L4 + 4)
+#define AT_UDP_SUM    (AT_L4 + 6)
+#define AT_TCP_FLAGS  (AT_L4 + 13)
+#define AT_TCP_WINDOW (AT_L4 + 14)
+#define AT_TCP_SUM    (AT_L4 + 16)
+#define AT_VXLAN      (AT_L4 + UDP_BYTES)
+#define OUTER_BYTES   (AT_VXLAN + VXLAN_BYTES) /* in front of the inner frame */
+#define IP_BYTES      (AT_L4 - ETH_BYTES)
+#define ADDRESS_BYTES (v6 ? 16 : 4)
+#define ETHER_TYPE_BE SWAP(v6 ? 0x86dd : 0x0800)
+/* The words that this family uses of an address in the table. */
+#define USED(address) ((address) + (v6 ? 0 : 3))
+
+INLINE uint8_t *frame_of(const struct __sk_buff *skb)
+{
+	return (uint8_t *)(uintptr_t)skb->data; /* NOLINT(performance-no-int-to-ptr) */
+}
+
+/* Do so many bytes lie at `f`? Nothing is pulled in from the packet's pages. */
+INLINE bool has(const struct __sk_buff *skb, const uint8_t *f, int n_bytes)
+{
+	return (uintptr_t)(f + n_bytes) <= skb->data_end;
+}
+
+/* ---- bytes; `n_bytes` is even, and a constant ---- */
+
+/* The compiler unrolls a loop before it knows `n_bytes`, so the bound is that of any header. */
+#define FOR_WORDS(at, n_bytes) \
+	_Pragma("unroll") for (int at = 0; at < 72; at += 4) if (at + 4 <= (n_bytes))
+
+INLINE void copy(void *to, const void *from, int n_bytes)
+{
+	FOR_WORDS(at, n_bytes)
+		U32(to, at) = U32(from, at);
+	if (n_bytes % 4)
+		U16(to, n_bytes - 2) = U16(from, n_bytes - 2);
+}
+
+INLINE bool same(const void *a, const void *b, int n_bytes)
+{
+	FOR_WORDS(at, n_bytes) {
+		if (U32(a, at) != U32(b, at))
+			return false;
+	}
+	return true;
+}
+
+INLINE uint64_t sum(const void *p, int n_bytes)
+{
+	uint64_t s = n_bytes % 4 ? U16(p, n_bytes - 2) : 0;
+
+	FOR_WORDS(at, n_bytes)
+		s += U32(p, at);
+	return s;
+}
+
+INLINE uint16_t fold(uint64_t s)
+{
+	s = (s & 0xffffffff) + (s >> 32);
+	s = (s & 0xffff) + (s >> 16);
+	s = (s & 0xffff) + (s >> 16);
+	return (uint16_t)(s + (s >> 16));
+}
+
+/* To add it is to subtract `s`. */
+INLINE uint16_t minus(uint64_t s)
+{
+	return (uint16_t)~fold(s);
+}
+
+/* ---- fields ---- */
+
+/* Of the IP packet. */
+INLINE uint32_t length_of(const uint8_t *f, bool v6)
+{
+	return SWAP(U16(f, AT_LENGTH)) + (v6 ? IP_BYTES : 0);
+}
+
+/* DSCP in the upper six bits, ECN in the lower two. */
+INLINE uint8_t class_of(const uint8_t *f, bool v6)
+{
+	return v6 ? (uint8_t)(SWAP(U16(f, 14)) >> 4) : f[15];
+}
+
+INLINE void set_ecn(uint8_t *f, bool v6, uint8_t ecn)
+{
+	f[15] = v6 ? (f[15] & ~0x30) | ecn << 4 : (f[15] & ~3) | ecn;
+}
+
+INLINE bool is_tcp(const uint8_t *f, bool v6)
+{
+	return f[AT_PROTOCOL] == TCP;
+}
+
+/* No options and no fragment. The frame has AT_L4 bytes. */
+INLINE bool is_plain_ip(const uint8_t *f, bool v6)
+{
+	return U16(f, AT_TYPE) == ETHER_TYPE_BE &&
+	       (v6 ? f[14] >> 4 == 6 : f[14] == 0x45 && !(U16(f, 20) & SWAP(0x3fff)));
+}
+
+/* Is it TCP or UDP, right after a plain IP header? Then its ports can be read. */
+INLINE bool has_ports(const struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	return has(skb, f, AT_L4 + UDP_BYTES) && is_plain_ip(f, v6) &&
+	       (f[AT_PROTOCOL] == TCP || f[AT_PROTOCOL] == UDP);
+}
+
+INLINE bool has_tuple(const uint8_t *f, bool v6, const struct fast_tuple *t)
+{
+	return U32(f, AT_L4) == U32(&t->from_port_be, 0) && f[AT_PROTOCOL] == t->protocol &&
+	       t->v6 == v6 && same(f + AT_FROM, USED(t->from_be), ADDRESS_BYTES) &&
+	       same(f + AT_TO, USED(t->to_be), ADDRESS_BYTES);
+}
+
+INLINE uint64_t hash_of(const uint8_t *f, bool v6)
+{
+	return fast_hash(v6 ? fast_fold_ip6(&U32(f, AT_FROM)) : U32(f, AT_FROM),
+			 v6 ? fast_fold_ip6(&U32(f, AT_TO)) : U32(f, AT_TO), U32(f, AT_L4),
+			 f[AT_PROTOCOL]);
+}
+
+/* Is it of our VXLAN, and can the ports of its inner frame be read? */
+INLINE bool is_wrapped(const struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	const struct fast_family *family = &table()->families[v6];
+
+	return has_ports(skb, f + OUTER_BYTES, v6) && U16(f, AT_L4 + 2) == family->port_be &&
+	       f[AT_PROTOCOL] == UDP && is_plain_ip(f, v6) && U32(f, AT_VXLAN) == VXLAN_FLAGS_BE &&
+	       U32(f, AT_VXLAN + 4) == family->vni_be;
+}
+
+#endif

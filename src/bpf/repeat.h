@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef BPF_REPEAT_H
+#define BPF_REPEAT_H
+/* Does to a packet what its permit says. */
+
+#include "bpf/packet.h"
+
+/* NAT, hop limit and MAC addresses. Checksums change by the difference, so a wrong one stays wrong.
+ * Returns the frame; NULL = the kernel has no memory. */
+INLINE uint8_t *rewrite(struct __sk_buff *skb, struct fast_direction *d, bool v6)
+{
+	uint16_t change; /* of the sum of the IP header */
+	uint8_t *f;
+
+	if (d->translated) {
+		const uint32_t at = d->key.protocol == TCP ? AT_TCP_SUM : AT_UDP_SUM;
+		const uint64_t flags = d->key.protocol == TCP ? 0 : BPF_F_MARK_MANGLED_0;
+
+		if (l4_csum_replace(skb, at, 0, d->address_sum, flags | BPF_F_PSEUDO_HDR | 4) ||
+		    l4_csum_replace(skb, at, U32(&d->key.from_port_be, 0),
+				    U32(&d->to.from_port_be, 0), flags | 4))
+			return 0;
+	}
+	change = fold(d->address_sum + minus(v6 ? d->hops << 8 : d->hops));
+	if (v6) /* no checksum in the header makes up for it, so a card's sum of all must follow */
+		csum_update(skb, change);
+	f = frame_of(skb);
+	if (!has(skb, f, AT_L4 + UDP_BYTES))
+		return 0;
+	copy(f, d->macs, sizeof(d->macs));
+	copy(f + AT_FROM, USED(d->to.from_be), ADDRESS_BYTES);
+	copy(f + AT_TO, USED(d->to.to_be), ADDRESS_BYTES);
+	copy(f + AT_L4, &d->to.from_port_be, 4);
+	f[AT_HOP_LIMIT] -= d->hops;
+	if (!v6) /* RFC 1624 3 */
+		U16(f, AT_IP_SUM) = minus(change + (uint16_t)~U16(f, AT_IP_SUM));
+	__sync_fetch_and_add(&d->n_packets, 1);
+	__sync_fetch_and_add(&d->n_bytes, skb->len);
+	return f;
+}
+
+INLINE int send_by(struct __sk_buff *skb, const struct fast_exit *out)
+{
+	skb->mark = out->mark;
+	skb->priority = out->priority;
+	return (int)redirect(out->ifindex, 0);
+}
+
+/* Can headers be put in front of it or taken away? It is one whole packet, and its own checksum
+ * guards its data. `in_front`: bytes of the packet before this frame. */
+INLINE bool is_single(const struct __sk_buff *skb, const uint8_t *f, bool v6, uint32_t in_front)
+{
+	const uint32_t length = length_of(f, v6);
+
+	return !skb->gso_size && skb->len == in_front + ETH_BYTES + length &&
+	       (is_tcp(f, v6) ||
+		(U16(f, AT_UDP_SUM) && SWAP(U16(f, AT_UDP_LENGTH)) == length - IP_BYTES));
+}
+
+/* It needs no pass over the data: a segment with a right checksum sums to minus its pseudo header.
+ * Of that, the inner addresses cancel those in the inner IP header. */
+INLINE uint16_t outer_udp_sum(const uint8_t *f, bool v6)
+{
+	const uint8_t *inner = f + OUTER_BYTES;
+	const uint16_t s =
+		minus(sum(f + AT_FROM, OUTER_BYTES) + SWAP(UDP) + U16(f, AT_UDP_LENGTH) +
+		      minus(SWAP(inner[AT_PROTOCOL]) + SWAP(length_of(inner, v6) - IP_BYTES)));
+
+	return s ? s : 0xffff;
+}
+
+/* Sends a rewritten packet with the headers that the VXLAN link made for an earlier one. */
+INLINE int wrap(struct __sk_buff *skb, const struct fast_direction *d, bool v6)
+{
+	uint8_t *f, *inner, ecn;
+	uint16_t udp_bytes;
+
+	if (adjust_room(skb, OUTER_BYTES, BPF_ADJ_ROOM_MAC,
+			(v6 ? BPF_F_ADJ_ROOM_ENCAP_L3_IPV6 : BPF_F_ADJ_ROOM_ENCAP_L3_IPV4) |
+				BPF_F_ADJ_ROOM_ENCAP_L4_UDP | BPF_F_ADJ_ROOM_ENCAP_L2_ETH |
+				BPF_F_ADJ_ROOM_ENCAP_L2(ETH_BYTES)))
+		return send_by(skb, &d->out);
+	f = frame_of(skb);
+	inner = f + OUTER_BYTES;
+	if (!has(skb, inner, AT_L4))
+		return DROP;
+	copy(inner, f, ETH_BYTES);
+	copy(f, d->outer, OUTER_BYTES);
+	ecn = class_of(inner, v6) & 3;
+	set_ecn(f, v6, ecn == 3 ? 2 : ecn); /* RFC 3168 9.1.1, as the kernel does */
+	udp_bytes = (uint16_t)(skb->len - AT_L4);
+	U16(f, AT_LENGTH) = SWAP(udp_bytes + (v6 ? 0 : IP_BYTES));
+	U16(f, AT_UDP_LENGTH) = SWAP(udp_bytes);
+	if (!v6) {
+		U16(f, AT_ID) = SWAP(SWAP(U16(f, AT_ID)) + (uint16_t)d->n_packets);
+		U16(f, AT_IP_SUM) = 0;
+		U16(f, AT_IP_SUM) = minus(sum(f + ETH_BYTES, IP_BYTES));
+	}
+	if (U16(f, AT_UDP_SUM)) {
+		U16(f, AT_UDP_SUM) = 0;
+		U16(f, AT_UDP_SUM) = outer_udp_sum(f, v6);
+	}
+	return send_by(skb, &d->outer_out);
+}
+
+#endif

@@ -1,0 +1,288 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/fast/grants.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#include "backend/node_of.h"
+#include "model/netpol.h"
+
+#define VISIT_MS   1000
+#define HURRY_MS   250	/* the same while a flow may be fast enough for MEND_BYTES */
+#define IDLE_MS	   2000 /* after its last permit, a flow loses its grant */
+#define LOOK_S	   60
+#define COOL_MS	   1000 /* a program that has found a slot may still use it */
+/* Conntrack takes an RST for an old one if it is 2 GiB beyond the last ACK that it has seen. */
+#define MEND_BYTES (256u << 20)
+
+/* ---- who may be fast ---- */
+
+static bool is_own(const struct fast_node *n, const struct ip *ip)
+{
+	return cidr_contains(&n->subnet[!ip_is_v4(ip)], ip);
+}
+
+static bool is_pod(const struct fast_node *n, const struct ip *ip)
+{
+	const struct cidr *subnet = &n->subnet[!ip_is_v4(ip)];
+	const struct ip bridge = node_of_gateway(subnet, false);
+
+	return cidr_is_set(subnet) && cidr_contains(&n->network[!ip_is_v4(ip)], ip) &&
+	       !ip_eq(ip, &subnet->ip) && !ip_eq(ip, &bridge);
+}
+
+/* IPVS changes the tuple of answers, and sets no bit. */
+static bool has_other_nat(const struct fast_entry *e)
+{
+	const struct fast_tuple *there = &e->tuples[0], *back = &e->tuples[1];
+
+	return (!e->dnat && (memcmp(there->to_be, back->from_be, sizeof(there->to_be)) != 0 ||
+			     there->to_port_be != back->from_port_be)) ||
+	       (!e->snat && (memcmp(there->from_be, back->to_be, sizeof(there->to_be)) != 0 ||
+			     there->from_port_be != back->to_port_be));
+}
+
+static enum fast_answer judge(const struct fast_node *n, const struct fast_entry *e)
+{
+	struct ip client, server;
+
+	if (!e)
+		return FAST_UNTRACKED;
+	client = fast_ip(e->tuples[0].from_be);
+	server = fast_ip(e->tuples[1].from_be);
+	if (!is_pod(n, &client) || !is_pod(n, &server))
+		return FAST_NO_POD;
+	if (!n->remote && !(is_own(n, &client) && is_own(n, &server)))
+		return FAST_BACKEND;
+	if (e->special || has_other_nat(e))
+		return FAST_SPECIAL;
+	if (!e->established)
+		return FAST_NOT_ESTABLISHED;
+	return e->mark & NETPOL_ENDED ? FAST_FORBIDDEN : FAST_GRANTED;
+}
+
+/* ---- flows and slots ---- */
+
+static uint16_t *head_of(struct grants *g, const struct fast_tuple *t)
+{
+	return &g->by_hash[fast_bucket(fast_tuple_hash(t)) % ARRAY_SIZE(g->by_hash)];
+}
+
+/* Finds or adds it. NULL = there is no room. */
+static struct grants_flow *flow_of(struct grants *g, const struct fast_tuple *t)
+{
+	uint16_t *head = head_of(g, t);
+	struct grants_flow *f;
+
+	for (size_t at = *head; at; at = g->flows[at - 1].next) {
+		if (fast_tuple_eq(&g->flows[at - 1].tuple, t))
+			return &g->flows[at - 1];
+	}
+	if (g->n_flows == LIMIT_GRANTS_TENDED)
+		return NULL;
+	f = &g->flows[g->first_free ? g->first_free - 1u : g->n_places++];
+	g->first_free = f->next;
+	*f = (struct grants_flow){*t, .expires_ms = UINT64_MAX, .slot = GRANTS_NO_SLOT,
+				  .next = *head};
+	*head = (uint16_t)(f - g->flows + 1);
+	g->n_flows++;
+	return f;
+}
+
+static void forget(struct grants *g, struct grants_flow *f)
+{
+	const uint16_t number = (uint16_t)(f - g->flows + 1);
+	uint16_t *at = head_of(g, &f->tuple);
+
+	while (*at != number)
+		at = &g->flows[*at - 1].next;
+	*at = f->next;
+	*f = (struct grants_flow){.slot = GRANTS_NO_SLOT, .next = g->first_free};
+	g->first_free = number;
+	g->n_flows--;
+}
+
+static size_t free_slot(const struct grants *g, uint64_t now_ms)
+{
+	for (size_t i = 0; g->n_granted < g->n_slots && i < g->n_slots; i++) {
+		if (g->slot_free_ms[i] <= now_ms)
+			return i;
+	}
+	return g->n_slots < FAST_FLOWS ? g->n_slots : GRANTS_NO_SLOT;
+}
+
+static void withdraw(struct grants *g, struct grants_flow *f, uint64_t now_ms,
+		     struct grants_order *order)
+{
+	if (f->slot == GRANTS_NO_SLOT)
+		return;
+	order->remove = true;
+	order->slot = f->slot;
+	g->slot_free_ms[f->slot] = now_ms + COOL_MS;
+	g->n_granted--;
+	f->slot = GRANTS_NO_SLOT;
+}
+
+static bool is_tcp(const struct fast_tuple *t)
+{
+	return t->protocol == IPPROTO_TCP;
+}
+
+/* Several times within the shortest timeout that a packet can leave. */
+static uint64_t look_every_ms(const struct grants_timeouts *t)
+{
+	return MAX(MIN(MIN(t->unacknowledged_s, t->max_retrans_s) / 4, (uint32_t)LOOK_S), 1u) *
+	       1000ull;
+}
+
+/* ---- events ---- */
+
+struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
+				 const struct fast_table *table, uint64_t now_ms)
+{
+	const enum fast_answer answer = judge(&g->node, e);
+	const size_t slot = answer == FAST_GRANTED ? free_slot(g, now_ms) : GRANTS_NO_SLOT;
+	struct grants_flow *f = slot == GRANTS_NO_SLOT ? NULL : flow_of(g, &e->tuples[0]);
+	struct fast_use use;
+
+	if (!f)
+		return (struct grants_order){.answer = answer == FAST_GRANTED ? FAST_FULL : answer};
+	if (f->slot != GRANTS_NO_SLOT) { /* for an earlier entry with another NAT */
+		f->look_ms = now_ms;
+		return (struct grants_order){.answer = FAST_NOT_ESTABLISHED};
+	}
+	use = fast_table_use(table, slot);
+	*f = (struct grants_flow){
+		f->tuple,	now_ms,	       now_ms + look_every_ms(&g->timeouts),
+		UINT64_MAX,	use.n_packets, use.n_bytes,
+		(uint16_t)slot, f->next};
+	g->slot_free_ms[slot] = UINT64_MAX;
+	g->n_slots = MAX(g->n_slots, slot + 1);
+	g->n_granted++;
+	g->hurry_until_ms = now_ms + VISIT_MS;
+	return (struct grants_order){.mend = is_tcp(&f->tuple),
+				     .put = true,
+				     .flow = (size_t)(f - g->flows),
+				     .slot = slot};
+}
+
+void grants_undo(struct grants *g, size_t flow, uint64_t now_ms)
+{
+	withdraw(g, &g->flows[flow], now_ms, &(struct grants_order){0});
+	g->flows[flow].look_ms = now_ms;
+}
+
+/* Conntrack itself is liberal with connections that it has picked up. */
+void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms)
+{
+	const enum fast_answer answer = judge(&g->node, e);
+	struct grants_flow *f;
+
+	if (!e->liberal || e->picked_up || (answer != FAST_GRANTED && answer != FAST_BACKEND))
+		return;
+	f = flow_of(g, &e->tuples[0]);
+	if (f)
+		f->look_ms = now_ms;
+}
+
+struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,
+				 bool off, uint64_t now_ms)
+{
+	struct grants_flow *f = &g->flows[flow];
+	struct grants_order order = {.flow = flow};
+	struct fast_use use;
+
+	order.look = f->tuple.protocol && f->look_ms <= now_ms;
+	if (f->slot == GRANTS_NO_SLOT)
+		return order;
+	use = fast_table_use(table, f->slot);
+	if (off || use.closed || MAX(f->granted_ms, use.until_ms) + IDLE_MS <= now_ms)
+		withdraw(g, f, now_ms, &order);
+	if (order.remove && !is_tcp(&f->tuple)) {
+		forget(g, f);
+		order.look = false;
+	} else if (order.remove ||
+		   (is_tcp(&f->tuple) && use.n_bytes - f->mended_bytes >= MEND_BYTES)) {
+		f->mended_bytes = use.n_bytes;
+		g->hurry_until_ms = now_ms + VISIT_MS;
+		order.look = true;
+	}
+	return order;
+}
+
+/* A timeout that has run down by itself stays, or a dead connection would never go. So does that
+ * after an RST. */
+static bool was_cut(const struct grants_timeouts *t, const struct grants_flow *f,
+		    const struct fast_entry *e, uint64_t now_ms)
+{
+	return e->timeout_s > t->close_s &&
+	       e->timeout_s <= MAX(t->unacknowledged_s, t->max_retrans_s) &&
+	       e->timeout_s < t->established_s &&
+	       f->expires_ms > now_ms + e->timeout_s * 1000ull + look_every_ms(t);
+}
+
+struct grants_order grants_check(struct grants *g, size_t flow, const struct fast_entry *e,
+				 uint64_t now_ms)
+{
+	struct grants_flow *f = &g->flows[flow];
+	struct grants_order order = {.flow = flow};
+	const bool ours = e && e->established && (!is_tcp(&f->tuple) || e->liberal);
+
+	if (!ours || judge(&g->node, e) != FAST_GRANTED)
+		withdraw(g, f, now_ms, &order);
+	if (!ours || (!is_tcp(&f->tuple) && f->slot == GRANTS_NO_SLOT)) {
+		forget(g, f);
+		return order;
+	}
+	f->look_ms = now_ms + look_every_ms(&g->timeouts);
+	order.mend = is_tcp(&f->tuple);
+	if (order.mend && was_cut(&g->timeouts, f, e, now_ms))
+		order.timeout_s = g->timeouts.established_s;
+	if (f->slot == GRANTS_NO_SLOT)
+		f->expires_ms = now_ms + MAX(order.timeout_s, e->timeout_s) * 1000ull;
+	return order;
+}
+
+/* Looks are put off to share a wake-up. */
+uint64_t grants_next_ms(const struct grants *g, uint64_t now_ms)
+{
+	uint64_t next_ms = UINT64_MAX;
+
+	if (g->n_granted)
+		return now_ms + (now_ms < g->hurry_until_ms ? HURRY_MS : VISIT_MS);
+	for (size_t i = 0; i < g->n_places; i++) {
+		if (g->flows[i].tuple.protocol)
+			next_ms = MIN(next_ms, g->flows[i].look_ms);
+	}
+	return next_ms <= now_ms || next_ms == UINT64_MAX
+		       ? next_ms
+		       : MAX(next_ms, now_ms + look_every_ms(&g->timeouts) / 2);
+}
+
+/* ---- for people ---- */
+
+bool grants_is_fast(const struct grants *g, size_t flow, const struct fast_table *table,
+		    uint64_t now_ms, uint64_t *ret_packets)
+{
+	const struct grants_flow *f = &g->flows[flow];
+	struct fast_use use;
+
+	if (f->slot == GRANTS_NO_SLOT)
+		return false;
+	use = fast_table_use(table, f->slot);
+	*ret_packets = use.n_packets - f->first_packets;
+	return !use.closed && use.until_ms + VISIT_MS > now_ms;
+}
+
+void grants_status(const struct grants *g, const struct fast_table *table, uint64_t now_ms,
+		   struct fast_status *ret)
+{
+	for (size_t i = 0; i < g->n_places; i++) {
+		ret->n_flows += grants_is_fast(g, i, table, now_ms, &(uint64_t){0});
+		ret->n_tended += is_tcp(&g->flows[i].tuple);
+	}
+	for (size_t i = 0; i < g->n_slots; i++) {
+		ret->n_packets += fast_table_use(table, i).n_packets;
+		ret->n_bytes += fast_table_use(table, i).n_bytes;
+	}
+}

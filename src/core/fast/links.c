@@ -1,0 +1,190 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/fast/links.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#include "backend/backend.h"
+
+struct fast_node links_node(const struct netconf *net, bool encrypted, const struct lease *own,
+			    const struct devmap *devs)
+{
+	const struct transport t = backend_transport(net);
+	struct fast_node n = {
+		.devs = *devs,
+		.remote = !encrypted && (t.kind == LINK_VXLAN || t.kind == LINK_OTHER),
+		.vni = t.vni,
+	};
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!net->enabled[v6] || !cidr_is_set(&own->half[v6].subnet))
+			continue;
+		n.network[v6] = net->network[v6];
+		n.subnet[v6] = own->half[v6].subnet;
+		/* With GBP the header has each packet's mark. */
+		if (n.remote && t.kind == LINK_VXLAN && !t.gbp)
+			n.port[v6] = t.port[v6];
+	}
+	return n;
+}
+
+bool links_node_eq(const struct fast_node *a, const struct fast_node *b)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!cidr_eq(&a->network[v6], &b->network[v6]) ||
+		    !cidr_eq(&a->subnet[v6], &b->subnet[v6]) || a->port[v6] != b->port[v6])
+			return false;
+	}
+	for (size_t i = 0; i < DEV__COUNT; i++) {
+		if (a->devs.dev[i].ifindex != b->devs.dev[i].ifindex)
+			return false;
+	}
+	return a->remote == b->remote && a->vni == b->vni;
+}
+
+/* ---- links ---- */
+
+static bool is_watched(const struct fast_link *l)
+{
+	return l->filters || l->queue || l->programs;
+}
+
+/* A program of tcx runs before the filters of a qdisc. A packet that IPsec has decrypted comes in
+ * again, and its permit would hold for clear ones. */
+static enum fast_alone alone_of(const struct fast_link *l, bool ipsec)
+{
+	if (!l->ethernet)
+		return FAST_ALONE_NO_ETHERNET;
+	if (l->filters)
+		return FAST_ALONE_FILTERS;
+	if (ipsec && l->role != FAST_PORT)
+		return FAST_ALONE_IPSEC;
+	return l->role == FAST_OVERLAY && is_watched(l) ? FAST_ALONE_WATCHED : FAST_ALONE_NOT;
+}
+
+struct links_choice links_choose(const struct fast_node *node, enum links_obstacle rules,
+				 bool ipsec, struct fast_link *links, size_t n)
+{
+	struct links_choice c = {0};
+
+	for (const struct fast_link *l = links; l < links + n; l++) {
+		if (l->role == FAST_BRIDGE && is_watched(l))
+			c.watched_bridge = l;
+	}
+	c.on = rules != LINKS_ALL && !c.watched_bridge;
+	for (struct fast_link *l = links; l < links + n; l++) {
+		const bool used =
+			c.on && l->role != FAST_BRIDGE && (node->remote || l->role == FAST_PORT);
+
+		l->alone = used ? alone_of(l, ipsec) : FAST_ALONE_NOT;
+		l->wants[FAST_OUT] = used && l->ethernet;
+		l->wants[FAST_IN] =
+			used && (l->alone == FAST_ALONE_NOT || l->alone == FAST_ALONE_WATCHED);
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			c.by_hand[v6] |= l->ifindex == node->devs.dev[dev_overlay(v6)].ifindex &&
+					 node->port[v6] && used && rules == LINKS_FREE &&
+					 l->alone == FAST_ALONE_NOT;
+		}
+	}
+	return c;
+}
+
+void links_status(const struct fast_link *links, size_t n, struct fast_status *ret)
+{
+	for (const struct fast_link *l = links; l < links + n; l++) {
+		ret->n_links +=
+			l->alone == FAST_ALONE_NOT && l->in_place[FAST_IN] && l->in_place[FAST_OUT];
+		if (l->alone == FAST_ALONE_NOT)
+			continue;
+		ret->n_alone[l->alone]++;
+		if (ret->n_shown == ARRAY_SIZE(ret->shown))
+			continue;
+		memcpy(ret->shown[ret->n_shown].name, l->name, sizeof(l->name));
+		ret->shown[ret->n_shown++].why = l->alone;
+	}
+}
+
+/* ---- packets ---- */
+
+struct asking {
+	const struct fast_node *node;
+	struct arena *a;
+	struct links_packet *v;
+	size_t n, room;
+};
+
+static struct fw_packet *add(struct asking *q, enum links_obstacle obstacle, const char *iif,
+			     const char *oif, struct fw_packet p)
+{
+	text_copy(p.iif, sizeof(p.iif), iif);
+	text_copy(p.oif, sizeof(p.oif), oif);
+	q->v = arena_room(q->a, q->v, q->n, &q->room, sizeof(*q->v));
+	q->v[q->n] = (struct links_packet){p, obstacle};
+	return &q->v[q->n++].packet;
+}
+
+/* In the middle of a connection between any two pods. */
+static void add_of_pods(struct asking *q, const struct fast_link *l, bool v6, uint8_t protocol)
+{
+	const char *bridge = q->node->devs.dev[DEV_BRIDGE].name;
+	const struct cidr *pods = &q->node->network[v6];
+	const struct fw_packet p = {.hook = FW_HOOK_FORWARD,
+				    .later = true,
+				    .steady = true,
+				    .v6 = v6,
+				    .saddr = pods->ip,
+				    .daddr = pods->ip,
+				    .saddr_len = pods->len,
+				    .daddr_len = pods->len,
+				    .protocol = protocol};
+
+	if (l->role == FAST_PORT) {
+		struct fw_packet *bridged = add(q, LINKS_ALL, l->name, l->name, p);
+
+		memcpy(bridged->in_port, l->name, sizeof(l->name));
+		memcpy(bridged->out_port, l->name, sizeof(l->name));
+	} else if (l->role == FAST_BRIDGE) {
+		add(q, LINKS_ALL, bridge, bridge, p);
+	} else if (q->node->remote) {
+		add(q, LINKS_ALL, bridge, l->name, p);
+		add(q, LINKS_ALL, l->name, bridge, p);
+	}
+}
+
+/* No packet of VXLAN answers another, so conntrack calls each of them new. */
+static void add_outer(struct asking *q, bool v6, const struct ip *own, const struct ip *peer)
+{
+	const char *uplink = q->node->devs.dev[DEV_UPLINK].name;
+	struct fw_packet p = {.hook = FW_HOOK_INPUT,
+			      .v6 = v6,
+			      .saddr = *peer,
+			      .daddr = *own,
+			      .protocol = IPPROTO_UDP,
+			      .port = q->node->port[v6]};
+
+	add(q, LINKS_OUTER, uplink, "", p);
+	p.hook = FW_HOOK_OUTPUT;
+	p.saddr = *own;
+	p.daddr = *peer;
+	add(q, LINKS_OUTER, "", uplink, p);
+}
+
+size_t links_packets(const struct fast_node *node, const struct fast_link *links, size_t n_links,
+		     const struct ip own_and_peer[2][IPV__COUNT], struct arena *a,
+		     struct links_packet **ret)
+{
+	struct asking q = {node, a};
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		for (size_t i = 0; i < n_links && cidr_is_set(&node->network[v6]); i++) {
+			add_of_pods(&q, &links[i], v6, IPPROTO_TCP);
+			add_of_pods(&q, &links[i], v6, IPPROTO_UDP);
+		}
+	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (node->port[v6])
+			add_outer(&q, v6, &own_and_peer[0][v6], &own_and_peer[1][v6]);
+	}
+	*ret = q.v;
+	return q.n;
+}

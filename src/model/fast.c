@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "model/fast.h"
+
+#include <endian.h>
+#include <string.h>
+
+const char *const fast_answer_names[] = {
+	[FAST_GRANTED] = "granted",
+	[FAST_UNTRACKED] = "untracked",
+	[FAST_NO_POD] = "no_pod",
+	[FAST_BACKEND] = "backend",
+	[FAST_NOT_ESTABLISHED] = "not_established",
+	[FAST_SPECIAL] = "special",
+	[FAST_FORBIDDEN] = "forbidden",
+	[FAST_FULL] = "full",
+};
+
+const char *const fast_alone_names[] = {
+	[FAST_ALONE_NO_ETHERNET] = "no_ethernet",
+	[FAST_ALONE_FILTERS] = "filters",
+	[FAST_ALONE_IPSEC] = "ipsec",
+	[FAST_ALONE_WATCHED] = "watched",
+	[FAST_ALONE_REFUSED] = "refused",
+};
+
+const char *const fast_alone_texts[] = {
+	[FAST_ALONE_NO_ETHERNET] = "it is no Ethernet link",
+	[FAST_ALONE_FILTERS] = "its ingress qdisc must see what comes in",
+	[FAST_ALONE_IPSEC] = "a policy of IPsec must see what comes in",
+	[FAST_ALONE_WATCHED] = "it has a qdisc or a program, so no packet skips it",
+	[FAST_ALONE_REFUSED] = "the kernel has refused a program on it",
+};
+
+struct ip fast_ip(const uint32_t words_be[4])
+{
+	struct ip ip;
+
+	memcpy(&ip, words_be, sizeof(ip));
+	return ip;
+}
+
+uint64_t fast_tuple_hash(const struct fast_tuple *t)
+{
+	uint32_t ports;
+
+	memcpy(&ports, (const uint16_t[]){t->from_port_be, t->to_port_be}, sizeof(ports));
+	return fast_hash(t->v6 ? fast_fold_ip6(t->from_be) : t->from_be[3],
+			 t->v6 ? fast_fold_ip6(t->to_be) : t->to_be[3], ports, t->protocol);
+}
+
+bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b)
+{
+	return memcmp(a, b, sizeof(*a)) == 0;
+}
+
+/* ---- the table ---- */
+
+/* The place of the tuple's tag in its bucket, or else a free one; -1 = neither. */
+static int place_of(const struct fast_table *t, uint64_t hash)
+{
+	const uint32_t *bucket = t->buckets[fast_bucket(hash)];
+	int place = -1;
+
+	for (int i = 0; i < FAST_BUCKET; i++) {
+		if (bucket[i] >> 16 == fast_tag(hash))
+			return i;
+		if (!bucket[i])
+			place = i;
+	}
+	return place;
+}
+
+bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple)
+{
+	const uint64_t hash = fast_tuple_hash(tuple);
+	const int place = place_of(t, hash);
+
+	return place >= 0 && t->buckets[fast_bucket(hash)][place];
+}
+
+static struct fast_tuple mirror(const struct fast_tuple *t)
+{
+	struct fast_tuple m = *t;
+
+	memcpy(m.from_be, t->to_be, sizeof(m.from_be));
+	memcpy(m.to_be, t->from_be, sizeof(m.to_be));
+	m.from_port_be = t->to_port_be;
+	m.to_port_be = t->from_port_be;
+	return m;
+}
+
+static uint16_t address_sum(const struct fast_direction *d)
+{
+	uint64_t sum = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(d->key.from_be); i++)
+		sum += (uint64_t)d->to.from_be[i] + d->to.to_be[i] + ~d->key.from_be[i] +
+		       ~d->key.to_be[i];
+	return (uint16_t)(sum % UINT16_MAX);
+}
+
+static bool enter(struct fast_table *t, const struct fast_direction *d)
+{
+	const uint64_t hash = fast_tuple_hash(&d->key);
+	const int place = place_of(t, hash);
+
+	if (place < 0 || t->buckets[fast_bucket(hash)][place])
+		return false;
+	__atomic_store_n(&t->buckets[fast_bucket(hash)][place], fast_tag(hash) << 16 | d->number,
+			 __ATOMIC_RELEASE);
+	return true;
+}
+
+/* A packet leaves as the mirror image of one that comes the other way. */
+bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e)
+{
+	struct fast_direction *d = &t->directions[2 * slot];
+
+	for (size_t i = 0; i < 2; i++) {
+		d[i] = (struct fast_direction){
+			e->tuples[i], mirror(&e->tuples[!i]), (uint16_t)(2 * slot + i),
+			.n_packets = d[i].n_packets, .n_bytes = d[i].n_bytes};
+		d[i].address_sum = address_sum(&d[i]);
+		d[i].translated = !fast_tuple_eq(&d[i].key, &d[i].to);
+	}
+	if (enter(t, &d[0]) && enter(t, &d[1]))
+		return true;
+	fast_table_remove(t, slot);
+	return false;
+}
+
+void fast_table_remove(struct fast_table *t, size_t slot)
+{
+	for (size_t n = 2 * slot; n < 2 * slot + 2; n++) {
+		uint32_t *bucket = t->buckets[fast_bucket(fast_tuple_hash(&t->directions[n].key))];
+
+		for (size_t i = 0; i < FAST_BUCKET; i++) {
+			if ((bucket[i] & UINT16_MAX) == n)
+				__atomic_store_n(&bucket[i], 0, __ATOMIC_RELEASE);
+		}
+	}
+}
+
+struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
+{
+	const struct fast_direction *d = &t->directions[2 * slot];
+
+	return (struct fast_use){d[0].n_packets + d[1].n_packets, d[0].n_bytes + d[1].n_bytes,
+				 MAX(d[0].until_ns, d[1].until_ns) / 1000000,
+				 d[0].closed || d[1].closed};
+}
+
+void fast_table_end_permits(struct fast_table *t)
+{
+	__atomic_store_n(&t->epoch, t->epoch + 1, __ATOMIC_SEQ_CST);
+}
+
+void fast_table_set_node(struct fast_table *t, const struct fast_node *node,
+			 const bool by_hand[IPV__COUNT])
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct cidr network = cidr_masked(&node->network[v6]);
+		const struct ip last = cidr_last(&network);
+		struct fast_family f = {
+			.overlay = by_hand[v6] ? node->devs.dev[dev_overlay(v6)].ifindex : 0,
+			.vni_be = htobe32(node->vni << 8),
+			.port_be = htobe16(node->port[v6]),
+			.enabled = cidr_is_set(&node->network[v6]),
+		};
+
+		memcpy(f.network_be, &network.ip, sizeof(f.network_be));
+		memcpy(f.mask_be, &last, sizeof(f.mask_be));
+		for (size_t i = 0; i < ARRAY_SIZE(f.mask_be); i++)
+			f.mask_be[i] = ~(f.mask_be[i] ^ f.network_be[i]);
+		if (memcmp(&t->families[v6], &f, sizeof(f)) == 0)
+			continue;
+		t->families[v6] = f;
+		fast_table_end_permits(t);
+	}
+}

@@ -1,0 +1,134 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_FAST_H
+#define MODEL_FAST_H
+/* The fast path (docs/design/fast-path.md): its table, and what decides about flows and links. */
+
+#include "model/fast_table.h"
+#include "model/link.h"
+
+/* This node, as far as it matters here. */
+struct fast_node {
+	struct cidr network[IPV__COUNT], subnet[IPV__COUNT]; /* unset = no such family */
+	struct devmap devs;
+	bool remote; /* packets to other nodes can be fast; else only those within this one */
+	/* Of VXLAN whose headers the programs can make; port 0 = there is none. */
+	uint16_t port[IPV__COUNT];
+	uint32_t vni;
+};
+
+/* ---- flows ---- */
+
+/* An entry of conntrack. */
+struct fast_entry {
+	struct fast_tuple tuples[2]; /* of the first packet, and of answers */
+	uint32_t timeout_s, mark;
+	bool established; /* it was answered, and TCP has not begun to close it */
+	bool liberal;	  /* the kernel does not check its sequence numbers */
+	bool picked_up;	  /* the kernel has not seen its beginning */
+	bool special;	  /* it has a helper, adjusts sequence numbers, or is in a flowtable */
+	bool snat, dnat;
+};
+
+/* What has become of a busy flow. */
+enum fast_answer {
+	FAST_GRANTED,
+	FAST_UNTRACKED,
+	FAST_NO_POD,
+	FAST_BACKEND,
+	FAST_NOT_ESTABLISHED,
+	FAST_SPECIAL,
+	FAST_FORBIDDEN,
+	FAST_FULL,
+	FAST_ANSWER__COUNT,
+};
+
+extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
+
+/* What the programs have done with a slot. The counters go on from flow to flow. */
+struct fast_use {
+	uint64_t n_packets, n_bytes;
+	uint64_t until_ms; /* of its later permit */
+	bool closed;
+};
+
+struct ip fast_ip(const uint32_t words_be[4]);
+uint64_t fast_tuple_hash(const struct fast_tuple *t);
+bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
+
+/* The programs may run meanwhile. A slot is a number below FAST_FLOWS. */
+bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
+/* False: a bucket has no room, and the slot stays empty. */
+bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e);
+void fast_table_remove(struct fast_table *t, size_t slot);
+struct fast_use fast_table_use(const struct fast_table *t, size_t slot);
+void fast_table_end_permits(struct fast_table *t);
+/* `by_hand`: single packets may skip the VXLAN link of that family. */
+void fast_table_set_node(struct fast_table *t, const struct fast_node *node,
+			 const bool by_hand[IPV__COUNT]);
+
+/* ---- links ---- */
+
+enum fast_role {
+	FAST_PORT, /* of the pods' bridge */
+	FAST_UPLINK,
+	FAST_OVERLAY,
+	FAST_BRIDGE, /* fast packets skip it */
+};
+
+enum fast_side {
+	FAST_IN,
+	FAST_OUT,
+	FAST_SIDES,
+};
+
+/* Why packets of a link are not fast, or less so. */
+enum fast_alone {
+	FAST_ALONE_NOT,
+	FAST_ALONE_NO_ETHERNET,
+	FAST_ALONE_FILTERS,
+	FAST_ALONE_IPSEC,
+	FAST_ALONE_WATCHED,
+	FAST_ALONE_REFUSED,
+	FAST_ALONE__COUNT,
+};
+
+extern const char *const fast_alone_names[FAST_ALONE__COUNT], *const fast_alone_texts[];
+
+struct fast_link {
+	uint32_t ifindex;
+	char name[LINK_NAME_SIZE];
+	enum fast_role role;
+	bool ethernet;
+	bool filters;  /* it has a qdisc ingress or clsact */
+	bool queue;    /* it has another qdisc than noqueue */
+	bool programs; /* of others, by XDP or tcx */
+	/* Our program is there: the last one for what comes in, the first for what goes out. */
+	bool in_place[FAST_SIDES];
+
+	/* Decided by core/fast/links.h: */
+	bool wants[FAST_SIDES];
+	enum fast_alone alone;
+};
+
+/* ---- for people ---- */
+
+#define FAST_ALONE_SHOWN 8
+
+struct fast_status {
+	bool asked; /* by the flag */
+	bool on;
+	char problem[400]; /* why it is not on; or else why no packet skips the VXLAN link */
+	size_t n_flows;	   /* that have a permit */
+	size_t n_tended;   /* connections */
+	uint64_t n_packets, n_bytes;
+	uint64_t n_answers[FAST_ANSWER__COUNT];
+	size_t n_links, n_alone[FAST_ALONE__COUNT];
+	size_t n_shown;
+
+	struct {
+		char name[LINK_NAME_SIZE];
+		enum fast_alone why;
+	} shown[FAST_ALONE_SHOWN];
+};
+
+#endif

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_FAST_TABLE_H
+#define MODEL_FAST_TABLE_H
+/* The memory that the agent shares with the programs of the fast path (docs/design/fast-path.md).
+ * Both read and write it directly. It is compiled for BPF, too, and so needs no other header. */
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define FAST_FLOWS	4096
+#define FAST_DIRECTIONS (2 * FAST_FLOWS)
+#define FAST_BUCKETS	8192
+#define FAST_BUCKET	4 /* directions in one */
+#define FAST_PERMIT_NS	1000000000ull
+
+/* A program loads the address of a map as this number plus an enum fast_map. The loader puts the
+ * map in its place. */
+#define FAST_MAP_MARK 0x6c6f64656e000000ull
+
+enum fast_map {
+	FAST_MAP_TABLE, /* one struct fast_table */
+	FAST_MAP_CPU,	/* one struct fast_cpu for each processor */
+	FAST_MAP_RING,	/* tuples of busy flows, for the agent */
+	FAST_MAP__COUNT,
+};
+
+/* Addresses are as in struct ip, so one of IPv4 is in the last word. */
+struct fast_tuple {
+	uint32_t from_be[4], to_be[4];
+	uint16_t from_port_be, to_port_be;
+	uint16_t protocol, v6;
+};
+
+/* How a packet came to the node. */
+struct fast_arrival {
+	uint32_t ifindex, macs[3], dscp;
+};
+
+/* How it left. */
+struct fast_exit {
+	uint32_t ifindex, mark, priority;
+};
+
+/* One direction of a flow. Those of flow n have the numbers 2n and 2n + 1. */
+struct fast_direction {
+	/* The grant, which the agent writes. It makes no packet fast. */
+	struct fast_tuple key, to; /* before and after NAT */
+	uint16_t number;
+	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
+	bool translated;      /* the two differ */
+
+	bool closed;		     /* a SYN, FIN or RST was seen in either direction */
+	uint64_t n_packets, n_bytes; /* that were fast */
+
+	/* The permit: what the plain path has done to a packet. */
+	uint64_t until_ns;
+	uint32_t epoch, longest_bytes;
+	struct fast_arrival in;
+	struct fast_exit out;
+	uint32_t macs[3], hops;
+
+	/* During that permit, into VXLAN: the headers that the kernel has put in front. */
+	uint64_t wrap_bytes; /* the longest packet that got them; 0 = none */
+	struct fast_exit outer_out;
+	uint32_t outer[18];
+
+	/* Out of VXLAN: the outer addresses of a packet, and a number that changes with them. They
+	 * are proven once a packet with them has come out of the VXLAN link, during that permit. */
+	uint32_t sender[8], proven_claim;
+	uint64_t claim;
+	uint64_t bulk_until_ns; /* until then the VXLAN link gets all packets, to merge them */
+};
+
+struct fast_family {
+	uint32_t network_be[4], mask_be[4]; /* of pods */
+	uint32_t overlay;		    /* the VXLAN link that packets may skip; 0 = none */
+	uint32_t vni_be;		    /* as in the header */
+	uint16_t port_be, enabled;
+};
+
+struct fast_table {
+	uint64_t alive_until_ns; /* no permits after it: the agent hangs */
+	uint32_t epoch;		 /* another number ends all permits */
+	uint32_t busy;		 /* packets in a second that make a flow a candidate */
+	uint32_t zero;		 /* as a key it needs no stack, which is slow without CAP_PERFMON */
+	struct fast_family families[2];
+	/* fast_tag() in the upper half, the number of a direction in the lower; 0 = free. */
+	_Alignas(64) uint32_t buckets[FAST_BUCKETS][FAST_BUCKET];
+	struct fast_direction directions[FAST_DIRECTIONS];
+};
+
+#define FAST_TALLIES 1024
+
+/* Only the programs use it. */
+struct fast_cpu {
+	/* The last packet that took the plain path to ask for a permit. */
+	struct fast_note {
+		uint64_t at_ns;
+		uint32_t token; /* the packet has it in its tc_index */
+		uint32_t direction, epoch, hop_limit, bytes;
+		struct fast_arrival in;
+		bool left, in_overlay;
+	} note;
+
+	/* Of flows without a grant. Each belongs to the first flow that needs it in a second. */
+	struct fast_tally {
+		uint32_t tag;
+		uint16_t second, n;
+	} tallies[FAST_TALLIES];
+};
+
+#define FAST_MIX 0x9e3779b97f4a7c15ull /* 2^64 divided by the golden ratio */
+
+static inline uint32_t fast_fold_ip6(const uint32_t *ip)
+{
+	return ip[0] ^ ip[1] * 0x9e3779b1u ^ ip[2] * 0x85ebca6bu ^ ip[3];
+}
+
+/* `from` and `to`: addresses of IPv4, or folded ones. Whoever makes hashes collide only keeps flows
+ * on the plain path. */
+static inline uint64_t fast_hash(uint32_t from, uint32_t to, uint32_t ports, uint32_t protocol)
+{
+	const uint64_t h = ((uint64_t)from << 32 | to) * FAST_MIX;
+
+	return ((h ^ h >> 32) + ((uint64_t)ports << 8) + protocol) * FAST_MIX;
+}
+
+static inline uint32_t fast_bucket(uint64_t hash)
+{
+	return (uint32_t)(hash >> 51);
+}
+
+/* Never 0. */
+static inline uint32_t fast_tag(uint64_t hash)
+{
+	return (uint16_t)(hash >> 35) | 1u;
+}
+
+#endif

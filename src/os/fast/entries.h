@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_FAST_ENTRIES_H
+#define OS_FAST_ENTRIES_H
+/* The entries that conntrack has for busy flows. `s` is a socket for NETLINK_NETFILTER. */
+
+#include "model/fast.h"
+#include "os/kernel/nlsock.h"
+
+/* By the tuple of either direction. -ENOENT: there is none. */
+int entries_get(struct nlsock *s, const struct fast_tuple *t, struct fast_entry *ret);
+/* See nl_ct_mend(). */
+int entries_mend(struct nlsock *s, const struct fast_entry *e, uint32_t timeout_s);
+
+typedef void entries_fn(void *arg, const struct fast_entry *e);
+int entries_each(struct nlsock *s, entries_fn *fn, void *arg);
+
+/* net.netfilter.nf_conntrack_tcp_timeout_NAME; `usual_s` if it cannot be read. */
+uint32_t entries_timeout_s(const char *name, uint32_t usual_s);
+
+#endif

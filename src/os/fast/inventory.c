@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/fast/inventory.h"
+
+#include <errno.h>
+#include <linux/netlink.h>
+#include <linux/rtnetlink.h>
+#include <linux/xfrm.h>
+#include <net/if_arp.h>
+#include <string.h>
+
+#include "model/port.h"
+#include "os/why/own.h"
+#include "wire/nl/link.h"
+#include "wire/why/between.h"
+
+struct reading {
+	const struct devmap *devs;
+	struct arena *a;
+	struct inventory s;
+	size_t room;
+};
+
+/* False: the link has none. Our own ports carry only probes. */
+static bool role_of(const struct devmap *devs, const struct nl_link *l, enum fast_role *ret)
+{
+	const enum dev dev = devmap_find(devs, l->ifindex);
+
+	*ret = dev == DEV_UPLINK     ? FAST_UPLINK
+	       : dev == DEV_BRIDGE   ? FAST_BRIDGE
+	       : dev_is_overlay(dev) ? FAST_OVERLAY
+				     : FAST_PORT;
+	return *ret != FAST_PORT ||
+	       (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
+		!text_begins(l->name, OWN_LINK) && !text_begins(l->name, PORT_STANDIN));
+}
+
+static int on_link(void *arg, const struct nl_msg *m)
+{
+	struct reading *r = arg;
+	struct between_link more;
+	struct fast_link *l;
+	struct nl_link link;
+	enum fast_role role;
+
+	if (nl_link_decode(m, &link) != 0 || !role_of(r->devs, &link, &role) ||
+	    !between_decode_link(m, &more))
+		return 0;
+	r->s.links = arena_room(r->a, r->s.links, r->s.n_links, &r->room, sizeof(*l));
+	l = &r->s.links[r->s.n_links++];
+	*l = (struct fast_link){link.ifindex, .role = role, .ethernet = link.type == ARPHRD_ETHER,
+				.programs = more.xdp};
+	memcpy(l->name, link.name, sizeof(l->name));
+	return 0;
+}
+
+static int on_qdisc(void *arg, const struct nl_msg *m)
+{
+	const struct reading *r = arg;
+	struct between_tc tc;
+
+	if (!between_decode_tc(m, &tc) || strcmp(tc.kind, "noqueue") == 0)
+		return 0;
+	for (struct fast_link *l = r->s.links; l < r->s.links + r->s.n_links; l++) {
+		const bool ingress =
+			strcmp(tc.kind, "ingress") == 0 || strcmp(tc.kind, "clsact") == 0;
+
+		l->filters |= l->ifindex == tc.ifindex && ingress;
+		l->queue |= l->ifindex == tc.ifindex && !ingress;
+	}
+	return 0;
+}
+
+static int on_policy(void *arg, const struct nl_msg *m)
+{
+	struct reading *r = arg;
+
+	r->s.ipsec |= between_decode_policy(m, &(struct between_policy){0});
+	return 0;
+}
+
+static int dump(int protocol, bool (*request)(struct nl_buf *b, uint32_t seq), nlsock_msg_fn *fn,
+		struct reading *reading, struct err *err)
+{
+	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
+	uint8_t rx[NLSOCK_RX_BYTES];
+	struct nl_buf b = NL_REQUEST;
+	int r = nlsock_open(&s, protocol, rx, err);
+
+	if (r < 0)
+		return r == -EPROTONOSUPPORT ? 0 : r;
+	request(&b, nlsock_seq(&s));
+	r = nlsock_dump(&s, &b, fn, reading, err);
+	return r == NLSOCK_INTERRUPTED ? err_set(err, -EAGAIN, "links keep changing") : r;
+}
+
+int inventory_read(const struct programs *p, const struct devmap *devs, struct arena *a,
+		   struct inventory *ret, struct err *err)
+{
+	struct reading reading = {devs, a};
+	int r = dump(NETLINK_ROUTE, nl_link_dump, on_link, &reading, err);
+
+	if (r == 0)
+		r = dump(NETLINK_ROUTE, between_get_queues, on_qdisc, &reading, err);
+	if (r == 0)
+		r = dump(NETLINK_XFRM, between_get_policies, on_policy, &reading, err);
+	if (r < 0)
+		return r;
+	for (size_t i = 0; i < reading.s.n_links; i++)
+		programs_look(p, &reading.s.links[i]);
+	*ret = reading.s;
+	return 0;
+}
+
+int inventory_listen(enum inventory_news which, struct nlsock *ret)
+{
+	static const unsigned groups[INVENTORY_NEWS__COUNT][10] = {
+		[INVENTORY_LINKS] = {RTNLGRP_LINK, RTNLGRP_TC},
+		[INVENTORY_IPSEC] = {XFRMNLGRP_POLICY},
+		[INVENTORY_ROUTES] = {RTNLGRP_NEIGH, RTNLGRP_IPV4_IFADDR, RTNLGRP_IPV6_IFADDR,
+				      RTNLGRP_IPV4_ROUTE, RTNLGRP_IPV6_ROUTE, RTNLGRP_IPV4_RULE,
+				      RTNLGRP_IPV6_RULE, RTNLGRP_IPV4_NETCONF,
+				      RTNLGRP_IPV6_NETCONF},
+	};
+	int r = nlsock_open(ret, which == INVENTORY_IPSEC ? NETLINK_XFRM : NETLINK_ROUTE, NULL,
+			    NULL);
+
+	for (const unsigned *g = groups[which]; r == 0 && *g; g++)
+		r = nlsock_join(ret, *g, NULL);
+	ret->grown = true; /* lost notifications say as much as any other */
+	if (r < 0)
+		nlsock_close(ret);
+	return r;
+}
+
+static int ignore(void *arg _unused_, const struct nl_msg *m _unused_)
+{
+	return 0;
+}
+
+void inventory_drain(struct nlsock *s)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+
+	s->rx = rx;
+	nlsock_drain(s, ignore, NULL);
+	s->rx = NULL;
+}

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/fast/programs.h"
+
+#include <linux/capability.h>
+#include <stdlib.h>
+#include <sys/mman.h>
+
+#include "bpf/code.h"
+#include "os/bpf_call.h"
+#include "os/file.h"
+
+/* syscalls: munmap close */
+
+#define RING_BYTES	(64u << 10) /* 1,365 flows; a multiple of each size of pages */
+#define LOOPBACK	1	    /* its index */
+#define ATTACH_IN_FRONT (1u << 3)   /* BPF_F_BEFORE of Linux 6.6 */
+#define LOG_BYTES	(4u << 20)
+
+static const struct {
+	const char *name;
+	const uint64_t *code;
+	size_t size_bytes;
+} sources[PROGRAMS__COUNT] = {
+	{"loden_enter", code_enter, sizeof(code_enter)},
+	{"loden_uplink", code_enter_uplink, sizeof(code_enter_uplink)},
+	{"loden_leave", code_leave, sizeof(code_leave)},
+};
+
+static size_t page_bytes(void)
+{
+	return (size_t)sysconf(_SC_PAGESIZE);
+}
+
+/* ---- loading ---- */
+
+static int make_map(enum fast_map which)
+{
+	static const struct {
+		const char *name;
+		uint32_t type, value_bytes, n, flags;
+	} maps[FAST_MAP__COUNT] = {
+		{"loden_table", BPF_MAP_TYPE_ARRAY, sizeof(struct fast_table), 1, BPF_F_MMAPABLE},
+		{"loden_cpu", BPF_MAP_TYPE_PERCPU_ARRAY, sizeof(struct fast_cpu), 1},
+		{"loden_busy", BPF_MAP_TYPE_RINGBUF, 0, RING_BYTES},
+	};
+	union bpf_attr attr;
+
+	memset(&attr, 0, sizeof(attr));
+	attr.map_type = maps[which].type;
+	attr.key_size = maps[which].value_bytes ? sizeof(uint32_t) : 0;
+	attr.value_size = maps[which].value_bytes;
+	attr.max_entries = maps[which].n;
+	attr.map_flags = maps[which].flags;
+	text_copy(attr.map_name, sizeof(attr.map_name), maps[which].name);
+	return bpf_call(BPF_MAP_CREATE, &attr);
+}
+
+/* The table is loaded as the address of its only value. */
+static void put_maps(const struct programs *p, struct bpf_insn *code, size_t n)
+{
+	for (struct bpf_insn *i = code; i + 1 < code + n; i++) {
+		if (i->code != (BPF_LD | BPF_IMM | BPF_DW) ||
+		    (uint32_t)i[1].imm != FAST_MAP_MARK >> 32)
+			continue;
+		i->src_reg = (uint8_t)i->imm == FAST_MAP_TABLE ? BPF_PSEUDO_MAP_VALUE
+							       : BPF_PSEUDO_MAP_FD;
+		i->imm = p->maps[(uint8_t)i->imm];
+		i[1].imm = 0;
+	}
+}
+
+/* The verifier's last line has only numbers, and the one before it the reason. */
+static int explain(union bpf_attr *attr, int code, struct err *err)
+{
+	char *log = MUST(calloc(1, LOG_BYTES)), *line;
+
+	attr->log_level = 1;
+	attr->log_buf = (uintptr_t)log;
+	attr->log_size = LOG_BYTES;
+	file_close(&(int){MAX(bpf_call(BPF_PROG_LOAD, attr), -1)});
+	line = strstr(log, "\nprocessed ");
+	if (line) {
+		*line = '\0';
+		line = strrchr(log, '\n');
+	}
+	err_set(err, code, "the kernel refuses the program %s: %s", attr->prog_name,
+		line ? TEXT_ESCAPED(line + 1) : strerror(-code));
+	free(log);
+	return code;
+}
+
+static int load_one(struct programs *p, enum programs_name which, struct err *err)
+{
+	struct bpf_insn *code = MUST(malloc(sources[which].size_bytes));
+	const size_t n = sources[which].size_bytes / sizeof(*code);
+	union bpf_attr attr;
+	int r;
+
+	memcpy(code, sources[which].code, sources[which].size_bytes);
+	put_maps(p, code, n);
+	memset(&attr, 0, sizeof(attr));
+	attr.prog_type = BPF_PROG_TYPE_SCHED_CLS;
+	attr.insns = (uintptr_t)code;
+	attr.insn_cnt = (uint32_t)n;
+	attr.license = (uintptr_t)"Apache-2.0";
+	text_copy(attr.prog_name, sizeof(attr.prog_name), sources[which].name);
+	r = bpf_call(BPF_PROG_LOAD, &attr);
+	if (r < 0)
+		explain(&attr, r, err);
+	free(code);
+	p->fds[which] = MAX(r, -1);
+	p->ids[which] = bpf_call_info(r).id;
+	return MIN(r, 0);
+}
+
+/* With CAP_PERFMON or CAP_SYS_ADMIN the kernel would not guard the programs against speculation. So
+ * they are the same for root as in the manifest's pod. */
+static int load_guarded(struct programs *p, struct err *err)
+{
+	struct __user_cap_header_struct head = {.version = _LINUX_CAPABILITY_VERSION_3};
+	struct __user_cap_data_struct had[2] = {0}, less[2];
+	const bool known = syscall(SYS_capget, &head, had) == 0;
+	int r = 0;
+
+	memcpy(less, had, sizeof(less));
+	less[CAP_TO_INDEX(CAP_PERFMON)].effective &= ~CAP_TO_MASK(CAP_PERFMON);
+	less[CAP_TO_INDEX(CAP_SYS_ADMIN)].effective &= ~CAP_TO_MASK(CAP_SYS_ADMIN);
+	if (!known || !(had[CAP_TO_INDEX(CAP_BPF)].effective & CAP_TO_MASK(CAP_BPF)) ||
+	    syscall(SYS_capset, &head, less) < 0)
+		return err_set(err, -EPERM,
+			       "the agent lacks the capability BPF. Add it to the "
+			       "container's capabilities, or to those of the service");
+	for (enum fast_map m = 0; r >= 0 && m < FAST_MAP__COUNT; m++) {
+		r = make_map(m);
+		p->maps[m] = MAX(r, -1);
+	}
+	if (r < 0)
+		err_set(err, r, "the kernel refuses a map of BPF: %s%s", strerror(-r),
+			r == -EPERM || r == -EACCES
+				? ". A security module, or a user namespace, forbids it"
+				: "");
+	for (enum programs_name n = 0; r >= 0 && n < PROGRAMS__COUNT; n++)
+		r = load_one(p, n, err);
+	syscall(SYS_capset, &head, had);
+	return r;
+}
+
+static void *map_memory(int fd, size_t size_bytes, int protection, size_t offset)
+{
+	void *memory = mmap(NULL, size_bytes, protection, MAP_SHARED, fd, (off_t)offset);
+
+	return memory == MAP_FAILED ? NULL : memory;
+}
+
+static void release(struct programs *p)
+{
+	if (p->table)
+		munmap(p->table, sizeof(*p->table));
+	if (p->ring_tail)
+		munmap(p->ring_tail, page_bytes());
+	if (p->ring_head)
+		munmap(p->ring_head, page_bytes() + 2 * (size_t)RING_BYTES);
+	for (size_t i = 0; i < PROGRAMS__COUNT; i++)
+		file_close(&p->fds[i]);
+	for (size_t i = 0; i < FAST_MAP__COUNT; i++)
+		file_close(&p->maps[i]);
+	*p = (struct programs){0};
+}
+
+int programs_load(struct programs *ret, struct err *err)
+{
+	struct programs p = {.fds = {-1, -1, -1}, .maps = {-1, -1, -1}};
+	int r = bpf_call_list(LOOPBACK, BPF_CALL_TCX_INGRESS, 0, &(struct bpf_call_list){0});
+
+	if (r == -EINVAL)
+		return err_set(err, r, "this kernel has no tcx. Linux has it from 6.6 on");
+	if (r < 0)
+		return err_set(err, r,
+			       "the system call bpf() fails: %s. A container may use it only if it "
+			       "has the capability BPF",
+			       strerror(-r));
+	r = load_guarded(&p, err);
+	if (r == 0) {
+		const int ring = p.maps[FAST_MAP_RING];
+
+		p.table = map_memory(p.maps[FAST_MAP_TABLE], sizeof(*p.table),
+				     PROT_READ | PROT_WRITE, 0);
+		p.ring_tail = map_memory(ring, page_bytes(), PROT_READ | PROT_WRITE, 0);
+		/* The data comes twice, so that no record is cut at its end. */
+		p.ring_head = map_memory(ring, page_bytes() + 2 * (size_t)RING_BYTES, PROT_READ,
+					 page_bytes());
+		if (!p.table || !p.ring_tail || !p.ring_head)
+			r = err_set(err, -errno, "cannot map the table: %s", strerror(errno));
+	}
+	if (r < 0)
+		release(&p);
+	else
+		*ret = p;
+	return r;
+}
+
+void programs_close(struct programs *p)
+{
+	if (p->table)
+		release(p);
+}
+
+/* ---- links ---- */
+
+static enum programs_name program_of(const struct fast_link *l, enum fast_side side)
+{
+	if (side == FAST_OUT)
+		return PROGRAMS_LEAVE;
+	return l->role == FAST_UPLINK ? PROGRAMS_ENTER_UPLINK : PROGRAMS_ENTER;
+}
+
+int programs_attach(const struct programs *p, const struct fast_link *l, enum fast_side side)
+{
+	union bpf_attr attr;
+
+	memset(&attr, 0, sizeof(attr));
+	attr.link_create.prog_fd = (uint32_t)p->fds[program_of(l, side)];
+	attr.link_create.target_ifindex = l->ifindex;
+	attr.link_create.attach_type = BPF_CALL_TCX_INGRESS + side;
+	attr.link_create.flags = side == FAST_OUT ? ATTACH_IN_FRONT : 0;
+	return bpf_call(BPF_LINK_CREATE, &attr);
+}
+
+void programs_look(const struct programs *p, struct fast_link *l)
+{
+	for (enum fast_side side = 0; side < FAST_SIDES; side++) {
+		const uint32_t id = p->ids[program_of(l, side)];
+		struct bpf_call_list found;
+
+		bpf_call_list(l->ifindex, BPF_CALL_TCX_INGRESS + side, 0, &found);
+		l->in_place[side] = found.n && found.ids[side == FAST_IN ? found.n - 1 : 0] == id;
+		l->programs |= found.n > l->in_place[side];
+	}
+}
+
+/* ---- the ring: Documentation/bpf/ringbuf.rst ---- */
+
+bool programs_next_busy(struct programs *p, struct fast_tuple *ret)
+{
+	unsigned long *tail = (void *)p->ring_tail;
+	const uint8_t *record = p->ring_head + page_bytes() + *tail % RING_BYTES;
+
+	static_assert(sizeof(*ret) % 8 == 0, "records have no padding");
+	if (*tail == __atomic_load_n((unsigned long *)(void *)p->ring_head, __ATOMIC_ACQUIRE) ||
+	    __atomic_load_n((const uint32_t *)(const void *)record, __ATOMIC_ACQUIRE) &
+		    BPF_RINGBUF_BUSY_BIT)
+		return false;
+	memcpy(ret, record + BPF_RINGBUF_HDR_SZ, sizeof(*ret));
+	/* The kernel wakes the reader only if it finds that nothing was left. */
+	__atomic_store_n(tail, *tail + BPF_RINGBUF_HDR_SZ + sizeof(*ret), __ATOMIC_SEQ_CST);
+	return true;
+}

@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_FAST_PROGRAMS_H
+#define OS_FAST_PROGRAMS_H
+/* The programs of src/bpf and their maps, in the kernel. Nothing is pinned: all goes with the last
+ * descriptor. */
+
+#include "base/err.h"
+#include "model/fast.h"
+
+enum programs_name {
+	PROGRAMS_ENTER,
+	PROGRAMS_ENTER_UPLINK,
+	PROGRAMS_LEAVE,
+	PROGRAMS__COUNT,
+};
+
+struct programs {
+	struct fast_table *table; /* NULL = they are not loaded */
+	int fds[PROGRAMS__COUNT], maps[FAST_MAP__COUNT];
+	uint32_t ids[PROGRAMS__COUNT];
+	uint8_t *ring_tail, *ring_head; /* each is a page; the data follows the second */
+};
+
+/* Needs CAP_BPF, which nothing else here does. The text of an error names the remedy. */
+int programs_load(struct programs *ret, struct err *err);
+/* Zeros are fine. */
+void programs_close(struct programs *p);
+
+/* Returns a descriptor, or -errno. The program stays until that is closed. Both wait for all
+ * processors, some milliseconds, and hold up all changes of links meanwhile. */
+int programs_attach(const struct programs *p, const struct fast_link *l, enum fast_side side);
+/* Fills in `in_place`, and sets `programs` if there are others. */
+void programs_look(const struct programs *p, struct fast_link *l);
+
+/* Takes the next busy flow. False = there is none. maps[FAST_MAP_RING] is readable if there is. */
+bool programs_next_busy(struct programs *p, struct fast_tuple *ret);
+
+#endif

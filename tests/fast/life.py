@@ -1,0 +1,204 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Connections outlast their grants, and the agent."""
+import json
+import os
+import resource
+import signal
+import socket
+import struct
+import time
+
+from lab import (PORT, SERVICE, TCP, UDP, Flow, case, changed, forwarded, on, read, sock, start_agent, status,
+                 stop_agent, until)
+
+
+def objects_of(node):
+    """The ids of the agent's programs."""
+    ids = on(node, f'grep -h ^prog_id /proc/{read(f"agent-{node}.pid")}/fdinfo/* || :').split()[1::2]
+    assert ids
+    return set(map(int, ids))
+
+
+def loaded():
+    return {program['id'] for program in json.loads(on('a', 'bpftool -j prog show'))}
+
+
+def poured(v6=False):
+    """Conntrack has missed far more than a window of it."""
+    flow = Flow(TCP, v6).fast()
+    flow.pour(20)
+    flow.pour(20, back=True)
+    return flow
+
+
+@case
+def agent_ends():
+    """when the agent stops or is killed, no program is left, and connections go on"""
+    for how in signal.SIGTERM, signal.SIGKILL:
+        flows, programs = [poured(False), poured(True)], objects_of('a')
+        stop_agent('a', how)
+        until('the programs are gone', lambda: not programs & loaded())
+        for flow in flows:
+            assert flow.passes(forwarded, 'a') >= [200]
+            flow.ends_well()
+        start_agent('a')
+
+
+@case
+def agent_hangs():
+    """all is plain while the agent hangs"""
+    flow = poured()
+    with changed('a', f'kill -STOP {read("agent-a.pid")}', f'kill -CONT {read("agent-a.pid")}'):
+        flow.becomes(nodes='a')
+    flow.fast().ends_well()
+
+
+@case
+def idle():
+    """a connection that rests after a burst keeps its entry for as long as any other"""
+    flow = poured()
+    until('the timeout is long', lambda: status('a')['flows'] == 0 and flow.timeout_s() > 400_000)
+    flow.talk(1)
+    assert flow.timeout_s() > 400_000
+
+
+@case
+def tended():
+    """if a later packet cuts its timeout, the agent raises it again"""
+    setting = 'sysctl -qw net.netfilter.nf_conntrack_tcp_timeout_max_retrans='
+    with changed('a', setting + '4', setting + '300'):
+        flow = poured()
+        until('it rests', lambda: status('a')['flows'] == 0 and flow.timeout_s() > 400_000)
+        flow.conntrack('-U --timeout 290')
+        until('the timeout is long', lambda: flow.timeout_s() > 400_000)
+
+
+@case
+def zero_window():
+    """a connection whose receiver does not read keeps its entry, too"""
+    flow = poured()
+    flow.client.setblocking(False)
+    try:
+        while flow.client.send(bytes(1 << 16)):
+            pass
+    except BlockingIOError:
+        until('the timeout is long', lambda: flow.timeout_s() > 400_000)
+
+
+@case
+def adopted():
+    """a new agent mends the short timeout that a killed one has left"""
+    flow = poured()
+    stop_agent('a', signal.SIGKILL)
+    flow.conntrack('-U --timeout 290')
+    start_agent('a')
+    until('the timeout is long', lambda: flow.timeout_s() > 400_000)
+    flow.fast().ends_well()
+
+
+@case
+def late_reset():
+    """an RST arrives after more than 2 GiB"""
+    flow, block = Flow(TCP).fast(), bytearray(1 << 16)
+    for _ in range(2100 << 4):
+        flow.client.sendall(block)
+        n = 0
+        while n < len(block):
+            n += flow.server.recv_into(block, len(block) - n, socket.MSG_TRUNC)
+    flow.client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
+    flow.client.close()
+    try:
+        assert flow.server.recv(1) is None
+    except ConnectionResetError:
+        pass
+
+
+@case
+def busy_udp():
+    """the entry of a fast UDP flow does not time out"""
+    setting = 'sysctl -qw net.netfilter.nf_conntrack_udp_timeout={0} net.netfilter.nf_conntrack_udp_timeout_stream={0}'
+    with changed('a', setting.format(3), setting.format(120)):
+        flow = Flow(UDP).fast()
+        before, end = flow.conntrack('-L -o id').split()[-1], time.monotonic() + 4
+        while time.monotonic() < end:
+            flow.talk(1)
+            time.sleep(.02)
+        assert flow.conntrack('-L -o id').split()[-1] == before
+
+
+@case
+def no_right():
+    """without the capability BPF the node is ready, and the status says why it has no fast path"""
+    stop_agent('a')
+    start_agent('a', 'setpriv', '--bounding-set=-bpf,-sys_admin')
+    assert 'fast path  OFF: the agent lacks the capability BPF' in on('a', 'loden status')
+    assert Flow(TCP).passes(forwarded, 'a') >= [200]
+
+
+@case
+def flag_off():
+    """without the flag there is no program, no map, and no word of it"""
+    stop_agent('a')
+    start_agent('a', flags=())
+    assert 'bpf' not in on('a', f'ls -l /proc/{read("agent-a.pid")}/fd') and not status('a')
+    assert 'fast' not in on('a', 'loden status')
+
+
+@case
+def least_rights():
+    """the capabilities BPF and NET_ADMIN are enough, and the agent keeps only the second"""
+    stop_agent('a')
+    start_agent('a', 'setpriv', '--bounding-set=-all,+bpf,+net_admin')
+    Flow(UDP).fast().by_hand()
+    assert 'CapPrm:\t0000000000001000' in on('a', f'cat /proc/{read("agent-a.pid")}/status')
+
+
+class Many:
+    """Flows of UDP from many ports to one."""
+
+    def __init__(self, n):
+        resource.setrlimit(resource.RLIMIT_NOFILE, (n + 100, n + 100))
+        self.server, self.clients = sock('b1', False, UDP), [sock('a1', False, UDP)]
+        self.server.bind(('', PORT))
+        self.clients += [socket.socket(socket.AF_INET, UDP) for _ in range(n - 1)]
+        for client in self.clients:
+            client.settimeout(self.server.gettimeout())
+            client.connect((SERVICE[0], 80))
+
+    def talk(self, times):
+        """A lost packet ends the test."""
+        for client in self.clients:
+            for _ in range(times):
+                client.send(b'x')
+                self.server.sendto(*self.server.recvfrom(9))
+                client.recv(9)
+
+
+@case
+def full():
+    """with 10,000 busy flows the table is full, the rest is plain, and nothing is lost"""
+    many = Many(10_000)
+    for _ in range(30):
+        many.talk(4)
+        if status('a')['busy_flows']['full'] > 1000:
+            break
+    now = status('a')
+    assert now['busy_flows']['full'] > 1000 and now['flows'] <= 4096 and now['packets'] > 10_000, now
+    for client in many.clients:
+        client.close()
+    until('the table is empty', lambda: status('a')['flows'] == 0)
+    Flow(UDP).fast()
+
+
+@case
+def both_processors():
+    """streams on all processors at once are whole, while permits end all the time"""
+    def pour():
+        os.sched_setaffinity(0, range(os.cpu_count()))
+        flow.pour(60, back=i % 2)
+        os._exit(0)
+    children = []
+    for i, flow in enumerate([Flow(TCP, v6).fast() for v6 in (False, True, False, True)]):
+        children.append(os.fork() or pour())
+    on('a', 'for i in $(seq 20); do nft add table ip churn; nft delete table ip churn; sleep 0.03; done')
+    assert [os.waitpid(child, 0)[1] for child in children] == [0] * 4

@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+executable('programs', 'programs.c', dependencies: [lib['os'], cmocka])

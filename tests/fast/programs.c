@@ -1,0 +1,395 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the programs of src/bpf in the kernel, on packets (BPF_PROG_TEST_RUN). The permits are
+ * written by hand. What comes out must be the packet that is built anew with the other values. */
+#include <arpa/inet.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include <cmocka.h>
+
+#include "os/bpf_call.h"
+#include "os/fast/programs.h"
+
+#define NEXT	  UINT32_MAX
+#define REDIRECT  7
+#define LOOPBACK  1 /* on which a test packet comes in */
+#define VXLAN	  8472
+#define CARD_SUMS (1u << 2) /* BPF_F_TEST_SKB_CHECKSUM_COMPLETE of Linux 6.11 */
+#define ROUNDS	  2000
+
+static struct programs programs;
+
+struct packet {
+	uint8_t macs[12];
+	struct fast_tuple tuple;
+	uint8_t class, hop_limit, flags;
+	uint16_t id, n_data;
+	const uint8_t *data;
+};
+
+struct frame {
+	uint8_t b[1600];
+	size_t n;
+};
+
+static void fill(void *p, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		((uint8_t *)p)[i] = (uint8_t)(random() % 4 ? random() : -(random() % 2));
+}
+
+static void put16(uint8_t *at, size_t value)
+{
+	at[0] = (uint8_t)(value >> 8);
+	at[1] = (uint8_t)value;
+}
+
+static uint16_t checksum(const uint8_t *p, size_t n, size_t sum)
+{
+	for (size_t i = 0; i < n; i++)
+		sum += i % 2 ? p[i] : (size_t)p[i] << 8;
+	while (sum >> 16)
+		sum = (sum & 0xffff) + (sum >> 16);
+	return (uint16_t)~sum;
+}
+
+static struct frame build(const struct packet *p)
+{
+	const bool v6 = p->tuple.v6, tcp = p->tuple.protocol == IPPROTO_TCP;
+	const size_t n_ip = v6 ? 40 : 20, n_address = v6 ? 16 : 4;
+	const size_t n_l4 = (tcp ? 20u : 8u) + p->n_data;
+	struct frame f = {.n = 14 + n_ip + n_l4};
+	uint8_t *ip = f.b + 14, *l4 = ip + n_ip, *addresses = l4 - 2 * n_address;
+	uint16_t sum;
+
+	memcpy(f.b, p->macs, sizeof(p->macs));
+	put16(f.b + 12, v6 ? 0x86dd : 0x0800);
+	put16(ip, v6 ? 0x6000u | p->class << 4 : 0x4500u | p->class);
+	put16(ip + (v6 ? 4 : 2), v6 ? n_l4 : n_ip + n_l4);
+	put16(ip + (v6 ? 2 : 4), p->id);
+	ip[v6 ? 7 : 8] = p->hop_limit;
+	ip[v6 ? 6 : 9] = (uint8_t)p->tuple.protocol;
+	memcpy(addresses, p->tuple.from_be + (v6 ? 0 : 3), n_address);
+	memcpy(addresses + n_address, p->tuple.to_be + (v6 ? 0 : 3), n_address);
+	if (!v6)
+		put16(ip + 10, checksum(ip, n_ip, 0));
+	put16(l4, ntohs(p->tuple.from_port_be));
+	put16(l4 + 2, ntohs(p->tuple.to_port_be));
+	put16(l4 + (tcp ? 12 : 4), tcp ? 0x5000u | p->flags : n_l4);
+	if (tcp)
+		put16(l4 + 14, 500);
+	memcpy(l4 + n_l4 - p->n_data, p->data, p->n_data);
+	sum = checksum(addresses, 2 * n_address + n_l4, p->tuple.protocol + n_l4);
+	put16(l4 + (tcp ? 16 : 6), sum || tcp ? sum : 0xffff);
+	return f;
+}
+
+static struct frame wrapped(struct packet outer, const struct frame *inner)
+{
+	uint8_t data[sizeof(inner->b)] = {0x08, 0, 0, 0, 0, 0, 1};
+
+	memcpy(data + 8, inner->b, inner->n);
+	outer.data = data;
+	outer.n_data = (uint16_t)(8 + inner->n);
+	return build(&outer);
+}
+
+static uint32_t run(enum programs_name which, struct frame *f, struct __sk_buff *skb,
+		    uint32_t flags)
+{
+	union bpf_attr attr;
+	int r;
+
+	memset(&attr, 0, sizeof(attr));
+	attr.test.prog_fd = (uint32_t)programs.fds[which];
+	attr.test.data_in = attr.test.data_out = (uintptr_t)f->b;
+	attr.test.data_size_in = (uint32_t)f->n;
+	attr.test.data_size_out = sizeof(f->b);
+	attr.test.ctx_in = attr.test.ctx_out = (uintptr_t)skb;
+	attr.test.ctx_size_in = attr.test.ctx_size_out = sizeof(*skb);
+	attr.test.flags = flags;
+	r = bpf_call(BPF_PROG_TEST_RUN, &attr);
+	if (r == -EINVAL && flags)
+		return run(which, f, skb, 0);
+	assert_int_equal(r, 0);
+	f->n = attr.test.data_size_out;
+	return attr.test.retval;
+}
+
+static void want_frame(const struct frame *f, struct frame want)
+{
+	assert_int_equal(f->n, want.n);
+	assert_memory_equal(f->b, want.b, want.n);
+}
+
+static void want_untouched(enum programs_name which, struct frame f)
+{
+	const struct frame before = f;
+
+	assert_int_equal(run(which, &f, &(struct __sk_buff){0}, 0), NEXT);
+	want_frame(&f, before);
+}
+
+/* ---- a random flow with a permit ---- */
+
+struct flow {
+	struct packet in, out, outer;
+	struct fast_direction *d;
+	uint8_t data[1100];
+};
+
+static struct fast_tuple random_tuple(bool v6, uint8_t protocol)
+{
+	struct fast_tuple t;
+
+	fill(&t, sizeof(t));
+	t.protocol = protocol;
+	t.v6 = v6;
+	if (v6) {
+		t.from_be[0] = htonl(0xfd000010);
+	} else {
+		memcpy(t.from_be, (uint32_t[]){0, 0, htonl(0xffff)}, 12);
+		memcpy(t.to_be, t.from_be, 12);
+		memcpy(&t.from_be[3], (uint8_t[]){10, 244}, 2);
+	}
+	return t;
+}
+
+static void make_flow(struct flow *f)
+{
+	const bool v6 = random() % 2;
+	const uint8_t protocol = random() % 2 ? IPPROTO_TCP : IPPROTO_UDP;
+	struct fast_entry e = {{random_tuple(v6, protocol), random_tuple(v6, protocol)}};
+
+	if (random() % 3 == 0) { /* no NAT */
+		memcpy(e.tuples[1].from_be, e.tuples[0].to_be, 16);
+		memcpy(e.tuples[1].to_be, e.tuples[0].from_be, 16);
+		e.tuples[1].from_port_be = e.tuples[0].to_port_be;
+		e.tuples[1].to_port_be = e.tuples[0].from_port_be;
+	}
+	fast_table_remove(programs.table, 0);
+	assert_true(fast_table_put(programs.table, 0, &e));
+	fill(f, sizeof(*f));
+	f->d = programs.table->directions;
+	f->in.tuple = e.tuples[0];
+	f->in.hop_limit |= 2;
+	f->in.flags = 0x18;
+	f->in.n_data %= sizeof(f->data);
+	f->in.data = f->data;
+	f->out = f->in;
+	f->out.tuple = f->d->to;
+	f->d->hops = random() % 2;
+	f->out.hop_limit -= f->d->hops;
+	fill(f->out.macs, sizeof(f->out.macs));
+	f->outer.tuple = random_tuple(v6, IPPROTO_UDP);
+	f->outer.tuple.to_port_be = htons(VXLAN);
+
+	f->d->until_ns = UINT64_MAX / 2;
+	f->d->epoch = programs.table->epoch;
+	f->d->longest_bytes = (uint32_t)build(&f->in).n - 14;
+	f->d->in = (struct fast_arrival){LOOPBACK, .dscp = f->in.class >> 2};
+	f->d->out = (struct fast_exit){2, 0x4000, 7};
+	memcpy(f->d->in.macs, f->in.macs, sizeof(f->in.macs));
+	memcpy(f->d->macs, f->out.macs, sizeof(f->out.macs));
+}
+
+/* The uplink is `lo`, whose address is all zero. */
+static struct frame make_wrapped(struct flow *f)
+{
+	const struct frame inner = build(&f->in);
+	const size_t n = f->in.tuple.v6 ? 16 : 4;
+	struct frame frame;
+
+	memset(f->outer.macs, 0, 6);
+	f->outer.class = (f->outer.class & ~3) | (f->in.class & 3);
+	frame = wrapped(f->outer, &inner);
+	memcpy(f->d->sender, frame.b + (f->in.tuple.v6 ? 22 : 26), 2 * n);
+	f->d->proven_claim = 0x8000;
+	return frame;
+}
+
+/* ---- tests ---- */
+
+/* The kernel also checks the sum over all bytes that a card would have made. */
+static void rewrites(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		struct __sk_buff skb = {0};
+		struct frame frame;
+		struct flow f;
+		uint64_t before;
+
+		make_flow(&f);
+		before = f.d->n_packets;
+		frame = build(&f.in);
+		assert_int_equal(run(PROGRAMS_ENTER, &frame, &skb, CARD_SUMS), REDIRECT);
+		want_frame(&frame, build(&f.out));
+		assert_true(skb.mark == 0x4000 && skb.priority == 7 &&
+			    f.d->n_packets == before + 1);
+	}
+}
+
+static void wraps(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		struct __sk_buff skb = {0};
+		struct frame frame, inner;
+		struct flow f;
+
+		make_flow(&f);
+		frame = wrapped(f.outer, &(struct frame){.n = 60});
+		memcpy(f.d->outer, frame.b, sizeof(f.d->outer));
+		f.d->wrap_bytes = f.d->longest_bytes;
+		f.d->outer_out.mark = 9;
+		frame = build(&f.in);
+		assert_int_equal(run(PROGRAMS_ENTER, &frame, &skb, 0), REDIRECT);
+		inner = build(&f.out);
+		f.outer.class = (f.outer.class & ~3) | ((f.in.class & 3) == 3 ? 2 : f.in.class & 3);
+		f.outer.id += f.in.tuple.v6 ? 0 : (uint16_t)f.d->n_packets;
+		want_frame(&frame, wrapped(f.outer, &inner));
+		assert_int_equal(skb.mark, 9);
+
+		f.d->wrap_bytes--; /* the VXLAN link gets a longer one */
+		frame = build(&f.in);
+		assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0), REDIRECT);
+		want_frame(&frame, inner);
+	}
+}
+
+static void unwraps(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		struct frame frame;
+		struct flow f;
+
+		make_flow(&f);
+		frame = make_wrapped(&f);
+		assert_int_equal(
+			run(PROGRAMS_ENTER_UPLINK, &frame, &(struct __sk_buff){0}, CARD_SUMS),
+			REDIRECT);
+		want_frame(&frame, build(&f.out));
+	}
+}
+
+/* False: there are no more ways to differ. */
+static bool differ(struct flow *f, int how)
+{
+	const bool tcp = f->in.tuple.protocol == IPPROTO_TCP;
+
+	f->d->until_ns = how == 0 ? 1 : f->d->until_ns;
+	f->d->epoch -= how == 1;
+	f->d->closed = how == 2 || (how >= 9 && !tcp);
+	f->d->in.ifindex += how == 3;
+	f->d->longest_bytes -= how == 4;
+	f->in.macs[random() % 12] ^= how == 5;
+	f->in.class ^= how == 6 ? 4 : 0;
+	f->in.hop_limit = how == 7 ? 1 : f->in.hop_limit;
+	f->in.tuple.to_be[3] ^= how == 8;
+	f->in.flags ^= how < 9 ? 0 : (uint8_t[]){0x01, 0x02, 0x04, 0x10, 0}[how - 9];
+	return how < 13;
+}
+
+static void passes_on_what_is_not_proven(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS / 20; i++) {
+		struct flow f;
+
+		for (int how = 0; make_flow(&f), differ(&f, how); how++) {
+			want_untouched(PROGRAMS_ENTER_UPLINK, make_wrapped(&f));
+			want_untouched(PROGRAMS_ENTER, build(&f.in));
+			assert_true(f.d[1].closed ==
+				    (f.in.tuple.protocol == IPPROTO_TCP && f.in.flags & 0x07));
+		}
+	}
+}
+
+static void unwraps_only_what_is_sound(void **state)
+{
+	/* Offsets of: type; sender; receiver; length; port; length of UDP; flags; VNI; ECN. */
+	static const uint8_t bytes[2][10] = {{13, 29, 33, 17, 37, 39, 42, 48, 15, 24},
+					     {13, 37, 53, 19, 57, 59, 62, 68, 15, 20}};
+
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		struct frame frame;
+		struct flow f;
+
+		make_flow(&f);
+		frame = make_wrapped(&f);
+		frame.b[bytes[f.in.tuple.v6][i % 10]] ^= f.in.tuple.v6 ? 0x10 : 0x01;
+		want_untouched(PROGRAMS_ENTER_UPLINK, frame);
+
+		frame = make_wrapped(&f);
+		f.d->claim++;
+		want_untouched(PROGRAMS_ENTER_UPLINK, frame);
+	}
+}
+
+static void leaves_cut_packets_alone(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		struct frame frame;
+		struct flow f;
+
+		make_flow(&f);
+		frame = i % 2 ? make_wrapped(&f) : build(&f.in);
+		frame.n =
+			54 + (size_t)random() % MAX(frame.n - MIN(frame.n, (size_t)54), (size_t)1);
+		if (build(&f.in).n <= 54)
+			continue;
+		want_untouched(i % 2 ? PROGRAMS_ENTER_UPLINK : PROGRAMS_ENTER, frame);
+		want_untouched(PROGRAMS_LEAVE, frame);
+	}
+}
+
+/* A second may end meanwhile, and another flow may have the tally in it. */
+static void reports_a_busy_flow(void **state)
+{
+	(void)state;
+	for (int i = 0; i < 20; i++) {
+		struct fast_tuple busy;
+		struct flow f;
+		int n = 0;
+
+		make_flow(&f);
+		fast_table_remove(programs.table, 0);
+		while (programs_next_busy(&programs, &busy))
+			;
+		for (; !programs_next_busy(&programs, &busy); n++)
+			want_untouched(PROGRAMS_ENTER, build(&f.in));
+		assert_true(fast_tuple_eq(&busy, &f.in.tuple) && n >= 5);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(reports_a_busy_flow),
+		cmocka_unit_test(rewrites),
+		cmocka_unit_test(wraps),
+		cmocka_unit_test(unwraps),
+		cmocka_unit_test(passes_on_what_is_not_proven),
+		cmocka_unit_test(unwraps_only_what_is_sound),
+		cmocka_unit_test(leaves_cut_packets_alone),
+	};
+	struct fast_node node = {.port = {VXLAN, VXLAN}, .vni = 1};
+	struct err err;
+
+	if (programs_load(&programs, &err) < 0) {
+		printf("%s\n", err.text);
+		return strstr(err.text, "no tcx") ? 77 : 1;
+	}
+	cidr_parse("10.244.0.0/16", &node.network[IPV4]);
+	cidr_parse("fd00:10::/32", &node.network[IPV6]);
+	node.devs.dev[DEV_OVERLAY].ifindex = node.devs.dev[DEV_OVERLAY6].ifindex = LOOPBACK;
+	fast_table_set_node(programs.table, &node, (bool[]){true, true});
+	programs.table->busy = 5;
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

@@ -1,0 +1,104 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Which flows become fast, and which do not."""
+import itertools
+
+from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, change_backend, forwarded, on, plugin,
+                 serve, status, through_overlay, until)
+
+KINDS = list(itertools.product((TCP, UDP), (False, True)))
+
+
+def all_kinds(nodes=None, **where):
+    for kind, v6 in KINDS:
+        flow = Flow(kind, v6, **where).fast(nodes)
+        if kind == TCP:
+            flow.pour(4)
+            flow.pour(4, back=True)
+            flow.fast(nodes)
+        yield flow
+
+
+@case
+def two_nodes():
+    """flows between two nodes are fast: directly, and through a Service"""
+    for to in None, SERVICE:
+        for flow in all_kinds(to=to):
+            if flow.kind == TCP:
+                flow.ends_well()
+
+
+@case
+def masqueraded():
+    """so are masqueraded ones; on the server's node only if they come from an address of the pods' network"""
+    by_overlay = 'flannel' in on('a', 'ip route get ' + address('b1'))
+    list(all_kinds(None if by_overlay else 'a', to=MASQUERADED))
+
+
+@case
+def by_hand():
+    """single packets skip the VXLAN link, and merged ones take it"""
+    for kind, v6 in KINDS:
+        flow = Flow(kind, v6).fast().by_hand()
+        if kind == TCP:
+            before = through_overlay('b'), forwarded('b')
+            flow.pour(10)
+            assert through_overlay('b') - before[0] >= 320 > 4 * (forwarded('b') - before[1])
+
+
+@case
+def one_node():
+    """flows within a node are fast: directly, through a Service, and to the pod itself"""
+    list(all_kinds(to=None, pod='a2'))
+    serve('a2')
+    list(all_kinds(pod='a2'))
+    list(all_kinds(to=MASQUERADED, pod='a2', client='a2'))
+    serve('b1')
+
+
+@case
+def one_end():
+    """a flow is fast on a, and plain on b"""
+    for flow in all_kinds('a'):
+        assert flow.passes(forwarded, 'b') >= [200]
+        if flow.kind == TCP:
+            flow.ends_well()
+
+
+@case
+def no_pods():
+    """flows to the outside, to a host port and from the node stay plain"""
+    before = status('a')['busy_flows']
+    flow = Flow(TCP, to=('192.168.77.254',), pod='', port=PORT).stays()
+    assert flow.server.getpeername()[0] == '192.168.77.1'
+    mapping = {'hostPort': 8080, 'containerPort': PORT, 'protocol': 'tcp'}
+    plugin('b2', 'portmap', runtimeConfig={'portMappings': [mapping]})
+    Flow(TCP, to=('192.168.77.2',), pod='b2', port=8080).stays()
+    Flow(TCP, to=None, pod='a1', client='a').talk(100)
+    after = status('a')['busy_flows']
+    assert after['granted'] == before['granted'] and after['no_pod'] > before['no_pod'], (before, after)
+
+
+@case
+def shown():
+    """status and why count fast flows, and forget them"""
+    until('no flow is left', lambda: status('a')['flows'] == 0)
+    before = status('a')
+    flow = Flow(UDP).fast()
+    flow.talk(500)
+    now = status('a')
+    assert now['on'] and now['flows'] == 1 and now['links'] == 5 and now['left_alone'] == [], now
+    assert 1000 <= now['packets'] - before['packets'] <= (now['bytes'] - before['bytes']) / 142, (before, now)
+    flow.talk(5)
+    assert '\nfast path  on; 1 fast flow now' in on('a', 'loden status')
+    said = on('a', f'loden why {address("a1")} {SERVICE[0]}:80/udp || :')
+    assert 'ok    fast       on this node the fast path carries 1 of' in said and 'tcx' not in said, said
+    until('the flow is not fast any more', lambda: status('a')['flows'] == 0)
+
+
+@case
+def new_backend():
+    """connections go on, and are fast again, after a change of backend"""
+    flows = [Flow(TCP, v6).fast() for v6 in (False, True)]
+    change_backend(flows, Type='vxlan', VNI=7)
+    for flow in flows:
+        flow.fast().by_hand().ends_well()

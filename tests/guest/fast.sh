@@ -1,0 +1,14 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The fast path on Linux 6.12, whose verifier is stricter. Beside IPVS, a flowtable, IPsec and WireGuard.
+# seldom: it boots a kernel of its own
+# timeout: 1800
+export GUEST_DEBIAN=trixie
+. "$(dirname "$0")/../guest/lib.sh"
+. "$ROOT/tests/fast/cluster.sh"
+
+want_match 'the kernel is that of Debian 13' '^6\.12\.' "$(uname -r)"
+want_exit 'the programs do what they should' 0 "$BUILD/tests/fast/programs"
+fast_cluster '{"Type":"vxlan"}'
+cases ways by_hand
+cases kernel

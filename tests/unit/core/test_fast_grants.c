@@ -1,0 +1,326 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Stories of flows, with a table in plain memory. */
+#include "core/fast/grants.h"
+
+#include <arpa/inet.h>
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "model/netpol.h"
+
+#define DAY_S 86400
+
+static struct grants *g;
+static struct fast_table *table;
+static uint64_t now_ms;
+
+static int begin(void **state)
+{
+	(void)state;
+	g = MUST(calloc(1, sizeof(*g)));
+	table = memset(MUST(aligned_alloc(64, sizeof(*table))), 0, sizeof(*table));
+	now_ms = 100000;
+	g->timeouts = (struct grants_timeouts){DAY_S, 300, 300, 10};
+	g->node.remote = true;
+	cidr_parse("10.244.0.0/16", &g->node.network[IPV4]);
+	cidr_parse("10.244.1.0/24", &g->node.subnet[IPV4]);
+	cidr_parse("fd00:244::/56", &g->node.network[IPV6]);
+	cidr_parse("fd00:244:0:1::/64", &g->node.subnet[IPV6]);
+	return 0;
+}
+
+static int end(void **state)
+{
+	(void)state;
+	free(g);
+	free(table);
+	return 0;
+}
+
+static struct fast_tuple tuple(const char *from, uint16_t from_port, const char *to,
+			       uint16_t to_port)
+{
+	struct fast_tuple t = {.from_port_be = htons(from_port),
+			       htons(to_port),
+			       IPPROTO_TCP,
+			       strchr(from, ':') != NULL};
+	struct ip ip[2];
+
+	assert_true(ip_parse(from, &ip[0]) && ip_parse(to, &ip[1]));
+	memcpy(t.from_be, &ip[0], sizeof(t.from_be));
+	memcpy(t.to_be, &ip[1], sizeof(t.to_be));
+	return t;
+}
+
+static struct fast_entry between(const char *from, uint16_t port, const char *to)
+{
+	return (struct fast_entry){{tuple(from, port, to, 80), tuple(to, 80, from, port)},
+				   DAY_S,
+				   .established = true,
+				   .liberal = true};
+}
+
+static struct fast_entry usual(uint16_t port)
+{
+	return between("10.244.1.2", port, "10.244.2.2");
+}
+
+/* The next three do what the agent does. */
+static struct grants_order offer(struct fast_entry e)
+{
+	const struct grants_order order = grants_offer(g, &e, table, now_ms);
+
+	if (order.put && !fast_table_put(table, order.slot, &e)) {
+		grants_undo(g, order.flow, now_ms);
+		return (struct grants_order){.answer = FAST_FULL};
+	}
+	return order;
+}
+
+static struct grants_order done(struct grants_order order)
+{
+	if (order.remove)
+		fast_table_remove(table, order.slot);
+	return order;
+}
+
+static struct grants_order visit_after(uint64_t ms)
+{
+	return done(grants_visit(g, 0, table, false, now_ms += ms));
+}
+
+static struct grants_order check(struct fast_entry e, uint32_t timeout_s)
+{
+	e.timeout_s = timeout_s;
+	return done(grants_check(g, 0, &e, now_ms));
+}
+
+static void permit(void)
+{
+	table->directions[1].until_ns = (now_ms + 1000) * 1000000;
+}
+
+static void only_connections_between_pods_get_a_grant(void **state)
+{
+	static const struct {
+		const char *from, *to;
+		enum fast_answer answer;
+	} ends[] = {
+		{"10.244.1.2", "10.244.2.2", FAST_GRANTED},
+		{"10.244.2.0", "10.244.1.2", FAST_GRANTED}, /* masqueraded by the other node */
+		{"fd00:244:0:1::2", "fd00:244:0:2::2", FAST_GRANTED},
+		{"10.244.1.2", "192.0.2.1", FAST_NO_POD},
+		{"192.0.2.1", "10.244.1.2", FAST_NO_POD},
+		{"10.244.1.1", "10.244.1.2", FAST_NO_POD},
+		{"10.244.2.2", "10.244.1.0", FAST_NO_POD},
+		{"fd00:244:0:1::1", "fd00:244:0:2::2", FAST_NO_POD},
+	};
+	struct fast_entry e[7];
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++)
+		assert_int_equal(offer(between(ends[i].from, 1, ends[i].to)).answer,
+				 ends[i].answer);
+	for (size_t i = 0; i < ARRAY_SIZE(e); i++)
+		e[i] = usual((uint16_t)(10 + i));
+	e[0].established = false;
+	assert_int_equal(offer(e[0]).answer, FAST_NOT_ESTABLISHED);
+	e[1].special = true;
+	assert_int_equal(offer(e[1]).answer, FAST_SPECIAL);
+	e[2].mark = NETPOL_ENDED;
+	assert_int_equal(offer(e[2]).answer, FAST_FORBIDDEN);
+	assert_int_equal(grants_offer(g, NULL, table, now_ms).answer, FAST_UNTRACKED);
+	g->node.remote = false;
+	assert_int_equal(offer(e[3]).answer, FAST_BACKEND);
+	assert_int_equal(offer(between("10.244.1.2", 1, "10.244.1.3")).answer, FAST_GRANTED);
+}
+
+static void nat_must_be_that_of_conntrack(void **state)
+{
+	struct fast_entry e = usual(1);
+
+	(void)state;
+	e.tuples[0] = tuple("10.244.1.2", 1, "10.96.0.10", 443);
+	assert_int_equal(offer(e).answer, FAST_SPECIAL); /* as IPVS leaves it */
+	e.dnat = true;
+	e.tuples[1] = tuple("10.244.2.2", 80, "10.244.1.0", 7);
+	assert_int_equal(offer(e).answer, FAST_SPECIAL);
+	e.snat = true;
+	assert_true(offer(e).mend);
+	e.tuples[0] = tuple("10.244.1.0", 7, "10.244.2.2", 80);
+	assert_true(fast_tuple_eq(&table->directions[0].to, &e.tuples[0]));
+	assert_true(fast_table_has(table, &e.tuples[1]) && !fast_table_has(table, &e.tuples[0]));
+}
+
+static void a_flow_is_fast_rests_and_ends(void **state)
+{
+	const struct fast_entry e = usual(1);
+	struct fast_status s = {0};
+	struct grants_order order;
+
+	(void)state;
+	assert_true(grants_next_ms(g, now_ms) == UINT64_MAX);
+	assert_true(offer(e).put);
+	for (int i = 0; i < 59; i++) {
+		permit();
+		order = visit_after(1000);
+		assert_false(order.look || order.remove);
+	}
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 1000);
+	table->directions[0].n_packets = 7;
+	grants_status(g, table, now_ms, &s);
+	assert_true(s.n_flows == 1 && s.n_tended == 1 && s.n_packets == 7);
+	assert_true(visit_after(1000).look);
+	assert_true(check(e, 299).mend);
+
+	order = visit_after(1000);
+	assert_true(order.remove && order.look && !fast_table_has(table, &e.tuples[0]));
+	assert_int_equal(check(e, 297).timeout_s, DAY_S);
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 60000);
+
+	assert_true(visit_after(60000).look);
+	assert_int_equal(check(e, DAY_S - 60).timeout_s, 0);
+	assert_true(visit_after(60000).look); /* a packet has cut it */
+	assert_int_equal(check(e, 280).timeout_s, DAY_S);
+
+	assert_true(visit_after(60000).look);
+	assert_false(grants_check(g, 0, NULL, now_ms).mend);
+	assert_true(g->n_flows == 0 && grants_next_ms(g, now_ms) == UINT64_MAX);
+	assert_false(visit_after(1000).look);
+}
+
+static void a_dead_connection_runs_out(void **state)
+{
+	(void)state;
+	offer(usual(1));
+	assert_true(visit_after(3000).remove);
+	for (uint32_t left_s = DAY_S; left_s > 0; left_s -= 60, now_ms += 60000)
+		assert_int_equal(check(usual(1), left_s).timeout_s, 0);
+}
+
+static void the_timeout_after_a_reset_stays(void **state)
+{
+	(void)state;
+	offer(usual(1));
+	permit();
+	table->directions[1].closed = true;
+	assert_false(grants_is_fast(g, 0, table, now_ms, &(uint64_t){0}));
+	assert_true(visit_after(1).remove);
+	assert_int_equal(check(usual(1), 9).timeout_s, 0);
+}
+
+static void much_data_is_mended_soon(void **state)
+{
+	(void)state;
+	offer(usual(1));
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 250);
+	for (int i = 0; i < 8; i++) {
+		permit();
+		table->directions[0].n_bytes += 200 << 20;
+		assert_int_equal(visit_after(250).look, i % 2);
+		assert_int_equal(grants_next_ms(g, now_ms), now_ms + 250);
+	}
+}
+
+static void a_grant_ends_with_its_reason(void **state)
+{
+	struct fast_entry e = usual(1);
+
+	(void)state;
+	offer(e);
+	assert_int_equal(offer(e).answer, FAST_NOT_ESTABLISHED); /* another entry has its tuple */
+	assert_true(visit_after(0).look);
+	e.liberal = false;
+	assert_true(check(e, DAY_S).remove && g->n_flows == 0);
+
+	offer(e = usual(1));
+	e.mark = NETPOL_ENDED;
+	assert_true(check(e, DAY_S).remove && g->n_flows == 1);
+
+	offer(usual(1));
+	assert_true(done(grants_visit(g, 0, table, true, now_ms)).remove);
+}
+
+static void udp_is_not_tended(void **state)
+{
+	struct fast_entry e = usual(1);
+	struct grants_order order;
+
+	(void)state;
+	e.tuples[0].protocol = e.tuples[1].protocol = IPPROTO_UDP;
+	e.liberal = false;
+	order = offer(e);
+	assert_true(order.put && !order.mend);
+	order = check(e, 100);
+	assert_false(order.mend || order.remove);
+	order = visit_after(2000);
+	assert_true(order.remove && !order.look && g->n_flows == 0);
+}
+
+static void only_what_an_agent_has_mended_is_adopted(void **state)
+{
+	struct fast_entry e[4] = {usual(1), usual(2), usual(3),
+				  between("10.244.1.2", 4, "192.0.2.1")};
+
+	(void)state;
+	e[1].liberal = false;
+	e[2].picked_up = true;
+	for (size_t i = 0; i < ARRAY_SIZE(e); i++)
+		grants_adopt(g, &e[i], now_ms);
+	assert_int_equal(g->n_flows, 1);
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms);
+	assert_true(visit_after(0).look);
+	assert_int_equal(check(e[0], 120).timeout_s, DAY_S);
+}
+
+/* A flow whose bucket is full stays plain, too. */
+static void the_limits_hold(void **state)
+{
+	size_t n_offered = 0;
+
+	(void)state;
+	for (int round = 0; g->n_flows < LIMIT_GRANTS_TENDED; round++, now_ms += 1000) {
+		for (size_t i = 0; i < FAST_FLOWS + 500; i++)
+			offer(usual((uint16_t)++n_offered));
+		assert_true(round > 0 ||
+			    (g->n_granted == FAST_FLOWS && g->n_flows < FAST_FLOWS + 100));
+		now_ms += 2000;
+		for (size_t i = 0; i < g->n_places; i++)
+			done(grants_visit(g, i, table, false, now_ms));
+		/* A program may still use each slot. */
+		assert_true(round > 0 || offer(usual(60000)).answer == FAST_FULL);
+	}
+	assert_int_equal(offer(usual(60000)).answer, FAST_FULL);
+	assert_int_equal(offer(usual(1)).answer, FAST_GRANTED);
+	for (size_t i = g->n_places; i-- > 0;)
+		done(grants_check(g, i, NULL, now_ms));
+	for (size_t i = 0; i < FAST_BUCKETS; i++)
+		assert_memory_equal(table->buckets[i], (uint32_t[FAST_BUCKET]){0},
+				    sizeof(table->buckets[i]));
+	assert_true(g->n_flows == 0 && offer(usual(60000)).put &&
+		    g->n_places == LIMIT_GRANTS_TENDED);
+}
+
+#define STORY(name) cmocka_unit_test_setup_teardown(name, begin, end)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		STORY(only_connections_between_pods_get_a_grant),
+		STORY(nat_must_be_that_of_conntrack),
+		STORY(a_flow_is_fast_rests_and_ends),
+		STORY(a_dead_connection_runs_out),
+		STORY(the_timeout_after_a_reset_stays),
+		STORY(much_data_is_mended_soon),
+		STORY(a_grant_ends_with_its_reason),
+		STORY(udp_is_not_tended),
+		STORY(only_what_an_agent_has_mended_is_adopted),
+		STORY(the_limits_hold),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

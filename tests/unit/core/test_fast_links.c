@@ -1,0 +1,129 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/fast/links.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "backend/backend.h"
+
+enum {
+	UPLINK,
+	OVERLAY,
+	BRIDGE,
+	POD,
+	LINKS
+};
+
+static struct fast_link links[LINKS];
+
+static struct fast_node node_with(uint8_t backend, bool encrypted)
+{
+	const struct devmap devs = {{[DEV_UPLINK] = {2, "eth0"},
+				     [DEV_OVERLAY] = {3, "flannel.1"},
+				     [DEV_BRIDGE] = {4, "cni0"}}};
+	struct netconf net = {.enabled[IPV4] = true};
+	struct lease own = {0};
+
+	links[UPLINK] = (struct fast_link){2, "eth0", FAST_UPLINK, true, .queue = true};
+	links[OVERLAY] = (struct fast_link){3, "flannel.1", FAST_OVERLAY, true};
+	links[BRIDGE] = (struct fast_link){4, "cni0", FAST_BRIDGE, true};
+	links[POD] = (struct fast_link){5, "veth1", FAST_PORT, true};
+	cidr_parse("10.244.0.0/16", &net.network[IPV4]);
+	cidr_parse("10.244.1.0/24", &own.half[IPV4].subnet);
+	backend_choose(&net, backend);
+	return links_node(&net, encrypted, &own, &devs);
+}
+
+/* For each link "io" if it gets both programs; then whether headers are made by hand. */
+static void want(const struct fast_node *node, enum links_obstacle rules, bool ipsec,
+		 const char *wanted)
+{
+	const struct links_choice c = links_choose(node, rules, ipsec, links, LINKS);
+	char was[100];
+	struct text t = TEXT(was);
+
+	for (const struct fast_link *l = links; l < links + LINKS; l++)
+		text_add(&t, "%c%c ", l->wants[FAST_IN] ? 'i' : '-',
+			 l->wants[FAST_OUT] ? 'o' : '-');
+	text_add(&t, "%s", !c.on ? "off" : c.by_hand[IPV4] ? "by hand" : "on");
+	assert_string_equal(was, wanted);
+}
+
+static void backends(void **state)
+{
+	struct fast_node vxlan = node_with(BACKEND_VXLAN, false), node = vxlan;
+
+	(void)state;
+	want(&node, LINKS_FREE, false, "io io -- io by hand");
+	assert_true(links_node_eq(&node, &vxlan));
+	node.devs.dev[DEV_BRIDGE].ifindex++;
+	assert_false(links_node_eq(&node, &vxlan));
+	node = node_with(BACKEND_HOST_GW, false);
+	want(&node, LINKS_FREE, false, "io io -- io on");
+	assert_false(links_node_eq(&node, &vxlan));
+	node = node_with(BACKEND_IPIP, false);
+	want(&node, LINKS_FREE, false, "-- -- -- io on");
+	node = node_with(BACKEND_VXLAN, true); /* during a change from or to wireguard */
+	want(&node, LINKS_FREE, false, "-- -- -- io on");
+}
+
+static void obstacles(void **state)
+{
+	const struct fast_node node = node_with(BACKEND_VXLAN, false);
+	struct fast_status s = {0};
+
+	(void)state;
+	want(&node, LINKS_ALL, false, "-- -- -- -- off");
+	want(&node, LINKS_OUTER, false, "io io -- io on");
+	want(&node, LINKS_FREE, true, "-o -o -- io on");
+	links[POD].filters = true;
+	want(&node, LINKS_FREE, false, "io io -- -o by hand");
+	links[UPLINK].ethernet = false;
+	links[OVERLAY].programs = true;
+	want(&node, LINKS_FREE, false, "-- io -- -o on");
+	for (int i = 0; i < 3; i++)
+		links_status(links, LINKS, &s);
+	assert_true(s.n_links == 0 && s.n_shown == FAST_ALONE_SHOWN &&
+		    s.n_alone[FAST_ALONE_FILTERS] == 3 && s.shown[1].why == FAST_ALONE_WATCHED);
+	assert_string_equal(s.shown[2].name, "veth1");
+	links[BRIDGE].queue = true;
+	want(&node, LINKS_FREE, false, "-- -- -- -- off");
+}
+
+static void packets(void **state)
+{
+	const struct fast_node node = node_with(BACKEND_VXLAN, false);
+	const struct ip addresses[2][IPV__COUNT] = {{ip_from_v4(1)}, {ip_from_v4(2)}};
+	struct arena a = {0};
+	struct links_packet *v;
+	const size_t n = links_packets(&node, links, LINKS, addresses, &a, &v);
+	char was[400];
+	struct text t = TEXT(was);
+
+	(void)state;
+	for (const struct links_packet *p = v; p < v + n; p++) {
+		if (p->packet.protocol == 17)
+			text_add(&t, "%s>%s%s ", p->packet.iif, p->packet.oif,
+				 p->obstacle == LINKS_OUTER ? ":8472" : "");
+		assert_true(p->obstacle == LINKS_OUTER
+				    ? p->packet.port == 8472 && !p->packet.later
+				    : p->packet.saddr_len == 16 && p->packet.steady);
+	}
+	assert_string_equal(was, "cni0>eth0 eth0>cni0 cni0>flannel.1 flannel.1>cni0 cni0>cni0 "
+				 "veth1>veth1 eth0>:8472 >eth0:8472 ");
+	arena_fini(&a);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(backends),
+		cmocka_unit_test(obstacles),
+		cmocka_unit_test(packets),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
