@@ -1,21 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Measures packets between pods of two nodes, on several paths.
+/* Measures the processor time of packets on several paths.
  *
- *	traffic ROUNDS NAME FROM TO ADDRESS [NAME FROM TO ADDRESS]…
+ *	traffic ROUNDS NAME[/BASE] FROM TO ADDRESS…
  *
- * A path leads from the network namespace FROM to the namespace TO, which has ADDRESS. Each round
- * measures each path for less than a millisecond, so that other load on the machine affects all
- * paths. The median of all rounds is the result. One thread on one processor sends and receives:
- * the scheduler plays no part, and only the kernel's work on the path is measured. Prints one JSON
- * object for each path and kind:
+ * A path leads from the network namespace FROM by ADDRESS to the namespace TO. It is compared with
+ * the path that has the name BASE. Each round measures each path for about a millisecond, so that
+ * other load on the machine affects all alike. One thread on one processor sends and receives, and
+ * the kernel carries each packet within send(). So the thread's time is that of the whole way.
  *
- *	udp	packets of 64 bytes a second
- *	tcp	megabytes a second
- *	rtt	microseconds from a request of 64 bytes to its answer
+ * Prints one JSON object for each path and kind: "median" is the time in µs, and "speed" the
+ * median of how many times faster than BASE it was in the same round.
+ *
+ *	udp	a packet of 64 bytes
+ *	rtt	a request of 64 bytes and its answer, by TCP
+ *	tcp	64 KiB of a stream
+ *	connect	a connection with one such request
  */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <netinet/tcp.h>
 #include <poll.h>
 #include <sched.h>
 #include <stdbool.h>
@@ -27,25 +31,33 @@
 #include <unistd.h>
 
 #define PORT	    7000
-#define PATHS_MAX   16
-#define ROUNDS_MAX  10000
+#define PATHS_MAX   32
+#define ROUNDS_MAX  2000
+#define WORDS	    4 /* of a path */
+#define WARM_UP_S   3 /* until flows are fast, and windows open */
+#define BLOCKS	    16
+#define REQUESTS    16
+#define CONNECTIONS 4
 #define PACKET	    64
 #define UDP_PACKETS 32
-#define TCP_BYTES   (512u << 10)
+#define TCP_BYTES   (64u << 10)
 #define PATIENCE_MS 2000
 
 enum kind {
 	KIND_UDP,
 	KIND_TCP,
 	KIND_RTT,
+	KIND_CONNECT,
 	KIND__COUNT,
 };
 
-static const char *const kind_names[KIND__COUNT] = {"udp", "tcp", "rtt"};
+static const char *const kind_names[KIND__COUNT] = {"udp", "tcp", "rtt", "connect"};
 
 struct path {
-	const char *name;
-	int udp[2], tcp[2]; /* from, to */
+	const char *name, *base;
+	struct sockaddr_in to;
+	int namespace, listener;
+	int udp[2], tcp[2], rtt[2]; /* from, to */
 	double values[KIND__COUNT][ROUNDS_MAX];
 };
 
@@ -62,7 +74,7 @@ static double now_us(void)
 {
 	struct timespec t;
 
-	clock_gettime(CLOCK_MONOTONIC, &t);
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &t);
 	return (double)t.tv_sec * 1e6 + (double)t.tv_nsec / 1e3;
 }
 
@@ -75,46 +87,61 @@ static int cmp_double(const void *a, const void *b)
 
 /* ---- sockets, each in its pod ---- */
 
-static int socket_in(const char *netns, int type)
+static int go_to(const char *netns)
 {
-	int ns = open(netns, O_RDONLY | O_CLOEXEC), fd;
+	const int fd = open(netns, O_RDONLY | O_CLOEXEC);
 
-	if (ns < 0 || setns(ns, CLONE_NEWNET) < 0)
+	if (fd < 0 || setns(fd, CLONE_NEWNET) < 0)
 		die(netns);
-	close(ns);
-	fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
-	if (fd < 0)
-		die("socket");
 	return fd;
 }
 
+static int new_socket(int type)
+{
+	const int fd = socket(AF_INET, type | SOCK_CLOEXEC, 0);
+
+	if (fd < 0)
+		die("socket");
+	if (type == SOCK_STREAM)
+		setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+	return fd;
+}
+
+static void open_tcp(const struct path *p, int ret[2])
+{
+	ret[0] = new_socket(SOCK_STREAM);
+	if (connect(ret[0], (const void *)&p->to, sizeof(p->to)) < 0)
+		die("connect");
+	ret[1] = accept4(p->listener, NULL, NULL, SOCK_CLOEXEC);
+	if (ret[1] < 0)
+		die("accept");
+}
+
+/* Each path has a port of its own. */
 static void open_path(struct path *p, const char *from, const char *to, const char *address)
 {
-	struct sockaddr_in sa = {.sin_family = AF_INET, .sin_port = htons(PORT)}, any = sa, peer;
+	const struct sockaddr_in any = {AF_INET, htons((uint16_t)(PORT + p - paths))};
+	struct sockaddr_in peer;
 	socklen_t n = sizeof(peer);
-	int listener;
 
-	if (inet_pton(AF_INET, address, &sa.sin_addr) != 1)
+	p->to = any;
+	if (inet_pton(AF_INET, address, &p->to.sin_addr) != 1)
 		die(address);
-	p->udp[1] = socket_in(to, SOCK_DGRAM);
-	listener = socket_in(to, SOCK_STREAM);
-	setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
-	if (bind(p->udp[1], (void *)&any, sizeof(any)) < 0 ||
-	    bind(listener, (void *)&any, sizeof(any)) < 0 || listen(listener, 1) < 0)
+	close(go_to(to));
+	p->udp[1] = new_socket(SOCK_DGRAM);
+	p->listener = new_socket(SOCK_STREAM);
+	if (bind(p->udp[1], (const void *)&any, sizeof(any)) < 0 ||
+	    bind(p->listener, (const void *)&any, sizeof(any)) < 0 || listen(p->listener, 1) < 0)
 		die("bind");
-	p->udp[0] = socket_in(from, SOCK_DGRAM);
-	p->tcp[0] = socket_in(from, SOCK_STREAM);
-	if (connect(p->udp[0], (void *)&sa, sizeof(sa)) < 0 ||
-	    connect(p->tcp[0], (void *)&sa, sizeof(sa)) < 0)
-		die("connect");
-	p->tcp[1] = accept4(listener, NULL, NULL, SOCK_CLOEXEC);
-	if (p->tcp[1] < 0)
-		die("accept");
-	close(listener);
-	/* The receiver is connected, too, and can answer. */
-	if (send(p->udp[0], buf, PACKET, 0) < 0 ||
+	p->namespace = go_to(from);
+	open_tcp(p, p->tcp);
+	open_tcp(p, p->rtt);
+	/* One answer makes it a connection for conntrack. */
+	p->udp[0] = new_socket(SOCK_DGRAM);
+	if (connect(p->udp[0], (const void *)&p->to, sizeof(p->to)) < 0 ||
+	    send(p->udp[0], buf, PACKET, 0) < 0 ||
 	    recvfrom(p->udp[1], buf, PACKET, 0, (void *)&peer, &n) < 0 ||
-	    connect(p->udp[1], (void *)&peer, n) < 0)
+	    sendto(p->udp[1], buf, PACKET, 0, (void *)&peer, n) < 0)
 		die("first packet");
 }
 
@@ -173,32 +200,81 @@ static void send_stream(const struct path *p)
 	}
 }
 
-static void ask(const struct path *p)
+static void ask(const int ends[2])
 {
-	give(p->udp[0]);
-	take(p->udp[1], PACKET);
-	give(p->udp[1]);
-	take(p->udp[0], PACKET);
+	give(ends[0]);
+	take(ends[1], PACKET);
+	give(ends[1]);
+	take(ends[0], PACKET);
+}
+
+static void connect_and_ask(const struct path *p)
+{
+	int ends[2];
+
+	open_tcp(p, ends);
+	ask(ends);
+	close(ends[1]);
+	close(ends[0]);
 }
 
 static double measure(const struct path *p, enum kind kind)
 {
-	double start = now_us();
+	static const int units[KIND__COUNT] = {UDP_PACKETS, BLOCKS, REQUESTS, CONNECTIONS};
+	double start;
 
-	switch (kind) {
-	case KIND_UDP:
+	if (kind == KIND_CONNECT && setns(p->namespace, CLONE_NEWNET) < 0)
+		die("setns");
+	start = now_us();
+	if (kind == KIND_UDP)
 		send_packets(p);
-		return UDP_PACKETS * 1e6 / (now_us() - start);
-	case KIND_TCP:
+	for (int i = 0; kind == KIND_TCP && i < BLOCKS; i++)
 		send_stream(p);
-		return TCP_BYTES / (now_us() - start);
-	case KIND_RTT:
-		ask(p);
-		return now_us() - start;
-	case KIND__COUNT:
-		break;
+	for (int i = 0; kind == KIND_RTT && i < REQUESTS; i++)
+		ask(p->rtt);
+	for (int i = 0; kind == KIND_CONNECT && i < CONNECTIONS; i++)
+		connect_and_ask(p);
+	return (now_us() - start) / units[kind];
+}
+
+/* In another order each time: a path gains from what the one before it has left in the caches. */
+static void measure_round(unsigned n, unsigned round)
+{
+	unsigned order[PATHS_MAX] = {0};
+
+	for (unsigned k = 0; k < KIND__COUNT; k++) {
+		for (unsigned i = 0; i < n; i++) {
+			const unsigned j = (unsigned)random() % (i + 1);
+
+			order[i] = order[j];
+			order[j] = i;
+		}
+		for (unsigned i = 0; i < n; i++)
+			paths[order[i]].values[k][round] = measure(&paths[order[i]], (enum kind)k);
 	}
-	return 0;
+}
+
+/* Of `values`, each divided by that of `by`, unless it is NULL. */
+static double median(const double *values, const double *by, unsigned rounds)
+{
+	static double v[ROUNDS_MAX];
+
+	for (unsigned r = 0; r < rounds; r++)
+		v[r] = by ? values[r] / by[r] : values[r];
+	qsort(v, rounds, sizeof(*v), cmp_double);
+	return v[rounds / 2];
+}
+
+static void print(const struct path *p, unsigned n, unsigned rounds)
+{
+	const struct path *base = paths;
+
+	while (base < paths + n - 1 && strcmp(base->name, p->base) != 0)
+		base++;
+	for (unsigned k = 0; k < KIND__COUNT; k++)
+		printf("{\"path\":\"%s\",\"what\":\"%s\",\"median\":%.2f,\"speed\":%.3f}\n",
+		       p->name, kind_names[k], median(p->values[k], NULL, rounds),
+		       median(base->values[k], p->values[k], rounds));
 }
 
 static void use_one_processor(void)
@@ -212,38 +288,26 @@ static void use_one_processor(void)
 
 int main(int argc, char **argv)
 {
-	unsigned rounds = argc > 5 ? (unsigned)atoi(argv[1]) : 0, n = (unsigned)(argc - 2) / 4;
+	const unsigned rounds = argc > 2 ? (unsigned)atoi(argv[1]) : 0;
+	const unsigned n = (unsigned)(argc - 2) / WORDS;
 
-	if (rounds < 1 || rounds > ROUNDS_MAX || n > PATHS_MAX || (argc - 2) % 4 != 0) {
-		fprintf(stderr, "usage: traffic ROUNDS NAME FROM TO ADDRESS…\n");
+	if (rounds < 1 || rounds > ROUNDS_MAX || n > PATHS_MAX || (argc - 2) % WORDS != 0) {
+		fprintf(stderr, "usage: traffic ROUNDS NAME[/BASE] FROM TO ADDRESS…\n");
 		return 2;
 	}
 	use_one_processor();
-	for (unsigned i = 0; i < n; i++) {
-		char **arg = argv + 2 + i * 4;
+	for (size_t i = 0; i < n; i++) {
+		char **arg = argv + 2 + i * WORDS;
 
-		paths[i].name = arg[0];
+		paths[i].name = strsep(&arg[0], "/");
+		paths[i].base = arg[0] ? arg[0] : paths[i].name;
 		open_path(&paths[i], arg[1], arg[2], arg[3]);
 	}
-	for (unsigned r = 0; r < rounds; r++) {
-		for (unsigned k = 0; k < KIND__COUNT; k++) {
-			for (unsigned i = 0; i < n; i++) {
-				struct path *p = &paths[(i + r) % n];
-
-				p->values[k][r] = measure(p, (enum kind)k);
-			}
-		}
-	}
-	for (unsigned i = 0; i < n; i++) {
-		for (unsigned k = 0; k < KIND__COUNT; k++) {
-			double *v = paths[i].values[k];
-
-			qsort(v, rounds, sizeof(*v), cmp_double);
-			printf("{\"path\":\"%s\",\"what\":\"%s\",\"median\":%.2f,"
-			       "\"low\":%.2f,\"high\":%.2f}\n",
-			       paths[i].name, kind_names[k], v[rounds / 2], v[rounds / 4],
-			       v[rounds * 3 / 4]);
-		}
-	}
+	for (const time_t end = time(NULL) + WARM_UP_S; time(NULL) <= end;)
+		measure_round(n, 0);
+	for (unsigned r = 0; r < rounds; r++)
+		measure_round(n, r);
+	for (unsigned i = 0; i < n; i++)
+		print(&paths[i], n, rounds);
 	return 0;
 }

@@ -1,43 +1,101 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Measures packets between pods of two nodes. Three nodes have flanneld and the reference's CNI
-# plugins, three have Loden, with the same flags, on one switch and one kernel. Each node has one
-# pod, and each pair of a network's nodes is a path. Paths of one network should be equal, so their
-# difference shows the noise. Prints a line of JSON for each path and kind of traffic
-# (tests/bench/traffic.c), between other output.
+# Measures packets between pods, in three networks of two nodes each, on one switch and one kernel: one has flanneld
+# and the reference's CNI plugins, one has Loden, and one has Loden with its fast path. Each node has rules of
+# kube-proxy's shape. Prints a line of JSON for each path and kind of traffic (tests/bench/traffic.c), between other
+# output. With SECONDS, iperf3 and Redis run that long in each network, three times in turn, on all processors.
 #
-#	sh tests/bench/traffic.sh [ROUNDS=3000 [FLAG…]]	FLAGs are for Loden
+#	sh tests/bench/traffic.sh [BACKEND=vxlan [ROUNDS=400 [SECONDS]]]
 . "$(dirname "$0")/../netns/flannel.sh"
-rounds=${1:-3000}
-[ $# -eq 0 ] || shift
+backend=${1:-vxlan} rounds=${2:-400} seconds=${3:-}
+SERVICE=10.96.0.10
 
-# No package has the plugin `flannel`. It only calls the other plugins, so both sides use Loden's.
+# No package has the plugin `flannel`. It only calls the other plugins, so all use Loden's.
 mkdir "$T/cni"
 for name in bridge host-local loopback; do cp "$LODEN_PEERS/cni/$name" "$T/cni/$name"; done
 cp "$BUILD/loden-cni" "$T/cni/flannel"
 
+# proxy NODE POD: the rules that kube-proxy makes for one Service
+proxy() {
+	on "$1" iptables-restore --noflush <<-END
+		*nat
+		:KUBE-SERVICES -
+		:KUBE-POSTROUTING -
+		-I PREROUTING -j KUBE-SERVICES
+		-I OUTPUT -j KUBE-SERVICES
+		-I POSTROUTING -j KUBE-POSTROUTING
+		-A KUBE-POSTROUTING -m mark ! --mark 0x4000/0x4000 -j RETURN
+		-A KUBE-POSTROUTING -j MASQUERADE --random-fully
+		-A KUBE-SERVICES -d $SERVICE -j DNAT --to $(cat "$T/$2.ip")
+		COMMIT
+		*filter
+		:KUBE-FORWARD -
+		:KUBE-SERVICES -
+		:KUBE-FIREWALL -
+		-I INPUT -j KUBE-FIREWALL
+		-I OUTPUT -j KUBE-FIREWALL
+		-I OUTPUT -m conntrack --ctstate NEW -j KUBE-SERVICES
+		-I FORWARD -m conntrack --ctstate NEW -j KUBE-SERVICES
+		-I FORWARD -j KUBE-FORWARD
+		-A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
+		-A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
+		-A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
+		-A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
+		COMMIT
+	END
+}
+
 etcd_start
-etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
-etcdctl_ put /loden/config '{"Network":"10.245.0.0/16","Backend":{"Type":"vxlan"}}' >/dev/null
-for n in f g h l m n; do
+for network in coreos.com/network:244 off:245 fast:246; do
+	etcdctl_ put "/${network%:*}/config" \
+		"{\"Network\":\"10.${network#*:}.0.0/16\",\"Backend\":{\"Type\":\"$backend\"}}" >/dev/null
+done
+for n in f g l m p q; do
 	node_add $n
 	case $n in
-	[fgh]) flanneld_start $n --ip-masq ;;
-	*) agent_start $n --etcd-prefix=/loden --ip-masq "$@" ;;
+	[fg]) flanneld_start $n --ip-masq ;;
+	[lm]) agent_start $n --etcd-prefix=/off --ip-masq ;;
+	*) agent_start $n --etcd-prefix=/fast --ip-masq --fast-path ;;
 	esac
 done
-for n in f g h; do wait_for 20 "$n: flanneld runs" flanneld_runs $n; done
-for n in l m n; do wait_for 20 "$n: Loden is ready" on $n loden status; done
-for n in f g h; do CNI_BIN=$T/cni pod_add $n ${n}1; done
-for n in l m n; do pod_add $n ${n}1; done
-all_ping flanneld f1 g1 h1
-all_ping Loden l1 m1 n1
+for n in f g; do wait_for 20 "$n: flanneld runs" flanneld_runs $n; done
+for n in l m p q; do wait_for 20 "$n: Loden is ready" on $n loden status; done
+for pod in f1 f2 g1; do CNI_BIN=$T/cni pod_add "${pod%?}" $pod; done
+for pod in l1 l2 m1 p1 p2 q1; do pod_add "${pod%?}" $pod; done
+for pair in f:g1 g:g1 l:m1 m:m1 p:q1 q:q1; do proxy "${pair%:*}" "${pair#*:}"; done
+all_ping flanneld f1 g1
+all_ping Loden l1 m1
+all_ping 'the fast path' p1 q1
+# The switch between the nodes is only a wire.
+sysctl -qw net.bridge.bridge-nf-call-iptables=0
+
+of_pod() { echo "/proc/$(cat "$T/${1%?}.node")/root/run/netns/$1"; }
+of_node() { echo "/proc/$(cat "$T/$1.node")/ns/net"; }
+address_of() { on "$1" ip -j -4 addr show eth0 | jq -r '.[0].addr_info[0].local'; }
 
 set --
-for pair in flanneld:f1:g1 loden:l1:m1 flanneld:g1:h1 loden:m1:n1 flanneld:h1:f1 loden:n1:l1; do
-	who=${pair%%:*} to=${pair##*:} from=${pair#*:}
-	from=${from%:*}
-	set -- "$@" "$who" "/proc/$(cat "$T/${from%?}.node")/root/run/netns/$from" \
-		"/proc/$(cat "$T/${to%?}.node")/root/run/netns/$to" "$(cat "$T/$to.ip")"
+for network in flanneld:fg off:lm fast:pq; do
+	who=${network%:*} from=${network#*:} to=${network#*:?}
+	from=${from%?}
+	set -- "$@" "$who-pod/flanneld-pod" "$(of_pod "${from}1")" "$(of_pod "${to}1")" "$(cat "$T/${to}1.ip")" \
+		"$who-service/flanneld-service" "$(of_pod "${from}1")" "$(of_pod "${to}1")" $SERVICE \
+		"$who-local/flanneld-local" "$(of_pod "${from}1")" "$(of_pod "${from}2")" "$(cat "$T/${from}2.ip")" \
+		"$who-node/flanneld-node" "$(of_node "$from")" "$(of_node "$to")" "$(address_of "$to")"
 done
-"$BUILD/tests/bench/bench-traffic" "$rounds" "$@"
+"$BUILD/tests/bench/bench-traffic" "$rounds" "$@" floor/flanneld-pod "$(of_node f)" "$(of_node g)" "$(address_of g)"
+
+[ -n "$seconds" ] || exit 0
+for n in g m q; do
+	on_bg $n iperf-$n ip netns exec ${n}1 iperf3 --server
+	on_bg $n redis-$n ip netns exec ${n}1 redis-server --protected-mode no --save '' --dir "$T"
+	wait_for 10 "$n: Redis answers" in_pod ${n}1 redis-cli ping
+done
+for _ in 1 2 3; do
+	for client in flanneld:f1 fast:p1; do
+		in_pod "${client#*:}" iperf3 --client $SERVICE --omit 1 --time "$seconds" --json |
+			jq -c --arg who "${client%:*}" '{who: $who, what: "iperf3", n: (.end.sum_received.bits_per_second / 8e6)}'
+		in_pod "${client#*:}" redis-benchmark -h $SERVICE -t get -n $((seconds * 30000)) --csv |
+			jq -Rc --arg who "${client%:*}" 'select(startswith("\"GET")) |
+				{who: $who, what: "redis", n: (split("\"")[3] | tonumber)}'
+	done
+done
