@@ -93,6 +93,8 @@ of() {
 }
 want_eq 'the host'"'"'s network, no privilege, a root that cannot be written to' 'true false false true' \
 	"$(of '"\(.hostNetwork) " + (.containers[0].securityContext | "\(.privileged) \(.allowPrivilegeEscalation) \(.readOnlyRootFilesystem)")')"
+want_eq "neither the host's processes, nor SYS_ADMIN" 'null NET_ADMIN NET_RAW DAC_OVERRIDE' \
+	"$(of '"\(.hostPID) " + (.containers[0].securityContext.capabilities.add | join(" "))')"
 root=$T/root
 mkdir -p "$root/proc" "$root/sys" "$root/var/run/secrets/kubernetes.io/serviceaccount" "$T/config"
 cp "$BUILD/loden" "$BUILD/loden-cni" "$root"
