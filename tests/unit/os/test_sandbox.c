@@ -2,6 +2,7 @@
 #include "os/sandbox.h"
 
 #include <errno.h>
+#include <linux/bpf.h>
 #include <linux/if_tun.h>
 #include <sched.h>
 #include <setjmp.h>
@@ -123,9 +124,23 @@ static int loses_the_forwarder(void)
 	return 0;
 }
 
+static int has_no_bpf(void)
+{
+	EXPECT(is_refused(SYS_bpf, BPF_PROG_QUERY, 0));
+	return 0;
+}
+
+static int only_attaches(void)
+{
+	EXPECT(!is_refused(SYS_bpf, BPF_PROG_QUERY, 0) && !is_refused(SYS_bpf, BPF_LINK_CREATE, 0));
+	EXPECT(is_refused(SYS_bpf, BPF_PROG_LOAD, 0) && is_refused(SYS_bpf, BPF_MAP_CREATE, 0));
+	EXPECT(is_refused(SYS_socket, BPF_PROG_QUERY, 0) && syscall(SYS_getppid) > 0);
+	return 0;
+}
+
 static int run(int (*inside)(void))
 {
-	const struct sandbox s = {0, calls, ARRAY_SIZE(calls)};
+	const struct sandbox s = {0, calls, ARRAY_SIZE(calls), inside == only_attaches};
 	struct err err = {0};
 	int status;
 	pid_t pid;
@@ -173,6 +188,13 @@ static void a_plain_fork_works(void **state)
 	assert_int_equal(WEXITSTATUS(status), 0);
 }
 
+static void bpf_is_only_for_attaching(void **state)
+{
+	(void)state;
+	assert_int_equal(run(has_no_bpf), 0);
+	assert_int_equal(run(only_attaches), 0);
+}
+
 static void there_is_no_way_back(void **state)
 {
 	int status = run(has_no_rights);
@@ -192,9 +214,12 @@ static void it_can_become_narrower(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(the_rest_is_refused),	  cmocka_unit_test(abort_works),
-		cmocka_unit_test(a_plain_fork_works),	  cmocka_unit_test(there_is_no_way_back),
+		cmocka_unit_test(the_rest_is_refused),
+		cmocka_unit_test(abort_works),
+		cmocka_unit_test(a_plain_fork_works),
+		cmocka_unit_test(there_is_no_way_back),
 		cmocka_unit_test(it_can_become_narrower),
+		cmocka_unit_test(bpf_is_only_for_attaching),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
