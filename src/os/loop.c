@@ -21,7 +21,8 @@ struct loop {
 struct loop_watch {
 	struct loop *loop;
 	struct event *event;
-	struct loop_watch *next; /* in loop.about */
+	struct loop_watch *pause; /* a timer, or NULL */
+	struct loop_watch *next;  /* in loop.about */
 	uint64_t about_ms;
 	loop_fd_fn *fd_fn; /* for a descriptor, else NULL */
 	loop_fire_fn *fire_fn;
@@ -141,6 +142,19 @@ struct loop_watch *loop_readable(struct loop *l, int fd, loop_fd_fn *fn, void *a
 	return watch_start(watch_new(l, fd, EV_READ | EV_PERSIST, fn, NULL, arg));
 }
 
+static void end_pause(void *arg)
+{
+	watch_start(arg);
+}
+
+void loop_readable_pause(struct loop_watch *w, uint64_t ms)
+{
+	if (!w->pause)
+		w->pause = loop_timer(w->loop, end_pause, w);
+	event_del(w->event);
+	loop_timer_at(w->pause, clock_ms() + ms);
+}
+
 struct loop_watch *loop_timer(struct loop *l, loop_fire_fn *fn, void *arg)
 {
 	return watch_new(l, -1, 0, NULL, fn, arg);
@@ -177,6 +191,7 @@ void loop_watch_free(struct loop_watch *w)
 {
 	if (!w)
 		return;
+	loop_watch_free(w->pause);
 	leave_about(w);
 	event_free(w->event);
 	free(w);

@@ -31,6 +31,8 @@ void loop_stop(struct loop *l);
 
 /* Calls `fn` whenever `fd` is readable, until loop_watch_free(). The caller closes `fd`. */
 struct loop_watch *loop_readable(struct loop *l, int fd, loop_fd_fn *fn, void *arg);
+/* It is not called for so long. That bounds the wake-ups that others can cause. */
+void loop_readable_pause(struct loop_watch *w, uint64_t ms);
 /* A timer, which fires once for each loop_timer_at(). */
 struct loop_watch *loop_timer(struct loop *l, loop_fire_fn *fn, void *arg);
 /* `at_ms` is a time of loop_now_ms(). A past time fires at once, UINT64_MAX disarms the timer. */

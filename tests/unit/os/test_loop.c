@@ -151,6 +151,30 @@ static void on_other(void *arg)
 	s->at_ms = loop_now_ms(s->loop);
 }
 
+static void on_readable_once(void *arg, int fd _unused_)
+{
+	struct scene *s = arg;
+
+	loop_readable_pause(s->watch, 20);
+	on_fire(s);
+}
+
+static void readable_can_pause(void **state)
+{
+	struct scene *s = *state;
+	int fds[2];
+
+	assert_true(pipe(fds) == 0 && write(fds[1], "a", 1) == 1);
+	s->watch = loop_readable(s->loop, fds[0], on_readable_once, s);
+	s->at_ms = loop_now_ms(s->loop);
+	for (int i = 0; i < 4; i++)
+		loop_run(s->loop);
+	assert_true(s->fired == 4 && s->fired_ms >= s->at_ms + 60);
+	loop_watch_free(TAKE_PTR(s->watch));
+	close(fds[0]);
+	close(fds[1]);
+}
+
 static void work_that_can_wait_shares_a_wake_up(void **state)
 {
 	struct scene *s = *state;
@@ -215,6 +239,7 @@ int main(void)
 		T(disarmed_never_fires),
 		T(callback_frees_itself_and_another_that_is_due),
 		T(readable_again_and_again),
+		T(readable_can_pause),
 		T(clock_stands_still_within_a_wake_up),
 		T(work_that_can_wait_shares_a_wake_up),
 		T(work_that_can_wait_wakes_up_at_last),
