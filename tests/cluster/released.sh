@@ -113,7 +113,8 @@ for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none'
 	for n in a b; do
 		code=0
 		# shellcheck disable=SC2086 # several words
-		on $n "$(release $n)/loden" $arguments >"$T/said" 2>&1 || code=$?
+		on $n env -u FLANNELD_FAST_PATH -u FLANNELD_FAST_PATH_PACKETS "$(release $n)/loden" $arguments \
+			>"$T/said" 2>&1 || code=$?
 		# shellcheck disable=SC2086 # several words
 		want_exit "$n: loden $arguments: $code" $code on $n loden $arguments
 	done

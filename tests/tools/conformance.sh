@@ -152,3 +152,8 @@ run_cyclonus() {
 echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
 "run_$runner" "$@"
 [ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"
+for i in ${fast:+a b}; do
+	want_exit "$i: the agent answers" 0 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods -o name \
+		--field-selector "spec.nodeName=$i" | head -n 1)" -- /loden status
+	want_match "$i: $(echo "$out" | grep '^fast path')" '^fast path  on; .* [1-9][0-9]* fast packets' "$out"
+done
