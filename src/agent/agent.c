@@ -193,7 +193,6 @@ static int agent_open(struct agent *a, struct err *err)
 static void agent_close(struct agent *a)
 {
 	recorder_write(true);
-	fast_agent_free(TAKE_PTR(a->fast));
 	if (a->source)
 		a->source_ops->close(a->source);
 	kube_exec_free(a->kube_exec);
@@ -211,6 +210,7 @@ static void agent_close(struct agent *a)
 		loop_watch_free(a->kernel[i]);
 	loop_watch_free(a->signals);
 	loop_watch_free(a->timer);
+	fast_agent_free(a->fast); /* late, because it takes long with many pods */
 	kernel_close(a->os);
 	brain_free(a->brain);
 	arena_fini(&a->arena);

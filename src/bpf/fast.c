@@ -108,22 +108,27 @@ INLINE uint32_t size_of(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 INLINE bool is_permitted(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			 const struct fast_direction *d)
 {
-	return is_in_force(d, now_ns()) && !d->closed && f[AT_HOP_LIMIT] > 1 &&
+	return is_in_force(d, now_ns()) && !d->closed && !d->asking && f[AT_HOP_LIMIT] > 1 &&
 	       same(f, d->in.macs, sizeof(d->in.macs)) && class_of(f, v6) >> 2 == d->in.dscp &&
 	       size_of(skb, f, v6) <= d->longest_bytes;
 }
 
-/* Notes a packet that takes the plain path. After a window of zero, conntrack would keep a short
- * timeout, so it must see more. */
-INLINE void ask(struct __sk_buff *skb, const uint8_t *f, bool v6, const struct fast_direction *d)
+/* Notes a packet that takes the plain path. The kernel brings a whole batch here before it forwards
+ * the first, so the others must follow that one, and the longest keeps the note. After a window of
+ * zero, conntrack would keep a short timeout, so it must see more. */
+INLINE void ask(struct __sk_buff *skb, const uint8_t *f, bool v6, struct fast_direction *d)
 {
 	struct fast_cpu *cpu = this_cpu();
 	struct fast_note *note;
 
-	if (!cpu || d->closed ||
-	    (is_tcp(f, v6) && has(skb, f, AT_L4 + TCP_BYTES) && !U16(f, AT_TCP_WINDOW)))
+	if (skb->ifindex == d->in.ifindex)
+		d->asking = true;
+	if (!cpu || (is_tcp(f, v6) && has(skb, f, AT_L4 + TCP_BYTES) && !U16(f, AT_TCP_WINDOW)))
 		return;
 	note = &cpu->note;
+	if (note->direction == d->number && !note->left && note->in.ifindex == skb->ifindex &&
+	    note->bytes >= size_of(skb, f, v6) && note->at_ns == now_ns())
+		return;
 	note->at_ns = now_ns();
 	note->token = note->token % (CLAIMED - 1) + 1;
 	note->direction = d->number;
@@ -142,6 +147,17 @@ INLINE void ask(struct __sk_buff *skb, const uint8_t *f, bool v6, const struct f
 INLINE uint32_t tag_of(uint64_t claim)
 {
 	return CLAIMED | claim % CLAIMED;
+}
+
+/* Conntrack must see all of the end, in both directions. */
+INLINE void close_flow(uint32_t number, bool reset)
+{
+	struct fast_direction *first = direction(number & ~1u);
+
+	first->closed = direction(number | 1)->closed = true;
+	first->reset = reset;
+	if (reset)
+		wake_agent();
 }
 
 INLINE int arrive(struct __sk_buff *skb, bool v6)
@@ -165,8 +181,11 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	d = direction(entry);
 	if (!has_tuple(f, v6, &d->key))
 		return NEXT;
-	if (flags & FIN_SYN_RST) /* conntrack must see all of the end, in both directions */
-		d->closed = direction(entry ^ 1)->closed = true;
+	d->queued = false;
+	if (flags & FIN_SYN_RST || d->closed) {
+		close_flow(entry, flags & RST);
+		return NEXT;
+	}
 	if (flags != ACK || length_of(f, v6) < IP_BYTES + UDP_BYTES ||
 	    ETH_BYTES + length_of(f, v6) > skb->len)
 		return NEXT;
@@ -225,19 +244,28 @@ INLINE bool has_sound_outside(const struct __sk_buff *skb, const uint8_t *f, boo
 	       (v6 || fold(sum(f + ETH_BYTES, IP_BYTES)) == 0xffff);
 }
 
-INLINE int unwrap(struct __sk_buff *skb, const uint8_t *f, bool v6)
+INLINE bool may_unwrap(struct __sk_buff *skb, const uint8_t *f, bool v6, struct fast_direction *d)
 {
 	const uint8_t *inner = f + OUTER_BYTES;
-	const uint32_t entry = look_up(hash_of(inner, v6));
+
+	return d->in.ifindex == table()->families[v6].overlay && !is_bulk(skb, inner, v6, d) &&
+	       claims(skb, f, v6, d) && skb->tc_index == d->proven_claim && !d->queued &&
+	       (flags_of(skb, inner, v6) & (ACK | FIN_SYN_RST)) == ACK &&
+	       is_single(skb, inner, v6, OUTER_BYTES) && has_sound_outside(skb, f, v6) &&
+	       is_permitted(skb, inner, v6, d);
+}
+
+INLINE int unwrap(struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	const uint32_t entry = look_up(hash_of(f + OUTER_BYTES, v6));
 	struct fast_direction *d = direction(entry);
 
-	if (!entry || !has_tuple(inner, v6, &d->key) ||
-	    d->in.ifindex != table()->families[v6].overlay || is_bulk(skb, inner, v6, d) ||
-	    !claims(skb, f, v6, d) || skb->tc_index != d->proven_claim ||
-	    (flags_of(skb, inner, v6) & (ACK | FIN_SYN_RST)) != ACK ||
-	    !is_single(skb, inner, v6, OUTER_BYTES) || !has_sound_outside(skb, f, v6) ||
-	    !is_permitted(skb, inner, v6, d) || adjust_room(skb, -OUTER_BYTES, BPF_ADJ_ROOM_MAC, 0))
+	if (!entry || !has_tuple(f + OUTER_BYTES, v6, &d->key))
 		return NEXT;
+	if (!may_unwrap(skb, f, v6, d) || adjust_room(skb, -OUTER_BYTES, BPF_ADJ_ROOM_MAC, 0)) {
+		d->queued = true;
+		return NEXT;
+	}
 	skb->tc_index = 0;
 	return rewrite(skb, d, v6) ? send_by(skb, &d->out) : DROP;
 }
@@ -315,6 +343,7 @@ INLINE void learn(const struct __sk_buff *skb, bool v6, struct fast_note *note)
 	struct fast_direction *d = direction(note->direction);
 	const uint8_t *f = frame_of(skb);
 
+	d->asking = false;
 	if (!can_repeat(skb, f, v6, note, d)) {
 		d->until_ns = 0;
 		return;

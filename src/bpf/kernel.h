@@ -48,6 +48,16 @@ INLINE struct fast_cpu *this_cpu(void)
 	return map_lookup(MAP(FAST_MAP_CPU), &table()->zero);
 }
 
+INLINE void wake_agent(void)
+{
+	struct fast_tuple *t = ring_reserve(MAP(FAST_MAP_RING), sizeof(*t), 0);
+
+	if (!t)
+		return;
+	t->protocol = 0;
+	ring_submit(t, 0);
+}
+
 /* `n` is a power of two. */
 INLINE uint64_t below(uint64_t index, uint64_t n)
 {

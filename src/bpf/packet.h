@@ -20,6 +20,7 @@ enum {
 	UDP_BYTES = 8,
 	VXLAN_BYTES = 8,
 	VXLAN_FLAGS_BE = 0x08, /* "it has a VNI", and no other (RFC 7348 5) */
+	RST = 0x04,
 	FIN_SYN_RST = 0x07,
 	PSH = 0x08,
 	ACK = 0x10,

@@ -147,7 +147,7 @@ struct fast_use fast_table_use(const struct fast_table *t, size_t slot)
 
 	return (struct fast_use){d[0].n_packets + d[1].n_packets, d[0].n_bytes + d[1].n_bytes,
 				 MAX(d[0].until_ns, d[1].until_ns) / 1000000,
-				 d[0].closed || d[1].closed};
+				 d[0].closed || d[1].closed, d[0].reset};
 }
 
 void fast_table_end_permits(struct fast_table *t)

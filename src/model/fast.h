@@ -29,6 +29,13 @@ struct fast_entry {
 	bool snat, dnat;
 };
 
+/* What conntrack is told about a connection of TCP. In any case it stops checking sequence numbers,
+ * and forgets what it has concluded from them. */
+struct fast_mend {
+	uint32_t timeout_s; /* 0 = it stays */
+	bool close;
+};
+
 /* What has become of a busy flow. */
 enum fast_answer {
 	FAST_GRANTED,
@@ -48,7 +55,7 @@ extern const char *const fast_answer_names[FAST_ANSWER__COUNT];
 struct fast_use {
 	uint64_t n_packets, n_bytes;
 	uint64_t until_ms; /* of its later permit */
-	bool closed;
+	bool closed, reset;
 };
 
 struct ip fast_ip(const uint32_t words_be[4]);

@@ -10,7 +10,8 @@
 #define FAST_FLOWS	4096
 #define FAST_DIRECTIONS (2 * FAST_FLOWS)
 #define FAST_BUCKETS	8192
-#define FAST_BUCKET	4 /* directions in one */
+#define FAST_BUCKET	4	     /* directions in one */
+#define FAST_WAKE_BYTES (256u << 20) /* of one direction, between two such calls of the agent */
 #define FAST_PERMIT_NS	1000000000ull
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader puts the
@@ -20,7 +21,7 @@
 enum fast_map {
 	FAST_MAP_TABLE, /* one struct fast_table */
 	FAST_MAP_CPU,	/* one struct fast_cpu for each processor */
-	FAST_MAP_RING,	/* tuples of busy flows, for the agent */
+	FAST_MAP_RING,	/* for the agent: tuples of busy flows; protocol 0 = visit all now */
 	FAST_MAP__COUNT,
 };
 
@@ -49,7 +50,9 @@ struct fast_direction {
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* the two differ */
 
-	bool closed;		     /* a SYN, FIN or RST was seen in either direction */
+	bool closed; /* a SYN, FIN or RST was seen in either direction */
+	bool reset;  /* only of the first direction: the last packet of the flow was an RST */
+	bool asking; /* a packet is on the plain path, and none may overtake it */
 	uint64_t n_packets, n_bytes; /* that were fast */
 
 	/* The permit: what the plain path has done to a packet. */
@@ -68,6 +71,7 @@ struct fast_direction {
 	 * are proven once a packet with them has come out of the VXLAN link, during that permit. */
 	uint32_t sender[8], proven_claim;
 	uint64_t claim;
+	bool queued;		/* a packet waits in the VXLAN link, and none may overtake it */
 	uint64_t bulk_until_ns; /* until then the VXLAN link gets all packets, to merge them */
 };
 

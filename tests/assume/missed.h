@@ -84,7 +84,7 @@ static inline struct fast_entry missed_entry(const struct missed *c, bool mend)
 
 	check(nlsock_open(&s, NETLINK_NETFILTER, rx, NULL) == 0 &&
 		      entries_get(&s, &c->tuple, &e) == 0 &&
-		      (!mend || entries_mend(&s, &e, 0) == 0),
+		      (!mend || entries_mend(&s, &e, (struct fast_mend){0}) == 0),
 	      "conntrack has no entry");
 	nlsock_close(&s);
 	return e;

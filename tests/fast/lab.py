@@ -175,13 +175,15 @@ def start_agent(node, *before, flags=('--fast-path', '--fast-path-packets=4')):
 class Flow:
     """A connection from `client` to a pod; by default through a Service."""
 
-    def __init__(self, kind, v6=False, to=SERVICE, pod='b1', client='a1', port=80):
+    def __init__(self, kind, v6=False, to=SERVICE, pod='b1', client='a1', port=80, from_port=0):
         self.kind, self.v6, self.nodes = kind, v6, sorted({client[:1], pod[:1]} - {''})
         target = (to[v6], port) if to else (address(pod, v6), PORT)
         self.server, self.client = sock(pod, v6, kind), sock(client, v6, kind)
         if v6:
             self.server.setsockopt(socket.IPPROTO_IPV6, socket.IPV6_V6ONLY, 1)
         self.server.bind(('', PORT))
+        if from_port:
+            self.client.bind(('', from_port))
         if kind == TCP:
             with self.server as listener:
                 listener.listen()

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """Connections outlast their grants, and the agent."""
+import itertools
 import json
 import os
 import resource
@@ -8,7 +9,7 @@ import socket
 import struct
 import time
 
-from lab import (PORT, SERVICE, TCP, UDP, Flow, case, changed, forwarded, on, read, sock, start_agent, status,
+from lab import (PORT, SERVICE, TCP, UDP, Flow, case, changed, forwarded, on, read, serve, sock, start_agent, status,
                  stop_agent, until)
 
 
@@ -96,6 +97,28 @@ def adopted():
     flow.fast().ends_well()
 
 
+def reset(s):
+    s.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
+    s.close()
+
+
+@case
+def early_reset():
+    """after an RST from either end the entry is closed, and the port can go to another endpoint"""
+    for v6, by_client in itertools.product((False, True), (True, False)):
+        flow = Flow(TCP, v6).fast()
+        flow.talk(5)
+        port = flow.client.getsockname()[1]
+        reset(flow.client if by_client else flow.server)
+        for node in 'ab':
+            command = f'conntrack -L -f ipv{4 + 2 * v6} -p tcp --sport {port}'
+            until('it is closed', lambda: ' CLOSE ' in on(node, command))
+        if by_client:
+            serve('b2')
+            Flow(TCP, v6, pod='b2', from_port=port).talk(1)
+            serve('b1')
+
+
 @case
 def late_reset():
     """an RST arrives after more than 2 GiB"""
@@ -105,8 +128,7 @@ def late_reset():
         n = 0
         while n < len(block):
             n += flow.server.recv_into(block, len(block) - n, socket.MSG_TRUNC)
-    flow.client.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack('ii', 1, 0))
-    flow.client.close()
+    reset(flow.client)
     try:
         assert flow.server.recv(1) is None
     except ConnectionResetError:

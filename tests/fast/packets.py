@@ -90,6 +90,17 @@ def streams_without_offloads():
 
 
 @case
+def order():
+    """a short packet does not overtake a longer one that takes the VXLAN link"""
+    a, b = no_offloads()
+    with a, b:
+        for v6 in False, True:
+            flow = Flow(UDP, v6).fast().by_hand()
+            flow.client.sendmsg([bytes(1100)], [(socket.SOL_UDP, 103, struct.pack('H', 1000))])  # UDP_SEGMENT
+            assert [len(flow.server.recv(9999)) for _ in range(2)] == [1000, 100]
+
+
+@case
 def edges():
     """fragments arrive, and the errors for the last hop and for too large a packet come back"""
     for v6 in False, True:

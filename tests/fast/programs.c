@@ -207,6 +207,7 @@ static struct frame make_wrapped(struct flow *f)
 	frame = wrapped(f->outer, &inner);
 	memcpy(f->d->sender, frame.b + (f->in.tuple.v6 ? 22 : 26), 2 * n);
 	f->d->proven_claim = 0x8000;
+	f->d->queued = f->d->asking = false;
 	return frame;
 }
 
@@ -303,8 +304,10 @@ static void passes_on_what_is_not_proven(void **state)
 		for (int how = 0; make_flow(&f), differ(&f, how); how++) {
 			want_untouched(PROGRAMS_ENTER_UPLINK, make_wrapped(&f));
 			want_untouched(PROGRAMS_ENTER, build(&f.in));
-			assert_true(f.d[1].closed ==
-				    (f.in.tuple.protocol == IPPROTO_TCP && f.in.flags & 0x07));
+			if (f.in.tuple.protocol != IPPROTO_TCP || how == 2)
+				continue;
+			assert_true(f.d[1].closed == !!(f.in.flags & 0x07));
+			assert_true(f.d->reset == !!(f.in.flags & 0x04));
 		}
 	}
 }

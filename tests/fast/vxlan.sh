@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # With vxlan, busy flows between pods are fast, in both families. So are those beside flanneld.
-. "$(dirname "$0")/lib.sh"
+. "$(dirname "$0")/../netns/flannel.sh"
+. "$ROOT/tests/fast/cluster.sh"
 
 fast_cluster '{"Type":"vxlan"}'
 cases ways two_nodes masqueraded by_hand one_node no_pods shown

@@ -149,15 +149,7 @@ static void on_news(void *arg, int fd _unused_)
 	fast_agent_doubt(f);
 	if (l->news != INVENTORY_ROUTES)
 		cover_look_in(f, PAUSE_MS);
-	loop_watch_free(TAKE_PTR(l->watch));
-	loop_timer_at(l->pause, loop_now_ms(f->loop) + PAUSE_MS);
-}
-
-static void listen_again(void *arg)
-{
-	struct fast_listener *l = arg;
-
-	l->watch = loop_readable(l->agent->loop, l->sock.fd, on_news, l);
+	loop_readable_pause(l->watch, PAUSE_MS);
 }
 
 /* Without notifications a change takes effect when the permits run out. */
@@ -168,11 +160,9 @@ static void hear(struct fast_agent *f, enum inventory_news news, bool wanted)
 	if (wanted && !l->agent && inventory_listen(news, &l->sock) == 0) {
 		l->agent = f;
 		l->news = news;
-		l->pause = loop_timer(f->loop, listen_again, l);
-		listen_again(l);
+		l->watch = loop_readable(f->loop, l->sock.fd, on_news, l);
 	} else if (!wanted && l->agent) {
 		loop_watch_free(l->watch);
-		loop_watch_free(l->pause);
 		nlsock_close(&l->sock);
 		*l = (struct fast_listener){0};
 	}

@@ -10,10 +10,10 @@
 #include "os/fast/inventory.h"
 
 struct fast_listener {
-	struct fast_agent *agent;
+	struct fast_agent *agent; /* NULL = it is closed */
 	enum inventory_news news;
 	struct nlsock sock;
-	struct loop_watch *watch, *pause;
+	struct loop_watch *watch;
 };
 
 struct fast_attachment {

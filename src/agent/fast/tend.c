@@ -9,6 +9,7 @@
 #include "os/fast/entries.h"
 
 #define SLICE	 128  /* questions to conntrack in one callback */
+#define PAUSE_MS 20   /* between two slices of busy flows, of which pods can make any number */
 #define ALIVE_MS 3000 /* an agent that is silent so long gives no more permits */
 
 /* kube-proxy sets them when it starts, which may be later. */
@@ -40,7 +41,7 @@ static enum fast_answer offer(struct fast_agent *f, const struct fast_tuple *tup
 
 	if (!order.put)
 		return order.answer;
-	if (order.mend && entries_mend(&f->conntrack, &e, 0) < 0) {
+	if (order.mend && entries_mend(&f->conntrack, &e, order.how) < 0) {
 		grants_undo(f->grants, order.flow, now_ms);
 		return FAST_UNTRACKED;
 	}
@@ -56,16 +57,19 @@ static void on_busy(void *arg, int fd _unused_)
 	struct fast_tuple tuple;
 
 	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &tuple); n++) {
-		if (f->choice.on && !fast_table_has(f->programs.table, &tuple))
+		if (!tuple.protocol)
+			f->visit_ms = 0;
+		else if (f->choice.on && !fast_table_has(f->programs.table, &tuple))
 			f->n_answers[offer(f, &tuple)]++;
 	}
-	if (f->grants->n_granted)
+	loop_readable_pause(f->busy, PAUSE_MS);
+	if (f->grants->n_granted || !f->visit_ms)
 		go_on(f, grants_next_ms(f->grants, loop_now_ms(f->loop)));
 }
 
 /* ---- flows that are or were fast ---- */
 
-/* Returns whether conntrack was asked. After an error it is asked again at the next visit. */
+/* Returns whether conntrack was asked. */
 static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 {
 	struct grants_order order = grants_visit(f->grants, flow, f->programs.table, off, now_ms);
@@ -81,7 +85,7 @@ static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
 	if (order.remove)
 		fast_table_remove(f->programs.table, order.slot);
 	if (order.mend)
-		entries_mend(&f->conntrack, &e, order.timeout_s);
+		entries_mend(&f->conntrack, &e, order.how);
 	return true;
 }
 

@@ -8,12 +8,11 @@
 #include "model/netpol.h"
 
 #define VISIT_MS   1000
-#define HURRY_MS   250	/* the same while a flow may be fast enough for MEND_BYTES */
 #define IDLE_MS	   2000 /* after its last permit, a flow loses its grant */
 #define LOOK_S	   60
 #define COOL_MS	   1000 /* a program that has found a slot may still use it */
 /* Conntrack takes an RST for an old one if it is 2 GiB beyond the last ACK that it has seen. */
-#define MEND_BYTES (256u << 20)
+#define MEND_BYTES (FAST_WAKE_BYTES / 2)
 
 /* ---- who may be fast ---- */
 
@@ -153,13 +152,18 @@ struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
 	}
 	use = fast_table_use(table, slot);
 	*f = (struct grants_flow){
-		f->tuple,	now_ms,	       now_ms + look_every_ms(&g->timeouts),
-		UINT64_MAX,	use.n_packets, use.n_bytes,
-		(uint16_t)slot, f->next};
+		.tuple = f->tuple,
+		.granted_ms = now_ms,
+		.look_ms = now_ms + look_every_ms(&g->timeouts),
+		.expires_ms = UINT64_MAX,
+		.first_packets = use.n_packets,
+		.mended_bytes = use.n_bytes,
+		.slot = (uint16_t)slot,
+		.next = f->next,
+	};
 	g->slot_free_ms[slot] = UINT64_MAX;
 	g->n_slots = MAX(g->n_slots, slot + 1);
 	g->n_granted++;
-	g->hurry_until_ms = now_ms + VISIT_MS;
 	return (struct grants_order){.mend = is_tcp(&f->tuple),
 				     .put = true,
 				     .flow = (size_t)(f - g->flows),
@@ -196,6 +200,7 @@ struct grants_order grants_visit(struct grants *g, size_t flow, const struct fas
 	if (f->slot == GRANTS_NO_SLOT)
 		return order;
 	use = fast_table_use(table, f->slot);
+	f->reset = use.reset;
 	if (off || use.closed || MAX(f->granted_ms, use.until_ms) + IDLE_MS <= now_ms)
 		withdraw(g, f, now_ms, &order);
 	if (order.remove && !is_tcp(&f->tuple)) {
@@ -204,7 +209,6 @@ struct grants_order grants_visit(struct grants *g, size_t flow, const struct fas
 	} else if (order.remove ||
 		   (is_tcp(&f->tuple) && use.n_bytes - f->mended_bytes >= MEND_BYTES)) {
 		f->mended_bytes = use.n_bytes;
-		g->hurry_until_ms = now_ms + VISIT_MS;
 		order.look = true;
 	}
 	return order;
@@ -230,16 +234,21 @@ struct grants_order grants_check(struct grants *g, size_t flow, const struct fas
 
 	if (!ours || judge(&g->node, e) != FAST_GRANTED)
 		withdraw(g, f, now_ms, &order);
-	if (!ours || (!is_tcp(&f->tuple) && f->slot == GRANTS_NO_SLOT)) {
+	/* The RST did not fit the last ACK that conntrack has seen, so it waits for a challenge. */
+	if (ours && f->reset) {
+		order.mend = true;
+		order.how = (struct fast_mend){g->timeouts.close_s, true};
+	}
+	if (!ours || f->reset || (!is_tcp(&f->tuple) && f->slot == GRANTS_NO_SLOT)) {
 		forget(g, f);
 		return order;
 	}
 	f->look_ms = now_ms + look_every_ms(&g->timeouts);
 	order.mend = is_tcp(&f->tuple);
 	if (order.mend && was_cut(&g->timeouts, f, e, now_ms))
-		order.timeout_s = g->timeouts.established_s;
+		order.how.timeout_s = g->timeouts.established_s;
 	if (f->slot == GRANTS_NO_SLOT)
-		f->expires_ms = now_ms + MAX(order.timeout_s, e->timeout_s) * 1000ull;
+		f->expires_ms = now_ms + MAX(order.how.timeout_s, e->timeout_s) * 1000ull;
 	return order;
 }
 
@@ -249,7 +258,7 @@ uint64_t grants_next_ms(const struct grants *g, uint64_t now_ms)
 	uint64_t next_ms = UINT64_MAX;
 
 	if (g->n_granted)
-		return now_ms + (now_ms < g->hurry_until_ms ? HURRY_MS : VISIT_MS);
+		return now_ms + VISIT_MS;
 	for (size_t i = 0; i < g->n_places; i++) {
 		if (g->flows[i].tuple.protocol)
 			next_ms = MIN(next_ms, g->flows[i].look_ms);

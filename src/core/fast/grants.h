@@ -27,6 +27,7 @@ struct grants_flow {
 	uint64_t granted_ms, look_ms;
 	uint64_t expires_ms; /* its entry, if no packet comes; UINT64_MAX = it was fast lately */
 	uint64_t first_packets, mended_bytes; /* counters of its slot */
+	bool reset; /* its last packet before the grant ended was an RST */
 	uint16_t slot;
 	uint16_t next; /* with the same hash, or free; 1 + its number */
 };
@@ -37,7 +38,6 @@ struct grants {
 	struct grants_timeouts timeouts;
 	size_t n_places, n_flows, n_granted; /* places: of flows[], that were ever used */
 	size_t n_slots;			     /* that were ever used */
-	uint64_t hurry_until_ms;
 	uint16_t first_free, by_hash[FAST_FLOWS];
 	uint64_t slot_free_ms[FAST_FLOWS]; /* from when */
 	struct grants_flow flows[LIMIT_GRANTS_TENDED];
@@ -49,7 +49,7 @@ struct grants_order {
 	bool look;   /* ask conntrack, and call grants_check() */
 	bool mend;
 	bool put; /* the entry into the slot; if that or mending fails, call grants_undo() */
-	uint32_t timeout_s; /* to set when mending; 0 = it stays */
+	struct fast_mend how;
 	size_t flow, slot;
 	enum fast_answer answer; /* of grants_offer() */
 };

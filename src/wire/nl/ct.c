@@ -327,12 +327,12 @@ bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t)
 	return nl_end(b);
 }
 
-bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, uint32_t timeout_s)
+bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, struct fast_mend how)
 {
 	begin_fast(b, seq, IPCTNL_MSG_CT_NEW, t);
-	if (timeout_s)
-		nl_put_be32(b, CTA_TIMEOUT, timeout_s);
-	put_tcp(b, TCP_CONNTRACK_NONE, 0,
+	if (how.timeout_s)
+		nl_put_be32(b, CTA_TIMEOUT, how.timeout_s);
+	put_tcp(b, how.close ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE, 0,
 		IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET);
 	return nl_end(b);
 }

@@ -55,8 +55,7 @@ bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
 bool nl_ct_get_one(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t);
 /* As nl_ct_decode(). */
 int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret);
-/* For TCP. The kernel stops checking sequence numbers. It forgets that data was not acknowledged,
- * and which RST would be too old. `timeout_s` 0 = that stays. */
-bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, uint32_t timeout_s);
+/* The kernel forgets that data was not acknowledged, and which RST would be too old. */
+bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, struct fast_mend how);
 
 #endif

@@ -179,13 +179,13 @@ static void a_flow_is_fast_rests_and_ends(void **state)
 
 	order = visit_after(1000);
 	assert_true(order.remove && order.look && !fast_table_has(table, &e.tuples[0]));
-	assert_int_equal(check(e, 297).timeout_s, DAY_S);
+	assert_int_equal(check(e, 297).how.timeout_s, DAY_S);
 	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 60000);
 
 	assert_true(visit_after(60000).look);
-	assert_int_equal(check(e, DAY_S - 60).timeout_s, 0);
+	assert_int_equal(check(e, DAY_S - 60).how.timeout_s, 0);
 	assert_true(visit_after(60000).look); /* a packet has cut it */
-	assert_int_equal(check(e, 280).timeout_s, DAY_S);
+	assert_int_equal(check(e, 280).how.timeout_s, DAY_S);
 
 	assert_true(visit_after(60000).look);
 	assert_false(grants_check(g, 0, NULL, now_ms).mend);
@@ -199,7 +199,7 @@ static void a_dead_connection_runs_out(void **state)
 	offer(usual(1));
 	assert_true(visit_after(3000).remove);
 	for (uint32_t left_s = DAY_S; left_s > 0; left_s -= 60, now_ms += 60000)
-		assert_int_equal(check(usual(1), left_s).timeout_s, 0);
+		assert_int_equal(check(usual(1), left_s).how.timeout_s, 0);
 }
 
 static void the_timeout_after_a_reset_stays(void **state)
@@ -210,19 +210,29 @@ static void the_timeout_after_a_reset_stays(void **state)
 	table->directions[1].closed = true;
 	assert_false(grants_is_fast(g, 0, table, now_ms, &(uint64_t){0}));
 	assert_true(visit_after(1).remove);
-	assert_int_equal(check(usual(1), 9).timeout_s, 0);
+	assert_int_equal(check(usual(1), 9).how.timeout_s, 0);
+}
+
+static void a_reset_closes_the_entry(void **state)
+{
+	struct grants_order order;
+
+	(void)state;
+	offer(usual(1));
+	table->directions[0].closed = table->directions[0].reset = true;
+	assert_true(visit_after(1).look);
+	order = check(usual(1), 299);
+	assert_true(order.mend && order.how.close && order.how.timeout_s == 10 && g->n_flows == 0);
 }
 
 static void much_data_is_mended_soon(void **state)
 {
 	(void)state;
 	offer(usual(1));
-	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 250);
 	for (int i = 0; i < 8; i++) {
 		permit();
-		table->directions[0].n_bytes += 200 << 20;
-		assert_int_equal(visit_after(250).look, i % 2);
-		assert_int_equal(grants_next_ms(g, now_ms), now_ms + 250);
+		table->directions[0].n_bytes += 100 << 20;
+		assert_int_equal(visit_after(50).look, i % 2);
 	}
 }
 
@@ -274,7 +284,7 @@ static void only_what_an_agent_has_mended_is_adopted(void **state)
 	assert_int_equal(g->n_flows, 1);
 	assert_int_equal(grants_next_ms(g, now_ms), now_ms);
 	assert_true(visit_after(0).look);
-	assert_int_equal(check(e[0], 120).timeout_s, DAY_S);
+	assert_int_equal(check(e[0], 120).how.timeout_s, DAY_S);
 }
 
 /* A flow whose bucket is full stays plain, too. */
@@ -315,6 +325,7 @@ int main(void)
 		STORY(a_flow_is_fast_rests_and_ends),
 		STORY(a_dead_connection_runs_out),
 		STORY(the_timeout_after_a_reset_stays),
+		STORY(a_reset_closes_the_entry),
 		STORY(much_data_is_mended_soon),
 		STORY(a_grant_ends_with_its_reason),
 		STORY(udp_is_not_tended),
