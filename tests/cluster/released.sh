@@ -25,10 +25,16 @@ CNI_BIN=/run/cni-bin
 echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":[{"type":"flannel","delegate":{"isDefaultGateway":true}}]}' \
 	>"$T/cni.json"
 
+# A release complains of variables that it does not know.
+fast=${FLANNELD_FAST_PATH:+--fast-path --fast-path-packets=1}
+unset FLANNELD_FAST_PATH FLANNELD_FAST_PATH_PACKETS
+
 # start NODE DIRECTORY: the agent of the version whose programs are in DIRECTORY
 start() {
+	# shellcheck disable=SC2046 # two words, or none
 	on_bg "$1" "agent-$1" "$2/loden" agent --etcd-endpoints="$ETCD_URL" --ip-masq --healthz-port=8081 --install-cni \
-		--cni-bin-dir=$CNI_BIN --cni-conf-dir=/run/cni-conf --cni-conf-file="$T/cni.json"
+		--cni-bin-dir=$CNI_BIN --cni-conf-dir=/run/cni-conf --cni-conf-file="$T/cni.json" \
+		$([ "$2" != "$BUILD" ] || echo "$fast")
 }
 
 # has_plugins NODE DIRECTORY: whether they are those of the version
@@ -113,8 +119,7 @@ for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none'
 	for n in a b; do
 		code=0
 		# shellcheck disable=SC2086 # several words
-		on $n env -u FLANNELD_FAST_PATH -u FLANNELD_FAST_PATH_PACKETS "$(release $n)/loden" $arguments \
-			>"$T/said" 2>&1 || code=$?
+		on $n "$(release $n)/loden" $arguments >"$T/said" 2>&1 || code=$?
 		# shellcheck disable=SC2086 # several words
 		want_exit "$n: loden $arguments: $code" $code on $n loden $arguments
 	done
