@@ -21,7 +21,7 @@ INLINE bool is_from_pod(const uint8_t *f, bool v6)
 {
 	const struct fast_family *family = &table()->families[v6];
 
-	FOR_WORDS(at, ADDRESS_BYTES) {
+	FOR_WORDS(ADDRESS_BYTES) {
 		if ((U32(f, AT_FROM + at) & U32(USED(family->mask_be), at)) !=
 		    U32(USED(family->network_be), at))
 			return false;

@@ -62,13 +62,14 @@ INLINE bool has(const struct __sk_buff *skb, const uint8_t *f, int n_bytes)
 
 /* ---- bytes; `n_bytes` is even, and a constant ---- */
 
-/* The compiler unrolls a loop before it knows `n_bytes`, so the bound is that of any header. */
-#define FOR_WORDS(at, n_bytes) \
+/* `at` is the offset of each word. The compiler unrolls a loop before it knows `n_bytes`, so the
+ * bound is that of any header. */
+#define FOR_WORDS(n_bytes) \
 	_Pragma("unroll") for (int at = 0; at < 72; at += 4) if (at + 4 <= (n_bytes))
 
 INLINE void copy(void *to, const void *from, int n_bytes)
 {
-	FOR_WORDS(at, n_bytes)
+	FOR_WORDS(n_bytes)
 		U32(to, at) = U32(from, at);
 	if (n_bytes % 4)
 		U16(to, n_bytes - 2) = U16(from, n_bytes - 2);
@@ -76,7 +77,7 @@ INLINE void copy(void *to, const void *from, int n_bytes)
 
 INLINE bool same(const void *a, const void *b, int n_bytes)
 {
-	FOR_WORDS(at, n_bytes) {
+	FOR_WORDS(n_bytes) {
 		if (U32(a, at) != U32(b, at))
 			return false;
 	}
@@ -87,7 +88,7 @@ INLINE uint64_t sum(const void *p, int n_bytes)
 {
 	uint64_t s = n_bytes % 4 ? U16(p, n_bytes - 2) : 0;
 
-	FOR_WORDS(at, n_bytes)
+	FOR_WORDS(n_bytes)
 		s += U32(p, at);
 	return s;
 }
