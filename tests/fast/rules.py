@@ -228,11 +228,12 @@ def borrowed():
 def flood():
     """a packet that the bridge floods gives no permit"""
     flow = Flow(UDP).fast()
-    on('b', 'bridge fdb flush dev cni0 dynamic')
-    heard('b')
-    before = forwarded('b')
-    assert all(flow.arrives(wait_s=5) for _ in range(50))
-    assert forwarded('b') - before >= 50
+    learning = f'bridge link set dev {link_of("b1")} learning '
+    with changed('b', learning + 'off; bridge fdb flush dev cni0 dynamic', learning + 'on'):
+        heard('b')
+        before = forwarded('b')
+        assert all(flow.arrives(wait_s=5) for _ in range(50))
+        assert forwarded('b') - before >= 50
     flow.fast()
 
 

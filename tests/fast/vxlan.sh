@@ -6,9 +6,5 @@
 
 fast_cluster '{"Type":"vxlan"}'
 cases ways two_nodes masqueraded by_hand one_node no_pods shown
-
-agent_stop b
-flanneld_start b --ip-masq
-wait_for 20 'flanneld runs' flanneld_runs b
-all_ping 'beside flanneld' a1 b1
+cases moves back_to_flannel
 cases ways one_end

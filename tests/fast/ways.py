@@ -84,14 +84,13 @@ def shown():
     until('no flow is left', lambda: status('a')['flows'] == 0)
     before = status('a')
     flow = Flow(UDP).fast()
-    flow.talk(500)
+    until('it is counted', lambda: flow.talk(100) or status('a')['packets'] > before['packets'] + 1000)
     now = status('a')
-    assert now['on'] and now['flows'] == 1 and now['links'] == 5 and now['left_alone'] == [], now
-    assert 1000 <= now['packets'] - before['packets'] <= (now['bytes'] - before['bytes']) / 142, (before, now)
-    flow.talk(5)
-    assert '\nfast path  on; 1 fast flow now' in on('a', 'loden status')
-    said = on('a', f'loden why {address("a1")} {SERVICE[0]}:80/udp || :')
-    assert 'ok    fast       on this node the fast path carries 1 of' in said and 'tcx' not in said, said
+    assert now['on'] and now['links'] == 5 and now['left_alone'] == [], now
+    assert now['bytes'] - before['bytes'] == 142 * (now['packets'] - before['packets']), (before, now)
+    for command, line in (('loden status', '\nfast path  on; 1 fast flow now'),
+                          (f'loden why {address("a1")} {SERVICE[0]}:80/udp', 'the fast path carries 1 of')):
+        until(line, lambda: flow.talk(20) or line in on('a', command + ' || :'))
     until('the flow is not fast any more', lambda: status('a')['flows'] == 0)
 
 

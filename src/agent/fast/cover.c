@@ -94,8 +94,10 @@ void cover_choose(struct fast_agent *f)
 
 	f->choice = links_choose(&f->grants->node, obstacle, f->inventory.ipsec, f->inventory.links,
 				 f->inventory.n_links);
-	if (!f->choice.on)
+	if (!f->choice.on) {
 		f->programs.table->alive_until_ns = 0;
+		fast_agent_doubt(f);
+	}
 	fast_table_set_node(f->programs.table, &f->grants->node, f->choice.by_hand);
 	loop_timer_at(f->attach_timer, 0);
 	if (f->choice.on == was_on)
