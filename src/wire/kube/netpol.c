@@ -306,13 +306,9 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 
 static const char *read_labels(struct reader *r, struct pb_bytes meta)
 {
-	struct pb_bytes rest = meta, entry;
-	size_t bytes = 0;
-	struct text t;
+	struct text t = new_text(r, meta.n);
+	struct pb_bytes entry;
 
-	while (next(r, &rest, 11, &entry))
-		bytes += entry.n;
-	t = new_text(r, bytes);
 	while (next(r, &meta, 11, &entry)) {
 		const struct pb_bytes key = field(r, entry, 1), value = field(r, entry, 2);
 
@@ -333,28 +329,35 @@ static struct pb_bytes annotation(struct reader *r, struct pb_bytes meta, const 
 	return (struct pb_bytes){0};
 }
 
-/* Returns the length of the text. Of the init containers only sidecars go on running. */
-static size_t add_ports(struct reader *r, struct pb_bytes spec, struct text *t)
+static void add_ports(struct reader *r, struct pb_bytes container, struct text *t)
 {
-	struct pb_bytes container, port;
-	size_t bytes = 0;
+	struct pb_bytes port;
 
-	for (int init = 0; init < 2; init++) {
-		for (struct pb_bytes rest = spec; next(r, &rest, init ? 20 : 2, &container);) {
-			const bool runs = !init || is(field(r, container, 24), "Always");
+	while (next(r, &container, 6, &port)) {
+		const struct pb_bytes name = field(r, port, 1);
 
-			while (runs && next(r, &container, 6, &port)) {
-				const struct pb_bytes name = field(r, port, 1);
-
-				bytes += name.n + strlen("/132 65535\n");
-				if (t && is_key(name))
-					text_add(t, "%.*s/%u %u\n", SHOWN(name),
-						 protocol_of(field(r, port, 4)),
-						 (uint16_t)number_of(r, port, 3));
-			}
-		}
+		if (is_key(name))
+			text_add(t, "%.*s/%u %u\n", SHOWN(name), protocol_of(field(r, port, 4)),
+				 (uint16_t)number_of(r, port, 3));
 	}
-	return bytes;
+}
+
+/* Returns the named ports; NULL = the pod has no node, or uses that node's network. It takes one
+ * pass, because a spec is most of a Pod. Of the init containers only sidecars go on running. */
+static const char *read_spec(struct reader *r, struct pb_bytes spec)
+{
+	struct text ports = new_text(r, 2 * spec.n); /* a line is less than twice its port */
+	bool has_node = false;
+	struct pb_field f;
+
+	while (pb_next(&spec, &f) > 0) {
+		if (f.number == 2 || (f.number == 20 && is(field(r, f.bytes, 24), "Always")))
+			add_ports(r, f.bytes, &ports);
+		has_node |= f.number == 10 && f.bytes.n;
+		if (f.number == 11 && f.value)
+			return NULL;
+	}
+	return has_node ? ports.buf : NULL;
 }
 
 static void add_address(struct reader *r, struct pb_bytes text, struct netpol_item *pod)
@@ -368,17 +371,13 @@ static void add_address(struct reader *r, struct pb_bytes text, struct netpol_it
 static int read_pod(struct reader *r, struct pb_bytes object, struct netpol_profile *profile,
 		    struct netpol_item *pod)
 {
-	const struct pb_bytes spec = field(r, object, 2);
 	struct pb_bytes status = field(r, object, 3), entry;
 	const struct pb_bytes phase = field(r, status, 1);
-	struct text ports;
+	const char *ports = read_spec(r, field(r, object, 2));
 
-	if (!field(r, spec, 10).n || number_of(r, spec, 11) || is(phase, "Succeeded") ||
-	    is(phase, "Failed"))
+	if (!ports || is(phase, "Succeeded") || is(phase, "Failed"))
 		return KUBE_NETPOL_NONE;
-	ports = new_text(r, add_ports(r, spec, NULL));
-	add_ports(r, spec, &ports);
-	profile->ports = ports.buf;
+	profile->ports = ports;
 	add_address(r, field(r, status, 6), pod);
 	while (next(r, &status, 12, &entry))
 		add_address(r, field(r, entry, 1), pod);
