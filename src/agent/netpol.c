@@ -22,7 +22,8 @@
 #define RETRY_MS      30000
 #define SUCCESSOR_MS  2000 /* an agent that ends waits so long for the API server */
 #define SAVE_MS	      1000
-#define SAVE_ITEMS    5 /* for so many, a save waits one more ms */
+#define SAVE_ITEMS    5	   /* for so many, a save waits one more ms */
+#define SAVE_BYTES    8192 /* of one write */
 #define DENIED_MAX    128
 #define LOG_AGAIN_MS  60000 /* of the same connection */
 #define LOG_BURST     20    /* lines in LOG_BURST_MS */
@@ -231,11 +232,32 @@ void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *po
 
 /* ---- the saved state ---- */
 
-static int put(struct file_new *file, struct pb_bytes bytes, struct arena *a)
-{
-	const int r = file_new_write(file, bytes.p, bytes.n);
+struct saving {
+	struct file_new file;
+	struct arena arena; /* for one item */
+	uint8_t bytes[SAVE_BYTES];
+	size_t n;
+};
 
-	arena_reset(a);
+static int flush(struct saving *s)
+{
+	const size_t n = s->n;
+
+	s->n = 0;
+	return file_new_write(&s->file, s->bytes, n);
+}
+
+static int put(struct saving *s, struct pb_bytes bytes)
+{
+	int r = s->n + bytes.n > SAVE_BYTES ? flush(s) : 0;
+
+	if (bytes.n <= SAVE_BYTES) {
+		memcpy(s->bytes + s->n, bytes.p, bytes.n);
+		s->n += bytes.n;
+	} else if (r == 0) {
+		r = file_new_write(&s->file, bytes.p, bytes.n);
+	}
+	arena_reset(&s->arena);
 	return r;
 }
 
@@ -246,25 +268,26 @@ static int write_out(void *arg, struct err *err)
 	const unsigned kinds = netpol_needs(n->np);
 	const struct netpol_item *item;
 	char path[FILE_PATH_SIZE];
-	struct arena a = {0};
-	struct file_new file;
+	struct saving s = {0};
 	int r;
 
 	file_in_dir(n->opts->state_dir, NETPOL_SAVED_NAME, path);
 	if (!kinds)
 		return file_remove(path, err);
-	r = file_new_open_secret(path, 0600, &file, err);
+	r = file_new_open_secret(path, 0600, &s.file, err);
 	if (r < 0)
 		return r;
-	r = put(&file, netpol_file_head(&a), &a);
+	r = put(&s, netpol_file_head(&s.arena));
 	for (size_t at = 0; r == 0 && (item = netpol_next_to_save(n->np, &at));)
-		r = put(&file, netpol_file_item(item, &a), &a);
+		r = put(&s, netpol_file_item(item, &s.arena));
 	if (r == 0)
-		r = put(&file, netpol_file_tail(kinds, &a), &a);
-	arena_fini(&a);
+		r = put(&s, netpol_file_tail(kinds, &s.arena));
 	if (r == 0)
-		return file_new_commit(&file, err);
-	file_new_drop(&file);
+		r = flush(&s);
+	arena_fini(&s.arena);
+	if (r == 0)
+		return file_new_commit(&s.file, err);
+	file_new_drop(&s.file);
 	return err_set(err, r, "cannot write %s: %s", path, strerror(-r));
 }
 
