@@ -89,7 +89,7 @@ describe() {
 	# Without inlining and debug information the compiler needs a third less time. Programs that benches
 	# measure get the same code as from their makers, and so does Go's own library.
 	case $1 in
-	flanneld | cni | cnitool | netlink-peer) compiler=-dwarf=false ;;
+	flanneld | cni | cnitool | netlink-peer | netpol) compiler=-dwarf=false ;;
 	*) compiler='-l -dwarf=false' ;;
 	esac
 	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
