@@ -8,9 +8,10 @@ policy.py saved N                       prints more items for the saved state: N
 policy.py add CNI_ARGS...               calls ADD for each, on this node, and prints the microseconds
 policy.py first TO ADDRESS CNI_ARGS...  calls ADD for each, and prints the microseconds from its end until a packet
                                         of the new pod gets to the network namespace TO
-policy.py change URL CERTS NAMESPACE FROM TO ADDRESS
-                                        opens and closes a port in the policy p, and prints the microseconds
-                                        until a packet gets from the network namespace FROM to TO
+policy.py change URL CERTS ROUNDS [NODE FROM TO ADDRESS]...
+                                        opens and closes a port in the policy change-NODE/p; the nodes take turns.
+                                        Prints the microseconds from the API server's answer until a packet gets
+                                        from the network namespace FROM to TO
 policy.py flood SECONDS                 sends to ever new addresses of the pod network
 """
 import ctypes
@@ -125,33 +126,41 @@ def socket_in(path):
 
 
 def arrive(client, listener):
-    """A faster probe would fill the queue of kube-network-policies."""
+    """Returns the microseconds. A faster probe would fill the queue of kube-network-policies."""
     begin = time.monotonic()
     while not select.select([listener], [], [], 0.00015)[0]:
         if time.monotonic() > begin + 30:
             sys.exit("no packet arrives")
         client.sendto(b"?", listener.getsockname())
-    print(round((time.monotonic() - begin) * 1e6))
-    listener.close()
+    return round((time.monotonic() - begin) * 1e6)
 
 
 def first(target, ip, *all_args):
     for args in all_args:
         listener = socket_in(target)
         listener.bind((ip, 7))
-        arrive(socket_in(add_one(args)[0]), listener)
+        print(arrive(socket_in(add_one(args)[0]), listener))
+        listener.close()
 
 
-def change(url, certs, namespace, source, target, ip):
-    path = f"/apis/networking.k8s.io/v1/namespaces/{namespace}/networkpolicies/p"
-    server = connect(url, certs)
-    for _ in range(5):
-        client, listener = socket_in(source), socket_in(target)
+def change_one(server, node, source, target, ip):
+    path = f"/apis/networking.k8s.io/v1/namespaces/change-{node}/networkpolicies/p"
+    with socket_in(source) as client, socket_in(target) as listener:
         listener.bind((ip, 7))
+        client.sendto(b"?", (ip, 7))
+        if select.select([listener], [], [], 0.1)[0]:
+            sys.exit(f"the port on {node} is open before the change")
         request(server, "PATCH", path, {"spec": {"ingress": [{"ports": [{"port": 7, "protocol": "UDP"}]}]}})
-        arrive(client, listener)
-        request(server, "PATCH", path, {"spec": {"ingress": None}})
-        time.sleep(0.7)
+        print("= change", node, arrive(client, listener))
+    request(server, "PATCH", path, {"spec": {"ingress": None}})
+    time.sleep(0.1)
+
+
+def change(url, certs, rounds, *words):
+    server = connect(url, certs)
+    for _ in range(int(rounds)):
+        for i in range(0, len(words), 4):
+            change_one(server, *words[i:i + 4])
 
 
 def flood(seconds):

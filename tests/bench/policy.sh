@@ -9,8 +9,8 @@ pods=${1:-5000} most=${2:-10000} saved=${3:-150000}
 MANY=$ROOT/tests/bench/policy.py
 PORTS=9
 
-path() { # NODE
-	echo "$1 /proc/$(pid_of "serve-${1}1")/ns/net /proc/$(pid_of "serve-${1}2")/ns/net $(cat "$T/${1}2.ip")"
+path() { # NODE [SERVER=2]
+	echo "$1 /proc/$(pid_of "serve-${1}1")/ns/net /proc/$(pid_of "serve-$1${2:-2}")/ns/net $(cat "$T/$1${2:-2}.ip")"
 }
 connections() { # WHAT NODE…
 	what=$1
@@ -31,9 +31,10 @@ beside_peer() {
 	connections "$1" p l k
 	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 2 }'
 }
+# --v=2 is what flannel's chart gives it.
 knp_start() {
 	on_bg k knp env KUBERNETES_SERVICE_HOST="$KUBE_HOST" KUBERNETES_SERVICE_PORT=6443 "$LODEN_PEERS/netpol" \
-		--hostname-override=k --nfqueue-id=100 --metrics-bind-address=127.0.0.1:9080 --disable-nri
+		--hostname-override=k --v=2 --nfqueue-id=100 --metrics-bind-address=127.0.0.1:9080 --disable-nri
 	wait_for 8 'kube-network-policies reads its queue' on k grep -q '^ *100 ' /proc/net/netfilter/nfnetlink_queue
 }
 
@@ -81,12 +82,8 @@ is_closed() { # NODE
 for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i
 done
-for _ in 1 2 3 4 5 6 7; do
-	for i in l k; do
-		"$MANY" change "$KUBE_URL" "$C" "change-$i" "/proc/$(pid_of "serve-${i}1")/ns/net" \
-			"/proc/$(pid_of "serve-${i}0")/ns/net" "$(cat "$T/${i}0.ip")" | sed "s/^/= change $i /"
-	done
-done
+# shellcheck disable=SC2046 # four words for each
+"$MANY" change "$KUBE_URL" "$C" 101 $(path l 0) $(path k 0)
 policy_del bench out
 for i in l k; do
 	policy_del "change-$i"
