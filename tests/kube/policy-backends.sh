@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# NetworkPolicies with the backends host-gw and udp, and with the reference plugins.
+# NetworkPolicies with the backends host-gw, udp, alloc and extension, and with the reference plugins.
 # seldom: policy.sh has the same rules, with vxlan
+# timeout: 600
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/policy-cases.sh"
 
@@ -13,6 +14,15 @@ for backend in host-gw udp; do
 	cases_vxlan
 	cases_end
 done
+
+for backend in alloc extension; do
+	[ $backend = alloc ] || export FLANNELD_ALLOW_EXTENSION=true
+	cases_begin "$backend" $backend
+	cases_verdicts
+	cases_change
+	cases_end
+done
+unset FLANNELD_ALLOW_EXTENSION
 
 CNI_BIN=$T/bin
 mkdir "$CNI_BIN"

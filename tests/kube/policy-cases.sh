@@ -23,12 +23,20 @@ cases_up() {
 # cases_begin WHAT BACKEND [4]: new nodes with db and web, which are older than the policies. 4: only IPv4.
 cases_begin() {
 	echo "--- $1"
+	# shellcheck disable=SC2016 # the agent's
 	case $2${3:-} in
-	udp | ipip | *4) kube_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"$2\"}}" ;;
+	extension)
+		kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"extension",
+			"SubnetAddCommand":"ip route replace $SUBNET via $PUBLIC_IP"}}'
+		;;
+	udp | ipip | alloc | *4) kube_conf "{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"$2\"}}" ;;
 	*) kube_conf "$(echo "$DUAL_CONF" | sed "s/vxlan/$2/")" ;;
 	esac
 	policy_node a 1
 	policy_node b 2
+	[ "$2" != alloc ] || for case_ in a:2 b:1; do
+		on "${case_%:*}" ip route add "10.244.${case_#*:}.0/24" via "192.168.77.${case_#*:}"
+	done
 	[ ! -e /proc/sys/net/bridge ] || for case_ in a:1 b:0; do
 		on "${case_%:*}" sysctl -qw "net.bridge.bridge-nf-call-iptables=${case_#*:}" \
 			"net.bridge.bridge-nf-call-ip6tables=${case_#*:}"
