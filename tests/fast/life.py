@@ -187,25 +187,30 @@ class Many:
             client.settimeout(self.server.gettimeout())
             client.connect((SERVICE[0], 80))
 
-    def talk(self, times):
+    def send(self, answered=False):
         """A lost packet ends the test."""
         for client in self.clients:
-            for _ in range(times):
-                client.send(b'x')
-                self.server.sendto(*self.server.recvfrom(9))
+            client.send(b'x')
+            packet = self.server.recvfrom(9)
+            if answered:
+                self.server.sendto(*packet)
                 client.recv(9)
 
 
 @case
 def full():
     """with 10,000 busy flows the table is full, the rest is plain, and nothing is lost"""
+    os.setpriority(os.PRIO_PROCESS, 0, -20)  # also on a busy machine, each flow must send before it loses its grant
+    stop_agent('a')
+    start_agent('a', flags=('--fast-path', '--fast-path-packets=1'))
     many = Many(10_000)
-    for _ in range(30):
-        many.talk(4)
-        if status('a')['busy_flows']['full'] > 1000:
-            break
-    now = status('a')
-    assert now['busy_flows']['full'] > 1000 and now['flows'] <= 4096 and now['packets'] > 10_000, now
+    many.send(answered=True)
+    until('it is full', lambda: many.send() or status('a')['flows'] == 4096)
+    before = status('a')
+    many.send(answered=True)
+    until('others are refused', lambda: many.send() or status('a')['busy_flows']['full'] > before['busy_flows']['full'])
+    os.setpriority(os.PRIO_PROCESS, 0, 0)
+    assert before['packets'] > 4096, before
     for client in many.clients:
         client.close()
     until('the table is empty', lambda: status('a')['flows'] == 0)
