@@ -182,10 +182,30 @@ static int on_close(ares_socket_t fd, void *arg _unused_)
 	return close(fd);
 }
 
-static ares_ssize_t on_receive(ares_socket_t fd, void *buf, size_t size, int flags,
-			       struct sockaddr *from, ares_socklen_t *from_size, void *arg _unused_)
+/* Counted from 1; 0 = no server is on it. */
+static uint16_t number_of(const struct dns_lookup *l, uint32_t ifindex)
 {
-	return recvfrom(fd, buf, size, flags, from, from_size);
+	for (size_t i = 0; i < l->n_links; i++) {
+		if (l->links[i] == ifindex)
+			return (uint16_t)(i + 1);
+	}
+	return 0;
+}
+
+/* c-ares may compare the sender's port with the server's, so this undoes on_connect(). */
+static ares_ssize_t on_receive(ares_socket_t fd, void *buf, size_t size, int flags,
+			       struct sockaddr *from, ares_socklen_t *from_size, void *arg)
+{
+	const ares_ssize_t n = recvfrom(fd, buf, size, flags, from, from_size);
+	struct sockaddr_in6 in6;
+
+	if (n < 0 || !from || *from_size != sizeof(in6))
+		return n;
+	memcpy(&in6, from, sizeof(in6));
+	if (number_of(arg, in6.sin6_scope_id))
+		in6.sin6_port = htons(number_of(arg, in6.sin6_scope_id));
+	memcpy(from, &in6, sizeof(in6));
+	return n;
 }
 
 static ares_ssize_t on_send(ares_socket_t fd, const struct iovec *pieces, int n, void *arg _unused_)
@@ -228,8 +248,9 @@ static bool server_parse(struct dns_lookup *l, char *text, struct ares_addr_port
 	ifindex = zone_ifindex(zone);
 	if (!ifindex)
 		return false;
-	l->links[l->n_links++] = ifindex;
-	ret->udp_port = ret->tcp_port = (int)l->n_links;
+	if (!number_of(l, ifindex))
+		l->links[l->n_links++] = ifindex;
+	ret->udp_port = ret->tcp_port = number_of(l, ifindex);
 	return true;
 }
 
