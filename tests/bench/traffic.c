@@ -30,7 +30,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PORT	    7000
+#define PORT	    7100 /* not that of connect.c: closed connections hold a port for a minute */
 #define PATHS_MAX   32
 #define ROUNDS_MAX  2000
 #define WORDS	    4 /* of a path */
