@@ -41,7 +41,8 @@ inside {
 	}
 	# Unused parameters do not count: a library demands them.
 	n -= gsub(/_unused_/, "", args)
-	if (n > 6)
+	# c-ares fixes the parameters of its socket callbacks.
+	if (n > 6 && head !~ /^ static ares_ssize_t /)
 		printf "%s:%d: %s takes %d parameters, the budget is 6: pass a struct\n", FILENAME, FNR - 1, name, n
 	next
 }
