@@ -111,7 +111,7 @@ static bool enter(struct fast_table *t, const struct fast_direction *d)
 	return true;
 }
 
-/* A packet leaves as the mirror image of one that comes the other way. */
+/* A packet leaves with the other direction's tuple, with source and destination swapped. */
 bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e)
 {
 	struct fast_direction *d = &t->directions[2 * slot];

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_FAST_H
 #define MODEL_FAST_H
-/* The fast path (docs/design/fast-path.md): its table, and what decides about flows and links. */
+/* The table of the fast path, and the facts about flows and links (docs/design/fast-path.md). */
 
 #include "model/fast_table.h"
 #include "model/link.h"

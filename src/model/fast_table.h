@@ -106,7 +106,7 @@ struct fast_cpu {
 		bool left, in_overlay;
 	} note;
 
-	/* Of flows without a grant. Each belongs to the first flow that needs it in a second. */
+	/* They count packets of flows without a grant. Each second, the first flow takes one. */
 	struct fast_tally {
 		uint32_t tag;
 		uint16_t second, n;

@@ -74,7 +74,7 @@ static bool attach_one(struct fast_agent *f)
 	return false;
 }
 
-/* Each change holds up the agent and all who change links. They get as much time between two. */
+/* Each change blocks the agent and all who change links. So a pause follows it. */
 static void change_one(void *arg)
 {
 	struct fast_agent *f = arg;

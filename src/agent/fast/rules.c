@@ -10,7 +10,7 @@
 
 #define PAUSE_MS    200
 #define RETRY_MS    1000
-#define PAUSE_SHARE 50 /* so many times as long as it took, the next one waits */
+#define PAUSE_SHARE 50 /* the next read waits so many times the last one's processor time */
 
 static void find_addresses(struct brain *b, struct ip ret[2][IPV__COUNT])
 {

@@ -177,7 +177,7 @@ static void add_pod(struct cells *c, const struct own_pod *p)
 		allow_pod(c, p);
 }
 
-/* Each element begins with the pod's address. The subnet's address takes its place for now. */
+/* Each element begins with the pod's address. Until the pod has one, the subnet's stands there. */
 static void prepare(struct cells *c, const struct own *own, struct elements *e)
 {
 	for (size_t i = 0; c->classes.of_waiting && i < e->n_waiting; i++) {

@@ -69,7 +69,7 @@ static void put_maps(const struct programs *p, struct bpf_insn *code, size_t n)
 	}
 }
 
-/* The verifier's last line has only numbers, and the one before it the reason. */
+/* The verifier's last line has only numbers. The line before it has the reason. */
 static int explain(union bpf_attr *attr, int code, struct err *err)
 {
 	char *log = MUST(calloc(1, LOG_BYTES)), *line;
