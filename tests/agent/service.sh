@@ -159,7 +159,7 @@ rights() {
 		"/proc/$(on a cat /run/loden/lock)/status"
 }
 admin=0000000000001000 none=0000000000000000 all=$(sed -n 's/^CapPrm:\t//p' /proc/1/status)
-agent_start a
+agent_start a --ip-masq
 wait_for 10 'ready without systemd' on a loden status
 want_eq 'the agent keeps CAP_NET_ADMIN' \
 	"CapInh:$none CapPrm:$admin CapEff:$admin NoNewPrivs:1 Seccomp:2 " "$(rights)"

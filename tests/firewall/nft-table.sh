@@ -20,10 +20,7 @@ ip saddr != 10.244.0.0/16 ip daddr 10.244.3.0/24 return
 ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 masquerade fully-random
 ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 masquerade fully-random' \
 	"$(shown postrouting)"
-want_eq 'forward rules, as nft reads them' 'ip saddr 10.244.0.0/16 accept
-ip daddr 10.244.0.0/16 accept' "$(shown forward)"
-want_eq 'base chains' 'forward filter forward 0 accept
-postrouting nat postrouting 110 accept' \
+want_eq 'no other base chain costs time' 'postrouting nat postrouting 110 accept' \
 	"$(nft -j list table ip loden | jq -r '.nftables[].chain | select(.) |
 		"\(.name) \(.type) \(.hook) \(.prio) \(.policy)"')"
 
@@ -56,28 +53,31 @@ handle() { # CHAIN INDEX
 seen 'a rule deleted' nft delete rule ip loden postrouting handle "$(handle postrouting 2)"
 seen 'a rule altered' nft replace rule ip loden postrouting handle "$(handle postrouting 4)" \
 	ip saddr 10.244.0.0/16 ip daddr != 224.0.0.0/4 masquerade comment '"flanneld masq"'
-seen 'a rule added' nft add rule ip loden forward ip saddr 10.9.0.0/16 drop
-seen 'a rule doubled' nft add rule ip loden forward ip daddr 10.244.0.0/16 accept comment '"flanneld forward"'
-seen 'a rule that we could not write' nft insert rule ip loden forward ct state invalid drop
+seen 'a rule added' nft add rule ip loden postrouting ip saddr 10.9.0.0/16 drop
+seen 'a rule doubled' nft add rule ip loden postrouting ip saddr != 10.244.0.0/16 ip daddr 10.244.0.0/16 \
+	masquerade fully-random comment '"flanneld masq"'
+seen 'a rule that we could not write' nft insert rule ip loden postrouting ct state invalid drop
 seen 'rules swapped' nft -f - <<END
-delete rule ip loden forward handle $(handle forward 0)
-add rule ip loden forward ip saddr 10.244.0.0/16 accept comment "flanneld forward"
+delete rule ip loden postrouting handle $(handle postrouting 1)
+add rule ip loden postrouting ip saddr 10.244.3.0/24 ip daddr 10.244.0.0/16 return comment "flanneld masq"
 END
-seen 'nine rules' sh -c 'for i in 1 2 3 4 5 6 7 8; do nft add rule ip loden forward accept; done'
-seen 'a chain deleted' nft delete chain ip loden forward
+seen 'nine rules' sh -c 'for i in 1 2 3 4 5 6 7 8; do nft add rule ip loden postrouting accept; done'
+seen 'a chain deleted' nft delete chain ip loden postrouting
 seen 'a chain added' nft add chain ip loden more
 seen 'a base chain added' nft add chain ip loden in '{ type filter hook input priority 0; }'
-seen 'a policy changed' nft add chain ip loden forward '{ policy drop; }'
+seen 'the chain forward of Loden 0.2.0' nft 'add chain ip loden forward { type filter hook forward priority 0; };
+	add rule ip loden forward ip saddr 10.244.0.0/16 accept comment "flanneld forward"'
+seen 'a policy changed' nft add chain ip loden postrouting '{ policy drop; }'
 seen 'a set added' nft add set ip loden s '{ type ipv4_addr; }'
 seen 'chains that jump to each other, with a set in a rule' nft 'add chain ip loden a; add chain ip loden b;
-	add rule ip loden b tcp dport { 1, 5 } jump a; add rule ip loden forward jump b'
-seen 'a chain at another hook' nft 'delete chain ip loden forward;
-	add chain ip loden forward { type filter hook input priority 0; }'
+	add rule ip loden b tcp dport { 1, 5 } jump a; add rule ip loden postrouting jump b'
+seen 'a chain at another hook' nft 'delete chain ip loden postrouting;
+	add chain ip loden postrouting { type filter hook input priority 0; }'
 seen 'an element deleted' nft 'delete element ip loden m { 10.0.0.1 }'
 seen 'an element added' nft 'add element ip loden m { 10.0.0.9 : 80 }'
 seen 'an element with other data' nft 'flush map ip loden m; add element ip loden m { 10.0.0.1 : 81, 10.0.0.2 : 80 }'
 seen 'the map has other types, and a rule uses it' nft 'delete map ip loden m;
-	add set ip loden m { type ipv4_addr; flags interval; }; add rule ip loden forward ip saddr @m drop'
+	add set ip loden m { type ipv4_addr; flags interval; }; add rule ip loden postrouting ip saddr @m drop'
 seen 'the table flushed' nft flush table ip loden
 seen 'switched off' nft add table ip loden '{ flags dormant; }'
 seen 'flush ruleset' nft flush ruleset
@@ -99,13 +99,13 @@ cp "$(command -v nft)" "$T/culprit"
 want_eq 'who has changed our table is named, not who came after it; other tables are no news for ours' \
 	'notice: ours by culprit
 notice: foreign by nft' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 \
-	sh "$T/culprit 'add table ip x; flush chain ip loden forward'; nft add table ip y" notices \
+	sh "$T/culprit 'add table ip x; flush chain ip loden postrouting'; nft add table ip y" notices \
 	sh 'nft delete table ip x' notices)"
 want_eq 'a plan is not applied to a table that has changed since its dump; to others it is' \
 	'apply: -11 another program has changed the table meanwhile
 ops: 1
 ops: 2
-ops: 0' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 meddle 'nft flush chain ip loden forward' fill 1 3 \
+ops: 0' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 meddle 'nft flush chain ip loden postrouting' fill 1 3 \
 	meddle 'nft delete table ip y' fill 1 3 fill 1 3)"
 # 20,000 messages fill the queue of a watch that reads every message of nf_tables.
 {
@@ -117,8 +117,8 @@ want_eq 'a transaction of 20,000 rules is one notice, with its author' 'notice: 
 want_eq 'after an overflow a program is named only if it was heard, or if there is no other' \
 	'notice: ours by culprit
 notice: ours by ' "$("$probe" table 10.244.0.0/16 10.244.3.0/24 \
-	sh "$T/culprit flush chain ip loden forward; nft -f $T/flood.nft" notices \
-	sh "nft -f $T/flood.nft; $T/culprit flush table ip loden; nft flush table ip flood" notices)"
+	sh "$T/culprit flush chain ip loden postrouting; nft -f $T/flood.nft" notices \
+	sh "nft -f $T/flood.nft; $T/culprit delete table ip loden; nft flush table ip flood" notices)"
 nft delete table ip flood
 
 # --- what is long is not read again ---------------------------------------------------------------

@@ -75,19 +75,6 @@ static void add_postrouting(const struct side *s, const struct brain_conf *conf)
 	add_rules(s, c, COMMENT_MASQ, masquerades, ARRAY_SIZE(masquerades));
 }
 
-/* The same as flannel's table in nftables mode. These rules have no effect where another base chain
- * drops: an accept ends only its own chain. add_accepts() has those that do. */
-static void add_forward(const struct side *s)
-{
-	const struct nft_rule rules[] = {
-		{NFT_MATCHES(nft_match_saddr(&s->cluster)), .action = NFT_DO_ACCEPT},
-		{NFT_MATCHES(nft_match_daddr(&s->cluster)), .action = NFT_DO_ACCEPT},
-	};
-
-	add_rules(s, add_chain(s, "forward", FW_HOOK_FORWARD), NAMES_FORWARD, rules,
-		  ARRAY_SIZE(rules));
-}
-
 /* The node answers neighbour solicitations for pods on isolated ports (core/cni/plan_bridge.h). It
  * must not answer a virtual machine that looks for a duplicate of its own address, which would give
  * the address up. Such a solicitation has no source address. */
@@ -108,7 +95,8 @@ static void add_input(const struct side *s, const struct brain_conf *conf)
 }
 
 /* The accept rules in iptables' own chain FORWARD, in a form that iptables can express: others
- * change in `iptables-save | iptables-restore`. It always has a counter. */
+ * change in `iptables-save | iptables-restore`. It always has a counter. In a chain of our own they
+ * would only cost time: an accept ends no other chain. */
 static void add_accepts(const struct side *s, const struct brain_conf *conf, bool relays)
 {
 	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
@@ -146,11 +134,9 @@ static void want_family(const struct want_input *in, bool v6, struct arena *a, s
 	};
 
 	names_table(in->conf, s.table.role, s.table.name);
-	if (in->conf->forward_rules) {
-		add_forward(&s);
+	if (in->conf->forward_rules)
 		add_accepts(&s, in->conf,
 			    !v6 && ip_is_set(&relay) && ip_eq(&relay, &in->published));
-	}
 	if (in->ports_isolated && v6)
 		add_input(&s, in->conf);
 	if (in->conf->masq[v6])

@@ -27,7 +27,7 @@ void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_
 
 void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE])
 {
-	snprintf(ret, FW_COMMENT_SIZE, "loden%s%s: " NAMES_FORWARD, conf->instance[0] ? "-" : "",
+	snprintf(ret, FW_COMMENT_SIZE, "loden%s%s: flanneld forward", conf->instance[0] ? "-" : "",
 		 conf->instance);
 }
 

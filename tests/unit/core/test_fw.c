@@ -74,9 +74,6 @@ static void assert_rules(const struct fw_rule *rules, size_t n, const char *want
 	assert_string_equal(buf, want);
 }
 
-#define FORWARD4                                          \
-	"saddr 10.244.0.0/16 accept # flanneld forward\n" \
-	"daddr 10.244.0.0/16 accept # flanneld forward\n"
 #define MASQ4                                                                                \
 	"mark 16384/1 return # flanneld masq\n"                                              \
 	"saddr 10.244.1.0/24 daddr 10.244.0.0/16 return # flanneld masq\n"                   \
@@ -103,17 +100,12 @@ static void test_table_of_one_family(void **state)
 	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 1);
 	assert_int_equal(t->table.family, FW_IP);
 	assert_string_equal(t->table.name, "loden");
-	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 2);
-	assert_string_equal(t[0].name, "forward"); /* sorted by name */
-	assert_int_equal(t[0].hook, FW_HOOK_FORWARD);
-	assert_int_equal(t[0].priority, 0);
-	assert_int_equal(t[0].type, NFT_CHAIN_FILTER);
-	assert_string_equal(rules_of(&t[0]), FORWARD4);
-	assert_string_equal(t[1].name, "postrouting");
-	assert_int_equal(t[1].hook, FW_HOOK_POSTROUTING);
-	assert_int_equal(t[1].priority, 110);
-	assert_int_equal(t[1].type, NFT_CHAIN_NAT);
-	assert_string_equal(rules_of(&t[1]), MASQ4);
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 1);
+	assert_string_equal(t->name, "postrouting");
+	assert_int_equal(t->hook, FW_HOOK_POSTROUTING);
+	assert_int_equal(t->priority, 110);
+	assert_int_equal(t->type, NFT_CHAIN_NAT);
+	assert_string_equal(rules_of(t), MASQ4);
 	arena_fini(&s.arena);
 }
 
@@ -129,8 +121,8 @@ static void test_both_families(void **state)
 	s.conf.masq_fully_random = false;
 	t = want_tables(&s);
 	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 2);
-	assert_int_equal(t[3].table.family, FW_IP6);
-	assert_string_equal(rules_of(&t[3]), MASQ6);
+	assert_int_equal(t[1].table.family, FW_IP6);
+	assert_string_equal(rules_of(&t[1]), MASQ6);
 	c = s.want.of[OBJECT_FW_CHAIN].items;
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 2);
 	assert_int_equal(c[1].family, FW_IP6);
@@ -174,9 +166,9 @@ static void test_isolated_ports(void **state _unused_)
 	s.net.enabled[IPV6] = s.in.ports_isolated = true;
 	text_copy(s.conf.bridge_name, sizeof(s.conf.bridge_name), "cni0");
 	t = want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 5);
+	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 3);
 	assert_string_equal(
-		rules_of(&t[3]),
+		rules_of(&t[1]),
 		"saddr fe80::/10 return # neighbour proxy\n"
 		"iifname cni0 saddr != fd00:10:244::/56 daddr ff02::1:ff00:0/104 drop # neighbour "
 		"proxy\n");
@@ -191,9 +183,8 @@ static void test_switches(void **state)
 	(void)state;
 	setting_init(&s);
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = false;
-	t = want_tables(&s);
-	assert_int_equal(s.want.of[OBJECT_NFT_CHAIN].n, 1);
-	assert_string_equal(t[0].name, "forward");
+	want_tables(&s);
+	assert_int_equal(s.want.of[OBJECT_NFT_TABLE].n, 0);
 	assert_int_equal(s.want.of[OBJECT_FW_CHAIN].n, 1);
 
 	s.conf.masq[IPV4] = s.conf.masq[IPV6] = true;
