@@ -176,8 +176,9 @@ int programs_load(struct programs *ret, struct err *err)
 		return err_set(err, r, "this kernel has no tcx. Linux has it from 6.6 on");
 	if (r < 0)
 		return err_set(err, r,
-			       "the system call bpf() fails: %s. A container may use it only if it "
-			       "has the capability BPF",
+			       "the system call bpf() fails: %s. A container needs the capability "
+			       "BPF. A service of systemd needs CapabilityBoundingSet=CAP_BPF and "
+			       "SystemCallFilter=bpf",
 			       strerror(-r));
 	r = load_guarded(&p, err);
 	if (r == 0) {
