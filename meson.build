@@ -274,6 +274,7 @@ run_command(
 if meson.is_cross_build()
 	subdir('tests/assume')
 	subdir('tests/netns')
+	subdir('tests/fast')
 else
 	subdir('tests')
 endif

@@ -4,6 +4,8 @@
 
 # fast_cluster BACKEND: the nodes a and b in both families, with the pods a1, a2, b1 and b2
 fast_cluster() {
+	[ -z "${LODEN_IN_MACHINE:-}" ] || modprobe br_netfilter
+	[ -e /proc/sys/net/bridge ] || skip 'the module br_netfilter is not loaded'
 	etcd_start
 	etcd_conf "$(echo "$DUAL_CONF" | jq -c ".Backend = $1")"
 	for fast_ in a:1 b:2; do

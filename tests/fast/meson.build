@@ -1,2 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-executable('programs', 'programs.c', dependencies: [lib['os'], cmocka])
+# A cross build for a package needs no cmocka.
+executable(
+	'programs', 'programs.c',
+	dependencies: [lib['os'], dependency('cmocka', required: false, disabler: true)],
+)

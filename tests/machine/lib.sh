@@ -54,6 +54,14 @@ service_start() {
 	wait_for 30 'the service is ready' settled a
 }
 
+# drop_in PAGE: restarts the agent with the section [Service] that this page of the manual shows
+drop_in() {
+	sed -n '/^\[Service\]$/,/^```/p' "$1" | sed '$d' |
+		on a sh -c 'cat >/etc/systemd/system/loden.service.d/override.conf'
+	on a systemctl daemon-reload
+	on a systemctl restart --no-block loden
+}
+
 # finds ID: whether `loden doctor` finds this on the machine
 finds() {
 	on a loden doctor --json | jq -e --arg id "$1" 'any(.findings[]; .id == $id)' >/dev/null
