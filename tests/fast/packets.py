@@ -103,6 +103,7 @@ def order():
 @case
 def edges():
     """fragments arrive, and the errors for the last hop and for too large a packet come back"""
+    on('a', 'sysctl -qw net.ipv4.icmp_ratelimit=0 net.ipv6.icmp.ratelimit=0')  # earlier errors count, too
     for v6 in False, True:
         flow = Flow(UDP, v6).fast()
         flow.talk(3, 1000)
