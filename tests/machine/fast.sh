@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The fast path under systemd, on a virtio card and without br_netfilter. The unit forbids BPF, the status names the
-# lines that allow it, and with these flows are fast.
+# The fast path under systemd, on a virtio card and without br_netfilter. The unit forbids BPF. The status names the
+# lines that allow it. With those lines, flows are fast.
 # timeout: 480
 . "$(dirname "$0")/lib.sh"
 . "$ROOT/tests/fast/cluster.sh"

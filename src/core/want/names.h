@@ -11,7 +11,7 @@ void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE]);
  * no "_" in its name. */
 void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
 /* "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. Other tools
- * search for flannel's two words. */
+ * search for "flanneld forward". */
 void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE]);
 /* "flannel.1", "cni0"; "" if no link has the role. */
 void names_link(const struct brain_conf *conf, const struct netconf *net, enum dev dev,

@@ -177,7 +177,7 @@ int programs_load(struct programs *ret, struct err *err)
 	if (r < 0)
 		return err_set(err, r,
 			       "the system call bpf() fails: %s. A container needs the capability "
-			       "BPF. A service of systemd needs CapabilityBoundingSet=CAP_BPF and "
+			       "BPF. A systemd service needs CapabilityBoundingSet=CAP_BPF and "
 			       "SystemCallFilter=bpf",
 			       strerror(-r));
 	r = load_guarded(&p, err);
