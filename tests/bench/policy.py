@@ -102,10 +102,11 @@ def add_one(args):
     """Returns the pod's network namespace, and the microseconds."""
     conf = b'{"cniVersion":"1.0.0","name":"cbr0","type":"flannel","delegate":{"isDefaultGateway":true}}'
     plugins = os.environ["BUILD"] + "/cni"
-    name = args.split("K8S_POD_NAME=")[1].split(";")[0]
+    pod = dict(arg.split("=") for arg in args.split(";"))
+    name, uid = pod["K8S_POD_NAME"], pod["K8S_POD_UID"]
     subprocess.run(["ip", "netns", "add", name], check=True)
     time.sleep(0.1)
-    env = {"CNI_COMMAND": "ADD", "CNI_CONTAINERID": name, "CNI_NETNS": f"/run/netns/{name}", "CNI_IFNAME": "eth0",
+    env = {"CNI_COMMAND": "ADD", "CNI_CONTAINERID": uid, "CNI_NETNS": f"/run/netns/{name}", "CNI_IFNAME": "eth0",
            "CNI_PATH": plugins, "CNI_ARGS": args}
     begin = time.monotonic()
     subprocess.run([f"{plugins}/flannel"], input=conf, env=env, stdout=subprocess.DEVNULL, check=True)

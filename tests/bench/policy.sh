@@ -99,16 +99,22 @@ cpu flood l agent-l | awk -v before="${before##* }" '{ print "= flood l", ($4 - 
 wait_for 60 '101 policies are in force' in_force l 101
 beside_peer connect-101
 
-for n in a b c d e f g h i j k l m n o p q r s t u; do
-	for i in p l; do
-		pod_object bench "$i$n" '"app":"client"'
-		on "$i" "$MANY" add "$(pod_args "$i$n")" | sed "s/^/= add $i /"
+# Single ADDs differ by more than policies cost, so there are 105 on each node. The nodes take turns to go first.
+set -- p l
+names='a b c d e f g h i j k l m n o p q r s t u'
+for _ in 1 2 3 4 5; do
+	for n in $names; do
+		for i; do
+			pod_object bench "$i$n" '"app":"client"'
+			on "$i" "$MANY" add "$(pod_args "$i$n")" | sed "s/^/= add $i /"
+		done
+		set -- "$2" "$1"
 	done
-done
-for n in a b c d e f g h i j k l m n o p q r s t u; do
-	for i in p l; do
-		on "$i" ip netns del "$i$n"
-		api DELETE "/api/v1/namespaces/bench/pods/$i$n" >/dev/null
+	for n in $names; do
+		for i; do
+			on "$i" ip netns del "$i$n"
+			api DELETE "/api/v1/namespaces/bench/pods/$i$n" >/dev/null
+		done
 	done
 done
 
