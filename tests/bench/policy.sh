@@ -67,7 +67,8 @@ for i in l k; do
 done
 beside_peer connect-1
 # shellcheck disable=SC2046 # four words for each
-"$BUILD/tests/bench/bench-traffic" 500 $(path p) $(path l) | jq -r 'select(.what == "rtt") | "= later \(.path) \(.median)"'
+"$BUILD/tests/bench/bench-traffic" 500 $(path p) $(path l | sed 's|l|l/p|') |
+	jq -r 'select(.what == "rtt" and .path == "l") | "= later l \(.median)", "= later p \(.median * .speed)"'
 
 # A change: from the API server's answer to the first connection that it allows.
 for i in l k; do
@@ -83,7 +84,7 @@ for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i
 done
 # shellcheck disable=SC2046 # four words for each
-"$MANY" change "$KUBE_URL" "$C" 101 $(path l 0) $(path k 0)
+"$MANY" change "$KUBE_URL" "$C" 301 $(path l 0) $(path k 0)
 policy_del bench out
 for i in l k; do
 	policy_del "change-$i"
