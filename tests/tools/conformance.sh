@@ -152,8 +152,11 @@ run_cyclonus() {
 echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
 "run_$runner" "$@"
 [ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"
+# Many tests, such as those of Netpol, send too few packets for a fast flow. The default ones send enough.
+packets='[1-9][0-9]*'
+[ $# -lt 2 ] || packets='[0-9]+'
 for i in ${fast:+a b}; do
 	want_exit "$i: the agent answers" 0 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods -o name \
 		--field-selector "spec.nodeName=$i" | head -n 1)" -- /loden status
-	want_match "$i: $(echo "$out" | grep '^fast path')" '^fast path  on; .* [1-9][0-9]* fast packets' "$out"
+	want_match "$i: $(echo "$out" | grep '^fast path')" "^fast path  on; .* $packets fast packets" "$out"
 done
