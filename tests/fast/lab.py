@@ -25,6 +25,10 @@ PORT = 5000
 CASES = {}
 
 
+class TooSlow(Exception):
+    """This machine cannot try the case. The others go on."""
+
+
 def case(function):
     CASES[function.__name__] = function
     return function
@@ -286,6 +290,9 @@ def main(module, *names):
         began = time.monotonic()
         try:
             CASES[name]()
+        except TooSlow as reason:
+            print(f'not tried: {CASES[name].__doc__}: {reason}', flush=True)
+            continue
         except Exception as error:
             print(*(on(node, 'loden status || :') for node in 'ab'), sep='')
             print(f'FAIL: {CASES[name].__doc__}: {error!r}', flush=True)

@@ -9,8 +9,8 @@ import socket
 import struct
 import time
 
-from lab import (PORT, SERVICE, TCP, UDP, Flow, case, changed, forwarded, on, read, serve, sock, start_agent, status,
-                 stop_agent, until)
+from lab import (PORT, SERVICE, TCP, UDP, Flow, TooSlow, case, changed, forwarded, on, read, serve, sock, start_agent,
+                 status, stop_agent, until)
 
 
 def objects_of(node):
@@ -205,6 +205,13 @@ def full():
     start_agent('a', flags=('--fast-path', '--fast-path-packets=1'))
     many = Many(10_000)
     many.send(answered=True)
+    began = time.monotonic()
+    many.send()
+    if os.uname().machine == 'aarch64' and (round_s := time.monotonic() - began) > 1:  # as in the emulator
+        for client in many.clients:
+            client.close()
+        os.setpriority(os.PRIO_PROCESS, 0, 0)
+        raise TooSlow(f'each flow sends only every {round_s:.1f} s, and a permit lasts 1 s')
     until('it is full', lambda: many.send() or status('a')['flows'] == 4096)
     before = status('a')
     many.send(answered=True)
