@@ -1,11 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/store.h"
 
+#include <assert.h>
 #include <string.h>
 
 #include "base/hash.h"
 
 #define WASTE_MIN_BYTES (64 << 10)
+
+static_assert(NETPOL_KIND__COUNT <= 8, "store.kinds has a byte for each item");
 
 void store_fini(struct store *s)
 {
@@ -81,13 +84,12 @@ const char *store_namespace(const struct store *s, const char *name)
 
 const struct netpol_item *store_next(const struct store *s, unsigned kinds, size_t *at)
 {
-	while (*at < s->n) {
-		const struct netpol_item *item = &s->items[(*at)++];
+	size_t i = *at;
 
-		if (!item->gone && (kinds & NETPOL_BIT(item->kind)))
-			return item;
-	}
-	return NULL;
+	while (i < s->n && !(s->kinds[i] & kinds))
+		i++;
+	*at = MIN(i + 1, s->n);
+	return i < s->n ? &s->items[i] : NULL;
 }
 
 /* ---- changing ---- */
@@ -141,6 +143,7 @@ static struct netpol_item *add(struct store *s, uint64_t id)
 {
 	s->items = arena_room(&s->items_arena, s->items, s->n, &s->room, sizeof(*s->items));
 	s->items[s->n] = (struct netpol_item){.id = id, .gone = true};
+	s->kinds = arena_room(&s->arena, s->kinds, s->n, &s->room_kinds, 1);
 	index_add(&s->by_id, id, s->n);
 	return &s->items[s->n++];
 }
@@ -198,6 +201,7 @@ static bool put(struct store *s, const struct netpol_item *item)
 	s->n_of[at->kind] -= !at->gone;
 	s->n_of[new.kind]++;
 	*at = new;
+	s->kinds[at - s->items] = (uint8_t)NETPOL_BIT(new.kind);
 	return !same;
 }
 
@@ -233,6 +237,7 @@ bool store_put(struct store *s, const struct netpol_item *item)
 static void delete(struct store *s, struct netpol_item *item)
 {
 	item->gone = true;
+	s->kinds[item - s->items] = 0;
 	s->n_of[item->kind]--;
 	waste(s, item);
 }

@@ -12,6 +12,9 @@ struct store {
 	struct arena arena, items_arena;
 	struct netpol_item *items; /* also those that are `gone` */
 	size_t n, room;
+	/* NETPOL_BIT() of each item's kind; 0 = gone. So a walk reads no items of other kinds. */
+	uint8_t *kinds;
+	size_t room_kinds;
 	size_t n_of[NETPOL_KIND__COUNT];
 	const struct netpol_profile **profiles;
 	size_t n_profiles, room_profiles;
