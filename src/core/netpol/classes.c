@@ -189,10 +189,14 @@ static void pass(struct build *b, struct passed *p, uint64_t what)
 	p->v[p->n++] = what;
 }
 
-static void try_pod(struct build *b, uint64_t property, const struct judge_peer *peer)
+/* `peer` is filled in when a test first needs it, because finding its namespace takes a SHA-512. */
+static void try_pod(struct build *b, uint64_t property, const struct netpol_item *pod,
+		    struct judge_peer *peer)
 {
 	const struct candidates *some = find_candidates(b, property, &(struct cidr){0});
 
+	if (some && !peer->profile)
+		*peer = judge_peer(b->own->store, &(struct ip){0}, pod);
 	for (size_t i = 0; some && i < some->n; i++) {
 		const struct classes_test *t = &b->c->tests[some->tests[i]];
 		const uint16_t port = t->peer ? 0 : netpol_resolve(peer->profile->ports, t->port);
@@ -210,18 +214,17 @@ static const struct passed *try_profile(struct build *b, const struct netpol_ite
 		p->number < b->own->store->n_profiles && b->own->store->profiles[p->number] == p;
 	struct passed *ret =
 		known ? &b->of_profile[p->number] : arena_new(&b->c->arena, struct passed);
-	struct judge_peer peer;
+	struct judge_peer peer = {0};
 
 	if (ret->room)
 		return ret;
-	peer = judge_peer(b->own->store, &(struct ip){0}, pod);
 	b->passed.n = 0;
 	for (int anywhere = 0; anywhere < 2; anywhere++) {
 		const uint64_t h = hash_text(HASH_SEED, anywhere ? "" : p->namespace);
 
-		try_pod(b, h, &peer);
+		try_pod(b, h, pod, &peer);
 		for (const char *line = p->labels, *end; (end = strchr(line, '\n')); line = end + 1)
-			try_pod(b, hash_bytes(h, line, (size_t)(end - line)), &peer);
+			try_pod(b, hash_bytes(h, line, (size_t)(end - line)), pod, &peer);
 	}
 	*ret = (struct passed){.n = b->passed.n, .room = 1};
 	if (ret->n)
