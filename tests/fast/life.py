@@ -204,22 +204,22 @@ def full():
     stop_agent('a')
     start_agent('a', flags=('--fast-path', '--fast-path-packets=1'))
     many = Many(10_000)
-    many.send(answered=True)
-    began = time.monotonic()
-    many.send()
-    if os.uname().machine == 'aarch64' and (round_s := time.monotonic() - began) > 1:  # as in the emulator
+    try:
+        many.send(answered=True)
+        if os.uname().machine == 'aarch64':  # the emulator may be too slow
+            began = time.monotonic()
+            many.send()
+            if (round_s := time.monotonic() - began) > 1:
+                raise TooSlow(f'each flow sends only every {round_s:.1f} s, and a permit lasts 1 s')
+        until('it is full', lambda: many.send() or status('a')['flows'] == 4096)
+        before = status('a')
+        many.send(answered=True)
+        until('others are refused', lambda: many.send() or status('a')['busy_flows']['full'] > before['busy_flows']['full'])
+        assert before['packets'] > 4096, before
+    finally:
+        os.setpriority(os.PRIO_PROCESS, 0, 0)
         for client in many.clients:
             client.close()
-        os.setpriority(os.PRIO_PROCESS, 0, 0)
-        raise TooSlow(f'each flow sends only every {round_s:.1f} s, and a permit lasts 1 s')
-    until('it is full', lambda: many.send() or status('a')['flows'] == 4096)
-    before = status('a')
-    many.send(answered=True)
-    until('others are refused', lambda: many.send() or status('a')['busy_flows']['full'] > before['busy_flows']['full'])
-    os.setpriority(os.PRIO_PROCESS, 0, 0)
-    assert before['packets'] > 4096, before
-    for client in many.clients:
-        client.close()
     until('the table is empty', lambda: status('a')['flows'] == 0)
     Flow(UDP).fast()
 
