@@ -154,7 +154,7 @@ echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f
 [ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"
 # Many tests, such as those of Netpol, send too few packets for a fast flow. The default ones send enough.
 packets='[1-9][0-9]*'
-[ $# -lt 2 ] || packets='[0-9]+'
+[ $# -lt 2 ] || [ $runner = cyclonus ] || packets='[0-9]+'
 for i in ${fast:+a b}; do
 	want_exit "$i: the agent answers" 0 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods -o name \
 		--field-selector "spec.nodeName=$i" | head -n 1)" -- /loden status
