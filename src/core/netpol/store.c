@@ -8,7 +8,7 @@
 
 #define WASTE_MIN_BYTES (64 << 10)
 
-static_assert(NETPOL_KIND__COUNT <= 8, "store.kinds has a byte for each item");
+static_assert(NETPOL_KIND__COUNT <= 8, "a kind's bit must fit into a byte of store.kinds");
 
 void store_fini(struct store *s)
 {

@@ -12,7 +12,7 @@ struct store {
 	struct arena arena, items_arena;
 	struct netpol_item *items; /* also those that are `gone` */
 	size_t n, room;
-	/* NETPOL_BIT() of each item's kind; 0 = gone. So a walk reads no items of other kinds. */
+	/* store_next() searches these small copies of each item's NETPOL_BIT(). 0 = gone. */
 	uint8_t *kinds;
 	size_t room_kinds;
 	size_t n_of[NETPOL_KIND__COUNT];
