@@ -154,7 +154,6 @@ def change_one(server, node, source, target, ip):
         request(server, "PATCH", path, {"spec": {"ingress": [{"ports": [{"port": 7, "protocol": "UDP"}]}]}})
         print("= change", node, arrive(client, listener))
     request(server, "PATCH", path, {"spec": {"ingress": None}})
-    time.sleep(0.1)
 
 
 def change(url, certs, rounds, *words):

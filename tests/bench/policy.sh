@@ -31,6 +31,17 @@ beside_peer() {
 	connections "$1" p l k
 	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 2 }'
 }
+# awake COMMAND…: runs it while no processor sleeps. A virtual processor may need milliseconds to wake, which is
+# more than the command measures. The loops run only when nothing else wants to.
+awake() {
+	for n in $(seq "$(nproc)"); do
+		on_bg p "awake-$n" chrt --idle 0 sh -c 'while :; do :; done'
+	done
+	"$@"
+	for n in $(seq "$(nproc)"); do
+		stop "awake-$n"
+	done
+}
 # --v=2 is what flannel's chart gives it.
 knp_start() {
 	on_bg k knp env KUBERNETES_SERVICE_HOST="$KUBE_HOST" KUBERNETES_SERVICE_PORT=6443 "$LODEN_PEERS/netpol" \
@@ -84,7 +95,7 @@ for i in l k; do
 	wait_for 5 "$i: the pod is closed" is_closed $i
 done
 # shellcheck disable=SC2046 # four words for each
-"$MANY" change "$KUBE_URL" "$C" 301 $(path l 0) $(path k 0)
+awake "$MANY" change "$KUBE_URL" "$C" 301 $(path l 0) $(path k 0)
 policy_del bench out
 for i in l k; do
 	policy_del "change-$i"
@@ -100,10 +111,9 @@ cpu flood l agent-l | awk -v before="${before##* }" '{ print "= flood l", ($4 - 
 wait_for 60 '101 policies are in force' in_force l 101
 beside_peer connect-101
 
-# Single ADDs differ by more than policies cost, so there are 105 on each node. The nodes take turns to go first.
-set -- p l
-names='a b c d e f g h i j k l m n o p q r s t u'
-for _ in 1 2 3 4 5; do
+# Single ADDs differ by more than policies cost, so there are 100 on each node. The nodes take turns to go first.
+adds() { # NODE NODE
+	names='a b c d e f g h i j k l m n o p q r s t'
 	for n in $names; do
 		for i; do
 			pod_object bench "$i$n" '"app":"client"'
@@ -117,6 +127,9 @@ for _ in 1 2 3 4 5; do
 			api DELETE "/api/v1/namespaces/bench/pods/$i$n" >/dev/null
 		done
 	done
+}
+for _ in 1 2 3 4 5; do
+	awake adds p l
 done
 
 # New pods on a fourth node, whose status nobody writes.
