@@ -12,11 +12,15 @@ PORTS=9
 path() { # NODE [SERVER=2]
 	echo "$1 /proc/$(pid_of "serve-${1}1")/ns/net /proc/$(pid_of "serve-$1${2:-2}")/ns/net $(cat "$T/$1${2:-2}.ip")"
 }
-connections() { # WHAT NODE…
+# connections WHAT NODE…: five runs. One may take less than a second, so a burst of other load can spoil all of it.
+connections() {
 	what=$1
 	shift
-	# shellcheck disable=SC2046 # four words for each
-	"$BUILD/tests/bench/bench-connect" 100 $(for i; do path "$i"; done) | sed "s/^/= $what /"
+	for _ in 1 2 3 4 5; do
+		sleep 2
+		# shellcheck disable=SC2046 # four words for each
+		"$BUILD/tests/bench/bench-connect" 100 $(for i; do path "$i"; done) | sed "s/^/= $what /"
+	done
 }
 memory() { # WHAT NODE NAME
 	awk -v head="= $1" -v node="$2" '/^VmHWM/ { print head "-peak", node, $2 } /^VmRSS/ { print head, node, $2 }' \
@@ -25,11 +29,11 @@ memory() { # WHAT NODE NAME
 cpu() { # WHAT NODE NAME
 	cat "/proc/$(pid_of "$3")"/task/*/schedstat | awk -v head="= $1 $2" '{ ns += $1 } END { print head, int(ns / 1e6) }'
 }
-# beside_peer WHAT: also the processor time that the peer needs for each of its 2,000 connections
+# beside_peer WHAT: also the processor time that the peer needs for each of its 10,000 connections
 beside_peer() {
 	before=$(cpu - k knp)
 	connections "$1" p l k
-	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 2 }'
+	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 10 }'
 }
 # awake COMMAND…: runs it while no processor sleeps. A virtual processor may need milliseconds to wake, which is
 # more than the command measures. The loops run only when nothing else wants to.
@@ -104,7 +108,7 @@ done
 
 # A flood of denied packets, to many addresses. The agent's share of one core, in percent.
 before=$(cpu flood l agent-l)
-in_pod l2 "$MANY" flood 10
+awake in_pod l2 "$MANY" flood 10
 cpu flood l agent-l | awk -v before="${before##* }" '{ print "= flood l", ($4 - before) / 100 }'
 
 "$MANY" policies "$KUBE_URL" "$C" 0 100
