@@ -44,6 +44,9 @@ SECTIONS
 		*libcrypto.a:*-aria*(.rodata .rodata.*)
 		*libcrypto.a:*-seed.o(.rodata .rodata.*)
 		*libcrypto.a:*-des_enc*(.rodata .rodata.*)
+		*libcrypto.a:*-set_key*(.rodata .rodata.*)
+		*libssl.a:*ssl_stat.o(.rodata .rodata.*)
+		*libssl.a:*statem_srvr.o(.rodata .rodata.*)
 		*libc.a:fpioconst*(.rodata .rodata.*)
 	}
 	.text_cold : ALIGN(CONSTANT(MAXPAGESIZE))
@@ -139,6 +142,8 @@ SECTIONS
 		*libcrypto.a:*-c_e*(.text .text.*)
 		*libcrypto.a:*-cml*(.text .text.*)
 		*libcrypto.a:*-des_enc*(.text .text.*)
+		*libcrypto.a:*-xcbc_enc*(.text .text.*)
+		*libcrypto.a:*-cmac.o(.text .text.*)
 		*libcrypto.a:*-e_padlock*(.text .text.*)
 		*libcrypto.a:*-md4*(.text .text.*)
 		*libcrypto.a:*-mb-x86_64*(.text .text.*)
@@ -176,6 +181,7 @@ SECTIONS
 
 		/* Curves and keys that no such server uses. */
 		*libcrypto.a:*curve448*(.text .text.*)
+		*libcrypto.a:*-scalar.o(.text .text.*)
 		*libcrypto.a:*-ec2_*(EXCLUDE_FILE(*_err.o) .text .text.*)
 		*libcrypto.a:*-bn_gf2m*(.text .text.*)
 		*libcrypto.a:*ecp_nistp*(.text .text.*)
@@ -186,6 +192,7 @@ SECTIONS
 		*libcrypto.a:*-ec_mult*(.text .text.*)
 		*libcrypto.a:*-ec_pmeth*(.text .text.*)
 		*libcrypto.a:*-rsa_enc*(.text .text.*)
+		*libcrypto.a:*-rsa_kem*(.text .text.*)
 		*libcrypto.a:*-rsa_chk*(.text .text.*)
 		*libcrypto.a:*-rsa_pmeth*(.text .text.*)
 		*libcrypto.a:*asymcipher*(.text .text.*)
@@ -228,6 +235,10 @@ SECTIONS
 		*libcrypto.a:*-eng_list*(.text .text.*)
 		*libcrypto.a:*-e_afalg*(.text .text.*)
 		*libcrypto.a:*-t_x509*(.text .text.*)
+		*libcrypto.a:*-v3_prn*(.text .text.*)
+		*libcrypto.a:*-bio_dump*(.text .text.*)
+		*libcrypto.a:*-bf_prefix*(.text .text.*)
+		*libcrypto.a:*-f_int*(.text .text.*)
 
 		*libcrypto.a:*-asn1_gen*(.text .text.*)
 		*libcrypto.a:*-asn1_parse*(.text .text.*)
@@ -248,6 +259,7 @@ SECTIONS
 		*libcrypto.a:*-rsa_gen*(.text .text.*)
 		*libcrypto.a:*-bn_prime*(.text .text.*)
 		*libcrypto.a:*drbg_h*(.text .text.*)
+		*libcrypto.a:*test_rng*(.text .text.*)
 		*libcrypto.a:*-kem*(.text .text.*)
 
 		/* Character sets, floating point, name services, shared libraries. */
@@ -261,6 +273,7 @@ SECTIONS
 		*libc.a:fnmatch*(.text .text.*)
 		*libc.a:glob*(.text .text.*)
 		*libc.a:utmp*(.text .text.*)
+		*libc.a:ttyname*(.text .text.*)
 		*libc.a:strcoll*(.text .text.*)
 		*libc.a:vfw*(.text .text.*)
 		*libc.a:wfile*(.text .text.*)
