@@ -3,7 +3,7 @@
 # top, tests beside. `./dev build` and `./dev check` are the front door to this file.
 project(
 	'loden', 'c',
-	version: '0.3.0',
+	version: '0.4.0',
 	license: 'Apache-2.0',
 	meson_version: '>=1.0.1',
 	default_options: [
