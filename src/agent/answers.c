@@ -18,8 +18,7 @@
 static void give_status(void *arg, struct status *ret)
 {
 	struct agent *a = arg;
-	const char *problem = saved_problem(a->saved);
-	struct text notes;
+	struct conditions *all = &ret->conditions;
 
 	brain_status(a->brain, loop_now_ms(a->loop), ret);
 	text_copy(ret->last_exit, sizeof(ret->last_exit), a->process.last_exit);
@@ -28,17 +27,30 @@ static void give_status(void *arg, struct status *ret)
 	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
 	ret->n_unheard = a->n_unheard;
 	fast_agent_status(a->fast, &ret->fast);
-	notes = TEXT_MORE(ret->notes);
-	if (problem[0])
-		text_add(&notes, "%s\n", problem);
-	tun_notes(&notes);
-	netpol_agent_notes(a->netpol, &notes);
-	if (a->key.problem[0])
-		text_add(&notes, "%s\n", a->key.problem);
-	if (a->source && a->source_ops->notes)
-		a->source_ops->notes(a->source, &notes);
-	text_add(&notes, "%s", a->opts->notes);
-	cni_keep_tell(a->cni, ret);
+	conditions_add_lines(all, CONDITION_STATE_FILE_FAILED, saved_problem(a->saved));
+	conditions_add_lines(all, CONDITION_STATE_FILE_FAILED, a->key.problem);
+	conditions_add_lines(all, CONDITION_SETTING_IGNORED, a->opts->notes);
+	tun_conditions(all);
+	netpol_agent_conditions(a->netpol, all);
+	if (a->source && a->source_ops->conditions)
+		a->source_ops->conditions(a->source, all);
+	cni_keep_tell(a->cni, all);
+	status_conclude(ret);
+}
+
+static void report_status(void *arg, const struct status *s)
+{
+	const struct agent *a = arg;
+
+	if (a->source && a->source_ops->ready)
+		a->source_ops->ready(a->source, s);
+}
+
+static void give_facts(void *arg, struct text *facts)
+{
+	const struct agent *a = arg;
+
+	brain_facts(a->brain, loop_now_ms(a->loop), facts);
 }
 
 static void tell_node_of(void *arg, const struct ip *ip, struct text *facts)
@@ -82,11 +94,33 @@ static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 	plan_print_lines("change", "", lines, out);
 }
 
+/* A preview has set nothing up, so its primary conditions say nothing. */
+static void format_conditions(const struct brain *b, uint64_t now_ms, struct text *t)
+{
+	_cleanup_(status_fini) struct status s = {0};
+
+	brain_status(b, now_ms, &s);
+	for (const struct condition *c = s.conditions.first; c; c = c->next) {
+		if (condition_kinds[c->id].primary)
+			continue;
+		condition_format(c, t);
+		text_add(t, "\n");
+	}
+}
+
+static void print_new_conditions(const struct agent *a, const struct brain *preview, FILE *out)
+{
+	char now[4000] = "", then[4000] = "";
+
+	format_conditions(a->brain, loop_now_ms(a->loop), &TEXT(now));
+	format_conditions(preview, loop_now_ms(a->loop), &TEXT(then));
+	plan_print_lines("note", now, then, out);
+}
+
 /* `loden plan FILE`. It has its own view of the kernel, because the agent's knows our links by the
  * names of the present configuration. */
 static enum front_exit tell_preview(struct agent *a, const char *config, FILE *out)
 {
-	struct status now, then;
 	struct brain *b = NULL;
 	struct err err = {0};
 	struct os *os = NULL;
@@ -100,9 +134,7 @@ static enum front_exit tell_preview(struct agent *a, const char *config, FILE *o
 		foretell(a, brain_config(b), out);
 		circle_names(a, os, b, brain_config(b));
 		n = plan_print(os, b, out);
-		brain_status(a->brain, loop_now_ms(a->loop), &now);
-		brain_status(b, loop_now_ms(a->loop), &then);
-		plan_print_lines("note", now.notes, then.notes, out);
+		print_new_conditions(a, b, out);
 		brain_free(b);
 	}
 	kernel_close(os);
@@ -112,7 +144,7 @@ static enum front_exit tell_preview(struct agent *a, const char *config, FILE *o
 static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
 {
 	struct agent *a = arg;
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 	int n;
 
 	if (config)
@@ -132,7 +164,7 @@ static enum front_exit rotate_key(void *arg, struct text *ret)
 	char key[WG_KEY_STRLEN];
 	struct agent *a = arg;
 	struct err err = {0};
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 
 	give_status(a, &s);
 	if (!wg_key_is_set(&s.public_key))
@@ -150,6 +182,7 @@ static enum front_exit rotate_key(void *arg, struct text *ret)
 		return FRONT_NOT_READY;
 	}
 	wg_key_format(&s.public_key, key);
+	status_fini(&s);
 	give_status(a, &s);
 	if (strcmp(key, wg_key_format(&s.public_key, (char[WG_KEY_STRLEN]){0})) == 0) {
 		text_add(ret, "The new key is saved, but not in use yet: %s\n", s.problem);
@@ -326,6 +359,8 @@ struct front_conf answers_front(struct agent *a)
 		.opts = a->opts,
 		.arg = a,
 		.status = give_status,
+		.report = report_status,
+		.facts = give_facts,
 		.node_of = tell_node_of,
 		.plan = tell_plan,
 		.rotate_key = rotate_key,

@@ -163,20 +163,16 @@ static bool take_todo(struct agent *a, unsigned flag)
 
 static void choose_uplink(struct agent *a);
 
-/* Tells those who wait for the network: the CNI configuration can be installed, and the source
- * can report it. */
+/* The CNI configuration is installed once the planner is ready. */
 static void tell_ready(struct agent *a)
 {
-	const bool source = a->source && a->source_ops->ready;
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 
-	if (!source && !a->cni)
+	if (!a->cni)
 		return;
 	brain_status(a->brain, loop_now_ms(a->loop), &s);
 	if (s.ready == READY_YES)
 		cni_keep_ready(a->cni);
-	if (source)
-		a->source_ops->ready(a->source, &s);
 }
 
 static void on_command(void *arg, const struct event *ev)
@@ -270,6 +266,8 @@ void circle_feed(struct agent *a, struct event ev)
 	if (take_todo(a, UPDATE_STATUS)) {
 		front_changed(a->front);
 		tell_ready(a);
+	} else {
+		front_poll(a->front);
 	}
 }
 

@@ -10,7 +10,7 @@
 #include "backend/node_of.h"
 #include "base/backoff.h"
 #include "base/log.h"
-#include "core/doctor/doctor.h"
+#include "model/facts.h"
 #include "os/file.h"
 #include "os/net/dns.h"
 #include "os/net/httpd.h"
@@ -19,11 +19,13 @@
 #include "wire/nodes.h"
 #include "wire/page.h"
 #include "wire/status.h"
+#include "wire/status_facts.h"
 
 /* syscalls: unlink unlinkat uname clock_gettime */
 
 #define SCREEN_MAX	  8192
 #define LOOKUP_TIMEOUT_MS 5000
+#define POLL_MS		  1000
 
 struct front {
 	struct front_conf conf;
@@ -36,37 +38,40 @@ struct front {
 	struct backoff backoff;
 	uint64_t random;
 	struct err socket_problem, health_problem, lookup_problem;
-	bool told_ready; /* READY=1 was sent to systemd */
+	bool told_ready;  /* READY=1 was sent to systemd */
+	uint64_t poll_ms; /* not before */
 	enum ready ready;
 	char problem[sizeof(((struct status *)0)->problem)];
 };
 
-/* The agent's status, with the problems of this module added to its notes. */
+/* The agent's status, with the conditions of this module. */
 static void status_of(struct front *f, struct status *ret)
 {
-	unsigned n_refused;
-	struct text notes;
 	int nr = 0;
+	const unsigned n_refused = sandbox_refused(&nr);
+	struct condition *c;
 
 	f->conf.status(f->conf.arg, ret);
-	notes = TEXT_MORE(ret->notes);
 	if (f->health_problem.text[0])
-		text_add(&notes, "health endpoint: %s; the agent tries again\n",
-			 f->health_problem.text);
-	n_refused = sandbox_refused(&nr);
-	if (n_refused)
-		text_add(&notes,
-			 "the sandbox has blocked %u system calls, the last was number %d. Please "
-			 "report this. To turn the sandbox off: --sandbox=false\n",
-			 n_refused, nr);
+		conditions_add(&ret->conditions, CONDITION_HEALTH_PORT_FAILED,
+			       "health endpoint: %s; the agent tries again",
+			       f->health_problem.text);
+	if (n_refused) {
+		c = conditions_add(
+			&ret->conditions, CONDITION_SYSCALL_BLOCKED,
+			"the sandbox has blocked %u system calls, the last was number %d",
+			n_refused, nr);
+		condition_advise(c, "Please report this. To turn the sandbox off: --sandbox=false");
+	}
+	status_conclude(ret);
 }
 
 static bool is_ready(void *arg)
 {
 	struct front *f = arg;
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 
-	f->conf.status(f->conf.arg, &s);
+	status_of(f, &s);
 	return s.ready == READY_YES;
 }
 
@@ -75,9 +80,9 @@ static const char *give_metrics(void *arg)
 	static char text[METRICS_MAX];
 	struct front *f = arg;
 	struct text t = TEXT(text);
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 
-	f->conf.status(f->conf.arg, &s);
+	status_of(f, &s);
 	metrics_format(&s, &t);
 	return text;
 }
@@ -105,7 +110,7 @@ static void answer_status(struct front *f, bool json, FILE *out)
 {
 	char screen[SCREEN_MAX] = "";
 	struct text t = TEXT(screen);
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 	char *text;
 
 	status_of(f, &s);
@@ -124,57 +129,18 @@ static void answer_status(struct front *f, bool json, FILE *out)
 	free(text);
 }
 
-/* core/doctor/agent.c finds some of the notes again, in the facts. This leaves the others. */
-static void drop_findings(struct status *s)
-{
-	char known[sizeof(s->notes)] = "";
-	size_t len = 0;
-
-	doctor_notes(&doctor_agent_checks, s->facts, &TEXT(known));
-	for (const char *line = s->notes; *line;) {
-		const size_t n = strcspn(line, "\n"), next = n + (line[n] == '\n');
-
-		if (n && !text_has_line(known, line, n)) {
-			memmove(s->notes + len, line, next);
-			len += next;
-		}
-		line += next;
-	}
-	s->notes[len] = '\0';
-}
-
 /* For `loden doctor`. */
 static void answer_facts(struct front *f, FILE *out)
 {
-	char text[SCREEN_MAX] = "";
-	struct text facts = TEXT(text);
-	struct status s;
-	size_t n = 0;
+	struct text facts = {.buf = MUST(calloc(1, NODE_OF_FACTS_SIZE)),
+			     .size_bytes = NODE_OF_FACTS_SIZE};
+	_cleanup_(status_fini) struct status s = {0};
 
 	status_of(f, &s);
-	drop_findings(&s);
-	status_cut_advice(s.problem);
-	status_cut_advice(s.notes);
-	facts_add(&facts, "agent/version", "%s", LODEN_VERSION);
-	facts_add(&facts, "agent/problem", "%s",
-		  s.ready == READY_YES || s.bad_config ? "none" : s.problem);
-	if (s.bad_config)
-		facts_add(&facts, "agent/bad-configuration", "%s", s.problem);
-	if (s.change.from[0])
-		facts_add(&facts, "agent/change/from", "%s", s.change.from);
-	facts_add(&facts, "agent/flaw", "%s",
-		  s.ready == READY_YES && s.problem[0] && !s.change.stuck ? s.problem : "none");
-	if (s.change.stuck)
-		facts_add(&facts, "agent/change/stuck", "%s", s.problem);
-	for (char *rest, *line = strtok_r(s.notes, "\n", &rest); line;
-	     line = strtok_r(NULL, "\n", &rest)) {
-		char name[32];
-
-		snprintf(name, sizeof(name), "agent/note/%zu", ++n);
-		facts_add(&facts, name, "%s", line);
-	}
-	facts_add(&facts, "agent/note/", "%zu", n);
-	fprintf(out, "%d\n%s%s", FRONT_READY, s.facts, text);
+	f->conf.facts(f->conf.arg, &facts);
+	status_facts(&s, &facts);
+	fprintf(out, "%d\n%s", FRONT_READY, facts.buf);
+	free(facts.buf);
 }
 
 /* What to write in front of "loden" to run it on this node: the way into its pod, or nothing. */
@@ -193,24 +159,18 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	char no_peers[SCREEN_MAX] = "";
 	struct reach_peer peers[REACH_PEERS];
 	struct front *f = arg;
-	struct findings found;
-	struct arena arena;
-	struct status s;
+	_cleanup_(status_fini) struct status s = {0};
 	struct page page = {
 		.status = &s,
 		.whole = here || f->conf.opts->healthz_details,
 		.port = f->conf.opts->healthz_details ? (uint16_t)f->conf.opts->healthz_port : 0,
 		.peers = peers,
 		.no_peers = no_peers,
-		.found = &found,
-		.notes = s.notes};
+	};
 	time_t now = time(NULL);
 	struct tm tm;
 
 	status_of(f, &s);
-	drop_findings(&s);
-	arena_init(&arena, 0);
-	doctor(s.facts, false, &arena, &found);
 	page.n_peers = f->conf.peers(f->conf.arg, peers, &TEXT(no_peers));
 	if (page.whole)
 		page.flows = f->conf.flows(f->conf.arg);
@@ -222,7 +182,6 @@ static char *give_page(void *arg, bool here, char ret_policy[HTTPD_POLICY_SIZE])
 	strftime(page.time, sizeof(page.time), "%Y-%m-%d %H:%M:%S UTC", gmtime_r(&now, &tm));
 	page_format(&page, &t);
 	page_policy(ret_policy);
-	arena_fini(&arena);
 	return t.buf;
 }
 
@@ -484,31 +443,56 @@ void front_free(struct front *f)
 	free(f);
 }
 
-void front_changed(struct front *f)
+static bool has_changed(const struct front *f, const struct status *s)
+{
+	return s->ready != f->ready || strcmp(s->problem, f->problem) != 0;
+}
+
+static void log_change(struct front *f, const struct status *s)
 {
 	char line[sizeof(f->problem) + 16];
 	struct text t = TEXT(line);
-	struct status s;
 
-	f->conf.status(f->conf.arg, &s);
-	if (s.ready == f->ready && !strcmp(s.problem, f->problem))
-		return;
-	if (s.ready == READY_NO)
-		log_warn("agent.unready", "problem=\"%s\"", s.problem);
+	if (s->ready == READY_NO)
+		log_warn("agent.unready", "problem=\"%s\"", s->problem);
 	else if (f->ready == READY_NO)
 		log_info("agent.ready", "generation=%llu peers=%zu",
-			 (unsigned long long)s.verified_generation, s.n_peers);
+			 (unsigned long long)s->verified_generation, s->n_peers);
 	/* The problem is logged where it occurs, too. This line says that the node is still
 	 * ready. */
-	if (s.ready == READY_YES && (f->ready == READY_YES || s.problem[0]))
-		log_info("agent.still_ready", "problem=\"%s\"", s.problem);
-	f->ready = s.ready;
-	text_copy(f->problem, sizeof(f->problem), s.problem);
-	if (s.ready == READY_YES && !f->told_ready) {
+	if (s->ready == READY_YES && (f->ready == READY_YES || s->problem[0]))
+		log_info("agent.still_ready", "problem=\"%s\"", s->problem);
+	f->ready = s->ready;
+	text_copy(f->problem, sizeof(f->problem), s->problem);
+	if (s->ready == READY_YES && !f->told_ready) {
 		process_notify("READY=1");
 		f->told_ready = true;
 	}
-	text_add(&t, "STATUS=%s", s.problem[0] ? s.problem : "ready");
+	text_add(&t, "STATUS=%s", s->problem[0] ? s->problem : "ready");
 	line[strcspn(line, "\n")] = '\0'; /* a second line would be another variable */
 	process_notify(line);
+}
+
+void front_changed(struct front *f)
+{
+	_cleanup_(status_fini) struct status s = {0};
+
+	status_of(f, &s);
+	if (has_changed(f, &s))
+		log_change(f, &s);
+	f->conf.report(f->conf.arg, &s);
+}
+
+void front_poll(struct front *f)
+{
+	const uint64_t now_ms = loop_now_ms(f->conf.loop);
+
+	if (now_ms >= f->poll_ms) {
+		_cleanup_(status_fini) struct status s = {0};
+
+		f->poll_ms = now_ms + POLL_MS;
+		status_of(f, &s);
+		if (has_changed(f, &s))
+			front_changed(f);
+	}
 }

@@ -37,6 +37,10 @@ struct front_conf {
 	const struct opts *opts; /* borrowed */
 	void *arg;
 	void (*status)(void *arg, struct status *ret);
+	/* Tells the source of leases. It may have that status already. */
+	void (*report)(void *arg, const struct status *s);
+	/* As brain_facts(). */
+	void (*facts)(void *arg, struct text *ret);
 	/* Which node has this address, as facts. NULL: the peers. */
 	void (*node_of)(void *arg, const struct ip *ip, struct text *facts);
 	/* Writes what the agent would change now, or with another configuration (NULL = none). */
@@ -69,5 +73,7 @@ void front_free(struct front *f);
 
 /* Call it when the readiness or the problem may have changed. */
 void front_changed(struct front *f);
+/* The same, but at most once a second: for conditions whose change nobody announces. */
+void front_poll(struct front *f);
 
 #endif

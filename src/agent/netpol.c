@@ -414,20 +414,23 @@ void netpol_agent_follow(struct netpol_agent *n)
 		save_in(n, SAVE_MS + n->np->store.n / SAVE_ITEMS);
 }
 
-void netpol_agent_notes(const struct netpol_agent *n, struct text *t)
+void netpol_agent_conditions(const struct netpol_agent *n, struct conditions *ret)
 {
 	if (n->log_problem.text[0])
-		text_add(t,
-			 "connections that NetworkPolicies deny are counted, but not logged: %s\n",
-			 n->log_problem.text);
+		conditions_add(
+			ret, CONDITION_POLICY_LOG_FAILED,
+			"connections that NetworkPolicies deny are counted, but not logged: %s",
+			n->log_problem.text);
 	if (n->recheck_problem.text[0])
-		text_add(t, "connections go on that NetworkPolicies no longer allow: %s\n",
-			 n->recheck_problem.text);
+		conditions_add(ret, CONDITION_POLICY_RECHECK_FAILED,
+			       "connections go on that NetworkPolicies no longer allow: %s",
+			       n->recheck_problem.text);
 	if (n->save_problem.text[0] && n->np->has_tables)
-		text_add(t,
-			 "NetworkPolicies cannot be saved, so after a reboot pods wait for the "
-			 "API server: %s\n",
-			 n->save_problem.text);
+		conditions_add(
+			ret, CONDITION_POLICY_SAVE_FAILED,
+			"NetworkPolicies cannot be saved, so after a reboot pods wait for the API "
+			"server: %s",
+			n->save_problem.text);
 }
 
 struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,

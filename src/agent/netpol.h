@@ -9,6 +9,7 @@
 #include "agent/fast/fast.h"
 #include "agent/source.h"
 #include "core/netpol/review.h"
+#include "model/condition.h"
 
 #define NETPOL_SAVED_NAME "policies"
 
@@ -38,7 +39,7 @@ void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *po
 /* Reports the saved state, if there is one. */
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */
-void netpol_agent_notes(const struct netpol_agent *n, struct text *t);
+void netpol_agent_conditions(const struct netpol_agent *n, struct conditions *ret);
 /* The connections that were denied last, a line for each: "FROM TO PROTOCOL PORT SECONDS". */
 void netpol_agent_denied(const struct netpol_agent *n, FILE *out);
 /* For an agent that ends. Removes the tables if it is proven that nobody will tend them. It runs

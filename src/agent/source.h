@@ -19,6 +19,7 @@
 
 #include "agent/opts.h"
 #include "core/step.h"
+#include "model/condition.h"
 #include "os/loop.h"
 
 typedef void source_event_fn(void *arg, const struct event *ev);
@@ -95,7 +96,7 @@ struct source_ops {
 	const char *(*node_name)(struct source *s, uint64_t node);
 	/* Appends lines for `loden status`: what is wrong with entries of the source, and the
 	 * remedy. NULL = never anything. */
-	void (*notes)(const struct source *s, struct text *t);
+	void (*conditions)(const struct source *s, struct conditions *ret);
 	/* Appends a line about nodes that have no lease, for `loden nodes`. NULL = it knows
 	 * none. */
 	void (*absent)(const struct source *s, struct text *t);

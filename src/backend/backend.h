@@ -12,6 +12,7 @@
 #include "base/arena.h"
 #include "base/err.h"
 #include "model/command.h"
+#include "model/condition.h"
 #include "model/lease.h"
 #include "model/netstate.h"
 #include "model/reach.h"
@@ -120,7 +121,8 @@ struct backend {
 	/* Appends the wanted objects to `ret`, in any order; arrays from `a`. NULL: none. */
 	void (*want)(const struct backend_input *in, struct arena *a, struct netstate *ret);
 	/* Adds a line for each thing that an operator should know. NULL: there are none. */
-	void (*notes)(const struct netconf *net, const struct uplink *uplink, struct text *notes);
+	void (*conditions)(const struct netconf *net, const struct uplink *uplink,
+			   struct conditions *ret);
 };
 
 /* NULL for BACKEND_NONE and for numbers without a backend. */

@@ -45,19 +45,23 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 	}
 }
 
-static void notes(const struct netconf *net, const struct uplink *uplink, struct text *notes)
+static void conditions(const struct netconf *net, const struct uplink *uplink,
+		       struct conditions *ret)
 {
 	char public_ip[IP_STRLEN];
+	struct condition *c;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!net->enabled[v6] || !ip_is_set(&uplink->public_ip[v6]) ||
 		    uplink->has_public[v6])
 			continue;
-		text_add(notes,
-			 "this node publishes %s, which is none of its addresses. With host-gw, "
-			 "other nodes cannot send packets there. Remove --public-ip%s, or use the "
-			 "backend vxlan\n",
-			 ip_format(&uplink->public_ip[v6], public_ip), v6 ? "v6" : "");
+		c = conditions_add(
+			ret, CONDITION_PUBLIC_IP_NOT_LOCAL,
+			"this node publishes %s, which is none of its addresses. With host-gw, "
+			"other nodes cannot send packets there",
+			ip_format(&uplink->public_ip[v6], public_ip));
+		condition_advise(c, "Remove --public-ip%s, or use the backend vxlan",
+				 v6 ? "v6" : "");
 	}
 }
 
@@ -68,5 +72,5 @@ const struct backend backend_host_gw = {
 	.transport = transport,
 	.check_peer = check_peer,
 	.want = want,
-	.notes = notes,
+	.conditions = conditions,
 };

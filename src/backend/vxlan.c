@@ -96,18 +96,21 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->by_routes = c->direct_routing;
 }
 
-static void notes(const struct netconf *net, const struct uplink *uplink, struct text *notes)
+static void conditions(const struct netconf *net, const struct uplink *uplink,
+		       struct conditions *ret)
 {
 	const struct conf *c = conf_of(net);
 
 	if (c->direct_routing && uplink->segment.cut)
-		text_add(notes,
-			 "DirectRouting: too many routes tell who is on %s's segment: all peers "
-			 "go through the overlay\n",
-			 uplink->name);
+		conditions_add(
+			ret, CONDITION_SETTING_IGNORED,
+			"DirectRouting: too many routes tell who is on %s's segment: all peers "
+			"go through the overlay",
+			uplink->name);
 	if (uplink->ifindex && c->mtu_bytes > uplink->mtu_bytes)
-		text_add(notes, "Backend.MTU %u is more than the uplink's %u and was lowered\n",
-			 c->mtu_bytes, uplink->mtu_bytes);
+		conditions_add(ret, CONDITION_SETTING_IGNORED,
+			       "Backend.MTU %u is more than the uplink's %u and was lowered",
+			       c->mtu_bytes, uplink->mtu_bytes);
 }
 
 /* ---- peers ---- */
@@ -267,5 +270,5 @@ const struct backend backend_vxlan = {
 	.check_conf = check_conf,
 	.check_peer = check_peer,
 	.want = want,
-	.notes = notes,
+	.conditions = conditions,
 };

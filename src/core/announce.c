@@ -10,7 +10,7 @@ static bool is_same(const struct announce_event *a, const struct announce_event 
 
 static bool is_urgent(const struct announce *a, uint64_t now_ms)
 {
-	return a->now.id == STATUS_PROBLEM_CUT_OFF && (a->written.id != STATUS_PROBLEM_CUT_OFF ||
+	return a->now.id == CONDITION_PODS_CUT_OFF && (a->written.id != CONDITION_PODS_CUT_OFF ||
 						       now_ms - a->written_ms >= ANNOUNCE_EVERY_MS);
 }
 

@@ -19,7 +19,7 @@
 
 struct announce_event {
 	char problem[sizeof(((struct status *)0)->problem)]; /* "" = none */
-	enum status_problem id;
+	enum condition_id id;
 	bool unready;
 	uint64_t first_ms, last_ms;
 	unsigned count;

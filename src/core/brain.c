@@ -47,6 +47,14 @@ void brain_free(struct brain *b)
 	arena_fini(&b->wanted.arena);
 	arena_fini(&b->pass.arena);
 	arena_fini(&b->silence.arena);
+	conditions_clear(&b->wanted.conditions);
+	conditions_clear(&b->succession.conditions);
+	conditions_clear(&b->input_doubt.conditions);
+	conditions_clear(&b->forward_doubt.conditions);
+	conditions_clear(&b->table_conditions);
+	conditions_clear(&b->chain_conditions);
+	conditions_clear(&b->addr_conditions);
+	conditions_clear(&b->host_conditions);
 	arena = b->arena; /* it contains `b` */
 	arena_fini(&arena);
 }
@@ -176,7 +184,8 @@ const char *brain_pods_bridge(const struct brain *b, bool v6)
 
 uint64_t brain_firewall_notes(const struct brain *b)
 {
-	return hash_text(hash_text(HASH_SEED, b->chain_notes), b->forward_doubt.notes);
+	return conditions_hash(&b->forward_doubt.conditions,
+			       conditions_hash(&b->chain_conditions, HASH_SEED));
 }
 
 bool brain_is_verified(const struct brain *b)
@@ -339,18 +348,19 @@ void brain_note_host(struct brain *b)
 	const struct learnt *l = &b->learnt;
 	const struct leases *leases = &l->leases;
 	const struct transport transport = backend_transport(&l->net);
-	struct text notes = TEXT(b->host_notes);
+	struct conditions *found = &b->host_conditions;
 	char names[DEV__COUNT][LINK_NAME_SIZE];
 
-	b->host_notes[0] = '\0';
+	conditions_clear(found);
 	brain_names(b, names);
 	/* With --bridge=none a bridge is a foreign link. */
 	for (int v6 = 0; v6 < 2 && l->have_own && names[DEV_BRIDGE][0]; v6++) {
 		struct cidr subnet = l->own.half[v6].subnet;
 
-		host_note_own(&l->host, &subnet, names[DEV_BRIDGE], l->bridge.yields[v6], &notes);
+		host_note_own(&l->host, &subnet, names[DEV_BRIDGE], l->bridge.yields[v6], found);
 	}
-	host_notes(&b->learnt.host, leases->peers, leases->n, ip_is_set(&transport.relay), &notes);
+	host_conditions(&b->learnt.host, leases->peers, leases->n, ip_is_set(&transport.relay),
+			found);
 }
 
 const struct lease *brain_own(const struct brain *b)

@@ -34,7 +34,7 @@ struct wanted {
 	bool stale; /* build it again before the next dump */
 	struct adopt rule;
 	struct leases_verdict verdict;
-	char notes[1000]; /* peers that are left out */
+	struct conditions conditions; /* peers that are left out */
 	struct seal_gaps gaps;
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
@@ -97,7 +97,8 @@ struct brain {
 	uint64_t n_held_back, seal_counters[SEAL__COUNT][IPV__COUNT];
 
 	struct doubt input_doubt, forward_doubt;
-	char table_notes[240], chain_notes[1200], addr_notes[200], host_notes[1000];
+	/* What the last dump of each has shown. */
+	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
 
 	struct claim published;
 	uint64_t n_repairs, n_sweeps, n_audits, n_uplinks;
@@ -105,9 +106,7 @@ struct brain {
 	struct repair recent[STATUS_REPAIRS_MAX]; /* a ring */
 	size_t n_recent;			  /* since the start */
 
-	/* As last reported with UPDATE_STATUS. */
-	enum ready reported_ready;
-	char reported_problem[400];
+	uint64_t reported_hash; /* of status_judge(), at the last UPDATE_STATUS */
 };
 
 /* brain.c */
@@ -167,8 +166,10 @@ void publish_lease(struct brain *b, struct update *ret);
 /* seen.c: learns from an object of a dump, before it is compared. */
 void seen_object(struct brain *b, const struct object *have);
 
-/* status.c, which also has brain_status(); facts.c has brain_node_of(). */
-enum ready status_judge(const struct brain *b, struct text *problem);
+/* status.c, which also has brain_status(); facts.c has brain_facts() and brain_node_of().
+ * status_judge() adds the conditions that are checked after each event. All that make the node
+ * unready are among them. */
+void status_judge(const struct brain *b, struct conditions *ret);
 void status_losses(const struct brain *b, const struct reach_peer *peers, size_t n,
 		   struct losses *ret);
 

@@ -17,6 +17,7 @@
  */
 
 #include "backend/backend.h"
+#include "model/condition.h"
 #include "model/status.h"
 
 #define CHANGE_LINGER_MS 10000 /* other nodes get a lease a little later than this one */
@@ -92,11 +93,11 @@ void change_ask(struct brain *b, struct update *ret);
 void change_hear(struct brain *b, const struct change_echo *e);
 
 /* change_say.c */
-/* `problem`: that of the status. */
-void change_status(const struct brain *b, const char *problem, struct status_change *ret);
+void change_status(const struct brain *b, struct status_change *ret);
 /* Why peers cannot move, if only this node knows it; else nothing. */
-void change_problem(const struct brain *b, struct text *t);
-void change_notes(const struct brain *b, struct text *t);
+void change_problem(const struct brain *b, struct conditions *ret);
+/* The other conditions of a change. */
+void change_conditions(const struct brain *b, struct conditions *ret);
 /* Adds a line for each thing that a change to `net` would bring. `n_outside`: see EVENT_UNBOUND. */
 void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t);
 

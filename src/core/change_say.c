@@ -114,54 +114,53 @@ static bool has_mtu_key(const struct netconf *net)
 	return false;
 }
 
-static void say_wait(const struct brain *b, enum wait why, const struct nodes *who, struct text *t)
+static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
+		     const struct nodes *who, struct conditions *ret)
 {
 	const struct netconf *main = &b->learnt.net, *second = &b->learnt.change.second;
 	const char *new = NAME_OF(main, second), *old = NAME_OF(second, main);
+	struct condition *c = conditions_add(ret, id, "the change to %s waits for ", new);
+	struct text t = TEXT_MORE(c->text);
 	struct err err = {""};
+	char port[64];
 
-	text_add(t, "the change to %s waits for ", new);
-	say_nodes(b, who, t);
+	c->peer = who->first[0]->lease.half[netconf_leads6(main)].public_ip;
+	say_nodes(b, who, &t);
 	switch (why) {
 	case WAIT_OLD_AGENT:
-		text_add(t,
-			 ": flannel or Loden 0.2.0 runs there, and keeps %s until it restarts. "
-			 "Upgrade it first: a restart alone interrupts its pods",
+		text_add(&t, ": flannel or Loden 0.2.0 runs there, and keeps %s until it restarts",
 			 old);
+		condition_advise(c, "Upgrade it first: a restart alone interrupts its pods");
 		break;
 	case WAIT_UNREACHABLE:
 		change_check(b, main, who->first[0], &err);
-		text_add(t, ": %s", err.text);
+		text_add(&t, ": %s", err.text);
 		break;
 	case WAIT_NARROW:
-		text_add(
-			t,
-			": small packets get there by %s, but those of %u bytes do not, so packets "
-			"still go by %s. Something between the nodes has a smaller MTU. %s",
-			new, backend_mtu(main, &b->learnt.uplink, false), old,
-			has_mtu_key(main) ? "Set Backend.MTU to it"
-					  : "Give their links that MTU, or go back");
+		text_add(&t,
+			 ": small packets get there by %s, but those of %u bytes do not, so "
+			 "packets still go by %s. Something between the nodes has a smaller MTU",
+			 new, backend_mtu(main, &b->learnt.uplink, false), old);
+		condition_advise(c, has_mtu_key(main) ? "Set Backend.MTU to it"
+						      : "Give their links that MTU, or go back");
 		break;
 	case WAIT_UNANSWERED:
-		text_add(t,
-			 ": no answer has come by %s, so packets still go by %s. Firewalls on the "
-			 "way must let ",
-			 new, old);
-		say_port(main, t);
-		text_add(t, " through");
+		text_add(&t, ": no answer has come by %s, so packets still go by %s", new, old);
+		say_port(main, &TEXT(port));
+		condition_advise(c, "Firewalls on the way must let %s through", port);
 		break;
 	case WAIT_SILENT:
-		text_add(t, ": no answer comes by either way. The change goes on after %d minutes",
+		text_add(&t, ": no answer comes by either way. The change goes on after %d minutes",
 			 CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
 		break;
 	case WAIT_OFFER:
-		text_add(t, ": %s is not offered there yet. %s", new,
-			 b->learnt.change.moves ? "loden status there says why"
-						: "Restart the agent there");
+		text_add(&t, ": %s is not offered there yet", new);
+		condition_advise(c, b->learnt.change.moves ? "The status of that node says why"
+							   : "Restart the agent there");
 		break;
 	case WAIT_OTHERS:
 	case WAIT__COUNT:
-		text_add(t, ": %s may still be in use there", old);
+		text_add(&t, ": %s may still be in use there", old);
 		break;
 	}
 }
@@ -184,7 +183,7 @@ static enum wait problem_of(const struct brain *b, const struct nodes waits[WAIT
 	return WAIT__COUNT;
 }
 
-void change_problem(const struct brain *b, struct text *t)
+void change_problem(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
@@ -193,9 +192,10 @@ void change_problem(const struct brain *b, struct text *t)
 	if (!change_is_on(&l->change))
 		return;
 	if (l->change.moves && b->main_lacks && b->tolerated.n) {
-		text_add(t, "this node cannot set up %s, and keeps %s: %s",
-			 NAME_OF(&l->net, &l->change.second), NAME_OF(&l->change.second, &l->net),
-			 b->tolerated.last);
+		conditions_add(ret, CONDITION_CHANGE_STUCK,
+			       "this node cannot set up %s, and keeps %s: %s",
+			       NAME_OF(&l->net, &l->change.second),
+			       NAME_OF(&l->change.second, &l->net), b->tolerated.last);
 		return;
 	}
 	if (!is_stuck(b) || !l->change.count.n_second)
@@ -203,7 +203,7 @@ void change_problem(const struct brain *b, struct text *t)
 	find_waits(b, waits);
 	why = problem_of(b, waits);
 	if (why != WAIT__COUNT)
-		say_wait(b, why, &waits[why], t);
+		add_wait(b, CONDITION_CHANGE_STUCK, why, &waits[why], ret);
 }
 
 static void say_pods_mtu(const struct brain *b, const struct netconf *net, uint32_t pods_bytes,
@@ -230,38 +230,40 @@ static void say_ending(size_t n, const char *backend, struct text *t)
 			 n, backend);
 }
 
-void change_notes(const struct brain *b, struct text *t)
+void change_conditions(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
+	char mtu[CONDITION_TEXT_SIZE] = "", ending[CONDITION_TEXT_SIZE] = "";
 
-	say_pods_mtu(b, &l->net, l->bridge.pods_mtu_bytes, t);
+	say_pods_mtu(b, &l->net, l->bridge.pods_mtu_bytes, &TEXT(mtu));
+	conditions_add_lines(ret, CONDITION_POD_MTU_KEPT, mtu);
 	if (b->carry.problem[0])
-		text_add(t, "connections by NodePort may have ended when their route moved: %s\n",
-			 b->carry.problem);
+		conditions_add(ret, CONDITION_CHANGE_ENDS_CONNECTIONS,
+			       "connections by NodePort may have ended when their route moved: %s",
+			       b->carry.problem);
 	if (!change_is_on(&l->change))
 		return;
 	find_waits(b, waits);
 	for (enum wait why = 0; why < WAIT__COUNT; why++) {
-		if (!waits[why].n || (why == problem_of(b, waits) && !l->losses.n))
-			continue;
-		say_wait(b, why, &waits[why], t);
-		text_add(t, "\n");
+		if (waits[why].n && why != problem_of(b, waits))
+			add_wait(b, CONDITION_CHANGE_IN_PROGRESS, why, &waits[why], ret);
 	}
 	if (l->change.third.backend)
-		text_add(t,
-			 "the configuration has %s now. That waits until this change has ended\n",
-			 NAME_OF(&l->change.third, &l->net));
+		conditions_add(
+			ret, CONDITION_CHANGE_IN_PROGRESS,
+			"the configuration has %s now. That waits until this change has ended",
+			NAME_OF(&l->change.third, &l->net));
 	if (backend_transport(&l->net).encrypted)
-		say_ending(b->carry.n_outside, backend_name(l->net.backend), t);
+		say_ending(b->carry.n_outside, backend_name(l->net.backend), &TEXT(ending));
+	conditions_add_lines(ret, CONDITION_CHANGE_ENDS_CONNECTIONS, ending);
 }
 
-void change_status(const struct brain *b, const char *problem, struct status_change *ret)
+void change_status(const struct brain *b, struct status_change *ret)
 {
 	const struct learnt *l = &b->learnt;
 	const struct change *c = &l->change;
 	const uint32_t pods_bytes = l->bridge.pods_mtu_bytes;
-	char ours[sizeof(((struct status *)0)->problem)] = "";
 
 	*ret = (struct status_change){.n_by_new = c->count.n_main,
 				      .n_by_old = c->count.n_second,
@@ -271,8 +273,6 @@ void change_status(const struct brain *b, const char *problem, struct status_cha
 		ret->n_old_mtu = l->bridge.ports.n_smallest;
 	if (!change_is_on(c))
 		return;
-	change_problem(b, &TEXT(ours));
-	ret->stuck = ours[0] && strcmp(ours, problem) == 0;
 	text_copy(ret->from, sizeof(ret->from), NAME_OF(&c->second, &l->net));
 	text_copy(ret->to, sizeof(ret->to), NAME_OF(&l->net, &c->second));
 }

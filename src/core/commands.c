@@ -348,11 +348,17 @@ void commands_say_peers(const struct commands *c, struct text *t)
 		text_add(t, " (and %zu more)", n - 1);
 }
 
-void commands_notes(const struct commands *c, struct text *notes)
+void commands_conditions(const struct commands *c, struct conditions *ret)
 {
-	if (c->changed)
-		text_add(notes, "the commands in the configuration have changed. This agent keeps "
-				"those of its start: restart it to use the new ones\n");
+	struct condition *changed;
+
+	if (!c->changed)
+		return;
+	changed = conditions_add(
+		ret, CONDITION_SETTING_IGNORED,
+		"the commands in the configuration have changed. This agent keeps those of its "
+		"start");
+	condition_advise(changed, "restart it to use the new ones");
 }
 
 size_t commands_count_added(const struct commands *c)

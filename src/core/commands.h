@@ -16,6 +16,7 @@
 #include "base/arena.h"
 #include "core/leases.h"
 #include "model/command.h"
+#include "model/condition.h"
 
 #define COMMANDS_REMOVE_TRIES 10
 
@@ -52,7 +53,7 @@ bool commands_have_started(const struct commands *c);
 void commands_say_start(const struct commands *c, struct text *t);
 /* Adds the failure of a command for peers, if there is one. */
 void commands_say_peers(const struct commands *c, struct text *t);
-void commands_notes(const struct commands *c, struct text *notes);
+void commands_conditions(const struct commands *c, struct conditions *ret);
 /* Peers for which ADD has succeeded. */
 size_t commands_count_added(const struct commands *c);
 

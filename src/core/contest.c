@@ -129,23 +129,25 @@ static bool is_named(const struct contest *c, const struct contest_entry *e, uin
 	return first < e;
 }
 
-void contest_notes(const struct contest *c, uint64_t now_ms, struct text *notes)
+void contest_conditions(const struct contest *c, uint64_t now_ms, struct conditions *ret)
 {
 	for (size_t i = 0; c->n_contested && i < CONTEST_ENTRIES; i++) {
 		const struct contest_entry *e = &c->entries[i];
+		char by[CONDITION_TEXT_SIZE] = "";
+		struct text t = TEXT(by);
 
 		if (!is_contested(e, now_ms) || is_named(c, e, now_ms))
 			continue;
-		text_add(notes, "contested: %s is changed again and again", e->what);
-		if (e->who.pid) {
-			text_add(notes, ", last by pid %u (", e->who.pid);
-			text_add_escaped(notes, e->who.comm, strnlen(e->who.comm, 16));
-			text_add(notes, ")");
-			if (e->who.unit[0]) {
-				text_add(notes, " of ");
-				text_add_escaped(notes, e->who.unit, strnlen(e->who.unit, 64));
-			}
-		}
-		text_add(notes, "; Loden goes on repairing it, at growing intervals\n");
+		if (e->who.pid)
+			text_add(&t, ", last by pid %u", e->who.pid);
+		if (e->who.pid && e->who.comm[0])
+			text_add(&t, " (%s)", TEXT_ESCAPED(e->who.comm));
+		if (e->who.pid && e->who.unit[0])
+			text_add(&t, " of %s", TEXT_ESCAPED(e->who.unit));
+		conditions_add(
+			ret, CONDITION_OBJECT_CONTESTED,
+			"contested: %s is changed again and again%s; Loden goes on repairing it, "
+			"at growing intervals",
+			e->what, by);
 	}
 }

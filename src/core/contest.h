@@ -12,6 +12,7 @@
  * goes down and up does not fill the table.
  */
 
+#include "model/condition.h"
 #include "model/status.h"
 
 #define CONTEST_REPAIRS	  5
@@ -52,6 +53,6 @@ void contest_repaired(struct contest *c, const struct op *op, bool crowd, const 
 /* Counts the contested objects of each kind. */
 void contest_count(const struct contest *c, uint64_t now_ms, size_t ret[OBJECT_LABELS]);
 /* Adds a line for each contested object. */
-void contest_notes(const struct contest *c, uint64_t now_ms, struct text *notes);
+void contest_conditions(const struct contest *c, uint64_t now_ms, struct conditions *ret);
 
 #endif

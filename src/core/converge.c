@@ -79,12 +79,15 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	b->silence.n_resets = 0;
 	netpol_dump_begin(&b->learnt.netpol, p->kinds);
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, sweep_of(b), &p->arena);
-	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))
-		b->chain_notes[0] = b->input_doubt.notes[0] = b->forward_doubt.notes[0] = '\0';
+	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN)) {
+		conditions_clear(&b->chain_conditions);
+		conditions_clear(&b->input_doubt.conditions);
+		conditions_clear(&b->forward_doubt.conditions);
+	}
 	if (p->kinds & OBJECT_BIT(OBJECT_NFT_TABLE))
-		b->table_notes[0] = '\0';
+		conditions_clear(&b->table_conditions);
 	if (p->kinds & OBJECT_BIT(OBJECT_ADDR))
-		b->addr_notes[0] = '\0';
+		conditions_clear(&b->addr_conditions);
 }
 
 void converge_object(struct brain *b, const struct object *have)

@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/facts.h"
+/* What the planner knows, as facts (model/facts.h). Doctor shows them as proof. */
 
 #include <inttypes.h>
 #include <string.h>
 
 #include "backend/backend.h"
 #include "backend/node_of.h"
+#include "core/health.h"
 #include "model/facts.h"
-
-#define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
 
 /* "none", or the number. */
 static void add_count(struct text *facts, const char *name, size_t n)
@@ -31,48 +30,20 @@ static void add_flanneld(const struct culprit *who, struct text *facts)
 		facts_add(facts, "agent/flanneld", "none");
 }
 
-static bool has_guard(const struct brain *b, bool v6)
-{
-	const struct learnt *l = &b->learnt;
-
-	return b->conf.vxlan_guard && l->have_config && l->have_uplink && l->net.enabled[v6] &&
-	       backend_transport(&l->net).guarded;
-}
-
 static void add_dropped(const struct guard_count counts[IPV__COUNT], const char *key,
 			const char *age_key, uint64_t now_ms, struct text *facts)
 {
-	uint64_t n = 0, more_ms = 0;
+	const struct health_drops drops = health_drops(counts, now_ms);
 
-	for (const struct guard_count *c = counts; c < counts + IPV__COUNT; c++) {
-		if (c->more_ms && now_ms - c->more_ms <= DROPPED_NEWS_MS) {
-			n += c->n_dropped;
-			more_ms = MAX(more_ms, c->more_ms);
-		}
-	}
-	add_count(facts, key, n);
-	facts_add(facts, age_key, "%" PRIu64, n ? (now_ms - more_ms) / 1000 : 0);
+	add_count(facts, key, drops.n);
+	facts_add(facts, age_key, "%" PRIu64, drops.age_s);
 }
 
-/* See core/want/guard.h:guard_is_possible. */
 static void add_guard(const struct brain *b, uint64_t now_ms, struct text *facts)
 {
-	const struct uplink *u = &b->learnt.uplink;
-	char ours[IP_STRLEN], published[IP_STRLEN], source[300] = "", unknown[300] = "";
-	struct text sources = TEXT(source), unknowns = TEXT(unknown);
+	char source[300] = "", unknown[300] = "";
 
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const size_t n = b->wanted.n_unknown_senders[v6];
-
-		if (has_guard(b, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
-			text_add(&sources, "%spublishes %s and sends from %s",
-				 sources.len ? ", " : "", ip_format(&u->public_ip[v6], published),
-				 ip_format(uplink_source(u, v6), ours));
-		if (has_guard(b, v6) && n)
-			text_add(&unknowns,
-				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
-				 unknowns.len ? ", " : "", n, v6 ? "v6" : "");
-	}
+	health_why_unguarded(b, &TEXT(source), &TEXT(unknown));
 	facts_add(facts, "agent/guard/source", "%s", source[0] ? source : "none");
 	facts_add(facts, "agent/guard/unknown", "%s", unknown[0] ? unknown : "none");
 	add_dropped(b->guard[GUARD_INPUT], "agent/guard/dropped", "agent/guard/dropped/age", now_ms,
@@ -84,8 +55,7 @@ static void add_guard(const struct brain *b, uint64_t now_ms, struct text *facts
 static void add_leases(const struct brain *b, uint64_t now_ms, struct text *facts)
 {
 	const struct learnt *l = &b->learnt;
-	bool expired =
-		l->have_own && l->own_expires_ms >= 0 && (int64_t)now_ms >= l->own_expires_ms;
+	const bool expired = health_lease_has_expired(b, now_ms);
 
 	facts_add(facts, "agent/lease", "%s", expired ? "expired" : l->have_own ? "valid" : "none");
 	if (l->shrink.from)
@@ -95,7 +65,7 @@ static void add_leases(const struct brain *b, uint64_t now_ms, struct text *fact
 	add_count(facts, "agent/leases/malformed", l->n_malformed);
 }
 
-void facts_of_brain(const struct brain *b, uint64_t now_ms, struct text *facts)
+void brain_facts(const struct brain *b, uint64_t now_ms, struct text *facts)
 {
 	const struct learnt *l = &b->learnt;
 
@@ -154,7 +124,7 @@ static void add_no_masq(const struct brain_conf *c, const struct ip *ip, struct 
 		facts_add(facts, FACT_NAME("agent/no-masq/%s", ip_format(ip, buf)), "%s", flag);
 }
 
-/* The notes of the status name only the first few. */
+/* The conditions name only the first few. */
 static void add_left_out(struct brain *b, const struct peer *p, const struct ip *ip,
 			 struct text *facts)
 {

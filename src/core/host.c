@@ -193,90 +193,106 @@ const char *host_link_in(const struct host *h, const struct cidr *subnet)
 }
 
 /* The kernel keeps packets to the host's own addresses, also while their link is down. */
-static bool note_address(const struct host *h, const struct lease_half *half, struct text *t)
+static bool note_address(const struct host *h, const struct lease_half *half,
+			 struct conditions *ret)
 {
 	struct cidr at = cidr_host(&half->public_ip);
 	const struct host_addr *a = ip_is_set(&half->public_ip) ? find(h, &at, false) : NULL;
 	char ip[IP_STRLEN], subnet[CIDR_STRLEN], cidr[CIDR_STRLEN];
+	struct condition *c;
 
 	if (!a)
 		return false;
-	/* No command: it may be the address by which people reach this host. */
-	text_add(
-		t,
+	c = conditions_add(
+		ret, CONDITION_ADDRESS_CONFLICT,
 		"pods in %s are not reached from here: %s is the address of their node, and %s on "
-		"this host has it, too (%s). If that lease is an old one of this host, it only has "
-		"to end. If kube-proxy has set the address, look for a Service with it in "
-		"externalIPs. Else give one of the two another address\n",
+		"this host has it, too (%s)",
 		cidr_format(&half->subnet, subnet), ip_format(&half->public_ip, ip),
 		h->links[a->link], cidr_format(&a->cidr, cidr));
+	c->peer = half->public_ip;
+	/* No command: it may be the address by which people reach this host. */
+	condition_advise(
+		c,
+		"If that lease is an old one of this host, it only has to end. If kube-proxy has "
+		"set the address, look for a Service with it in externalIPs. Else give one of the "
+		"two another address");
 	return true;
 }
 
-static bool note_subnet(const struct host *h, const struct lease_half *half, struct text *t)
+static bool note_subnet(const struct host *h, const struct lease_half *half, struct conditions *ret)
 {
 	const struct host_addr *a = find(h, &half->subnet, true);
 	char ip[IP_STRLEN], subnet[CIDR_STRLEN], cidr[CIDR_STRLEN];
+	struct condition *c;
 
 	if (!a)
 		return false;
-	if (a->cidr.len > half->subnet.len) {
-		text_add(t,
-			 "pods on the node %s with addresses in %s are not reached from here, "
-			 "because %s has this network, too. Give %s another network\n",
-			 ip_format(&half->public_ip, ip), cidr_format(&a->cidr, cidr),
-			 h->links[a->link], h->links[a->link]);
-		return true;
-	}
-	text_add(t,
-		 "this host cannot reach what is behind %s (%s), because the pods of the node %s "
-		 "are in %s. Give %s another network\n",
-		 h->links[a->link], cidr_format(&a->cidr, cidr), ip_format(&half->public_ip, ip),
-		 cidr_format(&half->subnet, subnet), h->links[a->link]);
+	ip_format(&half->public_ip, ip);
+	cidr_format(&a->cidr, cidr);
+	if (a->cidr.len > half->subnet.len)
+		c = conditions_add(
+			ret, CONDITION_ADDRESS_CONFLICT,
+			"pods on the node %s with addresses in %s are not reached from here, "
+			"because %s has this network, too",
+			ip, cidr, h->links[a->link]);
+	else
+		c = conditions_add(
+			ret, CONDITION_HOST_NETWORK_SHADOWED,
+			"this host cannot reach what is behind %s (%s), because the pods of the "
+			"node %s are in %s",
+			h->links[a->link], cidr, ip, cidr_format(&half->subnet, subnet));
+	c->peer = half->public_ip;
+	condition_advise(c, "Give %s another network", h->links[a->link]);
 	return true;
 }
 
 void host_note_own(const struct host *h, const struct cidr *subnet, const char *bridge, bool yields,
-		   struct text *notes)
+		   struct conditions *ret)
 {
 	const struct host_addr *a = cidr_is_set(subnet) ? find_foreign(h, subnet) : NULL;
 	char cidr[CIDR_STRLEN], ours[CIDR_STRLEN];
+	struct condition *c;
 
 	if (!a)
 		return;
 	cidr_format(&a->cidr, cidr);
 	cidr_format(subnet, ours);
-	if (yields)
-		text_add(notes,
-			 "%s (%s) has this node's subnet %s: %s has given it up, because no pod "
-			 "uses %s\n",
-			 h->links[a->link], cidr, ours, bridge, bridge);
-	else
-		text_add(notes,
-			 "%s (%s) is in this node's subnet %s, where the pods of %s are: what is "
-			 "behind %s, or some of the pods, cannot be reached. Give %s another "
-			 "network\n",
-			 h->links[a->link], cidr, ours, bridge, h->links[a->link],
-			 h->links[a->link]);
+	if (yields) {
+		conditions_add(
+			ret, CONDITION_BRIDGE_ADDRESS_FOREIGN,
+			"%s (%s) has this node's subnet %s: %s has given it up, because no pod "
+			"uses %s",
+			h->links[a->link], cidr, ours, bridge, bridge);
+		return;
+	}
+	c = conditions_add(
+		ret, CONDITION_ADDRESS_CONFLICT,
+		"%s (%s) is in this node's subnet %s, where the pods of %s are: what is behind "
+		"%s, or some of the pods, cannot be reached",
+		h->links[a->link], cidr, ours, bridge, h->links[a->link]);
+	condition_advise(c, "Give %s another network", h->links[a->link]);
 }
 
-void host_notes(const struct host *h, const struct peer *peers, size_t n, bool relayed,
-		struct text *notes)
+void host_conditions(const struct host *h, const struct peer *peers, size_t n, bool relayed,
+		     struct conditions *ret)
 {
-	char unsaid[2];
-	struct text none = TEXT(unsaid);
+	_cleanup_(conditions_clear) struct conditions unnamed = {0};
 	size_t n_found = 0;
 
 	for (size_t i = 0; i < 2 * n && h->n; i++) {
 		const struct peer *p = &peers[i / 2];
 		const struct lease_half *half = &p->lease.half[i % 2];
-		struct text *t = n_found < NAMED_MAX ? notes : &none;
+		struct conditions *to = n_found < NAMED_MAX ? ret : &unnamed;
 
 		if (p->state[i % 2] == PEER_OK)
 			n_found +=
-				(!relayed && note_address(h, half, t)) || note_subnet(h, half, t);
+				(!relayed && note_address(h, half, to)) || note_subnet(h, half, to);
 	}
 	if (n_found > NAMED_MAX)
-		text_add(notes, "%zu more node(s) share an address or a subnet with this host\n",
-			 n_found - NAMED_MAX);
+		conditions_add(ret,
+			       conditions_find(&unnamed, CONDITION_ADDRESS_CONFLICT)
+				       ? CONDITION_ADDRESS_CONFLICT
+				       : CONDITION_HOST_NETWORK_SHADOWED,
+			       "%zu more node(s) share an address or a subnet with this host",
+			       n_found - NAMED_MAX);
 }

@@ -11,6 +11,7 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "core/leases.h"
+#include "model/condition.h"
 #include "model/uplink.h"
 
 struct host_addr {
@@ -49,10 +50,10 @@ const char *host_link_in(const struct host *h, const struct cidr *subnet);
 /* Adds a line if a foreign link has an address in our own `subnet`. `yields`: our bridge has no
  * ports, and has left the subnet to that link. */
 void host_note_own(const struct host *h, const struct cidr *subnet, const char *bridge, bool yields,
-		   struct text *notes);
+		   struct conditions *ret);
 /* Adds a line for each of the first few peers that are in conflict, and says how many more.
  * `relayed`: a relay leads to a peer that has an address of this host. */
-void host_notes(const struct host *h, const struct peer *peers, size_t n, bool relayed,
-		struct text *notes);
+void host_conditions(const struct host *h, const struct peer *peers, size_t n, bool relayed,
+		     struct conditions *ret);
 
 #endif

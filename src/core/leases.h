@@ -12,6 +12,7 @@
 
 #include "base/arena.h"
 #include "base/text.h"
+#include "model/condition.h"
 #include "model/lease.h"
 #include "model/uplink.h"
 
@@ -93,7 +94,7 @@ struct leases_verdict {
  * Adds a line to `notes` for each of the first few refused leases, and says how many more. O(n log
  * n); takes 12 bytes of `scratch` for each lease, 36 with IPv6. */
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
-		  struct text *notes, struct leases_verdict *ret_verdict);
+		  struct conditions *conditions, struct leases_verdict *ret_verdict);
 
 /* The note about one lease that is left out in this family; nothing if it is not known. Judges it
  * beside each peer, and changes nothing. O(n). */

@@ -11,6 +11,7 @@ core_sources = files(
 	'converge.c',
 	'diff.c',
 	'facts.c',
+	'health.c',
 	'history.c',
 	'host.c',
 	'leases.c',

@@ -155,16 +155,12 @@ static void judge_reports(struct overview_node *n, struct arena *a)
 }
 
 /* The Node's condition has only words. Its Event was written with them, and has the id. */
-static enum status_problem find_problem(const struct overview_node *n)
+static enum condition_id find_problem(const struct overview_node *n)
 {
 	const bool by_event = n->old && n->event && strcmp(rest(rest(n->event)), n->why) == 0;
 	const char *id = by_event ? rest(n->event) : has_answered(n) && n->id ? n->id : "";
 
-	for (enum status_problem p = 1; p < STATUS_PROBLEM__COUNT; p++) {
-		if (text_begins(id, status_problem_ids[p]))
-			return p;
-	}
-	return STATUS_PROBLEM_OTHER;
+	return condition_id_parse(id, strcspn(id, " "));
 }
 
 static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
@@ -185,7 +181,7 @@ static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
 		n->old = true;
 	}
 	n->problem = find_problem(n);
-	if (n->state == OVERVIEW_PROBLEM && n->problem == STATUS_PROBLEM_CUT_OFF)
+	if (n->state == OVERVIEW_PROBLEM && n->problem == CONDITION_PODS_CUT_OFF)
 		n->state = OVERVIEW_CUT_OFF;
 }
 
@@ -257,6 +253,11 @@ static int by_fault(const struct overview_node *a, const struct overview_node *b
 	return a->old != b->old ? a->old - b->old : strcmp(a->why, b->why);
 }
 
+static enum condition_id rank(enum condition_id id)
+{
+	return id == CONDITION_UNKNOWN ? CONDITION__COUNT : id;
+}
+
 /* A node that reaches no other comes before those that only do not reach it. */
 static int worst_first(const void *one, const void *other)
 {
@@ -264,7 +265,7 @@ static int worst_first(const void *one, const void *other)
 	const int r = by_fault(a, b);
 
 	if (a->state == b->state && a->problem != b->problem)
-		return a->problem > b->problem ? -1 : 1;
+		return rank(a->problem) < rank(b->problem) ? -1 : 1;
 	return r ? r : by_name(a, b);
 }
 

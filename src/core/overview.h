@@ -11,7 +11,7 @@
  *	os/w other			it does not run Linux
  *	pod/a 0/1 CrashLoopBackOff	its agent's pod, as kubectl lists it
  *	said/a 1 PROBLEM		exit code of `loden status`, asked now; above 1: no answer
- *	id/a pods-cut-off		of that problem (status_problem_ids)
+ *	id/a pods-cut-off		of that problem (model/condition_kinds.h)
  *	event/a 2026-12-26T08:00:00Z pods-cut-off PROBLEM	without an id: "-"
  *
  * What is about no "node/" is ignored. Texts may have any bytes, and are escaped.
@@ -46,9 +46,9 @@ struct overview_node {
 	const char *backend, *also; /* as its lease says; "" = none */
 	enum overview_state state;
 	const char *why;
-	enum status_problem problem; /* of `why` */
-	bool old;      /* `why` is what the agent has reported, not what it says now */
-	int64_t age_s; /* of that; -1 = not known */
+	enum condition_id problem; /* of `why` */
+	bool old;		   /* `why` is what the agent has reported, not what it says now */
+	int64_t age_s;		   /* of that; -1 = not known */
 
 	/* The values of its facts; NULL = there is none. */
 	const char *condition, *os, *pod, *said, *id, *event;

@@ -5,13 +5,13 @@
 #include "backend/backend.h"
 #include "core/leases.h"
 
-#define NAMED_MAX 4 /* refused peers that the notes name; the others are counted */
+#define NAMED_MAX 4 /* refused peers that get a condition each; the others are counted */
 
 struct judge {
 	struct leases *t;
 	const struct leases_self *self;
 	struct arena *scratch;
-	struct text *notes;
+	struct conditions *conditions;
 	bool v6;		  /* the family that is judged */
 	size_t n_refused;	  /* halves */
 	size_t n_shared;	  /* leases with our public address but not our subnet */
@@ -29,16 +29,24 @@ static const struct ip *self_ip(const struct leases_self *self)
 	return &self->uplink->public_ip[self->leads6];
 }
 
-static void refuse(struct judge *j, struct peer *p, const char *why)
+static void leave_out(struct judge *j, struct peer *p, enum condition_id id, const char *why)
 {
 	const struct lease_half *half = &p->lease.half[j->v6];
 	char subnet[CIDR_STRLEN], public_ip[IP_STRLEN];
+	struct condition *c;
 
 	p->state[j->v6] = PEER_REFUSED;
-	if (j->n_refused++ < NAMED_MAX)
-		text_add(j->notes, "peer %s at %s is left out: %s\n",
-			 cidr_format(&half->subnet, subnet), ip_format(&half->public_ip, public_ip),
-			 why);
+	if (j->n_refused++ >= NAMED_MAX)
+		return;
+	c = conditions_add(j->conditions, id, "peer %s at %s is left out: %s",
+			   cidr_format(&half->subnet, subnet),
+			   ip_format(&half->public_ip, public_ip), why);
+	c->peer = half->public_ip;
+}
+
+static void refuse(struct judge *j, struct peer *p, const char *why)
+{
+	leave_out(j, p, CONDITION_PEER_LEFT_OUT, why);
 }
 
 static void refuse_for(struct judge *j, struct peer *p, const char *what, const struct lease *other)
@@ -49,7 +57,11 @@ static void refuse_for(struct judge *j, struct peer *p, const char *what, const 
 
 	text_add(&t, "%s %s at %s", what, cidr_format(&half->subnet, subnet),
 		 ip_format(&half->public_ip, public_ip));
-	refuse(j, p, why);
+	/* A node with two leases is reached by the other one. */
+	if (ip_eq(&half->public_ip, &p->lease.half[j->v6].public_ip))
+		leave_out(j, p, CONDITION_LEASE_DUPLICATE, why);
+	else
+		refuse(j, p, why);
 }
 
 /* The configuration of the transport that leads to it; NULL = none does. */
@@ -397,30 +409,37 @@ static enum stranger stranger_of(const struct leases_self *self, const struct pe
 }
 
 static void note_stranger(const struct leases_self *self, enum stranger which, size_t n,
-			  const struct lease *first, struct text *notes)
+			  const struct lease *first, struct conditions *conditions)
 {
 	const char *ours = backend_name(self->net->backend), *more = n > 1 ? " and others" : "";
 	char node[IP_STRLEN], subnet[CIDR_STRLEN];
+	struct condition *c;
 
 	ip_format(&first->half[self->leads6].public_ip, node);
 	cidr_format(&first->half[self->leads6].subnet, subnet);
-	text_add(notes, "%zu node(s) ", n);
-	if (which == STRANGER_LEFT_OUT)
-		text_add(notes, "have another BackendType than %s and are left out: %s\n", ours,
-			 subnet);
-	else if (which == STRANGER_AHEAD)
-		text_add(notes, "are in a change, and keep %s for this one: %s%s\n", ours, node,
-			 more);
-	else
-		text_add(notes,
-			 "do not use the VNI %u of this node: %s%s. Packets get there only while "
-			 "that node still has this VNI, too. flanneld reads the configuration only "
-			 "when it starts: restart it there\n",
-			 backend_transport(self->net).vni, node, more);
+	if (which == STRANGER_LEFT_OUT) {
+		c = conditions_add(
+			conditions, CONDITION_PEER_BACKEND_DIFFERS,
+			"%zu node(s) have another BackendType than %s and are left out: %s", n,
+			ours, subnet);
+	} else if (which == STRANGER_AHEAD) {
+		c = conditions_add(conditions, CONDITION_CHANGE_IN_PROGRESS,
+				   "%zu node(s) are in a change, and keep %s for this one: %s%s", n,
+				   ours, node, more);
+	} else {
+		c = conditions_add(
+			conditions, CONDITION_PEER_VNI_DIFFERS,
+			"%zu node(s) do not use the VNI %u of this node: %s%s. Packets get there "
+			"only while that node still has this VNI, too. flanneld reads the "
+			"configuration only when it starts",
+			n, backend_transport(self->net).vni, node, more);
+		condition_advise(c, "restart it there");
+	}
+	c->peer = first->half[self->leads6].public_ip;
 }
 
 static void note_strangers(const struct leases *t, const struct leases_self *self,
-			   struct text *notes)
+			   struct conditions *conditions)
 {
 	const struct lease *first[STRANGER__COUNT + 1];
 	size_t n[STRANGER__COUNT + 1] = {0};
@@ -433,12 +452,12 @@ static void note_strangers(const struct leases *t, const struct leases_self *sel
 	}
 	for (enum stranger which = 0; which < STRANGER__COUNT; which++) {
 		if (n[which])
-			note_stranger(self, which, n[which], first[which], notes);
+			note_stranger(self, which, n[which], first[which], conditions);
 	}
 }
 
 static struct judge judge_of(struct leases *t, const struct leases_self *self,
-			     struct arena *scratch, struct text *notes)
+			     struct arena *scratch, struct conditions *conditions)
 {
 	const bool by_second = self->second && backend_transport(self->second).encrypted;
 	const struct transport transport = backend_transport(by_second ? self->second : self->net);
@@ -446,15 +465,15 @@ static struct judge judge_of(struct leases *t, const struct leases_self *self,
 	return (struct judge){.t = t,
 			      .self = self,
 			      .scratch = scratch,
-			      .notes = notes,
+			      .conditions = conditions,
 			      .encrypted = transport.encrypted,
 			      .relays = ip_is_set(&transport.relay)};
 }
 
 void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
-		  struct text *notes, struct leases_verdict *ret_verdict)
+		  struct conditions *conditions, struct leases_verdict *ret_verdict)
 {
-	struct judge j = judge_of(t, self, scratch, notes);
+	struct judge j = judge_of(t, self, scratch, conditions);
 	struct leases_verdict v = {0};
 	bool has_peer = false;
 	char public_ip[IP_STRLEN];
@@ -463,14 +482,16 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 	judge_family(&j, false);
 	judge_family(&j, true);
 	if (j.n_refused > NAMED_MAX)
-		text_add(notes, "%zu more peers are left out\n", j.n_refused - NAMED_MAX);
+		conditions_add(conditions, CONDITION_PEER_LEFT_OUT, "%zu more peers are left out",
+			       j.n_refused - NAMED_MAX);
 	if (j.n_shared)
-		text_add(notes,
-			 "%zu other lease(s) have this node's public address %s: they are old "
-			 "leases of this node, or another node has the same address (see "
-			 "--public-ip)\n",
-			 j.n_shared, ip_format(self_ip(self), public_ip));
-	note_strangers(t, self, notes);
+		conditions_add(
+			conditions, CONDITION_LEASE_DUPLICATE,
+			"%zu other lease(s) have this node's public address %s: they are old "
+			"leases of this node, or another node has the same address (see "
+			"--public-ip)",
+			j.n_shared, ip_format(self_ip(self), public_ip));
+	note_strangers(t, self, conditions);
 	for (size_t i = 0; i < t->n; i++) {
 		const struct peer *p = &t->peers[i];
 
@@ -496,22 +517,24 @@ void leases_explain(const struct leases *t, const struct leases_self *self, cons
 		    bool v6, struct text *note)
 {
 	_cleanup_(arena_fini) struct arena scratch = {0};
+	_cleanup_(conditions_clear) struct conditions found = {0};
 
 	if (p->state[v6] == PEER_OTHER) {
-		note_stranger(self, STRANGER_LEFT_OUT, 1, &p->lease, note);
+		note_stranger(self, STRANGER_LEFT_OUT, 1, &p->lease, &found);
+		conditions_format(&found, note);
 		return;
 	}
 	for (const struct peer *other = t->peers; other < t->peers + t->n && !note->len; other++) {
 		struct peer two[] = {*MIN(p, other), *MAX(p, other)};
 		struct leases pair = {.peers = two, .n = 1 + (other != p), .offers = t->offers};
-		char words[400] = "";
-		struct judge j = judge_of(&pair, self, &scratch, &TEXT(words));
+		struct judge j = judge_of(&pair, self, &scratch, &found);
 
 		if (other != p && other->state[v6] != PEER_OK)
 			continue;
 		judge_family(&j, v6);
 		if (two[other < p].state[v6] == PEER_REFUSED)
-			text_add(note, "%s", words);
+			conditions_format(&found, note);
+		conditions_clear(&found);
 		arena_reset(&scratch);
 	}
 }

@@ -25,6 +25,8 @@ enum phase {
 
 enum phase brain_phase(const struct brain *b);
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
+/* For doctor. A fact is "none" if there is nothing to say. */
+void brain_facts(const struct brain *b, uint64_t now_ms, struct text *facts);
 /* Which node has this address, as facts (backend/node_of.h). NULL: the peers. */
 void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts);
 /* The wanted state. */

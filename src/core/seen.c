@@ -73,24 +73,20 @@ static void adopt_mtu(struct brain *b, const struct link *have)
 static void note_chain(struct brain *b, const struct fw_chain *have)
 {
 	struct doubt *doubt = have->hook == FW_HOOK_INPUT ? &b->input_doubt : &b->forward_doubt;
-	struct text t = have->drops_unprobed ? TEXT_MORE(b->chain_notes) : TEXT_MORE(doubt->notes);
 
-	if (fw_chain_explain(have, &b->learnt.net, &b->conf, &t))
-		text_add(&t, "\n");
+	fw_chain_explain(have, &b->learnt.net, &b->conf,
+			 have->drops_unprobed ? &b->chain_conditions : &doubt->conditions);
 }
 
 /* Names the rules of flannel's firewall that we leave alone although flanneld does not run. */
 static void note_left(struct brain *b, const struct object *have)
 {
 	bool table = have->kind == OBJECT_NFT_TABLE;
-	struct text t = table ? TEXT(b->table_notes) : TEXT(b->chain_notes);
 
 	succession_see(&b->succession, have);
 	if (b->learnt.flanneld.pid || adopt_may_delete(&b->wanted.rule, have))
 		return;
-	t.len = strlen(t.buf);
-	fw_left_explain(have, &t);
-	text_add(&t, "\n");
+	fw_left_explain(have, table ? &b->table_conditions : &b->chain_conditions);
 }
 
 /* Packets that were dropped before this agent started are not reported. */
@@ -134,17 +130,16 @@ static void note_seal(struct brain *b, const struct nft_chain *have)
 static void note_addr(struct brain *b, const struct addr *have)
 {
 	struct object o = {.kind = OBJECT_ADDR, .addr = have};
-	struct text t = TEXT(b->addr_notes);
 	char cidr[CIDR_STRLEN], bridge[LINK_NAME_SIZE];
 
 	if (have->dev != DEV_BRIDGE || ip_is_link_local(&have->cidr.ip) ||
 	    b->wanted.rule.hold[object_family(&o)] || netstate_find(&b->wanted.state, &o) >= 0 ||
 	    adopt_may_delete(&b->wanted.rule, &o))
 		return;
-	t.len = strlen(t.buf);
 	names_link(&b->conf, &b->learnt.net, DEV_BRIDGE, bridge);
-	text_add(&t, "%s has the foreign address %s; it is left alone\n", bridge,
-		 cidr_format(&have->cidr, cidr));
+	conditions_add(&b->addr_conditions, CONDITION_BRIDGE_ADDRESS_FOREIGN,
+		       "%s has the foreign address %s; it is left alone", bridge,
+		       cidr_format(&have->cidr, cidr));
 }
 
 void seen_object(struct brain *b, const struct object *have)

@@ -1,11 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Says what is wrong with this node, in one line, and what else its operator should know. */
+/* Decides whether this node is ready, and fills in its status. core/health.c has the conditions
+ * that do not affect readiness. */
 #include <string.h>
 
 #include "backend/backend.h"
-#include "core/brain.h"
-#include "core/doctor/doctor.h"
-#include "core/facts.h"
+#include "core/health.h"
 
 /* With a single peer, nothing says which of the two nodes is wrong. */
 #define LEFT_OUT_MIN 2
@@ -84,6 +83,7 @@ static void say_fault(const struct brain *b, struct text *t)
 	const struct learnt *l = &b->learnt;
 	bool leads6 = netconf_leads6(&l->net);
 	const struct lease_half *own = &l->own.half[leads6];
+	const struct condition *left_out = b->wanted.conditions.first;
 	char twin[IP_STRLEN];
 
 	if (l->own_problem[0])
@@ -100,9 +100,8 @@ static void say_fault(const struct brain *b, struct text *t)
 			 "leave this one out. Give it a new key: loden rotate-key",
 			 ip_format(&b->wanted.verdict.key_twin, twin));
 	else if (b->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
-		text_add(t, "all %zu other nodes are left out; %.*s",
-			 b->wanted.verdict.n_all_refused, (int)strcspn(b->wanted.notes, "\n"),
-			 b->wanted.notes);
+		text_add(t, "all %zu other nodes are left out; %s", b->wanted.verdict.n_all_refused,
+			 left_out ? left_out->text : "");
 	else if (b->dump_problem[0])
 		text_add(t, "cannot read the kernel's state: %s", b->dump_problem);
 	else if (b->retry.n > 1)
@@ -147,49 +146,28 @@ static void say_fault6(const struct brain *b, struct text *t)
 		text_add(t, "setting up");
 }
 
-static bool has_bad_config(const struct brain *b)
+/* What is wrong on a node whose leading family is set up. */
+static void add_degraded(const struct brain *b, struct conditions *ret)
 {
-	return brain_phase(b) == PHASE_RUN && b->learnt.config_problem[0] &&
-	       !b->learnt.own_problem[0];
-}
+	const struct learnt *l = &b->learnt;
+	char command[CONDITION_TEXT_SIZE] = "", ipv6[CONDITION_TEXT_SIZE] = "";
 
-/* The leading family decides whether the node is ready. If IPv6 beside IPv4 does not work, the
- * problem says so, and the node is ready all the same. */
-static enum ready judge_objects(const struct brain *b, struct text *problem)
-{
-	char why[sizeof(((struct status_family *)0)->problem)] = "";
-	struct text ipv6 = TEXT(why);
-
-	if (brain_phase(b) != PHASE_RUN) {
-		say_waiting(b, problem);
-		return READY_NO;
-	}
-	if (has_bad_config(b))
-		text_add(problem, "configuration: %s; the earlier one stays in use",
-			 b->learnt.config_problem);
-	else
-		say_fault(b, problem);
-	if (problem->len)
-		return READY_NO;
 	if (b->commands)
-		commands_say_peers(b->commands, problem);
-	if (problem->len)
-		return READY_YES;
-	say_fault6(b, &ipv6);
-	if (ipv6.len)
-		text_add(problem, "IPv6 does not work: %s", ipv6.buf);
-	else if (b->learnt.saved.leases)
-		text_add(problem, "peers are from the saved state of %s: %s", b->learnt.saved.when,
-			 b->learnt.source_problem[0] ? b->learnt.source_problem
-						     : "the source has not answered yet");
-	else if (!b->learnt.source_up && b->learnt.source_problem[0])
-		text_add(problem, "peers may be out of date: %s", b->learnt.source_problem);
-	else if (b->learnt.flanneld.pid)
-		text_add(problem, "flanneld runs on this node, too (pid %u): stop one of the two",
-			 b->learnt.flanneld.pid);
-	else
-		change_problem(b, problem);
-	return READY_YES;
+		commands_say_peers(b->commands, &TEXT(command));
+	if (command[0])
+		conditions_add(ret, CONDITION_EXTENSION_FAILED, "%s", command);
+	say_fault6(b, &TEXT(ipv6));
+	if (ipv6[0])
+		conditions_add(ret, CONDITION_IPV6_DOWN, "IPv6 does not work: %s", ipv6);
+	if (l->saved.leases)
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE,
+			       "peers are from the saved state of %s: %s", l->saved.when,
+			       l->source_problem[0] ? l->source_problem
+						    : "the source has not answered yet");
+	else if (!l->source_up && l->source_problem[0])
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "peers may be out of date: %s",
+			       l->source_problem);
+	change_problem(b, ret);
 }
 
 /* A node has a way in each family, so the sentence counts only those of one. */
@@ -222,201 +200,106 @@ void status_losses(const struct brain *b, const struct reach_peer *peers, size_t
 	if (!first)
 		return;
 	text_add(&t,
-		 "packets get lost on the way to %zu of %zu nodes that this one watches%s: %s%s: ",
+		 "packets get lost on the way to %zu of %zu nodes that this one watches%s: %s: ",
 		 of[v6].n_lossy, of[v6].n,
 		 of[!v6].n_lossy || !of[!v6].n_answering ? ""
 		 : v6					 ? ", in IPv6"
 							 : ", in IPv4",
-		 of[v6].n_lossy > 1 ? "loden nodes names them; " : "",
+
 		 ip_format(&first->node, node));
 	ret->first = *first;
 }
 
-/* Probes show a loss first. A missing handshake shows only in a later dump. */
-static void say_cause(const struct brain *b, struct reach_peer first, struct text *t)
+static struct condition *add_lost(const struct brain *b, struct conditions *ret)
 {
+	const struct losses *losses = &b->learnt.losses;
+	const bool some_answer = losses->n_answering && !losses->only_ipv6;
+	struct reach_peer first = losses->first;
+	char cause[CONDITION_TEXT_SIZE];
+	struct condition *c;
+
+	/* Probes show a loss first. A missing handshake shows only in a later dump. */
 	if (silence_has_no_way(&b->silence, &b->wanted.state, &first.subnet))
 		first.handshake.state = REACH_HANDSHAKE_NEVER;
-	reach_explain(&first, b->now_ms, t);
-	/* It belongs to the node, so Loden leaves it alone. */
-	if (reach_cause(&first, b->now_ms) == REACH_CARD)
-		text_add(t, ". Let the kernel make them: ethtool -K %s tx off",
-			 TEXT_SHELL(b->learnt.uplink.name));
+	reach_explain(&first, b->now_ms, &TEXT(cause));
+	c = conditions_add(ret, some_answer ? CONDITION_SOME_NODES_LOST : CONDITION_ALL_NODES_LOST,
+			   "%s%s", losses->how_many, cause);
+	c->peer = first.node;
+	if (reach_cause(&first, b->now_ms) == REACH_CARD) {
+		/* The NIC belongs to the node, so Loden leaves it alone. */
+		condition_advise(c, "Let the kernel make them:");
+		condition_command(c, "ethtool -K %s tx off", TEXT_SHELL(b->learnt.uplink.name));
+	} else if (losses->n > 1) {
+		text_add(&TEXT(c->diagnose), "loden nodes");
+	}
+	return c;
 }
 
-static bool say_cut_off(const struct brain *b, struct text *t)
+/* NULL = they are not. */
+static struct condition *add_cut_off(const struct brain *b, struct conditions *ret)
 {
 	const struct reach_pods *pods = &b->learnt.pods;
 	const bool v6 = !reach_is_cut_off(pods->podway[IPV4]);
-	const bool both = reach_is_cut_off(pods->podway[!v6]);
+	const bool all_families =
+		reach_is_cut_off(pods->podway[!v6]) || !b->learnt.net.enabled[!v6];
 	const bool in = pods->podway[v6] == REACH_PODWAY_NO_WAY_IN;
 	const char *bridge = b->conf.bridge_name, *link = pods->link[v6];
+	const char *family = v6 ? " in IPv6" : " in IPv4";
+	struct condition *c;
 
 	if (!reach_is_cut_off(pods->podway[v6]))
-		return false;
-	text_add(t,
-		 "pods here are cut off from other nodes%s: %s enter %s, and do not leave by %s. "
-		 "Something on this node drops them, or sends them elsewhere. Try: loden doctor",
-		 both || !b->learnt.net.enabled[!v6] ? ""
-		 : v6				     ? " in IPv6"
-						     : " in IPv4",
-		 in ? "new connections to them" : "their new connections",
-		 TEXT_ESCAPED(in ? link : bridge), TEXT_ESCAPED(in ? bridge : link));
-	return true;
+		return NULL;
+	c = conditions_add(
+		ret, CONDITION_PODS_CUT_OFF,
+		"pods here are cut off from other nodes%s: %s enter %s, and do not leave by %s. "
+		"Something on this node drops them, or sends them elsewhere",
+		all_families ? "" : family,
+		in ? "new connections to them" : "their new connections",
+		TEXT_ESCAPED(in ? link : bridge), TEXT_ESCAPED(in ? bridge : link));
+	text_add(&TEXT(c->diagnose), "loden doctor");
+	return c;
 }
 
 /* What probes have shown, if anything. Pods that are cut off win over some nodes that are silent,
  * but not over all. */
-static enum status_problem say_lost(const struct brain *b, struct text *t)
+static void add_probed(const struct brain *b, struct conditions *ret)
 {
 	const struct losses *losses = &b->learnt.losses;
+	struct condition *c = NULL;
 
-	if ((!losses->n || losses->n_answering) && say_cut_off(b, t))
-		return STATUS_PROBLEM_CUT_OFF;
-	if (!losses->n)
-		return STATUS_PROBLEM_OTHER;
-	text_add(t, "%s", losses->how_many);
-	say_cause(b, losses->first, t);
-	return losses->n_answering && !losses->only_ipv6 ? STATUS_PROBLEM_SOME_LOST
-							 : STATUS_PROBLEM_ALL_LOST;
+	if (!losses->n || losses->n_answering)
+		c = add_cut_off(b, ret);
+	if (!c && losses->n)
+		c = add_lost(b, ret);
+	if (c && cut_off_is_proven(&b->learnt.cut_off)) {
+		c->unready = true;
+		c->severity = SEVERITY_BROKEN;
+	}
 }
 
-/* Lost packets win over the other problems of a node that is ready: those become a note. */
-static enum ready judge(const struct brain *b, struct text *problem, enum status_problem *ret_id)
+/* The leading family decides whether the node is ready. If IPv6 beside IPv4 does not work, that is
+ * a fault, and the node is ready all the same. */
+void status_judge(const struct brain *b, struct conditions *ret)
 {
-	const enum ready ready = judge_objects(b, problem);
-	char lost[sizeof(b->reported_problem)];
+	char why[CONDITION_TEXT_SIZE] = "";
 
-	*ret_id = ready == READY_NO ? STATUS_PROBLEM_OTHER : say_lost(b, &TEXT(lost));
-	if (!*ret_id)
-		return ready;
-	problem->len = 0;
-	text_add(problem, "%s", lost);
-	return cut_off_is_proven(&b->learnt.cut_off) ? READY_NO : READY_YES;
-}
-
-enum ready status_judge(const struct brain *b, struct text *problem)
-{
-	enum status_problem id;
-
-	return judge(b, problem, &id);
-}
-
-/* Adds notes on what Loden has changed because of probes. While packets get lost, the status shows
- * only that problem, so the node's other problem becomes a note, too. */
-static void say_measured(const struct brain *b, struct text *t)
-{
-	const struct learnt *l = &b->learnt;
-	char subnet[CIDR_STRLEN], hidden[sizeof(b->reported_problem)] = "", lost[sizeof(hidden)];
-	char names[DEV__COUNT][LINK_NAME_SIZE];
-	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
-
-	brain_names(b, names);
-	if (say_lost(b, &TEXT(lost)) && judge_objects(b, &TEXT(hidden)) == READY_YES && hidden[0])
-		text_add(t, "%s\n", hidden);
-	for (size_t i = 0; i < l->needs.n; i++)
-		text_add(t,
-			 "a link on the way to %s loses packets larger than %u bytes%s the link: "
-			 "its MTU is too small\n",
-			 cidr_format(&l->needs.narrow[i].subnet, subnet),
-			 l->needs.narrow[i].mtu_bytes,
-			 backend_transport(&l->net).unrouted
-				 ? ". Find"
-				 : ", so the route there has that MTU. For full speed find");
-	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] &&
-	    backend_transport(&l->net).kind == LINK_VXLAN)
-		text_add(t,
-			 "packets get lost if the network card makes their checksums, so %s makes "
-			 "them: ethtool -K %s tx off\n",
-			 overlay, TEXT_SHELL(overlay));
-}
-
-static void say_unanswered(const struct brain *b, struct status *s, struct text *t)
-{
-	const struct silence_count count = silence_count(&b->silence);
-	const struct ip relay = backend_transport(&b->learnt.net).relay;
-	char node[IP_STRLEN], to[IP_STRLEN];
-	const struct wg_peer *p;
-
-	s->n_greeted = count.n_greeted;
-	s->n_unanswered = count.n_unanswered;
-	if (!count.n_unanswered)
+	netpol_conditions(&b->learnt.netpol, ret);
+	if (brain_phase(b) != PHASE_RUN) {
+		say_waiting(b, &TEXT(why));
+		conditions_add(ret, CONDITION_AGENT_WAITING, "%s", why);
 		return;
-	p = netstate_at(&b->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
-	text_add(t, "no handshake with %s port %u%s: packets go there%s, and none comes back. ",
-		 ip_format(&p->endpoint, node), p->port,
-		 count.n_unanswered > 1 ? " and others" : "",
-		 p->relay ? ", directly and through the relay" : "");
-	if (!ip_is_set(&relay) && p->keepalive_s)
-		text_add(t, "If both nodes are behind NAT, set Backend.Relay. ");
-	text_add(t, "Try: loden why %s\n",
-		 ip_format(&p->allowed[!cidr_is_set(&p->allowed[IPV4])].ip, to));
-}
-
-static void say_no_relay(const struct brain *b, struct text *t)
-{
-	const struct netstate *want = &b->wanted.state;
-	const struct ip relay = backend_transport(&b->learnt.net).relay;
-	bool found = !ip_is_set(&relay) || !want->of[OBJECT_WG_PEER].n;
-	char address[IP_STRLEN];
-
-	for (size_t i = 0; !found && i < want->of[OBJECT_WG_PEER].n; i++)
-		found = cidr_is_set(&netstate_at(want, OBJECT_WG_PEER, i).wg_peer->relays);
-	if (!found)
-		text_add(
-			t,
-			"no node publishes %s, the address of Backend.Relay, so none relays. loden "
-			"nodes shows their addresses\n",
-			ip_format(&relay, address));
-}
-
-static void say_notes(const struct brain *b, uint64_t now_ms, struct status *s)
-{
-	const struct learnt *l = &b->learnt;
-	struct text t = TEXT(s->notes);
-
-	text_add(&t, "%s%s%s%s%s", b->table_notes, doubt_notes(&b->input_doubt, 2),
-		 doubt_notes(&b->forward_doubt, 1), b->chain_notes, b->succession.note);
-	contest_notes(&b->contest, now_ms, &t);
-	text_add(&t, "%s%s%s", b->host_notes, b->wanted.notes, b->addr_notes);
-	change_notes(b, &t);
-	if (l->have_config)
-		hostports_note_port(&l->hostports,
-				    backend_transport(&l->net).port[netconf_leads6(&l->net)], &t);
-	if (b->wanted.gaps.n_left_out)
-		text_add(&t,
-			 "this host has routes to more than %d networks inside Network. The rest "
-			 "count as pods: their packets are dropped unless they are encrypted. "
-			 "Choose a Network that only pods use\n",
-			 LIMIT_SEAL_GAPS);
-	if (b->conf.n_no_masq && !brain_conf_masquerades(&b->conf))
-		text_add(
-			&t,
-			"--no-masq has no effect: without --ip-masq, the CNI configuration decides "
-			"what is masqueraded\n");
-	if (l->have_uplink && l->uplink.internal[0])
-		text_add(
-			&t,
-			"pods' packets take %s, the link of the default route, but the Node's "
-			"InternalIP is on %s. If nodes reach each other only there: --iface=%s. If "
-			"not: --iface=%s\n",
-			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal),
-			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
-	facts_of_brain(b, now_ms, &TEXT(s->facts));
-	doctor_notes(&doctor_agent_checks, s->facts, &t);
-	if (l->have_config && l->have_uplink && backend_find(l->net.backend)->notes)
-		backend_find(l->net.backend)->notes(&l->net, &l->uplink, &t);
-	if (b->commands)
-		commands_notes(b->commands, &t);
-	netpol_status(&l->netpol, &s->netpol, &t);
-	s->netpol.others = b->enforcers;
-	if (l->netpol.needs_pods && !brain_conf_masquerades(&b->conf))
-		text_add(&t, "without --ip-masq the CNI plugin masquerades packets to other nodes, "
-			     "unless its configuration has \"ipMasq\": false. Selectors of "
-			     "NetworkPolicies then match no pod of another node\n");
-	say_measured(b, &t);
-	say_no_relay(b, &t);
-	say_unanswered(b, s, &t);
+	}
+	if (b->learnt.config_problem[0])
+		conditions_add(ret, CONDITION_CONFIGURATION_REFUSED,
+			       "configuration: %s; the earlier one stays in use",
+			       b->learnt.config_problem);
+	say_fault(b, &TEXT(why));
+	if (why[0]) {
+		conditions_add(ret, CONDITION_SETUP_INCOMPLETE, "%s", why);
+		return;
+	}
+	add_probed(b, ret);
+	add_degraded(b, ret);
 }
 
 static void say_families(const struct brain *b, struct status *s)
@@ -471,7 +354,7 @@ static enum status_seal judge_seal(const struct brain *b)
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 {
 	const struct learnt *l = &b->learnt;
-	struct text problem;
+	const struct silence_count handshakes = silence_count(&b->silence);
 
 	*ret = (struct status){
 		.have_config = l->have_config,
@@ -494,7 +377,8 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.seal = judge_seal(b),
 		.sealed_ms = b->sealed_ms,
 		.n_held_back = b->n_held_back,
-		.bad_config = has_bad_config(b),
+		.n_greeted = handshakes.n_greeted,
+		.n_unanswered = handshakes.n_unanswered,
 		.n_lossy = l->losses.n,
 		.podway = {l->pods.podway[IPV4], l->pods.podway[IPV6]},
 		.n_answering = l->losses.n_answering,
@@ -506,9 +390,11 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 	};
 	if (brain_config_of(b, LINK_WIREGUARD))
 		ret->public_key = b->wanted.offer.half[netconf_leads6(&l->net)].key;
-	problem = TEXT(ret->problem);
-	ret->ready = judge(b, &problem, &ret->problem_id);
-	say_notes(b, now_ms, ret);
+	status_judge(b, &ret->conditions);
+	health_conditions(b, now_ms, &ret->conditions);
+	status_conclude(ret);
+	netpol_status(&l->netpol, &ret->netpol);
+	ret->netpol.others = b->enforcers;
 	memcpy(ret->source, l->source, sizeof(ret->source));
 	if (l->saved.leases)
 		memcpy(ret->saved_at, l->saved.when, sizeof(ret->saved_at));
@@ -520,7 +406,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 			l->net.enabled[IPV6] ? backend_mtu(&l->net, &l->uplink, true) : 0;
 	}
 	say_families(b, ret);
-	change_status(b, ret->problem, &ret->change);
+	change_status(b, &ret->change);
 	memcpy(ret->heals, b->repairs.of, sizeof(ret->heals));
 	contest_count(&b->contest, now_ms, ret->n_contested);
 	for (size_t i = 0; i < ret->n_recent; i++)

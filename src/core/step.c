@@ -652,15 +652,14 @@ static void run_commands(struct brain *b, struct update *ret)
 
 static void report(struct brain *b, struct update *ret)
 {
-	char problem[sizeof(b->reported_problem)] = "";
-	struct text t = TEXT(problem);
-	enum ready ready = status_judge(b, &t);
+	_cleanup_(conditions_clear) struct conditions now = {0};
+	uint64_t hash;
 
-	if (ready == b->reported_ready && strcmp(problem, b->reported_problem) == 0)
-		return;
-	b->reported_ready = ready;
-	memcpy(b->reported_problem, problem, sizeof(problem));
-	ret->flags |= UPDATE_STATUS;
+	status_judge(b, &now);
+	hash = conditions_hash(&now, HASH_SEED);
+	if (hash != b->reported_hash)
+		ret->flags |= UPDATE_STATUS;
+	b->reported_hash = hash;
 }
 
 static uint64_t next_wake(const struct brain *b)

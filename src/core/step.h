@@ -29,7 +29,7 @@ enum {
 	UPDATE_PUBLISH = 1 << 2,   /* acquire our lease, or update it: brain_claim() */
 	UPDATE_RELIST = 1 << 3,	   /* ask the source for a complete list */
 	UPDATE_UPLINK = 1 << 4,	   /* read the host's interfaces, then send EVENT_UPLINK */
-	UPDATE_STATUS = 1 << 5,	   /* `ready` or `problem` of the status has changed */
+	UPDATE_STATUS = 1 << 5,	   /* `ready` or `problem` of the status may have changed */
 	UPDATE_WITNESSES = 1 << 6, /* ask the source which of brain_witnesses() are Ready */
 	UPDATE_COMMAND = 1 << 7,   /* run `command`, then send EVENT_COMMAND */
 	UPDATE_UNBIND = 1 << 8,	   /* see core/want/carry.h; then send EVENT_UNBOUND */

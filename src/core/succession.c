@@ -85,11 +85,12 @@ void succession_exemptions(struct succession *s, const struct fw_exemptions *all
 			   const struct brain_conf *conf)
 {
 	char chains_buf[200] = "", networks_buf[800] = "";
-	struct text chains = TEXT(chains_buf), networks = TEXT(networks_buf), t = TEXT(s->note);
+	struct text chains = TEXT(chains_buf), networks = TEXT(networks_buf);
+	struct condition *c;
 	bool legacy = false, unnamed = false;
 
 	memset(s->has_exemption, 0, sizeof(s->has_exemption));
-	s->note[0] = '\0';
+	conditions_clear(&s->conditions);
 	for (size_t i = 0; i < conf->n_no_masq; i++)
 		add_network(&networks, &conf->no_masq[i]);
 	for (size_t i = 0; i < all->n; i++) {
@@ -108,12 +109,15 @@ void succession_exemptions(struct succession *s, const struct fw_exemptions *all
 		return;
 	if (unnamed || networks.cut)
 		add_once(&networks, ",", "CIDR");
-	text_add(&t,
-		 "a rule in the nat of %s (chain %s) %s pods from flannel's masquerading, but has "
-		 "no effect on Loden's. To keep the addresses of pods, start the agent with "
-		 "--no-masq=%s%s\n",
-		 legacy ? "iptables-legacy" : "iptables", chains_buf,
-		 unnamed ? "may exempt" : "exempts", networks.cut ? "CIDR" : networks_buf,
-		 unnamed || networks.cut ? ", where CIDR are the networks that the rule is for"
-					 : "");
+	c = conditions_add(
+		&s->conditions, CONDITION_MASQUERADE_EXEMPTION_IGNORED,
+		"a rule in the nat of %s (chain %s) %s pods from flannel's masquerading, but has "
+		"no effect on Loden's",
+		legacy ? "iptables-legacy" : "iptables", chains_buf,
+		unnamed ? "may exempt" : "exempts");
+	condition_advise(c, "To keep the addresses of pods, start the agent with --no-masq=%s%s",
+			 networks.cut ? "CIDR" : networks_buf,
+			 unnamed || networks.cut
+				 ? ", where CIDR are the networks that the rule is for"
+				 : "");
 }

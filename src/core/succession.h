@@ -12,6 +12,7 @@
  */
 
 #include "core/brain_conf.h"
+#include "model/condition.h"
 #include "model/fw_exempt.h"
 #include "model/netstate.h"
 
@@ -24,7 +25,7 @@ struct succession {
 	uint64_t back_ms;		/* when some last came back; 0 = never */
 	uint64_t hold_ms;		/* they stay until then */
 	bool has_exemption[IPV__COUNT]; /* in flannel's own chain */
-	char note[1200];		/* of exemptions */
+	struct conditions conditions;	/* of exemptions */
 };
 
 /* An object of flannel's firewall in a dump, and the end of that dump. */

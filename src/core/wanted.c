@@ -79,17 +79,14 @@ static void judge(struct brain *b, const struct netconf *net, const struct netco
 	struct wanted *w = &b->wanted;
 	const struct ip overwritten = w->verdict.overwritten;
 	const struct leases_self self = self_of(b, net, second);
-	struct text notes = TEXT(w->notes);
 
 	arena_reset(&b->pass.arena);
 	change_choose(b);
-	leases_judge(&l->leases, &self, &b->pass.arena, &notes, &w->verdict);
+	leases_judge(&l->leases, &self, &b->pass.arena, &w->conditions, &w->verdict);
 	change_count(b);
 	if (!ip_eq(&overwritten, &w->verdict.overwritten)) /* it may be the relay now */
 		b->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
 	arena_reset(&b->pass.arena); /* before the wanted state takes memory */
-	if (notes.cut)		     /* the next note begins on its own line */
-		w->notes[notes.len - 1] = '\n';
 	w->spread = choose_spread(b);
 	if (wanted_gaps(b))
 		b->changed |= OBJECT_BIT(OBJECT_NFT_CHAIN);
@@ -194,7 +191,7 @@ void wanted_judge(struct brain *b)
 		choose_mac(b, false);
 	if (l->net.enabled[IPV6] && macs && ip_is_set(&l->uplink.public_ip[IPV6]))
 		choose_mac(b, true);
-	b->wanted.notes[0] = '\0';
+	conditions_clear(&b->wanted.conditions);
 	if (l->have_own)
 		judge(b, &net, brain_second(b, &second) ? &second : NULL);
 }

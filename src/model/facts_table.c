@@ -13,7 +13,9 @@ const struct facts_row facts_table[] = {
 	{"agent/silent agent/run-dir", "", "os/doctor/agent"},
 	{"agent/version agent/problem agent/flaw agent/change/from agent/change/stuck "
 	 "agent/bad-configuration agent/note/ agent/one-way/",
-	 "", "agent/front"},
+	 "", "wire/status_facts agent/front"},
+	{"agent/condition/ agent/condition-text/ agent/condition-remedy/",
+	 "id severity risk fault broken unready peer", "model/condition_facts model/finding"},
 	{"agent/flanneld agent/flanneld/rules-back agent/backend agent/backend/next agent/source "
 	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
 	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "

@@ -3,7 +3,7 @@
 #define MODEL_FINDING_H
 /* What `loden doctor` has found out about a node. */
 
-#include "base/base.h"
+#include "model/ip.h"
 
 /* The worst comes last. */
 enum severity {
@@ -27,6 +27,10 @@ struct finding {
 	 * word that allows it. */
 	const char *fix;
 	const char *after; /* id of the finding that causes this one; NULL = it is a cause */
+	/* If it is a condition of the agent (model/condition.h): its id, else NULL; and its
+	 * peer. */
+	const char *condition;
+	struct ip peer;
 };
 
 /* A check that could not be made. */

@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 model_sources = files(
 	'cni.c',
+	'condition.c',
+	'condition_facts.c',
 	'facts.c',
 	'facts_table.c',
 	'finding.c',

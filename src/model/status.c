@@ -1,8 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "model/status.h"
 
-#include <string.h>
-
 const char *const status_restart_names[] = {
 	[STATUS_RESTART_ENDED] = "ended", [STATUS_RESTART_BUSY] = "busy",
 	[STATUS_RESTART_LOST] = "lost",	  [STATUS_RESTART_GONE] = "gone",
@@ -10,27 +8,27 @@ const char *const status_restart_names[] = {
 };
 static_assert(ARRAY_SIZE(status_restart_names) == STATUS_RESTART__COUNT, "a name for each");
 
-const char *const status_problem_ids[] = {NULL, "some-nodes-lost", "all-nodes-lost",
-					  "pods-cut-off"};
-static_assert(ARRAY_SIZE(status_problem_ids) == STATUS_PROBLEM__COUNT, "an id for each");
-
-void status_cut_advice(char *text)
+const struct condition *status_problem(const struct status *s)
 {
-	static const struct {
-		const char *words;
-		bool ends_line;
-	} advice[] = {
-		{"loden nodes names them; "},		{". Try: loden ", true},
-		{". loden nodes shows ", true},		{". loden status there says why"},
-		{"; loden doctor prints the commands"}, {": loden doctor prints the commands"},
-	};
+	const struct condition *worst = s->conditions.first;
 
-	for (size_t i = 0; i < ARRAY_SIZE(advice); i++) {
-		for (char *at = text; (at = strstr(at, advice[i].words));) {
-			const char *rest = at + (advice[i].ends_line ? strcspn(at, "\n")
-								     : strlen(advice[i].words));
+	return worst && condition_is_fault(worst) ? worst : NULL;
+}
 
-			memmove(at, rest, strlen(rest) + 1);
-		}
-	}
+void status_conclude(struct status *s)
+{
+	const struct condition *worst;
+
+	conditions_sort(&s->conditions);
+	worst = status_problem(s);
+	s->ready = worst && worst->unready ? READY_NO : READY_YES;
+	s->problem_id = worst ? worst->id : CONDITION_UNKNOWN;
+	s->problem[0] = '\0';
+	if (worst)
+		condition_format(worst, &TEXT(s->problem));
+}
+
+void status_fini(struct status *s)
+{
+	conditions_clear(&s->conditions);
 }

@@ -3,6 +3,7 @@
 #define MODEL_STATUS_H
 /* What the agent knows about itself, for `loden status`, /readyz and /metrics. */
 
+#include "model/condition.h"
 #include "model/fast.h"
 #include "model/lease.h"
 #include "model/netconf.h"
@@ -69,17 +70,6 @@ enum ready {
 	READY_YES, /* the last dump showed no difference */
 };
 
-/* Tells programs what a problem is about, if probes have shown it. The worst comes last. */
-enum status_problem {
-	STATUS_PROBLEM_OTHER,
-	STATUS_PROBLEM_SOME_LOST, /* of the nodes that are measured */
-	STATUS_PROBLEM_ALL_LOST,
-	STATUS_PROBLEM_CUT_OFF,
-	STATUS_PROBLEM__COUNT,
-};
-
-extern const char *const status_problem_ids[STATUS_PROBLEM__COUNT]; /* the first is NULL */
-
 /* One family can work while the other does not. */
 struct status_family {
 	bool enabled, works;
@@ -102,16 +92,16 @@ struct status_change {
 	uint64_t begin_ms;
 	size_t n_by_new, n_by_old, n_awaited; /* peers */
 	size_t n_old_mtu;		      /* pods; they outlast the change */
-	bool stuck;			      /* and that is the status's problem */
 };
 
+/* It has memory of its own: release it with status_fini(). */
 struct status {
+	struct conditions conditions; /* the worst first */
+	/* What follows from them; see status_conclude(). */
 	enum ready ready;
-	char problem[400]; /* the cause, in one line; "" = all is well */
-	bool bad_config;   /* that is the problem, and the earlier configuration is in use */
-	enum status_problem problem_id;
-	char notes[4000]; /* more lines, such as foreign firewalls with the command to run */
-	char facts[2500]; /* for core/doctor/agent.c; its findings are notes, too */
+	char problem[CONDITION_TEXT_SIZE]; /* the worst fault, in one line; "" = there is none */
+	enum condition_id problem_id;
+
 	bool have_config;
 	struct netconf config;
 	struct uplink uplink;
@@ -123,7 +113,7 @@ struct status {
 	char source[128];	 /* "etcd http://…", without secrets */
 	char saved_at[32];	 /* if the peers are from the saved state: its time; else "" */
 	size_t n_peers, n_verified;
-	size_t n_refused;   /* peers that are left out; the notes say why */
+	size_t n_refused;   /* peers that are left out; conditions say why */
 	size_t n_lossy;	    /* of the peers that are measured: packets to them get lost */
 	size_t n_answering; /* of the same: some packets get there and back */
 	bool only_ipv6;	    /* they do in IPv6, and get lost in IPv4 */
@@ -156,8 +146,10 @@ struct status {
 	uint64_t rss_bytes; /* memory of the agent; 0 = not known */
 };
 
-/* The problem and the notes name commands that tell more. Doctor and why quote these texts, and are
- * such commands, so this takes that advice out. */
-void status_cut_advice(char *text);
+/* Sorts the conditions, and sets `ready`, `problem` and `problem_id` from the worst one. */
+void status_conclude(struct status *s);
+/* The worst fault; NULL = there is none. */
+const struct condition *status_problem(const struct status *s);
+void status_fini(struct status *s);
 
 #endif

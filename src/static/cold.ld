@@ -15,8 +15,7 @@ SECTIONS
 	.rodata_cold :
 	{
 		EXCLUDE_FILE(*_main.c.o *_commands.c.o) *src_agent_cli_*(.rodata .rodata.*)
-		EXCLUDE_FILE(*_agent.c.o *_ask.c.o *_doctor_doctor.c.o *_words.c.o)
-			*src_core_doctor_*(.rodata .rodata.*)
+		*src_core_doctor_*(.rodata .rodata.*)
 		*src_os_doctor_*(.rodata .rodata.*)
 		*src_core_explain_*(.rodata .rodata.*)
 		*src_core_overview*(.rodata .rodata.*)
@@ -53,8 +52,7 @@ SECTIONS
 	{
 		/* Commands of loden other than the agent. */
 		EXCLUDE_FILE(*_main.c.o *_commands.c.o) *src_agent_cli_*(.text .text.*)
-		EXCLUDE_FILE(*_agent.c.o *_ask.c.o *_doctor_doctor.c.o *_words.c.o)
-			*src_core_doctor_*(.text .text.*)
+		*src_core_doctor_*(.text .text.*)
 		*src_agent_kube_ask*(.text .text.*)
 		*src_os_doctor_*(.text .text.*)
 		*src_core_explain_*(.text .text.*)

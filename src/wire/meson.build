@@ -23,6 +23,7 @@ wire_sources = files(
 	'proxy.c',
 	'server_url.c',
 	'status.c',
+	'status_facts.c',
 	'syn.c',
 	'toml.c',
 	'tunnel.c',

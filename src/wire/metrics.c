@@ -74,6 +74,23 @@ static void ready(struct text *t, const char *name, const struct status *s)
 	add_number(t, name, s->ready == READY_YES);
 }
 
+static void conditions(struct text *t, const char *name, const struct status *s)
+{
+	uint8_t n[CONDITION__COUNT][SEVERITY__COUNT] = {0};
+
+	for (const struct condition *c = s->conditions.first; c; c = c->next)
+		n[c->id][c->severity]++;
+	for (const struct condition *c = s->conditions.first; c; c = c->next) {
+		const char *values[] = {condition_kinds[c->id].name,
+					finding_severity_names[c->severity]};
+
+		if (n[c->id][c->severity])
+			add_labelled_twice(t, name, (const char *[]){"id", "level"}, values,
+					   n[c->id][c->severity]);
+		n[c->id][c->severity] = 0; /* one sample for all that are alike */
+	}
+}
+
 static void family_works(struct text *t, const char *name, const struct status *s)
 {
 	static const char *const names[FAMILY__COUNT] = {
@@ -263,6 +280,10 @@ const struct metrics_row metrics_table[] = {
 	 last_exit_info},
 	{"loden_ready", "gauge", NULL, "1 if the node is ready, else 0. /readyz says the same",
 	 ready},
+	{"loden_conditions", "gauge", "id,level",
+	 "Conditions that loden status shows, by id and severity: risk, fault or broken. A "
+	 "condition that does not hold has no series",
+	 conditions},
 	{"loden_family_works", "gauge", "family",
 	 "1 if the pod network works in this family, ipv4 or ipv6, else 0. A family that is not "
 	 "configured has no series",

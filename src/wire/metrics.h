@@ -12,7 +12,7 @@
 #include "model/status.h"
 
 #define METRICS_TYPE "text/plain; version=0.0.4; charset=utf-8"
-#define METRICS_MAX  16384 /* bytes; enough for any status */
+#define METRICS_MAX  20480 /* bytes; enough for any status */
 
 struct metrics_row {
 	const char *name;

@@ -114,40 +114,11 @@ static void each_line(struct text *t, const struct page *p, const char *lines,
 	}
 }
 
-/* The agent's sentences have their command behind "run: ". NULL = this one has none. */
-static const char *find_run(const char *line)
+static void add_sentence(struct text *t, const char *words)
 {
-	return strstr(line, "run: ") ?: strstr(line, "Run: ") ?: strstr(line, "Try: ");
-}
-
-/* The words in front of the command, as a sentence. */
-static void add_sentence(struct text *t, const char *line)
-{
-	const char *run = find_run(line);
-	size_t n = run ? (size_t)(run - line) : strlen(line);
-	char words[LINE_SIZE] = "";
-
-	while (n && strchr(" .,:;", line[n - 1]))
-		n--;
-	text_add(&TEXT(words), "%.*s.", (int)n, line);
-	add_element(t, "p", words);
-}
-
-/* The command in a box. Words may follow it, behind a comma or a full stop, or in brackets. */
-static void add_run(struct text *t, const struct page *p, const char *run)
-{
-	const char *begin = run + strlen("run: "), *end = begin;
-	char command[LINE_SIZE] = "";
-
-	for (bool quoted = false; *end; quoted ^= *end++ == '\'') {
-		if (!quoted &&
-		    (text_begins(end, ", ") || text_begins(end, ". ") || text_begins(end, " (")))
-			break;
-	}
-	text_add(&TEXT(command), "%.*s", (int)(end - begin), begin);
-	add_command(t, p, command);
-	if (*end)
-		add_element(t, "p", end + strspn(end, ",. "));
+	text_add(t, "<p>");
+	add_html(t, words);
+	text_add(t, ".</p>");
 }
 
 /* ---- does it work? ---- */
@@ -174,11 +145,6 @@ struct verdict {
 	const char *below; /* NULL = the status has the words */
 };
 
-static bool may_drop(const char *note)
-{
-	return strstr(note, " may drop ") != NULL;
-}
-
 /* The network "works" only if another node has answered. */
 static struct verdict judge(const struct status *s)
 {
@@ -197,9 +163,9 @@ static struct verdict judge(const struct status *s)
 	if (s->n_lossy)
 		return (struct verdict){HEALTH_PART, "Packets to some nodes get lost",
 					"Pods on this node may not reach the pods there."};
-	if (s->problem[0])
+	if (status_problem(s))
 		return (struct verdict){HEALTH_PART, "The pod network works in part"};
-	if (may_drop(s->notes))
+	if (conditions_find(&s->conditions, CONDITION_FIREWALL_MAY_DROP))
 		return (struct verdict){HEALTH_PART, "A firewall may drop packets of pods",
 					"No probe has shown yet that they pass it."};
 	return (struct verdict){HEALTH_OK, s->n_answering ? "The pod network works"
@@ -230,8 +196,8 @@ static void add_top(struct text *t, const struct page *p, const struct verdict *
 	text_add(t, "</small>%s</h1>\n", v->title);
 	if (v->below)
 		add_element(t, "p", v->below);
-	else if (p->whole && s->problem[0])
-		add_sentence(t, s->problem);
+	else if (p->whole && status_problem(s))
+		add_sentence(t, status_problem(s)->text);
 	else if (v->health != HEALTH_OK)
 		add_element(t, "p", "Pods on this node may not reach other nodes.");
 	else if (s->n_answering)
@@ -292,47 +258,57 @@ static void add_remedy_line(struct text *t, const struct page *p, const char *li
 		add_command(t, p, line);
 }
 
-static void add_note(struct text *t, const struct page *p, const char *line)
+/* The heading has the text of the problem, and the table of peers explains lost packets. */
+static bool is_shown_elsewhere(const struct page *p, const struct verdict *v,
+			       const struct condition *c)
 {
-	text_add(t, "<li class=\"part\">");
-	if (may_drop(line))
+	if (c->id == CONDITION_SOME_NODES_LOST || c->id == CONDITION_ALL_NODES_LOST)
+		return true;
+	return c == status_problem(p->status) && !v->below;
+}
+
+static void add_condition(struct text *t, const struct page *p, const struct verdict *v,
+			  const struct condition *c)
+{
+	text_add(t, "<li class=\"%s\" data-condition=\"%s\">",
+		 c->severity == SEVERITY_BROKEN ? "bad" : "part", condition_kinds[c->id].name);
+	if (c->id == CONDITION_FIREWALL_MAY_DROP)
 		add_element(t, "h3", "A firewall on this node may be in the way");
-	add_sentence(t, line);
-	if (find_run(line))
-		add_run(t, p, find_run(line));
+	if (!is_shown_elsewhere(p, v, c))
+		add_sentence(t, c->text);
+	each_line(t, p, c->remedy, add_remedy_line);
+	if (c->diagnose[0])
+		add_command(t, p, c->diagnose);
 	text_add(t, "</li>\n");
+}
+
+/* The first one from `c` on that has something to add to the page. */
+static const struct condition *next_to_list(const struct page *p, const struct verdict *v,
+					    const struct condition *c)
+{
+	while (c && !c->remedy[0] && is_shown_elsewhere(p, v, c))
+		c = c->next;
+	return c;
 }
 
 /* What the agent knows comes first. `loden doctor` is for what it does not know. */
 static void add_trouble(struct text *t, const struct page *p, const struct verdict *v)
 {
-	const char *remedy = find_run(p->status->problem);
-	const bool only_peers = p->status->n_lossy && !remedy; /* their table has the command */
-	const char *run = remedy && !strstr(remedy, ": loden doctor") ? remedy : NULL;
+	const struct condition *problem = status_problem(p->status);
+	const struct condition *c = next_to_list(p, v, p->status->conditions.first);
+	/* The table of peers has the command for lost packets. */
+	const bool only_peers =
+		p->status->n_lossy && p->status->problem_id != CONDITION_PODS_CUT_OFF;
+	const bool has_fix = problem && problem->remedy[0];
+	const bool needs_doctor = v->health != HEALTH_OK && !has_fix && !only_peers;
 
-	if (!run && !p->found->n && !p->notes[0] && (v->health == HEALTH_OK || only_peers))
+	if (!c && !needs_doctor)
 		return;
 	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
 		 v->health == HEALTH_OK ? "Worth knowing" : "What to do");
-	if (run) {
-		text_add(t, "<li class=\"%s\"><p>Run this on the node:</p>",
-			 healths[v->health].class);
-		add_run(t, p, run);
-		text_add(t, "</li>\n");
-	}
-	for (size_t i = 0; i < p->found->n; i++) {
-		const struct finding *f = &p->found->v[i];
-
-		text_add(t, "<li class=\"%s\">", f->severity == SEVERITY_BROKEN ? "bad" : "part");
-		add_element(t, "h3", f->cause);
-		text_add(t, "<p>");
-		add_html(t, f->effect);
-		text_add(t, ".</p>");
-		each_line(t, p, f->remedy, add_remedy_line);
-		text_add(t, "</li>\n");
-	}
-	each_line(t, p, p->notes, add_note);
-	if (v->health != HEALTH_OK && !run && !only_peers) {
+	for (; c; c = next_to_list(p, v, c->next))
+		add_condition(t, p, v, c);
+	if (needs_doctor) {
 		text_add(t,
 			 "<li class=\"soft\"><p>This looks for the cause on the whole node:</p>");
 		add_command(t, p, "loden doctor");

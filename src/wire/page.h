@@ -6,11 +6,10 @@
  */
 
 #include "base/text.h"
-#include "model/finding.h"
 #include "model/reach.h"
 #include "model/status.h"
 
-#define PAGE_MAX	 (192u << 10) /* bytes; enough for any status */
+#define PAGE_MAX	 (448u << 10) /* bytes; enough for any status */
 #define PAGE_POLICY_SIZE 300
 
 #define PAGE_FLOWS_MAX ((size_t)24)
@@ -41,8 +40,6 @@ struct page {
 	const struct reach_peer *peers;
 	size_t n_peers;
 	const char *no_peers;		/* why there are none */
-	const struct findings *found;	/* what the agent knows to be wrong */
-	const char *notes;		/* lines */
 	const struct page_flows *flows; /* NULL = the agent knows no pods */
 };
 

@@ -235,6 +235,34 @@ static json_t *fast_json(const struct fast_status *f)
 			 (json_int_t)f->n_links, "left_alone", alone);
 }
 
+static json_t *conditions_json(const struct status *s)
+{
+	json_t *all = json_array();
+
+	for (const struct condition *c = s->conditions.first; c; c = c->next)
+		json_array_append_new(all, json_pack("{s:s, s:s, s:b, s:o, s:o, s:o}", "id",
+						     condition_kinds[c->id].name, "severity",
+						     finding_severity_names[c->severity], "unready",
+						     c->unready, "text", lines_json_string(c->text),
+						     "remedy", lines_json(c->remedy), "peer",
+						     ip_json(&c->peer)));
+	return all;
+}
+
+static json_t *notes_json(const struct status *s)
+{
+	json_t *all = json_array();
+	char line[CONDITION_LINE_SIZE];
+
+	for (const struct condition *c = s->conditions.first; c; c = c->next) {
+		if (c == status_problem(s) && condition_kinds[c->id].primary)
+			continue;
+		condition_format(c, &TEXT(line));
+		json_array_append_new(all, lines_json_string(line));
+	}
+	return all;
+}
+
 static void set(json_t *o, const char *key, json_t *value)
 {
 	json_object_set_new(o, key, value);
@@ -246,9 +274,10 @@ char *status_encode(const struct status *s)
 	char *text;
 
 	set(o, "ready", json_boolean(s->ready == READY_YES));
-	set(o, "problem", json_string(s->problem));
-	set(o, "problem_id", json_pack("s?", status_problem_ids[s->problem_id]));
-	set(o, "notes", lines_json(s->notes));
+	set(o, "problem", lines_json_string(s->problem));
+	set(o, "problem_id", json_pack("s?", condition_kinds[s->problem_id].name));
+	set(o, "notes", notes_json(s));
+	set(o, "conditions", conditions_json(s));
 	set(o, "network",
 	    s->have_config && s->config.enabled[IPV4] ? cidr_json(&s->config.network[IPV4])
 						      : json_null());
@@ -305,7 +334,8 @@ static void add_age(struct text *t, const struct status *s, uint64_t at_ms)
 	text_add(t, " ago");
 }
 
-#define LABEL "%-10s "
+#define LABEL		 "%-10s "
+#define CONDITIONS_BYTES 4000 /* on the screen; the other lines need the rest */
 
 /* Only the first line has the label. */
 static void add_lines(struct text *t, const char *label, const char *text)
@@ -321,18 +351,36 @@ static void add_lines(struct text *t, const char *label, const char *text)
 	}
 }
 
+static void add_condition(struct text *t, const char *label, const struct condition *c)
+{
+	text_add(t, LABEL, label);
+	condition_format(c, t);
+	text_add(t, "\n");
+}
+
 static void add_readiness(struct text *t, const struct status *s)
 {
+	const struct condition *problem = status_problem(s);
+	const struct condition *c = problem ? problem->next : s->conditions.first;
+	const char *above = "";
+
+	if (problem)
+		add_condition(t, s->ready == READY_YES ? "READY, BUT" : "NOT READY", problem);
+	else if (s->ready == READY_NO)
+		add_lines(t, "NOT READY", "not verified yet");
 	if (s->ready == READY_YES) {
-		add_lines(t, "READY, BUT", s->problem);
-		text_add(t, LABEL "all is set up as planned; checked ",
-			 s->problem[0] ? "" : "READY");
+		text_add(t, LABEL "all is set up as planned; checked ", problem ? "" : "READY");
 		add_age(t, s, s->verified_at_ms);
 		text_add(t, "\n");
-	} else {
-		add_lines(t, "NOT READY", s->problem[0] ? s->problem : "not verified yet");
 	}
-	add_lines(t, "note", s->notes);
+	for (; c && t->len < CONDITIONS_BYTES; c = c->next) {
+		const char *label = condition_is_fault(c) ? "fault" : "note";
+
+		add_condition(t, strcmp(label, above) ? label : "", c);
+		above = label;
+	}
+	if (c)
+		add_lines(t, "", "and more, which --json lists");
 }
 
 /* NULL = this family is not used. */

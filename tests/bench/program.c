@@ -280,6 +280,7 @@ static void expect_ready(struct bench *b, size_t peers)
 	static struct status s;
 
 	brain_status(b->brain, b->now_ms, &s);
+	status_fini(&s);
 	if (s.ready != READY_YES || s.n_verified != peers) {
 		fprintf(stderr, "program: %zu of %zu peers verified: %s\n", s.n_verified, peers,
 			s.problem);

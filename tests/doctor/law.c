@@ -9,7 +9,6 @@
 
 #include "golden.h"
 #include "model/facts.h"
-#include "model/status.h"
 
 #define TEXT_SIZE (64 << 10)
 #define COMMAND	  "(^|[ ;(|&:])"
@@ -62,6 +61,8 @@ static const struct proof {
 	{"why/proof.c", "ip neigh del %s dev %s", "the node has just answered from another MAC"},
 	{"want/fw.c", "nft delete table %s %s", "flanneld's own table"},
 	{"want/fw.c", "-D %s -m comment --comment '%s'", "flanneld's own chain, with its comment"},
+	{"want/fw.c", "%s -t %s -F %s", "the same chain"},
+	{"want/fw.c", "%s -t %s -X %s", "the same chain"},
 	{"kube/leases.c", "an old name of this machine: kubectl delete node",
 	 "the user confirms it"},
 	{"kube/leases.c", "On the copy: rm -f /etc/machine-id",
@@ -69,13 +70,12 @@ static const struct proof {
 	{"explain/cni.c", "kubectl delete pod POD", "it never started, and comes again"},
 };
 
-/* The other commands, and the texts of the status. Doctor and why quote only the latter. */
+/* The other commands, whose texts doctor and why do not quote. */
 #define NO_ANSWERS                                                               \
 	"^src/(core/(explain/|overview|history)|wire/(page|metrics)|agent/opts|" \
 	"agent/cli/(bundle|check|commands|explain|flows|history|main|nodes)\\.)"
-#define STATUS_TEXTS "^src/(core/(status|change_say|want/fw)|model/status)\\.c"
-#define POINTS	     "loden (doctor|status|nodes|why|history|flows|bundle)([^:]|$)"
-#define SENDS_ON     "sends the user to another command for the cause"
+#define POINTS	 "loden (doctor|status|nodes|why|history|flows|bundle)([^:]|$)"
+#define SENDS_ON "sends the user to another command for the cause"
 
 /* Where an answer may name such a command. */
 static const struct proof pointers[] = {
@@ -154,21 +154,10 @@ static bool is_proven(const char *path, const char *line)
 
 static bool sends_on(const char *path, const char *line)
 {
-	static char quoted[TEXT_SIZE];
-
 	if (matches(NO_ANSWERS, path, NULL) || !matches(POINTS, line, NULL))
 		return false;
 	for (size_t i = 0; i < ARRAY_SIZE(pointers); i++) {
 		if (strstr(path, pointers[i].file) && strstr(line, pointers[i].command))
-			return false;
-	}
-	if (!matches(STATUS_TEXTS, path, NULL))
-		return true;
-	/* It may be the end of a sentence that another text has begun. */
-	for (const char *mark = ".:"; *mark; mark++) {
-		text_add(&TEXT(quoted), "%c %s", *mark, line);
-		status_cut_advice(quoted);
-		if (!matches(POINTS, quoted, NULL))
 			return false;
 	}
 	return true;
@@ -213,6 +202,12 @@ static const char *read_literal(const char *c, struct text *t)
 	return c;
 }
 
+/* Doctor and why do not get this field of a condition. */
+static bool is_diagnose_field(const char *code)
+{
+	return text_begins(code, "&TEXT(c->diagnose), ");
+}
+
 static int hold_code(const char *path, const char *c)
 {
 	static char text[TEXT_SIZE], line[TEXT_SIZE], arguments[2000];
@@ -221,6 +216,8 @@ static int hold_code(const char *path, const char *c)
 	while (*c) {
 		if (c[0] == '/' && c[1] == '*') {
 			c = strstr(c, "*/") + 2;
+		} else if (*c == '&' && is_diagnose_field(c)) {
+			c += strcspn(c, ";");
 		} else if (*c == '\'') {
 			c = strchr(c + 2 + (c[1] == '\\'), '\'') + 1;
 		} else if (*c == '"') {
@@ -395,6 +392,18 @@ static void rename_in(const char *facts, const char *name, struct text *ret)
 	}
 }
 
+/* Doctor passes such a line on as it is. The agent has quoted the names in it. */
+static bool is_from_agent(const char *facts, const char *line)
+{
+	struct fact f;
+
+	while (facts_next(&facts, "agent/condition-remedy/", &f)) {
+		if (strcmp(f.value, line) == 0)
+			return true;
+	}
+	return false;
+}
+
 static void change_in(const char *facts, const struct fact *new, struct text *ret)
 {
 	struct fact f;
@@ -431,6 +440,8 @@ int law_hold_story(const char *facts, law_say_fn *say)
 
 	/* Of two facts with one name, the first counts. */
 	for (const char *at = said; next_line(&at, line);) {
+		if (is_from_agent(facts, line))
+			continue;
 		if (sets(line, &f)) {
 			change_in(facts, &f, &TEXT(other));
 			n += atol(f.value) <= 2 ? hold_node(other, say, again) : 0;

@@ -23,16 +23,19 @@ static void dump(const struct cluster *c)
 {
 	for (const struct node *n = c->nodes; n < c->nodes + CLUSTER_NODES; n++) {
 		static struct status s;
+		char notes[4000] = "";
 
 		if (!n->on)
 			continue;
 		brain_status(n->rig.brain, c->now_ms, &s);
+		conditions_format(&s.conditions, &TEXT(notes));
+		status_fini(&s);
 		fprintf(stderr, "node %u claims %s, also %s%s; it has read %zu of %zu leases\n",
 			n->number + 1, backend_name(n->claim.lease.backend),
 			backend_name(n->claim.lease.also),
 			n->claim.lease.drained ? ", drained" : "", n->n_read, c->n_log);
 		fprintf(stderr, "node %u: %s, from \"%s\"; %s\n%s", n->number + 1,
-			backend_name(s.config.backend), s.change.from, s.problem, s.notes);
+			backend_name(s.config.backend), s.change.from, s.problem, notes);
 	}
 }
 
@@ -76,6 +79,7 @@ static void must_have_ended(struct cluster *c)
 		static struct status s;
 
 		brain_status(a->rig.brain, c->now_ms, &s);
+		status_fini(&s);
 		must(c, s.ready && !s.change.from[0] && !s.n_repairs, "the change has ended",
 		     a->number, a->number);
 		for (const struct node *b = c->nodes; b < c->nodes + CLUSTER_NODES; b++)
@@ -246,6 +250,7 @@ static void crowd(struct cluster *c)
 		}
 	}
 	brain_status(r.brain, r.now_ms, &s);
+	status_fini(&s);
 	must(c, !s.change.from[0] && s.n_verified == CROWD && r.published.backend == to.backend,
 	     "the change has ended within a minute", 0, 0);
 	must(c, n_claims <= 1 + 4, "at most 4 writes", 0, 0);

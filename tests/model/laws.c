@@ -193,6 +193,7 @@ static void check_ready(const struct rig *r, const char *when)
 	struct status st;
 
 	brain_status(r->brain, r->now_ms, &st);
+	status_fini(&st);
 	if (strstr(st.problem, "other nodes are left out"))
 		CHECK(st.ready == READY_NO && st.n_refused >= 2, "%zu left out %s", st.n_refused,
 		      when);

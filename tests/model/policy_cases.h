@@ -11,6 +11,7 @@
 
 #include <cmocka.h>
 
+#include "../unit/conditions.h"
 #include "policy_node.h"
 #include "wire/kube/netpol.h"
 
@@ -45,10 +46,9 @@ static inline bool passes(const char *from, const char *to, uint16_t port)
 
 static inline const char *notes(void)
 {
-	struct netpol_status s;
 
 	words[0] = '\0';
-	netpol_status(&n.np, &s, &TEXT(words));
+	CONDITIONS_AS_TEXT(&TEXT(words), netpol_conditions(&n.np, found));
 	return words;
 }
 

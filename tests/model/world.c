@@ -57,8 +57,7 @@ static void build(struct world *w)
 		.uplink = &w->uplink,
 	};
 	struct leases_verdict verdict;
-	char notes[100];
-	struct text t = TEXT(notes);
+	_cleanup_(conditions_clear) struct conditions found = {0};
 	struct want_input in = {
 		.conf = &w->conf,
 		.net = &w->net,
@@ -71,7 +70,7 @@ static void build(struct world *w)
 
 	leases_init(&table);
 	leases_replace(&table, w->peers, NULL, w->n_peers);
-	leases_judge(&table, &self, &w->arena, &t, &verdict);
+	leases_judge(&table, &self, &w->arena, &found, &verdict);
 	in.peers = table.peers;
 	in.n_peers = table.n;
 	want_build(&in, &w->arena, &w->want);

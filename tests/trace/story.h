@@ -19,7 +19,7 @@ struct story {
 	bool running; /* the rig is set up */
 	struct lease peers[STORY_PEERS_MAX];
 	size_t n_peers;
-	char status[600], notes[1200]; /* as last shown */
+	char status[600], notes[4000]; /* as last shown */
 	bool command_runs;
 	char no_uplink[120];
 	/* With addresses of eth0 the brain chooses the uplink. */

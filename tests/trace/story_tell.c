@@ -148,7 +148,8 @@ void story_tell(struct story *s)
 {
 	char line[sizeof(s->status)];
 	struct text t = TEXT(line);
-	struct status st;
+	_cleanup_(status_fini) struct status st = {0};
+	char notes[sizeof(s->notes)] = "";
 
 	if (!s->running)
 		return;
@@ -169,13 +170,16 @@ void story_tell(struct story *s)
 	if (strcmp(line, s->status) != 0)
 		fprintf(s->out, "  status %s\n", line);
 	memcpy(s->status, line, sizeof(line));
-	if (strcmp(st.notes, s->notes) != 0) {
-		if (!st.notes[0])
+	if (status_problem(&st)) /* the line above has it */
+		st.conditions.first = st.conditions.first->next;
+	conditions_format(&st.conditions, &TEXT(notes));
+	if (strcmp(notes, s->notes) != 0) {
+		if (!notes[0])
 			fprintf(s->out, "  note nothing more\n");
-		for (const char *p = st.notes; *p; p += strcspn(p, "\n") + 1)
+		for (const char *p = notes; *p; p += strcspn(p, "\n") + 1)
 			fprintf(s->out, "  note %.*s\n", (int)strcspn(p, "\n"), p);
 	}
-	memcpy(s->notes, st.notes, sizeof(s->notes));
+	memcpy(s->notes, notes, sizeof(s->notes));
 }
 
 struct rig_hooks story_hooks(struct story *s)

@@ -181,20 +181,12 @@ void cni_keep_ready(struct cni_keep *k)
 		loop_timer_at(k->timer, loop_now_ms(k->loop));
 }
 
-void cni_keep_tell(const struct cni_keep *k, struct status *status)
+void cni_keep_tell(const struct cni_keep *k, struct conditions *ret)
 {
-	struct text notes = {.buf = status->notes,
-			     .size_bytes = sizeof(status->notes),
-			     .len = strlen(status->notes)};
-
 	if (!k)
 		return;
-	text_add(&notes, "%s", k->problems);
-	if (!k->files.lack[0] || status->ready == READY_NO)
-		return;
-	status->ready = READY_NO;
-	status->problem[0] = '\0';
-	text_add(&TEXT(status->problem), "%s", k->files.lack);
+	conditions_add_lines(ret, CONDITION_CNI_OUTDATED, k->problems);
+	conditions_add_lines(ret, CONDITION_CNI_UNUSABLE, k->files.lack);
 }
 
 /* --- once ------------------------------------------------------------------------------------- */

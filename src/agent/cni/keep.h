@@ -23,8 +23,8 @@ void cni_keep_free(struct cni_keep *k);
 /* The network is ready: install the configuration. */
 void cni_keep_ready(struct cni_keep *k);
 
-/* Adds what is wrong to the notes of `status`. If no pod can start, the node is not ready. */
-void cni_keep_tell(const struct cni_keep *k, struct status *status);
+/* Adds what is wrong. If no pod can start, the node is not ready. */
+void cni_keep_tell(const struct cni_keep *k, struct conditions *ret);
 
 /* The command install-cni, and flannel's program install-conf SOURCE TARGET. */
 int cni_keep_main(int argc, char *argv[]);

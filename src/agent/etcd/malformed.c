@@ -44,22 +44,24 @@ void etcd_malformed_gone(struct etcd_malformed *m, struct pb_bytes key)
 	memmove(&m->of[i], &m->of[i + 1], (m->n - i) * sizeof(m->of[0]));
 }
 
-void etcd_malformed_notes(const struct etcd_malformed *m, const char *prefix, struct text *t)
+void etcd_malformed_conditions(const struct etcd_malformed *m, const char *prefix,
+			       struct conditions *ret)
 {
 	for (size_t i = 0; i < m->n; i++) {
 		const char *key = m->of[i].key;
+		struct condition *c;
 
-		text_add(t,
-			 "a lease in etcd cannot be read, and its node gets no route: %s. "
-			 "Correct it, or delete it",
-			 m->of[i].problem);
+		c = conditions_add(ret, CONDITION_LEASES_MALFORMED,
+				   "a lease in etcd cannot be read, and its node gets no route: %s",
+				   m->of[i].problem);
+		condition_advise(c, "Correct it, or delete it%s", key[0] ? ":" : "");
 		/* In $'…' a shell reads the escaped characters. */
 		if (key[0])
-			text_add(t, ": etcdctl del %s'%s%s'", strchr(key, '\\') ? "$" : "", prefix,
-				 key);
-		text_add(t, "\n");
+			condition_command(c, "etcdctl del %s'%s%s'", strchr(key, '\\') ? "$" : "",
+					  prefix, key);
 	}
 	if (m->n_more > 0)
-		text_add(t, "%zu more leases in etcd cannot be read: the log names them\n",
-			 m->n_more);
+		conditions_add(ret, CONDITION_LEASES_MALFORMED,
+			       "%zu more leases in etcd cannot be read: the log names them",
+			       m->n_more);
 }

@@ -5,6 +5,7 @@
  * deleted. */
 
 #include "base/text.h"
+#include "model/condition.h"
 #include "wire/pb.h"
 
 #define ETCD_MALFORMED_MAX 4 /* so many are shown; the others are counted */
@@ -26,6 +27,7 @@ void etcd_malformed_put(struct etcd_malformed *m, struct pb_bytes key, const cha
 /* The lease was corrected or deleted. */
 void etcd_malformed_gone(struct etcd_malformed *m, struct pb_bytes key);
 /* Appends a line for each lease that is shown, with the remedy. */
-void etcd_malformed_notes(const struct etcd_malformed *m, const char *prefix, struct text *t);
+void etcd_malformed_conditions(const struct etcd_malformed *m, const char *prefix,
+			       struct conditions *ret);
 
 #endif

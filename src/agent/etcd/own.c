@@ -739,13 +739,14 @@ void etcd_own_synced(struct etcd_own *o, bool synced)
 	kick(o);
 }
 
-void etcd_own_notes(const struct etcd_own *o, struct text *t)
+void etcd_own_conditions(const struct etcd_own *o, struct conditions *ret)
 {
 	if (!o->held || o->yielded)
 		return;
 	if (o->unwritten[0])
-		text_add(t, "%s; this node keeps its subnet, and tries again\n", o->unwritten);
-	etcd_rival_notes(&o->rival, &o->have.lease, now_ms(o), t);
+		conditions_add(ret, CONDITION_LEASE_NOT_WRITTEN,
+			       "%s; this node keeps its subnet, and tries again", o->unwritten);
+	etcd_rival_conditions(&o->rival, &o->have.lease, now_ms(o), ret);
 }
 
 /* ---- what to publish ---- */

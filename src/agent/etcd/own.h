@@ -30,6 +30,7 @@
 
 #include "agent/etcd/list.h"
 #include "agent/source.h"
+#include "model/condition.h"
 #include "wire/etcd/keys.h"
 
 /* All borrowed. */
@@ -55,7 +56,7 @@ void etcd_own_net(struct etcd_own *o, const struct netconf *net);
 void etcd_own_publish(struct etcd_own *o, const struct claim *c);
 
 /* Lines for `loden status` about a lease that is held and not in order. */
-void etcd_own_notes(const struct etcd_own *o, struct text *t);
+void etcd_own_conditions(const struct etcd_own *o, struct conditions *ret);
 
 /* True: the source watches, and has passed on all that it saw. False: the connection is lost. */
 void etcd_own_synced(struct etcd_own *o, bool synced);

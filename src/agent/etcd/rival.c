@@ -50,22 +50,26 @@ void etcd_rival_problem(const struct lease *l, struct text *t)
 	add_shared(l, "has taken", t);
 }
 
-void etcd_rival_notes(const struct etcd_rival *r, const struct lease *l, uint64_t now_ms,
-		      struct text *t)
+void etcd_rival_conditions(const struct etcd_rival *r, const struct lease *l, uint64_t now_ms,
+			   struct conditions *ret)
 {
-	char ip[IP_STRLEN];
+	char ip[IP_STRLEN], shared[CONDITION_TEXT_SIZE];
+	struct condition *c;
 
 	if (r->claimed_ms && now_ms - r->claimed_ms < CLAIM_NEWS_MS) {
-		add_shared(l, "has written to", t);
-		text_add(t,
-			 " (last %u min ago). A flannel that runs on this node under another name "
-			 "does the same\n",
-			 (unsigned)((now_ms - r->claimed_ms) / 60000));
+		add_shared(l, "has written to", &TEXT(shared));
+		conditions_add(
+			ret, CONDITION_LEASE_DUPLICATE,
+			"%s (last %u min ago). A flannel that runs on this node under another "
+			"name does the same",
+			shared, (unsigned)((now_ms - r->claimed_ms) / 60000));
 	} else if (r->found_ms && now_ms - r->found_ms < FOUND_NEWS_MS) {
-		text_add(t,
-			 "this node took over a lease that etcd already had for its address %s. If "
-			 "another machine uses that address, its pods are cut off: give each "
-			 "machine its own address, with --iface or --public-ip\n",
-			 ip_format(&l->half[IPV4].public_ip, ip));
+		c = conditions_add(
+			ret, CONDITION_LEASE_DUPLICATE,
+			"this node took over a lease that etcd already had for its address %s. If "
+			"another machine uses that address, its pods are cut off",
+			ip_format(&l->half[IPV4].public_ip, ip));
+		condition_advise(c,
+				 "give each machine its own address, with --iface or --public-ip");
 	}
 }

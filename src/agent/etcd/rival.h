@@ -9,6 +9,7 @@
  * that came later leaves it. flanneld does not write back: beside flanneld, Loden keeps the lease.
  */
 
+#include "model/condition.h"
 #include "model/lease.h"
 
 /* Zero is ready to use: no other machine is known. */
@@ -32,7 +33,7 @@ bool etcd_rival_is_here(uint64_t now_ms);
 
 /* Why the lease `l` was left; and, for `loden status`, what is wrong while we hold it. */
 void etcd_rival_problem(const struct lease *l, struct text *t);
-void etcd_rival_notes(const struct etcd_rival *r, const struct lease *l, uint64_t now_ms,
-		      struct text *t);
+void etcd_rival_conditions(const struct etcd_rival *r, const struct lease *l, uint64_t now_ms,
+			   struct conditions *ret);
 
 #endif

@@ -697,10 +697,10 @@ static void etcd_relist(struct source *s)
 	list_again(s, STATUS_RESTART_RELIST, "the agent needs a complete list");
 }
 
-static void etcd_notes(const struct source *s, struct text *t)
+static void etcd_conditions(const struct source *s, struct conditions *ret)
 {
-	etcd_own_notes(s->own, t);
-	etcd_malformed_notes(&s->malformed, s->keys.leases, t);
+	etcd_own_conditions(s->own, ret);
+	etcd_malformed_conditions(&s->malformed, s->keys.leases, ret);
 }
 
 const struct source_ops source_etcd = {
@@ -709,6 +709,6 @@ const struct source_ops source_etcd = {
 	.close = etcd_close,
 	.publish = etcd_publish,
 	.relist = etcd_relist,
-	.notes = etcd_notes,
+	.conditions = etcd_conditions,
 	.withdraw = etcd_withdraw,
 };

@@ -32,18 +32,22 @@ void kube_agentless_clear(struct kube_agentless *t)
 	*t = (struct kube_agentless){0};
 }
 
-void kube_agentless_print(const struct kube_agentless *t, struct text *ret)
+void kube_agentless_report(const struct kube_agentless *t, struct conditions *ret)
 {
+	char buf[CONDITION_TEXT_SIZE] = "";
+	struct text names = TEXT(buf);
+	struct condition *c;
+
 	if (!t->n)
 		return;
-	text_add(ret,
-		 "no agent has announced itself on %zu Node(s), so pods here do not reach pods "
-		 "there:",
-		 t->n);
 	for (size_t i = 0; i < MIN(t->n, (size_t)NAMED_MAX); i++)
-		text_add(ret, "%s %s", i ? "," : "", TEXT_VALUE(t->v[i].name));
-	text_add(ret,
-		 "%s. Does an agent run there, and what is its status? Run: kubectl get pods -A "
-		 "-o wide --field-selector spec.nodeName=%s\n",
-		 t->n > NAMED_MAX ? " and others" : "", TEXT_SHELL(t->v[0].name));
+		text_add(&names, "%s%s", i ? ", " : "", TEXT_VALUE(t->v[i].name));
+	c = conditions_add(
+		ret, CONDITION_PEER_WITHOUT_AGENT,
+		"no agent has announced itself on %zu Node(s), so pods here do not reach pods "
+		"there: %s%s",
+		t->n, buf, t->n > NAMED_MAX ? " and others" : "");
+	condition_advise(c, "Does an agent run there, and what is its status? Run:");
+	condition_command(c, "kubectl get pods -A -o wide --field-selector spec.nodeName=%s",
+			  TEXT_SHELL(t->v[0].name));
 }

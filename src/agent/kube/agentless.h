@@ -5,6 +5,7 @@
  * Zero is ready to use. */
 
 #include "base/text.h"
+#include "model/condition.h"
 
 #define LIMIT_KUBE_AGENTLESS 8192 /* more are not counted */
 
@@ -21,7 +22,7 @@ struct kube_agentless {
 void kube_agentless_put(struct kube_agentless *t, uint64_t id, const char *name);
 /* Forgets all, and frees the memory. */
 void kube_agentless_clear(struct kube_agentless *t);
-/* Appends one line if there are any. */
-void kube_agentless_print(const struct kube_agentless *t, struct text *ret);
+/* Adds one condition if there are any. */
+void kube_agentless_report(const struct kube_agentless *t, struct conditions *ret);
 
 #endif

@@ -121,16 +121,21 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l)
 		kube_watch_relist(t->watch, KUBE_WATCH_META, 0);
 }
 
-void kube_leases_notes(const struct kube_leases *t, struct text *ret)
+void kube_leases_conditions(const struct kube_leases *t, struct conditions *ret)
 {
-	kube_remarks_print(&t->twins, "more Nodes have this node's address or VTEP MAC", ret);
-	kube_remarks_print(&t->wrong, "more Nodes cannot be read; the log names them", ret);
-	kube_leases_agentless(t, ret);
+	kube_remarks_report(&t->twins, CONDITION_NODE_IDENTITY_SHARED,
+			    "more Nodes have this node's address or VTEP MAC", ret);
+	kube_remarks_report(&t->wrong, CONDITION_LEASES_MALFORMED,
+			    "more Nodes cannot be read; the log names them", ret);
+	kube_agentless_report(&t->agentless, ret);
 }
 
 void kube_leases_agentless(const struct kube_leases *t, struct text *ret)
 {
-	kube_agentless_print(&t->agentless, ret);
+	_cleanup_(conditions_clear) struct conditions found = {0};
+
+	kube_agentless_report(&t->agentless, &found);
+	conditions_format(&found, ret);
 }
 
 /* ---- Nodes become leases ---- */

@@ -14,6 +14,7 @@
 
 #include "agent/kube/watch.h"
 #include "agent/reported.h"
+#include "model/condition.h"
 
 /* All borrowed. */
 struct kube_leases_conf {
@@ -39,8 +40,8 @@ void kube_leases_free(struct kube_leases *t);
 void kube_leases_up(struct kube_leases *t);
 void kube_leases_lost(struct kube_leases *t);
 void kube_leases_relist(struct kube_leases *t);
-/* Our own lease, as our Node has it. kube_leases_notes() names other Nodes with its address or VTEP
- * MAC. */
+/* Our own lease, as our Node has it. kube_leases_conditions() names other Nodes with its address or
+ * VTEP MAC. */
 void kube_leases_self(struct kube_leases *t, const struct lease *l);
 /* Which of these Nodes are Ready (agent/source.h). Their names are not known, and a watch of
  * metadata does not show it. So each is fetched when it changes next: its kubelet writes it every
@@ -51,7 +52,7 @@ const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
 /* See kube_names_ask(). */
 const char *kube_leases_name(struct kube_leases *t, uint64_t id);
 /* Appends lines for `loden status`: what is wrong with Nodes. */
-void kube_leases_notes(const struct kube_leases *t, struct text *ret);
+void kube_leases_conditions(const struct kube_leases *t, struct conditions *ret);
 /* Only the line about Nodes without an agent. */
 void kube_leases_agentless(const struct kube_leases *t, struct text *ret);
 /* Borrowed. For kube_watch_since(), _check() and _restart(). */

@@ -410,12 +410,15 @@ void kube_own_saw(struct kube_own *o, const struct kube_node *n)
 }
 
 /* The leading family is missing here: without it the node is not ready, and that says why. */
-static void note_unserved(const struct kube_own *o, struct text *t)
+static void note_unserved(const struct kube_own *o, struct conditions *ret)
 {
 	const bool v6 = !netconf_leads6(&o->net);
 	const char *key = v6 ? "IPv6Network" : "Network";
 	char shown[CIDR_STRLEN], network[CIDR_STRLEN];
 	struct cidr subnet[IPV__COUNT] = {0};
+	char why[CIDR_STRLEN + 32] = "is not used", enable[32] = "";
+	const int version = v6 ? 6 : 4;
+	struct condition *c;
 
 	if (!o->have_net || !o->have_node)
 		return;
@@ -423,18 +426,20 @@ static void note_unserved(const struct kube_own *o, struct text *t)
 	if (!cidr_is_set(&subnet[v6]) ||
 	    (o->net.enabled[v6] && cidr_covers(&o->net.network[v6], &subnet[v6])))
 		return;
-	text_add(t, "new pods get no IPv%d address: the podCIDR %s of Node %s ", v6 ? 6 : 4,
-		 cidr_format(&subnet[v6], shown), o->conf.node);
 	if (o->net.enabled[v6])
-		text_add(t, "lies outside %s %s. In net-conf.json, set", key,
+		text_add(&TEXT(why), "lies outside %s %s", key,
 			 cidr_format(&o->net.network[v6], network));
 	else
-		text_add(t, "is not used. In net-conf.json, set EnableIPv%d to true, and",
-			 v6 ? 6 : 4);
-	text_add(t, " %s to the IPv%d part of the cluster's --cluster-cidr\n", key, v6 ? 6 : 4);
+		text_add(&TEXT(enable), "EnableIPv%d to true, and ", version);
+	c = conditions_add(ret, CONDITION_POD_CIDR_UNUSED,
+			   "new pods get no IPv%d address: the podCIDR %s of Node %s %s", version,
+			   cidr_format(&subnet[v6], shown), o->conf.node, why);
+	condition_advise(
+		c, "In net-conf.json, set %s%s to the IPv%d part of the cluster's --cluster-cidr",
+		enable, key, version);
 }
 
-void kube_own_notes(const struct kube_own *o, struct text *t)
+void kube_own_conditions(const struct kube_own *o, struct conditions *ret)
 {
 	static const struct {
 		enum kube_ann ann, published;
@@ -446,24 +451,26 @@ void kube_own_notes(const struct kube_own *o, struct text *t)
 		{KUBE_ANN_NODE_PUBLIC_IPV6, KUBE_ANN_PUBLIC_IPV6, true},
 	};
 
-	note_unserved(o, t);
+	note_unserved(o, ret);
 	for (size_t i = 0; i < ARRAY_SIZE(rows) && o->have_node; i++) {
 		const char *value = o->node.anns.value[rows[i].ann];
 		const char *published = kube_anns_get(&o->node.anns, rows[i].published);
+		const char *suffix = kube_ann_suffixes[rows[i].ann];
+		char stays[TEXT_SHOWN_SIZE] = "";
+		struct condition *c;
 		struct ip ip;
 
 		if (kube_lease_address(&o->node.anns, rows[i].ann, rows[i].v6, &ip) == 0)
 			continue;
-		text_add(t, "Node %s: annotation %s%s is not an IPv%d address: \"", o->conf.node,
-			 o->conf.prefix, kube_ann_suffixes[rows[i].ann], rows[i].v6 ? 6 : 4);
-		text_add_escaped(t, value, strlen(value));
-		text_add(t, "\"; ");
-		if (published) {
-			text_add_escaped(t, published, strlen(published));
-			text_add(t, " stays published; ");
-		}
-		text_add(t, "correct it: kubectl annotate --overwrite node %s %s%s=ADDRESS\n",
-			 o->conf.node, o->conf.prefix, kube_ann_suffixes[rows[i].ann]);
+		if (published)
+			text_add(&TEXT(stays), "; %s stays published", TEXT_ESCAPED(published));
+		c = conditions_add(ret, CONDITION_ANNOTATION_INVALID,
+				   "Node %s: annotation %s%s is not an IPv%d address: \"%s\"%s",
+				   o->conf.node, o->conf.prefix, suffix, rows[i].v6 ? 6 : 4,
+				   TEXT_ESCAPED(value), stays);
+		condition_advise(c, "Correct it:");
+		condition_command(c, "kubectl annotate --overwrite node %s %s%s=ADDRESS",
+				  o->conf.node, o->conf.prefix, suffix);
 	}
 }
 

@@ -21,6 +21,7 @@
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
+#include "model/condition.h"
 
 #define KUBE_OWN_UNREADY_S 30
 
@@ -54,7 +55,7 @@ void kube_own_tell(struct kube_own *o);
 
 /* Appends lines for `loden status`: a podCIDR that is not served, and annotations of the operator
  * that are not valid. */
-void kube_own_notes(const struct kube_own *o, struct text *t);
+void kube_own_conditions(const struct kube_own *o, struct conditions *ret);
 
 /* The Node as it is now; NULL = it does not exist. */
 void kube_own_saw(struct kube_own *o, const struct kube_node *n);

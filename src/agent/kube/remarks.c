@@ -35,11 +35,12 @@ void kube_remarks_sweep(struct kube_remarks *r)
 			r->of[i].node = 0;
 }
 
-void kube_remarks_print(const struct kube_remarks *r, const char *more, struct text *t)
+void kube_remarks_report(const struct kube_remarks *r, enum condition_id id, const char *more,
+			 struct conditions *ret)
 {
 	for (size_t i = 0; i < KUBE_REMARKS_MAX; i++)
 		if (r->of[i].node)
-			text_add(t, "%s\n", r->of[i].text);
+			conditions_add(ret, id, "%s", r->of[i].text);
 	if (r->more)
-		text_add(t, "%s\n", more);
+		conditions_add(ret, id, "%s", more);
 }

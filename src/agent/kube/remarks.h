@@ -7,6 +7,7 @@
 
 #include "base/err.h"
 #include "base/text.h"
+#include "model/condition.h"
 
 #define KUBE_REMARKS_MAX 4
 
@@ -26,7 +27,8 @@ void kube_remarks_put(struct kube_remarks *r, uint64_t node, const char *text);
 void kube_remarks_unlist(struct kube_remarks *r);
 /* The list has ended: removes the remarks that were not put again. */
 void kube_remarks_sweep(struct kube_remarks *r);
-/* Appends the lines. `more`: the line to add if there are more Nodes. */
-void kube_remarks_print(const struct kube_remarks *r, const char *more, struct text *t);
+/* Adds a condition for each. `more`: the text to add if there are more Nodes. */
+void kube_remarks_report(const struct kube_remarks *r, enum condition_id id, const char *more,
+			 struct conditions *ret);
 
 #endif

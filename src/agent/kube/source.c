@@ -619,19 +619,26 @@ static const char *kube_node_name(struct source *s, uint64_t node)
 	return kube_leases_name(s->leases, node);
 }
 
-static void kube_notes(const struct source *s, struct text *t)
+static void kube_conditions(const struct source *s, struct conditions *ret)
 {
 	const uint64_t busy_ms = kube_client_busy_ms(s->client);
+	struct condition *c;
 
 	if (s->access.servers_trouble.text[0])
-		text_add(t, "%s\n", s->access.servers_trouble.text);
-	kube_own_notes(s->own, t);
-	kube_leases_notes(s->leases, t);
-	if (busy_ms && loop_now_ms(s->conf.loop) - busy_ms < BUSY_SHOWN_MS)
-		text_add(t, "the API server is busy (429 Too Many Requests): Loden waits and tries "
-			    "again. kubectl get --raw "
-			    "/debug/api_priority_and_fairness/dump_priority_levels shows which "
-			    "requests are too many\n");
+		conditions_add(ret, CONDITION_STATE_FILE_FAILED, "%s",
+			       s->access.servers_trouble.text);
+	kube_own_conditions(s->own, ret);
+	kube_leases_conditions(s->leases, ret);
+	if (busy_ms && loop_now_ms(s->conf.loop) - busy_ms < BUSY_SHOWN_MS) {
+		c = conditions_add(
+			ret, CONDITION_API_SERVER_BUSY,
+			"the API server is busy (429 Too Many Requests): Loden waits and tries "
+			"again");
+		condition_advise(c, "To see which requests are too many:");
+		condition_command(
+			c,
+			"kubectl get --raw /debug/api_priority_and_fairness/dump_priority_levels");
+	}
 }
 
 static void kube_absent(const struct source *s, struct text *t)
@@ -652,6 +659,6 @@ const struct source_ops source_kube = {
 	.ask_successor = kube_ask_successor,
 	.version = kube_version,
 	.node_name = kube_node_name,
-	.notes = kube_notes,
+	.conditions = kube_conditions,
 	.absent = kube_absent,
 };

@@ -1,191 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the agent knows. `loden status` shows these findings as notes; core/status.c writes the
- * facts, and agent/front.c those that only a running agent has. */
+#include "core/doctor/agent.h"
+
 #include <string.h>
-
-#include "core/doctor/check.h"
-
-/* The fact is there, and says more than "none". Its value becomes the word. */
-static bool says(struct ask *a, const char *name, const char *word)
-{
-	struct fact f;
-
-	if (!ask_fact(a, name, &f) || strcmp(f.value, "none") == 0)
-		return false;
-	ask_prove(a, &f);
-	ask_word(a, word, f.value);
-	return true;
-}
 
 #define KEEPS_TRYING "# the agent keeps trying. Not known: any cause beyond what it says"
 
-static bool agent_is_away(struct ask *a)
+bool agent_fact_holds(const struct fact *f)
 {
-	ask_word(a, "agent",
-		 facts_find(a->facts, "agent/run-dir", &(struct fact){0}) ? "other" : "usual");
-	return says(a, "agent/silent", "why");
+	return strcmp(f->value, "none") != 0 && strcmp(f->value, "valid") != 0;
 }
 
-/* The same for a fact that is there only while it holds. */
-static bool holds(struct ask *a, const char *name, const char *word)
+static bool take(struct ask *a, const struct fact *f)
 {
-	struct fact f;
-
-	return facts_find(a->facts, name, &f) && says(a, name, word);
+	if (!agent_fact_holds(f))
+		return false;
+	ask_prove(a, f);
+	ask_word_once(a, "text", f->value);
+	return true;
 }
 
-static bool configuration_is_bad(struct ask *a)
+bool agent_reports(struct ask *a, const char *fact)
 {
-	return holds(a, "agent/bad-configuration", "problem");
-}
-
-static bool agent_is_not_ready(struct ask *a)
-{
-	return says(a, "agent/problem", "problem");
-}
-
-static bool agent_is_partly_ready(struct ask *a)
-{
-	return says(a, "agent/flaw", "problem");
-}
-
-/* The agent does not know what the zones of a firewall accept, and says that it "may drop" packets.
- * Other checks follow packets through all rules of nf_tables. */
-static bool is_guess(struct ask *a, const struct fact *note)
-{
-	struct fact f;
-
-	return (text_begins(note->value, "nf_tables ") ||
-		text_begins(note->value, "iptables-legacy ")) &&
-	       strstr(note->value, " may drop ") && facts_find(a->facts, "firewall/pods-out/", &f);
-}
-
-static bool agent_has_notes(struct ask *a)
-{
-	const char *at = NULL;
-	struct fact note, source;
 	bool found = false;
+	struct fact f;
 
-	ask_fact(a, "agent/source", &source);
-	while (ask_next(a, &at, "agent/note/", &note)) {
-		if (is_guess(a, &note) || (source.value[0] && strstr(note.value, source.value)))
-			continue; /* other findings say it */
-		ask_prove(a, &note);
-		if (!found)
-			ask_word(a, "note", note.value);
-		found = true;
-	}
+	/* Each agent that answers has this one. Some others are there only while they hold. */
+	if (!ask_fact(a, "agent/problem", &f))
+		return false;
+	if (!text_ends(fact, "/"))
+		return facts_find(a->facts, fact, &f) && take(a, &f);
+	for (const char *at = a->facts; facts_next(&at, fact, &f);)
+		found |= take(a, &f);
 	return found;
 }
 
-static bool flanneld_runs(struct ask *a)
-{
-	return says(a, "agent/flanneld", "process");
-}
-
-static bool flannel_rules_are_back(struct ask *a)
-{
-	return says(a, "agent/flanneld/rules-back", "age");
-}
-
-static bool backend_waits(struct ask *a)
-{
-	struct fact now;
-
-	if (!says(a, "agent/backend/next", "next") || !ask_fact(a, "agent/backend", &now))
-		return false;
-	ask_word(a, "now", now.value);
-	return true;
-}
-
-static bool change_is_stuck(struct ask *a)
-{
-	return holds(a, "agent/change/stuck", "problem");
-}
-
-static bool saved_state_is_unused(struct ask *a)
-{
-	return says(a, "agent/saved-state/unused", "why");
-}
-
-static bool lease_has_expired(struct ask *a)
-{
-	return ask_is(a, "agent/lease", "expired");
-}
-
-static bool many_leases_are_gone(struct ask *a)
-{
-	return says(a, "agent/leases/shrank", "shrank");
-}
-
-static bool pods_bypass_the_firewall(struct ask *a)
-{
-	struct fact bridge;
-
-	if (!says(a, "agent/bridge/shortcuts", "n") || !ask_fact(a, "agent/bridge", &bridge))
-		return false;
-	ask_word(a, "bridge", bridge.value);
-	return true;
-}
-
-static bool leases_are_malformed(struct ask *a)
-{
-	return says(a, "agent/leases/malformed", "n");
-}
-
-static bool change_is_refused(struct ask *a)
-{
-	return says(a, "agent/refused", "change");
-}
-
-#define GUARD_ELSEWHERE                                                                \
-	"# let only the nodes reach the overlay's port, as in their security group.\n" \
-	"# Then --vxlan-guard=false says so, and ends this warning"
-
-static bool port_is_open(struct ask *a)
-{
-	return says(a, "agent/guard/source", "source");
-}
-
-static bool senders_are_unknown(struct ask *a)
-{
-	return says(a, "agent/guard/unknown", "nodes");
-}
-
-static bool guard_drops(struct ask *a, const char *key, const char *age_key)
+static bool agent_is_away(struct ask *a)
 {
 	struct fact f;
 
-	if (!says(a, key, "n") || !ask_fact(a, age_key, &f))
-		return false;
-	ask_word(a, "age", f.value);
-	return true;
-}
-
-static bool packets_are_dropped(struct ask *a)
-{
-	return guard_drops(a, "agent/guard/dropped", "agent/guard/dropped/age");
-}
-
-static bool packets_of_pods_are_dropped(struct ask *a)
-{
-	return guard_drops(a, "agent/guard/pods", "agent/guard/pods/age");
-}
-
-/* Agents of earlier releases do not have the fact. */
-static bool seal_has_no_rules(struct ask *a)
-{
-	struct fact f;
-
-	return facts_find(a->facts, "agent/seal", &f) && ask_is(a, "agent/seal", "no nf_tables");
-}
-
-static bool clear_packets_come(struct ask *a)
-{
-	struct fact f;
-
-	return facts_find(a->facts, "agent/seal/in", &f) &&
-	       guard_drops(a, "agent/seal/in", "agent/seal/in/age");
+	ask_word(a, "agent", facts_find(a->facts, "agent/run-dir", &f) ? "other" : "usual");
+	return ask_fact(a, "agent/silent", &f) && take(a, &f);
 }
 
 static const struct check checks[] = {
@@ -193,7 +47,7 @@ static const struct check checks[] = {
 		.id = "agent-away",
 		.severity = SEVERITY_FAULT,
 		.found = agent_is_away,
-		.cause = "The agent does not answer: {why}",
+		.cause = "The agent does not answer: {text}",
 		.effect = "Nobody sets up or repairs the network of this node, and new nodes stay "
 			  "unknown to it",
 		.remedy = "{agent=usual}systemctl restart loden\n"
@@ -209,117 +63,93 @@ static const struct check checks[] = {
 			 "api-half-open api-silent api-certificate-expired "
 			 "api-certificate-too-new node-deleted kube-proxy-missing "
 			 "service-address-dead",
-		.found = agent_is_not_ready,
-		.cause = "The network of this node does not work: {problem}",
+		.fact = "agent/problem",
+		.cause = "The network of this node does not work: {text}",
 		.effect = "Pods on this node may not reach other nodes",
 		.remedy = KEEPS_TRYING,
 	},
 	{
 		.id = "configuration-refused",
 		.severity = SEVERITY_FAULT,
-		.found = configuration_is_bad,
-		.cause = "The agent refuses the new {problem}",
+		.fact = "agent/bad-configuration",
+		.cause = "The agent refuses the new {text}",
 		.effect = "The agent is not ready, and a node that starts without saved state gets "
 			  "no network",
-		.remedy = "# mend the configuration. loden plan FILE checks it beforehand",
 	},
 	{
 		.id = "agent-partly-ready",
 		.severity = SEVERITY_FAULT,
 		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
-		.found = agent_is_partly_ready,
-		.cause = "The network of this node works only in part: {problem}",
+		.fact = "agent/flaw",
+		.cause = "The network of this node works only in part: {text}",
 		.effect = "Some pods may not reach each other, or not soon",
 		.remedy = KEEPS_TRYING,
 	},
 	{
 		.id = "flanneld-runs-too",
 		.severity = SEVERITY_FAULT,
-		.found = flanneld_runs,
-		.cause =
-			"flanneld ({process}) keeps this node's network, too, and Loden leaves its "
-			"firewall rules alone",
+		.fact = "agent/flanneld",
+		.cause = "flanneld runs on this node, too",
 		.effect = "Two programs change the same routes",
-		.remedy = "# to stay with Loden, stop flanneld, or delete its DaemonSet:\n"
-			  "systemctl disable --now flanneld",
 	},
 	{
 		.id = "flannel-rules-back",
 		.severity = SEVERITY_RISK,
-		.found = flannel_rules_are_back,
-		.cause =
-			"flannel's firewall rules came back {age} s ago. Either a flannel keeps "
-			"this node's network, too, under another name or outside of this pod, or a "
-			"program restores saved rules",
+		.fact = "agent/flanneld/rules-back",
+		.cause = "flannel's firewall rules came back after Loden had removed them",
 		.effect = "Two programs may change the same routes and rules",
-		.remedy =
-			"# stop that flannel. On k3s, set flannel-backend: none on all servers; a "
-			"flag in the unit wins over config.yaml",
 	},
 	{
 		.id = "backend-waits",
 		.severity = SEVERITY_RISK,
-		.found = backend_waits,
-		.cause =
-			"The configuration has Backend.Type {next} now, and this agent keeps {now} "
-			"until it restarts",
+		.fact = "agent/backend/next",
+		.cause = "This agent takes the new Backend.Type only when it restarts",
 		.effect = "Nodes that have restarted use another backend",
-		.remedy = "# restart the agents of all nodes. Pods may not reach each other "
-			  "meanwhile.\n"
-			  "# loden plan FILE shows what this one will change",
 	},
 	{
 		.id = "change-stuck",
 		.severity = SEVERITY_FAULT,
-		.found = change_is_stuck,
-		.cause = "The change of backend does not go on: {problem}",
+		.fact = "agent/change/stuck",
+		.cause = "The change of backend does not go on: {text}",
 		.effect = "Packets take the old way meanwhile",
-		.remedy =
-			"# mend the cause, or put the earlier Backend back into the configuration",
+		.remedy = "# fix the cause, or put the earlier Backend back into the configuration",
 	},
 	{
 		.id = "saved-state-unused",
 		.severity = SEVERITY_RISK,
-		.found = saved_state_is_unused,
-		.cause = "The saved state is not used: {why}",
+		.fact = "agent/saved-state/unused",
+		.cause = "The saved state is not used: {text}",
 		.effect = "After a restart, this node waits for the source of its leases",
 		.remedy = "",
 	},
 	{
 		.id = "lease-expired",
 		.severity = SEVERITY_FAULT,
-		.found = lease_has_expired,
+		.fact = "agent/lease",
 		.cause = "This node's lease has expired",
 		.effect = "Another node may have its subnet by now",
-		.remedy = "# another node may have its subnet by now. The agent renews the lease "
-			  "as soon as etcd lets it",
 	},
 	{
 		.id = "leases-vanished",
 		.severity = SEVERITY_RISK,
-		.found = many_leases_are_gone,
-		.cause = "The list of leases shrank from {shrank}",
+		.fact = "agent/leases/shrank",
+		.cause = "Many leases have disappeared at once",
 		.effect = "Nothing is removed until a second list confirms it",
-		.remedy = "# nothing is removed until a second list confirms it",
 	},
 	{
 		.id = "pods-not-isolated",
 		.fix = "bridge-netfilter",
 		.severity = SEVERITY_FAULT,
-		.found = pods_bypass_the_firewall,
-		.cause = "{n} port(s) of {bridge} are not isolated, and br_netfilter is absent or "
-			 "off",
+		.fact = "agent/bridge/shortcuts",
+		.cause = "Ports of the pods' bridge are not isolated, and br_netfilter is absent "
+			 "or off",
 		.effect = "Their pods cannot reach services whose pod is on this node",
-		.remedy = "# their pods cannot reach services whose pod is on this node.\n"
-			  "# Restart these pods, or run:\n"
-			  "modprobe br_netfilter && sysctl net.bridge.bridge-nf-call-iptables=1",
 	},
 	{
 		.id = "leases-malformed",
 		.severity = SEVERITY_FAULT,
-		.found = leases_are_malformed,
-		.cause = "{n} lease(s) of the last list could not be read, and their nodes were "
-			 "left out",
+		.fact = "agent/leases/malformed",
+		.cause = "Leases of other nodes cannot be read",
 		.effect = "Pods here do not reach these nodes",
 		.remedy = "# the log names them:\n"
 			  "journalctl -u loden -g malformed",
@@ -327,82 +157,102 @@ static const struct check checks[] = {
 	{
 		.id = "change-refused",
 		.severity = SEVERITY_RISK,
-		.found = change_is_refused,
-		.cause = "The kernel refused a change that is not essential: {change}",
+		.fact = "agent/refused",
+		.cause = "The kernel refused a change that is not essential: {text}",
 		.effect = "Pods can talk without it",
 		.remedy = "",
 	},
 	{
 		.id = "vxlan-port-open",
 		.severity = SEVERITY_RISK,
-		.found = port_is_open,
-		.cause = "The overlay is not guarded: this node {source}, so the addresses that "
-			 "other nodes send from are not known either",
+		.fact = "agent/guard/source",
+		.cause = "The overlay is not guarded, because this node is behind NAT",
 		.effect = "Any machine that reaches this node can send packets to pods",
-		.remedy = GUARD_ELSEWHERE,
 	},
 	{
 		.id = "senders-unknown",
 		.severity = SEVERITY_RISK,
-		.found = senders_are_unknown,
-		.cause = "The overlay is not guarded: {nodes}, and it is not known which "
-			 "addresses these send from",
+		.fact = "agent/guard/unknown",
+		.cause = "The overlay is not guarded, because Nodes have public-ip-overwrite",
 		.effect = "Any machine that reaches this node can send packets to pods",
-		.remedy = GUARD_ELSEWHERE,
 	},
 	{
 		.id = "strangers-dropped",
 		.severity = SEVERITY_RISK,
-		.found = packets_are_dropped,
-		.cause = "{n} packets to the overlay came from addresses that no node "
-			 "publishes, and were dropped, the last ones {age} s ago",
+		.fact = "agent/guard/dropped",
+		.cause = "Packets to the overlay from unknown addresses were dropped",
 		.effect = "If a node of this network sends them, its pods do not reach this node",
-		.remedy = "# if a node of this network sends them (NAT, several interfaces), start "
-			  "the agents with --vxlan-guard=false",
 	},
 	{
 		.id = "vxlan-of-pods-dropped",
 		.severity = SEVERITY_RISK,
-		.found = packets_of_pods_are_dropped,
-		.cause = "Pods sent {n} packets that other nodes would take for those of the "
-			 "overlay. They were dropped, the last ones {age} s ago",
+		.fact = "agent/guard/pods",
+		.cause = "Packets from pods that look like the overlay's were dropped",
 		.effect = "Such packets could pose as any pod. A tunnel in a pod that sends them "
 			  "does not work",
-		.remedy = "# if a pod has a tunnel of its own, give that another VNI, port or "
-			  "protocol",
 	},
 	{
 		.id = "clear-packets-dropped",
 		.severity = SEVERITY_RISK,
-		.found = clear_packets_come,
-		.cause = "{n} packets from the address of a pod came in without encryption, and "
-			 "were dropped, the last ones {age} s ago",
+		.fact = "agent/seal/in",
+		.cause = "Unencrypted packets from pod addresses were dropped",
 		.effect =
 			"If pods of another node send them, these do not reach the address of this "
 			"node",
-		.remedy = "# such packets need masquerade: give all agents --ip-masq, and keep the "
-			  "nodes out of --no-masq.\n"
-			  "# Or flannel on another node still sends by a flannel.1 from before. "
-			  "Delete that link there",
 	},
 	{
 		.id = "clear-packets-pass",
 		.severity = SEVERITY_RISK,
-		.found = seal_has_no_rules,
-		.cause = "This kernel has no nf_tables, so no rule drops packets of pods that are "
-			 "not encrypted",
+		.fact = "agent/seal",
+		.cause = "No rule drops unencrypted pod traffic: this kernel has no nf_tables",
 		.effect = "Such packets come in, and a stray route lets them out",
-		.remedy = "modprobe nf_tables\n"
-			  "# then restart the agent",
+	},
+	{
+		.id = "agent-fault",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/condition/",
+		.cause = "The agent reports: {text}",
+		.effect = "Pod traffic, pod start or policy enforcement is affected",
+		.remedy = "",
 	},
 	{
 		.id = "agent-notes",
 		.severity = SEVERITY_RISK,
-		.found = agent_has_notes,
-		.cause = "The agent notes: {note}",
+		.fact = "agent/note/",
+		.cause = "The agent notes: {text}",
 		.effect = "Each note says what it affects, and what to do",
 		.remedy = "",
 	},
 };
 
 const struct check_group doctor_agent_checks = {"agent", checks, ARRAY_SIZE(checks)};
+
+static const struct check *find(const char *id)
+{
+	for (const struct check *c = checks; id && c < checks + ARRAY_SIZE(checks); c++) {
+		if (strcmp(c->id, id) == 0)
+			return c;
+	}
+	return NULL;
+}
+
+const struct check *agent_check_of(const struct condition *c, const char *facts)
+{
+	const struct condition_kind *kind = &condition_kinds[c->id];
+	const struct check *own = find(kind->name);
+	struct fact f;
+
+	/* The agent does not know what the zones of a firewall accept. Other checks follow packets
+	 * through all rules. */
+	if (c->id == CONDITION_FIREWALL_MAY_DROP && facts_find(facts, "firewall/pods-out/", &f))
+		return NULL;
+	if (own)
+		return own;
+	if (c->unready)
+		return find("agent-not-ready");
+	if (!condition_is_fault(c))
+		return find("agent-notes");
+	if (kind->primary || c->id == CONDITION_HANDSHAKE_MISSING)
+		return find("agent-partly-ready");
+	return find("agent-fault");
+}

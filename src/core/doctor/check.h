@@ -25,6 +25,9 @@ struct check {
 	const char *after;
 	/* Is it so? Asks for facts, proves it, and gives the words in braces their values. */
 	bool (*found)(struct ask *a);
+	/* Instead, for a condition that the agent reports (core/doctor/agent.h): the fact behind
+	 * it. */
+	const char *fact;
 	/* What is wrong, and what that does to pods or people: a sentence each, no full stop. */
 	const char *cause, *effect;
 	/* The exact commands, a line each. A line that begins with # explains. Values of words are

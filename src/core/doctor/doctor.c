@@ -3,7 +3,9 @@
 
 #include <string.h>
 
+#include "core/doctor/agent.h"
 #include "core/doctor/words.h"
+#include "model/condition_facts.h"
 
 #define LINES_SIZE   4096
 #define SPARE_EFFECT "The change of backend waits. Peers that have not moved keep the old way"
@@ -39,9 +41,15 @@ const char *doctor_words(const char *words, struct arena *a)
 	return fill(words, NULL, a);
 }
 
+/* A check with the id of a condition may leave the remedy to that. */
+static const char *remedy_of(const struct check *c)
+{
+	return c->remedy ?: condition_kinds[condition_id_parse(c->id, strlen(c->id))].remedy;
+}
+
 const char *doctor_remedy(const struct check *c, struct arena *a)
 {
-	return fill_remedy(c->remedy, NULL, a);
+	return fill_remedy(remedy_of(c), NULL, a);
 }
 
 const struct check *doctor_check(const char *id)
@@ -62,7 +70,59 @@ struct visit {
 	struct arena *arena;
 	struct findings *ret;
 	size_t findings_room, unchecked_room;
+	bool has_conditions; /* the agent has sent its list */
+	struct conditions conditions;
 };
+
+static void add_finding(struct visit *v, const struct finding *f)
+{
+	struct findings *r = v->ret;
+
+	r->v = arena_room(v->arena, r->v, r->n, &v->findings_room, sizeof(*r->v));
+	r->v[r->n++] = *f;
+}
+
+static void add_condition(struct visit *v, const struct check *c, const struct condition *reported)
+{
+	const char *id = condition_kinds[reported->id].name;
+	const bool is_own_check = id && strcmp(id, c->id) == 0;
+	char proof[LINES_SIZE] = "";
+	struct ask ask = {.facts = v->facts, .proof = TEXT(proof)};
+	struct finding f = {.id = c->id,
+			    .severity = reported->severity,
+			    .effect = c->effect,
+			    .fix = c->fix,
+			    .condition = id,
+			    .peer = reported->peer};
+	struct fact fact;
+
+	if (is_own_check && facts_find(v->facts, c->fact, &fact) && agent_fact_holds(&fact))
+		ask_prove(&ask, &fact);
+	else
+		text_add(&ask.proof, "condition %s: %s\n", id ?: "of a later version",
+			 reported->text);
+	f.proof = arena_strdup(v->arena, proof);
+	ask_word(&ask, "text", reported->text);
+	f.cause = fill(is_own_check ? "{text}" : c->cause, &ask, v->arena);
+	/* --fix runs only commands of this program, never those that a socket has sent. */
+	if (reported->remedy[0] && !c->fix)
+		f.remedy = arena_strdup(v->arena, reported->remedy);
+	else
+		f.remedy = fill_remedy(remedy_of(c), &ask, v->arena);
+	add_finding(v, &f);
+}
+
+/* A finding for each condition that belongs to the check. */
+static void take_conditions(struct visit *v, const struct check *c)
+{
+	const size_t n_before = v->ret->n;
+
+	for (const struct condition *one = v->conditions.first; one; one = one->next) {
+		if (agent_check_of(one, v->facts) == c)
+			add_condition(v, c, one);
+	}
+	v->ret->n_fine += v->ret->n == n_before;
+}
 
 static void make_check(struct visit *v, const struct check *c)
 {
@@ -72,17 +132,20 @@ static void make_check(struct visit *v, const struct check *c)
 	struct fact change;
 	const bool spare = c->overlay && facts_find(v->facts, "agent/change/from", &change);
 
-	if (c->found(&ask)) {
-		r->v = arena_room(v->arena, r->v, r->n, &v->findings_room, sizeof(*r->v));
-		r->v[r->n++] = (struct finding){
+	if (c->fact && v->has_conditions) {
+		take_conditions(v, c);
+	} else if (c->fact ? agent_reports(&ask, c->fact) : c->found(&ask)) {
+		const struct finding f = {
 			.id = c->id,
 			.severity = spare ? SEVERITY_FAULT : c->severity,
 			.cause = fill(c->cause, &ask, v->arena),
 			.proof = arena_strdup(v->arena, proof),
 			.effect = fill(spare ? SPARE_EFFECT : c->effect, &ask, v->arena),
-			.remedy = fill_remedy(c->remedy, &ask, v->arena),
+			.remedy = fill_remedy(remedy_of(c), &ask, v->arena),
 			.fix = c->fix,
 		};
+
+		add_finding(v, &f);
 	} else if (missing[0]) {
 		r->unchecked = arena_room(v->arena, r->unchecked, r->n_unchecked,
 					  &v->unchecked_room, sizeof(*r->unchecked));
@@ -147,6 +210,9 @@ static void sort(struct findings *all, struct arena *a)
 			if (all->v[i].after || (int)all->v[i].severity != s)
 				continue;
 			sorted[n++] = all->v[i];
+			/* Of findings with one id, the first is the cause. */
+			if (find(all, all->v[i].id, strlen(all->v[i].id)) != &all->v[i])
+				continue;
 			for (size_t j = 0; j < all->n; j++) {
 				if (all->v[j].after && !strcmp(all->v[j].after, all->v[i].id))
 					sorted[n++] = all->v[j];
@@ -162,41 +228,14 @@ void doctor(const char *facts, bool pre, struct arena *a, struct findings *ret)
 	struct visit v = {.facts = facts, .arena = a, .ret = ret};
 
 	*ret = (struct findings){0};
+	v.has_conditions = condition_facts_read(facts, &v.conditions);
 	for (size_t i = 0; i < ARRAY_SIZE(doctor_groups); i++) {
 		for (size_t j = 0; j < doctor_groups[i]->n; j++) {
 			if (!pre || doctor_groups[i]->checks[j].pre)
 				make_check(&v, &doctor_groups[i]->checks[j]);
 		}
 	}
+	conditions_clear(&v.conditions);
 	link_causes(ret);
 	sort(ret, a);
-}
-
-/* The remedy in one line, without the marks of comments. */
-static void add_remedy(const char *remedy, const struct ask *a, struct text *t)
-{
-	char buf[LINES_SIZE] = "";
-
-	words_fill_remedy(remedy, a, &TEXT(buf));
-	for (const char *line = buf; *line; line += strspn(line, "\n")) {
-		size_t n = strcspn(line, "\n"), mark = strspn(line, "# ");
-
-		text_add(t, "%s%.*s", line == buf ? ": " : " ", (int)(n - mark), line + mark);
-		line += n;
-	}
-}
-
-void doctor_notes(const struct check_group *group, const char *facts, struct text *notes)
-{
-	for (size_t i = 0; i < group->n; i++) {
-		const struct check *c = &group->checks[i];
-		char none[2] = ""; /* notes show no proof; the agent saves its stack */
-		struct ask ask = {.facts = facts, .proof = TEXT(none), .missing = TEXT(none)};
-
-		if (!c->found(&ask))
-			continue;
-		words_fill(c->cause, &ask, notes);
-		add_remedy(c->remedy, &ask, notes);
-		text_add(notes, "\n");
-	}
 }

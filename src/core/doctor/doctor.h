@@ -9,9 +9,6 @@
 /* `pre`: only the checks for a machine that is not in a cluster yet. The texts are in `a`. */
 void doctor(const char *facts, bool pre, struct arena *a, struct findings *ret);
 
-/* A line for each finding of one group, with its remedy: for `loden status`. */
-void doctor_notes(const struct check_group *group, const char *facts, struct text *notes);
-
 /* The texts of a check for readers who have no node at hand: {link} becomes LINK. */
 const char *doctor_words(const char *words, struct arena *a);
 const char *doctor_remedy(const struct check *c, struct arena *a);

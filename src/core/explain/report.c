@@ -103,10 +103,11 @@ const char *explain_id(const char *paste, struct arena *a)
 void explain_check(const char *id, struct text *t, struct arena *a)
 {
 	const struct check *c = doctor_check(id);
+	const char *remedy = doctor_remedy(c, a);
 
 	text_add(t, "%s\n", id);
 	add_check(t, c, a);
-	add_commands(t, c->remedy[0] ? doctor_remedy(c, a) : "loden doctor", "");
+	add_commands(t, remedy[0] ? remedy : "loden doctor", "");
 }
 
 void explain_report(const struct explain_found *f, struct text *t, struct arena *a)

@@ -21,6 +21,7 @@ void netpol_fini(struct netpol *np)
 	arena_fini(&np->reused.arena);
 	elements_fini(&np->elements);
 	arena_fini(&np->rules_arena);
+	conditions_clear(&np->limits);
 }
 
 static bool is_off(const struct netpol *np)
@@ -478,26 +479,41 @@ unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t
 	return np->unverified;
 }
 
+/* An audit drops nothing, so what it gets wrong breaks nothing. */
+static enum severity severity_of_mode(const struct netpol *np)
+{
+	return np->mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
+}
+
 static void note_limits(struct netpol *np)
 {
-	struct text t = TEXT(np->notes);
 	const struct netpol_item *item;
+	struct condition *c;
 
-	for (const struct own_pod *p = np->own.v; !t.len && p < np->own.v + np->own.n; p++) {
+	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++) {
+		char names[200] = "";
+		struct text t = TEXT(names);
+
 		if (!p->pod.too_large[IPV4] && !p->pod.too_large[IPV6])
 			continue;
-		text_add(&t, "pod %s/%s is closed, because its NetworkPolicies are too large:",
-			 p->pod.item->profile->namespace, p->pod.item->name);
 		for (size_t i = 0; i < MIN(p->pod.n_policies, 3u); i++)
 			text_add(&t, " %.60s", p->pod.policies[i]->name);
-		text_add(&t, "%s. Use fewer port ranges, peers and exceptions\n",
-			 p->pod.n_policies > 3 ? " and others" : "");
+		c = conditions_add(
+			&np->limits, CONDITION_POLICY_TOO_LARGE,
+			"pod %s/%s is closed, because its NetworkPolicies are too large:%s%s",
+			p->pod.item->profile->namespace, p->pod.item->name, names,
+			p->pod.n_policies > 3 ? " and others" : "");
+		c->severity = severity_of_mode(np);
+		condition_advise(c, "Use fewer port ranges, peers and exceptions");
+		break;
 	}
 	for (size_t at = 0; (item = store_next(&np->store, POLICIES, &at));) {
 		if (!item->policy->flaw)
 			continue;
-		text_add(&t, "NetworkPolicy %.63s/%.60s: %s. That part allows nothing\n",
-			 item->profile->namespace, item->name, item->policy->flaw);
+		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
+				   "NetworkPolicy %.63s/%.60s: %s. That part allows nothing",
+				   item->profile->namespace, item->name, item->policy->flaw);
+		c->severity = severity_of_mode(np);
 		break;
 	}
 }
@@ -528,7 +544,7 @@ static void build(struct netpol *np)
 	np->built = true;
 	np->has_tables = has_policies(np);
 	np->n_isolated = 0;
-	np->notes[0] = '\0';
+	conditions_clear(&np->limits);
 	elements_fini(&np->elements);
 	if (!np->has_tables)
 		return;
@@ -688,24 +704,30 @@ const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *a
 	return item;
 }
 
-static void note_memory(const struct netpol *np, struct text *t)
+static void note_memory(const struct netpol *np, struct conditions *ret)
 {
 	const uint64_t need_bytes = needed_bytes(np) + np->elements.n * ELEMENTS_EACH_BYTES;
 	const unsigned long long limit_mib = np->limit_bytes >> 20, need_mib = need_bytes >> 20;
+	struct condition *c;
 
-	if (np->stopped)
-		text_add(t,
-			 "NetworkPolicies are not audited: they and their pods need more than the "
-			 "agent's memory limit of %lluMi. Raise it, or set the mode to off\n",
-			 limit_mib);
-	else if (np->has_tables && limit_mib && need_mib > limit_mib)
-		text_add(t,
-			 "NetworkPolicies and their pods may need %lluMi, but the agent's memory "
-			 "limit is %lluMi. Raise it: no pod starts while the agent is down\n",
-			 need_mib, limit_mib);
+	if (np->stopped) {
+		c = conditions_add(
+			ret, CONDITION_POLICY_MEMORY_LOW,
+			"NetworkPolicies are not audited: they and their pods need more than the "
+			"agent's memory limit of %lluMi",
+			limit_mib);
+		condition_advise(c, "Raise it, or set the mode to off");
+	} else if (np->has_tables && limit_mib && need_mib > limit_mib) {
+		c = conditions_add(
+			ret, CONDITION_POLICY_MEMORY_LOW,
+			"NetworkPolicies and their pods may need %lluMi, but the agent's memory "
+			"limit is %lluMi",
+			need_mib, limit_mib);
+		condition_advise(c, "Raise it: no pod starts while the agent is down");
+	}
 }
 
-void netpol_status(const struct netpol *np, struct netpol_status *ret, struct text *notes)
+void netpol_status(const struct netpol *np, struct netpol_status *ret)
 {
 	*ret = (struct netpol_status){
 		.mode = np->mode,
@@ -716,14 +738,23 @@ void netpol_status(const struct netpol *np, struct netpol_status *ret, struct te
 		.n_isolated = np->n_isolated,
 	};
 	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
+}
+
+void netpol_conditions(const struct netpol *np, struct conditions *ret)
+{
+	struct condition *c;
+
 	if (np->mode_problem[0])
-		text_add(notes, "%s. Nothing changes until that is corrected\n", np->mode_problem);
-	if (np->refused)
-		text_add(notes, "NetworkPolicies are %s: %s\n",
-			 np->has_tables || np->tables_seen ? "not followed any more"
-			 : np->mode == NETPOL_ON	   ? "NOT enforced"
-							   : "not audited",
-			 np->refusal);
-	note_memory(np, notes);
-	text_add(notes, "%s", np->notes);
+		conditions_add(ret, CONDITION_POLICY_SETTING_INVALID,
+			       "%s. Nothing changes until that is corrected", np->mode_problem);
+	if (np->refused) {
+		c = conditions_add(ret, CONDITION_POLICY_LIST_FAILED, "NetworkPolicies are %s: %s",
+				   np->has_tables || np->tables_seen ? "not followed any more"
+				   : np->mode == NETPOL_ON	     ? "NOT enforced"
+								     : "not audited",
+				   np->refusal);
+		c->severity = severity_of_mode(np);
+	}
+	note_memory(np, ret);
+	conditions_append(ret, &np->limits);
 }

@@ -12,6 +12,7 @@
 #include "core/netpol/early.h"
 #include "core/netpol/elements.h"
 #include "core/netpol/reused.h"
+#include "model/condition.h"
 #include "model/plan.h"
 
 /* After a prepared pod has started, other work waits so long, because its plugin is still busy. */
@@ -56,7 +57,7 @@ struct netpol {
 	struct arena rules_arena;
 	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
 	size_t n_isolated;
-	char notes[600];
+	struct conditions limits; /* what the last build could not do */
 
 	unsigned unverified; /* kinds of objects that no dump has shown as wanted */
 	bool changed;	     /* the kernel's tables have changed since they were last verified */
@@ -133,6 +134,7 @@ uint64_t netpol_version(const struct netpol *np);
 /* As store_next(). Of other nodes' pods it has only those that have a class. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
 
-void netpol_status(const struct netpol *np, struct netpol_status *ret, struct text *notes);
+void netpol_status(const struct netpol *np, struct netpol_status *ret);
+void netpol_conditions(const struct netpol *np, struct conditions *ret);
 
 #endif

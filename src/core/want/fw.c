@@ -172,12 +172,6 @@ static bool accepts(const struct fw_chain *have, const struct cidr *cluster)
 	return from && to;
 }
 
-static void add_name(const char *name, struct text *t)
-{
-	text_add(t, " ");
-	text_add_escaped(t, name, strlen(name));
-}
-
 /* Our networks whose packets the chain sees. Returns how many. */
 static size_t list_networks(const struct fw_chain *have, const struct netconf *net,
 			    struct cidr ret[2])
@@ -191,55 +185,56 @@ static size_t list_networks(const struct fw_chain *have, const struct netconf *n
 	return n;
 }
 
-static void add_firewalld_command(const struct cidr *networks, size_t n, struct text *t)
+static void add_firewalld_command(const struct cidr *networks, size_t n, struct condition *c)
 {
-	char buf[CIDR_STRLEN];
+	char buf[CIDR_STRLEN], sources[2 * (CIDR_STRLEN + 16)] = "";
+	struct text t = TEXT(sources);
 
-	text_add(t, "if you have not done so yet, run: firewall-cmd --permanent --zone=trusted");
 	for (size_t i = 0; i < n; i++)
-		text_add(t, " --add-source=%s", cidr_format(&networks[i], buf));
-	text_add(t, " && firewall-cmd --reload");
+		text_add(&t, " --add-source=%s", cidr_format(&networks[i], buf));
+	condition_advise(c, "if you have not done so yet, run:");
+	condition_command(c, "firewall-cmd --permanent --zone=trusted%s && firewall-cmd --reload",
+			  sources);
 }
 
-/* Can a command have the chain's names? If not, the note ends with advice. */
-static bool can_name(const struct fw_chain *have, struct text *t)
+/* Can a command have the chain's names? If not, the remedy is advice. */
+static bool can_name(const struct fw_chain *have, struct condition *c)
 {
 	if (chain_is_whole(have->table) && chain_is_whole(have->chain))
 		return true;
-	text_add(t, "accept them there; nft -a list ruleset shows the chain");
+	condition_advise(c, "accept them there; nft -a list ruleset shows the chain");
 	return false;
 }
 
 static void add_nft_commands(const struct fw_chain *have, const struct cidr *networks, size_t n,
-			     const char *comment, struct text *t)
+			     const char *comment, struct condition *c)
 {
 	static const char *const directions[] = {"saddr", "daddr"};
 	char buf[CIDR_STRLEN];
 
-	if (!can_name(have, t))
+	if (!can_name(have, c))
 		return;
-	text_add(t, "run:");
 	for (size_t i = 0; i < 2 * n; i++) {
-		const struct cidr *c = &networks[i / 2];
+		const struct cidr *net = &networks[i / 2];
 
-		text_add(t, "%s nft insert rule %s", i > 0 ? ";" : "",
-			 fw_family_names[have->family]);
-		add_name(have->table, t);
-		add_name(have->chain, t);
-		text_add(t, " %s %s %s accept comment '\"%s\"'", ip_is_v4(&c->ip) ? "ip" : "ip6",
-			 directions[i % 2], cidr_format(c, buf), comment);
+		condition_command(c, "nft insert rule %s %s %s %s %s %s accept comment '\"%s\"'",
+				  fw_family_names[have->family], TEXT_ESCAPED(have->table),
+				  TEXT_ESCAPED(have->chain), ip_is_v4(&net->ip) ? "ip" : "ip6",
+				  directions[i % 2], cidr_format(net, buf), comment);
 	}
 }
 
-static void add_table_owner(const struct fw_chain *have, struct text *t)
+static void add_table_owner(const struct fw_chain *have, const char *what, struct condition *c)
 {
-	text_add(t, "only the process that owns the table");
-	if (have->owner_name[0]) {
-		text_add(t, ",");
-		add_name(have->owner_name, t);
-		text_add(t, ",");
-	}
-	text_add(t, " can write to it; configure that process to accept");
+	char owner[TEXT_SHOWN_SIZE] = "";
+
+	if (have->owner_name[0])
+		text_add(&TEXT(owner), ", %s,", TEXT_ESCAPED(have->owner_name));
+	condition_advise(
+		c,
+		"only the process that owns the table%s can write to it; configure that process "
+		"to accept %s",
+		owner, what);
 }
 
 /* The overlay's packets, in the words of each program. */
@@ -273,60 +268,66 @@ static struct outer_words outer_words(const struct fw_chain *have, const struct 
 
 /* A chain at hook input that may drop the overlay's packets. If the administrator lets them in,
  * fw_walk sees that, and this line is gone. */
-static void explain_input(const struct fw_chain *have, const struct netconf *net, struct text *t)
+static void explain_input(const struct fw_chain *have, const struct netconf *net,
+			  struct conditions *ret)
 {
 	const struct outer_words w = outer_words(have, net);
-	bool firewalld = strcmp(have->table, "firewalld") == 0;
+	const bool of_iptables = have->family != FW_INET && strcmp(have->table, "filter") == 0 &&
+				 strcmp(have->chain, "INPUT") == 0;
+	const char *family = fw_family_names[have->family];
+	const char *table = TEXT_ESCAPED(have->table), *chain = TEXT_ESCAPED(have->chain);
+	struct condition *c;
 
-	text_add(t, "nf_tables chain %s", fw_family_names[have->family]);
-	add_name(have->table, t);
-	add_name(have->chain, t);
-	text_add(t, " (%spriority %d, policy %s) may drop the overlay's packets, %s: ",
-		 have->ufw ? "of UFW, " : "", have->priority, have->policy_drop ? "drop" : "accept",
-		 w.people);
-	if (firewalld) {
-		text_add(t, "open it in the uplink's zone; loden doctor prints the commands");
+	c = conditions_add(
+		ret, CONDITION_FIREWALL_MAY_DROP,
+		"nf_tables chain %s %s %s (%spriority %d, policy %s) may drop the overlay's "
+		"packets, %s",
+		family, table, chain, have->ufw ? "of UFW, " : "", have->priority,
+		have->policy_drop ? "drop" : "accept", w.people);
+	if (strcmp(have->table, "firewalld") == 0) {
+		condition_advise(c, "open it in the uplink's zone");
+		text_add(&TEXT(c->diagnose), "loden doctor");
 	} else if (have->table_owned) {
-		add_table_owner(have, t);
-		text_add(t, " %s", w.ufw[0] ? "that port" : "them");
+		add_table_owner(have, w.ufw[0] ? "that port" : "them", c);
+	} else if (have->ufw && w.ufw[0]) {
+		condition_command(c, "ufw allow %s", w.ufw);
 	} else if (have->ufw) {
-		text_add(t, "%s%s",
-			 w.ufw[0] ? "run: ufw allow " : "loden doctor prints the commands", w.ufw);
-	} else if (have->family != FW_INET && strcmp(have->table, "filter") == 0 &&
-		   strcmp(have->chain, "INPUT") == 0) {
-		text_add(t, "run: %s -I INPUT %s -j ACCEPT",
-			 have->family == FW_IP6 ? "ip6tables" : "iptables", w.iptables);
-	} else if (can_name(have, t)) {
-		text_add(t, "run: nft insert rule %s", fw_family_names[have->family]);
-		add_name(have->table, t);
-		add_name(have->chain, t);
-		text_add(t, " %s accept", w.nft);
+		text_add(&TEXT(c->diagnose), "loden doctor");
+	} else if (of_iptables) {
+		condition_command(c, "%s -I INPUT %s -j ACCEPT",
+				  have->family == FW_IP6 ? "ip6tables" : "iptables", w.iptables);
+	} else if (can_name(have, c)) {
+		condition_command(c, "nft insert rule %s %s %s %s accept", family, table, chain,
+				  w.nft);
 	}
 }
 
 static void explain_legacy(const struct fw_chain *have, const struct cidr *networks, size_t n,
-			   struct text *t)
+			   struct conditions *ret)
 {
 	const char *tool = have->family == FW_IP6 ? "ip6tables-legacy" : "iptables-legacy";
 	char buf[CIDR_STRLEN];
+	struct condition *c;
 
-	text_add(t, "%s chain filter FORWARD (policy %s) may drop pod packets: run: ", tool,
-		 have->policy_drop ? "drop" : "accept");
+	c = conditions_add(ret, CONDITION_FIREWALL_MAY_DROP,
+			   "%s chain filter FORWARD (policy %s) may drop pod packets", tool,
+			   have->policy_drop ? "drop" : "accept");
 	for (size_t i = 0; i < n; i++) {
 		cidr_format(&networks[i], buf);
-		text_add(t, "%s%s -I FORWARD -s %s -j ACCEPT; %s -I FORWARD -d %s -j ACCEPT",
-			 i > 0 ? "; " : "", tool, buf, tool, buf);
+		condition_command(c, "%s -I FORWARD -s %s -j ACCEPT", tool, buf);
+		condition_command(c, "%s -I FORWARD -d %s -j ACCEPT", tool, buf);
 	}
 }
 
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      const struct brain_conf *conf, struct text *ret)
+		      const struct brain_conf *conf, struct conditions *ret)
 {
 	bool firewalld = strcmp(have->table, "firewalld") == 0;
 	char comment[FW_COMMENT_SIZE];
 	struct cidr networks[2];
 	size_t n = list_networks(have, net, networks);
 	bool passes = have->n_ours > 0 && !have->drops_before_ours;
+	struct condition *c;
 
 	for (size_t i = 0; i < n; i++)
 		passes = passes && accepts(have, &networks[i]);
@@ -336,8 +337,10 @@ bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 	if (strcmp(have->table, "firewalld_policy_drop") == 0) {
 		if (have->hook == FW_HOOK_INPUT)
 			return false;
-		text_add(ret, "firewalld drops all packets while it reloads its rules. If this "
-			      "lasts, run: systemctl restart firewalld");
+		c = conditions_add(ret, CONDITION_FIREWALL_RELOADING,
+				   "firewalld drops all packets while it reloads its rules");
+		condition_advise(c, "If this lasts, run:");
+		condition_command(c, "systemctl restart firewalld");
 		return true;
 	}
 	if (have->hook == FW_HOOK_INPUT) {
@@ -350,65 +353,72 @@ bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
 	}
 	if (have->owner == FW_OWNER_IPTABLES && !have->table_owned)
 		return false;
-	text_add(ret, "nf_tables chain %s", fw_family_names[have->family]);
-	add_name(have->table, ret);
-	add_name(have->chain, ret);
-	text_add(ret, " (priority %d, policy %s) may drop pod packets: ", have->priority,
-		 have->policy_drop ? "drop" : "accept");
+	c = conditions_add(ret, CONDITION_FIREWALL_MAY_DROP,
+			   "nf_tables chain %s %s %s (priority %d, policy %s) may drop pod packets",
+			   fw_family_names[have->family], TEXT_ESCAPED(have->table),
+			   TEXT_ESCAPED(have->chain), have->priority,
+			   have->policy_drop ? "drop" : "accept");
 	names_comment(conf, comment);
 	if (firewalld) {
-		add_firewalld_command(networks, n, ret);
+		add_firewalld_command(networks, n, c);
 	} else if (have->table_owned) {
-		add_table_owner(have, ret);
-		for (size_t i = 0; i < n; i++) {
-			char buf[CIDR_STRLEN];
+		char buf[CIDR_STRLEN], list[2 * CIDR_STRLEN] = "";
+		struct text t = TEXT(list);
 
-			text_add(ret, " %s", cidr_format(&networks[i], buf));
-		}
+		for (size_t i = 0; i < n; i++)
+			text_add(&t, "%s%s", i ? " " : "", cidr_format(&networks[i], buf));
+		add_table_owner(have, list, c);
 	} else {
-		add_nft_commands(have, networks, n, comment, ret);
+		add_nft_commands(have, networks, n, comment, c);
 	}
 	return true;
 }
 
 static void add_iptables_commands(const struct fw_chain *c, const struct fw_flannel_chain *f,
-				  struct text *t)
+				  struct condition *ret)
 {
 	const char *tool = c->owner == FW_OWNER_LEGACY
 				   ? (c->family == FW_IP6 ? "ip6tables-legacy" : "iptables-legacy")
 				   : (c->family == FW_IP6 ? "ip6tables-nft" : "iptables-nft");
 
-	text_add(t,
-		 "run: %s -t %s -D %s -m comment --comment '%s' -j %s; %s -t %s -F %s; "
-		 "%s -t %s -X %s",
-		 tool, f->table, f->base, f->comment, f->chain, tool, f->table, f->chain, tool,
-		 f->table, f->chain);
+	condition_command(ret, "%s -t %s -D %s -m comment --comment '%s' -j %s", tool, f->table,
+			  f->base, f->comment, f->chain);
+	condition_command(ret, "%s -t %s -F %s", tool, f->table, f->chain);
+	condition_command(ret, "%s -t %s -X %s", tool, f->table, f->chain);
 }
 
-void fw_left_explain(const struct object *have, struct text *ret)
+void fw_left_explain(const struct object *have, struct conditions *ret)
 {
 	const struct fw_chain *c = have->fw_chain;
 	const struct fw_flannel_chain *f;
+	struct condition *left;
 
 	if (have->kind == OBJECT_NFT_TABLE) {
 		const struct nft_table *t = have->nft_table;
 
-		text_add(
-			ret,
+		left = conditions_add(
+			ret, CONDITION_FLANNEL_RULES_LEFT,
 			"nf_tables table %s %s of an earlier flanneld is still in force, and "
-			"without --ip-masq and --iptables-forward-rules Loden does not replace it; "
-			"run: nft delete table %s %s",
-			fw_family_names[t->family], t->name, fw_family_names[t->family], t->name);
+			"without --ip-masq and --iptables-forward-rules Loden does not replace it",
+			fw_family_names[t->family], t->name);
+		condition_command(left, "nft delete table %s %s", fw_family_names[t->family],
+				  t->name);
 		return;
 	}
 	f = fw_flannel_chain(c->table, c->chain);
 	assert(f);
-	text_add(ret, "%s chain %s %s of an earlier flanneld is still in force, and ",
-		 c->owner == FW_OWNER_LEGACY ? "iptables-legacy" : "nf_tables", f->table, f->chain);
 	if (c->owner == FW_OWNER_LEGACY)
-		text_add(ret, "Loden never changes iptables-legacy; ");
+		left = conditions_add(
+			ret, CONDITION_FLANNEL_RULES_LEFT,
+			"iptables-legacy chain %s %s of an earlier flanneld is still in force, "
+			"and Loden never changes iptables-legacy",
+			f->table, f->chain);
 	else
-		text_add(ret, "without %s Loden does not replace it; ",
-			 f->masquerades ? "--ip-masq" : "--iptables-forward-rules");
-	add_iptables_commands(c, f, ret);
+		left = conditions_add(
+			ret, CONDITION_FLANNEL_RULES_LEFT,
+			"nf_tables chain %s %s of an earlier flanneld is still in force, and "
+			"without %s Loden does not replace it",
+			f->table, f->chain,
+			f->masquerades ? "--ip-masq" : "--iptables-forward-rules");
+	add_iptables_commands(c, f, left);
 }

@@ -4,6 +4,7 @@
 /* The firewall: our masquerade and accept rules, and what foreign chains must let through. */
 
 #include "core/want/input.h"
+#include "model/condition.h"
 
 #define FW_KUBE_MARK 0x4000 /* kube-proxy masquerades packets with this mark */
 
@@ -11,14 +12,14 @@
  * do the same as flannel's, in the same order (docs/flannel.md). */
 void fw_want(const struct want_input *in, struct arena *a, struct netstate *ret);
 
-/* Adds a line for the status if a foreign chain may drop pods' packets, or packets to the overlay's
+/* Adds a condition if a foreign chain may drop pods' packets, or packets to the overlay's
  * port, and we do not write to it: the chain, and the command to run. False: there is nothing to
  * say. The command adds accept rules with our comment; once they exist, there is nothing to say. */
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      const struct brain_conf *conf, struct text *ret);
+		      const struct brain_conf *conf, struct conditions *ret);
 
-/* Adds a line for the status about rules that flanneld left (adopt_is_flannel_firewall) and that we
+/* Adds a condition about rules that flanneld left (adopt_is_flannel_firewall) and that we
  * do not delete: what they are, why they stay, and the command to run. */
-void fw_left_explain(const struct object *have, struct text *ret);
+void fw_left_explain(const struct object *have, struct conditions *ret);
 
 #endif

@@ -277,19 +277,23 @@ void hostports_want_all(const struct hostports_memory *m, struct arena *a, struc
 	}
 }
 
-void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct text *notes)
+void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct conditions *ret)
 {
 	char pod[IP_STRLEN];
+	struct condition *c;
 
 	for (size_t i = 0; i < m->n; i++) {
 		for (size_t j = 0; j < m->v[i].table.elements.n; j++) {
 			const struct hostport *p = &m->v[i].table.elements.v[j];
 
-			if (p->proto == IPPROTO_UDP && p->port == port && !ip_is_loopback(&p->at))
-				text_add(notes,
-					 "the pod %s has the host port %u/udp, and so gets the "
-					 "packets of the overlay: give it another hostPort\n",
-					 ip_format(&p->pod, pod), port);
+			if (p->proto != IPPROTO_UDP || p->port != port || ip_is_loopback(&p->at))
+				continue;
+			c = conditions_add(
+				ret, CONDITION_HOST_PORT_CONFLICT,
+				"the pod %s has the host port %u/udp, and so gets the packets of "
+				"the overlay",
+				ip_format(&p->pod, pod), port);
+			condition_advise(c, "give it another hostPort");
 		}
 	}
 }

@@ -12,6 +12,7 @@
  *	  elements that have become needless in this way may be deleted.
  */
 
+#include "model/condition.h"
 #include "model/hostport.h"
 #include "model/netstate.h"
 
@@ -40,8 +41,8 @@ bool hostports_learn_node(struct hostports_memory *m, const struct ifaces *node,
 			  const struct cidr networks[IPV__COUNT], const char *bridge);
 
 void hostports_want_all(const struct hostports_memory *m, struct arena *a, struct netstate *ret);
-/* Adds a note if a pod has taken this UDP port, the overlay's. */
-void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct text *notes);
+/* Adds a condition if a pod has taken this UDP port, the overlay's. */
+void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct conditions *ret);
 bool hostports_may_delete(const struct hostports_memory *m, const struct object *have);
 
 #endif

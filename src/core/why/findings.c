@@ -5,7 +5,16 @@
 #include "backend/node_of.h"
 #include "core/doctor/check.h"
 #include "core/why/why.h"
+#include "model/condition.h"
 #include "model/fw_fate.h"
+
+/* Conditions such as those of NetworkPolicies or CNI files do not explain a lost packet. */
+static bool is_unrelated_condition(const struct finding *f)
+{
+	if (!f->condition || strcmp(f->condition, f->id) == 0)
+		return false;
+	return !condition_kinds[condition_id_parse(f->condition, strlen(f->condition))].primary;
+}
 
 /* Doctor's findings about the way, not those about kubelet or disks. */
 static bool is_about_network(const struct finding *f)
@@ -19,7 +28,7 @@ static bool is_about_network(const struct finding *f)
 		for (size_t i = 0; i < groups[g]->n; i++)
 			found |= strcmp(groups[g]->checks[i].id, f->id) == 0;
 	}
-	return found && f->severity != SEVERITY_RISK;
+	return found && f->severity != SEVERITY_RISK && !is_unrelated_condition(f);
 }
 
 bool why_needs_doctor(const struct why *w)
@@ -63,20 +72,9 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
 	}
 }
 
-static bool names(const char *text, const char *address)
-{
-	const size_t n = strlen(address);
-
-	for (const char *at = text; (at = strstr(at, address)); at++) {
-		if (text_hex_digit(at[n]) < 0 && (at == text || text_hex_digit(at[-1]) < 0))
-			return true;
-	}
-	return false;
-}
-
 static bool is_silence(const struct finding *f)
 {
-	return !f->after &&
+	return !f->after && !is_unrelated_condition(f) &&
 	       (strcmp(f->id, "agent-partly-ready") == 0 || strcmp(f->id, "agent-not-ready") == 0 ||
 		strcmp(f->id, "source-silent") == 0);
 }
@@ -108,7 +106,9 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 		return NULL;
 	/* The node that the agent names. Else all are silent, and any will do. */
 	while (facts_next(&facts, "lease/", &lease)) {
-		const bool named = names(f->cause, lease.name + strlen("lease/"));
+		struct ip node;
+		const bool named =
+			ip_parse(lease.name + strlen("lease/"), &node) && ip_eq(&node, &f->peer);
 
 		if (named || !cidr_is_set(&subnet))
 			cidr_parse(lease.value, &subnet);

@@ -184,16 +184,18 @@ void tun_describe(uint32_t ifindex, struct link *l)
 		l->tunnel = tun.link.tunnel;
 }
 
-void tun_notes(struct text *notes)
+void tun_conditions(struct conditions *ret)
 {
 	const uint64_t ago_ms = clock_ms() - tun.died_ms;
+	char words[CONDITION_TEXT_SIZE];
+	struct text t = TEXT(words);
 
 	if (!tun.n_deaths || ago_ms > NOTE_MS)
 		return;
-	text_add(notes, "the forwarder of %s %s ", tun.link.name, tun.death);
-	text_add_duration(notes, ago_ms);
-	text_add(notes, " ago%s", tun.pid ? ", and was started again" : "");
+	text_add(&t, "the forwarder of %s %s ", tun.link.name, tun.death);
+	text_add_duration(&t, ago_ms);
+	text_add(&t, " ago%s", tun.pid ? ", and was started again" : "");
 	if (tun.n_deaths > 1)
-		text_add(notes, " (%u times since the agent started)", tun.n_deaths);
-	text_add(notes, "\n");
+		text_add(&t, " (%u times since the agent started)", tun.n_deaths);
+	conditions_add(ret, CONDITION_FORWARDER_RESTARTED, "%s", words);
 }

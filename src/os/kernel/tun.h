@@ -10,6 +10,7 @@
  */
 
 #include "base/text.h"
+#include "model/condition.h"
 #include "model/link.h"
 
 /* Ends an earlier one, and takes the UDP port of `l`: before a link with its name is deleted, which
@@ -20,7 +21,7 @@ int tun_create(const struct link *l, int socket_fd, struct text *why);
 /* If it is our link, fills in its address and port. */
 void tun_describe(uint32_t ifindex, struct link *l);
 /* Adds a line if a forwarder has died lately. */
-void tun_notes(struct text *notes);
+void tun_conditions(struct conditions *ret);
 /* Ends the forwarder, if there is one, and waits until link and port are free. */
 void tun_close(void);
 

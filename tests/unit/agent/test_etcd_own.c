@@ -2,13 +2,15 @@
 /* Our own lease, of IPv4 alone; both families are in test_etcd_own6.c. */
 #include "own_scene.h"
 
+#include "conditions.h"
+
 #define OUR_LEASE "this node's lease 10.5.77.0/24"
 
 static void want_notes(const char *want)
 {
 	char notes[600] = "";
 
-	etcd_own_notes(scene.own, &TEXT(notes));
+	CONDITIONS_AS_TEXT(&TEXT(notes), etcd_own_conditions(scene.own, found));
 	assert_string_equal(notes, want);
 }
 

@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 #include "backend/backend.h"
 #include "base/commit.h"
 #include "fake_kube.h"
@@ -226,11 +228,11 @@ static void test_names_what_is_no_address(void **state)
 	kube_anns_set(&scene.node.anns, KUBE_ANN_NODE_PUBLIC_IP, " 192.168.0.1 ");
 	scene.node.resource_version[0] = '9';
 	see();
-	kube_own_notes(scene.own, &t);
+	CONDITIONS_AS_TEXT(&t, kube_own_conditions(scene.own, found));
 	assert_string_equal(
 		notes,
 		"Node a: annotation flannel.alpha.coreos.com/public-ip-overwrite is not an "
-		"IPv4 address: \"203.0.113.\\x0a\"; 203.0.113.9 stays published; correct it: "
+		"IPv4 address: \"203.0.113.\\x0a\"; 203.0.113.9 stays published. Correct it: "
 		"kubectl annotate --overwrite node a "
 		"flannel.alpha.coreos.com/public-ip-overwrite=ADDRESS\n");
 	end();

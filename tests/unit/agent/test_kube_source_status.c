@@ -6,6 +6,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 #include "agent/kube/client.h"
 #include "kube_scene.h"
 
@@ -45,7 +47,7 @@ static const char *notes(void)
 	struct text t = TEXT(buf);
 
 	buf[0] = '\0';
-	source_kube.notes(scene.source, &t);
+	CONDITIONS_AS_TEXT(&t, source_kube.conditions(scene.source, found));
 	assert_false(t.cut);
 	return buf;
 }
@@ -237,7 +239,8 @@ static void a_problem_becomes_an_event(void **state)
 	(void)state;
 	begin();
 	scene.opts.set_node_network_unavailable = false;
-	source_kube.ready(scene.source, &(struct status){true, "packets get lost"});
+	source_kube.ready(scene.source,
+			  &(struct status){.ready = true, .problem = "packets get lost"});
 	fake_loop_pass(&scene.loop, 29000);
 	assert_false(writes_event());
 	fake_loop_pass(&scene.loop, 2000);
@@ -251,7 +254,7 @@ static void a_problem_becomes_an_event(void **state)
 	assert_string_equal(asked(true, EVENTS)->path, first); /* it is counted up */
 	reply(asked(true, EVENTS), "403", body_end());
 	assert_string_equal(scene.logged, ""); /* once */
-	source_kube.ready(scene.source, &(struct status){true, ""});
+	source_kube.ready(scene.source, &(struct status){.ready = true, .problem = ""});
 	fake_loop_pass(&scene.loop, 3600000);
 	assert_false(writes_event());
 }

@@ -8,6 +8,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 #include "../../sim/conf.h"
 
 static struct netconf conf(uint8_t backend)
@@ -182,16 +184,16 @@ static void notes(void **state _unused_)
 	char buf[600] = "";
 
 	assert_true(ip_parse("203.0.113.5", &uplink.public_ip[IPV4]));
-	backend_find(c.backend)->notes(&c, &uplink, &TEXT(buf));
+	CONDITIONS_AS_TEXT(&TEXT(buf), backend_find(c.backend)->conditions(&c, &uplink, found));
 	assert_non_null(strstr(buf, "publishes 203.0.113.5, which is none of its addresses"));
 	assert_non_null(strstr(buf, "Remove --public-ip, or"));
 	uplink.has_public[IPV4] = true;
 	buf[0] = '\0';
-	backend_find(c.backend)->notes(&c, &uplink, &TEXT(buf));
+	CONDITIONS_AS_TEXT(&TEXT(buf), backend_find(c.backend)->conditions(&c, &uplink, found));
 	assert_string_equal(buf, "");
 	c = conf(BACKEND_VXLAN);
 	conf_set(&c, "MTU", 9000);
-	backend_find(c.backend)->notes(&c, &uplink, &TEXT(buf));
+	CONDITIONS_AS_TEXT(&TEXT(buf), backend_find(c.backend)->conditions(&c, &uplink, found));
 	assert_string_equal(buf,
 			    "Backend.MTU 9000 is more than the uplink's 1500 and was lowered\n");
 }

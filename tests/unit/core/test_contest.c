@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 static const struct devmap devs = {.dev = {[DEV_OVERLAY] = {3, "flannel.1"}}};
 static const struct culprit nm = {.pid = 77, .comm = "Network\nM", .unit = "nm.service"};
 
@@ -48,7 +50,7 @@ static void test_the_sixth_time_in_a_minute(void **state)
 		now += MAX(waits[i], 100);
 	}
 	assert_int_equal(contest_held(&c, &op.object, now), 0); /* the wait is over */
-	contest_notes(&c, now, &t);
+	CONDITIONS_AS_TEXT(&t, contest_conditions(&c, now, found));
 	assert_string_equal(
 		notes, "contested: route 10.0.1.0/24 is changed again and again, last by pid 77 "
 		       "(Network\\x0aM) of nm.service; Loden goes on repairing it, at growing "
@@ -61,7 +63,7 @@ static void test_the_sixth_time_in_a_minute(void **state)
 	now += CONTEST_WINDOW_MS + 1;
 	t = TEXT(notes);
 	notes[0] = '\0';
-	contest_notes(&c, now, &t);
+	CONDITIONS_AS_TEXT(&t, contest_conditions(&c, now, found));
 	assert_string_equal(notes, "");
 	contest_count(&c, now, counts);
 	assert_int_equal(counts[7 /* "route" */], 0);
@@ -80,7 +82,7 @@ static void test_a_table_is_named_once(void **state)
 	for (uint64_t i = 0; i < 20; i++)
 		repair(&c, &(struct op){OP_ADD, {OBJECT_NFT_CHAIN, {&chains[i % 2]}}}, false,
 		       1000 + i);
-	contest_notes(&c, 2000, &TEXT(notes));
+	CONDITIONS_AS_TEXT(&TEXT(notes), contest_conditions(&c, 2000, found));
 	assert_true(text_begins(notes, "contested: table ip loden is changed"));
 	assert_string_equal(strchr(notes, '\n'), "\n");
 }
@@ -130,7 +132,7 @@ static void test_a_crowd_is_a_war_over_the_kind(void **state)
 		repair(&c, &op, true, 1000 + (uint64_t)i);
 	other = route_op(&r, 2);
 	assert_int_equal(contest_held(&c, &other.object, 1005), 2005);
-	contest_notes(&c, 1005, &t);
+	CONDITIONS_AS_TEXT(&t, contest_conditions(&c, 1005, found));
 	assert_non_null(strstr(notes, "each route is changed"));
 }
 

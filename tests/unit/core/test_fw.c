@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 static struct cidr cidr(const char *text)
 {
 	struct cidr c;
@@ -269,13 +271,20 @@ static void test_satisfied(void **state)
 	arena_fini(&s.arena);
 }
 
+static const char *line_of(char *text)
+{
+	text[strcspn(text, "\n")] = '\0';
+	return text;
+}
+
 static void assert_explained(const struct setting *s, const struct fw_chain *have, const char *want)
 {
 	char buf[700] = "";
 	struct text t = TEXT(buf);
 
-	assert_int_equal(fw_chain_explain(have, &s->net, &s->conf, &t), want != NULL);
-	assert_string_equal(buf, want ? want : "");
+	CONDITIONS_AS_TEXT(&t, assert_int_equal(fw_chain_explain(have, &s->net, &s->conf, found),
+						want != NULL));
+	assert_string_equal(line_of(buf), want ? want : "");
 }
 
 static void test_explain(void **state)
@@ -361,14 +370,14 @@ static void test_explain_ends_when_the_command_was_run(void **state)
 	text_copy(have.ours[0].comment, sizeof(have.ours[0].comment), "loden: flanneld forward");
 	assert_explained(&s, &have, NULL);
 	have.drops_before_ours = true;
-	assert_true(fw_chain_explain(&have, &s.net, &s.conf, &t));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
 	have.drops_before_ours = false;
 	have.n_ours = 1;
-	assert_true(fw_chain_explain(&have, &s.net, &s.conf, &t));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
 	have.n_ours = 2;
 	s.net.enabled[IPV6] = true; /* it also drops packets */
 	t.len = 0;
-	assert_true(fw_chain_explain(&have, &s.net, &s.conf, &t));
+	CONDITIONS_AS_TEXT(&t, assert_true(fw_chain_explain(&have, &s.net, &s.conf, found)));
 	assert_non_null(
 		strstr(buf, "nft insert rule inet site fwd ip6 daddr fd00:10:244::/56 accept"));
 	arena_fini(&s.arena);
@@ -442,7 +451,7 @@ static void test_explain_input(void **state)
 	assert_explained(&s, &have,
 			 "nf_tables chain inet firewalld filter_INPUT (priority 0, policy accept) "
 			 "may drop the overlay's packets, UDP port 4789: open it in "
-			 "the uplink's zone; loden doctor prints the commands");
+			 "the uplink's zone. Try: loden doctor");
 	text_copy(have.table, sizeof(have.table), "a;b");
 	assert_explained(&s, &have,
 			 "nf_tables chain inet a;b filter_INPUT (priority 0, policy accept) "
@@ -475,17 +484,17 @@ static void test_what_is_left_is_explained(void **state)
 	} rows[] = {
 		{FW_IP, FW_OWNER_FLANNEL, "nat", "FLANNEL-POSTRTG",
 		 "nf_tables chain nat FLANNEL-POSTRTG of an earlier flanneld is still in force, "
-		 "and without --ip-masq Loden does not replace it; run: iptables-nft -t nat -D "
+		 "and without --ip-masq Loden does not replace it: run: iptables-nft -t nat -D "
 		 "POSTROUTING -m comment --comment 'flanneld masq' -j FLANNEL-POSTRTG; "
 		 "iptables-nft -t nat -F FLANNEL-POSTRTG; iptables-nft -t nat -X FLANNEL-POSTRTG"},
 		{FW_IP6, FW_OWNER_FLANNEL, "filter", "FLANNEL-FWD",
 		 "nf_tables chain filter FLANNEL-FWD of an earlier flanneld is still in force, and "
-		 "without --iptables-forward-rules Loden does not replace it; run: ip6tables-nft "
+		 "without --iptables-forward-rules Loden does not replace it: run: ip6tables-nft "
 		 "-t filter -D FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; "
 		 "ip6tables-nft -t filter -F FLANNEL-FWD; ip6tables-nft -t filter -X FLANNEL-FWD"},
 		{FW_IP6, FW_OWNER_LEGACY, "filter", "FLANNEL-FWD",
 		 "iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld is still in "
-		 "force, and Loden never changes iptables-legacy; run: ip6tables-legacy -t filter "
+		 "force, and Loden never changes iptables-legacy: run: ip6tables-legacy -t filter "
 		 "-D FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; "
 		 "ip6tables-legacy -t filter -F FLANNEL-FWD; ip6tables-legacy -t filter -X "
 		 "FLANNEL-FWD"},
@@ -501,16 +510,20 @@ static void test_what_is_left_is_explained(void **state)
 		text_copy(c.table, sizeof(c.table), rows[i].table);
 		text_copy(c.chain, sizeof(c.chain), rows[i].chain);
 		t = (struct text)TEXT(buf);
-		fw_left_explain(&(struct object){.kind = OBJECT_FW_CHAIN, .fw_chain = &c}, &t);
-		assert_string_equal(buf, rows[i].want);
+		CONDITIONS_AS_TEXT(&t, fw_left_explain(&(struct object){.kind = OBJECT_FW_CHAIN,
+									.fw_chain = &c},
+						       found));
+		assert_string_equal(line_of(buf), rows[i].want);
 	}
 	t = (struct text)TEXT(buf);
-	fw_left_explain(&(struct object){.kind = OBJECT_NFT_TABLE, .nft_table = &table}, &t);
+	CONDITIONS_AS_TEXT(
+		&t, fw_left_explain(&(struct object){.kind = OBJECT_NFT_TABLE, .nft_table = &table},
+				    found));
 	assert_string_equal(
 		buf,
 		"nf_tables table ip6 flannel-ipv6 of an earlier flanneld is still in force, and "
-		"without --ip-masq and --iptables-forward-rules Loden does not replace it; run: "
-		"nft delete table ip6 flannel-ipv6");
+		"without --ip-masq and --iptables-forward-rules Loden does not replace it: run: "
+		"nft delete table ip6 flannel-ipv6\n");
 }
 
 static void advice_has_the_backend_s_packets(void **state _unused_)
@@ -532,7 +545,7 @@ static void advice_has_the_backend_s_packets(void **state _unused_)
 	assert_explained(
 		&s, &have,
 		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy accept) may drop the "
-		"overlay's packets, IP protocol 4: loden doctor prints the commands");
+		"overlay's packets, IP protocol 4. Try: loden doctor");
 	backend_choose(&s.net, BACKEND_WIREGUARD);
 	s.net.enabled[IPV6] = true;
 	have.family = FW_IP6;

@@ -7,6 +7,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 static struct cidr cidr(const char *text)
 {
 	struct cidr c = {0};
@@ -80,7 +82,7 @@ static void test_whose_address_it_is(void **state)
 		host_init(&h);
 		assert_true(learn(&h, &cases[i].row, 1) || strcmp(cases[i].row.link, "cni0") == 0 ||
 			    strcmp(cases[i].row.link, "flannel.1") == 0);
-		host_notes(&h, &p, 1, false, &notes);
+		CONDITIONS_AS_TEXT(&notes, host_conditions(&h, &p, 1, false, found));
 		if (cases[i].wanted ? !strstr(buf, cases[i].wanted) : buf[0] != '\0')
 			fail_msg("%s %s: %s", cases[i].row.link, cases[i].row.addr, buf);
 		host_fini(&h);
@@ -117,12 +119,12 @@ static void test_our_own_subnet(void **state)
 	(void)state;
 	host_init(&h);
 	learn(&h, rows, 2);
-	host_note_own(&h, &other, "cni0", false, &notes);
+	CONDITIONS_AS_TEXT(&notes, host_note_own(&h, &other, "cni0", false, found));
 	assert_string_equal(buf, "");
-	host_note_own(&h, &own, "cni0", false, &notes);
+	CONDITIONS_AS_TEXT(&notes, host_note_own(&h, &own, "cni0", false, found));
 	assert_non_null(strstr(buf, "Give docker0 another network\n"));
 	notes = TEXT(buf);
-	host_note_own(&h, &own, "cni0", true, &notes);
+	CONDITIONS_AS_TEXT(&notes, host_note_own(&h, &own, "cni0", true, found));
 	assert_string_equal(
 		buf,
 		"docker0 (10.244.3.1/24) has this node's subnet 10.244.3.0/24: cni0 has given it "
@@ -145,7 +147,7 @@ static void test_many(void **state)
 	peers[4].state[IPV4] = PEER_REFUSED;
 	host_init(&h);
 	learn(&h, &all, 1);
-	host_notes(&h, peers, ARRAY_SIZE(peers), false, &notes);
+	CONDITIONS_AS_TEXT(&notes, host_conditions(&h, peers, ARRAY_SIZE(peers), false, found));
 	assert_non_null(strstr(buf, "\n1 more node(s) share"));
 	host_fini(&h);
 }

@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 static struct lease lease(const char *subnet, const char *public_ip, const char *mac)
 {
 	struct lease l = {.backend = BACKEND_VXLAN};
@@ -77,7 +79,7 @@ static void test_who_is_a_peer(void **state)
 		arena_init(&a, 0);
 		leases_init(&t);
 		leases_put(&t, &l, NULL);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		if (t.n != 1 || t.peers[0].state[IPV4] != rows[i].state)
 			fail_msg("%s: %s", rows[i].subnet,
 				 peer_state_names[t.peers[0].state[IPV4]]);
@@ -146,7 +148,7 @@ static void test_of_two_that_cannot_be_both(void **state)
 		leases_init(&t);
 		leases_put(&t, &both[i % 2], NULL);
 		leases_put(&t, &both[1 - i % 2], NULL);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		if ((t.peers[0].state[IPV4] == PEER_OK) != rows[row].first_ok ||
 		    (t.peers[1].state[IPV4] == PEER_OK) != rows[row].second_ok)
 			fail_msg("%s and %s: %s", rows[row].first, rows[row].second, rows[row].why);
@@ -188,7 +190,7 @@ static void test_of_two_with_one_mac_the_older_stays(void **state)
 		arena_init(&a, 0);
 		leases_init(&t);
 		leases_replace(&t, both, NULL, 2);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		assert_int_equal(t.peers[rows[i].stays].state[IPV4], PEER_OK);
 		assert_int_equal(t.peers[1 - rows[i].stays].state[IPV4], PEER_REFUSED);
 		leases_fini(&t);
@@ -223,7 +225,7 @@ static void test_our_address_in_a_subnet(void **state)
 		arena_init(&a, 0);
 		leases_init(&t);
 		leases_put(&t, &l, NULL);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		if (t.n != 1 || t.peers[0].state[IPV4] != rows[i].state)
 			fail_msg("%s: %s", rows[i].subnet, notes);
 		leases_fini(&t);
@@ -298,7 +300,7 @@ static void test_halves(void **state)
 		leases_init(&t);
 		leases_put(&t, &first, NULL);
 		leases_put(&t, &l, NULL);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		p = &t.peers[t.n - 1];
 		if (rows[i].subnet[3] == '9') /* 10.99 comes before 10.244 */
 			p = &t.peers[0];
@@ -332,7 +334,7 @@ static void test_a_family_that_is_off(void **state)
 	arena_init(&a, 0);
 	leases_init(&t);
 	leases_put(&t, &l, NULL);
-	leases_judge(&t, &self, &a, &text, &v);
+	CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 	assert_int_equal(t.peers[0].state[IPV4], PEER_OK);
 	assert_int_equal(t.peers[0].state[IPV6], PEER_ABSENT);
 	assert_string_equal(notes, "");
@@ -360,7 +362,7 @@ static void test_many_refused_are_counted(void **state)
 		l.half[IPV4].subnet.ip = ip_add(&l.half[IPV4].subnet.ip, i << 8);
 		leases_put(&t, &l, NULL);
 	}
-	leases_judge(&t, &self, &a, &text, &v);
+	CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 	assert_int_equal(v.n_refused, 300);
 	assert_non_null(strstr(notes, "peer 10.99.3.0/24"));
 	assert_null(strstr(notes, "peer 10.99.4.0/24"));
@@ -516,7 +518,7 @@ static void test_ipv6_alone(void **state)
 		arena_init(&a, 0);
 		leases_init(&t);
 		leases_put(&t, &l, NULL);
-		leases_judge(&t, &self, &a, &text, &v);
+		CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &a, found, &v));
 		if (t.peers[0].state[IPV6] != rows[i].want || t.peers[0].state[IPV4] != PEER_ABSENT)
 			fail_msg("%s: %s", rows[i].subnet6,
 				 peer_state_names[t.peers[0].state[IPV6]]);
@@ -552,7 +554,7 @@ static void test_one_subnet_of_two_nodes(void **state)
 	b.since = 100; /* the older one keeps it, in any order of the table */
 	assert_true(leases_put(&t, &a, NULL));
 	assert_true(leases_put(&t, &b, NULL));
-	leases_judge(&t, &self, &arena, &text, &v);
+	CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &arena, found, &v));
 	assert_int_equal(t.n, 2);
 	assert_int_equal(v.n_ok, 1);
 	assert_int_equal(v.n_refused, 1);
@@ -561,7 +563,7 @@ static void test_one_subnet_of_two_nodes(void **state)
 	assert_int_equal(t.peers[1].state[false], PEER_OK);
 	assert_non_null(strstr(notes, "192.168.0.2"));
 	assert_true(leases_gone(&t, &b));
-	leases_judge(&t, &self, &arena, &text, &v);
+	CONDITIONS_AS_TEXT(&text, leases_judge(&t, &self, &arena, found, &v));
 	assert_int_equal(t.n, 1);
 	assert_true(lease_eq(&t.peers[0].lease, &a));
 	assert_int_equal(t.peers[0].state[false], PEER_OK);

@@ -146,6 +146,7 @@ static void test_without_its_link_the_rest_of_a_plan_is_not_tried(void **state)
 	for (size_t i = 0; i < n.u.plan.n; i++)
 		assert_int_not_equal(n.u.plan.ops[i].object.kind, OBJECT_ROUTE);
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_non_null(strstr(st.problem, "link.add flannel.1"));
 	assert_non_null(strstr(st.problem, "Address in use"));
 	brain_free(n.b);
@@ -209,6 +210,7 @@ static void test_a_lease_that_changes_during_a_dump_is_no_repair(void **state)
 	dump(&n);
 	assert_int_equal(n.u.flags & UPDATE_PLAN, UPDATE_PLAN);
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_int_equal(st.n_repairs, 0);
 	brain_free(n.b);
 }
@@ -231,6 +233,7 @@ static void test_a_list_that_breaks_off_changes_nothing(void **state)
 	feed(&n, (struct event){.type = EVENT_LEASE_PUT, .put = {&l}});
 	assert_int_equal(brain_want(n.b)->of[OBJECT_NEIGH].n, 5);
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_int_equal(st.n_peers, 5);
 	feed_leases(&n, 4);
 	dump_end(&n, 0);
@@ -257,6 +260,7 @@ static void test_a_dump_that_failed_changes_nothing(void **state)
 		feed(&n, (struct event){.type = EVENT_TIMER});
 	}
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_int_equal(st.ready, READY_NO);
 	assert_string_equal(st.problem, "cannot read the kernel's state: no buffer");
 	dump(&n);
@@ -383,6 +387,7 @@ static void test_status_says_what_is_known(void **state)
 	node_begin(&n, 3);
 	n.now_ms += 10000;
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_int_equal(st.ready, READY_NO);
 	assert_string_equal(st.problem, "setting up");
 	assert_int_equal(st.lease_expires_s, 50);
@@ -392,6 +397,7 @@ static void test_status_says_what_is_known(void **state)
 	assert_int_equal(st.verified_at_ms, 0);
 	n.now_ms += 60000;
 	brain_status(n.b, n.now_ms, &st);
+	status_fini(&st);
 	assert_int_equal(st.lease_expires_s, 0);
 	brain_free(n.b);
 }
@@ -451,6 +457,7 @@ static void test_changes_of_the_uplink_count(void **state)
 		n.now_ms += cases[i].after_ms;
 		feed(&n, (struct event){.type = EVENT_TIMER});
 		brain_status(n.b, n.now_ms, &status);
+		status_fini(&status);
 		assert_int_equal(status.n_uplinks, cases[i].want);
 	}
 	brain_free(n.b);

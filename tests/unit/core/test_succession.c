@@ -89,12 +89,15 @@ static void test_notes(void **state _unused_)
 						.no_masq = {cidr(cases[i].no_masq)},
 						.n_no_masq = cases[i].no_masq != NULL};
 		struct fw_exemptions found = {0};
+		char note[CONDITION_LINE_SIZE] = "";
 		struct succession s = {0};
 
 		find(cases[i].rows, "10.244.0.0/16", &found);
 		succession_exemptions(&s, &found, &conf);
-		if (cases[i].want ? !strstr(s.note, cases[i].want) : s.note[0] != '\0')
-			fail_msg("case %zu: %s", i, s.note);
+		conditions_format(&s.conditions, &TEXT(note));
+		conditions_clear(&s.conditions);
+		if (cases[i].want ? !strstr(note, cases[i].want) : note[0] != '\0')
+			fail_msg("case %zu: %s", i, note);
 	}
 }
 

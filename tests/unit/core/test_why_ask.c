@@ -217,6 +217,7 @@ static void test_doctor(void **state)
 	uint16_t port;
 	struct ip to;
 
+	assert_true(ip_parse("192.168.0.22", &v[1].peer));
 	(void)state;
 	assert_false(why_needs_doctor(&w));
 	assert_ptr_equal(why_find_silence(facts, &found, &to, &port), &v[1]);
@@ -225,6 +226,7 @@ static void test_doctor(void **state)
 	assert_string_equal(v[1].cause, "192.168.0.22 is silent. A packet shows: it gets lost");
 	assert_string_equal(v[1].remedy, "tc\n");
 	v[1].cause = "TCP of pods reaches no other node";
+	v[1].peer = (struct ip){0};
 	assert_non_null(why_find_silence(facts, &found, &to, &port));
 	assert_true(port && strcmp(ip_format(&to, buf), "10.244.2.0") == 0);
 	assert_non_null(why_find_silence(SERVER "agent/source none\n", &found, &to, &port));

@@ -3,6 +3,7 @@ unit_model = [
 	'fw',
 	'fw_fate',
 	'fw_walk',
+	'condition',
 	'hostport',
 	'ip',
 	'kube',

@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 #include "backend/backend.h"
 #include "base/base64.h"
 #include "base/sha512.h"
@@ -20,8 +22,6 @@
 struct scene {
 	struct status s;
 	struct reach_peer peers[REACH_PEERS];
-	struct finding finding;
-	struct findings found;
 	struct page_flows flows;
 	struct page page;
 };
@@ -94,16 +94,14 @@ static int setup(void **state)
 		.peers = x->peers,
 		.n_peers = 1,
 		.no_peers = "",
-		.found = &x->found,
-		.notes = "",
 	};
-	x->found.v = &x->finding;
 	*state = x;
 	return 0;
 }
 
 static int teardown(void **state)
 {
+	status_fini(&((struct scene *)*state)->s);
 	free(*state);
 	return 0;
 }
@@ -196,50 +194,53 @@ static void a_node_that_works(void **state)
 static void what_is_wrong_and_the_command(void **state)
 {
 	struct scene *x = *state;
+	struct condition *c;
 	const char *html;
 
-	x->s.ready = READY_NO;
 	x->s.source_up = false;
-	strcpy(x->s.problem, "the uplink eth0 is down");
+	give_condition(&x->s, CONDITION_SETUP_INCOMPLETE, "the uplink eth0 is down");
 	strcpy(x->page.prefix, "kubectl exec pod1 -- /");
-	x->page.notes = "first\n\nsecond\n";
-	x->finding = (struct finding){
-		.severity = SEVERITY_BROKEN,
-		.cause = "Two agents run",
-		.effect = "Both change routes",
-		.remedy = "# either of them:\nsystemctl stop one\nloden status\n",
-	};
-	x->found.n = 1;
+	give_condition(&x->s, CONDITION_SETTING_IGNORED, "first");
+	give_condition(&x->s, CONDITION_SETTING_IGNORED, "second");
+	c = give_condition(&x->s, CONDITION_CNI_UNUSABLE, "Two agents run");
+	strcpy(c->remedy, "# either of them:\nsystemctl stop one\n");
+	strcpy(c->diagnose, "loden status");
 	html = format(x);
 	has(html, "<header class=\"bad\">");
 	has(html, "The pod network does not work</h1>\n<p>the uplink eth0 is down.</p>");
 	has(html, "<code>kubectl exec pod1 -- /loden doctor</code>");
-	has(html, "<li class=\"bad\"><h3>Two agents run</h3><p>Both change routes.</p>"
+	has(html, "<li class=\"bad\" data-condition=\"cni-unusable\"><p>Two agents run.</p>"
 		  "<p>either of them:</p><code>systemctl stop one</code>"
 		  "<code>kubectl exec pod1 -- /loden status</code></li>");
-	has(html, "<p>first.</p></li>\n<li class=\"part\"><p>second.</p></li>\n");
+	has(html, "<p>first.</p></li>\n<li class=\"part\" "
+		  "data-condition=\"setting-ignored\"><p>second.</p></li>\n");
 	assert_true(strstr(html, "second.") < strstr(html, "loden doctor"));
 	has(html, ":2379, does not answer</dd>");
 	x->s.source_seen_ms = NOW_MS - 200000;
-	x->finding.severity = SEVERITY_FAULT;
+	c->severity = SEVERITY_FAULT;
 	html = format(x);
 	has(html, ":2379, does not answer; it last did 3 min ago</dd>");
-	has(html, "<li class=\"part\"><h3>Two agents run</h3>");
+	has(html, "<li class=\"part\" data-condition=\"cni-unusable\">");
 }
 
 static void commands_get_a_box(void **state)
 {
 	struct scene *x = *state;
+	struct condition *c;
 	const char *html;
 
-	x->page.notes = "chain c may drop them: run: nft add rule dport '{ 1, 2 }' accept\n";
-	strcpy(x->s.notes, x->page.notes);
+	give_condition(&x->s, CONDITION_SETTING_IGNORED, "words that may drop in: run: nothing");
+	has(format(x), "<header class=\"ok\">");
+	has_not(format(x), "<code>");
+	c = give_condition(&x->s, CONDITION_FIREWALL_MAY_DROP, "chain c may drop them");
+	condition_command(c, "nft add rule dport '{ 1, 2 }' accept");
 	html = format(x);
 	has(html, "<header class=\"part\">");
 	has(html,
 	    "<p>chain c may drop them.</p><code>nft add rule dport '{ 1, 2 }' accept</code></li>");
-	x->s.ready = READY_NO;
-	strcpy(x->s.problem, "this kernel has no module ipip; run: modprobe ipip, which says why");
+	c = give_condition(&x->s, CONDITION_SETUP_INCOMPLETE, "this kernel has no module ipip");
+	condition_command(c, "modprobe ipip");
+	condition_advise(c, "which says why");
 	html = format(x);
 	has(html, "</h1>\n<p>this kernel has no module ipip.</p>");
 	has(html, "<code>modprobe ipip</code><p>which says why</p>");
@@ -268,7 +269,7 @@ static void many_nodes_with_one_fault(void **state)
 	}
 	x->page.n_peers = x->s.n_lossy = 3;
 	x->s.n_answering = 0;
-	strcpy(x->s.problem, "packets get lost");
+	give_condition(&x->s, CONDITION_SOME_NODES_LOST, "packets get lost");
 	html = format(x);
 	has(html, "<header class=\"bad\">");
 	has(html, "This node reaches no other node</h1>");
@@ -301,14 +302,14 @@ static void nodes_that_do_not_answer(void **state)
 	x->peers[0].state = REACH_SILENT;
 	x->peers[0].since_ms = NOW_MS - 240000;
 	x->peers[0].took_us = 0;
-	strcpy(x->s.problem, "packets get lost");
+	give_condition(&x->s, CONDITION_SOME_NODES_LOST, "packets get lost");
 	x->s.n_lossy = 1;
 	html = format(x);
 	has(html, "<header class=\"part\">");
 	has(html, "<td class=\"bad\"><b>lost</b></td><td>4 min</td>");
 	has(html, "the network drops pings, too.</span><code>loden why 10.244.2.0</code>");
 	x->peers[0].state = REACH_UNKNOWN;
-	x->s.problem[0] = '\0';
+	conditions_clear(&x->s.conditions);
 	x->s.n_lossy = 0;
 	has_not(format(x), "<code>"); /* it is no fault */
 	x->page.n_peers = 0;
@@ -387,12 +388,11 @@ static void others_see_only_numbers(void **state)
 	const char *html;
 
 	x->page.whole = false;
-	x->page.notes = "secret";
-	x->finding = (struct finding){.cause = "secret", .effect = "secret", .remedy = "secret"};
-	x->found.n = 1;
-	for (int ready = 0; ready < 2; ready++) {
-		x->s.ready = ready ? READY_YES : READY_NO;
-		strcpy(x->s.problem, "secret");
+	for (int ready = 1; ready >= 0; ready--) {
+		const enum condition_id id =
+			ready ? CONDITION_PEER_LEFT_OUT : CONDITION_SETUP_INCOMPLETE;
+
+		condition_command(give_condition(&x->s, id, "secret"), "secret");
 		x->s.n_refused = 1;
 		html = format(x);
 		for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
@@ -410,16 +410,12 @@ static void text_is_no_markup(void **state)
 				  "\x1b[31m\xff\xe2\x80\xae";
 	struct scene *x = *state;
 	struct status *s = &x->s;
-	char notes[sizeof(s->notes)] = "", long_line[900] = "";
-	struct text t = TEXT(notes), line = TEXT(long_line);
 	const char *html;
 
 #define FILL(array)                                        \
 	for (size_t at = 0; at < sizeof(array) - 1; at++)  \
 		(array)[at] = bad[at % (sizeof(bad) - 1)]; \
 	(array)[sizeof(array) - 1] = '\0'
-	s->ready = READY_NO;
-	FILL(s->problem);
 	FILL(s->source);
 	FILL(s->last_exit);
 	FILL(s->uplink.name);
@@ -431,13 +427,14 @@ static void text_is_no_markup(void **state)
 		FILL(s->recent[i].who.comm);
 		FILL(s->recent[i].who.unit);
 	}
-	while (!t.cut)
-		text_add(&t, "%s\n", bad);
-	while (!line.cut)
-		text_add(&line, "%s", bad);
-	x->page.notes = notes;
-	x->finding = (struct finding){.cause = long_line, .effect = long_line, .remedy = long_line};
-	x->found.n = 1;
+	for (enum condition_id id = 1; id < LIMIT_CONDITIONS; id++) {
+		struct condition *c = give_condition(s, id, "");
+
+		FILL(c->text);
+		FILL(c->remedy);
+		FILL(c->diagnose);
+	}
+	give_condition(s, CONDITION_SETTING_IGNORED, bad);
 	x->page.n_peers = REACH_PEERS;
 	for (size_t i = 0; i < REACH_PEERS; i++) {
 		x->peers[i].state = REACH_SILENT;

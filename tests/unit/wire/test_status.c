@@ -10,6 +10,8 @@
 
 #include <cmocka.h>
 
+#include "conditions.h"
+
 #include "wire/metrics.h"
 #include <jansson.h>
 
@@ -29,6 +31,15 @@ static struct ip addr(const char *text)
 
 	assert_true(ip_parse(text, &ip));
 	return ip;
+}
+
+static struct status with_notes(const char *problem, const char *notes)
+{
+	struct status s = {0};
+
+	conditions_add_lines(&s.conditions, CONDITION_SETTING_IGNORED, notes);
+	give_condition(&s, CONDITION_AGENT_WAITING, problem);
+	return s;
 }
 
 static struct status running(void)
@@ -81,7 +92,7 @@ static struct status running(void)
 
 static void json_has_the_facts(void **state)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	char *text = status_encode(&s);
 	json_t *o = json_loads(text, 0, NULL), *repair;
 
@@ -125,7 +136,7 @@ static void json_has_the_facts(void **state)
 
 static void nothing_known_is_null(void **state)
 {
-	struct status s = {.problem = "no config", .notes = "one\n\ntwo\n"};
+	_cleanup_(status_fini) struct status s = with_notes("no config", "one\ntwo\n");
 	char *text = status_encode(&s);
 	json_t *o = json_loads(text, 0, NULL);
 
@@ -144,7 +155,7 @@ static void nothing_known_is_null(void **state)
 
 static void screen_when_ready(void **state)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	char screen[4096] = "";
 	struct text t = TEXT(screen);
 
@@ -166,9 +177,10 @@ static void screen_when_ready(void **state)
 
 static void screen_when_not(void **state)
 {
-	struct status s = {
-		.problem = "etcd does not answer: Connection refused",
-		.notes = "firewalld may drop packets\nrun: firewall-cmd …\n",
+	_cleanup_(status_fini) struct status s = {
+		.conditions = with_notes("etcd does not answer: Connection refused",
+					 "firewalld may drop packets\nrun: firewall-cmd …\n")
+				      .conditions,
 		.source = "etcd http://192.0.2.9:2379",
 		.now_ms = NOW_MS,
 		.started_ms = NOW_MS - 9000,
@@ -217,7 +229,7 @@ static const char *line_of(const char *screen, const char *label)
 /* Two families, a NAT in front of both, and a lease without end. */
 static void screen_of_two_families(void **state)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	const char *screen;
 
 	(void)state;
@@ -233,7 +245,7 @@ static void screen_of_two_families(void **state)
 	s.mac[IPV6] = (struct mac){{2, 0, 0, 0, 0, 6}};
 	conf_set(&s.config, "Port", 0);
 	strcpy(s.saved_at, "2026-01-02 03:04:05Z");
-	strcpy(s.problem, "IPv6: eth0 has no address");
+	give_condition(&s, CONDITION_IPV6_DOWN, "IPv6: eth0 has no address");
 	screen = screen_of(&s);
 	assert_string_equal(line_of(screen, "READY, BUT"), "IPv6: eth0 has no address");
 	assert_string_equal(line_of(screen, "subnet"),
@@ -255,7 +267,7 @@ static void screen_of_two_families(void **state)
 
 static void screen_of_ipv6_alone(void **state)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	const char *screen;
 
 	(void)state;
@@ -282,12 +294,12 @@ static void screen_of_ipv6_alone(void **state)
 /* Before anything is chosen. */
 static void screen_without_details(void **state)
 {
-	struct status s = {
+	_cleanup_(status_fini) struct status s = {
 		.have_config = true,
 		.config = netconf_defaults(),
 		.now_ms = NOW_MS,
 		.started_ms = NOW_MS,
-		.problem = "403 Forbidden: \x1b[2Jgone\x7f",
+		.conditions = with_notes("403 Forbidden: \x1b[2Jgone\x7f", "").conditions,
 		.n_recent = 3,
 		.recent = {{.at_ms = NOW_MS, .n_ops = 1, .what = "one"},
 			   {.at_ms = NOW_MS,
@@ -322,7 +334,7 @@ static void durations_are_rounded_to_what_matters(void **state)
 
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
-		struct status s = running();
+		_cleanup_(status_fini) struct status s = running();
 		char want[80];
 
 		s.now_ms = 40000000000;
@@ -335,7 +347,7 @@ static void durations_are_rounded_to_what_matters(void **state)
 
 static void json_of_two_families(void **state)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	json_t *o, *part;
 	char *text;
 
@@ -381,7 +393,7 @@ static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
 		[STATUS_SEAL_WHOLE] =
 			" never in clear between pods of two nodes; 7 packets held back\n",
 	};
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 
 	s.n_held_back = 7;
 	for (s.seal = STATUS_SEAL_UNSEEN; s.seal < STATUS_SEAL__COUNT; s.seal++) {
@@ -404,7 +416,7 @@ static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
 
 static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 {
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 	char screen[4000], *json;
 
 	s.fast = (struct fast_status){true, false, "no tcx"};
@@ -434,7 +446,7 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 static void a_change_shows_its_progress(void **state _unused_)
 {
 	char screen[4000] = "", metrics[20000] = "", *json;
-	struct status s = running();
+	_cleanup_(status_fini) struct status s = running();
 
 	s.change = (struct status_change){"vxlan", "wireguard", s.now_ms - 3000, 1, 2, 3};
 	s.seal = STATUS_SEAL_LATER;

@@ -1,0 +1,325 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/health.h"
+
+#include <inttypes.h>
+
+#include "backend/backend.h"
+
+#define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
+
+/* ---- the port guard ---- */
+
+struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], uint64_t now_ms)
+{
+	uint64_t n = 0, more_ms = 0;
+
+	for (const struct guard_count *c = counts; c < counts + IPV__COUNT; c++) {
+		if (c->more_ms && now_ms - c->more_ms <= DROPPED_NEWS_MS) {
+			n += c->n_dropped;
+			more_ms = MAX(more_ms, c->more_ms);
+		}
+	}
+	return (struct health_drops){n, n ? (now_ms - more_ms) / 1000 : 0};
+}
+
+static bool has_guard(const struct brain *b, bool v6)
+{
+	const struct learnt *l = &b->learnt;
+
+	return b->conf.vxlan_guard && l->have_config && l->have_uplink && l->net.enabled[v6] &&
+	       backend_transport(&l->net).guarded;
+}
+
+void health_why_unguarded(const struct brain *b, struct text *sources, struct text *unknowns)
+{
+	const struct uplink *u = &b->learnt.uplink;
+	char ours[IP_STRLEN], published[IP_STRLEN];
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const size_t n = b->wanted.n_unknown_senders[v6];
+
+		if (has_guard(b, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
+			text_add(sources, "%spublishes %s and sends from %s",
+				 sources->len ? ", " : "", ip_format(&u->public_ip[v6], published),
+				 ip_format(uplink_source(u, v6), ours));
+		if (has_guard(b, v6) && n)
+			text_add(unknowns,
+				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
+				 unknowns->len ? ", " : "", n, v6 ? "v6" : "");
+	}
+}
+
+static void add_guard(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+{
+	const struct health_drops strangers = health_drops(b->guard[GUARD_INPUT], now_ms);
+	const struct health_drops pods = health_drops(b->guard[GUARD_PODS], now_ms);
+	char source[300] = "", unknown[300] = "";
+
+	health_why_unguarded(b, &TEXT(source), &TEXT(unknown));
+	if (source[0])
+		conditions_add(
+			ret, CONDITION_VXLAN_PORT_OPEN,
+			"The overlay is not guarded: this node %s, so the addresses that other "
+			"nodes send from are not known either",
+			source);
+	if (unknown[0])
+		conditions_add(
+			ret, CONDITION_SENDERS_UNKNOWN,
+			"The overlay is not guarded: %s, and it is not known which addresses "
+			"these send from",
+			unknown);
+	if (strangers.n)
+		conditions_add(
+			ret, CONDITION_STRANGERS_DROPPED,
+			"%" PRIu64
+			" packets to the overlay came from addresses that no node publishes, and "
+			"were dropped, the last ones %" PRIu64 " s ago",
+			strangers.n, strangers.age_s);
+	if (pods.n)
+		conditions_add(
+			ret, CONDITION_VXLAN_OF_PODS_DROPPED,
+			"Pods sent %" PRIu64
+			" packets that other nodes would take for those of the overlay. They were "
+			"dropped, the last ones %" PRIu64 " s ago",
+			pods.n, pods.age_s);
+}
+
+/* ---- WireGuard ---- */
+
+static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+{
+	const struct health_drops in = health_drops(b->clear, now_ms);
+	struct condition *c;
+
+	if (b->wanted.gaps.n_left_out) {
+		c = conditions_add(
+			ret, CONDITION_NETWORK_OVERLAPS_HOST,
+			"this host has routes to more than %d networks inside Network. The rest "
+			"count as pods: their packets are dropped unless they are encrypted",
+			LIMIT_SEAL_GAPS);
+		condition_advise(c, "Choose a Network that only pods use");
+	}
+	if (!brain_seals(b))
+		return;
+	if (in.n)
+		conditions_add(
+			ret, CONDITION_CLEAR_PACKETS_DROPPED,
+			"%" PRIu64
+			" packets from the address of a pod came in without encryption, and were "
+			"dropped, the last ones %" PRIu64 " s ago",
+			in.n, in.age_s);
+	if (b->conf.no_nf_tables)
+		conditions_add(
+			ret, CONDITION_CLEAR_PACKETS_PASS,
+			"This kernel has no nf_tables, so no rule drops packets of pods that are "
+			"not encrypted");
+}
+
+static void add_handshakes(const struct brain *b, struct conditions *ret)
+{
+	const struct silence_count count = silence_count(&b->silence);
+	const struct ip relay = backend_transport(&b->learnt.net).relay;
+	char node[IP_STRLEN], to[IP_STRLEN];
+	const struct wg_peer *p;
+	struct condition *c;
+
+	if (!count.n_unanswered)
+		return;
+	p = netstate_at(&b->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
+	c = conditions_add(
+		ret, CONDITION_HANDSHAKE_MISSING,
+		"no handshake with %s port %u%s: packets go there%s, and none comes back",
+		ip_format(&p->endpoint, node), p->port, count.n_unanswered > 1 ? " and others" : "",
+		p->relay ? ", directly and through the relay" : "");
+	c->peer = p->endpoint;
+	if (change_is_on(&b->learnt.change)) /* the other backend may carry its traffic */
+		c->severity = SEVERITY_RISK;
+	if (!ip_is_set(&relay) && p->keepalive_s)
+		condition_advise(c, "If both nodes are behind NAT, set Backend.Relay");
+	text_add(&TEXT(c->diagnose), "loden why %s",
+		 ip_format(&p->allowed[!cidr_is_set(&p->allowed[IPV4])].ip, to));
+}
+
+static void add_relay(const struct brain *b, struct conditions *ret)
+{
+	const struct netstate *want = &b->wanted.state;
+	const struct ip relay = backend_transport(&b->learnt.net).relay;
+	char address[IP_STRLEN];
+	struct condition *c;
+
+	if (!ip_is_set(&relay) || !want->of[OBJECT_WG_PEER].n)
+		return;
+	for (size_t i = 0; i < want->of[OBJECT_WG_PEER].n; i++) {
+		if (cidr_is_set(&netstate_at(want, OBJECT_WG_PEER, i).wg_peer->relays))
+			return;
+	}
+	c = conditions_add(ret, CONDITION_RELAY_MISSING,
+			   "no node publishes %s, the address of Backend.Relay, so none relays",
+			   ip_format(&relay, address));
+	text_add(&TEXT(c->diagnose), "loden nodes");
+}
+
+/* ---- the backend, and what probes have changed ---- */
+
+static void add_backend(const struct brain *b, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+	const struct backend *backend = backend_find(l->net.backend);
+
+	if (l->next_backend)
+		conditions_add(
+			ret, CONDITION_BACKEND_WAITS,
+			"The configuration has Backend.Type %s now, and this agent keeps %s until "
+			"it restarts",
+			backend_name(l->next_backend), backend_name(l->net.backend));
+	hostports_note_port(&l->hostports, backend_transport(&l->net).port[netconf_leads6(&l->net)],
+			    ret);
+	if (l->have_uplink && backend->conditions)
+		backend->conditions(&l->net, &l->uplink, ret);
+	if (b->commands)
+		commands_conditions(b->commands, ret);
+	change_conditions(b, ret);
+}
+
+static void add_workarounds(const struct brain *b, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+	const struct transport transport = backend_transport(&l->net);
+	char subnet[CIDR_STRLEN], names[DEV__COUNT][LINK_NAME_SIZE];
+	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
+	struct condition *c;
+
+	for (size_t i = 0; i < l->needs.n; i++) {
+		c = conditions_add(ret, CONDITION_PATH_MTU_LOW,
+				   "a link on the way to %s loses packets larger than %u bytes%s",
+				   cidr_format(&l->needs.narrow[i].subnet, subnet),
+				   l->needs.narrow[i].mtu_bytes,
+				   transport.unrouted ? "" : ", so the route there has that MTU");
+		condition_advise(c, "%s the link: its MTU is too small",
+				 transport.unrouted ? "Find" : "For full speed find");
+		if (transport.unrouted) /* Loden has no route whose MTU it could lower */
+			c->severity = SEVERITY_FAULT;
+	}
+	brain_names(b, names);
+	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] && transport.kind == LINK_VXLAN)
+		conditions_add(
+			ret, CONDITION_CHECKSUM_OFFLOAD_OFF,
+			"packets get lost if the network card makes their checksums, so %s makes "
+			"them: ethtool -K %s tx off",
+			overlay, TEXT_SHELL(overlay));
+}
+
+/* ---- leases ---- */
+
+bool health_lease_has_expired(const struct brain *b, uint64_t now_ms)
+{
+	const struct learnt *l = &b->learnt;
+
+	return l->have_own && l->own_expires_ms >= 0 && (int64_t)now_ms >= l->own_expires_ms;
+}
+
+static void add_leases(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+
+	conditions_append(ret, &b->wanted.conditions);
+	if (health_lease_has_expired(b, now_ms))
+		conditions_add(ret, CONDITION_LEASE_EXPIRED, "This node's lease has expired");
+	if (l->shrink.from)
+		conditions_add(ret, CONDITION_LEASES_VANISHED,
+			       "The list of leases shrank from %zu to %zu", l->shrink.from,
+			       l->shrink.to);
+	if (l->saved.dropped[0])
+		conditions_add(ret, CONDITION_SAVED_STATE_UNUSED, "The saved state is not used: %s",
+			       l->saved.dropped);
+}
+
+/* ---- this host ---- */
+
+static void add_other_programs(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+{
+	const struct culprit *flanneld = &b->learnt.flanneld;
+
+	if (flanneld->pid)
+		conditions_add(ret, CONDITION_FLANNELD_RUNS_TOO,
+			       "flanneld runs on this node, too (pid %u%s%s), and Loden leaves its "
+			       "firewall rules alone",
+			       flanneld->pid, flanneld->unit[0] ? ", " : "",
+			       TEXT_ESCAPED(flanneld->unit));
+	if (succession_is_contested(&b->succession, now_ms))
+		conditions_add(
+			ret, CONDITION_FLANNEL_RULES_BACK,
+			"flannel's firewall rules came back %" PRIu64
+			" s ago. Either a flannel keeps this node's network, too, under another "
+			"name or outside of this pod, or a program restores saved rules",
+			(now_ms - b->succession.back_ms) / 1000);
+	conditions_append(ret, &b->table_conditions);
+	if (!doubt_is_refuted(&b->input_doubt, 2))
+		conditions_append(ret, &b->input_doubt.conditions);
+	if (!doubt_is_refuted(&b->forward_doubt, 1))
+		conditions_append(ret, &b->forward_doubt.conditions);
+	conditions_append(ret, &b->chain_conditions);
+	conditions_append(ret, &b->succession.conditions);
+	conditions_append(ret, &b->host_conditions);
+	conditions_append(ret, &b->addr_conditions);
+	contest_conditions(&b->contest, now_ms, ret);
+}
+
+static void add_kernel(const struct brain *b, struct conditions *ret)
+{
+	if (b->learnt.n_shortcuts)
+		conditions_add(
+			ret, CONDITION_PODS_NOT_ISOLATED,
+			"pods cannot reach Services or DNS whose endpoint is on this node: %u "
+			"port(s) of %s are not isolated, and br_netfilter is absent or off",
+			b->learnt.n_shortcuts, b->conf.bridge_name);
+	if (b->tolerated.n)
+		conditions_add(ret, CONDITION_CHANGE_REFUSED,
+			       "The kernel refused a change that is not essential: %s",
+			       b->tolerated.last);
+}
+
+static void add_flags(const struct brain *b, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+	struct condition *c;
+
+	if (l->have_uplink && l->uplink.internal[0]) {
+		c = conditions_add(
+			ret, CONDITION_UPLINK_NOT_INTERNAL,
+			"pods' packets take %s, the link of the default route, but the Node's "
+			"InternalIP is on %s",
+			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal));
+		condition_advise(
+			c, "If nodes reach each other only there: --iface=%s. If not: --iface=%s",
+			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
+	}
+	if (brain_conf_masquerades(&b->conf))
+		return;
+	if (b->conf.n_no_masq)
+		conditions_add(ret, CONDITION_SETTING_IGNORED,
+			       "--no-masq has no effect: without --ip-masq, the CNI configuration "
+			       "decides what is masqueraded");
+	if (l->netpol.needs_pods)
+		conditions_add(
+			ret, CONDITION_POLICY_NEEDS_IP_MASQ,
+			"without --ip-masq the CNI plugin masquerades packets to other nodes, "
+			"unless its configuration has \"ipMasq\": false. Selectors of "
+			"NetworkPolicies then match no pod of another node");
+}
+
+void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+{
+	add_other_programs(b, now_ms, ret);
+	add_kernel(b, ret);
+	add_flags(b, ret);
+	add_leases(b, now_ms, ret);
+	if (!b->learnt.have_config)
+		return;
+	add_backend(b, ret);
+	add_workarounds(b, ret);
+	add_guard(b, now_ms, ret);
+	add_seal(b, now_ms, ret);
+	add_handshakes(b, ret);
+	add_relay(b, ret);
+}

@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "model/condition.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "conditions.h"
+#include "model/condition_facts.h"
+
+static void the_worst_fault_is_the_problem(void **state _unused_)
+{
+	_cleanup_(status_fini) struct status s = {0};
+
+	give_condition(&s, CONDITION_SETTING_IGNORED, "a risk");
+	assert_int_equal(s.ready, READY_YES);
+	assert_string_equal(s.problem, "");
+	give_condition(&s, CONDITION_PEER_LEFT_OUT, "first");
+	give_condition(&s, CONDITION_PEER_LEFT_OUT, "second");
+	assert_int_equal(s.ready, READY_YES);
+	assert_string_equal(s.problem, "first");
+	give_condition(&s, CONDITION_POLICY_MODE_UNKNOWN, "no mode");
+	assert_int_equal(s.ready, READY_NO);
+	assert_int_equal(s.problem_id, CONDITION_POLICY_MODE_UNKNOWN);
+}
+
+static void many_risks_hide_no_fault(void **state _unused_)
+{
+	_cleanup_(status_fini) struct status s = {0};
+	size_t n = 0;
+
+	for (enum condition_id id = 1; id < CONDITION__COUNT; id++) {
+		for (int i = 0; i < 20 && condition_kinds[id].severity == SEVERITY_RISK; i++)
+			conditions_add(&s.conditions, id, "risk %d", i);
+	}
+	give_condition(&s, CONDITION_HOST_PORT_CONFLICT, "a fault");
+	assert_string_equal(s.problem, "a fault");
+	for (const struct condition *c = s.conditions.first; c; c = c->next)
+		n++;
+	assert_int_equal(n, LIMIT_CONDITIONS);
+}
+
+static void a_command_is_whole_or_absent(void **state _unused_)
+{
+	_cleanup_(conditions_clear) struct conditions list = {0};
+	struct condition *c = conditions_add(&list, CONDITION_ADDRESS_CONFLICT, "a\nb");
+	char line[CONDITION_LINE_SIZE], narrow[30];
+
+	condition_advise(c, "Ask %s:", "x\nreboot");
+	condition_command(c, "one");
+	condition_command(c, "two");
+	condition_command(c, "%*s", CONDITION_REMEDY_SIZE, "long");
+	assert_string_equal(c->remedy, "# Ask x reboot:\none\ntwo\n");
+	strcpy(c->diagnose, "loden doctor");
+	condition_format(c, &TEXT(line));
+	assert_string_equal(line, "a b. Ask x reboot: one; two. Try: loden doctor");
+	condition_command(c, "three");
+	condition_describe(c, &TEXT(narrow));
+	assert_string_equal(narrow, "a b");
+}
+
+/* The text has the words of the fields. */
+static void each_kind_survives_as_facts(void **state _unused_)
+{
+	for (enum condition_id id = 1; id < CONDITION__COUNT; id++) {
+		_cleanup_(conditions_clear) struct conditions list = {0}, read = {0};
+		struct condition *c = conditions_add(&list, id, "none unready severity risk");
+		char facts[4000];
+
+		assert_true(ip_parse("fd00::2", &c->peer));
+		condition_command(c, "etcdctl del $'a\\x0a'");
+		condition_facts_write(&list, &TEXT(facts));
+		assert_false(condition_facts_read("agent/problem none\n", &read));
+		assert_true(condition_facts_read(facts, &read));
+		assert_int_equal(read.first->id, id);
+		assert_int_equal(read.first->severity, c->severity);
+		assert_int_equal(read.first->unready, c->unready);
+		assert_true(ip_eq(&read.first->peer, &c->peer));
+		assert_string_equal(read.first->text, c->text);
+		assert_string_equal(read.first->remedy, c->remedy);
+	}
+}
+
+static void each_kind_is_in_the_manual(void **state _unused_)
+{
+	static char page[32768];
+	FILE *f = fopen("docs/conditions.md", "re");
+	char name[64];
+
+	assert_non_null(f);
+	assert_true(fread(page, 1, sizeof(page) - 1, f) > 0);
+	fclose(f);
+	for (enum condition_id id = 1; id < CONDITION__COUNT; id++) {
+		text_add(&TEXT(name), "`%s`", condition_kinds[id].name);
+		if (!strstr(page, name))
+			fail_msg("docs/conditions.md lacks %s", name);
+	}
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_worst_fault_is_the_problem),
+		cmocka_unit_test(many_risks_hide_no_fault),
+		cmocka_unit_test(a_command_is_whole_or_absent),
+		cmocka_unit_test(each_kind_survives_as_facts),
+		cmocka_unit_test(each_kind_is_in_the_manual),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
