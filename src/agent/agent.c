@@ -25,7 +25,7 @@ static void on_source(void *arg, const struct event *ev)
 	struct agent *a = arg;
 
 	if (ev->type == EVENT_OWN && ev->own.state == OWN_HELD)
-		lease_record_save(a->opts, ev->own.lease);
+		lease_record_save(a->opts, ev->own.lease, ev->own.etcd_lease_id);
 	saved_event(a->saved, ev);
 	circle_feed(a, *ev);
 	if (ev->type == EVENT_OWN && brain_own(a->brain))
@@ -97,6 +97,7 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 		.n_restarts = a->n_restarts,
 		.renew_margin_min = (uint32_t)o->subnet_lease_renew_margin_min,
 		.lease_ttl_s = (uint32_t)o->etcd_lease_ttl_s,
+		.previous_etcd_lease_id = lease_record_etcd_id(o),
 		.known = found->leases,
 		.n_known = found->event.saved.n,
 		.given = found->given,

@@ -2,13 +2,21 @@
 #include "agent/lease_record.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/log.h"
 #include "os/file.h"
 #include "wire/etcd/lease.h"
 
-#define LINES_MAX 16
+#define LINES_MAX    16
+#define BOOT_ID_SIZE 37 /* a UUID without the newline */
+
+/* "" = unknown. */
+static const char *boot_id(char buf[BOOT_ID_SIZE])
+{
+	return file_read("/proc/sys/kernel/random/boot_id", buf, BOOT_ID_SIZE, NULL) < 0 ? "" : buf;
+}
 
 /* NAME='it'\''s': as a shell reads it. */
 static void add_line(struct text *t, const char *name, const char *value)
@@ -23,9 +31,10 @@ static void add_line(struct text *t, const char *name, const char *value)
 	text_add(t, "'\n");
 }
 
-void lease_record_save(const struct opts *o, const struct lease *l)
+void lease_record_save(const struct opts *o, const struct lease *l, int64_t etcd_id)
 {
 	char path[FILE_PATH_SIZE], key[ETCD_LEASE_KEY_SIZE], ip[IP_STRLEN], text[4096], old[4096];
+	char id[2 * sizeof(etcd_id) + 1], boot[BOOT_ID_SIZE];
 	struct text key_text = TEXT(key), t = TEXT(text);
 
 	const struct {
@@ -40,12 +49,15 @@ void lease_record_save(const struct opts *o, const struct lease *l)
 		{"FLANNELD_ETCD_PASSWORD_FILE", o->etcd_password_file},
 		{"LEASE", key},
 		{"PUBLIC_IP", ip_format(&l->half[IPV4].public_ip, ip)},
+		{"ETCD_LEASE_ID", id},
+		{"BOOT_ID", boot_id(boot)},
 	};
 	struct err err;
 
 	if (l->node)
 		return;
 	etcd_lease_key_format(l, &key_text);
+	text_add(&TEXT(id), "%llx", (unsigned long long)etcd_id);
 	text_add(&t, "# The lease of this node, for: loden uninstall --lease\n");
 	for (size_t i = 0; i < ARRAY_SIZE(lines); i++)
 		add_line(&t, lines[i].name, lines[i].value);
@@ -85,6 +97,16 @@ static const char *value_of(char *const *lines, const char *name)
 	return "";
 }
 
+static int64_t etcd_id_of(char *const *lines)
+{
+	char buf[BOOT_ID_SIZE];
+	const char *boot = boot_id(buf);
+
+	if (!boot[0] || strcmp(value_of(lines, "BOOT_ID="), boot) != 0)
+		return 0;
+	return (int64_t)strtoull(value_of(lines, "ETCD_LEASE_ID="), NULL, 16);
+}
+
 int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err)
 {
 	char path[FILE_PATH_SIZE], complaints[400] = "", *lines[LINES_MAX + 1] = {0}, *rest;
@@ -102,6 +124,7 @@ int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err)
 		lines[n++] = line;
 	}
 	ret->key = value_of(lines, "LEASE=");
+	ret->etcd_id = etcd_id_of(lines);
 	/* The key will be deleted in etcd: it must be a lease's, whoever wrote it here. */
 	if (r == FILE_LONGER || opts_env(lines, o, &bad) > 0 ||
 	    !ip_parse(value_of(lines, "PUBLIC_IP="), &ret->public_ip) ||
@@ -109,4 +132,12 @@ int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err)
 				 NULL) < 0)
 		return err_set(err, -EINVAL, "%s: damaged, or not written by Loden", path);
 	return 0;
+}
+
+int64_t lease_record_etcd_id(const struct opts *o)
+{
+	struct opts copy = *o;
+	struct lease_record record;
+
+	return lease_record_load(&copy, &record, NULL) == 0 ? record.etcd_id : 0;
 }

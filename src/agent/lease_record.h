@@ -9,6 +9,8 @@
  *	FLANNELD_ETCD_CAFILE='' …			files of keys and passwords, but no keys
  *	LEASE='10.244.7.0-24&fd00:10:244:7::-64'	the key, without <prefix>/subnets/
  *	PUBLIC_IP='192.168.0.7'				what its value says while it is ours
+ *	ETCD_LEASE_ID='694d8c1f0a2b3c04'		the etcd lease that the key is attached to
+ *	BOOT_ID='0b1e…'					the boot in which that was granted
  *
  * A shell can source the file. Values without quotes are read, too.
  */
@@ -20,16 +22,20 @@
 
 /* Brings the record up to date; a failure is logged. Does nothing for the lease of a Kubernetes
  * Node. */
-void lease_record_save(const struct opts *o, const struct lease *l);
+void lease_record_save(const struct opts *o, const struct lease *l, int64_t etcd_id);
 
 struct lease_record {
 	char text[4096]; /* `o` may point into it */
 	const char *key; /* "10.244.7.0-24" */
 	struct ip public_ip;
+	int64_t etcd_id; /* 0 = none, or from another boot */
 };
 
 /* Reads the record in o->state_dir, and sets in `o` what no flag or variable has set. -ENOENT =
  * there is none. */
 int lease_record_load(struct opts *o, struct lease_record *ret, struct err *err);
+/* The etcd lease that an agent of this node held last; 0 = unknown. Only this boot counts, because
+ * a cloned disk has the record, too. */
+int64_t lease_record_etcd_id(const struct opts *o);
 
 #endif

@@ -39,6 +39,7 @@ struct source_conf {
 	struct kube_exec *kube_exec; /* the credential plugin; NULL = none */
 	/* FLANNEL_SUBNET and FLANNEL_IPV6_SUBNET of the subnet file, masked; unset = none */
 	struct cidr previous, previous6;
+	int64_t previous_etcd_lease_id; /* lease_record_etcd_id() */
 	const struct ip *given; /* see struct uplink_hints; as the saved state has them, or NULL */
 	const struct lease *known; /* leases of the saved state; during open() only */
 	size_t n_known;

@@ -81,8 +81,9 @@ struct event {
 		struct {
 			enum own_state state;
 			const struct lease *lease;
-			int64_t expires_s;   /* from now; -1 = never */
-			const char *problem; /* for OWN_TAKEN and OWN_LOST */
+			int64_t expires_s;     /* from now; -1 = never */
+			const char *problem;   /* for OWN_TAKEN and OWN_LOST */
+			int64_t etcd_lease_id; /* for OWN_HELD; 0 = none */
 		} own;
 
 		struct {

@@ -9,6 +9,29 @@
 #include "core/want/fw.h"
 #include "core/want/names.h"
 
+/* After its address has changed, a node may leave a lease behind in etcd. Peers would refuse a new
+ * lease with the same MAC. */
+static bool is_leased_elsewhere(struct brain *b, const struct mac *mac)
+{
+	struct leases *all = &b->learnt.leases;
+	bool elsewhere = false;
+
+	if (b->learnt.have_own)
+		return false;
+	leases_settle(all);
+	for (const struct peer *p = all->peers; p < all->peers + all->n; p++) {
+		const struct lease_half *half = p->lease.half;
+
+		if (p->lease.node ||
+		    !(mac_eq(&half[IPV4].mac, mac) || mac_eq(&half[IPV6].mac, mac)))
+			continue;
+		if (ip_eq(&half[IPV4].public_ip, &b->learnt.uplink.public_ip[IPV4]))
+			return false;
+		elsewhere = true;
+	}
+	return elsewhere;
+}
+
 /* A link that need not be replaced keeps its MAC address, because peers or pods know it. */
 static void adopt_mac(struct brain *b, const struct link *have)
 {
@@ -21,7 +44,7 @@ static void adopt_mac(struct brain *b, const struct link *have)
 		return;
 	as_is = links[i];
 	as_is.mac = have->mac;
-	if (link_compare(&as_is, have, NULL) == LINK_RECREATE)
+	if (link_compare(&as_is, have, NULL) == LINK_RECREATE || is_leased_elsewhere(b, &have->mac))
 		return;
 	for (struct link *l = links; l < links + w->state.of[OBJECT_LINK].n; l++) {
 		if (brain_mac_role(l->dev) == role && l->kind == have->kind)

@@ -15,7 +15,7 @@ static void grow(struct etcd_leases *l)
 void etcd_leases_add(struct etcd_leases *l, struct pb_bytes key, const struct etcd_kv *kv,
 		     bool broken)
 {
-	struct subnets_entry entry = {.reservation = kv->lease == 0};
+	struct subnets_entry entry = {.reservation = kv->lease == 0, .etcd_lease_id = kv->lease};
 
 	if (l->n == LIMIT_ETCD_LEASES || etcd_lease_key_parse(key, &entry.lease, NULL) < 0)
 		return;

@@ -109,6 +109,7 @@ static void report_held(struct etcd_own *o)
 	struct event ev = {.type = EVENT_OWN, .own = {.state = OWN_HELD, .lease = &o->have.lease}};
 	uint64_t end_ms = o->granted_ms + (uint64_t)o->ttl_s * 1000;
 
+	ev.own.etcd_lease_id = o->have.lease_id;
 	ev.own.expires_s = -1;
 	if (o->have.lease_id != 0)
 		ev.own.expires_s = end_ms > now_ms(o) ? (int64_t)(end_ms - now_ms(o)) / 1000 : 0;
@@ -383,6 +384,7 @@ static struct subnets_choice choose(struct etcd_own *o)
 		.held[IPV6] = o->pods_use6,
 		.previous[IPV4] = o->conf.source->previous,
 		.previous[IPV6] = o->conf.source->previous6,
+		.previous_etcd_lease_id = o->conf.source->previous_etcd_lease_id,
 		.seed = random_next(o),
 	};
 	struct subnets_choice c;
@@ -401,7 +403,7 @@ static void set_next(struct etcd_own *o, const struct subnets_choice *c)
 	key_format(o, &o->next.lease, o->next.key);
 }
 
-/* The key exists, and carries our address. */
+/* The key exists, and is ours. */
 static void reuse(struct etcd_own *o, const struct subnets_choice *c)
 {
 	const struct etcd_key_version *was = &o->leases.versions[c->index];

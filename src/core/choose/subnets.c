@@ -41,10 +41,25 @@ static bool fits(const struct subnets_input *in, const struct subnets_entry *e)
 		       : !wants6(in) || e->reservation;
 }
 
-static bool is_ours(const struct subnets_input *in, size_t i)
+static bool has_our_address(const struct subnets_input *in, size_t i)
 {
 	return ip_is_set(&in->public_ip[IPV4]) &&
 	       ip_eq(&in->entries[i].lease.half[IPV4].public_ip, &in->public_ip[IPV4]);
+}
+
+/* Every agent writes under an etcd lease of its own. So that proves who wrote a key last, even if
+ * the node's address has changed since. A MAC does not: machines with one address share it. */
+static bool is_written_by_us(const struct subnets_input *in, size_t i)
+{
+	const struct subnets_entry *e = &in->entries[i];
+
+	return e->etcd_lease_id != 0 && e->etcd_lease_id == in->previous_etcd_lease_id &&
+	       cidr_eq(&e->lease.half[IPV4].subnet, &in->previous[IPV4]);
+}
+
+static bool is_ours(const struct subnets_input *in, size_t i)
+{
+	return has_our_address(in, i) || is_written_by_us(in, i);
 }
 
 /* The first entry, other than `except`, that overlaps `subnet`. */
@@ -131,7 +146,7 @@ static void choose_held(const struct subnets_input *in, struct subnets_choice *r
 		 cidr_format(&l->half[IPV4].subnet, other));
 }
 
-/* Looks for a lease with our public address. If several fit, it is the previous one. One that
+/* Looks for a lease of this node. If several fit, it is the previous one. One that
  * does not fit is deleted, unless it is a reservation; if its IPv4 subnet fits, the new key
  * has the same. */
 static bool choose_ours(const struct subnets_input *in, struct subnets_choice *ret)
@@ -165,9 +180,11 @@ static bool choose_ours(const struct subnets_input *in, struct subnets_choice *r
 		return true;
 	}
 	reuse(in, best, ret);
-	snprintf(ret->why, sizeof(ret->why), "%s %s has this node's public address %s",
+	snprintf(ret->why, sizeof(ret->why), "%s %s has this node's %s address %s",
 		 ret->reservation ? "reservation" : "lease",
-		 cidr_format(&ret->subnet[IPV4], subnet), ip_format(&in->public_ip[IPV4], ip));
+		 cidr_format(&ret->subnet[IPV4], subnet),
+		 has_our_address(in, best) ? "public" : "previous",
+		 ip_format(&in->entries[best].lease.half[IPV4].public_ip, ip));
 	return true;
 }
 

@@ -19,6 +19,7 @@
 struct subnets_entry {
 	struct lease lease;
 	bool reservation; /* has no TTL */
+	int64_t etcd_lease_id;
 };
 
 struct subnets_input {
@@ -29,6 +30,7 @@ struct subnets_input {
 	/* Subnets that running pods use, so no other can be chosen; unset = none. */
 	struct cidr held[IPV__COUNT];
 	struct cidr previous[IPV__COUNT]; /* preferred if free, from subnet.env; unset = none */
+	int64_t previous_etcd_lease_id;	  /* that this node held before; 0 = unknown */
 	uint64_t seed;			  /* for the random choice; a new one for each try */
 };
 

@@ -71,6 +71,31 @@ static void assert_choice(const struct subnets_input *in, enum subnets_verdict v
 		assert_string_equal(cidr_format(&c.subnet[IPV4], buf), subnet);
 }
 
+static void test_reuse_own_by_etcd_lease(void **state)
+{
+	struct netconf net = network("10.3.0.0/16", 0, "10.3.1.0", "10.3.2.0");
+	struct subnets_entry old = entry("10.3.1.0/24", "192.168.0.1");
+	struct subnets_input in = {
+		.net = &net,
+		.entries = &old,
+		.n_entries = 1,
+		.public_ip[IPV4] = ip("203.0.113.1"),
+		.previous[IPV4] = cidr("10.3.1.0/24"),
+	};
+	const char *picked = "picked one of 1 free /24 from 10.3.1.0 to 10.3.2.0";
+
+	(void)state;
+	assert_choice(&in, SUBNETS_CREATE, "10.3.2.0/24", picked);
+	old.etcd_lease_id = 7;
+	in.previous_etcd_lease_id = 6; /* another agent has written it since */
+	assert_choice(&in, SUBNETS_CREATE, "10.3.2.0/24", picked);
+	in.previous_etcd_lease_id = 7;
+	assert_choice(&in, SUBNETS_REUSE, "10.3.1.0/24",
+		      "lease 10.3.1.0/24 has this node's previous address 192.168.0.1");
+	in.previous[IPV4] = cidr(NULL);
+	assert_choice(&in, SUBNETS_CREATE, "10.3.2.0/24", picked);
+}
+
 /* flannel's TestAcquireLease: a new subnet, the same again, the previous one, never that of
  * another node. */
 static void test_reuse_own_by_public_ip(void **state)
@@ -514,6 +539,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_reuse_own_by_public_ip),
+		cmocka_unit_test(test_reuse_own_by_etcd_lease),
 		cmocka_unit_test(test_previous_is_a_preference),
 		cmocka_unit_test(test_stale_lease_is_dropped),
 		cmocka_unit_test(test_ipv6_half_must_match_the_config),
