@@ -106,9 +106,10 @@ struct fast_link {
 	char name[LINK_NAME_SIZE];
 	enum fast_role role;
 	bool ethernet;
-	bool filters;  /* it has a qdisc ingress or clsact */
-	bool queue;    /* it has another qdisc than noqueue */
-	bool programs; /* of others, by XDP or tcx */
+	bool filters;		 /* it has a qdisc ingress or clsact */
+	bool queue;		 /* it has another qdisc than noqueue */
+	bool programs;		 /* of others, by XDP or tcx */
+	bool software_checksums; /* an overlay whose TX checksum offload is off */
 	/* Our program is there: the last one for what comes in, the first for what goes out. */
 	bool in_place[FAST_SIDES];
 

@@ -2,8 +2,8 @@
 """Which flows become fast, and which do not."""
 import itertools
 
-from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, change_backend, forwarded, on, plugin,
-                 serve, status, through_overlay, until)
+from lab import (MASQUERADED, PORT, SERVICE, TCP, UDP, Flow, address, case, change_backend, changed, forwarded, on,
+                 plugin, serve, status, through_overlay, until)
 
 KINDS = list(itertools.product((TCP, UDP), (False, True)))
 
@@ -32,6 +32,16 @@ def masqueraded():
     """so are masqueraded ones; on the server's node only if they come from an address of the pods' network"""
     by_overlay = 'flannel' in on('a', 'ip route get ' + address('b1'))
     list(all_kinds(None if by_overlay else 'a', to=MASQUERADED))
+
+
+@case
+def software_checksums():
+    """no packet bypasses a VXLAN interface whose checksum offload is off"""
+    for v6, link in (False, 'flannel.1'), (True, 'flannel-v6.1'):
+        flow = Flow(UDP, v6).fast().by_hand()
+        with changed('a', f'ethtool -K {link} tx off', f'ethtool -K {link} tx on'):
+            flow.becomes(through_overlay, 'a').fast()
+        flow.by_hand()
 
 
 @case

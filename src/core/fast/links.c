@@ -62,6 +62,14 @@ static enum fast_alone alone_of(const struct fast_link *l, bool ipsec)
 	return l->role == FAST_OVERLAY && is_watched(l) ? FAST_ALONE_WATCHED : FAST_ALONE_NOT;
 }
 
+/* A packet that bypasses the VXLAN interface leaves its checksum to the NIC. Offload is turned off
+ * on that interface, by the agent or an administrator, because the NIC gets them wrong. */
+static bool may_bypass(const struct fast_link *overlay, enum links_obstacle rules)
+{
+	return rules == LINKS_FREE && overlay->alone == FAST_ALONE_NOT &&
+	       !overlay->software_checksums;
+}
+
 struct links_choice links_choose(const struct fast_node *node, enum links_obstacle rules,
 				 bool ipsec, struct fast_link *links, size_t n)
 {
@@ -82,8 +90,7 @@ struct links_choice links_choose(const struct fast_node *node, enum links_obstac
 			used && (l->alone == FAST_ALONE_NOT || l->alone == FAST_ALONE_WATCHED);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			c.by_hand[v6] |= l->ifindex == node->devs.dev[dev_overlay(v6)].ifindex &&
-					 node->port[v6] && used && rules == LINKS_FREE &&
-					 l->alone == FAST_ALONE_NOT;
+					 node->port[v6] && used && may_bypass(l, rules);
 		}
 	}
 	return c;

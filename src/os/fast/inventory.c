@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "model/port.h"
+#include "os/kernel/offload.h"
 #include "os/why/own.h"
 #include "wire/nl/link.h"
 #include "wire/why/between.h"
@@ -50,6 +51,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	*l = (struct fast_link){link.ifindex, .role = role, .ethernet = link.type == ARPHRD_ETHER,
 				.programs = more.xdp};
 	memcpy(l->name, link.name, sizeof(l->name));
+	l->software_checksums = role == FAST_OVERLAY && !offload_is_on(l->name);
 	return 0;
 }
 

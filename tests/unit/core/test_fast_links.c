@@ -79,6 +79,9 @@ static void obstacles(void **state)
 	want(&node, LINKS_ALL, false, "-- -- -- -- off");
 	want(&node, LINKS_OUTER, false, "io io -- io on");
 	want(&node, LINKS_FREE, true, "-o -o -- io on");
+	links[OVERLAY].software_checksums = true;
+	want(&node, LINKS_FREE, false, "io io -- io on");
+	links[OVERLAY].software_checksums = false;
 	links[POD].filters = true;
 	want(&node, LINKS_FREE, false, "io io -- -o by hand");
 	links[UPLINK].ethernet = false;
