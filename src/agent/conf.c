@@ -107,6 +107,7 @@ int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err
 	};
 	const char *bridge = o->bridge[0] ? o->bridge : CONF_BRIDGE;
 	enum netpol_mode mode = NETPOL_OFF;
+	struct envfile_previous previous;
 	struct ip ip;
 	int r = instance(o, &c, err);
 
@@ -133,6 +134,8 @@ int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err
 			       "--network-policy needs --kube-subnet-mgr: only Kubernetes has "
 			       "NetworkPolicies");
 	text_add(&TEXT(c.socket), "%s/" FRONT_SOCKET_NAME, o->run_dir);
+	conf_previous(o, &previous);
+	c.previous_mtu_bytes = previous.mtu_bytes;
 	if (getrandom(&c.seed, sizeof(c.seed), 0) != sizeof(c.seed) || !c.seed)
 		c.seed = 1;
 	*ret = c;

@@ -79,8 +79,6 @@ enum phase brain_phase(const struct brain *b)
 	return l->have_own ? PHASE_RUN : PHASE_WAIT_LEASE;
 }
 
-#define MTU_MIN6_BYTES 1280 /* RFC 8200 5; the kernel disables IPv6 on a link with less */
-
 enum ip_family brain_leader(const struct brain *b)
 {
 	return netconf_leads6(&b->learnt.net) ? FAMILY_V6 : FAMILY_V4;
@@ -93,7 +91,7 @@ const struct ip *brain_leading_ip(const struct brain *b, const struct uplink *u)
 
 bool brain_has_room6(const struct brain *b)
 {
-	return backend_mtu(&b->learnt.net, &b->learnt.uplink, true) >= MTU_MIN6_BYTES;
+	return backend_mtu(&b->learnt.net, &b->learnt.uplink, true) >= LINK_MTU_MIN6_BYTES;
 }
 
 void brain_net(const struct brain *b, struct netconf *ret)
@@ -123,7 +121,7 @@ bool brain_second(const struct brain *b, struct netconf *ret)
 	memcpy(ret->backend_conf, second->backend_conf, sizeof(ret->backend_conf));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		ret->enabled[v6] = ret->enabled[v6] && second->enabled[v6];
-	if (backend_mtu(ret, &b->learnt.uplink, true) < MTU_MIN6_BYTES)
+	if (backend_mtu(ret, &b->learnt.uplink, true) < LINK_MTU_MIN6_BYTES)
 		ret->enabled[IPV6] = false;
 	return true;
 }

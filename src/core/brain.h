@@ -140,6 +140,9 @@ void brain_note_host(struct brain *b);
 /* want/bridge_choose.c: gives our bridge the name in the CNI configuration once it has no ports,
  * and decides whether it yields to another link. */
 void bridge_choose(struct brain *b);
+/* Pods on one bridge lose large packets unless their interfaces have one MTU. So whatever changes
+ * the MTU, new pods get the old one while old pods run. Returns whether subnet.env changes. */
+bool bridge_choose_mtu(struct brain *b);
 
 /* saved.c: starts from the saved state; drops it if it belongs to another node (once the uplink is
  * known) or to another store. */

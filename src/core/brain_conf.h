@@ -17,9 +17,10 @@ struct brain_conf {
 	bool probes;	   /* the agent can send echo requests */
 	bool allow_commands;
 	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
-	char socket[108];	   /* the path of the agent's, for the plugin */
-	uint32_t spread_threshold; /* with more peers, routes have different scopes */
-	uint64_t audit_ms;	   /* ± 20 % */
+	char socket[108];	     /* the path of the agent's, for the plugin */
+	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
+	uint32_t spread_threshold;   /* with more peers, routes have different scopes */
+	uint64_t audit_ms;	     /* ± 20 % */
 };
 
 static inline bool brain_conf_masquerades(const struct brain_conf *c)

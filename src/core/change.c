@@ -40,10 +40,6 @@ void change_follow(struct brain *b, const struct netconf *net)
 	struct learnt *l = &b->learnt;
 	const bool back = change_is_on(&l->change) && is_same_way(net, &l->change.second);
 
-	/* Pods on one bridge lose large packets unless their links have one MTU. The next dump
-	 * shows whether there are any. */
-	if (l->have_own && net->backend != l->net.backend && !l->bridge.pods_mtu_bytes)
-		l->bridge.pods_mtu_bytes = backend_mtu(&l->net, &l->uplink, false);
 	if (!l->have_own || !backend_runs_beside(net, &l->net)) {
 		if (!backend_runs_beside(net, &l->change.second))
 			end(&l->change);
@@ -62,25 +58,6 @@ void change_resume(struct brain *b, const struct netconf *second)
 {
 	if (backend_runs_beside(&b->learnt.net, second))
 		begin(b, &b->learnt.net, second);
-}
-
-void change_meet_pods(struct brain *b)
-{
-	struct learnt *l = &b->learnt;
-	const uint32_t bytes = l->bridge.ports.mtu_bytes;
-
-	if (l->bridge.pods_mtu_bytes || !bytes || brain_phase(b) != PHASE_RUN ||
-	    bytes == backend_mtu(&l->net, &l->uplink, false))
-		return;
-	leases_settle(&l->leases);
-	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
-		if (!p->lease.also || p->lease.also == p->lease.backend)
-			continue;
-		l->bridge.pods_mtu_bytes = bytes;
-		l->version++;
-		brain_change_now(b, OBJECT_BIT(OBJECT_ENVFILE));
-		return;
-	}
 }
 
 /* ---- peers ---- */

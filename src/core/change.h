@@ -69,9 +69,6 @@ bool change_may_follow(const struct change *c, const struct netconf *was, const 
 void change_follow(struct brain *b, const struct netconf *net);
 /* The same from the saved state, once the main transport is set. */
 void change_resume(struct brain *b, const struct netconf *second);
-/* A node may start in the middle of a change without saved state, as after flannel. Its pods then
- * have the MTU of the old backend. Call it after a dump of the bridge's ports. */
-void change_meet_pods(struct brain *b);
 
 /* Before and after leases_judge(): chooses the transport for each peer; counts them. */
 void change_choose(struct brain *b);

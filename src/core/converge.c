@@ -442,12 +442,8 @@ static void learn_ports(struct brain *b)
 	if (b->learnt.net.enabled[IPV6] && use->ports.any_isolated != b->pass.ports.any_isolated)
 		brain_change_now(b, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
 	use->ports = b->pass.ports;
-	change_meet_pods(b);
-	if (use->pods_mtu_bytes && use->pods_mtu_bytes != use->ports.mtu_bytes) {
-		use->pods_mtu_bytes = 0;
-		b->learnt.version++;
+	if (bridge_choose_mtu(b))
 		brain_change_now(b, OBJECT_BIT(OBJECT_ENVFILE));
-	}
 	if (use->ports.mtu_bytes && use->mtu_bytes != use->ports.mtu_bytes) {
 		b->changed |= OBJECT_BIT(OBJECT_LINK);
 		look_now(&b->look, OBJECT_BIT(OBJECT_LINK), b->now_ms);

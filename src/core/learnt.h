@@ -31,7 +31,8 @@ struct bridge_use {
 	bool looked;		   /* its ports are known */
 	struct port_summary ports;
 	uint32_t mtu_bytes;	 /* its own, as last seen */
-	uint32_t pods_mtu_bytes; /* that its pods have of an earlier backend; 0 = none */
+	uint32_t pods_mtu_bytes; /* an earlier MTU that its pods still have; 0 = none */
+	uint32_t backend_mtu_bytes, last_backend_mtu_bytes; /* now, and before that */
 	bool yields[IPV__COUNT];
 };
 

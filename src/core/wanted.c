@@ -204,6 +204,7 @@ void wanted_build(struct brain *b)
 	struct want_input in;
 
 	brain_note_host(b);
+	bridge_choose_mtu(b);
 	arena_reset(&w->arena);
 	in = input(b, nets);
 	in.netpol = &l->netpol;

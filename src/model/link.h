@@ -12,6 +12,8 @@
 #include "base/text.h"
 #include "model/offer.h"
 
+#define LINK_MTU_MIN6_BYTES 1280 /* RFC 8200 5; the kernel disables IPv6 on a link with less */
+
 #define LINK_NAME_SIZE	16 /* IFNAMSIZ */
 #define LINK_ALIAS_SIZE 64
 

@@ -167,6 +167,16 @@ void envfile_pick(const char *text, size_t n, enum envfile_part part, struct tex
 	}
 }
 
+static uint32_t mtu_of(struct slice value)
+{
+	char text[16] = "";
+	const char *end = text;
+	uint32_t bytes;
+
+	text_add(&TEXT(text), "%.*s", (int)value.n, value.s);
+	return text_take_number(&end, UINT16_MAX, &bytes) && !*end ? bytes : 0;
+}
+
 void envfile_decode_previous(const char *text, size_t n, struct envfile_previous *ret)
 {
 	struct envfile_previous previous = {0};
@@ -187,6 +197,8 @@ void envfile_decode_previous(const char *text, size_t n, struct envfile_previous
 			previous.network6 = single_network(value, false);
 		else if (envfile_key_is(&item, "FLANNEL_IPV6_SUBNET"))
 			previous.subnet6 = single_network(value, false);
+		else if (envfile_key_is(&item, "FLANNEL_MTU"))
+			previous.mtu_bytes = mtu_of(value);
 	}
 	*ret = previous;
 }

@@ -40,6 +40,7 @@ void envfile_pick(const char *text, size_t n, enum envfile_part part, struct tex
 struct envfile_previous {
 	struct cidr network, subnet;
 	struct cidr network6, subnet6;
+	uint32_t mtu_bytes; /* 0 = absent or invalid */
 };
 
 /* Values may be lists with commas. Invalid entries are skipped: this cannot fail. */

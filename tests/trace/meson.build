@@ -75,6 +75,7 @@ foreach story : [
 	'six-only',
 	'source-down',
 	'udp',
+	'pod-mtu',
 	'uplink-changes',
 	'vni-changes',
 	'vxlan-guard',

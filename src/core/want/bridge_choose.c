@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which bridge is ours, and whether it yields to another link: see struct bridge_use. */
+/* Decides which bridge is ours, whether it yields to another link, and the MTU of its pods: see struct bridge_use. */
 #include <string.h>
 
+#include "backend/backend.h"
 #include "core/brain.h"
 
 #define BRIDGE_KINDS                                                                     \
@@ -39,4 +40,35 @@ void bridge_choose(struct brain *b)
 		use->yields[v6] = yields;
 		brain_change_now(b, OBJECT_BIT(OBJECT_ADDR));
 	}
+}
+
+/* An MTU that subnet.env never had is one pod's own, as from the plugin tuning. */
+static bool is_earlier_mtu(const struct brain *b, uint32_t bytes)
+{
+	const struct bridge_use *use = &b->learnt.bridge;
+
+	return bytes != use->backend_mtu_bytes &&
+	       (bytes == use->pods_mtu_bytes || bytes == use->last_backend_mtu_bytes ||
+		bytes == b->conf.previous_mtu_bytes);
+}
+
+bool bridge_choose_mtu(struct brain *b)
+{
+	struct learnt *l = &b->learnt;
+	struct bridge_use *use = &l->bridge;
+	uint32_t bytes, kept;
+
+	if (!l->have_own || !l->have_config)
+		return false;
+	bytes = backend_mtu(&l->net, &l->uplink, false);
+	if (bytes != use->backend_mtu_bytes) {
+		use->last_backend_mtu_bytes = use->backend_mtu_bytes;
+		use->backend_mtu_bytes = bytes;
+	}
+	kept = is_earlier_mtu(b, use->ports.mtu_bytes) ? use->ports.mtu_bytes : 0;
+	if (!use->looked || kept == use->pods_mtu_bytes)
+		return false;
+	use->pods_mtu_bytes = kept;
+	l->version++;
+	return true;
 }

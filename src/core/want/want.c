@@ -32,9 +32,12 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 	struct envfile *e = netstate_append(ret, OBJECT_ENVFILE, 1, a);
 	struct text t = TEXT(e->text);
 	const uint32_t mtu_bytes = backend_mtu(in->net, in->uplink, false);
+	/* No pod with IPv6 could start with less. */
+	const bool keeps_mtu =
+		in->pods_mtu_bytes >= (in->net->enabled[IPV6] ? LINK_MTU_MIN6_BYTES : 1);
 
 	/* FLANNEL_MTU is the MTU for IPv4, also if pods have IPv6. */
-	envfile_write(in->net, in->own, in->pods_mtu_bytes ?: mtu_bytes,
+	envfile_write(in->net, in->own, keeps_mtu ? in->pods_mtu_bytes : mtu_bytes,
 		      brain_conf_masquerades(in->conf), &t);
 	if (in->pods_mtu_bytes > mtu_bytes)
 		text_add(&t, FLANNEL_ENV_ROUTE_MTU "=%u\n", mtu_bytes);

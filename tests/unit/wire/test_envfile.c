@@ -71,6 +71,22 @@ static void test_bytes_that_are_no_text(void **state)
 	assert_cidr(&p.network, NULL);
 }
 
+static uint32_t previous_mtu(const char *text)
+{
+	struct envfile_previous p;
+
+	envfile_decode_previous(text, strlen(text), &p);
+	return p.mtu_bytes;
+}
+
+static void test_previous_mtu(void **state _unused_)
+{
+	assert_int_equal(previous_mtu("FLANNEL_MTU=1450\n"), 1450);
+	assert_int_equal(previous_mtu("FLANNEL_MTU=-50\n"), 0);
+	assert_int_equal(previous_mtu("FLANNEL_MTU=1450x\n"), 0);
+	assert_int_equal(previous_mtu("FLANNEL_MTU=\n"), 0);
+}
+
 static void test_pick(void **state _unused_)
 {
 	static const struct {
@@ -107,6 +123,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_previous),
+		cmocka_unit_test(test_previous_mtu),
 		cmocka_unit_test(test_pick),
 		cmocka_unit_test(test_bytes_that_are_no_text),
 	};

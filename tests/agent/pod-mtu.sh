@@ -1,0 +1,48 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Whatever changes the MTU, full-size packets still pass between the old and the new pods of a node.
+. "$(dirname "$0")/../netns/pods.sh"
+
+configure() { etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan","MTU":'"$1"'}}'; }
+mtu_of() { in_pod "$1" cat /sys/class/net/eth0/mtu; }
+full_size() { in_pod "$1" ping -qnc 1 -W 5 -s $(($(mtu_of "$1") - 28)) "$(cat "$T/$2.ip")"; }
+
+# changes WHAT NEW_POD_MTU COMMAND…
+changes() {
+	echo "--- $1"
+	new=$2
+	shift 2
+	pod_add a a1
+	"$@"
+	wait_for 10 'the overlay follows' on a grep -qx "$new" /sys/class/net/flannel.1/mtu
+	wait_for 10 'a has settled' settled a
+	pod_add a a2
+	want_exit 'from the old pod to the new one' 0 full_size a1 a2
+	want_exit 'and back' 0 full_size a2 a1
+	[ "$new" -gt "$(mtu_of a1)" ] || want_match 'routes have the lower MTU' "^default .* mtu $new" "$(in_pod a2 ip route)"
+	pod_del a a1
+	pod_del a a2
+	wait_for 10 'without pods the node has the new MTU' on a grep -qx "FLANNEL_MTU=$new" /run/flannel/subnet.env
+}
+
+without_agent() {
+	agent_stop a
+	"$@"
+	agent_start a --audit-interval=1
+}
+
+as_after_flannel() {
+	on a rm -r /var/lib/loden
+	configure 1380
+}
+
+etcd_start
+configure 0
+node_add a
+agent_start a --audit-interval=1
+wait_for 20 'a is ready' settled a
+changes 'a lower Backend.MTU' 1350 configure 1400
+changes 'a higher one' 1450 configure 0
+changes 'the MTU of the uplink' 1410 on a ip link set eth0 mtu 1460
+changes 'the same while no agent runs' 1450 without_agent on a ip link set eth0 mtu 1500
+changes 'Backend.MTU, without a saved state' 1330 without_agent as_after_flannel
