@@ -233,6 +233,12 @@ static bool apply(struct node *n)
 	return any;
 }
 
+static struct port with_name(struct port port)
+{
+	text_add(&TEXT(port.name), "veth%u", port.ifindex);
+	return port;
+}
+
 static void dump(struct node *n, unsigned differ)
 {
 	const struct link bridge = {.dev = DEV_BRIDGE, .mac = {{2, 0, 0, 0, 0, 1}}};
@@ -242,8 +248,11 @@ static void dump(struct node *n, unsigned differ)
 	netpol_see(&n->np, &(struct object){OBJECT_LINK, {&bridge}});
 	if (n->n_elements)
 		netpol_see(&n->np, &(struct object){OBJECT_NFT_TABLE, {&table}});
-	for (size_t i = 0; i < n->n_ports; i++)
-		netpol_see(&n->np, &(struct object){OBJECT_PORT, {&n->ports[i]}});
+	for (size_t i = 0; i < n->n_ports; i++) {
+		const struct port port = with_name(n->ports[i]);
+
+		netpol_see(&n->np, &(struct object){OBJECT_PORT, {&port}});
+	}
 	netpol_dump_end(&n->np, OBJECT_ALL, differ, 1);
 }
 
@@ -275,8 +284,9 @@ void node_settle(struct node *n)
 		node_look(n);
 }
 
-bool node_attach(struct node *n, const struct port *port)
+bool node_attach(struct node *n, const struct port *unnamed)
 {
+	const struct port named = with_name(*unnamed), *port = &named;
 	const struct netpol_item pod = {port->owner, .ip = {port->ip[IPV4], port->ip[IPV6]}};
 	const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod, port};
 	struct netstate new = {0};

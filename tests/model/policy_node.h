@@ -49,7 +49,7 @@ void node_delete(struct node *n, uint64_t id, enum netpol_kind kind);
 void node_settle(struct node *n);
 /* A plugin tells about this port, and waits until the pod is admitted. Returns whether the pod was
  * prepared; then nothing else has changed in the kernel. */
-bool node_attach(struct node *n, const struct port *port);
+bool node_attach(struct node *n, const struct port *unnamed);
 /* Dumps and applies without a build. Returns whether anything has differed. */
 bool node_look(struct node *n);
 /* Does the first packet pass the table of its family? */

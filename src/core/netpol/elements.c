@@ -221,7 +221,7 @@ static void build_ip(struct elements *e, struct elements_draft *d, struct own *o
 static void build_port(struct elements_draft *e, const struct tables_bridge *t,
 		       const struct own_pod *p)
 {
-	const struct nft_value port = nft_value_number(p->ifindex);
+	const struct nft_value port = nft_value_name(p->port_name);
 	const bool bound = p->ifindex && !p->routes;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -370,7 +370,7 @@ bool elements_start_pod(struct elements *e, const struct port *port, const struc
 		w = e->waiting[i].id == port->owner ? &e->waiting[i] : w;
 	if (!w || !is_prepared(w, port, conf))
 		return false;
-	w->pod.ifindex = port->ifindex;
+	own_pod_attach(&w->pod, port);
 	memcpy(w->pod.ip, port->ip, sizeof(port->ip));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		for (size_t i = w->first[v6]; i < w->end[v6]; i++) {

@@ -373,6 +373,7 @@ static void learn_ports(struct netpol *np, uint64_t now_ms)
 		if (!p->owner)
 			continue; /* its plugin is about to tell */
 		same = same && before && before->owner == p->owner &&
+		       strcmp(before->name, p->name) == 0 &&
 		       memcmp(before->ip, p->ip, sizeof(p->ip)) == 0;
 		next->v[n++] = *p;
 	}

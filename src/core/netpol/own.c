@@ -66,6 +66,12 @@ static bool has_link(const struct own_input *in, uint64_t id)
 	return false;
 }
 
+void own_pod_attach(struct own_pod *p, const struct port *port)
+{
+	p->ifindex = port->ifindex;
+	memcpy(p->port_name, port->name, sizeof(p->port_name));
+}
+
 void own_build(struct own *own, const struct own_input *in)
 {
 	const struct netpol_item *item;
@@ -86,7 +92,7 @@ void own_build(struct own *own, const struct own_input *in)
 			continue;
 		item = store_find(in->store, port->owner);
 		item = item ? item : store_find(in->left, port->owner);
-		add(own, &all, item, port->ip)->ifindex = port->ifindex;
+		own_pod_attach(add(own, &all, item, port->ip), port);
 	}
 	for (size_t at = 0; (item = store_next(in->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
 		struct ip ip[IPV__COUNT] = {0};

@@ -15,7 +15,8 @@ struct own_pod {
 	struct judge_pod pod;
 	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
 	uint32_t ifindex;	  /* of its port on the bridge; 0 = none */
-	bool routes;		  /* it may use other addresses than its own */
+	char port_name[LINK_NAME_SIZE];
+	bool routes; /* it may use other addresses than its own */
 };
 
 struct own_input {
@@ -43,6 +44,8 @@ static inline bool own_waits(const struct own_pod *p)
 {
 	return !p->ifindex && !ip_is_set(&p->ip[IPV4]) && !ip_is_set(&p->ip[IPV6]);
 }
+
+void own_pod_attach(struct own_pod *p, const struct port *port);
 
 /* The result points into the stores. */
 void own_build(struct own *own, const struct own_input *in);

@@ -83,10 +83,10 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 		t->bridge.isolated[v6] =
 			(struct nft_set){table, v6 ? "isolated6" : "isolated4", {ip}};
 		t->bridge.own[v6] =
-			(struct nft_set){table, v6 ? "own6" : "own4", {NFT_TYPE_INDEX, ip}};
+			(struct nft_set){table, v6 ? "port_ip6" : "port_ip4", {NFT_TYPE_NAME, ip}};
 	}
-	t->bridge.ports = (struct nft_set){table, "ports", {NFT_TYPE_INDEX}};
-	t->bridge.unicast = (struct nft_set){table, "unicast", {NFT_TYPE_INDEX}};
+	t->bridge.ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
+	t->bridge.unicast = (struct nft_set){table, "unicast_ports", {NFT_TYPE_NAME}};
 }
 
 /* ---- chains ---- */
@@ -421,23 +421,19 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
-				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_IIF_INDEX,
-					      NFT_FIELD_SADDR(v6))),
+				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_IIF, NFT_FIELD_SADDR(v6))),
 		     ACCEPT);
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF_INDEX)),
+	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF)),
 	     GOTO(counters[NETPOL_DROP_ADDRESS]));
 	begin_hook(w, "to_pod", FW_HOOK_POSTROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
-				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_OIF_INDEX,
-					      NFT_FIELD_DADDR(v6))),
+				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_OIF, NFT_FIELD_DADDR(v6))),
 		     ACCEPT);
-	RULE(w,
-	     NFT_MATCHES(to_group,
-			 nft_match_not(NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF_INDEX))),
+	RULE(w, NFT_MATCHES(to_group, nft_match_not(NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF))),
 	     ACCEPT);
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF_INDEX)),
+	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF)),
 	     GOTO(counters[NETPOL_DROP_ADDRESS]));
 	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
 	RULE(w, NFT_MATCHES(is_ether(ETHER_ARP)), ACCEPT);
@@ -450,7 +446,7 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 	begin_chain(w, "logging");
 	w->chain->optional = true;
 	RULE(w, /* on its way out of the bridge a packet has no link by which it came */
-	     NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF_INDEX),
+	     NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF),
 			 {.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
 	     .action = NFT_DO_LOG);
 	if (!w->conf->audit)

@@ -24,6 +24,9 @@ struct tables {
 		struct nft_set logged;
 	} ip[IPV__COUNT];
 
+	/* Ports are keyed by name: nft refuses to load a saved ruleset that has the index of a
+	 * missing interface. A set whose type changes needs a new name, or an upgrade would flush
+	 * the table's rules (wire/nft/ops.c:put_set). 0.3.0 has own4, own6, ports and unicast. */
 	struct tables_bridge {
 		struct nft_set isolated[IPV__COUNT]; /* addresses, in either direction */
 		struct nft_set own[IPV__COUNT];	     /* a port and its address */
