@@ -20,6 +20,7 @@
 #	cyclonus	runs generated cases for NetworkPolicies
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
 #	flannel-deploy	a directory with flannel's chart and manifests
+#	metallb		a directory with MetalLB's controller, speaker and manifest
 #	netpol		kube-network-policies, which flannel's chart can add
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
 #
@@ -48,6 +49,7 @@ describe() {
 	etcd) module=go.etcd.io/etcd/server/v3 packages=$module ;;
 	containerd*) module=github.com/containerd/containerd/v2 packages=$module/cmd/$1 ;;
 	coredns) module=github.com/coredns/coredns packages=. ;;
+	metallb) module=go.universe.tf/metallb packages="$module/controller $module/speaker" output=metallb/ ;;
 	kube-probe) module='' packages=. ;;
 	# With the sources of the programs, go selects the same versions, and compiles little again.
 	agnhost) sources=kubernetes module=k8s.io/kubernetes packages=$module/test/images/agnhost ;;
@@ -112,7 +114,17 @@ require() {
 			"$go" mod edit -replace="$library=$library@v0.${version#v1.}"
 		done
 	[ "$sources" != kubernetes ] || "$go" list -deps . >/dev/null
+	[ "$sources" != metallb ] || share_libraries
 }
+
+# share_libraries: selects the library versions that Kubernetes uses. These are compiled already, which saves minutes.
+# MetalLB does not compile with the newer mdlayher/socket.
+share_libraries() (
+	KUBERNETES='' describe kubernetes
+	# shellcheck disable=SC2046 # a list of flags
+	"$go" mod edit $(awk -v staging="v0.${version#v1.}" '/^\t/ && $2 ~ /^v/ && $1 !~ /mdlayher/ {
+		print "-replace=" $1 "=" $1 "@" ($2 == "v0.0.0" ? staging : $2) }' "$(module_file GoMod)")
+)
 
 build() { # PROGRAM
 	began=$(date +%s)
@@ -141,6 +153,7 @@ build() { # PROGRAM
 		cp "$flannel/Documentation/kube-flannel.yml" "$output"
 		chmod -R u+w "$output"
 	fi
+	[ "$1" != metallb ] || install -m 644 "$(module_file Dir)/config/manifests/metallb-native.yaml" "$output"
 	for name in $links; do ln -f "$output" "$new/$name"; done
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
