@@ -95,6 +95,7 @@ data:
   # NetworkPolicies: off, audit or on (docs/policies.md). A change needs no restart.
   # In a cluster that has ignored its policies so far, begin with audit.
   network-policy: "on"
+  # builtinPlugins: pods use Loden's bridge and host-local, which need no br_netfilter.
   cni-conf.json: |
     {
       "name": "cbr0",
@@ -102,6 +103,7 @@ data:
       "plugins": [
         {
           "type": "flannel",
+          "builtinPlugins": true,
           "delegate": {
             "hairpinMode": true,
             "isDefaultGateway": true

@@ -20,6 +20,7 @@
 #include "os/file.h"
 #include "os/install.h"
 #include "wire/cni/cni.h"
+#include "wire/cni/flannel.h"
 #include "wire/cni/result.h"
 
 #define BUSY_TRIES   6	       /* a second apart, while another program writes the plugin's file */
@@ -60,7 +61,7 @@ static bool is_us(const char *path)
 	return same;
 }
 
-/* Finds the plugin's file. *ret_plugin: the plugin, if is_us(); else NULL. */
+/* Finds the plugin's file. *ret_plugin: the plugin, if it is built in or is_us(); else NULL. */
 static int find(struct call *c, const char *type, const char **ret_path,
 		const struct cni_plugin **ret_plugin)
 {
@@ -70,6 +71,11 @@ static int find(struct call *c, const char *type, const char **ret_path,
 		return plain(c, "no plugin name provided");
 	if (strchr(type, '/'))
 		return cni_fail(c->error, CNI_CODE_PLAIN, "invalid plugin name: %s", type);
+	if (c->builtin_plugins && cni_flannel_is_builtin(type)) {
+		*ret_path = "/proc/self/exe";
+		*ret_plugin = plugins_find(type);
+		return 0;
+	}
 	if (!*c->env.path)
 		return plain(c, "no paths provided");
 	for (const char *dir = c->env.path, *end; *dir; dir = end + (*end == ':')) {

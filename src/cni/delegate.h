@@ -7,6 +7,8 @@
  * this program or a copy of it, the plugin is called as a function. Any other file is executed as
  * the reference plugins do: same environment except for the verb, configuration on stdin, stderr
  * passed on, error object passed on unchanged.
+ *
+ * With call.builtin_plugins, bridge and host-local are always called as functions.
  */
 
 #include "cni/call.h"

@@ -34,7 +34,10 @@ static int load(struct call *c, struct cni_flannel *ret)
 {
 	struct err err = {0};
 
-	return cni_flannel_conf(c->root, ret, &err) < 0 ? call_fail(c, &err) : 0;
+	if (cni_flannel_conf(c->root, ret, &err) < 0)
+		return call_fail(c, &err);
+	c->builtin_plugins = ret->builtin_plugins;
+	return 0;
 }
 
 static int read_env(struct call *c, const char *path, struct flannel_env *ret)

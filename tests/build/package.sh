@@ -69,9 +69,12 @@ deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / >"$TMPDIR/tree/usr/local/share/
 	fail 'a library without a licence is packed'
 grep -q libnew "$TMPDIR/log" || fail "a library without a licence is not named: $(cat "$TMPDIR/log")"
 
-# A cluster and a package get the same CNI configuration.
+# A cluster and a package get the same CNI configuration. Only a new cluster gets builtinPlugins: a package
+# upgrade replaces its file, and must not switch the plugins of a node.
 python3 -c '
 import json, sys, yaml
 config = next(d for d in yaml.safe_load_all(open("deploy/kube-loden.yml")) if d["kind"] == "ConfigMap")
-sys.exit(json.loads(config["data"]["cni-conf.json"]) != json.load(open("deploy/cni-conf.json")))
+conflist = json.loads(config["data"]["cni-conf.json"])
+del conflist["plugins"][0]["builtinPlugins"]
+sys.exit(conflist != json.load(open("deploy/cni-conf.json")))
 ' || fail 'deploy/cni-conf.json differs from the one in deploy/kube-loden.yml'

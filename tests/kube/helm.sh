@@ -26,8 +26,10 @@ ours() {
 
 echo '--- values'
 # Account and role have flannel's names, and one more right. The CNI version is that of flannel's chart.
+# Only `helm install` sees that a cluster is new, and sets builtinPlugins.
 same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.spec.serviceAccountName)
-	| if .data then del(.data["network-policy"]) | .data |= map_values(fromjson | del(.cniVersion)) else . end'
+	| if .data then del(.data["network-policy"]) | .data |= map_values(fromjson | del(.cniVersion, .plugins[]?.builtinPlugins))
+		else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
@@ -137,6 +139,9 @@ pod() {
 key() {
 	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json | jq -r "$mode"
 }
+builtin_plugins() {
+	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json | jq '.data["cni-conf.json"] | fromjson.plugins[0].builtinPlugins'
+}
 pod_answers() {
 	quiet on a ping -c 1 -W 1 "$(kubectl get pod web -o json | jq -r .status.podIP)"
 }
@@ -180,6 +185,7 @@ want_eq 'the values of the release stay' --iface=eth0 "$(spec | jq -r '.template
 want_exit 'the network works' 0 kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
 wait_for 10 'and answers' pod_answers
+want_eq 'the cluster keeps its CNI plugins' null "$(builtin_plugins)"
 want_eq 'policies are only audited' 'null audit' "$(key) $(kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- \
 	/loden status --json | jq -r .network_policy.mode)"
 for things in networkpolicies pods namespaces; do
@@ -227,6 +233,7 @@ upgraded() {
 	key
 }
 want_eq 'without the key' null "$(upgraded)"
+want_eq 'the new cluster still has the built-in plugins' true "$(builtin_plugins)"
 want_eq 'a value sets it' on "$(upgraded --set loden.networkPolicy=on)"
 want_eq 'it stays when the value is gone' on "$(upgraded)"
 quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg -p '{"data":{"network-policy":"off"}}'

@@ -64,6 +64,10 @@
 
 {{- /* The default has the CNI version of flannel's chart. */}}
 {{- $cni := index $object.data "cni-conf.json" | replace "0.3.1" "1.0.0" }}
+{{- /* Only a new cluster gets the built-in plugins. `helm template` cannot see whether it is new. */}}
+{{- if not (and .Release.IsInstall (lookup "v1" "Namespace" "" "kube-system")) }}
+{{- $cni = regexReplaceAll " *\"builtinPlugins\": true,\n" $cni "" }}
+{{- end }}
 {{- $cni = $flannel.cniConf | default (get $there "cni-conf.json") | default $cni }}
 {{- $_ := set $object.data "cni-conf.json" (kindIs "string" $cni | ternary $cni (toPrettyJson $cni)) }}
 {{- toYaml $object }}

@@ -30,8 +30,14 @@ struct trial {
 	struct arena *a;
 	const json_t *entry; /* in the list; the plugin flannel makes another one of it */
 	bool is_first;
-	bool has_link; /* an earlier plugin has created the pod's interface */
+	bool has_link;	      /* an earlier plugin has created the pod's interface */
+	bool builtin_plugins; /* while the delegate of a flannel plugin with this key is tried */
 };
+
+static bool runs_our_code(const struct trial *t, const char *type)
+{
+	return (t->builtin_plugins && cni_flannel_is_builtin(type)) || t->is_ours(t->arg, type);
+}
 
 /* Does the runtime add this setting for each pod? */
 static bool is_given(const struct trial *t, const char *capability)
@@ -72,9 +78,9 @@ static int try_link(struct trial *t, const json_t *conf, bool needs_ipam, struct
 	t->has_link = true;
 	if (!*ipam && needs_ipam)
 		return err_set(err, -EINVAL, "ipam: this plugin needs one, with a \"type\"");
-	if (strcmp(ipam, "host-local") == 0 && t->is_ours(t->arg, ipam))
+	if (strcmp(ipam, "host-local") == 0 && runs_our_code(t, ipam))
 		return try_host_local(t, conf, err);
-	if (strcmp(ipam, "static") == 0 && t->is_ours(t->arg, ipam))
+	if (strcmp(ipam, "static") == 0 && runs_our_code(t, ipam))
 		return try_static(t, conf, err);
 	return 0;
 }
@@ -266,7 +272,7 @@ static int try_plugin(struct trial *t, const json_t *conf, struct err *err)
 	for (size_t i = 0; r == 0 && i < ARRAY_SIZE(plugins); i++) {
 		/* The plugin flannel is always ours. */
 		if (strcmp(plugins[i].name, type) != 0 ||
-		    (i != CNI_KEYS_FLANNEL && !t->is_ours(t->arg, type)))
+		    (i != CNI_KEYS_FLANNEL && !runs_our_code(t, type)))
 			continue;
 		if (t->version < plugins[i].since)
 			return err_set(
@@ -296,7 +302,9 @@ static int try_flannel(struct trial *t, const json_t *conf, struct err *err)
 	if (r == 0) {
 		const bool is_second = t->has_link;
 
+		t->builtin_plugins = c.builtin_plugins;
 		r = try_plugin(t, delegate, err);
+		t->builtin_plugins = false;
 		if (r < 0 && !is_second)
 			err_wrap(err, r, "delegate");
 	}

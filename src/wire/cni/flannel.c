@@ -13,6 +13,11 @@
 #define SUBNET_FILE_DEFAULT "/run/flannel/subnet.env"
 #define DATA_DIR_DEFAULT    "/var/lib/cni/flannel"
 
+bool cni_flannel_is_builtin(const char *type)
+{
+	return strcmp(type, "bridge") == 0 || strcmp(type, "host-local") == 0;
+}
+
 int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *err)
 {
 	struct cni_flannel c = {0};
@@ -21,6 +26,7 @@ int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *er
 
 	if ((r = gojson_get_text(root, "subnetFile", &file, err)) < 0 ||
 	    (r = gojson_get_text(root, "dataDir", &dir, err)) < 0 ||
+	    (r = gojson_get_bool(root, "builtinPlugins", &c.builtin_plugins, err)) < 0 ||
 	    (r = gojson_get_object(root, "delegate", &c.delegate, err)) < 0 ||
 	    (r = gojson_get_object(root, "ipam", &c.ipam, err)) < 0 ||
 	    (r = gojson_get_object(root, "runtimeConfig", &c.runtime, err)) < 0)

@@ -15,7 +15,11 @@
 struct cni_flannel {
 	const char *subnet_file, *data_dir;
 	json_t *delegate, *ipam, *runtime; /* objects, borrowed; NULL = absent */
+	bool builtin_plugins;
 };
+
+/* Does the key builtinPlugins apply to a plugin of this type? */
+bool cni_flannel_is_builtin(const char *type);
 
 /* The plugin's own configuration. 0, or -EINVAL and `err`. */
 int cni_flannel_conf(const json_t *root, struct cni_flannel *ret, struct err *err);

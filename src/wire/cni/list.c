@@ -7,6 +7,7 @@
 
 #include "base/text.h"
 #include "wire/cni/cni.h"
+#include "wire/cni/flannel.h"
 #include "wire/cni/result.h"
 
 /* `fallback` is the type if the key is absent; NULL = none. */
@@ -158,10 +159,32 @@ static int check_common(const json_t *plugin, struct err *err)
 	return r;
 }
 
+/* Adds the plugins that the plugin flannel calls, except built-in ones: they need no file. */
+static int add_delegates(struct cni_list *l, const json_t *flannel, struct err *err)
+{
+	const size_t first = l->n;
+	json_t *delegate = NULL;
+	bool builtin = false;
+	size_t kept = first;
+	int r = gojson_get_object(flannel, "delegate", &delegate, err);
+
+	if (r == 0)
+		r = gojson_get_bool(flannel, "builtinPlugins", &builtin, err);
+	if (r == 0)
+		r = add_type(l, delegate, "bridge", err);
+	if (r == 0)
+		r = add_ipam(l, flannel, "host-local", err);
+	for (size_t i = first; i < l->n; i++) {
+		if (!builtin || !cni_flannel_is_builtin(l->types[i]))
+			l->types[kept++] = l->types[i];
+	}
+	l->n = kept;
+	return r;
+}
+
 static int add_plugin(struct cni_list *l, const json_t *plugin, struct err *err)
 {
 	const char *type = NULL;
-	json_t *delegate = NULL;
 	int r = gojson_check_object(plugin, err);
 
 	if (r == 0)
@@ -175,10 +198,7 @@ static int add_plugin(struct cni_list *l, const json_t *plugin, struct err *err)
 		r = add_type(l, plugin, NULL, err);
 	if (r < 0 || strcmp(type, "flannel"))
 		return r < 0 ? r : add_ipam(l, plugin, NULL, err);
-	r = gojson_get_object(plugin, "delegate", &delegate, err);
-	if (r == 0)
-		r = add_type(l, delegate, "bridge", err);
-	return r < 0 ? r : add_ipam(l, plugin, "host-local", err);
+	return add_delegates(l, plugin, err);
 }
 
 static int check_name(const json_t *root, struct err *err)

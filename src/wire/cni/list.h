@@ -14,7 +14,8 @@ struct cni_list {
 };
 
 /* The types of all plugins that the list needs: its own, their IPAM plugins, and the delegate of
- * the plugin flannel. 0, or -EINVAL: `err` names the key that a runtime would refuse. */
+ * the plugin flannel unless it is built in. 0, or -EINVAL: `err` names the key that a runtime would
+ * refuse. */
 int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err);
 
 #endif
