@@ -47,6 +47,12 @@ static unsigned rank(const struct iface_addr *a, const struct address_hints *hin
 	       (a->temporary ? 0 : 1u << 0);
 }
 
+/* Was an address with a network of its own in use until now, and does `fits` accept it? */
+static bool last_fits(const struct address_hints *hints, address_fits_fn *fits, void *arg)
+{
+	return is_inside(&hints->last, &hints->last.ip) && fits(arg, &hints->last.ip);
+}
+
 const struct iface_addr *address_choose(const struct iface *link, bool v4,
 					const struct address_hints *hints, address_fits_fn *fits,
 					void *arg)
@@ -64,5 +70,7 @@ const struct iface_addr *address_choose(const struct iface *link, bool v4,
 		else if (!best || rank(a, hints) > rank(best, hints))
 			best = a;
 	}
-	return best || !fits ? best : virtual;
+	if (best || !fits || last_fits(hints, fits, arg))
+		return best;
+	return virtual;
 }

@@ -547,6 +547,30 @@ static void test_virtual_addresses(void **state)
 	}
 }
 
+/* A load balancer's pool lies in the nodes' network, so --iface-regex matches it, too. */
+static void test_regex_and_virtual_address(void **state)
+{
+	static const char *const regexes[] = {"10.0.0."};
+	struct uplink last = {.name = "eth0", .ip[IPV4] = ip("10.0.0.5"), .len[IPV4] = 24}, u;
+	struct uplink_flags p = {.enabled[IPV4] = true,
+				 .last = &last,
+				 .regexes = regexes,
+				 .n_regexes = 1,
+				 .match = match};
+	struct host h;
+
+	(void)state;
+	p.match_arg = &p;
+	host_init(&h);
+	h.ifaces[ETH0].n_addrs = 0;
+	set_addr(&h, ETH0, "10.0.0.100/32", true);
+	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), UPLINK_NONE);
+	set_addr(&h, ETH0, "10.0.0.5/24", false);
+	assert_chosen(&p, &h, "the node's address is back", "eth0", "10.0.0.5");
+	p.regexes = (const char *const[]){"10.0.0.100"};
+	assert_chosen(&p, &h, "the user asks for the virtual one", "eth0", "10.0.0.100");
+}
+
 /* Several addresses are suitable. */
 static void test_what_speaks_for_an_address(void **state)
 {
@@ -653,6 +677,7 @@ int main(void)
 		cmocka_unit_test(test_internal_ip_on_another_link),
 		cmocka_unit_test(test_the_segment_comes_with_direct_routing),
 		cmocka_unit_test(test_virtual_addresses),
+		cmocka_unit_test(test_regex_and_virtual_address),
 		cmocka_unit_test(test_what_speaks_for_an_address),
 		cmocka_unit_test(test_never_the_uplink),
 		cmocka_unit_test(test_mtu),
