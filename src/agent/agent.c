@@ -7,12 +7,12 @@
 
 #include "agent/conf.h"
 #include "agent/confine.h"
+#include "agent/handover.h"
 #include "agent/impl.h"
 #include "agent/kube/policies.h"
 #include "agent/lease_record.h"
 #include "agent/recorder.h"
 #include "agent/subnet_file.h"
-#include "agent/unguard.h"
 #include "base/log.h"
 #include "os/kernel/tun.h"
 #include "os/nft/hostports.h"
@@ -246,6 +246,22 @@ static void open_ping(struct agent *a)
 		text_copy(a->no_ping, sizeof(a->no_ping), err.text);
 }
 
+static void hand_over(struct agent *a)
+{
+	struct handover h = {
+		.loop = a->loop,
+		.os = a->os,
+		.arena = &a->arena,
+		.netpol = a->netpol,
+		.source_ops = a->source_ops,
+		.source = a->source,
+		.guard_stays = a->opts->vxlan_guard_stays,
+	};
+
+	circle_names(a, a->os, a->brain, brain_config(a->brain));
+	handover_run(&h);
+}
+
 int agent_run(const struct opts *o, struct err *err)
 {
 	struct agent a = {.opts = o, .process = PROCESS_INIT, .journal.verbose = o->verbosity > 0};
@@ -273,11 +289,7 @@ int agent_run(const struct opts *o, struct err *err)
 	r = agent_open(&a, err);
 	if (r == 0) {
 		loop_run(a.loop);
-		netpol_agent_hand_over(a.netpol, a.source_ops, a.source);
-	}
-	if (r == 0 && !o->vxlan_guard_stays) {
-		circle_own_names(&a);
-		unguard(a.os, &a.arena);
+		hand_over(&a);
 	}
 	agent_close(&a);
 	return r;

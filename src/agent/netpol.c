@@ -20,7 +20,6 @@
 #define ANSWER_MS     10 /* a plugin that waits gets its answer first */
 #define ANNOUNCE_MS   5	 /* the same for telling other nodes */
 #define RETRY_MS      30000
-#define SUCCESSOR_MS  2000 /* an agent that ends waits so long for the API server */
 #define SAVE_MS	      1000
 #define SAVE_ITEMS    5	   /* for so many, a save waits one more ms */
 #define SAVE_BYTES    8192 /* of one write */
@@ -364,37 +363,15 @@ void netpol_agent_load(struct netpol_agent *n)
 
 /* ---- going back ---- */
 
-static void on_successor(void *arg, bool is_older, const char *problem)
+void netpol_agent_give_up(struct netpol_agent *n)
 {
-	const struct netpol_agent *n = arg;
 	const struct netpol_news off = {NETPOL_NEWS_MODE, .mode = NETPOL_OFF};
 
-	if (problem[0])
-		log_info("policy.successor_unknown", "why=\"%s\"", problem);
-	if (is_older) {
-		log_warn("policy.given_up",
-			 "why=\"the DaemonSet goes back to a version without NetworkPolicies\"");
-		n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &off});
-	}
-	loop_stop(n->loop);
-}
-
-static void on_no_answer(void *arg)
-{
-	on_successor(arg, false, "the API server has not answered in time");
-}
-
-void netpol_agent_hand_over(struct netpol_agent *n, const struct source_ops *ops, struct source *s)
-{
-	struct loop_watch *limit;
-
-	if (!(n->np->has_tables || n->np->tables_seen) || !ops->ask_successor ||
-	    !ops->ask_successor(s, on_successor, n))
+	if (!n->np->has_tables && !n->np->tables_seen)
 		return;
-	limit = loop_timer(n->loop, on_no_answer, n);
-	loop_timer_at(limit, loop_now_ms(n->loop) + SUCCESSOR_MS);
-	loop_run(n->loop);
-	loop_watch_free(limit);
+	log_warn("policy.given_up",
+		 "why=\"the DaemonSet goes back to a version without NetworkPolicies\"");
+	n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &off});
 }
 
 /* ---- life ---- */

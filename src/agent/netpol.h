@@ -42,8 +42,7 @@ void netpol_agent_load(struct netpol_agent *n);
 void netpol_agent_conditions(const struct netpol_agent *n, struct conditions *ret);
 /* The connections that were denied last, a line for each: "FROM TO PROTOCOL PORT SECONDS". */
 void netpol_agent_denied(const struct netpol_agent *n, FILE *out);
-/* For an agent that ends. Removes the tables if it is proven that nobody will tend them. It runs
- * the loop until the source has answered. */
-void netpol_agent_hand_over(struct netpol_agent *n, const struct source_ops *ops, struct source *s);
+/* Removes the policy rules, for a rollback (agent/handover.h). */
+void netpol_agent_give_up(struct netpol_agent *n);
 
 #endif

@@ -74,6 +74,7 @@ SECTIONS
 		*src_agent_traffic*(.text .text.*)
 		*src_core_preview*(.text .text.*)
 		*src_os_kernel_unbind*(.text .text.*)
+		*src_agent_handover*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)
 		/* NetworkPolicies, once one exists. An audit without any runs the rest. */

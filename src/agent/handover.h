@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_HANDOVER_H
+#define AGENT_HANDOVER_H
+/* When the agent stops, removes the tables that would drop packets under its successor.
+ *
+ * Policy rules, the WireGuard seal and the port guard normally outlive the agent, so that a restart
+ * opens nothing. flannel does not maintain them. They are removed if the lease source proves a
+ * rollback (agent/kube/successor.h). With --vxlan-guard-stays=false the port guard is always
+ * removed.
+ *
+ * Interfaces and routes stay: pod traffic flows, and remains encrypted, until flannel takes over.
+ */
+
+#include "agent/netpol.h"
+#include "agent/source.h"
+#include "os/kernel/ops.h"
+
+struct handover {
+	struct loop *loop;
+	struct os *os; /* must know the names of our tables */
+	struct arena *arena;
+	struct netpol_agent *netpol;
+	const struct source_ops *source_ops;
+	struct source *source;
+	bool guard_stays;
+	bool is_rollback; /* the result */
+};
+
+/* May run the loop for up to two seconds. Failures are logged. */
+void handover_run(struct handover *h);
+
+#endif
