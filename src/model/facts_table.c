@@ -44,7 +44,7 @@ const struct facts_row facts_table[] = {
 	/* Firewalls. */
 	{"firewall/",
 	 "port from to network chain rule of zone packets hook handle selective text may "
-	 "divert and",
+	 "divert and family table",
 	 "os/doctor/firewall_fates"},
 	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
 	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",

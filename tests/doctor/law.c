@@ -55,6 +55,8 @@ static const struct proof {
 	{"doctor/leftovers.c", "grep -vE {pattern} | ip", "chains of a pod network that is gone"},
 	{"doctor/leftovers.c", "nft delete element {element}",
 	 "in Loden's table, and no link can be that of its pod"},
+	{"doctor/leftovers.c", "nft delete table {table}",
+	 "Loden's own, and flanneld has replaced the agent"},
 	{"doctor/api.c", "apiserver.key \"$(mktemp -d",
 	 "moved into a new directory, and made anew"},
 	{"cli/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},

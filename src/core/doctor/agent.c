@@ -46,6 +46,7 @@ static const struct check checks[] = {
 	{
 		.id = "agent-away",
 		.severity = SEVERITY_FAULT,
+		.after = "loden-tables-left",
 		.found = agent_is_away,
 		.cause = "The agent does not answer: {text}",
 		.effect = "Nobody sets up or repairs the network of this node, and new nodes stay "

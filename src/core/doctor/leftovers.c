@@ -194,6 +194,36 @@ static bool host_ports_are_left(struct ask *a)
 	return a->n_words;
 }
 
+/* Without a running flanneld, the agent may only be restarting, and its tables must stay. */
+static bool flannel_has_taken_over(struct ask *a)
+{
+	struct fact f;
+	const bool is_other_instance = facts_find(a->facts, "agent/run-dir", &f);
+
+	return !is_other_instance && ask_fact(a, "agent/silent", &f) &&
+	       strcmp(f.value, "none") != 0 && ask_runs(a, "flanneld");
+}
+
+static bool own_tables_are_left(struct ask *a)
+{
+	const char *at = NULL;
+	struct fact f;
+
+	if (!flannel_has_taken_over(a))
+		return false;
+	while (ask_next(a, &at, "firewall/own-table/", &f)) {
+		char family[FACT_VALUE_SIZE], name[FACT_VALUE_SIZE], table[ASK_WORD_SIZE];
+
+		if (!chain_is_whole(fact_after(&f, "family", family)) ||
+		    !chain_is_whole(fact_after(&f, "table", name)))
+			continue;
+		text_add(&TEXT(table), "%s %s", family, name);
+		ask_prove(a, &f);
+		ask_word(a, "table", table);
+	}
+	return a->n_words;
+}
+
 #define MAY_RETURN                                                                              \
 	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
 	"configuration, and reboot\n"                                                           \
@@ -226,6 +256,17 @@ static const struct check checks[] = {
 			  "-vE {pattern} | iptables-restore\n"
 			  "{kind=gone}rules=$(ip6tables-save) && printf '%s\\n' \"$rules\" | grep "
 			  "-vE {pattern} | ip6tables-restore\n" MAY_RETURN,
+	},
+	{
+		.id = "loden-tables-left",
+		.fix = "leftovers",
+		.severity = SEVERITY_FAULT,
+		.found = own_tables_are_left,
+		.cause = "flanneld runs here, but Loden's firewall tables remain: {table}",
+		.effect = "Nothing updates their rules, so they can drop pod traffic",
+		.remedy = "# to stay with flannel, delete them. That ends Loden's "
+			  "NetworkPolicy enforcement:\n"
+			  "nft delete table {table}",
 	},
 	{
 		.id = "host-port-of-gone-pod",

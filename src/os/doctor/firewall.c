@@ -2,6 +2,8 @@
 /* The firewalls of this node. And chains by their names: how many has another pod network made? */
 #include "os/doctor/firewall.h"
 
+#include <string.h>
+
 #include "os/doctor/collect.h"
 
 #define MAKERS 4
@@ -15,7 +17,12 @@ static const struct maker {
 	{"weave", {"WEAVE-"}},
 };
 
+/* The tables of the default instance that drop packets (core/want/names.h). */
+#define OWN_TABLES 3
+static const char *const own_tables[OWN_TABLES] = {"loden_seal", "loden_policy", "loden_peers"};
+
 struct leftovers {
+	bool has_own[OWN_TABLES][FW__COUNT];
 	size_t n_chains[MAKERS], n_bridges;
 	struct text bridges;
 };
@@ -38,11 +45,28 @@ static void on_chain(void *arg, const struct nft_msg_chain *c)
 			"drops everything by policy");
 		l->n_bridges++;
 	}
+	for (size_t i = 0; i < OWN_TABLES && c->family < FW__COUNT; i++)
+		l->has_own[i][c->family] |= strcmp(c->table, own_tables[i]) == 0;
 	for (size_t i = 0; i < MAKERS; i++) {
 		for (size_t j = 0; j < ARRAY_SIZE(makers[i].prefixes); j++)
 			l->n_chains[i] += makers[i].prefixes[j] &&
 					  text_begins(c->name, makers[i].prefixes[j]);
 	}
+}
+
+static void add_own_tables(const struct leftovers *l, const char *unknown, struct text *facts)
+{
+	size_t n = 0;
+
+	for (size_t i = 0; i < OWN_TABLES; i++) {
+		for (size_t family = 0; family < FW__COUNT; family++) {
+			if (l->has_own[i][family])
+				facts_add(facts, FACT_NAME("firewall/own-table/%zu", ++n),
+					  "family %s table %s", fw_family_names[family],
+					  own_tables[i]);
+		}
+	}
+	facts_end(facts, "firewall/own-table/", n, unknown);
 }
 
 void collect_firewall(struct text *facts)
@@ -60,5 +84,6 @@ void collect_firewall(struct text *facts)
 	for (size_t i = 0; i < MAKERS; i++)
 		facts_end(facts, FACT_NAME("firewall/chains-of/%s", makers[i].name), l.n_chains[i],
 			  unknown);
+	add_own_tables(&l, unknown, facts);
 	firewall_packets(&fw, facts);
 }
