@@ -114,7 +114,7 @@ require() {
 			"$go" mod edit -replace="$library=$library@v0.${version#v1.}"
 		done
 	[ "$sources" != kubernetes ] || "$go" list -deps . >/dev/null
-	[ "$sources" != metallb ] || share_libraries
+	case $sources in coredns | helm | metallb) share_libraries ;; esac
 }
 
 # share_libraries: selects the library versions that Kubernetes uses. These are compiled already, which saves minutes.
