@@ -9,7 +9,7 @@
 #include "agent/confine.h"
 #include "agent/handover.h"
 #include "agent/impl.h"
-#include "agent/kube/policies.h"
+#include "agent/kube/policy_settings.h"
 #include "agent/lease_record.h"
 #include "agent/recorder.h"
 #include "agent/subnet_file.h"
@@ -126,7 +126,7 @@ static int start(struct agent *a, struct err *err)
 	if (ports.n)
 		circle_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
 	if (a->opts->kube_subnet_mgr)
-		kube_policies_tell_mode(a->opts, on_source, a);
+		kube_policy_settings_tell(a->opts, on_source, a);
 	if (saved_load(a->opts, &found)) {
 		netpol_agent_load(a->netpol);
 		circle_feed(a, found.event);

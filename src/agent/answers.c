@@ -327,6 +327,7 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 	struct agent *a = arg;
 	struct netpol *np = brain_netpol(a->brain);
 	struct netpol_item pod = {0};
+	bool admitted;
 	struct ip ip;
 
 	if (sscanf(request, "%63s %253s %63s %15s %45s %45s", namespace, name, uid, link, ips[0],
@@ -346,7 +347,9 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 
 		circle_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
 	}
-	if (!netpol_admits(np, pod.id, why))
+	admitted = netpol_admits(np, pod.id, why);
+	refusals_answer(&np->refused_pods, namespace, name, why->buf, loop_now_ms(a->loop));
+	if (!admitted)
 		return FRONT_NOT_READY;
 	netpol_agent_start_pod(a->netpol, &pod);
 	return FRONT_READY;

@@ -84,6 +84,7 @@ agent_sources = files(
 	'kube/nodes.c',
 	'kube/own.c',
 	'kube/policies.c',
+	'kube/policy_settings.c',
 	'kube/remarks.c',
 	'kube/servers.c',
 	'kube/source.c',

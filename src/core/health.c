@@ -314,6 +314,8 @@ void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions
 	add_kernel(b, ret);
 	add_flags(b, ret);
 	add_leases(b, now_ms, ret);
+	if (netpol_for_plugin(&b->learnt.netpol) == NETPOL_ON)
+		refusals_conditions(&b->learnt.netpol.refused_pods, now_ms, ret);
 	if (!b->learnt.have_config)
 		return;
 	add_backend(b, ret);

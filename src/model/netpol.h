@@ -209,6 +209,9 @@ struct netpol_news {
 	enum netpol_mode mode;
 	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
 	bool keeps_mode;      /* the new one cannot be read */
+	bool is_saved_mode;   /* then `mode` is the last valid one, from the disk */
+	bool forbidden;	      /* of a refusal: for lack of permission; any other may be a failure */
+	const char *save_problem; /* with the mode: why it is not saved; NULL = it is */
 	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
 	const char *problem; /* with the mode, or a refusal; NULL = none */
 	unsigned kinds;	     /* that the saved state has */

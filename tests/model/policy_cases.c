@@ -48,13 +48,25 @@ static void tables_stay_until_all_is_known(void **state)
 	node_tell(&n,
 		  (struct netpol_news){NETPOL_NEWS_MODE, .keeps_mode = true, .problem = "a typo"});
 	assert_false(netpol_may_sweep(&n.np));
-	assert_has(notes(), "a typo. Nothing changes");
+	assert_has(notes(), "no valid policy mode is known: a typo");
+	assert_string_equal(admits(0), "a typo");
+	/* The saved mode counts only while no other is known. */
+	for (int mode = NETPOL_ON; mode >= NETPOL_OFF; mode--) {
+		node_tell(&n,
+			  (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode, .keeps_mode = true,
+					       .is_saved_mode = true, .problem = "a typo"});
+		assert_has(notes(), "the mode is on");
+	}
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_ON});
 	node_settle(&n);
 	assert_false(netpol_may_sweep(&n.np));
 	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_ON);
-	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, .problem = "no right"});
-	assert_string_equal(notes(), "NetworkPolicies are NOT enforced: no right\n");
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, .problem = "status 500"});
+	assert_string_equal(admits(0), "status 500");
+	assert_has(notes(), "no new pod can start");
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, .forbidden = true,
+					   .problem = "no right"});
+	assert_has(notes(), "NetworkPolicies are NOT enforced: no right. Apply the ClusterRole");
 	assert_int_equal(netpol_for_plugin(&n.np), NETPOL_OFF);
 	node_list(&n, NETPOL_BIT(NETPOL_POLICY));
 	node_settle(&n);
@@ -71,6 +83,10 @@ static void a_list_removes_what_it_lacks(void **state)
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_POD, .problem = "no right"});
 	assert_has(notes(), "not followed any more");
+	node_tell(&n,
+		  (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_OWN_POD, .problem = "no right"});
+	assert_has(notes(), "no new pod can start");
+	assert_string_equal(admits(0), "no right");
 }
 
 static void audit_drops_nothing(void **state)

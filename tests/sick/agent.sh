@@ -34,7 +34,7 @@ well backend-waits 'back again'
 agent_stop a
 agent_start a
 wait_for 10 'ready with the wrong MTU' settled a
-sick agent-not-ready 'problem: default route: there is none' on a ip link set eth0 down
+sick agent-not-ready 'agent-waiting: default route: there is none' on a ip link set eth0 down
 on a ip link set eth0 up
 on a ip route add default via 192.168.77.254
 wait_for 10 'ready again' on a loden status

@@ -13,6 +13,7 @@
 #include "agent/cli/fix.h"
 #include "agent/cni/files.h"
 #include "agent/conf.h"
+#include "agent/kube/policy_settings.h"
 #include "agent/kube/servers.h"
 #include "agent/lease_record.h"
 #include "agent/netpol.h"
@@ -592,6 +593,8 @@ static void remove_files(struct job *j)
 	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
 	remove_file(o->state_dir, NETPOL_SAVED_NAME);
 	remove_file(o->state_dir, "." NETPOL_SAVED_NAME ".tmp");
+	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
+	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
 	remove_key(o);
 	remove_file(o->state_dir, KUBE_SERVERS_NAME);
 	remove_file(o->state_dir, RECORDER_NAME);

@@ -1,16 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/kube/policies.h"
 
-#include <errno.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "agent/kube/watch.h"
 #include "base/log.h"
-#include "os/file.h"
-#include "os/proc.h"
 #include "wire/kube/netpol.h"
-#include "wire/netpol_mode.h"
 
 struct one {
 	struct kube_policies *p;
@@ -27,7 +23,7 @@ struct kube_policies {
 	const char *node;
 	struct one of[NETPOL_KIND__COUNT];
 	unsigned wanted, outdated; /* kinds */
-	bool up;
+	bool up, enforced;
 	struct loop_watch *follow;
 	struct arena arena; /* for one object */
 };
@@ -80,12 +76,11 @@ static void on_object(void *arg, const struct kube_read *r)
 static void on_refused(void *arg, const struct kube_status *status, const char *problem)
 {
 	struct one *one = arg;
+	const bool forbidden = status->code == 403;
 	char words[400];
 
-	if (status->code == 403)
-		text_add(&TEXT(words),
-			 "the agent's account may not list and watch %s. Apply the ClusterRole in "
-			 "deploy/kube-loden.yml",
+	if (forbidden)
+		text_add(&TEXT(words), "the agent's ServiceAccount may not list and watch %s",
 			 one->resource.plural);
 	else
 		text_add(&TEXT(words), "the API server does not give the %s: %s",
@@ -93,7 +88,8 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	if (!one->refused)
 		log_warn("policy.refused", "why=\"%s\"", words);
 	one->refused = true;
-	report(one, (struct netpol_news){NETPOL_NEWS_REFUSED, .problem = words});
+	report(one,
+	       (struct netpol_news){NETPOL_NEWS_REFUSED, .forbidden = forbidden, .problem = words});
 }
 
 static void start(struct one *one)
@@ -103,8 +99,8 @@ static void start(struct one *one)
 
 	one->selector[0] = '\0';
 	kube_netpol_selector(one->kind, p->node, &TEXT(one->selector));
-	one->resource = (struct kube_watch_resource){r->kind,	    r->plural, r->path,
-						     one->selector, on_object, on_refused};
+	one->resource = (struct kube_watch_resource){
+		r->kind, r->plural, r->path, one->selector, on_object, on_refused, p->enforced};
 	one->watch = kube_watch_new(
 		&(struct kube_watch_conf){
 			.loop = p->conf->loop,
@@ -144,6 +140,19 @@ void kube_policies_want(struct kube_policies *p, unsigned kinds)
 		return;
 	p->outdated |= p->wanted & ~kinds;
 	p->wanted = kinds;
+	loop_timer_at(p->follow, 0);
+}
+
+void kube_policies_set_enforced(struct kube_policies *p, bool enforced)
+{
+	if (p->enforced == enforced)
+		return;
+	p->enforced = enforced;
+	for (struct one *one = p->of; one < p->of + NETPOL_KIND__COUNT; one++) {
+		one->resource.urgent = enforced;
+		if (one->refused) /* it may be in a long backoff */
+			p->outdated |= NETPOL_BIT(one->kind);
+	}
 	loop_timer_at(p->follow, 0);
 }
 
@@ -190,45 +199,4 @@ void kube_policies_free(struct kube_policies *p)
 	loop_watch_free(p->follow);
 	arena_fini(&p->arena);
 	free(p);
-}
-
-/* ---- the mode ---- */
-
-/* A key of the ConfigMap is a file beside net-conf.json. False: there is none. */
-static bool read_key(const struct opts *o, const char *key, char **ret_text, size_t *ret_n,
-		     struct err *err)
-{
-	const char *slash = strrchr(o->net_config_path, '/');
-	char path[FILE_PATH_SIZE];
-	struct err why;
-	int r;
-
-	text_add(&TEXT(path), "%.*s%s", slash ? (int)(slash + 1 - o->net_config_path) : 0,
-		 o->net_config_path, key);
-	r = file_load(path, LIMIT_NETPOL_MODE_BYTES, (uint8_t **)ret_text, ret_n, &why);
-	if (r < 0 && r != -ENOENT)
-		*err = why;
-	return r == 0;
-}
-
-void kube_policies_tell_mode(const struct opts *o, source_event_fn *fn, void *arg)
-{
-	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT,
-				   .limit_bytes = proc_memory_limit_bytes()};
-	char routers[NETPOL_ROUTERS_SIZE] = "", *text = NULL;
-	struct err err = {""};
-	size_t n;
-
-	if (o->network_policy[0])
-		netpol_mode_decode(o->network_policy, strlen(o->network_policy), &news.mode, NULL);
-	else if (read_key(o, NETPOL_MODE_KEY, &text, &n, &err))
-		netpol_mode_decode(text, n, &news.mode, &err);
-	news.keeps_mode = err.text[0];
-	free(TAKE_PTR(text));
-	if (read_key(o, NETPOL_ROUTERS_KEY, &text, &n, &err))
-		netpol_mode_routers(text, n, &TEXT(routers), &err);
-	free(text);
-	news.routers = routers;
-	news.problem = err.text;
-	fn(arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 }

@@ -22,7 +22,7 @@ void kube_policies_lost(struct kube_policies *p);
 /* The versions of the objects are no longer valid: all is listed again. */
 void kube_policies_restart(struct kube_policies *p);
 
-/* Reports the mode: that of --network-policy, or of the file beside net-conf.json. */
-void kube_policies_tell_mode(const struct opts *o, source_event_fn *fn, void *arg);
+/* While policies are enforced, a forbidden list is retried more often: pods may wait for it. */
+void kube_policies_set_enforced(struct kube_policies *p, bool enforced);
 
 #endif

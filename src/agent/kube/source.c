@@ -15,6 +15,7 @@
 #include "agent/kube/leases.h"
 #include "agent/kube/own.h"
 #include "agent/kube/policies.h"
+#include "agent/kube/policy_settings.h"
 #include "agent/kube/successor.h"
 #include "base/log.h"
 #include "os/file.h"
@@ -128,6 +129,7 @@ static void read_net(struct source *s)
 	const struct netconf *net;
 	uint8_t *bytes = NULL;
 	struct err err = {""};
+	enum netpol_mode mode;
 	size_t n = 0;
 	int r;
 
@@ -139,7 +141,8 @@ static void read_net(struct source *s)
 	free(bytes);
 	if (net)
 		kube_own_net(s->own, net);
-	kube_policies_tell_mode(s->conf.opts, s->conf.fn, s->conf.arg);
+	mode = kube_policy_settings_tell(s->conf.opts, s->conf.fn, s->conf.arg);
+	kube_policies_set_enforced(s->policies, mode == NETPOL_ON);
 }
 
 /* Kubernetes updates a ConfigMap by replacing a symbolic link beside the file: so each change in

@@ -19,6 +19,7 @@
 #define SHORT_WAIT_MS  5000
 /* A missing right is asked for seldom, once it is clear that it is not just being given. */
 #define REFUSED_MAX_MS 600000
+#define URGENT_MAX_MS  20000
 
 enum state {
 	STATE_IDLE,    /* no connection */
@@ -79,6 +80,13 @@ static bool is_of_etcd(const struct kube_watch *w)
 	return w->conf.name || w->of_etcd;
 }
 
+static uint64_t max_backoff_ms(const struct kube_watch *w, const struct kube_status *s)
+{
+	if (s->code != 403)
+		return SHORT_WAIT_MS;
+	return w->conf.resource->urgent ? URGENT_MAX_MS : REFUSED_MAX_MS;
+}
+
 static void fail(struct kube_watch *w, const struct kube_status *s, const char *problem)
 {
 	if (!w->conf.resource) {
@@ -86,8 +94,7 @@ static void fail(struct kube_watch *w, const struct kube_status *s, const char *
 		return;
 	}
 	w->conf.resource->refused(w->conf.arg, s, problem);
-	w->refused_ms =
-		MIN(2 * w->refused_ms + SHORT_MS, s->code == 403 ? REFUSED_MAX_MS : SHORT_WAIT_MS);
+	w->refused_ms = MIN(2 * w->refused_ms + SHORT_MS, max_backoff_ms(w, s));
 	w->list_wanted = true;
 	wait_ms(w, STATUS_RESTART_RELIST, w->refused_ms + random_below(w, w->refused_ms));
 }

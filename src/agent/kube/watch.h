@@ -37,6 +37,7 @@ struct kube_watch_resource {
 	void (*object)(void *arg, const struct kube_read *r);
 	/* The watch tries again later, over the same connection. */
 	void (*refused)(void *arg, const struct kube_status *s, const char *problem);
+	bool urgent; /* after status 403 it does so within 40 s, else within 20 minutes */
 };
 
 /* All borrowed for the life of the watch. */

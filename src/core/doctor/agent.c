@@ -42,6 +42,17 @@ static bool agent_is_away(struct ask *a)
 	return ask_fact(a, "agent/silent", &f) && take(a, &f);
 }
 
+/* The CNI plugin then waits for the agent. */
+static bool pods_wait_for_agent(struct ask *a)
+{
+	struct fact f;
+
+	if (!facts_find(a->facts, "/run/flannel/subnet.env/LODEN_POLICY", &f) || !agent_is_away(a))
+		return false;
+	ask_prove(a, &f);
+	return true;
+}
+
 static const struct check checks[] = {
 	{
 		.id = "agent-away",
@@ -54,6 +65,16 @@ static const struct check checks[] = {
 		.remedy = "{agent=usual}systemctl restart loden\n"
 			  "{agent=other}# start the agent that you have named, or restart it\n"
 			  "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
+	},
+	{
+		.id = "pods-wait-for-agent",
+		.severity = SEVERITY_FAULT,
+		.after = "agent-away",
+		.found = pods_wait_for_agent,
+		.cause = "No new pod can start, because NetworkPolicies are enforced and the agent "
+			 "is down",
+		.effect = "New pods stay in ContainerCreating",
+		.remedy = "# start the agent",
 	},
 	{
 		.id = "agent-not-ready",

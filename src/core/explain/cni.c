@@ -22,6 +22,16 @@ static const struct explain_row rows[] = {
 		.next = "loden status",
 	},
 	{
+		.texts = "NetworkPolicies are not in force, so it may not start yet",
+		.means = "While NetworkPolicies are enforced, a pod starts only once Loden's agent "
+			 "has set up its rules. The text ends with the reason.",
+		.causes = "The agent is down, so no new pod starts on this node.\n"
+			  "The agent lacks RBAC permissions, or the policy mode is invalid.\n"
+			  "The pod has no Pod object in the API, as a static pod whose mirror Pod "
+			  "was refused.",
+		.next = "loden status",
+	},
+	{
 		.texts = "no IP addresses available in range set\n"
 			 "no IP addresses available in network: ",
 		.means = "All addresses of this node's subnet are reserved, so new pods get none.",

@@ -42,15 +42,19 @@ unsigned netpol_needs(const struct netpol *np)
 	       (np->needs_pods ? NETPOL_BIT(NETPOL_POD) : 0);
 }
 
-/* The kinds that are needed, and not complete. */
-static unsigned missing(const struct netpol *np)
+bool netpol_lacks_mode(const struct netpol *np)
+{
+	return !np->has_mode && np->mode_problem[0];
+}
+
+unsigned netpol_missing(const struct netpol *np)
 {
 	return netpol_needs(np) & ~(np->use_saved && np->saved ? np->saved : np->listed);
 }
 
 static bool is_known(const struct netpol *np)
 {
-	return !missing(np) && (np->ports_known || !has_policies(np));
+	return !netpol_missing(np) && (np->ports_known || !has_policies(np));
 }
 
 /* A prepared pod need not wait for this change. It follows for all pods with the next build. */
@@ -78,8 +82,8 @@ static void item_changed(struct netpol *np, enum netpol_kind kind, bool is_idle)
 
 /* ---- memory ---- */
 
-/* Without the elements. The store is there twice while it is tidied, or saved by a child. */
-static uint64_t needed_bytes(const struct netpol *np)
+/* The store is there twice while it is tidied, or saved by a child. */
+uint64_t netpol_needed_bytes(const struct netpol *np)
 {
 	return AGENT_BYTES + 2 * store_bytes(&np->store);
 }
@@ -89,7 +93,8 @@ static size_t spare_bytes(const struct netpol *np)
 {
 	if (np->mode != NETPOL_AUDIT || !np->limit_bytes)
 		return SIZE_MAX;
-	return (size_t)MIN(np->limit_bytes - MIN(needed_bytes(np), np->limit_bytes), SIZE_MAX);
+	return (size_t)MIN(np->limit_bytes - MIN(netpol_needed_bytes(np), np->limit_bytes),
+			   SIZE_MAX);
 }
 
 static void stop(struct netpol *np)
@@ -144,9 +149,11 @@ static void forget_needless(struct netpol *np)
 static void learn_mode(struct netpol *np, const struct netpol_news *news)
 {
 	const char *routers = news->routers ? news->routers : "";
-	const enum netpol_mode mode = news->keeps_mode ? np->mode : news->mode;
+	const bool is_new = !news->keeps_mode || (news->is_saved_mode && !np->has_mode);
+	const enum netpol_mode mode = is_new ? news->mode : np->mode;
 
-	np->mode_problem[0] = '\0';
+	np->has_mode |= is_new;
+	text_add(&TEXT(np->mode_save_problem), "%s", news->save_problem ?: "");
 	text_add(&TEXT(np->mode_problem), "%s", news->problem ? news->problem : "");
 	if (np->mode == mode && strcmp(np->routers, routers) == 0 &&
 	    np->limit_bytes == news->limit_bytes)
@@ -229,6 +236,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_REFUSED:
 		np->refused |= bit;
+		np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
 		text_add(&TEXT(np->refusal), "%s", news->problem);
 		netpol_source_is_away(np);
 		break;
@@ -253,7 +261,8 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	/* A link gets its address after it was announced, and its owner from the Pods. */
 	if (np->version != before && news->kind == NETPOL_OWN_POD)
 		np->ports_known = false;
-	return has_policies(np) && !missing(np) && !np->ports_known ? OBJECT_BIT(OBJECT_PORT) : 0;
+	return has_policies(np) && !netpol_missing(np) && !np->ports_known ? OBJECT_BIT(OBJECT_PORT)
+									   : 0;
 }
 
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
@@ -480,45 +489,6 @@ unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t
 	return np->unverified;
 }
 
-/* An audit drops nothing, so what it gets wrong breaks nothing. */
-static enum severity severity_of_mode(const struct netpol *np)
-{
-	return np->mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
-}
-
-static void note_limits(struct netpol *np)
-{
-	const struct netpol_item *item;
-	struct condition *c;
-
-	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++) {
-		char names[200] = "";
-		struct text t = TEXT(names);
-
-		if (!p->pod.too_large[IPV4] && !p->pod.too_large[IPV6])
-			continue;
-		for (size_t i = 0; i < MIN(p->pod.n_policies, 3u); i++)
-			text_add(&t, " %.60s", p->pod.policies[i]->name);
-		c = conditions_add(
-			&np->limits, CONDITION_POLICY_TOO_LARGE,
-			"pod %s/%s is closed, because its NetworkPolicies are too large:%s%s",
-			p->pod.item->profile->namespace, p->pod.item->name, names,
-			p->pod.n_policies > 3 ? " and others" : "");
-		c->severity = severity_of_mode(np);
-		condition_advise(c, "Use fewer port ranges, peers and exceptions");
-		break;
-	}
-	for (size_t at = 0; (item = store_next(&np->store, POLICIES, &at));) {
-		if (!item->policy->flaw)
-			continue;
-		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
-				   "NetworkPolicy %.63s/%.60s: %s. That part allows nothing",
-				   item->profile->namespace, item->name, item->policy->flaw);
-		c->severity = severity_of_mode(np);
-		break;
-	}
-}
-
 static void build_rules(struct netpol *np)
 {
 	struct tables t;
@@ -560,7 +530,7 @@ static void build(struct netpol *np)
 	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++)
 		np->n_isolated += (p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT]) &&
 				  (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
-	note_limits(np);
+	netpol_check_limits(np);
 }
 
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
@@ -623,13 +593,17 @@ void netpol_start_failed(struct netpol *np)
 
 bool netpol_may_sweep(const struct netpol *np)
 {
-	return np->built || (is_off(np) && !np->mode_problem[0]);
+	return np->built || (is_off(np) && !netpol_lacks_mode(np));
 }
 
 enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
-	const bool may_have = !((np->listed | np->saved | np->refused) & POLICIES);
+	/* An agent without permission would never start a pod. A server that fails will recover. */
+	const unsigned forbidden = np->refused & np->forbidden;
+	const bool may_have = !((np->listed | np->saved | forbidden) & POLICIES);
 
+	if (netpol_lacks_mode(np))
+		return NETPOL_ON;
 	return has_policies(np) || (np->mode == NETPOL_ON && may_have) ? np->mode : NETPOL_OFF;
 }
 
@@ -656,11 +630,11 @@ static const char *const kind_names[NETPOL_KIND__COUNT] = {"NetworkPolicies", "N
 
 static void say_missing(const struct netpol *np, struct text *t)
 {
-	if (missing(np) & np->refused)
+	if (netpol_missing(np) & np->refused)
 		text_add(t, "%s", np->refusal);
-	else if (missing(np))
+	else if (netpol_missing(np))
 		text_add(t, "the agent waits for the list of %s",
-			 kind_names[__builtin_ctz(missing(np))]);
+			 kind_names[__builtin_ctz(netpol_missing(np))]);
 	else
 		text_add(t, "the kernel does not have the rules yet");
 }
@@ -671,7 +645,11 @@ bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
 		return true;
 	if (id && id == np->started && np->prepared && !np->unverified)
 		return true;
-	if (is_known(np) && !id)
+	if (netpol_lacks_mode(np))
+		text_add(why, "%s", np->mode_problem);
+	else if (!id && (np->refused & NETPOL_BIT(NETPOL_OWN_POD)))
+		text_add(why, "%s", np->refusal);
+	else if (is_known(np) && !id)
 		text_add(why, "the API server has not told the agent about this pod");
 	else if (!is_known(np) || np->dirty || np->build || np->unverified)
 		say_missing(np, why);
@@ -705,57 +683,15 @@ const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *a
 	return item;
 }
 
-static void note_memory(const struct netpol *np, struct conditions *ret)
-{
-	const uint64_t need_bytes = needed_bytes(np) + np->elements.n * ELEMENTS_EACH_BYTES;
-	const unsigned long long limit_mib = np->limit_bytes >> 20, need_mib = need_bytes >> 20;
-	struct condition *c;
-
-	if (np->stopped) {
-		c = conditions_add(
-			ret, CONDITION_POLICY_MEMORY_LOW,
-			"NetworkPolicies are not audited: they and their pods need more than the "
-			"agent's memory limit of %lluMi",
-			limit_mib);
-		condition_advise(c, "Raise it, or set the mode to off");
-	} else if (np->has_tables && limit_mib && need_mib > limit_mib) {
-		c = conditions_add(
-			ret, CONDITION_POLICY_MEMORY_LOW,
-			"NetworkPolicies and their pods may need %lluMi, but the agent's memory "
-			"limit is %lluMi",
-			need_mib, limit_mib);
-		condition_advise(c, "Raise it: no pod starts while the agent is down");
-	}
-}
-
 void netpol_status(const struct netpol *np, struct netpol_status *ret)
 {
 	*ret = (struct netpol_status){
 		.mode = np->mode,
 		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
 		.known = is_known(np) && !np->stopped,
-		.in_force = np->built && !np->unverified && !np->stopped,
+		.in_force = np->built && !np->unverified && !np->stopped && !np->refused,
 		.n_policies = np->store.n_of[NETPOL_POLICY],
 		.n_isolated = np->n_isolated,
 	};
 	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
-}
-
-void netpol_conditions(const struct netpol *np, struct conditions *ret)
-{
-	struct condition *c;
-
-	if (np->mode_problem[0])
-		conditions_add(ret, CONDITION_POLICY_SETTING_INVALID,
-			       "%s. Nothing changes until that is corrected", np->mode_problem);
-	if (np->refused) {
-		c = conditions_add(ret, CONDITION_POLICY_LIST_FAILED, "NetworkPolicies are %s: %s",
-				   np->has_tables || np->tables_seen ? "not followed any more"
-				   : np->mode == NETPOL_ON	     ? "NOT enforced"
-								     : "not audited",
-				   np->refusal);
-		c->severity = severity_of_mode(np);
-	}
-	note_memory(np, ret);
-	conditions_append(ret, &np->limits);
 }

@@ -11,6 +11,7 @@
 
 #include "core/netpol/early.h"
 #include "core/netpol/elements.h"
+#include "core/netpol/refusals.h"
 #include "core/netpol/reused.h"
 #include "model/condition.h"
 #include "model/plan.h"
@@ -31,10 +32,13 @@ struct netpol {
 	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
 	bool stopped;	      /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
 	char routers[NETPOL_ROUTERS_SIZE];
-	char mode_problem[200], refusal[400];
+	bool has_mode; /* a valid one was read, or had been saved */
+	char mode_problem[200], mode_save_problem[200], refusal[400];
+	struct refusals refused_pods;
 	struct store store;
 	struct store left;	  /* deleted Pods that still have a link */
 	unsigned listed, refused; /* kinds */
+	unsigned forbidden;	  /* of the refused ones: for lack of permission */
 	unsigned saved;		  /* kinds that the store has as they were saved */
 	bool use_saved;
 	bool needs_pods; /* once, and then while policies exist: a list of Pods is costly */
@@ -77,6 +81,12 @@ bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
 void netpol_source_is_away(struct netpol *np);
 /* The kinds of items to watch. */
 unsigned netpol_needs(const struct netpol *np);
+/* Of these, the kinds that are not complete. */
+unsigned netpol_missing(const struct netpol *np);
+/* The mode is invalid, and no earlier one is known. The tables stay, and no pod starts. */
+bool netpol_lacks_mode(const struct netpol *np);
+/* The agent's memory, without the elements. */
+uint64_t netpol_needed_bytes(const struct netpol *np);
 
 /* Is it a witness, or does it lie in a table for policies? */
 bool netpol_has(const struct object *o);
@@ -135,6 +145,9 @@ uint64_t netpol_version(const struct netpol *np);
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
 
 void netpol_status(const struct netpol *np, struct netpol_status *ret);
+
+/* conditions.c. After a build, netpol_check_limits() fills in `limits`. */
+void netpol_check_limits(struct netpol *np);
 void netpol_conditions(const struct netpol *np, struct conditions *ret);
 
 #endif

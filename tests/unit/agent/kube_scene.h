@@ -12,8 +12,10 @@
 #include "os/file.h"
 
 #include "../wire/kube/build.h"
+#include "agent/kube/policy_settings.h"
 #include "fake_h2.h"
 #include "kube_owner.h"
+#include "os/file.h"
 
 /* ---- what is asked ---- */
 
@@ -144,6 +146,7 @@ static inline int tear_down(void **state)
 	source_kube.close(scene.source);
 	log_init(NULL, LOG_LEVEL_ERROR);
 	unlink(scene.net);
+	unlink(file_in_dir(scene.dir, KUBE_SAVED_MODE_NAME, (char[FILE_PATH_SIZE]){0}));
 	return rmdir(scene.dir) == 0 && !h2.open && !scene.loop.timers ? 0 : -1;
 }
 

@@ -32,6 +32,7 @@ unit_core = [
 	'podway',
 	'reach',
 	'repairs',
+	'refusals',
 	'retry',
 	'segment',
 	'shrink',

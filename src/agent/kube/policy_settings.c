@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/kube/policy_settings.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "os/file.h"
+#include "os/proc.h"
+#include "wire/netpol_mode.h"
+
+/* syscalls: unlink unlinkat */
+
+struct settings {
+	const struct opts *opts;
+	struct netpol_news news;
+	char routers[NETPOL_ROUTERS_SIZE];
+	struct err invalid, unsaved;
+};
+
+typedef int decode_fn(struct settings *s, const char *text, size_t n, struct err *err);
+
+static int decode_mode(struct settings *s, const char *text, size_t n, struct err *err)
+{
+	return netpol_mode_decode(text, n, &s->news.mode, err);
+}
+
+static int decode_routers(struct settings *s, const char *text, size_t n, struct err *err)
+{
+	return netpol_mode_routers(text, n, &TEXT(s->routers), err);
+}
+
+/* An empty file counts as absent: -ENOENT. */
+static int load(struct settings *s, const char *path, decode_fn *decode, struct err *err)
+{
+	uint8_t *bytes = NULL;
+	size_t n = 0;
+	int r = file_load(path, LIMIT_NETPOL_MODE_BYTES, &bytes, &n, err);
+
+	if (r == 0)
+		r = n ? decode(s, (const char *)bytes, n, err) : -ENOENT;
+	free(bytes);
+	return r;
+}
+
+/* False: it is invalid. */
+static bool read_key(struct settings *s, const char *key, decode_fn *decode)
+{
+	const char *config = s->opts->net_config_path, *slash = strrchr(config, '/');
+	char path[FILE_PATH_SIZE];
+	struct err err;
+	int r;
+
+	text_add(&TEXT(path), "%.*s%s", slash ? (int)(slash + 1 - config) : 0, config, key);
+	r = load(s, path, decode, &err);
+	if (r == 0 || r == -ENOENT)
+		return true;
+	if (!s->invalid.text[0])
+		s->invalid = err;
+	return false;
+}
+
+static bool read_saved(struct settings *s, const char *name, decode_fn *decode)
+{
+	char path[FILE_PATH_SIZE];
+
+	return load(s, file_in_dir(s->opts->state_dir, name, path), decode, NULL) == 0;
+}
+
+/* An older value may be weaker, so it is deleted if the new one cannot be written. */
+static void save(struct settings *s, const char *name, const char *value)
+{
+	char path[FILE_PATH_SIZE], old[NETPOL_ROUTERS_SIZE + 1] = "";
+
+	(void)file_read(file_in_dir(s->opts->state_dir, name, path), old, sizeof(old), NULL);
+	if (strcmp(old, value) != 0 && file_replace(path, value, &s->unsaved) < 0)
+		unlink(path);
+}
+
+static void read_mode(struct settings *s)
+{
+	const char *flag = s->opts->network_policy;
+	char line[16];
+
+	if (flag[0]) {
+		decode_mode(s, flag, strlen(flag), NULL);
+	} else if (!read_key(s, NETPOL_MODE_KEY, decode_mode)) {
+		s->news.keeps_mode = true;
+		s->news.is_saved_mode = read_saved(s, KUBE_SAVED_MODE_NAME, decode_mode);
+		return;
+	}
+	text_add(&TEXT(line), "%s\n", netpol_mode_names[s->news.mode]);
+	save(s, KUBE_SAVED_MODE_NAME, line);
+}
+
+enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg)
+{
+	struct settings s = {o, {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT}};
+
+	read_mode(&s);
+	if (read_key(&s, NETPOL_ROUTERS_KEY, decode_routers))
+		save(&s, KUBE_SAVED_ROUTERS_NAME, s.routers);
+	else
+		read_saved(&s, KUBE_SAVED_ROUTERS_NAME, decode_routers);
+	s.news.limit_bytes = proc_memory_limit_bytes();
+	s.news.routers = s.routers;
+	s.news.problem = s.invalid.text;
+	s.news.save_problem = s.unsaved.text;
+	fn(arg, &(struct event){.type = EVENT_NETPOL, .netpol = &s.news});
+	return s.news.mode;
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_POLICY_SETTINGS_H
+#define AGENT_KUBE_POLICY_SETTINGS_H
+/* Reads the policy keys of the ConfigMap, which are files beside net-conf.json.
+ *
+ * A typo must not turn enforcement off, also not after a reboot. So the last valid value of each
+ * key is saved in the state directory, in the key's own format. It is used while the key is
+ * invalid. An absent key is valid, and means the default. */
+
+#include "agent/source.h"
+
+#define KUBE_SAVED_MODE_NAME	"policy-mode"
+#define KUBE_SAVED_ROUTERS_NAME "policy-routers"
+
+/* Reports them by NETPOL_NEWS_MODE; --network-policy overrides the key. Returns the mode. */
+enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
+
+#endif
