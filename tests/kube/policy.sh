@@ -225,12 +225,14 @@ want_match 'with its line' 'typo.yml:15:3: spec: has no such key, only podSelect
 quiet kubectl apply -n shop -f "$T/try.yml"
 policy shop nobody '{podSelector: {matchLabels: {app: bd}}}'
 quiet kubectl -n shop run exporter --image=i --overrides='{"spec":{"nodeName":"a","hostNetwork":true}}'
-policy shop hosts '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress],
+policy shop hosts '{podSelector: {matchLabels: {app: web}}, policyTypes: [Egress], ingress: [{}],
 	egress: [{to: [{podSelector: {matchLabels: {run: exporter}}}], ports: [{port: 9100}]},
 		{to: [{ipBlock: {cidr: 10.96.0.1/32}}], ports: [{port: 443}]}]}'
 wait_for 5 'six policies are in force' in_force a 6
+want_match 'a finding outlives the memory of the policies' '^effect: these rules .* ingress' \
+	"$(on a env MALLOC_PERTURB_=65 loden doctor --json | jq -r '"effect: " + .findings[].effect')"
 want_eq 'doctor names the usual mistakes' \
-	'host-network peer-unmatched port-unnamed selects-nothing service-address service-port without-dns' \
+	'host-network peer-unmatched port-unnamed rules-ignored selects-nothing service-address service-port without-dns' \
 	"$(on a loden doctor --json | jq -r '.findings[].id' | sed -n 's/^policy-//p' | sort | paste -sd ' ')"
 quiet kubectl -n shop delete -f "$T/try.yml" -f "$T/allow.yml"
 policy_del shop nobody

@@ -230,6 +230,8 @@ static struct finding copy_finding(const struct finding *f, struct arena *a)
 	struct finding copy = *f;
 
 	copy.cause = arena_strdup(a, f->cause);
+	copy.proof = arena_strdup(a, f->proof);
+	copy.effect = arena_strdup(a, f->effect);
 	copy.remedy = arena_strdup(a, f->remedy);
 	return copy;
 }
