@@ -165,7 +165,7 @@ static void add_comm(struct text *t, uint32_t pid)
 
 	snprintf(path, sizeof(path), "/proc/%u/comm", pid);
 	if (!pid) /* the sender is in a pid namespace that we do not see */
-		text_add(t, "outside of this container");
+		text_add(t, "a process outside of this container");
 	else if (file_read(path, comm, sizeof(comm), NULL) != 0)
 		text_add(t, "gone");
 	else

@@ -595,7 +595,10 @@ static void add_repairs(struct text *t, const struct status *s)
 		text_add(t, ": %s", r->what);
 		if (r->n_ops > 1)
 			text_add(t, " and %u more", r->n_ops - 1);
-		if (r->who.pid || r->who.comm[0]) {
+		/* In a pod the agent cannot read the names of the host's processes. */
+		if (r->who.pid && !r->who.comm[0])
+			text_add(t, "; by pid %u", r->who.pid);
+		if (r->who.comm[0]) {
 			text_add(t, "; by ");
 			text_add_escaped(t, r->who.comm, strlen(r->who.comm));
 			/* The kernel cuts the names of processes. */

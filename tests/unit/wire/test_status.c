@@ -316,7 +316,7 @@ static void screen_without_details(void **state)
 	assert_string_equal(line_of(screen, "backend"), backend_name(s.config.backend));
 	assert_non_null(strstr(screen, "ago: one\n"));
 	assert_non_null(strstr(screen, "ago: two and 1 more; by iptables-restor... (pid 0)\n"));
-	assert_non_null(strstr(screen, "ago: three; by  (pid 9)\n"));
+	assert_non_null(strstr(screen, "ago: three; by pid 9\n"));
 }
 
 static void durations_are_rounded_to_what_matters(void **state)
