@@ -35,6 +35,19 @@ groups:
         The agent does not know all policies, or their rules are not in place. For the cause, run on
         {{ $labels.instance }}: {{ with $labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden status
 
+  # All faults that have no alert of their own. Many affect all nodes alike, so this is one alert for each id.
+  - alert: LodenFault
+    expr: >-
+      count by (job, id) (loden_conditions{level="fault",
+      id!~"configuration-refused|pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"})
+    for: 5m
+    labels: {severity: critical}
+    annotations:
+      summary: "{{ $value }} nodes report the fault {{ $labels.id }}"
+      description: >-
+        Pod traffic, Services, pod start, policy enforcement or encryption is affected. For the nodes, the cause
+        and the fix, run: kubectl loden status
+
   - alert: LodenPodsCutOff
     expr: loden_pods_cut_off == 1
     for: 1m

@@ -157,3 +157,22 @@ tests:
         description: >-
           Their subnet or address cannot be right, or they run another backend. Any other node names them and the
           reason: loden status, or kubectl -n kube-flannel exec daemonset/kube-flannel-ds -- /loden status
+
+# Two ready nodes have a fault. A risk, a short fault and one with its own alert add nothing.
+- interval: 1m
+  input_series:
+  - {series: 'loden_conditions{job="loden", instance="a", id="pods-not-isolated", level="fault"}', values: '1x20'}
+  - {series: 'loden_conditions{job="loden", instance="b", id="pods-not-isolated", level="fault"}', values: '1x20'}
+  - {series: 'loden_conditions{job="loden", instance="a", id="setting-ignored", level="risk"}', values: '1x20'}
+  - {series: 'loden_conditions{job="loden", instance="a", id="some-nodes-lost", level="fault"}', values: '1x20'}
+  - {series: 'loden_conditions{job="loden", instance="b", id="policy-pod-refused", level="fault"}', values: '_x8 1x3'}
+  alert_rule_test:
+  - eval_time: 10m
+    alertname: LodenFault
+    exp_alerts:
+    - exp_labels: {severity: critical, job: loden, id: pods-not-isolated}
+      exp_annotations:
+        summary: 2 nodes report the fault pods-not-isolated
+        description: >-
+          Pod traffic, Services, pod start, policy enforcement or encryption is affected. For the nodes, the cause
+          and the fix, run: kubectl loden status
