@@ -6,7 +6,6 @@
 #include "core/doctor/check.h"
 #include "core/why/why.h"
 #include "model/condition.h"
-#include "model/fw_fate.h"
 
 /* Conditions such as those of NetworkPolicies or CNI files do not explain a lost packet. */
 static bool is_unrelated_condition(const struct finding *f)
@@ -118,7 +117,7 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 	if (!cidr_is_set(&subnet))
 		return NULL;
 	*ret_to = node_of_gateway(&subnet, fact_has(&net, "link"));
-	*ret_port = strstr(f->cause, "TCP") ? FW_FATE_PLAIN_PORT : 0;
+	*ret_port = 0;
 	return f;
 }
 

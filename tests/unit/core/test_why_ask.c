@@ -228,7 +228,7 @@ static void test_doctor(void **state)
 	v[1].cause = "TCP of pods reaches no other node";
 	v[1].peer = (struct ip){0};
 	assert_non_null(why_find_silence(facts, &found, &to, &port));
-	assert_true(port && strcmp(ip_format(&to, buf), "10.244.2.0") == 0);
+	assert_true(!port && strcmp(ip_format(&to, buf), "10.244.2.0") == 0);
 	assert_non_null(why_find_silence(SERVER "agent/source none\n", &found, &to, &port));
 	assert_true(port == 443 && strcmp(ip_format(&to, buf), "10.96.0.1") == 0);
 	/* An agent that runs has a finding for its source. */
