@@ -129,7 +129,9 @@ want_match 'the missing one is named' 'User "ann" cannot list resource "daemonse
 sed -n '/^...yaml$/,$ {/^[a-z-].*: \|^rules\|^---/p}' "$ROOT/docs/kubectl.md" | quiet kubectl apply -f -
 quiet kubectl create clusterrolebinding ann --clusterrole=loden-nodes --user=ann
 quiet kubectl -n kube-flannel create rolebinding ann --role=loden-ask --user=ann
-want_exit '--fix without --yes' 0 kubectl loden doctor b --fix --allow firewall
+hint=$(kubectl loden doctor | sed -n 's/^To preview the automatic fix: //p')
+want_eq 'the hint names the node with the cause' 'kubectl loden doctor b --fix' "$hint"
+want_exit '--fix without --yes' 0 eval "$hint"
 remedy=$(echo "$out" | sed -n 's/^To run this: //p')
 want_exit 'changes nothing' 4 kubectl loden doctor b
 want_exit 'nodes' 0 kubectl loden nodes a

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/cli/doctor.h"
 
+#include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -86,6 +87,41 @@ void doctor_bundle(void)
 	arena_fini(&arena);
 }
 
+/* A hint must reach the same agent, and work where `loden` is not in the PATH. */
+static void print_hint(const char *lead, const char *same_flags, const char *flags)
+{
+	printf("%s: %s doctor%s %s\n", lead, TEXT_SHELL(program_invocation_name), same_flags,
+	       flags);
+}
+
+/* `kubectl loden doctor` chooses the node for its own hint by the tag. */
+static void offer_fix(const struct findings *found, const char *same_flags)
+{
+	bool any = false;
+
+	for (size_t i = 0; i < found->n; i++)
+		any |= fix_is_possible(&found->v[i]);
+	if (any && collect_sees_node())
+		print_hint("FIXABLE: to preview the automatic fix", same_flags, "--fix");
+}
+
+/* Returns the exit code. */
+static int do_fix(const struct findings *found, bool yes, const char *allowed, struct look *look,
+		  const char *same_flags)
+{
+	char flags[100] = "";
+	bool done = true;
+
+	if (yes)
+		done = fix_run(found, allowed, look_again, look, &TEXT(flags));
+	else
+		fix_preview(found, allowed, &TEXT(flags));
+	if (flags[0] && collect_sees_node())
+		print_hint("To run this", same_flags, flags);
+	print_more(arena_printf(look->arena, "doctor %s", flags[0] ? flags : "--fix"));
+	return done ? 0 : exits[SEVERITY_FAULT];
+}
+
 int doctor_main(int argc, char *argv[])
 {
 	const bool fix = opts_take(&argc, argv, "fix"), yes = opts_take(&argc, argv, "yes");
@@ -97,8 +133,13 @@ int doctor_main(int argc, char *argv[])
 	const char *facts;
 	struct opts o;
 	struct err err;
-	int code, n_failed = 0;
+	char same_flags[1024] = "";
+	struct text same = TEXT(same_flags);
+	int code;
 
+	text_add(&same, "%s", pre ? " --pre" : "");
+	for (int i = 1; i < argc; i++)
+		text_add(&same, " %s", TEXT_SHELL(argv[i]));
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
 		fprintf(stderr, "loden doctor: %s\nSee: loden doctor --help\n", err.text);
 		return EXIT_USAGE;
@@ -107,13 +148,13 @@ int doctor_main(int argc, char *argv[])
 		puts("Usage: loden doctor [--pre] [--json | --all | --facts]\n"
 		     "       loden doctor --fix [--yes] "
 		     "[--allow=firewall,bridge-netfilter,leftovers]\n"
-		     "What is wrong on this node, why, and which command mends it.\n"
+		     "What is wrong on this node, why, and which command fixes it.\n"
 		     "Changes the node only with --fix --yes.\n"
 		     "--pre is for a machine that is not in a cluster yet. --json is for "
 		     "programs.\n"
 		     "--all also names checks that could not be made. --facts prints what was "
 		     "read.\n"
-		     "--fix shows the commands that mend what was found and harm nobody else; with "
+		     "--fix shows the commands that fix what was found and harm nobody else; with "
 		     "--yes it\n"
 		     "runs them. What touches other programs needs a word of --allow.\n"
 		     "--run-dir DIR or --instance NAME chooses one of several agents.\n"
@@ -129,20 +170,17 @@ int doctor_main(int argc, char *argv[])
 		way_explain_silence(&found, &arena);
 		policies_check(&o, &found, &arena);
 	}
-	if (raw)
-		fputs(facts, stdout);
-	else if (json)
-		print_json(&found);
-	else if (fix)
-		n_failed = fix_findings(&found, allowed ? allowed : "", yes, look_again,
-					&(struct look){pre, &arena});
-	else
-		print_report(&found, all, &arena);
-	if (fix && !raw && !json)
-		print_more("doctor --fix");
 	code = found.n && !raw ? exits[found.v[0].severity] : 0;
-	if (fix)
-		code = n_failed ? exits[SEVERITY_FAULT] : 0;
+	if (raw) {
+		fputs(facts, stdout);
+	} else if (json) {
+		print_json(&found);
+	} else if (fix) {
+		code = do_fix(&found, yes, allowed ?: "", &(struct look){pre, &arena}, same_flags);
+	} else {
+		print_report(&found, all, &arena);
+		offer_fix(&found, same_flags);
+	}
 	arena_fini(&arena);
 	return code;
 }

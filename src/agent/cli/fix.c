@@ -14,6 +14,7 @@
 #define EXIT_NOT_FOUND 127 /* of a shell */
 #define N_LOOKS	       3
 #define N_REMEDIES     8
+#define NOTHING	       "Nothing that could be fixed automatically."
 
 static bool has_word(const char *list, const char *word)
 {
@@ -75,8 +76,8 @@ static bool run(const struct finding *f, bool yes)
 
 	printf("%s %s:\n",
 	       !has_command(line) ? "left to you:"
-	       : yes		  ? "mending"
-				  : "would mend",
+	       : yes		  ? "fixing"
+				  : "would fix",
 	       f->id);
 	for (size_t n; *line; line += n + (line[n] == '\n')) {
 		n = strcspn(line, "\n");
@@ -136,17 +137,17 @@ static bool is_gone(const struct node *node, const char *id)
 	for (size_t i = 0; i < node->now.n_unchecked; i++) {
 		if (strcmp(node->now.unchecked[i].id, id) != 0)
 			continue;
-		printf("  FAILED: it is not known whether %s is mended: cannot read %s\n", id,
+		printf("  FAILED: it is not known whether %s is fixed: cannot read %s\n", id,
 		       node->now.unchecked[i].missing);
 		return false;
 	}
-	printf("mended %s\n", id);
+	printf("fixed %s\n", id);
 	return true;
 }
 
-/* An earlier remedy may have mended it already. And a finding may need several remedies, such as
+/* An earlier remedy may have fixed it already. And a finding may need several remedies, such as
  * one for each chain that drops a packet. */
-static bool mend(struct node *node, const char *id)
+static bool fix_one(struct node *node, const char *id)
 {
 	const struct finding *f;
 
@@ -159,33 +160,97 @@ static bool mend(struct node *node, const char *id)
 	return is_gone(node, id);
 }
 
-int fix_findings(const struct findings *f, const char *allowed, bool yes, fix_check_fn *again,
-		 void *arg)
+/* ---- all findings ---- */
+
+bool fix_is_possible(const struct finding *f)
 {
-	struct node node = {*f, again, arg};
-	int n = 0, n_failed = 0;
+	return f->fix && !f->after && has_command(f->remedy);
+}
 
-	for (size_t i = 0; i < f->n; i++) {
-		const struct finding *one = &f->v[i];
+static bool is_allowed(const struct finding *f, const char *allowed)
+{
+	return !f->fix[0] || has_word(allowed, f->fix);
+}
 
-		if (!one->fix || one->after)
-			continue;
-		n++;
-		if (one->fix[0] && !has_word(allowed, one->fix))
-			printf("not without --allow=%s: %s\n", one->fix, one->id);
-		else if (yes)
-			n_failed += !mend(&node, one->id);
-		else
-			run(one, false);
+static void show(const struct finding *f, const char *allowed)
+{
+	if (!is_allowed(f, allowed))
+		printf("not without --allow=%s: %s\n", f->fix, f->id);
+	run(f, false);
+}
+
+static void add_flags(const struct findings *all, struct text *ret)
+{
+	char buf[64] = "";
+	struct text words = TEXT(buf);
+
+	for (const struct finding *f = all->v; f < all->v + all->n; f++) {
+		if (fix_is_possible(f) && !is_allowed(f, buf))
+			text_add(&words, "%s%s", words.len ? "," : "", f->fix);
 	}
-	if (!n)
-		puts("Nothing that could be mended without you.");
-	else if (!yes)
-		puts("To run this: loden doctor --fix --yes");
-	if (f->n_unchecked)
+	text_add(ret, "--fix --yes%s%s", words.len ? " --allow=" : "", buf);
+}
+
+/* Returns how many faults there are that this module cannot fix. */
+static size_t print_rest(const struct findings *all)
+{
+	size_t n = 0;
+
+	for (const struct finding *f = all->v; f < all->v + all->n; f++) {
+		if (fix_is_possible(f) || f->after || (f->severity == SEVERITY_RISK && !f->fix))
+			continue;
+		printf("no automatic fix for %s: %s\n", f->id, f->cause);
+		n++;
+	}
+	if (all->n_unchecked)
 		printf("%zu checks could not be made; loden doctor --all says why.\n",
-		       f->n_unchecked);
-	return n_failed;
+		       all->n_unchecked);
+	return n;
+}
+
+void fix_preview(const struct findings *all, const char *allowed, struct text *ret_flags)
+{
+	bool any = false;
+
+	for (const struct finding *f = all->v; f < all->v + all->n; f++) {
+		if (fix_is_possible(f))
+			show(f, allowed);
+		any |= fix_is_possible(f);
+	}
+	if (any)
+		add_flags(all, ret_flags);
+	else
+		puts(NOTHING);
+	print_rest(all);
+}
+
+bool fix_run(const struct findings *all, const char *allowed, fix_check_fn *again, void *arg,
+	     struct text *ret_flags)
+{
+	struct node node = {*all, again, arg};
+	size_t n_tried = 0, n_failed = 0, n_refused = 0, n_other;
+
+	for (const struct finding *f = all->v; f < all->v + all->n; f++) {
+		if (!fix_is_possible(f) || !is_allowed(f, allowed))
+			continue;
+		n_tried++;
+		n_failed += !fix_one(&node, f->id);
+	}
+	for (const struct finding *f = node.now.v; f < node.now.v + node.now.n; f++) {
+		if (!fix_is_possible(f) || is_allowed(f, allowed))
+			continue;
+		n_refused++;
+		show(f, allowed);
+	}
+	if (n_refused)
+		add_flags(&node.now, ret_flags);
+	else if (!n_tried)
+		puts(NOTHING);
+	n_other = print_rest(&node.now);
+	if (n_failed || n_refused)
+		return false;
+	/* After a fix, the agent reports lost packets until its next probes get answers. */
+	return n_tried || !n_other;
 }
 
 void fix_remove_files(void)
