@@ -70,7 +70,7 @@ static void what_was_saved_is_loaded(void **state _unused_)
 	agent.etcd_username = "me";
 	agent.etcd_password = "secret";
 	agent.etcd_password_file = "/secret";
-	lease_record_save(&agent, &l);
+	lease_record_save(&agent, &l, 0);
 	assert_int_equal(lease_record_load(&o, &record, NULL), 0);
 	assert_string_equal(o.etcd_endpoints, agent.etcd_endpoints);
 	assert_string_equal(o.etcd_prefix, "/my/net");
@@ -104,7 +104,7 @@ static void a_shell_reads_the_same(void **state _unused_)
 	FILE *sh;
 
 	agent.etcd_cafile = "'";
-	lease_record_save(&agent, &l);
+	lease_record_save(&agent, &l, 0);
 	setenv("SCRIPT", script, 1);
 	snprintf(command, sizeof(command), "sh -c \"$SCRIPT\" sh %s 2>&1", path);
 	sh = popen(command, "r"); /* NOLINT(cert-env33-c): a shell is what it is about */
@@ -145,20 +145,20 @@ static void written_only_if_it_changed(void **state _unused_)
 	struct lease l = lease();
 	struct stat first, now;
 
-	lease_record_save(&o, &l);
+	lease_record_save(&o, &l, 0);
 	assert_int_equal(stat(path, &first), 0);
-	lease_record_save(&o, &l);
+	lease_record_save(&o, &l, 0);
 	assert_int_equal(stat(path, &now), 0);
 	assert_int_equal(now.st_ino, first.st_ino); /* a replaced file is another one */
 	assert_true(ip_parse("192.168.0.8", &l.half[IPV4].public_ip));
-	lease_record_save(&o, &l);
+	lease_record_save(&o, &l, 0);
 	assert_int_equal(stat(path, &now), 0);
 	assert_int_not_equal(now.st_ino, first.st_ino);
 	/* A Node's is no word of an etcd's. */
 	first = now;
 	l.node = 7;
 	assert_true(ip_parse("192.168.0.9", &l.half[IPV4].public_ip));
-	lease_record_save(&o, &l);
+	lease_record_save(&o, &l, 0);
 	assert_int_equal(stat(path, &now), 0);
 	assert_int_equal(now.st_ino, first.st_ino);
 }
