@@ -1,0 +1,9 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The configuration soak (tests/soak/README.md). Without options it runs a short fixed seed.
+# timeout: 600
+. "$(dirname "$0")/../kube/policies.sh"
+. "$(dirname "$0")/../soak/lib.sh"
+
+[ $# -gt 0 ] || set -- --seed=1 --episodes=2 --nodes=2
+soak_config "$@"
