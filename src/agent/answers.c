@@ -131,6 +131,10 @@ static enum front_exit tell_preview(struct agent *a, const char *config, FILE *o
 	else
 		b = preview(a, os, config, out);
 	if (b) {
+		char lost[600] = "";
+
+		preview_lost_subnets(a->brain, brain_config(b), &TEXT(lost));
+		plan_print_lines("FIRST", "", lost, out);
 		foretell(a, brain_config(b), out);
 		circle_names(a, os, b, brain_config(b));
 		n = plan_print(os, b, out);

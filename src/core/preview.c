@@ -70,3 +70,46 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 	feed(b, (struct event){now_ms + SETTLED_MS, EVENT_TIMER});
 	return b;
 }
+
+/* NULL = `network` covers this node's subnet and those of its peers. */
+static const struct lease_half *find_uncovered(const struct brain_keep *known,
+					       const struct cidr *network, bool v6)
+{
+	if (!cidr_covers(network, &known->own->half[v6].subnet))
+		return &known->own->half[v6];
+	for (const struct peer *p = known->peers; p < known->peers + known->n; p++) {
+		if (p->state[v6] == PEER_OK && !cidr_covers(network, &p->lease.half[v6].subnet))
+			return &p->lease.half[v6];
+	}
+	return NULL;
+}
+
+void preview_lost_subnets(struct brain *now, const struct netconf *net, struct text *t)
+{
+	char network[CIDR_STRLEN], subnet[CIDR_STRLEN], node[IP_STRLEN];
+	struct brain_keep known = {0};
+
+	if (brain_phase(now) != PHASE_RUN)
+		return;
+	brain_keep(now, &known);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const int version = v6 ? 6 : 4;
+		const struct lease_half *lost;
+
+		if (!brain_config(now)->enabled[v6] || !cidr_is_set(&known.own->half[v6].subnet))
+			continue;
+		if (!net->enabled[v6])
+			text_add(
+				t,
+				"EnableIPv%d is off, so running pods lose IPv%d between nodes. Move their traffic off it, or set the key to true\n",
+				version, version);
+		else if ((lost = find_uncovered(&known, &net->network[v6], v6)))
+			text_add(
+				t,
+				"%s %s does not contain the subnet %s of the node at %s. Choose a network that contains the subnets of all nodes\n",
+				v6 ? "IPv6Network" : "Network",
+				cidr_format(&net->network[v6], network),
+				cidr_format(&lost->subnet, subnet),
+				ip_format(&lost->public_ip, node));
+	}
+}

@@ -12,5 +12,7 @@
  * brain_free(). */
 struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 			  const struct netconf *net, const struct uplink *uplink, uint64_t now_ms);
+/* Adds a line for each family in which `net` no longer covers subnets that nodes use now. */
+void preview_lost_subnets(struct brain *now, const struct netconf *net, struct text *t);
 
 #endif

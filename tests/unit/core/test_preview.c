@@ -45,6 +45,17 @@ static void assert_routes(const struct brain *b, const char *lines)
 	assert_string_equal(buf, lines);
 }
 
+/* `network_text` NULL: IPv4 is off. `words` NULL: nothing is lost. */
+static void assert_lost(struct brain *now, const char *network_text, const char *words)
+{
+	struct netconf net = network(BACKEND_VXLAN);
+	char lost[600] = "";
+
+	net.enabled[IPV4] = network_text && cidr_parse(network_text, &net.network[IPV4]);
+	preview_lost_subnets(now, &net, &TEXT(lost));
+	assert_true(words ? strstr(lost, words) != NULL : !lost[0]);
+}
+
 /* From vxlan to host-gw: as if all nodes had changed, and the brain that is asked has not. */
 static void another_backend(void **state _unused_)
 {
@@ -75,6 +86,10 @@ static void another_backend(void **state _unused_)
 	brain_free(then);
 	then = preview_new(now, &conf, &vxlan, &uplink, 100000);
 	assert_routes(then, "route 10.244.1.0/24 via 10.244.1.0 dev overlay onlink\n");
+	assert_lost(then, "10.128.0.0/9", NULL);
+	assert_lost(then, "10.224.0.0/16", "10.244.0.0/24 of the node at 192.168.0.1");
+	assert_lost(then, "10.244.0.0/24", "10.244.1.0/24 of the node at 192.168.0.2");
+	assert_lost(then, NULL, "EnableIPv4 is off");
 	brain_free(then);
 	brain_free(now);
 }
