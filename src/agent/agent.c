@@ -179,7 +179,7 @@ static int agent_open(struct agent *a, struct err *err)
 								  answers_new_pods, a, a->fast});
 	fast_agent_start(a->fast, a->loop, a->brain);
 	a->front = front_new(&front);
-	a->cni = cni_keep_new(a->loop, a->opts, a->front);
+	a->cni = cni_keep_new(a->loop, a->opts, a->front, a->brain);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
 	standin_detach(&a->standin); /* that of an agent that was killed */
 	a->reach = reach_agent_new(a->loop, &a->ping, &a->standin, a->brain, on_measured, a);

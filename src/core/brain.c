@@ -168,11 +168,15 @@ struct mac brain_mac(const struct brain *b, bool v6)
 	return brain_config_of(b, LINK_VXLAN) ? b->wanted.mac[dev_overlay(v6)] : (struct mac){0};
 }
 
+bool brain_has_pods(const struct brain *b)
+{
+	return b->conf.bridge && b->learnt.bridge.ports.mtu_bytes;
+}
+
 const char *brain_pods_bridge(const struct brain *b, bool v6)
 {
 	const struct learnt *l = &b->learnt;
-	const bool has_pods =
-		brain_phase(b) == PHASE_RUN && b->conf.bridge && l->bridge.ports.mtu_bytes;
+	const bool has_pods = brain_phase(b) == PHASE_RUN && brain_has_pods(b);
 
 	return has_pods && cidr_is_set(&l->own.half[v6].subnet) && !l->bridge.yields[v6] &&
 			       !backend_transport(&l->net).unrouted

@@ -63,6 +63,8 @@ size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS]);
 const struct uplink *brain_uplink(const struct brain *b);
 /* This node's lease; NULL = it has none. */
 const struct lease *brain_own(const struct brain *b);
+/* Did our bridge have ports in the last dump? */
+bool brain_has_pods(const struct brain *b);
 /* Does the second transport (core/change.h) depend on the host's routes? */
 bool brain_second_by_routes(const struct brain *b);
 /* Must a dump look for links that an earlier configuration left? */

@@ -24,6 +24,7 @@
 	/* Pod start and Services. */ \
 	X(CNI_UNUSABLE, "cni-unusable", SEVERITY_BROKEN, .unready = true) \
 	X(CNI_MISCONFIGURED, "cni-misconfigured", SEVERITY_FAULT) \
+	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER) \

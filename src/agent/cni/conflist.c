@@ -242,6 +242,16 @@ static bool needs_new_plugin(const struct job *j, const struct cni_list *ours)
 	return false;
 }
 
+/* host-local keeps its reservations under the name. A name that somebody else has changed in the
+ * installed file is repaired. */
+static bool renames_network(const struct job *j)
+{
+	const json_t *installed = json_object_get(j->there.root, "name");
+
+	return json_equal(installed, json_object_get(j->record.root, "name")) &&
+	       !json_equal(installed, json_object_get(j->source.root, "name"));
+}
+
 /* If the installed file is damaged, the entries of others come from its last good version. */
 static json_t *merge(struct job *j)
 {
@@ -326,6 +336,8 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 	find_first(dir, &first, r == -ENOENT ? NULL : problems);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_RECORD, j.record_path), &j.record, NULL);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_CONFLIST, j.path), &j.there, NULL);
+	f->lacks_routes = !strcmp(first.name, CNI_FILES_CONFLIST) && j.there.root &&
+			  cni_list_lacks_routes(j.there.root);
 	if (r < 0) {
 		lack_source(&j, r, &err, &first);
 		return CNI_CONFLIST_UNTOUCHED;
@@ -334,6 +346,13 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 	check_merged(&j, &ours);
 	if (!json_equal(j.record.root, j.source.root) && needs_new_plugin(&j, &ours)) {
 		text_add(problems, "%s stays as it is until that plugin is there\n", j.path);
+		return CNI_CONFLIST_UNTOUCHED;
+	}
+	if (f->pods_run && renames_network(&j)) {
+		text_add(
+			problems,
+			"%s has a new \"name\", under which new pods would get the addresses of running ones. %s stays as it is until this node has no pods. Restore the name, or drain the node\n",
+			source, j.path);
 		return CNI_CONFLIST_UNTOUCHED;
 	}
 	return install(&j, how, &first);

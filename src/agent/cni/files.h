@@ -30,7 +30,9 @@ struct cni_files {
 	void (*fn)(const char *path, const char *why, bool was_put);
 	/* Why no pod can start: a file is missing and cannot be written. "" = pods can start. */
 	char lack[400];
-	json_t *extended; /* the conflist as last seen, if others have added to it; owned */
+	bool pods_run;	   /* on the bridge; the caller sets it */
+	bool lacks_routes; /* cni_list_lacks_routes() of the conflist that the runtime uses */
+	json_t *extended;  /* the conflist as last seen, if others have added to it; owned */
 
 	/* The last look at each plugin. Files that have not changed since are not read again. */
 	struct {

@@ -10,6 +10,7 @@
 #include "agent/cni/conflist.h"
 #include "base/log.h"
 #include "base/text.h"
+#include "core/step.h"
 #include "os/dirwatch.h"
 #include "os/file.h"
 
@@ -30,6 +31,7 @@ extern char **environ;
 struct cni_keep {
 	struct loop *loop;
 	struct front *front;
+	const struct brain *brain;
 	struct cni_files files;
 	struct loop_watch *timer, *watch;
 	int fd; /* -1 = no notifications: only the timer finds changes */
@@ -100,11 +102,13 @@ static void pass(void *arg)
 	struct cni_keep *k = arg;
 	const uint64_t now_ms = loop_now_ms(k->loop);
 	const uint64_t audit_ms = (uint64_t)k->files.opts->audit_interval_s * 1000;
+	const bool lacked_routes = k->files.lacks_routes;
 	char problems[PROBLEMS_MAX] = "", lack[sizeof(k->files.lack)];
 	struct text t = TEXT(problems);
 
 	memcpy(lack, k->files.lack, sizeof(lack));
 	n_put = 0;
+	k->files.pods_run = brain_has_pods(k->brain);
 	k->has_news = false;
 	watch_dirs(k);
 	cni_files_put_plugins(&k->files, &t);
@@ -115,7 +119,7 @@ static void pass(void *arg)
 	memcpy(k->problems, problems, sizeof(problems));
 	k->not_before_ms = now_ms + (n_put ? AFTER_PUT_MS : SOON_MS);
 	loop_timer_about(k->timer, now_ms + audit_ms, audit_ms / 2);
-	if (strcmp(lack, k->files.lack))
+	if (strcmp(lack, k->files.lack) || lacked_routes != k->files.lacks_routes)
 		front_changed(k->front);
 }
 
@@ -135,7 +139,8 @@ static void on_news(void *arg, int fd)
 	soon(arg);
 }
 
-struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct front *front)
+struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct front *front,
+			      const struct brain *brain)
 {
 	struct cni_keep *k;
 	struct err err;
@@ -147,6 +152,7 @@ struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct fr
 		abort();
 	k->loop = loop;
 	k->front = front;
+	k->brain = brain;
 	k->files.fn = log_put;
 	k->timer = loop_timer(loop, pass, k);
 	k->fd = dirwatch_open(&err);
@@ -187,6 +193,10 @@ void cni_keep_tell(const struct cni_keep *k, struct conditions *ret)
 		return;
 	conditions_add_lines(ret, CONDITION_CNI_OUTDATED, k->problems);
 	conditions_add_lines(ret, CONDITION_CNI_UNUSABLE, k->files.lack);
+	if (k->files.lacks_routes && k->files.opts->kube_subnet_mgr)
+		conditions_add(ret, CONDITION_POD_ROUTE_MISSING,
+			       "new pods get no default route from " CNI_FILES_CONFLIST
+			       ", so they reach no Service");
 }
 
 /* --- once ------------------------------------------------------------------------------------- */

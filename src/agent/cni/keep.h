@@ -13,11 +13,13 @@
 #include "agent/opts.h"
 #include "os/loop.h"
 
+struct brain;
 struct cni_keep;
 
 /* Returns NULL without --install-cni; the other functions accept that. Calls front_changed() when
- * cni_keep_tell() has something new to say. `front` is borrowed. */
-struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct front *front);
+ * cni_keep_tell() has something new to say. `front` and `brain` are borrowed. */
+struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct front *front,
+			      const struct brain *brain);
 void cni_keep_free(struct cni_keep *k);
 
 /* The network is ready: install the configuration. */

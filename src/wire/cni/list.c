@@ -256,3 +256,26 @@ int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err)
 	*ret = l;
 	return 0;
 }
+
+static const json_t *member(const json_t *o, const char *key)
+{
+	return json_is_object(o) ? gojson_get(o, key) : NULL;
+}
+
+bool cni_list_lacks_routes(const json_t *root)
+{
+	static const char known[] =
+		"flannel\nbridge\nhost-local\nportmap\nbandwidth\nfirewall\ntuning";
+	const json_t *first = json_array_get(member(root, "plugins"), 0);
+	struct cni_list list = {0};
+
+	if (cni_list_decode(root, &list, NULL) < 0 || !list.n ||
+	    strcmp(list.types[0], "flannel") != 0)
+		return false;
+	for (size_t i = 0; i < list.n; i++) {
+		if (!text_has_line(known, list.types[i], strlen(list.types[i])))
+			return false;
+	}
+	return !json_is_true(member(member(first, "delegate"), "isDefaultGateway")) &&
+	       !json_array_size(member(member(first, "ipam"), "routes"));
+}

@@ -17,5 +17,8 @@ struct cni_list {
  * the plugin flannel unless it is built in. 0, or -EINVAL: `err` names the key that a runtime would
  * refuse. */
 int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err);
+/* Is it certain that pods get a route only to the pod network? False if the list has a plugin that
+ * may add others. */
+bool cni_list_lacks_routes(const json_t *root);
 
 #endif

@@ -125,11 +125,38 @@ static void test_many(void **state _unused_)
 	json_decref(root);
 }
 
+static bool lacks_routes(const char *plugins)
+{
+	char conf[300];
+	json_t *root;
+	bool lacks;
+
+	text_add(&TEXT(conf), "{\"name\":\"n\",\"plugins\":[%s]}", plugins);
+	assert_int_equal(gojson_parse(conf, strlen(conf), &root, NULL), 0);
+	lacks = cni_list_lacks_routes(root);
+	json_decref(root);
+	return lacks;
+}
+
+static void test_lacks_routes(void **state _unused_)
+{
+	assert_true(lacks_routes("{\"type\":\"flannel\"},{\"type\":\"portmap\"}"));
+	assert_true(lacks_routes("{\"type\":\"flannel\",\"delegate\":{\"isDefaultGatway\":true}}"));
+	assert_false(
+		lacks_routes("{\"type\":\"flannel\",\"delegate\":{\"isdefaultgateway\":true}}"));
+	assert_false(lacks_routes(
+		"{\"type\":\"flannel\",\"ipam\":{\"routes\":[{\"dst\":\"10.96.0.0/12\"}]}}"));
+	assert_false(lacks_routes("{\"type\":\"flannel\"},{\"type\":\"route-override\"}"));
+	assert_false(lacks_routes("{\"type\":\"bridge\"}"));
+	assert_false(lacks_routes(""));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_decode),
 		cmocka_unit_test(test_many),
+		cmocka_unit_test(test_lacks_routes),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
