@@ -80,6 +80,11 @@ static struct brain *preview(struct agent *a, struct os *os, const char *config,
 	if (r == 0 || r == UPLINK_HALF)
 		b = preview_new(a->brain, &a->conf, &net, &found.uplink, loop_now_ms(a->loop));
 	arena_fini(&found.arena);
+	if (b && !brain_config(b)) {
+		fprintf(out, "This agent would refuse this configuration:\n%s\n",
+			brain_config_problem(b));
+		brain_free(TAKE_PTR(b));
+	}
 	return b;
 }
 

@@ -168,6 +168,11 @@ struct mac brain_mac(const struct brain *b, bool v6)
 	return brain_config_of(b, LINK_VXLAN) ? b->wanted.mac[dev_overlay(v6)] : (struct mac){0};
 }
 
+const char *brain_config_problem(const struct brain *b)
+{
+	return b->learnt.config_problem;
+}
+
 bool brain_has_pods(const struct brain *b)
 {
 	return b->conf.bridge && b->learnt.bridge.ports.mtu_bytes;

@@ -59,6 +59,8 @@ uint64_t brain_firewall_notes(const struct brain *b);
 bool brain_is_verified(const struct brain *b);
 /* The nodes whose readiness decides whether this one is cut off (core/reach/cut_off.h). */
 size_t brain_witnesses(const struct brain *b, uint64_t ret[REACH_PEERS]);
+/* Why the last configuration was refused; "" = it was not. */
+const char *brain_config_problem(const struct brain *b);
 /* The uplink in use, or the last one; NULL = there was none. */
 const struct uplink *brain_uplink(const struct brain *b);
 /* This node's lease; NULL = it has none. */

@@ -18,6 +18,7 @@ pod default a1 ''
 
 want_match "a Network without a peer's subnet" '^FIRST .* 10.244.2.0/24' "$(plan '.Network = "10.244.0.0/23"')"
 want_match 'IPv6 is turned off' '^FIRST +EnableIPv6' "$(plan 'del(.EnableIPv6)')"
+want_match 'a backend that the flags forbid' 'with --allow-extension' "$(plan '.Backend.Type = "extension"')"
 want_no_match 'a wider Network is fine' '^FIRST' "$(plan '.Network = "10.128.0.0/9"')"
 
 cni_conf 'del(.plugins[0].delegate.isDefaultGateway)'
