@@ -36,7 +36,7 @@ def summary(names: list[str]) -> str:
 
 class Soak:
     def __init__(self, seed: int, n_nodes: int, backends: list[str], keys: list[edits.Key]) -> None:
-        self.began_at = time.monotonic()
+        self.began_at = self.net_edited_at = time.monotonic()
         self.rng = random.Random(seed)
         self.deck = edits.deal(keys, random.Random(seed))
         self.backends = backends
@@ -92,13 +92,18 @@ class Soak:
     def is_backend_changing(self) -> bool:
         return any(re.search("^change ", node.status(), re.MULTILINE) for node in self.nodes)
 
+    def may_move_peers(self) -> bool:
+        """A backend change can break the network long after the edit."""
+        is_recent = time.monotonic() < self.net_edited_at + BACKEND_CHANGE_S
+        return is_recent and edits.backend_of(self.config) in self.backends and self.is_backend_changing()
+
     def watch(self, full_outage: bool) -> None:
         """Returns once the network has worked with a new pod on each node, or an outage has been judged."""
-        began_at, n_good = time.monotonic(), 0
-        while (spent_s := time.monotonic() - began_at) < RECOVER_S:
+        deadline, n_good = time.monotonic() + RECOVER_S, 0
+        while time.monotonic() < deadline:
             self.round()
             n_good = 0 if self.oracle.wrong_since else n_good + 1
-            if n_good > len(self.nodes) and (spent_s > BACKEND_CHANGE_S or not self.is_backend_changing()):
+            if n_good > len(self.nodes) and not self.may_move_peers():
                 return
             if wrong := self.oracle.wrong_for(REPORT_S if full_outage else BROKEN_S):
                 if (complaint := self.complaint()) or "a" in self.violated:
@@ -149,7 +154,7 @@ class Soak:
         self.log(f"  {'mistake' if edit.is_mistake else 'change'}: {edit.text}")
         if key.path.startswith(NET):
             warning = self.plan_warning(edits.render(edit.config)[NET])
-            is_safe = not warning
+            is_safe, self.net_edited_at = not warning, time.monotonic()
         else:  # plan reads only net-conf.json
             warning = None
             is_safe = not edit.is_mistake and not self.has_fault()
