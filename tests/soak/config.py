@@ -8,7 +8,7 @@ import sys
 import time
 
 import edits
-from cluster import MANIFEST, ROOT, Cluster, flags_of
+from cluster import MANIFEST, ROOT, Cluster, Node, flags_of
 from edits import CNI, NET, Config
 from oracle import Oracle
 
@@ -171,14 +171,17 @@ class Soak:
         self.log("  rollout restart")
         for node in self.nodes:
             node.restart_agent()
+            if not self.becomes_ready(node) and self.has_fault():
+                self.log(f"    it stops at {node.name}, which is not ready")
+                return
+
+    def becomes_ready(self, node: Node) -> bool:
+        deadline = time.monotonic() + READY_S
+        while time.monotonic() < deadline:
             self.round()
-            while node.run("loden", "status").returncode != 0:
-                if time.monotonic() > node.agent_started_at + READY_S:
-                    if self.has_fault():
-                        self.log(f"    it stops at {node.name}, which is not ready")
-                        return
-                    break
-                self.round()
+            if node.run("loden", "status").returncode == 0:
+                return True
+        return False
 
     def reboot(self) -> None:
         node = self.rng.choice(self.nodes)
