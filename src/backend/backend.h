@@ -80,8 +80,6 @@ struct backend_input {
 	const char *alias;
 	struct reach_needs needs; /* what probes have shown */
 	bool spread;		  /* there are many peers: spread their routes over scopes */
-	bool changes;		  /* there is another transport, too */
-	bool only_peers; /* `peers` are the new ones: leave out routes that belong to none */
 };
 
 /* One member of BackendData: what other nodes need beside the public address. */

@@ -2,7 +2,7 @@
 /* The udp backend: a process carries packets between a TUN link and a UDP socket.
  *
  * That process reads its peers from the routes on the link: the gateway of each is the public
- * address of a node. What the route to the whole network brings to it, it drops.
+ * address of a node.
  */
 #include "backend/backend.h"
 
@@ -43,7 +43,6 @@ static void transport(const struct netconf *net, struct transport *ret)
 
 static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)
 {
-	const struct cidr *network = &in->net->network[IPV4];
 	struct route *route;
 	size_t n = 0;
 
@@ -54,10 +53,6 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 	if (!in->own)
 		return;
 	backend_addr(in, false, a, ret);
-	/* If the whole network is this node's, the bridge has that route. */
-	if (!in->only_peers && !cidr_eq(network, &in->own->half[IPV4].subnet))
-		*(struct route *)netstate_append(ret, OBJECT_ROUTE, 1, a) = (struct route){
-			.dst = *network, .proto = ROUTE_PROTO_LODEN, .dev = DEV_OVERLAY};
 	for (size_t i = 0; i < in->n_peers; i++)
 		n += peer_goes_by(&in->peers[i], IPV4, in->net);
 	route = netstate_append(ret, OBJECT_ROUTE, n, a);

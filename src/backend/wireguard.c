@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The wireguard backend: packets between nodes are encrypted by the kernel.
  *
- * Each family has a link of its own, or one link carries both (Mode). One route leads all of
- * Network into the link, and the allowed addresses of its peers choose the node.
+ * Each family has a link of its own, or one link carries both (Mode). A route for each peer
+ * leads into the link, and the allowed addresses choose the node. flannel has one route to all of
+ * Network, which cuts the node off from other machines with addresses in it.
  */
 #include <stdlib.h>
 #include <string.h>
@@ -257,46 +258,24 @@ static void want_peers(const struct backend_input *in, struct arena *a, struct n
 	}
 }
 
-static struct route route_to(const struct backend_input *in, const struct cidr *dst)
-{
-	const bool v6 = !ip_is_v4(&dst->ip);
-
-	return (struct route){
-		.dst = *dst,
-		.type = ROUTE_UNICAST,
-		.proto = ROUTE_PROTO_LODEN,
-		.metric = v6 ? ROUTE_METRIC6 : 0,
-		.dev = in->transport->dev[v6],
-		.mtu_bytes = reach_mtu(&in->needs, dst, in->mtu_bytes[v6]),
-		.any_mtu = !in->needs.measured,
-	};
-}
-
-/* A peer has a route of its own if its way is narrow, for the MTU. All have one during a change,
- * and if a route to Network could replace that of the uplink, or of the pods' bridge. */
 static void want_routes(const struct backend_input *in, bool v6, struct arena *a,
 			struct netstate *ret)
 {
-	const struct cidr *network = &in->net->network[v6];
-	const bool each = in->changes || cidr_contains(network, &in->uplink->ip[v6]) ||
-			  cidr_eq(network, &in->own->half[v6].subnet);
-	struct route *routes =
-		netstate_append(ret, OBJECT_ROUTE, each ? in->n_peers : 1 + in->needs.n, a);
+	struct route *route;
 	size_t n = 0;
 
-	for (size_t i = 0; each && i < in->n_peers; i++) {
+	for (size_t i = 0; i < in->n_peers; i++)
+		n += peer_is_on(&in->peers[i], v6, in->net);
+	route = netstate_append(ret, OBJECT_ROUTE, n, a);
+	for (size_t i = 0; i < in->n_peers; i++) {
 		if (!peer_is_on(&in->peers[i], v6, in->net))
 			continue;
-		routes[n] = route_to(in, &in->peers[i].lease.half[v6].subnet);
-		routes[n++].metric = backend_route(in, &in->peers[i], v6).metric;
+		*route = backend_route(in, &in->peers[i], v6);
+		route->dev = in->transport->dev[v6];
+		route->via = (struct ip){0};
+		route->scope = 0;
+		route++;
 	}
-	for (size_t i = 0; !each && !in->only_peers && i <= in->needs.n; i++) {
-		const struct cidr *dst = i < in->needs.n ? &in->needs.narrow[i].subnet : network;
-
-		if (cidr_covers(network, dst))
-			routes[n++] = route_to(in, dst);
-	}
-	ret->of[OBJECT_ROUTE].n -= (each ? in->n_peers : 1 + in->needs.n) - n;
 }
 
 /* The kernel adds the route to the others, with this address as its source. */

@@ -133,10 +133,22 @@ bool adopt_is_flannel_firewall(const struct object *have)
 		 fw_flannel_chain(have->fw_chain->table, have->fw_chain->chain)));
 }
 
+/* Release 0.3.0 and flanneld leave routes to all of Network. */
+static bool is_urgent(const struct adopt *rule, const struct object *have)
+{
+	const struct cidr *dst;
+
+	if (have->kind != OBJECT_ROUTE)
+		return netpol_has(have);
+	dst = &have->route->dst;
+	return cidr_eq(dst, &rule->network[!ip_is_v4(&dst->ip)]) ||
+	       cidr_contains(dst, &rule->source);
+}
+
 bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 {
-	if (rule->only_policies)
-		return netpol_has(have);
+	if (rule->only_urgent && !is_urgent(rule, have))
+		return false;
 	if (hostports_has(have))
 		return hostports_may_delete(rule->hostports, have);
 	if (rule->hold[object_family(have)] || (rule->keeps_policies && netpol_has(have)))

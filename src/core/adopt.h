@@ -55,7 +55,10 @@ struct adopt {
 	size_t n_sealed;
 	const struct hostports_memory *hostports; /* NULL = none */
 	bool keeps_policies;			  /* it is not known which are wanted */
-	bool only_policies;			  /* the list of leases may be incomplete */
+	/* The list of leases may be incomplete. Only what cannot wait for it is deleted: objects
+	 * of policies, and routes that may keep the list from coming. */
+	bool only_urgent;
+	struct ip source; /* of the leases; unset = unknown */
 	bool uninstall;
 	bool uninstall_bridge;
 	/* We have rules that masquerade, or accept, and no flanneld runs here: flannel's rules for

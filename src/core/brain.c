@@ -350,6 +350,21 @@ void brain_lease_changed(struct brain *b)
 	look_notice(&b->look, OBJECT_PEER_KINDS, NULL, b->now_ms);
 }
 
+#define CLUSTER_IP_PORT 443 /* of the Service default/kubernetes */
+
+void brain_exempt_source(struct brain *b)
+{
+	struct learnt *l = &b->learnt;
+	const struct cidr *network = &l->net.network[!ip_is_v4(&l->unreached)];
+
+	if (!l->unreached_port || !cidr_contains(network, &l->unreached) ||
+	    ip_eq(&l->source_ip, &l->unreached))
+		return;
+	l->source_ip = l->unreached;
+	l->source_is_routed = l->unreached_port != CLUSTER_IP_PORT;
+	brain_change_now(b, OBJECT_PEER_KINDS);
+}
+
 void brain_note_host(struct brain *b)
 {
 	const struct learnt *l = &b->learnt;

@@ -33,9 +33,10 @@ struct wanted {
 	struct netstate state;
 	bool stale; /* build it again before the next dump */
 	struct adopt rule;
+	struct adopt urgent; /* the same while the list of leases may be incomplete */
 	struct leases_verdict verdict;
 	struct conditions conditions; /* peers that are left out */
-	struct seal_gaps gaps;
+	struct seal_layout seal;
 	bool spread;
 	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
 	/* Of our links; unset = not chosen yet. Decided: a dump has shown whether there was a link
@@ -132,6 +133,9 @@ void brain_changed(struct brain *b, unsigned kinds);
 void brain_change_now(struct brain *b, unsigned kinds);
 /* A lease, or the way to a peer, has changed. More may follow, so the look waits a moment. */
 void brain_lease_changed(struct brain *b);
+/* If the lease source is unreachable at an address in Network, our own routes or rules may be the
+ * cause. From then on they leave that address alone. */
+void brain_exempt_source(struct brain *b);
 /* Is the seal wanted? */
 bool brain_seals(const struct brain *b);
 /* The host's addresses or the peers have changed: notes conflicts between them again. */
@@ -156,8 +160,8 @@ void wanted_judge(struct brain *b);
 void wanted_explain(struct brain *b, const struct peer *p, bool v6, struct text *t); /* leases.h */
 void wanted_build(struct brain *b);
 void wanted_new_peers(struct brain *b, struct arena *a, struct netstate *ret);
-/* Finds the gaps of the seal again. Returns whether they have changed. */
-bool wanted_gaps(struct brain *b);
+/* Finds the layout of the seal again. Returns whether it has changed. */
+bool wanted_seal(struct brain *b);
 /* Wants the tables for policies anew, if that is due. */
 void wanted_netpol(struct brain *b);
 /* Decides whether our firewall replaces flannel's. */

@@ -54,14 +54,11 @@
 
 /* ---- dump ---- */
 
-/* An element that stays would allow what policies forbid, so that does not wait for the leases. */
 static const struct adopt *sweep_of(const struct brain *b)
 {
-	static const struct adopt policies = {.only_policies = true};
-
-	if (brain_sweep(b) || brain_phase(b) != PHASE_RUN || b->wanted.rule.keeps_policies)
+	if (brain_sweep(b) || brain_phase(b) != PHASE_RUN || !b->wanted.urgent.only_urgent)
 		return brain_sweep(b);
-	return &policies;
+	return &b->wanted.urgent;
 }
 
 void converge_dump_begin(struct brain *b, unsigned kinds)

@@ -91,7 +91,7 @@ static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *
 	const struct health_drops in = health_drops(b->clear, now_ms);
 	struct condition *c;
 
-	if (b->wanted.gaps.n_left_out) {
+	if (b->wanted.seal.n_left_out) {
 		c = conditions_add(
 			ret, CONDITION_NETWORK_OVERLAPS_HOST,
 			"this host has routes to more than %d networks inside Network. The rest "

@@ -86,6 +86,8 @@ struct learnt {
 	char source[128], source_problem[400];
 	struct ip unreached; /* as in EVENT_SOURCE */
 	uint16_t unreached_port;
+	struct ip source_ip;   /* the last `unreached` in Network; unset = none */
+	bool source_is_routed; /* it is no ClusterIP, which DNAT replaces */
 	struct bridge_use bridge;
 	struct hostports_memory hostports;
 	struct netpol netpol;

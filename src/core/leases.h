@@ -64,6 +64,7 @@ struct leases_self {
 	struct mac mac[IPV__COUNT]; /* of our links of the overlay */
 	const struct offer *offer;  /* ours; NULL = none */
 	bool leads6;		    /* netconf_leads6() of the configuration as it was read */
+	struct ip source; /* of the leases; no peer's route may take it. Unset = unknown */
 };
 
 /* Counts leases, not halves. */

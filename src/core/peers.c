@@ -168,6 +168,8 @@ static void judge_alone(struct judge *j, struct peer *p)
 	} else if (cidr_contains(&half->subnet, &self->uplink->public_ip[j->v6])) {
 		/* Its route would replace the one to the uplink's own network. */
 		refuse(j, p, "its subnet contains this node's address");
+	} else if (cidr_contains(&half->subnet, &self->source)) {
+		refuse(j, p, "its subnet contains the address of etcd or the API server");
 	} else if (cidr_is_set(&own_subnet) && cidr_contains(&own_subnet, &half->public_ip)) {
 		refuse_for(j, p,
 			   j->v6 ? "its PublicIPv6 lies in this node's subnet"

@@ -112,12 +112,21 @@ static void note_left(struct brain *b, const struct object *have)
 	fw_left_explain(have, table ? &b->table_conditions : &b->chain_conditions);
 }
 
+static uint64_t count_drops(const struct nft_chain *have)
+{
+	uint64_t n = 0;
+
+	for (size_t i = 0; i < have->n_rules; i++)
+		n += have->rules[i].n_packets;
+	return n;
+}
+
 /* Packets that were dropped before this agent started are not reported. */
 static void note_drops(struct brain *b, const struct nft_chain *have,
 		       struct guard_count counts[IPV__COUNT])
 {
 	struct guard_count *count = &counts[have->table.family == FW_IP6];
-	const uint64_t n = have->n_rules ? have->rules[have->n_rules - 1].n_packets : 0;
+	const uint64_t n = count_drops(have);
 
 	if (count->seen && n > count->n_dropped)
 		count->more_ms = b->now_ms;
@@ -138,7 +147,7 @@ static void note_seal(struct brain *b, const struct nft_chain *have)
 {
 	for (size_t i = 0; i < SEAL__COUNT && have->n_rules; i++) {
 		uint64_t *last = &b->seal_counters[i][have->table.family == FW_IP6];
-		const uint64_t n = have->rules[have->n_rules - 1].n_packets;
+		const uint64_t n = count_drops(have);
 
 		if (strcmp(have->name, seal_chain_names[i]) != 0)
 			continue;

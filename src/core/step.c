@@ -234,8 +234,8 @@ static void on_host(struct brain *b, const struct ifaces *ifaces)
 	if (host_learn(&b->learnt.host, ifaces, names[DEV_BRIDGE],
 		       sealed ? b->learnt.net.network : NULL)) {
 		brain_note_host(b);
-		if (wanted_gaps(b))
-			brain_change_now(b, OBJECT_BIT(OBJECT_NFT_CHAIN));
+		if (wanted_seal(b))
+			brain_change_now(b, OBJECT_NFT_KINDS);
 	}
 	bridge_choose(b);
 	if (hostports_learn_node(&b->learnt.hostports, ifaces, b->learnt.net.network,
@@ -506,6 +506,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		break;
 	case EVENT_SOURCE:
 		on_source(l, ev);
+		brain_exempt_source(b);
 		break;
 	case EVENT_STORE:
 		l->store_id = ev->store.id;

@@ -32,20 +32,6 @@ static void choose_mac(struct brain *b, bool v6)
 	*mac = mac_is_unicast(&earlier) ? earlier : mac_from_random(brain_random(b));
 }
 
-bool wanted_gaps(struct brain *b)
-{
-	const struct learnt *l = &b->learnt;
-	struct seal_gaps gaps;
-	bool same;
-
-	seal_find_gaps(&l->host, &l->own, l->leases.peers, l->leases.n, &gaps);
-	same = gaps.n == b->wanted.gaps.n;
-	for (size_t i = 0; i < gaps.n; i++)
-		same = same && cidr_eq(&gaps.v[i], &b->wanted.gaps.v[i]);
-	b->wanted.gaps = gaps;
-	return !same;
-}
-
 static struct leases_self self_of(const struct brain *b, const struct netconf *net,
 				  const struct netconf *second)
 {
@@ -60,6 +46,7 @@ static struct leases_self self_of(const struct brain *b, const struct netconf *n
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.offer = &w->offer,
 		.leads6 = netconf_leads6(&l->net),
+		.source = l->source_is_routed ? l->source_ip : (struct ip){{0}},
 	};
 }
 
@@ -88,8 +75,8 @@ static void judge(struct brain *b, const struct netconf *net, const struct netco
 		b->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
 	arena_reset(&b->pass.arena); /* before the wanted state takes memory */
 	w->spread = choose_spread(b);
-	if (wanted_gaps(b))
-		b->changed |= OBJECT_BIT(OBJECT_NFT_CHAIN);
+	if (wanted_seal(b))
+		b->changed |= OBJECT_NFT_KINDS;
 	for (int v6 = 0; v6 < 2; v6++) {
 		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
 
@@ -163,7 +150,7 @@ static struct want_input input(const struct brain *b, struct netconf nets[2])
 								: l->uplink.public_ip[IPV4],
 		.offers = &l->leases.offers,
 		.hostports = &l->hostports,
-		.gaps = &w->gaps,
+		.seal = &w->seal,
 		.plugin = w->plugin,
 		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
 		.bridge_mac = w->mac[DEV_BRIDGE],
@@ -178,6 +165,14 @@ static struct want_input input(const struct brain *b, struct netconf nets[2])
 	brain_net(b, &nets[0]);
 	memcpy(in.bridge_yields, l->bridge.yields, sizeof(in.bridge_yields));
 	return in;
+}
+
+bool wanted_seal(struct brain *b)
+{
+	struct netconf nets[2];
+	const struct want_input in = input(b, nets);
+
+	return seal_update_layout(&in, &b->learnt.host, &b->learnt.source_ip, &b->wanted.seal);
 }
 
 void wanted_judge(struct brain *b)
@@ -213,6 +208,7 @@ void wanted_build(struct brain *b)
 	silence_follow(&b->silence, &w->state);
 	adopt_seal(&w->rule, in.peers, brain_seals(b) ? in.n_peers : 0, &w->arena);
 	use_networks(&w->rule, &l->net);
+	w->rule.source = l->source_ip;
 	w->rule.hostports = &l->hostports;
 	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !in.net->enabled[IPV4];
 	w->rule.hold[FAMILY_V6] = l->net.enabled[IPV6] && !in.net->enabled[IPV6];
@@ -222,6 +218,8 @@ void wanted_build(struct brain *b)
 		w->rule.loop_address[v6] = has_link ? l->own.half[v6].subnet.ip : (struct ip){0};
 	}
 	wanted_succession(b);
+	w->urgent = w->rule;
+	w->urgent.only_urgent = true;
 	b->stood6 = b->stood6 && in.net->enabled[IPV6];
 	w->stale = false;
 	w->generation++;

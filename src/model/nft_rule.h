@@ -64,8 +64,8 @@ enum _packed_ nft_field {
 	NFT_FIELD_OIF,
 	NFT_FIELD_MARK,
 	NFT_FIELD_MAC_SADDR,
-	NFT_FIELD_DADDR_TYPE, /* RTN_… */
-	NFT_FIELD_DADDR_OIF,  /* index of the link that the route leads to; 0 = none */
+	NFT_FIELD_DADDR_TYPE,	/* RTN_… */
+	NFT_FIELD_CT_DIRECTION, /* IP_CT_DIR_… */
 	NFT_FIELD_PRIORITY,
 	NFT_FIELD_CT_STATUS, /* IPS_… */
 	NFT_FIELD_CT_STATE,  /* NF_CT_STATE_BIT()s */

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A kernel without ipip or wireguard: the status names the module. With wireguard, but without nf_tables, it does not
-# claim that nothing travels in clear. Without nft_fib it only counts less. Without tcx it has no fast path.
+# claim that nothing travels in clear. It needs no nft_fib. Without tcx it has no fast path.
 . "$(dirname "$0")/../guest/lib.sh"
 
 # lacking WHAT BACKEND: starts the agent as on a kernel without WHAT
@@ -31,13 +31,13 @@ done
 lacking nftables wireguard
 wait_for 10 'without nf_tables the node is ready' settled a
 want_exit 'but the status warns' 0 says '^encryption NOT GUARDED: this kernel has no nf_tables'
-want_match 'the route is there' 'unreachable 10.244.0.0/16' "$(on a ip route)"
+quiet etcdctl_ put /coreos.com/network/subnets/10.244.222.0-24 '{"PublicIP":"192.168.77.2","BackendType":"wireguard"}'
+wait_for 10 'a leased subnet gets a route' on a sh -c 'ip route | grep "unreachable 10.244.222.0/24"'
 
 lacking nft_fib wireguard
 wait_for 10 'without nft_fib the node is ready' settled a
 want_exit 'and sealed' 0 says '^encryption never in clear'
-want_exit 'a note names the module' 0 says 'not essential.*no module nft_fib'
-want_eq 'the rules that drop are there' 2 "$(on a nft list table ip loden_seal | grep -c ' drop ')"
+want_eq 'the rules that drop are there' 6 "$(on a nft list table ip loden_seal | grep -c ' drop ')"
 
 stop agent-a KILL
 agent_start a --fast-path

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Never in clear, in both families. A capture on a node's wire shows no address of a pod: before the first handshake,
 # while the link is down or deleted, the agent is dead, a peer has no key, or a stray route exists. Clear packets from
-# such an address do not come in. Without route and rules they do both. All else works as before.
+# such an address do not come in. Without the rules they do both. All else works as before.
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 
@@ -71,10 +71,10 @@ ip addr add 10.244.250.254/24 dev sw
 on a ip addr add 10.244.250.1/24 dev eth0
 on b nft 'add table inet wall; add chain inet wall in { type filter hook input priority 0; }
 	add rule inet wall in udp dport 51820-51821 drop'
-for n in a b; do
+for n in b a; do
 	agent_start $n --ip-masq --iface=eth0 --vxlan-guard=false --vxlan-guard-stays=false --audit-interval=2 -v=1
+	ready $n
 done
-ready a b
 wait_for 10 'a knows b' on a sh -c 'wg show flannel-wg-v6 peers | grep .'
 read -r a1 <"$T/a1.ip" && read -r a6 <"$T/a1.ip6" && read -r b1 <"$T/b1.ip" && read -r b6 <"$T/b1.ip6"
 on a nft "add table ip service; add chain ip service c { type nat hook prerouting priority -100; }
@@ -85,7 +85,7 @@ wait_for 10 'the capture begins' grep -q listening "$T/tcpdump.log"
 marker=1000 before=0
 
 want_eq 'the rules come first, subnet.env last' 'chain route envfile' \
-	"$(agent_log a | sed -nE 's/.*(chain).add ip loden_seal out.*/\1/p; s/.*(route).add 10.244.0.0.16 dev.*/\1/p
+	"$(agent_log a | sed -nE 's/.*(chain).add ip loden_seal out.*/\1/p; s/.*(route).add 10.244.* dev flannel-wg.*/\1/p
 		s/.*(envfile)\.(add|set).*/\1/p' | uniq | paste -sd ' ')"
 want_match 'the status says so' '^encryption never in clear between pods of two nodes; 0 packets' "$(on a loden status)"
 sealed 'before the first handshake'
@@ -129,6 +129,8 @@ echo '--- the agent is dead'
 agent_kill a
 want_eq 'clear packets from a pod of b that come in' 0 "$(forge "${b1%.*}.9" "${b6%:*}:9")"
 want_eq 'or from a pod of a' 0 "$(forge "${a1%.*}.9" "${a6%:*}:9")"
+in_pod a1 bash -c 'echo secret >/dev/udp/10.244.222.2/9; echo secret >/dev/udp/fd00:10:244:de::2/9'
+sealed 'a pod whose lease the node does not know'
 on a sh -c 'ip link set flannel-wg down; ip link set flannel-wg-v6 down'
 sealed 'the link is down'
 on a sh -c 'ip link del flannel-wg; ip link del flannel-wg-v6'
@@ -139,15 +141,13 @@ agent_start a --ip-masq --iface=eth0
 wait_for 10 'the next agent counts those of pods, too' held_back 18
 agent_kill a
 
-echo '--- without route and rules'
+echo '--- without the rules'
 on a sh -c 'nft delete table ip loden_seal; nft delete table ip6 loden_seal'
 want_eq 'clear packets come in' 2 "$(forge "${b1%.*}.9" "${b6%:*}:9")"
 in_clear
 want_eq 'a stray route lets packets out' 4 "$clear"
 stray del
 on a sh -c 'ip link del flannel-wg; ip link del flannel-wg-v6'
-sealed 'the route alone'
-on a sh -c 'ip route flush type unreachable; ip -6 route flush type unreachable'
 in_clear
 want_eq 'the default route lets them out' 4 "$clear"
 
@@ -156,7 +156,7 @@ left() { on a sh -c 'nft list tables | grep seal; ip route show type unreachable
 is_gone() { ! left | grep .; }
 agent_start a --ip-masq --iface=eth0
 wait_for 10 'they are back' settled a
-want_eq 'two tables and two routes' 4 "$(left | wc -l)"
+want_eq 'two tables' 2 "$(left | wc -l)"
 agent_stop a
 want_exit 'uninstall' 0 on a loden uninstall
 want_exit 'removes them' 0 is_gone

@@ -63,7 +63,7 @@ repaired 'one more allowed address' wg set flannel-wg peer "$b" allowed-ips "$su
 repaired "a stranger with b's subnet" wg set flannel-wg peer "$other" allowed-ips "$subnet"
 repaired 'a peer without a lease' wg set flannel-wg peer "$other" allowed-ips 10.244.0.0/24
 repaired 'another MTU' ip link set flannel-wg mtu 1300
-repaired 'a deleted route' ip route del 10.244.0.0/16 dev flannel-wg
+repaired 'a deleted route' ip route del "$(subnet_of b)" dev flannel-wg
 repaired 'a link that is down' ip link set flannel-wg down
 repaired 'a deleted link' ip link del flannel-wg
 # The peer is asked first: it does not know that its session is gone.

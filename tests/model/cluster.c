@@ -78,9 +78,6 @@ enum way cluster_sends(const struct node *from, const struct node *to, bool stan
 	const struct route *r = sim_find(&from->kernel, &(struct object){OBJECT_ROUTE, {&key}});
 	enum way way;
 
-	key.dst = (struct cidr){ip_from_v4(NETWORK), 8};
-	if (!r && !standby)
-		r = sim_find(&from->kernel, &(struct object){OBJECT_ROUTE, {&key}});
 	way = r ? way_of(link_of(from, r->dev)) : WAY__COUNT;
 	return way == WAY_WIREGUARD && !has_key(from, r->dev, to) ? WAY__COUNT : way;
 }

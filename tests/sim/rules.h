@@ -19,7 +19,7 @@ static inline void rules_format_match(const struct nft_match *m, struct text *t)
 		[NFT_FIELD_OIF] = "oifname",
 		[NFT_FIELD_MARK] = "mark",
 		[NFT_FIELD_PRIORITY] = "priority",
-		[NFT_FIELD_DADDR_OIF] = "route-oif",
+		[NFT_FIELD_CT_DIRECTION] = "direction",
 		[NFT_FIELD_DADDR_TYPE] = "route-type",
 	};
 	const enum nft_type type = nft_field_type(m->key[0]);

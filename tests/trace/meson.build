@@ -60,6 +60,7 @@ foreach story : [
 	'mass-deletion',
 	'narrow-ways',
 	'never-in-clear',
+	'no-lockout',
 	'node-made-anew',
 	'node-replaced',
 	'other-bridges',

@@ -180,6 +180,17 @@ static const char *do_source(struct story *s, const struct words *w)
 	return NULL;
 }
 
+static const char *do_unreached(struct story *s, const struct words *w)
+{
+	struct event ev = {.type = EVENT_SOURCE, .source = {false, "etcd", "no connection"}};
+
+	if (w->n != 3 || !ip_parse(w->word[1], &ev.source.unreached))
+		return "unreached ADDRESS PORT";
+	ev.source.unreached_port = (uint16_t)text_number(w->word[2]);
+	rig_feed(&s->rig, ev);
+	return NULL;
+}
+
 static const char *do_rotate(struct story *s, const struct words *w _unused_)
 {
 	struct link *links = (struct link *)(void *)s->kernel.of[OBJECT_LINK].items;
@@ -568,12 +579,19 @@ static struct event saved_by(struct brain *b, struct arena *a)
 {
 	struct netconf *conf = arena_array(a, struct netconf, 2);
 	struct brain_keep keep;
+	const struct offer **offers;
 	struct lease *leases;
 
 	brain_keep(b, &keep);
 	leases = arena_array(a, struct lease, keep.n + 1);
-	for (size_t i = 0; i < keep.n; i++)
+	offers = arena_array(a, const struct offer *, keep.n);
+	for (size_t i = 0; i < keep.n; i++) {
+		struct offer *offer = arena_new(a, struct offer);
+
+		*offer = offer_copy(offers_at(keep.offers, keep.peers[i].offer));
+		offers[i] = offer;
 		leases[i] = keep.peers[i].lease;
+	}
 	leases[keep.n] = *keep.own;
 	conf[0] = *keep.conf;
 	if (keep.second)
@@ -587,6 +605,7 @@ static struct event saved_by(struct brain *b, struct arena *a)
 				      .own = &leases[keep.n],
 				      .expires_s = 3600,
 				      .when = "just now",
+				      .offers = offers,
 				      .pods_mtu_bytes = keep.pods_mtu_bytes,
 			      }};
 }
@@ -648,6 +667,7 @@ static const struct {
 	{"uplink", story_uplink},
 	{"own", do_own},
 	{"source", do_source},
+	{"unreached", do_unreached},
 	{"peer", do_peer},
 	{"peers", do_peers},
 	{"list", do_list},

@@ -23,7 +23,7 @@ struct want_input {
 	const struct hostports_memory *hostports; /* NULL = none */
 	struct netpol *netpol;			  /* NULL = none */
 	enum netpol_mode plugin;		  /* netpol_for_plugin() */
-	const struct seal_gaps *gaps;		  /* if the backend encrypts */
+	const struct seal_layout *seal;		  /* after seal_update_layout() for these peers */
 	struct mac mac[IPV__COUNT];		  /* of the overlay's links */
 	struct mac bridge_mac;		/* of a bridge that was there; unset = derive it */
 	bool bridge_yields[IPV__COUNT]; /* to another link with our subnet: struct bridge_use */

@@ -1,18 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_SEAL_H
 #define CORE_WANT_SEAL_H
-/* The seal: with a backend that encrypts, packets between pods of two nodes never travel in clear.
+/* The seal: with a backend that encrypts, pod traffic between nodes never travels unencrypted.
  *
- * Without it they take the default route whenever the overlay's link is down or gone. For each
- * family there is a route of the type unreachable to Network, behind all others, and a table:
+ * Without it, that traffic takes the default route whenever the overlay's link is down or gone.
+ * Each family has a table. Its chains drop these packets unless they use the overlay's link:
  *
- *	out	drops packets to Network that leave by another link, whatever route led them there.
- *		It sees them after DNAT, and masquerade does not change their destination
- *	in	drops packets from Network that come in by another link, before conntrack sees them
- *	refused	only counts the packets that the route refuses: they never get to "out"
+ *	in	from a leased subnet, before conntrack sees them
+ *	out	to a leased subnet, and from this node's subnet to Network. It sees them after DNAT
+ *	routed	forwarded to Network: the lease of the destination may not be known yet
  *
- * Pods of this node may use any link but the uplink. Networks of the host can lie inside Network,
- * even those of the nodes; seal_find_gaps() leaves them out.
+ * Nodes, the lease source and other machines can have addresses in Network. So the node's own
+ * traffic passes unless its other end is in a leased subnet, and no route covers all of Network.
+ *
+ * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
+ * subnet. After a rollback they win over flanneld's single route to Network.
  *
  * None of this needs the agent or the link, so it holds while they are gone.
  */
@@ -22,14 +24,13 @@
 
 struct want_input;
 
-#define SEAL_KINDS \
-	(OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN) | OBJECT_BIT(OBJECT_ROUTE))
+#define SEAL_KINDS (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_ROUTE))
 
-/* The last rule of each counts. */
+/* Their rules count what they drop. */
 enum seal_chain {
 	SEAL_OUT,
 	SEAL_IN,
-	SEAL_REFUSED,
+	SEAL_ROUTED,
 	SEAL__COUNT,
 };
 
@@ -37,16 +38,22 @@ extern const char *const seal_chain_names[SEAL__COUNT];
 
 #define LIMIT_SEAL_GAPS 32
 
-/* Parts of Network that belong to the host, not to pods. */
-struct seal_gaps {
-	struct cidr v[LIMIT_SEAL_GAPS];
-	uint32_t n, n_left_out;
+#define SEAL_LENGTHS 129 /* of prefixes */
+
+/* What the rules depend on. Otherwise a lease only changes elements of sets. */
+struct seal_layout {
+	/* Parts of Network that belong to the host's networks. Pods reach them, too. */
+	struct cidr gaps[LIMIT_SEAL_GAPS];
+	uint32_t n_gaps, n_left_out;
+	bool lengths[IPV__COUNT][SEAL_LENGTHS]; /* of leased subnets: each has a set */
+	bool has_nodes[IPV__COUNT];		/* another node's address is in Network */
 };
 
 /* A route of the host into Network is a gap if it leads to the network of one of the host's
- * addresses, or to no pods. Any other is a stray route: of that only the nodes are gaps. */
-void seal_find_gaps(const struct host *host, const struct lease *own, const struct peer *peers,
-		    size_t n_peers, struct seal_gaps *ret);
+ * addresses, or to no pods. So is `source`, the address of the lease source; unset = unknown.
+ * Returns whether `layout` has changed. */
+bool seal_update_layout(const struct want_input *in, const struct host *host,
+			const struct ip *source, struct seal_layout *layout);
 
 /* Appended to `ret`, unsorted. Nothing if the backend does not encrypt, or during a change. */
 void seal_want(const struct want_input *in, struct arena *a, struct netstate *ret);

@@ -55,8 +55,8 @@ static void want_loop(const struct want_input *in, bool v6, struct arena *a, str
 			(struct addr){DEV_LOOP, cidr_host(&in->own->half[v6].subnet.ip)};
 }
 
-static void want_transport(const struct want_input *in, const struct netconf *net, bool only_peers,
-			   struct arena *a, struct netstate *ret)
+static void want_transport(const struct want_input *in, const struct netconf *net, struct arena *a,
+			   struct netstate *ret)
 {
 	const struct backend *backend = backend_find(net->backend);
 	const struct transport transport = backend_transport(net);
@@ -76,8 +76,6 @@ static void want_transport(const struct want_input *in, const struct netconf *ne
 		.alias = alias,
 		.needs = in->needs,
 		.spread = in->spread,
-		.changes = in->second,
-		.only_peers = only_peers,
 	};
 
 	names_link_alias(in->conf, alias);
@@ -85,12 +83,11 @@ static void want_transport(const struct want_input *in, const struct netconf *ne
 		backend->want(&input, a, ret);
 }
 
-static void want_backend(const struct want_input *in, bool only_peers, struct arena *a,
-			 struct netstate *ret)
+static void want_backend(const struct want_input *in, struct arena *a, struct netstate *ret)
 {
 	if (in->second)
-		want_transport(in, in->second, only_peers, a, ret);
-	want_transport(in, in->net, only_peers, a, ret);
+		want_transport(in, in->second, a, ret);
+	want_transport(in, in->net, a, ret);
 }
 
 static void sort(struct netstate *s)
@@ -103,7 +100,7 @@ void want_build_peers(const struct want_input *in, struct arena *a, struct netst
 {
 	*ret = (struct netstate){0};
 	guard_want(in, a, ret);
-	want_backend(in, true, a, ret);
+	want_backend(in, a, ret);
 	sort(ret);
 }
 
@@ -127,6 +124,6 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 		if (in->netpol)
 			netpol_want(in->netpol, a, ret);
 	}
-	want_backend(in, false, a, ret); /* last: netstate_append() would copy its long arrays */
+	want_backend(in, a, ret); /* last: netstate_append() would copy its long arrays */
 	sort(ret);
 }

@@ -420,6 +420,12 @@ static bool leads_astray(struct walk *w, const struct fact *f)
 	if (w->subnet[0] && is_inside(w->subnet, dst))
 		return walk_add(w, HOP_ENDS, "route", unmake(w, dst, w->dev),
 				"another route takes the packet away: %s dev %s", dst, w->dev);
+	if (w->encrypted)
+		return walk_add(
+			w, HOP_ENDS, "route", walk_ask_agent(w),
+			"the route through %s is missing, so packets to %s go to %s, and are "
+			"held back as long as Loden's rules are in place",
+			w->overlay, w->to, w->dev);
 	return walk_add(w, HOP_ENDS, "route", walk_ask_agent(w),
 			"the route to %s is missing, so the packet leaves through %s (route %s)",
 			w->subnet, w->dev, dst);

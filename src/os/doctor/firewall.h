@@ -33,6 +33,7 @@ struct firewall_list {
 	struct cidr network; /* for remedies; may be unset */
 	size_t n, n_drops;
 	const struct fw_packet *packet; /* private */
+	bool skips_seal; /* it is no firewall to open, and the agent reports what it drops */
 };
 
 void firewall_open(struct firewall *fw);

@@ -94,6 +94,8 @@ static void on_answer(void *arg, const struct fates_answer *a)
 	struct text t = TEXT(value);
 	struct fact before;
 
+	if (l->skips_seal && text_begins(a->table, "loden") && text_ends(a->table, "_seal"))
+		return;
 	if (a->fate.result == FW_DROPS) {
 		text_add(&t, "drops");
 		add_packet(l, &t);
