@@ -174,7 +174,7 @@ struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct
 void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n)
 {
 	for (const struct change_ask *a = asks; n && a < asks + n; a++)
-		ping_send_by(&p->ping, a->ifindex, &a->to, a->number, a->size_bytes);
+		ping_send_by(&p->ping, a);
 }
 
 static void on_echoes(void *arg, int fd)

@@ -49,7 +49,7 @@ void change_follow(struct brain *b, const struct netconf *net)
 	leases_settle(&l->leases);
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		p->lease.moved = back && !p->lease.moved; /* its packets keep their way */
-		p->answered = p->alive = p->small = 0;
+		p->answered = p->probed = p->alive = p->small = 0;
 		p->n_silent = 0;
 	}
 }
@@ -136,7 +136,7 @@ static void choose(const struct brain *b, const struct choice *c, struct peer *p
 	const bool hears_main = backend_is_heard(&c->main, &p->lease);
 	const bool hears_second = backend_is_heard(&c->second, &p->lease);
 	const bool by_main = hears_main && change_check(b, &c->main, p, NULL) == 0;
-	const bool proven = p->lease.moved || !b->conf.probes || is_given_up(p);
+	const bool proven = p->lease.moved || !b->conf.probes;
 
 	p->both = b->learnt.change.moves && p->lease.changes && by_main && hears_second &&
 		  change_check(b, &c->second, p, NULL) == 0;

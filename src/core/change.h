@@ -12,7 +12,7 @@
  *	new		old, drained	no packet is sent the old way
  *	new		-		no lease says that its node may send the old way
  *
- * A peer moves after it has answered by the main transport. The second one ends CHANGE_LINGER_MS
+ * A peer moves after a probe has reached it by the main transport. The second one ends CHANGE_LINGER_MS
  * after the source has shown the last step. Only a configuration opens a transport, never a lease.
  */
 
@@ -23,7 +23,7 @@
 #define CHANGE_LINGER_MS 10000 /* other nodes get a lease a little later than this one */
 #define CHANGE_SOON_MS	 100   /* from a new lease to the next round */
 #define CHANGE_TICK_MS	 5000  /* the unit of peer.n_silent */
-#define CHANGE_MUTE	 2     /* ticks without an answer that prove the old way broken */
+#define CHANGE_MUTE	 2     /* ticks without an answer after which a peer is called silent */
 #define CHANGE_GIVE_UP	 120   /* ticks after which nobody waits for a peer: 10 minutes */
 
 /* Of peers, as last counted. */
@@ -50,7 +50,6 @@ struct change {
 	struct change_ask *asks; /* of the last update */
 	uint64_t ask_ms, tick_ms;
 	size_t at, n_left; /* the next peer, and how many this round still has */
-	size_t n_mute;	   /* peers that hear both, and answer by neither */
 	unsigned n_idle;   /* rounds since the last progress */
 	bool asked_all;	   /* in this round */
 };

@@ -4,7 +4,10 @@
  * A peer that hears both transports gets a request of full size by the main one. The answer may
  * come by either. If none comes, a small one shows whether the size is the cause. Each awaited peer
  * also gets a small one by its present route, which shows whether it is there at all. The number of
- * a request names the transport that carries it. */
+ * a request names the transport that carries it.
+ *
+ * If the old path is broken, no answer returns by it. Then each node sends a receipt for the
+ * other's request, by the main transport. The request itself proves only the other direction. */
 #include "backend/node_of.h"
 #include "core/brain.h"
 
@@ -14,8 +17,10 @@
 #define QUICK	    30 /* rounds without progress, until they get slow */
 #define SLOW_MS	    20000
 #define SMALL_BYTES 64
-#define SMALL_AFTER 3	  /* rounds without progress */
-#define SMALL_BIT   0x800 /* in the number, above backend_way() */
+#define SMALL_AFTER 3 /* rounds without progress */
+#define PEER_ASKS   (2 * IPV__COUNT + 2)
+
+static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_way() lies below the flags");
 
 static uint16_t number_of(const struct netconf *net)
 {
@@ -36,14 +41,25 @@ static bool is_asked(const struct brain *b, const struct peer *p)
 static void move(struct brain *b, struct peer *p)
 {
 	p->lease.moved = true;
+	p->answered = 0;
 	brain_lease_changed(b);
 }
 
-/* If the old way is broken, no answer comes back by it. Then the peer's own requests show that the
- * new way works. */
-static bool is_mute(const struct peer *p)
+/* A live peer behind a firewall that drops echo requests is silent, too. So silence counts only if
+ * the peer has not taken part in this change, or has answered before; and if some peer has moved. */
+static bool may_be_dead(const struct change *c, const struct peer *p)
 {
-	return may_move(p) && p->n_silent >= CHANGE_MUTE;
+	return !may_move(p) && c->count.n_main;
+}
+
+static void count_silence(struct brain *b, struct peer *p, uint64_t n_ticks)
+{
+	const uint64_t most = may_be_dead(&b->learnt.change, p) ? CHANGE_GIVE_UP : CHANGE_MUTE;
+
+	p->n_silent = p->alive ? 0 : MIN(p->n_silent + n_ticks, most) & 0x7f;
+	p->alive = false;
+	if (p->n_silent == CHANGE_GIVE_UP)
+		brain_lease_changed(b);
 }
 
 static void begin_round(struct brain *b)
@@ -54,19 +70,13 @@ static void begin_round(struct brain *b)
 	const bool lead = netconf_leads6(&l->net);
 
 	c->tick_ms += n_ticks * CHANGE_TICK_MS;
-	c->n_mute = 0;
 	for (size_t i = 0; i < l->leases.n; i++) {
 		struct peer *p = &l->leases.peers[i];
 
 		if (cidr_eq(&p->lease.half[lead].subnet, &l->own.half[lead].subnet))
 			c->at = i; /* so all nodes begin with another peer */
-		if (!is_asked(b, p))
-			continue;
-		p->n_silent = p->alive ? 0 : MIN(p->n_silent + n_ticks, CHANGE_GIVE_UP) & 0x7f;
-		p->alive = false;
-		c->n_mute += is_mute(p);
-		if (p->n_silent == CHANGE_GIVE_UP)
-			brain_lease_changed(b);
+		if (is_asked(b, p))
+			count_silence(b, p, n_ticks);
 	}
 	c->n_left = l->leases.n;
 	c->asked_all = ++c->n_idle > QUICK;
@@ -94,23 +104,42 @@ static bool ask_by_main(const struct brain *b, const struct cidr *subnet, struct
 		address_in(&l->change, subnet), b->pass.devs.dev[r->dev].ifindex,
 		r->mtu_bytes ?: backend_mtu(&l->net, &l->uplink, !ip_is_v4(&subnet->ip)),
 		number_of(&l->net)};
+	/* Clouds and rp_filter refuse the source addresses of pods. In IPv6 a source address would
+	 * let the kernel ignore the link (ip6_route_output_flags). */
+	if (r->dev == DEV_UPLINK && ip_is_v4(&subnet->ip))
+		ret->from = l->own.half[IPV4].subnet.ip;
 	return true;
 }
 
-static size_t ask_peer(const struct brain *b, const struct peer *p, struct change_ask *ret)
+static struct change_ask small_ask(struct change_ask ask, uint16_t flag)
+{
+	ask.size_bytes = SMALL_BYTES;
+	ask.number |= flag;
+	return ask;
+}
+
+static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask *ret)
 {
 	const struct learnt *l = &b->learnt;
 	const struct netconf *net = p->second ? &l->change.second : &l->net;
 	const bool lead = netconf_leads6(&l->net);
+	bool tries_small = l->change.n_idle > SMALL_AFTER;
+	struct change_ask ask;
 	size_t n = 0;
 
 	for (int v6 = 0; v6 < IPV__COUNT && may_move(p); v6++) {
-		if (p->state[v6] == PEER_OK && !(p->answered >> v6 & 1))
-			n += ask_by_main(b, &p->lease.half[v6].subnet, &ret[n]);
+		if (p->state[v6] != PEER_OK || !ask_by_main(b, &p->lease.half[v6].subnet, &ask))
+			continue;
+		if (p->probed >> v6 & 1)
+			ret[n++] = small_ask(ask, CHANGE_RECEIPT);
+		if (p->answered >> v6 & 1)
+			continue;
+		ret[n++] = ask;
+		if (tries_small)
+			ret[n++] = small_ask(ask, CHANGE_SMALL);
+		tries_small = false;
 	}
-	if (n && l->change.n_idle > SMALL_AFTER)
-		ret[n++] = (struct change_ask){ret[0].to, ret[0].ifindex, SMALL_BYTES,
-					       ret[0].number | SMALL_BIT};
+	p->probed = 0;
 	ret[n++] = (struct change_ask){
 		node_of_gateway(&p->lease.half[lead].subnet, backend_transport(net).link[lead][0]),
 		0, SMALL_BYTES, number_of(net)};
@@ -133,11 +162,11 @@ void change_ask(struct brain *b, struct update *ret)
 	if (b->wanted.stale || b->circle != CIRCLE_IDLE)
 		return;
 	if (!c->asks)
-		c->asks = arena_array(&b->arena, struct change_ask, SLICE_PEERS * (IPV__COUNT + 2));
+		c->asks = arena_array(&b->arena, struct change_ask, SLICE_PEERS * PEER_ASKS);
 	if (!c->n_left)
 		begin_round(b);
 	for (size_t n = 0; c->n_left && t->n && n < SLICE_PEERS; c->n_left--) {
-		const struct peer *p = &t->peers[c->at = (c->at + 1) % t->n];
+		struct peer *p = &t->peers[c->at = (c->at + 1) % t->n];
 
 		if (!is_asked(b, p) || p->state[netconf_leads6(&b->learnt.net)] != PEER_OK)
 			continue;
@@ -163,27 +192,35 @@ static struct peer *find(struct learnt *l, const struct ip *ip)
 	return NULL;
 }
 
-void change_hear(struct brain *b, const struct change_echo *e)
+static void prove(struct brain *b, struct peer *p, unsigned family)
 {
-	struct learnt *l = &b->learnt;
-	const bool by_main = e->number == number_of(&l->net);
-	struct peer *p = l->change.moves && (!e->request || (by_main && l->change.n_mute))
-				 ? find(l, &e->from)
-				 : NULL;
 	unsigned families = 0;
 
-	if (!p)
-		return;
-	if (e->request) {
-		if (is_mute(p) && !p->alive && !p->lease.moved)
-			move(b, p);
-		return;
-	}
-	p->alive = true;
-	p->small = !by_main && (p->small || e->number == (number_of(&l->net) | SMALL_BIT));
-	p->answered |= by_main << !ip_is_v4(&e->from);
+	p->small = false;
+	p->answered |= family;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		families |= (p->state[v6] == PEER_OK) << v6;
 	if (may_move(p) && !p->lease.moved && (p->answered & families) == families)
 		move(b, p);
+}
+
+void change_hear(struct brain *b, const struct change_echo *e)
+{
+	struct learnt *l = &b->learnt;
+	const uint16_t probe = number_of(&l->net);
+	const unsigned family = 1u << !ip_is_v4(&e->from);
+	const bool is_proof = e->number == (e->request ? probe | CHANGE_RECEIPT : probe);
+	/* The sender of a request takes a long search. That is needless while peers move. */
+	const bool matters = is_proof || !e->request || l->change.n_idle > SMALL_AFTER;
+	struct peer *p = l->change.moves && matters ? find(l, &e->from) : NULL;
+
+	if (!p)
+		return;
+	p->alive = true;
+	if (is_proof)
+		prove(b, p, family);
+	else if (e->number == probe)
+		p->probed |= family;
+	else if (!e->request && e->number == (probe | CHANGE_SMALL))
+		p->small = true;
 }

@@ -82,12 +82,12 @@ static enum wait wait_for(const struct brain *b, const struct peer *p)
 {
 	if (!p->lease.changes)
 		return WAIT_OLD_AGENT;
+	if (p->both && p->needs_second)
+		return p->small ? WAIT_NARROW : WAIT_UNANSWERED;
 	if (p->n_silent >= CHANGE_MUTE)
 		return WAIT_SILENT;
 	if (!p->needs_second)
 		return WAIT_OTHERS;
-	if (p->both)
-		return p->small ? WAIT_NARROW : WAIT_UNANSWERED;
 	if (!backend_is_heard(&b->learnt.net, &p->lease))
 		return WAIT_OFFER;
 	return change_check(b, &b->learnt.net, p, NULL) == 0 ? WAIT_OTHERS : WAIT_UNREACHABLE;
@@ -147,11 +147,16 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 	case WAIT_UNANSWERED:
 		text_add(&t, ": no answer has come by %s, so packets still go by %s", new, old);
 		say_port(main, &TEXT(port));
-		condition_advise(c, "Firewalls on the way must let %s through", port);
+		condition_advise(
+			c,
+			"Firewalls on the way must let %s through, and the node must answer pings from Network. If it is gone for good, delete it",
+			port);
 		break;
 	case WAIT_SILENT:
-		text_add(&t, ": no answer comes by either way. The change goes on after %d minutes",
-			 CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
+		text_add(
+			&t,
+			": no answer comes by either way. The change goes on after %d minutes, if another peer has moved",
+			CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
 		break;
 	case WAIT_OFFER:
 		text_add(&t, ": %s is not offered there yet", new);
@@ -360,6 +365,8 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 			 has_mtu_key(net) ? "Backend.MTU is gone"
 					  : "this backend ignores Backend.MTU",
 			 l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
+	if (!b->conf.probes)
+		text_add(t, "this agent sends no probes, so it moves peers without proof\n");
 	foretell_link(b, net, t);
 	leases_settle(&l->leases);
 	foretell_nodes(b, net, t);

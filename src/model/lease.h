@@ -106,7 +106,9 @@ struct peer {
 	uint16_t alive : 1;	   /* it has answered in this round */
 	uint16_t n_silent : 7;	   /* for how many CHANGE_TICK_MS it has not */
 	uint32_t small : 1;	   /* the main transport has carried only a small packet */
-	uint32_t offer : 31;	   /* for offers_at(); 0 = none */
+	uint32_t
+		probed : 2; /* its own probe has come, and needs a receipt; a bit for each family */
+	uint32_t offer : 29; /* for offers_at(); 0 = none */
 };
 
 static_assert(sizeof(struct peer) == 104, "a cluster has thousands");

@@ -156,6 +156,8 @@ struct reach_pods {
 
 /* Echo requests of a change of backend (core/change.h) have numbers from this one on. */
 #define CHANGE_NUMBERS 0xf000
+#define CHANGE_SMALL   0x800 /* in the number: the probe is not of full size */
+#define CHANGE_RECEIPT 0x400 /* the same: it says that the receiver's probe has arrived */
 
 /* One to send. */
 struct change_ask {
@@ -163,6 +165,7 @@ struct change_ask {
 	uint32_t ifindex; /* 0 = the route decides */
 	uint32_t size_bytes;
 	uint16_t number;
+	struct ip from; /* only with `ifindex`, in IPv4; unset = the kernel chooses */
 };
 
 /* An answer to one, or the request of another node. */

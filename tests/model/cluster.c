@@ -130,7 +130,9 @@ static void on_ask(void *arg, const struct change_ask *ask)
 	if (!arrives(from, to, way))
 		return;
 	deliver(to, from, ask->number, true);
-	if (arrives(to, from, way == WAY_HOST_GW ? way : cluster_sends(to, from, false)))
+	if (arrives(to, from,
+		    way == WAY_HOST_GW && !ip_is_set(&ask->from) ? way
+								 : cluster_sends(to, from, false)))
 		deliver(from, to, ask->number, false);
 }
 

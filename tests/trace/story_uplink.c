@@ -209,13 +209,15 @@ const char *story_ready(struct story *s, const struct words *w)
 	return NULL;
 }
 
-/* echo ADDRESS… [old] [request] */
+/* echo ADDRESS… [old] [request|receipt] */
 const char *story_echo(struct story *s, const struct words *w)
 {
 	const uint16_t new = CHANGE_NUMBERS | backend_way(brain_config(s->rig.brain));
 	struct change_echo e = {.number = words_has(w, "old") ? CHANGE_NUMBERS : new,
 				.request = words_has(w, "request")};
 
+	if (words_has(w, "receipt"))
+		e = (struct change_echo){.number = new | CHANGE_RECEIPT, .request = true};
 	for (size_t i = 1; i < w->n && ip_parse(w->word[i], &e.from); i++)
 		rig_feed(&s->rig, (struct event){.type = EVENT_ECHO, .echo = &e});
 	return NULL;

@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "model/reach.h"
 #include "os/clock.h"
 #include "os/file.h"
 #include "os/sockaddr.h"
@@ -86,16 +87,20 @@ uint64_t ping_now_us(void)
 
 int ping_send(const struct ping *p, const struct ip *to, uint16_t number, size_t n)
 {
-	return ping_send_by(p, 0, to, number, n);
+	return ping_send_by(p, &(struct change_ask){*to, 0, (uint32_t)n, number});
 }
 
-int ping_send_by(const struct ping *p, uint32_t ifindex, const struct ip *to, uint16_t number,
-		 size_t n)
+int ping_send_by(const struct ping *p, const struct change_ask *ask)
 {
+	const struct ip *to = &ask->to;
+	const uint32_t ifindex = ask->ifindex;
+	const uint32_t from = ip_is_v4(&ask->from) ? ip_to_v4(&ask->from) : INADDR_ANY;
+	const size_t n = ask->size_bytes;
 	const bool v6 = !ip_is_v4(to);
 	const size_t header = v6 ? HEADER6_BYTES : 20;
 	const size_t info = v6 ? sizeof(struct in6_pktinfo) : sizeof(struct in_pktinfo);
-	const struct in_pktinfo link4 = {.ipi_ifindex = (int)ifindex};
+	const struct in_pktinfo link4 = {.ipi_ifindex = (int)ifindex,
+					 .ipi_spec_dst = {htonl(from)}};
 	const struct in6_pktinfo link6 = {.ipi6_ifindex = ifindex};
 
 	union {
@@ -116,7 +121,7 @@ int ping_send_by(const struct ping *p, uint32_t ifindex, const struct ip *to, ui
 	link.head.cmsg_level = v6 ? IPPROTO_IPV6 : IPPROTO_IP;
 	link.head.cmsg_type = v6 ? IPV6_PKTINFO : IP_PKTINFO;
 	memcpy(link.room + CMSG_LEN(0), v6 ? (const void *)&link6 : &link4, info);
-	icmp_request(bytes, part.iov_len, v6, p->id, number);
+	icmp_request(bytes, part.iov_len, v6, p->id, ask->number);
 	return sendmsg(p->fd[v6], &m, MSG_NOSIGNAL) < 0 ? -errno : 0;
 }
 

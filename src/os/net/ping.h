@@ -23,9 +23,9 @@ void ping_close(struct ping *p);
 
 /* `n` bytes with the IP header; the packet is never divided. 0 or -errno. */
 int ping_send(const struct ping *p, const struct ip *to, uint16_t number, size_t n);
-/* The same by the best route that has this link. */
-int ping_send_by(const struct ping *p, uint32_t ifindex, const struct ip *to, uint16_t number,
-		 size_t n);
+/* The same by the best route that has the given link. */
+struct change_ask;
+int ping_send_by(const struct ping *p, const struct change_ask *ask);
 
 struct ping_echo {
 	struct ip from;
