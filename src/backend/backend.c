@@ -340,3 +340,45 @@ struct route backend_route(const struct backend_input *in, const struct peer *p,
 		.any_mtu = !in->needs.measured,
 	};
 }
+
+struct backend_paths backend_paths(const struct backend_input *in, const struct peer *p, bool v6)
+{
+	const struct lease_half *half = &p->lease.half[v6];
+	const bool held = p->lease.held && peer_goes_by(p, v6, in->net);
+	const bool near = (held || in->transport->by_routes) &&
+			  segment_holds(&in->uplink->segment, &half->public_ip, &half->subnet);
+
+	return (struct backend_paths){.direct = near && in->transport->by_routes != held,
+				      .standby = near && held && !in->changes};
+}
+
+void backend_routes(const struct backend_input *in, bool v6,
+		    void (*tunnel)(const struct lease_half *half, struct route *route),
+		    struct arena *a, struct netstate *ret)
+{
+	const struct peer *end = in->peers + in->n_peers;
+	struct route *route;
+	size_t n = 0;
+
+	for (const struct peer *p = in->peers; p < end; p++) {
+		if (peer_is_on(p, v6, in->net))
+			n += 1 + backend_paths(in, p, v6).standby;
+	}
+	route = netstate_append(ret, OBJECT_ROUTE, n, a);
+	for (const struct peer *p = in->peers; p < end; p++) {
+		const struct backend_paths paths = backend_paths(in, p, v6);
+		struct route plain, tunneled;
+
+		if (!peer_is_on(p, v6, in->net))
+			continue;
+		plain = tunneled = backend_route(in, p, v6);
+		tunneled.dev = in->transport->dev[v6];
+		tunnel(&p->lease.half[v6], &tunneled);
+		*route++ = paths.direct ? plain : tunneled;
+		if (!paths.standby)
+			continue;
+		*route = paths.direct ? tunneled : plain;
+		route->metric = ROUTE_METRIC_STANDBY;
+		route++;
+	}
+}

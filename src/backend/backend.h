@@ -54,12 +54,13 @@ struct transport {
 	uint8_t protocol;	   /* of the outer packets, IP's number; 0 = there are none */
 	uint16_t port[IPV__COUNT]; /* UDP port that other nodes send to; 0 = none */
 	const struct wg_key *psk;  /* in the configuration; NULL = none */
-	struct ip relay;  /* the public address of the node that relays; unset = none does */
-	bool encrypted;	  /* no packet of pods may go between nodes in any other way */
-	bool guarded;	  /* the port needs the port guard: who sends to it, can send to pods */
-	bool by_routes;	  /* needs uplink.segment, to know which nodes have plain routes */
-	bool unrouted;	  /* others make the routes to peers, in ways that Loden does not know */
-	bool own_address; /* the interface's address is published, whatever --public-ip says */
+	struct ip relay;    /* the public address of the node that relays; unset = none does */
+	bool encrypted;	    /* no packet of pods may go between nodes in any other way */
+	bool guarded;	    /* the port needs the port guard: who sends to it, can send to pods */
+	bool by_routes;	    /* needs uplink.segment, to know which nodes have plain routes */
+	bool may_be_direct; /* it has the key DirectRouting, which sets `by_routes` */
+	bool unrouted;	    /* others make the routes to peers, in ways that Loden does not know */
+	bool own_address;   /* the interface's address is published, whatever --public-ip says */
 };
 
 /* What a backend builds the wanted objects from. Borrowed. */
@@ -80,6 +81,7 @@ struct backend_input {
 	const char *alias;
 	struct reach_needs needs; /* what probes have shown */
 	bool spread;		  /* there are many peers: spread their routes over scopes */
+	bool changes;		  /* there is another transport, too */
 };
 
 /* One member of BackendData: what other nodes need beside the public address. */
@@ -192,5 +194,17 @@ struct link *backend_link(const struct backend_input *in, bool v6, struct arena 
 void backend_addr(const struct backend_input *in, bool v6, struct arena *a, struct netstate *ret);
 /* The route to the pods of a peer on the uplink's segment: through its public address. */
 struct route backend_route(const struct backend_input *in, const struct peer *p, bool v6);
+
+/* How a backend with DirectRouting reaches a peer. */
+struct backend_paths {
+	bool direct;  /* its packets take a plain route */
+	bool standby; /* probes try the other path, by a second route */
+};
+
+struct backend_paths backend_paths(const struct backend_input *in, const struct peer *p, bool v6);
+/* Adds the routes for these paths of all peers. `tunnel` turns a plain route into the overlay's. */
+void backend_routes(const struct backend_input *in, bool v6,
+		    void (*tunnel)(const struct lease_half *half, struct route *route),
+		    struct arena *a, struct netstate *ret);
 
 #endif

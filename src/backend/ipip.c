@@ -25,36 +25,25 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->overhead_bytes[IPV4] = OVERHEAD_BYTES;
 	ret->protocol = TRANSPORT_IPIP;
 	ret->guarded = true;
+	ret->may_be_direct = true;
 	ret->by_routes = ((const struct conf *)net->backend_conf)->direct_routing;
+}
+
+static void tunnel(const struct lease_half *half, struct route *route)
+{
+	(void)half;
+	route->onlink = true;
 }
 
 static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)
 {
-	struct route *route;
-	size_t n = 0;
-
 	if (!in->net->enabled[IPV4])
 		return;
 	backend_link(in, IPV4, a, ret)->ipip.local = *uplink_source(in->uplink, IPV4);
 	if (!in->own)
 		return;
 	backend_addr(in, IPV4, a, ret);
-	for (size_t i = 0; i < in->n_peers; i++)
-		n += peer_is_on(&in->peers[i], IPV4, in->net);
-	route = netstate_append(ret, OBJECT_ROUTE, n, a);
-	for (size_t i = 0; i < in->n_peers; i++) {
-		const struct lease_half *half = &in->peers[i].lease.half[IPV4];
-
-		if (!peer_is_on(&in->peers[i], IPV4, in->net))
-			continue;
-		*route = backend_route(in, &in->peers[i], IPV4);
-		if (!in->transport->by_routes ||
-		    !segment_holds(&in->uplink->segment, &half->public_ip, &half->subnet)) {
-			route->dev = in->transport->dev[IPV4];
-			route->onlink = true;
-		}
-		route++;
-	}
+	backend_routes(in, IPV4, tunnel, a, ret);
 }
 
 const struct backend backend_ipip = {

@@ -93,6 +93,7 @@ static void transport(const struct netconf *net, struct transport *ret)
 	ret->protocol = TRANSPORT_UDP;
 	ret->port[IPV4] = ret->port[IPV6] = c->port ? c->port : PORT_DEFAULT;
 	ret->guarded = true;
+	ret->may_be_direct = true;
 	ret->by_routes = c->direct_routing;
 }
 
@@ -133,7 +134,7 @@ struct side {
 	const struct backend_input *in;
 	enum dev dev;
 	bool v6;
-	size_t n, n_overlaid; /* peers, and those that are reached through the overlay */
+	size_t n_overlaid; /* peers that are reached through the overlay */
 };
 
 static void want_link(const struct side *s, struct arena *a, struct netstate *ret)
@@ -164,26 +165,22 @@ static const struct lease_half *nth(const struct side *s, size_t i)
 	return &s->in->peers[i].lease.half[s->v6];
 }
 
-static bool is_direct(const struct side *s, size_t i)
-{
-	return s->in->transport->by_routes &&
-	       segment_holds(&s->in->uplink->segment, &nth(s, i)->public_ip, &nth(s, i)->subnet);
-}
-
 static bool is_overlaid(const struct side *s, size_t i)
 {
-	return is_ok(s, i) && !is_direct(s, i);
+	const struct backend_paths paths = backend_paths(s->in, &s->in->peers[i], s->v6);
+
+	return is_ok(s, i) && (!paths.direct || paths.standby);
 }
 
 /* The gateway of the route to a peer's pods. For IPv4 it is the address of the peer's subnet, as in
  * flannel. For IPv6 it is the link-local address that the kernel gives the peer's link (RFC 4291,
  * appendix A): the kernel refuses a gateway inside the subnet, onlink or not, once another route of
  * the host leads there (ip6_route_check_nh_onlink). */
-static struct ip gateway(const struct side *s, const struct lease_half *half)
+static struct ip gateway(const struct lease_half *half)
 {
 	const uint8_t *m = half->mac.b;
 
-	if (!s->v6)
+	if (ip_is_v4(&half->subnet.ip))
 		return half->subnet.ip;
 	return (struct ip){{0xfe, 0x80, [8] = m[0] ^ 2, m[1], m[2], 0xff, 0xfe, m[3], m[4], m[5]}};
 }
@@ -197,7 +194,7 @@ static void want_neighs(const struct side *s, struct arena *a, struct netstate *
 	for (size_t i = 0; i < s->in->n_peers; i++) {
 		if (is_overlaid(s, i))
 			*neigh++ = (struct neigh){.dev = s->dev,
-						  .ip = gateway(s, nth(s, i)),
+						  .ip = gateway(nth(s, i)),
 						  .mac = nth(s, i)->mac,
 						  .permanent = true};
 	}
@@ -216,21 +213,10 @@ static void want_fdb(const struct side *s, struct arena *a, struct netstate *ret
 	}
 }
 
-static void want_routes(const struct side *s, struct arena *a, struct netstate *ret)
+static void tunnel(const struct lease_half *half, struct route *route)
 {
-	struct route *route = netstate_append(ret, OBJECT_ROUTE, s->n, a);
-
-	for (size_t i = 0; i < s->in->n_peers; i++) {
-		if (!is_ok(s, i))
-			continue;
-		*route = backend_route(s->in, &s->in->peers[i], s->v6);
-		if (!is_direct(s, i)) {
-			route->dev = s->dev;
-			route->via = gateway(s, nth(s, i));
-			route->onlink = !s->v6;
-		}
-		route++;
-	}
+	route->via = gateway(half);
+	route->onlink = ip_is_v4(&route->via);
 }
 
 static void want_side(const struct backend_input *in, bool v6, struct arena *a,
@@ -242,13 +228,11 @@ static void want_side(const struct backend_input *in, bool v6, struct arena *a,
 	if (!in->own)
 		return;
 	backend_addr(in, v6, a, ret);
-	for (size_t i = 0; i < in->n_peers; i++) {
-		s.n += is_ok(&s, i);
+	for (size_t i = 0; i < in->n_peers; i++)
 		s.n_overlaid += is_overlaid(&s, i);
-	}
 	want_neighs(&s, a, ret);
 	want_fdb(&s, a, ret);
-	want_routes(&s, a, ret);
+	backend_routes(in, v6, tunnel, a, ret);
 }
 
 static void want(const struct backend_input *in, struct arena *a, struct netstate *ret)

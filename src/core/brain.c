@@ -128,7 +128,7 @@ bool brain_second(const struct brain *b, struct netconf *ret)
 
 bool brain_second_by_routes(const struct brain *b)
 {
-	return backend_transport(&b->learnt.change.second).by_routes;
+	return b->learnt.any_held || backend_transport(&b->learnt.change.second).by_routes;
 }
 
 const struct netconf *brain_config_of(const struct brain *b, enum link_kind kind)
@@ -150,7 +150,7 @@ void brain_busiest(const struct brain *b, struct netconf *ret)
 
 bool brain_is_asking(const struct brain *b)
 {
-	return b->learnt.change.moves;
+	return change_is_probing(&b->learnt.change);
 }
 
 bool brain_seals(const struct brain *b)

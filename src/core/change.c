@@ -40,6 +40,7 @@ void change_follow(struct brain *b, const struct netconf *net)
 	struct learnt *l = &b->learnt;
 	const bool back = change_is_on(&l->change) && is_same_way(net, &l->change.second);
 
+	change_follow_direct(b, net);
 	if (!l->have_own || !backend_runs_beside(net, &l->net)) {
 		if (!backend_runs_beside(net, &l->change.second))
 			end(&l->change);
@@ -148,6 +149,8 @@ static void choose(const struct brain *b, const struct choice *c, struct peer *p
 	p->second = p->needs_second && (c->by_second || !p->lease.changes);
 	p->withheld =
 		p->lease.changes && !p->both && (p->needs_second ? !c->by_second : !c->by_main);
+	if (p->lease.moved == p->needs_second) /* it gets the other transport */
+		p->lease.held = false;
 	p->lease.moved = !p->needs_second;
 }
 
@@ -187,11 +190,11 @@ void change_count(struct brain *b)
 	struct learnt *l = &b->learnt;
 	struct change *c = &l->change;
 	struct change_count n = {0};
-	size_t n_both = 0;
 
 	if (!change_is_on(c))
-		return;
-	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
+		n.n_held = change_count_held(b);
+	for (size_t i = 0; change_is_on(c) && i < l->leases.n; i++) {
+		const struct peer *p = &l->leases.peers[i];
 		const bool ok = p->state[netconf_leads6(&l->net)] == PEER_OK;
 		const bool awaited = change_awaits(b, p);
 
@@ -199,14 +202,14 @@ void change_count(struct brain *b)
 		n.n_second += ok && p->second;
 		n.n_awaited += awaited;
 		n.n_unmoved += awaited && p->needs_second;
-		n_both += awaited && p->both && p->second;
+		n.n_both += awaited && p->both && p->second;
 	}
-	if (n_both != c->count.n_both || n.n_awaited != c->count.n_awaited) {
+	if (n.n_both != c->count.n_both || n.n_held != c->count.n_held ||
+	    n.n_awaited != c->count.n_awaited) {
 		c->n_idle = 0;
 		c->progress_ms = b->now_ms;
 		c->ask_ms = MIN(c->ask_ms, b->now_ms + CHANGE_SOON_MS);
 	}
-	n.n_both = n_both;
 	c->count = n;
 }
 
@@ -274,7 +277,8 @@ bool change_step(struct brain *b)
 /* An end that is due waits for the next look at the kernel. */
 uint64_t change_wake_ms(const struct change *c, uint64_t now_ms)
 {
-	return MIN(c->moves ? c->ask_ms : UINT64_MAX, c->end_ms > now_ms ? c->end_ms : UINT64_MAX);
+	return MIN(change_is_probing(c) ? c->ask_ms : UINT64_MAX,
+		   c->end_ms > now_ms ? c->end_ms : UINT64_MAX);
 }
 
 bool change_claim(const struct brain *b, struct claim *ret)

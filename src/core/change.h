@@ -14,6 +14,9 @@
  *
  * A peer moves after a probe has reached it by the main transport. The second one ends CHANGE_LINGER_MS
  * after the source has shown the last step. Only a configuration opens a transport, never a lease.
+ *
+ * A switch of DirectRouting needs no second transport, and nothing is published. Each peer in the
+ * segment is held on its path until the same probes have proven the other one.
  */
 
 #include "backend/backend.h"
@@ -32,6 +35,7 @@ struct change_count {
 	size_t n_awaited;	 /* they still need the second one */
 	size_t n_unmoved;	 /* of these: only it may lead there */
 	size_t n_both;		 /* they hear both, and have not moved */
+	size_t n_held;		 /* change_holds() */
 };
 
 struct change {
@@ -62,6 +66,11 @@ static inline bool change_is_on(const struct change *c)
 	return c->second.backend != BACKEND_NONE;
 }
 
+static inline bool change_is_probing(const struct change *c)
+{
+	return c->moves || c->count.n_held;
+}
+
 /* False: `is` has a third transport, and must wait. */
 bool change_may_follow(const struct change *c, const struct netconf *was, const struct netconf *is);
 /* The main transport is about to become that of `net`. */
@@ -83,6 +92,12 @@ bool change_awaits(const struct brain *b, const struct peer *p);
 /* Can this transport lead to the peer? 0, or -EINVAL with the reason. */
 int change_check(const struct brain *b, const struct netconf *net, const struct peer *p,
 		 struct err *err);
+
+/* change_direct.c: for change_follow() and change_count(). */
+void change_follow_direct(struct brain *b, const struct netconf *net);
+size_t change_count_held(struct brain *b);
+/* The families, as bits, in which this peer waits for proof after a switch of DirectRouting. */
+unsigned change_holds(const struct brain *b, const struct peer *p);
 
 /* change_ask.c: proves the new way to each peer, and finds peers that are gone. */
 void change_ask(struct brain *b, struct update *ret);

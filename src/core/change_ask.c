@@ -18,6 +18,7 @@
 #define SLOW_MS	    20000
 #define SMALL_BYTES 64
 #define SMALL_AFTER 3 /* rounds without progress */
+#define HELD_ROUNDS 3 /* see count_held_silence() */
 #define PEER_ASKS   (2 * IPV__COUNT + 2)
 
 static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_way() lies below the flags");
@@ -32,8 +33,18 @@ static bool may_move(const struct peer *p)
 	return p->both && p->second;
 }
 
+/* The families, as bits, in which the peer's new path needs proof. */
+static unsigned to_prove(const struct brain *b, const struct peer *p)
+{
+	if (!may_move(p))
+		return change_holds(b, p);
+	return (p->state[IPV4] == PEER_OK) << IPV4 | (p->state[IPV6] == PEER_OK) << IPV6;
+}
+
 static bool is_asked(const struct brain *b, const struct peer *p)
 {
+	if (!change_is_on(&b->learnt.change))
+		return change_holds(b, p);
 	return p->lease.changes && change_awaits(b, p) &&
 	       (b->learnt.change.asked_all || may_move(p));
 }
@@ -41,6 +52,7 @@ static bool is_asked(const struct brain *b, const struct peer *p)
 static void move(struct brain *b, struct peer *p)
 {
 	p->lease.moved = true;
+	p->lease.held = false;
 	p->answered = 0;
 	brain_lease_changed(b);
 }
@@ -62,6 +74,17 @@ static void count_silence(struct brain *b, struct peer *p, uint64_t n_ticks)
 		brain_lease_changed(b);
 }
 
+/* flannel sends no receipts. If its node answers by neither path, only a move can help. */
+static void count_held_silence(struct brain *b, struct peer *p)
+{
+	if (p->lease.changes)
+		return;
+	p->n_silent = p->alive ? 0 : (p->n_silent + 1) & 0x7f;
+	p->alive = false;
+	if (p->n_silent > HELD_ROUNDS)
+		move(b, p);
+}
+
 static void begin_round(struct brain *b)
 {
 	struct learnt *l = &b->learnt;
@@ -75,7 +98,9 @@ static void begin_round(struct brain *b)
 
 		if (cidr_eq(&p->lease.half[lead].subnet, &l->own.half[lead].subnet))
 			c->at = i; /* so all nodes begin with another peer */
-		if (is_asked(b, p))
+		if (change_holds(b, p))
+			count_held_silence(b, p);
+		else if (is_asked(b, p))
 			count_silence(b, p, n_ticks);
 	}
 	c->n_left = l->leases.n;
@@ -127,8 +152,8 @@ static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask 
 	struct change_ask ask;
 	size_t n = 0;
 
-	for (int v6 = 0; v6 < IPV__COUNT && may_move(p); v6++) {
-		if (p->state[v6] != PEER_OK || !ask_by_main(b, &p->lease.half[v6].subnet, &ask))
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!(to_prove(b, p) >> v6 & 1) || !ask_by_main(b, &p->lease.half[v6].subnet, &ask))
 			continue;
 		if (p->probed >> v6 & 1)
 			ret[n++] = small_ask(ask, CHANGE_RECEIPT);
@@ -142,7 +167,7 @@ static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask 
 	p->probed = 0;
 	ret[n++] = (struct change_ask){
 		node_of_gateway(&p->lease.half[lead].subnet, backend_transport(net).link[lead][0]),
-		0, SMALL_BYTES, number_of(net)};
+		0, SMALL_BYTES, p->lease.held ? CHANGE_NUMBERS : number_of(net)};
 	return n;
 }
 
@@ -151,7 +176,7 @@ void change_ask(struct brain *b, struct update *ret)
 	const struct leases *t = &b->learnt.leases;
 	struct change *c = &b->learnt.change;
 
-	if (!c->moves || c->ask_ms > b->now_ms)
+	if (!change_is_probing(c) || c->ask_ms > b->now_ms)
 		return;
 	c->ask_ms = b->now_ms + SLICE_MS;
 	if (!b->conf.probes || brain_phase(b) != PHASE_RUN) {
@@ -194,13 +219,11 @@ static struct peer *find(struct learnt *l, const struct ip *ip)
 
 static void prove(struct brain *b, struct peer *p, unsigned family)
 {
-	unsigned families = 0;
+	const unsigned families = to_prove(b, p);
 
 	p->small = false;
-	p->answered |= family;
-	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		families |= (p->state[v6] == PEER_OK) << v6;
-	if (may_move(p) && !p->lease.moved && (p->answered & families) == families)
+	p->answered |= family & families;
+	if (families && (p->answered & families) == families)
 		move(b, p);
 }
 
@@ -212,7 +235,7 @@ void change_hear(struct brain *b, const struct change_echo *e)
 	const bool is_proof = e->number == (e->request ? probe | CHANGE_RECEIPT : probe);
 	/* The sender of a request takes a long search. That is needless while peers move. */
 	const bool matters = is_proof || !e->request || l->change.n_idle > SMALL_AFTER;
-	struct peer *p = l->change.moves && matters ? find(l, &e->from) : NULL;
+	struct peer *p = change_is_probing(&l->change) && matters ? find(l, &e->from) : NULL;
 
 	if (!p)
 		return;

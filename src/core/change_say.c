@@ -172,8 +172,7 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 
 static bool is_stuck(const struct brain *b)
 {
-	return change_is_on(&b->learnt.change) &&
-	       b->now_ms - b->learnt.change.progress_ms >= STUCK_MS;
+	return b->now_ms - b->learnt.change.progress_ms >= STUCK_MS;
 }
 
 /* Returns the wait that is a problem; WAIT__COUNT = none is. */
@@ -188,12 +187,41 @@ static enum wait problem_of(const struct brain *b, const struct nodes waits[WAIT
 	return WAIT__COUNT;
 }
 
+static void add_held(const struct brain *b, enum condition_id id, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+	const bool on = backend_transport(&l->net).by_routes;
+	char who[200], packets[64] = "packets with the addresses of pods";
+	struct nodes held = {0};
+	struct condition *c;
+
+	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
+		if (change_holds(b, p))
+			nodes_add(&held, p);
+	}
+	if (!held.n)
+		return;
+	say_nodes(b, &held, &TEXT(who));
+	if (!on)
+		say_port(&l->net, &TEXT(packets));
+	c = conditions_add(ret, id,
+			   "turning DirectRouting %s waits for %s: no full-size probe has been "
+			   "answered on the new path, so packets still take the old one",
+			   on ? "on" : "off", who);
+	c->peer = held.first[0]->lease.half[netconf_leads6(&l->net)].public_ip;
+	condition_advise(
+		c, "The network must let %s through, and the node must answer pings from Network",
+		packets);
+}
+
 void change_problem(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
 	enum wait why;
 
+	if (l->change.count.n_held && is_stuck(b))
+		add_held(b, CONDITION_CHANGE_STUCK, ret);
 	if (!change_is_on(&l->change))
 		return;
 	if (l->change.moves && b->main_lacks && b->tolerated.n) {
@@ -247,6 +275,8 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 		conditions_add(ret, CONDITION_CHANGE_ENDS_CONNECTIONS,
 			       "connections by NodePort may have ended when their route moved: %s",
 			       b->carry.problem);
+	if (l->change.count.n_held && !is_stuck(b))
+		add_held(b, CONDITION_CHANGE_IN_PROGRESS, ret);
 	if (!change_is_on(&l->change))
 		return;
 	find_waits(b, waits);
@@ -322,6 +352,22 @@ static void foretell_link(const struct brain *b, const struct netconf *net, stru
 		 TEXT_VALUE(old[0] ? old : b->learnt.uplink.name));
 }
 
+/* The backend stays, and some of its keys change. */
+static void foretell_keys(const struct brain *b, const struct netconf *net, struct text *t)
+{
+	const struct transport was = backend_transport(&b->learnt.net), is = backend_transport(net);
+	char port[64];
+
+	say_port(net, &TEXT(port));
+	if (is.by_routes != was.by_routes)
+		text_add(
+			t,
+			"peers in this node's segment move to %s %s. The network must let %s through\n",
+			is.by_routes ? "plain routes" : "the overlay",
+			b->conf.probes ? "once a probe has got there" : "at once, without a probe",
+			is.by_routes ? "packets with the addresses of pods" : port);
+}
+
 void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t)
 {
 	struct learnt *l = &b->learnt;
@@ -330,10 +376,7 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 	if (brain_phase(b) != PHASE_RUN)
 		return;
 	if (backend_way(net) == backend_way(&l->net)) {
-		if (backend_transport(net).by_routes && !backend_transport(&l->net).by_routes)
-			text_add(t, "peers in this node's segment move to plain routes at once, "
-				    "without a probe. The network must let packets with the "
-				    "addresses of pods through\n");
+		foretell_keys(b, net, t);
 		return;
 	}
 	if (!backend_moves(net, &l->net)) {

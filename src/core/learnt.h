@@ -50,6 +50,7 @@ struct learnt {
 	bool have_config;
 	struct netconf net;
 	struct change change;
+	bool any_held;		  /* some lease.held may be set */
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is */
 	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
 	uint64_t store_id;	  /* 0 = not known yet */

@@ -121,8 +121,10 @@ bool leases_put(struct leases *t, const struct lease *lease, const struct offer 
 	struct peer *before = known(t, lease);
 	struct lease whole = *lease, *l = &whole;
 
-	if (before)
+	if (before) {
 		l->moved = before->lease.moved;
+		l->held = before->lease.held;
+	}
 	if (before && lease_eq(&before->lease, l) &&
 	    offer_eq(offers_at(&t->offers, before->offer), offer)) {
 		before->listed = true;

@@ -58,6 +58,7 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 		if (l.backend != 0)
 			l.backend = net->backend;
 		l.also = BACKEND_NONE;
+		l.held = false;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
 			l.half[v6].vni_mark = 0; /* they get the new one, too */
 		feed(b, (struct event){now_ms, EVENT_LEASE_PUT,

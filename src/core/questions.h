@@ -67,7 +67,7 @@ const struct uplink *brain_uplink(const struct brain *b);
 const struct lease *brain_own(const struct brain *b);
 /* Did our bridge have ports in the last dump? */
 bool brain_has_pods(const struct brain *b);
-/* Does the second transport (core/change.h) depend on the host's routes? */
+/* Does the second transport or a held peer (core/change.h) depend on the host's routes? */
 bool brain_second_by_routes(const struct brain *b);
 /* Must a dump look for links that an earlier configuration left? */
 bool brain_seeks_leftovers(const struct brain *b);

@@ -65,6 +65,8 @@ void saved_start(struct brain *b, const struct event *ev)
 		change_resume(b, ev->saved.second);
 	l->bridge.pods_mtu_bytes = ev->saved.pods_mtu_bytes;
 	leases_replace(&l->leases, ev->saved.leases, ev->saved.offers, ev->saved.n);
+	for (size_t i = 0; i < ev->saved.n; i++)
+		l->any_held |= ev->saved.leases[i].held;
 	l->have_own = true;
 	l->own = *ev->saved.own;
 	l->own_expires_ms = expires_s < 0 ? -1 : (int64_t)b->now_ms + expires_s * 1000;

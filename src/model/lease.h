@@ -29,7 +29,7 @@ struct lease {
 	/* A hash of the Node's UID; 0 = the lease is from etcd, and its subnets are the key. */
 	uint64_t node;
 	/* The order of creation; 0 = unknown. lease_eq() ignores it. */
-	uint64_t since : 46;
+	uint64_t since : 45;
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
 	uint64_t backend : 4;
@@ -42,6 +42,8 @@ struct lease {
 	/* This node sends there by its main transport. Only the lease table and the saved state
 	 * have it. lease_eq() ignores it. */
 	uint64_t moved : 1;
+	/* The same: it keeps the path from before DirectRouting was switched (core/change.h). */
+	uint64_t held : 1;
 };
 
 static_assert(sizeof(struct lease) == 96, "a cluster has thousands");

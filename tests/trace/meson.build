@@ -24,6 +24,7 @@ foreach story : [
 	'config-invalid',
 	'cut-off',
 	'direct-routing',
+	'direct-routing-switch',
 	'disk-of-others',
 	'disk-yields',
 	'doubtful-peers',

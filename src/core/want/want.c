@@ -76,6 +76,7 @@ static void want_transport(const struct want_input *in, const struct netconf *ne
 		.alias = alias,
 		.needs = in->needs,
 		.spread = in->spread,
+		.changes = in->second,
 	};
 
 	names_link_alias(in->conf, alias);

@@ -155,7 +155,7 @@ static void a_change_is_kept(void **state _unused_)
 	leases[1].backend = BACKEND_HOST_GW;
 	leases[1].also = BACKEND_VXLAN;
 	leases[1].also_mark = lease_vni_mark(7);
-	leases[1].changes = leases[1].drained = leases[1].moved = true;
+	leases[1].changes = leases[1].drained = leases[1].moved = leases[1].held = true;
 	h.pods_mtu_bytes = 1450;
 	b = encode(&h, leases, 2);
 	assert_int_equal(decode(&b, &f, NULL), 0);
@@ -165,6 +165,7 @@ static void a_change_is_kept(void **state _unused_)
 		assert_true(peers_file_next(&f, &l, NULL));
 		assert_true(lease_eq(&l, &leases[i]));
 		assert_int_equal(l.moved, leases[i].moved);
+		assert_int_equal(l.held, leases[i].held);
 		assert_int_equal(l.half[IPV6].vni_mark, leases[i].half[IPV6].vni_mark);
 	}
 	/* Earlier versions refuse a file whose field 5 has a backend that they lack. */
