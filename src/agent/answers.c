@@ -90,9 +90,11 @@ static struct brain *preview(struct agent *a, struct os *os, const char *config,
 
 static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 {
-	char lines[2000] = "";
+	char obstacles[500] = "", lines[2500] = "";
 	size_t n_outside = 0;
 
+	change_foretell_obstacles(a->brain, net, &TEXT(obstacles));
+	plan_print_lines("FIRST", "", obstacles, out);
 	if (backend_transport(net).encrypted)
 		circle_unbind(a, true, &n_outside, NULL);
 	change_foretell(a->brain, net, n_outside, &TEXT(lines));

@@ -277,6 +277,8 @@ void brain_arrival(const struct brain *b, struct fw_arrival *ret)
 	if (!l->have_config || !l->have_uplink)
 		return;
 	ret->protocol = t.protocol;
+	ret->moves = change_is_probing(&l->change);
+	change_new_ports(b, &l->change.third, ret->next_port);
 	memcpy(ret->port, t.port, sizeof(ret->port));
 	ret->local[0] = *uplink_source(&l->uplink, false);
 	ret->local[1] = *uplink_source(&l->uplink, true);

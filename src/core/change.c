@@ -39,6 +39,7 @@ void change_follow(struct brain *b, const struct netconf *net)
 {
 	struct learnt *l = &b->learnt;
 	const bool back = change_is_on(&l->change) && is_same_way(net, &l->change.second);
+	const bool was_blocked = change_is_blocked(b);
 
 	change_follow_direct(b, net);
 	if (!l->have_own || !backend_runs_beside(net, &l->net)) {
@@ -47,6 +48,7 @@ void change_follow(struct brain *b, const struct netconf *net)
 		return;
 	}
 	begin(b, net, &l->net);
+	l->change.unoffered = was_blocked;
 	leases_settle(&l->leases);
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		p->lease.moved = back && !p->lease.moved; /* its packets keep their way */
@@ -240,13 +242,14 @@ static bool has_bad_routes(const struct brain *b)
 static void decide(struct brain *b)
 {
 	struct change *c = &b->learnt.change;
-	const bool hears = hears_main(b), named_main = backend_is_named(&b->learnt.net, &c->own);
+	const bool hears = hears_main(b) && !change_is_blocked(b);
+	const bool named_main = backend_is_named(&b->learnt.net, &c->own);
 	const bool shown = c->own.backend && !backend_is_heard(&c->second, &c->own);
 
 	c->decided = true;
 	c->drained = hears && !c->count.n_unmoved && !has_bad_routes(b);
 	c->by_second = c->moves && !c->drained && !named_main;
-	c->hears_both = c->by_second ? hears : !c->drained || c->count.n_awaited;
+	c->hears_both = c->by_second ? hears : !c->drained || (c->count.n_awaited && !c->unoffered);
 	if (c->by_second || c->hears_both || !shown)
 		c->end_ms = 0;
 	else if (!c->end_ms)

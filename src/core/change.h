@@ -42,6 +42,7 @@ struct change {
 	struct netconf second; /* backend BACKEND_NONE = there is no change */
 	struct netconf third;  /* a later configuration, which waits; the same */
 	bool moves;	       /* backend_moves() of the two transports */
+	bool unoffered;	       /* the second one was blocked as the main one, so no peer uses it */
 	uint64_t begin_ms, progress_ms;
 	uint64_t end_ms; /* 0 = some node may need the second transport */
 	struct change_count count;
@@ -49,6 +50,9 @@ struct change {
 	bool named[2];	  /* some lease.backend names the main transport; the second one */
 	/* What to publish, once `decided`. */
 	bool decided, by_second, hears_both, drained;
+
+	/* A foreign chain that would drop the traffic after the change; "" = none. */
+	char firewall[2 * FW_NAME_SIZE + 10];
 
 	/* Rounds of echo requests. */
 	struct change_ask *asks; /* of the last update */
@@ -99,6 +103,18 @@ size_t change_count_held(struct brain *b);
 /* The families, as bits, in which this peer waits for proof after a switch of DirectRouting. */
 unsigned change_holds(const struct brain *b, const struct peer *p);
 
+/* change_check.c: obstacles that this node can see, and no probe shows. */
+/* The address of a node that pods would no longer reach with `net`; NULL = none. */
+const struct ip *change_unmasqueraded(const struct brain *b, const struct netconf *net);
+/* Would `net` replace ports at once, without probes? Sets the new ones; 0 = it stays. */
+bool change_new_ports(const struct brain *b, const struct netconf *net, uint16_t ret[IPV__COUNT]);
+/* Sets change.firewall, from a dump. */
+void change_see_chain(struct brain *b, const struct fw_chain *have);
+/* Must this node not offer its main transport yet? */
+bool change_is_blocked(const struct brain *b);
+/* May change.third become the configuration now? */
+bool change_third_is_due(const struct brain *b);
+
 /* change_ask.c: proves the new way to each peer, and finds peers that are gone. */
 void change_ask(struct brain *b, struct update *ret);
 void change_hear(struct brain *b, const struct change_echo *e);
@@ -111,5 +127,7 @@ void change_problem(const struct brain *b, struct conditions *ret);
 void change_conditions(const struct brain *b, struct conditions *ret);
 /* Adds a line for each thing that a change to `net` would bring. `n_outside`: see EVENT_UNBOUND. */
 void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t);
+/* The same for what that change would wait for. */
+void change_foretell_obstacles(struct brain *b, const struct netconf *net, struct text *t);
 
 #endif

@@ -37,7 +37,9 @@ static bool may_move(const struct peer *p)
 static unsigned to_prove(const struct brain *b, const struct peer *p)
 {
 	if (!may_move(p))
-		return change_holds(b, p);
+		return b->learnt.change.firewall[0] ? 0 : change_holds(b, p);
+	if (!backend_is_heard(&b->learnt.net, &b->published.lease))
+		return 0; /* it could not move yet */
 	return (p->state[IPV4] == PEER_OK) << IPV4 | (p->state[IPV6] == PEER_OK) << IPV6;
 }
 

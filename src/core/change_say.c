@@ -214,12 +214,47 @@ static void add_held(const struct brain *b, enum condition_id id, struct conditi
 		packets);
 }
 
+#define NEEDS_MASQUERADE \
+	"%s needs masquerade: without it, pods would no longer reach other nodes' addresses, such as %s"
+#define FIX_MASQUERADE \
+	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
+
+/* Returns whether this node holds the change back. */
+static bool add_obstacle(const struct brain *b, struct conditions *ret)
+{
+	const struct learnt *l = &b->learnt;
+	const struct change *c = &l->change;
+	char what[100] = "pod traffic on the new interface", ip[IP_STRLEN];
+	struct condition *added;
+
+	if (change_is_on(c) ? !change_is_blocked(b) : !c->firewall[0])
+		return false;
+	if (!c->firewall[0]) {
+		added = conditions_add(ret, CONDITION_CHANGE_STUCK,
+				       "the change waits, because " NEEDS_MASQUERADE,
+				       backend_name(l->net.backend),
+				       ip_format(change_unmasqueraded(b, &l->net), ip));
+		condition_advise(added, FIX_MASQUERADE);
+		return true;
+	}
+	if (!change_is_probing(c))
+		say_port(&c->third, &TEXT(what));
+	added = conditions_add(
+		ret, CONDITION_CHANGE_STUCK,
+		"the change waits, because the nf_tables chain %s on this node drops %s",
+		TEXT_ESCAPED(c->firewall), what);
+	condition_advise(added, "Accept that in the chain, or revert the configuration");
+	return true;
+}
+
 void change_problem(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
 	enum wait why;
 
+	if (add_obstacle(b, ret))
+		return;
 	if (l->change.count.n_held && is_stuck(b))
 		add_held(b, CONDITION_CHANGE_STUCK, ret);
 	if (!change_is_on(&l->change))
@@ -277,7 +312,7 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 			       b->carry.problem);
 	if (l->change.count.n_held && !is_stuck(b))
 		add_held(b, CONDITION_CHANGE_IN_PROGRESS, ret);
-	if (!change_is_on(&l->change))
+	if (!change_is_on(&l->change) || change_is_blocked(b))
 		return;
 	find_waits(b, waits);
 	for (enum wait why = 0; why < WAIT__COUNT; why++) {
@@ -356,6 +391,7 @@ static void foretell_link(const struct brain *b, const struct netconf *net, stru
 static void foretell_keys(const struct brain *b, const struct netconf *net, struct text *t)
 {
 	const struct transport was = backend_transport(&b->learnt.net), is = backend_transport(net);
+	uint16_t ports[IPV__COUNT];
 	char port[64];
 
 	say_port(net, &TEXT(port));
@@ -366,6 +402,41 @@ static void foretell_keys(const struct brain *b, const struct netconf *net, stru
 			is.by_routes ? "plain routes" : "the overlay",
 			b->conf.probes ? "once a probe has got there" : "at once, without a probe",
 			is.by_routes ? "packets with the addresses of pods" : port);
+	if (change_new_ports(b, net, ports))
+		text_add(
+			t,
+			"firewalls between the nodes must let %s through first: no probe shows it\n",
+			port);
+	if (ports[IPV4] || ports[IPV6] || is.gbp != was.gbp || is.vni != was.vni ||
+	    is.dev[IPV6] != was.dev[IPV6])
+		text_add(
+			t,
+			"each agent changes its interfaces at once. Pods of two nodes may not reach each other until both have\n");
+}
+
+static void foretell_masquerade(const struct brain *b, const struct netconf *net, struct text *t)
+{
+	const bool lead = netconf_leads6(net);
+
+	if (!brain_conf_masquerades(&b->conf))
+		text_add(
+			t,
+			"without --ip-masq, pods reach other nodes' addresses only if the CNI plugin masquerades\n");
+	if (cidr_contains(&net->network[lead], &b->learnt.uplink.ip[lead]))
+		text_add(
+			t,
+			"this node's address is in Network. Open connections from pods to other nodes' addresses "
+			"end. Pods reach other machines in Network only if the host has a specific route there\n");
+}
+
+void change_foretell_obstacles(struct brain *b, const struct netconf *net, struct text *t)
+{
+	const struct ip *node = change_unmasqueraded(b, net);
+	char ip[IP_STRLEN];
+
+	if (node && !brain_seals(b))
+		text_add(t, NEEDS_MASQUERADE ". " FIX_MASQUERADE "\n", backend_name(net->backend),
+			 ip_format(node, ip));
 }
 
 void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t)
@@ -379,6 +450,8 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 		foretell_keys(b, net, t);
 		return;
 	}
+	if (backend_transport(net).encrypted)
+		foretell_masquerade(b, net, t);
 	if (!backend_moves(net, &l->net)) {
 		text_add(t,
 			 "each agent goes from %s to %s %s. Pods of two nodes may not reach each "

@@ -77,6 +77,7 @@ void converge_dump_begin(struct brain *b, unsigned kinds)
 	netpol_dump_begin(&b->learnt.netpol, p->kinds);
 	diff_begin(&p->diff, &b->wanted.state, p->kinds, sweep_of(b), &p->arena);
 	if (p->kinds & OBJECT_BIT(OBJECT_FW_CHAIN)) {
+		b->learnt.change.firewall[0] = '\0';
 		conditions_clear(&b->chain_conditions);
 		conditions_clear(&b->input_doubt.conditions);
 		conditions_clear(&b->forward_doubt.conditions);

@@ -5,6 +5,7 @@ core_sources = files(
 	'brain.c',
 	'change.c',
 	'change_ask.c',
+	'change_check.c',
 	'change_direct.c',
 	'change_say.c',
 	'commands.c',

@@ -97,6 +97,7 @@ static void note_chain(struct brain *b, const struct fw_chain *have)
 {
 	struct doubt *doubt = have->hook == FW_HOOK_INPUT ? &b->input_doubt : &b->forward_doubt;
 
+	change_see_chain(b, have);
 	fw_chain_explain(have, &b->learnt.net, &b->conf,
 			 have->drops_unprobed ? &b->chain_conditions : &doubt->conditions);
 }

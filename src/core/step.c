@@ -70,6 +70,7 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 	const struct netconf *net = ev->config.conf;
 	struct learnt *l = &b->learnt;
 	char problem[sizeof(l->config_problem)];
+	uint16_t ports[IPV__COUNT];
 	struct netconf used;
 	bool loses;
 
@@ -115,16 +116,16 @@ static void on_config(struct brain *b, const struct event *ev, struct update *re
 	else if (backend_find(net->backend)->commands)
 		b->commands = commands_new(net, &b->arena);
 	if (l->change.third.backend)
-		brain_change_now(b, OBJECT_PEER_KINDS);
+		brain_change_now(b, OBJECT_PEER_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN));
 	l->change.third.backend = BACKEND_NONE;
 	if (l->have_config && netconf_eq(&l->net, &used))
 		return;
-	if (change_may_follow(&l->change, &l->net, &used)) {
+	if (change_may_follow(&l->change, &l->net, &used) && !change_new_ports(b, &used, ports)) {
 		use_config(b, used, ret);
 		return;
 	}
 	l->change.third = used;
-	brain_change_now(b, OBJECT_PEER_KINDS);
+	brain_change_now(b, OBJECT_PEER_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN));
 }
 
 static void adopt_uplink(struct brain *b, const struct uplink *u)
@@ -622,7 +623,7 @@ static void run_change(struct brain *b, struct update *ret)
 	}
 	if (change_step(b))
 		use_config(b, c->second, ret);
-	if (c->third.backend && !change_is_on(c)) {
+	if (change_third_is_due(b)) {
 		const struct netconf third = c->third;
 
 		c->third.backend = BACKEND_NONE;

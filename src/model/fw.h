@@ -87,6 +87,8 @@ struct fw_arrival {
 	struct ip local[2]; /* this node's addresses, IPv4 and IPv6; unset = none */
 	struct ip peer[2];  /* those of some other node; unset = there is none */
 	char iif[LINK_NAME_SIZE];
+	bool moves;	       /* pod traffic is about to take other links */
+	uint16_t next_port[2]; /* of a configuration that waits; 0 = the same */
 };
 
 bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b);
@@ -112,9 +114,13 @@ struct fw_chain {
 	bool drops;		/* by its policy, or by a blanket drop */
 	bool drops_before_ours; /* the blanket drop stands in front of some of our accept rules */
 	bool drops_unprobed;	/* packets from other nodes, or to the outside: it surely does */
-	uint16_t n_before;	/* foreign rules in front of our first one */
-	uint8_t n_ours;		/* accept rules with our comment */
-	bool ours_extra;	/* there are more than fit here */
+	/* What it surely drops. With fw_arrival.moves: pod traffic by these links, a bit for each
+	 * enum dev. And fw_arrival.next_port, unless it drops the present port, too. */
+	uint16_t closed_devs;
+	bool closes_next_port;
+	uint16_t n_before; /* foreign rules in front of our first one */
+	uint8_t n_ours;	   /* accept rules with our comment */
+	bool ours_extra;   /* there are more than fit here */
 	struct fw_rule ours[FW_RULES_MAX];
 };
 

@@ -254,6 +254,9 @@ bool words_object(const struct words *w, size_t first, struct words_object *ret)
 		o.fw_chain.family = words_has(w, "ip6") ? FW_IP6 : FW_IP;
 		o.fw_chain.policy_drop = words_has(w, "drop");
 		o.fw_chain.drops = o.fw_chain.policy_drop;
+		o.fw_chain.closed_devs = words_has(w, "closes-overlay") << DEV_OVERLAY |
+					 words_has(w, "closes-uplink") << DEV_UPLINK;
+		o.fw_chain.closes_next_port = words_has(w, "closes-port");
 		o.fw_chain.n_before = (uint16_t)words_number(w, "rules", 0);
 		if (words_has(w, "flannel"))
 			o.fw_chain.owner = FW_OWNER_FLANNEL;

@@ -20,6 +20,7 @@ foreach story : [
 	'backend-waits',
 	'change-after-a-week',
 	'change-is-stuck',
+	'change-obstacles',
 	'change-turns',
 	'config-invalid',
 	'cut-off',

@@ -69,6 +69,8 @@ static const char *do_agent(struct story *s, const struct words *w)
 		s->conf.bridge = false;
 	if (words_has(w, "no-masq"))
 		s->conf.masq[IPV4] = s->conf.masq[IPV6] = false;
+	if (words_has(w, "exempt"))
+		s->conf.n_no_masq = cidr_parse(words_after(w, "exempt"), s->conf.no_masq);
 	if (words_has(w, "no-forward"))
 		s->conf.forward_rules = false;
 	if (words_has(w, "blackhole"))
@@ -652,6 +654,10 @@ static const char *do_foretell(struct story *s, const struct words *w)
 
 	if (!take_config(w, &net))
 		return "foretell network CIDR …";
+	change_foretell_obstacles(s->rig.brain, &net, &TEXT(lines));
+	if (lines[0])
+		fprintf(s->out, "  FIRST %s", lines);
+	lines[0] = '\0';
 	change_foretell(s->rig.brain, &net, words_number(w, "connections", 0), &TEXT(lines));
 	for (const char *p = lines; *p; p += strcspn(p, "\n") + 1)
 		fprintf(s->out, "  change %.*s\n", (int)strcspn(p, "\n"), p);

@@ -159,40 +159,88 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 		x->result = 0;
 }
 
+/* What a chain at hook input does with the overlay's packets to this port. */
+static enum fw_result fate_of_outer(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
+				    uint16_t port)
+{
+	const struct fw_arrival *a = &rd->arrival;
+	struct fw_packet p = {.hook = FW_HOOK_INPUT,
+			      .v6 = v6,
+			      .no_service = true,
+			      .saddr = a->peer[v6],
+			      .daddr = a->local[v6],
+			      .protocol = a->protocol,
+			      .port = port};
+
+	if (a->protocol == IPPROTO_UDP && !port)
+		return FW_PASSES;
+	text_copy(p.iif, sizeof(p.iif), a->iif);
+	return fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+}
+
+/* What a chain at hook forward does with a packet between pods. `to` DEV_NONE: to the outside. */
+static enum fw_result fate_of_pods(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
+				   enum dev from, enum dev to)
+{
+	const struct ip pod = cidr_last(&rd->networks[v6]);
+	struct fw_packet p = {.hook = FW_HOOK_FORWARD,
+			      .v6 = v6,
+			      .no_service = true,
+			      .saddr = pod,
+			      .daddr = to ? pod : (struct ip){{0}},
+			      .protocol = IPPROTO_TCP,
+			      .port = FW_FATE_PLAIN_PORT};
+
+	text_copy(p.iif, sizeof(p.iif), rd->dev[from]);
+	text_copy(p.oif, sizeof(p.oif), rd->dev[to ? to : DEV_UPLINK]);
+	return fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+}
+
+static bool drops_outer(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
+{
+	const struct fw_arrival *a = &rd->arrival;
+	const enum fw_result now = fate_of_outer(rd, f, v6, a->port[v6]);
+
+	if (a->next_port[v6] && now != FW_DROPS)
+		f->chain.closes_next_port |= fate_of_outer(rd, f, v6, a->next_port[v6]) == FW_DROPS;
+	return now != FW_PASSES;
+}
+
+static void find_closed_devs(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
+{
+	const enum dev devs[] = {DEV_UPLINK, dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0]),
+				 dev_second(v6 && rd->dev[dev_second(true)][0])};
+
+	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
+		if (rd->dev[devs[i]][0] &&
+		    (fate_of_pods(rd, f, v6, DEV_BRIDGE, devs[i]) == FW_DROPS ||
+		     fate_of_pods(rd, f, v6, devs[i], DEV_BRIDGE) == FW_DROPS))
+			f->chain.closed_devs |= 1u << devs[i];
+	}
+}
+
 /* Does this chain drop the overlay's packets at hook input, or those of pods at hook forward: to
  * other nodes, from them, or to the outside? */
 static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
 {
-	const struct fw_arrival *a = &rd->arrival;
-	const char *bridge = rd->dev[DEV_BRIDGE], *uplink = rd->dev[DEV_UPLINK],
-		   *overlay = rd->dev[dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0])],
-		   *far = overlay[0] ? overlay : uplink;
-	const char *const links[][2] = {
-		{a->iif, ""}, {bridge, far}, {far, bridge}, {bridge, uplink}};
-	const struct ip pod = cidr_last(&rd->networks[v6]);
-	const bool input = f->chain.hook == FW_HOOK_INPUT;
+	const enum dev overlay = dev_overlay(v6 && rd->dev[DEV_OVERLAY6][0]);
+	const enum dev far = rd->dev[overlay][0] ? overlay : DEV_UPLINK;
+
+	const enum dev links[][2] = {{DEV_BRIDGE, far}, {far, DEV_BRIDGE}, {DEV_BRIDGE, DEV_NONE}};
+
 	bool drops = false;
 
-	if ((input && a->protocol == IPPROTO_UDP && !a->port[v6]) ||
-	    !cidr_is_set(&rd->networks[v6]))
+	if (!cidr_is_set(&rd->networks[v6]) || f->dormant)
 		return false;
-	for (size_t i = !input; i < (input ? 1 : 4) && !f->chain.drops_unprobed; i++) {
-		struct fw_packet p = {.hook = f->chain.hook,
-				      .v6 = v6,
-				      .no_service = true,
-				      .saddr = input ? a->peer[v6] : pod,
-				      .daddr = input   ? a->local[v6]
-					       : i < 3 ? pod
-						       : (struct ip){{0}},
-				      .protocol = input ? a->protocol : IPPROTO_TCP,
-				      .port = input ? a->port[v6] : FW_FATE_PLAIN_PORT};
-		enum fw_result result;
+	if (f->chain.hook == FW_HOOK_INPUT)
+		return drops_outer(rd, f, v6);
+	if (rd->arrival.moves)
+		find_closed_devs(rd, f, v6);
+	for (size_t i = 0; i < ARRAY_SIZE(links) && !f->chain.drops_unprobed; i++) {
+		const enum fw_result result = fate_of_pods(rd, f, v6, links[i][0], links[i][1]);
 
-		text_copy(p.iif, sizeof(p.iif), links[i][0]);
-		text_copy(p.oif, sizeof(p.oif), links[i][1]);
-		result = fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 		drops |= result != FW_PASSES;
-		f->chain.drops_unprobed = i >= 2 && result == FW_DROPS;
+		f->chain.drops_unprobed = i > 0 && result == FW_DROPS;
 	}
 	return drops;
 }
