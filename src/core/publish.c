@@ -24,6 +24,19 @@ static bool has_kind(const struct lease *l, enum link_kind kind)
 	return backend_kind(l->backend) == kind || backend_kind(l->also) == kind;
 }
 
+/* etcd leases an IPv6 subnet only for a published half, and the link for IPv6 is made only with a
+ * subnet. It will have the key of the link for IPv4. */
+static void promise_link6(const struct brain *b, struct offer *offer)
+{
+	const struct netconf *net = brain_config_of(b, LINK_WIREGUARD);
+	const struct learnt *l = &b->learnt;
+
+	if (net && l->have_own && !cidr_is_set(&l->own.half[IPV6].subnet) &&
+	    ip_is_set(&l->uplink.public_ip[IPV6]))
+		offer->half[IPV6] = (struct offer_half){offer->half[IPV4].key,
+							backend_transport(net).port[IPV6]};
+}
+
 /* Leaves out a half that cannot be published. */
 static void fill_half(const struct brain *b, bool v6, struct claim *c)
 {
@@ -53,6 +66,7 @@ void publish_lease(struct brain *b, struct update *ret)
 
 	if (!is_reachable(b) || !change_claim(b, &mine))
 		return;
+	promise_link6(b, &mine.offer);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		fill_half(b, v6, &mine);
 	if (claim_eq(&mine, &b->published))

@@ -86,6 +86,7 @@ foreach story : [
 	'what-status-says',
 	'wireguard',
 	'wireguard-arrives',
+	'wireguard-gets-ipv6',
 	'wireguard-in-lan',
 	'wireguard-modes',
 	'wireguard-nat',
