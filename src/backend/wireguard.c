@@ -193,12 +193,22 @@ static void add_ways(const struct backend_input *in, const struct peer *p, struc
 				       : wg_peer_relay_network(&in->net->network[IPV4]);
 }
 
+/* 0 = the configured one. */
+static uint16_t port_of(const struct offer *offer, enum mode mode, bool v6)
+{
+	/* With one link, flanneld publishes ListenPortV6 for IPv6, but does not listen there. */
+	if (!v6 || mode != MODE_SEPARATE)
+		return offer->half[IPV4].port;
+	/* While Mode changes, the peer may have one link. Our two have one key, so that link would
+	 * take our IPv6 link for its endpoint, and send IPv4 traffic there. */
+	return offer->half[IPV6].port == offer->half[IPV4].port ? 0 : offer->half[IPV6].port;
+}
+
 static struct wg_peer peer_of(const struct backend_input *in, const struct peer *p, enum mode mode,
 			      bool v6)
 {
 	const struct offer *offer = offers_at(in->offers, p->offer);
-	/* With one link, flanneld publishes ListenPortV6 for IPv6, but does not listen there. */
-	const uint16_t port = offer->half[v6 && mode == MODE_SEPARATE].port;
+	const uint16_t port = port_of(offer, mode, v6);
 	struct wg_peer peer = {
 		.dev = in->transport->dev[v6],
 		.key = offer->half[v6].key,

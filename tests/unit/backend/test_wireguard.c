@@ -38,9 +38,37 @@ static void refuses_what_cannot_work(void **state _unused_)
 			    "Backend.MTU: must be 1360 to 65535, or 0 for the uplink's: 1359\n");
 }
 
+static uint16_t port6_for(uint16_t published4, uint16_t published6)
+{
+	struct offer offer = {.half = {{.port = published4}, {.port = published6}}};
+	const struct offers offers = {(uint8_t *)&offer, sizeof(offer), sizeof(offer)};
+	const struct peer peer = {.state = {PEER_ABSENT, PEER_OK}, .offer = 1};
+	_cleanup_(arena_fini) struct arena arena = {0};
+	struct netconf net = {.enabled = {true, true}};
+	struct netstate want = {0};
+	struct transport transport;
+
+	backend_choose(&net, BACKEND_WIREGUARD);
+	transport = backend_transport(&net);
+	backend_wireguard.want(&(struct backend_input){&net, &transport,
+						       &(struct uplink){.name = "eth0"},
+						       &peer.lease, .peers = &peer, .n_peers = 1,
+						       .offers = &offers, .alias = ""},
+			       &arena, &want);
+	return netstate_at(&want, OBJECT_WG_PEER, 0).wg_peer->port;
+}
+
+static void the_ipv6_link_never_sends_to_a_shared_link(void **state _unused_)
+{
+	assert_int_equal(port6_for(7000, 7001), 7001);
+	assert_int_equal(port6_for(7000, 7000), 51821);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(refuses_what_cannot_work)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(refuses_what_cannot_work),
+		cmocka_unit_test(the_ipv6_link_never_sends_to_a_shared_link)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
