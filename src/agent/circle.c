@@ -41,6 +41,7 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 	brain_names(b, names.dev);
 	names_link_alias(&a->conf, names.link_alias);
 	names.leftovers = brain_seeks_leftovers(b);
+	names.leftovers6 = brain_sweeps_family(b, IPV6);
 	brain_networks(b, names.networks);
 	for (int v6 = 0; v6 < IPV__COUNT && brain_own(b); v6++) {
 		if (netpol_needs(brain_netpol(a->brain)) & NETPOL_BIT(NETPOL_OWN_POD))

@@ -247,6 +247,11 @@ bool brain_seeks_leftovers(const struct brain *b)
 	return b->learnt.have_config && !b->swept;
 }
 
+bool brain_sweeps_family(const struct brain *b, bool v6)
+{
+	return !b->swept && cidr_is_set(&b->learnt.disabled[v6]);
+}
+
 void brain_networks(const struct brain *b, struct cidr ret_networks[2])
 {
 	struct netconf net;

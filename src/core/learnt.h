@@ -49,6 +49,7 @@ struct losses {
 struct learnt {
 	bool have_config;
 	struct netconf net;
+	struct cidr disabled[IPV__COUNT]; /* the Network of a family that was turned off */
 	struct change change;
 	bool any_held;		  /* some lease.held may be set */
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is */

@@ -71,6 +71,8 @@ bool brain_has_pods(const struct brain *b);
 bool brain_second_by_routes(const struct brain *b);
 /* Must a dump look for links that an earlier configuration left? */
 bool brain_seeks_leftovers(const struct brain *b);
+/* And for the routes of this family, which was turned off? */
+bool brain_sweeps_family(const struct brain *b, bool v6);
 /* The cluster's networks, IPv4 and IPv6; unset = none, or not known yet. */
 void brain_networks(const struct brain *b, struct cidr ret_networks[2]);
 /* How packets of peers come to this node; port 0 = not known yet. */

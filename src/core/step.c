@@ -55,6 +55,12 @@ static void use_config(struct brain *b, struct netconf net, struct update *ret)
 
 	if (l->have_config)
 		change_follow(b, &net);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (b->swept || net.enabled[v6])
+			l->disabled[v6] = (struct cidr){0};
+		if (l->have_config && l->net.enabled[v6] && !net.enabled[v6])
+			l->disabled[v6] = l->net.network[v6];
+	}
 	b->swept = false; /* a link may be left over */
 	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != net.backend; v6++)
 		b->wanted.mac_decided[dev_overlay(v6)] = false; /* the saved state had another */

@@ -88,13 +88,18 @@ static void judge(struct brain *b, const struct netconf *net, const struct netco
 	}
 }
 
-static void use_networks(struct adopt *rule, const struct netconf *net)
+static void use_networks(struct adopt *rule, const struct brain *b)
 {
+	const struct learnt *l = &b->learnt;
+
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (cidr_eq(&rule->network[v6], &net->network[v6]))
+		const struct cidr *network =
+			brain_sweeps_family(b, v6) ? &l->disabled[v6] : &l->net.network[v6];
+
+		if (cidr_eq(&rule->network[v6], network))
 			continue;
 		rule->earlier[v6] = rule->network[v6];
-		rule->network[v6] = net->network[v6];
+		rule->network[v6] = *network;
 	}
 }
 
@@ -207,7 +212,7 @@ void wanted_build(struct brain *b)
 	w->rule.keeps_policies = !netpol_may_sweep(&l->netpol);
 	silence_follow(&b->silence, &w->state);
 	adopt_seal(&w->rule, in.peers, brain_seals(b) ? in.n_peers : 0, &w->arena);
-	use_networks(&w->rule, &l->net);
+	use_networks(&w->rule, b);
 	w->rule.source = l->source_ip;
 	w->rule.hostports = &l->hostports;
 	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !in.net->enabled[IPV4];

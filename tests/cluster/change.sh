@@ -131,3 +131,7 @@ wait_for 10 'the overlay is gone' has_no_overlay b
 wait_for 10 'new pods get the MTU of the old ones' on b grep -qx FLANNEL_MTU=1450 /run/flannel/subnet.env
 # By now the bridges are older than the overlay's addresses. That changes how the kernel answers in IPv6.
 wait_for 10 'the others move, also for the second time' leads c a1 eth0
+
+echo '--- IPv6 is turned off'
+FAMILIES=4 change_conf host-gw
+wait_for 10 'its routes and addresses go' on b sh -c '! { ip -6 route; ip -6 addr; } | grep fd00:10:244'

@@ -31,6 +31,7 @@ struct os_names {
 	/* Links of the overlay with the mark and none of these names get the free roles of the
 	 * second transport: an earlier configuration left them. */
 	bool leftovers;
+	bool leftovers6; /* list IPv6 routes also without an IPv6 network */
 	char tables[NFT_ROLE_OTHERS][FW_NAME_SIZE]; /* of nf_tables, for nft_role_of() */
 	char fw_comment[FW_COMMENT_SIZE];	    /* marks our accepts in foreign chains */
 	/* The cluster's networks, or unset. Firewall rules that cannot drop their packets are

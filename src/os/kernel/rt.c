@@ -56,7 +56,8 @@ int kinds_rt_dump(struct kernel_dump *d, struct err *err)
 	if (d->kind == OBJECT_NEIGH || d->kind == OBJECT_FDB)
 		return dump_neigh(d, err);
 	r = dump_rt(d, 0, false, err);
-	if (r == 0 && d->kind == OBJECT_ROUTE && cidr_is_set(&d->os->names.networks[IPV6]))
+	if (r == 0 && d->kind == OBJECT_ROUTE &&
+	    (cidr_is_set(&d->os->names.networks[IPV6]) || d->os->names.leftovers6))
 		r = dump_rt(d, 0, true, err);
 	return r;
 }
