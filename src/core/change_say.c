@@ -319,6 +319,11 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 		if (waits[why].n && why != problem_of(b, waits))
 			add_wait(b, CONDITION_CHANGE_IN_PROGRESS, why, &waits[why], ret);
 	}
+	if (backend_transport(&l->change.second).encrypted)
+		conditions_add(
+			ret, CONDITION_CHANGE_IN_PROGRESS,
+			"the change to %s turns encryption off: pod traffic between nodes travels unencrypted",
+			backend_name(l->net.backend));
 	if (l->change.third.backend)
 		conditions_add(
 			ret, CONDITION_CHANGE_IN_PROGRESS,
