@@ -20,6 +20,17 @@
 
 /* ---- the kernel ---- */
 
+/* In the preview of a change, the present links stay beside the new ones at first. Without a role
+ * they would be taken for the new links, by their mark. */
+static void name_present_links(const struct agent *a, const struct netconf *next,
+			       struct os_names *names)
+{
+	const struct netconf *now = brain_config(a->brain);
+
+	for (int v6 = 0; v6 < IPV__COUNT && now && next && backend_moves(next, now); v6++)
+		names_link(&a->conf, now, dev_overlay(v6), names->dev[dev_second(v6)]);
+}
+
 void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net)
 {
 	const struct netstate *want = brain_want(b);
@@ -39,6 +50,8 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 
 	assert(want->of[OBJECT_SYSCTL].n <= SYSCTLS_MAX);
 	brain_names(b, names.dev);
+	if (b != a->brain)
+		name_present_links(a, net, &names);
 	names_link_alias(&a->conf, names.link_alias);
 	names.leftovers = brain_seeks_leftovers(b);
 	names.leftovers6 = brain_sweeps_family(b, IPV6);

@@ -35,6 +35,9 @@ echo '{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/
 plan=$(on a loden plan "$T/next" || :)
 want_match 'plan tells the steps' '^change +this node sets up host-gw beside vxlan' "$plan"
 want_match 'and counts the pods' '^change +1 pod\(s\) keep the MTU 1450' "$plan"
+plan=$(sed 's/"host-gw"/"vxlan","VNI":7/' "$T/next" | on a loden plan - || :)
+want_match 'a link that runs beside the old one is added' '^would link.add flannel.7 ' "$plan"
+want_no_match 'not recreated' 'link.recreate' "$plan"
 
 echo '--- to host-gw; c drops the packets of pods at first'
 on c nft 'table inet cloud { chain c { type filter hook prerouting priority -400; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }'
