@@ -157,6 +157,8 @@ static struct update tell(struct agent *a, struct event ev)
 	if (u.flags & UPDATE_DUMP)
 		a->dump_kinds |= u.dump_kinds;
 	reach_agent_ask(a->reach, u.asks, u.n_asks);
+	if (u.remeasure)
+		reach_agent_hurry(a->reach);
 	if (u.flags & UPDATE_COMMAND)
 		a->command = u.command;
 	if (u.dropped)

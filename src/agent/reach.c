@@ -21,7 +21,8 @@ struct reach_agent {
 	struct podway_agent podway;
 	struct loop_watch *timer, *echoes[IPV__COUNT];
 	uint64_t sent_us;
-	uint32_t uplink; /* its index */
+	uint32_t uplink;    /* its index */
+	unsigned n_hurried; /* rounds that come early */
 };
 
 static void on_packet(void *arg, const struct ping_echo *e)
@@ -144,7 +145,8 @@ static void on_time(void *arg)
 		log_change(&was[i], &p->reach.peers[i], now_ms);
 	choose(p);
 	send_all(p);
-	loop_timer_at(p->timer, now_ms + reach_wait_ms(&p->reach));
+	p->n_hurried -= p->n_hurried > 0;
+	loop_timer_at(p->timer, now_ms + (p->n_hurried ? REACH_OPEN_MS : reach_wait_ms(&p->reach)));
 	tell(p);
 	podway_agent_round(&p->podway, &p->reach);
 }
@@ -169,6 +171,17 @@ struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct
 	p->timer = loop_timer(loop, on_time, p);
 	loop_timer_at(p->timer, loop_now_ms(loop) + REACH_SOON_MS);
 	return p;
+}
+
+#define HURRIED_ROUNDS 5 /* the peer may move a little later than this node */
+
+void reach_agent_hurry(struct reach_agent *p)
+{
+	if (!p)
+		return;
+	if (!p->n_hurried)
+		loop_timer_at(p->timer, loop_now_ms(p->loop) + REACH_OPEN_MS);
+	p->n_hurried = HURRIED_ROUNDS;
 }
 
 void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n)

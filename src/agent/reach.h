@@ -27,5 +27,7 @@ void reach_agent_listen(struct reach_agent *p, bool on);
 void reach_agent_free(struct reach_agent *p);
 /* Copies what was measured, and returns the number of peers; 0 if `p` is NULL. */
 size_t reach_agent_peers(const struct reach_agent *p, struct reach_peer ret[REACH_PEERS]);
+/* Paths have changed: the next rounds come early. */
+void reach_agent_hurry(struct reach_agent *p);
 
 #endif

@@ -59,6 +59,7 @@ struct change {
 	uint64_t ask_ms, tick_ms;
 	size_t at, n_left; /* the next peer, and how many this round still has */
 	unsigned n_idle;   /* rounds since the last progress */
+	bool any_moved;	   /* since the last update */
 	bool asked_all;	   /* in this round */
 };
 

@@ -56,6 +56,7 @@ static void move(struct brain *b, struct peer *p)
 	p->lease.moved = true;
 	p->lease.held = false;
 	p->answered = 0;
+	b->learnt.change.any_moved = true;
 	brain_lease_changed(b);
 }
 
@@ -178,6 +179,8 @@ void change_ask(struct brain *b, struct update *ret)
 	const struct leases *t = &b->learnt.leases;
 	struct change *c = &b->learnt.change;
 
+	ret->remeasure = c->any_moved && b->learnt.losses.n;
+	c->any_moved = false;
 	if (!change_is_probing(c) || c->ask_ms > b->now_ms)
 		return;
 	c->ask_ms = b->now_ms + SLICE_MS;

@@ -71,6 +71,8 @@ for n in a b; do wait_for 10 "$n has the port" on $n sh -c 'ip -d link show flan
 
 echo '--- the old path is broken in both directions'
 wall input 'udp dport 4789 drop' a b
-change_conf host-gw
-wait_for 20 'receipts move both' both_lead eth0
+wait_for 90 'the status says so' says a 'packets get lost'
+change_conf vxlan '"VNI":2'
+wait_for 20 'receipts move both' both_lead flannel.2
 all_ping 'afterwards' a1 b1
+wait_for 6 'the status follows at once' on a sh -c '! loden status | grep "packets get lost"'
