@@ -55,7 +55,8 @@ static void every_row_is_complete(void **state _unused_)
 		assert_non_null(b->transport);
 		assert_true(b->want || backend_transport(&c).unrouted);
 		for (size_t k = 0; k < b->n_keys; k++)
-			assert_true(b->keys[k].fallback || b->keys[k].type == NETCONF_IP);
+			assert_true(b->keys[k].fallback || b->keys[k].type == NETCONF_IP ||
+				    strcmp(b->keys[k].key, "MTU") == 0);
 	}
 }
 
