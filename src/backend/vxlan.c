@@ -46,7 +46,9 @@ static const struct netconf_key keys[] = {
 	 "UDP port. 0 means the kernel's default, 8472"},
 	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), NULL,
 	 "MTU of the network between the nodes, if it is smaller than that of their "
-	 "interfaces: 118 to 65535, with IPv6 at least 1350. Pods get 50 less. Leave it out for the MTU of the interface. Loden reads 0 the same way, but flanneld then gives pods a negative MTU"},
+	 "interfaces: 118 to 65535, with IPv6 at least 1350. Pods get 50 less. Leave it out "
+	 "for the MTU of the interface. Loden reads 0 the same way, but flanneld then gives "
+	 "pods a negative MTU"},
 	{"GBP", NETCONF_BOOL, offsetof(struct conf, gbp), "false",
 	 "Use the group policy extension of VXLAN"},
 	{"Learning", NETCONF_BOOL, offsetof(struct conf, learning), "false",

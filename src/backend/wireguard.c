@@ -58,7 +58,9 @@ static const struct netconf_key keys[] = {
 	 "UDP port of the link flannel-wg-v6"},
 	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), NULL,
 	 "MTU of the network between the nodes, if it is smaller than that of their "
-	 "interfaces: 148 to 65535, with IPv6 at least 1360. Pods get 80 less. Leave it out for the MTU of the interface. Loden reads 0 the same way, but flanneld then gives pods a negative MTU"},
+	 "interfaces: 148 to 65535, with IPv6 at least 1360. Pods get 80 less. Leave it out "
+	 "for the MTU of the interface. Loden reads 0 the same way, but flanneld then gives "
+	 "pods a negative MTU"},
 	{"PSK", NETCONF_SECRET, offsetof(struct conf, psk), "\"\"",
 	 "A secret that all nodes share. It adds a second layer to the encryption"},
 	{"PersistentKeepaliveInterval", NETCONF_UINT16, offsetof(struct conf, keepalive_s), "0",

@@ -12,8 +12,9 @@
  *	new		old, drained	no packet is sent the old way
  *	new		-		no lease says that its node may send the old way
  *
- * A peer moves after a probe has reached it by the main transport. The second one ends CHANGE_LINGER_MS
- * after the source has shown the last step. Only a configuration opens a transport, never a lease.
+ * A peer moves after a probe has reached it by the main transport. The second one ends
+ * CHANGE_LINGER_MS after the source has shown the last step. Only a configuration opens a
+ * transport, never a lease.
  *
  * A switch of DirectRouting needs no second transport, and nothing is published. Each peer in the
  * segment is held on its path until the same probes have proven the other one.

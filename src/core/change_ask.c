@@ -61,7 +61,7 @@ static void move(struct brain *b, struct peer *p)
 }
 
 /* A live peer behind a firewall that drops echo requests is silent, too. So silence counts only if
- * the peer has not taken part in this change, or has answered before; and if some peer has moved. */
+ * the peer has not taken part in this change, or has answered before; and if a peer has moved. */
 static bool may_be_dead(const struct change *c, const struct peer *p)
 {
 	return !may_move(p) && c->count.n_main;

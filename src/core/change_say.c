@@ -149,14 +149,15 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 		say_port(main, &TEXT(port));
 		condition_advise(
 			c,
-			"Firewalls on the way must let %s through, and the node must answer pings from Network. If it is gone for good, delete it",
+			"Firewalls on the way must let %s through, and the node must answer "
+			"pings from Network. If it is gone for good, delete it",
 			port);
 		break;
 	case WAIT_SILENT:
-		text_add(
-			&t,
-			": no answer comes by either way. The change goes on after %d minutes, if another peer has moved",
-			CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
+		text_add(&t,
+			 ": no answer comes by either way. The change goes on after %d minutes,"
+			 " if another peer has moved",
+			 CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
 		break;
 	case WAIT_OFFER:
 		text_add(&t, ": %s is not offered there yet", new);
@@ -214,8 +215,9 @@ static void add_held(const struct brain *b, enum condition_id id, struct conditi
 		packets);
 }
 
-#define NEEDS_MASQUERADE \
-	"%s needs masquerade: without it, pods would no longer reach other nodes' addresses, such as %s"
+#define NEEDS_MASQUERADE                                                                       \
+	"%s needs masquerade: without it, pods would no longer reach other nodes' addresses, " \
+	"such as %s"
 #define FIX_MASQUERADE \
 	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
 
@@ -320,10 +322,10 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 			add_wait(b, CONDITION_CHANGE_IN_PROGRESS, why, &waits[why], ret);
 	}
 	if (backend_transport(&l->change.second).encrypted)
-		conditions_add(
-			ret, CONDITION_CHANGE_IN_PROGRESS,
-			"the change to %s turns encryption off: pod traffic between nodes travels unencrypted",
-			backend_name(l->net.backend));
+		conditions_add(ret, CONDITION_CHANGE_IN_PROGRESS,
+			       "the change to %s turns encryption off: pod traffic between nodes "
+			       "travels unencrypted",
+			       backend_name(l->net.backend));
 	if (l->change.third.backend)
 		conditions_add(
 			ret, CONDITION_CHANGE_IN_PROGRESS,
@@ -401,22 +403,21 @@ static void foretell_keys(const struct brain *b, const struct netconf *net, stru
 
 	say_port(net, &TEXT(port));
 	if (is.by_routes != was.by_routes)
-		text_add(
-			t,
-			"peers in this node's segment move to %s %s. The network must let %s through\n",
-			is.by_routes ? "plain routes" : "the overlay",
-			b->conf.probes ? "once a probe has got there" : "at once, without a probe",
-			is.by_routes ? "packets with the addresses of pods" : port);
+		text_add(t,
+			 "peers in this node's segment move to %s %s. The network must let %s "
+			 "through\n",
+			 is.by_routes ? "plain routes" : "the overlay",
+			 b->conf.probes ? "once a probe has got there" : "at once, without a probe",
+			 is.by_routes ? "packets with the addresses of pods" : port);
 	if (change_new_ports(b, net, ports))
-		text_add(
-			t,
-			"firewalls between the nodes must let %s through first: no probe shows it\n",
-			port);
+		text_add(t,
+			 "firewalls between the nodes must let %s through first: no probe shows"
+			 " it\n",
+			 port);
 	if (ports[IPV4] || ports[IPV6] || is.gbp != was.gbp || is.vni != was.vni ||
 	    is.dev[IPV6] != was.dev[IPV6])
-		text_add(
-			t,
-			"each agent changes its interfaces at once. Pods of two nodes may not reach each other until both have\n");
+		text_add(t, "each agent changes its interfaces at once. Pods of two nodes may not "
+			    "reach each other until both have\n");
 }
 
 static void foretell_masquerade(const struct brain *b, const struct netconf *net, struct text *t)
@@ -424,14 +425,13 @@ static void foretell_masquerade(const struct brain *b, const struct netconf *net
 	const bool lead = netconf_leads6(net);
 
 	if (!brain_conf_masquerades(&b->conf))
-		text_add(
-			t,
-			"without --ip-masq, pods reach other nodes' addresses only if the CNI plugin masquerades\n");
+		text_add(t, "without --ip-masq, pods reach other nodes' addresses only if the CNI "
+			    "plugin masquerades\n");
 	if (cidr_contains(&net->network[lead], &b->learnt.uplink.ip[lead]))
-		text_add(
-			t,
-			"this node's address is in Network. Open connections from pods to other nodes' addresses "
-			"end. Pods reach other machines in Network only if the host has a specific route there\n");
+		text_add(t, "this node's address is in Network. Open connections from pods to "
+			    "other nodes' addresses "
+			    "end. Pods reach other machines in Network only if the host has a "
+			    "specific route there\n");
 }
 
 void change_foretell_obstacles(struct brain *b, const struct netconf *net, struct text *t)

@@ -419,8 +419,10 @@ static void on_notice(struct brain *b, const struct event *ev)
 		l->host_ms = MIN(l->host_ms, b->now_ms + HOST_MS);
 }
 
-static void on_source(struct learnt *l, const struct event *ev)
+static void on_source(struct brain *b, const struct event *ev)
 {
+	struct learnt *l = &b->learnt;
+
 	if (l->source_up)
 		l->source_seen_ms = ev->now_ms;
 	l->source_up = ev->source.up;
@@ -428,6 +430,7 @@ static void on_source(struct learnt *l, const struct event *ev)
 		netpol_source_is_away(&l->netpol);
 	l->unreached = ev->source.unreached;
 	l->unreached_port = ev->source.unreached_port;
+	brain_exempt_source(b);
 	SAY(l->source, ev->source.name, "");
 	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
 }
@@ -512,8 +515,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 			SAY(l->own_problem, ev->own.problem, "this node has lost its lease");
 		break;
 	case EVENT_SOURCE:
-		on_source(l, ev);
-		brain_exempt_source(b);
+		on_source(b, ev);
 		break;
 	case EVENT_STORE:
 		l->store_id = ev->store.id;
