@@ -94,6 +94,7 @@ wait_for 60 'flanneld follows when it restarts' leads l f 7
 for i in l m; do wait_for 20 "$i: the old links are gone" has_links "$i" 'flannel-v6.7 flannel.7'; done
 want_no_match 'and their guard' 'input2' "$(on l nft list ruleset)"
 ping_ended 'to the end' l1
+for i in l m; do wait_for 20 "flanneld has moved its routes to $i" leads f "$i" 7; done
 all_ping 'VNI 7' f1 l1 m1
 
 conf 8
