@@ -46,7 +46,7 @@ wait_for 10 'Loden comes to it, and is ready' on a loden status
 pid=$(on a pidof flanneld | tr ' ' '\n' | while read -r i; do
 	[ "$(readlink "/proc/$i/ns/net")" != "$(readlink "/proc/$(cat "$T/a.node")/ns/net")" ] || echo "$i"; done)
 wait_for 10 'the status says whose firewall is left alone, and what to do' \
-	says a "flanneld \(pid $pid.*\) keeps this node's network, too.*to stay with Loden, stop flanneld"
+	says a "flanneld runs on this node, too \(pid $pid.*\).*to stay with Loden, stop flanneld"
 want_match 'the log says so' "flanneld runs on this node, too \(pid $pid\)" "$(agent_log a)"
 before=$(repairs a)
 sleep 4
@@ -74,7 +74,7 @@ nat_ended 'with its end' a1 192.168.77.1
 
 flanneld_start a --ip-masq --iptables-resync=1
 wait_for 20 'flanneld comes to Loden' flanneld_runs a
-wait_for 10 'and is recognised' says a "keeps this node's network, too"
+wait_for 10 'and is recognised' says a "flanneld runs on this node, too"
 sleep 3
 want_eq 'its rules are left alone' 'FLANNEL-FWD FLANNEL-POSTRTG ' "$(rules_of a)"
 want_no_match 'it never missed one' 'rules are missing' "$(cat "$T/flanneld-a.log")"

@@ -163,7 +163,7 @@ passes 'nft flush ruleset'
 
 begin firewalld.nft
 named 'nf_tables chain inet firewalld filter_INPUT .* may drop .*8472' \
-	'UDP port 8472: open it in the uplink.s zone; loden doctor' \
+	'UDP port 8472: open it in the uplink.s zone. Try: loden doctor' \
 	'nf_tables chain inet firewalld filter_FORWARD .* may drop ' \
 	'firewall-cmd --permanent --zone=trusted --add-source=10.244.0.0/16 && firewall-cmd --reload$'
 same 'named' a b
