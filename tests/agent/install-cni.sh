@@ -43,7 +43,7 @@ want_exit 'and no conflist' 1 test -e "$list"
 etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 wait_for 10 'ready' on a loden status
 wait_for 10 'then it comes' cmp "$source" "$list"
-want_match 'a plugin that nobody has is named' "note .*\"theirs\", but $bin/theirs: No such file" \
+want_match 'a plugin that nobody has is named' "^READY, BUT .*\"theirs\", but $bin/theirs: No such file" \
 	"$(on a loden status)"
 cp "$bin/bridge" "$bin/theirs"
 names_it() {
@@ -88,7 +88,7 @@ echo "$conflist" >"$source"
 wait_for 10 'until it makes sense' cmp "$source" "$list"
 echo '{}' >"$conf/05-other.conf"
 first() {
-	on a loden status | grep -q '05-other.conf comes before 10-flannel.conflist'
+	on a loden status | grep -q '^READY, BUT .*05-other.conf comes before 10-flannel.conflist'
 }
 wait_for 10 'one that comes first is named' first
 rm "$conf/05-other.conf"

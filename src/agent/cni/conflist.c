@@ -60,22 +60,28 @@ static bool has_program(const char *name)
 
 /* A foreign portmap runs programs of the host. In a container, the agent cannot see these; there is
  * no systemd either. */
-static void check_portmap(const struct cni_files *f, struct text *problems)
+static void check_portmap(const struct cni_files *f, struct conditions *problems)
 {
+	struct condition *c;
+
 	if (cni_files_is_ours((void *)f, "portmap") || access("/run/systemd/system", F_OK) < 0 ||
 	    has_program("iptables") || has_program("nft"))
 		return;
-	text_add(problems,
-		 "%s/portmap is not Loden's, and needs iptables or nft, which this node does not "
-		 "have: no pod can start. Install one of them, or let Loden replace the plugin: "
-		 "--cni-replace\n",
-		 f->opts->cni_bin_dir);
+	c = conditions_add(
+		problems, CONDITION_CNI_MISCONFIGURED,
+		"%s/portmap is not Loden's, and needs iptables or nft, which this node does not "
+		"have: no pod can start",
+		f->opts->cni_bin_dir);
+	condition_advise(c, "Install one of them, or let Loden replace the plugin: --cni-replace");
 }
 
+/* The runtime may have more plugin directories, so a missing plugin does not make the node
+ * unready. */
 static void check_plugins(const struct cni_files *f, const char *file, const struct cni_list *list,
-			  struct text *problems)
+			  enum condition_id id, struct conditions *problems)
 {
 	char path[FILE_PATH_SIZE];
+	struct condition *c;
 
 	for (size_t i = 0; i < list->n; i++) {
 		file_in_dir(f->opts->cni_bin_dir, list->types[i], path);
@@ -84,12 +90,15 @@ static void check_plugins(const struct cni_files *f, const char *file, const str
 				check_portmap(f, problems);
 			continue;
 		}
-		text_add(problems,
-			 "%s needs the CNI plugin \"%s\", but %s: %s. No pod can start without it. "
-			 "Install it (Debian: apt-get install containernetworking-plugins; cp "
-			 "/usr/lib/cni/%s %s), or remove it from the configuration\n",
-			 file, list->types[i], path, strerror(errno), list->types[i],
-			 f->opts->cni_bin_dir);
+		c = conditions_add(
+			problems, id,
+			"%s needs the CNI plugin \"%s\", but %s: %s. No pod can start without it",
+			file, list->types[i], path, strerror(errno));
+		condition_advise(
+			c,
+			"Install it (Debian: apt-get install containernetworking-plugins; cp "
+			"/usr/lib/cni/%s %s), or remove it from the configuration",
+			list->types[i], f->opts->cni_bin_dir);
 	}
 }
 
@@ -137,10 +146,11 @@ struct first {
 };
 
 /* Also names the files of other networks in front of ours, if `problems` is not NULL. */
-static void find_first(const char *dir, struct first *ret, struct text *problems)
+static void find_first(const char *dir, struct first *ret, struct conditions *problems)
 {
 	struct dirent **names = NULL;
 	const int n = scandir(dir, &names, is_conf, alphasort);
+	struct condition *c;
 	bool found = false;
 
 	*ret = (struct first){0};
@@ -152,12 +162,15 @@ static void find_first(const char *dir, struct first *ret, struct text *problems
 			text_copy(ret->name, sizeof(ret->name), name);
 			ret->calls_flannel = found;
 		}
-		if (problems && !found && strcmp(name, CNI_FILES_CONFLIST) < 0)
-			text_add(problems,
-				 "%s/%s comes before " CNI_FILES_CONFLIST
-				 ", so the container runtime uses it instead. Does it belong to "
-				 "another network? Then move it to another directory\n",
-				 dir, TEXT_VALUE(name));
+		if (problems && !found && strcmp(name, CNI_FILES_CONFLIST) < 0) {
+			c = conditions_add(problems, CONDITION_CNI_MISCONFIGURED,
+					   "%s/%s comes before " CNI_FILES_CONFLIST
+					   ", so the container runtime uses it instead",
+					   dir, TEXT_VALUE(name));
+			condition_advise(
+				c, "Does it belong to another network? Then move it to another "
+				   "directory");
+		}
 		free(names[i]);
 	}
 	free(names);
@@ -170,7 +183,7 @@ struct job {
 	char path[FILE_PATH_SIZE], record_path[FILE_PATH_SIZE];
 	struct conf source, record, there;
 	json_t *merged;
-	struct text *problems;
+	struct conditions *problems;
 };
 
 static void job_fini(struct job *j)
@@ -205,21 +218,33 @@ static int write_list(struct job *j, struct err *err)
 	return r;
 }
 
-/* What others have added is theirs, also if it is wrong. */
-static void check_merged(struct job *j, const struct cni_list *ours)
+/* What others have added is theirs, also if it is wrong. `id`: for a plugin that is missing. */
+static void check_merged(struct job *j, const struct cni_list *ours, enum condition_id id)
 {
+	struct condition *c;
 	struct cni_list all;
 	struct err err = {0};
 
-	if (json_equal(j->merged, j->source.root))
-		check_plugins(j->f, j->f->opts->cni_conf_file, ours, j->problems);
-	else if (try_list(j->f, j->path, j->merged, &all, &err) == 0)
-		check_plugins(j->f, j->path, &all, j->problems);
-	else
-		text_add(j->problems,
-			 "%s. No pod can start. Another program has added to this file: correct "
-			 "that, or delete the file, and Loden writes it anew\n",
-			 err.text);
+	if (json_equal(j->merged, j->source.root)) {
+		check_plugins(j->f, j->f->opts->cni_conf_file, ours, id, j->problems);
+	} else if (try_list(j->f, j->path, j->merged, &all, &err) == 0) {
+		check_plugins(j->f, j->path, &all, id, j->problems);
+	} else {
+		c = conditions_add(j->problems, CONDITION_CNI_MISCONFIGURED,
+				   "%s. No pod can start. Another program has added to this file",
+				   err.text);
+		condition_advise(c, "correct that, or delete the file, and Loden recreates it");
+	}
+}
+
+static void check_routes(const struct job *j, const struct first *first)
+{
+	const bool is_in_use = j->there.root && !strcmp(first->name, CNI_FILES_CONFLIST);
+
+	if (is_in_use && j->f->opts->kube_subnet_mgr && cni_list_lacks_routes(j->there.root))
+		conditions_add(j->problems, CONDITION_POD_ROUTE_MISSING,
+			       "new pods get no default route from " CNI_FILES_CONFLIST
+			       ", so they reach no Service");
 }
 
 /* A typing error in the name of a plugin must not replace a list that works. */
@@ -279,10 +304,14 @@ static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how ho
 	if (how == CNI_CONFLIST_CHECK)
 		return outcome;
 	if (!is_right(j) && how == CNI_CONFLIST_YIELD && !is_new && pods_start) {
-		text_add(j->problems,
-			 "another program undoes each repair of %s, so Loden leaves the file as it "
-			 "is. Change %s instead, or stop that program and restart the agent\n",
-			 j->path, j->f->opts->cni_conf_file);
+		struct condition *c = conditions_add(
+			j->problems, CONDITION_CNI_OUTDATED,
+			"another program undoes each repair of %s, so Loden leaves the file as it "
+			"is",
+			j->path);
+
+		condition_advise(c, "Change %s instead, or stop that program and restart the agent",
+				 j->f->opts->cni_conf_file);
 		return CNI_CONFLIST_LEFT;
 	}
 	if (!is_right(j)) {
@@ -290,8 +319,8 @@ static enum cni_conflist_outcome install(struct job *j, enum cni_conflist_how ho
 		outcome = r == 0 && !is_new ? CNI_CONFLIST_REPAIRED : outcome;
 	}
 	if (r < 0)
-		cni_files_fail(j->f, "CNI configuration", &err,
-			       j->there.bytes || first->calls_flannel, j->problems);
+		cni_files_fail("CNI configuration", &err, j->there.bytes || first->calls_flannel,
+			       j->problems);
 	else if (is_new) /* without it, a plugin that is taken out of the list later stays */
 		(void)file_replace(j->record_path, j->source.text, NULL);
 	return outcome;
@@ -313,13 +342,13 @@ static void lack_source(struct job *j, int code, struct err *err, const struct f
 			 TEXT_VALUE(first->name));
 	else if (j->there.bytes)
 		text_add(&t, "; the installed configuration stays");
-	cni_files_fail(j->f, "CNI configuration", err,
+	cni_files_fail("CNI configuration", err,
 		       j->there.bytes || first->calls_flannel || (is_own && first->name[0]),
 		       j->problems);
 }
 
 enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflist_how how,
-					   struct text *problems)
+					   struct conditions *problems)
 {
 	_cleanup_(job_fini) struct job j = {.f = f, .problems = problems};
 	const char *source = f->opts->cni_conf_file, *dir = f->opts->cni_conf_dir;
@@ -336,23 +365,27 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 	find_first(dir, &first, r == -ENOENT ? NULL : problems);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_RECORD, j.record_path), &j.record, NULL);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_CONFLIST, j.path), &j.there, NULL);
-	f->lacks_routes = !strcmp(first.name, CNI_FILES_CONFLIST) && j.there.root &&
-			  cni_list_lacks_routes(j.there.root);
+	check_routes(&j, &first);
 	if (r < 0) {
 		lack_source(&j, r, &err, &first);
 		return CNI_CONFLIST_UNTOUCHED;
 	}
 	j.merged = merge(&j);
-	check_merged(&j, &ours);
 	if (!json_equal(j.record.root, j.source.root) && needs_new_plugin(&j, &ours)) {
-		text_add(problems, "%s stays as it is until that plugin is there\n", j.path);
+		check_merged(&j, &ours, CONDITION_CNI_OUTDATED);
+		conditions_add(problems, CONDITION_CNI_OUTDATED,
+			       "%s stays as it is until that plugin is there", j.path);
 		return CNI_CONFLIST_UNTOUCHED;
 	}
+	check_merged(&j, &ours, CONDITION_CNI_MISCONFIGURED);
 	if (f->pods_run && renames_network(&j)) {
-		text_add(
-			problems,
-			"%s has a new \"name\", under which new pods would get the addresses of running ones. %s stays as it is until this node has no pods. Restore the name, or drain the node\n",
+		struct condition *c = conditions_add(
+			problems, CONDITION_CNI_OUTDATED,
+			"%s has a new \"name\", under which new pods would get the addresses of "
+			"running ones. %s stays as it is until this node has no pods",
 			source, j.path);
+
+		condition_advise(c, "Restore the name, or drain the node");
 		return CNI_CONFLIST_UNTOUCHED;
 	}
 	return install(&j, how, &first);

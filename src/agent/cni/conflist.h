@@ -23,8 +23,8 @@ enum cni_conflist_outcome {
 	CNI_CONFLIST_LEFT,	/* the same, and we have yielded */
 };
 
-/* Call it after cni_files_put_plugins(). Adds a line to `problems` for what will not work. */
+/* Call it after cni_files_put_plugins(). Adds a condition to `problems` for what will not work. */
 enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflist_how how,
-					   struct text *problems);
+					   struct conditions *problems);
 
 #endif

@@ -54,12 +54,14 @@ bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err)
 	return true;
 }
 
-void cni_files_fail(struct cni_files *f, const char *what, const struct err *err, bool pods_start,
-		    struct text *problems)
+void cni_files_fail(const char *what, const struct err *err, bool pods_start,
+		    struct conditions *problems)
 {
-	text_add(problems, "%s: %s\n", what, err->text);
-	if (!f->lack[0] && !pods_start)
-		text_add(&TEXT(f->lack), "no pod can start: %s: %s", what, err->text);
+	if (pods_start)
+		conditions_add(problems, CONDITION_CNI_OUTDATED, "%s: %s", what, err->text);
+	else
+		conditions_add(problems, CONDITION_CNI_UNUSABLE, "no pod can start: %s: %s", what,
+			       err->text);
 }
 
 static bool is_file(const char *path)
@@ -75,7 +77,7 @@ static bool is_named(void *name, const char *type)
 }
 
 /* Would our plugin of this name refuse the configuration? Then a foreign one stays. */
-static bool is_refused(const struct cni_files *f, const char *name, struct text *problems)
+static bool is_refused(const struct cni_files *f, const char *name, struct conditions *problems)
 {
 	struct err err = {0};
 	uint8_t *bytes = NULL;
@@ -89,16 +91,17 @@ static bool is_refused(const struct cni_files *f, const char *name, struct text 
 		  (!strcmp(name, "flannel") ||
 		   cni_trial_run(root, is_named, (char[]){""}, NULL) == 0);
 	if (refused)
-		text_add(problems,
-			 "the foreign CNI plugin %s stays, because Loden's does not support the "
-			 "configuration: %s: %s\n",
-			 name, f->opts->cni_conf_file, err.text);
+		conditions_add(
+			problems, CONDITION_CNI_OUTDATED,
+			"the foreign CNI plugin %s stays, because Loden's does not support the "
+			"configuration: %s: %s",
+			name, f->opts->cni_conf_file, err.text);
 	json_decref(root);
 	free(bytes);
 	return refused;
 }
 
-static void put_plugin(struct cni_files *f, size_t i, struct text *problems)
+static void put_plugin(struct cni_files *f, size_t i, struct conditions *problems)
 {
 	const struct file_id program = file_identify(f->program);
 	char path[FILE_PATH_SIZE];
@@ -130,16 +133,15 @@ static void put_plugin(struct cni_files *f, size_t i, struct text *problems)
 		char what[40];
 
 		text_add(&TEXT(what), "CNI plugin %s", plugins[i].name);
-		cni_files_fail(f, what, &err, is_file(path), problems); /* an older one will do */
+		cni_files_fail(what, &err, is_file(path), problems); /* an older one will do */
 	}
 	f->seen[i].fine = r >= 0;
 	f->seen[i].there = there;
 	f->seen[i].program = program;
 }
 
-void cni_files_put_plugins(struct cni_files *f, struct text *problems)
+void cni_files_put_plugins(struct cni_files *f, struct conditions *problems)
 {
-	f->lack[0] = '\0';
 	for (size_t i = 0; i < CNI_FILES_PLUGINS; i++)
 		put_plugin(f, i, problems);
 }

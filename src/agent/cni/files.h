@@ -11,6 +11,7 @@
  */
 
 #include "agent/opts.h"
+#include "model/condition.h"
 #include "os/file.h"
 #include "os/install.h"
 #include "wire/cni/keys.h"
@@ -28,11 +29,8 @@ struct cni_files {
 	/* Called for each file that was installed, and for each foreign plugin that was left alone.
 	 * `why` is what was there, as in install_found_names. */
 	void (*fn)(const char *path, const char *why, bool was_put);
-	/* Why no pod can start: a file is missing and cannot be written. "" = pods can start. */
-	char lack[400];
-	bool pods_run;	   /* on the bridge; the caller sets it */
-	bool lacks_routes; /* cni_list_lacks_routes() of the conflist that the runtime uses */
-	json_t *extended;  /* the conflist as last seen, if others have added to it; owned */
+	bool pods_run;	  /* on the bridge; the caller sets it */
+	json_t *extended; /* the conflist as last seen, if others have added to it; owned */
 
 	/* The last look at each plugin. Files that have not changed since are not read again. */
 	struct {
@@ -47,14 +45,14 @@ bool cni_files_is_to_put(enum install_found found, bool always_ours, bool replac
 /* False = the path of this program is unknown. */
 bool cni_files_init(struct cni_files *f, const struct opts *o, struct err *err);
 
-/* Installs what is missing or different, once. Adds a line to `problems` for each file that cannot
- * be written, and for what will not work. */
-void cni_files_put_plugins(struct cni_files *f, struct text *problems);
+/* Installs what is missing or different, once. Adds a condition to `problems` for each file that
+ * cannot be written, and for what will not work. */
+void cni_files_put_plugins(struct cni_files *f, struct conditions *problems);
 /* Is the plugin of this type ours, since that call? `files` is a struct cni_files. */
 bool cni_files_is_ours(void *files, const char *type);
 
 /* Reports that `what` cannot be installed. */
-void cni_files_fail(struct cni_files *f, const char *what, const struct err *err, bool pods_start,
-		    struct text *problems);
+void cni_files_fail(const char *what, const struct err *err, bool pods_start,
+		    struct conditions *problems);
 
 #endif

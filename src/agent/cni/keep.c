@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/cni/conflist.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "base/text.h"
 #include "core/step.h"
@@ -17,7 +18,7 @@
 /* syscalls: close */
 
 #define EXIT_USAGE	2
-#define PROBLEMS_MAX	2048
+#define COMPLAINTS_MAX	2048
 #define SOON_MS		100  /* after a change: other files may follow */
 #define AFTER_PUT_MS	1000 /* after a repair: another program may undo it again and again */
 /* After so many repairs of the configuration, each soon after the last one, we yield. */
@@ -38,7 +39,7 @@ struct cni_keep {
 	bool is_ready, has_news;
 	uint64_t not_before_ms, contested_ms;
 	unsigned n_contested;
-	char problems[PROBLEMS_MAX];
+	struct conditions problems;
 };
 
 static unsigned n_put;
@@ -53,17 +54,15 @@ static void log_put(const char *path, const char *why, bool was_put)
 			 TEXT_VALUE(path), why);
 }
 
-static void log_problems(const char *problems, const char *before)
+static void log_problems(const struct conditions *problems)
 {
-	char text[PROBLEMS_MAX];
+	char line[CONDITION_LINE_SIZE];
 
-	if (!strcmp(problems, before))
-		return;
-	memcpy(text, problems, strlen(problems) + 1);
-	for (char *rest, *line = strtok_r(text, "\n", &rest); line;
-	     line = strtok_r(NULL, "\n", &rest))
+	for (const struct condition *c = problems->first; c; c = c->next) {
+		condition_format(c, &TEXT(line));
 		log_warn("cni.problem", "why=\"%s\"", line);
-	if (!problems[0])
+	}
+	if (!problems->first)
 		log_info("cni.fine", "what=\"CNI plugins and configuration are correct now\"");
 }
 
@@ -83,7 +82,7 @@ static void watch_dirs(struct cni_keep *k)
 	}
 }
 
-static void put_conflist(struct cni_keep *k, uint64_t now_ms, struct text *problems)
+static void put_conflist(struct cni_keep *k, uint64_t now_ms, struct conditions *problems)
 {
 	const enum cni_conflist_how how = !k->is_ready			     ? CNI_CONFLIST_CHECK
 					  : k->n_contested < CONTEST_REPAIRS ? CNI_CONFLIST_PUT
@@ -102,25 +101,23 @@ static void pass(void *arg)
 	struct cni_keep *k = arg;
 	const uint64_t now_ms = loop_now_ms(k->loop);
 	const uint64_t audit_ms = (uint64_t)k->files.opts->audit_interval_s * 1000;
-	const bool lacked_routes = k->files.lacks_routes;
-	char problems[PROBLEMS_MAX] = "", lack[sizeof(k->files.lack)];
-	struct text t = TEXT(problems);
+	const uint64_t before = conditions_hash(&k->problems, HASH_SEED);
 
-	memcpy(lack, k->files.lack, sizeof(lack));
+	conditions_clear(&k->problems);
 	n_put = 0;
 	k->files.pods_run = brain_has_pods(k->brain);
 	k->has_news = false;
 	watch_dirs(k);
-	cni_files_put_plugins(&k->files, &t);
-	put_conflist(k, now_ms, &t);
+	cni_files_put_plugins(&k->files, &k->problems);
+	put_conflist(k, now_ms, &k->problems);
 	if (n_put) /* this may have created directories */
 		watch_dirs(k);
-	log_problems(problems, k->problems);
-	memcpy(k->problems, problems, sizeof(problems));
 	k->not_before_ms = now_ms + (n_put ? AFTER_PUT_MS : SOON_MS);
 	loop_timer_about(k->timer, now_ms + audit_ms, audit_ms / 2);
-	if (strcmp(lack, k->files.lack) || lacked_routes != k->files.lacks_routes)
-		front_changed(k->front);
+	if (conditions_hash(&k->problems, HASH_SEED) == before)
+		return;
+	log_problems(&k->problems);
+	front_changed(k->front);
 }
 
 static void soon(struct cni_keep *k)
@@ -163,7 +160,7 @@ struct cni_keep *cni_keep_new(struct loop *loop, const struct opts *o, struct fr
 	if (cni_files_init(&k->files, o, &err))
 		pass(k);
 	else
-		text_add(&TEXT(k->problems), "CNI plugins: %s\n", err.text);
+		conditions_add(&k->problems, CONDITION_CNI_OUTDATED, "CNI plugins: %s", err.text);
 	return k;
 }
 
@@ -175,6 +172,7 @@ void cni_keep_free(struct cni_keep *k)
 	loop_watch_free(k->timer);
 	file_close(&k->fd);
 	json_decref(k->files.extended);
+	conditions_clear(&k->problems);
 	free(k);
 }
 
@@ -189,14 +187,8 @@ void cni_keep_ready(struct cni_keep *k)
 
 void cni_keep_tell(const struct cni_keep *k, struct conditions *ret)
 {
-	if (!k)
-		return;
-	conditions_add_lines(ret, CONDITION_CNI_OUTDATED, k->problems);
-	conditions_add_lines(ret, CONDITION_CNI_UNUSABLE, k->files.lack);
-	if (k->files.lacks_routes && k->files.opts->kube_subnet_mgr)
-		conditions_add(ret, CONDITION_POD_ROUTE_MISSING,
-			       "new pods get no default route from " CNI_FILES_CONFLIST
-			       ", so they reach no Service");
+	if (k)
+		conditions_append(ret, &k->problems);
 }
 
 /* --- once ------------------------------------------------------------------------------------- */
@@ -217,8 +209,9 @@ static int usage(const char *complaint)
 
 int cni_keep_main(int argc, char *argv[])
 {
-	char complaints[PROBLEMS_MAX] = "", problems[PROBLEMS_MAX] = "";
-	struct text bad = TEXT(complaints), t = TEXT(problems);
+	char complaints[COMPLAINTS_MAX] = "", line[CONDITION_LINE_SIZE];
+	_cleanup_(conditions_clear) struct conditions problems = {0};
+	struct text bad = TEXT(complaints);
 	struct cni_files files = {.fn = print_put};
 	struct opts o;
 	struct err err;
@@ -240,13 +233,14 @@ int cni_keep_main(int argc, char *argv[])
 		fprintf(stderr, "loden install-cni: %s\n", err.text);
 		return EXIT_FAILURE;
 	}
-	cni_files_put_plugins(&files, &t);
-	cni_conflist_put(&files, CNI_CONFLIST_PUT, &t);
+	cni_files_put_plugins(&files, &problems);
+	cni_conflist_put(&files, CNI_CONFLIST_PUT, &problems);
 	json_decref(files.extended);
-	for (char *rest, *line = strtok_r(problems, "\n", &rest); line;
-	     line = strtok_r(NULL, "\n", &rest))
+	for (const struct condition *c = problems.first; c; c = c->next) {
+		condition_format(c, &TEXT(line));
 		fprintf(stderr, "loden install-cni: %s\n", line);
-	return t.len > 0 ? EXIT_FAILURE : 0;
+	}
+	return problems.first ? EXIT_FAILURE : 0;
 }
 
 int cni_keep_conf_main(int argc, char *argv[])
