@@ -150,7 +150,8 @@ class Soak:
     def change_config(self) -> None:
         key = next(self.deck)
         edit = edits.edit(self.config, self.good, key, self.rng)
-        self.edited.add(key.path)
+        if edit.touches_key:
+            self.edited.add(key.path)
         self.log(f"  {'mistake' if edit.is_mistake else 'change'}: {edit.text}")
         if key.path.startswith(NET):
             warning = self.plan_warning(edits.render(edit.config)[NET])

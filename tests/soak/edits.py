@@ -105,6 +105,7 @@ class Edit:
     config: Config
     text: str
     is_mistake: bool
+    touches_key: bool = True
 
 
 def edit(before: Config, last_good: Config, key: Key, rng: random.Random) -> Edit:
@@ -124,7 +125,7 @@ def edit(before: Config, last_good: Config, key: Key, rng: random.Random) -> Edi
     mistake = rng.choice(["value", "value", "name", "syntax"]) if rng.random() < MISTAKE_RATE else None
     if mistake == "syntax" and file:
         config[file] = json.dumps(config[file])[:-1] + ",}"
-        return Edit(config, f"{file} gets a trailing comma", True)
+        return Edit(config, f"{file} gets a trailing comma", True, touches_key=False)
     if mistake == "name" and name in parent:
         typo = name[:-2] + name[-1]
         parent[typo] = parent.pop(name)
