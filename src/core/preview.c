@@ -100,17 +100,17 @@ void preview_lost_subnets(struct brain *now, const struct netconf *net, struct t
 		if (!brain_config(now)->enabled[v6] || !cidr_is_set(&known.own->half[v6].subnet))
 			continue;
 		if (!net->enabled[v6])
-			text_add(
-				t,
-				"EnableIPv%d is off, so running pods lose IPv%d between nodes. Move their traffic off it, or set the key to true\n",
-				version, version);
+			text_add(t,
+				 "EnableIPv%d is off, so running pods lose IPv%d between nodes. "
+				 "Move their traffic off it, or set the key to true\n",
+				 version, version);
 		else if ((lost = find_uncovered(&known, &net->network[v6], v6)))
-			text_add(
-				t,
-				"%s %s does not contain the subnet %s of the node at %s. Choose a network that contains the subnets of all nodes\n",
-				v6 ? "IPv6Network" : "Network",
-				cidr_format(&net->network[v6], network),
-				cidr_format(&lost->subnet, subnet),
-				ip_format(&lost->public_ip, node));
+			text_add(t,
+				 "%s %s does not contain the subnet %s of the node at %s. "
+				 "Choose a network that contains the subnets of all nodes\n",
+				 v6 ? "IPv6Network" : "Network",
+				 cidr_format(&net->network[v6], network),
+				 cidr_format(&lost->subnet, subnet),
+				 ip_format(&lost->public_ip, node));
 	}
 }

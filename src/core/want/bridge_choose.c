@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Decides which bridge is ours, whether it yields to another link, and the MTU of its pods: see struct bridge_use. */
+/* Decides which bridge is ours, whether it yields to another link, and the MTU of its pods:
+ * see struct bridge_use. */
 #include <string.h>
 
 #include "backend/backend.h"
