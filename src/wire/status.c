@@ -369,7 +369,10 @@ static void add_readiness(struct text *t, const struct status *s)
 	else if (s->ready == READY_NO)
 		add_lines(t, "NOT READY", "not verified yet");
 	if (s->ready == READY_YES) {
-		text_add(t, LABEL "all is set up as planned; checked ", problem ? "" : "READY");
+		if (problem)
+			text_add(t, LABEL "routes and rules were verified ", "");
+		else
+			text_add(t, LABEL "all is set up as planned; checked ", "READY");
 		add_age(t, s, s->verified_at_ms);
 		text_add(t, "\n");
 	}
