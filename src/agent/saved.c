@@ -203,6 +203,15 @@ static size_t take_leases(struct peers_file *f, struct saved_state *ret)
 	return n;
 }
 
+/* A reboot ends the pods, and deletes subnet.env. */
+static uint32_t pods_mtu(const struct opts *o, const struct peers_file *f)
+{
+	struct envfile_previous now;
+
+	conf_previous(o, &now);
+	return now.mtu_bytes ? f->pods_mtu_bytes : 0;
+}
+
 static int take(const struct opts *o, struct peers_file *f, struct saved_state *ret,
 		struct err *err)
 {
@@ -233,7 +242,7 @@ static int take(const struct opts *o, struct peers_file *f, struct saved_state *
 					    .expires_s = -1,
 					    .store_id = f->store_id,
 					    .when = ret->when,
-					    .pods_mtu_bytes = f->pods_mtu_bytes,
+					    .pods_mtu_bytes = pods_mtu(o, f),
 				    }};
 	if (f->second.n &&
 	    conf_decode_network(o, (const char *)f->second.p, f->second.n, &ret->second, &bad) == 0)

@@ -46,3 +46,14 @@ changes 'a higher one' 1450 configure 0
 changes 'the MTU of the uplink' 1410 on a ip link set eth0 mtu 1460
 changes 'the same while no agent runs' 1450 without_agent on a ip link set eth0 mtu 1500
 changes 'Backend.MTU, without a saved state' 1330 without_agent as_after_flannel
+
+echo '--- after a reboot no pod may get the old MTU, not even the first'
+pod_add a a1
+configure 1300
+wait_for 10 'the old one is kept' on a grep -qx LODEN_ROUTE_MTU=1250 /run/flannel/subnet.env
+agent_stop a
+node_reboot a 1
+: >"$T/agent-a.log"
+agent_start a -v=1
+wait_for 20 'a is ready' settled a
+want_eq 'subnet.env has had only the new one' FLANNEL_MTU=1250 "$(agent_log a | grep -o 'FLANNEL_MTU=[0-9]*' | sort -u)"

@@ -69,6 +69,8 @@ bool bridge_choose_mtu(struct brain *b)
 	kept = is_earlier_mtu(b, use->ports.mtu_bytes) ? use->ports.mtu_bytes : 0;
 	if (!use->looked || kept == use->pods_mtu_bytes)
 		return false;
+	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read it */
+		use->last_backend_mtu_bytes = use->pods_mtu_bytes;
 	use->pods_mtu_bytes = kept;
 	l->version++;
 	return true;
