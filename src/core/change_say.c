@@ -291,6 +291,20 @@ static void say_pods_mtu(const struct brain *b, const struct netconf *net, uint3
 	text_add(t, "Links get it once this node has no pods, as after a reboot\n");
 }
 
+/* Path MTU discovery does not help here. br_netfilter reassembles a pod's IPv6 fragments, and its
+ * node fragments them again for the backend's MTU. This node may not make them smaller. */
+static void say_ipv6_loss(const struct brain *b, const struct netconf *net, uint32_t pods_bytes,
+			  struct text *t)
+{
+	const uint32_t bytes = backend_mtu(net, &b->learnt.uplink, true);
+
+	if (net->enabled[IPV6] && pods_bytes >= LINK_MTU_MIN6_BYTES && pods_bytes < bytes)
+		text_add(t,
+			 "pods here lose large IPv6 datagrams from nodes with br_netfilter until "
+			 "this node is drained or rebooted: they have the MTU %u, and %s has %u\n",
+			 pods_bytes, backend_name(net->backend), bytes);
+}
+
 static void say_ending(size_t n, const char *backend, struct text *t)
 {
 	if (n)
@@ -305,7 +319,11 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 	const struct learnt *l = &b->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
 	char mtu[CONDITION_TEXT_SIZE] = "", ending[CONDITION_TEXT_SIZE] = "";
+	char loss[CONDITION_TEXT_SIZE] = "";
 
+	if (!change_is_on(&l->change)) /* nobody should drain a node halfway */
+		say_ipv6_loss(b, &l->net, l->bridge.pods_mtu_bytes, &TEXT(loss));
+	conditions_add_lines(ret, CONDITION_POD_MTU_TOO_LOW, loss);
 	say_pods_mtu(b, &l->net, l->bridge.pods_mtu_bytes, &TEXT(mtu));
 	conditions_add_lines(ret, CONDITION_POD_MTU_KEPT, mtu);
 	if (b->carry.problem[0])
@@ -451,6 +469,7 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 
 	if (brain_phase(b) != PHASE_RUN)
 		return;
+	say_ipv6_loss(b, net, l->bridge.ports.mtu_bytes, t);
 	if (backend_way(net) == backend_way(&l->net)) {
 		foretell_keys(b, net, t);
 		return;

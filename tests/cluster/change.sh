@@ -62,7 +62,9 @@ want_eq 'a node has written three times' $((before + 3)) "$(writes)"
 want_eq 'nothing counts as a repair' '0 0 0' "$(for i in a b c; do fact $i .repairs; done | xargs)"
 want_eq 'the address on lo is not taken for a foreign one' '' "$(fact c '.notes[]')"
 want_match 'so the empty bridge keeps its own' 'inet 10\.244\.' "$(on c ip addr show cni0)"
-want_no_match 'doctor does not mind it' '^(BROKEN|FAULT)|\blo\b' "$(on a loden doctor || :)"
+want_eq 'old pods with IPv6 and a lower MTU are a fault' pod-mtu-too-low "$(fact a .problem_id)"
+want_no_match 'doctor finds no other, and does not mind the address' '^(BROKEN|FAULT)|\blo\b' \
+	"$(on a loden doctor | grep -v 'lose large IPv6 datagrams')"
 want_exit 'nor does why' 0 on a loden why "$(ip_of a1 4)" "$(ip_of b1 4)"
 
 want_eq 'the status counts pods with the old MTU' 1 "$(fact a .pods_with_old_mtu)"

@@ -102,9 +102,10 @@ leads() {
 		{ [ "${FAMILIES:-}" = 4 ] || on "$1" ip route get "$(ip_of "$2" 6)" | grep " dev ${4:-$3} "; }
 }
 
-# has_changed NODE BACKEND: whether it has only this one
+# has_changed NODE BACKEND: whether it has only this one, and no fault but the one that a higher MTU brings
 has_changed() {
-	[ "$(fact "$1" '[.backend.type, .change.from, .generation == .verified_generation, .problem] | @csv')" = "\"$2\",,true,\"\"" ]
+	[ "$(fact "$1" '[.backend.type, .change.from, .generation == .verified_generation,
+		.problem == "" or .problem_id == "pod-mtu-too-low"] | @csv')" = "\"$2\",,true,true" ]
 }
 
 overlays() { # NODE

@@ -20,7 +20,7 @@ READY_S = 15  # a rollout stops at an agent that is not ready by then
 FULL_OUTAGE_RATE = 0.3  # these outages last for REPORT_S even if a status reports them earlier
 
 PLAN_REFUSES = 2  # exit code
-PLAN_WARNS = re.compile(r"^FIRST .*|^change .*may not reach each other.*", re.MULTILINE)
+PLAN_WARNS = re.compile(r"^FIRST .*|^change .*(may not reach each other|lose large IPv6).*", re.MULTILINE)
 FIREWALLS = [
     "udp dport { 8472, 4789, 8285 } drop",
     "udp dport 51820-51831 drop",
@@ -199,9 +199,9 @@ class Soak:
         self.log(f"  no RBAC permission for {', '.join(sorted(self.lost_permissions))}")
         self.cluster.set_permissions(without=self.lost_permissions)
 
-    def undo(self, episode_began_at: float) -> None:
+    def undo(self, episode_began_at: float, mtu_before: dict[str, int]) -> None:
         self.log("  undo")
-        # A pod keeps the CNI configuration and the IP versions that it started with.
+        # A pod keeps the CNI configuration, the IP versions and the MTU that it started with.
         pods_are_affected = self.config[CNI] != self.good[CNI] or 4 not in self.oracle.versions
         for node in self.nodes:
             node.set_firewall("")
@@ -213,10 +213,17 @@ class Soak:
         for pod in self.cluster.pods() if pods_are_affected else []:
             if pod.started_at > episode_began_at:
                 pod.stop()
+        for node in self.nodes if 6 in self.oracle.versions else []:
+            if node.pods["server"].mtu_bytes < mtu_before[node.name]:
+                self.log(f"  {node.name} reboots: its pods have started with a lower MTU")
+                node.agent.terminate()
+                node.agent.wait()
+                node.reboot()
 
     def episode(self, seed: str) -> bool:
         """Returns whether the cluster has recovered. With a seed for each step, no outcome shifts later choices."""
         began_at, rng = time.monotonic(), random.Random(seed)
+        mtu_before = {node.name: node.pods["server"].mtu_bytes for node in self.nodes}
         self.violated.clear()
         self.undo_needs_restart = False
         steps = [rng.choice([self.close_port, self.lose_permission, None, None]),
@@ -229,7 +236,7 @@ class Soak:
             self.watch(full_outage)
             self.must_not_break = False
         if self.has_fault():
-            self.undo(began_at)
+            self.undo(began_at, mtu_before)
         return self.recovers()
 
 

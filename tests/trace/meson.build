@@ -79,6 +79,7 @@ foreach story : [
 	'source-down',
 	'udp',
 	'pod-mtu',
+	'pod-mtu-ipv6',
 	'uplink-changes',
 	'vni-changes',
 	'vxlan-guard',
