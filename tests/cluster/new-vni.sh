@@ -89,6 +89,8 @@ for i in l m; do wait_for 60 "$i: etcd answers again" settled "$i"; done
 
 ping_start l1 m1
 flanneld_stop f
+# Some kernels refuse the IPv6 gateways of flanneld while its routes by the old link exist.
+on f ip -6 route flush dev flannel-v6.1
 flanneld_start f --ip-masq
 wait_for 60 'flanneld follows when it restarts' leads l f 7
 for i in l m; do wait_for 20 "$i: the old links are gone" has_links "$i" 'flannel-v6.7 flannel.7'; done
