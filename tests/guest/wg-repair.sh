@@ -92,7 +92,7 @@ want_exit 'the kernel equals the plan' 0 on a loden plan
 echo '--- the uplink gets another MTU; b leaves'
 on a ip link set eth0 mtu 1400
 wait_for 10 'the link has 80 less' on a grep -qx 1320 /sys/class/net/flannel-wg/mtu
-wait_for 10 'and so have new pods' on a grep -qx FLANNEL_MTU=1320 /run/flannel/subnet.env
+wait_for 10 'and so have the routes of new pods' on a grep -qx LODEN_ROUTE_MTU=1320 /run/flannel/subnet.env
 want_eq 'a has kept its key through all this' "$a" "$(key_of a)"
 agent_stop b
 want_exit 'uninstall' 0 on b loden uninstall --all --lease
