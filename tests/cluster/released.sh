@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 480
-# Node a runs release 0.2.0, and node b 0.1.0. One is upgraded and goes back, then the other, each time while
+# Node a runs release 0.2.0, b 0.1.0, and c 0.3.0. One after the other is upgraded and goes back, each time while
 # etcd is down: the next version starts from what the last one has saved, ends its pods and starts new
 # ones. No ping between pods is lost. Each version's commands understand the other's agent. Status, metrics
 # and log of the new version have all that the release had on the same node.
@@ -17,6 +17,7 @@ release() {
 	case $1 in
 	a) echo "$ROOT/build/released/32796390/build" ;;
 	b) echo "$ROOT/build/released/b375b4a/build" ;;
+	c) echo "$ROOT/build/released/0fb26e20/build" ;;
 	esac
 }
 
@@ -98,25 +99,25 @@ offers() {
 etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","SubnetMax":"10.244.200.0","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.250.0/24 192.168.77.250 02:00:00:00:00:f0
-for n in a b; do
+for n in a b c; do
 	node_add $n
 	start $n "$(release $n)"
 done
-for n in a b; do
+for n in a b c; do
 	wait_for 10 "$n is ready" settled $n
 	wait_for 10 "$n has plugins" has_plugins $n "$(release $n)"
 	pod_add $n ${n}1
 	pod_add $n ${n}2
 done
-all_ping 'the releases' a1 a2 b1 b2
-for way in a1:b1 b1:a1; do
+all_ping 'the releases' a1 a2 b1 b2 c1 c2
+for way in a1:b1 b1:c1 c1:a1; do
 	on_bg "${way%?:*}" "ping-${way%:*}" ip netns exec "${way%:*}" ping -ni 0.01 "$(cat "$T/${way#*:}.ip")"
 done
 
 echo '--- the same exit codes'
 for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none' 'agent --none' 'agent --v=x' \
 	'uninstall' 'none' 'version' 'help' 'agent --run-dir=/run/loden'; do
-	for n in a b; do
+	for n in a b c; do
 		code=0
 		# shellcheck disable=SC2086 # several words
 		on $n "$(release $n)/loden" $arguments >"$T/said" 2>&1 || code=$?
@@ -125,15 +126,15 @@ for arguments in 'status --run-dir=/none' 'plan --run-dir=/none' 'status --none'
 	done
 done
 
-peers=2
-for n in a b; do
+peers=3
+for n in a b c; do
 	echo "--- $n: upgraded"
 	: >"$T/agent-$n.log"
 	replace $n "$BUILD" $peers
 	offers $n >"$T/offers"
 	renew ${n}2 ${n}3
 	# What it saves differs from what it has read.
-	etcd_peer 10.244.25$peers.0/24 192.168.77.25$peers 02:00:00:00:00:f$peers
+	etcd_peer 10.244.25$peers.0/24 192.168.77.10$peers 02:00:00:00:00:f$peers
 	wait_for 10 "$n: learns of another node" has_route $n 10.244.25$peers.0/24
 	wait_for 10 "$n: has set it up" settled $n
 	peers=$((peers + 1))
@@ -151,7 +152,7 @@ for n in a b; do
 	renew ${n}3 ${n}4
 done
 
-for n in a1 b1; do
+for n in a1 b1 c1; do
 	ping_stop ping-$n
 	want_eq "pings of $n that were lost" 0 "$lost"
 done
