@@ -64,6 +64,7 @@ tables() {
 	kubectl get nodes && kubectl -n kube-flannel get pods -o wide
 }
 
+KUBE_DNS='' # CoreDNS would take CPU time from what is measured
 cluster_up
 image_test
 image_loden

@@ -39,7 +39,6 @@ kube_user proxy /CN=system:kube-proxy
 machines_prepare
 cp -s "$(outside printenv LODEN_GUEST)"/*.tar "$T/images"
 agnhost=$(e2e --list-images | grep '^registry.k8s.io/.*/agnhost:')
-KUBE_MASQUERADE=false
 # agnhost's server closes at once. With one processor and no delay, the client cannot write before that, and fails.
 cat >"$T/delay" <<'END'
 ip -o monitor link | grep --line-buffered -o ' veth[0-9a-f]*@' | while read -r link; do

@@ -46,6 +46,7 @@ strategy() {
 
 kube_up
 control_plane
+export KUBE_BR_NETFILTER=1 # flannel requires it
 machines_prepare
 cp -s "$(outside printenv LODEN_GUEST)"/*.tar "$T/images"
 for n in a:1 b:2; do

@@ -11,25 +11,6 @@ PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 
 agents() { kubectl -n kube-flannel "$@"; }
 
-# name_pod POD: as pod_add would have made it
-name_pod() {
-	kubectl get pod "$1" -o json | jq -r '.status.podIPs[].ip' >"$T/addresses"
-	grep -v : "$T/addresses" >"$T/$1.ip"
-	grep : "$T/addresses" >"$T/$1.ip6"
-	# shellcheck disable=SC2016 # expanded by the inner shell
-	on "${1%?}" sh -ec 'for i in /run/netns/cni-*; do
-		! nsenter --net="$i" ip -4 -o addr show eth0 | grep -qF " $1/" || ln -sfn "$i" "/run/netns/$2"
-	done' find "$(ip_of "$1" 4)" "$1"
-}
-
-# configure FROM TO: a change of its pod makes kubelet bring the ConfigMap at once
-configure() {
-	agents get configmap kube-flannel-cfg -o json | jq ".data[\"net-conf.json\"] |= sub(\"$1\"; \"$2\")" >"$T/map.json"
-	quiet kubectl replace -f "$T/map.json"
-	sleep 1 # kubelet watches it
-	quiet agents annotate pods --all --overwrite "backend=$2"
-}
-
 shows() { kubectl loden status | grep -E -- "$1"; }
 
 cluster_up
@@ -57,14 +38,14 @@ all_ping vxlan a1 b1
 
 on b nft 'table inet cloud { chain c { type filter hook prerouting priority -400; iifname eth0 ip daddr 10.244.0.0/16 drop; }; }'
 flows_start a1 b1 1
-configure vxlan host-gw
+edit_net_conf vxlan host-gw
 wait_for 120 'the cluster shows the change' shows '^change +a: moves its peers between vxlan and host-gw'
 wait_for 120 'and why it waits' shows 'waits for b \(192.168.77.2\): no answer has come by host-gw'
 on b nft delete table inet cloud
 for i in a b; do wait_for 120 "$i has host-gw" has_changed $i host-gw; done
 want_eq "flannel's annotations have followed" 'host-gw {}' \
 	"$(kube_node a '.metadata.annotations | "\(.["flannel.alpha.coreos.com/backend-type"]) \(.["flannel.alpha.coreos.com/loden-also"])"')"
-configure host-gw vxlan
+edit_net_conf host-gw vxlan
 for i in a b; do wait_for 120 "$i has vxlan" has_changed $i vxlan; done
 flows_ended 'there and back' 0
 want_eq 'no agent has restarted' '0 0' "$(agents get pods -o 'jsonpath={.items[*].status.containerStatuses[0].restartCount}')"

@@ -7,6 +7,7 @@
 KUBE_CONTAINERD=new
 . "$(dirname "$0")/kubelet.sh"
 
+KUBE_DNS='' # the last check needs a node without pods
 cluster_up
 image_test
 machine_add a 1

@@ -66,6 +66,8 @@ scrap() {
 
 mkdir "$T/var" "$T/var.work" # for /var/snap
 mount -t overlay -o "lowerdir=/var,upperdir=$T/var,workdir=$T/var.work" overlay /var
+KUBE_BR_NETFILTER=1 # k3s, Talos and MicroK8s load it
+KUBE_DNS=''         # kubeadm's CoreDNS is no part of them
 cluster_up
 image_test
 image_loden

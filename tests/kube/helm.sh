@@ -108,6 +108,7 @@ want_eq 'the DaemonSet' "$(cat "$T/wanted")" "$(ours 'select(.kind == "DaemonSet
 		[.volumes[].hostPath.path | select(. and test("-dir|modules"))]' -f "$T/all.yml")"
 
 echo '--- flannel'
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden
@@ -192,9 +193,31 @@ for things in networkpolicies pods namespaces; do
 	want_exit "with the right to watch $things" 0 kubectl auth can-i watch $things -A --as=system:serviceaccount:kube-flannel:flannel
 done
 
-echo '--- and back'
-want_exit 'helm rollback' 0 helm rollback flannel
+echo '--- and back, with policies, the fast path and a port guard that outlives the agent'
+resolves() {
+	kubectl exec "$1" -- nslookup -type=a -timeout=2 kubernetes.default.svc.cluster.local
+}
+has_all_features() {
+	[ "$(fact a '"\(.network_policy | "\(.mode) \(.policies) \(.in_force)") \(.fast_path != null)"')" = 'on 1 true true' ]
+}
+filtering_tables() {
+	on a nft list tables | grep -Eo 'loden_(peers|policy)' | sort -u | xargs
+}
+wait_for 60 'the pod reaches CoreDNS' resolves web
+printf '%s\n' --- '{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny},
+	spec: {policyTypes: [Ingress, Egress]}}' | quiet kubectl create -f -
+want_exit 'helm upgrade' 0 helm upgrade flannel "$chart" --reset-then-reuse-values \
+	--set 'loden.networkPolicy=on,loden.fastPath=true,flannel.args={--ip-masq,--kube-subnet-mgr,--vxlan-guard-stays=true}'
+wait_for 120 'all are on' has_all_features
+wait_for 30 'the agent is settled' settled a
+want_eq 'with their tables' 'loden_peers loden_policy' "$(filtering_tables)"
+want_exit 'the pod is isolated' 1 resolves web
+want_exit 'helm rollback' 0 helm rollback flannel 1
 wait_for 120 'flannel runs' runs localhost/flannel:1
+want_eq 'the agent has removed these tables' '' "$(filtering_tables)"
+wait_for 10 'the pod reaches CoreDNS again' resolves web
+quiet kubectl run new --image=localhost/test:1
+wait_for 60 'so does a new pod' resolves new
 want_eq 'the DaemonSet is as it was' '' "$(spec | diff "$T/flannel.spec" - || :)"
 want_eq 'the pod is the same' "$(cat "$T/pod")" "$(pod)"
 wait_for 10 'and answers' pod_answers

@@ -4,8 +4,8 @@
 # Two commands give a cluster of the real kubeadm its network: `./dev image --push`, to a real registry, and
 # `kubectl apply -f`. The kubelets pull the image by its digest. An upgrade keeps the user's settings.
 #
-# Four things are stand-ins: etcd is Debian's, outside of the nodes; systemctl is a script that knows only kubelet;
-# the pause image is busybox; and so is CoreDNS, which answers only its probes.
+# Three things are stand-ins: etcd is Debian's, outside of the nodes; systemctl is a script that knows only kubelet;
+# and the pause image is busybox.
 for program in skopeo docker-registry; do
 	command -v $program >/dev/null || { echo "skip: no $program" && exit 77; }
 done
@@ -73,11 +73,7 @@ cat >>"$T/containerd.toml" <<END
 END
 "$KUBE_BIN/kubeadm" config images list --kubernetes-version "$VERSION" --image-repository localhost >"$T/names"
 image_test
-# CoreDNS' pod has arguments of its own, which this script does not look at.
-printf '#!/bin/sh\nhttpd -p 8080 -h /tmp\nexec httpd -f -p 8181 -h /tmp\n' >"$T/test/bin/coredns"
-chmod 755 "$T/test/bin/coredns"
-touch "$T/test/tmp/health" "$T/test/tmp/ready"
-image_make coredns "$T/test" coredns
+image_coredns
 # All of Kubernetes is one program, so one image has four names.
 PARTS='kube-apiserver kube-controller-manager kube-scheduler kube-proxy'
 mkdir -p "$T/parts/usr/local/bin" "$T/parts/tmp"
@@ -140,7 +136,6 @@ $(kubelet_settings)
 ---
 apiVersion: kubeproxy.config.k8s.io/v1alpha1
 kind: KubeProxyConfiguration
-mode: iptables
 conntrack: {maxPerCore: 0, tcpEstablishedTimeout: 0s, tcpCloseWaitTimeout: 0s}
 END
 IGNORE=--ignore-preflight-errors=SystemVerification,ExternalEtcdVersion,NumCPU,Mem
@@ -167,6 +162,9 @@ want_match 'in the network of --network' '^10\.77\.' "$two"
 want_exit 'a pod reaches a pod of the other node' 0 kubectl exec one -- ping -c 1 -W 5 "$two"
 wait_for 5 'a host port answers' serves 192.168.77.2 8002
 wait_for 30 'a Service answers' serves "$(kubectl get service web -o jsonpath='{.spec.clusterIP}')" 80
+for pod in one two; do
+	wait_for 30 "$pod resolves its name" kubectl exec $pod -- nslookup -type=a web.default.svc.cluster.local
+done
 for node in a b; do want_exit "$node: loden doctor finds nothing" 0 loden_in $node doctor; done
 want_match 'loden why follows the way to the other node' '^ok +overlay' "$(loden_in a why one two 2>&1 || :)"
 

@@ -17,6 +17,7 @@ from_template() {
 	jq ".spec.updateStrategy = {type: \"OnDelete\"} | .spec.template.spec |= ($1)" "$T/flannel.json" | quiet kubectl replace -f -
 }
 
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden

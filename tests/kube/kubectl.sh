@@ -40,7 +40,7 @@ want_eq 'and no other' '' "$(printf 'kubectl %s\n' 'get secrets' 'get pods --ser
 	'get pods,secrets' 'delete pod a' 'logs -f a' 'get pods; id' '-n --server=x get pods' 'get pods -o yaml' | grep -Ex "$READS" || :)"
 
 # shellcheck disable=SC2034 # of kubelet.sh
-KUBE_DNS=10.96.0.53
+KUBE_DNS=10.96.0.53 # one DNS pod on a known node, whose packets the test drops
 cluster_up
 image_programs "$T/test" "$(command -v dnsmasq)"
 mkdir "$T/test/etc" && echo root:x:0:0::/: >"$T/test/etc/passwd"

@@ -12,10 +12,14 @@
 # when the machine is killed. All processes of a machine are in one control group, by which
 # machine_kill finds them. Machines need no registry: they get the images $T/images/*.tar.
 #
-# KUBE_PROXY_MODE is the mode of kube-proxy on the machines that are added next (default: nftables, or with
-# KUBERNETES=1.30, where that is an experiment, iptables),
-# KUBE_DNS the address of the name server in their pods (default: none). Machines run Debian's containerd,
-# or with KUBE_CONTAINERD=new that of tests/peers/versions.
+# By default the cluster is what kubeadm gives: kube-proxy in its default mode and without --masquerade-all, the
+# reference CNI plugins in /opt/cni/bin, kubeadm's CoreDNS, enforced memory limits, and no br_netfilter. A test that
+# sets one of these variables says why:
+#
+#	KUBE_BR_NETFILTER=1	br_netfilter is on, on the machines that are added next
+#	KUBE_PROXY_MODE		the mode of kube-proxy on these machines
+#	KUBE_DNS		no CoreDNS: pods get this name server, or none if it is empty
+#	KUBE_CONTAINERD=new	containerd of tests/peers/versions instead of Debian's
 
 # cgroups NAME: the control group's directory in each hierarchy
 cgroups() {
@@ -68,6 +72,10 @@ if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	done
 	[ -e /usr/lib/cni/portmap ] || {
 		echo 'skip: no /usr/lib/cni/portmap: install containernetworking-plugins'
+		exit 77
+	}
+	"$(dirname "$0")/../peers/build.sh" coredns || {
+		echo 'skip: CoreDNS could not be built: Go or its module proxy is out of reach'
 		exit 77
 	}
 	# Control groups of tests that were killed before they could remove them.
@@ -138,6 +146,40 @@ cluster_up() {
 		--secure-port=0 --leader-elect=false
 	kube_user proxy /CN=system:kube-proxy
 	wait_for 60 'service accounts are made' kubectl get serviceaccount default
+	[ -n "${KUBE_DNS+set}" ] || coredns_add_
+}
+
+# coredns_add_: kubeadm's add-on. Its pods start as soon as a node has a network.
+coredns_add_() {
+	image_coredns
+	on api "$KUBE_BIN/kubeadm" init phase addon coredns --print-manifest --service-cidr="$KUBE_SERVICES" \
+		--kubernetes-version="$("$KUBE_BIN/kubeadm" version -o short)" >"$T/coredns.yml"
+	sed -i 's|image: .*|image: localhost/coredns:1|' "$T/coredns.yml"
+	want_exit 'CoreDNS is installed' 0 kubectl apply -f "$T/coredns.yml"
+	KUBE_DNS=$(kubectl -n kube-system get service kube-dns -o 'jsonpath={.spec.clusterIP}')
+	# CoreDNS needs an upstream server to start. The sandbox refuses its queries.
+	resolv_conf_=$T/resolv.conf
+	echo nameserver 192.168.77.254 >"$resolv_conf_"
+}
+
+# name_pod POD: lets in_pod and the other helpers of pods.sh find a running pod. Its name is its node's and a digit.
+name_pod() {
+	kubectl get pod "$1" -o json | jq -r '.status.podIPs[].ip' >"$T/addresses"
+	sed /:/d "$T/addresses" >"$T/$1.ip"
+	sed -n /:/p "$T/addresses" >"$T/$1.ip6"
+	# shellcheck disable=SC2016 # expanded by the inner shell
+	on "${1%?}" sh -ec 'for i in /run/netns/cni-*; do
+		! nsenter --net="$i" ip -o addr show eth0 | grep -qF " $1/" || ln -sfn "$i" "/run/netns/$2"
+	done' find "$(head -n 1 "$T/addresses")" "$1"
+}
+
+# edit_net_conf FROM TO: replaces a word in net-conf.json. A pod change makes kubelet sync the ConfigMap at once.
+edit_net_conf() {
+	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json |
+		jq ".data[\"net-conf.json\"] |= sub(\"$1\"; \"$2\")" >"$T/map.json"
+	quiet kubectl replace -f "$T/map.json"
+	sleep 1 # kubelet watches it
+	quiet kubectl -n kube-flannel annotate pods --all --overwrite "edited=$2"
 }
 
 # image_make NAME DIRECTORY COMMAND [ARGUMENT…]: makes the image localhost/NAME:1 from the directory, in
@@ -184,8 +226,24 @@ image_iptables() {
 image_test() {
 	mkdir -p "$T/test/bin" "$T/test/tmp"
 	cp "$(command -v busybox)" "$T/test/bin"
-	for applet_ in sh sleep ping nc httpd hostname tail; do ln -s busybox "$T/test/bin/$applet_"; done
+	for applet_ in sh sleep ping nc httpd hostname tail nslookup; do ln -s busybox "$T/test/bin/$applet_"; done
 	image_make test "$T/test" sleep 1000000
+}
+
+image_coredns() {
+	mkdir "$T/coredns"
+	cp "$LODEN_PEERS/coredns" "$T/coredns"
+	image_make coredns "$T/coredns" /coredns
+	rm -r "$T/coredns"
+}
+
+# image_released COMMIT: makes the image of a release that tests/peers/build-released.sh has built
+image_released() {
+	release_=$ROOT/build/released/$1
+	mkdir "$T/$1"
+	cp "$release_/build/loden" "$release_/build/loden-cni" "$BUILD/copyright" "$BUILD/sbom.spdx.json" "$T/$1"
+	quiet "$release_/deploy/image.sh" "$T/images/$1.tar" \
+		"$(sed -n 's/^ *image: *//p' "$release_/deploy/kube-loden.yml")" "$T/$1" "$T/$1"
 }
 
 # image_loden: makes Loden's image, and its manifests in $T/manifests, as `./dev image` does. The part for
@@ -224,6 +282,9 @@ machine_boot() {
 	6) addresses_=fd77::$2 && six_only "$1" "$2" ;;
 	46) addresses_=192.168.77.$2,fd77::$2 && dual_stack "$1" "$2" ;;
 	esac
+	# The module belongs to the whole kernel. With these settings at 0 it does nothing on this machine.
+	on "$1" sysctl -eqw "net.bridge.bridge-nf-call-iptables=${KUBE_BR_NETFILTER:-0}" \
+		"net.bridge.bridge-nf-call-ip6tables=${KUBE_BR_NETFILTER:-0}"
 	disk_=$T/disk-$1
 	mkdir -p "$disk_/etc" "$disk_/etc.work" "$disk_/lib" "$disk_/log" "$disk_/opt/cni/bin"
 	# shellcheck disable=SC2016 # expanded by the inner shell
@@ -254,15 +315,11 @@ machine_add() {
 	[ -e "$KUBE_CONF/kubelet-$1.conf" ] || machine_account_ "$1" "$addresses_"
 	machine_bg_ "$1" kubelet "$KUBE_BIN/kubelet" --config="$KUBE_CONF/kubelet-$1" \
 		--kubeconfig="$KUBE_CONF/kubelet-$1.conf" --hostname-override="$1" --node-ip="$addresses_"
-	proxy_mode_=nftables proxy_gates_=''
-	[ -z "${KUBERNETES:-}" ] || proxy_mode_=iptables proxy_gates_=NFTablesProxyMode=true
-	# Without bridge-nf-call-iptables, which a host may lack, answers from a pod on the same
-	# bridge come back to the Service only if the request was masqueraded. KUBE_MASQUERADE=false
-	# turns that off.
+	# The conntrack flags keep kube-proxy from changing settings that all sandboxes share.
 	machine_bg_ "$1" kube-proxy "$KUBE_BIN/kube-proxy" --kubeconfig="$KUBE_CONF/proxy.conf" \
-		--hostname-override="$1" --proxy-mode="${KUBE_PROXY_MODE:-$proxy_mode_}" \
-		--feature-gates="$proxy_gates_" --cluster-cidr="$KUBE_PODS" \
-		--masquerade-all="${KUBE_MASQUERADE:-true}" --conntrack-max-per-core=0 \
+		--hostname-override="$1" ${KUBE_PROXY_MODE:+"--proxy-mode=$KUBE_PROXY_MODE"} \
+		${KUBERNETES:+--feature-gates=NFTablesProxyMode=true} \
+		--cluster-cidr="$KUBE_PODS" --conntrack-max-per-core=0 \
 		--conntrack-tcp-timeout-established=0s --conntrack-tcp-timeout-close-wait=0s
 }
 
@@ -307,8 +364,7 @@ machine_account_() {
 		tlsPrivateKeyFile: $C/kubelet-$1.key
 		containerRuntimeEndpoint: unix:///run/containerd/containerd.sock
 		cgroupRoot: /$KUBELET_CGROUP/$1
-		makeIPTablesUtilChains: false
-		resolvConf: ""
+		resolvConf: "${resolv_conf_:-}"
 		clusterDomain: cluster.local
 		clusterDNS: [${KUBE_DNS:-}]
 	END

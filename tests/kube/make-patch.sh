@@ -76,6 +76,7 @@ INSTALLS='"\([.initContainers[]?.name]) \(.containers[0].env[] | select(.name ==
 FLAGS='--kube-subnet-mgr --net-config-path=/settings/network'
 VXLAN='{"Network": "10.244.0.0/16", "Backend": {"Type": "vxlan"}}'
 
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden

@@ -46,7 +46,10 @@ serves() {
 cluster_up
 image_test
 image_loden
-for n in a:1 b:2 c:3; do machine_add "${n%:*}" "${n#*:}"; done
+machine_add a 1
+machine_add b 2
+# The other common setup.
+KUBE_BR_NETFILTER=1 KUBE_PROXY_MODE=nftables machine_add c 3
 
 echo '--- our manifest'
 no_network() {
@@ -118,8 +121,10 @@ wait_for 10 'kubectl exec' executes
 
 echo '--- loden why, which logs in as the agent in its pod'
 from=$(pods 'select(.spec.nodeName == "a").metadata.name')
-want_exit 'from a pod to the Service' 1 on a loden why "$from" svc/web
-want_match 'this kubelet gives pods no DNS' '^BROKEN: the name web.default.svc does not resolve' "$out"
+want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
+wait_for 30 'and knows the Service' kubectl exec "$from" -- nslookup web.default.svc.cluster.local
+want_exit 'from a pod to the Service' 0 on a loden why "$from" svc/web
+want_match 'its name resolves' '^ok .*web.default.svc' "$out"
 want_match 'by kube-proxy' '^ok +Service .* port 80 leads to them' "$out"
 want_exit 'to a node' 0 on a loden why b
 ip route add blackhole 198.51.100.9 # silence leaves the cause open

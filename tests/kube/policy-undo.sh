@@ -54,6 +54,7 @@ there_and_back() {
 
 	want_exit 'kubectl rollout undo' 0 agents rollout undo
 	runs "$1"
+	for i in a b; do want_no_match "$i: no policy rules remain" loden_policy "$(on $i nft list tables)"; done
 	old=$(address a1)
 	quiet kubectl delete pod a1
 	wait_for 30 'its address is free' on a test ! -e "/var/lib/cni/networks/cbr0/$old"
@@ -69,13 +70,12 @@ there_and_back() {
 	quiet kubectl delete pods --all
 }
 
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden
 image_flannel
-mkdir "$T/old"
-cp "$OLD/build/loden" "$OLD/build/loden-cni" "$BUILD/copyright" "$BUILD/sbom.spdx.json" "$T/old"
-quiet "$OLD/deploy/image.sh" "$T/images/old.tar" localhost/loden:0.2.0 "$T/old" "$T/old"
+image_released 32796390
 machine_add a 1
 machine_add b 2
 kubectl apply -f - <<'END'

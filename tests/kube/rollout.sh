@@ -63,6 +63,7 @@ unharmed() {
 	all_ping 'afterwards' a1 b1 c1
 }
 
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden

@@ -37,6 +37,7 @@ only() {
 	wait_for 10 "$1 gets in" connects "$1" yes
 }
 
+KUBE_BR_NETFILTER=1 # flannel requires it
 cluster_up
 image_test
 image_loden

@@ -33,6 +33,7 @@ is_sick() {
 	! is_well "$1"
 }
 
+KUBE_DNS='' # this node has no pod network, and the test makes the DNS Service itself
 cluster_up
 image_test
 machine_add a 1

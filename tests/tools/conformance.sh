@@ -15,9 +15,8 @@ runner=ginkgo
 [ "${2:-}" != cyclonus ] || runner=cyclonus
 "$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $runner || exit 1
 . "$(dirname "$0")/../kube/kubelet.sh"
-KUBE_DNS=${KUBE_SERVICE}0
-# As in real clusters, if this machine has the module br_netfilter.
-[ ! -e /proc/sys/net/bridge/bridge-nf-call-iptables ] || KUBE_MASQUERADE=false
+KUBE_DNS=${KUBE_SERVICE}0 # CoreDNS without an upstream server, which the sandbox lacks
+: "${KUBE_BR_NETFILTER:=1}" # the fast path needs it between pods of one node
 E2E=$LODEN_PEERS/e2e.test
 tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'}
 # SCTP needs a kernel module, and the others the Internet.
