@@ -246,6 +246,18 @@ static void open_ping(struct agent *a)
 		text_copy(a->no_ping, sizeof(a->no_ping), err.text);
 }
 
+/* Unset if it contains this node's address: an unreachable route could then lock the node out. */
+static struct cidr pods_only_network6(const struct brain *b)
+{
+	const struct lease *own = brain_own(b);
+	struct cidr networks[IPV__COUNT];
+
+	brain_networks(b, networks);
+	if (!own || cidr_contains(&networks[IPV6], &own->half[IPV6].public_ip))
+		return (struct cidr){0};
+	return networks[IPV6];
+}
+
 static void hand_over(struct agent *a)
 {
 	struct handover h = {
@@ -255,6 +267,7 @@ static void hand_over(struct agent *a)
 		.netpol = a->netpol,
 		.source_ops = a->source_ops,
 		.source = a->source,
+		.network6 = pods_only_network6(a->brain),
 		.guard_stays = a->opts->vxlan_guard_stays,
 	};
 

@@ -4,7 +4,8 @@
 #include "agent/journal.h"
 #include "base/log.h"
 
-#define SUCCESSOR_MS 2000 /* the manifest's grace period is 5 s */
+#define SUCCESSOR_MS  2000 /* the manifest's grace period is 5 s */
+#define REJECT_METRIC 8193 /* behind flannel's routes, and the seal's */
 
 /* Our tables with one role. */
 struct found {
@@ -41,22 +42,26 @@ static bool may_have_tables(const struct handover *h, enum nft_role role)
 	return find_tables(h, &found, &err) < 0 || found.n > 0;
 }
 
-/* Returns 1 if there were tables and all are removed, else 0 or -errno. */
-static int remove_tables(const struct handover *h, enum nft_role role, struct err *err)
+/* Returns 1 if the plan has operations and all succeeded, else 0 or -errno. */
+static int apply(const struct handover *h, const struct plan *plan, struct err *err)
 {
-	struct found found = {.role = role};
 	const struct op_failure *failures = NULL;
 	size_t n_failures = 0;
-	int r = find_tables(h, &found, err);
-	const struct plan plan = {found.removals, found.n};
+	const int r = kernel_apply(h->os, plan, h->arena, &failures, &n_failures, err);
 
-	if (r == 0)
-		r = kernel_apply(h->os, &plan, h->arena, &failures, &n_failures, err);
 	if (r < 0)
 		return r;
 	if (n_failures)
-		journal_failures(&plan, kernel_devmap(h->os), failures, n_failures);
-	return plan.n > 0 && !n_failures;
+		journal_failures(plan, kernel_devmap(h->os), failures, n_failures);
+	return plan->n > 0 && !n_failures;
+}
+
+static int remove_tables(const struct handover *h, enum nft_role role, struct err *err)
+{
+	struct found found = {.role = role};
+	const int r = find_tables(h, &found, err);
+
+	return r < 0 ? r : apply(h, &(struct plan){found.removals, found.n}, err);
 }
 
 static void remove_guard(const struct handover *h)
@@ -82,6 +87,70 @@ static void remove_seal(const struct handover *h)
 	else if (r > 0)
 		log_warn("seal.removed", "why=\"the DaemonSet is rolled back: unencrypted pod "
 					 "traffic is no longer dropped\"");
+}
+
+struct route_item {
+	struct route route;
+	struct route_item *next;
+};
+
+/* Our IPv6 routes through WireGuard interfaces. */
+struct routes {
+	struct arena *arena;
+	bool is_wireguard[DEV__COUNT];
+	struct route_item *first;
+};
+
+static void on_link(void *arg, const struct object *o)
+{
+	struct routes *r = arg;
+
+	if (dev_is_overlay(o->link->dev) && o->link->kind == LINK_WIREGUARD)
+		r->is_wireguard[o->link->dev] = true;
+}
+
+static void on_route(void *arg, const struct object *o)
+{
+	struct routes *r = arg;
+	const bool is_ours = r->is_wireguard[o->route->dev] && o->route->proto == ROUTE_PROTO_LODEN;
+	struct route_item *item;
+
+	if (!is_ours || ip_is_v4(&o->route->dst.ip))
+		return;
+	item = arena_array(r->arena, struct route_item, 1);
+	*item = (struct route_item){*o->route, r->first};
+	r->first = item;
+}
+
+/* The kernel refuses an IPv6 onlink route whose gateway is routed through another interface. So
+ * WireGuard's routes would keep flannel's vxlan backend from adding its own. An unreachable route
+ * does not, and keeps the traffic off the default route. It covers the whole pod network: narrower
+ * ones would win over the route of flannel's wireguard backend. */
+static int withdraw_routes6(const struct handover *h, struct err *err)
+{
+	struct routes routes = {.arena = h->arena};
+	struct route reject = {.dst = h->network6,
+			       .type = ROUTE_UNREACHABLE,
+			       .proto = ROUTE_PROTO_LODEN,
+			       .metric = REJECT_METRIC};
+	struct op op = {OP_ADD, {OBJECT_ROUTE, {&reject}}};
+	const struct plan plan = {&op, 1};
+	const struct os_dump links = {OBJECT_BIT(OBJECT_LINK), on_link, &routes};
+	const struct os_dump all = {OBJECT_BIT(OBJECT_ROUTE), on_route, &routes};
+	struct os_taken taken = {0};
+	int r = kernel_dump(h->os, &links, &taken, err);
+
+	if (r == 0)
+		r = kernel_dump(h->os, &all, &taken, err);
+	if (r == 0 && routes.first)
+		r = apply(h, &plan, err);
+	if (r <= 0)
+		return r;
+	for (struct route_item *item = routes.first; item && r >= 0; item = item->next) {
+		op = (struct op){OP_DEL, {OBJECT_ROUTE, {&item->route}}};
+		r = apply(h, &plan, err);
+	}
+	return r;
 }
 
 static void on_successor(void *arg, bool is_older, const char *problem)
@@ -123,8 +192,13 @@ void handover_run(struct handover *h)
 {
 	if (h->source_ops->ask_successor && successor_matters(h))
 		ask_successor(h);
-	if (h->is_rollback)
+	if (h->is_rollback) {
+		struct err err = {0};
+
+		if (cidr_is_set(&h->network6) && withdraw_routes6(h, &err) < 0)
+			log_warn("wireguard.routes_stay", "why=\"%s\"", err.text);
 		remove_seal(h);
+	}
 	if (h->is_rollback || !h->guard_stays)
 		remove_guard(h);
 }

@@ -9,6 +9,7 @@
  * removed.
  *
  * Interfaces and routes stay: pod traffic flows, and remains encrypted, until flannel takes over.
+ * Only WireGuard's IPv6 routes are replaced by an unreachable one.
  */
 
 #include "agent/netpol.h"
@@ -22,6 +23,7 @@ struct handover {
 	struct netpol_agent *netpol;
 	const struct source_ops *source_ops;
 	struct source *source;
+	struct cidr network6; /* the IPv6 pod network; unset = leave its routes alone */
 	bool guard_stays;
 	bool is_rollback; /* the result */
 };

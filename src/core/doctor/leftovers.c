@@ -266,7 +266,9 @@ static const struct check checks[] = {
 		.effect = "Nothing updates their rules, so they can drop pod traffic",
 		.remedy = "# to stay with flannel, delete them. That ends Loden's "
 			  "NetworkPolicy enforcement:\n"
-			  "nft delete table {table}",
+			  "nft delete table {table}\n"
+			  "# if the cluster has IPv6 and flannel has another backend, reboot the "
+			  "node instead",
 	},
 	{
 		.id = "host-port-of-gone-pod",
