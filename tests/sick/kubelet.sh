@@ -51,7 +51,7 @@ export KUBERNETES_SERVICE_HOST="$KUBE_SERVICE" KUBERNETES_SERVICE_PORT=443
 
 wait_for 60 'a is in the cluster' kubectl get node a
 on a sysctl -qw net.ipv4.ip_forward=1
-wait_for 60 'the Service of the API server works' on a bash -c "exec 3<>/dev/tcp/$KUBE_SERVICE/443"
+wait_for 60 'the Service of the API server works' on a timeout 2 bash -c "exec 3<>/dev/tcp/$KUBE_SERVICE/443"
 kubectl apply -f - >/dev/null <<-'END'
 	apiVersion: v1
 	kind: Service
