@@ -33,7 +33,8 @@ web() {
 }
 # serves ADDRESS PORT: the pod "two" answers node a there
 serves() {
-	http /index.html "$2" a "$1" | grep '200 OK two'
+	# A connection that begins before kube-proxy has its rule would hang for two minutes.
+	on a curl -fsS --noproxy '*' -m 3 "http://$1:$2/index.html" | grep -x two
 }
 # loden_in NODE ARGUMENT…: runs loden in the agent's pod
 loden_in() {
