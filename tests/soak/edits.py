@@ -68,7 +68,7 @@ def all_keys(backends: Sequence[str]) -> list[Key]:
         Key(f"{CNI}/plugins/1/type", ["portmap"], ["portmpa"]),
         Key(f"{CNI}/plugins/1/capabilities/portMappings", BOOLEAN, ["true"]),
         Key("FLANNELD_IFACE", ["eth0", ABSENT], ["eht0", "lo"]),
-        Key("FLANNELD_IFACE_REGEX", [r"^192\.168\.77\.", ABSENT], ["eth[0"]),
+        Key("FLANNELD_IFACE_REGEX", [r"^192\.168\.77\.|^fd77:", ABSENT], ["eth[0", r"^192\.168\.77\."]),
         Key("FLANNELD_IFACE_CAN_REACH", ["192.168.77.254", ABSENT], ["gateway"]),
         Key("FLANNELD_PUBLIC_IP", [ABSENT], ["192.168.77.1"]),
         Key("FLANNELD_NO_MASQ", ["172.16.0.0/12", "192.168.0.0/16", ABSENT], ["192.168.0.0/61"]),
