@@ -82,6 +82,13 @@ reaches 'an absent key means audit' a2 'a1:80 a1:81'
 policy_mode on
 reaches 'on again' a2 a1:80 a1:81
 
+echo '--- the volume of the ConfigMap is gone'
+rm "$T/net-conf.json" "$T/network-policy"
+wait_for 10 'the agent has noticed' problem_is configuration-refused
+want_eq 'the mode stays' 'on on' "$(fact a .network_policy.mode) $(on a cat /var/lib/loden/policy-mode)"
+policy_mode on
+kube_conf "$DUAL_CONF"
+
 echo '--- a pod without a Pod object'
 echo shop >"$T/a6.namespace"
 echo 0 >"$T/a6.uid"

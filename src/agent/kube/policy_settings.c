@@ -10,7 +10,7 @@
 #include "os/proc.h"
 #include "wire/netpol_mode.h"
 
-/* syscalls: unlink unlinkat */
+/* syscalls: unlink unlinkat access faccessat */
 
 struct settings {
 	const struct opts *opts;
@@ -44,7 +44,7 @@ static int load(struct settings *s, const char *path, decode_fn *decode, struct 
 	return r;
 }
 
-/* False: it is invalid. */
+/* False: it is invalid, or not known. */
 static bool read_key(struct settings *s, const char *key, decode_fn *decode)
 {
 	const char *config = s->opts->net_config_path, *slash = strrchr(config, '/');
@@ -54,8 +54,12 @@ static bool read_key(struct settings *s, const char *key, decode_fn *decode)
 
 	text_add(&TEXT(path), "%.*s%s", slash ? (int)(slash + 1 - config) : 0, config, key);
 	r = load(s, path, decode, &err);
-	if (r == 0 || r == -ENOENT)
+	if (r == 0)
 		return true;
+	/* kubelet removes the whole volume if it cannot update it. The missing net-conf.json is
+	 * reported elsewhere. */
+	if (r == -ENOENT)
+		return access(config, F_OK) == 0;
 	if (!s->invalid.text[0])
 		s->invalid = err;
 	return false;
