@@ -23,6 +23,10 @@ want_no_match 'a wider Network is fine' '^FIRST' "$(plan '.Network = "10.128.0.0
 
 cni_conf 'del(.plugins[0].delegate.isDefaultGateway)'
 wait_for 10 'pods without a default route are a fault' status_has a '^READY, BUT new pods get no default route'
+if quiet on a sysctl -w net.bridge.bridge-nf-call-iptables=1; then
+	cni_conf 'del(.plugins[0].delegate.hairpinMode)'
+	wait_for 10 'so are pods without hairpin mode' status_has a '^READY, BUT .* no hairpinMode'
+fi
 cni_conf .
 wait_for 10 'until that is corrected' status_has a '^READY  '
 

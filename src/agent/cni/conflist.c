@@ -237,11 +237,27 @@ static void check_merged(struct job *j, const struct cni_list *ours, enum condit
 	}
 }
 
-static void check_routes(const struct job *j, const struct first *first)
+/* Else packets to a Service are routed, and need no hairpin mode. */
+static bool bridge_does_nat(void)
+{
+	char value[8] = "";
+
+	(void)file_read("/proc/sys/net/bridge/bridge-nf-call-iptables", value, sizeof(value), NULL);
+	return value[0] == '1';
+}
+
+static void check_services(const struct job *j, const struct first *first)
 {
 	const bool is_in_use = j->there.root && !strcmp(first->name, CNI_FILES_CONFLIST);
 
-	if (is_in_use && j->f->opts->kube_subnet_mgr && cni_list_lacks_routes(j->there.root))
+	if (!is_in_use || !j->f->opts->kube_subnet_mgr)
+		return;
+	if (cni_list_lacks_hairpin(j->there.root) && bridge_does_nat())
+		conditions_add(
+			j->problems, CONDITION_HAIRPIN_OFF,
+			"new pods cannot reach themselves through a Service: " CNI_FILES_CONFLIST
+			" has no hairpinMode");
+	if (cni_list_lacks_routes(j->there.root))
 		conditions_add(j->problems, CONDITION_POD_ROUTE_MISSING,
 			       "new pods get no default route from " CNI_FILES_CONFLIST
 			       ", so they reach no Service");
@@ -365,7 +381,7 @@ enum cni_conflist_outcome cni_conflist_put(struct cni_files *f, enum cni_conflis
 	find_first(dir, &first, r == -ENOENT ? NULL : problems);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_RECORD, j.record_path), &j.record, NULL);
 	(void)conf_load(file_in_dir(dir, CNI_FILES_CONFLIST, j.path), &j.there, NULL);
-	check_routes(&j, &first);
+	check_services(&j, &first);
 	if (r < 0) {
 		lack_source(&j, r, &err, &first);
 		return CNI_CONFLIST_UNTOUCHED;

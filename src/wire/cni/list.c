@@ -279,3 +279,16 @@ bool cni_list_lacks_routes(const json_t *root)
 	return !json_is_true(member(member(first, "delegate"), "isDefaultGateway")) &&
 	       !json_array_size(member(member(first, "ipam"), "routes"));
 }
+
+bool cni_list_lacks_hairpin(const json_t *root)
+{
+	const json_t *first = json_array_get(member(root, "plugins"), 0);
+	const json_t *delegate = member(first, "delegate");
+	const char *type = json_string_value(member(first, "type")) ?: "";
+	const char *delegate_type = json_string_value(member(delegate, "type")) ?: "bridge";
+
+	if (strcmp(type, "flannel") != 0 || strcmp(delegate_type, "bridge") != 0)
+		return false;
+	return !json_is_true(member(delegate, "hairpinMode")) &&
+	       !json_is_true(member(delegate, "promiscMode"));
+}

@@ -20,5 +20,7 @@ int cni_list_decode(const json_t *root, struct cni_list *ret, struct err *err);
 /* Is it certain that pods get a route only to the pod network? False if the list has a plugin that
  * may add others. */
 bool cni_list_lacks_routes(const json_t *root);
+/* Does the bridge of the plugin flannel send no packet back to the port that it came from? */
+bool cni_list_lacks_hairpin(const json_t *root);
 
 #endif
