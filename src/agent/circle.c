@@ -43,6 +43,7 @@ void circle_names(struct agent *a, struct os *os, const struct brain *b, const s
 		.private_key = wg_key_is_set(&a->key.key) ? &a->key.key : NULL,
 		.psk = wg ? backend_transport(wg).psk : NULL,
 		.sysctls = a->sysctls,
+		.foreign_subnet = brain_foreign_subnet(b),
 		.masquerades = brain_conf_masquerades(&a->conf),
 		.host_routes = t.by_routes || t.encrypted || brain_second_by_routes(b),
 		.n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, (size_t)SYSCTLS_MAX),

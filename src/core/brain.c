@@ -173,6 +173,16 @@ const char *brain_config_problem(const struct brain *b)
 	return b->learnt.config_problem;
 }
 
+struct cidr brain_foreign_subnet(const struct brain *b)
+{
+	const struct learnt *l = &b->learnt;
+	const bool v6 = netconf_leads6(&l->net);
+	const bool is_reachable = cidr_overlaps(&b->foreign_subnet, &l->own.half[v6].subnet) ||
+				  cidr_contains(&b->foreign_subnet, &l->uplink.ip[v6]);
+
+	return is_reachable ? (struct cidr){0} : b->foreign_subnet;
+}
+
 bool brain_has_pods(const struct brain *b)
 {
 	return b->conf.bridge && b->learnt.bridge.ports.mtu_bytes;

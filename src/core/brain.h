@@ -101,6 +101,9 @@ struct brain {
 	/* What the last dump of each has shown. */
 	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
 
+	/* Of the last foreign address on the bridge, while that or a pod in it is there. */
+	struct cidr foreign_subnet;
+
 	struct claim published;
 	uint64_t n_repairs, n_sweeps, n_audits, n_uplinks;
 	struct repairs repairs;

@@ -440,6 +440,8 @@ static void learn_ports(struct brain *b)
 	if (b->learnt.net.enabled[IPV6] && use->ports.any_isolated != b->pass.ports.any_isolated)
 		brain_change_now(b, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
 	use->ports = b->pass.ports;
+	if (!use->ports.n_stranded && !b->addr_conditions.first)
+		b->foreign_subnet = (struct cidr){0};
 	if (bridge_choose_mtu(b))
 		brain_change_now(b, OBJECT_BIT(OBJECT_ENVFILE));
 	if (use->ports.mtu_bytes && use->mtu_bytes != use->ports.mtu_bytes) {

@@ -279,6 +279,22 @@ static void add_kernel(const struct brain *b, struct conditions *ret)
 			       b->tolerated.last);
 }
 
+static void add_stranded_pods(const struct brain *b, struct conditions *ret)
+{
+	const uint32_t n = b->learnt.bridge.ports.n_stranded;
+	char subnet[CIDR_STRLEN];
+	struct condition *c;
+
+	if (!n)
+		return;
+	c = conditions_add(
+		ret, CONDITION_PODS_OUTSIDE_SUBNET,
+		"%u pod(s) have an address in %s, which is not this node's subnet, so the pod "
+		"network has no route to them",
+		n, cidr_format(&b->foreign_subnet, subnet));
+	condition_advise(c, "Recreate these pods");
+}
+
 static void add_flags(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
@@ -312,6 +328,7 @@ void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions
 {
 	add_other_programs(b, now_ms, ret);
 	add_kernel(b, ret);
+	add_stranded_pods(b, ret);
 	add_flags(b, ret);
 	add_leases(b, now_ms, ret);
 	if (netpol_for_plugin(&b->learnt.netpol) == NETPOL_ON)

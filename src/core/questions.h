@@ -25,6 +25,8 @@ enum phase {
 
 enum phase brain_phase(const struct brain *b);
 void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret);
+/* A subnet on the bridge that other nodes do not route here; unset = none. */
+struct cidr brain_foreign_subnet(const struct brain *b);
 /* For doctor. A fact is "none" if there is nothing to say. */
 void brain_facts(const struct brain *b, uint64_t now_ms, struct text *facts);
 /* Which node has this address, as facts (backend/node_of.h). NULL: the peers. */

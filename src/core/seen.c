@@ -173,6 +173,8 @@ static void note_addr(struct brain *b, const struct addr *have)
 	conditions_add(&b->addr_conditions, CONDITION_BRIDGE_ADDRESS_FOREIGN,
 		       "%s has the foreign address %s; it is left alone", bridge,
 		       cidr_format(&have->cidr, cidr));
+	if (object_family(&o) == brain_leader(b))
+		b->foreign_subnet = cidr_masked(&have->cidr);
 }
 
 void seen_object(struct brain *b, const struct object *have)

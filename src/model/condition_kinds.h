@@ -26,6 +26,7 @@
 	X(CNI_MISCONFIGURED, "cni-misconfigured", SEVERITY_FAULT) \
 	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE) \
 	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
+	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER) \

@@ -39,9 +39,10 @@ struct port {
 	char name[LINK_NAME_SIZE];
 	uint32_t mtu_bytes;
 	enum port_place place;
-	bool pod;		/* a veth whose other end is in another namespace */
-	bool hairpin, isolated; /* if it is off the bridge: as they were there */
-	/* Only while policies exist: */
+	bool pod;		  /* a veth whose other end is in another namespace */
+	bool hairpin, isolated;	  /* if it is off the bridge: as they were there */
+	bool stranded;		  /* its pod has an address in the foreign subnet of the bridge */
+				  /* Only while policies exist: */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
 	uint64_t owner;		  /* netpol_id() of the pod, if the plugin has told it; else 0 */
 };
@@ -51,6 +52,7 @@ struct port_summary {
 	uint32_t mtu_bytes;  /* the smallest; 0 = there is no port */
 	uint32_t n_smallest; /* ports that have it */
 	bool any_isolated;
+	uint32_t n_stranded;
 };
 
 /* Adds the mark to an alias, or to a line of the file that os/ports.c keeps. */

@@ -39,7 +39,8 @@ struct os_names {
 	struct cidr networks[2];
 	/* If set, a dump of ports also says which addresses of these their pods have. */
 	struct cidr pod_subnets[IPV__COUNT];
-	bool masquerades; /* then rules that exempt pods from it are looked for */
+	struct cidr foreign_subnet; /* if set, also whether they have an address of this */
+	bool masquerades;	    /* then rules that exempt pods from it are looked for */
 	/* The host's routes decide how peers are reached, so changes of them are reported. */
 	bool host_routes;
 	/* The overlay's packets from peers. Rules at hook input that cannot drop them are

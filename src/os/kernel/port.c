@@ -23,22 +23,32 @@ static int on_address(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-/* Only what is not known yet: a pod may be able to change its addresses. It needs a socket of its
- * own, because the links are being listed. */
+/* The pod's first address in the subnet, if both exist. It needs a socket of its own, because the
+ * links are being listed. */
+static struct ip find_address(const struct nl_port *link, const struct cidr *subnet)
+{
+	struct nl_buf b = NL_REQUEST;
+	uint8_t rx[NLSOCK_RX_BYTES];
+	struct ip found = {0};
+	struct nlsock s;
+
+	if (!cidr_is_set(subnet) || nlsock_open(&s, NETLINK_ROUTE, rx, NULL) < 0)
+		return found;
+	nl_port_dump_addrs(&b, link, !ip_is_v4(&subnet->ip), nlsock_seq(&s));
+	nlsock_dump(&s, &b, on_address, &(struct inside){subnet, &found}, NULL);
+	nlsock_close(&s);
+	return found;
+}
+
 static void look_inside(const struct os *os, const struct nl_port *link, struct port *p)
 {
-	for (int v6 = 0; v6 < IPV__COUNT && p->pod; v6++) {
-		struct inside in = {&os->names.pod_subnets[v6], &p->ip[v6]};
-		struct nl_buf b = NL_REQUEST;
-		uint8_t rx[NLSOCK_RX_BYTES];
-		struct nlsock s;
+	const struct ip foreign = find_address(link, &os->names.foreign_subnet);
 
-		if (!cidr_is_set(in.subnet) || ip_is_set(in.ret) ||
-		    nlsock_open(&s, NETLINK_ROUTE, rx, NULL) < 0)
-			continue;
-		nl_port_dump_addrs(&b, link, v6, nlsock_seq(&s));
-		nlsock_dump(&s, &b, on_address, &in, NULL);
-		nlsock_close(&s);
+	p->stranded = ip_is_set(&foreign);
+	/* Only what is not known yet: a pod may be able to change its addresses. */
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!ip_is_set(&p->ip[v6]))
+			p->ip[v6] = find_address(link, &os->names.pod_subnets[v6]);
 	}
 }
 
@@ -49,7 +59,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	const int r = nl_port_decode(m, &os->map, &p);
 	struct port *ours = r == 0 ? ports_link(&os->ports, &p.port, p.alias) : NULL;
 
-	if (ours)
+	if (ours && ours->pod)
 		look_inside(os, &p, ours);
 	return MIN(r, 0);
 }
