@@ -13,7 +13,20 @@
 #include "core/netpol/netpol.h"
 #include "core/preview.h"
 #include "core/reach/survey.h"
+#include "os/add_failure.h"
 #include "os/kernel/tun.h"
+
+static void add_pod_failure(const struct agent *a, struct conditions *ret)
+{
+	char error[CONDITION_TEXT_SIZE] = "";
+	struct condition *c;
+
+	if (!add_failure_read(a->opts->subnet_file, &TEXT(error)))
+		return;
+	c = conditions_add(ret, CONDITION_POD_SETUP_FAILED, "the last pods got no network: %s",
+			   error);
+	text_add(&TEXT(c->diagnose), "loden doctor");
+}
 
 static void give_status(void *arg, struct status *ret)
 {
@@ -35,6 +48,7 @@ static void give_status(void *arg, struct status *ret)
 	if (a->source && a->source_ops->conditions)
 		a->source_ops->conditions(a->source, all);
 	cni_keep_tell(a->cni, all);
+	add_pod_failure(a, all);
 	status_conclude(ret);
 }
 

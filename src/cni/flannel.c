@@ -21,6 +21,7 @@
 #include "cni/delegate.h"
 #include "cni/plugins.h"
 #include "cni/route_mtu.h"
+#include "os/add_failure.h"
 #include "os/file.h"
 #include "wire/cni/cni.h"
 #include "wire/cni/flannel.h"
@@ -197,8 +198,12 @@ static int flannel_add(struct call *c, struct cni_result *ret)
 		d.subnet_file = conf.subnet_file;
 		d.admit = env.policy_socket[0] ? &asking : NULL;
 		r = delegate_add(&d, type_of(&d), ret);
-		if (r == 0)
+		if (r == 0) {
+			add_failure_clear(conf.subnet_file);
 			r = admit(&d, ret);
+		} else {
+			add_failure_write(conf.subnet_file, c->error->msg);
+		}
 		if (r < 0)
 			unlinkat(dir_fd, c->env.container_id, 0);
 	}

@@ -69,6 +69,7 @@ cni_musl_sources = files(
 	'../model/port.c',
 	'../os/dbus.c',
 	'../os/denied.c',
+	'../os/add_failure.c',
 	'../os/file.c',
 	'../os/install.c',
 	'../os/kernel/conntrack.c',

@@ -27,6 +27,7 @@
 	X(POD_ROUTE_MISSING, "pod-route-missing", SEVERITY_FAULT, .remedy = FIX_POD_ROUTE) \
 	X(HAIRPIN_OFF, "hairpin-off", SEVERITY_FAULT, .remedy = FIX_HAIRPIN) \
 	X(PODS_OUTSIDE_SUBNET, "pods-outside-subnet", SEVERITY_FAULT) \
+	X(POD_SETUP_FAILED, "pod-setup-failed", SEVERITY_FAULT) \
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER) \

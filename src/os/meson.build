@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 os_sources = files(
+	'add_failure.c',
 	'child.c',
 	'dbus.c',
 	'denied.c',

@@ -26,6 +26,7 @@
 #include "core/adopt.h"
 #include "core/diff.h"
 #include "core/want/names.h"
+#include "os/add_failure.h"
 #include "os/kernel/flanneld.h"
 #include "os/kernel/kernel.h"
 #include "os/net/standin.h"
@@ -595,6 +596,7 @@ static void remove_files(struct job *j)
 	remove_file(o->state_dir, "." NETPOL_SAVED_NAME ".tmp");
 	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
 	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
+	add_failure_clear(o->subnet_file);
 	remove_key(o);
 	remove_file(o->state_dir, KUBE_SERVERS_NAME);
 	remove_file(o->state_dir, RECORDER_NAME);

@@ -1,0 +1,35 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Routes and rules are right, but new pods get no address, or running ones have an address of an
+# earlier subnet. The first line of the status says so, and only while it is so.
+. "$(dirname "$0")/../netns/pods.sh"
+
+problem_is() {
+	[ "$(fact a .problem_id)" = "$1" ]
+}
+start() { # NETWORK
+	etcd_conf '{"Network":"'"$1"'","SubnetLen":30,"Backend":{"Type":"vxlan"}}'
+	agent_start a --audit-interval=1
+	wait_for 15 "a is in $1" on a grep -x "FLANNEL_NETWORK=$1" /run/flannel/subnet.env
+	wait_for 15 'and ready' settled a
+}
+
+etcd_start
+node_add a
+start 10.244.0.0/16
+pod_add a a1
+on a ip netns add a2
+want_exit 'the subnet is full' 1 plugin ADD a a2
+want_exit 'one failure is no fault' 0 problem_is null
+want_exit 'the runtime tries again' 1 plugin ADD a a2
+want_match 'the status has the error' '^READY, BUT .*no IP addresses available' "$(on a loden status)"
+pod_del a a1
+pod_add a a3
+want_exit 'a pod that starts ends it' 0 problem_is null
+
+agent_stop a
+start 10.50.0.0/16
+wait_for 10 'a pod of the old Network is a fault' problem_is pods-outside-subnet
+pod_del a a3
+pod_add a a4
+wait_for 10 'until it is recreated' problem_is null
