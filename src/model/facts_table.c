@@ -44,8 +44,9 @@ const struct facts_row facts_table[] = {
 	/* Firewalls. */
 	{"firewall/",
 	 "port from to network chain rule of zone packets hook handle selective text may "
-	 "divert and family table",
+	 "divert and",
 	 "os/doctor/firewall_fates"},
+	{"firewall/own-table/", "family table", "os/doctor/firewall"},
 	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
 	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",
 	 "enabled no loaded-by flush-ruleset kubernetes tables input forward output",
