@@ -150,6 +150,7 @@ static int agent_open(struct agent *a, struct err *err)
 		log_warn("agent.no_lock", "why=\"%s\"", err->text);
 	else
 		process_last_exit_log(&a->process);
+	a->earlier_loss = earlier_loss_load(a->opts->run_dir);
 	if (process_state_dir(a->opts->state_dir, err) != 0)
 		log_warn("agent.no_state_dir", "why=\"%s\"", err->text);
 	if (locked)

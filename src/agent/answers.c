@@ -49,6 +49,8 @@ static void give_status(void *arg, struct status *ret)
 		a->source_ops->conditions(a->source, all);
 	cni_keep_tell(a->cni, all);
 	add_pod_failure(a, all);
+	if (a->reach)
+		earlier_loss_update(&a->earlier_loss, ret);
 	status_conclude(ret);
 }
 

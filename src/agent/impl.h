@@ -5,6 +5,7 @@
 
 #include "agent/cni/bridge.h"
 #include "agent/cni/keep.h"
+#include "agent/earlier_loss.h"
 #include "agent/extension.h"
 #include "agent/fast/fast.h"
 #include "agent/front.h"
@@ -45,6 +46,7 @@ struct agent {
 	char no_ping[200];    /* why it is closed */
 	struct standin standin;
 	struct reach_agent *reach;
+	struct earlier_loss earlier_loss;
 	struct private_key key;
 	struct journal journal;
 	uint64_t hostports_hash; /* of their file */

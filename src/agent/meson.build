@@ -5,6 +5,7 @@ agent_sources = files(
 	'circle.c',
 	'conf.c',
 	'confine.c',
+	'earlier_loss.c',
 	'extension.c',
 	'front.c',
 	'handover.c',

@@ -382,6 +382,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 		.n_lossy = l->losses.n,
 		.podway = {l->pods.podway[IPV4], l->pods.podway[IPV6]},
 		.n_answering = l->losses.n_answering,
+		.all_answer = l->losses.all_answer,
 		.only_ipv6 = l->losses.only_ipv6,
 		.n_heals = b->repairs.n,
 		.n_recent = MIN(b->n_recent, STATUS_REPAIRS_MAX),

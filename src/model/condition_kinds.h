@@ -16,6 +16,7 @@
 	X(PODS_CUT_OFF, "pods-cut-off", SEVERITY_FAULT, .primary = true) \
 	X(ALL_NODES_LOST, "all-nodes-lost", SEVERITY_FAULT, .primary = true) \
 	X(SOME_NODES_LOST, "some-nodes-lost", SEVERITY_FAULT, .primary = true) \
+	X(LOSS_UNCONFIRMED, "loss-unconfirmed", SEVERITY_FAULT, .primary = true) \
 	X(EXTENSION_FAILED, "extension-failed", SEVERITY_FAULT, .primary = true) \
 	X(IPV6_DOWN, "ipv6-down", SEVERITY_FAULT, .primary = true) \
 	X(SOURCE_UNAVAILABLE, "source-unavailable", SEVERITY_FAULT, .primary = true) \

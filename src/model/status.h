@@ -116,7 +116,8 @@ struct status {
 	size_t n_refused;   /* peers that are left out; conditions say why */
 	size_t n_lossy;	    /* of the peers that are measured: packets to them get lost */
 	size_t n_answering; /* of the same: some packets get there and back */
-	bool only_ipv6;	    /* they do in IPv6, and get lost in IPv4 */
+	bool all_answer;    /* all of them have answered their last probes */
+	bool only_ipv6;	    /* packets arrive in IPv6, and get lost in IPv4 */
 	enum reach_podway podway[IPV__COUNT]; /* of probes on a pod's way */
 	struct wg_key public_key;	      /* unset = the backend has none */
 	size_t n_greeted, n_unanswered;	      /* see struct silence_count */

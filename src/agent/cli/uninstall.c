@@ -13,6 +13,7 @@
 #include "agent/cli/fix.h"
 #include "agent/cni/files.h"
 #include "agent/conf.h"
+#include "agent/earlier_loss.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/servers.h"
 #include "agent/lease_record.h"
@@ -589,6 +590,7 @@ static void remove_files(struct job *j)
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		remove_file(o->run_dir, names[i]);
+	remove_file(o->run_dir, EARLIER_LOSS_NAME);
 	remove_dir(o->run_dir);
 	remove_file(o->state_dir, SAVED_NAME);
 	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
