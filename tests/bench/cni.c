@@ -273,11 +273,13 @@ static void use_flannel(struct side *s, const char *dir, char letter)
 	s->letter = letter;
 	s->plugin = "flannel";
 	snprintf(s->conf, sizeof(s->conf),
-		 "{\"cniVersion\":\"0.3.1\",\"name\":\"cbr%c\",\"type\":\"flannel\",\"subnetFile\":"
+		 "{\"cniVersion\":\"0.3.1\",\"name\":\"cbr%c\",\"type\":\"flannel\",%s\"subnetFile"
+		 "\":"
 		 "\"/run/subnet-%c.env\",\"dataDir\":\"/run/flannel-%c\",\"ipam\":{\"dataDir\":"
 		 "\"/run/%c\"},\"delegate\":{\"bridge\":\"cni%c\",\"hairpinMode\":true,"
 		 "\"isDefaultGateway\":true}}",
-		 letter, letter, letter, letter, letter);
+		 letter, getenv("BUILTIN_PLUGINS") ? "\"builtinPlugins\":true," : "", letter,
+		 letter, letter, letter);
 }
 
 /* The configuration that flannel's plugin gives to bridge. */

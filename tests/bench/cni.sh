@@ -4,6 +4,7 @@
 #
 #	cni.sh PODS [ports|once]	prints lines of JSON (cni.c)
 #	cni.sh PODS alone [services]	Loden's alone, as with `ports`; beside the rules of 6,000 Services
+#	cni.sh PODS stock		as in a new kubeadm cluster: only the file flannel is Loden's
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 build=${LODEN_BUILD:-$here/../../build}
@@ -39,6 +40,10 @@ if [ "${2:-}" = alone ]; then
 	[ -z "${3:-}" ] || rules >"$dir/rules"
 	theirs=$dir
 	set -- "$1" ports
+elif [ "${2:-}" = stock ]; then
+	cp "$theirs/bridge" "$theirs/host-local" "$dir"
+	export BUILTIN_PLUGINS=yes
+	set -- "$1"
 fi
 
 # shellcheck disable=SC2016 # expanded by the inner shell
