@@ -29,7 +29,8 @@ SECTIONS
 		*src_wire_why_*(.rodata .rodata.*)
 		*src_wire_nft_packet*(.rodata .rodata.*)
 		*src_wire_page*(.rodata .rodata.*)
-		EXCLUDE_FILE(*_netpol_netpol.c.o) *src_core_netpol_*(.rodata .rodata.*)
+		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o)
+			*src_core_netpol_*(.rodata .rodata.*)
 		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
 		*src_os_fast_*(.rodata .rodata.*)
 		*libc.a:regex*(.rodata .rodata.*)
@@ -78,7 +79,8 @@ SECTIONS
 		*src_agent_etcd_withdraw*(.text .text.*)
 		*src_wire_kube_exec_credential*(.text .text.*)
 		/* NetworkPolicies, once one exists. An audit without any runs the rest. */
-		EXCLUDE_FILE(*_netpol_netpol.c.o *_store.c.o *_index.c.o *_own.c.o *_elements.c.o)
+		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o *_store.c.o *_index.c.o
+			     *_own.c.o *_elements.c.o)
 			*src_core_netpol_*(.text .text.*)
 		*src_model_netpol*(.text .text.*)
 		*src_wire_kube_netpol*(.text .text.*)
