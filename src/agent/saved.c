@@ -22,6 +22,7 @@
 /* After a change, ± 20 %. A crash loses what is newer; a cluster that changes all the time makes
  * the agent write this often. */
 #define WRITE_MS   10000
+#define CONFIG_MS  200 /* instead, after a change of the configuration */
 #define RETRY_MS   30000
 #define HURRY_MS   5000 /* a disk that hangs holds no lease back for longer */
 #define SOURCE_MAX 4096
@@ -37,6 +38,7 @@ struct saved {
 	struct loop_watch *timer;
 	struct child *child;
 	bool armed;
+	bool has_config;       /* the source has reported one, so the next is a change */
 	loop_fire_fn *hurried; /* waits until the present state is written; NULL = nobody */
 	void *hurried_arg;
 	uint64_t hurried_version, hurried_ms;
@@ -500,6 +502,10 @@ void saved_event(struct saved *s, const struct event *ev)
 {
 	if (ev->type == EVENT_STORE)
 		s->store_id = ev->store.id;
+	/* After a power cut, the first pods start with the saved configuration. */
+	if (ev->type == EVENT_CONFIG && s->has_config && !s->hurried)
+		wake_in(s, CONFIG_MS);
+	s->has_config |= ev->type == EVENT_CONFIG;
 }
 
 void saved_hurry(struct saved *s, loop_fire_fn *fn, void *arg)

@@ -150,6 +150,8 @@ void bridge_choose(struct brain *b);
 /* Pods on one bridge lose large packets unless their interfaces have one MTU. So whatever changes
  * the MTU, new pods get the old one while old pods run. Returns whether subnet.env changes. */
 bool bridge_choose_mtu(struct brain *b);
+/* Have pods got two MTUs from subnet.env, because they started while it changed? */
+bool bridge_choose_has_two_mtus(const struct brain *b);
 
 /* saved.c: starts from the saved state; drops it if it belongs to another node (once the uplink is
  * known) or to another store. */

@@ -295,6 +295,21 @@ static void add_stranded_pods(const struct brain *b, struct conditions *ret)
 	condition_advise(c, "Recreate these pods");
 }
 
+static void add_mixed_mtus(const struct brain *b, struct conditions *ret)
+{
+	const struct port_summary *ports = &b->learnt.bridge.ports;
+	struct condition *c;
+
+	if (!bridge_choose_has_two_mtus(b))
+		return;
+	c = conditions_add(
+		ret, CONDITION_POD_MTU_MIXED,
+		"pods on this node have the MTUs %u and %u, so large datagrams between them can "
+		"get lost",
+		ports->mtu_bytes, ports->max_mtu_bytes);
+	condition_advise(c, "Drain or reboot the node");
+}
+
 static void add_flags(const struct brain *b, struct conditions *ret)
 {
 	const struct learnt *l = &b->learnt;
@@ -329,6 +344,7 @@ void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions
 	add_other_programs(b, now_ms, ret);
 	add_kernel(b, ret);
 	add_stranded_pods(b, ret);
+	add_mixed_mtus(b, ret);
 	add_flags(b, ret);
 	add_leases(b, now_ms, ret);
 	if (netpol_for_plugin(&b->learnt.netpol) == NETPOL_ON)

@@ -65,6 +65,7 @@
 	/* Backends and encryption. */ \
 	X(HOST_PORT_CONFLICT, "host-port-conflict", SEVERITY_FAULT) \
 	X(HANDSHAKE_MISSING, "handshake-missing", SEVERITY_FAULT) \
+	X(POD_MTU_MIXED, "pod-mtu-mixed", SEVERITY_FAULT) \
 	X(POD_MTU_TOO_LOW, "pod-mtu-too-low", SEVERITY_FAULT) \
 	X(RELAY_MISSING, "relay-missing", SEVERITY_RISK) \
 	X(BACKEND_WAITS, "backend-waits", SEVERITY_RISK, .remedy = FIX_BACKEND_WAITS) \

@@ -53,6 +53,7 @@ struct port_summary {
 	uint32_t n_smallest; /* ports that have it */
 	bool any_isolated;
 	uint32_t n_stranded;
+	uint32_t max_mtu_bytes; /* of pods */
 };
 
 /* Adds the mark to an alias, or to a line of the file that os/ports.c keeps. */

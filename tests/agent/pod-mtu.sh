@@ -57,3 +57,27 @@ node_reboot a 1
 agent_start a -v=1
 wait_for 20 'a is ready' settled a
 want_eq 'subnet.env has had only the new one' FLANNEL_MTU=1250 "$(agent_log a | grep -o 'FLANNEL_MTU=[0-9]*' | sort -u)"
+
+echo '--- a power cut soon after a change'
+saved() { on a cksum /var/lib/loden/peers; }
+saved_differs() { [ "$(saved)" != "$1" ]; }
+before=$(saved)
+configure 1400
+wait_for 10 'the new configuration is saved' saved_differs "$before"
+agent_kill a
+node_reboot a 1
+: >"$T/agent-a.log"
+agent_start a -v=1
+wait_for 20 'a is ready' settled a
+want_eq 'it has started with the new MTU' FLANNEL_MTU=1350 "$(agent_log a | grep -o 'FLANNEL_MTU=[0-9]*' | sort -u)"
+
+echo '--- a pod has read subnet.env just before it changed'
+has_problem() { [ "$(fact a .problem_id)" = "$1" ]; }
+configure 0
+wait_for 10 'the MTU has risen' on a grep -qx FLANNEL_MTU=1450 /run/flannel/subnet.env
+pod_add a a3
+pod_add a a4
+on a ip link set "$(jq -r '.interfaces[1].name' "$T/a4.json")" mtu 1350
+wait_for 10 'two MTUs are a fault' has_problem pod-mtu-mixed
+pod_del a a4
+wait_for 10 'until one is left' has_problem null

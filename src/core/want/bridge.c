@@ -27,9 +27,12 @@ void bridge_see_port(struct port_summary *all, const struct port *have)
 {
 	if (have->place != PORT_ON)
 		return;
-	if (!all->mtu_bytes || have->mtu_bytes < all->mtu_bytes)
-		*all = (struct port_summary){have->mtu_bytes, 0, all->any_isolated,
-					     all->n_stranded};
+	if (!all->mtu_bytes || have->mtu_bytes < all->mtu_bytes) {
+		all->mtu_bytes = have->mtu_bytes;
+		all->n_smallest = 0;
+	}
+	if (have->pod)
+		all->max_mtu_bytes = MAX(all->max_mtu_bytes, have->mtu_bytes);
 	all->n_smallest += have->mtu_bytes == all->mtu_bytes;
 	all->any_isolated |= have->isolated;
 	all->n_stranded += have->stranded;

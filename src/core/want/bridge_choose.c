@@ -53,6 +53,19 @@ static bool is_earlier_mtu(const struct brain *b, uint32_t bytes)
 		bytes == b->conf.previous_mtu_bytes);
 }
 
+static bool is_our_mtu(const struct brain *b, uint32_t bytes)
+{
+	return bytes == b->learnt.bridge.backend_mtu_bytes || is_earlier_mtu(b, bytes);
+}
+
+bool bridge_choose_has_two_mtus(const struct brain *b)
+{
+	const struct port_summary *ports = &b->learnt.bridge.ports;
+
+	return ports->mtu_bytes < ports->max_mtu_bytes && is_our_mtu(b, ports->mtu_bytes) &&
+	       is_our_mtu(b, ports->max_mtu_bytes);
+}
+
 bool bridge_choose_mtu(struct brain *b)
 {
 	struct learnt *l = &b->learnt;
