@@ -115,6 +115,14 @@ static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *
 			"not encrypted");
 }
 
+/* Handshakes are known from the last resync. Probes may be newer. */
+static bool all_peers_answer(const struct brain *b)
+{
+	const struct losses *probes = &b->learnt.losses;
+
+	return probes->all_answer && probes->n_answering >= b->wanted.verdict.n_ok;
+}
+
 static void add_handshakes(const struct brain *b, struct conditions *ret)
 {
 	const struct silence_count count = silence_count(&b->silence);
@@ -132,7 +140,8 @@ static void add_handshakes(const struct brain *b, struct conditions *ret)
 		ip_format(&p->endpoint, node), p->port, count.n_unanswered > 1 ? " and others" : "",
 		p->relay ? ", directly and through the relay" : "");
 	c->peer = p->endpoint;
-	if (change_is_on(&b->learnt.change)) /* the other backend may carry its traffic */
+	/* During a change the other backend may carry the traffic. */
+	if (change_is_on(&b->learnt.change) || all_peers_answer(b))
 		c->severity = SEVERITY_RISK;
 	if (!ip_is_set(&relay) && p->keepalive_s)
 		condition_advise(c, "If both nodes are behind NAT, set Backend.Relay");
