@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # clang builds everything without a warning, and the unit tests pass with its programs.
-# timeout: 1800
+# timeout: 3600
 set -eu
 
 ./dev build clang

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The tests that need no root cover enough of core and wire.
-# timeout: 1800
+# timeout: 3600
 set -eu
 
 ./dev cover

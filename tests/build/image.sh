@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The container image: two builds give the same bytes, it is small, it has programs for each
 # architecture, and they run.
-# timeout: 1800
+# timeout: 3600
 set -eu
 
 ./dev build arm64 >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }

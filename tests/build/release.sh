@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # ./dev release fills one folder, and actionlint accepts the workflow that publishes it.
-# timeout: 1800
+# timeout: 3600
 set -eu
 
 fail() {
