@@ -39,7 +39,8 @@ groups:
   - alert: LodenFault
     expr: >-
       count by (job, id) (loden_conditions{level="fault",
-      id!~"configuration-refused|pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"})
+      id!~"configuration-refused|policy-mode-unknown|policy-blocks-pods",
+      id!~"pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"})
     for: 5m
     labels: {severity: critical}
     annotations:

@@ -34,8 +34,8 @@
 	  .remedy = FIX_BRIDGE_NETFILTER) \
 	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
 	/* NetworkPolicies. */ \
-	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_BROKEN, .unready = true) \
-	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_BROKEN, .unready = true) \
+	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true) \
+	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true) \
 	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT) \
 	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT) \
 	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT) \

@@ -270,7 +270,7 @@ const struct check *agent_check_of(const struct condition *c, const char *facts)
 		return NULL;
 	if (own)
 		return own;
-	if (c->unready)
+	if (c->severity == SEVERITY_BROKEN)
 		return find("agent-not-ready");
 	if (!condition_is_fault(c))
 		return find("agent-notes");
