@@ -14,6 +14,8 @@ agent_sources = files(
 	'journal.c',
 	'lease_record.c',
 	'netpol.c',
+	'netpol_log.c',
+	'netpol_recheck.c',
 	'opts.c',
 	'opts_names.c',
 	'opts_notes.c',

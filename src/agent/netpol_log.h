@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_NETPOL_LOG_H
+#define AGENT_NETPOL_LOG_H
+/* The drop log: names the connections that NetworkPolicies deny, at a limited rate. */
+
+#include "agent/netpol.h"
+#include "core/netpol/netpol.h"
+
+struct netpol_log;
+
+/* All but `c` is borrowed. Never NULL. */
+struct netpol_log *netpol_log_new(struct loop *loop, struct netpol *np,
+				  const struct netpol_agent_calls *c);
+void netpol_log_free(struct netpol_log *n);
+
+/* Call it after each event. O(1). */
+void netpol_log_follow(struct netpol_log *n);
+void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret);
+/* See netpol_agent_denied(). */
+void netpol_log_print(const struct netpol_log *n, FILE *out);
+
+#endif
