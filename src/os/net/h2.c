@@ -14,10 +14,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
 #include "base/text.h"
+#include "os/clock.h"
 #include "os/file.h"
 #include "os/net/zone.h"
 #include "os/sockaddr.h"
@@ -33,6 +35,8 @@
 /* How much the server may send before it needs a WINDOW_UPDATE. Each costs as much as an event, and
  * a large window needs fewer of them. It takes no memory, because all data is passed on at once. */
 #define WINDOW_BYTES	   (1 << 20)
+/* For so long, waiting input is read within one iteration of the event loop. */
+#define BATCH_US	   10000
 
 /* A connection only moves down this list. It may skip states. */
 enum state {
@@ -70,7 +74,8 @@ struct h2 {
 	/* When a frame was last complete. Single bytes do not count: over a link that passes one
 	 * byte a second, the answer to a PING takes too long, and an event several minutes. */
 	uint64_t heard_ms;
-	bool ping_sent; /* and no frame has come since */
+	uint64_t batch_us; /* spent on the present batch of input */
+	bool ping_sent;	   /* and no frame has come since */
 	enum state state;
 	unsigned depth;		    /* calls on the stack that use this object */
 	char problem[PROBLEM_SIZE]; /* "" = none yet */
@@ -449,9 +454,24 @@ static void receive(struct h2 *c, struct evbuffer *in)
 	}
 }
 
+/* libevent reads one TLS record in each iteration of the loop. If each iteration also did a slice
+ * of other work, input would queue up without bound. */
+static void continue_batch(struct h2 *c, uint64_t spent_us)
+{
+	const int fd = bufferevent_getfd(c->transport);
+	int n_waiting = 0;
+
+	c->batch_us += spent_us;
+	if (c->batch_us < BATCH_US && ioctl(fd, FIONREAD, &n_waiting) == 0 && n_waiting > 0)
+		event_base_active_by_fd(loop_base(c->conf.loop), fd, EV_READ);
+	else
+		c->batch_us = 0;
+}
+
 static void on_readable(struct bufferevent *transport, void *arg)
 {
 	struct evbuffer *in = bufferevent_get_input(transport);
+	const uint64_t began_us = clock_us();
 	struct h2 *c = arg;
 
 	enter(c);
@@ -466,6 +486,8 @@ static void on_readable(struct bufferevent *transport, void *arg)
 		set_problem(c, "HTTP/2: protocol error of the server");
 	if (c->problem[0])
 		go_down(c);
+	if (c->state == STATE_UP)
+		continue_batch(c, clock_us() - began_us);
 	leave(c);
 }
 

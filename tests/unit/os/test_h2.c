@@ -39,6 +39,7 @@ struct scene {
 	SSL_CTX *tls;		    /* NULL = plain text */
 	struct bufferevent *silent; /* the server, behind TLS */
 	size_t n_dripped, n_data;
+	unsigned data_us, n_slices; /* the cost of a piece of data; see on_slice() */
 	nghttp2_session *server;
 	size_t echo_left[16]; /* by stream id: bytes of the answer still to send */
 	struct h2 *client;
@@ -262,6 +263,8 @@ static void on_data(void *arg, const void *bytes _unused_, size_t n)
 	struct scene *s = arg;
 
 	s->n_data += n;
+	if (s->data_us)
+		usleep(s->data_us);
 }
 
 static void on_end(void *arg, const char *problem)
@@ -421,6 +424,34 @@ static void answers_arrive(void **state)
 	loop_run(s->loop);
 	assert_string_equal(s->line, "body=hello :status=200 grpc-status=0 end ");
 	assert_int_equal(s->n_data, 3);
+}
+
+/* Runs in each iteration of the loop, and counts those in which more data has arrived. */
+static void on_slice(void *arg)
+{
+	struct scene *s = arg;
+
+	s->n_slices += s->n_data > 0;
+	s->n_data = 0;
+	loop_timer_at(s->drip, 0);
+}
+
+/* libevent needs 15 reads for this answer. */
+static void input_is_read_in_bounded_batches(void **state)
+{
+	struct scene *s = *state;
+
+	come_up(s);
+	s->drip = loop_timer(s->loop, on_slice, s);
+	loop_timer_at(s->drip, 0);
+	request(s, "/bytes/60000", "", false);
+	loop_run(s->loop);
+	assert_in_range(s->n_slices, 1, 10);
+	s->n_slices = 0;
+	s->data_us = 11000;
+	request(s, "/bytes/60000", "", false);
+	loop_run(s->loop);
+	assert_in_range(s->n_slices, 14, 30);
 }
 
 static void a_large_answer_passes_flow_control(void **state)
@@ -773,6 +804,7 @@ int main(void)
 #define T(fn) cmocka_unit_test_setup_teardown(fn, setup, teardown)
 	const struct CMUnitTest tests[] = {
 		T(answers_arrive),
+		T(input_is_read_in_bounded_batches),
 		T(a_large_answer_passes_flow_control),
 		T(several_at_once),
 		T(an_open_stream_ends_when_the_server_ends_it),
