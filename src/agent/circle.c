@@ -222,6 +222,16 @@ static struct update unbind(struct agent *a)
 	return tell(a, ev);
 }
 
+static void watch_policies(struct agent *a)
+{
+	struct netpol_watches watches;
+
+	if (!a->source || !a->source_ops->watch_policies)
+		return;
+	netpol_watches(brain_netpol(a->brain), &watches);
+	a->source_ops->watch_policies(a->source, &watches);
+}
+
 /* publish() and relist() can call this again, so they come after everything that this event still
  * needs. */
 void circle_feed(struct agent *a, struct event ev)
@@ -259,8 +269,7 @@ void circle_feed(struct agent *a, struct event ev)
 	saved_look(a->saved);
 	netpol_agent_follow(a->netpol);
 	fast_agent_follow(a->fast, a->os);
-	if (a->source && a->source_ops->watch_policies)
-		a->source_ops->watch_policies(a->source, netpol_needs(brain_netpol(a->brain)));
+	watch_policies(a);
 	if (take_todo(a, UPDATE_COMMAND))
 		extension_run(a->extension, a->command, a->loop, on_command, a);
 	if (take_todo(a, UPDATE_UPLINK))

@@ -20,6 +20,7 @@
 #include "agent/opts.h"
 #include "core/step.h"
 #include "model/condition.h"
+#include "model/netpol_watches.h"
 #include "os/loop.h"
 
 typedef void source_event_fn(void *arg, const struct event *ev);
@@ -81,9 +82,8 @@ struct source_ops {
 	/* Finds out which of these nodes (lease.node) are Ready, until it is asked for others.
 	 * NULL = it cannot know. */
 	void (*ask_ready)(struct source *s, const uint64_t *nodes, size_t n);
-	/* Reports these kinds of model/netpol.h from now on, by EVENT_NETPOL. NULL = it has
-	 * none. */
-	void (*watch_policies)(struct source *s, unsigned kinds);
+	/* Reports these objects from now on, by EVENT_NETPOL. NULL = it has none. */
+	void (*watch_policies)(struct source *s, struct netpol_watches *watches);
 	/* Tells other nodes the text of core/netpol/early.h; borrowed until the next call. */
 	void (*new_pods)(struct source *s, const char *value);
 	/* Finds out whether a program without NetworkPolicies replaces this agent. False: it

@@ -215,6 +215,7 @@ struct netpol_news {
 	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
 	const char *problem; /* with the mode, or a refusal; NULL = none */
 	unsigned kinds;	     /* that the saved state has */
+	const char *namespace; /* of BEGIN, END and REFUSED of NETPOL_POD; NULL = all */
 };
 
 /* New pods of a node, for its annotation "loden-new-pods": "ID=ADDRESS,ADDRESS ID/STATUS=ADDRESS",

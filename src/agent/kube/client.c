@@ -149,6 +149,9 @@ static void on_data(void *arg, const void *bytes, size_t n)
 		else if (request->conf.item)
 			request->conf.item(request->conf.arg, (enum kube_read_type)r,
 					   &request->read, &err);
+		/* An idle watch must not hold its last object, which can have megabytes. */
+		if (r == KUBE_READ_NODE && request->conf.watch)
+			arena_reset(&request->arena);
 	}
 	call_leave(&request->life);
 }

@@ -34,6 +34,7 @@ struct kube_leases {
 	bool watching;	 /* a watch continues the list */
 	bool listing;	 /* until the end of the list is reported */
 	bool list_ended; /* only Nodes that are to be fetched are missing */
+	bool listed_once;
 
 	struct kube_fetch *fetch;
 
@@ -295,6 +296,11 @@ void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n)
 	memcpy(t->asked, now, sizeof(now));
 }
 
+size_t kube_leases_cluster_size(const struct kube_leases *t)
+{
+	return t->listed_once ? MAX(t->nodes.n + t->agentless.n, (size_t)1) : 0;
+}
+
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id)
 {
 	const struct kube_known *k = kube_nodes_find(&t->nodes, id);
@@ -399,6 +405,7 @@ static void list_end(struct kube_leases *t)
 	if (!t->listing || !t->list_ended || kube_fetch_n(t->fetch) > 0)
 		return;
 	t->listing = false;
+	t->listed_once = true;
 	kube_nodes_sweep(&t->nodes);
 	kube_remarks_sweep(&t->wrong);
 	kube_remarks_sweep(&t->twins);

@@ -47,6 +47,8 @@ void kube_leases_self(struct kube_leases *t, const struct lease *l);
  * metadata does not show it. So each is fetched when it changes next: its kubelet writes it every
  * five minutes, or the node controller says that it does not do so any more. */
 void kube_leases_ask_ready(struct kube_leases *t, const uint64_t *ids, size_t n);
+/* The number of Nodes, with or without an agent; 0 until the first list has ended. */
+size_t kube_leases_cluster_size(const struct kube_leases *t);
 /* The version of Loden on a Node; "" = unknown. */
 const char *kube_leases_version(const struct kube_leases *t, uint64_t id);
 /* See kube_names_ask(). */

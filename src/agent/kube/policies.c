@@ -5,41 +5,69 @@
 #include <string.h>
 
 #include "agent/kube/watch.h"
+#include "base/hash.h"
 #include "base/log.h"
 #include "wire/kube/netpol.h"
 
+/* One change, such as a new policy, can make all agents list at once. So each node beyond
+ * SMALL_CLUSTER_NODES adds to the time over which lists are spread. */
+#define SMALL_CLUSTER_NODES	    100
+#define JITTER_MS_PER_NODE	    2
+#define ALL_PODS_JITTER_MS_PER_NODE 60
+#define JITTER_MAX_MS		    300000
+
 struct one {
 	struct kube_policies *p;
+	struct one *next;
 	enum netpol_kind kind;
-	struct kube_watch *watch; /* NULL = not watched */
+	char namespace[NETPOL_NAMESPACE_SIZE]; /* "" = all */
+	struct kube_watch *watch;	       /* NULL = not started yet */
 	struct kube_watch_resource resource;
-	char selector[KUBE_NAME_SIZE + 150];
+	char path[NETPOL_NAMESPACE_SIZE + 30], selector[KUBE_NAME_SIZE + 150];
 	bool refused;
+	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
+	bool dropped;  /* the same, but follow() frees all of this */
 };
 
 struct kube_policies {
 	const struct source_conf *conf;
 	struct kube_client *client;
 	const char *node;
-	struct one of[NETPOL_KIND__COUNT];
-	unsigned wanted, outdated; /* kinds */
+	struct one *watches;
+	struct netpol_watches wanted; /* its `namespaces` are no longer valid */
+	char newest[NETPOL_KIND__COUNT][KUBE_VERSION_SIZE];
+	uint64_t n_started; /* gives each watch its own seed */
 	bool up, enforced;
 	struct loop_watch *follow;
 	struct arena arena; /* for one object */
 };
+
+static bool is_all_pods(const struct one *one)
+{
+	return one->kind == NETPOL_POD && !one->namespace[0];
+}
 
 static void report(struct one *one, struct netpol_news news)
 {
 	const struct kube_policies *p = one->p;
 
 	news.kind = one->kind;
-	if (p->wanted & ~p->outdated & NETPOL_BIT(one->kind))
+	news.namespace = one->namespace[0] ? one->namespace : NULL;
+	if (!one->outdated && !one->dropped)
 		p->conf->fn(p->conf->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 }
 
 static void on_begin(void *arg)
 {
-	report(arg, (struct netpol_news){NETPOL_NEWS_BEGIN});
+	struct one *one = arg;
+
+	/* A namespace's watch could overtake this list, which would then undo its events. */
+	if (is_all_pods(one) && !one->dropped) {
+		for (struct one *other = one->p->watches; other; other = other->next)
+			other->dropped |= other->namespace[0] != '\0';
+		loop_timer_at(one->p->follow, 0);
+	}
+	report(one, (struct netpol_news){NETPOL_NEWS_BEGIN});
 }
 
 static void on_listed(void *arg)
@@ -95,18 +123,24 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 static void start(struct one *one)
 {
 	const struct kube_netpol_resource *r = &kube_netpol_resources[one->kind];
-	const struct kube_policies *p = one->p;
+	struct kube_policies *p = one->p;
 
 	one->selector[0] = '\0';
 	kube_netpol_selector(one->kind, p->node, &TEXT(one->selector));
-	one->resource = (struct kube_watch_resource){
-		r->kind, r->plural, r->path, one->selector, on_object, on_refused, p->enforced};
+	one->resource = (struct kube_watch_resource){r->kind,	    r->plural,		 r->path,
+						     one->selector, on_object,		 on_refused,
+						     p->enforced,   p->newest[one->kind]};
+	if (one->namespace[0]) {
+		text_add(&TEXT(one->path), "/api/v1/namespaces/%s/pods", one->namespace);
+		one->resource.path = one->path;
+	}
+	p->n_started++;
 	one->watch = kube_watch_new(
 		&(struct kube_watch_conf){
 			.loop = p->conf->loop,
 			.client = p->client,
 			.resource = &one->resource,
-			.seed = p->conf->seed + 2ull * one->kind,
+			.seed = hash_bytes(p->conf->seed, &p->n_started, sizeof(p->n_started)),
 			.begin = on_begin,
 			.listed = on_listed,
 			.bad = on_bad,
@@ -115,31 +149,102 @@ static void start(struct one *one)
 		KUBE_WATCH_FULL);
 }
 
+static uint64_t jitter_ms(const struct one *one)
+{
+	const struct netpol_watches *w = &one->p->wanted;
+	const uint64_t per_node_ms =
+		is_all_pods(one) ? ALL_PODS_JITTER_MS_PER_NODE : JITTER_MS_PER_NODE;
+
+	if (w->pod_waits || w->n_nodes <= SMALL_CLUSTER_NODES)
+		return 0;
+	return MIN((w->n_nodes - SMALL_CLUSTER_NODES) * per_node_ms, (uint64_t)JITTER_MAX_MS);
+}
+
+static void free_ended(struct kube_policies *p)
+{
+	for (struct one **at = &p->watches, *one; (one = *at);) {
+		if (one->outdated || one->dropped)
+			kube_watch_free(TAKE_PTR(one->watch));
+		one->outdated = false;
+		if (one->dropped) {
+			*at = one->next;
+			free(one);
+		} else {
+			at = &one->next;
+		}
+	}
+}
+
 /* From the loop, because a watch must not be freed in its own callback. */
 static void follow(void *arg)
 {
 	struct kube_policies *p = arg;
 
-	for (struct one *one = p->of; one < p->of + NETPOL_KIND__COUNT; one++) {
-		const unsigned bit = NETPOL_BIT(one->kind);
+	free_ended(p);
+	for (struct one *one = p->watches; one && p->up; one = one->next) {
+		const bool knows_jitter = p->wanted.n_nodes || p->wanted.pod_waits;
 
-		if (p->outdated & bit)
-			kube_watch_free(TAKE_PTR(one->watch));
-		p->outdated &= ~bit;
-		if (!p->up || !(p->wanted & bit))
+		if (one->dropped || (!one->watch && is_all_pods(one) && !knows_jitter))
 			continue;
 		if (!one->watch)
 			start(one);
+		kube_watch_set_jitter(one->watch, jitter_ms(one));
 		kube_watch_up(one->watch);
 	}
 }
 
-void kube_policies_want(struct kube_policies *p, unsigned kinds)
+static bool is_wanted(const struct one *one, const struct netpol_watches *w)
 {
-	if (kinds == p->wanted)
+	if (!(w->kinds & NETPOL_BIT(one->kind)))
+		return false;
+	if (one->kind != NETPOL_POD || w->all_pods)
+		return true;
+	for (size_t i = 0; i < w->n_namespaces; i++) {
+		if (strcmp(w->namespaces[i], one->namespace) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void add_if_missing(struct kube_policies *p, enum netpol_kind kind, const char *namespace)
+{
+	struct one **at = &p->watches;
+
+	for (; *at; at = &(*at)->next) {
+		if (!(*at)->dropped && (*at)->kind == kind &&
+		    strcmp((*at)->namespace, namespace) == 0)
+			return;
+	}
+	*at = MUST(calloc(1, sizeof(**at)));
+	**at = (struct one){p, .kind = kind};
+	text_copy((*at)->namespace, sizeof((*at)->namespace), namespace);
+}
+
+static bool is_same(const struct netpol_watches *a, const struct netpol_watches *b)
+{
+	return a->kinds == b->kinds && a->version == b->version && a->pod_waits == b->pod_waits &&
+	       a->n_relists == b->n_relists && a->n_nodes == b->n_nodes;
+}
+
+void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
+{
+	if (is_same(w, &p->wanted))
 		return;
-	p->outdated |= p->wanted & ~kinds;
-	p->wanted = kinds;
+	for (struct one *one = p->watches; one; one = one->next) {
+		one->dropped |= !is_wanted(one, w);
+		one->outdated |= w->n_relists > p->wanted.n_relists;
+	}
+	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
+		const bool by_namespace = kind == NETPOL_POD && !w->all_pods;
+
+		if (!(w->kinds & NETPOL_BIT(kind)))
+			continue;
+		if (!by_namespace)
+			add_if_missing(p, kind, "");
+		for (size_t i = 0; by_namespace && i < w->n_namespaces; i++)
+			add_if_missing(p, kind, w->namespaces[i]);
+	}
+	p->wanted = *w;
 	loop_timer_at(p->follow, 0);
 }
 
@@ -148,17 +253,17 @@ void kube_policies_set_enforced(struct kube_policies *p, bool enforced)
 	if (p->enforced == enforced)
 		return;
 	p->enforced = enforced;
-	for (struct one *one = p->of; one < p->of + NETPOL_KIND__COUNT; one++) {
+	for (struct one *one = p->watches; one; one = one->next) {
 		one->resource.urgent = enforced;
 		if (one->refused) /* it may be in a long backoff */
-			p->outdated |= NETPOL_BIT(one->kind);
+			one->outdated = true;
 	}
 	loop_timer_at(p->follow, 0);
 }
 
 void kube_policies_up(struct kube_policies *p)
 {
-	if (!p->up && p->wanted)
+	if (!p->up && p->watches)
 		loop_timer_at(p->follow, 0);
 	p->up = true;
 }
@@ -166,7 +271,7 @@ void kube_policies_up(struct kube_policies *p)
 void kube_policies_lost(struct kube_policies *p)
 {
 	p->up = false;
-	for (struct one *one = p->of; one < p->of + NETPOL_KIND__COUNT; one++) {
+	for (struct one *one = p->watches; one; one = one->next) {
 		if (one->watch)
 			kube_watch_lost(one->watch);
 	}
@@ -174,7 +279,12 @@ void kube_policies_lost(struct kube_policies *p)
 
 void kube_policies_restart(struct kube_policies *p)
 {
-	p->outdated = ~0u;
+	for (struct one *one = p->watches; one; one = one->next) {
+		one->outdated = true;
+		if (one->watch) /* it must not raise `newest` again */
+			kube_watch_lost(one->watch);
+	}
+	memset(p->newest, 0, sizeof(p->newest));
 	loop_timer_at(p->follow, 0);
 }
 
@@ -185,8 +295,6 @@ struct kube_policies *kube_policies_new(const struct source_conf *conf, struct k
 
 	*p = (struct kube_policies){conf, client, node,
 				    .follow = loop_timer(conf->loop, follow, p)};
-	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++)
-		p->of[kind] = (struct one){p, kind};
 	return p;
 }
 
@@ -194,8 +302,9 @@ void kube_policies_free(struct kube_policies *p)
 {
 	if (!p)
 		return;
-	for (size_t i = 0; i < NETPOL_KIND__COUNT; i++)
-		kube_watch_free(p->of[i].watch);
+	for (struct one *one = p->watches; one; one = one->next)
+		one->dropped = true;
+	free_ended(p);
 	loop_watch_free(p->follow);
 	arena_fini(&p->arena);
 	free(p);

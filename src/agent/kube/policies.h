@@ -2,7 +2,10 @@
 #ifndef AGENT_KUBE_POLICIES_H
 #define AGENT_KUBE_POLICIES_H
 /* Lists and watches what NetworkPolicies need, and reports it by EVENT_NETPOL. A refusal of one of
- * these lists does not touch the connection, or the leases. */
+ * these lists does not touch the connection, or the leases.
+ *
+ * Pods of other nodes have a watch for each namespace, or one for the cluster. The watches of
+ * namespaces go on until the cluster-wide list begins. */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"
@@ -15,8 +18,8 @@ struct kube_policies *kube_policies_new(const struct source_conf *conf, struct k
 /* To be called before the client is freed. NULL is fine. */
 void kube_policies_free(struct kube_policies *p);
 
-/* Watches these kinds from now on, and no others. May be called while an event is reported. */
-void kube_policies_want(struct kube_policies *p, unsigned kinds);
+/* Watches these objects from now on, and no others. May be called while an event is reported. */
+void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w);
 void kube_policies_up(struct kube_policies *p);
 void kube_policies_lost(struct kube_policies *p);
 /* The versions of the objects are no longer valid: all is listed again. */

@@ -591,9 +591,10 @@ static void kube_ask_ready(struct source *s, const uint64_t *nodes, size_t n)
 	kube_leases_ask_ready(s->leases, nodes, n);
 }
 
-static void kube_watch_policies(struct source *s, unsigned kinds)
+static void kube_watch_policies(struct source *s, struct netpol_watches *watches)
 {
-	kube_policies_want(s->policies, kinds);
+	watches->n_nodes = kube_leases_cluster_size(s->leases);
+	kube_policies_want(s->policies, watches);
 }
 
 static void kube_new_pods(struct source *s, const char *value)

@@ -20,6 +20,9 @@
 /* A missing right is asked for seldom, once it is clear that it is not just being given. */
 #define REFUSED_MAX_MS 600000
 #define URGENT_MAX_MS  20000
+/* The server ends a list after 60 s. It is overloaded then, and a quick retry would keep it so. */
+#define SLOW_LIST_MS   45000
+#define SLOW_MAX_MS    300000
 
 enum state {
 	STATE_IDLE,    /* no connection */
@@ -40,7 +43,10 @@ struct kube_watch {
 	char listed[KUBE_VERSION_SIZE];	 /* of the list under way; "" = it has not ended */
 	uint64_t began_ms;
 	struct backoff busy;
-	uint64_t refused_ms; /* the last wait after a refusal */
+	uint64_t refused_ms;		 /* the last wait after a refusal */
+	uint64_t slow_ms, slow_until_ms; /* the backoff after a slow list has failed */
+	uint64_t due_ms;		 /* the end of STATE_WAITING, without jitter */
+	uint64_t jitter_ms;
 	uint64_t random;
 };
 
@@ -49,11 +55,28 @@ static uint64_t random_below(struct kube_watch *w, uint64_t n)
 	return backoff_random(&w->random) % n;
 }
 
+static bool is_slow_list(const struct kube_watch *w)
+{
+	return w->conf.resource && w->state == STATE_LISTING &&
+	       loop_now_ms(w->conf.loop) - w->began_ms >= SLOW_LIST_MS;
+}
+
+static void raise_version(char *version, const char *to)
+{
+	if (kube_version_is_older(version, to))
+		text_copy(version, KUBE_VERSION_SIZE, to);
+}
+
 /* Ends what is under way; `reason`: why it has to begin again. */
 static void stop(struct kube_watch *w, enum status_restart reason)
 {
 	if (w->conf.n_restarts && (w->state == STATE_LISTING || w->state == STATE_WATCHING))
 		w->conf.n_restarts[reason]++;
+	if (is_slow_list(w)) {
+		w->slow_ms = MIN(2 * w->slow_ms + SLOW_LIST_MS, (uint64_t)SLOW_MAX_MS);
+		w->slow_until_ms = loop_now_ms(w->conf.loop) +
+				   backoff_interval_ms(w->slow_ms, backoff_random(&w->random));
+	}
 	kube_client_cancel(TAKE_PTR(w->request));
 	loop_timer_at(w->timer, UINT64_MAX);
 	w->state = STATE_IDLE;
@@ -61,9 +84,12 @@ static void stop(struct kube_watch *w, enum status_restart reason)
 
 static void wait_ms(struct kube_watch *w, enum status_restart reason, uint64_t ms)
 {
+	const uint64_t jitter_ms = w->list_wanted ? random_below(w, w->jitter_ms + 1) : 0;
+
 	stop(w, reason);
 	w->state = STATE_WAITING;
-	loop_timer_at(w->timer, loop_now_ms(w->conf.loop) + ms);
+	w->due_ms = MAX(loop_now_ms(w->conf.loop) + ms, w->slow_until_ms);
+	loop_timer_at(w->timer, w->due_ms + jitter_ms);
 }
 
 /* ---- answers ---- */
@@ -106,7 +132,8 @@ static void refused(struct kube_watch *w, const struct kube_status *s, const cha
 		list_again(w, STATUS_RESTART_GONE, problem);
 	else if (s->code == KUBE_BUSY)
 		wait_ms(w, STATUS_RESTART_BUSY, kube_busy_wait_ms(s, &w->busy, &w->random));
-	else if (s->code == 504 && w->state == STATE_LISTING && !is_of_etcd(w)) {
+	else if (s->code == 504 && w->state == STATE_LISTING && !is_of_etcd(w) &&
+		 !is_slow_list(w)) {
 		w->of_etcd = true;
 		list_again(w, STATUS_RESTART_BACK, "the API server's cache lags behind its etcd");
 	} else
@@ -144,12 +171,14 @@ static void on_node(struct kube_watch *w, const struct kube_read *r)
 {
 	if (w->state == STATE_WATCHING && !take_version(w, r->node.resource_version))
 		return;
-	if (w->conf.resource)
+	if (w->conf.resource) {
+		raise_version(w->conf.resource->newest, r->node.resource_version);
 		w->conf.resource->object(w->conf.arg, r);
-	else if (r->event == KUBE_EVENT_DELETED)
+	} else if (r->event == KUBE_EVENT_DELETED) {
 		w->conf.gone(w->conf.arg, &r->node);
-	else
+	} else {
 		w->conf.node(w->conf.arg, &r->node);
+	}
 }
 
 static void on_item(void *arg, enum kube_read_type type, const struct kube_read *r,
@@ -209,6 +238,9 @@ static void list_end(struct kube_watch *w)
 	}
 	memcpy(w->version, w->listed, sizeof(w->version));
 	w->list_wanted = w->list_full = w->of_etcd = false;
+	w->slow_ms = 0;
+	if (w->conf.resource)
+		raise_version(w->conf.resource->newest, w->listed);
 	w->conf.listed(w->conf.arg);
 	if (back && w->conf.n_restarts)
 		w->conf.n_restarts[STATUS_RESTART_BACK]++;
@@ -277,6 +309,8 @@ static void list(struct kube_watch *w)
 	w->state = STATE_LISTING;
 	w->listed[0] = '\0';
 	w->conf.begin(w->conf.arg);
+	if (w->conf.resource)
+		raise_version(w->version, w->conf.resource->newest);
 	if (is_of_etcd(w))
 		text_add(&t, "resourceVersion=");
 	else if (w->version[0])
@@ -320,6 +354,8 @@ void kube_watch_up(struct kube_watch *w)
 		return;
 	if (w->spread)
 		wait_ms(w, STATUS_RESTART_RELIST, random_below(w, LIST_SPREAD_MS));
+	else if (w->jitter_ms || w->slow_ms)
+		wait_ms(w, STATUS_RESTART_RELIST, 0);
 	else
 		go(w);
 	w->spread = false;
@@ -337,6 +373,13 @@ void kube_watch_relist(struct kube_watch *w, enum kube_watch_list how, uint64_t 
 	w->list_full |= how == KUBE_WATCH_FULL;
 	if (w->state != STATE_IDLE)
 		wait_ms(w, STATUS_RESTART_RELIST, random_below(w, spread_ms + 1));
+}
+
+void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms)
+{
+	if (w->jitter_ms && !ms && w->state == STATE_WAITING)
+		loop_timer_at(w->timer, w->due_ms);
+	w->jitter_ms = ms;
 }
 
 void kube_watch_check(struct kube_watch *w, const struct kube_watch *other)

@@ -38,6 +38,9 @@ struct kube_watch_resource {
 	/* The watch tries again later, over the same connection. */
 	void (*refused)(void *arg, const struct kube_status *s, const char *problem);
 	bool urgent; /* after status 403 it does so within 40 s, else within 20 minutes */
+	/* The newest version that any watch of these objects has passed on, in KUBE_VERSION_SIZE
+	 * bytes. No list is older, so one watch can replace another. */
+	char *newest;
 };
 
 /* All borrowed for the life of the watch. */
@@ -78,6 +81,9 @@ void kube_watch_lost(struct kube_watch *w);
 /* Lists again, later, from the loop: may be called from any callback. The list begins at a random
  * time within `spread_ms`, for causes that make all agents of a cluster list at once. */
 void kube_watch_relist(struct kube_watch *w, enum kube_watch_list how, uint64_t spread_ms);
+/* Delays each list by a random time of up to `ms`, on top of any backoff. 0 also ends a delay that
+ * is under way. */
+void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms);
 /* To be called after a lost connection: begins with a list, and calls `back` if that is older than
  * what `w` or `other` has seen. */
 void kube_watch_check(struct kube_watch *w, const struct kube_watch *other);

@@ -42,6 +42,11 @@ unsigned netpol_needs(const struct netpol *np)
 	       (np->needs_pods ? NETPOL_BIT(NETPOL_POD) : 0);
 }
 
+void netpol_watches(const struct netpol *np, struct netpol_watches *ret)
+{
+	*ret = (struct netpol_watches){.kinds = netpol_needs(np), .all_pods = true};
+}
+
 bool netpol_lacks_mode(const struct netpol *np)
 {
 	return !np->has_mode && np->mode_problem[0];

@@ -14,6 +14,7 @@
 #include "core/netpol/refusals.h"
 #include "core/netpol/reused.h"
 #include "model/condition.h"
+#include "model/netpol_watches.h"
 #include "model/plan.h"
 
 /* After a prepared pod has started, other work waits so long, because its plugin is still busy. */
@@ -83,6 +84,8 @@ void netpol_source_is_away(struct netpol *np);
 unsigned netpol_needs(const struct netpol *np);
 /* Of these, the kinds that are not complete. */
 unsigned netpol_missing(const struct netpol *np);
+/* What `ret` points to is valid until the next step of the planner. */
+void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
 /* The mode is invalid, and no earlier one is known. The tables stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
 /* The agent's memory, without the elements. */

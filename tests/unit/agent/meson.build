@@ -19,6 +19,7 @@ unit_agent = [
 	'kube_learn',
 	'kube_nodes',
 	'kube_own',
+	'kube_policies',
 	'kube_servers',
 	'kube_source',
 	'kube_source_nodes',

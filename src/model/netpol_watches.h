@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_NETPOL_WATCHES_H
+#define MODEL_NETPOL_WATCHES_H
+/* What the agent has to list and watch for NetworkPolicies. */
+
+#include "base/base.h"
+
+/* Each watch is an HTTP/2 stream, and kube-apiserver allows 100 on a connection by default. */
+#define NETPOL_WATCHES_MAX    64
+#define NETPOL_NAMESPACE_SIZE 64
+
+struct netpol_watches {
+	unsigned kinds; /* NETPOL_BIT() */
+	/* The scope of NETPOL_POD, if `kinds` has it: the whole cluster, or these namespaces. */
+	bool all_pods;
+	const char *namespaces[NETPOL_WATCHES_MAX];
+	size_t n_namespaces;
+	uint64_t version;   /* changes with all_pods or namespaces */
+	bool pod_waits;	    /* a new pod's CNI ADD waits for a list, so lists are not spread */
+	uint64_t n_relists; /* when it grows, everything is listed again */
+	size_t n_nodes;	    /* filled in by the source; 0 = Nodes are not listed yet */
+};
+
+#endif

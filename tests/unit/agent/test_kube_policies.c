@@ -1,0 +1,209 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/kube/policies.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+
+#include <cmocka.h>
+
+#include "fake_kube.h"
+#include "fake_loop.h"
+
+#define ALL "/api/v1/pods?"
+
+static struct scene {
+	struct loop loop;
+	struct source_conf conf;
+	struct kube_policies *policies;
+	struct netpol_watches wanted;
+	char news[500];
+} scene;
+
+static void on_event(void *arg _unused_, const struct event *ev)
+{
+	static const char *const names[] = {
+		[NETPOL_NEWS_BEGIN] = "begin",
+		[NETPOL_NEWS_PUT] = "put",
+		[NETPOL_NEWS_END] = "end",
+		[NETPOL_NEWS_REFUSED] = "refused",
+	};
+
+	struct text t = TEXT_MORE(scene.news);
+
+	text_add(&t, "%s:%s ", names[ev->netpol->type], ev->netpol->namespace ?: "*");
+}
+
+static void reported(const char *want)
+{
+	assert_string_equal(scene.news, want);
+	scene.news[0] = '\0';
+}
+
+static void begin(size_t n_nodes, uint64_t seed)
+{
+	kube = (struct kube_client){.up = true};
+	scene = (struct scene){.loop.now_ms = 1000,
+			       .conf = {&scene.loop, on_event, .seed = seed},
+			       .wanted = {NETPOL_BIT(NETPOL_POD), .n_nodes = n_nodes}};
+	scene.policies = kube_policies_new(&scene.conf, &kube, "node-1");
+	kube_policies_up(scene.policies);
+}
+
+static void end(void)
+{
+	kube_policies_free(scene.policies);
+	assert_null(scene.loop.timers);
+	assert_int_equal(n_calls(), 0);
+}
+
+/* Without a namespace: the whole cluster. */
+static void scope(const char *first, const char *second)
+{
+	scene.wanted.all_pods = !first;
+	scene.wanted.namespaces[0] = first;
+	scene.wanted.namespaces[1] = second;
+	scene.wanted.n_namespaces = (size_t)!!first + !!second;
+	scene.wanted.version++;
+	kube_policies_want(scene.policies, &scene.wanted);
+}
+
+static void pass(uint64_t ms)
+{
+	kube_policies_want(scene.policies, &scene.wanted);
+	fake_loop_pass(&scene.loop, ms);
+}
+
+static uint64_t ms_until_request(void)
+{
+	const uint64_t began_ms = scene.loop.now_ms;
+
+	for (pass(0); !n_calls(); pass(fake_loop_idle_ms(&scene.loop)))
+		assert_non_null(fake_loop_next(&scene.loop));
+	return scene.loop.now_ms - began_ms;
+}
+
+static void end_list(const char *path, const char *version)
+{
+	assert_false(asked(path)->conf.watch);
+	say_list_end(asked(path), version, "");
+	answer(asked(path), 0, "");
+}
+
+static void say_pod(const char *path, const char *version)
+{
+	static const uint8_t pod[] = {0x0a, 6, 0x0a, 1, 'p', 0x1a, 1, 'a', 0x12, 3, 0x52, 1, 'n'};
+	static struct kube_read r = {KUBE_EVENT_MODIFIED, .bytes = {pod, sizeof(pod)}};
+
+	text_copy(r.node.resource_version, sizeof(r.node.resource_version), version);
+	say(asked(path), KUBE_READ_NODE, &r);
+}
+
+static void test_namespace_leaves_and_returns(void **state _unused_)
+{
+	begin(3, 7);
+	scope("a", "b");
+	pass(0);
+	end_list("/api/v1/namespaces/a/pods?resourceVersion=0&fieldSelector=", "5");
+	answer(asked("/b/pods"), 403, "no");
+	reported("begin:a begin:b end:a refused:b ");
+	scope("b", NULL);
+	scope("b", "a");
+	say_pod("/a/pods", "6");
+	reported("");
+	pass(0);
+	end_list("/a/pods?resourceVersion=6&resourceVersionMatch=NotOlderThan", "7");
+	reported("begin:a end:a ");
+	scene.wanted.kinds = 0;
+	pass(60000);
+	assert_int_equal(n_calls(), 0);
+	end();
+}
+
+static void test_switch_never_goes_back_in_time(void **state _unused_)
+{
+	begin(5000, 7);
+	scope("a", NULL);
+	ms_until_request();
+	end_list("/a/pods", "5");
+	scope(NULL, NULL);
+	pass(0);
+	say_pod("/a/pods", "8");
+	reported("begin:a end:a put:a ");
+	scene.wanted.pod_waits = true;
+	pass(0);
+	assert_int_equal(n_calls(), 1);
+	say_pod(ALL "resourceVersion=8&resourceVersionMatch=NotOlderThan", "12");
+	scope("a", NULL); /* in the middle of the list */
+	pass(0);
+	assert_int_equal(n_calls(), 1);
+	end_list("/a/pods?resourceVersion=12&", "13");
+	reported("begin:* put:* begin:a end:a ");
+	scene.wanted.n_relists++;
+	pass(0);
+	end_list("/a/pods?resourceVersion=13&", "14");
+	kube_policies_restart(scene.policies); /* etcd was restored */
+	pass(0);
+	end_list("/a/pods?resourceVersion=0&", "2");
+	end();
+}
+
+static void test_lists_are_spread_by_cluster_size(void **state _unused_)
+{
+	static const uint64_t nodes_and_ms[][2] = {{100, 0}, {1000, 54000}, {5000, 294000}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(nodes_and_ms); i++) {
+		const uint64_t most_ms = nodes_and_ms[i][1], n_agents = 100;
+		uint64_t first_ms = 0, again_ms = 0;
+
+		for (uint64_t seed = 1; seed <= n_agents; seed++) {
+			begin(0, seed);
+			scope(NULL, NULL);
+			pass(1000);
+			assert_int_equal(n_calls(), 0); /* the size is not known yet */
+			scene.wanted.n_nodes = nodes_and_ms[i][0];
+			first_ms += ms_until_request();
+			end_list(ALL, "5");
+			pass(300000);
+			answer(asked(ALL), 0, "");
+			assert_int_equal(ms_until_request(), 0); /* a watch resumes at once */
+			answer(asked(ALL), 410, "expired");
+			again_ms += ms_until_request();
+			end();
+		}
+		assert_in_range(first_ms / n_agents, most_ms / 3, most_ms * 2 / 3);
+		assert_in_range(again_ms / n_agents, most_ms / 3, most_ms * 2 / 3 + 5000);
+	}
+}
+
+static void test_backs_off_after_list_timeouts(void **state _unused_)
+{
+	begin(3, 7);
+	scene.wanted.pod_waits = true;
+	scope(NULL, NULL);
+	pass(60000);
+	answer(asked(ALL), 504, "timeout");
+	assert_in_range(ms_until_request(), 36000, 54000);
+	pass(60000);
+	answer(asked(ALL "resourceVersion=0"), -1, "aborted"); /* still from the cache */
+	assert_in_range(ms_until_request(), 108000, 162000);
+	pass(65000);
+	kube_policies_lost(scene.policies);
+	kube_policies_up(scene.policies);
+	assert_in_range(ms_until_request(), 240000, 360000);
+	end_list(ALL, "5");
+	answer(asked(ALL), 500, "error");
+	assert_in_range(ms_until_request(), 1000, 10000);
+	end();
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_namespace_leaves_and_returns),
+		cmocka_unit_test(test_switch_never_goes_back_in_time),
+		cmocka_unit_test(test_lists_are_spread_by_cluster_size),
+		cmocka_unit_test(test_backs_off_after_list_timeouts),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
