@@ -129,8 +129,11 @@ want_match 'the missing one is named' 'User "ann" cannot list resource "daemonse
 sed -n '/^...yaml$/,$ {/^[a-z-].*: \|^rules\|^---/p}' "$ROOT/docs/kubectl.md" | quiet kubectl apply -f -
 quiet kubectl create clusterrolebinding ann --clusterrole=loden-nodes --user=ann
 quiet kubectl -n kube-flannel create rolebinding ann --role=loden-ask --user=ann
-hint=$(kubectl loden doctor | sed -n 's/^To preview the automatic fix: //p')
-want_eq 'the hint names the node with the cause' 'kubectl loden doctor b --fix' "$hint"
+on a sh -c 'echo net.ipv4.ip_forward=0 >/etc/sysctl.d/99-x.conf'
+want_exit 'a has the symptoms, and a risk that can be fixed' 4 kubectl loden doctor
+want_match 'the hint names the node with the cause' '^To preview the automatic fix: kubectl loden doctor b --fix$' "$out"
+hint=$(echo "$out" | sed -n 's/^To preview the automatic fix: //p')
+on a rm /etc/sysctl.d/99-x.conf
 want_exit '--fix without --yes' 0 eval "$hint"
 remedy=$(echo "$out" | sed -n 's/^To run this: //p')
 want_exit 'changes nothing' 4 kubectl loden doctor b

@@ -47,7 +47,7 @@ on a nft -f /etc/nftables.conf
 without_path() {
 	on a env PATH=/usr/sbin:/usr/bin:/sbin:/bin sh -c "$1"
 }
-hint=$(without_path "$(command -v loden) doctor --run-dir /run/loden" | sed -n 's/^FIXABLE: .*: //p')
+hint=$(without_path "$(command -v loden) doctor --run-dir /run/loden" | sed -n 's/^FIXABLE .*: //p')
 hint=$(without_path "$hint" | sed -n 's/^To run this: //p')
 want_match 'hints keep the flags' ' --run-dir /run/loden ' "$hint"
 want_exit 'pasted, they fix both' 0 without_path "$hint"

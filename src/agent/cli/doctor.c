@@ -94,15 +94,23 @@ static void print_hint(const char *lead, const char *same_flags, const char *fla
 	       flags);
 }
 
-/* `kubectl loden doctor` chooses the node for its own hint by the tag. */
+/* `kubectl loden doctor` chooses the node for its own hint by the tag and the severity. */
 static void offer_fix(const struct findings *found, const char *same_flags)
 {
-	bool any = false;
+	const struct finding *worst = NULL;
+	char lead[80];
 
-	for (size_t i = 0; i < found->n; i++)
-		any |= fix_is_possible(&found->v[i]);
-	if (any && collect_sees_node())
-		print_hint("FIXABLE: to preview the automatic fix", same_flags, "--fix");
+	for (size_t i = 0; i < found->n; i++) {
+		const struct finding *f = &found->v[i];
+
+		if (fix_is_possible(f) && (!worst || f->severity > worst->severity))
+			worst = f;
+	}
+	if (!worst || !collect_sees_node())
+		return;
+	text_add(&TEXT(lead), "FIXABLE (%s): to preview the automatic fix",
+		 severity_names[worst->severity]);
+	print_hint(lead, same_flags, "--fix");
 }
 
 /* Returns the exit code. */
