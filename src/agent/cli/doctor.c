@@ -109,7 +109,7 @@ static void offer_fix(const struct findings *found, const char *same_flags)
 	if (!worst || !collect_sees_node())
 		return;
 	text_add(&TEXT(lead), "FIXABLE (%s): to preview the automatic fix",
-		 severity_names[worst->severity]);
+		 finding_severity_names[worst->severity]);
 	print_hint(lead, same_flags, "--fix");
 }
 
