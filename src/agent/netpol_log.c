@@ -72,8 +72,10 @@ static bool may_log(struct netpol_log *n, struct denied *d)
 	return true;
 }
 
-static void on_denied(void *arg, const struct netpol_flow *flow, uint32_t port)
+static void on_denied(void *arg, const struct netpol_packet *packet)
 {
+	const struct netpol_flow *flow = &packet->flow;
+	const uint32_t port = packet->ifindex;
 	struct netpol_log *n = arg;
 	const struct own *own = netpol_own(n->np);
 	const struct say_names names = {own, n->calls.node, n->calls.arg};
@@ -83,7 +85,7 @@ static void on_denied(void *arg, const struct netpol_flow *flow, uint32_t port)
 
 	d->seen_ms = loop_now_ms(n->loop);
 	d->other_source = port;
-	if (port ? !own || !say_other_source(&names, flow, port, &TEXT(line)) : !v.denied)
+	if (port ? !own || !say_bridge_denied(&names, packet, &TEXT(line)) : !v.denied)
 		return; /* pods or policies have changed since */
 	if (!may_log(n, d))
 		return;

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "base/log.h"
+#include "core/netpol/packets.h"
 #include "os/clock.h"
 #include "os/kernel/flows.h"
 
@@ -29,11 +30,10 @@ static bool kernel_is_current(const struct netpol *np)
 
 static bool is_denied(void *own, const struct flows_connection *c)
 {
-	const struct netpol_flow back = {c->flow.to, c->flow.from, c->flow.protocol, c->from_port};
-
-	return c->open && (own_judge(own, &c->flow).denied ||
-			   (c->picked_up && own_is_answer(own, &c->flow, c->from_port) &&
-			    own_judge(own, &back).denied));
+	if (!packets_has_isolated_end(own, &c->flow))
+		return c->ended;
+	return c->open &&
+	       packets_judge_established(own, &c->flow, c->from_port, c->picked_up).verdict.denied;
 }
 
 static void recheck(void *arg)

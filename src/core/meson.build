@@ -93,6 +93,7 @@ core_sources = files(
 	'netpol/mistakes.c',
 	'netpol/netpol.c',
 	'netpol/own.c',
+	'netpol/packets.c',
 	'netpol/refusals.c',
 	'netpol/reused.c',
 	'netpol/review.c',

@@ -9,7 +9,8 @@
 
 const char *const netpol_mode_names[NETPOL_MODE__COUNT] = {"off", "audit", "on"};
 const char *const netpol_direction_names[NETPOL_DIRECTION__COUNT] = {"ingress", "egress"};
-const char *const netpol_drop_names[NETPOL_DROP__COUNT] = {"ingress", "egress", "address", "ended"};
+const char *const netpol_drop_names[NETPOL_DROP__COUNT] = {"ingress", "egress", "address", "ended",
+							   "multicast"};
 
 uint64_t netpol_hash(uint64_t before, const void *bytes, size_t n)
 {

@@ -168,6 +168,14 @@ struct netpol_flow {
 	uint16_t port; /* 0 if the protocol has none */
 };
 
+/* A packet that the rules have logged. */
+struct netpol_packet {
+	struct netpol_flow flow; /* all zero = it is not IP, or has a VLAN tag */
+	uint16_t from_port;
+	uint32_t ifindex; /* of the bridge port that denies it; 0 = the policies of a pod do */
+	bool to_pod;	  /* it leaves the bridge by that port */
+};
+
 bool netpol_flow_eq(const struct netpol_flow *a, const struct netpol_flow *b);
 /* "TCP", "UDP", "SCTP", or NULL. */
 const char *netpol_protocol_name(uint8_t protocol);
@@ -182,7 +190,7 @@ void netpol_format_port(const struct netpol_flow *f, struct text *t);
 /* Linux gives clients ports from this one on (net.ipv4.ip_local_port_range). */
 #define NETPOL_CLIENT_PORTS 32768
 
-/* This bit in the mark of a connection ends it. */
+/* This bit in the mark of an isolated pod's connection ends it. */
 #define NETPOL_ENDED 0x00100000u
 
 struct port;
@@ -231,8 +239,9 @@ bool netpol_early_next(const char **text, struct netpol_item *ret);
 enum netpol_drop {
 	NETPOL_DROP_IN = NETPOL_IN,
 	NETPOL_DROP_OUT = NETPOL_OUT,
-	NETPOL_DROP_ADDRESS, /* it is not from or to the pod's own address */
-	NETPOL_DROP_ENDED,   /* a change has forbidden its connection */
+	NETPOL_DROP_ADDRESS,   /* it is not from or to the pod's own address */
+	NETPOL_DROP_ENDED,     /* a change has forbidden its connection */
+	NETPOL_DROP_MULTICAST, /* a copy for a pod that does not allow all ingress */
 	NETPOL_DROP__COUNT,
 };
 

@@ -534,7 +534,7 @@ unsigned long long status_denied(const struct netpol_status *p)
 	unsigned long long n = 0;
 
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
-		n += p->n_dropped[i];
+		n += i == NETPOL_DROP_MULTICAST ? 0 : p->n_dropped[i];
 	return n;
 }
 
@@ -542,6 +542,7 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 {
 	const bool any = p->known && p->n_policies;
 	const unsigned long long n = status_denied(p);
+	const unsigned long long n_multicast = p->n_dropped[NETPOL_DROP_MULTICAST];
 
 	text_add(t, "%s; ", netpol_mode_names[p->mode]);
 	if (any)
@@ -554,6 +555,9 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 		text_add(t, "stopped, and a note says why");
 	else
 		text_add(t, p->known ? "the cluster has none" : "they are not known yet");
+	if (any && n_multicast)
+		text_add(t, ", and %llu multicast packet%s to isolated pods", n_multicast,
+			 n_multicast == 1 ? "" : "s");
 	if (p->others)
 		add_enforcers(p, t);
 	else if (any && p->mode == NETPOL_AUDIT)

@@ -79,7 +79,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	char routers[NETPOL_ROUTERS_SIZE];
 	struct store store = {0};
 	struct netpol_item pod;
-	struct netpol_flow flow;
+	struct netpol_packet packet;
 	enum netpol_mode mode;
 	struct nl_msg m;
 	struct err err;
@@ -97,7 +97,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	while (netpol_early_next(&text, &pod))
 		;
 	while (nl_msg_next(&rest, &m))
-		nl_nflog_decode(&m, &flow, &(uint32_t){0});
+		nl_nflog_decode(&m, &packet);
 	store_fini(&store);
 	arena_fini(&a);
 	return 0;

@@ -37,7 +37,7 @@ foreach law : ['calm', 'crowd', 'storm']
 endforeach
 
 # NetworkPolicies go through the codecs, too.
-foreach name : ['policies', 'policy_cases', 'policy_files']
+foreach name : ['policies', 'policy_cases', 'policy_files', 'policy_packets']
 	test(
 		'model' / name.replace('_', '-'),
 		executable(

@@ -614,12 +614,6 @@ static void the_log_names_both_pods(void **state)
 	assert_string_equal(
 		words, "from=shop/web to=shop/db port=81/tcp direction=ingress policies=db "
 		       "why=\"ingress rule 1 of shop/db allows this source, but not this port\"");
-	add_port("10.0.1.2", db);
-	node_settle(&n);
-	assert_false(say_other_source(&(struct say_names){netpol_own(&n.np)}, &f, 9, &TEXT(words)));
-	assert_true(say_other_source(&(struct say_names){netpol_own(&n.np)}, &f, 10, &TEXT(words)));
-	assert_has(words, "from=shop/db to=shop/db port=81/tcp direction=egress policies=- "
-			  "why=\"its source 10.0.2.2 is not");
 }
 
 static const char *name_node(void *arg, const struct ip *ip)
@@ -636,7 +630,8 @@ static const char *logged(const char *from, const char *to, uint8_t protocol, ui
 
 	words[0] = '\0';
 	if (port)
-		say_other_source(&names, &f, port, &TEXT(words));
+		say_bridge_denied(&names, &(struct netpol_packet){f, .ifindex = port},
+				  &TEXT(words));
 	else
 		say_denied(&names, &f, &v, &TEXT(words));
 	return words;

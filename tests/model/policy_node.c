@@ -309,6 +309,7 @@ struct packet {
 	const struct node *n;
 	struct nft_table table;
 	struct nft_value field[NFT_FIELD__COUNT], found;
+	struct node_fate fate;
 };
 
 static bool is_in_set(struct packet *p, const struct nft_match *m)
@@ -369,6 +370,9 @@ static enum nft_action walk(struct packet *p, const char *name)
 			k++;
 		if (k < r->n_matches)
 			continue;
+		p->fate.logged |= r->action == NFT_DO_LOG;
+		if (r->counter)
+			p->fate.counted = tables_counts(c);
 		if (r->field)
 			p->field[r->field] = r->action == NFT_DO_SET ? r->value : p->found;
 		if (r->chain)
@@ -377,6 +381,16 @@ static enum nft_action walk(struct packet *p, const char *name)
 			return result;
 	}
 	return NFT_DO_RETURN;
+}
+
+struct node_fate node_walk(const struct node *n, enum fw_family family, const char *chain,
+			   const struct nft_value field[NFT_FIELD__COUNT])
+{
+	struct packet p = {n, {family, "loden_policy"}, .fate.counted = NETPOL_DROP__COUNT};
+
+	memcpy(p.field, field, sizeof(p.field));
+	p.fate.dropped = walk(&p, chain) == NFT_DO_DROP;
+	return p.fate;
 }
 
 static bool passes_with(const struct node *n, const struct netpol_flow *f, uint16_t from_port,

@@ -234,7 +234,9 @@ static void build_port(struct elements_draft *e, const struct tables_bridge *t,
 	}
 	if (bound)
 		ADD(e, &t->ports, port);
-	if (bound && p->pod.isolated[NETPOL_IN])
+	if (bound && judge_allows_all(&p->pod, NETPOL_OUT))
+		ADD(e, &t->link_local, port);
+	if (bound && !judge_allows_all(&p->pod, NETPOL_IN))
 		ADD(e, &t->unicast, port);
 }
 
@@ -285,6 +287,8 @@ static void list_waiting(struct elements *e, const struct own *own)
 		w.place = (size_t)(p - own->v);
 		w.pod.routes = p->routes;
 		memcpy(w.pod.pod.isolated, p->pod.isolated, sizeof(p->pod.isolated));
+		memcpy(w.pod.pod.has_empty_rule, p->pod.has_empty_rule,
+		       sizeof(p->pod.has_empty_rule));
 		e->waiting = arena_room(&e->arena, e->waiting, e->n_waiting, &room, sizeof(w));
 		e->waiting[e->n_waiting++] = w;
 	}

@@ -40,6 +40,15 @@ static size_t first_of(const struct judge_policies *all, const char *namespace)
 	return first;
 }
 
+static bool has_empty_rule(const struct netpol_side *side)
+{
+	for (size_t i = 0; i < side->n; i++) {
+		if (!side->rules[i].n_peers && !side->rules[i].n_ports)
+			return true;
+	}
+	return false;
+}
+
 struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol_item *item,
 			   struct arena *a)
 {
@@ -56,8 +65,10 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 		pod.policies = arena_room(a, pod.policies, pod.n_policies, &room,
 					  sizeof(const struct netpol_item *));
 		pod.policies[pod.n_policies++] = all->v[i];
-		for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++)
+		for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 			pod.isolated[d] |= p->of[d].isolates;
+			pod.has_empty_rule[d] |= has_empty_rule(&p->of[d]);
+		}
 	}
 	return pod;
 }

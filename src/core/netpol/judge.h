@@ -13,7 +13,13 @@ struct judge_pod {
 	size_t n_policies;
 	bool isolated[NETPOL_DIRECTION__COUNT];
 	bool too_large[IPV__COUNT]; /* its rules are beyond a limit: it is closed */
+	bool has_empty_rule[NETPOL_DIRECTION__COUNT]; /* one without peers and ports */
 };
+
+static inline bool judge_allows_all(const struct judge_pod *pod, enum netpol_direction d)
+{
+	return !pod->isolated[d] || pod->has_empty_rule[d];
+}
 
 /* `policies`: all of the store, from judge_policies(). */
 struct judge_policies {

@@ -3,6 +3,8 @@
 
 #include <string.h>
 
+#include "core/netpol/packets.h"
+
 #define NAMES_MAX 3
 #define INDENT	  "       "
 
@@ -132,12 +134,12 @@ static void say_named(const struct say_names *names, const struct netpol_item *p
 }
 
 static void say_flow(const struct say_names *names, const struct netpol_item *from,
-		     const struct netpol_flow *flow, struct text *t)
+		     const struct netpol_item *to, const struct netpol_flow *flow, struct text *t)
 {
 	text_add(t, "from=");
 	say_named(names, from, &flow->from, t);
 	text_add(t, " to=");
-	say_named(names, own_item_at(names->own, &flow->to), &flow->to, t);
+	say_named(names, to, &flow->to, t);
 	text_add(t, " port=");
 	netpol_format_port(flow, t);
 }
@@ -145,7 +147,8 @@ static void say_flow(const struct say_names *names, const struct netpol_item *fr
 void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 		const struct own_verdict *v, struct text *t)
 {
-	say_flow(names, own_item_at(names->own, &flow->from), flow, t);
+	say_flow(names, own_item_at(names->own, &flow->from), own_item_at(names->own, &flow->to),
+		 flow, t);
 	text_add(t, " direction=%s policies=", netpol_direction_names[v->direction]);
 	say_policies(&v->pod->pod, v->direction, t);
 	text_add(t, " why=\"");
@@ -153,27 +156,87 @@ void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 	text_add(t, "\"");
 }
 
-bool say_other_source(const struct say_names *names, const struct netpol_flow *flow, uint32_t port,
-		      struct text *t)
+static void say_other_address(const struct own_pod *p, const struct ip *ip, struct text *t)
 {
-	const struct own *own = names->own;
-	char source[IP_STRLEN];
+	const struct netpol_item *item = p->pod.item;
+	char buf[IP_STRLEN];
 
-	for (size_t i = 0; i < own->n; i++) {
-		if (own->v[i].ifindex != port)
+	text_add(t, "%s is ", ip_format(ip, buf));
+	if (!ip_is_v4(ip) && ip_is_link_local(ip))
+		text_add(
+			t,
+			"link-local. While NetworkPolicies exist, such an address can only send UDP multicast, from a pod that allows all egress");
+	else if (item && item->routes)
+		text_add(
+			t,
+			"not the pod's address. Its annotation counts only if the ConfigMap key network-policy-routers lists the namespace %s",
+			item->profile->namespace);
+	else
+		text_add(
+			t,
+			"not the pod's address. A pod that routes for others needs the annotation %s, and its namespace in the ConfigMap key network-policy-routers",
+			NETPOL_ROUTER);
+}
+
+/* The kernel logs only the first few copies of a packet, so one line stands for all pods. */
+static void say_multicast(const struct own *own, const struct own_pod *first,
+			  const struct ip *group, struct text *t)
+{
+	char buf[IP_STRLEN];
+	size_t n = 0;
+
+	text_add(t, "multicast or broadcast to %s reaches only pods that allow all ingress",
+		 ip_format(group, buf));
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		if (p == first || packets_may_receive(p, own->subnet, group) || ++n > NAMES_MAX)
 			continue;
-		say_flow(names, own->v[i].pod.item, flow, t);
-		text_add(t, " direction=egress policies=- why=\"its source %s is ",
-			 ip_format(&flow->from, source));
-		if (!ip_is_v4(&flow->from) && ip_is_link_local(&flow->from))
-			text_add(t, "link-local. While NetworkPolicies exist, no pod may send from "
-				    "such an address\"");
-		else
-			text_add(t,
-				 "not the pod's address. A pod that routes for others needs the "
-				 "annotation %s\"",
-				 NETPOL_ROUTER);
-		return true;
+		text_add(t, n == 1 ? ". Also affected: " : ", ");
+		say_end(p->pod.item, &p->ip[!ip_is_set(p->ip)], t);
 	}
-	return false;
+	if (n > NAMES_MAX)
+		text_add(t, " and %zu more", n - NAMES_MAX);
+}
+
+static void say_not_received(const struct say_names *names, const struct own_pod *p,
+			     const struct netpol_flow *flow, struct text *t)
+{
+	say_flow(names, own_item_at(names->own, &flow->from), p->pod.item, flow, t);
+	text_add(t, " direction=ingress policies=");
+	if (packets_is_multicast(names->own->subnet, &flow->to)) {
+		say_policies(&p->pod, NETPOL_IN, t);
+		text_add(t, " why=\"");
+		say_multicast(names->own, p, &flow->to, t);
+	} else {
+		text_add(t, "- why=\"its destination ");
+		say_other_address(p, &flow->to, t);
+	}
+}
+
+bool say_bridge_denied(const struct say_names *names, const struct netpol_packet *packet,
+		       struct text *t)
+{
+	const struct netpol_flow *flow = &packet->flow;
+	const struct own *own = names->own;
+	const struct own_pod *p = NULL;
+
+	for (size_t i = 0; i < own->n; i++)
+		p = own->v[i].ifindex == packet->ifindex ? &own->v[i] : p;
+	if (!p || (packet->to_pod ? packets_may_receive(p, own->subnet, &flow->to)
+				  : packets_may_send(p, flow)))
+		return false;
+	if (!ip_is_set(&flow->to)) {
+		text_add(t, packet->to_pod ? "from=- to=" : "from=");
+		say_end(p->pod.item, &p->ip[!ip_is_set(p->ip)], t);
+		text_add(t, packet->to_pod ? " port=- direction=ingress"
+					   : " to=- port=- direction=egress");
+		text_add(t, " policies=- why=\"the frame is not IP, or has a VLAN tag");
+	} else if (packet->to_pod) {
+		say_not_received(names, p, flow, t);
+	} else {
+		say_flow(names, p->pod.item, own_item_at(own, &flow->to), flow, t);
+		text_add(t, " direction=egress policies=- why=\"its source ");
+		say_other_address(p, &flow->from, t);
+	}
+	text_add(t, "\"");
+	return true;
 }

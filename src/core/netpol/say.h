@@ -26,9 +26,8 @@ struct say_names {
 /* The fields of a line of the log. */
 void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 		const struct own_verdict *v, struct text *t);
-/* The same for a packet from the link `port` whose source is not its pod's. False: the link is not
- * known. */
-bool say_other_source(const struct say_names *names, const struct netpol_flow *flow, uint32_t port,
-		      struct text *t);
+/* The same for a packet that the bridge denies. False: its port is not known, or it passes now. */
+bool say_bridge_denied(const struct say_names *names, const struct netpol_packet *packet,
+		       struct text *t);
 
 #endif

@@ -36,7 +36,7 @@
 static const char *const sides[NETPOL_DIRECTION__COUNT] = {"in", "out"};
 static const char *const answers[NETPOL_DIRECTION__COUNT] = {"answer_in", "answer_out"};
 static const char *const counters[NETPOL_DROP__COUNT] = {"in_denied", "out_denied", "other_address",
-							 "ended"};
+							 "ended", "multicast_denied"};
 
 /* ---- sets ---- */
 
@@ -87,6 +87,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 	}
 	t->bridge.ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
 	t->bridge.unicast = (struct nft_set){table, "unicast_ports", {NFT_TYPE_NAME}};
+	t->bridge.link_local = (struct nft_set){table, "link_local_ports", {NFT_TYPE_NAME}};
 }
 
 /* ---- chains ---- */
@@ -322,6 +323,18 @@ static void want_logging(struct writer *w, const struct tables_ip *t, bool v6)
 	     .action = NFT_DO_LOG);
 }
 
+/* packets_has_isolated_end(): in other connections the bit may be another program's. */
+static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
+{
+	begin_chain(w, "marked");
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->selected[d].name, NFT_FIELD_SADDR(v6))),
+		     GOTO(counters[NETPOL_DROP_ENDED]));
+		RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->selected[d].name, NFT_FIELD_DADDR(v6))),
+		     GOTO(counters[NETPOL_DROP_ENDED]));
+	}
+}
+
 static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 {
 	struct nft_set
@@ -345,7 +358,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 	begin_chain(w, "judge");
 	if (!w->conf->audit)
 		RULE(w, NFT_MATCHES(nft_match_bits(NFT_FIELD_CT_MARK, NETPOL_ENDED, NETPOL_ENDED)),
-		     GOTO(counters[NETPOL_DROP_ENDED]));
+		     .action = NFT_DO_JUMP, .chain = "marked");
 	RULE(w,
 	     NFT_MATCHES(
 		     nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_ESTABLISHED_RELATED))),
@@ -358,6 +371,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 	if (!w->conf->audit) {
 		begin_chain(w, "answer");
 		want_sides(w, t, true, v6);
+		want_marked(w, t, v6);
 	}
 	if (tables_has_witnesses(w->conf, v6)) {
 		want_gone(w, end_of(true, v6), v6);
@@ -407,14 +421,58 @@ static void want_detour(struct writer *w, const struct tables_bridge *t)
 	     .value = nft_value_byte(PACKET_TO_HOST));
 }
 
+static const struct nft_match to_group = {
+	{NFT_FIELD_MAC_DADDR}, .value = {{1}}, .other = {{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}}};
+
+/* mDNS and SSDP over IPv6 have a link-local source. No policy is asked about that source, because
+ * multicast reaches only pods that allow all ingress. ICMPv6 would include router advertisements. */
+static void accept_discovery(struct writer *w, const struct tables_bridge *t)
+{
+	const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast = {{{0xff}}, 8};
+
+	RULE(w,
+	     NFT_MATCHES(is_ether(ETHER_IP(true)), nft_match_saddr(&link_local),
+			 nft_match_daddr(&multicast), is_byte(NFT_FIELD_PROTO, IPPROTO_UDP),
+			 NFT_MATCH_IN(t->link_local.name, NFT_FIELD_IIF)),
+	     ACCEPT);
+}
+
+/* Ends the chain, and adds the chain `logging` with a rate limit of its own. */
+static void log_and_deny(struct writer *w, const char *logging, const char *comment)
+{
+	RULE(w, .action = NFT_DO_JUMP, .chain = logging);
+	deny(w, comment);
+	begin_chain(w, logging);
+	w->chain->optional = true;
+	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
+	     .action = NFT_DO_LOG);
+}
+
+/* A bridge floods packets for an unknown MAC address, such as a deleted pod's. No pod misses these
+ * copies, so they are not counted. */
+static void want_not_for_pod(struct writer *w)
+{
+	const enum nft_action discard = w->conf->audit ? NFT_DO_ACCEPT : NFT_DO_DROP;
+
+	begin_chain(w, "not_for_pod");
+	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
+	RULE(w, NFT_MATCHES(to_group), GOTO(counters[NETPOL_DROP_MULTICAST]));
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (cidr_is_set(&w->conf->subnet[v6]))
+			RULE(w,
+			     NFT_MATCHES(is_ether(ETHER_IP(v6)),
+					 nft_match_daddr(&w->conf->subnet[v6])),
+			     .action = discard, .comment = "a flooded packet for another pod");
+	}
+	RULE(w, GOTO(counters[NETPOL_DROP_ADDRESS]));
+}
+
 /* Rules for addresses hold only if a pod uses no other address than its own. */
 static void want_bridge(struct writer *w, const struct tables_bridge *t)
 {
 	const struct nft_set sets[] = {t->isolated[IPV4], t->isolated[IPV6], t->own[IPV4],
-				       t->own[IPV6],	  t->ports,	     t->unicast};
-	const struct nft_match to_group = {{NFT_FIELD_MAC_DADDR},
-					   .value = {{1}},
-					   .other = {{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}}};
+				       t->own[IPV6],	  t->ports,	     t->unicast,
+				       t->link_local};
 
 	begin_table(w, sets, ARRAY_SIZE(sets));
 	begin_hook(w, "from_pod", FW_HOOK_PREROUTING, PRIORITY_BRIDGE);
@@ -433,22 +491,20 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 		     ACCEPT);
 	RULE(w, NFT_MATCHES(to_group, nft_match_not(NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF))),
 	     ACCEPT);
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF)),
-	     GOTO(counters[NETPOL_DROP_ADDRESS]));
-	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
+	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF)), GOTO("not_for_pod"));
+	want_not_for_pod(w);
+	begin_chain(w, "neighbours");
 	RULE(w, NFT_MATCHES(is_ether(ETHER_ARP)), ACCEPT);
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	accept_icmp6(w, UINT8_MAX, ROUTER_SOLICIT, ROUTER_SOLICIT);
 	accept_icmp6(w, 1, MLD_QUERY, MLD_DONE);
 	accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
-	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
-	deny(w, "with NetworkPolicies a pod uses only its own address");
-	begin_chain(w, "logging");
-	w->chain->optional = true;
-	RULE(w, /* on its way out of the bridge a packet has no link by which it came */
-	     NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF),
-			 {.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
-	     .action = NFT_DO_LOG);
+	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
+	accept_discovery(w, t);
+	log_and_deny(w, "logging", "with NetworkPolicies a pod uses only its own address");
+	begin_chain(w, counters[NETPOL_DROP_MULTICAST]);
+	log_and_deny(w, "multicast_logging", "only a pod that allows all ingress gets multicast");
 	if (!w->conf->audit)
 		want_detour(w, t);
 }

@@ -166,11 +166,10 @@ struct hearing {
 static int on_packet(void *arg, const struct nl_msg *m)
 {
 	const struct hearing *h = arg;
-	struct netpol_flow flow;
-	uint32_t port;
+	struct netpol_packet packet;
 
-	if (nl_nflog_decode(m, &flow, &port))
-		h->fn(h->arg, &flow, port);
+	if (nl_nflog_decode(m, &packet))
+		h->fn(h->arg, &packet);
 	return 0;
 }
 

@@ -33,8 +33,7 @@ bool flows_is_local(const struct ip *ip);
 /* Opens a socket that hears NFT_LOG_GROUP. */
 int flows_listen(struct nlsock *ret, struct err *err);
 
-/* `port`: the index of the pod's link, if the source is not that pod's address; else 0. */
-typedef void flows_denied_fn(void *arg, const struct netpol_flow *flow, uint32_t port);
+typedef void flows_denied_fn(void *arg, const struct netpol_packet *packet);
 
 void flows_hear(struct nlsock *s, flows_denied_fn *fn, void *arg);
 

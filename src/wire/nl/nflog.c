@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 
+#include <linux/if_ether.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_log.h>
 #include <linux/netlink.h>
@@ -25,7 +26,7 @@ bool nl_nflog_bind(struct nl_buf *b, uint32_t seq, uint16_t group)
 }
 
 /* Offsets: RFC 791, 8200. Conntrack has joined the fragments. */
-static bool read_packet(struct nl_bytes packet, struct netpol_flow *ret)
+static bool read_packet(struct nl_bytes packet, struct netpol_packet *ret)
 {
 	const uint8_t *p = packet.p;
 	struct netpol_flow f;
@@ -44,33 +45,57 @@ static bool read_packet(struct nl_bytes packet, struct netpol_flow *ret)
 	} else {
 		return false;
 	}
-	if (netpol_protocol_name(f.protocol) && at + 4 <= packet.n)
+	if (netpol_protocol_name(f.protocol) && at + 4 <= packet.n) {
+		ret->from_port = (uint16_t)(p[at] << 8 | p[at + 1]);
 		f.port = (uint16_t)(p[at + 2] << 8 | p[at + 3]);
-	*ret = f;
+	}
+	ret->flow = f;
 	return true;
 }
 
 /* A kernel without br_netfilter has the port where others have the bridge. */
-static uint32_t port_of(struct nl_bytes attrs)
+static uint32_t port_of(struct nl_bytes attrs, uint16_t physical, uint16_t logical)
 {
 	struct nl_attr link;
 
-	if (!nl_attr_find(attrs, NFULA_IFINDEX_PHYSINDEV, &link) &&
-	    !nl_attr_find(attrs, NFULA_IFINDEX_INDEV, &link))
+	if (!nl_attr_find(attrs, physical, &link) && !nl_attr_find(attrs, logical, &link))
 		return 0;
 	return nl_get_be32(&link);
 }
 
-bool nl_nflog_decode(const struct nl_msg *m, struct netpol_flow *ret, uint32_t *ret_port)
+/* struct nfulnl_msg_packet_hdr begins with the EtherType. */
+static bool is_untagged_ip(struct nl_bytes attrs)
 {
+	struct nl_attr a;
+	int type;
+
+	if (nl_attr_find(attrs, NFULA_VLAN, &a) || !nl_attr_find(attrs, NFULA_PACKET_HDR, &a) ||
+	    a.value.n < 2)
+		return false;
+	type = a.value.p[0] << 8 | a.value.p[1];
+	return type == ETH_P_IP || type == ETH_P_IPV6;
+}
+
+bool nl_nflog_decode(const struct nl_msg *m, struct netpol_packet *ret)
+{
+	struct netpol_packet p = {0};
 	struct nl_attr payload;
 	struct nl_bytes attrs;
 	struct nfgenmsg h;
 
 	if (m->type != (NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_PACKET) ||
-	    !nl_header(m, &h, sizeof(h), &attrs) || !nl_attr_find(attrs, NFULA_PAYLOAD, &payload) ||
-	    !read_packet(payload.value, ret))
+	    !nl_header(m, &h, sizeof(h), &attrs) || !nl_attr_find(attrs, NFULA_PAYLOAD, &payload))
 		return false;
-	*ret_port = h.nfgen_family == AF_BRIDGE ? port_of(attrs) : 0;
+	if (h.nfgen_family == AF_BRIDGE) {
+		const uint32_t out = port_of(attrs, NFULA_IFINDEX_PHYSOUTDEV, NFULA_IFINDEX_OUTDEV);
+
+		p.to_pod = out != 0;
+		p.ifindex = out ?: port_of(attrs, NFULA_IFINDEX_PHYSINDEV, NFULA_IFINDEX_INDEV);
+		if (is_untagged_ip(attrs))
+			read_packet(payload.value, &p);
+	} else if (!read_packet(payload.value, &p)) {
+		return false;
+	}
+	*ret = p;
 	return true;
 }

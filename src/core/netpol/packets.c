@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/packets.h"
+
+#include <netinet/in.h>
+
+bool packets_is_multicast(const struct cidr subnet[IPV__COUNT], const struct ip *ip)
+{
+	const struct ip everyone = ip_from_bytes((const uint8_t[]){255, 255, 255, 255}, 4);
+	const struct ip broadcast =
+		cidr_is_set(&subnet[IPV4]) ? cidr_last(&subnet[IPV4]) : everyone;
+
+	return ip_is_multicast(ip) || ip_eq(ip, &everyone) || ip_eq(ip, &broadcast);
+}
+
+static bool may_use(const struct own_pod *p, const struct ip *ip)
+{
+	return !p->ifindex || p->routes || (ip_is_set(ip) && ip_eq(&p->ip[!ip_is_v4(ip)], ip));
+}
+
+bool packets_may_send(const struct own_pod *p, const struct netpol_flow *flow)
+{
+	const bool is_discovery = !ip_is_v4(&flow->from) && ip_is_link_local(&flow->from) &&
+				  ip_is_multicast(&flow->to) && flow->protocol == IPPROTO_UDP;
+
+	return may_use(p, &flow->from) || (is_discovery && judge_allows_all(&p->pod, NETPOL_OUT));
+}
+
+bool packets_may_receive(const struct own_pod *p, const struct cidr subnet[IPV__COUNT],
+			 const struct ip *to)
+{
+	return may_use(p, to) ||
+	       (packets_is_multicast(subnet, to) && judge_allows_all(&p->pod, NETPOL_IN));
+}
+
+struct packets_connection packets_judge_established(const struct own *own,
+						    const struct netpol_flow *flow,
+						    uint16_t from_port, bool picked_up)
+{
+	const struct netpol_flow back = {flow->to, flow->from, flow->protocol, from_port};
+	const struct own_verdict v = own_judge(own, flow);
+
+	if (!v.denied && picked_up && own_is_answer(own, flow, from_port))
+		return (struct packets_connection){back, own_judge(own, &back)};
+	return (struct packets_connection){*flow, v};
+}
+
+static bool is_isolated(const struct own_pod *p)
+{
+	return p && (p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT]);
+}
+
+bool packets_has_isolated_end(const struct own *own, const struct netpol_flow *flow)
+{
+	return is_isolated(own_at(own, &flow->from)) || is_isolated(own_at(own, &flow->to));
+}

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* For each pair of policies, and each packet: the rules of `on` drop what those of `audit` count,
+ * the predicates of core/netpol/packets.h say the same, and the log names it. */
+#include "policy_cases.h"
+
+#include <netinet/tcp.h>
+
+#include "core/netpol/packets.h"
+#include "core/netpol/say.h"
+
+#define PODS	       3 /* the last one is a router */
+#define CT_ESTABLISHED 2
+
+static const char *const specs[] = {
+	NULL,
+	"policyTypes: [Ingress, Egress]",
+	"ingress: [{}]",
+	"ingress: [{ports: [{port: 80}]}]",
+	"ingress: [{}], egress: [{}]",
+	"policyTypes: [Egress], egress: [{to: [{podSelector: {}}]}]",
+	"ingress: [{from: [{ipBlock: {cidr: 'fe80::/10'}}, {ipBlock: {cidr: 10.8.0.0/24}}]}]",
+};
+
+/* The pods come first, and groups last. */
+#define ADDRESSES   9
+#define FIRST_GROUP 6
+static const char *const addresses[IPV__COUNT][ADDRESSES] = {
+	{"10.0.1.2", "10.0.1.3", "10.0.1.4", "10.0.1.99", "10.8.0.2", "169.254.0.1", "224.0.0.251",
+	 "10.0.1.255", "255.255.255.255"},
+	{"fd00:1::2", "fd00:1::3", "fd00:1::4", "fd00:1::99", "fd08::2", "fe80::1", "ff02::fb",
+	 "ff02::1", "ff05::c"},
+};
+static const char *const spaces[PODS] = {"p0", "p1", "vpn"};
+
+static struct node audit;
+static struct nft_value field[NFT_FIELD__COUNT];
+static size_t n_counted[NETPOL_DROP__COUNT + 1];
+
+static void begin(struct node *node, enum netpol_mode mode)
+{
+	node_init(node, mode);
+	node_tell(node, (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode, .routers = "vpn\n"});
+	node_put_policy(node, "other", "other", "{}");
+	for (uint32_t i = 0; i < PODS; i++) {
+		const struct node_pod pod = {spaces[i], "pod", .ip = addresses[IPV4][i],
+					     .ip6 = addresses[IPV6][i],
+					     .annotations = i ? NETPOL_ROUTER "=true" : NULL};
+
+		node->ports[node->n_ports++] = (struct port){
+			10 + i, .pod = true, .ip = {node_ip(pod.ip), node_ip(pod.ip6)},
+			.owner = node_put_pod(node, &pod)};
+	}
+	node_list(node, ~0u);
+	node_settle(node);
+}
+
+static void set_policy(size_t pod, const char *spec)
+{
+	struct node *const nodes[] = {&n, &audit};
+
+	for (size_t i = 0; i < ARRAY_SIZE(nodes); i++) {
+		const uint64_t id = node_put_policy(nodes[i], spaces[pod], "q",
+						    arena_printf(&arena, "{%s}", spec ?: ""));
+
+		if (!spec)
+			node_delete(nodes[i], id, NETPOL_POLICY);
+		node_settle(nodes[i]);
+		node_list(nodes[i], netpol_missing(&nodes[i]->np));
+		node_settle(nodes[i]);
+	}
+}
+
+static int begin_both(void **state)
+{
+	(void)state;
+	begin(&n, NETPOL_ON);
+	begin(&audit, NETPOL_AUDIT);
+	return 0;
+}
+
+static int end_both(void **state)
+{
+	node_fini(&audit);
+	return teardown(state);
+}
+
+static void set_packet(const struct netpol_flow *f, uint16_t from_port)
+{
+	const bool v6 = !ip_is_v4(&f->from);
+
+	memset(field, 0, sizeof(field));
+	field[NFT_FIELD_ETHER_TYPE] = nft_value_port(v6 ? 0x86dd : 0x0800);
+	field[NFT_FIELD_SADDR(v6)] = nft_value_ip(&f->from);
+	field[NFT_FIELD_DADDR(v6)] = nft_value_ip(&f->to);
+	field[NFT_FIELD_PROTO] = nft_value_byte(f->protocol);
+	field[NFT_FIELD_SPORT] = nft_value_port(from_port);
+	field[NFT_FIELD_DPORT] = nft_value_port(f->port);
+	field[NFT_FIELD_TCP_FLAGS] = nft_value_byte(TH_SYN);
+}
+
+/* Returns the fate in `on`. */
+static struct node_fate walk_both(enum fw_family family, const char *chain)
+{
+	const struct node_fate on = node_walk(&n, family, chain, field),
+			       would = node_walk(&audit, family, chain, field);
+
+	assert_false(would.dropped);
+	assert_int_equal(would.counted, on.counted);
+	assert_int_equal(would.logged, on.counted != NETPOL_DROP__COUNT);
+	assert_int_equal(would.logged, on.logged);
+	n_counted[on.counted]++;
+	return on;
+}
+
+/* "" = it passes. */
+static const char *line_of(const struct netpol_packet *p)
+{
+	words[0] = '\0';
+	say_bridge_denied(&(struct say_names){netpol_own(&audit.np)}, p, &TEXT(words));
+	return words;
+}
+
+static bool check_port(const struct own *own, const struct own_pod *p, const struct netpol_flow *f,
+		       bool group, bool to_pod)
+{
+	const bool passes =
+		to_pod ? packets_may_receive(p, own->subnet, &f->to) : packets_may_send(p, f);
+	const bool flooded =
+		to_pod && !group && cidr_contains(&own->subnet[!ip_is_v4(&f->to)], &f->to);
+	struct node_fate fate;
+
+	set_packet(f, 40000);
+	field[NFT_FIELD_MAC_DADDR].b[0] = group;
+	field[to_pod ? NFT_FIELD_OIF : NFT_FIELD_IIF] = nft_value_name(p->port_name);
+	fate = walk_both(FW_BRIDGE, to_pod ? "to_pod" : "from_pod");
+	assert_int_equal(fate.dropped, !passes);
+	assert_int_equal(fate.logged, !passes && !flooded);
+	if (fate.logged) {
+		assert_int_equal(fate.counted,
+				 group && to_pod ? NETPOL_DROP_MULTICAST : NETPOL_DROP_ADDRESS);
+		line_of(&(struct netpol_packet){*f, 0, p->ifindex, to_pod});
+		assert_has(words, p->pod.item->profile->namespace);
+	}
+	return passes;
+}
+
+static void check_bridge(const struct netpol_flow *f, bool group)
+{
+	const struct own *own = netpol_own(&audit.np);
+	bool forged = false, source_matters = false;
+
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		forged |= check_port(own, p, f, group, false) && !p->routes &&
+			  own_at(own, &f->from) != p;
+		source_matters |=
+			check_port(own, p, f, group, true) && !judge_allows_all(&p->pod, NETPOL_IN);
+	}
+	assert_false(forged && source_matters);
+}
+
+static void check_connection(const struct netpol_flow *f)
+{
+	const enum fw_family family = ip_is_v4(&f->to) ? FW_IP : FW_IP6;
+	const struct netpol_flow back = {f->to, f->from, f->protocol, 40000};
+	const struct own *own = netpol_own(&audit.np);
+	const bool ends = packets_judge_established(own, f, back.port, false).verdict.denied;
+
+	set_packet(f, back.port);
+	assert_int_equal(walk_both(family, "post").dropped, ends);
+	assert_true(!ends || packets_has_isolated_end(own, f));
+	if (f->protocol == IPPROTO_TCP && own_is_answer(own, &back, f->port))
+		assert_int_equal(
+			packets_judge_established(own, &back, f->port, true).verdict.denied,
+			!node_passes_later(&n, &back, f->port));
+	for (int reply = 0; reply < 2; reply++) {
+		set_packet(reply ? &back : f, reply ? f->port : back.port);
+		field[NFT_FIELD_CT_STATE] = nft_value_number(CT_ESTABLISHED);
+		assert_false(walk_both(family, "post").dropped);
+		field[NFT_FIELD_CT_MARK] = nft_value_number(NETPOL_ENDED);
+		assert_int_equal(node_walk(&n, family, "post", field).dropped,
+				 packets_has_isolated_end(own, f));
+		assert_false(node_walk(&audit, family, "post", field).dropped);
+	}
+}
+
+static void check_all(bool v6, uint8_t protocol)
+{
+	for (size_t from = 0; from < FIRST_GROUP; from++) {
+		for (size_t to = 0; to < ADDRESSES; to++) {
+			const struct netpol_flow f = {node_ip(addresses[v6][from]),
+						      node_ip(addresses[v6][to]), protocol, 80};
+
+			check_bridge(&f, to >= FIRST_GROUP);
+			check_connection(&f);
+		}
+	}
+}
+
+static void rules_audit_and_predicates_agree(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(specs) * ARRAY_SIZE(specs); i++) {
+		set_policy(0, specs[i / ARRAY_SIZE(specs)]);
+		set_policy(1, specs[i % ARRAY_SIZE(specs)]);
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			check_all(v6, IPPROTO_TCP);
+			check_all(v6, IPPROTO_UDP);
+		}
+	}
+	for (size_t why = 0; why <= NETPOL_DROP__COUNT; why++)
+		assert_true(why == NETPOL_DROP_ENDED || n_counted[why] > 100);
+}
+
+static const char *udp(const char *from, const char *to, uint32_t pod, bool to_pod)
+{
+	return line_of(&(struct netpol_packet){
+		{node_ip(from), node_ip(to), IPPROTO_UDP, 5353}, 0, 10 + pod, to_pod});
+}
+
+static void the_log_names_cause_and_fix(void **state)
+{
+	(void)state;
+	assert_string_equal(udp("fe80::1", "ff02::fb", 0, false), "");
+	assert_string_equal(udp("10.8.0.2", "10.0.1.3", PODS, false), "");
+	assert_has(
+		udp("10.8.0.2", "10.0.1.3", 0, false),
+		"from=p0/pod to=p1/pod port=5353/udp direction=egress policies=- why=\"its source 10.8.0.2 is not");
+	assert_has(words,
+		   "loden-router, and its namespace in the ConfigMap key network-policy-routers");
+	assert_has(udp("10.0.1.2", "10.8.0.2", 1, true), "its destination 10.8.0.2 is not");
+	assert_has(words, "network-policy-routers lists the namespace p1\"");
+	assert_has(udp(NULL, NULL, 0, false), "from=p0/pod to=- port=- direction=egress");
+	assert_has(udp(NULL, NULL, 0, true), "from=- to=p0/pod port=- direction=ingress");
+	set_policy(0, "policyTypes: [Ingress, Egress]");
+	set_policy(1, "ingress: [{}]");
+	assert_has(udp("fe80::1", "ff02::fb", 0, false), "is link-local");
+	assert_string_equal(udp("10.0.1.4", "224.0.0.251", 1, true), "");
+	set_policy(1, "");
+	assert_has(
+		udp("10.0.1.4", "224.0.0.251", 1, true),
+		"from=vpn/pod to=p1/pod port=5353/udp direction=ingress policies=q why=\"multicast");
+	assert_has(words, "Also affected: p0/pod\"");
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(rules_audit_and_predicates_agree, begin_both,
+						end_both),
+		cmocka_unit_test_setup_teardown(the_log_names_cause_and_fix, begin_both, end_both),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
