@@ -378,8 +378,10 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 	refusals_answer(&np->refused_pods, namespace, name, why->buf, loop_now_ms(a->loop));
 	if (!admitted)
 		return FRONT_NOT_READY;
-	netpol_agent_start_pod(a->netpol, &pod);
-	return FRONT_READY;
+	if (netpol_agent_start_pod(a->netpol, &pod))
+		return FRONT_READY;
+	text_add(why, "the agent is deleting the connections of an earlier pod with this address");
+	return FRONT_NOT_READY;
 }
 
 struct front_conf answers_front(struct agent *a)

@@ -57,11 +57,9 @@ static void announce(void *arg)
 		n->announce_fn(n->arg, text);
 }
 
-/* After a failure the pod starts all the same: the recheck follows, or its note. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod)
+bool netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod)
 {
-	if (netpol_must_forget(n->np, pod, loop_now_ms(n->loop)))
-		netpol_recheck_forget(n->recheck, pod->ip);
+	return netpol_recheck_forget(n->recheck, pod);
 }
 
 /* ---- the saved state ---- */
@@ -241,8 +239,8 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
 	*n = (struct netpol_agent){loop, o, brain_netpol(b), c->event, c->announce, c->arg};
-	n->log = netpol_log_new(loop, n->np, c);
-	n->recheck = netpol_recheck_new(loop, n->np, c->fast);
+	n->log = netpol_log_new(loop, b, c);
+	n->recheck = netpol_recheck_new(loop, n->np, c->fast, n->log);
 	n->announce = loop_timer(loop, announce, n);
 	n->save = loop_timer(loop, save, n);
 	return n;

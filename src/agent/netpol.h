@@ -34,8 +34,9 @@ void netpol_agent_free(struct netpol_agent *n);
 
 /* Call it after each event. O(1). */
 void netpol_agent_follow(struct netpol_agent *n);
-/* Call it with id and addresses of a pod that is admitted. Deletes their old connections. */
-void netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
+/* Call it with id and addresses of a pod that is admitted. Deletes their old connections
+ * (core/netpol/reused.h). False: that is under way, so call it again before the pod starts. */
+bool netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *pod);
 /* Reports the saved state, if there is one. */
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */

@@ -2,29 +2,41 @@
 #include "agent/netpol_log.h"
 
 #include <stdlib.h>
+#include <string.h>
 
 #include "base/log.h"
+#include "core/netpol/counted.h"
+#include "core/netpol/packets.h"
 #include "core/netpol/say.h"
 #include "os/clock.h"
 #include "os/kernel/flows.h"
 
 #define COUNT_SHARE \
 	200 /* the next read of the counters waits this multiple of the last one's time */
-#define COUNT_MS     1000
-#define RETRY_MS     30000
-#define DENIED_MAX   128
-#define LOG_AGAIN_MS 60000 /* of the same connection */
-#define LOG_BURST    20	   /* lines in LOG_BURST_MS */
-#define LOG_BURST_MS 10000
+#define COUNT_MS	 1000
+#define RETRY_MS	 30000
+#define DENIED_MAX	 128
+#define LOG_AGAIN_MS	 60000 /* of the same connection */
+#define LOG_BURST	 20    /* lines in LOG_BURST_MS */
+#define LOG_BURST_MS	 10000
+#define LOG_MULTICAST_MS 3600000 /* mDNS never stops, and the history is on disk */
+#define REVIEW_MS	 500
+#define WITHHOLD_MS	 60000 /* at most */
+#define ALL_PORTS	 UINT32_MAX
 
 struct denied {
 	struct netpol_flow flow;
+	uint32_t ifindex; /* struct netpol_packet; ALL_PORTS for copies of multicast */
 	uint64_t seen_ms, logged_ms;
-	bool other_source; /* than the address of the pod that has sent it */
+	/* Only in an audit: */
+	uint64_t withheld_ms; /* since; 0 = it is not */
+	uint32_t n_withheld[NETPOL_DROP__COUNT];
+	bool established; /* and not logged yet. No packet will bring it up again */
 };
 
 struct netpol_log {
 	struct loop *loop;
+	struct brain *brain;
 	struct netpol *np;
 	struct netpol_agent_calls calls;
 
@@ -37,11 +49,25 @@ struct netpol_log {
 	struct loop_watch *count;
 	uint64_t count_ms; /* not before */
 
+	enum netpol_mode mode;
+	struct counted counted;
+	struct loop_watch *review;
+	bool review_armed;
+
 	struct err problem;
 };
 
+static void release(struct netpol_log *n, struct denied *d, bool counts)
+{
+	for (size_t why = 0; counts && why < NETPOL_DROP__COUNT; why++)
+		n->np->n_dropped[why] += d->n_withheld[why];
+	memset(d->n_withheld, 0, sizeof(d->n_withheld));
+	d->withheld_ms = 0;
+}
+
 /* A new one takes the place of the oldest. */
-static struct denied *remember(struct netpol_log *n, const struct netpol_flow *flow)
+static struct denied *remember(struct netpol_log *n, const struct netpol_flow *flow,
+			       uint32_t ifindex)
 {
 	struct denied *oldest;
 
@@ -49,52 +75,176 @@ static struct denied *remember(struct netpol_log *n, const struct netpol_flow *f
 		n->denied = MUST(calloc(DENIED_MAX, sizeof(*n->denied)));
 	oldest = n->denied;
 	for (struct denied *d = n->denied; d < n->denied + DENIED_MAX; d++) {
-		if (netpol_flow_eq(&d->flow, flow))
+		if (netpol_flow_eq(&d->flow, flow) && d->ifindex == ifindex) {
+			d->seen_ms = loop_now_ms(n->loop);
 			return d;
+		}
 		if (d->seen_ms < oldest->seen_ms)
 			oldest = d;
 	}
-	*oldest = (struct denied){*flow};
+	release(n, oldest, true);
+	*oldest = (struct denied){*flow, ifindex, loop_now_ms(n->loop)};
 	return oldest;
 }
 
 static bool may_log(struct netpol_log *n, struct denied *d)
 {
-	if (d->seen_ms - n->burst_ms >= LOG_BURST_MS) {
-		n->burst_ms = d->seen_ms;
+	const uint64_t now_ms = loop_now_ms(n->loop);
+	const uint64_t again_ms = d->ifindex == ALL_PORTS ? LOG_MULTICAST_MS : LOG_AGAIN_MS;
+
+	if (now_ms - n->burst_ms >= LOG_BURST_MS) {
+		n->burst_ms = now_ms;
 		n->n_in_burst = 0;
 	}
-	if ((d->logged_ms && d->seen_ms - d->logged_ms < LOG_AGAIN_MS) ||
-	    n->n_in_burst == LOG_BURST)
+	if ((d->logged_ms && now_ms - d->logged_ms < again_ms) || n->n_in_burst == LOG_BURST)
 		return false;
 	n->n_in_burst++;
-	d->logged_ms = d->seen_ms;
+	d->logged_ms = now_ms;
 	return true;
 }
 
-static void on_denied(void *arg, const struct netpol_packet *packet)
+static void write_line(const struct netpol_log *n, const char *line)
 {
-	const struct netpol_flow *flow = &packet->flow;
-	const uint32_t port = packet->ifindex;
-	struct netpol_log *n = arg;
-	const struct own *own = netpol_own(n->np);
-	const struct say_names names = {own, n->calls.node, n->calls.arg};
-	const struct own_verdict v = own && !port ? own_judge(own, flow) : (struct own_verdict){0};
-	struct denied *d = remember(n, flow);
-	char line[900] = "";
-
-	d->seen_ms = loop_now_ms(n->loop);
-	d->other_source = port;
-	if (port ? !own || !say_bridge_denied(&names, packet, &TEXT(line)) : !v.denied)
-		return; /* pods or policies have changed since */
-	if (!may_log(n, d))
-		return;
-	if (!port)
-		say_denied(&names, flow, &v, &TEXT(line));
 	if (n->np->mode == NETPOL_ON)
 		log_info("policy.dropped", "%s", line);
 	else
 		log_info("policy.would_drop", "%s", line);
+}
+
+static void log_denied(struct netpol_log *n, const struct own *own, struct denied *d,
+		       const struct own_verdict *v)
+{
+	char line[900] = "";
+	struct text t = TEXT(line);
+
+	if (!may_log(n, d))
+		return;
+	say_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, &d->flow, v, &t);
+	if (d->established)
+		text_add(&t, " established=true");
+	d->established = false;
+	write_line(n, line);
+}
+
+static void log_bridge(struct netpol_log *n, const struct own *own, const struct netpol_packet *p)
+{
+	const bool is_copy = p->to_pod && (!ip_is_set(&p->flow.to) ||
+					   packets_is_multicast(own->subnet, &p->flow.to));
+	char line[900] = "";
+
+	if (say_bridge_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, p,
+			      &TEXT(line)) &&
+	    may_log(n, remember(n, &p->flow, is_copy ? ALL_PORTS : p->ifindex)))
+		write_line(n, line);
+}
+
+/* ---- corrections of an audit ---- */
+
+/* The end that is in another node's subnet; NULL = none is. */
+static const struct ip *remote_end(const struct netpol_log *n, const struct own *own,
+				   const struct netpol_flow *flow)
+{
+	const struct ip *ip = own_at(own, &flow->to) ? &flow->from : &flow->to;
+	const struct netconf *conf = brain_config(n->brain);
+	const bool v6 = !ip_is_v4(ip);
+
+	return conf && cidr_contains(&conf->network[v6], ip) && !cidr_contains(&own->subnet[v6], ip)
+		       ? ip
+		       : NULL;
+}
+
+static bool any_pod_lacks_address(const struct store *s)
+{
+	const struct netpol_item *pod;
+
+	for (size_t at = 0; (pod = store_next(s, NETPOL_BIT(NETPOL_POD), &at));) {
+		if (!ip_is_set(&pod->ip[IPV4]) && !ip_is_set(&pod->ip[IPV6]))
+			return true;
+	}
+	return false;
+}
+
+static bool has_unknown_peer(const struct netpol_log *n, const struct own *own,
+			     const struct netpol_flow *flow)
+{
+	const struct ip *peer = remote_end(n, own, flow);
+
+	return peer && !own_item_at(own, peer);
+}
+
+static void review_soon(struct netpol_log *n)
+{
+	if (!n->review_armed)
+		loop_timer_at(n->review, loop_now_ms(n->loop) + REVIEW_MS);
+	n->review_armed = true;
+}
+
+static void withhold(struct netpol_log *n, struct denied *d, enum netpol_drop why)
+{
+	d->n_withheld[why]++;
+	d->withheld_ms = d->withheld_ms ?: d->seen_ms;
+	review_soon(n);
+}
+
+static void review(void *arg)
+{
+	struct netpol_log *n = arg;
+	const struct own *own = netpol_own(n->np);
+	const bool pods_start = own && any_pod_lacks_address(own->store);
+
+	n->review_armed = false;
+	for (struct denied *d = n->denied; d && d < n->denied + DENIED_MAX; d++) {
+		const bool may_wait = pods_start && d->withheld_ms &&
+				      loop_now_ms(n->loop) < d->withheld_ms + WITHHOLD_MS;
+		struct own_verdict v;
+
+		if (!d->withheld_ms && !d->established)
+			continue;
+		review_soon(n);
+		if (!own || (may_wait && has_unknown_peer(n, own, &d->flow)))
+			continue;
+		v = own_judge(own, &d->flow);
+		release(n, d, v.denied);
+		d->established &= v.denied;
+		if (v.denied)
+			log_denied(n, own, d, &v);
+	}
+}
+
+/* ---- input ---- */
+
+/* Returns whether the packet counts at once. */
+static bool take_packet(struct netpol_log *n, const struct own *own, const struct netpol_packet *p)
+{
+	const struct own_verdict v = own_judge(own, &p->flow);
+	const enum netpol_drop why = own_at(own, &p->flow.to) ? NETPOL_DROP_IN : NETPOL_DROP_OUT;
+	/* If it is allowed now, the kernel was behind the agent. */
+	const bool in_doubt = v.denied ? has_unknown_peer(n, own, &p->flow)
+				       : remote_end(n, own, &p->flow) != NULL;
+	struct denied *d = remember(n, &p->flow, 0);
+
+	if (n->mode == NETPOL_AUDIT && in_doubt) {
+		n->np->n_withheld[why]++;
+		withhold(n, d, why);
+		return false;
+	}
+	if (v.denied)
+		log_denied(n, own, d, &v);
+	return true;
+}
+
+static void on_denied(void *arg, const struct netpol_packet *p)
+{
+	struct netpol_log *n = arg;
+	const struct own *own = netpol_own(n->np);
+
+	if (n->mode == NETPOL_AUDIT && !p->ifindex)
+		counted_add(&n->counted, p);
+	if (own && p->ifindex)
+		log_bridge(n, own, p);
+	else if (own && !take_packet(n, own, p))
+		return;
+	loop_timer_at(n->count, n->count_ms);
 }
 
 static void on_log(void *arg, int fd)
@@ -103,7 +253,25 @@ static void on_log(void *arg, int fd)
 
 	(void)fd;
 	flows_hear(&n->log, on_denied, n);
-	loop_timer_at(n->count, n->count_ms);
+}
+
+void netpol_log_begin_recheck(struct netpol_log *n)
+{
+	counted_rotate(&n->counted);
+}
+
+void netpol_log_established(struct netpol_log *n, const struct netpol_packet *first,
+			    const struct netpol_flow *denied)
+{
+	struct denied *d;
+
+	if (n->log_watch) /* the kernel may have counted it a moment ago */
+		flows_hear(&n->log, on_denied, n);
+	if (!counted_is_new(&n->counted, first))
+		return;
+	d = remember(n, denied, 0);
+	d->established = true;
+	withhold(n, d, NETPOL_DROP_ENDED);
 }
 
 /* The counters are in the chains. The status must not say 0 beside a drop in the log. */
@@ -140,7 +308,7 @@ void netpol_log_print(const struct netpol_log *n, FILE *out)
 	for (size_t i = 0; n->denied && i < DENIED_MAX && n->denied[i].seen_ms; i++) {
 		const struct denied *d = &n->denied[i];
 
-		if (d->other_source)
+		if (d->ifindex)
 			continue;
 		fprintf(out, "%s %s %u %u %llu\n", ip_format(&d->flow.from, from),
 			ip_format(&d->flow.to, to), d->flow.protocol, d->flow.port,
@@ -150,6 +318,14 @@ void netpol_log_print(const struct netpol_log *n, FILE *out)
 
 void netpol_log_follow(struct netpol_log *n)
 {
+	const enum netpol_mode mode = n->np->has_tables ? n->np->mode : NETPOL_OFF;
+
+	if (n->mode != mode) {
+		counted_fini(&n->counted);
+		free(TAKE_PTR(n->denied));
+		memset(n->np->n_withheld, 0, sizeof(n->np->n_withheld));
+		n->mode = mode;
+	}
 	listen_if(n, n->np->has_tables);
 }
 
@@ -162,13 +338,14 @@ void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret)
 			n->problem.text);
 }
 
-struct netpol_log *netpol_log_new(struct loop *loop, struct netpol *np,
+struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
 				  const struct netpol_agent_calls *c)
 {
 	struct netpol_log *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_log){loop, np, *c, NLSOCK_CLOSED};
+	*n = (struct netpol_log){loop, b, brain_netpol(b), *c, NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
+	n->review = loop_timer(loop, review, n);
 	return n;
 }
 
@@ -176,6 +353,8 @@ void netpol_log_free(struct netpol_log *n)
 {
 	listen_if(n, false);
 	loop_watch_free(n->count);
+	loop_watch_free(n->review);
+	counted_fini(&n->counted);
 	free(n->denied);
 	free(n);
 }

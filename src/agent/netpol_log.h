@@ -1,7 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_NETPOL_LOG_H
 #define AGENT_NETPOL_LOG_H
-/* The drop log: names the connections that NetworkPolicies deny, at a limited rate. */
+/* The drop log: names the connections that NetworkPolicies deny, at a limited rate.
+ *
+ * In an audit it also corrects the kernel's count. It adds the established connections that `on`
+ * would end. And it withholds those of a new pod on another node until its status has its address,
+ * because in `on` that node announces the address earlier (core/netpol/early.h).
+ */
 
 #include "agent/netpol.h"
 #include "core/netpol/netpol.h"
@@ -9,12 +14,16 @@
 struct netpol_log;
 
 /* All but `c` is borrowed. Never NULL. */
-struct netpol_log *netpol_log_new(struct loop *loop, struct netpol *np,
+struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
 				  const struct netpol_agent_calls *c);
 void netpol_log_free(struct netpol_log *n);
 
 /* Call it after each event. O(1). */
 void netpol_log_follow(struct netpol_log *n);
+void netpol_log_begin_recheck(struct netpol_log *n);
+/* The recheck of an audit has found a denied connection, perhaps not for the first time. */
+void netpol_log_established(struct netpol_log *n, const struct netpol_packet *first,
+			    const struct netpol_flow *denied);
 void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret);
 /* See netpol_agent_denied(). */
 void netpol_log_print(const struct netpol_log *n, FILE *out);

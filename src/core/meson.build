@@ -86,6 +86,7 @@ core_sources = files(
 	'fast/grants.c',
 	'fast/links.c',
 	'netpol/conditions.c',
+	'netpol/counted.c',
 	'netpol/early.c',
 	'netpol/elements.c',
 	'netpol/index.c',

@@ -25,4 +25,12 @@ static inline uint64_t clock_ms(void)
 	return clock_us() / 1000;
 }
 
+static inline uint64_t clock_cpu_us(void)
+{
+	struct timespec ts;
+
+	clock_gettime(CLOCK_THREAD_CPUTIME_ID, &ts);
+	return clock_in_us(&ts);
+}
+
 #endif

@@ -5,6 +5,7 @@
 
 #include <netinet/tcp.h>
 
+#include "core/netpol/counted.h"
 #include "core/netpol/packets.h"
 #include "core/netpol/say.h"
 
@@ -242,9 +243,40 @@ static void the_log_names_cause_and_fix(void **state)
 	assert_has(words, "Also affected: p0/pod\"");
 }
 
+/* A recheck finds the connections from `first` to before `end`. */
+static size_t count_new(struct counted *c, uint16_t first, uint16_t end)
+{
+	struct netpol_packet p = {flow("10.0.2.2", "10.0.1.2", 80)};
+	size_t n_new = 0;
+
+	counted_rotate(c);
+	for (p.from_port = first; p.from_port < end; p.from_port++)
+		n_new += counted_is_new(c, &p);
+	return n_new;
+}
+
+static void an_audit_counts_each_connection_once(void **state)
+{
+	_cleanup_(counted_fini) struct counted c = {0};
+
+	(void)state;
+	counted_add(&c, &(struct netpol_packet){flow("10.0.2.2", "10.0.1.2", 80), 1});
+	counted_add(&c, &(struct netpol_packet){flow("10.0.2.2", "10.0.1.2", 0)});
+	assert_false(
+		counted_is_new(&c, &(struct netpol_packet){flow("10.0.2.2", "10.0.1.2", 0), 7}));
+	assert_int_equal(count_new(&c, 0, 10), 9);
+	assert_int_equal(count_new(&c, 5, 12), 2);
+	assert_int_equal(count_new(&c, 0, 12), 5);
+	assert_int_equal(count_new(&c, 0, 50000), 50000 - 12);
+	assert_int_equal(count_new(&c, 0, 50000), 0);
+	assert_int_equal(count_new(&c, 0, 50003), 3);
+	assert_int_equal(c.now.n, LIMIT_NETPOL_COUNTED);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(an_audit_counts_each_connection_once),
 		cmocka_unit_test_setup_teardown(rules_audit_and_predicates_agree, begin_both,
 						end_both),
 		cmocka_unit_test_setup_teardown(the_log_names_cause_and_fix, begin_both, end_both),

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/judge.h"
 
+#include <endian.h>
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
@@ -80,11 +81,26 @@ struct judge_peer judge_peer(const struct store *s, const struct ip *ip,
 				   pod ? store_namespace(s, pod->profile->namespace) : NULL};
 }
 
-/* ::/0 looks like a network that is not set. */
+static uint64_t half_of(const struct ip *ip, size_t i)
+{
+	uint64_t half_be;
+
+	memcpy(&half_be, ip->b + i * sizeof(half_be), sizeof(half_be));
+	return be64toh(half_be);
+}
+
+/* Not cidr_contains(): ::/0 looks like a network that is not set, and a recheck calls this for
+ * each block and connection. */
 static bool is_within(const struct cidr *c, const struct ip *ip)
 {
-	return ip_is_v4(&c->ip) == ip_is_v4(ip) && ip_cmp(&c->ip, ip) <= 0 &&
-	       ip_cmp(ip, &(struct ip[]){cidr_last(c)}[0]) <= 0;
+	const uint64_t high = half_of(&c->ip, 0) ^ half_of(ip, 0),
+		       low = half_of(&c->ip, 1) ^ half_of(ip, 1);
+	const int n_equal_bits = high  ? __builtin_clzll(high)
+				 : low ? 64 + __builtin_clzll(low)
+				       : 128;
+	const bool v4 = !half_of(ip, 0) && half_of(ip, 1) >> 32 == 0xffff;
+
+	return n_equal_bits >= c->len + (v4 ? 96 : 0) && ip_is_v4(&c->ip) == v4;
 }
 
 bool judge_matches(const struct netpol_peer *p, const char *namespace,
@@ -211,7 +227,7 @@ static bool is_other_family(const struct netpol_rule *r, const struct ip *ip)
 {
 	bool has[IPV__COUNT] = {false};
 
-	for (size_t i = 0; i < r->n_peers; i++)
+	for (size_t i = 0; i < r->n_peers && !has[!ip_is_v4(ip)]; i++)
 		has[!ip_is_v4(&r->peers[i].block.ip)] |= r->peers[i].is_block;
 	return !has[!ip_is_v4(ip)] && has[ip_is_v4(ip)];
 }

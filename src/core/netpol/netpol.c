@@ -312,14 +312,17 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds)
 static void count(struct netpol *np, const struct nft_chain *c)
 {
 	const enum netpol_drop why = tables_counts(c);
-	uint64_t *last, n;
+	uint64_t *last, n, n_new, n_withheld;
 
 	if (why == NETPOL_DROP__COUNT || !c->n_rules)
 		return;
 	last = &np->counters[why][c->table.family];
 	n = c->rules[c->n_rules - 1].n_packets;
+	n_new = n < *last ? n : n - *last;
+	n_withheld = MIN(n_new, np->n_withheld[why]);
+	np->n_withheld[why] -= n_withheld;
 	if ((c->rules[c->n_rules - 1].action == NFT_DO_DROP) == (np->mode == NETPOL_ON))
-		np->n_dropped[why] += n < *last ? n : n - *last;
+		np->n_dropped[why] += n_new - n_withheld;
 	*last = n;
 }
 

@@ -69,6 +69,7 @@ struct netpol {
 	uint64_t version;    /* counts changes of what is saved */
 	uint64_t n_rechecks; /* counts the times that connections had to be judged again */
 	uint64_t n_dropped[NETPOL_DROP__COUNT], counters[NETPOL_DROP__COUNT][FW__COUNT];
+	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* to take off the next counts of an audit */
 };
 
 void netpol_fini(struct netpol *np);

@@ -307,20 +307,22 @@ static void jump_if_answer(struct writer *w, bool v6)
 	     .action = NFT_DO_JUMP, .chain = "answer");
 }
 
-/* Each pair is logged once in a while, so that a flood hides no other. */
+/* Each pair is logged once in a while, so that a flood hides no other. An audit logs its other
+ * packets, too, because the agent corrects the count (agent/netpol_log.h). */
 static void want_logging(struct writer *w, const struct tables_ip *t, bool v6)
 {
 	const struct nft_match logged =
 		NFT_MATCH_IN(t->logged.name, NFT_FIELD_SADDR(v6), NFT_FIELD_DADDR(v6));
+	const struct nft_match rate = {.test = NFT_TEST_RATE,
+				       .value = nft_value_number(LOGS_PER_S)};
 	struct nft_match add = logged;
 
 	add.test = NFT_TEST_ADD;
 	begin_chain(w, "logging");
 	w->chain->optional = true; /* it needs the modules nft_limit and nft_log */
-	RULE(w,
-	     NFT_MATCHES(nft_match_not(logged),
-			 {.test = NFT_TEST_RATE, .value = nft_value_number(LOGS_PER_S)}, add),
-	     .action = NFT_DO_LOG);
+	if (w->conf->audit)
+		RULE(w, NFT_MATCHES(logged, rate), .action = NFT_DO_LOG);
+	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
 }
 
 /* packets_has_isolated_end(): in other connections the bit may be another program's. */

@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <linux/rtnetlink.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "model/nft_rule.h"
@@ -10,34 +11,71 @@
 #include "wire/nl/nflog.h"
 #include "wire/why/packet.h"
 
+static bool is_local(struct nlsock *s, const struct ip *ip)
+{
+	struct nl_route route;
+
+	return nlsock_route(s, &(struct nl_lookup_packet){.to = *ip}, &route) == 0 &&
+	       route.type == RTN_LOCAL;
+}
+
 bool flows_is_local(const struct ip *ip)
 {
 	uint8_t rx[NLSOCK_RX_BYTES];
 	struct nlsock s = NLSOCK_CLOSED;
-	struct nl_route route;
-	const bool local = nlsock_open(&s, NETLINK_ROUTE, rx, NULL) == 0 &&
-			   nlsock_route(&s, &(struct nl_lookup_packet){.to = *ip}, &route) == 0 &&
-			   route.type == RTN_LOCAL;
+	const bool local = nlsock_open(&s, NETLINK_ROUTE, rx, NULL) == 0 && is_local(&s, ip);
 
 	nlsock_close(&s);
 	return local;
 }
 
-struct listing {
-	flows_fn *fn;
-	void *arg;
-	struct nl_list wrong; /* connections whose mark must change */
+struct flows_walk {
+	struct nlsock dump, change, route;
+	struct nl_bytes rest;
+	struct nl_msg last;
+	uint8_t dump_rx[NLSOCK_RX_BYTES], rx[NLSOCK_RX_BYTES];
 };
 
-static int on_connection(void *arg, const struct nl_msg *m)
+static int begin(struct flows_walk **walk)
 {
-	struct listing *l = arg;
-	struct flows_connection c;
+	struct flows_walk *w = *walk = MUST(malloc(sizeof(*w)));
+	struct nl_buf b = NL_REQUEST;
+	int r;
+
+	w->dump = w->change = w->route = NLSOCK_CLOSED;
+	w->rest = (struct nl_bytes){0};
+	r = nlsock_open(&w->dump, NETLINK_NETFILTER, w->dump_rx, NULL);
+	if (r == 0)
+		r = nlsock_open(&w->change, NETLINK_NETFILTER, w->rx, NULL);
+	if (r == 0)
+		r = nlsock_open(&w->route, NETLINK_ROUTE, w->rx, NULL);
+	nl_ct_get_all(&b, nlsock_seq(&w->dump));
+	return r < 0 ? r : nlsock_dump_begin(&w->dump, &b);
+}
+
+void flows_stop(struct flows_walk **walk)
+{
+	if (!*walk)
+		return;
+	nlsock_close(&(*walk)->dump);
+	nlsock_close(&(*walk)->change);
+	nlsock_close(&(*walk)->route);
+	free(TAKE_PTR(*walk));
+}
+
+int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct err *err)
+{
+	int r = *walk ? 0 : begin(walk);
+	struct flows_walk *w = *walk;
 	struct nl_ct ct;
 
-	if (nl_ct_decode(m, &ct) != 0)
-		return 0;
-	c = (struct flows_connection){
+	do
+		r = r < 0 ? r : nlsock_dump_next(&w->dump, &w->rest, &w->last);
+	while (r > 0 && nl_ct_decode(&w->last, &ct) != 0);
+	if (r <= 0)
+		return r ? err_set(err, r, "conntrack: cannot list connections: %s", strerror(-r))
+			 : 0;
+	*ret = (struct flows_connection){
 		{ct.from, ct.connection.answers, ct.connection.proto, ct.connection.answers_port},
 		.from_port = ct.from_port,
 		.picked_up = ct.picked_up,
@@ -46,89 +84,49 @@ static int on_connection(void *arg, const struct nl_msg *m)
 		.answered = ct.answered,
 		.like_probe = ct.brief && ct.from_port >= PACKET_PORTS,
 	};
-	if (l->fn(l->arg, &c) == c.ended || (!c.ended && flows_is_local(&ct.from)))
-		return 0;
-	return nl_list_add(&l->wrong, m);
+	return 1;
 }
 
-/* Leaves the socket open. */
-static int list(struct nlsock *s, struct arena *a, nlsock_msg_fn *fn, void *arg, struct err *err)
-{
-	const int r = nlsock_open(s, NETLINK_NETFILTER, arena_calloc(a, 1, NLSOCK_RX_BYTES), err);
-	struct nl_buf b = NL_REQUEST;
-
-	nl_ct_get_all(&b, nlsock_seq(s));
-	return r < 0 ? r : nlsock_dump(s, &b, fn, arg, err);
-}
-
-/* 1 = done, 0 = the connection has ended meanwhile. */
 static int change(struct nlsock *s, struct nl_buf *b, struct err *err)
 {
 	struct nl_ack ack;
 	const int r = nlsock_request(s, b, NULL, NULL, &ack);
 
 	if (r < 0 && r != -ENOENT)
-		return err_set(err, r, "cannot change a connection: %s", strerror(-r));
+		return err_set(err, r, "conntrack: cannot change a connection: %s", strerror(-r));
 	return r == 0;
+}
+
+int flows_set_ended(struct flows_walk *w, bool ended, struct err *err)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	nl_ct_mark(&b, nlsock_seq(&w->change), &w->last, ended ? NETPOL_ENDED : 0, NETPOL_ENDED);
+	return change(&w->change, &b, err);
+}
+
+int flows_delete(struct flows_walk *w, struct err *err)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	nl_ct_del_listed(&b, nlsock_seq(&w->change), &w->last);
+	return change(&w->change, &b, err);
+}
+
+bool flows_walk_is_local(struct flows_walk *w, const struct ip *ip)
+{
+	return is_local(&w->route, ip);
 }
 
 int flows_each(flows_fn *fn, void *arg, struct err *err)
 {
-	struct arena a = {0};
-	struct listing l = {fn, arg, {&a}};
-	struct nlsock s = NLSOCK_CLOSED;
-	int n = 0, r = list(&s, &a, on_connection, &l, err);
+	_cleanup_(flows_stop) struct flows_walk *w = NULL;
+	struct flows_connection c;
+	int r;
 
-	for (size_t i = 0; r >= 0 && i < l.wrong.n; i++) {
-		struct nl_buf b = NL_REQUEST;
-		struct nl_ct ct;
-
-		nl_ct_decode(&l.wrong.v[i], &ct);
-		nl_ct_mark(&b, nlsock_seq(&s), &l.wrong.v[i], ~ct.mark & NETPOL_ENDED,
-			   NETPOL_ENDED);
-		r = change(&s, &b, err);
-		n += r > 0 && !(ct.mark & NETPOL_ENDED);
-	}
-	nlsock_close(&s);
-	arena_fini(&a);
-	return r < 0 ? err_wrap(err, r, "conntrack") : n;
-}
-
-struct forgetting {
-	const struct ip *ip;
-	struct nl_list found;
-};
-
-static int on_old_connection(void *arg, const struct nl_msg *m)
-{
-	struct forgetting *f = arg;
-	const struct ip *ip;
-	struct nl_ct ct;
-
-	if (nl_ct_decode(m, &ct) != 0)
-		return 0;
-	ip = &f->ip[!ip_is_v4(&ct.from)];
-	if (!ip_is_set(ip) || (!ip_eq(ip, &ct.from) && !ip_eq(ip, &ct.connection.answers)))
-		return 0;
-	return nl_list_add(&f->found, m);
-}
-
-int flows_forget(const struct ip ip[IPV__COUNT], struct err *err)
-{
-	struct arena a = {0};
-	struct forgetting f = {ip, {&a}};
-	struct nlsock s = NLSOCK_CLOSED;
-	int r = list(&s, &a, on_old_connection, &f, err);
-
-	for (size_t i = 0; r >= 0 && i < f.found.n; i++) {
-		struct nl_buf b = NL_REQUEST;
-
-		nl_ct_del_listed(&b, nlsock_seq(&s), &f.found.v[i]);
-		r = change(&s, &b, err);
-	}
-	nlsock_close(&s);
-	arena_fini(&a);
-	return r < 0 ? err_wrap(err, r, "conntrack") : 0;
+	while ((r = flows_next(&w, &c, err)) > 0)
+		fn(arg, &c);
+	return r;
 }
 
 /* ---- denied packets ---- */

@@ -16,16 +16,23 @@ struct flows_connection {
 	bool like_probe; /* it looks like one of `loden why` */
 };
 
-/* Returns whether the connection should have the mark. */
+/* A walk through conntrack. It can pause after any connection, and its memory is fixed. */
+struct flows_walk;
+
+/* Begins a walk if *walk is NULL. 1 = `ret` has the next connection, 0 = that was all, or -errno. */
+int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct err *err);
+/* Sets *walk to NULL, which it may be already. */
+void flows_stop(struct flows_walk **walk);
+
+/* These act on the last connection of the walk. 1 = done, 0 = it is gone, or -errno. */
+int flows_set_ended(struct flows_walk *w, bool ended, struct err *err);
+int flows_delete(struct flows_walk *w, struct err *err);
+/* flows_is_local() without a new socket. */
+bool flows_walk_is_local(struct flows_walk *w, const struct ip *ip);
+
+/* A whole walk that changes nothing. The result of `fn` is ignored. */
 typedef bool flows_fn(void *arg, const struct flows_connection *c);
-
-/* Lists all connections, and changes their marks. A connection that was deleted would come back
- * with the server's next packet. One that begins at this node is never marked. Returns how many
- * have got the mark, or -errno. */
 int flows_each(flows_fn *fn, void *arg, struct err *err);
-
-/* Deletes the connections from and to these addresses. */
-int flows_forget(const struct ip ip[IPV__COUNT], struct err *err);
 
 /* Is the address one of this node's? */
 bool flows_is_local(const struct ip *ip);

@@ -247,6 +247,24 @@ int nlsock_dump(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg
 	return x.interrupted ? NLSOCK_INTERRUPTED : 0;
 }
 
+int nlsock_dump_begin(struct nlsock *s, struct nl_buf *b)
+{
+	ask(b, NLM_F_DUMP);
+	return send_all(s, b);
+}
+
+int nlsock_dump_next(struct nlsock *s, struct nl_bytes *rest, struct nl_msg *ret)
+{
+	const int r = rest->n ? 1 : receive(s, rest);
+	struct nl_ack ack;
+
+	if (r <= 0)
+		return r ?: -ENOMSG;
+	if (!nl_msg_next(rest, ret))
+		return -EBADMSG;
+	return nl_ack_decode(ret, &ack) ? MIN(ack.code, 0) : 1;
+}
+
 /* ---- notifications ---- */
 
 static int on_route(void *arg, const struct nl_msg *m)

@@ -81,6 +81,11 @@ int nlsock_transact(struct nlsock *s, struct nl_buf *b, struct nl_ack *ret_ack, 
 #define NLSOCK_INTERRUPTED 1
 int nlsock_dump(struct nlsock *s, struct nl_buf *b, nlsock_msg_fn *fn, void *arg, struct err *err);
 
+/* A dump that the caller reads at its own pace. `rest` begins empty, and points into s->rx.
+ * nlsock_dump_next(): 1 = `ret` has a message, 0 = the dump has ended, or -errno. */
+int nlsock_dump_begin(struct nlsock *s, struct nl_buf *b);
+int nlsock_dump_next(struct nlsock *s, struct nl_bytes *rest, struct nl_msg *ret);
+
 /* Messages, copied into an arena. */
 struct nl_list {
 	struct arena *a;
