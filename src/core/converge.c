@@ -608,6 +608,9 @@ static bool learn_failures(struct brain *b, const struct op_failure *failures, s
 		snprintf(number, sizeof(number), "errno %d", -f->code);
 		retry_refused(retry_of(b, op), op, &b->pass.devs, f->text[0] ? f->text : number,
 			      b->now_ms, brain_random(b));
+		if (netpol_has(&op->object))
+			support_refused(&b->learnt.netpol.support, op,
+					f->text[0] ? f->text : number);
 		b->fault[object_family(&op->object)] |= retry_of(b, op) != &b->tolerated;
 	}
 	return !dead_devs;

@@ -276,12 +276,17 @@ static void add_other_programs(const struct brain *b, uint64_t now_ms, struct co
 
 static void add_kernel(const struct brain *b, struct conditions *ret)
 {
+	const struct netpol *np = &b->learnt.netpol;
+
 	if (b->learnt.n_shortcuts)
 		conditions_add(
 			ret, CONDITION_PODS_NOT_ISOLATED,
 			"pods cannot reach Services or DNS whose endpoint is on this node: %u "
 			"port(s) of %s are not isolated, and br_netfilter is absent or off",
 			b->learnt.n_shortcuts, b->conf.bridge_name);
+	if (np->has_tables &&
+	    support_conditions(&np->support, &np->rules, &b->tolerated, np->mode, ret))
+		return;
 	if (b->tolerated.n)
 		conditions_add(ret, CONDITION_CHANGE_REFUSED,
 			       "The kernel refused a change that is not essential: %s",

@@ -100,6 +100,7 @@ core_sources = files(
 	'netpol/review.c',
 	'netpol/say.c',
 	'netpol/store.c',
+	'netpol/support.c',
 	'netpol/tables.c',
 	'reach/cut_off.c',
 	'reach/podway.c',

@@ -36,6 +36,8 @@
 	/* NetworkPolicies. */ \
 	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true) \
 	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true) \
+	X(POLICY_RULES_REFUSED, "policy-rules-refused", SEVERITY_FAULT) \
+	X(POLICY_INCOMPLETE, "policy-incomplete", SEVERITY_FAULT) \
 	X(POLICY_SETTING_INVALID, "policy-setting-invalid", SEVERITY_FAULT) \
 	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT) \
 	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT) \

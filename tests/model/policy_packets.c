@@ -273,9 +273,43 @@ static void an_audit_counts_each_connection_once(void **state)
 	assert_int_equal(c.now.n, LIMIT_NETPOL_COUNTED);
 }
 
+/* The kernel refuses these chains. */
+static const char *refused(struct node *node, enum fw_family family, bool optional)
+{
+	const struct netstate *rules = &node->np.rules;
+	struct retry retry;
+
+	retry_init(&retry);
+	for (size_t i = 0; i < rules->of[OBJECT_NFT_CHAIN].n; i++) {
+		const struct op op = {OP_ADD, netstate_at(rules, OBJECT_NFT_CHAIN, i)};
+
+		if (op.object.nft_chain->table.family != family ||
+		    op.object.nft_chain->optional != optional)
+			continue;
+		retry_refused(&retry, &op, &(struct devmap){0}, "no module", 1, 1);
+		support_refused(&node->np.support, &op, "no module");
+	}
+	words[0] = '\0';
+	CONDITIONS_AS_TEXT(&TEXT(words), support_conditions(&node->np.support, rules, &retry,
+							    node->np.mode, found));
+	return words;
+}
+
+static void refused_rules_are_reported(void **state)
+{
+	(void)state;
+	assert_has(refused(&n, FW_IP6, false),
+		   "no new pod can start, because the kernel refuses their rules: no module");
+	assert_has(refused(&n, FW_BRIDGE, false), "is incomplete");
+	assert_string_equal(refused(&n, FW_BRIDGE, true), "");
+	assert_has(refused(&audit, FW_BRIDGE, false), "would be incomplete");
+	assert_has(refused(&audit, FW_IP, false), "not audited");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(refused_rules_are_reported, begin_both, end_both),
 		cmocka_unit_test(an_audit_counts_each_connection_once),
 		cmocka_unit_test_setup_teardown(rules_audit_and_predicates_agree, begin_both,
 						end_both),

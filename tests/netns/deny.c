@@ -4,6 +4,7 @@
  *	nfnetlink	no such netlink protocol: no nf_tables, no iptables-nft
  *	nftables	nfnetlink without nf_tables
  *	nftables6	nf_tables without the family ip6
+ *	nftables-bridge	the same for the family bridge
  *	vxlan, ipip, wireguard, bridge	rtnetlink without links of this kind
  *	nft_masq, nft_fib, nft_chain_nat	nf_tables without this module
  *
@@ -41,9 +42,11 @@
 /* linux/netfilter/nfnetlink.h */
 # define SUBSYS_NFTABLES 10
 # define NFPROTO_IPV6_	 10 /* linux/netfilter.h */
+# define NFPROTO_BRIDGE_ 7
 # define NETFILTER	 12 /* NETLINK_NETFILTER */
 
-static bool no_nfnetlink, no_nftables, no_nftables6;
+static bool no_nfnetlink, no_nftables;
+static uint8_t no_family;
 
 /* Attributes that name a part of the kernel, as they are in a message. */
 static struct {
@@ -83,9 +86,8 @@ static void filter(void)
 		BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, args[2])),
 		BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, no_nfnetlink ? NETFILTER : UINT32_MAX, 0, 2),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | EPROTONOSUPPORT),
-		BPF_STMT(BPF_RET | BPF_K, no_nftables || no_nftables6 || no_part
-						  ? SECCOMP_RET_TRACE
-						  : SECCOMP_RET_ALLOW),
+		BPF_STMT(BPF_RET | BPF_K, no_nftables || no_family || no_part ? SECCOMP_RET_TRACE
+									      : SECCOMP_RET_ALLOW),
 		BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
 	};
 	struct sock_fprog prog = {.len = ARRAY_SIZE(f), .filter = f};
@@ -101,7 +103,7 @@ static void spoil(uint16_t *type, uint8_t *family, bool netfilter)
 {
 	if (netfilter && no_nftables && *type >> 8 == SUBSYS_NFTABLES)
 		*type = 250 << 8; /* no such subsystem: EINVAL */
-	if (netfilter && no_nftables6 && *type >> 8 == SUBSYS_NFTABLES && *family == NFPROTO_IPV6_)
+	if (netfilter && no_family && *type >> 8 == SUBSYS_NFTABLES && *family == no_family)
 		*family = 77; /* no such family: EOPNOTSUPP */
 }
 
@@ -230,7 +232,10 @@ int main(int argc, char **argv)
 	for (; i < argc && strcmp(argv[i], "--") != 0; i++) {
 		no_nfnetlink |= strcmp(argv[i], "nfnetlink") == 0;
 		no_nftables |= strcmp(argv[i], "nftables") == 0;
-		no_nftables6 |= strcmp(argv[i], "nftables6") == 0;
+		if (strcmp(argv[i], "nftables6") == 0)
+			no_family = NFPROTO_IPV6_;
+		if (strcmp(argv[i], "nftables-bridge") == 0)
+			no_family = NFPROTO_BRIDGE_;
 		for (size_t k = 0; k < ARRAY_SIZE(parts); k++) {
 			parts[k].denied |= strcmp(argv[i], parts[k].module) == 0;
 			no_part |= parts[k].denied;
@@ -238,7 +243,7 @@ int main(int argc, char **argv)
 	}
 	if (i + 1 >= argc)
 		return 2;
-	if (!no_nftables && !no_nftables6 && !no_part) {
+	if (!no_nftables && !no_family && !no_part) {
 		filter();
 		execvp(argv[i + 1], argv + i + 1);
 		die(argv[i + 1]);

@@ -13,6 +13,7 @@
 #include "core/netpol/elements.h"
 #include "core/netpol/refusals.h"
 #include "core/netpol/reused.h"
+#include "core/netpol/support.h"
 #include "model/condition.h"
 #include "model/netpol_watches.h"
 #include "model/plan.h"
@@ -36,6 +37,7 @@ struct netpol {
 	bool has_mode; /* a valid one was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
 	struct refusals refused_pods;
+	struct support support;
 	struct store store;
 	struct store left;	  /* deleted Pods that still have a link */
 	unsigned listed, refused; /* kinds */

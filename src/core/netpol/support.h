@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_SUPPORT_H
+#define CORE_NETPOL_SUPPORT_H
+/* What follows if the kernel refuses policy rules, as without nft_fib or the bridge family. */
+
+#include "core/retry.h"
+#include "model/condition.h"
+#include "model/netpol.h"
+#include "model/netstate.h"
+
+/* The kernel's last reasons. All zero = none. */
+struct support {
+	char ip[OP_WHY_SIZE], bridge[OP_WHY_SIZE];
+};
+
+/* For each op that the kernel has refused. */
+void support_refused(struct support *s, const struct op *op, const char *why);
+/* `rules`: the wanted tables, sets and chains. Returns whether it has added a condition. */
+bool support_conditions(const struct support *s, const struct netstate *rules,
+			const struct retry *refused, enum netpol_mode mode, struct conditions *ret);
+
+#endif
