@@ -3,11 +3,14 @@
  * the predicates of core/netpol/packets.h say the same, and the log names it. */
 #include "policy_cases.h"
 
+#include <linux/netfilter/nfnetlink.h>
+#include <linux/netfilter/nfnetlink_log.h>
 #include <netinet/tcp.h>
 
 #include "core/netpol/counted.h"
 #include "core/netpol/packets.h"
 #include "core/netpol/say.h"
+#include "wire/nl/nflog.h"
 
 #define PODS	       3 /* the last one is a router */
 #define CT_ESTABLISHED 2
@@ -125,7 +128,7 @@ static bool check_port(const struct own *own, const struct own_pod *p, const str
 		       bool group, bool to_pod)
 {
 	const bool passes =
-		to_pod ? packets_may_receive(p, own->subnet, &f->to) : packets_may_send(p, f);
+		to_pod ? packets_may_receive(p, own->subnet, f) : packets_may_send(p, f);
 	const bool flooded =
 		to_pod && !group && cidr_contains(&own->subnet[!ip_is_v4(&f->to)], &f->to);
 	struct node_fate fate;
@@ -202,6 +205,7 @@ static void rules_audit_and_predicates_agree(void **state)
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(specs) * ARRAY_SIZE(specs); i++) {
 		set_policy(0, specs[i / ARRAY_SIZE(specs)]);
+		set_policy(2, specs[i % 2]);
 		set_policy(1, specs[i % ARRAY_SIZE(specs)]);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			check_all(v6, IPPROTO_TCP);
@@ -306,9 +310,42 @@ static void refused_rules_are_reported(void **state)
 	assert_has(refused(&audit, FW_IP, false), "not audited");
 }
 
+static struct netpol_packet from_bridge_log(uint16_t port_attr, uint16_t ether_type, bool tagged)
+{
+	const uint8_t udp4[] = {0x45, [9] = IPPROTO_UDP, [12] = 10, 0, 1, 2, 10, 0, 1, 3, 0, 7, 0,
+				53};
+	const struct nfgenmsg head = {AF_BRIDGE};
+	struct nl_buf b = NL_REQUEST;
+	struct netpol_packet p;
+	struct nl_msg m;
+
+	nl_begin(&b, NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_PACKET, 0, 0, &head, sizeof(head));
+	nl_put_be32(&b, NFULA_PACKET_HDR, (uint32_t)ether_type << 16);
+	nl_put_be32(&b, port_attr, 10);
+	if (tagged)
+		nl_nest_end(&b, nl_nest(&b, NFULA_VLAN));
+	nl_put(&b, NFULA_PAYLOAD, udp4, sizeof(udp4));
+	nl_end(&b);
+	assert_true(nl_msg_next(&(struct nl_bytes){b.bytes, b.len}, &m));
+	assert_true(nl_nflog_decode(&m, &p));
+	assert_int_equal(p.ifindex, 10);
+	return p;
+}
+
+static void the_bridge_logs_port_and_direction(void **state)
+{
+	(void)state;
+	assert_true(from_bridge_log(NFULA_IFINDEX_PHYSOUTDEV, 0x0800, false).to_pod);
+	assert_false(from_bridge_log(NFULA_IFINDEX_PHYSINDEV, 0x0800, false).to_pod);
+	assert_int_equal(from_bridge_log(NFULA_IFINDEX_OUTDEV, 0x0800, false).from_port, 7);
+	assert_int_equal(from_bridge_log(NFULA_IFINDEX_INDEV, 0x0800, true).flow.port, 0);
+	assert_int_equal(from_bridge_log(NFULA_IFINDEX_INDEV, 0x88cc, false).flow.port, 0);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(the_bridge_logs_port_and_direction),
 		cmocka_unit_test_setup_teardown(refused_rules_are_reported, begin_both, end_both),
 		cmocka_unit_test(an_audit_counts_each_connection_once),
 		cmocka_unit_test_setup_teardown(rules_audit_and_predicates_agree, begin_both,

@@ -236,7 +236,7 @@ static void build_port(struct elements_draft *e, const struct tables_bridge *t,
 		ADD(e, &t->ports, port);
 	if (bound && judge_allows_all(&p->pod, NETPOL_OUT))
 		ADD(e, &t->link_local, port);
-	if (bound && !judge_allows_all(&p->pod, NETPOL_IN))
+	if (p->ifindex && !judge_allows_all(&p->pod, NETPOL_IN))
 		ADD(e, &t->unicast, port);
 }
 

@@ -17,19 +17,32 @@ static bool may_use(const struct own_pod *p, const struct ip *ip)
 	return !p->ifindex || p->routes || (ip_is_set(ip) && ip_eq(&p->ip[!ip_is_v4(ip)], ip));
 }
 
+static bool is_link_local_udp(const struct netpol_flow *flow)
+{
+	return !ip_is_v4(&flow->from) && ip_is_link_local(&flow->from) &&
+	       flow->protocol == IPPROTO_UDP;
+}
+
+/* mDNS and SSDP over IPv6, and their unicast answers. */
+static bool is_discovery(const struct netpol_flow *flow)
+{
+	return is_link_local_udp(flow) &&
+	       (ip_is_multicast(&flow->to) || ip_is_link_local(&flow->to));
+}
+
 bool packets_may_send(const struct own_pod *p, const struct netpol_flow *flow)
 {
-	const bool is_discovery = !ip_is_v4(&flow->from) && ip_is_link_local(&flow->from) &&
-				  ip_is_multicast(&flow->to) && flow->protocol == IPPROTO_UDP;
-
-	return may_use(p, &flow->from) || (is_discovery && judge_allows_all(&p->pod, NETPOL_OUT));
+	return may_use(p, &flow->from) ||
+	       (is_discovery(flow) && judge_allows_all(&p->pod, NETPOL_OUT));
 }
 
 bool packets_may_receive(const struct own_pod *p, const struct cidr subnet[IPV__COUNT],
-			 const struct ip *to)
+			 const struct netpol_flow *flow)
 {
-	return may_use(p, to) ||
-	       (packets_is_multicast(subnet, to) && judge_allows_all(&p->pod, NETPOL_IN));
+	if (!p->ifindex || judge_allows_all(&p->pod, NETPOL_IN))
+		return may_use(p, &flow->to) || packets_is_multicast(subnet, &flow->to) ||
+		       is_discovery(flow);
+	return p->routes ? !is_link_local_udp(flow) : may_use(p, &flow->to);
 }
 
 struct packets_connection packets_judge_established(const struct own *own,

@@ -13,10 +13,10 @@
 /* Is it a multicast or broadcast address? `subnet` is the node's. */
 bool packets_is_multicast(const struct cidr subnet[IPV__COUNT], const struct ip *ip);
 
-/* The source address check. A pod without `ifindex`, or with `routes`, is exempt from both. */
+/* The source address check. A pod without `ifindex`, or with `routes`, may use any address. */
 bool packets_may_send(const struct own_pod *p, const struct netpol_flow *flow);
 bool packets_may_receive(const struct own_pod *p, const struct cidr subnet[IPV__COUNT],
-			 const struct ip *to);
+			 const struct netpol_flow *flow);
 
 /* An established connection as the policies judge it: `flow`, or its reverse if `flow` is allowed
  * and conntrack may have mistaken the server for the client (own_is_answer()). */

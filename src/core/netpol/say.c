@@ -165,7 +165,7 @@ static void say_other_address(const struct own_pod *p, const struct ip *ip, stru
 	if (!ip_is_v4(ip) && ip_is_link_local(ip))
 		text_add(
 			t,
-			"link-local. While NetworkPolicies exist, such an address can only send UDP multicast, from a pod that allows all egress");
+			"link-local. While NetworkPolicies exist, such an address works only for UDP, from a pod that allows all egress to one that allows all ingress");
 	else if (item && item->routes)
 		text_add(
 			t,
@@ -178,17 +178,17 @@ static void say_other_address(const struct own_pod *p, const struct ip *ip, stru
 			NETPOL_ROUTER);
 }
 
-/* The kernel logs only the first few copies of a packet, so one line stands for all pods. */
+/* The kernel logs only the first copy of a packet, so one line stands for all pods. */
 static void say_multicast(const struct own *own, const struct own_pod *first,
-			  const struct ip *group, struct text *t)
+			  const struct netpol_flow *flow, struct text *t)
 {
 	char buf[IP_STRLEN];
 	size_t n = 0;
 
 	text_add(t, "multicast or broadcast to %s reaches only pods that allow all ingress",
-		 ip_format(group, buf));
+		 ip_format(&flow->to, buf));
 	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
-		if (p == first || packets_may_receive(p, own->subnet, group) || ++n > NAMES_MAX)
+		if (p == first || packets_may_receive(p, own->subnet, flow) || ++n > NAMES_MAX)
 			continue;
 		text_add(t, n == 1 ? ". Also affected: " : ", ");
 		say_end(p->pod.item, &p->ip[!ip_is_set(p->ip)], t);
@@ -205,10 +205,10 @@ static void say_not_received(const struct say_names *names, const struct own_pod
 	if (packets_is_multicast(names->own->subnet, &flow->to)) {
 		say_policies(&p->pod, NETPOL_IN, t);
 		text_add(t, " why=\"");
-		say_multicast(names->own, p, &flow->to, t);
+		say_multicast(names->own, p, flow, t);
 	} else {
-		text_add(t, "- why=\"its destination ");
-		say_other_address(p, &flow->to, t);
+		text_add(t, "- why=\"its %s ", p->routes ? "source" : "destination");
+		say_other_address(p, p->routes ? &flow->from : &flow->to, t);
 	}
 }
 
@@ -221,7 +221,7 @@ bool say_bridge_denied(const struct say_names *names, const struct netpol_packet
 
 	for (size_t i = 0; i < own->n; i++)
 		p = own->v[i].ifindex == packet->ifindex ? &own->v[i] : p;
-	if (!p || (packet->to_pod ? packets_may_receive(p, own->subnet, &flow->to)
+	if (!p || (packet->to_pod ? packets_may_receive(p, own->subnet, flow)
 				  : packets_may_send(p, flow)))
 		return false;
 	if (!ip_is_set(&flow->to)) {

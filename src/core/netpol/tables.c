@@ -15,7 +15,7 @@
 #define GONE 1 /* in place of a class, after the last lookup */
 
 #define LOGS_PER_S	  50
-#define BRIDGE_LOGS_PER_S 2
+#define BRIDGE_LOGS_PER_S 4
 
 #define CT_ESTABLISHED_RELATED 6 /* NF_CT_STATE_BIT()s of Linux */
 #define ROUTE_LOCAL	       2 /* RTN_LOCAL, linux/rtnetlink.h */
@@ -88,6 +88,8 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 	t->bridge.ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
 	t->bridge.unicast = (struct nft_set){table, "unicast_ports", {NFT_TYPE_NAME}};
 	t->bridge.link_local = (struct nft_set){table, "link_local_ports", {NFT_TYPE_NAME}};
+	t->bridge.logged =
+		(struct nft_set){table, "logged", {NFT_TYPE_MAC, NFT_TYPE_MAC}, .brief = true};
 }
 
 /* ---- chains ---- */
@@ -307,20 +309,18 @@ static void jump_if_answer(struct writer *w, bool v6)
 	     .action = NFT_DO_JUMP, .chain = "answer");
 }
 
-/* Each pair is logged once in a while, so that a flood hides no other. An audit logs its other
- * packets, too, because the agent corrects the count (agent/netpol_log.h). */
-static void want_logging(struct writer *w, const struct tables_ip *t, bool v6)
+/* Each pair is logged once in a while, so that a flood hides no other. An audit logs each packet
+ * that policies deny, because the agent corrects their count (agent/netpol_log.h). */
+static void want_logging(struct writer *w, const char *chain, struct nft_match logged)
 {
-	const struct nft_match logged =
-		NFT_MATCH_IN(t->logged.name, NFT_FIELD_SADDR(v6), NFT_FIELD_DADDR(v6));
 	const struct nft_match rate = {.test = NFT_TEST_RATE,
 				       .value = nft_value_number(LOGS_PER_S)};
 	struct nft_match add = logged;
 
 	add.test = NFT_TEST_ADD;
-	begin_chain(w, "logging");
+	begin_chain(w, chain);
 	w->chain->optional = true; /* it needs the modules nft_limit and nft_log */
-	if (w->conf->audit)
+	if (w->conf->audit && w->table.family != FW_BRIDGE)
 		RULE(w, NFT_MATCHES(logged, rate), .action = NFT_DO_LOG);
 	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
 }
@@ -379,7 +379,8 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 		want_gone(w, end_of(true, v6), v6);
 		want_gone(w, end_of(false, v6), v6);
 	}
-	want_logging(w, t, v6);
+	want_logging(w, "logging",
+		     NFT_MATCH_IN(t->logged.name, NFT_FIELD_SADDR(v6), NFT_FIELD_DADDR(v6)));
 	begin_chain(w, "allowed");
 	set_class(w, 0);
 	begin_chain(w, counters[NETPOL_DROP_ENDED]);
@@ -426,38 +427,33 @@ static void want_detour(struct writer *w, const struct tables_bridge *t)
 static const struct nft_match to_group = {
 	{NFT_FIELD_MAC_DADDR}, .value = {{1}}, .other = {{0xfe, 0xff, 0xff, 0xff, 0xff, 0xff}}};
 
-/* mDNS and SSDP over IPv6 have a link-local source. No policy is asked about that source, because
- * multicast reaches only pods that allow all ingress. ICMPv6 would include router advertisements. */
+static const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast6 = {{{0xff}}, 8};
+
+/* mDNS and SSDP over IPv6. Only UDP, because ICMPv6 would include router advertisements. */
+#define LINK_LOCAL_UDP                                          \
+	is_ether(ETHER_IP(true)), nft_match_saddr(&link_local), \
+		is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
+
+/* Such a packet reaches only pods that allow all ingress, so its source decides nothing. */
 static void accept_discovery(struct writer *w, const struct tables_bridge *t)
 {
-	const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast = {{{0xff}}, 8};
+	const struct nft_match may_send = NFT_MATCH_IN(t->link_local.name, NFT_FIELD_IIF);
 
-	RULE(w,
-	     NFT_MATCHES(is_ether(ETHER_IP(true)), nft_match_saddr(&link_local),
-			 nft_match_daddr(&multicast), is_byte(NFT_FIELD_PROTO, IPPROTO_UDP),
-			 NFT_MATCH_IN(t->link_local.name, NFT_FIELD_IIF)),
-	     ACCEPT);
-}
-
-/* Ends the chain, and adds the chain `logging` with a rate limit of its own. */
-static void log_and_deny(struct writer *w, const char *logging, const char *comment)
-{
-	RULE(w, .action = NFT_DO_JUMP, .chain = logging);
-	deny(w, comment);
-	begin_chain(w, logging);
-	w->chain->optional = true;
-	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
-	     .action = NFT_DO_LOG);
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&multicast6), may_send), ACCEPT);
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&link_local), may_send), ACCEPT);
 }
 
 /* A bridge floods packets for an unknown MAC address, such as a deleted pod's. No pod misses these
  * copies, so they are not counted. */
-static void want_not_for_pod(struct writer *w)
+static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 {
 	const enum nft_action discard = w->conf->audit ? NFT_DO_ACCEPT : NFT_DO_DROP;
 
 	begin_chain(w, "not_for_pod");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
+	RULE(w,
+	     NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&link_local), nft_match_not(restricted)),
+	     ACCEPT);
 	RULE(w, NFT_MATCHES(to_group), GOTO(counters[NETPOL_DROP_MULTICAST]));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (cidr_is_set(&w->conf->subnet[v6]))
@@ -474,7 +470,8 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 {
 	const struct nft_set sets[] = {t->isolated[IPV4], t->isolated[IPV6], t->own[IPV4],
 				       t->own[IPV6],	  t->ports,	     t->unicast,
-				       t->link_local};
+				       t->link_local,	  t->logged};
+	const struct nft_match restricted = NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF);
 
 	begin_table(w, sets, ARRAY_SIZE(sets));
 	begin_hook(w, "from_pod", FW_HOOK_PREROUTING, PRIORITY_BRIDGE);
@@ -491,10 +488,11 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
 				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_OIF, NFT_FIELD_DADDR(v6))),
 		     ACCEPT);
-	RULE(w, NFT_MATCHES(to_group, nft_match_not(NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF))),
-	     ACCEPT);
+	RULE(w, NFT_MATCHES(to_group, nft_match_not(restricted)), ACCEPT);
 	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF)), GOTO("not_for_pod"));
-	want_not_for_pod(w);
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, restricted), GOTO("not_for_pod"),
+	     .comment = "an isolated router pod");
+	want_not_for_pod(w, restricted);
 	begin_chain(w, "neighbours");
 	RULE(w, NFT_MATCHES(is_ether(ETHER_ARP)), ACCEPT);
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
@@ -504,9 +502,17 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
 	accept_discovery(w, t);
-	log_and_deny(w, "logging", "with NetworkPolicies a pod uses only its own address");
+	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
+	deny(w, "with NetworkPolicies a pod uses only its own address");
+	begin_chain(w, "logging");
+	w->chain->optional = true;
+	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
+	     .action = NFT_DO_LOG);
 	begin_chain(w, counters[NETPOL_DROP_MULTICAST]);
-	log_and_deny(w, "multicast_logging", "only a pod that allows all ingress gets multicast");
+	RULE(w, .action = NFT_DO_JUMP, .chain = "multicast_logging");
+	deny(w, "only a pod that allows all ingress gets multicast");
+	want_logging(w, "multicast_logging",
+		     NFT_MATCH_IN(t->logged.name, NFT_FIELD_MAC_SADDR, NFT_FIELD_MAC_DADDR));
 	if (!w->conf->audit)
 		want_detour(w, t);
 }

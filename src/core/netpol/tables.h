@@ -31,8 +31,9 @@ struct tables {
 		struct nft_set isolated[IPV__COUNT]; /* addresses, in either direction */
 		struct nft_set own[IPV__COUNT];	     /* a port and its address */
 		struct nft_set ports;		     /* that may use only these */
-		struct nft_set unicast;		     /* ports that get no multicast */
-		struct nft_set link_local;	     /* ports that may send link-local multicast */
+		struct nft_set unicast;		     /* ports whose ingress is restricted */
+		struct nft_set link_local;	     /* ports that may send link-local UDP */
+		struct nft_set logged;		     /* senders and groups of multicast */
 	} bridge;
 };
 
