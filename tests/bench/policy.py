@@ -44,6 +44,7 @@ def request(server, method, path, body):
     text = answer.read()
     if answer.status >= 300:
         sys.exit(text)
+    return text
 
 
 def send_all(url, certs, requests):
@@ -172,4 +173,5 @@ def flood(seconds):
 
 
 COMMANDS = {"change": change, "first": first, "flood": flood, "pods": pods, "policies": policies, "saved": saved, "add": add}
-COMMANDS[sys.argv[1]](*sys.argv[2:])
+if __name__ == "__main__":
+    COMMANDS[sys.argv[1]](*sys.argv[2:])

@@ -5,6 +5,7 @@
 #
 #	sh tests/bench/policy.sh [PODS=5000 [POLICIES=10000 [SAVED_PODS=150000]]]
 . "$(dirname "$0")/../kube/policies.sh"
+. "$(dirname "$0")/policy-lib.sh"
 pods=${1:-5000} most=${2:-10000} saved=${3:-150000}
 MANY=$ROOT/tests/bench/policy.py
 PORTS=9
@@ -35,22 +36,10 @@ beside_peer() {
 	connections "$1" p l k
 	cpu - k knp | awk -v head="= $1-cpu k" -v before="${before##* }" '{ print head, ($4 - before) / 10 }'
 }
-# awake COMMAND…: runs it while no processor sleeps. A virtual processor may need milliseconds to wake, which is
-# more than the command measures. The loops run only when nothing else wants to.
-awake() {
-	for n in $(seq "$(nproc)"); do
-		on_bg p "awake-$n" chrt --idle 0 sh -c 'while :; do :; done'
-	done
-	"$@"
-	for n in $(seq "$(nproc)"); do
-		stop "awake-$n"
-	done
-}
-# --v=2 is what flannel's chart gives it.
 knp_start() {
-	on_bg k knp env KUBERNETES_SERVICE_HOST="$KUBE_HOST" KUBERNETES_SERVICE_PORT=6443 "$LODEN_PEERS/netpol" \
-		--hostname-override=k --v=2 --nfqueue-id=100 --metrics-bind-address=127.0.0.1:9080 --disable-nri
-	wait_for 8 'kube-network-policies reads its queue' on k grep -q '^ *100 ' /proc/net/netfilter/nfnetlink_queue
+	# shellcheck disable=SC2086 # several words
+	on_bg k knp $KNP
+	wait_for 8 'kube-network-policies reads its queue' knp_listens
 }
 
 kube_up
@@ -74,8 +63,7 @@ policy bench z '{podSelector: {}, policyTypes: [Ingress, Egress], ingress: [{fro
 	egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}'
 wait_for 20 'the policy is in force' in_force l 1
 knp_start
-# Some kernels lack the expression "queue" of nf_tables, so iptables feeds the queue.
-on k iptables -I FORWARD -m conntrack --ctstate NEW -j NFQUEUE --queue-num 100
+knp_feed
 for i in l k; do
 	reaches "$i enforces it" "${i}1" "${i}2:9"
 	want_eq "$i: in one direction" '' "$(in_pod "${i}2" "$TALK" try back="$(cat "$T/${i}1.ip"):9")"
