@@ -177,7 +177,8 @@ static int agent_open(struct agent *a, struct err *err)
 	a->saved = saved_new(a->loop, a->opts, a->brain);
 	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain,
 				     &(struct netpol_agent_calls){on_source, answers_node_at,
-								  answers_new_pods, a, a->fast});
+								  answers_new_pods, a, a->fast,
+								  answers_pod_at});
 	fast_agent_start(a->fast, a->loop, a->brain);
 	a->front = front_new(&front);
 	a->cni = cni_keep_new(a->loop, a->opts, a->front, a->brain);

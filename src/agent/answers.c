@@ -328,6 +328,33 @@ const char *answers_node_at(void *arg, const struct ip *ip)
 	return "";
 }
 
+const char *answers_pod_at(void *arg, const struct ip *ip)
+{
+	const struct agent *a = arg;
+	struct brain_keep know = {0};
+
+	if (a->source && a->source_ops->pod_name && brain_keep_version(a->brain))
+		brain_keep(a->brain, &know);
+	for (size_t i = 0; i < know.n; i++) {
+		const struct lease *l = &know.peers[i].lease;
+		const struct cidr *subnet = &l->half[!ip_is_v4(ip)].subnet;
+
+		if (cidr_is_set(subnet) && cidr_contains(subnet, ip) && !sends_from(l, ip))
+			return a->source_ops->pod_name(a->source, l->node, ip);
+	}
+	return "";
+}
+
+/* Replaces an address by the name of its pod, once a lookup has found it. */
+static void name_pod(void *arg, char *end, size_t size)
+{
+	struct ip ip;
+	const char *name = ip_parse(end, &ip) ? answers_pod_at(arg, &ip) : NULL;
+
+	if (name && name[0])
+		snprintf(end, size, "%s", name);
+}
+
 static const struct page_flows *give_flows(void *arg)
 {
 	static struct traffic_picture picture; /* it takes no memory until it is used */
@@ -335,7 +362,13 @@ static const struct page_flows *give_flows(void *arg)
 
 	picture.node = answers_node_at;
 	picture.arg = arg;
-	return traffic_draw(&picture, brain_netpol(a->brain), a->netpol);
+	if (!traffic_draw(&picture, brain_netpol(a->brain), a->netpol))
+		return NULL;
+	for (struct page_flow *f = picture.flows.v; f < picture.flows.v + picture.flows.n; f++) {
+		name_pod(arg, f->from, sizeof(f->from));
+		name_pod(arg, f->to, sizeof(f->to));
+	}
+	return &picture.flows;
 }
 
 void answers_new_pods(void *arg, const char *new_pods)

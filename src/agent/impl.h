@@ -89,6 +89,8 @@ struct front_conf answers_front(struct agent *a);
 const char *answers_name(const struct agent *a, uint64_t node);
 /* The same for the node that sends from this address. */
 const char *answers_node_at(void *arg, const struct ip *ip);
+/* The pod of another node that has this address, as kube_lookup_pod() returns it. */
+const char *answers_pod_at(void *arg, const struct ip *ip);
 /* Gives the source the text of core/netpol/early.h. */
 void answers_new_pods(void *arg, const char *new_pods);
 

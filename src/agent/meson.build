@@ -83,6 +83,7 @@ agent_sources = files(
 	'kube/fetch.c',
 	'kube/learn.c',
 	'kube/leases.c',
+	'kube/lookup.c',
 	'kube/names.c',
 	'kube/nodes.c',
 	'kube/own.c',

@@ -24,6 +24,7 @@ struct netpol_agent_calls {
 	netpol_announce_fn *announce;
 	void *arg;
 	struct fast_agent *fast; /* it must hear of connections that have ended */
+	const char *(*pod)(void *arg, const struct ip *ip); /* see kube_lookup_pod() */
 };
 
 /* All but `c` is borrowed. Never NULL. */

@@ -22,6 +22,8 @@
 #define LOG_MULTICAST_MS 3600000 /* mDNS never stops, and the history is on disk */
 #define REVIEW_MS	 500
 #define WITHHOLD_MS	 60000 /* at most */
+#define LOOKUP_MS	 1000  /* a line waits at most so long for the name of its peer */
+#define LOOKUP_POLL_MS	 10
 #define ALL_PORTS	 UINT32_MAX
 
 struct denied {
@@ -46,6 +48,9 @@ struct netpol_log {
 	struct denied *denied;
 	uint64_t burst_ms;
 	unsigned n_in_burst;
+	struct denied unnamed[LOG_BURST]; /* lines that wait for a lookup */
+	size_t n_unnamed;
+	struct loop_watch *lookup;
 	struct loop_watch *count;
 	uint64_t count_ms; /* not before */
 
@@ -111,19 +116,53 @@ static void write_line(const struct netpol_log *n, const char *line)
 		log_info("policy.would_drop", "%s", line);
 }
 
-static void log_denied(struct netpol_log *n, const struct own *own, struct denied *d,
-		       const struct own_verdict *v)
+/* False: the name of the peer is being looked up. */
+static bool try_to_write(struct netpol_log *n, const struct own *own, const struct denied *d)
 {
+	const struct ip *peer = own_at(own, &d->flow.to) ? &d->flow.from : &d->flow.to;
+	const char *name = own_item_at(own, peer) ? "" : n->calls.pod(n->calls.arg, peer);
+	const struct say_names names = {own, n->calls.node, n->calls.arg,
+					name && name[0] ? peer : NULL, name};
+	struct own_verdict v;
 	char line[900] = "";
 	struct text t = TEXT(line);
 
-	if (!may_log(n, d))
-		return;
-	say_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, &d->flow, v, &t);
+	if (!name && loop_now_ms(n->loop) < d->logged_ms + LOOKUP_MS)
+		return false;
+	v = own_judge(own, &d->flow);
+	if (!v.denied) /* pods or policies have changed meanwhile */
+		return true;
+	say_denied(&names, &d->flow, &v, &t);
 	if (d->established)
 		text_add(&t, " established=true");
-	d->established = false;
 	write_line(n, line);
+	return true;
+}
+
+static void write_unnamed(void *arg)
+{
+	struct netpol_log *n = arg;
+	const struct own *own = netpol_own(n->np);
+	size_t n_left = 0;
+
+	for (size_t i = 0; own && i < n->n_unnamed; i++) {
+		if (!try_to_write(n, own, &n->unnamed[i]))
+			n->unnamed[n_left++] = n->unnamed[i];
+	}
+	n->n_unnamed = n_left;
+	if (n_left)
+		loop_timer_at(n->lookup, loop_now_ms(n->loop) + LOOKUP_POLL_MS);
+}
+
+static void log_denied(struct netpol_log *n, const struct own *own, struct denied *d)
+{
+	if (n->n_unnamed == LOG_BURST || !may_log(n, d))
+		return;
+	if (!try_to_write(n, own, d)) {
+		n->unnamed[n->n_unnamed++] = *d;
+		loop_timer_at(n->lookup, loop_now_ms(n->loop) + LOOKUP_POLL_MS);
+	}
+	d->established = false;
 }
 
 static void log_bridge(struct netpol_log *n, const struct own *own, const struct netpol_packet *p)
@@ -207,7 +246,7 @@ static void review(void *arg)
 		release(n, d, v.denied);
 		d->established &= v.denied;
 		if (v.denied)
-			log_denied(n, own, d, &v);
+			log_denied(n, own, d);
 	}
 }
 
@@ -229,7 +268,7 @@ static bool take_packet(struct netpol_log *n, const struct own *own, const struc
 		return false;
 	}
 	if (v.denied)
-		log_denied(n, own, d, &v);
+		log_denied(n, own, d);
 	return true;
 }
 
@@ -324,6 +363,7 @@ void netpol_log_follow(struct netpol_log *n)
 		counted_fini(&n->counted);
 		free(TAKE_PTR(n->denied));
 		memset(n->np->n_withheld, 0, sizeof(n->np->n_withheld));
+		n->n_unnamed = 0;
 		n->mode = mode;
 	}
 	listen_if(n, n->np->has_tables);
@@ -345,6 +385,7 @@ struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
 
 	*n = (struct netpol_log){loop, b, brain_netpol(b), *c, NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
+	n->lookup = loop_timer(loop, write_unnamed, n);
 	n->review = loop_timer(loop, review, n);
 	return n;
 }
@@ -353,6 +394,7 @@ void netpol_log_free(struct netpol_log *n)
 {
 	listen_if(n, false);
 	loop_watch_free(n->count);
+	loop_watch_free(n->lookup);
 	loop_watch_free(n->review);
 	counted_fini(&n->counted);
 	free(n->denied);

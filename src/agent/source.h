@@ -95,6 +95,8 @@ struct source_ops {
 	/* The same for its name. In a large cluster it is known only some minutes after the first
 	 * call. */
 	const char *(*node_name)(struct source *s, uint64_t node);
+	/* A pod of that node, as kube_lookup_pod() returns it. Only with watch_policies(). */
+	const char *(*pod_name)(struct source *s, uint64_t node, const struct ip *ip);
 	/* Appends lines for `loden status`: what is wrong with entries of the source, and the
 	 * remedy. NULL = never anything. */
 	void (*conditions)(const struct source *s, struct conditions *ret);

@@ -84,6 +84,7 @@ SECTIONS
 			*src_core_netpol_*(.text .text.*)
 		*src_model_netpol*(.text .text.*)
 		*src_wire_kube_netpol*(.text .text.*)
+		*src_agent_kube_lookup*(.text .text.*)
 		*src_agent_kube_successor*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)
 		*src_os_kernel_flows*(.text .text.*)

@@ -13,6 +13,7 @@
 #include "agent/kube/events.h"
 #include "agent/kube/learn.h"
 #include "agent/kube/leases.h"
+#include "agent/kube/lookup.h"
 #include "agent/kube/own.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
@@ -43,6 +44,7 @@ struct source {
 	struct kube_own *own;
 	struct kube_events *events;
 	struct kube_policies *policies;
+	struct kube_lookup *lookup; /* NULL = not needed yet */
 	struct kube_successor successor;
 	struct kube_learn *learn; /* NULL = not in a pod */
 
@@ -407,6 +409,8 @@ static void kube_close(struct source *s)
 	kube_learn_free(s->learn);
 	kube_leases_free(s->leases);
 	kube_policies_free(s->policies);
+	if (s->lookup)
+		kube_lookup_free(s->lookup);
 	kube_watch_free(s->own_watch);
 	kube_client_free(s->client);
 	kube_access_fini(&s->access);
@@ -623,6 +627,16 @@ static const char *kube_node_name(struct source *s, uint64_t node)
 	return kube_leases_name(s->leases, node);
 }
 
+static const char *kube_pod_name(struct source *s, uint64_t node, const struct ip *ip)
+{
+	const char *name = kube_leases_name(s->leases, node);
+
+	if (!s->lookup)
+		s->lookup = kube_lookup_new(s->conf.loop, s->client);
+	return kube_lookup_pod(s->lookup, ip, is_name(name) ? name : "",
+			       kube_leases_cluster_size(s->leases));
+}
+
 static void kube_conditions(const struct source *s, struct conditions *ret)
 {
 	const uint64_t busy_ms = kube_client_busy_ms(s->client);
@@ -663,6 +677,7 @@ const struct source_ops source_kube = {
 	.ask_successor = kube_ask_successor,
 	.version = kube_version,
 	.node_name = kube_node_name,
+	.pod_name = kube_pod_name,
 	.conditions = kube_conditions,
 	.absent = kube_absent,
 };

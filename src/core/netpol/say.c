@@ -129,6 +129,8 @@ static void say_named(const struct say_names *names, const struct netpol_item *p
 
 	if (node[0])
 		text_add(t, "node/%s", node);
+	else if (names->peer && ip_eq(ip, names->peer))
+		text_add(t, "%s", names->peer_name);
 	else
 		say_end(pod, ip, t);
 }

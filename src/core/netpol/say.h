@@ -21,6 +21,8 @@ struct say_names {
 	const struct own *own;
 	review_node_fn *node; /* may be NULL */
 	void *arg;
+	const struct ip *peer; /* a pod that is not in the store; may be NULL */
+	const char *peer_name;
 };
 
 /* The fields of a line of the log. */

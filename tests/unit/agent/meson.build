@@ -17,6 +17,7 @@ unit_agent = [
 	'kube_exec',
 	'kube_fetch',
 	'kube_learn',
+	'kube_lookup',
 	'kube_nodes',
 	'kube_own',
 	'kube_policies',

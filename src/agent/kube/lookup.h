@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_LOOKUP_H
+#define AGENT_KUBE_LOOKUP_H
+/* Finds the name of a pod that is not watched, by its address. It is only shown to people: no
+ * verdict depends on it. Requests are rate-limited and sent one at a time, and answers cached. */
+
+#include "agent/kube/client.h"
+
+struct kube_lookup;
+
+/* All borrowed. Never NULL. */
+struct kube_lookup *kube_lookup_new(struct loop *loop, struct kube_client *client);
+/* To be called before the client is freed. */
+void kube_lookup_free(struct kube_lookup *l);
+
+/* "shop/web", borrowed until the next call; "" = unknown; NULL = it is being looked up.
+ * `node` is the Node whose podCIDR has the address; "" = its name is not known. */
+const char *kube_lookup_pod(struct kube_lookup *l, const struct ip *ip, const char *node,
+			    size_t n_nodes);
+
+#endif
