@@ -21,6 +21,7 @@
 #define LOG_BURST_MS	 10000
 #define LOG_MULTICAST_MS 3600000 /* mDNS never stops, and the history is on disk */
 #define REVIEW_MS	 500
+#define REVIEW_SLICE_MS	 10
 #define WITHHOLD_MS	 60000 /* at most */
 #define LOOKUP_MS	 1000  /* a line waits at most so long for the name of its peer */
 #define LOOKUP_POLL_MS	 10
@@ -230,6 +231,7 @@ static void review(void *arg)
 	struct netpol_log *n = arg;
 	const struct own *own = netpol_own(n->np);
 	const bool pods_start = own && any_pod_lacks_address(own->store);
+	const uint64_t end_ms = clock_ms() + REVIEW_SLICE_MS;
 
 	n->review_armed = false;
 	for (struct denied *d = n->denied; d && d < n->denied + DENIED_MAX; d++) {
@@ -240,7 +242,7 @@ static void review(void *arg)
 		if (!d->withheld_ms && !d->established)
 			continue;
 		review_soon(n);
-		if (!own || (may_wait && has_unknown_peer(n, own, &d->flow)))
+		if (!own || clock_ms() > end_ms || (may_wait && has_unknown_peer(n, own, &d->flow)))
 			continue;
 		v = own_judge(own, &d->flow);
 		release(n, d, v.denied);

@@ -18,7 +18,7 @@
 #define POLL_MS	     100
 
 #define FORGET_SLICE_US 10000 /* a pod waits for these */
-#define FORGET_MS	3000  /* less than the plugin waits (cni/admit.h) */
+#define FORGET_MS	6000  /* more than the plugin waits (cni/admit.h) */
 #define FORGET_PODS	32
 
 /* A new pod at a reused address. */
@@ -206,7 +206,7 @@ static struct reuser *find_reuser(struct netpol_recheck *n, const struct netpol_
 	if (!n->reusers)
 		n->reusers = MUST(calloc(FORGET_PODS, sizeof(*n->reusers)));
 	for (struct reuser *p = n->reusers; p < n->reusers + FORGET_PODS; p++) {
-		if (loop_now_ms(n->loop) - p->since_ms > 2ull * FORGET_MS)
+		if (loop_now_ms(n->loop) - p->since_ms > FORGET_MS)
 			p->state = UNUSED; /* its plugin has given up */
 		if (p->state == UNUSED)
 			unused = p;
@@ -216,7 +216,7 @@ static struct reuser *find_reuser(struct netpol_recheck *n, const struct netpol_
 	return unused;
 }
 
-/* After a failure or FORGET_MS the pod starts all the same, and a recheck judges what is left. */
+/* After a failure the pod starts all the same, and a recheck judges what is left. */
 bool netpol_recheck_forget(struct netpol_recheck *n, const struct netpol_item *pod)
 {
 	const uint64_t now_ms = loop_now_ms(n->loop);
@@ -230,7 +230,7 @@ bool netpol_recheck_forget(struct netpol_recheck *n, const struct netpol_item *p
 		if (!n->forget_walk)
 			forget(n);
 	}
-	if (p->state != FORGOTTEN && now_ms < p->since_ms + FORGET_MS)
+	if (p->state != FORGOTTEN)
 		return false;
 	p->state = UNUSED;
 	request(n);
