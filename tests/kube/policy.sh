@@ -138,6 +138,7 @@ sneak() {
 		s.bind(("eth0", 0))
 		tagged = bytes.fromhex(sys.argv[1].replace(":", "")) + s.getsockname()[4] + bytes.fromhex("810000000800")
 		s.send(tagged + ip + struct.pack("!HHHHc", 9, 7001, 9, 0, b"?"))
+		s.send(b"\xff" * 6 + s.getsockname()[4] + b"\x08\0" + ip + struct.pack("!HHHHc", 10, 7001, 9, 0, b"?"))
 	END
 	sleep 0.2
 }
@@ -244,7 +245,7 @@ policy_mode audit
 reaches 'audit drops nothing' a2 "$DB"
 heard_more() {
 	sneak b 2
-	[ "$(heard b)" -ge $((before + 6)) ]
+	[ "$(heard b)" -ge $((before + 7)) ]
 }
 before=$(heard b)
 wait_for 5 'there each of the ways around policies works' heard_more

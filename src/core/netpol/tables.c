@@ -20,7 +20,6 @@
 #define CT_ESTABLISHED_RELATED 6 /* NF_CT_STATE_BIT()s of Linux */
 #define ROUTE_LOCAL	       2 /* RTN_LOCAL, linux/rtnetlink.h */
 #define PACKET_TO_HOST	       0 /* linux/if_packet.h */
-#define PACKET_TO_OTHER	       3
 #define ETHER_IP(v6)	       ((v6) ? 0x86dd : 0x0800)
 #define TCP_SYN		       2 /* RFC 9293 */
 #define ETHER_ARP	       0x0806
@@ -391,30 +390,36 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 
 /* A bridge sends packets between its ports past the tables above, unless br_netfilter is on. So
  * those of isolated pods are given to the node, which routes them. br_netfilter gives each packet
- * that it handles a dummy route, so the packet itself tells whether it needs the detour. */
+ * that it handles a dummy route, so the packet itself tells whether it needs the detour.
+ * Only the IP address tells a broadcast: a pod can send unicast to the broadcast MAC address. */
 static void want_detour(struct writer *w, const struct tables_bridge *t)
 {
 	begin_chain(w, "filtered");
 	w->chain->optional = true; /* it needs CONFIG_IP_ROUTE_CLASSID */
 	RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_REALM, nft_value_number(0))), ACCEPT);
 	begin_hook(w, "local", FW_HOOK_PREROUTING, PRIORITY_DETOUR);
-	RULE(w, NFT_MATCHES(nft_match_not(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_OTHER))),
-	     ACCEPT);
+	RULE(w, NFT_MATCHES(is_byte(NFT_FIELD_PACKET_TYPE, PACKET_TO_HOST)), ACCEPT);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "filtered");
 	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const char *isolated = t->isolated[v6].name;
+		const struct ip last = cidr_last(&w->conf->subnet[v6]);
+		struct nft_match to_pod = {{NFT_FIELD_DADDR(v6)},
+					   NFT_TEST_RANGE,
+					   .value = nft_value_ip(&w->conf->subnet[v6].ip),
+					   .other = nft_value_ip(&last)};
 
 		if (!cidr_is_set(&w->conf->subnet[v6]))
 			continue;
+		if (!v6)
+			to_pod.other.b[3]--; /* not the broadcast address */
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
 				 NFT_MATCH_IN(isolated, NFT_FIELD_DADDR(v6))),
 		     GOTO("to_node"));
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
-				 NFT_MATCH_IN(isolated, NFT_FIELD_SADDR(v6)),
-				 nft_match_daddr(&w->conf->subnet[v6])),
+				 NFT_MATCH_IN(isolated, NFT_FIELD_SADDR(v6)), to_pod),
 		     GOTO("to_node"));
 	}
 	begin_chain(w, "to_node");
