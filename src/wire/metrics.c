@@ -320,7 +320,8 @@ const struct metrics_row metrics_table[] = {
 	{"loden_policy_denied_total", "counter", "reason",
 	 "Packets that NetworkPolicies have dropped, or with the mode audit would have. ingress, "
 	 "egress: no rule allows it; address: it is not from or to the pod's own address; ended: "
-	 "a change has forbidden its connection",
+	 "a change has forbidden its connection; "
+	 "multicast: a copy for an isolated pod",
 	 policy_denied_total},
 	{"loden_fast_path_on", "gauge", NULL,
 	 "1 if the fast path works, else 0. All its metrics are absent without --fast-path",
