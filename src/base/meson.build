@@ -7,6 +7,7 @@ base_sources = files(
 	'err.c',
 	'log.c',
 	'sha512.c',
+	'shared.c',
 	'text.c',
 )
 

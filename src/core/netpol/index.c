@@ -1,7 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/index.h"
 
+#include <string.h>
+
 #define ROOM_MIN 16
+
+static uint64_t hash_seed;
+
+void index_seed(uint64_t seed)
+{
+	hash_seed = seed;
+}
+
+/* The constants are those of SplitMix64. */
+static uint64_t mix(uint64_t h)
+{
+	h = (h ^ h >> 30) * 0xbf58476d1ce4e5b9u;
+	h = (h ^ h >> 27) * 0x94d049bb133111ebu;
+	return h ^ h >> 31;
+}
+
+uint64_t index_hash(uint64_t before, const void *bytes, size_t n)
+{
+	const uint8_t *at = bytes;
+	uint64_t h = before + hash_seed, word;
+
+	for (; n >= sizeof(word); n -= sizeof(word), at += sizeof(word)) {
+		memcpy(&word, at, sizeof(word));
+		h = mix(h ^ word);
+	}
+	for (word = 1; n > 0; n--)
+		word = word << 8 | *at++;
+	return mix(h ^ word);
+}
 
 /* Fibonacci hashing: each bit of the hash has an effect on the upper half. */
 static uint32_t shorten(uint64_t hash)
@@ -19,25 +50,51 @@ static void place(struct index *ix, struct index_slot slot)
 	ix->n++;
 }
 
+static void resize(struct index *ix, size_t room)
+{
+	struct index old = *ix;
+
+	*ix = (struct index){shared_new(room * sizeof(*ix->slots)), .room = room};
+	for (size_t i = 0; i < old.room; i++) {
+		if (old.slots[i].number)
+			place(ix, old.slots[i]);
+	}
+	index_fini(&old);
+}
+
 void index_add(struct index *ix, uint64_t hash, size_t number)
 {
-	if (4 * ix->n >= 3 * ix->room) {
-		struct index old = *ix;
-
-		*ix = (struct index){.room = MAX(2 * old.room, (size_t)ROOM_MIN)};
-		ix->slots = arena_array(&ix->arena, struct index_slot, ix->room);
-		for (size_t i = 0; i < old.room; i++) {
-			if (old.slots[i].number)
-				place(ix, old.slots[i]);
-		}
-		index_fini(&old);
-	}
+	if (4 * ix->n >= 3 * ix->room)
+		resize(ix, MAX(2 * ix->room, (size_t)ROOM_MIN));
 	place(ix, (struct index_slot){shorten(hash), (uint32_t)number + 1});
+}
+
+void index_remove(struct index *ix, uint64_t hash, size_t number)
+{
+	const size_t mask = ix->room - 1;
+	size_t hole = shorten(hash) & mask;
+
+	while (ix->slots[hole].number != number + 1 || ix->slots[hole].hash != shorten(hash)) {
+		assert(ix->slots[hole].number);
+		hole = (hole + 1) & mask;
+	}
+	/* A search ends at a free slot, so slots that were pushed past this one move back. */
+	for (size_t at = (hole + 1) & mask; ix->slots[at].number; at = (at + 1) & mask) {
+		const size_t pushed_by = (at - ix->slots[at].hash) & mask;
+
+		if (pushed_by >= ((at - hole) & mask)) {
+			ix->slots[hole] = ix->slots[at];
+			hole = at;
+		}
+	}
+	ix->slots[hole].number = 0;
+	if (4 * --ix->n < ix->room && ix->room > ROOM_MIN)
+		resize(ix, ix->room / 2);
 }
 
 void index_fini(struct index *ix)
 {
-	arena_fini(&ix->arena);
+	shared_unref(ix->slots);
 	*ix = (struct index){0};
 }
 
