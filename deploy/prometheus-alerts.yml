@@ -35,11 +35,20 @@ groups:
         The agent does not know all policies, or their rules are not in place. For the cause, run on
         {{ $labels.instance }}: {{ with $labels.pod }}kubectl -n kube-flannel exec {{ . }} -- /{{ end }}loden status
 
+  - alert: LodenPolicyLag
+    expr: loden_policy_lag_seconds{mode="on"} > 5
+    for: 2m
+    labels: {severity: critical}
+    annotations:
+      summary: "NetworkPolicy changes take effect late on {{ $labels.instance }}"
+      description: >-
+        Connections may pass that a policy forbids by now. For the cause, run: kubectl loden status
+
   # All faults that have no alert of their own. Many affect all nodes alike, so this is one alert for each id.
   - alert: LodenFault
     expr: >-
       count by (job, id) (loden_conditions{level="fault",
-      id!~"configuration-refused|policy-mode-unknown|policy-blocks-pods",
+      id!~"configuration-refused|policy-mode-unknown|policy-blocks-pods|policy-lag",
       id!~"pods-cut-off|(all|some)-nodes-lost|ipv6-down|source-unavailable"})
     for: 5m
     labels: {severity: critical}

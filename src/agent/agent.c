@@ -169,7 +169,10 @@ static int agent_open(struct agent *a, struct err *err)
 		a->conf.vxlan_guard = false;
 	}
 	a->conf.probes = !a->no_ping[0];
+	index_seed(a->conf.seed);
 	a->brain = brain_new(&a->conf);
+	a->policy_list.socket = NLSOCK_CLOSED;
+	a->policy_sync = loop_timer(a->loop, netpol_sync_run, a);
 	a->signals = loop_readable(a->loop, a->process.signal_fd, on_signal, a);
 	kernel_watch_fds(a->os, fds);
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
@@ -209,6 +212,9 @@ static void agent_close(struct agent *a)
 	standin_close(&a->standin);
 	saved_free(a->saved);
 	netpol_agent_free(a->netpol);
+	if (a->policy_sync)
+		nlsock_close(&a->policy_list.socket);
+	loop_watch_free(a->policy_sync);
 	for (size_t i = 0; i < ARRAY_SIZE(a->kernel); i++)
 		loop_watch_free(a->kernel[i]);
 	loop_watch_free(a->signals);

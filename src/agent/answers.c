@@ -378,7 +378,7 @@ void answers_new_pods(void *arg, const char *new_pods)
 	a->source_ops->new_pods(a->source, new_pods);
 }
 
-/* The circle runs at once, so the first answer is nearly always yes. The addresses count if the
+/* The engine runs at once, so the first answer is nearly always yes. The addresses count if the
  * link is no port of our bridge. */
 static enum front_exit admit(void *arg, const char *request, struct text *why)
 {
@@ -406,6 +406,7 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 						 kernel_port_claim(a->os, link, pod.id, pod.ip)};
 
 		circle_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
+		netpol_sync_run(a);
 	}
 	admitted = netpol_admits(np, pod.id, why);
 	refusals_answer(&np->refused_pods, namespace, name, why->buf, loop_now_ms(a->loop));

@@ -89,29 +89,35 @@ int circle_unbind(struct agent *a, bool only_count, size_t *ret_n_outside, struc
 
 static struct update tell(struct agent *a, struct event ev);
 
+size_t circle_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret)
+{
+	struct op_failure *all;
+	struct err err = {0};
+	size_t n = 0;
+	const int r = kernel_apply(a->os, plan, &a->arena, ret, &n, &err);
+
+	fast_agent_doubt(a->fast);
+	if (r >= 0)
+		return n;
+	/* No op was applied: all have failed, for one reason. */
+	*ret = all = arena_array(&a->arena, struct op_failure, plan->n);
+	for (size_t i = 0; i < plan->n; i++) {
+		all[i] = (struct op_failure){.op = i, .code = r};
+		text_add(&TEXT(all[i].text), "%s", err.text);
+	}
+	return plan->n;
+}
+
 static struct update apply(struct agent *a, const struct update *u)
 {
 	const struct op_failure *failures = NULL;
-	size_t n_failures = 0;
-	struct err err = {0};
-	int r;
+	size_t n_failures;
 
 	if (u->repair)
 		journal_repair(&a->journal, u->repair);
 	journal_slice(&a->journal, &u->plan, kernel_devmap(a->os));
 	circle_own_names(a);
-	r = kernel_apply(a->os, &u->plan, &a->arena, &failures, &n_failures, &err);
-	if (r < 0) { /* no op was applied: all have failed, for one reason */
-		struct op_failure *all = arena_array(&a->arena, struct op_failure, u->plan.n);
-
-		for (size_t i = 0; i < u->plan.n; i++) {
-			all[i] = (struct op_failure){.op = i, .code = r};
-			text_add(&TEXT(all[i].text), "%s", err.text);
-		}
-		failures = all;
-		n_failures = u->plan.n;
-	}
-	fast_agent_doubt(a->fast);
+	n_failures = circle_apply(a, &u->plan, &failures);
 	journal_failures(&u->plan, kernel_devmap(a->os), failures, n_failures);
 	return tell(a, (struct event){.type = EVENT_APPLIED, .applied = {failures, n_failures}});
 }
@@ -139,6 +145,7 @@ static struct update dump(struct agent *a)
 	end.dump_end.exemptions = taken.exemptions;
 	end.dump_end.enforcers = taken.enforcers;
 	end.dump_end.hostports_ahead = taken.hostports_ahead;
+	end.dump_end.policy_doubt = taken.policy_doubt;
 	end.dump_end.problem = err.text;
 	if (end.dump_end.code < 0)
 		log_warn("dump.failed", "code=%d why=\"%s\"", end.dump_end.code, err.text);
@@ -268,6 +275,8 @@ void circle_feed(struct agent *a, struct event ev)
 	recorder_write(false);
 	saved_look(a->saved);
 	netpol_agent_follow(a->netpol);
+	if (brain_netpol(a->brain)->engine)
+		netpol_sync_follow(a);
 	fast_agent_follow(a->fast, a->os);
 	watch_policies(a);
 	if (take_todo(a, UPDATE_COMMAND))

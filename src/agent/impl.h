@@ -19,6 +19,7 @@
 #include "agent/saved.h"
 #include "agent/source.h"
 #include "os/kernel/kernel.h"
+#include "os/nft/list.h"
 
 #define SYSCTLS_MAX 32
 
@@ -39,6 +40,9 @@ struct agent {
 	struct front *front;
 	struct saved *saved;
 	struct netpol_agent *netpol;
+	struct loop_watch *policy_sync;
+	uint64_t policy_sync_ms; /* when it fires; 0 = it is not set */
+	struct list_elements policy_list;
 	struct fast_agent *fast; /* NULL without --fast-path */
 	struct cni_bridge *cni_bridge;
 	struct cni_keep *cni; /* NULL without --install-cni */
@@ -65,6 +69,12 @@ struct agent {
 
 /* circle.c: handles an event and all that follows from it. */
 void circle_feed(struct agent *a, struct event ev);
+/* Returns the number of ops that have failed. The failures are in a->arena. */
+size_t circle_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
+/* netpol_sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
+void netpol_sync_run(void *agent);
+/* Schedules that, if there is work. */
+void netpol_sync_follow(struct agent *a);
 /* Before each request to the kernel: which link has which role, and how our objects are marked. */
 void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net);
 /* The same for the agent's own brain and sockets. */

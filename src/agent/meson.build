@@ -16,6 +16,7 @@ agent_sources = files(
 	'netpol.c',
 	'netpol_log.c',
 	'netpol_recheck.c',
+	'netpol_sync.c',
 	'opts.c',
 	'opts_names.c',
 	'opts_notes.c',

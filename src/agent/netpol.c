@@ -34,7 +34,8 @@ struct netpol_agent {
 
 	struct loop_watch *save;
 	struct child *child;
-	uint64_t saved_version;
+	uint64_t saved_version, saved_relevant;
+	bool only_pods; /* are being saved */
 	bool save_armed;
 
 	struct err save_problem;
@@ -50,7 +51,7 @@ void netpol_agent_denied(const struct netpol_agent *n, FILE *out)
 static void announce(void *arg)
 {
 	struct netpol_agent *n = arg;
-	const char *text = netpol_announce(n->np, loop_now_ms(n->loop));
+	const char *text = netpol_announce(n->np);
 
 	n->announce_armed = false;
 	if (text)
@@ -93,24 +94,37 @@ static int put(struct saving *s, struct pb_bytes bytes)
 	return r;
 }
 
-/* Runs in the child, or in the agent when it ends. */
-static int write_out(void *arg, struct err *err)
+static void path_of(const struct netpol_agent *n, bool only_pods, char path[FILE_PATH_SIZE])
 {
-	const struct netpol_agent *n = arg;
-	const unsigned kinds = netpol_needs(n->np);
+	if (only_pods)
+		file_in_dir(n->opts->run_dir, NETPOL_PODS_NAME, path);
+	else
+		file_in_dir(n->opts->state_dir, NETPOL_SAVED_NAME, path);
+}
+
+static const struct netpol_item *next_local_pod(const struct netpol *np, size_t *at)
+{
+	return store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), at);
+}
+
+static int write_file(const struct netpol_agent *n, bool only_pods, struct err *err)
+{
+	const struct netpol_item *(*next)(const struct netpol *, size_t *) =
+		only_pods ? next_local_pod : netpol_next_to_save;
+	const unsigned kinds = netpol_needs(n->np) & (only_pods ? NETPOL_BIT(NETPOL_OWN_POD) : ~0u);
 	const struct netpol_item *item;
 	char path[FILE_PATH_SIZE];
 	struct saving s = {0};
 	int r;
 
-	file_in_dir(n->opts->state_dir, NETPOL_SAVED_NAME, path);
+	path_of(n, only_pods, path);
 	if (!kinds)
 		return file_remove(path, err);
 	r = file_new_open_secret(path, 0600, &s.file, err);
 	if (r < 0)
 		return r;
 	r = put(&s, netpol_file_head(&s.arena));
-	for (size_t at = 0; r == 0 && (item = netpol_next_to_save(n->np, &at));)
+	for (size_t at = 0; r == 0 && (item = next(n->np, &at));)
 		r = put(&s, netpol_file_item(item, &s.arena));
 	if (r == 0)
 		r = put(&s, netpol_file_tail(kinds, &s.arena));
@@ -121,6 +135,15 @@ static int write_out(void *arg, struct err *err)
 		return file_new_commit(&s.file, err);
 	file_new_drop(&s.file);
 	return err_set(err, r, "cannot write %s: %s", path, strerror(-r));
+}
+
+/* Runs in the child, or in the agent when it ends. */
+static int write_out(void *arg, struct err *err)
+{
+	const struct netpol_agent *n = arg;
+	const int r = write_file(n, true, err);
+
+	return n->only_pods && r == 0 ? 0 : write_file(n, false, err);
 }
 
 static void save_in(struct netpol_agent *n, uint64_t ms)
@@ -136,7 +159,7 @@ static void on_written(void *arg, int code, const struct err *err)
 	n->child = NULL;
 	n->save_problem = code ? *err : (struct err){""};
 	if (code) {
-		n->saved_version = 0;
+		n->saved_version = n->saved_relevant = 0;
 		save_in(n, RETRY_MS);
 	}
 	netpol_agent_follow(n);
@@ -156,6 +179,8 @@ static void save(void *arg)
 	if (!is_unsaved(n))
 		return;
 	n->saved_version = netpol_version(n->np);
+	n->only_pods = n->saved_relevant == n->np->relevant_version;
+	n->saved_relevant = n->np->relevant_version;
 	n->child = child_start(&(struct child_conf){n->loop, write_out, on_written, n}, &err);
 	if (!n->child)
 		on_written(n, -ECHILD, &err);
@@ -165,33 +190,46 @@ static void on_saved_item(void *arg, const struct netpol_item *item)
 {
 	const struct netpol_agent *n = arg;
 
+	if (store_find(&n->np->store, item->id))
+		return;
 	n->fn(n->arg,
 	      &(struct event){.type = EVENT_NETPOL,
 			      .netpol = &(struct netpol_news){NETPOL_NEWS_PUT, item->kind, item}});
 }
 
-void netpol_agent_load(struct netpol_agent *n)
+/* Returns the kinds that it has. It is mapped, because with the labels of each replica it can be
+ * larger than the agent's memory. */
+static unsigned read_file(struct netpol_agent *n, bool only_pods)
 {
 	struct err err = {"it is damaged, or of a later version"};
-	struct netpol_news news = {NETPOL_NEWS_SAVED};
 	char path[FILE_PATH_SIZE];
-	uint8_t *bytes = NULL;
-	size_t n_bytes = 0;
+	struct pb_bytes bytes;
+	unsigned kinds = 0;
 	int r;
 
-	file_in_dir(n->opts->state_dir, NETPOL_SAVED_NAME, path);
+	path_of(n, only_pods, path);
 	if (n->np->mode == NETPOL_OFF) {
 		file_remove(path, NULL); /* it would be outdated when it is needed */
-		return;
+		return 0;
 	}
-	r = file_load(path, LIMIT_NETPOL_FILE_BYTES, &bytes, &n_bytes, &err);
-	if (r == 0)
-		news.kinds = netpol_file_read((struct pb_bytes){bytes, n_bytes}, on_saved_item, n);
-	free(bytes);
-	if (news.kinds)
-		n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
-	else if (r != -ENOENT)
+	r = file_map(path, LIMIT_NETPOL_FILE_BYTES, &bytes.p, &bytes.n, &err);
+	if (r == 0) {
+		kinds = netpol_file_read(bytes, on_saved_item, n);
+		file_unmap(bytes.p, bytes.n);
+	}
+	if (!kinds && r != -ENOENT)
 		log_warn("policy.saved_unused", "file=%s why=\"%s\"", TEXT_VALUE(path), err.text);
+	return kinds;
+}
+
+void netpol_agent_load(struct netpol_agent *n)
+{
+	const struct netpol_news news = {NETPOL_NEWS_SAVED, .kinds = read_file(n, false)};
+
+	if (!news.kinds)
+		return;
+	read_file(n, true);
+	n->fn(n->arg, &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 }
 
 /* ---- going back ---- */
@@ -252,8 +290,9 @@ void netpol_agent_free(struct netpol_agent *n)
 
 	if (!n)
 		return;
-	if (n->child)
-		n->saved_version = 0; /* it may be killed before it is done */
+	if (n->child || n->only_pods) /* a child may be killed before it is done */
+		n->saved_version = 0;
+	n->only_pods = false;
 	if (is_unsaved(n) && write_out(n, &err) < 0)
 		log_warn("policy.not_saved", "why=\"%s\"", err.text);
 	child_free(n->child);

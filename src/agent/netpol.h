@@ -12,6 +12,9 @@
 #include "model/condition.h"
 
 #define NETPOL_SAVED_NAME "policies"
+/* In the run directory, in the same format: the local pods. One that matters to no rule causes no
+ * write to the disk, but an agent that restarts without the API server must know it. */
+#define NETPOL_PODS_NAME  "pods"
 
 struct netpol_agent;
 

@@ -55,7 +55,7 @@ struct netpol_recheck {
 /* Does the kernel have what the agent knows? */
 static bool kernel_is_current(const struct netpol *np)
 {
-	return !np->dirty;
+	return netpol_is_settled(np);
 }
 
 /* Later requests do not put it off. */

@@ -14,9 +14,8 @@
  * difference. A crash in the middle costs nothing for the same reason: the next agent dumps, and
  * continues from what is there.
  *
- * CIRCLE_IDLE: notices, timers and leases only say which kinds of objects to look at, and when. Two
- * plans come before their dump, while the state is verified: that for a new peer (plan_new_peers),
- * and that for a new pod (converge_new_pod).
+ * CIRCLE_IDLE: notices, timers and leases only say which kinds of objects to look at, and when.
+ * Only the plan for a new peer comes before its dump, while the state is verified (plan_new_peers).
  *
  * CIRCLE_DUMP: objects arrive one by one and are compared at once; the kernel's state is never kept
  * as a whole. If the wanted state changes meanwhile, this dump is still compared with the old one,
@@ -339,18 +338,31 @@ static void survey(struct brain *b, struct survey *ret)
 }
 
 /* Remembers the repair for the status and the log. */
-static void record(struct brain *b, const struct survey *s)
+static void record(struct brain *b, const struct survey *s, struct culprit who)
 {
 	struct repair *r = &b->pass.repair;
 	struct text t = TEXT(r->what);
 
 	*r = (struct repair){.at_ms = b->now_ms, .n_ops = (uint32_t)s->n_repairs};
 	op_format(&s->first_repair, &b->pass.devs, &t);
-	/* What a link takes with it has no author of its own. Notices of nf_tables are exact. */
-	r->who = look_who(&b->look, s->repaired & ~OBJECT_NFT_KINDS ? b->pass.kinds : s->repaired);
+	r->who = who;
 	b->recent[b->n_recent++ % STATUS_REPAIRS_MAX] = *r;
 	b->n_repairs++;
 	repairs_add(&b->repairs, s->labels, &r->who);
+}
+
+const struct repair *converge_policy_repair(struct brain *b, const struct op *first, size_t n)
+{
+	const struct survey s = {.n_repairs = n,
+				 .labels = 1u << object_label(&first->object),
+				 .first_repair = *first};
+	struct pass *p = &b->pass;
+
+	record(b, &s, p->policy_who);
+	contest_repaired(&b->contest, first, false, &p->devs, &p->policy_who, b->now_ms);
+	contest_begin(&b->contest);
+	b->learnt.netpol.sync.check_ms = contest_held(&b->contest, &first->object, b->now_ms);
+	return &p->repair;
 }
 
 /* More than CONTEST_CROWD repairs of one kind count as one (core/contest.h): the first op clears
@@ -547,12 +559,19 @@ void converge_dump_end(struct brain *b, const struct event *ev, struct update *r
 	survey(b, &s);
 	b->sealed = (b->sealed | p->kinds) & ~p->unsealed;
 	netpol_dump_end(&b->learnt.netpol, p->kinds, p->unenforced, b->now_ms);
+	if (b->learnt.netpol.engine && (p->kinds & OBJECT_BIT(OBJECT_NFT_ELEMENT)))
+		sync_doubt(&b->learnt.netpol.sync, ev->dump_end.policy_doubt);
+	if (ev->dump_end.policy_doubt)
+		p->policy_who = look_who(&b->look, OBJECT_NFT_KINDS);
 	retry_settle(&b->retry, p->kinds);
 	retry_settle(&b->retry6, p->kinds);
 	retry_settle(&b->tolerated, p->kinds);
 	p->repair = (struct repair){0};
 	if (s.n_repairs) {
-		record(b, &s);
+		/* What a link takes with it has no author of its own. Notices of nf_tables are
+		 * exact. */
+		record(b, &s,
+		       look_who(&b->look, s.repaired & ~OBJECT_NFT_KINDS ? p->kinds : s.repaired));
 		ret->repair = &p->repair;
 	}
 	look_forget_who(&b->look, p->kinds & ~p->put_off);
@@ -616,17 +635,6 @@ static bool learn_failures(struct brain *b, const struct op_failure *failures, s
 	return !dead_devs;
 }
 
-/* The next build brings the dump. If the kernel has refused something, that is due at once, and
- * the ordinary circle learns why. */
-static void new_pod_applied(struct brain *b, bool accepted)
-{
-	b->circle = CIRCLE_IDLE;
-	b->pass.new_pod = false;
-	arena_reset(&b->pass.arena);
-	if (!accepted)
-		netpol_start_failed(&b->learnt.netpol);
-}
-
 void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
 		      struct update *ret)
 {
@@ -635,10 +643,7 @@ void converge_applied(struct brain *b, const struct op_failure *failures, size_t
 
 	if (b->circle != CIRCLE_APPLY)
 		return;
-	if (p->new_pod) {
-		new_pod_applied(b, n_failures == 0);
-		return;
-	}
+
 	if (learn_failures(b, failures, n_failures) && next_slice(b, ret))
 		return;
 	kinds = p->touched;
@@ -673,32 +678,6 @@ static bool plan_new_peers(struct brain *b, struct update *ret)
 	survey(b, &s);
 	p->ops = arena_array(&p->arena, struct op, SLICE_OPS);
 	return next_slice(b, ret);
-}
-
-bool converge_new_pod(struct brain *b, const struct netpol_news *news, struct update *ret)
-{
-	/* Routes come last: they need the kernel's lock for links, which the plugin often holds. */
-	static const enum object_kind kinds[] = {OBJECT_NFT_ELEMENT, OBJECT_WITNESS};
-	struct pass *p = &b->pass;
-	struct netstate new = {0};
-
-	if (b->circle != CIRCLE_IDLE || brain_phase(b) != PHASE_RUN ||
-	    !netpol_start_prepared(&b->learnt.netpol, news, b->now_ms, &p->arena, &new))
-		return false;
-	brain_changed(b, 0); /* else a dump would take the new objects for leftovers */
-	netstate_sort(&new, OBJECT_NFT_ELEMENT);
-	p->ops = arena_array(&p->arena, struct op, new.of[kinds[0]].n + new.of[kinds[1]].n);
-	p->n_ops = 0;
-	for (size_t k = 0; k < ARRAY_SIZE(kinds); k++) {
-		for (size_t i = 0; i < new.of[kinds[k]].n; i++)
-			p->ops[p->n_ops++] = (struct op){OP_ADD, netstate_at(&new, kinds[k], i)};
-	}
-	look_put_off(&b->look, OBJECT_BIT(OBJECT_PORT), b->now_ms + NETPOL_START_MS);
-	p->new_pod = true;
-	b->circle = CIRCLE_APPLY;
-	ret->flags |= UPDATE_PLAN;
-	ret->plan = (struct plan){.ops = p->ops, .n = p->n_ops};
-	return true;
 }
 
 void converge_start(struct brain *b, unsigned kinds, struct update *ret)

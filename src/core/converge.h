@@ -35,7 +35,6 @@ struct pass {
 	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
 	unsigned repair_kinds; /* a difference in these kinds is a repair */
 	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
-	bool new_pod;	       /* the plan is that of converge_new_pod() */
 	bool unguarded;	     /* some link would lose its routes if the host became an IPv6 router */
 	unsigned unsealed;   /* kinds in which the seal differs */
 	unsigned unenforced; /* kinds in which the tables for policies differ */
@@ -46,12 +45,12 @@ struct pass {
 	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
 	size_t n_verdicts, room_verdicts, next_verdict;
 	struct repair repair;
+	struct culprit policy_who; /* has last changed the tables of policies */
 	struct port_summary ports;
 };
 
-/* Plans what a new pod needs, before any dump. False: that is not possible now, and the news is
- * not learnt. */
-bool converge_new_pod(struct brain *b, const struct netpol_news *news, struct update *ret);
+/* Counts a repair of `n` policy elements (core/netpol/sync.h), and returns it for the log. */
+const struct repair *converge_policy_repair(struct brain *b, const struct op *first, size_t n);
 
 /* A function for each event of the circle. */
 void converge_start(struct brain *b, unsigned kinds, struct update *ret);

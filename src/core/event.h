@@ -6,6 +6,7 @@
 #include "model/fw_exempt.h"
 #include "model/hostport.h"
 #include "model/netconf.h"
+#include "model/netpol_news.h"
 #include "model/plan.h"
 #include "model/reach.h"
 #include "model/status.h"
@@ -141,7 +142,8 @@ struct event {
 			const struct devmap *devs;	/* the links, during this dump */
 			const struct culprit *flanneld; /* one that runs here; NULL = none */
 			const struct fw_exemptions *exemptions; /* NULL = not looked for */
-			unsigned enforcers;   /* a set of fw_enforcers, with OBJECT_FW_CHAIN */
+			unsigned enforcers; /* a set of fw_enforcers, with OBJECT_FW_CHAIN */
+			enum nft_doubt policy_doubt;
 			bool hostports_ahead; /* it may show what no notice has told yet */
 		} dump_end;
 

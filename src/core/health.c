@@ -345,7 +345,7 @@ static void add_flags(const struct brain *b, struct conditions *ret)
 		conditions_add(ret, CONDITION_SETTING_IGNORED,
 			       "--no-masq has no effect: without --ip-masq, the CNI configuration "
 			       "decides what is masqueraded");
-	if (l->netpol.needs_pods)
+	if (!scope_is_empty(&l->netpol.scope))
 		conditions_add(
 			ret, CONDITION_POLICY_NEEDS_IP_MASQ,
 			"without --ip-masq the CNI plugin masquerades packets to other nodes, "
@@ -361,6 +361,7 @@ void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions
 	add_mixed_mtus(b, ret);
 	add_flags(b, ret);
 	add_leases(b, now_ms, ret);
+	netpol_lag_condition(&b->learnt.netpol, now_ms, ret);
 	if (netpol_for_plugin(&b->learnt.netpol) == NETPOL_ON)
 		refusals_conditions(&b->learnt.netpol.refused_pods, now_ms, ret);
 	if (!b->learnt.have_config)

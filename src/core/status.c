@@ -394,7 +394,7 @@ void brain_status(const struct brain *b, uint64_t now_ms, struct status *ret)
 	status_judge(b, &ret->conditions);
 	health_conditions(b, now_ms, &ret->conditions);
 	status_conclude(ret);
-	netpol_status(&l->netpol, &ret->netpol);
+	netpol_status(&l->netpol, now_ms, &ret->netpol);
 	ret->netpol.others = b->enforcers;
 	memcpy(ret->source, l->source, sizeof(ret->source));
 	if (l->saved.leases)

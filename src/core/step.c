@@ -479,6 +479,13 @@ static void on_unbound(struct brain *b, const struct event *ev)
 	brain_change_now(b, OBJECT_ALL);
 }
 
+static void on_netpol(struct brain *b, const struct netpol_news *news)
+{
+	if (news->type == NETPOL_NEWS_ATTACHED)
+		look_put_off(&b->look, OBJECT_BIT(OBJECT_PORT), b->now_ms + NETPOL_START_MS);
+	look_now(&b->look, netpol_learn(&b->learnt.netpol, news), b->now_ms);
+}
+
 static void learn(struct brain *b, const struct event *ev, struct update *ret)
 {
 	struct learnt *l = &b->learnt;
@@ -573,9 +580,7 @@ static void learn(struct brain *b, const struct event *ev, struct update *ret)
 		brain_change_now(b, OBJECT_BIT(OBJECT_LINK));
 		break;
 	case EVENT_NETPOL:
-		if (ev->netpol->type != NETPOL_NEWS_ATTACHED ||
-		    !converge_new_pod(b, ev->netpol, ret))
-			look_now(&b->look, netpol_learn(&l->netpol, ev->netpol), b->now_ms);
+		on_netpol(b, ev->netpol);
 		break;
 	case EVENT_TIMER:
 	case EVENT__COUNT:

@@ -136,6 +136,8 @@ void wanted_netpol(struct brain *b)
 	kinds = netpol_take(np, &conf, b->now_ms);
 	if (kinds)
 		brain_change_now(b, kinds);
+	if (!netpol_may_sweep(np))
+		b->wanted.rule.keeps_policies = b->wanted.urgent.keeps_policies = true;
 }
 
 /* The input borrows `nets`. */

@@ -42,6 +42,8 @@
 	X(POLICY_LIST_FAILED, "policy-list-failed", SEVERITY_FAULT) \
 	X(POLICY_POD_REFUSED, "policy-pod-refused", SEVERITY_FAULT) \
 	X(POLICY_TOO_LARGE, "policy-too-large", SEVERITY_FAULT) \
+	X(POLICY_LAG, "policy-lag", SEVERITY_FAULT) \
+	X(POLICY_APPLY_FAILED, "policy-apply-failed", SEVERITY_FAULT) \
 	X(POLICY_INVALID, "policy-invalid", SEVERITY_FAULT) \
 	X(POLICY_RECHECK_FAILED, "policy-recheck-failed", SEVERITY_FAULT) \
 	X(POLICY_MEMORY_LOW, "policy-memory-low", SEVERITY_RISK) \

@@ -46,12 +46,24 @@ static const char *next_line(const char *line)
 	return line + (*line != '\0');
 }
 
-/* What follows the key in its line; NULL = no line has it. */
-static const char *value_of(const char *lines, const char *key, size_t n)
+/* What follows the key in its line; NULL = no line has it. `key` ends with a blank, which is less
+ * than any character of a key. A binary search: the cost of one tenant's selector must not depend
+ * on how many labels the pod of another has. */
+static const char *value_of(const char *first, const char *end, const char *key)
 {
-	for (const char *line = lines; *line; line = next_line(line)) {
-		if (strncmp(line, key, n) == 0 && line[n] == ' ')
-			return line + n + 1;
+	const size_t n = strcspn(key, " ") + 1;
+
+	while (first < end) {
+		const char *before = memrchr(first, '\n', (size_t)(end - first) / 2);
+		const char *line = before ? before + 1 : first;
+		const int order = strncmp(line, key, n);
+
+		if (order == 0)
+			return line + n;
+		if (order < 0)
+			first = next_line(line);
+		else
+			end = line;
 	}
 	return NULL;
 }
@@ -71,10 +83,9 @@ static bool is_among(const char *value, const char *list)
 	}
 }
 
-static bool holds(const char *line, const char *labels)
+static bool holds(const char *line, const char *value)
 {
-	const size_t n = strcspn(line, " ");
-	const char *value = value_of(labels, line, n), *rest = line + n;
+	const char *rest = line + strcspn(line, " ");
 
 	if (text_begins(rest, " In "))
 		return value && is_among(value, rest + strlen(" In "));
@@ -85,8 +96,13 @@ static bool holds(const char *line, const char *labels)
 
 bool netpol_selects(const char *selector, const char *labels)
 {
+	const char *end;
+
+	if (!selector[0] || strcmp(labels, NETPOL_LABELS_UNKNOWN) == 0)
+		return !selector[0];
+	end = labels + strlen(labels);
 	for (const char *line = selector; *line; line = next_line(line)) {
-		if (!holds(line, labels))
+		if (!holds(line, value_of(labels, end, line)))
 			return false;
 	}
 	return true;
@@ -94,89 +110,29 @@ bool netpol_selects(const char *selector, const char *labels)
 
 bool netpol_next_term(const char **selector, const char *labels, struct netpol_term *ret)
 {
-	const char *line = *selector, *verb, *rest;
+	const char *line = *selector, *verb, *rest, *value;
 
 	if (!*line)
 		return false;
 	verb = line + strcspn(line, " ") + 1;
 	rest = verb + strcspn(verb, " \n");
-	*ret = (struct netpol_term){
-		line, *rest == ' ' ? rest + 1 : NULL, value_of(labels, line, strcspn(line, " ")),
-		text_begins(verb, "NotIn") || text_begins(verb, "DoesNot"), holds(line, labels)};
+	value = value_of(labels, labels + strlen(labels), line);
+	*ret = (struct netpol_term){line, *rest == ' ' ? rest + 1 : NULL, value,
+				    text_begins(verb, "NotIn") || text_begins(verb, "DoesNot"),
+				    holds(line, value)};
 	*selector = next_line(line);
 	return true;
 }
 
 uint16_t netpol_resolve(const char *ports, const char *name)
 {
-	const char *number = value_of(ports, name, strlen(name));
+	const size_t n = strlen(name);
 
-	return number ? (uint16_t)text_number(number) : 0;
-}
-
-/* ---- copies ---- */
-
-static void *copy_array(const void *items, size_t n, size_t size, struct arena *a)
-{
-	return n ? memcpy(arena_calloc(a, n, size), items, n * size) : NULL;
-}
-
-static const char *copy_text(const char *s, struct arena *a)
-{
-	return !s ? NULL : s[0] ? arena_strdup(a, s) : "";
-}
-
-static uint64_t hash_peer(const struct netpol_peer *p, const char *namespace)
-{
-	const char *where = p->namespaces ? p->namespaces : namespace;
-
-	if (p->is_block)
-		return netpol_hash(netpol_hash(1, &p->block, sizeof(p->block)),
-				   p->n_except ? (const void *)p->except : "",
-				   p->n_except * sizeof(*p->except));
-	if (!p->pods)
-		return 0;
-	return netpol_hash(netpol_hash(p->namespaces ? 2 : 3, where, strlen(where)), p->pods,
-			   strlen(p->pods));
-}
-
-static void copy_rule(struct netpol_rule *r, const char *namespace, struct arena *a)
-{
-	struct netpol_peer *peers = copy_array(r->peers, r->n_peers, sizeof(*peers), a);
-	struct netpol_port *ports = copy_array(r->ports, r->n_ports, sizeof(*ports), a);
-
-	for (size_t i = 0; i < r->n_peers; i++) {
-		struct netpol_peer *p = &peers[i];
-
-		p->hash = hash_peer(p, namespace);
-		p->namespaces = copy_text(p->namespaces, a);
-		p->pods = copy_text(p->pods, a);
-		p->except = copy_array(p->except, p->n_except, sizeof(*p->except), a);
+	for (const char *line = ports; *line; line = next_line(line)) {
+		if (strncmp(line, name, n) == 0 && line[n] == ' ')
+			return (uint16_t)text_number(line + n + 1);
 	}
-	for (size_t i = 0; i < r->n_ports; i++)
-		ports[i].name = copy_text(ports[i].name, a);
-	r->peers = peers;
-	r->ports = ports;
-}
-
-const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, const char *namespace,
-					       struct arena *a)
-{
-	struct netpol_policy *copy = arena_new(a, struct netpol_policy);
-
-	*copy = *p;
-	copy->pods = copy_text(p->pods, a);
-	copy->flaw = copy_text(p->flaw, a);
-	copy->spec = copy_array(p->spec, p->spec_bytes, 1, a);
-	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		struct netpol_rule *rules =
-			copy_array(p->of[d].rules, p->of[d].n, sizeof(*rules), a);
-
-		for (size_t i = 0; i < p->of[d].n; i++)
-			copy_rule(&rules[i], namespace, a);
-		copy->of[d].rules = rules;
-	}
-	return copy;
+	return 0;
 }
 
 /* ---- new pods ---- */
@@ -201,6 +157,8 @@ void netpol_early_add(const struct netpol_item *pod, struct text *t)
 		text_add(t, "%c%s", before, ip_format(&pod->ip[v6], ip));
 		before = ',';
 	}
+	if (before == '=')
+		text_add(t, "=::"); /* it has lost its addresses */
 }
 
 bool netpol_early_next(const char **text, struct netpol_item *ret)

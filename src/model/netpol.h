@@ -6,7 +6,7 @@
  * Labels, selectors and named ports are texts with a line for each entry. So they are copied,
  * compared and saved as a whole. Decoders let no blank, comma or control character into a word.
  *
- *	labels		"app web\ntier \n"
+ *	labels		"app web\ntier \n", sorted by key
  *	selector	"app In web,db\ncanary DoesNotExist\n"; "" selects all
  *	named ports	"http/6 8080\n", with the number of the protocol
  */
@@ -14,6 +14,7 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "model/ip.h"
+#include "model/netpol_limits.h"
 
 enum netpol_mode {
 	NETPOL_OFF,
@@ -45,7 +46,6 @@ struct netpol_peer {
 	struct cidr block;	   /* host bits are clear; ::/0 is all zero */
 	const struct cidr *except; /* in the block's family, and sorted */
 	size_t n_except;
-	uint64_t hash; /* in a copy: equal for peers that match the same, in any namespace */
 };
 
 /* A protocol of 0 matches nothing. */
@@ -60,6 +60,9 @@ struct netpol_rule {
 	const struct netpol_peer *peers;
 	const struct netpol_port *ports;
 	size_t n_peers, n_ports;
+	/* In a store. A hash is equal for rules that match the same peers; 0 = it has none. */
+	uint64_t selectors_hash, blocks_hash;
+	bool any_peer[IPV__COUNT]; /* it has no peers, or a block of all addresses */
 };
 
 struct netpol_policy {
@@ -75,6 +78,10 @@ struct netpol_policy {
 	const char *flaw;    /* the first part that is not understood; NULL = none */
 	const uint8_t *spec; /* the protobuf that it was read from */
 	size_t spec_bytes;
+	enum netpol_limit over; /* then it has no rules */
+				/* In a store: */
+	struct netpol_size size;
+	uint64_t spec_hash;
 };
 
 /* All that policies can tell pods apart by. Replicas have the same. */
@@ -82,6 +89,7 @@ struct netpol_profile {
 	const char *namespace, *labels, *ports;
 	/* In a store: */
 	uint32_t number;  /* they are counted from 0 */
+	uint32_t serial;  /* unlike `number`, it neither changes nor is reused */
 	const char *name; /* of the first item that has had it */
 };
 
@@ -105,11 +113,12 @@ struct netpol_item {
 	struct ip ip[IPV__COUNT];
 	uint32_t created_s;
 	enum netpol_kind kind;
-	bool routes : 1; /* the pod has the annotation NETPOL_ROUTER */
-	bool told : 1;	 /* `ip` is from its plugin or its node, and newer than its status */
+	bool routes : 1;    /* the pod has the annotation NETPOL_ROUTER */
+	bool is_static : 1; /* kubelet starts the pod without the API server */
+	bool told : 1;	    /* `ip` is from its plugin or its node, and newer than its status */
 	/* In a store: */
 	bool unlisted : 1; /* the list under way has not had it yet */
-	bool gone : 1;
+
 	uint16_t status; /* netpol_ending() of the addresses in its status */
 	char tail[8];	 /* replaces the end of `name`, which replicas share */
 };
@@ -146,10 +155,6 @@ struct netpol_term {
 bool netpol_next_term(const char **selector, const char *labels, struct netpol_term *ret);
 /* The number of a named port; 0 = there is none. */
 uint16_t netpol_resolve(const char *ports, const char *name);
-
-/* With all that it points to. */
-const struct netpol_policy *netpol_policy_copy(const struct netpol_policy *p, const char *namespace,
-					       struct arena *a);
 
 /* A port of a Service. */
 struct netpol_service {
@@ -193,39 +198,6 @@ void netpol_format_port(const struct netpol_flow *f, struct text *t);
 /* This bit in the mark of an isolated pod's connection ends it. */
 #define NETPOL_ENDED 0x00100000u
 
-struct port;
-
-/* What the source of policies reports. */
-struct netpol_news {
-	enum netpol_news_type {
-		NETPOL_NEWS_MODE,
-		NETPOL_NEWS_BEGIN, /* a complete list of a kind; each item follows as PUT */
-		NETPOL_NEWS_PUT,
-		NETPOL_NEWS_GONE, /* only id and kind of the item are read */
-		NETPOL_NEWS_END,
-		NETPOL_NEWS_REFUSED, /* the API server does not give this kind */
-		NETPOL_NEWS_SAVED,   /* the items so far were the saved state, which is complete */
-		NETPOL_NEWS_DENIED,  /* the kernel has logged a packet */
-		/* Id and addresses of a pod, before its status has them: */
-		NETPOL_NEWS_EARLY,    /* from its node (core/netpol/early.h) */
-		NETPOL_NEWS_ATTACHED, /* from its plugin, on this node */
-	} type;
-
-	enum netpol_kind kind;
-	const struct netpol_item *item;
-	const struct port *port; /* of a pod that is attached; NULL = it is not on our bridge */
-	enum netpol_mode mode;
-	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
-	bool keeps_mode;      /* the new one cannot be read */
-	bool is_saved_mode;   /* then `mode` is the last valid one, from the disk */
-	bool forbidden;	      /* of a refusal: for lack of permission; any other may be a failure */
-	const char *save_problem; /* with the mode: why it is not saved; NULL = it is */
-	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
-	const char *problem; /* with the mode, or a refusal; NULL = none */
-	unsigned kinds;	     /* that the saved state has */
-	const char *namespace; /* of BEGIN, END and REFUSED of NETPOL_POD; NULL = all */
-};
-
 /* New pods of a node, for its annotation "loden-new-pods": "ID=ADDRESS,ADDRESS ID/STATUS=ADDRESS",
  * with hexadecimal numbers. STATUS is the item's `status`, unless that is 0. */
 #define NETPOL_EARLY_SIZE 2048
@@ -249,9 +221,10 @@ extern const char *const netpol_drop_names[NETPOL_DROP__COUNT];
 
 struct netpol_status {
 	enum netpol_mode mode;
-	bool stopped;  /* NETPOL_AUDIT lacks memory or rights */
-	bool known;    /* all lists are complete */
-	bool in_force; /* a dump has shown the tables as they are wanted */
+	bool stopped;	 /* NETPOL_AUDIT lacks memory or rights */
+	bool known;	 /* all lists are complete */
+	bool in_force;	 /* the kernel has their rules */
+	uint64_t lag_ms; /* the age of the oldest change that it does not have yet */
 	size_t n_policies, n_isolated;
 	unsigned others; /* the set of fw_enforcers that have rules on this node */
 	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been */

@@ -50,6 +50,19 @@ struct nft_set {
 #define NFT_BRIEF_MS  2000
 #define NFT_BRIEF_MAX 4096 /* elements */
 
+/* Whether another program has changed a table. */
+enum nft_doubt {
+	NFT_DOUBT_NONE,
+	NFT_DOUBT_LOST, /* notifications were */
+	NFT_DOUBT_CHANGED,
+};
+
+/* Lost notifications are nearly always about other tables, and the kernel needs seconds to list
+ * 250,000 elements. So a larger set than this is listed at most once in this time for that
+ * reason. */
+#define NFT_LARGE_SET	 10000
+#define NFT_LARGE_SET_MS 300000
+
 int nft_set_cmp(const struct nft_set *a, const struct nft_set *b);
 bool nft_set_eq(const struct nft_set *a, const struct nft_set *b);
 /* The length of a key, or of data. Of several fields each fills a multiple of four bytes. */

@@ -7,6 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -88,6 +89,31 @@ bool file_is_on(const char *path_fmt, ...)
 	vsnprintf(path, sizeof(path), path_fmt, args);
 	va_end(args);
 	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
+}
+
+int file_map(const char *path, size_t limit_bytes, const uint8_t **ret, size_t *ret_n,
+	     struct err *err)
+{
+	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
+	struct stat st;
+	void *bytes;
+
+	if (fd < 0 || fstat(fd, &st) < 0)
+		return file_fail(err, "open", path);
+	if (!S_ISREG(st.st_mode) || !st.st_size || (uint64_t)st.st_size > limit_bytes)
+		return err_set(err, -EFBIG, "cannot read %s: not a file of 1 to %zu bytes",
+			       TEXT_VALUE(path), limit_bytes);
+	bytes = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+	if (bytes == MAP_FAILED)
+		return file_fail(err, "read", path);
+	*ret = bytes;
+	*ret_n = (size_t)st.st_size;
+	return 0;
+}
+
+void file_unmap(const uint8_t *bytes, size_t n)
+{
+	munmap((void *)bytes, n);
 }
 
 int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n, struct err *err)

@@ -36,6 +36,10 @@ bool file_is_on(const char *path_fmt, ...) _printf_(1, 2);
 /* Reads a regular file of at most `limit_bytes` into memory that the caller frees; a NUL byte
  * follows the content. -EFBIG for a longer file, and for anything that is not a regular file. */
 int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n, struct err *err);
+/* The same, mapped and without a terminator. Only for files that are replaced, never rewritten. */
+int file_map(const char *path, size_t limit_bytes, const uint8_t **ret, size_t *ret_n,
+	     struct err *err);
+void file_unmap(const uint8_t *bytes, size_t n);
 
 /* Identifies the content of a path without reading it. The value changes when the file is replaced,
  * written to, or reached through another link. All zeroes = there is no file. */

@@ -80,8 +80,9 @@ SECTIONS
 		*src_wire_kube_exec_credential*(.text .text.*)
 		/* NetworkPolicies, once one exists. An audit without any runs the rest. */
 		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o *_store.c.o *_index.c.o
-			     *_own.c.o *_elements.c.o)
+			     *_netpol_map.c.o *_netpol_questions.c.o)
 			*src_core_netpol_*(.text .text.*)
+		*src_agent_netpol_sync*(.text .text.*)
 		*src_model_netpol*(.text .text.*)
 		*src_wire_kube_netpol*(.text .text.*)
 		*src_agent_kube_lookup*(.text .text.*)

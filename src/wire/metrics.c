@@ -160,6 +160,15 @@ static void policy_in_force(struct text *t, const char *name, const struct statu
 			     s->netpol.in_force && s->netpol.known);
 }
 
+static void policy_lag_seconds(struct text *t, const char *name, const struct status *s)
+{
+	const unsigned long long ms = s->netpol.lag_ms;
+
+	if (s->netpol.mode != NETPOL_OFF)
+		text_add(t, "%s{mode=\"%s\"} %llu.%03llu\n", name,
+			 netpol_mode_names[s->netpol.mode], ms / 1000, ms % 1000);
+}
+
 static void policy_denied_total(struct text *t, const char *name, const struct status *s)
 {
 	for (size_t i = 0; s->netpol.mode != NETPOL_OFF && i < NETPOL_DROP__COUNT; i++)
@@ -317,6 +326,10 @@ const struct metrics_row metrics_table[] = {
 	 "1 if all NetworkPolicies are known, and their rules are in place, else 0. Absent with "
 	 "the mode off",
 	 policy_in_force},
+	{"loden_policy_lag_seconds", "gauge", "mode",
+	 "Age of the oldest change of a NetworkPolicy or pod that the agent has received, but not "
+	 "yet applied. Absent with the mode off.",
+	 policy_lag_seconds},
 	{"loden_policy_denied_total", "counter", "reason",
 	 "Packets that NetworkPolicies have dropped, or with the mode audit would have. ingress, "
 	 "egress: no rule allows it; address: it is not from or to the pod's own address; ended: "

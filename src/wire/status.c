@@ -205,12 +205,12 @@ static json_t *netpol_json(const struct netpol_status *p)
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o}", "mode", netpol_mode_names[p->mode],
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I}", "mode", netpol_mode_names[p->mode],
 			 "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
-			 "other_enforcers", others);
+			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms);
 }
 
 static json_t *fast_json(const struct fast_status *f)
@@ -558,6 +558,8 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 	if (any && n_multicast)
 		text_add(t, ", and %llu multicast packet%s to isolated pods", n_multicast,
 			 n_multicast == 1 ? "" : "s");
+	if (p->lag_ms >= 1000)
+		text_add(t, "; changes pending for %llu s", (unsigned long long)p->lag_ms / 1000);
 	if (p->others)
 		add_enforcers(p, t);
 	else if (any && p->mode == NETPOL_AUDIT)

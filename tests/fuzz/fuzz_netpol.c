@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/netpol/elements.h"
+#include "core/netpol/engine.h"
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_yaml.h"
 #include "wire/kube/read.h"
@@ -52,21 +52,26 @@ static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, struct 
 static void build(struct store *store)
 {
 	static const struct netpol_profile profile = {"default", "app web\n", "http/6 80\n"};
-	static struct elements elements;
+
 	struct tables_conf conf = {"t", .bridge_mac = {{2}}};
 	struct netpol_item pod = {1, "pod", &profile, .kind = NETPOL_OWN_POD};
-	struct own own = {0};
+	struct own_input own = {store, store, .routers = ""};
+	struct scope scope = {0};
+	struct engine *engine;
 
 	cidr_parse("10.0.1.0/24", &conf.subnet[IPV4]);
 	cidr_parse("fd00::/64", &conf.subnet[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		pod.ip[v6] = ip_add(&conf.subnet[v6].ip, 2);
 	put(store, &pod);
-	own_build(&own, &(struct own_input){store, store,
-					    .subnet = {conf.subnet[IPV4], conf.subnet[IPV6]}, ""});
-	elements_build(&elements, &own, &conf, SIZE_MAX);
-	elements_fini(&elements);
-	own_fini(&own);
+	memcpy(own.subnet, conf.subnet, sizeof(own.subnet));
+	engine = engine_new(&conf, &scope);
+	engine_begin(engine,
+		     &(struct engine_input){&own, .has_all_pods = true, .budget_bytes = 1 << 20});
+	while (engine->phase != ENGINE_COMPUTED)
+		engine_compute(engine, WORK_SLICE);
+	engine_free(engine);
+	scope_fini(&scope);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

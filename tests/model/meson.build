@@ -37,7 +37,14 @@ foreach law : ['calm', 'crowd', 'storm']
 endforeach
 
 # NetworkPolicies go through the codecs, too.
-foreach name : ['policies', 'policy_cases', 'policy_files', 'policy_packets']
+foreach name : [
+	'policies',
+	'policy_cases',
+	'policy_engine',
+	'policy_files',
+	'policy_limits',
+	'policy_packets',
+]
 	test(
 		'model' / name.replace('_', '-'),
 		executable(

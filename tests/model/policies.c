@@ -7,7 +7,8 @@
  *	- a node that starts from nothing, or from the saved state.
  *
  * And between any two ops of a plan, each end of a connection has its old verdict or its new one.
- * When a new pod is admitted, all verdicts are right, but for changes of pods on other nodes.
+ * When a new pod is admitted, all verdicts are right. Incremental updates leave the same elements
+ * as a rebuild, also if they are cut into tiny slices and changes arrive between these.
  *
  *	policies [SEEDS]
  */
@@ -444,8 +445,8 @@ static unsigned change(struct node *n)
 /* ---- the laws ---- */
 
 static struct netpol_flow flows[FLOWS];
-static unsigned before[FLOWS], after[FLOWS];	 /* the ends that deny, a bit for each */
-static size_t n_allowed, n_judged, n_started[2]; /* by whether they were prepared */
+static unsigned before[FLOWS], after[FLOWS]; /* the ends that deny, a bit for each */
+static size_t n_allowed, n_judged;
 static unsigned seed;
 
 static void must(bool holds, const char *law, const struct netpol_flow *f)
@@ -531,7 +532,7 @@ static uint64_t schedule(struct node *n, unsigned i)
 	return tell_pod(n, i);
 }
 
-static bool attach(struct node *n, unsigned i, uint64_t id)
+static void attach(struct node *n, unsigned i, uint64_t id)
 {
 	struct port port = {100 + (uint32_t)n->n_ports, .pod = true, .owner = id};
 	struct pod *p = &world.pods[i];
@@ -541,7 +542,7 @@ static bool attach(struct node *n, unsigned i, uint64_t id)
 	p->created_s = later_s();
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		port.ip[v6] = node_ip(address(i, p->host, v6, (char[IP_STRLEN]){0}));
-	return node_attach(n, &port);
+	node_attach(n, &port);
 }
 
 /* Two pods start, and something may change just before. At the end their links go, so that again
@@ -550,27 +551,17 @@ static void start_pods(struct node *n)
 {
 	const unsigned first = 2 * below(PODS / 2), pods[] = {first, (first + 2) % PODS};
 	const uint64_t ids[] = {schedule(n, pods[0]), schedule(n, pods[1])};
-	struct world built;
-	unsigned late;
 
-	node_settle(n);
-	built = world;
-	late = below(2) ? change(n) : PODS;
-	late = late % 2 ? late : PODS; /* only a pod of another node may be */
+	if (below(2))
+		node_settle(n);
+	if (below(2))
+		change(n);
 	for (int k = 0; k < 2 && world.pods[pods[k]].exists; k++) {
-		const bool prepared = attach(n, pods[k], ids[k]);
-		const struct world now = world;
-
-		n_started[prepared]++;
-		late = prepared ? late : PODS;
-		if (late < PODS)
-			world.pods[late] = built.pods[late];
+		attach(n, pods[k], ids[k]);
 		judge_naively(after);
-		world = now;
 		for (size_t i = 0; i < FLOWS; i++)
 			must(node_passes(n, &flows[i]) == !after[i],
 			     "a pod is admitted before its policies", &flows[i]);
-		must(below(2) || !node_look(n), "a look undoes the start of a pod", flows);
 	}
 	node_settle(n);
 	judge_naively(after);
@@ -597,7 +588,7 @@ static void check_reboot(const struct node *n)
 	static struct node again;
 	struct arena a = {0};
 	struct pb_bytes part = netpol_file_head(&a);
-	const struct netpol_item *item = n->np.store.items;
+	const struct netpol_item *item = &(struct netpol_item){0};
 	size_t n_bytes = 0;
 
 	for (size_t at = 0;; part = item ? netpol_file_item(item, &a)
@@ -620,11 +611,79 @@ static void check_reboot(const struct node *n)
 	arena_fini(&a);
 }
 
+static void check_rebuild(const struct node *n)
+{
+	static struct node fresh;
+
+	tell_all(&fresh);
+	must(fresh.n_elements == n->n_elements, "a rebuild has other elements", flows);
+	for (size_t i = 0; i < n->n_elements; i++)
+		must(nft_element_eq(&fresh.elements[i], &n->elements[i]),
+		     "a rebuild has other elements", flows);
+	must(fresh.np.engine->matchers.by_hash.n == n->np.engine->matchers.by_hash.n &&
+		     fresh.np.engine->classes.bytes == n->np.engine->classes.bytes,
+	     "matchers or classes are left over", flows);
+	node_fini(&fresh);
+}
+
+/* No verdict depends on a pod in a namespace that is not watched. */
+static void check_scope(const struct node *n)
+{
+	const struct own *own = netpol_own(&n->np);
+	const struct netpol_item *pod;
+	struct scope scope = {0};
+	struct work work = {0};
+
+	for (size_t i = 0; i < own->n; i++)
+		scope_require(&scope, own->store, &own->v[i], &work);
+	scope.all = scope.all_used;
+	for (size_t i = 0; i < FLOWS; i++) {
+		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+			const struct ip *far = d == NETPOL_IN ? &flows[i].from : &flows[i].to;
+			const struct own_pod *p =
+				own_at(own, d == NETPOL_IN ? &flows[i].to : &flows[i].from);
+			struct judge_reason unknown;
+
+			pod = own_item_at(own, far);
+			if (!p || !pod || pod->kind != NETPOL_POD ||
+			    scope_has(&scope, pod->profile->namespace))
+				continue;
+			unknown = judge_flow(&p->pod, d, &(struct judge_peer){*far}, &flows[i]);
+			must(judge_denies(&unknown) == (after[i] != 0),
+			     "a pod outside of the scope matters", &flows[i]);
+		}
+	}
+	scope_fini(&scope);
+}
+
+static unsigned n_interruptions;
+
+static void interrupt(struct node *n)
+{
+	if (n_interruptions && !below(1 + 200 / (unsigned)n->slice)) {
+		n_interruptions--;
+		change(n);
+	}
+}
+
+static void change_during_updates(struct node *n)
+{
+	n->slice = 1 + below(100);
+	n_interruptions = below(8);
+	n->after_job = interrupt;
+	change(n);
+	node_settle(n);
+	n->after_job = NULL;
+	judge_naively(after);
+	check(n, "a change during an update is lost");
+	check_rebuild(n);
+}
+
 static void live(void)
 {
 	static const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_TCP,  IPPROTO_TCP,
 					    IPPROTO_UDP, IPPROTO_SCTP, IPPROTO_ICMP};
-	static struct node n, fresh;
+	static struct node n;
 
 	random_state = (2 * seed + 1) * 0x9e3779b97f4a7c15u;
 	memset(&world, 0, sizeof(world));
@@ -646,18 +705,16 @@ static void live(void)
 		judge_naively(after);
 		node_settle(&n);
 		check(&n, "the rules do not give the naive verdict");
+		check_scope(&n);
 	}
 	n.after_op = NULL;
 	for (int step = 0; step < STARTS; step++)
+		change_during_updates(&n);
+	for (int step = 0; step < STARTS; step++)
 		start_pods(&n);
 	judge_naively(after);
-	tell_all(&fresh);
-	must(fresh.n_elements == n.n_elements, "a new node has other elements", flows);
-	for (size_t i = 0; i < n.n_elements; i++)
-		must(nft_element_eq(&fresh.elements[i], &n.elements[i]),
-		     "a new node has other elements", flows);
+	check_rebuild(&n);
 	check_reboot(&n);
-	node_fini(&fresh);
 	node_fini(&n);
 }
 
@@ -668,9 +725,7 @@ int main(int argc, char *argv[])
 	for (seed = 0; seed < seeds; seed++)
 		live();
 	printf("%zu connections, %zu of them allowed\n", n_judged, n_allowed);
-	printf("%zu new pods were prepared, %zu not\n", n_started[true], n_started[false]);
-	if (n_started[true] < seeds || n_started[false] < seeds)
-		return 1;
+
 	/* A world that allows all, or nothing, would show nothing. */
 	return n_allowed < n_judged / 10 || n_allowed > n_judged / 100 * 95;
 }

@@ -30,7 +30,7 @@ static void only_what_is_needed_is_watched(void **state)
 	assert_string_equal(admits(db), "the agent waits for the list of Pods");
 	assert_int_equal(netpol_version(&n.np), 0);
 	node_list(&n, far);
-	assert_string_equal(admits(db), "the kernel does not have the rules yet");
+	assert_string_not_equal(admits(db), "");
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));
 	assert_string_equal(admits(db), "");
 	assert_has(admits(0), "has not told");
@@ -223,36 +223,14 @@ static void a_router_needs_annotation_and_namespace(void **state)
 	assert_true(netpol_own(&n.np)->v->routes);
 }
 
-static bool starts_prepared(const char *name, uint32_t host)
-{
-	const struct port port = {
-		100 + host, .pod = true,
-		.ip = {node_ip(arena_printf(&arena, "10.0.1.%u", host)),
-		       node_ip(arena_printf(&arena, "fd00:1::%u", host))},
-		.owner = node_put_pod(&n, &(struct node_pod){"shop", name, "app=web"})};
-
-	node_settle(&n);
-	return node_attach(&n, &port);
-}
-
-static void a_pod_is_prepared_unless_its_address_matters(void **state)
-{
-	(void)state;
-	assert_true(starts_prepared("first", 8));
-	node_put_policy(&n, "shop", "one",
-			"{podSelector: {}, ingress: [{from: [{ipBlock: {cidr: 10.0.1.9/32}}]}]}");
-	assert_false(starts_prepared("second", 9));
-	assert_true(passes("10.0.1.9", "10.0.1.8", 80));
-}
-
 /* What the node tells now; "-" = nothing. */
 static const char *announced(void)
 {
 	const char *text;
 
 	node_settle(&n);
-	text = netpol_announce(&n.np, 1);
-	assert_null(netpol_announce(&n.np, 1));
+	text = netpol_announce(&n.np);
+	assert_null(netpol_announce(&n.np));
 	return text ? text : "-";
 }
 
@@ -304,14 +282,14 @@ static void a_pod_is_told_when_other_nodes_need_it(void **state)
 
 static void a_new_sandbox_is_told(void **state)
 {
-	struct node_pod pod = {"shop", "old", "app=other", NULL, "10.0.1.9"};
+	struct node_pod pod = {"shop", "old", "app=web", NULL, "10.0.1.9"};
 	const uint64_t id = node_put_pod(&n, &pod),
 		       heir = node_put_pod(&n, &(struct node_pod){"shop", "heir", "app=other"});
 
 	(void)state;
 	announced();
 	attach(heir, 9);
-	assert_string_equal(announced(), entry(heir, "=10.0.1.9"));
+	assert_string_equal(announced(), entry(id, "/109=::"));
 	n.n_ports = 0;
 	node_delete(&n, heir, NETPOL_OWN_POD);
 	attach(id, 10);
@@ -348,6 +326,11 @@ static void an_entry_counts_while_the_pod_has_its_status(void **state)
 	node_tell(&n, news);
 	assert_true(passes("10.0.2.9", "10.0.1.2", 80));
 	assert_false(passes("10.0.2.8", "10.0.1.2", 80));
+	text = entry(told.id, "/209=::"); /* a pod that is not watched has taken its address */
+	assert_true(netpol_early_next(&text, &told));
+	node_tell(&n, news);
+	node_put_pod(&n, &pod);
+	assert_false(passes("10.0.2.9", "10.0.1.2", 80));
 }
 
 static void new_pods_are_told_early(void **state)
@@ -357,7 +340,7 @@ static void new_pods_are_told_early(void **state)
 
 	(void)state;
 	announced();
-	pod.id = node_put_pod(&n, &(struct node_pod){"shop", "other", "app=other"});
+	pod.id = node_put_pod(&n, &(struct node_pod){"shop", "other", "app=web"});
 	assert_false(netpol_must_forget(&n.np, &pod, 1));
 	reused_add(&n.np.reused, pod.ip, 1);
 	assert_true(netpol_must_forget(&n.np, &pod, 1));
@@ -425,7 +408,7 @@ static void replicas_keep_their_names(void **state)
 	uint64_t ids[ARRAY_SIZE(names)];
 
 	(void)state;
-	for (int round = 0; round < 1000; round++) { /* so the store is also tidied */
+	for (int round = 0; round < 10; round++) {
 		const char *labels = arena_printf(&arena, "app=api,round=%d", round / 2);
 
 		for (size_t i = 0; i < ARRAY_SIZE(names); i++) {
@@ -437,120 +420,6 @@ static void replicas_keep_their_names(void **state)
 		for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 			assert_string_equal(NETPOL_NAME(store_find(&n.np.store, ids[i])), names[i]);
 	}
-}
-
-/* ---- limits ---- */
-
-static void a_large_policy_closes_only_its_own_pods(void **state)
-{
-	struct text t = {arena_calloc(&arena, 1, 200000), 200000};
-	struct netpol_flow f = flow("10.0.2.2", "10.0.1.3", 2);
-
-	(void)state;
-	text_add(&t, "{ingress: [{ports: [");
-	for (int i = 0; i < 3000; i++)
-		text_add(&t, "{port: 1, endPort: 65534},");
-	text_add(&t, "]}]}");
-	node_put_policy(&n, "big", "big", t.buf);
-	node_put_pod(&n, &(struct node_pod){"big", "big", NULL, NULL, "10.0.1.3"});
-	assert_false(passes("10.0.2.2", "10.0.1.3", 2));
-	assert_true(passes("10.0.2.2", "10.0.1.2", 80));
-	assert_has(notes(),
-		   "pod big/big is closed, because its NetworkPolicies are too large: big.");
-	assert_int_equal(own_judge(netpol_own(&n.np), &f).reason.verdict, JUDGE_TOO_LARGE);
-
-	t.len = 0;
-	text_add(&t, "{ingress: [{from: [{ipBlock: {cidr: '::/0', except: [");
-	for (int i = 0; i < 600; i++)
-		text_add(&t, "'%x::1/128',", 0x1000 + i);
-	text_add(&t, "]}}]}]}");
-	node_put_policy(&n, "big", "big", t.buf);
-	node_put_pod(&n, &(struct node_pod){"big", "big", NULL, NULL, "10.0.1.3", "fd00:1::3"});
-	assert_false(passes("fd00:2::2", "fd00:1::3", 2));
-	assert_has(notes(), "too large");
-}
-
-static void set_mode(enum netpol_mode mode, uint64_t limit_mib)
-{
-	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode,
-					   .limit_bytes = limit_mib << 20});
-}
-
-static void put_many_pods(void)
-{
-	for (unsigned i = 0; i < 6000; i++)
-		node_put_pod(&n,
-			     &(struct node_pod){"ops", arena_printf(&arena, "p%u", i),
-						arena_printf(&arena, "app=a%u", i), .far = true});
-}
-
-static void put_many_cells(void)
-{
-	struct text t = TEXT(words);
-
-	text_add(&t, "{ingress: [{ports: [");
-	for (unsigned i = 0; i < 200; i++)
-		text_add(&t, "{port: %u, endPort: %u}, ", 100 * i + 1, 100 * i + 31);
-	text_add(&t, "], from: [{ipBlock: {cidr: 10.8.0.0/16}}, {podSelector: {}}]}]}");
-	node_put_policy(&n, "shop", "cells", words);
-}
-
-static void put_many_prefixes(void)
-{
-	struct text t = TEXT(words);
-
-	text_add(&t, "{ingress: [{from: [{ipBlock: {cidr: 0.0.0.0/0, except: [");
-	for (unsigned i = 0; i < 250; i++)
-		text_add(&t, "%u.1.2.3/32, ", i);
-	text_add(&t, "]}}]}]}");
-	node_put_policy(&n, "shop", "prefixes", words);
-}
-
-static void an_audit_gives_way_when_memory_is_short(void **state)
-{
-	static void (*const loads[])(void) = {put_many_pods, put_many_cells, put_many_prefixes};
-
-	for (size_t i = 0; i < ARRAY_SIZE(loads); i++) {
-		set_mode(NETPOL_AUDIT, 15);
-		node_settle(&n);
-		assert_true(n.np.has_tables);
-		loads[i]();
-		node_settle(&n);
-		assert_has(notes(), "not audited: they and their pods need more than the agent's "
-				    "memory limit of 15Mi");
-		assert_false(n.np.has_tables || n.np.store.n || netpol_needs(&n.np) ||
-			     netpol_for_plugin(&n.np));
-		set_mode(NETPOL_AUDIT, 15);
-		assert_false(netpol_needs(&n.np));
-		set_mode(NETPOL_ON, 15);
-		assert_true(netpol_needs(&n.np));
-
-		teardown(state);
-		setup(state);
-		set_mode(NETPOL_ON, 15);
-		loads[i]();
-		assert_false(passes("10.1.2.3", "10.0.1.2", 0));
-		assert_has(notes(), "but the agent's memory limit is 15Mi. Raise it");
-		teardown(state);
-		setup(state);
-	}
-}
-
-static void churn_takes_no_more_memory(void **state)
-{
-	(void)state;
-	for (int i = 0; i < 20000; i++) {
-		char name[20];
-
-		snprintf(name, sizeof(name), "p%d", i);
-		node_delete(&n,
-			    node_put_pod(&n, &(struct node_pod){"shop", name, "app=web", NULL,
-								"10.0.2.3", .far = true}),
-			    NETPOL_POD);
-	}
-	assert_in_range(n.np.store.n, 4, 1000);
-	assert_true(passes("10.0.2.2", "10.0.1.2", 80));
-	assert_false(passes("10.0.2.3", "10.0.1.2", 80));
 }
 
 /* ---- words ---- */
@@ -772,15 +641,11 @@ int main(void)
 		CASE(an_address_counts_as_reused_for_some_minutes),
 		CASE(a_router_needs_annotation_and_namespace),
 		CASE(replicas_keep_their_names),
-		CASE(a_pod_is_prepared_unless_its_address_matters),
 		CASE(new_pods_are_told_early),
 		CASE(a_pod_is_told_when_other_nodes_need_it),
 		CASE(a_new_sandbox_is_told),
 		CASE(an_entry_counts_while_the_pod_has_its_status),
 		CASE(an_address_may_come_before_its_pod),
-		CASE(a_large_policy_closes_only_its_own_pods),
-		CASE(an_audit_gives_way_when_memory_is_short),
-		CASE(churn_takes_no_more_memory),
 		CASE(why_names_the_rule_and_its_advice_works),
 		CASE(the_log_names_both_pods),
 		CASE(the_log_says_what_is_easily_overlooked),

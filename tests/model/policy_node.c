@@ -67,7 +67,7 @@ static void put_spec(struct pb_out *o, const struct node_pod *pod)
 
 struct pb_bytes node_encode_pod(const struct node_pod *pod)
 {
-	static uint8_t bytes[2000];
+	static uint8_t bytes[1 << 20];
 	struct pb_out o = PB_OUT(bytes);
 	size_t outer = pb_begin(&o, 1), inner = pb_begin(&o, 8);
 
@@ -198,39 +198,50 @@ static void put_element(struct node *n, const struct nft_element *want)
 	}
 	n->elements =
 		arena_room(&n->kernel_arena, n->elements, n->n_elements++, &n->room, sizeof(*copy));
-	for (; at && by_key(&n->elements[at - 1], want) > 0; at--)
-		n->elements[at] = n->elements[at - 1];
+	for (size_t first = 0; first < at;) {
+		const size_t middle = (first + at) / 2;
+
+		if (by_key(&n->elements[middle], want) > 0)
+			at = middle;
+		else
+			first = middle + 1;
+	}
+	memmove(&n->elements[at + 1], &n->elements[at], (n->n_elements - 1 - at) * sizeof(*copy));
 	n->elements[at] = *copy;
 }
 
-/* In the order of core/netpol/tables.h. Returns whether anything has differed. */
-static bool apply(struct node *n)
+static void apply(struct node *n, const struct plan *plan, struct arena *a)
 {
-	bool any = false;
+	struct op_failure *failures = arena_array(a, struct op_failure, plan->n);
 
-	for (size_t i = 0; i < n->wanted.of[OBJECT_NFT_ELEMENT].n; i++) {
-		const struct nft_element *want = netstate_at(&n->wanted, OBJECT_NFT_ELEMENT, i)
-							 .nft_element,
-					 *have = find(n, want);
+	for (size_t i = 0; i < plan->n; i++) {
+		const struct op *op = &plan->ops[i];
+		struct nft_element *have = (struct nft_element *)find(n, op->object.nft_element);
 
-		if (have && nft_element_eq(want, have))
+		failures[i] = (struct op_failure){.op = i, .code = n->refusal, .text = "refused"};
+		if (n->refusal)
 			continue;
-		put_element(n, want);
-		any = true;
+		if ((op->verb == OP_ADD) != !have)
+			abort();
+		if (op->verb == OP_DEL)
+			memmove(have, have + 1,
+				(--n->n_elements - (size_t)(have - n->elements)) * sizeof(*have));
+		else
+			put_element(n, op->object.nft_element);
+		n->n_ops++;
 		if (n->after_op)
 			n->after_op(n);
 	}
-	for (size_t i = n->n_elements; i-- > 0;) {
-		if (netstate_find(&n->wanted,
-				  &(struct object){OBJECT_NFT_ELEMENT, {&n->elements[i]}}) >= 0)
-			continue;
-		memmove(&n->elements[i], &n->elements[i + 1],
-			(--n->n_elements - i) * sizeof(*n->elements));
-		any = true;
-		if (n->after_op)
-			n->after_op(n);
+	sync_applied(&n->np, plan, failures, n->refusal ? plan->n : 0, n->now_ms);
+}
+
+static void list(struct node *n, struct elements_set *set)
+{
+	for (size_t i = 0; i < n->n_elements; i++) {
+		if (nft_set_cmp(n->elements[i].set, set->set) == 0)
+			elements_see(set, n->elements[i].bytes);
 	}
-	return any;
+	sync_listed(&n->np, NULL, n->now_ms);
 }
 
 static struct port with_name(struct port port)
@@ -239,70 +250,84 @@ static struct port with_name(struct port port)
 	return port;
 }
 
-static void dump(struct node *n, unsigned differ)
+static void dump(struct node *n)
 {
 	const struct link bridge = {.dev = DEV_BRIDGE, .mac = {{2, 0, 0, 0, 0, 1}}};
 	const struct nft_table table = {.role = NFT_ROLE_POLICY};
 
 	netpol_dump_begin(&n->np, OBJECT_ALL);
 	netpol_see(&n->np, &(struct object){OBJECT_LINK, {&bridge}});
-	if (n->n_elements)
+	if (n->wanted.of[OBJECT_NFT_TABLE].n)
 		netpol_see(&n->np, &(struct object){OBJECT_NFT_TABLE, {&table}});
 	for (size_t i = 0; i < n->n_ports; i++) {
 		const struct port port = with_name(n->ports[i]);
 
 		netpol_see(&n->np, &(struct object){OBJECT_PORT, {&port}});
 	}
-	netpol_dump_end(&n->np, OBJECT_ALL, differ, 1);
+	netpol_dump_end(&n->np, OBJECT_ALL, 0, 1);
 }
 
-bool node_look(struct node *n)
-{
-	bool differs;
-
-	arena_reset(&n->wanted_arena);
-	n->wanted = (struct netstate){0};
-	netpol_want(&n->np, &n->wanted_arena, &n->wanted);
-	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++)
-		netstate_sort(&n->wanted, kind);
-	differs = apply(n);
-	if (differs)
-		dump(n, OBJECT_BIT(OBJECT_NFT_ELEMENT));
-	dump(n, 0);
-	return differs;
-}
-
-void node_settle(struct node *n)
+static void step(struct node *n)
 {
 	const struct tables_conf conf = {"loden_policy",
 					 {{node_ip("10.0.1.0"), 24}, {node_ip("fd00:1::"), 64}},
 					 .bridge = "cni0"};
 
-	dump(n, 0);
-	n->now_ms += 10000;
-	if (netpol_take(&n->np, &conf, n->now_ms))
-		node_look(n);
+	if (!n->np.ports_known)
+		dump(n);
+	if (!netpol_take(&n->np, &conf, n->now_ms))
+		return;
+	arena_reset(&n->wanted_arena);
+	n->wanted = (struct netstate){0};
+	netpol_want(&n->np, &n->wanted_arena, &n->wanted);
+	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++)
+		netstate_sort(&n->wanted, kind);
+	if (!n->np.has_tables)
+		n->n_elements = 0;
+	dump(n);
 }
 
-bool node_attach(struct node *n, const struct port *unnamed)
+static void run_jobs(struct node *n)
+{
+	struct arena a = {0};
+	struct sync_job job;
+
+	step(n);
+	while ((job = sync_next(&n->np, n->slice ?: WORK_SLICE, n->now_ms, &a)).type) {
+		if (job.type == SYNC_LIST)
+			list(n, job.set);
+		if (job.type == SYNC_APPLY)
+			apply(n, &job.plan, &a);
+		n->n_jobs++;
+		n->n_repairs += job.n_repairs;
+		if (n->after_job)
+			n->after_job(n);
+		arena_reset(&a);
+		step(n);
+	}
+	step(n);
+	arena_fini(&a);
+}
+
+void node_settle(struct node *n)
+{
+	dump(n);
+	for (int i = 0; i < 2; i++) {
+		n->now_ms += NETPOL_START_MS;
+		run_jobs(n);
+	}
+}
+
+void node_attach(struct node *n, const struct port *unnamed)
 {
 	const struct port named = with_name(*unnamed), *port = &named;
 	const struct netpol_item pod = {port->owner, .ip = {port->ip[IPV4], port->ip[IPV6]}};
-	const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod, port};
-	struct netstate new = {0};
-	const bool prepared =
-		netpol_start_prepared(&n->np, &news, n->now_ms, &n->wanted_arena, &new);
 
 	n->ports[n->n_ports++] = *port;
-	for (size_t i = 0; i < new.of[OBJECT_NFT_ELEMENT].n; i++)
-		put_element(n, netstate_at(&new, OBJECT_NFT_ELEMENT, i).nft_element);
-	if (!prepared) {
-		node_tell(n, news);
-		node_settle(n);
-	}
+	node_tell(n, (struct netpol_news){NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod, port});
+	run_jobs(n);
 	if (!netpol_admits(&n->np, pod.id, &TEXT((char[200]){0})))
 		abort();
-	return prepared;
 }
 
 struct packet {

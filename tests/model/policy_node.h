@@ -20,7 +20,11 @@ struct node {
 	struct arena kernel_arena;
 	struct nft_element *elements;
 	size_t n_elements, room;
-	void (*after_op)(struct node *n); /* may be NULL */
+	void (*after_op)(struct node *n);  /* may be NULL */
+	void (*after_job)(struct node *n); /* the same */
+	int refusal;			   /* -errno of each op; 0 = they succeed */
+	uint64_t slice;			   /* of work; 0 = the agent's */
+	size_t n_ops, n_jobs, n_repairs;
 };
 
 /* Texts are "key=value,key=value"; a port is "http=80" or "dns=53u". NULL = none. */
@@ -47,11 +51,8 @@ void node_delete(struct node *n, uint64_t id, enum netpol_kind kind);
 
 /* Dumps, builds and applies, as the planner's circle does. */
 void node_settle(struct node *n);
-/* A plugin tells about this port, and waits until the pod is admitted. Returns whether the pod was
- * prepared; then nothing else has changed in the kernel. */
-bool node_attach(struct node *n, const struct port *unnamed);
-/* Dumps and applies without a build. Returns whether anything has differed. */
-bool node_look(struct node *n);
+/* A plugin tells about this port, and waits until the pod is admitted. */
+void node_attach(struct node *n, const struct port *unnamed);
 /* Does the first packet pass the table of its family? */
 bool node_passes(const struct node *n, const struct netpol_flow *f);
 /* The same for a later packet of a connection that the kernel does not track. */

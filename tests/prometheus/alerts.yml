@@ -68,6 +68,20 @@ tests:
           The agent does not know all policies, or their rules are not in place. For the cause, run on
           a: loden status
 
+# One node falls behind, and another is slow once.
+- interval: 1m
+  input_series:
+  - {series: 'loden_policy_lag_seconds{job="loden", instance="a", mode="on"}', values: '0x9 30+60x10'}
+  - {series: 'loden_policy_lag_seconds{job="loden", instance="b", mode="on"}', values: '0x11 8 0x5'}
+  alert_rule_test:
+  - eval_time: 12m
+    alertname: LodenPolicyLag
+    exp_alerts:
+    - exp_labels: {severity: critical, job: loden, instance: a, mode: "on"}
+      exp_annotations:
+        summary: NetworkPolicy changes take effect late on a
+        description: "Connections may pass that a policy forbids by now. For the cause, run: kubectl loden status"
+
 # A node stops forwarding for its pods.
 - interval: 1m
   input_series:

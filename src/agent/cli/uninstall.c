@@ -581,11 +581,12 @@ static void remove_key(const struct opts *o)
 
 static void remove_files(struct job *j)
 {
-	static const char *const names[] = {"loden.sock",    "last-exit",
-					    "last-exit.new", "lock",
-					    SAVED_NAME,	     "." SAVED_NAME ".tmp",
-					    PORTS_NAME,	     "." PORTS_NAME ".tmp",
-					    HOSTPORTS_NAME,  "." HOSTPORTS_NAME ".tmp"};
+	static const char *const names[] = {"loden.sock",     "last-exit",
+					    "last-exit.new",  "lock",
+					    SAVED_NAME,	      "." SAVED_NAME ".tmp",
+					    PORTS_NAME,	      "." PORTS_NAME ".tmp",
+					    HOSTPORTS_NAME,   "." HOSTPORTS_NAME ".tmp",
+					    NETPOL_PODS_NAME, "." NETPOL_PODS_NAME ".tmp"};
 	const struct opts *o = j->opts;
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)

@@ -1,48 +1,94 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/blocks.h"
 
-struct cut {
-	const struct netpol_peer *block;
-	size_t next; /* exceptions before this one end before the present prefix */
-	size_t n, limit;
-	blocks_fn *fn;
-	void *arg;
-};
-
-/* Goes through the addresses in their order, as the exceptions are sorted. */
-static void cut(struct cut *c, const struct cidr *prefix)
+/* Moves on to the largest prefix that follows the present one. */
+static void advance(const struct netpol_peer *b, struct blocks_cursor *c)
 {
-	const struct netpol_peer *b = c->block;
-	const struct ip last = cidr_last(prefix);
-	const unsigned bit = 128u - cidr_max_len(prefix) + prefix->len;
-	struct cidr half = {prefix->ip, (uint8_t)(prefix->len + 1)};
-	bool overlaps;
+	const unsigned offset = 128u - cidr_max_len(&b->block);
 
-	while (c->next < b->n_except &&
-	       ip_cmp(&(struct ip[]){cidr_last(&b->except[c->next])}[0], &prefix->ip) < 0)
-		c->next++;
-	overlaps = c->next < b->n_except && ip_cmp(&b->except[c->next].ip, &last) <= 0;
-	if (c->n > c->limit || (overlaps && b->except[c->next].len <= prefix->len))
-		return;
-	if (!overlaps && prefix->len && prefix->len % BLOCKS_STEP == 0) {
-		c->n++;
-		if (c->fn)
-			c->fn(c->arg, prefix);
-		return;
+	for (; c->prefix.len > b->block.len; c->prefix.len--) {
+		const unsigned bit = offset + c->prefix.len - 1;
+		const uint8_t mask = (uint8_t)(0x80 >> bit % 8);
+
+		c->prefix.ip.b[bit / 8] ^= mask;
+		if (c->prefix.ip.b[bit / 8] & mask)
+			return;
 	}
-	cut(c, &half);
-	half.ip.b[bit / 8] |= (uint8_t)(0x80 >> bit % 8);
-	/* struct ip cannot tell ::ffff:0:0/96 from IPv4, and no packet has such an address. */
-	if (ip_is_v4(&half.ip) == ip_is_v4(&prefix->ip))
-		cut(c, &half);
+	c->ended = true;
 }
 
-size_t blocks_cut(const struct netpol_peer *block, size_t limit, blocks_fn *fn, void *arg)
+static bool ends_before(const struct cidr *a, const struct cidr *b)
 {
-	struct cut c = {.block = block, .limit = limit, .fn = fn, .arg = arg};
+	const struct ip last = cidr_last(a);
 
-	cut(&c, &block->block);
-	return c.n;
+	return ip_cmp(&last, &b->ip) < 0;
+}
+
+bool blocks_next(const struct netpol_peer *block, struct blocks_cursor *c, struct cidr *ret)
+{
+	if (!c->begun)
+		*c = (struct blocks_cursor){.begun = true, .prefix = block->block};
+	while (!c->ended) {
+		/* struct ip cannot tell ::ffff:0:0/96 from IPv4, and no packet has such an
+		 * address. */
+		const bool is_mapped = ip_is_v4(&c->prefix.ip) != ip_is_v4(&block->block.ip);
+		const bool is_aligned = c->prefix.len && c->prefix.len % BLOCKS_STEP == 0;
+		bool overlaps;
+
+		while (c->except < block->n_except &&
+		       ends_before(&block->except[c->except], &c->prefix))
+			c->except++;
+		overlaps = c->except < block->n_except &&
+			   !ends_before(&c->prefix, &block->except[c->except]);
+		if (is_mapped || (overlaps && block->except[c->except].len <= c->prefix.len)) {
+			advance(block, c);
+		} else if (overlaps || !is_aligned) {
+			c->prefix.len++;
+		} else {
+			*ret = c->prefix;
+			advance(block, c);
+			return true;
+		}
+	}
+	return false;
+}
+
+static unsigned round_up(unsigned len)
+{
+	return MAX((len + BLOCKS_STEP - 1) / BLOCKS_STEP, 1u) * BLOCKS_STEP;
+}
+
+static unsigned common_bits(const struct cidr *a, const struct cidr *b)
+{
+	const unsigned offset = 128u - cidr_max_len(a);
+	unsigned bit = offset;
+
+	while (bit < 128 && !((a->ip.b[bit / 8] ^ b->ip.b[bit / 8]) & 0x80 >> bit % 8))
+		bit++;
+	return bit - offset;
+}
+
+/* An exception splits each prefix that contains it, unless the one before it has done so. */
+size_t blocks_count(const struct netpol_peer *block)
+{
+	const unsigned top = round_up(block->block.len);
+	size_t n = (size_t)1 << (top - block->block.len);
+	const struct cidr *before = NULL;
+
+	for (size_t i = 0; i < block->n_except; i++) {
+		const struct cidr *e = &block->except[i];
+		const unsigned first =
+			before ? MAX(round_up(common_bits(before, e) + 1), top) : top;
+
+		if (before && !ends_before(before, e))
+			continue;
+		if (first < e->len)
+			n += (size_t)(round_up(e->len) - first) / BLOCKS_STEP *
+			     ((1u << BLOCKS_STEP) - 1);
+		n -= MIN(n, (size_t)1 << (round_up(e->len) - e->len));
+		before = e;
+	}
+	return n;
 }
 
 const uint16_t blocks_port_sizes[BLOCKS_PORT_SIZES] = {1, 32, 1024};
@@ -54,4 +100,32 @@ size_t blocks_port_piece(unsigned first, unsigned last)
 	while (i && (first % blocks_port_sizes[i] || first + blocks_port_sizes[i] - 1 > last))
 		i--;
 	return i;
+}
+
+/* Each piece that fits into the range replaces those of the next smaller size. */
+static size_t count_range(unsigned first, unsigned end)
+{
+	size_t n = end - first;
+
+	for (size_t i = 1; i < BLOCKS_PORT_SIZES; i++) {
+		const unsigned size = blocks_port_sizes[i];
+		const size_t from = (first + size - 1) / size, to = end / size;
+
+		if (from < to)
+			n -= (to - from) * (size / blocks_port_sizes[i - 1] - 1);
+	}
+	return n;
+}
+
+size_t blocks_count_ports(const struct netpol_rule *r)
+{
+	size_t n = !r->n_ports;
+
+	for (size_t i = 0; i < r->n_ports; i++) {
+		const struct netpol_port *p = &r->ports[i];
+
+		n += p->name || blocks_is_whole_protocol(p) ? 1
+							    : count_range(p->first, p->last + 1u);
+	}
+	return n;
 }

@@ -2,49 +2,172 @@
 /* What is wrong with NetworkPolicies on this node, as conditions (model/condition.h). */
 #include "core/netpol/netpol.h"
 
+#define NAMED_MAX  3 /* objects of each sort */
+#define LAG_MAX_MS 10000
+
 /* An audit drops nothing, so what it gets wrong breaks nothing. */
 static enum severity severity_of_mode(const struct netpol *np)
 {
 	return np->mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
 }
 
+static const struct limit_text {
+	const char *what; /* follows the number */
+	unsigned most;
+	const char *fix;
+} limit_texts[NETPOL_LIMIT__COUNT] = {
+	[NETPOL_OVER_LABELS] = {"KiB of labels or named ports", LIMIT_NETPOL_LABEL_BYTES >> 10,
+				"Use fewer or shorter labels"},
+	[NETPOL_OVER_SELECTOR] = {"KiB in one selector", LIMIT_NETPOL_LABEL_BYTES >> 10,
+				  "Use fewer expressions and values"},
+	[NETPOL_OVER_ENTRIES] = {"rules, peers, exceptions and ports", LIMIT_NETPOL_ENTRIES,
+				 "Merge or remove some"},
+	[NETPOL_OVER_PREFIXES] = {"prefixes for one pod", LIMIT_NETPOL_PREFIXES,
+				  "Use fewer ipBlocks and exceptions"},
+	[NETPOL_OVER_PORTS] = {"port entries for one pod", LIMIT_NETPOL_PORT_PIECES,
+			       "Use fewer ports and port ranges"},
+	[NETPOL_OVER_POLICIES] = {"NetworkPolicies", LIMIT_NETPOL_POLICIES, "Merge or delete some"},
+	[NETPOL_OVER_SELECTORS] = {"KiB of selectors", LIMIT_NETPOL_SELECTOR_BYTES >> 10,
+				   "Use fewer or shorter selectors"},
+	[NETPOL_OVER_POD_BYTES] = {"MiB of Pod labels", LIMIT_NETPOL_POD_BYTES >> 20,
+				   "Use fewer or shorter labels"},
+	[NETPOL_OVER_LOCAL_PODS] = {"Pods on one node", LIMIT_NETPOL_LOCAL_PODS,
+				    "Delete those that cannot run"},
+	[NETPOL_OVER_BINDINGS] = {"pairs of a policy and a local pod", LIMIT_NETPOL_BINDINGS,
+				  "Merge the policies of the namespace"},
+	[NETPOL_OVER_MEMORY] =
+		{"memory", 0,
+		 "Use fewer ports, peers and labels, or raise the agent's memory limit"},
+	[NETPOL_OVER_CPU] = {"CPU", 0, "Use fewer selectors and port ranges"},
+};
+
+/* Ends the sentence of a condition that has named the object. */
+static void add_limit(struct condition *c, enum netpol_limit over, enum severity severity)
+{
+	const struct limit_text *limit = &limit_texts[over];
+	struct text t = TEXT_MORE(c->text);
+
+	if (limit->most)
+		text_add(&t, " exceeds the limit of %u %s", limit->most, limit->what);
+	else
+		text_add(&t, " is the largest consumer of this node's %s budget, which is exceeded",
+			 limit->what);
+	condition_advise(c, "%s", limit->fix);
+	c->severity = severity;
+}
+
+static void add_pod(struct netpol *np, const struct judge_pod *pod)
+{
+	const char *namespace = pod->item->profile->namespace;
+	struct condition *c =
+		conditions_add(&np->limits, CONDITION_POLICY_TOO_LARGE,
+			       "pod %s/%.60s %s isolated without any allow rule: ", namespace,
+			       pod->item->name, np->mode == NETPOL_ON ? "is" : "would be");
+	struct text t = TEXT_MORE(c->text);
+
+	if (!pod->culprit)
+		text_add(&t, "it");
+	else if (pod->culprit->id == netpol_id(namespace, QUOTA_POLICY_NAME))
+		text_add(&t, "namespace %s", namespace);
+	else
+		text_add(&t, "NetworkPolicy %s/%.60s", namespace, pod->culprit->name);
+	add_limit(c, pod->over, severity_of_mode(np));
+}
+
+/* One pod for each namespace. */
+static void check_pods(struct netpol *np, const struct own *own)
+{
+	_cleanup_(map_fini) struct map named = {0};
+
+	for (size_t i = 0; i < own->n && named.n < NAMED_MAX; i++) {
+		const struct judge_pod *pod = &own->v[i].pod;
+		struct store_key key;
+
+		if (!pod->over)
+			continue;
+		key = store_key(pod->item->profile->namespace);
+		if (!map_find(&named, &key))
+			add_pod(np, pod);
+		MAP_GET(&named, struct store_key, &key);
+	}
+}
+
+static void add_flawed(struct netpol *np, const struct netpol_item *item)
+{
+	const char *namespace = item->profile->namespace;
+	struct condition *c;
+	struct text t;
+
+	if (item->policy) {
+		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
+				   "NetworkPolicy %.63s/%.60s: %s. That part allows nothing",
+				   namespace, item->name, item->policy->flaw);
+		c->severity = severity_of_mode(np);
+		return;
+	}
+	c = conditions_add(&np->limits, CONDITION_POLICY_TOO_LARGE, "only empty selectors match ");
+	t = TEXT_MORE(c->text);
+	if (item->kind == NETPOL_NAMESPACE)
+		text_add(&t, "namespace %s: it", namespace);
+	else
+		text_add(&t, "pod %s/%.60s: it", namespace, NETPOL_NAME(item));
+	add_limit(c, NETPOL_OVER_LABELS, SEVERITY_RISK);
+}
+
 void netpol_check_limits(struct netpol *np)
 {
 	const struct netpol_item *item;
+	size_t n_left = MIN(np->store.n_flawed, (size_t)NAMED_MAX);
+
+	conditions_clear(&np->limits);
+	check_pods(np, netpol_own(np));
+	for (size_t i = 0; i < MIN(np->quota.evictions.n, (size_t)NAMED_MAX); i++) {
+		const struct quota_eviction *e = map_at(&np->quota.evictions, i);
+		struct condition *c = conditions_add(
+			&np->limits, CONDITION_POLICY_TOO_LARGE, "%s of namespace %s: it",
+			e->key.policies ? "a deny-all policy replaces the NetworkPolicies"
+					: "no selector matches the remote pods",
+			e->key.namespace.name);
+
+		add_limit(c, e->over, e->key.policies ? SEVERITY_RISK : severity_of_mode(np));
+	}
+	for (size_t at = 0; n_left && (item = store_next(&np->store, ~0u, &at));) {
+		if (store_is_flawed(item)) {
+			add_flawed(np, item);
+			n_left--;
+		}
+	}
+}
+
+void netpol_lag_condition(const struct netpol *np, uint64_t now_ms, struct conditions *ret)
+{
+	const bool waits = netpol_missing(np);
 	struct condition *c;
 
-	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++) {
-		char names[200] = "";
-		struct text t = TEXT(names);
+	/* A refusal has a condition of its own. */
+	if (netpol_lag_ms(np, now_ms) < LAG_MAX_MS || np->refused || np->sync.problem[0])
+		return;
+	c = conditions_add(
+		ret, CONDITION_POLICY_LAG,
+		"changes of NetworkPolicies and pods have been pending for more than %d s: %s",
+		LAG_MAX_MS / 1000,
+		waits ? "the agent waits for a list from the API server"
+		      : "the agent is still applying them");
+	c->severity = severity_of_mode(np);
+	if (!waits)
+		condition_advise(c, "Raise the agent's CPU request, or use smaller policies");
+}
 
-		if (!p->pod.too_large[IPV4] && !p->pod.too_large[IPV6])
-			continue;
-		for (size_t i = 0; i < MIN(p->pod.n_policies, 3u); i++)
-			text_add(&t, " %.60s", p->pod.policies[i]->name);
-		c = conditions_add(
-			&np->limits, CONDITION_POLICY_TOO_LARGE,
-			"pod %s/%s is closed, because its NetworkPolicies are too large:%s%s",
-			p->pod.item->profile->namespace, p->pod.item->name, names,
-			p->pod.n_policies > 3 ? " and others" : "");
-		c->severity = severity_of_mode(np);
-		condition_advise(c, "Use fewer port ranges, peers and exceptions");
-		break;
-	}
-	for (size_t at = 0; (item = store_next(&np->store, NETPOL_BIT(NETPOL_POLICY), &at));) {
-		if (!item->policy->flaw)
-			continue;
-		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
-				   "NetworkPolicy %.63s/%.60s: %s. That part allows nothing",
-				   item->profile->namespace, item->name, item->policy->flaw);
-		c->severity = severity_of_mode(np);
-		break;
-	}
+static size_t used_bytes(const struct netpol *np)
+{
+	const struct engine *e = np->engine;
+
+	return store_bytes(&np->store) + engine_bytes(e) + elements_size(&e->elements).wanted_bytes;
 }
 
 static void add_memory(const struct netpol *np, struct conditions *ret)
 {
-	const uint64_t need_bytes = netpol_needed_bytes(np) + np->elements.n * ELEMENTS_EACH_BYTES;
-	const unsigned long long limit_mib = np->limit_bytes >> 20, need_mib = need_bytes >> 20;
+	const unsigned long long limit_mib = np->limit_bytes >> 20;
 	struct condition *c;
 
 	if (np->stopped) {
@@ -54,13 +177,16 @@ static void add_memory(const struct netpol *np, struct conditions *ret)
 			"agent's memory limit of %lluMi",
 			limit_mib);
 		condition_advise(c, "Raise it, or set the mode to off");
-	} else if (np->has_tables && limit_mib && need_mib > limit_mib) {
+	} else if (np->engine && used_bytes(np) > netpol_budget_bytes(np) / 5 * 4) {
 		c = conditions_add(
 			ret, CONDITION_POLICY_MEMORY_LOW,
-			"NetworkPolicies and their pods may need %lluMi, but the agent's memory "
-			"limit is %lluMi",
-			need_mib, limit_mib);
-		condition_advise(c, "Raise it: no pod starts while the agent is down");
+			"NetworkPolicies and their pods use more than 80 %% of their budget of "
+			"%zuMi",
+			netpol_budget_bytes(np) >> 20);
+		condition_advise(
+			c,
+			"Raise the agent's memory limit: over the budget, the pods of the largest "
+			"policy are isolated");
 	}
 }
 
@@ -118,6 +244,13 @@ void netpol_conditions(const struct netpol *np, struct conditions *ret)
 	add_settings(np, ret);
 	if (np->refused)
 		add_refusal(np, ret);
+	if (np->sync.problem[0]) {
+		struct condition *c = conditions_add(
+			ret, CONDITION_POLICY_APPLY_FAILED,
+			"the kernel refuses the rules of NetworkPolicies: %s", np->sync.problem);
+
+		c->severity = severity_of_mode(np);
+	}
 	add_memory(np, ret);
 	conditions_append(ret, &np->limits);
 }

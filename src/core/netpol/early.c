@@ -3,6 +3,10 @@
 
 #include <string.h>
 
+#include "core/netpol/work.h"
+
+#define SEARCH_WORK (50 * (uint64_t)WORK_SLICE)
+
 /* ---- pods of other nodes ---- */
 
 static bool is_news(const struct netpol_item *pod, const struct netpol_item *told)
@@ -62,12 +66,16 @@ static bool rule_selects(const struct netpol_rule *r, enum netpol_direction d,
 	return false;
 }
 
-static bool is_selected(const struct store *s, const struct netpol_item *pod)
+/* If the search takes too long, it counts as selected. */
+static bool is_selected(const struct store *s, const struct netpol_item *pod, struct work *work)
 {
 	const struct judge_peer peer = judge_peer(s, pod->ip, pod);
 	const struct netpol_item *policy;
 
 	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY), &at));) {
+		work->done += work_of_text(policy->policy->spec_bytes);
+		if (work_is_over(work))
+			return true;
 		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 			const struct netpol_side *side = &policy->policy->of[d];
 
@@ -91,19 +99,17 @@ static bool lags(const struct own *own, const struct own_pod *p)
 	    !(pod->told || (p->ifindex && pod->status != netpol_ending(p->ip))))
 		return false;
 	for (const struct own_pod *newer = own->v; newer < p; newer++) {
-		if (newer->pod.item == pod)
+		if (newer->id == p->id)
 			return false;
 	}
 	return true;
 }
 
-static bool is_named_by_another(const struct own *own, const struct own_pod *p)
+static bool has_lost_address(const struct own *own, const struct own_pod *p)
 {
-	for (const struct own_pod *q = own->v; q < own->v + own->n; q++) {
-		if (q != p && q->pod.item && netpol_ending(q->pod.item->ip) == netpol_ending(p->ip))
-			return true;
-	}
-	return false;
+	const struct ip *ip = p->pod.item->ip;
+
+	return !p->ifindex && !netpol_ending(p->ip) && own_at(own, &ip[!ip_is_set(&ip[IPV4])]);
 }
 
 /* Id 0 = the text has none for this pod. */
@@ -122,17 +128,18 @@ static bool is_told(const char *text, const struct netpol_item *entry)
 {
 	const struct netpol_item old = find_entry(text, entry->id);
 
-	return old.status == entry->status && memcmp(old.ip, entry->ip, sizeof(old.ip)) == 0;
+	return old.id && old.status == entry->status &&
+	       memcmp(old.ip, entry->ip, sizeof(old.ip)) == 0;
 }
 
-bool early_write(struct early *e, const struct own *own, const struct reused *r, uint64_t now_ms)
+bool early_write(struct early *e, const struct own *own)
 {
 	char text[NETPOL_EARLY_SIZE] = "";
 	struct text t = TEXT(text);
+	struct work work = {.until = SEARCH_WORK};
 	bool is_new = !e->text;
 	size_t n = 0;
 
-	e->stale = false;
 	for (const struct own_pod *p = own->v; p < own->v + own->n && n < EARLY_MAX; p++) {
 		struct netpol_item entry;
 
@@ -144,12 +151,13 @@ bool early_write(struct early *e, const struct own *own, const struct reused *r,
 			is_new |= find_entry(e->text, entry.id).id != 0;
 			continue;
 		}
-		if (!lags(own, p))
+		if (!lags(own, p) && !has_lost_address(own, p))
 			continue;
 		memcpy(entry.ip, p->ip, sizeof(entry.ip));
 		if (!is_told(e->text, &entry)) {
-			if (!entry.status && !reused_has(r, p->ip, now_ms) &&
-			    !is_named_by_another(own, p) && !is_selected(own->store, &entry))
+			const bool has_moved = entry.status && netpol_ending(p->ip);
+
+			if (!has_moved && !is_selected(own->store, &entry, &work))
 				continue;
 			is_new = true;
 		}

@@ -6,15 +6,17 @@
  * reboot, or with a new sandbox, the status even names an address that another pod may have by now.
  *
  * All agents watch the Nodes already, and tenants cannot write them. So an annotation of the Node
- * lists the pods whose status lags, if a rule selects them, or if other nodes may take one pod for
- * another. An entry says which status it corrects, and counts only while the Pod has that status.
+ * lists the pods whose status lags, if a rule selects them, or if their status names another
+ * address. An entry says which status it corrects, and counts only while the Pod has that status.
  * So the usual entry, for a status without addresses, is not removed by a write of its own.
+ *
+ * Other nodes may not watch the namespace of a new pod. So if it has taken the address that a
+ * selected Pod still names, that Pod gets an entry without addresses.
  *
  * Nodes and Pods come by different watches, so an entry can come before its Pod. Then it is kept.
  */
 
 #include "core/netpol/own.h"
-#include "core/netpol/reused.h"
 
 #define EARLY_MAX  24  /* entries, of the newest pods; others wait for a place */
 #define EARLY_KEPT 256 /* entries of other nodes that wait for their Pod; then the oldest goes */
@@ -29,7 +31,7 @@ struct early {
 };
 
 /* Returns whether `text` is new. The first one is, because an earlier agent has left its own. */
-bool early_write(struct early *e, const struct own *own, const struct reused *r, uint64_t now_ms);
+bool early_write(struct early *e, const struct own *own);
 /* Another node has told an entry. Returns whether it counts now. */
 bool early_hear(struct early *e, const struct store *s, const struct netpol_item *told);
 /* For each item that was put. Does an entry that came before it count now? */

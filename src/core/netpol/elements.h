@@ -1,78 +1,78 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_ELEMENTS_H
 #define CORE_NETPOL_ELEMENTS_H
-/* Turns pods and policies into the elements of core/netpol/tables.h. A cell is an element that
- * says: this pod may talk with this class, on these ports.
+/* The elements of the policy sets: which are wanted, which the kernel has, and the ops that make
+ * the two equal. A change costs the same for any number of elements.
  *
- * A pod that waits for its addresses is prepared: its elements are made without them, and kept
- * aside. So what is left for its start does not depend on the size of the cluster.
+ * The kernel's side is known from listing each set once, and from the ops that it has accepted
+ * since. A set is listed again if another program may have changed it.
  */
 
-#include "core/netpol/own.h"
+#include "core/netpol/map.h"
 #include "core/netpol/tables.h"
+#include "model/plan.h"
 
-/* In one family. Beyond it, the pods with the most cells are closed until the rest fits. */
-#define LIMIT_NETPOL_CELLS 500000
+#define ELEMENTS_SLICE_OPS 256 /* about one transaction */
 
-/* At the peak: wanted, planned, in the copy of the kernel's, and in the kernel, which charges it to
- * the agent. */
-#define ELEMENTS_EACH_BYTES 150
-
-/* All waiting pods get at most so many elements in each family. Further pods are not prepared. */
-#define LIMIT_NETPOL_PREPARED 10000
-
-/* Elements in the order in which they are made. */
-struct elements_draft {
-	struct arena arena, array_arena;
-	struct nft_element *v;
-	size_t n, room, most;
-	bool cut;
-	uint8_t *spare; /* for their bytes */
-	size_t spare_bytes;
+/* Each record is a key, followed by the class if the set is a map. An element that has the wrong
+ * class in the kernel is both missing and stale. */
+struct elements_set {
+	const struct nft_set *set;
+	size_t key_bytes, record_bytes;
+	struct map present, missing; /* together: all that are wanted */
+	struct map stale;
+	bool unlisted;
+	bool doubted; /* notifications were lost, and it has not been listed since */
+	bool refused; /* its ops wait until it is listed again */
+	uint64_t listed_ms;
 };
 
-struct elements_waiting {
-	uint64_t id;
-	size_t place;				   /* among the own pods of the build */
-	struct own_pod pod;			   /* without item and policies */
-	size_t first[IPV__COUNT], end[IPV__COUNT]; /* in `prepared`; equal = it is not prepared */
-};
-
+/* Must not move. */
 struct elements {
 	struct arena arena;
 	struct tables tables;
-
-	/* The elements of one set, sorted and back to back. So are the sets. */
-	struct elements_run {
-		const struct nft_set *set;
-		uint8_t *bytes;
-		size_t n, each_bytes;
-	} *runs;
-
-	size_t n_runs, n;
-	struct witness *witnesses;
-	size_t n_witnesses;
-	bool cut; /* they need more than the memory that was given */
-
-	struct elements_waiting *waiting;
-	size_t n_waiting;
-	struct elements_draft prepared;
-	struct elements_draft started; /* of pods that have started since the build */
+	struct map sets;    /* in the order of tables_filled_sets() */
+	uint64_t n_changes; /* of what is wanted */
 };
 
-/* Sets `too_large` of the pods. `e` must not move afterwards. */
-void elements_build(struct elements *e, struct own *own, const struct tables_conf *conf,
-		    size_t most_bytes);
+/* All sets are empty and unlisted. */
+void elements_init(struct elements *e, const struct tables_conf *conf);
 void elements_fini(struct elements *e);
-/* What it adds to `ret` borrows from `e`. */
-void elements_want(const struct elements *e, struct arena *a, struct netstate *ret);
 
-/* Adds the elements and witnesses of a prepared pod to `e` and to `ret`, which borrows them. No
- * other pod may have the port's addresses. False: the pod is not prepared for them. */
-bool elements_start_pod(struct elements *e, const struct port *port, const struct tables_conf *conf,
-			struct arena *a, struct netstate *ret);
+/* ---- what is wanted ---- */
 
-/* Has an address of the pod a class of its own? */
-bool elements_has_pod(const struct elements *e, const struct netpol_item *pod);
+/* `set` is one of e->tables. */
+struct elements_set *elements_set(const struct elements *e, const struct nft_set *set);
+/* `values`: those of the key, and then the class. The record; NULL = it is not wanted. */
+const uint8_t *elements_find(const struct elements *e, const struct nft_set *set,
+			     const struct nft_value *values);
+void elements_want(struct elements *e, bool wanted, const struct nft_set *set,
+		   const struct nft_value *values);
+void elements_want_none(struct elements *e);
+
+#define ELEMENTS_VALUES(...) ((const struct nft_value[]){__VA_ARGS__})
+
+/* Memory in the agent and in the kernel, which charges its share to the agent's cgroup. */
+struct elements_size {
+	size_t wanted_bytes, stale_bytes;
+	size_t member_bytes; /* of the wanted ones: in the maps to classes */
+	size_t n_ops;
+};
+
+struct elements_size elements_size(const struct elements *e);
+
+/* ---- the kernel ---- */
+
+/* Marks sets for listing. */
+void elements_doubt(struct elements *e, enum nft_doubt doubt, uint64_t now_ms);
+/* Forgets what the kernel has in the next unlisted set, and returns it; NULL = there is none. Pass
+ * each of the kernel's elements to elements_see(), and change nothing else until then. */
+struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms);
+void elements_see(struct elements_set *s, const uint8_t *record);
+
+/* The next ops: additions, and then deletions. If both together would need more than `most_bytes`,
+ * elements that allow something are deleted first. */
+struct plan elements_plan(const struct elements *e, size_t most_bytes, struct arena *a);
+void elements_applied(struct elements *e, const struct op *op);
 
 #endif

@@ -50,6 +50,30 @@ static bool has_empty_rule(const struct netpol_side *side)
 	return false;
 }
 
+static size_t weight(const struct netpol_item *item)
+{
+	return (size_t)item->policy->size.prefixes + item->policy->size.port_pieces;
+}
+
+static void check_limits(struct judge_pod *pod)
+{
+	uint64_t prefixes = 0, pieces = 0;
+
+	for (size_t i = 0; i < pod->n_policies && !pod->over; i++) {
+		const struct netpol_item *item = pod->policies[i];
+
+		prefixes += item->policy->size.prefixes;
+		pieces += item->policy->size.port_pieces;
+		pod->over = item->policy->over;
+		if (!pod->culprit || pod->over || weight(item) > weight(pod->culprit))
+			pod->culprit = item;
+		if (prefixes > LIMIT_NETPOL_PREFIXES)
+			pod->over = NETPOL_OVER_PREFIXES;
+		if (pieces > LIMIT_NETPOL_PORT_PIECES)
+			pod->over = NETPOL_OVER_PORTS;
+	}
+}
+
 struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol_item *item,
 			   struct arena *a)
 {
@@ -61,7 +85,9 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 
 		if (strcmp(all->v[i]->profile->namespace, item->profile->namespace) != 0)
 			break;
-		if (!netpol_selects(p->pods, item->profile->labels))
+		if (p->pods[0] && store_is_flawed(item))
+			pod.over = NETPOL_OVER_LABELS; /* the policy may select it */
+		else if (!netpol_selects(p->pods, item->profile->labels))
 			continue;
 		pod.policies = arena_room(a, pod.policies, pod.n_policies, &room,
 					  sizeof(const struct netpol_item *));
@@ -71,6 +97,7 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 			pod.has_empty_rule[d] |= has_empty_rule(&p->of[d]);
 		}
 	}
+	check_limits(&pod);
 	return pod;
 }
 
@@ -243,7 +270,7 @@ struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_directio
 		return (struct judge_reason){JUDGE_OPEN};
 	if (!pod->item)
 		return (struct judge_reason){JUDGE_UNKNOWN_POD};
-	if (pod->too_large[!ip_is_v4(&peer->ip)])
+	if (pod->over)
 		return (struct judge_reason){JUDGE_TOO_LARGE};
 	target = d == NETPOL_IN ? pod->item->profile : peer->profile;
 	for (size_t i = 0; i < pod->n_policies && best.verdict != JUDGE_ALLOWED; i++) {

@@ -12,13 +12,14 @@ struct judge_pod {
 	const struct netpol_item **policies;
 	size_t n_policies;
 	bool isolated[NETPOL_DIRECTION__COUNT];
-	bool too_large[IPV__COUNT]; /* its rules are beyond a limit: it is closed */
 	bool has_empty_rule[NETPOL_DIRECTION__COUNT]; /* one without peers and ports */
+	enum netpol_limit over;		   /* then its policies isolate it, but allow nothing */
+	const struct netpol_item *culprit; /* the policy that is over it; NULL = the Pod is */
 };
 
 static inline bool judge_allows_all(const struct judge_pod *pod, enum netpol_direction d)
 {
-	return !pod->isolated[d] || pod->has_empty_rule[d];
+	return !pod->isolated[d] || (pod->has_empty_rule[d] && !pod->over);
 }
 
 /* `policies`: all of the store, from judge_policies(). */

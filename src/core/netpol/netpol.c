@@ -4,22 +4,45 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define ITEMS_PER_MS 150 /* of the wait between two builds; a build takes a tenth of that time */
-
 #define AGENT_BYTES (14 << 20) /* that its cgroup needs with 5,000 nodes and without policies */
 
-#define POLICIES NETPOL_BIT(NETPOL_POLICY)
+#define UNLIMITED_BYTES (256 << 20) /* in place of a memory limit */
+
+#define RETRY_MIN_MS 30000
+#define RETRY_MAX_MS 600000
+
+#define POLICIES    NETPOL_BIT(NETPOL_POLICY)
+#define CONTAINERS  (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* of elements */
+#define REMOTE_PODS NETPOL_BIT(NETPOL_POD)
+
+static void free_engine(struct netpol *np)
+{
+	if (np->engine)
+		engine_free(TAKE_PTR(np->engine));
+	np->sync = (struct sync){0};
+	np->n_relevant = np->changed_ms = np->updating_ms = 0;
+	np->publishes = false;
+}
+
+static void forget_items(struct netpol *np)
+{
+	free_engine(np);
+	store_fini(&np->store);
+	store_fini(&np->left);
+	if (!scope_is_empty(&np->scope))
+		scope_fini(&np->scope);
+	map_fini(&np->quota.evictions);
+	np->quota.too_small = false;
+}
 
 void netpol_fini(struct netpol *np)
 {
-	store_fini(&np->store);
-	store_fini(&np->left);
+	forget_items(np);
 	arena_fini(&np->ports.arena);
 	arena_fini(&np->next_ports.arena);
-	own_fini(&np->own);
 	arena_fini(&np->early.arena);
 	arena_fini(&np->reused.arena);
-	elements_fini(&np->elements);
+	map_fini(&np->witnesses);
 	arena_fini(&np->rules_arena);
 	conditions_clear(&np->limits);
 }
@@ -39,12 +62,16 @@ unsigned netpol_needs(const struct netpol *np)
 	if (!has_policies(np))
 		return is_off(np) ? 0 : POLICIES;
 	return POLICIES | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
-	       (np->needs_pods ? NETPOL_BIT(NETPOL_POD) : 0);
+	       (scope_is_empty(&np->scope) ? 0 : NETPOL_BIT(NETPOL_POD));
 }
 
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret)
 {
-	*ret = (struct netpol_watches){.kinds = netpol_needs(np), .all_pods = true};
+	*ret = (struct netpol_watches){
+		.kinds = netpol_needs(np), .pod_waits = np->pod_waits, .n_relists = np->n_relists};
+	ret->version = np->scope.version;
+	if (!scope_is_empty(&np->scope))
+		scope_watches(&np->scope, ret);
 }
 
 bool netpol_lacks_mode(const struct netpol *np)
@@ -54,52 +81,78 @@ bool netpol_lacks_mode(const struct netpol *np)
 
 unsigned netpol_missing(const struct netpol *np)
 {
-	return netpol_needs(np) & ~(np->use_saved && np->saved ? np->saved : np->listed);
+	const unsigned complete = np->use_saved && np->saved ? np->saved : np->listed;
+	const bool lacks_pods = np->engine && np->engine->n_deferred;
+
+	return (netpol_needs(np) & ~complete & ~REMOTE_PODS) | (lacks_pods ? REMOTE_PODS : 0);
 }
 
-static bool is_known(const struct netpol *np)
+bool netpol_is_known(const struct netpol *np)
 {
-	return !netpol_missing(np) && (np->ports_known || !has_policies(np));
+	return !(netpol_missing(np) & ~REMOTE_PODS) && (np->ports_known || !has_policies(np));
 }
 
-/* A prepared pod need not wait for this change. It follows for all pods with the next build. */
-static void peer_changed(struct netpol *np)
+/* The local pods or their policies have. */
+static void changed(struct netpol *np)
 {
-	np->dirty = np->own_stale = true;
+	np->dirty = true;
 	np->version++;
 }
 
-static void changed(struct netpol *np)
+/* Which policies a pod has, or whether it waits for a list, may have changed for any of them. */
+static void reselect(struct netpol *np)
 {
-	peer_changed(np);
-	np->prepared = false;
-	np->early.stale = true;
+	np->dirty = np->reselect = true;
 }
 
-/* `is_idle`: it is new, and has no address. */
-static void item_changed(struct netpol *np, enum netpol_kind kind, bool is_idle)
+static void all_peers_changed(struct netpol *np)
 {
-	if (kind == NETPOL_POD || (kind == NETPOL_OWN_POD && is_idle))
-		peer_changed(np);
-	else
-		changed(np);
+	if (np->engine)
+		np->engine->todo.all = true;
+}
+
+static bool has_pods(const struct store *s, const char *namespace)
+{
+	const struct store_usage *u = store_usage(s, namespace);
+
+	return u->n_of[NETPOL_POD] || u->n_of[NETPOL_OWN_POD];
+}
+
+/* Call it with the item as it was, and as it is. Whether a pod matters, the engine finds out. */
+static void item_changed(struct netpol *np, const struct netpol_item *item)
+{
+	const char *namespace = item->profile->namespace;
+
+	if (item->kind == NETPOL_POD) {
+		if (np->engine)
+			members_todo_add(&np->engine->todo, item->ip);
+		np->dirty |= store_is_flawed(item); /* for its condition */
+		return;
+	}
+	changed(np);
+	np->relevant_version += item->kind != NETPOL_OWN_POD || item->is_static;
+	if (item->kind != NETPOL_NAMESPACE)
+		return;
+	reselect(np);
+	if (has_pods(&np->store, namespace) || has_pods(&np->left, namespace))
+		all_peers_changed(np);
 }
 
 /* ---- memory ---- */
 
-/* The store is there twice while it is tidied, or saved by a child. */
-uint64_t netpol_needed_bytes(const struct netpol *np)
+size_t netpol_budget_bytes(const struct netpol *np)
 {
-	return AGENT_BYTES + 2 * store_bytes(&np->store);
+	const size_t limit_bytes = (size_t)MIN(np->limit_bytes ?: UNLIMITED_BYTES, SIZE_MAX);
+
+	return MAX(limit_bytes - MIN(limit_bytes, (size_t)AGENT_BYTES), limit_bytes / 4);
 }
 
 /* Only an audit gives way. Without NETPOL_ON pods would be open. */
-static size_t spare_bytes(const struct netpol *np)
+static bool must_stop(const struct netpol *np)
 {
-	if (np->mode != NETPOL_AUDIT || !np->limit_bytes)
-		return SIZE_MAX;
-	return (size_t)MIN(np->limit_bytes - MIN(netpol_needed_bytes(np), np->limit_bytes),
-			   SIZE_MAX);
+	const bool has_no_room = np->limit_bytes && np->limit_bytes <= AGENT_BYTES;
+
+	return np->mode == NETPOL_AUDIT && has_policies(np) && (has_no_room || np->quota.too_small);
 }
 
 static void stop(struct netpol *np)
@@ -119,22 +172,64 @@ static bool has_link(const struct netpol *np, uint64_t id)
 	return false;
 }
 
-/* Call it before a Pod is deleted. */
-static void keep_for_link(struct netpol *np, const struct netpol_item *item)
+static void delete_item(struct netpol *np, const struct netpol_item *item)
 {
-	if (item && item->kind == NETPOL_OWN_POD && has_link(np, item->id))
+	if (!item)
+		return;
+	if (item->kind == NETPOL_OWN_POD && has_link(np, item->id))
 		store_put(&np->left, item);
+	item_changed(np, item);
+	store_delete(&np->store, item->id);
 }
 
-static void end_list(struct netpol *np, enum netpol_kind kind)
+static void put_item(struct netpol *np, const struct netpol_item *item)
+{
+	const struct netpol_item *now = store_find(&np->store, item->id);
+	const struct netpol_item old = now ? *now : (struct netpol_item){0};
+	bool differs;
+
+	if (old.id)
+		store_hold(&old);
+	differs = store_put(&np->store, item);
+	now = store_find(&np->store, item->id);
+	if (differs)
+		item_changed(np, now);
+	if (!old.id)
+		return;
+	if (differs)
+		item_changed(np, &old);
+	/* What other nodes are told depends on this. */
+	np->dirty |=
+		now->kind == NETPOL_OWN_POD && (now->status != old.status || now->told != old.told);
+	store_release(&old);
+}
+
+static void begin_list(struct netpol *np, const struct netpol_news *news)
+{
+	struct netpol_item *item;
+
+	for (size_t at = MAP_END;
+	     (item = store_previous(&np->store, news->kind, news->namespace, &at));)
+		item->unlisted = true;
+}
+
+static void end_list(struct netpol *np, const struct netpol_news *news)
 {
 	const struct netpol_item *item;
 
-	for (size_t at = 0; (item = store_next(&np->store, NETPOL_BIT(kind), &at));) {
+	for (size_t at = MAP_END;
+	     (item = store_previous(&np->store, news->kind, news->namespace, &at));) {
 		if (item->unlisted)
-			keep_for_link(np, item);
+			delete_item(np, item);
 	}
-	store_list_end(&np->store, kind);
+	if (news->kind == NETPOL_POD)
+		scope_listed(&np->scope, news->namespace);
+	if (np->quota.evictions.n)
+		quota_listed(&np->quota, news->kind);
+	np->relevant_version += !(np->listed & NETPOL_BIT(news->kind));
+	np->listed |= NETPOL_BIT(news->kind);
+	np->refused &= ~NETPOL_BIT(news->kind);
+	np->saved = 0; /* old and new do not fit together */
 	changed(np);
 }
 
@@ -142,13 +237,11 @@ static void forget_needless(struct netpol *np)
 {
 	if (!np->version || has_policies(np) || (!is_off(np) && !(np->listed & POLICIES)))
 		return;
-	store_fini(&np->store);
-	store_fini(&np->left);
-	own_fini(&np->own);
+	forget_items(np);
 	np->listed &= netpol_needs(np);
 	np->refused &= netpol_needs(np);
 	np->saved = 0;
-	np->needs_pods = np->ports_known = false;
+	np->pod_waits = np->ports_known = false;
 }
 
 static void learn_mode(struct netpol *np, const struct netpol_news *news)
@@ -166,9 +259,9 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 	if (np->mode != mode) /* what would have been dropped was not, and the other way round */
 		memset(np->n_dropped, 0, sizeof(np->n_dropped));
 	np->limit_bytes = news->limit_bytes;
-	np->stopped = false;
+	np->stopped = np->quota.too_small = false;
 	np->mode = mode;
-	np->due_ms = 0;
+	np->relevant_version++;
 	text_copy(np->routers, sizeof(np->routers), routers);
 	changed(np);
 }
@@ -183,7 +276,7 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	item = *known;
 	item.told = true;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
-	np->early.stale |= item.kind == NETPOL_OWN_POD;
+
 	/* The youngest Pod owns an address. So a pod that its node names becomes that. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -193,21 +286,62 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 		if (holder && holder != known)
 			item.created_s = MAX(item.created_s, holder->created_s + 1);
 	}
-	if (store_put(&np->store, &item))
-		peer_changed(np);
+	put_item(np, &item);
 }
 
 static void learn_item(struct netpol *np, const struct netpol_item *item)
 {
-	const bool is_idle = !store_find(&np->store, item->id) && !ip_is_set(&item->ip[IPV4]) &&
-			     !ip_is_set(&item->ip[IPV6]);
+	const uint64_t n_evicted = np->quota.n_evicted;
 	struct netpol_item kept;
 
-	np->early.stale |= item->kind == NETPOL_OWN_POD; /* also if only its status has changed */
-	if (store_put(&np->store, item))
-		item_changed(np, item->kind, is_idle);
+	if (quota_admits(&np->quota, &np->store, item, netpol_budget_bytes(np) / 2))
+		put_item(np, item);
+	if (np->quota.n_evicted != n_evicted) {
+		changed(np);
+		all_peers_changed(np);
+		np->relevant_version++;
+	}
 	if (early_take(&np->early, &np->store, item->id, &kept))
 		learn_address(np, &kept);
+}
+
+static int by_index(const void *a, const void *b)
+{
+	const struct port *x = a, *y = b;
+
+	return (x->ifindex > y->ifindex) - (x->ifindex < y->ifindex);
+}
+
+static const struct port *find_port(const struct netpol_ports *ports, const struct port *p)
+{
+	return ports->n ? bsearch(p, ports->v, ports->n, sizeof(*p), by_index) : NULL;
+}
+
+static bool same_port(const struct port *a, const struct port *b)
+{
+	return a->owner == b->owner && strcmp(a->name, b->name) == 0 &&
+	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
+}
+
+/* False: it needs a dump, which shows whether another interface still has its address. */
+static bool add_port(struct netpol *np, const struct port *port)
+{
+	struct netpol_ports *ports = &np->ports;
+	const struct port *known = find_port(ports, port);
+
+	if (known)
+		return same_port(known, port);
+	for (size_t i = 0; i < ports->n; i++) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			if (ip_is_set(&port->ip[v6]) && ip_eq(&ports->v[i].ip[v6], &port->ip[v6]))
+				return false;
+		}
+	}
+	ports->v = arena_room(&ports->arena, ports->v, ports->n, &ports->room, sizeof(*port));
+	ports->v[ports->n++] = *port;
+	qsort(ports->v, ports->n, sizeof(*port), by_index);
+	changed(np);
+	return true;
 }
 
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
@@ -215,7 +349,6 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	const unsigned bit = NETPOL_BIT(news->kind);
 	const uint64_t before = np->version;
 
-	np->own_stale |= news->type != NETPOL_NEWS_DENIED; /* the store may move */
 	switch (news->type) {
 	case NETPOL_NEWS_DENIED:
 		return OBJECT_BIT(OBJECT_NFT_CHAIN); /* they have the counters */
@@ -223,21 +356,16 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_mode(np, news);
 		break;
 	case NETPOL_NEWS_BEGIN:
-		store_list_begin(&np->store, news->kind);
+		begin_list(np, news);
 		break;
 	case NETPOL_NEWS_PUT:
 		learn_item(np, news->item);
 		break;
 	case NETPOL_NEWS_GONE:
-		keep_for_link(np, store_find(&np->store, news->item->id));
-		if (store_delete(&np->store, news->item->id))
-			item_changed(np, news->kind, false);
+		delete_item(np, store_find(&np->store, news->item->id));
 		break;
 	case NETPOL_NEWS_END:
-		end_list(np, news->kind);
-		np->listed |= bit;
-		np->refused &= ~bit;
-		np->saved = 0; /* old and new do not fit together */
+		end_list(np, news);
 		break;
 	case NETPOL_NEWS_REFUSED:
 		np->refused |= bit;
@@ -247,7 +375,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_SAVED:
 		np->saved = news->kinds;
-		np->needs_pods = news->kinds & NETPOL_BIT(NETPOL_POD);
+
 		changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:
@@ -256,18 +384,19 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_ATTACHED:
 		learn_address(np, news->item);
-		np->due_ms = 0;
-		np->prepared = np->ports_known = false;
-		return OBJECT_BIT(OBJECT_PORT);
+		if (!news->port || !add_port(np, news->port))
+			np->ports_known = false;
+		return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 	}
-	if (has_policies(np) && !spare_bytes(np))
+	if (must_stop(np))
 		stop(np);
 	forget_needless(np);
 	/* A link gets its address after it was announced, and its owner from the Pods. */
 	if (np->version != before && news->kind == NETPOL_OWN_POD)
 		np->ports_known = false;
-	return has_policies(np) && !netpol_missing(np) && !np->ports_known ? OBJECT_BIT(OBJECT_PORT)
-									   : 0;
+	if (!has_policies(np) || (netpol_missing(np) & ~REMOTE_PODS))
+		return 0;
+	return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 }
 
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
@@ -278,6 +407,7 @@ bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
 
 void netpol_source_is_away(struct netpol *np)
 {
+	np->dirty |= !np->use_saved && np->saved;
 	np->use_saved = true;
 }
 
@@ -344,13 +474,6 @@ void netpol_see(struct netpol *np, const struct object *have)
 	}
 }
 
-static int by_index(const void *a, const void *b)
-{
-	const struct port *x = a, *y = b;
-
-	return (x->ifindex > y->ifindex) - (x->ifindex < y->ifindex);
-}
-
 /* The Pod that names the address of a link about which no plugin has told; else its last one. */
 static uint64_t guess_owner(const struct netpol *np, const struct port *p,
 			    const struct port *before)
@@ -363,11 +486,6 @@ static uint64_t guess_owner(const struct netpol *np, const struct port *p,
 			return pod->id;
 	}
 	return before ? before->owner : 0;
-}
-
-static const struct port *find_port(const struct netpol_ports *ports, const struct port *p)
-{
-	return ports->n ? bsearch(p, ports->v, ports->n, sizeof(*p), by_index) : NULL;
 }
 
 static void learn_ports(struct netpol *np, uint64_t now_ms)
@@ -389,9 +507,7 @@ static void learn_ports(struct netpol *np, uint64_t now_ms)
 		next->others |= !p->owner;
 		if (!p->owner)
 			continue; /* its plugin is about to tell */
-		same = same && before && before->owner == p->owner &&
-		       strcmp(before->name, p->name) == 0 &&
-		       memcmp(before->ip, p->ip, sizeof(p->ip)) == 0;
+		same = same && before && same_port(before, p);
 		next->v[n++] = *p;
 	}
 	next->n = n;
@@ -402,15 +518,12 @@ static void learn_ports(struct netpol *np, uint64_t now_ms)
 	np->ports = *next;
 	*next = old;
 	np->ports_known = true;
-	/* This matters only to Pods that have an address and no link. */
-	for (size_t i = 0; np->ports.others != old.others && i < np->own.n; i++)
-		same = same && (np->own.v[i].ifindex || (!ip_is_set(&np->own.v[i].ip[IPV4]) &&
-							 !ip_is_set(&np->own.v[i].ip[IPV6])));
+	np->dirty |= np->ports.others != old.others;
 	if (same && n == old.n)
 		return;
-	for (size_t at = 0; (item = store_next(&np->left, ~0u, &at));) {
-		if (!has_link(np, item->id) && store_delete(&np->left, item->id))
-			at = 0;
+	for (size_t at = MAP_END; (item = store_previous(&np->left, NETPOL_OWN_POD, NULL, &at));) {
+		if (!has_link(np, item->id))
+			store_delete(&np->left, item->id);
 	}
 	changed(np);
 }
@@ -418,13 +531,17 @@ static void learn_ports(struct netpol *np, uint64_t now_ms)
 void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms)
 {
 	if ((kinds & OBJECT_BIT(OBJECT_NFT_TABLE)) && !np->tables_seen)
-		np->use_saved = true;
+		netpol_source_is_away(np);
 	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && has_policies(np))
 		learn_ports(np, now_ms);
 	if (np->tables_seen && !np->built)
 		np->reused.all_until_ms = now_ms + REUSED_MS;
 	if (np->build)
 		return;
+	if (np->engine && (differ & ~np->unverified & CONTAINERS)) {
+		sync_doubt(&np->sync, NFT_DOUBT_CHANGED);
+		np->sync.reported = true;
+	}
 	np->unverified = (np->unverified & ~kinds) | differ;
 	np->changed |= differ != 0;
 	if (!np->unverified && np->changed && np->has_tables) {
@@ -435,66 +552,176 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 
 /* ---- wanting ---- */
 
-const struct own *netpol_own(struct netpol *np)
+static void list_witnesses(const struct netpol *np, struct map *ret)
 {
-	struct own_input in = {&np->store,
-			       &np->left,
-			       np->ports.v,
-			       np->ports.n,
-			       .routers = np->routers,
-			       .all_links = !np->ports.others};
+	const struct own *own = &np->engine->own;
 
-	if (!has_policies(np) || !is_known(np))
-		return NULL;
-	if (np->own_stale) {
-		memcpy(in.subnet, np->conf.subnet, sizeof(in.subnet));
-		own_build(&np->own, &in);
-		np->own_stale = false;
-		np->needs_pods = np->needs_pods || own_needs_pods(&np->own);
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+		/* A Pod without a link gets only the marker, unless a link on the bridge may be its
+		 * own. */
+		if (!own_is_isolated(p) || (!p->ifindex && !own->all_links))
+			continue;
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			const struct ip shadow = witness_shadow(&p->ip[v6]);
+
+			if (ip_is_set(&p->ip[v6]) && tables_has_witnesses(&np->conf, v6))
+				MAP_GET(ret, struct witness, &shadow)->ifindex = p->ifindex;
+		}
 	}
-	return is_known(np) ? &np->own : NULL;
+}
+
+static void publish_at(struct netpol *np, uint64_t due_ms)
+{
+	np->due_ms = np->publishes ? MIN(np->due_ms, due_ms) : due_ms;
+	np->publishes = true;
+}
+
+/* A pod does not wait for a new witness. But the marker of an earlier pod would open it. */
+static void plan_witnesses(struct netpol *np, uint64_t now_ms)
+{
+	_cleanup_(map_fini) struct map next = {0};
+	const struct witness *old, *new;
+
+	list_witnesses(np, &next);
+	if (next.n != np->witnesses.n)
+		publish_at(np, now_ms + NETPOL_START_MS);
+	for (size_t at = MAP_END; (old = map_previous(&np->witnesses, &at));) {
+		new = map_find(&next, &old->shadow);
+		if (!new || new->ifindex != old->ifindex)
+			publish_at(np, 0);
+	}
+}
+
+void netpol_committed(struct netpol *np, uint64_t now_ms)
+{
+	const struct own *own = &np->engine->own;
+
+	np->n_isolated = 0;
+	for (const struct own_pod *p = own->v; p < own->v + own->n; p++)
+		np->n_isolated +=
+			own_is_isolated(p) && (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
+	np->pod_waits &= np->engine->n_deferred > 0;
+	np->early.stale = true;
+	netpol_check_limits(np);
+	plan_witnesses(np, now_ms);
+	if (np->rules_stale)
+		publish_at(np, 0);
 }
 
 uint64_t netpol_due_ms(const struct netpol *np)
 {
-	return np->dirty && is_known(np) ? np->due_ms : UINT64_MAX;
+	return np->publishes ? np->due_ms : UINT64_MAX;
 }
 
-static bool conf_eq(const struct tables_conf *a, const struct tables_conf *b)
+static bool same_sets(const struct tables_conf *a, const struct tables_conf *b)
 {
-	return a->audit == b->audit && strcmp(a->bridge, b->bridge) == 0 &&
-	       mac_eq(&a->bridge_mac, &b->bridge_mac) &&
+	return mac_is_set(&a->bridge_mac) == mac_is_set(&b->bridge_mac) &&
 	       cidr_eq(&a->subnet[IPV4], &b->subnet[IPV4]) &&
 	       cidr_eq(&a->subnet[IPV6], &b->subnet[IPV6]);
 }
 
+static bool same_rules(const struct tables_conf *a, const struct tables_conf *b)
+{
+	return a->audit == b->audit && strcmp(a->bridge, b->bridge) == 0 &&
+	       mac_eq(&a->bridge_mac, &b->bridge_mac);
+}
+
+static void configure(struct netpol *np, struct tables_conf conf)
+{
+	conf.audit = np->mode == NETPOL_AUDIT;
+	conf.bridge_mac = np->bridge_mac;
+	if (!same_sets(&np->conf, &conf))
+		free_engine(np);
+	if (np->engine && same_rules(&np->conf, &conf))
+		return;
+	if (!np->engine)
+		np->engine = engine_new(&conf, &np->scope);
+	np->conf = conf;
+	np->rules_stale = np->dirty = true;
+}
+
+/* Each pod requires its namespaces again, so those that are left over go with the next period. */
+static void end_period(struct netpol *np)
+{
+	const struct netpol_item *pod;
+
+	scope_end_period(&np->scope, &np->store);
+	for (size_t at = MAP_END; (pod = store_previous(&np->store, NETPOL_POD, NULL, &at));) {
+		if (!scope_has(&np->scope, pod->profile->namespace))
+			delete_item(np, pod);
+	}
+	np->refused &= netpol_needs(np);
+	reselect(np);
+}
+
+/* What was evicted or suspended may fit by now. The waits double while it does not. */
+static void retry_limits(struct netpol *np, uint64_t now_ms)
+{
+	const bool any = np->quota.evictions.n || np->engine->suspended.n;
+
+	if (any && np->retry_ms && now_ms >= np->retry_ms) {
+		np->n_relists += np->quota.evictions.n > 0;
+		quota_retry(&np->quota);
+		engine_resume_policies(np->engine);
+		reselect(np);
+	}
+	if (now_ms < np->retry_ms)
+		return;
+	np->retry_wait_ms =
+		any ? MIN(2 * np->retry_wait_ms + RETRY_MIN_MS, (uint64_t)RETRY_MAX_MS) : 0;
+	np->retry_ms = any ? now_ms + np->retry_wait_ms : 0;
+}
+
+/* These need no timer of their own: the periodic resync comes often enough. */
+static void follow_engine(struct netpol *np, uint64_t now_ms)
+{
+	if (np->n_relevant != np->engine->n_relevant) {
+		np->n_relevant = np->engine->n_relevant;
+		np->version++;
+		np->relevant_version++;
+	}
+	if (!np->changed_ms && sync_has_changes(np))
+		np->changed_ms = now_ms;
+	if (!np->engine->has_own)
+		np->period_ms = now_ms + SCOPE_PERIOD_MS;
+	if (np->engine->phase != ENGINE_IDLE || np->reselect)
+		return;
+	retry_limits(np, now_ms);
+	if (now_ms >= np->period_ms) {
+		np->period_ms = now_ms + SCOPE_PERIOD_MS;
+		end_period(np);
+	}
+}
+
+static unsigned publish(struct netpol *np)
+{
+	const unsigned kinds =
+		OBJECT_BIT(OBJECT_WITNESS) | (np->rules_stale ? OBJECT_NFT_KINDS : 0);
+
+	map_fini(&np->witnesses);
+	if (np->engine)
+		list_witnesses(np, &np->witnesses);
+	np->build |= np->rules_stale;
+	np->has_tables = np->engine;
+	np->publishes = np->rules_stale = false;
+	np->unverified |= kinds;
+	return kinds;
+}
+
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms)
 {
-	struct tables_conf next = *conf;
-	bool same;
-
-	next.audit = np->mode == NETPOL_AUDIT;
-	next.bridge_mac = np->bridge_mac;
-	same = conf_eq(&np->conf, &next);
-	if ((same || !has_policies(np)) && now_ms < netpol_due_ms(np))
-		return 0;
-	if (!same && is_known(np)) {
-		np->conf = next;
-		np->built = false; /* the old elements do not fit */
-		changed(np);
+	if (netpol_is_known(np) && has_policies(np))
+		configure(np, *conf);
+	if (np->engine)
+		follow_engine(np, now_ms);
+	if (netpol_is_known(np) && !has_policies(np) && np->dirty) {
+		np->dirty = false;
+		np->rules_stale = true;
+		np->n_isolated = 0;
+		conditions_clear(&np->limits);
+		publish_at(np, 0);
 	}
-	if (!is_known(np) || (has_policies(np) && !netpol_own(np)))
-		return 0;
-	np->dirty = false;
-	np->build = np->prepared = true;
-	np->changed |= np->started != 0;
-	np->started = 0;
-	np->due_ms = now_ms + 1 + (np->store.n + np->elements.n) / ITEMS_PER_MS;
-	np->unverified |=
-		OBJECT_BIT(OBJECT_WITNESS) |
-		(np->built && np->has_tables && has_policies(np) ? OBJECT_BIT(OBJECT_NFT_ELEMENT)
-								 : OBJECT_NFT_KINDS);
-	return np->unverified;
+	return now_ms >= netpol_due_ms(np) ? publish(np) : 0;
 }
 
 static void build_rules(struct netpol *np)
@@ -503,104 +730,37 @@ static void build_rules(struct netpol *np)
 
 	arena_fini(&np->rules_arena);
 	np->rules = (struct netstate){0};
-	if (!has_policies(np))
+	if (!np->has_tables)
 		return;
 	tables_init(&t, &np->conf, &np->rules_arena);
 	tables_want(&t, &np->conf, &np->rules_arena, &np->rules);
 }
 
-static void build(struct netpol *np)
-{
-	np->build = false;
-	if (!is_known(np) || (has_policies(np) && !netpol_own(np))) {
-		np->dirty = true;
-		np->prepared = false;
-		return;
-	}
-	if (!np->built || np->has_tables != has_policies(np))
-		build_rules(np);
-	np->changed |= !np->built;
-	np->built = true;
-	np->has_tables = has_policies(np);
-	np->n_isolated = 0;
-	conditions_clear(&np->limits);
-	elements_fini(&np->elements);
-	if (!np->has_tables)
-		return;
-	elements_build(&np->elements, &np->own, &np->conf, spare_bytes(np));
-	if (np->elements.cut) {
-		elements_fini(&np->elements);
-		np->has_tables = false;
-		stop(np);
-		forget_needless(np);
-		return;
-	}
-	for (const struct own_pod *p = np->own.v; p < np->own.v + np->own.n; p++)
-		np->n_isolated += (p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT]) &&
-				  (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
-	netpol_check_limits(np);
-}
-
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 {
-	if (np->build)
-		build(np);
-	if (!np->built || !np->has_tables)
-		return;
+	struct netstate all;
+
+	if (np->build) {
+		build_rules(np);
+		np->build = false;
+		np->built = np->changed = true;
+	}
+	all = np->rules;
+	all.of[OBJECT_WITNESS].items = np->witnesses.records;
+	all.of[OBJECT_WITNESS].n = np->witnesses.n;
 	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++) {
-		const size_t n = np->rules.of[kind].n;
+		const size_t n = all.of[kind].n;
 
 		if (n)
-			memcpy(netstate_append(ret, kind, n, a), np->rules.of[kind].items,
+			memcpy(netstate_append(ret, kind, n, a), all.of[kind].items,
 			       n * object_size(kind));
 	}
-	elements_want(&np->elements, a, ret);
-}
-
-/* Does neither a link nor a Pod have the addresses? Else the kernel has elements for them. */
-static bool is_free(const struct netpol *np, const struct port *port)
-{
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (!ip_is_set(&port->ip[v6]))
-			continue;
-		if (store_pod_at(&np->store, &port->ip[v6]))
-			return false;
-		for (size_t i = 0; i < np->ports.n; i++) {
-			if (ip_eq(&np->ports.v[i].ip[v6], &port->ip[v6]))
-				return false;
-		}
-	}
-	return !find_port(&np->ports, port);
-}
-
-bool netpol_start_prepared(struct netpol *np, const struct netpol_news *news, uint64_t now_ms,
-			   struct arena *a, struct netstate *ret)
-{
-	struct netpol_ports *ports = &np->ports;
-	const struct port *port = news->port;
-
-	if (!port || !np->prepared || np->build || np->unverified || !is_known(np) ||
-	    !is_free(np, port) || !elements_start_pod(&np->elements, port, &np->conf, a, ret))
-		return false;
-	ports->v = arena_room(&ports->arena, ports->v, ports->n, &ports->room, sizeof(*port));
-	ports->v[ports->n++] = *port;
-	qsort(ports->v, ports->n, sizeof(*port), by_index);
-	if (!np->dirty)
-		np->due_ms = MAX(np->due_ms, now_ms + NETPOL_START_MS);
-	np->started = port->owner;
-	peer_changed(np);
-	learn_address(np, news->item);
-	return true;
-}
-
-void netpol_start_failed(struct netpol *np)
-{
-	np->due_ms = 0;
-	changed(np);
 }
 
 bool netpol_may_sweep(const struct netpol *np)
 {
+	if (np->engine && np->rules_stale)
+		return false; /* its elements come before their rules */
 	return np->built || (is_off(np) && !netpol_lacks_mode(np));
 }
 
@@ -613,93 +773,4 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 	if (netpol_lacks_mode(np))
 		return NETPOL_ON;
 	return has_policies(np) || (np->mode == NETPOL_ON && may_have) ? np->mode : NETPOL_OFF;
-}
-
-/* ---- questions ---- */
-
-uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name)
-{
-	const struct netpol_item *pod;
-
-	if (name->uid[0]) {
-		pod = store_find(&np->store, netpol_id(name->namespace, name->uid));
-		return pod && pod->kind == NETPOL_OWN_POD ? pod->id : 0;
-	}
-	for (size_t at = 0; (pod = store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
-		if (strcmp(pod->name, name->name) == 0 &&
-		    strcmp(pod->profile->namespace, name->namespace) == 0)
-			return pod->id;
-	}
-	return 0;
-}
-
-static const char *const kind_names[NETPOL_KIND__COUNT] = {"NetworkPolicies", "Namespaces", "Pods",
-							   "Pods"};
-
-static void say_missing(const struct netpol *np, struct text *t)
-{
-	if (netpol_missing(np) & np->refused)
-		text_add(t, "%s", np->refusal);
-	else if (netpol_missing(np))
-		text_add(t, "the agent waits for the list of %s",
-			 kind_names[__builtin_ctz(netpol_missing(np))]);
-	else
-		text_add(t, "the kernel does not have the rules yet");
-}
-
-bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
-{
-	if (netpol_for_plugin(np) != NETPOL_ON)
-		return true;
-	if (id && id == np->started && np->prepared && !np->unverified)
-		return true;
-	if (netpol_lacks_mode(np))
-		text_add(why, "%s", np->mode_problem);
-	else if (!id && (np->refused & NETPOL_BIT(NETPOL_OWN_POD)))
-		text_add(why, "%s", np->refusal);
-	else if (is_known(np) && !id)
-		text_add(why, "the API server has not told the agent about this pod");
-	else if (!is_known(np) || np->dirty || np->build || np->unverified)
-		say_missing(np, why);
-	return !why->len;
-}
-
-bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
-{
-	return np->mode == NETPOL_ON && reused_has(&np->reused, pod->ip, now_ms);
-}
-
-const char *netpol_announce(struct netpol *np, uint64_t now_ms)
-{
-	const struct own *own = netpol_own(np);
-
-	return own && early_write(&np->early, own, &np->reused, now_ms) ? np->early.text : NULL;
-}
-
-uint64_t netpol_version(const struct netpol *np)
-{
-	return netpol_needs(np) & ~np->listed || np->dirty || np->build ? 0 : np->version;
-}
-
-const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at)
-{
-	const struct netpol_item *item;
-
-	do
-		item = store_next(&np->store, ~0u, at);
-	while (item && item->kind == NETPOL_POD && !elements_has_pod(&np->elements, item));
-	return item;
-}
-
-void netpol_status(const struct netpol *np, struct netpol_status *ret)
-{
-	*ret = (struct netpol_status){
-		.mode = np->mode,
-		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
-		.known = is_known(np) && !np->stopped,
-		.in_force = np->built && !np->unverified && !np->stopped && !np->refused,
-		.n_policies = np->store.n_of[NETPOL_POLICY],
-		.n_isolated = np->n_isolated,
-	};
-	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
 }

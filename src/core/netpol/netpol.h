@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_NETPOL_H
 #define CORE_NETPOL_NETPOL_H
-/* The planner's part for NetworkPolicies: what must be watched, when the tables are made anew, and
- * whether they are in force.
+/* The planner's part for NetworkPolicies: what must be watched, what has changed, and whether the
+ * policies are in force. core/netpol/sync.h acts on the changes.
  *
  * The tables are made only from complete knowledge: all lists that are needed, and the pods' links.
  * Until then they stay as they are. The saved state counts as complete, but is used only if the
@@ -10,15 +10,17 @@
  */
 
 #include "core/netpol/early.h"
-#include "core/netpol/elements.h"
+#include "core/netpol/quota.h"
 #include "core/netpol/refusals.h"
 #include "core/netpol/reused.h"
 #include "core/netpol/support.h"
+#include "core/netpol/sync.h"
 #include "model/condition.h"
+#include "model/netpol_news.h"
 #include "model/netpol_watches.h"
 #include "model/plan.h"
 
-/* After a prepared pod has started, other work waits so long, because its plugin is still busy. */
+/* After a pod has started, other work waits so long, because its plugin is still busy. */
 #define NETPOL_START_MS 10
 
 struct netpol_ports {
@@ -44,32 +46,43 @@ struct netpol {
 	unsigned forbidden;	  /* of the refused ones: for lack of permission */
 	unsigned saved;		  /* kinds that the store has as they were saved */
 	bool use_saved;
-	bool needs_pods; /* once, and then while policies exist: a list of Pods is costly */
+	struct scope scope;
+	uint64_t period_ms; /* when that of the scope ends */
+	bool pod_waits;	    /* for a list of Pods */
+	struct quota quota;
+	uint64_t retry_ms, retry_wait_ms; /* for what is evicted or suspended */
+	uint64_t n_relists;
 	struct netpol_ports ports, next_ports;
 	bool ports_known, tables_seen;
 	struct mac bridge_mac;
 	struct early early;
 	struct reused reused;
-	struct own own;
-	bool own_stale;
 
-	bool dirty;		/* the elements are older than all this */
-	bool prepared;		/* but only by pods that have come, or are on other nodes */
-	uint64_t started;	/* the last pod that has got its prepared elements; 0 = none */
-	bool build;		/* the next netpol_want() makes them anew */
-	uint64_t due_ms;	/* not before */
-	bool built, has_tables; /* else the tables are left alone; else none are wanted */
+	struct engine *engine; /* NULL = no policy exists, or `conf` is not known yet */
+	struct sync sync;
+	bool dirty;    /* local pods or policies have changed since the last update began */
+	bool reselect; /* struct engine_input */
+	/* Since when a change waits for an update, or for the end of one; 0 = none does. */
+	uint64_t changed_ms, updating_ms;
+	uint64_t n_relevant; /* of the engine, as last seen */
+
 	struct tables_conf conf;
-	struct elements elements;
+	bool rules_stale; /* they are older than `conf`, and follow the elements */
+	bool publishes;	  /* rules or witnesses are handed to the planner at `due_ms` */
+	uint64_t due_ms;
+	bool build;		/* the next netpol_want() builds the rules */
+	bool built, has_tables; /* else the tables are left alone; else none are wanted */
+	struct map witnesses;
 	struct arena rules_arena;
 	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
 	size_t n_isolated;
-	struct conditions limits; /* what the last build could not do */
+	struct conditions limits; /* what is over a limit, or not understood */
 
 	unsigned unverified; /* kinds of objects that no dump has shown as wanted */
 	bool changed;	     /* the kernel's tables have changed since they were last verified */
 	uint64_t version;    /* counts changes of what is saved */
-	uint64_t n_rechecks; /* counts the times that connections had to be judged again */
+	uint64_t relevant_version; /* of these, the ones that matter after a reboot */
+	uint64_t n_rechecks;	   /* counts the times that connections had to be judged again */
 	uint64_t n_dropped[NETPOL_DROP__COUNT], counters[NETPOL_DROP__COUNT][FW__COUNT];
 	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* to take off the next counts of an audit */
 };
@@ -83,6 +96,8 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news);
 /* Is it one of the many Pods of a first list? Nothing follows from it before the list's end. */
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
 void netpol_source_is_away(struct netpol *np);
+/* Are policies, namespaces, local pods and their interfaces known? */
+bool netpol_is_known(const struct netpol *np);
 /* The kinds of items to watch. */
 unsigned netpol_needs(const struct netpol *np);
 /* Of these, the kinds that are not complete. */
@@ -91,8 +106,8 @@ unsigned netpol_missing(const struct netpol *np);
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
 /* The mode is invalid, and no earlier one is known. The tables stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
-/* The agent's memory, without the elements. */
-uint64_t netpol_needed_bytes(const struct netpol *np);
+/* The memory for the store, the engine and the kernel's elements. */
+size_t netpol_budget_bytes(const struct netpol *np);
 
 /* Is it a witness, or does it lie in a table for policies? */
 bool netpol_has(const struct object *o);
@@ -107,29 +122,27 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 
 /* ---- wanting ---- */
 
-/* When netpol_take() has something; UINT64_MAX = never. A large cluster waits longer between two
- * builds, so that they take a small part of the time. */
+/* When netpol_take() has something; UINT64_MAX = never. */
 uint64_t netpol_due_ms(const struct netpol *np);
 /* The kinds of objects of which something new is wanted now. `conf`: without mode and MAC. */
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms);
 /* What it adds to `ret` is valid until the next call. */
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret);
-/* Instead of netpol_learn() for NETPOL_NEWS_ATTACHED, if the kernel has the elements of the last
- * build, and the pod was prepared by it (core/netpol/elements.h). Adds what the pod needs to `ret`.
- * That counts as in force; if the kernel refuses it, call netpol_start_failed(). False: nothing is
- * done. */
-bool netpol_start_prepared(struct netpol *np, const struct netpol_news *news, uint64_t now_ms,
-			   struct arena *a, struct netstate *ret);
-void netpol_start_failed(struct netpol *np);
+/* The engine has a new snapshot of the local pods, and the kernel its elements. */
+void netpol_committed(struct netpol *np, uint64_t now_ms);
 /* May tables and elements that are not wanted be deleted? */
 bool netpol_may_sweep(const struct netpol *np);
 /* What subnet.env says to the plugin: off while no policy exists. */
 enum netpol_mode netpol_for_plugin(const struct netpol *np);
 
-/* ---- questions ---- */
+/* ---- questions.c ---- */
 
-/* The pods of this node; NULL = they are not known. Valid until the next step of the planner. */
-const struct own *netpol_own(struct netpol *np);
+/* The local pods whose rules the kernel has; NULL = they are not known. Valid until the next step
+ * of the planner or job of core/netpol/sync.h. */
+const struct own *netpol_own(const struct netpol *np);
+/* Does the kernel have all that is known? */
+bool netpol_is_settled(const struct netpol *np);
+uint64_t netpol_lag_ms(const struct netpol *np, uint64_t now_ms);
 
 struct netpol_pod_name {
 	const char *namespace, *name;
@@ -143,17 +156,18 @@ bool netpol_admits(struct netpol *np, uint64_t id, struct text *why);
 /* Takes id and addresses of a pod that is admitted. Must their connections be deleted? */
 bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms);
 /* What other nodes must hear now (core/netpol/early.h); NULL = nothing. */
-const char *netpol_announce(struct netpol *np, uint64_t now_ms);
+const char *netpol_announce(struct netpol *np);
 
 /* Changes with what is to be saved; 0 = nothing complete can be saved now. */
 uint64_t netpol_version(const struct netpol *np);
 /* As store_next(). Of other nodes' pods it has only those that have a class. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
 
-void netpol_status(const struct netpol *np, struct netpol_status *ret);
+void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret);
 
-/* conditions.c. After a build, netpol_check_limits() fills in `limits`. */
+/* conditions.c. After a commit, netpol_check_limits() fills in `limits`. */
 void netpol_check_limits(struct netpol *np);
+void netpol_lag_condition(const struct netpol *np, uint64_t now_ms, struct conditions *ret);
 void netpol_conditions(const struct netpol *np, struct conditions *ret);
 
 #endif

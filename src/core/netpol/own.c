@@ -5,7 +5,13 @@
 
 void own_fini(struct own *own)
 {
+	for (size_t i = 0; i < own->n; i++) {
+		if (own->v[i].pod.item)
+			store_release(own->v[i].pod.item);
+		store_release_policies(own->v[i].policies);
+	}
 	arena_fini(&own->arena);
+	index_fini(&own->by_id);
 	index_fini(&own->by_address);
 	*own = (struct own){0};
 }
@@ -41,12 +47,18 @@ const struct netpol_item *own_item_at(const struct own *own, const struct ip *ip
 }
 
 /* It gets those addresses that no other pod has yet. */
-static struct own_pod *add(struct own *own, const struct judge_policies *all,
-			   const struct netpol_item *item, const struct ip ip[IPV__COUNT])
+static struct own_pod *add(struct own *own, uint64_t id, const struct netpol_item *item,
+			   const struct ip ip[IPV__COUNT])
 {
 	struct own_pod *pod = &own->v[own->n];
 
-	pod->pod = judge_pod(all, item, &own->arena);
+	pod->id = id;
+	index_add(&own->by_id, id, own->n);
+	if (item) {
+		pod->pod.item =
+			memcpy(arena_new(&own->arena, struct netpol_item), item, sizeof(*item));
+		store_hold(item);
+	}
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!is_ours(own, &ip[v6]) || own_at(own, &ip[v6]))
 			continue;
@@ -57,25 +69,27 @@ static struct own_pod *add(struct own *own, const struct judge_policies *all,
 	return pod;
 }
 
-static bool has_link(const struct own_input *in, uint64_t id)
+struct own_pod *own_find(const struct own *own, uint64_t id, uint32_t ifindex)
 {
-	for (size_t i = 0; i < in->n_ports; i++) {
-		if (in->ports[i].owner == id)
-			return true;
+	struct own_pod *found = NULL;
+	size_t i;
+
+	for (struct index_walk w = index_walk(&own->by_id, id); index_next(&w, &i);) {
+		if (own->v[i].id == id && (!found || own->v[i].ifindex == ifindex))
+			found = &own->v[i];
 	}
-	return false;
+	return found;
 }
 
-void own_pod_attach(struct own_pod *p, const struct port *port)
+static void attach(struct own_pod *p, const struct port *port)
 {
 	p->ifindex = port->ifindex;
 	memcpy(p->port_name, port->name, sizeof(p->port_name));
 }
 
-void own_build(struct own *own, const struct own_input *in)
+void own_list_pods(struct own *own, const struct own_input *in)
 {
 	const struct netpol_item *item;
-	struct judge_policies all;
 
 	own_fini(own);
 	own->store = in->store;
@@ -83,7 +97,7 @@ void own_build(struct own *own, const struct own_input *in)
 	memcpy(own->subnet, in->subnet, sizeof(own->subnet));
 	own->v = arena_array(&own->arena, struct own_pod,
 			     in->n_ports + in->store->n_of[NETPOL_OWN_POD]);
-	all = judge_policies(in->store, &own->arena);
+
 	/* The newest link first: an old one may have lost its address. */
 	for (size_t i = in->n_ports; i-- > 0;) {
 		const struct port *port = &in->ports[i];
@@ -92,7 +106,7 @@ void own_build(struct own *own, const struct own_input *in)
 			continue;
 		item = store_find(in->store, port->owner);
 		item = item ? item : store_find(in->left, port->owner);
-		own_pod_attach(add(own, &all, item, port->ip), port);
+		attach(add(own, port->owner, item, port->ip), port);
 	}
 	for (size_t at = 0; (item = store_next(in->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
 		struct ip ip[IPV__COUNT] = {0};
@@ -102,8 +116,8 @@ void own_build(struct own *own, const struct own_input *in)
 			    store_pod_at(in->store, &item->ip[v6]) == item)
 				ip[v6] = item->ip[v6];
 		}
-		if (!has_link(in, item->id))
-			add(own, &all, item, ip);
+		if (!own_find(own, item->id, 0))
+			add(own, item->id, item, ip);
 	}
 	for (struct own_pod *p = own->v; p < own->v + own->n; p++) {
 		item = p->pod.item;
@@ -113,37 +127,84 @@ void own_build(struct own *own, const struct own_input *in)
 	}
 }
 
-static bool rule_needs_pods(const struct netpol_rule *r, enum netpol_direction d)
+static void set_policies(struct own *own, struct own_pod *p, struct judge_pod from)
 {
-	bool needs = false;
+	const size_t bytes = from.n_policies * sizeof(void *);
 
-	for (size_t i = 0; i < r->n_peers; i++)
-		needs |= r->peers[i].pods != NULL;
-	for (size_t i = 0; d == NETPOL_OUT && i < r->n_ports; i++)
-		needs |= r->ports[i].name != NULL;
-	return needs;
+	from.item = p->pod.item;
+	if (bytes)
+		from.policies = memcpy(arena_calloc(&own->arena, 1, bytes), from.policies, bytes);
+	p->pod = from;
 }
 
-static bool policy_needs_pods(const struct netpol_policy *p)
+void own_copy_policies(struct own *own, struct own_pod *p, const struct own_pod *from)
 {
-	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		for (size_t i = 0; i < p->of[d].n; i++) {
-			if (rule_needs_pods(&p->of[d].rules[i], d))
-				return true;
-		}
+	store_release_policies(p->policies);
+	p->policies = from ? from->policies : NULL;
+	shared_ref(p->policies);
+	set_policies(own, p, from ? from->pod : (struct judge_pod){0});
+}
+
+static bool has_same_input(const struct own_pod *p, const struct own_pod *like)
+{
+	if (!like || like->deferred || !like->pod.item || !p->pod.item)
+		return false;
+	return like->pod.item->profile == p->pod.item->profile && like->policies == p->policies;
+}
+
+static void limit_bindings(const struct store *s, struct judge_pod *pod)
+{
+	const uint64_t n_pods = store_usage(s, pod->item->profile->namespace)->n_of[NETPOL_OWN_POD];
+
+	if (n_pods * pod->n_policies > LIMIT_NETPOL_BINDINGS) {
+		pod->over = NETPOL_OVER_BINDINGS;
+		pod->n_policies = 1;
 	}
+}
+
+bool own_select(struct own *own, struct own_pod *p, const struct own_pod *like)
+{
+	_cleanup_(arena_fini) struct arena scratch = {0};
+	struct judge_policies all = {0};
+	struct judge_pod found;
+
+	if (p->pod.item)
+		p->policies = store_hold_policies(own->store, p->pod.item->profile->namespace);
+	if (has_same_input(p, like)) {
+		set_policies(own, p, like->pod);
+		return true;
+	}
+	if (p->policies)
+		all = (struct judge_policies){p->policies->v, p->policies->n};
+	found = judge_pod(&all, p->pod.item, &scratch);
+	if (p->pod.item)
+		limit_bindings(own->store, &found);
+	set_policies(own, p, found);
 	return false;
 }
 
-bool own_needs_pods(const struct own *own)
+void own_build(struct own *own, const struct own_input *in)
 {
-	for (size_t i = 0; i < own->n; i++) {
-		for (size_t k = 0; k < own->v[i].pod.n_policies; k++) {
-			if (policy_needs_pods(own->v[i].pod.policies[k]->policy))
-				return true;
+	own_list_pods(own, in);
+	for (size_t i = 0; i < own->n; i++)
+		own_select(own, &own->v[i], NULL);
+}
+
+const struct netpol_rule *own_rule(const struct own_pod *p, struct own_cursor *at)
+{
+	for (; !p->pod.over && at->policy < p->pod.n_policies; at->policy++) {
+		for (; at->direction < NETPOL_DIRECTION__COUNT; at->direction++) {
+			const struct netpol_side *side =
+				&p->pod.policies[at->policy]->policy->of[at->direction];
+
+			if (at->rule < side->n)
+				return &side->rules[at->rule];
+			at->rule = 0;
 		}
+		at->direction = 0;
 	}
-	return false;
+	at->policy = 0;
+	return NULL;
 }
 
 struct own_verdict own_judge(const struct own *own, const struct netpol_flow *flow)

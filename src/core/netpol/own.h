@@ -12,11 +12,16 @@
 #include "model/port.h"
 
 struct own_pod {
+	uint64_t id;
 	struct judge_pod pod;
 	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
 	uint32_t ifindex;	  /* of its port on the bridge; 0 = none */
 	char port_name[LINK_NAME_SIZE];
-	bool routes; /* it may use other addresses than its own */
+	bool routes;			 /* it may use other addresses than its own */
+	struct store_policies *policies; /* of its namespace; `pod` points into them */
+	/* For core/netpol/engine.h: */
+	bool deferred;	/* it waits for a list of Pods, and has its earlier policies until then */
+	bool unchanged; /* it has the same elements before and after the update */
 };
 
 struct own_input {
@@ -35,28 +40,44 @@ struct own {
 	struct cidr subnet[IPV__COUNT];
 	struct own_pod *v;
 	size_t n;
-	struct index by_address;
+	struct index by_address, by_id;
 	bool all_links; /* the pod of each link on the bridge is known */
 };
 
-/* Is its plugin still to come? */
-static inline bool own_waits(const struct own_pod *p)
-{
-	return !p->ifindex && !ip_is_set(&p->ip[IPV4]) && !ip_is_set(&p->ip[IPV6]);
-}
-
-void own_pod_attach(struct own_pod *p, const struct port *port);
-
-/* The result points into the stores. */
+/* A snapshot: it stays valid while the stores change. Only remote pods and namespaces are looked up
+ * in the store. own_build() is own_list_pods(), and then own_select() for each pod. */
 void own_build(struct own *own, const struct own_input *in);
+void own_list_pods(struct own *own, const struct own_input *in);
+/* Finds its policies. `like` may be NULL; returns whether its result could be reused. */
+bool own_select(struct own *own, struct own_pod *p, const struct own_pod *like);
+/* Gives it the policies of `from`, which may be of another snapshot; NULL = none. */
+void own_copy_policies(struct own *own, struct own_pod *p, const struct own_pod *from);
 void own_fini(struct own *own);
+
+/* The entry of this Pod that has this interface, else any of its entries; NULL = it has none. */
+struct own_pod *own_find(const struct own *own, uint64_t id, uint32_t ifindex);
+
+/* A place in the rules of a pod. All zero = the first one.
+ *
+ *	for (; (r = own_rule(pod, &at)); at.rule++)
+ */
+struct own_cursor {
+	size_t policy, rule;
+	enum netpol_direction direction;
+};
+
+/* NULL = they have ended; the cursor is at the start again. A pod over a limit has none. */
+const struct netpol_rule *own_rule(const struct own_pod *p, struct own_cursor *at);
+
+static inline bool own_is_isolated(const struct own_pod *p)
+{
+	return p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT];
+}
 
 /* NULL = no pod of this node has it. */
 const struct own_pod *own_at(const struct own *own, const struct ip *ip);
 /* The pod that has the address, here or on another node; NULL = none is known. */
 const struct netpol_item *own_item_at(const struct own *own, const struct ip *ip);
-/* Does a policy of this node's pods depend on other pods? */
-bool own_needs_pods(const struct own *own);
 
 /* What this node does with a connection. */
 struct own_verdict {

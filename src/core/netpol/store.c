@@ -1,56 +1,65 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/store.h"
 
-#include <assert.h>
+#include <stdlib.h>
 #include <string.h>
 
-#include "base/hash.h"
+#include "core/netpol/copy.h"
 
-#define WASTE_MIN_BYTES (64 << 10)
+#define ITEM_BYTES    (sizeof(struct netpol_item) + 48) /* with its slots in three indexes */
+#define PROFILE_BYTES 40				/* in the map of profiles */
 
-static_assert(NETPOL_KIND__COUNT <= 8, "a kind's bit must fit into a byte of store.kinds");
+struct profile {
+	struct netpol_profile profile;
+	size_t n_items; /* in the store; each has a reference */
+	char texts[];
+};
 
-void store_fini(struct store *s)
-{
-	arena_fini(&s->arena);
-	arena_fini(&s->items_arena);
-	index_fini(&s->by_id);
-	index_fini(&s->by_address);
-	index_fini(&s->by_profile);
-	*s = (struct store){0};
-}
+struct profile_entry {
+	uint64_t key; /* the hash of its texts, or the next one that is free */
+	struct profile *profile;
+};
 
 size_t store_bytes(const struct store *s)
 {
-	return s->arena.used_bytes + s->n * sizeof(*s->items) + s->by_id.arena.used_bytes +
-	       s->by_address.arena.used_bytes + s->by_profile.arena.used_bytes;
+	return s->bytes + map_bytes(&s->usages);
 }
 
 /* ---- finding ---- */
 
-/* Also one that is gone. */
+struct store_key store_key(const char *namespace)
+{
+	struct store_key key = {{0}};
+
+	memcpy(key.name, namespace, strnlen(namespace, sizeof(key.name) - 1));
+	return key;
+}
+
+const struct store_usage *store_usage(const struct store *s, const char *namespace)
+{
+	static const struct store_usage none;
+	const struct store_usage *u = map_find(&s->usages, store_key(namespace).name);
+
+	return u ?: &none;
+}
+
 static struct netpol_item *find(const struct store *s, uint64_t id)
 {
-	size_t i;
+	struct netpol_item *item = NULL;
 
-	for (struct index_walk w = index_walk(&s->by_id, id); index_next(&w, &i);) {
-		/* NOLINTNEXTLINE(clang-analyzer-core.NullDereference): the index has only items */
-		if (s->items[i].id == id)
-			return &s->items[i];
-	}
-	return NULL;
+	for (size_t kind = NETPOL_KIND__COUNT; !item && kind-- > 0;)
+		item = map_find(&s->items[kind], &id);
+	return item;
 }
 
 const struct netpol_item *store_find(const struct store *s, uint64_t id)
 {
-	const struct netpol_item *item = find(s, id);
-
-	return item && !item->gone ? item : NULL;
+	return find(s, id);
 }
 
 uint64_t store_hash_ip(const struct ip *ip)
 {
-	return hash_bytes(HASH_SEED, ip, sizeof(*ip));
+	return index_hash(0, ip, sizeof(*ip));
 }
 
 /* The id decides between pods of the same second, so that all nodes agree. */
@@ -62,15 +71,17 @@ static bool is_later(const struct netpol_item *a, const struct netpol_item *b)
 const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip)
 {
 	const struct netpol_item *best = NULL;
+	const uint64_t hash = store_hash_ip(ip);
 	size_t i;
 
-	for (struct index_walk w = index_walk(&s->by_address, store_hash_ip(ip));
-	     index_next(&w, &i);) {
-		const struct netpol_item *pod = &s->items[i];
+	for (size_t kind = NETPOL_OWN_POD; kind <= NETPOL_POD; kind++) {
+		for (struct index_walk w = index_walk(&s->by_address[kind], hash);
+		     index_next(&w, &i);) {
+			const struct netpol_item *pod = map_at(&s->items[kind], i);
 
-		if (!pod->gone && ip_eq(&pod->ip[!ip_is_v4(ip)], ip) &&
-		    (!best || is_later(pod, best)))
-			best = pod;
+			if (ip_eq(&pod->ip[!ip_is_v4(ip)], ip) && (!best || is_later(pod, best)))
+				best = pod;
+		}
 	}
 	return best;
 }
@@ -84,189 +95,317 @@ const char *store_namespace(const struct store *s, const char *name)
 
 const struct netpol_item *store_next(const struct store *s, unsigned kinds, size_t *at)
 {
-	size_t i = *at;
+	size_t place = (*at)++;
 
-	while (i < s->n && !(s->kinds[i] & kinds))
-		i++;
-	*at = MIN(i + 1, s->n);
-	return i < s->n ? &s->items[i] : NULL;
+	for (size_t kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
+		if (!(kinds & NETPOL_BIT(kind)))
+			continue;
+		if (place < s->n_of[kind])
+			return map_at(&s->items[kind], place);
+		place -= s->n_of[kind];
+	}
+	return NULL;
+}
+
+struct netpol_item *store_previous(const struct store *s, enum netpol_kind kind,
+				   const char *namespace, size_t *at)
+{
+	struct netpol_item *item;
+
+	do
+		item = map_previous(&s->items[kind], at);
+	while (item && namespace && strcmp(item->profile->namespace, namespace) != 0);
+	return item;
+}
+
+bool store_is_flawed(const struct netpol_item *item)
+{
+	return item->policy ? item->policy->flaw != NULL
+			    : strcmp(item->profile->labels, NETPOL_LABELS_UNKNOWN) == 0;
+}
+
+/* ---- references ---- */
+
+/* NULL = it shares that of its profile. */
+static const char *own_name(const struct netpol_item *item)
+{
+	return item->name == item->profile->name ? NULL : item->name;
+}
+
+void store_hold(const struct netpol_item *item)
+{
+	shared_ref(own_name(item));
+	shared_ref(item->policy);
+	shared_ref(item->profile);
+}
+
+void store_release(const struct netpol_item *item)
+{
+	shared_unref(own_name(item));
+	shared_unref(item->policy);
+	shared_unref(item->profile);
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp((*(const struct netpol_item *const *)a)->name,
+		      (*(const struct netpol_item *const *)b)->name);
+}
+
+static struct store_policies *list_policies(const struct store *s, const char *namespace, size_t n)
+{
+	struct store_policies *list =
+		shared_new(sizeof(*list) + n * (sizeof(*list->items) + sizeof(void *)));
+	const struct netpol_item *item;
+
+	list->v = (void *)(list->items + n);
+	for (size_t at = MAP_END; (item = store_previous(s, NETPOL_POLICY, namespace, &at));
+	     list->n++) {
+		store_hold(item);
+		list->items[list->n] = *item;
+		list->v[list->n] = &list->items[list->n];
+	}
+	qsort(list->v, list->n, sizeof(void *), by_name);
+	return list;
+}
+
+struct store_policies *store_hold_policies(const struct store *s, const char *namespace)
+{
+	struct store_usage *u = map_find(&s->usages, store_key(namespace).name);
+
+	if (!u || !u->n_of[NETPOL_POLICY])
+		return NULL;
+	if (!u->policies)
+		u->policies = list_policies(s, namespace, u->n_of[NETPOL_POLICY]);
+	shared_ref(u->policies);
+	return u->policies;
+}
+
+void store_release_policies(struct store_policies *list)
+{
+	for (size_t i = 0; list && shared_refs(list) == 1 && i < list->n; i++)
+		store_release(&list->items[i]);
+	shared_unref(list);
+}
+
+void store_fini(struct store *s)
+{
+	const struct netpol_item *item;
+	struct store_usage *u;
+
+	for (size_t at = MAP_END; (u = map_previous(&s->usages, &at));)
+		store_release_policies(u->policies);
+	for (size_t at = 0; (item = store_next(s, ~0u, &at));)
+		store_release(item);
+	for (size_t kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
+		map_fini(&s->items[kind]);
+		index_fini(&s->by_address[kind]);
+	}
+	map_fini(&s->profiles);
+	map_fini(&s->usages);
+	*s = (struct store){0};
+}
+
+/* ---- profiles ---- */
+
+static const char *append(char **at, const char *text)
+{
+	const size_t n = strlen(text) + 1;
+
+	*at += n;
+	return memcpy(*at - n, text, n);
+}
+
+static struct profile *new_profile(struct store *s, const struct netpol_profile *p,
+				   const char *name)
+{
+	const size_t bytes =
+		strlen(p->namespace) + strlen(p->labels) + strlen(p->ports) + strlen(name) + 4;
+	struct profile *new = shared_new(sizeof(*new) + bytes);
+	char *at = new->texts;
+
+	new->profile.namespace = append(&at, p->namespace);
+	new->profile.labels = append(&at, p->labels);
+	new->profile.ports = append(&at, p->ports);
+	new->profile.name = append(&at, name);
+	new->profile.number = (uint32_t)s->n_profiles++;
+	new->profile.serial = ++s->serial;
+	return new;
+}
+
+static bool same_profile(const struct netpol_profile *p, const struct netpol_profile *q)
+{
+	return strcmp(p->labels, q->labels) == 0 && strcmp(p->namespace, q->namespace) == 0 &&
+	       strcmp(p->ports, q->ports) == 0;
+}
+
+/* Returns a reference. */
+static const struct netpol_profile *share(struct store *s, const struct netpol_profile *p,
+					  const char *name)
+{
+	uint64_t key = index_hash(0, p->namespace, strlen(p->namespace));
+	struct profile_entry *entry;
+
+	key = index_hash(index_hash(key, p->labels, strlen(p->labels)), p->ports, strlen(p->ports));
+	while ((entry = map_find(&s->profiles, &key)) && !same_profile(p, &entry->profile->profile))
+		key++;
+	if (entry) {
+		shared_ref(entry->profile);
+	} else {
+		entry = MAP_GET(&s->profiles, struct profile_entry, &key);
+		entry->profile = new_profile(s, p, name);
+	}
+	return &entry->profile->profile;
+}
+
+/* The number of a profile is its place in the map. */
+static void forget_profile(struct store *s, uint32_t number)
+{
+	const struct profile_entry *last = map_at(&s->profiles, --s->n_profiles);
+
+	last->profile->profile.number = number;
+	map_remove(&s->profiles, map_at(&s->profiles, number));
 }
 
 /* ---- changing ---- */
 
-static const struct netpol_profile *share(struct store *s, const struct netpol_profile *p,
-					  const char *name)
+static void adjust(size_t *sum, size_t n, bool comes)
 {
-	const uint64_t hash =
-		hash_text(hash_text(hash_text(HASH_SEED, p->namespace), p->labels), p->ports);
-	struct netpol_profile *copy;
-	size_t i;
-	char *texts;
+	*sum = comes ? *sum + n : *sum - n;
+}
 
-	for (struct index_walk w = index_walk(&s->by_profile, hash); index_next(&w, &i);) {
-		const struct netpol_profile *q = s->profiles[i];
+/* Counts an item that comes or goes. */
+static void account(struct store *s, const struct netpol_item *item, bool comes)
+{
+	const struct store_key key = store_key(item->profile->namespace);
+	struct store_usage *u = MAP_GET(&s->usages, struct store_usage, &key);
+	struct profile *profile = (struct profile *)item->profile;
+	size_t bytes = ITEM_BYTES + shared_bytes(own_name(item)) + shared_bytes(item->policy);
 
-		if (strcmp(p->labels, q->labels) == 0 && strcmp(p->namespace, q->namespace) == 0 &&
-		    strcmp(p->ports, q->ports) == 0)
-			return q;
+	if (item->policy) {
+		adjust(&u->policy_bytes, bytes, comes);
+		adjust(&u->selector_bytes, item->policy->size.selector_bytes, comes);
+		store_release_policies(TAKE_PTR(u->policies));
 	}
-	texts = arena_printf(&s->arena, "%s%c%s%c%s%c%s", p->namespace, 0, p->labels, 0, p->ports,
-			     0, name);
-	copy = arena_new(&s->arena, struct netpol_profile);
-	copy->namespace = texts;
-	copy->labels = copy->namespace + strlen(p->namespace) + 1;
-	copy->ports = copy->labels + strlen(p->labels) + 1;
-	copy->name = copy->ports + strlen(p->ports) + 1;
-	copy->number = (uint32_t)s->n_profiles;
-	s->profiles = arena_room(&s->arena, s->profiles, s->n_profiles, &s->room_profiles,
-				 sizeof(const struct netpol_profile *));
-	s->profiles[s->n_profiles] = copy;
-	index_add(&s->by_profile, hash, s->n_profiles++);
-	return copy;
+	adjust(&profile->n_items, 1, comes);
+	if (profile->n_items == (comes ? 1 : 0))
+		bytes += PROFILE_BYTES + shared_bytes(profile);
+	if (!profile->n_items)
+		forget_profile(s, item->profile->number);
+	adjust(&u->label_bytes, strlen(item->profile->labels) + strlen(item->profile->ports),
+	       comes);
+	adjust(&u->bytes, bytes, comes);
+	adjust(&u->n_of[item->kind], 1, comes);
+	adjust(&s->bytes, bytes, comes);
+	adjust(&s->n_of[item->kind], 1, comes);
+	adjust(&s->n, 1, comes);
+	adjust(&s->n_flawed, store_is_flawed(item), comes);
+	if (!u->bytes)
+		map_remove(&s->usages, u);
 }
 
-static bool same_policy(const struct netpol_policy *a, const struct netpol_policy *b)
+/* `change` is index_add() or index_remove(). */
+static void index_addresses(struct store *s, const struct netpol_item *item,
+			    void (*change)(struct index *, uint64_t, size_t))
 {
-	if (!a || !b)
-		return a == b;
-	return a->spec_bytes == b->spec_bytes &&
-	       (!a->spec_bytes || memcmp(a->spec, b->spec, a->spec_bytes) == 0);
-}
-
-static void waste(struct store *s, const struct netpol_item *item)
-{
-	s->waste_bytes += 2 * sizeof(*item) + strlen(item->profile->labels) +
-			  (item->policy ? 8 * item->policy->spec_bytes : 0);
-}
-
-static struct netpol_item *add(struct store *s, uint64_t id)
-{
-	s->items = arena_room(&s->items_arena, s->items, s->n, &s->room, sizeof(*s->items));
-	s->items[s->n] = (struct netpol_item){.id = id, .gone = true};
-	s->kinds = arena_room(&s->arena, s->kinds, s->n, &s->room_kinds, 1);
-	index_add(&s->by_id, id, s->n);
-	return &s->items[s->n++];
-}
-
-/* The names of replicas differ only at their end. `before`: the item as it was. */
-static void set_name(struct store *s, struct netpol_item *item, const struct netpol_item *before,
-		     const char *name)
-{
-	const char *first = item->profile->name;
-	const size_t n = strlen(name), n_tail = MIN(n, sizeof(item->tail) - 1);
-
-	item->tail[0] = '\0';
-	if (item->kind == NETPOL_POD && strlen(first) == n && !strncmp(first, name, n - n_tail)) {
-		item->name = first;
-		memcpy(item->tail, name + n - n_tail, n_tail + 1);
-	} else if (strcmp(first, name) == 0) {
-		item->name = first;
-	} else {
-		item->name = before->name && strcmp(before->name, name) == 0
-				     ? before->name
-				     : arena_strdup(&s->arena, name);
-	}
-}
-
-static bool put(struct store *s, const struct netpol_item *item)
-{
-	const char *name = NETPOL_NAME(item);
-	struct netpol_item *at = find(s, item->id), new = *item;
-	bool same;
-
-	if (!at)
-		at = add(s, item->id);
-	new.told |= !at->gone && at->told && at->status == new.status;
-	if (!at->gone && !item->told &&
-	    (new.told || (!ip_is_set(&new.ip[IPV4]) && !ip_is_set(&new.ip[IPV6]))))
-		memcpy(new.ip, at->ip, sizeof(new.ip));
-	if (!at->gone)
-		new.created_s = MAX(new.created_s, at->created_s);
-	new.profile = share(s, item->profile, name);
-	set_name(s, &new, at, name);
-	new.policy = same_policy(at->policy, item->policy) ? at->policy
-		     : item->policy
-			     ? netpol_policy_copy(item->policy, item->profile->namespace, &s->arena)
-			     : NULL;
-	same = !at->gone && at->profile == new.profile && at->policy == new.policy &&
-	       at->kind == new.kind &&
-	       at->routes == new.routes &&memcmp(at->ip, new.ip, sizeof(new.ip)) == 0;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (ip_is_set(&new.ip[v6]) && !ip_eq(&new.ip[v6], &at->ip[v6]))
-			index_add(&s->by_address, store_hash_ip(&new.ip[v6]),
-				  (size_t)(at - s->items));
+		if (ip_is_set(&item->ip[v6]))
+			change(&s->by_address[item->kind], store_hash_ip(&item->ip[v6]),
+			       map_place(&s->items[item->kind], item));
 	}
-	if (!same && !at->gone)
-		waste(s, at);
-	s->n_of[at->kind] -= !at->gone;
-	s->n_of[new.kind]++;
-	*at = new;
-	s->kinds[at - s->items] = (uint8_t)NETPOL_BIT(new.kind);
-	return !same;
 }
 
-/* An arena releases nothing alone. So once a quarter is waste, the rest moves to a new store. */
-static void tidy(struct store *s)
+static void remove_item(struct store *s, struct netpol_item *item)
 {
-	const size_t used_bytes = s->arena.used_bytes + s->n * sizeof(*s->items);
-	struct store new = {0};
+	struct map *items = &s->items[item->kind];
+	const size_t place = map_place(items, item), last = items->n - 1;
 
-	if (s->waste_bytes < WASTE_MIN_BYTES + used_bytes / 4)
-		return;
-	for (size_t i = 0; i < s->n; i++) {
-		if (!s->items[i].gone)
-			put(&new, &s->items[i]);
-	}
-	store_fini(s);
-	*s = new;
-}
-
-bool store_put(struct store *s, const struct netpol_item *item)
-{
-	struct netpol_item new = *item;
-	bool changed;
-
-	new.unlisted = new.gone = false;
-	if (!new.told)
-		new.status = netpol_ending(new.ip);
-	changed = put(s, &new);
-	tidy(s);
-	return changed;
-}
-
-static void delete(struct store *s, struct netpol_item *item)
-{
-	item->gone = true;
-	s->kinds[item - s->items] = 0;
-	s->n_of[item->kind]--;
-	waste(s, item);
+	account(s, item, false);
+	store_release(item);
+	index_addresses(s, item, index_remove);
+	if (place != last)
+		index_addresses(s, map_at(items, last), index_remove);
+	map_remove(items, item);
+	if (place != last)
+		index_addresses(s, map_at(items, place), index_add);
 }
 
 bool store_delete(struct store *s, uint64_t id)
 {
 	struct netpol_item *item = find(s, id);
 
-	if (!item || item->gone)
+	if (!item)
 		return false;
-	delete (s, item);
-	tidy(s);
+	remove_item(s, item);
 	return true;
 }
 
-void store_list_begin(struct store *s, enum netpol_kind kind)
+/* The names of replicas differ only at their end. */
+static void set_name(struct netpol_item *item, const char *name)
 {
-	for (size_t i = 0; i < s->n; i++)
-		s->items[i].unlisted |= s->items[i].kind == kind;
+	const char *first = item->profile->name;
+	const size_t n = strlen(name), n_tail = MIN(n, sizeof(item->tail) - 1);
+
+	item->name = first;
+	item->tail[0] = '\0';
+	if (item->kind == NETPOL_POD && strlen(first) == n && !strncmp(first, name, n - n_tail))
+		memcpy(item->tail, name + n - n_tail, n_tail + 1);
+	else if (strcmp(first, name) != 0)
+		item->name = memcpy(shared_new(n + 1), name, n + 1);
 }
 
-bool store_list_end(struct store *s, enum netpol_kind kind)
+static bool same_policy(const struct netpol_policy *a, const struct netpol_policy *b)
 {
-	const size_t before = s->n_of[kind];
+	if (!a || !b)
+		return a == b;
+	return a->spec_bytes == b->spec_bytes && a->over == b->over &&
+	       (!a->spec_bytes || memcmp(a->spec, b->spec, a->spec_bytes) == 0);
+}
 
-	for (size_t i = 0; i < s->n; i++) {
-		if (s->items[i].kind == kind && s->items[i].unlisted && !s->items[i].gone)
-			delete (s, &s->items[i]);
+static bool same_item(const struct netpol_item *a, const struct netpol_item *b)
+{
+	if (a->kind != b->kind || a->routes != b->routes || a->created_s != b->created_s)
+		return false;
+	return memcmp(a->ip, b->ip, sizeof(a->ip)) == 0 && same_profile(a->profile, b->profile) &&
+	       same_policy(a->policy, b->policy);
+}
+
+static void inherit(struct netpol_item *new, const struct netpol_item *old)
+{
+	new->created_s = MAX(new->created_s, old->created_s);
+	if (new->told)
+		return;
+	new->told = old->told && old->status == new->status;
+	if (new->told || (!ip_is_set(&new->ip[IPV4]) && !ip_is_set(&new->ip[IPV6])))
+		memcpy(new->ip, old->ip, sizeof(new->ip));
+}
+
+bool store_put(struct store *s, const struct netpol_item *item)
+{
+	const char *name = NETPOL_NAME(item);
+	struct netpol_item *at = find(s, item->id), new = *item;
+
+	new.unlisted = false;
+	if (!new.told)
+		new.status = netpol_ending(new.ip);
+	if (at)
+		inherit(&new, at);
+	if (at && same_item(at, &new)) {
+		at->unlisted = false;
+		at->told = new.told;
+		at->status = new.status;
+		at->is_static = new.is_static;
+		return false;
 	}
-	tidy(s);
-	return s->n_of[kind] != before;
+	new.profile = share(s, item->profile, name);
+	set_name(&new, name);
+	if (item->policy)
+		new.policy = copy_policy(item->policy, item->profile->namespace);
+	account(s, &new, true);
+	if (at)
+		remove_item(s, at);
+	at = MAP_GET(&s->items[new.kind], struct netpol_item, &new.id);
+	*at = new;
+	index_addresses(s, at, index_add);
+	return true;
 }

@@ -4,22 +4,42 @@
 /* Policies, namespaces and pods, found by id and by address. A pod takes about 130 bytes, and each
  * different profile its texts. Pointers to items are valid until the next change. */
 
-#include "core/netpol/index.h"
+#include "core/netpol/map.h"
 #include "model/netpol.h"
+#include "model/netpol_watches.h"
+
+/* The name of a namespace as the key of a map. */
+struct store_key {
+	char name[NETPOL_NAMESPACE_SIZE];
+};
+
+struct store_key store_key(const char *namespace);
+
+/* The policies of one namespace, sorted by name. It never changes; the store makes a new one. */
+struct store_policies {
+	const struct netpol_item **v;
+	size_t n;
+	struct netpol_item items[];
+};
+
+/* What the policies and pods of one namespace take. */
+struct store_usage {
+	struct store_key key;
+	size_t n_of[NETPOL_KIND__COUNT];
+	size_t bytes, policy_bytes; /* of memory: all, and the policies' share */
+	size_t selector_bytes, label_bytes;
+	struct store_policies *policies; /* NULL = not asked for since they have changed */
+};
 
 /* All zero = empty. */
 struct store {
-	struct arena arena, items_arena;
-	struct netpol_item *items; /* also those that are `gone` */
-	size_t n, room;
-	/* store_next() searches these small copies of each item's NETPOL_BIT(). 0 = gone. */
-	uint8_t *kinds;
-	size_t room_kinds;
-	size_t n_of[NETPOL_KIND__COUNT];
-	const struct netpol_profile **profiles;
-	size_t n_profiles, room_profiles;
-	struct index by_id, by_address, by_profile;
-	size_t waste_bytes;
+	struct map items[NETPOL_KIND__COUNT];
+	struct index by_address[NETPOL_KIND__COUNT];
+	struct map profiles, usages;
+	size_t n, n_of[NETPOL_KIND__COUNT], n_profiles;
+	size_t bytes;
+	size_t n_flawed; /* items of which store_is_flawed() is true */
+	uint32_t serial; /* of the last profile */
 };
 
 void store_fini(struct store *s);
@@ -31,19 +51,30 @@ size_t store_bytes(const struct store *s);
 bool store_put(struct store *s, const struct netpol_item *item);
 bool store_delete(struct store *s, uint64_t id);
 
-/* Between the two, store_put() confirms items. The second deletes all others of the kind. */
-void store_list_begin(struct store *s, enum netpol_kind kind);
-bool store_list_end(struct store *s, enum netpol_kind kind);
-
 /* NULL = there is none. */
 const struct netpol_item *store_find(const struct store *s, uint64_t id);
 /* Of several pods that name the address, the one that was made last. */
 const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip);
 /* The labels of a namespace; NULL = it is not known. */
 const char *store_namespace(const struct store *s, const char *name);
+/* Never NULL. */
+const struct store_usage *store_usage(const struct store *s, const char *namespace);
 
 /* The next item of the kinds, from *at on, which begins with 0. */
 const struct netpol_item *store_next(const struct store *s, unsigned kinds, size_t *at);
+/* As map_previous(), so the store may change between calls. `namespace` NULL = of all. */
+struct netpol_item *store_previous(const struct store *s, enum netpol_kind kind,
+				   const char *namespace, size_t *at);
+
+/* A copy of an item stays valid between these two calls, whatever becomes of the store. */
+void store_hold(const struct netpol_item *item);
+void store_release(const struct netpol_item *item);
+/* Returns a reference; NULL = the namespace has no policies. */
+struct store_policies *store_hold_policies(const struct store *s, const char *namespace);
+void store_release_policies(struct store_policies *list);
+
+/* Is it a policy with a part that is not understood, or has it too many labels? */
+bool store_is_flawed(const struct netpol_item *item);
 
 /* The key of an address in an index. */
 uint64_t store_hash_ip(const struct ip *ip);

@@ -48,6 +48,9 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 		t->all[d] = (struct nft_set){
 			*table, arena_printf(a, "%s_all", sides[d]), {ip, NFT_TYPE_CLASS}};
+		t->protocols[d] = (struct nft_set){*table,
+						   arena_printf(a, "%s_protocols", sides[d]),
+						   {ip, NFT_TYPE_CLASS, NFT_TYPE_PROTO}};
 		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
 			t->ports[d][i] = (struct nft_set){
 				*table,
@@ -56,7 +59,6 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 		t->selected[d] =
 			(struct nft_set){*table, arena_printf(a, "selected_%s", sides[d]), {ip}};
 	}
-	/* The longest prefixes come first and go last: else a short one counts for a moment. */
 	for (size_t i = 0; i < n_maps; i++)
 		t->peers[i] = (struct nft_set){
 			*table,
@@ -91,6 +93,62 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 		(struct nft_set){table, "logged", {NFT_TYPE_MAC, NFT_TYPE_MAC}, .brief = true};
 }
 
+static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
+{
+	size_t n = 0;
+
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		ret[n++] = &t->all[d];
+		ret[n++] = &t->protocols[d];
+		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
+			ret[n++] = &t->ports[d][i];
+	}
+	/* The longest prefixes come first and go last: else a short one counts for a moment. */
+	for (size_t i = TABLES_PEER_MAPS; i-- > 0;) {
+		if (t->peers[i].name)
+			ret[n++] = &t->peers[i];
+	}
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++)
+		ret[n++] = &t->selected[d];
+	return n;
+}
+
+static size_t bridge_sets(const struct tables_bridge *t, const struct nft_set **ret)
+{
+	const struct nft_set *const sets[] = {&t->isolated[IPV4], &t->isolated[IPV6], &t->own[IPV4],
+					      &t->own[IPV6],	  &t->link_local,     &t->ports,
+					      &t->unicast};
+
+	memcpy(ret, sets, sizeof(sets));
+	return ARRAY_SIZE(sets);
+}
+
+size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf,
+			  const struct nft_set **ret)
+{
+	size_t n = 0;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		n += t->ip[v6].used ? ip_sets(&t->ip[v6], ret + n) : 0;
+	return n + (mac_is_set(&conf->bridge_mac) ? bridge_sets(&t->bridge, ret + n) : 0);
+}
+
+bool tables_set_allows(const struct nft_set *set)
+{
+	return set->key[1] == NFT_TYPE_CLASS || set->data[0] == NFT_TYPE_CLASS;
+}
+
+bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret)
+{
+	const bool v6 = e->set->table.family == FW_IP6;
+
+	if (e->set->data[0] != NFT_TYPE_CLASS)
+		return false;
+	ret->ip = ip_from_bytes(e->bytes, nft_set_bytes(e->set->key));
+	ret->len = (uint8_t)((e->set - t->ip[v6].peers + 1) * BLOCKS_STEP);
+	return true;
+}
+
 /* ---- chains ---- */
 
 struct writer {
@@ -105,11 +163,14 @@ struct writer {
 #define ACCEPT	     .action = NFT_DO_ACCEPT
 #define GOTO(name)   .action = NFT_DO_GOTO, .chain = (name)
 
-static void begin_table(struct writer *w, const struct nft_set *sets, size_t n)
+static void begin_table(struct writer *w, const struct nft_set *const *sets, size_t n)
 {
-	w->table = sets->table;
+	struct nft_set *copies = netstate_append(w->ret, OBJECT_NFT_SET, n, w->a);
+
+	w->table = sets[0]->table;
 	*(struct nft_table *)netstate_append(w->ret, OBJECT_NFT_TABLE, 1, w->a) = w->table;
-	memcpy(netstate_append(w->ret, OBJECT_NFT_SET, n, w->a), sets, n * sizeof(*sets));
+	for (size_t i = 0; i < n; i++)
+		copies[i] = *sets[i];
 }
 
 static void begin_chain(struct writer *w, const char *name)
@@ -238,6 +299,10 @@ static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_d
 		m.other = nft_value_port((uint16_t)(blocks_port_sizes[i] - 1));
 		RULE(w, NFT_MATCHES(m), GOTO("allowed"));
 	}
+	RULE(w,
+	     NFT_MATCHES(
+		     NFT_MATCH_IN(t->protocols[d].name, pod, NFT_FIELD_PRIORITY, NFT_FIELD_PROTO)),
+	     GOTO("allowed"));
 }
 
 /* `answer`: the packet is taken for the server's. */
@@ -338,19 +403,10 @@ static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 
 static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 {
-	struct nft_set
-		sets[NETPOL_DIRECTION__COUNT * (2 + BLOCKS_PORT_SIZES) + TABLES_PEER_MAPS + 1];
-	size_t n = 0;
+	const struct nft_set *sets[TABLES_SETS_MAX];
+	size_t n = ip_sets(t, sets);
 
-	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		sets[n++] = t->all[d];
-		sets[n++] = t->selected[d];
-		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
-			sets[n++] = t->ports[d][i];
-	}
-	for (size_t i = 0; i < TABLES_PEER_MAPS && t->peers[i].name; i++)
-		sets[n++] = t->peers[i];
-	sets[n++] = t->logged;
+	sets[n++] = &t->logged;
 	begin_table(w, sets, n);
 	begin_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST);
 	RULE(w, GOTO("judge"));
@@ -473,12 +529,12 @@ static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 /* Rules for addresses hold only if a pod uses no other address than its own. */
 static void want_bridge(struct writer *w, const struct tables_bridge *t)
 {
-	const struct nft_set sets[] = {t->isolated[IPV4], t->isolated[IPV6], t->own[IPV4],
-				       t->own[IPV6],	  t->ports,	     t->unicast,
-				       t->link_local,	  t->logged};
 	const struct nft_match restricted = NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF);
+	const struct nft_set *sets[TABLES_SETS_MAX];
+	size_t n = bridge_sets(t, sets);
 
-	begin_table(w, sets, ARRAY_SIZE(sets));
+	sets[n++] = &t->logged;
+	begin_table(w, sets, n);
 	begin_hook(w, "from_pod", FW_HOOK_PREROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,

@@ -2,11 +2,8 @@
 #ifndef CORE_NETPOL_TABLES_H
 #define CORE_NETPOL_TABLES_H
 /* The tables for policies: one for each family, and one on the bridge. Their rules are fixed. Pods
- * and policies are only elements (core/netpol/elements.h). docs/design/policy.md shows the rules.
- *
- * A plan adds elements in the order of their sets' names, and deletes them in reverse. So the names
- * are chosen that a pod is isolated only while all that it may do is in place.
- */
+ * and policies are only elements (core/netpol/elements.h). docs/design/policy.md shows the
+ * rules. */
 
 #include "core/netpol/blocks.h"
 #include "model/netstate.h"
@@ -16,8 +13,9 @@
 struct tables {
 	struct tables_ip {
 		bool used;
-		/* A pod's address and a class; the others also a protocol and a piece of ports. */
+		/* A pod's address and a class; then also a protocol; then also a piece of ports. */
 		struct nft_set all[NETPOL_DIRECTION__COUNT];
+		struct nft_set protocols[NETPOL_DIRECTION__COUNT];
 		struct nft_set ports[NETPOL_DIRECTION__COUNT][BLOCKS_PORT_SIZES];
 		struct nft_set peers[TABLES_PEER_MAPS]; /* prefix to class, the shortest first */
 		struct nft_set selected[NETPOL_DIRECTION__COUNT]; /* isolated pods */
@@ -50,6 +48,17 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 /* Adds tables, sets and chains. */
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
+
+#define TABLES_SETS_MAX (sizeof(struct tables) / sizeof(struct nft_set))
+
+/* The sets that the agent fills; returns their number. A plan adds elements in this order, and
+ * deletes them in reverse. So a pod is isolated only while all that it may do is in place. */
+size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf,
+			  const struct nft_set **ret);
+/* Does it hold cells or classes? Without such an element, less is allowed. */
+bool tables_set_allows(const struct nft_set *set);
+/* False: the element is not in one of the maps `peers`. */
+bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret);
 
 /* Do the rules of this family ask witnesses (model/witness.h)? */
 bool tables_has_witnesses(const struct tables_conf *conf, bool v6);

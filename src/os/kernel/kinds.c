@@ -94,6 +94,8 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 	*ret_taken = (struct os_taken){os->flanneld.who, .enforcers = d.enforcers};
 	if (what->kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_SYSCTL)))
 		ret_taken->hostports_ahead = nft_hostports_ahead(os->nft);
+	if (!what->peek && (what->kinds & OBJECT_BIT(OBJECT_NFT_ELEMENT)))
+		ret_taken->policy_doubt = nft_take_policy_doubt(os->nft);
 	if (os->names.masquerades && (what->kinds & OBJECT_BIT(OBJECT_FW_CHAIN))) {
 		os->exemptions = *nft_exemptions(os->nft);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)

@@ -74,7 +74,8 @@ struct os_dump {
 struct os_taken {
 	struct culprit flanneld;		/* pid 0 = none runs here */
 	const struct fw_exemptions *exemptions; /* borrowed; NULL = not looked for */
-	unsigned enforcers;   /* a set of fw_enforcers, if OBJECT_FW_CHAIN was dumped */
+	unsigned enforcers;	     /* a set of fw_enforcers, if OBJECT_FW_CHAIN was dumped */
+	enum nft_doubt policy_doubt; /* a dump does not have the elements of policies */
 	bool hostports_ahead; /* it may show changes of host ports that no notice has told yet */
 };
 

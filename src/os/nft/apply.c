@@ -51,6 +51,8 @@ static int put_ours(struct nft *n, struct plan *plan, struct err *err)
 			return too_large(err);
 	}
 	r = nft_send(&n->request, &b, err);
+	if (object_nft_table(first)->role == NFT_ROLE_POLICY)
+		return r;
 	if (first->kind != OBJECT_NFT_ELEMENT)
 		n->sets_known = false;
 	for (struct plan rest = *plan; first->kind == OBJECT_NFT_ELEMENT && rest.n;) {

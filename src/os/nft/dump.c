@@ -150,6 +150,7 @@ static int dump_table(struct dump *d)
 {
 	const struct nft_table *table = &d->in->table;
 	const bool ours = table->role != NFT_ROLE_OTHERS;
+	const bool mirrored = ours && table->role != NFT_ROLE_POLICY;
 	struct nft *n = d->n;
 	struct nl_buf b = NL_BUF(n->tx);
 	int r = 0;
@@ -158,7 +159,7 @@ static int dump_table(struct dump *d)
 		r = nft_chains_each(&n->foreign.chains, &n->request, on_chain, d, d->err);
 	if (r == 0 && d->kind == OBJECT_NFT_TABLE)
 		feed(d, table);
-	if (ours && (d->kind == OBJECT_NFT_SET || d->kind == OBJECT_NFT_ELEMENT)) {
+	if ((ours && d->kind == OBJECT_NFT_SET) || (mirrored && d->kind == OBJECT_NFT_ELEMENT)) {
 		nft_msg_get_sets(&b, nlsock_seq(&n->request), table->family, table->name);
 		r = result_of(nlsock_dump(&n->request, &b, on_set, d, d->err));
 	}

@@ -48,6 +48,7 @@ struct nft {
 	uint64_t tables_hash; /* of all tables */
 	struct nft_mirror *mirrors;
 	bool sets_known; /* `mirrors` has each set, unless `outdated` says otherwise */
+	enum nft_doubt policy_doubt;
 	struct nft_heard heard;
 	struct nft_misled misled;
 	uint8_t *rx;

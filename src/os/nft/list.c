@@ -2,9 +2,11 @@
 #include "os/nft/list.h"
 
 #include <errno.h>
+#include <linux/netlink.h>
 #include <string.h>
 
 #include "wire/nft/content.h"
+#include "wire/nft/set.h"
 
 static int on_generation(void *arg, const struct nl_msg *m)
 {
@@ -91,4 +93,41 @@ int list_rules(struct nlsock *s, const struct nft_table *table, const char *chai
 	const struct list_chain c = {table->family, table->name, chain, on_rule, &x};
 
 	return result_of(list_each_rule(s, c, err), err);
+}
+
+static int ask_elements(struct list_elements *l, const struct nft_set *set)
+{
+	struct nl_buf b = NL_REQUEST;
+	int r = 0;
+
+	if (l->reading) /* only this ends a dump early */
+		nlsock_close(&l->socket);
+	if (l->socket.fd < 0)
+		r = nlsock_open(&l->socket, NETLINK_NETFILTER, NULL, NULL);
+	nft_msg_get_elements(&b, nlsock_seq(&l->socket), set->table.family, set->table.name,
+			     set->name);
+	return r < 0 ? r : nlsock_dump_begin(&l->socket, &b);
+}
+
+int list_elements(struct list_elements *l, const struct nft_set *set, bool continues)
+{
+	uint8_t rx[NLSOCK_RX_BYTES], bytes[NFT_ELEMENT_MAX];
+	int r = continues ? 0 : ask_elements(l, set);
+	struct nl_bytes rest = {0};
+	struct nft_msg msg;
+	struct nl_msg m;
+
+	l->socket.rx = rx;
+	while (r >= 0 && (r = nlsock_dump_next(&l->socket, &rest, &m)) > 0) {
+		const bool has_elements = nft_msg_decode(&m, &msg) && msg.type == NFT_IS_ELEMENTS;
+
+		while (has_elements && nft_set_next(&msg.elements.list, set, bytes))
+			l->fn(l->arg, bytes);
+		if (!rest.n)
+			break;
+	}
+	l->socket.rx = NULL;
+	r = r == -ENOENT ? 0 : r;
+	l->reading = r != 0;
+	return r;
 }

@@ -27,4 +27,17 @@ int list_rules(struct nlsock *s, const struct nft_table *table, const char *chai
 	       struct nft_rules *to, struct err *err);
 void list_add_rule(struct nft_rules *to, const struct nft_msg_rule *rule, struct arena *a);
 
+/* Reads the elements of a set in pieces, because a large one takes seconds. Begin with
+ * {NLSOCK_CLOSED}, and close the socket at the end. */
+struct list_elements {
+	struct nlsock socket;
+	bool reading;
+	void (*fn)(void *arg, const uint8_t *bytes);
+	void *arg;
+};
+
+/* Passes the next piece to `fn`. 1 = more follows, 0 = the list is complete, or -errno. A set that
+ * does not exist is empty. */
+int list_elements(struct list_elements *l, const struct nft_set *set, bool continues);
+
 #endif

@@ -125,9 +125,9 @@ int nft_mirror_dump(struct nft_mirror *list, struct nlsock *s, os_object_fn *fn,
 		    struct err *err)
 {
 	for (struct nft_mirror *m = list; m; m = m->next) {
-		const bool due = m->n <= NFT_MIRROR_LARGE ||
-				 m->set.table.role == NFT_ROLE_HOSTPORTS ||
-				 clock_ms() - m->read_ms >= NFT_MIRROR_DOUBT_MS;
+		/* The plugin changes host ports, and the planner learns that from the dump. */
+		const bool due = m->n <= NFT_LARGE_SET || m->set.table.role == NFT_ROLE_HOSTPORTS ||
+				 clock_ms() - m->read_ms >= NFT_LARGE_SET_MS;
 		const int r = !m->valid || (m->doubted && due) ? read_set(m, s, err) : 0;
 
 		if (r < 0)

@@ -6,16 +6,12 @@
  * A set is read once. Our own changes are then made in the copy, too. It is read again when a
  * notification shows that another program has changed it, or when notifications were lost. An
  * element takes the bytes of its key and data, and one more; in a set with comments 129 more.
+ *
+ * Sets of policies have no copy here: core/netpol/elements.h is one.
  */
 
 #include "os/kernel/nlsock.h"
 #include "os/kernel/ops.h"
-
-/* Lost notifications are nearly always about other tables. So a set with more elements than this is
- * read again at most once in NFT_MIRROR_DOUBT_MS for that reason. Not so for host
- * ports: the plugin changes them, and the planner learns from the dump. */
-#define NFT_MIRROR_LARGE    10000
-#define NFT_MIRROR_DOUBT_MS 300000
 
 /* A list; NULL = empty. */
 struct nft_mirror;

@@ -37,6 +37,9 @@ unsigned nft_enforcers(const struct nft *n);
  * so the ops may be wrong. */
 int nft_apply(struct nft *n, const struct plan *plan, size_t *ret_n, struct text *why);
 
+/* Whether elements of policies may have changed since the last call. */
+enum nft_doubt nft_take_policy_doubt(struct nft *n);
+
 /* After a dump: has portmap made changes that no notice has told yet? */
 bool nft_hostports_ahead(struct nft *n);
 /* After each slice of a plan. The next dump forgets the UDP connections that its ops on host ports

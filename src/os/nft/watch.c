@@ -89,6 +89,8 @@ static int on_detail(void *arg, const struct nl_msg *m)
 		nft_mirror_forget(n->mirrors, &(struct nft_set){table, msg.elements.set});
 	if (table.role == NFT_ROLE_HOSTPORTS)
 		nft_hostports_hear(&n->heard, &table, &msg);
+	if (table.role == NFT_ROLE_POLICY && msg.type != NFT_IS_RULE && msg.type != NFT_IS_CHAIN)
+		n->policy_doubt = NFT_DOUBT_CHANGED;
 	n->in_ours = true;
 	n->outdated |= 1u << table.role;
 	n->news.kinds |=
@@ -102,12 +104,22 @@ void nft_watch_details(struct nft *n)
 		return;
 	nft_forget_chains(n);
 	nft_mirror_doubt(n->mirrors);
+	if (!n->policy_doubt)
+		n->policy_doubt = NFT_DOUBT_LOST;
 	n->generation = 0;
 	n->in_ours = false;
 	n->outdated = ~0u;
 	n->heard.lost = true;
 	n->heard.n = n->heard.n_ended;
 	n->news.kinds = OBJECT_NFT_KINDS;
+}
+
+enum nft_doubt nft_take_policy_doubt(struct nft *n)
+{
+	const enum nft_doubt doubt = n->policy_doubt;
+
+	n->policy_doubt = NFT_DOUBT_NONE;
+	return doubt;
 }
 
 struct ends {

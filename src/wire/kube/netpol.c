@@ -24,6 +24,8 @@ struct reader {
 	struct arena *a;
 	bool broken;
 	const char *flaw;
+	size_t n_entries;
+	enum netpol_limit over;
 };
 
 static bool next_field(struct reader *r, struct pb_bytes *rest, uint32_t number, enum pb_type type,
@@ -132,6 +134,19 @@ static uint8_t protocol_of(struct pb_bytes name)
 
 /* ---- policies ---- */
 
+/* Room for the values of a repeated field. Over the limit it empties the message instead. */
+static void *new_entries(struct reader *r, struct pb_bytes *message, uint32_t number, size_t size)
+{
+	size_t n = count(r, *message, number);
+
+	r->n_entries += n;
+	if (r->n_entries > LIMIT_NETPOL_ENTRIES) {
+		r->over = NETPOL_OVER_ENTRIES;
+		n = message->n = 0;
+	}
+	return arena_calloc(r->a, n, size);
+}
+
 static bool add_requirement(struct reader *r, struct pb_bytes message, struct text *t)
 {
 	const struct pb_bytes key = field(r, message, 1), op = field(r, message, 2);
@@ -165,9 +180,15 @@ static bool add_label(struct reader *r, struct pb_bytes entry, struct text *t)
 
 static const char *read_selector(struct reader *r, struct pb_bytes message)
 {
-	struct text t = new_text(r, 2 * message.n);
 	struct pb_bytes rest = message, entry;
 	bool valid = true;
+	struct text t;
+
+	if (message.n > LIMIT_NETPOL_LABEL_BYTES)
+		r->over = NETPOL_OVER_SELECTOR;
+	if (r->over || !message.n)
+		return "";
+	t = new_text(r, 2 * message.n);
 
 	while (valid && next(r, &rest, 1, &entry))
 		valid = add_label(r, entry, &t);
@@ -204,7 +225,7 @@ static int by_address(const void *a, const void *b)
 
 static struct netpol_peer read_block(struct reader *r, struct pb_bytes message)
 {
-	struct cidr *except = arena_array(r->a, struct cidr, count(r, message, 2));
+	struct cidr *except = new_entries(r, &message, 2, sizeof(*except));
 	struct netpol_peer p = {.except = except};
 	struct pb_bytes text;
 
@@ -257,8 +278,8 @@ static struct netpol_port read_port(struct reader *r, struct pb_bytes message)
 
 static struct netpol_rule read_rule(struct reader *r, struct pb_bytes message)
 {
-	struct netpol_port *ports = arena_array(r->a, struct netpol_port, count(r, message, 1));
-	struct netpol_peer *peers = arena_array(r->a, struct netpol_peer, count(r, message, 2));
+	struct netpol_port *ports = new_entries(r, &message, 1, sizeof(*ports));
+	struct netpol_peer *peers = new_entries(r, &message, 2, sizeof(*peers));
 	struct netpol_rule rule = {peers, ports};
 	struct pb_bytes rest = message, part;
 
@@ -286,15 +307,18 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 			flaw(&r, "policyTypes has another word than Ingress or Egress", part);
 	}
 	for (uint32_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
-		struct netpol_rule *rules =
-			arena_array(a, struct netpol_rule, count(&r, spec, 2 + d));
+		struct pb_bytes side = spec;
+		struct netpol_rule *rules = new_entries(&r, &side, 2 + d, sizeof(*rules));
 
 		p->of[d].rules = rules;
 		p->of[d].ignored = !p->of[d].isolates && count(&r, spec, 2 + d);
-		for (rest = spec; p->of[d].isolates && next(&r, &rest, 2 + d, &part);)
+		while (p->of[d].isolates && next(&r, &side, 2 + d, &part))
 			rules[p->of[d].n++] = read_rule(&r, part);
 	}
-	p->flaw = r.flaw;
+	p->flaw = r.over ? NULL : r.flaw;
+	p->over = r.over;
+	if (r.over)
+		p->of[NETPOL_IN].n = p->of[NETPOL_OUT].n = 0;
 	if (r.broken)
 		*p = (struct netpol_policy){"", {{true}, {true}}, "its spec cannot be read"};
 	p->spec = spec.p;
@@ -304,18 +328,50 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 
 /* ---- pods ---- */
 
+struct label {
+	struct pb_bytes key, value;
+};
+
+static int by_key(const void *a, const void *b)
+{
+	const struct pb_bytes x = ((const struct label *)a)->key,
+			      y = ((const struct label *)b)->key;
+
+	return memcmp(x.p, y.p, MIN(x.n, y.n)) ?: (int)x.n - (int)y.n;
+}
+
+static char *append(char *to, struct pb_bytes word, char end)
+{
+	if (word.n)
+		memcpy(to, word.p, word.n);
+	to[word.n] = end;
+	return to + word.n + 1;
+}
+
 static const char *read_labels(struct reader *r, struct pb_bytes meta)
 {
-	struct text t = new_text(r, meta.n);
+	size_t n = 0, room = 0, bytes = 0;
+	struct label *all = NULL;
 	struct pb_bytes entry;
+	char *text, *end;
 
 	while (next(r, &meta, 11, &entry)) {
-		const struct pb_bytes key = field(r, entry, 1), value = field(r, entry, 2);
+		const struct label label = {field(r, entry, 1), field(r, entry, 2)};
 
-		if (is_key(key) && kube_netpol_is_word(value))
-			text_add(&t, "%.*s %.*s\n", SHOWN(key), SHOWN(value));
+		if (!is_key(label.key) || !kube_netpol_is_word(label.value))
+			continue;
+		bytes += label.key.n + label.value.n + 2;
+		if (bytes > LIMIT_NETPOL_LABEL_BYTES)
+			return NETPOL_LABELS_UNKNOWN;
+		all = arena_room(r->a, all, n, &room, sizeof(label));
+		all[n++] = label;
 	}
-	return t.buf;
+	if (n > 1)
+		qsort(all, n, sizeof(*all), by_key);
+	text = end = arena_calloc(r->a, 1, bytes + 1);
+	for (size_t i = 0; i < n; i++)
+		end = append(append(end, all[i].key, ' '), all[i].value, '\n');
+	return text;
 }
 
 static struct pb_bytes annotation(struct reader *r, struct pb_bytes meta, const char *key)
@@ -377,7 +433,10 @@ static int read_pod(struct reader *r, struct pb_bytes object, struct netpol_prof
 
 	if (!ports || is(phase, "Succeeded") || is(phase, "Failed"))
 		return KUBE_NETPOL_NONE;
-	profile->ports = ports;
+	if (strlen(ports) > LIMIT_NETPOL_LABEL_BYTES)
+		profile->labels = NETPOL_LABELS_UNKNOWN;
+	else
+		profile->ports = ports;
 	add_address(r, field(r, status, 6), pod);
 	while (next(r, &status, 12, &entry))
 		add_address(r, field(r, entry, 1), pod);
@@ -394,6 +453,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 	const struct pb_bytes meta = field(&r, object, 1), name = field(&r, meta, 1);
 	const struct pb_bytes namespace = kind == NETPOL_NAMESPACE ? name : field(&r, meta, 3);
 	struct pb_bytes uid = is_pod ? annotation(&r, meta, MIRROR) : (struct pb_bytes){0};
+	const bool is_static = uid.n;
 
 	if (!uid.n && kind != NETPOL_NAMESPACE)
 		uid = field(&r, meta, 5);
@@ -408,6 +468,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 		.policy = kind == NETPOL_POLICY ? kube_netpol_spec(field(&r, object, 2), a) : NULL,
 		.created_s = (uint32_t)number_of(&r, field(&r, meta, 8), 1),
 		.kind = kind,
+		.is_static = is_static,
 	};
 	return is_pod ? read_pod(&r, object, profile, ret) : 0;
 }

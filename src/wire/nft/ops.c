@@ -14,11 +14,11 @@ static bool is_alike(const struct op *a, const struct op *b)
 	if (a->object.kind != OBJECT_NFT_ELEMENT)
 		return nft_table_cmp(object_nft_table(&a->object), object_nft_table(&b->object)) ==
 		       0;
+	if (object_nft_table(&a->object)->role == NFT_ROLE_POLICY)
+		return a->verb == b->verb && nft_table_cmp(object_nft_table(&a->object),
+							   object_nft_table(&b->object)) == 0;
 	if (nft_set_cmp(a->object.nft_element->set, b->object.nft_element->set) != 0)
-		return a->verb == b->verb &&
-		       object_nft_table(&a->object)->role == NFT_ROLE_POLICY &&
-		       nft_table_cmp(object_nft_table(&a->object), object_nft_table(&b->object)) ==
-			       0;
+		return false;
 	return a->verb == b->verb && object_cmp(&a->object, &b->object) < 0;
 }
 

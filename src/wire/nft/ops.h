@@ -14,7 +14,7 @@
 
 /* How many ops from the first on can share a batch: they have one kind and table. Elements also
  * have one verb, and come in the order of their keys. Only those of policies may be of several
- * sets: a new pod waits for them. At most NFT_OPS_MAX. */
+ * sets, and in any order. At most NFT_OPS_MAX. */
 size_t nft_ops_alike(const struct plan *plan);
 /* Takes the first ops off a plan of elements, as long as they are of one set. */
 struct plan nft_ops_next_set(struct plan *rest);

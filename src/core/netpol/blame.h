@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_BLAME_H
+#define CORE_NETPOL_BLAME_H
+/* Finds the largest consumer of a node that has exceeded its budget.
+ *
+ * Classes are shared, so the rules of one namespace can multiply the cells of another. Therefore
+ * each namespace is ranked by what it would need if it were alone on the node.
+ */
+
+#include "core/netpol/classes.h"
+#include "core/netpol/own.h"
+
+/* What the node has too much of. */
+enum blame_resource {
+	BLAME_MEMBERS, /* also prefixes and matchers */
+	BLAME_CELLS,   /* also classes */
+	BLAME_MATCHING,
+};
+
+/* The costliest policy of the costliest namespace; NULL = no pod has a rule. */
+const struct netpol_item *blame_policy(const struct own *own, const struct matchers *ms,
+				       const struct classes *classes, enum blame_resource resource);
+
+#endif

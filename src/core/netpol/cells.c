@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/cells.h"
+
+struct writer {
+	struct cells *at;
+	const struct own_pod *pod;
+	enum cells_job job;
+	struct work *work;
+	bool v6;
+	const struct netpol_rule *rule;
+	const struct classes_class *class; /* NULL = CLASSES_ANY */
+	bool wanted;
+};
+
+/* ---- one cell ---- */
+
+/* The sets of cells, from the narrowest: the sizes of port pieces, and then these. */
+enum {
+	WIDTH_PROTOCOL = BLOCKS_PORT_SIZES,
+	WIDTH_ALL,
+};
+
+static const struct nft_set *set_of(const struct writer *w, size_t width)
+{
+	const struct tables_ip *t = &w->at->elements->tables.ip[w->v6];
+	const enum netpol_direction d = w->at->rule.direction;
+
+	if (width < BLOCKS_PORT_SIZES)
+		return &t->ports[d][width];
+	return width == WIDTH_PROTOCOL ? &t->protocols[d] : &t->all[d];
+}
+
+/* Wider sets use only the first values. */
+#define KEY(w, class, protocol, port)                                                  \
+	ELEMENTS_VALUES(nft_value_ip(&(w)->pod->ip[(w)->v6]), nft_value_number(class), \
+			nft_value_byte(protocol), nft_value_port((uint16_t)(port)))
+
+static bool is_allowed_to_all(const struct writer *w, size_t width, uint8_t protocol, unsigned port)
+{
+	for (; width <= WIDTH_ALL; width++) {
+		if (width < BLOCKS_PORT_SIZES)
+			port -= port % blocks_port_sizes[width];
+		if (elements_find(w->at->elements, set_of(w, width),
+				  KEY(w, CLASSES_ANY, protocol, port)))
+			return true;
+	}
+	return false;
+}
+
+static void write_cell(const struct writer *w, size_t width, uint8_t protocol, unsigned port)
+{
+	w->work->done += 6;
+	if (w->wanted && w->class && is_allowed_to_all(w, width, protocol, port))
+		return;
+	elements_want(w->at->elements, w->wanted, set_of(w, width),
+		      KEY(w, w->class ? w->class->number : CLASSES_ANY, protocol, port));
+}
+
+/* ---- one rule ---- */
+
+/* A name counts at the target of the connection. False: that has no such port. */
+static bool resolve(const struct writer *w, size_t i, struct netpol_port *ret)
+{
+	const struct netpol_port *p = &w->rule->ports[i];
+
+	if (!p->name || w->at->rule.direction == NETPOL_IN)
+		return judge_port(p, w->pod->pod.item->profile, ret);
+	if (!w->class)
+		return false;
+	*ret = *p;
+	ret->first = ret->last =
+		classes_port(w->class, matchers_find(w->at->matchers, w->rule, MATCHERS_PORTS + i));
+	return ret->first;
+}
+
+static void write_port(const struct writer *w, size_t i)
+{
+	struct netpol_port p;
+
+	w->work->done += w->rule->ports[i].name ? 6 : 1;
+	if (!resolve(w, i, &p))
+		return;
+	if (blocks_is_whole_protocol(&p)) {
+		write_cell(w, WIDTH_PROTOCOL, p.protocol, 0);
+		return;
+	}
+	for (unsigned first = p.first; first <= p.last;) {
+		const size_t width = blocks_port_piece(first, p.last);
+
+		write_cell(w, width, p.protocol, first);
+		first += blocks_port_sizes[width];
+	}
+}
+
+static bool write_ports(const struct writer *w)
+{
+	if (!w->rule->n_ports)
+		write_cell(w, WIDTH_ALL, 0, 0);
+	for (; w->at->port < w->rule->n_ports; w->at->port++) {
+		if (work_is_over(w->work))
+			return false;
+		write_port(w, w->at->port);
+	}
+	w->at->port = 0;
+	return true;
+}
+
+static bool write_class(struct writer *w, const struct classes_class *class)
+{
+	const bool had = w->job != CELLS_ADD && class->had_members[w->v6];
+
+	w->class = class;
+	w->wanted = w->job != CELLS_REMOVE && class->n_members[w->v6];
+	if (had == w->wanted)
+		return true;
+	if (w->at->slot < MATCHERS_PORTS)
+		return write_ports(w);
+	write_port(w, w->at->slot - MATCHERS_PORTS);
+	return true;
+}
+
+static bool write_matcher(struct writer *w, const struct matcher *m)
+{
+	struct cells *at = w->at;
+
+	for (at->link = at->link ?: m->classes; at->link; at->link = at->link->next) {
+		if (w->job == CELLS_FOLLOW && !at->link->class->changed)
+			break;
+		if (work_is_over(w->work) || !write_class(w, at->link->class))
+			return false;
+		w->work->done++;
+	}
+	at->link = NULL;
+	return true;
+}
+
+/* A rule for all peers needs classes only for its named ports, which only pods have. */
+static bool write_for_classes(struct writer *w)
+{
+	const bool for_all = w->rule->any_peer[w->v6];
+	struct cells *at = w->at;
+	const size_t end = for_all ? matchers_slots(w->rule, at->rule.direction) : MATCHERS_PORTS;
+
+	if (for_all && !at->slot)
+		at->slot = MATCHERS_PORTS;
+	for (; at->slot < end; at->slot++) {
+		const struct matcher *m = matchers_find(at->matchers, w->rule, at->slot);
+
+		if (m && !write_matcher(w, m))
+			return false;
+	}
+	at->slot = 0;
+	return true;
+}
+
+static bool write_for_all(struct writer *w)
+{
+	w->class = NULL;
+	w->wanted = w->job == CELLS_ADD;
+	return !w->rule->any_peer[w->v6] || write_ports(w);
+}
+
+/* ---- one pod ---- */
+
+static bool write_rules(struct writer *w, bool (*write)(struct writer *))
+{
+	for (; (w->rule = own_rule(w->pod, &w->at->rule)); w->at->rule.rule++) {
+		if (work_is_over(w->work) || !write(w))
+			return false;
+		w->work->done++;
+	}
+	return true;
+}
+
+#define WANT(w, set, ...) \
+	elements_want((w)->at->elements, (w)->job == CELLS_ADD, set, ELEMENTS_VALUES(__VA_ARGS__))
+
+static void write_isolation(const struct writer *w, bool v6)
+{
+	const struct tables_ip *t = &w->at->elements->tables.ip[v6];
+	const struct nft_value ip = nft_value_ip(&w->pod->ip[v6]);
+
+	for (size_t d = 0; ip_is_set(&w->pod->ip[v6]) && d < NETPOL_DIRECTION__COUNT; d++) {
+		if (w->pod->pod.isolated[d])
+			WANT(w, &t->selected[d], ip);
+		else /* if it was isolated, it stays selected until the end of a plan */
+			WANT(w, &t->all[d], ip, nft_value_number(CLASSES_ANY));
+	}
+}
+
+static void write_bridge(const struct writer *w)
+{
+	const struct tables_bridge *t = &w->at->elements->tables.bridge;
+	const struct own_pod *p = w->pod;
+	const struct nft_value port = nft_value_name(p->port_name);
+	const bool bound = p->ifindex && !p->routes;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!ip_is_set(&p->ip[v6]))
+			continue;
+		if (own_is_isolated(p))
+			WANT(w, &t->isolated[v6], nft_value_ip(&p->ip[v6]));
+		if (bound)
+			WANT(w, &t->own[v6], port, nft_value_ip(&p->ip[v6]));
+	}
+	if (bound)
+		WANT(w, &t->ports, port);
+	if (bound && judge_allows_all(&p->pod, NETPOL_OUT))
+		WANT(w, &t->link_local, port);
+	if (p->ifindex && !judge_allows_all(&p->pod, NETPOL_IN))
+		WANT(w, &t->unicast, port);
+}
+
+bool cells_write(struct cells *c, const struct own_pod *p, enum cells_job job, struct work *work)
+{
+	struct writer w = {c, p, job, work};
+
+	/* In each family the cells for all peers come first, because they make others needless. */
+	for (; c->pass < 2 * IPV__COUNT; c->pass++) {
+		const bool for_all = c->pass % 2 == 0;
+
+		w.v6 = c->pass / 2;
+		if (!ip_is_set(&p->ip[w.v6]) || (for_all && job == CELLS_FOLLOW))
+			continue;
+		if (!write_rules(&w, for_all ? write_for_all : write_for_classes))
+			return false;
+	}
+	c->pass = 0;
+	if (job == CELLS_FOLLOW)
+		return true;
+	write_isolation(&w, IPV4);
+	write_isolation(&w, IPV6);
+	if (c->has_bridge)
+		write_bridge(&w);
+	return true;
+}

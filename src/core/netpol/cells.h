@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_CELLS_H
+#define CORE_NETPOL_CELLS_H
+/* The elements of a local pod. Most are cells, which say: this pod may talk with this class, on
+ * these ports. What all peers may do is written once, under CLASSES_ANY. */
+
+#include "core/netpol/classes.h"
+#include "core/netpol/elements.h"
+#include "core/netpol/own.h"
+
+enum cells_job {
+	CELLS_REMOVE, /* all that the pod has had before this update */
+	CELLS_ADD,    /* all that it needs */
+	CELLS_FOLLOW, /* only for the classes that have come or gone */
+};
+
+struct cells {
+	struct elements *elements;
+	const struct matchers *matchers;
+	bool has_bridge;
+
+	/* Where cells_write() goes on; all zero between two pods. */
+	unsigned pass;
+	struct own_cursor rule;
+	size_t slot, port;
+	const struct classes_link *link;
+};
+
+bool cells_write(struct cells *c, const struct own_pod *p, enum cells_job job, struct work *work);
+
+#endif

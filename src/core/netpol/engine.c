@@ -1,0 +1,314 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/engine.h"
+
+#include <string.h>
+
+#include "core/netpol/blame.h"
+
+struct suspension {
+	uint64_t id;
+	uint64_t spec_hash; /* a policy that is edited gets another try at once */
+	enum netpol_limit over;
+};
+
+struct engine *engine_new(const struct tables_conf *conf, struct scope *scope)
+{
+	struct engine *e = shared_new(sizeof(*e));
+
+	e->scope = scope;
+	e->cells = (struct cells){&e->elements, &e->matchers, mac_is_set(&conf->bridge_mac)};
+	elements_init(&e->elements, conf);
+	return e;
+}
+
+void engine_resume_policies(struct engine *e)
+{
+	map_fini(&e->suspended);
+}
+
+void engine_free(struct engine *e)
+{
+	if (!e)
+		return;
+	own_fini(&e->own);
+	own_fini(&e->next);
+	map_fini(&e->todo.addresses);
+	members_fini(&e->members);
+	classes_fini(&e->classes);
+	matchers_fini(&e->matchers);
+	elements_fini(&e->elements);
+	map_fini(&e->suspended);
+	shared_unref(e);
+}
+
+/* The snapshot that the update leads to. */
+static struct own *target(struct engine *e)
+{
+	return e->has_next ? &e->next : &e->own;
+}
+
+size_t engine_bytes(const struct engine *e)
+{
+	return matchers_bytes(&e->matchers) + e->classes.bytes + map_bytes(&e->classes.by_number);
+}
+
+static void enter(struct engine *e, enum engine_phase phase)
+{
+	e->phase = phase;
+	e->pod = 0;
+	e->work.until -= MIN(e->work.done, e->work.until);
+	e->work.done = 0;
+}
+
+static void begin_members(struct engine *e, struct members_todo todo)
+{
+	members_fini(&e->members);
+	e->members = (struct members){&e->matchers, &e->classes, &e->elements,
+				      target(e),    todo,	 .at = MAP_END};
+}
+
+void engine_begin(struct engine *e, const struct engine_input *in)
+{
+	e->in = *in;
+	e->has_next = in->own;
+	e->is_rebuild = !e->has_own;
+	if (in->own) {
+		own_list_pods(&e->next, TAKE_PTR(e->in.own));
+		e->n_deferred = 0;
+		for (size_t i = 0; i < e->own.n; i++)
+			e->own.v[i].unchanged = false;
+	}
+	begin_members(e, e->todo);
+	e->todo = (struct members_todo){0};
+	enter(e, e->has_next ? ENGINE_SELECT : ENGINE_CLASSIFY);
+}
+
+void engine_commit(struct engine *e)
+{
+	if (e->has_next) {
+		own_fini(&e->own);
+		e->own = e->next;
+		e->next = (struct own){0};
+	}
+	e->has_next = false;
+	e->has_own = true;
+	e->phase = ENGINE_IDLE;
+}
+
+/* ---- the snapshot ---- */
+
+static void apply_suspensions(const struct engine *e, struct judge_pod *pod)
+{
+	for (size_t i = 0; e->suspended.n && !pod->over && i < pod->n_policies; i++) {
+		const struct suspension *s = map_find(&e->suspended, &pod->policies[i]->id);
+
+		if (s && s->spec_hash == pod->policies[i]->policy->spec_hash) {
+			pod->over = s->over;
+			pod->culprit = pod->policies[i];
+		}
+	}
+}
+
+static bool same_link(const struct own_pod *a, const struct own_pod *b)
+{
+	return a->ifindex == b->ifindex && a->routes == b->routes &&
+	       strcmp(a->port_name, b->port_name) == 0 && memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
+}
+
+static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)
+{
+	bool same = a->n_policies == b->n_policies && a->over == b->over &&
+		    memcmp(a->isolated, b->isolated, sizeof(a->isolated)) == 0;
+
+	if (!a->item || !b->item)
+		return a->item == b->item;
+	for (size_t i = 0; same && i < a->n_policies; i++)
+		same = a->policies[i]->policy == b->policies[i]->policy;
+	return same && strcmp(a->item->profile->ports, b->item->profile->ports) == 0;
+}
+
+static bool select_policies(struct engine *e, struct own_pod *p)
+{
+	struct own_pod *before = own_find(&e->own, p->id, p->ifindex);
+
+	if (!own_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
+		const char *namespace = p->pod.item->profile->namespace;
+
+		e->work.done += work_of_text(store_usage(e->next.store, namespace)->selector_bytes);
+		members_todo_add(&e->members.todo, p->ip); /* its labels may have changed */
+		apply_suspensions(e, &p->pod);
+		p->deferred =
+			!scope_require(e->scope, e->next.store, p, &e->work) && !e->in.has_all_pods;
+	}
+	if (p->deferred) {
+		own_copy_policies(&e->next, p, before);
+		scope_require(e->scope, e->next.store, p, &e->work);
+		e->n_deferred++;
+	}
+	if (before && same_link(p, before) && same_rules(&p->pod, &before->pod))
+		p->unchanged = before->unchanged = true;
+	e->work.done += p->pod.n_policies / 8;
+	return true;
+}
+
+/* ---- the phases; each function returns false to be called again ---- */
+
+static bool each_pod(struct engine *e, const struct own *own,
+		     bool (*fn)(struct engine *, struct own_pod *))
+{
+	for (; e->pod < own->n; e->pod++) {
+		if (work_is_over(&e->work) || !fn(e, &own->v[e->pod]))
+			return false;
+		e->work.done++;
+	}
+	return true;
+}
+
+static bool stays(const struct engine *e, const struct own_pod *p)
+{
+	return !e->is_rebuild && (p->unchanged || !e->has_next);
+}
+
+static bool remove_cells(struct engine *e, struct own_pod *p)
+{
+	return stays(e, p) || cells_write(&e->cells, p, CELLS_REMOVE, &e->work);
+}
+
+/* A pod that waits for its address uses its matchers already, so that its start finds the peers
+ * classified. */
+static bool count_rules(struct engine *e, struct own_pod *p)
+{
+	const struct netpol_rule *r;
+
+	if (stays(e, p))
+		return true;
+	for (; (r = own_rule(p, &e->rule)); e->rule.rule++) {
+		const size_t bytes_before = e->matchers.bytes;
+
+		if (work_is_over(&e->work))
+			return false;
+		if (e->phase == ENGINE_DROP_RULES)
+			matchers_drop_rule(&e->matchers, r, e->rule.direction);
+		else
+			matchers_use_rule(&e->matchers, r, e->rule.direction,
+					  p->pod.item->profile->namespace);
+		e->work.done += r->n_ports + work_of_text(e->matchers.bytes - bytes_before);
+	}
+	members_todo_add(&e->members.todo, p->ip);
+	e->n_relevant += own_is_isolated(p);
+	return true;
+}
+
+static bool classify(struct engine *e)
+{
+	const uint64_t n_before = e->elements.n_changes;
+	const bool done = members_update(&e->members, &e->work);
+
+	e->n_relevant += e->elements.n_changes != n_before;
+	return done;
+}
+
+static bool add_cells(struct engine *e, struct own_pod *p)
+{
+	if (!stays(e, p))
+		return cells_write(&e->cells, p, CELLS_ADD, &e->work);
+	return !e->classes.changed || cells_write(&e->cells, p, CELLS_FOLLOW, &e->work);
+}
+
+static bool run_phase(struct engine *e)
+{
+	switch (e->phase) {
+	case ENGINE_SELECT:
+		return each_pod(e, &e->next, select_policies);
+	case ENGINE_REMOVE_CELLS:
+		return each_pod(e, &e->own, remove_cells);
+	case ENGINE_DROP_RULES:
+		return each_pod(e, &e->own, count_rules);
+	case ENGINE_USE_RULES:
+		return each_pod(e, target(e), count_rules);
+	case ENGINE_INDEX:
+		return matchers_index(&e->matchers, &e->work);
+	case ENGINE_CLASSIFY:
+		return classify(e);
+	case ENGINE_ADD_CELLS:
+		return each_pod(e, target(e), add_cells);
+	case ENGINE_IDLE:
+	case ENGINE_COMPUTED:
+		break;
+	}
+	return false;
+}
+
+/* ---- the budget ---- */
+
+static enum netpol_limit check_budget(const struct engine *e)
+{
+	if (e->phase < ENGINE_USE_RULES)
+		return NETPOL_WITHIN_LIMITS;
+	if (engine_bytes(e) + elements_size(&e->elements).wanted_bytes > e->in.budget_bytes)
+		return NETPOL_OVER_MEMORY;
+	return e->work.done > LIMIT_ENGINE_WORK ? NETPOL_OVER_CPU : NETPOL_WITHIN_LIMITS;
+}
+
+static enum blame_resource scarce_resource(const struct engine *e, enum netpol_limit over)
+{
+	const struct elements_size size = elements_size(&e->elements);
+	const size_t cell_bytes = size.wanted_bytes - size.member_bytes + e->classes.bytes;
+
+	if (over == NETPOL_OVER_CPU && e->phase != ENGINE_INDEX)
+		return e->phase == ENGINE_CLASSIFY ? BLAME_MATCHING : BLAME_CELLS;
+	return cell_bytes > size.member_bytes + matchers_bytes(&e->matchers) ? BLAME_CELLS
+									     : BLAME_MEMBERS;
+}
+
+/* False: no policy is left. */
+static bool suspend_largest(struct engine *e, enum netpol_limit over)
+{
+	const struct own *own = target(e);
+	const struct netpol_item *policy =
+		blame_policy(own, &e->matchers, &e->classes, scarce_resource(e, over));
+
+	if (!policy)
+		return false;
+	*MAP_GET(&e->suspended, struct suspension, &policy->id) =
+		(struct suspension){policy->id, policy->policy->spec_hash, over};
+	for (size_t i = 0; i < own->n; i++)
+		apply_suspensions(e, &own->v[i].pod);
+	return true;
+}
+
+static void begin_rebuild(struct engine *e)
+{
+	begin_members(e, (struct members_todo){0});
+	classes_fini(&e->classes);
+	matchers_fini(&e->matchers);
+	elements_want_none(&e->elements);
+	e->rule = (struct own_cursor){0};
+	e->cells = (struct cells){&e->elements, &e->matchers, e->cells.has_bridge};
+	e->is_rebuild = true;
+	enter(e, ENGINE_USE_RULES);
+}
+
+void engine_compute(struct engine *e, uint64_t slice)
+{
+	e->work.until = e->work.done + slice;
+	while (e->phase != ENGINE_COMPUTED) {
+		const bool done = run_phase(e);
+		const enum netpol_limit over = check_budget(e);
+
+		if (over && (!e->is_rebuild || suspend_largest(e, over))) {
+			begin_rebuild(e);
+			return;
+		}
+		if (!done)
+			return;
+		if (e->n_deferred && !e->has_own) {
+			e->phase = ENGINE_IDLE;
+			return;
+		}
+		enter(e, e->phase + 1);
+	}
+	classes_end_update(&e->classes, &e->matchers);
+	matchers_end_update(&e->matchers);
+	members_fini(&e->members);
+}

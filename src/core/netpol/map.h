@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_MAP_H
+#define CORE_NETPOL_MAP_H
+/* A hash map of records that begin with their key. All records of a map have the same size.
+ *
+ * They lie in an array without gaps: a new one is appended, and the last one takes the place of one
+ * that is removed. So pointers are valid until the next change, and a walk from the end may be
+ * interrupted by changes without missing a record that stays.
+ */
+
+#include "core/netpol/index.h"
+
+/* All zero = empty. */
+struct map {
+	uint8_t *records;
+	size_t n, room;
+	uint32_t key_bytes, record_bytes;
+	struct index index;
+};
+
+void map_fini(struct map *m);
+size_t map_bytes(const struct map *m);
+
+/* NULL = there is none. */
+void *map_find(const struct map *m, const void *key);
+/* Finds the record, or adds one that is zero but for its key. */
+void *map_get(struct map *m, const void *key, size_t key_bytes, size_t record_bytes);
+void map_remove(struct map *m, void *record);
+
+#define MAP_GET(m, type, key) ((type *)map_get(m, key, sizeof(*(key)), sizeof(type)))
+
+static inline void *map_at(const struct map *m, size_t place)
+{
+	return m->records + place * m->record_bytes;
+}
+
+static inline size_t map_place(const struct map *m, const void *record)
+{
+	return (size_t)((const uint8_t *)record - m->records) / m->record_bytes;
+}
+
+/* One step of a walk from the end. *at begins as MAP_END. NULL = the walk is over. */
+#define MAP_END SIZE_MAX
+
+static inline void *map_previous(const struct map *m, size_t *at)
+{
+	*at = MIN(*at, m->n);
+	return *at ? map_at(m, --*at) : NULL;
+}
+
+#endif

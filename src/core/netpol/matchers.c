@@ -1,0 +1,468 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/matchers.h"
+
+#include <string.h>
+
+#include "core/netpol/copy.h"
+
+#define FEW_CHANGED 32 /* candidates; trying more with each pod costs more than the index */
+
+struct hash_entry {
+	uint64_t hash;
+	struct matcher *matcher;
+};
+
+/* The candidates for peers that have some label, or lie in some prefix. */
+struct bucket {
+	union {
+		uint64_t label;
+
+		struct {
+			struct cidr prefix;
+			bool changed;
+			uint32_t n;
+		};
+	};
+
+	union {
+		struct matchers_candidate *one; /* if n is 1 */
+		struct matchers_candidate **many;
+	};
+};
+
+static struct matchers_candidate *const *candidates_of(const struct bucket *b)
+{
+	return b->n > 1 ? b->many : &b->one;
+}
+
+static void bucket_add(struct bucket *b, struct matchers_candidate *c)
+{
+	struct matchers_candidate *first = b->n ? candidates_of(b)[0] : c;
+	const bool is_full = (b->n & (b->n - 1)) == 0;
+
+	if (!b->n++) {
+		b->one = c;
+		return;
+	}
+	if (is_full)
+		b->many = shared_resize(b->n > 2 ? b->many : NULL, 2 * sizeof(void *) * (b->n - 1));
+	b->many[0] = first;
+	b->many[b->n - 1] = c;
+}
+
+static void bucket_remove(struct bucket *b, const struct matchers_candidate *c)
+{
+	struct matchers_candidate **many = b->many;
+	size_t i = --b->n;
+
+	if (!b->n)
+		return;
+	while (many[i] != c)
+		i--;
+	many[i] = many[b->n];
+	if (b->n == 1) {
+		b->one = many[0];
+		shared_unref(many);
+	}
+}
+
+static void buckets_fini(struct map *buckets)
+{
+	const struct bucket *b;
+
+	for (size_t at = MAP_END; (b = map_previous(buckets, &at));)
+		shared_unref(b->n > 1 ? b->many : NULL);
+	map_fini(buckets);
+}
+
+/* ---- matchers come and go ---- */
+
+/* With its places in buckets. */
+static size_t bytes_of(const struct matcher *m)
+{
+	return shared_bytes(m) + shared_bytes(m->peers) + sizeof(void *) * m->n_prefixes;
+}
+
+static void destroy(struct matchers *ms, struct matcher *m)
+{
+	ms->bytes -= bytes_of(m);
+	map_remove(&ms->by_hash, map_find(&ms->by_hash, &m->hash));
+	shared_unref(m->peers);
+	shared_unref(m);
+}
+
+void matchers_fini(struct matchers *ms)
+{
+	const struct hash_entry *entry;
+
+	for (size_t at = MAP_END; (entry = map_previous(&ms->by_hash, &at));)
+		destroy(ms, entry->matcher);
+	map_fini(&ms->by_hash);
+	buckets_fini(&ms->by_label);
+	buckets_fini(&ms->by_prefix);
+	*ms = (struct matchers){0};
+}
+
+size_t matchers_bytes(const struct matchers *ms)
+{
+	return ms->bytes + map_bytes(&ms->by_hash) + map_bytes(&ms->by_label) +
+	       map_bytes(&ms->by_prefix);
+}
+
+void matchers_collect(struct matchers *ms, struct matcher *m)
+{
+	if (!m->n_users && !m->n_classes && !m->touched)
+		destroy(ms, m);
+}
+
+size_t matchers_slots(const struct netpol_rule *r, enum netpol_direction d)
+{
+	return MATCHERS_PORTS + (d == NETPOL_OUT ? r->n_ports : 0);
+}
+
+static uint64_t hash_of(const struct netpol_rule *r, size_t slot)
+{
+	const char *name;
+
+	if (slot < MATCHERS_PORTS)
+		return slot == MATCHERS_BLOCKS ? r->blocks_hash : r->selectors_hash;
+	name = r->ports[slot - MATCHERS_PORTS].name;
+	return name ? netpol_hash(4, name, strlen(name)) : 0;
+}
+
+struct matcher *matchers_find(const struct matchers *ms, const struct netpol_rule *r, size_t slot)
+{
+	const uint64_t hash = hash_of(r, slot);
+	const struct hash_entry *entry = hash ? map_find(&ms->by_hash, &hash) : NULL;
+
+	return entry ? entry->matcher : NULL;
+}
+
+static bool needs_prefixes(const struct matcher *m, const struct netpol_peer *p)
+{
+	return m->is_blocks && p->is_block && !m->any_peer[!ip_is_v4(&p->block.ip)];
+}
+
+/* It copies what it needs: a reference would keep all of a deleted policy in memory. */
+static struct matcher *create(struct matchers *ms, const struct netpol_rule *r, size_t slot,
+			      const char *namespace)
+{
+	const bool is_port = slot >= MATCHERS_PORTS;
+	const char *port = is_port ? r->ports[slot - MATCHERS_PORTS].name : "";
+	const size_t n = is_port ? 1 : r->n_peers;
+	const size_t port_bytes = strlen(port) + 1, name_bytes = strlen(namespace) + 1;
+	struct matcher *m =
+		shared_new(sizeof(*m) + n * sizeof(*m->candidates) + port_bytes + name_bytes);
+	char *texts = (char *)(m->candidates + n);
+
+	m->hash = hash_of(r, slot);
+	m->is_blocks = slot == MATCHERS_BLOCKS;
+	memcpy(m->any_peer, r->any_peer, sizeof(m->any_peer));
+	m->port = memcpy(texts, port, port_bytes);
+	m->namespace = memcpy(texts + port_bytes, namespace, name_bytes);
+	m->peers = is_port ? NULL : copy_peers(r);
+	m->n_candidates = n;
+	for (size_t i = 0; i < n; i++) {
+		m->candidates[i].matcher = m;
+		if (m->peers && needs_prefixes(m, &m->peers[i]))
+			m->n_prefixes += blocks_count(&m->peers[i]);
+	}
+	MAP_GET(&ms->by_hash, struct hash_entry, &m->hash)->matcher = m;
+	ms->bytes += bytes_of(m);
+	return m;
+}
+
+static void push(struct matcher **list, struct matcher *m)
+{
+	m->touched = true;
+	m->next_touched = *list;
+	*list = m;
+}
+
+static struct matcher *pop(struct matcher **list)
+{
+	struct matcher *m = *list;
+
+	*list = m->next_touched;
+	m->touched = false;
+	return m;
+}
+
+void matchers_use_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d,
+		       const char *namespace)
+{
+	for (size_t slot = 0; slot < matchers_slots(r, d); slot++) {
+		struct matcher *m = matchers_find(ms, r, slot);
+
+		if (!m && hash_of(r, slot))
+			m = create(ms, r, slot, namespace);
+		if (m && m->n_users++ == 0 && !m->touched)
+			push(&ms->touched, m);
+	}
+}
+
+void matchers_drop_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d)
+{
+	for (size_t slot = 0; slot < matchers_slots(r, d); slot++) {
+		struct matcher *m = matchers_find(ms, r, slot);
+
+		if (m && --m->n_users == 0)
+			push(&ms->touched, m);
+	}
+}
+
+void matchers_end_update(struct matchers *ms)
+{
+	while (ms->changed)
+		matchers_collect(ms, pop(&ms->changed));
+	while (ms->changed_blocks)
+		matchers_collect(ms, pop(&ms->changed_blocks));
+	ms->n_changed = ms->changed_lengths = 0;
+}
+
+/* ---- the index ---- */
+
+/* NULL = it is about a port. */
+static const struct netpol_peer *peer_of(const struct matchers_candidate *c)
+{
+	return c->matcher->peers ? &c->matcher->peers[c - c->matcher->candidates] : NULL;
+}
+
+/* "" = any. */
+static uint64_t hash_namespace(const char *namespace)
+{
+	return index_hash(0, namespace, strlen(namespace));
+}
+
+static uint64_t hash_label(uint64_t namespace, const char *key, const char *value)
+{
+	return index_hash(index_hash(namespace, key, strcspn(key, " ")), value,
+			  strcspn(value, "\n"));
+}
+
+/* The namespace and the first label that a pod needs for it, as far as it needs these. */
+static uint64_t label_of(const struct matchers_candidate *c)
+{
+	const struct netpol_peer *p = peer_of(c);
+	const uint64_t namespace = hash_namespace(p && !p->namespaces ? c->matcher->namespace : "");
+	const char *selector = p ? p->pods : "";
+
+	for (struct netpol_term term; netpol_next_term(&selector, "", &term);) {
+		if (term.values && !term.excludes &&
+		    term.values[strcspn(term.values, ",\n")] != ',')
+			return hash_label(namespace, term.key, term.values);
+	}
+	return namespace;
+}
+
+/* Adds it, or removes it if its matcher is in the index. */
+static void toggle(struct bucket *b, struct matchers_candidate *c, struct work *work)
+{
+	work->done += 2 + (c->matcher->indexed ? b->n / 128 : 0);
+	if (c->matcher->indexed)
+		bucket_remove(b, c);
+	else
+		bucket_add(b, c);
+}
+
+static void index_selector(struct matchers *ms, struct matchers_candidate *c, struct work *work)
+{
+	const uint64_t label = label_of(c);
+	struct bucket *b = MAP_GET(&ms->by_label, struct bucket, &label);
+
+	toggle(b, c, work);
+	if (!b->n)
+		map_remove(&ms->by_label, b);
+}
+
+static bool index_block(struct matchers *ms, struct matchers_candidate *c, struct work *work)
+{
+	for (struct cidr prefix; blocks_next(peer_of(c), &ms->block, &prefix);) {
+		struct bucket *b = MAP_GET(&ms->by_prefix, struct bucket, &prefix);
+
+		toggle(b, c, work);
+		b->changed = true;
+		ms->lengths[!ip_is_v4(&prefix.ip)] |= 1ull << prefix.len / BLOCKS_STEP;
+		ms->changed_lengths |= 1ull << prefix.len / BLOCKS_STEP;
+		if (work_is_over(work))
+			return false;
+	}
+	ms->block = (struct blocks_cursor){0};
+	return true;
+}
+
+static bool index_matcher(struct matchers *ms, struct matcher *m, struct work *work)
+{
+	for (; ms->candidate < m->n_candidates; ms->candidate++) {
+		struct matchers_candidate *c = &m->candidates[ms->candidate];
+		const struct netpol_peer *p = peer_of(c);
+
+		if (work_is_over(work))
+			return false;
+		if (!p || (p->pods && !m->is_blocks))
+			index_selector(ms, c, work);
+		else if (needs_prefixes(m, p) && !index_block(ms, c, work))
+			return false;
+	}
+	ms->candidate = 0;
+	m->indexed = !m->indexed;
+	return true;
+}
+
+bool matchers_index(struct matchers *ms, struct work *work)
+{
+	while (ms->touched) {
+		struct matcher *m = ms->touched;
+		const bool changes = m->indexed != (m->n_users > 0);
+
+		if (changes && !index_matcher(ms, m, work))
+			return false;
+		pop(&ms->touched);
+		if (!changes)
+			continue;
+		push(m->is_blocks ? &ms->changed_blocks : &ms->changed, m);
+		ms->n_changed += m->is_blocks ? 0 : m->n_candidates;
+	}
+	return true;
+}
+
+/* ---- pods ---- */
+
+void matchers_add_pass(struct matchers_passes *to, struct matchers_pass pass)
+{
+	to->v = arena_room(&to->arena, to->v, to->n, &to->room, sizeof(pass));
+	to->v[to->n++] = pass;
+}
+
+struct trial {
+	const struct store *store;
+	struct work *work;
+	struct judge_peer peer;
+};
+
+static bool passes(struct trial *t, const struct matchers_candidate *c, uint16_t *ret_port)
+{
+	const struct netpol_profile *profile = t->peer.profile;
+	const struct netpol_peer *p = peer_of(c);
+	const uint64_t work =
+		p ? work_of_text(strlen(p->pods ?: "") + strlen(p->namespaces ?: "")) : 1;
+
+	c->matcher->work += work;
+	t->work->done += work;
+	*ret_port = p ? 0 : netpol_resolve(profile->ports, c->matcher->port);
+	if (!p || !p->pods)
+		return *ret_port;
+	/* Only on demand, because it takes a SHA-512. */
+	if (p->namespaces && p->namespaces[0] && !t->peer.namespace_labels)
+		t->peer.namespace_labels = store_namespace(t->store, profile->namespace);
+	return judge_matches(p, c->matcher->namespace, &t->peer);
+}
+
+static void try_label(const struct matchers *ms, struct trial *t, uint64_t label,
+		      struct matchers_passes *ret)
+{
+	const struct bucket *b = map_find(&ms->by_label, &label);
+	uint16_t port;
+
+	t->work->done++;
+	for (size_t i = 0; b && i < b->n; i++) {
+		if (passes(t, candidates_of(b)[i], &port))
+			matchers_add_pass(
+				ret, (struct matchers_pass){candidates_of(b)[i]->matcher, port});
+	}
+}
+
+void matchers_try_pod(const struct matchers *ms, const struct store *s,
+		      const struct netpol_item *pod, struct work *work, struct matchers_passes *ret)
+{
+	struct trial t = {s, work, {.profile = pod->profile}};
+
+	for (int anywhere = 0; ms->by_label.n && anywhere < 2; anywhere++) {
+		const uint64_t namespace = hash_namespace(anywhere ? "" : pod->profile->namespace);
+
+		try_label(ms, &t, namespace, ret);
+		for (const char *line = pod->profile->labels, *end; (end = strchr(line, '\n'));
+		     line = end + 1)
+			try_label(ms, &t,
+				  hash_label(namespace, line, line + strcspn(line, " ") + 1), ret);
+	}
+}
+
+bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
+			 const struct netpol_item *pod, struct work *work)
+{
+	struct trial t = {s, work, {.profile = pod->profile}};
+	bool any = ms->n_changed > FEW_CHANGED;
+	uint16_t port;
+
+	for (const struct matcher *m = ms->changed; m && !any; m = m->next_touched) {
+		for (size_t i = 0; i < m->n_candidates && !any; i++)
+			any = passes(&t, &m->candidates[i], &port);
+	}
+	return any;
+}
+
+/* ---- prefixes ---- */
+
+/* Takes the next of the lengths that has a bucket around `inner`, or for it. NULL = none has. */
+static const struct bucket *next_around(const struct matchers *ms, const struct cidr *inner,
+					uint64_t *lengths)
+{
+	const struct bucket *b = NULL;
+
+	*lengths &= (2ull << inner->len / BLOCKS_STEP) - 1;
+	for (; *lengths && !b; *lengths &= *lengths - 1) {
+		const uint8_t len = (uint8_t)(BLOCKS_STEP * __builtin_ctzll(*lengths));
+		const struct cidr prefix = cidr_masked(&(struct cidr){inner->ip, len});
+
+		b = map_find(&ms->by_prefix, &prefix);
+	}
+	return b;
+}
+
+void matchers_try_prefix(const struct matchers *ms, const struct cidr *prefix, struct work *work,
+			 struct matchers_passes *ret)
+{
+	uint64_t lengths = ms->lengths[!ip_is_v4(&prefix->ip)];
+	const struct bucket *b;
+
+	work->done += lengths ? prefix->len / BLOCKS_STEP / 4 : 0;
+	while ((b = next_around(ms, prefix, &lengths))) {
+		for (size_t i = 0; i < b->n; i++)
+			matchers_add_pass(ret,
+					  (struct matchers_pass){candidates_of(b)[i]->matcher});
+	}
+}
+
+bool matchers_has_prefix(const struct matchers *ms, const struct cidr *prefix)
+{
+	const struct bucket *b = map_find(&ms->by_prefix, prefix);
+
+	return b && b->n;
+}
+
+bool matchers_affect_prefix(const struct matchers *ms, const struct cidr *prefix)
+{
+	uint64_t lengths = ms->changed_lengths;
+	const struct bucket *b;
+
+	while ((b = next_around(ms, prefix, &lengths)) && !b->changed)
+		;
+	return b;
+}
+
+bool matchers_changed_prefix(struct matchers *ms, size_t *at, struct cidr *ret)
+{
+	struct bucket *b;
+
+	while (ms->changed_lengths && (b = map_previous(&ms->by_prefix, at))) {
+		if (!b->changed)
+			continue;
+		*ret = b->prefix;
+		b->changed = false;
+		if (!b->n)
+			map_remove(&ms->by_prefix, b);
+		return true;
+	}
+	return false;
+}

@@ -1,0 +1,104 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_MATCHERS_H
+#define CORE_NETPOL_MATCHERS_H
+/* A matcher is a question that a rule asks about a peer: does one of its selectors match, does one
+ * of its blocks contain the address, or has the pod this named egress port? Rules that ask the same
+ * share a matcher. An index finds the matchers that a peer passes without trying all of them. */
+
+#include "core/netpol/blocks.h"
+#include "core/netpol/judge.h"
+#include "core/netpol/work.h"
+
+/* The matchers of a rule have slots: these two, and then one for each port. */
+enum {
+	MATCHERS_SELECTORS,
+	MATCHERS_BLOCKS,
+	MATCHERS_PORTS,
+};
+
+struct matcher {
+	uint64_t hash;
+	size_t n_users; /* rules, counted for each pod */
+	bool is_blocks;
+	bool any_peer[IPV__COUNT]; /* then it needs no prefixes */
+	bool indexed;
+	bool touched; /* it is in matchers.touched */
+	struct matcher *next_touched;
+	const char *namespace; /* of its first rule */
+	const char *port;      /* the name; "" = it has peers */
+	const struct netpol_peer *peers;
+	size_t n_prefixes;
+	uint64_t work;
+	struct classes_link *classes; /* that pass it (core/netpol/classes.h) */
+	size_t n_classes;
+	size_t n_candidates;
+
+	/* What the index points to. There is one for each peer, or one for the port. */
+	struct matchers_candidate {
+		struct matcher *matcher;
+	} candidates[];
+};
+
+/* A matcher that a peer passes. */
+struct matchers_pass {
+	struct matcher *matcher;
+	uint16_t port; /* the number of a named one */
+};
+
+struct matchers_passes {
+	struct arena arena;
+	struct matchers_pass *v;
+	size_t n, room;
+};
+
+/* All zero = none. */
+struct matchers {
+	struct map by_hash;
+	struct map by_label, by_prefix; /* candidates */
+	uint64_t lengths[IPV__COUNT];	/* of prefixes, a bit for each step */
+	size_t bytes;
+
+	/* Of the update that is under way: */
+	struct matcher *touched; /* they have gained their first user, or lost their last one */
+	struct matcher *changed; /* of these, the selectors and ports that are indexed anew */
+	struct matcher *changed_blocks;
+	size_t n_changed; /* candidates in `changed` */
+	uint64_t changed_lengths;
+	size_t candidate; /* where matchers_index() goes on */
+	struct blocks_cursor block;
+};
+
+void matchers_fini(struct matchers *ms);
+size_t matchers_bytes(const struct matchers *ms);
+
+size_t matchers_slots(const struct netpol_rule *r, enum netpol_direction d);
+/* NULL = the slot is empty. */
+struct matcher *matchers_find(const struct matchers *ms, const struct netpol_rule *r, size_t slot);
+
+/* An update calls these in their order. */
+void matchers_drop_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d);
+void matchers_use_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d,
+		       const char *namespace);
+bool matchers_index(struct matchers *ms, struct work *work);
+/* May such a pod, or an address in this prefix, pass other matchers than before? */
+bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
+			 const struct netpol_item *pod, struct work *work);
+bool matchers_affect_prefix(const struct matchers *ms, const struct cidr *prefix);
+/* As map_previous(): the prefixes of the blocks that have come or gone. */
+bool matchers_changed_prefix(struct matchers *ms, size_t *at, struct cidr *ret);
+void matchers_end_update(struct matchers *ms);
+
+/* Frees it if no rule and no class needs it. */
+void matchers_collect(struct matchers *ms, struct matcher *m);
+
+void matchers_add_pass(struct matchers_passes *to, struct matchers_pass pass);
+/* These append to `ret`, some matchers more than once. */
+void matchers_try_pod(const struct matchers *ms, const struct store *s,
+		      const struct netpol_item *pod, struct work *work,
+		      struct matchers_passes *ret);
+void matchers_try_prefix(const struct matchers *ms, const struct cidr *prefix, struct work *work,
+			 struct matchers_passes *ret);
+/* Is it a prefix of a block? */
+bool matchers_has_prefix(const struct matchers *ms, const struct cidr *prefix);
+
+#endif

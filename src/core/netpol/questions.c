@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the agent asks about NetworkPolicies: may a pod start, are they in force, what is saved? */
+#include <string.h>
+
+#include "core/netpol/netpol.h"
+
+const struct own *netpol_own(const struct netpol *np)
+{
+	return np->engine && np->engine->has_own ? &np->engine->own : NULL;
+}
+
+bool netpol_is_settled(const struct netpol *np)
+{
+	if (!np->engine)
+		return !np->dirty;
+	return netpol_own(np) && np->engine->phase == ENGINE_IDLE && !sync_has_changes(np);
+}
+
+uint64_t netpol_lag_ms(const struct netpol *np, uint64_t now_ms)
+{
+	const uint64_t since_ms = np->updating_ms ?: np->changed_ms;
+
+	return since_ms ? now_ms - MIN(since_ms, now_ms) : 0;
+}
+
+/* Does the kernel have the rules and the elements of the last commit? */
+static bool is_intact(const struct netpol *np)
+{
+	const bool planner_is_done =
+		np->built && !np->rules_stale && !np->unverified && netpol_due_ms(np) != 0;
+
+	return planner_is_done && !np->sync.suspect && !np->sync.problem[0];
+}
+
+uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name)
+{
+	const struct netpol_item *pod;
+
+	if (name->uid[0]) {
+		pod = store_find(&np->store, netpol_id(name->namespace, name->uid));
+		return pod && pod->kind == NETPOL_OWN_POD ? pod->id : 0;
+	}
+	for (size_t at = 0; (pod = store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
+		if (strcmp(pod->name, name->name) == 0 &&
+		    strcmp(pod->profile->namespace, name->namespace) == 0)
+			return pod->id;
+	}
+	return 0;
+}
+
+static const char *const kind_names[NETPOL_KIND__COUNT] = {"NetworkPolicies", "Namespaces", "Pods",
+							   "Pods"};
+
+static void say_missing(const struct netpol *np, struct text *t)
+{
+	if (netpol_missing(np) & np->refused)
+		text_add(t, "%s", np->refusal);
+	else if (netpol_missing(np))
+		text_add(t, "the agent waits for the list of %s",
+			 kind_names[__builtin_ctz(netpol_missing(np))]);
+	else if (np->sync.problem[0])
+		text_add(t, "the kernel refuses the rules: %s", np->sync.problem);
+	else
+		text_add(t, "the kernel does not have the rules yet");
+}
+
+/* Was the pod committed with its newest interface? Later changes do not hold it up. */
+static bool is_committed(const struct netpol *np, uint64_t id)
+{
+	const struct netpol_item *item = store_find(&np->store, id);
+	const struct own_pod *p;
+	uint32_t ifindex = 0;
+
+	for (size_t i = 0; i < np->ports.n; i++)
+		ifindex = np->ports.v[i].owner == id ? np->ports.v[i].ifindex : ifindex;
+	p = item && netpol_own(np) ? own_find(netpol_own(np), id, ifindex) : NULL;
+	if (!p || !p->pod.item || p->deferred || p->ifindex != ifindex)
+		return false;
+	return memcmp(p->pod.item->ip, item->ip, sizeof(item->ip)) == 0;
+}
+
+bool netpol_admits(struct netpol *np, uint64_t id, struct text *why)
+{
+	if (netpol_for_plugin(np) != NETPOL_ON)
+		return true;
+
+	if (netpol_lacks_mode(np))
+		text_add(why, "%s", np->mode_problem);
+	else if (!id && (np->refused & NETPOL_BIT(NETPOL_OWN_POD)))
+		text_add(why, "%s", np->refusal);
+	else if (netpol_is_known(np) && !id)
+		text_add(why, "the API server has not told the agent about this pod");
+	else if (!netpol_is_known(np) || !is_intact(np) || !is_committed(np, id))
+		say_missing(np, why);
+	np->pod_waits |= why->len && netpol_missing(np);
+	return !why->len;
+}
+
+bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, uint64_t now_ms)
+{
+	return np->mode == NETPOL_ON && reused_has(&np->reused, pod->ip, now_ms);
+}
+
+const char *netpol_announce(struct netpol *np)
+{
+	const struct own *own = netpol_own(np);
+
+	np->early.stale = false;
+	if (!own || np->mode != NETPOL_ON) /* an audit writes nothing to Nodes */
+		return NULL;
+	return early_write(&np->early, own) ? np->early.text : NULL;
+}
+
+uint64_t netpol_version(const struct netpol *np)
+{
+	const bool is_complete = !(netpol_needs(np) & ~np->listed) && !netpol_missing(np);
+
+	return is_complete && netpol_is_settled(np) ? np->version : 0;
+}
+
+const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at)
+{
+	const struct netpol_item *item;
+
+	do
+		item = store_next(&np->store, ~0u, at);
+	while (item && item->kind == NETPOL_POD && !members_has_pod(&np->engine->elements, item));
+	return item;
+}
+
+void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret)
+{
+	const bool has_latest =
+		!np->dirty && !(np->engine && (np->engine->has_next || np->engine->n_deferred));
+
+	*ret = (struct netpol_status){
+		.mode = np->mode,
+		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
+		.known = netpol_is_known(np) && !np->stopped,
+		.lag_ms = netpol_lag_ms(np, now_ms),
+		.in_force = is_intact(np) && has_latest && !np->stopped && !np->refused,
+		.n_policies = np->store.n_of[NETPOL_POLICY],
+		.n_isolated = np->n_isolated,
+	};
+	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
+}

@@ -1,0 +1,146 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/scope.h"
+
+#include <string.h>
+
+/* For the namespace selectors of one pod. If they need more, they count as selecting all. */
+#define WORK_MAX (10 * (uint64_t)WORK_SLICE)
+
+struct entry {
+	struct store_key key;
+	bool listed, used;
+};
+
+struct search {
+	struct scope *scope;
+	const struct store *store;
+	struct work work;
+	bool listed;
+};
+
+void scope_fini(struct scope *s)
+{
+	map_fini(&s->namespaces);
+	*s = (struct scope){.version = s->version + !scope_is_empty(s)};
+}
+
+static bool needs_all(const struct scope *s, const struct store *store)
+{
+	const size_t n = s->namespaces.n;
+
+	return s->all_used || n > NETPOL_WATCHES_MAX || 2 * n > store->n_of[NETPOL_NAMESPACE];
+}
+
+static void require_one(struct search *q, const char *namespace)
+{
+	const struct store_key key = store_key(namespace);
+	struct scope *s = q->scope;
+	const size_t n_before = s->namespaces.n;
+	struct entry *e = MAP_GET(&s->namespaces, struct entry, &key);
+
+	s->version += !s->all && s->namespaces.n != n_before;
+	e->used = true;
+	q->listed &= e->listed;
+	q->work.done++;
+}
+
+static void require_all(struct search *q)
+{
+	q->scope->all_used = true;
+	q->listed = false;
+}
+
+static void require_selected(struct search *q, const char *selector)
+{
+	const struct netpol_item *item;
+
+	if (!work_is_over(&q->work))
+		q->work.done += work_of_text(strlen(selector)) * q->store->n_of[NETPOL_NAMESPACE];
+	if (!selector[0] || work_is_over(&q->work)) {
+		require_all(q);
+		return;
+	}
+	for (size_t at = 0; (item = store_next(q->store, NETPOL_BIT(NETPOL_NAMESPACE), &at));) {
+		if (netpol_selects(selector, item->profile->labels))
+			require_one(q, item->profile->namespace);
+	}
+}
+
+static void require_rule(struct search *q, const struct netpol_rule *r, enum netpol_direction d,
+			 const char *namespace)
+{
+	/* A named port is that of the target, and then any pod may be one. */
+	const bool has_any_target = d == NETPOL_OUT && (!r->n_peers || r->blocks_hash);
+
+	for (size_t i = 0; r->selectors_hash && i < r->n_peers; i++) {
+		if (r->peers[i].namespaces)
+			require_selected(q, r->peers[i].namespaces);
+		else if (r->peers[i].pods)
+			require_one(q, namespace);
+	}
+	for (size_t i = 0; has_any_target && i < r->n_ports; i++) {
+		if (r->ports[i].name)
+			require_all(q);
+	}
+}
+
+bool scope_require(struct scope *s, const struct store *store, const struct own_pod *p,
+		   struct work *work)
+{
+	struct search q = {s, store, {.until = WORK_MAX}, .listed = true};
+	const struct netpol_rule *r;
+
+	for (struct own_cursor at = {0}; (r = own_rule(p, &at)); at.rule++) {
+		require_rule(&q, r, at.direction, p->pod.item->profile->namespace);
+		work->done++;
+	}
+	if (!s->all && needs_all(s, store)) {
+		s->all = true;
+		s->version++;
+	}
+	work->done += MIN(q.work.done, WORK_MAX);
+	return q.listed || s->all_listed;
+}
+
+void scope_listed(struct scope *s, const char *namespace)
+{
+	struct entry *e = namespace ? map_find(&s->namespaces, store_key(namespace).name) : NULL;
+
+	if (e)
+		e->listed = true;
+	if (!namespace) {
+		s->version += !s->all;
+		s->all = s->all_listed = true;
+	}
+}
+
+void scope_end_period(struct scope *s, const struct store *store)
+{
+	struct entry *e;
+
+	for (size_t at = MAP_END; (e = map_previous(&s->namespaces, &at));) {
+		e->listed |= s->all_listed;
+		if (e->used)
+			e->used = false;
+		else
+			map_remove(&s->namespaces, e);
+	}
+	s->all = needs_all(s, store);
+	s->all_listed &= s->all;
+	s->all_used = false;
+	s->version++;
+}
+
+bool scope_has(const struct scope *s, const char *namespace)
+{
+	return s->all || map_find(&s->namespaces, store_key(namespace).name);
+}
+
+void scope_watches(const struct scope *s, struct netpol_watches *ret)
+{
+	ret->version = s->version;
+	ret->all_pods = s->all;
+	ret->n_namespaces = s->all ? 0 : s->namespaces.n;
+	for (size_t i = 0; i < ret->n_namespaces; i++)
+		ret->namespaces[i] = ((const struct entry *)map_at(&s->namespaces, i))->key.name;
+}

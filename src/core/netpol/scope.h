@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_SCOPE_H
+#define CORE_NETPOL_SCOPE_H
+/* The namespaces in which the rules of this node can select pods. Only these are watched, or the
+ * whole cluster if they are many. A namespace stays for a while after its last use, so that a
+ * CronJob does not cause a list for each of its pods. */
+
+#include "core/netpol/own.h"
+#include "core/netpol/work.h"
+
+#define SCOPE_PERIOD_MS 600000
+
+/* All zero = empty. */
+struct scope {
+	struct map namespaces;
+	bool all, all_listed;
+	bool all_used; /* in this period, by a rule that can select any namespace */
+	uint64_t version;
+};
+
+void scope_fini(struct scope *s);
+
+/* Adds what the rules of this pod need. Returns whether all of that has been listed. */
+bool scope_require(struct scope *s, const struct store *store, const struct own_pod *p,
+		   struct work *work);
+/* `namespace` NULL = all. */
+void scope_listed(struct scope *s, const char *namespace);
+/* Forgets what no pod has required since the last call. */
+void scope_end_period(struct scope *s, const struct store *store);
+
+bool scope_has(const struct scope *s, const char *namespace);
+
+static inline bool scope_is_empty(const struct scope *s)
+{
+	return !s->all && !s->namespaces.n;
+}
+
+/* Sets the fields that are about the scope. The names are valid until it changes. */
+void scope_watches(const struct scope *s, struct netpol_watches *ret);
+
+#endif

@@ -1,0 +1,206 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/sync.h"
+
+#include <errno.h>
+
+#include "core/netpol/netpol.h"
+
+#define AFTER_DUMP_MS 2
+
+bool sync_has_changes(const struct netpol *np)
+{
+	const struct engine *e = np->engine;
+
+	return np->dirty || (e->has_own && (e->todo.all || e->todo.addresses.n));
+}
+
+static bool may_update(const struct netpol *np)
+{
+	return sync_has_changes(np) && netpol_is_known(np);
+}
+
+uint64_t sync_due_ms(const struct netpol *np)
+{
+	const struct sync *s = &np->sync;
+
+	if (s->busy || may_update(np))
+		return s->wait_ms;
+	return s->checks && np->engine->has_own ? s->check_ms : UINT64_MAX;
+}
+
+/* ---- updates ---- */
+
+static void begin_update(struct netpol *np)
+{
+	const struct own_input own = {
+		.store = &np->store,
+		.left = &np->left,
+		.ports = np->ports.v,
+		.n_ports = np->ports.n,
+		.subnet = {np->conf.subnet[IPV4], np->conf.subnet[IPV6]},
+		.routers = np->routers,
+		.all_links = !np->ports.others,
+	};
+	const size_t budget_bytes = netpol_budget_bytes(np);
+	const struct engine_input in = {
+		.own = np->dirty ? &own : NULL,
+		.reselect = np->reselect,
+		.has_all_pods = np->use_saved && (np->saved & NETPOL_BIT(NETPOL_POD)),
+		.budget_bytes = budget_bytes - MIN(store_bytes(&np->store), budget_bytes / 2),
+	};
+
+	engine_begin(np->engine, &in);
+	np->dirty = np->reselect = false;
+	np->updating_ms = np->updating_ms ?: np->changed_ms;
+	np->changed_ms = 0;
+}
+
+/* The kernel has all elements that it accepts. */
+static void finish(struct netpol *np, uint64_t now_ms)
+{
+	struct engine *e = np->engine;
+	struct sync *s = &np->sync;
+	const bool has_new_pods = e->has_next;
+
+	np->n_rechecks += s->applied || !e->has_own;
+	s->applied = s->repairs = false;
+	s->suspect = s->doubt == NFT_DOUBT_CHANGED;
+	if (!s->failed) {
+		s->problem[0] = '\0';
+		backoff_reset(&s->backoff);
+	}
+	if (!s->failed && !e->n_deferred)
+		np->updating_ms = 0;
+	engine_commit(e);
+	if (has_new_pods || e->is_rebuild)
+		netpol_committed(np, now_ms);
+	e->is_rebuild = false;
+}
+
+/* ---- the kernel ---- */
+
+void sync_doubt(struct sync *s, enum nft_doubt doubt)
+{
+	s->checks = true;
+	s->doubt = MAX(s->doubt, doubt);
+	s->suspect |= doubt == NFT_DOUBT_CHANGED;
+}
+
+static void begin_check(struct netpol *np, uint64_t now_ms)
+{
+	struct engine *e = np->engine;
+	struct sync *s = &np->sync;
+
+	s->repairs = e->phase == ENGINE_IDLE && !s->reported && !elements_size(&e->elements).n_ops;
+	elements_doubt(&e->elements, s->doubt, now_ms);
+	s->doubt = NFT_DOUBT_NONE;
+	s->checks = s->failed = s->reported = false;
+}
+
+static void fail(struct sync *s, const char *problem, uint64_t now_ms)
+{
+	if (s->failed)
+		return;
+	text_add(&TEXT(s->problem), "%s", problem);
+	s->failed = s->checks = true;
+	s->check_ms = now_ms + backoff_next_ms(&s->backoff, now_ms);
+}
+
+void sync_listed(struct netpol *np, const char *problem, uint64_t now_ms)
+{
+	TAKE_PTR(np->sync.listing)->refused = problem;
+	if (problem)
+		fail(&np->sync, problem, now_ms);
+}
+
+/* The planner reports a kernel without the bridge family. */
+static bool lacks_family(const struct nft_set *set, int code)
+{
+	return set->table.family == FW_BRIDGE && (code == -EOPNOTSUPP || code == -EAFNOSUPPORT);
+}
+
+bool sync_applied(struct netpol *np, const struct plan *plan, const struct op_failure *failures,
+		  size_t n_failures, uint64_t now_ms)
+{
+	struct elements *elements = &np->engine->elements;
+	struct sync *s = &np->sync;
+
+	for (size_t i = 0, k = 0; i < plan->n; i++) {
+		const struct op_failure *f =
+			k < n_failures && failures[k].op == i ? &failures[k++] : NULL;
+		const struct nft_set *set = plan->ops[i].object.nft_element->set;
+
+		if (!f) {
+			elements_applied(elements, &plan->ops[i]);
+			s->applied = true;
+		} else if (f->code == -EAGAIN) {
+			s->wait_ms = now_ms + AFTER_DUMP_MS;
+		} else {
+			elements_set(elements, set)->refused = true;
+			if (!lacks_family(set, f->code))
+				fail(s, f->text, now_ms);
+		}
+	}
+	return s->wait_ms <= now_ms;
+}
+
+/* A mere doubt waits for a pause between updates. */
+static bool is_check_due(const struct netpol *np, uint64_t now_ms)
+{
+	const struct sync *s = &np->sync;
+
+	if (!s->checks || now_ms < s->check_ms)
+		return false;
+	return s->doubt == NFT_DOUBT_CHANGED || s->failed || (!s->busy && !may_update(np));
+}
+
+static struct sync_job kernel_job(struct netpol *np, uint64_t now_ms, struct arena *a)
+{
+	struct engine *e = np->engine;
+	struct sync *s = &np->sync;
+	struct sync_job job = {SYNC_APPLY};
+
+	if (s->listing)
+		return (struct sync_job){SYNC_LIST, s->listing, .continues = true};
+	if (is_check_due(np, now_ms))
+		begin_check(np, now_ms);
+	s->listing = elements_list_next(&e->elements, now_ms);
+	if (s->listing)
+		return (struct sync_job){SYNC_LIST, s->listing};
+	job.plan = elements_plan(&e->elements,
+				 e->in.budget_bytes - MIN(engine_bytes(e), e->in.budget_bytes), a);
+	if (!job.plan.n) {
+		finish(np, now_ms);
+		return (struct sync_job){SYNC_IDLE};
+	}
+	if (s->repairs) {
+		job.n_repairs = elements_size(&e->elements).n_ops;
+		s->repairs = false;
+		s->suspect = true;
+	}
+	return job;
+}
+
+static bool is_computing(const struct engine *e)
+{
+	return e->phase != ENGINE_IDLE && e->phase != ENGINE_COMPUTED;
+}
+
+struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, struct arena *a)
+{
+	struct engine *e = np->engine;
+	struct sync_job job = {SYNC_IDLE};
+
+	if (!e || now_ms < sync_due_ms(np))
+		return job;
+	if (e->phase == ENGINE_COMPUTED || (e->phase == ENGINE_IDLE && e->has_own))
+		job = kernel_job(np, now_ms, a);
+	if (job.type == SYNC_IDLE && e->phase == ENGINE_IDLE && may_update(np))
+		begin_update(np);
+	if (is_computing(e)) {
+		engine_compute(e, slice);
+		job.type = SYNC_COMPUTED;
+	}
+	np->sync.busy = job.type != SYNC_IDLE;
+	return job;
+}

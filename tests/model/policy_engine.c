@@ -1,0 +1,271 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The incremental engine: what a change costs, what is watched, and repairs. */
+#include <errno.h>
+
+#include "policy_cases.h"
+
+static size_t ops_to_settle(void)
+{
+	n.n_ops = n.n_jobs = 0;
+	node_settle(&n);
+	return n.n_ops;
+}
+
+static uint64_t put_remote(const char *namespace, unsigned i, const char *labels)
+{
+	return node_put_pod(
+		&n, &(struct node_pod){namespace, arena_printf(&arena, "p%u", i), labels, NULL,
+				       arena_printf(&arena, "10.1.%u.%u", i / 250, 1 + i % 250),
+				       .far = true});
+}
+
+static size_t count_in(const char *set)
+{
+	size_t count = 0;
+
+	for (size_t i = 0; i < n.n_elements; i++)
+		count += text_begins(n.elements[i].set->name, set);
+	return count;
+}
+
+/* With the smallest slices, the number of jobs measures the work. */
+static void a_pod_event_costs_the_same_in_any_cluster(void **state)
+{
+	size_t n_jobs[2];
+
+	(void)state;
+	for (unsigned large = 0; large < 2; large++) {
+		n.slice = 0;
+		for (unsigned i = 0; i < (large ? 10000 : 10); i++)
+			put_remote("shop", i, "app=web");
+		node_settle(&n);
+		n.slice = 1;
+		put_remote("shop", 5, "app=other");
+		assert_int_equal(ops_to_settle(), 1);
+		n_jobs[large] = n.n_jobs;
+		assert_false(passes("10.1.0.6", "10.0.1.2", 80));
+		assert_true(passes("10.1.0.7", "10.0.1.2", 80));
+	}
+	assert_int_equal(n_jobs[0], n_jobs[1]);
+}
+
+static void an_event_without_effect_writes_nothing(void **state)
+{
+	const uint64_t version = netpol_version(&n.np), relevant = n.np.relevant_version;
+	const size_t bytes = store_bytes(&n.np.store);
+	uint64_t id;
+
+	(void)state;
+	for (unsigned i = 0; i < 1000; i++) {
+		id = put_remote("shop", i, arena_printf(&arena, "job=%u", i));
+		assert_int_equal(ops_to_settle(), 0);
+		node_delete(&n, id, NETPOL_POD);
+	}
+	assert_int_equal(store_bytes(&n.np.store), bytes);
+	node_put_pod(&n, &(struct node_pod){"shop", "web", "version=2,app=web", .far = true});
+	assert_int_equal(ops_to_settle(), 0);
+	assert_int_equal(netpol_version(&n.np), version);
+
+	netpol_announce(&n.np);
+	id = node_put_pod(&n, &(struct node_pod){"shop", "job", "app=job"});
+	node_attach(&n, &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = id});
+	assert_null(netpol_announce(&n.np));
+	assert_int_equal(n.np.relevant_version, relevant);
+	put_remote("shop", 1, "app=web");
+	node_settle(&n);
+	assert_int_not_equal(n.np.relevant_version, relevant);
+}
+
+static void an_audit_announces_nothing(void **state)
+{
+	const uint64_t id = node_put_pod(&n, &(struct node_pod){"shop", "new", "app=web"});
+
+	(void)state;
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_AUDIT});
+	node_attach(&n, &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = id});
+	assert_null(netpol_announce(&n.np));
+}
+
+static void cells_are_written_once(void **state)
+{
+	(void)state;
+	node_put_policy(&n, "shop", "db",
+			"{ingress: [{ports: [{port: 80}], from: [{ipBlock: {cidr: 10.8.0.0/16}}, "
+			"{ipBlock: {cidr: 10.9.0.0/16}}]}]}");
+	node_settle(&n);
+	assert_int_equal(count_in("in_"), 1);
+	node_put_policy(&n, "shop", "tcp", "{ingress: [{ports: [{protocol: TCP}]}]}");
+	assert_true(passes("10.7.0.1", "10.0.1.2", 81));
+	assert_false(passes("10.7.0.1", "10.0.1.2", 0));
+	assert_int_equal(count_in("in_"), 1);
+}
+
+static void prefixes_and_port_pieces_are_counted_exactly(void **state)
+{
+	uint64_t random = 1;
+
+	(void)state;
+	for (int round = 0; round < 300; round++) {
+		const unsigned first = 1 + backoff_random(&random) % 3000,
+			       last = first + backoff_random(&random) % 4000;
+		const struct netpol_policy *p;
+		struct text t = TEXT(words);
+		size_t n_pieces = 0, n_prefixes = 0;
+		struct cidr prefix;
+
+		text_add(&t,
+			 "{ingress: [{ports: [{port: %u, endPort: %u}], from: [{ipBlock: {cidr: "
+			 "10.0.0.0/%d, except: [",
+			 first, last, round % 13);
+		for (int i = 0; i < round % 9; i++)
+			text_add(&t, "10.0.%u.0/%u, ", (unsigned)(backoff_random(&random) % 256),
+				 17 + (unsigned)(backoff_random(&random) % 16));
+		text_add(&t, "]}}]}]}");
+		p = store_find(&n.np.store, node_put_policy(&n, "x", "x", words))->policy;
+		for (struct blocks_cursor c = {0};
+		     blocks_next(p->of[NETPOL_IN].rules->peers, &c, &prefix);)
+			n_prefixes++;
+		for (unsigned port = first; port <= last; n_pieces++)
+			port += blocks_port_sizes[blocks_port_piece(port, last)];
+		assert_int_equal(p->size.prefixes, n_prefixes);
+		assert_int_equal(p->size.port_pieces, n_pieces);
+	}
+}
+
+/* ---- the scope ---- */
+
+static const char *watched(void)
+{
+	struct text t = TEXT(words);
+	struct netpol_watches w;
+
+	node_settle(&n);
+	netpol_watches(&n.np, &w);
+	text_add(&t, "%s", w.all_pods ? "*" : "");
+	for (size_t i = 0; i < w.n_namespaces; i++)
+		text_add(&t, "%s ", w.namespaces[i]);
+	return words;
+}
+
+static void pass_two_periods(void)
+{
+	for (int i = 0; i < 2; i++) {
+		n.now_ms += SCOPE_PERIOD_MS;
+		node_settle(&n);
+	}
+}
+
+static const char *lag(void)
+{
+	words[0] = '\0';
+	CONDITIONS_AS_TEXT(&TEXT(words), netpol_lag_condition(&n.np, n.now_ms, found));
+	return words;
+}
+
+static void only_selectable_namespaces_are_watched(void **state)
+{
+	const uint64_t unrelated = put_remote("c", 9, NULL);
+	uint64_t other;
+
+	(void)state;
+	node_put_namespace(&n, "a", "team=ops");
+	node_put_namespace(&n, "b", NULL);
+	node_put_namespace(&n, "c", NULL);
+	pass_two_periods();
+	assert_string_equal(watched(), "shop ");
+	assert_null(store_find(&n.np.store, unrelated));
+
+	node_put_policy(&n, "shop", "db",
+			"{ingress: [{from: [{namespaceSelector: {matchLabels: {team: ops}}}]}]}");
+	assert_string_equal(watched(), "shop a ");
+	assert_true(
+		passes("10.0.2.2", "10.0.1.2", 80)); /* its old rules, until the list has come */
+	assert_string_equal(admits(db), "the agent waits for the list of Pods");
+	assert_true(n.np.pod_waits);
+	other = node_put_pod(&n, &(struct node_pod){"b", "does-not-wait"});
+	node_attach(&n,
+		    &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = other});
+	assert_string_equal(lag(), "");
+	n.now_ms += 10000;
+	assert_has(lag(), "pending for more than 10 s: the agent waits for a list");
+
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_BEGIN, NETPOL_POD, .namespace = "a"});
+	put_remote("a", 0, NULL);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_END, NETPOL_POD, .namespace = "a"});
+	assert_true(passes("10.1.0.1", "10.0.1.2", 80));
+	assert_false(passes("10.0.2.2", "10.0.1.2", 80));
+	assert_non_null(store_find(&n.np.store, web));
+	assert_int_equal(netpol_lag_ms(&n.np, n.now_ms), 0);
+
+	node_put_namespace(&n, "b", "team=ops");
+	assert_string_equal(watched(), "*");
+	node_list(&n, NETPOL_BIT(NETPOL_POD));
+	pass_two_periods();
+	assert_string_equal(watched(), "b a ");
+	assert_string_equal(admits(db), "");
+}
+
+/* ---- the kernel ---- */
+
+static bool in_force(void)
+{
+	struct netpol_status s;
+
+	netpol_status(&n.np, n.now_ms, &s);
+	return s.in_force;
+}
+
+static void foreign_changes_are_repaired(void **state)
+{
+	const size_t n_elements = n.n_elements;
+
+	(void)state;
+	sync_doubt(&n.np.sync, NFT_DOUBT_LOST);
+	assert_true(in_force());
+	assert_int_equal(ops_to_settle() + n.n_repairs, 0);
+	((uint8_t *)n.elements[0].bytes)[3]++;
+	n.n_elements--;
+	sync_doubt(&n.np.sync, NFT_DOUBT_CHANGED);
+	assert_false(in_force());
+	assert_int_equal(ops_to_settle(), 3);
+	assert_int_equal(n.n_repairs, 3);
+	assert_int_equal(n.n_elements, n_elements);
+	assert_true(in_force());
+}
+
+static void a_refusal_is_reported_and_retried(void **state)
+{
+	(void)state;
+	n.refusal = -EAGAIN;
+	put_remote("shop", 0, "app=web");
+	node_settle(&n);
+	assert_string_equal(notes(), "");
+	n.now_ms += 10000;
+	assert_has(lag(), "still applying");
+	n.refusal = -ENOMEM;
+	node_settle(&n);
+	assert_has(notes(), "the kernel refuses the rules of NetworkPolicies: refused");
+	assert_string_equal(admits(db), "the kernel refuses the rules: refused");
+	assert_false(in_force());
+	n.refusal = 0;
+	n.now_ms += 1000;
+	assert_true(passes("10.1.0.1", "10.0.1.2", 80));
+	assert_true(in_force());
+	assert_int_equal(n.n_repairs, 0);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		CASE(a_pod_event_costs_the_same_in_any_cluster),
+		CASE(an_event_without_effect_writes_nothing),
+		CASE(an_audit_announces_nothing),
+		CASE(cells_are_written_once),
+		CASE(prefixes_and_port_pieces_are_counted_exactly),
+		CASE(only_selectable_namespaces_are_watched),
+		CASE(foreign_changes_are_repaired),
+		CASE(a_refusal_is_reported_and_retried),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

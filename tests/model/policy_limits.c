@@ -1,0 +1,341 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A tenant in the namespace "big" exceeds each limit. The namespace "shop" must not notice. */
+#include "policy_cases.h"
+
+#define TENANT "10.0.1.3"
+#define WEB    "10.0.2.2"
+
+static struct pb_out spec;
+
+static void begin_spec(void)
+{
+	static uint8_t bytes[8 << 20];
+
+	spec = PB_OUT(bytes);
+}
+
+static uint64_t put_spec(const char *namespace, unsigned number)
+{
+	struct arena a = {0};
+	const char *name = arena_printf(&a, "p%u", number);
+	const struct netpol_item item = {netpol_id(namespace, name), name,
+					 &(struct netpol_profile){namespace, "", ""},
+					 kube_netpol_spec((struct pb_bytes){spec.buf, spec.n}, &a)};
+
+	assert_false(spec.cut);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_POLICY, &item});
+	arena_fini(&a);
+	return item.id;
+}
+
+static void add_range(unsigned first, unsigned last)
+{
+	const size_t port = pb_begin(&spec, 1), number = pb_begin(&spec, 2);
+
+	pb_put_int(&spec, 2, first);
+	pb_end(&spec, number);
+	pb_put_int(&spec, 3, last);
+	pb_end(&spec, port);
+}
+
+/* Each exception is one IPv6 address. */
+static void add_block(const char *cidr, unsigned n_except)
+{
+	const size_t peer = pb_begin(&spec, 2), block = pb_begin(&spec, 3);
+
+	pb_put_text(&spec, 1, cidr);
+	for (unsigned i = 0; i < n_except; i++)
+		pb_put_text(&spec, 2, arena_printf(&arena, "%x::1/128", 0x1000 + i));
+	pb_end(&spec, block);
+	pb_end(&spec, peer);
+}
+
+/* It selects pods that lack all of these labels. */
+static void add_selector(const char *key, unsigned n_terms)
+{
+	const size_t peer = pb_begin(&spec, 2), pods = pb_begin(&spec, 1);
+
+	for (unsigned i = 0; i < n_terms; i++) {
+		const size_t term = pb_begin(&spec, 2);
+
+		pb_put_text(&spec, 1, key);
+		pb_put_text(&spec, 2, "DoesNotExist");
+		pb_end(&spec, term);
+	}
+	pb_end(&spec, pods);
+	pb_end(&spec, peer);
+}
+
+#define RULE(...)                                       \
+	do {                                            \
+		const size_t rule = pb_begin(&spec, 2); \
+                                                        \
+		__VA_ARGS__;                            \
+		pb_end(&spec, rule);                    \
+	} while (0)
+
+static void add_ports(unsigned first, unsigned count)
+{
+	for (unsigned i = first; i < first + count; i++)
+		add_range(i, i);
+}
+
+static void set_limit(enum netpol_mode mode, uint64_t limit_mib)
+{
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode,
+					   .limit_bytes = limit_mib << 20});
+}
+
+/* At first its pod accepts port 2. */
+static void begin_tenant(uint64_t limit_mib)
+{
+	set_limit(NETPOL_ON, limit_mib);
+	node_put_pod(&n, &(struct node_pod){"big", "big", NULL, NULL, TENANT});
+	node_put_policy(&n, "big", "open", "{ingress: [{ports: [{port: 2}]}]}");
+	assert_true(passes(WEB, TENANT, 2));
+	begin_spec();
+}
+
+static void only_the_tenant_is_isolated(const char *cause)
+{
+	const struct netpol_flow f = flow(WEB, TENANT, 2);
+
+	assert_false(passes(WEB, TENANT, 2));
+	assert_true(passes(WEB, "10.0.1.2", 80));
+	assert_false(passes(WEB, "10.0.1.2", 81));
+	assert_string_equal(admits(db), "");
+	assert_has(notes(), "pod big/big is isolated without any allow rule: ");
+	assert_has(notes(), cause);
+	assert_int_equal(own_judge(netpol_own(&n.np), &f).reason.verdict, JUDGE_TOO_LARGE);
+}
+
+/* The policy is applied, and then corrected. */
+static void try_spec(const char *cause)
+{
+	put_spec("big", 0);
+	only_the_tenant_is_isolated(cause);
+	assert_has(notes(), "NetworkPolicy big/p0 ");
+	begin_spec();
+	put_spec("big", 0);
+	assert_true(passes(WEB, TENANT, 2));
+	assert_string_equal(notes(), "");
+}
+
+static void one_policy_is_ten_times_too_large(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	RULE(for (int i = 0; i < 27000; i++) add_range(1, 65534));
+	try_spec("500000 port entries");
+	RULE(add_block("::/0", 12000));
+	try_spec("500000 prefixes");
+	RULE(add_selector("a", 35000));
+	try_spec("64 KiB in one selector");
+	for (int i = 0; i < 10 * LIMIT_NETPOL_ENTRIES; i++)
+		RULE();
+	try_spec("100000 rules, peers");
+}
+
+static void the_largest_consumer_goes_first(void **state)
+{
+	(void)state;
+	begin_tenant(16);
+	RULE(add_ports(1, 60000));
+	try_spec("largest consumer of this node's memory");
+	RULE(add_block("::/0", 200));
+	try_spec("largest consumer of this node's memory");
+}
+
+static void the_larger_factor_of_a_product_is_blamed(void **state)
+{
+	(void)state;
+	begin_tenant(16);
+	RULE(add_ports(100, 50), add_block("172.16.0.0/12", 0));
+	put_spec("shop", 1);
+	begin_spec();
+	for (unsigned i = 0; i < 1000; i++)
+		RULE(add_block(arena_printf(&arena, "172.16.%u.%u/32", i / 256, i % 256), 0));
+	try_spec("memory");
+
+	for (unsigned i = 0; i < 50; i++)
+		RULE(add_block(arena_printf(&arena, "172.16.0.%u/32", i), 0));
+	put_spec("shop", 1);
+	begin_spec();
+	RULE(add_ports(100, 1000), add_block("172.16.0.0/12", 0));
+	try_spec("memory");
+}
+
+static void matching_has_a_budget(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	for (unsigned i = 0; i < 2000; i++)
+		node_put_pod(&n, &(struct node_pod){
+					 "big", arena_printf(&arena, "r%u", i),
+					 arena_printf(&arena, "a=%u", i), NULL,
+					 arena_printf(&arena, "10.1.%u.%u", i / 250, 1 + i % 250),
+					 .far = true});
+	RULE(for (int i = 0; i < 20; i++) add_selector("a", 3000));
+	try_spec("CPU budget");
+}
+
+static size_t most_elements;
+
+static void note_elements(struct node *node)
+{
+	most_elements = MAX(most_elements, node->n_elements);
+}
+
+static void a_replacement_stays_within_the_budget(void **state)
+{
+	(void)state;
+	begin_tenant(8);
+	n.after_op = note_elements;
+	for (unsigned i = 0; i < 2; i++) {
+		begin_spec();
+		RULE(add_ports(100 + 20000 * i, 11000));
+		put_spec("big", 0);
+		assert_int_equal(passes(WEB, TENANT, 100), !i);
+		assert_int_equal(passes(WEB, TENANT, 20100), i);
+	}
+	assert_in_range(most_elements, 11000, 15000);
+	assert_has(notes(), "more than 80 % of their budget of 2Mi");
+}
+
+static void a_suspended_policy_is_retried(void **state)
+{
+	uint64_t second;
+
+	(void)state;
+	begin_tenant(8);
+	RULE(add_ports(100, 9000));
+	put_spec("big", 0);
+	second = node_put_pod(&n, &(struct node_pod){"big", "second", NULL, NULL, "10.0.1.4"});
+	only_the_tenant_is_isolated("memory");
+	node_delete(&n, second, NETPOL_OWN_POD);
+	n.now_ms += 30000;
+	assert_true(passes(WEB, TENANT, 100));
+}
+
+/* The tenant has deleted its policies, which only a new list shows. */
+static void recover_by_a_list(void)
+{
+	const uint64_t n_relists = n.np.n_relists;
+
+	n.now_ms += 600000;
+	node_settle(&n);
+	assert_int_equal(n.np.n_relists, n_relists + 1);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_BEGIN, NETPOL_POLICY});
+	node_put_policy(&n, "shop", "db", WEB_TO_DB);
+	node_list(&n, ~0u);
+	assert_true(passes(WEB, TENANT, 2));
+	assert_string_equal(notes(), "");
+}
+
+static void a_namespace_has_too_many_policies(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	for (unsigned i = 0; i < 10 * LIMIT_NETPOL_POLICIES; i++)
+		put_spec("big", i);
+	only_the_tenant_is_isolated("namespace big exceeds the limit of 20000 NetworkPolicies");
+	assert_in_range(store_bytes(&n.np.store), 1, 10000);
+	recover_by_a_list();
+
+	RULE(add_selector("a", 3000));
+	for (unsigned i = 0; i < 240; i++)
+		put_spec("big", i);
+	only_the_tenant_is_isolated("1024 KiB of selectors");
+	recover_by_a_list();
+
+	begin_tenant(16);
+	RULE(add_ports(1, 10000));
+	for (unsigned i = 0; i < 20; i++)
+		put_spec("big", i);
+	only_the_tenant_is_isolated("namespace big is the largest consumer");
+}
+
+static void put_pods(const char *namespace, unsigned count, const char *labels,
+		     enum netpol_kind kind)
+{
+	for (unsigned i = 0; i < count; i++) {
+		const struct netpol_item pod = {netpol_id(namespace, "pod") + i, "pod",
+						&(struct netpol_profile){namespace, labels, ""},
+						.kind = kind};
+
+		node_tell(&n, (struct netpol_news){NETPOL_NEWS_PUT, kind, &pod});
+	}
+}
+
+static void a_namespace_has_too_many_pods(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	put_pods("big", 1100, arena_printf(&arena, "a %064000d\n", 0), NETPOL_POD);
+	assert_true(passes(WEB, TENANT, 2));
+	assert_has(notes(), "remote pods of namespace big: it exceeds the limit of 64 MiB");
+	recover_by_a_list();
+	put_pods("big", 10 * LIMIT_NETPOL_LOCAL_PODS, "", NETPOL_OWN_POD);
+	assert_true(passes(WEB, "10.0.1.2", 80));
+	assert_has(notes(), "2000 Pods on one node");
+	assert_in_range(n.np.store.n_of[NETPOL_OWN_POD], 2, LIMIT_NETPOL_LOCAL_PODS + 1);
+	for (unsigned i = 0; i < 300; i++)
+		put_spec("big", i);
+	only_the_tenant_is_isolated("pairs of a policy and a local pod");
+}
+
+static void a_pod_has_too_many_labels(void **state)
+{
+	struct text labels = {arena_calloc(&arena, 1, 700000), 700000};
+
+	(void)state;
+	begin_tenant(128);
+	for (unsigned i = 0; i < 5000; i++)
+		text_add(&labels, "k%063u=%063u,", i, i);
+	node_put_pod(&n, &(struct node_pod){"big", "big", labels.buf});
+	assert_true(passes(WEB, TENANT, 2));
+	assert_has(notes(),
+		   "only empty selectors match pod big/big: it exceeds the limit of 64 KiB");
+	node_put_policy(&n, "big", "some", "{podSelector: {matchLabels: {a: b}}}");
+	only_the_tenant_is_isolated("allow rule: it exceeds the limit of 64 KiB");
+	assert_false(netpol_selects("a DoesNotExist\n", NETPOL_LABELS_UNKNOWN));
+	assert_in_range(store_bytes(&n.np.store), 1, 10000);
+}
+
+static void an_audit_reports_a_tenant_and_stops_for_a_large_cluster(void **state)
+{
+	(void)state;
+	begin_tenant(16);
+	set_limit(NETPOL_AUDIT, 16);
+	RULE(add_ports(1, 60000));
+	put_spec("big", 0);
+	assert_true(passes(WEB, TENANT, 2));
+	assert_has(notes(), "pod big/big would be isolated");
+	for (unsigned i = 0; i < 30; i++)
+		put_pods(arena_printf(&arena, "n%u", i), 1000, "", NETPOL_POD);
+	node_settle(&n);
+	assert_has(
+		notes(),
+		"not audited: they and their pods need more than the agent's memory limit of 16Mi");
+	assert_false(n.np.has_tables || n.np.store.n || netpol_needs(&n.np));
+	set_limit(NETPOL_ON, 16);
+	assert_true(netpol_needs(&n.np));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		CASE(one_policy_is_ten_times_too_large),
+		CASE(the_largest_consumer_goes_first),
+		CASE(the_larger_factor_of_a_product_is_blamed),
+		CASE(matching_has_a_budget),
+		CASE(a_replacement_stays_within_the_budget),
+		CASE(a_suspended_policy_is_retried),
+		CASE(a_namespace_has_too_many_policies),
+		CASE(a_namespace_has_too_many_pods),
+		CASE(a_pod_has_too_many_labels),
+		CASE(an_audit_reports_a_tenant_and_stops_for_a_large_cluster),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
