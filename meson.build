@@ -160,6 +160,7 @@ executables = []
 # OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
 loden_sources = ['src/agent/cli/main.c']
 loden_link_args = program_link_args + ['-Wl,-Map=loden.map']
+loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # agent/cli/main.c
 cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
 if not instrumented
 	loden_sources += 'src/static/no_resolver.c'

@@ -47,6 +47,7 @@ agent_sources = files(
 	'cli/manual.c',
 	'cli/names.c',
 	'cli/nodes.c',
+	'cli/headroom.c',
 	'cli/policies.c',
 	'cli/preview.c',
 	'cli/target.c',

@@ -46,32 +46,78 @@ bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t si
 	return false;
 }
 
-/* A container has only its own cgroup, at the root. Version 2 writes "max" for no limit. */
-static uint64_t smallest_limit(const char *root, char *cgroup, const char *file)
-{
-	char path[FILE_PATH_SIZE], number[32];
-	uint64_t least = UINT64_MAX;
+/* The files of cgroup v1 and v2, and the lines of memory.stat that the kernel can reclaim. */
+static const struct memory_files {
+	const char *line, *root, *limit, *usage, *caches[4];
+} memory_files[] = {
+	{":memory:",
+	 "/sys/fs/cgroup/memory",
+	 "memory.limit_in_bytes",
+	 "memory.usage_in_bytes",
+	 {"\ntotal_active_file ", "\ntotal_inactive_file "}},
+	{"\n0::",
+	 "/sys/fs/cgroup",
+	 "memory.max",
+	 "memory.current",
+	 {"\nactive_file ", "\ninactive_file ", "\nslab_reclaimable "}},
+};
 
-	for (char *end = cgroup + strcspn(cgroup, "\n"); end; end = strrchr(cgroup, '/')) {
-		*end = '\0';
-		snprintf(path, sizeof(path), "%s%s/%s", root, cgroup, file);
-		if (file_read(path, number, sizeof(number), NULL) >= 0 && text_number(number))
-			least = MIN(least, text_number(number));
-	}
-	return least < NO_LIMIT_BYTES ? least : 0;
+static uint64_t read_number(const char *dir, const char *name)
+{
+	char path[FILE_PATH_SIZE], number[32] = "";
+
+	file_read(file_in_dir(dir, name, path), number, sizeof(number), NULL);
+	return text_number(number);
 }
 
-/* The lines are "id:controllers:path" (cgroups(7)). */
-uint64_t proc_memory_limit_bytes(void)
+/* Of one cgroup. Version 2 writes "max" for no limit. */
+static struct proc_memory read_memory(const struct memory_files *files, const char *dir)
 {
-	char lines[2048] = "\n", *at;
+	const uint64_t limit = read_number(dir, files->limit);
+	char path[FILE_PATH_SIZE], stat[4096] = "\n";
+	uint64_t used;
+
+	if (!limit || limit >= NO_LIMIT_BYTES)
+		return (struct proc_memory){UINT64_MAX, UINT64_MAX};
+	used = read_number(dir, files->usage);
+	file_read(file_in_dir(dir, "memory.stat", path), stat + 1, sizeof(stat) - 1, NULL);
+	for (const char *const *cache = files->caches; *cache; cache++) {
+		const char *line = strstr(stat, *cache);
+
+		used -= line ? MIN(used, text_number(line + strlen(*cache))) : 0;
+	}
+	return (struct proc_memory){limit, limit - MIN(limit, used)};
+}
+
+/* The lines are "id:controllers:path" (cgroups(7)). A container has only its own cgroup, at the
+ * root. */
+struct proc_memory proc_memory(void)
+{
+	struct proc_memory least = {UINT64_MAX, UINT64_MAX}, one;
+	char lines[2048] = "\n", dir[FILE_PATH_SIZE], *cgroup;
+	const struct memory_files *files;
 
 	file_read("/proc/self/cgroup", lines + 1, sizeof(lines) - 1, NULL);
-	if ((at = strstr(lines, ":memory:")))
-		return smallest_limit("/sys/fs/cgroup/memory", at + strlen(":memory:"),
-				      "memory.limit_in_bytes");
-	at = strstr(lines, "\n0::");
-	return at ? smallest_limit("/sys/fs/cgroup", at + strlen("\n0::"), "memory.max") : 0;
+	files = &memory_files[strstr(lines, memory_files[0].line) ? 0 : 1];
+	cgroup = strstr(lines, files->line);
+	if (!cgroup)
+		return least;
+	cgroup += strlen(files->line);
+	for (char *end = cgroup + strcspn(cgroup, "\n"); end; end = strrchr(cgroup, '/')) {
+		*end = '\0';
+		text_add(&TEXT(dir), "%s%s", files->root, cgroup);
+		one = read_memory(files, dir);
+		least.limit_bytes = MIN(least.limit_bytes, one.limit_bytes);
+		least.free_bytes = MIN(least.free_bytes, one.free_bytes);
+	}
+	return least;
+}
+
+uint64_t proc_memory_limit_bytes(void)
+{
+	const uint64_t limit = proc_memory().limit_bytes;
+
+	return limit == UINT64_MAX ? 0 : limit;
 }
 
 static bool find_in(const char *path, bool tcp, uint16_t port, struct proc_socket *ret)

@@ -15,7 +15,14 @@ void proc_end(DIR **at);
 /* The beginning of a file of that process, as text. False, and "": it cannot be read. */
 bool proc_read(const char *proc, int pid, const char *file, char *ret, size_t size_bytes);
 
-/* The smallest limit of this process's cgroup and those above it; 0 = none is known. */
+/* The smallest values of this process's cgroup and those above it; UINT64_MAX = no limit is known.
+ * Caches count as free. Allocates nothing. */
+struct proc_memory {
+	uint64_t limit_bytes, free_bytes;
+};
+
+struct proc_memory proc_memory(void);
+/* Only the limit; 0 = none is known. */
 uint64_t proc_memory_limit_bytes(void);
 
 struct proc_socket {

@@ -22,6 +22,7 @@
 #include "agent/cli/edit.h"
 #include "agent/cli/explain.h"
 #include "agent/cli/flows.h"
+#include "agent/cli/headroom.h"
 #include "agent/cli/history.h"
 #include "agent/cli/manual.h"
 #include "agent/cli/nodes.h"
@@ -66,20 +67,22 @@ static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
 	const char *help; /* NULL: not listed */
+	int no_memory;	  /* exit code for headroom_claim(); 0 = it is never stopped */
 } commands[] = {
 	{"agent", commands_agent, "run this node's part of the network; takes flanneld's flags"},
 	{"status", commands_status, "does this node's network work, and if not, why?"},
-	{"doctor", doctor_main, "what is wrong on this node, and which command mends it?"},
-	{"why", why_main, "why can these two pods, nodes or Services not talk?"},
-	{"nodes", nodes_main, "do packets get to other nodes, and back?"},
-	{"flows", flows_main, "who talks to whom, and what do NetworkPolicies say?"},
+	{"doctor", doctor_main, "what is wrong on this node, and which command mends it?", 2},
+	{"why", why_main, "why can these two pods, nodes or Services not talk?", 3},
+	{"nodes", nodes_main, "do packets get to other nodes, and back?", 2},
+	{"flows", flows_main, "who talks to whom, and what do NetworkPolicies say?", 3},
 	{"policy", flows_policy_main,
-	 "try FILE: which connections would these NetworkPolicies end?"},
-	{"history", history_main, "what happened on this node, such as last night?"},
-	{"explain", explain_main, "what does this line of a log mean, and what is to be done?"},
-	{"bundle", bundle_main, "print all that is known about this node, to attach to a question"},
+	 "try FILE: which connections would these NetworkPolicies end?", 3},
+	{"history", history_main, "what happened on this node, such as last night?", 2},
+	{"explain", explain_main, "what does this line of a log mean, and what is to be done?", 2},
+	{"bundle", bundle_main, "print all that is known about this node, to attach to a question",
+	 2},
 	{"plan", preview_main,
-	 "show what the agent would change now, or with another configuration"},
+	 "show what the agent would change now, or with another configuration", 2},
 	{"rotate-key", commands_rotate_key, "give this node a new WireGuard key"},
 	{"alive", commands_alive, "does the agent answer? for liveness probes"},
 	{"install-cni", cni_keep_main, "install the CNI plugins and their configuration"},
@@ -88,12 +91,46 @@ static const struct command {
 	{"help", help_main, "print this list"},
 	{"h", help_main, NULL},
 	{"man", manual_main, NULL},
-	{"cluster", cluster_main, NULL},
+	{"cluster", cluster_main, NULL, 2},
 	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };
 
 #define N_COMMANDS (sizeof(commands) / sizeof(commands[0]))
+
+/* The linker leads all allocations here, also those of libraries (--wrap). */
+static const struct command *volatile running;
+
+void *real_malloc(size_t bytes) __asm__("__real_malloc");
+void *real_calloc(size_t n, size_t bytes) __asm__("__real_calloc");
+void *real_realloc(void *old, size_t bytes) __asm__("__real_realloc");
+void *main_malloc(size_t bytes) __asm__("__wrap_malloc") __attribute__((used));
+void *main_calloc(size_t n, size_t bytes) __asm__("__wrap_calloc") __attribute__((used));
+void *main_realloc(void *old, size_t bytes) __asm__("__wrap_realloc") __attribute__((used));
+
+static void claim(size_t bytes)
+{
+	if (running && running->no_memory)
+		headroom_claim(bytes, running->name, running->no_memory);
+}
+
+void *main_malloc(size_t bytes)
+{
+	claim(bytes);
+	return real_malloc(bytes);
+}
+
+void *main_calloc(size_t n, size_t bytes)
+{
+	claim(n * bytes);
+	return real_calloc(n, bytes);
+}
+
+void *main_realloc(void *old, size_t bytes)
+{
+	claim(bytes);
+	return real_realloc(old, bytes);
+}
 
 static void help(FILE *out)
 {
@@ -160,5 +197,6 @@ int main(int argc, char *argv[])
 		help(stderr);
 		return 2;
 	}
+	running = command;
 	return command->run(argc - 1, argv + 1);
 }

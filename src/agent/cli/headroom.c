@@ -1,0 +1,45 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/cli/headroom.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <unistd.h>
+
+#include "os/proc.h"
+
+#define RESERVE_BYTES (5u << 20)   /* for the agent's work, its probes, and the program's code */
+#define OBJECT_BYTES  (5u << 20)   /* the largest API object, and its decoded form */
+#define STEP_BYTES    (256u << 10) /* allocated between two checks */
+
+static struct proc_memory last = {UINT64_MAX, UINT64_MAX};
+static size_t unchecked_bytes;
+
+static int require(uint64_t bytes, struct err *err)
+{
+	last = proc_memory();
+	unchecked_bytes = 0;
+	if (last.free_bytes >= RESERVE_BYTES + bytes)
+		return 0;
+	return err_set(err, -ENOMEM,
+		       "too little is left of this container's memory limit of %lluMi. Raise the "
+		       "limit, or run the command on the node",
+		       (unsigned long long)last.limit_bytes >> 20);
+}
+
+int headroom_check(struct err *err)
+{
+	return last.free_bytes < RESERVE_BYTES + OBJECT_BYTES ? require(OBJECT_BYTES, err) : 0;
+}
+
+void headroom_claim(size_t bytes, const char *command, int code)
+{
+	const int saved_errno = errno;
+	struct err err;
+
+	unchecked_bytes += bytes;
+	if (unchecked_bytes >= STEP_BYTES && require(bytes, &err) < 0) {
+		fprintf(stderr, "loden %s: stopped to protect the agent: %s\n", command, err.text);
+		_exit(code);
+	}
+	errno = saved_errno;
+}

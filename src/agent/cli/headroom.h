@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_CLI_HEADROOM_H
+#define AGENT_CLI_HEADROOM_H
+/* A command that runs in the agent's container shares its memory limit, and with cgroup v2 an OOM
+ * kill ends all processes of a container. So commands check the cgroup's free memory while they
+ * allocate. Unlike an rlimit, that also counts their children, other commands, and the agent. */
+
+#include "base/err.h"
+
+/* Call before each allocation. Exits with a message and `code` if too little would be left. */
+void headroom_claim(size_t bytes, const char *command, int code);
+/* -ENOMEM if that is about to happen: for callers that can do without more data. */
+int headroom_check(struct err *err);
+
+#endif
