@@ -153,6 +153,18 @@ void arena_reset(struct arena *a)
 	a->used_bytes = 0;
 }
 
+void arena_adopt(struct arena *a, struct arena *other)
+{
+	struct arena_chunk **end = &other->chunk;
+
+	while (*end)
+		end = &(*end)->older;
+	*end = a->chunk;
+	a->chunk = TAKE_PTR(other->chunk);
+	a->used_bytes += other->used_bytes;
+	other->used_bytes = 0;
+}
+
 void arena_fini(struct arena *a)
 {
 	while (a->chunk) {

@@ -23,6 +23,8 @@ void arena_init(struct arena *a, size_t limit_bytes);
 /* Releases all allocations. One small chunk is kept for the next pass. */
 void arena_reset(struct arena *a);
 void arena_fini(struct arena *a);
+/* Moves all allocations of `other` to `a`. Their addresses stay. */
+void arena_adopt(struct arena *a, struct arena *other);
 
 /* Zeroed, aligned for any type, never NULL. If n * size overflows, the program aborts. */
 void *arena_calloc(struct arena *a, size_t n, size_t size);

@@ -59,6 +59,7 @@ wire_sources = files(
 	'kube/lease.c',
 	'kube/netpol.c',
 	'kube/netpol_yaml.c',
+	'kube/manifest.c',
 	'kube/patch.c',
 	'kube/read.c',
 	'kube/status.c',

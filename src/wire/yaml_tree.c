@@ -286,7 +286,7 @@ json_t *yaml_tree_json(struct yaml_tree *t, const yaml_node_t *node, const char 
 
 /* ---- loading ---- */
 
-static void not_yaml(struct yaml_tree *t, const yaml_parser_t *p)
+void yaml_tree_not_yaml(struct yaml_tree *t, const yaml_parser_t *p)
 {
 	const char *problem = p->problem ? p->problem : "out of memory";
 
@@ -350,7 +350,7 @@ static void measure(struct yaml_tree *t, yaml_parser_t *p)
 
 	while (!m.done && !t->failed) {
 		if (!yaml_parser_parse(p, &e)) {
-			not_yaml(t, p);
+			yaml_tree_not_yaml(t, p);
 			return;
 		}
 		measure_event(&m, &e);
@@ -386,14 +386,19 @@ static bool has_many_tags(const char *bytes, size_t n)
 	return count > TAGS_MAX;
 }
 
+void yaml_tree_renew(struct yaml_tree *t)
+{
+	t->steps = STEPS_MAX;
+	t->copy_bytes = LIMIT_YAML_COPY_BYTES;
+}
+
 const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t n)
 {
 	const yaml_node_t *root;
 	yaml_parser_t p;
 	struct err why;
 
-	t->steps = STEPS_MAX;
-	t->copy_bytes = LIMIT_YAML_COPY_BYTES;
+	yaml_tree_renew(t);
 	if (has_many_tags(bytes, n)) {
 		too_many(t, TAGS_MAX, "%TAG directives");
 		return NULL;
@@ -408,13 +413,12 @@ const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t
 		return NULL;
 	parser_init(&p, bytes, n);
 	if (!yaml_parser_load(&p, &t->doc))
-		not_yaml(t, &p);
+		yaml_tree_not_yaml(t, &p);
 	yaml_parser_delete(&p);
 	root = yaml_document_get_root_node(&t->doc);
 	if (root && !yaml_tree_is_null(root))
 		return root;
-	if (!t->may_be_empty)
-		yaml_tree_bad(t, NULL, "", "is empty", true);
+	yaml_tree_bad(t, NULL, "", "is empty", true);
 	return NULL;
 }
 

@@ -36,7 +36,6 @@ struct yaml_tree {
 	struct err *err;  /* may be NULL */
 	char where[120];  /* the part that the caller reads, for messages: "cluster \"prod\": " */
 	size_t lines_before; /* of the file, if these bytes are a later document of it */
-	bool may_be_empty;   /* then the root is NULL, and that is no error */
 	bool failed;	     /* `err` has the first problem */
 	yaml_document_t doc;
 	unsigned steps;	   /* that are left */
@@ -47,6 +46,10 @@ struct yaml_tree {
 const yaml_node_t *yaml_tree_load(struct yaml_tree *t, const char *bytes, size_t n);
 /* Frees the nodes; texts stay in the arena. 0, or -EINVAL: there was a problem. */
 int yaml_tree_end(struct yaml_tree *t);
+
+/* For callers that build `doc` themselves: resets the limits; reports the parser's error. */
+void yaml_tree_renew(struct yaml_tree *t);
+void yaml_tree_not_yaml(struct yaml_tree *t, const yaml_parser_t *p);
 
 /* The value of a key; NULL: it is absent or null, or `map` is NULL or not a mapping. The functions
  * below it also report a value of another type; yaml_tree_get_text() returns "" for an absent key.

@@ -39,6 +39,21 @@ static void files_are_read_or_refused_with_the_cause(void **state)
 		{HEAD "spec: {podSelector: {matchLabels: &l {<<: *l}}}",
 		 "must name a few mappings"},
 		{HEAD "spec: {podSelector: {matchLabels: {<<: a}}}", "must name a few mappings"},
+		{"items:\n- {metadata: {name: a}}\n- {metadata: {name: b}}\nkind: "
+		 "NetworkPolicyList",
+		 "2 0"},
+		{"items:\n- {kind: Pod, spec: [{a: &l {a: 'b c'}}]}\n- {kind: Pod, metadata: {a: "
+		 "b}}\n"
+		 "- {apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: a},\n"
+		 "   spec: {podSelector: {matchLabels: *l}}}\nkind: List",
+		 "f:5:24: podSelector: a selector has a label"},
+		{"kind: &a Pod\n---\nkind: *a", "f:3:7: not YAML: found undefined alias"},
+		{"kind: List\nitems: [{*a : b}]", "undefined alias"},
+		{"kind: Pod\n" HEAD, "f:3:7: kind is given twice"},
+		{HEAD "status: \"\\ud83d\\uDE00\"\nspec: {ingress: [{ports: [{port: 80.0, endPort: "
+		      "81}]}]}",
+		 "1 0"},
+		{"", "0 0"},
 		{"words", "is no object of Kubernetes"},
 		{"kind: Pod\n---\n" HEAD "spec:\n\tx", "f:7:1: not YAML"},
 		{"apiVersion: projectcalico.org/v3\nkind: NetworkPolicy",
@@ -97,6 +112,62 @@ static void a_file_may_be_utf16(void **state)
 		assert_has(err.text, "f:9:1: ");
 		assert_has(err.text, TEXT_ESCAPED("\u00e4\u20ac\U0001f600"));
 	}
+}
+
+static void count_kind(void *counts, const struct netpol_item *item)
+{
+	((size_t *)counts)[item->kind]++;
+}
+
+static void large_files_are_streamed(void **state)
+{
+	static const struct {
+		const char *head, *part;
+		size_t n;
+		const char *tail, *result;
+	} rows[] = {
+		{"kind: CustomResourceDefinition\nspec:\n", "- a\n", LIMIT_MANIFEST_NODES,
+		 "---\n" HEAD, "1 0"},
+		{"items:\n",
+		 "- {kind: Namespace, metadata: {name: a, b: [c, c, c, c, c, c, c, c, c]}}\n",
+		 30000, "kind: List", "0 30000"},
+		{HEAD "spec:\n ingress:\n - from:\n", "   - ipBlock: {cidr: 10.0.0.0/8}\n", 5000,
+		 "", "1 0"},
+		{"", "- a\n", LIMIT_MANIFEST_NODES, "", "too many levels or values"},
+		{"", "[", 2000, "", "too many levels or values"},
+		{"", "#%TAG\n", 2000, "", "too many %TAG"},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		size_t counts[NETPOL_KIND__COUNT] = {0};
+		struct netpol_yaml y = {"f", "default", .put = count_kind, .arg = counts};
+		struct text t = {arena_calloc(&arena, 1, 3 << 20), 3 << 20};
+		struct err err;
+
+		text_add(&t, "%s", rows[i].head);
+		for (size_t k = 0; k < rows[i].n; k++)
+			text_add(&t, "%s", rows[i].part);
+		text_add(&t, "%s", rows[i].tail);
+		if (netpol_yaml_read(&y, t.buf, t.len, &err) == 0)
+			err_set(&err, 0, "%zu %zu", counts[NETPOL_POLICY],
+				counts[NETPOL_NAMESPACE]);
+		assert_has(err.text, rows[i].result);
+	}
+}
+
+static void a_chunk_may_end_inside_a_utf16_pair(void **state)
+{
+	static const uint16_t tail[] = u"\n" HEAD;
+	uint16_t wide[5003 + ARRAY_SIZE(tail)] = u"\ufeff# ";
+	struct netpol_yaml y = {"f", "default", &arena};
+
+	(void)state;
+	for (size_t i = 3; i < 5003; i++)
+		wide[i] = i % 2 ? 0xd83d : 0xde00;
+	memcpy(wide + 5003, tail, sizeof(tail));
+	assert_int_equal(netpol_yaml_read(&y, (const char *)wide, sizeof(wide) - 2, NULL), 0);
+	assert_int_equal(y.n, 1);
 }
 
 static void a_broken_spec_closes_its_namespace(void **state)
@@ -238,6 +309,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(files_are_read_or_refused_with_the_cause),
 		CASE(a_file_may_be_utf16),
+		CASE(large_files_are_streamed),
+		CASE(a_chunk_may_end_inside_a_utf16_pair),
 		CASE(a_broken_spec_closes_its_namespace),
 		CASE(some_pods_are_none),
 		CASE(a_saved_state_that_is_cut_gives_nothing),

@@ -1,12 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/kube/netpol_yaml.h"
 
-#include <errno.h>
 #include <string.h>
 
-#include "base/encoding.h"
 #include "wire/kube/netpol.h"
-#include "wire/yaml_tree.h"
 
 #define SPEC_BYTES (3u << 19) /* etcd takes no larger object */
 #define MERGES_MAX 100	      /* mappings that "<<" brings into one selector */
@@ -125,7 +122,8 @@ static void put_scalar(struct reader *r, const struct key *key, const yaml_node_
 {
 	const char *text = yaml_tree_text(&r->tree, node, key->name, false), *rest = text;
 	uint32_t number = 0;
-	const bool is_number = text_take_number(&rest, INT32_MAX, &number) && !*rest;
+	const bool is_number =
+		text_take_number(&rest, INT32_MAX, &number) && (!*rest || strcmp(rest, ".0") == 0);
 	size_t begin;
 
 	if (key->shape == SHAPE_TEXT && !is_text(r, node, key->name)) {
@@ -229,6 +227,14 @@ static bool is_name(const char *text)
 	       kube_netpol_is_word((struct pb_bytes){(const uint8_t *)text, strlen(text)});
 }
 
+uint64_t netpol_yaml_id(const struct netpol_item *policy)
+{
+	char uid[2 * NETPOL_NAME_SIZE];
+
+	text_add(&TEXT(uid), "file %s", policy->name);
+	return netpol_id(policy->profile->namespace, uid);
+}
+
 static void read_policy(struct reader *r, const yaml_node_t *root)
 {
 	struct netpol_yaml *y = r->y;
@@ -236,10 +242,12 @@ static void read_policy(struct reader *r, const yaml_node_t *root)
 	const yaml_node_t *map = yaml_tree_get_map(&r->tree, root, "spec");
 	const char *name = yaml_tree_get_text(&r->tree, meta, "name", false);
 	const char *namespace = yaml_tree_get_text(&r->tree, meta, "namespace", false);
-	struct netpol_profile *profile = arena_new(y->a, struct netpol_profile);
-	const struct netpol_policy *policy;
+	struct arena *a = y->put ? r->tree.a : y->a;
+	struct netpol_profile *profile = arena_new(a, struct netpol_profile);
+	struct netpol_item item = {.name = arena_strdup(a, name), .profile = profile};
 
-	*profile = (struct netpol_profile){namespace[0] ? namespace : y->namespace, "", ""};
+	*profile = (struct netpol_profile){namespace[0] ? arena_strdup(a, namespace) : y->namespace,
+					   "", ""};
 	check_keys(r, object, root, "NetworkPolicy");
 	if (!is_name(name) || !is_name(profile->namespace))
 		yaml_tree_bad(&r->tree, meta ? meta : root, "metadata",
@@ -252,24 +260,43 @@ static void read_policy(struct reader *r, const yaml_node_t *root)
 	if (r->tree.failed)
 		return;
 	r->left_bytes -= r->out.n;
-	policy = kube_netpol_spec(
-		(struct pb_bytes){memcpy(arena_calloc(y->a, 1, r->out.n), r->out.buf, r->out.n),
+	item.id = netpol_yaml_id(&item);
+	item.policy = kube_netpol_spec(
+		(struct pb_bytes){memcpy(arena_calloc(a, 1, r->out.n), r->out.buf, r->out.n),
 				  r->out.n},
-		y->a);
-	y->v = arena_room(y->a, y->v, y->n, &y->room, sizeof(*y->v));
-	y->v[y->n++] = (struct netpol_item){
-		netpol_id(profile->namespace, arena_printf(y->a, "file %s", name)), name, profile,
-		policy};
+		a);
+	if (y->put) {
+		y->put(y->arg, &item);
+	} else {
+		y->v = arena_room(a, y->v, y->n, &y->room, sizeof(*y->v));
+		y->v[y->n] = item;
+	}
+	y->n++;
+	y->n_defaulted += !namespace[0];
+}
+
+static void read_namespace(struct reader *r, const yaml_node_t *root)
+{
+	const yaml_node_t *meta = yaml_tree_get_map(&r->tree, root, "metadata");
+	const char *name = yaml_tree_get_text(&r->tree, meta, "name", false);
+	const struct netpol_profile profile = {name, "", ""};
+
+	r->y->put(r->y->arg, &(struct netpol_item){netpol_id(name, ""), name, &profile,
+						   .kind = NETPOL_NAMESPACE});
 }
 
 /* Calico has a kind of the same name. Items of a list of one kind need not name it. */
-static void read_object(struct reader *r, const yaml_node_t *root, bool is_policy)
+static void read_object(void *arg, const yaml_node_t *root, const char *list)
 {
+	struct reader *r = arg;
+	const bool is_policy = strcmp(list, "NetworkPolicyList") == 0;
 	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false),
 		   *kind = yaml_tree_get_text(&r->tree, root, "kind", false);
 
 	if (root->type != YAML_MAPPING_NODE)
 		yaml_tree_bad(&r->tree, root, "", "is no object of Kubernetes", false);
+	else if (r->y->put && strcmp(kind, "Namespace") == 0)
+		read_namespace(r, root);
 	else if (!is_policy && strcasecmp(kind, "NetworkPolicy") != 0)
 		r->y->n_others++;
 	else if (!is_policy && strcmp(kind, "NetworkPolicy") != 0)
@@ -282,62 +309,30 @@ static void read_object(struct reader *r, const yaml_node_t *root, bool is_polic
 			      "apiVersion", "must be networking.k8s.io/v1", false);
 }
 
-static void read_document(struct reader *r, const yaml_node_t *root)
+int netpol_yaml_stream(struct netpol_yaml *y, kube_manifest_read_fn *read, void *file,
+		       struct err *err)
 {
-	const char *kind = yaml_tree_get_text(&r->tree, root, "kind", false);
-	const yaml_node_t *items =
-		text_ends(kind, "List") ? yaml_tree_get_list(&r->tree, root, "items") : NULL;
+	_cleanup_(arena_fini) struct arena texts = {0}, buffer = {0};
+	struct reader r = {y,
+			   {y->path, &texts, err},
+			   .out.buf = arena_calloc(&buffer, 1, SPEC_BYTES),
+			   .left_bytes = LIMIT_NETPOL_YAML_BYTES};
 
-	if (!text_ends(kind, "List"))
-		read_object(r, root, false);
-	for (size_t i = 0; !r->tree.failed && i < yaml_tree_n(items); i++)
-		read_object(r, yaml_tree_at(&r->tree, items, i),
-			    strcmp(kind, "NetworkPolicyList") == 0);
+	return kube_manifest_read(
+		&(struct kube_manifest){&r.tree, read, file, "NetworkPolicy", read_object, &r});
 }
 
-/* The length of the first document. The next one begins with a line "---", or is the next object
- * of JSON, as jq prints them. */
-static size_t document_bytes(const char *text, size_t n, size_t *lines)
+static size_t read_text(void *file, void *buf, size_t size_bytes)
 {
-	char last = 0; /* that is no blank */
+	struct pb_bytes *rest = file;
+	const size_t n = MIN(size_bytes, rest->n);
 
-	for (size_t i = 0; i + 3 < n; i++) {
-		const bool line_ends = text[i] == '\n' || (text[i] == '\r' && text[i + 1] != '\n');
-
-		*lines += line_ends;
-		last = strchr(" \t\r\n", text[i]) ? last : text[i];
-		if (line_ends && text[0] == '{' && last == '}' && text[i + 1] == '{')
-			return i + 1;
-		if (line_ends && memcmp(text + i + 1, "---", 3) == 0 &&
-		    (i + 4 == n || strchr(" \t\r\n", text[i + 4])))
-			return i + 1;
-	}
+	memcpy(buf, rest->p, n);
+	*rest = (struct pb_bytes){rest->p + n, rest->n - n};
 	return n;
 }
 
 int netpol_yaml_read(struct netpol_yaml *y, const char *text, size_t n, struct err *err)
 {
-	struct reader r = {y, .out.buf = arena_calloc(y->a, 1, SPEC_BYTES),
-			   .left_bytes = LIMIT_NETPOL_YAML_BYTES};
-	size_t lines = 0;
-
-	encoding_from_utf16(&text, &n, y->a);
-	if (encoding_utf8(&text, &n, err) < 0)
-		return err_wrap(err, -EINVAL, "%s", y->path);
-	while (n) {
-		const yaml_node_t *root;
-		size_t bytes;
-
-		r.tree = (struct yaml_tree){y->path, y->a, err, .lines_before = lines,
-					    .may_be_empty = true};
-		bytes = document_bytes(text, n, &lines);
-		root = yaml_tree_load(&r.tree, text, bytes);
-		if (root)
-			read_document(&r, root);
-		if (yaml_tree_end(&r.tree) < 0)
-			return -EINVAL;
-		text += bytes;
-		n -= bytes;
-	}
-	return 0;
+	return netpol_yaml_stream(y, read_text, &(struct pb_bytes){(const uint8_t *)text, n}, err);
 }
