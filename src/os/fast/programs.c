@@ -175,11 +175,13 @@ int programs_load(struct programs *ret, struct err *err)
 	if (r == -EINVAL)
 		return err_set(err, r, "this kernel has no tcx. Linux has it from 6.6 on");
 	if (r < 0)
-		return err_set(err, r,
-			       "the system call bpf() fails: %s. A container needs the capability "
-			       "BPF. A systemd service needs CapabilityBoundingSet=CAP_BPF and "
-			       "SystemCallFilter=bpf",
-			       strerror(-r));
+		return err_set(
+			err, r,
+			"the system call bpf() fails: %s. A container needs the capability "
+			"BPF, and a seccomp profile that allows the call (docs/fast-path.md). A "
+			"systemd service needs CapabilityBoundingSet=CAP_BPF and "
+			"SystemCallFilter=bpf",
+			strerror(-r));
 	r = load_guarded(&p, err);
 	if (r == 0) {
 		const int ring = p.maps[FAST_MAP_RING];

@@ -95,8 +95,8 @@ static int explain_device(int code, struct text *why)
 		text_add(why,
 			 "Mount it from the node, as a hostPath volume of the type CharDevice");
 	else if (in_pod && code == -EPERM)
-		text_add(why,
-			 "runc 1.2.0 to 1.2.3 forbid it: upgrade runc, or set privileged: true");
+		text_add(why, "runc 1.2.0 to 1.2.3 and crun 1.5 to 1.19 forbid it: upgrade the "
+			      "runtime, or set privileged: true");
 	else if (getenv("INVOCATION_ID") && (code == -ENOENT || code == -EPERM))
 		text_add(why, "Allow it: run systemctl edit loden, write the lines [Service], "
 			      "BindPaths=" DEVICE " and DeviceAllow=" DEVICE ", and restart loden");
