@@ -9,6 +9,17 @@ KUBE_FAMILY=46
 PATH=$ROOT/deploy:$KUBE_BIN:$PATH
 image=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
 
+# The plugin deletes its pods also if the user's kubectl asks before deleting.
+cat >"$T/kuberc" <<'END'
+apiVersion: kubectl.config.k8s.io/v1beta1
+kind: Preference
+defaults: [{command: delete, options: [{name: interactive, default: "true"}]}]
+END
+mkdir "$T/asking"
+printf '#!/bin/sh\nKUBERC=%s exec %s "$@"\n' "$T/kuberc" "$ROOT/deploy/kubectl-loden" >"$T/asking/kubectl-loden"
+chmod +x "$T/asking/kubectl-loden"
+PATH=$T/asking:$PATH
+
 no_pod_stays() {
 	kubectl get pods,jobs -A -o name >"$T/all" && ! grep /loden- "$T/all"
 }
