@@ -31,6 +31,7 @@ struct finding {
 	 * peer. */
 	const char *condition;
 	struct ip peer;
+	bool hint; /* a SEVERITY_RISK that is often intended: it does not change the exit code */
 };
 
 /* A check that could not be made. */
@@ -44,6 +45,7 @@ struct findings {
 	size_t n;
 	struct unchecked *unchecked;
 	size_t n_unchecked, n_fine;
+	size_t n_left_out; /* findings beyond a limit */
 };
 
 #endif

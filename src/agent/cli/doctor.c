@@ -48,6 +48,9 @@ static void print_report(const struct findings *f, bool all, struct arena *a)
 
 	report(f, &t);
 	fputs(t.buf, stdout);
+	if (f->n_left_out)
+		printf("HINT: %zu more findings about NetworkPolicies are not shown\n",
+		       f->n_left_out);
 	for (size_t i = 0; all && i < f->n_unchecked; i++)
 		printf("UNKNOWN: %s: cannot read %s\n", f->unchecked[i].id,
 		       f->unchecked[i].missing);
@@ -166,7 +169,8 @@ int doctor_main(int argc, char *argv[])
 		     "--yes it\n"
 		     "runs them. What touches other programs needs a word of --allow.\n"
 		     "--run-dir DIR or --instance NAME chooses one of several agents.\n"
-		     "Exit code: 0 nothing found, 1 a risk, 3 a fault, 4 pods are cut off.");
+		     "Exit code: 0 nothing found or only hints, 1 a risk, 3 a fault, 4 pods are "
+		     "cut off.");
 		return 0;
 	}
 	target_choose(&o);
@@ -178,7 +182,7 @@ int doctor_main(int argc, char *argv[])
 		way_explain_silence(&found, &arena);
 		policies_check(&o, &found, &arena);
 	}
-	code = found.n && !raw ? exits[found.v[0].severity] : 0;
+	code = found.n && !raw && !found.v[0].hint ? exits[found.v[0].severity] : 0;
 	if (raw) {
 		fputs(facts, stdout);
 	} else if (json) {

@@ -21,7 +21,7 @@ static void add_lines(struct text *t, const char *label, const char *lines)
 
 static void add_finding(struct text *t, const struct finding *f)
 {
-	text_add(t, "%s: %s  [%s]\n", titles[f->severity], f->cause, f->id);
+	text_add(t, "%s: %s  [%s]\n", f->hint ? "HINT" : titles[f->severity], f->cause, f->id);
 	add_lines(t, "seen", f->proof);
 	add_lines(t, "effect", f->effect);
 	add_lines(t, "do", f->remedy);
