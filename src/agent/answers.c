@@ -312,6 +312,32 @@ static bool sends_from(const struct lease *l, const struct ip *ip)
 	return ip_eq(ip, &h->public_ip) || ip_eq(ip, &h->subnet.ip) || ip_eq(ip, &bridge);
 }
 
+static void print_addresses(const struct lease *l, FILE *out)
+{
+	char buf[IP_STRLEN];
+
+	for (const struct lease_half *h = l->half; h < l->half + IPV__COUNT; h++) {
+		const struct ip all[] = {h->public_ip, h->subnet.ip,
+					 node_of_gateway(&h->subnet, false)};
+
+		for (size_t i = 0; cidr_is_set(&h->subnet) && i < ARRAY_SIZE(all); i++)
+			fprintf(out, "%s\n", ip_format(&all[i], buf));
+	}
+}
+
+static void tell_addresses(void *arg, FILE *out)
+{
+	const struct agent *a = arg;
+	struct brain_keep know = {0};
+
+	if (brain_keep_version(a->brain))
+		brain_keep(a->brain, &know);
+	if (know.own)
+		print_addresses(know.own, out);
+	for (size_t i = 0; i < know.n; i++)
+		print_addresses(&know.peers[i].lease, out);
+}
+
 const char *answers_node_at(void *arg, const struct ip *ip)
 {
 	const struct agent *a = arg;
@@ -435,6 +461,7 @@ struct front_conf answers_front(struct agent *a)
 		.handshakes = tell_handshakes,
 		.denied = tell_denied,
 		.fast = tell_fast,
+		.addresses = tell_addresses,
 		.name_node = answers_node_at,
 		.flows = give_flows,
 		.admit = admit,

@@ -307,6 +307,8 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 		answer_lines(f, f->conf.denied, out);
 	else if (!strcmp(request, "fast\n"))
 		answer_lines(f, f->conf.fast, out);
+	else if (!strcmp(request, "addresses\n"))
+		answer_lines(f, f->conf.addresses, out);
 	else if (text_begins(request, "name "))
 		answer_name(f, request + 5, out);
 	else if (text_begins(request, "pod "))

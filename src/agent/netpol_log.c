@@ -31,6 +31,7 @@ struct denied {
 	struct netpol_flow flow;
 	uint32_t ifindex; /* struct netpol_packet; ALL_PORTS for copies of multicast */
 	uint64_t seen_ms, logged_ms;
+	bool to_pod;
 	/* Only in an audit: */
 	uint64_t withheld_ms; /* since; 0 = it is not */
 	uint32_t n_withheld[NETPOL_DROP__COUNT];
@@ -171,10 +172,14 @@ static void log_bridge(struct netpol_log *n, const struct own *own, const struct
 	const bool is_copy = p->to_pod && (!ip_is_set(&p->flow.to) ||
 					   packets_is_multicast(own->subnet, &p->flow.to));
 	char line[900] = "";
+	struct denied *d;
 
-	if (say_bridge_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, p,
-			      &TEXT(line)) &&
-	    may_log(n, remember(n, &p->flow, is_copy ? ALL_PORTS : p->ifindex)))
+	if (!say_bridge_denied(&(struct say_names){own, n->calls.node, n->calls.arg}, p,
+			       &TEXT(line)))
+		return;
+	d = remember(n, &p->flow, is_copy ? ALL_PORTS : p->ifindex);
+	d->to_pod = p->to_pod;
+	if (may_log(n, d))
 		write_line(n, line);
 }
 
@@ -342,6 +347,16 @@ static void listen_if(struct netpol_log *n, bool wanted)
 	}
 }
 
+/* An address of the pod with this interface; "-" = none. */
+static const char *address_at(const struct own *own, uint32_t ifindex, char buf[IP_STRLEN])
+{
+	for (size_t i = 0; own && i < own->n; i++) {
+		if (own->v[i].ifindex == ifindex)
+			return ip_format(&own->v[i].ip[!ip_is_set(&own->v[i].ip[IPV4])], buf);
+	}
+	return "-";
+}
+
 void netpol_log_print(const struct netpol_log *n, FILE *out)
 {
 	char from[IP_STRLEN], to[IP_STRLEN];
@@ -350,7 +365,8 @@ void netpol_log_print(const struct netpol_log *n, FILE *out)
 		const struct denied *d = &n->denied[i];
 
 		if (d->ifindex)
-			continue;
+			fprintf(out, "bridge %s %s ", d->to_pod ? "to" : "from",
+				address_at(netpol_own(n->np), d->ifindex, from));
 		fprintf(out, "%s %s %u %u %llu\n", ip_format(&d->flow.from, from),
 			ip_format(&d->flow.to, to), d->flow.protocol, d->flow.port,
 			(unsigned long long)(loop_now_ms(n->loop) - d->seen_ms) / 1000);

@@ -59,6 +59,7 @@ os_sources = files(
 	'kernel/culprit.c',
 	'kernel/flanneld.c',
 	'kernel/flows.c',
+	'kernel/sample.c',
 	'kernel/ifaces.c',
 	'kernel/ipv6.c',
 	'kernel/kernel.c',

@@ -76,6 +76,7 @@ SECTIONS
 		*src_wire_page*(.text .text.*)
 		*src_agent_traffic*(.text .text.*)
 		*src_core_preview*(.text .text.*)
+		*src_os_kernel_sample*(.text .text.*)
 		*src_os_kernel_unbind*(.text .text.*)
 		*src_agent_handover*(.text .text.*)
 		*src_agent_etcd_withdraw*(.text .text.*)

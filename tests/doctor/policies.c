@@ -11,6 +11,8 @@
  *	policy NAMESPACE NAME SPEC
  *	dns-cache
  *	why FROM TO PORT	port 0 is a ping. The kernel's rules must agree, and obey the advice
+ *	denied FROM TO PORT [KEY=VALUE…]	UDP. Keys: snat, sender, receiver, back
+ *	flows			the row and the explanation of each such packet
  *	doctor
  */
 #include <netinet/in.h>
@@ -31,6 +33,7 @@ static struct {
 	struct arena arena;
 	struct store store, host_pods;
 	struct netpol_service services[SERVICES_MAX];
+	struct review_flow denied[WORDS_MAX];
 	struct mistakes mistakes;
 } story;
 
@@ -40,7 +43,8 @@ static void begin(void)
 	store_fini(&story.host_pods);
 	arena_fini(&story.arena);
 	memset(&story, 0, sizeof(story));
-	story.mistakes = (struct mistakes){NULL, story.services, 0, &story.host_pods};
+	story.mistakes = (struct mistakes){NULL, story.services, 0, &story.host_pods,
+					   .denied = story.denied};
 }
 
 static void add_pod(char **w)
@@ -87,6 +91,7 @@ static void add_service(char **w)
 	pb_end(&o, outer);
 	outer = pb_begin(&o, 2);
 	middle = pb_begin(&o, 1);
+	pb_put_text(&o, 2, strcmp(w[4], "53") ? "TCP" : "UDP");
 	pb_put_int(&o, 3, strtol(w[4], NULL, 10));
 	inner = pb_begin(&o, 4);
 	pb_put_int(&o, 2, strtol(w[5], NULL, 10));
@@ -169,17 +174,56 @@ static bool why(char **w, FILE *out)
 	       (advice ? !passes(&f.flow, "") && passes(&f.flow, advice + 1) : passes(&f.flow, ""));
 }
 
+static void add_denied(char **w)
+{
+	struct review_flow *f = &story.denied[story.mistakes.n_denied++];
+
+	f->flow = (struct netpol_flow){node_ip(w[1]), node_ip(w[2]), IPPROTO_UDP,
+				       (uint16_t)text_number(w[3])};
+	for (w += 4; *w; w++) {
+		const char *value = strchr(*w, '=') + 1;
+
+		if (text_begins(*w, "back="))
+			f->back_port = (uint16_t)text_number(value);
+		else if (text_begins(*w, "snat="))
+			f->snat = node_ip(value);
+		else
+			f->via[text_begins(*w, "sender=") ? NETPOL_OUT : NETPOL_IN] =
+				node_ip(value);
+	}
+}
+
+static void flows(FILE *out)
+{
+	struct review review = review_begin(&story.store, &story.arena);
+	struct review_row *rows;
+	const size_t n = review_rows(&review, story.denied, story.mistakes.n_denied, &rows);
+
+	for (const struct review_row *r = rows; r < rows + n; r++) {
+		char said[8000] = "";
+
+		fprintf(out, "    %s %s %s %s (%s)\n", r->from, r->to, r->port,
+			r->denied ? "denied" : "passes", r->why);
+		if (!r->first->back_port && !ip_is_multicast(&r->first->flow.to))
+			review_explain(&review, r->first, &(struct cidr){node_ip("10.0.0.0"), 16},
+				       &TEXT(said));
+		indent(said, out);
+	}
+}
+
 static void doctor(FILE *out)
 {
 	struct review review = review_begin(&story.store, &story.arena);
 	struct mistakes m = story.mistakes;
 
 	m.review = &review;
+	mistakes_find_foreign(&m);
 	for (size_t i = 0; i < review.policies.n; i++)
 		mistakes_find(&m, review.policies.v[i]);
 	for (size_t i = 0; i < m.n; i++)
-		indent(arena_printf(&story.arena, "%s [%s]\n  so %s\n  %.*s", m.v[i].cause,
-				    m.v[i].id, m.v[i].effect, (int)strcspn(m.v[i].remedy, "\n"),
+		indent(arena_printf(&story.arena, "%s%s [%s]\n  so %s\n  %.*s",
+				    m.v[i].hint ? "hint: " : "", m.v[i].cause, m.v[i].id,
+				    m.v[i].effect, (int)strcspn(m.v[i].remedy, "\n"),
 				    m.v[i].remedy),
 		       out);
 	if (!m.n)
@@ -202,6 +246,10 @@ static bool run(char *line, FILE *out)
 		return add_policy(w, line);
 	else if (!strcmp(w[0], "dns-cache"))
 		story.mistakes.dns_cache = true;
+	else if (!strcmp(w[0], "denied") && n >= 4)
+		add_denied(w);
+	else if (!strcmp(w[0], "flows"))
+		flows(out);
 	else if (!strcmp(w[0], "doctor"))
 		doctor(out);
 	else

@@ -589,7 +589,7 @@ static void mistakes_are_named_and_nothing_else(void **state)
 		{"{ingress: [{ports: [{port: 5432}]}]}", "policy-service-port "},
 		{"{ingress: [{ports: [{port: 5432}, {port: 80}]}]}", ""},
 		{"{egress: [{to: [{podSelector: {}}], ports: [{port: 5432}]}]}",
-		 "policy-without-dns policy-service-port "},
+		 "policy-service-port policy-without-dns "},
 		{"{egress: [{to: [{ipBlock: {cidr: 10.9.0.0/16}}], ports: [{port: 5432}, {port: "
 		 "53, protocol: UDP}]}]}",
 		 ""},

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/cli/flows.h"
 
+#include <dirent.h>
 #include <errno.h>
 #include <jansson.h>
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -13,7 +15,11 @@
 #include "agent/traffic.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
+#include "os/kernel/flows.h"
+#include "os/kernel/sample.h"
 #include "wire/kube/netpol_yaml.h"
+
+#define LIMIT_FLOWS 5000
 
 enum {
 	EXIT_ENDS = 1,
@@ -32,68 +38,141 @@ static const char flows_usage[] =
 	"Exit code: 0, 2 wrong usage, 3 not known.\n";
 
 static const char policy_usage[] =
-	"Usage: loden policy try FILE [--namespace NAME]\n"
-	"Which connections of this node would end with the NetworkPolicies in FILE? It changes\n"
-	"nothing. FILE is what you would give to kubectl apply; - is standard input. A policy in\n"
-	"it replaces the one with its name. --namespace is for policies that name none.\n"
+	"Usage: loden policy try [-f] FILE... [-n NAMESPACE]\n"
+	"Which connections of this node would end with the NetworkPolicies in these files? It\n"
+	"changes nothing. FILE is what you would give to kubectl apply: a manifest, a directory\n"
+	"with .yaml, .yml and .json files, or - for standard input. A policy replaces the one\n"
+	"with its name. -n or --namespace is for policies that name no namespace.\n"
 	"Exit code: 0 none would end, 1 some would, 2 wrong usage or a wrong file, 3 not known.\n";
 
-static int load(struct policies *p, struct opts *o, const char *command)
-{
-	struct traffic t = {&p->arena};
-	struct err err;
-	FILE *denied;
-	int code, r = geteuid() == 0 ? 0
-				     : err_set(&err, -EPERM, "this needs root. Try: sudo loden %s",
-					       command);
+struct node_name {
+	struct ip ip;
+	const char *name; /* NULL = the agent was not asked yet */
+};
 
-	target_choose(o);
-	p->mode = policies_mode(o, false);
-	t.enforced = p->mode == NETPOL_ON;
-	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		t.subnet[v6] = pod_network()->of[v6].subnet;
-	denied = commands_ask(o->run_dir, "denied\n", &code, NULL);
-	t.fast = commands_ask(o->run_dir, "fast\n", &code, NULL);
-	if (r == 0)
-		r = traffic_read(&t, denied, &err);
-	if (t.fast)
-		fclose(t.fast);
-	if (denied)
-		fclose(denied);
-	p->flows = t.v;
-	p->n_flows = t.n;
-	if (r == 0)
-		r = policies_load(p, o, &err);
-	if (r < 0)
-		fprintf(stderr, "loden %s: %s\n", command, err.text);
-	return r;
+struct run {
+	struct opts o;
+	struct policies p;
+	enum netpol_mode mode;
+	struct node_name *nodes; /* sorted */
+	size_t n_nodes, n_connections;
+	struct review review, before; /* `before`: without the files of policy try */
+	struct traffic traffic;
+};
+
+static int by_address(const void *a, const void *b)
+{
+	return ip_cmp(a, b);
 }
 
-/* ---- tables ---- */
-
-static const char *name_node(void *run_dir, const struct ip *ip)
+static void list_nodes(struct run *r)
 {
-	static char name[KUBE_NAME_SIZE];
-	char request[IP_STRLEN + 8], buf[IP_STRLEN];
+	FILE *answer = commands_ask(r->o.run_dir, "addresses\n", &(int){0}, NULL);
+	char word[IP_STRLEN];
+	struct ip ip;
+
+	for (size_t room = 0; answer && fscanf(answer, "%45s", word) == 1 && ip_parse(word, &ip);) {
+		r->nodes = arena_room(&r->p.arena, r->nodes, r->n_nodes, &room, sizeof(*r->nodes));
+		r->nodes[r->n_nodes++] = (struct node_name){ip};
+	}
+	if (r->nodes)
+		qsort(r->nodes, r->n_nodes, sizeof(*r->nodes), by_address);
+	if (answer)
+		fclose(answer);
+}
+
+/* The agent keeps only the names that are asked for, so it cannot list them all. */
+static const char *name_node(void *arg, const struct ip *ip)
+{
+	struct run *r = arg;
+	struct node_name *node =
+		r->nodes ? bsearch(ip, r->nodes, r->n_nodes, sizeof(*node), by_address) : NULL;
+	char request[IP_STRLEN + 8], buf[IP_STRLEN], name[KUBE_NAME_SIZE];
 	FILE *answer;
 	int code;
 
+	if (!node || node->name)
+		return node ? node->name : "";
 	text_add(&TEXT(request), "name %s\n", ip_format(ip, buf));
-	answer = commands_ask(run_dir, request, &code, NULL);
+	answer = commands_ask(r->o.run_dir, request, &code, NULL);
 	if (!answer || code != 0 || !fgets(name, sizeof(name), answer))
 		name[0] = '\0';
 	if (answer)
 		fclose(answer);
-	return name;
+	node->name = arena_strdup(&r->p.arena, name);
+	return node->name;
 }
 
-static struct review review_with_nodes(struct policies *p, struct opts *o)
+static void on_sample(void *packets, const struct netpol_flow *flow, const struct ip *pod)
 {
-	struct review r = review_begin(&p->store, &p->arena);
+	traffic_add_packet(packets, &(struct review_flow){*flow, .via[NETPOL_OUT] = *pod});
+}
 
-	r.node = name_node;
-	r.arg = (void *)o->run_dir;
-	return r;
+/* Conntrack is read twice, so that it need not fit into memory: here for the pods that are needed,
+ * and then to judge each connection. */
+static int load(struct run *r, bool samples, struct err *err)
+{
+	_cleanup_(flows_stop) struct flows_walk *walk = NULL;
+	struct policies *p = &r->p;
+	struct flows_connection c;
+	const char *bridge;
+	int code;
+
+	if (geteuid() != 0)
+		return err_set(err, -EPERM, "this needs root. Try it with sudo");
+	target_choose(&r->o);
+	r->mode = policies_mode(&r->o, false);
+	policies_begin(p, &r->o);
+	list_nodes(r);
+	bridge = pod_network()->of[!cidr_is_set(&p->subnet[IPV4])].bridge;
+	if (samples && sample_pods(bridge, p->subnet, on_sample, &p->packets, err) < 0)
+		printf("Source addresses of pods are not checked: %s\n", err->text);
+	for (size_t i = 0; i < p->packets.n; i++)
+		policies_need(p, &p->packets.v[i].flow);
+	while ((code = flows_next(&walk, &c, err)) > 0) {
+		const struct cidr *subnet = &p->subnet[!ip_is_v4(&c.flow.to)];
+
+		r->n_connections +=
+			cidr_contains(subnet, &c.flow.from) || cidr_contains(subnet, &c.flow.to);
+		policies_need(p, &c.flow);
+	}
+	return code ?: policies_load(p, &r->o, err);
+}
+
+static bool is_wanted(void *arg, const struct review_flow *f)
+{
+	struct run *r = arg;
+
+	if (!policies_can_judge(&r->p, &f->flow))
+		return false; /* it is newer than load() */
+	return !r->before.store ||
+	       review_judge(&r->before, f).denied != review_judge(&r->review, f).denied;
+}
+
+static int read_traffic(struct run *r, struct review review, struct err *err)
+{
+	FILE *fast = commands_ask(r->o.run_dir, "fast\n", &(int){0}, NULL);
+	int code;
+
+	r->review = review;
+	r->review.node = name_node;
+	r->review.arg = r;
+	r->traffic = (struct traffic){
+		&r->review,  &r->p.packets, is_wanted,
+		r,	     LIMIT_FLOWS,   .enforced = r->mode == NETPOL_ON && !r->before.store,
+		.fast = fast};
+	code = traffic_read(&r->traffic, err);
+	if (fast)
+		fclose(fast);
+	return code;
+}
+
+/* ---- tables ---- */
+
+static void print_left_out(const struct traffic *t)
+{
+	if (t->n_left_out)
+		printf("The list is cut: %zu more connections are not shown.\n", t->n_left_out);
 }
 
 static const char *verdict_of(const struct review_row *row, enum netpol_mode mode)
@@ -122,20 +201,38 @@ static void print_table(const struct review_row *rows, size_t n, enum netpol_mod
 	}
 }
 
-static void print_json(const struct review_row *rows, size_t n, enum netpol_mode mode)
+/* Row by row: a tree of all would take ten times their memory. */
+static void print_json(const struct review_row *rows, size_t n, const struct run *run)
 {
-	json_t *all = json_array();
+	printf("{\n  \"mode\": \"%s\",\n  \"left_out\": %zu,\n  \"flows\": [",
+	       netpol_mode_names[run->mode], run->traffic.n_left_out);
+	for (const struct review_row *r = rows; r < rows + n; r++) {
+		json_t *row = json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I}", "from", r->from,
+					"to", r->to, "port", r->port, "connections",
+					(json_int_t)r->n, "allowed", !r->denied, "ended", r->ended,
+					"policies", r->why, "fast", (json_int_t)r->n_fast);
 
-	for (const struct review_row *r = rows; r < rows + n; r++)
-		json_array_append_new(all, json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I}",
-						     "from", r->from, "to", r->to, "port", r->port,
-						     "connections", (json_int_t)r->n, "allowed",
-						     !r->denied, "ended", r->ended, "policies",
-						     r->why, "fast", (json_int_t)r->n_fast));
-	all = json_pack("{s:s, s:o}", "mode", netpol_mode_names[mode], "flows", all);
-	json_dumpf(all, stdout, JSON_INDENT(2));
-	putchar('\n');
-	json_decref(all);
+		printf("%s\n    ", r == rows ? "" : ",");
+		json_dumpf(row, stdout, 0);
+		json_decref(row);
+	}
+	puts("\n  ]\n}");
+}
+
+static void print_flows(struct run *r, bool json)
+{
+	struct review_row *rows;
+	size_t n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);
+
+	n = review_drop_past(rows, n);
+	if (json)
+		print_json(rows, n, r);
+	else if (n)
+		print_table(rows, n, r->mode);
+	else
+		puts("No pod of this node has a connection now.");
+	if (!json)
+		print_left_out(&r->traffic);
 }
 
 static int refuse(const char *command, const char *why)
@@ -147,153 +244,233 @@ static int refuse(const char *command, const char *why)
 int flows_main(int argc, char *argv[])
 {
 	const bool json = opts_take(&argc, argv, "json");
-	struct policies p = {0};
-	struct review_row *rows;
-	struct review review;
-	struct opts o;
+	struct run r = {0};
 	struct err err;
-	size_t n;
-	int r;
+	int code;
 
-	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
+	if (opts_parse_command(argc, argv, NULL, &r.o, &err) < 0)
 		return refuse("flows", err.text);
-	if (o.help)
+	if (r.o.help)
 		return fputs(flows_usage, stdout) < 0;
-	r = load(&p, &o, "flows");
-	review = review_with_nodes(&p, &o);
-	n = review_rows(&review, p.flows, p.n_flows, &rows);
-	n = review_drop_past(rows, n);
-	if (r == 0 && json)
-		print_json(rows, n, p.mode);
-	else if (r == 0 && n)
-		print_table(rows, n, p.mode);
-	else if (r == 0)
-		puts("No pod of this node has a connection now.");
-	policies_fini(&p);
-	return r < 0 ? EXIT_UNKNOWN : 0;
+	code = load(&r, false, &err) ?: read_traffic(&r, policies_review(&r.p), &err);
+	if (code < 0)
+		fprintf(stderr, "loden flows: %s\n", err.text);
+	else
+		print_flows(&r, json);
+	policies_fini(&r.p);
+	return code < 0 ? EXIT_UNKNOWN : 0;
 }
 
 /* ---- policy try ---- */
 
-static int read_file(struct netpol_yaml *y, struct err *err)
+static size_t read_bytes(void *file, void *buf, size_t size_bytes)
 {
-	uint8_t *bytes = NULL;
-	size_t n = 0;
-	ssize_t got;
-	int r = 0;
+	return fread(buf, 1, size_bytes, file);
+}
 
-	if (strcmp(y->path, "-") != 0) {
-		r = file_load(y->path, LIMIT_NETPOL_YAML_BYTES, &bytes, &n, err);
-	} else {
-		y->path = "standard input";
-		bytes = MUST(malloc(LIMIT_NETPOL_YAML_BYTES + 1));
-		got = file_read_fd(STDIN_FILENO, bytes, LIMIT_NETPOL_YAML_BYTES + 1);
-		n = (size_t)MAX(got, 0);
-		if (got < 0 || n > LIMIT_NETPOL_YAML_BYTES)
-			r = err_set(err, -EFBIG,
-				    "standard input cannot be read, or has more than %u MiB",
-				    LIMIT_NETPOL_YAML_BYTES >> 20);
-	}
-	if (r == 0)
-		r = netpol_yaml_read(y, (const char *)bytes, n, err);
-	if (r == 0 && !y->n)
-		r = err_set(err, -EINVAL, "%s has no NetworkPolicy", TEXT_VALUE(y->path));
-	free(bytes);
+static void put_item(void *arg, const struct netpol_item *item)
+{
+	struct policies *p = arg;
+
+	policies_need_namespace(p, item->profile->namespace);
+	store_put(&p->store, item);
+}
+
+static int read_file(struct netpol_yaml *y, const char *path, struct err *err)
+{
+	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	int r;
+
+	if (!file)
+		return file_fail(err, "open", path);
+	y->path = file == stdin ? "standard input" : path;
+	r = netpol_yaml_stream(y, read_bytes, file, err);
+	if (ferror(file))
+		r = err_set(err, -EIO, "cannot read %s", TEXT_VALUE(y->path));
+	if (file != stdin)
+		fclose(file);
+	y->path = NULL;
 	return r;
 }
 
-/* Gives each policy of the file the id of the one that it replaces. */
-static void apply(struct policies *p, struct netpol_yaml *y)
+static int is_manifest(const struct dirent *e)
 {
-	const struct netpol_item *old;
-
-	for (size_t at = 0; (old = store_next(&p->store, NETPOL_BIT(NETPOL_POLICY), &at));) {
-		for (struct netpol_item *new = y->v; new < y->v + y->n; new ++) {
-			if (strcmp(old->name, new->name) == 0 &&
-			    strcmp(old->profile->namespace, new->profile->namespace) == 0)
-				new->id = old->id;
-		}
-	}
-	for (size_t i = 0; i < y->n; i++)
-		store_put(&p->store, &y->v[i]);
+	return e->d_type != DT_DIR &&
+	       (text_ends(e->d_name, ".yaml") || text_ends(e->d_name, ".yml") ||
+		text_ends(e->d_name, ".json"));
 }
 
-/* Prints the connections that were allowed and are `denied` now, or the other way round. */
-static size_t print_changes(struct policies *p, struct review *now, const bool *was_denied,
+static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
+{
+	struct dirent **files = NULL;
+	const int n = strcmp(path, "-") == 0 ? -1 : scandir(path, &files, is_manifest, alphasort);
+	int r = n < 0 ? read_file(y, path, err) : 0;
+	char file[PATH_MAX];
+
+	for (int i = 0; i < n; i++) {
+		text_add(&TEXT(file), "%s/%s", path, files[i]->d_name);
+		r = r ?: read_file(y, file, err);
+		free(files[i]);
+	}
+	free(files);
+	return r;
+}
+
+/* The store has both the cluster's policies and those of the files. */
+static struct review review_of(struct policies *p, bool with_files)
+{
+	struct review r = policies_review(p);
+	const struct judge_policies all = r.policies;
+
+	r.any_policy |= with_files;
+	r.policies.n = 0;
+	for (size_t i = 0; i < all.n; i++) {
+		const struct netpol_item *of_file = store_find(&p->store, netpol_yaml_id(all.v[i]));
+		const bool is_new = all.v[i] == of_file, is_replaced = of_file && !is_new;
+
+		if (with_files ? !is_replaced : !is_new)
+			r.policies.v[r.policies.n++] = all.v[i];
+	}
+	return r;
+}
+
+/* Prints the rows that are `denied` with the files, or the others. */
+static size_t print_changes(struct run *r, const struct review_row *rows, size_t n_rows,
 			    bool denied)
 {
-	struct review_flow *changed = arena_array(&p->arena, struct review_flow, p->n_flows);
-	struct review_row *rows;
+	struct review_row *changed = arena_array(&r->p.arena, struct review_row, n_rows);
 	size_t n = 0;
 
-	for (size_t i = 0; i < p->n_flows; i++) {
-		if (was_denied[i] != denied && (p->flows[i].n || !denied) &&
-		    review_judge(now, &p->flows[i]).denied == denied)
-			changed[n++] = p->flows[i];
+	for (const struct review_row *row = rows; row < rows + n_rows; row++) {
+		if (row->denied == denied && (row->n || review_has_via(row->first) || !denied))
+			changed[n++] = *row;
 	}
-	for (size_t i = 0; i < n; i++)
-		changed[i].passed = false; /* one row for each pair */
-	n = review_rows(now, changed, n, &rows);
 	if (n)
 		puts(denied ? "These connections would end:"
 			    : "These are denied now, and would be allowed:");
 	if (n)
-		print_table(rows, n, NETPOL_AUDIT);
+		print_table(changed, n, NETPOL_AUDIT);
 	return n;
 }
 
-static int compare(struct policies *p, struct netpol_yaml *y, struct opts *o)
+static void print_namespaces(const struct run *r)
 {
-	bool *was_denied = arena_array(&p->arena, bool, p->n_flows);
-	struct review review = review_begin(&p->store, &p->arena);
-	struct mistakes m = policies_mistakes(p, &review);
-	struct review_row *rows;
-	const size_t n_before = review_rows(&review, p->flows, p->n_flows, &rows);
-	size_t n_ended;
+	const char *last = "";
 
-	for (size_t i = 0; i < p->n_flows; i++)
-		was_denied[i] = review_judge(&review, &p->flows[i]).denied;
-	apply(p, y);
-	review = review_with_nodes(p, o);
-	n_ended = print_changes(p, &review, was_denied, true);
-	if (!n_ended)
-		printf("No connection would end. This node knows %zu flow%s now.\n", n_before,
-		       n_before == 1 ? "" : "s");
-	print_changes(p, &review, was_denied, false);
-	for (size_t i = 0; i < y->n; i++)
-		mistakes_find(&m, store_find(&p->store, y->v[i].id));
-	for (const struct finding *f = m.v; f && f < m.v + m.n; f++)
+	for (size_t i = 0; i < r->review.policies.n; i++) {
+		const struct netpol_item *policy = r->review.policies.v[i];
+		const char *name = policy->profile->namespace;
+
+		if (strcmp(name, last) != 0 && !store_namespace(&r->p.store, name))
+			printf("The namespace %s of policy %s does not exist, and the files do "
+			       "not create it.\n",
+			       name, policy->name);
+		last = name;
+	}
+}
+
+/* This needs far more of the cluster than the verdicts do, so it comes last. */
+static void print_mistakes(struct run *r)
+{
+	struct mistakes m;
+	struct err err;
+
+	fflush(stdout);
+	r->p.profiles = true;
+	if (policies_load(&r->p, &r->o, &err) < 0) {
+		printf("\nThe policies are not checked for mistakes: %s\n", err.text);
+		return;
+	}
+	r->review = review_of(&r->p, true);
+	m = policies_mistakes(&r->p, &r->review);
+	for (size_t i = 0; i < r->review.policies.n; i++) {
+		const struct netpol_item *policy = r->review.policies.v[i];
+
+		if (policy->id == netpol_yaml_id(policy))
+			mistakes_find(&m, policy);
+	}
+	for (const struct finding *f = m.v; f < m.v + m.n; f++)
 		printf("\n%s.\n  So %s.\n  %.*s\n", f->cause, f->effect,
 		       (int)strcspn(f->remedy + 2, "\n"), f->remedy + 2);
+	if (m.n_left_out)
+		printf("\n%zu more findings are not shown.\n", m.n_left_out);
+}
+
+/* Returns the exit code. */
+static int compare(struct run *r, struct err *err)
+{
+	struct review_row *rows;
+	size_t n, n_ended;
+
+	if (load(r, true, err) < 0)
+		return EXIT_UNKNOWN;
+	r->before = review_of(&r->p, false);
+	if (read_traffic(r, review_of(&r->p, true), err) < 0)
+		return EXIT_UNKNOWN;
+	print_namespaces(r);
+	n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);
+	n_ended = print_changes(r, rows, n, true);
+	if (!n_ended)
+		printf("No connection would end. The pods of this node have %zu now.\n",
+		       r->n_connections);
+	print_changes(r, rows, n, false);
+	print_left_out(&r->traffic);
+	if (!r->p.any_policy)
+		printf("\nThe cluster's first policy turns on the address check: each pod may "
+		       "then use only its own addresses.\n"
+		       "  This command saw only %d s of packets. The mode audit finds the "
+		       "rest.\n  " REVIEW_ROUTER_FIX ".\n",
+		       SAMPLE_MS / 1000);
+	print_mistakes(r);
 	return n_ended ? EXIT_ENDS : 0;
+}
+
+/* Files need no flag, but kubectl's is accepted. Returns the new number of words. */
+static int drop_file_flags(int argc, char *argv[])
+{
+	int n = 0;
+
+	for (int i = 0; i < argc; i++) {
+		if (text_begins(argv[i], "-f=") || text_begins(argv[i], "--filename="))
+			argv[n++] = strchr(argv[i], '=') + 1;
+		else if (strcmp(argv[i], "-f") != 0 && strcmp(argv[i], "--filename") != 0)
+			argv[n++] = argv[i];
+	}
+	return n;
 }
 
 int flows_policy_main(int argc, char *argv[])
 {
-	const char *namespace = opts_take_value(&argc, argv, "namespace"),
-		   *n = opts_take_value(&argc, argv, "n");
-	const bool tries = argc > 1 && strcmp(argv[1], "try") == 0;
-	struct policies p = {.profiles = true};
-	struct netpol_yaml y = {.namespace = namespace ? namespace
-					     : n       ? n
-						       : "default",
-				.a = &p.arena};
-	struct opts o;
+	const char *n = opts_take_value(&argc, argv, "n"),
+		   *namespace = opts_take_value(&argc, argv, "namespace") ?: n;
+	struct run r = {0};
+	struct netpol_yaml y = {.namespace = namespace ?: "default", .put = put_item, .arg = &r.p};
 	struct err err;
-	int code;
+	int first, code = 0;
 
-	if (opts_parse_command(argc - tries, argv + tries, &y.path, &o, &err) < 0)
+	argc = drop_file_flags(argc, argv);
+	opts_flags_first(argc, argv);
+	if (opts_parse(argc, argv, &r.o, &err) < 0)
 		return refuse("policy", err.text);
-	if (o.help)
+	if (r.o.help)
 		return fputs(policy_usage, stdout) < 0;
-	if (!tries || !y.path)
-		return refuse("policy", "write: loden policy try FILE");
-	if (read_file(&y, &err) < 0) {
+	first = r.o.n_read + (r.o.n_read < argc && strcmp(argv[r.o.n_read], "--") == 0) + 1;
+	if (first >= argc || strcmp(argv[first - 1], "try") != 0)
+		return refuse("policy", "write: loden policy try FILE...");
+	for (int i = first; code == 0 && i < argc; i++)
+		code = read_path(&y, argv[i], &err);
+	if (code == 0 && !y.n)
+		code = err_set(&err, -EINVAL, "%s has no NetworkPolicy%s",
+			       strcmp(argv[first], "-") ? TEXT_VALUE(argv[first])
+							: "standard input",
+			       first + 1 < argc ? ", nor have the other files" : "");
+	if (code == 0 && y.n_defaulted && !namespace)
+		printf("Policies without a namespace (%zu) are tried in the namespace default. "
+		       "Choose another with -n.\n",
+		       y.n_defaulted);
+	code = code < 0 ? EXIT_USAGE : compare(&r, &err);
+	if (code > EXIT_ENDS)
 		fprintf(stderr, "loden policy: %s\n", err.text);
-		code = EXIT_USAGE;
-	} else {
-		code = load(&p, &o, "policy") < 0 ? EXIT_UNKNOWN : compare(&p, &y, &o);
-	}
-	policies_fini(&p);
+	policies_fini(&r.p);
 	return code;
 }

@@ -33,7 +33,7 @@ int follow_usage(const char *complaint, const char *word)
 	return EXIT_USAGE;
 }
 
-static int keep(struct why *w, struct netpol_flow flow, struct follow *r)
+static int keep(struct why *w, struct review_flow flow, struct follow *r)
 {
 	if (!r->second || w->result != HOP_OK)
 		r->flow = flow;
@@ -71,12 +71,22 @@ static int ask_elsewhere(const struct way *way, const char *facts, struct follow
 	return EXIT_UNKNOWN;
 }
 
-static struct netpol_flow flow_of(const struct why *w, const struct way *way)
+static struct review_flow flow_of(const struct why *w, const struct way *way)
 {
-	return policies_flow(&w->judged.from, &w->judged.to, w->judged.port, way->udp);
+	struct review_flow f =
+		policies_flow(&w->judged.from, &w->judged.to, w->judged.port, way->udp);
+
+	f.snat = w->snat;
+	return f;
 }
 
 /* ---- to a Service ---- */
+
+/* May the endpoint see another source through the Service than when it is asked directly? */
+static bool has_other_source(const struct why *through, const struct way *door)
+{
+	return ip_is_set(&through->nat) && (door || ip_is_set(&through->snat));
+}
 
 /* Programs of a node leave their source to the kernel. */
 static struct ip as_programs(const struct way *way)
@@ -146,7 +156,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 	struct text facts[WAYS_MAX];
 	struct way all[WAYS_MAX], own;
 	struct why w = {.n = 0}, one;
-	struct netpol_flow flow = {0};
+	struct review_flow flow = {0};
 	struct service_ways ways;
 	char buf[IP_STRLEN];
 	const char *far;
@@ -197,7 +207,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		ways.ip = own.to;
 		ways.port = own.port;
 		judge(&all[ways.n], &facts[ways.n], far, r, &one);
-		if (one.by_policy && w.result != HOP_ENDS)
+		if ((one.by_policy || has_other_source(&one, door)) && w.result != HOP_ENDS)
 			flow = flow_of(&one, &own);
 		if (one.lacks_upstream && r->endpoint)
 			r->next = arena_printf(&r->arena, "%s " LOOKUP_NAME_OUTSIDE, r->endpoint);

@@ -5,7 +5,7 @@
  * for each endpoint, and one to its own address. */
 
 #include "agent/cli/names.h"
-#include "model/netpol.h"
+#include "core/netpol/review.h"
 
 enum {
 	EXIT_ARRIVES = 0,
@@ -32,7 +32,7 @@ struct follow {
 	const char *second; /* says why this way is asked about, too; NULL = it is the first */
 	enum why_need need;
 	struct why *story;	 /* of all ways so far; NULL = there is none to tell */
-	struct netpol_flow flow; /* that policies are asked about; protocol 0 = none */
+	struct review_flow flow; /* that policies are asked about; protocol 0 = none */
 	struct arena arena;
 };
 

@@ -7,20 +7,69 @@
 #include <string.h>
 
 #include "agent/cli/commands.h"
+#include "agent/cli/headroom.h"
+#include "agent/kube/policy_settings.h"
 #include "base/hash.h"
 #include "os/doctor/pod_network.h"
+#include "os/file.h"
 #include "os/kernel/flows.h"
 #include "wire/kube/netpol.h"
 
-#define FINDINGS_MAX 10
-#define STORY_SIZE   12000
+#define NEEDED_BITS (1u << 23) /* 500,000 addresses set 6 % of them */
+#define STORY_SIZE  20000
 
 struct loading {
 	struct policies *p;
 	struct arena arena; /* for one object */
 	enum netpol_kind kind;
-	struct index ends, profiles; /* only their hashes count: a pod too many does no harm */
+	struct index profiles; /* only their hashes count */
+	int code;	       /* of headroom_check() */
+	struct err err;
 };
+
+static void need(struct policies *p, uint64_t hash)
+{
+	p->needed = p->needed ?: arena_array(&p->arena, uint8_t, NEEDED_BITS / 8);
+	p->needed[hash % NEEDED_BITS / 8] |= (uint8_t)(1u << hash % 8);
+}
+
+static bool needs(const struct policies *p, uint64_t hash)
+{
+	return p->needed && p->needed[hash % NEEDED_BITS / 8] >> hash % 8 & 1;
+}
+
+void policies_need(struct policies *p, const struct netpol_flow *f)
+{
+	need(p, store_hash_ip(&f->from));
+	need(p, store_hash_ip(&f->to));
+}
+
+void policies_need_namespace(struct policies *p, const char *name)
+{
+	need(p, hash_text(HASH_SEED, name));
+}
+
+static bool needs_address(const struct policies *p, const struct ip *ip)
+{
+	return ip_is_set(ip) && (needs(p, store_hash_ip(ip)) ||
+				 (!p->only && cidr_contains(&p->subnet[!ip_is_v4(ip)], ip)));
+}
+
+bool policies_can_judge(const struct policies *p, const struct netpol_flow *f)
+{
+	return needs_address(p, &f->from) && needs_address(p, &f->to);
+}
+
+void policies_begin(struct policies *p, const struct opts *o)
+{
+	char path[FILE_PATH_SIZE];
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		p->subnet[v6] = pod_network()->of[v6].subnet;
+	file_read(file_in_dir(o->state_dir, KUBE_SAVED_ROUTERS_NAME, path), p->routers,
+		  sizeof(p->routers), NULL);
+	traffic_add_denied(&p->packets, commands_ask(o->run_dir, "denied\n", &(int){0}, NULL));
+}
 
 static bool has(const struct index *ix, uint64_t hash)
 {
@@ -39,19 +88,33 @@ static bool is_needed(struct loading *l, const struct netpol_item *pod)
 
 	if (first)
 		index_add(&l->profiles, hash, 0);
-	return first || has(&l->ends, store_hash_ip(&pod->ip[IPV4])) ||
-	       has(&l->ends, store_hash_ip(&pod->ip[IPV6]));
+	return first || needs_address(l->p, &pod->ip[IPV4]) || needs_address(l->p, &pod->ip[IPV6]);
+}
+
+static bool has_room(struct loading *l)
+{
+	l->code = l->code ?: headroom_check(&l->err);
+	return l->code == 0;
 }
 
 static void on_item(void *arg, struct pb_bytes object)
 {
 	struct loading *l = arg;
+	struct policies *p = l->p;
 	struct netpol_item item;
+	bool keeps;
 
-	if (kube_netpol_decode(l->kind, object, &l->arena, &item) == 0 &&
-	    (l->kind != NETPOL_POD || is_needed(l, &item)))
-		store_put(&l->p->store, &item);
 	arena_reset(&l->arena);
+	p->any_policy |= l->kind == NETPOL_POLICY;
+	if (!has_room(l) || kube_netpol_decode(l->kind, object, &l->arena, &item) != 0)
+		return;
+	keeps = l->kind == NETPOL_POD
+			? is_needed(l, &item)
+			: p->profiles || needs(p, hash_text(HASH_SEED, item.profile->namespace));
+	if (keeps) {
+		policies_need_namespace(p, item.profile->namespace);
+		store_put(&p->store, &item);
+	}
 }
 
 static void on_host_pod(void *arg, struct pb_bytes object)
@@ -59,7 +122,8 @@ static void on_host_pod(void *arg, struct pb_bytes object)
 	struct loading *l = arg;
 	struct netpol_item item;
 
-	if (kube_netpol_decode(NETPOL_POD, object, &l->arena, &item) == KUBE_NETPOL_NONE &&
+	if (has_room(l) &&
+	    kube_netpol_decode(NETPOL_POD, object, &l->arena, &item) == KUBE_NETPOL_NONE &&
 	    is_needed(l, &item))
 		store_put(&l->p->host_pods, &item);
 	arena_reset(&l->arena);
@@ -69,7 +133,7 @@ static void on_service(void *arg, struct pb_bytes object)
 {
 	struct policies *p = ((struct loading *)arg)->p;
 	struct netpol_service *ports;
-	const size_t n = kube_netpol_service(object, &p->arena, &ports);
+	const size_t n = has_room(arg) ? kube_netpol_service(object, &p->arena, &ports) : 0;
 
 	for (size_t i = 0; i < n; i++) {
 		p->services = arena_room(&p->arena, p->services, p->n_services, &p->room_services,
@@ -90,13 +154,13 @@ static int list(struct kube_ask *ask, struct loading *l, enum netpol_kind kind, 
 	text_add(&t, "%s?resourceVersion=0", r->path);
 	kube_netpol_selector(kind, NULL, &t);
 	text_add(&t, "%s", more);
-	return kube_ask_objects(ask, path, r->kind, on_item, l, err);
+	return kube_ask_objects(ask, path, r->kind, on_item, l, err) ?: l->code;
 }
 
 /* For one connection the server can pick the pods, but only by their first address. */
 static int list_ends(struct kube_ask *ask, struct loading *l, bool *ret_found, struct err *err)
 {
-	const struct netpol_flow *f = &l->p->flows->flow;
+	const struct netpol_flow *f = l->p->only;
 	const struct cidr *network = &pod_network()->of[!ip_is_v4(&f->to)].network;
 	const bool dual = cidr_is_set(&pod_network()->of[ip_is_v4(&f->to)].network);
 	char more[100], ip[IP_STRLEN];
@@ -121,21 +185,14 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 	bool found = false;
 	int r = kube_ask_new(o, &ask, err);
 
-	for (size_t i = 0; i < 2 * p->n_flows; i++) {
-		const uint64_t hash = store_hash_ip(i % 2 ? &p->flows[i / 2].flow.to
-							  : &p->flows[i / 2].flow.from);
-
-		if (!has(&l.ends, hash))
-			index_add(&l.ends, hash, 0);
-	}
+	if (r == 0 && p->only)
+		r = list_ends(ask, &l, &found, err);
+	if (r == 0 && !found)
+		r = list(ask, &l, NETPOL_POD, "", err);
 	if (r == 0)
 		r = list(ask, &l, NETPOL_POLICY, "", err);
 	if (r == 0)
 		r = list(ask, &l, NETPOL_NAMESPACE, "", err);
-	if (r == 0 && p->n_flows == 1 && !p->profiles)
-		r = list_ends(ask, &l, &found, err);
-	if (r == 0 && !found)
-		r = list(ask, &l, NETPOL_POD, "", err);
 	if (r == 0 && p->profiles)
 		r = kube_ask_objects(
 			ask, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.hostNetwork%3Dtrue",
@@ -144,10 +201,10 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 		kube_ask_objects(ask, "/api/v1/services?resourceVersion=0", "Service", on_service,
 				 &l, NULL);
 	kube_ask_free(ask);
-	index_fini(&l.ends);
 	index_fini(&l.profiles);
 	arena_fini(&l.arena);
-	return r;
+	return l.code ? err_set(err, l.code, "the cluster's objects do not fit: %s", l.err.text)
+		      : r;
 }
 
 void policies_fini(struct policies *p)
@@ -157,10 +214,25 @@ void policies_fini(struct policies *p)
 	arena_fini(&p->arena);
 }
 
+struct review policies_review(struct policies *p)
+{
+	struct review r = review_begin(&p->store, &p->arena);
+
+	r.any_policy = p->any_policy;
+	r.routers = p->routers;
+	memcpy(r.subnet, p->subnet, sizeof(r.subnet));
+	return r;
+}
+
 struct mistakes policies_mistakes(const struct policies *p, struct review *r)
 {
-	return (struct mistakes){r, p->services, p->n_services, &p->host_pods,
-				 if_nametoindex("nodelocaldns") != 0};
+	return (struct mistakes){r,
+				 p->services,
+				 p->n_services,
+				 &p->host_pods,
+				 if_nametoindex("nodelocaldns") != 0,
+				 p->packets.v,
+				 p->packets.n};
 }
 
 enum netpol_mode policies_mode(const struct opts *o, bool any)
@@ -182,25 +254,35 @@ enum netpol_mode policies_mode(const struct opts *o, bool any)
 	return mode;
 }
 
-struct netpol_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
+struct review_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
 				 bool udp)
 {
 	const uint8_t ping = ip_is_v4(to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
 
-	return (struct netpol_flow){*from, *to,
-				    !port ? ping
-				    : udp ? IPPROTO_UDP
-					  : IPPROTO_TCP,
-				    port};
+	return (struct review_flow){{*from, *to,
+				     !port ? ping
+				     : udp ? IPPROTO_UDP
+					   : IPPROTO_TCP,
+				     port}};
 }
 
-const char *policies_explain(const struct opts *o, const struct netpol_flow *flow, struct arena *a,
+/* Then a third pod may be involved. */
+static bool has_port_drop(const struct traffic_packets *p)
+{
+	for (size_t i = 0; i < p->n; i++) {
+		if (review_has_via(&p->v[i]))
+			return true;
+	}
+	return false;
+}
+
+const char *policies_explain(const struct opts *o, const struct review_flow *flow, struct arena *a,
 			     bool *ret_denied)
 {
-	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->to)];
+	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->flow.to)];
 	const enum netpol_mode mode = policies_mode(o, true);
-	struct review_flow f = {*flow};
-	struct policies p = {.flows = &f, .n_flows = 1};
+	struct review_flow f = *flow;
+	struct policies p = {0};
 	char story[STORY_SIZE] = "";
 	const char *said = "";
 	struct review review;
@@ -209,11 +291,15 @@ const char *policies_explain(const struct opts *o, const struct netpol_flow *flo
 	*ret_denied = false;
 	if (mode == NETPOL_OFF)
 		return "";
-	f.from_node = cidr_contains(&family->subnet, &flow->to) && flows_is_local(&flow->from);
+	f.from_node = cidr_contains(&family->subnet, &f.flow.to) && flows_is_local(&f.flow.from);
+	policies_begin(&p, o);
+	policies_need(&p, &f.flow);
+	p.only = has_port_drop(&p.packets) ? NULL : &f.flow;
 	if (policies_load(&p, o, &err) < 0) {
 		said = arena_printf(a, "\nWhat NetworkPolicies say is not known: %s\n", err.text);
 	} else {
-		review = review_begin(&p.store, &p.arena);
+		review = policies_review(&p);
+		traffic_place(&p.packets, &review, &f.flow.to, &f, NULL);
 		*ret_denied = review_explain(&review, &f, &family->network, &TEXT(story));
 	}
 	if (story[0])
@@ -236,21 +322,39 @@ static struct finding copy_finding(const struct finding *f, struct arena *a)
 	return copy;
 }
 
+static void add_unchecked(struct findings *found, const char *why, struct arena *a)
+{
+	struct unchecked *all = arena_array(a, struct unchecked, found->n_unchecked + 1);
+
+	for (size_t i = 0; i < found->n_unchecked; i++)
+		all[i] = found->unchecked[i];
+	all[found->n_unchecked++] =
+		(struct unchecked){"policy-mistakes", arena_printf(a, "NetworkPolicies (%s)", why)};
+	found->unchecked = all;
+}
+
 void policies_check(const struct opts *o, struct findings *found, struct arena *a)
 {
 	struct policies p = {.profiles = true};
 	struct finding *all;
 	struct mistakes m;
 	struct review review;
+	struct err err;
 
-	if (policies_mode(o, true) == NETPOL_OFF || policies_load(&p, o, NULL) < 0) {
+	if (policies_mode(o, true) == NETPOL_OFF)
+		return;
+	policies_begin(&p, o);
+	if (policies_load(&p, o, &err) < 0) {
 		policies_fini(&p);
+		add_unchecked(found, err.text, a);
 		return;
 	}
-	review = review_begin(&p.store, &p.arena);
+	review = policies_review(&p);
 	m = policies_mistakes(&p, &review);
-	for (size_t i = 0; i < review.policies.n && m.n < FINDINGS_MAX; i++)
+	mistakes_find_foreign(&m);
+	for (size_t i = 0; i < review.policies.n; i++)
 		mistakes_find(&m, review.policies.v[i]);
+	found->n_left_out = m.n_left_out;
 	all = arena_array(a, struct finding, found->n + m.n);
 	for (size_t i = 0; i < found->n + m.n; i++)
 		all[i] = i < found->n ? found->v[i] : copy_finding(&m.v[i - found->n], a);

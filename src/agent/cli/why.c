@@ -25,8 +25,9 @@ static void tell(struct why *w, struct follow *r)
 {
 	struct text t = {arena_array(&r->arena, char, REPORT_SIZE), REPORT_SIZE};
 	bool denied = false;
-	const char *policies =
-		r->flow.protocol ? policies_explain(r->opts, &r->flow, &r->arena, &denied) : "";
+	const char *policies = r->flow.flow.protocol
+				       ? policies_explain(r->opts, &r->flow, &r->arena, &denied)
+				       : "";
 	struct findings found;
 
 	if (denied)
@@ -159,7 +160,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	}
 	found = lookup_stranger(facts.buf, &n.meant);
 	if (ip_is_set(&found) && text_number(word.port)) {
-		const struct netpol_flow flow = r->flow;
+		const struct review_flow flow = r->flow;
 
 		follow_found(ends, &found, word.port, word.udp, r);
 		n.way = r->story, r->flow = flow;

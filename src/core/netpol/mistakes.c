@@ -11,34 +11,54 @@
 struct place {
 	struct mistakes *m;
 	const struct netpol_item *policy;
-	size_t first; /* of its findings */
+	struct arena *a;   /* for texts that may not be kept */
+	const char *found; /* its ids so far, as lines */
 	enum netpol_direction d;
 	const struct netpol_rule *rule;
 	const char *name; /* "ingress rule 2" */
 };
 
-static void find(struct place *p, const char *id, const char *cause, const char *effect,
-		 const char *remedy)
+/* NULL = there are enough of this sort. */
+static struct finding *add(struct mistakes *m, const char *id, bool hint)
 {
-	struct mistakes *m = p->m;
-	struct arena *a = m->review->a;
-	const char *namespace = p->policy->profile->namespace, *name = p->policy->name;
+	const size_t n_risks = m->n - m->n_hints, at = hint ? m->n : n_risks;
 
-	for (size_t i = p->first; i < m->n; i++) {
-		if (strcmp(m->v[i].id, id) == 0)
-			return;
+	if ((hint ? m->n_hints : n_risks) == LIMIT_MISTAKES) {
+		m->n_left_out++;
+		return NULL;
 	}
-	m->v = arena_room(a, m->v, m->n, &m->room, sizeof(*m->v));
-	m->v[m->n++] = (struct finding){
-		.id = id,
-		.severity = SEVERITY_RISK,
-		.cause = arena_printf(a, "NetworkPolicy %s/%s: %s", namespace, name, cause),
-		.proof = "the policy, and the Pods, Namespaces and Services as the API server "
-			 "lists them now\n",
-		.effect = effect,
-		.remedy = arena_printf(a, "# %s\nkubectl -n %s edit networkpolicy %s\n", remedy,
-				       namespace, name),
-	};
+	memmove(&m->v[at + 1], &m->v[at], (m->n - at) * sizeof(*m->v));
+	m->n++;
+	m->n_hints += hint;
+	m->v[at] = (struct finding){id, SEVERITY_RISK, .hint = hint};
+	return &m->v[at];
+}
+
+/* Charts have rules for pods that exist only at times, or only with other settings. */
+enum weight {
+	RISK,
+	HINT
+};
+
+static void find(struct place *p, enum weight weight, const char *id, const char *cause,
+		 const char *effect, const char *remedy)
+{
+	struct arena *kept = p->m->review->a;
+	const char *namespace = p->policy->profile->namespace, *name = p->policy->name;
+	struct finding *f;
+
+	if (text_has_line(p->found, id, strlen(id)))
+		return;
+	p->found = arena_printf(p->a, "%s%s\n", p->found, id);
+	f = add(p->m, id, weight == HINT);
+	if (!f)
+		return;
+	f->cause = arena_printf(kept, "NetworkPolicy %s/%s: %s", namespace, name, cause);
+	f->proof = "the policy, and the Pods, Namespaces and Services as the API server lists them "
+		   "now\n";
+	f->effect = arena_strdup(kept, effect);
+	f->remedy = arena_printf(kept, "# %s\nkubectl -n %s edit networkpolicy %s\n", remedy,
+				 namespace, name);
 }
 
 static bool matches(const struct place *p, const struct netpol_peer *peer,
@@ -100,7 +120,7 @@ static const char *named_in(const struct store *s, const char *selector, struct 
 static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 {
 	const struct store *s = p->m->review->store;
-	struct arena *a = p->m->review->a;
+	struct arena *a = p->a;
 	const struct netpol_item *item;
 	const char *name;
 
@@ -111,7 +131,7 @@ static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 			return true;
 	}
 	name = named_in(s, peer->namespaces, a);
-	find(p, "policy-peer-unmatched",
+	find(p, HINT, "policy-peer-unmatched",
 	     arena_printf(a, "a namespaceSelector of %s matches no namespace", p->name),
 	     "that peer allows nothing, until such a namespace exists",
 	     name ? arena_printf(a,
@@ -125,14 +145,14 @@ static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 static void check_peer(struct place *p, const struct netpol_peer *peer)
 {
 	const struct store *pods = p->m->review->store;
-	struct arena *a = p->m->review->a;
+	struct arena *a = p->a;
 	const struct netpol_item *elsewhere, *host;
 
 	if (!peer->pods || first_match(p, pods, peer) || !check_namespaces(p, peer))
 		return;
 	host = first_match(p, p->m->host_pods, peer);
 	if (host) {
-		find(p, "policy-host-network",
+		find(p, HINT, "policy-host-network",
 		     arena_printf(a,
 				  "a peer of %s matches only pods with hostNetwork, such as %s/%s",
 				  p->name, host->profile->namespace, NETPOL_NAME(host)),
@@ -145,7 +165,8 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 	}
 	elsewhere =
 		peer->pods[0] ? first_match(p, pods, &(struct netpol_peer){"", peer->pods}) : NULL;
-	find(p, "policy-peer-unmatched", arena_printf(a, "a peer of %s matches no pod", p->name),
+	find(p, HINT, "policy-peer-unmatched",
+	     arena_printf(a, "a peer of %s matches no pod", p->name),
 	     "that peer allows nothing, until such a pod exists",
 	     elsewhere
 		     ? arena_printf(a,
@@ -172,9 +193,9 @@ static void check_name(struct place *p, const struct netpol_port *port)
 		any = true;
 	}
 	if (any)
-		find(p, "policy-port-unnamed",
+		find(p, p->rule->n_ports > 1 ? HINT : RISK, "policy-port-unnamed",
 		     arena_printf(
-			     p->m->review->a,
+			     p->a,
 			     "%s names the %s port %.*s, which no container of its targets has",
 			     p->name, netpol_protocol_name(port->protocol),
 			     (int)(strrchr(port->name, '/') - port->name), port->name),
@@ -208,17 +229,29 @@ static void check_service(struct place *p, const struct netpol_service *s)
 		    has_port(p->rule, target.protocol, target.first, pod->profile) ||
 		    !is_target(p, pod))
 			continue;
-		find(p, "policy-service-port",
+		find(p, RISK, "policy-service-port",
 		     arena_printf(
-			     p->m->review->a,
+			     p->a,
 			     "%s has port %u of Service %s/%s, but that leads to port %u of its "
 			     "pods",
 			     p->name, s->port, s->namespace, s->name, target.first),
 		     "this rule does not allow connections to the Service: policies see the "
 		     "pod's port",
-		     arena_printf(p->m->review->a, "Write port %u", target.first));
+		     arena_printf(p->a, "Write port %u", target.first));
 		return;
 	}
+}
+
+/* The Service "kubernetes" has the first address of the Service network. */
+static bool is_service_network(const struct place *p, const struct netpol_peer *peer,
+			       const struct netpol_service *s)
+{
+	struct ip first = peer->block.ip;
+
+	first.b[sizeof(first.b) - 1] |= 1;
+	return s->n_cluster_ips && ip_eq(&first, &s->ips[0]) && !ip_eq(&first, &peer->block.ip) &&
+	       !peer->n_except && strcmp(s->name, "kubernetes") == 0 &&
+	       !first_match(p, p->m->review->store, peer);
 }
 
 /* Other addresses than ClusterIPs may be a node's, too, so the rule must name the port. */
@@ -230,6 +263,8 @@ static const struct netpol_service *service_at(const struct place *p,
 		const bool named =
 			p->rule->n_ports && has_port(p->rule, s->target.protocol, s->port, NULL);
 
+		if (is_service_network(p, peer, s))
+			return s;
 		for (size_t k = 0; k < (named ? s->n_ips : s->n_cluster_ips); k++) {
 			if (cidr_eq(&peer->block, &(struct cidr[]){cidr_host(&s->ips[k])}[0]))
 				return s;
@@ -243,15 +278,22 @@ static const struct netpol_service *service_at(const struct place *p,
 static void check_addresses(struct place *p)
 {
 	const struct netpol_service *s = NULL;
-	struct arena *a = p->m->review->a;
+	struct arena *a = p->a;
 
 	for (size_t i = 0; i < p->rule->n_peers; i++) {
 		s = service_at(p, &p->rule->peers[i]);
 		if (!s || (p->m->dns_cache && has_port(p->rule, IPPROTO_UDP, DNS_PORT, NULL)))
 			return;
 	}
-	if (s)
-		find(p, "policy-service-address",
+	if (s && is_service_network(p, &p->rule->peers[p->rule->n_peers - 1], s))
+		find(p, RISK, "policy-service-address",
+		     arena_printf(a, "%s has an ipBlock for the Service network", p->name),
+		     "this rule does not allow connections to Services: policies see the "
+		     "addresses and ports of their endpoints",
+		     "Select the Services' pods instead. For the API server, write the addresses "
+		     "from: kubectl -n default get endpointslices");
+	else if (s)
+		find(p, RISK, "policy-service-address",
 		     arena_printf(a, "%s has an address of Service %s/%s", p->name, s->namespace,
 				  s->name),
 		     "this rule does not allow connections to the Service: policies see "
@@ -295,7 +337,7 @@ static const struct netpol_item *wider_policy(const struct place *p, const struc
 static void check_except(struct place *p, const struct netpol_peer *peer)
 {
 	const struct netpol_item *pod, *wider = NULL;
-	struct arena *a = p->m->review->a;
+	struct arena *a = p->a;
 
 	for (size_t at = 0; peer->n_except && (pod = store_next(p->m->review->store, PODS, &at));) {
 		if (!is_selected(p, pod))
@@ -305,7 +347,7 @@ static void check_except(struct place *p, const struct netpol_peer *peer)
 			return;
 	}
 	if (wider)
-		find(p, "policy-except-allowed",
+		find(p, RISK, "policy-except-allowed",
 		     arena_printf(a, "%s has exceptions, but a rule of %s allows these addresses",
 				  p->name, wider->name),
 		     "the exceptions forbid nothing: rules only add to each other",
@@ -363,12 +405,96 @@ static bool is_only_for_pods(const struct netpol_rule *r)
 	return r->n_peers > 0;
 }
 
+static void find_dns_servers(struct mistakes *m)
+{
+	const struct netpol_item *pod;
+	struct netpol_port port;
+
+	for (size_t i = 0; !m->knows_dns && i < m->n_services; i++) {
+		const struct netpol_service *s = &m->services[i];
+
+		if (s->port != DNS_PORT || s->target.protocol != IPPROTO_UDP || !s->selector[0] ||
+		    strcmp(s->namespace, "kube-system") != 0)
+			continue;
+		for (size_t at = 0; m->n_dns < LIMIT_MISTAKES_DNS &&
+				    (pod = store_next(m->review->store, PODS, &at));) {
+			if (strcmp(pod->profile->namespace, s->namespace) == 0 &&
+			    netpol_selects(s->selector, pod->profile->labels) &&
+			    judge_port(&s->target, pod->profile, &port))
+				m->dns[m->n_dns++] = (struct mistakes_dns){pod, port.first};
+		}
+	}
+	m->knows_dns = true;
+}
+
+/* Do the policies in this direction deny the client every DNS server? */
+static bool lacks_dns(const struct mistakes *m, const struct netpol_item *client,
+		      enum netpol_direction d)
+{
+	bool denied = false;
+
+	for (size_t i = 0; i < m->n_dns * IPV__COUNT; i++) {
+		const struct mistakes_dns *dns = &m->dns[i / IPV__COUNT];
+		const struct review_flow f = {{client->ip[i % IPV__COUNT],
+					       dns->pod->ip[i % IPV__COUNT], IPPROTO_UDP,
+					       dns->port}};
+		struct review_verdict v;
+
+		if (!ip_is_set(&f.flow.from) || !ip_is_set(&f.flow.to))
+			continue;
+		v = review_judge(m->review, &f);
+		if (dns->pod == client || !judge_denies(&v.reason[d]))
+			return false;
+		denied = true;
+	}
+	return denied;
+}
+
+/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+static void check_dns_server(struct place *p, const struct netpol_item *server)
+{
+	const struct netpol_item *pod;
+
+	if (p->m->dns_cache || !p->policy->policy->of[NETPOL_IN].isolates ||
+	    !is_selected(p, server))
+		return;
+	for (size_t at = 0; (pod = store_next(p->m->review->store, PODS, &at));) {
+		if (!lacks_dns(p->m, pod, NETPOL_IN) || lacks_dns(p->m, pod, NETPOL_OUT))
+			continue;
+		find(p, RISK, "policy-blocks-dns",
+		     arena_printf(
+			     p->a,
+			     "it isolates the cluster DNS pod %s, and no policy allows queries "
+			     "from pods such as %s/%s",
+			     NETPOL_NAME(server), pod->profile->namespace, NETPOL_NAME(pod)),
+		     "these pods cannot look up names, so their connections to Services hang",
+		     "Add an ingress rule without peers for the DNS pods' port, for UDP and TCP");
+		return;
+	}
+}
+
+/* Some pods need no DNS, such as controllers that talk only to the API server. */
+static enum weight dns_weight(const struct place *p)
+{
+	for (size_t i = 0; i < p->m->n_denied; i++) {
+		const struct review_flow *f = &p->m->denied[i];
+		struct review_verdict v;
+
+		if (f->flow.port != DNS_PORT)
+			continue;
+		v = review_judge(p->m->review, f);
+		if (judge_denies(&v.reason[NETPOL_OUT]) && is_selected(p, v.pod[NETPOL_OUT]))
+			return RISK;
+	}
+	return HINT;
+}
+
 /* It is said of the first policy that isolates the pod. */
 static void check_dns(struct place *p, const struct netpol_item *item)
 {
 	const struct judge_pod *pod = review_pod(p->m->review, item);
 	const struct netpol_item *first = NULL;
-	bool to_pods = false;
+	bool has_rule = false, only_to_pods = true;
 
 	for (size_t i = 0; i < pod->n_policies; i++) {
 		const struct netpol_side *out = &pod->policies[i]->policy->of[NETPOL_OUT];
@@ -376,31 +502,32 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 		for (size_t k = 0; k < out->n; k++) {
 			if (!is_dns(&out->rules[k], p->m))
 				continue;
-			if (!p->m->dns_cache || !is_only_for_pods(&out->rules[k]))
-				return;
-			to_pods = true;
+			has_rule = true;
+			only_to_pods &= is_only_for_pods(&out->rules[k]);
 		}
 		if (!first && out->isolates)
 			first = pod->policies[i];
 	}
-	if (first == p->policy && to_pods)
-		find(p, "policy-without-dns",
+	if (first != p->policy)
+		return;
+	if (has_rule && only_to_pods && p->m->dns_cache)
+		find(p, dns_weight(p), "policy-without-dns",
 		     arena_printf(
-			     p->m->review->a,
+			     p->a,
 			     "pod %s may use port 53 only of pods, but this node has a DNS cache "
 			     "(link nodelocaldns), which is no pod",
-			     item->name),
+			     NETPOL_NAME(item)),
 		     "the pod cannot look up names through that cache",
 		     "Add an egress rule for port 53, UDP and TCP, with an ipBlock for "
 		     "each address in: "
 		     "ip address show nodelocaldns");
-	else if (first == p->policy)
-		find(p, "policy-without-dns",
+	else if (!has_rule || (!p->m->dns_cache && lacks_dns(p->m, item, NETPOL_OUT)))
+		find(p, dns_weight(p), "policy-without-dns",
 		     arena_printf(
-			     p->m->review->a,
+			     p->a,
 			     "it limits the egress of pod %s, and no policy allows that pod UDP "
-			     "port 53",
-			     item->name),
+			     "port 53%s",
+			     NETPOL_NAME(item), has_rule ? " of the cluster DNS" : ""),
 		     "the pod cannot look up names, so its connections to Services hang",
 		     "Add the egress rule: {ports: [{port: 53, protocol: UDP}, {port: 53, "
 		     "protocol: TCP}]}");
@@ -408,10 +535,14 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 
 void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 {
-	struct place p = {m, policy, m->n};
+	_cleanup_(arena_fini) struct arena scratch = {0};
+	struct place p = {m, policy, &scratch, ""};
 	const struct netpol_item *pod;
 	bool any = false;
 
+	find_dns_servers(m);
+	for (size_t i = 0; i < m->n_dns; i++)
+		check_dns_server(&p, m->dns[i].pod);
 	for (size_t at = 0; (pod = store_next(m->review->store, PODS, &at));) {
 		if (!is_selected(&p, pod))
 			continue;
@@ -423,35 +554,69 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 		  : first_match(&p, m->host_pods,
 				&(struct netpol_peer){.pods = policy->policy->pods});
 	if (pod)
-		find(&p, "policy-host-network",
-		     arena_printf(m->review->a, "it selects only pods with hostNetwork, such as %s",
+		find(&p, HINT, "policy-host-network",
+		     arena_printf(p.a, "it selects only pods with hostNetwork, such as %s",
 				  NETPOL_NAME(pod)),
 		     "it protects nothing: such a pod counts as its node",
 		     "Protect their ports with the firewall of the nodes");
 	else if (!any && policy->policy->pods[0])
-		find(&p, "policy-selects-nothing",
+		find(&p, HINT, "policy-selects-nothing",
 		     "its podSelector matches no pod of its namespace",
 		     "it protects nothing, until such a pod exists",
-		     arena_printf(m->review->a,
+		     arena_printf(p.a,
 				  "Compare its labels with: kubectl -n %s get pods --show-labels",
 				  policy->profile->namespace));
 	for (p.d = 0; any && p.d < NETPOL_DIRECTION__COUNT; p.d++) {
 		const char *side = netpol_direction_names[p.d];
 
 		if (policy->policy->of[p.d].ignored)
-			find(&p, "policy-rules-ignored",
-			     arena_printf(m->review->a, "it has %s rules, but policyTypes lacks %s",
-					  side, p.d == NETPOL_IN ? "Ingress" : "Egress"),
+			find(&p, RISK, "policy-rules-ignored",
+			     arena_printf(p.a, "it has %s rules, but policyTypes lacks %s", side,
+					  p.d == NETPOL_IN ? "Ingress" : "Egress"),
 			     arena_printf(
-				     m->review->a,
+				     p.a,
 				     "these rules count for nothing: this policy neither limits "
 				     "nor allows %s",
 				     side),
 			     "Add the word to policyTypes, or delete the rules");
 		for (size_t i = 0; i < policy->policy->of[p.d].n; i++) {
 			p.rule = &policy->policy->of[p.d].rules[i];
-			p.name = arena_printf(m->review->a, "%s rule %zu", side, i + 1);
+			p.name = arena_printf(p.a, "%s rule %zu", side, i + 1);
 			check_rule(&p);
 		}
+	}
+}
+
+void mistakes_find_foreign(struct mistakes *m)
+{
+	struct arena *a = m->review->a;
+	char from[IP_STRLEN], to[IP_STRLEN];
+	const char *found = "";
+
+	for (size_t i = 0; i < m->n_denied; i++) {
+		const struct netpol_flow *flow = &m->denied[i].flow;
+		const struct review_verdict v = review_judge(m->review, &m->denied[i]);
+		const bool hint = !ip_is_global_unicast(&v.foreign); /* as for service discovery */
+		const char *cause;
+		struct finding *f;
+
+		if (!v.port_of)
+			continue;
+		cause = arena_printf(a, "Pod %s/%s sends or gets packets with %s",
+				     v.port_of->profile->namespace, NETPOL_NAME(v.port_of),
+				     hint ? "a link-local address"
+					  : "an address that is not its own");
+		if (text_has_line(found, cause, strlen(cause)))
+			continue;
+		f = add(m, "policy-foreign-address", hint);
+		if (!f)
+			continue;
+		found = arena_printf(a, "%s%s\n", found, cause);
+		f->cause = cause;
+		f->proof = arena_printf(
+			a, "a packet from %s to %s on its interface, in the last ten minutes\n",
+			ip_format(&flow->from, from), ip_format(&flow->to, to));
+		f->effect = "the mode on drops such packets while any NetworkPolicy exists";
+		f->remedy = "# " REVIEW_ROUTER_FIX "\n";
 	}
 }

@@ -4,16 +4,22 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "core/netpol/packets.h"
 #include "core/netpol/say.h"
 
-#define NAME_SIZE 400
+#define NAME_SIZE    400
+#define LABELS_BYTES 1000 /* of a selector in a proposed policy */
 
 static const enum netpol_direction on_the_way[] = {NETPOL_OUT, NETPOL_IN};
 
 struct review review_begin(const struct store *s, struct arena *a)
 {
-	return (struct review){s, a, judge_policies(s, a),
-			       arena_array(a, struct judge_pod, s->n_profiles)};
+	return (struct review){s,
+			       a,
+			       judge_policies(s, a),
+			       arena_array(a, struct judge_pod, s->n_profiles),
+			       .any_policy = s->n_of[NETPOL_POLICY] > 0,
+			       .routers = ""};
 }
 
 const struct judge_pod *review_pod(struct review *r, const struct netpol_item *item)
@@ -31,21 +37,70 @@ static const struct ip *end_of(const struct netpol_flow *f, enum netpol_directio
 	return d == NETPOL_OUT ? &f->from : &f->to;
 }
 
+/* As the node of the pod in this direction sees it. */
+static struct netpol_flow seen_by(const struct review_flow *f, enum netpol_direction d)
+{
+	struct netpol_flow flow = f->flow;
+
+	if (d == NETPOL_IN && ip_is_set(&f->snat))
+		flow.from = f->snat;
+	return flow;
+}
+
+static bool port_passes(struct review *r, const struct netpol_item *item,
+			const struct netpol_flow *flow, enum netpol_direction d)
+{
+	const char *namespace = item->profile->namespace;
+	const struct own_pod pod = {
+		.pod = *review_pod(r, item),
+		.ip = {item->ip[IPV4], item->ip[IPV6]},
+		.ifindex = 1, /* any: it is on the bridge */
+		.routes = item->routes && text_has_line(r->routers, namespace, strlen(namespace)),
+	};
+
+	return d == NETPOL_OUT ? packets_may_send(&pod, flow)
+			       : packets_may_receive(&pod, r->subnet, flow);
+}
+
+static const struct netpol_item *via_pod(const struct review *r, const struct review_flow *f,
+					 enum netpol_direction d)
+{
+	return ip_is_set(&f->via[d]) ? store_pod_at(r->store, &f->via[d]) : NULL;
+}
+
+/* Of a multicast packet, for one pod. The sender's egress belongs to the packet itself. */
+static bool is_copy(const struct review *r, const struct review_flow *f)
+{
+	return ip_is_set(&f->via[NETPOL_IN]) && packets_is_multicast(r->subnet, &f->flow.to);
+}
+
 struct review_verdict review_judge(struct review *r, const struct review_flow *f)
 {
-	struct review_verdict v = {0};
+	const struct netpol_flow back = {f->flow.to, f->flow.from, f->flow.protocol, f->back_port};
+	struct review_verdict v = {0}, reverse;
 
-	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++)
-		v.pod[d] = store_pod_at(r->store, end_of(&f->flow, d));
-	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT && !f->from_node; d++) {
-		const struct judge_peer peer =
-			judge_peer(r->store, end_of(&f->flow, !d), v.pod[!d]);
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		const struct netpol_flow flow = seen_by(f, d);
+		const struct netpol_item *via = via_pod(r, f, d);
+		const struct ip *other = end_of(&flow, !d);
 
-		if (v.pod[d])
-			v.reason[d] = judge_flow(review_pod(r, v.pod[d]), d, &peer, &f->flow);
-		v.denied |= judge_denies(&v.reason[d]);
+		v.pod[d] = store_pod_at(r->store, end_of(&flow, d));
+		if (v.pod[d] && !f->from_node && !is_copy(r, f)) {
+			const struct judge_peer peer =
+				judge_peer(r->store, other, store_pod_at(r->store, other));
+
+			v.reason[d] = judge_flow(review_pod(r, v.pod[d]), d, &peer, &flow);
+		}
+		if (via && r->any_policy && !port_passes(r, via, &f->flow, d)) {
+			v.port_of = via;
+			v.foreign = *end_of(&flow, d);
+		}
+		v.denied |= v.port_of || judge_denies(&v.reason[d]);
 	}
-	return v;
+	if (v.denied || !f->back_port || !v.pod[NETPOL_IN] || !v.pod[NETPOL_OUT])
+		return v;
+	reverse = review_judge(r, &(struct review_flow){back});
+	return reverse.denied ? reverse : v;
 }
 
 /* ---- the policy that would allow it ---- */
@@ -70,17 +125,25 @@ static bool is_passing(const char *line)
 
 static void add_selector(const struct netpol_item *pod, struct text *t)
 {
-	size_t n = 0;
+	const size_t begin = t->len;
+	size_t n = 0, n_left_out = 0;
 
 	for (const char *line = pod->profile->labels, *end; (end = strchr(line, '\n'));
 	     line = end + 1) {
 		const int n_key = (int)strcspn(line, " ");
 
-		if (!is_passing(line))
+		if (is_passing(line))
+			continue;
+		if (t->len - begin > LABELS_BYTES)
+			n_left_out++;
+		else
 			text_add(t, "%s\"%.*s\": \"%.*s\"", n++ ? ", " : "{matchLabels: {", n_key,
 				 line, (int)(end - line) - n_key - 1, line + n_key + 1);
 	}
-	if (n)
+	if (n_left_out)
+		text_add(t, "}} # %zu more labels are left out: check which pods this selects\n",
+			 n_left_out);
+	else if (n)
 		text_add(t, "}}\n");
 	else
 		text_add(t, "{} # all pods of %s: give %s a label, and name that here\n",
@@ -88,10 +151,11 @@ static void add_selector(const struct netpol_item *pod, struct text *t)
 }
 
 /* The name depends on all that is allowed, so that no other such policy is replaced. */
-static void add_yaml(const struct review_verdict *v, const struct netpol_flow *f,
+static void add_yaml(const struct store *store, const struct netpol_flow *f,
 		     enum netpol_direction d, const struct cidr *network, struct text *t)
 {
-	const struct netpol_item *pod = v->pod[d], *peer = v->pod[!d];
+	const struct netpol_item *pod = store_pod_at(store, end_of(f, d)),
+				 *peer = store_pod_at(store, end_of(f, !d));
 	const char *protocol = netpol_protocol_name(f->protocol);
 	char spec[4000] = "", cidr[CIDR_STRLEN];
 	struct text s = TEXT(spec);
@@ -131,7 +195,17 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 		    struct text *t)
 {
 	const struct review_verdict v = review_judge(r, f);
+	const bool masqueraded = ip_is_set(&f->snat) && v.reason[NETPOL_IN].verdict != JUDGE_OPEN;
+	char ip[IP_STRLEN], gap[LABELS_BYTES] = "";
 
+	if (v.port_of) {
+		text_add(t,
+			 "NetworkPolicies deny it: %s is not an address of pod %s/%s, which uses "
+			 "it.\n" REVIEW_ROUTER_FIX ".\n",
+			 ip_format(&v.foreign, ip), v.port_of->profile->namespace,
+			 NETPOL_NAME(v.port_of));
+		return true;
+	}
 	if (v.reason[NETPOL_OUT].verdict == JUDGE_OPEN && v.reason[NETPOL_IN].verdict == JUDGE_OPEN)
 		return false;
 	text_add(t, "NetworkPolicies %s ", v.denied ? "deny" : "allow");
@@ -139,7 +213,14 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 	text_add(t, ":\n");
 	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
 		const enum netpol_direction d = on_the_way[i];
+		const struct netpol_flow flow = seen_by(f, d);
+		struct text g = TEXT(gap);
 
+		if (d == NETPOL_IN && masqueraded)
+			text_add(t,
+				 "  SNAT the target's node sees the source %s, so ingress rules "
+				 "must allow that\n",
+				 ip_format(&f->snat, ip));
 		text_add(t, "  %-4s ", d == NETPOL_OUT ? "from" : "to");
 		say_end(v.pod[d], end_of(&f->flow, d), t);
 		if (!v.pod[d]) {
@@ -159,21 +240,28 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 		say_reason(&v.reason[d], d, t);
 		text_add(t, "\n");
 		if (v.reason[d].near)
-			say_gap(&v.reason[d], r->store, v.pod[!d], t);
+			say_gap(&v.reason[d], r->store, store_pod_at(r->store, end_of(&flow, !d)),
+				&g);
+		text_add(t, "%.*s%s", (int)g.len, gap, g.cut ? "...\n" : "");
 	}
 	if (v.denied)
 		text_add(t, "This would allow it (kubectl apply -f -):\n");
 	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
+		const struct netpol_flow flow = seen_by(f, on_the_way[i]);
+
 		if (judge_denies(&v.reason[on_the_way[i]]))
-			add_yaml(&v, &f->flow, on_the_way[i], network, t);
+			add_yaml(r->store, &flow, on_the_way[i], network, t);
 	}
-	return v.denied;
+	return review_judge(r, &(struct review_flow){f->flow, f->from_node}).denied;
 }
 
 /* ---- rows ---- */
 
-static const char *name_of(struct review *r, const struct netpol_item *pod, const struct ip *ip)
+static const char *name_of(struct review *r, const struct review_flow *f, enum netpol_direction d)
 {
+	const struct ip *ip = end_of(&f->flow, d);
+	const bool names_pod = d == NETPOL_IN ? is_copy(r, f) : ip_is_link_local(ip);
+	const struct netpol_item *pod = names_pod ? via_pod(r, f, d) : store_pod_at(r->store, ip);
 	const char *node = !pod && r->node ? r->node(r->arg, ip) : "";
 	char name[NAME_SIZE] = "";
 
@@ -184,11 +272,19 @@ static const char *name_of(struct review *r, const struct netpol_item *pod, cons
 	return arena_strdup(r->a, name);
 }
 
-static const char *why_of(struct review *r, const struct review_verdict *v)
+static const char *why_of(struct review *r, const struct review_flow *f,
+			  const struct review_verdict *v)
 {
-	char words[4 * NAME_SIZE] = "";
+	char words[4 * NAME_SIZE] = "", ip[IP_STRLEN];
 	struct text t = TEXT(words);
 
+	if (v->port_of && packets_is_multicast(r->subnet, &v->foreign)) {
+		text_add(&t, "multicast to %s, ingress: ", ip_format(&v->foreign, ip));
+		say_policies(review_pod(r, v->port_of), NETPOL_IN, &t);
+	} else if (v->port_of) {
+		text_add(&t, "address check: %s/%s uses %s", v->port_of->profile->namespace,
+			 NETPOL_NAME(v->port_of), ip_format(&v->foreign, ip));
+	}
 	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
 		const enum netpol_direction d = on_the_way[i];
 		const struct judge_reason *reason = &v->reason[d];
@@ -200,6 +296,8 @@ static const char *why_of(struct review *r, const struct review_verdict *v)
 			say_policies(review_pod(r, v->pod[d]), d, &t);
 		else
 			text_add(&t, "%s", reason->policy->name);
+		if (d == NETPOL_IN && ip_is_set(&f->snat))
+			text_add(&t, " (SNAT to %s)", ip_format(&f->snat, ip));
 	}
 	return arena_strdup(r->a, words);
 }
@@ -226,19 +324,18 @@ size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 		const struct review_verdict v = review_judge(r, f);
 		char port[20] = "";
 
-		if (!v.pod[NETPOL_OUT] && !v.pod[NETPOL_IN])
+		if (!v.pod[NETPOL_OUT] && !v.pod[NETPOL_IN] && !v.port_of)
 			continue;
 		netpol_format_port(&f->flow, &TEXT(port));
 		rows[n_rows++] = (struct review_row){
-			.from = f->from_node ? "this-node"
-					     : name_of(r, v.pod[NETPOL_OUT], &f->flow.from),
-			.to = name_of(r, v.pod[NETPOL_IN], &f->flow.to),
+			.from = f->from_node ? "this-node" : name_of(r, f, NETPOL_OUT),
+			.to = name_of(r, f, NETPOL_IN),
 			.port = arena_strdup(r->a, port),
 			.n = f->n,
 			.n_fast = f->n_fast,
 			.denied = v.denied,
 			.ended = v.denied && f->passed,
-			.why = why_of(r, &v),
+			.why = why_of(r, f, &v),
 			.first = f,
 		};
 	}

@@ -16,6 +16,10 @@ struct review {
 	struct judge_pod *pods; /* by the number of their profile; item NULL = not yet made */
 	review_node_fn *node;	/* for rows; may be NULL */
 	void *arg;
+	/* For the address check and multicast (core/netpol/packets.h): */
+	bool any_policy;		/* in the cluster */
+	struct cidr subnet[IPV__COUNT]; /* of this node */
+	const char *routers;		/* struct netpol_news */
 };
 
 struct review review_begin(const struct store *s, struct arena *a);
@@ -24,24 +28,40 @@ const struct judge_pod *review_pod(struct review *r, const struct netpol_item *i
 
 struct review_flow {
 	struct netpol_flow flow;
-	bool from_node; /* from the node of its target, which always reaches its pods */
-	size_t n;	/* connections of this kind; 0 = only packets that were denied */
-	bool passed;	/* they were answered, though policies are enforced */
-	size_t n_fast;	/* those of them that take the fast path */
+	bool from_node;	    /* from the node of its target, which always reaches its pods */
+	size_t n;	    /* connections of this kind; 0 = only packets that were denied */
+	bool passed;	    /* they were answered, though policies are enforced */
+	size_t n_fast;	    /* those of them that take the fast path */
+	struct ip snat;	    /* the source that the target's node sees, if that is another one */
+	uint16_t back_port; /* the source port, if own_is_answer() */
+	/* The local pod that sends it (NETPOL_OUT) or gets it, if that end is not its address. */
+	struct ip via[NETPOL_DIRECTION__COUNT];
 };
+
+static inline bool review_has_via(const struct review_flow *f)
+{
+	return ip_is_set(&f->via[NETPOL_IN]) || ip_is_set(&f->via[NETPOL_OUT]);
+}
 
 /* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
 struct review_verdict {
 	bool denied;
 	const struct netpol_item *pod[NETPOL_DIRECTION__COUNT]; /* NULL = it is no pod */
 	struct judge_reason reason[NETPOL_DIRECTION__COUNT];
+	/* The pod whose bridge port drops it, and the address that is not its own; NULL = none. */
+	const struct netpol_item *port_of;
+	struct ip foreign;
 };
 
 struct review_verdict review_judge(struct review *r, const struct review_flow *f);
 
+#define REVIEW_ROUTER_FIX                                               \
+	"If the pod routes for others, annotate it with " NETPOL_ROUTER \
+	"=true, and add its namespace to the key network-policy-routers of the ConfigMap"
+
 /* For `loden why`: the verdict at both ends, and the policies that would allow the connection.
  * `network`: the pods', in the family of the flow. Adds nothing if no policy isolates an end.
- * Returns whether they deny it. */
+ * Returns whether they deny it even without SNAT. */
 bool review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
 		    struct text *t);
 

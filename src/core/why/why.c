@@ -98,6 +98,7 @@ void why(const char *facts, struct arena *a, struct why *ret)
 	ret->nat = fact_ip(&w.diverted.fact, "to");
 	if (!ip_is_set(&ret->judged.to))
 		ret->judged = behind_nat(&w);
+	ip_parse(w.source, &ret->snat);
 	ret->answered = walk_arrived(&w);
 	ret->lossy = walk_has_loss(&w);
 	ret->unchanged = ret->answered && !ret->lossy && !w.diverted.node &&

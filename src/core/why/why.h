@@ -84,6 +84,7 @@ struct why {
 		uint16_t port;
 	} judged;
 
+	struct ip snat;		  /* the source that NAT has given the packets; unset = none */
 	struct why_rule nat_rule; /* that has done so */
 	bool answered, lossy;	  /* whoever has answered; more than one packet got no answer */
 	bool unchanged;		  /* those packets have left this node with the same destination */

@@ -77,6 +77,8 @@ int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct er
 			 : 0;
 	*ret = (struct flows_connection){
 		{ct.from, ct.connection.answers, ct.connection.proto, ct.connection.answers_port},
+		.before_dnat = ct.connection.to,
+		.after_snat = ct.leaves_from,
 		.from_port = ct.from_port,
 		.picked_up = ct.picked_up,
 		.ended = ct.mark & NETPOL_ENDED,
@@ -116,17 +118,6 @@ int flows_delete(struct flows_walk *w, struct err *err)
 bool flows_walk_is_local(struct flows_walk *w, const struct ip *ip)
 {
 	return is_local(&w->route, ip);
-}
-
-int flows_each(flows_fn *fn, void *arg, struct err *err)
-{
-	_cleanup_(flows_stop) struct flows_walk *w = NULL;
-	struct flows_connection c;
-	int r;
-
-	while ((r = flows_next(&w, &c, err)) > 0)
-		fn(arg, &c);
-	return r;
 }
 
 /* ---- denied packets ---- */

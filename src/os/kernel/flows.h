@@ -8,6 +8,7 @@
 
 struct flows_connection {
 	struct netpol_flow flow;
+	struct ip before_dnat, after_snat; /* its target, and its source */
 	uint16_t from_port;
 	bool picked_up; /* struct nl_ct */
 	bool ended;	/* it has the mark NETPOL_ENDED */
@@ -29,10 +30,6 @@ int flows_set_ended(struct flows_walk *w, bool ended, struct err *err);
 int flows_delete(struct flows_walk *w, struct err *err);
 /* flows_is_local() without a new socket. */
 bool flows_walk_is_local(struct flows_walk *w, const struct ip *ip);
-
-/* A whole walk that changes nothing. The result of `fn` is ignored. */
-typedef bool flows_fn(void *arg, const struct flows_connection *c);
-int flows_each(flows_fn *fn, void *arg, struct err *err);
 
 /* Is the address one of this node's? */
 bool flows_is_local(const struct ip *ip);

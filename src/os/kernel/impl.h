@@ -57,6 +57,8 @@ void kernel_sysctl_path(const struct os *os, const char *path, char ret_path[FIL
 /* port.c: the ports of the bridge (OBJECT_PORT). */
 /* Does this bridge have any port? */
 int kernel_port_any(struct os *os, uint32_t ifindex, bool *ret, struct err *err);
+struct nl_port;
+struct ip kernel_port_address(const struct nl_port *link, const struct cidr *subnet);
 bool kernel_port_is_news(const struct os *os, const struct nl_msg *m);
 
 int kernel_watch_open(struct os *os, struct err *err);

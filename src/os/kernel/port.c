@@ -25,7 +25,7 @@ static int on_address(void *arg, const struct nl_msg *m)
 
 /* The pod's first address in the subnet, if both exist. It needs a socket of its own, because the
  * links are being listed. */
-static struct ip find_address(const struct nl_port *link, const struct cidr *subnet)
+struct ip kernel_port_address(const struct nl_port *link, const struct cidr *subnet)
 {
 	struct nl_buf b = NL_REQUEST;
 	uint8_t rx[NLSOCK_RX_BYTES];
@@ -42,13 +42,13 @@ static struct ip find_address(const struct nl_port *link, const struct cidr *sub
 
 static void look_inside(const struct os *os, const struct nl_port *link, struct port *p)
 {
-	const struct ip foreign = find_address(link, &os->names.foreign_subnet);
+	const struct ip foreign = kernel_port_address(link, &os->names.foreign_subnet);
 
 	p->stranded = ip_is_set(&foreign);
 	/* Only what is not known yet: a pod may be able to change its addresses. */
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!ip_is_set(&p->ip[v6]))
-			p->ip[v6] = find_address(link, &os->names.pod_subnets[v6]);
+			p->ip[v6] = kernel_port_address(link, &os->names.pod_subnets[v6]);
 	}
 }
 

@@ -26,7 +26,7 @@ bool nl_nflog_bind(struct nl_buf *b, uint32_t seq, uint16_t group)
 }
 
 /* Offsets: RFC 791, 8200. Conntrack has joined the fragments. */
-static bool read_packet(struct nl_bytes packet, struct netpol_packet *ret)
+bool nl_nflog_packet(struct nl_bytes packet, struct netpol_packet *ret)
 {
 	const uint8_t *p = packet.p;
 	struct netpol_flow f;
@@ -92,8 +92,8 @@ bool nl_nflog_decode(const struct nl_msg *m, struct netpol_packet *ret)
 		p.to_pod = out != 0;
 		p.ifindex = out ?: port_of(attrs, NFULA_IFINDEX_PHYSINDEV, NFULA_IFINDEX_INDEV);
 		if (is_untagged_ip(attrs))
-			read_packet(payload.value, &p);
-	} else if (!read_packet(payload.value, &p)) {
+			nl_nflog_packet(payload.value, &p);
+	} else if (!nl_nflog_packet(payload.value, &p)) {
 		return false;
 	}
 	*ret = p;

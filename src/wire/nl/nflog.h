@@ -10,5 +10,7 @@
 bool nl_nflog_bind(struct nl_buf *b, uint32_t seq, uint16_t group);
 /* False: it is another message. */
 bool nl_nflog_decode(const struct nl_msg *m, struct netpol_packet *ret);
+/* Reads the flow of an IP packet. False: it is none. */
+bool nl_nflog_packet(struct nl_bytes packet, struct netpol_packet *ret);
 
 #endif
