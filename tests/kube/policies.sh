@@ -140,3 +140,41 @@ no_tables() { # NODE
 status_has() { # NODE REGEX
 	on "$1" loden status | grep -E -- "$2"
 }
+
+# memory_group MIB: makes a cgroup with this limit. Call it before any node exists.
+memory_group() {
+	MEMORY_ROOT=/sys/fs/cgroup/memory limit_=memory.limit_in_bytes
+	[ -e $MEMORY_ROOT/$limit_ ] || MEMORY_ROOT=/sys/fs/cgroup limit_=memory.max
+	MEMORY_GROUP=$MEMORY_ROOT/loden-test-$(cat /proc/sys/kernel/random/uuid)
+	mkdir "$MEMORY_GROUP" || skip 'no cgroup can be made'
+	trap 'memory_ended_ $?' EXIT
+	[ -e "$MEMORY_GROUP/$limit_" ] || skip 'no memory cgroup'
+	echo $(($1 << 20)) >"$MEMORY_GROUP/$limit_"
+	mkdir "$T/group" "$T/limited"
+	mount --bind "$MEMORY_GROUP" "$T/group"
+}
+
+memory_ended_() {
+	for _ in $(seq 25); do
+		xargs -r kill -KILL <"$MEMORY_GROUP/cgroup.procs" || :
+		! rmdir "$MEMORY_GROUP" 2>/dev/null || break
+		sleep 0.2
+	done
+	ended_ "$1"
+}
+
+# memory_limit NODE: as in a container, the cgroup is the root of what the node sees. Each call of loden enters it.
+memory_limit() {
+	on "$1" sh -ec "mount -t tmpfs tmpfs /sys/fs/cgroup; mkdir -p $MEMORY_ROOT; mount --bind $T/group $MEMORY_ROOT"
+	printf '#!/bin/sh\necho 0 >%s/cgroup.procs && exec %s/loden "$@"\n' $MEMORY_ROOT "$BUILD" >"$T/limited/loden"
+	chmod +x "$T/limited/loden"
+	PATH=$T/limited:$PATH
+}
+
+memory_peak_mib() {
+	cat "$MEMORY_GROUP/memory.max_usage_in_bytes" "$MEMORY_GROUP/memory.peak" 2>/dev/null | awk '{ print int($1 / 2^20) }'
+}
+
+memory_kills() {
+	cat "$MEMORY_GROUP/memory.oom_control" "$MEMORY_GROUP/memory.events" 2>/dev/null | sed -n 's/^oom_kill //p'
+}

@@ -5,30 +5,11 @@
 . "$(dirname "$0")/policies.sh"
 FLOWS=${FLOWS:-60000}
 
-root=/sys/fs/cgroup/memory limit=memory.limit_in_bytes
-[ -e $root/$limit ] || root=/sys/fs/cgroup limit=memory.max
-group=$root/loden-test-$$-$(date +%s)
-mkdir "$group" || skip 'no cgroup can be made'
-remove_group() {
-	[ ! -e "$T/agent-a.pid" ] || stop agent-a KILL
-	for _ in 1 2 3 4 5 6 7 8 9 10; do
-		rmdir "$group" 2>/dev/null && return
-		sleep 0.2
-	done
-}
-trap 'code_=$?; remove_group; ended_ $code_' EXIT
-[ -e "$group/$limit" ] || skip 'no memory cgroup'
-echo $((32 << 20)) >"$group/$limit"
-mkdir "$T/group" "$T/limited"
-mount --bind "$group" "$T/group"
+memory_group 32
 policy_cluster
 quiet kubectl apply --validate=false -f "$ROOT/deploy/from-flannel/rights.yml"
 kube_node_del b
-# As in a container, the group is the root of what the node sees. Each call of loden enters it.
-on a sh -ec "mount -t tmpfs tmpfs /sys/fs/cgroup; mkdir -p $root; mount --bind $T/group $root"
-printf '#!/bin/sh\necho 0 >%s/cgroup.procs && exec %s/loden "$@"\n' $root "$BUILD" >"$T/limited/loden"
-chmod +x "$T/limited/loden"
-PATH=$T/limited:$PATH
+memory_limit a
 
 policy_mode audit
 for i in home tenant; do namespace $i ''; done
@@ -88,6 +69,6 @@ done
 # shellcheck disable=SC2086 # a list
 wait $doctors || :
 
-want_eq 'the agent is in the group' "$(pid_of agent-a)" "$(grep -x "$(pid_of agent-a)" "$group/cgroup.procs")"
+want_eq 'the agent is in the group' "$(pid_of agent-a)" "$(grep -x "$(pid_of agent-a)" "$MEMORY_GROUP/cgroup.procs")"
 want_eq 'nobody was killed, also by four doctors at once' 0 \
-	"$(cat "$group/memory.oom_control" "$group/memory.events" 2>/dev/null | sed -n 's/^oom_kill //p')"
+	"$(memory_kills)"
