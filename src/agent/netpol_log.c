@@ -11,8 +11,8 @@
 #include "os/clock.h"
 #include "os/kernel/flows.h"
 
-#define COUNT_SHARE \
-	200 /* the next read of the counters waits this multiple of the last one's time */
+/* The next read of the counters waits this multiple of the last one's time. */
+#define COUNT_SHARE	 200
 #define COUNT_MS	 1000
 #define RETRY_MS	 30000
 #define DENIED_MAX	 128
@@ -25,6 +25,7 @@
 #define WITHHOLD_MS	 60000 /* at most */
 #define LOOKUP_MS	 1000  /* a line waits at most so long for the name of its peer */
 #define LOOKUP_POLL_MS	 10
+#define JUDGE_US_PER_S	 50000 /* of CPU time; further packets are only counted */
 #define ALL_PORTS	 UINT32_MAX
 
 struct denied {
@@ -48,6 +49,7 @@ struct netpol_log {
 	struct loop_watch *log_watch;
 	uint64_t listen_ms; /* not before */
 	struct denied *denied;
+	uint64_t judge_s, judge_us; /* a second, and the time used in it */
 	uint64_t burst_ms;
 	unsigned n_in_burst;
 	struct denied unnamed[LOG_BURST]; /* lines that wait for a lookup */
@@ -279,6 +281,21 @@ static bool take_packet(struct netpol_log *n, const struct own *own, const struc
 	return true;
 }
 
+/* A verdict takes milliseconds if the pod has huge policies. */
+static bool take_within_budget(struct netpol_log *n, const struct own *own,
+			       const struct netpol_packet *p)
+{
+	const uint64_t now_s = loop_now_ms(n->loop) / 1000, began_us = clock_cpu_us();
+	bool counts;
+
+	if (n->judge_s != now_s)
+		n->judge_us = 0;
+	n->judge_s = now_s;
+	counts = n->judge_us >= JUDGE_US_PER_S || take_packet(n, own, p);
+	n->judge_us += clock_cpu_us() - began_us;
+	return counts;
+}
+
 static void on_denied(void *arg, const struct netpol_packet *p)
 {
 	struct netpol_log *n = arg;
@@ -288,7 +305,7 @@ static void on_denied(void *arg, const struct netpol_packet *p)
 		counted_add(&n->counted, p);
 	if (own && p->ifindex)
 		log_bridge(n, own, p);
-	else if (own && !take_packet(n, own, p))
+	else if (own && !take_within_budget(n, own, p))
 		return;
 	loop_timer_at(n->count, n->count_ms);
 }
