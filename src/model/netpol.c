@@ -3,6 +3,7 @@
 
 #include <netinet/in.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "base/sha512.h"
@@ -46,20 +47,62 @@ static const char *next_line(const char *line)
 	return line + (*line != '\0');
 }
 
-/* What follows the key in its line; NULL = no line has it. `key` ends with a blank, which is less
- * than any character of a key. A binary search: the cost of one tenant's selector must not depend
- * on how many labels the pod of another has. */
+/* A key ends with a blank or with its text. Both are less than any of its characters. */
+static int key_cmp(const char *line, const char *key)
+{
+	const size_t n = strcspn(key, " ");
+
+	return strncmp(line, key, n) ?: line[n] != ' ';
+}
+
+static int by_key_and_place(const void *a, const void *b)
+{
+	const char *x = *(const char *const *)a, *y = *(const char *const *)b;
+
+	return key_cmp(x, y) ?: (x > y) - (x < y);
+}
+
+const char *netpol_sorted(const char *lines, struct arena *a)
+{
+	const char **all;
+	bool sorted = true;
+	char *copy, *end;
+	size_t n = 0;
+
+	for (const char *line = lines, *next; *line; line = next, n++) {
+		next = next_line(line);
+		sorted &= !*next || key_cmp(line, next) < 0;
+	}
+	if (sorted)
+		return lines;
+	all = arena_array(a, const char *, n);
+	copy = end = arena_calloc(a, 1, strlen(lines) + 1);
+	for (size_t i = 0; i < n; i++)
+		all[i] = i ? next_line(all[i - 1]) : lines;
+	qsort(all, n, sizeof(*all), by_key_and_place);
+	for (size_t i = 0; i < n; i++) {
+		const size_t bytes = (size_t)(next_line(all[i]) - all[i]);
+
+		if (i && key_cmp(all[i - 1], all[i]) == 0)
+			continue;
+		memcpy(end, all[i], bytes);
+		end += bytes;
+	}
+	return copy;
+}
+
+/* What follows the key in its line; NULL = no line has it. A binary search: the cost of one
+ * tenant's rule must not depend on how many labels the pod of another has. */
 static const char *value_of(const char *first, const char *end, const char *key)
 {
-	const size_t n = strcspn(key, " ") + 1;
 
 	while (first < end) {
 		const char *before = memrchr(first, '\n', (size_t)(end - first) / 2);
 		const char *line = before ? before + 1 : first;
-		const int order = strncmp(line, key, n);
+		const int order = key_cmp(line, key);
 
 		if (order == 0)
-			return line + n;
+			return line + strcspn(line, " ") + 1;
 		if (order < 0)
 			first = next_line(line);
 		else
@@ -126,13 +169,9 @@ bool netpol_next_term(const char **selector, const char *labels, struct netpol_t
 
 uint16_t netpol_resolve(const char *ports, const char *name)
 {
-	const size_t n = strlen(name);
+	const char *number = value_of(ports, ports + strlen(ports), name);
 
-	for (const char *line = ports; *line; line = next_line(line)) {
-		if (strncmp(line, name, n) == 0 && line[n] == ' ')
-			return (uint16_t)text_number(line + n + 1);
-	}
-	return 0;
+	return number ? (uint16_t)text_number(number) : 0;
 }
 
 /* ---- new pods ---- */

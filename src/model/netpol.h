@@ -6,7 +6,7 @@
  * Labels, selectors and named ports are texts with a line for each entry. So they are copied,
  * compared and saved as a whole. Decoders let no blank, comma or control character into a word.
  *
- *	labels		"app web\ntier \n", sorted by key
+ *	labels		"app web\ntier \n"
  *	selector	"app In web,db\ncanary DoesNotExist\n"; "" selects all
  *	named ports	"http/6 8080\n", with the number of the protocol
  */
@@ -140,6 +140,10 @@ uint16_t netpol_ending(const struct ip ip[IPV__COUNT]);
 uint64_t netpol_id(const char *namespace, const char *uid);
 /* The same hash, of any bytes. */
 uint64_t netpol_hash(uint64_t before, const void *bytes, size_t n);
+
+/* Labels or named ports, sorted by key, and each key once: the first. A store keeps them so, and
+ * the functions below need it. Returns `lines`, or a copy in `a`. */
+const char *netpol_sorted(const char *lines, struct arena *a);
 
 bool netpol_selects(const char *selector, const char *labels);
 

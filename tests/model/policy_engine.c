@@ -132,6 +132,19 @@ static void prefixes_and_port_pieces_are_counted_exactly(void **state)
 	}
 }
 
+static void labels_and_ports_are_found_in_any_order(void **state)
+{
+	const uint64_t id = node_put_pod(
+		&n, &(struct node_pod){"x", "x", "b=1,a.b=2,a=3,a-=4", "z=1,http=80,h=2,http=81"});
+	const struct netpol_profile *p = store_find(&n.np.store, id)->profile;
+
+	(void)state;
+	assert_true(
+		netpol_selects("a In 3\na- In 4\na.b In 2\nb In 1\na. DoesNotExist\n", p->labels));
+	assert_string_equal(p->ports, "h/6 2\nhttp/6 80\nz/6 1\n");
+	assert_int_equal(netpol_resolve(p->ports, "z/6"), 1);
+}
+
 /* ---- the scope ---- */
 
 static const char *watched(void)
@@ -261,6 +274,7 @@ int main(void)
 		CASE(an_event_without_effect_writes_nothing),
 		CASE(an_audit_announces_nothing),
 		CASE(cells_are_written_once),
+		CASE(labels_and_ports_are_found_in_any_order),
 		CASE(prefixes_and_port_pieces_are_counted_exactly),
 		CASE(only_selectable_namespaces_are_watched),
 		CASE(foreign_changes_are_repaired),

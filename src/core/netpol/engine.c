@@ -132,9 +132,10 @@ static bool select_policies(struct engine *e, struct own_pod *p)
 	struct own_pod *before = own_find(&e->own, p->id, p->ifindex);
 
 	if (!own_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
-		const char *namespace = p->pod.item->profile->namespace;
+		const struct store_usage *u =
+			store_usage(e->next.store, p->pod.item->profile->namespace);
 
-		e->work.done += work_of_text(store_usage(e->next.store, namespace)->selector_bytes);
+		e->work.done += work_of_text(u->selector_bytes + u->policy_bytes / 16);
 		members_todo_add(&e->members.todo, p->ip); /* its labels may have changed */
 		apply_suspensions(e, &p->pod);
 		p->deferred =

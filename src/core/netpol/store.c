@@ -382,9 +382,14 @@ static void inherit(struct netpol_item *new, const struct netpol_item *old)
 
 bool store_put(struct store *s, const struct netpol_item *item)
 {
+	_cleanup_(arena_fini) struct arena scratch = {0};
+	const struct netpol_profile sorted = {item->profile->namespace,
+					      netpol_sorted(item->profile->labels, &scratch),
+					      netpol_sorted(item->profile->ports, &scratch)};
 	const char *name = NETPOL_NAME(item);
 	struct netpol_item *at = find(s, item->id), new = *item;
 
+	new.profile = &sorted;
 	new.unlisted = false;
 	if (!new.told)
 		new.status = netpol_ending(new.ip);
@@ -397,7 +402,7 @@ bool store_put(struct store *s, const struct netpol_item *item)
 		at->is_static = new.is_static;
 		return false;
 	}
-	new.profile = share(s, item->profile, name);
+	new.profile = share(s, &sorted, name);
 	set_name(&new, name);
 	if (item->policy)
 		new.policy = copy_policy(item->policy, item->profile->namespace);

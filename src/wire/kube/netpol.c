@@ -328,18 +328,6 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 
 /* ---- pods ---- */
 
-struct label {
-	struct pb_bytes key, value;
-};
-
-static int by_key(const void *a, const void *b)
-{
-	const struct pb_bytes x = ((const struct label *)a)->key,
-			      y = ((const struct label *)b)->key;
-
-	return memcmp(x.p, y.p, MIN(x.n, y.n)) ?: (int)x.n - (int)y.n;
-}
-
 static char *append(char *to, struct pb_bytes word, char end)
 {
 	if (word.n)
@@ -350,27 +338,18 @@ static char *append(char *to, struct pb_bytes word, char end)
 
 static const char *read_labels(struct reader *r, struct pb_bytes meta)
 {
-	size_t n = 0, room = 0, bytes = 0;
-	struct label *all = NULL;
+	char *text = new_text(r, MIN(meta.n, (size_t)LIMIT_NETPOL_LABEL_BYTES)).buf, *end = text;
 	struct pb_bytes entry;
-	char *text, *end;
 
 	while (next(r, &meta, 11, &entry)) {
-		const struct label label = {field(r, entry, 1), field(r, entry, 2)};
+		const struct pb_bytes key = field(r, entry, 1), value = field(r, entry, 2);
 
-		if (!is_key(label.key) || !kube_netpol_is_word(label.value))
+		if (!is_key(key) || !kube_netpol_is_word(value))
 			continue;
-		bytes += label.key.n + label.value.n + 2;
-		if (bytes > LIMIT_NETPOL_LABEL_BYTES)
+		if ((size_t)(end - text) + key.n + value.n + 2 > LIMIT_NETPOL_LABEL_BYTES)
 			return NETPOL_LABELS_UNKNOWN;
-		all = arena_room(r->a, all, n, &room, sizeof(label));
-		all[n++] = label;
+		end = append(append(end, key, ' '), value, '\n');
 	}
-	if (n > 1)
-		qsort(all, n, sizeof(*all), by_key);
-	text = end = arena_calloc(r->a, 1, bytes + 1);
-	for (size_t i = 0; i < n; i++)
-		end = append(append(end, all[i].key, ' '), all[i].value, '\n');
 	return text;
 }
 
