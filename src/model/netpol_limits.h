@@ -18,7 +18,7 @@
 #define LIMIT_NETPOL_SELECTOR_BYTES (1 << 20)
 #define LIMIT_NETPOL_POD_BYTES	    (64 << 20) /* labels and named ports, counted for each replica */
 #define LIMIT_NETPOL_LOCAL_PODS	    2000
-#define LIMIT_NETPOL_BINDINGS	    500000 /* local pods times the policies of one */
+#define LIMIT_NETPOL_BINDINGS	    500000 /* local pods times their policies */
 
 enum _packed_ netpol_limit {
 	NETPOL_WITHIN_LIMITS,
