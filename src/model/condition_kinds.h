@@ -65,6 +65,7 @@
 	X(LEASE_NOT_WRITTEN, "lease-not-written", SEVERITY_RISK) \
 	X(LEASES_VANISHED, "leases-vanished", SEVERITY_RISK, .remedy = FIX_LEASES_VANISHED) \
 	X(ANNOTATION_INVALID, "annotation-invalid", SEVERITY_RISK) \
+	X(POLICY_DATA_STALE, "policy-data-stale", SEVERITY_RISK) \
 	X(API_SERVER_BUSY, "api-server-busy", SEVERITY_RISK) \
 	/* Backends and encryption. */ \
 	X(HOST_PORT_CONFLICT, "host-port-conflict", SEVERITY_FAULT) \

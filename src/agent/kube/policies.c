@@ -16,6 +16,8 @@
 #define ALL_PODS_JITTER_MS_PER_NODE 60
 #define JITTER_MAX_MS		    300000
 
+#define STALE_MS 10000
+
 struct one {
 	struct kube_policies *p;
 	struct one *next;
@@ -24,7 +26,8 @@ struct one {
 	struct kube_watch *watch;	       /* NULL = not started yet */
 	struct kube_watch_resource resource;
 	char path[NETPOL_NAMESPACE_SIZE + 30], selector[KUBE_NAME_SIZE + 150];
-	bool refused;
+	bool refused, forbidden;
+	char refusal[400];
 	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
 	bool dropped;  /* the same, but follow() frees all of this */
 };
@@ -70,12 +73,23 @@ static void on_begin(void *arg)
 	report(one, (struct netpol_news){NETPOL_NEWS_BEGIN});
 }
 
+static void report_refusal(struct one *one)
+{
+	report(one, (struct netpol_news){NETPOL_NEWS_REFUSED, .forbidden = one->forbidden,
+					 .problem = one->refusal});
+}
+
 static void on_listed(void *arg)
 {
 	struct one *one = arg;
 
 	one->refused = false;
 	report(one, (struct netpol_news){NETPOL_NEWS_END});
+	/* For the planner, that has ended the refusals of all namespaces. */
+	for (struct one *other = one->p->watches; other; other = other->next) {
+		if (other->kind == one->kind && other->refused)
+			report_refusal(other);
+	}
 }
 
 static void on_bad(void *arg, const struct kube_node *n, const char *problem)
@@ -104,20 +118,19 @@ static void on_object(void *arg, const struct kube_read *r)
 static void on_refused(void *arg, const struct kube_status *status, const char *problem)
 {
 	struct one *one = arg;
-	const bool forbidden = status->code == 403;
-	char words[400];
 
-	if (forbidden)
-		text_add(&TEXT(words), "the agent's ServiceAccount may not list and watch %s",
+	one->forbidden = status->code == 403;
+	if (one->forbidden)
+		text_add(&TEXT(one->refusal),
+			 "the agent's ServiceAccount may not list and watch %s",
 			 one->resource.plural);
 	else
-		text_add(&TEXT(words), "the API server does not give the %s: %s",
+		text_add(&TEXT(one->refusal), "the API server does not give the %s: %s",
 			 one->resource.plural, problem);
 	if (!one->refused)
-		log_warn("policy.refused", "why=\"%s\"", words);
+		log_warn("policy.refused", "why=\"%s\"", one->refusal);
 	one->refused = true;
-	report(one,
-	       (struct netpol_news){NETPOL_NEWS_REFUSED, .forbidden = forbidden, .problem = words});
+	report_refusal(one);
 }
 
 static void start(struct one *one)
@@ -155,7 +168,8 @@ static uint64_t jitter_ms(const struct one *one)
 	const uint64_t per_node_ms =
 		is_all_pods(one) ? ALL_PODS_JITTER_MS_PER_NODE : JITTER_MS_PER_NODE;
 
-	if (w->pod_waits || w->n_nodes <= SMALL_CLUSTER_NODES)
+	/* This node's Pods come from an index, and each new pod needs them. */
+	if (w->pod_waits || one->kind == NETPOL_OWN_POD || w->n_nodes <= SMALL_CLUSTER_NODES)
 		return 0;
 	return MIN((w->n_nodes - SMALL_CLUSTER_NODES) * per_node_ms, (uint64_t)JITTER_MAX_MS);
 }
@@ -228,12 +242,17 @@ static bool is_same(const struct netpol_watches *a, const struct netpol_watches 
 
 void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 {
+	unsigned relist = w->n_relists > p->wanted.n_relists ? ~0u : 0; /* kinds */
+
 	if (is_same(w, &p->wanted))
 		return;
 	for (struct one *one = p->watches; one; one = one->next) {
 		one->dropped |= !is_wanted(one, w);
-		one->outdated |= w->n_relists > p->wanted.n_relists;
+		if (one->dropped && one->refused) /* only the end of a list clears a refusal */
+			relist |= NETPOL_BIT(one->kind);
 	}
+	for (struct one *one = p->watches; one; one = one->next)
+		one->outdated |= (relist & NETPOL_BIT(one->kind)) != 0;
 	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
 		const bool by_namespace = kind == NETPOL_POD && !w->all_pods;
 
@@ -286,6 +305,21 @@ void kube_policies_restart(struct kube_policies *p)
 	}
 	memset(p->newest, 0, sizeof(p->newest));
 	loop_timer_at(p->follow, 0);
+}
+
+/* A refusal and a lost connection have conditions of their own. */
+void kube_policies_conditions(const struct kube_policies *p, struct conditions *ret)
+{
+	for (const struct one *one = p->watches; one && p->up; one = one->next) {
+		if (!one->watch || one->refused || kube_watch_stale_ms(one->watch) < STALE_MS)
+			continue;
+		conditions_add(ret, CONDITION_POLICY_DATA_STALE,
+			       "policy rules may be out of date: the watch of %s has expired, and "
+			       "the agent waits for a new list. Large clusters spread these lists "
+			       "over up to %d minutes",
+			       one->resource.plural, JITTER_MAX_MS / 60000);
+		return;
+	}
 }
 
 struct kube_policies *kube_policies_new(const struct source_conf *conf, struct kube_client *client,

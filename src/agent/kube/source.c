@@ -647,6 +647,7 @@ static void kube_conditions(const struct source *s, struct conditions *ret)
 			       s->access.servers_trouble.text);
 	kube_own_conditions(s->own, ret);
 	kube_leases_conditions(s->leases, ret);
+	kube_policies_conditions(s->policies, ret);
 	if (busy_ms && loop_now_ms(s->conf.loop) - busy_ms < BUSY_SHOWN_MS) {
 		c = conditions_add(
 			ret, CONDITION_API_SERVER_BUSY,

@@ -47,6 +47,7 @@ struct kube_watch {
 	uint64_t slow_ms, slow_until_ms; /* the backoff after a slow list has failed */
 	uint64_t due_ms;		 /* the end of STATE_WAITING, without jitter */
 	uint64_t jitter_ms;
+	uint64_t watched_ms; /* when the last watch ended; 0 = there was none */
 	uint64_t random;
 };
 
@@ -72,6 +73,8 @@ static void stop(struct kube_watch *w, enum status_restart reason)
 {
 	if (w->conf.n_restarts && (w->state == STATE_LISTING || w->state == STATE_WATCHING))
 		w->conf.n_restarts[reason]++;
+	if (w->state == STATE_WATCHING)
+		w->watched_ms = loop_now_ms(w->conf.loop);
 	if (is_slow_list(w)) {
 		w->slow_ms = MIN(2 * w->slow_ms + SLOW_LIST_MS, (uint64_t)SLOW_MAX_MS);
 		w->slow_until_ms = loop_now_ms(w->conf.loop) +
@@ -380,6 +383,11 @@ void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms)
 	if (w->jitter_ms && !ms && w->state == STATE_WAITING)
 		loop_timer_at(w->timer, w->due_ms);
 	w->jitter_ms = ms;
+}
+
+uint64_t kube_watch_stale_ms(const struct kube_watch *w)
+{
+	return w->list_wanted && w->watched_ms ? loop_now_ms(w->conf.loop) - w->watched_ms : 0;
 }
 
 void kube_watch_check(struct kube_watch *w, const struct kube_watch *other)

@@ -84,6 +84,8 @@ void kube_watch_relist(struct kube_watch *w, enum kube_watch_list how, uint64_t 
 /* Delays each list by a random time of up to `ms`, on top of any backoff. 0 also ends a delay that
  * is under way. */
 void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms);
+/* The time since a watch broke off that needs a new list; 0 = none did. */
+uint64_t kube_watch_stale_ms(const struct kube_watch *w);
 /* To be called after a lost connection: begins with a list, and calls `back` if that is older than
  * what `w` or `other` has seen. */
 void kube_watch_check(struct kube_watch *w, const struct kube_watch *other);

@@ -112,7 +112,11 @@ static void test_namespace_leaves_and_returns(void **state _unused_)
 	reported("");
 	pass(0);
 	end_list("/a/pods?resourceVersion=6&resourceVersionMatch=NotOlderThan", "7");
-	reported("begin:a end:a ");
+	reported("begin:a end:a refused:b ");
+	scope("a", NULL);
+	pass(0);
+	end_list("/a/pods", "7");
+	reported("begin:a end:a "); /* the refusal is over */
 	scene.wanted.kinds = 0;
 	pass(60000);
 	assert_int_equal(n_calls(), 0);
@@ -196,12 +200,40 @@ static void test_backs_off_after_list_timeouts(void **state _unused_)
 	end();
 }
 
+static bool is_stale(void)
+{
+	_cleanup_(conditions_clear) struct conditions found = {0};
+	char text[500] = "";
+
+	kube_policies_conditions(scene.policies, &found);
+	conditions_format(&found, &TEXT(text));
+	return text[0];
+}
+
+static void test_reports_a_late_relist(void **state _unused_)
+{
+	begin(5000, 7);
+	scope(NULL, NULL);
+	ms_until_request();
+	end_list(ALL, "5");
+	pass(60000);
+	answer(asked(ALL), 410, "expired");
+	assert_false(is_stale());
+	pass(10000);
+	assert_true(is_stale());
+	ms_until_request();
+	end_list(ALL, "6");
+	assert_false(is_stale());
+	end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_namespace_leaves_and_returns),
 		cmocka_unit_test(test_switch_never_goes_back_in_time),
 		cmocka_unit_test(test_lists_are_spread_by_cluster_size),
+		cmocka_unit_test(test_reports_a_late_relist),
 		cmocka_unit_test(test_backs_off_after_list_timeouts),
 	};
 
