@@ -34,6 +34,7 @@ struct netpol_news {
 	const char *routers; /* with the mode: namespaces in which NETPOL_ROUTER counts, as lines */
 	const char *problem; /* with the mode, or a refusal; NULL = none */
 	unsigned kinds;	     /* that the saved state has */
+	const char *node;    /* that has sent NETPOL_NEWS_EARLY; may be NULL */
 	const char *namespace; /* of BEGIN, END and REFUSED of NETPOL_POD; NULL = all */
 };
 

@@ -342,9 +342,32 @@ static void the_bridge_logs_port_and_direction(void **state)
 	assert_int_equal(from_bridge_log(NFULA_IFINDEX_INDEV, 0x88cc, false).flow.port, 0);
 }
 
+static void static_pods_may_share_a_uid(void **state)
+{
+	struct node_pod pod = {"shop", "static", "app=web",
+			       .annotations = "kubernetes.io/config.mirror=1"};
+	struct netpol_item told = {node_put_pod(&n, &pod), .ip = {node_ip("10.0.2.7")}};
+	struct netpol_news news = {NETPOL_NEWS_EARLY, NETPOL_POD, &told, .node = "far"};
+
+	(void)state;
+	node_tell(&n, news); /* before its Pod */
+	pod.far = true;
+	node_put_pod(&n, &pod);
+	assert_true(passes("10.0.2.7", "10.0.1.2", 80));
+	assert_int_equal(netpol_find_pod(&n.np, &(struct netpol_pod_name){"shop", "static", "1"}),
+			 told.id);
+	told.ip[IPV4] = node_ip("10.0.3.7");
+	news.node = "third";
+	node_tell(&n, news);
+	assert_false(passes("10.0.3.7", "10.0.1.2", 80));
+	node_delete(&n, told.id, NETPOL_OWN_POD);
+	assert_true(passes("10.0.2.7", "10.0.1.2", 80));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		CASE(static_pods_may_share_a_uid),
 		cmocka_unit_test(the_bridge_logs_port_and_direction),
 		cmocka_unit_test_setup_teardown(refused_rules_are_reported, begin_both, end_both),
 		cmocka_unit_test(an_audit_counts_each_connection_once),

@@ -314,10 +314,12 @@ const char *kube_leases_name(struct kube_leases *t, uint64_t id)
 }
 
 /* A node speaks only for addresses of its own subnets. */
-static void take_new_pods(struct kube_leases *t, const struct kube_known *k, const char *text)
+static void take_new_pods(struct kube_leases *t, const struct kube_known *k,
+			  const struct kube_node *n)
 {
+	const char *text = n->new_pods;
 	struct netpol_item pod;
-	const struct netpol_news news = {NETPOL_NEWS_EARLY, NETPOL_POD, &pod};
+	const struct netpol_news news = {NETPOL_NEWS_EARLY, NETPOL_POD, &pod, .node = n->name};
 
 	while (*text && netpol_early_next(&text, &pod)) {
 		if ((!ip_is_set(&pod.ip[IPV4]) || cidr_contains(&k->subnet, &pod.ip[IPV4])) &&
@@ -353,7 +355,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 					  : kube_nodes_find(&t->nodes, id);
 	if (!k)
 		return;
-	take_new_pods(t, k, n->new_pods);
+	take_new_pods(t, k, n);
 	/* Nearly all changes are heartbeats of kubelets. */
 	if (n->metadata_only && !t->listing && k->anns == anns)
 		return;

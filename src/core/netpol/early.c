@@ -24,7 +24,7 @@ static struct netpol_item *find_kept(const struct early *e, uint64_t id)
 	return NULL;
 }
 
-bool early_hear(struct early *e, const struct store *s, const struct netpol_item *told)
+static bool hear(struct early *e, const struct store *s, const struct netpol_item *told)
 {
 	const struct netpol_item *pod = store_find(s, told->id);
 	struct netpol_item *place;
@@ -37,6 +37,18 @@ bool early_hear(struct early *e, const struct store *s, const struct netpol_item
 	place = find_kept(e, told->id);
 	*(place ? place : &e->kept[e->n_kept++ % EARLY_KEPT]) = *told;
 	return false;
+}
+
+/* An entry does not say whether its pod is static. So until the Pod is known, both ids are kept. */
+bool early_hear(struct early *e, const struct store *s, const char *node, struct netpol_item *told)
+{
+	const struct netpol_item *pod = store_find(s, told->id);
+
+	if (!node || (pod && pod->kind == NETPOL_POD))
+		return hear(e, s, told);
+	hear(e, s, told);
+	told->id = netpol_static_id(told->id, node);
+	return hear(e, s, told);
 }
 
 bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret)

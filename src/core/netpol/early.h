@@ -19,7 +19,7 @@
 #include "core/netpol/own.h"
 
 #define EARLY_MAX  24  /* entries, of the newest pods; others wait for a place */
-#define EARLY_KEPT 256 /* entries of other nodes that wait for their Pod; then the oldest goes */
+#define EARLY_KEPT 512 /* ids that wait for their Pod, two for an entry; then the oldest goes */
 
 /* All zero = none. */
 struct early {
@@ -32,8 +32,8 @@ struct early {
 
 /* Returns whether `text` is new. The first one is, because an earlier agent has left its own. */
 bool early_write(struct early *e, const struct own *own);
-/* Another node has told an entry. Returns whether it counts now. */
-bool early_hear(struct early *e, const struct store *s, const struct netpol_item *told);
+/* Another node has told an entry. Returns whether it counts now, and corrects a static pod's id. */
+bool early_hear(struct early *e, const struct store *s, const char *node, struct netpol_item *told);
 /* For each item that was put. Does an entry that came before it count now? */
 bool early_take(struct early *e, const struct store *s, uint64_t id, struct netpol_item *ret);
 

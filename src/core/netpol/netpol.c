@@ -289,6 +289,14 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	put_item(np, &item);
 }
 
+static void learn_early(struct netpol *np, const struct netpol_news *news)
+{
+	struct netpol_item told = *news->item;
+
+	if (early_hear(&np->early, &np->store, news->node, &told))
+		learn_address(np, &told);
+}
+
 static void learn_item(struct netpol *np, const struct netpol_item *item)
 {
 	const uint64_t n_evicted = np->quota.n_evicted;
@@ -379,8 +387,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:
-		if (early_hear(&np->early, &np->store, news->item))
-			learn_address(np, news->item);
+		learn_early(np, news);
 		break;
 	case NETPOL_NEWS_ATTACHED:
 		learn_address(np, news->item);
