@@ -69,3 +69,12 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 	p->isolated = was.isolated;
 	return true;
 }
+
+uint64_t port_older_owner(const struct port *ports, size_t n, const struct port *p)
+{
+	for (size_t i = 0; p->netns && i < n; i++) {
+		if (ports[i].netns == p->netns && ports[i].ifindex < p->ifindex)
+			return ports[i].owner;
+	}
+	return 0;
+}

@@ -45,7 +45,11 @@ struct port {
 				  /* Only while policies exist: */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
 	uint64_t owner;		  /* netpol_id() of the pod, if the plugin has told it; else 0 */
+	uint32_t netns;		  /* the id of the pod's network namespace, plus 1; 0 = unknown */
 };
+
+/* The owner of an older one of these ports that leads into the same sandbox; 0 = there is none. */
+uint64_t port_older_owner(const struct port *ports, size_t n, const struct port *p);
 
 /* What matters of all ports that are on the bridge. */
 struct port_summary {

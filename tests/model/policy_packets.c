@@ -364,9 +364,34 @@ static void static_pods_may_share_a_uid(void **state)
 	assert_true(passes("10.0.2.7", "10.0.1.2", 80));
 }
 
+static void a_pod_may_have_several_interfaces(void **state)
+{
+	const struct netpol_flow f = flow("10.0.1.4", "10.0.2.2", 80);
+
+	(void)state;
+	add_port("10.0.1.2", db);
+	add_port("10.0.1.3", 0); /* no plugin has told, and no status names it */
+	n.ports[0].netns = n.ports[1].netns = 7;
+	assert_false(passes("10.0.2.2", "10.0.1.3", 81));
+	assert_true(passes("10.0.2.2", "10.0.1.3", 80));
+	add_port("10.0.1.4", db);
+	set_packet(&f, 1);
+	field[NFT_FIELD_IIF] = nft_value_name("veth10");
+	for (uint32_t netns = 7; netns <= 8; netns++) { /* the same sandbox, and then a new one */
+		n.ports[2].netns = netns;
+		node_settle(&n);
+		assert_int_equal(node_walk(&n, FW_BRIDGE, "from_pod", field).dropped, netns == 8);
+		assert_int_equal(packets_may_send(own_at(netpol_own(&n.np), n.ports[0].ip), &f),
+				 netns == 7);
+		early_write(&n.np.early, netpol_own(&n.np));
+		assert_int_equal(strstr(n.np.early.text, "10.0.1.4") != NULL, netns == 8);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		CASE(a_pod_may_have_several_interfaces),
 		CASE(static_pods_may_share_a_uid),
 		cmocka_unit_test(the_bridge_logs_port_and_direction),
 		cmocka_unit_test_setup_teardown(refused_rules_are_reported, begin_both, end_both),

@@ -196,12 +196,12 @@ static void write_bridge(const struct writer *w)
 	const bool bound = p->ifindex && !p->routes;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (!ip_is_set(&p->ip[v6]))
-			continue;
-		if (own_is_isolated(p))
+		if (ip_is_set(&p->ip[v6]) && own_is_isolated(p))
 			WANT(w, &t->isolated[v6], nft_value_ip(&p->ip[v6]));
-		if (bound)
-			WANT(w, &t->own[v6], port, nft_value_ip(&p->ip[v6]));
+		for (const struct own_pod *link = p; bound && link; link = own_next_link(p, link)) {
+			if (ip_is_set(&link->ip[v6]))
+				WANT(w, &t->own[v6], port, nft_value_ip(&link->ip[v6]));
+		}
 	}
 	if (bound)
 		WANT(w, &t->ports, port);

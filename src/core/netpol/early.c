@@ -101,17 +101,19 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod, st
 	return false;
 }
 
-/* Of two links of one pod only the newer one counts, which comes first. A new sandbox may have the
+/* Of two sandboxes of one pod only the newer one counts, which comes first. A new sandbox may have the
  * address of the status, after other nodes were told another one. */
 static bool lags(const struct own *own, const struct own_pod *p)
 {
 	const struct netpol_item *pod = p->pod.item;
+	bool status_differs = p->ifindex;
 
-	if (!netpol_ending(p->ip) ||
-	    !(pod->told || (p->ifindex && pod->status != netpol_ending(p->ip))))
+	for (const struct own_pod *link = p; link; link = own_next_link(p, link))
+		status_differs &= pod->status != netpol_ending(link->ip);
+	if (p->secondary || !netpol_ending(p->ip) || !(pod->told || status_differs))
 		return false;
 	for (const struct own_pod *newer = own->v; newer < p; newer++) {
-		if (newer->id == p->id)
+		if (newer->id == p->id && !newer->secondary)
 			return false;
 	}
 	return true;

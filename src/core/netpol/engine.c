@@ -109,10 +109,21 @@ static void apply_suspensions(const struct engine *e, struct judge_pod *pod)
 	}
 }
 
+static bool same_addresses(const struct own_pod *a, const struct own_pod *b)
+{
+	const struct own_pod *x = a, *y = b;
+
+	while (x && y && memcmp(x->ip, y->ip, sizeof(x->ip)) == 0) {
+		x = own_next_link(a, x);
+		y = own_next_link(b, y);
+	}
+	return !x && !y;
+}
+
 static bool same_link(const struct own_pod *a, const struct own_pod *b)
 {
 	return a->ifindex == b->ifindex && a->routes == b->routes &&
-	       strcmp(a->port_name, b->port_name) == 0 && memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
+	       strcmp(a->port_name, b->port_name) == 0 && same_addresses(a, b);
 }
 
 static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)

@@ -327,7 +327,7 @@ static const struct port *find_port(const struct netpol_ports *ports, const stru
 
 static bool same_port(const struct port *a, const struct port *b)
 {
-	return a->owner == b->owner && strcmp(a->name, b->name) == 0 &&
+	return a->owner == b->owner && a->netns == b->netns && strcmp(a->name, b->name) == 0 &&
 	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
 }
 
@@ -390,7 +390,9 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_early(np, news);
 		break;
 	case NETPOL_NEWS_ATTACHED:
-		learn_address(np, news->item);
+		if (!news->port ||
+		    port_older_owner(np->ports.v, np->ports.n, news->port) != news->port->owner)
+			learn_address(np, news->item);
 		if (!news->port || !add_port(np, news->port))
 			np->ports_known = false;
 		return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
@@ -510,7 +512,7 @@ static void learn_ports(struct netpol *np, uint64_t now_ms)
 		const struct port *before = find_port(&old, p);
 
 		if (!p->owner)
-			p->owner = guess_owner(np, p, before);
+			p->owner = guess_owner(np, p, before) ?: port_older_owner(next->v, n, p);
 		next->others |= !p->owner;
 		if (!p->owner)
 			continue; /* its plugin is about to tell */

@@ -81,8 +81,16 @@ struct own_pod *own_find(const struct own *own, uint64_t id, uint32_t ifindex)
 	return found;
 }
 
-static void attach(struct own_pod *p, const struct port *port)
+static void attach(struct own *own, struct own_pod *p, const struct port *port)
 {
+	for (struct own_pod *newer = own->v; port->netns && newer < p; newer++) {
+		if (newer->netns != port->netns || newer->id != p->id || newer->secondary)
+			continue;
+		p->sibling = newer->sibling ?: newer;
+		newer->sibling = p;
+		newer->secondary = true;
+	}
+	p->netns = port->netns;
 	p->ifindex = port->ifindex;
 	memcpy(p->port_name, port->name, sizeof(p->port_name));
 }
@@ -106,7 +114,7 @@ void own_list_pods(struct own *own, const struct own_input *in)
 			continue;
 		item = store_find(in->store, port->owner);
 		item = item ? item : store_find(in->left, port->owner);
-		attach(add(own, port->owner, item, port->ip), port);
+		attach(own, add(own, port->owner, item, port->ip), port);
 	}
 	for (size_t at = 0; (item = store_next(in->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
 		struct ip ip[IPV__COUNT] = {0};

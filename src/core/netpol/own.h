@@ -16,13 +16,23 @@ struct own_pod {
 	struct judge_pod pod;
 	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
 	uint32_t ifindex;	  /* of its port on the bridge; 0 = none */
+	uint32_t netns;		  /* struct port */
 	char port_name[LINK_NAME_SIZE];
 	bool routes;			 /* it may use other addresses than its own */
 	struct store_policies *policies; /* of its namespace; `pod` points into them */
+	/* A sandbox with several interfaces has an entry for each, and they form a ring. */
+	struct own_pod *sibling; /* NULL = it has only one */
+	bool secondary;		 /* it is not the oldest of them */
 	/* For core/netpol/engine.h: */
 	bool deferred;	/* it waits for a list of Pods, and has its earlier policies until then */
 	bool unchanged; /* it has the same elements before and after the update */
 };
+
+/* The interface of p's sandbox after `at`, which begins as `p`; NULL = that was the last. */
+static inline const struct own_pod *own_next_link(const struct own_pod *p, const struct own_pod *at)
+{
+	return at->sibling == p ? NULL : at->sibling;
+}
 
 struct own_input {
 	const struct store *store;

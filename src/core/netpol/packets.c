@@ -14,7 +14,11 @@ bool packets_is_multicast(const struct cidr subnet[IPV__COUNT], const struct ip 
 
 static bool may_use(const struct own_pod *p, const struct ip *ip)
 {
-	return !p->ifindex || p->routes || (ip_is_set(ip) && ip_eq(&p->ip[!ip_is_v4(ip)], ip));
+	for (const struct own_pod *link = p; link; link = own_next_link(p, link)) {
+		if (ip_is_set(ip) && ip_eq(&link->ip[!ip_is_v4(ip)], ip))
+			return true;
+	}
+	return !p->ifindex || p->routes;
 }
 
 static bool is_link_local_udp(const struct netpol_flow *flow)

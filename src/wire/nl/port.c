@@ -31,6 +31,7 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 		.hairpin = on && l.hairpin,
 		.isolated = on && l.isolated,
 	};
+	ret->port.netns = ret->port.pod ? l.peer_nsid + 1 : 0;
 	ret->peer = l.peer;
 	ret->peer_nsid = l.peer_nsid;
 	memcpy(ret->port.name, l.name, sizeof(l.name));
