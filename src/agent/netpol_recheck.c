@@ -15,7 +15,7 @@
 #define PAUSE_MAX_MS 30000
 #define ANSWER_MS    10	  /* a plugin that waits gets its answer first */
 #define BEHIND_MS    1000 /* the longest wait for kernel_is_current() */
-#define POLL_MS	     100
+#define POLL_MS	     5
 
 #define FORGET_SLICE_US 10000 /* a pod waits for these */
 #define FORGET_MS	6000  /* more than the plugin waits (cni/admit.h) */
@@ -127,7 +127,8 @@ static void recheck(void *arg)
 {
 	struct netpol_recheck *n = arg;
 	const uint64_t now_ms = loop_now_ms(n->loop), began_us = clock_cpu_us();
-	const bool may_run = n->walk || kernel_is_current(n->np) || now_ms >= n->due_ms + BEHIND_MS;
+	const bool is_current = kernel_is_current(n->np);
+	const bool may_run = is_current || now_ms >= n->due_ms + BEHIND_MS;
 	const struct own *own = may_run ? netpol_own(n->np) : NULL;
 	const unsigned n_ended = n->n_ended;
 	int r;
@@ -137,7 +138,7 @@ static void recheck(void *arg)
 		return;
 	}
 	if (!own) {
-		loop_timer_at(n->recheck, now_ms + POLL_MS);
+		loop_timer_at(n->recheck, now_ms + (may_run ? PAUSE_MIN_MS : POLL_MS));
 		return;
 	}
 	if (!n->walk) {
@@ -145,7 +146,9 @@ static void recheck(void *arg)
 		netpol_log_begin_recheck(n->log);
 	}
 	/* A change that is undone before the kernel has it requests no recheck. */
-	n->requested |= !kernel_is_current(n->np);
+	n->requested |= !is_current;
+	if (is_current)
+		n->due_ms = now_ms;
 	r = judge_slice(n, own);
 	n->cpu_us += clock_cpu_us() - began_us;
 	if (r < 0 || n->n_ended != n_ended)
