@@ -227,9 +227,9 @@ static void the_log_names_cause_and_fix(void **state)
 	(void)state;
 	assert_string_equal(udp("fe80::1", "ff02::fb", 0, false), "");
 	assert_string_equal(udp("10.8.0.2", "10.0.1.3", PODS, false), "");
-	assert_has(
-		udp("10.8.0.2", "10.0.1.3", 0, false),
-		"from=p0/pod to=p1/pod port=5353/udp direction=egress policies=- why=\"its source 10.8.0.2 is not");
+	assert_has(udp("10.8.0.2", "10.0.1.3", 0, false),
+		   "from=p0/pod to=p1/pod port=5353/udp direction=egress policies=- "
+		   "why=\"its source 10.8.0.2 is not");
 	assert_has(words,
 		   "loden-router, and its namespace in the ConfigMap key network-policy-routers");
 	assert_has(udp("10.0.1.2", "10.8.0.2", 1, true), "its destination 10.8.0.2 is not");
@@ -241,9 +241,9 @@ static void the_log_names_cause_and_fix(void **state)
 	assert_has(udp("fe80::1", "ff02::fb", 0, false), "is link-local");
 	assert_string_equal(udp("10.0.1.4", "224.0.0.251", 1, true), "");
 	set_policy(1, "");
-	assert_has(
-		udp("10.0.1.4", "224.0.0.251", 1, true),
-		"from=vpn/pod to=p1/pod port=5353/udp direction=ingress policies=q why=\"multicast");
+	assert_has(udp("10.0.1.4", "224.0.0.251", 1, true),
+		   "from=vpn/pod to=p1/pod port=5353/udp direction=ingress policies=q "
+		   "why=\"multicast");
 	assert_has(words, "Also affected: p0/pod\"");
 }
 

@@ -6,10 +6,13 @@
 /* Conntrack has the id of a ping as its port, but the log has none. */
 static uint64_t hash_of(const struct netpol_packet *p)
 {
-	const struct ip ips[] = {p->flow.from, p->flow.to};
-	const uint16_t rest[] = {p->flow.protocol, p->flow.port, p->flow.port ? p->from_port : 0};
+	uint64_t h = hash_bytes(HASH_SEED, &p->flow.protocol, sizeof(p->flow.protocol));
 
-	return hash_bytes(hash_bytes(HASH_SEED, rest, sizeof(rest)), ips, sizeof(ips));
+	h = hash_bytes(h, &p->flow.port, sizeof(p->flow.port));
+	if (p->flow.port)
+		h = hash_bytes(h, &p->from_port, sizeof(p->from_port));
+	h = hash_bytes(h, &p->flow.from, sizeof(p->flow.from));
+	return hash_bytes(h, &p->flow.to, sizeof(p->flow.to));
 }
 
 static bool has(const struct index *ix, uint64_t hash)

@@ -101,7 +101,7 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod, st
 	return false;
 }
 
-/* Of two sandboxes of one pod only the newer one counts, which comes first. A new sandbox may have the
+/* Of two sandboxes of a pod only the newer counts, which comes first. A new sandbox may have the
  * address of the status, after other nodes were told another one. */
 static bool lags(const struct own *own, const struct own_pod *p)
 {

@@ -165,19 +165,20 @@ static void say_other_address(const struct own_pod *p, const struct ip *ip, stru
 
 	text_add(t, "%s is ", ip_format(ip, buf));
 	if (!ip_is_v4(ip) && ip_is_link_local(ip))
-		text_add(
-			t,
-			"link-local. While NetworkPolicies exist, such an address works only for UDP, from a pod that allows all egress to one that allows all ingress");
+		text_add(t, "link-local. While NetworkPolicies exist, such an address works only "
+			    "for UDP, from a pod that allows all egress to one that allows all "
+			    "ingress");
 	else if (item && item->routes)
-		text_add(
-			t,
-			"not the pod's address. Its annotation counts only if the ConfigMap key network-policy-routers lists the namespace %s",
-			item->profile->namespace);
+		text_add(t,
+			 "not the pod's address. Its annotation counts only if the ConfigMap key"
+			 " network-policy-routers lists the namespace %s",
+			 item->profile->namespace);
 	else
-		text_add(
-			t,
-			"not the pod's address. A pod that routes for others needs the annotation %s, and its namespace in the ConfigMap key network-policy-routers",
-			NETPOL_ROUTER);
+		text_add(t,
+			 "not the pod's address. A pod that routes for others needs the "
+			 "annotation %s, and its namespace in the ConfigMap key "
+			 "network-policy-routers",
+			 NETPOL_ROUTER);
 }
 
 /* The kernel logs only the first copy of a packet, so one line stands for all pods. */

@@ -20,7 +20,7 @@ struct flows_connection {
 /* A walk through conntrack. It can pause after any connection, and its memory is fixed. */
 struct flows_walk;
 
-/* Begins a walk if *walk is NULL. 1 = `ret` has the next connection, 0 = that was all, or -errno. */
+/* Begins a walk if *walk is NULL. 1 = `ret` has the next connection, 0 = the end, or -errno. */
 int flows_next(struct flows_walk **walk, struct flows_connection *ret, struct err *err);
 /* Sets *walk to NULL, which it may be already. */
 void flows_stop(struct flows_walk **walk);
