@@ -58,8 +58,14 @@ refused 'NetworkPolicy team/big exceeds the limit of 500000 prefixes' prefixes 5
 refused '500000 port entries' ports 5000000
 refused '64 KiB in one selector' selector 640
 refused 'largest consumer of this node.s memory' cells 8000000
-pod shop a4 ''
+touch "$T/flip"
+while [ -e "$T/flip" ] && tenant cells 100000 1 && tenant cells 100000 2; do sleep 0.1; done &
+flipping=$!
+shop_changes 'while the tenant keeps changing' a3:80 a3:81
+rm "$T/flip"
+wait $flipping
 enforced cells 10000
+pod shop a4 ''
 tenant labels 640 2
 wait_for 10 'labels' status_has a 'only empty selectors match pod team/labels-640-'
 
@@ -78,11 +84,11 @@ fi
 
 echo '--- the namespace'
 refused 'namespace team exceeds the limit of 1024 KiB of selectors' selectors 10240
-policy_del team
 [ -z "${LODEN_SELDOM:-}" ] || {
+	policy_del team
 	wait_for 700 'it recovers by itself' reaches_ a2 a3:81 ''
 	refused '20000 NetworkPolicies' policies 21000
-	tenant labels 60 1200
+	tenant labels 63 1050
 	wait_for 20 'too many labels' status_has a 'no selector matches the remote pods of namespace team'
 	shop_changes 'in the end' '' a3:80
 }

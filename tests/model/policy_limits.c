@@ -202,6 +202,35 @@ static void a_replacement_stays_within_the_budget(void **state)
 	assert_has(notes(), "more than 80 % of their budget of 2Mi");
 }
 
+static uint64_t new_pod;
+static size_t n_jobs_waited;
+
+static void wait_for_admission(struct node *node)
+{
+	if (!netpol_admits(&node->np, new_pod, &TEXT((char[200]){0})))
+		n_jobs_waited++;
+}
+
+static void a_new_pod_overtakes_a_tenant_that_keeps_changing(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	n.slice = 50;
+	RULE(add_ports(100, 3000));
+	put_spec("big", 0);
+	node_settle(&n);
+	begin_spec();
+	RULE(add_ports(5000, 3000));
+	put_spec("big", 0);
+	new_pod = node_put_pod(&n, &(struct node_pod){"shop", "new", "app=db"});
+	n.after_job = wait_for_admission;
+	node_attach(&n,
+		    &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = new_pod});
+	assert_in_range(n_jobs_waited, 1, 5);
+	assert_true(passes(WEB, "10.0.1.9", 80) && passes(WEB, TENANT, 5000));
+	assert_false(passes(WEB, "10.0.1.9", 81) || passes(WEB, TENANT, 100));
+}
+
 static void a_suspended_policy_is_retried(void **state)
 {
 	uint64_t second;
@@ -330,6 +359,7 @@ int main(void)
 		CASE(the_larger_factor_of_a_product_is_blamed),
 		CASE(matching_has_a_budget),
 		CASE(a_replacement_stays_within_the_budget),
+		CASE(a_new_pod_overtakes_a_tenant_that_keeps_changing),
 		CASE(a_suspended_policy_is_retried),
 		CASE(a_namespace_has_too_many_policies),
 		CASE(a_namespace_has_too_many_pods),

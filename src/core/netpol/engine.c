@@ -78,8 +78,9 @@ void engine_begin(struct engine *e, const struct engine_input *in)
 		for (size_t i = 0; i < e->own.n; i++)
 			e->own.v[i].unchanged = false;
 	}
-	begin_members(e, e->todo);
-	e->todo = (struct members_todo){0};
+	begin_members(e, in->only_new_pods ? (struct members_todo){0} : e->todo);
+	if (!in->only_new_pods)
+		e->todo = (struct members_todo){0};
 	enter(e, e->has_next ? ENGINE_SELECT : ENGINE_CLASSIFY);
 }
 
@@ -138,11 +139,22 @@ static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)
 	return same && strcmp(a->item->profile->ports, b->item->profile->ports) == 0;
 }
 
+static bool is_starting(const struct own_pod *p, const struct own_pod *before)
+{
+	const bool has_address = ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]);
+
+	if (!before || before->deferred || !p->pod.item)
+		return has_address;
+	return !same_link(p, before);
+}
+
 static bool select_policies(struct engine *e, struct own_pod *p)
 {
 	struct own_pod *before = own_find(&e->own, p->id, p->ifindex);
 
-	if (!own_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
+	if (e->in.only_new_pods && !is_starting(p, before)) {
+		own_copy_policies(&e->next, p, before);
+	} else if (!own_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
 		const struct store_usage *u =
 			store_usage(e->next.store, p->pod.item->profile->namespace);
 

@@ -34,6 +34,8 @@ struct engine_input {
 	const struct own_input *own; /* NULL = local pods and policies have not changed */
 	bool reselect;		     /* namespaces, the scope or the suspended policies have */
 	bool has_all_pods;	     /* the saved state is used, so no list is awaited */
+	/* Only for pods whose interface has changed. The next update must reselect. */
+	bool only_new_pods;
 	size_t budget_bytes;
 };
 

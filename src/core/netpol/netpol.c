@@ -390,6 +390,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_early(np, news);
 		break;
 	case NETPOL_NEWS_ATTACHED:
+		np->sync.pod_attached = true;
 		if (!news->port ||
 		    port_older_owner(np->ports.v, np->ports.n, news->port) != news->port->owner)
 			learn_address(np, news->item);

@@ -5,7 +5,8 @@
 
 #include "core/netpol/netpol.h"
 
-#define AFTER_DUMP_MS 2
+#define AFTER_DUMP_MS	 2
+#define LONG_UPDATE_JOBS 250 /* about as many ms */
 
 bool sync_has_changes(const struct netpol *np)
 {
@@ -30,6 +31,8 @@ uint64_t sync_due_ms(const struct netpol *np)
 
 /* ---- updates ---- */
 
+/* After a long update, new pods go first. Else a tenant that keeps changing a large policy would
+ * make each CNI ADD time out. */
 static void begin_update(struct netpol *np)
 {
 	const struct own_input own = {
@@ -42,15 +45,22 @@ static void begin_update(struct netpol *np)
 		.all_links = !np->ports.others,
 	};
 	const size_t budget_bytes = netpol_budget_bytes(np);
+	const bool was_long = np->sync.n_jobs > LONG_UPDATE_JOBS && !np->engine->in.only_new_pods;
 	const struct engine_input in = {
 		.own = np->dirty ? &own : NULL,
 		.reselect = np->reselect,
 		.has_all_pods = np->use_saved && (np->saved & NETPOL_BIT(NETPOL_POD)),
+		.only_new_pods =
+			np->dirty && np->engine->has_own && was_long && np->sync.pod_attached,
 		.budget_bytes = budget_bytes - MIN(store_bytes(&np->store), budget_bytes / 2),
 	};
 
 	engine_begin(np->engine, &in);
-	np->dirty = np->reselect = false;
+	np->sync.n_jobs = 0;
+	np->sync.pod_attached = false;
+	np->dirty = np->reselect = in.only_new_pods;
+	if (in.only_new_pods)
+		return;
 	np->updating_ms = np->updating_ms ?: np->changed_ms;
 	np->changed_ms = 0;
 }
@@ -202,5 +212,6 @@ struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, st
 		job.type = SYNC_COMPUTED;
 	}
 	np->sync.busy = job.type != SYNC_IDLE;
+	np->sync.n_jobs++;
 	return job;
 }

@@ -15,6 +15,8 @@ struct sync {
 	uint64_t wait_ms; /* no job before */
 	bool applied;	  /* ops, since the kernel last had all elements */
 	struct elements_set *listing;
+	size_t n_jobs;	   /* since the last update began */
+	bool pod_attached; /* the same */
 
 	bool checks;	   /* sets are listed again as `doubt` says, */
 	uint64_t check_ms; /* but not before this */
