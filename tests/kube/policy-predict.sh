@@ -20,8 +20,9 @@ stalled_are() {
 	echo "stalled: $was"
 	[ "$was" = "$1" ]
 }
-dropped() { # the same names, from a table
-	awk '$5 ~ /^(WOULD-DROP|ENDED|DENIED)$/ { sub(/.*\//, "", $2); print ($3 + 0) ($3 ~ /udp/ ? ":" $2 : "") }' | sort -u | xargs
+dropped() { # the same names, from a table. The pings are those of why.
+	awk '$3 !~ /icmp/ && $5 ~ /^(WOULD-DROP|ENDED|DENIED)$/ {
+		sub(/.*\//, "", $2); print ($3 + 0) ($3 ~ /udp/ ? ":" $2 : "") }' | sort -u | xargs
 }
 flows_drop() {
 	[ "$(on a loden flows | tee /dev/stderr | dropped)" = "$1" ]
