@@ -328,7 +328,7 @@ const struct metrics_row metrics_table[] = {
 	 policy_in_force},
 	{"loden_policy_lag_seconds", "gauge", "mode",
 	 "Age of the oldest change of a NetworkPolicy or pod that the agent has received, but not "
-	 "yet applied. Absent with the mode off.",
+	 "yet applied. Absent with the mode off",
 	 policy_lag_seconds},
 	{"loden_policy_denied_total", "counter", "reason",
 	 "Packets that NetworkPolicies have dropped, or with the mode audit would have. ingress, "

@@ -49,7 +49,8 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX (sizeof(struct tables) / sizeof(struct nft_set))
+#define TABLES_SETS_MAX 100
+static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* The sets that the agent fills; returns their number. A plan adds elements in this order, and
  * deletes them in reverse. So a pod is isolated only while all that it may do is in place. */
