@@ -123,12 +123,19 @@ static void client_answer(struct client *c, const char *text, bool too_long)
 	char *buf = NULL;
 	size_t n = 0;
 	FILE *answer = MUST(open_memstream(&buf, &n));
+	ssize_t n_sent;
 
 	c->serve->conf.fn(c->serve->conf.arg, &request, answer);
 	if (fclose(answer) != 0)
 		abort();
 	c->answered = true;
-	bufferevent_write(c->bev, buf, n);
+	/* At once, because a CNI plugin may wait, and timers run before the next poll. */
+	n_sent = send(bufferevent_getfd(c->bev), buf, n, MSG_NOSIGNAL);
+	n_sent = MAX(n_sent, (ssize_t)0);
+	if ((size_t)n_sent == n)
+		shutdown(bufferevent_getfd(c->bev), SHUT_WR);
+	else
+		bufferevent_write(c->bev, buf + n_sent, n - (size_t)n_sent);
 	free(buf);
 }
 
