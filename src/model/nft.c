@@ -71,18 +71,29 @@ static size_t locate(const struct nft_set *set, size_t field, size_t *ret_at)
 	return 0;
 }
 
+/* Returns the end of the fields, and moves *values past theirs. */
+static uint8_t *write_fields(const enum nft_type types[NFT_KEY_FIELDS],
+			     const struct nft_value **values, uint8_t *at)
+{
+	for (size_t i = 0; i < NFT_KEY_FIELDS && types[i]; i++, ++*values) {
+		const size_t n = field_bytes(types, i);
+
+		memcpy(memset(at, 0, n), (*values)->b, nft_type_bytes(types[i]));
+		at += n;
+	}
+	return at;
+}
+
 size_t nft_element_write(const struct nft_set *set, const struct nft_value *values,
 			 const char *comment, uint8_t *ret_bytes)
 {
-	const size_t fixed = nft_set_bytes(set->key) + nft_set_bytes(set->data);
 	const size_t n_comment = strnlen(comment, NFT_COMMENT_SIZE - 1);
-	size_t at, n;
+	uint8_t *end = write_fields(set->key, &values, ret_bytes);
 
-	memset(ret_bytes, 0, fixed + n_comment + 1);
-	for (size_t i = 0; (n = locate(set, i, &at)); i++)
-		memcpy(ret_bytes + at, values[i].b, n);
-	memcpy(ret_bytes + fixed, comment, n_comment);
-	return fixed + n_comment + 1;
+	end = write_fields(set->data, &values, end);
+	memcpy(end, comment, n_comment);
+	end[n_comment] = '\0';
+	return (size_t)(end - ret_bytes) + n_comment + 1;
 }
 
 struct nft_element nft_element_make(const struct nft_set *set, const struct nft_value *values,
