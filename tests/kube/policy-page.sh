@@ -76,7 +76,8 @@ policy_mode audit
 wait_for 5 'the mode is audit' status_has a '^policies +audit'
 wait_for 5 'with its rules' in_force a 2
 would() { on a loden status | sed -n 's/^policies .*; \([0-9]*\) conn.*/\1/p'; }
-would_be() { would && [ "$(would)" = "$1" ]; }
+established() { metrics | sed -n 's/^loden_policy_denied_total{reason="ended"} //p'; }
+would_be() { would && [ "$(would)" = $(($1 + $(established))) ]; } # the earlier connections count, too
 for port in 1 2 3; do in_pod a1 "$TALK" send 10.244.1.99 192.168.77.3 "700${port}u"; done
 in_pod a2 "$TALK" send - 192.168.77.3 7000u
 wait_for 5 'audit counts that, and also false sources' would_be 4
