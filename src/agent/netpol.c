@@ -102,15 +102,10 @@ static void path_of(const struct netpol_agent *n, bool only_pods, char path[FILE
 		file_in_dir(n->opts->state_dir, NETPOL_SAVED_NAME, path);
 }
 
-static const struct netpol_item *next_local_pod(const struct netpol *np, size_t *at)
-{
-	return store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), at);
-}
-
 static int write_file(const struct netpol_agent *n, bool only_pods, struct err *err)
 {
 	const struct netpol_item *(*next)(const struct netpol *, size_t *) =
-		only_pods ? next_local_pod : netpol_next_to_save;
+		only_pods ? netpol_next_running : netpol_next_to_save;
 	const unsigned kinds = netpol_needs(n->np) & (only_pods ? NETPOL_BIT(NETPOL_OWN_POD) : ~0u);
 	const struct netpol_item *item;
 	char path[FILE_PATH_SIZE];

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs the jobs of core/netpol/sync.h. */
+#include <malloc.h>
 #include <string.h>
 
 #include "agent/impl.h"
@@ -7,7 +8,8 @@
 #include "core/netpol/netpol.h"
 #include "os/clock.h"
 
-#define TURN_MS 10 /* then the event loop goes on */
+#define TURN_MS	  10 /* then the event loop goes on */
+#define TRIM_JOBS 256
 
 static void on_element(void *set, const uint8_t *bytes)
 {
@@ -60,6 +62,9 @@ void netpol_sync_run(void *agent)
 			after = (struct event){.type = EVENT_NOTICE,
 					       .notice.kinds = OBJECT_NFT_KINDS};
 		arena_reset(&a->arena);
+		/* The kernel may be about to need what the agent has freed. */
+		if (np->sync.n_jobs % TRIM_JOBS == TRIM_JOBS - 1)
+			malloc_trim(0);
 	} while (job.type != SYNC_IDLE && clock_ms() < end_ms);
 	a->policy_sync_ms = 0;
 	circle_feed(a, after);

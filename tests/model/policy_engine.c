@@ -71,6 +71,9 @@ static void an_event_without_effect_writes_nothing(void **state)
 	node_attach(&n, &(struct port){20, .pod = true, .ip = {node_ip("10.0.1.9")}, .owner = id});
 	assert_null(netpol_announce(&n.np));
 	assert_int_equal(n.np.relevant_version, relevant);
+	node_put_pod(&n, &(struct node_pod){"shop", "pending"});
+	for (size_t at = 0, count = 0; count < 3; count++)
+		assert_int_equal(netpol_next_running(&n.np, &at) != NULL, count < 2);
 	put_remote("shop", 1, "app=web");
 	node_settle(&n);
 	assert_int_not_equal(n.np.relevant_version, relevant);

@@ -130,7 +130,8 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 		return;
 	}
 	changed(np);
-	np->relevant_version += item->kind != NETPOL_OWN_POD || item->is_static;
+	np->relevant_version +=
+		item->kind != NETPOL_OWN_POD || item->is_static || netpol_is_bulky(item);
 	if (item->kind != NETPOL_NAMESPACE)
 		return;
 	reselect(np);

@@ -162,6 +162,10 @@ const char *netpol_announce(struct netpol *np);
 uint64_t netpol_version(const struct netpol *np);
 /* As store_next(). Of other nodes' pods it has only those that have a class. */
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at);
+/* The same for the local pods that run. Their file is in memory, and is charged to the agent. So
+ * it has no bulky ones, and the changes of those count as relevant. */
+const struct netpol_item *netpol_next_running(const struct netpol *np, size_t *at);
+bool netpol_is_bulky(const struct netpol_item *pod);
 
 void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret);
 

@@ -4,6 +4,8 @@
 
 #include "core/netpol/netpol.h"
 
+#define BULKY_BYTES 4096
+
 const struct own *netpol_own(const struct netpol *np)
 {
 	return np->engine && np->engine->has_own ? &np->engine->own : NULL;
@@ -118,14 +120,36 @@ uint64_t netpol_version(const struct netpol *np)
 	return is_complete && netpol_is_settled(np) ? np->version : 0;
 }
 
+bool netpol_is_bulky(const struct netpol_item *pod)
+{
+	return strlen(pod->profile->labels) + strlen(pod->profile->ports) > BULKY_BYTES;
+}
+
+static bool is_saved(const struct netpol *np, const struct netpol_item *item)
+{
+	if (item->kind == NETPOL_POD)
+		return np->engine && members_has_pod(&np->engine->elements, item);
+	return item->kind != NETPOL_OWN_POD || netpol_ending(item->ip) || !netpol_is_bulky(item);
+}
+
 const struct netpol_item *netpol_next_to_save(const struct netpol *np, size_t *at)
 {
 	const struct netpol_item *item;
 
 	do
 		item = store_next(&np->store, ~0u, at);
-	while (item && item->kind == NETPOL_POD && !members_has_pod(&np->engine->elements, item));
+	while (item && !is_saved(np, item));
 	return item;
+}
+
+const struct netpol_item *netpol_next_running(const struct netpol *np, size_t *at)
+{
+	const struct netpol_item *pod;
+
+	do
+		pod = store_next(&np->store, NETPOL_BIT(NETPOL_OWN_POD), at);
+	while (pod && (!netpol_ending(pod->ip) || netpol_is_bulky(pod)));
+	return pod;
 }
 
 void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_status *ret)
