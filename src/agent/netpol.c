@@ -272,7 +272,7 @@ struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, s
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
 	*n = (struct netpol_agent){loop, o, brain_netpol(b), c->event, c->announce, c->arg};
-	n->log = netpol_log_new(loop, b, c);
+	n->log = netpol_log_new(loop, o->run_dir, b, c);
 	n->recheck = netpol_recheck_new(loop, n->np, c->fast, n->log);
 	n->announce = loop_timer(loop, announce, n);
 	n->save = loop_timer(loop, save, n);

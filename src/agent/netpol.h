@@ -15,6 +15,7 @@
 /* In the run directory, in the same format: the local pods. One that matters to no rule causes no
  * write to the disk, but an agent that restarts without the API server must know it. */
 #define NETPOL_PODS_NAME  "pods"
+#define NETPOL_AUDIT_NAME "audit-count" /* agent/netpol_log.h */
 
 struct netpol_agent;
 

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/netpol_log.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +10,7 @@
 #include "core/netpol/packets.h"
 #include "core/netpol/say.h"
 #include "os/clock.h"
+#include "os/file.h"
 #include "os/kernel/flows.h"
 
 /* The next read of the counters waits this multiple of the last one's time. */
@@ -26,6 +28,7 @@
 #define LOOKUP_MS	 1000  /* a line waits at most so long for the name of its peer */
 #define LOOKUP_POLL_MS	 10
 #define JUDGE_US_PER_S	 50000 /* of CPU time; further packets are only counted */
+#define CHECKPOINT_SIZE	 128
 #define ALL_PORTS	 UINT32_MAX
 
 struct denied {
@@ -62,6 +65,11 @@ struct netpol_log {
 	struct counted counted;
 	struct loop_watch *review;
 	bool review_armed;
+
+	const char *run_dir;
+	bool has_checkpoint;
+	uint64_t saved_counters[NETPOL_DIRECTION__COUNT][FW__COUNT];
+	uint64_t n_restored[NETPOL_DIRECTION__COUNT]; /* to be added when the mode is known */
 
 	struct err problem;
 };
@@ -185,6 +193,63 @@ static void log_bridge(struct netpol_log *n, const struct own *own, const struct
 		write_line(n, line);
 }
 
+/* ---- the checkpoint of an audit ---- */
+
+/* Packets that are still in doubt count, because the next agent cannot judge them. */
+static uint64_t count_to_save(const struct netpol_log *n, size_t why)
+{
+	uint64_t n_in_doubt = 0;
+
+	for (size_t i = 0; n->denied && i < DENIED_MAX; i++)
+		n_in_doubt += n->denied[i].n_withheld[why];
+	return n->np->n_dropped[why] + n_in_doubt - MIN(n_in_doubt, n->np->n_withheld[why]);
+}
+
+static void save_checkpoint(struct netpol_log *n)
+{
+	char path[FILE_PATH_SIZE], lines[CHECKPOINT_SIZE] = "";
+	struct text t = TEXT(lines);
+
+	memcpy(n->saved_counters, n->np->counters, sizeof(n->saved_counters));
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++)
+		text_add(&t, "%" PRIu64 " %" PRIu64 " %" PRIu64 "\n", count_to_save(n, d),
+			 n->saved_counters[d][FW_IP], n->saved_counters[d][FW_IP6]);
+	if (file_replace(file_in_dir(n->run_dir, NETPOL_AUDIT_NAME, path), lines, NULL) < 0)
+		file_remove(path, NULL); /* the next agent then reports the kernel's count */
+}
+
+static void load_checkpoint(struct netpol_log *n)
+{
+	char path[FILE_PATH_SIZE], lines[CHECKPOINT_SIZE], *at = lines;
+
+	if (file_read(file_in_dir(n->run_dir, NETPOL_AUDIT_NAME, path), lines, sizeof(lines),
+		      NULL) != 0)
+		return;
+	n->has_checkpoint = true;
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		n->n_restored[d] = strtoull(at, &at, 10);
+		n->saved_counters[d][FW_IP] = strtoull(at, &at, 10);
+		n->saved_counters[d][FW_IP6] = strtoull(at, &at, 10);
+	}
+	memcpy(n->np->counters, n->saved_counters, sizeof(n->saved_counters));
+}
+
+static void follow_checkpoint(struct netpol_log *n, bool audit_ends)
+{
+	char path[FILE_PATH_SIZE];
+
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		n->np->n_dropped[d] += audit_ends ? 0 : n->n_restored[d];
+		n->n_restored[d] = 0;
+	}
+	if (audit_ends) {
+		n->has_checkpoint = false;
+		file_remove(file_in_dir(n->run_dir, NETPOL_AUDIT_NAME, path), NULL);
+	} else if (memcmp(n->saved_counters, n->np->counters, sizeof(n->saved_counters)) != 0) {
+		save_checkpoint(n);
+	}
+}
+
 /* ---- corrections of an audit ---- */
 
 /* The end that is in another node's subnet; NULL = none is. */
@@ -254,8 +319,12 @@ static void review(void *arg)
 		v = own_judge(own, &d->flow);
 		release(n, d, v.denied);
 		d->established &= v.denied;
-		if (v.denied)
+		if (v.denied) {
 			log_denied(n, own, d);
+		} else {
+			n->has_checkpoint = true;
+			loop_timer_at(n->count, n->count_ms);
+		}
 	}
 }
 
@@ -346,6 +415,8 @@ static void count(void *arg)
 	n->calls.event(n->calls.arg,
 		       &(struct event){.type = EVENT_NETPOL,
 				       .netpol = &(struct netpol_news){NETPOL_NEWS_DENIED}});
+	if (n->has_checkpoint)
+		save_checkpoint(n);
 	n->count_ms = loop_now_ms(n->loop) + COUNT_MS + COUNT_SHARE * (clock_ms() - began_ms);
 }
 
@@ -393,7 +464,10 @@ void netpol_log_print(const struct netpol_log *n, FILE *out)
 void netpol_log_follow(struct netpol_log *n)
 {
 	const enum netpol_mode mode = n->np->has_tables ? n->np->mode : NETPOL_OFF;
+	const bool tables_are_gone = n->mode != NETPOL_OFF && mode == NETPOL_OFF;
 
+	if (n->has_checkpoint && n->np->has_mode)
+		follow_checkpoint(n, n->np->mode != NETPOL_AUDIT || tables_are_gone);
 	if (n->mode != mode) {
 		counted_fini(&n->counted);
 		free(TAKE_PTR(n->denied));
@@ -413,7 +487,7 @@ void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret)
 			n->problem.text);
 }
 
-struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
+struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct brain *b,
 				  const struct netpol_agent_calls *c)
 {
 	struct netpol_log *n = MUST(calloc(1, sizeof(*n)));
@@ -422,6 +496,8 @@ struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
 	n->count = loop_timer(loop, count, n);
 	n->lookup = loop_timer(loop, write_unnamed, n);
 	n->review = loop_timer(loop, review, n);
+	n->run_dir = run_dir;
+	load_checkpoint(n);
 	return n;
 }
 

@@ -6,6 +6,10 @@
  * In an audit it also corrects the kernel's count. It adds the established connections that `on`
  * would end. And it withholds those of a new pod on another node until its status has its address,
  * because in `on` that node announces the address earlier (core/netpol/early.h).
+ *
+ * The kernel's counters outlive the agent. So once they include an allowed connection, the run
+ * directory has a checkpoint: a line for ingress and one for egress, each with the corrected count
+ * and the IPv4 and IPv6 counters that it covers.
  */
 
 #include "agent/netpol.h"
@@ -14,7 +18,7 @@
 struct netpol_log;
 
 /* All but `c` is borrowed. Never NULL. */
-struct netpol_log *netpol_log_new(struct loop *loop, struct brain *b,
+struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct brain *b,
 				  const struct netpol_agent_calls *c);
 void netpol_log_free(struct netpol_log *n);
 

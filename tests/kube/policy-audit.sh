@@ -86,6 +86,19 @@ in_pod a2 "$TALK" send 10.8.0.2 "$(cat "$T/a4.ip")" 9u
 wait_for 5 'a foreign source is named' logged 'would_drop from=shop/a2 to=shop/a4 .*10.8.0.2 .*network-policy-routers'
 wait_for 5 'it is counted, but not the flooded packet or the allowed new pod' counts_are 4 1 3
 
+# --- a restart ------------------------------------------------------------------------------------
+
+ingress_is() {
+	fact a .network_policy.denied.ingress | tee /dev/stderr | grep -qx "$1"
+}
+wait_for 5 'the corrected count is saved' on a grep -q '^4 6 ' /run/loden/audit-count
+agent_stop a
+in_pod a2 "$TALK" send - "$(cat "$T/a1.ip")" 9u
+kube_agent_start a --ip-masq
+wait_for 20 'a is ready again' settled a
+wait_for 5 'the count has the earlier drops and the one since, but not the allowed pod' ingress_is 5
+on a conntrack -D -p udp --dport 9 -d "$(cat "$T/a1.ip")" >/dev/null 2>&1
+
 # --- on -------------------------------------------------------------------------------------------
 
 on a nft 'add table ip own; add chain ip own pre { type filter hook prerouting priority mangle; }
@@ -97,6 +110,7 @@ wait_for 5 'its connection has the mark bit' test -s "$T/ssh.log"
 on a nft delete table ip own
 policy_mode on
 wait_for 10 'on ends the connections that the audit has counted' logged 'policy.ended connections=6$'
+want_exit 'the saved count is removed' 1 on a test -e /run/loden/audit-count
 for i in old1 b2-first; do want_exit "$i has ended" 0 held_stands $i; done
 for i in allowed node b1-first ssh; do wait_for 5 "$i continues" held_goes_on $i; done
 want_match "the other program's bit stays" 'dport=22 ' "$(on a conntrack -L --mark 0x100000 2>/dev/null)"

@@ -591,6 +591,8 @@ static void remove_files(struct job *j)
 
 	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
 		remove_file(o->run_dir, names[i]);
+	remove_file(o->run_dir, NETPOL_AUDIT_NAME);
+	remove_file(o->run_dir, "." NETPOL_AUDIT_NAME ".tmp");
 	remove_file(o->run_dir, EARLIER_LOSS_NAME);
 	remove_dir(o->run_dir);
 	remove_file(o->state_dir, SAVED_NAME);
