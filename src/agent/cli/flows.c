@@ -136,7 +136,13 @@ static int load(struct run *r, bool samples, struct err *err)
 			cidr_contains(subnet, &c.flow.from) || cidr_contains(subnet, &c.flow.to);
 		policies_need(p, &c.flow);
 	}
-	return code ?: policies_load(p, &r->o, err);
+	code = code ?: policies_load(p, &r->o, err);
+	if (code == 0 && policies_check_addresses(p, NULL, err) < 0)
+		fprintf(stderr,
+			"Warning: %s. Its connections may be missing, or have the wrong pod "
+			"and verdict, until the outdated Pod is deleted.\n",
+			err->text);
+	return code;
 }
 
 static bool is_wanted(void *arg, const struct review_flow *f)

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "agent/cli/policies.h"
 
+#include <errno.h>
 #include <jansson.h>
 #include <net/if.h>
 #include <netinet/in.h>
@@ -178,6 +179,66 @@ static int list_ends(struct kube_ask *ask, struct loading *l, bool *ret_found, s
 	return r;
 }
 
+/* A Pod whose address a younger Pod names, too; NULL = there are no more. *at begins with 0. */
+static const struct netpol_item *next_duplicate(const struct store *s, size_t *at,
+						const struct ip **ret_ip)
+{
+	const struct netpol_item *pod;
+
+	while ((pod = store_next(s, NETPOL_BIT(NETPOL_POD), at))) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			*ret_ip = &pod->ip[v6];
+			if (ip_is_set(*ret_ip) && store_pod_at(s, *ret_ip) != pod)
+				return pod;
+		}
+	}
+	return NULL;
+}
+
+static bool is_end(const struct netpol_item *pod, const struct netpol_flow *f)
+{
+	const struct ip *ip = &pod->ip[!ip_is_v4(&f->to)];
+
+	return ip_eq(ip, &f->from) || ip_eq(ip, &f->to);
+}
+
+int policies_check_addresses(const struct policies *p, const struct netpol_flow *f, struct err *err)
+{
+	const struct netpol_item *pod, *younger;
+	const struct ip *ip;
+	char buf[IP_STRLEN];
+
+	for (size_t at = 0; (pod = next_duplicate(&p->store, &at, &ip));) {
+		if (f && !is_end(pod, f))
+			continue;
+		younger = store_pod_at(&p->store, ip);
+		return err_set(
+			err, -EADDRINUSE, "the Pods %s/%s and %s/%s both name the address %s",
+			pod->profile->namespace, NETPOL_NAME(pod), younger->profile->namespace,
+			NETPOL_NAME(younger), ip_format(ip, buf));
+	}
+	return 0;
+}
+
+/* Corrects outdated Pod statuses from the Node's annotation (core/netpol/early.h). */
+static void on_node(void *store, const struct kube_node *n)
+{
+	struct netpol_item entry, corrected;
+
+	for (const char *text = n->new_pods; netpol_early_next(&text, &entry);) {
+		const struct netpol_item *pod =
+			store_find(store, entry.id)
+				?: store_find(store, netpol_static_id(entry.id, n->name));
+
+		if (!pod || pod->kind != NETPOL_POD || pod->status != entry.status)
+			continue;
+		corrected = *pod;
+		corrected.told = true;
+		memcpy(corrected.ip, entry.ip, sizeof(corrected.ip));
+		store_put(store, &corrected);
+	}
+}
+
 int policies_load(struct policies *p, const struct opts *o, struct err *err)
 {
 	struct loading l = {p};
@@ -189,6 +250,8 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 		r = list_ends(ask, &l, &found, err);
 	if (r == 0 && !found)
 		r = list(ask, &l, NETPOL_POD, "", err);
+	if (r == 0 && policies_check_addresses(p, p->only, NULL) < 0)
+		r = kube_ask_nodes(ask, on_node, &p->store, err);
 	if (r == 0)
 		r = list(ask, &l, NETPOL_POLICY, "", err);
 	if (r == 0)
@@ -295,7 +358,7 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 	policies_begin(&p, o);
 	policies_need(&p, &f.flow);
 	p.only = has_port_drop(&p.packets) ? NULL : &f.flow;
-	if (policies_load(&p, o, &err) < 0) {
+	if (policies_load(&p, o, &err) < 0 || policies_check_addresses(&p, &f.flow, &err) < 0) {
 		said = arena_printf(a, "\nWhat NetworkPolicies say is not known: %s\n", err.text);
 	} else {
 		review = policies_review(&p);

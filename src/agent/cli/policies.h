@@ -32,6 +32,10 @@ void policies_need_namespace(struct policies *p, const char *name);
 bool policies_can_judge(const struct policies *p, const struct netpol_flow *f);
 /* Adds to the store. 0 or -errno. */
 int policies_load(struct policies *p, const struct opts *o, struct err *err);
+/* -EADDRINUSE: two Pods name the address of an end of `f`, and their Node does not say which one
+ * has it. `f` NULL = any address. */
+int policies_check_addresses(const struct policies *p, const struct netpol_flow *f,
+			     struct err *err);
 void policies_fini(struct policies *p);
 struct review policies_review(struct policies *p);
 /* For mistakes_find(). It needs `profiles`. */
