@@ -148,6 +148,22 @@ static void labels_and_ports_are_found_in_any_order(void **state)
 	assert_int_equal(netpol_resolve(p->ports, "z/6"), 1);
 }
 
+static void a_mirror_pod_cannot_replace_another_object(void **state)
+{
+	const uint64_t ids[] = {node_put_policy(&n, "shop", "db", WEB_TO_DB), db};
+
+	(void)state;
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(ids); i++) {
+		const struct netpol_item mirror = {ids[i / 2], "mirror",
+						   &(struct netpol_profile){"shop", "", ""},
+						   .kind = NETPOL_OWN_POD, .is_static = true};
+
+		node_tell(&n, (struct netpol_news){i % 2 ? NETPOL_NEWS_GONE : NETPOL_NEWS_PUT,
+						   NETPOL_OWN_POD, &mirror});
+		assert_false(passes("10.0.2.2", "10.0.1.2", 81));
+	}
+}
+
 /* ---- the scope ---- */
 
 static const char *watched(void)
@@ -277,6 +293,7 @@ int main(void)
 		CASE(an_event_without_effect_writes_nothing),
 		CASE(an_audit_announces_nothing),
 		CASE(cells_are_written_once),
+		CASE(a_mirror_pod_cannot_replace_another_object),
 		CASE(labels_and_ports_are_found_in_any_order),
 		CASE(prefixes_and_port_pieces_are_counted_exactly),
 		CASE(only_selectable_namespaces_are_watched),

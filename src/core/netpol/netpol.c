@@ -371,7 +371,8 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		learn_item(np, news->item);
 		break;
 	case NETPOL_NEWS_GONE:
-		delete_item(np, store_find(&np->store, news->item->id));
+		if (!store_is_impostor(&np->store, news->item))
+			delete_item(np, store_find(&np->store, news->item->id));
 		break;
 	case NETPOL_NEWS_END:
 		end_list(np, news);
@@ -384,7 +385,6 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_SAVED:
 		np->saved = news->kinds;
-
 		changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:

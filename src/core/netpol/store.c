@@ -380,6 +380,13 @@ static void inherit(struct netpol_item *new, const struct netpol_item *old)
 		memcpy(new->ip, old->ip, sizeof(new->ip));
 }
 
+bool store_is_impostor(const struct store *s, const struct netpol_item *item)
+{
+	const struct netpol_item *at = item->is_static ? find(s, item->id) : NULL;
+
+	return at && (at->kind != item->kind || strcmp(NETPOL_NAME(at), NETPOL_NAME(item)) != 0);
+}
+
 bool store_put(struct store *s, const struct netpol_item *item)
 {
 	_cleanup_(arena_fini) struct arena scratch = {0};
@@ -389,6 +396,8 @@ bool store_put(struct store *s, const struct netpol_item *item)
 	const char *name = NETPOL_NAME(item);
 	struct netpol_item *at = find(s, item->id), new = *item;
 
+	if (store_is_impostor(s, item))
+		return false;
 	new.profile = &sorted;
 	new.unlisted = false;
 	if (!new.told)

@@ -50,6 +50,9 @@ size_t store_bytes(const struct store *s);
  * they were `told` and its status has not changed since. It never gets older. */
 bool store_put(struct store *s, const struct netpol_item *item);
 bool store_delete(struct store *s, uint64_t id);
+/* The id of a mirror Pod comes from an annotation, in which its author may name any object of the
+ * namespace. Such a Pod is not put, and must delete nothing. */
+bool store_is_impostor(const struct store *s, const struct netpol_item *item);
 
 /* NULL = there is none. */
 const struct netpol_item *store_find(const struct store *s, uint64_t id);
