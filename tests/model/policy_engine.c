@@ -265,6 +265,21 @@ static void foreign_changes_are_repaired(void **state)
 	assert_true(in_force());
 }
 
+static void a_list_with_duplicates_is_repeated(void **state)
+{
+	struct elements *e = &n.np.engine->elements;
+	const uint8_t record[NFT_ELEMENT_MAX] = {1};
+	struct elements_set *set;
+
+	(void)state;
+	elements_doubt(e, NFT_DOUBT_CHANGED, 0);
+	set = elements_list_next(e, 0);
+	elements_see(set, record);
+	elements_see(set, record);
+	assert_ptr_equal(elements_list_next(e, 0), set);
+	assert_ptr_not_equal(elements_list_next(e, 0), set);
+}
+
 static void a_refusal_is_reported_and_retried(void **state)
 {
 	(void)state;
@@ -298,6 +313,7 @@ int main(void)
 		CASE(prefixes_and_port_pieces_are_counted_exactly),
 		CASE(only_selectable_namespaces_are_watched),
 		CASE(foreign_changes_are_repaired),
+		CASE(a_list_with_duplicates_is_repeated),
 		CASE(a_refusal_is_reported_and_retried),
 	};
 

@@ -6,6 +6,7 @@
 /* An element takes its record twice, and this: its slot in our index; in the kernel its head, the
  * padding of its slab and its bucket; and what maps take while they grow. */
 #define OVERHEAD_BYTES 110
+#define LISTS_MAX      4
 
 void elements_init(struct elements *e, const struct tables_conf *conf)
 {
@@ -146,6 +147,7 @@ void elements_doubt(struct elements *e, enum nft_doubt doubt, uint64_t now_ms)
 		const bool is_due =
 			s->present.n <= NFT_LARGE_SET || now_ms - s->listed_ms >= NFT_LARGE_SET_MS;
 
+		s->n_lists = 0;
 		s->doubted |= doubt == NFT_DOUBT_LOST;
 		s->unlisted |= doubt == NFT_DOUBT_CHANGED || s->refused || (s->doubted && is_due);
 	}
@@ -160,6 +162,7 @@ struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms)
 			continue;
 		s->unlisted = s->doubted = s->refused = false;
 		s->listed_ms = now_ms;
+		s->n_lists++;
 		map_fini(&s->stale);
 		merge(s, &s->missing, &s->present);
 		break;
@@ -167,11 +170,15 @@ struct elements_set *elements_list_next(struct elements *e, uint64_t now_ms)
 	return s;
 }
 
-/* The kernel lists some elements twice while it resizes its hash table. */
+/* While the kernel resizes its hash table, it lists some elements twice, and omits as many. */
 void elements_see(struct elements_set *s, const uint8_t *record)
 {
-	if (!map_find(&s->present, record))
-		add(s, take(&s->missing, record) ? &s->present : &s->stale, record);
+	if (map_find(&s->present, record) || map_find(&s->stale, record)) {
+		s->unlisted = s->n_lists < LISTS_MAX;
+		s->doubted = true;
+		return;
+	}
+	add(s, take(&s->missing, record) ? &s->present : &s->stale, record);
 }
 
 /* ---- plans ---- */

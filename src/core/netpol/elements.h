@@ -22,8 +22,9 @@ struct elements_set {
 	struct map present, missing; /* together: all that are wanted */
 	struct map stale;
 	bool unlisted;
-	bool doubted; /* notifications were lost, and it has not been listed since */
-	bool refused; /* its ops wait until it is listed again */
+	unsigned n_lists; /* in a row */
+	bool doubted;	  /* notifications were lost, and it has not been listed since */
+	bool refused;	  /* its ops wait until it is listed again */
 	uint64_t listed_ms;
 };
 
