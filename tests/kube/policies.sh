@@ -166,7 +166,7 @@ memory_ended_() {
 # memory_limit NODE: as in a container, the cgroup is the root of what the node sees. Each call of loden enters it.
 memory_limit() {
 	on "$1" sh -ec "mount -t tmpfs tmpfs /sys/fs/cgroup; mkdir -p $MEMORY_ROOT; mount --bind $T/group $MEMORY_ROOT"
-	printf '#!/bin/sh\necho 0 >%s/cgroup.procs && exec %s/loden "$@"\n' $MEMORY_ROOT "$BUILD" >"$T/limited/loden"
+	printf '#!/bin/sh\necho 0 >%s/cgroup.procs && exec %s/loden "$@"\n' "$MEMORY_ROOT" "$BUILD" >"$T/limited/loden"
 	chmod +x "$T/limited/loden"
 	PATH=$T/limited:$PATH
 }

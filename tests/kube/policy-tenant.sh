@@ -38,7 +38,7 @@ refused() { # REGEX ARGUMENT…
 	cause=$1
 	shift
 	tenant "$@"
-	wait_for 60 "$*: the first line names it" status_has a "^READY, BUT.* pod team/a3 is isolated.*$cause"
+	wait_for 60 "$*: the first line names it" status_has a "^READY, BUT.* pod team/[a-z0-9-]+ is isolated.*$cause"
 	shop_changes "$*" '' a3:80
 }
 enforced() { # ARGUMENT…
@@ -83,6 +83,9 @@ if [ -n "${LODEN_SELDOM:-}" ]; then
 fi
 
 echo '--- the namespace'
+tenant lists 80
+shop_changes 'many policies that each fit' a3:80 a3:81
+api DELETE '/api/v1/namespaces/team/pods?labelSelector=list&gracePeriodSeconds=0' >/dev/null
 refused 'namespace team exceeds the limit of 1024 KiB of selectors' selectors 10240
 [ -z "${LODEN_SELDOM:-}" ] || {
 	policy_del team

@@ -21,9 +21,9 @@ def send(verb, path, body):
         sys.exit(f"{answer.status} {text[:300]}")
 
 
-def policy(rules, name="big"):
+def policy(rules, name="big", selects=None):
     """The policy "big" exists already."""
-    body = {"metadata": {"name": name}, "spec": {"podSelector": {}, "ingress": rules}}
+    body = {"metadata": {"name": name}, "spec": {"podSelector": {"matchLabels": selects}, "ingress": rules}}
     if name == "big":
         send("PUT", POLICIES + "/big", body)
     else:
@@ -33,6 +33,16 @@ def policy(rules, name="big"):
 def prefixes(n, first=0):
     holes = [f"fd01:{first + i:x}::1/128" for i in range(1, n // 361)]
     policy([{"from": [{"ipBlock": {"cidr": "fd01::/16", "except": holes}}]}])
+
+
+def lists(n_policies):
+    """Each has 400,000 prefixes, and a Pod of its own."""
+    for k in range(n_policies):
+        block = {"cidr": f"fd{k + 1:02x}::/16", "except": [f"fd{k + 1:02x}:{i:x}::1/128" for i in range(1, 1100)]}
+        policy([{"from": [{"ipBlock": block}]}], f"list-{k}", {"list": str(k)})
+        send("POST", "/api/v1/namespaces/team/pods", {
+            "metadata": {"name": f"list-{k}", "labels": {"list": str(k)}},
+            "spec": {"nodeName": "a", "containers": [{"name": "c", "image": "i"}]}})
 
 
 def ports(n):

@@ -81,7 +81,7 @@ static uint64_t cost_of_rule(const struct ranking *r, const struct netpol_rule *
 			continue;
 		switch (r->resource) {
 		case BLAME_MEMBERS:
-			cost += MAX(m->n_prefixes + m->n_candidates, count_members(m)) * n_pods /
+			cost += (m->n_candidates + (m->is_blocks ? 0 : count_members(m))) * n_pods /
 				n_users;
 			break;
 		case BLAME_CELLS:
@@ -99,7 +99,8 @@ static uint64_t cost_of_rule(const struct ranking *r, const struct netpol_rule *
 static void charge(struct ranking *r, const struct use *u)
 {
 	struct tenant *t = tenant_of(r, u->item->profile->namespace);
-	uint64_t cost = u->n_pods;
+	/* Its matchers may not exist yet. */
+	uint64_t cost = u->n_pods + (r->resource == BLAME_MEMBERS ? u->policy->size.prefixes : 0);
 
 	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 		for (size_t i = 0; i < u->policy->of[d].n; i++)

@@ -132,6 +132,8 @@ struct elements_size elements_size(const struct elements *e)
 		size.wanted_bytes += wanted_bytes;
 		size.member_bytes += s->record_bytes > s->key_bytes ? wanted_bytes : 0;
 		size.stale_bytes += s->stale.n * each_bytes;
+		size.used_bytes +=
+			(3 * (s->present.n + s->stale.n) + s->missing.n) * each_bytes / 4;
 		size.n_ops += s->missing.n + s->stale.n;
 	}
 	return size;

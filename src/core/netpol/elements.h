@@ -57,6 +57,7 @@ void elements_want_none(struct elements *e);
 struct elements_size {
 	size_t wanted_bytes, stale_bytes;
 	size_t member_bytes; /* of the wanted ones: in the maps to classes */
+	size_t used_bytes;   /* now: missing ones take no memory in the kernel yet */
 	size_t n_ops;
 };
 

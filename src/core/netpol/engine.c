@@ -5,6 +5,9 @@
 
 #include "core/netpol/blame.h"
 
+#define PREFIX_BYTES  200      /* its element, and its place in the index */
+#define REBUILDS_WORK 12000000 /* after so much, a whole namespace is suspended at once */
+
 struct suspension {
 	uint64_t id;
 	uint64_t spec_hash; /* a policy that is edited gets another try at once */
@@ -57,6 +60,7 @@ static void enter(struct engine *e, enum engine_phase phase)
 	e->phase = phase;
 	e->pod = 0;
 	e->work.until -= MIN(e->work.done, e->work.until);
+	e->total_work += e->work.done;
 	e->work.done = 0;
 }
 
@@ -82,6 +86,7 @@ void engine_begin(struct engine *e, const struct engine_input *in)
 	if (!in->only_new_pods)
 		e->todo = (struct members_todo){0};
 	enter(e, e->has_next ? ENGINE_SELECT : ENGINE_CLASSIFY);
+	e->total_work = 0;
 }
 
 void engine_commit(struct engine *e)
@@ -265,11 +270,25 @@ static bool run_phase(struct engine *e)
 
 /* ---- the budget ---- */
 
+static bool has_too_many_prefixes(const struct engine *e)
+{
+	return e->matchers.n_prefixes * PREFIX_BYTES > e->in.budget_bytes;
+}
+
+/* The old elements stay until the update is applied, so they count, too. */
 static enum netpol_limit check_budget(const struct engine *e)
 {
+	const struct elements_size size = elements_size(&e->elements);
+	const size_t budget_bytes = e->in.budget_bytes,
+		     new_bytes = engine_bytes(e) + size.wanted_bytes;
+	/* If the budget has shrunk, the old ones alone may exceed it. Little must still fit
+	 * then. */
+	const bool crowds_old =
+		engine_bytes(e) + size.used_bytes > budget_bytes && new_bytes > budget_bytes / 4;
+
 	if (e->phase < ENGINE_USE_RULES)
 		return NETPOL_WITHIN_LIMITS;
-	if (engine_bytes(e) + elements_size(&e->elements).wanted_bytes > e->in.budget_bytes)
+	if (new_bytes > budget_bytes || crowds_old || has_too_many_prefixes(e))
 		return NETPOL_OVER_MEMORY;
 	return e->work.done > LIMIT_ENGINE_WORK ? NETPOL_OVER_CPU : NETPOL_WITHIN_LIMITS;
 }
@@ -279,10 +298,18 @@ static enum blame_resource scarce_resource(const struct engine *e, enum netpol_l
 	const struct elements_size size = elements_size(&e->elements);
 	const size_t cell_bytes = size.wanted_bytes - size.member_bytes + e->classes.bytes;
 
+	if (has_too_many_prefixes(e))
+		return BLAME_MEMBERS;
 	if (over == NETPOL_OVER_CPU && e->phase != ENGINE_INDEX)
 		return e->phase == ENGINE_CLASSIFY ? BLAME_MATCHING : BLAME_CELLS;
 	return cell_bytes > size.member_bytes + matchers_bytes(&e->matchers) ? BLAME_CELLS
 									     : BLAME_MEMBERS;
+}
+
+static void suspend(struct engine *e, const struct netpol_item *policy, enum netpol_limit over)
+{
+	*MAP_GET(&e->suspended, struct suspension, &policy->id) =
+		(struct suspension){policy->id, policy->policy->spec_hash, over};
 }
 
 /* False: no policy is left. */
@@ -294,10 +321,19 @@ static bool suspend_largest(struct engine *e, enum netpol_limit over)
 
 	if (!policy)
 		return false;
-	*MAP_GET(&e->suspended, struct suspension, &policy->id) =
-		(struct suspension){policy->id, policy->policy->spec_hash, over};
-	for (size_t i = 0; i < own->n; i++)
-		apply_suspensions(e, &own->v[i].pod);
+	suspend(e, policy, over);
+	for (size_t i = 0; i < own->n; i++) {
+		struct judge_pod *pod = &own->v[i].pod;
+		const bool is_neighbour = pod->culprit && strcmp(pod->culprit->profile->namespace,
+								 policy->profile->namespace) == 0;
+
+		apply_suspensions(e, pod);
+		if (is_neighbour && !pod->over && e->total_work > REBUILDS_WORK) {
+			suspend(e, pod->culprit, over);
+			apply_suspensions(e, pod);
+		}
+		e->total_work += 20 * (1 + (uint64_t)pod->n_policies); /* for the ranking */
+	}
 	return true;
 }
 

@@ -61,6 +61,7 @@ struct engine {
 	struct members members;
 	struct cells cells;
 	struct work work;
+	uint64_t total_work; /* of its earlier phases and rebuilds */
 };
 
 /* Never NULL. engine_free(NULL) is fine. */

@@ -86,6 +86,7 @@ static size_t bytes_of(const struct matcher *m)
 static void destroy(struct matchers *ms, struct matcher *m)
 {
 	ms->bytes -= bytes_of(m);
+	ms->n_prefixes -= m->n_prefixes;
 	map_remove(&ms->by_hash, map_find(&ms->by_hash, &m->hash));
 	shared_unref(m->peers);
 	shared_unref(m);
@@ -169,6 +170,7 @@ static struct matcher *create(struct matchers *ms, const struct netpol_rule *r, 
 	}
 	MAP_GET(&ms->by_hash, struct hash_entry, &m->hash)->matcher = m;
 	ms->bytes += bytes_of(m);
+	ms->n_prefixes += m->n_prefixes;
 	return m;
 }
 

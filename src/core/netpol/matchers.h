@@ -57,6 +57,7 @@ struct matchers {
 	struct map by_label, by_prefix; /* candidates */
 	uint64_t lengths[IPV__COUNT];	/* of prefixes, a bit for each step */
 	size_t bytes;
+	uint64_t n_prefixes; /* also of those that are not indexed yet */
 
 	/* Of the update that is under way: */
 	struct matcher *touched; /* they have gained their first user, or lost their last one */
