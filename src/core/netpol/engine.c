@@ -6,7 +6,7 @@
 #include "core/netpol/blame.h"
 
 #define PREFIX_BYTES  200      /* its element, and its place in the index */
-#define REBUILDS_WORK 12000000 /* after so much, a whole namespace is suspended at once */
+#define REBUILDS_WORK 12000000 /* after so much, similar policies are suspended together */
 
 struct suspension {
 	uint64_t id;
@@ -312,6 +312,12 @@ static void suspend(struct engine *e, const struct netpol_item *policy, enum net
 		(struct suspension){policy->id, policy->policy->spec_hash, over};
 }
 
+static bool is_similar(const struct netpol_item *other, const struct netpol_item *policy)
+{
+	return other && strcmp(other->profile->namespace, policy->profile->namespace) == 0 &&
+	       2 * other->policy->spec_bytes >= policy->policy->spec_bytes;
+}
+
 /* False: no policy is left. */
 static bool suspend_largest(struct engine *e, enum netpol_limit over)
 {
@@ -324,11 +330,10 @@ static bool suspend_largest(struct engine *e, enum netpol_limit over)
 	suspend(e, policy, over);
 	for (size_t i = 0; i < own->n; i++) {
 		struct judge_pod *pod = &own->v[i].pod;
-		const bool is_neighbour = pod->culprit && strcmp(pod->culprit->profile->namespace,
-								 policy->profile->namespace) == 0;
 
 		apply_suspensions(e, pod);
-		if (is_neighbour && !pod->over && e->total_work > REBUILDS_WORK) {
+		if (!pod->over && is_similar(pod->culprit, policy) &&
+		    e->total_work > REBUILDS_WORK) {
 			suspend(e, pod->culprit, over);
 			apply_suspensions(e, pod);
 		}
