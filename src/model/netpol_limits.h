@@ -16,7 +16,7 @@
 /* Of one namespace: */
 #define LIMIT_NETPOL_POLICIES	    20000
 #define LIMIT_NETPOL_SELECTOR_BYTES (1 << 20)
-#define LIMIT_NETPOL_POD_BYTES	    (64 << 20) /* labels and named ports, counted for each replica */
+#define LIMIT_NETPOL_POD_BYTES	    (64 << 20) /* labels and named ports of each replica */
 #define LIMIT_NETPOL_LOCAL_PODS	    2000
 #define LIMIT_NETPOL_BINDINGS	    500000 /* local pods times their policies */
 
