@@ -3,7 +3,7 @@
 #define MODEL_NETPOL_WATCHES_H
 /* What the agent has to list and watch for NetworkPolicies. */
 
-#include "base/base.h"
+#include "model/netpol.h"
 
 /* Each watch is an HTTP/2 stream, and kube-apiserver allows 100 on a connection by default. */
 #define NETPOL_WATCHES_MAX    64
@@ -15,10 +15,10 @@ struct netpol_watches {
 	bool all_pods;
 	const char *namespaces[NETPOL_WATCHES_MAX];
 	size_t n_namespaces;
-	uint64_t version;   /* changes with all_pods or namespaces */
-	bool pod_waits;	    /* a new pod's CNI ADD waits for a list, so lists are not spread */
-	uint64_t n_relists; /* when it grows, everything is listed again */
-	size_t n_nodes;	    /* filled in by the source; 0 = Nodes are not listed yet */
+	uint64_t version; /* changes with all_pods or namespaces */
+	bool pod_waits;	  /* a new pod's CNI ADD waits for a list, so lists are not spread */
+	uint64_t n_relists[NETPOL_KIND__COUNT]; /* when one grows, its kind is listed again */
+	size_t n_nodes; /* filled in by the source; 0 = Nodes are not listed yet */
 };
 
 #endif

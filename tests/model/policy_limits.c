@@ -247,13 +247,18 @@ static void a_suspended_policy_is_retried(void **state)
 }
 
 /* The tenant has deleted its policies, which only a new list shows. */
-static void recover_by_a_list(void)
+static void recover_by_a_list(bool policies)
 {
-	const uint64_t n_relists = n.np.n_relists;
+	struct netpol_watches w;
 
+	memset(n.np.n_relists, 0, sizeof(n.np.n_relists));
 	n.now_ms += 600000;
 	node_settle(&n);
-	assert_int_equal(n.np.n_relists, n_relists + 1);
+	netpol_watches(&n.np, &w);
+	assert_int_equal(w.n_relists[NETPOL_POLICY], policies);
+	assert_int_equal(w.n_relists[NETPOL_OWN_POD], !policies);
+	assert_int_equal(w.n_relists[NETPOL_POD], !policies);
+	assert_int_equal(w.n_relists[NETPOL_NAMESPACE], 0);
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_BEGIN, NETPOL_POLICY});
 	node_put_policy(&n, "shop", "db", WEB_TO_DB);
 	node_list(&n, ~0u);
@@ -269,13 +274,13 @@ static void a_namespace_has_too_many_policies(void **state)
 		put_spec("big", i);
 	only_the_tenant_is_isolated("namespace big exceeds the limit of 20000 NetworkPolicies");
 	assert_in_range(store_bytes(&n.np.store), 1, 10000);
-	recover_by_a_list();
+	recover_by_a_list(true);
 
 	RULE(add_selector("a", 3000));
 	for (unsigned i = 0; i < 240; i++)
 		put_spec("big", i);
 	only_the_tenant_is_isolated("1024 KiB of selectors");
-	recover_by_a_list();
+	recover_by_a_list(true);
 
 	begin_tenant(16);
 	RULE(add_ports(1, 10000));
@@ -303,7 +308,7 @@ static void a_namespace_has_too_many_pods(void **state)
 	put_pods("big", 1100, arena_printf(&arena, "a %064000d\n", 0), NETPOL_POD);
 	assert_true(passes(WEB, TENANT, 2));
 	assert_has(notes(), "remote pods of namespace big: it exceeds the limit of 64 MiB");
-	recover_by_a_list();
+	recover_by_a_list(false);
 	put_pods("big", 10 * LIMIT_NETPOL_LOCAL_PODS, "", NETPOL_OWN_POD);
 	assert_true(passes(WEB, "10.0.1.2", 80));
 	assert_has(notes(), "2000 Pods on one node");

@@ -237,12 +237,13 @@ static void add_if_missing(struct kube_policies *p, enum netpol_kind kind, const
 static bool is_same(const struct netpol_watches *a, const struct netpol_watches *b)
 {
 	return a->kinds == b->kinds && a->version == b->version && a->pod_waits == b->pod_waits &&
-	       a->n_relists == b->n_relists && a->n_nodes == b->n_nodes;
+	       memcmp(a->n_relists, b->n_relists, sizeof(a->n_relists)) == 0 &&
+	       a->n_nodes == b->n_nodes;
 }
 
 void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 {
-	unsigned relist = w->n_relists > p->wanted.n_relists ? ~0u : 0; /* kinds */
+	unsigned relist = 0; /* kinds */
 
 	if (is_same(w, &p->wanted))
 		return;
@@ -251,8 +252,12 @@ void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 		if (one->dropped && one->refused) /* only the end of a list clears a refusal */
 			relist |= NETPOL_BIT(one->kind);
 	}
-	for (struct one *one = p->watches; one; one = one->next)
-		one->outdated |= (relist & NETPOL_BIT(one->kind)) != 0;
+	for (struct one *one = p->watches; one; one = one->next) {
+		const bool is_requested = w->n_relists[one->kind] > p->wanted.n_relists[one->kind];
+
+		if (one->watch && (is_requested || (relist & NETPOL_BIT(one->kind))))
+			kube_watch_refresh(one->watch);
+	}
 	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
 		const bool by_namespace = kind == NETPOL_POD && !w->all_pods;
 

@@ -36,6 +36,8 @@ struct kube_watch {
 	enum state state;
 	struct kube_request *request;
 	struct loop_watch *timer;
+	struct loop_watch *refresh_timer; /* NULL until the first refresh */
+	bool refresh_wanted;
 	bool list_wanted, list_full;
 	bool of_etcd;			 /* the next list is asked of etcd: the cache lags behind */
 	bool spread;			 /* the next list begins at a random time */
@@ -311,6 +313,7 @@ static void list(struct kube_watch *w)
 
 	w->state = STATE_LISTING;
 	w->listed[0] = '\0';
+	w->refresh_wanted = false;
 	w->conf.begin(w->conf.arg);
 	if (w->conf.resource)
 		raise_version(w->version, w->conf.resource->newest);
@@ -349,6 +352,27 @@ static void on_timer(void *arg)
 		go(w);
 }
 
+static void schedule_refresh(struct kube_watch *w, uint64_t ms)
+{
+	loop_timer_at(w->refresh_timer,
+		      loop_now_ms(w->conf.loop) + ms + random_below(w, w->jitter_ms + 1));
+}
+
+static void on_refresh_timer(void *arg)
+{
+	struct kube_watch *w = arg;
+
+	if (!w->refresh_wanted)
+		return;
+	if (w->state != STATE_WATCHING) { /* do not cut a list or a backoff short */
+		schedule_refresh(w, SHORT_WAIT_MS);
+		return;
+	}
+	stop(w, STATUS_RESTART_RELIST);
+	w->list_wanted = true;
+	list(w);
+}
+
 /* ---- up, lost, and life ---- */
 
 void kube_watch_up(struct kube_watch *w)
@@ -376,6 +400,15 @@ void kube_watch_relist(struct kube_watch *w, enum kube_watch_list how, uint64_t 
 	w->list_full |= how == KUBE_WATCH_FULL;
 	if (w->state != STATE_IDLE)
 		wait_ms(w, STATUS_RESTART_RELIST, random_below(w, spread_ms + 1));
+}
+
+void kube_watch_refresh(struct kube_watch *w)
+{
+	if (!w->refresh_timer)
+		w->refresh_timer = loop_timer(w->conf.loop, on_refresh_timer, w);
+	if (!w->refresh_wanted)
+		schedule_refresh(w, 0);
+	w->refresh_wanted = true;
 }
 
 void kube_watch_set_jitter(struct kube_watch *w, uint64_t ms)
@@ -432,5 +465,6 @@ void kube_watch_free(struct kube_watch *w)
 		return;
 	kube_client_cancel(w->request);
 	loop_watch_free(w->timer);
+	loop_watch_free(w->refresh_timer);
 	free(w);
 }

@@ -67,8 +67,8 @@ unsigned netpol_needs(const struct netpol *np)
 
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret)
 {
-	*ret = (struct netpol_watches){
-		.kinds = netpol_needs(np), .pod_waits = np->pod_waits, .n_relists = np->n_relists};
+	*ret = (struct netpol_watches){.kinds = netpol_needs(np), .pod_waits = np->pod_waits};
+	memcpy(ret->n_relists, np->n_relists, sizeof(ret->n_relists));
 	ret->version = np->scope.version;
 	if (!scope_is_empty(&np->scope))
 		scope_watches(&np->scope, ret);
@@ -671,8 +671,10 @@ static void retry_limits(struct netpol *np, uint64_t now_ms)
 	const bool any = np->quota.evictions.n || np->engine->suspended.n;
 
 	if (any && np->retry_ms && now_ms >= np->retry_ms) {
-		np->n_relists += np->quota.evictions.n > 0;
-		quota_retry(&np->quota);
+		const unsigned evicted = quota_retry(&np->quota);
+
+		for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++)
+			np->n_relists[kind] += (evicted & NETPOL_BIT(kind)) != 0;
 		engine_resume_policies(np->engine);
 		reselect(np);
 	}

@@ -51,7 +51,7 @@ struct netpol {
 	bool pod_waits;	    /* for a list of Pods */
 	struct quota quota;
 	uint64_t retry_ms, retry_wait_ms; /* for what is evicted or suspended */
-	uint64_t n_relists;
+	uint64_t n_relists[NETPOL_KIND__COUNT];
 	struct netpol_ports ports, next_ports;
 	bool ports_known, tables_seen;
 	struct mac bridge_mac;

@@ -154,12 +154,17 @@ bool quota_admits(struct quota *q, struct store *s, const struct netpol_item *it
 	return admits_evicted(s, e, item);
 }
 
-void quota_retry(struct quota *q)
+unsigned quota_retry(struct quota *q)
 {
+	const unsigned pods = NETPOL_BIT(NETPOL_OWN_POD) | NETPOL_BIT(NETPOL_POD);
+	unsigned kinds = 0;
 	struct quota_eviction *e;
 
-	for (size_t at = MAP_END; (e = map_previous(&q->evictions, &at));)
+	for (size_t at = MAP_END; (e = map_previous(&q->evictions, &at));) {
 		e->retried = true;
+		kinds |= e->key.policies ? NETPOL_BIT(NETPOL_POLICY) : pods;
+	}
+	return kinds;
 }
 
 void quota_listed(struct quota *q, enum netpol_kind kind)

@@ -32,8 +32,9 @@ struct quota {
 /* May the item be put into the store? Evicts what is over a limit with it. */
 bool quota_admits(struct quota *q, struct store *s, const struct netpol_item *item,
 		  size_t budget_bytes);
-/* Call the first before everything is listed again, and the second at the end of each list. */
-void quota_retry(struct quota *q);
+/* Accepts evicted items again. Returns the kinds to relist, as NETPOL_BIT(). */
+unsigned quota_retry(struct quota *q);
+/* Call it at the end of each list. */
 void quota_listed(struct quota *q, enum netpol_kind kind);
 
 #endif

@@ -142,7 +142,7 @@ static void test_switch_never_goes_back_in_time(void **state _unused_)
 	assert_int_equal(n_calls(), 1);
 	end_list("/a/pods?resourceVersion=12&", "13");
 	reported("begin:* put:* begin:a end:a ");
-	scene.wanted.n_relists++;
+	scene.wanted.n_relists[NETPOL_POD]++;
 	pass(0);
 	end_list("/a/pods?resourceVersion=13&", "14");
 	kube_policies_restart(scene.policies); /* etcd was restored */
@@ -227,6 +227,49 @@ static void test_reports_a_late_relist(void **state _unused_)
 	end();
 }
 
+static void test_watches_until_the_relist_begins(void **state _unused_)
+{
+	unsigned waited_s = 0;
+
+	begin(5000, 7);
+	scope(NULL, NULL);
+	ms_until_request();
+	end_list(ALL, "5");
+	scene.wanted.n_relists[NETPOL_POLICY]++; /* another kind */
+	pass(300000);
+	reported("begin:* end:* ");
+	for (; asked(ALL)->conf.watch; waited_s++) {
+		assert_in_range(waited_s, 0, 294);
+		say_pod(ALL, "6");
+		reported("put:* ");
+		scene.wanted.n_relists[NETPOL_POD]++;
+		pass(1000);
+	}
+	assert_true(waited_s > 1);
+	end_list(ALL "resourceVersion=6&", "7");
+	pass(300000);
+	reported("begin:* end:* ");
+	end();
+}
+
+static void test_relist_waits_for_a_list_or_a_connection(void **state _unused_)
+{
+	begin(3, 7);
+	scope(NULL, NULL);
+	pass(0);
+	scene.wanted.n_relists[NETPOL_POD]++;
+	pass(1000);
+	end_list(ALL, "5");
+	kube_policies_lost(scene.policies);
+	pass(60000);
+	reported("begin:* end:* ");
+	kube_policies_up(scene.policies);
+	pass(5000);
+	end_list(ALL, "6");
+	reported("begin:* end:* ");
+	end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -235,6 +278,8 @@ int main(void)
 		cmocka_unit_test(test_lists_are_spread_by_cluster_size),
 		cmocka_unit_test(test_reports_a_late_relist),
 		cmocka_unit_test(test_backs_off_after_list_timeouts),
+		cmocka_unit_test(test_watches_until_the_relist_begins),
+		cmocka_unit_test(test_relist_waits_for_a_list_or_a_connection),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
