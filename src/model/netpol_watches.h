@@ -11,7 +11,8 @@
 
 struct netpol_watches {
 	unsigned kinds; /* NETPOL_BIT() */
-	/* The scope of NETPOL_POD, if `kinds` has it: the whole cluster, or these namespaces. */
+	/* The scope of NETPOL_POD, if `kinds` has it: the whole cluster, or these namespaces.
+	 * Both are set until the whole cluster has been listed. */
 	bool all_pods;
 	const char *namespaces[NETPOL_WATCHES_MAX];
 	size_t n_namespaces;

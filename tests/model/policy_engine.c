@@ -197,7 +197,8 @@ static const char *lag(void)
 static void only_selectable_namespaces_are_watched(void **state)
 {
 	const uint64_t unrelated = put_remote("c", 9, NULL);
-	uint64_t other;
+	struct netpol_watches w;
+	uint64_t other, version;
 
 	(void)state;
 	node_put_namespace(&n, "a", "team=ops");
@@ -230,11 +231,32 @@ static void only_selectable_namespaces_are_watched(void **state)
 	assert_int_equal(netpol_lag_ms(&n.np, n.now_ms), 0);
 
 	node_put_namespace(&n, "b", "team=ops");
-	assert_string_equal(watched(), "*");
+	assert_string_equal(watched(), "*shop a b ");
+	/* The rules do not wait for the cluster-wide list. */
+	version = n.np.scope.version;
+	node_put_namespace(&n, "c", "team=ops");
+	assert_string_equal(watched(), "*shop a b c ");
+	assert_true(n.np.scope.version > version);
+	put_remote("c", 1, NULL);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_END, NETPOL_POD, .namespace = "b"});
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_END, NETPOL_POD, .namespace = "c"});
+	assert_true(passes("10.1.0.2", "10.0.1.2", 80));
+	node_put_namespace(&n, "c", NULL);
 	node_list(&n, NETPOL_BIT(NETPOL_POD));
+	assert_string_equal(watched(), "*");
 	pass_two_periods();
 	assert_string_equal(watched(), "b a ");
 	assert_string_equal(admits(db), "");
+
+	for (int i = 0; i < NETPOL_WATCHES_MAX; i++) {
+		char name[20];
+
+		text_add(&TEXT(name), "ops-%d", i);
+		node_put_namespace(&n, name, "team=ops");
+	}
+	assert_has(watched(), "*b a ops-");
+	netpol_watches(&n.np, &w);
+	assert_int_equal(w.n_namespaces, NETPOL_WATCHES_MAX);
 }
 
 /* ---- the kernel ---- */

@@ -26,6 +26,7 @@ struct one {
 	struct kube_watch *watch;	       /* NULL = not started yet */
 	struct kube_watch_resource resource;
 	char path[NETPOL_NAMESPACE_SIZE + 30], selector[KUBE_NAME_SIZE + 150];
+	bool has_begun; /* its first list */
 	bool refused, forbidden;
 	char refusal[400];
 	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
@@ -64,6 +65,7 @@ static void on_begin(void *arg)
 {
 	struct one *one = arg;
 
+	one->has_begun = true;
 	/* A namespace's watch could overtake this list, which would then undo its events. */
 	if (is_all_pods(one) && !one->dropped) {
 		for (struct one *other = one->p->watches; other; other = other->next)
@@ -211,8 +213,10 @@ static bool is_wanted(const struct one *one, const struct netpol_watches *w)
 {
 	if (!(w->kinds & NETPOL_BIT(one->kind)))
 		return false;
-	if (one->kind != NETPOL_POD || w->all_pods)
+	if (one->kind != NETPOL_POD)
 		return true;
+	if (is_all_pods(one))
+		return w->all_pods;
 	for (size_t i = 0; i < w->n_namespaces; i++) {
 		if (strcmp(w->namespaces[i], one->namespace) == 0)
 			return true;
@@ -220,13 +224,18 @@ static bool is_wanted(const struct one *one, const struct netpol_watches *w)
 	return false;
 }
 
+/* See on_begin() for why no namespace is watched beside a cluster-wide list. */
+static bool covers(const struct one *one, const char *namespace)
+{
+	return strcmp(one->namespace, namespace) == 0 || (is_all_pods(one) && one->has_begun);
+}
+
 static void add_if_missing(struct kube_policies *p, enum netpol_kind kind, const char *namespace)
 {
 	struct one **at = &p->watches;
 
 	for (; *at; at = &(*at)->next) {
-		if (!(*at)->dropped && (*at)->kind == kind &&
-		    strcmp((*at)->namespace, namespace) == 0)
+		if (!(*at)->dropped && (*at)->kind == kind && covers(*at, namespace))
 			return;
 	}
 	*at = MUST(calloc(1, sizeof(**at)));
@@ -259,13 +268,11 @@ void kube_policies_want(struct kube_policies *p, const struct netpol_watches *w)
 			kube_watch_refresh(one->watch);
 	}
 	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
-		const bool by_namespace = kind == NETPOL_POD && !w->all_pods;
-
 		if (!(w->kinds & NETPOL_BIT(kind)))
 			continue;
-		if (!by_namespace)
+		if (kind != NETPOL_POD || w->all_pods)
 			add_if_missing(p, kind, "");
-		for (size_t i = 0; by_namespace && i < w->n_namespaces; i++)
+		for (size_t i = 0; kind == NETPOL_POD && i < w->n_namespaces; i++)
 			add_if_missing(p, kind, w->namespaces[i]);
 	}
 	p->wanted = *w;

@@ -5,7 +5,7 @@
  * these lists does not touch the connection, or the leases.
  *
  * Pods of other nodes have a watch for each namespace, or one for the cluster. The watches of
- * namespaces go on until the cluster-wide list begins. */
+ * namespaces start and run until the cluster-wide list begins. */
 
 #include "agent/kube/client.h"
 #include "agent/source.h"

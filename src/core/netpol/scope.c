@@ -38,7 +38,7 @@ static void require_one(struct search *q, const char *namespace)
 	const size_t n_before = s->namespaces.n;
 	struct entry *e = MAP_GET(&s->namespaces, struct entry, &key);
 
-	s->version += !s->all && s->namespaces.n != n_before;
+	s->version += !s->all_listed && s->namespaces.n != n_before;
 	e->used = true;
 	q->listed &= e->listed;
 	q->work.done++;
@@ -109,7 +109,7 @@ void scope_listed(struct scope *s, const char *namespace)
 	if (e)
 		e->listed = true;
 	if (!namespace) {
-		s->version += !s->all;
+		s->version += !s->all_listed;
 		s->all = s->all_listed = true;
 	}
 }
@@ -140,7 +140,7 @@ void scope_watches(const struct scope *s, struct netpol_watches *ret)
 {
 	ret->version = s->version;
 	ret->all_pods = s->all;
-	ret->n_namespaces = s->all ? 0 : s->namespaces.n;
+	ret->n_namespaces = s->all_listed ? 0 : MIN(s->namespaces.n, (size_t)NETPOL_WATCHES_MAX);
 	for (size_t i = 0; i < ret->n_namespaces; i++)
 		ret->namespaces[i] = ((const struct entry *)map_at(&s->namespaces, i))->key.name;
 }

@@ -56,15 +56,20 @@ static void end(void)
 	assert_int_equal(n_calls(), 0);
 }
 
-/* Without a namespace: the whole cluster. */
-static void scope(const char *first, const char *second)
+static void set_scope(bool all_pods, const char *first, const char *second)
 {
-	scene.wanted.all_pods = !first;
+	scene.wanted.all_pods = all_pods;
 	scene.wanted.namespaces[0] = first;
 	scene.wanted.namespaces[1] = second;
 	scene.wanted.n_namespaces = (size_t)!!first + !!second;
 	scene.wanted.version++;
 	kube_policies_want(scene.policies, &scene.wanted);
+}
+
+/* Without a namespace: the whole cluster. */
+static void scope(const char *first, const char *second)
+{
+	set_scope(!first, first, second);
 }
 
 static void pass(uint64_t ms)
@@ -129,7 +134,7 @@ static void test_switch_never_goes_back_in_time(void **state _unused_)
 	scope("a", NULL);
 	ms_until_request();
 	end_list("/a/pods", "5");
-	scope(NULL, NULL);
+	set_scope(true, "a", NULL);
 	pass(0);
 	say_pod("/a/pods", "8");
 	reported("begin:a end:a put:a ");
@@ -270,6 +275,25 @@ static void test_relist_waits_for_a_list_or_a_connection(void **state _unused_)
 	end();
 }
 
+static void test_namespaces_start_until_the_cluster_wide_list(void **state _unused_)
+{
+	begin(5000, 7);
+	scope(NULL, NULL);
+	pass(0);
+	set_scope(true, "a", NULL);
+	assert_in_range(ms_until_request(), 0, 9800);
+	end_list("/a/pods", "5");
+	reported("begin:a end:a ");
+	scene.wanted.pod_waits = true;
+	pass(0);
+	set_scope(true, "a", "b"); /* they could overtake the list */
+	pass(0);
+	assert_int_equal(n_calls(), 1);
+	end_list(ALL "resourceVersion=5&", "6");
+	reported("begin:* end:* ");
+	end();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -280,6 +304,7 @@ int main(void)
 		cmocka_unit_test(test_backs_off_after_list_timeouts),
 		cmocka_unit_test(test_watches_until_the_relist_begins),
 		cmocka_unit_test(test_relist_waits_for_a_list_or_a_connection),
+		cmocka_unit_test(test_namespaces_start_until_the_cluster_wide_list),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
