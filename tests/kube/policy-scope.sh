@@ -98,7 +98,6 @@ reaches 'and one that was relabelled does not' b2 '' a1:80
 echo '--- restarts'
 on_bg b held ip netns exec b1 "$TALK" hold "$(cat "$T/a1.ip")" 80
 agent_stop a
-touch "$T/stopped"
 pod_patch b5 '{"metadata":{"labels":{"app":"other"}}}'
 kube_agent_start a --ip-masq --healthz-port=8081
 wait_for 10 'a restarted agent has the same scope' scope_is 'ops shop'
@@ -113,6 +112,10 @@ wait_for 5 'a connection has survived the restart and the switch' awk "END { exi
 stop held
 
 echo '--- writes'
+agent_stop a # else the history gets the count of the last drops up to 30 s later
+touch "$T/stopped"
+kube_agent_start a --ip-masq --healthz-port=8081
+wait_for 20 'the agent is back' in_force a 1
 wait_for 10 'the restarted agent has saved its peers' on a test /var/lib/loden/peers -nt "$T/stopped"
 wait_for 10 'the state is saved' is_calm
 before=$(state_files)
