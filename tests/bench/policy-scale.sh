@@ -144,11 +144,6 @@ begin_wide() { # NODE [traced]
 	wait_for 10 "$1 enforces them" "$SCALE" enforces "$1-bench-0" 10000
 }
 
-events() { # SIZE
-	sleep "$(ours_or 8 0)" # until the state of the start is saved
-	awake "$SCALE" events "$1" "$node" "$(group cpuacct)" "$(ours_or 7 3)"
-}
-
 changes() {
 	for kind in port selector; do "$SCALE" change $kind "$node" "$(ours_or 40 8)"; done
 }
@@ -192,14 +187,14 @@ wanted 'events|change|add|stall' || exit 0
 for i in $nodes; do
 	wanted events || break
 	begin_wide "$i"
-	events small
+	awake "$SCALE" events small "$i" "$(group cpuacct)" "$(ours_or 7 3)"
 	end
 done
 load $((pods / 10)) "$pods"
 for i in $nodes; do
 	wanted 'events|change|add' || break
 	begin_wide "$i"
-	! wanted events || events large
+	! wanted events || awake "$SCALE" events large "$i" "$(group cpuacct)" "$(ours_or 7 3)"
 	! wanted add || with_churn awake "$SCALE" add "$i" "$(ours_or 25 6)"
 	"$SCALE" idle "$(group cpuacct)"
 	cap 10000

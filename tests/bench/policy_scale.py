@@ -249,9 +249,8 @@ def idle(group: str) -> float:
 
 
 def events(size: str, node: str, group: str, rounds: str) -> None:
-    """Irrelevant events come first, because relevant ones cause work some seconds later, such as a save."""
     etcd, allowed = Etcd(), True
-    for kind in ["irrelevant"] * int(rounds) + ["relevant"] * int(rounds):
+    for kind in ["relevant", "irrelevant"] * int(rounds):
         allowed ^= kind == "relevant"
         before = idle(group)
         for i in itertools.islice(paced(100), 100):
