@@ -61,7 +61,7 @@ struct matchers {
 
 	/* Of the update that is under way: */
 	struct matcher *touched; /* they have gained their first user, or lost their last one */
-	struct matcher *changed; /* of these, the selectors and ports that are indexed anew */
+	struct matcher *changed; /* selectors and ports that were added or removed */
 	struct matcher *changed_blocks;
 	size_t n_changed; /* candidates in `changed` */
 	uint64_t changed_lengths;

@@ -651,7 +651,7 @@ static void configure(struct netpol *np, struct tables_conf conf)
 	np->rules_stale = np->dirty = true;
 }
 
-/* Each pod requires its namespaces again, so those that are left over go with the next period. */
+/* Stops watching namespaces that no local pod has needed in this period, and drops their Pods. */
 static void end_period(struct netpol *np)
 {
 	const struct netpol_item *pod;

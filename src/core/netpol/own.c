@@ -191,13 +191,6 @@ bool own_select(struct own *own, struct own_pod *p, const struct own_pod *like)
 	return false;
 }
 
-void own_build(struct own *own, const struct own_input *in)
-{
-	own_list_pods(own, in);
-	for (size_t i = 0; i < own->n; i++)
-		own_select(own, &own->v[i], NULL);
-}
-
 const struct netpol_rule *own_rule(const struct own_pod *p, struct own_cursor *at)
 {
 	for (; !p->pod.over && at->policy < p->pod.n_policies; at->policy++) {

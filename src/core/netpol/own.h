@@ -55,10 +55,10 @@ struct own {
 };
 
 /* A snapshot: it stays valid while the stores change. Only remote pods and namespaces are looked up
- * in the store. own_build() is own_list_pods(), and then own_select() for each pod. */
-void own_build(struct own *own, const struct own_input *in);
+ * in the store. Call own_select() for each pod afterwards. */
 void own_list_pods(struct own *own, const struct own_input *in);
-/* Finds its policies. `like` may be NULL; returns whether its result could be reused. */
+/* Finds the policies that select the pod. Returns true if it could reuse those of `like`, the pod's
+ * entry in the previous snapshot, which may be NULL. */
 bool own_select(struct own *own, struct own_pod *p, const struct own_pod *like);
 /* Gives it the policies of `from`, which may be of another snapshot; NULL = none. */
 void own_copy_policies(struct own *own, struct own_pod *p, const struct own_pod *from);
