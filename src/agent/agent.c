@@ -14,9 +14,9 @@
 #include "agent/recorder.h"
 #include "agent/subnet_file.h"
 #include "base/log.h"
+#include "os/kernel/cleanup.h"
 #include "os/kernel/tun.h"
 #include "os/nft/hostports.h"
-#include "os/why/own.h"
 
 /* ---- what happens ---- */
 
@@ -235,7 +235,7 @@ static void sweep_why(void)
 	const pid_t pid = fork();
 
 	if (pid == 0) {
-		own_sweep();
+		cleanup_sweep();
 		_exit(0);
 	}
 	if (pid > 0)

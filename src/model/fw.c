@@ -133,3 +133,15 @@ unsigned fw_enforcers_of(const char *table, const char *chain, bool base)
 	}
 	return set;
 }
+
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_."
+
+bool fw_name_is_plain(const char *name)
+{
+	return strspn(name, LETTERS) && !name[strspn(name, LETTERS "0123456789/-")];
+}
+
+bool fw_name_is_whole(const char *name)
+{
+	return fw_name_is_plain(name) && strlen(name) < FW_NAME_SIZE - 1;
+}

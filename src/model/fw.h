@@ -161,4 +161,10 @@ extern const struct fw_enforcer fw_enforcers[FW_ENFORCERS];
 /* The set of those that a chain of nf_tables shows. */
 unsigned fw_enforcers_of(const char *table, const char *chain, bool base);
 
+/* nft joins its arguments, and reads them as a script. It has no quotes for the names of tables and
+ * chains, so a command can have only some of the names that the kernel takes. */
+bool fw_name_is_plain(const char *name);
+/* The same for a name from struct fw_chain, which cuts long ones. */
+bool fw_name_is_whole(const char *name);
+
 #endif

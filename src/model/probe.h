@@ -6,8 +6,9 @@
 
 #include "model/ip.h"
 
-#define PROBES_MAX	  8  /* of one way; the first is the one that was asked about */
-#define PROBE_PACKETS_MAX 32 /* of one probe */
+#define PROBES_MAX	  8	 /* of one way; the first is the one that was asked about */
+#define PROBE_PACKETS_MAX 32	 /* of one probe */
+#define PROBE_PORT_MIN	  0xf000 /* the lowest source port: the kernel chooses lower ones */
 
 /* The first packets may pass where later or larger ones do not. So after its first answer, the
  * first probe sends pairs of others. They have these numbers. The first two pairs are segments of

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/why/between.h"
+#include "wire/nl/between.h"
 #include "wire/why/neighbour.h"
 #include "wire/why/reason.h"
 #include "wire/why/trace.h"

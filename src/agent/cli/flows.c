@@ -9,10 +9,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/cli/commands.h"
 #include "agent/cli/policies.h"
 #include "agent/cli/target.h"
 #include "agent/traffic.h"
+#include "os/agent_socket.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
 #include "os/kernel/flows.h"
@@ -67,7 +67,7 @@ static int by_address(const void *a, const void *b)
 
 static void list_nodes(struct run *r)
 {
-	FILE *answer = commands_ask(r->o.run_dir, "addresses\n", &(int){0}, NULL);
+	FILE *answer = agent_socket_ask(r->o.run_dir, "addresses\n", &(int){0}, NULL);
 	char word[IP_STRLEN];
 	struct ip ip;
 
@@ -94,7 +94,7 @@ static const char *name_node(void *arg, const struct ip *ip)
 	if (!node || node->name)
 		return node ? node->name : "";
 	text_add(&TEXT(request), "name %s\n", ip_format(ip, buf));
-	answer = commands_ask(r->o.run_dir, request, &code, NULL);
+	answer = agent_socket_ask(r->o.run_dir, request, &code, NULL);
 	if (!answer || code != 0 || !fgets(name, sizeof(name), answer))
 		name[0] = '\0';
 	if (answer)
@@ -157,7 +157,7 @@ static bool is_wanted(void *arg, const struct review_flow *f)
 
 static int read_traffic(struct run *r, struct review review, struct err *err)
 {
-	FILE *fast = commands_ask(r->o.run_dir, "fast\n", &(int){0}, NULL);
+	FILE *fast = agent_socket_ask(r->o.run_dir, "fast\n", &(int){0}, NULL);
 	int code;
 
 	r->review = review;

@@ -22,7 +22,6 @@
 #include "agent/cli/edit.h"
 #include "agent/cli/explain.h"
 #include "agent/cli/flows.h"
-#include "agent/cli/headroom.h"
 #include "agent/cli/history.h"
 #include "agent/cli/manual.h"
 #include "agent/cli/nodes.h"
@@ -32,6 +31,7 @@
 #include "agent/cni/keep.h"
 #include "base/commit.h"
 #include "base/text.h"
+#include "os/headroom.h"
 
 static int help_main(int argc, char *argv[]);
 

@@ -12,6 +12,7 @@
 #include "agent/front.h"
 #include "agent/opts.h"
 #include "core/reach/survey.h"
+#include "os/agent_socket.h"
 #include "os/net/ping.h"
 #include "wire/nodes.h"
 
@@ -109,7 +110,7 @@ static void add(struct tour *t, const struct survey_node *n)
 static int list(struct tour *t, const char *run_dir, struct err *err)
 {
 	int code;
-	FILE *answer = commands_ask(run_dir, "peers\n", &code, err);
+	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, err);
 	struct survey_node n;
 	char line[200];
 
@@ -129,7 +130,7 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t n)
 {
 	int code;
-	FILE *answer = commands_ask(run_dir, "handshakes\n", &code, NULL);
+	FILE *answer = agent_socket_ask(run_dir, "handshakes\n", &code, NULL);
 	struct reach_handshakes all = {0};
 	struct arena arena = {0};
 	char line[200];

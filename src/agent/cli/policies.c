@@ -7,12 +7,12 @@
 #include <netinet/in.h>
 #include <string.h>
 
-#include "agent/cli/commands.h"
-#include "agent/cli/headroom.h"
 #include "agent/kube/policy_settings.h"
 #include "base/hash.h"
+#include "os/agent_socket.h"
 #include "os/doctor/pod_network.h"
 #include "os/file.h"
+#include "os/headroom.h"
 #include "os/kernel/flows.h"
 #include "wire/kube/netpol.h"
 
@@ -69,7 +69,7 @@ void policies_begin(struct policies *p, const struct opts *o)
 		p->subnet[v6] = pod_network()->of[v6].subnet;
 	file_read(file_in_dir(o->state_dir, KUBE_SAVED_ROUTERS_NAME, path), p->routers,
 		  sizeof(p->routers), NULL);
-	traffic_add_denied(&p->packets, commands_ask(o->run_dir, "denied\n", &(int){0}, NULL));
+	traffic_add_denied(&p->packets, agent_socket_ask(o->run_dir, "denied\n", &(int){0}, NULL));
 }
 
 static bool has(const struct index *ix, uint64_t hash)
@@ -302,7 +302,7 @@ enum netpol_mode policies_mode(const struct opts *o, bool any)
 {
 	enum netpol_mode mode = NETPOL_ON;
 	int code;
-	FILE *answer = commands_ask(o->run_dir, "status json\n", &code, NULL);
+	FILE *answer = agent_socket_ask(o->run_dir, "status json\n", &code, NULL);
 	json_t *status = answer ? json_loadf(answer, 0, NULL) : NULL;
 	const json_t *about = json_object_get(status, "network_policy");
 	const char *name = json_string_value(json_object_get(about, "mode"));

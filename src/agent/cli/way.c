@@ -11,10 +11,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/cli/commands.h"
 #include "agent/fast/fast.h"
 #include "core/why/ask.h"
 #include "core/why/why.h"
+#include "os/agent_socket.h"
 #include "os/clock.h"
 #include "os/doctor/agent.h"
 #include "os/doctor/collect.h"
@@ -128,7 +128,7 @@ static void add_fast(const struct way *way, struct text *facts)
 	char programs[64];
 	size_t n = 0;
 	int code;
-	FILE *told = commands_ask(agent_place.run_dir, "fast\n", &code, NULL);
+	FILE *told = agent_socket_ask(agent_place.run_dir, "fast\n", &code, NULL);
 
 	if (!told)
 		return;

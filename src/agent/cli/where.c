@@ -6,19 +6,19 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/cli/cluster.h"
-#include "agent/cli/commands.h"
 #include "agent/cli/names.h"
 #include "agent/cli/target.h"
 #include "agent/front.h"
 #include "agent/kube/ask.h"
 #include "core/reach/survey.h"
+#include "os/agent_socket.h"
 #include "os/doctor/pod_network.h"
 #include "os/why/tables.h"
 #include "wire/kube/lease.h"
 #include "wire/proxy.h"
 
-#define EXIT_USAGE 2
+#define EXIT_USAGE   2
+#define EXIT_UNKNOWN 3
 
 struct places {
 	struct place {
@@ -85,7 +85,7 @@ static struct ip peer_with(const char *run_dir, const struct ip *ip)
 	struct survey_node peer;
 	char line[200];
 	int code;
-	FILE *answer = commands_ask(run_dir, "peers\n", &code, NULL);
+	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, NULL);
 
 	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
 		if (survey_read(line, &peer) &&
@@ -152,7 +152,7 @@ static int find_end(struct names *names, const char *space, const char *word, bo
 	}
 	r = names_find(names, ret, sends, &TEXT(complaint));
 	fputs(r ? complaint : "", stderr);
-	return r == 0 ? 0 : r == -EINVAL ? EXIT_USAGE : CLUSTER_CANNOT;
+	return r == 0 ? 0 : r == -EINVAL ? EXIT_USAGE : EXIT_UNKNOWN;
 }
 
 static void add_place(struct places *all, const struct ip *ip, const char *port, bool udp)
@@ -309,7 +309,7 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 		all.of[1].twin = tables_twin(&all.of[1].ip);
 	if (find_nodes(o, &all, &err) < 0) {
 		fprintf(stderr, "%s\n", err.text);
-		return CLUSTER_CANNOT;
+		return EXIT_UNKNOWN;
 	}
 	if (!*all.of[0].node && names_is_service(&ends[1]) && ip_is_set(&ends[0].word.ip) &&
 	    !cidr_contains(&pod_network()->of[!ip_is_v4(&all.of[0].ip)].network, &all.of[0].ip)) {

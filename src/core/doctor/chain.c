@@ -6,23 +6,11 @@
 
 #include "model/fw.h"
 
-#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ_."
-
-bool chain_is_plain(const char *name)
-{
-	return strspn(name, LETTERS) && !name[strspn(name, LETTERS "0123456789/-")];
-}
-
-bool chain_is_whole(const char *name)
-{
-	return chain_is_plain(name) && strlen(name) < FW_NAME_SIZE - 1;
-}
-
 static bool read_part(const char **path, char *ret, size_t size_bytes)
 {
 	const size_t n = strcspn(*path, "/");
 	char name[FACT_VALUE_SIZE];
-	const bool plain = chain_is_whole(fact_unescape(*path, n, name));
+	const bool plain = fw_name_is_whole(fact_unescape(*path, n, name));
 
 	snprintf(ret, size_bytes, "%.*s", (int)n, plain ? name : *path);
 	*path += n + ((*path)[n] == '/');

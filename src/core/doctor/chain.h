@@ -4,6 +4,7 @@
 /* A base chain of a firewall, as commands name it. */
 
 #include "model/facts.h"
+#include "model/fw.h"
 
 struct chain_place {
 	/* As facts have them, unless they are plain. */
@@ -17,11 +18,5 @@ struct chain_place {
 /* The base chain of a fact: "firewall/vxlan-in/inet/filter/input". The families "legacy" and
  * "legacy6" are those of iptables-legacy. */
 struct chain_place chain_of(const struct fact *f);
-
-/* nft joins its arguments, and reads them as a script. It has no quotes for the names of tables and
- * chains, so a command can have only some of the names that the kernel takes. */
-bool chain_is_plain(const char *name);
-/* The same for a name from struct fw_chain, which cuts long ones. */
-bool chain_is_whole(const char *name);
 
 #endif

@@ -179,10 +179,10 @@ static bool host_ports_are_left(struct ask *a)
 	while (ask_next(a, &at, "host-port-left/", &f)) {
 		char element[ASK_WORD_SIZE];
 
-		if (!chain_is_whole(fact_after(&f, "family", w[0])) ||
-		    !chain_is_whole(fact_after(&f, "table", w[1])) ||
-		    !chain_is_whole(fact_after(&f, "set", w[2])) ||
-		    !chain_is_whole(fact_after(&f, "protocol", w[3])))
+		if (!fw_name_is_whole(fact_after(&f, "family", w[0])) ||
+		    !fw_name_is_whole(fact_after(&f, "table", w[1])) ||
+		    !fw_name_is_whole(fact_after(&f, "set", w[2])) ||
+		    !fw_name_is_whole(fact_after(&f, "protocol", w[3])))
 			continue;
 		fact_after(&f, "at", w[4]);
 		text_add(&TEXT(element), "%s %s %s { %s%s%s . %s }", w[0], w[1], w[2], w[4],
@@ -214,8 +214,8 @@ static bool own_tables_are_left(struct ask *a)
 	while (ask_next(a, &at, "firewall/own-table/", &f)) {
 		char family[FACT_VALUE_SIZE], name[FACT_VALUE_SIZE], table[ASK_WORD_SIZE];
 
-		if (!chain_is_whole(fact_after(&f, "family", family)) ||
-		    !chain_is_whole(fact_after(&f, "table", name)))
+		if (!fw_name_is_whole(fact_after(&f, "family", family)) ||
+		    !fw_name_is_whole(fact_after(&f, "table", name)))
 			continue;
 		text_add(&TEXT(table), "%s %s", family, name);
 		ask_prove(a, &f);

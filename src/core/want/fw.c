@@ -3,7 +3,6 @@
 
 #include <string.h>
 
-#include "core/doctor/chain.h"
 #include "core/want/names.h"
 
 /* srcnat (100) + 10: behind kube-proxy's chains, as flannel's rules are. */
@@ -200,7 +199,7 @@ static void add_firewalld_command(const struct cidr *networks, size_t n, struct 
 /* Can a command have the chain's names? If not, the remedy is advice. */
 static bool can_name(const struct fw_chain *have, struct condition *c)
 {
-	if (chain_is_whole(have->table) && chain_is_whole(have->chain))
+	if (fw_name_is_whole(have->table) && fw_name_is_whole(have->chain))
 		return true;
 	condition_advise(c, "accept them there; nft -a list ruleset shows the chain");
 	return false;

@@ -25,7 +25,7 @@ static struct rule rule_of(struct walk *node, const struct fact *f)
 	char in[FACT_VALUE_SIZE];
 
 	if (fact_after(f, "chain", in)[0])
-		r.in.plain &= text_copy(r.in.chain, sizeof(r.in.chain), in) && chain_is_plain(in);
+		r.in.plain &= text_copy(r.in.chain, sizeof(r.in.chain), in) && fw_name_is_plain(in);
 	r.number = fact_number(f, fact_has(f, "handle") ? "handle" : "rule");
 	r.back = text_begins(group, "back/") || text_begins(group, "answer/") ||
 		 text_begins(group, "overlay-in/");

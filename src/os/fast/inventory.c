@@ -9,10 +9,10 @@
 #include <string.h>
 
 #include "model/port.h"
+#include "os/kernel/cleanup.h"
 #include "os/kernel/offload.h"
-#include "os/why/own.h"
+#include "wire/nl/between.h"
 #include "wire/nl/link.h"
-#include "wire/why/between.h"
 
 struct reading {
 	const struct devmap *devs;
@@ -32,7 +32,7 @@ static bool role_of(const struct devmap *devs, const struct nl_link *l, enum fas
 				     : FAST_PORT;
 	return *ret != FAST_PORT ||
 	       (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
-		!text_begins(l->name, OWN_LINK) && !text_begins(l->name, PORT_STANDIN));
+		!text_begins(l->name, CLEANUP_LINK) && !text_begins(l->name, PORT_STANDIN));
 }
 
 static int on_link(void *arg, const struct nl_msg *m)

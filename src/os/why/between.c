@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What lies on the links that the packets have passed, or were about to; and policies of IPsec. */
-#include "wire/why/between.h"
+#include "wire/nl/between.h"
 
 #include <linux/netlink.h>
 #include <net/if_arp.h>
@@ -22,7 +22,7 @@ struct look {
 
 static bool is_own(const struct nl_link *l)
 {
-	return text_begins(l->name, OWN_LINK) || text_begins(l->name, PORT_STANDIN);
+	return text_begins(l->name, CLEANUP_LINK) || text_begins(l->name, PORT_STANDIN);
 }
 
 static void add(const struct look *l, const char *value)

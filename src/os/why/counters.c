@@ -131,7 +131,7 @@ static const char *read_counters(struct place *p)
 		add_unsent(p, p->watch->ask.links[0], text, &all);
 		add_unsent(p, p->watch->ask.links[2], text, &all);
 	}
-	if (file_read(OWN_QUEUES, text, sizeof(text), NULL) < 0)
+	if (file_read(CLEANUP_QUEUES, text, sizeof(text), NULL) < 0)
 		text[0] = '\0';
 	for (const char *line = text; *line; line = next_line(line))
 		add_queue(p, line, &all);
@@ -322,7 +322,7 @@ static int on_flow(void *arg, const struct nl_msg *m)
 	struct nl_ct ct;
 
 	if (nl_ct_decode(m, &ct) == 0 && ct.connection.proto == f->way->protocol &&
-	    ct.connection.to_port == f->way->port && ct.from_port < PACKET_PORTS &&
+	    ct.connection.to_port == f->way->port && ct.from_port < PROBE_PORT_MIN &&
 	    ip_eq(&ct.from, &f->way->from) && ip_eq(&ct.connection.to, &f->way->to)) {
 		const char *name = FACT_NAME("flows/%s", ip_format(&ct.connection.answers, buf));
 

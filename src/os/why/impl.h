@@ -65,7 +65,7 @@ struct place {
 
 struct watch {
 	struct watch_ask ask;
-	struct own own;
+	struct cleanup cleanup;
 	struct reasons *reasons;
 	int outer_fds[2];
 	uint8_t run;	   /* PACKET_RUNS = no request has come yet */

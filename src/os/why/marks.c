@@ -109,7 +109,7 @@ void marks_begin(struct place *p)
 	t.n_signs += packet_neighbour_signs(&w->ask.way, signs + t.n_signs);
 	text_copy(t.table.name, sizeof(t.table.name), w->table);
 	p->marked = nlsock_open(&p->nft, NETLINK_NETFILTER, w->rx, NULL);
-	if (p->marked == 0 && own_has_queue())
+	if (p->marked == 0 && cleanup_has_queue())
 		p->marked = -EBUSY;
 	if (p->marked == 0)
 		p->marked = nlsock_open(&p->trace, NETLINK_NETFILTER, w->trace_rx, NULL);

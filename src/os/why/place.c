@@ -55,7 +55,7 @@ bool watch_is_back(const struct packet *packet)
 
 bool watch_is_reaction(const struct place *p, const struct packet *packet)
 {
-	return p->watch->own.ifindex && !packet->wrapped && !packet_is_later(packet) &&
+	return p->watch->cleanup.ifindex && !packet->wrapped && !packet_is_later(packet) &&
 	       ip_eq(&packet->from, &p->watch->ask.way.from) &&
 	       packet->kind == (p->watch->ask.way.protocol ? PACKET_REACTION : PACKET_ANSWER);
 }

@@ -14,9 +14,9 @@
 #include "os/netns.h"
 #include "os/proc.h"
 #include "os/sockaddr.h"
+#include "wire/nl/between.h"
 #include "wire/nl/link.h"
 #include "wire/nl/pod.h"
-#include "wire/why/between.h"
 
 /* Where runtimes mount namespaces: containerd and CRI-O, then Docker. */
 static const char *const mounts[] = {"/run/netns", "/run/docker/netns"};

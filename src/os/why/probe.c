@@ -128,7 +128,7 @@ static void take_off(struct run *r, const struct probe *p, int pod_fd, struct fl
 				    .to = p->to,
 				    .protocol = p->protocol ? p->protocol : icmp,
 				    .to_port = p->port};
-	f->packet.from_port = (uint16_t)(PACKET_PORTS + PROBE_PACKETS_MAX * r->ports);
+	f->packet.from_port = (uint16_t)(PROBE_PORT_MIN + PROBE_PACKETS_MAX * r->ports);
 	if (p->bare)
 		f->packet.from = p->from;
 	if (f->by_link || p->bare)
@@ -490,10 +490,10 @@ static void add_ports(const struct run *r, struct text *facts)
 static void join_link(struct run *r, const struct probe_sender *sender, struct text *facts)
 {
 	const bool v6 = !ip_is_v4(&r->way->to);
-	struct own *own = watch_own(r->watch);
+	struct cleanup *cleanup = watch_cleanup(r->watch);
 	struct mac to;
-	const int code = sender->inlet ? own_add_inlet(own, sender->inlet, v6, &to)
-				       : own_add_link(own, sender->bridge, &to);
+	const int code = sender->inlet ? cleanup_add_inlet(cleanup, sender->inlet, v6, &to)
+				       : cleanup_add_link(cleanup, sender->bridge, &to);
 
 	if (code < 0) {
 		facts_unknown(facts, "probe/link", strerror(-code));
@@ -503,7 +503,7 @@ static void join_link(struct run *r, const struct probe_sender *sender, struct t
 	r->bridge = sender->bridge;
 	r->bridged = mac_is_set(&sender->next);
 	r->link = (struct sockaddr_ll){AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
-				       (int)own->ifindex, .sll_halen = ETH_ALEN};
+				       (int)cleanup->ifindex, .sll_halen = ETH_ALEN};
 	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
 	if (r->way->port && r->bridge)
 		open_card(r);

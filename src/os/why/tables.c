@@ -20,10 +20,10 @@
 #include "os/file.h"
 #include "os/kernel/nlsock.h"
 #include "os/subnet_env.h"
+#include "wire/nl/between.h"
 #include "wire/nl/link.h"
 #include "wire/nl/rt.h"
 #include "wire/nl/rule.h"
-#include "wire/why/between.h"
 
 #define DISCARD_PORT 9
 

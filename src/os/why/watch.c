@@ -127,8 +127,8 @@ static void read_links(struct place *p, watch_fn *fn, void *arg)
 			continue;
 		p->watch->saw_any = true;
 		l = watch_link(p, (uint32_t)at.sll_ifindex);
-		if (!l->ifindex || l->ifindex == p->watch->own.ifindex ||
-		    (text_begins(l->name, OWN_LINK) && !l->master))
+		if (!l->ifindex || l->ifindex == p->watch->cleanup.ifindex ||
+		    (text_begins(l->name, CLEANUP_LINK) && !l->master))
 			continue;
 		count_on_link(p, &packet, l, at.sll_pkttype);
 		if (!packet.probe && packet.kind <= PACKET_ANSWER)
@@ -148,7 +148,7 @@ static void add_place(struct watch *w, const char *name, int fd)
 		return;
 	w->n_places++;
 	*p = (struct place){w, name, fd, .route = NLSOCK_CLOSED, NLSOCK_CLOSED, NLSOCK_CLOSED};
-	own_claim(&w->own);
+	cleanup_claim(&w->cleanup);
 	nlsock_open(&p->route, NETLINK_ROUTE, w->rx, NULL);
 	p->links_fd = watch_open_links(filter_of(&w->ask.way, 0));
 	seen_us(p->links_fd);
@@ -167,8 +167,8 @@ struct watch *watch_begin(const struct watch_ask *ask)
 	w->ask = *ask;
 	w->run = ask->receives ? PACKET_RUNS : clock_ms() / 1000 % PACKET_RUNS;
 	arena_init(&w->arena, 0);
-	own_begin(&w->own, (int[]){ask->pod_fd, ask->target_fd});
-	own_table_name(&w->own, w->table);
+	cleanup_begin(&w->cleanup, (int[]){ask->pod_fd, ask->target_fd});
+	cleanup_table_name(&w->cleanup, w->table);
 	w->reasons = reasons_begin();
 	outer_begin(w);
 	if (ask->pod_fd >= 0)
@@ -180,9 +180,9 @@ struct watch *watch_begin(const struct watch_ask *ask)
 	return w;
 }
 
-struct own *watch_own(struct watch *w)
+struct cleanup *watch_cleanup(struct watch *w)
 {
-	return &w->own;
+	return &w->cleanup;
 }
 
 bool watch_is_marked(const struct watch *w)
@@ -274,7 +274,7 @@ void watch_end(struct watch *w, bool all, struct text *facts)
 		facts_add(facts, "traced/nothing", "yes");
 	reasons_end(w->reasons, all, facts);
 	outer_end(w, facts);
-	own_end(&w->own);
+	cleanup_end(&w->cleanup);
 	arena_fini(&w->arena);
 	free(w);
 }

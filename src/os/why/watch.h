@@ -42,7 +42,7 @@
 #include <poll.h>
 
 #include "model/facts.h"
-#include "os/why/own.h"
+#include "os/kernel/cleanup.h"
 #include "wire/nl/decode.h"
 #include "wire/why/packet.h"
 
@@ -77,7 +77,7 @@ struct watch_ask {
 };
 
 struct watch *watch_begin(const struct watch_ask *ask);
-struct own *watch_own(struct watch *w);
+struct cleanup *watch_cleanup(struct watch *w);
 /* In the place of the sender. */
 bool watch_is_marked(const struct watch *w);
 /* Just before this packet of the first probe is sent. */

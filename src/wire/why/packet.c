@@ -162,7 +162,7 @@ static size_t add_later(const struct probe_way *way, struct packet_sign tcp, siz
 	ret[1] = of_kind(s, PACKET_ANSWER, b + 10);
 	if (tcp.wrapped)
 		return 2;
-	s = with(tcp, b, PACKET_PORTS | 0x1c, PACKET_PORTS | PROBE_LATER);
+	s = with(tcp, b, PROBE_PORT_MIN | 0x1c, PROBE_PORT_MIN | PROBE_LATER);
 	s = with(with(s, b + 12, flags, plain | TCP_RST << 16), b - 4, UINT32_MAX,
 		 get(way->from.b + 12, 4));
 	ret[2] = of_kind(s, PACKET_RESET, b + 3);
@@ -210,8 +210,8 @@ static size_t add_signs(const struct probe_way *way, bool v6, struct packet_sign
 	}
 	/* Other servers answer what they like, and may repeat the query. */
 	if (way->protocol == IPPROTO_UDP && way->port != DNS_PORT) {
-		s = with(udp, b, 0xffff0000 | PACKET_PORTS,
-			 (uint32_t)way->port << 16 | PACKET_PORTS);
+		s = with(udp, b, 0xffff0000 | PROBE_PORT_MIN,
+			 (uint32_t)way->port << 16 | PROBE_PORT_MIN);
 		s = with(s, b - 4, UINT32_MAX, get(way->from.b + 12, 4));
 		ret[n] = of_kind(s, PACKET_ANSWER, b + 3);
 		ret[n++].number_mask = PROBE_PACKETS_MAX - 1;

@@ -12,7 +12,6 @@
 
 #define PACKET_HEAD_BYTES 256 /* have all that is decoded */
 #define PACKET_RUNS	  32
-#define PACKET_PORTS	  0xf000 /* the lowest source port: the kernel chooses lower ones */
 
 enum packet_kind {
 	PACKET_REQUEST,

@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "wire/why/between.h"
+#include "wire/nl/between.h"
 #include "wire/why/neighbour.h"
 #include "wire/why/reason.h"
 #include "wire/why/trace.h"
@@ -37,7 +37,7 @@ static size_t request(const struct probe_way *way, uint8_t *at)
 				 .from = way->from,
 				 .to = way->to,
 				 .protocol = way->protocol ? way->protocol : icmp,
-				 .from_port = PACKET_PORTS + 31,
+				 .from_port = PROBE_PORT_MIN + 31,
 				 .to_port = way->port};
 
 	return packet_write(way, &p, 0, at);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef WIRE_WHY_BETWEEN_H
-#define WIRE_WHY_BETWEEN_H
+#ifndef WIRE_NL_BETWEEN_H
+#define WIRE_NL_BETWEEN_H
 /* What can take a packet without a word in the trace: filters and queues of tc, programs of XDP,
  * and policies of IPsec. Decoders return false for other messages, and for invalid ones. */
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/cli/headroom.h"
+#include "os/headroom.h"
 
 #include <errno.h>
 #include <stdio.h>

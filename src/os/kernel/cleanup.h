@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef OS_WHY_OWN_H
-#define OS_WHY_OWN_H
+#ifndef OS_KERNEL_CLEANUP_H
+#define OS_KERNEL_CLEANUP_H
 /* What a run of `loden why` puts into the kernel, and how it goes again: tables that mark its
  * packets, and a link on the pods' bridge.
  *
@@ -14,11 +14,11 @@
 
 #include "model/fw.h"
 
-#define OWN_LINK "vethwhy" /* rules and network managers take it for a pod's */
+#define CLEANUP_LINK "vethwhy" /* rules and network managers take it for a pod's */
 
-#define OWN_QUEUES "/proc/net/netfilter/nfnetlink_queue"
+#define CLEANUP_QUEUES "/proc/net/netfilter/nfnetlink_queue"
 
-struct own {
+struct cleanup {
 	uint32_t number;
 	int locks[3], n_locks; /* one in each namespace */
 	uint32_t ifindex;      /* of the link's end by which it sends; 0 = none */
@@ -26,23 +26,24 @@ struct own {
 };
 
 /* `places`: the network namespaces other than this one; -1 = none. */
-void own_begin(struct own *o, const int places[2]);
+void cleanup_begin(struct cleanup *o, const int places[2]);
 /* Before anything is made in the namespace in which this process is now. */
-void own_claim(struct own *o);
+void cleanup_claim(struct cleanup *o);
 /* Returns when all is gone. */
-void own_end(struct own *o);
+void cleanup_end(struct cleanup *o);
 
 /* Does a program take packets from a netfilter queue? */
-bool own_has_queue(void);
-void own_table_name(const struct own *o, char ret[FW_NAME_SIZE]);
+bool cleanup_has_queue(void);
+void cleanup_table_name(const struct cleanup *o, char ret[FW_NAME_SIZE]);
 
 /* Nothing is flooded to it, and it answers nothing. -errno, also if `bridge` is no bridge. */
-int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge);
+int cleanup_add_link(struct cleanup *o, uint32_t bridge, struct mac *ret_bridge);
 
 /* What is sent by it to `ret_to`, `link` seems to receive. */
-int own_add_inlet(struct own *o, uint32_t link, bool v6, struct mac *ret_to);
+int cleanup_add_inlet(struct cleanup *o, uint32_t link, bool v6, struct mac *ret_to);
 
-/* Deletes what runs that have ended have left in this namespace. */
-void own_sweep(void);
+/* Deletes what runs that have ended have left in this namespace. The agent calls only this,
+ * before its sandbox begins, so this module names no system calls. */
+void cleanup_sweep(void);
 
 #endif

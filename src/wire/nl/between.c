@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "wire/why/between.h"
+#include "wire/nl/between.h"
 
 #include <linux/gen_stats.h>
 #include <linux/netfilter.h>

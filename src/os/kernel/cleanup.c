@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "os/why/own.h"
+#include "os/kernel/cleanup.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -96,17 +96,17 @@ static int on_link(void *arg, const struct nl_msg *m)
 
 	if (nl_link_decode(m, &l) != 0 || l.kind != NL_LINK_VETH || s->n_links == FOUND_MAX)
 		return 0;
-	mac = mac_of(ended(s, l.name, OWN_LINK, "a"), 0);
-	if (text_begins(l.name, OWN_LINK) && mac_eq(&l.mac, &mac))
+	mac = mac_of(ended(s, l.name, CLEANUP_LINK, "a"), 0);
+	if (text_begins(l.name, CLEANUP_LINK) && mac_eq(&l.mac, &mac))
 		s->links[s->n_links++] = l.ifindex;
 	return 0;
 }
 
-bool own_has_queue(void)
+bool cleanup_has_queue(void)
 {
 	char text[16] = "";
 
-	return file_read(OWN_QUEUES, text, sizeof(text), NULL) >= 0 && text[0];
+	return file_read(CLEANUP_QUEUES, text, sizeof(text), NULL) >= 0 && text[0];
 }
 
 static void sweep(uint32_t own)
@@ -134,7 +134,7 @@ static void sweep(uint32_t own)
 
 		b.len = 0;
 		t = nft_batch_begin(&b, nlsock_seq(&sock), 0);
-		if (own_has_queue())
+		if (cleanup_has_queue())
 			nft_put_del_rule(&t, &(struct nft_chain){s.tables[i]}, 0);
 		else
 			nft_put_del_table(&t, &s.tables[i]);
@@ -144,7 +144,7 @@ static void sweep(uint32_t own)
 	nlsock_close(&sock);
 }
 
-void own_sweep(void)
+void cleanup_sweep(void)
 {
 	sweep(0);
 }
@@ -169,11 +169,11 @@ static void tidy_up(uint32_t number, int alive, const int places[2])
 	_exit(0);
 }
 
-void own_begin(struct own *o, const int places[2])
+void cleanup_begin(struct cleanup *o, const int places[2])
 {
 	int ends[2];
 
-	*o = (struct own){.number = arc4random_uniform((1u << 4 * DIGITS) - 1) + 1};
+	*o = (struct cleanup){.number = arc4random_uniform((1u << 4 * DIGITS) - 1) + 1};
 	if (pipe2(ends, O_CLOEXEC) < 0 || (o->pid = fork()) < 0)
 		abort();
 	close(ends[o->pid == 0]);
@@ -182,13 +182,13 @@ void own_begin(struct own *o, const int places[2])
 	o->alive = ends[1];
 }
 
-void own_claim(struct own *o)
+void cleanup_claim(struct cleanup *o)
 {
 	assert(o->n_locks < (int)ARRAY_SIZE(o->locks));
 	o->locks[o->n_locks++] = lock(o->number);
 }
 
-void own_end(struct own *o)
+void cleanup_end(struct cleanup *o)
 {
 	close(o->alive);
 	waitpid(o->pid, NULL, 0);
@@ -196,7 +196,7 @@ void own_end(struct own *o)
 		file_close(&o->locks[--o->n_locks]);
 }
 
-void own_table_name(const struct own *o, char ret[FW_NAME_SIZE])
+void cleanup_table_name(const struct cleanup *o, char ret[FW_NAME_SIZE])
 {
 	snprintf(ret, FW_NAME_SIZE, TABLE "%07x", o->number);
 }
@@ -221,20 +221,20 @@ static int join(struct nlsock *s, const struct nl_pod_veth *v, uint32_t *ret,
 	return r;
 }
 
-static int add_pair(struct own *o, struct nlsock *s, uint32_t bridge, uint32_t mtu_bytes,
+static int add_pair(struct cleanup *o, struct nlsock *s, uint32_t bridge, uint32_t mtu_bytes,
 		    struct nl_link *ret_port)
 {
 	char names[2][LINK_NAME_SIZE];
 
 	for (int i = 0; i < 2; i++)
-		text_add(&TEXT(names[i]), OWN_LINK "%07x%c", o->number, 'a' + i);
+		text_add(&TEXT(names[i]), CLEANUP_LINK "%07x%c", o->number, 'a' + i);
 	return join(s,
 		    &(struct nl_pod_veth){names[0], names[1], mac_of(o->number, 0),
 					  mac_of(o->number, 1), mtu_bytes, bridge, -1},
 		    &o->ifindex, ret_port);
 }
 
-int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
+int cleanup_add_link(struct cleanup *o, uint32_t bridge, struct mac *ret_bridge)
 {
 	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
 	struct nl_buf b = NL_REQUEST;
@@ -250,7 +250,7 @@ int own_add_link(struct own *o, uint32_t bridge, struct mac *ret_bridge)
 	return add_pair(o, &s, bridge, l.mtu_bytes, &l);
 }
 
-int own_add_inlet(struct own *o, uint32_t link, bool v6, struct mac *ret_to)
+int cleanup_add_inlet(struct cleanup *o, uint32_t link, bool v6, struct mac *ret_to)
 {
 	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
 	struct nl_buf b = NL_REQUEST;

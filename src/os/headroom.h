@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#ifndef AGENT_CLI_HEADROOM_H
-#define AGENT_CLI_HEADROOM_H
+#ifndef OS_HEADROOM_H
+#define OS_HEADROOM_H
 /* A command that runs in the agent's container shares its memory limit, and with cgroup v2 an OOM
  * kill ends all processes of a container. So commands check the cgroup's free memory while they
  * allocate. Unlike an rlimit, that also counts their children, other commands, and the agent. */
