@@ -98,8 +98,14 @@ layers = {
 	'os': {'link': ['wire', 'backend', 'model', 'base'], 'deps': [libcares, libevent_openssl, libevent, nghttp2, openssl]},
 	'agent': {'link': ['core', 'wire', 'os', 'backend', 'model', 'base'], 'deps': [pcre2]},
 	'cni': {'link': ['core', 'wire', 'os', 'backend', 'model', 'base'], 'deps': []},
+	'diag/model': {'link': ['model'], 'deps': []},
+	'diag/core': {'link': ['diag/model', 'core'], 'deps': []},
+	'diag/wire': {'link': ['diag/model', 'wire'], 'deps': []},
+	'diag/os': {'link': ['diag/wire', 'os'], 'deps': []},
+	'diag/cmd': {'link': ['diag/core', 'diag/os', 'agent'], 'deps': []},
+	'cli': {'link': ['diag/cmd'], 'deps': []},
 }
-pure_layers = ['base', 'model', 'backend', 'core', 'wire']
+pure_layers = ['base', 'model', 'backend', 'core', 'wire', 'diag/model', 'diag/core', 'diag/wire']
 
 subdir('src/bpf')
 
@@ -112,10 +118,10 @@ foreach layer, needs : layers
 	foreach other : needs['link']
 		below += lib[other]
 	endforeach
-	sources = get_variable(layer + '_sources')
+	sources = get_variable(layer.underscorify() + '_sources')
 	if sources.length() > 0
 		archive = static_library(
-			layer, sources,
+			layer.underscorify(), sources,
 			include_directories: include,
 			dependencies: below,
 		)
@@ -158,9 +164,9 @@ with_musl = not instrumented and fs.exists(musl_dir / 'rcrt1.o')
 
 executables = []
 # OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
-loden_sources = ['src/agent/cli/main.c']
+loden_sources = ['src/cli/main.c']
 loden_link_args = program_link_args + ['-Wl,-Map=loden.map']
-loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # agent/cli/main.c
+loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # cli/main.c
 cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
 if not instrumented
 	loden_sources += 'src/static/no_resolver.c'
@@ -177,7 +183,7 @@ endif
 executables += executable(
 	'loden.debug', loden_sources,
 	include_directories: include,
-	dependencies: lib['agent'],
+	dependencies: lib['cli'],
 	link_args: loden_link_args,
 	link_depends: files('src/static/cold.ld'),
 )

@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
 # gcovr's summary as a row per layer; fails if one is below what we want.
 def least: {line: 95, branch: 85};
+def layer: .filename | sub("^src/(diag/)?"; "") | split("/")[0]; # diag/core counts as core
 def columns: [.[] | tostring | . + "            "[length:]] | add;
 
-[.files | group_by(.filename | split("/")[1])[]
-	| {layer: .[0].filename | split("/")[1], files: length}
+[.files | group_by(layer)[]
+	| {layer: .[0] | layer, files: length}
 	+ ([{of: "line", n: map(.line_covered) | add, all: map(.line_total) | add},
 		{of: "branch", n: map(.branch_covered) | add, all: map(.branch_total) | add}]
 		| map({(.of): (.n * 1000 / .all | floor / 10)}) | add)]

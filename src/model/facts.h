@@ -13,7 +13,7 @@
  * then it is complete, and a member that is not there does not exist. A value that begins with "? "
  * says why the fact could not be read. A fact that nobody wrote is unknown, too.
  *
- * model/facts_table.c declares all facts, and the words that checks look for.
+ * diag/model/facts_table.c declares all facts, and the words that checks look for.
  *
  * Others choose the names of links, chains and files. A byte that a terminal cannot show, or that
  * would end a word, is written as \xNN. So the name stays whole, and facts are safe to print.
@@ -22,7 +22,7 @@
 #include "base/text.h"
 #include "model/ip.h"
 
-#define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (model/thing.h) */
+#define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (diag/model/thing.h) */
 #define FACT_VALUE_SIZE 1024 /* a longer value is cut */
 
 struct fact {

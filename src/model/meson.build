@@ -4,7 +4,6 @@ model_sources = files(
 	'condition.c',
 	'condition_facts.c',
 	'facts.c',
-	'facts_table.c',
 	'fast.c',
 	'finding.c',
 	'fw.c',
@@ -41,7 +40,6 @@ model_sources = files(
 	'port.c',
 	'reach.c',
 	'status.c',
-	'thing.c',
 	'uplink.c',
 	'witness.c',
 )

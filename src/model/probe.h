@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_PROBE_H
 #define MODEL_PROBE_H
-/* Packets that ask for an answer: core/why says which ones to send, os/why sends and watches
- * them. */
+/* Packets that ask for an answer: diag/core/why says which ones to send, diag/os/why sends and
+ * watches them. */
 
 #include "model/ip.h"
 

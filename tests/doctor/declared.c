@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/doctor/ask.h"
+#include "diag/core/doctor/ask.h"
+#include "diag/model/facts_table.h"
 #include "golden.h"
-#include "model/facts_table.h"
 
 /* NOLINTBEGIN(bugprone-macro-parentheses): `word` is declared here */
 #define EACH_WORD(word, list) \
@@ -35,7 +35,7 @@ static void breach(const char *name, const char *what, const char *word)
 	text_add(&all, "%s\n", line);
 	n_breaches++;
 	if (!quiet)
-		fprintf(stderr, "model/facts_table.c: %s\n", line);
+		fprintf(stderr, "diag/model/facts_table.c: %s\n", line);
 }
 
 /* Is it there, and not only as a part of a longer word? */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef TESTS_DOCTOR_DECLARED_H
 #define TESTS_DOCTOR_DECLARED_H
-/* Holds checks, stories and collectors against model/facts_table.h.
+/* Holds checks, stories and collectors against diag/model/facts_table.h.
  *
  * The linker puts this file between the checks and model/facts.h. So each name and each word that a
  * check asks for during a story must be declared. */

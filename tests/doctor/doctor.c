@@ -19,20 +19,20 @@
  * are what it says; "last NAME" takes the sightings away that follow this one. Those in names.txt
  * are about the names that it takes: "word shop/cart" is the name, "sender" says that packets come
  * from there, and nothing is healthy before. */
-#include "core/doctor/doctor.h"
+#include "diag/core/doctor/doctor.h"
 
 #include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/doctor/report.h"
-#include "core/why/lookup.h"
-#include "core/why/member.h"
-#include "core/why/name.h"
-#include "core/why/service.h"
-#include "core/why/why.h"
 #include "declared.h"
+#include "diag/core/doctor/report.h"
+#include "diag/core/why/lookup.h"
+#include "diag/core/why/member.h"
+#include "diag/core/why/name.h"
+#include "diag/core/why/service.h"
+#include "diag/core/why/why.h"
 #include "golden.h"
 #include "honest.h"
 #include "law.h"

@@ -4,14 +4,14 @@
  *	explain [--bless] STORY…
  *	explain --complete STORY…
  *
- * --complete: each row of core/doctor/explain_….c has a line that leads to it. */
-#include "core/explain/explain.h"
+ * --complete: each row of diag/core/doctor/explain_….c has a line that leads to it. */
+#include "diag/core/explain/explain.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/doctor/doctor.h"
+#include "diag/core/doctor/doctor.h"
 #include "golden.h"
 
 static void look_up(const char *line, size_t n, FILE *out)

@@ -136,7 +136,7 @@ int honest_hold_sources(void)
 	glob_t files;
 	int n = 0;
 
-	if (glob("src/core/why/*.c", 0, NULL, &files) != 0)
+	if (glob("src/diag/core/why/*.c", 0, NULL, &files) != 0)
 		abort();
 	for (size_t i = 0; i < files.gl_pathc; i++) {
 		char *code = golden_read(files.gl_pathv[i]);

@@ -12,7 +12,7 @@
  *
  * The functions print each breach, and return how many there are. */
 
-#include "core/why/why.h"
+#include "diag/core/why/why.h"
 
 /* As why(), for any sort of story. */
 typedef void honest_tell_fn(const char *facts, struct arena *a, struct why *ret);

@@ -75,7 +75,7 @@ static const struct proof {
 /* The other commands, whose texts doctor and why do not quote. */
 #define NO_ANSWERS                                                               \
 	"^src/(core/(explain/|overview|history)|wire/(page|metrics)|agent/opts|" \
-	"agent/cli/(bundle|check|commands|explain|flows|history|main|nodes)\\.)"
+	"cli/(bundle|check|commands|explain|flows|history|main|nodes)\\.)"
 #define POINTS	 "loden (doctor|status|nodes|why|history|flows|bundle)([^:]|$)"
 #define SENDS_ON "sends the user to another command for the cause"
 
@@ -243,7 +243,7 @@ static int on_file(const char *path, const struct stat *st _unused_, int type _u
 	char *code;
 
 	if (!matches("\\.[ch]$", path, NULL) ||
-	    matches("^src/(cni/|static/|agent/cli/(uninstall|help|manual|edit))", path, NULL))
+	    matches("^src/(cni/|static/|cli/(uninstall|help|manual|edit))", path, NULL))
 		return 0;
 	code = golden_read(path);
 	n_in_sources += hold_code(path, code);

@@ -14,7 +14,7 @@ doctor = executable(
 	'law.c',
 	golden_sources,
 	include_directories: sim_include,
-	dependencies: lib['core'],
+	dependencies: lib['diag/core'],
 	link_args: doctor_wraps,
 )
 
@@ -54,7 +54,7 @@ explain = executable(
 	'explain.c',
 	golden_sources,
 	include_directories: sim_include,
-	dependencies: lib['core'],
+	dependencies: lib['diag/core'],
 )
 explain_lines = files('explain/lines.txt')
 test(
@@ -79,7 +79,7 @@ test(
 		'../model/policy_node.c',
 		golden_sources,
 		include_directories: sim_include,
-		dependencies: [lib['core'], lib['wire'], dependency('cmocka')],
+		dependencies: [lib['diag/core'], lib['wire'], dependency('cmocka')],
 	),
 	args: files('policies/why.txt', 'policies/mistakes.txt'),
 	suite: 'doctor',

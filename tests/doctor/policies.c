@@ -21,7 +21,7 @@
 #include <string.h>
 
 #include "../model/policy_node.h"
-#include "core/netpol/mistakes.h"
+#include "diag/core/netpol/mistakes.h"
 #include "golden.h"
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_yaml.h"

@@ -2,12 +2,12 @@
 /* Pods, nodes and Services from the API: whatever it answers becomes facts, a line each, and what
  * is found about a Service has room in a report. */
 
-#include "wire/kube/things.h"
+#include "diag/wire/kube/things.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/why/service.h"
+#include "diag/core/why/service.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* How kubelet is set up: the input is its configuration, its unit, and a file with variables. */
-#include "wire/kube/kubelet_config.h"
+#include "diag/wire/kube/kubelet_config.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/unit.h"
+#include "diag/wire/unit.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The configurations of container runtimes. */
-#include "wire/toml.h"
+#include "diag/wire/toml.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "wire/cni/runtime.h"
+#include "diag/wire/cni/runtime.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

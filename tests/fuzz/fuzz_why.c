@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "diag/wire/why/neighbour.h"
+#include "diag/wire/why/reason.h"
+#include "diag/wire/why/trace.h"
 #include "wire/nl/between.h"
-#include "wire/why/neighbour.h"
-#include "wire/why/reason.h"
-#include "wire/why/trace.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -34,7 +34,7 @@ fuzz_decoders = [
 
 foreach decoder : fuzz_decoders
 	entry = 'fuzz_' + decoder
-	needs = decoder == 'cni' ? [lib['agent']] : [lib['core'], lib['wire']]
+	needs = decoder == 'cni' ? [lib['diag/cmd']] : [lib['diag/core'], lib['diag/wire']]
 	if get_option('fuzzer')
 		executable(
 			entry, entry + '.c',

@@ -6,9 +6,9 @@
 . "$(dirname "$0")/lib.sh"
 
 may='src/os/logger.c src/agent/process.c src/agent/saved.c src/os/net/tls.c src/agent/kube/own.c'
-may="$may src/agent/recorder.c src/agent/cli/history.c src/agent/front.c src/agent/handshakes.c"
-may="$may src/os/net/ping.c src/agent/kube/events.c src/agent/kube/exec.c src/os/doctor/certificate.c"
-may="$may src/os/doctor/handshakes.c src/os/why/marks.c src/os/why/watch.c"
+may="$may src/agent/recorder.c src/cli/history.c src/agent/front.c src/agent/handshakes.c"
+may="$may src/os/net/ping.c src/agent/kube/events.c src/agent/kube/exec.c src/diag/os/doctor/certificate.c"
+may="$may src/diag/os/doctor/handshakes.c src/diag/os/why/marks.c src/diag/os/why/watch.c"
 
 # shellcheck disable=SC2086 # words
 files 'src/*.[ch]' | grep -vxF "$(printf '%s\n' $may)" |

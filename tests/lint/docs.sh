@@ -91,6 +91,7 @@ check() {
 	case $3:$path in
 	*:src/* | *:tests/* | *:docs/* | *:deploy/* | *:demo/*) ;;
 	*:base/* | *:model/* | *:core/* | *:wire/* | *:os/* | *:agent/* | *:cni/* | *:static/*) ;;
+	*:diag/* | *:cli/*) ;;
 	source:* | */*) return ;; # of another project
 	*.md)
 		echo "$1:$2: cites $path, which is not in the repository: write the reason itself, or cite a file of docs/"

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Each decoder in src/wire is called by a fuzz test, or by other code in src/wire. A decoder has "decode",
+# Each decoder in a wire layer is called by a fuzz test, or by other code there. A decoder has "decode",
 # "read" or "parse" in its name, or begins with a netlink message or a CNI configuration.
 . "$(dirname "$0")/lib.sh"
 
@@ -20,6 +20,6 @@ awk '
 	END {
 		for (name in header) if (!(name in called))
 			print header[name] ": no fuzz test reaches " name "(): call it in tests/fuzz"
-	}' $(files 'src/wire/*.[ch]' 'tests/fuzz/*.c') </dev/null | sort
+	}' $(files 'src/wire/*.[ch]' 'src/diag/wire/*.[ch]' 'tests/fuzz/*.c') </dev/null | sort
 
 verdict

@@ -29,7 +29,15 @@ files() {
 	set +f
 }
 
-# source_of LAYER OBJECT: the source file of an object. meson replaces "/" by "_" in its name.
+# layer_of ARCHIVE: diag/core for libdiag_core.a
+layer_of() { basename "$1" .a | sed 's/^lib//; s|_|/|'; }
+
+# symbols ARCHIVE NM_OPTION…: "module symbol" for each symbol. meson replaces "/" by "_" in a module's name.
+symbols() {
+	nm -A "$@" | sed -n "s/.*src_$(layer_of "$1" | tr / _)"'_\([a-z0-9_]*\)\.c\.o:.* [A-Z] \(.*\)/\1 \2/p'
+}
+
+# source_of LAYER MODULE: the source file of such a module
 source_of() {
 	files "src/$1/*.c" | awk -v layer="src/$1/" -v object="$2.c" '
 		{ name = substr($0, length(layer) + 1); gsub("/", "_", name) }

@@ -13,9 +13,10 @@ listed() {
 	files 'src/*/*.c' | grep -v '/main\.c$' | while read -r file; do
 		name=${file#src/}
 		layer=${name%%/*}
+		[ "$layer" != diag ] || layer=$(echo "$name" | cut -d / -f 1,2)
 		case $layer in
 		static) listed "$file" "$file" meson.build ;; # parts of single programs
-		*) listed "$file" "${name#*/}" "src/$layer/meson.build" ;;
+		*) listed "$file" "${name#"$layer"/}" "src/$layer/meson.build" ;;
 		esac
 	done
 	files 'tests/*/test_*.c' 'tests/fuzz/fuzz_*.c' 'tests/assume/*.c' | while read -r file; do

@@ -6,7 +6,7 @@ lints = {
 	'format': [],
 	'fuzzed': [],
 	'headers': [],
-	'layers': [],
+	'layers': all_archives,
 	'listed': [],
 	'names': all_archives,
 	'neutral': [],

@@ -21,10 +21,8 @@ prefixes() {
 
 exported() {
 	for archive; do
-		layer=$(basename "$archive" .a)
-		layer=${layer#lib}
-		nm -A -g --defined-only "$archive" |
-			sed -n 's/.*src_[a-z]*_\([a-z0-9_]*\)\.c\.o:[0-9a-f]* [A-Z] \(.*\)/\1 \2/p' |
+		layer=$(layer_of "$archive")
+		symbols "$archive" -g --defined-only |
 			awk '{ # most names begin with the path or its end, so this sorts out most of them quickly
 				for (part = $1; index($2 "_", part "_") != 1; part = substr(part, index(part, "_") + 1))
 					if (!index(part, "_")) { print; next }

@@ -7,26 +7,25 @@
 # layers, named lib<layer>.a.
 . "$(dirname "$0")/lib.sh"
 
+mkdir "$work/diag"
 for archive; do
-	layer=$(basename "$archive" .a)
-	layer=${layer#lib}
+	layer=$(layer_of "$archive")
 	nm -g --defined-only "$archive" | awk 'NF == 3 { print $3 }' >"$work/$layer.defined"
 done
 for archive; do
-	layer=$(basename "$archive" .a)
-	layer=${layer#lib}
+	layer=$(layer_of "$archive")
 	# A layer's line in layers.txt begins with the layer itself.
-	sed -n "s/^$layer\\b/&/p" src/layers.txt | tr -s ' ' '\n' |
+	grep -E "^$layer( |$)" src/layers.txt | tr -s ' ' '\n' |
 		while read -r below; do cat "$work/$below.defined"; done >"$work/defined"
-	cat "$here/allow-pure.txt" "$here/allow-$layer.txt" 2>/dev/null | grep -v '^#' >"$work/allowed" || :
-	nm -A -u "$archive" | sed -n 's/.*src_[a-z]*_\([a-z0-9_]*\)\.c\.o:.* U \(.*\)/\1 \2/p' >"$work/called"
+	cat "$here/allow-pure.txt" "$here/allow-${layer#*/}.txt" 2>/dev/null | grep -v '^#' >"$work/allowed" || :
+	symbols "$archive" -u >"$work/called"
 	cut -d ' ' -f 2 "$work/called" | sort -u | grep -vxFf "$work/defined" | grep -vxEf "$work/allowed" \
 		>"$work/wrong" || :
 	awk 'FNR == NR { wrong[$1] = 1; next } $2 in wrong' "$work/wrong" "$work/called" |
 		while read -r module symbol; do
 			file=$(source_of "$layer" "$module")
 			line=$(grep -n -m 1 "\b$symbol(" "$file" | cut -d : -f 1)
-			echo "$file:${line:-1}: calls $symbol: $layer is pure; let the caller do it, or if it has no effect, add it to tests/lint/allow-$layer.txt"
+			echo "$file:${line:-1}: calls $symbol: $layer is pure; let the caller do it, or if it has no effect, add it to tests/lint/allow-${layer#*/}.txt"
 		done
 done
 

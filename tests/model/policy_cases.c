@@ -2,8 +2,8 @@
 /* NetworkPolicies, case by case: what the planner waits for, limits, and all that is said. */
 #include "policy_cases.h"
 
-#include "core/netpol/mistakes.h"
 #include "core/netpol/say.h"
+#include "diag/core/netpol/mistakes.h"
 #include "wire/kube/netpol_yaml.h"
 
 /* ---- what the planner waits for ---- */

@@ -2,7 +2,7 @@
 # tests/unit/<layer>/meson.build lists modules; each is one cmocka program test_<module>.c.
 cmocka = dependency('cmocka')
 
-foreach layer, needs : layers
+foreach layer : ['base', 'model', 'backend', 'core', 'wire', 'os', 'agent', 'cni', 'diag', 'cli']
 	subdir(layer)
 	foreach module : get_variable('unit_' + layer)
 		test(
@@ -10,7 +10,7 @@ foreach layer, needs : layers
 			executable(
 				'test_' + layer + '_' + module.underscorify(),
 				layer / fs.parent(module) / 'test_' + fs.name(module) + '.c',
-				dependencies: [lib[layer], cmocka],
+				dependencies: [lib[layer == 'diag' ? 'diag/cmd' : layer], cmocka],
 				# Compiling these takes a third of the time, and a tenth of that without the
 				# optimizer, which FORTIFY needs.
 				override_options: ['optimization=0'],

@@ -12,9 +12,7 @@ unit_core = [
 	'contest',
 	'cut_off',
 	'diff',
-	'doctor_words',
 	'envfile',
-	'explain',
 	'fast_grants',
 	'fast_links',
 	'fw',
@@ -42,6 +40,4 @@ unit_core = [
 	'survey',
 	'uplink',
 	'want',
-	'why_ask',
-	'why_service',
 ]

@@ -15,6 +15,5 @@ unit_model = [
 	'object',
 	'plan',
 	'port',
-	'thing',
 	'uplink',
 ]

@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#ifndef AGENT_CLI_BUNDLE_H
-#define AGENT_CLI_BUNDLE_H
-/* `loden bundle`: what the other commands say, in one text to attach to a question. It has no keys,
- * tokens or passwords, because no command prints any. */
-
-int bundle_main(int argc, char *argv[]);
-
-#endif

@@ -1,8 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#ifndef AGENT_CLI_HISTORY_H
-#define AGENT_CLI_HISTORY_H
-
-/* loden history: reads what the agent has kept (agent/recorder.h), also when no agent runs. */
-int history_main(int argc, char *argv[]);
-
-#endif

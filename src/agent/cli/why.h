@@ -1,9 +1,0 @@
-/* SPDX-License-Identifier: Apache-2.0 */
-#ifndef AGENT_CLI_WHY_H
-#define AGENT_CLI_WHY_H
-/* `loden why A [B]`: why can these two not talk? Follows a packet from A to B through this node's
- * tables (core/why/why.h). */
-
-int why_main(int argc, char *argv[]);
-
-#endif

@@ -1,0 +1,331 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cli/check.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/conf.h"
+#include "agent/iface_flags.h"
+#include "agent/opts_notes.h"
+#include "backend/backend.h"
+#include "cli/cluster.h"
+#include "diag/cmd/doctor.h"
+#include "diag/cmd/kube_ask.h"
+#include "diag/cmd/where.h"
+#include "os/file.h"
+#include "os/kernel/kernel.h"
+#include "wire/kube/lease.h"
+#include "wire/netconf.h"
+
+#define NODES_NAMED 5 /* with a bad lease */
+
+enum verdict {
+	STOPS,
+	UNKNOWN,
+	DIFFERS,
+	FITS,
+	VERDICT__COUNT,
+};
+
+struct check {
+	char lines[VERDICT__COUNT][8192];
+	char **facts;
+	struct opts opts;
+	struct netconf net;
+	size_t n_nodes, n_bad;
+	struct kube_node own;
+};
+
+_printf_(3, 4) static void say(struct check *c, enum verdict v, const char *fmt, ...)
+{
+	static const char *const labels[VERDICT__COUNT] = {"STOPS", "?", "differs", "ok"};
+	struct text t = TEXT_MORE(c->lines[v]);
+	char line[2000];
+	va_list args;
+
+	va_start(args, fmt);
+	vsnprintf(line, sizeof(line), fmt, args);
+	va_end(args);
+	for (char *rest, *part = strtok_r(line, "\n", &rest); part;
+	     part = strtok_r(NULL, "\n", &rest))
+		text_add(&t, "%-8s %s\n", part == line ? labels[v] : "", part);
+}
+
+/* The value of the first such fact that contains `part`; NULL = there is none. */
+static const char *fact(const struct check *c, const char *name, const char *part)
+{
+	const size_t n = strlen(name);
+
+	for (char **f = c->facts; *f; f++) {
+		if (strcspn(*f, "=") == n && text_begins(*f, name) && strstr(*f + n, part))
+			return *f + n + ((*f)[n] == '=');
+	}
+	return NULL;
+}
+
+/* ---- the DaemonSet ---- */
+
+static void check_shape(struct check *c)
+{
+	static const struct {
+		const char *fact, *part;
+		enum verdict verdict;
+		const char *before, *after; /* its value */
+	} rows[] = {
+		{"beside", "calico", STOPS, "this is Canal (",
+		 "): Loden does not do Calico's work"},
+		{"hook", "", STOPS, "flannel's container has a lifecycle hook with a command",
+		 ", and Loden's image has no other programs"},
+		{"twice", "", STOPS, "two DaemonSets of flannel have a pod on the node ",
+		 ": delete the one that is left over"},
+		{"other-cpu", "", STOPS, "the node ",
+		 " is neither amd64 nor arm64: give such nodes a DaemonSet of their own"},
+		{"entry-point", "", UNKNOWN, "flannel's container has no command",
+		 ": flags that the entry point of its image adds are not seen, and would be lost"},
+		{"other-os", "", DIFFERS, "nodes without Linux, such as ", ", keep their flannel"},
+		{"manager", "", DIFFERS, "",
+		 " manages the DaemonSet, and would put flannel back: make the switch there"},
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		const char *value = fact(c, rows[i].fact, rows[i].part);
+
+		if (value)
+			say(c, rows[i].verdict, "%s%s%s", rows[i].before, TEXT_ESCAPED(value),
+			    rows[i].after);
+	}
+}
+
+/* False: the flags are not known. */
+static bool check_flags(struct check *c, int argc, char *argv[])
+{
+	const char *program = strrchr(argv[0], '/') ? strrchr(argv[0], '/') + 1 : argv[0];
+	const char *image = fact(c, "flannel", ""), *minor = image ? strstr(image, ":v0.") : NULL;
+	char notes[1000] = "";
+	struct text t = TEXT(notes);
+	struct err err;
+	int n = 0;
+
+	if (strcmp(program, "flanneld") != 0) {
+		say(c, UNKNOWN,
+		    "flannel's command is %s, and Loden's image has only flanneld. To see "
+		    "whether that is enough, run deploy/from-flannel/make-patch.sh",
+		    TEXT_VALUE(argv[0]));
+		return false;
+	}
+	for (int i = 0; i < argc; i++) { /* the switch removes these */
+		if (!strstr(argv[i], "logtostderr"))
+			argv[n++] = argv[i];
+	}
+	if (opts_parse(n, argv, &c->opts, &err) < 0) {
+		say(c, STOPS, "flannel's flags: %s", err.text);
+		return false;
+	}
+	opts_env(environ, &c->opts, &t);
+	opts_notes_variables(environ, &c->opts, &t);
+	opts_notes_arguments(n, argv, &c->opts, &t);
+	say(c, DIFFERS, "%s", notes);
+	for (size_t i = 0; i < opts_table_n; i++) {
+		if (c->opts.given & 1ull << i && opts_table[i].effect == OPTS_NO_EFFECT)
+			say(c, DIFFERS, "--%s has no effect", opts_table[i].name);
+	}
+	say(c, FITS, "Loden takes flannel's flags and variables");
+	if (!c->opts.kube_subnet_mgr && minor && text_number(minor + strlen(":v0.")) < 18)
+		say(c, STOPS, "flannel before 0.18 uses etcd's API v2, and Loden has only v3");
+	else if (!c->opts.kube_subnet_mgr)
+		say(c, UNKNOWN, "flannel has its configuration in etcd, which this does not read");
+	return c->opts.kube_subnet_mgr;
+}
+
+/* ---- the network ---- */
+
+static void say_backend(struct check *c)
+{
+	const struct transport t = backend_transport(&c->net);
+
+	if (backend_find(c->net.backend)->commands)
+		say(c, STOPS,
+		    "the backend runs commands: it needs an image with your programs, and "
+		    "make-patch.sh --allow-extension");
+	if (t.encrypted)
+		say(c, DIFFERS,
+		    "the switch of a node has a pause, because flanneld deletes its link. "
+		    "Afterwards pods' packets never leave in clear");
+	else if (t.protocol && t.kind != LINK_VXLAN && t.port[IPV4])
+		say(c, DIFFERS, "each node is cut off from the end of flanneld until Loden runs");
+	if (t.guarded && c->opts.vxlan_guard)
+		say(c, DIFFERS,
+		    "only the addresses that nodes publish may send through the overlay "
+		    "(--vxlan-guard)");
+	if (c->opts.ip_masq)
+		say(c, DIFFERS,
+		    "masquerading moves to the nf_tables table loden: an ACCEPT in iptables' nat "
+		    "exempts no packet from it (--no-masq does)");
+	say(c, DIFFERS,
+	    "agents repair routes and rules that others change, send echo requests to 8 other "
+	    "nodes, and have a page on port %lld",
+	    (long long)(c->opts.healthz_port ? c->opts.healthz_port : 8081));
+}
+
+static bool check_network(struct check *c)
+{
+	const char *path = c->opts.net_config_path;
+	char complaints[1500] = "";
+	struct err err;
+	uint8_t *json;
+	size_t n;
+	int n_bad;
+
+	if (file_load(path, LIMIT_NETCONF_BYTES, &json, &n, &err) < 0) {
+		say(c, UNKNOWN, "%s", err.text);
+		return false;
+	}
+	n_bad = conf_decode_network(&c->opts, (char *)json, n, &c->net, &TEXT(complaints));
+	free(json);
+	if (n_bad) {
+		say(c, STOPS, "%s: %s", TEXT_VALUE(path), complaints);
+		return false;
+	}
+	say(c, FITS, "Loden takes %s, with the backend %s", TEXT_VALUE(path),
+	    backend_name(c->net.backend));
+	say_backend(c);
+	return true;
+}
+
+static void on_node(void *arg, const struct kube_node *n)
+{
+	struct check *c = arg;
+	const bool v6 = netconf_leads6(&c->net);
+	const char *node = fact(c, "node", "");
+	struct err err = {"it has another backend"};
+	struct lease l;
+	int r = kube_lease_decode(n, &l, &err);
+
+	if (r == KUBE_LEASE_IGNORED)
+		return;
+	c->n_nodes++;
+	if (r == KUBE_LEASE_WHOLE || r == KUBE_LEASE_HALF)
+		r = backend_is_alike(l.backend, c->net.backend) ? lease_check(&l, v6, &c->net, &err)
+								: -1;
+	if (r != 0 && c->n_bad++ < NODES_NAMED)
+		say(c, STOPS, "Loden would leave out the node %s: %s", TEXT_VALUE(n->name),
+		    err.text);
+	if (node && strcmp(node, n->name) == 0)
+		c->own = *n;
+}
+
+static void check_nodes(struct check *c)
+{
+	struct kube_ask *ask = NULL;
+	struct err err;
+	int r = kube_ask_new(&c->opts, &ask, &err);
+
+	if (r == 0)
+		r = kube_ask_nodes(ask, on_node, c, &err);
+	kube_ask_free(ask);
+	if (r < 0)
+		say(c, UNKNOWN, "with flannel's account, Loden cannot list the Nodes: %s",
+		    err.text);
+	else if (c->n_bad > NODES_NAMED)
+		say(c, STOPS, "and %zu more nodes", c->n_bad - NODES_NAMED);
+	else if (!c->n_bad)
+		say(c, FITS,
+		    "Loden reads the Nodes with flannel's account, and takes all %zu leases",
+		    c->n_nodes);
+}
+
+/* ---- this node ---- */
+
+static int choose_uplink(struct check *c, struct uplink *ret, struct err *err)
+{
+	const bool v6 = netconf_leads6(&c->net);
+	struct iface_flags flags = {0};
+	struct arena arena = {0};
+	struct os *os = NULL;
+	struct ifaces ifaces;
+	int r = iface_flags_init(&flags, &c->opts, err);
+
+	memcpy(flags.uplink.enabled, c->net.enabled, sizeof(flags.uplink.enabled));
+	memcpy(flags.uplink.internal, c->own.internal_ip, sizeof(flags.uplink.internal));
+	flags.uplink.known[v6][0] = where_address(&c->own, v6);
+	if (r == 0)
+		r = kernel_open(&os, err);
+	if (r == 0)
+		r = kernel_ifaces(os, &flags.uplink.can_reach, &arena, &ifaces, err);
+	if (r == 0)
+		r = uplink_choose(&flags.uplink, &ifaces, ret, err);
+	kernel_close(os);
+	arena_fini(&arena);
+	iface_flags_fini(&flags);
+	return r;
+}
+
+static void check_uplink(struct check *c)
+{
+	const bool v6 = netconf_leads6(&c->net);
+	const struct ip published = where_address(&c->own, v6);
+	const unsigned by_hand = KUBE_ANN_BIT(KUBE_ANN_PUBLIC_IP_OVERWRITE + v6) |
+				 KUBE_ANN_BIT(KUBE_ANN_NODE_PUBLIC_IP + v6);
+	char ours[IP_STRLEN], theirs[IP_STRLEN];
+	struct uplink u;
+	struct err err;
+	int r;
+
+	if (c->own.anns.present & by_hand) {
+		say(c, FITS, "an annotation gives this node its address, and Loden follows it");
+		return;
+	}
+	r = choose_uplink(c, &u, &err);
+	if (r != 0) {
+		say(c, r == UPLINK_NONE ? STOPS : UNKNOWN, "the uplink of this node: %s", err.text);
+		return;
+	}
+	ip_format(&u.public_ip[v6], ours);
+	if (!ip_is_set(&published) || ip_eq(&u.public_ip[v6], &published))
+		say(c, FITS, "on this node Loden takes %s and the address %s", TEXT_VALUE(u.name),
+		    ours);
+	else
+		say(c, DIFFERS,
+		    "on this node Loden takes %s and the address %s, but flannel has %s",
+		    TEXT_VALUE(u.name), ours, ip_format(&published, theirs));
+}
+
+/* ---- all of it ---- */
+
+int check_main(int argc, char *argv[])
+{
+	static struct check c;
+	char doctor[] = "doctor", pre[] = "--pre";
+	int words = 1;
+
+	while (words < argc && strcmp(argv[words], "--") != 0)
+		words++;
+	argv[words++] = NULL;
+	c.facts = argv + 1;
+	check_shape(&c);
+	if (words >= argc) {
+		say(&c, UNKNOWN,
+		    "no pod of a DaemonSet runs flanneld. For k3s, Talos and systemd, docs/install "
+		    "has a page each");
+	} else if (check_flags(&c, argc - words, argv + words) && check_network(&c)) {
+		check_nodes(&c);
+		check_uplink(&c);
+	}
+	if (*c.lines[STOPS])
+		puts("Loden CANNOT replace flannel as it is set up.");
+	else if (*c.lines[UNKNOWN])
+		puts("It is NOT KNOWN whether Loden can replace flannel.");
+	else
+		printf("Loden %s fits. The next step is %s (docs/install/from-flannel.md).\n",
+		       LODEN_VERSION,
+		       fact(&c, "manager", "Helm") ? "helm upgrade" : "make-patch.sh");
+	for (size_t i = 0; i < VERDICT__COUNT; i++)
+		fputs(c.lines[i], stdout);
+	puts("\nThis node (loden doctor --pre):");
+	fflush(stdout);
+	doctor_main(2, (char *[]){doctor, pre, NULL});
+	return *c.lines[STOPS] ? 1 : *c.lines[UNKNOWN] ? CLUSTER_CANNOT : 0;
+}

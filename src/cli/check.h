@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_CHECK_H
+#define CLI_CHECK_H
+/* `loden cluster check FACT… -- WORD…`, for `kubectl loden check`: could Loden replace flannel, and
+ * what would differ?
+ *
+ * It runs in a pod with the account, variables and files of a pod of flannel. WORDs are that pod's
+ * command. They, net-conf.json and the Nodes go through the code that an agent reads them with.
+ * FACTs are what such a pod cannot see, as NAME=VALUE:
+ *
+ *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm
+ *	node=NAME	twice=NAME	other-cpu=NAME		other-os=NAME
+ *
+ * Changes nothing. Exit code 0: it fits, 1: it does not, 3: not known. */
+
+int check_main(int argc, char *argv[]);
+
+#endif

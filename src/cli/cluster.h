@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_CLUSTER_H
+#define CLI_CLUSTER_H
+/* `loden cluster`: what `kubectl loden` (deploy/kubectl-loden) runs in a pod. It is not for people.
+ *
+ *	status [--all]		the screen of core/overview.h. Exit code 1: a node has a fault
+ *	order			"NAME ADDRESS ADDRESS6" of each Linux node, the worst first
+ *	pods NAMESPACE LABELS	the API server's table of these pods, as JSON
+ *	where NAMESPACE A B	diag/cmd/where.h
+ *	wait			keeps a short-lived pod running, for `kubectl exec`
+ *	check FACT… -- WORD…	cli/check.h
+ *
+ * The first two read the plugin's facts from standard input, up to a line "end": some proxies lose
+ * the end of a stream, or a part of it. They list the Nodes themselves, from the API server's
+ * cache. So the agent need not keep names and conditions in its memory. */
+
+#define CLUSTER_CANNOT 3 /* exit code: not known */
+
+int cluster_main(int argc, char *argv[]);
+
+#endif

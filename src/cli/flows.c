@@ -1,0 +1,482 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cli/flows.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <jansson.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/traffic.h"
+#include "diag/cmd/policies.h"
+#include "diag/cmd/target.h"
+#include "diag/os/doctor/pod_network.h"
+#include "os/agent_socket.h"
+#include "os/file.h"
+#include "os/kernel/flows.h"
+#include "os/kernel/sample.h"
+#include "wire/kube/netpol_yaml.h"
+
+#define LIMIT_FLOWS 5000
+
+enum {
+	EXIT_ENDS = 1,
+	EXIT_USAGE = 2,
+	EXIT_UNKNOWN = 3,
+};
+
+static const char flows_usage[] =
+	"Usage: loden flows [--json]\n"
+	"Who talks to whom on this node, by name, and what NetworkPolicies say about it. It shows\n"
+	"the connections that the kernel knows now, which includes those of the last two minutes,\n"
+	"and those that policies have denied in the last ten. The verdict is that of the policies\n"
+	"and pods as they are now; ENDED connections had passed before. COUNT is 0 if only\n"
+	"packets were seen, and no connection. Probes of loden why do not count.\n"
+	"(N fast) says how many of them take the fast path.\n"
+	"Exit code: 0, 2 wrong usage, 3 not known.\n";
+
+static const char policy_usage[] =
+	"Usage: loden policy try [-f] FILE... [-n NAMESPACE]\n"
+	"Which connections of this node would end with the NetworkPolicies in these files? It\n"
+	"changes nothing. FILE is what you would give to kubectl apply: a manifest, a directory\n"
+	"with .yaml, .yml and .json files, or - for standard input. A policy replaces the one\n"
+	"with its name. -n or --namespace is for policies that name no namespace.\n"
+	"Exit code: 0 none would end, 1 some would, 2 wrong usage or a wrong file, 3 not known.\n";
+
+struct node_name {
+	struct ip ip;
+	const char *name; /* NULL = the agent was not asked yet */
+};
+
+struct run {
+	struct opts o;
+	struct policies p;
+	enum netpol_mode mode;
+	struct node_name *nodes; /* sorted */
+	size_t n_nodes, n_connections;
+	struct review review, before; /* `before`: without the files of policy try */
+	struct traffic traffic;
+};
+
+static int by_address(const void *a, const void *b)
+{
+	return ip_cmp(a, b);
+}
+
+static void list_nodes(struct run *r)
+{
+	FILE *answer = agent_socket_ask(r->o.run_dir, "addresses\n", &(int){0}, NULL);
+	char word[IP_STRLEN];
+	struct ip ip;
+
+	for (size_t room = 0; answer && fscanf(answer, "%45s", word) == 1 && ip_parse(word, &ip);) {
+		r->nodes = arena_room(&r->p.arena, r->nodes, r->n_nodes, &room, sizeof(*r->nodes));
+		r->nodes[r->n_nodes++] = (struct node_name){ip};
+	}
+	if (r->nodes)
+		qsort(r->nodes, r->n_nodes, sizeof(*r->nodes), by_address);
+	if (answer)
+		fclose(answer);
+}
+
+/* The agent keeps only the names that are asked for, so it cannot list them all. */
+static const char *name_node(void *arg, const struct ip *ip)
+{
+	struct run *r = arg;
+	struct node_name *node =
+		r->nodes ? bsearch(ip, r->nodes, r->n_nodes, sizeof(*node), by_address) : NULL;
+	char request[IP_STRLEN + 8], buf[IP_STRLEN], name[KUBE_NAME_SIZE];
+	FILE *answer;
+	int code;
+
+	if (!node || node->name)
+		return node ? node->name : "";
+	text_add(&TEXT(request), "name %s\n", ip_format(ip, buf));
+	answer = agent_socket_ask(r->o.run_dir, request, &code, NULL);
+	if (!answer || code != 0 || !fgets(name, sizeof(name), answer))
+		name[0] = '\0';
+	if (answer)
+		fclose(answer);
+	node->name = arena_strdup(&r->p.arena, name);
+	return node->name;
+}
+
+static void on_sample(void *packets, const struct netpol_flow *flow, const struct ip *pod)
+{
+	traffic_add_packet(packets, &(struct review_flow){*flow, .via[NETPOL_OUT] = *pod});
+}
+
+/* Conntrack is read twice, so that it need not fit into memory: here for the pods that are needed,
+ * and then to judge each connection. */
+static int load(struct run *r, bool samples, struct err *err)
+{
+	_cleanup_(flows_stop) struct flows_walk *walk = NULL;
+	struct policies *p = &r->p;
+	struct flows_connection c;
+	const char *bridge;
+	int code;
+
+	if (geteuid() != 0)
+		return err_set(err, -EPERM, "this needs root. Try it with sudo");
+	target_choose(&r->o);
+	r->mode = policies_mode(&r->o, false);
+	policies_begin(p, &r->o);
+	list_nodes(r);
+	bridge = pod_network()->of[!cidr_is_set(&p->subnet[IPV4])].bridge;
+	if (samples && sample_pods(bridge, p->subnet, on_sample, &p->packets, err) < 0)
+		printf("Source addresses of pods are not checked: %s\n", err->text);
+	for (size_t i = 0; i < p->packets.n; i++)
+		policies_need(p, &p->packets.v[i].flow);
+	while ((code = flows_next(&walk, &c, err)) > 0) {
+		const struct cidr *subnet = &p->subnet[!ip_is_v4(&c.flow.to)];
+
+		r->n_connections +=
+			cidr_contains(subnet, &c.flow.from) || cidr_contains(subnet, &c.flow.to);
+		policies_need(p, &c.flow);
+	}
+	code = code ?: policies_load(p, &r->o, err);
+	if (code == 0 && policies_check_addresses(p, NULL, err) < 0)
+		fprintf(stderr,
+			"Warning: %s. Its connections may be missing, or have the wrong pod "
+			"and verdict, until the outdated Pod is deleted.\n",
+			err->text);
+	return code;
+}
+
+static bool is_wanted(void *arg, const struct review_flow *f)
+{
+	struct run *r = arg;
+
+	if (!policies_can_judge(&r->p, &f->flow))
+		return false; /* it is newer than load() */
+	return !r->before.store ||
+	       review_judge(&r->before, f).denied != review_judge(&r->review, f).denied;
+}
+
+static int read_traffic(struct run *r, struct review review, struct err *err)
+{
+	FILE *fast = agent_socket_ask(r->o.run_dir, "fast\n", &(int){0}, NULL);
+	int code;
+
+	r->review = review;
+	r->review.node = name_node;
+	r->review.arg = r;
+	r->traffic = (struct traffic){
+		&r->review,  &r->p.packets, is_wanted,
+		r,	     LIMIT_FLOWS,   .enforced = r->mode == NETPOL_ON && !r->before.store,
+		.fast = fast};
+	code = traffic_read(&r->traffic, err);
+	if (fast)
+		fclose(fast);
+	return code;
+}
+
+/* ---- tables ---- */
+
+static void print_left_out(const struct traffic *t)
+{
+	if (t->n_left_out)
+		printf("The list is cut: %zu more connections are not shown.\n", t->n_left_out);
+}
+
+static const char *verdict_of(const struct review_row *row, enum netpol_mode mode)
+{
+	if (!row->denied)
+		return row->why[0] ? "allowed" : "open";
+	return mode != NETPOL_ON ? "WOULD-DROP" : row->ended ? "ENDED" : "DENIED";
+}
+
+static void print_table(const struct review_row *rows, size_t n, enum netpol_mode mode)
+{
+	int from = (int)strlen("FROM"), to = (int)strlen("TO");
+
+	for (size_t i = 0; i < n; i++) {
+		from = MAX(from, (int)strlen(rows[i].from));
+		to = MAX(to, (int)strlen(rows[i].to));
+	}
+	printf("%-*s  %-*s  %-10s %5s  %-10s  POLICIES\n", from, "FROM", to, "TO", "PORT", "COUNT",
+	       "VERDICT");
+	for (const struct review_row *r = rows; r < rows + n; r++) {
+		printf("%-*s  %-*s  %-10s %5zu  %-10s  %s", from, r->from, to, r->to, r->port, r->n,
+		       verdict_of(r, mode), r->why[0] ? r->why : "-");
+		if (r->n_fast)
+			printf(" (%zu fast)", r->n_fast);
+		putchar('\n');
+	}
+}
+
+/* Row by row: a tree of all would take ten times their memory. */
+static void print_json(const struct review_row *rows, size_t n, const struct run *run)
+{
+	printf("{\n  \"mode\": \"%s\",\n  \"left_out\": %zu,\n  \"flows\": [",
+	       netpol_mode_names[run->mode], run->traffic.n_left_out);
+	for (const struct review_row *r = rows; r < rows + n; r++) {
+		json_t *row = json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I}", "from", r->from,
+					"to", r->to, "port", r->port, "connections",
+					(json_int_t)r->n, "allowed", !r->denied, "ended", r->ended,
+					"policies", r->why, "fast", (json_int_t)r->n_fast);
+
+		printf("%s\n    ", r == rows ? "" : ",");
+		json_dumpf(row, stdout, 0);
+		json_decref(row);
+	}
+	puts("\n  ]\n}");
+}
+
+static void print_flows(struct run *r, bool json)
+{
+	struct review_row *rows;
+	size_t n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);
+
+	n = review_drop_past(rows, n);
+	if (json)
+		print_json(rows, n, r);
+	else if (n)
+		print_table(rows, n, r->mode);
+	else
+		puts("No pod of this node has a connection now.");
+	if (!json)
+		print_left_out(&r->traffic);
+}
+
+static int refuse(const char *command, const char *why)
+{
+	fprintf(stderr, "loden %s: %s\nSee: loden %s --help\n", command, why, command);
+	return EXIT_USAGE;
+}
+
+int flows_main(int argc, char *argv[])
+{
+	const bool json = opts_take(&argc, argv, "json");
+	struct run r = {0};
+	struct err err;
+	int code;
+
+	if (opts_parse_command(argc, argv, NULL, &r.o, &err) < 0)
+		return refuse("flows", err.text);
+	if (r.o.help)
+		return fputs(flows_usage, stdout) < 0;
+	code = load(&r, false, &err) ?: read_traffic(&r, policies_review(&r.p), &err);
+	if (code < 0)
+		fprintf(stderr, "loden flows: %s\n", err.text);
+	else
+		print_flows(&r, json);
+	policies_fini(&r.p);
+	return code < 0 ? EXIT_UNKNOWN : 0;
+}
+
+/* ---- policy try ---- */
+
+static size_t read_bytes(void *file, void *buf, size_t size_bytes)
+{
+	return fread(buf, 1, size_bytes, file);
+}
+
+static void put_item(void *arg, const struct netpol_item *item)
+{
+	struct policies *p = arg;
+
+	policies_need_namespace(p, item->profile->namespace);
+	store_put(&p->store, item);
+}
+
+static int read_file(struct netpol_yaml *y, const char *path, struct err *err)
+{
+	FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "re");
+	int r;
+
+	if (!file)
+		return file_fail(err, "open", path);
+	y->path = file == stdin ? "standard input" : path;
+	r = netpol_yaml_stream(y, read_bytes, file, err);
+	if (ferror(file))
+		r = err_set(err, -EIO, "cannot read %s", TEXT_VALUE(y->path));
+	if (file != stdin)
+		fclose(file);
+	y->path = NULL;
+	return r;
+}
+
+static int is_manifest(const struct dirent *e)
+{
+	return e->d_type != DT_DIR &&
+	       (text_ends(e->d_name, ".yaml") || text_ends(e->d_name, ".yml") ||
+		text_ends(e->d_name, ".json"));
+}
+
+static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
+{
+	struct dirent **files = NULL;
+	const int n = strcmp(path, "-") == 0 ? -1 : scandir(path, &files, is_manifest, alphasort);
+	int r = n < 0 ? read_file(y, path, err) : 0;
+	char file[PATH_MAX];
+
+	for (int i = 0; i < n; i++) {
+		text_add(&TEXT(file), "%s/%s", path, files[i]->d_name);
+		r = r ?: read_file(y, file, err);
+		free(files[i]);
+	}
+	free(files);
+	return r;
+}
+
+/* The store has both the cluster's policies and those of the files. */
+static struct review review_of(struct policies *p, bool with_files)
+{
+	struct review r = policies_review(p);
+	const struct judge_policies all = r.policies;
+
+	r.any_policy |= with_files;
+	r.policies.n = 0;
+	for (size_t i = 0; i < all.n; i++) {
+		const struct netpol_item *of_file = store_find(&p->store, netpol_yaml_id(all.v[i]));
+		const bool is_new = all.v[i] == of_file, is_replaced = of_file && !is_new;
+
+		if (with_files ? !is_replaced : !is_new)
+			r.policies.v[r.policies.n++] = all.v[i];
+	}
+	return r;
+}
+
+/* Prints the rows that are `denied` with the files, or the others. */
+static size_t print_changes(struct run *r, const struct review_row *rows, size_t n_rows,
+			    bool denied)
+{
+	struct review_row *changed = arena_array(&r->p.arena, struct review_row, n_rows);
+	size_t n = 0;
+
+	for (const struct review_row *row = rows; row < rows + n_rows; row++) {
+		if (row->denied == denied && (row->n || review_has_via(row->first) || !denied))
+			changed[n++] = *row;
+	}
+	if (n)
+		puts(denied ? "These connections would end:"
+			    : "These are denied now, and would be allowed:");
+	if (n)
+		print_table(changed, n, NETPOL_AUDIT);
+	return n;
+}
+
+static void print_namespaces(const struct run *r)
+{
+	const char *last = "";
+
+	for (size_t i = 0; i < r->review.policies.n; i++) {
+		const struct netpol_item *policy = r->review.policies.v[i];
+		const char *name = policy->profile->namespace;
+
+		if (strcmp(name, last) != 0 && !store_namespace(&r->p.store, name))
+			printf("The namespace %s of policy %s does not exist, and the files do "
+			       "not create it.\n",
+			       name, policy->name);
+		last = name;
+	}
+}
+
+/* This needs far more of the cluster than the verdicts do, so it comes last. */
+static void print_mistakes(struct run *r)
+{
+	struct mistakes m;
+	struct err err;
+
+	fflush(stdout);
+	r->p.profiles = true;
+	if (policies_load(&r->p, &r->o, &err) < 0) {
+		printf("\nThe policies are not checked for mistakes: %s\n", err.text);
+		return;
+	}
+	r->review = review_of(&r->p, true);
+	m = policies_mistakes(&r->p, &r->review);
+	for (size_t i = 0; i < r->review.policies.n; i++) {
+		const struct netpol_item *policy = r->review.policies.v[i];
+
+		if (policy->id == netpol_yaml_id(policy))
+			mistakes_find(&m, policy);
+	}
+	for (const struct finding *f = m.v; f < m.v + m.n; f++)
+		printf("\n%s.\n  So %s.\n  %.*s\n", f->cause, f->effect,
+		       (int)strcspn(f->remedy + 2, "\n"), f->remedy + 2);
+	if (m.n_left_out)
+		printf("\n%zu more findings are not shown.\n", m.n_left_out);
+}
+
+/* Returns the exit code. */
+static int compare(struct run *r, struct err *err)
+{
+	struct review_row *rows;
+	size_t n, n_ended;
+
+	if (load(r, true, err) < 0)
+		return EXIT_UNKNOWN;
+	r->before = review_of(&r->p, false);
+	if (read_traffic(r, review_of(&r->p, true), err) < 0)
+		return EXIT_UNKNOWN;
+	print_namespaces(r);
+	n = review_rows(&r->review, r->traffic.v, r->traffic.n, &rows);
+	n_ended = print_changes(r, rows, n, true);
+	if (!n_ended)
+		printf("No connection would end. The pods of this node have %zu now.\n",
+		       r->n_connections);
+	print_changes(r, rows, n, false);
+	print_left_out(&r->traffic);
+	if (!r->p.any_policy)
+		printf("\nThe cluster's first policy turns on the address check: each pod may "
+		       "then use only its own addresses.\n"
+		       "  This command saw only %d s of packets. The mode audit finds the "
+		       "rest.\n  " REVIEW_ROUTER_FIX ".\n",
+		       SAMPLE_MS / 1000);
+	print_mistakes(r);
+	return n_ended ? EXIT_ENDS : 0;
+}
+
+/* Files need no flag, but kubectl's is accepted. Returns the new number of words. */
+static int drop_file_flags(int argc, char *argv[])
+{
+	int n = 0;
+
+	for (int i = 0; i < argc; i++) {
+		if (text_begins(argv[i], "-f=") || text_begins(argv[i], "--filename="))
+			argv[n++] = strchr(argv[i], '=') + 1;
+		else if (strcmp(argv[i], "-f") != 0 && strcmp(argv[i], "--filename") != 0)
+			argv[n++] = argv[i];
+	}
+	return n;
+}
+
+int flows_policy_main(int argc, char *argv[])
+{
+	const char *n = opts_take_value(&argc, argv, "n"),
+		   *namespace = opts_take_value(&argc, argv, "namespace") ?: n;
+	struct run r = {0};
+	struct netpol_yaml y = {.namespace = namespace ?: "default", .put = put_item, .arg = &r.p};
+	struct err err;
+	int first, code = 0;
+
+	argc = drop_file_flags(argc, argv);
+	opts_flags_first(argc, argv);
+	if (opts_parse(argc, argv, &r.o, &err) < 0)
+		return refuse("policy", err.text);
+	if (r.o.help)
+		return fputs(policy_usage, stdout) < 0;
+	first = r.o.n_read + (r.o.n_read < argc && strcmp(argv[r.o.n_read], "--") == 0) + 1;
+	if (first >= argc || strcmp(argv[first - 1], "try") != 0)
+		return refuse("policy", "write: loden policy try FILE...");
+	for (int i = first; code == 0 && i < argc; i++)
+		code = read_path(&y, argv[i], &err);
+	if (code == 0 && !y.n)
+		code = err_set(&err, -EINVAL, "%s has no NetworkPolicy%s",
+			       strcmp(argv[first], "-") ? TEXT_VALUE(argv[first])
+							: "standard input",
+			       first + 1 < argc ? ", nor have the other files" : "");
+	if (code == 0 && y.n_defaulted && !namespace)
+		printf("Policies without a namespace (%zu) are tried in the namespace default. "
+		       "Choose another with -n.\n",
+		       y.n_defaulted);
+	code = code < 0 ? EXIT_USAGE : compare(&r, &err);
+	if (code > EXIT_ENDS)
+		fprintf(stderr, "loden policy: %s\n", err.text);
+	policies_fini(&r.p);
+	return code;
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_HELP_H
+#define CLI_HELP_H
+/* `loden agent --help`, the man page loden(8) and loden.conf.example, all made from the table of
+ * options. The other man pages are in cli/manual.h.
+ *
+ * docs/man/loden.8 and deploy/loden.conf.example contain what help_man() and help_conf() print. A
+ * unit test compares them; `loden man` writes them again.
+ */
+
+#include <stdio.h>
+
+void help_agent(FILE *out);
+void help_man(FILE *out);
+void help_conf(FILE *out);
+
+/* For man pages: text in which roff finds no requests of its own. */
+void help_roff(FILE *out, const char *text);
+/* The explanation of a flag or key (sentences, the last one without full stop) and its default;
+ * NULL = none. */
+void help_entry(FILE *out, const char *help, const char *fallback);
+
+#endif

@@ -1,0 +1,215 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cli/manual.h"
+
+#include <string.h>
+
+#include "backend/backend.h"
+#include "cli/help.h"
+#include "model/cni.h"
+#include "wire/cni/keys.h"
+#include "wire/netconf.h"
+
+#define EXIT_USAGE 2
+
+/* One key: its name, what values it takes, and its explanation. */
+static void write_key(FILE *out, const char *key, const char *value, const char *help,
+		      const char *fallback)
+{
+	fputs(".TP\n.BR ", out);
+	help_roff(out, key);
+	fputs(" \" (", out);
+	for (; *value; value++) { /* a quote would end the argument of .BR */
+		if (*value == '"')
+			fputs("\\(dq", out);
+		else
+			fputc(*value, out);
+	}
+	fputs(")\"\n", out);
+	help_entry(out, help, fallback);
+}
+
+/* --- net-conf.json(5) ------------------------------------------------------------------------- */
+
+static const char netconf_head[] =
+	".\\\" SPDX-License-Identifier: Apache-2.0\n"
+	".\\\" Written by \"loden man net-conf.json\" from src/wire/netconf.c; do not edit.\n"
+	".TH NET\\-CONF.JSON 5 \"\" \"loden\" \"File formats\"\n"
+	".SH NAME\n"
+	"net\\-conf.json \\- configuration of the pod network\n"
+	".SH DESCRIPTION\n"
+	"A JSON object with the configuration of the network, the same for all nodes of a\n"
+	"cluster. flannel has the same format.\n"
+	".PP\n"
+	"On Kubernetes it is the file\n"
+	".I /etc/kube\\-flannel/net\\-conf.json\n"
+	"in the agent's pod, from the ConfigMap kube\\-flannel\\-cfg.\n"
+	"With etcd it is the value of the key\n"
+	".IR /coreos.com/network/config :\n"
+	".PP\n"
+	".RS\n"
+	".nf\n"
+	"etcdctl put /coreos.com/network/config \\(aq{\n"
+	"  \"Network\": \"10.244.0.0/16\",\n"
+	"  \"Backend\": {\"Type\": \"vxlan\"}\n"
+	"}\\(aq\n"
+	".fi\n"
+	".RE\n"
+	".PP\n"
+	"Keys can be written in upper or lower case. Unknown keys are ignored.\n"
+	"If values are wrong,\n"
+	".B loden status\n"
+	"and the log name all of them. A new node then waits until you have corrected them. A\n"
+	"network that already works keeps its old configuration.\n"
+	".SH KEYS\n";
+
+static void write_netconf_keys(FILE *out, const struct netconf_key *keys, size_t n)
+{
+	for (const struct netconf_key *k = keys; k < keys + n; k++) {
+		/* No key takes all numbers of 32 bits: its help names the limits. */
+		bool any = k->type == NETCONF_UINT32;
+
+		write_key(out, k->key, any ? "a whole number" : netconf_type_wants(k->type),
+			  k->help, k->fallback);
+	}
+}
+
+static void write_netconf(FILE *out)
+{
+	size_t n;
+	const struct netconf_key *keys = netconf_keys(&n);
+
+	fputs(netconf_head, out);
+	write_netconf_keys(out, keys, n);
+	write_key(out, "Backend", "an object", "How packets get to other nodes. Needs a Type",
+		  "{\"Type\":\"udp\"}");
+	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++) {
+		const struct backend *b = backend_find(i);
+		char type[LINK_NAME_SIZE + 2];
+
+		fputs(".SH BACKEND ", out);
+		for (const char *c = b->name; *c; c++)
+			fputc(*c >= 'a' && *c <= 'z' ? *c - ('a' - 'A') : *c, out);
+		snprintf(type, sizeof(type), "\"%s\"", b->name);
+		fputc('\n', out);
+		write_key(out, "Type", type, b->help, NULL);
+		write_netconf_keys(out, b->keys, b->n_keys);
+	}
+	fputs(".SH CHANGING THE BACKEND\n"
+	      "Among vxlan, host\\-gw, wireguard and ipip, change Type or VNI, and running agents\n"
+	      "follow. Connections live. Other backends need a restart of each agent.\n"
+	      "To see what would happen, and what stands in the way:\n"
+	      ".B loden plan new\\-net\\-conf.json\n"
+	      ".SH SEE ALSO\n"
+	      ".BR loden (8)\n",
+	      out);
+}
+
+/* --- loden-cni(8) ----------------------------------------------------------------------------- */
+
+static const char cni_head[] =
+	".\\\" SPDX-License-Identifier: Apache-2.0\n"
+	".\\\" Written by \"loden man loden-cni\" from src/wire/cni/keys.c; do not edit.\n"
+	".TH LODEN\\-CNI 8 \"\" \"loden\" \"System administration\"\n"
+	".SH NAME\n"
+	"loden\\-cni \\- CNI plugins for the network of pods\n"
+	".SH DESCRIPTION\n"
+	"A container runtime calls CNI plugins to connect a pod to the network, to check the\n"
+	"connection, and to remove it. This program contains several plugins. The name by which\n"
+	"it is called selects one; called as\n"
+	".BR loden\\-cni ,\n"
+	"the key\n"
+	".B type\n"
+	"of the configuration does.\n"
+	".PP\n"
+	"To install the plugins:\n"
+	".B loden install\\-cni\n"
+	".PP\n"
+	"The plugins need no other programs. The plugin\n"
+	".B flannel\n"
+	"needs the file\n"
+	".IR /run/flannel/subnet.env ,\n"
+	"which the agent writes. The agent need not run when a pod starts.\n"
+	".PP\n"
+	"You can replace the reference plugins of the same names while pods run, and go back:\n"
+	"results, errors, files and network setup are the same.\n";
+
+static const char cni_tail[] =
+	".SH ENVIRONMENT\n"
+	".TP\n"
+	".B CNI_COMMAND\n"
+	"What to do: ADD, DEL, CHECK, GC, STATUS or VERSION. If it is not set, the program prints\n"
+	"its version.\n"
+	".TP\n"
+	".BR CNI_CONTAINERID \", \" CNI_NETNS \", \" CNI_IFNAME\n"
+	"The pod: its id, its network namespace, and the name of its interface.\n"
+	".TP\n"
+	".B CNI_ARGS\n"
+	"Pairs of KEY=VALUE, separated by semicolons. The plugins know IP, GATEWAY, MAC and\n"
+	"IgnoreUnknown.\n"
+	".TP\n"
+	".B CNI_PATH\n"
+	"Directories with other plugins, separated by colons.\n"
+	".SH FILES\n"
+	".TP\n"
+	".I /run/flannel/subnet.env\n"
+	"This node's subnet and MTU, written by the agent.\n"
+	".TP\n"
+	".I /var/lib/cni/flannel\n"
+	"For each pod, the configuration that flannel has passed to the next plugin.\n"
+	".TP\n"
+	".I /var/lib/cni/networks\n"
+	"For each network, one file for each address in use.\n"
+	".SH EXIT STATUS\n"
+	"0: done; standard output has the result, if there is one. 1: failed; standard output has\n"
+	"a JSON object with code, msg and details.\n"
+	".SH SEE ALSO\n"
+	".BR loden (8),\n"
+	".I https://www.cni.dev/docs/spec\n";
+
+static void write_cni(FILE *out)
+{
+	fputs(cni_head, out);
+	fputs(".PP\nVersions of the protocol:", out);
+	for (size_t i = 0; i < CNI_VERSION__COUNT; i++)
+		fprintf(out, "%s %s", i ? "," : "", cni_version_names[i]);
+	fputs(".\n.SH PLUGINS AND THEIR KEYS\n", out);
+	for (enum cni_keys_plugin p = 0; p < CNI_KEYS__COUNT; p++) {
+		fputs(".SS ", out);
+		help_roff(out, cni_keys_plugin_names[p]);
+		fputc('\n', out);
+		help_entry(out, cni_keys_plugin_help[p], NULL);
+		for (size_t i = 0; i < cni_keys_n; i++) {
+			const struct cni_key *k = &cni_keys[i];
+
+			if (k->plugin == p)
+				write_key(out, k->key, k->value, k->help, k->fallback);
+		}
+	}
+	fputs(cni_tail, out);
+}
+
+/* --- the command ------------------------------------------------------------------------------ */
+
+const struct manual_page manual_pages[] = {
+	{"loden", help_man, "docs/man/loden.8"},
+	{"loden-cni", write_cni, "docs/man/loden-cni.8"},
+	{"net-conf.json", write_netconf, "docs/man/net-conf.json.5"},
+	{"loden.conf", help_conf, "deploy/loden.conf.example"},
+};
+const size_t manual_pages_n = sizeof(manual_pages) / sizeof(manual_pages[0]);
+
+int manual_main(int argc, char *argv[])
+{
+	const char *name = argc > 1 ? argv[1] : "loden";
+
+	for (size_t i = 0; i < manual_pages_n; i++) {
+		if (!strcmp(name, manual_pages[i].name)) {
+			manual_pages[i].write(stdout);
+			return 0;
+		}
+	}
+	fputs("Usage: loden man [PAGE], where PAGE is one of:\n", stderr);
+	for (size_t i = 0; i < manual_pages_n; i++)
+		fprintf(stderr, "  %s\n", manual_pages[i].name);
+	return EXIT_USAGE;
+}

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_MANUAL_H
+#define CLI_MANUAL_H
+/* `loden man [PAGE]` prints a man page or loden.conf.example, made from tables in the source. The
+ * source tree has a copy of each; a unit test compares them. */
+
+#include <stddef.h>
+#include <stdio.h>
+
+struct manual_page {
+	const char *name;
+	void (*write)(FILE *out);
+	const char *path; /* of the copy in the source tree */
+};
+
+extern const struct manual_page manual_pages[];
+extern const size_t manual_pages_n;
+
+/* Without PAGE: loden(8). */
+int manual_main(int argc, char *argv[]);
+
+#endif

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+cli_sources = files(
+	'bundle.c',
+	'check.c',
+	'cluster.c',
+	'commands.c',
+	'flows.c',
+	'help.c',
+	'history.c',
+	'manual.c',
+	'nodes.c',
+	'preview.c',
+	'uninstall.c',
+)

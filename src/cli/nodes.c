@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cli/nodes.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "agent/front.h"
+#include "agent/opts.h"
+#include "cli/commands.h"
+#include "core/reach/survey.h"
+#include "os/agent_socket.h"
+#include "os/net/ping.h"
+#include "wire/nodes.h"
+
+#define EVERY_MS 50 /* 20 packets a second */
+#define LAST_MS	 500
+
+struct tour {
+	struct ping ping;
+	struct survey_node *nodes; /* owned */
+	size_t n, room;
+	uint64_t *sent_us; /* owned; of each node's packet, by ping_now_us() */
+	uint16_t pass;
+};
+
+/* ---- packets ---- */
+
+static void on_packet(void *arg, const struct ping_echo *e)
+{
+	struct tour *t = arg;
+
+	for (size_t i = 0; i < t->n && !e->request && e->number == t->pass; i++) {
+		struct survey_node *n = &t->nodes[i];
+
+		if (!n->asked_bytes || !ip_eq(&n->to, &e->from))
+			continue;
+		n->answered = true;
+		if (n->asked_bytes == REACH_SMALL_BYTES)
+			n->took_us =
+				e->at_us > t->sent_us[i] ? (uint32_t)(e->at_us - t->sent_us[i]) : 1;
+		return;
+	}
+}
+
+static void wait_ms(struct tour *t, unsigned ms)
+{
+	const struct timespec pause = {.tv_sec = ms / 1000, .tv_nsec = ms % 1000 * 1000000L};
+
+	nanosleep(&pause, NULL);
+	ping_read(&t->ping, on_packet, t);
+}
+
+/* Only for people: programs read the table. */
+static void show_progress(const struct tour *t, size_t i)
+{
+	if (isatty(STDERR_FILENO))
+		fprintf(stderr, i < t->n ? "\rpass %u: %zu of %zu nodes " : "\r\033[K", t->pass, i,
+			t->n);
+}
+
+/* False: there was nothing left to ask. */
+static bool make_pass(struct tour *t)
+{
+	bool asks = false;
+
+	t->pass++;
+	for (size_t i = 0; i < t->n; i++) {
+		const uint32_t size = survey_ask(&t->nodes[i]);
+
+		if (!size)
+			continue;
+		asks = true;
+		show_progress(t, i);
+		t->sent_us[i] = ping_now_us();
+		ping_send(&t->ping, &t->nodes[i].to, t->pass, size);
+		wait_ms(t, EVERY_MS);
+	}
+	/* Most answers have come by now: the last ones get the same time. */
+	for (unsigned ms = 0; asks && ms < LAST_MS; ms += EVERY_MS) {
+		bool waits = false;
+
+		for (size_t i = 0; i < t->n; i++)
+			waits |= t->nodes[i].asked_bytes && !t->nodes[i].answered;
+		if (!waits)
+			break;
+		wait_ms(t, EVERY_MS);
+	}
+	for (size_t i = 0; i < t->n; i++)
+		survey_end(&t->nodes[i]);
+	return asks;
+}
+
+/* ---- the list ---- */
+
+static void add(struct tour *t, const struct survey_node *n)
+{
+	if (t->n == t->room) {
+		t->room = MAX(2 * t->room, (size_t)64);
+		t->nodes = MUST(realloc(t->nodes, t->room * sizeof(*t->nodes)));
+		t->sent_us = MUST(realloc(t->sent_us, t->room * sizeof(*t->sent_us)));
+	}
+	t->nodes[t->n++] = *n;
+}
+
+/* An older agent does not know this request: its answer is an error in words. */
+static int list(struct tour *t, const char *run_dir, struct err *err)
+{
+	int code;
+	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, err);
+	struct survey_node n;
+	char line[200];
+
+	if (!answer)
+		return -EPROTO;
+	while (fgets(line, sizeof(line), answer)) {
+		if (code == FRONT_READY && survey_read(line, &n))
+			add(t, &n);
+		else if (code != FRONT_READY)
+			err_set(err, 0, "%.*s", (int)strcspn(line, "\n"), line);
+	}
+	fclose(answer);
+	return code == FRONT_READY ? 0 : -EPROTO;
+}
+
+/* After the tour, whose packets cause handshakes. False: the backend has none. */
+static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t n)
+{
+	int code;
+	FILE *answer = agent_socket_ask(run_dir, "handshakes\n", &code, NULL);
+	struct reach_handshakes all = {0};
+	struct arena arena = {0};
+	char line[200];
+
+	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+		char *rest, *word = strtok_r(line, " ", &rest);
+		const long long age_s = word ? strtoll(rest, NULL, 10) : -1;
+		const struct reach_handshake last = {
+			age_s < 0 ? REACH_HANDSHAKE_NEVER : REACH_HANDSHAKE_MADE,
+			word && strstr(rest, "relay"), (uint32_t)MAX(age_s, 0)};
+		struct cidr subnet;
+
+		if (word && cidr_parse(word, &subnet))
+			reach_handshakes_add(&all, &subnet, last, &arena);
+	}
+	if (answer)
+		fclose(answer);
+	reach_handshakes_give(&all, peers, n);
+	arena_fini(&arena);
+	return all.n > 0;
+}
+
+static void print(const struct tour *t, const char *run_dir, bool json)
+{
+	struct reach_peer *found = MUST(calloc(t->n + 1, sizeof(*found)));
+	char line[400], *text;
+	bool greets;
+
+	survey_results(t->nodes, t->n, found);
+	greets = add_handshakes(run_dir, found, t->n);
+	if (json) {
+		text = nodes_json(found, t->n, 0);
+		puts(text);
+		free(text);
+	} else if (!t->n) {
+		puts("No other node is known yet.");
+	} else {
+		reach_format_head(0, greets, &TEXT(line));
+		fputs(line, stdout);
+	}
+	for (size_t i = 0; i < t->n && !json; i++) {
+		reach_format(&found[i], 0, greets, &TEXT(line));
+		fputs(line, stdout);
+	}
+	free(found);
+}
+
+static int measure_all(const char *run_dir, bool json)
+{
+	struct tour t = {.n = 0};
+	struct err err = {""};
+
+	if (list(&t, run_dir, &err) < 0 || ping_open(&t.ping, &err) < 0) {
+		fprintf(stderr, "loden nodes: %s\n", err.text);
+		free(t.nodes);
+		free(t.sent_us);
+		return FRONT_NO_AGENT;
+	}
+	while (make_pass(&t))
+		;
+	show_progress(&t, t.n);
+	print(&t, run_dir, json);
+	ping_close(&t.ping);
+	free(t.nodes);
+	free(t.sent_us);
+	return 0;
+}
+
+int nodes_main(int argc, char *argv[])
+{
+	const bool all = opts_take(&argc, argv, "all"), json = opts_take(&argc, argv, "json");
+	struct opts o;
+	struct err err;
+
+	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
+		fprintf(stderr, "loden nodes: %s\nSee: loden nodes --help\n", err.text);
+		return FRONT_NO_AGENT;
+	}
+	if (o.help) {
+		puts("Usage: loden nodes [--all] [--json] [--run-dir DIR]\n"
+		     "Do packets get to other nodes, and back? Each node measures a few others.\n"
+		     "--all measures the ways to all nodes now, 20 packets a second. --json is for "
+		     "programs.\n"
+		     "Exit code: 0, 2 no agent answers.");
+		return 0;
+	}
+	return all ? measure_all(o.run_dir, json)
+		   : commands_relay("nodes", json ? "nodes json\n" : "nodes\n", o.run_dir);
+}

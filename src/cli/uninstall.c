@@ -1,0 +1,737 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "cli/uninstall.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <linux/netlink.h>
+#include <net/if.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/cni/files.h"
+#include "agent/conf.h"
+#include "agent/earlier_loss.h"
+#include "agent/kube/policy_settings.h"
+#include "agent/kube/servers.h"
+#include "agent/lease_record.h"
+#include "agent/netpol.h"
+#include "agent/opts_notes.h"
+#include "agent/private_key.h"
+#include "agent/process.h"
+#include "agent/recorder.h"
+#include "agent/saved.h"
+#include "agent/source.h"
+#include "core/adopt.h"
+#include "core/diff.h"
+#include "core/want/names.h"
+#include "diag/cmd/fix.h"
+#include "os/add_failure.h"
+#include "os/kernel/flanneld.h"
+#include "os/kernel/kernel.h"
+#include "os/net/standin.h"
+#include "os/nft/hostports.h"
+#include "os/ports.h"
+#include "wire/cni/merge.h"
+#include "wire/etcd/keys.h"
+#include "wire/server_url.h"
+
+#define SLICE	      256
+#define LINES_A_KIND  4
+#define OVERLAYS_MAX  16
+#define EXIT_FAILED   1
+#define EXIT_USAGE    2
+#define HOST_ROOT     "/host" /* as in the pods of `kubectl debug node` */
+#define KINDS_REMOVED (OBJECT_ALL & ~OBJECT_BIT(OBJECT_SYSCTL))
+
+extern char **environ;
+
+struct job {
+	const struct opts *opts;
+	struct brain_conf conf;
+	struct os *os;
+	struct adopt adopt;
+	struct os_names names;
+	char overlays[OVERLAYS_MAX][LINK_NAME_SIZE]; /* names of their links */
+	size_t n_overlays;
+	struct link found; /* by the last look(); all zeroes = no such link */
+	size_t removed[OBJECT__COUNT];
+	size_t n_failed;
+	bool pods_stay; /* so does all that they need */
+	bool lease;	/* --lease */
+	bool lease_failed;
+	bool cni;	    /* --cni */
+	bool flannel_rules; /* flannel's firewall rules are there */
+};
+
+/* --- finding what is ours --------------------------------------------------------------------- */
+
+static void on_link(void *arg, const struct object *o)
+{
+	struct job *j = arg;
+
+	if (o->kind == OBJECT_LINK)
+		j->found = *o->link;
+}
+
+/* Reads the link of this name from the kernel into j->found. */
+static int look(struct job *j, enum dev dev, const char *name, struct err *err)
+{
+	struct os_names names = j->names;
+	const struct os_dump what = {OBJECT_BIT(OBJECT_LINK), on_link, j};
+	struct os_taken taken;
+	int r;
+
+	j->found = (struct link){0};
+	text_copy(names.dev[dev], sizeof(names.dev[dev]), name);
+	kernel_set_names(j->os, &names);
+	r = kernel_dump(j->os, &what, &taken, err);
+	return r;
+}
+
+static bool is_marked(const struct job *j)
+{
+	return !strcmp(j->found.alias, j->names.link_alias);
+}
+
+static void print_unmarked(const struct job *j, const char *what, const char *name)
+{
+	char alias[4 * LINK_ALIAS_SIZE] = "";
+	struct text t = TEXT(alias);
+
+	text_add_escaped(&t, j->found.alias, strlen(j->found.alias));
+	if (alias[0])
+		printf("left     %s %s: not this agent's: its alias is \"%s\", not \"%s\"\n", what,
+		       name, alias, j->names.link_alias);
+	else
+		printf("left     %s %s: not marked as Loden's. If nothing uses it: ip link delete "
+		       "%s\n",
+		       what, name, name);
+}
+
+/* No link has this name. For such a name the kernel side finds the link by its mark. */
+#define NO_NAME "?"
+
+static bool is_found(const struct job *j, const char *name)
+{
+	for (size_t i = 0; i < j->n_overlays; i++) {
+		if (!strcmp(j->overlays[i], name))
+			return true;
+	}
+	return false;
+}
+
+/* Finds a link of ours that somebody has renamed. */
+static int find_renamed(struct job *j, enum dev dev, struct err *err)
+{
+	int r = look(j, dev, NO_NAME, err);
+
+	if (r == 0 && j->n_overlays < OVERLAYS_MAX && j->found.dev == dev &&
+	    !is_found(j, j->found.name))
+		text_copy(j->overlays[j->n_overlays++], LINK_NAME_SIZE, j->found.name);
+	return r;
+}
+
+/* flannel has links with the same names. The alias says which are ours. */
+static int find_overlays(struct job *j, struct err *err)
+{
+	struct if_nameindex *links = if_nameindex();
+	int r = links ? 0 : err_set(err, -errno, "cannot list links: %s", strerror(errno));
+
+	names_link_alias(&j->conf, j->names.link_alias);
+	for (size_t i = 0; links && links[i].if_name && j->n_overlays < OVERLAYS_MAX; i++) {
+		const char *name = links[i].if_name;
+
+		if (!text_begins(name, "flannel"))
+			continue;
+		r = look(j, DEV_OVERLAY, name, err);
+		if (r < 0)
+			break;
+		if (link_is_overlay(j->found.kind) && is_marked(j))
+			text_copy(j->overlays[j->n_overlays++], LINK_NAME_SIZE, name);
+		else if (j->found.kind != LINK_BRIDGE)
+			print_unmarked(j, "link", name);
+	}
+	if_freenameindex(links);
+	if (r == 0)
+		r = find_renamed(j, DEV_OVERLAY, err);
+	return r < 0 ? r : find_renamed(j, DEV_OVERLAY6, err);
+}
+
+/* How many links are attached to the bridge. Nearly all are pods. */
+static size_t count_ports(const char *bridge)
+{
+	char path[80];
+	size_t n = 0;
+	DIR *dir;
+
+	snprintf(path, sizeof(path), "/sys/class/net/%s/brif", bridge);
+	dir = opendir(path);
+	if (!dir)
+		return 0;
+	for (struct dirent *e = readdir(dir); e; e = readdir(dir))
+		n += e->d_name[0] != '.';
+	closedir(dir);
+	return n;
+}
+
+/* Removes our mark from a bridge that stays for its pods: another program may take it over. */
+static int unmark_bridge(struct job *j, struct err *err)
+{
+	struct os_names names = j->names;
+	struct link marked = j->found, plain = j->found;
+	const struct op_failure *failures;
+	struct op op = {OP_SET, {OBJECT_LINK, {&plain}}, {OBJECT_LINK, {&marked}}};
+	struct plan plan = {&op, 1};
+	struct arena arena;
+	size_t n_failures;
+	int r;
+
+	plain.alias[0] = '\0';
+	text_copy(names.dev[DEV_BRIDGE], LINK_NAME_SIZE, plain.name);
+	kernel_set_names(j->os, &names);
+	arena_init(&arena, 0);
+	r = kernel_apply(j->os, &plan, &arena, &failures, &n_failures, err);
+	if (r == 0 && n_failures) {
+		printf("FAILED   bridge %s: cannot remove Loden's mark: %s\n", plain.name,
+		       failures[0].text);
+		j->n_failed++;
+	}
+	arena_fini(&arena);
+	return r;
+}
+
+/* Decides whether the bridge is removed, and says so if not. */
+static int judge_bridge(struct job *j, bool all, struct err *err)
+{
+	size_t ports;
+	int r;
+
+	if (!j->conf.bridge)
+		return 0;
+	r = look(j, DEV_BRIDGE, j->conf.bridge_name, err);
+	if (r < 0 || j->found.dev != DEV_BRIDGE)
+		return r;
+	ports = count_ports(j->found.name);
+	if (!is_marked(j)) {
+		print_unmarked(j, "bridge", j->conf.bridge_name);
+	} else if (ports && !all) {
+		printf("left     bridge %s and its address: %zu pod%s still there. After the last "
+		       "one: ip link delete %s\n",
+		       j->conf.bridge_name, ports, ports == 1 ? " is" : "s are",
+		       j->conf.bridge_name);
+		j->pods_stay = true;
+		return unmark_bridge(j, err);
+	} else {
+		text_copy(j->names.dev[DEV_BRIDGE], LINK_NAME_SIZE, j->conf.bridge_name);
+		j->adopt.uninstall_bridge = true;
+	}
+	return 0;
+}
+
+static void on_firewall(void *arg, const struct object *o)
+{
+	struct job *j = arg;
+
+	j->flannel_rules |= adopt_is_flannel_firewall(o);
+}
+
+/* After the way back, flannel uses the link and the plugins that still have our marks. A flannel
+ * inside another program, as in k3s, shows only by its rules, which our agent had deleted. */
+static int refuse_beside_flannel(struct job *j, struct err *err)
+{
+	const struct os_dump what = {OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_FW_CHAIN),
+				     on_firewall, j};
+	struct flanneld flanneld = {0};
+	struct os_taken taken;
+	int r;
+
+	flanneld_look(&flanneld, "/proc", true, 1);
+	if (flanneld.who.pid)
+		return err_set(err, -EBUSY,
+			       "flanneld runs (pid %d), and may need Loden's link and plugins. "
+			       "Nothing was removed",
+			       (int)flanneld.who.pid);
+	kernel_set_names(j->os, &j->names);
+	r = kernel_dump(j->os, &what, &taken, err);
+	if (r == 0 && j->flannel_rules)
+		return err_set(err, -EBUSY,
+			       "flannel's firewall rules are there, so flannel may run. It "
+			       "would need Loden's link and plugins. Nothing was removed. If "
+			       "flannel is gone, reboot the node and try again");
+	return r;
+}
+
+/* --- removing it ------------------------------------------------------------------------------ */
+
+static void feed_diff(void *arg, const struct object *o)
+{
+	diff_feed(arg, o);
+}
+
+static bool has_failed(const struct op_failure *failures, size_t n, size_t op, struct err *ret_why)
+{
+	for (size_t i = 0; i < n; i++) {
+		if (failures[i].op != op)
+			continue;
+		err_set(ret_why, 0, "%s",
+			failures[i].text[0] ? failures[i].text : strerror(-failures[i].code));
+		return true;
+	}
+	return false;
+}
+
+static void report(struct job *j, const struct plan *plan, const struct op_failure *failures,
+		   size_t n_failures)
+{
+	for (size_t i = 0; i < plan->n; i++) {
+		const struct op *op = &plan->ops[i];
+		char line[OP_STRLEN] = "";
+		struct text t = TEXT(line);
+		struct err why;
+
+		object_format(&op->object, kernel_devmap(j->os), &t);
+		if (has_failed(failures, n_failures, i, &why)) {
+			printf("FAILED   %s: %s\n", line, why.text);
+			j->n_failed++;
+		} else if (++j->removed[op->object.kind] <= LINES_A_KIND) {
+			printf("removed  %s\n", line);
+		}
+	}
+}
+
+/* Removes everything of ours that belongs to the links in j->names. */
+static int sweep(struct job *j, struct err *err)
+{
+	static const struct netstate nothing;
+	const struct op_failure *failures;
+	struct op ops[SLICE];
+	struct arena arena;
+	struct diff diff;
+	const struct os_dump what = {KINDS_REMOVED, feed_diff, &diff};
+	struct os_taken taken;
+	size_t n, n_failures;
+	int r;
+
+	arena_init(&arena, 0);
+	kernel_set_names(j->os, &j->names);
+	diff_begin(&diff, &nothing, KINDS_REMOVED, &j->adopt, &arena);
+	r = kernel_dump(j->os, &what, &taken, err);
+	do {
+		struct plan plan = {.ops = ops};
+
+		n = plan.n = r < 0 ? 0 : diff_next(&diff, ops, SLICE);
+		if (n)
+			r = kernel_apply(j->os, &plan, &arena, &failures, &n_failures, err);
+		if (n && r == 0)
+			report(j, &plan, failures, n_failures);
+	} while (n == SLICE);
+	arena_fini(&arena);
+	return r;
+}
+
+static int sweep_all(struct job *j, struct err *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; r == 0 && i < MAX(j->n_overlays, (size_t)1); i++) {
+		j->names.dev[DEV_OVERLAY][0] = '\0';
+		if (i < j->n_overlays)
+			text_copy(j->names.dev[DEV_OVERLAY], LINK_NAME_SIZE, j->overlays[i]);
+		r = sweep(j, err);
+	}
+	for (int kind = 0; kind < OBJECT__COUNT; kind++) {
+		if (j->removed[kind] > LINES_A_KIND)
+			printf("removed  %zu more objects of kind %s\n",
+			       j->removed[kind] - LINES_A_KIND, object_kind_name(kind));
+	}
+	return r;
+}
+
+/* False = it is still there. */
+static bool remove_file(const char *dir, const char *name)
+{
+	char path[FILE_PATH_SIZE];
+
+	if (unlink(file_in_dir(dir, name, path)) == 0) {
+		printf("removed  %s\n", TEXT_VALUE(path));
+	} else if (errno != ENOENT) {
+		printf("left     %s: %s\n", TEXT_VALUE(path), strerror(errno));
+		return false;
+	}
+	return true;
+}
+
+static void remove_dir(const char *dir)
+{
+	if (rmdir(dir) == 0)
+		printf("removed  %s\n", TEXT_VALUE(dir));
+	else if (errno != ENOENT)
+		printf("left     %s: %s\n", TEXT_VALUE(dir), strerror(errno));
+}
+
+static void print_table(void *arg, const char *table, bool v6, int r)
+{
+	struct job *j = arg;
+
+	if (r == 0)
+		printf("removed  host ports of pods: table %s %s\n", v6 ? "ip6" : "ip", table);
+	else
+		printf("FAILED   table %s %s: %s\n", v6 ? "ip6" : "ip", table, strerror(-r));
+	j->n_failed += r < 0;
+}
+
+/* What the plugin portmap has made. Its DEL works without an agent, too. */
+static int remove_hostports(struct job *j, struct err *err)
+{
+	static uint8_t rx[NLSOCK_RX_BYTES];
+	struct nlsock s = NLSOCK_CLOSED;
+	int r;
+
+	if (j->pods_stay)
+		return 0;
+	r = nlsock_open(&s, NETLINK_NETFILTER, rx, err);
+	if (r == 0)
+		r = hostports_remove(&s, print_table, j, err);
+	nlsock_close(&s);
+	return r == -EOPNOTSUPP || r == -EPROTONOSUPPORT || r == -EINVAL ? 0 : r;
+}
+
+/* --- the lease in etcd ------------------------------------------------------------------------ */
+
+/* The command that deletes a lease which is still there. */
+static void print_command(const struct opts *o, const char *key)
+{
+	struct etcd_keys keys;
+
+	/* The key is quoted, because a dual-stack key contains an ampersand. */
+	if (etcd_keys_make(o->etcd_prefix, &keys, NULL) == 0)
+		printf("         To delete it: etcdctl --endpoints=%s del '%s%s'\n",
+		       SERVER_URL_SHOWN(o->etcd_endpoints), keys.leases, key);
+}
+
+/* Deletes the lease in etcd. False = it may still be there. */
+static bool withdraw(const struct job *j, const struct opts *o, const struct lease_record *record)
+{
+	const struct source_withdrawal w = {
+		.opts = o,
+		.key = record->key,
+		.public_ip = record->public_ip,
+		.seed = j->conf.seed,
+	};
+	struct err err;
+	int r = source_etcd.withdraw(&w, &err);
+
+	if (r < 0) {
+		printf("FAILED   lease %s: %s\n", record->key, err.text);
+		print_command(o, record->key);
+		return false;
+	}
+	switch ((enum source_withdraw)r) {
+	case SOURCE_WITHDRAW_DONE:
+		printf("removed  lease %s\n", record->key);
+		break;
+	case SOURCE_WITHDRAW_NONE:
+		printf("none     lease %s: no longer in etcd\n", record->key);
+		break;
+	case SOURCE_WITHDRAW_FOREIGN:
+		printf("left     lease %s: no longer this node's: %s\n", record->key, err.text);
+		break;
+	case SOURCE_WITHDRAW_RESERVATION:
+		printf("left     lease %s: a reservation, which never expires\n", record->key);
+		print_command(o, record->key);
+		break;
+	}
+	return true;
+}
+
+/* Comes before the network is removed: without the lease, peers stop sending to this node. */
+static void handle_lease(struct job *j, struct opts *o)
+{
+	struct lease_record record;
+	struct err err;
+	int r = lease_record_load(o, &record, &err);
+
+	if (r == -ENOENT) {
+		if (j->lease)
+			printf("none     lease: no agent has saved one in %s\n", o->state_dir);
+	} else if (r < 0) {
+		printf("%s   lease: %s\n", j->lease ? "FAILED" : "left  ", err.text);
+		j->lease_failed = j->lease;
+	} else if (j->lease) {
+		j->lease_failed = !withdraw(j, o, &record);
+	} else {
+		printf("left     lease %s: without --lease it stays until it expires\n",
+		       record.key);
+		print_command(o, record.key);
+	}
+}
+
+/* --- files ------------------------------------------------------------------------------------ */
+
+/* Has this plugin our mark? */
+static bool is_our_plugin(const struct opts *o, const char *name)
+{
+	char path[FILE_PATH_SIZE];
+
+	/* It is compared with loden, which is never the same as a plugin. */
+	return install_look(file_in_dir(o->cni_bin_dir, name, path), "/proc/self/exe", 0, NULL) ==
+	       INSTALL_OURS;
+}
+
+/* Is there a CNI configuration besides ours? Then ret_name is one. */
+static bool find_other_conf(const struct opts *o, char ret_name[FILE_PATH_SIZE])
+{
+	DIR *dir = opendir(o->cni_conf_dir);
+	bool found = false;
+
+	if (!dir)
+		return false;
+	for (struct dirent *e = readdir(dir); e && !found; e = readdir(dir)) {
+		found = cni_merge_is_conf(e->d_name) && strcmp(e->d_name, CNI_FILES_CONFLIST);
+		if (found)
+			file_in_dir(o->cni_conf_dir, e->d_name, ret_name);
+	}
+	closedir(dir);
+	return found;
+}
+
+static void remove_cni_files(struct job *j)
+{
+	const struct opts *o = j->opts;
+	char conflist[FILE_PATH_SIZE], record[FILE_PATH_SIZE], other[FILE_PATH_SIZE];
+	const bool is_there =
+		access(file_in_dir(o->cni_conf_dir, CNI_FILES_CONFLIST, conflist), F_OK) == 0;
+
+	if (!j->cni || j->pods_stay) {
+		if (is_there)
+			printf("left     %s and the plugins in %s: the container runtime needs "
+			       "them to remove pods. After the last pod: loden uninstall --cni\n",
+			       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
+		return;
+	}
+	if (!is_there && !is_our_plugin(o, "flannel"))
+		printf("none     no " CNI_FILES_CONFLIST " in %s, and no plugin flannel of Loden's "
+		       "in %s. Are they elsewhere? Then give --cni-conf-dir and --cni-bin-dir\n",
+		       TEXT_VALUE(o->cni_conf_dir), TEXT_VALUE(o->cni_bin_dir));
+	/* flannel's configuration has the same name. The plugin shows whose it is. */
+	if (is_there && !is_our_plugin(o, "flannel")) {
+		printf("left     %s and all plugins: %s has no plugin flannel of Loden's. Are the "
+		       "plugins elsewhere? Then give --cni-bin-dir\n",
+		       TEXT_VALUE(conflist), TEXT_VALUE(o->cni_bin_dir));
+		return;
+	}
+	if (is_there && access(file_in_dir(o->cni_conf_dir, CNI_FILES_RECORD, record), F_OK) < 0) {
+		printf("left     %s and all plugins: nothing shows that Loden has installed it. If "
+		       "you do not need the file, delete it. Then run this command again\n",
+		       TEXT_VALUE(conflist));
+		return;
+	}
+	if (!remove_file(o->cni_conf_dir, CNI_FILES_CONFLIST) ||
+	    !remove_file(o->cni_conf_dir, CNI_FILES_RECORD)) {
+		j->n_failed++;
+		return;
+	}
+	if (find_other_conf(o, other)) {
+		printf("left     the plugins in %s: %s may need them\n", TEXT_VALUE(o->cni_bin_dir),
+		       TEXT_VALUE(other));
+		return;
+	}
+	for (size_t i = 0; i < CNI_KEYS__COUNT; i++) {
+		if (is_our_plugin(o, cni_keys_plugin_names[i]))
+			j->n_failed += !remove_file(o->cni_bin_dir, cni_keys_plugin_names[i]);
+	}
+}
+
+/* A container has the node's network, but only those of its directories that are mounted. */
+static void print_unreached(const struct opts *o)
+{
+	const char *const dirs[] = {o->run_dir, o->state_dir, o->cni_conf_dir, o->cni_bin_dir};
+	bool any = false;
+
+	if (!getenv("KUBERNETES_SERVICE_HOST") && access("/loden-cni", F_OK) < 0)
+		return;
+	for (size_t i = 0; i < ARRAY_SIZE(dirs); i++) {
+		if (access(dirs[i], F_OK) == 0)
+			continue;
+		printf("unknown  %s: this container cannot reach the node's directory\n",
+		       TEXT_VALUE(dirs[i]));
+		any = true;
+	}
+	if (any)
+		puts("         If the node's root directory is at " HOST_ROOT
+		     ", as with kubectl debug: loden uninstall --host");
+}
+
+/* flannel's file goes, too, if it has the same key: nothing else shows that the key is ours. */
+static void remove_key(const struct opts *o)
+{
+	char path[FILE_PATH_SIZE], ours[400], flannels[400];
+
+	if (file_read(file_in_dir(o->state_dir, PRIVATE_KEY_NAME, path), ours, sizeof(ours),
+		      NULL) == 0 &&
+	    file_read(PRIVATE_KEY_DIR "/" PRIVATE_KEY_NAME, flannels, sizeof(flannels), NULL) ==
+		    0 &&
+	    strncmp(ours, flannels, WG_KEY_STRLEN - 1) == 0)
+		remove_file(PRIVATE_KEY_DIR, PRIVATE_KEY_NAME);
+	remove_file(o->state_dir, PRIVATE_KEY_NAME);
+	remove_file(o->state_dir, "." PRIVATE_KEY_NAME ".tmp");
+}
+
+static void remove_files(struct job *j)
+{
+	static const char *const names[] = {"loden.sock",     "last-exit",
+					    "last-exit.new",  "lock",
+					    SAVED_NAME,	      "." SAVED_NAME ".tmp",
+					    PORTS_NAME,	      "." PORTS_NAME ".tmp",
+					    HOSTPORTS_NAME,   "." HOSTPORTS_NAME ".tmp",
+					    NETPOL_PODS_NAME, "." NETPOL_PODS_NAME ".tmp"};
+	const struct opts *o = j->opts;
+
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		remove_file(o->run_dir, names[i]);
+	remove_file(o->run_dir, NETPOL_AUDIT_NAME);
+	remove_file(o->run_dir, "." NETPOL_AUDIT_NAME ".tmp");
+	remove_file(o->run_dir, EARLIER_LOSS_NAME);
+	remove_dir(o->run_dir);
+	remove_file(o->state_dir, SAVED_NAME);
+	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
+	remove_file(o->state_dir, NETPOL_SAVED_NAME);
+	remove_file(o->state_dir, "." NETPOL_SAVED_NAME ".tmp");
+	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
+	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
+	add_failure_clear(o->subnet_file);
+	remove_key(o);
+	remove_file(o->state_dir, KUBE_SERVERS_NAME);
+	remove_file(o->state_dir, RECORDER_NAME);
+	remove_file(o->state_dir, RECORDER_OLD_NAME);
+	if (!j->lease_failed) {
+		remove_file(o->state_dir, LEASE_RECORD_NAME);
+		remove_dir(o->state_dir);
+	} else {
+		printf("left     %s/" LEASE_RECORD_NAME
+		       ": needed when you run loden uninstall --lease again\n",
+		       o->state_dir);
+	}
+	fix_remove_files();
+	remove_cni_files(j);
+	printf("left     sysctls such as net.ipv4.ip_forward: other programs may need them\n");
+}
+
+/* An agent that is killed leaves it. */
+static void remove_standin(const struct job *j)
+{
+	struct standin s;
+
+	standin_open(&s, j->conf.instance, false);
+	if (standin_detach(&s))
+		printf("removed  link %s\n", s.name);
+}
+
+static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
+{
+	struct envfile_previous previous;
+	int r = kernel_open(&j->os, err);
+
+	if (r < 0)
+		return r;
+	conf_previous(j->opts, &previous);
+	j->names = (struct os_names){.envfile_path = j->opts->subnet_file,
+				     .networks = {previous.network, previous.network6},
+				     .dev[DEV_LOOP] = "lo"};
+	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
+		names_table(&j->conf, role, j->names.tables[role]);
+	names_comment(&j->conf, j->names.fw_comment);
+	j->adopt = (struct adopt){.uninstall = true,
+				  .network[IPV4] = previous.network,
+				  .network[IPV6] = previous.network6,
+				  .loop_address = {previous.subnet.ip, previous.subnet6.ip}};
+	if (j->cni)
+		r = refuse_beside_flannel(j, err);
+	if (r == 0) {
+		remove_standin(j);
+		handle_lease(j, o);
+		r = find_overlays(j, err);
+	}
+	if (r == 0)
+		r = judge_bridge(j, all, err);
+	if (r == 0)
+		r = sweep_all(j, err);
+	if (r == 0)
+		r = remove_hostports(j, err);
+	kernel_close(j->os);
+	return r;
+}
+
+int uninstall_main(int argc, char *argv[])
+{
+	struct process process = PROCESS_INIT;
+	struct job j = {0};
+	char complaints[2048] = "";
+	struct text bad = TEXT(complaints);
+	bool all = opts_take(&argc, argv, "all"), host = opts_take(&argc, argv, "host");
+	struct opts o;
+	struct err err;
+	int r;
+
+	j.lease = opts_take(&argc, argv, "lease");
+	j.cni = opts_take(&argc, argv, "cni");
+	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
+		fprintf(stderr, "loden uninstall: %s\nSee: loden uninstall --help\n", err.text);
+		return EXIT_USAGE;
+	}
+	if (o.help) {
+		puts("Usage: loden uninstall [--all] [--cni] [--host] [--lease]\n"
+		     "                       [the agent's flags]\n"
+		     "Removes what Loden has set up on this node. Stop the agent first. If it\n"
+		     "ran with --run-dir, --state-dir, --instance, --bridge or --subnet-file,\n"
+		     "give the same here.\n"
+		     "  --all    also remove the bridge if pods are on it\n"
+		     "  --cni    also remove the CNI configuration and Loden's plugins, unless\n"
+		     "           pods or another configuration need them. Changes nothing if\n"
+		     "           flannel runs\n"
+		     "  --host   in a container: the node's root directory is at " HOST_ROOT "\n"
+		     "  --lease  also delete the lease of this node's subnet in etcd. Otherwise\n"
+		     "           it stays, and a node that comes back gets the same subnet. Has\n"
+		     "           etcd moved? Then give --etcd-endpoints, too.");
+		return 0;
+	}
+	/* With FLANNELD_INSTANCE misspelt, the wrong agent's network would be removed. */
+	opts_notes_variables(environ, &o, &bad);
+	if (bad.len) {
+		fprintf(stderr, "loden uninstall: %sNothing was done.\n", complaints);
+		return EXIT_USAGE;
+	}
+	/* As in the agent: a bad value is reported, and the default is used. */
+	if (opts_env(environ, &o, &bad) > 0)
+		fprintf(stderr, "loden uninstall: %s", complaints);
+	if (conf_from_opts(&o, &j.conf, &err) < 0) {
+		fprintf(stderr, "loden uninstall: %s\n", err.text);
+		return EXIT_USAGE;
+	}
+	j.opts = &o;
+	if (host && (chroot(HOST_ROOT) < 0 || chdir("/") < 0)) {
+		fprintf(stderr, "loden uninstall: --host: cannot enter " HOST_ROOT ": %s\n",
+			strerror(errno));
+		return EXIT_FAILED;
+	}
+	if (!host)
+		print_unreached(&o);
+	/* Without a run directory no agent runs. Do not make one only for the lock. */
+	r = access(o.run_dir, F_OK) < 0 ? 0 : process_lock(&process, o.run_dir, &err);
+	if (r == 1)
+		fprintf(stderr,
+			"loden uninstall: the agent still runs (pid %s). Stop it first: "
+			"%s\n",
+			process.holder, host ? "delete its DaemonSet" : "systemctl stop loden");
+	if (r == 0)
+		r = uninstall(&j, &o, all, &err);
+	if (r < 0)
+		fprintf(stderr, "loden uninstall: %s%s\n", err.text,
+			r == -EPERM || r == -EACCES ? ". Try: sudo loden uninstall" : "");
+	if (r == 0)
+		remove_files(&j);
+	process_fini(&process);
+	return r != 0 || j.n_failed || j.lease_failed ? EXIT_FAILED : 0;
+}

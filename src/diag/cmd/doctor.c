@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/doctor.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "agent/opts.h"
+#include "diag/cmd/fix.h"
+#include "diag/cmd/policies.h"
+#include "diag/cmd/target.h"
+#include "diag/cmd/way.h"
+#include "diag/core/doctor/doctor.h"
+#include "diag/core/doctor/report.h"
+#include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/wire/findings.h"
+
+#define EXIT_USAGE  2
+#define REPORT_SIZE (64u << 10)
+
+static const int exits[SEVERITY__COUNT] = {
+	[SEVERITY_RISK] = 1,
+	[SEVERITY_FAULT] = 3,
+	[SEVERITY_BROKEN] = 4,
+};
+
+static void print_json(const struct findings *f)
+{
+	char *text = findings_json(f);
+
+	puts(text);
+	free(text);
+}
+
+/* The pod of the agent has few rights and few files of the node (docs/design/kubernetes.md). */
+static void print_more(const char *arguments)
+{
+	if (collect_sees_node())
+		return;
+	puts("This pod sees only a part of the node. To check all, run where kubectl works:");
+	target_print_debug(arguments);
+}
+
+static void print_report(const struct findings *f, bool all, struct arena *a)
+{
+	struct text t = {.buf = arena_array(a, char, REPORT_SIZE), .size_bytes = REPORT_SIZE};
+
+	report(f, &t);
+	fputs(t.buf, stdout);
+	if (f->n_left_out)
+		printf("HINT: %zu more findings about NetworkPolicies are not shown\n",
+		       f->n_left_out);
+	for (size_t i = 0; all && i < f->n_unchecked; i++)
+		printf("UNKNOWN: %s: cannot read %s\n", f->unchecked[i].id,
+		       f->unchecked[i].missing);
+	printf("%s%zu checks found nothing wrong", f->n || (all && f->n_unchecked) ? "\n" : "",
+	       f->n_fine);
+	if (f->n_unchecked)
+		printf(", %zu could not be made%s", f->n_unchecked,
+		       all ? "" : " (loden doctor --all names them)");
+	puts(".");
+	print_more("doctor");
+}
+
+struct look {
+	bool pre;
+	struct arena *arena;
+};
+
+static void look_again(void *arg, struct findings *ret)
+{
+	const struct look *l = arg;
+
+	doctor(collect(l->arena), l->pre, l->arena, ret);
+}
+
+void doctor_bundle(void)
+{
+	struct findings found;
+	struct arena arena;
+	const char *facts;
+
+	arena_init(&arena, 0);
+	facts = collect(&arena);
+	doctor(facts, false, &arena, &found);
+	puts("\n==== loden doctor --all");
+	print_report(&found, true, &arena);
+	printf("\n==== loden doctor --facts\n%s", facts);
+	arena_fini(&arena);
+}
+
+/* A hint must reach the same agent, and work where `loden` is not in the PATH. */
+static void print_hint(const char *lead, const char *same_flags, const char *flags)
+{
+	printf("%s: %s doctor%s %s\n", lead, TEXT_SHELL(program_invocation_name), same_flags,
+	       flags);
+}
+
+/* `kubectl loden doctor` chooses the node for its own hint by the tag and the severity. */
+static void offer_fix(const struct findings *found, const char *same_flags)
+{
+	const struct finding *worst = NULL;
+	char lead[80];
+
+	for (size_t i = 0; i < found->n; i++) {
+		const struct finding *f = &found->v[i];
+
+		if (fix_is_possible(f) && (!worst || f->severity > worst->severity))
+			worst = f;
+	}
+	if (!worst || !collect_sees_node())
+		return;
+	text_add(&TEXT(lead), "FIXABLE (%s): to preview the automatic fix",
+		 finding_severity_names[worst->severity]);
+	print_hint(lead, same_flags, "--fix");
+}
+
+/* Returns the exit code. */
+static int do_fix(const struct findings *found, bool yes, const char *allowed, struct look *look,
+		  const char *same_flags)
+{
+	char flags[100] = "";
+	bool done = true;
+
+	if (yes)
+		done = fix_run(found, allowed, look_again, look, &TEXT(flags));
+	else
+		fix_preview(found, allowed, &TEXT(flags));
+	if (flags[0] && collect_sees_node())
+		print_hint("To run this", same_flags, flags);
+	print_more(arena_printf(look->arena, "doctor %s", flags[0] ? flags : "--fix"));
+	return done ? 0 : exits[SEVERITY_FAULT];
+}
+
+int doctor_main(int argc, char *argv[])
+{
+	const bool fix = opts_take(&argc, argv, "fix"), yes = opts_take(&argc, argv, "yes");
+	const char *allowed = opts_take_value(&argc, argv, "allow");
+	const bool json = opts_take(&argc, argv, "json"), pre = opts_take(&argc, argv, "pre"),
+		   all = opts_take(&argc, argv, "all"), raw = opts_take(&argc, argv, "facts");
+	struct findings found;
+	struct arena arena;
+	const char *facts;
+	struct opts o;
+	struct err err;
+	char same_flags[1024] = "";
+	struct text same = TEXT(same_flags);
+	int code;
+
+	text_add(&same, "%s", pre ? " --pre" : "");
+	for (int i = 1; i < argc; i++)
+		text_add(&same, " %s", TEXT_SHELL(argv[i]));
+	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
+		fprintf(stderr, "loden doctor: %s\nSee: loden doctor --help\n", err.text);
+		return EXIT_USAGE;
+	}
+	if (o.help) {
+		puts("Usage: loden doctor [--pre] [--json | --all | --facts]\n"
+		     "       loden doctor --fix [--yes] "
+		     "[--allow=firewall,bridge-netfilter,leftovers]\n"
+		     "What is wrong on this node, why, and which command fixes it.\n"
+		     "Changes the node only with --fix --yes.\n"
+		     "--pre is for a machine that is not in a cluster yet. --json is for "
+		     "programs.\n"
+		     "--all also names checks that could not be made. --facts prints what was "
+		     "read.\n"
+		     "--fix shows the commands that fix what was found and harm nobody else; with "
+		     "--yes it\n"
+		     "runs them. What touches other programs needs a word of --allow.\n"
+		     "--run-dir DIR or --instance NAME chooses one of several agents.\n"
+		     "Exit code: 0 nothing found or only hints, 1 a risk, 3 a fault, 4 pods are "
+		     "cut off.");
+		return 0;
+	}
+	target_choose(&o);
+	agent_place.pre = pre;
+	arena_init(&arena, 0);
+	facts = collect(&arena);
+	doctor(facts, pre, &arena, &found);
+	if (!pre && !raw && !fix) {
+		way_explain_silence(&found, &arena);
+		policies_check(&o, &found, &arena);
+	}
+	code = found.n && !raw && !found.v[0].hint ? exits[found.v[0].severity] : 0;
+	if (raw) {
+		fputs(facts, stdout);
+	} else if (json) {
+		print_json(&found);
+	} else if (fix) {
+		code = do_fix(&found, yes, allowed ?: "", &(struct look){pre, &arena}, same_flags);
+	} else {
+		print_report(&found, all, &arena);
+		offer_fix(&found, same_flags);
+	}
+	arena_fini(&arena);
+	return code;
+}

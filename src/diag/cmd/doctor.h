@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CMD_DOCTOR_H
+#define DIAG_CMD_DOCTOR_H
+/* `loden doctor`: collects facts about this node (diag/os/doctor), and prints what is wrong
+ * (diag/core/doctor). */
+
+int doctor_main(int argc, char *argv[]);
+/* Prints what --all and --facts print, of the same facts. */
+void doctor_bundle(void);
+
+#endif

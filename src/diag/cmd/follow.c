@@ -1,0 +1,483 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/follow.h"
+
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "diag/cmd/policies.h"
+#include "diag/cmd/way.h"
+#include "diag/cmd/where.h"
+#include "diag/core/why/ask.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "diag/os/why/lookup.h"
+#include "diag/os/why/pod.h"
+#include "diag/os/why/tables.h"
+
+#define FAR_SIZE   (2u << 20)
+#define NAMED_SIZE (4 * FACT_VALUE_SIZE)
+
+int follow_exit(const struct why *w)
+{
+	return w->result == HOP_OK     ? EXIT_ARRIVES
+	       : w->result == HOP_ENDS ? EXIT_ENDS
+				       : EXIT_UNKNOWN;
+}
+
+int follow_usage(const char *complaint, const char *word)
+{
+	fprintf(stderr, "loden why: %s%s\nSee: loden why --help\n", complaint,
+		word ? TEXT_VALUE(word) : "");
+	return EXIT_USAGE;
+}
+
+static int keep(struct why *w, struct review_flow flow, struct follow *r)
+{
+	if (!r->second || w->result != HOP_OK)
+		r->flow = flow;
+	if (r->second)
+		why_join(r->story, w, r->second, r->need, &r->arena);
+	r->story = memcpy(arena_new(&r->arena, struct why), w, sizeof(*w));
+	return follow_exit(w);
+}
+
+/* What `loden why --watch` has printed on other nodes. Some proxies lose the end of the input. */
+static const char *read_far(struct follow *r)
+{
+	struct text all = {.buf = arena_array(&r->arena, char, FAR_SIZE), .size_bytes = FAR_SIZE};
+	char line[2 * FACT_VALUE_SIZE];
+
+	if (!r->far || r->has_read)
+		return "";
+	r->has_read = true;
+	puts("sent");
+	fflush(stdout);
+	while (fgets(line, sizeof(line), stdin) && strcmp(line, "end\n") != 0)
+		text_add(&all, "%s", line);
+	return all.buf;
+}
+
+/* Unless no node can take the sender for its own. */
+static int ask_elsewhere(const struct way *way, const char *facts, struct follow *r)
+{
+	char buf[IP_STRLEN];
+	struct why w;
+
+	if (why_is_misplaced(facts, ip_format(&way->from, buf), &r->arena, &w))
+		return keep(&w, r->flow, r);
+	where_print(r->opts, &way->from, r->words, r->n_words);
+	return EXIT_UNKNOWN;
+}
+
+static struct review_flow flow_of(const struct why *w, const struct way *way)
+{
+	struct review_flow f =
+		policies_flow(&w->judged.from, &w->judged.to, w->judged.port, way->udp);
+
+	f.snat = w->snat;
+	return f;
+}
+
+/* ---- to a Service ---- */
+
+/* May the endpoint see another source through the Service than when it is asked directly? */
+static bool has_other_source(const struct why *through, const struct way *door)
+{
+	return ip_is_set(&through->nat) && (door || ip_is_set(&through->snat));
+}
+
+/* Programs of a node leave their source to the kernel. */
+static struct ip as_programs(const struct way *way)
+{
+	const struct ip source = tables_source(&way->to);
+
+	return ip_is_set(&source) ? source : way->from;
+}
+
+/* False: the sender is not on this node. */
+static bool add_way(struct way way, struct follow *r, struct way *ret, struct text *ret_facts)
+{
+	/* An endpoint can ask its own Service. */
+	if (!way.door && (!ip_is_set(&way.from) || ip_eq(&way.from, &way.to)))
+		way.from = tables_source(&way.to);
+	else if (way.service && route_link_with(&way.from))
+		way.from = as_programs(&way);
+	way.named = arena_printf(&r->arena, "%s%s", r->named, way.named ? way.named : "");
+	*ret = way;
+	*ret_facts = way_begin(&way, &r->arena);
+	return way_is_here(&way.from, ret_facts);
+}
+
+static void judge(const struct way *way, struct text *facts, const char *far, struct follow *r,
+		  struct why *ret)
+{
+	way_add_far(way, far, facts);
+	if (r->raw)
+		fputs(facts->buf, stdout);
+	why(facts->buf, &r->arena, ret);
+}
+
+static bool is_here(const struct ip *ip, struct arena *a)
+{
+	const struct text facts = way_begin(&(struct way){*ip, *ip}, a);
+
+	return way_is_here(ip, &facts);
+}
+
+static bool is_outside(const struct ip *ip, struct arena *a)
+{
+	const struct text facts = way_begin(&(struct way){*ip, *ip}, a);
+
+	return !why_ask_is_inside(facts.buf, ip_format(ip, (char[IP_STRLEN]){""}));
+}
+
+bool follow_is_elsewhere(const struct names_end *sender, struct arena *a)
+{
+	return !is_here(&sender->ip[!ip_is_set(&sender->ip[IPV4])], a);
+}
+
+/* `door`: the way to its NodePort or the like, which was asked about; NULL = to its own address. */
+static int follow_service(const struct names_end *sender, struct names_end *service,
+			  const struct way *door, struct follow *r)
+{
+	static const struct ip none[IPV__COUNT];
+	const struct ip *from = sender ? sender->ip : none;
+	const bool here = !ip_is_set(&from[IPV4]) && !ip_is_set(&from[IPV6]);
+	struct service_ask ask = {
+		.service = &service->thing,
+		.port = service->word.port,
+		.have = {here || ip_is_set(&from[IPV4]), here || ip_is_set(&from[IPV6])},
+		.elsewhere = door || (!here && follow_is_elsewhere(sender, &r->arena)),
+		.udp = service->word.udp,
+	};
+	const struct ip *address = door ? &door->to : &service->address;
+	struct text facts[WAYS_MAX];
+	struct way all[WAYS_MAX], own;
+	struct why w = {.n = 0}, one;
+	struct review_flow flow = {0};
+	struct service_ways ways;
+	char buf[IP_STRLEN];
+	const char *far;
+
+	static_assert(WAYS_MAX > SERVICE_ENDPOINTS_MAX, "and its own address");
+	if (sender && !ip_is_set(address) && ip_is_set(&sender->word.ip) &&
+	    is_outside(&sender->word.ip, &r->arena) &&
+	    service_is_pending(service->facts, ask.service, &r->arena, &w))
+		return keep(&w, flow, r);
+	if (ip_is_set(address))
+		ask.have[ip_is_v4(address)] = false;
+	names_endpoints(r->names, service, &ask, &r->arena, &w, &ways);
+	if (r->raw)
+		fputs(service->facts, stdout);
+	for (size_t i = 0; i < ways.n; i++) {
+		const struct service_endpoint *e = &ways.of[i];
+		const bool v6 = !ip_is_v4(&e->ip);
+		struct way way = {from[v6], e->ip, e->port, e->udp};
+
+		if (door)
+			way.from = is_here(&door->from, &r->arena) && !ip_is_loopback(&door->from)
+					   ? door->from
+					   : pod_network()->of[v6].ip;
+		way.named = names_describe_endpoint(r->names, ask.service->space, e, &r->arena);
+		if (!add_way(way, r, &all[i], &facts[i]))
+			return ask_elsewhere(&all[i], facts[i].buf, r);
+	}
+	/* Does the Service's own address lead to the endpoints? */
+	own = door ? *door
+		   : (struct way){from[!ip_is_v4(&ways.ip)], ways.ip, ways.port, ways.of[0].udp,
+				  true};
+	if (own.port)
+		add_way(own, r, &all[ways.n], &facts[ways.n]);
+	if (ways.n || own.port)
+		way_gather_all(all, facts, ways.n + (own.port != 0));
+	far = read_far(r);
+	for (size_t i = 0; i < ways.n; i++) {
+		judge(&all[i], &facts[i], far, r, &one);
+		if (!i || one.result == HOP_ENDS)
+			flow = flow_of(&one, &all[i]);
+		service_add_way(&ways.of[i], &one, &r->arena, &w);
+	}
+	service_compare(&ways, &r->arena, &w);
+	r->endpoint = ways.n && ways.of[0].pod[0] ? arena_printf(&r->arena, "pod/%s/%s",
+								 ask.service->space, ways.of[0].pod)
+						  : NULL;
+	if (own.port) {
+		ways.ip = own.to;
+		ways.port = own.port;
+		judge(&all[ways.n], &facts[ways.n], far, r, &one);
+		if ((one.by_policy || has_other_source(&one, door)) && w.result != HOP_ENDS)
+			flow = flow_of(&one, &own);
+		if (one.lacks_upstream && r->endpoint)
+			r->next = arena_printf(&r->arena, "%s " LOOKUP_NAME_OUTSIDE, r->endpoint);
+		if (door && service_door_tells(&one, &ways, &w)) {
+			w = one;
+			flow = flow_of(&one, &own);
+		} else {
+			service_add_own(&one, &ways, &r->arena, &w);
+			w.head =
+				door ? arena_printf(&r->arena, "%s\n%s", one.head, w.head) : w.head;
+		}
+		service_add_flows(facts[ways.n].buf, &ways, &r->arena, &w);
+	}
+	if (!door && !w.caveat && w.result == HOP_OK &&
+	    service_is_pending(service->facts, ask.service, &r->arena,
+			       memset(&one, 0, sizeof(one))))
+		w.caveat = arena_printf(&r->arena, "For clients outside, %s", one.hops[0].text);
+	if (ip_is_set(&service->address) && !ask.port[0] && !w.caveat)
+		w.caveat = arena_printf(&r->arena,
+					"%s is the address of a Service. That answers only on its "
+					"ports, and not to pings, so its first port is asked",
+					ip_format(&service->address, buf));
+	return r->raw ? 0 : keep(&w, flow, r);
+}
+
+/* ---- between two addresses ---- */
+
+/* A pod whose address is not Loden's can have a way of its own, as by macvlan. */
+static int follow_stranger(struct way way, struct why *misplaced, struct follow *r)
+{
+	_cleanup_(pod_close) struct pod pod = {.fd = -1};
+	struct text facts;
+	struct why w;
+
+	if (pod_may_enter())
+		pod_find(&way.from, &pod);
+	misplaced->hops[0].open = !pod_may_enter();
+	if (pod.fd < 0)
+		return keep(misplaced, r->flow, r);
+	way.named = arena_printf(&r->arena, "holder/%s ours\n%s",
+				 ip_format(&way.from, (char[IP_STRLEN]){""}), way.named);
+	facts = way_begin(&way, &r->arena);
+	way_gather(&way, &facts);
+	judge(&way, &facts, read_far(r), r, &w);
+	w.caveat = misplaced->hops[0].text;
+	return keep(w.answered ? &w : misplaced, r->flow, r);
+}
+
+/* Only the way that begins on this node can be followed. */
+static int follow(struct way way, struct follow *r)
+{
+	struct text facts = way_begin(&way, &r->arena);
+	const bool outside = why_ask_is_outside(facts.buf, &way.from, &way.to);
+	const bool sends = way_is_here(&way.from, &facts) || (outside && way.port);
+	struct why w;
+	int code;
+
+	if (r->watch) {
+		way_watch(&way, &r->arena);
+		return 0;
+	}
+	if (sends && r->behind) {
+		way.door = true;
+		way.named = NULL;
+		code = follow_service(NULL, r->behind, &way, r);
+		return code == EXIT_ARRIVES && outside && !r->raw ? EXIT_UNKNOWN : code;
+	}
+	if (sends) {
+		way_gather(&way, &facts);
+		way_add_far(&way, read_far(r), &facts);
+	} else if (why_is_misplaced(facts.buf, ip_format(&way.from, (char[IP_STRLEN]){""}),
+				    &r->arena, &w)) {
+		return follow_stranger(way, &w, r);
+	} else if (way_is_here(&way.to, &facts)) {
+		if (!r->raw) {
+			where_print(r->opts, &way.from, r->words, r->n_words);
+			puts("\nThis node sees only the way back:");
+		}
+		way.named = NULL;
+		facts = way_begin(&way, &r->arena);
+		way_gather(&(struct way){way.to, way.from, way.port, way.udp, .turned = true},
+			   &facts);
+	} else if (!r->raw) {
+		return ask_elsewhere(&way, facts.buf, r);
+	}
+	if (r->raw) {
+		fputs(facts.buf, stdout);
+		return 0;
+	}
+	why(facts.buf, &r->arena, &w);
+	code = keep(&w,
+		    sends ? flow_of(&w, &way)
+			  : policies_flow(&way.from, &way.to, way.port, way.udp),
+		    r);
+	return code == EXIT_ARRIVES && outside ? EXIT_UNKNOWN : code;
+}
+
+/* Of this node, if `to` is in the pods' network. */
+static struct ip own_address(const struct ip *to)
+{
+	const struct pod_network_family *f = &pod_network()->of[!ip_is_v4(to)];
+
+	return cidr_is_set(&f->network) && cidr_contains(&f->network, to) ? f->ip
+									  : (struct ip){{0}};
+}
+
+/* No packet can be sent. */
+static int _printf_(2, 3) ends_here(struct follow *r, const char *fmt, ...)
+{
+	va_list args;
+
+	r->story = NULL;
+	if (r->second)
+		puts(r->second);
+	va_start(args, fmt);
+	fputs("BROKEN: ", stdout);
+	vprintf(fmt, args);
+	va_end(args);
+	putchar('\n');
+	return EXIT_ENDS;
+}
+
+/* Both ends have an address. */
+static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
+{
+	struct way way = {.udp = ends[1].word.udp};
+	char *end, buf[IP_STRLEN];
+
+	if (ends[1].word.port[0]) {
+		const unsigned long port = strtoul(ends[1].word.port, &end, 10);
+
+		if (*end || port < 1 || port > 65535)
+			return follow_usage("this is no port: ", ends[1].word.port);
+		way.port = (uint16_t)port;
+	}
+	if (n == 2 && ip_is_loopback(&ends[1].word.ip)) {
+		const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
+
+		if (follow_is_elsewhere(&ends[0], &r->arena)) {
+			where_print(r->opts, from, r->words, r->n_words);
+			return EXIT_UNKNOWN;
+		}
+		if (!route_link_with(from))
+			return follow_usage(
+				"in a pod, this address is the pod itself, and not its node: ",
+				r->words[1]);
+		n = 1;
+	}
+	for (int v6 = 0; v6 < IPV__COUNT && !ip_is_set(&way.to); v6++) {
+		if (n == 1 || ip_is_set(&ends[0].ip[v6]))
+			way = (struct way){ends[0].ip[v6], ends[1].ip[v6], way.port, way.udp};
+	}
+	if (!ip_is_set(&way.to) && (ends[0].node[0] || r->second) && !r->watch) {
+		const bool four = ip_is_set(&ends[0].ip[IPV4]);
+
+		return ends_here(
+			r, "the %s has only an IPv%d address, and the target only one of IPv%d",
+			ends[0].node[0] ? arena_printf(&r->arena, "pod %s", ends[0].thing.name)
+					: "sender",
+			four ? 4 : 6, four ? 6 : 4);
+	}
+	if (!ip_is_set(&way.to))
+		return follow_usage("one address is IPv4 and the other IPv6", NULL);
+	if (n == 1)
+		way.from = tables_source(&way.to);
+	else if (!ip_is_set(&ends[0].word.ip) && ends[1].no_service && !r->behind &&
+		 route_link_with(&way.from) &&
+		 (route_link_with(&way.to) || is_outside(&way.to, &r->arena)))
+		way.from = as_programs(&way);
+	if (!ip_is_set(&way.from)) /* the hops say why a pod has no route */
+		way.from = own_address(&way.to);
+	if (!ip_is_set(&way.from))
+		return ends_here(r, "this node has no route to %s", ip_format(&way.to, buf));
+	if (n == 2 && ip_eq(&way.from, &way.to) && !way.port)
+		return follow_usage("the two addresses are the same", NULL);
+	for (int i = 2 - n; i < 2 && !r->watch; i++) {
+		const struct ip *ip = i ? &way.to : &way.from;
+
+		if (ends[i].thing.kind == THING_NODE && route_link_with(ip) && *names_own_node() &&
+		    strcmp(names_own_node(), ends[i].thing.name) != 0)
+			return ends_here(
+				r,
+				"two nodes have the address %s: the Node %s, and this node, "
+				"which so keeps the packets.\nGive each kubelet --node-ip, and "
+				"each agent --iface, with the link between the nodes",
+				ip_format(ip, buf), ends[i].thing.name);
+	}
+	way.named = r->named;
+	return follow(way, r);
+}
+
+static bool is_dual(const struct names_end *e)
+{
+	char name[THING_SIZE];
+	struct fact f;
+
+	return !ip_is_set(&e->word.ip) && !ip_is_set(&e->address) && e->word.n &&
+	       facts_find(e->facts, thing_format(&e->thing, name), &f) && fact_has(&f, "ip4") &&
+	       fact_has(&f, "ip6");
+}
+
+/* ---- what programs need beside that way: each changes the ends, and says why ---- */
+
+/* Clients of a node use its InternalIP, and programs prefer IPv6. */
+static const char *to_other_address(struct names_end ends[2], struct follow *r)
+{
+	const struct ip internal = r->behind ? (struct ip){{0}} : names_internal(&ends[1]);
+
+	r->need = ip_is_set(&internal) ? WHY_NEEDED : WHY_PREFERRED;
+	if (ip_is_set(&internal)) {
+		memset(ends[1].ip, 0, sizeof(ends[1].ip));
+		ends[1].ip[!ip_is_v4(&internal)] = internal;
+		return arena_printf(
+			&r->arena,
+			"The address that the node's agent publishes answers. But clients use "
+			"the Node's InternalIP, %s:",
+			ip_format(&internal, (char[IP_STRLEN]){""}));
+	}
+	if (!is_dual(&ends[0]) || !is_dual(&ends[1]))
+		return NULL;
+	ends[0].ip[IPV4] = (struct ip){{0}};
+	return "Packets of IPv4 arrive. Both ends have IPv6, too, which programs prefer:";
+}
+
+static const char *to_tcp(struct names_end ends[2], struct follow *r)
+{
+	if (r->story->lacks_tcp) {
+		text_add(&TEXT(ends[1].word.port), "%u", FW_FATE_PLAIN_PORT);
+		return "pings get answers. But TCP gets not even a refusal:";
+	}
+	if (!ends[1].word.udp || text_number(ends[1].word.port) != 53 ||
+	    !facts_find(ends[1].facts, "port/53/TCP", &(struct fact){0}))
+		return NULL;
+	ends[1].word.udp = false;
+	return "queries over UDP get answers. But large answers need TCP:";
+}
+
+int follow_one(struct names_end ends[2], struct follow *r)
+{
+	struct text named = {arena_array(&r->arena, char, NAMED_SIZE), NAMED_SIZE};
+
+	names_describe(&ends[0], "named/from", &named);
+	names_describe(&ends[1], "named/to", &named);
+	if (r->typed)
+		facts_add(&named, "named/typed", "yes");
+	r->named = named.buf;
+	return names_is_service(&ends[1]) ? follow_service(&ends[0], &ends[1], NULL, r)
+					  : follow_addresses(ends, r->n_words, r);
+}
+
+int follow_all(struct names_end ends[2], follow_fn *first, bool goes_on, struct follow *r)
+{
+	static const char *(*const seconds[])(struct names_end[2],
+					      struct follow *) = {to_other_address, to_tcp};
+	const size_t n_facts = strlen(ends[1].facts);
+	char as_given[2][offsetof(struct names_end, facts)];
+	int code;
+
+	for (int i = 0; i < 2; i++)
+		memcpy(as_given[i], &ends[i], sizeof(as_given[i]));
+	code = first(ends, r);
+	for (size_t s = 0;; s++) {
+		for (int i = 0; i < 2; i++)
+			memcpy(&ends[i], as_given[i], sizeof(as_given[i]));
+		if (!goes_on || s == ARRAY_SIZE(seconds) || code != EXIT_ARRIVES || !r->story)
+			return code;
+		ends[1].facts[n_facts] = '\0';
+		r->need = WHY_USUAL;
+		r->second = seconds[s](ends, r);
+		r->behind = NULL;
+		code = r->second ? follow_one(ends, r) : code;
+	}
+}

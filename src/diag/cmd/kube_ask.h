@@ -1,0 +1,43 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CMD_KUBE_ASK_H
+#define DIAG_CMD_KUBE_ASK_H
+/* Single questions to the Kubernetes API, for commands: each waits for its answer.
+ *
+ * A command logs in as the agent on this node does: with the flags, variables and service account
+ * of that process. Its own --kubeconfig-file or --kube-api-url wins.
+ */
+
+#include <stdio.h>
+
+#include "agent/opts.h"
+#include "diag/model/thing.h"
+#include "diag/wire/kube/things.h"
+#include "model/kube.h"
+#include "wire/pb.h"
+
+#define KUBE_ASK_MS 6000 /* for each answer */
+
+struct kube_ask;
+
+/* Connects to nothing yet. -errno: it is not known where the API server is. */
+int kube_ask_new(const struct opts *o, struct kube_ask **ret, struct err *err);
+/* NULL is fine. */
+void kube_ask_free(struct kube_ask *a);
+
+/* Writes the answer into `facts`. */
+#define KUBE_ASK_NOTHING 1 /* there is no such thing */
+int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
+		    const char *selector, struct text *facts, struct err *err);
+
+/* Passes on each Node while the list comes, from the server's cache. 0 or -errno. */
+typedef void kube_ask_node_fn(void *arg, const struct kube_node *n);
+int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct err *err);
+/* The same for objects of any kind, in protobuf. */
+typedef void kube_ask_object_fn(void *arg, struct pb_bytes object);
+int kube_ask_objects(struct kube_ask *a, const char *path, const char *kind,
+		     kube_ask_object_fn *object, void *arg, struct err *err);
+/* Writes the server's table of these pods, as JSON, without their metadata. 0 or -errno. */
+int kube_ask_pods(struct kube_ask *a, const char *space, const char *selector, FILE *out,
+		  struct err *err);
+
+#endif

@@ -1,0 +1,17 @@
+# SPDX-License-Identifier: Apache-2.0
+diag_cmd_sources = files(
+	'doctor.c',
+	'edit.c',
+	'edit_rules.c',
+	'edit_settings.c',
+	'explain.c',
+	'fix.c',
+	'follow.c',
+	'kube_ask.c',
+	'names.c',
+	'policies.c',
+	'target.c',
+	'way.c',
+	'where.c',
+	'why.c',
+)

@@ -1,0 +1,468 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/names.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "diag/cmd/kube_ask.h"
+#include "diag/cmd/target.h"
+#include "diag/core/why/name.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "model/facts.h"
+#include "wire/proxy.h"
+
+#define SERVICE_AT_MS 600
+#define ADDRESSES_WORK \
+	"Addresses work without the API server. To see them: kubectl get pods -A -o wide\n"
+
+struct names {
+	struct opts opts;
+	struct kube_ask *ask; /* NULL = no name was looked up yet */
+};
+
+struct names *names_new(const struct opts *o)
+{
+	struct names *n = MUST(calloc(1, sizeof(*n)));
+
+	n->opts = *o;
+	return n;
+}
+
+void names_free(struct names *n)
+{
+	kube_ask_free(n->ask);
+	free(n);
+}
+
+static struct text facts_of(struct names_end *e)
+{
+	return TEXT_MORE(e->facts);
+}
+
+static struct fact fact_of(const struct names_end *e)
+{
+	struct fact f = {0};
+
+	facts_find(e->facts, thing_format(&e->thing, (char[THING_SIZE]){""}), &f);
+	return f;
+}
+
+/* ---- names ---- */
+
+/* Looks up everything that the name can mean. */
+static void ask_all(struct names *n, struct names_end *e)
+{
+	struct text facts = facts_of(e);
+	struct err err = {""};
+	int r = 0;
+
+	for (size_t i = 0; i < e->word.n; i++) {
+		const struct thing *t = &e->word.of[i];
+		char name[THING_SIZE];
+
+		if (r >= 0 || r == -EACCES) /* else the server is away */
+			r = kube_ask_things(n->ask, THINGS_ITSELF, t, "", &facts, &err);
+		if (r == KUBE_ASK_NOTHING)
+			facts_add(&facts, thing_format(t, name), "none");
+		else if (r < 0)
+			facts_unknown(&facts, thing_format(t, name), err.text);
+	}
+}
+
+/* Whoever may not list them gets no proposals. Returns whether there are some. */
+static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
+{
+	struct text facts = facts_of(e);
+	const size_t before = ret_why->len;
+	struct err err;
+
+	for (size_t i = 0; i < e->word.n; i++) {
+		if (e->word.of[i].space[0])
+			kube_ask_things(n->ask, THINGS_NAMESAKES, &e->word.of[i], "", &facts, &err);
+		kube_ask_things(n->ask, THINGS_BESIDE, &e->word.of[i], "", &facts, &err);
+	}
+	if (e->word.n == 1 && e->word.of[0].kind == THING_SERVICE) {
+		struct thing pod = e->word.of[0];
+
+		pod.kind = THING_POD;
+		kube_ask_things(n->ask, THINGS_NAMESAKES, &pod, "", &facts, &err);
+	}
+	name_near(e->facts, &e->word, ret_why);
+	return ret_why->len > before;
+}
+
+/* ---- the address of a Service ---- */
+
+static struct {
+	const struct opts *opts;
+	struct ip ip;
+	const struct names_end *door;
+	struct names_end *room; /* for all doors */
+} wanted;
+
+static void ask_service_at(struct text *facts)
+{
+	struct kube_ask *ask;
+	char buf[IP_STRLEN];
+	struct err err;
+
+	if (kube_ask_new(wanted.opts, &ask, &err) == 0 &&
+	    kube_ask_things(ask, THINGS_AT, &(struct thing){THING_SERVICE},
+			    ip_format(&wanted.ip, buf), facts, &err) == 0)
+		facts_add(facts, "svc/", "all");
+}
+
+/* Turns the word into its name. Addresses must work without the API server, so it gets little
+ * time. */
+static bool is_of_service(struct names *n, struct names_end *e)
+{
+	const struct cidr *pods = &pod_network()->of[!ip_is_v4(&e->word.ip)].network;
+	char listed[2 * THING_SIZE] = "";
+	struct fact f;
+
+	if (!cidr_is_set(pods) || cidr_contains(pods, &e->word.ip))
+		return false;
+	wanted.opts = &n->opts;
+	wanted.ip = e->word.ip;
+	collect_within(ask_service_at, SERVICE_AT_MS, &TEXT(listed));
+	e->no_service = strcmp(listed, "svc/ all\n") == 0;
+	if (!facts_next(&(const char *){listed}, "svc/", &f) || !thing_parse(f.name, e->word.of))
+		return false;
+	e->address = e->word.ip;
+	e->word.ip = (struct ip){{0}};
+	e->word.n = 1;
+	return true;
+}
+
+static void ask_door(struct text *facts)
+{
+	const struct names_end *e = wanted.door;
+	const char *protocol = e->word.udp ? "UDP" : "TCP";
+	const char *node = !ip_is_set(&e->word.ip) && e->thing.kind == THING_NODE ? e->thing.name
+			   : route_link_with(&e->word.ip) ? getenv("NODE_NAME")
+							  : NULL;
+	char places[3][IP_STRLEN] = {"", "", "node"};
+	struct text all = facts_of(wanted.room);
+	struct kube_ask *ask;
+	struct err err;
+	struct fact f;
+
+	ip_format(&e->ip[IPV4], places[0]);
+	ip_format(&e->ip[IPV6], places[1]);
+	if (kube_ask_new(wanted.opts, &ask, &err) != 0 ||
+	    kube_ask_things(ask, THINGS_DOORS, &(struct thing){THING_SERVICE}, "", &all, &err) != 0)
+		return;
+	if (!e->word.port[0] &&
+	    facts_next(&(const char *){all.buf},
+		       FACT_NAME("door/%s/", places[!ip_is_v4(&e->word.ip)]), &f))
+		facts_add(facts, "named/door", "%s%s", f.value,
+			  text_ends(f.name, "/UDP") ? " udp" : "");
+	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
+		if (facts_find(all.buf,
+			       FACT_NAME("door/%s/%s/%s", places[i], e->word.port, protocol), &f))
+			facts_add(facts, "named/door", "%s", f.value);
+	}
+	if (!facts->len && node &&
+	    kube_ask_things(ask, THINGS_HOSTED, &(struct thing){THING_POD}, node, &all, &err) ==
+		    0 &&
+	    facts_find(all.buf, FACT_NAME("door/host/%s/%s", e->word.port, protocol), &f))
+		facts_add(facts, "named/door", "%s", f.value);
+	for (const char *at = all.buf; !facts->len && facts_next(&at, "door/node/", &f);) {
+		if (fact_says(&f, "port", e->word.port) && text_ends(f.name, protocol))
+			facts_add(facts, "named/door", "instead %u of %s",
+				  (unsigned)text_number(f.name + strlen("door/node/")),
+				  f.value + strlen("svc/"));
+	}
+}
+
+static bool is_of_node(const struct ip *ip)
+{
+	const struct pod_network_family *f = &pod_network()->of[!ip_is_v4(ip)];
+	bool found = ip_eq(&f->ip, ip);
+
+	for (size_t i = 0; i < f->n_peers; i++)
+		found |= ip_eq(&f->peers[i].ip, ip);
+	return found;
+}
+
+bool names_find_door(struct names *n, struct names_end *end, struct names_end *ret)
+{
+	const bool v6 = !ip_is_set(&end->ip[IPV4]);
+	const struct cidr *pods = &pod_network()->of[v6].network;
+	char found[4 * FACT_VALUE_SIZE] = "", name[FACT_VALUE_SIZE] = "";
+	struct fact f;
+
+	/* Unless the API has answered so far, it costs only time. */
+	if (names_is_service(end) || end->outside ||
+	    (!end->word.port[0] && (!end->no_service || is_of_node(&end->word.ip))) ||
+	    !(n->ask || end->no_service) || !cidr_is_set(pods) || cidr_contains(pods, &end->ip[v6]))
+		return false;
+	wanted.opts = &n->opts;
+	wanted.door = end;
+	wanted.room = ret;
+	collect_within(ask_door, SERVICE_AT_MS, &TEXT(found));
+	if (!facts_find(found, "named/door", &f))
+		return false;
+	text_copy(end->door, sizeof(end->door), f.value);
+	text_add(&TEXT(name), "%.*s", (int)strcspn(f.value, " "), f.value);
+	if (!end->word.port[0]) {
+		text_add(&TEXT(end->word.port), "%u", (unsigned)fact_number(&f, "port"));
+		end->word.udp = fact_has(&f, "udp");
+		end->for_pings = true;
+	}
+	ret->word = (struct thing_word){.udp = end->word.udp, .n = 1};
+	text_add(&TEXT(ret->word.port), "%u", (unsigned)fact_number(&f, "port"));
+	return text_begins(name, "svc/") && thing_parse(name, ret->word.of) &&
+	       names_find(n, ret, false, &TEXT(found)) == 0;
+}
+
+/* ---- */
+
+static void ask_node(struct names *n, struct names_end *e)
+{
+	struct thing node = {.kind = THING_NODE};
+	char name[THING_SIZE], value[FACT_VALUE_SIZE];
+	struct text facts = facts_of(e);
+	struct fact f;
+
+	if (e->thing.kind == THING_POD && facts_find(e->facts, thing_format(&e->thing, name), &f) &&
+	    *fact_after(&f, "node", value) && text_copy(node.name, sizeof(node.name), value) &&
+	    kube_ask_things(n->ask, THINGS_ITSELF, &node, "", &facts, &(struct err){""}) == 0)
+		text_copy(e->node, sizeof(e->node), node.name);
+}
+
+void names_describe(const struct names_end *e, const char *name, struct text *facts)
+{
+	const struct fact own = fact_of(e);
+	char pod[THING_SIZE], dns[FACT_VALUE_SIZE];
+	struct fact f;
+
+	thing_format(&e->thing, pod);
+	fact_after(&own, "dns", dns);
+	if (e->door[0])
+		facts_add(facts, "named/door", "%s", e->door);
+	if (e->no_service)
+		facts_add(facts, name, "none");
+	if (e->node[0] && facts_find(e->facts, FACT_NAME("node/%s", e->node), &f))
+		facts_add(facts, name, "%s on %s %s%s%s%s", pod, e->node, f.value,
+			  fact_has(&own, "host") ? " network host" : "", dns[0] ? " dns " : "",
+			  dns);
+}
+
+const char *names_dns_policy(const struct names_end *e, struct arena *a)
+{
+	const struct fact f = fact_of(e);
+
+	return arena_strdup(a, fact_after(&f, "dns", (char[FACT_VALUE_SIZE]){""}));
+}
+
+struct ip names_service_ip(const struct names_end *e, bool v6)
+{
+	const struct fact f = fact_of(e);
+
+	return fact_ip(&f, fact_has(&f, "ip6") && (v6 || !fact_has(&f, "ip4")) ? "ip6" : "ip4");
+}
+
+/* A program may ask for a Service by its address, too. That of the API server always does. */
+const char *names_proxy(const struct names_end ends[2], const char *typed, struct arena *a,
+			const char **ret_host)
+{
+	const struct names_end *to = &ends[1];
+	struct proxy_target t = {"", to->ip[!ip_is_set(&to->ip[IPV4])],
+				 (uint16_t)text_number(to->word.port)};
+	char *environment[8] = {0};
+	const char *found = NULL;
+	struct fact f;
+	size_t n = 0;
+
+	if (names_is_service(to) &&
+	    (ip_is_set(&to->address) || strcmp(to->thing.name, "kubernetes") == 0))
+		t.ip = names_service_ip(to, false);
+	t.host = *ret_host =
+		to->outside	   ? typed
+		: ip_is_set(&t.ip) ? ip_format(&t.ip, arena_array(a, char, IP_STRLEN))
+				   : arena_printf(a, "%s.%s.svc", to->thing.name, to->thing.space);
+	for (const char *at = ends[0].facts;
+	     n < ARRAY_SIZE(environment) - 1 && facts_next(&at, "env/", &f);)
+		environment[n++] = arena_printf(a, "%s=%s", f.name + strlen("env/"), f.value);
+	for (int tls = 0; tls < 2 && !found && t.port && !to->word.udp; tls++) {
+		t.with_tls = tls;
+		found = proxy_variable(environment, &t);
+	}
+	return found;
+}
+
+struct ip names_internal(const struct names_end *e)
+{
+	const struct fact f = fact_of(e);
+
+	return e->word.port[0] ? fact_ip(&f, "internal") : (struct ip){{0}};
+}
+
+/* DNS adds no search domain to it. An address is no name: diag/core/why/service.c says so. */
+static void find_alias(struct names_end *e)
+{
+	const struct fact f = fact_of(e);
+	char alias[FACT_VALUE_SIZE];
+
+	e->outside = text_begins(f.value, "ExternalName") && *fact_after(&f, "alias", alias) &&
+		     !ip_parse(alias, &(struct ip){{0}});
+	if (e->outside)
+		text_add(&TEXT(e->alias), "%s%s", alias, text_ends(alias, ".") ? "" : ".");
+}
+
+const char *names_alias(const struct names_end *e, struct arena *a)
+{
+	return !e->alias[0] ? NULL
+			    : arena_printf(a,
+					   "The Service %s/%s is an ExternalName for %s DNS adds "
+					   "no search domain "
+					   "to that, and nothing maps its ports",
+					   e->thing.space, e->thing.name, e->alias);
+}
+
+int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why)
+{
+	struct err err;
+	bool near;
+
+	if (ip_is_set(&end->word.ip) && (sends || !is_of_service(n, end))) {
+		end->ip[!ip_is_v4(&end->word.ip)] = end->word.ip;
+		return 0;
+	}
+	if (!n->ask && kube_ask_new(&n->opts, &n->ask, &err) < 0) {
+		text_add(ret_why, "names need the Kubernetes API: %s\n" ADDRESSES_WORK, err.text);
+		return -EAGAIN;
+	}
+	ask_all(n, end);
+	switch (name_choose(end->facts, &end->word, sends, &end->thing, ret_why)) {
+	case NAME_FOUND:
+		break;
+	case NAME_NONE:
+		near = propose(n, end, ret_why);
+		/* Only a word with a dot can be a pod, a node, and a name of DNS. */
+		end->outside = (!near || end->word.port[0]) && !sends && end->word.n > 1 &&
+			       end->word.of[1].kind == THING_NODE &&
+			       strchr(end->word.of[1].name, '.');
+		if (end->outside && !near)
+			ret_why->buf[0] = '\0';
+		return end->outside ? 0 : -EINVAL;
+	case NAME_UNCLEAR:
+		return -EINVAL;
+	case NAME_UNKNOWN:
+		text_add(ret_why, ADDRESSES_WORK);
+		return -EAGAIN;
+	}
+	if (end->thing.kind == THING_SERVICE)
+		return find_alias(end), 0;
+	name_addresses(end->facts, &end->thing, end->ip, ret_why);
+	ask_node(n, end);
+	return ip_is_set(&end->ip[IPV4]) || ip_is_set(&end->ip[IPV6]) ? 0 : -EAGAIN;
+}
+
+/* ---- Services ---- */
+
+const char *names_describe_endpoint(struct names *n, const char *space,
+				    const struct service_endpoint *e, struct arena *a)
+{
+	static struct names_end pod;
+	struct text t = {arena_array(a, char, 2 * FACT_VALUE_SIZE), 2 * FACT_VALUE_SIZE};
+
+	memset(&pod, 0, offsetof(struct names_end, facts) + 1);
+	if (!e->pod[0] || !thing_parse(FACT_NAME("pod/%s/%s", space, e->pod), &pod.thing))
+		return NULL;
+	pod.word = (struct thing_word){.of = {pod.thing}, .n = 1};
+	ask_all(n, &pod);
+	ask_node(n, &pod);
+	names_describe(&pod, "named/to", &t);
+	return t.len ? t.buf : arena_printf(a, "named/to pod/%s/%s\n", space, e->pod);
+}
+
+const char *names_member(struct names *n, const struct thing *pod, const struct thing *service)
+{
+	static struct names_end e;
+	char name[THING_SIZE], selector[FACT_VALUE_SIZE];
+	struct text facts;
+	struct err err;
+	struct fact f;
+
+	e.facts[0] = '\0';
+	e.thing = *service;
+	e.word = (struct thing_word){.of = {*service, *pod}, .n = 2};
+	ask_all(n, &e);
+	facts = facts_of(&e);
+	f = fact_of(&e);
+	if (strcmp(f.value, "none") != 0 &&
+	    kube_ask_things(n->ask, THINGS_ENDPOINTS, service, "", &facts, &err) != 0)
+		return "";
+	if (*fact_after(&f, "selector", selector)) {
+		const char *selected = facts.buf + facts.len;
+
+		if (kube_ask_things(n->ask, THINGS_SELECTED, service, selector, &facts, &err) ==
+			    0 &&
+		    !facts_find(selected, thing_format(pod, name), &f))
+			facts_add(&facts, "unselected", "yes");
+	}
+	return e.facts;
+}
+
+const char *names_own_node(void)
+{
+	char *const *environment = environ;
+	struct opts its;
+	int pid;
+
+	target_agent(&its, &environment, &pid);
+	return proxy_environment(environment, "NODE_NAME");
+}
+
+/* The Node of this machine: as the agent knows it, or else as kube-proxy calls it by default. */
+static void add_here(struct names *n, struct text *facts)
+{
+	struct thing node = {.kind = THING_NODE};
+	char buf[FACT_VALUE_SIZE] = "", name[THING_SIZE], zone[FACT_VALUE_SIZE] = "";
+	struct err err;
+	struct fact f;
+	bool named;
+
+	(void)text_copy(node.name, sizeof(node.name), names_own_node());
+	named = node.name[0];
+	if (!named)
+		gethostname(node.name, sizeof(node.name) - 1);
+	for (char *c = node.name; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	if (kube_ask_things(n->ask, THINGS_ITSELF, &node, "", &TEXT(buf), &err) == 0 &&
+	    facts_find(buf, thing_format(&node, name), &f))
+		fact_after(&f, "zone", zone);
+	else if (!named)
+		return;
+	facts_add(facts, "here", "node %s%s%s", node.name, *zone ? " zone " : "", zone);
+}
+
+void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
+		     struct arena *a, struct why *why, struct service_ways *ret)
+{
+	char name[THING_SIZE], selector[FACT_VALUE_SIZE];
+	struct text facts = facts_of(service);
+	struct fact f;
+	struct err err = {"the API server does not offer them"};
+
+	if (kube_ask_things(n->ask, THINGS_ENDPOINTS, ask->service, "", &facts, &err) != 0)
+		facts_unknown(&facts, "endpoint/", err.text);
+	if (!ask->elsewhere)
+		add_here(n, &facts);
+	service_find(service->facts, ask, a, why, ret);
+	facts_find(service->facts, thing_format(ask->service, name), &f);
+	if (ret->n || !ret->no_pods || !*fact_after(&f, "selector", selector))
+		return;
+	/* Which pods should have been there? */
+	if (kube_ask_things(n->ask, THINGS_SELECTED, ask->service, selector, &facts, &err) < 0)
+		facts_unknown(&facts, "selected", err.text);
+	*why = (struct why){0};
+	service_find(service->facts, ask, a, why, ret);
+}

@@ -1,0 +1,427 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/policies.h"
+
+#include <errno.h>
+#include <jansson.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <string.h>
+
+#include "agent/kube/policy_settings.h"
+#include "base/hash.h"
+#include "diag/os/doctor/pod_network.h"
+#include "os/agent_socket.h"
+#include "os/file.h"
+#include "os/headroom.h"
+#include "os/kernel/flows.h"
+#include "wire/kube/netpol.h"
+
+#define NEEDED_BITS (1u << 23) /* 500,000 addresses set 6 % of them */
+#define STORY_SIZE  20000
+
+struct loading {
+	struct policies *p;
+	struct arena arena; /* for one object */
+	enum netpol_kind kind;
+	struct index profiles; /* only their hashes count */
+	int code;	       /* of headroom_check() */
+	struct err err;
+};
+
+static void need(struct policies *p, uint64_t hash)
+{
+	p->needed = p->needed ?: arena_array(&p->arena, uint8_t, NEEDED_BITS / 8);
+	p->needed[hash % NEEDED_BITS / 8] |= (uint8_t)(1u << hash % 8);
+}
+
+static bool needs(const struct policies *p, uint64_t hash)
+{
+	return p->needed && p->needed[hash % NEEDED_BITS / 8] >> hash % 8 & 1;
+}
+
+void policies_need(struct policies *p, const struct netpol_flow *f)
+{
+	need(p, store_hash_ip(&f->from));
+	need(p, store_hash_ip(&f->to));
+}
+
+void policies_need_namespace(struct policies *p, const char *name)
+{
+	need(p, hash_text(HASH_SEED, name));
+}
+
+static bool needs_address(const struct policies *p, const struct ip *ip)
+{
+	return ip_is_set(ip) && (needs(p, store_hash_ip(ip)) ||
+				 (!p->only && cidr_contains(&p->subnet[!ip_is_v4(ip)], ip)));
+}
+
+bool policies_can_judge(const struct policies *p, const struct netpol_flow *f)
+{
+	return needs_address(p, &f->from) && needs_address(p, &f->to);
+}
+
+void policies_begin(struct policies *p, const struct opts *o)
+{
+	char path[FILE_PATH_SIZE];
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		p->subnet[v6] = pod_network()->of[v6].subnet;
+	file_read(file_in_dir(o->state_dir, KUBE_SAVED_ROUTERS_NAME, path), p->routers,
+		  sizeof(p->routers), NULL);
+	traffic_add_denied(&p->packets, agent_socket_ask(o->run_dir, "denied\n", &(int){0}, NULL));
+}
+
+static bool has(const struct index *ix, uint64_t hash)
+{
+	struct index_walk w = index_walk(ix, hash);
+	size_t i;
+
+	return index_next(&w, &i);
+}
+
+static bool is_needed(struct loading *l, const struct netpol_item *pod)
+{
+	const struct netpol_profile *p = pod->profile;
+	const uint64_t hash =
+		hash_text(hash_text(hash_text(HASH_SEED, p->namespace), p->labels), p->ports);
+	const bool first = l->p->profiles && !has(&l->profiles, hash);
+
+	if (first)
+		index_add(&l->profiles, hash, 0);
+	return first || needs_address(l->p, &pod->ip[IPV4]) || needs_address(l->p, &pod->ip[IPV6]);
+}
+
+static bool has_room(struct loading *l)
+{
+	l->code = l->code ?: headroom_check(&l->err);
+	return l->code == 0;
+}
+
+static void on_item(void *arg, struct pb_bytes object)
+{
+	struct loading *l = arg;
+	struct policies *p = l->p;
+	struct netpol_item item;
+	bool keeps;
+
+	arena_reset(&l->arena);
+	p->any_policy |= l->kind == NETPOL_POLICY;
+	if (!has_room(l) || kube_netpol_decode(l->kind, object, &l->arena, &item) != 0)
+		return;
+	keeps = l->kind == NETPOL_POD
+			? is_needed(l, &item)
+			: p->profiles || needs(p, hash_text(HASH_SEED, item.profile->namespace));
+	if (keeps) {
+		policies_need_namespace(p, item.profile->namespace);
+		store_put(&p->store, &item);
+	}
+}
+
+static void on_host_pod(void *arg, struct pb_bytes object)
+{
+	struct loading *l = arg;
+	struct netpol_item item;
+
+	if (has_room(l) &&
+	    kube_netpol_decode(NETPOL_POD, object, &l->arena, &item) == KUBE_NETPOL_NONE &&
+	    is_needed(l, &item))
+		store_put(&l->p->host_pods, &item);
+	arena_reset(&l->arena);
+}
+
+static void on_service(void *arg, struct pb_bytes object)
+{
+	struct policies *p = ((struct loading *)arg)->p;
+	struct netpol_service *ports;
+	const size_t n = has_room(arg) ? kube_netpol_service(object, &p->arena, &ports) : 0;
+
+	for (size_t i = 0; i < n; i++) {
+		p->services = arena_room(&p->arena, p->services, p->n_services, &p->room_services,
+					 sizeof(*ports));
+		p->services[p->n_services++] = ports[i];
+	}
+}
+
+/* `more` ends the field selector. */
+static int list(struct kube_ask *ask, struct loading *l, enum netpol_kind kind, const char *more,
+		struct err *err)
+{
+	const struct kube_netpol_resource *r = &kube_netpol_resources[kind];
+	char path[400];
+	struct text t = TEXT(path);
+
+	l->kind = kind;
+	text_add(&t, "%s?resourceVersion=0", r->path);
+	kube_netpol_selector(kind, NULL, &t);
+	text_add(&t, "%s", more);
+	return kube_ask_objects(ask, path, r->kind, on_item, l, err) ?: l->code;
+}
+
+/* For one connection the server can pick the pods, but only by their first address. */
+static int list_ends(struct kube_ask *ask, struct loading *l, bool *ret_found, struct err *err)
+{
+	const struct netpol_flow *f = l->p->only;
+	const struct cidr *network = &pod_network()->of[!ip_is_v4(&f->to)].network;
+	const bool dual = cidr_is_set(&pod_network()->of[ip_is_v4(&f->to)].network);
+	char more[100], ip[IP_STRLEN];
+	int r = 0;
+
+	*ret_found = true;
+	for (int i = 0; r == 0 && i < 2; i++) {
+		const struct ip *end = i ? &f->to : &f->from;
+
+		text_add(&TEXT(more), ",status.podIP%%3D%s", ip_format(end, ip));
+		r = list(ask, l, NETPOL_POD, more, err);
+		*ret_found &=
+			store_pod_at(&l->p->store, end) || !dual || !cidr_contains(network, end);
+	}
+	return r;
+}
+
+/* A Pod whose address a younger Pod names, too; NULL = there are no more. *at begins with 0. */
+static const struct netpol_item *next_duplicate(const struct store *s, size_t *at,
+						const struct ip **ret_ip)
+{
+	const struct netpol_item *pod;
+
+	while ((pod = store_next(s, NETPOL_BIT(NETPOL_POD), at))) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			*ret_ip = &pod->ip[v6];
+			if (ip_is_set(*ret_ip) && store_pod_at(s, *ret_ip) != pod)
+				return pod;
+		}
+	}
+	return NULL;
+}
+
+static bool is_end(const struct netpol_item *pod, const struct netpol_flow *f)
+{
+	const struct ip *ip = &pod->ip[!ip_is_v4(&f->to)];
+
+	return ip_eq(ip, &f->from) || ip_eq(ip, &f->to);
+}
+
+int policies_check_addresses(const struct policies *p, const struct netpol_flow *f, struct err *err)
+{
+	const struct netpol_item *pod, *younger;
+	const struct ip *ip;
+	char buf[IP_STRLEN];
+
+	for (size_t at = 0; (pod = next_duplicate(&p->store, &at, &ip));) {
+		if (f && !is_end(pod, f))
+			continue;
+		younger = store_pod_at(&p->store, ip);
+		return err_set(
+			err, -EADDRINUSE, "the Pods %s/%s and %s/%s both name the address %s",
+			pod->profile->namespace, NETPOL_NAME(pod), younger->profile->namespace,
+			NETPOL_NAME(younger), ip_format(ip, buf));
+	}
+	return 0;
+}
+
+/* Corrects outdated Pod statuses from the Node's annotation (core/netpol/early.h). */
+static void on_node(void *store, const struct kube_node *n)
+{
+	struct netpol_item entry, corrected;
+
+	for (const char *text = n->new_pods; netpol_early_next(&text, &entry);) {
+		const struct netpol_item *pod =
+			store_find(store, entry.id)
+				?: store_find(store, netpol_static_id(entry.id, n->name));
+
+		if (!pod || pod->kind != NETPOL_POD || pod->status != entry.status)
+			continue;
+		corrected = *pod;
+		corrected.told = true;
+		memcpy(corrected.ip, entry.ip, sizeof(corrected.ip));
+		store_put(store, &corrected);
+	}
+}
+
+int policies_load(struct policies *p, const struct opts *o, struct err *err)
+{
+	struct loading l = {p};
+	struct kube_ask *ask = NULL;
+	bool found = false;
+	int r = kube_ask_new(o, &ask, err);
+
+	if (r == 0 && p->only)
+		r = list_ends(ask, &l, &found, err);
+	if (r == 0 && !found)
+		r = list(ask, &l, NETPOL_POD, "", err);
+	if (r == 0 && policies_check_addresses(p, p->only, NULL) < 0)
+		r = kube_ask_nodes(ask, on_node, &p->store, err);
+	if (r == 0)
+		r = list(ask, &l, NETPOL_POLICY, "", err);
+	if (r == 0)
+		r = list(ask, &l, NETPOL_NAMESPACE, "", err);
+	if (r == 0 && p->profiles)
+		r = kube_ask_objects(
+			ask, "/api/v1/pods?resourceVersion=0&fieldSelector=spec.hostNetwork%3Dtrue",
+			"Pod", on_host_pod, &l, err);
+	if (r == 0 && p->profiles) /* without them two mistakes are not found */
+		kube_ask_objects(ask, "/api/v1/services?resourceVersion=0", "Service", on_service,
+				 &l, NULL);
+	kube_ask_free(ask);
+	index_fini(&l.profiles);
+	arena_fini(&l.arena);
+	return l.code ? err_set(err, l.code, "the cluster's objects do not fit: %s", l.err.text)
+		      : r;
+}
+
+void policies_fini(struct policies *p)
+{
+	store_fini(&p->store);
+	store_fini(&p->host_pods);
+	arena_fini(&p->arena);
+}
+
+struct review policies_review(struct policies *p)
+{
+	struct review r = review_begin(&p->store, &p->arena);
+
+	r.any_policy = p->any_policy;
+	r.routers = p->routers;
+	memcpy(r.subnet, p->subnet, sizeof(r.subnet));
+	return r;
+}
+
+struct mistakes policies_mistakes(const struct policies *p, struct review *r)
+{
+	return (struct mistakes){r,
+				 p->services,
+				 p->n_services,
+				 &p->host_pods,
+				 if_nametoindex("nodelocaldns") != 0,
+				 p->packets.v,
+				 p->packets.n};
+}
+
+enum netpol_mode policies_mode(const struct opts *o, bool any)
+{
+	enum netpol_mode mode = NETPOL_ON;
+	int code;
+	FILE *answer = agent_socket_ask(o->run_dir, "status json\n", &code, NULL);
+	json_t *status = answer ? json_loadf(answer, 0, NULL) : NULL;
+	const json_t *about = json_object_get(status, "network_policy");
+	const char *name = json_string_value(json_object_get(about, "mode"));
+
+	if (any && !json_integer_value(json_object_get(about, "policies")))
+		name = NULL;
+	while (mode != NETPOL_OFF && !(name && strcmp(name, netpol_mode_names[mode]) == 0))
+		mode--;
+	json_decref(status);
+	if (answer)
+		fclose(answer);
+	return mode;
+}
+
+struct review_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
+				 bool udp)
+{
+	const uint8_t ping = ip_is_v4(to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
+
+	return (struct review_flow){{*from, *to,
+				     !port ? ping
+				     : udp ? IPPROTO_UDP
+					   : IPPROTO_TCP,
+				     port}};
+}
+
+/* Then a third pod may be involved. */
+static bool has_port_drop(const struct traffic_packets *p)
+{
+	for (size_t i = 0; i < p->n; i++) {
+		if (review_has_via(&p->v[i]))
+			return true;
+	}
+	return false;
+}
+
+const char *policies_explain(const struct opts *o, const struct review_flow *flow, struct arena *a,
+			     bool *ret_denied)
+{
+	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->flow.to)];
+	const enum netpol_mode mode = policies_mode(o, true);
+	struct review_flow f = *flow;
+	struct policies p = {0};
+	char story[STORY_SIZE] = "";
+	const char *said = "";
+	struct review review;
+	struct err err;
+
+	*ret_denied = false;
+	if (mode == NETPOL_OFF)
+		return "";
+	f.from_node = cidr_contains(&family->subnet, &f.flow.to) && flows_is_local(&f.flow.from);
+	policies_begin(&p, o);
+	policies_need(&p, &f.flow);
+	p.only = has_port_drop(&p.packets) ? NULL : &f.flow;
+	if (policies_load(&p, o, &err) < 0 || policies_check_addresses(&p, &f.flow, &err) < 0) {
+		said = arena_printf(a, "\nWhat NetworkPolicies say is not known: %s\n", err.text);
+	} else {
+		review = policies_review(&p);
+		traffic_place(&p.packets, &review, &f.flow.to, &f, NULL);
+		*ret_denied = review_explain(&review, &f, &family->network, &TEXT(story));
+	}
+	if (story[0])
+		said = arena_printf(
+			a, "\n%s%s",
+			mode == NETPOL_AUDIT ? "The mode is audit, so Loden drops nothing.\n" : "",
+			story);
+	policies_fini(&p);
+	return said;
+}
+
+static struct finding copy_finding(const struct finding *f, struct arena *a)
+{
+	struct finding copy = *f;
+
+	copy.cause = arena_strdup(a, f->cause);
+	copy.proof = arena_strdup(a, f->proof);
+	copy.effect = arena_strdup(a, f->effect);
+	copy.remedy = arena_strdup(a, f->remedy);
+	return copy;
+}
+
+static void add_unchecked(struct findings *found, const char *why, struct arena *a)
+{
+	struct unchecked *all = arena_array(a, struct unchecked, found->n_unchecked + 1);
+
+	for (size_t i = 0; i < found->n_unchecked; i++)
+		all[i] = found->unchecked[i];
+	all[found->n_unchecked++] =
+		(struct unchecked){"policy-mistakes", arena_printf(a, "NetworkPolicies (%s)", why)};
+	found->unchecked = all;
+}
+
+void policies_check(const struct opts *o, struct findings *found, struct arena *a)
+{
+	struct policies p = {.profiles = true};
+	struct finding *all;
+	struct mistakes m;
+	struct review review;
+	struct err err;
+
+	if (policies_mode(o, true) == NETPOL_OFF)
+		return;
+	policies_begin(&p, o);
+	if (policies_load(&p, o, &err) < 0) {
+		policies_fini(&p);
+		add_unchecked(found, err.text, a);
+		return;
+	}
+	review = policies_review(&p);
+	m = policies_mistakes(&p, &review);
+	mistakes_find_foreign(&m);
+	for (size_t i = 0; i < review.policies.n; i++)
+		mistakes_find(&m, review.policies.v[i]);
+	found->n_left_out = m.n_left_out;
+	all = arena_array(a, struct finding, found->n + m.n);
+	for (size_t i = 0; i < found->n + m.n; i++)
+		all[i] = i < found->n ? found->v[i] : copy_finding(&m.v[i - found->n], a);
+	found->v = all;
+	found->n += m.n;
+	policies_fini(&p);
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CMD_POLICIES_H
+#define DIAG_CMD_POLICIES_H
+/* What commands know about NetworkPolicies. They ask the API server themselves: the agent watches
+ * only what its own pods need, and nothing while no policy exists. */
+
+#include "agent/traffic.h"
+#include "diag/cmd/kube_ask.h"
+#include "diag/core/netpol/mistakes.h"
+
+struct policies {
+	struct arena arena;
+	struct store store, host_pods;
+	struct netpol_service *services;
+	size_t n_services, room_services;
+	struct cidr subnet[IPV__COUNT];
+	char routers[NETPOL_ROUTERS_SIZE];
+	struct traffic_packets packets;
+	bool any_policy; /* in the cluster */
+	uint8_t *needed; /* a Bloom filter of addresses and namespaces */
+	/* Set before policies_load(): */
+	const struct netpol_flow *only; /* no other connection is judged; may be NULL */
+	bool profiles; /* also all policies and Services, a pod of each profile, host_pods */
+};
+
+/* Asks the agent for the packets that were denied. */
+void policies_begin(struct policies *p, const struct opts *o);
+/* policies_load() keeps the pods of this node and at the ends of these flows, with their namespaces
+ * and the policies there. */
+void policies_need(struct policies *p, const struct netpol_flow *f);
+void policies_need_namespace(struct policies *p, const char *name);
+bool policies_can_judge(const struct policies *p, const struct netpol_flow *f);
+/* Adds to the store. 0 or -errno. */
+int policies_load(struct policies *p, const struct opts *o, struct err *err);
+/* -EADDRINUSE: two Pods name the address of an end of `f`, and their Node does not say which one
+ * has it. `f` NULL = any address. */
+int policies_check_addresses(const struct policies *p, const struct netpol_flow *f,
+			     struct err *err);
+void policies_fini(struct policies *p);
+struct review policies_review(struct policies *p);
+/* For mistakes_find(). It needs `profiles`. */
+struct mistakes policies_mistakes(const struct policies *p, struct review *r);
+
+/* The agent's mode; NETPOL_OFF also if no agent answers, or if it knows no policy and `any`. */
+enum netpol_mode policies_mode(const struct opts *o, bool any);
+
+/* Port 0 = a ping. */
+struct review_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
+				 bool udp);
+/* For `loden why`. Returns what policies say about the connection; "" = nothing. */
+const char *policies_explain(const struct opts *o, const struct review_flow *flow, struct arena *a,
+			     bool *ret_denied);
+/* For `loden doctor`: appends the mistakes in policies. */
+void policies_check(const struct opts *o, struct findings *found, struct arena *a);
+
+#endif

@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/where.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/front.h"
+#include "core/reach/survey.h"
+#include "diag/cmd/kube_ask.h"
+#include "diag/cmd/names.h"
+#include "diag/cmd/target.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/why/tables.h"
+#include "os/agent_socket.h"
+#include "wire/kube/lease.h"
+#include "wire/proxy.h"
+
+#define EXIT_USAGE   2
+#define EXIT_UNKNOWN 3
+
+struct places {
+	struct place {
+		struct ip ip;
+		char port[THING_PORT_SIZE + sizeof("/udp")];
+		char node[KUBE_NAME_SIZE]; /* "" = no Node has it */
+		struct ip twin;		   /* a node that answers ARP with the same MAC address */
+		bool named;		   /* the API has said which it is */
+		struct ip at;		   /* that node's address */
+	} of[2 + SERVICE_ENDPOINTS_MAX];
+
+	size_t n;
+	struct place service; /* the address and port that lead to the endpoints; unset = none */
+};
+
+/* ---- addresses to Nodes ---- */
+
+struct ip where_address(const struct kube_node *n, bool v6)
+{
+	struct ip ip = {{0}};
+
+	kube_lease_address(&n->anns, v6 ? KUBE_ANN_PUBLIC_IPV6 : KUBE_ANN_PUBLIC_IP, v6, &ip);
+	return ip_is_set(&ip) ? ip : n->internal_ip[v6];
+}
+
+static void on_node(void *arg, const struct kube_node *n)
+{
+	struct cidr subnet[IPV__COUNT] = {0};
+	struct places *all = arg;
+
+	(void)kube_lease_cidrs(n, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
+	for (struct place *p = all->of; p < all->of + all->n; p++) {
+		const bool v6 = !ip_is_v4(&p->ip);
+		const struct ip own = where_address(n, v6);
+
+		if (p->named ? strcmp(p->node, n->name) == 0
+			     : ip_eq(&p->ip, &own) || (ip_is_set(&own) && ip_eq(&p->twin, &own)) ||
+				       ip_eq(&p->ip, &n->internal_ip[v6]) ||
+				       (cidr_is_set(&subnet[v6]) &&
+					cidr_contains(&subnet[v6], &p->ip))) {
+			text_copy(p->node, sizeof(p->node), n->name);
+			p->at = own;
+		}
+	}
+}
+
+static int find_nodes(const struct opts *o, struct places *all, struct err *err)
+{
+	struct kube_ask *ask = NULL;
+	int r = kube_ask_new(o, &ask, err);
+
+	if (r == 0)
+		r = kube_ask_nodes(ask, on_node, all, err);
+	kube_ask_free(ask);
+	return r;
+}
+
+/* ---- on the wrong node ---- */
+
+/* As the agent knows it; unset = it has no such peer. */
+static struct ip peer_with(const char *run_dir, const struct ip *ip)
+{
+	struct ip found = {{0}};
+	struct survey_node peer;
+	char line[200];
+	int code;
+	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, NULL);
+
+	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+		if (survey_read(line, &peer) &&
+		    (cidr_contains(&peer.subnet, ip) || ip_eq(&peer.node, ip)))
+			found = peer.node;
+	}
+	if (answer)
+		fclose(answer);
+	return found;
+}
+
+void where_print(const struct opts *o, const struct ip *ip, char *const words[], int n)
+{
+	struct places all = {.of[0].ip = *ip, .n = 1};
+	const struct ip peer = peer_with(o->run_dir, ip);
+	const char *node = all.of[0].node, *space;
+	char *const *environment = environ;
+	char why[2 * TEXT_SHOWN_SIZE + 8] = "why", buf[IP_STRLEN], address[IP_STRLEN];
+	struct text t = TEXT_MORE(why);
+	struct opts its = *o;
+	int pid;
+
+	for (int i = 0; i < n; i++)
+		text_add(&t, " %s", TEXT_SHELL(words[i]));
+	target_agent(&its, &environment, &pid);
+	space = proxy_environment(environment, "POD_NAMESPACE");
+	if (its.kube_subnet_mgr || *o->kubeconfig_file)
+		find_nodes(o, &all, &(struct err){""});
+	ip_format(ip, buf);
+	if (*node && *space)
+		printf("%s is on node %s. Run this where kubectl works:\n"
+		       "  kubectl loden %s\n"
+		       "or without the plugin:\n"
+		       "  kubectl -n %s exec \"$(kubectl -n %s get pods -l loden-part=agent "
+		       "--field-selector spec.nodeName=%s -o name)\" -- /loden %s\n",
+		       buf, TEXT_VALUE(node), why, TEXT_SHELL(space), TEXT_SHELL(space),
+		       TEXT_SHELL(node), why);
+	else if (*node || ip_is_set(&peer))
+		printf("%s is on node %s. Run this there:\n  loden %s\n", buf,
+		       *node ? TEXT_VALUE(node) : ip_format(&peer, address), why);
+	else
+		printf("%s is on no node that is known here. Packets can be followed only from a "
+		       "pod or a node.\n",
+		       buf);
+}
+
+/* ---- for the plugin ---- */
+
+/* Returns the exit code. */
+static int find_end(struct names *names, const char *space, const char *word, bool sends,
+		    struct names_end *ret)
+{
+	char complaint[2000] = "";
+	struct err err;
+	int r;
+
+	if (thing_read(word, &ret->word, &err) < 0) {
+		fprintf(stderr, "%s\n", err.text);
+		return EXIT_USAGE;
+	}
+	for (size_t i = 0; i < ret->word.n; i++) {
+		if (ret->word.spaceless[i]) /* kubectl's namespace counts */
+			text_copy(ret->word.of[i].space, THING_SPACE_SIZE, space);
+	}
+	r = names_find(names, ret, sends, &TEXT(complaint));
+	fputs(r ? complaint : "", stderr);
+	return r == 0 ? 0 : r == -EINVAL ? EXIT_USAGE : EXIT_UNKNOWN;
+}
+
+static void add_place(struct places *all, const struct ip *ip, const char *port, bool udp)
+{
+	struct place *p = &all->of[all->n++];
+
+	p->ip = *ip;
+	text_add(&TEXT(p->port), "%s%s", port, udp ? "/udp" : "");
+}
+
+/* The sender first, then where its packets go. */
+static void list_places(struct names *names, struct names_end ends[2], struct places *ret)
+{
+	const struct ip *from = ends[0].ip, *to = ends[1].ip;
+	bool v6 = !ip_is_set(&from[IPV4]) ||
+		  (!ip_is_set(&to[IPV4]) && ip_is_set(&to[IPV6]) && ip_is_set(&from[IPV6]));
+	struct service_ways ways = {.n = 0};
+	struct arena arena = {0};
+	static struct names_end behind;
+	struct names_end *service = names_find_door(names, &ends[1], &behind) ? &behind : &ends[1];
+
+	if (names_is_service(service))
+		names_endpoints(names, service,
+				&(struct service_ask){
+					.service = &service->thing,
+					.port = service->word.port,
+					.have = {service == &behind ? !v6 : ip_is_set(&from[IPV4]),
+						 service == &behind ? v6 : ip_is_set(&from[IPV6])},
+					.elsewhere = true,
+					.udp = ends[1].word.udp,
+				},
+				&arena, &(struct why){.n = 0}, &ways);
+	v6 = ways.n ? !ip_is_v4(&ways.of[0].ip) : v6;
+	add_place(ret, &from[v6], "", false);
+	if (ip_is_set(&to[v6]))
+		add_place(ret, &to[v6], ends[1].word.port, ends[1].word.udp);
+	/* Two Nodes can have one address. */
+	for (size_t i = 0; i < ret->n; i++) {
+		const char *node =
+			ends[i].thing.kind == THING_NODE ? ends[i].thing.name : ends[i].node;
+
+		ret->of[i].named =
+			text_copy(ret->of[i].node, sizeof(ret->of[i].node), node) && *node;
+	}
+	for (const struct service_endpoint *e = ways.of; e < ways.of + ways.n; e++)
+		add_place(ret, &e->ip, e->port ? arena_printf(&arena, "%u", e->port) : "", e->udp);
+	if (service == &behind)
+		ret->service = ret->of[1];
+	else if (ways.port)
+		text_add(&TEXT(ret->service.port), "%u%s", ways.port, ways.of[0].udp ? "/udp" : "");
+	if (service != &behind)
+		ret->service.ip = ways.ip;
+	arena_fini(&arena);
+}
+
+/* The word that means the same in any namespace. */
+static void print_word(const struct names_end *e, const char *word)
+{
+	char name[THING_SIZE];
+
+	if (ip_is_set(&e->word.ip) || ip_is_set(&e->address) || (e->outside && !e->alias[0]))
+		printf(" %s", word);
+	else
+		printf(" %s%s", thing_format(&e->thing, name), word + strcspn(word, ":"));
+}
+
+static bool is_far(const struct place *from, const struct place *to)
+{
+	return *to->node && strcmp(to->node, from->node) != 0 &&
+	       (*from->node || !ip_eq(&to->at, &from->at));
+}
+
+static void print_watch(const struct place *from, const struct place *to)
+{
+	const bool brackets = *to->port && !ip_is_v4(&to->ip);
+	char at[IP_STRLEN], a[IP_STRLEN], b[IP_STRLEN];
+
+	if (is_far(from, to))
+		printf("%s %s %s %s%s%s%s%s\n", TEXT_ESCAPED(to->node), ip_format(&to->at, at),
+		       ip_format(&from->ip, a), brackets ? "[" : "", ip_format(&to->ip, b),
+		       brackets ? "]" : "", *to->port ? ":" : "", to->port);
+}
+
+/* The node of one endpoint also watches the packets that NAT on the sender's node sends there. */
+static void print_service(struct places *all, const struct ip *sender)
+{
+	const bool door = ip_eq(&all->service.ip, &all->of[1].ip);
+	struct place from = all->of[0];
+	const struct place *p = &all->of[1];
+
+	from.ip = *sender;
+	if (!*all->service.port || ip_is_loopback(&all->service.ip) || (door && is_far(&from, p)))
+		return;
+	while (p < all->of + all->n - 1 && !is_far(&from, p))
+		p++;
+	memcpy(all->service.node, p->node, sizeof(p->node));
+	all->service.at = p->at;
+	print_watch(&from, &all->service);
+}
+
+static bool is_pending(const struct names_end *service)
+{
+	_cleanup_(arena_fini) struct arena arena = {0};
+
+	return service_is_pending(service->facts, &service->thing, &arena, &(struct why){.n = 0});
+}
+
+/* A client outside gets to a Service by its load balancer, or else by a NodePort. */
+static bool find_door(const struct names_end *service, char ret[FACT_VALUE_SIZE])
+{
+	const char *protocol = service->word.udp ? "/UDP" : "/TCP";
+	char own[IP_STRLEN];
+	struct fact f;
+
+	for (const char *at = service->facts; facts_next(&at, "door/", &f);) {
+		char *address = f.name + strlen("door/"), *port = strchr(address, '/');
+
+		*port++ = '\0';
+		if (!text_ends(port, protocol) ||
+		    (text_number(service->word.port) &&
+		     text_number(service->word.port) != fact_number(&f, "port")) ||
+		    !*address || strchr(address, ':'))
+			continue;
+		text_add(&(struct text){ret, FACT_VALUE_SIZE}, "%s:%u%s",
+			 fact_has(&f, "NodePort") ? ip_format(&pod_network()->of[IPV4].ip, own)
+						  : address,
+			 (unsigned)text_number(port), service->word.udp ? "/udp" : "");
+		return true;
+	}
+	return false;
+}
+
+/* NOLINTNEXTLINE(misc-no-recursion): once, with an address */
+int where_tell(const struct opts *o, const char *space, char *const words[2])
+{
+	static struct names_end ends[2];
+	struct names *names = names_new(o);
+	struct places all = {.n = 0};
+	char door[FACT_VALUE_SIZE] = "";
+	struct ip sender;
+	struct err err;
+	bool outside;
+	int code = 0;
+
+	for (int i = 0; i < 2 && code == 0; i++)
+		code = find_end(names, space, words[i], i == 0, &ends[i]);
+	if (code == 0)
+		list_places(names, ends, &all);
+	names_free(names);
+	if (code != 0)
+		return code;
+	/* A load balancer's address, or a virtual one, is on the node that announces it. */
+	if (!names_is_service(&ends[1]) && all.n > 1 && ends[1].no_service)
+		all.of[1].twin = tables_twin(&all.of[1].ip);
+	if (find_nodes(o, &all, &err) < 0) {
+		fprintf(stderr, "%s\n", err.text);
+		return EXIT_UNKNOWN;
+	}
+	if (!*all.of[0].node && names_is_service(&ends[1]) && ip_is_set(&ends[0].word.ip) &&
+	    !cidr_contains(&pod_network()->of[!ip_is_v4(&all.of[0].ip)].network, &all.of[0].ip)) {
+		if (!ip_is_set(&ends[1].address) && is_pending(&ends[1])) {
+			printf("+ %s", words[0]);
+			print_word(&ends[1], words[1]);
+			putchar('\n');
+			return 0;
+		}
+		if (!ip_is_set(&ends[1].address) && find_door(&ends[1], door)) {
+			memset(ends, 0, sizeof(ends));
+			return where_tell(o, space, (char *[]){words[0], door});
+		}
+		fprintf(stderr,
+			"%s is outside of the cluster, and a cluster IP is only for pods and "
+			"nodes. From there, ask a NodePort or a load balancer\n",
+			TEXT_VALUE(words[0]));
+		return EXIT_USAGE;
+	}
+	/* The packets of a client outside come in where they go to, or on any node. */
+	outside = !*all.of[0].node && !names_is_service(&ends[1]) && *all.of[1].port;
+	if (outside)
+		memcpy(all.of[0].node, all.of[1].node, sizeof(all.of[0].node));
+	fputs(*all.of[0].node ? TEXT_ESCAPED(all.of[0].node) : outside ? "+" : "-", stdout);
+	print_word(&ends[0], words[0]);
+	print_word(&ends[1], words[1]);
+	putchar('\n');
+	/* That node asks the endpoints in place of the client. */
+	sender = all.of[0].ip;
+	if (outside)
+		all.of[0].ip = all.of[0].at =
+			*all.of[1].node ? all.of[1].at
+					: pod_network()->of[!ip_is_v4(&all.of[1].ip)].ip;
+	for (size_t i = 1; i < all.n; i++)
+		print_watch(&all.of[0], &all.of[i]);
+	print_service(&all, &sender);
+	return 0;
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CMD_WHERE_H
+#define DIAG_CMD_WHERE_H
+/* On which node is a pod, or an address? */
+
+#include "agent/opts.h"
+#include "model/kube.h"
+
+/* The address by which other nodes know the Node; unset = it has none of this family. */
+struct ip where_address(const struct kube_node *n, bool v6);
+
+/* For `loden why` on the wrong node: names the node that has `ip`, and prints the command that asks
+ * there. `words`: the `n` names or addresses that were given. */
+void where_print(const struct opts *o, const struct ip *ip, char *const words[], int n);
+
+/* For `kubectl loden why A B`. A name without a namespace is in `space`. Returns the exit code.
+ * Prints A's node ("-" = no Node has it) with words that mean the same in any namespace, and then
+ * each way that ends on another node, with that node's address:
+ *
+ *	node-1 pod/shop/client svc/shop/cart:80
+ *	node-2 192.168.0.2 10.244.1.5 10.244.2.7:8080 */
+int where_tell(const struct opts *o, const char *space, char *const words[2]);
+
+#endif

@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/doctor/agent.h"
+
+#include <string.h>
+
+#define KEEPS_TRYING "# the agent keeps trying. Not known: any cause beyond what it says"
+
+bool agent_fact_holds(const struct fact *f)
+{
+	return strcmp(f->value, "none") != 0 && strcmp(f->value, "valid") != 0;
+}
+
+static bool take(struct ask *a, const struct fact *f)
+{
+	if (!agent_fact_holds(f))
+		return false;
+	ask_prove(a, f);
+	ask_word_once(a, "text", f->value);
+	return true;
+}
+
+bool agent_reports(struct ask *a, const char *fact)
+{
+	bool found = false;
+	struct fact f;
+
+	/* Each agent that answers has this one. Some others are there only while they hold. */
+	if (!ask_fact(a, "agent/problem", &f))
+		return false;
+	if (!text_ends(fact, "/"))
+		return facts_find(a->facts, fact, &f) && take(a, &f);
+	for (const char *at = a->facts; facts_next(&at, fact, &f);)
+		found |= take(a, &f);
+	return found;
+}
+
+static bool agent_is_away(struct ask *a)
+{
+	struct fact f;
+
+	ask_word(a, "agent", facts_find(a->facts, "agent/run-dir", &f) ? "other" : "usual");
+	return ask_fact(a, "agent/silent", &f) && take(a, &f);
+}
+
+/* The CNI plugin then waits for the agent. */
+static bool pods_wait_for_agent(struct ask *a)
+{
+	struct fact f;
+
+	if (!facts_find(a->facts, "/run/flannel/subnet.env/LODEN_POLICY", &f) || !agent_is_away(a))
+		return false;
+	ask_prove(a, &f);
+	return true;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "agent-away",
+		.severity = SEVERITY_FAULT,
+		.after = "loden-tables-left",
+		.found = agent_is_away,
+		.cause = "The agent does not answer: {text}",
+		.effect = "Nobody sets up or repairs the network of this node, and new nodes stay "
+			  "unknown to it",
+		.remedy = "{agent=usual}systemctl restart loden\n"
+			  "{agent=other}# start the agent that you have named, or restart it\n"
+			  "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
+	},
+	{
+		.id = "pods-wait-for-agent",
+		.severity = SEVERITY_FAULT,
+		.after = "agent-away",
+		.found = pods_wait_for_agent,
+		.cause = "No new pod can start, because NetworkPolicies are enforced and the agent "
+			 "is down",
+		.effect = "New pods stay in ContainerCreating",
+		.remedy = "# start the agent",
+	},
+	{
+		.id = "agent-not-ready",
+		.severity = SEVERITY_BROKEN,
+		.after = "uplink-no-carrier vxlan-missing vxlan-forbidden modules-locked "
+			 "port-held-by-link port-held-by-program open-connections-dropped "
+			 "api-name-unknown api-refuses api-unreachable api-packets-lost "
+			 "api-half-open api-silent api-certificate-expired "
+			 "api-certificate-too-new node-deleted kube-proxy-missing "
+			 "service-address-dead",
+		.fact = "agent/problem",
+		.cause = "The network of this node does not work: {text}",
+		.effect = "Pods on this node may not reach other nodes",
+		.remedy = KEEPS_TRYING,
+	},
+	{
+		.id = "configuration-refused",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/bad-configuration",
+		.cause = "The agent refuses the new {text}",
+		.effect = "The agent is not ready, and a node that starts without saved state gets "
+			  "no network",
+	},
+	{
+		.id = "agent-partly-ready",
+		.severity = SEVERITY_FAULT,
+		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
+		.fact = "agent/flaw",
+		.cause = "The network of this node works only in part: {text}",
+		.effect = "Some pods may not reach each other, or not soon",
+		.remedy = KEEPS_TRYING,
+	},
+	{
+		.id = "flanneld-runs-too",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/flanneld",
+		.cause = "flanneld runs on this node, too",
+		.effect = "Two programs change the same routes",
+	},
+	{
+		.id = "flannel-rules-back",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/flanneld/rules-back",
+		.cause = "flannel's firewall rules came back after Loden had removed them",
+		.effect = "Two programs may change the same routes and rules",
+	},
+	{
+		.id = "backend-waits",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/backend/next",
+		.cause = "This agent takes the new Backend.Type only when it restarts",
+		.effect = "Nodes that have restarted use another backend",
+	},
+	{
+		.id = "change-stuck",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/change/stuck",
+		.cause = "The change of backend does not go on: {text}",
+		.effect = "Packets take the old way meanwhile",
+		.remedy = "# fix the cause, or put the earlier Backend back into the configuration",
+	},
+	{
+		.id = "saved-state-unused",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/saved-state/unused",
+		.cause = "The saved state is not used: {text}",
+		.effect = "After a restart, this node waits for the source of its leases",
+		.remedy = "",
+	},
+	{
+		.id = "lease-expired",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/lease",
+		.cause = "This node's lease has expired",
+		.effect = "Another node may have its subnet by now",
+	},
+	{
+		.id = "leases-vanished",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/leases/shrank",
+		.cause = "Many leases have disappeared at once",
+		.effect = "Nothing is removed until a second list confirms it",
+	},
+	{
+		.id = "pods-not-isolated",
+		.fix = "bridge-netfilter",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/bridge/shortcuts",
+		.cause = "Ports of the pods' bridge are not isolated, and br_netfilter is absent "
+			 "or off",
+		.effect = "Their pods cannot reach services whose pod is on this node",
+	},
+	{
+		.id = "leases-malformed",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/leases/malformed",
+		.cause = "Leases of other nodes cannot be read",
+		.effect = "Pods here do not reach these nodes",
+		.remedy = "# the log names them:\n"
+			  "journalctl -u loden -g malformed",
+	},
+	{
+		.id = "change-refused",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/refused",
+		.cause = "The kernel refused a change that is not essential: {text}",
+		.effect = "Pods can talk without it",
+		.remedy = "",
+	},
+	{
+		.id = "vxlan-port-open",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/guard/source",
+		.cause = "The overlay is not guarded, because this node is behind NAT",
+		.effect = "Any machine that reaches this node can send packets to pods",
+	},
+	{
+		.id = "senders-unknown",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/guard/unknown",
+		.cause = "The overlay is not guarded, because Nodes have public-ip-overwrite",
+		.effect = "Any machine that reaches this node can send packets to pods",
+	},
+	{
+		.id = "strangers-dropped",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/guard/dropped",
+		.cause = "Packets to the overlay from unknown addresses were dropped",
+		.effect = "If a node of this network sends them, its pods do not reach this node",
+	},
+	{
+		.id = "vxlan-of-pods-dropped",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/guard/pods",
+		.cause = "Packets from pods that look like the overlay's were dropped",
+		.effect = "Such packets could pose as any pod. A tunnel in a pod that sends them "
+			  "does not work",
+	},
+	{
+		.id = "clear-packets-dropped",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/seal/in",
+		.cause = "Unencrypted packets from pod addresses were dropped",
+		.effect =
+			"If pods of another node send them, these do not reach the address of this "
+			"node",
+	},
+	{
+		.id = "clear-packets-pass",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/seal",
+		.cause = "No rule drops unencrypted pod traffic: this kernel has no nf_tables",
+		.effect = "Such packets come in, and a stray route lets them out",
+	},
+	{
+		.id = "agent-fault",
+		.severity = SEVERITY_FAULT,
+		.fact = "agent/condition/",
+		.cause = "The agent reports: {text}",
+		.effect = "Pod traffic, pod start or policy enforcement is affected",
+		.remedy = "",
+	},
+	{
+		.id = "agent-notes",
+		.severity = SEVERITY_RISK,
+		.fact = "agent/note/",
+		.cause = "The agent notes: {text}",
+		.effect = "Each note says what it affects, and what to do",
+		.remedy = "",
+	},
+};
+
+const struct check_group doctor_agent_checks = {"agent", checks, ARRAY_SIZE(checks)};
+
+static const struct check *find(const char *id)
+{
+	for (const struct check *c = checks; id && c < checks + ARRAY_SIZE(checks); c++) {
+		if (strcmp(c->id, id) == 0)
+			return c;
+	}
+	return NULL;
+}
+
+const struct check *agent_check_of(const struct condition *c, const char *facts)
+{
+	const struct condition_kind *kind = &condition_kinds[c->id];
+	const struct check *own = find(kind->name);
+	struct fact f;
+
+	/* The agent does not know what the zones of a firewall accept. Other checks follow packets
+	 * through all rules. */
+	if (c->id == CONDITION_FIREWALL_MAY_DROP && facts_find(facts, "firewall/pods-out/", &f))
+		return NULL;
+	if (own)
+		return own;
+	if (c->severity == SEVERITY_BROKEN)
+		return find("agent-not-ready");
+	if (!condition_is_fault(c))
+		return find("agent-notes");
+	if (kind->primary || c->id == CONDITION_HANDSHAKE_MISSING)
+		return find("agent-partly-ready");
+	return find("agent-fault");
+}

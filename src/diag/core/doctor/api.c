@@ -1,0 +1,393 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The API server, as this node's kubelet reaches it. */
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+#include "diag/core/doctor/cluster.h"
+
+#define CLOCK_LIMIT_S 60
+
+#define CUT_OFF	  "kubelet cannot reach the API server, so this node becomes NotReady"
+#define SET_CLOCK "timedatectl\n# if its NTP service is not active: timedatectl set-ntp true"
+
+/* Does kubelet go there directly? Then what we meet is what it meets. */
+static bool is_direct(struct ask *a)
+{
+	struct fact f;
+
+	return cluster_joined(a) && (!facts_find(a->facts, "kubelet/proxy", &f) ||
+				     f.value[0] == '?' || strcmp(f.value, "none") == 0);
+}
+
+/* ---- name and connection ---- */
+
+static bool name_is_unknown(struct ask *a)
+{
+	char host[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (!is_direct(a) || !ask_fact(a, "api/name", &f) || !fact_has(&f, "not"))
+		return false;
+	ask_prove(a, &f);
+	snprintf(host, sizeof(host), "%.*s", (int)strcspn(f.value, " "), f.value);
+	ask_word(a, "host", host);
+	return true;
+}
+
+/* Is this so at all its addresses? */
+static bool all_connections(struct ask *a, bool (*are)(const struct fact *f))
+{
+	const char *at = NULL;
+	struct fact f;
+	size_t n = 0;
+
+	while (ask_next(a, &at, "api/connect/", &f)) {
+		if (!are(&f))
+			return false;
+		ask_prove(a, &f);
+		ask_word(a, "address", f.name + strlen("api/connect/"));
+		n++;
+	}
+	return n > 0;
+}
+
+static bool is_refused(const struct fact *f)
+{
+	return strcmp(f->value, "refused") == 0;
+}
+
+static bool is_lost(const struct fact *f)
+{
+	return text_begins(f->value, "silent") || text_begins(f->value, "unreachable");
+}
+
+static bool refuses(struct ask *a)
+{
+	return is_direct(a) && all_connections(a, is_refused);
+}
+
+static bool is_unreachable(struct ask *a)
+{
+	return is_direct(a) && all_connections(a, is_lost);
+}
+
+/* ---- TLS ---- */
+
+static bool loses_packets(struct ask *a)
+{
+	struct fact f, link;
+
+	if (!is_direct(a) || !ask_fact(a, "api/tls", &f) || !fact_has(&f, "missing") ||
+	    !ask_fact(a, "api/link", &link))
+		return false;
+	ask_prove(a, &f);
+	ask_word(a, "link", link.value);
+	return true;
+}
+
+static bool is_half_open(struct ask *a)
+{
+	struct fact f;
+
+	if (!is_direct(a) || !ask_fact(a, "api/tls", &f) || !fact_has(&f, "received"))
+		return false;
+	ask_prove(a, &f);
+	return true;
+}
+
+static bool is_silent(struct ask *a)
+{
+	struct fact f;
+
+	if (!is_direct(a) || !ask_fact(a, "api/tls", &f) || strcmp(f.value, "answered") == 0 ||
+	    fact_has(&f, "missing") || fact_has(&f, "received"))
+		return false;
+	ask_prove(a, &f);
+	return true;
+}
+
+/* Dates sort as text (diag/os/doctor/certificate.h). */
+static bool is_outside(struct ask *a, const char *limit, int sign)
+{
+	char date[FACT_VALUE_SIZE];
+	struct fact cert, clock;
+
+	if (!is_direct(a) || !ask_fact(a, "api/certificate", &cert) ||
+	    !ask_fact(a, "clock", &clock) ||
+	    strcmp(clock.value, fact_after(&cert, limit, date)) * sign <= 0)
+		return false;
+	ask_prove(a, &cert);
+	ask_prove(a, &clock);
+	return true;
+}
+
+static bool certificate_has_expired(struct ask *a)
+{
+	return is_outside(a, "until", 1);
+}
+
+static bool certificate_is_not_valid_yet(struct ask *a)
+{
+	return is_outside(a, "from", -1);
+}
+
+static bool certificate_is_for_others(struct ask *a)
+{
+	char host[FACT_VALUE_SIZE];
+	struct fact f, cert;
+
+	if (!is_direct(a) || !cluster_by_kubeadm(a) || !ask_fact(a, "api/certificate-host", &f) ||
+	    !fact_has(&f, "missing") || !ask_fact(a, "api/certificate", &cert))
+		return false;
+	snprintf(host, sizeof(host), "%.*s", (int)strcspn(f.value, " "), f.value);
+	ask_word(a, "host", host);
+	ask_prove(a, &cert);
+	return true;
+}
+
+static bool signer_is_unknown(struct ask *a)
+{
+	struct fact f;
+
+	/* A machine of the control plane must not be told to leave its cluster. */
+	if (!is_direct(a) || !cluster_by_kubeadm(a) ||
+	    !ask_is(a, "api/certificate-signer", "unknown") || ask_runs(a, "kube-apiserver") ||
+	    ask_runs(a, "etcd") || a->missing.len)
+		return false;
+	if (ask_fact(a, "kubelet/kubeconfig", &f))
+		ask_prove(a, &f);
+	return true;
+}
+
+/* ---- answers ---- */
+
+/* Seconds since some day, of a date such as 2026-01-31T23:59:59Z. */
+static long long seconds(const char *date)
+{
+	long long part[6] = {0}, days;
+
+	for (size_t i = 0; i < ARRAY_SIZE(part) && *date; i++) {
+		part[i] = cluster_digits(&date);
+		date += *date != '\0';
+	}
+	/* Years begin in March here, so that the day that leap years add is the last. */
+	if (part[1] < 3) {
+		part[0]--;
+		part[1] += 12;
+	}
+	days = part[0] * 365 + part[0] / 4 - part[0] / 100 + part[0] / 400 +
+	       (part[1] * 153 - 457) / 5 + part[2];
+	return ((days * 24 + part[3]) * 60 + part[4]) * 60 + part[5];
+}
+
+static bool is_far(long long s)
+{
+	return s > CLOCK_LIMIT_S || s < -CLOCK_LIMIT_S;
+}
+
+static bool clocks_differ(struct ask *a)
+{
+	struct fact here, there;
+
+	if (!is_direct(a) || !ask_fact(a, "api/date", &there) || !ask_fact(a, "clock", &here) ||
+	    !is_far(seconds(here.value) - seconds(there.value)))
+		return false;
+	ask_prove(a, &here);
+	ask_prove(a, &there);
+	return true;
+}
+
+static bool kubelet_is_refused(struct ask *a)
+{
+	char who[FACT_VALUE_SIZE];
+
+	if (!is_direct(a) || !cluster_by_kubeadm(a) || !cluster_begins(a, "api/node", "401"))
+		return false;
+	ask_word(a, "who", cluster_word(a, "kubelet/certificate", "of", who));
+	return true;
+}
+
+static bool node_was_deleted(struct ask *a)
+{
+	return is_direct(a) && cluster_begins(a, "api/node", "404");
+}
+
+/* Some nodes have no other way: it must be needless. */
+static bool proxy_is_needless(struct ask *a)
+{
+	struct fact f;
+
+	if (!cluster_by_kubeadm(a) || !ask_fact(a, "kubelet/proxy", &f) ||
+	    strcmp(f.value, "none") == 0 || strcmp(f.value, "proxy-url") == 0 ||
+	    !ask_is(a, "api/tls", "answered"))
+		return false;
+	ask_prove(a, &f);
+	ask_word(a, "variable", f.value);
+	return true;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "clock-wrong",
+		.severity = SEVERITY_RISK,
+		.after = "clock-not-kept time-servers-silent",
+		.found = clocks_differ,
+		.cause = "The clocks of this node and of the API server differ",
+		.effect = "Certificates and tokens are refused: they seem too old or too new",
+		.remedy = "# here, and on the machines of the control plane:\n" SET_CLOCK,
+	},
+	{
+		.id = "api-name-unknown",
+		.severity = SEVERITY_BROKEN,
+		.after = "uplink-no-carrier",
+		.found = name_is_unknown,
+		.cause = "This node cannot find the address of {host}, its API server",
+		.effect = CUT_OFF,
+		.remedy = "# the nameservers of this node, and what they answer:\n"
+			  "cat /etc/resolv.conf\n"
+			  "getent hosts {host}\n"
+			  "# if they do not know it, add a line to /etc/hosts: ADDRESS {host}",
+	},
+	{
+		.id = "api-refuses",
+		.severity = SEVERITY_BROKEN,
+		.found = refuses,
+		.cause = "No API server runs at {address}",
+		.effect = CUT_OFF,
+		.remedy = "# on that machine, why it ended; with k3s: journalctl -u k3s -n 20\n"
+			  "crictl logs --tail 20 "
+			  "\"$(crictl ps -a -q --name kube-apiserver | head -n 1)\"",
+	},
+	{
+		.id = "api-unreachable",
+		.severity = SEVERITY_BROKEN,
+		.after = "uplink-no-carrier kube-firewall-damaged ufw-off-but-drops "
+			 "open-connections-dropped",
+		.found = is_unreachable,
+		.cause = "Nothing answers at {address}, the address of the API server",
+		.effect = CUT_OFF,
+		.remedy = "# on that machine: has it this address? Does a firewall drop the port?\n"
+			  "ip -br address\n"
+			  "nft list ruleset",
+	},
+	{
+		.id = "api-packets-lost",
+		.severity = SEVERITY_BROKEN,
+		.found = loses_packets,
+		.cause = "Large packets from the API server get lost on their way to this node",
+		.effect = CUT_OFF,
+		.remedy =
+			"ip link show dev {link}\n"
+			"# some link on the way has a smaller MTU than this one. Make them equal,\n"
+			"# where the network of this node is configured",
+	},
+	{
+		.id = "api-half-open",
+		.severity = SEVERITY_BROKEN,
+		.after = "open-connections-dropped",
+		.found = is_half_open,
+		.cause = "Connections to the API server open, but what this node then sends does "
+			 "not arrive",
+		.effect = CUT_OFF,
+		.remedy = "# a firewall accepts new connections, and drops what follows: let it "
+			  "accept established ones.\n"
+			  "# Not known: whether it is on the API server's machine, or on "
+			  "the way there",
+	},
+	{
+		.id = "api-silent",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-slow memory-short",
+		.found = is_silent,
+		.cause = "The API server accepts connections, but does not answer",
+		.effect = CUT_OFF,
+		.remedy = "# on its machine: does it wait for a processor, memory or a disk?\n"
+			  "head /proc/pressure/*\n"
+			  "# is this the address of a load balancer? Then look at its servers",
+	},
+	{
+		.id = "api-certificate-expired",
+		.severity = SEVERITY_BROKEN,
+		.after = "clock-wrong",
+		.found = certificate_has_expired,
+		.cause = "The API server's certificate has expired",
+		.effect = CUT_OFF,
+		.remedy = "# on each machine of the control plane; with k3s, only restart k3s:\n"
+			  "kubeadm certs renew all\n"
+			  "crictl stop $(crictl ps -q --name "
+			  "'^(etcd|kube-(apiserver|controller-manager|scheduler))$')",
+	},
+	{
+		.id = "api-certificate-too-new",
+		.severity = SEVERITY_BROKEN,
+		.after = "clock-wrong",
+		.found = certificate_is_not_valid_yet,
+		.cause = "By this node's clock, the API server's certificate is not valid yet",
+		.effect = CUT_OFF,
+		.remedy = SET_CLOCK,
+	},
+	{
+		.id = "api-certificate-for-others",
+		.severity = SEVERITY_BROKEN,
+		.found = certificate_is_for_others,
+		.cause = "The API server's certificate is not for {host}, as kubelet calls it",
+		.effect = CUT_OFF,
+		.remedy = "# on the machine of the API server:\n"
+			  "mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
+			  "\"$(mktemp -d /root/loden-XXXXXX)\" && "
+			  "kubeadm init phase certs apiserver --apiserver-cert-extra-sans={host} "
+			  "--service-cidr=\"$(sed -n 's/.*--service-cluster-ip-range=//p' "
+			  "/etc/kubernetes/manifests/kube-apiserver.yaml)\" && "
+			  "crictl stop $(crictl ps -q --name kube-apiserver)",
+	},
+	{
+		.id = "api-of-another-cluster",
+		.severity = SEVERITY_BROKEN,
+		.found = signer_is_unknown,
+		.cause = "The API server belongs to another cluster than this node: another "
+			 "authority has signed its certificate",
+		.effect = CUT_OFF,
+		.remedy = "# on a machine of the control plane:\n"
+			  "kubeadm token create --print-join-command\n"
+			  "# if this is a worker that shall join that cluster, run: kubeadm reset\n"
+			  "# That deletes the pods of this node.\n"
+			  "# Then run, here, the command that was printed there",
+	},
+	{
+		.id = "kubelet-refused",
+		.severity = SEVERITY_BROKEN,
+		.after = "clock-wrong kubelet-certificate-expired "
+			 "api-of-another-cluster",
+		.found = kubelet_is_refused,
+		.cause = "The API server does not accept kubelet's certificate",
+		.effect = CUT_OFF,
+		.remedy = "# on a machine of the control plane:\n"
+			  "kubeadm kubeconfig user --org=system:nodes --client-name={who} "
+			  ">kubelet-loden.conf\n"
+			  "# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
+			  "systemctl restart kubelet",
+	},
+	{
+		.id = "node-deleted",
+		.severity = SEVERITY_BROKEN,
+		.found = node_was_deleted,
+		.cause = "The cluster has no Node for this machine: somebody deleted it",
+		.effect = "No pods start here, and those that run are not in the cluster's network",
+		.remedy = "# kubelet makes it again when it starts:\n" CLUSTER_RESTART,
+	},
+	{
+		.id = "kubelet-uses-proxy",
+		.severity = SEVERITY_RISK,
+		.found = proxy_is_needless,
+		.cause = "kubelet talks to the API server through the HTTP proxy of {variable}",
+		.effect = "The proxy is not needed, and if it fails, this node becomes NotReady",
+		.remedy = "mkdir -p /etc/systemd/system/kubelet.service.d\n"
+			  "printf '[Service]\\nUnsetEnvironment=HTTPS_PROXY https_proxy\\n' "
+			  ">/etc/systemd/system/kubelet.service.d/90-loden-no-proxy.conf\n"
+			  "systemctl daemon-reload\n"
+			  "systemctl restart kubelet",
+	},
+};
+
+const struct check_group doctor_api_checks = {"API server", checks, ARRAY_SIZE(checks)};

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_DOCTOR_CLUSTER_H
+#define DIAG_CORE_DOCTOR_CLUSTER_H
+/* What several checks of kubelet, API server and Services ask. */
+
+#include "diag/core/doctor/ask.h"
+
+/* Has this node joined a cluster? Gives {service} the name of the service that runs kubelet. */
+bool cluster_joined(struct ask *a);
+/* The same, and it was set up by kubeadm: kubelet is a service of its own. */
+bool cluster_by_kubeadm(struct ask *a);
+
+/* Is the fact known, with a value that begins so? Then it is a proof. */
+bool cluster_begins(struct ask *a, const char *name, const char *value);
+
+/* The word after `word` in a fact; "" = there is none, or the fact is not known. */
+const char *cluster_word(struct ask *a, const char *name, const char *word,
+			 char ret[FACT_VALUE_SIZE]);
+
+/* The digits at *at, and moves it behind them. */
+long long cluster_digits(const char **at);
+
+/* The remedy that restarts kubelet, after cluster_joined(). */
+#define CLUSTER_RESTART \
+	"{init=systemd}systemctl restart {service}\n{init=talos}talosctl service kubelet restart"
+
+#endif

@@ -1,0 +1,561 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The container runtime, and the CNI configuration and plugins that it uses. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+/* Cuts the value behind its first word. */
+static const char *first_word(struct fact *f)
+{
+	f->value[strcspn(f->value, " ")] = '\0';
+	return f->value;
+}
+
+/* ---- the runtime ---- */
+
+static const char *service_of(const char *runtime)
+{
+	return strstr(runtime, "crio")	   ? "crio"
+	       : strstr(runtime, "docker") ? "cri-docker"
+					   : "containerd";
+}
+
+static bool runtime_down(struct ask *a)
+{
+	struct fact f, own;
+
+	if (!ask_fact(a, "kubelet/runtime", &f) ||
+	    !(fact_has(&f, "silent") || fact_has(&f, "missing")))
+		return false;
+	ask_prove(a, &f);
+	ask_word(a, "service",
+		 facts_find(a->facts, "runtime/service", &own) ? own.value : service_of(f.value));
+	return true;
+}
+
+/* The configuration file of containerd, if kubelet uses that. */
+static bool ask_containerd(struct ask *a, struct fact *ret_config)
+{
+	struct fact kubelet, process, config;
+
+	if (!ask_fact(a, "kubelet/runtime", &kubelet) ||
+	    !ask_fact(a, "runtime/process", &process) ||
+	    !ask_fact(a, "runtime/config", ret_config) || strcmp(kubelet.value, "none") == 0 ||
+	    strcmp(process.value, "containerd") != 0)
+		return false;
+	config = *ret_config;
+	ask_word(a, "config", first_word(&config));
+	return true;
+}
+
+static bool without_cri(struct ask *a)
+{
+	char file[FACT_VALUE_SIZE];
+	struct fact config;
+
+	if (!ask_containerd(a, &config) || !fact_has(&config, "disabled"))
+		return false;
+	ask_prove(a, &config);
+	ask_word(a, "file", *fact_after(&config, "in", file) ? file : first_word(&config));
+	return true;
+}
+
+static bool cgroup_drivers_differ(struct ask *a)
+{
+	struct fact config, group;
+
+	if (!ask_fact(a, "runtime/wrong-group", &group) || strcmp(group.value, "none") == 0 ||
+	    !ask_containerd(a, &config))
+		return false;
+	ask_prove(a, &group);
+	return true;
+}
+
+/* ---- configurations ---- */
+
+/* CRI-O can be told which network to use. */
+static bool is_named(struct ask *a, struct fact *ret_network)
+{
+	return ask_fact(a, "cni/network", ret_network) && strcmp(ret_network->value, "first") != 0;
+}
+
+/* The configuration that the runtime uses: the one whose name sorts first. CRI-O passes over
+ * invalid ones, or takes the one with the network that it is told. False: there is none. */
+static bool ask_used(struct ask *a, struct fact *ret)
+{
+	const char *at = NULL;
+	struct fact f, network, in;
+	const bool named = is_named(a, &network);
+	const bool crio = facts_find(a->facts, "runtime/process", &f) && !strcmp(f.value, "crio");
+
+	*ret = (struct fact){0};
+	if (named ? !ask_fact(a, "cni/network/in", &in) : strcmp(network.value, "first") != 0)
+		return false;
+	while (ask_next(a, &at, "cni/conf/", &f)) {
+		if (named ? strcmp(f.name + strlen("cni/conf/"), in.value) != 0
+			  : crio && text_begins(f.value, "invalid:"))
+			continue;
+		if (!ret->name[0] || strcmp(f.name, ret->name) < 0)
+			*ret = f;
+	}
+	return ret->name[0] != '\0';
+}
+
+/* Any configuration with the plugin flannel. */
+static bool ask_ours(struct ask *a, struct fact *ret)
+{
+	const char *at = NULL;
+
+	while (ask_next(a, &at, "cni/conf/", ret)) {
+		if (fact_has(ret, "flannel"))
+			return true;
+	}
+	return false;
+}
+
+/* Ours, if the runtime uses it, or has none that it uses. */
+static bool ask_ours_used(struct ask *a, struct fact *ret)
+{
+	return ask_used(a, ret) ? fact_has(ret, "flannel") : ask_ours(a, ret);
+}
+
+static bool has_no_conf(struct ask *a, struct fact *ret_n)
+{
+	return ask_fact(a, "cni/conf/", ret_n) && strcmp(ret_n->value, "0") == 0;
+}
+
+/* Where can the directory be changed? False: it is a default, or the file is made anew at each
+ * start, as those of k3s and MicroK8s. */
+static bool name_dir(struct ask *a, const char *name)
+{
+	char file[FACT_VALUE_SIZE];
+	struct fact dir;
+
+	if (!ask_fact(a, name, &dir))
+		return false;
+	fact_after(&dir, "in", file);
+	if (!text_begins(file, "/etc/containerd/") && !text_begins(file, "/etc/crio/"))
+		return false;
+	ask_prove(a, &dir);
+	ask_word_once(a, "dir", first_word(&dir));
+	ask_word(a, "config", file);
+	ask_word(a, "service", service_of(file));
+	return true;
+}
+
+static bool conf_elsewhere(struct ask *a)
+{
+	struct fact n, ours;
+
+	if (!has_no_conf(a, &n) || !ask_fact(a, "/etc/cni/net.d/10-flannel.conflist", &ours) ||
+	    strcmp(ours.value, "there") != 0 || !name_dir(a, "cni/conf-dir"))
+		return false;
+	ask_prove(a, &ours);
+	return true;
+}
+
+static bool conf_missing(struct ask *a)
+{
+	struct fact n, dir, kubelet, bins, ours;
+
+	if (!has_no_conf(a, &n) || !ask_fact(a, "cni/conf-dir", &dir) ||
+	    !ask_fact(a, "kubelet/runtime", &kubelet) || strcmp(kubelet.value, "none") == 0)
+		return false;
+	ask_prove(a, &dir);
+	ask_prove(a, &n);
+	ask_word(a, "dir", first_word(&dir));
+	if (!facts_find(a->facts, "/etc/cni/net.d/10-flannel.conflist", &ours) ||
+	    strcmp(ours.value, "there") != 0 || !ask_fact(a, "cni/bin-dir", &bins)) {
+		ask_word(a, "kind", "none");
+		return true;
+	}
+	ask_prove(a, &bins);
+	ask_prove(a, &ours);
+	ask_word(a, "kind", "elsewhere");
+	ask_word(a, "plugins", first_word(&bins));
+	return true;
+}
+
+/* {file}: its path, {dir}: where it is. */
+static void name_conf(struct ask *a, const struct fact *conf)
+{
+	char path[ASK_WORD_SIZE];
+	struct fact dir;
+
+	if (!ask_fact(a, "cni/conf-dir", &dir))
+		return;
+	text_add(&TEXT(path), "%s/%s", first_word(&dir), conf->name + strlen("cni/conf/"));
+	ask_prove(a, conf);
+	ask_word(a, "dir", dir.value);
+	ask_word(a, "file", path);
+}
+
+static bool conf_invalid(struct ask *a)
+{
+	struct fact used, kubelet;
+
+	if (facts_find(a->facts, "kubelet/runtime", &kubelet) && !strcmp(kubelet.value, "none"))
+		return false; /* perhaps nobody reads it */
+	if (!ask_used(a, &used) || !text_begins(used.value, "invalid:"))
+		return false;
+	name_conf(a, &used);
+	return true;
+}
+
+/* Plugins that give a pod its interface without flannel. Others, such as Multus, call the next
+ * configuration, and Canal uses the node's subnet. */
+static bool is_other_network(const struct fact *conf)
+{
+	static const char *const types[] = {
+		"bridge",    "ptp",	   "macvlan",
+		"ipvlan",    "cilium-cni", "calico-ipam",
+		"weave-net", "antrea",	   "ovn-k8s-cni-overlay",
+		"kube-ovn",  "aws-cni",
+	};
+
+	for (size_t i = 0; i < ARRAY_SIZE(types) && !fact_has(conf, "flannel"); i++) {
+		if (fact_has(conf, types[i]))
+			return true;
+	}
+	return false;
+}
+
+static bool other_first(struct ask *a)
+{
+	struct fact network, used, ours;
+
+	if (is_named(a, &network) || !ask_used(a, &used) || !is_other_network(&used) ||
+	    !ask_ours(a, &ours))
+		return false;
+	name_conf(a, &used);
+	ask_prove(a, &ours);
+	return true;
+}
+
+static bool other_named(struct ask *a)
+{
+	struct fact network, in, used, ours;
+	bool there;
+
+	if (!is_named(a, &network) || !ask_fact(a, "cni/network/in", &in) || !ask_ours(a, &ours))
+		return false;
+	there = ask_used(a, &used);
+	if (there ? !is_other_network(&used) : a->missing.len != 0)
+		return false;
+	ask_prove(a, &network);
+	ask_prove(a, there ? &used : &in);
+	ask_prove(a, &ours);
+	ask_word(a, "network", network.value);
+	ask_word(a, "state",
+		 there ? "which is not Loden's" : "and waits for a configuration with this name");
+	return true;
+}
+
+/* ---- plugins ---- */
+
+/* Plugins in this state that our configuration needs. {dir} is their directory. */
+static bool find_plugins(struct ask *a, const char *state, const char *also)
+{
+	const char *at = NULL, *type;
+	struct fact used, f;
+	bool found = false;
+
+	if (!ask_ours_used(a, &used))
+		return false;
+	while (ask_next(a, &at, "cni/plugin/", &f)) {
+		type = f.name + strlen("cni/plugin/");
+		if (!fact_has(&used, type) || !text_begins(f.value, state) ||
+		    (also && !fact_has(&f, also)))
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "plugin", type);
+		found = true;
+	}
+	if (found && ask_fact(a, "cni/bin-dir", &f))
+		ask_word(a, "dir", first_word(&f));
+	return found;
+}
+
+/* Then the runtime has to keep its directory. */
+static bool has_plugins_of_others(struct ask *a)
+{
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_next(a, &at, "cni/plugin/", &f)) {
+		if (fact_has(&f, "only-there"))
+			return true;
+	}
+	return false;
+}
+
+/* They are where Loden installs them. */
+static bool plugins_elsewhere(struct ask *a)
+{
+	return find_plugins(a, "missing ", "but-in") && !has_plugins_of_others(a) &&
+	       name_dir(a, "cni/bin-dir");
+}
+
+static bool plugin_missing(struct ask *a)
+{
+	return find_plugins(a, "missing ", NULL);
+}
+
+static bool plugin_damaged(struct ask *a)
+{
+	return find_plugins(a, "damaged ", NULL);
+}
+
+static bool plugin_foreign(struct ask *a)
+{
+	return find_plugins(a, "foreign ", NULL);
+}
+
+static bool plugin_not_executable(struct ask *a)
+{
+	return find_plugins(a, "not-executable ", NULL);
+}
+
+static bool plugin_noexec(struct ask *a)
+{
+	return find_plugins(a, "noexec ", NULL);
+}
+
+static bool portmap_lacks_tools(struct ask *a)
+{
+	struct fact used, portmap, iptables, nft, dir;
+
+	if (!ask_used(a, &used) || !fact_has(&used, "portmap") || !fact_has(&used, "flannel") ||
+	    !ask_fact(a, "cni/plugin/portmap", &portmap) || !text_begins(portmap.value, "fine ") ||
+	    fact_has(&portmap, "loden") || !ask_fact(a, "runtime/iptables", &iptables) ||
+	    !ask_fact(a, "runtime/nft", &nft) || !ask_fact(a, "cni/bin-dir", &dir) ||
+	    !text_begins(iptables.value, "none ") || !text_begins(nft.value, "none "))
+		return false;
+	ask_prove(a, &portmap);
+	ask_prove(a, &iptables);
+	ask_prove(a, &nft);
+	ask_word(a, "dir", first_word(&dir));
+	return true;
+}
+
+/* A folder that cannot be written matters only if something is missing there. */
+static bool folder_read_only(struct ask *a)
+{
+	char proof[FACT_VALUE_SIZE], missing[FACT_VALUE_SIZE];
+	struct ask quiet = {.facts = a->facts, .missing = TEXT(missing), .proof = TEXT(proof)};
+	const char *at = NULL;
+	bool found = false;
+	struct fact f;
+
+	if (!has_no_conf(a, &f) && !find_plugins(&quiet, "missing ", NULL))
+		return false;
+	while (ask_next(a, &at, "disk/", &f)) {
+		if (!fact_has(&f, "ro") || !strstr(f.name, "/cni/"))
+			continue;
+		ask_prove(a, &f);
+		ask_word_once(a, "dir", f.name + strlen("disk"));
+		found = true;
+	}
+	return found;
+}
+
+static bool subnet_missing(struct ask *a)
+{
+	const char *at = NULL;
+	struct fact subnet, f;
+
+	if (!ask_fact(a, "cni/subnet", &subnet) || !text_begins(subnet.value, "none,"))
+		return false;
+	while (ask_next(a, &at, "cni/conf/", &f)) {
+		if (!fact_has(&f, "flannel"))
+			continue;
+		ask_prove(a, &subnet);
+		ask_word(a, "file", strrchr(subnet.value, ' ') + 1);
+		return true;
+	}
+	return false;
+}
+
+/* Loden's plugins take the place of all of the same names. */
+#define INSTALL "loden install-cni --cni-replace --cni-bin-dir={dir}"
+
+/* The agent writes the subnet and the CNI configuration. It can be a pod. */
+#define CAUSES_OF_NO_AGENT \
+	"runtime-down containerd-without-cri kubelet-not-running agent-not-ready agent-away"
+
+static const struct check checks[] = {
+	{
+		.id = "runtime-down",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.after = "disk-read-only disk-full inodes-used-up",
+		.found = runtime_down,
+		.cause = "The container runtime {service} does not run",
+		.effect = "This node is NotReady, and no pod starts",
+		.remedy = "systemctl enable --now {service}\n"
+			  "# if it ends again, this says why:\n"
+			  "journalctl -u {service} -n 20 --no-pager",
+	},
+	{
+		.id = "containerd-without-cri",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.found = without_cri,
+		.cause = "containerd does not serve kubelet, because its plugin cri is disabled",
+		.effect = "No pod starts, and kubeadm refuses this machine",
+		.remedy = "loden edit {file} enable-cri\n"
+			  "systemctl restart containerd",
+	},
+	{
+		.id = "cgroup-drivers-differ",
+		.severity = SEVERITY_FAULT,
+		.found = cgroup_drivers_differ,
+		.cause =
+			"containerd makes control groups (cgroups) itself, but kubelet leaves that "
+			"to systemd",
+		.effect = "Pods are killed and started again, every few minutes",
+		.remedy = "loden edit {config} systemd-cgroup\n"
+			  "systemctl restart containerd kubelet",
+	},
+	{
+		.id = "cni-conf-elsewhere",
+		.severity = SEVERITY_BROKEN,
+		.found = conf_elsewhere,
+		.cause =
+			"The container runtime reads CNI configurations from {dir}, but Loden's is "
+			"in /etc/cni/net.d",
+		.effect = "This node is NotReady, and no pod starts",
+		.remedy = "loden edit {config} cni-conf-dir /etc/cni/net.d\n"
+			  "systemctl restart {service}",
+	},
+	{
+		.id = "cni-folder-read-only",
+		.severity = SEVERITY_BROKEN,
+		.found = folder_read_only,
+		.cause = "{dir} is read-only, and files are missing there",
+		.effect = "Loden cannot put its CNI files there, so no pod starts",
+		.remedy = "mount -o remount,rw \"$(findmnt -no TARGET -T {dir})\"",
+	},
+	{
+		.id = "cni-conf-missing",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-read-only disk-full inodes-used-up cni-conf-elsewhere "
+			 "cni-folder-read-only " CAUSES_OF_NO_AGENT,
+		.found = conf_missing,
+		.cause = "There is no CNI configuration in {dir}",
+		.effect = "This node is NotReady, and no pod starts",
+		.remedy = "{kind=none}# the agent installs it when the network is ready, but only "
+			  "with --install-cni. Else:\n"
+			  "{kind=none}loden install-cni --cni-conf-dir={dir}\n"
+			  "{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent "
+			  "the runtime's directories, too:\n"
+			  "{kind=elsewhere}loden install-cni --cni-conf-dir={dir} "
+			  "--cni-bin-dir={plugins} "
+			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
+	},
+	{
+		.id = "cni-conf-invalid",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-full inodes-used-up",
+		.found = conf_invalid,
+		.cause = "The container runtime cannot read the CNI configuration {file}",
+		.effect = "This node is NotReady, and no pod starts",
+		.remedy = "# a runtime takes no notice of this name:\n"
+			  "mv -i {file} {file}.off\n"
+			  "loden install-cni --cni-conf-dir={dir}",
+	},
+	{
+		.id = "cni-conf-of-others",
+		.severity = SEVERITY_BROKEN,
+		.found = other_first,
+		.cause = "The container runtime uses {file} of another network, because its name "
+			 "comes first",
+		.effect = "New pods get addresses that other nodes do not reach",
+		.remedy = "mv -i {file} {file}.off\n"
+			  "# then restart the pods that have a wrong address",
+	},
+	{
+		.id = "crio-uses-other-network",
+		.severity = SEVERITY_BROKEN,
+		.found = other_named,
+		.cause = "CRI-O uses only the network {network}, {state}",
+		.effect = "New pods do not start, or get addresses that other nodes do not reach",
+		.remedy = "# if you do not want that network, take this setting out, and "
+			  "restart CRI-O:\n"
+			  "grep -rn cni_default_network /etc/crio",
+	},
+	{
+		.id = "cni-plugins-elsewhere",
+		.severity = SEVERITY_BROKEN,
+		.found = plugins_elsewhere,
+		.cause = "The container runtime looks for CNI plugins in {dir}, but Loden's are in "
+			 "/opt/cni/bin",
+		.effect = "No pod starts",
+		.remedy = "loden edit {config} cni-bin-dir /opt/cni/bin\n"
+			  "systemctl restart {service}",
+	},
+	{
+		.id = "cni-plugin-missing",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-read-only disk-full inodes-used-up cni-plugins-elsewhere "
+			 "cni-folder-read-only",
+		.found = plugin_missing,
+		.cause = "CNI plugins are missing in {dir}: {plugin}",
+		.effect = "No pod starts",
+		.remedy = "loden install-cni --cni-bin-dir={dir}",
+	},
+	{
+		.id = "cni-plugin-damaged",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-full inodes-used-up",
+		.found = plugin_damaged,
+		.cause = "CNI plugins in {dir} are empty or cut off: {plugin}",
+		.effect = "No pod starts",
+		.remedy = INSTALL,
+	},
+	{
+		.id = "cni-plugin-for-others",
+		.severity = SEVERITY_BROKEN,
+		.found = plugin_foreign,
+		.cause = "CNI plugins in {dir} are for another processor: {plugin}",
+		.effect = "No pod starts (\"exec format error\")",
+		.remedy = INSTALL,
+	},
+	{
+		.id = "cni-plugin-not-executable",
+		.severity = SEVERITY_BROKEN,
+		.found = plugin_not_executable,
+		.cause = "CNI plugins in {dir} are not executable: {plugin}",
+		.effect = "No pod starts (\"permission denied\")",
+		.remedy = "chmod 0755 {dir}/{plugin}",
+	},
+	{
+		.id = "cni-plugins-noexec",
+		.severity = SEVERITY_BROKEN,
+		.found = plugin_noexec,
+		.cause = "The disk with {dir} is mounted with noexec",
+		.effect = "No pod starts, because CNI plugins cannot run (\"permission denied\")",
+		.remedy = "mount -o remount,exec \"$(findmnt -no TARGET -T {dir})\"\n"
+			  "# and remove noexec from its line in /etc/fstab",
+	},
+	{
+		.id = "portmap-lacks-iptables",
+		.severity = SEVERITY_FAULT,
+		.found = portmap_lacks_tools,
+		.cause = "The CNI plugin portmap finds neither iptables nor nft",
+		.effect = "Pods with a hostPort do not start",
+		.remedy = "# Loden's portmap needs neither:\n" INSTALL,
+	},
+	{
+		.id = "subnet-missing",
+		.severity = SEVERITY_BROKEN,
+		.after = "disk-read-only disk-full inodes-used-up " CAUSES_OF_NO_AGENT,
+		.found = subnet_missing,
+		.cause = "This node has no subnet for pods: there is no {file}",
+		.effect = "No pod starts",
+		.remedy = "# the agent writes it when it has a subnet, where its --subnet-file "
+			  "says. Not known: why it has not",
+	},
+};
+
+const struct check_group doctor_cni_checks = {"cni", checks, ARRAY_SIZE(checks)};

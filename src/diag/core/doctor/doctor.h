@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_DOCTOR_DOCTOR_H
+#define DIAG_CORE_DOCTOR_DOCTOR_H
+/* Makes all checks on the facts about a node. */
+
+#include "base/arena.h"
+#include "diag/core/doctor/check.h"
+
+/* `pre`: only the checks for a machine that is not in a cluster yet. The texts are in `a`. */
+void doctor(const char *facts, bool pre, struct arena *a, struct findings *ret);
+
+/* The texts of a check for readers who have no node at hand: {link} becomes LINK. */
+const char *doctor_words(const char *words, struct arena *a);
+const char *doctor_remedy(const struct check *c, struct arena *a);
+
+/* NULL = there is no such check. */
+const struct check *doctor_check(const char *id);
+
+#endif

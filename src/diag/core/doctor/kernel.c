@@ -1,0 +1,261 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Settings and modules of the kernel. */
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+#include "model/module.h"
+
+/* ---- forwarding ---- */
+
+static bool forwarding_is_off(struct ask *a)
+{
+	return ask_is(a, "/proc/sys/net/ipv4/ip_forward", "0");
+}
+
+/* Value: "0 by line 3 of /etc/sysctl.d/60-x.conf". */
+static bool file_turns_it_off(struct ask *a)
+{
+	char line[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (!ask_fact(a, "sysctl.d/net.ipv4.ip_forward", &f) || !text_begins(f.value, "0 ") ||
+	    !fact_has(&f, "of"))
+		return false;
+	ask_prove(a, &f);
+	ask_word(a, "line", fact_after(&f, "line", line));
+	if (forwarding_is_off(a))
+		ask_word(a, "forwarding", "off");
+	ask_word(a, "file", fact_rest(&f, "of"));
+	return true;
+}
+
+static bool file_is_not_read(struct ask *a)
+{
+	struct fact read, unread;
+
+	if (!forwarding_is_off(a) || !ask_fact(a, "sysctl.d/net.ipv4.ip_forward", &read) ||
+	    !ask_fact(a, "sysctl.conf-unread/net.ipv4.ip_forward", &unread))
+		return false;
+	ask_prove(a, &unread);
+	return strcmp(read.value, "none") == 0 && text_begins(unread.value, "1 ");
+}
+
+/* A packet is forwarded only if the link on which it arrives allows it. */
+static bool uplink_does_not_forward(struct ask *a)
+{
+	struct fact uplink, all;
+	char name[FACT_NAME_SIZE];
+
+	if (!ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0 ||
+	    !ask_fact(a, "/proc/sys/net/ipv4/ip_forward", &all) || strcmp(all.value, "1") != 0)
+		return false;
+	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%.64s/forwarding", uplink.value);
+	ask_word(a, "link", uplink.value);
+	return ask_is(a, name, "0");
+}
+
+/* ---- modules ---- */
+
+static bool kernel_was_upgraded(struct ask *a)
+{
+	return ask_is(a, "/lib/modules", "upgraded since the start");
+}
+
+/* The fact about the module that the overlay needs. Gives {module} its name. */
+static bool ask_module(struct ask *a, struct fact *ret)
+{
+	char module[FACT_VALUE_SIZE];
+
+	if (!ask_network(a, "module", module) || !ask_fact(a, FACT_NAME("module/%s", module), ret))
+		return false;
+	ask_word(a, "module", module);
+	ask_prove(a, ret);
+	return true;
+}
+
+static bool modules_are_locked(struct ask *a)
+{
+	struct fact module;
+
+	return ask_is(a, "/proc/sys/kernel/modules_disabled", "1") && ask_module(a, &module) &&
+	       strcmp(module.value, "can be loaded") == 0;
+}
+
+static bool module_is_missing(struct ask *a)
+{
+	struct kernel_build k = {0};
+	struct fact module, release, version;
+	struct module_package p = {.tool = "modprobe"};
+	const char *verb = "-v";
+
+	if (!ask_module(a, &module) || strcmp(module.value, "missing") != 0 ||
+	    !ask_fact(a, "kernel/release", &release) || !ask_fact(a, "kernel/version", &version))
+		return false;
+	text_copy(p.name, sizeof(p.name), module.name + strlen("module/"));
+	ask_prove(a, &release);
+	snprintf(k.release, sizeof(k.release), "%.64s", release.value);
+	snprintf(k.version, sizeof(k.version), "%.64s", version.value);
+	if (module_package(&k, module.name + strlen("module/"), &p))
+		verb = "install";
+	ask_word(a, "tool", p.tool);
+	ask_word(a, "verb", verb);
+	ask_word(a, "package", p.name);
+	ask_word(a, "repository", p.repository ?: "none");
+	return true;
+}
+
+static bool module_is_forbidden(struct ask *a)
+{
+	struct fact f;
+
+	if (!ask_module(a, &f) || !fact_says(&f, "forbidden", "by"))
+		return false;
+	ask_word(a, "file", fact_rest(&f, "by")); /* it may have blanks */
+	return true;
+}
+
+/* ---- IPv6 ---- */
+
+/* Is IPv6 `off` ("1", "none") on the uplink of a cluster with IPv6? */
+static bool ipv6_is(struct ask *a, const char *off)
+{
+	char link[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact net;
+
+	while (ask_next(a, &at, "network/", &net)) {
+		if (!strchr(net.name, ':') || !fact_after(&net, "uplink", link)[0])
+			continue;
+		ask_prove(a, &net);
+		ask_word(a, "link", link);
+		return ask_is(a, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6", link), off);
+	}
+	return false;
+}
+
+static bool ipv6_is_off_on_link(struct ask *a)
+{
+	return ipv6_is(a, "1");
+}
+
+static bool ipv6_is_off_in_kernel(struct ask *a)
+{
+	return ipv6_is(a, "none");
+}
+
+#define FORWARD CHECK_SET("net.ipv4.ip_forward=1", "99-loden-forwarding")
+
+static const struct check checks[] = {
+	{
+		.id = "forwarding-set-off",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = file_turns_it_off,
+		.cause = "The file {file} turns IPv4 forwarding off at each start",
+		.effect = "Pods on this node are cut off until Loden turns it on again",
+		.remedy =
+			"# make line {line} a comment:\n"
+			"loden edit {file} comment-out "
+			"'-?net.ipv4.(ip_forward|conf.all.forwarding)[[:blank:]]*=[[:blank:]]*0'\n"
+			"echo net.ipv4.ip_forward=1 >/etc/sysctl.d/99-loden-forwarding.conf\n"
+			"{forwarding=off}sysctl -w net.ipv4.ip_forward=1",
+	},
+	{
+		.id = "sysctl-conf-unread",
+		.severity = SEVERITY_RISK,
+		.found = file_is_not_read,
+		.cause = "Nothing reads /etc/sysctl.conf, which turns IPv4 forwarding on",
+		.effect = "Forwarding is off after each start",
+		.remedy = "# other settings in that file have no effect either\n" FORWARD,
+	},
+	{
+		.id = "forwarding-off", /* not before a node joins: the agent turns it on */
+		.fix = "",
+		.severity = SEVERITY_BROKEN,
+		.after = "forwarding-set-off sysctl-conf-unread",
+		.found = forwarding_is_off,
+		.cause = "The kernel does not forward IPv4 packets",
+		.effect = "Pods on this node reach only each other",
+		.remedy = FORWARD,
+	},
+	{
+		.id = "uplink-forwarding-off",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.pre = true,
+		.found = uplink_does_not_forward,
+		.cause = "The kernel does not forward packets that arrive on {link}",
+		.effect = "Pods on this node get no answers from outside the cluster",
+		.remedy = CHECK_SET("net/ipv4/conf/{link}/forwarding=1", "99-loden-uplink"),
+	},
+	{
+		.id = "kernel-upgraded",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = kernel_was_upgraded,
+		.cause = "An upgrade has removed the modules of the running kernel",
+		.effect = "The kernel can load no more modules, so pods or services can fail",
+		.remedy = "# reboot this node, when it suits you",
+	},
+	{
+		.id = "modules-locked",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.pre = true,
+		.found = modules_are_locked,
+		.cause = "The kernel may load no modules, and {module} is not loaded",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy = "# load it at the next start, before loading is forbidden:\n"
+			  "echo {module} >/etc/modules-load.d/loden-{module}.conf\n"
+			  "# then reboot",
+	},
+	{
+		.id = "vxlan-missing",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.pre = true,
+		.after = "kernel-upgraded",
+		.found = module_is_missing,
+		.cause = "The module {module} of this kernel is not installed",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy =
+			"{repository=ELRepo}# first add the repository ELRepo\n"
+			"{repository=buster-backports}# first add the repository buster-backports\n"
+			"{tool} {verb} {package}",
+	},
+	{
+		.id = "vxlan-forbidden",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.pre = true,
+		.found = module_is_forbidden,
+		.cause = "{file} forbids the kernel to load its module {module}",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy =
+			"loden edit {file} comment-out '(blacklist|install)[[:blank:]]+'{module}\n"
+			"modprobe {module}",
+	},
+	{
+		.id = "ipv6-off",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.found = ipv6_is_off_on_link,
+		.cause = "IPv6 is turned off on {link}, and the cluster uses IPv6",
+		.effect = "Pods on this node reach no other node by IPv6",
+		.remedy = CHECK_SET("net/ipv6/conf/{link}/disable_ipv6=0", "99-zz-loden-ipv6"),
+	},
+	{
+		.id = "ipv6-off-in-kernel",
+		.severity = SEVERITY_FAULT,
+		.found = ipv6_is_off_in_kernel,
+		.cause = "The kernel has IPv6 turned off, and the cluster uses IPv6",
+		.effect = "Pods on this node have no IPv6",
+		.remedy =
+			"# remove ipv6.disable=1 from the kernel's command line. It is in one of:\n"
+			"grep -rls ipv6.disable=1 /etc/default/grub /etc/kernel /boot\n"
+			"# then run update-grub, if that is installed, and reboot",
+	},
+};
+
+const struct check_group doctor_kernel_checks = {"kernel", checks, ARRAY_SIZE(checks)};

@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Links that cannot do their work. */
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+/* Value: "by wireguard wg0". */
+static bool wireguard_holds_port(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE];
+	const char *at = a->facts;
+	struct fact user;
+
+	while (facts_next(&at, "udp/", &user)) {
+		if (!fact_after(&user, "wireguard", link)[0])
+			continue;
+		ask_prove(a, &user);
+		ask_word(a, "link", link);
+		ask_word(a, "port", user.name + strlen("udp/"));
+		return true;
+	}
+	return false;
+}
+
+/* A VXLAN link for all VNIs, as Cilium has, needs its port alone while it is up. */
+static bool link_holds_port(struct ask *a)
+{
+	char ours[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact link;
+	bool found = false;
+
+	if (!ask_network(a, "port", ours))
+		return false;
+	if (wireguard_holds_port(a))
+		return true;
+	while (ask_next(a, &at, "link/", &link)) {
+		if (!fact_has(&link, "external") || !fact_has(&link, "up") ||
+		    !fact_says(&link, "port", ours))
+			continue;
+		ask_prove(a, &link);
+		ask_word(a, "link", link.name + strlen("link/"));
+		found = true;
+	}
+	ask_word(a, "port", ours);
+	return found;
+}
+
+/* Value: "by program dnsmasq process 812". */
+static bool program_holds_port(struct ask *a)
+{
+	char ours[FACT_VALUE_SIZE], word[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact net, user;
+
+	while (ask_next(a, &at, "network/", &net)) {
+		if (!fact_after(&net, "port", ours)[0] ||
+		    !ask_fact(a, FACT_NAME("udp/%s", ours), &user) || !fact_has(&user, "program"))
+			continue;
+		ask_prove(a, &user);
+		ask_word(a, "port", ours);
+		ask_word(a, "program", fact_after(&user, "program", word));
+		ask_word(a, "process", fact_after(&user, "process", word));
+		return true;
+	}
+	return false;
+}
+
+static bool uplink_has_no_carrier(struct ask *a)
+{
+	struct fact uplink, link;
+	char name[FACT_NAME_SIZE];
+
+	if (!ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0)
+		return false;
+	snprintf(name, sizeof(name), "link/%.64s", uplink.value);
+	if (!ask_fact(a, name, &link) || fact_has(&link, "running"))
+		return false;
+	snprintf(name, sizeof(name), "default-route/%.64s", uplink.value);
+	ask_prove(a, &link);
+	if (ask_fact(a, name, &link))
+		ask_prove(a, &link);
+	ask_word(a, "link", uplink.value);
+	return true;
+}
+
+/* ---- two links in one network ---- */
+
+/* Finds the address of `link` that shares a network with `cidr`. */
+static bool find_addr(struct ask *a, const char *link, const struct cidr *cidr, struct fact *ret)
+{
+	char on[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct cidr other;
+
+	while (ask_next(a, &at, "addr/", ret)) {
+		if (strcmp(fact_after(ret, "on", on), link) == 0 &&
+		    cidr_parse(ret->name + strlen("addr/"), &other) && cidr_overlaps(cidr, &other))
+			return true;
+	}
+	return false;
+}
+
+/* Finds an address whose neighbours are reached by another link. One of both must be the uplink:
+ * storage networks have such pairs on purpose. */
+static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[FACT_VALUE_SIZE])
+{
+	struct fact f, same, uplink;
+	const char *at = NULL;
+	struct cidr cidr;
+
+	ask_fact(a, "uplink", &uplink);
+	while (ask_next(a, &at, "addr/", &f)) {
+		fact_after(&f, "on", link);
+		fact_after(&f, "by", other);
+		if (!other[0] || strcmp(link, other) == 0 ||
+		    (strcmp(link, uplink.value) != 0 && strcmp(other, uplink.value) != 0) ||
+		    !cidr_parse(f.name + strlen("addr/"), &cidr) ||
+		    !find_addr(a, other, &cidr, &same))
+			continue;
+		ask_prove(a, &same);
+		ask_prove(a, &f);
+		ask_word(a, "link", link);
+		ask_word(a, "other", other);
+		return true;
+	}
+	return false;
+}
+
+static bool links_share_network(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+
+	return find_crossing(a, link, other);
+}
+
+/* The kernel uses the greater one of both settings. 1: drop packets whose answers would leave by
+ * another link. */
+static bool is_strict(struct ask *a, const char *link)
+{
+	char name[FACT_NAME_SIZE];
+	struct fact own, all;
+
+	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%.64s/rp_filter", link);
+	if (!ask_fact(a, name, &own) ||
+	    !ask_fact(a, "/proc/sys/net/ipv4/conf/all/rp_filter", &all) ||
+	    strcmp(own.value, "2") == 0 || strcmp(all.value, "2") == 0)
+		return false;
+	ask_prove(a, strcmp(own.value, "1") == 0 ? &own : &all);
+	return strcmp(own.value, "1") == 0 || strcmp(all.value, "1") == 0;
+}
+
+static bool answers_are_dropped(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+
+	return find_crossing(a, link, other) && is_strict(a, link);
+}
+
+/* The other node may use the same link as this one, so only dropped packets are a proof. */
+static bool peer_is_dropped(struct ask *a)
+{
+	char link[FACT_VALUE_SIZE], other[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact peer, dropped;
+
+	while (ask_next(a, &at, "peer/", &peer)) {
+		if (!fact_after(&peer, "to", link)[0])
+			continue;
+		if (!is_strict(a, link) ||
+		    !ask_fact(a, "/proc/net/netstat/IPReversePathFilter", &dropped) ||
+		    strcmp(dropped.value, "0") == 0)
+			return false;
+		ask_prove(a, &peer);
+		ask_prove(a, &dropped);
+		ask_word(a, "peer", peer.name + strlen("peer/"));
+		ask_word(a, "link", link);
+		ask_word(a, "other", fact_after(&peer, "by", other));
+		return true;
+	}
+	return false;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "uplink-no-carrier",
+		.severity = SEVERITY_BROKEN,
+		.pre = true,
+		.found = uplink_has_no_carrier,
+		.cause = "This node sends its packets to {link}, which has no connection",
+		.effect = "This node reaches neither other nodes nor the internet",
+		.remedy = "# plug the cable in. Or give another link the default route with the "
+			  "lowest metric:\n"
+			  "ip route show default",
+	},
+	{
+		.id = "port-held-by-link",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.pre = true,
+		.after = "old-network-left",
+		.found = link_holds_port,
+		.cause = "The link {link} of another network uses our UDP port {port}",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy = "# remove that network, or set another port in our Backend. This shows "
+			  "the link:\n"
+			  "ip -details link show dev {link}",
+	},
+	{
+		.id = "port-held-by-program",
+		.severity = SEVERITY_BROKEN,
+		.overlay = true,
+		.pre = true,
+		.found = program_holds_port,
+		.cause = "The program {program} uses our UDP port {port}",
+		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.remedy = "# give that program another port, or end it. This shows what it is:\n"
+			  "ps -fp {process}",
+	},
+	{
+		.id = "two-links-one-network",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.after = "dhcpcd-takes-pod-links nm-takes-pod-links",
+		.found = links_share_network,
+		.cause = "The links {link} and {other} are in the same network",
+		.effect = "Packets to {link} are answered by {other}, and this node can change its "
+			  "address at a restart",
+		.remedy =
+			"# give one of them another network, where it is configured. Keep the one "
+			"that has the\n"
+			"# default route. Bridges called br-... are Docker's: docker network ls\n"
+			"ip route show default",
+	},
+	{
+		.id = "answers-dropped",
+		.severity = SEVERITY_FAULT,
+		.pre = true,
+		.after = "two-links-one-network",
+		.found = answers_are_dropped,
+		.cause = "The kernel drops packets that arrive on {link}",
+		.effect = "Nobody in its network reaches the address of {link}",
+		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			  "echo net/ipv4/conf/{link}/rp_filter=2 "
+			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
+	},
+	{
+		.id = "other-way-back",
+		.severity = SEVERITY_BROKEN,
+		.found = peer_is_dropped,
+		.cause = "The kernel drops packets from the node {peer}: they arrive on {link}, "
+			 "and answers leave by {other}",
+		.effect = "Pods of this node and that one do not reach each other",
+		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			  "echo net/ipv4/conf/{link}/rp_filter=2 "
+			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
+			  "# or correct the route by {other}, which this shows:\n"
+			  "ip route get {peer}",
+	},
+};
+
+const struct check_group doctor_links_checks = {"links", checks, ARRAY_SIZE(checks)};

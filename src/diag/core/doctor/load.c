@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a node runs out of: tables, memory, disk; and its clock. */
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+#define DAY_S 86400
+
+/* ---- tables ---- */
+
+/* Is a table filled to this share? Both numbers are proofs. */
+static bool is_full(struct ask *a, const char *used, const char *limit, unsigned percent)
+{
+	struct fact n, max;
+
+	if (!ask_fact(a, used, &n) || !ask_fact(a, limit, &max) || !text_number(max.value) ||
+	    text_number(n.value) * 100 < text_number(max.value) * percent)
+		return false;
+	ask_prove(a, &n);
+	ask_prove(a, &max);
+	return true;
+}
+
+static void set_number(struct ask *a, const char *name, uint64_t n)
+{
+	char value[32];
+
+	snprintf(value, sizeof(value), "%llu", (unsigned long long)n);
+	ask_word(a, name, value);
+}
+
+/* The kernel refuses new connections when the table is full. */
+static bool fills_conntrack(struct ask *a)
+{
+	static const char max[] = "/proc/sys/net/netfilter/nf_conntrack_max";
+
+	if (!is_full(a, "/proc/sys/net/netfilter/nf_conntrack_count", max, 95))
+		return false;
+	set_number(a, "value", ask_number(a, max) * 2);
+	return true;
+}
+
+/* The kernel has counted refusals since its start, and the table is still nearly full. Entries that
+ * are permanent do not count for the limit, but that is all that can be read. */
+static bool fills_neighbours(struct ask *a)
+{
+	static const char max[] = "/proc/sys/net/ipv4/neigh/default/gc_thresh3";
+	struct fact full;
+	uint64_t n;
+
+	if (!ask_fact(a, "/proc/net/stat/arp_cache/table_fulls", &full) || !text_number(full.value))
+		return false;
+	ask_prove(a, &full);
+	if (!is_full(a, "/proc/net/stat/arp_cache/entries", max, 90))
+		return false;
+	n = MAX(ask_number(a, max) * 2, UINT64_C(32768));
+	set_number(a, "value", n);
+	set_number(a, "half", n / 2);
+	set_number(a, "quarter", n / 4);
+	return true;
+}
+
+static bool uses_up_inotify(struct ask *a)
+{
+	static const struct {
+		const char *fact, *limit, *setting;
+		uint64_t enough;
+	} kinds[] = {
+		{"inotify/instances", "/proc/sys/fs/inotify/max_user_instances",
+		 "fs.inotify.max_user_instances", 8192},
+		{"inotify/watches", "/proc/sys/fs/inotify/max_user_watches",
+		 "fs.inotify.max_user_watches", 1048576},
+	};
+	struct fact limit;
+
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		if (!ask_is(a, kinds[i].fact, "used up") || !ask_fact(a, kinds[i].limit, &limit))
+			continue;
+		ask_prove(a, &limit);
+		ask_word(a, "setting", kinds[i].setting);
+		set_number(a, "value", MAX(kinds[i].enough, text_number(limit.value) * 2));
+		return true;
+	}
+	return false;
+}
+
+/* ---- memory, disk ---- */
+
+/* Did all programs wait for this share of the last five minutes, or longer? */
+static bool waits(struct ask *a, const char *name, unsigned percent)
+{
+	char share[FACT_VALUE_SIZE];
+	struct fact f;
+
+	if (!ask_fact(a, name, &f) || text_number(fact_after(&f, "avg300", share)) < percent)
+		return false;
+	ask_prove(a, &f);
+	share[strcspn(share, ".")] = '\0';
+	ask_word(a, "share", share);
+	return true;
+}
+
+static bool has_no_memory(struct ask *a)
+{
+	return waits(a, "/proc/pressure/memory", 10);
+}
+
+/* On an idle machine a single backup waits all the time, and nobody minds. etcd does: it writes
+ * each change to the disk before it answers. */
+static bool has_slow_disk(struct ask *a)
+{
+	return waits(a, "/proc/pressure/io", 60) &&
+	       (ask_runs(a, "etcd") || ask_runs(a, "k3s-server"));
+}
+
+/* Whose limit is to be raised? Chooses the lines of the remedy. */
+static const char *kind_of(const char *program, const struct fact *f)
+{
+	if (!fact_has(f, "limit"))
+		return "node";
+	if (strcmp(program, "loden") == 0 || strcmp(program, "flanneld") == 0)
+		return "agent";
+	return strcmp(program, "coredns") == 0 ? "DNS" : "service";
+}
+
+/* Only programs that the pod network needs. That a pod was killed is its owner's business. */
+static bool killed_program(struct ask *a)
+{
+	static const char *const needed[] = {
+		"loden",   "flanneld",	 "kubelet",	   "containerd", "crio",
+		"dockerd", "kube-proxy", "k3s-server",	   "k3s-agent",	 "rke2",
+		"k0s",	   "etcd",	 "kube-apiserver", "coredns",
+	};
+	const char *at = NULL;
+	bool found = false;
+	struct fact f;
+
+	while (ask_next(a, &at, "killed/", &f)) {
+		const char *program = f.name + strlen("killed/");
+
+		if (fact_number(&f, "last") > DAY_S)
+			continue;
+		for (size_t i = 0; i < ARRAY_SIZE(needed); i++) {
+			if (strcmp(program, needed[i]) != 0)
+				continue;
+			ask_prove(a, &f);
+			ask_word(a, "program", program);
+			if (!found)
+				ask_word(a, "kind", kind_of(program, &f));
+			found = true;
+		}
+	}
+	return found;
+}
+
+/* ---- the clock ---- */
+
+/* Some programs keep the clock right without telling the kernel, so it is not enough that the
+ * kernel does not know. A node that is a container itself has no kernel threads, and the clock of
+ * its host. */
+static bool has_no_time(struct ask *a)
+{
+	static const char *const keepers[] = {
+		"systemd-timesyn", "chronyd", "ntpd",	  "openntpd",	 "ntp-daemon",
+		"timemaster",	   "phc2sys", "vmtoolsd", "VBoxService", "machined",
+	};
+
+	if (!ask_is(a, "clock/", "on its own") || !ask_runs(a, "kthreadd"))
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(keepers); i++) {
+		if (ask_runs(a, keepers[i]))
+			return false;
+	}
+	return !a->missing.len;
+}
+
+/* systemd-timesyncd makes this file at its first answer, which takes seconds. */
+static bool gets_no_time(struct ask *a)
+{
+	struct fact up;
+
+	return ask_is(a, "clock/", "on its own") && ask_runs(a, "systemd-timesyn") &&
+	       ask_is(a, "/run/systemd/timesync/synchronized", "none") &&
+	       ask_fact(a, "/proc/uptime", &up) && text_number(up.value) > 600;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "conntrack-full",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.found = fills_conntrack,
+		.cause = "The kernel's table of connections is full",
+		.effect = "New connections of pods and to Services fail now and then",
+		.remedy = "sysctl -w net.netfilter.nf_conntrack_max={value}\n"
+			  "# kube-proxy sets it when it starts, by conntrack.maxPerCore in its\n"
+			  "# configuration: raise that, too",
+	},
+	{
+		.id = "neighbours-full",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.found = fills_neighbours,
+		.cause = "The kernel's table of neighbours is full",
+		.effect = "This node does not reach some pods and nodes",
+		.remedy = "printf 'net.ipv4.neigh.default.gc_thresh%s\\n' 3={value} 2={half} "
+			  "1={quarter} "
+			  ">/etc/sysctl.d/99-loden-neighbours.conf\n"
+			  "sysctl -p /etc/sysctl.d/99-loden-neighbours.conf",
+	},
+	{
+		.id = "inotify-used-up",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.pre = true,
+		.found = uses_up_inotify,
+		.cause = "The limit {setting} is used up",
+		.effect = "Pods fail with \"too many open files\" or \"no space left on device\"",
+		.remedy = CHECK_SET("{setting}={value}", "99-loden-{setting}"),
+	},
+	{
+		.id = "memory-short",
+		.severity = SEVERITY_FAULT,
+		.pre = true,
+		.found = has_no_memory,
+		.cause = "All programs waited for memory for {share} % of the last five minutes",
+		.effect = "Everything on this node is slow, and programs can be killed",
+		.remedy = "# who has the most? End it, or give the node more memory.\n"
+			  "ps -eo rss,pid,comm --sort=-rss | head",
+	},
+	{
+		.id = "disk-slow",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = has_slow_disk,
+		.cause = "Programs waited for the disk for {share} % of the last five minutes",
+		.effect = "etcd waits for it, too, so the API server answers late or not at all",
+		.remedy = "# which programs use the disk? (package sysstat)\n"
+			  "pidstat -d 5 1\n"
+			  "# etcd needs a fast disk of its own, such as an SSD",
+	},
+	{
+		.id = "killed-for-memory",
+		.severity = SEVERITY_RISK,
+		.found = killed_program,
+		.cause = "The kernel has killed {program} since yesterday, because memory ran out",
+		.effect = "Pods or their network stop for a while each time",
+		.remedy = "{kind=agent}# the limit of its pod is too low. Pods can talk while it "
+			  "restarts:\n"
+			  "{kind=agent}kubectl -n kube-flannel set resources daemonset "
+			  "kube-flannel-ds --limits=memory=256Mi\n"
+			  "{kind=DNS}# the limit of its pod is too low:\n"
+			  "{kind=DNS}kubectl -n kube-system set resources deployment coredns "
+			  "--limits=memory=340Mi\n"
+			  "{kind=service}# its control group has a limit, which this shows:\n"
+			  "{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
+			  "{kind=node}# who has the most? End it, or give the node more memory:\n"
+			  "{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
+	},
+	{
+		.id = "clock-not-kept",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = has_no_time,
+		.cause = "No program on this node keeps its clock right",
+		.effect = "Certificates and tokens become invalid when the clock is wrong",
+		.remedy = "# with systemd; else install chrony:\n"
+			  "timedatectl set-ntp true",
+	},
+	{
+		.id = "time-servers-silent",
+		.severity = SEVERITY_RISK,
+		.pre = true,
+		.found = gets_no_time,
+		.cause = "systemd-timesyncd has had no answer from a time server since the start",
+		.effect = "Certificates and tokens become invalid when the clock is wrong",
+		.remedy = "# name a server that answers; it needs UDP port 123:\n"
+			  "mkdir -p /etc/systemd/timesyncd.conf.d\n"
+			  "printf '[Time]\\nNTP=pool.ntp.org\\n' "
+			  ">/etc/systemd/timesyncd.conf.d/loden-server.conf\n"
+			  "systemctl restart systemd-timesyncd",
+	},
+};
+
+const struct check_group doctor_load_checks = {"load", checks, ARRAY_SIZE(checks)};

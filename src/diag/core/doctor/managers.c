@@ -1,0 +1,98 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Programs that configure links, and take those of pods for theirs. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+/* Is it our bridge, an overlay, or a port of the bridge? */
+static bool is_of_pods(struct ask *a, const char *link)
+{
+	char bridge[FACT_VALUE_SIZE];
+	struct fact f;
+
+	return ask_is_our_link(a, link) || (facts_find(a->facts, FACT_NAME("link/%s", link), &f) &&
+					    ask_is_our_link(a, fact_after(&f, "on", bridge)));
+}
+
+static bool networkd_takes_links(struct ask *a)
+{
+	const char *at = NULL, *file;
+	struct fact f;
+
+	while (ask_next(a, &at, "networkd/", &f)) {
+		file = fact_rest(&f, "by");
+		if (!file[0] || !is_of_pods(a, f.name + strlen("networkd/")))
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "link", f.name + strlen("networkd/"));
+		ask_word(a, "file", file);
+		return true; /* one shows it */
+	}
+	return false;
+}
+
+/* Loden's addresses are permanent, and links of pods have none. So a DHCP client gave them an
+ * address, or one that it makes up without a server: 169.254.x.x. */
+static bool has_leases(struct ask *a)
+{
+	const char *at = NULL;
+	char link[FACT_VALUE_SIZE];
+	struct fact f;
+
+	while (ask_next(a, &at, "addr/", &f)) {
+		if (!is_of_pods(a, fact_after(&f, "on", link)) ||
+		    (!fact_has(&f, "dynamic") && !text_begins(f.name, "addr/169.254.")))
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "link", link);
+		return true;
+	}
+	return false;
+}
+
+static bool dhcpcd_takes_links(struct ask *a)
+{
+	return has_leases(a) && ask_runs(a, "dhcpcd");
+}
+
+static bool network_manager_takes_links(struct ask *a)
+{
+	return has_leases(a) && !ask_runs(a, "dhcpcd") && ask_runs(a, "NetworkManager");
+}
+
+static const struct check checks[] = {
+	{
+		.id = "networkd-takes-pod-links",
+		.fix = "",
+		.severity = SEVERITY_RISK,
+		.found = networkd_takes_links,
+		.cause = "systemd-networkd configures links of pods, because of {file}",
+		.effect = "It can take a pod off the network, or send packets of this node there",
+		.remedy = "printf '[Match]\\nName=cni* flannel* veth*\\n[Link]\\nUnmanaged=yes\\n' "
+			  ">/etc/systemd/network/00-loden-pods.network\n"
+			  "networkctl reload",
+	},
+	{
+		.id = "dhcpcd-takes-pod-links",
+		.severity = SEVERITY_FAULT,
+		.found = dhcpcd_takes_links,
+		.cause = "The DHCP client dhcpcd gives addresses to links of pods, such as {link}",
+		.effect = "Packets of this node can go to a pod instead of the router",
+		.remedy = "# make this the first line of /etc/dhcpcd.conf, then reboot:\n"
+			  "# denyinterfaces cni* flannel* veth*",
+	},
+	{
+		.id = "nm-takes-pod-links",
+		.fix = "",
+		.severity = SEVERITY_FAULT,
+		.found = network_manager_takes_links,
+		.cause = "NetworkManager gives addresses to links of pods, such as {link}",
+		.effect = "Packets of this node can go to a pod instead of the router",
+		.remedy = "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni*;"
+			  "interface-name:flannel*;interface-name:veth*\\n' "
+			  ">/etc/NetworkManager/conf.d/loden-pods.conf\n"
+			  "systemctl reload NetworkManager",
+	},
+};
+
+const struct check_group doctor_managers_checks = {"network managers", checks, ARRAY_SIZE(checks)};

@@ -1,0 +1,244 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The pods' addresses, and their bridge. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+/* host-local never gives the first address, the gateway and the last one. */
+#define UNUSED_ADDRS 3
+
+/* The subnet of this node. False: it is not known, or has no IPv4. */
+static bool ask_subnet(struct ask *a, struct fact *ret, struct cidr *ret_subnet)
+{
+	struct fact f;
+
+	if (!ask_fact(a, "cni/subnet", ret))
+		return false;
+	f = *ret;
+	f.value[strcspn(f.value, " ")] = '\0';
+	return cidr_parse(f.value, ret_subnet);
+}
+
+/* ---- bridges ---- */
+
+/* Takes the next IPv4 address off a bridge's value. */
+static bool next_addr(const char **at, struct cidr *ret)
+{
+	while (**at) {
+		char word[CIDR_STRLEN];
+		size_t n;
+
+		*at += strspn(*at, " ");
+		n = strcspn(*at, " ");
+		if (n < sizeof(word)) {
+			memcpy(word, *at, n);
+			word[n] = '\0';
+			*at += n;
+			if (strchr(word, '/') && cidr_parse(word, ret) && ip_is_v4(&ret->ip))
+				return true;
+		} else {
+			*at += n;
+		}
+	}
+	return false;
+}
+
+static bool is_on(const struct fact *bridge, const struct cidr *subnet)
+{
+	const char *at = bridge->value;
+	struct cidr addr;
+
+	while (next_addr(&at, &addr)) {
+		if (cidr_contains(subnet, &addr.ip))
+			return true;
+	}
+	return false;
+}
+
+/* The bridge that pods are connected to. False: it does not exist. */
+static bool ask_bridge(struct ask *a, struct fact *ret)
+{
+	struct fact name, n;
+	char path[FACT_NAME_SIZE];
+
+	if (!ask_fact(a, "cni/pods-bridge", &name) || !ask_fact(a, "cni/bridge/", &n))
+		return false;
+	text_add(&TEXT(path), "cni/bridge/%s", name.value);
+	return facts_find(a->facts, path, ret);
+}
+
+static bool bridge_of_other_subnet(struct ask *a)
+{
+	struct fact fact, bridge;
+	struct cidr subnet, addr;
+	char buf[CIDR_STRLEN];
+	const char *at;
+
+	if (!ask_subnet(a, &fact, &subnet) || !ask_bridge(a, &bridge) || is_on(&bridge, &subnet))
+		return false;
+	at = bridge.value;
+	if (!next_addr(&at, &addr))
+		return false;
+	ask_prove(a, &bridge);
+	ask_prove(a, &fact);
+	ask_word(a, "link", bridge.name + strlen("cni/bridge/"));
+	ask_word(a, "kind",
+		 ask_needs_link(a, bridge.name + strlen("cni/bridge/")) ? "uplink" : "pods");
+	ask_word(a, "address", cidr_format(&addr, buf));
+	ask_word(a, "subnet", cidr_format(&subnet, buf));
+	return true;
+}
+
+static bool subnet_on_two_bridges(struct ask *a)
+{
+	struct fact fact, ours, other;
+	const char *at = NULL;
+	struct cidr subnet;
+
+	if (!ask_subnet(a, &fact, &subnet) || !ask_bridge(a, &ours) || !is_on(&ours, &subnet))
+		return false;
+	while (ask_next(a, &at, "cni/bridge/", &other)) {
+		if (strcmp(other.name, ours.name) == 0 || !is_on(&other, &subnet))
+			continue;
+		ask_prove(a, &ours);
+		ask_prove(a, &other);
+		ask_word(a, "ours", ours.name + strlen("cni/bridge/"));
+		ask_word(a, "link", other.name + strlen("cni/bridge/"));
+		return true;
+	}
+	return false;
+}
+
+/* ---- addresses ---- */
+
+struct reserved {
+	struct fact fact, bridge;
+	uint64_t n, room, pods;
+};
+
+/* The network that has reserved most addresses of this node's subnet. */
+static bool ask_reserved(struct ask *a, struct reserved *ret)
+{
+	const char *at = NULL;
+	struct fact f;
+	struct cidr subnet;
+
+	*ret = (struct reserved){0};
+	if (!ask_subnet(a, &f, &subnet) || !ip_is_v4(&subnet.ip) || subnet.len > 30 ||
+	    !ask_bridge(a, &ret->bridge))
+		return false;
+	ret->room = (UINT64_C(1) << (32 - subnet.len)) - UNUSED_ADDRS;
+	ret->pods = ask_number(a, ret->bridge.name);
+	while (ask_next(a, &at, "cni/reserved/", &f)) {
+		uint64_t n = ask_number(a, f.name);
+
+		if (n <= ret->n)
+			continue;
+		ret->n = n;
+		ret->fact = f;
+	}
+	return ret->n > 0;
+}
+
+static void prove_reserved(struct ask *a, const struct reserved *r)
+{
+	char n[24];
+
+	ask_prove(a, &r->fact);
+	ask_prove(a, &r->bridge);
+	ask_word(a, "network", r->fact.name + strlen("cni/reserved/"));
+	text_add(&TEXT(n), "%llu", (unsigned long long)r->room);
+	ask_word(a, "room", n);
+}
+
+/* How many stay reserved if their pods are gone? Loden's plugin frees all that it can trace. */
+static uint64_t n_lasting(struct ask *a, const struct reserved *r)
+{
+	char name[FACT_NAME_SIZE];
+	struct fact plugin;
+
+	if (ask_fact(a, "cni/plugin/host-local", &plugin) && !fact_has(&plugin, "loden"))
+		return r->n;
+	text_add(&TEXT(name), "cni/untraced/%s", r->fact.name + strlen("cni/reserved/"));
+	return ask_number(a, name);
+}
+
+/* Some are always reserved for pods that start or end right now. */
+static bool most_have_pods(const struct reserved *r, uint64_t n)
+{
+	return r->pods + r->room / 4 > n;
+}
+
+static bool addresses_leaked(struct ask *a)
+{
+	struct reserved r;
+
+	if (!ask_reserved(a, &r) || r.n * 2 < r.room || most_have_pods(&r, n_lasting(a, &r)))
+		return false;
+	prove_reserved(a, &r);
+	return true;
+}
+
+static bool addresses_used_up(struct ask *a)
+{
+	struct reserved r;
+
+	if (!ask_reserved(a, &r) || r.n < r.room ||
+	    (!most_have_pods(&r, r.n) && r.pods + n_lasting(a, &r) < r.room))
+		return false;
+	prove_reserved(a, &r);
+	return true;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "bridge-of-other-subnet",
+		.severity = SEVERITY_BROKEN,
+		.found = bridge_of_other_subnet,
+		.cause = "The bridge {link} has the address {address}, but this node's subnet is "
+			 "{subnet}",
+		.effect = "New pods do not start, or other nodes do not reach them",
+		.remedy = "{kind=pods}ip address del {address} dev {link}\n"
+			  "{kind=pods}# then restart the pods that have an address of the old "
+			  "subnet\n"
+			  "{kind=uplink}# this node may need that address. Give pods a bridge of "
+			  "their own, in the CNI configuration",
+	},
+	{
+		.id = "subnet-on-two-bridges",
+		.severity = SEVERITY_BROKEN,
+		.found = subnet_on_two_bridges,
+		.cause = "The bridge {link} has this node's subnet, too, not only {ours}",
+		.effect = "This node sends packets for pods to the wrong bridge",
+		.remedy = "# give that bridge another network, or remove it where it is made. Who "
+			  "uses it?\n"
+			  "ip link show master {link}",
+	},
+	{
+		.id = "pod-addresses-leaked",
+		.severity = SEVERITY_RISK,
+		.found = addresses_leaked,
+		.cause = "Most reserved addresses belong to pods that are gone",
+		.effect = "When all {room} addresses are reserved, no new pod starts",
+		.remedy =
+			"systemctl stop kubelet\n"
+			"crictl pods -q --no-trunc >/run/loden-pods && test -s /run/loden-pods &&\n"
+			"  for i in /var/lib/cni/networks/{network}/*.*.*.*; do\n"
+			"    head -n 1 \"$i\" | grep -qFf /run/loden-pods || rm \"$i\"\n"
+			"  done\n"
+			"systemctl start kubelet",
+	},
+	{
+		.id = "pod-addresses-used-up",
+		.severity = SEVERITY_FAULT,
+		.after = "pod-addresses-leaked",
+		.found = addresses_used_up,
+		.cause = "All {room} addresses of this node's subnet are in use",
+		.effect = "No new pod starts",
+		.remedy = "# let kubelet take fewer pods: set maxPods there to less than {room}\n"
+			  "vi /var/lib/kubelet/config.yaml\n"
+			  "systemctl restart kubelet",
+	},
+};
+
+const struct check_group doctor_pods_checks = {"pods", checks, ARRAY_SIZE(checks)};

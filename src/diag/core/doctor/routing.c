@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Routes and routing rules of other programs, and the size of packets that they take. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+
+/* ---- other routing tables ---- */
+
+#define TABLE_MAIN  254
+#define TABLE_LOCAL 255
+
+/* nm-cloud-setup: tables and priorities of its rules. */
+#define CLOUD_FIRST 30200
+#define CLOUD_LAST  30799
+
+enum taker {
+	TAKER_NONE,
+	TAKER_TAILSCALE,
+	TAKER_CLOUD_SETUP,
+	TAKER_OTHER,
+};
+
+/* Who sends packets to a pod elsewhere than to our bridge or overlay? */
+static enum taker who_takes(struct ask *a, const struct fact *route)
+{
+	const uint64_t table = fact_number(route, "table");
+	char link[FACT_VALUE_SIZE];
+
+	fact_after(route, "by", link);
+	if (!link[0] || !table || table == TABLE_MAIN || table == TABLE_LOCAL ||
+	    ask_is_our_link(a, link) || a->missing.len)
+		return TAKER_NONE;
+	if (text_begins(link, "tailscale"))
+		return TAKER_TAILSCALE;
+	return table >= CLOUD_FIRST && table <= CLOUD_LAST ? TAKER_CLOUD_SETUP : TAKER_OTHER;
+}
+
+static bool takes_pods(struct ask *a, enum taker who)
+{
+	char link[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	struct fact f;
+
+	while (ask_next(a, &at, "way/", &f)) {
+		if (who_takes(a, &f) != who)
+			continue;
+		ask_prove(a, &f);
+		ask_word(a, "link", fact_after(&f, "by", link));
+		at = a->facts;
+		if (facts_next(&at, "network/", &f)) /* that of IPv4 is the first */
+			ask_word(a, "network", f.name + strlen("network/"));
+		return true;
+	}
+	return false;
+}
+
+/* Some machine of the VPN offers a route to the cluster's or the nodes' network. */
+static bool tailscale_takes_packets(struct ask *a)
+{
+	char by[FACT_VALUE_SIZE], on[FACT_VALUE_SIZE];
+	const char *at = NULL;
+	bool found = takes_pods(a, TAKER_TAILSCALE);
+	struct cidr cidr;
+	struct fact f;
+
+	while (ask_next(a, &at, "addr/", &f)) {
+		if (!text_begins(fact_after(&f, "by", by), "tailscale") ||
+		    text_begins(fact_after(&f, "on", on), "tailscale") ||
+		    !cidr_parse(f.name + strlen("addr/"), &cidr))
+			continue;
+		ask_prove(a, &f);
+		cidr = cidr_masked(&cidr);
+		ask_word(a, "network", cidr_format(&cidr, on));
+		found = true;
+	}
+	return found;
+}
+
+static bool cloud_setup_takes_packets(struct ask *a)
+{
+	return takes_pods(a, TAKER_CLOUD_SETUP);
+}
+
+static bool rule_takes_packets(struct ask *a)
+{
+	return takes_pods(a, TAKER_OTHER);
+}
+
+/* ---- MTU ---- */
+
+/* Does the overlay of this network make packets that are too large for a peer? */
+static bool is_too_large(struct ask *a, const struct fact *net)
+{
+	char word[FACT_VALUE_SIZE];
+	struct fact overlay, peer;
+	const char *at = NULL;
+
+	if (!fact_after(net, "link", word)[0] ||
+	    !facts_find(a->facts, FACT_NAME("link/%s", word), &overlay))
+		return false;
+	while (ask_next(a, &at, "peer/", &peer)) {
+		if (!strchr(peer.name, ':') != !strchr(net->name, ':') ||
+		    fact_has(&peer, "direct") ||
+		    fact_number(&peer, "mtu") >=
+			    fact_number(&overlay, "mtu") + fact_number(net, "overhead"))
+			continue;
+		ask_prove(a, &overlay);
+		ask_prove(a, &peer);
+		ask_word(a, "peer", peer.name + strlen("peer/"));
+		ask_word(a, "mtu", fact_after(&peer, "mtu", word));
+		return true;
+	}
+	return false;
+}
+
+static bool mtu_is_too_large(struct ask *a)
+{
+	const char *at = NULL;
+	struct fact net;
+
+	ask_fact(a, "link/", &net);
+	while (ask_next(a, &at, "network/", &net)) {
+		if (is_too_large(a, &net))
+			return true;
+	}
+	return false;
+}
+
+static const struct check checks[] = {
+	{
+		.id = "tailscale-takes-packets",
+		.severity = SEVERITY_BROKEN,
+		.found = tailscale_takes_packets,
+		.cause = "Tailscale takes packets that belong to this cluster",
+		.effect = "Packets to pods or to other nodes get lost in the VPN",
+		.remedy = "# until the next start, keep these packets out of the VPN:\n"
+			  "ip rule add to {network} lookup main priority 10\n"
+			  "# for good, unless this node needs the routes or the exit node of "
+			  "others:\n"
+			  "# tailscale set --accept-routes=false --exit-node=",
+	},
+	{
+		.id = "cloud-setup-takes-packets",
+		.severity = SEVERITY_FAULT,
+		.found = cloud_setup_takes_packets,
+		.cause = "The service nm-cloud-setup sends answers to pods out of the node",
+		.effect = "Pods cannot reach services of their own node, such as its API server",
+		.remedy = "systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service\n"
+			  "# then reboot, which removes its rules",
+	},
+	{
+		.id = "rule-takes-packets",
+		.severity = SEVERITY_FAULT,
+		.found = rule_takes_packets,
+		.cause = "A routing rule of this node sends packets for pods to {link}",
+		.effect = "These packets do not arrive",
+		.remedy = "# this shows the rules:\n"
+			  "ip rule\n"
+			  "# until the next start, leave pods out of them:\n"
+			  "ip rule add to {network} lookup main priority 10",
+	},
+	{
+		.id = "mtu-too-large",
+		.severity = SEVERITY_FAULT,
+		.found = mtu_is_too_large,
+		.cause = "The way to the node {peer} takes packets of at most {mtu} bytes, and "
+			 "ours are larger",
+		.effect = "Large packets to pods there are split or lost",
+		.remedy =
+			"# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"
+			"kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"
+			"kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds\n"
+			"# then restart the pods, which keep their MTU. The backends ipip and udp "
+			"have no\n# such key: lower the MTU of the uplink instead",
+	},
+};
+
+const struct check_group doctor_routing_checks = {"routing", checks, ARRAY_SIZE(checks)};

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Services: kube-proxy, the API server by its Service, the cluster's DNS. */
+#include <string.h>
+
+#include "diag/core/doctor/check.h"
+#include "diag/core/doctor/cluster.h"
+
+#define PROXY_START_S 30
+
+static bool is_dead(const struct fact *f)
+{
+	return strcmp(f->value, "connected") != 0 && strcmp(f->value, "answered") != 0;
+}
+
+/* kube-proxy needs some time to write its rules. */
+static bool proxy_has_just_started(struct ask *a)
+{
+	char age_s[FACT_VALUE_SIZE];
+	const char *at = age_s;
+	struct fact f;
+
+	if (!facts_find(a->facts, "process/kube-proxy", &f))
+		return false;
+	fact_after(&f, "for", age_s);
+	return cluster_digits(&at) < PROXY_START_S;
+}
+
+/* The API server answers, but not at the address that pods use. */
+static bool service_is_dead(struct ask *a)
+{
+	struct fact tls, service, connect;
+
+	if (!cluster_joined(a) || proxy_has_just_started(a) || !ask_fact(a, "api/tls", &tls) ||
+	    strcmp(tls.value, "answered") != 0 || !ask_fact(a, "service/kubernetes", &service) ||
+	    !ask_fact(a, "service/kubernetes/connect", &connect) || !is_dead(&connect))
+		return false;
+	ask_prove(a, &tls);
+	ask_prove(a, &service);
+	ask_prove(a, &connect);
+	return true;
+}
+
+/* k3s has it in its own process. */
+static bool proxy_is_missing(struct ask *a)
+{
+	return service_is_dead(a) && cluster_begins(a, "kube-proxy/healthz", "refused") &&
+	       !ask_runs(a, "kube-proxy") && !ask_runs(a, "k3s-server") &&
+	       !ask_runs(a, "k3s-agent") && !ask_runs(a, "kubelite") && !a->missing.len;
+}
+
+/* kube-proxy refuses connections to a Service without pods. */
+static bool dns_is_dead(struct ask *a, bool refused)
+{
+	struct fact dns, f;
+
+	if (!cluster_joined(a) || !ask_fact(a, "service/dns", &dns) ||
+	    !ask_fact(a, "service/dns/answer", &f) || !is_dead(&f) ||
+	    (strcmp(f.value, "refused") == 0) != refused)
+		return false;
+	ask_prove(a, &dns);
+	ask_prove(a, &f);
+	ask_word(a, "dns", dns.value);
+	return true;
+}
+
+static bool dns_has_no_pods(struct ask *a)
+{
+	return dns_is_dead(a, true);
+}
+
+static bool dns_is_silent(struct ask *a)
+{
+	return dns_is_dead(a, false);
+}
+
+/* These cut this node off from pods on other nodes. */
+#define CAUSES_OF_CUT_PODS                                                         \
+	"forwarding-off port-held-by-link port-held-by-program vxlan-port-closed " \
+	"vxlan-sending-closed ipip-closed ipip-sending-closed pods-not-forwarded " \
+	"node-to-pods-closed no-handshake"
+
+static const struct check checks[] = {
+	{
+		.id = "kube-proxy-missing",
+		.severity = SEVERITY_BROKEN,
+		.after = "kubelet-not-running runtime-down containerd-without-cri",
+		.found = proxy_is_missing,
+		.cause = "kube-proxy does not run on this node",
+		.effect = "Pods on this node reach no Service, and so neither DNS nor the API "
+			  "server",
+		.remedy = "# why it ended:\n"
+			  "crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n "
+			  "1)\"\n"
+			  "# if there was none, on a machine of the control plane:\n"
+			  "kubeadm init phase addon kube-proxy --kubeconfig "
+			  "/etc/kubernetes/admin.conf",
+	},
+	{
+		.id = "service-address-dead",
+		.severity = SEVERITY_BROKEN,
+		.after = "kube-proxy-missing",
+		.found = service_is_dead,
+		.cause = "The API server answers, but not at the Service address that pods use",
+		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
+		.remedy =
+			"# kubelet starts kube-proxy anew. With k3s, restart its service instead\n"
+			"crictl stop \"$(crictl ps -q --name kube-proxy)\"",
+	},
+	{
+		.id = "cluster-dns-without-pods",
+		.severity = SEVERITY_BROKEN,
+		.after = "kubelet-not-running kube-proxy-missing dns-asks-itself",
+		.found = dns_has_no_pods,
+		.cause = "No pod serves the cluster's DNS",
+		.effect = "Pods cannot look up any name",
+		.remedy = "# where kubectl works:\n"
+			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"
+			  "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20",
+	},
+	{
+		.id = "cluster-dns-silent",
+		.severity = SEVERITY_BROKEN,
+		.after = CAUSES_OF_CUT_PODS " agent-not-ready kube-proxy-missing "
+					    "service-address-dead agent-partly-ready",
+		.found = dns_is_silent,
+		.cause = "The cluster's DNS does not answer this node",
+		.effect = "Pods on this node cannot look up any name",
+		.remedy = "# where kubectl works: on which nodes does it run? Look there, too\n"
+			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide",
+	},
+};
+
+const struct check_group doctor_service_checks = {"Services", checks, ARRAY_SIZE(checks)};

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_NETPOL_MISTAKES_H
+#define DIAG_CORE_NETPOL_MISTAKES_H
+/* The usual mistakes in NetworkPolicies, as findings of doctor. The store has one pod of each
+ * profile. */
+
+#include "core/netpol/review.h"
+#include "model/finding.h"
+
+#define LIMIT_MISTAKES	   10 /* risks, and as many hints */
+#define LIMIT_MISTAKES_DNS 16
+
+struct mistakes {
+	struct review *review;
+	const struct netpol_service *services;
+	size_t n_services;
+	const struct store *host_pods;	  /* those with hostNetwork */
+	bool dns_cache;			  /* this node has NodeLocal DNSCache */
+	const struct review_flow *denied; /* packets, lately on this node */
+	size_t n_denied;
+	/* Results; at most one for each policy and sort of mistake. Hints come last. */
+	struct finding v[2 * LIMIT_MISTAKES];
+	size_t n, n_hints, n_left_out;
+
+	/* The pods behind DNS Services of kube-system, found at the first call: */
+	struct mistakes_dns {
+		const struct netpol_item *pod;
+		uint16_t port;
+	} dns[LIMIT_MISTAKES_DNS];
+
+	size_t n_dns;
+	bool knows_dns;
+};
+
+void mistakes_find(struct mistakes *m, const struct netpol_item *policy);
+/* Pods whose packets fail the address check. */
+void mistakes_find_foreign(struct mistakes *m);
+
+#endif

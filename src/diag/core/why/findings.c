@@ -1,0 +1,140 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What why takes from doctor's findings, and what it gives to them. */
+#include <string.h>
+
+#include "backend/node_of.h"
+#include "diag/core/doctor/check.h"
+#include "diag/core/why/why.h"
+#include "model/condition.h"
+
+/* Conditions such as those of NetworkPolicies or CNI files do not explain a lost packet. */
+static bool is_unrelated_condition(const struct finding *f)
+{
+	if (!f->condition || strcmp(f->condition, f->id) == 0)
+		return false;
+	return !condition_kinds[condition_id_parse(f->condition, strlen(f->condition))].primary;
+}
+
+/* Doctor's findings about the way, not those about kubelet or disks. */
+static bool is_about_network(const struct finding *f)
+{
+	static const struct check_group *const groups[] = {
+		&doctor_agent_checks,	&doctor_kernel_checks,	  &doctor_links_checks,
+		&doctor_routing_checks, &doctor_leftovers_checks, &doctor_managers_checks};
+	bool found = strcmp(f->id, "source-silent") == 0;
+
+	for (size_t g = 0; g < ARRAY_SIZE(groups); g++) {
+		for (size_t i = 0; i < groups[g]->n; i++)
+			found |= strcmp(groups[g]->checks[i].id, f->id) == 0;
+	}
+	return found && f->severity != SEVERITY_RISK && !is_unrelated_condition(f);
+}
+
+bool why_needs_doctor(const struct why *w)
+{
+	bool asks = false;
+
+	for (size_t i = 0; i < w->n; i++)
+		asks |= w->hops[i].doctor != NULL;
+	return asks && w->result != HOP_OK;
+}
+
+/* A cause stands before what follows from it. */
+static const struct finding *find_cause(const char *wanted, const struct findings *found)
+{
+	const struct finding *cause = found->v;
+
+	for (const struct finding *f = found->v; f < found->v + found->n; f++) {
+		cause = f->after ? cause : f;
+		if (!wanted[0] && is_about_network(f))
+			return cause;
+		if (wanted[0] && f->severity != SEVERITY_RISK &&
+		    (strstr(f->proof, wanted) || strstr(wanted, f->id)))
+			return f;
+	}
+	return NULL;
+}
+
+void why_add_findings(struct why *w, const struct findings *found, struct arena *a)
+{
+	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		const struct finding *f = h->doctor ? find_cause(h->doctor, found) : NULL;
+		const char *open = strstr(h->remedy, WHY_UNEXPLAINED);
+
+		if (f)
+			h->remedy = arena_printf(a, "%.*s# %s [%s]\n%s",
+						 open ? (int)(open - h->remedy) : 0, h->remedy,
+						 f->cause, f->id, f->remedy);
+		else if (h->doctor && open)
+			h->remedy = arena_printf(
+				a, "%s\n# doctor's checks of this node find no cause", h->remedy);
+	}
+}
+
+static bool is_silence(const struct finding *f)
+{
+	return !f->after && !is_unrelated_condition(f) &&
+	       (strcmp(f->id, "agent-partly-ready") == 0 || strcmp(f->id, "agent-not-ready") == 0 ||
+		strcmp(f->id, "source-silent") == 0);
+}
+
+struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
+				 uint16_t *ret_port)
+{
+	struct finding *f = found->v;
+	struct cidr subnet = {0};
+	struct fact lease, net, server, source;
+	bool by_source;
+
+	while (f < found->v + found->n && !is_silence(f))
+		f++;
+	if (f == found->v + found->n)
+		return NULL;
+	/* An agent that still waits for its first list has no finding of its own for that. */
+	by_source = strcmp(f->id, "source-silent") == 0;
+	if (facts_find(facts, "agent/source/unreached", &server) &&
+	    (by_source ||
+	     (facts_find(facts, "agent/source", &source) && strcmp(source.value, "none") == 0))) {
+		*ret_to = fact_ip(&server, "address");
+		*ret_port = (uint16_t)fact_number(&server, "port");
+		return f;
+	}
+	if (by_source)
+		return NULL;
+	if (!facts_next(&(const char *){facts}, "network/", &net))
+		return NULL;
+	/* The node that the agent names. Else all are silent, and any will do. */
+	while (facts_next(&facts, "lease/", &lease)) {
+		struct ip node;
+		const bool named =
+			ip_parse(lease.name + strlen("lease/"), &node) && ip_eq(&node, &f->peer);
+
+		if (named || !cidr_is_set(&subnet))
+			cidr_parse(lease.value, &subnet);
+		if (named)
+			break;
+	}
+	if (!cidr_is_set(&subnet))
+		return NULL;
+	*ret_to = node_of_gateway(&subnet, fact_has(&net, "link"));
+	*ret_port = 0;
+	return f;
+}
+
+void why_explain_finding(const struct why *w, struct finding *f, struct arena *a)
+{
+	const struct hop *last = &w->hops[w->n - 1];
+
+	if (w->result == HOP_OK)
+		f->remedy =
+			arena_printf(a, "%s# packets that doctor has just sent get answers: %s\n",
+				     f->remedy, w->head);
+	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
+	if (w->result != HOP_ENDS || (strcmp(last->what, "port") == 0 && !ip_is_set(&w->nat)) ||
+	    (last->doctor && !last->doctor[0]))
+		return;
+	f->cause = arena_printf(a, "%s. A packet shows: %s", f->cause, last->text);
+	f->proof = arena_printf(a, "%s%s\n", f->proof, w->head);
+	if (last->remedy[0])
+		f->remedy = arena_printf(a, "%s\n", last->remedy);
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_LOOKUP_H
+#define DIAG_CORE_WHY_LOOKUP_H
+/* Does the sender find the name that was asked about? The facts are those of
+ * diag/os/why/lookup.h. */
+
+#include "diag/core/why/why.h"
+
+enum lookup_kind {
+	LOOKUP_OUTSIDE, /* of the cluster: nothing can be sent without an address */
+	LOOKUP_SERVICE,
+	LOOKUP_NODE,
+};
+
+struct lookup_name {
+	enum lookup_kind kind;
+	const char *name;
+	bool typed;	 /* the user has written it so, and named the pod */
+	struct ip meant; /* what it should lead to; unset = anything */
+	const char
+		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
+	const struct why *way; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
+	bool by_service;       /* that way leads to a Service */
+	struct hop member;     /* diag/core/why/member.h */
+	const char *space;     /* of a Service, if the sender is in another one; else NULL */
+};
+
+/* Does the server say that there is no address? */
+bool lookup_is_unknown(const char *facts);
+
+/* The server, if it is silent or fails: the way there may tell why. Else unset. */
+struct ip lookup_suspect(const char *facts, bool *ret_udp);
+
+/* The address that is found, if it is not the one that is meant. Else unset. */
+struct ip lookup_stranger(const char *facts, const struct ip *meant);
+
+/* Adds a hop, unless nothing was asked. Returns the address; unset = it is not ok. */
+struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct arena *a,
+		       struct why *why);
+
+#endif

@@ -1,0 +1,220 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/why/name.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "model/facts.h"
+
+#define NEAR_MAX 5
+
+/* ---- which one is meant ---- */
+
+static bool is_unknown(const struct fact *f)
+{
+	return text_begins(f->value, "? ");
+}
+
+static bool is_there(const struct fact *f)
+{
+	return !is_unknown(f) && strcmp(f->value, "none") != 0;
+}
+
+/* "pod default/web" */
+static void add_thing(struct text *t, const struct thing *of)
+{
+	text_add(t, "%s %s%s%s", thing_kind_names[of->kind], of->space, of->space[0] ? "/" : "",
+		 of->name);
+}
+
+/* Whether one exists that could not be looked up does not matter if it is a Service, and sends. */
+static enum name_result not_found(const char *facts, const struct thing_word *w, bool sends,
+				  struct text *why)
+{
+	enum name_result r = NAME_NONE;
+	char name[THING_SIZE];
+	struct fact f;
+	size_t n = 0;
+
+	for (size_t i = 0; i < w->n; i++) {
+		if (sends && w->of[i].kind == THING_SERVICE)
+			continue;
+		if (facts_find(facts, thing_format(&w->of[i], name), &f) && !is_unknown(&f)) {
+			text_add(why, n++ ? ", no " : "there is no ");
+			add_thing(why, &w->of[i]);
+		}
+	}
+	text_add(why, n ? "\n" : "");
+	for (size_t i = 0; i < w->n; i++) {
+		if (!facts_find(facts, thing_format(&w->of[i], name), &f) || !is_unknown(&f) ||
+		    (sends && w->of[i].kind == THING_SERVICE))
+			continue;
+		add_thing(why, &w->of[i]);
+		text_add(why, " cannot be looked up: %s\n", f.value + strlen("? "));
+		r = NAME_UNKNOWN;
+	}
+	return r;
+}
+
+enum name_result name_choose(const char *facts, const struct thing_word *w, bool sends,
+			     struct thing *ret, struct text *ret_why)
+{
+	const struct thing *found[THING_MEANINGS], *service = NULL;
+	char name[THING_SIZE];
+	struct fact f;
+	size_t n = 0;
+
+	for (size_t i = 0; i < w->n; i++) {
+		if (!facts_find(facts, thing_format(&w->of[i], name), &f) || !is_there(&f))
+			continue;
+		if (sends && w->of[i].kind == THING_SERVICE)
+			service = &w->of[i];
+		else
+			found[n++] = &w->of[i];
+	}
+	if (n == 1) {
+		*ret = *found[0];
+		return NAME_FOUND;
+	}
+	if (n == 0 && !service)
+		return not_found(facts, w, sends, ret_why);
+	if (n == 0) {
+		add_thing(ret_why, service);
+		text_add(ret_why, " sends no packets: give the pod that does\n");
+		return NAME_UNCLEAR;
+	}
+	text_add(ret_why, "%s is the name of %zu things. Write which one you mean:\n",
+		 found[0]->name, n);
+	for (size_t i = 0; i < n; i++)
+		text_add(ret_why, "  %s\n", thing_format(found[i], name));
+	return NAME_UNCLEAR;
+}
+
+/* ---- its address ---- */
+
+void name_addresses(const char *facts, const struct thing *t, struct ip ret[IPV__COUNT],
+		    struct text *ret_why)
+{
+	char name[THING_SIZE], value[FACT_VALUE_SIZE], state[32];
+	struct fact f;
+
+	ret[IPV4] = ret[IPV6] = (struct ip){0};
+	if (!facts_find(facts, thing_format(t, name), &f))
+		return;
+	snprintf(state, sizeof(state), "%.*s", (int)strcspn(f.value, " "), f.value);
+	if (strcmp(state, "Succeeded") == 0 || strcmp(state, "Failed") == 0) {
+		/* Another pod may have its address by now. */
+		add_thing(ret_why, t);
+		text_add(ret_why, " has ended (%s)\n", state);
+		return;
+	}
+	ip_parse(fact_after(&f, "ip4", value), &ret[IPV4]);
+	ip_parse(fact_after(&f, "ip6", value), &ret[IPV6]);
+	if (ip_is_set(&ret[IPV4]) || ip_is_set(&ret[IPV6]))
+		return;
+	add_thing(ret_why, t);
+	text_add(ret_why, " has no address");
+	if (t->kind != THING_POD) {
+		text_add(ret_why, "\n");
+		return;
+	}
+	fact_after(&f, "why", value);
+	text_add(ret_why, " yet: it is %s%s%s%s. To see why:\nkubectl -n %s describe pod %s\n",
+		 state, *value ? " (" : "", value, *value ? ")" : "", t->space, t->name);
+}
+
+/* ---- similar names ---- */
+
+struct near {
+	char names[NEAR_MAX][THING_SIZE];
+	size_t distance[NEAR_MAX], n;
+};
+
+/* The nearest come first. */
+static void insert(struct near *near, const char *name, size_t distance)
+{
+	size_t i = near->n;
+
+	for (size_t j = 0; j < near->n; j++) {
+		if (strcmp(near->names[j], name) == 0)
+			return; /* it is in two lists */
+	}
+	while (i && near->distance[i - 1] > distance)
+		i--;
+	if (i == NEAR_MAX)
+		return;
+	near->n = MIN(near->n + 1, (size_t)NEAR_MAX);
+	for (size_t j = near->n - 1; j > i; j--) {
+		memcpy(near->names[j], near->names[j - 1], THING_SIZE);
+		near->distance[j] = near->distance[j - 1];
+	}
+	text_copy(near->names[i], THING_SIZE, name);
+	near->distance[i] = distance;
+}
+
+/* SIZE_MAX = they are not similar. "web" may mean "web-7d9f-x2x". A chart may or may not put the
+ * name of its release in front. */
+static size_t distance(const char *typed, const char *name)
+{
+	const size_t n = strlen(typed);
+
+	if (strncmp(typed, name, n) == 0 && (!name[n] || name[n] == '-'))
+		return name[n] ? 1 : 0;
+	if (text_ends(name, FACT_NAME("-%s", typed)) || text_ends(typed, FACT_NAME("-%s", name)))
+		return 1;
+	return text_distance(typed, n, name);
+}
+
+/* A word with a port is what a program uses. DNS knows fewer names than kubectl does. */
+static void add_namesake(const char *facts, const struct thing_word *w, struct text *ret)
+{
+	const struct thing *meant = w->of;
+	struct thing t;
+	struct fact f;
+
+	while (meant < w->of + w->n && meant->kind != THING_SERVICE)
+		meant++;
+	while (w->port[0] && meant < w->of + w->n && facts_next(&facts, "", &f)) {
+		if (!thing_parse(f.name, &t) || strcmp(f.value, "listed") != 0 ||
+		    strcmp(t.name, meant->name) != 0)
+			continue;
+		if (t.kind == THING_SERVICE)
+			text_add(ret,
+				 "The Service %s is in the namespace %s. Pods of other namespaces "
+				 "must ask for %s.%s\n",
+				 t.name, t.space, t.name, t.space);
+		else if (t.kind == THING_POD && strcmp(t.space, meant->space) == 0)
+			text_add(ret,
+				 "%s is a pod, and DNS knows no pod by its name alone. Give it a "
+				 "hostname, and a headless Service as its subdomain. Then ask for "
+				 "%s.SERVICE.%s\n",
+				 t.name, t.name, t.space);
+		else
+			continue;
+		return;
+	}
+}
+
+void name_near(const char *facts, const struct thing_word *w, struct text *ret)
+{
+	struct near near = {.n = 0};
+	const char *at = facts;
+	struct thing t;
+	struct fact f;
+
+	add_namesake(facts, w, ret);
+	while (facts_next(&at, "", &f)) {
+		size_t least = SIZE_MAX;
+
+		if (strcmp(f.value, "listed") != 0 || !thing_parse(f.name, &t))
+			continue;
+		for (size_t i = 0; i < w->n; i++) {
+			if (w->of[i].kind == t.kind)
+				least = MIN(least, distance(w->of[i].name, t.name));
+		}
+		if (least != SIZE_MAX)
+			insert(&near, f.name, least);
+	}
+	for (size_t i = 0; i < near.n; i++)
+		text_add(ret, "%s  %s\n", i ? "" : "Did you mean one of these?\n", near.names[i]);
+}

@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_REMEDIES_H
+#define DIAG_CORE_WHY_REMEDIES_H
+/* Commands that several hops give. `kubectl loden why` runs those of kubectl that only read. */
+
+#define WALK_ROUTES	 "ip route show table all"
+#define WALK_PROXY	 "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide"
+#define WALK_DNS_SERVICE "kubectl -n kube-system get service kube-dns"
+#define WALK_DNS_CACHE	 "kubectl get pods -A -l k8s-app=node-local-dns -o wide"
+#define WALK_LISTEN	 "# which ports are open? In the pod, or on the node:\nss -ltun"
+#define WALK_UPSTREAM                                                               \
+	"# the Corefile needs a line \"forward\" with servers that answer:\n"       \
+	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
+	"kubectl -n kube-system logs -l k8s-app=kube-dns"
+
+/* A format, for the two ends. The plugin takes it out of its own answer. */
+#define WALK_BOTH "# this watches both nodes:\nkubectl loden why %s %s"
+
+/* A format, for the name of a link. */
+#define WALK_OTHER_NETWORK \
+	"# give %s another network; Docker has the settings bip and default-address-pools"
+
+#endif

@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_WHY_H
+#define DIAG_CORE_WHY_WHY_H
+/* Why can two addresses not talk? Follows a packet from hop to hop, as the facts say
+ * (model/facts.h), until it arrives or something ends its way. docs/design/why.md has the rules.
+ *
+ *	way/from 10.244.1.5		the packet; it begins on this node
+ *	way/to 10.244.2.7
+ *	way/port 8080			if it is about a port; "53 udp"
+ *	way/service yes			`to` is the address of a Service
+ *	way/inlet eth0			`from` is outside, and its packets come in there
+ *	way/turned port 8080		the question was about the other direction
+ *	way/fast 7 8 9			the ids of the fast path's programs
+ *	connect/fast flows 2 packets 90	connections of the two that take it
+ *	holder/…, network/…, saved	diag/os/doctor/pod_network.h
+ *	pod/from, pod/to mtu 1450 link eth0	of their links, as the pods have them
+ *	route/…, neighbour/…, fdb/…	diag/os/why/tables.h
+ *	probe/…, connect/to		diag/os/why/probe.h
+ *	seen/…, met/…, between/…	diag/os/why/watch.h
+ *	firewall/…			diag/os/why/firewall.h
+ *	connect/whole, tls/node		diag/os/why/connect.h
+ *	arp/node, arp/pod, arp/sender	who has the address: diag/os/why/watch.h
+ *	named/from, named/to		diag/cmd/names.h
+ *	masquerade true			FLANNEL_IPMASQ of subnet.env
+ *	agent/no-masq/ADDRESS		the flag that exempts it
+ *	agent/problem			of this node, if the agent runs
+ *	far/…				the same from the other node, whose way is the way back
+ */
+
+#include "base/arena.h"
+#include "model/facts.h"
+#include "model/finding.h"
+
+enum hop_result {
+	HOP_OK,
+	HOP_UNKNOWN, /* it could not be seen, or may be wrong */
+	HOP_ENDS,
+	HOP__COUNT,
+};
+
+struct hop {
+	enum hop_result result;
+	const char *what; /* one word: what decides here */
+	const char *text;
+	const char *remedy; /* commands, a line each; "" = none */
+	/* A finding of doctor has a better one if its proof has this, or this has its id; "" = any
+	 * about the network; NULL = none. */
+	const char *doctor;
+	bool open;    /* the way ends here, but the cause is not proven */
+	bool refused; /* the packets get there, and nobody takes the port */
+	bool judged;  /* answers come, and this is about what they are worth to a program */
+};
+
+/* A rule that the packets have met. */
+struct why_rule {
+	const char *name, *remedy; /* NULL and "" = none is known */
+	bool foreign;		   /* it is not kube-proxy's */
+	bool by_cni, legacy, far;  /* a CNI plugin's; of iptables-legacy; on the other node */
+	bool for_api;		   /* it leads to the API server */
+};
+
+/* A remedy that is this and two addresses names a way that another node can tell more about. */
+#define WHY_NEXT "kubectl loden why "
+
+/* Begins the last lines of a remedy if doctor may know more. It runs here, unless the remedy begins
+ * with "# on ": that is another node, which only `kubectl loden why` can ask. */
+#define WHY_UNEXPLAINED "# Not known: "
+
+#define WHY_HOPS_MAX 28
+
+struct why {
+	const char *head; /* where the two addresses are */
+	struct hop hops[WHY_HOPS_MAX];
+	size_t n;
+	enum hop_result result; /* HOP_OK: packets arrive */
+	const char *one_way;	/* they do, but what comes from there does not; else NULL */
+	const char *caveat;	/* the packets could not take the sender's way; else NULL */
+	const char *blind;	/* what was not seen of the sender; else NULL */
+	const char *masked;	/* blames NAT for what policies drop; else NULL */
+	struct ip nat;		/* where NAT has sent the packets; unset = nowhere else */
+
+	struct why_packet { /* as NetworkPolicies see it, behind NAT */
+		struct ip from, to;
+		uint16_t port;
+	} judged;
+
+	struct ip snat;		  /* the source that NAT has given the packets; unset = none */
+	struct why_rule nat_rule; /* that has done so */
+	bool answered, lossy;	  /* whoever has answered; more than one packet got no answer */
+	bool unchanged;		  /* those packets have left this node with the same destination */
+	bool lacks_upstream;	  /* a Service for DNS answers only for the cluster */
+	bool lacks_port;	  /* the Service has none with that number */
+	bool by_policy;		  /* Loden's NetworkPolicies drop the packets */
+	bool unheld;	/* no Service has the address, and nothing outside answers for it */
+	bool lacks_tcp; /* pings get answers, and TCP gets not even a refusal */
+};
+
+/* The texts are in `a`. */
+void why(const char *facts, struct arena *a, struct why *ret);
+
+/* For a sender that is not on this node. True: by the fact "named/from" it is on no other,
+ * either. */
+bool why_is_misplaced(const char *facts, const char *from, struct arena *a, struct why *ret);
+
+/* If the first says so, the second can give hops doctor's remedy, or say that it has none. */
+bool why_needs_doctor(const struct why *w);
+void why_add_findings(struct why *w, const struct findings *found, struct arena *a);
+
+/* The other way round. If the agent misses answers and doctor has found no cause, this is the
+ * finding that says so, and `ret_to` an address on a silent node, or of its server; else
+ * NULL. `facts`: the agent's, and those of backend/node_of.h. */
+struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
+				 uint16_t *ret_port);
+/* Gives that finding the cause and the remedy, if the way ends. */
+void why_explain_finding(const struct why *w, struct finding *f, struct arena *a);
+
+/* How much programs need a second way, after the packets that were asked about have arrived. */
+enum why_need {
+	WHY_NEEDED,
+	WHY_PREFERRED, /* after a refusal they take the first */
+	WHY_USUAL,     /* the same, and some do without */
+};
+
+/* Makes `second` the story of both. `reason` says why that way was asked about. */
+void why_join(const struct why *first, struct why *second, const char *reason, enum why_need need,
+	      struct arena *a);
+/* The packets have arrived, but this variable of the sender sets a proxy for `host`. */
+void why_add_proxy(struct why *w, const char *variable, const char *host, struct arena *a);
+
+/* Policies deny the sender's own address, too. So NAT is not the cause of their drop. */
+void why_unmask(struct why *w, struct arena *a);
+
+/* The hop that decides: a proven cause before an open one. Else the last with the result. */
+const struct hop *why_verdict(const struct why *w);
+
+/* As people read it. */
+void why_report(const struct why *w, struct text *t);
+
+#endif

@@ -1,0 +1,135 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/model/facts_table.h"
+
+#include <string.h>
+
+const struct facts_row facts_table[] = {
+	/* The agent, or its saved state. */
+	{"network/ transport/",
+	 "link port protocol encrypted direct unrouted overhead module subnet node uplink bridge",
+	 "backend/node_of"},
+	{"holder/ lease/", "subnet node mac ours", "backend/node_of model/lease"},
+	{"saved", "", "os/doctor/pod_network"},
+	{"agent/silent agent/run-dir", "", "os/doctor/agent"},
+	{"agent/version agent/problem agent/flaw agent/change/from agent/change/stuck "
+	 "agent/bad-configuration agent/note/ agent/one-way/",
+	 "", "wire/status_facts agent/front"},
+	{"agent/condition/ agent/condition-text/ agent/condition-remedy/",
+	 "id severity risk fault broken unready peer", "model/condition_facts model/finding"},
+	{"agent/flanneld agent/flanneld/rules-back agent/backend agent/backend/next agent/source "
+	 "agent/saved-state/unused agent/lease agent/leases/shrank agent/leases/malformed "
+	 "agent/bridge agent/bridge/shortcuts agent/refused agent/guard/source "
+	 "agent/guard/unknown agent/guard/dropped agent/guard/dropped/age "
+	 "agent/guard/pods agent/guard/pods/age agent/seal agent/seal/in agent/seal/in/age "
+	 "agent/source/unreached agent/no-masq/",
+	 "expired no nf_tables address port", "core/facts"},
+	/* The kernel. */
+	{"/proc/sys/", "none", "os/doctor/kernel os/doctor/collect"},
+	{"/run/flannel/subnet.env/ kernel/release kernel/version module/", "forbidden by",
+	 "os/doctor/kernel"},
+	{"/lib/modules", "upgraded since the start", "os/doctor/kernel", true},
+	{"sysctl.d/ sysctl.conf-unread/", "line of", "os/doctor/sysctl_files", true},
+	{"/proc/pressure/", "*", "os/doctor/load"},
+	{"/proc/net/stat/ /proc/uptime /run/systemd/timesync/synchronized inotify/ killed/ clock/",
+	 "used up on its own none last limit", "os/doctor/load"},
+	{"process/", "for", "os/doctor/process"},
+	/* Links and routes. */
+	{"link/", "up running mtu mac port external on", "os/doctor/link_list"},
+	{"networkd/", "by", "os/doctor/links", true},
+	{"handshake/ endpoint-of/to", "session unanswered at none",
+	 "os/doctor/handshakes agent/cli/way"},
+	{"udp/", "program process wireguard", "os/doctor/udp_port"},
+	{"uplink default-route/ addr/ way/ peer/ /proc/net/netstat/",
+	 "on dynamic by to table mtu direct", "os/doctor/routing"},
+	/* Firewalls. */
+	{"firewall/",
+	 "port from to network chain rule of zone packets hook handle selective text may "
+	 "divert and",
+	 "os/doctor/firewall_fates"},
+	{"firewall/own-table/", "family table", "os/doctor/firewall"},
+	{"/etc/ufw/ufw.conf /etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v4 "
+	 "/etc/iptables/rules.v6 /etc/sysconfig/iptables /etc/sysconfig/ip6tables",
+	 "enabled no loaded-by flush-ruleset kubernetes tables input forward output",
+	 "os/doctor/firewall_files", true},
+	{"host-port-left/", "protocol port at family table set", "os/doctor/host_ports"},
+	/* What a new pod needs. */
+	{"disk/", "ro rw free inodes", "os/doctor/pod_needs", true},
+	{"cni/reserved/ cni/untraced/ runtime/wrong-group", "", "os/doctor/pod_needs", true},
+	{"cni/pods-bridge cni/subnet cni/bridge/", "", "os/doctor/pod_needs"},
+	{"cni/conf/", "*", "os/doctor/cni"},
+	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ "
+	 "/etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",
+	 "in but-in only-there loden disabled silent missing", "os/doctor/cni os/doctor/runtime"},
+	/* kubelet, its API server, and Services. */
+	{"kubelet/kubeconfig", "server", "os/doctor/cluster", true},
+	{"kubelet/ clock /proc/swaps /run/systemd/resolve/resolv.conf",
+	 "from until of true is there",
+	 "os/doctor/cluster os/doctor/certificate wire/kube/kubelet_config"},
+	{"api/", "answered not missing received unknown from until",
+	 "os/doctor/api os/doctor/api_server os/doctor/certificate os/doctor/client"},
+	{"service/ kube-proxy/healthz", "", "os/doctor/service"},
+	/* The way of one packet. */
+	{"way/from way/to way/port way/turned way/service way/inlet way/fast connect/fast "
+	 "pod/from pod/to pod/unseen",
+	 "mtu link port udp flows packets", "agent/cli/way"},
+	{"local/ route/ rule/ neighbour/ fdb/to port/from port/to masquerade",
+	 "none error local dev via src table mtu from to unreachable prohibit blackhole more "
+	 "permanent limit",
+	 "os/why/tables"},
+	{"probe/ connect/to",
+	 "answer error silent by packets which reactions reset rcode sent segment ping",
+	 "os/why/probe core/why/ask"},
+	{"seen/ traced/", "which from to port in out on mark reset for-others",
+	 "os/why/watch os/why/place os/why/marks"},
+	{"met/",
+	 "which counted probe place wrapped hook from to chain handle rule selective uses comment "
+	 "text port passed sets",
+	 "os/why/watch os/why/place os/why/marks os/why/counters"},
+	{"counted/ conntrack/ flows/", "", "os/why/counters"},
+	{"between/",
+	 "xdp queue dropped program held locked isolated mtu "
+	 "vlans noarp arp_ignore all tcx cgroup unmet",
+	 "os/why/between os/why/programs"},
+	{"inside/", "address mtu", "os/why/pod agent/cli/way"},
+	{"outer/in outer/out", "", "os/why/outer"},
+	{"listens/ gone/", "", "os/why/inside"},
+	{"dropped/", "packets which", "os/why/reasons"},
+	{"heard/", "answer for by in out on local", "os/why/neighbours"},
+	{"connect/whole connect/talk connect/bound connect/outside connect/near "
+	 "tls/node",
+	 "answer refused stuck tls status small unconfirmed closed plain rcode silent "
+	 "expired misnamed unasked",
+	 "os/why/connect os/why/lookup os/doctor/client agent/cli/way"},
+	{"arp/ far/", "on silent node", "os/why/neighbours agent/cli/way"},
+	{"lookup/", "server domain rcode address tcp", "os/why/lookup"},
+	/* Names in the cluster. */
+	{"pod/ node/ svc/ port/ endpoint/ door/ env/",
+	 "ready ip4 ip6 node why zone name target protocol alias traffic proxy selector dns "
+	 "ended internal host hostname subdomain pod",
+	 "wire/kube/things model/thing"},
+	{"here selected unselected", "node zone", "agent/cli/names"},
+	{"named/",
+	 "on published external cidr4 cidr6 ip4 ip6 dns port NodePort balancer proxy-protocol "
+	 "hostPort at host internal instead of",
+	 "agent/cli/follow agent/cli/names wire/kube/things"},
+};
+
+const size_t facts_table_n = ARRAY_SIZE(facts_table);
+
+const struct facts_row *facts_table_find(const char *name)
+{
+	const struct facts_row *found = NULL;
+	size_t longest = 0, n;
+
+	for (size_t i = 0; i < ARRAY_SIZE(facts_table); i++) {
+		for (const char *at = facts_table[i].names; *at; at += n + (at[n] == ' ')) {
+			n = strcspn(at, " ");
+			if (n > longest && strncmp(name, at, n) == 0 &&
+			    (!name[n] || at[n - 1] == '/')) {
+				found = &facts_table[i];
+				longest = n;
+			}
+		}
+	}
+	return found;
+}

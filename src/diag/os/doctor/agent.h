@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_AGENT_H
+#define DIAG_OS_DOCTOR_AGENT_H
+/* Asks the agent on this node for facts (agent/front.h), for about a second. */
+
+#include "model/facts.h"
+#include "model/link.h"
+
+/* Which agent is meant. A command sets it before it collects facts. */
+extern struct agent_place {
+	const char *run_dir, *state_dir, *subnet_file;
+	char bridge[LINK_NAME_SIZE]; /* as its flags say */
+	bool is_another;	     /* the agent in run_dir is not the one that is meant */
+	bool pre;		     /* it is yet to be installed */
+} agent_place;
+
+/* `request`: "facts", "facts network" or "facts ADDRESS", with "\n". Adds the facts. -errno: no
+ * agent answers. */
+#define AGENT_OLDER 1 /* it does not know the question */
+int agent_ask(const char *request, struct text *facts);
+
+/* Its process; 0 = it does not run, or cannot be seen from here. */
+int agent_pid(void);
+
+#endif

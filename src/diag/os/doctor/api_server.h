@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_API_SERVER_H
+#define DIAG_OS_DOCTOR_API_SERVER_H
+/* The addresses of the API server that a kubelet uses. */
+
+#include "diag/os/doctor/kubelet.h"
+#include "wire/server_url.h"
+
+#define API_SERVER_PLACES_MAX 4
+
+struct api_server_place {
+	struct ip ip;
+	uint16_t port;
+};
+
+struct api_server {
+	struct server_url url;
+	struct api_server_place places[API_SERVER_PLACES_MAX];
+	size_t n;
+	char host[SERVER_URL_HOST_SIZE]; /* that its certificate must be for */
+};
+
+/* Looks a name up, which takes up to 0.7 s, and writes the fact "api/name". False: there is no
+ * address. `s` is zeroed before. */
+bool api_server_find(struct text *facts, const struct kubelet *k, struct api_server *s);
+
+#endif

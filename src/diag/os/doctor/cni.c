@@ -1,0 +1,302 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The container runtime, its CNI configurations, and the plugins that they need. */
+#include <dirent.h>
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/pod_needs.h"
+#include "diag/os/doctor/runnable.h"
+#include "diag/os/doctor/runtime.h"
+#include "os/install.h"
+#include "wire/cni/flannel.h"
+#include "wire/cni/list.h"
+#include "wire/cni/merge.h"
+
+#define CONF_MAX     (1 << 20)
+#define PLUGINS_MAX  48
+/* Where `loden install-cni` writes. */
+#define OUR_BIN_DIR  "/opt/cni/bin"
+#define OUR_CONFLIST "/etc/cni/net.d/10-flannel.conflist"
+
+/* ---- the runtime ---- */
+
+static const char *try_socket(const char *path)
+{
+	struct sockaddr_un address = {.sun_family = AF_UNIX};
+	_cleanup_(file_close) int fd =
+		socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+
+	if (fd < 0 || !text_copy(address.sun_path, sizeof(address.sun_path), path))
+		return NULL;
+	if (connect(fd, (struct sockaddr *)&address, sizeof(address)) == 0 || errno == EAGAIN)
+		return "answers";
+	return errno == ENOENT ? "missing" : errno == ECONNREFUSED ? "silent" : NULL;
+}
+
+static void add_runtime(struct text *facts, const struct runtime *r)
+{
+	const char *state = r->socket[0] ? try_socket(r->socket) : NULL;
+
+	if (state)
+		facts_add(facts, "kubelet/runtime", "%s %s", r->socket, state);
+	else if (r->has_kubelet || getenv("KUBERNETES_SERVICE_HOST"))
+		facts_unknown(facts, "kubelet/runtime",
+			      r->has_kubelet ? "kubelet's settings or the socket cannot be read"
+					     : "from inside a pod, kubelet is not seen");
+	else
+		facts_add(facts, "kubelet/runtime", "none");
+	facts_add(facts, "runtime/process", "%s", r->name ? r->name : "none");
+	if (r->service)
+		facts_add(facts, "runtime/service", "%s", r->service);
+	if (r->why) {
+		facts_unknown(facts, "cni/network", r->why);
+		facts_unknown(facts, "runtime/config", r->why);
+		return;
+	}
+	facts_add(facts, "cni/network", "%s", r->cni.network[0] ? r->cni.network : "first");
+	facts_add(facts, "runtime/config", "%s%s%s", r->config[0] ? FACT_WORD(r->config) : "none",
+		  r->cni.cri_off_in ? " cri disabled in " : "",
+		  r->cni.cri_off_in ? FACT_WORD(r->cni.cri_off_in) : "");
+}
+
+/* False: they are not known. */
+static bool add_dirs(struct text *facts, const struct runtime *r)
+{
+	const struct cni_runtime_dirs *d = &r->cni.dirs;
+	const char *why = r->why;
+
+	if (!why && r->cni.unsure)
+		why = arena_printf(r->cni.a, "%s can be read in two ways", r->config);
+	if (why) {
+		facts_unknown(facts, "cni/conf-dir", why);
+		facts_unknown(facts, "cni/bin-dir", why);
+		facts_unknown(facts, "cni/conf/", why);
+		return false;
+	}
+	facts_add(facts, "cni/conf-dir", "%s%s%s", FACT_WORD(d->conf), d->conf_in ? " set in " : "",
+		  d->conf_in ? FACT_WORD(d->conf_in) : "");
+	facts_add(facts, "cni/bin-dir", "%s%s%s", FACT_WORD(d->bins[0]),
+		  d->bins_in ? " set in " : "", d->bins_in ? FACT_WORD(d->bins_in) : "");
+	return true;
+}
+
+/* ---- plugins ---- */
+
+struct cni {
+	struct text *facts;
+	const struct runtime *runtime;
+	char plugins[PLUGINS_MAX][64]; /* that some configuration needs */
+	size_t n_plugins;
+	struct pod_needs pods;
+	char named[FACT_NAME_SIZE]; /* the first file with the network that CRI-O is told */
+};
+
+static void need_plugin(struct cni *c, const char *type)
+{
+	for (size_t i = 0; i < c->n_plugins; i++) {
+		if (strcmp(c->plugins[i], type) == 0)
+			return;
+	}
+	if (strpbrk(type, " \t\r\n"))
+		return; /* it cannot be a part of a fact's name */
+	if (c->n_plugins < PLUGINS_MAX && text_copy(c->plugins[c->n_plugins], 64, type))
+		c->n_plugins++;
+}
+
+/* The runtime takes the first file of this name, whatever it is. */
+static void add_plugin(struct cni *c, const char *type)
+{
+	const struct cni_runtime_dirs *r = &c->runtime->cni.dirs;
+	char name[80], path[FILE_PATH_SIZE] = "", usual[FILE_PATH_SIZE], seen[80] = "";
+	enum runnable_state state = RUNNABLE_MISSING;
+	struct text t = TEXT(seen);
+
+	snprintf(name, sizeof(name), "cni/plugin/%s", type);
+	for (size_t i = 0; i < r->n_bins && state == RUNNABLE_MISSING; i++)
+		state = runnable_look(file_in_dir(r->bins[i], type, path), &t);
+	if (state == RUNNABLE_FINE && access(path, R_OK) < 0) {
+		facts_unknown(c->facts, name, strerror(errno));
+		return;
+	}
+	if (state == RUNNABLE_MISSING) {
+		bool elsewhere =
+			runnable_look(file_in_dir(OUR_BIN_DIR, type, path), &t) != RUNNABLE_MISSING;
+
+		facts_add(c->facts, name, "missing in %s%s", r->bins[0],
+			  elsewhere ? " but-in " OUR_BIN_DIR : "");
+		return;
+	}
+	facts_add(c->facts, name, "%s %s%s%s%s%s", runnable_names[state], path,
+		  access(file_in_dir(OUR_BIN_DIR, type, usual), F_OK) < 0 ? " only-there" : "",
+		  install_look(path, "/proc/self/exe", 0, NULL) == INSTALL_OURS ? " loden" : "",
+		  seen[0] ? " " : "", seen);
+}
+
+/* Programs that the reference's plugin portmap runs. */
+static void add_tool(struct cni *c, const char *tool)
+{
+	char name[40], *dirs, path[FILE_PATH_SIZE];
+
+	snprintf(name, sizeof(name), "runtime/%s", tool);
+	if (!c->runtime->path) {
+		facts_unknown(c->facts, name, "the runtime's PATH is not known");
+		return;
+	}
+	dirs = arena_strdup(c->runtime->cni.a, c->runtime->path);
+	for (char *rest, *dir = strtok_r(dirs, ":", &rest); dir; dir = strtok_r(NULL, ":", &rest)) {
+		if (access(file_in_dir(dir, tool, path), X_OK) == 0) {
+			facts_add(c->facts, name, "%s", path);
+			return;
+		}
+	}
+	facts_add(c->facts, name, "none in %s", c->runtime->path);
+}
+
+/* ---- configurations ---- */
+
+/* What our plugin flannel says about the pods. */
+static void see_plugin(struct cni *c, const json_t *plugin)
+{
+	const char *type = "", *bridge = "";
+	struct cni_flannel flannel;
+
+	gojson_get_text(plugin, "type", &type, NULL);
+	if (strcmp(type, "flannel") != 0 || cni_flannel_conf(plugin, &flannel, NULL) < 0)
+		return;
+	gojson_get_text(flannel.delegate, "bridge", &bridge, NULL);
+	(void)text_copy(c->pods.subnet_file, sizeof(c->pods.subnet_file), flannel.subnet_file);
+	if (*bridge)
+		(void)text_copy(c->pods.bridge, sizeof(c->pods.bridge), bridge);
+}
+
+/* The file's name says whether it has a list or a single plugin. The decoder takes only lists. */
+static int read_plugins(struct cni *c, const char *file, json_t *root, struct text *types,
+			struct err *err)
+{
+	json_t *plugins = NULL, *plugin, *list = NULL;
+	struct cni_list l = {0};
+	size_t i;
+	int r;
+
+	if (strcmp(strrchr(file, '.'), ".conflist") == 0)
+		gojson_get_array(root, "plugins", &plugins, NULL);
+	else if (gojson_get(root, "plugins") && !gojson_get(root, "type"))
+		return err_set(err, -EINVAL,
+			       "it has a list of plugins, so its name must end with .conflist");
+	else
+		list = json_pack("{s:s, s:[O]}", "name", "x", "plugins", root);
+	r = cni_list_decode(list ? list : root, &l, err);
+	for (i = 0; r == 0 && i < l.n; i++) {
+		text_add(types, " %s", l.types[i]);
+		need_plugin(c, l.types[i]);
+	}
+	json_array_foreach(plugins, i, plugin)
+	{
+		if (r == 0)
+			see_plugin(c, plugin);
+	}
+	json_decref(list);
+	return r;
+}
+
+/* For CRI-O, a network without a name has that of its file. */
+static void see_name(struct cni *c, const json_t *root, const char *file)
+{
+	const char *name = "";
+
+	gojson_get_text(root, "name", &name, NULL);
+	if (!c->named[0] && strcmp(*name ? name : file, c->runtime->cni.network) == 0)
+		(void)text_copy(c->named, sizeof(c->named), file);
+}
+
+static void add_conf(struct cni *c, const char *dir, const char *file)
+{
+	char name[FACT_NAME_SIZE], path[FILE_PATH_SIZE], types[300] = "";
+	struct text t = TEXT(types);
+	uint8_t *bytes = NULL;
+	json_t *root = NULL;
+	struct err err = {0};
+	size_t n = 0;
+	int r;
+
+	text_add(&TEXT(name), "cni/conf/%s", file);
+	r = file_load(file_in_dir(dir, file, path), CONF_MAX, &bytes, &n, &err);
+	if (r < 0) {
+		facts_unknown(c->facts, name, err.text);
+		return;
+	}
+	if (n >= 3 && memcmp(bytes, "\xef\xbb\xbf", 3) == 0)
+		r = err_set(&err, -EINVAL, "it begins with a byte-order mark");
+	if (r == 0)
+		r = gojson_parse((const char *)bytes, n, &root, &err);
+	if (r == 0)
+		r = read_plugins(c, file, root, &t, &err);
+	if (r == 0)
+		see_name(c, root, file);
+	if (r < 0)
+		facts_add(c->facts, name, "invalid: %s", n ? err.text : "it is empty");
+	else
+		facts_add(c->facts, name, "plugins%s", types);
+	json_decref(root);
+	free(bytes);
+}
+
+/* As libcni's ConfFiles(). */
+static int is_conf(const struct dirent *e)
+{
+	return e->d_type != DT_DIR && cni_merge_is_conf(e->d_name);
+}
+
+static void add_confs(struct cni *c, const char *dir)
+{
+	struct dirent **names = NULL;
+	int n = scandir(dir, &names, is_conf, alphasort);
+
+	if (n < 0 && errno != ENOENT) {
+		facts_unknown(c->facts, "cni/conf/", strerror(errno));
+		return;
+	}
+	for (int i = 0; i < n; i++) {
+		add_conf(c, dir, names[i]->d_name);
+		free(names[i]);
+	}
+	free(names);
+	facts_add(c->facts, "cni/conf/", "%d", MAX(n, 0));
+	if (c->runtime->cni.network[0])
+		facts_add(c->facts, "cni/network/in", "%s", c->named[0] ? c->named : "none");
+}
+
+void collect_cni(struct text *facts)
+{
+	static struct runtime runtime;
+	static struct arena arena;
+	static struct cni c;
+
+	arena_init(&arena, 0);
+	runtime_find(&arena, &runtime);
+	c = (struct cni){.facts = facts, .runtime = &runtime, .pods = {.bridge = "cni0"}};
+	(void)text_copy(c.pods.subnet_file, sizeof(c.pods.subnet_file), agent_place.subnet_file);
+	add_runtime(facts, &runtime);
+	if (access(OUR_CONFLIST, F_OK) == 0)
+		facts_add(facts, OUR_CONFLIST, "there");
+	else if (errno == ENOENT)
+		facts_add(facts, OUR_CONFLIST, "none");
+	else
+		facts_unknown(facts, OUR_CONFLIST, strerror(errno));
+	if (add_dirs(facts, &runtime)) {
+		add_confs(&c, runtime.cni.dirs.conf);
+		for (size_t i = 0; i < c.n_plugins; i++)
+			add_plugin(&c, c.plugins[i]);
+		facts_add(facts, "cni/plugin/", "%zu", c.n_plugins);
+	}
+	add_tool(&c, "iptables");
+	add_tool(&c, "nft");
+	pod_needs_collect(&c.pods, facts);
+}

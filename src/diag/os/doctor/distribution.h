@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_DISTRIBUTION_H
+#define DIAG_OS_DOCTOR_DISTRIBUTION_H
+/* Which distribution of Kubernetes runs this node's kubelet, and with which flags. */
+
+#include "diag/os/doctor/program.h"
+
+struct distribution {
+	/* kubelet's flags. Those of a kubelet that is a part of another program, or that does not
+	 * run, are the ones that the distribution gives it. */
+	struct program kubelet;
+	const char *kubeconfig;
+	const char *service; /* of systemd, that runs kubelet: "k3s-agent"; "talos" on Talos */
+	const char *dir;     /* of the distribution's own files */
+	/* The containerd that it brings; NULL = it brings none. */
+	const char *containerd_config, *containerd_socket, *containerd_service;
+};
+
+/* Without any sign of Kubernetes it is kubeadm, whose files do not exist then. */
+void distribution_find(struct arena *a, struct distribution *ret);
+
+#endif

@@ -1,0 +1,195 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Asks the firewalls about each packet that must pass for pods and Kubernetes to work. */
+#include <net/if.h>
+#include <netinet/in.h>
+#include <string.h>
+
+#include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/firewall.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "os/proc.h"
+
+#define PEERS_ASKED  32
+#define OVERLAY	     0
+#define PORT_API     6443
+#define PORT_KUBELET 10250
+
+/* The ends of a packet. */
+enum end {
+	END_NODE,
+	END_PEER,
+	END_ANYBODY,
+	END_POD,
+	END_OTHER_POD, /* on another node */
+};
+
+struct question {
+	const char *name; /* of the fact */
+	enum fw_hook hook;
+	uint8_t protocol; /* OVERLAY = that of the backend */
+	enum end from, to;
+	uint16_t port; /* 0 = any */
+	bool answers;  /* ask only if something on this node listens to the port */
+	bool later;    /* not the first packet of a connection */
+};
+
+static const struct question questions[] = {
+	{"open", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, 0, false, .later = true},
+	{"vxlan-in", FW_HOOK_INPUT, OVERLAY, END_PEER, END_NODE, 0, false},
+	{"pods-out", FW_HOOK_FORWARD, IPPROTO_TCP, END_POD, END_OTHER_POD, 0, false},
+	{"pods-in", FW_HOOK_FORWARD, IPPROTO_TCP, END_OTHER_POD, END_POD, 0, false},
+	{"vxlan-out", FW_HOOK_OUTPUT, OVERLAY, END_NODE, END_PEER, 0, false},
+	{"node-to-pods", FW_HOOK_OUTPUT, IPPROTO_TCP, END_NODE, END_POD, 0, false},
+	{"pods-to-api", FW_HOOK_INPUT, IPPROTO_TCP, END_POD, END_NODE, PORT_API, true},
+	{"pods-to-node", FW_HOOK_INPUT, IPPROTO_TCP, END_POD, END_NODE, 0, false},
+	{"api", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_API, true},
+	{"kubelet", FW_HOOK_INPUT, IPPROTO_TCP, END_ANYBODY, END_NODE, PORT_KUBELET, true},
+};
+
+/* The last address of a subnet that a pod can get: rules that name single pods do not name it. */
+static struct ip last_pod(const struct cidr *subnet)
+{
+	struct ip last = cidr_last(subnet);
+	const uint8_t *from;
+	uint8_t bytes[16];
+	size_t n;
+
+	if (!cidr_is_set(subnet))
+		return (struct ip){0};
+	from = ip_bytes(&last, &n);
+	memcpy(bytes, from, n);
+	bytes[n - 1]--;
+	return ip_from_bytes(bytes, n);
+}
+
+/* A pod of another node: its subnet is beside ours. */
+static struct ip other_pod(const struct pod_network_family *f)
+{
+	struct cidr beside = f->subnet;
+	uint8_t bytes[16];
+	size_t n;
+	const uint8_t *from = ip_bytes(&f->subnet.ip, &n);
+
+	if (!cidr_is_set(&f->subnet))
+		return (struct ip){0};
+	memcpy(bytes, from, n);
+	bytes[(f->subnet.len - 1) / 8] ^= (uint8_t)(0x80 >> (f->subnet.len - 1) % 8);
+	beside.ip = ip_from_bytes(bytes, n);
+	return last_pod(&beside);
+}
+
+/* Before and during a change of backend, a plain route may be about to go. */
+static bool stays_direct(const struct pod_network_family *f, size_t i)
+{
+	return (!f->overlay[0] || pod_network()->direct) && pod_network_is_direct(f, i);
+}
+
+static void set_end(const struct pod_network_family *f, enum end end, const struct ip *peer,
+		    struct ip *ip, char link[LINK_NAME_SIZE])
+{
+	switch (end) {
+	case END_NODE:
+		*ip = f->ip;
+		return;
+	case END_PEER:
+		*ip = *peer;
+		text_copy(link, LINK_NAME_SIZE, f->uplink);
+		return;
+	case END_ANYBODY:
+		text_copy(link, LINK_NAME_SIZE, f->uplink);
+		return;
+	case END_POD:
+		*ip = last_pod(&f->subnet);
+		text_copy(link, LINK_NAME_SIZE, f->bridge);
+		return;
+	case END_OTHER_POD:
+		*ip = other_pod(f);
+		text_copy(link, LINK_NAME_SIZE,
+			  f->overlay[0] && !(f->n_peers && stays_direct(f, 0)) ? f->overlay
+									       : f->uplink);
+		if (pod_network()->unrouted && f->n_peers)
+			if_indextoname(route_to(&f->peers[0].subnet.ip).oif, link);
+		return;
+	}
+}
+
+/* `peer` is unset if no other node is known. */
+static struct fw_packet make(const struct pod_network *net, const struct question *q, bool v6,
+			     const struct ip *peer)
+{
+	struct fw_packet p = {.hook = q->hook,
+			      .v6 = v6,
+			      .no_service = true,
+			      .protocol = q->protocol,
+			      .port = q->port,
+			      .later = q->later};
+
+	set_end(&net->of[v6], q->from, peer, &p.saddr, p.iif);
+	set_end(&net->of[v6], q->to, peer, &p.daddr, p.oif);
+	if (q->protocol == OVERLAY) {
+		p.protocol = net->of[v6].protocol;
+		p.port = net->of[v6].port;
+	}
+	return p;
+}
+
+/* Does anybody send such packets? Before the node joins a cluster, others are about to. */
+static bool matters(const struct pod_network *net, const struct question *q, bool v6)
+{
+	const struct pod_network_family *f = &net->of[v6];
+
+	if ((q->protocol == OVERLAY && !f->protocol) ||
+	    (q->answers && !proc_find_socket("/proc", true, q->port, &(struct proc_socket){0})))
+		return false;
+	if (!net->joined)
+		return !v6;
+	return cidr_is_set(&f->subnet) && (q->protocol != OVERLAY || f->n_peers);
+}
+
+/* Asks about each peer until the packets of one are dropped. */
+static void ask_family(struct firewall *fw, const struct question *q, bool v6,
+		       struct firewall_list *l)
+{
+	static const struct ip nobody;
+	const struct pod_network_family *f = &pod_network()->of[v6];
+	const bool each = (q->from == END_PEER || q->to == END_PEER) && f->n_peers;
+	const size_t before = l->n_drops;
+
+	for (size_t i = 0, n = 0; i < (each ? f->n_peers : 1) && n < PEERS_ASKED; i++) {
+		const struct fw_packet p =
+			make(pod_network(), q, v6, each ? &f->peers[i].ip : &nobody);
+
+		if (l->n_drops > before || (each && stays_direct(f, i)))
+			continue;
+		firewall_follow(fw, &p, l);
+		n++;
+	}
+}
+
+static void ask(struct firewall *fw, const struct question *q, struct text *facts)
+{
+	const struct pod_network *net = pod_network();
+	const bool of_pods = q->from >= END_POD || q->to >= END_POD;
+	const char *name = FACT_NAME("firewall/%s/", q->name);
+	struct firewall_list l = {facts, q->name, .skips_seal = true};
+
+	if (of_pods && !net->joined) {
+		facts_add(facts, name, "? there is no %s", agent_place.subnet_file);
+		return;
+	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (of_pods)
+			l.network = net->of[v6].network;
+		if (matters(net, q, v6))
+			ask_family(fw, q, v6, &l);
+	}
+	facts_end(facts, name, l.n,
+		  !fw->unknown && q->protocol == OVERLAY ? net->unknown : fw->unknown);
+}
+
+void firewall_packets(struct firewall *fw, struct text *facts)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(questions); i++)
+		ask(fw, &questions[i], facts);
+}

@@ -1,0 +1,193 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The kernel: its settings, its modules, and what it runs out of. */
+#include <dirent.h>
+#include <errno.h>
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/pod_network.h"
+#include "os/file.h"
+#include "os/kernel/module.h"
+#include "os/subnet_env.h"
+
+#define SUBNET_ENV	    "/run/flannel/subnet.env"
+#define LIMIT_MODULES_BYTES (4u << 20) /* modules.dep of Debian 12 has 0.6 MB */
+#define LIMIT_CONF_BYTES    (256u << 10)
+
+/* What the network on this node is. Loden and flannel write this file. The facts have
+ * its usual name, wherever it is. */
+static void add_subnet_env(struct text *facts)
+{
+	char text[4096] = "", name[FACT_NAME_SIZE];
+	const char *at = text;
+	struct envfile_item item;
+	size_t left, n = 0;
+	const int r = subnet_env_read(agent_place.subnet_file, &TEXT(text));
+
+	if (r < 0 && r != -ENOENT) {
+		facts_unknown(facts, SUBNET_ENV "/", strerror(-r));
+		return;
+	}
+	left = strlen(text);
+	while (envfile_next(&at, &left, &item)) {
+		if (!item.value)
+			continue;
+		snprintf(name, sizeof(name), SUBNET_ENV "/%.*s", (int)MIN(item.key_len, 40),
+			 item.key);
+		facts_add(facts, name, "%.*s", (int)MIN(item.value_len, 256), item.value);
+		n++;
+	}
+	facts_add(facts, SUBNET_ENV "/", "%zu", n);
+}
+
+/* Does a list such as modules.dep have the file of this module? */
+static bool lists(const char *release, const char *list, const char *module, bool *ret_readable)
+{
+	char path[FILE_PATH_SIZE], file[64];
+	uint8_t *text;
+	bool found;
+	size_t n;
+
+	snprintf(path, sizeof(path), "/lib/modules/%s/%s", release, list);
+	if (file_load(path, LIMIT_MODULES_BYTES, &text, &n, NULL) < 0) {
+		*ret_readable = false;
+		return false;
+	}
+	snprintf(file, sizeof(file), "/%s.ko", module);
+	found = strstr((char *)text, file) != NULL;
+	free(text);
+	return found;
+}
+
+/* When did the machine start? In seconds, as files have it; 0 = unknown. */
+static int64_t start_s(void)
+{
+	char text[65536], *line;
+
+	if (file_read("/proc/stat", text, sizeof(text), NULL) < 0)
+		return 0;
+	line = strstr(text, "\nbtime ");
+	return line ? strtoll(line + strlen("\nbtime "), NULL, 10) : 0;
+}
+
+/* Are there modules for other kernels alone, and came they after the start? On machines whose
+ * kernel comes from outside, such as WSL, they were there before, and nothing is missing. */
+static bool is_upgraded(const struct kernel_build *k)
+{
+	const int64_t start = start_s();
+	char path[FILE_PATH_SIZE];
+	struct dirent *e;
+	bool later = false;
+	DIR *d;
+
+	if (!k->upgraded || !start)
+		return false;
+	d = opendir("/lib/modules");
+	while (d && (e = readdir(d))) {
+		file_in_dir("/lib/modules", e->d_name, path);
+		later |= e->d_name[0] != '.' && file_identify(path).changed_ns / 1000000000 > start;
+	}
+	if (d)
+		closedir(d);
+	return later;
+}
+
+/* "blacklist NAME", or "install NAME /bin/false" as hardening guides have it (modprobe.d(5)) */
+static bool line_forbids(const char *line, const char *module)
+{
+	char verb[16], name[64], command[32] = "";
+
+	if (sscanf(line, "%15s %63s %31s", verb, name, command) < 2 || strcmp(name, module) != 0)
+		return false;
+	return strcmp(verb, "blacklist") == 0 ||
+	       (strcmp(verb, "install") == 0 &&
+		(strstr(command, "bin/false") || strstr(command, "bin/true")));
+}
+
+static bool file_forbids(const char *path, const char *module)
+{
+	char line[256], *rest;
+	bool found = false;
+	uint8_t *text;
+	size_t n;
+
+	if (file_load(path, LIMIT_CONF_BYTES, &text, &n, NULL) < 0)
+		return false;
+	for (char *at = strtok_r((char *)text, "\r\n", &rest); at && !found;
+	     at = strtok_r(NULL, "\r\n", &rest)) {
+		snprintf(line, sizeof(line), "%s", at);
+		found = line_forbids(line, module);
+	}
+	free(text);
+	return found;
+}
+
+/* Does a file forbid the kernel to load this module by itself? */
+static bool is_forbidden(const char *module, char ret_path[FILE_PATH_SIZE])
+{
+	glob_t files = {0};
+	bool found = false;
+
+	glob("/etc/modprobe.d/*.conf", 0, NULL, &files);
+	glob("/lib/modprobe.d/*.conf", files.gl_pathc ? GLOB_APPEND : 0, NULL, &files);
+	for (size_t i = 0; i < files.gl_pathc && !found; i++) {
+		found = file_forbids(files.gl_pathv[i], module) &&
+			text_copy(ret_path, FILE_PATH_SIZE, files.gl_pathv[i]);
+	}
+	globfree(&files);
+	return found;
+}
+
+static void add_module(struct text *facts, const char *module, const struct kernel_build *k)
+{
+	char name[64], path[64], file[FILE_PATH_SIZE] = "";
+	bool readable = true;
+
+	snprintf(name, sizeof(name), "module/%s", module);
+	snprintf(path, sizeof(path), "/sys/module/%s", module);
+	if (access(path, F_OK) == 0 || lists(k->release, "modules.builtin", module, &readable))
+		facts_add(facts, name, "there");
+	else if (lists(k->release, "modules.dep", module, &readable))
+		facts_add(facts, name, "%s%s",
+			  is_forbidden(module, file) ? "forbidden by " : "can be loaded", file);
+	else if (readable || k->upgraded)
+		facts_add(facts, name, "missing");
+	else
+		facts_unknown(facts, name, "neither loaded nor in /lib/modules");
+}
+
+static void add_build(struct text *facts)
+{
+	struct kernel_build k = module_kernel("/lib/modules");
+
+	k.upgraded = is_upgraded(&k);
+	facts_add(facts, "kernel/release", "%s", k.release);
+	facts_add(facts, "kernel/version", "%s", k.version);
+	facts_add(facts, "/lib/modules", "%s",
+		  k.upgraded ? "upgraded since the start" : "as at the start");
+	if (pod_network()->module[0])
+		add_module(facts, pod_network()->module, &k);
+}
+
+void collect_kernel(struct text *facts)
+{
+	static const char *const files[] = {
+		"/proc/sys/net/ipv4/ip_forward",
+		"/proc/sys/net/ipv4/conf/all/rp_filter",
+		"/proc/sys/net/ipv6/conf/all/forwarding",
+		"/proc/sys/kernel/modules_disabled",
+	};
+
+	collect_files(facts, files, ARRAY_SIZE(files));
+	add_subnet_env(facts);
+	collect_sysctl_files(facts);
+	collect_load(facts);
+	collect_processes(facts);
+	collect_kernel_log(facts);
+	add_build(facts); /* last: it waits for the agent */
+}

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_LINK_LIST_H
+#define DIAG_OS_DOCTOR_LINK_LIST_H
+/* The node's links, for the files that collect facts about them. */
+
+#include "base/arena.h"
+#include "model/facts.h"
+#include "model/uplink.h"
+#include "os/kernel/nlsock.h"
+
+struct node_link {
+	struct iface iface;
+	struct link link;
+};
+
+struct links {
+	struct arena arena;
+	struct node_link *v;
+	size_t n, room;
+};
+
+/* A nlsock_msg_fn that fills a struct node_link. 1: the message has none. */
+int links_decode(void *ret, const struct nl_msg *m);
+void links_add_fact(const struct node_link *link, struct text *facts);
+
+/* Adds all links of this network namespace to `ret`. */
+int links_read(struct links *ret, struct nlsock *s, struct err *err);
+
+/* If there is no such link, these return NULL and "?". */
+const struct iface *links_find(const struct links *l, uint32_t ifindex);
+const char *links_name(const struct links *l, uint32_t ifindex);
+
+/* Addresses and default routes, and the routes that packets take to pods and to other nodes. */
+void links_routing(struct text *facts, const struct links *l, struct nlsock *s);
+
+/* Who has the UDP port that the overlay needs. */
+void links_udp_port(struct text *facts, const struct links *l);
+
+#endif

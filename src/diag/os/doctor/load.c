@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What this node runs out of: room in the kernel's tables, memory, time of the disk. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/inotify.h>
+#include <sys/timex.h>
+#include <unistd.h>
+
+#include "diag/os/doctor/collect.h"
+#include "os/clock.h"
+#include "os/file.h"
+
+/* A table of numbers in base 16 with a line of names, and then a line for each processor. Writes
+ * the column as "PATH/COLUMN"; `sum` adds the processors. */
+static void add_column(struct text *facts, const char *path, const char *column, bool sum)
+{
+	char text[65536], name[FACT_NAME_SIZE], *at, *line, *word, *rest = text, *save;
+	uint64_t value = 0;
+	int column_at = -1, i;
+
+	snprintf(name, sizeof(name), "%s/%s", path, column);
+	if (file_read(path, text, sizeof(text), NULL) < 0) {
+		facts_add(facts, name, "none");
+		return;
+	}
+	for (int row = 0; (line = strsep(&rest, "\n")) && *line; row++) {
+		for (i = 0, at = line; (word = strtok_r(at, " ", &save)); i++, at = NULL) {
+			if (row == 0 && strcmp(word, column) == 0)
+				column_at = i;
+			else if (row == 1 || (row > 1 && sum))
+				value += i == column_at ? strtoull(word, NULL, 16) : 0;
+		}
+	}
+	if (column_at < 0)
+		facts_unknown(facts, name, "there is no such column");
+	else
+		facts_add(facts, name, "%llu", (unsigned long long)value);
+}
+
+/* How much of the time all programs waited: "full avg10=0.00 avg60=0.00 avg300=0.00 total=0". */
+static void add_pressure(struct text *facts, const char *path)
+{
+	char text[256], *full;
+	int r = file_read(path, text, sizeof(text), NULL);
+
+	full = r < 0 ? NULL : strstr(text, "full ");
+	if (!full) {
+		/* Raspberry Pi OS has this turned off. */
+		facts_unknown(facts, path, "this kernel does not measure it");
+		return;
+	}
+	full[strcspn(full, "\n")] = '\0';
+	for (char *c = full; *c; c++)
+		*c = *c == '=' ? ' ' : *c;
+	facts_add(facts, path, "%s", full);
+}
+
+/* The kernel counts them for each user. So if we get none, kubelet gets none, either. */
+static void add_inotify(struct text *facts)
+{
+	int fd = inotify_init1(IN_CLOEXEC | IN_NONBLOCK);
+	bool watches = fd < 0 || inotify_add_watch(fd, "/", IN_DELETE_SELF) >= 0 || errno != ENOSPC;
+
+	if (geteuid() != 0) {
+		facts_unknown(facts, "inotify/instances", "needs root");
+		facts_unknown(facts, "inotify/watches", "needs root");
+		file_close(&fd);
+		return;
+	}
+	facts_add(facts, "inotify/instances", fd < 0 ? "used up" : "free");
+	facts_add(facts, "inotify/watches", watches ? "free" : "used up");
+	file_close(&fd);
+}
+
+static void add_clock(struct text *facts)
+{
+	/* systemd-timesyncd makes it at its first answer. */
+	static const char answered[] = "/run/systemd/timesync/synchronized";
+	struct timex t = {0};
+
+	if (adjtimex(&t) < 0)
+		facts_unknown(facts, "clock/", strerror(errno));
+	else
+		facts_add(facts, "clock/", t.status & STA_UNSYNC ? "on its own" : "synchronised");
+	facts_add(facts, answered, access(answered, F_OK) == 0 ? "there" : "none");
+}
+
+void collect_load(struct text *facts)
+{
+	static const char *const files[] = {
+		"/proc/sys/net/netfilter/nf_conntrack_count",
+		"/proc/sys/net/netfilter/nf_conntrack_max",
+		"/proc/sys/net/ipv4/neigh/default/gc_thresh3",
+		"/proc/sys/fs/inotify/max_user_instances",
+		"/proc/sys/fs/inotify/max_user_watches",
+		"/proc/uptime",
+	};
+
+	collect_files(facts, files, ARRAY_SIZE(files));
+	add_column(facts, "/proc/net/stat/arp_cache", "entries", false);
+	add_column(facts, "/proc/net/stat/arp_cache", "table_fulls", true);
+	add_pressure(facts, "/proc/pressure/memory");
+	add_pressure(facts, "/proc/pressure/io");
+	add_inotify(facts);
+	add_clock(facts);
+}
+
+/* ---- the kernel's log ---- */
+
+struct kill {
+	char program[16];
+	unsigned n;
+	uint64_t last_us;
+	bool limit; /* its own memory was limited, and the node had more */
+};
+
+struct kills {
+	struct kill v[32];
+	size_t n;
+};
+
+/* "6,1234,5140900,-;Memory cgroup out of memory: Killed process 812 (kubelet) total-vm: …": the
+ * third number is the time since the start, in µs. */
+static void read_record(struct kills *k, const char *record)
+{
+	const char *text = strchr(record, ';'),
+		   *killed = text ? strstr(text, "Killed process ") : 0;
+	unsigned long long us;
+	char program[16] = "";
+	size_t i = 0;
+
+	if (!killed || sscanf(record, "%*u,%*u,%llu", &us) != 1 ||
+	    sscanf(killed, "Killed process %*d (%15[A-Za-z0-9:._-])", program) != 1)
+		return;
+	while (i < k->n && strcmp(k->v[i].program, program) != 0)
+		i++;
+	if (i == ARRAY_SIZE(k->v))
+		return;
+	k->n = MAX(k->n, i + 1);
+	text_copy(k->v[i].program, sizeof(k->v[i].program), program);
+	k->v[i].n++;
+	k->v[i].last_us = us;
+	k->v[i].limit = strstr(text, "cgroup") && strstr(text, "cgroup") < killed;
+}
+
+void collect_kernel_log(struct text *facts)
+{
+	static struct kills kills;
+	char buf[8192], name[64], *rest, *line;
+	int fd = open("/dev/kmsg", O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+	uint64_t now = clock_us();
+	ssize_t n;
+
+	if (fd < 0) {
+		facts_unknown(facts, "killed/", strerror(errno));
+		return;
+	}
+	/* Each read gives one record. EPIPE: the kernel has thrown the next one away. */
+	while ((n = read(fd, buf, sizeof(buf) - 1)) > 0 || (n < 0 && errno == EPIPE)) {
+		buf[MAX(n, 0)] = '\0';
+		for (rest = buf; (line = strsep(&rest, "\n"));)
+			read_record(&kills, line);
+	}
+	close(fd);
+	for (size_t i = 0; i < kills.n; i++) {
+		const struct kill *k = &kills.v[i];
+
+		snprintf(name, sizeof(name), "killed/%s", k->program);
+		facts_add(facts, name, "last %llu seconds ago, %u in all, %s",
+			  (unsigned long long)(now - MIN(k->last_us, now)) / 1000000, k->n,
+			  k->limit ? "at its own limit" : "because the node had no memory left");
+	}
+	facts_add(facts, "killed/", "%zu", kills.n);
+}

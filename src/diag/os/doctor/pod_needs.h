@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_POD_NEEDS_H
+#define DIAG_OS_DOCTOR_POD_NEEDS_H
+/* What new pods need of the node: disks, the node's subnet, free addresses, a bridge; and the
+ * control groups of those that run. */
+
+#include "model/link.h"
+#include "os/file.h"
+
+struct pod_needs {
+	char subnet_file[FILE_PATH_SIZE];
+	char bridge[LINK_NAME_SIZE];
+};
+
+void pod_needs_collect(const struct pod_needs *p, struct text *facts);
+
+#endif

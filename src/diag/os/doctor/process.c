@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/os/doctor/process.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "diag/os/doctor/collect.h"
+#include "os/file.h"
+#include "os/proc.h"
+
+#define WORDS_BYTES (256u << 10)
+
+bool process_next(void **at, struct process *ret)
+{
+	DIR *dir = *at;
+
+	while (proc_next(&dir, "/proc", &ret->pid)) {
+		*at = dir;
+		if (!proc_read("/proc", ret->pid, "comm", ret->name, sizeof(ret->name)))
+			continue;
+		ret->name[strcspn(ret->name, "\n")] = '\0';
+		return true;
+	}
+	proc_end(&dir);
+	return false;
+}
+
+/* The time between the machine's start and the start of the process. */
+static uint64_t started_s(const struct process *p)
+{
+	char text[1024], *at;
+
+	proc_read("/proc", p->pid, "stat", text, sizeof(text));
+	at = strrchr(text, ')'); /* the name before it may contain anything */
+	for (int field = 2; at && field < 22; field++)
+		at = strchr(at + 1, ' ');
+	return at ? strtoull(at, NULL, 10) / (uint64_t)sysconf(_SC_CLK_TCK) : 0;
+}
+
+uint64_t process_age_s(const struct process *p)
+{
+	const uint64_t started = started_s(p);
+	char text[64];
+
+	if (!started || file_read("/proc/uptime", text, sizeof(text), NULL) < 0)
+		return 0;
+	return strtoull(text, NULL, 10) - started;
+}
+
+char **process_words(const struct process *p, const char *file, struct arena *a)
+{
+	_cleanup_(file_close) int fd =
+		open(arena_printf(a, "/proc/%d/%s", p->pid, file), O_RDONLY | O_CLOEXEC);
+	char *text = MUST(calloc(1, WORDS_BYTES)), **words;
+	const ssize_t len = fd < 0 ? 0 : file_read_fd(fd, text, WORDS_BYTES - 1);
+	size_t n = 0;
+
+	for (ssize_t i = 0; i < len; i++)
+		n += text[i] == '\0';
+	words = arena_array(a, char *, n + 2);
+	n = 0;
+	for (const char *at = text; at < text + MAX(len, 0); at += strlen(at) + 1)
+		words[n++] = arena_strdup(a, at);
+	free(text);
+	return words;
+}
+
+/* ---- the fact ---- */
+
+/* In a container, /proc has only the container's processes. The node's own /proc begins with its
+ * init, or has the kernel's threads. */
+static bool shows_the_node(const struct process *p)
+{
+	static const char *const inits[] = {
+		"systemd",   "init",  "openrc-init", "runit",
+		"s6-svscan", "procd", "dinit",	     "machined",
+	};
+
+	if (p->pid == 2)
+		return strcmp(p->name, "kthreadd") == 0;
+	for (size_t i = 0; p->pid == 1 && i < ARRAY_SIZE(inits); i++) {
+		if (strcmp(p->name, inits[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+void collect_processes(struct text *facts)
+{
+	static const char plain[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789"
+				    ".:@+_-";
+	const char *begin = facts->buf + facts->len;
+	bool complete = false;
+	struct process p;
+	size_t n = 0;
+
+	for (void *at = NULL; process_next(&at, &p);) {
+		char name[FACT_NAME_SIZE];
+		struct fact known;
+
+		complete |= shows_the_node(&p);
+		if (strchr(p.name, '/')) /* a thread of the kernel: "kworker/0:1" */
+			continue;
+		/* A program chooses its name, and can put anything into it. */
+		for (char *c = p.name + strspn(p.name, plain); *c; c += strspn(c, plain))
+			*c = '_';
+		snprintf(name, sizeof(name), "process/%s", p.name);
+		if (facts_find(begin, name, &known))
+			continue;
+		facts_add(facts, name, "%d running for %llu s", p.pid,
+			  (unsigned long long)process_age_s(&p));
+		n++;
+	}
+	if (complete)
+		facts_add(facts, "process/", "%zu", n);
+	else
+		facts_unknown(facts, "process/", "this container does not see the node's programs");
+}

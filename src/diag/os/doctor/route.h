@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_ROUTE_H
+#define DIAG_OS_DOCTOR_ROUTE_H
+/* Asks the kernel how it would send a packet. Rules and tables of other programs have a say, too.
+ * Nothing is sent. */
+
+#include "wire/nl/lookup.h"
+
+/* -errno: why it would not send the packet; *ret is zero then. */
+int route_ask(const struct nl_lookup_packet *p, struct nl_route *ret);
+/* The same for a packet of this node. */
+struct nl_route route_to(const struct ip *to);
+/* The link that has this address; 0 = it is no address of this node. */
+uint32_t route_link_with(const struct ip *ip);
+/* An address that only the default route leads to. */
+struct ip route_far(void);
+
+#endif

@@ -1,0 +1,285 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Addresses, default routes, and the routes that the kernel chooses for pods and other nodes. */
+#include <stdio.h>
+#include <string.h>
+
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/link_list.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "os/file.h"
+#include "wire/nl/ifaces.h"
+#include "wire/nl/rt.h"
+
+#define LIMIT_ADDRS 512
+
+struct routing {
+	struct text *facts;
+	const struct links *links;
+	struct nlsock *s;
+	size_t n_addrs, n_defaults, n_lookups;
+
+	struct {
+		uint32_t ifindex;
+		struct cidr cidr;
+		bool dynamic;
+	} addrs[LIMIT_ADDRS];
+
+	struct {
+		uint32_t ifindex, metric;
+	} best; /* the default route that the kernel prefers */
+};
+
+/* ---- addresses ---- */
+
+static int on_addr(void *arg, const struct nl_msg *m)
+{
+	struct routing *r = arg;
+	const struct iface *iface;
+	struct iface_addr addr;
+	uint32_t ifindex;
+
+	if (nl_ifaces_addr(m, &ifindex, &addr) != 0 || !ip_is_v4(&addr.cidr.ip))
+		return 0;
+	iface = links_find(r->links, ifindex);
+	if (!iface || iface->inward || r->n_addrs == LIMIT_ADDRS)
+		return 0;
+	r->addrs[r->n_addrs].ifindex = ifindex;
+	r->addrs[r->n_addrs].cidr = addr.cidr;
+	r->addrs[r->n_addrs++].dynamic = !addr.permanent;
+	return 0;
+}
+
+static bool is_own(const struct routing *r, const struct ip *ip)
+{
+	for (size_t i = 0; i < r->n_addrs; i++) {
+		if (ip_eq(&r->addrs[i].cidr.ip, ip))
+			return true;
+	}
+	return false;
+}
+
+/* Does the kernel drop what arrives on this link, if answers would leave by another one? */
+static void add_filter(const struct routing *r, uint32_t ifindex)
+{
+	char name[FACT_NAME_SIZE];
+
+	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%s/rp_filter",
+		 links_name(r->links, ifindex));
+	collect_file(r->facts, name);
+}
+
+/* "on wlan0 dynamic neighbours by eth0": the link by which this node sends to that network. */
+static void add_addr(struct routing *r, size_t i)
+{
+	const struct cidr *cidr = &r->addrs[i].cidr, network = cidr_masked(cidr);
+	const struct iface *iface = links_find(r->links, r->addrs[i].ifindex);
+	struct ip neighbour = ip_add(&network.ip, 1);
+	char name[FACT_NAME_SIZE], buf[CIDR_STRLEN], value[80];
+	struct text t = TEXT(value);
+	struct nl_route route = {0};
+
+	while (is_own(r, &neighbour))
+		neighbour = ip_add(&neighbour, 1);
+	text_add(&t, "on %s%s", links_name(r->links, r->addrs[i].ifindex),
+		 r->addrs[i].dynamic ? " dynamic" : "");
+	if (iface && iface->running && cidr_contains(cidr, &neighbour))
+		route = route_to(&neighbour);
+	if (route.oif)
+		text_add(&t, " neighbours by %s", links_name(r->links, route.oif));
+	snprintf(name, sizeof(name), "addr/%s", cidr_format(cidr, buf));
+	facts_add(r->facts, name, "%s", value);
+	if (route.oif && route.oif != r->addrs[i].ifindex)
+		add_filter(r, r->addrs[i].ifindex);
+}
+
+/* ---- routes ---- */
+
+static void add_default(struct routing *r, const struct host_route *route)
+{
+	char name[FACT_NAME_SIZE];
+
+	snprintf(name, sizeof(name), "default-route/%s", links_name(r->links, route->ifindex));
+	facts_add(r->facts, name, "metric %u", route->metric);
+	if (!r->n_defaults || route->metric < r->best.metric) {
+		r->best.ifindex = route->ifindex;
+		r->best.metric = route->metric;
+	}
+	r->n_defaults++;
+}
+
+static int on_route(void *arg, const struct nl_msg *m)
+{
+	struct routing *r = arg;
+	struct host_route route;
+	struct nl_bytes hops;
+
+	if (nl_ifaces_route(m, &route, &hops) != 0 || !route.unicast || !ip_is_v4(&route.dst.ip))
+		return 0;
+	if (route.dst.len == 0)
+		add_default(r, &route);
+	return 0;
+}
+
+/* A host can be told to pass over routes whose link has no carrier. */
+static void pass_over_dead(struct routing *r)
+{
+	const struct ip far = route_far();
+	const struct iface *iface = links_find(r->links, r->best.ifindex);
+
+	if (iface && !iface->running && route_to(&far).oif)
+		r->best.ifindex = route_to(&far).oif;
+}
+
+/* Settings of the link by which packets leave the node. */
+static void add_uplink(const struct routing *r)
+{
+	const char *name = links_name(r->links, r->best.ifindex);
+	const char *to_nodes = pod_network()->of[IPV6].uplink;
+
+	facts_add(r->facts, "uplink", "%s", r->n_defaults ? name : "none");
+	if (r->n_defaults)
+		collect_file(r->facts, FACT_NAME("/proc/sys/net/ipv4/conf/%s/forwarding", name));
+	if (r->n_defaults || to_nodes[0])
+		collect_file(r->facts, FACT_NAME("/proc/sys/net/ipv6/conf/%s/disable_ipv6",
+						 to_nodes[0] ? to_nodes : name));
+}
+
+/* ---- pods and other nodes ---- */
+
+static void look_up(struct routing *r, const struct ip *to, const struct ip *from)
+{
+	char name[FACT_NAME_SIZE], buf[IP_STRLEN];
+	struct text t = TEXT(name);
+	struct nl_route route;
+
+	text_add(&t, "way/%s", ip_format(to, buf));
+	if (from)
+		text_add(&t, "/from/%s", ip_format(from, buf));
+	if (route_ask(&(struct nl_lookup_packet){*to, from ? *from : (struct ip){{0}}}, &route) ==
+	    0)
+		facts_add(r->facts, name, "by %s table %u", links_name(r->links, route.oif),
+			  route.table);
+	else
+		facts_add(r->facts, name, "none");
+	r->n_lookups++;
+}
+
+/* The routes to a pod of this node, to one of another node, and from this node's services to
+ * pods. */
+static void look_up_pods(struct routing *r)
+{
+	const struct pod_network_family *net = &pod_network()->of[IPV4];
+	struct ip pod;
+
+	if (net->n_peers && !pod_network()->unrouted) {
+		pod = ip_add(&net->peers[0].subnet.ip, 2);
+		look_up(r, &pod, NULL);
+	}
+	if (cidr_is_set(&net->subnet)) {
+		pod = ip_add(&net->subnet.ip, 2);
+		look_up(r, &pod, NULL);
+		for (size_t i = 0; i < r->n_addrs; i++) {
+			if (r->n_defaults && r->addrs[i].ifindex == r->best.ifindex)
+				look_up(r, &pod, &r->addrs[i].cidr.ip);
+		}
+	}
+	facts_add(r->facts, "way/", "%zu", r->n_lookups);
+}
+
+/* The packets that the kernel has dropped because answers would leave by another link. The file has
+ * a line of names, then one of values. */
+static void add_filtered(struct text *facts)
+{
+	const char *const name = "/proc/net/netstat/IPReversePathFilter";
+	char text[16384], *names, *values, *word, *value, *more, *rest;
+
+	if (file_read("/proc/net/netstat", text, sizeof(text), NULL) != 0)
+		text[0] = '\0';
+	names = strtok_r(text, "\n", &rest);
+	values = strtok_r(NULL, "\n", &rest);
+	word = names ? strtok_r(names, " ", &more) : NULL;
+	value = values ? strtok_r(values, " ", &rest) : NULL;
+	while (word && value && strcmp(word, strrchr(name, '/') + 1) != 0) {
+		word = strtok_r(NULL, " ", &more);
+		value = strtok_r(NULL, " ", &rest);
+	}
+	if (word && value)
+		facts_add(facts, name, "%s", value);
+	else
+		facts_unknown(facts, name, "the kernel does not count them");
+}
+
+/* "by eth0 mtu 1500"; or "by eth1 mtu 1500 to eth0", if our address is on another link than that to
+ * the peer. "direct": packets for its pods go there by a plain route, not through an overlay. One
+ * peer for each such value is enough. Returns how many are written. */
+static size_t add_peers(struct routing *r, bool v6)
+{
+	const struct pod_network_family *net = &pod_network()->of[v6];
+	const uint32_t home = v6 ? 0 : route_link_with(&net->ip); /* rp_filter is only for IPv4 */
+	const char *const first = r->facts->buf + r->facts->len;
+	char buf[IP_STRLEN], value[100];
+	bool crosses = false;
+	size_t n = 0;
+
+	for (size_t i = 0; i < net->n_peers; i++) {
+		const struct nl_route route = route_to(&net->peers[i].ip);
+		const struct iface *iface = links_find(r->links, route.oif);
+		const bool other = home && home != route.oif;
+		const char *at = first;
+		struct fact known;
+		bool is_new = true;
+
+		if (!iface)
+			continue;
+		snprintf(value, sizeof(value), "by %s mtu %u%s%s%s", iface->name,
+			 route.mtu_bytes ? MIN(route.mtu_bytes, iface->mtu_bytes)
+					 : iface->mtu_bytes,
+			 other ? " to " : "", other ? links_name(r->links, home) : "",
+			 pod_network_is_direct(net, i) ? " direct" : "");
+		crosses |= other;
+		while (is_new && facts_next(&at, "peer/", &known))
+			is_new = strcmp(known.value, value) != 0;
+		if (is_new)
+			facts_add(r->facts, FACT_NAME("peer/%s", ip_format(&net->peers[i].ip, buf)),
+				  "%s", value);
+		n += is_new;
+	}
+	if (crosses) {
+		add_filter(r, home);
+		add_filtered(r->facts);
+	}
+	return n;
+}
+
+/* ---- all ---- */
+
+static int dump(struct routing *r, enum object_kind kind, nlsock_msg_fn *fn)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	nl_rt_dump(&b, kind, 0, false, nlsock_seq(r->s));
+	return nlsock_dump(r->s, &b, fn, r, NULL);
+}
+
+void links_routing(struct text *facts, const struct links *l, struct nlsock *s)
+{
+	static struct routing r;
+	size_t n;
+
+	r.facts = facts;
+	r.links = l;
+	r.s = s;
+	if (dump(&r, OBJECT_ADDR, on_addr) < 0 || dump(&r, OBJECT_ROUTE, on_route) < 0)
+		return;
+	facts_add(facts, "default-route/", "%zu", r.n_defaults);
+	pass_over_dead(&r);
+	add_uplink(&r);
+	for (size_t i = 0; i < r.n_addrs; i++)
+		add_addr(&r, i);
+	if (r.n_addrs < LIMIT_ADDRS)
+		facts_add(facts, "addr/", "%zu", r.n_addrs);
+	look_up_pods(&r);
+	n = add_peers(&r, IPV4);
+	facts_end(facts, "peer/", n + add_peers(&r, IPV6), pod_network()->unknown);
+}

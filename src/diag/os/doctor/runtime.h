@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_DOCTOR_RUNTIME_H
+#define DIAG_OS_DOCTOR_RUNTIME_H
+/* Finds the container runtime of this node's kubelet: its process, its configuration, and its
+ * directories for CNI. */
+
+#include "diag/wire/cni/runtime.h"
+
+struct runtime {
+	/* Where kubelet expects the runtime; "" = unknown, or there is no kubelet. */
+	const char *socket;
+	bool has_kubelet;
+	const char *name;    /* "containerd" "crio" "cri-dockerd"; NULL = it does not run */
+	const char *service; /* that starts it, if the distribution brings it; else NULL */
+	const char *config;  /* its main configuration file; "" = none */
+	const char *path;    /* its variable PATH; NULL = unknown */
+	const char *why;     /* why its configuration is not known; NULL = it is */
+	struct cni_runtime cni;
+};
+
+/* The texts are in `a`. */
+void runtime_find(struct arena *a, struct runtime *ret);
+
+#endif

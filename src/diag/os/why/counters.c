@@ -1,0 +1,360 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What has no trace has counters: the rules of iptables-legacy, and the kernel's own losses. They
+ * are read before and after. Other packets count, too. */
+#include <inttypes.h>
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "diag/os/why/impl.h"
+#include "os/file.h"
+#include "wire/nl/ct.h"
+
+#define COUNTERS_SIZE (8u << 10)
+#define DEPTH_MAX     16 /* of jumps */
+
+/* ---- the kernel's losses ---- */
+
+static const struct file {
+	const char *path, *names;
+	int base;
+} files[] = {
+	{"/proc/net/snmp",
+	 "InHdrErrors\nInAddrErrors\nOutNoRoutes\nFragFails\nReasmFails\nInCsumErrors\n"
+	 "RcvbufErrors\nMemErrors\nNoPorts",
+	 10},
+	{"/proc/net/netstat",
+	 "IPReversePathFilter\nInNoRoutes\nInTruncatedPkts\nListenOverflows\nTCPReqQFullDrop\n"
+	 "TCPBacklogDrop\nTCPMinTTLDrop\nTCPMD5NotFound\nPFMemallocDrop",
+	 10},
+	{"/proc/net/stat/nf_conntrack", "drop\ninsert_failed", 16},
+	{"/proc/net/stat/arp_cache", "table_fulls", 16},
+	{"/proc/net/stat/ndisc_cache", "table_fulls", 16},
+};
+
+static const char *next_line(const char *s)
+{
+	return s + strcspn(s, "\n") + (strchr(s, '\n') != NULL);
+}
+
+static const char *next_word(const char *s)
+{
+	s += strcspn(s, " \n");
+	return s + strspn(s, " ");
+}
+
+/* A line of names, and below it lines of numbers: one, or one for each processor. */
+static uint64_t column(const char *text, const char *name, size_t n, int base)
+{
+	const char *head = text;
+	uint64_t sum = 0;
+
+	for (const char *line = next_line(text); *line; line = next_line(line)) {
+		for (const char *h = head, *v = line; *h && *h != '\n';
+		     h = next_word(h), v = next_word(v)) {
+			if (strcspn(h, " \n") == n && strncmp(h, name, n) == 0)
+				sum += strtoull(v, NULL, base);
+		}
+		if (base == 10 && !*(head = line = next_line(line)))
+			break;
+	}
+	return sum;
+}
+
+/* A line for each queue that has a program: its number, the program's port, the packets that wait,
+ * two settings, two kinds of drops, and the id of the last packet. */
+static void add_queue(const struct place *p, const char *line, struct text *all)
+{
+	uint64_t n[8];
+	char *end;
+
+	for (size_t i = 0; i < ARRAY_SIZE(n); i++, line = end)
+		n[i] = strtoull(line, &end, 10);
+	text_add(all, "counted/%s/queued/%" PRIu64 " %" PRIu64 "\n", p->name, n[0], n[5] + n[7]);
+	text_add(all, "counted/%s/kept/%" PRIu64 " %" PRIu64 "\n", p->name, n[0],
+		 n[2] + n[5] + n[6]);
+}
+
+/* A name and a number on each line. */
+static const char *const lists[] = {"/proc/net/xfrm_stat", "/proc/net/snmp6"};
+
+static void add_list(const struct place *p, const char *text, struct text *all)
+{
+	for (const char *line = text; *line; line = next_line(line)) {
+		const size_t n = strcspn(line, " \t\n");
+
+		if (!text_begins(line, "Icmp6") || text_begins(line, "Icmp6InCsum"))
+			text_add(all, "counted/%s/%.*s %" PRIu64 "\n", p->name, (int)n, line,
+				 text_number(line + n + strspn(line + n, " \t")));
+	}
+}
+
+/* Eight numbers are about what a link gets. Then: bytes, packets, errors, drops. */
+static void add_unsent(struct place *p, uint32_t ifindex, const char *text, struct text *all)
+{
+	const char *name = watch_link(p, ifindex)->name;
+	uint64_t n = 0;
+
+	for (const char *at = text; *at; at = next_line(at)) {
+		at += strspn(at, " ");
+		if (!text_begins(at, FACT_NAME("%s:", name)))
+			continue;
+		for (int i = 1; i <= 12; i++) {
+			at = next_word(at);
+			n += i > 10 ? text_number(at) : 0;
+		}
+	}
+	text_add(all, "counted/%s/unsent/%s %" PRIu64 "\n", p->name, FACT_PART(name), n);
+}
+
+static const char *read_counters(struct place *p)
+{
+	static char text[64 << 10];
+	struct text all = {arena_array(&p->watch->arena, char, COUNTERS_SIZE), COUNTERS_SIZE};
+
+	for (const struct file *f = files; f < files + ARRAY_SIZE(files); f++) {
+		if (file_read(f->path, text, sizeof(text), NULL) < 0)
+			continue;
+		for (const char *name = f->names; *name; name = next_line(name)) {
+			const size_t n = strcspn(name, "\n");
+
+			text_add(&all, "counted/%s/%.*s %" PRIu64 "\n", p->name, (int)n, name,
+				 column(text, name, n, f->base));
+		}
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(lists); i++) {
+		if (file_read(lists[i], text, sizeof(text), NULL) >= 0)
+			add_list(p, text, &all);
+	}
+	if (p->watch->ask.links[0] && p->fd < 0 &&
+	    file_read("/proc/net/dev", text, sizeof(text), NULL) >= 0) {
+		add_unsent(p, p->watch->ask.links[0], text, &all);
+		add_unsent(p, p->watch->ask.links[2], text, &all);
+	}
+	if (file_read(CLEANUP_QUEUES, text, sizeof(text), NULL) < 0)
+		text[0] = '\0';
+	for (const char *line = text; *line; line = next_line(line))
+		add_queue(p, line, &all);
+	return all.buf;
+}
+
+static void add_risen(struct place *p, struct text *facts)
+{
+	const char *before = p->counters, *now = read_counters(p);
+	struct fact a, b;
+
+	while (facts_next(&before, "counted/", &a) && facts_next(&now, "counted/", &b)) {
+		if (strcmp(a.name, b.name) == 0 && text_number(b.value) > text_number(a.value))
+			facts_add(facts, a.name, "%" PRIu64,
+				  text_number(b.value) - text_number(a.value));
+	}
+}
+
+/* ---- iptables-legacy ---- */
+
+static const char *const tables[WATCH_LEGACY_TABLES] = {"raw", "mangle", "nat", "filter",
+							"security"};
+
+struct chase {
+	struct place *place;
+	const struct tally *tally;
+	const struct legacy_table *before, *now;
+	const char *name; /* of the facts */
+	unsigned hook;
+	struct fw_packet packet;
+	struct text *facts;
+};
+
+static void add_met(const struct chase *c, const char *verb, uint64_t n, const char *rule)
+{
+	char value[FACT_VALUE_SIZE];
+	struct text t = TEXT(value);
+
+	text_add(&t, "%s counted %" PRIu64 " probe 0 place %s%s hook %s ", verb, n, c->place->name,
+		 c->tally->first.wrapped ? " wrapped" : "", trace_hooks[c->hook]);
+	watch_describe(&c->tally->first, &t);
+	text_add(&t, "%s", rule);
+	watch_add(c->facts, c->name, value);
+}
+
+/* Follows the rules that can match the packet, and have counted one. True: one has surely decided
+ * about it. */
+static bool chase(struct chase *c, const char *chain,
+		  unsigned depth) /* NOLINT(misc-no-recursion) */
+{
+	struct arena *a = &c->place->watch->arena;
+
+	for (const struct fw_fate_rule *r = legacy_rules(c->now, chain, a); r; r = r->next) {
+		struct fw_fate_rule old = *r;
+		const char *verb, *target = legacy_target(c->now, r);
+		struct fw_packet packet = c->packet;
+		struct fw_act act;
+		uint64_t n;
+
+		old.bytes = c->before->entries + ((const uint8_t *)r->bytes - c->now->entries);
+		n = legacy_packets(c->now, r) - legacy_packets(c->before, &old);
+		if (!n)
+			continue;
+		legacy_run(c->now, r, &packet, &act);
+		if (act.meets == FW_MEETS_NO)
+			continue;
+		verb = act.effect == FW_EFFECT_DROP ? "drops" : trace_verb(target);
+		if (verb)
+			add_met(c, verb, n,
+				arena_printf(a, " chain %s rule %" PRIu64 " selective%s%s",
+					     FACT_WORD(chain), r->handle, *target ? " uses " : "",
+					     FACT_WORD(target)));
+		if ((act.effect == FW_EFFECT_JUMP || act.effect == FW_EFFECT_GOTO) &&
+		    depth < DEPTH_MAX && chase(c, arena_strdup(a, act.chain), depth + 1) &&
+		    act.meets == FW_MEETS_YES)
+			return true;
+		if (act.meets == FW_MEETS_YES && act.effect != FW_EFFECT_NONE &&
+		    act.effect != FW_EFFECT_JUMP)
+			return act.effect == FW_EFFECT_ACCEPT || act.effect == FW_EFFECT_DROP;
+	}
+	return false;
+}
+
+static struct fw_packet packet_of(struct place *p, const struct tally *t, unsigned hook)
+{
+	const bool answer = watch_is_back(&t->first) && !t->first.wrapped;
+	const char *in = watch_link(p, t->hook->in)->name, *out = watch_link(p, t->hook->out)->name;
+	struct fw_packet packet = {
+		.hook = !t->hook->in ? FW_HOOK_OUTPUT
+			: hook == 1  ? FW_HOOK_INPUT
+				     : FW_HOOK_FORWARD,
+		.later = answer || (packet_is_later(&t->first) && !t->first.wrapped),
+		.answer = answer,
+		.v6 = !ip_is_v4(&t->first.to),
+		.saddr = t->first.from,
+		.daddr = t->first.to,
+		.protocol = t->first.protocol,
+		.port = answer ? t->first.from_port : t->first.to_port,
+		.notes = {{0, UINT32_MAX}, {0, UINT32_MAX}, {0, 1}},
+	};
+
+	text_copy(packet.iif, sizeof(packet.iif), t->hook->in ? in : "");
+	text_copy(packet.oif, sizeof(packet.oif), t->hook->out ? out : "");
+	return packet;
+}
+
+static void add_legacy(struct place *p, size_t i, struct text *facts)
+{
+	struct legacy_table now;
+	struct chase c = {p, .before = &p->legacy[i], .now = &now, .facts = facts};
+
+	if (!c.before->entries ||
+	    legacy_read("/proc", c.before->v6, tables[i], &p->watch->arena, &now) <= 0 ||
+	    now.size_bytes != c.before->size_bytes)
+		return;
+	for (c.tally = p->tallies; c.tally; c.tally = c.tally->next) {
+		uint64_t n, n_before;
+		bool drops;
+
+		for (c.hook = 0; c.tally->hook && c.hook < TRACE_HOOKS; c.hook++) {
+			if (strcmp(c.tally->hook->chain, trace_hooks[c.hook]) != 0 ||
+			    !legacy_policy(c.before, c.hook, &drops, &n_before) ||
+			    !legacy_policy(&now, c.hook, &drops, &n))
+				continue;
+			c.packet = packet_of(p, c.tally, c.hook);
+			c.name = arena_printf(&p->watch->arena, "met/%s/%s/%s/%s",
+					      watch_is_back(&c.tally->first) ? "back" : "there",
+					      now.v6 ? "legacy6" : "legacy", tables[i],
+					      legacy_hooks[c.hook]);
+			if (!chase(&c, legacy_hooks[c.hook], 0) && drops && n > n_before)
+				add_met(&c, "drops", n - n_before, "");
+		}
+	}
+}
+
+/* ---- conntrack ---- */
+
+struct entry {
+	const struct packet *of;
+	struct nl_ct found;
+};
+
+static int on_entry(void *arg, const struct nl_msg *m)
+{
+	struct entry *e = arg;
+	struct nl_ct ct;
+
+	if (nl_ct_decode(m, &ct) == 0 && ct.from_port == e->of->from_port &&
+	    ip_eq(&ct.from, &e->of->from) && ip_eq(&ct.connection.to, &e->of->to))
+		e->found = ct;
+	return 0;
+}
+
+/* Of the first packet that was seen: from where the kernel expects its answer. */
+static void add_entry(struct place *p, struct text *facts)
+{
+	const char *name = FACT_NAME("conntrack/%s", p->name);
+	const struct tally *t = p->tallies;
+	struct nl_buf b = NL_REQUEST;
+	struct entry e = {0};
+	char buf[IP_STRLEN];
+
+	while (t && (t->first.wrapped || t->first.probe || watch_is_back(&t->first)))
+		t = t->next;
+	if (!t || !t->first.to_port || p->fd >= 0)
+		return;
+	e.of = &t->first;
+	nl_ct_get(&b, nlsock_seq(&p->nft), !ip_is_v4(&e.of->to), e.of->protocol, e.of->to_port);
+	if (nlsock_dump(&p->nft, &b, on_entry, &e, NULL) < 0)
+		return;
+	if (e.found.from_port)
+		facts_add(facts, name, "to %s port %u", ip_format(&e.found.connection.answers, buf),
+			  e.found.connection.answers_port);
+	else
+		facts_add(facts, name, "none");
+}
+
+struct flows {
+	const struct probe_way *way;
+	struct text *facts;
+};
+
+static int on_flow(void *arg, const struct nl_msg *m)
+{
+	const struct flows *f = arg;
+	char buf[IP_STRLEN];
+	struct fact known;
+	struct nl_ct ct;
+
+	if (nl_ct_decode(m, &ct) == 0 && ct.connection.proto == f->way->protocol &&
+	    ct.connection.to_port == f->way->port && ct.from_port < PROBE_PORT_MIN &&
+	    ip_eq(&ct.from, &f->way->from) && ip_eq(&ct.connection.to, &f->way->to)) {
+		const char *name = FACT_NAME("flows/%s", ip_format(&ct.connection.answers, buf));
+
+		if (!facts_find(f->facts->buf, name, &known))
+			facts_add(f->facts, name, "%u", ct.from_port);
+	}
+	return 0;
+}
+
+void counters_add_flows(struct place *p, struct text *facts)
+{
+	struct flows f = {&p->watch->ask.way, facts};
+	struct nl_buf b = NL_REQUEST;
+
+	nl_ct_get(&b, nlsock_seq(&p->nft), !ip_is_v4(&f.way->to), f.way->protocol, f.way->port);
+	nlsock_dump(&p->nft, &b, on_flow, &f, NULL);
+}
+
+/* ---- */
+
+void counters_begin(struct place *p)
+{
+	p->counters = read_counters(p);
+	for (size_t i = 0; i < WATCH_LEGACY_TABLES; i++)
+		legacy_read("/proc", !ip_is_v4(&p->watch->ask.way.to), tables[i], &p->watch->arena,
+			    &p->legacy[i]);
+}
+
+void counters_end(struct place *p, struct text *facts)
+{
+	add_risen(p, facts);
+	for (size_t i = 0; i < WATCH_LEGACY_TABLES; i++)
+		add_legacy(p, i, facts);
+	add_entry(p, facts);
+}

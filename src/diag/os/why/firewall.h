@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_WHY_FIREWALL_H
+#define DIAG_OS_WHY_FIREWALL_H
+/* What the firewall of this node does with the packets of `loden why`:
+ * diag/os/doctor/firewall.h. */
+
+#include "model/facts.h"
+#include "model/fw_fate.h"
+
+#define FIREWALL_MS 600 /* rules that are not read within this time are unknown */
+
+/* Adds a list for each of the `n` packets. */
+void firewall_read(const struct fw_question *questions, size_t n, struct text *facts);
+
+#endif

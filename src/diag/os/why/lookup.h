@@ -1,0 +1,38 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_WHY_LOOKUP_H
+#define DIAG_OS_WHY_LOOKUP_H
+/* Looks a name up as the programs of a pod do: in its hosts file, then at the first server of its
+ * resolv.conf, with each search domain. The questions are numbered in their order:
+ *
+ *	lookup/conf server 10.96.0.10 domain cluster.local
+ *	lookup/search lan example.org			if it lacks the cluster's domain
+ *	lookup/asked/1 www.example.org.svc.cluster.local rcode 3
+ *	lookup/asked/2 www.example.org.lan rcode 0 address 203.0.113.9
+ *	lookup/asked/3 www.example.org silent		or "refused"; "tcp": after a cut answer
+ *	lookup/other www.example.org silent		for the other family, if that fails
+ *	lookup/spare 192.0.2.53 silent			a further server that does not answer
+ *	lookup/hosts address 203.0.113.9
+ *
+ * "domain" is that of the cluster, if kubelet has written it.  */
+
+#include "model/facts.h"
+
+#define LOOKUP_NAME_OUTSIDE "a.root-servers.net" /* all resolvers know it */
+
+struct lookup_ask {
+	const char *name;
+	int pod_fd; /* the sender's network namespace; -1 = this node's */
+	const char
+		*space; /* of a pod in this node's network that has the cluster's DNS; else NULL */
+	bool v6;
+	bool all;    /* go on after an address has come */
+	bool spares; /* also ask the further servers for the name that is found */
+	bool any;    /* ask also if the file is the node's */
+};
+
+void lookup_name(const struct lookup_ask *ask, struct text *facts);
+
+/* Asks one server for a name outside of the cluster: "connect/outside rcode 2", or "silent". */
+void lookup_outside(const struct ip *server, int pod_fd, struct text *facts);
+
+#endif

@@ -1,0 +1,210 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Watches ARP and neighbour discovery, and asks who has an address: the kernel knows only the one
+ * that has answered last. */
+#include <linux/rtnetlink.h>
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <netpacket/packet.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "diag/os/why/impl.h"
+#include "os/clock.h"
+#include "os/file.h"
+#include "os/kernel/bpf.h"
+
+#define AGAIN_MS 1100 /* the kernel repeats a question after a second */
+
+static bool ask_nd(const struct watch_question *q, const struct mac *own)
+{
+	_cleanup_(file_close) int fd = socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMPV6);
+	const struct ip group = neighbour_group(&q->ip);
+	struct sockaddr_in6 to = {AF_INET6, .sin6_scope_id = q->ifindex};
+	uint8_t bytes[NEIGHBOUR_BYTES];
+
+	memcpy(&to.sin6_addr, group.b, sizeof(group.b));
+	setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_HOPS, &(int){255}, sizeof(int));
+	setsockopt(fd, IPPROTO_IPV6, IPV6_MULTICAST_LOOP, &(int){0}, sizeof(int));
+	return sendto(fd, bytes, neighbour_write(&q->ip, own, bytes), 0, (struct sockaddr *)&to,
+		      sizeof(to)) > 0;
+}
+
+static bool put_question(const struct watch_question *q)
+{
+	struct sockaddr_ll link = {AF_PACKET, 0, (int)q->ifindex};
+	_cleanup_(file_close) int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+	uint8_t bytes[NEIGHBOUR_BYTES];
+	struct mac own;
+
+	/* The kernel knows the link's own MAC address. */
+	if (bind(fd, (struct sockaddr *)&link, sizeof(link)) < 0 ||
+	    getsockname(fd, (struct sockaddr *)&link, &(socklen_t){sizeof(link)}) < 0 ||
+	    link.sll_halen != ETH_ALEN)
+		return false;
+	memcpy(own.b, link.sll_addr, ETH_ALEN);
+	if (!ip_is_v4(&q->ip))
+		return ask_nd(q, &own);
+	memset(link.sll_addr, 0xff, ETH_ALEN);
+	link.sll_protocol = htons(ETH_P_ARP);
+	return sendto(fd, bytes, neighbour_write(&q->ip, &own, bytes), 0, (struct sockaddr *)&link,
+		      sizeof(link)) > 0;
+}
+
+void neighbours_begin(struct place *p)
+{
+	static struct sock_filter code[] = {
+		LOAD(BPF_H, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),
+		JUMP_EQ(ETH_P_ARP, 6, 0),
+		JUMP_EQ(ETH_P_IPV6, 0, 6),
+		LOAD(BPF_B, 6),
+		JUMP_EQ(IPPROTO_ICMPV6, 0, 4),
+		LOAD(BPF_B, 40),
+		JUMP_EQ(135, 1, 0),
+		JUMP_EQ(136, 0, 1),
+		RETURN(NEIGHBOUR_BYTES),
+		RETURN(0),
+	};
+
+	p->neighbours_fd = watch_open_links(&(struct sock_fprog){ARRAY_SIZE(code), code});
+}
+
+void neighbours_ask(struct watch *w)
+{
+	w->asked_ms = clock_ms();
+	for (struct watch_question *q = w->ask.questions; q < w->ask.questions + WATCH_QUESTIONS;
+	     q++) {
+		if (q->name && !put_question(q))
+			q->name = NULL;
+	}
+}
+
+static bool concerns(const struct watch_ask *ask, const struct ip *ip)
+{
+	bool found = ip_eq(ip, &ask->way.from) || ip_eq(ip, &ask->way.to);
+
+	for (size_t i = 0; i < WATCH_QUESTIONS; i++)
+		found |= ask->questions[i].name && ip_eq(ip, &ask->questions[i].ip);
+	return found;
+}
+
+/* A bridge sends each question to all its ports. */
+static bool is_expected(const struct place *p, uint32_t ifindex)
+{
+	bool found = p->fd >= 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(p->watch->ask.links); i++)
+		found |= p->watch->ask.links[i] == ifindex;
+	return found;
+}
+
+static bool is_known(const struct place *p, const struct heard *h)
+{
+	for (const struct heard *old = p->heard; old < p->heard + p->n_heard; old++) {
+		if (old->ifindex == h->ifindex && old->leaves == h->leaves &&
+		    old->said.answer == h->said.answer && mac_eq(&old->said.mac, &h->said.mac) &&
+		    ip_eq(&old->said.about, &h->said.about) &&
+		    ip_eq(&old->said.asker, &h->said.asker))
+			return true;
+	}
+	return false;
+}
+
+void neighbours_read(struct place *p)
+{
+	const struct watch_ask *ask = &p->watch->ask;
+	uint8_t bytes[NEIGHBOUR_BYTES];
+
+	for (size_t i = 0; i < WATCH_READS_MAX; i++) {
+		struct sockaddr_ll at = {0};
+		const ssize_t n = recvfrom(p->neighbours_fd, bytes, sizeof(bytes), 0,
+					   (struct sockaddr *)&at, &(socklen_t){sizeof(at)});
+		struct heard h = {.ifindex = (uint32_t)at.sll_ifindex,
+				  .leaves = at.sll_pkttype == PACKET_OUTGOING};
+
+		if (n < 0)
+			return;
+		if (!neighbour_read(bytes, (size_t)n, &h.said) ||
+		    !(concerns(ask, &h.said.about) || concerns(ask, &h.said.asker)) ||
+		    (h.leaves && !h.said.answer && !is_expected(p, h.ifindex)))
+			continue;
+		if (h.said.answer && !mac_is_set(&h.said.mac))
+			memcpy(h.said.mac.b, at.sll_addr, ETH_ALEN);
+		if (is_known(p, &h))
+			continue;
+		if (p->n_heard < ARRAY_SIZE(p->heard))
+			p->heard[p->n_heard++] = h;
+		else
+			p->deaf = true;
+	}
+}
+
+/* Each MAC address once. Of a bridge, its port has the answer first. Behind a veth with both ends
+ * here, this node answers itself. */
+static void add_owners(struct place *p, const struct watch_question *q, struct text *facts)
+{
+	char owners[FACT_VALUE_SIZE] = "", all[FACT_VALUE_SIZE] = "", mac[MAC_STRLEN];
+	struct text t = TEXT(owners), macs = TEXT(all);
+
+	for (const struct heard *h = p->heard; h < p->heard + p->n_heard; h++) {
+		const struct nl_link *l = watch_link(p, h->ifindex);
+
+		if (!h->said.answer || h->leaves || !ip_eq(&h->said.about, &q->ip) ||
+		    (h->ifindex != q->ifindex && l->master != q->ifindex) ||
+		    strstr(all, mac_format(&h->said.mac, mac)))
+			continue;
+		text_add(&macs, "%s ", mac);
+		if (l->kind != NL_LINK_VETH || l->peer_elsewhere)
+			text_add(&t, " %s on %s", mac, FACT_WORD(l->name));
+	}
+	if (t.len || !p->deaf)
+		facts_add(facts, q->name, "%s", t.len ? owners : "silent");
+}
+
+/* The link that has this address, in that place; 0 = none. */
+static uint32_t link_with(struct place *p, const struct ip *ip)
+{
+	struct nl_route route;
+
+	return nlsock_route(&p->route, &(struct nl_lookup_packet){.to = *ip, .match = true},
+			    &route) == 0 &&
+			       route.type == RTN_LOCAL
+		       ? route.oif
+		       : 0;
+}
+
+static void add_heard(struct place *p, const struct heard *h, struct text *facts)
+{
+	const struct nl_link *l = watch_link(p, h->ifindex);
+	const uint32_t own = h->said.answer || h->leaves ? 0 : link_with(p, &h->said.about);
+	char value[FACT_VALUE_SIZE], about[IP_STRLEN], asker[IP_STRLEN];
+	struct text t = TEXT(value);
+
+	text_add(&t, "%s for %s by %s %s %s", h->said.answer ? "answer" : "question",
+		 ip_format(&h->said.about, about),
+		 ip_is_set(&h->said.asker) ? ip_format(&h->said.asker, asker) : "nobody",
+		 h->leaves ? "out" : "in", FACT_WORD(l->name));
+	if (l->master)
+		text_add(&t, " on %s", FACT_WORD(watch_link(p, l->master)->name));
+	if (own)
+		text_add(&t, " local %s", FACT_WORD(watch_link(p, own)->name));
+	watch_add(facts, FACT_NAME("heard/%s/%s", p->name, about), value);
+}
+
+void neighbours_end(struct place *p, bool all, struct text *facts)
+{
+	const uint64_t end_ms = p->watch->asked_ms + AGAIN_MS, now_ms = clock_ms();
+
+	if (all && now_ms < end_ms) {
+		poll(NULL, 0, (int)(end_ms - now_ms));
+		neighbours_read(p);
+	}
+	for (size_t i = 0; i < WATCH_QUESTIONS && p->fd < 0 && p->neighbours_fd >= 0; i++) {
+		if (p->watch->ask.questions[i].name)
+			add_owners(p, &p->watch->ask.questions[i], facts);
+	}
+	for (size_t i = 0; all && i < p->n_heard; i++)
+		add_heard(p, &p->heard[i], facts);
+	if (all && p->deaf)
+		facts_unknown(facts, "heard/", "more came than could be kept");
+	file_close(&p->neighbours_fd);
+}

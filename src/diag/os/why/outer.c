@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the packets of an overlay into which nobody can look, to and from the other node. They are
+ * those of all pods, so they are neither marked nor read. */
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <netpacket/packet.h>
+#include <sys/socket.h>
+
+#include "diag/os/why/impl.h"
+#include "os/file.h"
+#include "os/kernel/bpf.h"
+
+/* The last four bytes of the address are enough. NAT may change the other node's port. */
+static int open_counter(const struct ip *node, uint16_t port, bool leaves)
+{
+	const bool v4 = ip_is_v4(node);
+	const uint8_t *end = node->b + 12;
+	struct sock_filter code[] = {
+		LOAD(BPF_H, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),
+		JUMP_EQ(v4 ? ETH_P_IP : ETH_P_IPV6, 0, 7),
+		LOAD(BPF_B, v4 ? 9 : 6),
+		JUMP_EQ(IPPROTO_UDP, 0, 5),
+		LOAD(BPF_W, v4 ? 12 + 4 * leaves : 20 + 16 * leaves),
+		JUMP_EQ((uint32_t)end[0] << 24 | end[1] << 16 | end[2] << 8 | end[3], 0, 3),
+		LOAD(BPF_H, (v4 ? 20 : 40) + (leaves ? 0 : 2)),
+		JUMP_EQ(port, 0, 1),
+		RETURN(1),
+		RETURN(0),
+	};
+
+	return watch_open_links(&(struct sock_fprog){ARRAY_SIZE(code), code});
+}
+
+void outer_begin(struct watch *w)
+{
+	for (int leaves = 0; leaves < 2; leaves++)
+		w->outer_fds[leaves] =
+			w->ask.outer_port ? open_counter(&w->ask.outer, w->ask.outer_port, leaves)
+					  : -1;
+}
+
+void outer_end(struct watch *w, struct text *facts)
+{
+	for (int leaves = 0; leaves < 2; leaves++) {
+		unsigned
+			counts[2]; /* struct tpacket_stats: the first has those without room, too */
+
+		if (getsockopt(w->outer_fds[leaves], SOL_PACKET, PACKET_STATISTICS, counts,
+			       &(socklen_t){sizeof(counts)}) == 0)
+			facts_add(facts, leaves ? "outer/out" : "outer/in", "%u", counts[0]);
+		file_close(&w->outer_fds[leaves]);
+	}
+}

@@ -1,0 +1,557 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/os/why/probe.h"
+
+#include <errno.h>
+#include <linux/virtio_net.h>
+#include <net/ethernet.h>
+#include <netinet/in.h>
+#include <netpacket/packet.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <sys/uio.h>
+#include <unistd.h>
+
+#include "diag/os/doctor/route.h"
+#include "diag/os/why/tables.h"
+#include "os/clock.h"
+#include "os/file.h"
+#include "os/sockaddr.h"
+
+#define SENDING_MS	 200 /* the packets of each probe are spread over this time */
+#define UDP_HEADER_BYTES 8
+#define REACTION_MS	 20
+#define PAIR_MS		 100 /* between its two packets: the first may only make the MTU known */
+
+struct flight {
+	const struct probe *probe;
+	struct packet packet;
+	int fd;	      /* -1 = it sends nothing */
+	bool by_link; /* then the answers go to the pod */
+	int error;    /* of a packet */
+	struct ip by; /* who has said so; unset = this kernel */
+	int unable;   /* why nothing could be sent: it says nothing about the way */
+	bool left, refused;
+	unsigned n_sent, n_reactions, dns_error;
+	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
+	uint32_t answered, failed;
+};
+
+/* What the first probe sends after its first answer: model/probe.h. */
+struct pairs {
+	struct flight pings; /* a raw socket has one protocol */
+	uint64_t begin_ms;   /* 0 = there was no answer yet */
+	unsigned n_rounds;
+	uint32_t wanted, sent, answered, refused;
+	struct packet opened[PROBE_PING_FULL - PROBE_LATER]; /* the answers to their SYNs */
+	size_t full_bytes;
+};
+
+struct run {
+	struct pairs pairs;
+	unsigned ports;	      /* which block of them */
+	bool by_pod;	      /* or for it */
+	bool reaction_passes; /* the bridge, up to this node */
+	bool bridged;	      /* the packets stay on it */
+	const struct probe_way *way;
+	struct watch *watch;
+	struct flight flights[PROBES_MAX];
+	size_t n;
+	struct sockaddr_ll link;
+	struct ether_header frame;
+	int pod_fd;  /* of the sender; -1 = this node */
+	int card_fd; /* for PROBE_BY_CARD; -1 = none */
+	uint16_t left_ports
+		[PROBE_LATER]; /* the source ports with which the first packets have left */
+	uint32_t bridge;
+	bool outside;	       /* the sender is */
+	struct packet refusal; /* of a wrapped packet */
+};
+
+/* ---- sending ---- */
+
+/* Of a packet from the namespace in which this process is. -errno: it has no route. */
+static int find_source(const struct probe *p, struct ip *ret)
+{
+	union sockaddr_ip address;
+	socklen_t n = sockaddr_fill(&p->to, 9, &address);
+	_cleanup_(file_close) int fd = socket(address.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+
+	*ret = p->from;
+	if (ip_is_set(ret))
+		return 0;
+	if (connect(fd, &address.any, n) < 0 || getsockname(fd, &address.any, &n) < 0)
+		return -errno;
+	*ret = sockaddr_address(&address);
+	return 0;
+}
+
+/* It is not connected, so errors of other packets are none of its own. Nothing is cut. */
+static void open_raw(const struct run *r, struct flight *f)
+{
+	const bool v6 = !ip_is_v4(&f->packet.to);
+	const int on = 1, whole = IP_PMTUDISC_PROBE;
+	const struct ip far = route_far();
+	const struct nl_route outside = f->probe->beside ? route_to(&far) : (struct nl_route){0};
+	union sockaddr_ip from;
+
+	static_assert(IP_PMTUDISC_PROBE == IPV6_PMTUDISC_PROBE, "the same for both");
+	if (f->probe->beside)
+		f->packet.from = outside.src;
+	else
+		f->error = -find_source(f->probe, &f->packet.from);
+	if (f->error)
+		return;
+	f->fd = socket(v6 ? AF_INET6 : AF_INET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK,
+		       f->packet.protocol);
+	if (f->fd < 0 || bind(f->fd, &from.any, sockaddr_fill(&f->packet.from, 0, &from)) < 0) {
+		f->unable = errno;
+		file_close(&f->fd);
+		return;
+	}
+	if (outside.oif)
+		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
+	watch_filter(f->fd, r->way, v6 ? packet_header_bytes(v6) : 0);
+	if (v6)
+		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
+	setsockopt(f->fd, v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER,
+		   &whole, sizeof(whole));
+}
+
+static void take_off(struct run *r, const struct probe *p, int pod_fd, struct flight *f)
+{
+	const uint8_t icmp = ip_is_v4(&p->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
+
+	*f = (struct flight){p, .fd = -1, .by_link = p->inside && (r->bridge || r->outside)};
+	f->packet = (struct packet){.probe = f == &r->pairs.pings ? 0 : (uint8_t)r->n++,
+				    .run = watch_run(r->watch),
+				    .from = r->way->from,
+				    .to = p->to,
+				    .protocol = p->protocol ? p->protocol : icmp,
+				    .to_port = p->port};
+	f->packet.from_port = (uint16_t)(PROBE_PORT_MIN + PROBE_PACKETS_MAX * r->ports);
+	if (p->bare)
+		f->packet.from = p->from;
+	if (f->by_link || p->bare)
+		f->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	else if (watch_enter(p->inside ? pod_fd : -1)) /* a socket stays where it was opened */
+		open_raw(r, f);
+	watch_enter(-1);
+}
+
+/* Only a socket that is given whole frames takes such a request. False: it was not sent. */
+static bool send_by_card(const struct run *r, const struct packet *p, uint8_t *buf, size_t n)
+{
+	struct virtio_net_hdr card = {
+		VIRTIO_NET_HDR_F_NEEDS_CSUM,
+		.csum_start = (uint16_t)(ETH_HLEN + packet_header_bytes(!ip_is_v4(&p->to))),
+		.csum_offset = (uint16_t)packet_leave_sum(p, n, buf)};
+	struct iovec parts[] = {{&card, sizeof(card)}, {(void *)&r->frame, ETH_HLEN}, {buf, n}};
+
+	return writev(r->card_fd, parts, ARRAY_SIZE(parts)) > 0;
+}
+
+/* As a program sends it, so the kernel leaves its checksum to the card. False: it was not sent. */
+static bool send_datagram(const struct run *r, const struct packet *p, const uint8_t *buf, size_t n)
+{
+	const size_t skip = packet_header_bytes(!ip_is_v4(&p->to)) + UDP_HEADER_BYTES;
+	_cleanup_(file_close) int fd = -1;
+	union sockaddr_ip from, to;
+	const socklen_t size = sockaddr_fill(&p->to, p->to_port, &to);
+
+	if (watch_enter(r->pod_fd))
+		fd = socket(to.any.sa_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	watch_enter(-1);
+	return bind(fd, &from.any, sockaddr_fill(&p->from, p->from_port, &from)) == 0 &&
+	       sendto(fd, buf + skip, n - skip, 0, &to.any, size) >= 0;
+}
+
+/* It needs the MAC address of the next hop. The kernel learns that from the other probes. */
+static void send_bare(const struct flight *f, const uint8_t *buf, size_t n)
+{
+	const struct ip *to = &f->packet.to;
+	const struct nl_route route = route_to(to);
+	const struct mac next = tables_mac(ip_is_set(&route.via) ? &route.via : to, route.oif);
+	struct sockaddr_ll link = {AF_PACKET, htons(ip_is_v4(to) ? ETH_P_IP : ETH_P_IPV6),
+				   (int)route.oif, .sll_halen = ETH_ALEN};
+
+	memcpy(link.sll_addr, next.b, ETH_ALEN);
+	if (mac_is_set(&next))
+		sendto(f->fd, buf, n, 0, (struct sockaddr *)&link, sizeof(link));
+}
+
+static bool sends_datagrams(const struct run *r)
+{
+	return r->way->protocol == IPPROTO_UDP && !r->flights[0].by_link;
+}
+
+/* `opened`: the answer to its SYN, if it is a later segment. Returns its size; 0 = see errno. */
+static size_t send_packet(const struct run *r, const struct flight *f, unsigned number,
+			  const struct packet *opened, enum packet_kind kind)
+{
+	static uint8_t buf[65535];
+	const size_t skip = f->by_link ? 0 : packet_header_bytes(!ip_is_v4(&f->packet.to));
+	const uint32_t full = PROBE_PAIR(PROBE_LATER_FULL) | PROBE_PAIR(PROBE_PING_FULL);
+	struct packet p = f->packet;
+	union sockaddr_ip to;
+	const socklen_t n_to = sockaddr_fill(&p.to, 0, &to);
+	size_t n;
+
+	p.kind = kind;
+	p.number = (uint8_t)number;
+	p.from_port += p.number;
+	p.sequence = opened ? opened->sequence : 0;
+	p.mss_bytes = opened ? opened->mss_bytes : 0;
+	n = packet_write(r->way, &p, p.probe || full >> number & 1 ? f->probe->size_bytes : 0, buf);
+	if (f->probe->bare)
+		return send_bare(f, buf, n), n; /* the links show whether it has left */
+	if (!p.probe)
+		watch_sends(r->watch, number);
+	if (!p.probe && r->card_fd >= 0 && PROBE_BY_CARD >> number & 1)
+		return send_by_card(r, &p, buf, n) ? n : 0;
+	if (!p.probe && sends_datagrams(r) && PROBE_BY_CARD >> number & 1 &&
+	    send_datagram(r, &p, buf, n))
+		return n;
+	/* A rule of the sender's own makes this fail, and then the packet counts as lost. */
+	return sendto(f->fd, buf + skip, n - skip, 0,
+		      f->by_link ? (const struct sockaddr *)&r->link : &to.any,
+		      f->by_link ? sizeof(r->link) : n_to) >= 0 ||
+			       (number >= PROBE_LATER && errno == EPERM)
+		       ? n
+		       : 0;
+}
+
+static void send_one(const struct run *r, struct flight *f)
+{
+	f->sent_us[f->n_sent] = clock_us();
+	if (!send_packet(r, f, f->n_sent, NULL, PACKET_REQUEST)) {
+		f->error = errno;
+		f->failed |= 1u << f->n_sent;
+	}
+	f->n_sent++;
+}
+
+/* ---- answers ---- */
+
+static void answer(struct flight *f, const struct packet *p)
+{
+	if ((p->kind != PACKET_ANSWER && p->kind != PACKET_RESET) || p->number >= f->n_sent ||
+	    (!f->packet.probe && !ip_eq(&p->from, &f->packet.to)))
+		return;
+	if (!f->answered)
+		f->took_us = MAX(clock_us() - f->sent_us[p->number], 1);
+	f->refused |= p->kind == PACKET_RESET;
+	if (p->kind == PACKET_RESET && !f->packet.probe) {
+		f->failed |= 1u << p->number;
+	} else {
+		f->answered |= 1u << p->number;
+	}
+	f->dns_error = p->dns_error;
+}
+
+static void answer_pair(struct run *r, const struct packet *p)
+{
+	struct pairs *s = &r->pairs;
+	const uint32_t bit = 1u << p->number;
+
+	if (p->wrapped || !ip_eq(&p->from, &r->way->to))
+		return;
+	if (p->mss_bytes && !(s->sent & bit)) {
+		const size_t n = send_packet(r, r->flights, p->number, p, PACKET_REQUEST);
+
+		s->opened[p->number - PROBE_LATER] = *p;
+		s->sent |= n ? bit : 0;
+		s->full_bytes = MAX(s->full_bytes, n);
+	}
+	s->answered |= p->kind == PACKET_ANSWER ? bit & s->sent : 0;
+	s->refused |= p->kind == PACKET_RESET ? bit & s->sent : 0;
+}
+
+static void on_link(void *arg, const struct packet *p, const struct nl_link *link, bool leaves)
+{
+	struct run *r = arg;
+	struct flight *f = &r->flights[p->probe];
+	const bool door = r->outside || (r->bridge && link->master == r->bridge);
+	const bool home = f->by_link && leaves && door && ip_eq(&p->to, &r->way->from);
+
+	if (p->probe >= r->n)
+		return;
+	r->reaction_passes |= link->ifindex == r->bridge && !leaves &&
+			      ip_eq(&p->from, &r->way->from) &&
+			      p->kind == (r->way->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
+			      !packet_is_later(p);
+	if (!p->probe && p->number >= PROBE_LATER) {
+		/* A sender that is told of a smaller MTU gets along. */
+		if (p->error == EMSGSIZE &&
+		    (p->wrapped || !r->by_pod || (leaves && link->kind == NL_LINK_VETH)))
+			r->pairs.answered |= 1u << p->number;
+		if (home)
+			answer_pair(r, p);
+		return;
+	}
+	if (p->kind == PACKET_ERROR && p->wrapped) {
+		r->refusal = *p;
+	} else if (p->kind == PACKET_ERROR) {
+		f->error = p->error;
+		f->by = p->from;
+		f->failed |= 1u << p->number;
+	} else if (p->kind == PACKET_REQUEST) {
+		f->left |= leaves;
+		if (leaves && !p->probe)
+			r->left_ports[p->number] = p->from_port;
+	} else if (p->kind == PACKET_REACTION) {
+		f->n_reactions += !leaves && door;
+	} else if (p->probe ? !leaves : home) {
+		answer(f, p);
+	}
+}
+
+/* IPv6 gives a socket no header. */
+static void receive(struct run *r, struct flight *f)
+{
+	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : packet_header_bytes(true);
+	uint8_t buf[PACKET_HEAD_BYTES];
+	union sockaddr_ip from = {0};
+	struct packet p;
+	ssize_t n;
+
+	while ((n = recvfrom(f->fd, buf + skip, sizeof(buf) - skip, 0, &from.any,
+			     &(socklen_t){sizeof(from)})) >= 0) {
+		p = (struct packet){.from = sockaddr_address(&from),
+				    .to = f->packet.from,
+				    .protocol = f->packet.protocol};
+		if (skip)
+			packet_write_header(&p, (size_t)n, buf);
+		if (!packet_read(r->way, buf, skip + (size_t)n, &p) || p.probe != f->packet.probe ||
+		    !watch_takes(r->watch, &p))
+			continue;
+		if (!p.probe && p.number >= PROBE_LATER)
+			answer_pair(r, &p);
+		else if (f != &r->pairs.pings)
+			answer(f, &p);
+	}
+}
+
+static uint32_t all_of(const struct flight *f)
+{
+	return UINT32_MAX >> (PROBE_PACKETS_MAX - f->probe->n_packets);
+}
+
+/* One answer is enough for those that only help to understand the first. */
+static bool is_done(const struct flight *f)
+{
+	if (f->fd < 0 || (f->packet.probe && (f->answered || f->failed)))
+		return true;
+	return f->probe->mute ? f->n_sent : (f->answered | f->failed) == all_of(f);
+}
+
+/* Nobody has to answer pings. */
+static uint32_t missing(const struct pairs *s)
+{
+	return s->sent & ~s->answered & (s->answered & PROBE_PINGS ? UINT32_MAX : PROBE_SEGMENTS);
+}
+
+/* Returns after how many ms it wants to be called again; 0 = it waits for nothing. */
+static unsigned fly_pairs(struct run *r)
+{
+	struct pairs *s = &r->pairs;
+	const uint64_t now_ms = clock_ms(), took_ms = r->flights[0].took_us / 1000;
+
+	if (!s->wanted || !r->flights[0].answered)
+		return 0;
+	s->begin_ms = s->begin_ms ? s->begin_ms : now_ms;
+	if (s->n_rounds < 2 && now_ms >= s->begin_ms + (uint64_t)s->n_rounds * PAIR_MS) {
+		for (unsigned i = PROBE_LATER + s->n_rounds++; i < PROBE_PACKETS_MAX; i += 2) {
+			const bool ping = i >= PROBE_PING_FULL;
+
+			if (s->wanted >> i & 1 &&
+			    send_packet(r, ping ? &s->pings : r->flights, i, NULL,
+					PACKET_REQUEST) &&
+			    ping)
+				s->sent |= 1u << i;
+		}
+	}
+	if (s->n_rounds < 2 || now_ms < s->begin_ms + PAIR_MS + 4 * took_ms + REACTION_MS)
+		return REACTION_MS;
+	return missing(s) & ~s->refused ? PROBE_MS : 0;
+}
+
+static void end_pairs(struct run *r, struct text *facts)
+{
+	struct pairs *s = &r->pairs;
+
+	for (unsigned i = 0; i < ARRAY_SIZE(s->opened); i++) {
+		if (s->opened[i].mss_bytes)
+			send_packet(r, r->flights, PROBE_LATER + i, &s->opened[i], PACKET_RESET);
+	}
+	file_close(&s->pings.fd);
+	if (s->n_rounds)
+		facts_add(facts, "probe/pairs", "sent %x which %x reset %x segment %zu ping %u",
+			  s->sent, s->answered, s->refused, s->full_bytes,
+			  r->flights[0].probe->size_bytes);
+}
+
+static void fly(struct run *r)
+{
+	const uint64_t start_ms = clock_ms();
+	bool waits = true;
+
+	for (uint64_t ms = 0; waits && ms < PROBE_MS; ms = clock_ms() - start_ms) {
+		struct pollfd fds[PROBES_MAX + 1];
+		const unsigned pairs_ms = fly_pairs(r);
+		uint64_t next_ms = pairs_ms ? MIN(ms + pairs_ms, (uint64_t)PROBE_MS) : PROBE_MS;
+
+		for (size_t i = 0; i < r->n; i++) {
+			struct flight *f = &r->flights[i];
+			const unsigned gap_ms = SENDING_MS / f->probe->n_packets;
+
+			fds[i] = (struct pollfd){f->by_link ? -1 : f->fd, POLLIN};
+			if (is_done(f) || f->n_sent == f->probe->n_packets)
+				continue;
+			if (f->n_sent * gap_ms <= ms)
+				send_one(r, f);
+			next_ms = MIN(next_ms, (uint64_t)f->n_sent * gap_ms);
+		}
+		fds[r->n] =
+			(struct pollfd){r->pairs.pings.by_link ? -1 : r->pairs.pings.fd, POLLIN};
+		watch_wait(r->watch, fds, r->n + 1, next_ms > ms ? (unsigned)(next_ms - ms) : 0,
+			   on_link, r);
+		if (fds[r->n].revents)
+			receive(r, &r->pairs.pings);
+		waits = false;
+		for (size_t i = 0; i < r->n; i++) {
+			if (fds[i].revents)
+				receive(r, &r->flights[i]);
+			waits |= !is_done(&r->flights[i]);
+		}
+		waits |= fly_pairs(r) > 0;
+	}
+	for (uint64_t end_ms = clock_ms() + REACTION_MS;
+	     r->flights[0].by_link && clock_ms() < end_ms;)
+		watch_wait(r->watch, NULL, 0, REACTION_MS, on_link, r);
+}
+
+static void add_fact(struct flight *f, struct text *facts)
+{
+	char value[FACT_VALUE_SIZE], buf[IP_STRLEN];
+	struct text t = TEXT(value);
+
+	file_close(&f->fd);
+	if (f->unable)
+		text_add(&t, "? %s", strerror(f->unable));
+	else if (f->took_us)
+		text_add(&t, "%s %llu", f->answered ? "answer" : "refused",
+			 (unsigned long long)f->took_us);
+	else if (f->error)
+		text_add(&t, "error %d %s", f->error, strerror(f->error));
+	else
+		text_add(&t, "%s", f->left || !f->packet.probe ? "silent" : "? it has not left");
+	if (ip_is_set(&f->by))
+		text_add(&t, " by %s", ip_format(&f->by, buf));
+	if (!f->packet.probe && f->n_sent)
+		text_add(&t, " packets %u which %x", f->n_sent, f->answered);
+	if (f->refused && f->packet.probe)
+		text_add(&t, " reset");
+	if (f->n_reactions)
+		text_add(&t, " reactions %u", f->n_reactions);
+	if (f->dns_error)
+		text_add(&t, " rcode %u", f->dns_error);
+	facts_add(facts, f->probe->name, "%s", value);
+}
+
+/* ---- */
+
+static void open_card(struct run *r)
+{
+	struct sockaddr_ll own = {AF_PACKET, 0, r->link.sll_ifindex};
+
+	r->card_fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (setsockopt(r->card_fd, SOL_PACKET, PACKET_VNET_HDR, &(int){1}, sizeof(int)) < 0 ||
+	    bind(r->card_fd, (struct sockaddr *)&own, sizeof(own)) < 0 ||
+	    getsockname(r->card_fd, (struct sockaddr *)&own, &(socklen_t){sizeof(own)}) < 0)
+		file_close(&r->card_fd);
+	memcpy(r->frame.ether_dhost, r->link.sll_addr, ETH_ALEN);
+	memcpy(r->frame.ether_shost, own.sll_addr, ETH_ALEN);
+	r->frame.ether_type = r->link.sll_protocol;
+}
+
+static void add_ports(const struct run *r, struct text *facts)
+{
+	char value[FACT_VALUE_SIZE] = "";
+	struct text t = TEXT(value);
+
+	for (unsigned i = 0; i < r->flights[0].n_sent; i++)
+		text_add(&t, " %u", r->left_ports[i]);
+	if (r->way->port)
+		facts_add(facts, "probe/ports", "%s", value);
+	if (r->card_fd >= 0 || sends_datagrams(r))
+		facts_add(facts, "probe/card", "yes");
+}
+
+static void join_link(struct run *r, const struct probe_sender *sender, struct text *facts)
+{
+	const bool v6 = !ip_is_v4(&r->way->to);
+	struct cleanup *cleanup = watch_cleanup(r->watch);
+	struct mac to;
+	const int code = sender->inlet ? cleanup_add_inlet(cleanup, sender->inlet, v6, &to)
+				       : cleanup_add_link(cleanup, sender->bridge, &to);
+
+	if (code < 0) {
+		facts_unknown(facts, "probe/link", strerror(-code));
+		return;
+	}
+	r->outside = sender->inlet;
+	r->bridge = sender->bridge;
+	r->bridged = mac_is_set(&sender->next);
+	r->link = (struct sockaddr_ll){AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
+				       (int)cleanup->ifindex, .sll_halen = ETH_ALEN};
+	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
+	if (r->way->port && r->bridge)
+		open_card(r);
+}
+
+static bool is_well(const struct run *r)
+{
+	const struct pairs *s = &r->pairs;
+	const struct flight *f = r->flights;
+
+	if (f->by_link && !r->reaction_passes && !(r->bridged && f->n_reactions))
+		return false;
+	return f->answered == all_of(f) && !missing(s);
+}
+
+bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+	       const struct probe_sender *sender, struct text *facts)
+{
+	struct run r = {.way = way, .watch = w, .pod_fd = sender->pod_fd, .card_fd = -1};
+	struct probe pings = probes[0];
+	char buf[IP_STRLEN];
+
+	assert(n >= 1 && n <= PROBES_MAX);
+	/* Other ports than in the last two minutes, which conntrack may still know. */
+	r.ports = (clock_ms() / 1000 + (sender->other_ports ? 64 : 0)) % 128;
+	if (sender->pod_fd < 0 && (sender->bridge || sender->inlet))
+		join_link(&r, sender, facts);
+	if (sender->inlet && !r.outside)
+		return false;
+	facts_add(facts, "probe/from", "%s",
+		  sender->pod_fd >= 0 ? "pod"
+		  : r.outside	      ? "outside"
+		  : r.bridge	      ? "link"
+				      : "node");
+	for (size_t i = 0; i < n; i++)
+		take_off(&r, &probes[i], sender->pod_fd, &r.flights[i]);
+	pings.protocol = 0;
+	take_off(&r, &pings, sender->pod_fd, &r.pairs.pings);
+	r.by_pod = sender->pod_fd >= 0 || r.bridge;
+	r.pairs.wanted = probes[0].pairs & (watch_is_marked(w) ? UINT32_MAX : PROBE_PINGS);
+	fly(&r);
+	end_pairs(&r, facts);
+	add_ports(&r, facts);
+	file_close(&r.card_fd);
+	for (size_t i = 0; i < n; i++)
+		add_fact(&r.flights[i], facts);
+	if (r.refusal.error)
+		facts_add(facts, "probe/port", "error %d %s by %s", r.refusal.error,
+			  strerror(r.refusal.error), ip_format(&r.refusal.from, buf));
+	return is_well(&r);
+}

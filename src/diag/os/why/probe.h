@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_WHY_PROBE_H
+#define DIAG_OS_WHY_PROBE_H
+/* Sends probes and waits for their answers, all at the same time, for PROBE_MS at most:
+ *
+ *	probe/from pod
+ *	connect/to answer 312 packets 24 which fffffe
+ *	probe/pairs sent ff000000 which f3000000 reset 0 segment 1450 ping 1450
+ *	probe/to error 113 No route to host by 192.168.0.254
+ *	probe/overlay silent
+ *	probe/node ? it has not left this node
+ *
+ * The number after "answer" or "refused" is the time in µs; "which" has a bit for each packet that
+ * got one. An error is what the kernel says, or a host on the way. The first probe has an answer if
+ * its sender gets it. For the others it is enough that it reaches a link of this node.
+ *
+ * "probe/from": who has sent what should take the sender's way. That is the "pod", a "link" of our
+ * own on its bridge, or this "node". For a sender "outside", a link of our own hands them over. */
+
+#include "diag/os/why/watch.h"
+
+#define PROBE_MS WATCH_ANSWERS_MS
+
+struct probe_sender {
+	int pod_fd;	  /* its network namespace; -1 = it cannot be entered */
+	uint32_t bridge;  /* then: its bridge; 0 = this node sends all */
+	uint32_t inlet;	  /* the sender is outside, and its packets come in by this link; else 0 */
+	struct mac next;  /* of the pod on that bridge that gets the packets; unset = none */
+	bool other_ports; /* than a run at the same time, which may reach the same pod */
+};
+
+/* False: answers to the first probe are missing, or the pod does not react to them. */
+bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+	       const struct probe_sender *sender, struct text *facts);
+
+#endif

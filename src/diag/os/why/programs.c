@@ -1,0 +1,110 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* BPF programs that no netlink message shows: those of tcx, and those of control groups. To list
+ * them needs CAP_NET_ADMIN, and that seccomp allows bpf(). Their names need CAP_SYS_ADMIN. */
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "os/bpf_call.h"
+#include "os/file.h"
+
+#include "diag/os/why/impl.h"
+#include "diag/os/why/pod.h"
+#include "os/proc.h"
+
+#define LIMIT_PROCESSES 256 /* of one pod */
+
+static void add(const char *name, const char *kind, uint32_t id, const char *more,
+		struct text *facts)
+{
+	_cleanup_(file_close) int fd = -1;
+	struct bpf_prog_info info;
+	union bpf_attr attr;
+	char value[FACT_VALUE_SIZE];
+
+	memset(&attr, 0, sizeof(attr));
+	attr.prog_id = id;
+	fd = MAX(bpf_call(BPF_PROG_GET_FD_BY_ID, &attr), -1);
+	info = bpf_call_info(fd);
+	text_add(&TEXT(value), "%s %u%s%s%s", kind, id, more, info.name[0] ? " program " : "",
+		 FACT_WORD(info.name));
+	watch_add(facts, name, value);
+}
+
+void programs_of_link(const struct place *p, const struct nl_link *l, struct text *facts)
+{
+	struct bpf_call_list found;
+
+	for (uint32_t out = 0; out < 2; out++) {
+		/* EINVAL: the kernel has no tcx. */
+		if (bpf_call_list(l->ifindex, BPF_CALL_TCX_INGRESS + out, 0, &found) == -EPERM)
+			watch_add(facts, FACT_NAME("between/%s/bpf", p->name), "? not permitted");
+		for (size_t i = 0; i < found.n; i++)
+			add(FACT_NAME("between/%s/%s/%s", p->name, out ? "out" : "in",
+				      FACT_PART(l->name)),
+			    "tcx", found.ids[i], "", facts);
+	}
+}
+
+/* The directory of a process's control group, in version 2; -1 = none. */
+static int open_cgroup(int pid)
+{
+	char text[4096] = "\n";
+	const char *path;
+
+	proc_read("/proc", pid, "cgroup", text + 1, sizeof(text) - 1);
+	path = strstr(text, "\n0::/");
+	if (!path)
+		return -1;
+	path += strlen("\n0::");
+	return open(FACT_NAME("/sys/fs/cgroup%s%.*s",
+			      access("/sys/fs/cgroup/unified", F_OK) == 0 ? "/unified" : "",
+			      (int)strcspn(path, "\n"), path),
+		    O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+/* "unmet": our sockets are in another group, which does not have it. */
+static void add_cgroup(const struct place *p, int fd, int own_fd, struct text *facts)
+{
+	const bool v6 = !ip_is_v4(&p->watch->ask.way.to);
+
+	const struct {
+		uint32_t type;
+		const char *name;
+	} sides[] = {{BPF_CGROUP_INET_INGRESS, "in"},
+		     {BPF_CGROUP_INET_EGRESS, "out"},
+		     {v6 ? BPF_CGROUP_INET6_CONNECT : BPF_CGROUP_INET4_CONNECT, "connect"}};
+	struct bpf_call_list found, own;
+
+	for (size_t s = 0; s < ARRAY_SIZE(sides); s++) {
+		bpf_call_list((uint32_t)fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &found);
+		bpf_call_list((uint32_t)own_fd, sides[s].type, BPF_F_QUERY_EFFECTIVE, &own);
+		for (size_t i = 0; i < found.n; i++) {
+			bool met = false;
+
+			for (size_t k = 0; k < own.n; k++)
+				met |= own.ids[k] == found.ids[i];
+			add(FACT_NAME("between/%s/cgroup/%s", p->name, sides[s].name), "cgroup",
+			    found.ids[i], met ? "" : " unmet", facts);
+		}
+	}
+}
+
+void programs_of_cgroups(const struct place *p, struct text *facts)
+{
+	_cleanup_(file_close) int own_fd = open_cgroup(getpid());
+	_cleanup_(proc_end) DIR *at = NULL;
+	size_t n = 0;
+
+	if (own_fd < 0)
+		return;
+	add_cgroup(p, own_fd, own_fd, facts);
+	for (int pid; n++ < LIMIT_PROCESSES && pod_next_process(p->fd, &at, &pid);) {
+		_cleanup_(file_close) int fd = open_cgroup(pid);
+
+		if (fd >= 0)
+			add_cgroup(p, fd, own_fd, facts);
+	}
+}

@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_CNI_RUNTIME_H
+#define DIAG_WIRE_CNI_RUNTIME_H
+/* What the configuration of a container runtime says about CNI: where containerd and CRI-O look for
+ * configurations and plugins.
+ *
+ * Begin with CNI_RUNTIME, and decode the main file, then those that it imports or that lie beside
+ * it, in the runtime's order.
+ */
+
+#include "base/arena.h"
+#include "base/err.h"
+
+#define CNI_RUNTIME_DIRS    16
+#define CNI_RUNTIME_IMPORTS 32
+
+struct cni_runtime_dirs {
+	const char *conf;
+	const char *bins[CNI_RUNTIME_DIRS]; /* in the order of search */
+	size_t n_bins;
+	const char *conf_in, *bins_in; /* the files that set them; NULL = none does */
+};
+
+struct cni_runtime {
+	struct arena *a; /* for its texts */
+	struct cni_runtime_dirs dirs;
+	/* The directories are not certain: versions of the runtime read these files differently. */
+	bool unsure;
+	const char *socket; /* NULL = no file sets it */
+	/* containerd: the file that disables its plugin "cri", which serves kubelet; or NULL. */
+	const char *cri_off_in;
+	/* CRI-O: the name of the network that it uses, wherever its file sorts; "" = the first. */
+	const char *network;
+	/* containerd: what the last file imports. The names may have wildcards. */
+	const char *imports[CNI_RUNTIME_IMPORTS];
+	size_t n_imports;
+
+	/* What the decoder remembers for the next file. */
+	unsigned version, newest;
+	bool lost; /* a value could not be kept */
+	struct cni_runtime_dirs whole[2], old_keys, new_keys;
+};
+
+#define CNI_RUNTIME_USUAL \
+	((struct cni_runtime_dirs){.conf = "/etc/cni/net.d", .bins = {"/opt/cni/bin"}, .n_bins = 1})
+#define CNI_RUNTIME(arena) \
+	((struct cni_runtime){.a = (arena), .dirs = CNI_RUNTIME_USUAL, .network = ""})
+
+/* `path` is borrowed. 0, or -EINVAL: the file is no TOML, and `err` names the line. Then `r` is not
+ * changed. */
+int cni_runtime_containerd(const char *text, size_t n, const char *path, struct cni_runtime *r,
+			   struct err *err);
+int cni_runtime_crio(const char *text, size_t n, const char *path, struct cni_runtime *r,
+		     struct err *err);
+
+#endif

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_KUBE_KUBELET_CONFIG_H
+#define DIAG_WIRE_KUBE_KUBELET_CONFIG_H
+/* The settings of kubelet that matter to the network, read as kubelet reads them: its defaults,
+ * then the file of --config, then those in --config-dir, and at last its flags. */
+
+#include "base/arena.h"
+#include "base/err.h"
+
+enum kubelet_config_key {
+	KUBELET_CONFIG_FAIL_SWAP_ON, /* "true" or "false" */
+	KUBELET_CONFIG_RESOLV_CONF,
+	KUBELET_CONFIG_HEALTHZ_ADDRESS,
+	KUBELET_CONFIG_HEALTHZ_PORT,
+	KUBELET_CONFIG_DNS, /* the first one */
+	KUBELET_CONFIG_DOMAIN,
+	KUBELET_CONFIG_RUNTIME,
+	KUBELET_CONFIG__COUNT,
+};
+
+struct kubelet_config_value {
+	const char *text; /* NULL = not known, because a file cannot be read */
+	bool by_flag;
+	/* The file that sets it, or else the first file; NULL = there is none, or a flag wins. */
+	const char *file;
+};
+
+struct kubelet_config {
+	struct kubelet_config_value of[KUBELET_CONFIG__COUNT];
+};
+
+void kubelet_config_init(struct kubelet_config *ret);
+/* `text` ends with NUL. `path` is borrowed. 0, or -EINVAL: kubelet would refuse the file. */
+int kubelet_config_file(struct kubelet_config *c, const char *text, const char *path,
+			struct arena *a, struct err *err);
+/* A file could not be read: all that was read before is not known any more. */
+void kubelet_config_forget(struct kubelet_config *c);
+/* `args` as in diag/wire/flags.h; borrowed. */
+void kubelet_config_flags(struct kubelet_config *c, char *const args[], struct arena *a);
+
+#endif

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+diag_wire_sources = files(
+	'cni/runtime.c',
+	'findings.c',
+	'flags.c',
+	'kube/kubelet_config.c',
+	'kube/things.c',
+	'toml.c',
+	'unit.c',
+	'why/neighbour.c',
+	'why/packet.c',
+	'why/reason.c',
+	'why/trace.c',
+)

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_UNIT_H
+#define DIAG_WIRE_UNIT_H
+/* The command that systemd starts for a service: systemd.service(5), systemd.exec(5).
+ *
+ *	struct unit u = {.a = arena};
+ *	unit_read(&u, text);		the unit's file, then each drop-in
+ *	unit_read_variables(&u, text);	each of u.files
+ *	args = unit_command(&u);
+ */
+
+#include "base/arena.h"
+
+#define LIMIT_UNIT_WORDS 1000 /* of each list; more are left out */
+
+/* `v` ends with NULL, or is NULL. */
+struct unit_words {
+	char **v;
+	size_t n, room;
+};
+
+struct unit {
+	struct arena *a;
+	struct unit_words start;     /* ExecStart, with its variables as they are written */
+	struct unit_words variables; /* "NAME=value", each name once */
+	struct unit_words files;     /* EnvironmentFile */
+	const char *dir;	     /* WorkingDirectory; NULL = none */
+};
+
+void unit_read(struct unit *u, const char *text);
+void unit_read_variables(struct unit *u, const char *text);
+/* Its words, with the values of variables. The array ends with NULL. */
+char **unit_command(const struct unit *u);
+
+#endif
