@@ -27,9 +27,9 @@ static void on_source(void *arg, const struct event *ev)
 	if (ev->type == EVENT_OWN && ev->own.state == OWN_HELD)
 		lease_record_save(a->opts, ev->own.lease, ev->own.etcd_lease_id);
 	saved_event(a->saved, ev);
-	circle_feed(a, *ev);
-	if (ev->type == EVENT_OWN && brain_own(a->brain))
-		subnet_file_check(a->opts, brain_own(a->brain));
+	reconcile_feed(a, *ev);
+	if (ev->type == EVENT_OWN && planner_own(a->planner))
+		subnet_file_check(a->opts, planner_own(a->planner));
 }
 
 static void on_measured(void *arg, const struct event *ev)
@@ -38,18 +38,18 @@ static void on_measured(void *arg, const struct event *ev)
 
 	for (size_t i = 0; ev->type == EVENT_MEASURED && i < ev->measured.n; i++)
 		answers_name(a, ev->measured.peers[i].id); /* so that it is known when people ask */
-	circle_feed(a, *ev);
+	reconcile_feed(a, *ev);
 }
 
 static void on_bridge(void *arg, const struct cni_bridge_found *found)
 {
-	circle_feed(arg,
-		    (struct event){.type = EVENT_BRIDGE, .bridge = {found->name, found->used}});
+	reconcile_feed(arg,
+		       (struct event){.type = EVENT_BRIDGE, .bridge = {found->name, found->used}});
 }
 
 static void on_timer(void *arg)
 {
-	circle_feed(arg, (struct event){.type = EVENT_TIMER});
+	reconcile_feed(arg, (struct event){.type = EVENT_TIMER});
 }
 
 static void on_kernel(void *arg, int fd)
@@ -65,7 +65,8 @@ static void on_kernel(void *arg, int fd)
 	if (r != 0 && n.kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN)))
 		fast_agent_new_rules(a->fast);
 	if (r != 0)
-		circle_feed(a, (struct event){.type = EVENT_NOTICE,
+		reconcile_feed(a,
+			       (struct event){.type = EVENT_NOTICE,
 					      .notice = {n.kinds, n.uplink, n.host,
 							 n.who.pid ? &n.who : NULL, n.hostports}});
 }
@@ -84,7 +85,7 @@ static void on_signal(void *arg, int fd)
 static int open_source(struct agent *a, const struct saved_state *found, struct err *err)
 {
 	const struct opts *o = a->opts;
-	const struct lease *own = brain_own(a->brain);
+	const struct lease *own = planner_own(a->planner);
 	struct envfile_previous previous;
 	struct source_conf conf = {
 		.loop = a->loop,
@@ -107,7 +108,7 @@ static int open_source(struct agent *a, const struct saved_state *found, struct 
 	conf.previous = previous.subnet;
 	conf.previous6 = previous.subnet6;
 	/* The saved state wins, because a reboot deletes subnet.env. */
-	if (own && brain_uplink(a->brain)) {
+	if (own && planner_uplink(a->planner)) {
 		conf.previous = own->half[IPV4].subnet;
 		conf.previous6 = own->half[IPV6].subnet;
 	}
@@ -124,12 +125,12 @@ static int start(struct agent *a, struct err *err)
 
 	a->hostports_hash = ports.n ? 2 : 0; /* no hash is even */
 	if (ports.n)
-		circle_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
+		reconcile_feed(a, (struct event){.type = EVENT_NOTICE, .notice.hostports = &ports});
 	if (a->opts->kube_subnet_mgr)
 		kube_policy_settings_tell(a->opts, on_source, a);
 	if (saved_load(a->opts, &found)) {
 		netpol_agent_load(a->netpol);
-		circle_feed(a, found.event);
+		reconcile_feed(a, found.event);
 	}
 	r = open_source(a, &found, err);
 	saved_state_free(&found);
@@ -138,7 +139,7 @@ static int start(struct agent *a, struct err *err)
 
 static int agent_open(struct agent *a, struct err *err)
 {
-	const struct front_conf front = answers_front(a);
+	const struct control_conf control = answers_control(a);
 	int fds[OS_WATCH_FDS], r;
 	bool locked;
 
@@ -170,28 +171,28 @@ static int agent_open(struct agent *a, struct err *err)
 	}
 	a->conf.probes = !a->no_ping[0];
 	index_seed(a->conf.seed);
-	a->brain = brain_new(&a->conf);
+	a->planner = planner_new(&a->conf);
 	a->policy_list.socket = NLSOCK_CLOSED;
 	a->policy_sync = loop_timer(a->loop, netpol_sync_run, a);
 	a->signals = loop_readable(a->loop, a->process.signal_fd, on_signal, a);
 	kernel_watch_fds(a->os, fds);
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
-	a->saved = saved_new(a->loop, a->opts, a->brain);
-	a->netpol = netpol_agent_new(a->loop, a->opts, a->brain,
+	a->saved = saved_new(a->loop, a->opts, a->planner);
+	a->netpol = netpol_agent_new(a->loop, a->opts, a->planner,
 				     &(struct netpol_agent_calls){on_source, answers_node_at,
 								  answers_new_pods, a, a->fast,
 								  answers_pod_at});
-	fast_agent_start(a->fast, a->loop, a->brain);
-	a->front = front_new(&front);
-	a->cni = cni_keep_new(a->loop, a->opts, a->front, a->brain);
+	fast_agent_start(a->fast, a->loop, a->planner);
+	a->control = control_new(&control);
+	a->cni = cni_installer_new(a->loop, a->opts, a->control, a->planner);
 	a->cni_bridge = cni_bridge_new(a->loop, a->opts, on_bridge, a);
-	standin_detach(&a->standin); /* that of an agent that was killed */
-	a->reach = reach_agent_new(a->loop, &a->ping, &a->standin, a->brain, on_measured, a);
+	probe_veth_detach(&a->probe_veth); /* that of an agent that was killed */
+	a->reach = reach_agent_new(a->loop, &a->ping, &a->probe_veth, a->planner, on_measured, a);
 	if (!a->reach)
-		circle_feed(a, (struct event){.type = EVENT_MEASURED,
-					      .measured.needs =
-						      &(struct reach_needs){.measured = true}});
+		reconcile_feed(a, (struct event){.type = EVENT_MEASURED,
+						 .measured.needs =
+							 &(struct reach_needs){.measured = true}});
 	r = start(a, err);
 	return r < 0 ? AGENT_BAD_OPTION : 0;
 }
@@ -204,12 +205,12 @@ static void agent_close(struct agent *a)
 	kube_exec_free(a->kube_exec);
 	extension_free(a->extension);
 	tun_close();
-	front_free(a->front);
-	cni_keep_free(a->cni);
+	control_free(a->control);
+	cni_installer_free(a->cni);
 	cni_bridge_free(a->cni_bridge);
 	reach_agent_free(a->reach);
 	ping_close(&a->ping);
-	standin_close(&a->standin);
+	probe_veth_close(&a->probe_veth);
 	saved_free(a->saved);
 	netpol_agent_free(a->netpol);
 	if (a->policy_sync)
@@ -221,7 +222,7 @@ static void agent_close(struct agent *a)
 	loop_watch_free(a->timer);
 	fast_agent_free(a->fast); /* late, because it takes long with many pods */
 	kernel_close(a->os);
-	brain_free(a->brain);
+	planner_free(a->planner);
 	arena_fini(&a->arena);
 	loop_free(a->loop);
 	process_fini(&a->process);
@@ -247,7 +248,7 @@ static void open_ping(struct agent *a)
 	struct err err = {0};
 
 	a->ping = PING_CLOSED;
-	standin_open(&a->standin, a->conf.instance, a->opts->probe);
+	probe_veth_open(&a->probe_veth, a->conf.instance, a->opts->probe);
 	if (!a->opts->probe)
 		text_copy(a->no_ping, sizeof(a->no_ping), "--probe=false");
 	else if (ping_open(&a->ping, &err) < 0)
@@ -255,12 +256,12 @@ static void open_ping(struct agent *a)
 }
 
 /* Unset if it contains this node's address: an unreachable route could then lock the node out. */
-static struct cidr pods_only_network6(const struct brain *b)
+static struct cidr pods_only_network6(const struct planner *pl)
 {
-	const struct lease *own = brain_own(b);
+	const struct lease *own = planner_own(pl);
 	struct cidr networks[IPV__COUNT];
 
-	brain_networks(b, networks);
+	planner_networks(pl, networks);
 	if (!own || cidr_contains(&networks[IPV6], &own->half[IPV6].public_ip))
 		return (struct cidr){0};
 	return networks[IPV6];
@@ -275,11 +276,11 @@ static void hand_over(struct agent *a)
 		.netpol = a->netpol,
 		.source_ops = a->source_ops,
 		.source = a->source,
-		.network6 = pods_only_network6(a->brain),
+		.network6 = pods_only_network6(a->planner),
 		.guard_stays = a->opts->vxlan_guard_stays,
 	};
 
-	circle_names(a, a->os, a->brain, brain_config(a->brain));
+	reconcile_names(a, a->os, a->planner, planner_config(a->planner));
 	handover_run(&h);
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers what others ask a running agent (agent/front.h). */
+/* Answers what others ask a running agent (agent/control.h). */
 #include <string.h>
 
 #include "agent/conf.h"
@@ -33,7 +33,7 @@ static void give_status(void *arg, struct status *ret)
 	struct agent *a = arg;
 	struct conditions *all = &ret->conditions;
 
-	brain_status(a->brain, loop_now_ms(a->loop), ret);
+	planner_status(a->planner, loop_now_ms(a->loop), ret);
 	text_copy(ret->last_exit, sizeof(ret->last_exit), a->process.last_exit);
 	ret->rss_bytes = process_rss_bytes();
 	ret->requests = a->requests;
@@ -47,7 +47,7 @@ static void give_status(void *arg, struct status *ret)
 	netpol_agent_conditions(a->netpol, all);
 	if (a->source && a->source_ops->conditions)
 		a->source_ops->conditions(a->source, all);
-	cni_keep_tell(a->cni, all);
+	cni_installer_tell(a->cni, all);
 	add_pod_failure(a, all);
 	if (a->reach)
 		earlier_loss_update(&a->earlier_loss, ret);
@@ -66,22 +66,22 @@ static void give_facts(void *arg, struct text *facts)
 {
 	const struct agent *a = arg;
 
-	brain_facts(a->brain, loop_now_ms(a->loop), facts);
+	planner_facts(a->planner, loop_now_ms(a->loop), facts);
 }
 
 static void tell_node_of(void *arg, const struct ip *ip, struct text *facts)
 {
 	struct agent *a = arg;
 
-	brain_node_of(a->brain, ip, facts);
+	planner_node_of(a->planner, ip, facts);
 }
 
-/* Another brain, which wants what this node would need with the configuration `config`. */
-static struct brain *preview(struct agent *a, struct os *os, const char *config, FILE *out)
+/* Another planner, which wants what this node would need with the configuration `config`. */
+static struct planner *preview(struct agent *a, struct os *os, const char *config, FILE *out)
 {
 	char complaints[1000] = "";
-	struct brain *b = NULL;
-	struct circle_uplink found = {0};
+	struct planner *pl = NULL;
+	struct reconcile_uplink found = {0};
 	struct netconf net;
 	struct err err = {0};
 	int r;
@@ -90,18 +90,18 @@ static struct brain *preview(struct agent *a, struct os *os, const char *config,
 		fprintf(out, "Agents would refuse this configuration:\n%s", complaints);
 		return NULL;
 	}
-	r = circle_find_uplink(a, os, &net, &found, &err);
+	r = reconcile_find_uplink(a, os, &net, &found, &err);
 	if (r != 0)
 		fprintf(out, "With this configuration: %s\n", err.text);
 	if (r == 0 || r == UPLINK_HALF)
-		b = preview_new(a->brain, &a->conf, &net, &found.uplink, loop_now_ms(a->loop));
+		pl = preview_new(a->planner, &a->conf, &net, &found.uplink, loop_now_ms(a->loop));
 	arena_fini(&found.arena);
-	if (b && !brain_config(b)) {
+	if (pl && !planner_config(pl)) {
 		fprintf(out, "This agent would refuse this configuration:\n%s\n",
-			brain_config_problem(b));
-		brain_free(TAKE_PTR(b));
+			planner_config_problem(pl));
+		planner_free(TAKE_PTR(pl));
 	}
-	return b;
+	return pl;
 }
 
 static void foretell(struct agent *a, const struct netconf *net, FILE *out)
@@ -109,20 +109,20 @@ static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 	char obstacles[500] = "", lines[2500] = "";
 	size_t n_outside = 0;
 
-	change_foretell_obstacles(a->brain, net, &TEXT(obstacles));
+	change_foretell_obstacles(a->planner, net, &TEXT(obstacles));
 	plan_print_lines("FIRST", "", obstacles, out);
 	if (backend_transport(net).encrypted)
-		circle_unbind(a, true, &n_outside, NULL);
-	change_foretell(a->brain, net, n_outside, &TEXT(lines));
+		reconcile_unbind(a, true, &n_outside, NULL);
+	change_foretell(a->planner, net, n_outside, &TEXT(lines));
 	plan_print_lines("change", "", lines, out);
 }
 
 /* A preview has set nothing up, so its primary conditions say nothing. */
-static void format_conditions(const struct brain *b, uint64_t now_ms, struct text *t)
+static void format_conditions(const struct planner *pl, uint64_t now_ms, struct text *t)
 {
 	_cleanup_(status_fini) struct status s = {0};
 
-	brain_status(b, now_ms, &s);
+	planner_status(pl, now_ms, &s);
 	for (const struct condition *c = s.conditions.first; c; c = c->next) {
 		if (condition_kinds[c->id].primary)
 			continue;
@@ -131,20 +131,20 @@ static void format_conditions(const struct brain *b, uint64_t now_ms, struct tex
 	}
 }
 
-static void print_new_conditions(const struct agent *a, const struct brain *preview, FILE *out)
+static void print_new_conditions(const struct agent *a, const struct planner *preview, FILE *out)
 {
 	char now[4000] = "", then[4000] = "";
 
-	format_conditions(a->brain, loop_now_ms(a->loop), &TEXT(now));
+	format_conditions(a->planner, loop_now_ms(a->loop), &TEXT(now));
 	format_conditions(preview, loop_now_ms(a->loop), &TEXT(then));
 	plan_print_lines("note", now, then, out);
 }
 
 /* `loden plan FILE`. It has its own view of the kernel, because the agent's knows our links by the
  * names of the present configuration. */
-static enum front_exit tell_preview(struct agent *a, const char *config, FILE *out)
+static enum control_exit tell_preview(struct agent *a, const char *config, FILE *out)
 {
-	struct brain *b = NULL;
+	struct planner *pl = NULL;
 	struct err err = {0};
 	struct os *os = NULL;
 	int n = -1;
@@ -152,23 +152,23 @@ static enum front_exit tell_preview(struct agent *a, const char *config, FILE *o
 	if (kernel_open(&os, &err) < 0)
 		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
 	else
-		b = preview(a, os, config, out);
-	if (b) {
+		pl = preview(a, os, config, out);
+	if (pl) {
 		char lost[600] = "";
 
-		preview_lost_subnets(a->brain, brain_config(b), &TEXT(lost));
+		preview_lost_subnets(a->planner, planner_config(pl), &TEXT(lost));
 		plan_print_lines("FIRST", "", lost, out);
-		foretell(a, brain_config(b), out);
-		circle_names(a, os, b, brain_config(b));
-		n = plan_print(os, b, out);
-		print_new_conditions(a, b, out);
-		brain_free(b);
+		foretell(a, planner_config(pl), out);
+		reconcile_names(a, os, pl, planner_config(pl));
+		n = plan_print(os, pl, out);
+		print_new_conditions(a, pl, out);
+		planner_free(pl);
 	}
 	kernel_close(os);
-	return n < 0 ? FRONT_NO_AGENT : n > 0 ? FRONT_NOT_READY : FRONT_READY;
+	return n < 0 ? CONTROL_NO_AGENT : n > 0 ? CONTROL_NOT_READY : CONTROL_READY;
 }
 
-static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
+static enum control_exit tell_plan(void *arg, const char *config, FILE *out)
 {
 	struct agent *a = arg;
 	_cleanup_(status_fini) struct status s = {0};
@@ -176,17 +176,17 @@ static enum front_exit tell_plan(void *arg, const char *config, FILE *out)
 
 	if (config)
 		return tell_preview(a, config, out);
-	circle_own_names(a);
-	n = plan_print(a->os, a->brain, out);
-	if (brain_phase(a->brain) != PHASE_RUN) {
+	reconcile_own_names(a);
+	n = plan_print(a->os, a->planner, out);
+	if (planner_phase(a->planner) != PHASE_RUN) {
 		give_status(a, &s);
 		fprintf(out, "The agent is not ready, and the plan not complete: %s\n", s.problem);
 	}
-	return n == 0 ? FRONT_READY : FRONT_NOT_READY;
+	return n == 0 ? CONTROL_READY : CONTROL_NOT_READY;
 }
 
 /* Other nodes learn a key only from the source. Without it, a new key would cut this node off. */
-static enum front_exit rotate_key(void *arg, struct text *ret)
+static enum control_exit rotate_key(void *arg, struct text *ret)
 {
 	char key[WG_KEY_STRLEN];
 	struct agent *a = arg;
@@ -203,20 +203,20 @@ static enum front_exit rotate_key(void *arg, struct text *ret)
 		err_set(&err, 0, "%s does not answer, so other nodes would not learn a new one",
 			a->opts->kube_subnet_mgr ? "the API server" : "etcd");
 	else if (private_key_rotate(&a->key, a->opts, &err) == 0)
-		circle_feed(a, (struct event){.type = EVENT_KEY});
+		reconcile_feed(a, (struct event){.type = EVENT_KEY});
 	if (err.text[0]) {
 		text_add(ret, "This node's key is not changed: %s\n", err.text);
-		return FRONT_NOT_READY;
+		return CONTROL_NOT_READY;
 	}
 	wg_key_format(&s.public_key, key);
 	status_fini(&s);
 	give_status(a, &s);
 	if (strcmp(key, wg_key_format(&s.public_key, (char[WG_KEY_STRLEN]){0})) == 0) {
 		text_add(ret, "The new key is saved, but not in use yet: %s\n", s.problem);
-		return FRONT_NOT_READY;
+		return CONTROL_NOT_READY;
 	}
 	text_add(ret, "This node's new public key is %s\n", wg_key_format(&s.public_key, key));
-	return FRONT_READY;
+	return CONTROL_READY;
 }
 
 static const char *version_of(const struct agent *a, uint64_t node)
@@ -235,7 +235,7 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 	const struct agent *a = arg;
 	const size_t n = reach_agent_peers(a->reach, ret);
 	struct arena arena = {0};
-	struct reach_handshakes last = handshakes_read(brain_config(a->brain), &arena);
+	struct reach_handshakes last = handshakes_read(planner_config(a->planner), &arena);
 
 	reach_handshakes_give(&last, ret, n);
 	arena_fini(&arena);
@@ -256,12 +256,12 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 static void tell_all_nodes(void *arg, FILE *out)
 {
 	const struct agent *a = arg;
-	const struct uplink *uplink = brain_uplink(a->brain);
-	struct brain_keep know;
+	const struct uplink *uplink = planner_uplink(a->planner);
+	struct planner_snapshot know;
 
-	if (!brain_keep_version(a->brain) || !uplink)
+	if (!planner_snapshot_version(a->planner) || !uplink)
 		return;
-	brain_keep(a->brain, &know);
+	planner_snapshot(a->planner, &know);
 	for (size_t i = 0; i < know.n; i++) {
 		const struct peer *peer = &know.peers[i];
 		const struct netconf *net = peer->second && know.second ? know.second : know.conf;
@@ -280,7 +280,7 @@ static void tell_handshakes(void *arg, FILE *out)
 {
 	const struct agent *a = arg;
 	struct arena arena = {0};
-	const struct reach_handshakes all = handshakes_read(brain_config(a->brain), &arena);
+	const struct reach_handshakes all = handshakes_read(planner_config(a->planner), &arena);
 	char subnet[CIDR_STRLEN];
 
 	for (size_t i = 0; i < all.n; i++)
@@ -328,10 +328,10 @@ static void print_addresses(const struct lease *l, FILE *out)
 static void tell_addresses(void *arg, FILE *out)
 {
 	const struct agent *a = arg;
-	struct brain_keep know = {0};
+	struct planner_snapshot know = {0};
 
-	if (brain_keep_version(a->brain))
-		brain_keep(a->brain, &know);
+	if (planner_snapshot_version(a->planner))
+		planner_snapshot(a->planner, &know);
 	if (know.own)
 		print_addresses(know.own, out);
 	for (size_t i = 0; i < know.n; i++)
@@ -341,10 +341,10 @@ static void tell_addresses(void *arg, FILE *out)
 const char *answers_node_at(void *arg, const struct ip *ip)
 {
 	const struct agent *a = arg;
-	struct brain_keep know = {0};
+	struct planner_snapshot know = {0};
 
-	if (brain_keep_version(a->brain))
-		brain_keep(a->brain, &know);
+	if (planner_snapshot_version(a->planner))
+		planner_snapshot(a->planner, &know);
 	if (know.own && sends_from(know.own, ip))
 		return answers_name(a, know.own->node);
 	for (size_t i = 0; i < know.n; i++) {
@@ -357,10 +357,10 @@ const char *answers_node_at(void *arg, const struct ip *ip)
 const char *answers_pod_at(void *arg, const struct ip *ip)
 {
 	const struct agent *a = arg;
-	struct brain_keep know = {0};
+	struct planner_snapshot know = {0};
 
-	if (a->source && a->source_ops->pod_name && brain_keep_version(a->brain))
-		brain_keep(a->brain, &know);
+	if (a->source && a->source_ops->pod_name && planner_snapshot_version(a->planner))
+		planner_snapshot(a->planner, &know);
 	for (size_t i = 0; i < know.n; i++) {
 		const struct lease *l = &know.peers[i].lease;
 		const struct cidr *subnet = &l->half[!ip_is_v4(ip)].subnet;
@@ -388,7 +388,7 @@ static const struct page_flows *give_flows(void *arg)
 
 	picture.node = answers_node_at;
 	picture.arg = arg;
-	if (!traffic_draw(&picture, brain_netpol(a->brain), a->netpol))
+	if (!traffic_draw(&picture, planner_netpol(a->planner), a->netpol))
 		return NULL;
 	for (struct page_flow *f = picture.flows.v; f < picture.flows.v + picture.flows.n; f++) {
 		name_pod(arg, f->from, sizeof(f->from));
@@ -406,12 +406,12 @@ void answers_new_pods(void *arg, const char *new_pods)
 
 /* The engine runs at once, so the first answer is nearly always yes. The addresses count if the
  * link is no port of our bridge. */
-static enum front_exit admit(void *arg, const char *request, struct text *why)
+static enum control_exit admit(void *arg, const char *request, struct text *why)
 {
 	char namespace[64], name[254], uid[64], link[LINK_NAME_SIZE],
 		ips[IPV__COUNT][IP_STRLEN] = {""};
 	struct agent *a = arg;
-	struct netpol *np = brain_netpol(a->brain);
+	struct netpol *np = planner_netpol(a->planner);
 	struct netpol_item pod = {0};
 	bool admitted;
 	struct ip ip;
@@ -419,7 +419,7 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 	if (sscanf(request, "%63s %253s %63s %15s %45s %45s", namespace, name, uid, link, ips[0],
 		   ips[1]) < 4) {
 		text_add(why, "the request is not: pod NAMESPACE NAME UID LINK ADDRESS");
-		return FRONT_NOT_READY;
+		return CONTROL_NOT_READY;
 	}
 	for (size_t i = 0; i < IPV__COUNT; i++) {
 		if (ip_parse(ips[i], &ip))
@@ -431,22 +431,22 @@ static enum front_exit admit(void *arg, const char *request, struct text *why)
 		const struct netpol_news news = {NETPOL_NEWS_ATTACHED, NETPOL_OWN_POD, &pod,
 						 kernel_port_claim(a->os, link, pod.id, pod.ip)};
 
-		circle_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
+		reconcile_feed(a, (struct event){.type = EVENT_NETPOL, .netpol = &news});
 		netpol_sync_run(a);
 	}
 	admitted = netpol_admits(np, pod.id, why);
 	refusals_answer(&np->refused_pods, namespace, name, why->buf, loop_now_ms(a->loop));
 	if (!admitted)
-		return FRONT_NOT_READY;
+		return CONTROL_NOT_READY;
 	if (netpol_agent_start_pod(a->netpol, &pod))
-		return FRONT_READY;
+		return CONTROL_READY;
 	text_add(why, "the agent is deleting the connections of an earlier pod with this address");
-	return FRONT_NOT_READY;
+	return CONTROL_NOT_READY;
 }
 
-struct front_conf answers_front(struct agent *a)
+struct control_conf answers_control(struct agent *a)
 {
-	return (struct front_conf){
+	return (struct control_conf){
 		.loop = a->loop,
 		.opts = a->opts,
 		.arg = a,

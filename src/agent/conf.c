@@ -6,7 +6,7 @@
 #include <string.h>
 #include <sys/random.h>
 
-#include "agent/front.h"
+#include "agent/control.h"
 #include "base/text.h"
 #include "os/file.h"
 #include "os/subnet_env.h"
@@ -29,7 +29,7 @@ static uint32_t hash(const char *s)
 	return h;
 }
 
-static int instance(const struct opts *o, struct brain_conf *ret, struct err *err)
+static int instance(const struct opts *o, struct planner_conf *ret, struct err *err)
 {
 	const char *name = o->instance;
 
@@ -48,7 +48,7 @@ static int instance(const struct opts *o, struct brain_conf *ret, struct err *er
 }
 
 /* A network, or a single address. */
-static int add_no_masq(const char *word, size_t n, struct brain_conf *c, struct err *err)
+static int add_no_masq(const char *word, size_t n, struct planner_conf *c, struct err *err)
 {
 	char text[2 * CIDR_STRLEN];
 	struct cidr net;
@@ -71,7 +71,7 @@ static int add_no_masq(const char *word, size_t n, struct brain_conf *c, struct 
 	return 0;
 }
 
-static int no_masq(const struct opts *o, struct brain_conf *c, struct err *err)
+static int no_masq(const struct opts *o, struct planner_conf *c, struct err *err)
 {
 	int r = 0;
 
@@ -92,9 +92,9 @@ static bool is_host_name(const char *s)
 	return strpbrk(s, LETTERS) && !s[strspn(s, LETTERS "0123456789.-_")];
 }
 
-int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err)
+int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err)
 {
-	struct brain_conf c = {
+	struct planner_conf c = {
 		.masq = {o->ip_masq, opts_is_given(o, "ipv6-masq") ? o->ipv6_masq : o->ip_masq},
 		.masq_fully_random = !o->ip_masq_fully_random_disable,
 		.forward_rules = o->iptables_forward_rules,
@@ -121,7 +121,7 @@ int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err
 	/* Loden before 0.1.0 always made that bridge. */
 	if (strcmp(bridge, CONF_BRIDGE) != 0)
 		text_copy(c.spare_name, sizeof(c.spare_name), CONF_BRIDGE);
-	/* agent/front.c looks the name up. */
+	/* agent/control.c looks the name up. */
 	if (!ip_parse(o->healthz_ip, &ip) && !is_host_name(o->healthz_ip))
 		return err_set(err, -EINVAL, "--healthz-ip: neither an IP address nor a name: %s",
 			       TEXT_VALUE(o->healthz_ip));
@@ -133,7 +133,7 @@ int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err
 		return err_set(err, -EINVAL,
 			       "--network-policy needs --kube-subnet-mgr: only Kubernetes has "
 			       "NetworkPolicies");
-	text_add(&TEXT(c.socket), "%s/" FRONT_SOCKET_NAME, o->run_dir);
+	text_add(&TEXT(c.socket), "%s/" CONTROL_SOCKET_NAME, o->run_dir);
 	conf_previous(o, &previous);
 	c.previous_mtu_bytes = previous.mtu_bytes;
 	if (getrandom(&c.seed, sizeof(c.seed), 0) != sizeof(c.seed) || !c.seed)

@@ -12,7 +12,7 @@
 /* Returns 0, or -EINVAL with the name of the wrong option. Without --instance, the instance is ""
  * for the default run directory, and else a hash of the directory's name. So a second agent on the
  * host has other marks by itself. */
-int conf_from_opts(const struct opts *o, struct brain_conf *ret, struct err *err);
+int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err);
 
 /* Decodes net-conf.json for this agent's source of leases; see netconf_decode(). */
 int conf_decode_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,

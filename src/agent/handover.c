@@ -5,7 +5,7 @@
 #include "base/log.h"
 
 #define SUCCESSOR_MS  2000 /* the manifest's grace period is 5 s */
-#define REJECT_METRIC 8193 /* behind flannel's routes, and the seal's */
+#define REJECT_METRIC 8193 /* behind flannel's routes, and the leak guard's */
 
 /* Our tables with one role. */
 struct found {
@@ -77,10 +77,10 @@ static void remove_guard(const struct handover *h)
 					: "--vxlan-guard-stays=false");
 }
 
-static void remove_seal(const struct handover *h)
+static void remove_leak_guard(const struct handover *h)
 {
 	struct err err = {0};
-	const int r = remove_tables(h, NFT_ROLE_SEAL, &err);
+	const int r = remove_tables(h, NFT_ROLE_LEAK_GUARD, &err);
 
 	if (r < 0)
 		log_warn("seal.stays", "why=\"%s\"", err.text);
@@ -172,7 +172,7 @@ static void on_no_answer(void *arg)
 
 static bool successor_matters(const struct handover *h)
 {
-	return may_have_tables(h, NFT_ROLE_POLICY) || may_have_tables(h, NFT_ROLE_SEAL) ||
+	return may_have_tables(h, NFT_ROLE_POLICY) || may_have_tables(h, NFT_ROLE_LEAK_GUARD) ||
 	       (h->guard_stays && may_have_tables(h, NFT_ROLE_GUARD));
 }
 
@@ -197,7 +197,7 @@ void handover_run(struct handover *h)
 
 		if (cidr_is_set(&h->network6) && withdraw_routes6(h, &err) < 0)
 			log_warn("wireguard.routes_stay", "why=\"%s\"", err.text);
-		remove_seal(h);
+		remove_leak_guard(h);
 	}
 	if (h->is_rollback || !h->guard_stays)
 		remove_guard(h);

@@ -4,11 +4,11 @@
 /* What agent.c, circle.c and answers.c share. Not for other files. */
 
 #include "agent/cni/bridge.h"
-#include "agent/cni/keep.h"
+#include "agent/cni/installer.h"
+#include "agent/control.h"
 #include "agent/earlier_loss.h"
 #include "agent/extension.h"
 #include "agent/fast/fast.h"
-#include "agent/front.h"
 #include "agent/iface_flags.h"
 #include "agent/journal.h"
 #include "agent/kube/exec.h"
@@ -25,7 +25,7 @@
 
 struct agent {
 	const struct opts *opts;
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct process process;
 	struct iface_flags iface_flags;
 	struct loop *loop;
@@ -36,8 +36,8 @@ struct agent {
 	struct kube_exec *kube_exec; /* a credential plugin; NULL = none */
 	struct extension *extension; /* NULL = no commands are run */
 	bool backend_known;	     /* the source has named it, and it stays */
-	struct brain *brain;
-	struct front *front;
+	struct planner *planner;
+	struct control *control;
 	struct saved *saved;
 	struct netpol_agent *netpol;
 	struct loop_watch *policy_sync;
@@ -45,10 +45,10 @@ struct agent {
 	struct list_elements policy_list;
 	struct fast_agent *fast; /* NULL without --fast-path */
 	struct cni_bridge *cni_bridge;
-	struct cni_keep *cni; /* NULL without --install-cni */
-	struct ping ping;     /* until `reach` takes it */
-	char no_ping[200];    /* why it is closed */
-	struct standin standin;
+	struct cni_installer *cni; /* NULL without --install-cni */
+	struct ping ping;	   /* until `reach` takes it */
+	char no_ping[200];	   /* why it is closed */
+	struct probe_veth probe_veth;
 	struct reach_agent *reach;
 	struct earlier_loss earlier_loss;
 	struct private_key key;
@@ -68,33 +68,34 @@ struct agent {
 };
 
 /* circle.c: handles an event and all that follows from it. */
-void circle_feed(struct agent *a, struct event ev);
+void reconcile_feed(struct agent *a, struct event ev);
 /* Returns the number of ops that have failed. The failures are in a->arena. */
-size_t circle_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
+size_t reconcile_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
 /* netpol_sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
 void netpol_sync_run(void *agent);
 /* Schedules that, if there is work. */
 void netpol_sync_follow(struct agent *a);
 /* Before each request to the kernel: which link has which role, and how our objects are marked. */
-void circle_names(struct agent *a, struct os *os, const struct brain *b, const struct netconf *net);
-/* The same for the agent's own brain and sockets. */
-void circle_own_names(struct agent *a);
+void reconcile_names(struct agent *a, struct os *os, const struct planner *pl,
+		     const struct netconf *net);
+/* The same for the agent's own planner and sockets. */
+void reconcile_own_names(struct agent *a);
 
 /* As unbind_all(), for this node. */
-int circle_unbind(struct agent *a, bool only_count, size_t *ret_n_outside, struct err *err);
+int reconcile_unbind(struct agent *a, bool only_count, size_t *ret_n_outside, struct err *err);
 
-struct circle_uplink {
+struct reconcile_uplink {
 	struct arena arena; /* of `ifaces`; zero at first, and the caller releases it */
 	struct ifaces ifaces;
 	struct uplink uplink;
 };
 
-/* As brain_choose_uplink(), with the host's interfaces as they are now; or -errno. */
-int circle_find_uplink(struct agent *a, struct os *os, const struct netconf *net,
-		       struct circle_uplink *ret, struct err *err);
+/* As planner_choose_uplink(), with the host's interfaces as they are now; or -errno. */
+int reconcile_find_uplink(struct agent *a, struct os *os, const struct netconf *net,
+			  struct reconcile_uplink *ret, struct err *err);
 
 /* answers.c */
-struct front_conf answers_front(struct agent *a);
+struct control_conf answers_control(struct agent *a);
 /* The name of the node with this lease.node; "" = unknown. */
 const char *answers_name(const struct agent *a, uint64_t node);
 /* The same for the node that sends from this address. */

@@ -266,13 +266,13 @@ void netpol_agent_conditions(const struct netpol_agent *n, struct conditions *re
 			n->save_problem.text);
 }
 
-struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
+struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct planner *pl,
 				      const struct netpol_agent_calls *c)
 {
 	struct netpol_agent *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_agent){loop, o, brain_netpol(b), c->event, c->announce, c->arg};
-	n->log = netpol_log_new(loop, o->run_dir, b, c);
+	*n = (struct netpol_agent){loop, o, planner_netpol(pl), c->event, c->announce, c->arg};
+	n->log = netpol_log_new(loop, o->run_dir, pl, c);
 	n->recheck = netpol_recheck_new(loop, n->np, c->fast, n->log);
 	n->announce = loop_timer(loop, announce, n);
 	n->save = loop_timer(loop, save, n);

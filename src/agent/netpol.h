@@ -32,7 +32,7 @@ struct netpol_agent_calls {
 };
 
 /* All but `c` is borrowed. Never NULL. */
-struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct brain *b,
+struct netpol_agent *netpol_agent_new(struct loop *loop, const struct opts *o, struct planner *pl,
 				      const struct netpol_agent_calls *c);
 /* Saves what has changed. NULL is fine. */
 void netpol_agent_free(struct netpol_agent *n);

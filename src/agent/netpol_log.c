@@ -44,7 +44,7 @@ struct denied {
 
 struct netpol_log {
 	struct loop *loop;
-	struct brain *brain;
+	struct planner *planner;
 	struct netpol *np;
 	struct netpol_agent_calls calls;
 
@@ -129,19 +129,19 @@ static void write_line(const struct netpol_log *n, const char *line)
 }
 
 /* False: the name of the peer is being looked up. */
-static bool try_to_write(struct netpol_log *n, const struct own *own, const struct denied *d)
+static bool try_to_write(struct netpol_log *n, const struct local_pods *own, const struct denied *d)
 {
-	const struct ip *peer = own_at(own, &d->flow.to) ? &d->flow.from : &d->flow.to;
-	const char *name = own_item_at(own, peer) ? "" : n->calls.pod(n->calls.arg, peer);
+	const struct ip *peer = local_pods_at(own, &d->flow.to) ? &d->flow.from : &d->flow.to;
+	const char *name = local_pods_item_at(own, peer) ? "" : n->calls.pod(n->calls.arg, peer);
 	const struct say_names names = {own, n->calls.node, n->calls.arg,
 					name && name[0] ? peer : NULL, name};
-	struct own_verdict v;
+	struct local_pods_verdict v;
 	char line[900] = "";
 	struct text t = TEXT(line);
 
 	if (!name && loop_now_ms(n->loop) < d->logged_ms + LOOKUP_MS)
 		return false;
-	v = own_judge(own, &d->flow);
+	v = local_pods_judge(own, &d->flow);
 	if (!v.denied) /* pods or policies have changed meanwhile */
 		return true;
 	say_denied(&names, &d->flow, &v, &t);
@@ -154,7 +154,7 @@ static bool try_to_write(struct netpol_log *n, const struct own *own, const stru
 static void write_unnamed(void *arg)
 {
 	struct netpol_log *n = arg;
-	const struct own *own = netpol_own(n->np);
+	const struct local_pods *own = netpol_own(n->np);
 	size_t n_left = 0;
 
 	for (size_t i = 0; own && i < n->n_unnamed; i++) {
@@ -166,7 +166,7 @@ static void write_unnamed(void *arg)
 		loop_timer_at(n->lookup, loop_now_ms(n->loop) + LOOKUP_POLL_MS);
 }
 
-static void log_denied(struct netpol_log *n, const struct own *own, struct denied *d)
+static void log_denied(struct netpol_log *n, const struct local_pods *own, struct denied *d)
 {
 	if (n->n_unnamed == LOG_BURST || !may_log(n, d))
 		return;
@@ -177,7 +177,8 @@ static void log_denied(struct netpol_log *n, const struct own *own, struct denie
 	d->established = false;
 }
 
-static void log_bridge(struct netpol_log *n, const struct own *own, const struct netpol_packet *p)
+static void log_bridge(struct netpol_log *n, const struct local_pods *own,
+		       const struct netpol_packet *p)
 {
 	const bool is_copy = p->to_pod && (!ip_is_set(&p->flow.to) ||
 					   packets_is_multicast(own->subnet, &p->flow.to));
@@ -253,11 +254,11 @@ static void follow_checkpoint(struct netpol_log *n, bool audit_ends)
 /* ---- corrections of an audit ---- */
 
 /* The end that is in another node's subnet; NULL = none is. */
-static const struct ip *remote_end(const struct netpol_log *n, const struct own *own,
+static const struct ip *remote_end(const struct netpol_log *n, const struct local_pods *own,
 				   const struct netpol_flow *flow)
 {
-	const struct ip *ip = own_at(own, &flow->to) ? &flow->from : &flow->to;
-	const struct netconf *conf = brain_config(n->brain);
+	const struct ip *ip = local_pods_at(own, &flow->to) ? &flow->from : &flow->to;
+	const struct netconf *conf = planner_config(n->planner);
 	const bool v6 = !ip_is_v4(ip);
 
 	return conf && cidr_contains(&conf->network[v6], ip) && !cidr_contains(&own->subnet[v6], ip)
@@ -276,12 +277,12 @@ static bool any_pod_lacks_address(const struct store *s)
 	return false;
 }
 
-static bool has_unknown_peer(const struct netpol_log *n, const struct own *own,
+static bool has_unknown_peer(const struct netpol_log *n, const struct local_pods *own,
 			     const struct netpol_flow *flow)
 {
 	const struct ip *peer = remote_end(n, own, flow);
 
-	return peer && !own_item_at(own, peer);
+	return peer && !local_pods_item_at(own, peer);
 }
 
 static void review_soon(struct netpol_log *n)
@@ -301,7 +302,7 @@ static void withhold(struct netpol_log *n, struct denied *d, enum netpol_drop wh
 static void review(void *arg)
 {
 	struct netpol_log *n = arg;
-	const struct own *own = netpol_own(n->np);
+	const struct local_pods *own = netpol_own(n->np);
 	const bool pods_start = own && any_pod_lacks_address(own->store);
 	const uint64_t end_ms = clock_ms() + REVIEW_SLICE_MS;
 
@@ -309,14 +310,14 @@ static void review(void *arg)
 	for (struct denied *d = n->denied; d && d < n->denied + DENIED_MAX; d++) {
 		const bool may_wait = pods_start && d->withheld_ms &&
 				      loop_now_ms(n->loop) < d->withheld_ms + WITHHOLD_MS;
-		struct own_verdict v;
+		struct local_pods_verdict v;
 
 		if (!d->withheld_ms && !d->established)
 			continue;
 		review_soon(n);
 		if (!own || clock_ms() > end_ms || (may_wait && has_unknown_peer(n, own, &d->flow)))
 			continue;
-		v = own_judge(own, &d->flow);
+		v = local_pods_judge(own, &d->flow);
 		release(n, d, v.denied);
 		d->established &= v.denied;
 		if (v.denied) {
@@ -331,10 +332,12 @@ static void review(void *arg)
 /* ---- input ---- */
 
 /* Returns whether the packet counts at once. */
-static bool take_packet(struct netpol_log *n, const struct own *own, const struct netpol_packet *p)
+static bool take_packet(struct netpol_log *n, const struct local_pods *own,
+			const struct netpol_packet *p)
 {
-	const struct own_verdict v = own_judge(own, &p->flow);
-	const enum netpol_drop why = own_at(own, &p->flow.to) ? NETPOL_DROP_IN : NETPOL_DROP_OUT;
+	const struct local_pods_verdict v = local_pods_judge(own, &p->flow);
+	const enum netpol_drop why =
+		local_pods_at(own, &p->flow.to) ? NETPOL_DROP_IN : NETPOL_DROP_OUT;
 	/* If it is allowed now, the kernel was behind the agent. */
 	const bool in_doubt = v.denied ? has_unknown_peer(n, own, &p->flow)
 				       : remote_end(n, own, &p->flow) != NULL;
@@ -351,7 +354,7 @@ static bool take_packet(struct netpol_log *n, const struct own *own, const struc
 }
 
 /* A verdict takes milliseconds if the pod has huge policies. */
-static bool take_within_budget(struct netpol_log *n, const struct own *own,
+static bool take_within_budget(struct netpol_log *n, const struct local_pods *own,
 			       const struct netpol_packet *p)
 {
 	const uint64_t now_s = loop_now_ms(n->loop) / 1000, began_us = clock_cpu_us();
@@ -368,7 +371,7 @@ static bool take_within_budget(struct netpol_log *n, const struct own *own,
 static void on_denied(void *arg, const struct netpol_packet *p)
 {
 	struct netpol_log *n = arg;
-	const struct own *own = netpol_own(n->np);
+	const struct local_pods *own = netpol_own(n->np);
 
 	if (n->mode == NETPOL_AUDIT && !p->ifindex)
 		counted_add(&n->counted, p);
@@ -436,7 +439,7 @@ static void listen_if(struct netpol_log *n, bool wanted)
 }
 
 /* An address of the pod with this interface; "-" = none. */
-static const char *address_at(const struct own *own, uint32_t ifindex, char buf[IP_STRLEN])
+static const char *address_at(const struct local_pods *own, uint32_t ifindex, char buf[IP_STRLEN])
 {
 	for (size_t i = 0; own && i < own->n; i++) {
 		if (own->v[i].ifindex == ifindex)
@@ -487,12 +490,12 @@ void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret)
 			n->problem.text);
 }
 
-struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct brain *b,
+struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct planner *pl,
 				  const struct netpol_agent_calls *c)
 {
 	struct netpol_log *n = MUST(calloc(1, sizeof(*n)));
 
-	*n = (struct netpol_log){loop, b, brain_netpol(b), *c, NLSOCK_CLOSED};
+	*n = (struct netpol_log){loop, pl, planner_netpol(pl), *c, NLSOCK_CLOSED};
 	n->count = loop_timer(loop, count, n);
 	n->lookup = loop_timer(loop, write_unnamed, n);
 	n->review = loop_timer(loop, review, n);

@@ -18,7 +18,7 @@
 struct netpol_log;
 
 /* All but `c` is borrowed. Never NULL. */
-struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct brain *b,
+struct netpol_log *netpol_log_new(struct loop *loop, const char *run_dir, struct planner *pl,
 				  const struct netpol_agent_calls *c);
 void netpol_log_free(struct netpol_log *n);
 

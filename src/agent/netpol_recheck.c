@@ -69,7 +69,8 @@ static void request(struct netpol_recheck *n)
 }
 
 /* A connection that was deleted would come back with the server's next packet, so it is marked. */
-static int judge(struct netpol_recheck *n, const struct own *own, const struct flows_connection *c)
+static int judge(struct netpol_recheck *n, const struct local_pods *own,
+		 const struct flows_connection *c)
 {
 	struct packets_connection judged = {0};
 	bool ends;
@@ -92,7 +93,7 @@ static int judge(struct netpol_recheck *n, const struct own *own, const struct f
 }
 
 /* 1 = more is to come, 0 = that was all, or -errno. */
-static int judge_slice(struct netpol_recheck *n, const struct own *own)
+static int judge_slice(struct netpol_recheck *n, const struct local_pods *own)
 {
 	const uint64_t end_us = clock_us() + SLICE_US;
 	struct flows_connection c;
@@ -129,7 +130,7 @@ static void recheck(void *arg)
 	const uint64_t now_ms = loop_now_ms(n->loop), began_us = clock_cpu_us();
 	const bool is_current = kernel_is_current(n->np);
 	const bool may_run = is_current || now_ms >= n->due_ms + BEHIND_MS;
-	const struct own *own = may_run ? netpol_own(n->np) : NULL;
+	const struct local_pods *own = may_run ? netpol_own(n->np) : NULL;
 	const unsigned n_ended = n->n_ended;
 	int r;
 

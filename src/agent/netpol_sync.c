@@ -32,13 +32,13 @@ static void list(struct agent *a, struct netpol *np, const struct sync_job *job)
 static bool apply(struct agent *a, struct netpol *np, const struct sync_job *job)
 {
 	const struct op_failure *failures = NULL;
-	const size_t n = circle_apply(a, &job->plan, &failures);
+	const size_t n = reconcile_apply(a, &job->plan, &failures);
 	const bool had_failed = np->sync.failed;
 	const bool goes_on = sync_applied(np, &job->plan, failures, n, loop_now_ms(a->loop));
 
 	if (job->n_repairs) {
 		journal_repair(&a->journal,
-			       converge_policy_repair(a->brain, job->plan.ops, job->n_repairs));
+			       converge_policy_repair(a->planner, job->plan.ops, job->n_repairs));
 		journal_end(&a->journal);
 	}
 	if (np->sync.failed && !had_failed)
@@ -50,7 +50,7 @@ void netpol_sync_run(void *agent)
 {
 	const uint64_t end_ms = clock_ms() + TURN_MS;
 	struct agent *a = agent;
-	struct netpol *np = brain_netpol(a->brain);
+	struct netpol *np = planner_netpol(a->planner);
 	struct event after = {.type = EVENT_TIMER};
 	struct sync_job job;
 
@@ -67,14 +67,14 @@ void netpol_sync_run(void *agent)
 			malloc_trim(0);
 	} while (job.type != SYNC_IDLE && clock_ms() < end_ms);
 	a->policy_sync_ms = 0;
-	circle_feed(a, after);
+	reconcile_feed(a, after);
 }
 
 /* Setting a timer again would cancel it if it is about to fire, and steady events would starve
  * it. */
 void netpol_sync_follow(struct agent *a)
 {
-	const uint64_t due_ms = MAX(sync_due_ms(brain_netpol(a->brain)), (uint64_t)1);
+	const uint64_t due_ms = MAX(sync_due_ms(planner_netpol(a->planner)), (uint64_t)1);
 
 	if (due_ms != a->policy_sync_ms)
 		loop_timer_at(a->policy_sync, due_ms);

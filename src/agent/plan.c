@@ -10,7 +10,7 @@ static void feed_diff(void *arg, const struct object *o)
 	diff_feed(arg, o);
 }
 
-int plan_print(struct os *os, struct brain *b, FILE *out)
+int plan_print(struct os *os, struct planner *pl, FILE *out)
 {
 	struct arena arena;
 	struct err err = {0};
@@ -21,7 +21,7 @@ int plan_print(struct os *os, struct brain *b, FILE *out)
 	int n, n_ops = 0;
 
 	arena_init(&arena, 0);
-	diff_begin(&diff, brain_want(b), OBJECT_ALL, brain_sweep(b), &arena);
+	diff_begin(&diff, planner_want(pl), OBJECT_ALL, planner_sweep(pl), &arena);
 	if (kernel_dump(os, &what, &taken, &err) < 0) {
 		fprintf(out, "Cannot read the kernel's state: %s\n", err.text);
 		arena_fini(&arena);

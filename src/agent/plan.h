@@ -10,7 +10,7 @@
 
 /* Reads the kernel's state and prints the ops that `b` would apply, but applies none. `os` must
  * know the names of `b`. Returns their number, or -1 if the kernel's state cannot be read. */
-int plan_print(struct os *os, struct brain *b, FILE *out);
+int plan_print(struct os *os, struct planner *pl, FILE *out);
 
 /* Prints the lines of `then` that `now` does not have. */
 void plan_print_lines(const char *label, const char *now, const char *then, FILE *out);

@@ -4,21 +4,21 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "agent/podway.h"
+#include "agent/forward_probe.h"
 #include "base/log.h"
 #include "core/reach/reach.h"
-#include "os/net/knock.h"
+#include "os/net/udp_probe.h"
 
 struct reach_agent {
 	struct loop *loop;
-	struct brain *brain;
+	struct planner *planner;
 	reach_agent_fn *fn;
 	void *arg;
 	struct ping ping;
-	struct knock knock;
+	struct udp_probe udp_probe;
 	struct reach reach;
 	struct reach_needs needs;
-	struct podway_agent podway;
+	struct forward_probe_agent forward_probe;
 	struct loop_watch *timer, *echoes[IPV__COUNT];
 	uint64_t sent_us;
 	uint32_t uplink;    /* its index */
@@ -41,7 +41,7 @@ static void on_packet(void *arg, const struct ping_echo *e)
 			       e->at_us > p->sent_us ? (uint32_t)(e->at_us - p->sent_us) : 0);
 }
 
-static void on_refusal(void *arg, const struct knock_packet *k)
+static void on_refusal(void *arg, const struct udp_probe_packet *k)
 {
 	const enum reach_packet packet = k->expires    ? REACH_EXPIRING
 					 : k->software ? REACH_UDP_SOFTWARE
@@ -54,15 +54,15 @@ static void on_refusal(void *arg, const struct knock_packet *k)
 
 static void choose(struct reach_agent *p)
 {
-	const struct uplink *uplink = brain_uplink(p->brain);
+	const struct uplink *uplink = planner_uplink(p->planner);
 	uint32_t mtu_bytes[IPV__COUNT];
-	struct brain_keep know;
+	struct planner_snapshot know;
 	struct netconf net;
 
-	if (!brain_keep_version(p->brain) || !uplink)
+	if (!planner_snapshot_version(p->planner) || !uplink)
 		return;
-	brain_keep(p->brain, &know);
-	brain_busiest(p->brain, &net);
+	planner_snapshot(p->planner, &know);
+	planner_busiest(p->planner, &net);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		mtu_bytes[v6] = backend_mtu(&net, uplink, v6);
 	if (memcmp(mtu_bytes, p->reach.mtu_bytes, sizeof(mtu_bytes)) != 0 ||
@@ -83,16 +83,16 @@ static void send_all(struct reach_agent *p)
 
 		for (size_t j = 0; j < n; j++) {
 			const struct reach_ask *a = &asks[j];
-			const struct knock_packet udp = {a->to,
-							 round,
-							 a->size_bytes,
-							 a->packet != REACH_UDP,
-							 a->packet == REACH_EXPIRING,
-							 p->reach.gateway[!ip_is_v4(&a->to)]};
+			const struct udp_probe_packet udp = {a->to,
+							     round,
+							     a->size_bytes,
+							     a->packet != REACH_UDP,
+							     a->packet == REACH_EXPIRING,
+							     p->reach.gateway[!ip_is_v4(&a->to)]};
 
 			if (a->packet == REACH_ECHO)
 				ping_send(&p->ping, &a->to, round, a->size_bytes);
-			else if (knock_send(&p->knock, &udp) < 0)
+			else if (udp_probe_send(&p->udp_probe, &udp) < 0)
 				reach_not_sent(&p->reach, a);
 		}
 	}
@@ -138,7 +138,7 @@ static void on_time(void *arg)
 	struct reach_peer was[REACH_PEERS];
 
 	ping_read(&p->ping, on_packet, p);
-	knock_read(&p->knock, on_refusal, p);
+	udp_probe_read(&p->udp_probe, on_refusal, p);
 	memcpy(was, p->reach.peers, sizeof(was));
 	reach_end(&p->reach, now_ms);
 	for (size_t i = 0; i < p->reach.n; i++)
@@ -148,11 +148,12 @@ static void on_time(void *arg)
 	p->n_hurried -= p->n_hurried > 0;
 	loop_timer_at(p->timer, now_ms + (p->n_hurried ? REACH_OPEN_MS : reach_wait_ms(&p->reach)));
 	tell(p);
-	podway_agent_round(&p->podway, &p->reach);
+	forward_probe_agent_round(&p->forward_probe, &p->reach);
 }
 
-struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct standin *standin,
-				    struct brain *brain, reach_agent_fn *fn, void *arg)
+struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping,
+				    struct probe_veth *probe_veth, struct planner *planner,
+				    reach_agent_fn *fn, void *arg)
 {
 	struct reach_agent *p;
 
@@ -160,14 +161,14 @@ struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct
 		return NULL;
 	p = MUST(calloc(1, sizeof(*p)));
 	p->loop = loop;
-	p->brain = brain;
+	p->planner = planner;
 	p->fn = fn;
 	p->arg = arg;
 	p->ping = *ping;
 	*ping = PING_CLOSED;
-	p->podway = (struct podway_agent){standin, loop, brain, fn, arg};
-	podway_agent_open(&p->podway);
-	knock_open(&p->knock);
+	p->forward_probe = (struct forward_probe_agent){probe_veth, loop, planner, fn, arg};
+	forward_probe_agent_open(&p->forward_probe);
+	udp_probe_open(&p->udp_probe);
 	p->timer = loop_timer(loop, on_time, p);
 	loop_timer_at(p->timer, loop_now_ms(loop) + REACH_SOON_MS);
 	return p;
@@ -214,9 +215,9 @@ void reach_agent_free(struct reach_agent *p)
 		return;
 	loop_watch_free(p->timer);
 	reach_agent_listen(p, false);
-	podway_agent_close(&p->podway);
+	forward_probe_agent_close(&p->forward_probe);
 	ping_close(&p->ping);
-	knock_close(&p->knock);
+	udp_probe_close(&p->udp_probe);
 	free(p);
 }
 

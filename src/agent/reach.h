@@ -9,17 +9,18 @@
 #include "model/reach.h"
 #include "os/loop.h"
 #include "os/net/ping.h"
-#include "os/net/standin.h"
+#include "os/net/probe_veth.h"
 
 struct reach_agent;
 
-/* Gets EVENT_MEASURED after each round, EVENT_PODWAY and EVENT_ECHO. */
+/* Gets EVENT_MEASURED after each round, EVENT_FORWARD_PROBE and EVENT_ECHO. */
 typedef void reach_agent_fn(void *arg, const struct event *ev);
 
 /* Takes over `ping`, whose sockets were opened before the sandbox. NULL if they are closed.
  * `standin` is borrowed. */
-struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping, struct standin *standin,
-				    struct brain *brain, reach_agent_fn *fn, void *arg);
+struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping,
+				    struct probe_veth *probe_veth, struct planner *planner,
+				    reach_agent_fn *fn, void *arg);
 /* For a change of backend: sends requests, and reads each echo at once. `p` may be NULL. */
 void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n);
 void reach_agent_listen(struct reach_agent *p, bool on);

@@ -34,7 +34,7 @@ enum outcome {
 struct saved {
 	struct loop *loop;
 	const struct opts *opts;
-	struct brain *brain;
+	struct planner *planner;
 	struct loop_watch *timer;
 	struct child *child;
 	bool armed;
@@ -43,7 +43,8 @@ struct saved {
 	void *hurried_arg;
 	uint64_t hurried_version, hurried_ms;
 	uint64_t store_id;
-	uint64_t version; /* brain_keep_version() of what was written last, or is being written */
+	uint64_t
+		version; /* planner_snapshot_version() of what was written last, or is being written */
 	uint64_t random;
 	char problem[sizeof(((struct err *)0)->text)];
 };
@@ -333,7 +334,7 @@ void saved_state_free(struct saved_state *f)
 
 /* ---- writing ---- */
 
-static int write_to(const struct saved *s, const char *dir, const struct brain_keep *keep,
+static int write_to(const struct saved *s, const char *dir, const struct planner_snapshot *keep,
 		    struct err *err)
 {
 	char source[SOURCE_MAX], machine[CONF_MACHINE_ID_SIZE], json[NETCONF_JSON_SIZE],
@@ -356,8 +357,8 @@ static int write_to(const struct saved *s, const char *dir, const struct brain_k
 	int r;
 
 	file_in_dir(dir, SAVED_NAME, path);
-	r = brain_config_of(s->brain, LINK_WIREGUARD) &&
-			    backend_transport(brain_config_of(s->brain, LINK_WIREGUARD)).psk
+	r = planner_config_of(s->planner, LINK_WIREGUARD) &&
+			    backend_transport(planner_config_of(s->planner, LINK_WIREGUARD)).psk
 		    ? file_new_open_secret(path, 0600, &file, err)
 		    : file_new_open(path, &file, err);
 	if (r < 0)
@@ -387,10 +388,10 @@ static int write_out(void *arg, struct err *err)
 {
 	const struct saved *s = arg;
 	char path[FILE_PATH_SIZE];
-	struct brain_keep keep;
+	struct planner_snapshot keep;
 	int r;
 
-	brain_keep(s->brain, &keep);
+	planner_snapshot(s->planner, &keep);
 	r = write_to(s, s->opts->state_dir, &keep, err);
 	if (r == 0)
 		return file_remove(file_in_dir(s->opts->run_dir, SAVED_NAME, path), err);
@@ -406,7 +407,7 @@ static void wake_in(struct saved *s, uint64_t ms)
 
 void saved_look(struct saved *s)
 {
-	uint64_t version = brain_keep_version(s->brain);
+	uint64_t version = planner_snapshot_version(s->planner);
 
 	if (version != 0 && version != s->version && !s->armed && !s->child && !s->hurried)
 		wake_in(s, WRITE_MS);
@@ -452,7 +453,7 @@ static void on_timer(void *arg)
 {
 	const struct child_conf conf = {((struct saved *)arg)->loop, write_out, on_written, arg};
 	struct saved *s = arg;
-	uint64_t version = brain_keep_version(s->brain);
+	uint64_t version = planner_snapshot_version(s->planner);
 	struct err err;
 
 	s->armed = false;
@@ -470,13 +471,13 @@ static void on_timer(void *arg)
 
 /* ---- life ---- */
 
-struct saved *saved_new(struct loop *loop, const struct opts *o, struct brain *b)
+struct saved *saved_new(struct loop *loop, const struct opts *o, struct planner *pl)
 {
 	struct saved *s = MUST(calloc(1, sizeof(*s)));
 
 	s->loop = loop;
 	s->opts = o;
-	s->brain = b;
+	s->planner = pl;
 	s->timer = loop_timer(loop, on_timer, s);
 	s->random = loop_now_ms(loop) | 1;
 	return s;
@@ -490,7 +491,7 @@ void saved_free(struct saved *s)
 	if (!s)
 		return;
 	/* A child that is still writing may be killed before it is done: write the file here. */
-	version = brain_keep_version(s->brain);
+	version = planner_snapshot_version(s->planner);
 	if (version != 0 && (version != s->version || s->child) && write_out(s, &err) != 0)
 		log_warn("last_good.not_kept_at_end", "why=\"%s\"", err.text);
 	child_free(s->child);
@@ -512,7 +513,7 @@ void saved_hurry(struct saved *s, loop_fire_fn *fn, void *arg)
 {
 	s->hurried = fn;
 	s->hurried_arg = arg;
-	s->hurried_version = brain_keep_version(s->brain);
+	s->hurried_version = planner_snapshot_version(s->planner);
 	s->hurried_ms = loop_now_ms(s->loop) + HURRY_MS;
 	loop_timer_at(s->timer, 0);
 }

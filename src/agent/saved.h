@@ -43,13 +43,13 @@ void saved_state_free(struct saved_state *f);
 struct saved;
 
 /* Borrows all three. */
-struct saved *saved_new(struct loop *loop, const struct opts *o, struct brain *b);
+struct saved *saved_new(struct loop *loop, const struct opts *o, struct planner *pl);
 /* Writes what has changed since the last write, and waits for the disk. NULL is fine. */
 void saved_free(struct saved *s);
 
 /* The source has reported `ev`. */
 void saved_event(struct saved *s, const struct event *ev);
-/* Plans a write if the brain knows something new. O(1). */
+/* Plans a write if the planner knows something new. O(1). */
 void saved_look(struct saved *s);
 /* Writes it now, and calls `fn` after that, also after a failure. */
 void saved_hurry(struct saved *s, loop_fire_fn *fn, void *arg);

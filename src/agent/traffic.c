@@ -245,14 +245,15 @@ static void fill(struct traffic_picture *p, const struct traffic *t)
 
 static bool is_of_node(void *own, const struct review_flow *f)
 {
-	return own_at(own, &f->flow.from) || own_at(own, &f->flow.to) || review_has_via(f);
+	return local_pods_at(own, &f->flow.from) || local_pods_at(own, &f->flow.to) ||
+	       review_has_via(f);
 }
 
 const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *np,
 				      const struct netpol_agent *agent)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct own *own = netpol_own(np);
+	const struct local_pods *own = netpol_own(np);
 	const uint64_t began_ms = clock_ms();
 	struct traffic_packets *packets = arena_new(&a, struct traffic_packets);
 	struct review review;

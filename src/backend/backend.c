@@ -182,10 +182,10 @@ bool backend_is_named(const struct netconf *net, const struct lease *l)
 
 bool backend_is_heard(const struct netconf *net, const struct lease *l)
 {
-	return backend_is_named(net, l) || (l->also << 7 | l->also_mark) == backend_way(net);
+	return backend_is_named(net, l) || (l->also << 7 | l->also_mark) == backend_path(net);
 }
 
-uint16_t backend_way(const struct netconf *net)
+uint16_t backend_path(const struct netconf *net)
 {
 	return (uint16_t)(net->backend << 7 | backend_vni_mark(net));
 }
@@ -210,7 +210,7 @@ bool backend_runs_beside(const struct netconf *net, const struct netconf *second
 	const struct transport t = backend_transport(net), s = backend_transport(second);
 
 	return backend_find(second->backend) && is_in_kernel(&s) &&
-	       (is_in_kernel(&t) || !s.encrypted) && backend_way(net) != backend_way(second) &&
+	       (is_in_kernel(&t) || !s.encrypted) && backend_path(net) != backend_path(second) &&
 	       (!share_a_port(&s, &t) || (s.kind == t.kind && s.gbp == t.gbp));
 }
 

@@ -158,7 +158,7 @@ bool backend_is_named(const struct netconf *net, const struct lease *l);
 /* Does the lease name it, or say that its node also hears it? */
 bool backend_is_heard(const struct netconf *net, const struct lease *l);
 /* Backend and backend_vni_mark() as one number of 11 bits. */
-uint16_t backend_way(const struct netconf *net);
+uint16_t backend_path(const struct netconf *net);
 /* Can a node have both transports at once, and tell by a lease which one leads to a peer? */
 bool backend_runs_beside(const struct netconf *net, const struct netconf *second);
 /* Can it also go from one to the other while it runs, peer by peer? */

@@ -150,7 +150,7 @@ static void want_link(const struct side *s, struct arena *a, struct netstate *re
 		.vni = c->vni,
 		.port = in->transport->port[s->v6],
 		.local = *uplink_source(in->uplink, s->v6),
-		.lower = in->uplink->wider_way ? DEV_NONE : DEV_UPLINK,
+		.lower = in->uplink->wider_path ? DEV_NONE : DEV_UPLINK,
 		.learning = c->learning,
 		.gbp = c->gbp,
 	};

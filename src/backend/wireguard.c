@@ -171,7 +171,7 @@ static bool is_behind_nat(const struct backend_input *in, const struct ip *peer)
 
 /* The ways beside the published address (model/wg_peer.h). The relay takes a peer's own relay
  * address from it, and all others take all of them from the relay. */
-static void add_ways(const struct backend_input *in, const struct peer *p, struct wg_peer *peer)
+static void add_paths(const struct backend_input *in, const struct peer *p, struct wg_peer *peer)
 {
 	const struct ip local = offer_local(&offers_at(in->offers, p->offer)->half[IPV4]);
 	const struct lease_half *half = &p->lease.half[IPV4];
@@ -221,7 +221,7 @@ static struct wg_peer peer_of(const struct backend_input *in, const struct peer 
 	};
 
 	peer.allowed[v6] = p->lease.half[v6].subnet;
-	add_ways(in, p, &peer);
+	add_paths(in, p, &peer);
 	return peer;
 }
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "agent/front.h"
+#include "agent/control.h"
 #include "agent/opts.h"
 #include "agent/opts_notes.h"
 #include "agent/recorder.h"
@@ -123,7 +123,7 @@ int commands_relay(const char *command, const char *request, const char *run_dir
 		err_set(&err, -EPROTO, "the agent's answer was cut off. Try again");
 	}
 	fprintf(stderr, "loden %s: %s\n", command, err.text);
-	return FRONT_NO_AGENT;
+	return CONTROL_NO_AGENT;
 }
 
 int commands_status(int argc, char *argv[])

@@ -15,7 +15,7 @@
 #include <string.h>
 #include <yaml.h>
 
-#include "agent/cni/keep.h"
+#include "agent/cni/installer.h"
 #include "base/commit.h"
 #include "base/text.h"
 #include "cli/bundle.h"
@@ -85,7 +85,7 @@ static const struct command {
 	 "show what the agent would change now, or with another configuration", 2},
 	{"rotate-key", commands_rotate_key, "give this node a new WireGuard key"},
 	{"alive", commands_alive, "does the agent answer? for liveness probes"},
-	{"install-cni", cni_keep_main, "install the CNI plugins and their configuration"},
+	{"install-cni", cni_installer_main, "install the CNI plugins and their configuration"},
 	{"uninstall", uninstall_main, "remove everything that Loden has set up on this node"},
 	{"version", version_main, "print the versions of Loden and its libraries"},
 	{"help", help_main, "print this list"},
@@ -184,7 +184,7 @@ int main(int argc, char *argv[])
 	if (!strcmp(name, "flanneld"))
 		return commands_agent(argc, argv);
 	if (!strcmp(name, "install-conf"))
-		return cni_keep_conf_main(argc, argv);
+		return cni_installer_conf_main(argc, argv);
 	if (argc < 2) {
 		help(stderr);
 		return 2;

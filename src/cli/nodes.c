@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "agent/front.h"
+#include "agent/control.h"
 #include "agent/opts.h"
 #include "cli/commands.h"
 #include "core/reach/survey.h"
@@ -117,13 +117,13 @@ static int list(struct tour *t, const char *run_dir, struct err *err)
 	if (!answer)
 		return -EPROTO;
 	while (fgets(line, sizeof(line), answer)) {
-		if (code == FRONT_READY && survey_read(line, &n))
+		if (code == CONTROL_READY && survey_read(line, &n))
 			add(t, &n);
-		else if (code != FRONT_READY)
+		else if (code != CONTROL_READY)
 			err_set(err, 0, "%.*s", (int)strcspn(line, "\n"), line);
 	}
 	fclose(answer);
-	return code == FRONT_READY ? 0 : -EPROTO;
+	return code == CONTROL_READY ? 0 : -EPROTO;
 }
 
 /* After the tour, whose packets cause handshakes. False: the backend has none. */
@@ -135,7 +135,7 @@ static bool add_handshakes(const char *run_dir, struct reach_peer *peers, size_t
 	struct arena arena = {0};
 	char line[200];
 
-	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+	while (answer && code == CONTROL_READY && fgets(line, sizeof(line), answer)) {
 		char *rest, *word = strtok_r(line, " ", &rest);
 		const long long age_s = word ? strtoll(rest, NULL, 10) : -1;
 		const struct reach_handshake last = {
@@ -187,7 +187,7 @@ static int measure_all(const char *run_dir, bool json)
 		fprintf(stderr, "loden nodes: %s\n", err.text);
 		free(t.nodes);
 		free(t.sent_us);
-		return FRONT_NO_AGENT;
+		return CONTROL_NO_AGENT;
 	}
 	while (make_pass(&t))
 		;
@@ -207,7 +207,7 @@ int nodes_main(int argc, char *argv[])
 
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0) {
 		fprintf(stderr, "loden nodes: %s\nSee: loden nodes --help\n", err.text);
-		return FRONT_NO_AGENT;
+		return CONTROL_NO_AGENT;
 	}
 	if (o.help) {
 		puts("Usage: loden nodes [--all] [--json] [--run-dir DIR]\n"

@@ -30,7 +30,7 @@
 #include "os/add_failure.h"
 #include "os/kernel/flanneld.h"
 #include "os/kernel/kernel.h"
-#include "os/net/standin.h"
+#include "os/net/probe_veth.h"
 #include "os/nft/hostports.h"
 #include "os/ports.h"
 #include "wire/cni/merge.h"
@@ -49,7 +49,7 @@ extern char **environ;
 
 struct job {
 	const struct opts *opts;
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct os *os;
 	struct adopt adopt;
 	struct os_names names;
@@ -620,12 +620,12 @@ static void remove_files(struct job *j)
 }
 
 /* An agent that is killed leaves it. */
-static void remove_standin(const struct job *j)
+static void remove_probe_veth(const struct job *j)
 {
-	struct standin s;
+	struct probe_veth s;
 
-	standin_open(&s, j->conf.instance, false);
-	if (standin_detach(&s))
+	probe_veth_open(&s, j->conf.instance, false);
+	if (probe_veth_detach(&s))
 		printf("removed  link %s\n", s.name);
 }
 
@@ -650,7 +650,7 @@ static int uninstall(struct job *j, struct opts *o, bool all, struct err *err)
 	if (j->cni)
 		r = refuse_beside_flannel(j, err);
 	if (r == 0) {
-		remove_standin(j);
+		remove_probe_veth(j);
 		handle_lease(j, o);
 		r = find_overlays(j, err);
 	}

@@ -24,7 +24,7 @@ static int by_subnet(const void *a, const void *b)
 	return cidr_cmp(a, b);
 }
 
-void adopt_seal(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a)
+void adopt_leak_guard(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a)
 {
 	rule->n_sealed = 0;
 	if (!n)
@@ -76,7 +76,7 @@ static bool route_may_go(const struct adopt *rule, const struct route *r)
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);
 	if (r->type == ROUTE_UNREACHABLE && r->proto == ROUTE_PROTO_LODEN &&
 	    cidr_eq(&r->dst, &rule->earlier[!ip_is_v4(&r->dst.ip)]))
-		return true; /* the seal of the Network before a change */
+		return true; /* the leak guard of the Network before a change */
 	/* On a foreign link only the mark shows that it is ours. Another instance has the same
 	 * mark, but another Network. */
 	return r->proto == ROUTE_PROTO_LODEN && in_network(rule, &r->dst);
@@ -171,7 +171,7 @@ bool adopt_may_delete(const struct adopt *rule, const struct object *have)
 		return route_may_go(rule, have->route);
 	case OBJECT_NFT_TABLE:
 		return table_may_go(rule, have->nft_table);
-	case OBJECT_WITNESS:
+	case OBJECT_LIVENESS_ROUTE:
 	case OBJECT_NFT_SET:
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_NFT_CHAIN:

@@ -67,7 +67,7 @@ struct adopt {
 };
 
 /* Sets rule->sealed, after leases_judge(). */
-void adopt_seal(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a);
+void adopt_leak_guard(struct adopt *rule, const struct peer *peers, size_t n, struct arena *a);
 
 /* May `have`, which is not wanted, be deleted? */
 bool adopt_may_delete(const struct adopt *rule, const struct object *have);

@@ -1,33 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/change.h"
 
-#include "core/brain.h"
+#include "core/planner.h"
 
 /* ---- configurations ---- */
 
-static bool is_same_way(const struct netconf *a, const struct netconf *b)
+static bool is_same_path(const struct netconf *a, const struct netconf *b)
 {
-	return backend_way(a) == backend_way(b);
+	return backend_path(a) == backend_path(b);
 }
 
 bool change_may_follow(const struct change *c, const struct netconf *was, const struct netconf *is)
 {
 	return !change_is_on(c) || !c->moves || !backend_moves(is, was) ||
-	       is_same_way(is, &c->second);
+	       is_same_path(is, &c->second);
 }
 
-static void begin(struct brain *b, const struct netconf *main, const struct netconf *second)
+static void begin(struct planner *pl, const struct netconf *main, const struct netconf *second)
 {
-	struct change *c = &b->learnt.change;
+	struct change *c = &pl->learnt.change;
 
 	*c = (struct change){.second = *second,
 			     .third = c->third,
 			     .moves = backend_moves(main, second),
-			     .begin_ms = b->now_ms,
-			     .progress_ms = b->now_ms,
+			     .begin_ms = pl->now_ms,
+			     .progress_ms = pl->now_ms,
 			     .asks = c->asks,
-			     .ask_ms = b->now_ms,
-			     .tick_ms = b->now_ms};
+			     .ask_ms = pl->now_ms,
+			     .tick_ms = pl->now_ms};
 }
 
 static void end(struct change *c)
@@ -35,19 +35,19 @@ static void end(struct change *c)
 	*c = (struct change){.third = c->third, .asks = c->asks};
 }
 
-void change_follow(struct brain *b, const struct netconf *net)
+void change_follow(struct planner *pl, const struct netconf *net)
 {
-	struct learnt *l = &b->learnt;
-	const bool back = change_is_on(&l->change) && is_same_way(net, &l->change.second);
-	const bool was_blocked = change_is_blocked(b);
+	struct learnt *l = &pl->learnt;
+	const bool back = change_is_on(&l->change) && is_same_path(net, &l->change.second);
+	const bool was_blocked = change_is_blocked(pl);
 
-	change_follow_direct(b, net);
+	change_follow_direct(pl, net);
 	if (!l->have_own || !backend_runs_beside(net, &l->net)) {
 		if (!backend_runs_beside(net, &l->change.second))
 			end(&l->change);
 		return;
 	}
-	begin(b, net, &l->net);
+	begin(pl, net, &l->net);
 	l->change.unoffered = was_blocked;
 	leases_settle(&l->leases);
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
@@ -57,10 +57,10 @@ void change_follow(struct brain *b, const struct netconf *net)
 	}
 }
 
-void change_resume(struct brain *b, const struct netconf *second)
+void change_resume(struct planner *pl, const struct netconf *second)
 {
-	if (backend_runs_beside(&b->learnt.net, second))
-		begin(b, &b->learnt.net, second);
+	if (backend_runs_beside(&pl->learnt.net, second))
+		begin(pl, &pl->learnt.net, second);
 }
 
 /* ---- peers ---- */
@@ -72,25 +72,25 @@ static bool may_send(const struct netconf *net, const struct lease *l)
 
 /* Others keep a transport for as long as our lease says that we may send by it. So the source must
  * have said that before we do, and we stop before it says the opposite. */
-static bool we_may_send(const struct brain *b, const struct netconf *net)
+static bool we_may_send(const struct planner *pl, const struct netconf *net)
 {
-	const struct lease *shown = &b->learnt.change.own, *told = b->published.lease.backend
-									   ? &b->published.lease
-									   : &b->learnt.own;
+	const struct lease *shown = &pl->learnt.change.own, *told = pl->published.lease.backend
+									    ? &pl->published.lease
+									    : &pl->learnt.own;
 
-	return !b->learnt.change.moves || ((!shown->backend || may_send(net, shown)) &&
-					   (!told->backend || may_send(net, told)));
+	return !pl->learnt.change.moves || ((!shown->backend || may_send(net, shown)) &&
+					    (!told->backend || may_send(net, told)));
 }
 
-int change_check(const struct brain *b, const struct netconf *net, const struct peer *p,
+int change_check(const struct planner *pl, const struct netconf *net, const struct peer *p,
 		 struct err *err)
 {
-	const struct offer *offer = offers_at(&b->learnt.leases.offers, p->offer);
+	const struct offer *offer = offers_at(&pl->learnt.leases.offers, p->offer);
 	int r = 0;
 
 	for (int v6 = 0; v6 < IPV__COUNT && r == 0; v6++) {
 		if (net->enabled[v6] && cidr_is_set(&p->lease.half[v6].subnet))
-			r = backend_check_peer(net, &b->learnt.uplink, &p->lease.half[v6],
+			r = backend_check_peer(net, &pl->learnt.uplink, &p->lease.half[v6],
 					       &offer->half[v6], v6, err);
 	}
 	return r;
@@ -103,7 +103,7 @@ static bool turns_back(const struct learnt *l)
 	const struct change *c = &l->change;
 
 	return c->third.backend && c->named[1] &&
-	       (!c->named[0] || backend_way(&c->second) > backend_way(&l->net));
+	       (!c->named[0] || backend_path(&c->second) > backend_path(&l->net));
 }
 
 /* If that fails, two nodes in different changes would wait for each other. So the one with the
@@ -120,9 +120,9 @@ static bool is_given_up(const struct peer *p)
 	return p->n_silent >= CHANGE_GIVE_UP;
 }
 
-bool change_awaits(const struct brain *b, const struct peer *p)
+bool change_awaits(const struct planner *pl, const struct peer *p)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const enum peer_state state = p->state[netconf_leads6(&l->net)];
 
 	return (state == PEER_OK || state == PEER_OTHER) && !is_given_up(p) &&
@@ -134,20 +134,20 @@ struct choice {
 	bool by_main, by_second; /* we may send */
 };
 
-static void choose(const struct brain *b, const struct choice *c, struct peer *p)
+static void choose(const struct planner *pl, const struct choice *c, struct peer *p)
 {
 	const bool hears_main = backend_is_heard(&c->main, &p->lease);
 	const bool hears_second = backend_is_heard(&c->second, &p->lease);
-	const bool by_main = hears_main && change_check(b, &c->main, p, NULL) == 0;
-	const bool proven = p->lease.moved || !b->conf.probes;
+	const bool by_main = hears_main && change_check(pl, &c->main, p, NULL) == 0;
+	const bool proven = p->lease.moved || !pl->conf.probes;
 
-	p->both = b->learnt.change.moves && p->lease.changes && by_main && hears_second &&
-		  change_check(b, &c->second, p, NULL) == 0;
+	p->both = pl->learnt.change.moves && p->lease.changes && by_main && hears_second &&
+		  change_check(pl, &c->second, p, NULL) == 0;
 	if (p->both)
 		p->needs_second = c->by_second && !(c->by_main && proven);
 	else
 		p->needs_second = hears_second && !by_main &&
-				  (hears_main || !is_estranged(&b->learnt, &p->lease));
+				  (hears_main || !is_estranged(&pl->learnt, &p->lease));
 	p->second = p->needs_second && (c->by_second || !p->lease.changes);
 	p->withheld =
 		p->lease.changes && !p->both && (p->needs_second ? !c->by_second : !c->by_main);
@@ -171,34 +171,34 @@ static void survey(struct learnt *l)
 	}
 }
 
-void change_choose(struct brain *b)
+void change_choose(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct choice c;
 
-	if (!brain_second(b, &c.second))
+	if (!planner_second(pl, &c.second))
 		return;
-	brain_net(b, &c.main);
+	planner_net(pl, &c.main);
 	leases_settle(&l->leases);
 	survey(l);
-	c.by_main = we_may_send(b, &c.main);
-	c.by_second = we_may_send(b, &c.second);
+	c.by_main = we_may_send(pl, &c.main);
+	c.by_second = we_may_send(pl, &c.second);
 	for (size_t i = 0; i < l->leases.n; i++)
-		choose(b, &c, &l->leases.peers[i]);
+		choose(pl, &c, &l->leases.peers[i]);
 }
 
-void change_count(struct brain *b)
+void change_count(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct change *c = &l->change;
 	struct change_count n = {0};
 
 	if (!change_is_on(c))
-		n.n_held = change_count_held(b);
+		n.n_held = change_count_held(pl);
 	for (size_t i = 0; change_is_on(c) && i < l->leases.n; i++) {
 		const struct peer *p = &l->leases.peers[i];
 		const bool ok = p->state[netconf_leads6(&l->net)] == PEER_OK;
-		const bool awaited = change_awaits(b, p);
+		const bool awaited = change_awaits(pl, p);
 
 		n.n_main += ok && !p->second;
 		n.n_second += ok && p->second;
@@ -209,8 +209,8 @@ void change_count(struct brain *b)
 	if (n.n_both != c->count.n_both || n.n_held != c->count.n_held ||
 	    n.n_awaited != c->count.n_awaited) {
 		c->n_idle = 0;
-		c->progress_ms = b->now_ms;
-		c->ask_ms = MIN(c->ask_ms, b->now_ms + CHANGE_SOON_MS);
+		c->progress_ms = pl->now_ms;
+		c->ask_ms = MIN(c->ask_ms, pl->now_ms + CHANGE_SOON_MS);
 	}
 	c->count = n;
 }
@@ -218,62 +218,62 @@ void change_count(struct brain *b)
 /* ---- this node ---- */
 
 /* Does the kernel have what the last leases call for, as far as it ever will? */
-static bool is_settled(const struct brain *b)
+static bool is_settled(const struct planner *pl)
 {
-	return brain_sweep(b) && b->circle == CIRCLE_IDLE && !b->wanted.stale && !b->changed &&
-	       !carry_is_busy(&b->carry);
+	return planner_sweep(pl) && pl->pass_state == PASS_IDLE && !pl->wanted.stale &&
+	       !pl->changed && !carry_is_busy(&pl->carry);
 }
 
-static bool hears_main(const struct brain *b)
+static bool hears_main(const struct planner *pl)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const bool lead = netconf_leads6(&l->net);
-	const struct lease_half half = {.mac = brain_mac(b, lead)};
+	const struct lease_half half = {.mac = planner_mac(pl, lead)};
 
-	return !b->main_lacks && backend_is_complete(backend_find(l->net.backend), &half,
-						     &b->wanted.offer.half[lead]);
+	return !pl->main_lacks && backend_is_complete(backend_find(l->net.backend), &half,
+						      &pl->wanted.offer.half[lead]);
 }
 
-static bool has_bad_routes(const struct brain *b)
+static bool has_bad_routes(const struct planner *pl)
 {
-	return b->bad[brain_leader(b)] & OBJECT_BIT(OBJECT_ROUTE);
+	return pl->bad[planner_leader(pl)] & OBJECT_BIT(OBJECT_ROUTE);
 }
 
-static void decide(struct brain *b)
+static void decide(struct planner *pl)
 {
-	struct change *c = &b->learnt.change;
-	const bool hears = hears_main(b) && !change_is_blocked(b);
-	const bool named_main = backend_is_named(&b->learnt.net, &c->own);
+	struct change *c = &pl->learnt.change;
+	const bool hears = hears_main(pl) && !change_is_blocked(pl);
+	const bool named_main = backend_is_named(&pl->learnt.net, &c->own);
 	const bool shown = c->own.backend && !backend_is_heard(&c->second, &c->own);
 
 	c->decided = true;
-	c->drained = hears && !c->count.n_unmoved && !has_bad_routes(b);
+	c->drained = hears && !c->count.n_unmoved && !has_bad_routes(pl);
 	c->by_second = c->moves && !c->drained && !named_main;
 	c->hears_both = c->by_second ? hears : !c->drained || (c->count.n_awaited && !c->unoffered);
 	if (c->by_second || c->hears_both || !shown)
 		c->end_ms = 0;
 	else if (!c->end_ms)
-		c->end_ms = b->now_ms + CHANGE_LINGER_MS;
+		c->end_ms = pl->now_ms + CHANGE_LINGER_MS;
 }
 
-bool change_step(struct brain *b)
+bool change_step(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct change *c = &l->change;
 
-	if (!change_is_on(c) || !is_settled(b))
+	if (!change_is_on(c) || !is_settled(pl))
 		return false;
 	if (turns_back(l))
 		return true;
-	decide(b);
-	if (!c->end_ms || c->end_ms > b->now_ms)
+	decide(pl);
+	if (!c->end_ms || c->end_ms > pl->now_ms)
 		return false;
 	end(c);
-	b->sealed_ms = b->now_ms;
-	b->sealed = 0;
-	b->swept = false;
+	pl->sealed_ms = pl->now_ms;
+	pl->sealed = 0;
+	pl->swept = false;
 	l->version++;
-	brain_change_now(b, OBJECT_ALL);
+	planner_change_now(pl, OBJECT_ALL);
 	return false;
 }
 
@@ -284,11 +284,11 @@ uint64_t change_wake_ms(const struct change *c, uint64_t now_ms)
 		   c->end_ms > now_ms ? c->end_ms : UINT64_MAX);
 }
 
-bool change_claim(const struct brain *b, struct claim *ret)
+bool change_claim(const struct planner *pl, struct claim *ret)
 {
-	const struct change *c = &b->learnt.change;
-	const struct netconf *named = c->by_second ? &c->second : &b->learnt.net,
-			     *also = c->by_second ? &b->learnt.net : &c->second;
+	const struct change *c = &pl->learnt.change;
+	const struct netconf *named = c->by_second ? &c->second : &pl->learnt.net,
+			     *also = c->by_second ? &pl->learnt.net : &c->second;
 
 	ret->lease.changes = true;
 	ret->lease.backend = named->backend;

@@ -64,7 +64,7 @@ struct change {
 	bool asked_all;	   /* in this round */
 };
 
-struct brain;
+struct planner;
 struct update;
 
 static inline bool change_is_on(const struct change *c)
@@ -80,56 +80,58 @@ static inline bool change_is_probing(const struct change *c)
 /* False: `is` has a third transport, and must wait. */
 bool change_may_follow(const struct change *c, const struct netconf *was, const struct netconf *is);
 /* The main transport is about to become that of `net`. */
-void change_follow(struct brain *b, const struct netconf *net);
+void change_follow(struct planner *pl, const struct netconf *net);
 /* The same from the saved state, once the main transport is set. */
-void change_resume(struct brain *b, const struct netconf *second);
+void change_resume(struct planner *pl, const struct netconf *second);
 
 /* Before and after leases_judge(): chooses the transport for each peer; counts them. */
-void change_choose(struct brain *b);
-void change_count(struct brain *b);
+void change_choose(struct planner *pl);
+void change_count(struct planner *pl);
 /* After each event. True: the node must go back to its second transport. */
-bool change_step(struct brain *b);
+bool change_step(struct planner *pl);
 uint64_t change_wake_ms(const struct change *c, uint64_t now_ms);
 /* Sets backends and VNIs. False: it is not known yet what to publish. */
-bool change_claim(const struct brain *b, struct claim *ret);
+bool change_claim(const struct planner *pl, struct claim *ret);
 
 /* Does this peer keep the second transport alive? */
-bool change_awaits(const struct brain *b, const struct peer *p);
+bool change_awaits(const struct planner *pl, const struct peer *p);
 /* Can this transport lead to the peer? 0, or -EINVAL with the reason. */
-int change_check(const struct brain *b, const struct netconf *net, const struct peer *p,
+int change_check(const struct planner *pl, const struct netconf *net, const struct peer *p,
 		 struct err *err);
 
 /* change_direct.c: for change_follow() and change_count(). */
-void change_follow_direct(struct brain *b, const struct netconf *net);
-size_t change_count_held(struct brain *b);
+void change_follow_direct(struct planner *pl, const struct netconf *net);
+size_t change_count_held(struct planner *pl);
 /* The families, as bits, in which this peer waits for proof after a switch of DirectRouting. */
-unsigned change_holds(const struct brain *b, const struct peer *p);
+unsigned change_holds(const struct planner *pl, const struct peer *p);
 
 /* change_check.c: obstacles that this node can see, and no probe shows. */
 /* The address of a node that pods would no longer reach with `net`; NULL = none. */
-const struct ip *change_unmasqueraded(const struct brain *b, const struct netconf *net);
+const struct ip *change_unmasqueraded(const struct planner *pl, const struct netconf *net);
 /* Would `net` replace ports at once, without probes? Sets the new ones; 0 = it stays. */
-bool change_new_ports(const struct brain *b, const struct netconf *net, uint16_t ret[IPV__COUNT]);
+bool change_new_ports(const struct planner *pl, const struct netconf *net,
+		      uint16_t ret[IPV__COUNT]);
 /* Sets change.firewall, from a dump. */
-void change_see_chain(struct brain *b, const struct fw_chain *have);
+void change_see_chain(struct planner *pl, const struct fw_chain *have);
 /* Must this node not offer its main transport yet? */
-bool change_is_blocked(const struct brain *b);
+bool change_is_blocked(const struct planner *pl);
 /* May change.third become the configuration now? */
-bool change_third_is_due(const struct brain *b);
+bool change_third_is_due(const struct planner *pl);
 
 /* change_ask.c: proves the new way to each peer, and finds peers that are gone. */
-void change_ask(struct brain *b, struct update *ret);
-void change_hear(struct brain *b, const struct change_echo *e);
+void change_ask(struct planner *pl, struct update *ret);
+void change_hear(struct planner *pl, const struct change_echo *e);
 
 /* change_say.c */
-void change_status(const struct brain *b, struct status_change *ret);
+void change_status(const struct planner *pl, struct status_change *ret);
 /* Why peers cannot move, if only this node knows it; else nothing. */
-void change_problem(const struct brain *b, struct conditions *ret);
+void change_problem(const struct planner *pl, struct conditions *ret);
 /* The other conditions of a change. */
-void change_conditions(const struct brain *b, struct conditions *ret);
+void change_conditions(const struct planner *pl, struct conditions *ret);
 /* Adds a line for each thing that a change to `net` would bring. `n_outside`: see EVENT_UNBOUND. */
-void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t);
+void change_foretell(struct planner *pl, const struct netconf *net, size_t n_outside,
+		     struct text *t);
 /* The same for what that change would wait for. */
-void change_foretell_obstacles(struct brain *b, const struct netconf *net, struct text *t);
+void change_foretell_obstacles(struct planner *pl, const struct netconf *net, struct text *t);
 
 #endif

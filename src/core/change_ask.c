@@ -9,7 +9,7 @@
  * If the old path is broken, no answer returns by it. Then each node sends a receipt for the
  * other's request, by the main transport. The request itself proves only the other direction. */
 #include "backend/node_of.h"
-#include "core/brain.h"
+#include "core/planner.h"
 
 #define SLICE_PEERS 32 /* their answers fit the socket's buffer */
 #define SLICE_MS    50
@@ -25,7 +25,7 @@ static_assert(BACKEND__COUNT << 7 <= CHANGE_RECEIPT, "backend_way() lies below t
 
 static uint16_t number_of(const struct netconf *net)
 {
-	return CHANGE_NUMBERS | backend_way(net);
+	return CHANGE_NUMBERS | backend_path(net);
 }
 
 static bool may_move(const struct peer *p)
@@ -34,30 +34,30 @@ static bool may_move(const struct peer *p)
 }
 
 /* The families, as bits, in which the peer's new path needs proof. */
-static unsigned to_prove(const struct brain *b, const struct peer *p)
+static unsigned to_prove(const struct planner *pl, const struct peer *p)
 {
 	if (!may_move(p))
-		return b->learnt.change.firewall[0] ? 0 : change_holds(b, p);
-	if (!backend_is_heard(&b->learnt.net, &b->published.lease))
+		return pl->learnt.change.firewall[0] ? 0 : change_holds(pl, p);
+	if (!backend_is_heard(&pl->learnt.net, &pl->published.lease))
 		return 0; /* it could not move yet */
 	return (p->state[IPV4] == PEER_OK) << IPV4 | (p->state[IPV6] == PEER_OK) << IPV6;
 }
 
-static bool is_asked(const struct brain *b, const struct peer *p)
+static bool is_asked(const struct planner *pl, const struct peer *p)
 {
-	if (!change_is_on(&b->learnt.change))
-		return change_holds(b, p);
-	return p->lease.changes && change_awaits(b, p) &&
-	       (b->learnt.change.asked_all || may_move(p));
+	if (!change_is_on(&pl->learnt.change))
+		return change_holds(pl, p);
+	return p->lease.changes && change_awaits(pl, p) &&
+	       (pl->learnt.change.asked_all || may_move(p));
 }
 
-static void move(struct brain *b, struct peer *p)
+static void move(struct planner *pl, struct peer *p)
 {
 	p->lease.moved = true;
 	p->lease.held = false;
 	p->answered = 0;
-	b->learnt.change.any_moved = true;
-	brain_lease_changed(b);
+	pl->learnt.change.any_moved = true;
+	planner_lease_changed(pl);
 }
 
 /* A live peer behind a firewall that drops echo requests is silent, too. So silence counts only if
@@ -67,32 +67,32 @@ static bool may_be_dead(const struct change *c, const struct peer *p)
 	return !may_move(p) && c->count.n_main;
 }
 
-static void count_silence(struct brain *b, struct peer *p, uint64_t n_ticks)
+static void count_silence(struct planner *pl, struct peer *p, uint64_t n_ticks)
 {
-	const uint64_t most = may_be_dead(&b->learnt.change, p) ? CHANGE_GIVE_UP : CHANGE_MUTE;
+	const uint64_t most = may_be_dead(&pl->learnt.change, p) ? CHANGE_GIVE_UP : CHANGE_MUTE;
 
 	p->n_silent = p->alive ? 0 : MIN(p->n_silent + n_ticks, most) & 0x7f;
 	p->alive = false;
 	if (p->n_silent == CHANGE_GIVE_UP)
-		brain_lease_changed(b);
+		planner_lease_changed(pl);
 }
 
 /* flannel sends no receipts. If its node answers by neither path, only a move can help. */
-static void count_held_silence(struct brain *b, struct peer *p)
+static void count_held_silence(struct planner *pl, struct peer *p)
 {
 	if (p->lease.changes)
 		return;
 	p->n_silent = p->alive ? 0 : (p->n_silent + 1) & 0x7f;
 	p->alive = false;
 	if (p->n_silent > HELD_ROUNDS)
-		move(b, p);
+		move(pl, p);
 }
 
-static void begin_round(struct brain *b)
+static void begin_round(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct change *c = &l->change;
-	const uint64_t n_ticks = (b->now_ms - c->tick_ms) / CHANGE_TICK_MS;
+	const uint64_t n_ticks = (pl->now_ms - c->tick_ms) / CHANGE_TICK_MS;
 	const bool lead = netconf_leads6(&l->net);
 
 	c->tick_ms += n_ticks * CHANGE_TICK_MS;
@@ -101,10 +101,10 @@ static void begin_round(struct brain *b)
 
 		if (cidr_eq(&p->lease.half[lead].subnet, &l->own.half[lead].subnet))
 			c->at = i; /* so all nodes begin with another peer */
-		if (change_holds(b, p))
-			count_held_silence(b, p);
-		else if (is_asked(b, p))
-			count_silence(b, p, n_ticks);
+		if (change_holds(pl, p))
+			count_held_silence(pl, p);
+		else if (is_asked(pl, p))
+			count_silence(pl, p, n_ticks);
 	}
 	c->n_left = l->leases.n;
 	c->asked_all = ++c->n_idle > QUICK;
@@ -119,17 +119,19 @@ static struct ip address_in(const struct change *c, const struct cidr *subnet)
 }
 
 /* The route that waits behind the present one has the link. */
-static bool ask_by_main(const struct brain *b, const struct cidr *subnet, struct change_ask *ret)
+static bool ask_by_main(const struct planner *pl, const struct cidr *subnet, struct change_ask *ret)
 {
 	const struct route key = {.dst = *subnet, .metric = ROUTE_METRIC_STANDBY};
-	const ptrdiff_t i = netstate_find(&b->wanted.state, &(struct object){OBJECT_ROUTE, {&key}});
-	const struct route *r = i < 0 ? NULL : netstate_at(&b->wanted.state, OBJECT_ROUTE, i).route;
-	const struct learnt *l = &b->learnt;
+	const ptrdiff_t i =
+		netstate_find(&pl->wanted.state, &(struct object){OBJECT_ROUTE, {&key}});
+	const struct route *r =
+		i < 0 ? NULL : netstate_at(&pl->wanted.state, OBJECT_ROUTE, i).route;
+	const struct learnt *l = &pl->learnt;
 
-	if (!r || !b->pass.devs.dev[r->dev].ifindex)
+	if (!r || !pl->pass.devs.dev[r->dev].ifindex)
 		return false;
 	*ret = (struct change_ask){
-		address_in(&l->change, subnet), b->pass.devs.dev[r->dev].ifindex,
+		address_in(&l->change, subnet), pl->pass.devs.dev[r->dev].ifindex,
 		r->mtu_bytes ?: backend_mtu(&l->net, &l->uplink, !ip_is_v4(&subnet->ip)),
 		number_of(&l->net)};
 	/* Clouds and rp_filter refuse the source addresses of pods. In IPv6 a source address would
@@ -146,9 +148,9 @@ static struct change_ask small_ask(struct change_ask ask, uint16_t flag)
 	return ask;
 }
 
-static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask *ret)
+static size_t ask_peer(const struct planner *pl, struct peer *p, struct change_ask *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct netconf *net = p->second ? &l->change.second : &l->net;
 	const bool lead = netconf_leads6(&l->net);
 	bool tries_small = l->change.n_idle > SMALL_AFTER;
@@ -156,7 +158,8 @@ static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask 
 	size_t n = 0;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (!(to_prove(b, p) >> v6 & 1) || !ask_by_main(b, &p->lease.half[v6].subnet, &ask))
+		if (!(to_prove(pl, p) >> v6 & 1) ||
+		    !ask_by_main(pl, &p->lease.half[v6].subnet, &ask))
 			continue;
 		if (p->probed >> v6 & 1)
 			ret[n++] = small_ask(ask, CHANGE_RECEIPT);
@@ -174,38 +177,38 @@ static size_t ask_peer(const struct brain *b, struct peer *p, struct change_ask 
 	return n;
 }
 
-void change_ask(struct brain *b, struct update *ret)
+void change_ask(struct planner *pl, struct update *ret)
 {
-	const struct leases *t = &b->learnt.leases;
-	struct change *c = &b->learnt.change;
+	const struct leases *t = &pl->learnt.leases;
+	struct change *c = &pl->learnt.change;
 
-	ret->remeasure = c->any_moved && b->learnt.losses.n;
+	ret->remeasure = c->any_moved && pl->learnt.losses.n;
 	c->any_moved = false;
-	if (!change_is_probing(c) || c->ask_ms > b->now_ms)
+	if (!change_is_probing(c) || c->ask_ms > pl->now_ms)
 		return;
-	c->ask_ms = b->now_ms + SLICE_MS;
-	if (!b->conf.probes || brain_phase(b) != PHASE_RUN) {
-		c->tick_ms = b->now_ms;
-		c->ask_ms = b->now_ms + SLOW_MS;
+	c->ask_ms = pl->now_ms + SLICE_MS;
+	if (!pl->conf.probes || planner_phase(pl) != PHASE_RUN) {
+		c->tick_ms = pl->now_ms;
+		c->ask_ms = pl->now_ms + SLOW_MS;
 		return;
 	}
-	if (b->wanted.stale || b->circle != CIRCLE_IDLE)
+	if (pl->wanted.stale || pl->pass_state != PASS_IDLE)
 		return;
 	if (!c->asks)
-		c->asks = arena_array(&b->arena, struct change_ask, SLICE_PEERS * PEER_ASKS);
+		c->asks = arena_array(&pl->arena, struct change_ask, SLICE_PEERS * PEER_ASKS);
 	if (!c->n_left)
-		begin_round(b);
+		begin_round(pl);
 	for (size_t n = 0; c->n_left && t->n && n < SLICE_PEERS; c->n_left--) {
 		struct peer *p = &t->peers[c->at = (c->at + 1) % t->n];
 
-		if (!is_asked(b, p) || p->state[netconf_leads6(&b->learnt.net)] != PEER_OK)
+		if (!is_asked(pl, p) || p->state[netconf_leads6(&pl->learnt.net)] != PEER_OK)
 			continue;
-		ret->n_asks += ask_peer(b, p, c->asks + ret->n_asks);
+		ret->n_asks += ask_peer(pl, p, c->asks + ret->n_asks);
 		n++;
 	}
 	ret->asks = c->asks;
 	if (!c->n_left || !t->n)
-		c->ask_ms = b->now_ms + (c->asked_all ? SLOW_MS : ROUND_MS);
+		c->ask_ms = pl->now_ms + (c->asked_all ? SLOW_MS : ROUND_MS);
 }
 
 /* From the peer that was asked last, backwards. */
@@ -222,19 +225,19 @@ static struct peer *find(struct learnt *l, const struct ip *ip)
 	return NULL;
 }
 
-static void prove(struct brain *b, struct peer *p, unsigned family)
+static void prove(struct planner *pl, struct peer *p, unsigned family)
 {
-	const unsigned families = to_prove(b, p);
+	const unsigned families = to_prove(pl, p);
 
 	p->small = false;
 	p->answered |= family & families;
 	if (families && (p->answered & families) == families)
-		move(b, p);
+		move(pl, p);
 }
 
-void change_hear(struct brain *b, const struct change_echo *e)
+void change_hear(struct planner *pl, const struct change_echo *e)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	const uint16_t probe = number_of(&l->net);
 	const unsigned family = 1u << !ip_is_v4(&e->from);
 	const bool is_proof = e->number == (e->request ? probe | CHANGE_RECEIPT : probe);
@@ -246,7 +249,7 @@ void change_hear(struct brain *b, const struct change_echo *e)
 		return;
 	p->alive = true;
 	if (is_proof)
-		prove(b, p, family);
+		prove(pl, p, family);
 	else if (e->number == probe)
 		p->probed |= family;
 	else if (!e->request && e->number == (probe | CHANGE_SMALL))

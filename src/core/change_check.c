@@ -1,26 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Obstacles to a change (core/change.h) that follow from this node's flags and firewall. */
-#include "core/brain.h"
+#include "core/planner.h"
 
-static bool is_masqueraded(const struct brain_conf *conf, const struct netconf *net,
+static bool is_masqueraded(const struct planner_conf *conf, const struct netconf *net,
 			   const struct ip *to)
 {
 	const bool v6 = !ip_is_v4(to);
-	const bool by_seal = cidr_contains(&net->network[v6], to);
+	const bool by_leak_guard = cidr_contains(&net->network[v6], to);
 
 	/* The CNI plugin then does it, unless its configuration says otherwise. */
-	if (!brain_conf_masquerades(conf))
+	if (!planner_conf_masquerades(conf))
 		return true;
-	for (size_t i = 0; i < conf->n_no_masq && !by_seal; i++) {
+	for (size_t i = 0; i < conf->n_no_masq && !by_leak_guard; i++) {
 		if (cidr_contains(&conf->no_masq[i], to))
 			return false;
 	}
 	return conf->masq[v6];
 }
 
-const struct ip *change_unmasqueraded(const struct brain *b, const struct netconf *net)
+const struct ip *change_unmasqueraded(const struct planner *pl, const struct netconf *net)
 {
-	const struct leases *t = &b->learnt.leases;
+	const struct leases *t = &pl->learnt.leases;
 
 	if (!backend_transport(net).encrypted)
 		return NULL;
@@ -29,16 +29,16 @@ const struct ip *change_unmasqueraded(const struct brain *b, const struct netcon
 			const struct ip *node = &p->lease.half[v6].public_ip;
 
 			if (net->enabled[v6] && p->state[v6] == PEER_OK &&
-			    !is_masqueraded(&b->conf, net, node))
+			    !is_masqueraded(&pl->conf, net, node))
 				return node;
 		}
 	}
 	return NULL;
 }
 
-bool change_new_ports(const struct brain *b, const struct netconf *net, uint16_t ret[IPV__COUNT])
+bool change_new_ports(const struct planner *pl, const struct netconf *net, uint16_t ret[IPV__COUNT])
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct transport was = backend_transport(&l->net), is = backend_transport(net);
 	const bool in_place = l->have_own && !change_is_on(&l->change) &&
 			      net->backend == l->net.backend && !backend_moves(net, &l->net);
@@ -65,16 +65,16 @@ static unsigned devs_of(const struct netconf *net)
 }
 
 /* A chain that drops on the old path, too, makes nothing worse. */
-void change_see_chain(struct brain *b, const struct fw_chain *have)
+void change_see_chain(struct planner *pl, const struct fw_chain *have)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct netconf second;
 	unsigned new, old;
 
 	if (!have->closed_devs && !have->closes_next_port)
 		return;
 	new = devs_of(&l->net);
-	if (brain_second(b, &second))
+	if (planner_second(pl, &second))
 		old = devs_of(&second);
 	else /* a switch of DirectRouting */
 		old = (1u << DEV_UPLINK | overlays_of(&l->net)) & ~new;
@@ -85,24 +85,24 @@ void change_see_chain(struct brain *b, const struct fw_chain *have)
 
 /* An offer is never withdrawn: peers may have moved. Nor is it withheld once the others have
  * finished, because then no other path is left. */
-bool change_is_blocked(const struct brain *b)
+bool change_is_blocked(const struct planner *pl)
 {
-	const struct learnt *l = &b->learnt;
-	const struct lease *told = b->published.lease.backend ? &b->published.lease : &l->own;
+	const struct learnt *l = &pl->learnt;
+	const struct lease *told = pl->published.lease.backend ? &pl->published.lease : &l->own;
 
 	if (!l->change.moves || backend_is_heard(&l->net, told) || !l->change.count.n_second)
 		return false;
-	return l->change.firewall[0] || change_unmasqueraded(b, &l->net);
+	return l->change.firewall[0] || change_unmasqueraded(pl, &l->net);
 }
 
-bool change_third_is_due(const struct brain *b)
+bool change_third_is_due(const struct planner *pl)
 {
-	const struct change *c = &b->learnt.change;
+	const struct change *c = &pl->learnt.change;
 	const bool knows_firewall =
-		b->circle == CIRCLE_IDLE && !(b->changed & OBJECT_BIT(OBJECT_FW_CHAIN));
+		pl->pass_state == PASS_IDLE && !(pl->changed & OBJECT_BIT(OBJECT_FW_CHAIN));
 	uint16_t ports[IPV__COUNT];
 
 	if (!c->third.backend || change_is_on(c))
 		return false;
-	return !change_new_ports(b, &c->third, ports) || (knows_firewall && !c->firewall[0]);
+	return !change_new_ports(pl, &c->third, ports) || (knows_firewall && !c->firewall[0]);
 }

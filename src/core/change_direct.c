@@ -1,16 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Holds peers on their path when DirectRouting is switched on or off (core/change.h). */
-#include "core/brain.h"
+#include "core/planner.h"
 
 static bool is_switched(const struct netconf *was, const struct netconf *is)
 {
-	return backend_way(was) == backend_way(is) &&
+	return backend_path(was) == backend_path(is) &&
 	       backend_transport(was).by_routes != backend_transport(is).by_routes;
 }
 
-void change_follow_direct(struct brain *b, const struct netconf *net)
+void change_follow_direct(struct planner *pl, const struct netconf *net)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	const bool main_switched = is_switched(&l->net, net);
 	const bool second_switched = is_switched(&l->change.second, net);
 
@@ -29,9 +29,9 @@ void change_follow_direct(struct brain *b, const struct netconf *net)
 	l->any_held = true;
 }
 
-unsigned change_holds(const struct brain *b, const struct peer *p)
+unsigned change_holds(const struct planner *pl, const struct peer *p)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	unsigned families = 0;
 
 	if (!p->lease.held || change_is_on(&l->change))
@@ -46,10 +46,10 @@ unsigned change_holds(const struct brain *b, const struct peer *p)
 	return families;
 }
 
-size_t change_count_held(struct brain *b)
+size_t change_count_held(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
-	const bool can_prove = b->conf.probes && backend_transport(&l->net).may_be_direct;
+	struct learnt *l = &pl->learnt;
+	const bool can_prove = pl->conf.probes && backend_transport(&l->net).may_be_direct;
 	const bool knows_segment =
 		l->uplink.segment.n > 0; /* it is empty while the uplink is down */
 	size_t n = 0;
@@ -58,7 +58,7 @@ size_t change_count_held(struct brain *b)
 		return 0;
 	l->any_held = false;
 	for (struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
-		if (can_prove && change_holds(b, p))
+		if (can_prove && change_holds(pl, p))
 			n++;
 		else if (!can_prove || knows_segment)
 			p->lease.held = false;

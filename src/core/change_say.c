@@ -2,7 +2,7 @@
 /* Says how far a change (core/change.h) is, who is waited for, and why. */
 #include <string.h>
 
-#include "core/brain.h"
+#include "core/planner.h"
 #include "core/want/names.h"
 
 #define NAMED_MAX 3	/* nodes in one line */
@@ -37,9 +37,9 @@ static void nodes_add(struct nodes *all, const struct peer *p)
 	all->n++;
 }
 
-static void say_nodes(const struct brain *b, const struct nodes *all, struct text *t)
+static void say_nodes(const struct planner *pl, const struct nodes *all, struct text *t)
 {
-	const bool lead = netconf_leads6(&b->learnt.net);
+	const bool lead = netconf_leads6(&pl->learnt.net);
 	char ip[IP_STRLEN];
 
 	for (size_t i = 0; i < MIN(all->n, (size_t)NAMED_MAX); i++)
@@ -78,7 +78,7 @@ enum wait {
 	WAIT__COUNT,
 };
 
-static enum wait wait_for(const struct brain *b, const struct peer *p)
+static enum wait wait_for(const struct planner *pl, const struct peer *p)
 {
 	if (!p->lease.changes)
 		return WAIT_OLD_AGENT;
@@ -88,18 +88,18 @@ static enum wait wait_for(const struct brain *b, const struct peer *p)
 		return WAIT_SILENT;
 	if (!p->needs_second)
 		return WAIT_OTHERS;
-	if (!backend_is_heard(&b->learnt.net, &p->lease))
+	if (!backend_is_heard(&pl->learnt.net, &p->lease))
 		return WAIT_OFFER;
-	return change_check(b, &b->learnt.net, p, NULL) == 0 ? WAIT_OTHERS : WAIT_UNREACHABLE;
+	return change_check(pl, &pl->learnt.net, p, NULL) == 0 ? WAIT_OTHERS : WAIT_UNREACHABLE;
 }
 
-static void find_waits(const struct brain *b, struct nodes ret[WAIT__COUNT])
+static void find_waits(const struct planner *pl, struct nodes ret[WAIT__COUNT])
 {
-	const struct leases *t = &b->learnt.leases;
+	const struct leases *t = &pl->learnt.leases;
 
 	for (const struct peer *p = t->peers; p < t->peers + t->n; p++) {
-		if (change_awaits(b, p))
-			nodes_add(&ret[wait_for(b, p)], p);
+		if (change_awaits(pl, p))
+			nodes_add(&ret[wait_for(pl, p)], p);
 	}
 }
 
@@ -114,10 +114,10 @@ static bool has_mtu_key(const struct netconf *net)
 	return false;
 }
 
-static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
+static void add_wait(const struct planner *pl, enum condition_id id, enum wait why,
 		     const struct nodes *who, struct conditions *ret)
 {
-	const struct netconf *main = &b->learnt.net, *second = &b->learnt.change.second;
+	const struct netconf *main = &pl->learnt.net, *second = &pl->learnt.change.second;
 	const char *new = NAME_OF(main, second), *old = NAME_OF(second, main);
 	struct condition *c = conditions_add(ret, id, "the change to %s waits for ", new);
 	struct text t = TEXT_MORE(c->text);
@@ -125,7 +125,7 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 	char port[64];
 
 	c->peer = who->first[0]->lease.half[netconf_leads6(main)].public_ip;
-	say_nodes(b, who, &t);
+	say_nodes(pl, who, &t);
 	switch (why) {
 	case WAIT_OLD_AGENT:
 		text_add(&t, ": flannel or Loden 0.2.0 runs there, and keeps %s until it restarts",
@@ -133,14 +133,14 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 		condition_advise(c, "Upgrade it first: a restart alone interrupts its pods");
 		break;
 	case WAIT_UNREACHABLE:
-		change_check(b, main, who->first[0], &err);
+		change_check(pl, main, who->first[0], &err);
 		text_add(&t, ": %s", err.text);
 		break;
 	case WAIT_NARROW:
 		text_add(&t,
 			 ": small packets get there by %s, but those of %u bytes do not, so "
 			 "packets still go by %s. Something between the nodes has a smaller MTU",
-			 new, backend_mtu(main, &b->learnt.uplink, false), old);
+			 new, backend_mtu(main, &pl->learnt.uplink, false), old);
 		condition_advise(c, has_mtu_key(main) ? "Set Backend.MTU to it"
 						      : "Give their links that MTU, or go back");
 		break;
@@ -161,8 +161,8 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 		break;
 	case WAIT_OFFER:
 		text_add(&t, ": %s is not offered there yet", new);
-		condition_advise(c, b->learnt.change.moves ? "The status of that node says why"
-							   : "Restart the agent there");
+		condition_advise(c, pl->learnt.change.moves ? "The status of that node says why"
+							    : "Restart the agent there");
 		break;
 	case WAIT_OTHERS:
 	case WAIT__COUNT:
@@ -171,15 +171,15 @@ static void add_wait(const struct brain *b, enum condition_id id, enum wait why,
 	}
 }
 
-static bool is_stuck(const struct brain *b)
+static bool is_stuck(const struct planner *pl)
 {
-	return b->now_ms - b->learnt.change.progress_ms >= STUCK_MS;
+	return pl->now_ms - pl->learnt.change.progress_ms >= STUCK_MS;
 }
 
 /* Returns the wait that is a problem; WAIT__COUNT = none is. */
-static enum wait problem_of(const struct brain *b, const struct nodes waits[WAIT__COUNT])
+static enum wait problem_of(const struct planner *pl, const struct nodes waits[WAIT__COUNT])
 {
-	if (!is_stuck(b) || b->main_lacks)
+	if (!is_stuck(pl) || pl->main_lacks)
 		return WAIT__COUNT;
 	for (enum wait why = WAIT_UNREACHABLE; why <= WAIT_UNANSWERED; why++) {
 		if (waits[why].n)
@@ -188,21 +188,21 @@ static enum wait problem_of(const struct brain *b, const struct nodes waits[WAIT
 	return WAIT__COUNT;
 }
 
-static void add_held(const struct brain *b, enum condition_id id, struct conditions *ret)
+static void add_held(const struct planner *pl, enum condition_id id, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const bool on = backend_transport(&l->net).by_routes;
 	char who[200], packets[64] = "packets with the addresses of pods";
 	struct nodes held = {0};
 	struct condition *c;
 
 	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
-		if (change_holds(b, p))
+		if (change_holds(pl, p))
 			nodes_add(&held, p);
 	}
 	if (!held.n)
 		return;
-	say_nodes(b, &held, &TEXT(who));
+	say_nodes(pl, &held, &TEXT(who));
 	if (!on)
 		say_port(&l->net, &TEXT(packets));
 	c = conditions_add(ret, id,
@@ -222,20 +222,20 @@ static void add_held(const struct brain *b, enum condition_id id, struct conditi
 	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
 
 /* Returns whether this node holds the change back. */
-static bool add_obstacle(const struct brain *b, struct conditions *ret)
+static bool add_obstacle(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct change *c = &l->change;
 	char what[100] = "pod traffic on the new interface", ip[IP_STRLEN];
 	struct condition *added;
 
-	if (change_is_on(c) ? !change_is_blocked(b) : !c->firewall[0])
+	if (change_is_on(c) ? !change_is_blocked(pl) : !c->firewall[0])
 		return false;
 	if (!c->firewall[0]) {
 		added = conditions_add(ret, CONDITION_CHANGE_STUCK,
 				       "the change waits, because " NEEDS_MASQUERADE,
 				       backend_name(l->net.backend),
-				       ip_format(change_unmasqueraded(b, &l->net), ip));
+				       ip_format(change_unmasqueraded(pl, &l->net), ip));
 		condition_advise(added, FIX_MASQUERADE);
 		return true;
 	}
@@ -249,38 +249,38 @@ static bool add_obstacle(const struct brain *b, struct conditions *ret)
 	return true;
 }
 
-void change_problem(const struct brain *b, struct conditions *ret)
+void change_problem(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
 	enum wait why;
 
-	if (add_obstacle(b, ret))
+	if (add_obstacle(pl, ret))
 		return;
-	if (l->change.count.n_held && is_stuck(b))
-		add_held(b, CONDITION_CHANGE_STUCK, ret);
+	if (l->change.count.n_held && is_stuck(pl))
+		add_held(pl, CONDITION_CHANGE_STUCK, ret);
 	if (!change_is_on(&l->change))
 		return;
-	if (l->change.moves && b->main_lacks && b->tolerated.n) {
+	if (l->change.moves && pl->main_lacks && pl->tolerated.n) {
 		conditions_add(ret, CONDITION_CHANGE_STUCK,
 			       "this node cannot set up %s, and keeps %s: %s",
 			       NAME_OF(&l->net, &l->change.second),
-			       NAME_OF(&l->change.second, &l->net), b->tolerated.last);
+			       NAME_OF(&l->change.second, &l->net), pl->tolerated.last);
 		return;
 	}
-	if (!is_stuck(b) || !l->change.count.n_second)
+	if (!is_stuck(pl) || !l->change.count.n_second)
 		return;
-	find_waits(b, waits);
-	why = problem_of(b, waits);
+	find_waits(pl, waits);
+	why = problem_of(pl, waits);
 	if (why != WAIT__COUNT)
-		add_wait(b, CONDITION_CHANGE_STUCK, why, &waits[why], ret);
+		add_wait(pl, CONDITION_CHANGE_STUCK, why, &waits[why], ret);
 }
 
-static void say_pods_mtu(const struct brain *b, const struct netconf *net, uint32_t pods_bytes,
+static void say_pods_mtu(const struct planner *pl, const struct netconf *net, uint32_t pods_bytes,
 			 struct text *t)
 {
-	const uint32_t bytes = backend_mtu(net, &b->learnt.uplink, false);
-	const size_t n = b->learnt.bridge.ports.n_smallest;
+	const uint32_t bytes = backend_mtu(net, &pl->learnt.uplink, false);
+	const size_t n = pl->learnt.bridge.ports.n_smallest;
 
 	if (!n || !pods_bytes || pods_bytes == bytes)
 		return;
@@ -293,10 +293,10 @@ static void say_pods_mtu(const struct brain *b, const struct netconf *net, uint3
 
 /* Path MTU discovery does not help here. br_netfilter reassembles a pod's IPv6 fragments, and its
  * node fragments them again for the backend's MTU. This node may not make them smaller. */
-static void say_ipv6_loss(const struct brain *b, const struct netconf *net, uint32_t pods_bytes,
+static void say_ipv6_loss(const struct planner *pl, const struct netconf *net, uint32_t pods_bytes,
 			  struct text *t)
 {
-	const uint32_t bytes = backend_mtu(net, &b->learnt.uplink, true);
+	const uint32_t bytes = backend_mtu(net, &pl->learnt.uplink, true);
 
 	if (net->enabled[IPV6] && pods_bytes >= LINK_MTU_MIN6_BYTES && pods_bytes < bytes)
 		text_add(t,
@@ -314,30 +314,30 @@ static void say_ending(size_t n, const char *backend, struct text *t)
 			 n, backend);
 }
 
-void change_conditions(const struct brain *b, struct conditions *ret)
+void change_conditions(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	struct nodes waits[WAIT__COUNT] = {0};
 	char mtu[CONDITION_TEXT_SIZE] = "", ending[CONDITION_TEXT_SIZE] = "";
 	char loss[CONDITION_TEXT_SIZE] = "";
 
 	if (!change_is_on(&l->change)) /* nobody should drain a node halfway */
-		say_ipv6_loss(b, &l->net, l->bridge.pods_mtu_bytes, &TEXT(loss));
+		say_ipv6_loss(pl, &l->net, l->bridge.pods_mtu_bytes, &TEXT(loss));
 	conditions_add_lines(ret, CONDITION_POD_MTU_TOO_LOW, loss);
-	say_pods_mtu(b, &l->net, l->bridge.pods_mtu_bytes, &TEXT(mtu));
+	say_pods_mtu(pl, &l->net, l->bridge.pods_mtu_bytes, &TEXT(mtu));
 	conditions_add_lines(ret, CONDITION_POD_MTU_KEPT, mtu);
-	if (b->carry.problem[0])
+	if (pl->carry.problem[0])
 		conditions_add(ret, CONDITION_CHANGE_ENDS_CONNECTIONS,
 			       "connections by NodePort may have ended when their route moved: %s",
-			       b->carry.problem);
-	if (l->change.count.n_held && !is_stuck(b))
-		add_held(b, CONDITION_CHANGE_IN_PROGRESS, ret);
-	if (!change_is_on(&l->change) || change_is_blocked(b))
+			       pl->carry.problem);
+	if (l->change.count.n_held && !is_stuck(pl))
+		add_held(pl, CONDITION_CHANGE_IN_PROGRESS, ret);
+	if (!change_is_on(&l->change) || change_is_blocked(pl))
 		return;
-	find_waits(b, waits);
+	find_waits(pl, waits);
 	for (enum wait why = 0; why < WAIT__COUNT; why++) {
-		if (waits[why].n && why != problem_of(b, waits))
-			add_wait(b, CONDITION_CHANGE_IN_PROGRESS, why, &waits[why], ret);
+		if (waits[why].n && why != problem_of(pl, waits))
+			add_wait(pl, CONDITION_CHANGE_IN_PROGRESS, why, &waits[why], ret);
 	}
 	if (backend_transport(&l->change.second).encrypted)
 		conditions_add(ret, CONDITION_CHANGE_IN_PROGRESS,
@@ -350,13 +350,13 @@ void change_conditions(const struct brain *b, struct conditions *ret)
 			"the configuration has %s now. That waits until this change has ended",
 			NAME_OF(&l->change.third, &l->net));
 	if (backend_transport(&l->net).encrypted)
-		say_ending(b->carry.n_outside, backend_name(l->net.backend), &TEXT(ending));
+		say_ending(pl->carry.n_outside, backend_name(l->net.backend), &TEXT(ending));
 	conditions_add_lines(ret, CONDITION_CHANGE_ENDS_CONNECTIONS, ending);
 }
 
-void change_status(const struct brain *b, struct status_change *ret)
+void change_status(const struct planner *pl, struct status_change *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct change *c = &l->change;
 	const uint32_t pods_bytes = l->bridge.pods_mtu_bytes;
 
@@ -374,9 +374,9 @@ void change_status(const struct brain *b, struct status_change *ret)
 
 /* ---- beforehand ---- */
 
-static void foretell_nodes(const struct brain *b, const struct netconf *net, struct text *t)
+static void foretell_nodes(const struct planner *pl, const struct netconf *net, struct text *t)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	struct nodes old_agents = {0};
 
 	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
@@ -386,7 +386,7 @@ static void foretell_nodes(const struct brain *b, const struct netconf *net, str
 	if (!old_agents.n)
 		return;
 	text_add(t, "flannel or Loden 0.2.0 runs on ");
-	say_nodes(b, &old_agents, t);
+	say_nodes(pl, &old_agents, t);
 	text_add(t,
 		 ". Upgrade it first: it takes %s only when it restarts, and that interrupts its "
 		 "pods. The change waits for it\n",
@@ -394,28 +394,29 @@ static void foretell_nodes(const struct brain *b, const struct netconf *net, str
 }
 
 /* Probes end at the peer's node, so they do not show whether it forwards. */
-static void foretell_link(const struct brain *b, const struct netconf *net, struct text *t)
+static void foretell_link(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const enum dev dev = dev_overlay(netconf_leads6(net));
 	const enum link_kind kind = backend_transport(net).kind;
 	char old[LINK_NAME_SIZE] = "", new[LINK_NAME_SIZE] = "";
 
-	names_link(&b->conf, &b->learnt.net, dev, old);
-	names_link(&b->conf, net, dev, new);
-	if (kind != LINK_OTHER && kind != backend_transport(&b->learnt.net).kind)
+	names_link(&pl->conf, &pl->learnt.net, dev, old);
+	names_link(&pl->conf, net, dev, new);
+	if (kind != LINK_OTHER && kind != backend_transport(&pl->learnt.net).kind)
 		text_add(t, "each node needs the kernel module %s. Else it stays on %s\n",
-			 link_kind_names[kind], NAME_OF(&b->learnt.net, net));
+			 link_kind_names[kind], NAME_OF(&pl->learnt.net, net));
 	text_add(t,
 		 "packets of pods will pass %s, not %s. Rules of your own that forward by a "
 		 "link's name must accept that first: no probe shows it\n",
-		 TEXT_VALUE(new[0] ? new : b->learnt.uplink.name),
-		 TEXT_VALUE(old[0] ? old : b->learnt.uplink.name));
+		 TEXT_VALUE(new[0] ? new : pl->learnt.uplink.name),
+		 TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
 }
 
 /* The backend stays, and some of its keys change. */
-static void foretell_keys(const struct brain *b, const struct netconf *net, struct text *t)
+static void foretell_keys(const struct planner *pl, const struct netconf *net, struct text *t)
 {
-	const struct transport was = backend_transport(&b->learnt.net), is = backend_transport(net);
+	const struct transport was = backend_transport(&pl->learnt.net),
+			       is = backend_transport(net);
 	uint16_t ports[IPV__COUNT];
 	char port[64];
 
@@ -425,9 +426,10 @@ static void foretell_keys(const struct brain *b, const struct netconf *net, stru
 			 "peers in this node's segment move to %s %s. The network must let %s "
 			 "through\n",
 			 is.by_routes ? "plain routes" : "the overlay",
-			 b->conf.probes ? "once a probe has got there" : "at once, without a probe",
+			 pl->conf.probes ? "once a probe has got there"
+					 : "at once, without a probe",
 			 is.by_routes ? "packets with the addresses of pods" : port);
-	if (change_new_ports(b, net, ports))
+	if (change_new_ports(pl, net, ports))
 		text_add(t,
 			 "firewalls between the nodes must let %s through first: no probe shows"
 			 " it\n",
@@ -438,44 +440,45 @@ static void foretell_keys(const struct brain *b, const struct netconf *net, stru
 			    "reach each other until both have\n");
 }
 
-static void foretell_masquerade(const struct brain *b, const struct netconf *net, struct text *t)
+static void foretell_masquerade(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const bool lead = netconf_leads6(net);
 
-	if (!brain_conf_masquerades(&b->conf))
+	if (!planner_conf_masquerades(&pl->conf))
 		text_add(t, "without --ip-masq, pods reach other nodes' addresses only if the CNI "
 			    "plugin masquerades\n");
-	if (cidr_contains(&net->network[lead], &b->learnt.uplink.ip[lead]))
+	if (cidr_contains(&net->network[lead], &pl->learnt.uplink.ip[lead]))
 		text_add(t, "this node's address is in Network. Open connections from pods to "
 			    "other nodes' addresses "
 			    "end. Pods reach other machines in Network only if the host has a "
 			    "specific route there\n");
 }
 
-void change_foretell_obstacles(struct brain *b, const struct netconf *net, struct text *t)
+void change_foretell_obstacles(struct planner *pl, const struct netconf *net, struct text *t)
 {
-	const struct ip *node = change_unmasqueraded(b, net);
+	const struct ip *node = change_unmasqueraded(pl, net);
 	char ip[IP_STRLEN];
 
-	if (node && !brain_seals(b))
+	if (node && !planner_has_leak_guard(pl))
 		text_add(t, NEEDS_MASQUERADE ". " FIX_MASQUERADE "\n", backend_name(net->backend),
 			 ip_format(node, ip));
 }
 
-void change_foretell(struct brain *b, const struct netconf *net, size_t n_outside, struct text *t)
+void change_foretell(struct planner *pl, const struct netconf *net, size_t n_outside,
+		     struct text *t)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	const char *new = NAME_OF(net, &l->net), *old = NAME_OF(&l->net, net);
 
-	if (brain_phase(b) != PHASE_RUN)
+	if (planner_phase(pl) != PHASE_RUN)
 		return;
-	say_ipv6_loss(b, net, l->bridge.ports.mtu_bytes, t);
-	if (backend_way(net) == backend_way(&l->net)) {
-		foretell_keys(b, net, t);
+	say_ipv6_loss(pl, net, l->bridge.ports.mtu_bytes, t);
+	if (backend_path(net) == backend_path(&l->net)) {
+		foretell_keys(pl, net, t);
 		return;
 	}
 	if (backend_transport(net).encrypted)
-		foretell_masquerade(b, net, t);
+		foretell_masquerade(pl, net, t);
 	if (!backend_moves(net, &l->net)) {
 		text_add(t,
 			 "each agent goes from %s to %s %s. Pods of two nodes may not reach each "
@@ -483,7 +486,7 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 			 old, new, net->backend == l->net.backend ? "at once" : "when it restarts");
 		return;
 	}
-	if (change_is_on(&l->change) && backend_way(net) == backend_way(&l->change.second)) {
+	if (change_is_on(&l->change) && backend_path(net) == backend_path(&l->change.second)) {
 		text_add(t, "this node goes back to %s. No agent restarts\n", new);
 		return;
 	}
@@ -505,12 +508,12 @@ void change_foretell(struct brain *b, const struct netconf *net, size_t n_outsid
 			 has_mtu_key(net) ? "Backend.MTU is gone"
 					  : "this backend ignores Backend.MTU",
 			 l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
-	if (!b->conf.probes)
+	if (!pl->conf.probes)
 		text_add(t, "this agent sends no probes, so it moves peers without proof\n");
-	foretell_link(b, net, t);
+	foretell_link(pl, net, t);
 	leases_settle(&l->leases);
-	foretell_nodes(b, net, t);
-	say_pods_mtu(b, net, l->bridge.ports.mtu_bytes, t);
+	foretell_nodes(pl, net, t);
+	say_pods_mtu(pl, net, l->bridge.ports.mtu_bytes, t);
 	if (backend_transport(net).encrypted)
 		say_ending(n_outside, new, t);
 	else if (backend_transport(&l->net).encrypted)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_CONVERGE_H
 #define CORE_CONVERGE_H
-/* The circle of the brain (core/brain.h): dump, compare, plan, apply, and dump again. */
+/* The reconcile pass of the planner (core/planner.h): dump, compare, plan, apply, and dump
+ * again. */
 
 #include "core/diff.h"
 #include "core/step.h"
@@ -9,10 +10,10 @@
 /* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
 #define SLICE_OPS 512
 
-enum circle {
-	CIRCLE_IDLE,
-	CIRCLE_DUMP,  /* after UPDATE_DUMP, until EVENT_DUMP_END */
-	CIRCLE_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
+enum pass_state {
+	PASS_IDLE,
+	PASS_DUMP,  /* after UPDATE_DUMP, until EVENT_DUMP_END */
+	PASS_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
 };
 
 /* What becomes of a difference; see converge.c. */
@@ -36,7 +37,7 @@ struct pass {
 	unsigned repair_kinds; /* a difference in these kinds is a repair */
 	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
 	bool unguarded;	     /* some link would lose its routes if the host became an IPv6 router */
-	unsigned unsealed;   /* kinds in which the seal differs */
+	unsigned unsealed;   /* kinds in which the leak guard differs */
 	unsigned unenforced; /* kinds in which the tables for policies differ */
 	bool ports_unsure;   /* the wanted host ports are older than what the dump shows */
 	unsigned put_off;    /* kinds with ops that wait for that reason */
@@ -50,14 +51,14 @@ struct pass {
 };
 
 /* Counts a repair of `n` policy elements (core/netpol/sync.h), and returns it for the log. */
-const struct repair *converge_policy_repair(struct brain *b, const struct op *first, size_t n);
+const struct repair *converge_policy_repair(struct planner *pl, const struct op *first, size_t n);
 
-/* A function for each event of the circle. */
-void converge_start(struct brain *b, unsigned kinds, struct update *ret);
-void converge_dump_begin(struct brain *b, unsigned kinds);
-void converge_object(struct brain *b, const struct object *have);
-void converge_dump_end(struct brain *b, const struct event *ev, struct update *ret);
-void converge_applied(struct brain *b, const struct op_failure *failures, size_t n_failures,
+/* A function for each event of the reconcile pass. */
+void converge_start(struct planner *pl, unsigned kinds, struct update *ret);
+void converge_dump_begin(struct planner *pl, unsigned kinds);
+void converge_object(struct planner *pl, const struct object *have);
+void converge_dump_end(struct planner *pl, const struct event *ev, struct update *ret);
+void converge_applied(struct planner *pl, const struct op_failure *failures, size_t n_failures,
 		      struct update *ret);
 
 #endif

@@ -12,33 +12,33 @@
 #include "model/status.h"
 
 enum event_type {
-	EVENT_CONFIG,	  /* a configuration was read, or cannot be */
-	EVENT_UPLINK,	  /* the uplink was chosen, or there is none */
-	EVENT_LIST_BEGIN, /* a complete list of leases begins; each follows as LEASE_PUT */
-	EVENT_LIST_END,	  /* leases that were not in the list are gone */
-	EVENT_LEASE_PUT,  /* a lease is new or has changed */
-	EVENT_LEASE_SAME, /* a lease in the list cannot be read: it stays as it was */
-	EVENT_LEASE_GONE, /* a lease was deleted */
-	EVENT_OWN,	  /* this node's own lease */
-	EVENT_SOURCE,	  /* the source answers, or does not */
-	EVENT_STORE,	  /* which store the source is; before anything that comes from it */
-	EVENT_HINTS,	  /* what the source says about this node's addresses */
-	EVENT_NODE_READY, /* one of brain_witnesses() is Ready */
-	EVENT_BRIDGE,	  /* which bridge the CNI configuration names */
-	EVENT_SAVED,	  /* the saved state; counts only before all other events */
-	EVENT_NOTICE,	  /* something has changed in the kernel */
-	EVENT_DUMP_BEGIN, /* the answer to UPDATE_DUMP begins */
-	EVENT_OBJECT,	  /* one object of ours as it is in the kernel */
-	EVENT_DUMP_END,	  /* the dump is complete, or has failed */
-	EVENT_APPLIED,	  /* the plan was applied */
-	EVENT_MEASURED,	  /* a round of probes has ended */
-	EVENT_PODWAY,	  /* so have the probes on a pod's way */
-	EVENT_ECHO,	  /* an echo of a change has come */
-	EVENT_UNBOUND,	  /* the answer to UPDATE_UNBIND */
-	EVENT_COMMAND,	  /* the command of UPDATE_COMMAND has ended */
-	EVENT_KEY,	  /* this node has a new private key */
-	EVENT_NETPOL,	  /* news about NetworkPolicies, and what they select */
-	EVENT_TIMER,	  /* wake_ms has come */
+	EVENT_CONFIG,	     /* a configuration was read, or cannot be */
+	EVENT_UPLINK,	     /* the uplink was chosen, or there is none */
+	EVENT_LIST_BEGIN,    /* a complete list of leases begins; each follows as LEASE_PUT */
+	EVENT_LIST_END,	     /* leases that were not in the list are gone */
+	EVENT_LEASE_PUT,     /* a lease is new or has changed */
+	EVENT_LEASE_SAME,    /* a lease in the list cannot be read: it stays as it was */
+	EVENT_LEASE_GONE,    /* a lease was deleted */
+	EVENT_OWN,	     /* this node's own lease */
+	EVENT_SOURCE,	     /* the source answers, or does not */
+	EVENT_STORE,	     /* which store the source is; before anything that comes from it */
+	EVENT_HINTS,	     /* what the source says about this node's addresses */
+	EVENT_NODE_READY,    /* one of planner_reference_nodes() is Ready */
+	EVENT_BRIDGE,	     /* which bridge the CNI configuration names */
+	EVENT_SAVED,	     /* the saved state; counts only before all other events */
+	EVENT_NOTICE,	     /* something has changed in the kernel */
+	EVENT_DUMP_BEGIN,    /* the answer to UPDATE_DUMP begins */
+	EVENT_OBJECT,	     /* one object of ours as it is in the kernel */
+	EVENT_DUMP_END,	     /* the dump is complete, or has failed */
+	EVENT_APPLIED,	     /* the plan was applied */
+	EVENT_MEASURED,	     /* a round of probes has ended */
+	EVENT_FORWARD_PROBE, /* so have the probes on a pod's way */
+	EVENT_ECHO,	     /* an echo of a change has come */
+	EVENT_UNBOUND,	     /* the answer to UPDATE_UNBIND */
+	EVENT_COMMAND,	     /* the command of UPDATE_COMMAND has ended */
+	EVENT_KEY,	     /* this node has a new private key */
+	EVENT_NETPOL,	     /* news about NetworkPolicies, and what they select */
+	EVENT_TIMER,	     /* wake_ms has come */
 	EVENT__COUNT,
 };
 
@@ -153,7 +153,7 @@ struct event {
 			const struct reach_needs *needs;
 		} measured;
 
-		const struct reach_pods *podway;
+		const struct reach_pods *forward_probe;
 		const struct change_echo *echo;
 
 		struct {

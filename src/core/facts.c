@@ -39,40 +39,41 @@ static void add_dropped(const struct guard_count counts[IPV__COUNT], const char 
 	facts_add(facts, age_key, "%" PRIu64, drops.age_s);
 }
 
-static void add_guard(const struct brain *b, uint64_t now_ms, struct text *facts)
+static void add_guard(const struct planner *pl, uint64_t now_ms, struct text *facts)
 {
 	char source[300] = "", unknown[300] = "";
 
-	health_why_unguarded(b, &TEXT(source), &TEXT(unknown));
+	health_why_unguarded(pl, &TEXT(source), &TEXT(unknown));
 	facts_add(facts, "agent/guard/source", "%s", source[0] ? source : "none");
 	facts_add(facts, "agent/guard/unknown", "%s", unknown[0] ? unknown : "none");
-	add_dropped(b->guard[GUARD_INPUT], "agent/guard/dropped", "agent/guard/dropped/age", now_ms,
-		    facts);
-	add_dropped(b->guard[GUARD_PODS], "agent/guard/pods", "agent/guard/pods/age", now_ms,
+	add_dropped(pl->guard[GUARD_INPUT], "agent/guard/dropped", "agent/guard/dropped/age",
+		    now_ms, facts);
+	add_dropped(pl->guard[GUARD_PODS], "agent/guard/pods", "agent/guard/pods/age", now_ms,
 		    facts);
 }
 
-static void add_leases(const struct brain *b, uint64_t now_ms, struct text *facts)
+static void add_leases(const struct planner *pl, uint64_t now_ms, struct text *facts)
 {
-	const struct learnt *l = &b->learnt;
-	const bool expired = health_lease_has_expired(b, now_ms);
+	const struct learnt *l = &pl->learnt;
+	const bool expired = health_lease_has_expired(pl, now_ms);
 
 	facts_add(facts, "agent/lease", "%s", expired ? "expired" : l->have_own ? "valid" : "none");
-	if (l->shrink.from)
-		facts_add(facts, "agent/leases/shrank", "%zu to %zu", l->shrink.from, l->shrink.to);
+	if (l->mass_delete.from)
+		facts_add(facts, "agent/leases/shrank", "%zu to %zu", l->mass_delete.from,
+			  l->mass_delete.to);
 	else
 		facts_add(facts, "agent/leases/shrank", "none");
 	add_count(facts, "agent/leases/malformed", l->n_malformed);
 }
 
-void brain_facts(const struct brain *b, uint64_t now_ms, struct text *facts)
+void planner_facts(const struct planner *pl, uint64_t now_ms, struct text *facts)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 
 	add_flanneld(&l->flanneld, facts);
-	if (succession_is_contested(&b->succession, now_ms))
+	if (fw_takeover_is_contested(&pl->fw_takeover, now_ms))
 		facts_add(facts, "agent/flanneld/rules-back", "%" PRIu64,
-			  (now_ms - b->succession.back_ms) / 1000);
+			  (now_ms - pl->fw_takeover.back_ms) / 1000);
 	else
 		facts_add(facts, "agent/flanneld/rules-back", "none");
 	facts_add(facts, "agent/backend", "%s",
@@ -82,20 +83,20 @@ void brain_facts(const struct brain *b, uint64_t now_ms, struct text *facts)
 	facts_add(facts, "agent/saved-state/unused", "%s",
 		  l->saved.dropped[0] ? l->saved.dropped : "none");
 	facts_add(facts, "agent/source", "%s",
-		  brain_phase(b) == PHASE_RUN && !l->source_up && l->source_problem[0]
+		  planner_phase(pl) == PHASE_RUN && !l->source_up && l->source_problem[0]
 			  ? l->source_problem
 			  : "none");
 	if (l->unreached_port)
 		facts_add(facts, "agent/source/unreached", "address %s port %u",
 			  ip_format(&l->unreached, (char[IP_STRLEN]){""}), l->unreached_port);
-	add_leases(b, now_ms, facts);
-	facts_add(facts, "agent/bridge", "%s", b->conf.bridge_name);
+	add_leases(pl, now_ms, facts);
+	facts_add(facts, "agent/bridge", "%s", pl->conf.bridge_name);
 	add_count(facts, "agent/bridge/shortcuts", l->n_shortcuts);
-	facts_add(facts, "agent/refused", "%s", b->tolerated.n ? b->tolerated.last : "none");
-	add_guard(b, now_ms, facts);
-	if (brain_seals(b))
-		add_dropped(b->clear, "agent/seal/in", "agent/seal/in/age", now_ms, facts);
-	if (b->conf.no_nf_tables && brain_seals(b))
+	facts_add(facts, "agent/refused", "%s", pl->tolerated.n ? pl->tolerated.last : "none");
+	add_guard(pl, now_ms, facts);
+	if (planner_has_leak_guard(pl))
+		add_dropped(pl->clear, "agent/seal/in", "agent/seal/in/age", now_ms, facts);
+	if (pl->conf.no_nf_tables && planner_has_leak_guard(pl))
 		facts_add(facts, "agent/seal", "no nf_tables");
 }
 
@@ -109,7 +110,7 @@ static void add_peers(const struct learnt *l, struct text *facts)
 	}
 }
 
-static void add_no_masq(const struct brain_conf *c, const struct ip *ip, struct text *facts)
+static void add_no_masq(const struct planner_conf *c, const struct ip *ip, struct text *facts)
 {
 	const bool v6 = !ip_is_v4(ip);
 	char flag[CIDR_STRLEN + 16] = "", buf[CIDR_STRLEN];
@@ -125,32 +126,33 @@ static void add_no_masq(const struct brain_conf *c, const struct ip *ip, struct 
 }
 
 /* The conditions name only the first few. */
-static void add_left_out(struct brain *b, const struct peer *p, const struct ip *ip,
+static void add_left_out(struct planner *pl, const struct peer *p, const struct ip *ip,
 			 struct text *facts)
 {
 	char note[400] = "", address[IP_STRLEN];
 
-	wanted_explain(b, p, !ip_is_v4(ip), &TEXT(note));
+	wanted_explain(pl, p, !ip_is_v4(ip), &TEXT(note));
 	if (note[0])
 		facts_add(facts, FACT_NAME("agent/note/%s", ip_format(ip, address)), "%.*s",
 			  (int)strcspn(note, "\n"), note);
 }
 
-void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
+void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	const int half = ip && !ip_is_v4(ip) ? IPV6 : IPV4;
 	const struct peer *found = NULL;
 
 	leases_settle(&l->leases);
 	if (l->have_config)
-		node_of_network(&l->net, brain_own(b), brain_uplink(b), b->conf.bridge_name, facts);
+		node_of_network(&l->net, planner_own(pl), planner_uplink(pl), pl->conf.bridge_name,
+				facts);
 	if (!ip) {
 		if (l->have_config)
 			add_peers(l, facts);
 		return;
 	}
-	add_no_masq(&b->conf, ip, facts);
+	add_no_masq(&pl->conf, ip, facts);
 	if (l->have_own && node_of_has(&l->own, ip)) {
 		node_of_fact(ip, &l->own, PEER_OURS, facts);
 		return;
@@ -165,7 +167,7 @@ void brain_node_of(struct brain *b, const struct ip *ip, struct text *facts)
 		     facts);
 	if (found && l->have_own &&
 	    (found->state[half] == PEER_REFUSED || found->state[half] == PEER_OTHER))
-		add_left_out(b, found, ip, facts);
+		add_left_out(pl, found, ip, facts);
 	if (found && found->second && change_is_on(&l->change))
 		node_of_second(ip, &l->change.second, facts);
 }

@@ -22,40 +22,40 @@ struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], ui
 	return (struct health_drops){n, n ? (now_ms - more_ms) / 1000 : 0};
 }
 
-static bool has_guard(const struct brain *b, bool v6)
+static bool has_guard(const struct planner *pl, bool v6)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 
-	return b->conf.vxlan_guard && l->have_config && l->have_uplink && l->net.enabled[v6] &&
+	return pl->conf.vxlan_guard && l->have_config && l->have_uplink && l->net.enabled[v6] &&
 	       backend_transport(&l->net).guarded;
 }
 
-void health_why_unguarded(const struct brain *b, struct text *sources, struct text *unknowns)
+void health_why_unguarded(const struct planner *pl, struct text *sources, struct text *unknowns)
 {
-	const struct uplink *u = &b->learnt.uplink;
+	const struct uplink *u = &pl->learnt.uplink;
 	char ours[IP_STRLEN], published[IP_STRLEN];
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const size_t n = b->wanted.n_unknown_senders[v6];
+		const size_t n = pl->wanted.n_unknown_senders[v6];
 
-		if (has_guard(b, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
+		if (has_guard(pl, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
 			text_add(sources, "%spublishes %s and sends from %s",
 				 sources->len ? ", " : "", ip_format(&u->public_ip[v6], published),
 				 ip_format(uplink_source(u, v6), ours));
-		if (has_guard(b, v6) && n)
+		if (has_guard(pl, v6) && n)
 			text_add(unknowns,
 				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
 				 unknowns->len ? ", " : "", n, v6 ? "v6" : "");
 	}
 }
 
-static void add_guard(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	const struct health_drops strangers = health_drops(b->guard[GUARD_INPUT], now_ms);
-	const struct health_drops pods = health_drops(b->guard[GUARD_PODS], now_ms);
+	const struct health_drops strangers = health_drops(pl->guard[GUARD_INPUT], now_ms);
+	const struct health_drops pods = health_drops(pl->guard[GUARD_PODS], now_ms);
 	char source[300] = "", unknown[300] = "";
 
-	health_why_unguarded(b, &TEXT(source), &TEXT(unknown));
+	health_why_unguarded(pl, &TEXT(source), &TEXT(unknown));
 	if (source[0])
 		conditions_add(
 			ret, CONDITION_VXLAN_PORT_OPEN,
@@ -86,20 +86,20 @@ static void add_guard(const struct brain *b, uint64_t now_ms, struct conditions 
 
 /* ---- WireGuard ---- */
 
-static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	const struct health_drops in = health_drops(b->clear, now_ms);
+	const struct health_drops in = health_drops(pl->clear, now_ms);
 	struct condition *c;
 
-	if (b->wanted.seal.n_left_out) {
+	if (pl->wanted.leak_guard.n_left_out) {
 		c = conditions_add(
 			ret, CONDITION_NETWORK_OVERLAPS_HOST,
 			"this host has routes to more than %d networks inside Network. The rest "
 			"count as pods: their packets are dropped unless they are encrypted",
-			LIMIT_SEAL_GAPS);
+			LIMIT_LEAK_GUARD_GAPS);
 		condition_advise(c, "Choose a Network that only pods use");
 	}
-	if (!brain_seals(b))
+	if (!planner_has_leak_guard(pl))
 		return;
 	if (in.n)
 		conditions_add(
@@ -108,7 +108,7 @@ static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *
 			" packets from the address of a pod came in without encryption, and were "
 			"dropped, the last ones %" PRIu64 " s ago",
 			in.n, in.age_s);
-	if (b->conf.no_nf_tables)
+	if (pl->conf.no_nf_tables)
 		conditions_add(
 			ret, CONDITION_CLEAR_PACKETS_PASS,
 			"This kernel has no nf_tables, so no rule drops packets of pods that are "
@@ -116,24 +116,24 @@ static void add_seal(const struct brain *b, uint64_t now_ms, struct conditions *
 }
 
 /* Handshakes are known from the last resync. Probes may be newer. */
-static bool all_peers_answer(const struct brain *b)
+static bool all_peers_answer(const struct planner *pl)
 {
-	const struct losses *probes = &b->learnt.losses;
+	const struct losses *probes = &pl->learnt.losses;
 
-	return probes->all_answer && probes->n_answering >= b->wanted.verdict.n_ok;
+	return probes->all_answer && probes->n_answering >= pl->wanted.verdict.n_ok;
 }
 
-static void add_handshakes(const struct brain *b, struct conditions *ret)
+static void add_handshakes(const struct planner *pl, struct conditions *ret)
 {
-	const struct silence_count count = silence_count(&b->silence);
-	const struct ip relay = backend_transport(&b->learnt.net).relay;
+	const struct wg_health_count count = wg_health_count(&pl->wg_health);
+	const struct ip relay = backend_transport(&pl->learnt.net).relay;
 	char node[IP_STRLEN], to[IP_STRLEN];
 	const struct wg_peer *p;
 	struct condition *c;
 
 	if (!count.n_unanswered)
 		return;
-	p = netstate_at(&b->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
+	p = netstate_at(&pl->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
 	c = conditions_add(
 		ret, CONDITION_HANDSHAKE_MISSING,
 		"no handshake with %s port %u%s: packets go there%s, and none comes back",
@@ -141,7 +141,7 @@ static void add_handshakes(const struct brain *b, struct conditions *ret)
 		p->relay ? ", directly and through the relay" : "");
 	c->peer = p->endpoint;
 	/* During a change the other backend may carry the traffic. */
-	if (change_is_on(&b->learnt.change) || all_peers_answer(b))
+	if (change_is_on(&pl->learnt.change) || all_peers_answer(pl))
 		c->severity = SEVERITY_RISK;
 	if (!ip_is_set(&relay) && p->keepalive_s)
 		condition_advise(c, "If both nodes are behind NAT, set Backend.Relay");
@@ -149,10 +149,10 @@ static void add_handshakes(const struct brain *b, struct conditions *ret)
 		 ip_format(&p->allowed[!cidr_is_set(&p->allowed[IPV4])].ip, to));
 }
 
-static void add_relay(const struct brain *b, struct conditions *ret)
+static void add_relay(const struct planner *pl, struct conditions *ret)
 {
-	const struct netstate *want = &b->wanted.state;
-	const struct ip relay = backend_transport(&b->learnt.net).relay;
+	const struct netstate *want = &pl->wanted.state;
+	const struct ip relay = backend_transport(&pl->learnt.net).relay;
 	char address[IP_STRLEN];
 	struct condition *c;
 
@@ -170,9 +170,9 @@ static void add_relay(const struct brain *b, struct conditions *ret)
 
 /* ---- the backend, and what probes have changed ---- */
 
-static void add_backend(const struct brain *b, struct conditions *ret)
+static void add_backend(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct backend *backend = backend_find(l->net.backend);
 
 	if (l->next_backend)
@@ -185,14 +185,14 @@ static void add_backend(const struct brain *b, struct conditions *ret)
 			    ret);
 	if (l->have_uplink && backend->conditions)
 		backend->conditions(&l->net, &l->uplink, ret);
-	if (b->commands)
-		commands_conditions(b->commands, ret);
-	change_conditions(b, ret);
+	if (pl->commands)
+		commands_conditions(pl->commands, ret);
+	change_conditions(pl, ret);
 }
 
-static void add_workarounds(const struct brain *b, struct conditions *ret)
+static void add_workarounds(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	const struct transport transport = backend_transport(&l->net);
 	char subnet[CIDR_STRLEN], names[DEV__COUNT][LINK_NAME_SIZE];
 	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
@@ -209,7 +209,7 @@ static void add_workarounds(const struct brain *b, struct conditions *ret)
 		if (transport.unrouted) /* Loden has no route whose MTU it could lower */
 			c->severity = SEVERITY_FAULT;
 	}
-	brain_names(b, names);
+	planner_names(pl, names);
 	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] && transport.kind == LINK_VXLAN)
 		conditions_add(
 			ret, CONDITION_CHECKSUM_OFFLOAD_OFF,
@@ -220,24 +220,24 @@ static void add_workarounds(const struct brain *b, struct conditions *ret)
 
 /* ---- leases ---- */
 
-bool health_lease_has_expired(const struct brain *b, uint64_t now_ms)
+bool health_lease_has_expired(const struct planner *pl, uint64_t now_ms)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 
 	return l->have_own && l->own_expires_ms >= 0 && (int64_t)now_ms >= l->own_expires_ms;
 }
 
-static void add_leases(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+static void add_leases(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 
-	conditions_append(ret, &b->wanted.conditions);
-	if (health_lease_has_expired(b, now_ms))
+	conditions_append(ret, &pl->wanted.conditions);
+	if (health_lease_has_expired(pl, now_ms))
 		conditions_add(ret, CONDITION_LEASE_EXPIRED, "This node's lease has expired");
-	if (l->shrink.from)
+	if (l->mass_delete.from)
 		conditions_add(ret, CONDITION_LEASES_VANISHED,
-			       "The list of leases shrank from %zu to %zu", l->shrink.from,
-			       l->shrink.to);
+			       "The list of leases shrank from %zu to %zu", l->mass_delete.from,
+			       l->mass_delete.to);
 	if (l->saved.dropped[0])
 		conditions_add(ret, CONDITION_SAVED_STATE_UNUSED, "The saved state is not used: %s",
 			       l->saved.dropped);
@@ -245,9 +245,9 @@ static void add_leases(const struct brain *b, uint64_t now_ms, struct conditions
 
 /* ---- this host ---- */
 
-static void add_other_programs(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	const struct culprit *flanneld = &b->learnt.flanneld;
+	const struct culprit *flanneld = &pl->learnt.flanneld;
 
 	if (flanneld->pid)
 		conditions_add(ret, CONDITION_FLANNELD_RUNS_TOO,
@@ -255,47 +255,47 @@ static void add_other_programs(const struct brain *b, uint64_t now_ms, struct co
 			       "firewall rules alone",
 			       flanneld->pid, flanneld->unit[0] ? ", " : "",
 			       TEXT_ESCAPED(flanneld->unit));
-	if (succession_is_contested(&b->succession, now_ms))
+	if (fw_takeover_is_contested(&pl->fw_takeover, now_ms))
 		conditions_add(
 			ret, CONDITION_FLANNEL_RULES_BACK,
 			"flannel's firewall rules came back %" PRIu64
 			" s ago. Either a flannel keeps this node's network, too, under another "
 			"name or outside of this pod, or a program restores saved rules",
-			(now_ms - b->succession.back_ms) / 1000);
-	conditions_append(ret, &b->table_conditions);
-	if (!doubt_is_refuted(&b->input_doubt, 2))
-		conditions_append(ret, &b->input_doubt.conditions);
-	if (!doubt_is_refuted(&b->forward_doubt, 1))
-		conditions_append(ret, &b->forward_doubt.conditions);
-	conditions_append(ret, &b->chain_conditions);
-	conditions_append(ret, &b->succession.conditions);
-	conditions_append(ret, &b->host_conditions);
-	conditions_append(ret, &b->addr_conditions);
-	contest_conditions(&b->contest, now_ms, ret);
+			(now_ms - pl->fw_takeover.back_ms) / 1000);
+	conditions_append(ret, &pl->table_conditions);
+	if (!doubt_is_refuted(&pl->input_doubt, 2))
+		conditions_append(ret, &pl->input_doubt.conditions);
+	if (!doubt_is_refuted(&pl->forward_doubt, 1))
+		conditions_append(ret, &pl->forward_doubt.conditions);
+	conditions_append(ret, &pl->chain_conditions);
+	conditions_append(ret, &pl->fw_takeover.conditions);
+	conditions_append(ret, &pl->host_conditions);
+	conditions_append(ret, &pl->addr_conditions);
+	contest_conditions(&pl->contest, now_ms, ret);
 }
 
-static void add_kernel(const struct brain *b, struct conditions *ret)
+static void add_kernel(const struct planner *pl, struct conditions *ret)
 {
-	const struct netpol *np = &b->learnt.netpol;
+	const struct netpol *np = &pl->learnt.netpol;
 
-	if (b->learnt.n_shortcuts)
+	if (pl->learnt.n_shortcuts)
 		conditions_add(
 			ret, CONDITION_PODS_NOT_ISOLATED,
 			"pods cannot reach Services or DNS whose endpoint is on this node: %u "
 			"port(s) of %s are not isolated, and br_netfilter is absent or off",
-			b->learnt.n_shortcuts, b->conf.bridge_name);
+			pl->learnt.n_shortcuts, pl->conf.bridge_name);
 	if (np->has_tables &&
-	    support_conditions(&np->support, &np->rules, &b->tolerated, np->mode, ret))
+	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
 		return;
-	if (b->tolerated.n)
+	if (pl->tolerated.n)
 		conditions_add(ret, CONDITION_CHANGE_REFUSED,
 			       "The kernel refused a change that is not essential: %s",
-			       b->tolerated.last);
+			       pl->tolerated.last);
 }
 
-static void add_stranded_pods(const struct brain *b, struct conditions *ret)
+static void add_stranded_pods(const struct planner *pl, struct conditions *ret)
 {
-	const uint32_t n = b->learnt.bridge.ports.n_stranded;
+	const uint32_t n = pl->learnt.bridge.ports.n_stranded;
 	char subnet[CIDR_STRLEN];
 	struct condition *c;
 
@@ -305,16 +305,16 @@ static void add_stranded_pods(const struct brain *b, struct conditions *ret)
 		ret, CONDITION_PODS_OUTSIDE_SUBNET,
 		"%u pod(s) have an address in %s, which is not this node's subnet, so the pod "
 		"network has no route to them",
-		n, cidr_format(&b->foreign_subnet, subnet));
+		n, cidr_format(&pl->foreign_subnet, subnet));
 	condition_advise(c, "Recreate these pods");
 }
 
-static void add_mixed_mtus(const struct brain *b, struct conditions *ret)
+static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 {
-	const struct port_summary *ports = &b->learnt.bridge.ports;
+	const struct port_summary *ports = &pl->learnt.bridge.ports;
 	struct condition *c;
 
-	if (!bridge_choose_has_two_mtus(b))
+	if (!bridge_choose_has_two_mtus(pl))
 		return;
 	c = conditions_add(
 		ret, CONDITION_POD_MTU_MIXED,
@@ -324,9 +324,9 @@ static void add_mixed_mtus(const struct brain *b, struct conditions *ret)
 	condition_advise(c, "Drain or reboot the node");
 }
 
-static void add_flags(const struct brain *b, struct conditions *ret)
+static void add_flags(const struct planner *pl, struct conditions *ret)
 {
-	const struct learnt *l = &b->learnt;
+	const struct learnt *l = &pl->learnt;
 	struct condition *c;
 
 	if (l->have_uplink && l->uplink.internal[0]) {
@@ -339,9 +339,9 @@ static void add_flags(const struct brain *b, struct conditions *ret)
 			c, "If nodes reach each other only there: --iface=%s. If not: --iface=%s",
 			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
 	}
-	if (brain_conf_masquerades(&b->conf))
+	if (planner_conf_masquerades(&pl->conf))
 		return;
-	if (b->conf.n_no_masq)
+	if (pl->conf.n_no_masq)
 		conditions_add(ret, CONDITION_SETTING_IGNORED,
 			       "--no-masq has no effect: without --ip-masq, the CNI configuration "
 			       "decides what is masqueraded");
@@ -353,23 +353,23 @@ static void add_flags(const struct brain *b, struct conditions *ret)
 			"NetworkPolicies then match no pod of another node");
 }
 
-void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions *ret)
+void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
 {
-	add_other_programs(b, now_ms, ret);
-	add_kernel(b, ret);
-	add_stranded_pods(b, ret);
-	add_mixed_mtus(b, ret);
-	add_flags(b, ret);
-	add_leases(b, now_ms, ret);
-	netpol_lag_condition(&b->learnt.netpol, now_ms, ret);
-	if (netpol_for_plugin(&b->learnt.netpol) == NETPOL_ON)
-		refusals_conditions(&b->learnt.netpol.refused_pods, now_ms, ret);
-	if (!b->learnt.have_config)
+	add_other_programs(pl, now_ms, ret);
+	add_kernel(pl, ret);
+	add_stranded_pods(pl, ret);
+	add_mixed_mtus(pl, ret);
+	add_flags(pl, ret);
+	add_leases(pl, now_ms, ret);
+	netpol_lag_condition(&pl->learnt.netpol, now_ms, ret);
+	if (netpol_for_plugin(&pl->learnt.netpol) == NETPOL_ON)
+		refusals_conditions(&pl->learnt.netpol.refused_pods, now_ms, ret);
+	if (!pl->learnt.have_config)
 		return;
-	add_backend(b, ret);
-	add_workarounds(b, ret);
-	add_guard(b, now_ms, ret);
-	add_seal(b, now_ms, ret);
-	add_handshakes(b, ret);
-	add_relay(b, ret);
+	add_backend(pl, ret);
+	add_workarounds(pl, ret);
+	add_guard(pl, now_ms, ret);
+	add_leak_guard(pl, now_ms, ret);
+	add_handshakes(pl, ret);
+	add_relay(pl, ret);
 }

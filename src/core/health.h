@@ -4,9 +4,9 @@
 /* The planner's conditions (model/condition.h) that do not affect readiness. Some take a pass over
  * all peers, so they are collected on request, and not after each event. */
 
-#include "core/brain.h"
+#include "core/planner.h"
 
-void health_conditions(const struct brain *b, uint64_t now_ms, struct conditions *ret);
+void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret);
 
 /* The evidence for some of them, which core/facts.c writes, too. */
 
@@ -18,7 +18,7 @@ struct health_drops {
 struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], uint64_t now_ms);
 /* Why there is no port guard (core/want/guard.h:guard_is_possible): this node's addresses, or those
  * of others. Nothing if there is one. */
-void health_why_unguarded(const struct brain *b, struct text *sources, struct text *unknowns);
-bool health_lease_has_expired(const struct brain *b, uint64_t now_ms);
+void health_why_unguarded(const struct planner *pl, struct text *sources, struct text *unknowns);
+bool health_lease_has_expired(const struct planner *pl, uint64_t now_ms);
 
 #endif

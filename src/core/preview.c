@@ -7,22 +7,22 @@
 /* Longer than each wait that delays a part of the plan. */
 #define SETTLED_MS 60000
 
-/* A preview does not ask the kernel. Each dump that the brain requests fails at once, so that the
- * brain goes on. */
-static void feed(struct brain *b, struct event ev)
+/* A preview does not ask the kernel. Each dump that the planner requests fails at once, so that the
+ * planner goes on. */
+static void feed(struct planner *pl, struct event ev)
 {
 	struct update u;
 
-	step(b, &ev, &u);
+	step(pl, &ev, &u);
 	if (u.flags & UPDATE_DUMP) {
-		step(b, &(struct event){ev.now_ms, EVENT_DUMP_BEGIN, .dump_begin = {u.dump_kinds}},
+		step(pl, &(struct event){ev.now_ms, EVENT_DUMP_BEGIN, .dump_begin = {u.dump_kinds}},
 		     &u);
-		step(b, &(struct event){ev.now_ms, EVENT_DUMP_END, .dump_end = {.code = -1}}, &u);
+		step(pl, &(struct event){ev.now_ms, EVENT_DUMP_END, .dump_end = {.code = -1}}, &u);
 	}
 }
 
-/* With one policy and no list, the brain leaves the tables for policies as they are. */
-static void feed_policy(struct brain *b, const struct netpol *np, uint64_t now_ms)
+/* With one policy and no list, the planner leaves the tables for policies as they are. */
+static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t now_ms)
 {
 	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->mode};
 	size_t at = 0;
@@ -30,25 +30,25 @@ static void feed_policy(struct brain *b, const struct netpol *np, uint64_t now_m
 	news.item = store_next(&np->store, NETPOL_BIT(NETPOL_POLICY), &at);
 	if (!news.item)
 		return;
-	feed(b, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
+	feed(pl, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
 	news.type = NETPOL_NEWS_PUT;
-	feed(b, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
+	feed(pl, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});
 }
 
-struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
-			  const struct netconf *net, const struct uplink *uplink, uint64_t now_ms)
+struct planner *preview_new(struct planner *now, const struct planner_conf *conf,
+			    const struct netconf *net, const struct uplink *uplink, uint64_t now_ms)
 {
-	struct brain *b = brain_new(conf);
+	struct planner *pl = planner_new(conf);
 	const struct transport t = backend_transport(net);
-	struct brain_keep known = {0};
+	struct planner_snapshot known = {0};
 
 	if (now) {
-		brain_keep(now, &known);
-		feed_policy(b, brain_netpol(now), now_ms);
+		planner_snapshot(now, &known);
+		feed_policy(pl, planner_netpol(now), now_ms);
 	}
-	feed(b, (struct event){now_ms, EVENT_CONFIG, .config = {net, NULL}});
-	feed(b, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
-	feed(b, (struct event){now_ms, EVENT_LIST_BEGIN});
+	feed(pl, (struct event){now_ms, EVENT_CONFIG, .config = {net, NULL}});
+	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
+	feed(pl, (struct event){now_ms, EVENT_LIST_BEGIN});
 	for (size_t i = 0; i < known.n; i++) {
 		struct lease l = known.peers[i].lease;
 
@@ -61,19 +61,20 @@ struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
 		l.held = false;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++)
 			l.half[v6].vni_mark = 0; /* they get the new one, too */
-		feed(b, (struct event){now_ms, EVENT_LEASE_PUT,
-				       .put = {&l, offers_at(known.offers, known.peers[i].offer)}});
+		feed(pl,
+		     (struct event){now_ms, EVENT_LEASE_PUT,
+				    .put = {&l, offers_at(known.offers, known.peers[i].offer)}});
 	}
-	feed(b, (struct event){now_ms, EVENT_LIST_END});
-	if (now && brain_own(now))
-		feed(b, (struct event){now_ms, EVENT_OWN,
-				       .own = {OWN_HELD, known.own, .expires_s = -1}});
-	feed(b, (struct event){now_ms + SETTLED_MS, EVENT_TIMER});
-	return b;
+	feed(pl, (struct event){now_ms, EVENT_LIST_END});
+	if (now && planner_own(now))
+		feed(pl, (struct event){now_ms, EVENT_OWN,
+					.own = {OWN_HELD, known.own, .expires_s = -1}});
+	feed(pl, (struct event){now_ms + SETTLED_MS, EVENT_TIMER});
+	return pl;
 }
 
 /* NULL = `network` covers this node's subnet and those of its peers. */
-static const struct lease_half *find_uncovered(const struct brain_keep *known,
+static const struct lease_half *find_uncovered(const struct planner_snapshot *known,
 					       const struct cidr *network, bool v6)
 {
 	if (!cidr_covers(network, &known->own->half[v6].subnet))
@@ -85,19 +86,19 @@ static const struct lease_half *find_uncovered(const struct brain_keep *known,
 	return NULL;
 }
 
-void preview_lost_subnets(struct brain *now, const struct netconf *net, struct text *t)
+void preview_lost_subnets(struct planner *now, const struct netconf *net, struct text *t)
 {
 	char network[CIDR_STRLEN], subnet[CIDR_STRLEN], node[IP_STRLEN];
-	struct brain_keep known = {0};
+	struct planner_snapshot known = {0};
 
-	if (brain_phase(now) != PHASE_RUN)
+	if (planner_phase(now) != PHASE_RUN)
 		return;
-	brain_keep(now, &known);
+	planner_snapshot(now, &known);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const int version = v6 ? 6 : 4;
 		const struct lease_half *lost;
 
-		if (!brain_config(now)->enabled[v6] || !cidr_is_set(&known.own->half[v6].subnet))
+		if (!planner_config(now)->enabled[v6] || !cidr_is_set(&known.own->half[v6].subnet))
 			continue;
 		if (!net->enabled[v6])
 			text_add(t,

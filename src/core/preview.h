@@ -6,13 +6,14 @@
 
 #include "core/step.h"
 
-/* Returns a new brain with the configuration `net` and the leases that `now` knows; `now` NULL =
- * none. `uplink` is the one that an agent would choose for `net`. Compare brain_want() and
- * brain_sweep() of the result with the kernel, read the notes in its status, and release it with
- * brain_free(). */
-struct brain *preview_new(struct brain *now, const struct brain_conf *conf,
-			  const struct netconf *net, const struct uplink *uplink, uint64_t now_ms);
+/* Returns a new planner with the configuration `net` and the leases that `now` knows; `now` NULL =
+ * none. `uplink` is the one that an agent would choose for `net`. Compare planner_want() and
+ * planner_sweep() of the result with the kernel, read the notes in its status, and release it with
+ * planner_free(). */
+struct planner *preview_new(struct planner *now, const struct planner_conf *conf,
+			    const struct netconf *net, const struct uplink *uplink,
+			    uint64_t now_ms);
 /* Adds a line for each family in which `net` no longer covers subnets that nodes use now. */
-void preview_lost_subnets(struct brain *now, const struct netconf *net, struct text *t);
+void preview_lost_subnets(struct planner *now, const struct netconf *net, struct text *t);
 
 #endif

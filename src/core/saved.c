@@ -16,16 +16,16 @@
 #include <string.h>
 
 #include "backend/backend.h"
-#include "core/brain.h"
+#include "core/planner.h"
 
 static bool in_use(const struct saved_use *s)
 {
 	return s->conf || s->leases || s->own;
 }
 
-static void drop(struct brain *b)
+static void drop(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct saved_use *s = &l->saved;
 
 	if (s->conf)
@@ -37,13 +37,13 @@ static void drop(struct brain *b)
 	l->change = (struct change){0};
 	s->conf = s->leases = s->own = false;
 	s->tell_dropped = true;
-	brain_changed(b, OBJECT_ALL);
+	planner_changed(pl, OBJECT_ALL);
 }
 
-void saved_start(struct brain *b, const struct event *ev)
+void saved_start(struct planner *pl, const struct event *ev)
 {
 	const struct netconf *net = ev->saved.conf;
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct saved_use *s = &l->saved;
 	int64_t expires_s = ev->saved.expires_s;
 
@@ -62,24 +62,24 @@ void saved_start(struct brain *b, const struct event *ev)
 	l->have_config = true;
 	l->net = *net;
 	if (ev->saved.second)
-		change_resume(b, ev->saved.second);
+		change_resume(pl, ev->saved.second);
 	l->bridge.pods_mtu_bytes = ev->saved.pods_mtu_bytes;
 	leases_replace(&l->leases, ev->saved.leases, ev->saved.offers, ev->saved.n);
 	for (size_t i = 0; i < ev->saved.n; i++)
 		l->any_held |= ev->saved.leases[i].held;
 	l->have_own = true;
 	l->own = *ev->saved.own;
-	l->own_expires_ms = expires_s < 0 ? -1 : (int64_t)b->now_ms + expires_s * 1000;
-	brain_change_now(b, OBJECT_ALL);
-	saved_check_node(b);
+	l->own_expires_ms = expires_s < 0 ? -1 : (int64_t)pl->now_ms + expires_s * 1000;
+	planner_change_now(pl, OBJECT_ALL);
+	saved_check_node(pl);
 }
 
-void saved_check_node(struct brain *b)
+void saved_check_node(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct saved_use *s = &l->saved;
 	struct text t = TEXT(s->dropped);
-	const struct ip *ip = brain_leading_ip(b, &l->uplink);
+	const struct ip *ip = planner_leading_ip(pl, &l->uplink);
 	struct lease_half own = l->own.half[netconf_leads6(&l->net)];
 	char was[IP_STRLEN], is[IP_STRLEN];
 
@@ -91,12 +91,12 @@ void saved_check_node(struct brain *b)
 		return;
 	text_add(&t, "it is from the node at %s, and this one is at %s",
 		 ip_format(&own.public_ip, was), ip_format(ip, is));
-	drop(b);
+	drop(pl);
 }
 
-void saved_check_store(struct brain *b, uint64_t id, bool of_node)
+void saved_check_store(struct planner *pl, uint64_t id, bool of_node)
 {
-	struct saved_use *s = &b->learnt.saved;
+	struct saved_use *s = &pl->learnt.saved;
 	struct text t = TEXT(s->dropped);
 
 	if (!in_use(s) || !id || !s->store_id || id == s->store_id)
@@ -111,5 +111,5 @@ void saved_check_store(struct brain *b, uint64_t id, bool of_node)
 			 "it is from the cluster %016llx, and the source is the cluster %016llx",
 			 (unsigned long long)s->store_id, (unsigned long long)id);
 	}
-	drop(b);
+	drop(pl);
 }

@@ -3,12 +3,12 @@
 #define CORE_STEP_H
 /* Everything that the agent can decide. What it can learn is in core/event.h.
  *
- * step(brain, event) → update is a pure function: it opens nothing, reads no clock, and keeps its
- * memory in the brain's arenas. The agent (agent/circle.c) turns what happens into events, and
+ * step(planner, event) → update is a pure function: it opens nothing, reads no clock, and keeps its
+ * memory in the planner's arenas. The agent (agent/reconcile.c) turns what happens into events, and
  * updates into actions. Tests do the same with text (tests/trace) and with a simulated kernel
  * (tests/model).
  *
- * The circle:
+ * The reconcile pass:
  *
  *	lease events ─▶ want ──────────────┐
  *	NOTICE, TIMER ─▶ UPDATE_DUMP ─▶ DUMP_BEGIN, OBJECT…, DUMP_END
@@ -18,22 +18,23 @@
  * A notice says when to look, and who changed something. Only a dump says what is true.
  */
 
-#include "core/brain_conf.h"
 #include "core/event.h"
+#include "core/planner_conf.h"
 #include "core/questions.h"
 #include "model/command.h"
 
 enum {
-	UPDATE_PLAN = 1 << 0,	   /* apply `plan`, then send EVENT_APPLIED */
-	UPDATE_DUMP = 1 << 1,	   /* list `dump_kinds`, as DUMP_BEGIN, OBJECT… and DUMP_END */
-	UPDATE_PUBLISH = 1 << 2,   /* acquire our lease, or update it: brain_claim() */
-	UPDATE_RELIST = 1 << 3,	   /* ask the source for a complete list */
-	UPDATE_UPLINK = 1 << 4,	   /* read the host's interfaces, then send EVENT_UPLINK */
-	UPDATE_STATUS = 1 << 5,	   /* `ready` or `problem` of the status may have changed */
-	UPDATE_WITNESSES = 1 << 6, /* ask the source which of brain_witnesses() are Ready */
-	UPDATE_COMMAND = 1 << 7,   /* run `command`, then send EVENT_COMMAND */
-	UPDATE_UNBIND = 1 << 8,	   /* see core/want/carry.h; then send EVENT_UNBOUND */
-	UPDATE_SAVE = 1 << 9,	   /* write the saved state now, and publish only after that */
+	UPDATE_PLAN = 1 << 0,	 /* apply `plan`, then send EVENT_APPLIED */
+	UPDATE_DUMP = 1 << 1,	 /* list `dump_kinds`, as DUMP_BEGIN, OBJECT… and DUMP_END */
+	UPDATE_PUBLISH = 1 << 2, /* acquire our lease, or update it: planner_claim() */
+	UPDATE_RELIST = 1 << 3,	 /* ask the source for a complete list */
+	UPDATE_UPLINK = 1 << 4,	 /* read the host's interfaces, then send EVENT_UPLINK */
+	UPDATE_STATUS = 1 << 5,	 /* `ready` or `problem` of the status may have changed */
+	UPDATE_REFERENCE_NODES =
+		1 << 6,		 /* ask the source which of planner_reference_nodes() are Ready */
+	UPDATE_COMMAND = 1 << 7, /* run `command`, then send EVENT_COMMAND */
+	UPDATE_UNBIND = 1 << 8,	 /* see core/want/carry.h; then send EVENT_UNBOUND */
+	UPDATE_SAVE = 1 << 9,	 /* write the saved state now, and publish only after that */
 };
 
 struct update {
@@ -53,15 +54,15 @@ struct update {
 	const struct lease *other_store;
 };
 
-/* Never NULL. brain_free(NULL) is fine. */
-struct brain *brain_new(const struct brain_conf *conf);
-void brain_free(struct brain *b);
+/* Never NULL. planner_free(NULL) is fine. */
+struct planner *planner_new(const struct planner_conf *conf);
+void planner_free(struct planner *pl);
 
 /* Learns from `ev` and decides what to do. `ret` points to memory that is valid until the next
  * step().
  *
  * After UPDATE_DUMP or UPDATE_PLAN other events may come before the answer. There is never a second
  * dump or plan at the same time. */
-void step(struct brain *b, const struct event *ev, struct update *ret);
+void step(struct planner *pl, const struct event *ev, struct update *ret);
 
 #endif

@@ -22,7 +22,7 @@
 #include "base/text.h"
 #include "model/ip.h"
 
-#define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (diag/model/thing.h) */
+#define FACT_NAME_SIZE	336  /* a thing in the cluster has up to 326 (diag/model/kube_ref.h) */
 #define FACT_VALUE_SIZE 1024 /* a longer value is cut */
 
 struct fact {

@@ -13,7 +13,7 @@
  * understood are passed over. If the packet is dropped, the rule of the base chain that did it, or
  * that jumped there, is the first blanket drop. At the end of the chain its default policy decides.
  *
- * model/fw_fate.h follows one given packet instead.
+ * model/fw_verdict.h follows one given packet instead.
  */
 
 #include "model/fw.h"

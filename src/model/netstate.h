@@ -19,10 +19,10 @@
 #include "model/fw.h"
 #include "model/ip.h"
 #include "model/link.h"
+#include "model/liveness_route.h"
 #include "model/nft.h"
 #include "model/port.h"
 #include "model/wg_peer.h"
-#include "model/witness.h"
 
 #define ROUTE_PROTO_LODEN 102  /* our mark; not used in iproute2's rt_protos */
 #define ROUTE_METRIC6	  1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
@@ -99,8 +99,8 @@ enum object_kind {
 	OBJECT_LINK,
 	OBJECT_SYSCTL,
 	OBJECT_ADDR,
-	OBJECT_PORT,	/* never in the wanted state: ports are put back as they were */
-	OBJECT_WITNESS, /* the marker of an earlier pod must not open a new one */
+	OBJECT_PORT,	       /* never in the wanted state: ports are put back as they were */
+	OBJECT_LIVENESS_ROUTE, /* the marker of an earlier pod must not open a new one */
 	OBJECT_NFT_TABLE,
 	OBJECT_NFT_SET,
 	OBJECT_NFT_ELEMENT, /* early: the port guard must know a peer before we send to it */
@@ -134,7 +134,7 @@ struct object {
 		const struct sysctl *sysctl;
 		const struct addr *addr;
 		const struct port *port;
-		const struct witness *witness;
+		const struct liveness_route *liveness_route;
 		const struct neigh *neigh;
 		const struct fdb *fdb;
 		const struct wg_peer *wg_peer;

@@ -13,12 +13,12 @@
 
 /* What a table is for. Repairs are counted by it. */
 enum nft_role {
-	NFT_ROLE_FIREWALL,  /* core/want/fw.h */
-	NFT_ROLE_GUARD,	    /* core/want/guard.h */
-	NFT_ROLE_SEAL,	    /* core/want/seal.h */
-	NFT_ROLE_HOSTPORTS, /* model/hostport.h */
-	NFT_ROLE_POLICY,    /* core/netpol/tables.h */
-	NFT_ROLE_OTHERS,    /* not Loden's: flannel's, or one that the CNI plugins share */
+	NFT_ROLE_FIREWALL,   /* core/want/fw.h */
+	NFT_ROLE_GUARD,	     /* core/want/guard.h */
+	NFT_ROLE_LEAK_GUARD, /* core/want/leak_guard.h */
+	NFT_ROLE_HOSTPORTS,  /* model/hostport.h */
+	NFT_ROLE_POLICY,     /* core/netpol/tables.h */
+	NFT_ROLE_OTHERS,     /* not Loden's: flannel's, or one that the CNI plugins share */
 	NFT_ROLE__COUNT,
 };
 

@@ -5,14 +5,21 @@
 #include "model/object/row.h"
 
 static const struct object_row *const rows[OBJECT__COUNT] = {
-	[OBJECT_LINK] = &object_link_row,	    [OBJECT_SYSCTL] = &object_sysctl_row,
-	[OBJECT_ADDR] = &object_addr_row,	    [OBJECT_PORT] = &object_port_row,
-	[OBJECT_NEIGH] = &object_neigh_row,	    [OBJECT_FDB] = &object_fdb_row,
-	[OBJECT_ROUTE] = &object_route_row,	    [OBJECT_NFT_TABLE] = &object_nft_table_row,
-	[OBJECT_NFT_SET] = &object_nft_set_row,	    [OBJECT_NFT_ELEMENT] = &object_nft_element_row,
-	[OBJECT_NFT_CHAIN] = &object_nft_chain_row, [OBJECT_WG_PEER] = &object_wg_peer_row,
-	[OBJECT_FW_CHAIN] = &object_fw_chain_row,   [OBJECT_ENVFILE] = &object_envfile_row,
-	[OBJECT_WITNESS] = &object_witness_row,
+	[OBJECT_LINK] = &object_link_row,
+	[OBJECT_SYSCTL] = &object_sysctl_row,
+	[OBJECT_ADDR] = &object_addr_row,
+	[OBJECT_PORT] = &object_port_row,
+	[OBJECT_NEIGH] = &object_neigh_row,
+	[OBJECT_FDB] = &object_fdb_row,
+	[OBJECT_ROUTE] = &object_route_row,
+	[OBJECT_NFT_TABLE] = &object_nft_table_row,
+	[OBJECT_NFT_SET] = &object_nft_set_row,
+	[OBJECT_NFT_ELEMENT] = &object_nft_element_row,
+	[OBJECT_NFT_CHAIN] = &object_nft_chain_row,
+	[OBJECT_WG_PEER] = &object_wg_peer_row,
+	[OBJECT_FW_CHAIN] = &object_fw_chain_row,
+	[OBJECT_ENVFILE] = &object_envfile_row,
+	[OBJECT_LIVENESS_ROUTE] = &object_liveness_route_row,
 };
 
 /* No object has the label "nexthop", but release 0.1.0 has these series. */

@@ -16,8 +16,8 @@
 #include "model/link.h"
 
 #define PORT_ALIAS_SIZE 256 /* IFALIASZ */
-/* Begins the name of the agent's own port (os/net/standin.h), which does not count. */
-#define PORT_STANDIN	"vethloden"
+/* Begins the name of the agent's own port (os/net/probe_veth.h), which does not count. */
+#define PORT_PROBE_VETH "vethloden"
 #define PORT_VLANS	" vlan"
 
 #define PORT_VLAN_MAX 4094 /* IEEE 802.1Q: 0 means none, and 4095 is reserved */

@@ -45,7 +45,7 @@ struct probe {
 };
 
 /* What all packets of one way have in common. Both ends of the way can work it out. */
-struct probe_way {
+struct probe_path {
 	struct ip from, to;
 	uint8_t protocol; /* as in struct probe */
 	uint16_t port;

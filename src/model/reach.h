@@ -117,7 +117,7 @@ void reach_handshakes_add(struct reach_handshakes *all, const struct cidr *subne
 /* Gives each peer its own. Sorts `all`. */
 void reach_handshakes_give(struct reach_handshakes *all, struct reach_peer *peers, size_t n);
 
-/* A packet that takes a pod's way (core/reach/podway.h). */
+/* A packet that takes a pod's way (core/reach/forward_probe.h). */
 struct reach_syn {
 	struct ip from, to;
 	uint16_t port;
@@ -136,21 +136,21 @@ struct reach_seen {
 	bool leaves, on_bridge; /* the node sends it; the link is the pods' bridge */
 };
 
-enum reach_podway {
-	REACH_PODWAY_UNKNOWN,
-	REACH_PODWAY_PASSES,
-	REACH_PODWAY_NO_WAY_OUT,
-	REACH_PODWAY_NO_WAY_IN,
+enum reach_forward_probe {
+	REACH_FORWARD_PROBE_UNKNOWN,
+	REACH_FORWARD_PROBE_PASSES,
+	REACH_FORWARD_PROBE_NO_PATH_OUT,
+	REACH_FORWARD_PROBE_NO_PATH_IN,
 };
 
-static inline bool reach_is_cut_off(enum reach_podway is)
+static inline bool reach_is_cut_off(enum reach_forward_probe is)
 {
-	return is >= REACH_PODWAY_NO_WAY_OUT;
+	return is >= REACH_FORWARD_PROBE_NO_PATH_OUT;
 }
 
 /* What such packets have shown, for each family. */
 struct reach_pods {
-	enum reach_podway podway[IPV__COUNT];
+	enum reach_forward_probe forward_probe[IPV__COUNT];
 	char link[IPV__COUNT][LINK_NAME_SIZE]; /* to the other nodes */
 };
 

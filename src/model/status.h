@@ -76,14 +76,14 @@ struct status_family {
 	char problem[240]; /* "" = none */
 };
 
-/* May packets between pods of two nodes travel in clear? See core/want/seal.h. */
-enum status_seal {
-	STATUS_SEAL_NONE,   /* the backend does not encrypt */
-	STATUS_SEAL_LATER,  /* the backend before is still there */
-	STATUS_SEAL_UNSEEN, /* the last look did not show all of it */
-	STATUS_SEAL_ROUTE,  /* the kernel has no nf_tables */
-	STATUS_SEAL_WHOLE,
-	STATUS_SEAL__COUNT,
+/* May packets between pods of two nodes travel in clear? See core/want/leak_guard.h. */
+enum status_leak_guard {
+	STATUS_LEAK_GUARD_NONE,	  /* the backend does not encrypt */
+	STATUS_LEAK_GUARD_LATER,  /* the backend before is still there */
+	STATUS_LEAK_GUARD_UNSEEN, /* the last look did not show all of it */
+	STATUS_LEAK_GUARD_ROUTE,  /* the kernel has no nf_tables */
+	STATUS_LEAK_GUARD_WHOLE,
+	STATUS_LEAK_GUARD__COUNT,
 };
 
 /* A change of backend or VNI (core/change.h). */
@@ -118,9 +118,9 @@ struct status {
 	size_t n_answering; /* of the same: some packets get there and back */
 	bool all_answer;    /* all of them have answered their last probes */
 	bool only_ipv6;	    /* packets arrive in IPv6, and get lost in IPv4 */
-	enum reach_podway podway[IPV__COUNT]; /* of probes on a pod's way */
-	struct wg_key public_key;	      /* unset = the backend has none */
-	size_t n_greeted, n_unanswered;	      /* see struct silence_count */
+	enum reach_forward_probe forward_probe[IPV__COUNT]; /* of probes on a pod's way */
+	struct wg_key public_key;			    /* unset = the backend has none */
+	size_t n_greeted, n_unanswered;			    /* see struct wg_health_count */
 	uint64_t generation, verified_generation;
 	uint64_t verified_at_ms; /* 0 = never */
 	uint64_t now_ms, started_ms;
@@ -135,9 +135,9 @@ struct status {
 	uint32_t pod_mtu_bytes[IPV__COUNT];	      /* 0 = no such family */
 	struct mac mac[IPV__COUNT];		      /* of our links of the overlay */
 	struct status_family families[FAMILY__COUNT]; /* FAMILY_V4 and FAMILY_V6 */
-	enum status_seal seal;
+	enum status_leak_guard leak_guard;
 	uint64_t sealed_ms;   /* since when; 0 = before this agent started */
-	uint64_t n_held_back; /* packets, by the seal */
+	uint64_t n_held_back; /* packets, by the leak guard */
 	struct status_change change;
 	struct netpol_status netpol;
 	struct fast_status fast;

@@ -31,7 +31,7 @@ bool uplink_eq(const struct uplink *a, const struct uplink *b)
 			return false;
 	}
 	return a->ifindex == b->ifindex && strcmp(a->name, b->name) == 0 &&
-	       a->mtu_bytes == b->mtu_bytes && a->wider_way == b->wider_way && a->up == b->up &&
+	       a->mtu_bytes == b->mtu_bytes && a->wider_path == b->wider_path && a->up == b->up &&
 	       strcmp(a->internal, b->internal) == 0 && segment_eq(&a->segment, &b->segment) &&
 	       memcmp(a->advertised, b->advertised, sizeof(a->advertised)) == 0;
 }

@@ -107,7 +107,7 @@ struct uplink {
 	uint32_t ifindex; /* 0 = none */
 	char name[LINK_NAME_SIZE];
 	uint32_t mtu_bytes; /* of packets to other nodes, core/choose/mtu.h */
-	bool wider_way;	    /* they leave by another link with a larger MTU */
+	bool wider_path;    /* they leave by another link with a larger MTU */
 	bool up;
 	struct ip ip[IPV__COUNT];	 /* on the interface; unset = none of that family */
 	uint8_t len[IPV__COUNT];	 /* prefix lengths of these addresses */

@@ -18,7 +18,7 @@ enum _packed_ wg_psk {
 	WG_PSK_OTHER,
 };
 
-/* What a peer needs although its values are right (core/silence.h). */
+/* What a peer needs although its values are right (core/wg_health.h). */
 enum _packed_ wg_need {
 	WG_NEED_NOTHING,
 	WG_NEED_HANDSHAKE,
@@ -28,11 +28,11 @@ enum _packed_ wg_need {
 };
 
 /* Where packets to a peer can go, in the order in which that is tried. */
-enum _packed_ wg_way {
-	WG_WAY_HOUSE, /* its own address, behind the NAT that this node is behind, too */
-	WG_WAY_PUBLISHED,
-	WG_WAY_RELAY, /* its relay address: into the tunnel to the relay, which forwards them */
-	WG_WAY__COUNT,
+enum _packed_ wg_path {
+	WG_PATH_HOUSE, /* its own address, behind the NAT that this node is behind, too */
+	WG_PATH_PUBLISHED,
+	WG_PATH_RELAY, /* its relay address: into the tunnel to the relay, which forwards them */
+	WG_PATH__COUNT,
 };
 
 struct wg_peer {
@@ -47,7 +47,7 @@ struct wg_peer {
 	struct cidr allowed[IPV__COUNT]; /* the first one inside Network; unset = none */
 	struct cidr relays;		 /* the first allowed relay addresses; unset = none */
 	bool more_allowed;		 /* have only */
-	enum wg_way way;		 /* want only */
+	enum wg_path path;		 /* want only */
 	uint32_t house, relay;		 /* want only: the endpoints of these ways; 0 = none */
 	bool greet;			 /* want only: a handshake starts when it is added */
 	bool was_heard;			 /* want only: before it was made anew */
@@ -69,7 +69,7 @@ static inline bool wg_peer_is_relay_address(const struct ip *ip)
 	return ip_is_v4(ip) && ip_to_v4(ip) >> 24 == WG_RELAY_BYTE;
 }
 
-bool wg_peer_has_way(const struct wg_peer *p, enum wg_way way);
+bool wg_peer_has_path(const struct wg_peer *p, enum wg_path path);
 /* That of p->way; the published one if it has no such way. */
 struct ip wg_peer_endpoint(const struct wg_peer *p);
 /* Is the endpoint of `have` neither the wanted one, nor learnt from a packet? */

@@ -53,9 +53,9 @@ SECTIONS
 		*src_os_agent_socket*(.text .text.*)
 		*src_os_headroom*(.text .text.*)
 		/* What a packet meets in the rules of others; the page; plans that are only shown. */
-		*src_os_nft_fates*(.text .text.*)
+		*src_os_nft_fw_eval*(.text .text.*)
 		*src_wire_nft_packet*(.text .text.*)
-		*src_model_fw_fate*(.text .text.*)
+		*src_model_fw_verdict*(.text .text.*)
 		*src_model_fw_walk*(.text .text.*)
 		*src_wire_page*(.text .text.*)
 		*src_agent_traffic*(.text .text.*)

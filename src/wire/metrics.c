@@ -127,9 +127,9 @@ static void nodes_lossy(struct text *t, const char *name, const struct status *s
 static void pods_cut_off(struct text *t, const char *name, const struct status *s)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (s->podway[v6] != REACH_PODWAY_UNKNOWN)
+		if (s->forward_probe[v6] != REACH_FORWARD_PROBE_UNKNOWN)
 			add_labelled(t, name, "family", v6 ? "ipv6" : "ipv4",
-				     reach_is_cut_off(s->podway[v6]));
+				     reach_is_cut_off(s->forward_probe[v6]));
 	}
 }
 
@@ -143,13 +143,13 @@ static void change_peers(struct text *t, const char *name, const struct status *
 
 static void never_in_clear(struct text *t, const char *name, const struct status *s)
 {
-	if (s->seal != STATUS_SEAL_NONE)
-		add_number(t, name, s->seal == STATUS_SEAL_WHOLE);
+	if (s->leak_guard != STATUS_LEAK_GUARD_NONE)
+		add_number(t, name, s->leak_guard == STATUS_LEAK_GUARD_WHOLE);
 }
 
 static void held_back_total(struct text *t, const char *name, const struct status *s)
 {
-	if (s->seal != STATUS_SEAL_NONE && s->seal != STATUS_SEAL_ROUTE)
+	if (s->leak_guard != STATUS_LEAK_GUARD_NONE && s->leak_guard != STATUS_LEAK_GUARD_ROUTE)
 		add_number(t, name, s->n_held_back);
 }
 

@@ -158,7 +158,7 @@ static struct verdict judge(const struct status *s)
 	if (s->only_ipv6)
 		return (struct verdict){HEALTH_BAD, "This node reaches no other node in IPv4",
 					"The nodes that it watches answer only in IPv6."};
-	if (reach_is_cut_off(s->podway[netconf_leads6(&s->config)]))
+	if (reach_is_cut_off(s->forward_probe[netconf_leads6(&s->config)]))
 		return (struct verdict){HEALTH_BAD, "Pods on this node are cut off"};
 	if (s->n_lossy)
 		return (struct verdict){HEALTH_PART, "Packets to some nodes get lost",
@@ -320,7 +320,7 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 /* ---- the ways to other nodes ---- */
 
 /* Ways with the same fault get one explanation. */
-struct way {
+struct path {
 	const struct reach_peer *peer;
 	char why[240]; /* "" = there is no fault */
 };
@@ -330,13 +330,13 @@ static int by_fault(const void *one, const void *other)
 {
 	static const int ranks[REACH__COUNT] = {
 		[REACH_SILENT] = 0, [REACH_SMALL] = 1, [REACH_UNKNOWN] = 2, [REACH_ANSWERS] = 3};
-	const struct way *a = one, *b = other;
+	const struct path *a = one, *b = other;
 
 	return ranks[a->peer->state] - ranks[b->peer->state] ?: strcmp(b->why, a->why) ?:
 		strverscmp(a->peer->name, b->peer->name) ?: ip_cmp(&a->peer->node, &b->peer->node);
 }
 
-static bool is_same(const struct way *a, const struct way *b)
+static bool is_same(const struct path *a, const struct path *b)
 {
 	return a->why[0] && a->peer->state == b->peer->state && strcmp(a->why, b->why) == 0;
 }
@@ -392,7 +392,7 @@ static void add_peer(struct text *t, const struct page *p, const struct reach_pe
 }
 
 /* `first` is the first of `n` ways with this fault. */
-static void add_fault(struct text *t, const struct page *p, const struct way *first, size_t n)
+static void add_fault(struct text *t, const struct page *p, const struct path *first, size_t n)
 {
 	char to[IP_STRLEN], command[IP_STRLEN + 16] = "";
 
@@ -410,22 +410,22 @@ static void add_fault(struct text *t, const struct page *p, const struct way *fi
 
 static void add_table(struct text *t, const struct page *p)
 {
-	struct way ways[REACH_PEERS] = {0};
+	struct path paths[REACH_PEERS] = {0};
 	const size_t n = MIN(p->n_peers, (size_t)REACH_PEERS);
 
 	for (size_t i = 0; i < n; i++) {
-		ways[i].peer = &p->peers[i];
-		reach_explain(&p->peers[i], p->status->now_ms, &TEXT(ways[i].why));
+		paths[i].peer = &p->peers[i];
+		reach_explain(&p->peers[i], p->status->now_ms, &TEXT(paths[i].why));
 	}
-	qsort(ways, n, sizeof(*ways), by_fault);
+	qsort(paths, n, sizeof(*paths), by_fault);
 	text_add(t, "<table>\n<thead><tr><th scope=\"col\">Node</th><th scope=\"col\">Packets"
 		    "</th><th scope=\"col\">Since</th></tr></thead>\n<tbody>\n");
 	for (size_t i = 0, first = 0; i < n; i++) {
-		add_peer(t, p, ways[i].peer, i > first);
-		if (i + 1 < n && is_same(&ways[i], &ways[i + 1]))
+		add_peer(t, p, paths[i].peer, i > first);
+		if (i + 1 < n && is_same(&paths[i], &paths[i + 1]))
 			continue;
-		if (ways[i].why[0])
-			add_fault(t, p, &ways[first], i + 1 - first);
+		if (paths[i].why[0])
+			add_fault(t, p, &paths[first], i + 1 - first);
 		first = i + 1;
 	}
 	text_add(t, "</tbody>\n</table>\n");
@@ -635,7 +635,7 @@ static void add_node(struct text *t, const struct page *p)
 	const struct status *s = p->status;
 	char subnets[200] = "", networks[200] = "", addresses[200] = "", backend[100] = "";
 	struct text of_pods = TEXT(subnets), of_all = TEXT(networks), ours = TEXT(addresses);
-	char buf[CIDR_STRLEN], seal[200] = "", change[200] = "", policies[300] = "",
+	char buf[CIDR_STRLEN], leak_guard[200] = "", change[200] = "", policies[300] = "",
 			       source[sizeof(s->source) + 60] = "";
 	struct text of_source = TEXT(source);
 
@@ -657,8 +657,8 @@ static void add_node(struct text *t, const struct page *p)
 			 MAX(s->pod_mtu_bytes[IPV4], s->pod_mtu_bytes[IPV6]));
 	if (s->change.from[0])
 		status_format_change(s, &TEXT(change));
-	if (s->seal != STATUS_SEAL_NONE)
-		status_format_seal(s, &TEXT(seal));
+	if (s->leak_guard != STATUS_LEAK_GUARD_NONE)
+		status_format_leak_guard(s, &TEXT(leak_guard));
 	if (s->netpol.mode != NETPOL_OFF)
 		status_format_netpol(&s->netpol, &TEXT(policies));
 	if (s->source[0])
@@ -675,7 +675,7 @@ static void add_node(struct text *t, const struct page *p)
 	add_fact(t, "Network of all pods", networks);
 	add_fact(t, "Backend", backend);
 	add_fact(t, "Change", change);
-	add_fact(t, "Encryption", seal);
+	add_fact(t, "Encryption", leak_guard);
 	add_fact(t, "NetworkPolicies", policies);
 	add_fast(t, &s->fast);
 	add_fact(t, "Source of subnets", source);

@@ -162,9 +162,9 @@ static json_t *restarts_json(const struct status *s)
 	return o;
 }
 
-static json_t *podway_json(enum reach_podway is)
+static json_t *forward_probe_json(enum reach_forward_probe is)
 {
-	return is == REACH_PODWAY_UNKNOWN ? json_null() : json_boolean(reach_is_cut_off(is));
+	return is == REACH_FORWARD_PROBE_UNKNOWN ? json_null() : json_boolean(reach_is_cut_off(is));
 }
 
 static json_t *family_json(const struct status_family *f)
@@ -173,13 +173,15 @@ static json_t *family_json(const struct status_family *f)
 			 f->problem);
 }
 
-static json_t *seal_json(const struct status *s)
+static json_t *leak_guard_json(const struct status *s)
 {
-	if (s->seal == STATUS_SEAL_NONE)
+	if (s->leak_guard == STATUS_LEAK_GUARD_NONE)
 		return json_null();
-	return json_pack("{s:b, s:o}", "in_force", s->seal == STATUS_SEAL_WHOLE, "held_back",
-			 s->seal == STATUS_SEAL_ROUTE ? json_null()
-						      : json_integer((json_int_t)s->n_held_back));
+	return json_pack("{s:b, s:o}", "in_force", s->leak_guard == STATUS_LEAK_GUARD_WHOLE,
+			 "held_back",
+			 s->leak_guard == STATUS_LEAK_GUARD_ROUTE
+				 ? json_null()
+				 : json_integer((json_int_t)s->n_held_back));
 }
 
 static json_t *change_json(const struct status *s)
@@ -288,15 +290,15 @@ char *status_encode(const struct status *s)
 	    json_pack("{s:o, s:o}", "ipv4", family_json(&s->families[FAMILY_V4]), "ipv6",
 		      family_json(&s->families[FAMILY_V6])));
 	set(o, "pods_cut_off",
-	    json_pack("{s:o, s:o}", "ipv4", podway_json(s->podway[IPV4]), "ipv6",
-		      podway_json(s->podway[IPV6])));
+	    json_pack("{s:o, s:o}", "ipv4", forward_probe_json(s->forward_probe[IPV4]), "ipv6",
+		      forward_probe_json(s->forward_probe[IPV6])));
 	set(o, "lease", lease_json(s));
 	set(o, "uplink", uplink_json(&s->uplink));
 	set(o, "uplink_changes", json_integer((json_int_t)s->n_uplinks));
 	set(o, "backend", backend_json(s));
 	set(o, "change", change_json(s));
 	set(o, "pods_with_old_mtu", json_integer((json_int_t)s->change.n_old_mtu));
-	set(o, "never_in_clear", seal_json(s));
+	set(o, "never_in_clear", leak_guard_json(s));
 	set(o, "network_policy", netpol_json(&s->netpol));
 	set(o, "fast_path", fast_json(&s->fast));
 	set(o, "source",
@@ -486,7 +488,7 @@ void status_format_change(const struct status *s, struct text *t)
 		text_add(t, "it waits for no peer");
 }
 
-void status_format_seal(const struct status *s, struct text *t)
+void status_format_leak_guard(const struct status *s, struct text *t)
 {
 	char since[40] = "";
 	struct text when = TEXT(since);
@@ -495,15 +497,15 @@ void status_format_seal(const struct status *s, struct text *t)
 		text_add(&when, ", since ");
 		add_age(&when, s, s->sealed_ms);
 	}
-	if (s->seal == STATUS_SEAL_WHOLE)
+	if (s->leak_guard == STATUS_LEAK_GUARD_WHOLE)
 		text_add(t, "never in clear between pods of two nodes%s; %llu packet%s held back",
 			 since, (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
-	else if (s->seal == STATUS_SEAL_LATER)
+	else if (s->leak_guard == STATUS_LEAK_GUARD_LATER)
 		text_add(t,
 			 "NOT GUARDED YET: packets to %zu peer(s) leave in clear, and clear ones "
 			 "come in until %s is gone",
 			 s->change.n_by_old, s->change.from);
-	else if (s->seal == STATUS_SEAL_ROUTE)
+	else if (s->leak_guard == STATUS_LEAK_GUARD_ROUTE)
 		text_add(t,
 			 "NOT GUARDED: this kernel has no nf_tables, so clear packets come in, and "
 			 "a stray route lets them out");
@@ -647,9 +649,9 @@ void status_format(const struct status *s, struct text *t)
 		status_format_change(s, t);
 		text_add(t, "\n");
 	}
-	if (s->seal != STATUS_SEAL_NONE) {
+	if (s->leak_guard != STATUS_LEAK_GUARD_NONE) {
 		text_add(t, LABEL, "encryption");
-		status_format_seal(s, t);
+		status_format_leak_guard(s, t);
 		text_add(t, "\n");
 	}
 	if (s->netpol.mode != NETPOL_OFF) {

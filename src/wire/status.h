@@ -17,8 +17,9 @@ char *status_encode(const struct status *s);
 
 /* The most important parts as text, problems first. */
 void status_format(const struct status *s, struct text *t);
-/* Of that, the line about clear packets, without label and newline. Not for STATUS_SEAL_NONE. */
-void status_format_seal(const struct status *s, struct text *t);
+/* Of that, the line about clear packets, without label and newline. Not for
+ * STATUS_LEAK_GUARD_NONE. */
+void status_format_leak_guard(const struct status *s, struct text *t);
 /* The same about a change of backend, if there is one. */
 void status_format_change(const struct status *s, struct text *t);
 /* The same about NetworkPolicies, if they are not off. */

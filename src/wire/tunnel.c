@@ -88,7 +88,7 @@ static size_t ip_header_bytes(const uint8_t *packet)
 	return (size_t)(packet[0] & 0xf) * 4;
 }
 
-static void ip_seal(uint8_t *packet)
+static void ip_leak_guard(uint8_t *packet)
 {
 	sum_put(packet + IP_SUM, 0);
 	sum_put(packet + IP_SUM, (uint16_t)~sum_fold(sum_add(0, packet, ip_header_bytes(packet))));
@@ -209,7 +209,7 @@ size_t tunnel_cut_next(struct tunnel_cut *c, uint8_t *ret_datagram)
 		return 0;
 	n = c->step_bytes ? segment(c, ret_datagram) : whole(c, ret_datagram);
 	ret_datagram[IP_TTL]--;
-	ip_seal(ret_datagram);
+	ip_leak_guard(ret_datagram);
 	return n;
 }
 
@@ -221,7 +221,7 @@ size_t tunnel_datagram_decode(uint8_t *datagram, size_t n)
 	if (!n || sum_fold(sum_add(0, datagram, ip_header_bytes(datagram))) != UINT16_MAX)
 		return 0;
 	datagram[IP_TTL]--;
-	ip_seal(datagram);
+	ip_leak_guard(datagram);
 	return n;
 }
 
@@ -308,7 +308,7 @@ size_t tunnel_join_end(struct tunnel_join *j)
 			.csum_offset = TCP_SUM,
 		};
 		put16(packet + IP_LENGTH, n);
-		ip_seal(packet);
+		ip_leak_guard(packet);
 		sum_put(packet + IP_BYTES + TCP_SUM,
 			sum_fold(tcp_pseudo_sum(packet, n - IP_BYTES)));
 	}

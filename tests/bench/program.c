@@ -34,8 +34,8 @@
 #define SENT_BYTES    (64u << 20)
 
 struct bench {
-	struct brain *brain;
-	struct brain_conf conf;
+	struct planner *planner;
+	struct planner_conf conf;
 	struct os *os;
 	struct arena arena;
 	uint64_t now_ms;
@@ -161,20 +161,20 @@ static struct update tell(struct bench *b, struct event ev)
 	struct update u;
 
 	ev.now_ms = b->now_ms;
-	step(b->brain, &ev, &u);
+	step(b->planner, &ev, &u);
 	b->publish = b->publish || (u.flags & UPDATE_PUBLISH);
 	return u;
 }
 
 static void names(struct bench *b)
 {
-	const struct netstate *want = brain_want(b->brain);
+	const struct netstate *want = planner_want(b->planner);
 	struct os_names n = {.envfile_path = b->envfile,
 			     .sysctls = b->sysctls,
 			     .n_sysctls = MIN(want->of[OBJECT_SYSCTL].n, ARRAY_SIZE(b->sysctls))};
 
-	brain_names(b->brain, n.dev);
-	brain_networks(b->brain, n.networks);
+	planner_names(b->planner, n.dev);
+	planner_networks(b->planner, n.networks);
 	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
 		names_table(&b->conf, role, n.tables[role]);
 	names_comment(&b->conf, n.fw_comment);
@@ -279,7 +279,7 @@ static void expect_ready(struct bench *b, size_t peers)
 {
 	static struct status s;
 
-	brain_status(b->brain, b->now_ms, &s);
+	planner_status(b->planner, b->now_ms, &s);
 	status_fini(&s);
 	if (s.ready != READY_YES || s.n_verified != peers) {
 		fprintf(stderr, "program: %zu of %zu peers verified: %s\n", s.n_verified, peers,
@@ -398,7 +398,7 @@ int main(int argc, char **argv)
 	    nlsock_open(&netfilter, NETLINK_NETFILTER, rx, &err) < 0)
 		die("kernel", err.text);
 	memset(sent.bytes, 1, SENT_BYTES); /* so that its pages exist before the measurement */
-	b.brain = brain_new(&b.conf);
+	b.planner = planner_new(&b.conf);
 	settle(&b);
 
 	printf("{\"peers\":%u", n);
@@ -413,7 +413,7 @@ int main(int argc, char **argv)
 	printf("}\n");
 
 	unlink(b.envfile);
-	brain_free(b.brain);
+	planner_free(b.planner);
 	kernel_close(b.os);
 	nlsock_close(&route);
 	nlsock_close(&netfilter);

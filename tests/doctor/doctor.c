@@ -39,7 +39,7 @@
 
 #define FACTS_SIZE (256 << 10)
 
-static char healthy[FACTS_SIZE], healthy_way[FACTS_SIZE];
+static char healthy[FACTS_SIZE], healthy_path[FACTS_SIZE];
 static int n_breaches;
 
 static void read_facts(const char *pattern, char ret[FACTS_SIZE])
@@ -199,22 +199,22 @@ static struct fact word_of(const char *facts)
 }
 
 static void find_service(const char *facts, struct arena *a, struct why *found,
-			 struct service_ways *ret)
+			 struct service_paths *ret)
 {
-	struct thing_word word;
-	struct thing thing;
+	struct kube_ref_word word;
+	struct kube_ref kube_ref;
 
-	thing_read(word_of(facts).value, &word, NULL);
-	name_choose(facts, &word, false, &thing, &TEXT((char[8]){""}));
-	*ret = (struct service_ways){.n = 0};
-	if (!service_is_pending(facts, &thing, a, found))
-		service_find(facts, &(struct service_ask){&thing, word.port, {true, true}}, a,
+	kube_ref_read(word_of(facts).value, &word, NULL);
+	name_choose(facts, &word, false, &kube_ref, &TEXT((char[8]){""}));
+	*ret = (struct service_paths){.n = 0};
+	if (!service_is_pending(facts, &kube_ref, a, found))
+		service_find(facts, &(struct service_ask){&kube_ref, word.port, {true, true}}, a,
 			     found, ret);
 }
 
 static void tell_service(const char *facts, struct arena *a, struct why *ret)
 {
-	find_service(facts, a, ret, &(struct service_ways){.n = 0});
+	find_service(facts, a, ret, &(struct service_paths){.n = 0});
 }
 
 /* What the name means, and for a Service, where its endpoints are. */
@@ -223,31 +223,31 @@ static void name(const char *facts, FILE *out)
 	char said[FACTS_SIZE] = "", buf[IP_STRLEN];
 	struct text t = TEXT(said);
 	struct ip ip[IPV__COUNT];
-	struct service_ways ways;
+	struct service_paths paths;
 	struct why found = {.n = 0};
-	struct thing_word word;
+	struct kube_ref_word word;
 	struct arena arena;
-	struct thing thing;
+	struct kube_ref kube_ref;
 	struct err err;
 	enum name_result r;
 
-	if (thing_read(word_of(facts).value, &word, &err) < 0) {
+	if (kube_ref_read(word_of(facts).value, &word, &err) < 0) {
 		fprintf(out, "    %s\n", err.text);
 		return;
 	}
 	arena_init(&arena, 0);
-	r = name_choose(facts, &word, text_has_line(facts, "sender yes", 10), &thing, &t);
+	r = name_choose(facts, &word, text_has_line(facts, "sender yes", 10), &kube_ref, &t);
 	if (r == NAME_NONE)
 		name_near(facts, &word, &t);
-	if (r == NAME_FOUND && thing.kind == THING_SERVICE) {
-		find_service(facts, &arena, &found, &ways);
+	if (r == NAME_FOUND && kube_ref.kind == KUBE_REF_SERVICE) {
+		find_service(facts, &arena, &found, &paths);
 		n_breaches += honest_hold_story(facts, tell_service);
 		why_report(&found, &t);
-		for (size_t i = 0; i < ways.n; i++)
-			text_add(&t, "%s %u %s\n", ip_format(&ways.of[i].ip, buf), ways.of[i].port,
-				 ways.of[i].pod);
+		for (size_t i = 0; i < paths.n; i++)
+			text_add(&t, "%s %u %s\n", ip_format(&paths.of[i].ip, buf),
+				 paths.of[i].port, paths.of[i].pod);
 	} else if (r == NAME_FOUND) {
-		name_addresses(facts, &thing, ip, &t);
+		name_addresses(facts, &kube_ref, ip, &t);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			if (ip_is_set(&ip[v6]))
 				text_add(&t, "%s\n", ip_format(&ip[v6], buf));
@@ -262,10 +262,10 @@ static void name(const char *facts, FILE *out)
 static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 {
 	const struct ip server = lookup_suspect(facts, &(bool){false});
-	struct why way = {.hops = {{HOP_ENDS, "", "it ends", "mend it"}}, .n = 1, HOP_ENDS};
+	struct why path = {.hops = {{HOP_ENDS, "", "it ends", "mend it"}}, .n = 1, HOP_ENDS};
 	char kind[16], name[64], meant[IP_STRLEN] = "";
 	struct lookup_name n = {.name = name, .typed = true, .policy = ""};
-	struct thing pod, service;
+	struct kube_ref pod, service;
 
 	sscanf(word_of(facts).value, "%15s %63s %45s", kind, name, meant);
 	n.kind = text_begins(kind, "svc")    ? LOOKUP_SERVICE
@@ -273,9 +273,9 @@ static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 					     : LOOKUP_OUTSIDE;
 	n.space = text_begins(kind, "svc/") ? kind + strlen("svc/") : NULL;
 	ip_parse(meant, &n.meant);
-	way.result = strstr(facts, "rcode 2") ? HOP_OK : HOP_ENDS;
-	n.way = ip_is_set(&server) || strstr(facts, "address 192.0.2.99") ? &way : NULL;
-	if (lookup_is_unknown(facts) && thing_member(name, "shop", &pod, &service))
+	path.result = strstr(facts, "rcode 2") ? HOP_OK : HOP_ENDS;
+	n.path = ip_is_set(&server) || strstr(facts, "address 192.0.2.99") ? &path : NULL;
+	if (lookup_is_unknown(facts) && kube_ref_member(name, "shop", &pod, &service))
 		n.member = member_explain(facts, &pod, &service, a);
 	lookup_judge(facts, &n, a, ret);
 }
@@ -297,7 +297,7 @@ static const struct book {
 	const char *file;
 	const char *healthy;
 	void (*tell)(const char *facts, FILE *out);
-} books[] = {{"why.txt", healthy_way, follow},
+} books[] = {{"why.txt", healthy_path, follow},
 	     {"/names.txt", "", name},
 	     {"/lookup.txt", "", look_up},
 	     {"", healthy, judge}};
@@ -413,7 +413,7 @@ static int complete(int n_stories, char **stories)
 int main(int argc, char **argv)
 {
 	read_facts("tests/doctor/healthy/*.txt", healthy);
-	read_facts("tests/doctor/healthy/why/*.txt", healthy_way);
+	read_facts("tests/doctor/healthy/why/*.txt", healthy_path);
 	if (argc > 1 && strcmp(argv[1], "--complete") == 0)
 		return complete(argc - 2, argv + 2);
 	if (argc > 1 && strcmp(argv[1], "--law") == 0)
@@ -426,6 +426,6 @@ int main(int argc, char **argv)
 		return declared_breaches() > 0;
 	}
 	declared_hold_facts(healthy);
-	declared_hold_facts(healthy_way);
+	declared_hold_facts(healthy_path);
 	return golden_main(argc, argv, tell) || n_breaches || declared_breaches();
 }

@@ -55,7 +55,7 @@ static void build(struct store *store)
 
 	struct tables_conf conf = {"t", .bridge_mac = {{2}}};
 	struct netpol_item pod = {1, "pod", &profile, .kind = NETPOL_OWN_POD};
-	struct own_input own = {store, store, .routers = ""};
+	struct local_pods_input own = {store, store, .routers = ""};
 	struct scope scope = {0};
 	struct engine *engine;
 

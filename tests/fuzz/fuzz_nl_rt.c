@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "wire/nl/ifaces.h"
+#include "wire/nl/liveness_route.h"
 #include "wire/nl/lookup.h"
 #include "wire/nl/watch.h"
-#include "wire/nl/witness.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -47,7 +47,7 @@ static bool writable(const struct object *o)
 		return cidr_is_set(&o->addr->cidr);
 	case OBJECT_LINK:
 	case OBJECT_PORT:
-	case OBJECT_WITNESS:
+	case OBJECT_LIVENESS_ROUTE:
 	case OBJECT_SYSCTL:
 	case OBJECT_NFT_TABLE:
 	case OBJECT_NFT_SET:
@@ -114,7 +114,7 @@ static void one_message(const struct nl_msg *m)
 	struct host_route route;
 	struct nl_bytes hops;
 	struct ip src;
-	struct nl_route way;
+	struct nl_route path;
 	struct nl_rule rule;
 	uint32_t ifindex;
 
@@ -122,7 +122,7 @@ static void one_message(const struct nl_msg *m)
 		there_and_back(&o.object);
 	if (nl_role_decode(m, &map, &l) == 0)
 		link_there_and_back(&l);
-	(void)nl_witness_decode(m, &ours, &(struct nl_witness){0});
+	(void)nl_liveness_route_decode(m, &ours, &(struct nl_liveness_route){0});
 	(void)nl_ifaces_iface(m, &iface);
 	(void)nl_ifaces_addr(m, &ifindex, &addr);
 	if (nl_ifaces_route(m, &route, &hops) == 0) {
@@ -130,8 +130,8 @@ static void one_message(const struct nl_msg *m)
 			;
 	}
 	(void)nl_ifaces_other_route(m, &route);
-	if (nl_route_decode(m, &way) == 0)
-		must(way.dst.len <= cidr_max_len(&way.dst));
+	if (nl_route_decode(m, &path) == 0)
+		must(path.dst.len <= cidr_max_len(&path.dst));
 	if (nl_rule_decode(m, &rule) == 0)
 		must(rule.to.len <= cidr_max_len(&rule.to));
 	(void)nl_watch_decode(m, &watch, &news);

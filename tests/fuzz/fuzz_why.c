@@ -19,15 +19,15 @@ static void must(bool ok)
 
 static void read_packet(const uint8_t *data, size_t size)
 {
-	static const struct probe_way ways[] = {
+	static const struct probe_path paths[] = {
 		{.protocol = 6, .port = 80, .wrap = {17, 70, 8472}},
 		{.protocol = 17, .port = 53, .wrap = {4, 20}},
 		{.protocol = 17, .port = 514},
 	};
 	struct packet p;
 
-	for (size_t i = 0; i < ARRAY_SIZE(ways); i++) {
-		if (packet_read(&ways[i], data, size, &p))
+	for (size_t i = 0; i < ARRAY_SIZE(paths); i++) {
+		if (packet_read(&paths[i], data, size, &p))
 			must(p.probe < PROBES_MAX && p.number < PROBE_PACKETS_MAX &&
 			     p.run <= PACKET_RUNS);
 	}

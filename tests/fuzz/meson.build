@@ -12,7 +12,7 @@ fuzz_decoders = [
 	'grpc',
 	'icmp',
 	'kube_read',
-	'kube_things',
+	'kube_objects',
 	'kubeconfig',
 	'kubelet_config',
 	'netconf',

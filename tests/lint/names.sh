@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # names.sh TREE [ARCHIVE…]
 #
-# Names that a file exports begin with its path below the layer (kube_own_ in agent/kube/own.c), or
+# Names that a file exports begin with its path below the layer (kube_own_ in agent/kube/own_node.c), or
 # with the end of that path (uplink_ in core/choose/uplink.c), or with the name of the header that
 # declares them or of a type in it. Names of log events have one form and are unique. Structs are
 # not typedef'd. No switch over our own enums has a default.

@@ -19,24 +19,24 @@ static double now_us(void)
 
 static uint64_t now_ms = 1000;
 
-static struct update feed(struct brain *b, struct event ev)
+static struct update feed(struct planner *pl, struct event ev)
 {
 	struct update u;
 
 	ev.now_ms = now_ms;
-	step(b, &ev, &u);
+	step(pl, &ev, &u);
 	return u;
 }
 
 /* A dump of `have`, and the plan that follows. Returns the number of ops; none is applied. */
-static size_t dump(struct brain *b, unsigned kinds, const struct netstate *have)
+static size_t dump(struct planner *pl, unsigned kinds, const struct netstate *have)
 {
 	const struct devmap devs = {
 		.dev = {[DEV_UPLINK] = {2, "eth0"}, [DEV_OVERLAY] = {3, "flannel.1"}}};
 	struct update u;
 	size_t n = 0;
 
-	feed(b, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
+	feed(pl, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
 	for (int kind = 0; have && kind < OBJECT__COUNT; kind++) {
 		for (size_t i = 0; (kinds & OBJECT_BIT(kind)) && i < have->of[kind].n; i++) {
 			/* In the order of the kernel: hash table or tree. 7919 is prime and divides
@@ -47,31 +47,31 @@ static size_t dump(struct brain *b, unsigned kinds, const struct netstate *have)
 				.type = EVENT_OBJECT,
 				.object = {netstate_at(have, (enum object_kind)kind, at)}};
 
-			feed(b, ev);
+			feed(pl, ev);
 		}
 	}
-	u = feed(b, (struct event){.type = EVENT_DUMP_END, .dump_end = {.devs = &devs}});
+	u = feed(pl, (struct event){.type = EVENT_DUMP_END, .dump_end = {.devs = &devs}});
 	while (u.flags & UPDATE_PLAN) {
 		n += u.plan.n;
-		u = feed(b, (struct event){.type = EVENT_APPLIED});
+		u = feed(pl, (struct event){.type = EVENT_APPLIED});
 	}
 	return n;
 }
 
 /* From the notice that a node is new to the plan for it. */
-static double new_peer_us(struct brain *b, const struct lease *l)
+static double new_peer_us(struct planner *pl, const struct lease *l)
 {
 	struct update u;
 	double t0;
 
-	feed(b, (struct event){.type = EVENT_LEASE_PUT, .put = {l}});
+	feed(pl, (struct event){.type = EVENT_LEASE_PUT, .put = {l}});
 	now_ms += 10;
 	t0 = now_us();
-	u = feed(b, (struct event){.type = EVENT_TIMER});
+	u = feed(pl, (struct event){.type = EVENT_TIMER});
 	assert(u.flags & UPDATE_PLAN);
 	t0 = now_us() - t0;
-	u = feed(b, (struct event){.type = EVENT_APPLIED});
-	dump(b, u.dump_kinds, brain_want(b));
+	u = feed(pl, (struct event){.type = EVENT_APPLIED});
+	dump(pl, u.dump_kinds, planner_want(pl));
 	return t0;
 }
 
@@ -79,7 +79,7 @@ static void run(unsigned n_peers)
 {
 	uint64_t random = 1;
 	struct world w;
-	struct brain *b;
+	struct planner *pl;
 	struct lease *leases = calloc(n_peers, sizeof(*leases)), own;
 	struct lease changed;
 	struct update u;
@@ -98,44 +98,44 @@ static void run(unsigned n_peers)
 	own = world_lease(0, 0);
 	own.half[IPV4].subnet.ip = ip_from_v4(0x0a000000);
 	before = mallinfo2().uordblks + mallinfo2().hblkhd - n_peers * sizeof(*leases);
-	b = brain_new(&w.conf);
-	feed(b, (struct event){.type = EVENT_CONFIG, .config = {&w.net, NULL}});
-	feed(b, (struct event){.type = EVENT_UPLINK, .uplink = {&w.uplink, NULL}});
+	pl = planner_new(&w.conf);
+	feed(pl, (struct event){.type = EVENT_CONFIG, .config = {&w.net, NULL}});
+	feed(pl, (struct event){.type = EVENT_UPLINK, .uplink = {&w.uplink, NULL}});
 	t0 = now_us();
-	feed(b, (struct event){.type = EVENT_LIST_BEGIN});
+	feed(pl, (struct event){.type = EVENT_LIST_BEGIN});
 	for (unsigned i = 0; i < n_peers; i++)
-		feed(b, (struct event){.type = EVENT_LEASE_PUT, .put = {&leases[i]}});
-	u = feed(b, (struct event){.type = EVENT_LIST_END});
+		feed(pl, (struct event){.type = EVENT_LEASE_PUT, .put = {&leases[i]}});
+	u = feed(pl, (struct event){.type = EVENT_LIST_END});
 	printf("%u peers: list %.0f us, ", n_peers, now_us() - t0);
 	free(leases);
-	dump(b, u.dump_kinds, NULL);
-	dump(b, OBJECT_BIT(OBJECT_LINK), brain_want(b));
+	dump(pl, u.dump_kinds, NULL);
+	dump(pl, OBJECT_BIT(OBJECT_LINK), planner_want(pl));
 	t0 = now_us();
-	u = feed(b, (struct event){.type = EVENT_OWN, .own = {OWN_HELD, &own, -1, NULL}});
+	u = feed(pl, (struct event){.type = EVENT_OWN, .own = {OWN_HELD, &own, -1, NULL}});
 	t1 = now_us();
-	n_ops = dump(b, u.dump_kinds, NULL);
+	n_ops = dump(pl, u.dump_kinds, NULL);
 	t2 = now_us();
-	dump(b, OBJECT_ALL, brain_want(b));
+	dump(pl, OBJECT_ALL, planner_want(pl));
 	t3 = now_us();
 	printf("want %.0f us (%.0f ns a peer), first plan of %zu ops %.0f us, "
 	       "verify %.0f us; ",
 	       t1 - t0, (t1 - t0) * 1e3 / n_peers, n_ops, t2 - t1, t3 - t2);
 	changed = world_lease(n_peers + 1, 0);
 	changed.half[IPV4].subnet.ip = ip_from_v4(0x0a000000 + ((n_peers + 1) << 8));
-	new_peer_us(b, &changed);
+	new_peer_us(pl, &changed);
 	changed = world_lease(n_peers + 2, 0);
 	changed.half[IPV4].subnet.ip = ip_from_v4(0x0a000000 + ((n_peers + 2) << 8));
-	printf("plan for a new peer %.0f us; ", new_peer_us(b, &changed));
+	printf("plan for a new peer %.0f us; ", new_peer_us(pl, &changed));
 	printf("memory %zu kB; ", (mallinfo2().uordblks + mallinfo2().hblkhd - before) / 1024);
 	t0 = now_us();
 	for (unsigned i = 0; i < n_peers; i++) {
 		changed = world_lease(i + 1, 1);
 		changed.half[IPV4].subnet.ip = ip_from_v4(0x0a000000 + ((i + 1) << 8));
-		feed(b, (struct event){.type = EVENT_LEASE_PUT, .put = {&changed}});
+		feed(pl, (struct event){.type = EVENT_LEASE_PUT, .put = {&changed}});
 	}
 	t1 = now_us();
 	printf("%u changed leases %.0f ns each\n", n_peers, (t1 - t0) * 1e3 / n_peers);
-	brain_free(b);
+	planner_free(pl);
 	world_fini(&w);
 }
 

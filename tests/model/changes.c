@@ -27,7 +27,7 @@ static void dump(const struct cluster *c)
 
 		if (!n->on)
 			continue;
-		brain_status(n->rig.brain, c->now_ms, &s);
+		planner_status(n->rig.planner, c->now_ms, &s);
 		conditions_format(&s.conditions, &TEXT(notes));
 		status_fini(&s);
 		fprintf(stderr, "node %u claims %s, also %s%s; it has read %zu of %zu leases\n",
@@ -61,14 +61,14 @@ static void check(struct cluster *c)
 	for (unsigned i = 0; i < CLUSTER_NODES * CLUSTER_NODES; i++) {
 		const struct node *a = &c->nodes[i / CLUSTER_NODES],
 				  *b = &c->nodes[i % CLUSTER_NODES];
-		const enum way way =
-			a != b && a->on && b->on ? cluster_sends(a, b, false) : WAY_VNI7;
+		const enum path path =
+			a != b && a->on && b->on ? cluster_sends(a, b, false) : PATH_VNI7;
 
 		if (a == b || !a->on || !b->on)
 			continue;
-		must(c, way != WAY__COUNT || !stays_connected, "they have a way", a->number,
+		must(c, path != PATH__COUNT || !stays_connected, "they have a way", a->number,
 		     b->number);
-		must(c, way == WAY__COUNT || cluster_hears(b, way, stays_connected ? a : NULL),
+		must(c, path == PATH__COUNT || cluster_hears(b, path, stays_connected ? a : NULL),
 		     "the second hears what the first sends", a->number, b->number);
 	}
 }
@@ -78,34 +78,34 @@ static void must_have_ended(struct cluster *c)
 	for (const struct node *a = c->nodes; a < c->nodes + CLUSTER_NODES; a++) {
 		static struct status s;
 
-		brain_status(a->rig.brain, c->now_ms, &s);
+		planner_status(a->rig.planner, c->now_ms, &s);
 		status_fini(&s);
 		must(c, s.ready && !s.change.from[0] && !s.n_repairs, "the change has ended",
 		     a->number, a->number);
 		for (const struct node *b = c->nodes; b < c->nodes + CLUSTER_NODES; b++)
 			must(c, a == b || cluster_sends(a, b, false) == c->config,
 			     "packets take the last way", a->number, b->number);
-		for (enum way way = 0; way < WAY__COUNT; way++)
+		for (enum path path = 0; path < PATH__COUNT; path++)
 			must(c,
-			     cluster_hears(a, way, NULL) ==
-				     (way == c->config ||
-				      (way == WAY_HOST_GW && c->config != WAY_WIREGUARD)),
+			     cluster_hears(a, path, NULL) ==
+				     (path == c->config ||
+				      (path == PATH_HOST_GW && c->config != PATH_WIREGUARD)),
 			     "no other way is left", a->number, a->number);
 	}
 }
 
-static void begin(struct cluster *c, enum way way, unsigned n_nodes)
+static void begin(struct cluster *c, enum path path, unsigned n_nodes)
 {
-	cluster_init(c, way, seed);
+	cluster_init(c, path, seed);
 	for (unsigned i = 0; i < n_nodes; i++)
 		cluster_start(&c->nodes[i], true);
 	cluster_run(c, 11000);
 	c->check = check;
 }
 
-static void configure(struct cluster *c, enum way way, uint64_t within_ms)
+static void configure(struct cluster *c, enum path path, uint64_t within_ms)
 {
-	c->config = way;
+	c->config = path;
 	for (struct node *n = c->nodes; n < c->nodes + CLUSTER_NODES; n++)
 		n->config_ms = c->now_ms + cluster_below(c, within_ms);
 }
@@ -113,10 +113,10 @@ static void configure(struct cluster *c, enum way way, uint64_t within_ms)
 static void calm(struct cluster *c)
 {
 	stays_connected = true;
-	for (seed = 0; seed < WAY__COUNT * WAY__COUNT; seed++) {
-		begin(c, (enum way)(seed / WAY__COUNT), CLUSTER_NODES);
+	for (seed = 0; seed < PATH__COUNT * PATH__COUNT; seed++) {
+		begin(c, (enum path)(seed / PATH__COUNT), CLUSTER_NODES);
 		c->lag = 70;
-		configure(c, (enum way)(seed % WAY__COUNT), 20000);
+		configure(c, (enum path)(seed % PATH__COUNT), 20000);
 		cluster_run(c, MINUTE_MS);
 		must_have_ended(c);
 		for (unsigned i = 0; i < CLUSTER_NODES; i++)
@@ -125,7 +125,7 @@ static void calm(struct cluster *c)
 	}
 }
 
-static void meddle(struct cluster *c, const enum way *ways, size_t n_ways)
+static void meddle(struct cluster *c, const enum path *paths, size_t n_paths)
 {
 	struct node *n = &c->nodes[cluster_below(c, CLUSTER_NODES)];
 	const uint64_t until_ms = c->now_ms + cluster_below(c, 40000);
@@ -137,7 +137,7 @@ static void meddle(struct cluster *c, const enum way *ways, size_t n_ways)
 	if (n->on && !n->disk.conf.backend) /* a reboot would make it another node */
 		return;
 	if (what < 2) {
-		configure(c, ways[cluster_below(c, n_ways)], 15000);
+		configure(c, paths[cluster_below(c, n_paths)], 15000);
 	} else if (what == 2 || !n->on) {
 		cluster_stop(n);
 		cluster_start(n, true);
@@ -150,7 +150,7 @@ static void meddle(struct cluster *c, const enum way *ways, size_t n_ways)
 	} else if (what == 5) {
 		n->cut_ms = until_ms;
 	} else if (what == 6) {
-		n->shut = ways[cluster_below(c, n_ways)];
+		n->shut = paths[cluster_below(c, n_paths)];
 		n->shut_ms = until_ms;
 	} else {
 		cluster_stop(n);
@@ -159,19 +159,20 @@ static void meddle(struct cluster *c, const enum way *ways, size_t n_ways)
 
 static void storm(struct cluster *c)
 {
-	enum way ways[4];
-	size_t n_ways;
+	enum path paths[4];
+	size_t n_paths;
 
-	begin(c, (enum way)(seed % WAY__COUNT), CLUSTER_NODES - seed % 2);
-	ways[0] = c->config;
-	n_ways = 2 + cluster_below(c, 3);
-	for (size_t i = 1; i < n_ways; i++)
-		ways[i] = (enum way)((ways[0] + 1 + cluster_below(c, WAY__COUNT - 1)) % WAY__COUNT);
+	begin(c, (enum path)(seed % PATH__COUNT), CLUSTER_NODES - seed % 2);
+	paths[0] = c->config;
+	n_paths = 2 + cluster_below(c, 3);
+	for (size_t i = 1; i < n_paths; i++)
+		paths[i] = (enum path)((paths[0] + 1 + cluster_below(c, PATH__COUNT - 1)) %
+				       PATH__COUNT);
 	c->lag = (unsigned)cluster_below(c, 90);
-	configure(c, ways[1], 15000);
+	configure(c, paths[1], 15000);
 	for (size_t i = 0; i < 25; i++) {
 		cluster_run(c, cluster_below(c, 8000));
-		meddle(c, ways, n_ways);
+		meddle(c, paths, n_paths);
 	}
 	for (struct node *n = c->nodes; n < c->nodes + CLUSTER_NODES; n++) {
 		if (!n->on)
@@ -219,9 +220,9 @@ static void all_follow(struct rig *r)
 
 static void crowd(struct cluster *c)
 {
-	const struct brain_conf conf = {
+	const struct planner_conf conf = {
 		.seed = 1, .probes = true, .spread_threshold = 16, .audit_ms = 30000};
-	const struct netconf from = cluster_conf(WAY_IPIP), to = cluster_conf(WAY_HOST_GW);
+	const struct netconf from = cluster_conf(PATH_IPIP), to = cluster_conf(PATH_HOST_GW);
 	static struct status s;
 	size_t n_followed = 0;
 	struct sim kernel;
@@ -249,7 +250,7 @@ static void crowd(struct cluster *c)
 			rig_feed(&r, (struct event){.type = EVENT_ECHO, .echo = &e});
 		}
 	}
-	brain_status(r.brain, r.now_ms, &s);
+	planner_status(r.planner, r.now_ms, &s);
 	status_fini(&s);
 	must(c, !s.change.from[0] && s.n_verified == CROWD && r.published.backend == to.backend,
 	     "the change has ended within a minute", 0, 0);

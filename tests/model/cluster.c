@@ -16,15 +16,15 @@ size_t cluster_below(struct cluster *c, size_t n)
 	return (size_t)(backoff_random(&c->random) >> 11) % n;
 }
 
-struct netconf cluster_conf(enum way way)
+struct netconf cluster_conf(enum path path)
 {
 	static const uint8_t backends[] = {BACKEND_VXLAN, BACKEND_HOST_GW, BACKEND_WIREGUARD,
 					   BACKEND_IPIP, BACKEND_VXLAN};
 	struct netconf net = netconf_defaults();
 
-	backend_choose(&net, backends[way]);
+	backend_choose(&net, backends[path]);
 	net.network[IPV4] = (struct cidr){ip_from_v4(NETWORK), 8};
-	if (way == WAY_VNI7)
+	if (path == PATH_VNI7)
 		conf_set(&net, "VNI", 7);
 	if (netconf_derive(&net, &TEXT((char[200]){""})))
 		abort();
@@ -57,11 +57,11 @@ static const struct link *link_of(const struct node *n, enum dev dev)
 	return sim_find(&n->kernel, &(struct object){OBJECT_LINK, {&(struct link){.dev = dev}}});
 }
 
-static enum way way_of(const struct link *l)
+static enum path path_of(const struct link *l)
 {
 	if (!l || l->kind != LINK_VXLAN)
-		return !l ? WAY_HOST_GW : l->kind == LINK_IPIP ? WAY_IPIP : WAY_WIREGUARD;
-	return l->vxlan.vni == 1 ? WAY_VXLAN : WAY_VNI7;
+		return !l ? PATH_HOST_GW : l->kind == LINK_IPIP ? PATH_IPIP : PATH_WIREGUARD;
+	return l->vxlan.vni == 1 ? PATH_VXLAN : PATH_VNI7;
 }
 
 static bool has_key(const struct node *n, enum dev dev, const struct node *of)
@@ -71,15 +71,15 @@ static bool has_key(const struct node *n, enum dev dev, const struct node *of)
 	return sim_find(&n->kernel, &(struct object){OBJECT_WG_PEER, {&key}});
 }
 
-enum way cluster_sends(const struct node *from, const struct node *to, bool standby)
+enum path cluster_sends(const struct node *from, const struct node *to, bool standby)
 {
 	struct route key = {.dst = cluster_lease(to->number).half[IPV4].subnet,
 			    .metric = standby ? ROUTE_METRIC_STANDBY : 0};
 	const struct route *r = sim_find(&from->kernel, &(struct object){OBJECT_ROUTE, {&key}});
-	enum way way;
+	enum path path;
 
-	way = r ? way_of(link_of(from, r->dev)) : WAY__COUNT;
-	return way == WAY_WIREGUARD && !has_key(from, r->dev, to) ? WAY__COUNT : way;
+	path = r ? path_of(link_of(from, r->dev)) : PATH__COUNT;
+	return path == PATH_WIREGUARD && !has_key(from, r->dev, to) ? PATH__COUNT : path;
 }
 
 static bool is_sealed(const struct node *n)
@@ -87,31 +87,31 @@ static bool is_sealed(const struct node *n)
 	const struct nft_table *t = (const void *)n->kernel.of[OBJECT_NFT_TABLE].items;
 
 	for (size_t i = 0; i < n->kernel.of[OBJECT_NFT_TABLE].n; i++) {
-		if (t[i].role == NFT_ROLE_SEAL)
+		if (t[i].role == NFT_ROLE_LEAK_GUARD)
 			return true;
 	}
 	return false;
 }
 
-bool cluster_hears(const struct node *n, enum way way, const struct node *from)
+bool cluster_hears(const struct node *n, enum path path, const struct node *from)
 {
-	if (way != WAY_WIREGUARD && is_sealed(n))
+	if (path != PATH_WIREGUARD && is_sealed(n))
 		return false;
 	for (enum dev dev = DEV_OVERLAY; dev_is_overlay(dev); dev++) {
-		if (link_of(n, dev) && way_of(link_of(n, dev)) == way)
-			return way != WAY_WIREGUARD || !from || has_key(n, dev, from);
+		if (link_of(n, dev) && path_of(link_of(n, dev)) == path)
+			return path != PATH_WIREGUARD || !from || has_key(n, dev, from);
 	}
-	return way == WAY_HOST_GW;
+	return path == PATH_HOST_GW;
 }
 
-static bool arrives(const struct node *from, const struct node *to, enum way way)
+static bool arrives(const struct node *from, const struct node *to, enum path path)
 {
 	const uint64_t now_ms = from->cluster->now_ms;
 
-	return way != WAY__COUNT && to->on && cluster_hears(to, way, from) &&
+	return path != PATH__COUNT && to->on && cluster_hears(to, path, from) &&
 	       !(from->cut_ms > now_ms && to->number % 2) &&
 	       !(to->cut_ms > now_ms && from->number % 2) &&
-	       !(to->shut_ms > now_ms && to->shut == way);
+	       !(to->shut_ms > now_ms && to->shut == path);
 }
 
 static void deliver(struct node *to, const struct node *from, uint16_t number, bool request)
@@ -125,14 +125,15 @@ static void on_ask(void *arg, const struct change_ask *ask)
 {
 	struct node *from = arg;
 	struct node *to = &from->cluster->nodes[((ip_to_v4(&ask->to) - NETWORK) >> 8) - 1];
-	const enum way way = cluster_sends(from, to, ask->ifindex);
+	const enum path path = cluster_sends(from, to, ask->ifindex);
 
-	if (!arrives(from, to, way))
+	if (!arrives(from, to, path))
 		return;
 	deliver(to, from, ask->number, true);
 	if (arrives(to, from,
-		    way == WAY_HOST_GW && !ip_is_set(&ask->from) ? way
-								 : cluster_sends(to, from, false)))
+		    path == PATH_HOST_GW && !ip_is_set(&ask->from)
+			    ? path
+			    : cluster_sends(to, from, false)))
 		deliver(from, to, ask->number, false);
 }
 
@@ -141,11 +142,11 @@ static void on_ask(void *arg, const struct change_ask *ask)
 static void on_save(void *arg)
 {
 	struct node *n = arg;
-	struct brain_keep keep;
+	struct planner_snapshot keep;
 
-	if (!brain_keep_version(n->rig.brain))
+	if (!planner_snapshot_version(n->rig.planner))
 		return;
-	brain_keep(n->rig.brain, &keep);
+	planner_snapshot(n->rig.planner, &keep);
 	n->disk.conf = *keep.conf;
 	n->disk.second = keep.second ? *keep.second : (struct netconf){0};
 	n->disk.own = *keep.own;
@@ -160,7 +161,7 @@ static void on_publish(void *arg, const struct lease *l)
 {
 	struct node *n = arg;
 
-	n->claim = *brain_claim(n->rig.brain);
+	n->claim = *planner_claim(n->rig.planner);
 	n->claim.lease.half[IPV4].subnet = cluster_lease(n->number).half[IPV4].subnet;
 	n->writes = l;
 }
@@ -220,7 +221,7 @@ static void talk(struct node *n)
 {
 	struct cluster *c = n->cluster;
 
-	if (n->config != c->config && (n->config == WAY__COUNT || n->config_ms <= c->now_ms)) {
+	if (n->config != c->config && (n->config == PATH__COUNT || n->config_ms <= c->now_ms)) {
 		const struct netconf net = cluster_conf(n->config = c->config);
 
 		rig_feed(&n->rig, (struct event){.type = EVENT_CONFIG, .config.conf = &net});
@@ -237,11 +238,11 @@ static void talk(struct node *n)
 
 void cluster_start(struct node *n, bool boots)
 {
-	const struct brain_conf conf = {.seed = backoff_random(&n->cluster->random) * 31,
-					.masq = {true},
-					.probes = true,
-					.spread_threshold = 16,
-					.audit_ms = 30000};
+	const struct planner_conf conf = {.seed = backoff_random(&n->cluster->random) * 31,
+					  .masq = {true},
+					  .probes = true,
+					  .spread_threshold = 16,
+					  .audit_ms = 30000};
 	const struct offer *offers[CLUSTER_NODES];
 
 	if (boots) {
@@ -255,7 +256,7 @@ void cluster_start(struct node *n, bool boots)
 	n->rig.uplink = cluster_uplink(n->number);
 	n->rig.hooks = (struct rig_hooks){n, .dump = on_dump, .publish = on_publish,
 					  .save = on_save, .ask = on_ask};
-	n->config = WAY__COUNT;
+	n->config = PATH__COUNT;
 	n->listed = n->writes = false;
 	n->n_echoes = 0;
 	for (size_t i = 0; i < CLUSTER_NODES; i++)
@@ -280,9 +281,9 @@ void cluster_stop(struct node *n)
 	n->on = false;
 }
 
-void cluster_init(struct cluster *c, enum way way, uint64_t seed)
+void cluster_init(struct cluster *c, enum path path, uint64_t seed)
 {
-	*c = (struct cluster){.config = way, .now_ms = STEP_MS, .random = seed * 2654435761u | 1};
+	*c = (struct cluster){.config = path, .now_ms = STEP_MS, .random = seed * 2654435761u | 1};
 	for (unsigned i = 0; i < CLUSTER_NODES; i++)
 		c->nodes[i] = (struct node){c, i};
 }

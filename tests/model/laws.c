@@ -192,7 +192,7 @@ static void check_ready(const struct rig *r, const char *when)
 {
 	struct status st;
 
-	brain_status(r->brain, r->now_ms, &st);
+	planner_status(r->planner, r->now_ms, &st);
 	status_fini(&st);
 	if (strstr(st.problem, "other nodes are left out"))
 		CHECK(st.ready == READY_NO && st.n_refused >= 2, "%zu left out %s", st.n_refused,
@@ -203,7 +203,7 @@ static void check_ready(const struct rig *r, const char *when)
 		      st.families[FAMILY_V6].works == st.families[FAMILY_V6].enabled,
 	      "IPv6 does not work %s: %s", when, st.families[FAMILY_V6].problem);
 	CHECK(st.n_verified == st.n_peers, "%zu of %zu peers %s", st.n_verified, st.n_peers, when);
-	check_is(brain_want(r->brain), brain_sweep(r->brain), r->kernel);
+	check_is(planner_want(r->planner), planner_sweep(r->planner), r->kernel);
 }
 
 /* An agent dies after any op, and the next one takes over. */

@@ -51,7 +51,7 @@ foreach name : [
 			name,
 			name + '.c',
 			'policy_node.c',
-			dependencies: [lib['core'], lib['wire'], dependency('cmocka')],
+			dependencies: [lib['diag/core'], lib['wire'], dependency('cmocka')],
 		),
 		suite: 'model',
 		timeout: 120,

@@ -496,22 +496,22 @@ static void between_ops(struct node *n)
 	}
 }
 
-static void check_answer(const struct node *n, const struct own *own, const struct netpol_flow *f,
-			 bool allowed)
+static void check_answer(const struct node *n, const struct local_pods *own,
+			 const struct netpol_flow *f, bool allowed)
 {
 	const struct netpol_flow back = {f->to, f->from, f->protocol, 40000};
 
-	if (f->protocol == IPPROTO_TCP && own_is_answer(own, &back, f->port))
+	if (f->protocol == IPPROTO_TCP && local_pods_is_answer(own, &back, f->port))
 		must(node_passes_later(n, &back, f->port) == (allowed && node_passes(n, &back)),
 		     "an answer does not need both directions", f);
 }
 
 static void check(struct node *n, const char *law)
 {
-	const struct own *own = netpol_own(&n->np);
+	const struct local_pods *own = netpol_own(&n->np);
 
 	for (size_t i = 0; i < FLOWS; i++) {
-		must(own && own_judge(own, &flows[i]).denied == (after[i] != 0),
+		must(own && local_pods_judge(own, &flows[i]).denied == (after[i] != 0),
 		     "the verdict is not the naive one", &flows[i]);
 		must(node_passes(n, &flows[i]) == !after[i], law, &flows[i]);
 		check_answer(n, own, &flows[i], !after[i]);
@@ -629,7 +629,7 @@ static void check_rebuild(const struct node *n)
 /* No verdict depends on a pod in a namespace that is not watched. */
 static void check_scope(const struct node *n)
 {
-	const struct own *own = netpol_own(&n->np);
+	const struct local_pods *own = netpol_own(&n->np);
 	const struct netpol_item *pod;
 	struct scope scope = {0};
 	struct work work = {0};
@@ -640,11 +640,11 @@ static void check_scope(const struct node *n)
 	for (size_t i = 0; i < FLOWS; i++) {
 		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 			const struct ip *far = d == NETPOL_IN ? &flows[i].from : &flows[i].to;
-			const struct own_pod *p =
-				own_at(own, d == NETPOL_IN ? &flows[i].to : &flows[i].from);
+			const struct local_pod *p =
+				local_pods_at(own, d == NETPOL_IN ? &flows[i].to : &flows[i].from);
 			struct judge_reason unknown;
 
-			pod = own_item_at(own, far);
+			pod = local_pods_item_at(own, far);
 			if (!p || !pod || pod->kind != NETPOL_POD ||
 			    scope_has(&scope, pod->profile->namespace))
 				continue;

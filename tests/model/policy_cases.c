@@ -145,14 +145,14 @@ static void a_link_decides_who_has_an_address(void **state)
 	assert_true(passes("10.0.1.4", "10.0.2.9", 80)); /* no pod of Kubernetes */
 }
 
-static const char *witnesses(void)
+static const char *liveness_routes(void)
 {
 	struct text t = TEXT(words);
 
 	words[0] = '\0';
 	node_settle(&n);
-	for (size_t i = 0; i < n.wanted.of[OBJECT_WITNESS].n; i++) {
-		const struct object o = netstate_at(&n.wanted, OBJECT_WITNESS, i);
+	for (size_t i = 0; i < n.wanted.of[OBJECT_LIVENESS_ROUTE].n; i++) {
+		const struct object o = netstate_at(&n.wanted, OBJECT_LIVENESS_ROUTE, i);
 
 		object_format(&o, NULL, &t);
 	}
@@ -161,19 +161,20 @@ static const char *witnesses(void)
 
 static void only_a_link_that_cannot_exist_counts_as_gone(void **state)
 {
-	const struct object witness = {OBJECT_WITNESS, {&(struct witness){.ifindex = 1}}};
+	const struct object liveness_route = {OBJECT_LIVENESS_ROUTE,
+					      {&(struct liveness_route){.ifindex = 1}}};
 
 	(void)state;
-	assert_string_equal(witnesses(), "witness 0.0.1.2 of no link");
+	assert_string_equal(liveness_routes(), "witness 0.0.1.2 of no link");
 	add_port(NULL, 0); /* it may be that of db */
-	assert_string_equal(witnesses(), "");
+	assert_string_equal(liveness_routes(), "");
 	n.ports[0].ip[IPV4] = node_ip("10.0.1.2");
 	add_port("10.0.1.3", node_put_pod(&n, &(struct node_pod){"shop", "open", "app=other"}));
-	assert_string_equal(witnesses(), "witness 0.0.1.2 of link 10");
+	assert_string_equal(liveness_routes(), "witness 0.0.1.2 of link 10");
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_AUDIT});
-	assert_string_equal(witnesses(), "");
-	assert_false(netpol_depends_on(&(struct op){OP_ADD, witness}));
-	assert_true(netpol_depends_on(&(struct op){OP_SET, witness}));
+	assert_string_equal(liveness_routes(), "");
+	assert_false(netpol_depends_on(&(struct op){OP_ADD, liveness_route}));
+	assert_true(netpol_depends_on(&(struct op){OP_SET, liveness_route}));
 }
 
 static void a_deleted_pod_keeps_its_policies_with_its_link(void **state)
@@ -476,7 +477,7 @@ static void why_names_the_rule_and_its_advice_works(void **state)
 static void the_log_names_both_pods(void **state)
 {
 	const struct netpol_flow f = flow("10.0.2.2", "10.0.1.2", 81);
-	const struct own_verdict v = own_judge(netpol_own(&n.np), &f);
+	const struct local_pods_verdict v = local_pods_judge(netpol_own(&n.np), &f);
 
 	(void)state;
 	say_denied(&(struct say_names){netpol_own(&n.np)}, &f, &v, &TEXT(words));
@@ -495,7 +496,7 @@ static const char *logged(const char *from, const char *to, uint8_t protocol, ui
 {
 	const struct netpol_flow f = {node_ip(from), node_ip(to), protocol, 80};
 	const struct say_names names = {netpol_own(&n.np), name_node};
-	const struct own_verdict v = own_judge(names.own, &f);
+	const struct local_pods_verdict v = local_pods_judge(names.own, &f);
 
 	words[0] = '\0';
 	if (port)

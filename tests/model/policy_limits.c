@@ -106,7 +106,7 @@ static void only_the_tenant_is_isolated(const char *cause)
 	assert_string_equal(admits(db), "");
 	assert_has(notes(), "pod big/big is isolated without any allow rule: ");
 	assert_has(notes(), cause);
-	assert_int_equal(own_judge(netpol_own(&n.np), &f).reason.verdict, JUDGE_TOO_LARGE);
+	assert_int_equal(local_pods_judge(netpol_own(&n.np), &f).reason.verdict, JUDGE_TOO_LARGE);
 }
 
 /* The policy is applied, and then corrected. */

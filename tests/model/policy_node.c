@@ -334,7 +334,7 @@ struct packet {
 	const struct node *n;
 	struct nft_table table;
 	struct nft_value field[NFT_FIELD__COUNT], found;
-	struct node_fate fate;
+	struct node_verdict verdict;
 };
 
 static bool is_in_set(struct packet *p, const struct nft_match *m)
@@ -395,9 +395,9 @@ static enum nft_action walk(struct packet *p, const char *name)
 			k++;
 		if (k < r->n_matches)
 			continue;
-		p->fate.logged |= r->action == NFT_DO_LOG;
+		p->verdict.logged |= r->action == NFT_DO_LOG;
 		if (r->counter)
-			p->fate.counted = tables_counts(c);
+			p->verdict.counted = tables_counts(c);
 		if (r->field)
 			p->field[r->field] = r->action == NFT_DO_SET ? r->value : p->found;
 		if (r->chain)
@@ -408,14 +408,14 @@ static enum nft_action walk(struct packet *p, const char *name)
 	return NFT_DO_RETURN;
 }
 
-struct node_fate node_walk(const struct node *n, enum fw_family family, const char *chain,
-			   const struct nft_value field[NFT_FIELD__COUNT])
+struct node_verdict node_walk(const struct node *n, enum fw_family family, const char *chain,
+			      const struct nft_value field[NFT_FIELD__COUNT])
 {
-	struct packet p = {n, {family, "loden_policy"}, .fate.counted = NETPOL_DROP__COUNT};
+	struct packet p = {n, {family, "loden_policy"}, .verdict.counted = NETPOL_DROP__COUNT};
 
 	memcpy(p.field, field, sizeof(p.field));
-	p.fate.dropped = walk(&p, chain) == NFT_DO_DROP;
-	return p.fate;
+	p.verdict.dropped = walk(&p, chain) == NFT_DO_DROP;
+	return p.verdict;
 }
 
 static bool passes_with(const struct node *n, const struct netpol_flow *f, uint16_t from_port,

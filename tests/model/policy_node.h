@@ -58,13 +58,13 @@ bool node_passes(const struct node *n, const struct netpol_flow *f);
 /* The same for a later packet of a connection that the kernel does not track. */
 bool node_passes_later(const struct node *n, const struct netpol_flow *f, uint16_t from_port);
 
-struct node_fate {
+struct node_verdict {
 	bool dropped, logged;
 	enum netpol_drop counted; /* NETPOL_DROP__COUNT = it is not */
 };
 
 /* What a base chain does with a packet that has these fields. */
-struct node_fate node_walk(const struct node *n, enum fw_family family, const char *chain,
-			   const struct nft_value field[NFT_FIELD__COUNT]);
+struct node_verdict node_walk(const struct node *n, enum fw_family family, const char *chain,
+			      const struct nft_value field[NFT_FIELD__COUNT]);
 
 #endif

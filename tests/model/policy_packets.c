@@ -102,11 +102,11 @@ static void set_packet(const struct netpol_flow *f, uint16_t from_port)
 	field[NFT_FIELD_TCP_FLAGS] = nft_value_byte(TH_SYN);
 }
 
-/* Returns the fate in `on`. */
-static struct node_fate walk_both(enum fw_family family, const char *chain)
+/* Returns the verdict in `on`. */
+static struct node_verdict walk_both(enum fw_family family, const char *chain)
 {
-	const struct node_fate on = node_walk(&n, family, chain, field),
-			       would = node_walk(&audit, family, chain, field);
+	const struct node_verdict on = node_walk(&n, family, chain, field),
+				  would = node_walk(&audit, family, chain, field);
 
 	assert_false(would.dropped);
 	assert_int_equal(would.counted, on.counted);
@@ -124,23 +124,23 @@ static const char *line_of(const struct netpol_packet *p)
 	return words;
 }
 
-static bool check_port(const struct own *own, const struct own_pod *p, const struct netpol_flow *f,
-		       bool group, bool to_pod)
+static bool check_port(const struct local_pods *own, const struct local_pod *p,
+		       const struct netpol_flow *f, bool group, bool to_pod)
 {
 	const bool passes =
 		to_pod ? packets_may_receive(p, own->subnet, f) : packets_may_send(p, f);
 	const bool flooded =
 		to_pod && !group && cidr_contains(&own->subnet[!ip_is_v4(&f->to)], &f->to);
-	struct node_fate fate;
+	struct node_verdict verdict;
 
 	set_packet(f, 40000);
 	field[NFT_FIELD_MAC_DADDR].b[0] = group;
 	field[to_pod ? NFT_FIELD_OIF : NFT_FIELD_IIF] = nft_value_name(p->port_name);
-	fate = walk_both(FW_BRIDGE, to_pod ? "to_pod" : "from_pod");
-	assert_int_equal(fate.dropped, !passes);
-	assert_int_equal(fate.logged, !passes && !flooded);
-	if (fate.logged) {
-		assert_int_equal(fate.counted,
+	verdict = walk_both(FW_BRIDGE, to_pod ? "to_pod" : "from_pod");
+	assert_int_equal(verdict.dropped, !passes);
+	assert_int_equal(verdict.logged, !passes && !flooded);
+	if (verdict.logged) {
+		assert_int_equal(verdict.counted,
 				 group && to_pod ? NETPOL_DROP_MULTICAST : NETPOL_DROP_ADDRESS);
 		line_of(&(struct netpol_packet){*f, 0, p->ifindex, to_pod});
 		assert_has(words, p->pod.item->profile->namespace);
@@ -150,12 +150,12 @@ static bool check_port(const struct own *own, const struct own_pod *p, const str
 
 static void check_bridge(const struct netpol_flow *f, bool group)
 {
-	const struct own *own = netpol_own(&audit.np);
+	const struct local_pods *own = netpol_own(&audit.np);
 	bool forged = false, source_matters = false;
 
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
 		forged |= check_port(own, p, f, group, false) && !p->routes &&
-			  own_at(own, &f->from) != p;
+			  local_pods_at(own, &f->from) != p;
 		source_matters |=
 			check_port(own, p, f, group, true) && !judge_allows_all(&p->pod, NETPOL_IN);
 	}
@@ -166,13 +166,13 @@ static void check_connection(const struct netpol_flow *f)
 {
 	const enum fw_family family = ip_is_v4(&f->to) ? FW_IP : FW_IP6;
 	const struct netpol_flow back = {f->to, f->from, f->protocol, 40000};
-	const struct own *own = netpol_own(&audit.np);
+	const struct local_pods *own = netpol_own(&audit.np);
 	const bool ends = packets_judge_established(own, f, back.port, false).verdict.denied;
 
 	set_packet(f, back.port);
 	assert_int_equal(walk_both(family, "post").dropped, ends);
 	assert_true(!ends || packets_has_isolated_end(own, f));
-	if (f->protocol == IPPROTO_TCP && own_is_answer(own, &back, f->port))
+	if (f->protocol == IPPROTO_TCP && local_pods_is_answer(own, &back, f->port))
 		assert_int_equal(
 			packets_judge_established(own, &back, f->port, true).verdict.denied,
 			!node_passes_later(&n, &back, f->port));
@@ -381,8 +381,9 @@ static void a_pod_may_have_several_interfaces(void **state)
 		n.ports[2].netns = netns;
 		node_settle(&n);
 		assert_int_equal(node_walk(&n, FW_BRIDGE, "from_pod", field).dropped, netns == 8);
-		assert_int_equal(packets_may_send(own_at(netpol_own(&n.np), n.ports[0].ip), &f),
-				 netns == 7);
+		assert_int_equal(
+			packets_may_send(local_pods_at(netpol_own(&n.np), n.ports[0].ip), &f),
+			netns == 7);
 		early_write(&n.np.early, netpol_own(&n.np));
 		assert_int_equal(strstr(n.np.early.text, "10.0.1.4") != NULL, netns == 8);
 	}

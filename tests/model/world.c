@@ -241,7 +241,7 @@ static void alter(struct object *o, uint64_t *random)
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_FW_CHAIN:
 	case OBJECT_WG_PEER:
-	case OBJECT_WITNESS:
+	case OBJECT_LIVENESS_ROUTE:
 	case OBJECT__COUNT:
 		break;
 	}

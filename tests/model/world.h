@@ -12,7 +12,7 @@
 
 /* All that a wanted state depends on. */
 struct world {
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct netconf net;
 	struct uplink uplink;
 	struct lease own, peers[WORLD_PEERS_MAX];

@@ -175,7 +175,7 @@ static size_t converge(struct nft *n, const struct netstate *want)
 static size_t fill(struct nft *n, uint32_t first, size_t n_elements)
 {
 	static const struct nft_set map = {{FW_IP, "loden"}, "m", {NFT_TYPE_IP4}, {NFT_TYPE_PORT}};
-	const struct brain_conf conf = {
+	const struct planner_conf conf = {
 		.masq = {true}, .masq_fully_random = true, .forward_rules = true};
 	struct netstate want = {0};
 	struct arena a = {0};

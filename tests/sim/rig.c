@@ -6,16 +6,16 @@
 #include <stdlib.h>
 #include <string.h>
 
-void rig_init(struct rig *r, const struct brain_conf *conf, struct sim *kernel)
+void rig_init(struct rig *r, const struct planner_conf *conf, struct sim *kernel)
 {
-	*r = (struct rig){.brain = brain_new(conf), .conf = *conf, .kernel = kernel};
+	*r = (struct rig){.planner = planner_new(conf), .conf = *conf, .kernel = kernel};
 	r->now_ms = 1;
 	r->wake_ms = UINT64_MAX;
 }
 
 void rig_fini(struct rig *r)
 {
-	brain_free(r->brain);
+	planner_free(r->planner);
 }
 
 static struct update tell(struct rig *r, struct event ev)
@@ -23,7 +23,7 @@ static struct update tell(struct rig *r, struct event ev)
 	struct update u;
 
 	ev.now_ms = r->now_ms;
-	step(r->brain, &ev, &u);
+	step(r->planner, &ev, &u);
 	if (ev.type != EVENT_OBJECT)
 		r->wake_ms = u.wake_ms;
 	if (u.command && r->hooks.command)
@@ -47,8 +47,8 @@ static struct update dump(struct rig *r, unsigned kinds)
 
 	r->n_dumps++;
 	fails = r->n_dumps >= r->fail_at && r->n_dumps - r->fail_at < r->fail_n;
-	brain_names(r->brain, names);
-	sim_names(r->kernel, names, brain_seeks_leftovers(r->brain));
+	planner_names(r->planner, names);
+	sim_names(r->kernel, names, planner_seeks_leftovers(r->planner));
 	if (r->hooks.dump)
 		r->hooks.dump(r->hooks.arg, kinds);
 	tell(r, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
@@ -141,7 +141,7 @@ void rig_feed(struct rig *r, struct event ev)
 	if ((todo & UPDATE_SAVE) && r->hooks.save)
 		r->hooks.save(r->hooks.arg);
 	if (todo & UPDATE_PUBLISH) {
-		r->published = brain_claim(r->brain)->lease;
+		r->published = planner_claim(r->planner)->lease;
 		r->is_published = true;
 		if (r->hooks.publish)
 			r->hooks.publish(r->hooks.arg, &r->published);
@@ -150,8 +150,8 @@ void rig_feed(struct rig *r, struct event ev)
 		if (r->shows_own)
 			show_own(r);
 	}
-	if ((todo & UPDATE_WITNESSES) && r->hooks.witnesses)
-		r->hooks.witnesses(r->hooks.arg);
+	if ((todo & UPDATE_REFERENCE_NODES) && r->hooks.liveness_routes)
+		r->hooks.liveness_routes(r->hooks.arg);
 	if ((todo & UPDATE_RELIST) && r->hooks.relist)
 		r->hooks.relist(r->hooks.arg);
 }

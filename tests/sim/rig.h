@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef SIM_RIG_H
 #define SIM_RIG_H
-/* An agent in simulated time: gives events to a brain, and applies its plans to a
+/* An agent in simulated time: gives events to a planner, and applies its plans to a
  * simulated kernel. */
 
 #include "core/step.h"
@@ -21,14 +21,14 @@ struct rig_hooks {
 	void (*unbind)(void *arg);
 	void (*relist)(void *arg);
 	void (*command)(void *arg, const struct command *c);
-	void (*witnesses)(void *arg);
+	void (*liveness_routes)(void *arg);
 	void (*choose)(void *arg); /* may set rig.uplink, before it is sent */
 	void (*dropped)(void *arg, const char *why);
 };
 
 struct rig {
-	struct brain *brain;
-	struct brain_conf conf;
+	struct planner *planner;
+	struct planner_conf conf;
 	struct sim *kernel;
 	uint64_t now_ms, wake_ms;
 	struct uplink uplink; /* the answer to UPDATE_UPLINK; ifindex 0 = none */
@@ -53,7 +53,7 @@ struct rig {
 	bool dead; /* the kernel's ops_to_live ran out */
 };
 
-void rig_init(struct rig *r, const struct brain_conf *conf, struct sim *kernel);
+void rig_init(struct rig *r, const struct planner_conf *conf, struct sim *kernel);
 void rig_fini(struct rig *r);
 /* Handles one event, and all that follows from it at the same time. now_ms is filled in. */
 void rig_feed(struct rig *r, struct event ev);

@@ -607,7 +607,7 @@ static int run(struct sim *k, const struct op *op, struct text *why)
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_NFT_CHAIN:
 		return nft_op(k, op, why);
-	case OBJECT_WITNESS:
+	case OBJECT_LIVENESS_ROUTE:
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;

@@ -210,7 +210,7 @@ static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 	case OBJECT_NFT_ELEMENT:
 	case OBJECT_NFT_CHAIN:
 	case OBJECT_FW_CHAIN:
-	case OBJECT_WITNESS:
+	case OBJECT_LIVENESS_ROUTE:
 	case OBJECT_ENVFILE:
 	case OBJECT__COUNT:
 		break;

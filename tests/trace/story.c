@@ -13,7 +13,7 @@
 void story_init(struct story *s, FILE *out)
 {
 	*s = (struct story){.out = out};
-	s->conf = (struct brain_conf){
+	s->conf = (struct planner_conf){
 		.seed = 1,
 		.masq = {true, true},
 		.forward_rules = true,
@@ -577,14 +577,14 @@ static const char *do_dual_cluster(struct story *s, const struct words *w)
 /* alone: the source is not there to give us our lease. A reboot takes the kernel's objects
  * along. */
 /* What the agent that ends has saved, as the next one reads it. */
-static struct event saved_by(struct brain *b, struct arena *a)
+static struct event saved_by(struct planner *pl, struct arena *a)
 {
 	struct netconf *conf = arena_array(a, struct netconf, 2);
-	struct brain_keep keep;
+	struct planner_snapshot keep;
 	const struct offer **offers;
 	struct lease *leases;
 
-	brain_keep(b, &keep);
+	planner_snapshot(pl, &keep);
 	leases = arena_array(a, struct lease, keep.n + 1);
 	offers = arena_array(a, const struct offer *, keep.n);
 	for (size_t i = 0; i < keep.n; i++) {
@@ -618,7 +618,7 @@ static const char *do_restart(struct story *s, const struct words *w)
 	struct event saved = {0};
 
 	if (words_has(w, "saved"))
-		saved = saved_by(s->rig.brain, &a);
+		saved = saved_by(s->rig.planner, &a);
 	rig_fini(&s->rig);
 	if (strcmp(w->word[0], "reboot") == 0) {
 		sim_fini(&s->kernel);
@@ -654,11 +654,11 @@ static const char *do_foretell(struct story *s, const struct words *w)
 
 	if (!take_config(w, &net))
 		return "foretell network CIDR …";
-	change_foretell_obstacles(s->rig.brain, &net, &TEXT(lines));
+	change_foretell_obstacles(s->rig.planner, &net, &TEXT(lines));
 	if (lines[0])
 		fprintf(s->out, "  FIRST %s", lines);
 	lines[0] = '\0';
-	change_foretell(s->rig.brain, &net, words_number(w, "connections", 0), &TEXT(lines));
+	change_foretell(s->rig.planner, &net, words_number(w, "connections", 0), &TEXT(lines));
 	for (const char *p = lines; *p; p += strcspn(p, "\n") + 1)
 		fprintf(s->out, "  change %.*s\n", (int)strcspn(p, "\n"), p);
 	return NULL;

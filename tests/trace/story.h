@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef TRACE_STORY_H
 #define TRACE_STORY_H
-/* One story: lines in, lines out. Each line of input is a word and its arguments; what the brain
+/* One story: lines in, lines out. Each line of input is a word and its arguments; what the planner
  * does about it follows, indented. See tests/trace/README.md for the words. */
 
 #include <stdio.h>
@@ -13,7 +13,7 @@
 
 struct story {
 	FILE *out;
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct sim kernel;
 	struct rig rig;
 	bool running; /* the rig is set up */
@@ -22,7 +22,7 @@ struct story {
 	char status[600], notes[4000]; /* as last shown */
 	bool command_runs;
 	char no_uplink[120];
-	/* With addresses of eth0 the brain chooses the uplink. */
+	/* With addresses of eth0 the planner chooses the uplink. */
 	struct iface_addr addrs[4];
 	size_t n_addrs;
 	struct ip tunnel, flag;
@@ -36,7 +36,7 @@ const char *story_line(struct story *s, char *line);
 /* The rest of the line from word i on. */
 void story_join(const struct words *w, size_t i, char *buf, size_t size);
 
-/* story_tell.c: prints what the brain does; and the status and notes, if they have changed. */
+/* story_tell.c: prints what the planner does; and the status and notes, if they have changed. */
 struct rig_hooks story_hooks(struct story *s);
 void story_tell(struct story *s);
 
@@ -49,7 +49,7 @@ const char *story_probes(struct story *s, const struct words *w);
 const char *story_ready(struct story *s, const struct words *w);
 const char *story_echo(struct story *s, const struct words *w);
 void story_on_choose(void *story);
-void story_on_witnesses(void *story);
+void story_on_liveness_routes(void *story);
 /* The address after this word; unset = none. */
 struct ip story_ip(const struct words *w, const char *word);
 

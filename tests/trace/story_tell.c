@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes down what the brain does. */
+/* Writes down what the planner does. */
 #include "story.h"
 
 #include <string.h>
@@ -13,7 +13,7 @@ static const struct devmap *devs(const struct story *s)
 
 static bool has_key(const struct story *s)
 {
-	return brain_config_of(s->rig.brain, LINK_WIREGUARD);
+	return planner_config_of(s->rig.planner, LINK_WIREGUARD);
 }
 
 static void on_dump(void *arg, unsigned kinds)
@@ -77,7 +77,7 @@ static void on_publish(void *arg, const struct lease *l)
 {
 	struct story *s = arg;
 	char ip[IP_STRLEN], mac[MAC_STRLEN];
-	const struct offer *offer = &brain_claim(s->rig.brain)->offer;
+	const struct offer *offer = &planner_claim(s->rig.planner)->offer;
 	const char *before = "  publish ";
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -153,7 +153,7 @@ void story_tell(struct story *s)
 
 	if (!s->running)
 		return;
-	brain_status(s->rig.brain, s->rig.now_ms, &st);
+	planner_status(s->rig.planner, s->rig.now_ms, &st);
 	text_add(&t, "%s", st.ready == READY_YES ? "ready" : "not ready");
 	if (st.problem[0])
 		text_add(&t, ": %s", st.problem);
@@ -195,7 +195,7 @@ struct rig_hooks story_hooks(struct story *s)
 		.relist = on_relist,
 		.command = on_command,
 		.dropped = on_dropped,
-		.witnesses = story_on_witnesses,
+		.liveness_routes = story_on_liveness_routes,
 		.choose = story_on_choose,
 	};
 }

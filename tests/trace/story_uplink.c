@@ -112,12 +112,13 @@ void story_on_choose(void *story)
 				      .routes = routes,
 				      .n_routes = 2};
 	const struct uplink_flags flags = {.public_ip = {s->flag}};
-	const struct brain *b = s->rig.brain;
+	const struct planner *pl = s->rig.planner;
 	struct err err = {0};
 
 	if (!s->n_addrs)
 		return;
-	if (brain_choose_uplink(b, brain_config(b), &flags, &ifaces, &s->rig.uplink, &err) != 0)
+	if (planner_choose_uplink(pl, planner_config(pl), &flags, &ifaces, &s->rig.uplink, &err) !=
+	    0)
 		fprintf(s->out, "  no uplink: %s\n", err.text);
 	sim_uplink(&s->kernel, eth0.name, eth0.mtu_bytes);
 }
@@ -132,7 +133,7 @@ const char *story_addresses(struct story *s, const struct words *w)
 		s->addrs[s->n_addrs++] = (struct iface_addr){.cidr = cidr, .permanent = true};
 	s->tunnel = story_ip(w, "tunnel");
 	s->flag = story_ip(w, "flag");
-	if (brain_config(s->rig.brain))
+	if (planner_config(s->rig.planner))
 		rig_uplink(&s->rig);
 	return s->n_addrs ? NULL : "addresses CIDR… [tunnel ADDRESS] [flag ADDRESS]";
 }
@@ -189,11 +190,11 @@ const char *story_probes(struct story *s, const struct words *w)
 	return NULL;
 }
 
-void story_on_witnesses(void *story)
+void story_on_liveness_routes(void *story)
 {
 	const struct story *s = story;
 	uint64_t nodes[REACH_PEERS];
-	const size_t n = brain_witnesses(s->rig.brain, nodes);
+	const size_t n = planner_reference_nodes(s->rig.planner, nodes);
 
 	fprintf(s->out, "  ask whether ready:%s", n ? "" : " nobody");
 	for (size_t i = 0; i < n; i++)
@@ -212,7 +213,7 @@ const char *story_ready(struct story *s, const struct words *w)
 /* echo ADDRESS… [old] [request|receipt] */
 const char *story_echo(struct story *s, const struct words *w)
 {
-	const uint16_t new = CHANGE_NUMBERS | backend_way(brain_config(s->rig.brain));
+	const uint16_t new = CHANGE_NUMBERS | backend_path(planner_config(s->rig.planner));
 	struct change_echo e = {.number = words_has(w, "old") ? CHANGE_NUMBERS : new,
 				.request = words_has(w, "request")};
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Runs stories and compares what the brain does with what is written there.
+/* Runs stories and compares what the planner does with what is written there.
  *
  *	trace [--bless] STORY…
  */

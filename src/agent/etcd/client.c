@@ -14,7 +14,7 @@
 #define PING_TIMEOUT_MS 10000
 
 struct etcd_request {
-	struct call life;
+	struct call_request life;
 	struct etcd_client *client;
 	struct etcd_request_conf conf;
 	struct loop_watch *deadline;
@@ -36,14 +36,14 @@ struct etcd_client {
 	bool up; /* connected and logged in */
 	struct etcd_request *login;
 	struct etcd_auth_reply auth; /* token "" = none */
-	struct call *calls;	     /* each a struct etcd_request */
+	struct call_request *calls;  /* each a struct etcd_request */
 };
 
 /* ---- requests ---- */
 
 static void login(struct etcd_client *c);
 
-static void request_free(struct call *life)
+static void request_free(struct call_request *life)
 {
 	struct etcd_request *request = (struct etcd_request *)life;
 
@@ -54,7 +54,7 @@ static void request_free(struct call *life)
 
 void etcd_client_cancel(struct etcd_request *request)
 {
-	call_cancel((struct call *)request);
+	call_cancel((struct call_request *)request);
 }
 
 static void request_end(struct etcd_request *request, enum grpc_code code, const char *problem)
@@ -275,7 +275,7 @@ static void come_up(struct etcd_client *c)
 		c->conf.up(c->conf.arg);
 		return;
 	}
-	for (struct call *life = c->calls; life; life = life->next) {
+	for (struct call_request *life = c->calls; life; life = life->next) {
 		struct etcd_request *request = (struct etcd_request *)life;
 
 		if (!request->parked)

@@ -23,7 +23,7 @@
  * revision, too, and etcd's grpc-proxy has no cluster id. In doubt the configuration is read once,
  * which a majority of the members answers, and only that header counts.
  */
-#include "agent/etcd/own.h"
+#include "agent/etcd/own_lease.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -42,7 +42,7 @@ struct source {
 	struct source_conf conf;
 	struct etcd_access access;
 	struct etcd_client *client;
-	struct etcd_own *own;
+	struct own_lease *own;
 	struct etcd_keys keys;
 
 	struct etcd_list *list;
@@ -125,7 +125,7 @@ static void config_missing(struct source *s)
 		"key, for example: etcdctl put %s "
 		"'{\"Network\":\"10.244.0.0/16\",\"Backend\":{\"Type\":\"vxlan\"}}'",
 		etcd_client_name(s->client), s->keys.config, s->keys.config);
-	etcd_own_net(s->own, NULL);
+	own_lease_net(s->own, NULL);
 	reported_config_problem(&s->reported, problem);
 }
 
@@ -140,7 +140,7 @@ static void take_config(struct source *s, const struct etcd_kv *kv, bool broken)
 	net = reported_config(&s->reported, (const char *)kv->value.p, kv->value.n,
 			      broken ? trouble : NULL, where);
 	if (net)
-		etcd_own_net(s->own, net);
+		own_lease_net(s->own, net);
 }
 
 /* The key without the prefix that all leases share; empty if it has another prefix. */
@@ -222,7 +222,7 @@ static void on_lease_kv(void *arg, const struct etcd_kv *kv, bool broken)
 	if (kv->key.n == 0 || s->n_listed == LIMIT_ETCD_LEASES)
 		return;
 	key = lease_key(s, kv->key);
-	etcd_own_saw(s->own, kv);
+	own_lease_saw(s->own, kv);
 	if (!s->config_seen && !s->held_there)
 		return;
 	if (!lease_decode(s, key, kv, broken, &l, &offer)) {
@@ -251,7 +251,7 @@ static void report_list_end(struct source *s)
 /* True: the leases were skipped for lack of a configuration, but ours is among them: list again. */
 static bool list_ended(struct source *s)
 {
-	bool held_there = !s->config_seen && etcd_own_is_listed(s->own);
+	bool held_there = !s->config_seen && own_lease_is_listed(s->own);
 	bool again = held_there && !s->held_there;
 
 	if (!s->config_seen)
@@ -289,7 +289,7 @@ static void on_leases_done(void *arg, const struct etcd_header *header, enum grp
 		loop_timer_at(s->again, 0);
 		return;
 	}
-	etcd_own_list_end(s->own);
+	own_lease_list_end(s->own);
 	watches_start(s);
 }
 
@@ -326,7 +326,7 @@ static void list_start(struct source *s)
 	s->list_reported = s->config_seen = false;
 	s->revision = 0;
 	s->list_wanted = false;
-	etcd_own_list_begin(s->own);
+	own_lease_list_begin(s->own);
 	s->list = etcd_list_start(s->client, &config);
 }
 
@@ -373,7 +373,7 @@ static void on_lease_put(struct source *s, const struct etcd_kv *kv, bool broken
 		ev.put.lease = &l;
 		report(s, &ev);
 	}
-	etcd_own_saw(s->own, kv);
+	own_lease_saw(s->own, kv);
 }
 
 static void on_lease_deleted(struct source *s, const struct etcd_kv *kv)
@@ -386,7 +386,7 @@ static void on_lease_deleted(struct source *s, const struct etcd_kv *kv)
 	if (etcd_lease_key_parse(key, &l, NULL) < 0)
 		return;
 	report(s, &ev);
-	etcd_own_saw_gone(s->own, kv);
+	own_lease_saw_gone(s->own, kv);
 }
 
 static void on_lease_event(void *arg, const struct etcd_event *ev, bool broken)
@@ -404,7 +404,7 @@ static void on_lease_event(void *arg, const struct etcd_event *ev, bool broken)
 /* The known configuration does not count for this etcd. */
 static void list_other_etcd(struct source *s, const char *why)
 {
-	etcd_own_net(s->own, NULL);
+	own_lease_net(s->own, NULL);
 	list_again(s, STATUS_RESTART_BACK, why);
 }
 
@@ -425,7 +425,7 @@ static void watches_work(struct source *s)
 {
 	etcd_client_confirm(s->client);
 	report_up(s);
-	etcd_own_synced(s->own, true);
+	own_lease_synced(s->own, true);
 }
 
 static void on_checked(void *arg, const struct etcd_header *header, enum grpc_code code,
@@ -580,7 +580,7 @@ static void on_lost(void *arg)
 	struct source *s = arg;
 
 	count_restart(s, STATUS_RESTART_LOST);
-	etcd_own_synced(s->own, false);
+	own_lease_synced(s->own, false);
 }
 
 static void on_again(void *arg)
@@ -596,7 +596,7 @@ static void on_again(void *arg)
 		etcd_client_fail(s->client, refused);
 		return;
 	}
-	etcd_own_synced(s->own, false);
+	own_lease_synced(s->own, false);
 	etcd_watch_stop(s->config);
 	etcd_watch_stop(s->leases);
 	etcd_list_cancel(TAKE_PTR(s->list));
@@ -619,7 +619,7 @@ static void etcd_close(struct source *s)
 {
 	if (!s)
 		return;
-	etcd_own_free(s->own);
+	own_lease_free(s->own);
 	etcd_list_cancel(s->list);
 	etcd_watch_free(s->config);
 	etcd_watch_free(s->leases);
@@ -672,7 +672,7 @@ static int etcd_open(const struct source_conf *conf, struct source **ret, struct
 		.refused = on_refused,
 		.arg = s,
 	});
-	s->own = etcd_own_new(&(struct etcd_own_conf){
+	s->own = own_lease_new(&(struct own_lease_conf){
 		.source = &s->conf,
 		.client = s->client,
 		.from = s->keys.leases,
@@ -689,7 +689,7 @@ static void etcd_publish(struct source *s, const struct claim *c)
 {
 	if (source_has_moved(s->public_ip, c))
 		etcd_client_fail(s->client, SOURCE_MOVED);
-	etcd_own_publish(s->own, c);
+	own_lease_publish(s->own, c);
 }
 
 static void etcd_relist(struct source *s)
@@ -699,7 +699,7 @@ static void etcd_relist(struct source *s)
 
 static void etcd_conditions(const struct source *s, struct conditions *ret)
 {
-	etcd_own_conditions(s->own, ret);
+	own_lease_conditions(s->own, ret);
 	etcd_malformed_conditions(&s->malformed, s->keys.leases, ret);
 }
 

@@ -28,12 +28,12 @@ bool fast_agent_is_loaded(const struct fast_agent *f)
 	return f && f->programs.table;
 }
 
-void fast_agent_start(struct fast_agent *f, struct loop *loop, struct brain *b)
+void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *pl)
 {
 	if (!f)
 		return;
 	f->loop = loop;
-	f->brain = b;
+	f->planner = pl;
 }
 
 void fast_agent_free(struct fast_agent *f)
@@ -41,9 +41,9 @@ void fast_agent_free(struct fast_agent *f)
 	if (!f)
 		return;
 	if (f->has_node) {
-		tend_stop(f);
+		fast_flows_stop(f);
 		rules_stop(f);
-		cover_stop(f);
+		attach_stop(f);
 	}
 	programs_close(&f->programs);
 	free(f->grants);
@@ -54,21 +54,21 @@ void fast_agent_follow(struct fast_agent *f, struct os *os)
 {
 	struct fast_node node;
 
-	if (!fast_agent_is_loaded(f) || brain_phase(f->brain) != PHASE_RUN)
+	if (!fast_agent_is_loaded(f) || planner_phase(f->planner) != PHASE_RUN)
 		return;
-	node = links_node(brain_config(f->brain), brain_config_of(f->brain, LINK_WIREGUARD),
-			  brain_own(f->brain), kernel_devmap(os));
+	node = links_node(planner_config(f->planner), planner_config_of(f->planner, LINK_WIREGUARD),
+			  planner_own(f->planner), kernel_devmap(os));
 	if (f->has_node && links_node_eq(&node, &f->grants->node))
 		return;
 	f->grants->node = node;
 	if (!f->has_node) {
 		f->has_node = true;
-		cover_start(f);
+		attach_start(f);
 		rules_start(f);
-		tend_start(f);
+		fast_flows_start(f);
 	}
-	cover_choose(f);
-	cover_look_in(f, 0);
+	attach_choose(f);
+	attach_check_in(f, 0);
 	f->rules_changed = true;
 }
 

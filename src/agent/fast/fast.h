@@ -18,7 +18,7 @@ struct fast_agent *fast_agent_new(const struct opts *o);
 /* Has the kernel taken them? */
 bool fast_agent_is_loaded(const struct fast_agent *f);
 /* Both are borrowed. */
-void fast_agent_start(struct fast_agent *f, struct loop *loop, struct brain *b);
+void fast_agent_start(struct fast_agent *f, struct loop *loop, struct planner *pl);
 /* Leaves conntrack so that all connections go on. */
 void fast_agent_free(struct fast_agent *f);
 

@@ -26,7 +26,7 @@ struct fast_agent {
 	struct programs programs;
 	struct err load_problem;
 	struct loop *loop;
-	struct brain *brain;
+	struct planner *planner;
 	bool has_node;
 
 	/* cover.c */
@@ -61,13 +61,13 @@ struct fast_agent {
 };
 
 /* cover.c: keeps the programs on the links that should have them. */
-void cover_start(struct fast_agent *f);
-void cover_look_in(struct fast_agent *f, uint64_t ms);
+void attach_start(struct fast_agent *f);
+void attach_check_in(struct fast_agent *f, uint64_t ms);
 /* After the inventory or the firewall's obstacle has changed. */
-void cover_choose(struct fast_agent *f);
+void attach_choose(struct fast_agent *f);
 /* Changes of routes and neighbours wake the agent only while flows have grants. */
-void cover_hear_routes(struct fast_agent *f, bool hear);
-void cover_stop(struct fast_agent *f);
+void attach_watch_routes(struct fast_agent *f, bool hear);
+void attach_stop(struct fast_agent *f);
 
 /* rules.c: finds a rule that must see every packet. */
 void rules_start(struct fast_agent *f);
@@ -77,7 +77,7 @@ bool rules_are_silent(void);
 void rules_stop(struct fast_agent *f);
 
 /* tend.c: gives and withdraws grants, and tends conntrack. */
-void tend_start(struct fast_agent *f);
-void tend_stop(struct fast_agent *f);
+void fast_flows_start(struct fast_agent *f);
+void fast_flows_stop(struct fast_agent *f);
 
 #endif

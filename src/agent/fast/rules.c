@@ -6,20 +6,20 @@
 
 #include "agent/fast/impl.h"
 #include "os/kernel/legacy.h"
-#include "os/nft/fates.h"
+#include "os/nft/fw_eval.h"
 
 #define PAUSE_MS    200
 #define RETRY_MS    1000
 #define PAUSE_SHARE 50 /* the next read waits so many times the last one's processor time */
 
-static void find_addresses(struct brain *b, struct ip ret[2][IPV__COUNT])
+static void find_addresses(struct planner *pl, struct ip ret[2][IPV__COUNT])
 {
-	struct brain_keep know = {0};
+	struct planner_snapshot know = {0};
 
-	if (brain_keep_version(b))
-		brain_keep(b, &know);
+	if (planner_snapshot_version(pl))
+		planner_snapshot(pl, &know);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		ret[0][v6] = ret[1][v6] = brain_uplink(b)->ip[v6];
+		ret[0][v6] = ret[1][v6] = planner_uplink(pl)->ip[v6];
 		for (size_t i = know.n; i-- > 0;) {
 			if (know.peers[i].state[v6] == PEER_OK)
 				ret[1][v6] = know.peers[i].lease.half[v6].public_ip;
@@ -27,12 +27,12 @@ static void find_addresses(struct brain *b, struct ip ret[2][IPV__COUNT])
 	}
 }
 
-static void name(const struct fates_answer *a, enum links_obstacle obstacle, struct err *err)
+static void name(const struct fw_eval_answer *a, enum links_obstacle obstacle, struct err *err)
 {
 	err_set(err, 0,
 		"rule %llu of the chain %s in the table %s %s has \"%s\", so it must see every %s",
-		(unsigned long long)a->fate.rule->handle, TEXT_ESCAPED(a->fate.rule->chain),
-		a->family, TEXT_ESCAPED(a->table), TEXT_ESCAPED(a->fate.unread),
+		(unsigned long long)a->verdict.rule->handle, TEXT_ESCAPED(a->verdict.rule->chain),
+		a->family, TEXT_ESCAPED(a->table), TEXT_ESCAPED(a->verdict.unread),
 		obstacle == LINKS_ALL
 			? "packet. Put it behind a rule that accepts established connections"
 			: "packet of VXLAN. Put it behind a rule that accepts that port");
@@ -47,22 +47,22 @@ static int read_rules(void *arg, struct err *err)
 	struct links_packet *packets;
 	struct arena arena = {0};
 	struct nlsock sock;
-	struct fates fates = {&sock, &arena, .without_nat = true};
-	struct fates_answer answer;
+	struct fw_eval fw_eval = {&sock, &arena, .without_nat = true};
+	struct fw_eval_answer answer;
 	size_t n;
 	int r = nlsock_open(&sock, NETLINK_NETFILTER, rx, err);
 
 	if (r == 0)
-		r = fates_list(&fates, err);
+		r = fw_eval_list(&fw_eval, err);
 	if (r == 0)
-		r = fates_list_legacy(&fates, err);
+		r = fw_eval_list_legacy(&fw_eval, err);
 	if (r < 0)
 		return err_wrap(err, r, "the firewall cannot be read");
-	find_addresses(f->brain, addresses);
+	find_addresses(f->planner, addresses);
 	n = links_packets(&f->grants->node, f->inventory.links, f->inventory.n_links, addresses,
 			  &arena, &packets);
 	for (size_t i = 0; i < n; i++) {
-		r = fates_find_watcher(&fates, &packets[i].packet, &answer);
+		r = fw_eval_find_watcher(&fw_eval, &packets[i].packet, &answer);
 		if (r < 0)
 			return err_set(
 				err, r,
@@ -89,7 +89,7 @@ static void on_read(void *arg, int code, const struct err *err)
 	if (f->n_failed != 1) {
 		f->rules = code < 0 ? LINKS_ALL : (enum links_obstacle)code;
 		f->rule = code == LINKS_FREE ? (struct err){""} : *err;
-		cover_choose(f);
+		attach_choose(f);
 	}
 	if (code < 0 || f->rules_changed)
 		rules_read_soon(f);

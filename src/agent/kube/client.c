@@ -16,7 +16,7 @@
 #define HTTP_UNAUTHORIZED 401
 
 struct kube_request {
-	struct call life;
+	struct call_request life;
 	struct kube_client *client;
 	struct kube_request_conf conf; /* path and body are not kept */
 	struct loop_watch *silence;
@@ -35,7 +35,7 @@ struct kube_client {
 	struct dial *dial;
 	bool up;
 	uint64_t busy_ms;
-	struct call *calls; /* each a struct kube_request */
+	struct call_request *calls; /* each a struct kube_request */
 };
 
 /* ---- requests ---- */
@@ -55,7 +55,7 @@ static void count(struct status_requests *r, unsigned code)
 	r->of[i].n++;
 }
 
-static void request_free(struct call *life)
+static void request_free(struct call_request *life)
 {
 	struct kube_request *request = (struct kube_request *)life;
 
@@ -66,7 +66,7 @@ static void request_free(struct call *life)
 
 void kube_client_cancel(struct kube_request *request)
 {
-	call_cancel((struct call *)request);
+	call_cancel((struct call_request *)request);
 }
 
 static void request_end(struct kube_request *request, const struct kube_answer *answer)

@@ -15,7 +15,7 @@
 struct kube_events_conf {
 	const struct source_conf *source;
 	struct kube_client *client;
-	const char *node; /* as in struct kube_own_conf */
+	const char *node; /* as in struct own_node_conf */
 	/* An Event was due: also the condition should say what is wrong now. */
 	void (*written)(void *arg);
 	void *arg;
@@ -27,7 +27,7 @@ struct kube_events *kube_events_new(const struct kube_events_conf *conf);
 /* To be called before the client is freed. NULL is fine. */
 void kube_events_free(struct kube_events *e);
 
-/* As kube_own_ready() and kube_own_synced(). */
+/* As own_node_ready() and own_node_synced(). */
 void kube_events_ready(struct kube_events *e, const struct status *s);
 void kube_events_synced(struct kube_events *e, bool synced);
 

@@ -14,7 +14,7 @@
 #include "agent/kube/learn.h"
 #include "agent/kube/leases.h"
 #include "agent/kube/lookup.h"
-#include "agent/kube/own.h"
+#include "agent/kube/own_node.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/successor.h"
@@ -41,7 +41,7 @@ struct source {
 	struct kube_client *client;
 	struct kube_watch *own_watch;
 	struct kube_leases *leases;
-	struct kube_own *own;
+	struct own_node *own;
 	struct kube_events *events;
 	struct kube_policies *policies;
 	struct kube_lookup *lookup; /* NULL = not needed yet */
@@ -142,7 +142,7 @@ static void read_net(struct source *s)
 			      where);
 	free(bytes);
 	if (net)
-		kube_own_net(s->own, net);
+		own_node_net(s->own, net);
 	mode = kube_policy_settings_tell(s->conf.opts, s->conf.fn, s->conf.arg);
 	kube_policies_set_enforced(s->policies, mode == NETPOL_ON);
 }
@@ -255,7 +255,7 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		kube_leases_self(s->leases, &own);
 	}
 	take_hints(s, n);
-	kube_own_saw(s->own, n);
+	own_node_saw(s->own, n);
 }
 
 /* Our Node exists, but cannot be read. */
@@ -266,7 +266,7 @@ static void on_own_bad(void *arg, const struct kube_node *n, const char *problem
 	(void)n;
 	s->own_seen = true;
 	malformed(s, problem);
-	kube_own_unreadable(s->own, problem);
+	own_node_unreadable(s->own, problem);
 }
 
 static void on_own_gone(void *arg, const struct kube_node *n)
@@ -274,7 +274,7 @@ static void on_own_gone(void *arg, const struct kube_node *n)
 	struct source *s = arg;
 
 	(void)n;
-	kube_own_saw(s->own, NULL);
+	own_node_saw(s->own, NULL);
 }
 
 static void on_own_listed(void *arg)
@@ -282,14 +282,14 @@ static void on_own_listed(void *arg)
 	struct source *s = arg;
 
 	if (!s->own_seen)
-		kube_own_saw(s->own, NULL);
+		own_node_saw(s->own, NULL);
 }
 
 static void on_own_watching(void *arg)
 {
 	struct source *s = arg;
 
-	kube_own_synced(s->own, true);
+	own_node_synced(s->own, true);
 	kube_events_synced(s->events, true);
 	kube_leases_up(s->leases);
 	kube_policies_up(s->policies);
@@ -307,7 +307,7 @@ static void on_back(void *arg)
 		 "server=%s why=\"etcd was restored from a backup: its data is "
 		 "older than before\"",
 		 kube_client_name(s->client));
-	kube_own_synced(s->own, false);
+	own_node_synced(s->own, false);
 	kube_watch_relist(s->own_watch, KUBE_WATCH_FULL, 0);
 	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
 	kube_policies_restart(s->policies);
@@ -377,7 +377,7 @@ static void on_lost(void *arg)
 {
 	struct source *s = arg;
 
-	kube_own_synced(s->own, false);
+	own_node_synced(s->own, false);
 	kube_events_synced(s->events, false);
 	if (s->learn)
 		kube_learn_lost(s->learn);
@@ -405,7 +405,7 @@ static void kube_close(struct source *s)
 	kube_successor_cancel(&s->successor);
 	loop_watch_free(s->ask_again);
 	kube_events_free(s->events);
-	kube_own_free(s->own);
+	own_node_free(s->own);
 	kube_learn_free(s->learn);
 	kube_leases_free(s->leases);
 	kube_policies_free(s->policies);
@@ -484,7 +484,7 @@ static void on_event_written(void *arg)
 {
 	struct source *s = arg;
 
-	kube_own_tell(s->own);
+	own_node_tell(s->own);
 }
 
 static void watch_nodes(struct source *s)
@@ -505,7 +505,7 @@ static void watch_nodes(struct source *s)
 		.arg = s,
 	};
 
-	s->own = kube_own_new(&(struct kube_own_conf){
+	s->own = own_node_new(&(struct own_node_conf){
 		.source = &s->conf,
 		.client = s->client,
 		.node = s->node,
@@ -576,7 +576,7 @@ static void kube_publish(struct source *s, const struct claim *c)
 	if (source_has_moved(s->public_ip, c) && !ip_is_set(&given[IPV4]) &&
 	    !ip_is_set(&given[IPV6]))
 		kube_client_fail(s->client, SOURCE_MOVED);
-	kube_own_publish(s->own, c);
+	own_node_publish(s->own, c);
 }
 
 static void kube_relist(struct source *s)
@@ -586,7 +586,7 @@ static void kube_relist(struct source *s)
 
 static void kube_ready(struct source *s, const struct status *status)
 {
-	kube_own_ready(s->own, status->ready, status->problem);
+	own_node_ready(s->own, status->ready, status->problem);
 	kube_events_ready(s->events, status);
 }
 
@@ -603,7 +603,7 @@ static void kube_watch_policies(struct source *s, struct netpol_watches *watches
 
 static void kube_new_pods(struct source *s, const char *value)
 {
-	kube_own_new_pods(s->own, value);
+	own_node_new_pods(s->own, value);
 }
 
 static bool kube_ask_successor(struct source *s, source_successor_fn *fn, void *arg)
@@ -645,7 +645,7 @@ static void kube_conditions(const struct source *s, struct conditions *ret)
 	if (s->access.servers_trouble.text[0])
 		conditions_add(ret, CONDITION_STATE_FILE_FAILED, "%s",
 			       s->access.servers_trouble.text);
-	kube_own_conditions(s->own, ret);
+	own_node_conditions(s->own, ret);
 	kube_leases_conditions(s->leases, ret);
 	kube_policies_conditions(s->policies, ret);
 	if (busy_ms && loop_now_ms(s->conf.loop) - busy_ms < BUSY_SHOWN_MS) {

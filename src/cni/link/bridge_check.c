@@ -8,7 +8,7 @@
 #include "wire/cni/conf.h"
 
 /* Finds the bridge in prevResult, and in the kernel. */
-static int check_bridge(struct check *x, struct nl_link *ret, struct err *err)
+static int check_bridge(struct link_check *x, struct nl_link *ret, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
 	const struct cni_iface *i = NULL;
@@ -39,7 +39,7 @@ static int check_bridge(struct check *x, struct nl_link *ret, struct err *err)
 }
 
 /* One of the other interfaces must be the host's end of the veth pair. */
-static int check_host_end(struct check *x, const struct nl_link *bridge, struct err *err)
+static int check_host_end(struct link_check *x, const struct nl_link *bridge, struct err *err)
 {
 	for (size_t i = 0; i < x->prev->n_ifaces; i++) {
 		const struct cni_iface *iface = &x->prev->ifaces[i];
@@ -63,7 +63,7 @@ static int check_host_end(struct check *x, const struct nl_link *bridge, struct 
 	return err_set(err, -ENODEV, "CNI veth created for bridge %s was not found", bridge->name);
 }
 
-static int compare(struct check *x, struct err *err)
+static int compare(struct link_check *x, struct err *err)
 {
 	struct nl_link bridge = {0};
 	int r;

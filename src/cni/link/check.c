@@ -42,7 +42,7 @@ bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link)
 	return *text_of(i->mac) && !(mac_parse(i->mac, &want) && mac_eq(&want, &link->mac));
 }
 
-static const struct cni_iface *check_pod_iface(const struct check *x)
+static const struct cni_iface *check_pod_iface(const struct link_check *x)
 {
 	const struct cni_iface *found = NULL;
 
@@ -56,7 +56,7 @@ static const struct cni_iface *check_pod_iface(const struct check *x)
 	return found;
 }
 
-int check_pod_link(struct check *x, enum nl_link_kind kind, struct err *err)
+int check_pod_link(struct link_check *x, enum nl_link_kind kind, struct err *err)
 {
 	const struct cni_iface *i = check_pod_iface(x);
 	char mac[MAC_STRLEN];
@@ -94,7 +94,7 @@ static bool has_route(const struct nl_route *routes, size_t n, const struct cidr
 	return false;
 }
 
-static int check_addrs(struct check *x, const struct nl_route *routes, size_t n_routes,
+static int check_addrs(struct link_check *x, const struct nl_route *routes, size_t n_routes,
 		       struct err *err)
 {
 	struct arena *a = x->c->arena;
@@ -122,7 +122,8 @@ static int check_addrs(struct check *x, const struct nl_route *routes, size_t n_
 	return r;
 }
 
-static int check_routes(struct check *x, const struct nl_route *routes, size_t n, struct err *err)
+static int check_routes(struct link_check *x, const struct nl_route *routes, size_t n,
+			struct err *err)
 {
 	for (size_t i = 0; i < x->prev->n_routes; i++) {
 		const struct cni_route *want = &x->prev->routes[i];
@@ -140,7 +141,7 @@ static int check_routes(struct check *x, const struct nl_route *routes, size_t n
 	return 0;
 }
 
-int check_routing(struct check *x, struct err *err)
+int check_routing(struct link_check *x, struct err *err)
 {
 	struct nl_route *routes;
 	size_t n;
@@ -158,7 +159,7 @@ int check_routing(struct check *x, struct err *err)
 
 int check_run(struct call *c, const void *conf, bool needs_ipam, check_fn *compare)
 {
-	struct check x = {
+	struct link_check x = {
 		.c = c,
 		.conf = conf,
 		.prev = &c->conf.prev,

@@ -7,7 +7,7 @@
 #include "cni/call.h"
 #include "cni/pod.h"
 
-struct check {
+struct link_check {
 	struct call *c;
 	const void *conf; /* the plugin's configuration */
 	const struct cni_result *prev;
@@ -15,7 +15,7 @@ struct check {
 	struct nl_link link; /* the pod's */
 };
 
-typedef int check_fn(struct check *x, struct err *err);
+typedef int check_fn(struct link_check *x, struct err *err);
 
 /* Opens the pod's namespace, asks the IPAM plugin, and reads prevResult; then calls `compare`.
  * `needs_ipam`: without an IPAM plugin it is an error. */
@@ -28,8 +28,8 @@ bool check_mac_differs(const struct cni_iface *i, const struct nl_link *link);
 
 /* Enters the pod, reads its link into x->link, and compares it. NL_LINK_OTHER: any kind is
  * right. */
-int check_pod_link(struct check *x, enum nl_link_kind kind, struct err *err);
+int check_pod_link(struct link_check *x, enum nl_link_kind kind, struct err *err);
 /* Compares addresses and routes of the pod. */
-int check_routing(struct check *x, struct err *err);
+int check_routing(struct link_check *x, struct err *err);
 
 #endif

@@ -31,7 +31,7 @@ static int dummy_del(struct call *c)
 	return attach_del(attach_new(c));
 }
 
-static int compare(struct check *x, struct err *err)
+static int compare(struct link_check *x, struct err *err)
 {
 	int r = check_pod_link(x, NL_LINK_DUMMY, err);
 

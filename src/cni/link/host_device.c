@@ -392,7 +392,7 @@ static int host_device_add(struct call *c, struct cni_result *ret)
 
 /* ---- CHECK ---- */
 
-static int compare(struct check *x, struct err *err)
+static int compare(struct link_check *x, struct err *err)
 {
 	const struct cni_device_conf *conf = x->conf;
 	int r;

@@ -67,7 +67,7 @@ static int ptp_del(struct call *c)
 	return attach_del(x);
 }
 
-static int compare(struct check *x, struct err *err)
+static int compare(struct link_check *x, struct err *err)
 {
 	int r = check_pod_link(x, NL_LINK_VETH, err);
 

@@ -82,7 +82,7 @@ int upper_del(struct call *c)
 
 /* ---- CHECK ---- */
 
-static int compare(struct check *x, struct err *err)
+static int compare(struct link_check *x, struct err *err)
 {
 	const struct upper *u = x->conf;
 	struct nl_link master = {0};

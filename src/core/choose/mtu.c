@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/choose/mtu.h"
 
-static const struct iface *way_of(const struct ifaces *f, const struct host_route *r)
+static const struct iface *path_of(const struct ifaces *f, const struct host_route *r)
 {
 	for (size_t i = 0; r->unicast && i < f->n_ifaces; i++) {
 		const struct iface *link = &f->ifaces[i];
@@ -25,7 +25,7 @@ static const struct host_route *widest(const struct ifaces *f, bool v4)
 	for (size_t i = 0; i < f->n_routes; i++) {
 		const struct host_route *r = &f->routes[i];
 
-		if (ip_is_v4(&r->dst.ip) != v4 || !way_of(f, r))
+		if (ip_is_v4(&r->dst.ip) != v4 || !path_of(f, r))
 			continue;
 		if (!best || r->dst.len < best->dst.len ||
 		    (r->dst.len == best->dst.len && r->metric < best->metric))
@@ -41,12 +41,12 @@ uint32_t mtu_find(const struct ifaces *f, const struct iface *link, const struct
 
 	for (size_t i = 0; i < f->n_routes; i++) {
 		const struct host_route *r = &f->routes[i];
-		const struct iface *way;
+		const struct iface *path;
 
 		if (out && cidr_eq(&r->dst, &out->dst) && r->metric == out->metric) {
-			way = way_of(f, r);
-			mtu_bytes = way ? least(least(mtu_bytes, way->mtu_bytes), r->mtu_bytes)
-					: mtu_bytes;
+			path = path_of(f, r);
+			mtu_bytes = path ? least(least(mtu_bytes, path->mtu_bytes), r->mtu_bytes)
+					 : mtu_bytes;
 		} else if (!link->inward && r->unicast && r->ifindex == link->ifindex &&
 			   ip_is_v4(&r->dst.ip) == ip_is_v4(ip) &&
 			   (r->dst.len == 0 || cidr_contains(&r->dst, ip))) {

@@ -344,31 +344,31 @@ static void fill(const struct lookup *l, struct uplink *ret)
 		list_advertised(l->ifaces, &u);
 	}
 	find_internal(l, &u);
-	u.wider_way = u.mtu_bytes > l->found->mtu_bytes;
+	u.wider_path = u.mtu_bytes > l->found->mtu_bytes;
 	*ret = u;
 }
 
-enum way {
-	WAY_PUBLIC_IP,
-	WAY_IFACE,
-	WAY_REGEX,
-	WAY_CAN_REACH,
-	WAY_DEFAULT_ROUTE,
+enum method {
+	METHOD_PUBLIC_IP,
+	METHOD_IFACE,
+	METHOD_REGEX,
+	METHOD_CAN_REACH,
+	METHOD_DEFAULT_ROUTE,
 };
 
-static bool try_way(struct lookup *l, enum way way, size_t i)
+static bool try_method(struct lookup *l, enum method method, size_t i)
 {
 	const struct uplink_flags *p = l->flags;
 	const struct ip *public_ip = &p->public_ip[!ip_is_set(&p->public_ip[IPV4])];
 	char ip[IP_STRLEN];
 
 	l->found = NULL;
-	l->by_default = way == WAY_DEFAULT_ROUTE;
+	l->by_default = method == METHOD_DEFAULT_ROUTE;
 	memset(l->ip, 0, sizeof(l->ip));
 	memset(l->source, 0, sizeof(l->source));
 	text_add(l->why, l->why->len > 0 ? "; " : "");
-	switch (way) {
-	case WAY_PUBLIC_IP:
+	switch (method) {
+	case METHOD_PUBLIC_IP:
 		text_add(l->why, "--public-ip %s: ", ip_format(public_ip, ip));
 		if (try_iface(l, ip))
 			return complete(l);
@@ -376,16 +376,16 @@ static bool try_way(struct lookup *l, enum way way, size_t i)
 		text_add(l->why,
 			 "; if it is an address behind NAT, also name the interface with --iface");
 		return false;
-	case WAY_IFACE:
+	case METHOD_IFACE:
 		text_add(l->why, "--iface %s: ", TEXT_VALUE(p->ifaces[i]));
 		return try_iface(l, p->ifaces[i]) && complete(l);
-	case WAY_REGEX:
+	case METHOD_REGEX:
 		text_add(l->why, "--iface-regex %s: ", TEXT_VALUE(p->regexes[i]));
 		return try_regex(l, i) && complete(l);
-	case WAY_CAN_REACH:
+	case METHOD_CAN_REACH:
 		text_add(l->why, "--iface-can-reach %s: ", ip_format(&p->can_reach, ip));
 		return try_can_reach(l) && complete(l);
-	case WAY_DEFAULT_ROUTE:
+	case METHOD_DEFAULT_ROUTE:
 		text_add(l->why, "default route: ");
 		return try_default_route(l) && complete(l);
 	}
@@ -398,18 +398,18 @@ static bool try_all(struct lookup *l)
 	const struct uplink_flags *p = l->flags;
 
 	for (size_t i = 0; i < p->n_ifaces; i++)
-		if (try_way(l, WAY_IFACE, i))
+		if (try_method(l, METHOD_IFACE, i))
 			return true;
 	for (size_t i = 0; i < p->n_regexes; i++)
-		if (try_way(l, WAY_REGEX, i))
+		if (try_method(l, METHOD_REGEX, i))
 			return true;
 	if (ip_is_set(&p->can_reach))
-		return try_way(l, WAY_CAN_REACH, 0);
+		return try_method(l, METHOD_CAN_REACH, 0);
 	if (p->n_ifaces > 0 || p->n_regexes > 0)
 		return false;
 	if (ip_is_set(&p->public_ip[IPV4]) || ip_is_set(&p->public_ip[IPV6]))
-		return try_way(l, WAY_PUBLIC_IP, 0);
-	return try_way(l, WAY_DEFAULT_ROUTE, 0);
+		return try_method(l, METHOD_PUBLIC_IP, 0);
+	return try_method(l, METHOD_DEFAULT_ROUTE, 0);
 }
 
 static bool try_half(const struct lookup *whole, struct uplink *ret)

@@ -6,7 +6,7 @@
 
 #include "base/arena.h"
 #include "model/fast.h"
-#include "model/fw_fate.h"
+#include "model/fw_verdict.h"
 #include "model/lease.h"
 
 /* `encrypted`: one of the node's transports is, also during a change. */

@@ -113,14 +113,14 @@ static void charge(struct ranking *r, const struct use *u)
 	}
 }
 
-const struct netpol_item *blame_policy(const struct own *own, const struct matchers *ms,
+const struct netpol_item *blame_policy(const struct local_pods *own, const struct matchers *ms,
 				       const struct classes *classes, enum blame_resource resource)
 {
 	struct ranking r = {ms, resource};
 	struct tenant worst = {0};
 	struct map uses = {0};
 
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
 		for (size_t i = 0; !p->pod.over && i < p->pod.n_policies; i++) {
 			struct use *u = map_get(&uses, &p->pod.policies[i]->policy, sizeof(void *),
 						sizeof(*u));

@@ -8,7 +8,7 @@
  */
 
 #include "core/netpol/classes.h"
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 
 /* What the node has too much of. */
 enum blame_resource {
@@ -18,7 +18,7 @@ enum blame_resource {
 };
 
 /* The costliest policy of the costliest namespace; NULL = no pod has a rule. */
-const struct netpol_item *blame_policy(const struct own *own, const struct matchers *ms,
+const struct netpol_item *blame_policy(const struct local_pods *own, const struct matchers *ms,
 				       const struct classes *classes, enum blame_resource resource);
 
 #endif

@@ -3,7 +3,7 @@
 
 struct writer {
 	struct cells *at;
-	const struct own_pod *pod;
+	const struct local_pod *pod;
 	enum cells_job job;
 	struct work *work;
 	bool v6;
@@ -164,7 +164,7 @@ static bool write_for_all(struct writer *w)
 
 static bool write_rules(struct writer *w, bool (*write)(struct writer *))
 {
-	for (; (w->rule = own_rule(w->pod, &w->at->rule)); w->at->rule.rule++) {
+	for (; (w->rule = local_pods_rule(w->pod, &w->at->rule)); w->at->rule.rule++) {
 		if (work_is_over(w->work) || !write(w))
 			return false;
 		w->work->done++;
@@ -191,14 +191,15 @@ static void write_isolation(const struct writer *w, bool v6)
 static void write_bridge(const struct writer *w)
 {
 	const struct tables_bridge *t = &w->at->elements->tables.bridge;
-	const struct own_pod *p = w->pod;
+	const struct local_pod *p = w->pod;
 	const struct nft_value port = nft_value_name(p->port_name);
 	const bool bound = p->ifindex && !p->routes;
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (ip_is_set(&p->ip[v6]) && own_is_isolated(p))
+		if (ip_is_set(&p->ip[v6]) && local_pods_is_isolated(p))
 			WANT(w, &t->isolated[v6], nft_value_ip(&p->ip[v6]));
-		for (const struct own_pod *link = p; bound && link; link = own_next_link(p, link)) {
+		for (const struct local_pod *link = p; bound && link;
+		     link = local_pods_next_link(p, link)) {
 			if (ip_is_set(&link->ip[v6]))
 				WANT(w, &t->own[v6], port, nft_value_ip(&link->ip[v6]));
 		}
@@ -211,7 +212,7 @@ static void write_bridge(const struct writer *w)
 		WANT(w, &t->unicast, port);
 }
 
-bool cells_write(struct cells *c, const struct own_pod *p, enum cells_job job, struct work *work)
+bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work)
 {
 	struct writer w = {c, p, job, work};
 

@@ -6,7 +6,7 @@
 
 #include "core/netpol/classes.h"
 #include "core/netpol/elements.h"
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 
 enum cells_job {
 	CELLS_REMOVE, /* all that the pod has had before this update */
@@ -21,11 +21,11 @@ struct cells {
 
 	/* Where cells_write() goes on; all zero between two pods. */
 	unsigned pass;
-	struct own_cursor rule;
+	struct local_pods_cursor rule;
 	size_t slot, port;
 	const struct classes_link *link;
 };
 
-bool cells_write(struct cells *c, const struct own_pod *p, enum cells_job job, struct work *work);
+bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work);
 
 #endif

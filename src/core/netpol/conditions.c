@@ -75,7 +75,7 @@ static void add_pod(struct netpol *np, const struct judge_pod *pod)
 }
 
 /* One pod for each namespace. */
-static void check_pods(struct netpol *np, const struct own *own)
+static void check_pods(struct netpol *np, const struct local_pods *own)
 {
 	_cleanup_(map_fini) struct map named = {0};
 

@@ -103,27 +103,28 @@ static bool is_selected(const struct store *s, const struct netpol_item *pod, st
 
 /* Of two sandboxes of a pod only the newer counts, which comes first. A new sandbox may have the
  * address of the status, after other nodes were told another one. */
-static bool lags(const struct own *own, const struct own_pod *p)
+static bool lags(const struct local_pods *own, const struct local_pod *p)
 {
 	const struct netpol_item *pod = p->pod.item;
 	bool status_differs = p->ifindex;
 
-	for (const struct own_pod *link = p; link; link = own_next_link(p, link))
+	for (const struct local_pod *link = p; link; link = local_pods_next_link(p, link))
 		status_differs &= pod->status != netpol_ending(link->ip);
 	if (p->secondary || !netpol_ending(p->ip) || !(pod->told || status_differs))
 		return false;
-	for (const struct own_pod *newer = own->v; newer < p; newer++) {
+	for (const struct local_pod *newer = own->v; newer < p; newer++) {
 		if (newer->id == p->id && !newer->secondary)
 			return false;
 	}
 	return true;
 }
 
-static bool has_lost_address(const struct own *own, const struct own_pod *p)
+static bool has_lost_address(const struct local_pods *own, const struct local_pod *p)
 {
 	const struct ip *ip = p->pod.item->ip;
 
-	return !p->ifindex && !netpol_ending(p->ip) && own_at(own, &ip[!ip_is_set(&ip[IPV4])]);
+	return !p->ifindex && !netpol_ending(p->ip) &&
+	       local_pods_at(own, &ip[!ip_is_set(&ip[IPV4])]);
 }
 
 /* Id 0 = the text has none for this pod. */
@@ -146,7 +147,7 @@ static bool is_told(const char *text, const struct netpol_item *entry)
 	       memcmp(old.ip, entry->ip, sizeof(old.ip)) == 0;
 }
 
-bool early_write(struct early *e, const struct own *own)
+bool early_write(struct early *e, const struct local_pods *own)
 {
 	char text[NETPOL_EARLY_SIZE] = "";
 	struct text t = TEXT(text);
@@ -154,7 +155,7 @@ bool early_write(struct early *e, const struct own *own)
 	bool is_new = !e->text;
 	size_t n = 0;
 
-	for (const struct own_pod *p = own->v; p < own->v + own->n && n < EARLY_MAX; p++) {
+	for (const struct local_pod *p = own->v; p < own->v + own->n && n < EARLY_MAX; p++) {
 		struct netpol_item entry;
 
 		if (!p->pod.item)

@@ -16,7 +16,7 @@
  * Nodes and Pods come by different watches, so an entry can come before its Pod. Then it is kept.
  */
 
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 
 #define EARLY_MAX  24  /* entries, of the newest pods; others wait for a place */
 #define EARLY_KEPT 512 /* ids that wait for their Pod, two for an entry; then the oldest goes */
@@ -31,7 +31,7 @@ struct early {
 };
 
 /* Returns whether `text` is new. The first one is, because an earlier agent has left its own. */
-bool early_write(struct early *e, const struct own *own);
+bool early_write(struct early *e, const struct local_pods *own);
 /* Another node has told an entry. Returns whether it counts now, and corrects a static pod's id. */
 bool early_hear(struct early *e, const struct store *s, const char *node, struct netpol_item *told);
 /* For each item that was put. Does an entry that came before it count now? */

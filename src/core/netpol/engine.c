@@ -33,8 +33,8 @@ void engine_free(struct engine *e)
 {
 	if (!e)
 		return;
-	own_fini(&e->own);
-	own_fini(&e->next);
+	local_pods_fini(&e->own);
+	local_pods_fini(&e->next);
 	map_fini(&e->todo.addresses);
 	members_fini(&e->members);
 	classes_fini(&e->classes);
@@ -45,7 +45,7 @@ void engine_free(struct engine *e)
 }
 
 /* The snapshot that the update leads to. */
-static struct own *target(struct engine *e)
+static struct local_pods *target(struct engine *e)
 {
 	return e->has_next ? &e->next : &e->own;
 }
@@ -77,7 +77,7 @@ void engine_begin(struct engine *e, const struct engine_input *in)
 	e->has_next = in->own;
 	e->is_rebuild = !e->has_own;
 	if (in->own) {
-		own_list_pods(&e->next, TAKE_PTR(e->in.own));
+		local_pods_list(&e->next, TAKE_PTR(e->in.own));
 		e->n_deferred = 0;
 		for (size_t i = 0; i < e->own.n; i++)
 			e->own.v[i].unchanged = false;
@@ -92,9 +92,9 @@ void engine_begin(struct engine *e, const struct engine_input *in)
 void engine_commit(struct engine *e)
 {
 	if (e->has_next) {
-		own_fini(&e->own);
+		local_pods_fini(&e->own);
 		e->own = e->next;
-		e->next = (struct own){0};
+		e->next = (struct local_pods){0};
 	}
 	e->has_next = false;
 	e->has_own = true;
@@ -115,18 +115,18 @@ static void apply_suspensions(const struct engine *e, struct judge_pod *pod)
 	}
 }
 
-static bool same_addresses(const struct own_pod *a, const struct own_pod *b)
+static bool same_addresses(const struct local_pod *a, const struct local_pod *b)
 {
-	const struct own_pod *x = a, *y = b;
+	const struct local_pod *x = a, *y = b;
 
 	while (x && y && memcmp(x->ip, y->ip, sizeof(x->ip)) == 0) {
-		x = own_next_link(a, x);
-		y = own_next_link(b, y);
+		x = local_pods_next_link(a, x);
+		y = local_pods_next_link(b, y);
 	}
 	return !x && !y;
 }
 
-static bool same_link(const struct own_pod *a, const struct own_pod *b)
+static bool same_link(const struct local_pod *a, const struct local_pod *b)
 {
 	return a->ifindex == b->ifindex && a->routes == b->routes &&
 	       strcmp(a->port_name, b->port_name) == 0 && same_addresses(a, b);
@@ -144,7 +144,7 @@ static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)
 	return same && strcmp(a->item->profile->ports, b->item->profile->ports) == 0;
 }
 
-static bool is_starting(const struct own_pod *p, const struct own_pod *before)
+static bool is_starting(const struct local_pod *p, const struct local_pod *before)
 {
 	const bool has_address = ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]);
 
@@ -153,13 +153,13 @@ static bool is_starting(const struct own_pod *p, const struct own_pod *before)
 	return !same_link(p, before);
 }
 
-static bool select_policies(struct engine *e, struct own_pod *p)
+static bool select_policies(struct engine *e, struct local_pod *p)
 {
-	struct own_pod *before = own_find(&e->own, p->id, p->ifindex);
+	struct local_pod *before = local_pods_find(&e->own, p->id, p->ifindex);
 
 	if (e->in.only_new_pods && !is_starting(p, before)) {
-		own_copy_policies(&e->next, p, before);
-	} else if (!own_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
+		local_pods_copy_policies(&e->next, p, before);
+	} else if (!local_pods_select(&e->next, p, e->in.reselect ? NULL : before) && p->pod.item) {
 		const struct store_usage *u =
 			store_usage(e->next.store, p->pod.item->profile->namespace);
 
@@ -170,7 +170,7 @@ static bool select_policies(struct engine *e, struct own_pod *p)
 			!scope_require(e->scope, e->next.store, p, &e->work) && !e->in.has_all_pods;
 	}
 	if (p->deferred) {
-		own_copy_policies(&e->next, p, before);
+		local_pods_copy_policies(&e->next, p, before);
 		scope_require(e->scope, e->next.store, p, &e->work);
 		e->n_deferred++;
 	}
@@ -182,8 +182,8 @@ static bool select_policies(struct engine *e, struct own_pod *p)
 
 /* ---- the phases; each function returns false to be called again ---- */
 
-static bool each_pod(struct engine *e, const struct own *own,
-		     bool (*fn)(struct engine *, struct own_pod *))
+static bool each_pod(struct engine *e, const struct local_pods *own,
+		     bool (*fn)(struct engine *, struct local_pod *))
 {
 	for (; e->pod < own->n; e->pod++) {
 		if (work_is_over(&e->work) || !fn(e, &own->v[e->pod]))
@@ -193,25 +193,25 @@ static bool each_pod(struct engine *e, const struct own *own,
 	return true;
 }
 
-static bool stays(const struct engine *e, const struct own_pod *p)
+static bool stays(const struct engine *e, const struct local_pod *p)
 {
 	return !e->is_rebuild && (p->unchanged || !e->has_next);
 }
 
-static bool remove_cells(struct engine *e, struct own_pod *p)
+static bool remove_cells(struct engine *e, struct local_pod *p)
 {
 	return stays(e, p) || cells_write(&e->cells, p, CELLS_REMOVE, &e->work);
 }
 
 /* A pod that waits for its address uses its matchers already, so that its start finds the peers
  * classified. */
-static bool count_rules(struct engine *e, struct own_pod *p)
+static bool count_rules(struct engine *e, struct local_pod *p)
 {
 	const struct netpol_rule *r;
 
 	if (stays(e, p))
 		return true;
-	for (; (r = own_rule(p, &e->rule)); e->rule.rule++) {
+	for (; (r = local_pods_rule(p, &e->rule)); e->rule.rule++) {
 		const size_t bytes_before = e->matchers.bytes;
 
 		if (work_is_over(&e->work))
@@ -224,7 +224,7 @@ static bool count_rules(struct engine *e, struct own_pod *p)
 		e->work.done += r->n_ports + work_of_text(e->matchers.bytes - bytes_before);
 	}
 	members_todo_add(&e->members.todo, p->ip);
-	e->n_relevant += own_is_isolated(p);
+	e->n_relevant += local_pods_is_isolated(p);
 	return true;
 }
 
@@ -237,7 +237,7 @@ static bool classify(struct engine *e)
 	return done;
 }
 
-static bool add_cells(struct engine *e, struct own_pod *p)
+static bool add_cells(struct engine *e, struct local_pod *p)
 {
 	if (!stays(e, p))
 		return cells_write(&e->cells, p, CELLS_ADD, &e->work);
@@ -321,7 +321,7 @@ static bool is_similar(const struct netpol_item *other, const struct netpol_item
 /* False: no policy is left. */
 static bool suspend_largest(struct engine *e, enum netpol_limit over)
 {
-	const struct own *own = target(e);
+	const struct local_pods *own = target(e);
 	const struct netpol_item *policy =
 		blame_policy(own, &e->matchers, &e->classes, scarce_resource(e, over));
 
@@ -348,7 +348,7 @@ static void begin_rebuild(struct engine *e)
 	classes_fini(&e->classes);
 	matchers_fini(&e->matchers);
 	elements_want_none(&e->elements);
-	e->rule = (struct own_cursor){0};
+	e->rule = (struct local_pods_cursor){0};
 	e->cells = (struct cells){&e->elements, &e->matchers, e->cells.has_bridge};
 	e->is_rebuild = true;
 	enter(e, ENGINE_USE_RULES);

@@ -31,17 +31,17 @@ enum engine_phase {
 };
 
 struct engine_input {
-	const struct own_input *own; /* NULL = local pods and policies have not changed */
-	bool reselect;		     /* namespaces, the scope or the suspended policies have */
-	bool has_all_pods;	     /* the saved state is used, so no list is awaited */
+	const struct local_pods_input *own; /* NULL = local pods and policies have not changed */
+	bool reselect;	   /* namespaces, the scope or the suspended policies have */
+	bool has_all_pods; /* the saved state is used, so no list is awaited */
 	/* Only for pods whose interface has changed. The next update must reselect. */
 	bool only_new_pods;
 	size_t budget_bytes;
 };
 
 struct engine {
-	struct scope *scope; /* borrowed */
-	struct own own;	     /* as of the last commit */
+	struct scope *scope;   /* borrowed */
+	struct local_pods own; /* as of the last commit */
 	bool has_own;
 	struct members_todo todo; /* for the next update */
 	struct matchers matchers;
@@ -54,10 +54,10 @@ struct engine {
 	/* The update that is under way: */
 	enum engine_phase phase;
 	struct engine_input in;
-	struct own next;
+	struct local_pods next;
 	bool has_next, is_rebuild;
 	size_t pod;
-	struct own_cursor rule;
+	struct local_pods_cursor rule;
 	struct members members;
 	struct cells cells;
 	struct work work;

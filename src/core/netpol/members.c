@@ -100,7 +100,7 @@ static struct classes_class *classify(struct members *m, const struct cidr *pref
 				      struct work *work)
 {
 	const bool is_host = prefix->len == cidr_max_len(prefix);
-	const struct netpol_item *pod = is_host ? own_item_at(m->own, &prefix->ip) : NULL;
+	const struct netpol_item *pod = is_host ? local_pods_item_at(m->own, &prefix->ip) : NULL;
 
 	m->passes.n = 0;
 	if (pod)

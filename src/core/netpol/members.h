@@ -10,7 +10,7 @@
 
 #include "core/netpol/classes.h"
 #include "core/netpol/elements.h"
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 
 /* Addresses whose pod has changed. All zero = none. */
 struct members_todo {
@@ -25,7 +25,7 @@ struct members {
 	struct matchers *matchers;
 	struct classes *classes;
 	struct elements *elements;
-	const struct own *own;
+	const struct local_pods *own;
 	struct members_todo todo;
 
 	size_t step, at; /* where members_update() goes on; `at` begins as MAP_END */

@@ -42,7 +42,7 @@ void netpol_fini(struct netpol *np)
 	arena_fini(&np->next_ports.arena);
 	arena_fini(&np->early.arena);
 	arena_fini(&np->reused.arena);
-	map_fini(&np->witnesses);
+	map_fini(&np->liveness_routes);
 	arena_fini(&np->rules_arena);
 	conditions_clear(&np->limits);
 }
@@ -428,14 +428,14 @@ bool netpol_has(const struct object *o)
 {
 	const struct nft_table *table = object_nft_table(o);
 
-	return table ? table->role == NFT_ROLE_POLICY : o->kind == OBJECT_WITNESS;
+	return table ? table->role == NFT_ROLE_POLICY : o->kind == OBJECT_LIVENESS_ROUTE;
 }
 
 bool netpol_depends_on(const struct op *op)
 {
 	const struct object *o = &op->object;
 
-	if (o->kind == OBJECT_WITNESS)
+	if (o->kind == OBJECT_LIVENESS_ROUTE)
 		return op->verb != OP_ADD;
 	return netpol_has(o) && object_nft_table(o)->family != FW_BRIDGE &&
 	       !(o->kind == OBJECT_NFT_CHAIN && o->nft_chain->optional);
@@ -563,20 +563,20 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 
 /* ---- wanting ---- */
 
-static void list_witnesses(const struct netpol *np, struct map *ret)
+static void list_liveness_routes(const struct netpol *np, struct map *ret)
 {
-	const struct own *own = &np->engine->own;
+	const struct local_pods *own = &np->engine->own;
 
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
 		/* A Pod without a link gets only the marker, unless a link on the bridge may be its
 		 * own. */
-		if (!own_is_isolated(p) || (!p->ifindex && !own->all_links))
+		if (!local_pods_is_isolated(p) || (!p->ifindex && !own->all_links))
 			continue;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-			const struct ip shadow = witness_shadow(&p->ip[v6]);
+			const struct ip shadow = liveness_route_shadow(&p->ip[v6]);
 
-			if (ip_is_set(&p->ip[v6]) && tables_has_witnesses(&np->conf, v6))
-				MAP_GET(ret, struct witness, &shadow)->ifindex = p->ifindex;
+			if (ip_is_set(&p->ip[v6]) && tables_has_liveness_routes(&np->conf, v6))
+				MAP_GET(ret, struct liveness_route, &shadow)->ifindex = p->ifindex;
 		}
 	}
 }
@@ -587,16 +587,16 @@ static void publish_at(struct netpol *np, uint64_t due_ms)
 	np->publishes = true;
 }
 
-/* A pod does not wait for a new witness. But the marker of an earlier pod would open it. */
-static void plan_witnesses(struct netpol *np, uint64_t now_ms)
+/* A pod does not wait for a new liveness route. But the marker of an earlier pod would open it. */
+static void plan_liveness_routes(struct netpol *np, uint64_t now_ms)
 {
 	_cleanup_(map_fini) struct map next = {0};
-	const struct witness *old, *new;
+	const struct liveness_route *old, *new;
 
-	list_witnesses(np, &next);
-	if (next.n != np->witnesses.n)
+	list_liveness_routes(np, &next);
+	if (next.n != np->liveness_routes.n)
 		publish_at(np, now_ms + NETPOL_START_MS);
-	for (size_t at = MAP_END; (old = map_previous(&np->witnesses, &at));) {
+	for (size_t at = MAP_END; (old = map_previous(&np->liveness_routes, &at));) {
 		new = map_find(&next, &old->shadow);
 		if (!new || new->ifindex != old->ifindex)
 			publish_at(np, 0);
@@ -605,16 +605,16 @@ static void plan_witnesses(struct netpol *np, uint64_t now_ms)
 
 void netpol_committed(struct netpol *np, uint64_t now_ms)
 {
-	const struct own *own = &np->engine->own;
+	const struct local_pods *own = &np->engine->own;
 
 	np->n_isolated = 0;
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++)
-		np->n_isolated +=
-			own_is_isolated(p) && (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
+	for (const struct local_pod *p = own->v; p < own->v + own->n; p++)
+		np->n_isolated += local_pods_is_isolated(p) &&
+				  (ip_is_set(&p->ip[IPV4]) || ip_is_set(&p->ip[IPV6]));
 	np->pod_waits &= np->engine->n_deferred > 0;
 	np->early.stale = true;
 	netpol_check_limits(np);
-	plan_witnesses(np, now_ms);
+	plan_liveness_routes(np, now_ms);
 	if (np->rules_stale)
 		publish_at(np, 0);
 }
@@ -709,11 +709,11 @@ static void follow_engine(struct netpol *np, uint64_t now_ms)
 static unsigned publish(struct netpol *np)
 {
 	const unsigned kinds =
-		OBJECT_BIT(OBJECT_WITNESS) | (np->rules_stale ? OBJECT_NFT_KINDS : 0);
+		OBJECT_BIT(OBJECT_LIVENESS_ROUTE) | (np->rules_stale ? OBJECT_NFT_KINDS : 0);
 
-	map_fini(&np->witnesses);
+	map_fini(&np->liveness_routes);
 	if (np->engine)
-		list_witnesses(np, &np->witnesses);
+		list_liveness_routes(np, &np->liveness_routes);
 	np->build |= np->rules_stale;
 	np->has_tables = np->engine;
 	np->publishes = np->rules_stale = false;
@@ -759,8 +759,8 @@ void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret)
 		np->built = np->changed = true;
 	}
 	all = np->rules;
-	all.of[OBJECT_WITNESS].items = np->witnesses.records;
-	all.of[OBJECT_WITNESS].n = np->witnesses.n;
+	all.of[OBJECT_LIVENESS_ROUTE].items = np->liveness_routes.records;
+	all.of[OBJECT_LIVENESS_ROUTE].n = np->liveness_routes.n;
 	for (enum object_kind kind = 0; kind < OBJECT__COUNT; kind++) {
 		const size_t n = all.of[kind].n;
 

@@ -68,11 +68,11 @@ struct netpol {
 
 	struct tables_conf conf;
 	bool rules_stale; /* they are older than `conf`, and follow the elements */
-	bool publishes;	  /* rules or witnesses are handed to the planner at `due_ms` */
+	bool publishes;	  /* rules or liveness routes are handed to the planner at `due_ms` */
 	uint64_t due_ms;
 	bool build;		/* the next netpol_want() builds the rules */
 	bool built, has_tables; /* else the tables are left alone; else none are wanted */
-	struct map witnesses;
+	struct map liveness_routes;
 	struct arena rules_arena;
 	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
 	size_t n_isolated;
@@ -109,10 +109,10 @@ bool netpol_lacks_mode(const struct netpol *np);
 /* The memory for the store, the engine and the kernel's elements. */
 size_t netpol_budget_bytes(const struct netpol *np);
 
-/* Is it a witness, or does it lie in a table for policies? */
+/* Is it a liveness route, or does it lie in a table for policies? */
 bool netpol_has(const struct object *o);
 /* Are policies not in force before this op? They can do without the log, the table of the bridge,
- * and a witness that is missing. */
+ * and a liveness route that is missing. */
 bool netpol_depends_on(const struct op *op);
 void netpol_dump_begin(struct netpol *np, unsigned kinds);
 /* For each object of a dump. */
@@ -139,7 +139,7 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np);
 
 /* The local pods whose rules the kernel has; NULL = they are not known. Valid until the next step
  * of the planner or job of core/netpol/sync.h. */
-const struct own *netpol_own(const struct netpol *np);
+const struct local_pods *netpol_own(const struct netpol *np);
 /* Does the kernel have all that is known? */
 bool netpol_is_settled(const struct netpol *np);
 uint64_t netpol_lag_ms(const struct netpol *np, uint64_t now_ms);

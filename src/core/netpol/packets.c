@@ -12,9 +12,9 @@ bool packets_is_multicast(const struct cidr subnet[IPV__COUNT], const struct ip 
 	return ip_is_multicast(ip) || ip_eq(ip, &everyone) || ip_eq(ip, &broadcast);
 }
 
-static bool may_use(const struct own_pod *p, const struct ip *ip)
+static bool may_use(const struct local_pod *p, const struct ip *ip)
 {
-	for (const struct own_pod *link = p; link; link = own_next_link(p, link)) {
+	for (const struct local_pod *link = p; link; link = local_pods_next_link(p, link)) {
 		if (ip_is_set(ip) && ip_eq(&link->ip[!ip_is_v4(ip)], ip))
 			return true;
 	}
@@ -34,13 +34,13 @@ static bool is_discovery(const struct netpol_flow *flow)
 	       (ip_is_multicast(&flow->to) || ip_is_link_local(&flow->to));
 }
 
-bool packets_may_send(const struct own_pod *p, const struct netpol_flow *flow)
+bool packets_may_send(const struct local_pod *p, const struct netpol_flow *flow)
 {
 	return may_use(p, &flow->from) ||
 	       (is_discovery(flow) && judge_allows_all(&p->pod, NETPOL_OUT));
 }
 
-bool packets_may_receive(const struct own_pod *p, const struct cidr subnet[IPV__COUNT],
+bool packets_may_receive(const struct local_pod *p, const struct cidr subnet[IPV__COUNT],
 			 const struct netpol_flow *flow)
 {
 	if (!p->ifindex || judge_allows_all(&p->pod, NETPOL_IN))
@@ -49,24 +49,25 @@ bool packets_may_receive(const struct own_pod *p, const struct cidr subnet[IPV__
 	return p->routes ? !is_link_local_udp(flow) : may_use(p, &flow->to);
 }
 
-struct packets_connection packets_judge_established(const struct own *own,
+struct packets_connection packets_judge_established(const struct local_pods *own,
 						    const struct netpol_flow *flow,
 						    uint16_t from_port, bool picked_up)
 {
 	const struct netpol_flow back = {flow->to, flow->from, flow->protocol, from_port};
-	const struct own_verdict v = own_judge(own, flow);
+	const struct local_pods_verdict v = local_pods_judge(own, flow);
 
-	if (!v.denied && picked_up && own_is_answer(own, flow, from_port))
-		return (struct packets_connection){back, own_judge(own, &back)};
+	if (!v.denied && picked_up && local_pods_is_answer(own, flow, from_port))
+		return (struct packets_connection){back, local_pods_judge(own, &back)};
 	return (struct packets_connection){*flow, v};
 }
 
-static bool is_isolated(const struct own_pod *p)
+static bool is_isolated(const struct local_pod *p)
 {
 	return p && (p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT]);
 }
 
-bool packets_has_isolated_end(const struct own *own, const struct netpol_flow *flow)
+bool packets_has_isolated_end(const struct local_pods *own, const struct netpol_flow *flow)
 {
-	return is_isolated(own_at(own, &flow->from)) || is_isolated(own_at(own, &flow->to));
+	return is_isolated(local_pods_at(own, &flow->from)) ||
+	       is_isolated(local_pods_at(own, &flow->to));
 }

@@ -6,7 +6,7 @@
 
 #define BULKY_BYTES 4096
 
-const struct own *netpol_own(const struct netpol *np)
+const struct local_pods *netpol_own(const struct netpol *np)
 {
 	return np->engine && np->engine->has_own ? &np->engine->own : NULL;
 }
@@ -70,12 +70,12 @@ static void say_missing(const struct netpol *np, struct text *t)
 static bool is_committed(const struct netpol *np, uint64_t id)
 {
 	const struct netpol_item *item = store_find(&np->store, id);
-	const struct own_pod *p;
+	const struct local_pod *p;
 	uint32_t ifindex = 0;
 
 	for (size_t i = 0; i < np->ports.n; i++)
 		ifindex = np->ports.v[i].owner == id ? np->ports.v[i].ifindex : ifindex;
-	p = item && netpol_own(np) ? own_find(netpol_own(np), id, ifindex) : NULL;
+	p = item && netpol_own(np) ? local_pods_find(netpol_own(np), id, ifindex) : NULL;
 	if (!p || !p->pod.item || p->deferred || p->ifindex != ifindex)
 		return false;
 	return memcmp(p->pod.item->ip, item->ip, sizeof(item->ip)) == 0;
@@ -105,7 +105,7 @@ bool netpol_must_forget(const struct netpol *np, const struct netpol_item *pod, 
 
 const char *netpol_announce(struct netpol *np)
 {
-	const struct own *own = netpol_own(np);
+	const struct local_pods *own = netpol_own(np);
 
 	np->early.stale = false;
 	if (!own || np->mode != NETPOL_ON) /* an audit writes nothing to Nodes */

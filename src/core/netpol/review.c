@@ -51,7 +51,7 @@ static bool port_passes(struct review *r, const struct netpol_item *item,
 			const struct netpol_flow *flow, enum netpol_direction d)
 {
 	const char *namespace = item->profile->namespace;
-	const struct own_pod pod = {
+	const struct local_pod pod = {
 		.pod = *review_pod(r, item),
 		.ip = {item->ip[IPV4], item->ip[IPV6]},
 		.ifindex = 1, /* any: it is on the bridge */

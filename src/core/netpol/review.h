@@ -33,7 +33,7 @@ struct review_flow {
 	bool passed;	    /* they were answered, though policies are enforced */
 	size_t n_fast;	    /* those of them that take the fast path */
 	struct ip snat;	    /* the source that the target's node sees, if that is another one */
-	uint16_t back_port; /* the source port, if own_is_answer() */
+	uint16_t back_port; /* the source port, if local_pods_is_answer() */
 	/* The local pod that sends it (NETPOL_OUT) or gets it, if that end is not its address. */
 	struct ip via[NETPOL_DIRECTION__COUNT];
 };

@@ -147,10 +147,10 @@ static void say_flow(const struct say_names *names, const struct netpol_item *fr
 }
 
 void say_denied(const struct say_names *names, const struct netpol_flow *flow,
-		const struct own_verdict *v, struct text *t)
+		const struct local_pods_verdict *v, struct text *t)
 {
-	say_flow(names, own_item_at(names->own, &flow->from), own_item_at(names->own, &flow->to),
-		 flow, t);
+	say_flow(names, local_pods_item_at(names->own, &flow->from),
+		 local_pods_item_at(names->own, &flow->to), flow, t);
 	text_add(t, " direction=%s policies=", netpol_direction_names[v->direction]);
 	say_policies(&v->pod->pod, v->direction, t);
 	text_add(t, " why=\"");
@@ -158,7 +158,7 @@ void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 	text_add(t, "\"");
 }
 
-static void say_other_address(const struct own_pod *p, const struct ip *ip, struct text *t)
+static void say_other_address(const struct local_pod *p, const struct ip *ip, struct text *t)
 {
 	const struct netpol_item *item = p->pod.item;
 	char buf[IP_STRLEN];
@@ -182,7 +182,7 @@ static void say_other_address(const struct own_pod *p, const struct ip *ip, stru
 }
 
 /* The kernel logs only the first copy of a packet, so one line stands for all pods. */
-static void say_multicast(const struct own *own, const struct own_pod *first,
+static void say_multicast(const struct local_pods *own, const struct local_pod *first,
 			  const struct netpol_flow *flow, struct text *t)
 {
 	char buf[IP_STRLEN];
@@ -190,7 +190,7 @@ static void say_multicast(const struct own *own, const struct own_pod *first,
 
 	text_add(t, "multicast or broadcast to %s reaches only pods that allow all ingress",
 		 ip_format(&flow->to, buf));
-	for (const struct own_pod *p = own->v; p < own->v + own->n; p++) {
+	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
 		if (p == first || packets_may_receive(p, own->subnet, flow) || ++n > NAMES_MAX)
 			continue;
 		text_add(t, n == 1 ? ". Also affected: " : ", ");
@@ -200,10 +200,10 @@ static void say_multicast(const struct own *own, const struct own_pod *first,
 		text_add(t, " and %zu more", n - NAMES_MAX);
 }
 
-static void say_not_received(const struct say_names *names, const struct own_pod *p,
+static void say_not_received(const struct say_names *names, const struct local_pod *p,
 			     const struct netpol_flow *flow, struct text *t)
 {
-	say_flow(names, own_item_at(names->own, &flow->from), p->pod.item, flow, t);
+	say_flow(names, local_pods_item_at(names->own, &flow->from), p->pod.item, flow, t);
 	text_add(t, " direction=ingress policies=");
 	if (packets_is_multicast(names->own->subnet, &flow->to)) {
 		say_policies(&p->pod, NETPOL_IN, t);
@@ -219,8 +219,8 @@ bool say_bridge_denied(const struct say_names *names, const struct netpol_packet
 		       struct text *t)
 {
 	const struct netpol_flow *flow = &packet->flow;
-	const struct own *own = names->own;
-	const struct own_pod *p = NULL;
+	const struct local_pods *own = names->own;
+	const struct local_pod *p = NULL;
 
 	for (size_t i = 0; i < own->n; i++)
 		p = own->v[i].ifindex == packet->ifindex ? &own->v[i] : p;
@@ -236,7 +236,7 @@ bool say_bridge_denied(const struct say_names *names, const struct netpol_packet
 	} else if (packet->to_pod) {
 		say_not_received(names, p, flow, t);
 	} else {
-		say_flow(names, p->pod.item, own_item_at(own, &flow->to), flow, t);
+		say_flow(names, p->pod.item, local_pods_item_at(own, &flow->to), flow, t);
 		text_add(t, " direction=egress policies=- why=\"its source ");
 		say_other_address(p, &flow->from, t);
 	}

@@ -3,7 +3,7 @@
 #define CORE_NETPOL_SAY_H
 /* Verdicts in words. Decoders let only plain characters into names, so none is escaped. */
 
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 #include "core/netpol/review.h"
 
 /* "shop/web", or the address if `pod` is NULL. */
@@ -18,7 +18,7 @@ void say_gap(const struct judge_reason *r, const struct store *s, const struct n
 	     struct text *t);
 
 struct say_names {
-	const struct own *own;
+	const struct local_pods *own;
 	review_node_fn *node; /* may be NULL */
 	void *arg;
 	const struct ip *peer; /* a pod that is not in the store; may be NULL */
@@ -27,7 +27,7 @@ struct say_names {
 
 /* The fields of a line of the log. */
 void say_denied(const struct say_names *names, const struct netpol_flow *flow,
-		const struct own_verdict *v, struct text *t);
+		const struct local_pods_verdict *v, struct text *t);
 /* The same for a packet that the bridge denies. False: its port is not known, or it passes now. */
 bool say_bridge_denied(const struct say_names *names, const struct netpol_packet *packet,
 		       struct text *t);

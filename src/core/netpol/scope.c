@@ -84,13 +84,13 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 	}
 }
 
-bool scope_require(struct scope *s, const struct store *store, const struct own_pod *p,
+bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work)
 {
 	struct search q = {s, store, {.until = WORK_MAX}, .listed = true};
 	const struct netpol_rule *r;
 
-	for (struct own_cursor at = {0}; (r = own_rule(p, &at)); at.rule++) {
+	for (struct local_pods_cursor at = {0}; (r = local_pods_rule(p, &at)); at.rule++) {
 		require_rule(&q, r, at.direction, p->pod.item->profile->namespace);
 		work->done++;
 	}

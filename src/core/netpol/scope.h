@@ -5,7 +5,7 @@
  * whole cluster if they are many. A namespace stays for a while after its last use, so that a
  * CronJob does not cause a list for each of its pods. */
 
-#include "core/netpol/own.h"
+#include "core/netpol/local_pods.h"
 #include "core/netpol/work.h"
 
 #define SCOPE_PERIOD_MS 600000
@@ -21,7 +21,7 @@ struct scope {
 void scope_fini(struct scope *s);
 
 /* Adds what the rules of this pod need. Returns whether all of that has been listed. */
-bool scope_require(struct scope *s, const struct store *store, const struct own_pod *p,
+bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work);
 /* `namespace` NULL = all. */
 void scope_listed(struct scope *s, const char *namespace);

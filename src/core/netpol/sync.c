@@ -35,7 +35,7 @@ uint64_t sync_due_ms(const struct netpol *np)
  * make each CNI ADD time out. */
 static void begin_update(struct netpol *np)
 {
-	const struct own_input own = {
+	const struct local_pods_input own = {
 		.store = &np->store,
 		.left = &np->left,
 		.ports = np->ports.v,

@@ -2,8 +2,8 @@
 #ifndef CORE_NETPOL_SYNC_H
 #define CORE_NETPOL_SYNC_H
 /* Drives the engine, and makes the kernel's elements follow it. The agent asks for one job after
- * the other, and returns to its event loop between them. Tables, sets, chains and witnesses are
- * left to the planner (netpol_want()). */
+ * the other, and returns to its event loop between them. Tables, sets, chains and liveness routes
+ * are left to the planner (netpol_want()). */
 
 #include "base/backoff.h"
 #include "core/netpol/engine.h"

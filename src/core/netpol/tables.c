@@ -241,7 +241,7 @@ static void set_class(struct writer *w, uint32_t number)
 /* The source or the target of a packet. */
 struct end {
 	enum nft_field address, head, type, port, link, link_index;
-	const char *gone; /* the chain that asks its witness */
+	const char *gone; /* the chain that asks its liveness route */
 };
 
 static struct end end_of(bool source, bool v6)
@@ -259,10 +259,10 @@ static struct end end_of(bool source, bool v6)
 		"target_gone"};
 }
 
-bool tables_has_witnesses(const struct tables_conf *conf, bool v6)
+bool tables_has_liveness_routes(const struct tables_conf *conf, bool v6)
 {
 	return !conf->audit && mac_is_set(&conf->bridge_mac) &&
-	       conf->subnet[v6].len >= 8 * WITNESS_HEAD_BYTES(v6);
+	       conf->subnet[v6].len >= 8 * LIVENESS_ROUTE_HEAD_BYTES(v6);
 }
 
 /* Sets the class GONE if the pod's link is. A lookup takes its address from the packet, so that has
@@ -273,7 +273,7 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 	const struct nft_value bridge = nft_value_name(w->conf->bridge);
 	struct nft_value head = {{0}};
 
-	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, WITNESS_HEAD_BYTES(v6));
+	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, LIVENESS_ROUTE_HEAD_BYTES(v6));
 	begin_chain(w, pod.gone);
 	w->chain->optional = true; /* some kernels let no user namespace change packets */
 	RULE(w, NFT_MATCHES(nft_match_not(no_link), nft_match_not(nft_match_is(pod.link, bridge))),
@@ -281,8 +281,8 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 	RULE(w, /* br_netfilter says only where a packet goes */
 	     NFT_MATCHES(no_link, nft_match_not(nft_match_is(NFT_FIELD_OIF, bridge))),
 	     .action = NFT_DO_RETURN);
-	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{WITNESS_HEAD(v6)}});
-	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(WITNESS_GONE(v6)))),
+	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{LIVENESS_ROUTE_HEAD(v6)}});
+	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(LIVENESS_ROUTE_GONE(v6)))),
 	     .action = NFT_DO_SET, .field = NFT_FIELD_PRIORITY, .value = nft_value_number(GONE));
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = head);
 }
@@ -328,7 +328,7 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	}
 	try_class(w, t, d, pod.address, server.port);
 	set_class(w, 0);
-	if (tables_has_witnesses(w->conf, v6)) {
+	if (tables_has_liveness_routes(w->conf, v6)) {
 		RULE(w, .action = NFT_DO_JUMP, .chain = pod.gone);
 		RULE(w, NFT_MATCHES(nft_match_is(NFT_FIELD_PRIORITY, nft_value_number(GONE))),
 		     GOTO("allowed"), .comment = "the isolated pod is gone");
@@ -358,7 +358,7 @@ static void want_sides(struct writer *w, const struct tables_ip *t, bool answer,
 	want_side(w, t, NETPOL_OUT, answer, v6);
 }
 
-/* own_is_answer() for a packet of TCP that is in the middle of an unknown connection. */
+/* local_pods_is_answer() for a packet of TCP that is in the middle of an unknown connection. */
 static void jump_if_answer(struct writer *w, bool v6)
 {
 	const struct nft_value low = nft_value_port(NETPOL_CLIENT_PORTS - 1);
@@ -430,7 +430,7 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 		want_sides(w, t, true, v6);
 		want_marked(w, t, v6);
 	}
-	if (tables_has_witnesses(w->conf, v6)) {
+	if (tables_has_liveness_routes(w->conf, v6)) {
 		want_gone(w, end_of(true, v6), v6);
 		want_gone(w, end_of(false, v6), v6);
 	}

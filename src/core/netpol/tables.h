@@ -61,8 +61,8 @@ bool tables_set_allows(const struct nft_set *set);
 /* False: the element is not in one of the maps `peers`. */
 bool tables_prefix(const struct tables *t, const struct nft_element *e, struct cidr *ret);
 
-/* Do the rules of this family ask witnesses (model/witness.h)? */
-bool tables_has_witnesses(const struct tables_conf *conf, bool v6);
+/* Do the rules of this family ask liveness routes (model/liveness_route.h)? */
+bool tables_has_liveness_routes(const struct tables_conf *conf, bool v6);
 
 /* The reason for which this chain counts drops; NETPOL_DROP__COUNT = it counts none. */
 enum netpol_drop tables_counts(const struct nft_chain *c);

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "backend/backend.h"
-#include "core/brain.h"
+#include "core/planner.h"
 
 #define BRIDGE_KINDS                                                                     \
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
@@ -12,25 +12,25 @@
 
 /* Takes the name in the CNI configuration. The link of that name has another MAC address and
  * other ports. */
-static void follow(struct brain *b)
+static void follow(struct planner *pl)
 {
-	struct bridge_use *use = &b->learnt.bridge;
+	struct bridge_use *use = &pl->learnt.bridge;
 
-	memcpy(b->conf.spare_name, b->conf.bridge_name, LINK_NAME_SIZE);
-	memcpy(b->conf.bridge_name, use->next, LINK_NAME_SIZE);
-	b->wanted.mac[DEV_BRIDGE] = (struct mac){0};
-	b->wanted.mac_decided[DEV_BRIDGE] = false;
+	memcpy(pl->conf.spare_name, pl->conf.bridge_name, LINK_NAME_SIZE);
+	memcpy(pl->conf.bridge_name, use->next, LINK_NAME_SIZE);
+	pl->wanted.mac[DEV_BRIDGE] = (struct mac){0};
+	pl->wanted.mac_decided[DEV_BRIDGE] = false;
 	use->looked = false;
-	brain_change_now(b, BRIDGE_KINDS);
+	planner_change_now(pl, BRIDGE_KINDS);
 }
 
-void bridge_choose(struct brain *b)
+void bridge_choose(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct bridge_use *use = &l->bridge;
 
-	if (use->next[0] && strcmp(use->next, b->conf.bridge_name) != 0 && !use->ports.mtu_bytes)
-		follow(b);
+	if (use->next[0] && strcmp(use->next, pl->conf.bridge_name) != 0 && !use->ports.mtu_bytes)
+		follow(pl);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const struct cidr subnet = l->own.half[v6].subnet;
 		bool yields = use->looked && !use->used && !use->ports.mtu_bytes && l->have_own &&
@@ -39,36 +39,36 @@ void bridge_choose(struct brain *b)
 		if (yields == use->yields[v6])
 			continue;
 		use->yields[v6] = yields;
-		brain_change_now(b, OBJECT_BIT(OBJECT_ADDR));
+		planner_change_now(pl, OBJECT_BIT(OBJECT_ADDR));
 	}
 }
 
 /* An MTU that subnet.env never had is one pod's own, as from the plugin tuning. */
-static bool is_earlier_mtu(const struct brain *b, uint32_t bytes)
+static bool is_earlier_mtu(const struct planner *pl, uint32_t bytes)
 {
-	const struct bridge_use *use = &b->learnt.bridge;
+	const struct bridge_use *use = &pl->learnt.bridge;
 
 	return bytes != use->backend_mtu_bytes &&
 	       (bytes == use->pods_mtu_bytes || bytes == use->last_backend_mtu_bytes ||
-		bytes == b->conf.previous_mtu_bytes);
+		bytes == pl->conf.previous_mtu_bytes);
 }
 
-static bool is_our_mtu(const struct brain *b, uint32_t bytes)
+static bool is_our_mtu(const struct planner *pl, uint32_t bytes)
 {
-	return bytes == b->learnt.bridge.backend_mtu_bytes || is_earlier_mtu(b, bytes);
+	return bytes == pl->learnt.bridge.backend_mtu_bytes || is_earlier_mtu(pl, bytes);
 }
 
-bool bridge_choose_has_two_mtus(const struct brain *b)
+bool bridge_choose_has_two_mtus(const struct planner *pl)
 {
-	const struct port_summary *ports = &b->learnt.bridge.ports;
+	const struct port_summary *ports = &pl->learnt.bridge.ports;
 
-	return ports->mtu_bytes < ports->max_mtu_bytes && is_our_mtu(b, ports->mtu_bytes) &&
-	       is_our_mtu(b, ports->max_mtu_bytes);
+	return ports->mtu_bytes < ports->max_mtu_bytes && is_our_mtu(pl, ports->mtu_bytes) &&
+	       is_our_mtu(pl, ports->max_mtu_bytes);
 }
 
-bool bridge_choose_mtu(struct brain *b)
+bool bridge_choose_mtu(struct planner *pl)
 {
-	struct learnt *l = &b->learnt;
+	struct learnt *l = &pl->learnt;
 	struct bridge_use *use = &l->bridge;
 	uint32_t bytes, kept;
 
@@ -79,7 +79,7 @@ bool bridge_choose_mtu(struct brain *b)
 		use->last_backend_mtu_bytes = use->backend_mtu_bytes;
 		use->backend_mtu_bytes = bytes;
 	}
-	kept = is_earlier_mtu(b, use->ports.mtu_bytes) ? use->ports.mtu_bytes : 0;
+	kept = is_earlier_mtu(pl, use->ports.mtu_bytes) ? use->ports.mtu_bytes : 0;
 	if (!use->looked || kept == use->pods_mtu_bytes)
 		return false;
 	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read it */

@@ -38,7 +38,7 @@ static void add_rules(const struct side *s, struct nft_chain *c, const char *com
 
 /* The rules of flannel's chain FLANNEL-POSTRTG, one by one (docs/flannel.md), and one for each
  * network of --no-masq. */
-static void add_postrouting(const struct side *s, const struct brain_conf *conf)
+static void add_postrouting(const struct side *s, const struct planner_conf *conf)
 {
 	const enum nft_action masq =
 		conf->masq_fully_random ? NFT_DO_MASQUERADE_RANDOM : NFT_DO_MASQUERADE;
@@ -77,7 +77,7 @@ static void add_postrouting(const struct side *s, const struct brain_conf *conf)
 /* The node answers neighbour solicitations for pods on isolated ports (core/cni/plan_bridge.h). It
  * must not answer a virtual machine that looks for a duplicate of its own address, which would give
  * the address up. Such a solicitation has no source address. */
-static void add_input(const struct side *s, const struct brain_conf *conf)
+static void add_input(const struct side *s, const struct planner_conf *conf)
 {
 	const struct cidr solicited = {{{0xff, 0x02, [11] = 1, 0xff}}, 104}; /* RFC 4291, 2.7.1 */
 	const struct cidr link_local = {{{0xfe, 0x80}}, 10};
@@ -96,7 +96,7 @@ static void add_input(const struct side *s, const struct brain_conf *conf)
 /* The accept rules in iptables' own chain FORWARD, in a form that iptables can express: others
  * change in `iptables-save | iptables-restore`. It always has a counter. In a chain of our own they
  * would only cost time: an accept ends no other chain. */
-static void add_accepts(const struct side *s, const struct brain_conf *conf, bool relays)
+static void add_accepts(const struct side *s, const struct planner_conf *conf, bool relays)
 {
 	struct fw_chain *c = netstate_append(s->ret, OBJECT_FW_CHAIN, 1, s->arena);
 
@@ -319,7 +319,7 @@ static void explain_legacy(const struct fw_chain *have, const struct cidr *netwo
 }
 
 bool fw_chain_explain(const struct fw_chain *have, const struct netconf *net,
-		      const struct brain_conf *conf, struct conditions *ret)
+		      const struct planner_conf *conf, struct conditions *ret)
 {
 	bool firewalld = strcmp(have->table, "firewalld") == 0;
 	char comment[FW_COMMENT_SIZE];

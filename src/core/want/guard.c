@@ -7,7 +7,7 @@
 #define PRIORITY     (-10)  /* before filters (0) and masquerading */
 #define PRIORITY_RAW (-300) /* before connection tracking (-200) and DNAT */
 
-bool guard_is_possible(const struct brain_conf *conf, const struct uplink *uplink, bool v6)
+bool guard_is_possible(const struct planner_conf *conf, const struct uplink *uplink, bool v6)
 {
 	return conf->vxlan_guard && ip_eq(uplink_source(uplink, v6), &uplink->public_ip[v6]);
 }

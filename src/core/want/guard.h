@@ -30,7 +30,7 @@ extern const char *const guard_chain_names[GUARD__COUNT];
 
 /* Can this node have a guard? Not if it publishes an address that it does not send from
  * (--public-ip behind NAT): then peers do not know its packets, and it does not know theirs. */
-bool guard_is_possible(const struct brain_conf *conf, const struct uplink *uplink, bool v6);
+bool guard_is_possible(const struct planner_conf *conf, const struct uplink *uplink, bool v6);
 
 /* Appended to `ret`, unsorted. Nothing for a family in which some node is an unknown sender. */
 void guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);

@@ -7,10 +7,10 @@
 #include "core/step.h"
 #include "core/want/carry.h"
 #include "core/want/hostports.h"
-#include "core/want/seal.h"
+#include "core/want/leak_guard.h"
 
 struct want_input {
-	const struct brain_conf *conf;
+	const struct planner_conf *conf;
 	/* The families that are enabled have an uplink and a subnet. */
 	const struct netconf *net;
 	const struct netconf *second; /* the same of the second transport; NULL = none */
@@ -23,8 +23,9 @@ struct want_input {
 	const struct hostports_memory *hostports; /* NULL = none */
 	struct netpol *netpol;			  /* NULL = none */
 	enum netpol_mode plugin;		  /* netpol_for_plugin() */
-	const struct seal_layout *seal;		  /* after seal_update_layout() for these peers */
-	struct mac mac[IPV__COUNT];		  /* of the overlay's links */
+	const struct leak_guard_layout
+		*leak_guard;		/* after leak_guard_update_layout() for these peers */
+	struct mac mac[IPV__COUNT];	/* of the overlay's links */
 	struct mac bridge_mac;		/* of a bridge that was there; unset = derive it */
 	bool bridge_yields[IPV__COUNT]; /* to another link with our subnet: struct bridge_use */
 	bool ports_isolated;		/* on the bridge */

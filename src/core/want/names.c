@@ -7,16 +7,16 @@
 
 #include "backend/backend.h"
 
-void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE])
+void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE])
 {
 	snprintf(ret, LINK_ALIAS_SIZE, "loden%s%s", conf->instance[0] ? ":" : "", conf->instance);
 }
 
-void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE])
+void names_table(const struct planner_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE])
 {
 	static const char *const ends[NFT_ROLE__COUNT] = {[NFT_ROLE_FIREWALL] = "",
 							  [NFT_ROLE_GUARD] = "_peers",
-							  [NFT_ROLE_SEAL] = "_seal",
+							  [NFT_ROLE_LEAK_GUARD] = "_seal",
 							  [NFT_ROLE_POLICY] = "_policy"};
 
 	text_copy(ret, FW_NAME_SIZE, role == NFT_ROLE_HOSTPORTS ? HOSTPORT_TABLE "*" : "");
@@ -25,13 +25,13 @@ void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_
 			 conf->instance, ends[role]);
 }
 
-void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE])
+void names_comment(const struct planner_conf *conf, char ret[FW_COMMENT_SIZE])
 {
 	snprintf(ret, FW_COMMENT_SIZE, "loden%s%s: flanneld forward", conf->instance[0] ? "-" : "",
 		 conf->instance);
 }
 
-void names_link(const struct brain_conf *conf, const struct netconf *net, enum dev dev,
+void names_link(const struct planner_conf *conf, const struct netconf *net, enum dev dev,
 		char ret[LINK_NAME_SIZE])
 {
 	const struct transport t = backend_transport(net);

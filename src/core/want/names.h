@@ -6,15 +6,15 @@
 
 #include "core/step.h"
 
-void names_link_alias(const struct brain_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
+void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
 /* "loden[-x]", or with the end "_peers" for the port guard, "_seal" or "_policy". An instance has
  * no "_" in its name. */
-void names_table(const struct brain_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
+void names_table(const struct planner_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
 /* "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. Other tools
  * search for "flanneld forward". */
-void names_comment(const struct brain_conf *conf, char ret[FW_COMMENT_SIZE]);
+void names_comment(const struct planner_conf *conf, char ret[FW_COMMENT_SIZE]);
 /* "flannel.1", "cni0"; "" if no link has the role. */
-void names_link(const struct brain_conf *conf, const struct netconf *net, enum dev dev,
+void names_link(const struct planner_conf *conf, const struct netconf *net, enum dev dev,
 		char ret[LINK_NAME_SIZE]);
 
 #endif

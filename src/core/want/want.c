@@ -38,7 +38,7 @@ static void want_envfile(const struct want_input *in, struct arena *a, struct ne
 
 	/* FLANNEL_MTU is the MTU for IPv4, also if pods have IPv6. */
 	envfile_write(in->net, in->own, keeps_mtu ? in->pods_mtu_bytes : mtu_bytes,
-		      brain_conf_masquerades(in->conf), &t);
+		      planner_conf_masquerades(in->conf), &t);
 	if (in->pods_mtu_bytes > mtu_bytes)
 		text_add(&t, FLANNEL_ENV_ROUTE_MTU "=%u\n", mtu_bytes);
 	if (in->plugin != NETPOL_OFF)
@@ -120,7 +120,7 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 		fw_want(in, a, ret);
 		hostports_want_all(in->hostports, a, ret);
 		guard_want(in, a, ret);
-		seal_want(in, a, ret);
+		leak_guard_want(in, a, ret);
 		want_envfile(in, a, ret);
 		if (in->netpol)
 			netpol_want(in->netpol, a, ret);

@@ -7,9 +7,9 @@
 
 #include "agent/opts.h"
 #include "diag/cmd/fix.h"
+#include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"
 #include "diag/cmd/target.h"
-#include "diag/cmd/way.h"
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/doctor/report.h"
 #include "diag/os/doctor/agent.h"
@@ -179,7 +179,7 @@ int doctor_main(int argc, char *argv[])
 	facts = collect(&arena);
 	doctor(facts, pre, &arena, &found);
 	if (!pre && !raw && !fix) {
-		way_explain_silence(&found, &arena);
+		path_explain_silence(&found, &arena);
 		policies_check(&o, &found, &arena);
 	}
 	code = found.n && !raw && !found.v[0].hint ? exits[found.v[0].severity] : 0;

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"
-#include "diag/cmd/way.h"
 #include "diag/cmd/where.h"
 #include "diag/core/why/ask.h"
 #include "diag/os/doctor/pod_network.h"
@@ -60,21 +60,21 @@ static const char *read_far(struct follow *r)
 }
 
 /* Unless no node can take the sender for its own. */
-static int ask_elsewhere(const struct way *way, const char *facts, struct follow *r)
+static int ask_elsewhere(const struct path *path, const char *facts, struct follow *r)
 {
 	char buf[IP_STRLEN];
 	struct why w;
 
-	if (why_is_misplaced(facts, ip_format(&way->from, buf), &r->arena, &w))
+	if (why_is_misplaced(facts, ip_format(&path->from, buf), &r->arena, &w))
 		return keep(&w, r->flow, r);
-	where_print(r->opts, &way->from, r->words, r->n_words);
+	where_print(r->opts, &path->from, r->words, r->n_words);
 	return EXIT_UNKNOWN;
 }
 
-static struct review_flow flow_of(const struct why *w, const struct way *way)
+static struct review_flow flow_of(const struct why *w, const struct path *path)
 {
 	struct review_flow f =
-		policies_flow(&w->judged.from, &w->judged.to, w->judged.port, way->udp);
+		policies_flow(&w->judged.from, &w->judged.to, w->judged.port, path->udp);
 
 	f.snat = w->snat;
 	return f;
@@ -83,37 +83,37 @@ static struct review_flow flow_of(const struct why *w, const struct way *way)
 /* ---- to a Service ---- */
 
 /* May the endpoint see another source through the Service than when it is asked directly? */
-static bool has_other_source(const struct why *through, const struct way *door)
+static bool has_other_source(const struct why *through, const struct path *frontend)
 {
-	return ip_is_set(&through->nat) && (door || ip_is_set(&through->snat));
+	return ip_is_set(&through->nat) && (frontend || ip_is_set(&through->snat));
 }
 
 /* Programs of a node leave their source to the kernel. */
-static struct ip as_programs(const struct way *way)
+static struct ip as_programs(const struct path *path)
 {
-	const struct ip source = tables_source(&way->to);
+	const struct ip source = tables_source(&path->to);
 
-	return ip_is_set(&source) ? source : way->from;
+	return ip_is_set(&source) ? source : path->from;
 }
 
 /* False: the sender is not on this node. */
-static bool add_way(struct way way, struct follow *r, struct way *ret, struct text *ret_facts)
+static bool add_path(struct path path, struct follow *r, struct path *ret, struct text *ret_facts)
 {
 	/* An endpoint can ask its own Service. */
-	if (!way.door && (!ip_is_set(&way.from) || ip_eq(&way.from, &way.to)))
-		way.from = tables_source(&way.to);
-	else if (way.service && route_link_with(&way.from))
-		way.from = as_programs(&way);
-	way.named = arena_printf(&r->arena, "%s%s", r->named, way.named ? way.named : "");
-	*ret = way;
-	*ret_facts = way_begin(&way, &r->arena);
-	return way_is_here(&way.from, ret_facts);
+	if (!path.frontend && (!ip_is_set(&path.from) || ip_eq(&path.from, &path.to)))
+		path.from = tables_source(&path.to);
+	else if (path.service && route_link_with(&path.from))
+		path.from = as_programs(&path);
+	path.named = arena_printf(&r->arena, "%s%s", r->named, path.named ? path.named : "");
+	*ret = path;
+	*ret_facts = path_begin(&path, &r->arena);
+	return path_is_here(&path.from, ret_facts);
 }
 
-static void judge(const struct way *way, struct text *facts, const char *far, struct follow *r,
+static void judge(const struct path *path, struct text *facts, const char *far, struct follow *r,
 		  struct why *ret)
 {
-	way_add_far(way, far, facts);
+	path_add_far(path, far, facts);
 	if (r->raw)
 		fputs(facts->buf, stdout);
 	why(facts->buf, &r->arena, ret);
@@ -121,14 +121,14 @@ static void judge(const struct way *way, struct text *facts, const char *far, st
 
 static bool is_here(const struct ip *ip, struct arena *a)
 {
-	const struct text facts = way_begin(&(struct way){*ip, *ip}, a);
+	const struct text facts = path_begin(&(struct path){*ip, *ip}, a);
 
-	return way_is_here(ip, &facts);
+	return path_is_here(ip, &facts);
 }
 
 static bool is_outside(const struct ip *ip, struct arena *a)
 {
-	const struct text facts = way_begin(&(struct way){*ip, *ip}, a);
+	const struct text facts = path_begin(&(struct path){*ip, *ip}, a);
 
 	return !why_ask_is_inside(facts.buf, ip_format(ip, (char[IP_STRLEN]){""}));
 }
@@ -138,90 +138,93 @@ bool follow_is_elsewhere(const struct names_end *sender, struct arena *a)
 	return !is_here(&sender->ip[!ip_is_set(&sender->ip[IPV4])], a);
 }
 
-/* `door`: the way to its NodePort or the like, which was asked about; NULL = to its own address. */
+/* `frontend`: the way to its NodePort or the like, which was asked about; NULL = to its own
+ * address. */
 static int follow_service(const struct names_end *sender, struct names_end *service,
-			  const struct way *door, struct follow *r)
+			  const struct path *frontend, struct follow *r)
 {
 	static const struct ip none[IPV__COUNT];
 	const struct ip *from = sender ? sender->ip : none;
 	const bool here = !ip_is_set(&from[IPV4]) && !ip_is_set(&from[IPV6]);
 	struct service_ask ask = {
-		.service = &service->thing,
+		.service = &service->kube_ref,
 		.port = service->word.port,
 		.have = {here || ip_is_set(&from[IPV4]), here || ip_is_set(&from[IPV6])},
-		.elsewhere = door || (!here && follow_is_elsewhere(sender, &r->arena)),
+		.elsewhere = frontend || (!here && follow_is_elsewhere(sender, &r->arena)),
 		.udp = service->word.udp,
 	};
-	const struct ip *address = door ? &door->to : &service->address;
-	struct text facts[WAYS_MAX];
-	struct way all[WAYS_MAX], own;
+	const struct ip *address = frontend ? &frontend->to : &service->address;
+	struct text facts[PATHS_MAX];
+	struct path all[PATHS_MAX], own;
 	struct why w = {.n = 0}, one;
 	struct review_flow flow = {0};
-	struct service_ways ways;
+	struct service_paths paths;
 	char buf[IP_STRLEN];
 	const char *far;
 
-	static_assert(WAYS_MAX > SERVICE_ENDPOINTS_MAX, "and its own address");
+	static_assert(PATHS_MAX > SERVICE_ENDPOINTS_MAX, "and its own address");
 	if (sender && !ip_is_set(address) && ip_is_set(&sender->word.ip) &&
 	    is_outside(&sender->word.ip, &r->arena) &&
 	    service_is_pending(service->facts, ask.service, &r->arena, &w))
 		return keep(&w, flow, r);
 	if (ip_is_set(address))
 		ask.have[ip_is_v4(address)] = false;
-	names_endpoints(r->names, service, &ask, &r->arena, &w, &ways);
+	names_endpoints(r->names, service, &ask, &r->arena, &w, &paths);
 	if (r->raw)
 		fputs(service->facts, stdout);
-	for (size_t i = 0; i < ways.n; i++) {
-		const struct service_endpoint *e = &ways.of[i];
+	for (size_t i = 0; i < paths.n; i++) {
+		const struct service_endpoint *e = &paths.of[i];
 		const bool v6 = !ip_is_v4(&e->ip);
-		struct way way = {from[v6], e->ip, e->port, e->udp};
+		struct path path = {from[v6], e->ip, e->port, e->udp};
 
-		if (door)
-			way.from = is_here(&door->from, &r->arena) && !ip_is_loopback(&door->from)
-					   ? door->from
-					   : pod_network()->of[v6].ip;
-		way.named = names_describe_endpoint(r->names, ask.service->space, e, &r->arena);
-		if (!add_way(way, r, &all[i], &facts[i]))
+		if (frontend)
+			path.from = is_here(&frontend->from, &r->arena) &&
+						    !ip_is_loopback(&frontend->from)
+					    ? frontend->from
+					    : pod_network()->of[v6].ip;
+		path.named = names_describe_endpoint(r->names, ask.service->space, e, &r->arena);
+		if (!add_path(path, r, &all[i], &facts[i]))
 			return ask_elsewhere(&all[i], facts[i].buf, r);
 	}
 	/* Does the Service's own address lead to the endpoints? */
-	own = door ? *door
-		   : (struct way){from[!ip_is_v4(&ways.ip)], ways.ip, ways.port, ways.of[0].udp,
-				  true};
+	own = frontend ? *frontend
+		       : (struct path){from[!ip_is_v4(&paths.ip)], paths.ip, paths.port,
+				       paths.of[0].udp, true};
 	if (own.port)
-		add_way(own, r, &all[ways.n], &facts[ways.n]);
-	if (ways.n || own.port)
-		way_gather_all(all, facts, ways.n + (own.port != 0));
+		add_path(own, r, &all[paths.n], &facts[paths.n]);
+	if (paths.n || own.port)
+		path_gather_all(all, facts, paths.n + (own.port != 0));
 	far = read_far(r);
-	for (size_t i = 0; i < ways.n; i++) {
+	for (size_t i = 0; i < paths.n; i++) {
 		judge(&all[i], &facts[i], far, r, &one);
 		if (!i || one.result == HOP_ENDS)
 			flow = flow_of(&one, &all[i]);
-		service_add_way(&ways.of[i], &one, &r->arena, &w);
+		service_add_path(&paths.of[i], &one, &r->arena, &w);
 	}
-	service_compare(&ways, &r->arena, &w);
-	r->endpoint = ways.n && ways.of[0].pod[0] ? arena_printf(&r->arena, "pod/%s/%s",
-								 ask.service->space, ways.of[0].pod)
-						  : NULL;
+	service_compare(&paths, &r->arena, &w);
+	r->endpoint =
+		paths.n && paths.of[0].pod[0]
+			? arena_printf(&r->arena, "pod/%s/%s", ask.service->space, paths.of[0].pod)
+			: NULL;
 	if (own.port) {
-		ways.ip = own.to;
-		ways.port = own.port;
-		judge(&all[ways.n], &facts[ways.n], far, r, &one);
-		if ((one.by_policy || has_other_source(&one, door)) && w.result != HOP_ENDS)
+		paths.ip = own.to;
+		paths.port = own.port;
+		judge(&all[paths.n], &facts[paths.n], far, r, &one);
+		if ((one.by_policy || has_other_source(&one, frontend)) && w.result != HOP_ENDS)
 			flow = flow_of(&one, &own);
 		if (one.lacks_upstream && r->endpoint)
 			r->next = arena_printf(&r->arena, "%s " LOOKUP_NAME_OUTSIDE, r->endpoint);
-		if (door && service_door_tells(&one, &ways, &w)) {
+		if (frontend && service_frontend_tells(&one, &paths, &w)) {
 			w = one;
 			flow = flow_of(&one, &own);
 		} else {
-			service_add_own(&one, &ways, &r->arena, &w);
-			w.head =
-				door ? arena_printf(&r->arena, "%s\n%s", one.head, w.head) : w.head;
+			service_add_own(&one, &paths, &r->arena, &w);
+			w.head = frontend ? arena_printf(&r->arena, "%s\n%s", one.head, w.head)
+					  : w.head;
 		}
-		service_add_flows(facts[ways.n].buf, &ways, &r->arena, &w);
+		service_add_flows(facts[paths.n].buf, &paths, &r->arena, &w);
 	}
-	if (!door && !w.caveat && w.result == HOP_OK &&
+	if (!frontend && !w.caveat && w.result == HOP_OK &&
 	    service_is_pending(service->facts, ask.service, &r->arena,
 			       memset(&one, 0, sizeof(one))))
 		w.caveat = arena_printf(&r->arena, "For clients outside, %s", one.hops[0].text);
@@ -236,62 +239,62 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 /* ---- between two addresses ---- */
 
 /* A pod whose address is not Loden's can have a way of its own, as by macvlan. */
-static int follow_stranger(struct way way, struct why *misplaced, struct follow *r)
+static int follow_stranger(struct path path, struct why *misplaced, struct follow *r)
 {
-	_cleanup_(pod_close) struct pod pod = {.fd = -1};
+	_cleanup_(pod_netns_close) struct pod_netns pod = {.fd = -1};
 	struct text facts;
 	struct why w;
 
 	if (pod_may_enter())
-		pod_find(&way.from, &pod);
+		pod_find(&path.from, &pod);
 	misplaced->hops[0].open = !pod_may_enter();
 	if (pod.fd < 0)
 		return keep(misplaced, r->flow, r);
-	way.named = arena_printf(&r->arena, "holder/%s ours\n%s",
-				 ip_format(&way.from, (char[IP_STRLEN]){""}), way.named);
-	facts = way_begin(&way, &r->arena);
-	way_gather(&way, &facts);
-	judge(&way, &facts, read_far(r), r, &w);
+	path.named = arena_printf(&r->arena, "holder/%s ours\n%s",
+				  ip_format(&path.from, (char[IP_STRLEN]){""}), path.named);
+	facts = path_begin(&path, &r->arena);
+	path_gather(&path, &facts);
+	judge(&path, &facts, read_far(r), r, &w);
 	w.caveat = misplaced->hops[0].text;
 	return keep(w.answered ? &w : misplaced, r->flow, r);
 }
 
 /* Only the way that begins on this node can be followed. */
-static int follow(struct way way, struct follow *r)
+static int follow(struct path path, struct follow *r)
 {
-	struct text facts = way_begin(&way, &r->arena);
-	const bool outside = why_ask_is_outside(facts.buf, &way.from, &way.to);
-	const bool sends = way_is_here(&way.from, &facts) || (outside && way.port);
+	struct text facts = path_begin(&path, &r->arena);
+	const bool outside = why_ask_is_outside(facts.buf, &path.from, &path.to);
+	const bool sends = path_is_here(&path.from, &facts) || (outside && path.port);
 	struct why w;
 	int code;
 
 	if (r->watch) {
-		way_watch(&way, &r->arena);
+		path_watch(&path, &r->arena);
 		return 0;
 	}
 	if (sends && r->behind) {
-		way.door = true;
-		way.named = NULL;
-		code = follow_service(NULL, r->behind, &way, r);
+		path.frontend = true;
+		path.named = NULL;
+		code = follow_service(NULL, r->behind, &path, r);
 		return code == EXIT_ARRIVES && outside && !r->raw ? EXIT_UNKNOWN : code;
 	}
 	if (sends) {
-		way_gather(&way, &facts);
-		way_add_far(&way, read_far(r), &facts);
-	} else if (why_is_misplaced(facts.buf, ip_format(&way.from, (char[IP_STRLEN]){""}),
+		path_gather(&path, &facts);
+		path_add_far(&path, read_far(r), &facts);
+	} else if (why_is_misplaced(facts.buf, ip_format(&path.from, (char[IP_STRLEN]){""}),
 				    &r->arena, &w)) {
-		return follow_stranger(way, &w, r);
-	} else if (way_is_here(&way.to, &facts)) {
+		return follow_stranger(path, &w, r);
+	} else if (path_is_here(&path.to, &facts)) {
 		if (!r->raw) {
-			where_print(r->opts, &way.from, r->words, r->n_words);
+			where_print(r->opts, &path.from, r->words, r->n_words);
 			puts("\nThis node sees only the way back:");
 		}
-		way.named = NULL;
-		facts = way_begin(&way, &r->arena);
-		way_gather(&(struct way){way.to, way.from, way.port, way.udp, .turned = true},
-			   &facts);
+		path.named = NULL;
+		facts = path_begin(&path, &r->arena);
+		path_gather(&(struct path){path.to, path.from, path.port, path.udp, .turned = true},
+			    &facts);
 	} else if (!r->raw) {
-		return ask_elsewhere(&way, facts.buf, r);
+		return ask_elsewhere(&path, facts.buf, r);
 	}
 	if (r->raw) {
 		fputs(facts.buf, stdout);
@@ -299,8 +302,8 @@ static int follow(struct way way, struct follow *r)
 	}
 	why(facts.buf, &r->arena, &w);
 	code = keep(&w,
-		    sends ? flow_of(&w, &way)
-			  : policies_flow(&way.from, &way.to, way.port, way.udp),
+		    sends ? flow_of(&w, &path)
+			  : policies_flow(&path.from, &path.to, path.port, path.udp),
 		    r);
 	return code == EXIT_ARRIVES && outside ? EXIT_UNKNOWN : code;
 }
@@ -333,7 +336,7 @@ static int _printf_(2, 3) ends_here(struct follow *r, const char *fmt, ...)
 /* Both ends have an address. */
 static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 {
-	struct way way = {.udp = ends[1].word.udp};
+	struct path path = {.udp = ends[1].word.udp};
 	char *end, buf[IP_STRLEN];
 
 	if (ends[1].word.port[0]) {
@@ -341,7 +344,7 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 
 		if (*end || port < 1 || port > 65535)
 			return follow_usage("this is no port: ", ends[1].word.port);
-		way.port = (uint16_t)port;
+		path.port = (uint16_t)port;
 	}
 	if (n == 2 && ip_is_loopback(&ends[1].word.ip)) {
 		const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
@@ -356,57 +359,57 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 				r->words[1]);
 		n = 1;
 	}
-	for (int v6 = 0; v6 < IPV__COUNT && !ip_is_set(&way.to); v6++) {
+	for (int v6 = 0; v6 < IPV__COUNT && !ip_is_set(&path.to); v6++) {
 		if (n == 1 || ip_is_set(&ends[0].ip[v6]))
-			way = (struct way){ends[0].ip[v6], ends[1].ip[v6], way.port, way.udp};
+			path = (struct path){ends[0].ip[v6], ends[1].ip[v6], path.port, path.udp};
 	}
-	if (!ip_is_set(&way.to) && (ends[0].node[0] || r->second) && !r->watch) {
+	if (!ip_is_set(&path.to) && (ends[0].node[0] || r->second) && !r->watch) {
 		const bool four = ip_is_set(&ends[0].ip[IPV4]);
 
 		return ends_here(
 			r, "the %s has only an IPv%d address, and the target only one of IPv%d",
-			ends[0].node[0] ? arena_printf(&r->arena, "pod %s", ends[0].thing.name)
+			ends[0].node[0] ? arena_printf(&r->arena, "pod %s", ends[0].kube_ref.name)
 					: "sender",
 			four ? 4 : 6, four ? 6 : 4);
 	}
-	if (!ip_is_set(&way.to))
+	if (!ip_is_set(&path.to))
 		return follow_usage("one address is IPv4 and the other IPv6", NULL);
 	if (n == 1)
-		way.from = tables_source(&way.to);
+		path.from = tables_source(&path.to);
 	else if (!ip_is_set(&ends[0].word.ip) && ends[1].no_service && !r->behind &&
-		 route_link_with(&way.from) &&
-		 (route_link_with(&way.to) || is_outside(&way.to, &r->arena)))
-		way.from = as_programs(&way);
-	if (!ip_is_set(&way.from)) /* the hops say why a pod has no route */
-		way.from = own_address(&way.to);
-	if (!ip_is_set(&way.from))
-		return ends_here(r, "this node has no route to %s", ip_format(&way.to, buf));
-	if (n == 2 && ip_eq(&way.from, &way.to) && !way.port)
+		 route_link_with(&path.from) &&
+		 (route_link_with(&path.to) || is_outside(&path.to, &r->arena)))
+		path.from = as_programs(&path);
+	if (!ip_is_set(&path.from)) /* the hops say why a pod has no route */
+		path.from = own_address(&path.to);
+	if (!ip_is_set(&path.from))
+		return ends_here(r, "this node has no route to %s", ip_format(&path.to, buf));
+	if (n == 2 && ip_eq(&path.from, &path.to) && !path.port)
 		return follow_usage("the two addresses are the same", NULL);
 	for (int i = 2 - n; i < 2 && !r->watch; i++) {
-		const struct ip *ip = i ? &way.to : &way.from;
+		const struct ip *ip = i ? &path.to : &path.from;
 
-		if (ends[i].thing.kind == THING_NODE && route_link_with(ip) && *names_own_node() &&
-		    strcmp(names_own_node(), ends[i].thing.name) != 0)
+		if (ends[i].kube_ref.kind == KUBE_REF_NODE && route_link_with(ip) &&
+		    *names_own_node() && strcmp(names_own_node(), ends[i].kube_ref.name) != 0)
 			return ends_here(
 				r,
 				"two nodes have the address %s: the Node %s, and this node, "
 				"which so keeps the packets.\nGive each kubelet --node-ip, and "
 				"each agent --iface, with the link between the nodes",
-				ip_format(ip, buf), ends[i].thing.name);
+				ip_format(ip, buf), ends[i].kube_ref.name);
 	}
-	way.named = r->named;
-	return follow(way, r);
+	path.named = r->named;
+	return follow(path, r);
 }
 
 static bool is_dual(const struct names_end *e)
 {
-	char name[THING_SIZE];
+	char name[KUBE_REF_SIZE];
 	struct fact f;
 
 	return !ip_is_set(&e->word.ip) && !ip_is_set(&e->address) && e->word.n &&
-	       facts_find(e->facts, thing_format(&e->thing, name), &f) && fact_has(&f, "ip4") &&
-	       fact_has(&f, "ip6");
+	       facts_find(e->facts, kube_ref_format(&e->kube_ref, name), &f) &&
+	       fact_has(&f, "ip4") && fact_has(&f, "ip6");
 }
 
 /* ---- what programs need beside that way: each changes the ends, and says why ---- */
@@ -435,7 +438,7 @@ static const char *to_other_address(struct names_end ends[2], struct follow *r)
 static const char *to_tcp(struct names_end ends[2], struct follow *r)
 {
 	if (r->story->lacks_tcp) {
-		text_add(&TEXT(ends[1].word.port), "%u", FW_FATE_PLAIN_PORT);
+		text_add(&TEXT(ends[1].word.port), "%u", FW_VERDICT_PLAIN_PORT);
 		return "pings get answers. But TCP gets not even a refusal:";
 	}
 	if (!ends[1].word.udp || text_number(ends[1].word.port) != 53 ||

@@ -74,7 +74,7 @@ static void on_data(void *arg, const void *bytes, size_t n)
 {
 	struct kube_ask *a = arg;
 
-	a->too_long |= a->n + n > LIMIT_THINGS_BYTES;
+	a->too_long |= a->n + n > LIMIT_KUBE_OBJECTS_BYTES;
 	if (a->too_long)
 		return;
 	if (a->n + n > a->room) {
@@ -198,31 +198,32 @@ static int get(struct kube_ask *a, const struct text *path, const char *accept, 
 		kube_client_cancel(request);
 	if (r == 0 && a->too_long)
 		return err_set(err, -EFBIG, "an object has more than the %u KiB that Loden reads",
-			       LIMIT_THINGS_BYTES >> 10);
+			       LIMIT_KUBE_OBJECTS_BYTES >> 10);
 	return r;
 }
 
 /* A page that is too long is asked for again, with fewer items. */
-static int get_pages(struct kube_ask *a, enum things_ask what, const struct thing *t,
+static int get_pages(struct kube_ask *a, enum kube_objects_ask what, const struct kube_ref *t,
 		     const char *selector, struct text *facts, struct err *err)
 {
-	const bool only_names = what == THINGS_BESIDE || what == THINGS_NAMESAKES;
-	struct things_page page = {.limit = THINGS_PAGE_ITEMS};
+	const bool only_names = what == KUBE_OBJECTS_BESIDE || what == KUBE_OBJECTS_NAMESAKES;
+	struct kube_objects_page page = {.limit = KUBE_OBJECTS_PAGE_ITEMS};
 
 	for (unsigned n = 0; n < (only_names ? NAME_PAGES : PAGES); n++) {
 		char buf[KUBE_PATH_SIZE] = "";
 		struct text path = TEXT(buf);
 		int r;
 
-		things_path(what, t, selector, &page, &path);
-		r = get(a, &path, things_accept(what), err);
-		if (r == -EFBIG && what != THINGS_ITSELF && page.limit > 1) {
+		kube_objects_path(what, t, selector, &page, &path);
+		r = get(a, &path, kube_objects_accept(what), err);
+		if (r == -EFBIG && what != KUBE_OBJECTS_ITSELF && page.limit > 1) {
 			page.limit = MAX(page.limit / 4, 1u);
 			continue;
 		}
 		if (r == 0)
-			r = things_read(&(struct things_answer){a->json, a->n, t->kind, a->prefix},
-					facts, &page, err);
+			r = kube_objects_read(
+				&(struct kube_objects_answer){a->json, a->n, t->kind, a->prefix},
+				facts, &page, err);
 		if (r != 0 || (!page.next[0] && !facts->cut))
 			return r;
 		if (facts->cut)
@@ -230,11 +231,11 @@ static int get_pages(struct kube_ask *a, enum things_ask what, const struct thin
 	}
 	return only_names && !facts->cut ? 0
 					 : err_set(err, -E2BIG, "there are too many %s",
-						   things_resource(what, t->kind));
+						   kube_objects_resource(what, t->kind));
 }
 
-int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
-		    const char *selector, struct text *facts, struct err *err)
+int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct kube_ref *t,
+		   const char *selector, struct text *facts, struct err *err)
 {
 	const struct text before = *facts;
 	const int r = get_pages(a, what, t, selector, facts, err);
@@ -248,12 +249,12 @@ int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing
 			       names_server(&a->opts)
 				       ? "the user of this kubeconfig"
 				       : "no agent is seen here, and this pod's account",
-			       things_resource(what, t->kind));
+			       kube_objects_resource(what, t->kind));
 	if (r == -EACCES)
 		return err_set(err, r,
 			       "the agent's account may not read %s. Apply the ClusterRole "
 			       "in deploy/kube-loden.yml",
-			       things_resource(what, t->kind));
+			       kube_objects_resource(what, t->kind));
 	return r;
 }
 

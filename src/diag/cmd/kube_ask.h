@@ -10,8 +10,8 @@
 #include <stdio.h>
 
 #include "agent/opts.h"
-#include "diag/model/thing.h"
-#include "diag/wire/kube/things.h"
+#include "diag/model/kube_ref.h"
+#include "diag/wire/kube/kube_objects.h"
 #include "model/kube.h"
 #include "wire/pb.h"
 
@@ -26,8 +26,8 @@ void kube_ask_free(struct kube_ask *a);
 
 /* Writes the answer into `facts`. */
 #define KUBE_ASK_NOTHING 1 /* there is no such thing */
-int kube_ask_things(struct kube_ask *a, enum things_ask what, const struct thing *t,
-		    const char *selector, struct text *facts, struct err *err);
+int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct kube_ref *t,
+		   const char *selector, struct text *facts, struct err *err);
 
 /* Passes on each Node while the list comes, from the server's cache. 0 or -errno. */
 typedef void kube_ask_node_fn(void *arg, const struct kube_node *n);

@@ -9,9 +9,9 @@ diag_cmd_sources = files(
 	'follow.c',
 	'kube_ask.c',
 	'names.c',
+	'path.c',
 	'policies.c',
 	'target.c',
-	'way.c',
 	'where.c',
 	'why.c',
 )

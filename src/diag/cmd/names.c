@@ -48,7 +48,7 @@ static struct fact fact_of(const struct names_end *e)
 {
 	struct fact f = {0};
 
-	facts_find(e->facts, thing_format(&e->thing, (char[THING_SIZE]){""}), &f);
+	facts_find(e->facts, kube_ref_format(&e->kube_ref, (char[KUBE_REF_SIZE]){""}), &f);
 	return f;
 }
 
@@ -62,15 +62,15 @@ static void ask_all(struct names *n, struct names_end *e)
 	int r = 0;
 
 	for (size_t i = 0; i < e->word.n; i++) {
-		const struct thing *t = &e->word.of[i];
-		char name[THING_SIZE];
+		const struct kube_ref *t = &e->word.of[i];
+		char name[KUBE_REF_SIZE];
 
 		if (r >= 0 || r == -EACCES) /* else the server is away */
-			r = kube_ask_things(n->ask, THINGS_ITSELF, t, "", &facts, &err);
+			r = kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, t, "", &facts, &err);
 		if (r == KUBE_ASK_NOTHING)
-			facts_add(&facts, thing_format(t, name), "none");
+			facts_add(&facts, kube_ref_format(t, name), "none");
 		else if (r < 0)
-			facts_unknown(&facts, thing_format(t, name), err.text);
+			facts_unknown(&facts, kube_ref_format(t, name), err.text);
 	}
 }
 
@@ -83,14 +83,15 @@ static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 
 	for (size_t i = 0; i < e->word.n; i++) {
 		if (e->word.of[i].space[0])
-			kube_ask_things(n->ask, THINGS_NAMESAKES, &e->word.of[i], "", &facts, &err);
-		kube_ask_things(n->ask, THINGS_BESIDE, &e->word.of[i], "", &facts, &err);
+			kube_ask_facts(n->ask, KUBE_OBJECTS_NAMESAKES, &e->word.of[i], "", &facts,
+				       &err);
+		kube_ask_facts(n->ask, KUBE_OBJECTS_BESIDE, &e->word.of[i], "", &facts, &err);
 	}
-	if (e->word.n == 1 && e->word.of[0].kind == THING_SERVICE) {
-		struct thing pod = e->word.of[0];
+	if (e->word.n == 1 && e->word.of[0].kind == KUBE_REF_SERVICE) {
+		struct kube_ref pod = e->word.of[0];
 
-		pod.kind = THING_POD;
-		kube_ask_things(n->ask, THINGS_NAMESAKES, &pod, "", &facts, &err);
+		pod.kind = KUBE_REF_POD;
+		kube_ask_facts(n->ask, KUBE_OBJECTS_NAMESAKES, &pod, "", &facts, &err);
 	}
 	name_near(e->facts, &e->word, ret_why);
 	return ret_why->len > before;
@@ -101,8 +102,8 @@ static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 static struct {
 	const struct opts *opts;
 	struct ip ip;
-	const struct names_end *door;
-	struct names_end *room; /* for all doors */
+	const struct names_end *frontend;
+	struct names_end *room; /* for all frontends */
 } wanted;
 
 static void ask_service_at(struct text *facts)
@@ -112,8 +113,8 @@ static void ask_service_at(struct text *facts)
 	struct err err;
 
 	if (kube_ask_new(wanted.opts, &ask, &err) == 0 &&
-	    kube_ask_things(ask, THINGS_AT, &(struct thing){THING_SERVICE},
-			    ip_format(&wanted.ip, buf), facts, &err) == 0)
+	    kube_ask_facts(ask, KUBE_OBJECTS_AT, &(struct kube_ref){KUBE_REF_SERVICE},
+			   ip_format(&wanted.ip, buf), facts, &err) == 0)
 		facts_add(facts, "svc/", "all");
 }
 
@@ -122,7 +123,7 @@ static void ask_service_at(struct text *facts)
 static bool is_of_service(struct names *n, struct names_end *e)
 {
 	const struct cidr *pods = &pod_network()->of[!ip_is_v4(&e->word.ip)].network;
-	char listed[2 * THING_SIZE] = "";
+	char listed[2 * KUBE_REF_SIZE] = "";
 	struct fact f;
 
 	if (!cidr_is_set(pods) || cidr_contains(pods, &e->word.ip))
@@ -131,7 +132,7 @@ static bool is_of_service(struct names *n, struct names_end *e)
 	wanted.ip = e->word.ip;
 	collect_within(ask_service_at, SERVICE_AT_MS, &TEXT(listed));
 	e->no_service = strcmp(listed, "svc/ all\n") == 0;
-	if (!facts_next(&(const char *){listed}, "svc/", &f) || !thing_parse(f.name, e->word.of))
+	if (!facts_next(&(const char *){listed}, "svc/", &f) || !kube_ref_parse(f.name, e->word.of))
 		return false;
 	e->address = e->word.ip;
 	e->word.ip = (struct ip){{0}};
@@ -139,11 +140,12 @@ static bool is_of_service(struct names *n, struct names_end *e)
 	return true;
 }
 
-static void ask_door(struct text *facts)
+static void ask_frontend(struct text *facts)
 {
-	const struct names_end *e = wanted.door;
+	const struct names_end *e = wanted.frontend;
 	const char *protocol = e->word.udp ? "UDP" : "TCP";
-	const char *node = !ip_is_set(&e->word.ip) && e->thing.kind == THING_NODE ? e->thing.name
+	const char *node = !ip_is_set(&e->word.ip) && e->kube_ref.kind == KUBE_REF_NODE
+				   ? e->kube_ref.name
 			   : route_link_with(&e->word.ip) ? getenv("NODE_NAME")
 							  : NULL;
 	char places[3][IP_STRLEN] = {"", "", "node"};
@@ -155,7 +157,8 @@ static void ask_door(struct text *facts)
 	ip_format(&e->ip[IPV4], places[0]);
 	ip_format(&e->ip[IPV6], places[1]);
 	if (kube_ask_new(wanted.opts, &ask, &err) != 0 ||
-	    kube_ask_things(ask, THINGS_DOORS, &(struct thing){THING_SERVICE}, "", &all, &err) != 0)
+	    kube_ask_facts(ask, KUBE_OBJECTS_FRONTENDS, &(struct kube_ref){KUBE_REF_SERVICE}, "",
+			   &all, &err) != 0)
 		return;
 	if (!e->word.port[0] &&
 	    facts_next(&(const char *){all.buf},
@@ -168,8 +171,8 @@ static void ask_door(struct text *facts)
 			facts_add(facts, "named/door", "%s", f.value);
 	}
 	if (!facts->len && node &&
-	    kube_ask_things(ask, THINGS_HOSTED, &(struct thing){THING_POD}, node, &all, &err) ==
-		    0 &&
+	    kube_ask_facts(ask, KUBE_OBJECTS_HOSTED, &(struct kube_ref){KUBE_REF_POD}, node, &all,
+			   &err) == 0 &&
 	    facts_find(all.buf, FACT_NAME("door/host/%s/%s", e->word.port, protocol), &f))
 		facts_add(facts, "named/door", "%s", f.value);
 	for (const char *at = all.buf; !facts->len && facts_next(&at, "door/node/", &f);) {
@@ -190,7 +193,7 @@ static bool is_of_node(const struct ip *ip)
 	return found;
 }
 
-bool names_find_door(struct names *n, struct names_end *end, struct names_end *ret)
+bool names_find_frontend(struct names *n, struct names_end *end, struct names_end *ret)
 {
 	const bool v6 = !ip_is_set(&end->ip[IPV4]);
 	const struct cidr *pods = &pod_network()->of[v6].network;
@@ -203,21 +206,21 @@ bool names_find_door(struct names *n, struct names_end *end, struct names_end *r
 	    !(n->ask || end->no_service) || !cidr_is_set(pods) || cidr_contains(pods, &end->ip[v6]))
 		return false;
 	wanted.opts = &n->opts;
-	wanted.door = end;
+	wanted.frontend = end;
 	wanted.room = ret;
-	collect_within(ask_door, SERVICE_AT_MS, &TEXT(found));
+	collect_within(ask_frontend, SERVICE_AT_MS, &TEXT(found));
 	if (!facts_find(found, "named/door", &f))
 		return false;
-	text_copy(end->door, sizeof(end->door), f.value);
+	text_copy(end->frontend, sizeof(end->frontend), f.value);
 	text_add(&TEXT(name), "%.*s", (int)strcspn(f.value, " "), f.value);
 	if (!end->word.port[0]) {
 		text_add(&TEXT(end->word.port), "%u", (unsigned)fact_number(&f, "port"));
 		end->word.udp = fact_has(&f, "udp");
 		end->for_pings = true;
 	}
-	ret->word = (struct thing_word){.udp = end->word.udp, .n = 1};
+	ret->word = (struct kube_ref_word){.udp = end->word.udp, .n = 1};
 	text_add(&TEXT(ret->word.port), "%u", (unsigned)fact_number(&f, "port"));
-	return text_begins(name, "svc/") && thing_parse(name, ret->word.of) &&
+	return text_begins(name, "svc/") && kube_ref_parse(name, ret->word.of) &&
 	       names_find(n, ret, false, &TEXT(found)) == 0;
 }
 
@@ -225,27 +228,28 @@ bool names_find_door(struct names *n, struct names_end *end, struct names_end *r
 
 static void ask_node(struct names *n, struct names_end *e)
 {
-	struct thing node = {.kind = THING_NODE};
-	char name[THING_SIZE], value[FACT_VALUE_SIZE];
+	struct kube_ref node = {.kind = KUBE_REF_NODE};
+	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE];
 	struct text facts = facts_of(e);
 	struct fact f;
 
-	if (e->thing.kind == THING_POD && facts_find(e->facts, thing_format(&e->thing, name), &f) &&
+	if (e->kube_ref.kind == KUBE_REF_POD &&
+	    facts_find(e->facts, kube_ref_format(&e->kube_ref, name), &f) &&
 	    *fact_after(&f, "node", value) && text_copy(node.name, sizeof(node.name), value) &&
-	    kube_ask_things(n->ask, THINGS_ITSELF, &node, "", &facts, &(struct err){""}) == 0)
+	    kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &facts, &(struct err){""}) == 0)
 		text_copy(e->node, sizeof(e->node), node.name);
 }
 
 void names_describe(const struct names_end *e, const char *name, struct text *facts)
 {
 	const struct fact own = fact_of(e);
-	char pod[THING_SIZE], dns[FACT_VALUE_SIZE];
+	char pod[KUBE_REF_SIZE], dns[FACT_VALUE_SIZE];
 	struct fact f;
 
-	thing_format(&e->thing, pod);
+	kube_ref_format(&e->kube_ref, pod);
 	fact_after(&own, "dns", dns);
-	if (e->door[0])
-		facts_add(facts, "named/door", "%s", e->door);
+	if (e->frontend[0])
+		facts_add(facts, "named/door", "%s", e->frontend);
 	if (e->no_service)
 		facts_add(facts, name, "none");
 	if (e->node[0] && facts_find(e->facts, FACT_NAME("node/%s", e->node), &f))
@@ -281,12 +285,12 @@ const char *names_proxy(const struct names_end ends[2], const char *typed, struc
 	size_t n = 0;
 
 	if (names_is_service(to) &&
-	    (ip_is_set(&to->address) || strcmp(to->thing.name, "kubernetes") == 0))
+	    (ip_is_set(&to->address) || strcmp(to->kube_ref.name, "kubernetes") == 0))
 		t.ip = names_service_ip(to, false);
-	t.host = *ret_host =
-		to->outside	   ? typed
-		: ip_is_set(&t.ip) ? ip_format(&t.ip, arena_array(a, char, IP_STRLEN))
-				   : arena_printf(a, "%s.%s.svc", to->thing.name, to->thing.space);
+	t.host = *ret_host = to->outside	? typed
+			     : ip_is_set(&t.ip) ? ip_format(&t.ip, arena_array(a, char, IP_STRLEN))
+						: arena_printf(a, "%s.%s.svc", to->kube_ref.name,
+							       to->kube_ref.space);
 	for (const char *at = ends[0].facts;
 	     n < ARRAY_SIZE(environment) - 1 && facts_next(&at, "env/", &f);)
 		environment[n++] = arena_printf(a, "%s=%s", f.name + strlen("env/"), f.value);
@@ -323,7 +327,7 @@ const char *names_alias(const struct names_end *e, struct arena *a)
 					   "The Service %s/%s is an ExternalName for %s DNS adds "
 					   "no search domain "
 					   "to that, and nothing maps its ports",
-					   e->thing.space, e->thing.name, e->alias);
+					   e->kube_ref.space, e->kube_ref.name, e->alias);
 }
 
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why)
@@ -340,14 +344,14 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 		return -EAGAIN;
 	}
 	ask_all(n, end);
-	switch (name_choose(end->facts, &end->word, sends, &end->thing, ret_why)) {
+	switch (name_choose(end->facts, &end->word, sends, &end->kube_ref, ret_why)) {
 	case NAME_FOUND:
 		break;
 	case NAME_NONE:
 		near = propose(n, end, ret_why);
 		/* Only a word with a dot can be a pod, a node, and a name of DNS. */
 		end->outside = (!near || end->word.port[0]) && !sends && end->word.n > 1 &&
-			       end->word.of[1].kind == THING_NODE &&
+			       end->word.of[1].kind == KUBE_REF_NODE &&
 			       strchr(end->word.of[1].name, '.');
 		if (end->outside && !near)
 			ret_why->buf[0] = '\0';
@@ -358,9 +362,9 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 		text_add(ret_why, ADDRESSES_WORK);
 		return -EAGAIN;
 	}
-	if (end->thing.kind == THING_SERVICE)
+	if (end->kube_ref.kind == KUBE_REF_SERVICE)
 		return find_alias(end), 0;
-	name_addresses(end->facts, &end->thing, end->ip, ret_why);
+	name_addresses(end->facts, &end->kube_ref, end->ip, ret_why);
 	ask_node(n, end);
 	return ip_is_set(&end->ip[IPV4]) || ip_is_set(&end->ip[IPV6]) ? 0 : -EAGAIN;
 }
@@ -374,38 +378,39 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 	struct text t = {arena_array(a, char, 2 * FACT_VALUE_SIZE), 2 * FACT_VALUE_SIZE};
 
 	memset(&pod, 0, offsetof(struct names_end, facts) + 1);
-	if (!e->pod[0] || !thing_parse(FACT_NAME("pod/%s/%s", space, e->pod), &pod.thing))
+	if (!e->pod[0] || !kube_ref_parse(FACT_NAME("pod/%s/%s", space, e->pod), &pod.kube_ref))
 		return NULL;
-	pod.word = (struct thing_word){.of = {pod.thing}, .n = 1};
+	pod.word = (struct kube_ref_word){.of = {pod.kube_ref}, .n = 1};
 	ask_all(n, &pod);
 	ask_node(n, &pod);
 	names_describe(&pod, "named/to", &t);
 	return t.len ? t.buf : arena_printf(a, "named/to pod/%s/%s\n", space, e->pod);
 }
 
-const char *names_member(struct names *n, const struct thing *pod, const struct thing *service)
+const char *names_member(struct names *n, const struct kube_ref *pod,
+			 const struct kube_ref *service)
 {
 	static struct names_end e;
-	char name[THING_SIZE], selector[FACT_VALUE_SIZE];
+	char name[KUBE_REF_SIZE], selector[FACT_VALUE_SIZE];
 	struct text facts;
 	struct err err;
 	struct fact f;
 
 	e.facts[0] = '\0';
-	e.thing = *service;
-	e.word = (struct thing_word){.of = {*service, *pod}, .n = 2};
+	e.kube_ref = *service;
+	e.word = (struct kube_ref_word){.of = {*service, *pod}, .n = 2};
 	ask_all(n, &e);
 	facts = facts_of(&e);
 	f = fact_of(&e);
 	if (strcmp(f.value, "none") != 0 &&
-	    kube_ask_things(n->ask, THINGS_ENDPOINTS, service, "", &facts, &err) != 0)
+	    kube_ask_facts(n->ask, KUBE_OBJECTS_ENDPOINTS, service, "", &facts, &err) != 0)
 		return "";
 	if (*fact_after(&f, "selector", selector)) {
 		const char *selected = facts.buf + facts.len;
 
-		if (kube_ask_things(n->ask, THINGS_SELECTED, service, selector, &facts, &err) ==
-			    0 &&
-		    !facts_find(selected, thing_format(pod, name), &f))
+		if (kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, service, selector, &facts,
+				   &err) == 0 &&
+		    !facts_find(selected, kube_ref_format(pod, name), &f))
 			facts_add(&facts, "unselected", "yes");
 	}
 	return e.facts;
@@ -424,8 +429,8 @@ const char *names_own_node(void)
 /* The Node of this machine: as the agent knows it, or else as kube-proxy calls it by default. */
 static void add_here(struct names *n, struct text *facts)
 {
-	struct thing node = {.kind = THING_NODE};
-	char buf[FACT_VALUE_SIZE] = "", name[THING_SIZE], zone[FACT_VALUE_SIZE] = "";
+	struct kube_ref node = {.kind = KUBE_REF_NODE};
+	char buf[FACT_VALUE_SIZE] = "", name[KUBE_REF_SIZE], zone[FACT_VALUE_SIZE] = "";
 	struct err err;
 	struct fact f;
 	bool named;
@@ -436,8 +441,8 @@ static void add_here(struct names *n, struct text *facts)
 		gethostname(node.name, sizeof(node.name) - 1);
 	for (char *c = node.name; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
-	if (kube_ask_things(n->ask, THINGS_ITSELF, &node, "", &TEXT(buf), &err) == 0 &&
-	    facts_find(buf, thing_format(&node, name), &f))
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &TEXT(buf), &err) == 0 &&
+	    facts_find(buf, kube_ref_format(&node, name), &f))
 		fact_after(&f, "zone", zone);
 	else if (!named)
 		return;
@@ -445,23 +450,23 @@ static void add_here(struct names *n, struct text *facts)
 }
 
 void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
-		     struct arena *a, struct why *why, struct service_ways *ret)
+		     struct arena *a, struct why *why, struct service_paths *ret)
 {
-	char name[THING_SIZE], selector[FACT_VALUE_SIZE];
+	char name[KUBE_REF_SIZE], selector[FACT_VALUE_SIZE];
 	struct text facts = facts_of(service);
 	struct fact f;
 	struct err err = {"the API server does not offer them"};
 
-	if (kube_ask_things(n->ask, THINGS_ENDPOINTS, ask->service, "", &facts, &err) != 0)
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ENDPOINTS, ask->service, "", &facts, &err) != 0)
 		facts_unknown(&facts, "endpoint/", err.text);
 	if (!ask->elsewhere)
 		add_here(n, &facts);
 	service_find(service->facts, ask, a, why, ret);
-	facts_find(service->facts, thing_format(ask->service, name), &f);
+	facts_find(service->facts, kube_ref_format(ask->service, name), &f);
 	if (ret->n || !ret->no_pods || !*fact_after(&f, "selector", selector))
 		return;
 	/* Which pods should have been there? */
-	if (kube_ask_things(n->ask, THINGS_SELECTED, ask->service, selector, &facts, &err) < 0)
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, ask->service, selector, &facts, &err) < 0)
 		facts_unknown(&facts, "selected", err.text);
 	*why = (struct why){0};
 	service_find(service->facts, ask, a, why, ret);

@@ -5,22 +5,22 @@
 
 #include "agent/opts.h"
 #include "diag/core/why/service.h"
-#include "diag/model/thing.h"
+#include "diag/model/kube_ref.h"
 #include "model/facts.h"
 
 struct names_end {
-	struct thing_word word;
-	struct thing thing;	  /* if it was a name */
+	struct kube_ref_word word;
+	struct kube_ref kube_ref; /* if it was a name */
 	struct ip ip[IPV__COUNT]; /* unset = it has none of this family; a Service has none */
 	struct ip address;	  /* by which a Service was given; else unset */
 	bool no_service;	  /* has this address: then its fact is "none" */
 	bool for_pings; /* a load balancer was given without a port, and has got its first */
 	bool outside;	/* nothing in the cluster has this name, so DNS must find it */
 	/* Then: the externalName of the Service that was named, with a last dot; "" = none was. */
-	char alias[THING_NAME_SIZE + 1];
-	char node[THING_NAME_SIZE]; /* of a pod; "" = not known */
-	char door[FACT_VALUE_SIZE]; /* its fact, if names_find_door() has found one */
-	char facts[2 << 20];	    /* what the API server said */
+	char alias[KUBE_REF_NAME_SIZE + 1];
+	char node[KUBE_REF_NAME_SIZE];	/* of a pod; "" = not known */
+	char frontend[FACT_VALUE_SIZE]; /* its fact, if names_find_frontend() has found one */
+	char facts[2 << 20];		/* what the API server said */
 };
 
 struct names;
@@ -33,9 +33,9 @@ void names_free(struct names *n);
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why);
 
 /* Are the address and the port a NodePort, a load balancer or an external IP? Then `ret` is that
- * Service, with its own port. A hostPort gives only end->door. So does the own port of a Service
- * with a NodePort: "instead 30080 of shop/cart". It gets little time. */
-bool names_find_door(struct names *n, struct names_end *end, struct names_end *ret);
+ * Service, with its own port. A hostPort gives only end->frontend. So does the own port of a
+ * Service with a NodePort: "instead 30080 of shop/cart". It gets little time. */
+bool names_find_frontend(struct names *n, struct names_end *end, struct names_end *ret);
 
 /* Of a pod that was given by its name, adds a fact with its Node and all about that:
  *	named/to pod/shop/cart-1 on b known published ip4 192.168.0.2 cidr4 10.244.2.0/24 */
@@ -49,7 +49,8 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 struct ip names_internal(const struct names_end *e);
 
 /* The facts that diag/core/why/member.h needs. They hold until the next call. */
-const char *names_member(struct names *n, const struct thing *pod, const struct thing *service);
+const char *names_member(struct names *n, const struct kube_ref *pod,
+			 const struct kube_ref *service);
 
 /* A sentence about its alias; NULL = it has none. */
 const char *names_alias(const struct names_end *e, struct arena *a);
@@ -66,11 +67,11 @@ const char *names_proxy(const struct names_end ends[2], const char *typed, struc
 
 static inline bool names_is_service(const struct names_end *e)
 {
-	return !ip_is_set(&e->word.ip) && e->thing.kind == THING_SERVICE && !e->outside;
+	return !ip_is_set(&e->word.ip) && e->kube_ref.kind == KUBE_REF_SERVICE && !e->outside;
 }
 
 /* The endpoints of a Service (diag/core/why/service.h). ask->service is service->thing. */
 void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
-		     struct arena *a, struct why *why, struct service_ways *ret);
+		     struct arena *a, struct why *why, struct service_paths *ret);
 
 #endif

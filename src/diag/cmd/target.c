@@ -47,7 +47,7 @@ static bool read_agent(const struct program *p, struct opts *ret)
 
 bool target_agent(struct opts *ret, char *const **ret_environment, int *ret_pid)
 {
-	const struct process process = {.pid = agent_pid()};
+	const struct host_process process = {.pid = agent_pid()};
 	struct program p;
 
 	if (!process.pid || !program_read(&process, &arena, &p) || !read_agent(&p, ret))
@@ -78,7 +78,7 @@ static bool find_instance(const char *instance, struct opts *ret)
 void target_choose(struct opts *o)
 {
 	char *const *environment;
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct opts its;
 	int pid;
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/front.h"
+#include "agent/control.h"
 #include "core/reach/survey.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/names.h"
@@ -23,7 +23,7 @@
 struct places {
 	struct place {
 		struct ip ip;
-		char port[THING_PORT_SIZE + sizeof("/udp")];
+		char port[KUBE_REF_PORT_SIZE + sizeof("/udp")];
 		char node[KUBE_NAME_SIZE]; /* "" = no Node has it */
 		struct ip twin;		   /* a node that answers ARP with the same MAC address */
 		bool named;		   /* the API has said which it is */
@@ -87,7 +87,7 @@ static struct ip peer_with(const char *run_dir, const struct ip *ip)
 	int code;
 	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, NULL);
 
-	while (answer && code == FRONT_READY && fgets(line, sizeof(line), answer)) {
+	while (answer && code == CONTROL_READY && fgets(line, sizeof(line), answer)) {
 		if (survey_read(line, &peer) &&
 		    (cidr_contains(&peer.subnet, ip) || ip_eq(&peer.node, ip)))
 			found = peer.node;
@@ -142,13 +142,13 @@ static int find_end(struct names *names, const char *space, const char *word, bo
 	struct err err;
 	int r;
 
-	if (thing_read(word, &ret->word, &err) < 0) {
+	if (kube_ref_read(word, &ret->word, &err) < 0) {
 		fprintf(stderr, "%s\n", err.text);
 		return EXIT_USAGE;
 	}
 	for (size_t i = 0; i < ret->word.n; i++) {
 		if (ret->word.spaceless[i]) /* kubectl's namespace counts */
-			text_copy(ret->word.of[i].space, THING_SPACE_SIZE, space);
+			text_copy(ret->word.of[i].space, KUBE_REF_SPACE_SIZE, space);
 	}
 	r = names_find(names, ret, sends, &TEXT(complaint));
 	fputs(r ? complaint : "", stderr);
@@ -169,54 +169,56 @@ static void list_places(struct names *names, struct names_end ends[2], struct pl
 	const struct ip *from = ends[0].ip, *to = ends[1].ip;
 	bool v6 = !ip_is_set(&from[IPV4]) ||
 		  (!ip_is_set(&to[IPV4]) && ip_is_set(&to[IPV6]) && ip_is_set(&from[IPV6]));
-	struct service_ways ways = {.n = 0};
+	struct service_paths paths = {.n = 0};
 	struct arena arena = {0};
 	static struct names_end behind;
-	struct names_end *service = names_find_door(names, &ends[1], &behind) ? &behind : &ends[1];
+	struct names_end *service =
+		names_find_frontend(names, &ends[1], &behind) ? &behind : &ends[1];
 
 	if (names_is_service(service))
 		names_endpoints(names, service,
 				&(struct service_ask){
-					.service = &service->thing,
+					.service = &service->kube_ref,
 					.port = service->word.port,
 					.have = {service == &behind ? !v6 : ip_is_set(&from[IPV4]),
 						 service == &behind ? v6 : ip_is_set(&from[IPV6])},
 					.elsewhere = true,
 					.udp = ends[1].word.udp,
 				},
-				&arena, &(struct why){.n = 0}, &ways);
-	v6 = ways.n ? !ip_is_v4(&ways.of[0].ip) : v6;
+				&arena, &(struct why){.n = 0}, &paths);
+	v6 = paths.n ? !ip_is_v4(&paths.of[0].ip) : v6;
 	add_place(ret, &from[v6], "", false);
 	if (ip_is_set(&to[v6]))
 		add_place(ret, &to[v6], ends[1].word.port, ends[1].word.udp);
 	/* Two Nodes can have one address. */
 	for (size_t i = 0; i < ret->n; i++) {
-		const char *node =
-			ends[i].thing.kind == THING_NODE ? ends[i].thing.name : ends[i].node;
+		const char *node = ends[i].kube_ref.kind == KUBE_REF_NODE ? ends[i].kube_ref.name
+									  : ends[i].node;
 
 		ret->of[i].named =
 			text_copy(ret->of[i].node, sizeof(ret->of[i].node), node) && *node;
 	}
-	for (const struct service_endpoint *e = ways.of; e < ways.of + ways.n; e++)
+	for (const struct service_endpoint *e = paths.of; e < paths.of + paths.n; e++)
 		add_place(ret, &e->ip, e->port ? arena_printf(&arena, "%u", e->port) : "", e->udp);
 	if (service == &behind)
 		ret->service = ret->of[1];
-	else if (ways.port)
-		text_add(&TEXT(ret->service.port), "%u%s", ways.port, ways.of[0].udp ? "/udp" : "");
+	else if (paths.port)
+		text_add(&TEXT(ret->service.port), "%u%s", paths.port,
+			 paths.of[0].udp ? "/udp" : "");
 	if (service != &behind)
-		ret->service.ip = ways.ip;
+		ret->service.ip = paths.ip;
 	arena_fini(&arena);
 }
 
 /* The word that means the same in any namespace. */
 static void print_word(const struct names_end *e, const char *word)
 {
-	char name[THING_SIZE];
+	char name[KUBE_REF_SIZE];
 
 	if (ip_is_set(&e->word.ip) || ip_is_set(&e->address) || (e->outside && !e->alias[0]))
 		printf(" %s", word);
 	else
-		printf(" %s%s", thing_format(&e->thing, name), word + strcspn(word, ":"));
+		printf(" %s%s", kube_ref_format(&e->kube_ref, name), word + strcspn(word, ":"));
 }
 
 static bool is_far(const struct place *from, const struct place *to)
@@ -239,12 +241,13 @@ static void print_watch(const struct place *from, const struct place *to)
 /* The node of one endpoint also watches the packets that NAT on the sender's node sends there. */
 static void print_service(struct places *all, const struct ip *sender)
 {
-	const bool door = ip_eq(&all->service.ip, &all->of[1].ip);
+	const bool frontend = ip_eq(&all->service.ip, &all->of[1].ip);
 	struct place from = all->of[0];
 	const struct place *p = &all->of[1];
 
 	from.ip = *sender;
-	if (!*all->service.port || ip_is_loopback(&all->service.ip) || (door && is_far(&from, p)))
+	if (!*all->service.port || ip_is_loopback(&all->service.ip) ||
+	    (frontend && is_far(&from, p)))
 		return;
 	while (p < all->of + all->n - 1 && !is_far(&from, p))
 		p++;
@@ -257,11 +260,12 @@ static bool is_pending(const struct names_end *service)
 {
 	_cleanup_(arena_fini) struct arena arena = {0};
 
-	return service_is_pending(service->facts, &service->thing, &arena, &(struct why){.n = 0});
+	return service_is_pending(service->facts, &service->kube_ref, &arena,
+				  &(struct why){.n = 0});
 }
 
 /* A client outside gets to a Service by its load balancer, or else by a NodePort. */
-static bool find_door(const struct names_end *service, char ret[FACT_VALUE_SIZE])
+static bool find_frontend(const struct names_end *service, char ret[FACT_VALUE_SIZE])
 {
 	const char *protocol = service->word.udp ? "/UDP" : "/TCP";
 	char own[IP_STRLEN];
@@ -291,7 +295,7 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 	static struct names_end ends[2];
 	struct names *names = names_new(o);
 	struct places all = {.n = 0};
-	char door[FACT_VALUE_SIZE] = "";
+	char frontend[FACT_VALUE_SIZE] = "";
 	struct ip sender;
 	struct err err;
 	bool outside;
@@ -319,9 +323,9 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 			putchar('\n');
 			return 0;
 		}
-		if (!ip_is_set(&ends[1].address) && find_door(&ends[1], door)) {
+		if (!ip_is_set(&ends[1].address) && find_frontend(&ends[1], frontend)) {
 			memset(ends, 0, sizeof(ends));
-			return where_tell(o, space, (char *[]){words[0], door});
+			return where_tell(o, space, (char *[]){words[0], frontend});
 		}
 		fprintf(stderr,
 			"%s is outside of the cluster, and a cluster IP is only for pods and "

@@ -54,7 +54,7 @@ static void tell(struct why *w, struct follow *r)
 static int follow_found(struct names_end ends[2], const struct ip *ip, const char *port, bool udp,
 			struct follow *r)
 {
-	struct thing_word word = {*ip, .udp = udp};
+	struct kube_ref_word word = {*ip, .udp = udp};
 
 	text_copy(word.port, sizeof(word.port), port);
 	memset(&ends[1], 0, offsetof(struct names_end, facts) + 1);
@@ -77,16 +77,17 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 
 	if (to->outside)
 		return n;
-	n.kind = to->thing.kind == THING_NODE ? LOOKUP_NODE : LOOKUP_SERVICE;
+	n.kind = to->kube_ref.kind == KUBE_REF_NODE ? LOOKUP_NODE : LOOKUP_SERVICE;
 	if ((n.kind == LOOKUP_NODE ? !to->word.port[0] : !in_pod) ||
-	    (to->thing.kind == THING_POD && (!n.name || !strstr(n.name, ".svc"))))
+	    (to->kube_ref.kind == KUBE_REF_POD && (!n.name || !strstr(n.name, ".svc"))))
 		n.name = NULL;
 	else if (names_is_service(to) && !n.name && !n.policy[0] &&
 		 (!ip_is_set(&to->address) || to->word.udp))
-		n.name = arena_printf(&r->arena, "%s.%s.svc", to->thing.name, to->thing.space);
+		n.name =
+			arena_printf(&r->arena, "%s.%s.svc", to->kube_ref.name, to->kube_ref.space);
 	if (names_is_service(to) && ends[0].node[0] &&
-	    strcmp(ends[0].thing.space, to->thing.space) != 0)
-		n.space = arena_strdup(&r->arena, to->thing.space);
+	    strcmp(ends[0].kube_ref.space, to->kube_ref.space) != 0)
+		n.space = arena_strdup(&r->arena, to->kube_ref.space);
 	n.meant = names_is_service(to)	 ? names_service_ip(to, v6)
 		  : ip_is_set(&internal) ? internal
 					 : to->ip[v6];
@@ -94,10 +95,10 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 }
 
 /* If the cluster's DNS gets the queries, it is its turn to ask. Else its node must watch. */
-static const char *next_way(const struct lookup_name *n, const struct ip *server, bool udp,
-			    const char *port, struct follow *r)
+static const char *next_path(const struct lookup_name *n, const struct ip *server, bool udp,
+			     const char *port, struct follow *r)
 {
-	const struct hop *verdict = why_verdict(n->way);
+	const struct hop *verdict = why_verdict(n->path);
 
 	if (n->kind == LOOKUP_OUTSIDE && r->endpoint &&
 	    (verdict->judged || verdict->result == HOP_OK))
@@ -116,15 +117,15 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
 	const bool in_pod = r->n_words == 2 && !route_link_with(from);
 	const char *space = !in_pod && ends[0].node[0] && !*names_dns_policy(&ends[0], &r->arena)
-				    ? ends[0].thing.space
+				    ? ends[0].kube_ref.space
 				    : NULL;
-	const struct thing_word word = ends[1].word;
+	const struct kube_ref_word word = ends[1].word;
 	struct lookup_name n = name_of(ends, in_pod || space || (ends[0].node[0] && r->typed), r);
 	struct text facts = {arena_array(&r->arena, char, REPORT_SIZE), REPORT_SIZE};
 	struct why *story = r->story ? r->story : arena_new(&r->arena, struct why);
-	_cleanup_(pod_close) struct pod pod = {.fd = -1};
+	_cleanup_(pod_netns_close) struct pod_netns pod = {.fd = -1};
 	const char *alias = names_alias(&ends[1], &r->arena);
-	struct thing member, service;
+	struct kube_ref member, service;
 	struct ip found;
 	bool udp;
 	int code;
@@ -147,23 +148,23 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	if (r->raw)
 		fputs(facts.buf, stdout);
 	if (lookup_is_unknown(facts.buf) && !names_is_service(&ends[1]) &&
-	    thing_member(n.name, ends[0].thing.space, &member, &service))
+	    kube_ref_member(n.name, ends[0].kube_ref.space, &member, &service))
 		n.member = member_explain(names_member(r->names, &member, &service), &member,
 					  &service, &r->arena);
 	found = lookup_suspect(facts.buf, &udp);
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);
-		n.way = r->story;
-		n.by_service = n.way && names_is_service(&ends[1]);
+		n.path = r->story;
+		n.by_service = n.path && names_is_service(&ends[1]);
 		if (n.by_service)
-			r->next = next_way(&n, &found, udp, word.port, r);
+			r->next = next_path(&n, &found, udp, word.port, r);
 	}
 	found = lookup_stranger(facts.buf, &n.meant);
 	if (ip_is_set(&found) && text_number(word.port)) {
 		const struct review_flow flow = r->flow;
 
 		follow_found(ends, &found, word.port, word.udp, r);
-		n.way = r->story, r->flow = flow;
+		n.path = r->story, r->flow = flow;
 	}
 	story->head = story->head ? story->head : alias;
 	found = lookup_judge(facts.buf, &n, &r->arena, story);
@@ -184,7 +185,8 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 {
 	const bool goes_on =
 		!ends[1].outside && (r->n_words == 1 || !follow_is_elsewhere(&ends[0], &r->arena));
-	const struct thing *for_pings = ends[1].for_pings && r->behind ? &r->behind->thing : NULL;
+	const struct kube_ref *for_pings =
+		ends[1].for_pings && r->behind ? &r->behind->kube_ref : NULL;
 	const char *host = NULL, *proxy = names_proxy(ends, r->typed, &r->arena, &host);
 	int code;
 
@@ -255,7 +257,7 @@ static int find_and_follow(struct names_end ends[2], struct follow *r)
 		code = names_find(names, &ends[i],
 				  i == 0 || (r->watch && ip_is_set(&ends[i].word.ip)),
 				  &TEXT(complaint));
-	if (code == 0 && !r->watch && names_find_door(names, &ends[1], &behind))
+	if (code == 0 && !r->watch && names_find_frontend(names, &ends[1], &behind))
 		r->behind = &behind;
 	r->names = names;
 	arena_init(&r->arena, 0);
@@ -286,7 +288,7 @@ int why_main(int argc, char *argv[])
 	static struct names_end ends[2];
 	struct follow r = {.raw = opts_take(&argc, argv, "facts")};
 	const char *typed = NULL;
-	char host[THING_NAME_SIZE] = "";
+	char host[KUBE_REF_NAME_SIZE] = "";
 	struct opts o;
 	struct err err;
 	int n;
@@ -304,9 +306,9 @@ int why_main(int argc, char *argv[])
 	if (n > 2)
 		return follow_usage("this is one address too many: ", argv[o.n_read + 2]);
 	for (int i = 0; i < n; i++) {
-		struct thing_word *w = &ends[2 - n + i].word;
+		struct kube_ref_word *w = &ends[2 - n + i].word;
 
-		if (thing_read(argv[o.n_read + i], w, &err) < 0)
+		if (kube_ref_read(argv[o.n_read + i], w, &err) < 0)
 			return follow_usage(err.text, NULL);
 		/* NodeLocal DNSCache listens in 169.254.0.0/16. */
 		if (ip_is_set(&w->ip) && !ip_is_global_unicast(&w->ip) &&

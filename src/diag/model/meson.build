@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 diag_model_sources = files(
 	'facts_table.c',
-	'thing.c',
+	'kube_ref.c',
 )

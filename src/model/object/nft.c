@@ -44,10 +44,10 @@ static const char *table_label(const void *o)
 {
 	const enum nft_role role = ((const struct nft_table *)o)->role;
 
-	return role == NFT_ROLE_GUARD || role == NFT_ROLE_SEAL ? "guard"
-	       : role == NFT_ROLE_HOSTPORTS		       ? "hostport"
-	       : role == NFT_ROLE_POLICY		       ? "policy"
-							       : "fw_table";
+	return role == NFT_ROLE_GUARD || role == NFT_ROLE_LEAK_GUARD ? "guard"
+	       : role == NFT_ROLE_HOSTPORTS			     ? "hostport"
+	       : role == NFT_ROLE_POLICY			     ? "policy"
+								     : "fw_table";
 }
 
 const struct object_row object_nft_table_row = {

@@ -47,7 +47,7 @@ struct object_row {
 extern const struct object_row object_link_row, object_sysctl_row, object_addr_row, object_port_row,
 	object_neigh_row, object_fdb_row, object_route_row, object_nft_table_row,
 	object_nft_set_row, object_nft_element_row, object_nft_chain_row, object_fw_chain_row,
-	object_envfile_row, object_wg_peer_row, object_witness_row;
+	object_envfile_row, object_wg_peer_row, object_liveness_route_row;
 
 /* For the rows. */
 int row_cmp_number(uint64_t a, uint64_t b);

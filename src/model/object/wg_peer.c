@@ -22,16 +22,16 @@ struct ip wg_peer_relay_address(const struct cidr *subnet)
 	return ip_from_v4(ip_to_v4(&all.ip) + 1);
 }
 
-bool wg_peer_has_way(const struct wg_peer *p, enum wg_way way)
+bool wg_peer_has_path(const struct wg_peer *p, enum wg_path path)
 {
-	return way == WG_WAY_PUBLISHED || (way == WG_WAY_HOUSE ? p->house : p->relay);
+	return path == WG_PATH_PUBLISHED || (path == WG_PATH_HOUSE ? p->house : p->relay);
 }
 
 struct ip wg_peer_endpoint(const struct wg_peer *p)
 {
-	if (p->way == WG_WAY_PUBLISHED || !wg_peer_has_way(p, p->way))
+	if (p->path == WG_PATH_PUBLISHED || !wg_peer_has_path(p, p->path))
 		return p->endpoint;
-	return ip_from_v4(p->way == WG_WAY_HOUSE ? p->house : p->relay);
+	return ip_from_v4(p->path == WG_PATH_HOUSE ? p->house : p->relay);
 }
 
 bool wg_peer_same_endpoint(const struct wg_peer *a, const struct wg_peer *b)

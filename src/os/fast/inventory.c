@@ -32,7 +32,7 @@ static bool role_of(const struct devmap *devs, const struct nl_link *l, enum fas
 				     : FAST_PORT;
 	return *ret != FAST_PORT ||
 	       (l->master && l->master == devs->dev[DEV_BRIDGE].ifindex &&
-		!text_begins(l->name, CLEANUP_LINK) && !text_begins(l->name, PORT_STANDIN));
+		!text_begins(l->name, CLEANUP_LINK) && !text_begins(l->name, PORT_PROBE_VETH));
 }
 
 static int on_link(void *arg, const struct nl_msg *m)

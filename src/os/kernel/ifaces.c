@@ -284,7 +284,7 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	return 0;
 }
 
-static int on_way(void *arg, const struct nl_msg *m)
+static int on_path(void *arg, const struct nl_msg *m)
 {
 	struct nl_bytes hops;
 
@@ -302,7 +302,7 @@ void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s)
 			continue;
 		for (unsigned n = 0; n < SAMPLES_MAX && segment_sample(s, i, &ip); n++) {
 			struct nl_buf b = kernel_tx(os);
-			struct host_route way = {0};
+			struct host_route path = {0};
 			struct nl_ack ack;
 
 			nl_lookup_ask(&b,
@@ -312,9 +312,9 @@ void kernel_ifaces_segment(struct os *os, uint32_t ifindex, struct segment *s)
 				      nlsock_seq(&os->request));
 			/* An error says that there is no way. Another type is an address of
 			 * ours. */
-			if (nlsock_request(&os->request, &b, on_way, &way, &ack) < 0 ||
-			    way.unicast) {
-				s->routes[i].on_link = way.on_link && way.ifindex == ifindex;
+			if (nlsock_request(&os->request, &b, on_path, &path, &ack) < 0 ||
+			    path.unicast) {
+				s->routes[i].on_link = path.on_link && path.ifindex == ifindex;
 				break;
 			}
 		}

@@ -15,7 +15,7 @@ static const struct {
 	[OBJECT_SYSCTL] = {kinds_sysctl_dump, kinds_sysctl_apply},
 	[OBJECT_ADDR] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_PORT] = {kinds_port_dump, kinds_port_apply},
-	[OBJECT_WITNESS] = {kinds_witness_dump, kinds_witness_apply},
+	[OBJECT_LIVENESS_ROUTE] = {kinds_liveness_route_dump, kinds_liveness_route_apply},
 	[OBJECT_NEIGH] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_FDB] = {kinds_rt_dump, kinds_rt_apply},
 	[OBJECT_WG_PEER] = {kinds_wg_peer_dump, kinds_wg_peer_apply},
@@ -77,8 +77,8 @@ int kernel_dump(struct os *os, const struct os_dump *what, struct os_taken *ret_
 {
 	struct kernel_dump d = {.os = os, .what = what};
 	/* A new pod waits for such a dump, so it asks the kernel as little as it can. */
-	const bool elements =
-		!(what->kinds & ~(OBJECT_BIT(OBJECT_NFT_ELEMENT) | OBJECT_BIT(OBJECT_WITNESS)));
+	const bool elements = !(what->kinds & ~(OBJECT_BIT(OBJECT_NFT_ELEMENT) |
+						OBJECT_BIT(OBJECT_LIVENESS_ROUTE)));
 	int r = elements && os->roles_known ? 0 : kernel_roles(os, err);
 
 	if (r == 0 && (what->kinds & (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN))))

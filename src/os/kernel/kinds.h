@@ -33,9 +33,9 @@ typedef int kinds_dump_fn(struct kernel_dump *d, struct err *err);
 typedef int kinds_apply_fn(struct kernel_apply *run, size_t first, size_t end, struct err *err);
 
 kinds_dump_fn kinds_link_dump, kinds_port_dump, kinds_rt_dump, kinds_sysctl_dump,
-	kinds_envfile_dump, kinds_firewall_dump, kinds_wg_peer_dump, kinds_witness_dump;
+	kinds_envfile_dump, kinds_firewall_dump, kinds_wg_peer_dump, kinds_liveness_route_dump;
 kinds_apply_fn kinds_link_apply, kinds_port_apply, kinds_rt_apply, kinds_sysctl_apply,
-	kinds_envfile_apply, kinds_firewall_apply, kinds_wg_peer_apply, kinds_witness_apply;
+	kinds_envfile_apply, kinds_firewall_apply, kinds_wg_peer_apply, kinds_liveness_route_apply;
 
 /* link.wireguard is not in rtnetlink's messages. `old` NULL = the link is new. */
 int kinds_wg_link_read(struct os *os, struct link *l, struct err *err);

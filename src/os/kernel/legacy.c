@@ -266,13 +266,13 @@ static void run_target(const struct legacy_table *t, size_t at, struct fw_packet
 	}
 }
 
-static size_t offset_of(const struct legacy_table *t, const struct fw_fate_rule *rule)
+static size_t offset_of(const struct legacy_table *t, const struct fw_verdict_rule *rule)
 {
 	return (size_t)((const uint8_t *)rule->bytes - t->entries);
 }
 
-void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, struct fw_packet *p,
-		struct fw_act *ret)
+void legacy_run(const struct legacy_table *t, const struct fw_verdict_rule *rule,
+		struct fw_packet *p, struct fw_act *ret)
 {
 	const struct head h = head_at(t, offset_of(t, rule));
 
@@ -282,14 +282,14 @@ void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, s
 		run_target(t, offset_of(t, rule), p, ret);
 }
 
-const char *legacy_target(const struct legacy_table *t, const struct fw_fate_rule *rule)
+const char *legacy_target(const struct legacy_table *t, const struct fw_verdict_rule *rule)
 {
 	const struct head h = head_at(t, offset_of(t, rule));
 
 	return ((const struct xt_entry_target *)(const void *)(h.at + h.target))->u.user.name;
 }
 
-uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule)
+uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_rule *rule)
 {
 	return head_at(t, offset_of(t, rule)).n_packets;
 }
@@ -304,10 +304,10 @@ static size_t find_chain(const struct legacy_table *t, const char *chain)
 	return at;
 }
 
-const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char *chain,
-					struct arena *a)
+const struct fw_verdict_rule *legacy_rules(const struct legacy_table *t, const char *chain,
+					   struct arena *a)
 {
-	const struct fw_fate_rule *first = NULL, **end = &first;
+	const struct fw_verdict_rule *first = NULL, **end = &first;
 	size_t at = SIZE_MAX, policy = SIZE_MAX;
 
 	for (size_t i = 0; i < LEGACY_HOOKS; i++) {
@@ -321,12 +321,12 @@ const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char
 	/* The last entry of a chain is its policy, or a RETURN that nobody wrote. */
 	for (uint64_t n = 1; at < t->size_bytes && at != policy; n++) {
 		const size_t size = head_at(t, at).next;
-		struct fw_fate_rule *rule;
+		struct fw_verdict_rule *rule;
 
 		if (at + size >= t->size_bytes || name_at(t, at + size))
 			break;
-		rule = arena_new(a, struct fw_fate_rule);
-		*rule = (struct fw_fate_rule){NULL, chain, n, t->entries + at, size};
+		rule = arena_new(a, struct fw_verdict_rule);
+		*rule = (struct fw_verdict_rule){NULL, chain, n, t->entries + at, size};
 		*end = rule;
 		end = &rule->next;
 		at += size;
@@ -394,7 +394,7 @@ static void each_rule(void *table, const char *chain, fw_rule_fn *fn, void *arg)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
 
-	for (const struct fw_fate_rule *r = legacy_rules(table, chain, &a); r; r = r->next) {
+	for (const struct fw_verdict_rule *r = legacy_rules(table, chain, &a); r; r = r->next) {
 		struct fw_rule rule;
 		struct fw_step step;
 

@@ -9,7 +9,7 @@
  */
 
 #include "base/arena.h"
-#include "model/fw_fate.h"
+#include "model/fw_verdict.h"
 #include "os/kernel/ops.h"
 
 /* Calls `fn` with an OBJECT_FW_CHAIN (FW_OWNER_LEGACY) for each of flannel's chains, and for
@@ -30,7 +30,7 @@ struct legacy_span {
 /* Adds the rules that exempt the pods of this network from masquerading (model/fw_exempt.h). */
 void legacy_exemptions(const char *proc, const struct cidr *pods, struct fw_exemptions *found);
 
-/* ---- for os/nft/fates.h ---- */
+/* ---- for os/nft/fw_eval.h ---- */
 
 #define LEGACY_HOOKS 5				     /* NF_INET_NUMHOOKS */
 extern const char *const legacy_hooks[LEGACY_HOOKS]; /* "PREROUTING" "INPUT" … */
@@ -53,13 +53,13 @@ const char *legacy_owner(const struct legacy_table *t);
 bool legacy_policy(const struct legacy_table *t, unsigned hook, bool *ret_drops,
 		   uint64_t *ret_n_packets);
 /* The rules borrow `chain`. */
-const struct fw_fate_rule *legacy_rules(const struct legacy_table *t, const char *chain,
-					struct arena *a);
-void legacy_run(const struct legacy_table *t, const struct fw_fate_rule *rule, struct fw_packet *p,
-		struct fw_act *ret);
+const struct fw_verdict_rule *legacy_rules(const struct legacy_table *t, const char *chain,
+					   struct arena *a);
+void legacy_run(const struct legacy_table *t, const struct fw_verdict_rule *rule,
+		struct fw_packet *p, struct fw_act *ret);
 /* The name of its target; "" = a verdict or a jump. */
-const char *legacy_target(const struct legacy_table *t, const struct fw_fate_rule *rule);
+const char *legacy_target(const struct legacy_table *t, const struct fw_verdict_rule *rule);
 /* How many have matched the rule so far. */
-uint64_t legacy_packets(const struct legacy_table *t, const struct fw_fate_rule *rule);
+uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_rule *rule);
 
 #endif

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "os/net/call.h"
 
-void call_begin(struct call *call, struct call **list, void (*free)(struct call *call))
+void call_begin(struct call_request *call, struct call_request **list,
+		void (*free)(struct call_request *call))
 {
 	call->free = free;
 	call->at = list;
@@ -11,7 +12,7 @@ void call_begin(struct call *call, struct call **list, void (*free)(struct call 
 	*list = call;
 }
 
-void call_over(struct call *call)
+void call_over(struct call_request *call)
 {
 	if (!call->at)
 		return;
@@ -23,18 +24,18 @@ void call_over(struct call *call)
 		h2_cancel(TAKE_PTR(call->stream));
 }
 
-void call_enter(struct call *call)
+void call_enter(struct call_request *call)
 {
 	call->depth++;
 }
 
-void call_leave(struct call *call)
+void call_leave(struct call_request *call)
 {
 	if (--call->depth == 0 && !call->at)
 		call->free(call);
 }
 
-void call_cancel(struct call *call)
+void call_cancel(struct call_request *call)
 {
 	if (!call)
 		return;
@@ -43,8 +44,8 @@ void call_cancel(struct call *call)
 	call_leave(call);
 }
 
-void call_all_broken(struct call *list)
+void call_all_broken(struct call_request *list)
 {
-	for (struct call *call = list; call; call = call->next)
+	for (struct call_request *call = list; call; call = call->next)
 		call->stream = NULL;
 }

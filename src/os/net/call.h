@@ -3,31 +3,32 @@
 #define OS_NET_CALL_H
 /* A request to etcd or the Kubernetes API server: what both clients need to keep track of it.
  *
- * The owner's struct begins with a struct call. A request may end, or be cancelled, in any of its
+ * The owner's struct begins with a struct call_request. A request may end, or be cancelled, in any of its
  * own callbacks; it is freed when the last of them has returned.
  */
 
 #include "os/net/h2.h"
 
-struct call {
-	struct call *next, **at;  /* at: the pointer to this request; NULL = it is over */
-	struct h2_stream *stream; /* NULL = ended */
-	unsigned depth;		  /* how many of its callbacks are on the stack */
-	void (*free)(struct call *call);
+struct call_request {
+	struct call_request *next, **at; /* at: the pointer to this request; NULL = it is over */
+	struct h2_stream *stream;	 /* NULL = ended */
+	unsigned depth;			 /* how many of its callbacks are on the stack */
+	void (*free)(struct call_request *call);
 };
 
 /* Adds the request to a list. */
-void call_begin(struct call *call, struct call **list, void (*free)(struct call *call));
+void call_begin(struct call_request *call, struct call_request **list,
+		void (*free)(struct call_request *call));
 /* Takes the request out of the list and cancels its stream. The last call_leave() frees it. */
-void call_over(struct call *call);
+void call_over(struct call_request *call);
 /* To be called around each callback. */
-void call_enter(struct call *call);
-void call_leave(struct call *call);
+void call_enter(struct call_request *call);
+void call_leave(struct call_request *call);
 /* Ends the request without a callback. NULL is fine. */
-void call_cancel(struct call *call);
+void call_cancel(struct call_request *call);
 
 /* After the connection was lost, and all streams with it. Call it before any callback, because that
  * may cancel other requests. */
-void call_all_broken(struct call *list);
+void call_all_broken(struct call_request *list);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include "base/text.h"
 #include "os/kernel/culprit.h"
-#include "os/nft/fates.h"
+#include "os/nft/fw_eval.h"
 #include "os/nft/list.h"
 #include "wire/nft/rule.h"
 
@@ -160,8 +160,8 @@ static void each_rule(void *arg, const char *chain, fw_rule_fn *fn, void *fn_arg
 }
 
 /* What a chain at hook input does with the overlay's packets to this port. */
-static enum fw_result fate_of_outer(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
-				    uint16_t port)
+static enum fw_result verdict_of_outer(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
+				       uint16_t port)
 {
 	const struct fw_arrival *a = &rd->arrival;
 	struct fw_packet p = {.hook = FW_HOOK_INPUT,
@@ -175,12 +175,12 @@ static enum fw_result fate_of_outer(struct nft_foreign *rd, struct nft_foreign_c
 	if (a->protocol == IPPROTO_UDP && !port)
 		return FW_PASSES;
 	text_copy(p.iif, sizeof(p.iif), a->iif);
-	return fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+	return fw_eval_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 }
 
 /* What a chain at hook forward does with a packet between pods. `to` DEV_NONE: to the outside. */
-static enum fw_result fate_of_pods(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
-				   enum dev from, enum dev to)
+static enum fw_result verdict_of_pods(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
+				      enum dev from, enum dev to)
 {
 	const struct ip pod = cidr_last(&rd->networks[v6]);
 	struct fw_packet p = {.hook = FW_HOOK_FORWARD,
@@ -189,20 +189,21 @@ static enum fw_result fate_of_pods(struct nft_foreign *rd, struct nft_foreign_ch
 			      .saddr = pod,
 			      .daddr = to ? pod : (struct ip){{0}},
 			      .protocol = IPPROTO_TCP,
-			      .port = FW_FATE_PLAIN_PORT};
+			      .port = FW_VERDICT_PLAIN_PORT};
 
 	text_copy(p.iif, sizeof(p.iif), rd->dev[from]);
 	text_copy(p.oif, sizeof(p.oif), rd->dev[to ? to : DEV_UPLINK]);
-	return fates_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
+	return fw_eval_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 }
 
 static bool drops_outer(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6)
 {
 	const struct fw_arrival *a = &rd->arrival;
-	const enum fw_result now = fate_of_outer(rd, f, v6, a->port[v6]);
+	const enum fw_result now = verdict_of_outer(rd, f, v6, a->port[v6]);
 
 	if (a->next_port[v6] && now != FW_DROPS)
-		f->chain.closes_next_port |= fate_of_outer(rd, f, v6, a->next_port[v6]) == FW_DROPS;
+		f->chain.closes_next_port |=
+			verdict_of_outer(rd, f, v6, a->next_port[v6]) == FW_DROPS;
 	return now != FW_PASSES;
 }
 
@@ -213,8 +214,8 @@ static void find_closed_devs(struct nft_foreign *rd, struct nft_foreign_chain *f
 
 	for (size_t i = 0; i < ARRAY_SIZE(devs); i++) {
 		if (rd->dev[devs[i]][0] &&
-		    (fate_of_pods(rd, f, v6, DEV_BRIDGE, devs[i]) == FW_DROPS ||
-		     fate_of_pods(rd, f, v6, devs[i], DEV_BRIDGE) == FW_DROPS))
+		    (verdict_of_pods(rd, f, v6, DEV_BRIDGE, devs[i]) == FW_DROPS ||
+		     verdict_of_pods(rd, f, v6, devs[i], DEV_BRIDGE) == FW_DROPS))
 			f->chain.closed_devs |= 1u << devs[i];
 	}
 }
@@ -237,7 +238,7 @@ static bool drops_ours(struct nft_foreign *rd, struct nft_foreign_chain *f, bool
 	if (rd->arrival.moves)
 		find_closed_devs(rd, f, v6);
 	for (size_t i = 0; i < ARRAY_SIZE(links) && !f->chain.drops_unprobed; i++) {
-		const enum fw_result result = fate_of_pods(rd, f, v6, links[i][0], links[i][1]);
+		const enum fw_result result = verdict_of_pods(rd, f, v6, links[i][0], links[i][1]);
 
 		drops |= result != FW_PASSES;
 		f->chain.drops_unprobed = i > 0 && result == FW_DROPS;

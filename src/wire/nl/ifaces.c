@@ -24,7 +24,7 @@ int nl_ifaces_iface(const struct nl_msg *m, struct iface *ret)
 
 	if (r != 0)
 		return r;
-	if (text_begins(l.name, PORT_STANDIN))
+	if (text_begins(l.name, PORT_PROBE_VETH))
 		return 1;
 	*ret = (struct iface){
 		.ifindex = l.ifindex,

@@ -18,7 +18,7 @@ int nl_port_decode(const struct nl_msg *m, const struct devmap *map, struct nl_p
 
 	if (r != 0)
 		return r;
-	if (text_begins(l.name, PORT_STANDIN))
+	if (text_begins(l.name, PORT_PROBE_VETH))
 		return 1;
 	on = l.master && l.master == map->dev[DEV_BRIDGE].ifindex;
 	ret->port = (struct port){

@@ -5,7 +5,7 @@
 #include <linux/rtnetlink.h>
 #include <string.h>
 
-#include "wire/nl/witness.h"
+#include "wire/nl/liveness_route.h"
 
 #define LOCAL                                                                            \
 	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
@@ -72,8 +72,8 @@ static void route_news(const struct nl_msg *m, const struct nl_watch *w, struct 
 	if (!nl_header(m, &head, sizeof(head), &attrs) || (head.rtm_flags & RTM_F_CLONED))
 		return;
 	if (head.rtm_table != RT_TABLE_MAIN) {
-		if (nl_witness_decode(m, &w->ours, &(struct nl_witness){0}) == 0)
-			news->kinds = OBJECT_BIT(OBJECT_WITNESS);
+		if (nl_liveness_route_decode(m, &w->ours, &(struct nl_liveness_route){0}) == 0)
+			news->kinds = OBJECT_BIT(OBJECT_LIVENESS_ROUTE);
 		news->uplink = w->host_routes && head.rtm_table != RT_TABLE_LOCAL;
 		return;
 	}

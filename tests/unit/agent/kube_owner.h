@@ -82,7 +82,7 @@ static inline void on_event(void *arg, const struct event *ev)
 	case EVENT_BRIDGE:
 	case EVENT_NOTICE:
 	case EVENT_MEASURED:
-	case EVENT_PODWAY:
+	case EVENT_FORWARD_PROBE:
 	case EVENT_ECHO:
 	case EVENT_UNBOUND:
 	case EVENT_COMMAND:

@@ -5,7 +5,7 @@
  * fake_loop.h for time. Each test says what etcd answers and checks what was asked, told and waited
  * for. Included once in a program.
  */
-#include "agent/etcd/own.h"
+#include "agent/etcd/own_lease.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -36,7 +36,7 @@ static struct {
 	struct source_conf source;
 	struct netconf net;
 	struct lease lease;
-	struct etcd_own *own;
+	struct own_lease *own;
 	char line[1000]; /* what was told, in words */
 	struct text told;
 } scene;
@@ -57,14 +57,14 @@ static inline void saw(const char *key, const char *value, int64_t mod_revision,
 {
 	const struct etcd_kv seen = kv(key, value, mod_revision, lease);
 
-	etcd_own_saw(scene.own, &seen);
+	own_lease_saw(scene.own, &seen);
 }
 
 static inline void saw_gone(const char *key, int64_t mod_revision)
 {
 	const struct etcd_kv seen = kv(key, "", mod_revision, 0);
 
-	etcd_own_saw_gone(scene.own, &seen);
+	own_lease_saw_gone(scene.own, &seen);
 }
 
 /* ---- the source ---- */
@@ -118,15 +118,15 @@ static inline void pass_backoff(unsigned n)
 static inline void lose_connection(void)
 {
 	etcd.up = false;
-	etcd_own_synced(scene.own, false);
+	own_lease_synced(scene.own, false);
 }
 
 static inline void start(void)
 {
 	etcd.up = true;
-	etcd_own_net(scene.own, &scene.net);
-	etcd_own_publish(scene.own, &(struct claim){scene.lease, .vni = 1});
-	etcd_own_synced(scene.own, true);
+	own_lease_net(scene.own, &scene.net);
+	own_lease_publish(scene.own, &(struct claim){scene.lease, .vni = 1});
+	own_lease_synced(scene.own, true);
 }
 
 /* From here on 10.5.77.0/24 is held, by etcd's lease 7, since revision 10. */
@@ -162,7 +162,7 @@ static inline int setup(void **state _unused_)
 	scene.lease.backend = BACKEND_VXLAN;
 	scene.lease.half[IPV4].mac = (struct mac){{2, 0, 0, 0, 0, 1}};
 	assert_true(ip_parse("192.168.0.1", &scene.lease.half[IPV4].public_ip));
-	scene.own = etcd_own_new(&(struct etcd_own_conf){
+	scene.own = own_lease_new(&(struct own_lease_conf){
 		.source = &scene.source,
 		.client = &etcd,
 		.from = FAKE_ETCD_FROM,
@@ -174,7 +174,7 @@ static inline int setup(void **state _unused_)
 
 static inline int teardown(void **state _unused_)
 {
-	etcd_own_free(scene.own);
+	own_lease_free(scene.own);
 	return scene.loop.timers || n_calls() ? -1 : 0;
 }
 

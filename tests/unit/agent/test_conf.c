@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-static int conf_of(const char *flag1, const char *flag2, struct brain_conf *ret, struct err *err)
+static int conf_of(const char *flag1, const char *flag2, struct planner_conf *ret, struct err *err)
 {
 	char name[] = "x", *argv[] = {name, strdup(flag1), strdup(flag2)};
 	struct opts o;
@@ -24,7 +24,7 @@ static int conf_of(const char *flag1, const char *flag2, struct brain_conf *ret,
 
 static void instances_differ(void **state)
 {
-	struct brain_conf plain, a, b, named;
+	struct planner_conf plain, a, b, named;
 	struct err err;
 
 	(void)state;
@@ -41,7 +41,7 @@ static void instances_differ(void **state)
 
 static void flags_mean_something(void **state)
 {
-	struct brain_conf c;
+	struct planner_conf c;
 	struct err err;
 
 	(void)state;
@@ -66,7 +66,7 @@ static void networks_as_people_type_them(void **state _unused_)
 {
 	char many[400] = "--no-masq=", shown[200] = "", buf[CIDR_STRLEN];
 	struct text t = TEXT(shown);
-	struct brain_conf c;
+	struct planner_conf c;
 	struct err err;
 
 	assert_int_equal(
@@ -107,7 +107,7 @@ static void bad_values_are_named(void **state)
 {
 	(void)state;
 	for (size_t i = 0; i < ARRAY_SIZE(bad); i++) {
-		struct brain_conf c;
+		struct planner_conf c;
 		struct err err;
 
 		assert_int_equal(conf_of(bad[i].flag, "--v=0", &c, &err), -EINVAL);

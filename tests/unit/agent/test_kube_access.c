@@ -326,7 +326,7 @@ static const struct {
 	 "--kubeconfig-file: DIR/config: user \"u\": token: not a valid bearer token"},
 };
 
-static void each_way(void **state _unused_)
+static void each_path(void **state _unused_)
 {
 	for (size_t i = 0; i < ARRAY_SIZE(modes); i++) {
 		char got[3000] = "", want[3000];
@@ -641,7 +641,7 @@ static void proxies(void **state _unused_)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test_setup_teardown(each_way, set_up, tear_down),
+		cmocka_unit_test_setup_teardown(each_path, set_up, tear_down),
 		cmocka_unit_test_setup_teardown(servers_are_learnt, set_up, tear_down),
 		cmocka_unit_test(no_file),
 		cmocka_unit_test_setup_teardown(strange_files, set_up, tear_down),

@@ -23,14 +23,14 @@ static char root[40], state_dir[60], run_dir[60], subnet_file[60], path[80], oth
 struct node {
 	struct opts opts;
 	struct loop *loop;
-	struct brain *brain;
+	struct planner *planner;
 	struct saved *saved;
 };
 
 static int setup(void **state)
 {
 	static struct node n;
-	const struct brain_conf conf = {.seed = 1, .audit_ms = 30000, .bridge_name = "cni0"};
+	const struct planner_conf conf = {.seed = 1, .audit_ms = 30000, .bridge_name = "cni0"};
 	char name[] = "x", *argv[] = {name, NULL};
 
 	strcpy(root, "/tmp/test_saved_XXXXXX");
@@ -41,13 +41,13 @@ static int setup(void **state)
 	snprintf(subnet_file, sizeof(subnet_file), "%s/subnet.env", root);
 	snprintf(path, sizeof(path), "%s/" SAVED_NAME, state_dir);
 	snprintf(other, sizeof(other), "%s/" SAVED_NAME, run_dir);
-	n = (struct node){.loop = loop_new(), .brain = brain_new(&conf)};
+	n = (struct node){.loop = loop_new(), .planner = planner_new(&conf)};
 	if (opts_parse(1, argv, &n.opts, NULL) < 0)
 		return -1;
 	n.opts.state_dir = state_dir;
 	n.opts.run_dir = run_dir;
 	n.opts.subnet_file = subnet_file;
-	n.saved = saved_new(n.loop, &n.opts, n.brain);
+	n.saved = saved_new(n.loop, &n.opts, n.planner);
 	*state = &n;
 	return 0;
 }
@@ -64,7 +64,7 @@ static int teardown(void **state)
 	char command[80];
 
 	end(n);
-	brain_free(n->brain);
+	planner_free(n->planner);
 	loop_free(n->loop);
 	snprintf(command, sizeof(command), "rm -r %s", root);
 	return system(command) == 0 ? 0 : -1;
@@ -75,7 +75,7 @@ static void tell(struct node *n, struct event ev)
 	struct update u;
 
 	ev.now_ms = loop_now_ms(n->loop);
-	step(n->brain, &ev, &u);
+	step(n->planner, &ev, &u);
 	saved_event(n->saved, &ev);
 }
 
@@ -225,16 +225,16 @@ static void nothing_half_known_is_kept(void **state)
 				   .own = {.state = OWN_LOST, .problem = "lost"}};
 
 	end(n);
-	n->saved = saved_new(n->loop, &n->opts, n->brain);
+	n->saved = saved_new(n->loop, &n->opts, n->planner);
 	tell_all(n);
 	end(n);
 	assert_int_equal(access(path, F_OK), -1); /* no lease of our own */
-	n->saved = saved_new(n->loop, &n->opts, n->brain);
+	n->saved = saved_new(n->loop, &n->opts, n->planner);
 	tell_own(n, 3600);
 	tell(n, lost);
 	end(n);
 	assert_int_equal(access(path, F_OK), -1);
-	n->saved = saved_new(n->loop, &n->opts, n->brain);
+	n->saved = saved_new(n->loop, &n->opts, n->planner);
 	tell_own(n, 3600);
 	end(n);
 	assert_int_equal(access(path, F_OK), 0);
@@ -323,7 +323,7 @@ static void in_the_run_directory_instead(void **state)
 	assert_int_equal(file_read(state_dir, text, sizeof(text), NULL), 0);
 	/* Where it can be written again, the other goes. */
 	assert_int_equal(file_remove(state_dir, NULL), 0);
-	n->saved = saved_new(n->loop, &n->opts, n->brain);
+	n->saved = saved_new(n->loop, &n->opts, n->planner);
 	tell_own(n, -1);
 	end(n);
 	assert_int_equal(access(path, F_OK), 0);

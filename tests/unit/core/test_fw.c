@@ -22,7 +22,7 @@ static struct cidr cidr(const char *text)
 
 /* Everything a want_input borrows. */
 struct setting {
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct netconf net;
 	struct lease own;
 	struct want_input in;

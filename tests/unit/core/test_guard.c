@@ -27,7 +27,7 @@ struct row {
 };
 
 struct scene {
-	struct brain_conf conf;
+	struct planner_conf conf;
 	struct netconf net;
 	struct uplink uplink;
 	struct peer peers[8];
@@ -163,7 +163,7 @@ static void none_while_somebody_sends_from_who_knows_where(void **state)
 
 static void its_name_is_no_other_table_s(void **state)
 {
-	struct brain_conf plain = {0}, x = {.instance = "x"}, peers = {.instance = "peers"};
+	struct planner_conf plain = {0}, x = {.instance = "x"}, peers = {.instance = "peers"};
 	char name[FW_NAME_SIZE], table[FW_NAME_SIZE];
 
 	(void)state;

@@ -30,9 +30,9 @@ static struct lease lease(const char *subnet, const char *ip, uint8_t backend)
 	return l;
 }
 
-static void assert_routes(const struct brain *b, const char *lines)
+static void assert_routes(const struct planner *pl, const char *lines)
 {
-	const struct netstate *want = brain_want(b);
+	const struct netstate *want = planner_want(pl);
 	char buf[1000] = "";
 	struct text t = TEXT(buf);
 
@@ -46,7 +46,7 @@ static void assert_routes(const struct brain *b, const char *lines)
 }
 
 /* `network_text` NULL: IPv4 is off. `words` NULL: nothing is lost. */
-static void assert_lost(struct brain *now, const char *network_text, const char *words)
+static void assert_lost(struct planner *now, const char *network_text, const char *words)
 {
 	struct netconf net = network(BACKEND_VXLAN);
 	char lost[600] = "";
@@ -56,14 +56,14 @@ static void assert_lost(struct brain *now, const char *network_text, const char 
 	assert_true(words ? strstr(lost, words) != NULL : !lost[0]);
 }
 
-/* From vxlan to host-gw: as if all nodes had changed, and the brain that is asked has not. */
+/* From vxlan to host-gw: as if all nodes had changed, and the planner that is asked has not. */
 static void another_backend(void **state _unused_)
 {
-	const struct brain_conf conf = {.seed = 1, .spread_threshold = 256, .audit_ms = 30000};
+	const struct planner_conf conf = {.seed = 1, .spread_threshold = 256, .audit_ms = 30000};
 	const struct netconf vxlan = network(BACKEND_VXLAN), host_gw = network(BACKEND_HOST_GW);
 	const struct lease own = lease("10.244.0.0/24", "192.168.0.1", BACKEND_VXLAN);
 	struct uplink uplink = {.ifindex = 2, .name = "eth0", .mtu_bytes = 1500, .up = true};
-	struct brain *now, *then;
+	struct planner *now, *then;
 
 	uplink.ip[IPV4] = uplink.public_ip[IPV4] = own.half[IPV4].public_ip;
 	uplink.has_public[IPV4] = true;
@@ -82,16 +82,16 @@ static void another_backend(void **state _unused_)
 	}
 	then = preview_new(now, &conf, &host_gw, &uplink, 100000);
 	assert_routes(then, "route 10.244.1.0/24 via 192.168.0.2 dev uplink\n");
-	assert_non_null(brain_sweep(then));
-	brain_free(then);
+	assert_non_null(planner_sweep(then));
+	planner_free(then);
 	then = preview_new(now, &conf, &vxlan, &uplink, 100000);
 	assert_routes(then, "route 10.244.1.0/24 via 10.244.1.0 dev overlay onlink\n");
 	assert_lost(then, "10.128.0.0/9", NULL);
 	assert_lost(then, "10.224.0.0/16", "10.244.0.0/24 of the node at 192.168.0.1");
 	assert_lost(then, "10.244.0.0/24", "10.244.1.0/24 of the node at 192.168.0.2");
 	assert_lost(then, NULL, "EnableIPv4 is off");
-	brain_free(then);
-	brain_free(now);
+	planner_free(then);
+	planner_free(now);
 }
 
 int main(void)

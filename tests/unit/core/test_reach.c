@@ -8,7 +8,7 @@
 #include <cmocka.h>
 
 #include "core/reach/cut_off.h"
-#include "core/reach/podway.h"
+#include "core/reach/forward_probe.h"
 
 #define NODES 200
 
@@ -82,7 +82,7 @@ static void the_address_depends_on_the_backend(void **state _unused_)
 }
 
 /* What lies between two nodes. */
-struct way {
+struct path {
 	uint32_t mtu_bytes, echo_max_bytes; /* 0 = no limit */
 	bool cut, node_cut;		    /* the overlay; the node's own address */
 	bool no_echo, no_udp;		    /* firewalls */
@@ -90,7 +90,7 @@ struct way {
 	bool bad_sums;			    /* by the network card */
 };
 
-static bool passes(const struct way *w, const struct reach_ask *ask, const struct ip *node)
+static bool passes(const struct path *w, const struct reach_ask *ask, const struct ip *node)
 {
 	if (ip_eq(&ask->to, node))
 		return !w->node_cut;
@@ -108,7 +108,7 @@ static bool passes(const struct way *w, const struct reach_ask *ask, const struc
 static const uint32_t mtu[IPV__COUNT] = {MTU, MTU - 20};
 
 /* Time passes. Returns how many packets were sent. */
-static size_t run(struct reach *p, const struct way *w, uint64_t *now_ms, uint64_t for_ms)
+static size_t run(struct reach *p, const struct path *w, uint64_t *now_ms, uint64_t for_ms)
 {
 	const uint64_t end_ms = *now_ms + for_ms;
 	size_t sent = 0;
@@ -142,7 +142,7 @@ static size_t run(struct reach *p, const struct way *w, uint64_t *now_ms, uint64
 static void what_answers_say(void **state _unused_)
 {
 	static const struct {
-		struct way before, fault;
+		struct path before, fault;
 		enum reach_state state;
 		enum reach_cause cause;
 		uint32_t mtu_bytes;
@@ -210,7 +210,7 @@ static void what_answers_say(void **state _unused_)
 		assert_int_equal(reach_mtu(&needs, &p.peers[0].subnet, needs.link_mtu_bytes[IPV4]),
 				 rows[i].mtu_bytes);
 		assert_int_equal(needs.sums, rows[i].sums);
-		run(&p, &(struct way){0}, &now_ms, 3 * MINUTE);
+		run(&p, &(struct path){0}, &now_ms, 3 * MINUTE);
 		assert_int_equal(reach_cause(&p.peers[0], now_ms), REACH_FINE);
 		reach_find_needs(&p, &needs);
 		assert_true(needs.measured);
@@ -228,12 +228,12 @@ static void only_pings_are_noticed_within_a_minute(void **state _unused_)
 
 		reach_forget(&p, mtu);
 		choose(&p, 0, NODES);
-		run(&p, &(struct way){0}, &now_ms, begin_ms);
+		run(&p, &(struct path){0}, &now_ms, begin_ms);
 		/* A fault begins at most one round before a packet meets it. */
-		run(&p, &(struct way){.only_pings = true}, &now_ms, 30000);
+		run(&p, &(struct path){.only_pings = true}, &now_ms, 30000);
 		for (size_t i = 0; i < p.n; i++)
 			assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_PINGS);
-		run(&p, &(struct way){0}, &now_ms, 23000);
+		run(&p, &(struct path){0}, &now_ms, 23000);
 		for (size_t i = 0; i < p.n; i++)
 			assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_FINE);
 	}
@@ -246,8 +246,8 @@ static void a_late_peer_gets_large_packets_at_once(void **state _unused_)
 
 	reach_forget(&p, mtu);
 	choose(&p, 0, 2);
-	run(&p, &(struct way){.cut = true}, &now_ms, 12000);
-	run(&p, &(struct way){.mtu_bytes = 1350}, &now_ms, MINUTE);
+	run(&p, &(struct path){.cut = true}, &now_ms, 12000);
+	run(&p, &(struct path){.mtu_bytes = 1350}, &now_ms, MINUTE);
 	assert_int_equal(p.peers[0].mtu_bytes, 1350);
 }
 
@@ -259,9 +259,9 @@ static void another_backend_need_not_report_expired_packets(void **state _unused
 
 	reach_forget(&p, mtu);
 	choose(&p, 0, 2);
-	run(&p, &(struct way){0}, &now_ms, MINUTE);
+	run(&p, &(struct path){0}, &now_ms, MINUTE);
 	reach_forget(&p, mtu);
-	run(&p, &(struct way){.only_pings = true}, &now_ms, 3 * MINUTE);
+	run(&p, &(struct path){.only_pings = true}, &now_ms, 3 * MINUTE);
 	assert_int_equal(reach_cause(&p.peers[0], now_ms), REACH_FINE);
 }
 
@@ -274,9 +274,9 @@ static void a_wall_is_noticed_within_a_minute_and_takes_no_readiness(void **stat
 	reach_forget(&p, mtu);
 	choose(&p, 0, NODES);
 	/* A new peer is chosen at most one round after its lease has come. */
-	run(&p, &(struct way){.cut = true}, &now_ms, 15000);
+	run(&p, &(struct path){.cut = true}, &now_ms, 15000);
 	assert_int_equal(now_ms, 16000);
-	run(&p, &(struct way){.cut = true}, &now_ms, 1);
+	run(&p, &(struct path){.cut = true}, &now_ms, 1);
 	for (size_t i = 0; i < p.n; i++) {
 		assert_int_equal(reach_cause(&p.peers[i], now_ms), REACH_WALLED);
 		reach_heard(&p, &p.peers[i].to, now_ms);
@@ -302,7 +302,7 @@ static uint64_t run_bad_card(struct reach *p, uint64_t *now_ms, uint64_t for_ms)
 		const bool software = p->sums == LINK_SUMS_SOFTWARE;
 		const uint64_t before_ms = *now_ms;
 
-		run(p, &(struct way){.bad_sums = !software}, now_ms, 1);
+		run(p, &(struct path){.bad_sums = !software}, now_ms, 1);
 		lost_ms += software ? 0 : *now_ms - before_ms;
 	}
 	return lost_ms;
@@ -324,7 +324,7 @@ static void the_card_is_tried_again(void **state _unused_)
 	assert_int_equal(reach_cause(&p.peers[0], now_ms), REACH_FINE);
 	/* Another card. */
 	reach_forget(&p, mtu);
-	run(&p, &(struct way){0}, &now_ms, MINUTE);
+	run(&p, &(struct path){0}, &now_ms, MINUTE);
 	reach_find_needs(&p, &needs);
 	assert_int_equal(needs.sums, LINK_SUMS_ANY);
 	/* It is no better. */
@@ -333,7 +333,7 @@ static void the_card_is_tried_again(void **state _unused_)
 	assert_in_range(run_bad_card(&p, &now_ms, DAY), 250, 500);
 	/* Nobody answers: that proves nothing. */
 	reach_forget(&p, mtu);
-	run(&p, &(struct way){.no_udp = true}, &now_ms, MINUTE);
+	run(&p, &(struct path){.no_udp = true}, &now_ms, MINUTE);
 	assert_int_equal(p.sums, LINK_SUMS_SOFTWARE);
 }
 
@@ -341,7 +341,7 @@ static void the_card_is_tried_again(void **state _unused_)
  * peers. That includes those on a pod's way, each of which causes one between the nodes. */
 static void the_cost_is_limited(void **state _unused_)
 {
-	static const struct way ways[] = {
+	static const struct path paths[] = {
 		{0},
 		{.cut = true},
 		{.mtu_bytes = 1350},
@@ -353,8 +353,8 @@ static void the_cost_is_limited(void **state _unused_)
 		{.no_echo = true, .no_udp = true},
 	};
 
-	for (size_t i = 0; i < 2 * ARRAY_SIZE(ways); i++) {
-		const struct way *way = &ways[i / 2];
+	for (size_t i = 0; i < 2 * ARRAY_SIZE(paths); i++) {
+		const struct path *path = &paths[i / 2];
 		struct reach p = {.n = 0};
 		uint64_t now_ms = 1000;
 		uint16_t before;
@@ -362,14 +362,14 @@ static void the_cost_is_limited(void **state _unused_)
 
 		reach_forget(&p, mtu);
 		choose(&p, 0, NODES);
-		run(&p, i % 2 ? way : &(struct way){0}, &now_ms, MINUTE);
-		run(&p, way, &now_ms, 3 * MINUTE);
+		run(&p, i % 2 ? path : &(struct path){0}, &now_ms, MINUTE);
+		run(&p, path, &now_ms, 3 * MINUTE);
 		before = p.round;
-		sent = run(&p, way, &now_ms, 10 * MINUTE);
+		sent = run(&p, path, &now_ms, 10 * MINUTE);
 		print_message("row %zu: %d rounds, %zu packets\n", i, p.round - before, sent);
 		assert_in_range(p.round - before, 30, 45);
 		sent = sent * REACH_PEERS / p.n;
-		if (podway_peer(p.peers, p.n, false, true, now_ms))
+		if (forward_probe_peer(p.peers, p.n, false, true, now_ms))
 			sent += (size_t)(p.round - before) / 2 * 2 * IPV__COUNT;
 		assert_in_range(sent, 1, 600);
 	}
@@ -386,7 +386,7 @@ static void the_rest_follows(void **state _unused_)
 	choose(&p, 0, NODES);
 	reach_find_needs(&p, &needs);
 	assert_false(needs.measured);
-	run(&p, &(struct way){.mtu_bytes = 1350}, &now_ms, MINUTE);
+	run(&p, &(struct path){.mtu_bytes = 1350}, &now_ms, MINUTE);
 	reach_find_needs(&p, &needs);
 	assert_int_equal(needs.n, 2 * REACH_EACH_SIDE);
 	for (size_t i = 1; i < NODES; i++)
@@ -428,7 +428,7 @@ static void both_families_are_measured(void **state _unused_)
 	nodes[1].state[IPV6] = PEER_OK;
 	choose(&p, 0, NODES);
 	assert_int_equal(p.n, REACH_PEERS);
-	run(&p, &(struct way){.mtu_bytes = MTU - 10}, &now_ms, MINUTE);
+	run(&p, &(struct path){.mtu_bytes = MTU - 10}, &now_ms, MINUTE);
 	for (size_t i = 0; i < p.n; i++) {
 		const bool v6 = !ip_is_v4(&p.peers[i].to);
 
@@ -449,7 +449,7 @@ static void what_is_known_stays(void **state _unused_)
 	uint64_t now_ms = 1000;
 
 	choose(&p, 0, 2);
-	run(&p, &(struct way){0}, &now_ms, 1);
+	run(&p, &(struct path){0}, &now_ms, 1);
 	choose(&p, 0, 5);
 	assert_int_equal(p.n, 4);
 	for (size_t i = 0; i < p.n; i++)
@@ -460,13 +460,13 @@ static void what_is_known_stays(void **state _unused_)
 
 static void the_table(void **state _unused_)
 {
-	const struct way cut = {.cut = true};
+	const struct path cut = {.cut = true};
 	char text[2000] = "";
 	struct reach p = {.n = 0};
 	uint64_t now_ms = 1000;
 
 	choose(&p, 0, 2);
-	run(&p, &(struct way){0}, &now_ms, 1);
+	run(&p, &(struct path){0}, &now_ms, 1);
 	text_copy(p.peers[0].version, REACH_VERSION_SIZE, "0.2.0");
 	reach_format(&p.peers[0], now_ms + 300000, false, &TEXT(text));
 	assert_string_equal(text,

@@ -12,7 +12,7 @@
 /* What the stories of tests/trace cannot express. */
 
 struct node {
-	struct brain *b;
+	struct planner *pl;
 	struct netconf net;
 	struct uplink uplink;
 	struct update u; /* the last one */
@@ -32,7 +32,7 @@ static void feed(struct node *n, struct event ev)
 		ev.config.conf = &net;
 	if (ev.type == EVENT_UPLINK)
 		ev.uplink.uplink = &uplink;
-	step(n->b, &ev, &n->u);
+	step(n->pl, &ev, &n->u);
 	memset(&net, 0xa5, sizeof(net));
 	memset(&uplink, 0xa5, sizeof(uplink));
 }
@@ -77,12 +77,12 @@ static void feed_own(struct node *n)
 
 static void node_init(struct node *n)
 {
-	const struct brain_conf conf = {.seed = 0, .spread_threshold = 256, .audit_ms = 30000};
+	const struct planner_conf conf = {.seed = 0, .spread_threshold = 256, .audit_ms = 30000};
 	char complaints[200];
 	struct text t = TEXT(complaints);
 
 	*n = (struct node){
-		.b = brain_new(&conf),
+		.pl = planner_new(&conf),
 		.net = netconf_defaults(),
 		.uplink = {.ifindex = 2, .name = "eth0", .mtu_bytes = 1500, .up = true},
 		.now_ms = 1000,
@@ -127,7 +127,7 @@ static void test_a_long_plan_comes_in_slices(void **state)
 	assert_int_equal(n_ops, 3 + 3 * 1000);
 	assert_in_range(n_slices, 5, 20);
 	assert_int_equal(n.u.flags & UPDATE_DUMP, UPDATE_DUMP);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 static void test_without_its_link_the_rest_of_a_plan_is_not_tried(void **state)
@@ -145,11 +145,11 @@ static void test_without_its_link_the_rest_of_a_plan_is_not_tried(void **state)
 	dump(&n); /* still nothing there */
 	for (size_t i = 0; i < n.u.plan.n; i++)
 		assert_int_not_equal(n.u.plan.ops[i].object.kind, OBJECT_ROUTE);
-	brain_status(n.b, n.now_ms, &st);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_non_null(strstr(st.problem, "link.add flannel.1"));
 	assert_non_null(strstr(st.problem, "Address in use"));
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 static void test_one_dump_at_a_time(void **state)
@@ -169,14 +169,14 @@ static void test_one_dump_at_a_time(void **state)
 	assert_int_equal(n.u.flags & (UPDATE_DUMP | UPDATE_PLAN), UPDATE_PLAN);
 	feed(&n, (struct event){.type = EVENT_APPLIED});
 	assert_int_equal(n.u.flags & UPDATE_DUMP, UPDATE_DUMP);
-	assert_int_equal(brain_want(n.b)->of[OBJECT_NEIGH].n, 5);
-	brain_free(n.b);
+	assert_int_equal(planner_want(n.pl)->of[OBJECT_NEIGH].n, 5);
+	planner_free(n.pl);
 }
 
 /* The kernel holds what is wanted. */
 static void dump_of_want(struct node *n, const struct lease *meanwhile)
 {
-	const struct netstate *want = brain_want(n->b);
+	const struct netstate *want = planner_want(n->pl);
 	const unsigned kinds = n->u.dump_kinds;
 
 	feed(n, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {kinds}});
@@ -209,10 +209,10 @@ static void test_a_lease_that_changes_during_a_dump_is_no_repair(void **state)
 	assert_int_equal(n.u.flags & (UPDATE_PLAN | UPDATE_DUMP), UPDATE_DUMP);
 	dump(&n);
 	assert_int_equal(n.u.flags & UPDATE_PLAN, UPDATE_PLAN);
-	brain_status(n.b, n.now_ms, &st);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_int_equal(st.n_repairs, 0);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* A list has an effect only when it is complete. Then leases that are not in it are gone. */
@@ -231,14 +231,14 @@ static void test_a_list_that_breaks_off_changes_nothing(void **state)
 	feed(&n, (struct event){.type = EVENT_APPLIED});
 	feed(&n, (struct event){.type = EVENT_LIST_BEGIN});
 	feed(&n, (struct event){.type = EVENT_LEASE_PUT, .put = {&l}});
-	assert_int_equal(brain_want(n.b)->of[OBJECT_NEIGH].n, 5);
-	brain_status(n.b, n.now_ms, &st);
+	assert_int_equal(planner_want(n.pl)->of[OBJECT_NEIGH].n, 5);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_int_equal(st.n_peers, 5);
 	feed_leases(&n, 4);
 	dump_end(&n, 0);
-	assert_int_equal(brain_want(n.b)->of[OBJECT_NEIGH].n, 4);
-	brain_free(n.b);
+	assert_int_equal(planner_want(n.pl)->of[OBJECT_NEIGH].n, 4);
+	planner_free(n.pl);
 }
 
 static void test_a_dump_that_failed_changes_nothing(void **state)
@@ -259,13 +259,13 @@ static void test_a_dump_that_failed_changes_nothing(void **state)
 		n.now_ms = n.u.wake_ms;
 		feed(&n, (struct event){.type = EVENT_TIMER});
 	}
-	brain_status(n.b, n.now_ms, &st);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_int_equal(st.ready, READY_NO);
 	assert_string_equal(st.problem, "cannot read the kernel's state: no buffer");
 	dump(&n);
 	assert_int_equal(n.u.flags & UPDATE_PLAN, UPDATE_PLAN);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* Without the uplink, our own link would look wrong. */
@@ -281,10 +281,11 @@ static void test_a_dump_without_the_uplink_is_none(void **state)
 	assert_int_equal(n.u.flags & (UPDATE_PLAN | UPDATE_DUMP), 0);
 	assert_int_equal(n.u.flags & UPDATE_UPLINK, UPDATE_UPLINK);
 	assert_true(n.u.wake_ms > n.now_ms);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
-/* The phase changes back while a dump or plan runs: the circle ends, and nothing is changed. */
+/* The phase changes back while a dump or plan runs: the reconcile pass ends, and nothing is
+ * changed. */
 static void test_the_uplink_goes_while_we_look(void **state)
 {
 	struct node n;
@@ -297,18 +298,18 @@ static void test_the_uplink_goes_while_we_look(void **state)
 		lost.now_ms = n.now_ms;
 		feed(&n, (struct event){.type = EVENT_DUMP_BEGIN, .dump_begin = {OBJECT_ALL}});
 		if (when == 0)
-			step(n.b, &lost, &n.u);
+			step(n.pl, &lost, &n.u);
 		dump_end(&n, 0);
 		if (when == 1) {
 			assert_int_equal(n.u.flags & UPDATE_PLAN, UPDATE_PLAN);
-			step(n.b, &lost, &n.u);
+			step(n.pl, &lost, &n.u);
 			feed(&n, (struct event){.type = EVENT_APPLIED});
 			assert_int_equal(n.u.dump_kinds, 0);
 			dump(&n);
 		}
 		assert_int_equal(n.u.flags & (UPDATE_PLAN | UPDATE_DUMP), 0);
-		assert_int_equal(brain_phase(n.b), PHASE_WAIT_UPLINK);
-		brain_free(n.b);
+		assert_int_equal(planner_phase(n.pl), PHASE_WAIT_UPLINK);
+		planner_free(n.pl);
 	}
 }
 
@@ -323,7 +324,7 @@ static void test_events_out_of_turn_are_ignored(void **state)
 		struct event ev = {.type = (enum event_type)type};
 
 		if (type == EVENT_CONFIG || type == EVENT_UPLINK || type == EVENT_LEASE_PUT ||
-		    type == EVENT_OWN || type == EVENT_MEASURED || type == EVENT_PODWAY ||
+		    type == EVENT_OWN || type == EVENT_MEASURED || type == EVENT_FORWARD_PROBE ||
 		    type == EVENT_HINTS || type == EVENT_NETPOL || type == EVENT_ECHO)
 			continue;
 		if (type == EVENT_OBJECT)
@@ -333,9 +334,9 @@ static void test_events_out_of_turn_are_ignored(void **state)
 		feed(&n, ev);
 		assert_int_equal(n.u.flags & (UPDATE_PLAN | UPDATE_DUMP), 0);
 	}
-	assert_int_equal(brain_phase(n.b), PHASE_WAIT_CONFIG);
-	brain_free(n.b);
-	brain_free(NULL);
+	assert_int_equal(planner_phase(n.pl), PHASE_WAIT_CONFIG);
+	planner_free(n.pl);
+	planner_free(NULL);
 }
 
 static void test_audits_are_spread(void **state)
@@ -344,15 +345,15 @@ static void test_audits_are_spread(void **state)
 
 	(void)state;
 	for (uint64_t seed = 1; seed < 200; seed++) {
-		const struct brain_conf conf = {.seed = seed * 0x9e3779b97f4a7c15u,
-						.audit_ms = 30000};
-		struct brain *b = brain_new(&conf);
+		const struct planner_conf conf = {.seed = seed * 0x9e3779b97f4a7c15u,
+						  .audit_ms = 30000};
+		struct planner *pl = planner_new(&conf);
 		struct update u;
 
-		step(b, &(struct event){.now_ms = 1000, .type = EVENT_TIMER}, &u);
+		step(pl, &(struct event){.now_ms = 1000, .type = EVENT_TIMER}, &u);
 		low = MIN(low, u.wake_ms - 1000);
 		high = MAX(high, u.wake_ms - 1000);
-		brain_free(b);
+		planner_free(pl);
 	}
 	assert_in_range(low, 24000, 25000);
 	assert_in_range(high, 35000, 36000);
@@ -365,17 +366,17 @@ static void test_names_are_known_before_anything_is_wanted(void **state)
 
 	(void)state;
 	node_init(&n);
-	brain_names(n.b, names);
+	planner_names(n.pl, names);
 	for (int dev = 0; dev < DEV__COUNT; dev++)
 		assert_string_equal(names[dev], "");
 	feed(&n, (struct event){.type = EVENT_CONFIG});
 	feed(&n, (struct event){.type = EVENT_UPLINK});
-	brain_names(n.b, names);
+	planner_names(n.pl, names);
 	assert_string_equal(names[DEV_OVERLAY], "flannel.1");
 	assert_string_equal(names[DEV_UPLINK], "eth0");
 	assert_string_equal(names[DEV_BRIDGE], "");
-	assert_null(brain_sweep(n.b));
-	brain_free(n.b);
+	assert_null(planner_sweep(n.pl));
+	planner_free(n.pl);
 }
 
 static void test_status_says_what_is_known(void **state)
@@ -386,7 +387,7 @@ static void test_status_says_what_is_known(void **state)
 	(void)state;
 	node_begin(&n, 3);
 	n.now_ms += 10000;
-	brain_status(n.b, n.now_ms, &st);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_int_equal(st.ready, READY_NO);
 	assert_string_equal(st.problem, "setting up");
@@ -396,10 +397,10 @@ static void test_status_says_what_is_known(void **state)
 	assert_int_equal(st.pod_mtu_bytes[IPV4], 1450);
 	assert_int_equal(st.verified_at_ms, 0);
 	n.now_ms += 60000;
-	brain_status(n.b, n.now_ms, &st);
+	planner_status(n.pl, n.now_ms, &st);
 	status_fini(&st);
 	assert_int_equal(st.lease_expires_s, 0);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* How packets of peers arrive, and which networks are ours: needed to judge foreign firewalls. */
@@ -413,23 +414,23 @@ static void test_networks_and_arrival_are_known_once_learnt(void **state)
 	node_init(&n);
 	ip_parse("2001:db8::1", &n.uplink.ip[IPV6]);
 	conf_set(&n.net, "Port", 4789);
-	brain_networks(n.b, networks);
-	brain_arrival(n.b, &arrival);
+	planner_networks(n.pl, networks);
+	planner_arrival(n.pl, &arrival);
 	assert_false(cidr_is_set(&networks[0]) || cidr_is_set(&networks[1]));
 	assert_int_equal(arrival.port[IPV4], 0);
 	feed(&n, (struct event){.type = EVENT_CONFIG});
-	brain_networks(n.b, networks);
-	brain_arrival(n.b, &arrival);
+	planner_networks(n.pl, networks);
+	planner_arrival(n.pl, &arrival);
 	assert_true(cidr_eq(&networks[0], &n.net.network[IPV4]));
 	assert_false(cidr_is_set(&networks[1]));
 	assert_int_equal(arrival.port[IPV4], 0); /* without the uplink it is not known where */
 	feed(&n, (struct event){.type = EVENT_UPLINK});
-	brain_arrival(n.b, &arrival);
+	planner_arrival(n.pl, &arrival);
 	assert_int_equal(arrival.port[IPV4], 4789);
 	assert_true(ip_eq(&arrival.local[0], &n.uplink.ip[IPV4]));
 	assert_true(ip_eq(&arrival.local[1], &n.uplink.ip[IPV6]));
 	assert_string_equal(arrival.iif, "eth0");
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* Another MTU is used at once. Another address is used only if it stays. */
@@ -456,11 +457,11 @@ static void test_changes_of_the_uplink_count(void **state)
 		feed(&n, (struct event){.type = EVENT_UPLINK});
 		n.now_ms += cases[i].after_ms;
 		feed(&n, (struct event){.type = EVENT_TIMER});
-		brain_status(n.b, n.now_ms, &status);
+		planner_status(n.pl, n.now_ms, &status);
 		status_fini(&status);
 		assert_int_equal(status.n_uplinks, cases[i].want);
 	}
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* After a notice about the uplink, its facts come first. They are read a moment later, because
@@ -482,7 +483,7 @@ static void test_a_notice_of_the_uplink_asks_for_facts(void **state)
 	assert_int_equal(n.u.flags & UPDATE_UPLINK, UPDATE_UPLINK);
 	feed(&n, (struct event){.type = EVENT_UPLINK});
 	assert_int_equal(n.u.flags & UPDATE_UPLINK, 0);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 /* A dump waits until the facts about the uplink are known. */
@@ -506,7 +507,7 @@ static void test_facts_come_before_a_look_that_is_due(void **state)
 	assert_int_equal(n.u.flags & (UPDATE_UPLINK | UPDATE_DUMP), UPDATE_UPLINK);
 	feed(&n, (struct event){.type = EVENT_UPLINK});
 	assert_int_equal(n.u.flags & (UPDATE_UPLINK | UPDATE_DUMP), UPDATE_DUMP);
-	brain_free(n.b);
+	planner_free(n.pl);
 }
 
 int main(void)

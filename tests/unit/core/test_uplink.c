@@ -149,7 +149,7 @@ static void check_row(const struct host *h, const struct row *row)
 	"; there is lo 127.0.0.1 ::1, eth0 169.254.9.9 192.168.0.1 192.168.0.2 fe80::1 " \
 	"2001:db8::1, eth1 10.1.0.1, tun0"
 
-static void test_ways(void **state)
+static void test_paths(void **state)
 {
 	static const struct row rows[] = {
 		/* flannel's TestLookupExtIface, and more cases from its source. */
@@ -657,17 +657,17 @@ static void test_mtu(void **state)
 	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), 0);
 	assert_string_equal(u.name, "lo");
 	assert_int_equal(u.mtu_bytes, 8000);
-	assert_false(u.wider_way);
+	assert_false(u.wider_path);
 	h.ifaces[LO].mtu_bytes = 1500; /* a dummy link */
 	assert_int_equal(uplink_choose(&p, &h.facts, &u, NULL), 0);
 	assert_int_equal(u.mtu_bytes, 8000);
-	assert_true(u.wider_way);
+	assert_true(u.wider_path);
 }
 
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_ways),
+		cmocka_unit_test(test_paths),
 		cmocka_unit_test(test_nothing_yet),
 		cmocka_unit_test(test_halves),
 		cmocka_unit_test(test_advertised),

@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-static const struct brain_conf conf = {
+static const struct planner_conf conf = {
 	.bridge = true,
 	.bridge_name = "cni0",
 	.blackhole_route = true,
@@ -406,7 +406,7 @@ static void test_mtu(void **state)
 
 static void test_names_carry_the_instance(void **state)
 {
-	struct brain_conf b = conf, a = conf;
+	struct planner_conf b = conf, a = conf;
 	char alias[2][LINK_ALIAS_SIZE], table[2][FW_NAME_SIZE], comment[2][FW_COMMENT_SIZE];
 
 	(void)state;

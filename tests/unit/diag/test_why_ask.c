@@ -97,20 +97,20 @@ static void test_firewall(void **state)
 	assert_int_equal(p[0].packet.hook, FW_HOOK_OUTPUT);
 }
 
-static void test_way(void **state)
+static void test_path(void **state)
 {
-	struct probe_way way;
+	struct probe_path path;
 
 	(void)state;
-	why_ask_way("network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50\n"
-		    "way/from 10.244.1.5\nway/to 10.244.2.7\nway/port 53 udp\n",
-		    &way);
-	assert_true(way.protocol == 17 && way.port == 53);
-	assert_true(way.wrap.protocol == 17 && way.wrap.port == 8472 && way.wrap.bytes == 50);
-	why_ask_way("network/10.244.0.0/16 wireguard port 51820 encrypted overhead 80\n"
-		    "way/from 10.244.1.5\nway/to 10.244.2.7\n",
-		    &way);
-	assert_true(!way.protocol && !way.wrap.bytes);
+	why_ask_path("network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50\n"
+		     "way/from 10.244.1.5\nway/to 10.244.2.7\nway/port 53 udp\n",
+		     &path);
+	assert_true(path.protocol == 17 && path.port == 53);
+	assert_true(path.wrap.protocol == 17 && path.wrap.port == 8472 && path.wrap.bytes == 50);
+	why_ask_path("network/10.244.0.0/16 wireguard port 51820 encrypted overhead 80\n"
+		     "way/from 10.244.1.5\nway/to 10.244.2.7\n",
+		     &path);
+	assert_true(!path.protocol && !path.wrap.bytes);
 	assert_int_equal(why_ask_next("seen/there/node/prerouting-end packets 3 mark 7\n").mark, 7);
 	assert_int_equal(why_ask_next(known).mark, 0);
 }
@@ -284,7 +284,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_here),	    cmocka_unit_test(test_peer),
 		cmocka_unit_test(test_firewall),    cmocka_unit_test(test_probes),
-		cmocka_unit_test(test_connections), cmocka_unit_test(test_way),
+		cmocka_unit_test(test_connections), cmocka_unit_test(test_path),
 		cmocka_unit_test(test_doctor),	    cmocka_unit_test(test_unmask),
 	};
 

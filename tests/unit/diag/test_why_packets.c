@@ -16,51 +16,51 @@
 
 static uint8_t buf[70000];
 
-static struct probe_way way_of(bool v6, uint8_t protocol, uint16_t port)
+static struct probe_path path_of(bool v6, uint8_t protocol, uint16_t port)
 {
-	struct probe_way way = {.protocol = protocol, .port = port};
+	struct probe_path path = {.protocol = protocol, .port = port};
 
-	ip_parse(v6 ? "fd00::5" : "10.244.1.5", &way.from);
-	ip_parse(v6 ? "fd00::1:7" : "10.244.2.7", &way.to);
-	way.wrap.protocol = IPPROTO_UDP;
-	way.wrap.bytes = v6 ? 70 : 50;
-	way.wrap.port = 8472;
-	return way;
+	ip_parse(v6 ? "fd00::5" : "10.244.1.5", &path.from);
+	ip_parse(v6 ? "fd00::1:7" : "10.244.2.7", &path.to);
+	path.wrap.protocol = IPPROTO_UDP;
+	path.wrap.bytes = v6 ? 70 : 50;
+	path.wrap.port = 8472;
+	return path;
 }
 
-static size_t request(const struct probe_way *way, uint8_t *at)
+static size_t request(const struct probe_path *path, uint8_t *at)
 {
-	const uint8_t icmp = ip_is_v4(&way->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
+	const uint8_t icmp = ip_is_v4(&path->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
 	const struct packet p = {.probe = 2,
 				 .number = 31,
 				 .run = 9,
-				 .from = way->from,
-				 .to = way->to,
-				 .protocol = way->protocol ? way->protocol : icmp,
+				 .from = path->from,
+				 .to = path->to,
+				 .protocol = path->protocol ? path->protocol : icmp,
 				 .from_port = PROBE_PORT_MIN + 31,
-				 .to_port = way->port};
+				 .to_port = path->port};
 
-	return packet_write(way, &p, 0, at);
+	return packet_write(path, &p, 0, at);
 }
 
-static struct packet must_read(const struct probe_way *way, size_t n, enum packet_kind kind)
+static struct packet must_read(const struct probe_path *path, size_t n, enum packet_kind kind)
 {
 	struct packet p;
 
-	assert_true(packet_read(way, buf, n, &p));
+	assert_true(packet_read(path, buf, n, &p));
 	assert_int_equal(p.kind, kind);
 	assert_true(p.probe == 2 && p.number == 31);
 	return p;
 }
 
 /* Puts `n` bytes at `at` into a packet of this protocol. */
-static size_t wrap(const struct probe_way *way, uint8_t protocol, size_t at, size_t n)
+static size_t wrap(const struct probe_path *path, uint8_t protocol, size_t at, size_t n)
 {
-	const size_t head = packet_header_bytes(!ip_is_v4(&way->to));
+	const size_t head = packet_header_bytes(!ip_is_v4(&path->to));
 
 	memset(buf, 0, at);
 	packet_write_header(
-		&(struct packet){.from = way->to, .to = way->from, .protocol = protocol},
+		&(struct packet){.from = path->to, .to = path->from, .protocol = protocol},
 		at + n - head, buf);
 	return at + n;
 }
@@ -69,104 +69,105 @@ static void each_kind_is_recognised(void **state _unused_)
 {
 	for (int i = 0; i < 6; i++) {
 		const bool v6 = i % 2;
-		const struct probe_way way =
-			way_of(v6, (uint8_t[]){0, IPPROTO_TCP, IPPROTO_UDP}[i / 2], i < 2 ? 0 : 53);
+		const struct probe_path path = path_of(
+			v6, (uint8_t[]){0, IPPROTO_TCP, IPPROTO_UDP}[i / 2], i < 2 ? 0 : 53);
 		const size_t head = packet_header_bytes(v6);
-		struct probe_way other = way;
-		size_t n = request(&way, buf);
+		struct probe_path other = path;
+		size_t n = request(&path, buf);
 		struct packet p;
 
-		assert_int_equal(must_read(&way, n, PACKET_REQUEST).run, i < 4 ? 9 : PACKET_RUNS);
-		must_read(&way, head + 20, PACKET_REQUEST); /* as in a trace */
-		assert_false(packet_read(&way, buf, head + 6, &p));
+		assert_int_equal(must_read(&path, n, PACKET_REQUEST).run, i < 4 ? 9 : PACKET_RUNS);
+		must_read(&path, head + 20, PACKET_REQUEST); /* as in a trace */
+		assert_false(packet_read(&path, buf, head + 6, &p));
 		other.port++;
 		assert_false(packet_read(&other, buf, n, &p));
 
-		n = wrap(&way, IPPROTO_UDP, way.wrap.bytes, request(&way, buf + way.wrap.bytes));
-		assert_false(packet_read(&way, buf, n, &p));
+		n = wrap(&path, IPPROTO_UDP, path.wrap.bytes,
+			 request(&path, buf + path.wrap.bytes));
+		assert_false(packet_read(&path, buf, n, &p));
 		memcpy(buf + head + 2, "\x21\x18", 2);
-		assert_true(must_read(&way, n, PACKET_REQUEST).wrapped);
+		assert_true(must_read(&path, n, PACKET_REQUEST).wrapped);
 
-		n = wrap(&way, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP, head + 8,
-			 request(&way, buf + head + 8));
+		n = wrap(&path, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP, head + 8,
+			 request(&path, buf + head + 8));
 		memcpy(buf + head, v6 ? "\1\4" : "\3\3", 2);
-		assert_int_equal(must_read(&way, n, PACKET_ERROR).error, ECONNREFUSED);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, ECONNREFUSED);
 		memcpy(buf + head, v6 ? "\1\1" : "\3\15", 2);
-		assert_int_equal(must_read(&way, n, PACKET_ERROR).error, EACCES);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EACCES);
 		memcpy(buf + head, v6 ? "\2\1" : "\3\4", 2);
-		assert_int_equal(must_read(&way, n, PACKET_ERROR).error, EMSGSIZE);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EMSGSIZE);
 		memcpy(buf + head, v6 ? "\1\3" : "\3\1", 2);
-		assert_int_equal(must_read(&way, n, PACKET_ERROR).error, EHOSTUNREACH);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EHOSTUNREACH);
 		buf[head] = v6 ? 3 : 11;
-		assert_int_equal(must_read(&way, n, PACKET_ERROR).error, ELOOP);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, ELOOP);
 		assert_false(packet_read(&other, buf, n, &p));
 	}
 }
 
 static void answers(void **state _unused_)
 {
-	struct probe_way way = way_of(false, IPPROTO_TCP, 80);
-	size_t n = request(&way, buf);
+	struct probe_path path = path_of(false, IPPROTO_TCP, 80);
+	size_t n = request(&path, buf);
 
 	buf[27]++;
 	buf[33] = 0x04;
-	must_read(&way, n, PACKET_REACTION);
+	must_read(&path, n, PACKET_REACTION);
 	memcpy(buf + 28, buf + 24, 4);
 	buf[33] = 0x12;
-	assert_int_equal(must_read(&way, n, PACKET_ANSWER).run, 9);
+	assert_int_equal(must_read(&path, n, PACKET_ANSWER).run, 9);
 	buf[33] = 0x14;
-	must_read(&way, n, PACKET_RESET);
+	must_read(&path, n, PACKET_RESET);
 	buf[33] = 0x10; /* no packet of an open connection, whatever its numbers are */
-	assert_false(packet_read(&way, buf, n, &(struct packet){0}));
+	assert_false(packet_read(&path, buf, n, &(struct packet){0}));
 
-	way = way_of(false, IPPROTO_UDP, 53);
-	n = request(&way, buf);
+	path = path_of(false, IPPROTO_UDP, 53);
+	n = request(&path, buf);
 	memcpy(buf + 30, "\x81\x82", 2);
-	assert_int_equal(must_read(&way, n, PACKET_ANSWER).dns_error, 2);
+	assert_int_equal(must_read(&path, n, PACKET_ANSWER).dns_error, 2);
 	buf[42] = 'u'; /* another client's query, with the same id */
-	assert_false(packet_read(&way, buf, n, &(struct packet){0}));
+	assert_false(packet_read(&path, buf, n, &(struct packet){0}));
 }
 
 static void later_segments(void **state _unused_)
 {
-	const struct probe_way way = way_of(false, IPPROTO_TCP, 80);
+	const struct probe_path path = path_of(false, IPPROTO_TCP, 80);
 	struct packet p, sent = {.number = PROBE_LATER_FULL,
 				 .run = 9,
-				 .from = way.from,
-				 .to = way.to,
+				 .from = path.from,
+				 .to = path.to,
 				 .protocol = IPPROTO_TCP,
 				 .to_port = 80};
-	size_t n = packet_write(&way, &sent, 9000, buf);
+	size_t n = packet_write(&path, &sent, 9000, buf);
 
 	buf[27]++; /* the answer to its SYN */
 	memcpy(buf + 28, buf + 24, 4);
 	buf[33] = 0x12;
 	memcpy(buf + 42, "\x22\x00", 2);
-	assert_true(packet_read(&way, buf, n, &p) && p.kind == PACKET_HANDSHAKE);
+	assert_true(packet_read(&path, buf, n, &p) && p.kind == PACKET_HANDSHAKE);
 	assert_int_equal(p.mss_bytes, 0x2200);
 	buf[32] = 0x50, buf[33] = 0x10;
-	assert_true(packet_read(&way, buf, 40, &p) && p.kind == PACKET_ANSWER &&
+	assert_true(packet_read(&path, buf, 40, &p) && p.kind == PACKET_ANSWER &&
 		    packet_is_later(&p));
 
 	sent.mss_bytes = 0x2200;
-	assert_int_equal(packet_write(&way, &sent, 9000, buf), 0x2200 + 40);
-	assert_true(packet_read(&way, buf, 40, &p) && p.kind == PACKET_REQUEST);
+	assert_int_equal(packet_write(&path, &sent, 9000, buf), 0x2200 + 40);
+	assert_true(packet_read(&path, buf, 40, &p) && p.kind == PACKET_REQUEST);
 	assert_true(p.number == PROBE_LATER_FULL && p.run == 9);
 	sent.kind = PACKET_RESET; /* no rule may stop the one that ends the connection */
-	assert_false(packet_read(&way, buf, packet_write(&way, &sent, 9000, buf), &p));
+	assert_false(packet_read(&path, buf, packet_write(&path, &sent, 9000, buf), &p));
 }
 
 static void neighbours(void **state _unused_)
 {
-	const struct probe_way way = way_of(false, 0, 0), six = way_of(true, 0, 0);
-	size_t n = neighbour_write(&way.to, &(struct mac){{2, 0, 0, 0, 0, 7}}, buf);
+	const struct probe_path path = path_of(false, 0, 0), six = path_of(true, 0, 0);
+	size_t n = neighbour_write(&path.to, &(struct mac){{2, 0, 0, 0, 0, 7}}, buf);
 	struct neighbour said;
 
 	assert_true(neighbour_read(buf, n, &said) && !said.answer && !ip_is_set(&said.asker));
-	assert_true(ip_eq(&said.about, &way.to));
+	assert_true(ip_eq(&said.about, &path.to));
 	buf[7] = 2;
 	assert_true(neighbour_read(buf, n, &said) && said.answer && said.mac.b[5] == 7);
-	assert_true(ip_eq(&said.asker, &way.to));
+	assert_true(ip_eq(&said.asker, &path.to));
 	assert_false(neighbour_read(buf, n - 1, &said));
 
 	n = wrap(&six, IPPROTO_ICMPV6, 40, neighbour_write(&six.from, &said.mac, buf + 40));
@@ -194,9 +195,9 @@ static void reasons(void **state _unused_)
 static void requests_fit(void **state _unused_)
 {
 	static uint8_t bytes[TRACE_TABLE_BYTES];
-	const struct probe_way way = way_of(true, IPPROTO_TCP, 80);
+	const struct probe_path path = path_of(true, IPPROTO_TCP, 80);
 	struct packet_sign signs[PACKET_SIGNS_MAX];
-	struct trace_table t = {{FW_INET, "t"}, 1, signs, packet_signs(&way, true, true, signs)};
+	struct trace_table t = {{FW_INET, "t"}, 1, signs, packet_signs(&path, true, true, signs)};
 	struct nl_buf b = NL_BUF(bytes), small = NL_REQUEST;
 
 	assert_true(trace_put_table(&b, 1, &t));

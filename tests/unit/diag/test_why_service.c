@@ -9,28 +9,28 @@
 #include <cmocka.h>
 
 /* The report, if the way to the one endpoint ends so, and the Service's own address answers so. */
-static const char *report(enum hop_result way, enum hop_result own)
+static const char *report(enum hop_result path, enum hop_result own)
 {
 	static char said[1000];
-	struct service_ways ways = {.of = {{.port = 8080, .pod = "cart-1"}}, .n = 1, .port = 80};
+	struct service_paths paths = {.of = {{.port = 8080, .pod = "cart-1"}}, .n = 1, .port = 80};
 	const struct why one = {.hops = {{HOP_OK, "route", "10.244.2.0/24", ""},
-					 {way, "port", "10.244.2.7 says something", "ss -ltn"}},
+					 {path, "port", "10.244.2.7 says something", "ss -ltn"}},
 				.n = 2,
-				.result = way};
+				.result = path};
 	struct why why = {.head = "Service shop/cart"};
 	struct arena arena;
 
-	ip_parse("10.244.2.7", &ways.of[0].ip);
-	ip_parse("10.96.0.7", &ways.ip);
+	ip_parse("10.244.2.7", &paths.of[0].ip);
+	ip_parse("10.96.0.7", &paths.ip);
 	said[0] = '\0';
 	arena_init(&arena, 0);
-	service_add_way(&ways.of[0], &one, &arena, &why);
-	ways.of[0].pod[0] = '\0'; /* written by hand */
-	service_add_way(&ways.of[0], &one, &arena, &why);
+	service_add_path(&paths.of[0], &one, &arena, &why);
+	paths.of[0].pod[0] = '\0'; /* written by hand */
+	service_add_path(&paths.of[0], &one, &arena, &why);
 	service_add_own(&(struct why){.hops = {{own, "Service", "kube-proxy has no rule", ""}},
 				      .n = 1,
 				      .result = own},
-			&ways, &arena, &why);
+			&paths, &arena, &why);
 	why_report(&why, &TEXT(said));
 	arena_fini(&arena);
 	return said;
@@ -38,7 +38,7 @@ static const char *report(enum hop_result way, enum hop_result own)
 
 #define REMEDY "      do         ss -ltn\n"
 
-static void ways_and_own_address(void **state _unused_)
+static void paths_and_own_address(void **state _unused_)
 {
 	assert_string_equal(report(HOP_OK, HOP_OK),
 			    "Service shop/cart\n"
@@ -56,34 +56,34 @@ static void ways_and_own_address(void **state _unused_)
 static void stale_rules_and_flows(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	struct service_ways ways = {.port = 53, .facts = "endpoint/dns/10.244.2.7 ready\n"};
-	struct why way = {
+	struct service_paths paths = {.port = 53, .facts = "endpoint/dns/10.244.2.7 ready\n"};
+	struct why path = {
 		.hops = {{HOP_ENDS, "arrives", "silent", ""}}, .n = 1, .result = HOP_ENDS};
 	struct why why = {0};
 
-	ip_parse("10.244.2.7", &way.nat);
-	service_add_own(&way, &ways, &a, &why);
+	ip_parse("10.244.2.7", &path.nat);
+	service_add_own(&path, &paths, &a, &why);
 	assert_null(strstr(why.hops[0].text, "no endpoint"));
-	ip_parse("10.244.2.6", &way.nat);
+	ip_parse("10.244.2.6", &path.nat);
 	why = (struct why){0};
-	service_add_own(&way, &ways, &a, &why);
+	service_add_own(&path, &paths, &a, &why);
 	assert_non_null(strstr(why.hops[0].text, "leads to 10.244.2.6, which is no endpoint"));
 
 	why = (struct why){0};
-	service_add_flows("flows/10.244.2.7 40000\n", &ways, &a, &why);
+	service_add_flows("flows/10.244.2.7 40000\n", &paths, &a, &why);
 	assert_int_equal(why.n, 0);
-	service_add_flows("flows/10.244.2.7 40000\nflows/10.244.2.6 40001\n", &ways, &a, &why);
+	service_add_flows("flows/10.244.2.7 40000\nflows/10.244.2.6 40001\n", &paths, &a, &why);
 	assert_int_equal(why.result, HOP_ENDS);
 	assert_non_null(strstr(why.hops[0].text, "from port 40001 to 10.244.2.6"));
 }
 
-static const char *own_address(struct why way, struct arena *a)
+static const char *own_address(struct why path, struct arena *a)
 {
-	const struct service_ways ways = {.port = 80, .facts = "endpoint/-/10.244.2.7 ready\n"};
+	const struct service_paths paths = {.port = 80, .facts = "endpoint/-/10.244.2.7 ready\n"};
 	struct why why = {0};
 
-	way.hops[way.n++] = (struct hop){way.result, "arrives", "it answers", ""};
-	service_add_own(&way, &ways, a, &why);
+	path.hops[path.n++] = (struct hop){path.result, "arrives", "it answers", ""};
+	service_add_own(&path, &paths, a, &why);
 	assert_int_not_equal(why.result, HOP_OK);
 	return why.hops[0].text;
 }
@@ -91,30 +91,30 @@ static const char *own_address(struct why way, struct arena *a)
 static void somebody_else_answers(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	struct why way = {.answered = true, .unchanged = true, .nat_rule = {"rule 3", ""}};
+	struct why path = {.answered = true, .unchanged = true, .nat_rule = {"rule 3", ""}};
 
-	assert_non_null(strstr(own_address(way, &a), "a machine outside answers"));
-	way.unchanged = false;
-	ip_parse("10.244.2.6", &way.nat);
-	assert_non_null(strstr(own_address(way, &a), "rule 3 on this node is out of date"));
-	way.nat_rule.foreign = true;
-	assert_non_null(strstr(own_address(way, &a), "which answers and is no endpoint"));
+	assert_non_null(strstr(own_address(path, &a), "a machine outside answers"));
+	path.unchanged = false;
+	ip_parse("10.244.2.6", &path.nat);
+	assert_non_null(strstr(own_address(path, &a), "rule 3 on this node is out of date"));
+	path.nat_rule.foreign = true;
+	assert_non_null(strstr(own_address(path, &a), "which answers and is no endpoint"));
 }
 
 static void selector_picks_too_much(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct service_ways ways = {
+	const struct service_paths paths = {
 		{{.pod = "db"}, {.pod = "web"}}, 2, .selector = "part=shop"};
 	struct why why = {
 		.hops = {{HOP_ENDS, "endpoint", "db: it refuses them", "", .refused = true},
 			 {HOP_ENDS, "endpoint", "web: silent", ""}},
 		.n = 2};
 
-	service_compare(&ways, &a, &why);
+	service_compare(&paths, &a, &why);
 	assert_null(strstr(why.hops[0].text, "selector"));
 	why.hops[1].result = HOP_OK;
-	service_compare(&ways, &a, &why);
+	service_compare(&paths, &a, &why);
 	assert_non_null(strstr(why.hops[0].text, "part=shop picks pods that differ: web takes"));
 }
 
@@ -123,41 +123,42 @@ static void headless(void **state _unused_)
 	_cleanup_(arena_fini) struct arena a = {0};
 	struct why why = {.hops = {{HOP_ENDS, "endpoint", "db: it refuses them", ""}}, .n = 1};
 
-	service_compare(&(struct service_ways){.n = 1, .unmapped = "no map", .selector = ""}, &a,
+	service_compare(&(struct service_paths){.n = 1, .unmapped = "no map", .selector = ""}, &a,
 			&why);
 	assert_string_equal(why.hops[0].text, "no map. db: it refuses them");
 }
 
-static void door_or_endpoints(void **state _unused_)
+static void frontend_or_endpoints(void **state _unused_)
 {
-	struct service_ways ways = {.n = 1, .facts = "endpoint/-/10.244.2.7 ready\n"};
-	struct why door = {
+	struct service_paths paths = {.n = 1, .facts = "endpoint/-/10.244.2.7 ready\n"};
+	struct why frontend = {
 		.hops = {{HOP_ENDS, "", "silent", "", .open = true}}, .n = 1, .result = HOP_ENDS};
 	struct why endpoints = {.result = HOP_ENDS};
 
-	assert_true(service_door_tells(&door, &ways, &endpoints)); /* no rule leads to them */
-	ip_parse("10.244.2.7", &door.nat);
-	assert_false(service_door_tells(&door, &ways, &endpoints));
-	door.answered = true;
-	assert_true(service_door_tells(&door, &ways, &endpoints));
-	door.answered = false;
-	door.hops[0].open = false;
-	assert_true(service_door_tells(&door, &ways, &endpoints));
-	ways.no_pods = true;
-	assert_false(service_door_tells(&door, &ways, &endpoints));
-	ways.no_pods = false;
+	assert_true(
+		service_frontend_tells(&frontend, &paths, &endpoints)); /* no rule leads to them */
+	ip_parse("10.244.2.7", &frontend.nat);
+	assert_false(service_frontend_tells(&frontend, &paths, &endpoints));
+	frontend.answered = true;
+	assert_true(service_frontend_tells(&frontend, &paths, &endpoints));
+	frontend.answered = false;
+	frontend.hops[0].open = false;
+	assert_true(service_frontend_tells(&frontend, &paths, &endpoints));
+	paths.no_pods = true;
+	assert_false(service_frontend_tells(&frontend, &paths, &endpoints));
+	paths.no_pods = false;
 	endpoints.result = HOP_OK;
-	ip_parse("10.244.2.6", &door.nat);
-	assert_false(service_door_tells(&door, &ways, &endpoints)); /* a stale rule */
+	ip_parse("10.244.2.6", &frontend.nat);
+	assert_false(service_frontend_tells(&frontend, &paths, &endpoints)); /* a stale rule */
 }
 
 static void only_the_service_leads_there(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct service_ways ways = {.n = 1, .facts = ""};
+	const struct service_paths paths = {.n = 1, .facts = ""};
 	struct why why = {.hops = {{HOP_ENDS, "endpoint", "", ""}}, .n = 1, .result = HOP_ENDS};
 
-	service_add_own(&(struct why){.n = 1, .blind = "not entered"}, &ways, &a, &why);
+	service_add_own(&(struct why){.n = 1, .blind = "not entered"}, &paths, &a, &why);
 	assert_int_equal(why.result, HOP_UNKNOWN);
 }
 
@@ -209,14 +210,14 @@ static void sender_outside_of_its_subnet(void **state _unused_)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(ways_and_own_address),
+	const struct CMUnitTest tests[] = {cmocka_unit_test(paths_and_own_address),
 					   cmocka_unit_test(stale_rules_and_flows),
 					   cmocka_unit_test(somebody_else_answers),
 					   cmocka_unit_test(selector_picks_too_much),
 					   cmocka_unit_test(both_families),
 					   cmocka_unit_test(headless),
 					   cmocka_unit_test(what_programs_need_beside),
-					   cmocka_unit_test(door_or_endpoints),
+					   cmocka_unit_test(frontend_or_endpoints),
 					   cmocka_unit_test(only_the_service_leads_there),
 					   cmocka_unit_test(sender_outside_of_its_subnet)};
 

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_model = [
-	'fw',
-	'fw_fate',
-	'fw_walk',
 	'condition',
+	'fw',
+	'fw_verdict',
+	'fw_walk',
 	'hostport',
 	'ip',
 	'kube',

@@ -184,7 +184,7 @@ static void answers_are_flanneld_s(void **state)
 	}
 }
 
-static void oldest_client_gives_way(void **state)
+static void oldest_client_gives_path(void **state)
 {
 	struct scene *s = *state;
 	char buf[400];
@@ -269,7 +269,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(answers_are_flanneld_s, setup, teardown),
-		cmocka_unit_test_setup_teardown(oldest_client_gives_way, setup, teardown),
+		cmocka_unit_test_setup_teardown(oldest_client_gives_path, setup, teardown),
 		cmocka_unit_test_setup_teardown(long_requests, setup, teardown),
 		cmocka_unit_test_setup_teardown(idle_clients_are_dropped, setup, teardown),
 		cmocka_unit_test_setup_teardown(taken_port_is_a_story, setup, teardown),

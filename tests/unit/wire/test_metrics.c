@@ -121,7 +121,7 @@ static struct status running(void)
 		.n_verified = 5,
 		.n_refused = 1,
 		.n_lossy = 2,
-		.podway = {REACH_PODWAY_NO_WAY_IN},
+		.forward_probe = {REACH_FORWARD_PROBE_NO_PATH_IN},
 		.n_heals = 2,
 		.heals = {{.label = 0}, {.label = 7, .actor = "a\\b\"c\n\xff", .n = 3}},
 		.n_contested = {[7] = 2},

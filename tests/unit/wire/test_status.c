@@ -387,22 +387,24 @@ static void json_of_two_families(void **state)
 
 static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
 {
-	static const char *const lines[STATUS_SEAL__COUNT] = {
-		[STATUS_SEAL_UNSEEN] = "\nencryption NOT GUARDED YET: ",
-		[STATUS_SEAL_ROUTE] = "\nencryption NOT GUARDED: this kernel has no nf_tables",
-		[STATUS_SEAL_WHOLE] =
+	static const char *const lines[STATUS_LEAK_GUARD__COUNT] = {
+		[STATUS_LEAK_GUARD_UNSEEN] = "\nencryption NOT GUARDED YET: ",
+		[STATUS_LEAK_GUARD_ROUTE] =
+			"\nencryption NOT GUARDED: this kernel has no nf_tables",
+		[STATUS_LEAK_GUARD_WHOLE] =
 			" never in clear between pods of two nodes; 7 packets held back\n",
 	};
 	_cleanup_(status_fini) struct status s = running();
 
 	s.n_held_back = 7;
-	for (s.seal = STATUS_SEAL_UNSEEN; s.seal < STATUS_SEAL__COUNT; s.seal++) {
+	for (s.leak_guard = STATUS_LEAK_GUARD_UNSEEN; s.leak_guard < STATUS_LEAK_GUARD__COUNT;
+	     s.leak_guard++) {
 		char screen[4000] = "", metrics[20000] = "", *json = status_encode(&s);
-		const bool whole = s.seal == STATUS_SEAL_WHOLE,
-			   counts = s.seal != STATUS_SEAL_ROUTE;
+		const bool whole = s.leak_guard == STATUS_LEAK_GUARD_WHOLE,
+			   counts = s.leak_guard != STATUS_LEAK_GUARD_ROUTE;
 
 		status_format(&s, &TEXT(screen));
-		assert_non_null(strstr(screen, lines[s.seal]));
+		assert_non_null(strstr(screen, lines[s.leak_guard]));
 		assert_non_null(strstr(json, whole ? "\"in_force\": true" : "\"in_force\": false"));
 		assert_non_null(strstr(json, counts ? "\"held_back\": 7" : "\"held_back\": null"));
 		free(json);
@@ -449,7 +451,7 @@ static void a_change_shows_its_progress(void **state _unused_)
 	_cleanup_(status_fini) struct status s = running();
 
 	s.change = (struct status_change){"vxlan", "wireguard", s.now_ms - 3000, 1, 2, 3};
-	s.seal = STATUS_SEAL_LATER;
+	s.leak_guard = STATUS_LEAK_GUARD_LATER;
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(screen,
 			       "; 1 peer(s) by wireguard, 2 by vxlan; it waits for 3\n"
@@ -461,7 +463,7 @@ static void a_change_shows_its_progress(void **state _unused_)
 	metrics_format(&s, &TEXT(metrics));
 	assert_non_null(strstr(metrics, "\nloden_backend_change_peers{way=\"old\"} 2\n"));
 	s.change = (struct status_change){0};
-	s.seal = STATUS_SEAL_WHOLE;
+	s.leak_guard = STATUS_LEAK_GUARD_WHOLE;
 	s.sealed_ms = s.now_ms - 3000;
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(screen, "of two nodes, since 3"));

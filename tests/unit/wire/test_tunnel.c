@@ -36,7 +36,7 @@ static void put(uint8_t *p, size_t v)
 	p[1] = (uint8_t)v;
 }
 
-static void seal(uint8_t *p, size_t n)
+static void leak_guard(uint8_t *p, size_t n)
 {
 	put(p + 2, n);
 	put(p + 10, 0);
@@ -61,7 +61,7 @@ static size_t segment(uint8_t *p, size_t at, size_t data, uint8_t ttl)
 	put(p + 26, sequence);
 	for (size_t i = 0; i < data; i++)
 		p[HEADERS + i] = (uint8_t)(255 - (at + i) % 251);
-	seal(p, HEADERS + data);
+	leak_guard(p, HEADERS + data);
 	return HEADERS + data;
 }
 
@@ -131,7 +131,7 @@ static void a_large_frame_is_cut(void **state)
 
 		want[5] += (uint8_t)i;
 		want[FLAGS] = flags[i];
-		seal(want, size);
+		leak_guard(want, size);
 		assert_int_equal(tunnel_cut_next(&c, out), size);
 		assert_memory_equal(out, want, size);
 	}
@@ -209,7 +209,7 @@ static void only_equal_headers_are_joined(void **state)
 		const bool push = at == FLAGS && bit % 8 == 3;
 
 		packet[at] ^= (uint8_t)(1 << bit % 8);
-		seal(packet, n); /* undoes a change of the length, or of a checksum */
+		leak_guard(packet, n); /* undoes a change of the length, or of a checksum */
 		assert_true(add(0, 100));
 		assert_int_equal(tunnel_join_add(&join, packet, n),
 				 push || (at >= 2 && at < 6) || at / 2 == 5 || at / 2 == 18);

@@ -13,14 +13,14 @@
 /* A sentence if packets from the cluster do; else "". */
 static const char *skips_balancer(struct walk *w)
 {
-	if (!walk_door(w) || !walk_has(w, "named/door", "balancer") || w->diverted.node != w ||
+	if (!walk_frontend(w) || !walk_has(w, "named/door", "balancer") || w->diverted.node != w ||
 	    w->ret->nat_rule.foreign || w->to_place != PLACE_ELSEWHERE)
 		return "";
 	return WALK_TEXT(
 		w,
 		". %s is %s, and kube-proxy takes packets from the cluster past the balancer, "
 		"straight to the endpoint",
-		w->to, walk_door(w));
+		w->to, walk_frontend(w));
 }
 
 /* Services and host ports are meant to send packets elsewhere. False: somebody else has. */
@@ -61,7 +61,7 @@ bool walk_is_fresh(struct walk *w)
 {
 	struct fact f;
 
-	for (const char *at = w->facts; w->diverted.node == w && !walk_door(w) &&
+	for (const char *at = w->facts; w->diverted.node == w && !walk_frontend(w) &&
 					!walk_is(w, "way/service", "yes") &&
 					facts_next(&at, "flows/", &f);) {
 		const char *to = f.name + strlen("flows/");

@@ -84,7 +84,8 @@ static struct fw_packet plain_pass(struct walk *w, const struct fact *in, const 
 			      .no_service = w->subnet[0],
 			      .nat = w->to_place != PLACE_ELSEWHERE,
 			      .protocol = walk_is_udp(w) ? IPPROTO_UDP : IPPROTO_TCP,
-			      .port = walk_port(w) ? (uint16_t)walk_port(w) : FW_FATE_PLAIN_PORT};
+			      .port = walk_port(w) ? (uint16_t)walk_port(w)
+						   : FW_VERDICT_PLAIN_PORT};
 	struct fact f;
 
 	ip_parse(w->from, &p.saddr);
@@ -187,7 +188,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 		ret[0].packet.nat = false;
 		ret[0].packet.protocol = fact_has(&f, "udp") ? IPPROTO_UDP : IPPROTO_TCP;
 		ret[0].packet.port = fact_has(&f, "port") ? (uint16_t)fact_number(&f, "port")
-							  : FW_FATE_PLAIN_PORT;
+							  : FW_VERDICT_PLAIN_PORT;
 		return 1;
 	}
 	blind = !walk_is(w, "traced/node", "yes");
@@ -212,12 +213,12 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 	return n;
 }
 
-void why_ask_way(const char *facts, struct probe_way *ret)
+void why_ask_path(const char *facts, struct probe_path *ret)
 {
 	_cleanup_(end) struct question q;
 	struct walk *w = begin(facts, &q);
 
-	*ret = (struct probe_way){.port = (uint16_t)walk_port(w)};
+	*ret = (struct probe_path){.port = (uint16_t)walk_port(w)};
 	ip_parse(w->from, &ret->from);
 	ip_parse(w->to, &ret->to);
 	if (ret->port)
@@ -250,7 +251,7 @@ static size_t add_peer(struct walk *w, const struct probe *asked, struct probe *
 	ret[n++] = (struct probe){"probe/node", node};
 	if (asked->protocol == IPPROTO_TCP)
 		ret[n++] = (struct probe){"probe/like", gateway, .protocol = IPPROTO_TCP,
-					  .port = FW_FATE_PLAIN_PORT};
+					  .port = FW_VERDICT_PLAIN_PORT};
 	/* Else an error would show which of our packets it is about. */
 	if (w->port && !walk_sees_wrapped(w))
 		ret[n++] = (struct probe){"probe/port", node, .protocol = IPPROTO_UDP,
@@ -278,7 +279,7 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 {
 	_cleanup_(end) struct question q;
 	struct walk *w = begin(facts, &q);
-	struct probe_way way;
+	struct probe_path path;
 	struct why so_far;
 	struct fact f;
 	struct ip gateway, own;
@@ -286,34 +287,37 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	bool outside, unrouted;
 
 	why(facts, &q.arena, &so_far);
-	why_ask_way(facts, &way);
+	why_ask_path(facts, &path);
 	outside = w->to_place == PLACE_ELSEWHERE && !walk_is(w, "way/service", "yes");
 	/* Forwarded packets meet NAT before their route is chosen. */
-	unrouted = w->to_place == PLACE_ELSEWHERE && w->from_place != PLACE_NODE && way.port &&
+	unrouted = w->to_place == PLACE_ELSEWHERE && w->from_place != PLACE_NODE && path.port &&
 		   walk_has(w, "route/to", "none");
-	if ((so_far.result == HOP_ENDS && !unrouted) || !ip_is_set(&way.to))
+	if ((so_far.result == HOP_ENDS && !unrouted) || !ip_is_set(&path.to))
 		return 0;
-	ret[0] = (struct probe){way.port ? "connect/to" : "probe/to", way.to,
-				.protocol = way.protocol, .port = way.port, .inside = true};
+	ret[0] = (struct probe){path.port ? "connect/to" : "probe/to", path.to,
+				.protocol = path.protocol, .port = path.port, .inside = true};
 	if (w->from_place == PLACE_NODE)
-		ret[0].from = way.from;
+		ret[0].from = path.from;
 	/* A NodePort need not be on all addresses of a node. */
-	if (w->to_place == PLACE_NODE && way.port && way.port != SSH && ip_parse(w->own, &own) &&
-	    !ip_eq(&own, &way.to))
-		ret[n++] = (struct probe){"probe/published",	    own,
-					  .protocol = way.protocol, .port = way.port,
-					  .n_packets = 1,	    .mute = true};
+	if (w->to_place == PLACE_NODE && path.port && path.port != SSH && ip_parse(w->own, &own) &&
+	    !ip_eq(&own, &path.to))
+		ret[n++] = (struct probe){"probe/published",
+					  own,
+					  .protocol = path.protocol,
+					  .port = path.port,
+					  .n_packets = 1,
+					  .mute = true};
 	/* The answers go to a machine that has not asked for them. */
 	if (w->from_place == PLACE_ELSEWHERE) {
-		ret[0].n_packets = way.port == SSH ? FEW : 2 * FEW;
+		ret[0].n_packets = path.port == SSH ? FEW : 2 * FEW;
 
-		ret[n++] = (struct probe){"probe/client", way.from, .n_packets = FEW};
-		ret[n++] = (struct probe){"probe/client-full", way.from,
+		ret[n++] = (struct probe){"probe/client", path.from, .n_packets = FEW};
+		ret[n++] = (struct probe){"probe/client-full", path.from,
 					  .size_bytes =
 						  walk_mtu_of(w, walk_get(w, "route/from", "dev")),
 					  .n_packets = FEW};
 		if (w->to_place == PLACE_POD)
-			ret[n++] = (struct probe){"probe/client-pod", way.from, way.to,
+			ret[n++] = (struct probe){"probe/client-pod", path.from, path.to,
 						  .n_packets = FEW, .bare = true};
 		return n;
 	}
@@ -326,46 +330,46 @@ size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX])
 	     (w->to_place == PLACE_POD || w->to_place == PLACE_ELSEWHERE ||
 	      w->to_place == PLACE_NOBODY || (w->to_place == PLACE_PEER_POD && !w->port) ||
 	      (w->to_place == PLACE_PEER && w->encrypted))))
-		ret[n++] = (struct probe){"probe/near", way.to, .protocol = way.protocol,
-					  .port = way.port, .mute = way.protocol == IPPROTO_UDP};
-	if (way.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER || outside))
-		ret[n++] = (struct probe){"probe/to", way.to, ret[0].from, .inside = true,
+		ret[n++] = (struct probe){"probe/near", path.to, .protocol = path.protocol,
+					  .port = path.port, .mute = path.protocol == IPPROTO_UDP};
+	if (path.port && (w->to_place == PLACE_PEER_POD || w->to_place == PLACE_PEER || outside))
+		ret[n++] = (struct probe){"probe/to", path.to, ret[0].from, .inside = true,
 					  .mute = true};
 	/* Firewalls often let pings pass. */
-	if (!way.port && (w->to_place == PLACE_POD || w->to_place == PLACE_PEER_POD) &&
+	if (!path.port && (w->to_place == PLACE_POD || w->to_place == PLACE_PEER_POD) &&
 	    !walk_has(w, "way/turned", NULL))
 		ret[n++] = (struct probe){"probe/tcp",
-					  way.to,
+					  path.to,
 					  ret[0].from,
 					  .protocol = IPPROTO_TCP,
-					  .port = FW_FATE_PLAIN_PORT,
+					  .port = FW_VERDICT_PLAIN_PORT,
 					  .inside = true};
 	if (outside && walk_route(w) && ip_parse(w->via, &gateway) &&
 	    ip_is_global_unicast(&gateway))
 		ret[n++] = (struct probe){"probe/gateway", gateway, .mute = true};
 	/* No pod has it, or it is in the network of docker0 or the like. Is it outside? */
-	if (ip_is_v4(&way.to) &&
+	if (ip_is_v4(&path.to) &&
 	    (outside ? !w->via[0] && w->dev[0] && walk_off_uplink(w, w->dev)[0]
 		     : w->to_place == PLACE_POD && !walk_fact(w, "pod/to", &f) && !w->encrypted &&
 			       !walk_is(w, "way/service", "yes")))
 		ret[n++] =
-			(struct probe){"probe/beside",	 way.to,	 .protocol = way.protocol,
-				       .port = way.port, .beside = true, .mute = true};
+			(struct probe){"probe/beside",	  path.to,	  .protocol = path.protocol,
+				       .port = path.port, .beside = true, .mute = true};
 	if (walk_fact(w, "way/turned", &f) && fact_has(&f, "port") && !fact_has(&f, "udp"))
-		ret[n++] = (struct probe){"probe/own", way.from, .protocol = IPPROTO_TCP,
+		ret[n++] = (struct probe){"probe/own", path.from, .protocol = IPPROTO_TCP,
 					  .port = (uint16_t)fact_number(&f, "port")};
 	else if (walk_is(w, "pod/unseen", "yes"))
-		ret[n++] = (struct probe){"probe/own", way.from, .mute = way.port};
+		ret[n++] = (struct probe){"probe/own", path.from, .mute = path.port};
 	for (size_t i = 0; i < n; i++)
 		ret[i].n_packets = FEW;
 	if ((w->to_place == PLACE_POD || w->to_place == PLACE_PEER_POD ||
 	     walk_is(w, "way/service", "yes")) &&
-	    (way.protocol != IPPROTO_UDP || way.port == 53))
+	    (path.protocol != IPPROTO_UDP || path.port == 53))
 		ret[0].n_packets = PROBE_LATER;
-	else if (w->from_place == PLACE_POD && w->to_place == PLACE_ELSEWHERE && way.port != SSH &&
-		 (way.protocol == IPPROTO_TCP || way.port == 53))
+	else if (w->from_place == PLACE_POD && w->to_place == PLACE_ELSEWHERE && path.port != SSH &&
+		 (path.protocol == IPPROTO_TCP || path.port == 53))
 		ret[0].n_packets = SOME;
-	if (way.port != SSH)
+	if (path.port != SSH)
 		add_pairs(w, ret);
 	return n;
 }

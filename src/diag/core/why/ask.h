@@ -4,7 +4,7 @@
 /* What to ask the kernel next, as the facts so far say. */
 
 #include "base/arena.h"
-#include "model/fw_fate.h"
+#include "model/fw_verdict.h"
 #include "model/probe.h"
 
 /* Where `address` is; both false: on another node, or nowhere. */
@@ -26,7 +26,7 @@ struct why_ask_peer {
 /* About way/to. */
 void why_ask_peer(const char *facts, struct why_ask_peer *ret);
 
-void why_ask_way(const char *facts, struct probe_way *ret);
+void why_ask_path(const char *facts, struct probe_path *ret);
 
 /* What to send. Nothing if the tables have already ended the way: the packets could go anywhere. */
 size_t why_ask_probes(const char *facts, struct probe ret[PROBES_MAX]);

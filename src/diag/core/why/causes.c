@@ -112,7 +112,7 @@ static bool has_name(const char *names, const char *name)
 
 /* Other packets are lost, too. So it must be said as often as ours are, and of their place. */
 static void add_cause(struct walk *w, const char *name, uint64_t n, const char *proof,
-		      struct things *ret)
+		      struct kube_objects *ret)
 {
 	const struct sighting *s = &w->last;
 	const char *in = walk_after(w, &s->fact, "in");
@@ -155,7 +155,7 @@ static bool is_ours(const struct walk *w, const char *name, const struct fact *f
 	       !(w->later && strcmp(name, "NETFILTER_DROP") == 0);
 }
 
-void between_add_causes(struct walk *w, struct things *ret)
+void between_add_causes(struct walk *w, struct kube_objects *ret)
 {
 	const char *list = WALK_TEXT(w, "counted/%s/", w->last.place);
 	struct text reasons = TEXT(ret->reason);

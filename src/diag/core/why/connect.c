@@ -28,7 +28,7 @@ static bool passes_bridge(struct walk *w)
 {
 	static const char list[] = "seen/reaction/node/in/";
 	const struct sighting node = {w, "node"};
-	struct things found = {0};
+	struct kube_objects found = {0};
 	const char *port, *seen;
 	struct fact in, f;
 
@@ -49,7 +49,7 @@ static bool passes_bridge(struct walk *w)
 			"whether its neighbour entry for the gateway is wrong, or it has another "
 			"gateway");
 	between_add_bridge(w, w, port, &found);
-	between_add_things(w, &node, "in", port, &found);
+	between_add_obstacles(w, &node, "in", port, &found);
 	if (found.said[0])
 		return between_end(w, "lost", &node, seen, &found);
 	return walk_blame(w, "lost", "", seen, "what takes them there");
@@ -79,7 +79,7 @@ static bool reaches_pod(struct walk *w)
 static bool add_later(struct walk *w)
 {
 	const bool tcp = walk_port(w) && !walk_is_udp(w);
-	const enum pair_fate pings = walk_pair(w, PROBE_PING_FULL);
+	const enum pair_verdict pings = walk_pair(w, PROBE_PING_FULL);
 	struct fact f;
 
 	walk_fact(w, "probe/pairs", &f);
@@ -135,7 +135,7 @@ static bool answers_outside(struct walk *w, const struct fact *asked)
 {
 	struct fact inlet;
 	const char *in = inlet.value;
-	const char *nat = w->nat && !walk_door(w) ? WALK_TEXT(w, ": %s", w->nat) : "";
+	const char *nat = w->nat && !walk_frontend(w) ? WALK_TEXT(w, ": %s", w->nat) : "";
 
 	w->nat = NULL; /* it has worked */
 	walk_fact(w, "way/inlet", &inlet);
@@ -261,9 +261,9 @@ static bool fails_programs(struct walk *w)
 static bool arrives(struct walk *w, const struct fact *asked)
 {
 
-	struct things queues = {0};
+	struct kube_objects queues = {0};
 
-	if (!walk_takes_way(w))
+	if (!walk_takes_path(w))
 		return walk_add(w, HOP_UNKNOWN, "arrives", "",
 				"%s answers this node. Not known: whether it answers %s", w->to,
 				w->from);
@@ -283,7 +283,7 @@ static bool arrives(struct walk *w, const struct fact *asked)
 				  "with those of the pod's own programs",
 				  w->to, between_unmet_program(w));
 	}
-	between_add_things(w, &(struct sighting){w, "node"}, "out", NULL, &queues);
+	between_add_obstacles(w, &(struct sighting){w, "node"}, "out", NULL, &queues);
 	if (queues.said[0])
 		walk_add(w, HOP_UNKNOWN, "speed", queues.remedy,
 			 "Not known: whether programs are slowed by %s", queues.said);
@@ -320,7 +320,7 @@ static bool refuses(struct walk *w, const struct fact *asked)
 /* ---- silence ---- */
 
 /* An egress gateway wants the pod's address, and this node's own packets may go another way. */
-static void takes_own_way(struct walk *w, const char *seen)
+static void takes_own_path(struct walk *w, const char *seen)
 {
 	const char *remedy = "ip rule; ip route show table all";
 	const char *rule = walk_rule_for(w, w->from, w->to, &remedy);
@@ -361,7 +361,7 @@ static bool lacks_masquerade(struct walk *w)
 			 "%s: the packets leave with the address of the pod, as the agent has %s",
 			 seen, walk_no_masq(w));
 	else if (walk_is(w, "masquerade", "true") && walk_off_uplink(w, w->last.link)[0])
-		takes_own_way(w, seen);
+		takes_own_path(w, seen);
 	else
 		walk_end(w, "masquerade", remedy,
 			 "%s: the packets leave with the address of the pod%s", seen,
@@ -393,7 +393,7 @@ static bool has_other_source(struct walk *w)
 	return true;
 }
 
-/* They were last seen at the door of the pod, or inside. */
+/* They were last seen at the frontend of the pod, or inside. */
 static bool ignores(struct walk *w)
 {
 	const struct sighting *s = &w->last;

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "diag/core/why/walk.h"
-#include "diag/model/thing.h"
+#include "diag/model/kube_ref.h"
 #include "model/wg_peer.h"
 
 const char *walk_no_handshake(struct walk *w)
@@ -152,11 +152,11 @@ const char *walk_find_pod(struct walk *w, const char *ip)
 const char *walk_in_pod(struct walk *w, const char *end, const char *command)
 {
 
-	struct thing pod;
+	struct kube_ref pod;
 	struct fact f;
 
 	walk_fact(w, FACT_NAME("named/%s", end), &f);
-	if (!thing_parse(walk_nth(w, &f, 0), &pod))
+	if (!kube_ref_parse(walk_nth(w, &f, 0), &pod))
 		return WALK_TEXT(w, "# in the pod:\n%s", command);
 	return WALK_TEXT(w, "kubectl -n %s debug -it %s --profile=netadmin --image=busybox -- %s",
 			 walk_shell(w, pod.space), walk_shell(w, pod.name), command);

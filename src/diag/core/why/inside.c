@@ -113,14 +113,14 @@ static const char *listeners(struct walk *w, bool *ret_has_port)
 }
 
 /* The runtime takes the first file. */
-static bool misses_host_port(struct walk *w, const char *seen, const struct fact *door)
+static bool misses_host_port(struct walk *w, const char *seen, const struct fact *frontend)
 {
 	const struct walk *node = w->last.node;
 	const char *at = node->facts;
-	const char *address = walk_after(w, door, "at");
+	const char *address = walk_after(w, frontend, "at");
 	struct fact f, first = {.name = ""};
 
-	seen = WALK_TEXT(w, "%s: %s has this hostPort", seen, walk_nth(w, door, 0));
+	seen = WALK_TEXT(w, "%s: %s has this hostPort", seen, walk_nth(w, frontend, 0));
 
 	if (address[0] && strcmp(address, "0.0.0.0") != 0 && strcmp(address, w->to) != 0)
 		return walk_end(w, "port", "# take hostIP out of the pod's port",
@@ -167,14 +167,15 @@ static bool closed_on_node(struct walk *w, const char *seen, const char *cause)
 				  "mode nftables it serves only the primary one",
 			"%s: the rule of %s serves this port on the node's published address, "
 			"and not on %s",
-			seen, walk_door(w) ? walk_door(w) : "a NodePort or a hostPort", w->to);
-	if (walk_door(w))
+			seen, walk_frontend(w) ? walk_frontend(w) : "a NodePort or a hostPort",
+			w->to);
+	if (walk_frontend(w))
 		return walk_end(
 			w, "port",
 			"# does kube-proxy run there, what does its log say, and has "
 			"nodePortAddresses this address?\n" WALK_PROXY,
 			"%s: it is %s, but kube-proxy has no rule %s that takes these packets",
-			seen, walk_door(w), walk_where(w, w->last.node, "node"));
+			seen, walk_frontend(w), walk_where(w, w->last.node, "node"));
 	if (walk_fact(w, "named/door", &f) && fact_has(&f, "hostPort"))
 		return misses_host_port(w, seen, &f);
 	if (fact_has(&f, "instead"))

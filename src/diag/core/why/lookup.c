@@ -97,7 +97,8 @@ static struct hop caught(struct walk *w, const struct lookup_name *n, const stru
 static struct hop fails(struct walk *w, const struct lookup_name *n, const struct fact *f)
 {
 	const char *server = walk_get(w, "lookup/conf", "server");
-	const struct hop *cause = n->way && n->way->result != HOP_OK ? why_verdict(n->way) : NULL;
+	const struct hop *cause =
+		n->path && n->path->result != HOP_OK ? why_verdict(n->path) : NULL;
 	const char *seen = WALK_TEXT(
 		w,
 		"the name %s does not resolve: %s, the first server in the sender's resolv.conf, "
@@ -111,13 +112,13 @@ static struct hop fails(struct walk *w, const struct lookup_name *n, const struc
 				    fact_has(f, "tcp") ? " over TCP, which so large an answer needs"
 						       : ""));
 
-	if (cause && n->way->lacks_port)
+	if (cause && n->path->lacks_port)
 		return (struct hop){
 			HOP_ENDS, "DNS",
 			WALK_TEXT(w, "%s. That is the address of the %s, which has no port for DNS",
-				  seen, n->way->head),
+				  seen, n->path->head),
 			"# set kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE};
-	if (cause && n->way->unheld && *walk_get(w, "lookup/conf", "domain"))
+	if (cause && n->path->unheld && *walk_get(w, "lookup/conf", "domain"))
 		return (struct hop){
 			HOP_ENDS, "DNS",
 			WALK_TEXT(w,
@@ -130,11 +131,11 @@ static struct hop fails(struct walk *w, const struct lookup_name *n, const struc
 		return (struct hop){
 			HOP_ENDS, "DNS",
 			WALK_TEXT(w, "%s. %s: %s", seen,
-				  n->by_service ? WALK_TEXT(w, "That is the %s", n->way->head)
+				  n->by_service ? WALK_TEXT(w, "That is the %s", n->path->head)
 						: "The way there",
 				  cause->text),
 			cause->remedy, .open = cause->open || cause->result != HOP_ENDS};
-	if (!n->way && !fact_has(f, "rcode"))
+	if (!n->path && !fact_has(f, "rcode"))
 		return (struct hop){
 			HOP_ENDS, "DNS",
 			WALK_TEXT(
@@ -226,7 +227,8 @@ static struct hop lacks_search(struct walk *w, const struct lookup_name *n)
 static struct hop leads_elsewhere(struct walk *w, const struct lookup_name *n, const char *found,
 				  const struct fact *asked)
 {
-	const struct hop *cause = n->way && n->way->result == HOP_ENDS ? why_verdict(n->way) : NULL;
+	const struct hop *cause =
+		n->path && n->path->result == HOP_ENDS ? why_verdict(n->path) : NULL;
 	const char *seen = WALK_TEXT(
 		w, "%s, and not to %s%s", found, ip_format(&n->meant, (char[IP_STRLEN]){""}),
 		asked ? WALK_TEXT(w, ": that is the address of %s", walk_nth(w, asked, 0)) : "");

@@ -19,10 +19,10 @@ struct lookup_name {
 	struct ip meant; /* what it should lead to; unset = anything */
 	const char
 		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
-	const struct why *way; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
-	bool by_service;       /* that way leads to a Service */
-	struct hop member;     /* diag/core/why/member.h */
-	const char *space;     /* of a Service, if the sender is in another one; else NULL */
+	const struct why *path; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
+	bool by_service;	/* that way leads to a Service */
+	struct hop member;	/* diag/core/why/member.h */
+	const char *space;	/* of a Service, if the sender is in another one; else NULL */
 };
 
 /* Does the server say that there is no address? */

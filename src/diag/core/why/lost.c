@@ -93,7 +93,7 @@ static bool keeps_answers(struct walk *w)
 	const struct why_rule rule = walk_rule(w, "untracks");
 
 	if (!s->back || s->wrapped || s->node != w || !walk_is_at(s, "input-end") ||
-	    fact_says(&s->fact, "to", w->from) || !walk_takes_way(w))
+	    fact_says(&s->fact, "to", w->from) || !walk_takes_path(w))
 		return false;
 	walk_end(w, "NAT", rule.remedy,
 		 "the answers of %s stay on this node: their NAT is not undone%s", w->to,
@@ -319,7 +319,7 @@ bool walk_sent_on(struct walk *w)
 bool walk_lost(struct walk *w)
 {
 	struct sighting *s = &w->last;
-	struct things found = {0};
+	struct kube_objects found = {0};
 	const char *seen;
 	struct fact asked, f;
 
@@ -343,7 +343,7 @@ bool walk_lost(struct walk *w)
 	if (walk_has_left(w) ||
 	    (walk_is_handed_over(w) && !s->back && !walk_fact(s->node, "traced/target", &f)))
 		return true;
-	between_find_things(w, &found);
+	between_find_obstacles(w, &found);
 	if (walk_is_delivered(w) && !found.proven &&
 	    (w->reset || fact_has(&asked, "by") || (!found.reason[0] && !found.at_socket)))
 		return true;

@@ -9,7 +9,7 @@
 
 struct member {
 	struct walk w;
-	const struct thing *pod, *service;
+	const struct kube_ref *pod, *service;
 	struct fact of_pod, of_service;
 };
 
@@ -98,15 +98,15 @@ static struct hop no_endpoint(struct member *m)
 	return (struct hop){0};
 }
 
-struct hop member_explain(const char *facts, const struct thing *pod, const struct thing *service,
-			  struct arena *a)
+struct hop member_explain(const char *facts, const struct kube_ref *pod,
+			  const struct kube_ref *service, struct arena *a)
 {
 	struct member m = {{.facts = facts, .a = a}, pod, service};
 	struct fact f, named = {0};
-	char name[THING_SIZE];
+	char name[KUBE_REF_SIZE];
 
-	if (!walk_fact(&m.w, thing_format(pod, name), &m.of_pod) ||
-	    !walk_fact(&m.w, thing_format(service, name), &m.of_service))
+	if (!walk_fact(&m.w, kube_ref_format(pod, name), &m.of_pod) ||
+	    !walk_fact(&m.w, kube_ref_format(service, name), &m.of_service))
 		return (struct hop){0};
 	while (facts_next(&facts, "endpoint/", &f)) {
 		if (fact_says(&f, "hostname", pod->name) && !text_begins(named.value, "ready"))

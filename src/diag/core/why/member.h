@@ -5,14 +5,14 @@
  * ready and has the hostname. An endpoint gets the hostname of its pod if the pod's subdomain is
  * the Service (Kubernetes' ShouldSetHostname()).
  *
- * The facts are those of diag/wire/kube/things.h about the pod, the Service and its endpoints.
+ * The facts are those of diag/wire/kube/kube_objects.h about the pod, the Service and its endpoints.
  * "unselected yes": the Service's selector does not find the pod. */
 
 #include "diag/core/why/why.h"
-#include "diag/model/thing.h"
+#include "diag/model/kube_ref.h"
 
 /* Returns the cause and its remedy. The text is NULL if the facts show no cause. */
-struct hop member_explain(const char *facts, const struct thing *pod, const struct thing *service,
-			  struct arena *a);
+struct hop member_explain(const char *facts, const struct kube_ref *pod,
+			  const struct kube_ref *service, struct arena *a);
 
 #endif

@@ -21,53 +21,53 @@ static bool is_there(const struct fact *f)
 }
 
 /* "pod default/web" */
-static void add_thing(struct text *t, const struct thing *of)
+static void add_kube_ref(struct text *t, const struct kube_ref *of)
 {
-	text_add(t, "%s %s%s%s", thing_kind_names[of->kind], of->space, of->space[0] ? "/" : "",
+	text_add(t, "%s %s%s%s", kube_ref_kind_names[of->kind], of->space, of->space[0] ? "/" : "",
 		 of->name);
 }
 
 /* Whether one exists that could not be looked up does not matter if it is a Service, and sends. */
-static enum name_result not_found(const char *facts, const struct thing_word *w, bool sends,
+static enum name_result not_found(const char *facts, const struct kube_ref_word *w, bool sends,
 				  struct text *why)
 {
 	enum name_result r = NAME_NONE;
-	char name[THING_SIZE];
+	char name[KUBE_REF_SIZE];
 	struct fact f;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (sends && w->of[i].kind == THING_SERVICE)
+		if (sends && w->of[i].kind == KUBE_REF_SERVICE)
 			continue;
-		if (facts_find(facts, thing_format(&w->of[i], name), &f) && !is_unknown(&f)) {
+		if (facts_find(facts, kube_ref_format(&w->of[i], name), &f) && !is_unknown(&f)) {
 			text_add(why, n++ ? ", no " : "there is no ");
-			add_thing(why, &w->of[i]);
+			add_kube_ref(why, &w->of[i]);
 		}
 	}
 	text_add(why, n ? "\n" : "");
 	for (size_t i = 0; i < w->n; i++) {
-		if (!facts_find(facts, thing_format(&w->of[i], name), &f) || !is_unknown(&f) ||
-		    (sends && w->of[i].kind == THING_SERVICE))
+		if (!facts_find(facts, kube_ref_format(&w->of[i], name), &f) || !is_unknown(&f) ||
+		    (sends && w->of[i].kind == KUBE_REF_SERVICE))
 			continue;
-		add_thing(why, &w->of[i]);
+		add_kube_ref(why, &w->of[i]);
 		text_add(why, " cannot be looked up: %s\n", f.value + strlen("? "));
 		r = NAME_UNKNOWN;
 	}
 	return r;
 }
 
-enum name_result name_choose(const char *facts, const struct thing_word *w, bool sends,
-			     struct thing *ret, struct text *ret_why)
+enum name_result name_choose(const char *facts, const struct kube_ref_word *w, bool sends,
+			     struct kube_ref *ret, struct text *ret_why)
 {
-	const struct thing *found[THING_MEANINGS], *service = NULL;
-	char name[THING_SIZE];
+	const struct kube_ref *found[KUBE_REF_MEANINGS], *service = NULL;
+	char name[KUBE_REF_SIZE];
 	struct fact f;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (!facts_find(facts, thing_format(&w->of[i], name), &f) || !is_there(&f))
+		if (!facts_find(facts, kube_ref_format(&w->of[i], name), &f) || !is_there(&f))
 			continue;
-		if (sends && w->of[i].kind == THING_SERVICE)
+		if (sends && w->of[i].kind == KUBE_REF_SERVICE)
 			service = &w->of[i];
 		else
 			found[n++] = &w->of[i];
@@ -79,32 +79,32 @@ enum name_result name_choose(const char *facts, const struct thing_word *w, bool
 	if (n == 0 && !service)
 		return not_found(facts, w, sends, ret_why);
 	if (n == 0) {
-		add_thing(ret_why, service);
+		add_kube_ref(ret_why, service);
 		text_add(ret_why, " sends no packets: give the pod that does\n");
 		return NAME_UNCLEAR;
 	}
 	text_add(ret_why, "%s is the name of %zu things. Write which one you mean:\n",
 		 found[0]->name, n);
 	for (size_t i = 0; i < n; i++)
-		text_add(ret_why, "  %s\n", thing_format(found[i], name));
+		text_add(ret_why, "  %s\n", kube_ref_format(found[i], name));
 	return NAME_UNCLEAR;
 }
 
 /* ---- its address ---- */
 
-void name_addresses(const char *facts, const struct thing *t, struct ip ret[IPV__COUNT],
+void name_addresses(const char *facts, const struct kube_ref *t, struct ip ret[IPV__COUNT],
 		    struct text *ret_why)
 {
-	char name[THING_SIZE], value[FACT_VALUE_SIZE], state[32];
+	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE], state[32];
 	struct fact f;
 
 	ret[IPV4] = ret[IPV6] = (struct ip){0};
-	if (!facts_find(facts, thing_format(t, name), &f))
+	if (!facts_find(facts, kube_ref_format(t, name), &f))
 		return;
 	snprintf(state, sizeof(state), "%.*s", (int)strcspn(f.value, " "), f.value);
 	if (strcmp(state, "Succeeded") == 0 || strcmp(state, "Failed") == 0) {
 		/* Another pod may have its address by now. */
-		add_thing(ret_why, t);
+		add_kube_ref(ret_why, t);
 		text_add(ret_why, " has ended (%s)\n", state);
 		return;
 	}
@@ -112,9 +112,9 @@ void name_addresses(const char *facts, const struct thing *t, struct ip ret[IPV_
 	ip_parse(fact_after(&f, "ip6", value), &ret[IPV6]);
 	if (ip_is_set(&ret[IPV4]) || ip_is_set(&ret[IPV6]))
 		return;
-	add_thing(ret_why, t);
+	add_kube_ref(ret_why, t);
 	text_add(ret_why, " has no address");
-	if (t->kind != THING_POD) {
+	if (t->kind != KUBE_REF_POD) {
 		text_add(ret_why, "\n");
 		return;
 	}
@@ -126,7 +126,7 @@ void name_addresses(const char *facts, const struct thing *t, struct ip ret[IPV_
 /* ---- similar names ---- */
 
 struct near {
-	char names[NEAR_MAX][THING_SIZE];
+	char names[NEAR_MAX][KUBE_REF_SIZE];
 	size_t distance[NEAR_MAX], n;
 };
 
@@ -145,10 +145,10 @@ static void insert(struct near *near, const char *name, size_t distance)
 		return;
 	near->n = MIN(near->n + 1, (size_t)NEAR_MAX);
 	for (size_t j = near->n - 1; j > i; j--) {
-		memcpy(near->names[j], near->names[j - 1], THING_SIZE);
+		memcpy(near->names[j], near->names[j - 1], KUBE_REF_SIZE);
 		near->distance[j] = near->distance[j - 1];
 	}
-	text_copy(near->names[i], THING_SIZE, name);
+	text_copy(near->names[i], KUBE_REF_SIZE, name);
 	near->distance[i] = distance;
 }
 
@@ -166,24 +166,24 @@ static size_t distance(const char *typed, const char *name)
 }
 
 /* A word with a port is what a program uses. DNS knows fewer names than kubectl does. */
-static void add_namesake(const char *facts, const struct thing_word *w, struct text *ret)
+static void add_namesake(const char *facts, const struct kube_ref_word *w, struct text *ret)
 {
-	const struct thing *meant = w->of;
-	struct thing t;
+	const struct kube_ref *meant = w->of;
+	struct kube_ref t;
 	struct fact f;
 
-	while (meant < w->of + w->n && meant->kind != THING_SERVICE)
+	while (meant < w->of + w->n && meant->kind != KUBE_REF_SERVICE)
 		meant++;
 	while (w->port[0] && meant < w->of + w->n && facts_next(&facts, "", &f)) {
-		if (!thing_parse(f.name, &t) || strcmp(f.value, "listed") != 0 ||
+		if (!kube_ref_parse(f.name, &t) || strcmp(f.value, "listed") != 0 ||
 		    strcmp(t.name, meant->name) != 0)
 			continue;
-		if (t.kind == THING_SERVICE)
+		if (t.kind == KUBE_REF_SERVICE)
 			text_add(ret,
 				 "The Service %s is in the namespace %s. Pods of other namespaces "
 				 "must ask for %s.%s\n",
 				 t.name, t.space, t.name, t.space);
-		else if (t.kind == THING_POD && strcmp(t.space, meant->space) == 0)
+		else if (t.kind == KUBE_REF_POD && strcmp(t.space, meant->space) == 0)
 			text_add(ret,
 				 "%s is a pod, and DNS knows no pod by its name alone. Give it a "
 				 "hostname, and a headless Service as its subdomain. Then ask for "
@@ -195,18 +195,18 @@ static void add_namesake(const char *facts, const struct thing_word *w, struct t
 	}
 }
 
-void name_near(const char *facts, const struct thing_word *w, struct text *ret)
+void name_near(const char *facts, const struct kube_ref_word *w, struct text *ret)
 {
 	struct near near = {.n = 0};
 	const char *at = facts;
-	struct thing t;
+	struct kube_ref t;
 	struct fact f;
 
 	add_namesake(facts, w, ret);
 	while (facts_next(&at, "", &f)) {
 		size_t least = SIZE_MAX;
 
-		if (strcmp(f.value, "listed") != 0 || !thing_parse(f.name, &t))
+		if (strcmp(f.value, "listed") != 0 || !kube_ref_parse(f.name, &t))
 			continue;
 		for (size_t i = 0; i < w->n; i++) {
 			if (w->of[i].kind == t.kind)

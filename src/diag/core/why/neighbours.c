@@ -187,7 +187,7 @@ static bool follow_pod(struct walk *node, const char *pod, bool any, struct sigh
 }
 
 static const char *look_behind(struct walk *w, const struct sighting *s, const char *port,
-			       struct things *ret)
+			       struct kube_objects *ret)
 {
 	const struct sighting node = {s->node, "node"};
 	const char *what = s->back ? "the answer" : "the question";
@@ -198,23 +198,23 @@ static const char *look_behind(struct walk *w, const struct sighting *s, const c
 					 "the question comes in through %s, and nobody "
 					 "there has this address",
 					 s->link);
-		between_add_things(w, s, "answers", s->link, ret);
-		between_add_things(w, s, "arp", NULL, ret);
-		between_add_things(w, s, "in", s->link, ret);
+		between_add_obstacles(w, s, "answers", s->link, ret);
+		between_add_obstacles(w, s, "arp", NULL, ret);
+		between_add_obstacles(w, s, "in", s->link, ret);
 		return WALK_TEXT(w, "the question comes in through %s %s, and is not answered",
 				 s->link, walk_where(w, s->node, s->place));
 	}
 	if (fact_has(&s->fact, "in")) {
 		between_add_bridge(w, s->node, s->link, ret);
-		between_add_things(w, s, "in", s->link, ret);
+		between_add_obstacles(w, s, "in", s->link, ret);
 		return WALK_TEXT(w, "%s comes in through %s, and the bridge does not pass it on",
 				 what, s->link);
 	}
 	if (!walk_is_on(s, "node")) {
-		between_add_things(w, &node, "before", port, ret);
+		between_add_obstacles(w, &node, "before", port, ret);
 	} else if (!fact_has(&s->fact, "on")) {
 		between_add_bridge(w, s->node, port, ret);
-		between_add_things(w, s, "out", port, ret);
+		between_add_obstacles(w, s, "out", port, ret);
 	}
 	return WALK_TEXT(w, "%s is last seen as it leaves through %s", what, s->link);
 }
@@ -226,7 +226,7 @@ static bool blame_nobody(struct walk *w, struct walk *node, const char *pod, boo
 	const char *port = between_port_of(w, node, pod);
 	const char *seen = WALK_TEXT(w, "nobody answers for %s on %s %s", pod, node->bridge,
 				     walk_where(w, node, "node"));
-	struct things found = {0};
+	struct kube_objects found = {0};
 	struct fact named;
 
 	if (lost && node == w && walk_answers(w, "probe/beside"))
@@ -259,7 +259,7 @@ static bool blame(struct walk *w, const struct sighting *s, const char *pod, boo
 {
 	const char *seen, *by = strchr(pod, ':') ? "neighbour discovery" : "ARP";
 	const char *about = walk_after(w, &s->fact, "for");
-	struct things found = {0};
+	struct kube_objects found = {0};
 	struct fact f;
 
 	if (facts_find(s->node->facts, "heard/", &f))
@@ -306,10 +306,10 @@ bool walk_unanswered(struct walk *w)
 	const struct sighting *s = &w->last;
 	const char *from = walk_after(w, &s->fact, "from"), *to = walk_after(w, &s->fact, "to");
 	bool at_bridge;
-	struct things others = {0};
+	struct kube_objects others = {0};
 	struct sighting last;
 
-	if (!walk_takes_way(w) && walk_is(w, "arp/sender", "silent"))
+	if (!walk_takes_path(w) && walk_is(w, "arp/sender", "silent"))
 		return blame_nobody(w, w, w->from, false);
 	if (walk_is(w, "probe/from", "link") && walk_arrived(w) && !walk_pod_reacts(w))
 		return !blame_pod(w, w, w->from);
@@ -323,7 +323,7 @@ bool walk_unanswered(struct walk *w)
 			"# if the rule is that of a pod that is gone, remove it where it is made",
 			"no pod on %s %s has the address %s, so the rule is a stale one",
 			s->node->bridge, walk_where(w, s->node, "node"), to);
-	between_find_things(w, &others);
+	between_find_obstacles(w, &others);
 	if (!walk_is_on(s, "node"))
 		return !(walk_is_at(s, "postrouting-end") &&
 			 follow_pod(s->node, from, !others.said[0], &last) &&

@@ -386,7 +386,7 @@ static bool blame_masked(struct walk *w, const struct rule *r)
 	if (masked && text_ends(r->in.table, "_policy")) {
 		w->ret->hops[w->ret->n - 1].remedy =
 			masker.foreign ? masker.remedy
-			: walk_door(w)
+			: walk_frontend(w)
 				? "# kube-proxy masquerades packets to such an address: ask the "
 				  "cluster IP"
 				: "# turn kube-proxy's masqueradeAll off, and give it the right "
@@ -523,7 +523,7 @@ bool walk_discovery(struct walk *w)
 	if (walk_has_loss(w)
 		    ? w->reset || w->later ||
 			      !(walk_is_at(&w->last, "postrouting-end") || walk_is_handed_over(w))
-		    : walk_takes_way(w) &&
+		    : walk_takes_path(w) &&
 			      (!walk_is(w, "probe/from", "link") || walk_pod_reacts(w)))
 		return true;
 	for (struct walk *node = w; node; node = node->far) {
@@ -630,15 +630,15 @@ bool walk_inbound(struct walk *w)
 {
 	const char *remedy = "", *text;
 	bool sure = false;
-	struct fact way;
+	struct fact path;
 
-	if (!walk_fact(w, "way/turned", &way) || !walk_arrived(w))
+	if (!walk_fact(w, "way/turned", &path) || !walk_arrived(w))
 		return true;
 	if (walk_has(w, "probe/own", "reset"))
 		return walk_blame(w, "port", WALK_LISTEN,
 				  WALK_TEXT(w,
 					    "%s refuses connections to port %u from its own node",
-					    w->from, (unsigned)fact_number(&way, "port")),
+					    w->from, (unsigned)fact_number(&path, "port")),
 				  WALK_WHO_REFUSES);
 	text = walk_predict(w, &sure, &remedy);
 	if (!text)

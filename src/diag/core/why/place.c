@@ -63,7 +63,7 @@ static const char *describe(struct walk *w, enum place place, const char *node)
 	return "is unknown here";
 }
 
-const char *walk_door(struct walk *w)
+const char *walk_frontend(struct walk *w)
 {
 	struct fact f;
 
@@ -112,9 +112,9 @@ void walk_places(struct walk *w)
 	w->ret->head = WALK_TEXT(w, "%s %s, %s %s", w->from,
 				 describe(w, w->from_place, walk_after(w, &from, "node")), w->to,
 				 describe(w, w->to_place, w->node));
-	if (walk_door(w))
+	if (walk_frontend(w))
 		w->ret->head = WALK_TEXT(w, "%s. With port %u it is %s", w->ret->head, walk_port(w),
-					 walk_door(w));
+					 walk_frontend(w));
 	/* Packets go to where the node was last heard from: behind NAT, or in the other family. */
 	if (walk_fact(w, "endpoint-of/to", &f) &&
 	    ip_parse(walk_after(w, &f, "at"), &(struct ip){{0}}))

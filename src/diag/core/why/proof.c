@@ -127,7 +127,7 @@ static const char *sort_of(struct walk *w)
 					 : "the overlay";
 }
 
-static const char *open_way(struct walk *w)
+static const char *open_path(struct walk *w)
 {
 	if (w->to_place == PLACE_PEER)
 		return "# let these packets pass between the nodes, as in their security group";
@@ -154,7 +154,7 @@ static const char *publish_other(struct walk *w)
 		"kubectl annotate node %s flannel.alpha.coreos.com/public-ip-overwrite=%s\n"
 		"# else:\n%s",
 		node[0] ? walk_shell(w, node) : "NAME", external[0] ? external : "ADDRESS",
-		open_way(w));
+		open_path(w));
 }
 
 /* Both ends were watched, so the place is proven. */
@@ -162,7 +162,7 @@ static bool blame_network(struct walk *w)
 {
 	const struct sighting *s = &w->last;
 	const char *xdp = between_before_links(w, s->back ? w : w->far), *how = "";
-	const char *remedy = open_way(w);
+	const char *remedy = open_path(w);
 
 	if (w->n_lost < w->n_sent)
 		remedy = "# look for errors of the network cards and the switch:\nip -s link";
@@ -212,7 +212,7 @@ static bool crosses(struct walk *w)
 	    !(w->last.back && has_outer(w->far, "outer/out") && walk_is(w, "outer/in", "0")))
 		return true;
 	return walk_end(
-		w, "network", walk_answers(w, "probe/node") ? open_way(w) : publish_other(w),
+		w, "network", walk_answers(w, "probe/node") ? open_path(w) : publish_other(w),
 		"the overlay's packets get lost between the nodes, on the way %s: some leave %s, "
 		"and none reaches %s%s",
 		there ? "there" : "back", there ? "this node" : WALK_TEXT(w, "node %s", w->node),
@@ -281,7 +281,7 @@ static bool blame_overlay(struct walk *w)
 			"part of the handshake gets lost");
 	return walk_blame(w, "overlay",
 			  WALK_TEXT(w, "%s\n# if the packets do not get there:\n%s",
-				    walk_ask_there(w), open_way(w)),
+				    walk_ask_there(w), open_path(w)),
 			  seen,
 			  WALK_TEXT(w, "whether something between the nodes drops %s, or %s",
 				    sort_of(w),

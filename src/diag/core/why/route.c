@@ -357,7 +357,7 @@ static bool has_no_route(struct walk *w, const struct fact *f)
 				"answers through %s",
 				w->from, link);
 	}
-	/* The seal's route refuses what the overlay's route should take. */
+	/* The leak guard's route refuses what the overlay's route should take. */
 	if (w->encrypted && w->to_place == PLACE_PEER_POD && walk_is(w, "route/overlay", "none"))
 		return walk_add(
 			w, HOP_ENDS, "route", walk_ask_agent(w),

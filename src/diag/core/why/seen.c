@@ -60,7 +60,7 @@ bool walk_is_of_all_lost(const struct walk *w, const struct fact *f)
 	return (which(f) & w->lost) == w->lost;
 }
 
-enum pair_fate walk_pair(const struct walk *w, unsigned number)
+enum pair_verdict walk_pair(const struct walk *w, unsigned number)
 {
 	const uint32_t pair = PROBE_PAIR(number);
 	struct fact f;
@@ -91,13 +91,14 @@ bool walk_has_seen(const struct walk *w, const char *list, const char *begin, un
  * pings matter only on the way back, which no segment can try. */
 static bool is_lost(const struct walk *w, unsigned number)
 {
-	const enum pair_fate fate = walk_pair(w, number);
+	const enum pair_verdict verdict = walk_pair(w, number);
 
 	if (number != PROBE_PING_FULL)
-		return fate == PAIR_RESET ? walk_has_seen(w, "met/there/", "drops", number)
-					  : fate == PAIR_LOST && !strstr(w->facts, "synproxy") &&
-						    !strstr(w->facts, "SYNPROXY");
-	return fate == PAIR_LOST && walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
+		return verdict == PAIR_RESET
+			       ? walk_has_seen(w, "met/there/", "drops", number)
+			       : verdict == PAIR_LOST && !strstr(w->facts, "synproxy") &&
+					 !strstr(w->facts, "SYNPROXY");
+	return verdict == PAIR_LOST && walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
 	       (!walk_port(w) || walk_has_seen(w, "seen/back/", "", number));
 }
 
@@ -108,7 +109,7 @@ static void count_pairs(struct walk *w)
 
 	while (number < PROBE_PING_SMALL && !is_lost(w, number))
 		number += 2;
-	if (number == PROBE_PING_SMALL || !walk_takes_way(w))
+	if (number == PROBE_PING_SMALL || !walk_takes_path(w))
 		return;
 	walk_fact(w, "probe/pairs", &f);
 	w->later = true;
@@ -251,8 +252,8 @@ static bool is_of_visit(const struct walk *w, enum visit visit, bool back, const
 
 static void follow_leg(struct walk *w, struct sighting at, enum visit visit)
 {
-	const char *way = at.back ? "back" : "there";
-	const char *list = WALK_TEXT(w, "seen/%s/%s/", way, at.place);
+	const char *path = at.back ? "back" : "there";
+	const char *list = WALK_TEXT(w, "seen/%s/%s/", path, at.place);
 	struct leg l = {at, .traced = walk_is(at.node, WALK_TEXT(w, "traced/%s", at.place), "yes")};
 	struct fact f;
 	const size_t first =
@@ -278,7 +279,7 @@ static void follow_leg(struct walk *w, struct sighting at, enum visit visit)
 	}
 	w->last = l.at;
 	if (l.said[0])
-		walk_add(w, HOP_OK, way, "", "%s: %s", walk_where(w, at.node, at.place), l.said);
+		walk_add(w, HOP_OK, path, "", "%s: %s", walk_where(w, at.node, at.place), l.said);
 }
 
 bool walk_seen(struct walk *w)

@@ -37,7 +37,7 @@ bool walk_connects(const struct walk *w)
 	return walk_answers(w, "connect/whole");
 }
 
-bool walk_takes_way(const struct walk *w)
+bool walk_takes_path(const struct walk *w)
 {
 	return w->from_place != PLACE_POD || walk_is(w, "probe/from", "pod") ||
 	       walk_is(w, "probe/from", "link");
@@ -48,7 +48,7 @@ bool walk_arrived(const struct walk *w)
 	struct fact f;
 
 	return walk_asked(w, &f) && (fact_has(&f, "answer") || walk_connects(w)) &&
-	       walk_takes_way(w);
+	       walk_takes_path(w);
 }
 
 bool walk_pod_reacts(const struct walk *w)
@@ -84,7 +84,7 @@ bool walk_sender(struct walk *w)
 				"the pod. Not known: the routes and rules in the pod";
 		return walk_add(w, HOP_UNKNOWN, "pod", "", "%s", w->ret->blind);
 	}
-	if (walk_takes_way(w))
+	if (walk_takes_path(w))
 		return true;
 	w->unsure = true;
 	w->ret->caveat = WALK_TEXT(

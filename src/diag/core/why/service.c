@@ -8,7 +8,7 @@
 
 struct service {
 	struct walk w;
-	const struct thing *thing;
+	const struct kube_ref *kube_ref;
 	struct fact fact;		 /* about itself */
 	char selector[FACT_VALUE_SIZE];	 /* "" = it has none */
 	char port_name[FACT_VALUE_SIZE]; /* "-" = it has no name, or there is no port */
@@ -174,7 +174,7 @@ static bool fits(const struct fact *f, const struct choice *c)
 }
 
 /* Returns how many fit. An endpoint that moves to another slice is in both for a moment. */
-static size_t take(struct service *s, const struct choice *c, struct service_ways *ret)
+static size_t take(struct service *s, const struct choice *c, struct service_paths *ret)
 {
 	char value[FACT_VALUE_SIZE];
 	struct service_endpoint e;
@@ -235,7 +235,7 @@ static void count(struct service *s)
 
 /* As kube-proxy's CategorizeEndpoints(): the first choice that has any endpoint. Without an address
  * of the Service, DNS answers with all that are ready. */
-static void find_endpoints(struct service *s, struct service_ways *ret)
+static void find_endpoints(struct service *s, struct service_paths *ret)
 {
 	const bool hints = s->proxied && !s->local;
 
@@ -271,7 +271,7 @@ static const char *show_slices(struct service *s)
 {
 	return WALK_TEXT(
 		&s->w, "kubectl -n %s get endpointslices -o yaml -l kubernetes.io/service-name=%s",
-		s->thing->space, s->thing->name);
+		s->kube_ref->space, s->kube_ref->name);
 }
 
 /* Other nodes have some. */
@@ -296,7 +296,7 @@ static void none_here(struct service *s)
 
 static const char *show_pods(struct service *s)
 {
-	return WALK_TEXT(&s->w, "kubectl -n %s get pods -l %s -o wide", s->thing->space,
+	return WALK_TEXT(&s->w, "kubectl -n %s get pods -l %s -o wide", s->kube_ref->space,
 			 s->selector);
 }
 
@@ -309,7 +309,7 @@ static void no_ready_pod(struct service *s, size_t n, const struct fact *first)
 
 	walk_add(&s->w, HOP_ENDS, "endpoints",
 		 WALK_TEXT(&s->w, "%s\nkubectl -n %s describe pod %s", show_pods(s),
-			   s->thing->space, name),
+			   s->kube_ref->space, name),
 		 "no endpoint: the selector finds %zu pod%s, but none is ready. %s is %.*s%s%s%s%s",
 		 n, n == 1 ? "" : "s", name, (int)strcspn(first->value, " "), first->value,
 		 *why ? ", " : "", *why ? why : ", and not Ready",
@@ -333,7 +333,7 @@ static void unwritten(struct service *s, size_t n_ready)
 
 static void no_endpoints(struct service *s)
 {
-	const char *at = s->w.facts, *space = s->thing->space;
+	const char *at = s->w.facts, *space = s->kube_ref->space;
 	struct fact f, first = {.name = ""}, unknown;
 	size_t n = 0, n_ready = 0;
 
@@ -360,7 +360,7 @@ static void no_endpoints(struct service *s)
 			&s->w, HOP_ENDS, "endpoints",
 			WALK_TEXT(&s->w,
 				  "# give both ports the same name:\nkubectl -n %s edit service %s",
-				  space, s->thing->name),
+				  space, s->kube_ref->name),
 			"no endpoint: kube-proxy matches ports by name, and the names differ. "
 			"That of "
 			"the Service's port is %s, and that of its endpoints' port is %s",
@@ -383,7 +383,7 @@ static void no_endpoints(struct service *s)
 			 WALK_TEXT(&s->w,
 				   "# compare the labels:\nkubectl -n %s get pods --show-labels\n"
 				   "kubectl -n %s get service %s -o wide",
-				   space, space, s->thing->name),
+				   space, space, s->kube_ref->name),
 			 "no endpoint: no pod in the namespace %s has the labels %s, which the "
 			 "Service "
 			 "selects",
@@ -393,7 +393,7 @@ static void no_endpoints(struct service *s)
 	else if (s->n_other_port || !(unsigned)text_number(s->target))
 		walk_add(&s->w, HOP_ENDS, "endpoints",
 			 WALK_TEXT(&s->w, "kubectl -n %s describe service %s", space,
-				   s->thing->name),
+				   s->kube_ref->name),
 			 "no endpoint: no ready pod has a port with the name %s, to which port %u "
 			 "leads",
 			 s->target, s->port);
@@ -404,23 +404,24 @@ static void no_endpoints(struct service *s)
 static void describe(struct service *s)
 {
 	s->w.ret->head = WALK_TEXT(
-		&s->w, "Service %s/%s%s", s->thing->space, s->thing->name,
+		&s->w, "Service %s/%s%s", s->kube_ref->space, s->kube_ref->name,
 		s->port ? WALK_TEXT(&s->w, ", port %u%s", s->port, in_brackets(s, s->port_name))
 			: "");
 }
 
 void service_find(const char *facts, const struct service_ask *ask, struct arena *a,
-		  struct why *why, struct service_ways *ret)
+		  struct why *why, struct service_paths *ret)
 {
-	struct service s = {
-		.w = {.facts = facts, .a = a, .ret = why}, .thing = ask->service, .port_name = "-"};
-	char name[THING_SIZE], value[FACT_VALUE_SIZE];
+	struct service s = {.w = {.facts = facts, .a = a, .ret = why},
+			    .kube_ref = ask->service,
+			    .port_name = "-"};
+	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE];
 	struct fact unread, here;
 	uint16_t as_asked;
 	bool found;
 
-	*ret = (struct service_ways){.facts = facts};
-	facts_find(facts, thing_format(ask->service, name), &s.fact);
+	*ret = (struct service_paths){.facts = facts};
+	facts_find(facts, kube_ref_format(ask->service, name), &s.fact);
 	fact_after(&s.fact, "selector", s.selector);
 	found = find_port(&s, ask->port, ask->udp);
 	describe(&s);
@@ -450,8 +451,8 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 	}
 	if (!has_family(&s, ask->have)) {
 		walk_add(&s.w, HOP_ENDS, "address",
-			 WALK_TEXT(&s.w, "kubectl -n %s describe service %s", s.thing->space,
-				   s.thing->name),
+			 WALK_TEXT(&s.w, "kubectl -n %s describe service %s", s.kube_ref->space,
+				   s.kube_ref->name),
 			 "the Service has no %s address, and the sender has no other",
 			 ask->have[IPV4] ? "IPv4" : "IPv6");
 		return;
@@ -492,15 +493,15 @@ void service_find(const char *facts, const struct service_ask *ask, struct arena
 	ret->port = (s.tcp || s.udp) && ip_is_set(&ret->ip) ? (uint16_t)s.port : 0;
 }
 
-bool service_is_pending(const char *facts, const struct thing *service, struct arena *a,
+bool service_is_pending(const char *facts, const struct kube_ref *service, struct arena *a,
 			struct why *why)
 {
-	struct service s = {.w = {.facts = facts, .a = a, .ret = why}, .thing = service};
+	struct service s = {.w = {.facts = facts, .a = a, .ret = why}, .kube_ref = service};
 	const char *ports = "";
-	char name[THING_SIZE];
+	char name[KUBE_REF_SIZE];
 	struct fact f;
 
-	if (!facts_find(facts, thing_format(service, name), &f) ||
+	if (!facts_find(facts, kube_ref_format(service, name), &f) ||
 	    !text_begins(f.value, "LoadBalancer"))
 		return false;
 	while (facts_next(&facts, "door/", &f)) {
@@ -522,108 +523,108 @@ bool service_is_pending(const char *facts, const struct thing *service, struct a
 }
 
 /* The last hop is where a way ends, or arrives. */
-static void add_way(const char *what, const char *name, const struct why *way, struct arena *a,
-		    struct why *why)
+static void add_path(const char *what, const char *name, const struct why *path, struct arena *a,
+		     struct why *why)
 {
-	const struct hop *last = &way->hops[way->n - 1];
+	const struct hop *last = &path->hops[path->n - 1];
 	struct walk w = {.a = a, .ret = why};
 
-	walk_add(&w, way->result, what, last->remedy, "%s%s",
+	walk_add(&w, path->result, what, last->remedy, "%s%s",
 		 text_begins(last->text, WALK_TEXT(&w, "%s ", name)) ? ""
 								     : WALK_TEXT(&w, "%s: ", name),
 		 last->text);
 	why->hops[why->n - 1].open = last->open;
 	why->hops[why->n - 1].refused = last->refused;
 	why->hops[why->n - 1].judged = last->judged;
-	if (way->caveat)
-		why->caveat = way->caveat;
-	if (way->masked)
-		why->masked = way->masked;
-	if (way->blind)
-		why->blind = way->blind;
+	if (path->caveat)
+		why->caveat = path->caveat;
+	if (path->masked)
+		why->masked = path->masked;
+	if (path->blind)
+		why->blind = path->blind;
 }
 
-void service_add_way(const struct service_endpoint *e, const struct why *way, struct arena *a,
-		     struct why *why)
+void service_add_path(const struct service_endpoint *e, const struct why *path, struct arena *a,
+		      struct why *why)
 {
 	char ip[IP_STRLEN];
 
-	add_way("endpoint", e->pod[0] ? e->pod : ip_format(&e->ip, ip), way, a, why);
+	add_path("endpoint", e->pod[0] ? e->pod : ip_format(&e->ip, ip), path, a, why);
 }
 
-void service_compare(const struct service_ways *ways, struct arena *a, struct why *why)
+void service_compare(const struct service_paths *paths, struct arena *a, struct why *why)
 {
-	struct hop *const end = why->hops + why->n, *const first = end - ways->n, *good = first;
+	struct hop *const end = why->hops + why->n, *const first = end - paths->n, *good = first;
 
-	for (struct hop *h = first; h < end && ways->unmapped; h++) {
+	for (struct hop *h = first; h < end && paths->unmapped; h++) {
 		if (h->result != HOP_ENDS)
 			continue;
-		h->text = arena_printf(a, "%s. %s", ways->unmapped, h->text);
+		h->text = arena_printf(a, "%s. %s", paths->unmapped, h->text);
 		h->remedy = "# ask the targetPort, or give the Service a cluster IP";
 	}
 	while (good < end && good->result != HOP_OK)
 		good++;
-	for (struct hop *h = first; h < end && good < end && ways->selector[0]; h++) {
+	for (struct hop *h = first; h < end && good < end && paths->selector[0]; h++) {
 		if (h->result != HOP_ENDS || !h->refused)
 			continue;
 		h->text = arena_printf(
 			a, "the selector %s picks pods that differ: %s takes the port, but not %s",
-			ways->selector, ways->of[good - first].pod, h->text);
+			paths->selector, paths->of[good - first].pod, h->text);
 		h->remedy = arena_printf(
 			a,
 			"# if that pod is of another program, make the selector narrower:\n"
 			"kubectl get pods -A -l %s --show-labels\n%s",
-			ways->selector, h->remedy);
+			paths->selector, h->remedy);
 	}
 }
 
-static bool is_endpoint(const struct service_ways *ways, const char *address)
+static bool is_endpoint(const struct service_paths *paths, const char *address)
 {
 	struct fact f;
 
-	for (const char *at = ways->facts; facts_next(&at, "endpoint/", &f);) {
+	for (const char *at = paths->facts; facts_next(&at, "endpoint/", &f);) {
 		if (strcmp(strrchr(f.name, '/') + 1, address) == 0)
 			return true;
 	}
 	return false;
 }
 
-static bool is_proven(const struct why *way, bool refusal)
+static bool is_proven(const struct why *path, bool refusal)
 {
-	const struct hop *last = &way->hops[way->n - 1];
+	const struct hop *last = &path->hops[path->n - 1];
 
-	return way->result == HOP_ENDS && !last->open && (refusal || !last->refused);
+	return path->result == HOP_ENDS && !last->open && (refusal || !last->refused);
 }
 
-bool service_door_tells(const struct why *way, const struct service_ways *ways,
-			const struct why *endpoints)
+bool service_frontend_tells(const struct why *path, const struct service_paths *paths,
+			    const struct why *endpoints)
 {
 	char to[IP_STRLEN];
 
-	if (ip_is_set(&way->nat) && !way->nat_rule.foreign && ways->n &&
-	    endpoints->result != HOP_ENDS && !ip_is_loopback(&way->nat) &&
-	    !is_endpoint(ways, ip_format(&way->nat, to)))
+	if (ip_is_set(&path->nat) && !path->nat_rule.foreign && paths->n &&
+	    endpoints->result != HOP_ENDS && !ip_is_loopback(&path->nat) &&
+	    !is_endpoint(paths, ip_format(&path->nat, to)))
 		return false;
-	if (ways->no_pods ? !way->answered
-			  : way->answered && !way->lossy && endpoints->result == HOP_UNKNOWN &&
-				    why_verdict(endpoints)->judged)
+	if (paths->no_pods ? !path->answered
+			   : path->answered && !path->lossy && endpoints->result == HOP_UNKNOWN &&
+				     why_verdict(endpoints)->judged)
 		return false;
-	return endpoints->result != HOP_ENDS || (way->answered && !way->lossy) ||
-	       is_proven(way, false) || !ip_is_set(&way->nat);
+	return endpoints->result != HOP_ENDS || (path->answered && !path->lossy) ||
+	       is_proven(path, false) || !ip_is_set(&path->nat);
 }
 
-void service_add_flows(const char *facts, const struct service_ways *ways, struct arena *a,
+void service_add_flows(const char *facts, const struct service_paths *paths, struct arena *a,
 		       struct why *why)
 {
 	struct walk w = {.a = a, .ret = why};
 	char ip[IP_STRLEN];
 	struct fact f;
 
-	ip_format(&ways->ip, ip);
+	ip_format(&paths->ip, ip);
 	while (why->result != HOP_ENDS && facts_next(&facts, "flows/", &f)) {
 		const char *to = f.name + strlen("flows/");
 
-		if (!is_endpoint(ways, to))
+		if (!is_endpoint(paths, to))
 			walk_add(&w, HOP_ENDS, "conntrack",
 				 WALK_TEXT(&w,
 					   "# on this node, make the kernel forget it:\n"
@@ -636,50 +637,51 @@ void service_add_flows(const char *facts, const struct service_ways *ways, struc
 	}
 }
 
-void service_add_own(const struct why *way, const struct service_ways *ways, struct arena *a,
+void service_add_own(const struct why *path, const struct service_paths *paths, struct arena *a,
 		     struct why *why)
 {
-	const struct hop *last = &way->hops[way->n - 1];
+	const struct hop *last = &path->hops[path->n - 1];
 	const enum hop_result so_far = why->result;
 	struct walk w = {.a = a, .ret = why};
 	char ip[IP_STRLEN], to[IP_STRLEN];
-	const bool stranger = ip_is_set(&way->nat) && !is_endpoint(ways, ip_format(&way->nat, to));
+	const bool stranger =
+		ip_is_set(&path->nat) && !is_endpoint(paths, ip_format(&path->nat, to));
 
-	ip_format(&ways->ip, ip);
+	ip_format(&paths->ip, ip);
 	if (so_far == HOP_ENDS) {
-		bool all = way->result == HOP_OK && !stranger;
+		bool all = path->result == HOP_OK && !stranger;
 
-		for (size_t i = why->n - ways->n; i < why->n; i++)
+		for (size_t i = why->n - paths->n; i < why->n; i++)
 			all &= why->hops[i].result == HOP_ENDS;
 		if (all) {
 			walk_add(&w, HOP_UNKNOWN, "Service", "",
 				 "%s port %u leads to its endpoints, which cannot be reached by "
 				 "their own addresses. Not known: whether a client needs that",
-				 ip, ways->port);
+				 ip, paths->port);
 			why->result = HOP_UNKNOWN;
 		}
-		if (why->result != HOP_ENDS || !why_verdict(why)->open || !is_proven(way, false))
+		if (why->result != HOP_ENDS || !why_verdict(why)->open || !is_proven(path, false))
 			return;
 	}
-	if (way->blind && way->result == HOP_OK && so_far == HOP_OK)
-		walk_add(&w, HOP_UNKNOWN, "pod", "", "%s", way->blind);
+	if (path->blind && path->result == HOP_OK && so_far == HOP_OK)
+		walk_add(&w, HOP_UNKNOWN, "pod", "", "%s", path->blind);
 	why->result = so_far;
-	if (stranger && way->nat_rule.foreign && way->result == HOP_OK &&
-	    !ip_is_loopback(&way->nat))
-		walk_add(&w, HOP_UNKNOWN, "Service", way->nat_rule.remedy,
+	if (stranger && path->nat_rule.foreign && path->result == HOP_OK &&
+	    !ip_is_loopback(&path->nat))
+		walk_add(&w, HOP_UNKNOWN, "Service", path->nat_rule.remedy,
 			 "%s sends the packets for %s port %u to %s, which answers and is no "
 			 "endpoint. Not known: whether it passes them on",
-			 way->nat_rule.name, ip, ways->port, to);
-	else if (way->unchanged && !ways->proxy)
+			 path->nat_rule.name, ip, paths->port, to);
+	else if (path->unchanged && !paths->proxy)
 		walk_add(&w, HOP_ENDS, "Service",
 			 "# does kube-proxy run on this node? Else the Services' network "
 			 "overlaps with another one:\n" WALK_PROXY,
 			 "no rule sends the packets for %s port %u to an endpoint: they leave "
 			 "this node as they are, and a machine outside answers",
-			 ip, ways->port);
-	else if (stranger && !way->nat_rule.foreign && !ip_is_loopback(&way->nat))
+			 ip, paths->port);
+	else if (stranger && !path->nat_rule.foreign && !ip_is_loopback(&path->nat))
 		walk_add(&w, HOP_ENDS, "Service",
-			 way->nat_rule.legacy
+			 path->nat_rule.legacy
 				 ? "# does kube-proxy use iptables-legacy? If its rules are in "
 				   "nf_tables, these are left from before:\n"
 				   "iptables-legacy-save | grep -c KUBE-; nft list ruleset | grep "
@@ -688,19 +690,19 @@ void service_add_own(const struct why *way, const struct service_ways *ways, str
 				   "say?\n" WALK_PROXY,
 			 "%s port %u leads to %s, which is no endpoint: kube-proxy's %s%s is out "
 			 "of date",
-			 ip, ways->port, to, way->nat_rule.name ? way->nat_rule.name : "rule",
-			 way->nat_rule.far ? "" : " on this node");
-	else if (way->result == HOP_OK)
-		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, ways->port);
-	else if (ways->proxy && strcmp(last->what, "Service") == 0)
-		walk_add(&w, way->result, "Service",
+			 ip, paths->port, to, path->nat_rule.name ? path->nat_rule.name : "rule",
+			 path->nat_rule.far ? "" : " on this node");
+	else if (path->result == HOP_OK)
+		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, paths->port);
+	else if (paths->proxy && strcmp(last->what, "Service") == 0)
+		walk_add(&w, path->result, "Service",
 			 "# look at the log of that program on this node",
 			 "%s port %u does not work. Its label service-proxy-name leaves it "
 			 "to %s, not to kube-proxy",
-			 ip, ways->port, ways->proxy);
-	else if (why->result == HOP_OK || is_proven(way, true))
-		add_way("Service",
-			WALK_TEXT(&w, "%s port %u%s", ip, ways->port,
-				  way->answered ? "" : " does not work"),
-			way, a, why);
+			 ip, paths->port, paths->proxy);
+	else if (why->result == HOP_OK || is_proven(path, true))
+		add_path("Service",
+			 WALK_TEXT(&w, "%s port %u%s", ip, paths->port,
+				   path->answered ? "" : " does not work"),
+			 path, a, why);
 }

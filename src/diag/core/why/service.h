@@ -2,11 +2,11 @@
 #ifndef DIAG_CORE_WHY_SERVICE_H
 #define DIAG_CORE_WHY_SERVICE_H
 /* Why does a Service not answer? Most often it has no endpoint: that is found from the facts of
- * diag/wire/kube/things.h alone. Else each endpoint is one more way (diag/core/why/why.h), and the
- * last question is whether the Service's own address leads to them. */
+ * diag/wire/kube/kube_objects.h alone. Else each endpoint is one more way (diag/core/why/why.h),
+ * and the last question is whether the Service's own address leads to them. */
 
 #include "diag/core/why/why.h"
-#include "diag/model/thing.h"
+#include "diag/model/kube_ref.h"
 
 #define SERVICE_ENDPOINTS_MAX 5 /* that are asked about */
 
@@ -14,10 +14,10 @@ struct service_endpoint {
 	struct ip ip;
 	uint16_t port; /* 0 = it has none of TCP or UDP */
 	bool udp;
-	char pod[THING_NAME_SIZE], node[THING_NAME_SIZE];
+	char pod[KUBE_REF_NAME_SIZE], node[KUBE_REF_NAME_SIZE];
 };
 
-struct service_ways {
+struct service_paths {
 	struct service_endpoint of[SERVICE_ENDPOINTS_MAX];
 	size_t n;
 	/* It has no endpoint on any node. Facts about the pods that it selects say why. */
@@ -32,7 +32,7 @@ struct service_ways {
 };
 
 struct service_ask {
-	const struct thing *service;
+	const struct kube_ref *service;
 	const char *port;      /* a number or a name; "" = the first */
 	bool have[IPV__COUNT]; /* the families of the sender */
 	bool elsewhere;	       /* the sender is not on this node */
@@ -43,29 +43,29 @@ struct service_ask {
  * Adds a hop about the endpoints to `why`, whose texts are in `a`. No ways: it says why there are
  * none. */
 void service_find(const char *facts, const struct service_ask *ask, struct arena *a,
-		  struct why *why, struct service_ways *ret);
+		  struct why *why, struct service_paths *ret);
 
 /* For a client outside. True: the Service waits for the address of its load balancer, and `why`
  * says so. */
-bool service_is_pending(const char *facts, const struct thing *service, struct arena *a,
+bool service_is_pending(const char *facts, const struct kube_ref *service, struct arena *a,
 			struct why *why);
 
 /* Adds a hop: where the way to an endpoint ends. */
-void service_add_way(const struct service_endpoint *e, const struct why *way, struct arena *a,
-		     struct why *why);
+void service_add_path(const struct service_endpoint *e, const struct why *path, struct arena *a,
+		      struct why *why);
 
 /* After those. If some endpoints take the port and others do not, it says so in their hops. */
-void service_compare(const struct service_ways *ways, struct arena *a, struct why *why);
+void service_compare(const struct service_paths *paths, struct arena *a, struct why *why);
 /* Adds a hop about the Service's own address, unless the endpoints explain why it fails. */
-void service_add_own(const struct why *way, const struct service_ways *ways, struct arena *a,
+void service_add_own(const struct why *path, const struct service_paths *paths, struct arena *a,
 		     struct why *why);
 
 /* `way` is that to a NodePort or the like. True: its story says more than that of the endpoints. */
-bool service_door_tells(const struct why *way, const struct service_ways *ways,
-			const struct why *endpoints);
+bool service_frontend_tells(const struct why *path, const struct service_paths *paths,
+			    const struct why *endpoints);
 /* Adds a hop if a flow of the sender leads to something that is no endpoint. `facts`: of the way to
  * the Service's own address. */
-void service_add_flows(const char *facts, const struct service_ways *ways, struct arena *a,
+void service_add_flows(const char *facts, const struct service_paths *paths, struct arena *a,
 		       struct why *why);
 
 #endif

@@ -111,7 +111,7 @@ bool walk_was_probed(const struct walk *w);
 bool walk_answers(const struct walk *w, const char *probe);
 bool walk_connects(const struct walk *w); /* a program's connection was opened */
 /* They took the sender's way; an answer came back on it; more than one got none. */
-bool walk_takes_way(const struct walk *w);
+bool walk_takes_path(const struct walk *w);
 bool walk_arrived(const struct walk *w);
 bool walk_has_loss(const struct walk *w);
 bool walk_pod_reacts(const struct walk *w); /* to the answers, if our link has sent for it */
@@ -150,14 +150,14 @@ const char *walk_no_masq(const struct walk *w); /* the flag that exempts `to`; "
 const char *walk_masquerade(struct walk *w);
 
 /* seen.c */
-enum pair_fate {
+enum pair_verdict {
 	PAIR_UNKNOWN,
 	PAIR_PASSES,
 	PAIR_RESET,
 	PAIR_LOST,
 };
 
-enum pair_fate walk_pair(const struct walk *w, unsigned number);
+enum pair_verdict walk_pair(const struct walk *w, unsigned number);
 /* Is a fact in this list, whose value begins so, about that packet? On either node. */
 bool walk_has_seen(const struct walk *w, const char *list, const char *begin, unsigned number);
 void walk_count(struct walk *w);
@@ -178,7 +178,7 @@ bool walk_is_delivered(const struct walk *w);
 enum place walk_place(const char *facts, const char *address, struct fact *ret_node);
 void walk_places(struct walk *w);
 /* "the NodePort of the Service shop/cart", if that was asked about; else NULL. */
-const char *walk_door(struct walk *w);
+const char *walk_frontend(struct walk *w);
 /* Has NodeLocal DNSCache put the address on its link on this node? */
 bool walk_is_dns_cache(const struct walk *w);
 /* Is it in the pods' network, or the address of this node? */

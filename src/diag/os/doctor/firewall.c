@@ -72,7 +72,7 @@ static void add_own_tables(const struct leftovers *l, const char *unknown, struc
 void collect_firewall(struct text *facts)
 {
 	static struct leftovers l;
-	static struct firewall fw = {.fates = {.on_chain = on_chain, .arg = &l}};
+	static struct firewall fw = {.fw_eval = {.on_chain = on_chain, .arg = &l}};
 	const char *unknown;
 
 	firewall_files(facts);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_FIREWALL_H
 #define DIAG_OS_DOCTOR_FIREWALL_H
-/* What the firewalls of this node do with packets (os/nft/fates.h), for doctor and why. Each
+/* What the firewalls of this node do with packets (os/nft/fw_eval.h), for doctor and why. Each
  * question has a list of the base chains that drop its packets, or may drop them:
  *
  *	firewall/forward/ip/filter/FORWARD drops port 80 from 10.244.1.5 to 10.244.2.7 by chain
@@ -15,13 +15,13 @@
  */
 
 #include "model/facts.h"
-#include "os/nft/fates.h"
+#include "os/nft/fw_eval.h"
 
 /* It lasts as long as the process of its collector. */
 struct firewall {
-	struct fates fates;  /* on_chain may be set before firewall_open() */
-	bool listed;	     /* the chains of nf_tables are known */
-	const char *unknown; /* why some chains are not; NULL = all are */
+	struct fw_eval fw_eval; /* on_chain may be set before firewall_open() */
+	bool listed;		/* the chains of nf_tables are known */
+	const char *unknown;	/* why some chains are not; NULL = all are */
 	struct nlsock sock;
 	struct arena arena;
 	struct err err;
@@ -33,7 +33,7 @@ struct firewall_list {
 	struct cidr network; /* for remedies; may be unset */
 	size_t n, n_drops;
 	const struct fw_packet *packet; /* private */
-	bool skips_seal; /* it is no firewall to open, and the agent reports what it drops */
+	bool skips_leak_guard; /* it is no firewall to open, and the agent reports what it drops */
 };
 
 void firewall_open(struct firewall *fw);

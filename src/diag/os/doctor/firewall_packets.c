@@ -172,7 +172,7 @@ static void ask(struct firewall *fw, const struct question *q, struct text *fact
 	const struct pod_network *net = pod_network();
 	const bool of_pods = q->from >= END_POD || q->to >= END_POD;
 	const char *name = FACT_NAME("firewall/%s/", q->name);
-	struct firewall_list l = {facts, q->name, .skips_seal = true};
+	struct firewall_list l = {facts, q->name, .skips_leak_guard = true};
 
 	if (of_pods && !net->joined) {
 		facts_add(facts, name, "? there is no %s", agent_place.subnet_file);

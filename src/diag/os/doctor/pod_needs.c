@@ -160,7 +160,7 @@ static void add_bridges(struct text *facts)
 static void add_wrong_group(struct text *facts)
 {
 	char path[48], text[4096], *group;
-	struct process p;
+	struct host_process p;
 
 	for (void *at = NULL; process_next(&at, &p);) {
 		snprintf(path, sizeof(path), "/proc/%d/cgroup", p.pid);

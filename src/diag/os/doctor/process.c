@@ -13,7 +13,7 @@
 
 #define WORDS_BYTES (256u << 10)
 
-bool process_next(void **at, struct process *ret)
+bool process_next(void **at, struct host_process *ret)
 {
 	DIR *dir = *at;
 
@@ -29,7 +29,7 @@ bool process_next(void **at, struct process *ret)
 }
 
 /* The time between the machine's start and the start of the process. */
-static uint64_t started_s(const struct process *p)
+static uint64_t started_s(const struct host_process *p)
 {
 	char text[1024], *at;
 
@@ -40,7 +40,7 @@ static uint64_t started_s(const struct process *p)
 	return at ? strtoull(at, NULL, 10) / (uint64_t)sysconf(_SC_CLK_TCK) : 0;
 }
 
-uint64_t process_age_s(const struct process *p)
+uint64_t process_age_s(const struct host_process *p)
 {
 	const uint64_t started = started_s(p);
 	char text[64];
@@ -50,7 +50,7 @@ uint64_t process_age_s(const struct process *p)
 	return strtoull(text, NULL, 10) - started;
 }
 
-char **process_words(const struct process *p, const char *file, struct arena *a)
+char **process_words(const struct host_process *p, const char *file, struct arena *a)
 {
 	_cleanup_(file_close) int fd =
 		open(arena_printf(a, "/proc/%d/%s", p->pid, file), O_RDONLY | O_CLOEXEC);
@@ -72,7 +72,7 @@ char **process_words(const struct process *p, const char *file, struct arena *a)
 
 /* In a container, /proc has only the container's processes. The node's own /proc begins with its
  * init, or has the kernel's threads. */
-static bool shows_the_node(const struct process *p)
+static bool shows_the_node(const struct host_process *p)
 {
 	static const char *const inits[] = {
 		"systemd",   "init",  "openrc-init", "runit",
@@ -94,7 +94,7 @@ void collect_processes(struct text *facts)
 				    ".:@+_-";
 	const char *begin = facts->buf + facts->len;
 	bool complete = false;
-	struct process p;
+	struct host_process p;
 	size_t n = 0;
 
 	for (void *at = NULL; process_next(&at, &p);) {

@@ -7,18 +7,18 @@
 
 #define PROCESS_NAME_SIZE 16 /* TASK_COMM_LEN */
 
-struct process {
+struct host_process {
 	int pid;
 	char name[PROCESS_NAME_SIZE];
 };
 
 /* The next process. Start with *at = NULL; the last call frees what it needs. */
-bool process_next(void **at, struct process *ret);
+bool process_next(void **at, struct host_process *ret);
 /* 0 if it cannot be read. */
-uint64_t process_age_s(const struct process *p);
+uint64_t process_age_s(const struct host_process *p);
 
 /* The words in "cmdline" or "environ" of the process, as an array that ends with NULL. It is empty
  * if the file cannot be read. */
-char **process_words(const struct process *p, const char *file, struct arena *a);
+char **process_words(const struct host_process *p, const char *file, struct arena *a);
 
 #endif

@@ -19,7 +19,7 @@
 /* ---- one that runs ---- */
 
 /* Pods, and the nodes of kind or minikube, can have a kubelet or a containerd, too. */
-static bool is_elsewhere(const struct process *p)
+static bool is_elsewhere(const struct host_process *p)
 {
 	struct stat own, its;
 	char path[48];
@@ -29,7 +29,7 @@ static bool is_elsewhere(const struct process *p)
 	       own.st_ino != its.st_ino;
 }
 
-bool program_read(const struct process *p, struct arena *a, struct program *ret)
+bool program_read(const struct host_process *p, struct arena *a, struct program *ret)
 {
 	char dir[FILE_PATH_SIZE] = "", **args = process_words(p, "cmdline", a);
 
@@ -43,7 +43,7 @@ bool program_read(const struct process *p, struct arena *a, struct program *ret)
 
 bool program_next(void **at, const char *name, struct arena *a, struct program *ret)
 {
-	struct process p;
+	struct host_process p;
 
 	while (process_next(at, &p)) {
 		if (strcmp(p.name, name) == 0 && !is_elsewhere(&p) && program_read(&p, a, ret))

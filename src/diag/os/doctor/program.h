@@ -7,14 +7,14 @@
 #include "diag/os/doctor/process.h"
 
 struct program {
-	struct process process;	    /* pid 0 = it does not run */
-	char **args, **environment; /* end with NULL */
-	const char *dir;	    /* where its relative paths begin */
+	struct host_process process; /* pid 0 = it does not run */
+	char **args, **environment;  /* end with NULL */
+	const char *dir;	     /* where its relative paths begin */
 	struct arena *a;
 };
 
 /* False: the process has ended. */
-bool program_read(const struct process *p, struct arena *a, struct program *ret);
+bool program_read(const struct host_process *p, struct arena *a, struct program *ret);
 /* The next one of this name that runs on this node, and not in a container with a network of its
  * own. Start with *at = NULL. */
 bool program_next(void **at, const char *name, struct arena *a, struct program *ret);

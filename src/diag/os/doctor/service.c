@@ -29,7 +29,7 @@
 
 /* Is it a process of a pod? Kubelet makes this control group. That of a cluster in a container is
  * below another one. */
-static bool is_of_pod(const struct process *p)
+static bool is_of_pod(const struct host_process *p)
 {
 	char path[48], text[4096];
 
@@ -46,10 +46,10 @@ static bool take_address(char *const environment[], struct ip *ret_ip, uint16_t 
 }
 
 /* Kubelet gives the address to each pod, in its environment: also to this one, if it is one. */
-static bool find_address(struct ip *ret_ip, uint16_t *ret_port, struct process *ret)
+static bool find_address(struct ip *ret_ip, uint16_t *ret_port, struct host_process *ret)
 {
 	if (take_address(environ, ret_ip, ret_port)) {
-		*ret = (struct process){.pid = getpid(), .name = "loden"};
+		*ret = (struct host_process){.pid = getpid(), .name = "loden"};
 		return true;
 	}
 	for (void *at = NULL; process_next(&at, ret);) {
@@ -65,7 +65,7 @@ static bool find_address(struct ip *ret_ip, uint16_t *ret_port, struct process *
 static void add_api_service(struct text *facts)
 {
 	char ip[IP_STRLEN];
-	struct process p;
+	struct host_process p;
 	struct ip to;
 	uint16_t port;
 	int fd;

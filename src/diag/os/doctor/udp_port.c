@@ -12,7 +12,7 @@
 #include "os/proc.h"
 
 /* Does the process have the file "socket:[5678]"? */
-static bool has_file(const struct process *p, const char *file)
+static bool has_file(const struct host_process *p, const char *file)
 {
 	char path[64], target[64];
 	struct dirent *e;
@@ -34,7 +34,7 @@ static bool has_file(const struct process *p, const char *file)
 
 static void add_program(struct text *facts, const char *name, unsigned long inode)
 {
-	struct process p;
+	struct host_process p;
 	char file[64];
 
 	snprintf(file, sizeof(file), "socket:[%lu]", inode);

@@ -14,7 +14,7 @@
 #define LIMIT_BETWEEN_LINKS 16
 
 struct look {
-	struct place *place;
+	struct watch_place *place;
 	struct text *facts;
 	const struct nl_link *link;
 	const char *side;
@@ -22,7 +22,7 @@ struct look {
 
 static bool is_own(const struct nl_link *l)
 {
-	return text_begins(l->name, CLEANUP_LINK) || text_begins(l->name, PORT_STANDIN);
+	return text_begins(l->name, CLEANUP_LINK) || text_begins(l->name, PORT_PROBE_VETH);
 }
 
 static void add(const struct look *l, const char *value)
@@ -110,7 +110,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	l->side = "answers";
 	if (b.no_arp && l->link->type == ARPHRD_ETHER)
 		add(l, "noarp");
-	if (ip_is_v4(&l->place->watch->ask.way.to) && !l->link->master) {
+	if (ip_is_v4(&l->place->watch->ask.path.to) && !l->link->master) {
 		add_setting(l, "arp_ignore");
 		add_setting(l, "arp_filter");
 	}
@@ -145,7 +145,7 @@ static int on_policy(void *arg, const struct nl_msg *m)
 	char value[FACT_VALUE_SIZE], from[CIDR_STRLEN], to[CIDR_STRLEN];
 	const struct look *l = arg;
 	const struct tally *t = l->place->tallies;
-	const struct probe_way *way = &l->place->watch->ask.way;
+	const struct probe_path *path = &l->place->watch->ask.path;
 	struct between_policy p;
 
 	if (!between_decode_policy(m, &p))
@@ -154,7 +154,7 @@ static int on_policy(void *arg, const struct nl_msg *m)
 		t = t->next;
 	text_add(&TEXT(value), "%s from %s to %s", p.blocks ? "blocks" : "encrypts",
 		 cidr_format(&p.from, from), cidr_format(&p.to, to));
-	if (t || (cidr_contains(&p.from, &way->from) && cidr_contains(&p.to, &way->to)))
+	if (t || (cidr_contains(&p.from, &path->from) && cidr_contains(&p.to, &path->to)))
 		watch_add(l->facts, FACT_NAME("between/%s/ipsec/%s", l->place->name, p.direction),
 			  value);
 	return 0;
@@ -171,7 +171,7 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void between_read(struct place *p, struct text *facts)
+void between_read(struct watch_place *p, struct text *facts)
 {
 	_cleanup_(nlsock_close) struct nlsock xfrm = NLSOCK_CLOSED;
 	struct look l = {p, facts};

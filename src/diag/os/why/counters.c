@@ -63,7 +63,7 @@ static uint64_t column(const char *text, const char *name, size_t n, int base)
 
 /* A line for each queue that has a program: its number, the program's port, the packets that wait,
  * two settings, two kinds of drops, and the id of the last packet. */
-static void add_queue(const struct place *p, const char *line, struct text *all)
+static void add_queue(const struct watch_place *p, const char *line, struct text *all)
 {
 	uint64_t n[8];
 	char *end;
@@ -78,7 +78,7 @@ static void add_queue(const struct place *p, const char *line, struct text *all)
 /* A name and a number on each line. */
 static const char *const lists[] = {"/proc/net/xfrm_stat", "/proc/net/snmp6"};
 
-static void add_list(const struct place *p, const char *text, struct text *all)
+static void add_list(const struct watch_place *p, const char *text, struct text *all)
 {
 	for (const char *line = text; *line; line = next_line(line)) {
 		const size_t n = strcspn(line, " \t\n");
@@ -90,7 +90,7 @@ static void add_list(const struct place *p, const char *text, struct text *all)
 }
 
 /* Eight numbers are about what a link gets. Then: bytes, packets, errors, drops. */
-static void add_unsent(struct place *p, uint32_t ifindex, const char *text, struct text *all)
+static void add_unsent(struct watch_place *p, uint32_t ifindex, const char *text, struct text *all)
 {
 	const char *name = watch_link(p, ifindex)->name;
 	uint64_t n = 0;
@@ -107,7 +107,7 @@ static void add_unsent(struct place *p, uint32_t ifindex, const char *text, stru
 	text_add(all, "counted/%s/unsent/%s %" PRIu64 "\n", p->name, FACT_PART(name), n);
 }
 
-static const char *read_counters(struct place *p)
+static const char *read_counters(struct watch_place *p)
 {
 	static char text[64 << 10];
 	struct text all = {arena_array(&p->watch->arena, char, COUNTERS_SIZE), COUNTERS_SIZE};
@@ -138,7 +138,7 @@ static const char *read_counters(struct place *p)
 	return all.buf;
 }
 
-static void add_risen(struct place *p, struct text *facts)
+static void add_risen(struct watch_place *p, struct text *facts)
 {
 	const char *before = p->counters, *now = read_counters(p);
 	struct fact a, b;
@@ -156,7 +156,7 @@ static const char *const tables[WATCH_LEGACY_TABLES] = {"raw", "mangle", "nat", 
 							"security"};
 
 struct chase {
-	struct place *place;
+	struct watch_place *place;
 	const struct tally *tally;
 	const struct legacy_table *before, *now;
 	const char *name; /* of the facts */
@@ -184,8 +184,8 @@ static bool chase(struct chase *c, const char *chain,
 {
 	struct arena *a = &c->place->watch->arena;
 
-	for (const struct fw_fate_rule *r = legacy_rules(c->now, chain, a); r; r = r->next) {
-		struct fw_fate_rule old = *r;
+	for (const struct fw_verdict_rule *r = legacy_rules(c->now, chain, a); r; r = r->next) {
+		struct fw_verdict_rule old = *r;
 		const char *verb, *target = legacy_target(c->now, r);
 		struct fw_packet packet = c->packet;
 		struct fw_act act;
@@ -215,7 +215,7 @@ static bool chase(struct chase *c, const char *chain,
 	return false;
 }
 
-static struct fw_packet packet_of(struct place *p, const struct tally *t, unsigned hook)
+static struct fw_packet packet_of(struct watch_place *p, const struct tally *t, unsigned hook)
 {
 	const bool answer = watch_is_back(&t->first) && !t->first.wrapped;
 	const char *in = watch_link(p, t->hook->in)->name, *out = watch_link(p, t->hook->out)->name;
@@ -238,7 +238,7 @@ static struct fw_packet packet_of(struct place *p, const struct tally *t, unsign
 	return packet;
 }
 
-static void add_legacy(struct place *p, size_t i, struct text *facts)
+static void add_legacy(struct watch_place *p, size_t i, struct text *facts)
 {
 	struct legacy_table now;
 	struct chase c = {p, .before = &p->legacy[i], .now = &now, .facts = facts};
@@ -286,7 +286,7 @@ static int on_entry(void *arg, const struct nl_msg *m)
 }
 
 /* Of the first packet that was seen: from where the kernel expects its answer. */
-static void add_entry(struct place *p, struct text *facts)
+static void add_entry(struct watch_place *p, struct text *facts)
 {
 	const char *name = FACT_NAME("conntrack/%s", p->name);
 	const struct tally *t = p->tallies;
@@ -310,7 +310,7 @@ static void add_entry(struct place *p, struct text *facts)
 }
 
 struct flows {
-	const struct probe_way *way;
+	const struct probe_path *path;
 	struct text *facts;
 };
 
@@ -321,9 +321,9 @@ static int on_flow(void *arg, const struct nl_msg *m)
 	struct fact known;
 	struct nl_ct ct;
 
-	if (nl_ct_decode(m, &ct) == 0 && ct.connection.proto == f->way->protocol &&
-	    ct.connection.to_port == f->way->port && ct.from_port < PROBE_PORT_MIN &&
-	    ip_eq(&ct.from, &f->way->from) && ip_eq(&ct.connection.to, &f->way->to)) {
+	if (nl_ct_decode(m, &ct) == 0 && ct.connection.proto == f->path->protocol &&
+	    ct.connection.to_port == f->path->port && ct.from_port < PROBE_PORT_MIN &&
+	    ip_eq(&ct.from, &f->path->from) && ip_eq(&ct.connection.to, &f->path->to)) {
 		const char *name = FACT_NAME("flows/%s", ip_format(&ct.connection.answers, buf));
 
 		if (!facts_find(f->facts->buf, name, &known))
@@ -332,26 +332,26 @@ static int on_flow(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void counters_add_flows(struct place *p, struct text *facts)
+void counters_add_flows(struct watch_place *p, struct text *facts)
 {
-	struct flows f = {&p->watch->ask.way, facts};
+	struct flows f = {&p->watch->ask.path, facts};
 	struct nl_buf b = NL_REQUEST;
 
-	nl_ct_get(&b, nlsock_seq(&p->nft), !ip_is_v4(&f.way->to), f.way->protocol, f.way->port);
+	nl_ct_get(&b, nlsock_seq(&p->nft), !ip_is_v4(&f.path->to), f.path->protocol, f.path->port);
 	nlsock_dump(&p->nft, &b, on_flow, &f, NULL);
 }
 
 /* ---- */
 
-void counters_begin(struct place *p)
+void counters_begin(struct watch_place *p)
 {
 	p->counters = read_counters(p);
 	for (size_t i = 0; i < WATCH_LEGACY_TABLES; i++)
-		legacy_read("/proc", !ip_is_v4(&p->watch->ask.way.to), tables[i], &p->watch->arena,
+		legacy_read("/proc", !ip_is_v4(&p->watch->ask.path.to), tables[i], &p->watch->arena,
 			    &p->legacy[i]);
 }
 
-void counters_end(struct place *p, struct text *facts)
+void counters_end(struct watch_place *p, struct text *facts)
 {
 	add_risen(p, facts);
 	for (size_t i = 0; i < WATCH_LEGACY_TABLES; i++)

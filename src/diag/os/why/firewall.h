@@ -5,7 +5,7 @@
  * diag/os/doctor/firewall.h. */
 
 #include "model/facts.h"
-#include "model/fw_fate.h"
+#include "model/fw_verdict.h"
 
 #define FIREWALL_MS 600 /* rules that are not read within this time are unknown */
 

@@ -43,7 +43,7 @@ struct heard {
 	bool leaves;
 };
 
-struct place {
+struct watch_place {
 	struct watch *watch;
 	const char *name;
 	int fd; /* of the namespace; -1 = this node's */
@@ -73,7 +73,7 @@ struct watch {
 	uint64_t asked_ms; /* when all places were watched */
 	bool late, saw_any;
 	char table[FW_NAME_SIZE];
-	struct place places[3];
+	struct watch_place places[3];
 	size_t n_places, n_tallies;
 	struct arena arena;
 	uint8_t rx[NLSOCK_RX_BYTES], trace_rx[NLSOCK_RX_BYTES];
@@ -84,34 +84,34 @@ struct sock_fprog;
 void watch_attach(int fd, const struct sock_fprog *filter);
 /* A socket that gets what passes any link, and the filter; or -errno. */
 int watch_open_links(const struct sock_fprog *filter);
-const struct nl_link *watch_link(struct place *p, uint32_t ifindex);
+const struct nl_link *watch_link(struct watch_place *p, uint32_t ifindex);
 bool watch_is_back(const struct packet *packet);
 /* Is it what the sender says to an answer, or to a question of its node? */
-bool watch_is_reaction(const struct place *p, const struct packet *packet);
+bool watch_is_reaction(const struct watch_place *p, const struct packet *packet);
 /* Begins the words of a tally with the packet's addresses. */
 void watch_describe(const struct packet *packet, struct text *words);
 /* NULL: there are too many. `numbered`: packet->number is known. */
-struct tally *watch_count(struct place *p, const char *name, const char *words,
+struct tally *watch_count(struct watch_place *p, const char *name, const char *words,
 			  const struct packet *packet, bool numbered);
 /* Writes a fact under a name that no other has. */
 void watch_add(struct text *facts, const char *name, const char *value);
 
 /* marks.c: the trace */
-void marks_begin(struct place *p);
-void marks_read(struct place *p);
+void marks_begin(struct watch_place *p);
+void marks_read(struct watch_place *p);
 /* "drops", or NULL if the rule has decided nothing. Adds the rest of its fact to `words`. */
-const char *marks_describe(struct place *p, const struct tally *of, struct text *words);
+const char *marks_describe(struct watch_place *p, const struct tally *of, struct text *words);
 
 /* counters.c: iptables-legacy, the kernel's counters of losses, conntrack */
-void counters_begin(struct place *p);
-void counters_add_flows(struct place *p, struct text *facts);
-void counters_end(struct place *p, struct text *facts);
+void counters_begin(struct watch_place *p);
+void counters_add_flows(struct watch_place *p, struct text *facts);
+void counters_end(struct watch_place *p, struct text *facts);
 
 /* neighbours.c */
-void neighbours_begin(struct place *p);
+void neighbours_begin(struct watch_place *p);
 void neighbours_ask(struct watch *w);
-void neighbours_read(struct place *p);
-void neighbours_end(struct place *p, bool all, struct text *facts);
+void neighbours_read(struct watch_place *p);
+void neighbours_end(struct watch_place *p, bool all, struct text *facts);
 
 /* outer.c */
 void outer_begin(struct watch *w);
@@ -125,13 +125,13 @@ void reasons_read(struct reasons *r);
 void reasons_end(struct reasons *r, bool all, struct text *facts);
 
 /* programs.c */
-void programs_of_link(const struct place *p, const struct nl_link *l, struct text *facts);
-void programs_of_cgroups(const struct place *p, struct text *facts);
+void programs_of_link(const struct watch_place *p, const struct nl_link *l, struct text *facts);
+void programs_of_cgroups(const struct watch_place *p, struct text *facts);
 
 /* inside.c */
-void inside_read(struct place *p, struct text *facts);
+void inside_read(struct watch_place *p, struct text *facts);
 
 /* between.c */
-void between_read(struct place *p, struct text *facts);
+void between_read(struct watch_place *p, struct text *facts);
 
 #endif

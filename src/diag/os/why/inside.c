@@ -40,10 +40,10 @@ static unsigned long read_socket(const char *line, struct ip *ret_ip, unsigned l
 }
 
 /* The kernel lists TCP's listeners first. False: there may be more with this port. */
-static bool add_sockets(const struct place *p, const char *path, uint16_t wanted, size_t *n_others,
-			struct text *facts)
+static bool add_sockets(const struct watch_place *p, const char *path, uint16_t wanted,
+			size_t *n_others, struct text *facts)
 {
-	const bool tcp = p->watch->ask.way.protocol == IPPROTO_TCP;
+	const bool tcp = p->watch->ask.path.protocol == IPPROTO_TCP;
 	char line[256], buf[IP_STRLEN];
 	FILE *list = fopen(path, "re");
 	size_t n = 0;
@@ -56,7 +56,7 @@ static bool add_sockets(const struct place *p, const char *path, uint16_t wanted
 		if (tcp && state && state != TCP_LISTEN)
 			break;
 		if (state == (tcp ? TCP_LISTEN : TCP_CLOSE) &&
-		    (port == wanted || port == p->watch->ask.way.port ||
+		    (port == wanted || port == p->watch->ask.path.port ||
 		     (*n_others)++ < LIMIT_INSIDE_PORTS))
 			watch_add(facts, FACT_NAME("listens/%s/%lu", p->name, port),
 				  ip_is_set(&ip) ? ip_format(&ip, buf) : "::");
@@ -66,13 +66,14 @@ static bool add_sockets(const struct place *p, const char *path, uint16_t wanted
 	return n < LIMIT_INSIDE_SOCKETS;
 }
 
-static void add_listeners(const struct place *p, const struct packet *request, struct text *facts)
+static void add_listeners(const struct watch_place *p, const struct packet *request,
+			  struct text *facts)
 {
 	const char *name = request->protocol == IPPROTO_TCP ? "tcp" : "udp";
 	size_t n = 0;
 	char value[8];
 
-	if (!p->watch->ask.way.protocol) {
+	if (!p->watch->ask.path.protocol) {
 		if (file_read(ip_is_v4(&request->to) ? "/proc/sys/net/ipv4/icmp_echo_ignore_all"
 						     : "/proc/sys/net/ipv6/icmp/echo_ignore_all",
 			      value, sizeof(value), NULL) >= 0 &&
@@ -86,21 +87,21 @@ static void add_listeners(const struct place *p, const struct packet *request, s
 }
 
 /* NAT can lead to a pod that is gone. The bridge then floods its packets to other pods. */
-static void add_gone(const struct place *p, struct text *facts)
+static void add_gone(const struct watch_place *p, struct text *facts)
 {
-	const struct probe_way *way = &p->watch->ask.way;
-	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(&way->to)].subnet;
+	const struct probe_path *path = &p->watch->ask.path;
+	const struct cidr *subnet = &pod_network()->of[!ip_is_v4(&path->to)].subnet;
 	char buf[IP_STRLEN], links[FACT_VALUE_SIZE];
 	size_t n = 0;
 
 	for (const struct tally *t = p->tallies; t && cidr_is_set(subnet); t = t->next) {
 		const struct ip *to = &t->first.to;
-		struct pod pod = {.fd = -1};
+		struct pod_netns pod = {.fd = -1};
 
 		if (!text_ends(t->name, "there/node/prerouting-end") &&
 		    !text_ends(t->name, "there/node/output-end"))
 			continue;
-		if (ip_eq(to, &way->to) || !cidr_contains(subnet, to) || route_link_with(to) ||
+		if (ip_eq(to, &path->to) || !cidr_contains(subnet, to) || route_link_with(to) ||
 		    n++ >= LIMIT_INSIDE_PODS)
 			continue;
 		pod_look(to, "inside/gone", &pod, &TEXT(links));
@@ -109,9 +110,9 @@ static void add_gone(const struct place *p, struct text *facts)
 	}
 }
 
-void inside_read(struct place *p, struct text *facts)
+void inside_read(struct watch_place *p, struct text *facts)
 {
-	const struct probe_way *way = &p->watch->ask.way;
+	const struct probe_path *path = &p->watch->ask.path;
 	const struct packet *request = NULL;
 
 	for (const struct tally *t = p->tallies; t; t = t->next) {
@@ -122,10 +123,10 @@ void inside_read(struct place *p, struct text *facts)
 	if (p->fd < 0)
 		add_gone(p, facts);
 	if (strcmp(p->name, "pod") == 0)
-		tables_read_pod(p->name, &way->from, &way->to, false, facts);
+		tables_read_pod(p->name, &path->from, &path->to, false, facts);
 	else if (request && p->fd >= 0)
-		tables_read_pod(p->name, &way->to, &request->from, true, facts);
+		tables_read_pod(p->name, &path->to, &request->from, true, facts);
 	if (request && (strstr(facts->buf, FACT_NAME("\nseen/there/%s/input-end ", p->name)) ||
-			(p->fd < 0 && way->port && route_to(&way->to).type == RTN_LOCAL)))
+			(p->fd < 0 && path->port && route_to(&path->to).type == RTN_LOCAL)))
 		add_listeners(p, request, facts);
 }

@@ -24,7 +24,7 @@
 
 /* ---- marking ---- */
 
-static int put_table(struct place *p, struct trace_table *t)
+static int put_table(struct watch_place *p, struct trace_table *t)
 {
 	static uint8_t bytes[TRACE_TABLE_BYTES];
 	struct nl_buf b = NL_BUF(bytes);
@@ -69,7 +69,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 }
 
 /* Chains of bridges and of links see a packet before those of IP do. */
-static void mark_earlier(struct place *p, struct trace_table *t)
+static void mark_earlier(struct watch_place *p, struct trace_table *t)
 {
 	struct others o = {.chains = {&p->watch->arena}};
 	struct nl_buf b = NL_REQUEST;
@@ -94,7 +94,7 @@ static void mark_earlier(struct place *p, struct trace_table *t)
 	}
 }
 
-void marks_begin(struct place *p)
+void marks_begin(struct watch_place *p)
 {
 	struct watch *w = p->watch;
 	struct packet_sign signs[PACKET_SIGNS_MAX + PACKET_NEIGHBOUR_SIGNS];
@@ -103,10 +103,10 @@ void marks_begin(struct place *p)
 
 		.until_s = (uint64_t)time(NULL) + w->ask.ms / 1000 + 2,
 		.signs = signs,
-		.n_signs = packet_signs(&w->ask.way, !ip_is_v4(&w->ask.way.to), true, signs),
+		.n_signs = packet_signs(&w->ask.path, !ip_is_v4(&w->ask.path.to), true, signs),
 	};
 
-	t.n_signs += packet_neighbour_signs(&w->ask.way, signs + t.n_signs);
+	t.n_signs += packet_neighbour_signs(&w->ask.path, signs + t.n_signs);
 	text_copy(t.table.name, sizeof(t.table.name), w->table);
 	p->marked = nlsock_open(&p->nft, NETLINK_NETFILTER, w->rx, NULL);
 	if (p->marked == 0 && cleanup_has_queue())
@@ -124,7 +124,7 @@ void marks_begin(struct place *p)
 
 /* ---- the trace ---- */
 
-static struct traced *find(struct place *p, uint32_t id)
+static struct traced *find(struct watch_place *p, uint32_t id)
 {
 	for (size_t i = 0; i < MIN(p->n_traced, ARRAY_SIZE(p->traced)); i++) {
 		if (p->traced[i].id == id)
@@ -141,7 +141,7 @@ static bool is_discovery(const struct trace *t)
 }
 
 /* Of a wrapped packet the trace has only the outer headers. But our rule has matched it. */
-static struct traced *recognise(struct place *p, const struct trace *t, bool own, int hook)
+static struct traced *recognise(struct watch_place *p, const struct trace *t, bool own, int hook)
 {
 	const struct watch_ask *ask = &p->watch->ask;
 	struct traced *known = find(p, t->id);
@@ -152,8 +152,8 @@ static struct traced *recognise(struct place *p, const struct trace *t, bool own
 	if (is_discovery(t)) {
 		packet = (struct packet){PACKET_NEIGHBOUR, .from = ip_from_bytes(t->head + 8, 16),
 					 .to = ip_from_bytes(t->head + 24, 16)};
-	} else if (!packet_read(&ask->way, t->head, t->n_head, &packet)) {
-		if (packet.protocol != ask->way.wrap.protocol ||
+	} else if (!packet_read(&ask->path, t->head, t->n_head, &packet)) {
+		if (packet.protocol != ask->path.wrap.protocol ||
 		    (!(own && t->handle) && !(known && known->packet.wrapped)))
 			return NULL;
 		packet.wrapped = true;
@@ -182,12 +182,12 @@ static int hook_of(const struct trace *t)
 	return -1;
 }
 
-static struct trace *keep(struct place *p, const struct trace *t)
+static struct trace *keep(struct watch_place *p, const struct trace *t)
 {
 	return memcpy(arena_new(&p->watch->arena, struct trace), t, sizeof(*t));
 }
 
-static void count_in_hook(struct place *p, const struct trace *t, const struct packet *packet)
+static void count_in_hook(struct watch_place *p, const struct trace *t, const struct packet *packet)
 {
 	char words[FACT_VALUE_SIZE];
 	struct text out = TEXT(words);
@@ -208,7 +208,7 @@ static void count_in_hook(struct place *p, const struct trace *t, const struct p
 		tally->hook = keep(p, t);
 }
 
-static void count_rule(struct place *p, const struct trace *t, const struct traced *known)
+static void count_rule(struct watch_place *p, const struct trace *t, const struct traced *known)
 {
 	const struct packet *packet = &known->packet;
 	char words[FACT_VALUE_SIZE];
@@ -240,7 +240,7 @@ static void count_rule(struct place *p, const struct trace *t, const struct trac
 
 static int on_trace(void *arg, const struct nl_msg *m)
 {
-	struct place *p = arg;
+	struct watch_place *p = arg;
 	struct traced *known;
 	struct trace t;
 	bool own;
@@ -279,7 +279,7 @@ static int on_trace(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void marks_read(struct place *p)
+void marks_read(struct watch_place *p)
 {
 	if (p->trace.fd >= 0 && nlsock_drain(&p->trace, on_trace, p) < 0)
 		p->lost = true;
@@ -329,7 +329,7 @@ static int on_passed(void *sets, const struct nl_msg *m)
 }
 
 /* kube-router allows by sets, in a chain for each NetworkPolicy, and rejects in another. */
-static void add_passed(struct place *p, const struct tally *of, struct text *words)
+static void add_passed(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	struct trace chain = *of->rule;
 	struct nl_buf b = NL_REQUEST;
@@ -345,7 +345,7 @@ static void add_passed(struct place *p, const struct tally *of, struct text *wor
 		text_add(words, " passed %s sets %s", FACT_WORD(of->passed), sets + 1);
 }
 
-const char *marks_describe(struct place *p, const struct tally *of, struct text *words)
+const char *marks_describe(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	const struct trace *t = of->rule;
 	static const char *const verbs[] = {

@@ -50,7 +50,7 @@ static bool put_question(const struct watch_question *q)
 		      sizeof(link)) > 0;
 }
 
-void neighbours_begin(struct place *p)
+void neighbours_begin(struct watch_place *p)
 {
 	static struct sock_filter code[] = {
 		LOAD(BPF_H, (uint32_t)(SKF_AD_OFF + SKF_AD_PROTOCOL)),
@@ -80,7 +80,7 @@ void neighbours_ask(struct watch *w)
 
 static bool concerns(const struct watch_ask *ask, const struct ip *ip)
 {
-	bool found = ip_eq(ip, &ask->way.from) || ip_eq(ip, &ask->way.to);
+	bool found = ip_eq(ip, &ask->path.from) || ip_eq(ip, &ask->path.to);
 
 	for (size_t i = 0; i < WATCH_QUESTIONS; i++)
 		found |= ask->questions[i].name && ip_eq(ip, &ask->questions[i].ip);
@@ -88,7 +88,7 @@ static bool concerns(const struct watch_ask *ask, const struct ip *ip)
 }
 
 /* A bridge sends each question to all its ports. */
-static bool is_expected(const struct place *p, uint32_t ifindex)
+static bool is_expected(const struct watch_place *p, uint32_t ifindex)
 {
 	bool found = p->fd >= 0;
 
@@ -97,7 +97,7 @@ static bool is_expected(const struct place *p, uint32_t ifindex)
 	return found;
 }
 
-static bool is_known(const struct place *p, const struct heard *h)
+static bool is_known(const struct watch_place *p, const struct heard *h)
 {
 	for (const struct heard *old = p->heard; old < p->heard + p->n_heard; old++) {
 		if (old->ifindex == h->ifindex && old->leaves == h->leaves &&
@@ -109,7 +109,7 @@ static bool is_known(const struct place *p, const struct heard *h)
 	return false;
 }
 
-void neighbours_read(struct place *p)
+void neighbours_read(struct watch_place *p)
 {
 	const struct watch_ask *ask = &p->watch->ask;
 	uint8_t bytes[NEIGHBOUR_BYTES];
@@ -140,7 +140,7 @@ void neighbours_read(struct place *p)
 
 /* Each MAC address once. Of a bridge, its port has the answer first. Behind a veth with both ends
  * here, this node answers itself. */
-static void add_owners(struct place *p, const struct watch_question *q, struct text *facts)
+static void add_owners(struct watch_place *p, const struct watch_question *q, struct text *facts)
 {
 	char owners[FACT_VALUE_SIZE] = "", all[FACT_VALUE_SIZE] = "", mac[MAC_STRLEN];
 	struct text t = TEXT(owners), macs = TEXT(all);
@@ -161,7 +161,7 @@ static void add_owners(struct place *p, const struct watch_question *q, struct t
 }
 
 /* The link that has this address, in that place; 0 = none. */
-static uint32_t link_with(struct place *p, const struct ip *ip)
+static uint32_t link_with(struct watch_place *p, const struct ip *ip)
 {
 	struct nl_route route;
 
@@ -172,7 +172,7 @@ static uint32_t link_with(struct place *p, const struct ip *ip)
 		       : 0;
 }
 
-static void add_heard(struct place *p, const struct heard *h, struct text *facts)
+static void add_heard(struct watch_place *p, const struct heard *h, struct text *facts)
 {
 	const struct nl_link *l = watch_link(p, h->ifindex);
 	const uint32_t own = h->said.answer || h->leaves ? 0 : link_with(p, &h->said.about);
@@ -190,7 +190,7 @@ static void add_heard(struct place *p, const struct heard *h, struct text *facts
 	watch_add(facts, FACT_NAME("heard/%s/%s", p->name, about), value);
 }
 
-void neighbours_end(struct place *p, bool all, struct text *facts)
+void neighbours_end(struct watch_place *p, bool all, struct text *facts)
 {
 	const uint64_t end_ms = p->watch->asked_ms + AGAIN_MS, now_ms = clock_ms();
 

@@ -29,7 +29,7 @@ bool watch_enter(int fd)
 	return true;
 }
 
-const struct nl_link *watch_link(struct place *p, uint32_t ifindex)
+const struct nl_link *watch_link(struct watch_place *p, uint32_t ifindex)
 {
 	static const struct nl_link none = {.name = "none"};
 	struct nl_buf b = NL_REQUEST;
@@ -53,11 +53,11 @@ bool watch_is_back(const struct packet *packet)
 	return packet->kind != PACKET_REQUEST;
 }
 
-bool watch_is_reaction(const struct place *p, const struct packet *packet)
+bool watch_is_reaction(const struct watch_place *p, const struct packet *packet)
 {
 	return p->watch->cleanup.ifindex && !packet->wrapped && !packet_is_later(packet) &&
-	       ip_eq(&packet->from, &p->watch->ask.way.from) &&
-	       packet->kind == (p->watch->ask.way.protocol ? PACKET_REACTION : PACKET_ANSWER);
+	       ip_eq(&packet->from, &p->watch->ask.path.from) &&
+	       packet->kind == (p->watch->ask.path.protocol ? PACKET_REACTION : PACKET_ANSWER);
 }
 
 void watch_describe(const struct packet *packet, struct text *words)
@@ -76,7 +76,7 @@ void watch_describe(const struct packet *packet, struct text *words)
 		text_add(words, " later");
 }
 
-struct tally *watch_count(struct place *p, const char *name, const char *words,
+struct tally *watch_count(struct watch_place *p, const char *name, const char *words,
 			  const struct packet *packet, bool numbered)
 {
 	struct arena *a = &p->watch->arena;

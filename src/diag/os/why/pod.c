@@ -23,7 +23,7 @@ static const char *const mounts[] = {"/run/netns", "/run/docker/netns"};
 
 struct search {
 	const struct ip *ip;
-	struct pod *ret;
+	struct pod_netns *ret;
 	int own;
 	uint64_t last; /* the inode of the last namespace: processes of a pod are neighbours */
 	uint32_t ifindex;
@@ -131,13 +131,13 @@ bool pod_may_enter(void)
 	return netns_open_own(&own, NULL) == 0 && netns_enter(own, NULL) == 0;
 }
 
-void pod_find(const struct ip *ip, struct pod *ret)
+void pod_find(const struct ip *ip, struct pod_netns *ret)
 {
 	_cleanup_(proc_end) DIR *at = NULL;
 	static struct search s;
 	char path[32];
 
-	*ret = (struct pod){.fd = -1};
+	*ret = (struct pod_netns){.fd = -1};
 	s = (struct search){.ip = ip, .ret = ret};
 	if (netns_open_own(&s.own, NULL) < 0)
 		return;
@@ -150,7 +150,7 @@ void pod_find(const struct ip *ip, struct pod *ret)
 	close(s.own);
 }
 
-void pod_close(struct pod *pod)
+void pod_netns_close(struct pod_netns *pod)
 {
 	file_close(&pod->fd);
 }
@@ -186,7 +186,7 @@ static void describe(struct search *s, const struct nl_list *links, const char *
 	}
 }
 
-void pod_look(const struct ip *ip, const char *list, struct pod *ret, struct text *facts)
+void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, struct text *facts)
 {
 	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
 	_cleanup_(arena_fini) struct arena a = {0};

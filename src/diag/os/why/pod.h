@@ -9,7 +9,7 @@
 #include "model/facts.h"
 #include "model/link.h"
 
-struct pod {
+struct pod_netns {
 	int fd;			   /* its network namespace; -1 = not found */
 	uint32_t port;		   /* the link on this node that leads there; 0 = not known */
 	uint32_t mtu_bytes;	   /* of its end in the pod */
@@ -18,8 +18,8 @@ struct pod {
 
 /* False: this process may not enter namespaces. */
 bool pod_may_enter(void);
-void pod_find(const struct ip *ip, struct pod *ret);
-void pod_close(struct pod *pod);
+void pod_find(const struct ip *ip, struct pod_netns *ret);
+void pod_netns_close(struct pod_netns *pod);
 
 /* The next process in that namespace. `at`: os/proc.h. */
 bool pod_next_process(int fd, DIR **at, int *ret_pid);
@@ -28,6 +28,6 @@ bool pod_next_process(int fd, DIR **at, int *ret_pid);
  * `mtu_bytes` if the address is on that link. Writes the pod's other links that are up:
  *	LIST/net1 macvlan mtu 1500 address
  * "address": it is that link which has the address. */
-void pod_look(const struct ip *ip, const char *list, struct pod *ret, struct text *facts);
+void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, struct text *facts);
 
 #endif

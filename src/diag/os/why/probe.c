@@ -52,7 +52,7 @@ struct run {
 	bool by_pod;	      /* or for it */
 	bool reaction_passes; /* the bridge, up to this node */
 	bool bridged;	      /* the packets stay on it */
-	const struct probe_way *way;
+	const struct probe_path *path;
 	struct watch *watch;
 	struct flight flights[PROBES_MAX];
 	size_t n;
@@ -110,7 +110,7 @@ static void open_raw(const struct run *r, struct flight *f)
 	}
 	if (outside.oif)
 		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
-	watch_filter(f->fd, r->way, v6 ? packet_header_bytes(v6) : 0);
+	watch_filter(f->fd, r->path, v6 ? packet_header_bytes(v6) : 0);
 	if (v6)
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
 	setsockopt(f->fd, v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER,
@@ -124,7 +124,7 @@ static void take_off(struct run *r, const struct probe *p, int pod_fd, struct fl
 	*f = (struct flight){p, .fd = -1, .by_link = p->inside && (r->bridge || r->outside)};
 	f->packet = (struct packet){.probe = f == &r->pairs.pings ? 0 : (uint8_t)r->n++,
 				    .run = watch_run(r->watch),
-				    .from = r->way->from,
+				    .from = r->path->from,
 				    .to = p->to,
 				    .protocol = p->protocol ? p->protocol : icmp,
 				    .to_port = p->port};
@@ -181,7 +181,7 @@ static void send_bare(const struct flight *f, const uint8_t *buf, size_t n)
 
 static bool sends_datagrams(const struct run *r)
 {
-	return r->way->protocol == IPPROTO_UDP && !r->flights[0].by_link;
+	return r->path->protocol == IPPROTO_UDP && !r->flights[0].by_link;
 }
 
 /* `opened`: the answer to its SYN, if it is a later segment. Returns its size; 0 = see errno. */
@@ -201,7 +201,8 @@ static size_t send_packet(const struct run *r, const struct flight *f, unsigned 
 	p.from_port += p.number;
 	p.sequence = opened ? opened->sequence : 0;
 	p.mss_bytes = opened ? opened->mss_bytes : 0;
-	n = packet_write(r->way, &p, p.probe || full >> number & 1 ? f->probe->size_bytes : 0, buf);
+	n = packet_write(r->path, &p, p.probe || full >> number & 1 ? f->probe->size_bytes : 0,
+			 buf);
 	if (f->probe->bare)
 		return send_bare(f, buf, n), n; /* the links show whether it has left */
 	if (!p.probe)
@@ -253,7 +254,7 @@ static void answer_pair(struct run *r, const struct packet *p)
 	struct pairs *s = &r->pairs;
 	const uint32_t bit = 1u << p->number;
 
-	if (p->wrapped || !ip_eq(&p->from, &r->way->to))
+	if (p->wrapped || !ip_eq(&p->from, &r->path->to))
 		return;
 	if (p->mss_bytes && !(s->sent & bit)) {
 		const size_t n = send_packet(r, r->flights, p->number, p, PACKET_REQUEST);
@@ -270,14 +271,14 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 {
 	struct run *r = arg;
 	struct flight *f = &r->flights[p->probe];
-	const bool door = r->outside || (r->bridge && link->master == r->bridge);
-	const bool home = f->by_link && leaves && door && ip_eq(&p->to, &r->way->from);
+	const bool frontend = r->outside || (r->bridge && link->master == r->bridge);
+	const bool home = f->by_link && leaves && frontend && ip_eq(&p->to, &r->path->from);
 
 	if (p->probe >= r->n)
 		return;
 	r->reaction_passes |= link->ifindex == r->bridge && !leaves &&
-			      ip_eq(&p->from, &r->way->from) &&
-			      p->kind == (r->way->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
+			      ip_eq(&p->from, &r->path->from) &&
+			      p->kind == (r->path->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
 			      !packet_is_later(p);
 	if (!p->probe && p->number >= PROBE_LATER) {
 		/* A sender that is told of a smaller MTU gets along. */
@@ -299,7 +300,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 		if (leaves && !p->probe)
 			r->left_ports[p->number] = p->from_port;
 	} else if (p->kind == PACKET_REACTION) {
-		f->n_reactions += !leaves && door;
+		f->n_reactions += !leaves && frontend;
 	} else if (p->probe ? !leaves : home) {
 		answer(f, p);
 	}
@@ -321,8 +322,8 @@ static void receive(struct run *r, struct flight *f)
 				    .protocol = f->packet.protocol};
 		if (skip)
 			packet_write_header(&p, (size_t)n, buf);
-		if (!packet_read(r->way, buf, skip + (size_t)n, &p) || p.probe != f->packet.probe ||
-		    !watch_takes(r->watch, &p))
+		if (!packet_read(r->path, buf, skip + (size_t)n, &p) ||
+		    p.probe != f->packet.probe || !watch_takes(r->watch, &p))
 			continue;
 		if (!p.probe && p.number >= PROBE_LATER)
 			answer_pair(r, &p);
@@ -481,7 +482,7 @@ static void add_ports(const struct run *r, struct text *facts)
 
 	for (unsigned i = 0; i < r->flights[0].n_sent; i++)
 		text_add(&t, " %u", r->left_ports[i]);
-	if (r->way->port)
+	if (r->path->port)
 		facts_add(facts, "probe/ports", "%s", value);
 	if (r->card_fd >= 0 || sends_datagrams(r))
 		facts_add(facts, "probe/card", "yes");
@@ -489,7 +490,7 @@ static void add_ports(const struct run *r, struct text *facts)
 
 static void join_link(struct run *r, const struct probe_sender *sender, struct text *facts)
 {
-	const bool v6 = !ip_is_v4(&r->way->to);
+	const bool v6 = !ip_is_v4(&r->path->to);
 	struct cleanup *cleanup = watch_cleanup(r->watch);
 	struct mac to;
 	const int code = sender->inlet ? cleanup_add_inlet(cleanup, sender->inlet, v6, &to)
@@ -505,7 +506,7 @@ static void join_link(struct run *r, const struct probe_sender *sender, struct t
 	r->link = (struct sockaddr_ll){AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
 				       (int)cleanup->ifindex, .sll_halen = ETH_ALEN};
 	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
-	if (r->way->port && r->bridge)
+	if (r->path->port && r->bridge)
 		open_card(r);
 }
 
@@ -519,10 +520,10 @@ static bool is_well(const struct run *r)
 	return f->answered == all_of(f) && !missing(s);
 }
 
-bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+bool probe_run(struct watch *w, const struct probe_path *path, const struct probe *probes, size_t n,
 	       const struct probe_sender *sender, struct text *facts)
 {
-	struct run r = {.way = way, .watch = w, .pod_fd = sender->pod_fd, .card_fd = -1};
+	struct run r = {.path = path, .watch = w, .pod_fd = sender->pod_fd, .card_fd = -1};
 	struct probe pings = probes[0];
 	char buf[IP_STRLEN];
 

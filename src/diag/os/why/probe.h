@@ -30,7 +30,7 @@ struct probe_sender {
 };
 
 /* False: answers to the first probe are missing, or the pod does not react to them. */
-bool probe_run(struct watch *w, const struct probe_way *way, const struct probe *probes, size_t n,
+bool probe_run(struct watch *w, const struct probe_path *path, const struct probe *probes, size_t n,
 	       const struct probe_sender *sender, struct text *facts);
 
 #endif

@@ -33,7 +33,7 @@ static void add(const char *name, const char *kind, uint32_t id, const char *mor
 	watch_add(facts, name, value);
 }
 
-void programs_of_link(const struct place *p, const struct nl_link *l, struct text *facts)
+void programs_of_link(const struct watch_place *p, const struct nl_link *l, struct text *facts)
 {
 	struct bpf_call_list found;
 
@@ -66,9 +66,9 @@ static int open_cgroup(int pid)
 }
 
 /* "unmet": our sockets are in another group, which does not have it. */
-static void add_cgroup(const struct place *p, int fd, int own_fd, struct text *facts)
+static void add_cgroup(const struct watch_place *p, int fd, int own_fd, struct text *facts)
 {
-	const bool v6 = !ip_is_v4(&p->watch->ask.way.to);
+	const bool v6 = !ip_is_v4(&p->watch->ask.path.to);
 
 	const struct {
 		uint32_t type;
@@ -92,7 +92,7 @@ static void add_cgroup(const struct place *p, int fd, int own_fd, struct text *f
 	}
 }
 
-void programs_of_cgroups(const struct place *p, struct text *facts)
+void programs_of_cgroups(const struct watch_place *p, struct text *facts)
 {
 	_cleanup_(file_close) int own_fd = open_cgroup(getpid());
 	_cleanup_(proc_end) DIR *at = NULL;

@@ -381,7 +381,7 @@ static void add_port(struct reader *r, const char *name, uint32_t ifindex)
 	add_link(r, link);
 }
 
-static void read_way(struct reader *r, const struct tables_ends *ends)
+static void read_path(struct reader *r, const struct tables_ends *ends)
 {
 	struct nl_lookup_packet there = {.to = ends->to, .from = ends->from, .mark = ends->mark};
 
@@ -516,7 +516,7 @@ void tables_read(const struct tables_ends *ends, struct text *facts)
 
 	r = (struct reader){.sock = NLSOCK_CLOSED, .facts = facts};
 	if (nlsock_open(&r.sock, NETLINK_ROUTE, r.rx, &err) == 0)
-		read_way(&r, ends);
+		read_path(&r, ends);
 	else
 		facts_unknown(facts, "route/to", err.text);
 	nlsock_close(&r.sock);

@@ -15,7 +15,7 @@
 #include "os/file.h"
 #include "os/kernel/bpf.h"
 
-static void add_tally(struct place *p, const struct tally *t, struct text *facts)
+static void add_tally(struct watch_place *p, const struct tally *t, struct text *facts)
 {
 	char value[FACT_VALUE_SIZE] = "", rule[FACT_VALUE_SIZE] = "";
 	const char *verb = t->rule ? marks_describe(p, t, &TEXT(rule)) : "";
@@ -33,15 +33,15 @@ static void add_tally(struct place *p, const struct tally *t, struct text *facts
 /* ---- links ---- */
 
 /* Valid until the next call. */
-static const struct sock_fprog *filter_of(const struct probe_way *way, size_t skip)
+static const struct sock_fprog *filter_of(const struct probe_path *path, size_t skip)
 {
 	static struct sock_fprog filter;
 	static struct sock_filter code[2 * PACKET_SIGNS_MAX * (3 * PACKET_TESTS_MAX + 3) + 1];
 	struct packet_sign signs[2 * PACKET_SIGNS_MAX];
-	size_t n_signs = packet_signs(way, true, false, signs);
+	size_t n_signs = packet_signs(path, true, false, signs);
 	unsigned short n = 0;
 
-	n_signs += skip ? 0 : packet_signs(way, false, false, signs + n_signs);
+	n_signs += skip ? 0 : packet_signs(path, false, false, signs + n_signs);
 	for (const struct packet_sign *s = signs; s < signs + n_signs; s++) {
 		const unsigned short first = n;
 		uint32_t end = 0;
@@ -67,13 +67,13 @@ static const struct sock_fprog *filter_of(const struct probe_way *way, size_t sk
 	return &filter;
 }
 
-void watch_filter(int fd, const struct probe_way *way, size_t skip)
+void watch_filter(int fd, const struct probe_path *path, size_t skip)
 {
-	watch_attach(fd, filter_of(way, skip));
+	watch_attach(fd, filter_of(path, skip));
 }
 
-static void count_on_link(struct place *p, const struct packet *packet, const struct nl_link *l,
-			  uint8_t type)
+static void count_on_link(struct watch_place *p, const struct packet *packet,
+			  const struct nl_link *l, uint8_t type)
 {
 	const bool reaction = watch_is_reaction(p, packet);
 	char words[FACT_VALUE_SIZE];
@@ -109,7 +109,7 @@ static uint64_t seen_us(int fd)
 	return now_us - (clock_in_us(&now) - clock_in_us(&stamp));
 }
 
-static void read_links(struct place *p, watch_fn *fn, void *arg)
+static void read_links(struct watch_place *p, watch_fn *fn, void *arg)
 {
 	uint8_t bytes[PACKET_HEAD_BYTES];
 
@@ -122,7 +122,7 @@ static void read_links(struct place *p, watch_fn *fn, void *arg)
 
 		if (n < 0)
 			return;
-		if (!packet_read(&p->watch->ask.way, bytes, (size_t)n, &packet) ||
+		if (!packet_read(&p->watch->ask.path, bytes, (size_t)n, &packet) ||
 		    !watch_takes(p->watch, &packet))
 			continue;
 		p->watch->saw_any = true;
@@ -142,15 +142,16 @@ static void read_links(struct place *p, watch_fn *fn, void *arg)
 
 static void add_place(struct watch *w, const char *name, int fd)
 {
-	struct place *p = &w->places[w->n_places];
+	struct watch_place *p = &w->places[w->n_places];
 
 	if (!watch_enter(fd))
 		return;
 	w->n_places++;
-	*p = (struct place){w, name, fd, .route = NLSOCK_CLOSED, NLSOCK_CLOSED, NLSOCK_CLOSED};
+	*p = (struct watch_place){
+		w, name, fd, .route = NLSOCK_CLOSED, NLSOCK_CLOSED, NLSOCK_CLOSED};
 	cleanup_claim(&w->cleanup);
 	nlsock_open(&p->route, NETLINK_ROUTE, w->rx, NULL);
-	p->links_fd = watch_open_links(filter_of(&w->ask.way, 0));
+	p->links_fd = watch_open_links(filter_of(&w->ask.path, 0));
 	seen_us(p->links_fd);
 	neighbours_begin(p);
 	marks_begin(p);
@@ -209,7 +210,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 	assert(n <= PROBES_MAX + 1);
 	for (; n_all < n; n_all++)
 		all[n_all] = more[n_all];
-	for (struct place *p = w->places; p < w->places + w->n_places; p++) {
+	for (struct watch_place *p = w->places; p < w->places + w->n_places; p++) {
 		all[n_all++] = (struct pollfd){p->links_fd, POLLIN};
 		all[n_all++] = (struct pollfd){p->neighbours_fd, POLLIN};
 		all[n_all++] = (struct pollfd){p->trace.fd, POLLIN};
@@ -217,7 +218,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 	poll(all, n_all, (int)(w->first_ms && !w->late ? MIN(ms, 20u) : ms));
 	for (size_t i = 0; i < n; i++)
 		more[i] = all[i];
-	for (struct place *p = w->places; p < w->places + w->n_places; p++) {
+	for (struct watch_place *p = w->places; p < w->places + w->n_places; p++) {
 		read_links(p, fn, arg);
 		neighbours_read(p);
 		marks_read(p);
@@ -226,7 +227,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 	w->late = w->first_ms && clock_ms() > w->first_ms + WATCH_ANSWERS_MS;
 }
 
-static void end_place(struct place *p, bool all, struct text *facts)
+static void end_place(struct watch_place *p, bool all, struct text *facts)
 {
 	const char *traced = FACT_NAME("traced/%s", p->name);
 	const int r = p->links_fd < 0 ? p->links_fd : p->marked;

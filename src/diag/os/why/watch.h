@@ -63,7 +63,7 @@ struct watch_question {
 
 struct watch_ask {
 	struct watch_question questions[WATCH_QUESTIONS];
-	struct probe_way way;
+	struct probe_path path;
 	int pod_fd, target_fd; /* -1 = none */
 	bool flows; /* list where the sender's other flows to this port lead: "flows/10.244.2.7 "
 	"PORT" */
@@ -93,7 +93,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 void watch_end(struct watch *w, bool all, struct text *facts);
 
 /* Lets a socket get only packets of the way. Its packets lack the first `skip` bytes. */
-void watch_filter(int fd, const struct probe_way *way, size_t skip);
+void watch_filter(int fd, const struct probe_path *path, size_t skip);
 /* Moves this process into a namespace; -1 = back to this node's. */
 bool watch_enter(int fd);
 

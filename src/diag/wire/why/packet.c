@@ -41,12 +41,12 @@ static void put(uint8_t *p, size_t n, uint32_t v)
 }
 
 /* The upper half of each tag. */
-static uint32_t tag_of(const struct probe_way *way)
+static uint32_t tag_of(const struct probe_path *path)
 {
-	uint32_t hash = way->port;
+	uint32_t hash = path->port;
 
-	for (size_t i = 0; i < sizeof(way->from.b); i++)
-		hash = ((hash ^ way->from.b[i]) * 16777619 ^ way->to.b[i]) * 16777619; /* FNV */
+	for (size_t i = 0; i < sizeof(path->from.b); i++)
+		hash = ((hash ^ path->from.b[i]) * 16777619 ^ path->to.b[i]) * 16777619; /* FNV */
 	return (hash * 2654435761u & 0xffff0000) | TAG_SPARE;
 }
 
@@ -67,13 +67,13 @@ void packet_write_header(const struct packet *p, size_t n, uint8_t *buf)
 	datagram_write_header(&(struct datagram){p->from, p->to, p->protocol, HOPS}, n, buf);
 }
 
-size_t packet_write(const struct probe_way *way, const struct packet *p, size_t size_bytes,
+size_t packet_write(const struct probe_path *path, const struct packet *p, size_t size_bytes,
 		    uint8_t *buf)
 {
 	const bool v6 = !ip_is_v4(&p->to);
 	const size_t head = packet_header_bytes(v6);
 	const uint32_t number = (uint32_t)p->probe * PROBE_PACKETS_MAX + p->number;
-	const uint32_t tag = tag_of(way) | number << 8 | TAG_END | p->run % PACKET_RUNS * 2u;
+	const uint32_t tag = tag_of(path) | number << 8 | TAG_END | p->run % PACKET_RUNS * 2u;
 	size_t n = MIN(MAX(size_bytes, (size_t)SMALL_BYTES), (size_t)65535) - head, sum_at = 2;
 	uint8_t *b = buf + head;
 
@@ -147,10 +147,10 @@ static struct packet_sign of_kind(struct packet_sign s, enum packet_kind kind, s
 
 /* `tcp` describes all up to the header at `b`. The lower half of a segment's tag is its window. The
  * other kernel's reset has no tag at all. */
-static size_t add_later(const struct probe_way *way, struct packet_sign tcp, size_t b,
+static size_t add_later(const struct probe_path *path, struct packet_sign tcp, size_t b,
 			struct packet_sign *ret)
 {
-	const uint32_t tag = tag_of(way) | PROBE_LATER << 8 | TAG_END;
+	const uint32_t tag = tag_of(path) | PROBE_LATER << 8 | TAG_END;
 	const uint32_t flags = 0xf0170000, plain = 5u << 28; /* no options; no SYN, no FIN */
 	struct packet_sign s =
 		with(tcp, b + 12, flags | 0xfcc0, plain | TCP_ACK << 16 | (tag & 0xffff));
@@ -164,7 +164,7 @@ static size_t add_later(const struct probe_way *way, struct packet_sign tcp, siz
 		return 2;
 	s = with(tcp, b, PROBE_PORT_MIN | 0x1c, PROBE_PORT_MIN | PROBE_LATER);
 	s = with(with(s, b + 12, flags, plain | TCP_RST << 16), b - 4, UINT32_MAX,
-		 get(way->from.b + 12, 4));
+		 get(path->from.b + 12, 4));
 	ret[2] = of_kind(s, PACKET_RESET, b + 3);
 	ret[2].number_mask = PROBE_PACKETS_MAX - 1;
 	ret[2].has_run = false;
@@ -175,7 +175,7 @@ static size_t add_later(const struct probe_way *way, struct packet_sign tcp, siz
 }
 
 /* Of packets that begin at `at`, behind what `outer` describes. `first`: only the first probe. */
-static size_t add_signs(const struct probe_way *way, bool v6, struct packet_sign outer, size_t at,
+static size_t add_signs(const struct probe_path *path, bool v6, struct packet_sign outer, size_t at,
 			bool first, struct packet_sign *ret)
 {
 	static const struct {
@@ -187,21 +187,21 @@ static size_t add_signs(const struct probe_way *way, bool v6, struct packet_sign
 			{PACKET_REACTION, TCP_RST, 4}};
 
 	const size_t b = at + packet_header_bytes(v6);
-	const uint32_t tag = tag_of(way) | TAG_END, probe = first ? 0xe0 : 0;
+	const uint32_t tag = tag_of(path) | TAG_END, probe = first ? 0xe0 : 0;
 	const uint32_t mask = 0xffff00c0 | probe << 8;
 	const struct packet_sign udp = with_ip(outer, at, v6, IPPROTO_UDP);
 	struct packet_sign s;
 	size_t n = 0;
 
 	outer.has_run = true;
-	for (size_t i = 0; way->protocol == IPPROTO_TCP && i < ARRAY_SIZE(segments); i++) {
+	for (size_t i = 0; path->protocol == IPPROTO_TCP && i < ARRAY_SIZE(segments); i++) {
 		s = with(with_ip(outer, at, v6, IPPROTO_TCP), b + segments[i].tag_at, mask, tag);
 		s = with(s, b + 12, (TCP_SYN | TCP_RST | TCP_ACK) << 16,
 			 (uint32_t)segments[i].flags << 16);
 		ret[n++] = of_kind(s, segments[i].kind, b + segments[i].tag_at + 2);
 	}
-	if (way->protocol == IPPROTO_TCP && v6 == !ip_is_v4(&way->to))
-		n += add_later(way, with_ip(outer, at, v6, IPPROTO_TCP), b, ret + n);
+	if (path->protocol == IPPROTO_TCP && v6 == !ip_is_v4(&path->to))
+		n += add_later(path, with_ip(outer, at, v6, IPPROTO_TCP), b, ret + n);
 	for (uint32_t answer = 0; answer < 2; answer++) {
 		s = with(with_ip(outer, at, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP), b + 8, mask,
 			 tag);
@@ -209,16 +209,16 @@ static size_t add_signs(const struct probe_way *way, bool v6, struct packet_sign
 		ret[n++] = of_kind(s, answer ? PACKET_ANSWER : PACKET_REQUEST, b + 10);
 	}
 	/* Other servers answer what they like, and may repeat the query. */
-	if (way->protocol == IPPROTO_UDP && way->port != DNS_PORT) {
+	if (path->protocol == IPPROTO_UDP && path->port != DNS_PORT) {
 		s = with(udp, b, 0xffff0000 | PROBE_PORT_MIN,
-			 (uint32_t)way->port << 16 | PROBE_PORT_MIN);
-		s = with(s, b - 4, UINT32_MAX, get(way->from.b + 12, 4));
+			 (uint32_t)path->port << 16 | PROBE_PORT_MIN);
+		s = with(s, b - 4, UINT32_MAX, get(path->from.b + 12, 4));
 		ret[n] = of_kind(s, PACKET_ANSWER, b + 3);
 		ret[n++].number_mask = PROBE_PACKETS_MAX - 1;
 	}
 	/* Without a look into the overlay, a query goes to its port. */
-	for (uint32_t answer = 0; answer < 2 && (way->protocol == IPPROTO_UDP || !way->wrap.bytes);
-	     answer++) {
+	for (uint32_t answer = 0;
+	     answer < 2 && (path->protocol == IPPROTO_UDP || !path->wrap.bytes); answer++) {
 		s = with(udp, b + 8, 0xff008000 | probe << 16, (tag & 0xff000000) | answer << 15);
 		s = with(s, b + 8 + NAME_AT, UINT32_MAX, get(query + NAME_AT, 4));
 		ret[n++] = of_kind(s, answer ? PACKET_ANSWER : PACKET_REQUEST, b + 9);
@@ -226,19 +226,19 @@ static size_t add_signs(const struct probe_way *way, bool v6, struct packet_sign
 	return n;
 }
 
-size_t packet_signs(const struct probe_way *way, bool v6, bool few,
+size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX])
 {
 	const size_t b = packet_header_bytes(v6);
 	const struct packet_sign none = {.n = 0};
-	struct packet_sign s = with_ip(none, 0, v6, way->wrap.protocol);
-	size_t n = add_signs(way, v6, none, 0, false, ret);
+	struct packet_sign s = with_ip(none, 0, v6, path->wrap.protocol);
+	size_t n = add_signs(path, v6, none, 0, false, ret);
 
-	if (way->wrap.port)
-		s = with(s, b, 0xffff, way->wrap.port);
+	if (path->wrap.port)
+		s = with(s, b, 0xffff, path->wrap.port);
 	s.wrapped = true;
-	if (way->wrap.bytes && way->wrap.bytes < 128 && v6 == !ip_is_v4(&way->to))
-		n += add_signs(way, v6, s, way->wrap.bytes, few, ret + n);
+	if (path->wrap.bytes && path->wrap.bytes < 128 && v6 == !ip_is_v4(&path->to))
+		n += add_signs(path, v6, s, path->wrap.bytes, few, ret + n);
 	/* Unreachable and time exceeded; in IPv6 "too big" lies between them. */
 	s = with(with_ip(none, 0, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP), b,
 		 v6 ? 0xfc000000 : 0xf7000000, v6 ? 0 : 3u << 24);
@@ -247,7 +247,7 @@ size_t packet_signs(const struct probe_way *way, bool v6, bool few,
 	return n;
 }
 
-size_t packet_neighbour_signs(const struct probe_way *way,
+size_t packet_neighbour_signs(const struct probe_path *path,
 			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS])
 {
 	const size_t b = packet_header_bytes(true);
@@ -257,9 +257,9 @@ size_t packet_neighbour_signs(const struct probe_way *way,
 	const size_t places[] = {20, 36, b + 20};
 	size_t n = 0;
 
-	for (size_t i = 0; i < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&way->to); i++)
+	for (size_t i = 0; i < PACKET_NEIGHBOUR_SIGNS && !ip_is_v4(&path->to); i++)
 		ret[n++] = with(with(icmp, b, 0xff000000, (135u + i % 2) << 24), places[i / 4],
-				UINT32_MAX, get((i & 2 ? way->to.b : way->from.b) + 12, 4));
+				UINT32_MAX, get((i & 2 ? path->to.b : path->from.b) + 12, 4));
 	return n;
 }
 
@@ -304,13 +304,13 @@ static void read_handshake(const uint8_t *tcp, size_t n, struct packet *ret)
 	ret->kind = PACKET_HANDSHAKE;
 }
 
-static bool read_plain(const struct probe_way *way, const uint8_t *bytes, size_t n,
+static bool read_plain(const struct probe_path *path, const uint8_t *bytes, size_t n,
 		       struct packet *ret)
 {
 	const bool v6 = n && bytes[0] >> 4 == 6;
 	const size_t b = packet_header_bytes(v6), size = v6 ? 16 : 4;
 	struct packet_sign signs[PACKET_SIGNS_MAX];
-	const size_t n_signs = packet_signs(way, v6, false, signs);
+	const size_t n_signs = packet_signs(path, v6, false, signs);
 
 	*ret = (struct packet){0};
 	if (n < b + 4)
@@ -332,8 +332,8 @@ static bool read_plain(const struct probe_way *way, const uint8_t *bytes, size_t
 		ret->run = s->has_run ? bytes[s->number_at + 1] / 2 % PACKET_RUNS : PACKET_RUNS;
 		if (s->kind == PACKET_ANSWER && !s->wrapped && s->number_at == b + 9)
 			ret->dns_error = bytes[b + 11] & 0xf;
-		if (packet_is_later(ret) && way->protocol == IPPROTO_TCP) {
-			const size_t at = b + (s->wrapped ? way->wrap.bytes : 0);
+		if (packet_is_later(ret) && path->protocol == IPPROTO_TCP) {
+			const size_t at = b + (s->wrapped ? path->wrap.bytes : 0);
 
 			read_handshake(bytes + MIN(at, n), n - MIN(at, n), ret);
 		}
@@ -347,17 +347,17 @@ static bool is_refused_answer(const struct packet *about)
 	return about->kind == PACKET_ANSWER && about->protocol == IPPROTO_UDP && !about->wrapped;
 }
 
-bool packet_read(const struct probe_way *way, const uint8_t *bytes, size_t n, struct packet *ret)
+bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, struct packet *ret)
 {
 	struct packet about;
 	size_t b;
 
-	if (!read_plain(way, bytes, n, ret))
+	if (!read_plain(path, bytes, n, ret))
 		return false;
 	if (ret->kind != PACKET_ERROR)
 		return true;
 	b = packet_header_bytes(bytes[0] >> 4 == 6);
-	if (n < b + 8 || !read_plain(way, bytes + b + 8, n - b - 8, &about) ||
+	if (n < b + 8 || !read_plain(path, bytes + b + 8, n - b - 8, &about) ||
 	    (about.kind != PACKET_REQUEST && !is_refused_answer(&about)))
 		return false;
 	ret->probe = about.probe;

@@ -42,7 +42,7 @@ struct packet {
 /* Writes request p->number of probe p->probe, with its IP header. `size_bytes`: of an echo request
  * or a later segment; 0 = small. PACKET_RESET ends the connection of such a segment.
  * Returns the length. `buf` has room for 65535 bytes. */
-size_t packet_write(const struct probe_way *way, const struct packet *p, size_t size_bytes,
+size_t packet_write(const struct probe_path *path, const struct packet *p, size_t size_bytes,
 		    uint8_t *buf);
 /* Puts only the sum of the pseudo header into a TCP or UDP packet of `n` bytes. Returns where that
  * is, behind the IP header. */
@@ -70,16 +70,16 @@ struct packet_sign {
 };
 
 /* `few`: no errors, and of wrapped packets only those of the first probe. Returns how many. */
-size_t packet_signs(const struct probe_way *way, bool v6, bool few,
+size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX]);
 
 #define PACKET_NEIGHBOUR_SIGNS 12
 
 /* Of IPv6's neighbour discovery by the two ends, and about them. Returns how many. */
-size_t packet_neighbour_signs(const struct probe_way *way,
+size_t packet_neighbour_signs(const struct probe_path *path,
 			      struct packet_sign ret[PACKET_NEIGHBOUR_SIGNS]);
 
 /* False: it is none of this way. Then *ret has what the headers say, if they are there. */
-bool packet_read(const struct probe_way *way, const uint8_t *bytes, size_t n, struct packet *ret);
+bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, struct packet *ret);
 
 #endif

@@ -247,7 +247,7 @@ static void put_hop(struct nl_buf *b, uint32_t ifindex, bool gateway)
 	memcpy(b->bytes + at, &hop, sizeof(hop));
 }
 
-static void test_several_ways(void **state)
+static void test_several_paths(void **state)
 {
 	struct rtmsg head = {
 		.rtm_family = AF_INET, .rtm_table = RT_TABLE_MAIN, .rtm_type = RTN_UNICAST};
@@ -426,7 +426,7 @@ int main(void)
 		cmocka_unit_test(test_overlay),
 		cmocka_unit_test(test_address_flags),
 		cmocka_unit_test(test_routes),
-		cmocka_unit_test(test_several_ways),
+		cmocka_unit_test(test_several_paths),
 		cmocka_unit_test(test_kinds),
 		cmocka_unit_test(test_broken_messages),
 		cmocka_unit_test(test_port_news_is_no_interface),

@@ -199,7 +199,7 @@ static void relay_addresses_go_there_and_back(void **state _unused_)
 
 	p.relays = cidr("241.244.0.0/16");
 	p.relay = 0xf1f40101;
-	p.way = WG_WAY_RELAY;
+	p.path = WG_PATH_RELAY;
 	feed(&r, &p, NULL);
 	nl_wg_read_end(&r);
 	assert_true(cidr_eq(&got.peers[0].relays, &p.relays) && !got.peers[0].more_allowed);

@@ -1,0 +1,263 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/cni/installer.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "agent/cni/conflist.h"
+#include "base/hash.h"
+#include "base/log.h"
+#include "base/text.h"
+#include "core/step.h"
+#include "os/dirwatch.h"
+#include "os/file.h"
+
+/* syscalls: close */
+
+#define EXIT_USAGE	2
+#define COMPLAINTS_MAX	2048
+#define SOON_MS		100  /* after a change: other files may follow */
+#define AFTER_PUT_MS	1000 /* after a repair: another program may undo it again and again */
+/* After so many repairs of the configuration, each soon after the last one, we yield. */
+#define CONTEST_REPAIRS 5
+#define CONTEST_MS	10000
+
+extern char **environ;
+
+/* --- for as long as the agent runs ------------------------------------------------------------ */
+
+struct cni_installer {
+	struct loop *loop;
+	struct control *control;
+	const struct planner *planner;
+	struct cni_files files;
+	struct loop_watch *timer, *watch;
+	int fd; /* -1 = no notifications: only the timer finds changes */
+	bool is_ready, has_news;
+	uint64_t not_before_ms, contested_ms;
+	unsigned n_contested;
+	struct conditions problems;
+};
+
+static unsigned n_put;
+
+static void log_put(const char *path, const char *why, bool was_put)
+{
+	n_put += was_put;
+	if (was_put)
+		log_info("cni.installed", "file=%s why=\"it was %s\"", TEXT_VALUE(path), why);
+	else
+		log_info("cni.left", "file=%s why=\"it is %s. To replace it: --cni-replace\"",
+			 TEXT_VALUE(path), why);
+}
+
+static void log_problems(const struct conditions *problems)
+{
+	char line[CONDITION_LINE_SIZE];
+
+	for (const struct condition *c = problems->first; c; c = c->next) {
+		condition_format(c, &TEXT(line));
+		log_warn("cni.problem", "why=\"%s\"", line);
+	}
+	if (!problems->first)
+		log_info("cni.fine", "what=\"CNI plugins and configuration are correct now\"");
+}
+
+static void watch_dirs(struct cni_installer *k)
+{
+	const struct opts *o = k->files.opts;
+	const char *slash = strrchr(o->cni_conf_file, '/');
+	char dir[FILE_PATH_SIZE];
+
+	if (k->fd < 0)
+		return;
+	dirwatch_add(k->fd, o->cni_bin_dir);
+	dirwatch_add(k->fd, o->cni_conf_dir);
+	if (slash && slash - o->cni_conf_file < (ptrdiff_t)sizeof(dir)) {
+		text_add(&TEXT(dir), "%.*s", (int)(slash - o->cni_conf_file) + 1, o->cni_conf_file);
+		dirwatch_add(k->fd, dir);
+	}
+}
+
+static void put_conflist(struct cni_installer *k, uint64_t now_ms, struct conditions *problems)
+{
+	const enum cni_conflist_how how = !k->is_ready			     ? CNI_CONFLIST_CHECK
+					  : k->n_contested < CONTEST_REPAIRS ? CNI_CONFLIST_PUT
+									     : CNI_CONFLIST_YIELD;
+	const enum cni_conflist_outcome outcome = cni_conflist_put(&k->files, how, problems);
+
+	if (outcome != CNI_CONFLIST_LEFT && now_ms - k->contested_ms > CONTEST_MS)
+		k->n_contested = 0;
+	if (outcome != CNI_CONFLIST_UNTOUCHED)
+		k->contested_ms = now_ms;
+	k->n_contested += outcome == CNI_CONFLIST_REPAIRED;
+}
+
+static void pass(void *arg)
+{
+	struct cni_installer *k = arg;
+	const uint64_t now_ms = loop_now_ms(k->loop);
+	const uint64_t audit_ms = (uint64_t)k->files.opts->audit_interval_s * 1000;
+	const uint64_t before = conditions_hash(&k->problems, HASH_SEED);
+
+	conditions_clear(&k->problems);
+	n_put = 0;
+	k->files.pods_run = planner_has_pods(k->planner);
+	k->has_news = false;
+	watch_dirs(k);
+	cni_files_put_plugins(&k->files, &k->problems);
+	put_conflist(k, now_ms, &k->problems);
+	if (n_put) /* this may have created directories */
+		watch_dirs(k);
+	k->not_before_ms = now_ms + (n_put ? AFTER_PUT_MS : SOON_MS);
+	loop_timer_about(k->timer, now_ms + audit_ms, audit_ms / 2);
+	if (conditions_hash(&k->problems, HASH_SEED) == before)
+		return;
+	log_problems(&k->problems);
+	control_changed(k->control);
+}
+
+static void soon(struct cni_installer *k)
+{
+	const uint64_t now_ms = loop_now_ms(k->loop);
+
+	if (k->has_news)
+		return;
+	k->has_news = true;
+	loop_timer_at(k->timer, MAX(now_ms + SOON_MS, k->not_before_ms));
+}
+
+static void on_news(void *arg, int fd)
+{
+	dirwatch_read(fd);
+	soon(arg);
+}
+
+struct cni_installer *cni_installer_new(struct loop *loop, const struct opts *o,
+					struct control *control, const struct planner *planner)
+{
+	struct cni_installer *k;
+	struct err err;
+
+	if (!o->install_cni)
+		return NULL;
+	k = calloc(1, sizeof(*k));
+	if (!k)
+		abort();
+	k->loop = loop;
+	k->control = control;
+	k->planner = planner;
+	k->files.fn = log_put;
+	k->timer = loop_timer(loop, pass, k);
+	k->fd = dirwatch_open(&err);
+	if (k->fd < 0)
+		log_warn("cni.unheard", "why=\"%s\"", err.text);
+	else
+		k->watch = loop_readable(loop, k->fd, on_news, k);
+	if (cni_files_init(&k->files, o, &err))
+		pass(k);
+	else
+		conditions_add(&k->problems, CONDITION_CNI_OUTDATED, "CNI plugins: %s", err.text);
+	return k;
+}
+
+void cni_installer_free(struct cni_installer *k)
+{
+	if (!k)
+		return;
+	loop_watch_free(k->watch);
+	loop_watch_free(k->timer);
+	file_close(&k->fd);
+	json_decref(k->files.extended);
+	conditions_clear(&k->problems);
+	free(k);
+}
+
+void cni_installer_ready(struct cni_installer *k)
+{
+	if (!k || k->is_ready)
+		return;
+	k->is_ready = true;
+	if (k->files.opts)
+		loop_timer_at(k->timer, loop_now_ms(k->loop));
+}
+
+void cni_installer_tell(const struct cni_installer *k, struct conditions *ret)
+{
+	if (k)
+		conditions_append(ret, &k->problems);
+}
+
+/* --- once ------------------------------------------------------------------------------------- */
+
+static void print_put(const char *path, const char *why, bool was_put)
+{
+	if (was_put)
+		printf("installed %s (it was %s)\n", path, why);
+	else
+		printf("left %s: it is %s. To replace it: --cni-replace\n", path, why);
+}
+
+static int usage(const char *complaint)
+{
+	fprintf(stderr, "loden install-cni: %s\nSee: loden install-cni --help\n", complaint);
+	return EXIT_USAGE;
+}
+
+int cni_installer_main(int argc, char *argv[])
+{
+	char complaints[COMPLAINTS_MAX] = "", line[CONDITION_LINE_SIZE];
+	_cleanup_(conditions_clear) struct conditions problems = {0};
+	struct text bad = TEXT(complaints);
+	struct cni_files files = {.fn = print_put};
+	struct opts o;
+	struct err err;
+
+	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
+		return usage(err.text);
+	if (o.help) {
+		puts("Usage: loden install-cni [--cni-bin-dir DIR] [--cni-conf-dir DIR]\n"
+		     "                         [--cni-conf-file FILE] [--cni-replace]\n"
+		     "Copies the CNI plugins and the CNI configuration to where the container\n"
+		     "runtime looks for them. Does not touch files that are already right. With\n"
+		     "the flag --install-cni the agent does this itself.\n"
+		     "What the flags mean: loden agent --help");
+		return 0;
+	}
+	if (opts_env(environ, &o, &bad) > 0)
+		fprintf(stderr, "loden install-cni: %s", complaints);
+	if (!cni_files_init(&files, &o, &err)) {
+		fprintf(stderr, "loden install-cni: %s\n", err.text);
+		return EXIT_FAILURE;
+	}
+	cni_files_put_plugins(&files, &problems);
+	cni_conflist_put(&files, CNI_CONFLIST_PUT, &problems);
+	json_decref(files.extended);
+	for (const struct condition *c = problems.first; c; c = c->next) {
+		condition_format(c, &TEXT(line));
+		fprintf(stderr, "loden install-cni: %s\n", line);
+	}
+	return problems.first ? EXIT_FAILURE : 0;
+}
+
+int cni_installer_conf_main(int argc, char *argv[])
+{
+	struct stat st = {0};
+	struct err err;
+	int r;
+
+	if (argc != 3) {
+		fprintf(stderr, "usage: %s <src> <dest>\n", argc > 0 ? argv[0] : "install-conf");
+		return EXIT_FAILURE;
+	}
+	(void)stat(argv[1], &st); /* if it fails, install_look() reports why */
+	r = install_look(argv[2], argv[1], st.st_mode & 07777, &err);
+	if (r >= 0 && r != INSTALL_SAME)
+		r = install_copy(argv[2], argv[1], st.st_mode & 07777, &err);
+	if (r < 0)
+		fprintf(stderr, "error installing \"%s\": %s\n", argv[1], err.text);
+	return r < 0 ? EXIT_FAILURE : 0;
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_CNI_INSTALLER_H
+#define AGENT_CNI_INSTALLER_H
+/* Installs the CNI plugins and the CNI configuration (agent/cni/files.h): once, as `loden
+ * install-cni`, or for as long as the agent runs, with --install-cni. Then it also repairs them
+ * when they change.
+ *
+ * The agent installs the configuration only when the network is ready for the first time: with it,
+ * kubelet reports the node as ready, and pods are started there.
+ */
+
+#include "agent/control.h"
+#include "agent/opts.h"
+#include "os/loop.h"
+
+struct planner;
+struct cni_installer;
+
+/* Returns NULL without --install-cni; the other functions accept that. Calls control_changed() when
+ * cni_installer_tell() has something new to say. `front` and `planner` are borrowed. */
+struct cni_installer *cni_installer_new(struct loop *loop, const struct opts *o,
+					struct control *control, const struct planner *planner);
+void cni_installer_free(struct cni_installer *k);
+
+/* The network is ready: install the configuration. */
+void cni_installer_ready(struct cni_installer *k);
+
+/* Adds what is wrong. If no pod can start, the node is not ready. */
+void cni_installer_tell(const struct cni_installer *k, struct conditions *ret);
+
+/* The command install-cni, and flannel's program install-conf SOURCE TARGET. */
+int cni_installer_main(int argc, char *argv[]);
+int cni_installer_conf_main(int argc, char *argv[]);
+
+#endif

@@ -1,0 +1,133 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Does what core/fast/grants.h says, to the table and to conntrack. */
+#include <errno.h>
+#include <linux/netlink.h>
+#include <stdlib.h>
+
+#include "agent/fast/impl.h"
+#include "os/clock.h"
+#include "os/fast/entries.h"
+
+#define SLICE	 128  /* questions to conntrack in one callback */
+#define PAUSE_MS 20   /* between two slices of busy flows, of which pods can make any number */
+#define ALIVE_MS 3000 /* an agent that is silent so long gives no more permits */
+
+/* kube-proxy sets them when it starts, which may be later. */
+static void read_timeouts(struct grants *g)
+{
+	g->timeouts = (struct grants_timeouts){
+		entries_timeout_s("established", 432000), entries_timeout_s("unacknowledged", 300),
+		entries_timeout_s("max_retrans", 300), entries_timeout_s("close", 10)};
+}
+
+static void go_on(struct fast_agent *f, uint64_t at_ms)
+{
+	if (f->choice.on)
+		f->programs.table->alive_until_ns = (clock_ms() + ALIVE_MS) * 1000000;
+	attach_watch_routes(f, f->grants->n_granted);
+	f->visit_ms = MIN(f->visit_ms, at_ms);
+	loop_timer_at(f->visit_timer, f->visit_ms);
+}
+
+/* ---- busy flows ---- */
+
+static enum fast_answer offer(struct fast_agent *f, const struct fast_tuple *tuple)
+{
+	const uint64_t now_ms = clock_ms();
+	struct fast_entry e;
+	const bool found = entries_get(&f->conntrack, tuple, &e) == 0;
+	const struct grants_order order =
+		grants_offer(f->grants, found ? &e : NULL, f->programs.table, now_ms);
+
+	if (!order.put)
+		return order.answer;
+	if (order.mend && entries_mend(&f->conntrack, &e, order.how) < 0) {
+		grants_undo(f->grants, order.flow, now_ms);
+		return FAST_UNTRACKED;
+	}
+	if (fast_table_put(f->programs.table, order.slot, &e))
+		return FAST_GRANTED;
+	grants_undo(f->grants, order.flow, now_ms);
+	return FAST_FULL;
+}
+
+static void on_busy(void *arg, int fd _unused_)
+{
+	struct fast_agent *f = arg;
+	struct fast_tuple tuple;
+
+	for (size_t n = 0; n < SLICE && programs_next_busy(&f->programs, &tuple); n++) {
+		if (!tuple.protocol)
+			f->visit_ms = 0;
+		else if (f->choice.on && !fast_table_has(f->programs.table, &tuple))
+			f->n_answers[offer(f, &tuple)]++;
+	}
+	loop_readable_pause(f->busy, PAUSE_MS);
+	if (f->grants->n_granted || !f->visit_ms)
+		go_on(f, grants_next_ms(f->grants, loop_now_ms(f->loop)));
+}
+
+/* ---- flows that are or were fast ---- */
+
+/* Returns whether conntrack was asked. */
+static bool visit(struct fast_agent *f, size_t flow, bool off, uint64_t now_ms)
+{
+	struct grants_order order = grants_visit(f->grants, flow, f->programs.table, off, now_ms);
+	struct fast_entry e;
+	int r;
+
+	if (order.remove)
+		fast_table_remove(f->programs.table, order.slot);
+	if (!order.look)
+		return false;
+	r = entries_get(&f->conntrack, &f->grants->flows[flow].tuple, &e);
+	order = grants_check(f->grants, flow, r == 0 ? &e : NULL, now_ms);
+	if (order.remove)
+		fast_table_remove(f->programs.table, order.slot);
+	if (order.mend)
+		entries_mend(&f->conntrack, &e, order.how);
+	return true;
+}
+
+static void visit_some(void *arg)
+{
+	struct fast_agent *f = arg;
+	const uint64_t now_ms = clock_ms();
+	size_t n_asked = 0;
+
+	if (f->next_flow == 0)
+		read_timeouts(f->grants);
+	while (n_asked < SLICE && f->next_flow < f->grants->n_places)
+		n_asked += visit(f, f->next_flow++, !f->choice.on, now_ms);
+	if (f->next_flow == f->grants->n_places)
+		f->next_flow = 0;
+	f->visit_ms = UINT64_MAX;
+	go_on(f, f->next_flow ? now_ms : grants_next_ms(f->grants, now_ms));
+}
+
+static void on_entry(void *arg, const struct fast_entry *e)
+{
+	grants_adopt(arg, e, 0);
+}
+
+void fast_flows_start(struct fast_agent *f)
+{
+	f->conntrack = NLSOCK_CLOSED;
+	f->visit_timer = loop_timer(f->loop, visit_some, f);
+	f->busy = loop_readable(f->loop, f->programs.maps[FAST_MAP_RING], on_busy, f);
+	/* Without conntrack each busy flow counts as untracked. */
+	if (nlsock_open(&f->conntrack, NETLINK_NETFILTER, f->rx, NULL) == 0)
+		entries_each(&f->conntrack, on_entry, f->grants);
+	visit_some(f);
+}
+
+void fast_flows_stop(struct fast_agent *f)
+{
+	f->programs.table->alive_until_ns = 0;
+	fast_agent_doubt(f);
+	for (size_t i = 0; i < f->grants->n_places; i++)
+		visit(f, i, true, clock_ms());
+	loop_watch_free(f->busy);
+	loop_watch_free(f->visit_timer);
+	nlsock_close(&f->conntrack);
+}

@@ -1,0 +1,512 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/kube/own_node.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/backoff.h"
+#include "base/commit.h"
+#include "base/hash.h"
+#include "base/log.h"
+#include "wire/kube/lease.h"
+#include "wire/kube/patch.h"
+
+#define DOWN_REASON "NetworkNotReady"
+
+struct own_node {
+	struct own_node_conf conf;
+	bool synced;
+	bool have_net, have_publish;
+	struct netconf net;
+	struct claim publish;
+
+	bool have_node;
+	struct kube_node node;
+	char unreadable[sizeof(((struct err *)0)->text)]; /* why it cannot be read; "" = it can */
+
+	bool held;
+	struct lease lease; /* as last reported */
+	char problem[500];  /* as last reported; "" = none */
+
+	bool ready_known, ready;
+	uint64_t unready_ms; /* since when */
+	/* What is wrong, also if the node is ready; "" = nothing. */
+	char wrong[sizeof(((struct kube_condition *)0)->message)];
+	char told[sizeof(((struct kube_condition *)0)->message)]; /* as last written */
+	bool tell; /* the condition should have the present words */
+
+	const char *new_pods; /* to be written, borrowed; NULL = nothing */
+	bool tells_new_pods;  /* the last request has all of them */
+
+	struct kube_request *request;
+	char patched[KUBE_VERSION_SIZE]; /* version of the Node when `request` was sent */
+	uint64_t what;			 /* hash of what `request` writes */
+	uint64_t taken; /* hash of the last patch that succeeded; 0 = the Node was right since */
+	struct loop_watch *timer;
+	uint64_t retry_ms; /* no request before */
+	struct backoff backoff;
+	uint64_t random;
+};
+
+static void work(struct own_node *o);
+
+static uint64_t now_ms(const struct own_node *o)
+{
+	return loop_now_ms(o->conf.source->loop);
+}
+
+/* ---- reports ---- */
+
+static void report_lost(struct own_node *o, const char *problem)
+{
+	struct event ev = {.type = EVENT_OWN, .own = {.state = OWN_LOST, .problem = o->problem}};
+
+	if (strcmp(o->problem, problem) == 0)
+		return;
+	text_add(&TEXT(o->problem), "%s", problem);
+	o->held = false;
+	o->conf.report(o->conf.arg, &ev);
+}
+
+static void report_held(struct own_node *o, const struct lease *l)
+{
+	struct event ev = {.type = EVENT_OWN,
+			   .own = {.state = OWN_HELD, .lease = &o->lease, .expires_s = -1}};
+
+	if (o->held && lease_eq(&o->lease, l))
+		return;
+	o->held = true;
+	o->problem[0] = '\0';
+	o->lease = *l;
+	o->conf.report(o->conf.arg, &ev);
+}
+
+/* ---- patches ---- */
+
+static void on_patched_node(void *arg, enum kube_read_type type, const struct kube_read *r,
+			    const struct err *err)
+{
+	struct own_node *o = arg;
+
+	(void)err;
+	if (type != KUBE_READ_NODE)
+		return;
+	/* Lists and watches come from the server's cache, the answer to a patch from its etcd. */
+	if (kube_version_is_older(r->node.resource_version, o->patched)) {
+		log_warn("kube.beneath",
+			 "why=\"the API server shows newer Nodes than its etcd has: if etcd was "
+			 "restored from a backup, restart kube-apiserver\"");
+		o->node.resource_version[0] = '\0';
+	}
+	own_node_saw(o, &r->node);
+}
+
+/* `status`: the server's answer; NULL = it did not refuse. */
+static void back_off(struct own_node *o, const struct kube_status *status, const char *how,
+		     const char *why)
+{
+	static const struct kube_status none;
+	uint64_t wait_ms = kube_busy_wait_ms(status ? status : &none, &o->backoff, &o->random);
+	char words[sizeof(o->problem)];
+
+	text_add(&TEXT(words), "Node %s %s: %s", o->conf.node, how, why);
+	log_warn("kube.patch_failed", "why=\"%s\"", words);
+	if (!o->held)
+		report_lost(o, words);
+	o->retry_ms = now_ms(o) + wait_ms;
+	loop_timer_at(o->timer, o->retry_ms);
+}
+
+static void on_patched(void *arg, const struct kube_answer *answer)
+{
+	struct own_node *o = arg;
+	const bool refused = answer->status.code / 100 == 4 && answer->status.code != KUBE_BUSY;
+
+	o->request = NULL;
+	if (o->tells_new_pods && (answer->ok || refused))
+		o->new_pods = NULL;
+	if (answer->ok) {
+		o->taken = o->what;
+		work(o);
+	} else if (kube_client_is_up(o->conf.client)) {
+		back_off(o, &answer->status, "cannot be written to", answer->problem);
+	}
+}
+
+/* `what`: a hash, equal for patches with the same content. */
+static void patch(struct own_node *o, uint64_t what, const char *body)
+{
+	char path[KUBE_NAME_SIZE + 40];
+	struct text t = TEXT(path);
+
+	if (o->taken == what) {
+		o->taken = 0;
+		back_off(o, NULL, "does not keep what Loden writes to it",
+			 "an admission webhook or another agent may change it");
+		return;
+	}
+	log_info("kube.patch", "node=%s patch=%s", o->conf.node, body);
+	o->what = what;
+	o->tells_new_pods = false;
+	text_copy(o->patched, sizeof(o->patched), o->node.resource_version);
+	text_add(&t, "/api/v1/nodes/%s/status", o->conf.node);
+	o->request = kube_client_send(o->conf.client, &(struct kube_request_conf){
+							      .method = "PATCH",
+							      .path = path,
+							      .accept = KUBE_ACCEPT,
+							      .body = body,
+							      .item = on_patched_node,
+							      .done = on_patched,
+							      .arg = o,
+						      });
+}
+
+/* True: a patch was sent, or has to wait. */
+static bool patch_annotations(struct own_node *o, const struct lease *l)
+{
+	char body[KUBE_PATCH_SIZE];
+	struct text t = TEXT(body);
+	const unsigned claim = KUBE_ANN_BIT(KUBE_ANN_POD_CIDRS);
+	struct kube_anns want = {0};
+	char version[KUBE_ANN_SIZE];
+	unsigned bits;
+
+	kube_lease_annotations(&o->publish, &o->node.anns, &want);
+	kube_lease_claim(&o->node, &want);
+	snprintf(version, sizeof(version), "%s, commit %s", LODEN_VERSION, commit_id);
+	kube_anns_set(&want, KUBE_ANN_VERSION, version);
+	bits = kube_anns_differ(&want, &o->node.anns);
+	/* Only the annotation with the podCIDRs is missing. Peers know the podCIDRs of such a node
+	 * already, so that is worth no patch. */
+	if (!(bits & ~claim) && !(o->node.anns.present & claim))
+		return false;
+	if (!bits)
+		return false;
+	/* Peers reach the node without Loden's own annotations. */
+	if (!(bits & ~claim & ~KUBE_ANN_BIT(KUBE_ANN_VERSION) & ~KUBE_ANN_BIT(KUBE_ANN_ALSO)))
+		report_held(o, l);
+	kube_patch_annotations(o->conf.prefix, &want, bits, &t);
+	patch(o, hash_text(HASH_SEED, body), body);
+	return true;
+}
+
+/* Later pods are in the next patch. */
+static bool patch_new_pods(struct own_node *o)
+{
+	char body[KUBE_PATCH_SIZE];
+
+	if (!o->new_pods || strcmp(o->new_pods, o->node.new_pods) == 0)
+		return false;
+	kube_patch_new_pods(o->conf.prefix, o->new_pods, &TEXT(body));
+	patch(o, hash_text(HASH_SEED, body), body);
+	o->tells_new_pods = o->request;
+	return true;
+}
+
+/* Another wording is worth no patch before the next Event. */
+static bool message_is_right(const struct own_node *o)
+{
+	if (o->wrong[0])
+		return !o->tell || strcmp(o->told, o->wrong) == 0;
+	return strcmp(o->node.network_unavailable.message, KUBE_UP_MESSAGE) == 0;
+}
+
+static bool condition_is_right(const struct own_node *o, bool unavailable)
+{
+	const struct kube_condition *c = &o->node.network_unavailable;
+	const bool ours = strcmp(c->reason, unavailable ? DOWN_REASON : KUBE_UP_REASON) == 0;
+
+	if (!c->present || strcmp(c->status, unavailable ? "True" : "False") != 0)
+		return false;
+	return ours ? message_is_right(o) : !unavailable;
+}
+
+static bool patch_condition(struct own_node *o)
+{
+	bool unavailable = !o->ready;
+	uint64_t due_ms = o->unready_ms + OWN_NODE_UNREADY_S * 1000ull;
+	char body[KUBE_PATCH_SIZE];
+	struct text t = TEXT(body);
+	int64_t now_s = (int64_t)time(NULL);
+	const char *message = o->wrong[0] && (unavailable || o->tell) ? o->wrong : KUBE_UP_MESSAGE;
+
+	if (!o->conf.source->opts->set_node_network_unavailable || !o->ready_known)
+		return false;
+	if (condition_is_right(o, unavailable)) {
+		o->tell = false;
+		return false;
+	}
+	if (unavailable && now_ms(o) < due_ms) {
+		loop_timer_at(o->timer, due_ms);
+		return false;
+	}
+	kube_patch_condition(
+		&(struct kube_patch_condition){
+			.unavailable = unavailable,
+			.reason = unavailable ? DOWN_REASON : KUBE_UP_REASON,
+			.message = message,
+			.now_s = now_s,
+			.transition_s = now_s,
+		},
+		&t);
+	o->tell = false;
+	text_copy(o->told, sizeof(o->told), message);
+	patch(o, hash_text(HASH_SEED + unavailable, message), body);
+	return true;
+}
+
+/* ---- our lease ---- */
+
+/* Checks the family that the network needs; the other one may be missing. */
+static void check_leading(const struct own_node *o, const struct lease *l, struct text *t)
+{
+	bool v6 = netconf_leads6(&o->net);
+	const struct cidr *network = &o->net.network[v6];
+	const struct cidr *subnet = &l->half[v6].subnet;
+	const char *key = v6 ? "IPv6Network" : "Network";
+	char net[CIDR_STRLEN], cidr[CIDR_STRLEN];
+
+	if (!cidr_is_set(subnet))
+		text_add(t, "Node %s has no IPv%d podCIDR, and %s is %s", o->conf.node, v6 ? 6 : 4,
+			 key, cidr_format(network, net));
+	else if (!cidr_covers(network, subnet))
+		text_add(t,
+			 "podCIDR %s of Node %s lies outside %s %s of net-conf.json: set %s to "
+			 "the --cluster-cidr of kube-controller-manager",
+			 cidr_format(subnet, cidr), o->conf.node, key, cidr_format(network, net),
+			 key);
+}
+
+/* The podCIDRs of our Node. False: there are none that can be used, and this was reported. */
+static bool choose(struct own_node *o, struct lease *ret)
+{
+	char words[sizeof(o->problem)] = "";
+	struct text t = TEXT(words);
+	struct lease l = o->publish.lease;
+	struct err err = {""};
+	int r = kube_lease_cidrs(&o->node, &l.half[IPV4].subnet, &l.half[IPV6].subnet, &err);
+
+	if (r == KUBE_LEASE_UNASSIGNED)
+		text_add(
+			&t,
+			"Node %s has no podCIDR yet. kube-controller-manager assigns it: check "
+			"that it runs with --allocate-node-cidrs=true and --cluster-cidr, and that "
+			"this range has free subnets",
+			o->conf.node);
+	else if (r < 0)
+		text_add(&t, "%s", err.text);
+	else
+		check_leading(o, &l, &t);
+	if (t.len) {
+		report_lost(o, words);
+		return false;
+	}
+	if (!o->net.enabled[IPV4])
+		l.half[IPV4].subnet = (struct cidr){0};
+	if (!o->net.enabled[IPV6] || !cidr_covers(&o->net.network[IPV6], &l.half[IPV6].subnet))
+		l.half[IPV6].subnet = (struct cidr){0};
+	l.node = kube_uid_id(o->node.uid);
+	l.half[IPV4].overwritten =
+		cidr_is_set(&l.half[IPV4].subnet) &&
+		kube_lease_is_overwritten(&o->node.anns, false, &l.half[IPV4].public_ip);
+	l.half[IPV6].overwritten =
+		cidr_is_set(&l.half[IPV6].subnet) &&
+		kube_lease_is_overwritten(&o->node.anns, true, &l.half[IPV6].public_ip);
+	*ret = l;
+	return true;
+}
+
+static void work(struct own_node *o)
+{
+	char words[sizeof(o->problem)] = "";
+	struct lease l;
+
+	if (!o->synced || o->request || now_ms(o) < o->retry_ms)
+		return;
+	if (!o->have_node && o->unreadable[0]) {
+		report_lost(o, o->unreadable);
+		return;
+	}
+	if (!o->have_node) {
+		text_add(&TEXT(words),
+			 "there is no Node %s: check that NODE_NAME is the kubelet's name for this "
+			 "machine, and that the kubelet has registered it",
+			 o->conf.node);
+		report_lost(o, words);
+		return;
+	}
+	if (!o->have_net)
+		return;
+	if (o->have_publish && choose(o, &l)) {
+		if (patch_annotations(o, &l))
+			return;
+		report_held(o, &l);
+	}
+	if (o->request || patch_new_pods(o) || patch_condition(o))
+		return;
+	o->taken = 0;
+	backoff_reset(&o->backoff);
+}
+
+static void on_timer(void *arg)
+{
+	work(arg);
+}
+
+/* ---- news ---- */
+
+void own_node_net(struct own_node *o, const struct netconf *net)
+{
+	o->have_net = true;
+	o->net = *net;
+	work(o);
+}
+
+void own_node_publish(struct own_node *o, const struct claim *c)
+{
+	if (o->have_publish && claim_eq(&o->publish, c))
+		return;
+	o->have_publish = true;
+	o->publish = *c;
+	work(o);
+}
+
+void own_node_ready(struct own_node *o, bool ready, const char *problem)
+{
+	if (!ready && (o->ready || !o->ready_known))
+		o->unready_ms = now_ms(o);
+	o->ready_known = true;
+	o->ready = ready;
+	text_add(&TEXT(o->wrong), "%s", problem);
+	work(o);
+}
+
+void own_node_new_pods(struct own_node *o, const char *value)
+{
+	o->new_pods = value;
+	o->tells_new_pods = false;
+	work(o);
+}
+
+void own_node_tell(struct own_node *o)
+{
+	o->tell = true;
+	work(o);
+}
+
+void own_node_saw(struct own_node *o, const struct kube_node *n)
+{
+	/* The watch still shows the Node as it was before our last patch. */
+	if (n && o->have_node && strcmp(n->uid, o->node.uid) == 0 &&
+	    kube_version_is_older(n->resource_version, o->node.resource_version))
+		return;
+	o->have_node = n;
+	o->unreadable[0] = '\0';
+	if (n)
+		o->node = *n;
+	work(o);
+}
+
+/* The leading family is missing here: without it the node is not ready, and that says why. */
+static void note_unserved(const struct own_node *o, struct conditions *ret)
+{
+	const bool v6 = !netconf_leads6(&o->net);
+	const char *key = v6 ? "IPv6Network" : "Network";
+	char shown[CIDR_STRLEN], network[CIDR_STRLEN];
+	struct cidr subnet[IPV__COUNT] = {0};
+	char why[CIDR_STRLEN + 32] = "is not used", enable[32] = "";
+	const int version = v6 ? 6 : 4;
+	struct condition *c;
+
+	if (!o->have_net || !o->have_node)
+		return;
+	(void)kube_lease_cidrs(&o->node, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
+	if (!cidr_is_set(&subnet[v6]) ||
+	    (o->net.enabled[v6] && cidr_covers(&o->net.network[v6], &subnet[v6])))
+		return;
+	if (o->net.enabled[v6])
+		text_add(&TEXT(why), "lies outside %s %s", key,
+			 cidr_format(&o->net.network[v6], network));
+	else
+		text_add(&TEXT(enable), "EnableIPv%d to true, and ", version);
+	c = conditions_add(ret, CONDITION_POD_CIDR_UNUSED,
+			   "new pods get no IPv%d address: the podCIDR %s of Node %s %s", version,
+			   cidr_format(&subnet[v6], shown), o->conf.node, why);
+	condition_advise(
+		c, "In net-conf.json, set %s%s to the IPv%d part of the cluster's --cluster-cidr",
+		enable, key, version);
+}
+
+void own_node_conditions(const struct own_node *o, struct conditions *ret)
+{
+	static const struct {
+		enum kube_ann ann, published;
+		bool v6;
+	} rows[] = {
+		{KUBE_ANN_PUBLIC_IP_OVERWRITE, KUBE_ANN_PUBLIC_IP, false},
+		{KUBE_ANN_PUBLIC_IPV6_OVERWRITE, KUBE_ANN_PUBLIC_IPV6, true},
+		{KUBE_ANN_NODE_PUBLIC_IP, KUBE_ANN_PUBLIC_IP, false},
+		{KUBE_ANN_NODE_PUBLIC_IPV6, KUBE_ANN_PUBLIC_IPV6, true},
+	};
+
+	note_unserved(o, ret);
+	for (size_t i = 0; i < ARRAY_SIZE(rows) && o->have_node; i++) {
+		const char *value = o->node.anns.value[rows[i].ann];
+		const char *published = kube_anns_get(&o->node.anns, rows[i].published);
+		const char *suffix = kube_ann_suffixes[rows[i].ann];
+		char stays[TEXT_SHOWN_SIZE] = "";
+		struct condition *c;
+		struct ip ip;
+
+		if (kube_lease_address(&o->node.anns, rows[i].ann, rows[i].v6, &ip) == 0)
+			continue;
+		if (published)
+			text_add(&TEXT(stays), "; %s stays published", TEXT_ESCAPED(published));
+		c = conditions_add(ret, CONDITION_ANNOTATION_INVALID,
+				   "Node %s: annotation %s%s is not an IPv%d address: \"%s\"%s",
+				   o->conf.node, o->conf.prefix, suffix, rows[i].v6 ? 6 : 4,
+				   TEXT_ESCAPED(value), stays);
+		condition_advise(c, "Correct it:");
+		condition_command(c, "kubectl annotate --overwrite node %s %s%s=ADDRESS",
+				  o->conf.node, o->conf.prefix, suffix);
+	}
+}
+
+void own_node_unreadable(struct own_node *o, const char *problem)
+{
+	text_copy(o->unreadable, sizeof(o->unreadable), problem);
+	work(o);
+}
+
+void own_node_synced(struct own_node *o, bool synced)
+{
+	o->synced = synced;
+	if (!synced) {
+		kube_client_cancel(TAKE_PTR(o->request));
+		/* The next server may have been restored from a backup: then its older Node is the
+		 * right one. */
+		o->node.resource_version[0] = '\0';
+	}
+	work(o);
+}
+
+struct own_node *own_node_new(const struct own_node_conf *conf)
+{
+	struct own_node *o = MUST(calloc(1, sizeof(*o)));
+
+	o->conf = *conf;
+	o->random = conf->source->seed | 1; /* never 0 */
+	o->timer = loop_timer(conf->source->loop, on_timer, o);
+	return o;
+}
+
+void own_node_free(struct own_node *o)
+{
+	if (!o)
+		return;
+	kube_client_cancel(o->request);
+	loop_watch_free(o->timer);
+	free(o);
+}

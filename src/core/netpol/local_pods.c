@@ -1,0 +1,239 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/local_pods.h"
+
+#include <string.h>
+
+void local_pods_fini(struct local_pods *own)
+{
+	for (size_t i = 0; i < own->n; i++) {
+		if (own->v[i].pod.item)
+			store_release(own->v[i].pod.item);
+		store_release_policies(own->v[i].policies);
+	}
+	arena_fini(&own->arena);
+	index_fini(&own->by_id);
+	index_fini(&own->by_address);
+	*own = (struct local_pods){0};
+}
+
+const struct local_pod *local_pods_at(const struct local_pods *own, const struct ip *ip)
+{
+	size_t i;
+
+	for (struct index_walk w = index_walk(&own->by_address, store_hash_ip(ip));
+	     index_next(&w, &i);) {
+		if (ip_eq(&own->v[i].ip[!ip_is_v4(ip)], ip))
+			return &own->v[i];
+	}
+	return NULL;
+}
+
+static bool is_ours(const struct local_pods *own, const struct ip *ip)
+{
+	const struct cidr *subnet = &own->subnet[!ip_is_v4(ip)];
+
+	return ip_is_set(ip) && cidr_is_set(subnet) && cidr_contains(subnet, ip);
+}
+
+const struct netpol_item *local_pods_item_at(const struct local_pods *own, const struct ip *ip)
+{
+	const struct local_pod *pod = local_pods_at(own, ip);
+	const struct netpol_item *item;
+
+	if (pod || is_ours(own, ip))
+		return pod ? pod->pod.item : NULL;
+	item = store_pod_at(own->store, ip);
+	return item && item->kind == NETPOL_POD ? item : NULL;
+}
+
+/* It gets those addresses that no other pod has yet. */
+static struct local_pod *add(struct local_pods *own, uint64_t id, const struct netpol_item *item,
+			     const struct ip ip[IPV__COUNT])
+{
+	struct local_pod *pod = &own->v[own->n];
+
+	pod->id = id;
+	index_add(&own->by_id, id, own->n);
+	if (item) {
+		pod->pod.item =
+			memcpy(arena_new(&own->arena, struct netpol_item), item, sizeof(*item));
+		store_hold(item);
+	}
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!is_ours(own, &ip[v6]) || local_pods_at(own, &ip[v6]))
+			continue;
+		pod->ip[v6] = ip[v6];
+		index_add(&own->by_address, store_hash_ip(&ip[v6]), own->n);
+	}
+	own->n++;
+	return pod;
+}
+
+struct local_pod *local_pods_find(const struct local_pods *own, uint64_t id, uint32_t ifindex)
+{
+	struct local_pod *found = NULL;
+	size_t i;
+
+	for (struct index_walk w = index_walk(&own->by_id, id); index_next(&w, &i);) {
+		if (own->v[i].id == id && (!found || own->v[i].ifindex == ifindex))
+			found = &own->v[i];
+	}
+	return found;
+}
+
+static void attach(struct local_pods *own, struct local_pod *p, const struct port *port)
+{
+	for (struct local_pod *newer = own->v; port->netns && newer < p; newer++) {
+		if (newer->netns != port->netns || newer->id != p->id || newer->secondary)
+			continue;
+		p->sibling = newer->sibling ?: newer;
+		newer->sibling = p;
+		newer->secondary = true;
+	}
+	p->netns = port->netns;
+	p->ifindex = port->ifindex;
+	memcpy(p->port_name, port->name, sizeof(p->port_name));
+}
+
+void local_pods_list(struct local_pods *own, const struct local_pods_input *in)
+{
+	const struct netpol_item *item;
+
+	local_pods_fini(own);
+	own->store = in->store;
+	own->all_links = in->all_links;
+	memcpy(own->subnet, in->subnet, sizeof(own->subnet));
+	own->v = arena_array(&own->arena, struct local_pod,
+			     in->n_ports + in->store->n_of[NETPOL_OWN_POD]);
+
+	/* The newest link first: an old one may have lost its address. */
+	for (size_t i = in->n_ports; i-- > 0;) {
+		const struct port *port = &in->ports[i];
+
+		if (!port->owner)
+			continue;
+		item = store_find(in->store, port->owner);
+		item = item ? item : store_find(in->left, port->owner);
+		attach(own, add(own, port->owner, item, port->ip), port);
+	}
+	for (size_t at = 0; (item = store_next(in->store, NETPOL_BIT(NETPOL_OWN_POD), &at));) {
+		struct ip ip[IPV__COUNT] = {0};
+
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			if (ip_is_set(&item->ip[v6]) &&
+			    store_pod_at(in->store, &item->ip[v6]) == item)
+				ip[v6] = item->ip[v6];
+		}
+		if (!local_pods_find(own, item->id, 0))
+			add(own, item->id, item, ip);
+	}
+	for (struct local_pod *p = own->v; p < own->v + own->n; p++) {
+		item = p->pod.item;
+		p->routes = item && item->routes &&
+			    text_has_line(in->routers, item->profile->namespace,
+					  strlen(item->profile->namespace));
+	}
+}
+
+static void set_policies(struct local_pods *own, struct local_pod *p, struct judge_pod from)
+{
+	const size_t bytes = from.n_policies * sizeof(void *);
+
+	from.item = p->pod.item;
+	if (bytes)
+		from.policies = memcpy(arena_calloc(&own->arena, 1, bytes), from.policies, bytes);
+	p->pod = from;
+}
+
+void local_pods_copy_policies(struct local_pods *own, struct local_pod *p,
+			      const struct local_pod *from)
+{
+	store_release_policies(p->policies);
+	p->policies = from ? from->policies : NULL;
+	shared_ref(p->policies);
+	set_policies(own, p, from ? from->pod : (struct judge_pod){0});
+}
+
+static bool has_same_input(const struct local_pod *p, const struct local_pod *like)
+{
+	if (!like || like->deferred || !like->pod.item || !p->pod.item)
+		return false;
+	return like->pod.item->profile == p->pod.item->profile && like->policies == p->policies;
+}
+
+static void limit_bindings(const struct store *s, struct judge_pod *pod)
+{
+	const uint64_t n_pods = store_usage(s, pod->item->profile->namespace)->n_of[NETPOL_OWN_POD];
+
+	if (n_pods * pod->n_policies > LIMIT_NETPOL_BINDINGS) {
+		pod->over = NETPOL_OVER_BINDINGS;
+		pod->n_policies = 1;
+	}
+}
+
+bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct local_pod *like)
+{
+	_cleanup_(arena_fini) struct arena scratch = {0};
+	struct judge_policies all = {0};
+	struct judge_pod found;
+
+	if (p->pod.item)
+		p->policies = store_hold_policies(own->store, p->pod.item->profile->namespace);
+	if (has_same_input(p, like)) {
+		set_policies(own, p, like->pod);
+		return true;
+	}
+	if (p->policies)
+		all = (struct judge_policies){p->policies->v, p->policies->n};
+	found = judge_pod(&all, p->pod.item, &scratch);
+	if (p->pod.item)
+		limit_bindings(own->store, &found);
+	set_policies(own, p, found);
+	return false;
+}
+
+const struct netpol_rule *local_pods_rule(const struct local_pod *p, struct local_pods_cursor *at)
+{
+	for (; !p->pod.over && at->policy < p->pod.n_policies; at->policy++) {
+		for (; at->direction < NETPOL_DIRECTION__COUNT; at->direction++) {
+			const struct netpol_side *side =
+				&p->pod.policies[at->policy]->policy->of[at->direction];
+
+			if (at->rule < side->n)
+				return &side->rules[at->rule];
+			at->rule = 0;
+		}
+		at->direction = 0;
+	}
+	at->policy = 0;
+	return NULL;
+}
+
+struct local_pods_verdict local_pods_judge(const struct local_pods *own,
+					   const struct netpol_flow *flow)
+{
+	static const enum netpol_direction order[] = {NETPOL_OUT, NETPOL_IN};
+
+	for (size_t i = 0; i < ARRAY_SIZE(order); i++) {
+		const enum netpol_direction d = order[i];
+		const struct ip *other = d == NETPOL_OUT ? &flow->to : &flow->from;
+		struct local_pods_verdict v = {
+			true, d, local_pods_at(own, d == NETPOL_OUT ? &flow->from : &flow->to)};
+		struct judge_peer peer;
+
+		if (!v.pod || !v.pod->pod.isolated[d])
+			continue;
+		peer = judge_peer(own->store, other, local_pods_item_at(own, other));
+		v.reason = judge_flow(&v.pod->pod, d, &peer, flow);
+		if (judge_denies(&v.reason))
+			return v;
+	}
+	return (struct local_pods_verdict){0};
+}
+
+bool local_pods_is_answer(const struct local_pods *own, const struct netpol_flow *flow,
+			  uint16_t from_port)
+{
+	return from_port < NETPOL_CLIENT_PORTS && flow->port >= NETPOL_CLIENT_PORTS &&
+	       local_pods_at(own, &flow->from) && local_pods_at(own, &flow->to);
+}

@@ -1,0 +1,111 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_NETPOL_LOCAL_PODS_H
+#define CORE_NETPOL_LOCAL_PODS_H
+/* The pods of this node: which has which address, link and policies.
+ *
+ * A link decides who has its addresses, because the status of a Pod is late. The plugin says whose
+ * a new link is. An older link belongs to the Pod that names its address. A pod keeps its policies
+ * while it has its link, also if its Pod is deleted.
+ */
+
+#include "core/netpol/judge.h"
+#include "model/port.h"
+
+struct local_pod {
+	uint64_t id;
+	struct judge_pod pod;
+	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
+	uint32_t ifindex;	  /* of its port on the bridge; 0 = none */
+	uint32_t netns;		  /* struct port */
+	char port_name[LINK_NAME_SIZE];
+	bool routes;			 /* it may use other addresses than its own */
+	struct store_policies *policies; /* of its namespace; `pod` points into them */
+	/* A sandbox with several interfaces has an entry for each, and they form a ring. */
+	struct local_pod *sibling; /* NULL = it has only one */
+	bool secondary;		   /* it is not the oldest of them */
+	/* For core/netpol/engine.h: */
+	bool deferred;	/* it waits for a list of Pods, and has its earlier policies until then */
+	bool unchanged; /* it has the same elements before and after the update */
+};
+
+/* The interface of p's sandbox after `at`, which begins as `p`; NULL = that was the last. */
+static inline const struct local_pod *local_pods_next_link(const struct local_pod *p,
+							   const struct local_pod *at)
+{
+	return at->sibling == p ? NULL : at->sibling;
+}
+
+struct local_pods_input {
+	const struct store *store;
+	const struct store *left; /* deleted Pods that still have a link */
+	const struct port *ports;
+	size_t n_ports;
+	struct cidr subnet[IPV__COUNT];
+	const char *routers; /* struct netpol_news */
+	bool all_links;
+};
+
+struct local_pods {
+	struct arena arena;
+	const struct store *store;
+	struct cidr subnet[IPV__COUNT];
+	struct local_pod *v;
+	size_t n;
+	struct index by_address, by_id;
+	bool all_links; /* the pod of each link on the bridge is known */
+};
+
+/* A snapshot: it stays valid while the stores change. Only remote pods and namespaces are looked up
+ * in the store. Call local_pods_select() for each pod afterwards. */
+void local_pods_list(struct local_pods *own, const struct local_pods_input *in);
+/* Finds the policies that select the pod. Returns true if it could reuse those of `like`, the pod's
+ * entry in the previous snapshot, which may be NULL. */
+bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct local_pod *like);
+/* Gives it the policies of `from`, which may be of another snapshot; NULL = none. */
+void local_pods_copy_policies(struct local_pods *own, struct local_pod *p,
+			      const struct local_pod *from);
+void local_pods_fini(struct local_pods *own);
+
+/* The entry of this Pod that has this interface, else any of its entries; NULL = it has none. */
+struct local_pod *local_pods_find(const struct local_pods *own, uint64_t id, uint32_t ifindex);
+
+/* A place in the rules of a pod. All zero = the first one.
+ *
+ *	for (; (r = local_pods_rule(pod, &at)); at.rule++)
+ */
+struct local_pods_cursor {
+	size_t policy, rule;
+	enum netpol_direction direction;
+};
+
+/* NULL = they have ended; the cursor is at the start again. A pod over a limit has none. */
+const struct netpol_rule *local_pods_rule(const struct local_pod *p, struct local_pods_cursor *at);
+
+static inline bool local_pods_is_isolated(const struct local_pod *p)
+{
+	return p->pod.isolated[NETPOL_IN] || p->pod.isolated[NETPOL_OUT];
+}
+
+/* NULL = no pod of this node has it. */
+const struct local_pod *local_pods_at(const struct local_pods *own, const struct ip *ip);
+/* The pod that has the address, here or on another node; NULL = none is known. */
+const struct netpol_item *local_pods_item_at(const struct local_pods *own, const struct ip *ip);
+
+/* What this node does with a connection. */
+struct local_pods_verdict {
+	bool denied;
+	enum netpol_direction direction; /* in which it is denied */
+	const struct local_pod *pod;	 /* whose policies deny it */
+	struct judge_reason reason;
+};
+
+struct local_pods_verdict local_pods_judge(const struct local_pods *own,
+					   const struct netpol_flow *flow);
+
+/* Without br_netfilter the kernel does not track connections between open pods of this node. When
+ * it begins to, it takes the next packet for the client's. Do the ports say that it was the
+ * server's? They prove nothing, so such a connection must be allowed in both directions. */
+bool local_pods_is_answer(const struct local_pods *own, const struct netpol_flow *flow,
+			  uint16_t from_port);
+
+#endif

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_CONF_H
+#define CORE_PLANNER_CONF_H
+/* What the agent's flags mean for the planner. */
+
+#include "model/fw.h"
+
+/* Does not change while the agent runs, except the names of bridges. */
+struct planner_conf {
+	uint64_t seed;	   /* for random waits and MAC addresses */
+	char instance[24]; /* "" = the default one; part of marks and names (core/want/names.h) */
+	bool masq[IPV__COUNT], masq_fully_random;
+	struct cidr no_masq[FW_NO_MASQ_MAX]; /* pods reach these with their own addresses */
+	size_t n_no_masq;
+	bool forward_rules, blackhole_route, bridge, vxlan_guard;
+	bool no_nf_tables; /* the kernel has none */
+	bool probes;	   /* the agent can send echo requests */
+	bool allow_commands;
+	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
+	char socket[108];	     /* the path of the agent's, for the plugin */
+	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
+	uint32_t spread_threshold;   /* with more peers, routes have different scopes */
+	uint64_t audit_ms;	     /* ± 20 % */
+};
+
+static inline bool planner_conf_masquerades(const struct planner_conf *c)
+{
+	return c->masq[IPV4] || c->masq[IPV6];
+}
+
+#endif

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_WANT_LEAK_GUARD_H
+#define CORE_WANT_LEAK_GUARD_H
+/* The leak guard: with a backend that encrypts, pod traffic between nodes never travels unencrypted.
+ *
+ * Without it, that traffic takes the default route whenever the overlay's link is down or gone.
+ * Each family has a table. Its chains drop these packets unless they use the overlay's link:
+ *
+ *	in	from a leased subnet, before conntrack sees them
+ *	out	to a leased subnet, and from this node's subnet to Network. It sees them after DNAT
+ *	routed	forwarded to Network: the lease of the destination may not be known yet
+ *
+ * Nodes, the lease source and other machines can have addresses in Network. So the node's own
+ * traffic passes unless its other end is in a leased subnet, and no route covers all of Network.
+ *
+ * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
+ * subnet. After a rollback they win over flanneld's single route to Network.
+ *
+ * None of this needs the agent or the link, so it holds while they are gone.
+ */
+
+#include "core/host.h"
+#include "model/netstate.h"
+
+struct want_input;
+
+#define LEAK_GUARD_KINDS (OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_ROUTE))
+
+/* Their rules count what they drop. */
+enum leak_guard_chain {
+	LEAK_GUARD_OUT,
+	LEAK_GUARD_IN,
+	LEAK_GUARD_ROUTED,
+	LEAK_GUARD__COUNT,
+};
+
+extern const char *const leak_guard_chain_names[LEAK_GUARD__COUNT];
+
+#define LIMIT_LEAK_GUARD_GAPS 32
+
+#define LEAK_GUARD_LENGTHS 129 /* of prefixes */
+
+/* What the rules depend on. Otherwise a lease only changes elements of sets. */
+struct leak_guard_layout {
+	/* Parts of Network that belong to the host's networks. Pods reach them, too. */
+	struct cidr gaps[LIMIT_LEAK_GUARD_GAPS];
+	uint32_t n_gaps, n_left_out;
+	bool lengths[IPV__COUNT][LEAK_GUARD_LENGTHS]; /* of leased subnets: each has a set */
+	bool has_nodes[IPV__COUNT];		      /* another node's address is in Network */
+};
+
+/* A route of the host into Network is a gap if it leads to the network of one of the host's
+ * addresses, or to no pods. So is `source`, the address of the lease source; unset = unknown.
+ * Returns whether `layout` has changed. */
+bool leak_guard_update_layout(const struct want_input *in, const struct host *host,
+			      const struct ip *source, struct leak_guard_layout *layout);
+
+/* Appended to `ret`, unsorted. Nothing if the backend does not encrypt, or during a change. */
+void leak_guard_want(const struct want_input *in, struct arena *a, struct netstate *ret);
+/* Is this wanted object needed to hold packets back? */
+bool leak_guard_needs(const struct object *o);
+
+#endif

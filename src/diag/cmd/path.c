@@ -1,0 +1,467 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/cmd/path.h"
+
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "agent/fast/fast.h"
+#include "diag/core/why/ask.h"
+#include "diag/core/why/why.h"
+#include "diag/os/doctor/agent.h"
+#include "diag/os/doctor/collect.h"
+#include "diag/os/doctor/handshakes.h"
+#include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/route.h"
+#include "diag/os/why/connect.h"
+#include "diag/os/why/firewall.h"
+#include "diag/os/why/lookup.h"
+#include "diag/os/why/pod.h"
+#include "diag/os/why/probe.h"
+#include "diag/os/why/tables.h"
+#include "os/agent_socket.h"
+#include "os/clock.h"
+#include "os/file.h"
+
+#define FACTS_SIZE (512u << 10)
+#define WATCH_MS   30000
+#define CNI_MS	   300
+
+#define KUBELET_PORT 10250 /* k8s.io/kubernetes, pkg/cluster/ports */
+
+struct text path_begin(const struct path *path, struct arena *a)
+{
+	struct text facts = {.buf = arena_array(a, char, FACTS_SIZE), .size_bytes = FACTS_SIZE};
+
+	text_add(&facts, "%s", path->named ? path->named : "");
+	pod_network_ask(&path->from, &facts);
+	tables_read_local(&path->from, &facts);
+	pod_network_ask(&path->to, &facts);
+	tables_read_local(&path->to, &facts);
+
+	return facts;
+}
+
+bool path_is_here(const struct ip *ip, const struct text *facts)
+{
+	char buf[IP_STRLEN];
+
+	return why_ask_is_here(facts->buf, ip_format(ip, buf));
+}
+
+/* ---- what both ends read ---- */
+
+struct ends {
+	struct tables_ends tables;
+	struct pod_netns from, to;
+	bool service, frontend;
+	uint16_t sealed_port;
+	uint32_t from_bridge, to_bridge; /* of a pod on this node that was not found; else 0 */
+};
+
+static void close_ends(struct ends *e)
+{
+	pod_netns_close(&e->from);
+	pod_netns_close(&e->to);
+}
+
+/* Returns the bridge of a pod on this node that was not found; else 0. */
+static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns *pod,
+			struct text *facts)
+{
+	struct pod_netns entered;
+
+	if (route_link_with(ip))
+		return 0;
+	pod_look(ip, FACT_NAME("inside/%s", name + strlen("pod/")), pod, facts);
+	if (!path_is_here(ip, facts)) {
+		pod->port = 0;
+		return 0;
+	}
+	pod_find(ip, &entered);
+	/* A namespace whose link leads elsewhere is no pod of this node. */
+	if (entered.port && !pod->port)
+		file_close(&entered.fd);
+	if (entered.fd >= 0)
+		*pod = entered;
+	if (pod->port)
+		facts_add(facts, name, "mtu %u link %s", pod->mtu_bytes, FACT_WORD(pod->link));
+	return pod->fd < 0 ? route_to(ip).oif : 0;
+}
+
+/* The link by which a client outside reaches this address. lo and dummies get no packets. */
+static uint32_t find_inlet(const struct path *path, struct text *facts)
+{
+	const uint32_t own = route_link_with(&path->to);
+	const struct ip *node = &pod_network()->of[!ip_is_v4(&path->to)].ip;
+	char name[IF_NAMESIZE] = "";
+	const struct nl_route there = route_to(&path->to);
+	uint32_t link = own;
+
+	if (!if_indextoname(own, name) || strcmp(name, "lo") == 0 ||
+	    strcmp(name, "kube-ipvs0") == 0)
+		link = there.type == RTN_UNICAST && !ip_is_set(&there.via) &&
+				       !path_is_here(&path->to, facts)
+			       ? there.oif
+		       : route_link_with(node) ? route_link_with(node)
+					       : route_to(&path->from).oif;
+	if (if_indextoname(link, name))
+		facts_add(facts, "way/inlet", "%s", FACT_WORD(name));
+	return link;
+}
+
+static bool joins(const struct fast_agent_flow *f, const struct ip *client, const struct ip *server)
+{
+	return ip_eq(&f->flow.from, client) &&
+	       (ip_eq(&f->flow.to, server) || ip_eq(&f->asked, server));
+}
+
+static void add_fast(const struct path *path, struct text *facts)
+{
+	unsigned long long n_packets = 0;
+	struct fast_agent_flow f;
+	char programs[64];
+	size_t n = 0;
+	int code;
+	FILE *told = agent_socket_ask(agent_place.run_dir, "fast\n", &code, NULL);
+
+	if (!told)
+		return;
+	if (code == 0 && fgets(programs, sizeof(programs), told))
+		facts_add(facts, "way/fast", "%.*s", (int)strcspn(programs, "\n"), programs);
+	while (fast_agent_next_flow(told, &f)) {
+		if (joins(&f, &path->from, &path->to) || joins(&f, &path->to, &path->from)) {
+			n++;
+			n_packets += f.n_packets;
+		}
+	}
+	fclose(told);
+	if (n)
+		facts_add(facts, "connect/fast", "flows %zu packets %llu", n, n_packets);
+}
+
+static void find_ends(const struct path *path, struct ends *e, struct text *facts)
+{
+	const char *udp = path->udp ? " udp" : "";
+	struct why_ask_peer peer;
+	char buf[IP_STRLEN];
+
+	*e = (struct ends){{path->from, path->to}, {.fd = -1}, {.fd = -1}};
+	facts_add(facts, "way/from", "%s", ip_format(&path->from, buf));
+	facts_add(facts, "way/to", "%s", ip_format(&path->to, buf));
+	if (path->turned)
+		facts_add(facts, "way/turned", path->port ? "port %u%s" : "yes", path->port, udp);
+	else if (path->port)
+		facts_add(facts, "way/port", "%u%s", path->port, udp);
+	if (path->service)
+		facts_add(facts, "way/service", "yes");
+	if (agent_ask("facts\n", facts) == 0)
+		add_fast(path, facts);
+	why_ask_peer(facts->buf, &peer);
+	if (peer.link[0]) {
+		handshakes_of("endpoint-of/to", peer.link, &path->to, facts);
+		why_ask_peer(facts->buf, &peer);
+	}
+	if (why_ask_is_outside(facts->buf, &path->from, &path->to))
+		e->tables.inlet = find_inlet(path, facts);
+	e->service = path->service;
+	e->frontend = path->frontend;
+	e->sealed_port = peer.sealed_port;
+	e->tables.node = peer.node;
+	e->tables.by_mac = peer.by_mac;
+	text_copy(e->tables.link, sizeof(e->tables.link), peer.link);
+	e->from_bridge = add_pod("pod/from", &path->from, &e->from, facts);
+	e->to_bridge = add_pod("pod/to", &path->to, &e->to, facts);
+	e->tables.from_port = e->from.port;
+	e->tables.to_port = e->to.port;
+}
+
+static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
+{
+	struct watch_ask ask = {.pod_fd = e->from.fd, .target_fd = e->to.fd, .ms = PROBE_MS};
+
+	why_ask_path(facts->buf, &ask.path);
+	ask.links[0] = route_to(&e->tables.to).oif;
+	ask.links[1] = route_to(&e->tables.from).oif;
+	ask.links[2] = ip_is_set(&e->tables.node) ? route_to(&e->tables.node).oif : 0;
+	ask.outer = e->tables.node;
+	ask.outer_port = e->sealed_port;
+	ask.links[3] = e->from.port;
+	ask.links[4] = e->to.port;
+	return ask;
+}
+
+/* Two can have one address, and the kernel remembers the MAC address of a pod that is gone. */
+static struct watch_question ask_pod(const char *name, const struct ip *ip, struct text *facts)
+{
+	const struct pod_network_family *net = &pod_network()->of[!ip_is_v4(ip)];
+	const uint32_t bridge = if_nametoindex(net->bridge);
+	const struct mac known = tables_mac(ip, bridge);
+	char buf[MAC_STRLEN];
+	const bool asks = bridge && cidr_is_set(&net->subnet) && cidr_contains(&net->subnet, ip);
+
+	/* The answer corrects the kernel's entry. */
+	if (asks && mac_is_set(&known))
+		facts_add(facts, FACT_NAME("%s/known", name), "%s", mac_format(&known, buf));
+	return (struct watch_question){asks ? name : NULL, *ip, bridge};
+}
+
+/* About the next machine on the way; or about this one, for a client outside. */
+static struct watch_question ask_machine(const struct tables_ends *e)
+{
+	const struct ip *ip = ip_is_set(&e->node) && !e->inlet ? &e->node : &e->to;
+	const struct nl_route route = route_to(ip);
+	const bool gateway = ip_is_set(&route.via);
+
+	if (e->inlet && route.type == RTN_LOCAL)
+		return (struct watch_question){"arp/node", *ip, e->inlet};
+	return (struct watch_question){
+		route.type == RTN_UNICAST &&
+				route.oif !=
+					if_nametoindex(pod_network()->of[!ip_is_v4(ip)].bridge) &&
+				!(gateway && (e->inlet || ip == &e->node))
+			? "arp/node"
+			: NULL,
+		gateway ? route.via : *ip, route.oif};
+}
+
+/* Does it have the plugin for hostPorts? */
+static void add_cni(const struct path *path, struct text *facts)
+{
+	if (path->port && route_link_with(&path->to) &&
+	    strstr(facts->buf, "\nseen/there/node/input-end ") &&
+	    strstr(facts->buf, "\nlistens/node/") &&
+	    !strstr(facts->buf, FACT_NAME("\nlistens/node/%u ", path->port)))
+		collect_within(collect_cni, CNI_MS, facts);
+}
+
+/* ---- the end that sends ---- */
+
+static void send_probes(const struct ends *e, const struct probe *probes, size_t n, bool unseen,
+			struct text *facts)
+{
+	struct watch_ask ask = watch_of(e, facts);
+	struct probe_sender sender = {e->from.fd, unseen ? e->from_bridge : 0,
+				      .other_ports = e->service || e->frontend};
+	struct watch *w;
+	bool all;
+
+	if (sender.bridge && sender.bridge == e->to_bridge && !e->service) {
+		sender.next = tables_mac(&e->tables.to, sender.bridge);
+		sender.bridge = mac_is_set(&sender.next) ? sender.bridge : 0;
+	}
+	if (sender.bridge && tables_has_stp(sender.bridge)) {
+		facts_unknown(facts, "probe/link", "STP would hold it");
+		sender.bridge = 0;
+	}
+	sender.inlet = e->tables.inlet;
+	ask.questions[0] = ask_pod("arp/sender", &e->tables.from, facts);
+	ask.questions[1] = ask_pod("arp/pod", &e->tables.to, facts);
+	ask.questions[2] = ask_machine(&e->tables);
+	ask.flows = ask.path.protocol == IPPROTO_UDP;
+	w = watch_begin(&ask);
+	all = probe_run(w, &ask.path, probes, n, &sender, facts);
+	/* A rule may take the packets from a program of this node. */
+	all &= !ask.path.port || !route_link_with(&e->tables.to);
+	watch_end(w, !all || (unseen && !sender.bridge), facts);
+}
+
+/* Only the packets show to which pod a hostPort leads. True: it can be watched from now on. */
+static bool enter_target(struct ends *e, const struct text *facts)
+{
+	const struct ip target = why_ask_next(facts->buf).target;
+
+	if (!ip_is_set(&target) || e->service || e->frontend || e->to.fd >= 0 || !pod_may_enter())
+		return false;
+	pod_find(&target, &e->to);
+	return e->to.fd >= 0;
+}
+
+static void ask_more(const struct ends *e, uint16_t port, struct text *facts)
+{
+	struct fw_question passes[WHY_ASK_PASSES];
+	const struct why_ask_next next = why_ask_next(facts->buf);
+
+	if (next.connects)
+		connect_whole(&e->tables.from, &e->tables.to, port, e->from.fd, facts);
+	if (next.resolves)
+		lookup_outside(&e->tables.to, e->from.fd, facts);
+	if (ip_is_set(&next.kubelet))
+		connect_tls("tls/node", &next.kubelet, KUBELET_PORT, facts);
+	firewall_read(passes, why_ask_firewall(facts->buf, passes), facts);
+}
+
+/* Reads the tables, sends probes if they lead there, and reads the tables again: by then the kernel
+ * knows which neighbours answer. */
+void path_gather(const struct path *path, struct text *facts)
+{
+	_cleanup_(close_ends) struct ends e;
+	struct probe probes[PROBES_MAX];
+	size_t n, before;
+	bool unseen;
+
+	find_ends(path, &e, facts);
+	unseen = e.from_bridge && (!collect_sees_node() || !pod_may_enter());
+	if (unseen)
+		facts_add(facts, "pod/unseen", "yes");
+	before = facts->len;
+	tables_read(&e.tables, facts);
+	n = why_ask_probes(facts->buf, probes);
+	if (n) {
+		facts->len = before;
+		facts->buf[before] = '\0';
+		send_probes(&e, probes, n, unseen, facts);
+		if (enter_target(&e, facts)) {
+			facts->len = before;
+			facts->buf[before] = '\0';
+			send_probes(&e, probes, n, unseen, facts);
+		}
+		e.tables.mark = why_ask_next(facts->buf).mark;
+		tables_read(&e.tables, facts);
+	}
+	if (e.tables.link[0])
+		handshakes_of("handshake/to", e.tables.link, &path->to, facts);
+	if (n)
+		ask_more(&e, path->port, facts);
+	add_cni(path, facts);
+}
+
+void path_gather_all(const struct path *paths, struct text *facts, size_t n)
+{
+	char *shared = mmap(NULL, n * FACTS_SIZE, PROT_READ | PROT_WRITE,
+			    MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	int pids[PATHS_MAX];
+
+	assert(n <= PATHS_MAX);
+	if (shared == MAP_FAILED)
+		abort();
+	for (size_t i = 0; i < n; i++) {
+		pids[i] = fork();
+		if (pids[i] == 0) {
+			path_gather(&paths[i], &facts[i]);
+			memcpy(shared + i * FACTS_SIZE, facts[i].buf, facts[i].len);
+			_exit(0);
+		}
+	}
+	for (size_t i = 0; i < n; i++) {
+		if (pids[i] > 0)
+			waitpid(pids[i], NULL, 0);
+		if (shared[i * FACTS_SIZE]) {
+			facts[i].len = 0;
+			text_add(&facts[i], "%s", shared + i * FACTS_SIZE);
+		} else {
+			path_gather(&paths[i], &facts[i]);
+		}
+	}
+	munmap(shared, n * FACTS_SIZE);
+}
+
+static const char *peers(struct arena *a)
+{
+	struct text t = {arena_array(a, char, NODE_OF_FACTS_SIZE), NODE_OF_FACTS_SIZE};
+	const struct pod_network *net = pod_network();
+
+	agent_ask("facts\n", &t);
+	text_add(&t, "%s", net->facts);
+	for (const struct pod_network_family *f = net->of; f < net->of + IPV__COUNT; f++) {
+		for (const struct pod_network_peer *p = f->peers; p < f->peers + f->n_peers; p++)
+			node_of_peer(&(struct lease_half){.subnet = p->subnet, .public_ip = p->ip},
+				     &t);
+	}
+	return t.buf;
+}
+
+/* From a pod, if there is one: only their packets are forwarded. */
+void path_explain_silence(struct findings *found, struct arena *a)
+{
+	struct path path = {0};
+	struct finding *f =
+		found->n ? why_find_silence(peers(a), found, &path.to, &path.port) : NULL;
+	const struct pod_network_family *net;
+	struct text seen;
+	struct why w;
+
+	if (!f || geteuid() != 0)
+		return;
+	net = &pod_network()->of[!ip_is_v4(&path.to)];
+	if (cidr_is_set(&net->network) && cidr_contains(&net->network, &path.to))
+		path.from = tables_any_pod(&net->subnet, if_nametoindex(net->bridge));
+	if (!ip_is_set(&path.from))
+		path.from = tables_source(&path.to);
+	seen = path_begin(&path, a);
+	if (!path_is_here(&path.from, &seen))
+		return;
+	path_gather(&path, &seen);
+	why(seen.buf, a, &w);
+	why_explain_finding(&w, f, a);
+}
+
+/* ---- the other end ---- */
+
+static const char *head_of(const struct path *path, char ret[FACT_NAME_SIZE])
+{
+	char from[IP_STRLEN], to[IP_STRLEN];
+
+	return fact_name(ret, "watched %s %s %u%s\n", ip_format(&path->from, from),
+			 ip_format(&path->to, to), path->port, path->udp ? " udp" : "");
+}
+
+void path_watch(const struct path *path, struct arena *a)
+{
+	const struct path back = {path->to, path->from, path->port, path->udp};
+	const uint64_t end_ms = clock_ms() + WATCH_MS;
+	struct pollfd input = {STDIN_FILENO, POLLIN};
+	struct text facts = path_begin(&back, a);
+	_cleanup_(close_ends) struct ends e;
+	struct fw_question passes[WHY_ASK_PASSES];
+	char line[FACT_NAME_SIZE];
+	struct watch_ask ask;
+	struct watch *w;
+
+	find_ends(&back, &e, &facts);
+	ask = watch_of(&e, &facts);
+	ask.path.from = path->from;
+	ask.path.to = path->to;
+	ask.target_fd = ask.pod_fd;
+	ask.pod_fd = -1;
+	ask.receives = true;
+	ask.ms = WATCH_MS;
+	ask.questions[0] = ask_pod("arp/pod", &path->to, &facts);
+	w = watch_begin(&ask);
+	puts("watching");
+	fflush(stdout);
+	for (uint64_t now_ms; (now_ms = clock_ms()) < end_ms;) {
+		watch_wait(w, &input, 1, (unsigned)(end_ms - now_ms), NULL, NULL);
+		if (input.revents) /* "end", or the end */
+			break;
+	}
+	watch_end(w, true, &facts);
+	if (path->port && !path->udp && e.from_bridge && strstr(facts.buf, "\nseen/there/") &&
+	    !strstr(facts.buf, "\nseen/back/"))
+		connect_near("connect/near", &path->to, path->port, &facts);
+	tables_read(&e.tables, &facts);
+	firewall_read(passes, why_ask_sealed(facts.buf, passes), &facts);
+	add_cni(path, &facts);
+	/* A watch that has ended too early proves nothing. */
+	if (clock_ms() < end_ms)
+		printf("%s%swatched all\n", head_of(path, line), facts.buf);
+}
+
+void path_add_far(const struct path *path, const char *outputs, struct text *facts)
+{
+	char head[FACT_NAME_SIZE];
+	const char *at = strstr(outputs, head_of(path, head));
+	const char *end = at ? strstr(at, "\nwatched ") : NULL;
+	struct fact f;
+
+	if (!end || !text_begins(end, "\nwatched all\n"))
+		return;
+	for (at += strlen(head); at < end && facts_next(&at, "", &f);)
+		facts_add(facts, FACT_NAME("far/%s", f.name), "%s", f.value);
+}

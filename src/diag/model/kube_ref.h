@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_MODEL_KUBE_REF_H
+#define DIAG_MODEL_KUBE_REF_H
+/* Things in the cluster that people name, as kubectl and DNS write them.
+ *
+ *	10.244.2.7, 10.244.2.7:8080		an address; a port may end with /udp or /tcp
+ *	web-7d9f				a node, or a pod or Service in "default"
+ *	shop/cart, shop/cart:80			a pod or a Service in the namespace shop
+ *	pod/shop/cart, svc/cart, node/a		only that
+ *	cart.shop, cart.shop.svc.cluster.local	a Service
+ *	db-0.db.shop.svc			a pod of a StatefulSet
+ */
+
+#include "base/err.h"
+#include "base/text.h"
+#include "model/ip.h"
+
+enum kube_ref_kind {
+	KUBE_REF_POD,
+	KUBE_REF_NODE,
+	KUBE_REF_SERVICE,
+	KUBE_REF__COUNT,
+};
+
+#define KUBE_REF_SPACE_SIZE 64	/* a DNS label: 63 */
+#define KUBE_REF_NAME_SIZE  254 /* a DNS subdomain: 253 */
+#define KUBE_REF_SIZE	    (KUBE_REF_SPACE_SIZE + KUBE_REF_NAME_SIZE + 8)
+#define KUBE_REF_PORT_SIZE  16 /* "65535", or a name: 15 (RFC 6335) */
+
+struct kube_ref {
+	enum kube_ref_kind kind;
+	char space[KUBE_REF_SPACE_SIZE]; /* "" for nodes */
+	char name[KUBE_REF_NAME_SIZE];
+};
+
+/* "pod", "node", "Service" */
+extern const char *const kube_ref_kind_names[KUBE_REF__COUNT];
+
+/* "pod/shop/cart-1", "node/a": means only this thing. Also the name of the fact about it. */
+const char *kube_ref_format(const struct kube_ref *t, char ret[KUBE_REF_SIZE]);
+/* The reverse. */
+bool kube_ref_parse(const char *text, struct kube_ref *ret);
+
+/* Reads "db-0.db", "db-0.db.shop" or "db-0.db.shop.svc…" as a pod's name under a Service. `space`
+ * is that of the sender. False: it has another form. */
+bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_pod,
+		     struct kube_ref *ret_service);
+
+#define KUBE_REF_MEANINGS 3
+
+/* What a word can mean. */
+struct kube_ref_word {
+	struct ip ip;		       /* set: an address, and nothing else */
+	char port[KUBE_REF_PORT_SIZE]; /* a number or a name; "" = none is given */
+	bool udp;		       /* "/udp" follows it */
+	struct kube_ref of[KUBE_REF_MEANINGS];
+	bool spaceless[KUBE_REF_MEANINGS]; /* the word names no namespace, so it is "default" */
+	size_t n;
+};
+
+/* 0, or -EINVAL: it is neither an address nor a name. */
+int kube_ref_read(const char *word, struct kube_ref_word *ret, struct err *err);
+
+#endif

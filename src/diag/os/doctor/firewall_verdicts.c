@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the firewalls do with a packet, as facts. */
+#include <inttypes.h>
+#include <linux/netlink.h>
+#include <netinet/in.h>
+
+#include "diag/os/doctor/firewall.h"
+
+void firewall_open(struct firewall *fw)
+{
+	static uint8_t rx[NLSOCK_RX_BYTES];
+
+	fw->sock = NLSOCK_CLOSED;
+	fw->fw_eval.sock = &fw->sock;
+	fw->fw_eval.arena = &fw->arena;
+	arena_init(&fw->arena, 0);
+	fw->listed = nlsock_open(&fw->sock, NETLINK_NETFILTER, rx, &fw->err) == 0 &&
+		     fw_eval_list(&fw->fw_eval, &fw->err) == 0;
+	if (!fw->listed || fw_eval_list_legacy(&fw->fw_eval, &fw->err) < 0)
+		fw->unknown = fw->err.text;
+}
+
+static void add_doubt(const struct fw_eval_answer *a, struct text *t)
+{
+	const struct fw_verdict_rule *rule = a->verdict.rule;
+	const char *kind = a->legacy ? "rule" : "the rule with handle", *also = " and";
+
+	if (!rule) {
+		text_add(t, "? its rules keep changing");
+		return;
+	}
+	text_add(t, "? %s %" PRIu64 " in chain %s may %s it, because of %s", kind, rule->handle,
+		 FACT_WORD(rule->chain), a->diverts ? "divert" : "drop",
+		 FACT_WORD(a->verdict.unread));
+	for (const struct fw_verdict_rule *const *r = a->verdict.all;
+	     r < a->verdict.all + a->verdict.n_all; r++) {
+		if (*r == rule)
+			continue;
+		text_add(t, "%s rule %" PRIu64 " in chain %s", also, (*r)->handle,
+			 FACT_WORD((*r)->chain));
+		also = ",";
+	}
+}
+
+static void add_packet(const struct firewall_list *l, struct text *t)
+{
+	const struct fw_packet *p = l->packet;
+	char buf[CIDR_STRLEN];
+
+	if (p->port)
+		text_add(t, " port %u", p->port);
+	if (p->protocol == IPPROTO_IPIP)
+		text_add(t, " protocol %u", p->protocol);
+	if (ip_is_set(&p->saddr))
+		text_add(t, " from %s", ip_format(&p->saddr, buf));
+	if (ip_is_set(&p->daddr))
+		text_add(t, " to %s", ip_format(&p->daddr, buf));
+	if (cidr_is_set(&l->network))
+		text_add(t, " network %s", cidr_format(&l->network, buf));
+}
+
+static void add_dropper(const struct fw_eval_answer *a, struct text *t)
+{
+	const struct fw_verdict_rule *by = a->verdict.rule;
+	const struct fw_rule *r = &a->rule;
+
+	text_add(t, " by %s%s", by ? "chain " : "policy", FACT_WORD(by ? by->chain : ""));
+	if (by && a->legacy)
+		text_add(t, " rule %" PRIu64, by->handle);
+	text_add(t, " of %s", FACT_WORD(a->owner));
+	if (a->verdict.zone[0])
+		text_add(t, " zone %s", FACT_WORD(a->verdict.zone));
+	if (r->n_packets)
+		text_add(t, " packets %" PRIu64, r->n_packets);
+	text_add(t, " hook %s", a->hook);
+	if (by && !a->legacy)
+		text_add(t, " handle %" PRIu64, by->handle);
+	if (!by || !(r->opaque || a->port || cidr_is_set(&r->saddr) || cidr_is_set(&r->daddr)))
+		return;
+	text_add(t, " selective");
+	if (r->opaque)
+		return;
+	text_add(t, a->port ? " text udp dport %u " : " text ", a->port);
+	fw_rule_format(r, t);
+}
+
+static void on_answer(void *arg, const struct fw_eval_answer *a)
+{
+	struct firewall_list *l = arg;
+	const char *name = FACT_NAME("firewall/%s/%s/%s/%s", l->name, a->family,
+				     FACT_PART(a->table), FACT_PART(a->chain));
+	char value[FACT_VALUE_SIZE];
+	struct text t = TEXT(value);
+	struct fact before;
+
+	if (l->skips_leak_guard && text_begins(a->table, "loden") && text_ends(a->table, "_seal"))
+		return;
+	if (a->verdict.result == FW_DROPS) {
+		text_add(&t, "drops");
+		add_packet(l, &t);
+		add_dropper(a, &t);
+		l->n_drops++;
+	} else if (facts_find(l->facts->buf, name, &before)) {
+		return; /* for an earlier packet */
+	} else {
+		add_doubt(a, &t);
+	}
+	facts_add(l->facts, name, "%s", value);
+	l->n++;
+}
+
+void firewall_follow(struct firewall *fw, const struct fw_packet *packet, struct firewall_list *l)
+{
+	l->packet = packet;
+	fw_eval_follow(&fw->fw_eval, packet, on_answer, l);
+}

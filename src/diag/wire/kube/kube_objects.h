@@ -1,0 +1,73 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_KUBE_KUBE_OBJECTS_H
+#define DIAG_WIRE_KUBE_KUBE_OBJECTS_H
+/* What the Kubernetes API says about pods, nodes and Services, as facts (model/facts.h) for
+ * diag/core/why:
+ *
+ *	pod/shop/cart-1 Running ready ip4 10.244.2.7 ip6 fd00::7 node b
+ *	pod/shop/db-0 Running ip4 10.244.2.9 node b hostname db-0 subdomain db
+ *	pod/shop/cart-2 Pending node b why ImagePullBackOff
+ *	node/b known published ip4 192.168.0.2 external 203.0.113.2 cidr4 10.244.2.0/24 zone west
+ *	svc/shop/cart ClusterIP ip4 10.96.0.7 traffic Local proxy mine selector app=cart,tier=web
+ *	port/80/TCP name http target web
+ *	endpoint/http/10.244.2.7 ready port 8080 pod cart-1 node b hostname cart-1
+ *	endpoint/http/10.244.2.8 ending port 8080 for-nodes a,b for-zones west
+ *	pod/shop/card-1 listed
+ *	env/NO_PROXY .svc,10.0.0.0/8		of a pod; a proxy itself is "*"
+ *	door/node/30080/TCP svc/shop/cart NodePort port 80
+ *	door/192.0.2.10/80/TCP svc/shop/cart balancer port 80 proxy-protocol
+ *	door/host/5000/TCP pod/shop/cart-1 hostPort at 127.0.0.1
+ *
+ * "internal" has a node's first InternalIP if the agent publishes another address.
+ * "network host": a pod has hostNetwork.
+ * "dns" has a pod's dnsPolicy if that keeps the cluster's DNS from it.
+ * A port without a name is called "-". Only the name is known of what is "listed". An endpoint is
+ * "ready", "unready", or "ending": its pod terminates, and still serves.
+ */
+
+#include "base/err.h"
+#include "diag/model/kube_ref.h"
+
+enum kube_objects_ask {
+	KUBE_OBJECTS_ITSELF,
+	KUBE_OBJECTS_NAMESAKES, /* of the same name, in all namespaces */
+	KUBE_OBJECTS_BESIDE,	/* the names in its namespace */
+	KUBE_OBJECTS_ENDPOINTS, /* of a Service */
+	KUBE_OBJECTS_SELECTED,	/* the pods that a Service selects */
+	KUBE_OBJECTS_AT,	/* the Services whose address is the selector; Kubernetes 1.31 */
+	KUBE_OBJECTS_FRONTENDS, /* all Services, for their other addresses */
+	KUBE_OBJECTS_HOSTED,	/* the pods on the Node that is the selector */
+	KUBE_OBJECTS_ASK__COUNT,
+};
+
+/* Of one answer. As a tree, JSON takes up to 20 times as much, and `loden why` shares 32 MiB with
+ * the agent. So lists come in pages. */
+#define LIMIT_KUBE_OBJECTS_BYTES (512u << 10)
+#define KUBE_OBJECTS_PAGE_ITEMS	 32
+
+struct kube_objects_page {
+	unsigned limit; /* items */
+	char next[800]; /* "" = the first page; in an answer: the last one */
+};
+
+/* The path to GET. `selector`: as in the fact about the Service, for KUBE_OBJECTS_SELECTED. */
+void kube_objects_path(enum kube_objects_ask ask, const struct kube_ref *t, const char *selector,
+		       const struct kube_objects_page *page, struct text *ret);
+/* "pods", "endpointslices" */
+const char *kube_objects_resource(enum kube_objects_ask ask, enum kube_ref_kind kind);
+/* The header "accept". */
+const char *kube_objects_accept(enum kube_objects_ask ask);
+
+/* Reads the answer. `prefix`: of flannel's annotations (model/kube.h); if a node has published its
+ * address there, it is that one. */
+struct kube_objects_answer {
+	const char *json;
+	size_t n;
+	enum kube_ref_kind kind;
+	const char *prefix;
+};
+
+int kube_objects_read(const struct kube_objects_answer *answer, struct text *facts,
+		      struct kube_objects_page *page, struct err *err);
+
+#endif

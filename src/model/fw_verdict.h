@@ -1,0 +1,143 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef MODEL_FW_VERDICT_H
+#define MODEL_FW_VERDICT_H
+/* What does a base chain do with a packet? It drops it, it lets it pass, or that is not known
+ * because of one rule.
+ *
+ * The walk takes the rules in the kernel's order. There are two kinds of doubt:
+ * - The question leaves something open, such as the port. It is then about many packets. They pass
+ *   if one of them does.
+ * - A rule cannot be read, or depends on more than the packet: an ipset, a limit, a queue, or a
+ *   mark that such a rule has set. Both cases are followed. The verdict is known if it is the same in
+ * both.
+ */
+
+#include "model/fw_walk.h"
+
+/* Beyond these the verdict is not known. */
+#define LIMIT_FW_VERDICT_DEPTH 32 /* of jumps; nf_tables allows 16 */
+#define LIMIT_FW_VERDICT_RULES 200000
+
+#define FW_VERDICT_WORD_SIZE   56    /* for "DNAT:" and an address */
+#define FW_VERDICT_PLAIN_PORT  9     /* for tests of the network (RFC 863): no rule names it */
+#define FW_VERDICT_SOURCE_PORT 40000 /* of all first packets: one that the kernel chooses */
+
+/* What rules can note about a packet, for later rules. */
+enum fw_note {
+	FW_NOTE_MARK,
+	FW_NOTE_CT_MARK,
+	FW_NOTE_UNTRACKED, /* 1 or 0 */
+	FW_NOTE__COUNT,
+};
+
+struct fw_bits {
+	uint32_t value, unknown;
+};
+
+/* No NAT has changed it. */
+struct fw_packet {
+	enum fw_hook hook; /* input, forward or output */
+	bool later;	   /* not the first of its connection: source port and direction are open */
+	bool answer;	   /* a later one: the first answer to the packet with `port` */
+	bool steady;	   /* a later one of TCP that carries data, and neither opens nor closes */
+	bool v6;
+	bool no_service;	      /* it is for a pod or a node */
+	bool nat;		      /* it is asked whether a DNAT takes it away */
+	struct ip saddr, daddr;	      /* unset = open */
+	uint8_t saddr_len, daddr_len; /* the bits behind so many are open; 0 = none is */
+	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];		/* "" = none */
+	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */
+	uint32_t iif_index, oif_index;
+	uint16_t iif_type, oif_type; /* ARPHRD_…; 0 = not known */
+	uint8_t protocol;	     /* IPPROTO_UDP, _TCP, _IPIP, or ICMP for a ping */
+	uint16_t port;		     /* of the destination; 0 = open */
+	struct fw_bits notes[FW_NOTE__COUNT];
+};
+
+/* Its ports; 0 = open. */
+uint16_t fw_packet_port(const struct fw_packet *p, bool source);
+/* The flags of TCP, or the type of ICMP; -1 = open. */
+int fw_packet_kind(const struct fw_packet *p);
+/* The bytes of an address as in its header, and a 1 for each bit that is known. Returns their
+ * number. */
+size_t fw_packet_address(const struct fw_packet *p, bool source, uint8_t ret[16],
+			 uint8_t ret_known[16]);
+/* Is this address one of the node's own? */
+bool fw_packet_is_local(const struct fw_packet *p, bool source);
+
+/* A packet, and the name of the facts about it. */
+struct fw_question {
+	const char *group;
+	struct fw_packet packet;
+};
+
+/* Do a rule's conditions match the packet? Of several conditions, the least counts. */
+enum fw_meets {
+	FW_MEETS_NO,
+	FW_MEETS_MAYBE,	 /* it depends on something that is open */
+	FW_MEETS_UNREAD, /* it depends on something that cannot be read */
+	FW_MEETS_YES,
+};
+
+/* What one rule does with the packet. */
+struct fw_act {
+	enum fw_meets meets;
+	enum fw_effect effect;
+	bool any_verdict; /* in place of `effect`: a program decides, for example */
+	char unread[FW_VERDICT_WORD_SIZE]; /* what cannot be read, in one word; "" = nothing */
+	char chain[FW_WALK_NAME_SIZE];	   /* where jump and goto lead */
+	bool any_chain;			   /* a map may lead to any chain of the table */
+	char watches[16]; /* what in it must see every packet: "limit"; "" = nothing */
+};
+
+/* Adds a condition. `what` names it if it is FW_MEETS_UNREAD. */
+void fw_act_condition(struct fw_act *act, enum fw_meets meets, const char *what);
+/* Something else than the rules decides about the packet. */
+void fw_act_hand_over(struct fw_act *act, const char *what);
+
+struct fw_verdict_rule {
+	const struct fw_verdict_rule *next;
+	const char *chain;
+	uint64_t handle;   /* in iptables-legacy its number, from 1 */
+	const void *bytes; /* as the kernel has written it */
+	size_t n;
+};
+
+/* The rules of one table. */
+struct fw_ruleset {
+	/* The first rule of a chain, or with "" of the table; NULL = it has none. False: the chain
+	 * cannot be read. */
+	bool (*chain)(void *arg, const char *name, const struct fw_verdict_rule **ret);
+	/* Changes the packet's notes as the rule does if it matches. */
+	void (*run)(void *arg, const struct fw_verdict_rule *rule, struct fw_packet *p,
+		    struct fw_act *ret);
+	void *arg;
+};
+
+enum fw_result {
+	FW_PASSES,
+	FW_NOT_KNOWN,
+	FW_DROPS,
+};
+
+struct fw_verdict {
+	enum fw_result result;
+	/* The rule that drops, or that leaves the doubt. NULL: the policy drops, or the base chain
+	 * cannot be read. */
+	const struct fw_verdict_rule *rule;
+	char unread[FW_VERDICT_WORD_SIZE];    /* of struct fw_act */
+	const struct fw_verdict_rule *all[8]; /* the first unread rules that could decide */
+	size_t n_all;
+	char zone[100]; /* of firewalld, that the packet has entered; "" = none */
+};
+
+/* Afterwards the packet has the notes that the chain has given it. */
+struct fw_verdict fw_verdict(const struct fw_ruleset *rules, const char *base, bool policy_drop,
+			     struct fw_packet *p);
+
+/* Can any of these packets get to a rule that must see every one? Then the result is FW_DROPS, with
+ * that rule, and `watches` as `unread`. FW_NOT_KNOWN: a chain cannot be read. */
+struct fw_verdict fw_verdict_watcher(const struct fw_ruleset *rules, const char *base,
+				     const struct fw_packet *p);
+
+#endif

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/net/probe_veth.h"
+
+#include <arpa/inet.h>
+#include <linux/filter.h>
+#include <linux/if_ether.h>
+#include <linux/if_packet.h>
+#include <linux/rtnetlink.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "base/hash.h"
+#include "model/port.h"
+#include "os/file.h"
+#include "os/net/veth.h"
+#include "wire/nl/shaper.h"
+#include "wire/syn.h"
+
+/* syscalls: socket setsockopt bind sendto recvfrom close */
+
+/* A bridge takes the smallest MTU of its ports. The other end is too small for IPv6, so the kernel
+ * never sends by it. */
+#define PORT_MTU_BYTES UINT16_MAX
+#define END_MTU_BYTES  128
+#define HOPS	       2   /* a packet survives one router, and no second one */
+#define READ_MAX       256 /* packets in one call that are no SYNs */
+
+/* A bridge takes the lowest address of its ports, so these are high ones. They mark the link. */
+static const struct mac port_mac = {{0xfe, 0xff, 'l', 'o', 'd', 0}};
+static const struct mac end_mac = {{0xfe, 0xff, 'l', 'o', 'd', 1}};
+
+/* ---- the link ---- */
+
+static bool find(struct nlsock *s, uint32_t ifindex, const char *name, struct nl_link *ret)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	*ret = (struct nl_link){0};
+	nl_link_get(&b, ifindex, name, nlsock_seq(s));
+	return nlsock_link(s, &b, ret) == 0;
+}
+
+static bool find_port(struct nlsock *s, const char *name, struct nl_link *ret)
+{
+	return find(s, 0, name, ret) && ret->kind == NL_LINK_VETH && mac_eq(&ret->mac, &port_mac);
+}
+
+static bool delete(struct nlsock *s, const char *name)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port;
+
+	return find_port(s, name, &port) && nl_pod_del(&b, port.ifindex, nlsock_seq(s)) &&
+	       nlsock_link(s, &b, NULL) == 0;
+}
+
+/* A kernel may lack the modules for the filters. */
+static void make(struct probe_veth *s, struct nlsock *sock, const uint32_t links[IPV__COUNT])
+{
+	char end[LINK_NAME_SIZE];
+	const struct nl_pod_veth v = {s->name,	      end,	 port_mac, end_mac,
+				      PORT_MTU_BYTES, s->bridge, -1};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_link port = {0};
+
+	text_add(&TEXT(end), "%sp", s->name);
+	veth_add(sock, &v, END_MTU_BYTES, &port);
+	s->port = port.ifindex;
+	s->ifindex = port.peer;
+	if (!s->ifindex)
+		return;
+	nl_shaper_add_ingress(&b, s->ifindex, nlsock_seq(sock));
+	nlsock_link(sock, &b, NULL);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		s->inlets[v6] = links[v6];
+		s->hands_over[v6] = links[v6] &&
+				    nl_shaper_hand_over(&b, s->ifindex, links[v6], v6, REACH_PORT,
+							nlsock_seq(sock)) &&
+				    nlsock_link(sock, &b, NULL) == 0;
+	}
+}
+
+bool probe_veth_attach(struct probe_veth *s, const char *bridge_name,
+		       const uint32_t links[IPV__COUNT])
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_link bridge, port;
+	bool fits = s->ifindex;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0 ||
+	    !find(&sock, 0, bridge_name, &bridge))
+		return false;
+	s->bridge = bridge.ifindex;
+	s->bridge_mac = bridge.mac;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		fits &= !links[v6] || links[v6] == s->inlets[v6];
+	if (fits && find_port(&sock, s->name, &port) && port.peer == s->ifindex &&
+	    port.master == bridge.ifindex && port.operational)
+		return true;
+	delete (&sock, s->name);
+	make(s, &sock, links);
+	return false;
+}
+
+bool probe_veth_detach(struct probe_veth *s)
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+
+	s->ifindex = 0;
+	return nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) == 0 && delete (&sock, s->name);
+}
+
+uint32_t probe_veth_link_to(const struct ip *to, char ret_name[LINK_NAME_SIZE])
+{
+	uint8_t rx[NLSOCK_RX_BYTES];
+	_cleanup_(nlsock_close) struct nlsock sock = NLSOCK_CLOSED;
+	struct nl_route route;
+	struct nl_link link;
+
+	if (nlsock_open(&sock, NETLINK_ROUTE, rx, NULL) < 0 ||
+	    nlsock_route(&sock, &(struct nl_lookup_packet){*to}, &route) != 0 ||
+	    !find(&sock, route.oif, "", &link) || !link.running)
+		return 0;
+	memcpy(ret_name, link.name, LINK_NAME_SIZE);
+	return route.oif;
+}
+
+/* ---- the socket ---- */
+
+#define LOAD_BYTE(how, at) BPF_STMT(BPF_LD | BPF_B | (how), (uint32_t)(at))
+/* In line `at`, with the lines to go to. */
+#define JUMP(at, how, k, yes, no) \
+	[at] = BPF_JUMP(BPF_JMP | (how) | BPF_K, k, (yes) - (at) - 1, (no) - (at) - 1)
+
+/* Only what may be of interest gets into the queue. */
+static bool accept_syns(int fd)
+{
+	enum {
+		IP4 = 6,
+		WHAT = 8,
+		NEIGHBOUR = 11,
+		TCP = 13,
+		LEAVES = 15,
+		KEEP = 19,
+		DROP
+	};
+
+	struct sock_filter code[] = {
+		LOAD_BYTE(BPF_ABS, 0),
+		JUMP(1, BPF_JEQ, 0, LEAVES, 2),	 /* ARP */
+		JUMP(2, BPF_JSET, 0x20, 3, IP4), /* version 6 */
+		BPF_STMT(BPF_LDX | BPF_IMM, 40),
+		LOAD_BYTE(BPF_ABS, 6),
+		BPF_STMT(BPF_JMP | BPF_JA, WHAT - IP4),
+		[IP4] = BPF_STMT(BPF_LDX | BPF_B | BPF_MSH, 0),
+		LOAD_BYTE(BPF_ABS, 9),
+		JUMP(WHAT, BPF_JEQ, IPPROTO_TCP, TCP, 9),
+		JUMP(9, BPF_JEQ, IPPROTO_ESP, LEAVES, 10),
+		JUMP(10, BPF_JEQ, IPPROTO_ICMPV6, NEIGHBOUR, DROP),
+		[NEIGHBOUR] = LOAD_BYTE(BPF_IND, 0),
+		JUMP(12, BPF_JEQ, 135, LEAVES, DROP),
+		[TCP] = LOAD_BYTE(BPF_IND, 13),
+		JUMP(14, BPF_JSET, 0x02, LEAVES, DROP), /* SYN */
+		[LEAVES] = LOAD_BYTE(BPF_ABS, SKF_AD_OFF + SKF_AD_PKTTYPE),
+		JUMP(16, BPF_JEQ, PACKET_OUTGOING, KEEP, 17),
+		BPF_STMT(BPF_LD | BPF_H | BPF_IND, 0),
+		JUMP(18, BPF_JEQ, REACH_PORT, KEEP, DROP),
+		[KEEP] = BPF_STMT(BPF_RET | BPF_K, 128),
+		[DROP] = BPF_STMT(BPF_RET | BPF_K, 0),
+	};
+	const struct sock_fprog filter = {ARRAY_SIZE(code), code};
+
+	return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &filter, sizeof(filter)) == 0;
+}
+
+void probe_veth_open(struct probe_veth *ret, const char *instance, bool with_socket)
+{
+	*ret = (struct probe_veth){.fd = -1, .name = PORT_PROBE_VETH};
+	if (instance[0])
+		text_add(&TEXT(ret->name), PORT_PROBE_VETH "%05x",
+			 (unsigned)hash_text(HASH_SEED, instance) & 0xfffff);
+	if (with_socket)
+		ret->fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (ret->fd >= 0 && !accept_syns(ret->fd))
+		file_close(&ret->fd);
+}
+
+void probe_veth_close(struct probe_veth *s)
+{
+	file_close(&s->fd);
+	if (s->ifindex)
+		probe_veth_detach(s);
+}
+
+static bool bind_to(struct probe_veth *s, uint16_t protocol)
+{
+	const struct sockaddr_ll to = {AF_PACKET, htons(protocol)};
+
+	return bind(s->fd, (const struct sockaddr *)&to, sizeof(to)) == 0;
+}
+
+bool probe_veth_watch(struct probe_veth *s)
+{
+	s->watches = s->watches || bind_to(s, ETH_P_ALL);
+	return s->watches;
+}
+
+/* A socket cannot be bound to nothing. No packet has this protocol. */
+void probe_veth_rest(struct probe_veth *s)
+{
+	struct reach_seen late;
+
+	if (!s->watches)
+		return;
+	s->watches = !bind_to(s, ETH_P_802_EX1);
+	while (probe_veth_read(s, &late))
+		;
+}
+
+bool probe_veth_send(const struct probe_veth *s, const struct reach_syn *syn, bool inward)
+{
+	const bool v6 = !ip_is_v4(&syn->to);
+	struct sockaddr_ll to = {AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
+				 (int)(inward ? s->port : s->ifindex), .sll_halen = ETH_ALEN};
+	uint8_t bytes[SYN_BYTES];
+	const size_t n =
+		syn_write(&(struct syn){syn->from, syn->to, REACH_PORT, syn->port, 0, HOPS}, bytes);
+
+	memcpy(to.sll_addr, inward ? end_mac.b : s->bridge_mac.b, ETH_ALEN);
+	return (!inward || s->hands_over[v6]) &&
+	       sendto(s->fd, bytes, n, 0, (const struct sockaddr *)&to, sizeof(to)) >= 0;
+}
+
+bool probe_veth_read(const struct probe_veth *s, struct reach_seen *ret)
+{
+	uint8_t bytes[128];
+
+	for (int i = 0; i < READ_MAX; i++) {
+		struct sockaddr_ll by = {0};
+		socklen_t size = sizeof(by);
+		const ssize_t n =
+			recvfrom(s->fd, bytes, sizeof(bytes), 0, (struct sockaddr *)&by, &size);
+
+		if (n < 0)
+			return false;
+		if (!syn_read(bytes, (size_t)n, ret))
+			continue;
+		ret->link = (uint32_t)by.sll_ifindex;
+		ret->leaves = by.sll_pkttype == PACKET_OUTGOING;
+		ret->on_bridge = ret->link == s->bridge;
+		return true;
+	}
+	return false;
+}

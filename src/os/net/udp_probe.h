@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NET_UDP_PROBE_H
+#define OS_NET_UDP_PROBE_H
+/* Sends UDP packets to a port where nobody listens. The kernel there answers by ICMP: port
+ * unreachable. Nothing wakes up when an answer comes; it waits in the socket. Needs no privileges.
+ */
+
+#include "model/ip.h"
+
+struct udp_probe {
+	int fd[IPV__COUNT]; /* -1 = closed */
+};
+
+#define UDP_PROBE_CLOSED ((struct udp_probe){.fd = {-1, -1}})
+
+struct udp_probe_packet {
+	struct ip to;
+	uint16_t number;
+	uint32_t size_bytes; /* with the IP header; the packet is never divided */
+	/* Make its checksum here. Otherwise the kernel leaves it to the network card, if the link
+	 * offers that. */
+	bool software;
+	bool expires;	/* at the first router, whose "time exceeded" is the answer */
+	struct ip from; /* of one that expires: an address of this node */
+};
+
+void udp_probe_open(struct udp_probe *ret);
+void udp_probe_close(struct udp_probe *k);
+/* 0 or -errno */
+int udp_probe_send(const struct udp_probe *k, const struct udp_probe_packet *p);
+
+/* `p` is the packet that was answered by its receiver. */
+typedef void udp_probe_fn(void *arg, const struct udp_probe_packet *p);
+void udp_probe_read(const struct udp_probe *k, udp_probe_fn *fn, void *arg);
+
+#endif

@@ -1,0 +1,477 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "os/nft/fw_eval.h"
+
+#include <errno.h>
+#include <linux/netfilter.h>
+#include <net/if.h>
+#include <string.h>
+#include <sys/ioctl.h>
+
+#include "os/kernel/culprit.h"
+#include "os/kernel/legacy.h"
+#include "os/nft/list.h"
+#include "wire/nft/packet.h"
+#include "wire/nft/rule.h"
+
+/* syscalls: ioctl */
+
+#define LIMIT_FW_EVAL_CHAINS 4096 /* of one table that packets get to */
+
+/* The numbers of the hooks between these two are in a packet's order, too. */
+#define HOOK_INGRESS (-1)
+#define HOOK_EGRESS  NF_INET_NUMHOOKS
+
+struct chain {
+	struct chain *next;
+	const char *name;
+	const struct fw_verdict_rule *first;
+	bool unreadable;
+};
+
+struct fw_eval_table {
+	struct fw_eval_table *next;
+	struct fw_eval *fw_eval;
+	enum fw_family family;
+	const char *name, *owner; /* owner NULL = iptables or nftables */
+	bool dormant;
+	const struct legacy_table *legacy; /* NULL = of nf_tables */
+	struct chain *chains;		   /* that have been read, the last one first */
+	size_t n_chains;
+	const struct fw_verdict_rule **end; /* of the rules that are being read */
+};
+
+struct fw_eval_base {
+	struct fw_eval_base *next;
+	struct fw_eval_table *table;
+	const char *name;
+	int hook;
+	int32_t priority;
+	bool nat, policy_drop;
+	uint64_t n_packets;
+	struct nl_bytes links;
+};
+
+static struct nl_bytes keep(struct fw_eval *f, struct nl_bytes bytes)
+{
+	uint8_t *copy = arena_array(f->arena, uint8_t, bytes.n + 1);
+
+	if (bytes.n)
+		memcpy(copy, bytes.p, bytes.n);
+	return (struct nl_bytes){copy, bytes.n};
+}
+
+/* ---- tables and base chains ---- */
+
+static struct fw_eval_table *add_table(struct fw_eval *f, enum fw_family family, const char *name)
+{
+	struct fw_eval_table *t = arena_new(f->arena, struct fw_eval_table);
+
+	*t = (struct fw_eval_table){f->tables, f, family, arena_strdup(f->arena, name)};
+	return f->tables = t;
+}
+
+static void add_base(struct fw_eval *f, struct fw_eval_base base)
+{
+	struct fw_eval_base **at = &f->bases;
+
+	while (*at && ((*at)->hook < base.hook ||
+		       ((*at)->hook == base.hook && (*at)->priority <= base.priority)))
+		at = &(*at)->next;
+	base.next = *at;
+	*at = arena_new(f->arena, struct fw_eval_base);
+	**at = base;
+}
+
+static int on_table(void *arg, const struct nl_msg *m)
+{
+	struct fw_eval *f = arg;
+	const struct nft_msg_table *table = &f->last.table;
+	struct fw_eval_table *t;
+	struct culprit owner;
+
+	if (!nft_msg_decode_any(m, &f->last))
+		return -EBADMSG;
+	if (f->last.type != NFT_IS_TABLE)
+		return 0;
+	t = add_table(f, table->family, table->name);
+	t->dormant = table->dormant;
+	if (strcmp(t->name, "firewalld") == 0) {
+		t->owner = t->name;
+	} else if (table->owned) {
+		culprit_lookup(table->owner_port, NULL, &owner);
+		t->owner = owner.comm[0] ? arena_strdup(f->arena, owner.comm) : "another-process";
+	}
+	return 0;
+}
+
+static int hook_of(const struct nft_msg_chain *c)
+{
+	if (c->family == FW_NETDEV)
+		return c->hook_number == NF_NETDEV_INGRESS ? HOOK_INGRESS : HOOK_EGRESS;
+	return c->hook_number < NF_INET_NUMHOOKS ? (int)c->hook_number : HOOK_INGRESS;
+}
+
+static int on_chain(void *arg, const struct nl_msg *m)
+{
+	struct fw_eval *f = arg;
+	const struct nft_msg_chain *c = &f->last.chain;
+	struct fw_eval_table *t = f->tables;
+
+	if (!nft_msg_decode_any(m, &f->last))
+		return -EBADMSG;
+	if (f->last.type != NFT_IS_CHAIN)
+		return 0;
+	if (f->on_chain)
+		f->on_chain(f->arg, c);
+	while (t && (t->family != c->family || strcmp(t->name, c->table) != 0))
+		t = t->next;
+	if (!t || t->dormant)
+		return 0;
+	if (strcmp(t->name, "filter") == 0 &&
+	    (text_begins(c->name, "ufw-") || text_begins(c->name, "ufw6-")))
+		t->owner = "UFW";
+	if (c->base)
+		add_base(f, (struct fw_eval_base){NULL, t, arena_strdup(f->arena, c->name),
+						  hook_of(c), c->priority, c->nat, c->policy_drop,
+						  c->n_packets, keep(f, c->links)});
+	return 0;
+}
+
+static int list(struct fw_eval *f, bool (*get)(struct nl_buf *b, uint32_t seq), nlsock_msg_fn *fn,
+		struct err *err)
+{
+	struct nl_buf b = NL_REQUEST;
+
+	get(&b, nlsock_seq(f->sock));
+	return nlsock_dump(f->sock, &b, fn, f, err);
+}
+
+int fw_eval_list(struct fw_eval *f, struct err *err)
+{
+	int r = NLSOCK_INTERRUPTED;
+
+	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
+		f->tables = NULL;
+		f->bases = NULL;
+		if (f->on_chain)
+			f->on_chain(f->arg, NULL);
+		r = list(f, nft_msg_get_tables, on_table, err);
+		if (r == 0)
+			r = list(f, nft_msg_get_chains, on_chain, err);
+	}
+	if (r == NLSOCK_INTERRUPTED)
+		return err_set(err, -EAGAIN,
+			       "nf_tables: the rules change faster than they can be read");
+	if (r == -EPERM)
+		return err_set(err, r, "nf_tables: not permitted (CAP_NET_ADMIN is missing)");
+	/* The kernel has nfnetlink, but no nf_tables. */
+	return r == 0 || r == -EINVAL || r == -EOPNOTSUPP ? 0 : err_wrap(err, r, "nf_tables");
+}
+
+static void add_legacy(struct fw_eval *f, const struct legacy_table *legacy, const char *name,
+		       int32_t priority)
+{
+	struct fw_eval_table *t = add_table(f, legacy->v6 ? FW_IP6 : FW_IP, name);
+
+	t->legacy = legacy;
+	t->owner = legacy_owner(legacy);
+	for (int hook = 0; hook < NF_INET_NUMHOOKS; hook++) {
+		struct fw_eval_base base = {NULL, t,	    legacy_hooks[hook],
+					    hook, priority, strcmp(name, "nat") == 0};
+
+		if (legacy_policy(legacy, (unsigned)hook, &base.policy_drop, &base.n_packets))
+			add_base(f, base);
+	}
+}
+
+int fw_eval_list_legacy(struct fw_eval *f, struct err *err)
+{
+	static const struct {
+		const char *name;
+		int32_t priority; /* linux/netfilter_ipv4.h */
+	} tables[] = {
+		{"raw", -300}, {"mangle", -150}, {"nat", -100}, {"filter", 0}, {"security", 50}};
+
+	for (size_t i = 0; i < IPV__COUNT * ARRAY_SIZE(tables); i++) {
+		const char *name = tables[i / IPV__COUNT].name;
+		struct legacy_table *legacy = arena_new(f->arena, struct legacy_table);
+		const int r =
+			f->without_nat && strcmp(name, "nat") == 0
+				? 0
+				: legacy_read("/proc", i % IPV__COUNT, name, f->arena, legacy);
+
+		if (r < 0)
+			return err_set(err, r, "iptables-legacy, table %s: %s", name, strerror(-r));
+		if (r > 0)
+			add_legacy(f, legacy, name, tables[i / IPV__COUNT].priority);
+	}
+	return 0;
+}
+
+/* ---- rules ---- */
+
+static void on_rule(void *arg, const struct nft_msg_rule *msg)
+{
+	struct fw_eval_table *t = arg;
+	struct fw_verdict_rule *rule = arena_new(t->fw_eval->arena, struct fw_verdict_rule);
+
+	*rule = (struct fw_verdict_rule){NULL, t->chains->name, msg->handle,
+					 keep(t->fw_eval, msg->expressions).p, msg->expressions.n};
+	if (!rule->chain[0])
+		rule->chain = arena_strdup(t->fw_eval->arena, msg->chain);
+	*t->end = rule;
+	t->end = &rule->next;
+}
+
+static int read_rules(struct fw_eval_table *t, struct chain *c)
+{
+	struct nlsock *sock = t->fw_eval->sock;
+	int r = NLSOCK_INTERRUPTED;
+
+	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
+		c->first = NULL;
+		t->end = &c->first;
+		r = list_each_rule(sock,
+				   (struct list_chain){t->family, t->name,
+						       c->name[0] ? c->name : NULL, on_rule, t},
+				   NULL);
+	}
+	return r;
+}
+
+static bool find_chain(void *arg, const char *name, const struct fw_verdict_rule **ret)
+{
+	struct fw_eval_table *t = arg;
+	struct arena *a = t->fw_eval->arena;
+	struct chain *c = t->chains;
+
+	while (c && strcmp(c->name, name) != 0)
+		c = c->next;
+	if (!c && t->n_chains++ >= LIMIT_FW_EVAL_CHAINS)
+		return false;
+	if (!c) {
+		c = arena_new(a, struct chain);
+		*c = (struct chain){t->chains, arena_strdup(a, name)};
+		t->chains = c;
+		if (t->legacy)
+			c->first = legacy_rules(t->legacy, c->name, a);
+		else
+			c->unreadable = read_rules(t, c) != 0;
+	}
+	*ret = c->first;
+	return !c->unreadable;
+}
+
+static int on_element(void *arg, const struct nl_msg *m)
+{
+	struct fw_eval *f = arg;
+
+	if (!nft_msg_decode_any(m, &f->last))
+		return -EBADMSG;
+	f->last.elements.list = keep(f, f->last.elements.list);
+	return 0;
+}
+
+static int get_element(struct fw_eval_table *t, const char *set, struct nl_bytes key)
+{
+	struct nl_buf b = NL_REQUEST;
+	struct nl_ack ack;
+
+	nft_msg_get_element(&b, nlsock_seq(t->fw_eval->sock), t->family, t->name, set, key);
+	return nlsock_request(t->fw_eval->sock, &b, on_element, t->fw_eval, &ack);
+}
+
+static enum fw_meets look_up(void *arg, const char *set, struct nl_bytes key, struct nl_bytes *ret)
+{
+	struct fw_eval_table *t = arg;
+	const int r = get_element(t, set, key);
+
+	if (r < 0 && r != -ENOENT)
+		return FW_MEETS_UNREAD;
+	/* Linux before 5.13 refuses the second question: it has no such elements. */
+	if (r < 0 && get_element(t, set, (struct nl_bytes){0}) < 0)
+		return FW_MEETS_NO;
+	*ret = nft_msg_first_data(&t->fw_eval->last.elements);
+	return FW_MEETS_YES;
+}
+
+static void run(void *arg, const struct fw_verdict_rule *rule, struct fw_packet *p,
+		struct fw_act *ret)
+{
+	struct fw_eval_table *t = arg;
+
+	if (t->legacy)
+		legacy_run(t->legacy, rule, p, ret);
+	else
+		nft_packet_run((struct nl_bytes){rule->bytes, rule->n}, p,
+			       (struct nft_packet_sets){look_up, t}, ret);
+	/* The chains of macspoofchk drop only what a pod has forged. */
+	if ((t->fw_eval->skips_unread && ret->meets == FW_MEETS_UNREAD) ||
+	    text_begins(ret->chain, "cni-br-iface-"))
+		ret->meets = FW_MEETS_NO;
+}
+
+/* ---- packets ---- */
+
+static bool diverts(const struct fw_eval_base *b, const struct fw_packet *p)
+{
+	return b->nat && p->nat && (b->hook == NF_INET_PRE_ROUTING || b->hook == NF_INET_LOCAL_OUT);
+}
+
+static bool sees(const struct fw_eval_base *b, const struct fw_packet *p)
+{
+	if (b->table->family == (p->v6 ? FW_IP : FW_IP6) || (b->nat && p->later))
+		return false;
+	/* iptables writes the names of base chains in capitals. Its table nat cannot drop. */
+	if (b->nat && strcmp(b->table->name, "nat") == 0 && b->name[0] < 'a' && !diverts(b, p))
+		return false;
+	if (b->table->family == FW_BRIDGE) /* its hooks have the same numbers */
+		return b->hook == NF_INET_FORWARD
+			       ? p->in_port[0] && p->out_port[0] && strcmp(p->iif, p->oif) == 0
+			       : (b->hook < NF_INET_FORWARD ? p->in_port : p->out_port)[0];
+	switch (b->hook) {
+	case HOOK_INGRESS:
+		return nft_msg_has_link(b->links, p->iif);
+	case NF_INET_PRE_ROUTING:
+		return p->hook != FW_HOOK_OUTPUT;
+	case NF_INET_LOCAL_IN:
+		return p->hook == FW_HOOK_INPUT;
+	case NF_INET_FORWARD:
+		return p->hook == FW_HOOK_FORWARD;
+	case NF_INET_LOCAL_OUT:
+		return p->hook == FW_HOOK_OUTPUT;
+	case NF_INET_POST_ROUTING:
+		return p->hook != FW_HOOK_INPUT;
+	default:
+		return nft_msg_has_link(b->links, p->oif);
+	}
+}
+
+/* Returns its index; 0 = there is none. */
+static uint32_t find_link(const struct fw_eval *f, const char *name, uint16_t *ret_type)
+{
+	struct ifreq link = {0};
+
+	text_copy(link.ifr_name, sizeof(link.ifr_name), name);
+	*ret_type = name[0] && ioctl(f->sock->fd, SIOCGIFHWADDR, &link) == 0
+			    ? link.ifr_hwaddr.sa_family
+			    : 0;
+	return *ret_type ? if_nametoindex(name) : 0;
+}
+
+/* The packet as this chain sees it. */
+static struct fw_packet at_chain(const struct fw_eval_base *b, const struct fw_packet *packet)
+{
+	struct fw_packet p = *packet;
+
+	if (b->table->family == FW_BRIDGE) {
+		text_copy(p.iif, sizeof(p.iif), b->hook <= NF_INET_FORWARD ? p.in_port : "");
+		text_copy(p.oif, sizeof(p.oif), b->hook >= NF_INET_FORWARD ? p.out_port : "");
+	}
+	if (b->hook <= NF_INET_PRE_ROUTING) /* there is no route yet */
+		p.oif[0] = '\0';
+	p.iif_index = find_link(b->table->fw_eval, p.iif, &p.iif_type);
+	p.oif_index = find_link(b->table->fw_eval, p.oif, &p.oif_type);
+	return p;
+}
+
+static struct fw_verdict follow(const struct fw_eval_base *b, struct fw_packet *packet)
+{
+	struct fw_packet p = at_chain(b, packet);
+	const struct fw_verdict verdict = fw_verdict(
+		&(struct fw_ruleset){find_chain, run, b->table}, b->name, b->policy_drop, &p);
+
+	memcpy(packet->notes, p.notes, sizeof(p.notes));
+	return verdict;
+}
+
+static void describe(const struct fw_eval_base *b, struct fw_eval_answer *a)
+{
+	static const char *const hooks[] = {"ingress", "prerouting",  "input", "forward",
+					    "output",  "postrouting", "egress"};
+	const struct fw_eval_table *t = b->table;
+	const struct fw_verdict_rule *rule = a->verdict.rule;
+	const enum fw_family family = t->family == FW_NETDEV ? FW_INET : t->family;
+	struct fw_step step = {0};
+
+	a->legacy = t->legacy;
+	a->family =
+		t->legacy ? (family == FW_IP6 ? "legacy6" : "legacy") : fw_family_names[t->family];
+	a->hook = hooks[b->hook - HOOK_INGRESS];
+	a->owner = t->owner ? t->owner : "nftables";
+	if (!t->owner && family != FW_INET && strcasecmp(b->name, a->hook) == 0 &&
+	    b->name[0] < 'a' &&
+	    text_has_line("filter\nmangle\nraw\nsecurity", t->name, strlen(t->name)))
+		a->owner = "iptables";
+	if (rule && !t->legacy)
+		nft_rule_get(family, (struct nl_bytes){rule->bytes, rule->n}, (struct nl_bytes){0},
+			     &a->rule, &step);
+	else
+		a->rule.n_packets = rule ? legacy_packets(t->legacy, rule) : b->n_packets;
+	a->rule.opaque = !step.exact || step.effect != FW_EFFECT_DROP;
+	a->rule.verdict = FW_EFFECT_DROP;
+	a->port = step.port;
+}
+
+void fw_eval_follow(struct fw_eval *f, const struct fw_packet *packet, fw_eval_fn *fn, void *arg)
+{
+	struct fw_packet p = *packet;
+
+	for (const struct fw_eval_base *b = f->bases; b; b = b->next) {
+		struct fw_eval_answer a = {
+			.table = b->table->name, .chain = b->name, .diverts = diverts(b, &p)};
+
+		if (sees(b, &p))
+			a.verdict = follow(b, &p);
+		if (a.verdict.result == FW_PASSES)
+			continue;
+		describe(b, &a);
+		fn(arg, &a);
+	}
+}
+
+int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
+			 struct fw_eval_answer *ret)
+{
+	for (const struct fw_eval_base *b = f->bases; b; b = b->next) {
+		const bool of_links = b->table->family == FW_BRIDGE || b->hook == HOOK_INGRESS ||
+				      b->hook == HOOK_EGRESS;
+		struct fw_eval_answer a = {.table = b->table->name, .chain = b->name};
+		struct fw_packet p;
+
+		if (b->nat || text_begins(b->table->name, "loden") || !sees(b, packet) ||
+		    (packet->in_port[0] && !of_links))
+			continue;
+		p = at_chain(b, packet);
+		/* It may be for a Service, or masqueraded. */
+		if (p.hook == FW_HOOK_FORWARD && b->hook <= NF_INET_PRE_ROUTING)
+			p.daddr = (struct ip){{0}};
+		else if (p.hook == FW_HOOK_FORWARD && b->hook >= NF_INET_POST_ROUTING)
+			p.saddr = (struct ip){{0}};
+		a.verdict = fw_verdict_watcher(&(struct fw_ruleset){find_chain, run, b->table},
+					       b->name, &p);
+		if (a.verdict.result == FW_PASSES)
+			continue;
+		describe(b, &a);
+		*ret = a;
+		return a.verdict.result == FW_DROPS ? 1 : -EAGAIN;
+	}
+	return 0;
+}
+
+enum fw_result fw_eval_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+				   const struct fw_chain *c, const struct fw_packet *packet)
+{
+	_cleanup_(arena_fini) struct arena arena;
+	struct fw_eval f = {sock, &arena, .skips_unread = true};
+	struct fw_eval_table t = {NULL, &f, c->family, table};
+	const struct fw_eval_base b = {
+		NULL, &t, chain, packet->hook == FW_HOOK_INPUT ? NF_INET_LOCAL_IN : NF_INET_FORWARD,
+		.policy_drop = c->policy_drop};
+	struct fw_packet p = *packet;
+	enum fw_result result;
+
+	arena_init(&arena, 0);
+	result = sees(&b, &p) ? follow(&b, &p).result : FW_PASSES;
+	return result == FW_NOT_KNOWN && !c->policy_drop ? FW_PASSES : result;
+}

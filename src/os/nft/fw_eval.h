@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef OS_NFT_FW_EVAL_H
+#define OS_NFT_FW_EVAL_H
+/* Follows packets through the firewalls of this node, from the link where they arrive to that where
+ * they leave: nf_tables and iptables-legacy, in the kernel's order (model/fw_verdict.h). Nothing is
+ * sent. The tables of bridges, and DNAT, count only for packets that ask for them.
+ *
+ * The list of chains is read once, because its time grows with the square of their number. The
+ * rules of a chain are read when the first packet gets there. Sets stay in the kernel.
+ */
+
+#include "base/arena.h"
+#include "model/fw_verdict.h"
+#include "os/kernel/nlsock.h"
+#include "wire/nft/msg.h"
+
+struct fw_eval {
+	struct nlsock *sock; /* for NETLINK_NETFILTER; borrowed */
+	struct arena *arena;
+	/* Gets each chain of nf_tables; after NULL, the list begins again. May be NULL. */
+	void (*on_chain)(void *arg, const struct nft_msg_chain *chain);
+	void *arg;
+	bool without_nat; /* iptables-legacy's largest table is not read */
+
+	/* Private; start with zero. */
+	bool skips_unread; /* such rules do not match */
+	struct fw_eval_table *tables;
+	struct fw_eval_base *bases; /* in the order in which a packet meets them */
+	struct nft_msg last;	    /* the last answer of the kernel */
+};
+
+/* Finds the base chains: those of nf_tables; those of iptables-legacy. */
+int fw_eval_list(struct fw_eval *f, struct err *err);
+int fw_eval_list_legacy(struct fw_eval *f, struct err *err);
+
+/* A base chain that drops the packet, or may drop it. */
+struct fw_eval_answer {
+	const char *family; /* as nft calls it; or "legacy", "legacy6" */
+	const char *table, *chain, *hook;
+	const char *owner;    /* "UFW", "firewalld", "iptables", "nftables", or a process */
+	bool legacy, diverts; /* diverts: the chain is one for DNAT */
+	struct fw_verdict verdict;
+	/* The rule that drops, as far as this can say it; of a policy only the counter. */
+	struct fw_rule rule;
+	uint16_t port; /* the UDP port that the rule names; 0 = none */
+};
+
+typedef void fw_eval_fn(void *arg, const struct fw_eval_answer *answer);
+
+void fw_eval_follow(struct fw_eval *f, const struct fw_packet *packet, fw_eval_fn *fn, void *arg);
+
+/* Finds a rule of another program that must see every one of these packets (fw_verdict_watcher()).
+ * Packets with ports of a bridge are only followed through chains of bridges and links. 1 = found,
+ * 0 = there is none, -EAGAIN = the chain in `ret` cannot be read to its end. */
+int fw_eval_find_watcher(struct fw_eval *f, const struct fw_packet *packet,
+			 struct fw_eval_answer *ret);
+
+/* For one base chain alone, which needs no list: does it drop the packet? FW_NOT_KNOWN: it does,
+ * unless a rule that cannot be read saves it. */
+enum fw_result fw_eval_chain_drops(struct nlsock *sock, const char *table, const char *chain,
+				   const struct fw_chain *c, const struct fw_packet *packet);
+
+#endif
