@@ -5,14 +5,14 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "agent/conf.h"
 #include "agent/confine.h"
 #include "agent/handover.h"
 #include "agent/impl.h"
 #include "agent/kube/policy_settings.h"
-#include "agent/lease_record.h"
-#include "agent/recorder.h"
-#include "agent/subnet_file.h"
+#include "agent/options/conf.h"
+#include "agent/state/lease_record.h"
+#include "agent/state/recorder.h"
+#include "agent/state/subnet_file.h"
 #include "base/log.h"
 #include "os/kernel/cleanup.h"
 #include "os/kernel/tun.h"

@@ -14,7 +14,7 @@
  *	STATUS ─▶ front (log, systemd)		wake_ms ─▶ timer
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 
 enum agent_result {
 	AGENT_STOPPED = 0,    /* by a signal */

@@ -1,17 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Answers what others ask a running agent (agent/control.h). */
+/* Answers what others ask a running agent (agent/control/control.h). */
 #include <string.h>
 
-#include "agent/conf.h"
-#include "agent/handshakes.h"
+#include "agent/control/handshakes.h"
+#include "agent/control/plan.h"
 #include "agent/impl.h"
-#include "agent/plan.h"
-#include "agent/traffic.h"
+#include "agent/netpol/traffic.h"
+#include "agent/options/conf.h"
 #include "backend/backend.h"
 #include "backend/node_of.h"
-#include "core/change.h"
+#include "core/change/change.h"
+#include "core/change/preview.h"
 #include "core/netpol/netpol.h"
-#include "core/preview.h"
 #include "core/reach/survey.h"
 #include "os/add_failure.h"
 #include "os/kernel/tun.h"

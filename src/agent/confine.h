@@ -10,7 +10,7 @@
  * comments. Tests on real kernels fail if the agent makes a call that is not listed.
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "model/netconf.h"
 #include "os/sandbox.h"
 

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_EXTENSION_H
 #define AGENT_EXTENSION_H
-/* Runs the commands of the configuration when the planner says so (core/commands.h).
+/* Runs the commands of the configuration when the planner says so (core/planner/commands.h).
  *
  * The agent's sandbox lets it start no program. With --allow-extension a keeper does (os/plugin.h),
  * which is forked before the sandbox is entered. With etcd the configuration is not known then. So
@@ -10,8 +10,8 @@
  * standard input.
  */
 
-#include "agent/opts.h"
-#include "core/event.h"
+#include "agent/options/opts.h"
+#include "core/planner/event.h"
 #include "model/command.h"
 #include "os/loop.h"
 

@@ -12,7 +12,7 @@
  * Only WireGuard's IPv6 routes are replaced by an unreachable one.
  */
 
-#include "agent/netpol.h"
+#include "agent/netpol/netpol.h"
 #include "agent/source.h"
 #include "os/kernel/ops.h"
 

@@ -1,23 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_IMPL_H
 #define AGENT_IMPL_H
-/* What agent.c, circle.c and answers.c share. Not for other files. */
+/* What agent.c, reconcile.c and answers.c share. Not for other files. */
 
 #include "agent/cni/bridge.h"
 #include "agent/cni/installer.h"
-#include "agent/control.h"
-#include "agent/earlier_loss.h"
+#include "agent/control/control.h"
 #include "agent/extension.h"
 #include "agent/fast/fast.h"
-#include "agent/iface_flags.h"
 #include "agent/journal.h"
 #include "agent/kube/exec.h"
-#include "agent/netpol.h"
-#include "agent/private_key.h"
+#include "agent/netpol/netpol.h"
+#include "agent/options/iface_flags.h"
 #include "agent/process.h"
-#include "agent/reach.h"
-#include "agent/saved.h"
+#include "agent/reach/earlier_loss.h"
+#include "agent/reach/reach.h"
 #include "agent/source.h"
+#include "agent/state/private_key.h"
+#include "agent/state/saved.h"
 #include "os/kernel/kernel.h"
 #include "os/nft/list.h"
 
@@ -67,11 +67,11 @@ struct agent {
 	uint64_t n_restarts[STATUS_RESTART__COUNT], n_unheard;
 };
 
-/* circle.c: handles an event and all that follows from it. */
+/* reconcile.c: handles an event and all that follows from it. */
 void reconcile_feed(struct agent *a, struct event ev);
 /* Returns the number of ops that have failed. The failures are in a->arena. */
 size_t reconcile_apply(struct agent *a, const struct plan *plan, const struct op_failure **ret);
-/* netpol_sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
+/* netpol/sync.c: works on the elements of NetworkPolicies for one turn of the event loop. */
 void netpol_sync_run(void *agent);
 /* Schedules that, if there is work. */
 void netpol_sync_follow(struct agent *a);

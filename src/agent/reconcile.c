@@ -3,11 +3,11 @@
 #include <malloc.h>
 #include <string.h>
 
-#include "agent/conf.h"
 #include "agent/confine.h"
 #include "agent/impl.h"
-#include "agent/recorder.h"
-#include "agent/subnet_file.h"
+#include "agent/options/conf.h"
+#include "agent/state/recorder.h"
+#include "agent/state/subnet_file.h"
 #include "backend/backend.h"
 #include "base/log.h"
 #include "core/netpol/netpol.h"

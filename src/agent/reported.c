@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/conf.h"
+#include "agent/options/conf.h"
 #include "base/text.h"
 
 #define MALFORMED_LOGGED    10

@@ -17,8 +17,8 @@
  * leases.
  */
 
-#include "agent/opts.h"
-#include "core/step.h"
+#include "agent/options/opts.h"
+#include "core/planner/step.h"
 #include "model/condition.h"
 #include "model/netpol_watches.h"
 #include "os/loop.h"
@@ -50,7 +50,7 @@ struct source_conf {
 	uint32_t lease_ttl_s; /* 86,400; tests use less */
 };
 
-/* A lease to delete, as lease_record.h has it. */
+/* A lease to delete, as state/lease_record.h has it. */
 struct source_withdrawal {
 	const struct opts *opts; /* as in source_conf */
 	const char *key;	 /* "10.244.7.0-24" */

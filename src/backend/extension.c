@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The extension backend: commands of the configuration make the way between nodes
- * (core/commands.h). */
+ * (core/planner/commands.h). */
 #include "backend/backend.h"
 
 #define AT(kind) ((size_t)(kind) * NETCONF_TEXT_SIZE)

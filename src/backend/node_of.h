@@ -2,7 +2,8 @@
 #ifndef BACKEND_NODE_OF_H
 #define BACKEND_NODE_OF_H
 /* The pods' networks, the peers, and which node has an address, as facts (model/facts.h) for doctor
- * and why. The running agent writes them (core/facts.c), or else diag/os/doctor/pod_network.h does.
+ * and why. The running agent writes them (core/status/facts.c), or else
+ * diag/os/doctor/pod_network.h does.
  *
  *	network/10.244.0.0/16 vxlan link flannel.1 port 8472 overhead 50 module vxlan
  *		subnet 10.244.1.0/24 node 192.168.0.1 uplink eth0 bridge cni0
@@ -13,8 +14,7 @@
  *
  * In place of a UDP port there may be "protocol 4". "encrypted" may follow, or "direct" for
  * DirectRouting. What a backend does not have is left out. A network that is not known is called
- * "network/any".
- */
+ * "network/any". */
 
 #include "model/lease.h"
 #include "model/netconf.h"
@@ -28,7 +28,7 @@ bool node_of_has(const struct lease *l, const struct ip *ip);
 /* `l` NULL = no node has the address. */
 void node_of_fact(const struct ip *ip, const struct lease *l, enum peer_state state,
 		  struct text *facts);
-/* The second transport leads to this address, not that of its network (core/change.h). */
+/* The second transport leads to this address, not that of its network (core/change/change.h). */
 void node_of_second(const struct ip *ip, const struct netconf *second, struct text *facts);
 /* The address that a node has in its subnet, and that answers echo requests: with an overlay the
  * first one, which its link has; else that of the pods' bridge. */

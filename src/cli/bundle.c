@@ -5,7 +5,7 @@
 #include <sys/utsname.h>
 #include <unistd.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "cli/commands.h"
 #include "cli/history.h"
 #include "cli/nodes.h"

@@ -7,9 +7,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/conf.h"
-#include "agent/iface_flags.h"
-#include "agent/opts_notes.h"
+#include "agent/options/conf.h"
+#include "agent/options/iface_flags.h"
+#include "agent/options/opts_notes.h"
 #include "backend/backend.h"
 #include "cli/cluster.h"
 #include "diag/cmd/doctor.h"

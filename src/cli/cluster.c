@@ -8,7 +8,7 @@
 
 #include "backend/backend.h"
 #include "cli/check.h"
-#include "core/overview.h"
+#include "core/status/overview.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/target.h"
 #include "diag/cmd/where.h"

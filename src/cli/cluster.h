@@ -3,7 +3,7 @@
 #define CLI_CLUSTER_H
 /* `loden cluster`: what `kubectl loden` (deploy/kubectl-loden) runs in a pod. It is not for people.
  *
- *	status [--all]		the screen of core/overview.h. Exit code 1: a node has a fault
+ *	status [--all]		see core/status/overview.h. Exit code 1: a node has a fault
  *	order			"NAME ADDRESS ADDRESS6" of each Linux node, the worst first
  *	pods NAMESPACE LABELS	the API server's table of these pods, as JSON
  *	where NAMESPACE A B	diag/cmd/where.h

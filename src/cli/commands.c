@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "agent/control.h"
-#include "agent/opts.h"
-#include "agent/opts_notes.h"
-#include "agent/recorder.h"
+#include "agent/control/control.h"
+#include "agent/options/opts.h"
+#include "agent/options/opts_notes.h"
+#include "agent/state/recorder.h"
 #include "base/log.h"
 #include "cli/help.h"
 #include "os/agent_socket.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/traffic.h"
+#include "agent/netpol/traffic.h"
 #include "diag/cmd/policies.h"
 #include "diag/cmd/target.h"
 #include "diag/os/doctor/pod_network.h"

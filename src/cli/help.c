@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "wire/metrics.h"
 
 #define WIDTH 79 /* of a terminal, less a full stop */
@@ -93,7 +93,8 @@ void help_agent(FILE *out)
 
 static const char man_head[] =
 	".\\\" SPDX-License-Identifier: Apache-2.0\n"
-	".\\\" Written by \"loden man\" from src/agent/opts.c, src/wire/metrics.c; do not edit.\n"
+	".\\\" Written by \"loden man\" from src/agent/options/opts.c, src/wire/metrics.c; do not "
+	"edit.\n"
 	".TH LODEN 8 \"\" \"loden\" \"System administration\"\n"
 	".SH NAME\n"
 	"loden \\- pod network that repairs itself, compatible with flannel\n"
@@ -513,7 +514,7 @@ void help_man(FILE *out)
 
 static const char conf_head[] =
 	"# SPDX-License-Identifier: Apache-2.0\n"
-	"# Written by \"loden man loden.conf\" from src/agent/opts.c; do not edit.\n"
+	"# Written by \"loden man loden.conf\" from src/agent/options/opts.c; do not edit.\n"
 	"#\n"
 	"# /etc/loden/loden.conf: settings of the agent, if systemd runs it (loden.service).\n"
 	"# To change a setting, remove the # in front of it and edit the value. Then run:\n"

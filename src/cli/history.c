@@ -7,9 +7,9 @@
 #include <string.h>
 #include <time.h>
 
-#include "agent/opts.h"
-#include "agent/recorder.h"
-#include "core/history.h"
+#include "agent/options/opts.h"
+#include "agent/state/recorder.h"
+#include "core/status/history.h"
 #include "os/file.h"
 #include "wire/history.h"
 

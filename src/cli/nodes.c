@@ -8,8 +8,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "agent/control.h"
-#include "agent/opts.h"
+#include "agent/control/control.h"
+#include "agent/options/opts.h"
 #include "cli/commands.h"
 #include "core/reach/survey.h"
 #include "os/agent_socket.h"

@@ -11,7 +11,7 @@
 #include "os/net/ask.h"
 
 #define PAUSE_MAX_MS 64
-#define NOT_YET	     '1' /* the first line of the answer; agent/control.h */
+#define NOT_YET	     '1' /* the first line of the answer; agent/control/control.h */
 
 /* "-" stands for what is not known. */
 static const char *word(const char *text)

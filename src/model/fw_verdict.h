@@ -8,9 +8,8 @@
  * - The question leaves something open, such as the port. It is then about many packets. They pass
  *   if one of them does.
  * - A rule cannot be read, or depends on more than the packet: an ipset, a limit, a queue, or a
- *   mark that such a rule has set. Both cases are followed. The verdict is known if it is the same in
- * both.
- */
+ *   mark that such a rule has set. Both cases are followed. The verdict is known if it is the same
+ *   in both. */
 
 #include "model/fw_walk.h"
 

@@ -33,8 +33,9 @@ struct lease {
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
 	uint64_t backend : 4;
-	/* During a change (core/change.h): another backend that the node hears, and the mark of its
-	 * VNI; 0 = none. Its MAC addresses and keys are where those of `backend` would be. */
+	/* During a change (core/change/change.h): another backend that the node hears, and the mark
+	 * of its VNI; 0 = none. Its MAC addresses and keys are where those of `backend` would
+	 * be. */
 	uint64_t also : 4;
 	uint64_t also_mark : 7;
 	uint64_t drained : 1; /* the node sends nothing by `also` */
@@ -42,7 +43,8 @@ struct lease {
 	/* This node sends there by its main transport. Only the lease table and the saved state
 	 * have it. lease_eq() ignores it. */
 	uint64_t moved : 1;
-	/* The same: it keeps the path from before DirectRouting was switched (core/change.h). */
+	/* The same: it keeps the path from before DirectRouting was switched
+	 * (core/change/change.h). */
 	uint64_t held : 1;
 };
 
@@ -82,7 +84,7 @@ int lease_check(const struct lease *l, bool v6, const struct netconf *c, struct 
 /* "10.244.1.0/24 via 192.168.0.2 mac 02:…" */
 const char *lease_format(const struct lease *l, char buf[LEASE_STRLEN]);
 
-/* What core/leases.c has decided about one half of a lease. */
+/* What core/planner/leases.c has decided about one half of a lease. */
 enum _packed_ peer_state {
 	PEER_OK,
 	PEER_OURS,    /* it belongs to this node */
@@ -99,7 +101,7 @@ struct peer {
 	enum peer_state state[IPV__COUNT];
 	uint16_t listed : 1; /* it came since the last list began */
 	uint16_t is_new : 1; /* since the last leases_take_new() */
-	/* During a change (core/change.h): */
+	/* During a change (core/change/change.h): */
 	uint16_t needs_second : 1; /* the main transport may not lead there yet */
 	uint16_t second : 1;	   /* the second one does */
 	uint16_t both : 1;	   /* the other one is ready, too */

@@ -22,7 +22,7 @@ enum _packed_ dev {
 	DEV_UPLINK,   /* carries packets between nodes; we never change it */
 	DEV_OVERLAY,  /* flannel.<VNI>, flannel-wg, …; it may carry both families */
 	DEV_OVERLAY6, /* flannel-v6.<VNI>, flannel-wg-v6 */
-	DEV_SECOND,   /* the same two of the second transport (core/change.h); */
+	DEV_SECOND,   /* the same two of the second transport (core/change/change.h); */
 	DEV_SECOND6,  /* while there is none, links that it has left */
 	DEV_BRIDGE,   /* cni0 */
 	DEV_SPARE,    /* our earlier bridge, after the CNI configuration has named another one */

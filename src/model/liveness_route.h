@@ -1,12 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_LIVENESS_ROUTE_H
 #define MODEL_LIVENESS_ROUTE_H
-/* A liveness route tells the rules of policies that the link of an isolated pod is gone, without an agent.
+/* A liveness route tells the rules of policies that the link of an isolated pod is gone, without an
+ * agent.
  *
  * It is two routes of the table local, to the shadow of the pod's address. No packet is forwarded
  * or delivered by them. The first route is on the pod's link, and dies with it. Then a lookup finds
- * the second one, the marker, whose type says "gone". So without a liveness route a pod stays closed.
- */
+ * the second one, the marker, whose type says "gone". So without a liveness route a pod stays
+ * closed. */
 
 #include "model/ip.h"
 

@@ -22,7 +22,7 @@ struct netconf {
 	bool given; /* Kubernetes chooses the subnets: the three above are unset */
 	/* BACKEND_… (backend/backend.h); 0 = it is missing, or this build does not have it. */
 	uint8_t backend;
-	bool second;	       /* it describes a node's second transport (core/change.h) */
+	bool second;	       /* it describes a node's second transport (core/change/change.h) */
 	char backend_text[32]; /* Backend.Type as written, for error messages */
 	/* The values of the backend's keys; the rest is zero. */
 	_Alignas(uint64_t) uint8_t backend_conf[BACKEND_CONF_BYTES];

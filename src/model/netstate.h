@@ -60,7 +60,7 @@ extern const char *const route_type_names[ROUTE__COUNT];
 
 /* Route of table main. Key: dst and metric, the slot. The kernel can hold several routes in one
  * slot, and uses the first one; only the wanted one may stay. */
-/* Of the route by a peer's other transport (core/change.h). Only probes take it. */
+/* Of the route by a peer's other transport (core/change/change.h). Only probes take it. */
 #define ROUTE_METRIC_STANDBY 4000
 
 struct route {
@@ -94,7 +94,7 @@ struct envfile {
 	char text[512]; /* "" = absent */
 };
 
-/* In the order in which they are created. They are deleted in reverse (core/order.h). */
+/* In the order in which they are created. They are deleted in reverse (core/reconcile/order.h). */
 enum object_kind {
 	OBJECT_LINK,
 	OBJECT_SYSCTL,

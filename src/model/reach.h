@@ -154,7 +154,7 @@ struct reach_pods {
 	char link[IPV__COUNT][LINK_NAME_SIZE]; /* to the other nodes */
 };
 
-/* Echo requests of a change of backend (core/change.h) have numbers from this one on. */
+/* Echo requests of a change of backend (core/change/change.h) have numbers from this one on. */
 #define CHANGE_NUMBERS 0xf000
 #define CHANGE_SMALL   0x800 /* in the number: the probe is not of full size */
 #define CHANGE_RECEIPT 0x400 /* the same: it says that the receiver's probe has arrived */

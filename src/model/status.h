@@ -86,7 +86,7 @@ enum status_leak_guard {
 	STATUS_LEAK_GUARD__COUNT,
 };
 
-/* A change of backend or VNI (core/change.h). */
+/* A change of backend or VNI (core/change/change.h). */
 struct status_change {
 	char from[32], to[32]; /* "vxlan", "VNI 7"; "" = there is none */
 	uint64_t begin_ms;
@@ -129,7 +129,7 @@ struct status {
 	uint64_t n_uplinks; /* changes to another interface or address */
 	size_t n_heals;	    /* entries in heals[] */
 	struct status_heals heals[STATUS_HEALS_MAX];
-	size_t n_contested[OBJECT_LABELS]; /* core/contest.h */
+	size_t n_contested[OBJECT_LABELS]; /* core/reconcile/contest.h */
 	size_t n_recent;		   /* entries in recent[], newest first */
 	struct repair recent[STATUS_REPAIRS_MAX];
 	uint32_t pod_mtu_bytes[IPV__COUNT];	      /* 0 = no such family */

@@ -18,7 +18,7 @@ enum _packed_ wg_psk {
 	WG_PSK_OTHER,
 };
 
-/* What a peer needs although its values are right (core/wg_health.h). */
+/* What a peer needs although its values are right (core/planner/wg_health.h). */
 enum _packed_ wg_need {
 	WG_NEED_NOTHING,
 	WG_NEED_HANDSHAKE,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_AGENT_SOCKET_H
 #define OS_AGENT_SOCKET_H
-/* The client of the agent's control socket (agent/control.h). */
+/* The client of the agent's control socket (agent/control/control.h). */
 
 #include <stdio.h>
 

@@ -25,7 +25,7 @@ int backend_data_text_take(const char *bytes, size_t n, struct offer *ret, struc
 /* The same of a JSON value, which may be NULL. */
 int backend_data_text_decode(const json_t *data, struct offer *ret, struct err *err);
 
-/* What only Loden publishes: the other backend that a node hears (core/change.h), or {}.
+/* What only Loden publishes: the other backend that a node hears (core/change/change.h), or {}.
  *
  *	{"Type":"vxlan","Data":{"VNI":1,"VtepMAC":"…"},"V6Data":{…},"Drained":true}
  *

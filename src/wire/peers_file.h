@@ -35,7 +35,8 @@ struct peers_file {
 	uint64_t store_id;	 /* the id of the etcd or cluster; 0 = not known */
 	int64_t written_s;	 /* Unix time */
 	struct pb_bytes netconf; /* JSON */
-	struct pb_bytes second;	 /* the same of the second transport (core/change.h); "" = none */
+	struct pb_bytes
+		second; /* the same of the second transport (core/change/change.h); "" = none */
 	uint32_t pods_mtu_bytes; /* that pods have of an earlier backend; 0 = none */
 	/* The public addresses that the operator has set at the source; unset = none. */
 	struct ip told_ip, told_ip6;

@@ -24,7 +24,7 @@
 
 #include "backend/backend.h"
 #include "core/choose/uplink.h"
-#include "core/step.h"
+#include "core/planner/step.h"
 #include "core/want/names.h"
 #include "core/want/want.h"
 #include "os/kernel/kernel.h"

@@ -153,7 +153,7 @@ int declared_hold_collectors(void)
 		hold_collector(&facts_table[i]);
 	before = n_breaches;
 	quiet = true;
-	hold_collector(&(struct facts_row){"probe/ porbe/", "answer anwser", "os/why/probe"});
+	hold_collector(&(struct facts_row){"probe/ porbe/", "answer anwser", "diag/os/why/probe"});
 	declared_hold_facts("agent/flannled none\n");
 	fact_has(&(struct fact){"link/eth0", "up"}, "master");
 	if (n_breaches != before + 4)

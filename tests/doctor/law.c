@@ -59,7 +59,7 @@ static const struct proof {
 	 "Loden's own, and flanneld has replaced the agent"},
 	{"doctor/api.c", "apiserver.key \"$(mktemp -d",
 	 "moved into a new directory, and made anew"},
-	{"cli/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},
+	{"cmd/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},
 	{"why/proof.c", "ip neigh del %s dev %s", "the node has just answered from another MAC"},
 	{"want/fw.c", "nft delete table %s %s", "flanneld's own table"},
 	{"want/fw.c", "-D %s -m comment --comment '%s'", "flanneld's own chain, with its comment"},
@@ -73,9 +73,10 @@ static const struct proof {
 };
 
 /* The other commands, whose texts doctor and why do not quote. */
-#define NO_ANSWERS                                                               \
-	"^src/(core/(explain/|overview|history)|wire/(page|metrics)|agent/opts|" \
-	"cli/(bundle|check|commands|explain|flows|history|main|nodes)\\.)"
+#define NO_ANSWERS                                                                     \
+	"^src/(core/status/(overview|history)|wire/(page|metrics)|agent/options/opts|" \
+	"diag/(core|cmd)/explain|"                                                     \
+	"cli/(bundle|check|commands|flows|history|main|nodes)\\.)"
 #define POINTS	 "loden (doctor|status|nodes|why|history|flows|bundle)([^:]|$)"
 #define SENDS_ON "sends the user to another command for the cause"
 
@@ -84,13 +85,13 @@ static const struct proof pointers[] = {
 	{"why/remedies.h", "kubectl loden why %s %s", "only the plugin reaches the other end"},
 	{"why/why.h", "kubectl loden why ", "the same; the plugin goes there by itself"},
 	{"why/end.c", "# or on node %s: loden why", "the same, without Kubernetes"},
-	{"cli/where.c", "loden why", "it was asked on the wrong node"},
+	{"cmd/where.c", "loden why", "it was asked on the wrong node"},
 	{"netpol/review.c", "To ask about one port: loden why", "that is another question"},
 	{"model/reach.c", "; try: loden why %s", "a row of `loden nodes`"},
-	{"cli/doctor.c", "loden doctor", "its help, its flags, and headings of the bundle"},
-	{"cli/fix.c", "loden doctor --", "its flags"},
-	{"cli/why.c", "loden why", "its help"},
-	{"cli/follow.c", "loden why --help", "wrong usage"},
+	{"cmd/doctor.c", "loden doctor", "its help, its flags, and headings of the bundle"},
+	{"cmd/fix.c", "loden doctor --", "its flags"},
+	{"cmd/why.c", "loden why", "its help"},
+	{"cmd/follow.c", "loden why --help", "wrong usage"},
 };
 
 static bool quiet, used[ARRAY_SIZE(proofs)];
@@ -243,7 +244,7 @@ static int on_file(const char *path, const struct stat *st _unused_, int type _u
 	char *code;
 
 	if (!matches("\\.[ch]$", path, NULL) ||
-	    matches("^src/(cni/|static/|cli/(uninstall|help|manual|edit))", path, NULL))
+	    matches("^src/(cni/|static/|cli/(uninstall|help|manual)|diag/cmd/edit)", path, NULL))
 		return 0;
 	code = golden_read(path);
 	n_in_sources += hold_code(path, code);

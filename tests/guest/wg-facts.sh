@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Facts about the kernel's WireGuard that wire/nl/wg.c and core/wg_health.c rely on.
+# Facts about the kernel's WireGuard that wire/nl/wg.c and core/planner/wg_health.c rely on.
 . "$(dirname "$0")/../guest/lib.sh"
 
 node_add a

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Laws of a change of backend (core/change.h).
+/* Laws of a change of backend (core/change/change.h).
  *
  *	calm	each change between two ways keeps all pairs connected, and takes at most 4 writes
  *	storm	with random configurations, reboots, delays, partitions and closed ports, no node

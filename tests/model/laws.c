@@ -6,8 +6,8 @@
 #include <string.h>
 #include <time.h>
 
-#include "core/diff.h"
-#include "core/leases.h"
+#include "core/planner/leases.h"
+#include "core/reconcile/diff.h"
 #include "world.h"
 
 #define WORLDS	   300

@@ -7,7 +7,7 @@
 
 #include "base/backoff.h"
 #include "conf.h"
-#include "core/diff.h"
+#include "core/reconcile/diff.h"
 
 /* fd00:10:244:i:: */
 #define NETWORK6(i)                                                \

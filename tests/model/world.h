@@ -3,8 +3,8 @@
 #define MODEL_WORLD_H
 /* Random configurations, peers, wanted states and kernels for the laws. */
 
-#include "core/adopt.h"
-#include "core/leases.h"
+#include "core/planner/leases.h"
+#include "core/reconcile/adopt.h"
 #include "core/want/want.h"
 #include "rig.h"
 

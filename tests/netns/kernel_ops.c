@@ -5,7 +5,7 @@
 #include <errno.h>
 #include <sys/stat.h>
 
-#include "core/diff.h"
+#include "core/reconcile/diff.h"
 #include "kernel_test.h"
 
 /* All foreign objects, as text. */

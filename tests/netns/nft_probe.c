@@ -20,8 +20,8 @@
 #include <string.h>
 
 #include "../sim/rules.h"
-#include "core/adopt.h"
-#include "core/diff.h"
+#include "core/reconcile/adopt.h"
+#include "core/reconcile/diff.h"
 #include "core/want/fw.h"
 #include "os/kernel/nlsock.h"
 #include "os/nft/nft.h"

@@ -4,7 +4,7 @@
 /* An agent in simulated time: gives events to a planner, and applies its plans to a
  * simulated kernel. */
 
-#include "core/step.h"
+#include "core/planner/step.h"
 #include "sim.h"
 
 struct rig;

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "core/change.h"
+#include "core/change/change.h"
 
 /* ---- life ---- */
 

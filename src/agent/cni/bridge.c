@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "agent/cni/files.h"
-#include "agent/conf.h"
+#include "agent/options/conf.h"
 #include "os/dirwatch.h"
 #include "os/file.h"
 #include "wire/cni/merge.h"

@@ -9,7 +9,7 @@
  * installed there.
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "model/link.h"
 #include "os/loop.h"
 

@@ -10,7 +10,7 @@
  * (os/install.h) and replaced.
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "model/condition.h"
 #include "os/file.h"
 #include "os/install.h"

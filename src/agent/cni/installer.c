@@ -11,7 +11,7 @@
 #include "base/hash.h"
 #include "base/log.h"
 #include "base/text.h"
-#include "core/step.h"
+#include "core/planner/step.h"
 #include "os/dirwatch.h"
 #include "os/file.h"
 

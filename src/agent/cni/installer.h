@@ -9,8 +9,8 @@
  * kubelet reports the node as ready, and pods are started there.
  */
 
-#include "agent/control.h"
-#include "agent/opts.h"
+#include "agent/control/control.h"
+#include "agent/options/opts.h"
 #include "os/loop.h"
 
 struct planner;

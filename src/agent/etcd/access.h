@@ -10,7 +10,7 @@
  * client certificate; here these authorities are then trusted in addition to the system's.
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "os/net/tls.h"
 #include "wire/etcd/endpoint.h"
 

@@ -33,8 +33,8 @@
 #include "agent/etcd/malformed.h"
 #include "agent/etcd/watch.h"
 #include "agent/etcd/withdraw.h"
-#include "agent/lease_record.h"
 #include "agent/reported.h"
+#include "agent/state/lease_record.h"
 #include "base/log.h"
 #include "wire/etcd/lease.h"
 

@@ -6,8 +6,8 @@
 
 #include <stdio.h>
 
-#include "agent/opts.h"
-#include "core/step.h"
+#include "agent/options/opts.h"
+#include "core/planner/step.h"
 #include "os/kernel/ops.h"
 #include "os/loop.h"
 

@@ -29,7 +29,7 @@ struct fast_agent {
 	struct planner *planner;
 	bool has_node;
 
-	/* cover.c */
+	/* attach.c */
 	struct arena arena; /* of `inventory` */
 	struct inventory inventory;
 	struct links_choice choice;
@@ -50,7 +50,7 @@ struct fast_agent {
 	uint64_t read_ms;	/* not before */
 	uint64_t cpu_before_ms; /* child_cpu_ms() */
 
-	/* tend.c */
+	/* flows.c */
 	struct grants *grants;
 	struct nlsock conntrack;
 	uint8_t rx[NLSOCK_RX_BYTES];
@@ -60,7 +60,7 @@ struct fast_agent {
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 };
 
-/* cover.c: keeps the programs on the links that should have them. */
+/* attach.c: keeps the programs on the links that should have them. */
 void attach_start(struct fast_agent *f);
 void attach_check_in(struct fast_agent *f, uint64_t ms);
 /* After the inventory or the firewall's obstacle has changed. */
@@ -76,7 +76,7 @@ void rules_read_soon(struct fast_agent *f);
 bool rules_are_silent(void);
 void rules_stop(struct fast_agent *f);
 
-/* tend.c: gives and withdraws grants, and tends conntrack. */
+/* flows.c: gives and withdraws grants, and tends conntrack. */
 void fast_flows_start(struct fast_agent *f);
 void fast_flows_stop(struct fast_agent *f);
 

@@ -25,7 +25,7 @@
 
 #include "agent/kube/exec.h"
 #include "agent/kube/servers.h"
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "base/arena.h"
 #include "base/sha512.h"
 #include "model/ip.h"

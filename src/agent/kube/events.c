@@ -6,7 +6,7 @@
 
 #include "base/hash.h"
 #include "base/log.h"
-#include "core/announce.h"
+#include "core/status/announce.h"
 #include "wire/kube/patch.h"
 
 #define BODY_SIZE      4096 /* the longest problem, six characters for each byte, and 600 */

@@ -2,7 +2,7 @@
 #ifndef AGENT_KUBE_EVENTS_H
 #define AGENT_KUBE_EVENTS_H
 /* Writes what is wrong with this node as Events of its Node, for `kubectl describe node`.
- * core/announce.h decides which problems, and when.
+ * core/status/announce.h decides which problems, and when.
  *
  * Nothing depends on Events. One that the API server does not take is not sent again. The account
  * may have no right to write them, because flannel's role has none: that is logged once.

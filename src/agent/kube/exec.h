@@ -9,7 +9,7 @@
  * arguments and environment from then on. After a change of `exec`, restart the agent.
  */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "os/loop.h"
 #include "wire/kube/exec_credential.h"
 

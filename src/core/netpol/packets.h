@@ -1,12 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_PACKETS_H
 #define CORE_NETPOL_PACKETS_H
-/* What the mode `on` does besides local_pods_judge(): the address check and multicast on the bridge, and
- * established connections. tests/model/policy_packets.c holds the rules to these verdicts.
+/* What the mode `on` does besides local_pods_judge(): the address check and multicast on the
+ * bridge, and established connections. tests/model/policy_packets.c holds the rules to these
+ * verdicts.
  *
  * A packet needs packets_may_send() of the pod that sends it, local_pods_judge(), and
- * packets_may_receive() of the pod that gets it. ARP, neighbour discovery and MLD always pass.
- */
+ * packets_may_receive() of the pod that gets it. ARP, neighbour discovery and MLD always pass. */
 
 #include "core/netpol/local_pods.h"
 

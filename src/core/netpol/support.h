@@ -3,7 +3,7 @@
 #define CORE_NETPOL_SUPPORT_H
 /* What follows if the kernel refuses policy rules, as without nft_fib or the bridge family. */
 
-#include "core/retry.h"
+#include "core/reconcile/retry.h"
 #include "model/condition.h"
 #include "model/netpol.h"
 #include "model/netstate.h"

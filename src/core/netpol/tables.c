@@ -374,7 +374,7 @@ static void jump_if_answer(struct writer *w, bool v6)
 }
 
 /* Each pair is logged once in a while, so that a flood hides no other. An audit logs each packet
- * that policies deny, because the agent corrects their count (agent/netpol_log.h). */
+ * that policies deny, because the agent corrects their count (agent/netpol/log.h). */
 static void want_logging(struct writer *w, const char *chain, struct nft_match logged)
 {
 	const struct nft_match rate = {.test = NFT_TEST_RATE,

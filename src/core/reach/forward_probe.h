@@ -15,9 +15,9 @@
  * addresses of the subnet, to several ports. The pods are cut off only if none of them passes, and
  * no pod's own SYN does either.
  *
- * The caller sends what forward_probe_next() gives, and after each packet tells forward_probe_saw() what the
- * links have carried. It does both again after forward_probe_wait_ms(): a queue may hold a packet.
- */
+ * The caller sends what forward_probe_next() gives, and after each packet tells forward_probe_saw()
+ * what the links have carried. It does both again after forward_probe_wait_ms(): a queue may hold a
+ * packet. */
 
 #include "model/reach.h"
 

@@ -11,11 +11,11 @@
  * A pod's packet gets its node's address when it is masqueraded, and would then pass the guard of
  * any peer. So a second chain drops packets of pods that a peer would take for the overlay's.
  *
- * The second transport (core/change.h) has the same chains, with a "2" at the end of their names.
+ * The second transport (core/change/change.h) has the same chains, with a "2" at the end of their
+ * names.
  *
  * Order: a peer's address enters the set before we send anything to the peer, and before the rules
- * are made. Removal goes the other way.
- */
+ * are made. Removal goes the other way. */
 
 #include "core/want/input.h"
 

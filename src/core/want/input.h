@@ -4,7 +4,7 @@
 /* All that the wanted state depends on. Borrowed. */
 
 #include "backend/backend.h"
-#include "core/step.h"
+#include "core/planner/step.h"
 #include "core/want/carry.h"
 #include "core/want/hostports.h"
 #include "core/want/leak_guard.h"

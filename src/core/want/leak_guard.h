@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_WANT_LEAK_GUARD_H
 #define CORE_WANT_LEAK_GUARD_H
-/* The leak guard: with a backend that encrypts, pod traffic between nodes never travels unencrypted.
+/* The leak guard: with a backend that encrypts, pod traffic between nodes never travels
+ * unencrypted.
  *
  * Without it, that traffic takes the default route whenever the overlay's link is down or gone.
  * Each family has a table. Its chains drop these packets unless they use the overlay's link:
@@ -16,10 +17,9 @@
  * Only a kernel without nf_tables gets routes instead: one of the type unreachable for each leased
  * subnet. After a rollback they win over flanneld's single route to Network.
  *
- * None of this needs the agent or the link, so it holds while they are gone.
- */
+ * None of this needs the agent or the link, so it holds while they are gone. */
 
-#include "core/host.h"
+#include "core/planner/host.h"
 #include "model/netstate.h"
 
 struct want_input;

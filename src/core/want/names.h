@@ -4,7 +4,7 @@
 /* Names and marks of our objects in the kernel. The agent finds its own objects by them, and so
  * does every later version. They contain the instance, so that several agents can share a host. */
 
-#include "core/step.h"
+#include "core/planner/step.h"
 
 void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
 /* "loden[-x]", or with the end "_peers" for the port guard, "_seal" or "_policy". An instance has

@@ -76,7 +76,7 @@ static void want6(const struct want_input *in, const char *bridge, struct arena 
 
 	/* Once the host forwards IPv6, the kernel removes routes that routers have advertised,
 	 * except on links with accept_ra = 2. 0 is right, too: then a daemon handles advertisements
-	 * (core/diff.c). */
+	 * (core/reconcile/diff.c). */
 	for (size_t i = 0; i < UPLINK_ADVERTISED_MAX && u->advertised[i][0]; i++)
 		add_link(ret, a, "ipv6", u->advertised[i], "accept_ra", "2");
 	add(ret, a, SYSCTLS_FORWARDING6, "1"); /* IPv6 has no such sysctl for one link */

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "diag/cmd/fix.h"
 #include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"

@@ -9,7 +9,7 @@
 
 #include <stdio.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "diag/model/kube_ref.h"
 #include "diag/wire/kube/kube_objects.h"
 #include "model/kube.h"

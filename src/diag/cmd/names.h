@@ -3,7 +3,7 @@
 #define DIAG_CMD_NAMES_H
 /* Finds out what the words of `loden why` mean. Only names need the Kubernetes API. */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "diag/core/why/service.h"
 #include "diag/model/kube_ref.h"
 #include "model/facts.h"

@@ -4,7 +4,7 @@
 /* What commands know about NetworkPolicies. They ask the API server themselves: the agent watches
  * only what its own pods need, and nothing while no policy exists. */
 
-#include "agent/traffic.h"
+#include "agent/netpol/traffic.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/core/netpol/mistakes.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/conf.h"
+#include "agent/options/conf.h"
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/program.h"

@@ -3,7 +3,7 @@
 #define DIAG_CMD_TARGET_H
 /* Where `loden doctor`, `why` and `bundle` look: at which machine, and at which of its agents. */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 
 /* Enters the node, if this is a pod of `kubectl debug`. Then chooses the agent by --run-dir or
  * --instance. Its directories count unless flags or variables name others; `o` gets them, and so

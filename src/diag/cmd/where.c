@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/control.h"
+#include "agent/control/control.h"
 #include "core/reach/survey.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/names.h"

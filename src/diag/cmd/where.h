@@ -3,7 +3,7 @@
 #define DIAG_CMD_WHERE_H
 /* On which node is a pod, or an address? */
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "model/kube.h"
 
 /* The address by which other nodes know the Node; unset = it has none of this family. */

@@ -8,7 +8,7 @@
  *
  *	model/netstate.h	its struct, and its place in enum object_kind
  *	a file here		its row, which model/object.c lists
- *	core/adopt.c		which objects may be deleted
+ *	core/reconcile/adopt.c		which objects may be deleted
  *	os/kernel/kinds.c	how they are dumped and changed, with a codec in wire
  *	core/want/		who wants them
  */

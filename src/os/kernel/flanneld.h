@@ -9,7 +9,7 @@
  * the name cannot be inspected, it is taken for flanneld.
  *
  * An agent in a pid namespace of its own does not see other processes. Then flanneld shows only by
- * its changes to our objects (core/contest.h).
+ * its changes to our objects (core/reconcile/contest.h).
  */
 
 #include "model/status.h"

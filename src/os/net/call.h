@@ -3,9 +3,8 @@
 #define OS_NET_CALL_H
 /* A request to etcd or the Kubernetes API server: what both clients need to keep track of it.
  *
- * The owner's struct begins with a struct call_request. A request may end, or be cancelled, in any of its
- * own callbacks; it is freed when the last of them has returned.
- */
+ * The owner's struct begins with a struct call_request. A request may end, or be cancelled, in any
+ * of its own callbacks; it is freed when the last of them has returned. */
 
 #include "os/net/h2.h"
 

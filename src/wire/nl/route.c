@@ -103,7 +103,7 @@ static uint8_t scope(const struct op *op)
 
 /* The kernel deletes the first route that matches all values of the request; metric 0 and protocol
  * 0 match any. So a deletion names all values in which two routes can differ, and routes with the
- * same destination are deleted in the kernel's order (core/diff.c). */
+ * same destination are deleted in the kernel's order (core/reconcile/diff.c). */
 void nl_route_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, uint32_t seq)
 {
 	static const uint8_t types[ROUTE__COUNT] = {

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/conf.h"
+#include "agent/options/conf.h"
 
 #include <errno.h>
 #include <setjmp.h>

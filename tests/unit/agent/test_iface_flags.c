@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/iface_flags.h"
+#include "agent/options/iface_flags.h"
 
 #include <errno.h>
 #include <setjmp.h>

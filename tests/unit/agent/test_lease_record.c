@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/lease_record.h"
+#include "agent/state/lease_record.h"
 
 #include <errno.h>
 #include <setjmp.h>

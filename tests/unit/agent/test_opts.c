@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/opts_notes.h"
+#include "agent/options/opts_notes.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/recorder.h"
+#include "agent/state/recorder.h"
 
 #include <fcntl.h>
 #include <setjmp.h>
@@ -15,7 +15,7 @@
 
 #include <cmocka.h>
 
-#include "core/history.h"
+#include "core/status/history.h"
 #include "os/file.h"
 
 static char dir[] = "/tmp/test_recorder_XXXXXX", path[80], old_path[80];

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "agent/saved.h"
+#include "agent/state/saved.h"
 
 #include <errno.h>
 #include <setjmp.h>
@@ -13,7 +13,7 @@
 #include <cmocka.h>
 
 #include "backend/backend.h"
-#include "core/leases.h"
+#include "core/planner/leases.h"
 #include "os/file.h"
 #include "wire/netconf.h"
 #include "wire/peers_file.h"

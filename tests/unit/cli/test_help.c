@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 
 static char *written(void (*help)(FILE *out))
 {

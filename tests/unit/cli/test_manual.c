@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "agent/opts.h"
+#include "agent/options/opts.h"
 #include "backend/backend.h"
 #include "wire/cni/keys.h"
 #include "wire/netconf.h"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/adopt.h"
+#include "core/reconcile/adopt.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/announce.h"
+#include "core/status/announce.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

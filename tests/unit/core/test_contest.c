@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/contest.h"
+#include "core/reconcile/contest.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

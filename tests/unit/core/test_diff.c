@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/diff.h"
+#include "core/reconcile/diff.h"
 
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "core/adopt.h"
+#include "core/reconcile/adopt.h"
 
 static const struct devmap devs = {
 	.dev = {[DEV_UPLINK] = {2, "eth0"}, [DEV_OVERLAY] = {3, "vx"}, [DEV_BRIDGE] = {4, "br"}}};

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/fw_takeover.h"
+#include "core/planner/fw_takeover.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/history.h"
+#include "core/status/history.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/host.h"
+#include "core/planner/host.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "backend/backend.h"
-#include "core/leases.h"
+#include "core/planner/leases.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/macs.h"
+#include "core/reconcile/macs.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

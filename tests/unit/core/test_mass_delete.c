@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/mass_delete.h"
+#include "core/planner/mass_delete.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/preview.h"
+#include "core/change/preview.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

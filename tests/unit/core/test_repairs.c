@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/repairs.h"
+#include "core/reconcile/repairs.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/resync.h"
+#include "core/reconcile/resync.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

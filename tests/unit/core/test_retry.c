@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-#include "core/retry.h"
+#include "core/reconcile/retry.h"
 
 #include <setjmp.h>
 #include <stdarg.h>

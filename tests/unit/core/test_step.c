@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "../../sim/conf.h"
-#include "core/step.h"
+#include "core/planner/step.h"
 
 #include <errno.h>
 #include <setjmp.h>

@@ -5,8 +5,8 @@
  * ready and has the hostname. An endpoint gets the hostname of its pod if the pod's subdomain is
  * the Service (Kubernetes' ShouldSetHostname()).
  *
- * The facts are those of diag/wire/kube/kube_objects.h about the pod, the Service and its endpoints.
- * "unselected yes": the Service's selector does not find the pod. */
+ * The facts are those of diag/wire/kube/kube_objects.h about the pod, the Service and its
+ * endpoints. "unselected yes": the Service's selector does not find the pod. */
 
 #include "diag/core/why/why.h"
 #include "diag/model/kube_ref.h"

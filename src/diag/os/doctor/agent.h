@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_DOCTOR_AGENT_H
 #define DIAG_OS_DOCTOR_AGENT_H
-/* Asks the agent on this node for facts (agent/control.h), for about a second. */
+/* Asks the agent on this node for facts (agent/control/control.h), for about a second. */
 
 #include "model/facts.h"
 #include "model/link.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_TABLES_H
 #define DIAG_OS_WHY_TABLES_H
-/* What the kernel of this node would do with a packet, as facts for diag/core/why: it is asked for the
- * route, and the other tables are read along the way.
+/* What the kernel of this node would do with a packet, as facts for diag/core/why: it is asked for
+ * the route, and the other tables are read along the way.
  *
  *	route/from unicast 10.244.1.0/24 dev cni0 table 254
  *	route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1 table 254
@@ -10,8 +10,7 @@
  *	fdb/to 192.168.0.2
  *	route/node unicast 192.168.0.0/24 dev eth0 table 254
  *	link/eth0 up running mtu 1500
- *	port/from veth1234abcd
- */
+ *	port/from veth1234abcd */
 
 #include "model/facts.h"
 #include "model/ip.h"

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_WATCH_H
 #define DIAG_OS_WHY_WATCH_H
-/* Watches the packets of a way (diag/wire/why/packet.h) in network namespaces: "pod" is the sender's,
- * "node" this one, "target" that of the pod that gets them.
+/* Watches the packets of a way (diag/wire/why/packet.h) in network namespaces: "pod" is the
+ * sender's, "node" this one, "target" that of the pod that gets them.
  *
  * Where the packets of the first probe were, and their answers ("back"). "which" has a bit for
  * each; the trace does not tell wrapped ones apart.
@@ -36,8 +36,7 @@
  * link.
  *	heard/node/10.244.1.1 question for 10.244.1.1 by 10.244.1.5 in veth1 on cni0 local cni0
  * All who have answered a struct watch_question, or "silent":
- *	arp/pod 02:00:00:00:00:02 on veth1 02:00:00:00:00:99 on veth2
- */
+ *	arp/pod 02:00:00:00:00:02 on veth1 02:00:00:00:00:99 on veth2 */
 
 #include <poll.h>
 

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_NETPOL_TRAFFIC_H
+#define AGENT_NETPOL_TRAFFIC_H
+/* Who talks to whom on this node, for `loden flows` and for the page: the connections that the
+ * kernel tracks, and those that policies have denied lately. */
+
+#include "agent/netpol/netpol.h"
+#include "core/netpol/netpol.h"
+#include "core/netpol/review.h"
+#include "wire/page.h"
+
+#define LIMIT_TRAFFIC_PACKETS 256
+#define TRAFFIC_POD_SHARE     16 /* beyond the limit: for each pod and verdict */
+
+/* Single packets, from the drop log or a capture. */
+struct traffic_packets {
+	struct review_flow v[LIMIT_TRAFFIC_PACKETS];
+	size_t n;
+};
+
+void traffic_add_packet(struct traffic_packets *p, const struct review_flow *packet);
+/* Adds lines of netpol_agent_denied(), and closes the file. It may be NULL. */
+void traffic_add_denied(struct traffic_packets *p, FILE *denied);
+/* Completes `via` from the packets, and keeps `snat` only if it matters. `asked`: the target
+ * before DNAT. `matched` may be NULL; else it marks the packets that belong to the flow. */
+void traffic_place(const struct traffic_packets *p, const struct review *r, const struct ip *asked,
+		   struct review_flow *f, bool *matched);
+
+struct traffic {
+	struct review *review;
+	const struct traffic_packets *packets;
+	bool (*wanted)(void *arg, const struct review_flow *f);
+	void *arg;
+	size_t limit;	      /* of flows */
+	uint64_t deadline_ms; /* 0 = none */
+	bool enforced;	      /* the mode is on */
+	FILE *fast;	      /* lines of fast_agent_tell(), or NULL */
+
+	struct review_flow *v; /* in the review's arena */
+	size_t n, room;
+	size_t n_left_out; /* connections and packets */
+};
+
+/* 0 or -errno. */
+int traffic_read(struct traffic *t, struct err *err);
+
+struct traffic_picture {
+	struct page_flows flows;
+	uint64_t next_ms;
+	review_node_fn *node; /* set by the caller */
+	void *arg;
+};
+
+/* What the page draws; NULL while no policy exists, because the agent then knows no pod. Many
+ * connections take long to read, so the last picture serves for a while. */
+const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *np,
+				      const struct netpol_agent *agent);
+
+#endif

@@ -1,0 +1,167 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/options/conf.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/random.h>
+
+#include "agent/control/control.h"
+#include "base/text.h"
+#include "os/file.h"
+#include "os/subnet_env.h"
+#include "wire/netconf.h"
+#include "wire/netpol_mode.h"
+
+/* syscalls: getrandom */
+
+#define DEFAULT_RUN_DIR "/run/loden"
+#define INSTANCE_MAX	12	   /* "loden-" and this must fit into names of tables and aliases */
+#define BETWEEN		", \t\r\n" /* networks in a list */
+#define LETTERS		"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+static uint32_t hash(const char *s)
+{
+	uint32_t h = 2166136261u; /* FNV-1a */
+
+	for (; *s; s++)
+		h = (h ^ (unsigned char)*s) * 16777619u;
+	return h;
+}
+
+static int instance(const struct opts *o, struct planner_conf *ret, struct err *err)
+{
+	const char *name = o->instance;
+
+	if (!name[0] && strcmp(o->run_dir, DEFAULT_RUN_DIR))
+		snprintf(ret->instance, sizeof(ret->instance), "%08x", hash(o->run_dir));
+	if (!name[0])
+		return 0;
+	if (strlen(name) > INSTANCE_MAX ||
+	    name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789")])
+		return err_set(err, -EINVAL,
+			       "--instance: must be at most %d lower-case letters and digits: "
+			       "\"%s\"",
+			       INSTANCE_MAX, TEXT_ESCAPED(name));
+	text_copy(ret->instance, sizeof(ret->instance), name);
+	return 0;
+}
+
+/* A network, or a single address. */
+static int add_no_masq(const char *word, size_t n, struct planner_conf *c, struct err *err)
+{
+	char text[2 * CIDR_STRLEN];
+	struct cidr net;
+	struct ip ip;
+
+	text_add(&TEXT(text), "%.*s", (int)n, word);
+	if (ip_parse(text, &ip))
+		net = cidr_host(&ip);
+	else if (!cidr_parse(text, &net))
+		return err_set(err, -EINVAL,
+			       "--no-masq: not a network such as 172.20.0.0/16: \"%s\"",
+			       TEXT_ESCAPED(text));
+	net = cidr_masked(&net);
+	if (net.len > 0 && !cidr_is_set(&net))
+		return err_set(err, -EINVAL, "--no-masq: no host has an address in %s", text);
+	if (c->n_no_masq == FW_NO_MASQ_MAX)
+		return err_set(err, -EINVAL, "--no-masq: more than %d networks: give larger ones",
+			       FW_NO_MASQ_MAX);
+	c->no_masq[c->n_no_masq++] = net;
+	return 0;
+}
+
+static int no_masq(const struct opts *o, struct planner_conf *c, struct err *err)
+{
+	int r = 0;
+
+	for (size_t i = 0; i < o->no_masq.n; i++) {
+		const char *word = o->no_masq.values[i];
+
+		for (size_t n; r == 0 && *(word += strspn(word, BETWEEN)); word += n) {
+			n = strcspn(word, BETWEEN);
+			r = add_no_masq(word, n, c, err);
+		}
+	}
+	return r;
+}
+
+/* It must have a letter: 10.0.0 is a wrong address, not a name. */
+static bool is_host_name(const char *s)
+{
+	return strpbrk(s, LETTERS) && !s[strspn(s, LETTERS "0123456789.-_")];
+}
+
+int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err)
+{
+	struct planner_conf c = {
+		.masq = {o->ip_masq, opts_is_given(o, "ipv6-masq") ? o->ipv6_masq : o->ip_masq},
+		.masq_fully_random = !o->ip_masq_fully_random_disable,
+		.forward_rules = o->iptables_forward_rules,
+		.blackhole_route = o->ip_blackhole_route,
+		.bridge = strcmp(o->bridge, "none") != 0,
+		.vxlan_guard = o->vxlan_guard,
+		.allow_commands = o->allow_extension,
+		.spread_threshold = (uint32_t)o->spread_threshold,
+		.audit_ms = (uint64_t)o->audit_interval_s * 1000,
+	};
+	const char *bridge = o->bridge[0] ? o->bridge : CONF_BRIDGE;
+	enum netpol_mode mode = NETPOL_OFF;
+	struct envfile_previous previous;
+	struct ip ip;
+	int r = instance(o, &c, err);
+
+	if (r == 0)
+		r = no_masq(o, &c, err);
+	if (r < 0)
+		return r;
+	if (strpbrk(bridge, "/: ") || !text_copy(c.bridge_name, sizeof(c.bridge_name), bridge))
+		return err_set(err, -EINVAL, "--bridge: not a name for an interface: \"%s\"",
+			       TEXT_ESCAPED(o->bridge));
+	/* Loden before 0.1.0 always made that bridge. */
+	if (strcmp(bridge, CONF_BRIDGE) != 0)
+		text_copy(c.spare_name, sizeof(c.spare_name), CONF_BRIDGE);
+	/* agent/control/control.c looks the name up. */
+	if (!ip_parse(o->healthz_ip, &ip) && !is_host_name(o->healthz_ip))
+		return err_set(err, -EINVAL, "--healthz-ip: neither an IP address nor a name: %s",
+			       TEXT_VALUE(o->healthz_ip));
+	if (o->network_policy[0] &&
+	    netpol_mode_decode(o->network_policy, strlen(o->network_policy), &mode, NULL) < 0)
+		return err_set(err, -EINVAL, "--network-policy: it must be off, audit or on: %s",
+			       TEXT_VALUE(o->network_policy));
+	if (mode != NETPOL_OFF && !o->kube_subnet_mgr)
+		return err_set(err, -EINVAL,
+			       "--network-policy needs --kube-subnet-mgr: only Kubernetes has "
+			       "NetworkPolicies");
+	text_add(&TEXT(c.socket), "%s/" CONTROL_SOCKET_NAME, o->run_dir);
+	conf_previous(o, &previous);
+	c.previous_mtu_bytes = previous.mtu_bytes;
+	if (getrandom(&c.seed, sizeof(c.seed), 0) != sizeof(c.seed) || !c.seed)
+		c.seed = 1;
+	*ret = c;
+	return 0;
+}
+
+int conf_decode_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
+			struct text *complaints)
+{
+	return (o->kube_subnet_mgr ? netconf_decode_given : netconf_decode)(json, n, ret,
+									    complaints);
+}
+
+void conf_previous(const struct opts *o, struct envfile_previous *ret)
+{
+	char text[4096] = "";
+
+	*ret = (struct envfile_previous){0};
+	if (subnet_env_read(o->subnet_file, &TEXT(text)) == 0)
+		envfile_decode_previous(text, strlen(text), ret);
+}
+
+const char *conf_machine_id(char buf[CONF_MACHINE_ID_SIZE])
+{
+	if (file_read("/etc/machine-id", buf, CONF_MACHINE_ID_SIZE, NULL) != 0)
+		buf[0] = '\0';
+	buf[strcspn(buf, "\n")] = '\0';
+	return buf;
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_OPTIONS_CONF_H
+#define AGENT_OPTIONS_CONF_H
+/* Turns options into the planner's configuration. */
+
+#include "agent/options/opts.h"
+#include "core/planner/step.h"
+#include "wire/envfile.h"
+
+#define CONF_BRIDGE "cni0" /* also the default of the bridge plugin */
+
+/* Returns 0, or -EINVAL with the name of the wrong option. Without --instance, the instance is ""
+ * for the default run directory, and else a hash of the directory's name. So a second agent on the
+ * host has other marks by itself. */
+int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *err);
+
+/* Decodes net-conf.json for this agent's source of leases; see netconf_decode(). */
+int conf_decode_network(const struct opts *o, const char *json, size_t n, struct netconf *ret,
+			struct text *complaints);
+
+/* Reads subnet.env as an earlier run of Loden or flanneld left it. */
+void conf_previous(const struct opts *o, struct envfile_previous *ret);
+
+/* The text of /etc/machine-id; "" = there is none, as in many containers. Returns `buf`. */
+#define CONF_MACHINE_ID_SIZE 40
+const char *conf_machine_id(char buf[CONF_MACHINE_ID_SIZE]);
+
+#endif

@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_REACH_EARLIER_LOSS_H
+#define AGENT_REACH_EARLIER_LOSS_H
+/* Keeps a restart of the agent from hiding an outage. A new agent needs several rounds of probes to
+ * prove a loss again. So an empty file in the run directory exists while packets to other nodes get
+ * lost, and an agent that finds it reports a fault until its own probes have a result. */
+
+#include "model/status.h"
+
+#define EARLIER_LOSS_NAME "packets-lost"
+
+struct earlier_loss {
+	const char *run_dir; /* borrowed */
+	bool inherited;	     /* from the previous agent, and neither confirmed nor refuted */
+	bool marked;	     /* the file exists */
+};
+
+struct earlier_loss earlier_loss_load(const char *run_dir);
+/* Adds the condition while it holds, and keeps the file up to date. */
+void earlier_loss_update(struct earlier_loss *e, struct status *s);
+
+#endif

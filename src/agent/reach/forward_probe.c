@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/reach/forward_probe.h"
+
+#include "base/log.h"
+
+#define READ_MAX 1024 /* packets of others, in one go */
+
+static void look(struct forward_probe_agent *a)
+{
+	struct reach_seen seen;
+
+	for (int i = 0; i < READ_MAX && probe_veth_read(a->probe_veth, &seen); i++)
+		forward_probe_saw(&a->path.of[!ip_is_v4(&seen.syn.to)], &seen);
+}
+
+static void send_all(struct forward_probe_agent *a, struct forward_probe_family *f)
+{
+	struct reach_syn syn;
+
+	while (forward_probe_next(f, &syn)) {
+		if (!probe_veth_send(a->probe_veth, &syn, f->inward))
+			forward_probe_not_sent(f);
+		look(a);
+	}
+}
+
+/* `news`: all tries have come to their end. */
+static void tell(struct forward_probe_agent *a, bool news)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const enum reach_forward_probe was = a->told.forward_probe[v6],
+					       is = a->path.of[v6].state;
+
+		if (reach_is_cut_off(is) && was != is)
+			log_warn("pods.cut_off", "family=%s link=%s way=%s", v6 ? "ipv6" : "ipv4",
+				 TEXT_VALUE(a->told.link[v6]),
+				 is == REACH_FORWARD_PROBE_NO_PATH_IN ? "in" : "out");
+		else if (is == REACH_FORWARD_PROBE_PASSES && reach_is_cut_off(was))
+			log_info("pods.forwarded", "family=%s", v6 ? "ipv6" : "ipv4");
+		news |= was != is;
+		a->told.forward_probe[v6] = is;
+	}
+	if (news)
+		a->fn(a->arg,
+		      &(struct event){.type = EVENT_FORWARD_PROBE, .forward_probe = &a->told});
+}
+
+/* No try goes on while the planner sets something up: it would show nothing about others. */
+static bool can_send(struct forward_probe_agent *a)
+{
+	uint32_t links[IPV__COUNT];
+	const char *bridge = NULL;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const char *name = planner_pods_bridge(a->planner, v6);
+
+		bridge = name ? name : bridge;
+		if (!name || !planner_is_verified(a->planner))
+			forward_probe_give_up(&a->path.of[v6]);
+		links[v6] = a->path.of[v6].route.link;
+	}
+	if (!forward_probe_wait_ms(&a->path))
+		return false;
+	if (probe_veth_attach(a->probe_veth, bridge, links) && probe_veth_watch(a->probe_veth))
+		return true;
+	forward_probe_no_link(&a->path);
+	return false;
+}
+
+/* A change of backend may move the route during a round. Nobody watches the other link. */
+static void follow_routes(struct forward_probe_agent *a)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		struct forward_probe_family *f = &a->path.of[v6];
+		char name[LINK_NAME_SIZE];
+
+		if (f->route.link && f->n_lost &&
+		    probe_veth_link_to(&a->peer[v6], name) != f->route.link)
+			forward_probe_give_up(f);
+	}
+}
+
+static void on_time(void *arg)
+{
+	struct forward_probe_agent *a = arg;
+	uint64_t wait_ms;
+	bool sends;
+
+	look(a);
+	follow_routes(a);
+	sends = can_send(a);
+	for (int v6 = 0; sends && v6 < IPV__COUNT; v6++)
+		send_all(a, &a->path.of[v6]);
+	wait_ms = forward_probe_wait_ms(&a->path);
+	if (wait_ms)
+		loop_timer_at(a->timer, loop_now_ms(a->loop) + wait_ms);
+	else
+		probe_veth_rest(a->probe_veth);
+	tell(a, sends && !wait_ms);
+}
+
+void forward_probe_agent_round(struct forward_probe_agent *a, const struct reach *r)
+{
+	const uint64_t now_ms = loop_now_ms(a->loop);
+
+	if (a->probe_veth->fd < 0 ||
+	    !forward_probe_is_due(&a->path, planner_firewall_notes(a->planner), now_ms))
+		return;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct reach_peer *peer =
+			forward_probe_peer(r->peers, r->n, v6, r->apart, now_ms);
+		struct forward_probe_route route = {.link = 0};
+
+		if (peer && planner_pods_bridge(a->planner, v6))
+			route = (struct forward_probe_route){
+				r->network[v6], r->own[v6], peer->subnet,
+				probe_veth_link_to(&peer->to, a->told.link[v6])};
+		a->peer[v6] = peer ? peer->to : (struct ip){0};
+		forward_probe_begin(&a->path.of[v6], &route);
+	}
+	on_time(a);
+}
+
+void forward_probe_agent_open(struct forward_probe_agent *a)
+{
+	a->timer = loop_timer(a->loop, on_time, a);
+}
+
+void forward_probe_agent_close(struct forward_probe_agent *a)
+{
+	loop_watch_free(a->timer);
+}

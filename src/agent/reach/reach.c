@@ -1,0 +1,230 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/reach/reach.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/reach/forward_probe.h"
+#include "base/log.h"
+#include "core/reach/reach.h"
+#include "os/net/udp_probe.h"
+
+struct reach_agent {
+	struct loop *loop;
+	struct planner *planner;
+	reach_agent_fn *fn;
+	void *arg;
+	struct ping ping;
+	struct udp_probe udp_probe;
+	struct reach reach;
+	struct reach_needs needs;
+	struct forward_probe_agent forward_probe;
+	struct loop_watch *timer, *echoes[IPV__COUNT];
+	uint64_t sent_us;
+	uint32_t uplink;    /* its index */
+	unsigned n_hurried; /* rounds that come early */
+};
+
+static void on_packet(void *arg, const struct ping_echo *e)
+{
+	const struct reach_ask ask = {e->from, REACH_ECHO, e->size_bytes};
+	struct reach_agent *p = arg;
+
+	if (e->number >= CHANGE_NUMBERS)
+		p->fn(p->arg, &(struct event){.type = EVENT_ECHO,
+					      .echo = &(struct change_echo){e->from, e->number,
+									    e->request}});
+	else if (e->request)
+		reach_heard(&p->reach, &e->from, loop_now_ms(p->loop));
+	else
+		reach_answered(&p->reach, &ask, e->number,
+			       e->at_us > p->sent_us ? (uint32_t)(e->at_us - p->sent_us) : 0);
+}
+
+static void on_refusal(void *arg, const struct udp_probe_packet *k)
+{
+	const enum reach_packet packet = k->expires    ? REACH_EXPIRING
+					 : k->software ? REACH_UDP_SOFTWARE
+						       : REACH_UDP;
+	const struct reach_ask ask = {k->to, packet, k->size_bytes};
+	struct reach_agent *p = arg;
+
+	reach_answered(&p->reach, &ask, k->number, 0);
+}
+
+static void choose(struct reach_agent *p)
+{
+	const struct uplink *uplink = planner_uplink(p->planner);
+	uint32_t mtu_bytes[IPV__COUNT];
+	struct planner_snapshot know;
+	struct netconf net;
+
+	if (!planner_snapshot_version(p->planner) || !uplink)
+		return;
+	planner_snapshot(p->planner, &know);
+	planner_busiest(p->planner, &net);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		mtu_bytes[v6] = backend_mtu(&net, uplink, v6);
+	if (memcmp(mtu_bytes, p->reach.mtu_bytes, sizeof(mtu_bytes)) != 0 ||
+	    uplink->ifindex != p->uplink)
+		reach_forget(&p->reach, mtu_bytes);
+	p->uplink = uplink->ifindex;
+	reach_choose(&p->reach, &net, know.own, know.peers, know.n);
+}
+
+static void send_all(struct reach_agent *p)
+{
+	const uint16_t round = reach_begin(&p->reach);
+	struct reach_ask asks[REACH_ASKS];
+
+	p->sent_us = ping_now_us();
+	for (size_t i = 0; i < p->reach.n; i++) {
+		const size_t n = reach_asks(&p->reach, i, asks);
+
+		for (size_t j = 0; j < n; j++) {
+			const struct reach_ask *a = &asks[j];
+			const struct udp_probe_packet udp = {a->to,
+							     round,
+							     a->size_bytes,
+							     a->packet != REACH_UDP,
+							     a->packet == REACH_EXPIRING,
+							     p->reach.gateway[!ip_is_v4(&a->to)]};
+
+			if (a->packet == REACH_ECHO)
+				ping_send(&p->ping, &a->to, round, a->size_bytes);
+			else if (udp_probe_send(&p->udp_probe, &udp) < 0)
+				reach_not_sent(&p->reach, a);
+		}
+	}
+}
+
+static void log_change(const struct reach_peer *was, const struct reach_peer *peer, uint64_t now_ms)
+{
+	char node[IP_STRLEN], subnet[CIDR_STRLEN];
+
+	ip_format(&peer->node, node);
+	cidr_format(&peer->subnet, subnet);
+	if (peer->mtu_bytes && peer->mtu_bytes != was->mtu_bytes)
+		log_warn("node.narrow", "node=%s subnet=%s mtu=%u", node, subnet, peer->mtu_bytes);
+	else if (was->mtu_bytes && !peer->mtu_bytes)
+		log_info("node.wide", "node=%s subnet=%s", node, subnet);
+	if (peer->n_sums_lost == REACH_SUMS_LOST && was->n_sums_lost != REACH_SUMS_LOST)
+		log_warn("node.checksums",
+			 "node=%s subnet=%s why=\"packets are lost unless this "
+			 "node makes their checksums itself\"",
+			 node, subnet);
+	if (peer->since_ms != now_ms)
+		return;
+	if (peer->state == REACH_ANSWERS)
+		log_info("node.answers", "node=%s subnet=%s", node, subnet);
+	else
+		log_warn("node.silent", "node=%s subnet=%s small=%s", node, subnet,
+			 peer->state == REACH_SMALL ? "answered" : "lost");
+}
+
+static void tell(struct reach_agent *p)
+{
+	struct event ev = {.type = EVENT_MEASURED,
+			   .measured = {p->reach.peers, p->reach.n, &p->needs}};
+
+	reach_find_needs(&p->reach, &p->needs);
+	p->fn(p->arg, &ev);
+}
+
+static void on_time(void *arg)
+{
+	struct reach_agent *p = arg;
+	const uint64_t now_ms = loop_now_ms(p->loop);
+	struct reach_peer was[REACH_PEERS];
+
+	ping_read(&p->ping, on_packet, p);
+	udp_probe_read(&p->udp_probe, on_refusal, p);
+	memcpy(was, p->reach.peers, sizeof(was));
+	reach_end(&p->reach, now_ms);
+	for (size_t i = 0; i < p->reach.n; i++)
+		log_change(&was[i], &p->reach.peers[i], now_ms);
+	choose(p);
+	send_all(p);
+	p->n_hurried -= p->n_hurried > 0;
+	loop_timer_at(p->timer, now_ms + (p->n_hurried ? REACH_OPEN_MS : reach_wait_ms(&p->reach)));
+	tell(p);
+	forward_probe_agent_round(&p->forward_probe, &p->reach);
+}
+
+struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping,
+				    struct probe_veth *probe_veth, struct planner *planner,
+				    reach_agent_fn *fn, void *arg)
+{
+	struct reach_agent *p;
+
+	if (ping->fd[IPV4] < 0 && ping->fd[IPV6] < 0)
+		return NULL;
+	p = MUST(calloc(1, sizeof(*p)));
+	p->loop = loop;
+	p->planner = planner;
+	p->fn = fn;
+	p->arg = arg;
+	p->ping = *ping;
+	*ping = PING_CLOSED;
+	p->forward_probe = (struct forward_probe_agent){probe_veth, loop, planner, fn, arg};
+	forward_probe_agent_open(&p->forward_probe);
+	udp_probe_open(&p->udp_probe);
+	p->timer = loop_timer(loop, on_time, p);
+	loop_timer_at(p->timer, loop_now_ms(loop) + REACH_SOON_MS);
+	return p;
+}
+
+#define HURRIED_ROUNDS 5 /* the peer may move a little later than this node */
+
+void reach_agent_hurry(struct reach_agent *p)
+{
+	if (!p)
+		return;
+	if (!p->n_hurried)
+		loop_timer_at(p->timer, loop_now_ms(p->loop) + REACH_OPEN_MS);
+	p->n_hurried = HURRIED_ROUNDS;
+}
+
+void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n)
+{
+	for (const struct change_ask *a = asks; n && a < asks + n; a++)
+		ping_send_by(&p->ping, a);
+}
+
+static void on_echoes(void *arg, int fd)
+{
+	struct reach_agent *p = arg;
+
+	(void)fd;
+	ping_read(&p->ping, on_packet, p);
+}
+
+void reach_agent_listen(struct reach_agent *p, bool on)
+{
+	for (int v6 = 0; p && v6 < IPV__COUNT; v6++) {
+		if (!on)
+			loop_watch_free(TAKE_PTR(p->echoes[v6]));
+		else if (!p->echoes[v6] && p->ping.fd[v6] >= 0)
+			p->echoes[v6] = loop_readable(p->loop, p->ping.fd[v6], on_echoes, p);
+	}
+}
+
+void reach_agent_free(struct reach_agent *p)
+{
+	if (!p)
+		return;
+	loop_watch_free(p->timer);
+	reach_agent_listen(p, false);
+	forward_probe_agent_close(&p->forward_probe);
+	ping_close(&p->ping);
+	udp_probe_close(&p->udp_probe);
+	free(p);
+}
+
+size_t reach_agent_peers(const struct reach_agent *p, struct reach_peer ret[REACH_PEERS])
+{
+	if (!p)
+		return 0;
+	memcpy(ret, p->reach.peers, p->reach.n * sizeof(*ret));
+	return p->reach.n;
+}

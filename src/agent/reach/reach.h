@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_REACH_REACH_H
+#define AGENT_REACH_REACH_H
+/* Measures the ways to a few other nodes (core/reach/reach.h), for `loden nodes` and `loden
+ * status`, logs changes, and tells the planner. It wakes up three
+ * times a minute. */
+
+#include "core/planner/step.h"
+#include "model/reach.h"
+#include "os/loop.h"
+#include "os/net/ping.h"
+#include "os/net/probe_veth.h"
+
+struct reach_agent;
+
+/* Gets EVENT_MEASURED after each round, EVENT_FORWARD_PROBE and EVENT_ECHO. */
+typedef void reach_agent_fn(void *arg, const struct event *ev);
+
+/* Takes over `ping`, whose sockets were opened before the sandbox. NULL if they are closed.
+ * `standin` is borrowed. */
+struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping,
+				    struct probe_veth *probe_veth, struct planner *planner,
+				    reach_agent_fn *fn, void *arg);
+/* For a change of backend: sends requests, and reads each echo at once. `p` may be NULL. */
+void reach_agent_ask(struct reach_agent *p, const struct change_ask *asks, size_t n);
+void reach_agent_listen(struct reach_agent *p, bool on);
+/* NULL is fine. */
+void reach_agent_free(struct reach_agent *p);
+/* Copies what was measured, and returns the number of peers; 0 if `p` is NULL. */
+size_t reach_agent_peers(const struct reach_agent *p, struct reach_peer ret[REACH_PEERS]);
+/* Paths have changed: the next rounds come early. */
+void reach_agent_hurry(struct reach_agent *p);
+
+#endif

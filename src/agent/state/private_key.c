@@ -1,0 +1,162 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/state/private_key.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "agent/options/conf.h"
+#include "base/encoding.h"
+#include "base/log.h"
+#include "os/file.h"
+#include "os/kernel/wireguard.h"
+
+/* syscalls: getrandom uname */
+
+#define MODE	  0400 /* as in flannel */
+#define COPY_SIZE 400
+
+static const char *flannel_path(void)
+{
+	const char *path = getenv("WIREGUARD_KEY_FILE");
+
+	return path && path[0] ? path : PRIVATE_KEY_DIR "/" PRIVATE_KEY_NAME;
+}
+
+static int read_file(struct wg_key *ret, struct err *err)
+{
+	const char *path = flannel_path(), *text;
+	uint8_t *bytes = NULL;
+	size_t n;
+	int r = file_load(path, COPY_SIZE, &bytes, &n, err);
+
+	if (r < 0)
+		return r;
+	text = (const char *)bytes;
+	r = encoding_utf8(&text, &n, err);
+	if (r == 0 && (!wg_key_parse(text, n, ret) || !wg_key_is_set(ret)))
+		r = err_set(err, -EINVAL, "it must hold 44 characters, as `wg genkey` prints them");
+	free(bytes);
+	return r < 0 ? err_wrap(err, r, "%s", TEXT_VALUE(path)) : 0;
+}
+
+static int write_file(const char *path, const char *text, struct err *err)
+{
+	struct file_new f;
+	int r = file_new_open_secret(path, MODE, &f, err);
+
+	if (r < 0)
+		return r;
+	r = file_new_write(&f, text, strlen(text));
+	if (r == 0)
+		return file_new_commit(&f, err);
+	file_new_drop(&f);
+	return err_set(err, r, "cannot write %s: %s", TEXT_VALUE(path), strerror(-r));
+}
+
+/* ---- the copy ---- */
+
+/* Clones often have the same machine id, and a container may have none: so the name counts, too. */
+static void copy_text(const struct wg_key *key, char ret[COPY_SIZE])
+{
+	char machine[CONF_MACHINE_ID_SIZE], host[256] = "", shown[WG_KEY_STRLEN];
+	const char *node = getenv("NODE_NAME");
+
+	gethostname(host, sizeof(host) - 1);
+	text_add(&(struct text){.buf = ret, .size_bytes = COPY_SIZE}, "%s\n%s %s\n",
+		 wg_key_format(key, shown), conf_machine_id(machine), node ? node : host);
+}
+
+static struct wg_key read_copy(const struct opts *o)
+{
+	char path[FILE_PATH_SIZE], have[COPY_SIZE], want[COPY_SIZE];
+	struct wg_key key;
+
+	if (file_read(file_in_dir(o->state_dir, PRIVATE_KEY_NAME, path), have, sizeof(have),
+		      NULL) != 0 ||
+	    !wg_key_parse(have, strcspn(have, "\n"), &key))
+		return (struct wg_key){0};
+	copy_text(&key, want);
+	return strcmp(have, want) == 0 ? key : (struct wg_key){0};
+}
+
+static void complain(struct private_key *k, const char *what, const struct err *err)
+{
+	text_add(&TEXT(k->problem), "%s: %s", what, err->text);
+	log_warn("key.not_kept", "why=\"%s\"", k->problem);
+}
+
+static void write_copy(struct private_key *k, const struct opts *o)
+{
+	char path[FILE_PATH_SIZE], text[COPY_SIZE];
+	struct err err;
+
+	copy_text(&k->key, text);
+	if (write_file(file_in_dir(o->state_dir, PRIVATE_KEY_NAME, path), text, &err) < 0)
+		complain(k, "this node gets a new key at each reboot", &err);
+}
+
+/* ---- the key ---- */
+
+static struct wg_key new_key(void)
+{
+	struct wg_key key;
+
+	if (getrandom(key.b, sizeof(key.b), 0) != sizeof(key.b))
+		abort(); /* the kernel never gives fewer than 256 bytes */
+	return wg_key_clamped(key);
+}
+
+void private_key_load(struct private_key *k, const struct opts *o, const char *link)
+{
+	struct nl_wg_reader reader = {0};
+	char text[WG_KEY_STRLEN];
+	const char *from = "file";
+	struct wg_key copy;
+	struct err err;
+	int r;
+
+	if (wg_key_is_set(&k->key))
+		return;
+	copy = read_copy(o);
+	r = read_file(&k->key, &err);
+	if (r < 0) {
+		wireguard_read(link, &reader, NULL);
+		from = wg_key_is_set(&reader.link.private_key) ? "link"
+		       : wg_key_is_set(&copy)		       ? "copy"
+							       : "new";
+		k->key = from[0] == 'l'	  ? reader.link.private_key
+			 : from[0] == 'c' ? copy
+					  : new_key();
+	}
+	log_info("key.loaded", "from=%s", from);
+	if (!wg_key_eq(&copy, &k->key))
+		write_copy(k, o);
+	if (r == -ENOENT && write_file(flannel_path(), wg_key_format(&k->key, text), &err) < 0)
+		complain(k, "flanneld would not find this node's key", &err);
+	else if (r < 0 && r != -ENOENT) /* it is somebody's, so it stays */
+		complain(k, "this node uses another key than that of the key file", &err);
+}
+
+/* flannel's file comes first: after a crash, the next agent goes on with the new key. */
+int private_key_rotate(struct private_key *k, const struct opts *o, struct err *err)
+{
+	const struct wg_key key = new_key();
+	char text[WG_KEY_STRLEN];
+	const int r = write_file(flannel_path(), wg_key_format(&key, text), err);
+
+	if (r == -EROFS || r == -EBUSY)
+		return err_set(
+			err, r,
+			"%s is mounted read-only. Change the key at its origin, such as a Secret, "
+			"and restart the agent",
+			TEXT_VALUE(flannel_path()));
+	if (r < 0)
+		return r;
+	*k = (struct private_key){.key = key};
+	log_info("key.rotated", "file=%s", TEXT_VALUE(flannel_path()));
+	write_copy(k, o);
+	return 0;
+}

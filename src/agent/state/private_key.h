@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_STATE_PRIVATE_KEY_H
+#define AGENT_STATE_PRIVATE_KEY_H
+/* The node's private key of WireGuard. Only os/kernel/wireguard.c gets it; core knows the public
+ * key.
+ *
+ * It is the first of these that there is:
+ *
+ *	1. flannel's file, /run/flannel/wgkey or $WIREGUARD_KEY_FILE
+ *	2. the key of the link
+ *	3. <state-dir>/wgkey, a copy for the time after a reboot. Its second line names the
+ *	   machine, so that a clone of the disk does not use it
+ *	4. a new one
+ */
+
+#include "agent/options/opts.h"
+#include "model/offer.h"
+
+#define PRIVATE_KEY_DIR	 "/run/flannel"
+#define PRIVATE_KEY_NAME "wgkey"
+
+struct private_key {
+	struct wg_key key; /* unset = not loaded */
+	char problem[300]; /* with a file; "" = none */
+};
+
+/* Does nothing if it is loaded. Writes the files that are missing. `link` is the overlay's. */
+void private_key_load(struct private_key *k, const struct opts *o, const char *link);
+/* Makes a new one. -errno: the old one stays. */
+int private_key_rotate(struct private_key *k, const struct opts *o, struct err *err);
+
+#endif

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_CHANGE_PREVIEW_H
+#define CORE_CHANGE_PREVIEW_H
+/* Shows what an agent would want if the network had another configuration, and all agents had
+ * restarted with it. For `loden plan FILE`. */
+
+#include "core/planner/step.h"
+
+/* Returns a new planner with the configuration `net` and the leases that `now` knows; `now` NULL =
+ * none. `uplink` is the one that an agent would choose for `net`. Compare planner_want() and
+ * planner_sweep() of the result with the kernel, read the notes in its status, and release it with
+ * planner_free(). */
+struct planner *preview_new(struct planner *now, const struct planner_conf *conf,
+			    const struct netconf *net, const struct uplink *uplink,
+			    uint64_t now_ms);
+/* Adds a line for each family in which `net` no longer covers subnets that nodes use now. */
+void preview_lost_subnets(struct planner *now, const struct netconf *net, struct text *t);
+
+#endif

@@ -1,0 +1,180 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_EVENT_H
+#define CORE_PLANNER_EVENT_H
+/* Everything that the agent can learn. step() (core/planner/step.h) takes one event at a time. */
+
+#include "model/fw_exempt.h"
+#include "model/hostport.h"
+#include "model/netconf.h"
+#include "model/netpol_news.h"
+#include "model/plan.h"
+#include "model/reach.h"
+#include "model/status.h"
+
+enum event_type {
+	EVENT_CONFIG,	     /* a configuration was read, or cannot be */
+	EVENT_UPLINK,	     /* the uplink was chosen, or there is none */
+	EVENT_LIST_BEGIN,    /* a complete list of leases begins; each follows as LEASE_PUT */
+	EVENT_LIST_END,	     /* leases that were not in the list are gone */
+	EVENT_LEASE_PUT,     /* a lease is new or has changed */
+	EVENT_LEASE_SAME,    /* a lease in the list cannot be read: it stays as it was */
+	EVENT_LEASE_GONE,    /* a lease was deleted */
+	EVENT_OWN,	     /* this node's own lease */
+	EVENT_SOURCE,	     /* the source answers, or does not */
+	EVENT_STORE,	     /* which store the source is; before anything that comes from it */
+	EVENT_HINTS,	     /* what the source says about this node's addresses */
+	EVENT_NODE_READY,    /* one of planner_reference_nodes() is Ready */
+	EVENT_BRIDGE,	     /* which bridge the CNI configuration names */
+	EVENT_SAVED,	     /* the saved state; counts only before all other events */
+	EVENT_NOTICE,	     /* something has changed in the kernel */
+	EVENT_DUMP_BEGIN,    /* the answer to UPDATE_DUMP begins */
+	EVENT_OBJECT,	     /* one object of ours as it is in the kernel */
+	EVENT_DUMP_END,	     /* the dump is complete, or has failed */
+	EVENT_APPLIED,	     /* the plan was applied */
+	EVENT_MEASURED,	     /* a round of probes has ended */
+	EVENT_FORWARD_PROBE, /* so have the probes on a pod's way */
+	EVENT_ECHO,	     /* an echo of a change has come */
+	EVENT_UNBOUND,	     /* the answer to UPDATE_UNBIND */
+	EVENT_COMMAND,	     /* the command of UPDATE_COMMAND has ended */
+	EVENT_KEY,	     /* this node has a new private key */
+	EVENT_NETPOL,	     /* news about NetworkPolicies, and what they select */
+	EVENT_TIMER,	     /* wake_ms has come */
+	EVENT__COUNT,
+};
+
+enum own_state {
+	OWN_HELD,  /* acquired, renewed or confirmed */
+	OWN_TAKEN, /* another node has our subnet: pods keep it, and the node is not ready */
+	OWN_LOST,  /* deleted, or none is free; the source tries to get one */
+};
+
+struct event {
+	uint64_t now_ms; /* monotonic; core has no other clock */
+	enum event_type type;
+
+	union {
+		struct {
+			const struct netconf *conf; /* after netconf_derive(); NULL: see problem */
+			const char *problem;	    /* one or more lines */
+		} config;
+
+		struct {
+			const struct uplink *uplink; /* NULL: see problem */
+			/* Why there is none, or why it lacks a family; NULL = it lacks nothing. */
+			const char *problem;
+			uint32_t n_shortcuts;	     /* model/uplink.h */
+			const struct ifaces *ifaces; /* NULL = as before */
+		} uplink;
+
+		struct {
+			size_t n_malformed; /* leases that cannot be read */
+		} list_end;
+
+		struct {
+			const struct lease *lease;
+			const struct offer *offer;
+		} put;
+
+		struct {
+			const struct lease *lease; /* only its key is read; also for LEASE_SAME */
+		} gone;
+
+		struct {
+			enum own_state state;
+			const struct lease *lease;
+			int64_t expires_s;     /* from now; -1 = never */
+			const char *problem;   /* for OWN_TAKEN and OWN_LOST */
+			int64_t etcd_lease_id; /* for OWN_HELD; 0 = none */
+		} own;
+
+		struct {
+			bool up;
+			const char *name;	 /* for the status, without secrets */
+			const char *problem;	 /* if it does not answer */
+			struct ip unreached;	 /* a server to which no connection came about */
+			uint16_t unreached_port; /* 0 = there is none */
+		} source;
+
+		struct {
+			uint64_t id;  /* 0 = not known */
+			bool of_node; /* it is that of our Node: a new Node has another one */
+		} store;
+
+		struct {
+			const char *name; /* NULL or "" = none: the name stays */
+			bool used;	  /* some CNI configuration puts pods on it */
+		} bridge;
+
+		/* See core/planner/saved.c. */
+		struct {
+			const struct netconf *conf;
+			const struct lease *leases; /* of all nodes */
+			size_t n;
+			const struct lease *own;
+			const struct ip *given; /* see struct uplink_hints; NULL = none */
+			int64_t expires_s;	/* from now; 0 = it has expired; -1 = never */
+			uint64_t store_id;	/* where it came from */
+			const char *when;	/* it was saved, for the status */
+			const struct offer *const *offers; /* of `leases`; NULL = none */
+			const struct netconf *second;	   /* core/change/change.h; NULL = none */
+			uint32_t pods_mtu_bytes;
+		} saved;
+
+		struct {
+			unsigned kinds; /* that may have changed; 0: it only says who did it */
+			bool uplink;	/* links, addresses or routes of the host changed, too */
+			bool host;	/* addresses of its other links did */
+			const struct culprit *who;	       /* NULL = not known */
+			const struct hostport_news *hostports; /* NULL = none */
+		} notice;
+
+		struct {
+			unsigned kinds;
+		} dump_begin;
+
+		struct {
+			struct object object; /* borrowed for the call */
+		} object;
+
+		struct {
+			int code; /* 0, or why the dump is not complete and cannot be used */
+			const char *problem;
+			const struct devmap *devs;	/* the links, during this dump */
+			const struct culprit *flanneld; /* one that runs here; NULL = none */
+			const struct fw_exemptions *exemptions; /* NULL = not looked for */
+			unsigned enforcers; /* a set of fw_enforcers, with OBJECT_FW_CHAIN */
+			enum nft_doubt policy_doubt;
+			bool hostports_ahead; /* it may show what no notice has told yet */
+		} dump_end;
+
+		struct {
+			const struct reach_peer *peers;
+			size_t n;
+			const struct reach_needs *needs;
+		} measured;
+
+		const struct reach_pods *forward_probe;
+		const struct change_echo *echo;
+
+		struct {
+			size_t n_outside; /* connections to peers with a source outside Network */
+			const char *problem; /* NULL = none */
+		} unbound;
+
+		struct {
+			const char *problem; /* "ended with code 1"; NULL = it has succeeded */
+			const char *data;    /* to publish; NULL = it gives none */
+		} command;
+
+		const struct netpol_news *netpol;
+		const struct uplink_hints *hints;
+		uint64_t ready_node; /* its lease.node */
+
+		struct {
+			const struct op_failure *failures;
+			size_t n_failures;
+		} applied;
+	};
+};
+
+#endif

@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_HOST_H
+#define CORE_PLANNER_HOST_H
+/* Finds conflicts between this host's addresses and the cluster's: a foreign link has an address in
+ * our subnet or in that of a peer, or the public address of a peer.
+ *
+ * All addresses of the host are kept sorted, 24 bytes each. A peer is then looked up in O(log n)
+ * when leases or addresses change.
+ */
+
+#include "base/arena.h"
+#include "base/text.h"
+#include "core/planner/leases.h"
+#include "model/condition.h"
+#include "model/uplink.h"
+
+struct host_addr {
+	struct cidr cidr;
+	uint16_t link; /* in links[] */
+	bool up;
+};
+
+/* A route to a part of Network, not through our links. */
+struct host_inner {
+	struct cidr dst;
+	bool connected; /* to the network of one of the host's addresses */
+};
+
+struct host {
+	struct arena arena;
+	/* Sorted by address; without those of our bridge and of links of the overlay. */
+	struct host_addr *addrs;
+	size_t n;
+	char (*links)[LINK_NAME_SIZE]; /* printable */
+	struct host_inner *inner;      /* the connected ones first */
+	size_t n_inner;
+	uint32_t n_ports; /* of our bridge */
+};
+
+void host_init(struct host *h);
+void host_fini(struct host *h);
+/* `bridge`: the name of ours, "" = none. `networks`: those of both families, to keep the routes
+ * into them; NULL = none. Returns whether anything has changed. */
+bool host_learn(struct host *h, const struct ifaces *f, const char *bridge,
+		const struct cidr *networks);
+
+/* The name of a foreign link that is up and has an address in `subnet`; NULL = none. */
+const char *host_link_in(const struct host *h, const struct cidr *subnet);
+
+/* Adds a line if a foreign link has an address in our own `subnet`. `yields`: our bridge has no
+ * ports, and has left the subnet to that link. */
+void host_note_own(const struct host *h, const struct cidr *subnet, const char *bridge, bool yields,
+		   struct conditions *ret);
+/* Adds a line for each of the first few peers that are in conflict, and says how many more.
+ * `relayed`: a relay leads to a peer that has an address of this host. */
+void host_conditions(const struct host *h, const struct peer *peers, size_t n, bool relayed,
+		     struct conditions *ret);
+
+#endif

@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_LEARNED_H
+#define CORE_PLANNER_LEARNED_H
+/* What events have taught the planner (core/planner/planner.h). */
+
+#include "core/change/change.h"
+#include "core/choose/self.h"
+#include "core/netpol/netpol.h"
+#include "core/planner/event.h"
+#include "core/planner/host.h"
+#include "core/planner/leases.h"
+#include "core/planner/mass_delete.h"
+#include "core/reach/cut_off.h"
+#include "core/want/hostports.h"
+
+/* Which part of `struct learnt` is from the saved state, because the source has not sent it yet. */
+struct saved_use {
+	bool conf, leases, own;
+	bool node_checked; /* it belongs to this node */
+	uint64_t store_id;
+	char when[32];
+	char dropped[240]; /* why the saved state is not used; "" = it is used, or there was none */
+	bool tell_dropped, other_store;
+};
+
+/* Who uses our bridge. If it has no ports, and no CNI configuration names it, another link with our
+ * subnet keeps the traffic (Docker's bridge with --bip, libvirt's): ours then has no address. */
+struct bridge_use {
+	char next[LINK_NAME_SIZE]; /* the name in the CNI configuration; "" = none */
+	bool used;		   /* some CNI configuration names our bridge */
+	bool looked;		   /* its ports are known */
+	struct port_summary ports;
+	uint32_t mtu_bytes;	 /* its own, as last seen */
+	uint32_t pods_mtu_bytes; /* an earlier MTU that its pods still have; 0 = none */
+	uint32_t backend_mtu_bytes, last_backend_mtu_bytes; /* now, and before that */
+	bool yields[IPV__COUNT];
+};
+
+/* What the last round of probes has shown. */
+struct losses {
+	bool all_answer;    /* and there is at least one */
+	size_t n;	    /* ways on which packets get lost */
+	size_t n_answering; /* ways on which some arrive */
+	bool only_ipv6;	    /* see struct status */
+	char how_many[200]; /* the problem, up to its cause; "" = there is none */
+	struct reach_peer first;
+};
+
+struct learnt {
+	bool have_config;
+	struct netconf net;
+	struct cidr disabled[IPV__COUNT]; /* the Network of a family that was turned off */
+	struct change change;
+	bool any_held;		  /* some lease.held may be set */
+	char config_problem[400]; /* why the newest configuration is not used; "" = it is */
+	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
+	uint64_t store_id;	  /* 0 = not known yet */
+
+	bool have_uplink;
+	struct uplink uplink; /* a family without an address keeps the last one */
+	char uplink_problem[240];
+	bool lacks[FAMILY__COUNT]; /* families without an address now */
+	char uplink_lacks[240];	   /* why */
+	struct uplink next;	   /* another uplink, to be used if it is still the choice … */
+	uint64_t next_ms;	   /* … at that time; RESYNC_NEVER = none */
+	uint32_t n_shortcuts;	   /* model/uplink.h */
+	struct host host;
+	/* When to ask for UPDATE_UPLINK: after changes of the uplink, and of other links;
+	 * RESYNC_NEVER = no need. */
+	uint64_t facts_ms, host_ms;
+
+	bool listing; /* a list has begun; its changes count at its end */
+	bool listed;  /* there was a complete list */
+	struct leases leases;
+	size_t n_malformed;
+	struct mass_delete mass_delete;
+	/* The last configuration is that of another network: its leases are ignored. */
+	bool foreign_config;
+
+	bool have_own;
+	struct lease own;
+	char own_problem[240];	/* why we do not hold it; "" = we do */
+	char own_problem6[240]; /* the same for its IPv6 half, beside IPv4 */
+	int64_t own_expires_ms; /* -1 = never */
+
+	bool source_up;
+	uint64_t source_seen_ms; /* while it does not answer: when it last did; 0 = never */
+	char source[128], source_problem[400];
+	struct ip unreached; /* as in EVENT_SOURCE */
+	uint16_t unreached_port;
+	struct ip source_ip;   /* the last `unreached` in Network; unset = none */
+	bool source_is_routed; /* it is no ClusterIP, which DNAT replaces */
+	struct bridge_use bridge;
+	struct hostports_memory hostports;
+	struct netpol netpol;
+	struct self self;
+	struct reach_needs needs;
+	struct losses losses;
+	struct reach_pods pods;
+	struct cut_off cut_off;
+	struct culprit flanneld; /* one that runs on this node; pid 0 = none */
+	uint64_t version;	 /* counts changes of what planner_snapshot() returns */
+	struct saved_use saved;
+};
+
+#endif

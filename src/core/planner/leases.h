@@ -1,0 +1,116 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_LEASES_H
+#define CORE_PLANNER_LEASES_H
+/* The lease table: all leases of the source, sorted by subnet, and which of them are peers.
+ *
+ * Single changes are collected in a short tail, and merged when it is full or somebody reads the
+ * table. So n changes to m leases cost O(n log n + n / LEASES_TAIL * m), not O(n * m).
+ *
+ * A complete list comes as single changes, too, between leases_list_begin() and leases_list_end().
+ * At its end, leases that were not in it are removed. So there is never a second table.
+ */
+
+#include "base/arena.h"
+#include "base/text.h"
+#include "model/condition.h"
+#include "model/lease.h"
+#include "model/uplink.h"
+
+#define LEASES_TAIL 128
+
+struct leases_change {
+	struct peer peer;
+	bool gone;
+};
+
+struct leases {
+	struct arena arena; /* owns peers[] and tail[] */
+	struct peer *peers; /* sorted by lease_cmp(), each key once */
+	size_t n, room;
+	struct leases_change *tail; /* newest last */
+	size_t n_tail;
+	struct arena offer_arena;
+	struct offers offers;
+	size_t tidy_bytes; /* of `offers`, when those of earlier leases were last removed */
+	size_t n_before;   /* leases when the last list began */
+	bool any_gone;	   /* since the last leases_take_new() */
+};
+
+void leases_init(struct leases *t);
+void leases_fini(struct leases *t);
+
+/* If a list begins again before its end, only the second one counts. The end returns how many
+ * leases there were at the beginning. O(n). */
+void leases_list_begin(struct leases *t);
+size_t leases_list_end(struct leases *t);
+/* A complete list at once. Of equal keys the last one counts. `offers` may be NULL. */
+void leases_replace(struct leases *t, const struct lease *leases, const struct offer *const *offers,
+		    size_t n);
+/* Both return whether the table has changed; a renewed lease is no change. O(log n +
+ * LEASES_TAIL). */
+bool leases_put(struct leases *t, const struct lease *l, const struct offer *offer);
+bool leases_gone(struct leases *t, const struct lease *key);
+/* The lease is in the list, but cannot be read: it stays as it was. */
+void leases_same(struct leases *t, const struct lease *key);
+/* Merges the tail. Call it before you read peers[] or n. */
+void leases_settle(struct leases *t);
+
+/* This node, as far as it decides which leases are peers. */
+struct leases_self {
+	const struct netconf *net;
+	const struct netconf *second; /* core/change/change.h; NULL = none */
+	const struct lease *own;      /* NULL = none yet */
+	const struct uplink *uplink;
+	struct mac mac[IPV__COUNT]; /* of our links of the overlay */
+	const struct offer *offer;  /* ours; NULL = none */
+	bool leads6;		    /* netconf_leads6() of the configuration as it was read */
+	struct ip source; /* of the leases; no peer's route may take it. Unset = unknown */
+};
+
+/* Counts leases, not halves. */
+struct leases_verdict {
+	size_t n_ok, n_refused;
+	size_t n_all_refused; /* in the leading family, if it has no peer at all; else 0 */
+	size_t n_overwritten[IPV__COUNT]; /* peers with public-ip-overwrite; these are halves */
+	struct ip key_twin;    /* of a node with our key and an older lease; unset = none */
+	struct ip overwritten; /* this node's IPv4 address, if an operator has set it */
+};
+
+/* Sets the states of all leases, for each family by itself. All nodes must decide alike:
+ *
+ * - PEER_OURS: the lease has our subnet or our public address, in the leading family.
+ * - The main transport leads to a lease that names it, or also hears it. It also leads to a flannel
+ *   with another VNI. During a change, peer.second is set before (core/change/change.h).
+ * - PEER_OTHER: no transport leads there.
+ * - PEER_REFUSED: lease_check() or the backend refuses it; its subnet overlaps ours, or contains
+ *   our address; it has our MAC address, or our public IPv6 address; its public address lies in a
+ *   subnet of pods.
+ * - Of overlapping subnets one stays: the one of the usual length, which is SubnetLen, or that of
+ *   our own subnet where Kubernetes chooses subnets. Else the first in order stays, and of equal
+ *   subnets the oldest.
+ * - Of leases with one key the oldest stays; but of those of one public address the newest.
+ * - Of leases with one MAC address and different public addresses the oldest stays, else the first
+ *   in order: an FDB entry has one destination.
+ *
+ * Adds a line to `notes` for each of the first few refused leases, and says how many more. O(n log
+ * n); takes 12 bytes of `scratch` for each lease, 36 with IPv6. */
+void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
+		  struct conditions *conditions, struct leases_verdict *ret_verdict);
+
+/* The note about one lease that is left out in this family; nothing if it is not known. Judges it
+ * beside each peer, and changes nothing. O(n). */
+void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
+		    bool v6, struct text *note);
+
+/* Copies the peers that are new since the last call, and returns how many. Copies none if there are
+ * more than LEASES_TAIL, or if others are gone: a new one may have the subnet of one of these.
+ * O(n). */
+size_t leases_take_new(struct leases *t, struct arena *a, struct peer **ret);
+
+/* Our lease of an earlier run, for its MAC address; NULL = none. `node` finds it if leases
+ * belong to Nodes, because public-ip-overwrite may have changed its address; else
+ * `public_ip` does. O(n). */
+const struct lease *leases_find_earlier(struct leases *t, uint64_t node,
+					const struct ip *public_ip);
+
+#endif

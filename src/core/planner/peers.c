@@ -1,0 +1,542 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides which leases are peers, and which transport leads to each (core/planner/leases.h). */
+#include <stdlib.h>
+
+#include "backend/backend.h"
+#include "core/planner/leases.h"
+
+#define NAMED_MAX 4 /* refused peers that get a condition each; the others are counted */
+
+struct judge {
+	struct leases *t;
+	const struct leases_self *self;
+	struct arena *scratch;
+	struct conditions *conditions;
+	bool v6;		  /* the family that is judged */
+	size_t n_refused;	  /* halves */
+	size_t n_shared;	  /* leases with our public address but not our subnet */
+	const struct lease *twin; /* the oldest one of another node with our key */
+	bool encrypted, relays;	  /* either transport */
+};
+
+static bool is_ok(const struct judge *j, const struct peer *p)
+{
+	return p->state[j->v6] == PEER_OK;
+}
+
+static const struct ip *self_ip(const struct leases_self *self)
+{
+	return &self->uplink->public_ip[self->leads6];
+}
+
+static void leave_out(struct judge *j, struct peer *p, enum condition_id id, const char *why)
+{
+	const struct lease_half *half = &p->lease.half[j->v6];
+	char subnet[CIDR_STRLEN], public_ip[IP_STRLEN];
+	struct condition *c;
+
+	p->state[j->v6] = PEER_REFUSED;
+	if (j->n_refused++ >= NAMED_MAX)
+		return;
+	c = conditions_add(j->conditions, id, "peer %s at %s is left out: %s",
+			   cidr_format(&half->subnet, subnet),
+			   ip_format(&half->public_ip, public_ip), why);
+	c->peer = half->public_ip;
+}
+
+static void refuse(struct judge *j, struct peer *p, const char *why)
+{
+	leave_out(j, p, CONDITION_PEER_LEFT_OUT, why);
+}
+
+static void refuse_for(struct judge *j, struct peer *p, const char *what, const struct lease *other)
+{
+	const struct lease_half *half = &other->half[j->v6];
+	char why[200], subnet[CIDR_STRLEN], public_ip[IP_STRLEN];
+	struct text t = TEXT(why);
+
+	text_add(&t, "%s %s at %s", what, cidr_format(&half->subnet, subnet),
+		 ip_format(&half->public_ip, public_ip));
+	/* A node with two leases is reached by the other one. */
+	if (ip_eq(&half->public_ip, &p->lease.half[j->v6].public_ip))
+		leave_out(j, p, CONDITION_LEASE_DUPLICATE, why);
+	else
+		refuse(j, p, why);
+}
+
+/* The configuration of the transport that leads to it; NULL = none does. */
+static const struct netconf *transport_of(const struct judge *j, struct peer *p)
+{
+	const struct netconf *net = j->self->net;
+	const struct lease *l = &p->lease;
+
+	if (!j->self->second)
+		p->needs_second = p->second = p->both = p->withheld = false;
+	if (p->second || p->withheld)
+		return p->withheld ? NULL : j->self->second;
+	return backend_is_heard(net, l) ||
+			       (backend_is_alike(l->backend, net->backend) && !l->changes)
+		       ? net
+		       : NULL;
+}
+
+/* Nodes behind one NAT publish one address. Nodes of two homes may have the same private one. */
+static bool may_share_address(const struct judge *j, const struct peer *p)
+{
+	const struct ip local = offer_local(&offers_at(&j->t->offers, p->offer)->half[IPV4]);
+	const struct leases_self *self = j->self;
+
+	return j->encrypted && p->lease.node && !self->leads6 &&
+	       (j->relays || (self->own && self->own->half[IPV4].overwritten) ||
+		(ip_is_set(&local) && !ip_eq(&local, &self->uplink->ip[IPV4])));
+}
+
+/* Is the whole lease ours, or of another backend? The leading family decides. */
+static bool judge_whole(struct judge *j, const struct peer *p, const struct netconf *net,
+			enum peer_state *ret)
+{
+	const struct lease *l = &p->lease;
+	const struct leases_self *self = j->self;
+	const struct lease_half *half = &l->half[self->leads6];
+	const struct ip *ip = self_ip(self);
+	struct cidr own = {0};
+
+	if (self->own)
+		own = self->own->half[self->leads6].subnet;
+	if (cidr_is_set(&own) && cidr_eq(&own, &half->subnet)) {
+		*ret = PEER_OURS;
+	} else if (!net || !net->enabled[j->v6]) {
+		*ret = PEER_OTHER;
+	} else if (ip_is_set(ip) && ip_eq(ip, &half->public_ip) && !may_share_address(j, p)) {
+		*ret = PEER_OURS;
+		j->n_shared += j->v6 == self->leads6;
+	} else {
+		return false;
+	}
+	return true;
+}
+
+static const struct wg_key *key_of(const struct judge *j, const struct peer *p)
+{
+	return &offers_at(&j->t->offers, p->offer)->half[j->v6].key;
+}
+
+static int check_peer(const struct judge *j, const struct peer *p, const struct netconf *net,
+		      struct err *err)
+{
+	const struct offer *offer = offers_at(&j->t->offers, p->offer);
+	const int r = lease_check(&p->lease, j->v6, net, err);
+
+	return r < 0 ? r
+		     : backend_check_peer(net, j->self->uplink, &p->lease.half[j->v6],
+					  &offer->half[j->v6], j->v6, err);
+}
+
+static bool has_our_key(const struct judge *j, const struct peer *p)
+{
+	return p->offer && j->self->offer && wg_key_is_set(key_of(j, p)) &&
+	       wg_key_eq(key_of(j, p), &j->self->offer->half[j->v6].key);
+}
+
+static void judge_alone(struct judge *j, struct peer *p)
+{
+	const struct leases_self *self = j->self;
+	const struct lease *own = self->own;
+	const struct mac *mac = &self->mac[j->v6];
+	const struct lease_half *half = &p->lease.half[j->v6];
+	const struct netconf *net = transport_of(j, p);
+	struct cidr own_subnet = {0};
+	enum peer_state state;
+	struct err err;
+
+	if (own)
+		own_subnet = own->half[j->v6].subnet;
+	if (judge_whole(j, p, net, &state)) {
+		p->state[j->v6] = state;
+		return;
+	}
+	if (!cidr_is_set(&half->subnet)) {
+		p->state[j->v6] = PEER_ABSENT;
+	} else if (check_peer(j, p, net, &err) < 0) {
+		/* That may be why the configuration was changed. */
+		if (p->second)
+			p->state[j->v6] = PEER_OTHER;
+		else
+			refuse(j, p, err.text);
+	} else if (cidr_is_set(&own_subnet) && cidr_overlaps(&own_subnet, &half->subnet)) {
+		refuse_for(j, p, "its subnet overlaps this node's", own);
+	} else if (cidr_contains(&half->subnet, &self->uplink->public_ip[j->v6])) {
+		/* Its route would replace the one to the uplink's own network. */
+		refuse(j, p, "its subnet contains this node's address");
+	} else if (cidr_contains(&half->subnet, &self->source)) {
+		refuse(j, p, "its subnet contains the address of etcd or the API server");
+	} else if (cidr_is_set(&own_subnet) && cidr_contains(&own_subnet, &half->public_ip)) {
+		refuse_for(j, p,
+			   j->v6 ? "its PublicIPv6 lies in this node's subnet"
+				 : "its PublicIP lies in this node's subnet",
+			   own);
+	} else if (mac_is_set(mac) && mac_eq(mac, &half->mac)) {
+		refuse(j, p, "its VtepMAC is this node's, too");
+	} else if (has_our_key(j, p)) {
+		refuse(j, p, "its PublicKey is this node's, too. On that node: loden rotate-key");
+		if (!j->twin || p->lease.since < j->twin->since)
+			j->twin = &p->lease;
+	} else if (j->v6 && ip_eq(&self->uplink->public_ip[IPV6], &half->public_ip)) {
+		refuse(j, p, "its PublicIPv6 is this node's, too");
+	} else {
+		p->state[j->v6] = PEER_OK;
+	}
+}
+
+/* The sorts are of pointers, because the agent takes most memory while it judges. */
+static int by_place(const struct peer *a, const struct peer *b)
+{
+	return (a > b) - (a < b);
+}
+
+static int by_subnet6(const void *a, const void *b)
+{
+	const struct peer *x = *(struct peer *const *)a, *y = *(struct peer *const *)b;
+	int c = cidr_cmp(&x->lease.half[IPV6].subnet, &y->lease.half[IPV6].subnet);
+
+	return c ? c : by_place(x, y);
+}
+
+/* NULL for IPv4: the table itself has that order. */
+static struct peer **sort_by_subnet(const struct judge *j)
+{
+	struct peer **all;
+
+	if (!j->v6)
+		return NULL;
+	all = arena_array(j->scratch, struct peer *, j->t->n);
+	for (size_t i = 0; i < j->t->n; i++)
+		all[i] = &j->t->peers[i];
+	qsort(all, j->t->n, sizeof(struct peer *), by_subnet6);
+	return all;
+}
+
+static struct peer *nth(const struct judge *j, struct peer *const *order, size_t i)
+{
+	return order ? order[i] : &j->t->peers[i];
+}
+
+/* The usual length of a subnet: as configured, or that of our own. */
+static uint32_t usual_len(const struct judge *j)
+{
+	const struct leases_self *self = j->self;
+
+	if (self->net->given)
+		return self->own ? self->own->half[j->v6].subnet.len : 0;
+	return self->net->subnet_len[j->v6];
+}
+
+/* Two subnets are either disjoint, or one contains the other. In sorted order the outer one comes
+ * first, so two passes find every overlap: backwards for those that contain a subnet of the usual
+ * length, forwards for the others. */
+static void judge_overlaps(struct judge *j)
+{
+	const uint32_t len = usual_len(j);
+	struct peer *const *order = sort_by_subnet(j);
+	const struct lease *inner = NULL;
+	struct peer *outer = NULL;
+
+	for (size_t i = j->t->n; i-- > 0;) {
+		struct peer *p = nth(j, order, i);
+		struct cidr subnet = p->lease.half[j->v6].subnet, other;
+
+		if (!is_ok(j, p))
+			continue;
+		if (subnet.len == len) {
+			inner = &p->lease;
+		} else if (inner) {
+			other = inner->half[j->v6].subnet;
+			if (cidr_overlaps(&subnet, &other))
+				refuse_for(j, p, "its subnet overlaps", inner);
+		}
+	}
+	for (size_t i = 0; i < j->t->n; i++) {
+		struct peer *p = nth(j, order, i);
+		struct cidr subnet = p->lease.half[j->v6].subnet, other = {0};
+
+		if (!is_ok(j, p))
+			continue;
+		if (outer)
+			other = outer->lease.half[j->v6].subnet;
+		if (!outer || !cidr_overlaps(&other, &subnet)) {
+			outer = p;
+			continue;
+		}
+		if (cidr_eq(&other, &subnet) && p->lease.since < outer->lease.since) {
+			refuse_for(j, outer, "its subnet overlaps", &p->lease);
+			outer = p;
+		} else {
+			refuse_for(j, p, "its subnet overlaps", &outer->lease);
+		}
+	}
+}
+
+/* The last peer whose subnet begins at `ip` or before it. */
+static const struct peer *find_before(const struct judge *j, const struct peer *const *peers,
+				      size_t n, const struct ip *ip)
+{
+	size_t low = 0;
+
+	while (low < n) {
+		size_t mid = low + (n - low) / 2;
+		struct ip first = peers[mid]->lease.half[j->v6].subnet.ip;
+
+		if (ip_cmp(&first, ip) <= 0)
+			low = mid + 1;
+		else
+			n = mid;
+	}
+	return low ? peers[low - 1] : NULL;
+}
+
+/* Refuses peers whose public address belongs to a pod: packets to it would enter
+ * the overlay again. */
+static void judge_addresses(struct judge *j)
+{
+	const struct cidr *network = &j->self->net->network[j->v6];
+	const struct peer **ok = arena_array(j->scratch, const struct peer *, j->t->n);
+	struct peer *const *order = sort_by_subnet(j);
+	size_t n = 0;
+
+	for (size_t i = 0; i < j->t->n; i++) {
+		struct peer *p = nth(j, order, i);
+
+		if (is_ok(j, p))
+			ok[n++] = p;
+	}
+	for (size_t i = 0; i < j->t->n; i++) {
+		struct peer *p = &j->t->peers[i];
+		struct ip ip = p->lease.half[j->v6].public_ip;
+		const struct peer *holder = NULL;
+		struct cidr subnet;
+
+		if (is_ok(j, p) && cidr_contains(network, &ip))
+			holder = find_before(j, ok, n, &ip);
+		if (!holder)
+			continue;
+		subnet = holder->lease.half[j->v6].subnet;
+		if (cidr_contains(&subnet, &ip))
+			refuse_for(j, p, j->v6 ? "its PublicIPv6 lies in" : "its PublicIP lies in",
+				   &holder->lease);
+	}
+}
+
+/* A backend tells nodes apart by their MAC addresses, or by their keys. */
+static int identity_cmp(const struct judge *j, const struct peer *x, const struct peer *y)
+{
+	const int c = mac_cmp(&x->lease.half[j->v6].mac, &y->lease.half[j->v6].mac);
+
+	return c ? c : wg_key_cmp(key_of(j, x), key_of(j, y));
+}
+
+static int by_identity(const void *a, const void *b, void *j)
+{
+	const struct peer *x = *(struct peer *const *)a, *y = *(struct peer *const *)b;
+	int c = identity_cmp(j, x, y);
+
+	if (c == 0)
+		c = (x->lease.since > y->lease.since) - (x->lease.since < y->lease.since);
+	return c ? c : by_place(x, y);
+}
+
+static void judge_identities(struct judge *j)
+{
+	struct peer **all = arena_array(j->scratch, struct peer *, j->t->n), *stays = NULL;
+	size_t n = 0;
+
+	for (size_t i = 0; i < j->t->n; i++) {
+		struct peer *p = &j->t->peers[i];
+
+		if (is_ok(j, p) &&
+		    (mac_is_set(&p->lease.half[j->v6].mac) || wg_key_is_set(key_of(j, p))))
+			all[n++] = p;
+	}
+	qsort_r(all, n, sizeof(struct peer *), by_identity, j);
+	for (size_t i = 0; i < n; i++) {
+		const struct lease_half *half = &all[i]->lease.half[j->v6];
+		const bool keyed = !mac_is_set(&half->mac);
+
+		if (!stays || identity_cmp(j, stays, all[i]) != 0) {
+			stays = all[i];
+		} else if (!ip_eq(&stays->lease.half[j->v6].public_ip, &half->public_ip)) {
+			refuse_for(
+				j, all[i],
+				keyed ? "it needs loden rotate-key: its PublicKey is also that of"
+				      : "its VtepMAC is also that of",
+				&stays->lease);
+		} else if (keyed) {
+			refuse_for(j, stays, "the node with its key has a newer lease,",
+				   &all[i]->lease);
+			stays = all[i];
+		}
+	}
+}
+
+static void judge_family(struct judge *j, bool v6)
+{
+	j->v6 = v6;
+	if (!j->self->net->enabled[v6]) {
+		for (size_t i = 0; i < j->t->n; i++)
+			j->t->peers[i].state[j->v6] = PEER_ABSENT;
+		return;
+	}
+	for (size_t i = 0; i < j->t->n; i++)
+		judge_alone(j, &j->t->peers[i]);
+	judge_overlaps(j);
+	judge_addresses(j);
+	judge_identities(j);
+}
+
+/* Nodes that publish another backend or VNI than this one. */
+enum stranger {
+	STRANGER_LEFT_OUT,
+	STRANGER_AHEAD, /* it also hears our backend */
+	STRANGER_VNI,	/* flannel does not look at it, so nobody else says why they are silent */
+	STRANGER__COUNT,
+};
+
+static enum stranger stranger_of(const struct leases_self *self, const struct peer *p)
+{
+	if (p->state[self->leads6] == PEER_OTHER)
+		return STRANGER_LEFT_OUT;
+	if (p->state[self->leads6] != PEER_OK || self->second ||
+	    backend_is_named(self->net, &p->lease))
+		return STRANGER__COUNT;
+	return p->lease.changes ? STRANGER_AHEAD : STRANGER_VNI;
+}
+
+static void note_stranger(const struct leases_self *self, enum stranger which, size_t n,
+			  const struct lease *first, struct conditions *conditions)
+{
+	const char *ours = backend_name(self->net->backend), *more = n > 1 ? " and others" : "";
+	char node[IP_STRLEN], subnet[CIDR_STRLEN];
+	struct condition *c;
+
+	ip_format(&first->half[self->leads6].public_ip, node);
+	cidr_format(&first->half[self->leads6].subnet, subnet);
+	if (which == STRANGER_LEFT_OUT) {
+		c = conditions_add(
+			conditions, CONDITION_PEER_BACKEND_DIFFERS,
+			"%zu node(s) have another BackendType than %s and are left out: %s", n,
+			ours, subnet);
+	} else if (which == STRANGER_AHEAD) {
+		c = conditions_add(conditions, CONDITION_CHANGE_IN_PROGRESS,
+				   "%zu node(s) are in a change, and keep %s for this one: %s%s", n,
+				   ours, node, more);
+	} else {
+		c = conditions_add(
+			conditions, CONDITION_PEER_VNI_DIFFERS,
+			"%zu node(s) do not use the VNI %u of this node: %s%s. Packets get there "
+			"only while that node still has this VNI, too. flanneld reads the "
+			"configuration only when it starts",
+			n, backend_transport(self->net).vni, node, more);
+		condition_advise(c, "restart it there");
+	}
+	c->peer = first->half[self->leads6].public_ip;
+}
+
+static void note_strangers(const struct leases *t, const struct leases_self *self,
+			   struct conditions *conditions)
+{
+	const struct lease *first[STRANGER__COUNT + 1];
+	size_t n[STRANGER__COUNT + 1] = {0};
+
+	for (size_t i = 0; i < t->n; i++) {
+		const enum stranger which = stranger_of(self, &t->peers[i]);
+
+		if (!n[which]++)
+			first[which] = &t->peers[i].lease;
+	}
+	for (enum stranger which = 0; which < STRANGER__COUNT; which++) {
+		if (n[which])
+			note_stranger(self, which, n[which], first[which], conditions);
+	}
+}
+
+static struct judge judge_of(struct leases *t, const struct leases_self *self,
+			     struct arena *scratch, struct conditions *conditions)
+{
+	const bool by_second = self->second && backend_transport(self->second).encrypted;
+	const struct transport transport = backend_transport(by_second ? self->second : self->net);
+
+	return (struct judge){.t = t,
+			      .self = self,
+			      .scratch = scratch,
+			      .conditions = conditions,
+			      .encrypted = transport.encrypted,
+			      .relays = ip_is_set(&transport.relay)};
+}
+
+void leases_judge(struct leases *t, const struct leases_self *self, struct arena *scratch,
+		  struct conditions *conditions, struct leases_verdict *ret_verdict)
+{
+	struct judge j = judge_of(t, self, scratch, conditions);
+	struct leases_verdict v = {0};
+	bool has_peer = false;
+	char public_ip[IP_STRLEN];
+
+	leases_settle(t);
+	judge_family(&j, false);
+	judge_family(&j, true);
+	if (j.n_refused > NAMED_MAX)
+		conditions_add(conditions, CONDITION_PEER_LEFT_OUT, "%zu more peers are left out",
+			       j.n_refused - NAMED_MAX);
+	if (j.n_shared)
+		conditions_add(
+			conditions, CONDITION_LEASE_DUPLICATE,
+			"%zu other lease(s) have this node's public address %s: they are old "
+			"leases of this node, or another node has the same address (see "
+			"--public-ip)",
+			j.n_shared, ip_format(self_ip(self), public_ip));
+	note_strangers(t, self, conditions);
+	for (size_t i = 0; i < t->n; i++) {
+		const struct peer *p = &t->peers[i];
+
+		v.n_ok += p->state[IPV4] == PEER_OK || p->state[IPV6] == PEER_OK;
+		for (int v6 = 0; v6 < IPV__COUNT; v6++)
+			v.n_overwritten[v6] +=
+				p->state[v6] == PEER_OK && p->lease.half[v6].overwritten;
+		v.n_refused += p->state[IPV4] == PEER_REFUSED || p->state[IPV6] == PEER_REFUSED;
+		v.n_all_refused += p->state[self->leads6] == PEER_REFUSED;
+		if (j.twin && p->state[self->leads6] == PEER_OURS && j.twin->since < p->lease.since)
+			v.key_twin = j.twin->half[self->leads6].public_ip;
+		if (self->own && p->lease.half[IPV4].overwritten &&
+		    cidr_eq(&p->lease.half[IPV4].subnet, &self->own->half[IPV4].subnet))
+			v.overwritten = p->lease.half[IPV4].public_ip;
+		has_peer |= p->state[self->leads6] == PEER_OK;
+	}
+	if (has_peer)
+		v.n_all_refused = 0;
+	*ret_verdict = v;
+}
+
+void leases_explain(const struct leases *t, const struct leases_self *self, const struct peer *p,
+		    bool v6, struct text *note)
+{
+	_cleanup_(arena_fini) struct arena scratch = {0};
+	_cleanup_(conditions_clear) struct conditions found = {0};
+
+	if (p->state[v6] == PEER_OTHER) {
+		note_stranger(self, STRANGER_LEFT_OUT, 1, &p->lease, &found);
+		conditions_format(&found, note);
+		return;
+	}
+	for (const struct peer *other = t->peers; other < t->peers + t->n && !note->len; other++) {
+		struct peer two[] = {*MIN(p, other), *MAX(p, other)};
+		struct leases pair = {.peers = two, .n = 1 + (other != p), .offers = t->offers};
+		struct judge j = judge_of(&pair, self, &scratch, &found);
+
+		if (other != p && other->state[v6] != PEER_OK)
+			continue;
+		judge_family(&j, v6);
+		if (two[other < p].state[v6] == PEER_REFUSED)
+			conditions_format(&found, note);
+		conditions_clear(&found);
+		arena_reset(&scratch);
+	}
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_PLANNER_H
+#define CORE_PLANNER_PLANNER_H
+/* What the planner remembers between two steps. Private to the files that it names below, and to
+ * step.c and core/reconcile/converge.c. */
+
+#include "base/arena.h"
+#include "core/planner/commands.h"
+#include "core/planner/fw_takeover.h"
+#include "core/planner/learned.h"
+#include "core/planner/step.h"
+#include "core/planner/wg_health.h"
+#include "core/reach/doubt.h"
+#include "core/reconcile/adopt.h"
+#include "core/reconcile/contest.h"
+#include "core/reconcile/converge.h"
+#include "core/reconcile/repairs.h"
+#include "core/reconcile/resync.h"
+#include "core/reconcile/retry.h"
+#include "core/want/carry.h"
+#include "core/want/guard.h"
+#include "core/want/leak_guard.h"
+
+/* Objects that can disappear with a link or an address. The kernel does not
+ * announce all of them. */
+#define LINK_FALLOUT                                                                     \
+	(OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_SYSCTL) | OBJECT_BIT(OBJECT_ADDR) | \
+	 OBJECT_BIT(OBJECT_PORT) | (OBJECT_PEER_KINDS & ~OBJECT_NFT_KINDS))
+
+/* What follows from `struct learnt`. */
+struct wanted {
+	struct arena arena;
+	struct netstate state;
+	bool stale; /* build it again before the next dump */
+	struct adopt rule;
+	struct adopt urgent; /* the same while the list of leases may be incomplete */
+	struct leases_verdict verdict;
+	struct conditions conditions; /* peers that are left out */
+	struct leak_guard_layout leak_guard;
+	bool spread;
+	size_t n_unknown_senders[IPV__COUNT]; /* nodes with public-ip-overwrite */
+	/* Of our links; unset = not chosen yet. Decided: a dump has shown whether there was a link
+	 * whose MAC address we keep. By planner_mac_role(). */
+	struct mac mac[DEV__COUNT];
+	bool mac_decided[DEV__COUNT];
+	struct offer offer;	 /* of this node, as far as it is known */
+	enum netpol_mode plugin; /* netpol_for_plugin() */
+	uint64_t generation;
+};
+
+struct planner {
+	struct arena arena; /* owns the planner */
+	struct planner_conf conf;
+	uint64_t random;
+	uint64_t now_ms, started_ms;
+	struct learnt learnt;
+	struct wanted wanted;
+	struct resync resync;
+	enum pass_state pass_state;
+	struct pass pass;
+	/* Objects that the kernel refused: those that the node needs, those of IPv6 beside IPv4,
+	 * and those that we can do without. */
+	struct retry retry, retry6, tolerated;
+	struct contest contest;
+	struct wg_health wg_health;
+	struct fw_takeover fw_takeover;
+	struct carry carry;
+	unsigned enforcers;	   /* a set of fw_enforcers */
+	struct commands *commands; /* NULL = the source has named no backend with commands */
+	struct backoff dump_backoff;
+	char dump_problem[240];
+
+	/* Kinds of which something new is wanted, or was applied, and no dump has shown yet that it
+	 * is right; and kinds of which the last dump showed differences that have to wait. The
+	 * state is verified when both are empty. */
+	unsigned changed, bad[FAMILY__COUNT];
+	/* Something is wrong: more than a new peer that is being set up. */
+	bool fault[FAMILY__COUNT];
+	/* The last time that the state was verified; IPv6 beside IPv4 does not count. */
+	uint64_t verified_generation, verified_ms;
+	unsigned main_lacks; /* kinds in which the main transport is not set up, in a change */
+	bool stood6;	     /* IPv6 beside IPv4 has been verified since it is enabled */
+	bool swept;	     /* no links of an earlier configuration are left */
+	size_t n_bad_peers[FAMILY__COUNT][OBJECT__COUNT];
+	char difference[OP_STRLEN]; /* the first one in the last dump that showed any */
+
+	/* Packets that the port guard has dropped, and when their number last grew. */
+	struct guard_count {
+		bool seen;
+		uint64_t n_dropped, more_ms;
+	} guard[GUARD__COUNT][IPV__COUNT],
+		clear[IPV__COUNT]; /* the same of the leak guard's chain "in" */
+
+	/* Of LEAK_GUARD_KINDS, those whose last dump showed the leak guard; and the packets that it
+	 * has held back. The kernel's counter begins anew when a chain is written. */
+	unsigned sealed;
+	uint64_t sealed_ms; /* since when, if that came with a change */
+	uint64_t n_held_back, leak_guard_counters[LEAK_GUARD__COUNT][IPV__COUNT];
+
+	struct doubt input_doubt, forward_doubt;
+	/* What the last dump of each has shown. */
+	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
+
+	/* Of the last foreign address on the bridge, while that or a pod in it is there. */
+	struct cidr foreign_subnet;
+
+	struct claim published;
+	uint64_t n_repairs, n_sweeps, n_audits, n_uplinks;
+	struct repairs repairs;
+	struct repair recent[STATUS_REPAIRS_MAX]; /* a ring */
+	size_t n_recent;			  /* since the start */
+
+	uint64_t reported_hash; /* of status_judge(), at the last UPDATE_STATUS */
+};
+
+/* planner.c */
+uint64_t planner_random(struct planner *pl);
+/* The leading family, and our public address in it. */
+enum ip_family planner_leader(const struct planner *pl);
+const struct ip *planner_leading_ip(const struct planner *pl, const struct uplink *u);
+/* Is the MTU of an overlay in IPv6 large enough for IPv6? */
+bool planner_has_room6(const struct planner *pl);
+/* The configuration, with only those families enabled that have an uplink and a subnet. */
+void planner_net(const struct planner *pl, struct netconf *ret);
+/* The same of the second transport; false = there is none. */
+bool planner_second(const struct planner *pl, struct netconf *ret);
+/* The links of both transports have one MAC address: flanneld does not look at the VNI in a lease,
+ * and sends to the new address with its old VNI. */
+enum dev planner_mac_role(enum dev dev);
+/* Unset = no transport has links with one. */
+struct mac planner_mac(const struct planner *pl, bool v6);
+/* The kinds of objects that we keep in the present phase. */
+unsigned planner_kinds(const struct planner *pl);
+/* Something new is wanted of these kinds. The second one also looks at the kernel at once. */
+void planner_changed(struct planner *pl, unsigned kinds);
+void planner_change_now(struct planner *pl, unsigned kinds);
+/* A lease, or the way to a peer, has changed. More may follow, so the look waits a moment. */
+void planner_lease_changed(struct planner *pl);
+/* If the lease source is unreachable at an address in Network, our own routes or rules may be the
+ * cause. From then on they leave that address alone. */
+void planner_exempt_source(struct planner *pl);
+/* Is the leak guard wanted? */
+bool planner_has_leak_guard(const struct planner *pl);
+/* The host's addresses or the peers have changed: notes conflicts between them again. */
+void planner_note_host(struct planner *pl);
+
+/* want/bridge_choose.c: gives our bridge the name in the CNI configuration once it has no ports,
+ * and decides whether it yields to another link. */
+void bridge_choose(struct planner *pl);
+/* Pods on one bridge lose large packets unless their interfaces have one MTU. So whatever changes
+ * the MTU, new pods get the old one while old pods run. Returns whether subnet.env changes. */
+bool bridge_choose_mtu(struct planner *pl);
+/* Have pods got two MTUs from subnet.env, because they started while it changed? */
+bool bridge_choose_has_two_mtus(const struct planner *pl);
+
+/* saved.c: starts from the saved state; drops it if it belongs to another node (once the uplink is
+ * known) or to another store. */
+void saved_start(struct planner *pl, const struct event *ev);
+void saved_check_node(struct planner *pl);
+void saved_check_store(struct planner *pl, uint64_t id, bool of_node);
+
+/* wanted.c: first decides which leases are peers; then builds the wanted state, or only the part of
+ * it that belongs to peers that are new since the last call. */
+void wanted_judge(struct planner *pl);
+void wanted_explain(struct planner *pl, const struct peer *p, bool v6,
+		    struct text *t); /* leases.h */
+void wanted_build(struct planner *pl);
+void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret);
+/* Finds the layout of the leak guard again. Returns whether it has changed. */
+bool wanted_leak_guard(struct planner *pl);
+/* Wants the tables for policies anew, if that is due. */
+void wanted_netpol(struct planner *pl);
+/* Decides whether our firewall replaces flannel's. */
+void wanted_fw_takeover(struct planner *pl);
+
+/* publish.c */
+void publish_lease(struct planner *pl, struct update *ret);
+
+/* seen.c: learns from an object of a dump, before it is compared. */
+void seen_object(struct planner *pl, const struct object *have);
+
+/* core/status has planner_status(), planner_facts() and planner_node_of().
+ * status_judge() adds the conditions that are checked after each event. All that make the node
+ * unready are among them. */
+void status_judge(const struct planner *pl, struct conditions *ret);
+void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
+		   struct losses *ret);
+
+#endif

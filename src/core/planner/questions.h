@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_QUESTIONS_H
+#define CORE_PLANNER_QUESTIONS_H
+/* What others may ask the planner. What is borrowed is valid until the next step(). */
+
+#include "core/choose/uplink.h"
+#include "core/planner/event.h"
+
+struct adopt;
+struct planner;
+struct netpol;
+struct peer;
+
+/* A start goes through these phases; with a saved state the first one is PHASE_RUN, once there is
+ * an uplink. Objects that a phase does not keep yet stay as an earlier run or flannel left them, so
+ * pods keep their network. */
+enum phase {
+	PHASE_WAIT_CONFIG, /* for the configuration; keeps nothing */
+	PHASE_WAIT_UPLINK, /* for an interface to other nodes; keeps nothing */
+	PHASE_WAIT_LEASES, /* for a complete list of leases; keeps nothing */
+	PHASE_WAIT_LEASE,  /* for our own; keeps the links whose MAC addresses are part of it */
+	PHASE_RUN,	   /* keeps everything */
+	PHASE__COUNT,
+};
+
+enum phase planner_phase(const struct planner *pl);
+void planner_status(const struct planner *pl, uint64_t now_ms, struct status *ret);
+/* A subnet on the bridge that other nodes do not route here; unset = none. */
+struct cidr planner_foreign_subnet(const struct planner *pl);
+/* For doctor. A fact is "none" if there is nothing to say. */
+void planner_facts(const struct planner *pl, uint64_t now_ms, struct text *facts);
+/* Which node has this address, as facts (backend/node_of.h). NULL: the peers. */
+void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts);
+/* The wanted state. */
+const struct netstate *planner_want(const struct planner *pl);
+/* Which of the objects that are not wanted may be deleted now; NULL = none, because the list of
+ * leases may be incomplete. */
+const struct adopt *planner_sweep(const struct planner *pl);
+/* The name of the link for each role, as soon as it is known; "" = none. */
+void planner_names(const struct planner *pl, char ret_names[DEV__COUNT][LINK_NAME_SIZE]);
+/* The configuration in use, or the last one; NULL = there was none. */
+const struct netconf *planner_config(const struct planner *pl);
+/* That of the transport with links of this kind, also during a change; NULL = none has any. */
+const struct netconf *planner_config_of(const struct planner *pl, enum link_kind kind);
+/* That of the transport which leads to most peers. */
+void planner_busiest(const struct planner *pl, struct netconf *ret);
+/* Does a change wait for EVENT_ECHO? */
+bool planner_is_asking(const struct planner *pl);
+/* Is it from the source? Then only a restart brings a backend with a thread or commands. */
+bool planner_backend_stays(const struct planner *pl);
+/* As uplink_choose(), with what the planner knows about this node's addresses. `flags` has only
+ * what the flags say, and `pods`. `net` NULL = no configuration is known yet. */
+int planner_choose_uplink(const struct planner *pl, const struct netconf *net,
+			  const struct uplink_flags *flags, const struct ifaces *ifaces,
+			  struct uplink *ret, struct err *err);
+/* The bridge, if it has pods whose packets of this family Loden routes; else NULL. */
+const char *planner_pods_bridge(const struct planner *pl, bool v6);
+/* A hash of the notes on foreign chains that may drop what this node forwards. */
+uint64_t planner_firewall_notes(const struct planner *pl);
+/* Is nothing being set up or repaired, but for new peers? */
+bool planner_is_verified(const struct planner *pl);
+/* The nodes whose readiness decides whether this one is cut off (core/reach/cut_off.h). */
+size_t planner_reference_nodes(const struct planner *pl, uint64_t ret[REACH_PEERS]);
+/* Why the last configuration was refused; "" = it was not. */
+const char *planner_config_problem(const struct planner *pl);
+/* The uplink in use, or the last one; NULL = there was none. */
+const struct uplink *planner_uplink(const struct planner *pl);
+/* This node's lease; NULL = it has none. */
+const struct lease *planner_own(const struct planner *pl);
+/* Did our bridge have ports in the last dump? */
+bool planner_has_pods(const struct planner *pl);
+/* Does the second transport or a held peer (core/change/change.h) depend on the host's routes? */
+bool planner_second_by_routes(const struct planner *pl);
+/* Must a dump look for links that an earlier configuration left? */
+bool planner_seeks_leftovers(const struct planner *pl);
+/* And for the routes of this family, which was turned off? */
+bool planner_sweeps_family(const struct planner *pl, bool v6);
+/* The cluster's networks, IPv4 and IPv6; unset = none, or not known yet. */
+void planner_networks(const struct planner *pl, struct cidr ret_networks[2]);
+/* How packets of peers come to this node; port 0 = not known yet. */
+void planner_arrival(const struct planner *pl, struct fw_arrival *ret);
+
+/* For the questions of core/netpol/netpol.h. It lives as long as the planner. */
+struct netpol *planner_netpol(struct planner *pl);
+
+/* What this node publishes. */
+const struct claim *planner_claim(const struct planner *pl);
+
+/* What the saved state holds. */
+struct planner_snapshot {
+	const struct netconf *conf;
+	const struct netconf *second; /* core/change/change.h; NULL = none */
+	uint32_t pods_mtu_bytes;      /* see struct bridge_use */
+	const struct peer *peers;     /* core/planner/leases.h */
+	size_t n;
+	const struct offers *offers;
+	const struct lease *own;
+	const struct ip *given; /* see struct uplink_hints */
+	int64_t own_expires_ms; /* -1 = never */
+};
+
+/* Changes with it; 0 = there is nothing complete to save now. O(1). */
+uint64_t planner_snapshot_version(const struct planner *pl);
+/* Only if the version is not 0. */
+void planner_snapshot(struct planner *pl, struct planner_snapshot *ret);
+
+#endif

@@ -1,0 +1,744 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/planner/step.h"
+
+#include <string.h>
+
+#include "backend/backend.h"
+#include "core/planner/planner.h"
+
+#define UPLINK_STABLE_MS 3000 /* a link that is restarted is back by then */
+/* kube-proxy in IPVS mode adds an address for each Service, one by one: wait for more. */
+#define HOST_MS		 1000
+
+/* Stores a problem as one line, also if it has several. */
+static void say(char *field, size_t size_bytes, const char *problem, const char *otherwise)
+{
+	struct text t = {.buf = field, .size_bytes = size_bytes};
+	const char *line = problem && problem[0] ? problem : otherwise;
+
+	field[0] = '\0';
+	while (*line) {
+		const size_t n = strcspn(line, "\n");
+
+		if (n)
+			text_add(&t, "%s%.*s", t.len ? "; " : "", (int)n, line);
+		line += n + (line[n] == '\n');
+	}
+}
+
+#define SAY(field, problem, otherwise) say(field, sizeof(field), problem, otherwise)
+
+/* ---- learning from events ---- */
+
+/* Would the new configuration cut off the pods of this node? */
+static bool loses_own(const struct netconf *net, const struct lease *own, struct text *ret_why)
+{
+	char network[CIDR_STRLEN], subnet[CIDR_STRLEN];
+
+	for (int v6 = 0; v6 < 2; v6++) {
+		const struct cidr *within = &net->network[v6];
+		struct cidr held = own->half[v6].subnet;
+
+		if (!net->enabled[v6] || !cidr_is_set(&held) || cidr_covers(within, &held))
+			continue;
+		text_add(ret_why, "%s: %s does not contain this node's subnet %s, which pods use",
+			 v6 ? "IPv6Network" : "Network", cidr_format(within, network),
+			 cidr_format(&held, subnet));
+		return true;
+	}
+	return false;
+}
+
+static void use_config(struct planner *pl, struct netconf net, struct update *ret)
+{
+	struct learnt *l = &pl->learnt;
+
+	if (l->have_config)
+		change_follow(pl, &net);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (pl->swept || net.enabled[v6])
+			l->disabled[v6] = (struct cidr){0};
+		if (l->have_config && l->net.enabled[v6] && !net.enabled[v6])
+			l->disabled[v6] = l->net.network[v6];
+	}
+	pl->swept = false; /* a link may be left over */
+	for (int v6 = 0; v6 < IPV__COUNT && l->net.backend != net.backend; v6++)
+		pl->wanted.mac_decided[dev_overlay(v6)] = false; /* the saved state had another */
+	l->have_config = true;
+	l->net = net;
+	l->version++;
+	ret->flags |= UPDATE_UPLINK; /* families may have changed */
+	planner_change_now(pl, OBJECT_ALL);
+}
+
+static void on_config(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	const struct netconf *net = ev->config.conf;
+	struct learnt *l = &pl->learnt;
+	char problem[sizeof(l->config_problem)];
+	uint16_t ports[IPV__COUNT];
+	struct netconf used;
+	bool loses;
+
+	if (!net) {
+		SAY(l->config_problem, ev->config.problem, "cannot be read");
+		return;
+	}
+	assert(backend_find(net->backend)); /* the decoder refuses others */
+	/* Some backends cannot run beside each other. Then the operator decides when a node changes
+	 * over, by restarting its agent, as with flannel. */
+	if (l->have_config && !l->saved.conf && net->backend != l->net.backend &&
+	    !backend_moves(net, &l->net)) {
+		l->next_backend = net->backend;
+		return;
+	}
+	l->next_backend = BACKEND_NONE;
+	if (backend_find(net->backend)->commands && !pl->conf.allow_commands) {
+		text_add(
+			&TEXT(l->config_problem),
+			"the backend %s runs commands as root. If you trust all who can change the "
+			"configuration, start the agent with --allow-extension",
+			backend_name(net->backend));
+		return;
+	}
+	loses = l->have_own && loses_own(net, &l->own, &TEXT(problem));
+	if (loses && !l->saved.own) {
+		SAY(l->config_problem, problem, "");
+		l->foreign_config = true;
+		return;
+	}
+	if (loses) {
+		l->have_own = l->saved.own = false; /* the source will tell which one it is */
+		planner_change_now(pl, OBJECT_ALL);
+	}
+	if (l->foreign_config) /* changes since then were ignored */
+		ret->flags |= UPDATE_RELIST;
+	l->foreign_config = false;
+	l->config_problem[0] = '\0';
+	l->saved.conf = false;
+	used = *net;
+	if (pl->commands)
+		commands_keep(pl->commands, &used);
+	else if (backend_find(net->backend)->commands)
+		pl->commands = commands_new(net, &pl->arena);
+	if (l->change.third.backend)
+		planner_change_now(pl, OBJECT_PEER_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN));
+	l->change.third.backend = BACKEND_NONE;
+	if (l->have_config && netconf_eq(&l->net, &used))
+		return;
+	if (change_may_follow(&l->change, &l->net, &used) && !change_new_ports(pl, &used, ports)) {
+		use_config(pl, used, ret);
+		return;
+	}
+	l->change.third = used;
+	planner_change_now(pl, OBJECT_PEER_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN));
+}
+
+static void adopt_uplink(struct planner *pl, const struct uplink *u)
+{
+	struct learnt *l = &pl->learnt;
+
+	l->have_uplink = true;
+	l->uplink = *u;
+	l->uplink_problem[0] = l->uplink_lacks[0] = '\0';
+	l->next_ms = RESYNC_NEVER;
+	planner_change_now(pl, OBJECT_ALL);
+	saved_check_node(pl);
+}
+
+/* A family that has lost its address keeps the last one, so that its objects stay as they are.
+ *
+ * A link that had an advertised route stays in the list, too: its route disappears if somebody else
+ * makes the host a router before us, and the link must still be prepared for that. */
+static void keep_what_is_gone(const struct learnt *l, struct uplink *u)
+{
+	const struct uplink *old = &l->uplink;
+	struct uplink new = *u;
+	size_t n = 0;
+
+	if (strcmp(old->name, u->name) != 0)
+		return;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!l->net.enabled[v6] || ip_is_set(&u->public_ip[v6]))
+			continue;
+		u->ip[v6] = old->ip[v6];
+		u->public_ip[v6] = old->public_ip[v6];
+	}
+	memcpy(u->advertised, old->advertised, sizeof(u->advertised));
+	while (n < UPLINK_ADVERTISED_MAX && u->advertised[n][0])
+		n++;
+	for (size_t i = 0; i < UPLINK_ADVERTISED_MAX && n < UPLINK_ADVERTISED_MAX; i++) {
+		bool have = !new.advertised[i][0];
+
+		for (size_t j = 0; j < n; j++)
+			have = have || strcmp(u->advertised[j], new.advertised[i]) == 0;
+		if (!have)
+			memcpy(u->advertised[n++], new.advertised[i], LINK_NAME_SIZE);
+	}
+}
+
+static bool keeps_address(const struct ip *old, const struct ip *ip)
+{
+	return !ip_is_set(old) || ip_eq(old, ip);
+}
+
+/* Does the family have the same addresses as before, or its first ones? */
+static bool keeps_family(const struct learnt *l, const struct uplink *u, bool v6)
+{
+	return !l->net.enabled[v6] || (keeps_address(&l->uplink.ip[v6], &u->ip[v6]) &&
+				       keeps_address(&l->uplink.public_ip[v6], &u->public_ip[v6]));
+}
+
+/* Has no other node been told the address that we use now? */
+static bool is_unpublished(const struct planner *pl)
+{
+	return !ip_is_set(&pl->published.lease.half[IPV4].public_ip) &&
+	       !ip_is_set(&pl->published.lease.half[IPV6].public_ip) && !pl->learnt.have_own;
+}
+
+/* May we use the new uplink at once? Only if other nodes reach us as before. Then it differs in
+ * MTU, carrier, index, or has one more family. */
+static bool can_follow(const struct planner *pl, const struct uplink *u)
+{
+	const struct learnt *l = &pl->learnt;
+	bool is_first = !l->uplink.ifindex;
+	bool same_link = strcmp(l->uplink.name, u->name) == 0;
+
+	return is_first || is_unpublished(pl) ||
+	       (same_link && keeps_family(l, u, false) && keeps_family(l, u, true));
+}
+
+/* Another interface or address: it may be there for a moment only. IPv4 goes on if only the IPv6
+ * address has changed. */
+static void wait_for_uplink(struct planner *pl, const struct uplink *u)
+{
+	struct learnt *l = &pl->learnt;
+	char from[IP_STRLEN], to[IP_STRLEN];
+	bool same_link = strcmp(l->uplink.name, u->name) == 0;
+	bool only6 = same_link && l->net.enabled[IPV4] && keeps_family(l, u, false);
+	struct text t = only6 ? TEXT(l->uplink_lacks) : TEXT(l->uplink_problem);
+
+	l->next = *u;
+	l->next_ms = pl->now_ms + UPLINK_STABLE_MS;
+	l->have_uplink = only6;
+	if (only6)
+		text_add(&t, "the IPv6 address of %s has changed from %s to %s", u->name,
+			 ip_format(&l->uplink.public_ip[IPV6], from),
+			 ip_format(&u->public_ip[IPV6], to));
+	else
+		text_add(&t, "the uplink has changed from %s %s to %s %s", l->uplink.name,
+			 ip_format(planner_leading_ip(pl, &l->uplink), from), u->name,
+			 ip_format(planner_leading_ip(pl, u), to));
+	text_add(&t, ": waiting %d s, in case it changes back", UPLINK_STABLE_MS / 1000);
+}
+
+static void on_host(struct planner *pl, const struct ifaces *ifaces)
+{
+	const bool sealed = backend_transport(&pl->learnt.net).encrypted;
+	char names[DEV__COUNT][LINK_NAME_SIZE];
+
+	planner_names(pl, names);
+	if (host_learn(&pl->learnt.host, ifaces, names[DEV_BRIDGE],
+		       sealed ? pl->learnt.net.network : NULL)) {
+		planner_note_host(pl);
+		if (wanted_leak_guard(pl))
+			planner_change_now(pl, OBJECT_NFT_KINDS);
+	}
+	bridge_choose(pl);
+	if (hostports_learn_node(&pl->learnt.hostports, ifaces, pl->learnt.net.network,
+				 names[DEV_BRIDGE]))
+		planner_change_now(pl, OBJECT_NFT_KINDS | OBJECT_BIT(OBJECT_SYSCTL));
+}
+
+static void on_uplink(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+	struct uplink u;
+	bool is_same, is_awaited;
+
+	l->n_shortcuts = ev->uplink.n_shortcuts;
+	if (ev->uplink.ifaces)
+		on_host(pl, ev->uplink.ifaces);
+	if (!ev->uplink.uplink) {
+		l->have_uplink = false;
+		l->next_ms = RESYNC_NEVER;
+		SAY(l->uplink_problem, ev->uplink.problem, "no uplink");
+		return;
+	}
+	u = *ev->uplink.uplink;
+	l->lacks[FAMILY_V4] = !ip_is_set(&u.public_ip[IPV4]);
+	l->lacks[FAMILY_V6] = !ip_is_set(&u.public_ip[IPV6]);
+	keep_what_is_gone(l, &u);
+	is_same = l->have_uplink && uplink_eq(&l->uplink, &u);
+	is_awaited = l->next_ms != RESYNC_NEVER && uplink_eq(&l->next, &u);
+	if (is_same) {
+		l->next_ms = RESYNC_NEVER;
+		l->uplink_lacks[0] = '\0';
+	} else if (can_follow(pl, &u)) {
+		adopt_uplink(pl, &u);
+	} else if (!is_awaited) {
+		wait_for_uplink(pl, &u);
+	}
+	if (ev->uplink.problem)
+		SAY(l->uplink_lacks, ev->uplink.problem, "");
+}
+
+static void on_list_end(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+	size_t before;
+
+	l->listing = false;
+	if (l->foreign_config)
+		return;
+	before = leases_list_end(&l->leases);
+	mass_delete_listed(&l->mass_delete, before, l->leases.n, pl->now_ms);
+	l->n_malformed = ev->list_end.n_malformed;
+	l->version++;
+	l->saved.leases = false;
+	l->saved.dropped[0] = '\0';
+	if (l->listed) {
+		planner_change_now(pl, OBJECT_PEER_KINDS);
+	} else {
+		l->listed = true;
+		planner_change_now(pl, OBJECT_ALL);
+	}
+}
+
+/* Another subnet, while pods have addresses of the first one. */
+static bool is_moved(const struct cidr *from, const struct cidr *to)
+{
+	return cidr_is_set(from) && !cidr_eq(from, to);
+}
+
+static void on_put(struct planner *pl, const struct event *ev)
+{
+	if (!leases_put(&pl->learnt.leases, ev->put.lease, ev->put.offer) || pl->learnt.listing)
+		return;
+	mass_delete_put(&pl->learnt.mass_delete);
+	planner_lease_changed(pl);
+}
+
+static void on_gone(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+	size_t before;
+
+	if (l->listing) {
+		leases_gone(&l->leases, ev->gone.lease);
+		return;
+	}
+	if (mass_delete_counts(&l->mass_delete, pl->now_ms))
+		leases_settle(&l->leases);
+	before = l->leases.n;
+	if (!leases_gone(&l->leases, ev->gone.lease))
+		return;
+	mass_delete_gone(&l->mass_delete, before, pl->now_ms);
+	planner_lease_changed(pl);
+}
+
+static bool own_eq(const struct lease *a, const struct lease *b)
+{
+	return cidr_eq(&a->half[IPV4].subnet, &b->half[IPV4].subnet) &&
+	       cidr_eq(&a->half[IPV6].subnet, &b->half[IPV6].subnet) &&
+	       a->half[IPV4].overwritten == b->half[IPV4].overwritten &&
+	       a->half[IPV6].overwritten == b->half[IPV6].overwritten;
+}
+
+/* Beside IPv4: if the lease has another IPv6 subnet now, or none, pods keep the
+ * one that they use. */
+static void keep_ipv6(struct learnt *l, struct lease *own)
+{
+	char ours[CIDR_STRLEN], theirs[CIDR_STRLEN];
+	struct text t = TEXT(l->own_problem6);
+	bool lost = !cidr_is_set(&own->half[IPV6].subnet);
+
+	l->own_problem6[0] = '\0';
+	if (!is_moved(&l->own.half[IPV6].subnet, &own->half[IPV6].subnet))
+		return;
+	text_add(&t, "the lease is for %s now, but pods use %s, which stays in use",
+		 lost ? "IPv4 alone" : cidr_format(&own->half[IPV6].subnet, theirs),
+		 cidr_format(&l->own.half[IPV6].subnet, ours));
+	if (!lost)
+		text_add(&t, "; to change it, drain the node and restart the agent");
+	own->half[IPV6].subnet = l->own.half[IPV6].subnet;
+}
+
+static void on_held(struct planner *pl, const struct event *ev)
+{
+	struct lease own = *ev->own.lease;
+	struct learnt *l = &pl->learnt;
+	char ours[CIDR_STRLEN], theirs[CIDR_STRLEN];
+	struct text t = TEXT(l->own_problem);
+	struct cidr held = l->own.half[netconf_leads6(&l->net)].subnet;
+	struct cidr held_now = own.half[netconf_leads6(&l->net)].subnet;
+	bool pods_use = l->have_own && !l->saved.own;
+	bool other;
+
+	l->saved.own = false;
+	if (pods_use && is_moved(&held, &held_now)) {
+		text_add(&t,
+			 "the lease is for %s now, but pods use %s, which stays in use; to change "
+			 "it, drain the node and restart the agent",
+			 cidr_format(&held_now, theirs), cidr_format(&held, ours));
+		return;
+	}
+	if (pods_use)
+		keep_ipv6(l, &own);
+	other = !l->have_own || !own_eq(&l->own, &own);
+	l->version++;
+	l->have_own = true;
+	l->own = own;
+	l->own_problem[0] = '\0';
+	l->own_expires_ms =
+		ev->own.expires_s < 0 ? -1 : (int64_t)pl->now_ms + ev->own.expires_s * 1000;
+	if (other)
+		planner_change_now(pl, OBJECT_ALL);
+}
+
+static void on_notice(struct planner *pl, const struct event *ev)
+{
+	const struct hostport_news *ports = ev->notice.hostports;
+	struct learnt *l = &pl->learnt;
+	unsigned kinds = ev->notice.kinds;
+	bool uplink = ev->notice.uplink;
+
+	/* The kernel has what the plugin wants: so no kind counts as changed, and what another
+	 * program does at the same time is still a repair. */
+	if (ports) {
+		uplink |= hostports_learn_news(&l->hostports, ports);
+		planner_changed(pl, 0);
+	}
+	if (kinds & (OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ADDR)))
+		kinds |= LINK_FALLOUT;
+	resync_notice(&pl->resync, kinds & planner_kinds(pl), ev->notice.who, pl->now_ms);
+	if (uplink)
+		l->facts_ms = MIN(l->facts_ms, pl->now_ms + RESYNC_BURST_MS);
+	/* A pod with host ports may have come or gone. */
+	if (ev->notice.host || ports || (l->hostports.n && (kinds & OBJECT_BIT(OBJECT_PORT))))
+		l->host_ms = MIN(l->host_ms, pl->now_ms + HOST_MS);
+}
+
+static void on_source(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+
+	if (l->source_up)
+		l->source_seen_ms = ev->now_ms;
+	l->source_up = ev->source.up;
+	if (!ev->source.up && ev->source.problem && ev->source.problem[0])
+		netpol_source_is_away(&l->netpol);
+	l->unreached = ev->source.unreached;
+	l->unreached_port = ev->source.unreached_port;
+	planner_exempt_source(pl);
+	SAY(l->source, ev->source.name, "");
+	SAY(l->source_problem, ev->source.up ? "" : ev->source.problem, "");
+}
+
+static void on_forward_probe(struct planner *pl, const struct reach_pods *pods)
+{
+	bool passed = true;
+
+	pl->learnt.pods = *pods;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		passed &= !pl->learnt.net.enabled[v6] ||
+			  pods->forward_probe[v6] == REACH_FORWARD_PROBE_PASSES;
+	doubt_probed(&pl->forward_doubt, passed);
+}
+
+static void on_measured(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	struct learnt *l = &pl->learnt;
+
+	status_losses(pl, ev->measured.peers, ev->measured.n, &l->losses);
+	/* Answers by a plain route do not come to the overlay's port. */
+	doubt_probed(&pl->input_doubt,
+		     l->losses.all_answer && !backend_transport(&l->net).by_routes);
+	if (cut_off_measured(&l->cut_off, ev->measured.peers, ev->measured.n))
+		ret->flags |= UPDATE_REFERENCE_NODES;
+	if (reach_needs_eq(&l->needs, ev->measured.needs))
+		return;
+	l->needs = *ev->measured.needs;
+	planner_change_now(pl, OBJECT_BIT(OBJECT_LINK) | OBJECT_BIT(OBJECT_ROUTE));
+}
+
+static void on_command(struct planner *pl, const struct event *ev)
+{
+	struct offer *offer = &pl->wanted.offer;
+
+	if (!pl->commands)
+		return;
+	if (ev->command.data)
+		text_copy(offer->text, sizeof(offer->text), ev->command.data);
+	commands_done(pl->commands, ev->command.problem, pl->now_ms, planner_random(pl));
+}
+
+static void on_unbound(struct planner *pl, const struct event *ev)
+{
+	pl->carry = (struct carry){CARRY_READY, pl->now_ms + CARRY_MS, ev->unbound.n_outside};
+	SAY(pl->carry.problem, ev->unbound.problem, "");
+	planner_change_now(pl, OBJECT_ALL);
+}
+
+static void on_netpol(struct planner *pl, const struct netpol_news *news)
+{
+	if (news->type == NETPOL_NEWS_ATTACHED)
+		resync_put_off(&pl->resync, OBJECT_BIT(OBJECT_PORT), pl->now_ms + NETPOL_START_MS);
+	resync_now(&pl->resync, netpol_learn(&pl->learnt.netpol, news), pl->now_ms);
+}
+
+static void learn(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	struct learnt *l = &pl->learnt;
+
+	switch (ev->type) {
+	case EVENT_CONFIG:
+		on_config(pl, ev, ret);
+		break;
+	case EVENT_UPLINK:
+		on_uplink(pl, ev);
+		break;
+	case EVENT_LIST_BEGIN:
+		l->listing = true;
+		leases_list_begin(&l->leases);
+		break;
+	case EVENT_LIST_END:
+		on_list_end(pl, ev);
+		break;
+	case EVENT_LEASE_PUT:
+		if (!l->foreign_config)
+			on_put(pl, ev);
+		break;
+	case EVENT_LEASE_SAME:
+		leases_same(&l->leases, ev->gone.lease);
+		break;
+	case EVENT_LEASE_GONE:
+		if (!l->foreign_config)
+			on_gone(pl, ev);
+		break;
+	case EVENT_OWN:
+		if (ev->own.state == OWN_HELD)
+			on_held(pl, ev);
+		else
+			SAY(l->own_problem, ev->own.problem, "this node has lost its lease");
+		break;
+	case EVENT_SOURCE:
+		on_source(pl, ev);
+		break;
+	case EVENT_STORE:
+		l->store_id = ev->store.id;
+		saved_check_store(pl, ev->store.id, ev->store.of_node);
+		break;
+	case EVENT_SAVED:
+		saved_start(pl, ev);
+		if (l->saved.conf)
+			ret->flags |= UPDATE_UPLINK;
+		break;
+	case EVENT_BRIDGE:
+		text_copy(l->bridge.next, sizeof(l->bridge.next),
+			  ev->bridge.name ? ev->bridge.name : "");
+		l->bridge.used = ev->bridge.used;
+		bridge_choose(pl);
+		break;
+	case EVENT_NOTICE:
+		on_notice(pl, ev);
+		break;
+	case EVENT_DUMP_BEGIN:
+		converge_dump_begin(pl, ev->dump_begin.kinds);
+		break;
+	case EVENT_OBJECT:
+		converge_object(pl, &ev->object.object);
+		break;
+	case EVENT_DUMP_END:
+		converge_dump_end(pl, ev, ret);
+		break;
+	case EVENT_APPLIED:
+		converge_applied(pl, ev->applied.failures, ev->applied.n_failures, ret);
+		break;
+	case EVENT_MEASURED:
+		on_measured(pl, ev, ret);
+		break;
+	case EVENT_FORWARD_PROBE:
+		on_forward_probe(pl, ev->forward_probe);
+		break;
+	case EVENT_ECHO:
+		change_hear(pl, ev->echo);
+		break;
+	case EVENT_UNBOUND:
+		on_unbound(pl, ev);
+		break;
+	case EVENT_COMMAND:
+		on_command(pl, ev);
+		break;
+	case EVENT_NODE_READY:
+		cut_off_node_ready(&l->cut_off, ev->ready_node);
+		break;
+	case EVENT_HINTS:
+		l->version += self_learn(&l->self, ev->hints);
+		ret->flags |= UPDATE_UPLINK;
+		break;
+	case EVENT_KEY:
+		planner_change_now(pl, OBJECT_BIT(OBJECT_LINK));
+		break;
+	case EVENT_NETPOL:
+		on_netpol(pl, ev->netpol);
+		break;
+	case EVENT_TIMER:
+	case EVENT__COUNT:
+		break;
+	}
+}
+
+/* ---- deciding ---- */
+
+static void plan_audit(struct planner *pl)
+{
+	pl->resync.audit_ms =
+		pl->now_ms + backoff_interval_ms(pl->conf.audit_ms, planner_random(pl));
+}
+
+static void run_timers(struct planner *pl, struct update *ret)
+{
+	struct learnt *l = &pl->learnt;
+
+	if (l->next_ms <= pl->now_ms) {
+		adopt_uplink(pl, &l->next);
+		pl->n_uplinks++;
+	}
+	if (pl->carry.state == CARRY_READY && pl->carry.end_ms <= pl->now_ms) {
+		pl->carry.state = CARRY_OFF;
+		planner_change_now(pl, OBJECT_ALL);
+	}
+	if (mass_delete_wants_list(&l->mass_delete, pl->now_ms))
+		ret->flags |= UPDATE_RELIST;
+	if (mass_delete_burst_over(&l->mass_delete, pl->now_ms))
+		planner_change_now(pl, OBJECT_PEER_KINDS);
+	if (pl->resync.audit_ms == RESYNC_NEVER) {
+		plan_audit(pl);
+	} else if (pl->resync.audit_ms <= pl->now_ms) {
+		plan_audit(pl);
+		resync_now(&pl->resync, OBJECT_ALL, pl->now_ms);
+		l->facts_ms = pl->now_ms;
+		pl->n_audits++;
+	}
+	if (l->facts_ms <= pl->now_ms || l->host_ms <= pl->now_ms) {
+		ret->flags |= UPDATE_UPLINK;
+		l->facts_ms = l->host_ms = RESYNC_NEVER;
+	}
+}
+
+static void run_change(struct planner *pl, struct update *ret)
+{
+	struct change *c = &pl->learnt.change;
+
+	if (pl->carry.state == CARRY_RULES && pl->pass_state == PASS_IDLE && !pl->changed &&
+	    resync_next_ms(&pl->resync) > pl->now_ms) {
+		pl->carry.state = CARRY_UNBINDS;
+		ret->flags |= UPDATE_UNBIND;
+	}
+	if (change_step(pl))
+		use_config(pl, c->second, ret);
+	if (change_third_is_due(pl)) {
+		const struct netconf third = c->third;
+
+		c->third.backend = BACKEND_NONE;
+		use_config(pl, third, ret);
+	}
+	change_ask(pl, ret);
+}
+
+static void run_commands(struct planner *pl, struct update *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	const bool judged =
+		planner_phase(pl) == PHASE_RUN && l->listed && !l->listing && !pl->wanted.stale;
+	const struct commands_input in = {
+		.net = &l->net,
+		.uplink = l->have_uplink ? &l->uplink : NULL,
+		.own = l->have_own && !l->saved.own ? &l->own : NULL,
+		.leases = judged ? &l->leases : NULL,
+		.generation = pl->wanted.generation,
+		.may_remove = planner_sweep(pl),
+		.now_ms = pl->now_ms,
+	};
+
+	ret->command = commands_next(pl->commands, &in);
+	if (ret->command)
+		ret->flags |= UPDATE_COMMAND;
+}
+
+static void report(struct planner *pl, struct update *ret)
+{
+	_cleanup_(conditions_clear) struct conditions now = {0};
+	uint64_t hash;
+
+	status_judge(pl, &now);
+	hash = conditions_hash(&now, HASH_SEED);
+	if (hash != pl->reported_hash)
+		ret->flags |= UPDATE_STATUS;
+	pl->reported_hash = hash;
+}
+
+static uint64_t next_wake(const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+	uint64_t wake = MIN(MIN(l->next_ms, mass_delete_next_ms(&l->mass_delete)),
+			    MIN(l->facts_ms, l->host_ms));
+
+	if (pl->commands)
+		wake = MIN(wake, commands_wake_ms(pl->commands));
+	if (pl->carry.state == CARRY_READY)
+		wake = MIN(wake, pl->carry.end_ms);
+	wake = MIN(wake, change_wake_ms(&l->change, pl->now_ms));
+	if (pl->pass_state != PASS_IDLE)
+		return wake; /* the answer to the last update comes by itself */
+	if (planner_phase(pl) == PHASE_RUN)
+		wake = MIN(wake, netpol_due_ms(&l->netpol));
+	/* While nothing is kept yet, only the audit needs a timer. */
+	return MIN(wake, planner_kinds(pl) ? resync_next_ms(&pl->resync) : pl->resync.audit_ms);
+}
+
+/* After a change of the uplink, EVENT_UPLINK must come before the next dump. Else we would try to
+ * restore routes whose addresses are gone. */
+static bool facts_first(struct planner *pl, struct update *ret)
+{
+	if (pl->learnt.facts_ms != RESYNC_NEVER && resync_next_ms(&pl->resync) <= pl->now_ms) {
+		ret->flags |= UPDATE_UPLINK;
+		pl->learnt.facts_ms = RESYNC_NEVER;
+	}
+	return ret->flags & UPDATE_UPLINK;
+}
+
+void step(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	*ret = (struct update){.wake_ms = RESYNC_NEVER};
+	pl->now_ms = MAX(pl->now_ms, ev->now_ms);
+	if (!pl->started_ms)
+		pl->started_ms = pl->now_ms;
+	learn(pl, ev, ret);
+	if (ev->type == EVENT_OBJECT)
+		return;
+	if (ev->type == EVENT_NETPOL && netpol_is_listing(&pl->learnt.netpol, ev->netpol)) {
+		ret->wake_ms = next_wake(pl);
+		return;
+	}
+	run_timers(pl, ret);
+	run_change(pl, ret);
+	wanted_netpol(pl);
+	if (pl->pass_state == PASS_IDLE && planner_kinds(pl) && !facts_first(pl, ret)) {
+		unsigned due = resync_take(&pl->resync, pl->now_ms) & planner_kinds(pl);
+
+		if (due)
+			converge_start(pl, due, ret);
+	}
+	if (pl->learnt.saved.tell_dropped)
+		ret->dropped = pl->learnt.saved.dropped;
+	if (ret->dropped && pl->learnt.saved.other_store)
+		ret->other_store = &pl->learnt.self.saved;
+	pl->learnt.saved.tell_dropped = false;
+	publish_lease(pl, ret);
+	if (pl->commands)
+		run_commands(pl, ret);
+	report(pl, ret);
+	ret->wake_ms = next_wake(pl);
+}

@@ -1,0 +1,247 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Builds the wanted state from what events have taught. */
+#include <string.h>
+
+#include "core/planner/planner.h"
+#include "core/want/names.h"
+#include "core/want/want.h"
+
+/* Each change of this choice rewrites all routes. So that a single peer that comes and goes does
+ * not cause that, the routes stay spread until there are fewer peers than half of the threshold. */
+static bool choose_spread(const struct planner *pl)
+{
+	size_t n = pl->wanted.verdict.n_ok;
+
+	return pl->wanted.spread ? n >= pl->conf.spread_threshold / 2
+				 : n > pl->conf.spread_threshold;
+}
+
+/* The address for a new link. If the first dump shows a link that we keep, adopt_mac() takes the
+ * address of that link. */
+static void choose_mac(struct planner *pl, bool v6)
+{
+	struct mac *mac = &pl->wanted.mac[v6 ? DEV_OVERLAY6 : DEV_OVERLAY];
+	const struct lease *before;
+	struct mac earlier = {0};
+
+	if (mac_is_set(mac))
+		return;
+	before = leases_find_earlier(&pl->learnt.leases, pl->learnt.store_id,
+				     planner_leading_ip(pl, &pl->learnt.uplink));
+	if (before)
+		earlier = before->half[v6].mac;
+	*mac = mac_is_unicast(&earlier) ? earlier : mac_from_random(planner_random(pl));
+}
+
+static struct leases_self self_of(const struct planner *pl, const struct netconf *net,
+				  const struct netconf *second)
+{
+	const struct learnt *l = &pl->learnt;
+	const struct wanted *w = &pl->wanted;
+
+	return (struct leases_self){
+		.net = net,
+		.second = second,
+		.own = &l->own,
+		.uplink = &l->uplink,
+		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
+		.offer = &w->offer,
+		.leads6 = netconf_leads6(&l->net),
+		.source = l->source_is_routed ? l->source_ip : (struct ip){{0}},
+	};
+}
+
+void wanted_explain(struct planner *pl, const struct peer *p, bool v6, struct text *t)
+{
+	struct netconf net, second;
+	struct leases_self self;
+
+	planner_net(pl, &net);
+	self = self_of(pl, &net, planner_second(pl, &second) ? &second : NULL);
+	leases_explain(&pl->learnt.leases, &self, p, v6, t);
+}
+
+static void judge(struct planner *pl, const struct netconf *net, const struct netconf *second)
+{
+	struct learnt *l = &pl->learnt;
+	struct wanted *w = &pl->wanted;
+	const struct ip overwritten = w->verdict.overwritten;
+	const struct leases_self self = self_of(pl, net, second);
+
+	arena_reset(&pl->pass.arena);
+	change_choose(pl);
+	leases_judge(&l->leases, &self, &pl->pass.arena, &w->conditions, &w->verdict);
+	change_count(pl);
+	if (!ip_eq(&overwritten, &w->verdict.overwritten)) /* it may be the relay now */
+		pl->changed |= OBJECT_BIT(OBJECT_FW_CHAIN);
+	arena_reset(&pl->pass.arena); /* before the wanted state takes memory */
+	w->spread = choose_spread(pl);
+	if (wanted_leak_guard(pl))
+		pl->changed |= OBJECT_NFT_KINDS;
+	for (int v6 = 0; v6 < 2; v6++) {
+		size_t n = w->verdict.n_overwritten[v6] + l->own.half[v6].overwritten;
+
+		/* The port guard depends on leases only in this: there is none while a sender is
+		 * unknown. */
+		if (!n != !w->n_unknown_senders[v6])
+			pl->changed |= OBJECT_NFT_KINDS;
+		w->n_unknown_senders[v6] = n;
+	}
+}
+
+static void use_networks(struct adopt *rule, const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct cidr *network =
+			planner_sweeps_family(pl, v6) ? &l->disabled[v6] : &l->net.network[v6];
+
+		if (cidr_eq(&rule->network[v6], network))
+			continue;
+		rule->earlier[v6] = rule->network[v6];
+		rule->network[v6] = *network;
+	}
+}
+
+/* We replace the firewall rules that flanneld left, unless flanneld runs here: it would restore
+ * them. */
+void wanted_fw_takeover(struct planner *pl)
+{
+	bool heir = pl->learnt.have_own && !pl->learnt.flanneld.pid;
+
+	pl->wanted.rule.masquerades = heir && planner_conf_masquerades(&pl->conf);
+	pl->wanted.rule.accepts = heir && pl->conf.forward_rules;
+}
+
+void wanted_netpol(struct planner *pl)
+{
+	struct netpol *np = &pl->learnt.netpol;
+	struct tables_conf conf = {0};
+	struct netconf net;
+	unsigned kinds;
+
+	if (pl->wanted.plugin != netpol_for_plugin(np)) {
+		pl->wanted.plugin = netpol_for_plugin(np);
+		planner_change_now(pl, OBJECT_BIT(OBJECT_ENVFILE));
+	}
+	if (!np->version || pl->pass_state != PASS_IDLE || planner_phase(pl) != PHASE_RUN)
+		return;
+	planner_net(pl, &net);
+	names_table(&pl->conf, NFT_ROLE_POLICY, conf.name);
+	names_link(&pl->conf, &net, DEV_BRIDGE, conf.bridge);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (net.enabled[v6])
+			conf.subnet[v6] = pl->learnt.own.half[v6].subnet;
+	}
+	kinds = netpol_take(np, &conf, pl->now_ms);
+	if (kinds)
+		planner_change_now(pl, kinds);
+	if (!netpol_may_sweep(np))
+		pl->wanted.rule.keeps_policies = pl->wanted.urgent.keeps_policies = true;
+}
+
+/* The input borrows `nets`. */
+static struct want_input input(const struct planner *pl, struct netconf nets[2])
+{
+	const struct wanted *w = &pl->wanted;
+	const struct learnt *l = &pl->learnt;
+	struct want_input in = {
+		.conf = &pl->conf,
+		.net = &nets[0],
+		.second = planner_second(pl, &nets[1]) ? &nets[1] : NULL,
+		.uplink = &l->uplink,
+		.own = l->have_own ? &l->own : NULL,
+		.peers = l->leases.peers,
+		.n_peers = l->have_own ? l->leases.n : 0,
+		.published = ip_is_set(&w->verdict.overwritten) ? w->verdict.overwritten
+								: l->uplink.public_ip[IPV4],
+		.offers = &l->leases.offers,
+		.hostports = &l->hostports,
+		.leak_guard = &w->leak_guard,
+		.plugin = w->plugin,
+		.mac = {w->mac[DEV_OVERLAY], w->mac[DEV_OVERLAY6]},
+		.bridge_mac = w->mac[DEV_BRIDGE],
+		.ports_isolated = l->bridge.ports.any_isolated,
+		.pods_mtu_bytes = l->bridge.pods_mtu_bytes,
+		.carry = pl->carry.state,
+		.needs = l->needs,
+		.spread = w->spread,
+		.unknown_senders = {w->n_unknown_senders[IPV4] > 0, w->n_unknown_senders[IPV6] > 0},
+	};
+
+	planner_net(pl, &nets[0]);
+	memcpy(in.bridge_yields, l->bridge.yields, sizeof(in.bridge_yields));
+	return in;
+}
+
+bool wanted_leak_guard(struct planner *pl)
+{
+	struct netconf nets[2];
+	const struct want_input in = input(pl, nets);
+
+	return leak_guard_update_layout(&in, &pl->learnt.host, &pl->learnt.source_ip,
+					&pl->wanted.leak_guard);
+}
+
+void wanted_judge(struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+	const bool macs = planner_config_of(pl, LINK_VXLAN);
+	struct netconf net, second;
+
+	planner_net(pl, &net);
+	if (l->net.enabled[IPV4] && macs)
+		choose_mac(pl, false);
+	if (l->net.enabled[IPV6] && macs && ip_is_set(&l->uplink.public_ip[IPV6]))
+		choose_mac(pl, true);
+	conditions_clear(&pl->wanted.conditions);
+	if (l->have_own)
+		judge(pl, &net, planner_second(pl, &second) ? &second : NULL);
+}
+
+void wanted_build(struct planner *pl)
+{
+	struct wanted *w = &pl->wanted;
+	struct learnt *l = &pl->learnt;
+	struct netconf nets[2];
+	struct want_input in;
+
+	planner_note_host(pl);
+	bridge_choose_mtu(pl);
+	arena_reset(&w->arena);
+	in = input(pl, nets);
+	in.netpol = &l->netpol;
+	want_build(&in, &w->arena, &w->state);
+	w->rule.keeps_policies = !netpol_may_sweep(&l->netpol);
+	wg_health_follow(&pl->wg_health, &w->state);
+	adopt_leak_guard(&w->rule, in.peers, planner_has_leak_guard(pl) ? in.n_peers : 0,
+			 &w->arena);
+	use_networks(&w->rule, pl);
+	w->rule.source = l->source_ip;
+	w->rule.hostports = &l->hostports;
+	w->rule.hold[FAMILY_V4] = l->net.enabled[IPV4] && !in.net->enabled[IPV4];
+	w->rule.hold[FAMILY_V6] = l->net.enabled[IPV6] && !in.net->enabled[IPV6];
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const bool has_link = backend_transport(in.net).dev[v6] && !in.second;
+
+		w->rule.loop_address[v6] = has_link ? l->own.half[v6].subnet.ip : (struct ip){0};
+	}
+	wanted_fw_takeover(pl);
+	w->urgent = w->rule;
+	w->urgent.only_urgent = true;
+	pl->stood6 = pl->stood6 && in.net->enabled[IPV6];
+	w->stale = false;
+	w->generation++;
+}
+
+void wanted_new_peers(struct planner *pl, struct arena *a, struct netstate *ret)
+{
+	struct netconf nets[2];
+	struct want_input in = input(pl, nets);
+	struct peer *new;
+
+	in.n_peers = leases_take_new(&pl->learnt.leases, a, &new);
+	in.peers = new;
+	want_build_peers(&in, a, ret);
+}

@@ -1,0 +1,64 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_RECONCILE_CONVERGE_H
+#define CORE_RECONCILE_CONVERGE_H
+/* The reconcile pass of the planner (core/planner/planner.h): dump, compare, plan, apply, and dump
+ * again. */
+
+#include "core/planner/step.h"
+#include "core/reconcile/diff.h"
+
+/* Ops in one plan. Enough to fill a batch for the kernel; 20 kB. */
+#define SLICE_OPS 512
+
+enum pass_state {
+	PASS_IDLE,
+	PASS_DUMP,  /* after UPDATE_DUMP, until EVENT_DUMP_END */
+	PASS_APPLY, /* after UPDATE_PLAN, until EVENT_APPLIED */
+};
+
+/* What becomes of a difference; see converge.c. */
+enum _packed_ verdict {
+	VERDICT_RUN,
+	VERDICT_REPAIR,
+	VERDICT_WAIT,
+	VERDICT_SKIP,
+};
+
+/* One dump and its plan. */
+struct pass {
+	struct arena arena;
+	unsigned kinds;
+	struct devmap devs;
+	struct diff diff;
+	struct op *ops; /* the slice that is being applied */
+	size_t n_ops;
+	unsigned touched;      /* kinds of all ops so far */
+	unsigned blocked_devs; /* links that cannot be used now, so ops on them wait */
+	unsigned repair_kinds; /* a difference in these kinds is a repair */
+	bool verifying;	       /* the dump follows a plan, and nothing new is wanted since */
+	bool unguarded;	     /* some link would lose its routes if the host became an IPv6 router */
+	unsigned unsealed;   /* kinds in which the leak guard differs */
+	unsigned unenforced; /* kinds in which the tables for policies differ */
+	bool ports_unsure;   /* the wanted host ports are older than what the dump shows */
+	unsigned put_off;    /* kinds with ops that wait for that reason */
+	uint64_t applied_generation; /* of the last plan */
+	size_t n_run[OBJECT__COUNT]; /* ops that may run now, per kind */
+	enum verdict *verdicts;	     /* one for each op of the diff, in its order */
+	size_t n_verdicts, room_verdicts, next_verdict;
+	struct repair repair;
+	struct culprit policy_who; /* has last changed the tables of policies */
+	struct port_summary ports;
+};
+
+/* Counts a repair of `n` policy elements (core/netpol/sync.h), and returns it for the log. */
+const struct repair *converge_policy_repair(struct planner *pl, const struct op *first, size_t n);
+
+/* A function for each event of the reconcile pass. */
+void converge_start(struct planner *pl, unsigned kinds, struct update *ret);
+void converge_dump_begin(struct planner *pl, unsigned kinds);
+void converge_object(struct planner *pl, const struct object *have);
+void converge_dump_end(struct planner *pl, const struct event *ev, struct update *ret);
+void converge_applied(struct planner *pl, const struct op_failure *failures, size_t n_failures,
+		      struct update *ret);
+
+#endif

@@ -1,0 +1,81 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_RECONCILE_DIFF_H
+#define CORE_RECONCILE_DIFF_H
+/* Compares the wanted state with the kernel's objects: the only place that knows what a difference
+ * is.
+ *
+ *	diff_begin(want)	once
+ *	diff_feed(have)		for each object of a dump
+ *	diff_next()		until no op is left: the plan
+ *
+ * The kernel's state is never in memory as a whole. A diff needs one byte for each wanted object
+ * (nine for neighbours and FDB entries) and a copy of each object that differs. A plan comes in
+ * slices, because 20,000 ops would take 800 kB.
+ *
+ * The agent applies the plan, `loden plan` prints it, `loden uninstall` compares with an empty
+ * state. tests/model holds these laws: diff(x, x) is empty; apply(diff(w, h), h) = w; and if only
+ * the first k ops of a plan are applied, for any k, the next plan still leads to w.
+ */
+
+#include "base/arena.h"
+#include "core/reconcile/macs.h"
+#include "core/reconcile/order.h"
+#include "model/plan.h"
+
+/* Which of the objects that are not wanted may be deleted (core/reconcile/adopt.h). */
+struct adopt;
+
+enum diff_seen {
+	DIFF_ABSENT,
+	DIFF_EQUAL,
+	DIFF_DIFFERENT,
+};
+
+/* An object to delete, or a port to put back. */
+struct diff_extra {
+	struct diff_extra *next;
+	const void *have;
+	const void *want; /* NULL = delete `have` */
+	bool in_the_way;  /* a foreign object in a wanted slot */
+};
+
+struct diff {
+	const struct netstate *want; /* borrowed */
+	unsigned kinds;		     /* OBJECT_BIT()s to compare; others are ignored */
+	const struct adopt *sweep;   /* borrowed; NULL = delete nothing */
+	struct arena *arena;	     /* borrowed */
+
+	/* For each wanted object: enum diff_seen, and the object that is there instead. */
+	uint8_t *seen[OBJECT__COUNT];
+	const void **differs[OBJECT__COUNT]; /* NULL until the first difference */
+	struct diff_extra *extra[OBJECT__COUNT], **extra_end[OBJECT__COUNT];
+
+	/* To find wanted objects fast: the one after the last that was found, and short keys. */
+	size_t cursor[OBJECT__COUNT];
+	uint64_t *packed[OBJECT__COUNT]; /* NULL = none */
+	unsigned pack_tried;		 /* kinds */
+
+	struct macs stale;  /* of neighbours that go or change: their FDB entries may be deleted */
+	unsigned lost_devs; /* bits of enum dev: links that will be recreated */
+
+	/* Where diff_next() goes on. */
+	size_t stage, index;
+	const struct diff_extra *stage_extra;
+};
+
+/* With `sweep` NULL nothing is deleted that is merely not wanted: for when the list of
+ * peers may be incomplete. */
+void diff_begin(struct diff *d, const struct netstate *want, unsigned kinds,
+		const struct adopt *sweep, struct arena *a);
+/* Feed neighbours before FDB entries. O(log n). */
+void diff_feed(struct diff *d, const struct object *have);
+/* Writes the next ops, in the order of core/reconcile/order.h, and returns how many. Fewer than
+ * `room`: these were the last. */
+size_t diff_next(struct diff *d, struct op *ops, size_t room);
+/* Was every wanted object of this kind fed, and right? A foreign chain or a file of the kernel may
+ * also be absent. False if the kind is not compared. */
+bool diff_stands(const struct diff *d, enum object_kind kind);
+/* diff_next() starts again with the first op. */
+void diff_rewind(struct diff *d);
+
+#endif

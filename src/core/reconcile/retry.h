@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_RECONCILE_RETRY_H
+#define CORE_RECONCILE_RETRY_H
+/* Objects that the kernel refused. Each is tried again after 0.5 to 30 s (base/backoff.h), and
+ * nothing else waits for it. When the table is full, further objects of a kind share one entry.
+ */
+
+#include "base/backoff.h"
+#include "model/plan.h"
+
+#define RETRY_ENTRIES	  64
+/* Objects refused within this time were in one plan. They are tried again together. */
+#define RETRY_TOGETHER_MS 200
+
+struct retry_entry {
+	uint64_t key;	       /* object_key_hash; 0 = all other refused objects of the kind */
+	enum object_kind kind; /* OBJECT__COUNT = free */
+	bool still;	       /* the current dump shows that it is still different */
+	struct backoff backoff;
+	uint64_t refused_ms, until_ms;
+};
+
+struct retry {
+	struct retry_entry entries[RETRY_ENTRIES + OBJECT__COUNT];
+	size_t n;
+	char last[OP_STRLEN + OP_WHY_SIZE]; /* the last refusal: "<op>: <why>" */
+};
+
+void retry_init(struct retry *r);
+/* The kernel refused the op, with the message `why`. `random`: 64 new random bits. */
+void retry_refused(struct retry *r, const struct op *op, const struct devmap *devs, const char *why,
+		   uint64_t now_ms, uint64_t random);
+/* When the object may be tried again; 0 = the kernel has not refused it. */
+uint64_t retry_until(const struct retry *r, const struct object *o);
+/* The current dump shows that the object is still different. */
+void retry_still(struct retry *r, const struct object *o);
+/* A dump of `kinds` is complete: forgets refused objects that are no longer different. */
+void retry_settle(struct retry *r, unsigned kinds);
+
+#endif

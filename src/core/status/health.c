@@ -1,0 +1,375 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/status/health.h"
+
+#include <inttypes.h>
+
+#include "backend/backend.h"
+
+#define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
+
+/* ---- the port guard ---- */
+
+struct health_drops health_drops(const struct guard_count counts[IPV__COUNT], uint64_t now_ms)
+{
+	uint64_t n = 0, more_ms = 0;
+
+	for (const struct guard_count *c = counts; c < counts + IPV__COUNT; c++) {
+		if (c->more_ms && now_ms - c->more_ms <= DROPPED_NEWS_MS) {
+			n += c->n_dropped;
+			more_ms = MAX(more_ms, c->more_ms);
+		}
+	}
+	return (struct health_drops){n, n ? (now_ms - more_ms) / 1000 : 0};
+}
+
+static bool has_guard(const struct planner *pl, bool v6)
+{
+	const struct learnt *l = &pl->learnt;
+
+	return pl->conf.vxlan_guard && l->have_config && l->have_uplink && l->net.enabled[v6] &&
+	       backend_transport(&l->net).guarded;
+}
+
+void health_why_unguarded(const struct planner *pl, struct text *sources, struct text *unknowns)
+{
+	const struct uplink *u = &pl->learnt.uplink;
+	char ours[IP_STRLEN], published[IP_STRLEN];
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const size_t n = pl->wanted.n_unknown_senders[v6];
+
+		if (has_guard(pl, v6) && !ip_eq(uplink_source(u, v6), &u->public_ip[v6]))
+			text_add(sources, "%spublishes %s and sends from %s",
+				 sources->len ? ", " : "", ip_format(&u->public_ip[v6], published),
+				 ip_format(uplink_source(u, v6), ours));
+		if (has_guard(pl, v6) && n)
+			text_add(unknowns,
+				 "%s%zu Node(s) have the annotation public-ip%s-overwrite",
+				 unknowns->len ? ", " : "", n, v6 ? "v6" : "");
+	}
+}
+
+static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	const struct health_drops strangers = health_drops(pl->guard[GUARD_INPUT], now_ms);
+	const struct health_drops pods = health_drops(pl->guard[GUARD_PODS], now_ms);
+	char source[300] = "", unknown[300] = "";
+
+	health_why_unguarded(pl, &TEXT(source), &TEXT(unknown));
+	if (source[0])
+		conditions_add(
+			ret, CONDITION_VXLAN_PORT_OPEN,
+			"The overlay is not guarded: this node %s, so the addresses that other "
+			"nodes send from are not known either",
+			source);
+	if (unknown[0])
+		conditions_add(
+			ret, CONDITION_SENDERS_UNKNOWN,
+			"The overlay is not guarded: %s, and it is not known which addresses "
+			"these send from",
+			unknown);
+	if (strangers.n)
+		conditions_add(
+			ret, CONDITION_STRANGERS_DROPPED,
+			"%" PRIu64
+			" packets to the overlay came from addresses that no node publishes, and "
+			"were dropped, the last ones %" PRIu64 " s ago",
+			strangers.n, strangers.age_s);
+	if (pods.n)
+		conditions_add(
+			ret, CONDITION_VXLAN_OF_PODS_DROPPED,
+			"Pods sent %" PRIu64
+			" packets that other nodes would take for those of the overlay. They were "
+			"dropped, the last ones %" PRIu64 " s ago",
+			pods.n, pods.age_s);
+}
+
+/* ---- WireGuard ---- */
+
+static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	const struct health_drops in = health_drops(pl->clear, now_ms);
+	struct condition *c;
+
+	if (pl->wanted.leak_guard.n_left_out) {
+		c = conditions_add(
+			ret, CONDITION_NETWORK_OVERLAPS_HOST,
+			"this host has routes to more than %d networks inside Network. The rest "
+			"count as pods: their packets are dropped unless they are encrypted",
+			LIMIT_LEAK_GUARD_GAPS);
+		condition_advise(c, "Choose a Network that only pods use");
+	}
+	if (!planner_has_leak_guard(pl))
+		return;
+	if (in.n)
+		conditions_add(
+			ret, CONDITION_CLEAR_PACKETS_DROPPED,
+			"%" PRIu64
+			" packets from the address of a pod came in without encryption, and were "
+			"dropped, the last ones %" PRIu64 " s ago",
+			in.n, in.age_s);
+	if (pl->conf.no_nf_tables)
+		conditions_add(
+			ret, CONDITION_CLEAR_PACKETS_PASS,
+			"This kernel has no nf_tables, so no rule drops packets of pods that are "
+			"not encrypted");
+}
+
+/* Handshakes are known from the last resync. Probes may be newer. */
+static bool all_peers_answer(const struct planner *pl)
+{
+	const struct losses *probes = &pl->learnt.losses;
+
+	return probes->all_answer && probes->n_answering >= pl->wanted.verdict.n_ok;
+}
+
+static void add_handshakes(const struct planner *pl, struct conditions *ret)
+{
+	const struct wg_health_count count = wg_health_count(&pl->wg_health);
+	const struct ip relay = backend_transport(&pl->learnt.net).relay;
+	char node[IP_STRLEN], to[IP_STRLEN];
+	const struct wg_peer *p;
+	struct condition *c;
+
+	if (!count.n_unanswered)
+		return;
+	p = netstate_at(&pl->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
+	c = conditions_add(
+		ret, CONDITION_HANDSHAKE_MISSING,
+		"no handshake with %s port %u%s: packets go there%s, and none comes back",
+		ip_format(&p->endpoint, node), p->port, count.n_unanswered > 1 ? " and others" : "",
+		p->relay ? ", directly and through the relay" : "");
+	c->peer = p->endpoint;
+	/* During a change the other backend may carry the traffic. */
+	if (change_is_on(&pl->learnt.change) || all_peers_answer(pl))
+		c->severity = SEVERITY_RISK;
+	if (!ip_is_set(&relay) && p->keepalive_s)
+		condition_advise(c, "If both nodes are behind NAT, set Backend.Relay");
+	text_add(&TEXT(c->diagnose), "loden why %s",
+		 ip_format(&p->allowed[!cidr_is_set(&p->allowed[IPV4])].ip, to));
+}
+
+static void add_relay(const struct planner *pl, struct conditions *ret)
+{
+	const struct netstate *want = &pl->wanted.state;
+	const struct ip relay = backend_transport(&pl->learnt.net).relay;
+	char address[IP_STRLEN];
+	struct condition *c;
+
+	if (!ip_is_set(&relay) || !want->of[OBJECT_WG_PEER].n)
+		return;
+	for (size_t i = 0; i < want->of[OBJECT_WG_PEER].n; i++) {
+		if (cidr_is_set(&netstate_at(want, OBJECT_WG_PEER, i).wg_peer->relays))
+			return;
+	}
+	c = conditions_add(ret, CONDITION_RELAY_MISSING,
+			   "no node publishes %s, the address of Backend.Relay, so none relays",
+			   ip_format(&relay, address));
+	text_add(&TEXT(c->diagnose), "loden nodes");
+}
+
+/* ---- the backend, and what probes have changed ---- */
+
+static void add_backend(const struct planner *pl, struct conditions *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	const struct backend *backend = backend_find(l->net.backend);
+
+	if (l->next_backend)
+		conditions_add(
+			ret, CONDITION_BACKEND_WAITS,
+			"The configuration has Backend.Type %s now, and this agent keeps %s until "
+			"it restarts",
+			backend_name(l->next_backend), backend_name(l->net.backend));
+	hostports_note_port(&l->hostports, backend_transport(&l->net).port[netconf_leads6(&l->net)],
+			    ret);
+	if (l->have_uplink && backend->conditions)
+		backend->conditions(&l->net, &l->uplink, ret);
+	if (pl->commands)
+		commands_conditions(pl->commands, ret);
+	change_conditions(pl, ret);
+}
+
+static void add_workarounds(const struct planner *pl, struct conditions *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	const struct transport transport = backend_transport(&l->net);
+	char subnet[CIDR_STRLEN], names[DEV__COUNT][LINK_NAME_SIZE];
+	const char *overlay = names[dev_overlay(netconf_leads6(&l->net))];
+	struct condition *c;
+
+	for (size_t i = 0; i < l->needs.n; i++) {
+		c = conditions_add(ret, CONDITION_PATH_MTU_LOW,
+				   "a link on the way to %s loses packets larger than %u bytes%s",
+				   cidr_format(&l->needs.narrow[i].subnet, subnet),
+				   l->needs.narrow[i].mtu_bytes,
+				   transport.unrouted ? "" : ", so the route there has that MTU");
+		condition_advise(c, "%s the link: its MTU is too small",
+				 transport.unrouted ? "Find" : "For full speed find");
+		if (transport.unrouted) /* Loden has no route whose MTU it could lower */
+			c->severity = SEVERITY_FAULT;
+	}
+	planner_names(pl, names);
+	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] && transport.kind == LINK_VXLAN)
+		conditions_add(
+			ret, CONDITION_CHECKSUM_OFFLOAD_OFF,
+			"packets get lost if the network card makes their checksums, so %s makes "
+			"them: ethtool -K %s tx off",
+			overlay, TEXT_SHELL(overlay));
+}
+
+/* ---- leases ---- */
+
+bool health_lease_has_expired(const struct planner *pl, uint64_t now_ms)
+{
+	const struct learnt *l = &pl->learnt;
+
+	return l->have_own && l->own_expires_ms >= 0 && (int64_t)now_ms >= l->own_expires_ms;
+}
+
+static void add_leases(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	const struct learnt *l = &pl->learnt;
+
+	conditions_append(ret, &pl->wanted.conditions);
+	if (health_lease_has_expired(pl, now_ms))
+		conditions_add(ret, CONDITION_LEASE_EXPIRED, "This node's lease has expired");
+	if (l->mass_delete.from)
+		conditions_add(ret, CONDITION_LEASES_VANISHED,
+			       "The list of leases shrank from %zu to %zu", l->mass_delete.from,
+			       l->mass_delete.to);
+	if (l->saved.dropped[0])
+		conditions_add(ret, CONDITION_SAVED_STATE_UNUSED, "The saved state is not used: %s",
+			       l->saved.dropped);
+}
+
+/* ---- this host ---- */
+
+static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	const struct culprit *flanneld = &pl->learnt.flanneld;
+
+	if (flanneld->pid)
+		conditions_add(ret, CONDITION_FLANNELD_RUNS_TOO,
+			       "flanneld runs on this node, too (pid %u%s%s), and Loden leaves its "
+			       "firewall rules alone",
+			       flanneld->pid, flanneld->unit[0] ? ", " : "",
+			       TEXT_ESCAPED(flanneld->unit));
+	if (fw_takeover_is_contested(&pl->fw_takeover, now_ms))
+		conditions_add(
+			ret, CONDITION_FLANNEL_RULES_BACK,
+			"flannel's firewall rules came back %" PRIu64
+			" s ago. Either a flannel keeps this node's network, too, under another "
+			"name or outside of this pod, or a program restores saved rules",
+			(now_ms - pl->fw_takeover.back_ms) / 1000);
+	conditions_append(ret, &pl->table_conditions);
+	if (!doubt_is_refuted(&pl->input_doubt, 2))
+		conditions_append(ret, &pl->input_doubt.conditions);
+	if (!doubt_is_refuted(&pl->forward_doubt, 1))
+		conditions_append(ret, &pl->forward_doubt.conditions);
+	conditions_append(ret, &pl->chain_conditions);
+	conditions_append(ret, &pl->fw_takeover.conditions);
+	conditions_append(ret, &pl->host_conditions);
+	conditions_append(ret, &pl->addr_conditions);
+	contest_conditions(&pl->contest, now_ms, ret);
+}
+
+static void add_kernel(const struct planner *pl, struct conditions *ret)
+{
+	const struct netpol *np = &pl->learnt.netpol;
+
+	if (pl->learnt.n_shortcuts)
+		conditions_add(
+			ret, CONDITION_PODS_NOT_ISOLATED,
+			"pods cannot reach Services or DNS whose endpoint is on this node: %u "
+			"port(s) of %s are not isolated, and br_netfilter is absent or off",
+			pl->learnt.n_shortcuts, pl->conf.bridge_name);
+	if (np->has_tables &&
+	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
+		return;
+	if (pl->tolerated.n)
+		conditions_add(ret, CONDITION_CHANGE_REFUSED,
+			       "The kernel refused a change that is not essential: %s",
+			       pl->tolerated.last);
+}
+
+static void add_stranded_pods(const struct planner *pl, struct conditions *ret)
+{
+	const uint32_t n = pl->learnt.bridge.ports.n_stranded;
+	char subnet[CIDR_STRLEN];
+	struct condition *c;
+
+	if (!n)
+		return;
+	c = conditions_add(
+		ret, CONDITION_PODS_OUTSIDE_SUBNET,
+		"%u pod(s) have an address in %s, which is not this node's subnet, so the pod "
+		"network has no route to them",
+		n, cidr_format(&pl->foreign_subnet, subnet));
+	condition_advise(c, "Recreate these pods");
+}
+
+static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
+{
+	const struct port_summary *ports = &pl->learnt.bridge.ports;
+	struct condition *c;
+
+	if (!bridge_choose_has_two_mtus(pl))
+		return;
+	c = conditions_add(
+		ret, CONDITION_POD_MTU_MIXED,
+		"pods on this node have the MTUs %u and %u, so large datagrams between them can "
+		"get lost",
+		ports->mtu_bytes, ports->max_mtu_bytes);
+	condition_advise(c, "Drain or reboot the node");
+}
+
+static void add_flags(const struct planner *pl, struct conditions *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	struct condition *c;
+
+	if (l->have_uplink && l->uplink.internal[0]) {
+		c = conditions_add(
+			ret, CONDITION_UPLINK_NOT_INTERNAL,
+			"pods' packets take %s, the link of the default route, but the Node's "
+			"InternalIP is on %s",
+			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal));
+		condition_advise(
+			c, "If nodes reach each other only there: --iface=%s. If not: --iface=%s",
+			TEXT_SHELL(l->uplink.internal), TEXT_SHELL(l->uplink.name));
+	}
+	if (planner_conf_masquerades(&pl->conf))
+		return;
+	if (pl->conf.n_no_masq)
+		conditions_add(ret, CONDITION_SETTING_IGNORED,
+			       "--no-masq has no effect: without --ip-masq, the CNI configuration "
+			       "decides what is masqueraded");
+	if (!scope_is_empty(&l->netpol.scope))
+		conditions_add(
+			ret, CONDITION_POLICY_NEEDS_IP_MASQ,
+			"without --ip-masq the CNI plugin masquerades packets to other nodes, "
+			"unless its configuration has \"ipMasq\": false. Selectors of "
+			"NetworkPolicies then match no pod of another node");
+}
+
+void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)
+{
+	add_other_programs(pl, now_ms, ret);
+	add_kernel(pl, ret);
+	add_stranded_pods(pl, ret);
+	add_mixed_mtus(pl, ret);
+	add_flags(pl, ret);
+	add_leases(pl, now_ms, ret);
+	netpol_lag_condition(&pl->learnt.netpol, now_ms, ret);
+	if (netpol_for_plugin(&pl->learnt.netpol) == NETPOL_ON)
+		refusals_conditions(&pl->learnt.netpol.refused_pods, now_ms, ret);
+	if (!pl->learnt.have_config)
+		return;
+	add_backend(pl, ret);
+	add_workarounds(pl, ret);
+	add_guard(pl, now_ms, ret);
+	add_leak_guard(pl, now_ms, ret);
+	add_handshakes(pl, ret);
+	add_relay(pl, ret);
+}

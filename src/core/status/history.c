@@ -1,0 +1,447 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/status/history.h"
+
+#include <string.h>
+
+#define SET_BACK_S   120 /* less is no news */
+#define LOOKED_AT    100 /* entries that may be the same; they are few, unless a file is forged */
+#define STARTED	     "agent.start"
+#define STOPPED	     "agent.stop"
+#define LASTED_MAX_S 9999999
+#define TIMES_MAX    999999
+
+/* ---- key=value, as the log has it ---- */
+
+struct value {
+	const char *s; /* NULL = there is no such key */
+	size_t n;
+};
+
+static bool is_key(const char *s)
+{
+	const size_t n = strspn(s, "abcdefghijklmnopqrstuvwxyz_");
+
+	return n && s[n] == '=';
+}
+
+/* The value may contain quotes. It ends with one before the next key, or at the end of the text. */
+static size_t quoted_len(const char *s)
+{
+	size_t n = 0;
+
+	while (s[n] && !(s[n] == '"' && (!s[n + 1] || (s[n + 1] == ' ' && is_key(s + n + 2)))))
+		n++;
+	return n;
+}
+
+static struct value value(const char *text, const char *key)
+{
+	const size_t n = strlen(key);
+
+	for (const char *s = text; (s = strstr(s, key)); s += n) {
+		if ((s > text && s[-1] != ' ') || s[n] != '=')
+			continue;
+		s += n + 1;
+		if (*s == '"')
+			return (struct value){s + 1, quoted_len(s + 1)};
+		return (struct value){s, strcspn(s, " ")};
+	}
+	return (struct value){0};
+}
+
+static bool agree(struct value a, struct value b)
+{
+	return a.n == b.n && (!a.n || !memcmp(a.s, b.s, a.n));
+}
+
+/* "" = there is no such key. */
+static const char *get(const char *text, const char *key, struct arena *a)
+{
+	const struct value v = value(text, key);
+
+	return v.s ? arena_printf(a, "%.*s", (int)v.n, v.s) : "";
+}
+
+/* ---- what events mean ---- */
+
+static const char *say_repair(const char *text, struct arena *a)
+{
+	const char *who = get(text, "comm", a), *unit = get(text, "unit", a),
+		   *n = get(text, "ops", a);
+	const bool more = *n && strcmp(n, "1") != 0;
+
+	return arena_printf(a, "repaired: %s%s%s%s%s%s%s", get(text, "first", a),
+			    more ? " and more" : "", *who ? "; changed by " : "", who,
+			    *unit ? " (" : "", unit, *unit ? ")" : "");
+}
+
+static const char *say_hostports(const char *text, struct arena *a)
+{
+	const char *by = get(text, "by", a);
+
+	by += strspn(by, "0123456789 "); /* its process id */
+	return arena_printf(a, "repaired: host ports of pods%s%s", *by ? "; changed by " : "", by);
+}
+
+static const char *say_removed(const char *text, struct arena *a)
+{
+	return arena_printf(a, "removed host port %s%s: its pod is gone", get(text, "first", a),
+			    strcmp(get(text, "n", a), "1") != 0 ? " and more" : "");
+}
+
+static const char *say_installed(const char *text, struct arena *a)
+{
+	return arena_printf(a, "installed %s: %s", get(text, "file", a), get(text, "why", a));
+}
+
+static const char *say_silent(const char *text, struct arena *a)
+{
+	const bool small = strcmp(get(text, "small", a), "answered") == 0;
+
+	return arena_printf(a, "node %s (%s) did not answer%s", get(text, "node", a),
+			    get(text, "subnet", a), small ? " large packets" : "");
+}
+
+static const char *say_cut_off(const char *text, struct arena *a)
+{
+	return arena_printf(a, "this node did not forward its pods' connections (%s)",
+			    get(text, "family", a));
+}
+
+static const char *say_dropped(const char *text, struct arena *a)
+{
+	const char *policies = get(text, "policies", a);
+	const char *who = strcmp(policies, "-") ? arena_printf(a, "NetworkPolicy %s", policies)
+						: "the rules for NetworkPolicies";
+
+	return arena_printf(a, "%s dropped %s to %s %s: %s", who, get(text, "from", a),
+			    get(text, "to", a), get(text, "port", a), get(text, "why", a));
+}
+
+static const char *say_ended(const char *text, struct arena *a)
+{
+	return arena_printf(a, "a change of NetworkPolicies or labels ended connections: %s",
+			    get(text, "connections", a));
+}
+
+static const char *say_given_up(const char *text, struct arena *a)
+{
+	return arena_printf(a, "the rules of NetworkPolicies were removed: %s",
+			    get(text, "why", a));
+}
+
+static const char *say_api_away(const char *text, struct arena *a)
+{
+	return arena_printf(a, "the API server did not answer: %s", get(text, "problem", a));
+}
+
+static const char *say_etcd_away(const char *text, struct arena *a)
+{
+	return arena_printf(a, "etcd did not answer: %s", get(text, "problem", a));
+}
+
+static const char *say_unready(const char *text, struct arena *a)
+{
+	return arena_printf(a, "NOT READY: %s", get(text, "problem", a));
+}
+
+static const char *say_stop(const char *text, struct arena *a)
+{
+	return arena_printf(a, "agent stopped by %s (%s)", get(text, "sender_comm", a),
+			    get(text, "signal", a));
+}
+
+static const char *say_start(const char *text, struct arena *a)
+{
+	const char *instead = get(text, "instead", a);
+
+	return arena_printf(a, "agent started%s, version %s%s%s", get(text, "after", a),
+			    get(text, "version", a), *instead ? " instead of " : "", instead);
+}
+
+static const char *say_no_start(const char *text, struct arena *a)
+{
+	return arena_printf(a, "agent could not start: %s", get(text, "why", a));
+}
+
+static const struct history_kind kinds[] = {
+	{"plan.repair", .keys = {"comm", "unit"}, .say = say_repair},
+	{"hostports.removed", .keys = {"first"}, .say = say_removed},
+	{"hostports.restored", .say = say_hostports},
+	{"cni.installed", .keys = {"file"}, .say = say_installed},
+	{"node.silent", .end = "node.answers", .keys = {"node"}, .say = say_silent},
+	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"}, .say = say_cut_off},
+	{"policy.dropped", .keys = {"policies", "direction"}, .say = say_dropped},
+	{"policy.ended", .say = say_ended},
+	{"policy.given_up", .say = say_given_up},
+	{"kube.down", .end = "kube.up", .say = say_api_away},
+	{"etcd.down", .end = "etcd.up", .say = say_etcd_away},
+	/* A node is not ready for some milliseconds while something is repaired. */
+	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .patience_ms = 5000,
+	 .say = say_unready},
+	{STOPPED, .say = say_stop},
+	{STARTED, .keys = {"after", "number"}, .say = say_start},
+	{"agent.cannot_start", .keys = {"why"}, .say = say_no_start},
+};
+
+const struct history_kind *history_find(const char *event)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(kinds); i++) {
+		if (!strcmp(kinds[i].begin, event) ||
+		    (kinds[i].end && !strcmp(kinds[i].end, event)))
+			return &kinds[i];
+	}
+	return NULL;
+}
+
+/* "route.add 10.244.1.0/24 …": repairs of many routes are the same, those of a link are not. */
+static struct value what(const char *text)
+{
+	struct value v = value(text, "first");
+
+	if (v.s)
+		v.n = MIN(v.n, strcspn(v.s, " "));
+	return v;
+}
+
+bool history_same(const struct history_kind *kind, const char *a, const char *b)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(kind->keys) && kind->keys[i]; i++) {
+		if (!agree(value(a, kind->keys[i]), value(b, kind->keys[i])))
+			return false;
+	}
+	return agree(what(a), what(b));
+}
+
+/* ---- files ---- */
+
+void history_format(const struct history_entry *e, struct text *t)
+{
+	text_add(t, "%010lld %07u %06u %c %s %s\n", (long long)e->at_s,
+		 MIN(e->lasted_s, (uint32_t)LASTED_MAX_S), MIN(e->times, (uint32_t)TIMES_MAX),
+		 e->open ? '+' : '-', e->event, e->text);
+}
+
+/* Reads `digits` digits and the blank behind them. */
+static bool take_number(const char **s, size_t digits, int64_t *ret)
+{
+	*ret = 0;
+	for (size_t i = 0; i < digits; i++, (*s)++) {
+		if (**s < '0' || **s > '9')
+			return false;
+		*ret = *ret * 10 + (**s - '0');
+	}
+	return *(*s)++ == ' ';
+}
+
+static bool parse(char *line, struct history_entry *ret)
+{
+	const char *s = line;
+	int64_t lasted_s, times;
+	char *space;
+
+	if (!take_number(&s, 10, &ret->at_s) || !take_number(&s, 7, &lasted_s) ||
+	    !take_number(&s, 6, &times) || (*s != '+' && *s != '-') || s[1] != ' ' || !times)
+		return false;
+	ret->lasted_s = (uint32_t)lasted_s;
+	ret->times = (uint32_t)times;
+	ret->open = *s == '+';
+	line += HISTORY_HEAD_BYTES;
+	space = strchr(line, ' ');
+	if (!space)
+		return false;
+	*space = '\0';
+	ret->event = line;
+	ret->text = space + 1;
+	return true;
+}
+
+/* An entry that had to wait was written later than others that began after it. */
+static void add(struct history *h, const struct history_entry *e, struct arena *a)
+{
+	const bool waited = history_find(e->event)->patience_ms > 0;
+	size_t i = h->n;
+
+	h->v = arena_room(a, h->v, i, &h->room, sizeof(*h->v));
+	h->n++;
+	for (; waited && i && h->v[i - 1].at_s > e->at_s; i--)
+		h->v[i] = h->v[i - 1];
+	h->v[i] = *e;
+}
+
+/* -1 = it is not the first line of a file. */
+static int version(const char *line)
+{
+	static const char name[] = "loden history ";
+
+	return text_begins(line, name) ? (int)MIN(text_number(line + strlen(name)), 1000u) : -1;
+}
+
+void history_read(char *file, size_t n, struct history *h, struct arena *a)
+{
+	char *end;
+
+	for (char *line = file; line < file + n; line = end + 1) {
+		struct history_entry e = {0};
+
+		end = memchr(line, '\n', (size_t)(file + n - line));
+		if (!end)
+			end = file + n;
+		*end = '\0';
+		if (line == file && version(line) > HISTORY_VERSION) {
+			h->newer = true;
+			return;
+		}
+		if (line == file && version(line) == HISTORY_VERSION)
+			continue;
+		for (char *c = line; c < end; c++) {
+			if ((unsigned char)*c < ' ' || *c == 0x7f)
+				*c = '?';
+		}
+		if (!parse(line, &e))
+			h->n_damaged += line < end;
+		else if (history_find(e.event))
+			add(h, &e, a);
+	}
+}
+
+/* ---- meaning ---- */
+
+/* What ended the agent before this start? It has told so itself, unless it had no time to. */
+static const char *why_started(const char *text, const char *before, bool stopped)
+{
+	if (!before)
+		return "";
+	if (!agree(value(text, "boot"), value(before, "boot")))
+		return stopped ? " after a reboot"
+			       : " after this machine lost power, was reset or crashed";
+	return stopped ? "" : " after it was killed or had crashed";
+}
+
+static void explain_starts(struct history *h, struct arena *a)
+{
+	const char *before = NULL, *text, *instead;
+	bool stopped = false;
+
+	for (size_t i = 0; i < h->n; i++) {
+		struct history_entry *e = &h->v[i];
+
+		if (strcmp(e->event, STARTED) != 0) {
+			stopped |= !strcmp(e->event, STOPPED) ||
+				   !strcmp(e->event, "agent.cannot_start");
+			continue;
+		}
+		text = e->text;
+		instead = before && !agree(value(text, "version"), value(before, "version"))
+				  ? get(before, "version", a)
+				  : "";
+		/* Crashes are one entry. Any other start is one of its own. */
+		e->text = arena_printf(a, "after=\"%s\" instead=\"%s\" number=%zu %s",
+				       why_started(text, before, stopped), instead,
+				       before && !stopped && !*instead ? 0 : i + 1, text);
+		before = text;
+		stopped = false;
+	}
+}
+
+/* An agent that ends sees no more ends of what it has begun. */
+static void cut_by_restarts(struct history *h)
+{
+	int64_t next_s = 0;
+
+	for (size_t i = h->n; i-- > 0;) {
+		struct history_entry *e = &h->v[i];
+
+		if (!strcmp(e->event, STARTED) || !strcmp(e->event, STOPPED))
+			next_s = e->at_s;
+		if (!e->open || !next_s)
+			continue;
+		e->open = false;
+		e->cut = true;
+		e->lasted_s = (uint32_t)MAX(next_s - e->at_s, 0);
+	}
+}
+
+static struct history_entry *find_same(struct history *h, size_t n, const struct history_entry *e)
+{
+	const struct history_kind *kind = history_find(e->event);
+	const size_t stop = n - MIN(n, (size_t)LOOKED_AT);
+
+	if (!strcmp(e->event, STOPPED))
+		return NULL;
+	for (size_t i = n; i-- > stop;) {
+		struct history_entry *o = &h->v[i];
+		const int64_t gap_s = e->at_s - (o->at_s + o->lasted_s);
+
+		if (!strcmp(o->event, e->event) && history_same(kind, o->text, e->text))
+			return gap_s < HISTORY_GAP_S && e->at_s >= o->at_s ? o : NULL;
+	}
+	return NULL;
+}
+
+void history_explain(struct history *h, struct arena *a)
+{
+	size_t n = 0;
+
+	explain_starts(h, a);
+	cut_by_restarts(h);
+	for (size_t i = 0; i < h->n; i++) {
+		struct history_entry e = h->v[i], *same = find_same(h, n, &e);
+
+		if (same) {
+			same->lasted_s =
+				MAX(same->lasted_s, (uint32_t)(e.at_s - same->at_s) + e.lasted_s);
+			same->times += e.times;
+			same->open = e.open;
+			same->cut = e.cut;
+			continue;
+		}
+		e.words = history_find(e.event)->say(e.text, a);
+		h->v[n++] = e;
+	}
+	h->n = n;
+}
+
+size_t history_since(struct history *h, int64_t since_s, int64_t now_s)
+{
+	size_t n = 0;
+
+	/* All that follows is newer, also if a clock was wrong for a while. */
+	while (n < h->n && !h->v[n].open &&
+	       (h->v[n].at_s + h->v[n].lasted_s < since_s || h->v[n].at_s > now_s))
+		n++;
+	h->v += n;
+	h->n -= n;
+	return n;
+}
+
+/* ---- for people ---- */
+
+void history_report(const struct history *h, void (*local)(int64_t at_s, struct history_time *ret),
+		    struct text *t)
+{
+	struct history_time day = {0}, at;
+
+	for (size_t i = 0; i < h->n; i++) {
+		const struct history_entry *e = &h->v[i];
+		char buf[40] = "";
+		struct text lasted = TEXT(buf);
+
+		local(e->at_s, &at);
+		if (i && e->at_s + SET_BACK_S <= h->v[i - 1].at_s)
+			text_add(t, "(the clock was set back)\n");
+		if (at.day != day.day || at.month != day.month || at.year != day.year)
+			text_add(t, "%04d-%02d-%02d %s\n", at.year, at.month, at.day, at.zone);
+		day = at;
+		if (e->times > 1)
+			text_add(&lasted, "%u times in ", e->times);
+		if (e->open)
+			text_add(&TEXT(buf), "still so");
+		else if (e->cut)
+			text_add(&TEXT(buf), "until restart");
+		else if (e->lasted_s || e->times > 1)
+			text_add_duration(&lasted, MAX(e->lasted_s, 1u) * 1000ull);
+		text_add(t, "%02d:%02d:%02d  %-18s %s\n", at.hour, at.minute, at.second, buf,
+			 e->words);
+	}
+}

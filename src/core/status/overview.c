@@ -1,0 +1,431 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/status/overview.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/status/announce.h"
+
+#define LABEL	      "%-11s "
+/* While a problem lasts, its Event is written again by then. */
+#define EVENT_FRESH_S ((ANNOUNCE_EVERY_MS + ANNOUNCE_AFTER_MS) / 1000)
+
+static const char *const labels[] = {"CUT OFF", "NO AGENT", "AGENT DOWN", "NOT READY", "NOT KNOWN",
+				     "PROBLEM", "ok again", "flannel",	  "ok",	       "not Linux"};
+static_assert(ARRAY_SIZE(labels) == OVERVIEW__COUNT, "a state without a label");
+
+/* ---- reading ---- */
+
+/* What follows the first word. */
+static const char *rest(const char *value)
+{
+	value += strcspn(value, " ");
+	return value + strspn(value, " ");
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(((const struct overview_node *)a)->name,
+		      ((const struct overview_node *)b)->name);
+}
+
+static void read_nodes(const char *facts, struct arena *a, struct overview *o)
+{
+	char buf[FACT_VALUE_SIZE];
+	struct fact f;
+	size_t n = 0;
+
+	for (const char *at = facts; facts_next(&at, "node/", &f);)
+		n++;
+	o->v = arena_array(a, struct overview_node, n + 1);
+	while (facts_next(&facts, "node/", &f)) {
+		o->v[o->n++] = (struct overview_node){
+			.name = arena_strdup(a, fact_escape(buf, f.name + strlen("node/"), "")),
+			.ip = {fact_ip(&f, "ip4"), fact_ip(&f, "ip6")},
+			.version = arena_strdup(a, TEXT_ESCAPED(fact_after(&f, "version", buf))),
+			.backend = arena_strdup(a, TEXT_ESCAPED(fact_after(&f, "backend", buf))),
+			.also = arena_strdup(a, TEXT_ESCAPED(fact_after(&f, "also", buf))),
+			.drained = fact_has(&f, "drained"),
+			.changes = fact_has(&f, "changes"),
+			.ready = fact_has(&f, "ready"),
+			.leased = fact_has(&f, "leased"),
+		};
+	}
+	qsort(o->v, o->n, sizeof(*o->v), by_name);
+}
+
+/* A node may have several such facts. The greatest wins: a ready pod, or the latest Event. */
+static void attach(const char *facts, const char *prefix, size_t member, struct arena *a,
+		   struct overview *o)
+{
+	char buf[FACT_VALUE_SIZE];
+	struct fact f;
+
+	while (facts_next(&facts, prefix, &f)) {
+		const struct overview_node key = {.name = f.name + strlen(prefix)};
+		char *node = bsearch(&key, o->v, o->n, sizeof(key), by_name);
+		const char **value = node ? (const char **)(void *)(node + member) : NULL;
+
+		if (value && (!*value || strcmp(f.value, *value) > 0))
+			*value = arena_strdup(a, fact_escape(buf, f.value, ""));
+	}
+}
+
+/* "2026-12-26T08:00:00Z" as Unix time; -1 = it is none. The year is counted from March, so that a
+ * leap day is its last day. */
+static int64_t unix_time(const char *text)
+{
+	static const char ends[] = "--T::Z";
+	uint32_t part[sizeof(ends) - 1];
+	int64_t year, month, days;
+
+	for (size_t i = 0; i < ARRAY_SIZE(part); i++) {
+		if (!text_take_number(&text, 9999, &part[i]) || *text++ != ends[i])
+			return -1;
+	}
+	year = (int64_t)part[0] - (part[1] < 3);
+	month = (part[1] + 9) % 12;
+	days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + part[2] -
+	       719469;
+	return ((days * 24 + part[3]) * 60 + part[4]) * 60 + part[5];
+}
+
+/* ---- judging one node ---- */
+
+static void set(struct overview_node *n, enum overview_state state, const char *why)
+{
+	n->state = state;
+	n->why = why;
+}
+
+static bool has_answered(const struct overview_node *n)
+{
+	return n->said && text_number(n->said) <= 1;
+}
+
+static bool is_running(const char *pod)
+{
+	return strcmp(rest(pod), "Running") == 0;
+}
+
+static void judge_answer(struct overview_node *n, struct arena *a)
+{
+	if (text_number(n->said))
+		set(n, OVERVIEW_NOT_READY, rest(n->said));
+	else if (*rest(n->said))
+		set(n, OVERVIEW_PROBLEM, rest(n->said));
+	else if (n->pod && !is_running(n->pod))
+		set(n, OVERVIEW_PROBLEM,
+		    arena_printf(a, "the agent works, but its pod is %s", rest(n->pod)));
+}
+
+/* By what the API server has. */
+static void judge_reports(struct overview_node *n, struct arena *a)
+{
+	const bool unavailable = n->condition && text_begins(n->condition, "True");
+	const bool no_loden = n->leased && !*n->version;
+
+	if (!n->pod && n->os) {
+		set(n, OVERVIEW_NOT_LINUX, "");
+	} else if (!n->pod) {
+		set(n, OVERVIEW_NO_AGENT,
+		    n->leased
+			    ? "the Node has no agent's pod. An agent or flanneld has run there, or "
+			      "runs outside of the DaemonSet"
+			    : "the Node has no agent's pod, and no agent has announced itself: "
+			      "pods there reach no other node");
+	} else if (!is_running(n->pod)) {
+		set(n, OVERVIEW_AGENT_DOWN, arena_printf(a, "its pod is %s", rest(n->pod)));
+	} else if (!n->ready && n->leased && !unavailable) {
+		set(n, OVERVIEW_NOT_KNOWN,
+		    "the Node is not Ready, so all that is known about its agent is OLD");
+	} else if (no_loden) {
+		set(n, OVERVIEW_FLANNEL, "runs flannel or Loden 0.1.0, which report nothing");
+	} else if (n->condition && *rest(n->condition)) {
+		set(n, unavailable ? OVERVIEW_NOT_READY : OVERVIEW_PROBLEM, rest(n->condition));
+		n->old = true;
+	} else if (n->said) {
+		set(n, OVERVIEW_NOT_KNOWN,
+		    arena_printf(a, "its agent could not be asked: %s", rest(n->said)));
+	} else if (unavailable || text_number(n->pod) < text_number(n->pod + strcspn(n->pod, "/") +
+								    !!strchr(n->pod, '/'))) {
+		set(n, OVERVIEW_NOT_READY,
+		    "its agent's pod is not ready, and has not said why yet");
+	}
+}
+
+/* The Node's condition has only words. Its Event was written with them, and has the id. */
+static enum condition_id find_problem(const struct overview_node *n)
+{
+	const bool by_event = n->old && n->event && strcmp(rest(rest(n->event)), n->why) == 0;
+	const char *id = by_event ? rest(n->event) : has_answered(n) && n->id ? n->id : "";
+
+	return condition_id_parse(id, strcspn(id, " "));
+}
+
+static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
+{
+	const int64_t at_s = n->event ? unix_time(n->event) : -1;
+
+	set(n, OVERVIEW_OK, "");
+	n->age_s = at_s < 0 ? -1 : MAX(now_s - at_s, 0);
+	if (has_answered(n))
+		judge_answer(n, a);
+	else
+		judge_reports(n, a);
+	if (n->state == OVERVIEW_OK && at_s >= 0) {
+		/* Only an answer or the condition shows that it is over. */
+		const bool over = has_answered(n) || n->condition || n->age_s > EVENT_FRESH_S;
+
+		set(n, over ? OVERVIEW_EARLIER : OVERVIEW_PROBLEM, rest(rest(n->event)));
+		n->old = true;
+	}
+	n->problem = find_problem(n);
+	if (n->state == OVERVIEW_PROBLEM && n->problem == CONDITION_PODS_CUT_OFF)
+		n->state = OVERVIEW_CUT_OFF;
+}
+
+/* ---- names for addresses ---- */
+
+struct known {
+	struct ip ip; /* first, for by_ip() */
+	const char *name;
+};
+
+static int by_ip(const void *a, const void *b)
+{
+	return memcmp(a, b, sizeof(struct ip));
+}
+
+/* "192.168.0.2" becomes "b (192.168.0.2)". Not with a port or a length, and not in a command. */
+static const char *with_names(const char *why, const struct known *known, size_t n_known,
+			      struct arena *a)
+{
+	char buf[2 * FACT_VALUE_SIZE] = "";
+	struct text t = TEXT(buf);
+	bool in_command = false;
+
+	for (size_t n; *why; why += n) {
+		const struct known *k = NULL;
+		char word[IP_STRLEN] = "";
+		struct ip ip;
+		size_t len;
+
+		n = len = MAX(strcspn(why, " "), (size_t)1);
+		len -= len > 1 && strchr(":,;.", why[len - 1]);
+		text_add(&TEXT(word), "%.*s", (int)len, why);
+		if (!in_command && ip_parse(word, &ip))
+			k = bsearch(&ip, known, n_known, sizeof(*known), by_ip);
+		if (k)
+			text_add(&t, "%s (%s)%.*s", k->name, word, (int)(n - len), why + len);
+		else
+			text_add(&t, "%.*s", (int)n, why);
+		if (*why != ' ')
+			in_command = *why == '-' || strcmp(word, "why") == 0;
+	}
+	return arena_strdup(a, buf);
+}
+
+static void name_addresses(struct overview *o, struct arena *a)
+{
+	struct known *known = arena_array(a, struct known, IPV__COUNT * o->n + 1);
+	size_t n = 0;
+
+	for (size_t i = 0; i < IPV__COUNT * o->n; i++) {
+		const struct overview_node *node = &o->v[i / IPV__COUNT];
+
+		if (ip_is_set(&node->ip[i % IPV__COUNT]))
+			known[n++] = (struct known){node->ip[i % IPV__COUNT], node->name};
+	}
+	qsort(known, n, sizeof(*known), by_ip);
+	for (size_t i = 0; i < o->n; i++) {
+		if (o->v[i].old || has_answered(&o->v[i]))
+			o->v[i].why = with_names(o->v[i].why, known, n, a);
+	}
+}
+
+/* ---- all nodes ---- */
+
+static int by_fault(const struct overview_node *a, const struct overview_node *b)
+{
+	if (a->state != b->state)
+		return a->state < b->state ? -1 : 1;
+	return a->old != b->old ? a->old - b->old : strcmp(a->why, b->why);
+}
+
+static enum condition_id rank(enum condition_id id)
+{
+	return id == CONDITION_UNKNOWN ? CONDITION__COUNT : id;
+}
+
+/* A node that reaches no other comes before those that only do not reach it. */
+static int worst_first(const void *one, const void *other)
+{
+	const struct overview_node *a = one, *b = other;
+	const int r = by_fault(a, b);
+
+	if (a->state == b->state && a->problem != b->problem)
+		return rank(a->problem) < rank(b->problem) ? -1 : 1;
+	return r ? r : by_name(a, b);
+}
+
+void overview(const char *facts, struct arena *a, struct overview *ret)
+{
+	struct overview o = {.n = 0};
+	struct fact now = {.value = ""};
+
+	facts_find(facts, "now", &now);
+	read_nodes(facts, a, &o);
+	attach(facts, "condition/", offsetof(struct overview_node, condition), a, &o);
+	attach(facts, "os/", offsetof(struct overview_node, os), a, &o);
+	attach(facts, "pod/", offsetof(struct overview_node, pod), a, &o);
+	attach(facts, "said/", offsetof(struct overview_node, said), a, &o);
+	attach(facts, "id/", offsetof(struct overview_node, id), a, &o);
+	attach(facts, "event/", offsetof(struct overview_node, event), a, &o);
+	for (size_t i = 0; i < o.n; i++) {
+		judge(&o.v[i], (int64_t)(text_number(now.value) & INT64_MAX), a);
+		o.n_faults += o.v[i].state < OVERVIEW_EARLIER;
+		o.n_asked += o.v[i].said != NULL;
+	}
+	name_addresses(&o, a);
+	qsort(o.v, o.n, sizeof(*o.v), worst_first);
+	*ret = o;
+}
+
+/* ---- the screen ---- */
+
+static void add_age(const struct overview_node *v, size_t n, struct text *t)
+{
+	int64_t age_s = -1;
+
+	for (size_t i = 0; i < n; i++)
+		age_s = MAX(age_s, v[i].age_s);
+	text_add(t, "  [OLD: ");
+	if (age_s < 0) {
+		text_add(t, "as last reported]");
+		return;
+	}
+	text_add(t, "reported %s", n > 1 ? "up to " : "");
+	text_add_duration(t, (uint64_t)age_s * 1000);
+	text_add(t, " ago]");
+}
+
+static void add_group(const struct overview_node *v, size_t n, bool all, struct text *t)
+{
+	const size_t named = all ? n : MIN(n, (size_t)OVERVIEW_NAMES);
+
+	text_add(t, LABEL, labels[v->state]);
+	for (size_t i = 0; i < named; i++)
+		text_add(t, "%s%s", i ? ", " : "", v[i].name);
+	if (named < n)
+		text_add(t, " and %zu more", n - named);
+	if (v->old)
+		add_age(v, n, t);
+	text_add(t, "\n");
+	if (*v->why)
+		text_add(t, LABEL "%s\n", "", v->why);
+}
+
+static void add_versions(const struct overview *o, struct text *t)
+{
+	const char *last = "";
+	size_t shown = 0;
+
+	for (; shown < OVERVIEW_NAMES; shown++) {
+		const char *next = NULL;
+		size_t n = 0;
+
+		for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+			if (strcmp(v->version, last) > 0 && (!next || strcmp(v->version, next) < 0))
+				next = v->version;
+		}
+		if (!next)
+			break;
+		for (size_t i = 0; i < o->n; i++)
+			n += strcmp(o->v[i].version, next) == 0;
+		text_add(t, shown ? "%s" : LABEL, shown ? ", " : "version");
+		text_add(t, "%s on %zu", next, n);
+		last = next;
+	}
+	text_add(t, shown ? "\n" : "");
+}
+
+static bool is_alike(const struct overview_node *a, const struct overview_node *b)
+{
+	return strcmp(a->backend, b->backend) == 0 && strcmp(a->also, b->also) == 0 &&
+	       a->drained == b->drained && a->changes == b->changes;
+}
+
+static void add_step(const struct overview *o, const struct overview_node *first, struct text *t)
+{
+	size_t n = 0;
+
+	for (const struct overview_node *v = first; v < o->v + o->n; v++) {
+		if (is_alike(v, first) && n++ < OVERVIEW_NAMES)
+			text_add(t, "%s%s", n > 1 ? ", " : "", v->name);
+	}
+	if (n > OVERVIEW_NAMES)
+		text_add(t, " and %zu more", n - OVERVIEW_NAMES);
+	if (*first->also && first->drained)
+		text_add(t, ": sends only by %s, and still hears %s for others\n", first->backend,
+			 first->also);
+	else if (*first->also)
+		text_add(t, ": moves its peers between %s and %s\n", first->backend, first->also);
+	else if (first->changes)
+		text_add(t, ": has only %s\n", first->backend);
+	else
+		text_add(t, ": has only %s. flannel or Loden 0.2.0 runs there: upgrade it first\n",
+			 first->backend);
+}
+
+/* A line for each step of a change of backend, with the nodes that are there. */
+static void add_change(const struct overview *o, struct text *t)
+{
+	const struct overview_node *steps[OVERVIEW_FAULTS];
+	bool changes = false;
+	size_t n = 0;
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		bool known = !*v->backend || n == ARRAY_SIZE(steps);
+
+		for (size_t i = 0; i < n; i++)
+			known = known || is_alike(v, steps[i]);
+		if (!known)
+			steps[n++] = v;
+		changes |= *v->also;
+	}
+	for (size_t i = 0; i < n && changes; i++) {
+		text_add(t, LABEL, i ? "" : "change");
+		add_step(o, steps[i], t);
+	}
+}
+
+void overview_report(const struct overview *o, bool all, struct text *t)
+{
+	size_t n_groups = 0, n_hidden = 0;
+
+	if (o->n_faults)
+		text_add(t, "%zu of %zu nodes need a look.\n", o->n_faults, o->n);
+	else
+		text_add(t, "No fault is reported on %zu node%s.\n", o->n, o->n == 1 ? "" : "s");
+	for (size_t i = 0, n; i < o->n; i += n) {
+		for (n = 1; i + n < o->n && by_fault(&o->v[i], &o->v[i + n]) == 0;)
+			n++;
+		if (all || o->v[i].state > OVERVIEW_EARLIER || n_groups++ < OVERVIEW_FAULTS)
+			add_group(&o->v[i], n, all, t);
+		else
+			n_hidden += n;
+	}
+	if (n_hidden)
+		text_add(t, LABEL "%zu with other reports: kubectl loden status --all\n",
+			 "not shown", n_hidden);
+	add_change(o, t);
+	add_versions(o, t);
+	if (!o->n_asked)
+		text_add(t,
+			 LABEL
+			 "what agents have reported; a new fault shows after 30 s to 10 min\n",
+			 "source");
+	if (o->n_faults)
+		text_add(t, LABEL "kubectl loden doctor %s\n", "next", TEXT_SHELL(o->v[0].name));
+}

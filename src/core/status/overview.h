@@ -1,0 +1,67 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_STATUS_OVERVIEW_H
+#define CORE_STATUS_OVERVIEW_H
+/* The whole cluster on one screen, for `kubectl loden status`. It is made from facts
+ * (model/facts.h), in any order:
+ *
+ *	now 1798272000
+ *	node/a ready leased version 0.3.0 ip4 192.168.0.1 ip6 fd00::1
+ *	node/b leased backend wireguard also vxlan drained changes	as in struct lease
+ *	condition/a False PROBLEM	NetworkUnavailable; without words, nothing is wrong
+ *	os/w other			it does not run Linux
+ *	pod/a 0/1 CrashLoopBackOff	its agent's pod, as kubectl lists it
+ *	said/a 1 PROBLEM		exit code of `loden status`, asked now; above 1: no answer
+ *	id/a pods-cut-off		of that problem (model/condition_kinds.h)
+ *	event/a 2026-12-26T08:00:00Z pods-cut-off PROBLEM	without an id: "-"
+ *
+ * What is about no "node/" is ignored. Texts may have any bytes, and are escaped.
+ */
+
+#include "base/arena.h"
+#include "model/facts.h"
+#include "model/status.h"
+
+#define OVERVIEW_FAULTS 8 /* different ones on the screen */
+#define OVERVIEW_NAMES	4 /* for each of them */
+
+/* The worst comes first. */
+enum overview_state {
+	OVERVIEW_CUT_OFF,
+	OVERVIEW_NO_AGENT,
+	OVERVIEW_AGENT_DOWN,
+	OVERVIEW_NOT_READY,
+	OVERVIEW_NOT_KNOWN,
+	OVERVIEW_PROBLEM,
+	OVERVIEW_EARLIER, /* no fault from here on */
+	OVERVIEW_FLANNEL,
+	OVERVIEW_OK,
+	OVERVIEW_NOT_LINUX,
+	OVERVIEW__COUNT,
+};
+
+struct overview_node {
+	const char *name;
+	struct ip ip[IPV__COUNT];   /* as other nodes know it */
+	const char *version;	    /* of Loden; "" = not known */
+	const char *backend, *also; /* as its lease says; "" = none */
+	enum overview_state state;
+	const char *why;
+	enum condition_id problem; /* of `why` */
+	bool old;		   /* `why` is what the agent has reported, not what it says now */
+	int64_t age_s;		   /* of that; -1 = not known */
+
+	/* The values of its facts; NULL = there is none. */
+	const char *condition, *os, *pod, *said, *id, *event;
+	bool ready, leased, drained, changes;
+};
+
+struct overview {
+	struct overview_node *v; /* the worst first; equal faults side by side */
+	size_t n, n_faults, n_asked;
+};
+
+void overview(const char *facts, struct arena *a, struct overview *ret);
+/* `all`: every fault and every name, however long it gets. */
+void overview_report(const struct overview *o, bool all, struct text *t);
+
+#endif

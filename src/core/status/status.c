@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides whether this node is ready, and fills in its status. core/status/health.c has the
+ * conditions that do not affect readiness. */
+#include <string.h>
+
+#include "backend/backend.h"
+#include "core/status/health.h"
+
+/* With a single peer, nothing says which of the two nodes is wrong. */
+#define LEFT_OUT_MIN 2
+
+/* Why this node does not hold its lease, and why the source cannot change that. */
+static void say_own(const struct learnt *l, struct text *t)
+{
+	text_add(t, "%s%s%s", l->own_problem, l->source_problem[0] ? "; " : "", l->source_problem);
+}
+
+static void say_no_uplink4(const struct learnt *l, struct text *t)
+{
+	text_add(t, "nodes are known by their IPv4 address, but IPv4 has no uplink: %s",
+		 l->uplink_lacks);
+}
+
+static void say_no_room6(const struct learnt *l, struct text *t)
+{
+	text_add(t,
+		 "the uplink's MTU %u leaves less than the 1280 bytes that IPv6 needs; raise the "
+		 "MTU of %s",
+		 l->uplink.mtu_bytes, TEXT_ESCAPED(l->uplink.name));
+}
+
+/* What a phase before PHASE_RUN waits for. */
+static void say_waiting(const struct planner *pl, struct text *t)
+{
+	const struct learnt *l = &pl->learnt;
+
+	switch (planner_phase(pl)) {
+	case PHASE_WAIT_CONFIG:
+		if (l->config_problem[0])
+			text_add(t, "configuration: %s", l->config_problem);
+		else if (l->source_problem[0])
+			text_add(t, "waiting for the configuration: %s", l->source_problem);
+		else
+			text_add(t, "waiting for the configuration");
+		break;
+	case PHASE_WAIT_UPLINK:
+		if (l->have_uplink && netconf_leads6(&l->net))
+			say_no_room6(l, t);
+		else if (l->have_uplink)
+			say_no_uplink4(l, t);
+		else
+			text_add(t, "%s",
+				 l->uplink_problem[0] ? l->uplink_problem
+						      : "looking for the uplink");
+		break;
+	case PHASE_WAIT_LEASES:
+		text_add(t, "waiting for the list of leases%s%s", l->source_problem[0] ? ": " : "",
+			 l->source_problem);
+		break;
+	case PHASE_WAIT_LEASE:
+		if (pl->commands && !commands_may_publish(pl->commands))
+			commands_say_start(pl->commands, t);
+		else if (l->own_problem[0])
+			say_own(l, t);
+		else if (l->net.enabled[IPV4] && !ip_is_set(&l->uplink.public_ip[IPV4]))
+			say_no_uplink4(l, t);
+		else if (pl->retry.n)
+			text_add(t, "%s", pl->retry.last);
+		else
+			text_add(t, "waiting for this node's lease%s%s",
+				 l->source_problem[0] ? ": " : "", l->source_problem);
+		break;
+	case PHASE_RUN:
+	case PHASE__COUNT:
+		break;
+	}
+}
+
+/* Why the leading family does not work; nothing if it does. A wrong configuration is no reason,
+ * because the earlier one is in use. */
+static void say_fault(const struct planner *pl, struct text *t)
+{
+	const struct learnt *l = &pl->learnt;
+	bool leads6 = netconf_leads6(&l->net);
+	const struct lease_half *own = &l->own.half[leads6];
+	const struct condition *left_out = pl->wanted.conditions.first;
+	char twin[IP_STRLEN];
+
+	if (l->own_problem[0])
+		say_own(l, t);
+	else if (!l->uplink.up)
+		text_add(t, "the uplink %s is down", TEXT_ESCAPED(l->uplink.name));
+	else if (l->net.enabled[IPV4] && l->lacks[FAMILY_V4] && l->uplink_lacks[0])
+		text_add(t, "IPv4 has no uplink: %s", l->uplink_lacks);
+	else if (!cidr_is_set(&own->subnet))
+		text_add(t, "this node's lease has no %s subnet", leads6 ? "IPv6" : "IPv4");
+	else if (ip_is_set(&pl->wanted.verdict.key_twin))
+		text_add(t,
+			 "the node at %s has this node's key, too, and had it first: other nodes "
+			 "leave this one out. Give it a new key: loden rotate-key",
+			 ip_format(&pl->wanted.verdict.key_twin, twin));
+	else if (pl->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
+		text_add(t, "all %zu other nodes are left out; %s",
+			 pl->wanted.verdict.n_all_refused, left_out ? left_out->text : "");
+	else if (pl->dump_problem[0])
+		text_add(t, "cannot read the kernel's state: %s", pl->dump_problem);
+	else if (pl->retry.n > 1)
+		text_add(t, "%s (and %zu more)", pl->retry.last, pl->retry.n - 1);
+	else if (pl->retry.n)
+		text_add(t, "%s", pl->retry.last);
+	else if (pl->fault[FAMILY_BOTH] || pl->fault[planner_leader(pl)])
+		text_add(t, "repairing: %s", pl->difference);
+	else if (!pl->verified_generation)
+		text_add(t, "setting up");
+	else if (pl->commands && !commands_have_started(pl->commands))
+		commands_say_start(pl->commands, t);
+	else if (!pl->commands && backend_find(l->net.backend)->commands)
+		text_add(t, "the commands wait for the configuration%s%s",
+			 l->source_problem[0] ? ": " : "", l->source_problem);
+}
+
+/* The same for IPv6 beside IPv4. */
+static void say_fault6(const struct planner *pl, struct text *t)
+{
+	const struct learnt *l = &pl->learnt;
+	char subnet[CIDR_STRLEN];
+
+	if (!l->net.enabled[IPV6] || !l->net.enabled[IPV4])
+		return;
+	if (l->uplink_lacks[0] && (l->lacks[FAMILY_V6] || !l->lacks[FAMILY_V4]))
+		text_add(t, "%s", l->uplink_lacks);
+	else if (!planner_has_room6(pl))
+		say_no_room6(l, t);
+	else if (l->own_problem6[0])
+		text_add(t, "%s", l->own_problem6);
+	else if (l->have_own && !cidr_is_set(&l->own.half[IPV6].subnet))
+		text_add(t, "this node's lease %s has no IPv6 subnet",
+			 cidr_format(&l->own.half[IPV4].subnet, subnet));
+	else if (pl->retry6.n > 1)
+		text_add(t, "%s (and %zu more)", pl->retry6.last, pl->retry6.n - 1);
+	else if (pl->retry6.n)
+		text_add(t, "%s", pl->retry6.last);
+	else if (pl->fault[FAMILY_V6])
+		text_add(t, "repairing: %s", pl->difference);
+	else if (!pl->stood6)
+		text_add(t, "setting up");
+}
+
+/* What is wrong on a node whose leading family is set up. */
+static void add_degraded(const struct planner *pl, struct conditions *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	char command[CONDITION_TEXT_SIZE] = "", ipv6[CONDITION_TEXT_SIZE] = "";
+
+	if (pl->commands)
+		commands_say_peers(pl->commands, &TEXT(command));
+	if (command[0])
+		conditions_add(ret, CONDITION_EXTENSION_FAILED, "%s", command);
+	say_fault6(pl, &TEXT(ipv6));
+	if (ipv6[0])
+		conditions_add(ret, CONDITION_IPV6_DOWN, "IPv6 does not work: %s", ipv6);
+	if (l->saved.leases)
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE,
+			       "peers are from the saved state of %s: %s", l->saved.when,
+			       l->source_problem[0] ? l->source_problem
+						    : "the source has not answered yet");
+	else if (!l->source_up && l->source_problem[0])
+		conditions_add(ret, CONDITION_SOURCE_UNAVAILABLE, "peers may be out of date: %s",
+			       l->source_problem);
+	change_problem(pl, ret);
+}
+
+/* A node has a way in each family, so the sentence counts only those of one. */
+void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
+		   struct losses *ret)
+{
+	struct {
+		const struct reach_peer *first;
+		size_t n, n_lossy, n_answering;
+	} of[IPV__COUNT] = {0};
+	const struct reach_peer *first;
+	struct text t = TEXT(ret->how_many);
+	char node[IP_STRLEN];
+	bool v6;
+
+	*ret = (struct losses){.all_answer = n > 0};
+	for (const struct reach_peer *p = peers; p < peers + n; p++) {
+		v6 = !ip_is_v4(&p->node);
+		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
+		of[v6].n++;
+		of[v6].n_answering += p->state == REACH_ANSWERS || p->state == REACH_SMALL;
+		if (reach_is_lossy(p, pl->now_ms) && !of[v6].n_lossy++)
+			of[v6].first = p;
+	}
+	ret->n = of[IPV4].n_lossy + of[IPV6].n_lossy;
+	ret->n_answering = of[IPV4].n_answering + of[IPV6].n_answering;
+	ret->only_ipv6 = of[IPV4].n_lossy && !of[IPV4].n_answering && of[IPV6].n_answering;
+	v6 = !of[IPV4].n_lossy;
+	first = of[v6].first;
+	if (!first)
+		return;
+	text_add(&t,
+		 "packets get lost on the way to %zu of %zu nodes that this one watches%s: %s: ",
+		 of[v6].n_lossy, of[v6].n,
+		 of[!v6].n_lossy || !of[!v6].n_answering ? ""
+		 : v6					 ? ", in IPv6"
+							 : ", in IPv4",
+
+		 ip_format(&first->node, node));
+	ret->first = *first;
+}
+
+static struct condition *add_lost(const struct planner *pl, struct conditions *ret)
+{
+	const struct losses *losses = &pl->learnt.losses;
+	const bool some_answer = losses->n_answering && !losses->only_ipv6;
+	struct reach_peer first = losses->first;
+	char cause[CONDITION_TEXT_SIZE];
+	struct condition *c;
+
+	/* Probes show a loss first. A missing handshake shows only in a later dump. */
+	if (wg_health_has_no_path(&pl->wg_health, &pl->wanted.state, &first.subnet))
+		first.handshake.state = REACH_HANDSHAKE_NEVER;
+	reach_explain(&first, pl->now_ms, &TEXT(cause));
+	c = conditions_add(ret, some_answer ? CONDITION_SOME_NODES_LOST : CONDITION_ALL_NODES_LOST,
+			   "%s%s", losses->how_many, cause);
+	c->peer = first.node;
+	if (reach_cause(&first, pl->now_ms) == REACH_CARD) {
+		/* The NIC belongs to the node, so Loden leaves it alone. */
+		condition_advise(c, "Let the kernel make them:");
+		condition_command(c, "ethtool -K %s tx off", TEXT_SHELL(pl->learnt.uplink.name));
+	} else if (losses->n > 1) {
+		text_add(&TEXT(c->diagnose), "loden nodes");
+	}
+	return c;
+}
+
+/* NULL = they are not. */
+static struct condition *add_cut_off(const struct planner *pl, struct conditions *ret)
+{
+	const struct reach_pods *pods = &pl->learnt.pods;
+	const bool v6 = !reach_is_cut_off(pods->forward_probe[IPV4]);
+	const bool all_families =
+		reach_is_cut_off(pods->forward_probe[!v6]) || !pl->learnt.net.enabled[!v6];
+	const bool in = pods->forward_probe[v6] == REACH_FORWARD_PROBE_NO_PATH_IN;
+	const char *bridge = pl->conf.bridge_name, *link = pods->link[v6];
+	const char *family = v6 ? " in IPv6" : " in IPv4";
+	struct condition *c;
+
+	if (!reach_is_cut_off(pods->forward_probe[v6]))
+		return NULL;
+	c = conditions_add(
+		ret, CONDITION_PODS_CUT_OFF,
+		"pods here are cut off from other nodes%s: %s enter %s, and do not leave by %s. "
+		"Something on this node drops them, or sends them elsewhere",
+		all_families ? "" : family,
+		in ? "new connections to them" : "their new connections",
+		TEXT_ESCAPED(in ? link : bridge), TEXT_ESCAPED(in ? bridge : link));
+	text_add(&TEXT(c->diagnose), "loden doctor");
+	return c;
+}
+
+/* What probes have shown, if anything. Pods that are cut off win over some nodes that are silent,
+ * but not over all. */
+static void add_probed(const struct planner *pl, struct conditions *ret)
+{
+	const struct losses *losses = &pl->learnt.losses;
+	struct condition *c = NULL;
+
+	if (!losses->n || losses->n_answering)
+		c = add_cut_off(pl, ret);
+	if (!c && losses->n)
+		c = add_lost(pl, ret);
+	if (c && cut_off_is_proven(&pl->learnt.cut_off)) {
+		c->unready = true;
+		c->severity = SEVERITY_BROKEN;
+	}
+}
+
+/* The leading family decides whether the node is ready. If IPv6 beside IPv4 does not work, that is
+ * a fault, and the node is ready all the same. */
+void status_judge(const struct planner *pl, struct conditions *ret)
+{
+	char why[CONDITION_TEXT_SIZE] = "";
+
+	netpol_conditions(&pl->learnt.netpol, ret);
+	if (planner_phase(pl) != PHASE_RUN) {
+		say_waiting(pl, &TEXT(why));
+		conditions_add(ret, CONDITION_AGENT_WAITING, "%s", why);
+		return;
+	}
+	if (pl->learnt.config_problem[0])
+		conditions_add(ret, CONDITION_CONFIGURATION_REFUSED,
+			       "configuration: %s; the earlier one stays in use",
+			       pl->learnt.config_problem);
+	say_fault(pl, &TEXT(why));
+	if (why[0]) {
+		conditions_add(ret, CONDITION_SETUP_INCOMPLETE, "%s", why);
+		return;
+	}
+	add_probed(pl, ret);
+	add_degraded(pl, ret);
+}
+
+static void say_families(const struct planner *pl, struct status *s)
+{
+	bool leads6 = netconf_leads6(&pl->learnt.net);
+	struct status_family *leading = &s->families[leads6 ? FAMILY_V6 : FAMILY_V4];
+	struct status_family *other = &s->families[leads6 ? FAMILY_V4 : FAMILY_V6];
+	struct text t = TEXT(leading->problem), t_other = TEXT(other->problem);
+	bool runs = planner_phase(pl) == PHASE_RUN;
+
+	s->families[FAMILY_V4].enabled = pl->learnt.net.enabled[IPV4];
+	s->families[FAMILY_V6].enabled = pl->learnt.net.enabled[IPV6];
+	if (!runs) {
+		say_waiting(pl, &t);
+		memcpy(other->problem, leading->problem,
+		       other->enabled ? sizeof(other->problem) : 1);
+		return;
+	}
+	say_fault(pl, &t);
+	say_fault6(pl, &t_other);
+	leading->works = leading->enabled && !t.len;
+	other->works = other->enabled && !t_other.len;
+}
+
+/* How many peers lacked some object in the last dumps? At least as many as lacked the kind that was
+ * missing most often. */
+static size_t count_bad(const struct planner *pl)
+{
+	size_t n = 0;
+
+	for (size_t f = 0; f < FAMILY__COUNT; f++) {
+		for (size_t kind = 0; kind < OBJECT__COUNT; kind++) {
+			if (OBJECT_PEER_KINDS & OBJECT_BIT(kind))
+				n = MAX(n, pl->n_bad_peers[f][kind]);
+		}
+	}
+	return n;
+}
+
+static enum status_leak_guard judge_leak_guard(const struct planner *pl)
+{
+	if (!pl->learnt.have_config || !backend_transport(&pl->learnt.net).encrypted)
+		return STATUS_LEAK_GUARD_NONE;
+	if (!planner_has_leak_guard(pl))
+		return STATUS_LEAK_GUARD_LATER;
+	if ((pl->sealed & LEAK_GUARD_KINDS) != LEAK_GUARD_KINDS || pl->dump_problem[0] ||
+	    planner_phase(pl) != PHASE_RUN)
+		return STATUS_LEAK_GUARD_UNSEEN;
+	return pl->conf.no_nf_tables ? STATUS_LEAK_GUARD_ROUTE : STATUS_LEAK_GUARD_WHOLE;
+}
+
+void planner_status(const struct planner *pl, uint64_t now_ms, struct status *ret)
+{
+	const struct learnt *l = &pl->learnt;
+	const struct wg_health_count handshakes = wg_health_count(&pl->wg_health);
+
+	*ret = (struct status){
+		.have_config = l->have_config,
+		.config = l->net,
+		.uplink = l->uplink,
+		.have_lease = l->have_own,
+		.own = l->own,
+		.lease_expires_s = -1,
+		.source_up = l->source_up,
+		.source_seen_ms = l->source_up ? now_ms : l->source_seen_ms,
+		.generation = pl->wanted.generation,
+		.verified_generation = pl->verified_generation,
+		.verified_at_ms = pl->verified_ms,
+		.now_ms = now_ms,
+		.started_ms = pl->started_ms,
+		.n_repairs = pl->n_repairs,
+		.n_sweeps = pl->n_sweeps,
+		.n_audits = pl->n_audits,
+		.n_uplinks = pl->n_uplinks,
+		.leak_guard = judge_leak_guard(pl),
+		.sealed_ms = pl->sealed_ms,
+		.n_held_back = pl->n_held_back,
+		.n_greeted = handshakes.n_greeted,
+		.n_unanswered = handshakes.n_unanswered,
+		.n_lossy = l->losses.n,
+		.forward_probe = {l->pods.forward_probe[IPV4], l->pods.forward_probe[IPV6]},
+		.n_answering = l->losses.n_answering,
+		.all_answer = l->losses.all_answer,
+		.only_ipv6 = l->losses.only_ipv6,
+		.n_heals = pl->repairs.n,
+		.n_recent = MIN(pl->n_recent, STATUS_REPAIRS_MAX),
+		.mac[IPV4] = planner_mac(pl, IPV4),
+		.mac[IPV6] = planner_mac(pl, IPV6),
+	};
+	if (planner_config_of(pl, LINK_WIREGUARD))
+		ret->public_key = pl->wanted.offer.half[netconf_leads6(&l->net)].key;
+	status_judge(pl, &ret->conditions);
+	health_conditions(pl, now_ms, &ret->conditions);
+	status_conclude(ret);
+	netpol_status(&l->netpol, now_ms, &ret->netpol);
+	ret->netpol.others = pl->enforcers;
+	memcpy(ret->source, l->source, sizeof(ret->source));
+	if (l->saved.leases)
+		memcpy(ret->saved_at, l->saved.when, sizeof(ret->saved_at));
+	if (l->have_own && l->own_expires_ms >= 0)
+		ret->lease_expires_s = MAX(0, (l->own_expires_ms - (int64_t)now_ms) / 1000);
+	if (l->have_config && l->uplink.ifindex) {
+		ret->pod_mtu_bytes[IPV4] = backend_mtu(&l->net, &l->uplink, false);
+		ret->pod_mtu_bytes[IPV6] =
+			l->net.enabled[IPV6] ? backend_mtu(&l->net, &l->uplink, true) : 0;
+	}
+	say_families(pl, ret);
+	change_status(pl, &ret->change);
+	memcpy(ret->heals, pl->repairs.of, sizeof(ret->heals));
+	contest_count(&pl->contest, now_ms, ret->n_contested);
+	for (size_t i = 0; i < ret->n_recent; i++)
+		ret->recent[i] = pl->recent[(pl->n_recent - 1 - i) % STATUS_REPAIRS_MAX];
+	if (!l->have_own)
+		return;
+	ret->n_peers = pl->wanted.verdict.n_ok;
+	ret->n_refused = pl->wanted.verdict.n_refused;
+	if (pl->verified_generation)
+		ret->n_verified = ret->n_peers - MIN(count_bad(pl), ret->n_peers);
+	if (l->have_config && backend_find(l->net.backend)->commands)
+		ret->n_verified =
+			pl->commands ? MIN(ret->n_verified, commands_count_added(pl->commands)) : 0;
+}
