@@ -6,8 +6,8 @@
  * whole folio of the page cache, often 1 MB. Unused code beside used code then counts as the
  * agent's memory, and the code that it uses is spread over all of libcrypto.
  *
- * A pattern that matches nothing does no harm. Code that is listed here and used after all works as
- * well: it is mapped at its first use.
+ * tests/lint/cold.sh finds stale patterns for our own files. Code that is listed here and used after
+ * all still works: it is mapped at its first use.
  */
 SECTIONS
 {

@@ -2,6 +2,8 @@
 # Each lint prints file:line, what is wrong, what to do. selftest shows that each of them can fail.
 lints = {
 	'clock': [],
+	'cold': [],
+	'conditions': [],
 	'docs': [],
 	'format': [],
 	'fuzzed': [],

@@ -5,7 +5,7 @@
 # Names that a file exports begin with its path below the layer (kube_own_ in agent/kube/own_node.c), or
 # with the end of that path (uplink_ in core/choose/uplink.c), or with the name of the header that
 # declares them or of a type in it. Names of log events have one form and are unique. Structs are
-# not typedef'd. No switch over our own enums has a default.
+# not typedef'd. No switch over our own enums has a default. No exported name or tag is defined twice.
 . "$(dirname "$0")/lib.sh"
 
 
@@ -35,6 +35,18 @@ exported() {
 				echo "$file:${line:-1}: exports $symbol: call it ${stem}_…, or make it static"
 			done
 	done
+}
+
+duplicates() {
+	for archive; do
+		symbols "$archive" -g --defined-only | sed "s|^|$(layer_of "$archive") |"
+	done | awk 'seen[$3]++' | while read -r layer module symbol; do
+		echo "$(source_of "$layer" "$module"):1: exports $symbol, as another file does: rename one"
+	done
+	# shellcheck disable=SC2016 # for awk
+	files 'src/*.h' | xargs awk '/^(struct|enum|union) .* \{$/ && seen[$(NF - 1)]++ {
+		printf "%s:%d: another header defines the tag %s, too: rename one\n", FILENAME, FNR, $(NF - 1)
+	}'
 }
 
 # The event's name is a literal and the first argument. It may be on the next line.
@@ -96,6 +108,7 @@ defaults() {
 # shellcheck disable=SC2046 # file names without blanks
 {
 	exported "$@"
+	duplicates "$@"
 	set -- $(files 'src/*.[ch]')
 	events "$@"
 	typedefs "$@"

@@ -35,3 +35,12 @@ long now(enum shape shape, int b, int c, int d, int e, int (*f)(int, int), int g
 /* It cites a text that is not here (secret.md 5.3), files that are gone (core/gone.h, gone.h),
  * and what exists: model/good.c:good_for,
  * linux/if_link.h. */
+
+int bad_is_dense(int a, int b)
+{
+	if (a && b && "&& && ?") /* || || */
+		return a || b || a > b || a < b;
+	return a && b ? a || b : (a > 1 && b > 1) || a > b;
+}
+
+int bad_twice;

@@ -17,3 +17,5 @@ int good_for(enum shape shape, int x)
 	}
 	return 0;
 }
+
+int bad_twice;

@@ -3,3 +3,7 @@
 #define OS_CLOCK_H
 int clock_now(void);
 #endif
+
+struct twice {
+	int n;
+};

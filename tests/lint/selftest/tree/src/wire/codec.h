@@ -5,3 +5,7 @@
 int codec_decode(const char *text);
 
 #endif
+
+struct twice {
+	int n;
+};
