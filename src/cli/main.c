@@ -26,6 +26,7 @@
 #include "cli/manual.h"
 #include "cli/nodes.h"
 #include "cli/preview.h"
+#include "cli/terminal.h"
 #include "cli/uninstall.h"
 #include "diag/cmd/doctor.h"
 #include "diag/cmd/edit.h"
@@ -66,32 +67,32 @@ static int pause_main(int argc, char *argv[])
 static const struct command {
 	const char *name;
 	int (*run)(int argc, char *argv[]);
-	const char *help; /* NULL: not listed */
-	int no_memory;	  /* exit code for headroom_claim(); 0 = it is never stopped */
+	const char *help;      /* NULL: not listed */
+	int no_memory;	       /* exit code for headroom_claim(); 0 = it is never stopped */
+	bool wraps;	       /* its output is laid out for a terminal */
+	unsigned pipe_columns; /* see terminal_start() */
 } commands[] = {
-	{"agent", commands_agent, "run this node's part of the network; takes flanneld's flags"},
-	{"status", commands_status, "does this node's network work, and if not, why?"},
-	{"doctor", doctor_main, "what is wrong on this node, and which command mends it?", 2},
-	{"why", why_main, "why can these two pods, nodes or Services not talk?", 3},
-	{"nodes", nodes_main, "do packets get to other nodes, and back?", 2},
-	{"flows", flows_main, "who talks to whom, and what do NetworkPolicies say?", 3},
-	{"policy", flows_policy_main,
-	 "try FILE: which connections would these NetworkPolicies end?", 3},
-	{"history", history_main, "what happened on this node, such as last night?", 2},
-	{"explain", explain_main, "what does this line of a log mean, and what is to be done?", 2},
-	{"bundle", bundle_main, "print all that is known about this node, to attach to a question",
-	 2},
-	{"plan", preview_main,
-	 "show what the agent would change now, or with another configuration", 2},
+	{"agent", commands_agent, "run the node agent; takes flanneld's flags"},
+	{"status", commands_status, "show whether this node's pod network works", .wraps = true},
+	{"doctor", doctor_main, "find problems on this node, and show how to fix them", 2, true},
+	{"why", why_main, "find out why a pod, node or Service cannot be reached", 3, true},
+	{"nodes", nodes_main, "show connectivity to other nodes", 2, true},
+	{"flows", flows_main, "list connections and their NetworkPolicy verdicts", 3},
+	{"policy", flows_policy_main, "try FILE: list the connections that new policies would deny",
+	 3},
+	{"history", history_main, "show past repairs, outages and restarts on this node", 2, true},
+	{"explain", explain_main, "explain an error message from a log", 2, true},
+	{"bundle", bundle_main, "print a support bundle to attach to a bug report", 2},
+	{"plan", preview_main, "preview pending changes, or those of a new configuration", 2, true},
 	{"rotate-key", commands_rotate_key, "give this node a new WireGuard key"},
-	{"alive", commands_alive, "does the agent answer? for liveness probes"},
+	{"alive", commands_alive, "check that the agent responds, for liveness probes"},
 	{"install-cni", cni_installer_main, "install the CNI plugins and their configuration"},
 	{"uninstall", uninstall_main, "remove everything that Loden has set up on this node"},
 	{"version", version_main, "print the versions of Loden and its libraries"},
-	{"help", help_main, "print this list"},
-	{"h", help_main, NULL},
+	{"help", help_main, "print this list", .wraps = true},
+	{"h", help_main, NULL, .wraps = true},
 	{"man", manual_main, NULL},
-	{"cluster", cluster_main, NULL, 2},
+	{"cluster", cluster_main, NULL, 2, true},
 	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };
@@ -174,6 +175,32 @@ static bool are_agent_flags(int argc, char *argv[])
 	return opts_parse_command(argc, argv, NULL, &o, &(struct err){0}) == 0;
 }
 
+static bool has_flag(char *argv[], const char *name)
+{
+	for (; *argv; argv++) {
+		if (**argv == '-' && text_begins(*argv + strspn(*argv, "-"), name))
+			return true;
+	}
+	return false;
+}
+
+/* Takes --terminal out of the arguments. Returns false if its value is invalid. */
+static bool choose_layout(const struct command *command, int *argc, char *argv[])
+{
+	static const char *const verbatim[] = {"json", "facts", "watch", "fix"};
+	const char *forced;
+
+	if (!command->wraps && !has_flag(argv, "help"))
+		return true;
+	forced = opts_take_value(argc, argv, "terminal");
+	argv[*argc] = NULL;
+	for (size_t i = 0; i < ARRAY_SIZE(verbatim); i++) {
+		if (has_flag(argv, verbatim[i]))
+			return true;
+	}
+	return terminal_start(forced, command->pipe_columns);
+}
+
 int main(int argc, char *argv[])
 {
 	const char *name = argc > 0 ? argv[0] : "";
@@ -195,6 +222,10 @@ int main(int argc, char *argv[])
 	if (!command) {
 		fprintf(stderr, "loden: there is no command \"%s\"\n\n", TEXT_ESCAPED(argv[1]));
 		help(stderr);
+		return 2;
+	}
+	if (!choose_layout(command, &argc, argv)) {
+		fputs("loden: --terminal takes COLUMNS or COLUMNS,color\n", stderr);
 		return 2;
 	}
 	running = command;

@@ -10,5 +10,6 @@ cli_sources = files(
 	'manual.c',
 	'nodes.c',
 	'preview.c',
+	'terminal.c',
 	'uninstall.c',
 )

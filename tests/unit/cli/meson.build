@@ -2,4 +2,5 @@
 unit_cli = [
 	'help',
 	'manual',
+	'terminal',
 ]
