@@ -2,4 +2,5 @@
 diag_model_sources = files(
 	'facts_table.c',
 	'kube_ref.c',
+	'record.c',
 )

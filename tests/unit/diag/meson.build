@@ -3,6 +3,7 @@ unit_diag = [
 	'doctor_words',
 	'explain',
 	'explain_cmd',
+	'fact_record',
 	'flags',
 	'kube_objects',
 	'kube_ref',

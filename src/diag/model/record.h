@@ -1,0 +1,75 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_MODEL_RECORD_H
+#define DIAG_MODEL_RECORD_H
+/* Parses the value of a fact (model/facts.h) into a struct, as a table of fields describes it.
+ *
+ *	static const struct record_field link_fields[] = {
+ *		RECORD_KEY(link, up, "up"),		a bool is a flag
+ *		RECORD_KEY(link, mtu_bytes, "mtu"),	any other key consumes the next word
+ *		{0},
+ *	};
+ *
+ * Words are read from left to right, so a value is never mistaken for a key. Therefore a table must
+ * list every key whose value others choose, if only with RECORD_SKIP. Unknown words are ignored,
+ * because other versions write facts too. The first occurrence of a key counts. Several rows may
+ * share a key: a bool beside a number tells "absent" from 0.
+ */
+
+#include "base/arena.h"
+#include "model/facts.h"
+
+enum record_type {
+	RECORD_TYPE_END,
+	RECORD_TYPE_FLAG,
+	RECORD_TYPE_CHOICE,
+	RECORD_TYPE_WORD,
+	RECORD_TYPE_REST,
+	RECORD_TYPE_UINT,
+	RECORD_TYPE_U64,
+	RECORD_TYPE_IP,
+	RECORD_TYPE_CIDR,
+	RECORD_TYPE_ENUM,
+	RECORD_TYPE_SKIP,
+};
+
+struct record_field {
+	const char *key; /* NULL = positional; such rows come first */
+	enum record_type type;
+	size_t offset;
+	const char *const *names; /* indexed by an enum, whose 0 means absent or unknown */
+	size_t n_names;
+};
+
+#define RECORD_TYPE_OF(member)                  \
+	_Generic((member),                      \
+		bool: RECORD_TYPE_FLAG,         \
+		const char *: RECORD_TYPE_WORD, \
+		unsigned: RECORD_TYPE_UINT,     \
+		uint64_t: RECORD_TYPE_U64,      \
+		struct ip: RECORD_TYPE_IP,      \
+		struct cidr: RECORD_TYPE_CIDR)
+
+/* The member's type selects the parser. */
+#define RECORD_KEY(tag, member, key) \
+	{key, RECORD_TYPE_OF(((struct tag *)0)->member), offsetof(struct tag, member)}
+/* The key has the member's name. */
+#define RECORD_FIELD(tag, member)     RECORD_KEY(tag, member, #member)
+/* The rest of the line, with its blanks. */
+#define RECORD_REST(tag, member, key) {key, RECORD_TYPE_REST, offsetof(struct tag, member)}
+#define RECORD_ENUM(tag, member, key, names) \
+	{key, RECORD_TYPE_ENUM, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
+/* An enum whose names appear as flags, without a key. */
+#define RECORD_CHOICE(tag, member, names) \
+	{"", RECORD_TYPE_CHOICE, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
+#define RECORD_SKIP(key) {key, RECORD_TYPE_SKIP}
+
+/* `ret` must be zeroed. Strings are copied to `a` and keep their escapes; absent ones are "".
+ * False: the value says that the fact could not be read, and all fields are absent. */
+bool record_parse(const char *value, const struct record_field *fields, struct arena *a, void *ret);
+/* The same for the fact with this name. Also false if there is none. */
+bool record_find(const char *facts, const char *name, const struct record_field *fields,
+		 struct arena *a, void *ret);
+/* The index of the `len` bytes at `word` in `names`; 0 = not found. */
+unsigned record_enum(const char *word, size_t len, const char *const *names, size_t n_names);
+
+#endif
