@@ -37,15 +37,15 @@ static void tell(struct why *w, struct follow *r)
 		why_add_findings(w, &found, &r->arena);
 	}
 	why_report(w, &t);
-	if (!r->next && why_verdict(w)->open && text_begins(why_verdict(w)->remedy, WHY_NEXT))
-		r->next = why_verdict(w)->remedy + strlen(WHY_NEXT);
+	if (!r->next && why_verdict(w)->open)
+		r->next = why_verdict(w)->next;
 	printf("%s%s", t.buf, policies);
 	if (r->far)
 		printf("story%s%s%s%s%s%s\n",
 		       w->result == HOP_UNKNOWN || why_verdict(w)->open ? " open" : "",
 		       w->blind ? " blind" : "", why_verdict(w)->judged ? " judged" : "",
-		       strstr(t.buf, WHY_UNEXPLAINED) ? " unexplained" : "",
-		       r->next ? " next " : "", r->next ? r->next : "");
+		       why_is_unexplained(w) ? " unexplained" : "", r->next ? " next " : "",
+		       r->next ? r->next : "");
 }
 
 /* ---- the name ---- */

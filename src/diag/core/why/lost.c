@@ -303,12 +303,15 @@ bool walk_sent_on(struct walk *w)
 			s->link, walk_where(w, s->node, "node"), w->from);
 	if (s->node == w && nat->node == w)
 		return true;
-	if (!s->back && s->node == nat->node)
-		return walk_blame(w, "arrives",
-				  WALK_TEXT(w, WHY_NEXT "%s %s", s->node->own, walk_nat_address(w)),
-				  WALK_TEXT(w, "they leave through %s %s, and no answer comes",
-					    s->link, where),
-				  "what happens between that node and the endpoint");
+	if (!s->back && s->node == nat->node) {
+		walk_blame(w, "arrives", "",
+			   WALK_TEXT(w, "they leave through %s %s, and no answer comes", s->link,
+				     where),
+			   "what happens between that node and the endpoint");
+		w->ret->hops[w->ret->n - 1].next =
+			WALK_TEXT(w, "%s %s", s->node->own, walk_nat_address(w));
+		return false;
+	}
 	return !s->back || s->node == nat->node ||
 	       walk_blame(w, "arrives", "",
 			  WALK_TEXT(w, "the answers leave through %s %s, and do not arrive %s",

@@ -108,6 +108,46 @@ void why(const char *facts, struct arena *a, struct why *ret)
 	ret->lacks_tcp = facts_find(facts, "probe/tcp", &left) && !fact_has(&left, "answer");
 }
 
+const char *why_cause_id(enum why_cause cause)
+{
+#define X(name, id) id,
+	static const char *const ids[] = {"", WHY_CAUSES(X)};
+#undef X
+
+	return ids[cause];
+}
+
+struct hop *why_add_hop(struct why *w, struct hop hop)
+{
+	assert(w->n < WHY_HOPS_MAX);
+	hop.text = hop.text ? hop.text : "";
+	hop.remedy = hop.remedy ? hop.remedy : "";
+	w->result = MAX(w->result, hop.result);
+	w->hops[w->n] = hop;
+	return &w->hops[w->n++];
+}
+
+bool why_is_unexplained(const struct why *w)
+{
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		if (h->unexplained || strstr(h->remedy, WHY_UNEXPLAINED))
+			return true;
+	}
+	return false;
+}
+
+void why_format_fix(const struct hop *h, struct text *t)
+{
+	if (h->node)
+		text_add(t, "# on node %s:\n", h->node);
+	if (h->remedy[0])
+		text_add(t, "%s\n", h->remedy);
+	if (h->next)
+		text_add(t, "kubectl loden why %s\n", h->next);
+	if (h->unexplained)
+		text_add(t, "# Not known: %s\n", h->unexplained);
+}
+
 const struct hop *why_verdict(const struct why *w)
 {
 	const struct hop *found = NULL;
@@ -180,7 +220,9 @@ static void add_verdict(const struct why *w, struct text *t)
 	static_assert(ARRAY_SIZE(words) == HOP__COUNT, "a word for each");
 	if (w->caveat)
 		text_add(t, "%s\n", w->caveat);
-	if (cause)
+	if (w->result != HOP_OK && h->headline)
+		text_add(t, "%s: %s [%s]\n", words[w->result], h->headline, why_cause_id(h->cause));
+	else if (cause)
 		text_add(t, "%s: %s\n", words[w->result], cause);
 }
 
@@ -198,9 +240,11 @@ void why_report(const struct why *w, struct text *t)
 	for (size_t i = 0; i < w->n; i++) {
 		const struct hop *h = &w->hops[i];
 		const char *label = "do";
+		char fix[4096] = "";
 
+		why_format_fix(h, &TEXT(fix));
 		text_add(t, "%-5s %-10s %s\n", labels[h->result], h->what, h->text);
-		for (const char *line = h->remedy; *line; line += strspn(line, "\n")) {
+		for (const char *line = fix; *line; line += strspn(line, "\n")) {
 			size_t n = strcspn(line, "\n");
 
 			text_add(t, "%5s %-10s %.*s\n", "", label, (int)n, line);

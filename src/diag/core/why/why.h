@@ -21,6 +21,8 @@
  *	connect/whole, tls/node		diag/os/why/connect.h
  *	arp/node, arp/pod, arp/sender	who has the address: diag/os/why/watch.h
  *	named/from, named/to		diag/cmd/names.h
+ *	display/ADDRESS pod shop/web	what messages call this end
+ *	display/node/ADDRESS b		the name of the node with this address
  *	masquerade true			FLANNEL_IPMASQ of subnet.env
  *	agent/no-masq/ADDRESS		the flag that exempts it
  *	agent/problem			of this node, if the agent runs
@@ -28,6 +30,7 @@
  */
 
 #include "base/arena.h"
+#include "diag/core/why/cause.h"
 #include "model/facts.h"
 #include "model/finding.h"
 
@@ -49,6 +52,12 @@ struct hop {
 	bool open;    /* the way ends here, but the cause is not proven */
 	bool refused; /* the packets get there, and nobody takes the port */
 	bool judged;  /* answers come, and this is about what they are worth to a program */
+	enum why_cause cause;
+	/* NULL = none, for all of these. */
+	const char *headline;	 /* the cause in one line; then `text` is the evidence */
+	const char *node;	 /* the other node on which the remedy must run */
+	const char *next;	 /* "FROM TO": a path that another node can tell more about */
+	const char *unexplained; /* what remains unknown, and doctor may find out */
 };
 
 /* A rule that the packets have met. */
@@ -59,14 +68,12 @@ struct why_rule {
 	bool for_api;		   /* it leads to the API server */
 };
 
-/* A remedy that is this and two addresses names a way that another node can tell more about. */
-#define WHY_NEXT "kubectl loden why "
-
 /* Begins the last lines of a remedy if doctor may know more. It runs here, unless the remedy begins
  * with "# on ": that is another node, which only `kubectl loden why` can ask. */
 #define WHY_UNEXPLAINED "# Not known: "
 
-#define WHY_HOPS_MAX 28
+#define WHY_HOPS_MAX	 28
+#define WHY_HEADLINE_MAX 120 /* characters, with names of usual length */
 
 struct why {
 	const char *head; /* where the two addresses are */
@@ -97,6 +104,12 @@ struct why {
 
 /* The texts are in `a`. */
 void why(const char *facts, struct arena *a, struct why *ret);
+
+/* Appends a hop, and raises the result to the hop's. The strings are borrowed. */
+struct hop *why_add_hop(struct why *w, struct hop hop);
+bool why_is_unexplained(const struct why *w);
+/* The remedy as it is printed: with `node`, `next` and `unexplained`. */
+void why_format_fix(const struct hop *h, struct text *t);
 
 /* For a sender that is not on this node. True: by the fact "named/from" it is on no other,
  * either. */
