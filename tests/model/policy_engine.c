@@ -256,7 +256,14 @@ static void only_selectable_namespaces_are_watched(void **state)
 	}
 	assert_has(watched(), "*b a ops-");
 	netpol_watches(&n.np, &w);
-	assert_int_equal(w.n_namespaces, NETPOL_WATCHES_MAX);
+	assert_int_equal(w.n_namespaces, 48);
+
+	/* Another namespace still gets a watch of its own. */
+	node_put_pod(&n, &(struct node_pod){"c", "small", NULL, NULL, "10.0.1.10"});
+	node_put_policy(&n, "c", "own", "{ingress: [{from: [{podSelector: {}}]}]}");
+	assert_has(watched(), " c ");
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_END, NETPOL_POD, .namespace = "c"});
+	assert_false(passes("10.1.0.1", "10.0.1.10", 80));
 }
 
 /* ---- the kernel ---- */

@@ -6,14 +6,20 @@
 /* For the namespace selectors of one pod. If they need more, they count as selecting all. */
 #define WORK_MAX (10 * (uint64_t)WORK_SLICE)
 
+/* The rules of one namespace cannot take all watches. Those of others would then have to wait for
+ * the cluster-wide list, which large clusters spread over minutes. */
+#define WATCHES_PER_OWNER (NETPOL_WATCHES_MAX * 3 / 4)
+
 struct entry {
 	struct store_key key;
+	struct store_key owner; /* the namespace whose rules needed it first */
 	bool listed, used;
 };
 
 struct search {
 	struct scope *scope;
 	const struct store *store;
+	const char *owner;
 	struct work work;
 	bool listed;
 };
@@ -26,28 +32,44 @@ void scope_fini(struct scope *s)
 
 static bool needs_all(const struct scope *s, const struct store *store)
 {
-	const size_t n = s->namespaces.n;
-
-	return s->all_used || n > NETPOL_WATCHES_MAX || 2 * n > store->n_of[NETPOL_NAMESPACE];
-}
-
-static void require_one(struct search *q, const char *namespace)
-{
-	const struct store_key key = store_key(namespace);
-	struct scope *s = q->scope;
-	const size_t n_before = s->namespaces.n;
-	struct entry *e = MAP_GET(&s->namespaces, struct entry, &key);
-
-	s->version += !s->all_listed && s->namespaces.n != n_before;
-	e->used = true;
-	q->listed &= e->listed;
-	q->work.done++;
+	return s->all_used || 2 * s->namespaces.n > store->n_of[NETPOL_NAMESPACE];
 }
 
 static void require_all(struct search *q)
 {
 	q->scope->all_used = true;
 	q->listed = false;
+}
+
+static bool has_free_watch(struct search *q)
+{
+	const struct entry *e;
+	size_t n_owned = 0;
+
+	for (size_t at = MAP_END; (e = map_previous(&q->scope->namespaces, &at));)
+		n_owned += strcmp(e->owner.name, q->owner) == 0;
+	q->work.done += q->scope->namespaces.n / 8;
+	return n_owned < WATCHES_PER_OWNER && q->scope->namespaces.n < NETPOL_WATCHES_MAX;
+}
+
+static void require_one(struct search *q, const char *namespace)
+{
+	const struct store_key key = store_key(namespace);
+	struct scope *s = q->scope;
+	struct entry *e = map_find(&s->namespaces, &key);
+
+	q->work.done++;
+	if (!e && !has_free_watch(q)) {
+		require_all(q);
+		return;
+	}
+	if (!e) {
+		e = MAP_GET(&s->namespaces, struct entry, &key);
+		e->owner = store_key(q->owner);
+		s->version += !s->all_listed;
+	}
+	e->used = true;
+	q->listed &= e->listed;
 }
 
 static void require_selected(struct search *q, const char *selector)
@@ -66,8 +88,7 @@ static void require_selected(struct search *q, const char *selector)
 	}
 }
 
-static void require_rule(struct search *q, const struct netpol_rule *r, enum netpol_direction d,
-			 const char *namespace)
+static void require_rule(struct search *q, const struct netpol_rule *r, enum netpol_direction d)
 {
 	/* A named port is that of the target, and then any pod may be one. */
 	const bool has_any_target = d == NETPOL_OUT && (!r->n_peers || r->blocks_hash);
@@ -76,7 +97,7 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 		if (r->peers[i].namespaces)
 			require_selected(q, r->peers[i].namespaces);
 		else if (r->peers[i].pods)
-			require_one(q, namespace);
+			require_one(q, q->owner);
 	}
 	for (size_t i = 0; has_any_target && i < r->n_ports; i++) {
 		if (r->ports[i].name)
@@ -87,11 +108,12 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work)
 {
-	struct search q = {s, store, {.until = WORK_MAX}, .listed = true};
+	struct search q = {s, store, .work = {.until = WORK_MAX}, .listed = true};
 	const struct netpol_rule *r;
 
 	for (struct local_pods_cursor at = {0}; (r = local_pods_rule(p, &at)); at.rule++) {
-		require_rule(&q, r, at.direction, p->pod.item->profile->namespace);
+		q.owner = p->pod.item->profile->namespace;
+		require_rule(&q, r, at.direction);
 		work->done++;
 	}
 	if (!s->all && needs_all(s, store)) {
@@ -140,7 +162,7 @@ void scope_watches(const struct scope *s, struct netpol_watches *ret)
 {
 	ret->version = s->version;
 	ret->all_pods = s->all;
-	ret->n_namespaces = s->all_listed ? 0 : MIN(s->namespaces.n, (size_t)NETPOL_WATCHES_MAX);
+	ret->n_namespaces = s->all_listed ? 0 : s->namespaces.n;
 	for (size_t i = 0; i < ret->n_namespaces; i++)
 		ret->namespaces[i] = ((const struct entry *)map_at(&s->namespaces, i))->key.name;
 }
