@@ -353,6 +353,14 @@ static bool add_port(struct netpol *np, const struct port *port)
 	return true;
 }
 
+/* An interface that no plugin has reported is assigned to the local Pod with its address. */
+static bool may_change_port_owners(const struct netpol_news *news)
+{
+	if (news->kind != NETPOL_OWN_POD)
+		return false;
+	return news->type != NETPOL_NEWS_PUT || netpol_ending(news->item->ip);
+}
+
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 {
 	const unsigned bit = NETPOL_BIT(news->kind);
@@ -402,8 +410,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	if (must_stop(np))
 		stop(np);
 	forget_needless(np);
-	/* A link gets its address after it was announced, and its owner from the Pods. */
-	if (np->version != before && news->kind == NETPOL_OWN_POD)
+	if (np->version != before && may_change_port_owners(news))
 		np->ports_known = false;
 	if (!has_policies(np) || (netpol_missing(np) & ~REMOTE_PODS))
 		return 0;
