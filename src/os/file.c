@@ -91,23 +91,38 @@ bool file_is_on(const char *path_fmt, ...)
 	return file_read(path, value, sizeof(value), NULL) >= 0 && value[0] == '1';
 }
 
-int file_map(const char *path, size_t limit_bytes, const uint8_t **ret, size_t *ret_n,
-	     struct err *err)
+/* Returns a descriptor, or -errno. */
+static int open_regular(const char *path, size_t limit_bytes, size_t *ret_bytes, struct err *err)
 {
+	/* O_NONBLOCK: if the path is a pipe, open() would wait for a writer. */
 	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
 	struct stat st;
-	void *bytes;
 
 	if (fd < 0 || fstat(fd, &st) < 0)
 		return file_fail(err, "open", path);
-	if (!S_ISREG(st.st_mode) || !st.st_size || (uint64_t)st.st_size > limit_bytes)
-		return err_set(err, -EFBIG, "cannot read %s: not a file of 1 to %zu bytes",
+	if (!S_ISREG(st.st_mode) || (uint64_t)st.st_size > limit_bytes)
+		return err_set(err, -EFBIG, "cannot read %s: not a file of at most %zu bytes",
 			       TEXT_VALUE(path), limit_bytes);
-	bytes = mmap(NULL, (size_t)st.st_size, PROT_READ, MAP_PRIVATE, fd, 0);
+	*ret_bytes = (size_t)st.st_size;
+	return TAKE_FD(fd);
+}
+
+int file_map(const char *path, size_t limit_bytes, const uint8_t **ret, size_t *ret_n,
+	     struct err *err)
+{
+	size_t size_bytes = 0;
+	_cleanup_(file_close) int fd = open_regular(path, limit_bytes, &size_bytes, err);
+	void *bytes;
+
+	if (fd < 0)
+		return fd;
+	if (!size_bytes)
+		return err_set(err, -ENODATA, "%s is empty", TEXT_VALUE(path));
+	bytes = mmap(NULL, size_bytes, PROT_READ, MAP_PRIVATE, fd, 0);
 	if (bytes == MAP_FAILED)
 		return file_fail(err, "read", path);
 	*ret = bytes;
-	*ret_n = (size_t)st.st_size;
+	*ret_n = size_bytes;
 	return 0;
 }
 
@@ -118,19 +133,15 @@ void file_unmap(const uint8_t *bytes, size_t n)
 
 int file_load(const char *path, size_t limit_bytes, uint8_t **ret, size_t *ret_n, struct err *err)
 {
-	/* O_NONBLOCK: if the path is a pipe, open() would wait for a writer. */
-	_cleanup_(file_close) int fd = open(path, O_RDONLY | O_CLOEXEC | O_NOCTTY | O_NONBLOCK);
-	struct stat st;
+	size_t size_bytes = 0;
+	_cleanup_(file_close) int fd = open_regular(path, limit_bytes, &size_bytes, err);
 	uint8_t *bytes;
 	ssize_t n;
 
-	if (fd < 0 || fstat(fd, &st) < 0)
-		return file_fail(err, "open", path);
-	if (!S_ISREG(st.st_mode) || (uint64_t)st.st_size > limit_bytes)
-		return err_set(err, -EFBIG, "cannot read %s: not a file of at most %zu bytes",
-			       TEXT_VALUE(path), limit_bytes);
-	bytes = MUST(malloc((size_t)st.st_size + 1));
-	n = file_read_fd(fd, bytes, (size_t)st.st_size);
+	if (fd < 0)
+		return fd;
+	bytes = MUST(malloc(size_bytes + 1));
+	n = file_read_fd(fd, bytes, size_bytes);
 	if (n < 0) {
 		int r = file_fail(err, "read", path);
 
