@@ -42,6 +42,7 @@ core_sources = files(
 	'netpol/members.c',
 	'netpol/netpol.c',
 	'netpol/packets.c',
+	'netpol/ports.c',
 	'netpol/questions.c',
 	'netpol/quota.c',
 	'netpol/refusals.c',

@@ -32,8 +32,8 @@ enum engine_phase {
 
 struct engine_input {
 	const struct local_pods_input *own; /* NULL = local pods and policies have not changed */
-	bool reselect;	   /* namespaces, the scope or the suspended policies have */
-	bool has_all_pods; /* the saved state is used, so no list is awaited */
+	bool reselect;			    /* namespaces, the scope or suspensions have changed */
+	bool has_all_pods;		    /* the saved state is used, so no list is awaited */
 	/* Only for pods whose interface has changed. The next update must reselect. */
 	bool only_new_pods;
 	size_t budget_bytes;
@@ -48,7 +48,7 @@ struct engine {
 	struct classes classes;
 	struct elements elements;
 	struct map suspended; /* policies */
-	size_t n_deferred;    /* pods */
+	size_t n_deferred;    /* pods that wait for a list */
 	uint64_t n_relevant;  /* counts updates that have changed a class or an isolated pod */
 
 	/* The update that is under way: */

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/netpol/netpol.h"
 
-#include <stdlib.h>
 #include <string.h>
 
 #define AGENT_BYTES (14 << 20) /* that its cgroup needs with 5,000 nodes and without policies */
@@ -92,8 +91,7 @@ bool netpol_is_known(const struct netpol *np)
 	return !(netpol_missing(np) & ~REMOTE_PODS) && (np->ports_known || !has_policies(np));
 }
 
-/* The local pods or their policies have. */
-static void changed(struct netpol *np)
+void netpol_changed(struct netpol *np)
 {
 	np->dirty = true;
 	np->version++;
@@ -118,7 +116,7 @@ static bool has_pods(const struct store *s, const char *namespace)
 	return u->n_of[NETPOL_POD] || u->n_of[NETPOL_OWN_POD];
 }
 
-/* Call it with the item as it was, and as it is. Whether a pod matters, the engine finds out. */
+/* Called with the old item and with the new one. The engine finds out whether a pod matters. */
 static void item_changed(struct netpol *np, const struct netpol_item *item)
 {
 	const char *namespace = item->profile->namespace;
@@ -129,7 +127,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 		np->dirty |= store_is_flawed(item); /* for its condition */
 		return;
 	}
-	changed(np);
+	netpol_changed(np);
 	np->relevant_version +=
 		item->kind != NETPOL_OWN_POD || item->is_static || netpol_is_bulky(item);
 	if (item->kind != NETPOL_NAMESPACE)
@@ -148,7 +146,7 @@ size_t netpol_budget_bytes(const struct netpol *np)
 	return MAX(limit_bytes - MIN(limit_bytes, (size_t)AGENT_BYTES), limit_bytes / 4);
 }
 
-/* Only an audit gives way. Without NETPOL_ON pods would be open. */
+/* Only an audit stops for lack of memory. Stopping enforcement would end the isolation. */
 static bool must_stop(const struct netpol *np)
 {
 	const bool has_no_room = np->limit_bytes && np->limit_bytes <= AGENT_BYTES;
@@ -159,25 +157,16 @@ static bool must_stop(const struct netpol *np)
 static void stop(struct netpol *np)
 {
 	np->stopped = true;
-	changed(np);
+	netpol_changed(np);
 }
 
 /* ---- items ---- */
-
-static bool has_link(const struct netpol *np, uint64_t id)
-{
-	for (size_t i = 0; i < np->ports.n; i++) {
-		if (np->ports.v[i].owner == id)
-			return true;
-	}
-	return false;
-}
 
 static void delete_item(struct netpol *np, const struct netpol_item *item)
 {
 	if (!item)
 		return;
-	if (item->kind == NETPOL_OWN_POD && has_link(np, item->id))
+	if (item->kind == NETPOL_OWN_POD && netpol_has_port(np, item->id))
 		store_put(&np->left, item);
 	item_changed(np, item);
 	store_delete(&np->store, item->id);
@@ -230,8 +219,8 @@ static void end_list(struct netpol *np, const struct netpol_news *news)
 	np->relevant_version += !(np->listed & NETPOL_BIT(news->kind));
 	np->listed |= NETPOL_BIT(news->kind);
 	np->refused &= ~NETPOL_BIT(news->kind);
-	np->saved = 0; /* old and new do not fit together */
-	changed(np);
+	np->saved = 0; /* saved and newly listed objects may be inconsistent */
+	netpol_changed(np);
 }
 
 static void forget_needless(struct netpol *np)
@@ -257,14 +246,14 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 	if (np->mode == mode && strcmp(np->routers, routers) == 0 &&
 	    np->limit_bytes == news->limit_bytes)
 		return;
-	if (np->mode != mode) /* what would have been dropped was not, and the other way round */
+	if (np->mode != mode) /* audited and real drops must not share a count */
 		memset(np->n_dropped, 0, sizeof(np->n_dropped));
 	np->limit_bytes = news->limit_bytes;
 	np->stopped = np->quota.too_small = false;
 	np->mode = mode;
 	np->relevant_version++;
 	text_copy(np->routers, sizeof(np->routers), routers);
-	changed(np);
+	netpol_changed(np);
 }
 
 static void learn_address(struct netpol *np, const struct netpol_item *told)
@@ -278,7 +267,7 @@ static void learn_address(struct netpol *np, const struct netpol_item *told)
 	item.told = true;
 	memcpy(item.ip, told->ip, sizeof(item.ip));
 
-	/* The youngest Pod owns an address. So a pod that its node names becomes that. */
+	/* The newest Pod owns an address, so a pod that its node announces counts as the newest. */
 	item.created_s += !ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		const struct netpol_item *holder =
@@ -306,51 +295,12 @@ static void learn_item(struct netpol *np, const struct netpol_item *item)
 	if (quota_admits(&np->quota, &np->store, item, netpol_budget_bytes(np) / 2))
 		put_item(np, item);
 	if (np->quota.n_evicted != n_evicted) {
-		changed(np);
+		netpol_changed(np);
 		all_peers_changed(np);
 		np->relevant_version++;
 	}
 	if (early_take(&np->early, &np->store, item->id, &kept))
 		learn_address(np, &kept);
-}
-
-static int by_index(const void *a, const void *b)
-{
-	const struct port *x = a, *y = b;
-
-	return (x->ifindex > y->ifindex) - (x->ifindex < y->ifindex);
-}
-
-static const struct port *find_port(const struct netpol_ports *ports, const struct port *p)
-{
-	return ports->n ? bsearch(p, ports->v, ports->n, sizeof(*p), by_index) : NULL;
-}
-
-static bool same_port(const struct port *a, const struct port *b)
-{
-	return a->owner == b->owner && a->netns == b->netns && strcmp(a->name, b->name) == 0 &&
-	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
-}
-
-/* False: it needs a dump, which shows whether another interface still has its address. */
-static bool add_port(struct netpol *np, const struct port *port)
-{
-	struct netpol_ports *ports = &np->ports;
-	const struct port *known = find_port(ports, port);
-
-	if (known)
-		return same_port(known, port);
-	for (size_t i = 0; i < ports->n; i++) {
-		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-			if (ip_is_set(&port->ip[v6]) && ip_eq(&ports->v[i].ip[v6], &port->ip[v6]))
-				return false;
-		}
-	}
-	ports->v = arena_room(&ports->arena, ports->v, ports->n, &ports->room, sizeof(*port));
-	ports->v[ports->n++] = *port;
-	qsort(ports->v, ports->n, sizeof(*port), by_index);
-	changed(np);
-	return true;
 }
 
 /* An interface that no plugin has reported is assigned to the local Pod with its address. */
@@ -393,7 +343,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_SAVED:
 		np->saved = news->kinds;
-		changed(np);
+		netpol_changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:
 		learn_early(np, news);
@@ -403,7 +353,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		if (!news->port ||
 		    port_older_owner(np->ports.v, np->ports.n, news->port) != news->port->owner)
 			learn_address(np, news->item);
-		if (!news->port || !add_port(np, news->port))
+		if (!news->port || !netpol_add_port(np, news->port))
 			np->ports_known = false;
 		return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 	}
@@ -456,7 +406,7 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds)
 		np->next_ports.n = np->next_ports.others = 0;
 }
 
-/* The kernel's counter begins anew when its chain is written. */
+/* The kernel's counter restarts when its chain is rewritten. */
 static void count(struct netpol *np, const struct nft_chain *c)
 {
 	const enum netpol_drop why = tables_counts(c);
@@ -492,66 +442,12 @@ void netpol_see(struct netpol *np, const struct object *have)
 	}
 }
 
-/* The Pod that names the address of a link about which no plugin has told; else its last one. */
-static uint64_t guess_owner(const struct netpol *np, const struct port *p,
-			    const struct port *before)
-{
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		const struct netpol_item *pod =
-			ip_is_set(&p->ip[v6]) ? store_pod_at(&np->store, &p->ip[v6]) : NULL;
-
-		if (pod && pod->kind == NETPOL_OWN_POD)
-			return pod->id;
-	}
-	return before ? before->owner : 0;
-}
-
-static void learn_ports(struct netpol *np, uint64_t now_ms)
-{
-	const struct netpol_ports old = np->ports;
-	struct netpol_ports *next = &np->next_ports;
-	const struct netpol_item *item;
-	bool same = true;
-	size_t n = 0;
-
-	if (next->n > 1)
-		qsort(next->v, next->n, sizeof(*next->v), by_index);
-	for (size_t i = 0; i < next->n; i++) {
-		struct port *p = &next->v[i];
-		const struct port *before = find_port(&old, p);
-
-		if (!p->owner)
-			p->owner = guess_owner(np, p, before) ?: port_older_owner(next->v, n, p);
-		next->others |= !p->owner;
-		if (!p->owner)
-			continue; /* its plugin is about to tell */
-		same = same && before && same_port(before, p);
-		next->v[n++] = *p;
-	}
-	next->n = n;
-	for (size_t i = 0; i < old.n; i++) {
-		if (!find_port(next, &old.v[i]))
-			reused_add(&np->reused, old.v[i].ip, now_ms);
-	}
-	np->ports = *next;
-	*next = old;
-	np->ports_known = true;
-	np->dirty |= np->ports.others != old.others;
-	if (same && n == old.n)
-		return;
-	for (size_t at = MAP_END; (item = store_previous(&np->left, NETPOL_OWN_POD, NULL, &at));) {
-		if (!has_link(np, item->id))
-			store_delete(&np->left, item->id);
-	}
-	changed(np);
-}
-
 void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms)
 {
 	if ((kinds & OBJECT_BIT(OBJECT_NFT_TABLE)) && !np->tables_seen)
 		netpol_source_is_away(np);
 	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && has_policies(np))
-		learn_ports(np, now_ms);
+		netpol_update_ports(np, now_ms);
 	if (np->tables_seen && !np->built)
 		np->reused.all_until_ms = now_ms + REUSED_MS;
 	if (np->build)

@@ -47,7 +47,7 @@ struct netpol {
 	unsigned saved;		  /* kinds that the store has as they were saved */
 	bool use_saved;
 	struct scope scope;
-	uint64_t period_ms; /* when that of the scope ends */
+	uint64_t period_ms; /* when the scope's period ends */
 	bool pod_waits;	    /* for a list of Pods */
 	struct quota quota;
 	uint64_t retry_ms, retry_wait_ms; /* for what is evicted or suspended */
@@ -70,8 +70,9 @@ struct netpol {
 	bool rules_stale; /* they are older than `conf`, and follow the elements */
 	bool publishes;	  /* rules or liveness routes are handed to the planner at `due_ms` */
 	uint64_t due_ms;
-	bool build;		/* the next netpol_want() builds the rules */
-	bool built, has_tables; /* else the tables are left alone; else none are wanted */
+	bool build;	 /* the next netpol_want() builds the rules */
+	bool built;	 /* until the first build, the kernel's tables are left alone */
+	bool has_tables; /* in the desired state */
 	struct map liveness_routes;
 	struct arena rules_arena;
 	struct netstate rules; /* tables, sets and chains; they depend only on `conf` */
@@ -119,6 +120,17 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds);
 void netpol_see(struct netpol *np, const struct object *have);
 /* `differ`: the kinds in which what they depend on is not as wanted. */
 void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms);
+
+/* Requests an update, because the local pods or their policies have changed. */
+void netpol_changed(struct netpol *np);
+
+/* ---- ports.c ---- */
+
+bool netpol_has_port(const struct netpol *np, uint64_t id);
+/* False: only a dump can show whether another interface still has its address. */
+bool netpol_add_port(struct netpol *np, const struct port *port);
+/* Replaces `ports` by `next_ports`, at the end of a dump. */
+void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 
 /* ---- wanting ---- */
 

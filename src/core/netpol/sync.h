@@ -13,10 +13,10 @@ struct netpol;
 struct sync {
 	bool busy;	  /* sync_next() has not answered SYNC_IDLE since its last job */
 	uint64_t wait_ms; /* no job before */
-	bool applied;	  /* ops, since the kernel last had all elements */
+	bool applied;	  /* ops were applied since the last commit */
 	struct elements_set *listing;
 	size_t n_jobs;	   /* since the last update began */
-	bool pod_attached; /* the same */
+	bool pod_attached; /* a CNI ADD came since then */
 
 	bool checks;	   /* sets are listed again as `doubt` says, */
 	uint64_t check_ms; /* but not before this */
@@ -25,7 +25,7 @@ struct sync {
 	bool repairs;  /* the next plan is a repair */
 	bool reported; /* the planner has reported this one, because it had to repair the tables */
 
-	bool failed;	   /* an op, since the last check */
+	bool failed;	   /* an op has failed since the last check */
 	char problem[200]; /* why; it stays until a check succeeds */
 	struct backoff backoff;
 };

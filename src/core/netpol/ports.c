@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The pod interfaces on the bridge, and the Pod that owns each. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "core/netpol/netpol.h"
+
+bool netpol_has_port(const struct netpol *np, uint64_t id)
+{
+	for (size_t i = 0; i < np->ports.n; i++) {
+		if (np->ports.v[i].owner == id)
+			return true;
+	}
+	return false;
+}
+
+static int by_index(const void *a, const void *b)
+{
+	const struct port *x = a, *y = b;
+
+	return (x->ifindex > y->ifindex) - (x->ifindex < y->ifindex);
+}
+
+static const struct port *find_port(const struct netpol_ports *ports, const struct port *p)
+{
+	return ports->n ? bsearch(p, ports->v, ports->n, sizeof(*p), by_index) : NULL;
+}
+
+static bool same_port(const struct port *a, const struct port *b)
+{
+	return a->owner == b->owner && a->netns == b->netns && strcmp(a->name, b->name) == 0 &&
+	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
+}
+
+bool netpol_add_port(struct netpol *np, const struct port *port)
+{
+	struct netpol_ports *ports = &np->ports;
+	const struct port *known = find_port(ports, port);
+
+	if (known)
+		return same_port(known, port);
+	for (size_t i = 0; i < ports->n; i++) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+			if (ip_is_set(&port->ip[v6]) && ip_eq(&ports->v[i].ip[v6], &port->ip[v6]))
+				return false;
+		}
+	}
+	ports->v = arena_room(&ports->arena, ports->v, ports->n, &ports->room, sizeof(*port));
+	ports->v[ports->n++] = *port;
+	qsort(ports->v, ports->n, sizeof(*port), by_index);
+	netpol_changed(np);
+	return true;
+}
+
+/* For an interface that no plugin has reported: the Pod with its address, else its last owner. */
+static uint64_t guess_owner(const struct netpol *np, const struct port *p,
+			    const struct port *before)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct netpol_item *pod =
+			ip_is_set(&p->ip[v6]) ? store_pod_at(&np->store, &p->ip[v6]) : NULL;
+
+		if (pod && pod->kind == NETPOL_OWN_POD)
+			return pod->id;
+	}
+	return before ? before->owner : 0;
+}
+
+void netpol_update_ports(struct netpol *np, uint64_t now_ms)
+{
+	const struct netpol_ports old = np->ports;
+	struct netpol_ports *next = &np->next_ports;
+	const struct netpol_item *item;
+	bool same = true;
+	size_t n = 0;
+
+	if (next->n > 1)
+		qsort(next->v, next->n, sizeof(*next->v), by_index);
+	for (size_t i = 0; i < next->n; i++) {
+		struct port *p = &next->v[i];
+		const struct port *before = find_port(&old, p);
+
+		if (!p->owner)
+			p->owner = guess_owner(np, p, before) ?: port_older_owner(next->v, n, p);
+		next->others |= !p->owner;
+		if (!p->owner)
+			continue; /* its plugin is about to report it */
+		same = same && before && same_port(before, p);
+		next->v[n++] = *p;
+	}
+	next->n = n;
+	for (size_t i = 0; i < old.n; i++) {
+		if (!find_port(next, &old.v[i]))
+			reused_add(&np->reused, old.v[i].ip, now_ms);
+	}
+	np->ports = *next;
+	*next = old;
+	np->ports_known = true;
+	np->dirty |= np->ports.others != old.others;
+	if (same && n == old.n)
+		return;
+	for (size_t at = MAP_END; (item = store_previous(&np->left, NETPOL_OWN_POD, NULL, &at));) {
+		if (!netpol_has_port(np, item->id))
+			store_delete(&np->left, item->id);
+	}
+	netpol_changed(np);
+}
