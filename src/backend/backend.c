@@ -208,10 +208,15 @@ static bool share_a_port(const struct transport *a, const struct transport *b)
 bool backend_runs_beside(const struct netconf *net, const struct netconf *second)
 {
 	const struct transport t = backend_transport(net), s = backend_transport(second);
+	const bool can_share_socket = s.kind == t.kind && s.gbp == t.gbp;
 
-	return backend_find(second->backend) && is_in_kernel(&s) &&
-	       (is_in_kernel(&t) || !s.encrypted) && backend_path(net) != backend_path(second) &&
-	       (!share_a_port(&s, &t) || (s.kind == t.kind && s.gbp == t.gbp));
+	if (!backend_find(second->backend) || !is_in_kernel(&s))
+		return false;
+	if (s.encrypted && !is_in_kernel(&t))
+		return false;
+	if (share_a_port(&s, &t) && !can_share_socket)
+		return false;
+	return backend_path(net) != backend_path(second);
 }
 
 bool backend_moves(const struct netconf *net, const struct netconf *second)

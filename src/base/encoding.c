@@ -31,14 +31,30 @@ static bool has_pattern(const char *text, size_t n, const char *pattern)
 	return true;
 }
 
+/* 0 = no character begins with this byte. */
+static size_t sequence_len(unsigned char first)
+{
+	if (first < 0x80)
+		return 1;
+	if (first < 0xc2 || first >= 0xf5)
+		return 0;
+	if (first < 0xe0)
+		return 2;
+	return first < 0xf0 ? 3 : 4;
+}
+
+static bool is_forbidden(const unsigned char *s)
+{
+	const bool is_overlong = (s[0] == 0xe0 && s[1] < 0xa0) || (s[0] == 0xf0 && s[1] < 0x90);
+	const bool is_surrogate = s[0] == 0xed && s[1] > 0x9f;
+	const bool is_beyond_unicode = s[0] == 0xf4 && s[1] > 0x8f;
+
+	return is_overlong || is_surrogate || is_beyond_unicode;
+}
+
 size_t encoding_utf8_len(const unsigned char *s, size_t n)
 {
-	size_t len = s[0] < 0x80   ? 1
-		     : s[0] < 0xc2 ? 0
-		     : s[0] < 0xe0 ? 2
-		     : s[0] < 0xf0 ? 3
-		     : s[0] < 0xf5 ? 4
-				   : 0;
+	const size_t len = sequence_len(s[0]);
 
 	if (len > n)
 		return 0;
@@ -46,12 +62,7 @@ size_t encoding_utf8_len(const unsigned char *s, size_t n)
 		if ((s[i] & 0xc0) != 0x80)
 			return 0;
 	}
-	if (len < 3)
-		return len;
-	if ((s[0] == 0xe0 && s[1] < 0xa0) || (s[0] == 0xed && s[1] > 0x9f) ||
-	    (s[0] == 0xf0 && s[1] < 0x90) || (s[0] == 0xf4 && s[1] > 0x8f))
-		return 0;
-	return len;
+	return is_forbidden(s) ? 0 : len;
 }
 
 int encoding_utf8(const char **text, size_t *n, struct err *err)

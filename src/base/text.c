@@ -59,6 +59,22 @@ void text_add_escaped(struct text *t, const char *s, size_t n)
 	}
 }
 
+static bool may_be_invisible(const unsigned char *s)
+{
+	switch (s[0]) {
+	case 0xc2:
+		return s[1] <= 0xa0;
+	case 0xe2:
+		return s[1] <= 0x81;
+	case 0xe3:
+		return s[1] == 0x80 && s[2] == 0x80;
+	case 0xef:
+		return s[1] >= 0xbb;
+	default:
+		return false;
+	}
+}
+
 /* Outside ASCII the check is coarse. It refuses the controls and blanks of Latin-1, all of General
  * Punctuation, because some of it is invisible or changes the direction of the line, the
  * ideographic space, and what begins like the byte-order mark. */
@@ -69,11 +85,7 @@ size_t text_plain_len(const char *text)
 
 	if (n == 1)
 		return *s > ' ' && *s < 0x7f && *s != '"' && *s != '\\';
-	if ((n == 2 && s[0] == 0xc2 && s[1] <= 0xa0) || (n == 3 && s[0] == 0xe2 && s[1] <= 0x81) ||
-	    (n == 3 && s[0] == 0xe3 && s[1] == 0x80 && s[2] == 0x80) ||
-	    (n == 3 && s[0] == 0xef && s[1] >= 0xbb))
-		return 0;
-	return n;
+	return n && may_be_invisible(s) ? 0 : n;
 }
 
 size_t text_visible_len(const char *text)

@@ -65,15 +65,23 @@ static void add_handle(struct fw_place *place, uint64_t handle)
 		place->handles[place->n_handles++] = handle;
 }
 
+static bool looks_like_ours(const struct state *s, const struct fw_rule *rule,
+			    const struct fw_step *step)
+{
+	const char *comment = s->walk->comment;
+
+	if (comment)
+		return comment[0] && strcmp(rule->comment, comment) == 0;
+	return !s->ended && step->effect == FW_EFFECT_ACCEPT && !rule->opaque &&
+	       step->scope == FW_SCOPE_PLACE;
+}
+
 /* Notes it if it is. */
 static bool is_ours(struct state *s, const struct fw_rule *rule, const struct fw_step *step)
 {
-	const char *comment = s->walk->comment;
 	struct fw_chain *c = s->c;
 
-	if (comment ? !comment[0] || strcmp(rule->comment, comment) != 0
-		    : s->ended || step->effect != FW_EFFECT_ACCEPT || rule->opaque ||
-			      step->scope != FW_SCOPE_PLACE)
+	if (!looks_like_ours(s, rule, step))
 		return false;
 	s->n_ours++;
 	add_handle(s->place, step->handle);

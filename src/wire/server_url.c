@@ -106,8 +106,9 @@ const char *server_url_shown(const char *text, char ret[SERVER_URL_SHOWN_SIZE])
 
 	if (!at && !rest[n])
 		return text;
-	text_add(&t, "%.*s%s%.*s%s", at && scheme && scheme < at ? (int)(scheme + 3 - text) : 0,
-		 text, at ? "***" : "", (int)n, rest, rest[n] ? "?***" : "");
+	if (at && scheme && scheme < at)
+		text_add(&t, "%.*s://", (int)(scheme - text), text);
+	text_add(&t, "%s%.*s%s", at ? "***" : "", (int)n, rest, rest[n] ? "?***" : "");
 	return ret;
 }
 

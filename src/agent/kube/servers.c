@@ -30,7 +30,9 @@ static bool line_parse(const char *line, struct kube_server *ret)
 	struct server_url u;
 
 	if (server_url_parse(line, "", &u, NULL) < 0 || u.scheme == SERVER_URL_HTTP || u.path[0] ||
-	    !ip_is_set(&u.ip) || (u.port == 0 && u.scheme == SERVER_URL_NONE))
+	    !ip_is_set(&u.ip))
+		return false;
+	if (u.port == 0 && u.scheme == SERVER_URL_NONE)
 		return false;
 	*ret = (struct kube_server){u.ip, u.port ? u.port : HTTPS_PORT};
 	return true;

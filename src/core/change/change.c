@@ -110,9 +110,11 @@ static bool turns_back(const struct learnt *l)
  * third configuration stops sending, and the other one follows. They meet in the third. */
 static bool is_estranged(const struct learnt *l, const struct lease *of)
 {
-	return of->changes && l->change.moves &&
-	       (!may_send(&l->change.second, of) ||
-		(l->change.third.backend && of->also && !turns_back(l)));
+	if (!of->changes || !l->change.moves)
+		return false;
+	if (!may_send(&l->change.second, of))
+		return true;
+	return l->change.third.backend && of->also && !turns_back(l);
 }
 
 static bool is_given_up(const struct peer *p)
@@ -125,8 +127,9 @@ bool change_awaits(const struct planner *pl, const struct peer *p)
 	const struct learnt *l = &pl->learnt;
 	const enum peer_state state = p->state[netconf_leads6(&l->net)];
 
-	return (state == PEER_OK || state == PEER_OTHER) && !is_given_up(p) &&
-	       (p->needs_second || (p->lease.changes && may_send(&l->change.second, &p->lease)));
+	if ((state != PEER_OK && state != PEER_OTHER) || is_given_up(p))
+		return false;
+	return p->needs_second || (p->lease.changes && may_send(&l->change.second, &p->lease));
 }
 
 struct choice {

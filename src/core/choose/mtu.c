@@ -34,6 +34,13 @@ static const struct host_route *widest(const struct ifaces *f, bool v4)
 	return best;
 }
 
+static bool is_default_or_local(const struct host_route *r, const struct ip *ip)
+{
+	if (!r->unicast || ip_is_v4(&r->dst.ip) != ip_is_v4(ip))
+		return false;
+	return r->dst.len == 0 || cidr_contains(&r->dst, ip);
+}
+
 uint32_t mtu_find(const struct ifaces *f, const struct iface *link, const struct ip *ip)
 {
 	const struct host_route *out = link->inward ? widest(f, ip_is_v4(ip)) : NULL;
@@ -47,9 +54,8 @@ uint32_t mtu_find(const struct ifaces *f, const struct iface *link, const struct
 			path = path_of(f, r);
 			mtu_bytes = path ? least(least(mtu_bytes, path->mtu_bytes), r->mtu_bytes)
 					 : mtu_bytes;
-		} else if (!link->inward && r->unicast && r->ifindex == link->ifindex &&
-			   ip_is_v4(&r->dst.ip) == ip_is_v4(ip) &&
-			   (r->dst.len == 0 || cidr_contains(&r->dst, ip))) {
+		} else if (!link->inward && r->ifindex == link->ifindex &&
+			   is_default_or_local(r, ip)) {
 			mtu_bytes = least(mtu_bytes, r->mtu_bytes);
 		}
 	}

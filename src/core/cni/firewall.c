@@ -97,9 +97,10 @@ static struct cidr host_of(const struct nft_rule *r, bool source)
 		const bool v6 = i % 2;
 		const struct nft_match *m = &r->matches[i / 2];
 		const struct ip ip = ip_from_bytes(m->value.b, v6 ? 16 : 4);
+		const enum nft_field field = source ? NFT_FIELD_SADDR(v6) : NFT_FIELD_DADDR(v6);
+		const bool is_host = !m->other.b[v6 ? 15 : 3];
 
-		if (m->key[0] == (source ? NFT_FIELD_SADDR(v6) : NFT_FIELD_DADDR(v6)) &&
-		    m->test == NFT_TEST_EQUAL && !m->negated && !m->other.b[v6 ? 15 : 3])
+		if (m->key[0] == field && m->test == NFT_TEST_EQUAL && !m->negated && is_host)
 			return cidr_host(&ip);
 	}
 	return (struct cidr){0};

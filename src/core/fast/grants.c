@@ -34,11 +34,14 @@ static bool is_pod(const struct fast_node *n, const struct ip *ip)
 static bool has_other_nat(const struct fast_entry *e)
 {
 	const struct fast_tuple *there = &e->tuples[0], *back = &e->tuples[1];
+	const bool has_new_destination =
+		memcmp(there->to_be, back->from_be, sizeof(there->to_be)) != 0 ||
+		there->to_port_be != back->from_port_be;
+	const bool has_new_source =
+		memcmp(there->from_be, back->to_be, sizeof(there->to_be)) != 0 ||
+		there->from_port_be != back->to_port_be;
 
-	return (!e->dnat && (memcmp(there->to_be, back->from_be, sizeof(there->to_be)) != 0 ||
-			     there->to_port_be != back->from_port_be)) ||
-	       (!e->snat && (memcmp(there->from_be, back->to_be, sizeof(there->to_be)) != 0 ||
-			     there->from_port_be != back->to_port_be));
+	return (has_new_destination && !e->dnat) || (has_new_source && !e->snat);
 }
 
 static enum fast_answer judge(const struct fast_node *n, const struct fast_entry *e)

@@ -85,10 +85,13 @@ static bool may_share_address(const struct judge *j, const struct peer *p)
 {
 	const struct ip local = offer_local(&offers_at(&j->t->offers, p->offer)->half[IPV4]);
 	const struct leases_self *self = j->self;
+	const bool is_behind_nat = self->own && self->own->half[IPV4].overwritten;
 
-	return j->encrypted && p->lease.node && !self->leads6 &&
-	       (j->relays || (self->own && self->own->half[IPV4].overwritten) ||
-		(ip_is_set(&local) && !ip_eq(&local, &self->uplink->ip[IPV4])));
+	if (!j->encrypted || !p->lease.node || self->leads6)
+		return false;
+	if (j->relays || is_behind_nat)
+		return true;
+	return ip_is_set(&local) && !ip_eq(&local, &self->uplink->ip[IPV4]);
 }
 
 /* Is the whole lease ours, or of another backend? The leading family decides. */

@@ -146,10 +146,11 @@ static bool is_open(const struct reach_peer *p)
 static bool is_large(const struct reach *r, const struct reach_peer *p)
 {
 	const bool missed = r->round > FIRST_LARGE && p->state == REACH_ANSWERS && !p->fits_bytes;
+	const bool is_due = r->round % REACH_LARGE_EACH == FIRST_LARGE;
 
-	return !p->n_lost && !p->by_udp &&
-	       (r->round % REACH_LARGE_EACH == FIRST_LARGE || missed || is_open(p) ||
-		r->sums == LINK_SUMS_CARD);
+	if (p->n_lost || p->by_udp)
+		return false;
+	return is_due || missed || is_open(p) || r->sums == LINK_SUMS_CARD;
 }
 
 /* The size that the links promise. */

@@ -87,9 +87,11 @@ static bool neigh_may_go(const struct adopt *rule, const struct neigh *n)
 	const struct cidr host = cidr_host(&n->ip);
 	const bool v6 = !ip_is_v4(&n->ip);
 
-	return dev_is_overlay(n->dev) && n->permanent &&
-	       (in_network(rule, &host) || covers(&rule->earlier[v6], &host) ||
-		(v6 && ip_is_link_local(&n->ip)));
+	if (!dev_is_overlay(n->dev) || !n->permanent)
+		return false;
+	if (v6 && ip_is_link_local(&n->ip))
+		return true;
+	return in_network(rule, &host) || covers(&rule->earlier[v6], &host);
 }
 
 static bool wg_peer_may_go(const struct wg_peer *p)
@@ -102,8 +104,11 @@ static bool table_may_go(const struct adopt *rule, const struct nft_table *t)
 {
 	if (t->role != NFT_ROLE_OTHERS)
 		return true;
-	return (rule->masquerades || rule->accepts) && (rule->masquerades || !t->nats) &&
-	       (rule->accepts || !t->filters);
+	if (t->nats && !rule->masquerades)
+		return false;
+	if (t->filters && !rule->accepts)
+		return false;
+	return rule->masquerades || rule->accepts;
 }
 
 static bool fw_chain_may_go(const struct adopt *rule, const struct fw_chain *c)

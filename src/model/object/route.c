@@ -37,10 +37,12 @@ static int key_cmp(const void *a, const void *b)
 static bool value_eq(const void *a, const void *b)
 {
 	const struct route *x = a, *y = b;
+	const bool same_next_hop = x->dev == y->dev && ip_eq(&x->via, &y->via) &&
+				   x->onlink == y->onlink && x->nhid == y->nhid;
+	const bool same_mtu = x->any_mtu || x->mtu_bytes == y->mtu_bytes;
 
-	return x->type == y->type && x->proto == y->proto && x->onlink == y->onlink &&
-	       x->dev == y->dev && x->nhid == y->nhid && x->scope == y->scope &&
-	       (x->any_mtu || x->mtu_bytes == y->mtu_bytes) && ip_eq(&x->via, &y->via);
+	return same_next_hop && same_mtu && x->type == y->type && x->proto == y->proto &&
+	       x->scope == y->scope;
 }
 
 static void key_format(const void *o, const struct devmap *m, struct text *t)

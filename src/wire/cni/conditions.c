@@ -265,9 +265,11 @@ static int read_nft(struct reader *r)
 {
 	struct said proto = {.field = PROTO}, c = {0};
 	bool has_proto = read_proto(r->word, &proto.proto);
+	const bool has_header =
+		has_proto || is(r, r->v6 ? "ip6" : "ip") || is(r, "th") || is(r, "meta");
 	int rc;
 
-	if ((has_proto || is(r, r->v6 ? "ip6" : "ip") || is(r, "th") || is(r, "meta")) && !next(r))
+	if (has_header && !next(r))
 		return refuse(r, "this condition");
 	c.field = nft_field(r);
 	if (c.field == NO_FIELD || (has_proto && c.field != SPORT && c.field != DPORT))

@@ -24,6 +24,13 @@ const char *cni_device_write(const struct cni_device *d, struct arena *a)
 	return text;
 }
 
+static bool parse_identity(const char *name, const char *mac, struct cni_device *d)
+{
+	if (!cni_ifname_ok(name) || !text_copy(d->name, sizeof(d->name), name))
+		return false;
+	return !*mac || mac_parse(mac, &d->mac);
+}
+
 int cni_device_read(const char *text, struct cni_device *ret, struct err *err)
 {
 	struct cni_device d = {0};
@@ -37,9 +44,7 @@ int cni_device_read(const char *text, struct cni_device *ret, struct err *err)
 	if ((r = gojson_get_text(o, "name", &name, err)) == 0 &&
 	    (r = gojson_get_bool(o, "up", &d.up, err)) == 0 &&
 	    (r = gojson_get_bool(o, "virtual", &d.is_virtual, err)) == 0 &&
-	    (r = gojson_get_text(o, "mac", &mac, err)) == 0 &&
-	    (!cni_ifname_ok(name) || !text_copy(d.name, sizeof(d.name), name) ||
-	     (*mac && !mac_parse(mac, &d.mac))))
+	    (r = gojson_get_text(o, "mac", &mac, err)) == 0 && !parse_identity(name, mac, &d))
 		r = err_set(err, -EINVAL, "no interface in it");
 	json_decref(o);
 	if (r == 0)

@@ -366,8 +366,9 @@ static bool value(const struct reader *r, uint16_t type, struct nft_value *ret)
 	const struct nl_bytes v = inner(inner(r->attrs, type), NFTA_DATA_VALUE);
 	const bool name = nft_field_type(r->open.key[0]) == NFT_TYPE_NAME;
 
-	if (!r->n_loaded || v.n == 0 || v.n > r->bytes ||
-	    (v.n < r->bytes && !(name && v.p[v.n - 1] == 0)))
+	if (!r->n_loaded || v.n == 0 || v.n > r->bytes)
+		return false;
+	if (v.n < r->bytes && !(name && v.p[v.n - 1] == 0))
 		return false;
 	memcpy(ret->b, v.p, v.n);
 	return true;
@@ -472,11 +473,13 @@ static bool read_range(struct reader *r)
 static bool read_lookup(struct reader *r)
 {
 	const uint32_t to = number(r->attrs, NFTA_LOOKUP_DREG);
+	const bool uses_our_register = number(r->attrs, NFTA_LOOKUP_SREG) == NFT_REG_1 &&
+				       (to == ABSENT || to == NFT_REG_1);
 
 	r->open.set = text(r, r->attrs, NFTA_LOOKUP_SET);
-	return r->open.set && r->n_loaded && (to == ABSENT || to == NFT_REG_1) &&
-	       number(r->attrs, NFTA_LOOKUP_SREG) == NFT_REG_1 &&
-	       end_match(r, to == ABSENT ? NFT_TEST_SET : NFT_TEST_MAP,
+	if (!r->open.set || !r->n_loaded || !uses_our_register)
+		return false;
+	return end_match(r, to == ABSENT ? NFT_TEST_SET : NFT_TEST_MAP,
 			 flags(r->attrs, NFTA_LOOKUP_FLAGS) & NFT_LOOKUP_F_INV);
 }
 

@@ -66,9 +66,11 @@ static enum fw_scope take(const struct nft_match *m, enum fw_family packets, str
 	const bool link = f == NFT_FIELD_IIF || f == NFT_FIELD_OIF;
 	const bool ip = packets == FW_IP || packets == FW_IP6, v6 = packets == FW_IP6;
 
-	if ((link && take_name(m, f == NFT_FIELD_IIF ? rule->iif : rule->oif)) ||
-	    (ip && f == NFT_FIELD_SADDR(v6) && take_net(m, &rule->saddr, &rule->saddr_not)) ||
-	    (ip && f == NFT_FIELD_DADDR(v6) && take_net(m, &rule->daddr, &rule->daddr_not)))
+	if (link && take_name(m, f == NFT_FIELD_IIF ? rule->iif : rule->oif))
+		return FW_SCOPE_PLACE;
+	if (ip && f == NFT_FIELD_SADDR(v6) && take_net(m, &rule->saddr, &rule->saddr_not))
+		return FW_SCOPE_PLACE;
+	if (ip && f == NFT_FIELD_DADDR(v6) && take_net(m, &rule->daddr, &rule->daddr_not))
 		return FW_SCOPE_PLACE;
 	rule->opaque |= f != NFT_FIELD_MARK || !take_mark(m, rule);
 	if (f == NFT_FIELD_DPORT && is_plain(m) && !step->port)

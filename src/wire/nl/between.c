@@ -51,8 +51,9 @@ bool between_decode_tc(const struct nl_msg *m, struct between_tc *ret)
 	struct nl_bytes attrs;
 	struct tcmsg h;
 
-	if ((!filter && m->type != RTM_NEWQDISC) || !nl_header(m, &h, sizeof(h), &attrs) ||
-	    (filter && !h.tcm_handle) || !nl_attr_find(attrs, TCA_KIND, &a))
+	if ((!filter && m->type != RTM_NEWQDISC) || !nl_header(m, &h, sizeof(h), &attrs))
+		return false;
+	if ((filter && !h.tcm_handle) || !nl_attr_find(attrs, TCA_KIND, &a))
 		return false;
 	*ret = (struct between_tc){(uint32_t)h.tcm_ifindex, filter, .priority = h.tcm_info >> 16};
 	nl_get_str(&a, ret->kind, sizeof(ret->kind));

@@ -17,15 +17,22 @@ static bool uplink_open(const struct nl_watch *w)
 	return w->ours.map->dev[DEV_UPLINK].name[0] == '\0';
 }
 
+static bool same_settings(const struct link *a, const struct link *b)
+{
+	const bool same_names = strcmp(a->name, b->name) == 0 && strcmp(a->alias, b->alias) == 0;
+	const bool same_tunnel = a->kind == b->kind && a->vxlan.learning == b->vxlan.learning &&
+				 ip_eq(&a->ipip.local, &b->ipip.local) &&
+				 ip_eq(&a->ipip.remote, &b->ipip.remote);
+
+	return same_names && same_tunnel && a->up == b->up && a->mtu_bytes == b->mtu_bytes &&
+	       mac_eq(&a->mac, &b->mac);
+}
+
 static bool same_link(const struct nl_role *a, const struct nl_role *b, bool carrier)
 {
-	return a->ifindex == b->ifindex && (!carrier || a->running == b->running) &&
-	       a->link.kind == b->link.kind && a->link.up == b->link.up &&
-	       a->link.mtu_bytes == b->link.mtu_bytes && mac_eq(&a->link.mac, &b->link.mac) &&
-	       a->link.vxlan.learning == b->link.vxlan.learning &&
-	       ip_eq(&a->link.ipip.local, &b->link.ipip.local) &&
-	       ip_eq(&a->link.ipip.remote, &b->link.ipip.remote) &&
-	       strcmp(a->link.name, b->link.name) == 0 && strcmp(a->link.alias, b->link.alias) == 0;
+	if (carrier && a->running != b->running)
+		return false;
+	return a->ifindex == b->ifindex && same_settings(&a->link, &b->link);
 }
 
 static void link_news(const struct nl_msg *m, const struct nl_watch *w, struct nl_news *news)
