@@ -205,11 +205,12 @@ static void find_service(const char *facts, struct arena *a, struct why *found,
 	struct kube_ref kube_ref;
 
 	kube_ref_read(word_of(facts).value, &word, NULL);
-	name_choose(facts, &word, false, &kube_ref, &TEXT((char[8]){""}));
+	name_choose(kube_facts_parse(facts, a), &word, false, &kube_ref, &TEXT((char[8]){""}));
 	*ret = (struct service_paths){.n = 0};
-	if (!service_is_pending(facts, &kube_ref, a, found))
-		service_find(facts, &(struct service_ask){&kube_ref, word.port, {true, true}}, a,
-			     found, ret);
+	if (!service_is_pending(kube_facts_parse(facts, a), &kube_ref, a, found))
+		service_find(kube_facts_parse(facts, a),
+			     &(struct service_ask){&kube_ref, word.port, {true, true}}, a, found,
+			     ret);
 }
 
 static void tell_service(const char *facts, struct arena *a, struct why *ret)
@@ -236,9 +237,10 @@ static void name(const char *facts, FILE *out)
 		return;
 	}
 	arena_init(&arena, 0);
-	r = name_choose(facts, &word, text_has_line(facts, "sender yes", 10), &kube_ref, &t);
+	r = name_choose(kube_facts_parse(facts, &arena), &word,
+			text_has_line(facts, "sender yes", 10), &kube_ref, &t);
 	if (r == NAME_NONE)
-		name_near(facts, &word, &t);
+		name_near(kube_facts_parse(facts, &arena), &word, &t);
 	if (r == NAME_FOUND && kube_ref.kind == KUBE_REF_SERVICE) {
 		find_service(facts, &arena, &found, &paths);
 		n_breaches += honest_hold_story(facts, tell_service);
@@ -247,7 +249,7 @@ static void name(const char *facts, FILE *out)
 			text_add(&t, "%s %u %s\n", ip_format(&paths.of[i].ip, buf),
 				 paths.of[i].port, paths.of[i].pod);
 	} else if (r == NAME_FOUND) {
-		name_addresses(facts, &kube_ref, ip, &t);
+		name_addresses(kube_facts_parse(facts, &arena), &kube_ref, ip, &t);
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			if (ip_is_set(&ip[v6]))
 				text_add(&t, "%s\n", ip_format(&ip[v6], buf));
@@ -261,7 +263,8 @@ static void name(const char *facts, FILE *out)
  * silent one. So is that to 192.0.2.99. */
 static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 {
-	const struct ip server = lookup_suspect(facts, &(bool){false});
+	const struct lookup *lookup = lookup_parse(facts, a);
+	const struct ip server = lookup_suspect(lookup, &(bool){false});
 	struct why path = {.hops = {{HOP_ENDS, "", "it ends", "mend it"}}, .n = 1, HOP_ENDS};
 	char kind[16], name[64], meant[IP_STRLEN] = "";
 	struct lookup_name n = {.name = name, .typed = true, .policy = ""};
@@ -275,9 +278,9 @@ static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 	ip_parse(meant, &n.meant);
 	path.result = strstr(facts, "rcode 2") ? HOP_OK : HOP_ENDS;
 	n.path = ip_is_set(&server) || strstr(facts, "address 192.0.2.99") ? &path : NULL;
-	if (lookup_is_unknown(facts) && kube_ref_member(name, "shop", &pod, &service))
-		n.member = member_explain(facts, &pod, &service, a);
-	lookup_judge(facts, &n, a, ret);
+	if (lookup_is_unknown(lookup) && kube_ref_member(name, "shop", &pod, &service))
+		n.member = member_explain(kube_facts_parse(facts, a), &pod, &service, a);
+	lookup_judge(lookup, &n, ret);
 }
 
 static void look_up(const char *facts, FILE *out)

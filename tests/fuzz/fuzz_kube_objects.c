@@ -26,15 +26,19 @@ static void check(const char *facts)
 	struct fact f;
 
 	while (facts_next(&at, "", &f)) {
+		const struct kube_facts *api;
 		struct why why = {.n = 0};
 
 		must(f.name[0] && f.value[0]);
 		if (!kube_ref_parse(f.name, &kube_ref) || kube_ref.kind != KUBE_REF_SERVICE)
 			continue;
 		arena_init(&arena, 0);
-		service_find(facts, &(struct service_ask){&kube_ref, "", {true, true}}, &arena,
-			     &why, &paths);
-		must(why.head && why.n == 1 && paths.n <= SERVICE_ENDPOINTS_MAX);
+		api = kube_facts_parse(facts, &arena);
+		if (kube_facts_find(api, &kube_ref)->exists) {
+			service_find(api, &(struct service_ask){&kube_ref, "", {true, true}},
+				     &arena, &why, &paths);
+			must(why.head && why.n == 1 && paths.n <= SERVICE_ENDPOINTS_MAX);
+		}
 		arena_fini(&arena);
 	}
 }

@@ -165,7 +165,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 	static_assert(PATHS_MAX > SERVICE_ENDPOINTS_MAX, "and its own address");
 	if (sender && !ip_is_set(address) && ip_is_set(&sender->word.ip) &&
 	    is_outside(&sender->word.ip, &r->arena) &&
-	    service_is_pending(service->facts, ask.service, &r->arena, &w))
+	    service_is_pending(&service->api, ask.service, &r->arena, &w))
 		return keep(&w, flow, r);
 	if (ip_is_set(address))
 		ask.have[ip_is_v4(address)] = false;
@@ -225,8 +225,7 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 		service_add_flows(facts[paths.n].buf, &paths, &r->arena, &w);
 	}
 	if (!frontend && !w.caveat && w.result == HOP_OK &&
-	    service_is_pending(service->facts, ask.service, &r->arena,
-			       memset(&one, 0, sizeof(one))))
+	    service_is_pending(&service->api, ask.service, &r->arena, memset(&one, 0, sizeof(one))))
 		w.caveat = arena_printf(&r->arena, "For clients outside, %s", one.hops[0].text);
 	if (ip_is_set(&service->address) && !ask.port[0] && !w.caveat)
 		w.caveat = arena_printf(&r->arena,
@@ -404,12 +403,8 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 
 static bool is_dual(const struct names_end *e)
 {
-	char name[KUBE_REF_SIZE];
-	struct fact f;
-
-	return !ip_is_set(&e->word.ip) && !ip_is_set(&e->address) && e->word.n &&
-	       facts_find(e->facts, kube_ref_format(&e->kube_ref, name), &f) &&
-	       fact_has(&f, "ip4") && fact_has(&f, "ip6");
+	return !ip_is_set(&e->address) && ip_is_set(&e->object.ip[IPV4]) &&
+	       ip_is_set(&e->object.ip[IPV6]);
 }
 
 /* ---- what programs need beside that way: each changes the ends, and says why ---- */

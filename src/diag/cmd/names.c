@@ -22,6 +22,7 @@
 
 struct names {
 	struct opts opts;
+	struct arena arena;
 	struct kube_ask *ask; /* NULL = no name was looked up yet */
 };
 
@@ -36,6 +37,7 @@ struct names *names_new(const struct opts *o)
 void names_free(struct names *n)
 {
 	kube_ask_free(n->ask);
+	arena_fini(&n->arena);
 	free(n);
 }
 
@@ -44,12 +46,12 @@ static struct text facts_of(struct names_end *e)
 	return TEXT_MORE(e->facts);
 }
 
-static struct fact fact_of(const struct names_end *e)
+/* After each answer of the API server. */
+static const struct kube_facts *parse(struct names *n, struct names_end *e)
 {
-	struct fact f = {0};
-
-	facts_find(e->facts, kube_ref_format(&e->kube_ref, (char[KUBE_REF_SIZE]){""}), &f);
-	return f;
+	e->api = *kube_facts_parse(e->facts, &n->arena);
+	e->object = *kube_facts_find(&e->api, &e->kube_ref);
+	return &e->api;
 }
 
 /* ---- names ---- */
@@ -72,6 +74,7 @@ static void ask_all(struct names *n, struct names_end *e)
 		else if (r < 0)
 			facts_unknown(&facts, kube_ref_format(t, name), err.text);
 	}
+	parse(n, e);
 }
 
 /* Whoever may not list them gets no proposals. Returns whether there are some. */
@@ -93,14 +96,14 @@ static bool propose(struct names *n, struct names_end *e, struct text *ret_why)
 		pod.kind = KUBE_REF_POD;
 		kube_ask_facts(n->ask, KUBE_OBJECTS_NAMESAKES, &pod, "", &facts, &err);
 	}
-	name_near(e->facts, &e->word, ret_why);
+	name_near(parse(n, e), &e->word, ret_why);
 	return ret_why->len > before;
 }
 
 /* ---- the address of a Service ---- */
 
 static struct {
-	const struct opts *opts;
+	struct names *names;
 	struct ip ip;
 	const struct names_end *frontend;
 	struct names_end *room; /* for all frontends */
@@ -112,7 +115,7 @@ static void ask_service_at(struct text *facts)
 	char buf[IP_STRLEN];
 	struct err err;
 
-	if (kube_ask_new(wanted.opts, &ask, &err) == 0 &&
+	if (kube_ask_new(&wanted.names->opts, &ask, &err) == 0 &&
 	    kube_ask_facts(ask, KUBE_OBJECTS_AT, &(struct kube_ref){KUBE_REF_SERVICE},
 			   ip_format(&wanted.ip, buf), facts, &err) == 0)
 		facts_add(facts, "svc/", "all");
@@ -128,7 +131,7 @@ static bool is_of_service(struct names *n, struct names_end *e)
 
 	if (!cidr_is_set(pods) || cidr_contains(pods, &e->word.ip))
 		return false;
-	wanted.opts = &n->opts;
+	wanted.names = n;
 	wanted.ip = e->word.ip;
 	collect_within(ask_service_at, SERVICE_AT_MS, &TEXT(listed));
 	e->no_service = strcmp(listed, "svc/ all\n") == 0;
@@ -140,46 +143,60 @@ static bool is_of_service(struct names *n, struct names_end *e)
 	return true;
 }
 
+static const struct kube_frontend *find_frontend(const struct kube_facts *api, const char *place,
+						 const struct kube_ref_word *w)
+{
+	for (const struct kube_frontend *f = api->frontends; f; f = f->next) {
+		const bool has_port = f->port == text_number(w->port) &&
+				      strcmp(f->protocol, w->udp ? "UDP" : "TCP") == 0;
+
+		if (strcmp(f->place, place) == 0 && (has_port || !w->port[0]))
+			return f;
+	}
+	return NULL;
+}
+
+static const struct kube_frontend *find_host_port(struct kube_ask *ask, const struct names_end *e)
+{
+	const char *node = route_link_with(&e->word.ip) ? getenv("NODE_NAME") : NULL;
+	struct text all = facts_of(wanted.room);
+
+	if (!ip_is_set(&e->word.ip) && e->kube_ref.kind == KUBE_REF_NODE)
+		node = e->kube_ref.name;
+	if (!node || kube_ask_facts(ask, KUBE_OBJECTS_HOSTED, &(struct kube_ref){KUBE_REF_POD},
+				    node, &all, &(struct err){""}) != 0)
+		return NULL;
+	return find_frontend(parse(wanted.names, wanted.room), "host", &e->word);
+}
+
+/* Runs in a child process. Writes the fact of the frontend, or else a hint. */
 static void ask_frontend(struct text *facts)
 {
 	const struct names_end *e = wanted.frontend;
-	const char *protocol = e->word.udp ? "UDP" : "TCP";
-	const char *node = !ip_is_set(&e->word.ip) && e->kube_ref.kind == KUBE_REF_NODE
-				   ? e->kube_ref.name
-			   : route_link_with(&e->word.ip) ? getenv("NODE_NAME")
-							  : NULL;
-	char places[3][IP_STRLEN] = {"", "", "node"};
+	const struct kube_frontend *f = NULL;
+	const struct kube_facts *api;
 	struct text all = facts_of(wanted.room);
 	struct kube_ask *ask;
+	char buf[IP_STRLEN];
 	struct err err;
-	struct fact f;
 
-	ip_format(&e->ip[IPV4], places[0]);
-	ip_format(&e->ip[IPV6], places[1]);
-	if (kube_ask_new(wanted.opts, &ask, &err) != 0 ||
+	if (kube_ask_new(&wanted.names->opts, &ask, &err) != 0 ||
 	    kube_ask_facts(ask, KUBE_OBJECTS_FRONTENDS, &(struct kube_ref){KUBE_REF_SERVICE}, "",
 			   &all, &err) != 0)
 		return;
-	if (!e->word.port[0] &&
-	    facts_next(&(const char *){all.buf},
-		       FACT_NAME("door/%s/", places[!ip_is_v4(&e->word.ip)]), &f))
-		facts_add(facts, "named/door", "%s%s", f.value,
-			  text_ends(f.name, "/UDP") ? " udp" : "");
-	for (size_t i = 0; i < ARRAY_SIZE(places); i++) {
-		if (facts_find(all.buf,
-			       FACT_NAME("door/%s/%s/%s", places[i], e->word.port, protocol), &f))
-			facts_add(facts, "named/door", "%s", f.value);
-	}
-	if (!facts->len && node &&
-	    kube_ask_facts(ask, KUBE_OBJECTS_HOSTED, &(struct kube_ref){KUBE_REF_POD}, node, &all,
-			   &err) == 0 &&
-	    facts_find(all.buf, FACT_NAME("door/host/%s/%s", e->word.port, protocol), &f))
-		facts_add(facts, "named/door", "%s", f.value);
-	for (const char *at = all.buf; !facts->len && facts_next(&at, "door/node/", &f);) {
-		if (fact_says(&f, "port", e->word.port) && text_ends(f.name, protocol))
-			facts_add(facts, "named/door", "instead %u of %s",
-				  (unsigned)text_number(f.name + strlen("door/node/")),
-				  f.value + strlen("svc/"));
+	api = parse(wanted.names, wanted.room);
+	for (int v6 = 0; v6 < IPV__COUNT && !f; v6++)
+		f = find_frontend(api, ip_format(&e->ip[v6], buf), &e->word);
+	if (!f && e->word.port[0])
+		f = find_frontend(api, "node", &e->word) ?: find_host_port(ask, e);
+	if (f)
+		facts_add(facts, FACT_NAME("door/%s/%u/%s", f->place, f->port, f->protocol), "%s",
+			  f->fact);
+	for (f = api->frontends; f && !facts->len; f = f->next) {
+		if (f->node_port && f->service_port == text_number(e->word.port) &&
+		    strcmp(f->protocol, e->word.udp ? "UDP" : "TCP") == 0)
+			facts_add(facts, "named/door", "instead %u of %s", f->port,
+				  f->fact + strlen("svc/"));
 	}
 }
 
@@ -197,30 +214,35 @@ bool names_find_frontend(struct names *n, struct names_end *end, struct names_en
 {
 	const bool v6 = !ip_is_set(&end->ip[IPV4]);
 	const struct cidr *pods = &pod_network()->of[v6].network;
-	char found[4 * FACT_VALUE_SIZE] = "", name[FACT_VALUE_SIZE] = "";
-	struct fact f;
+	char found[4 * FACT_VALUE_SIZE] = "";
+	const struct kube_frontend *f;
+	struct fact hint;
 
-	/* Unless the API has answered so far, it costs only time. */
-	if (names_is_service(end) || end->outside ||
-	    (!end->word.port[0] && (!end->no_service || is_of_node(&end->word.ip))) ||
-	    !(n->ask || end->no_service) || !cidr_is_set(pods) || cidr_contains(pods, &end->ip[v6]))
+	if (names_is_service(end) || end->outside || !cidr_is_set(pods) ||
+	    cidr_contains(pods, &end->ip[v6]))
 		return false;
-	wanted.opts = &n->opts;
+	if (!end->word.port[0] && (!end->no_service || is_of_node(&end->word.ip)))
+		return false;
+	if (!n->ask && !end->no_service) /* the API server has not answered so far */
+		return false;
+	wanted.names = n;
 	wanted.frontend = end;
 	wanted.room = ret;
 	collect_within(ask_frontend, SERVICE_AT_MS, &TEXT(found));
-	if (!facts_find(found, "named/door", &f))
+	if (facts_find(found, "named/door", &hint))
+		text_copy(end->frontend, sizeof(end->frontend), hint.value);
+	f = kube_facts_parse(found, &n->arena)->frontends;
+	if (!f)
 		return false;
-	text_copy(end->frontend, sizeof(end->frontend), f.value);
-	text_add(&TEXT(name), "%.*s", (int)strcspn(f.value, " "), f.value);
+	text_copy(end->frontend, sizeof(end->frontend), f->fact);
 	if (!end->word.port[0]) {
-		text_add(&TEXT(end->word.port), "%u", (unsigned)fact_number(&f, "port"));
-		end->word.udp = fact_has(&f, "udp");
+		text_add(&TEXT(end->word.port), "%u", f->service_port);
+		end->word.udp = strcmp(f->protocol, "UDP") == 0;
 		end->for_pings = true;
 	}
 	ret->word = (struct kube_ref_word){.udp = end->word.udp, .n = 1};
-	text_add(&TEXT(ret->word.port), "%u", (unsigned)fact_number(&f, "port"));
-	return text_begins(name, "svc/") && kube_ref_parse(name, ret->word.of) &&
+	text_add(&TEXT(ret->word.port), "%u", f->service_port);
+	return text_begins(f->owner, "svc/") && kube_ref_parse(f->owner, ret->word.of) &&
 	       names_find(n, ret, false, &TEXT(found)) == 0;
 }
 
@@ -229,47 +251,42 @@ bool names_find_frontend(struct names *n, struct names_end *end, struct names_en
 static void ask_node(struct names *n, struct names_end *e)
 {
 	struct kube_ref node = {.kind = KUBE_REF_NODE};
-	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE];
 	struct text facts = facts_of(e);
-	struct fact f;
 
-	if (e->kube_ref.kind == KUBE_REF_POD &&
-	    facts_find(e->facts, kube_ref_format(&e->kube_ref, name), &f) &&
-	    *fact_after(&f, "node", value) && text_copy(node.name, sizeof(node.name), value) &&
-	    kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &facts, &(struct err){""}) == 0)
+	if (!e->object.exists || !e->object.node[0] ||
+	    !text_copy(node.name, sizeof(node.name), e->object.node))
+		return;
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &facts, &(struct err){""}) == 0)
 		text_copy(e->node, sizeof(e->node), node.name);
+	parse(n, e);
 }
 
 void names_describe(const struct names_end *e, const char *name, struct text *facts)
 {
-	const struct fact own = fact_of(e);
-	char pod[KUBE_REF_SIZE], dns[FACT_VALUE_SIZE];
-	struct fact f;
+	const char *dns = names_dns_policy(e);
+	struct kube_ref ref = {.kind = KUBE_REF_NODE};
+	const struct kube_object *node;
 
-	kube_ref_format(&e->kube_ref, pod);
-	fact_after(&own, "dns", dns);
+	text_copy(ref.name, sizeof(ref.name), e->node);
+	node = kube_facts_find(&e->api, &ref);
 	if (e->frontend[0])
 		facts_add(facts, "named/door", "%s", e->frontend);
 	if (e->no_service)
 		facts_add(facts, name, "none");
-	if (e->node[0] && facts_find(e->facts, FACT_NAME("node/%s", e->node), &f))
-		facts_add(facts, name, "%s on %s %s%s%s%s", pod, e->node, f.value,
-			  fact_has(&own, "host") ? " network host" : "", dns[0] ? " dns " : "",
+	if (node->exists)
+		facts_add(facts, name, "%s on %s %s%s%s%s", e->object.id, e->node, node->fact,
+			  e->object.host_network ? " network host" : "", dns[0] ? " dns " : "",
 			  dns);
 }
 
-const char *names_dns_policy(const struct names_end *e, struct arena *a)
+const char *names_dns_policy(const struct names_end *e)
 {
-	const struct fact f = fact_of(e);
-
-	return arena_strdup(a, fact_after(&f, "dns", (char[FACT_VALUE_SIZE]){""}));
+	return e->object.exists ? e->object.dns_policy : "";
 }
 
 struct ip names_service_ip(const struct names_end *e, bool v6)
 {
-	const struct fact f = fact_of(e);
-
-	return fact_ip(&f, fact_has(&f, "ip6") && (v6 || !fact_has(&f, "ip4")) ? "ip6" : "ip4");
+	return e->object.ip[ip_is_set(&e->object.ip[v6]) ? v6 : !v6];
 }
 
 /* A program may ask for a Service by its address, too. That of the API server always does. */
@@ -303,18 +320,15 @@ const char *names_proxy(const struct names_end ends[2], const char *typed, struc
 
 struct ip names_internal(const struct names_end *e)
 {
-	const struct fact f = fact_of(e);
-
-	return e->word.port[0] ? fact_ip(&f, "internal") : (struct ip){{0}};
+	return e->word.port[0] ? e->object.internal : (struct ip){{0}};
 }
 
 /* DNS adds no search domain to it. An address is no name: diag/core/why/service.c says so. */
 static void find_alias(struct names_end *e)
 {
-	const struct fact f = fact_of(e);
-	char alias[FACT_VALUE_SIZE];
+	const char *alias = e->object.alias;
 
-	e->outside = text_begins(f.value, "ExternalName") && *fact_after(&f, "alias", alias) &&
+	e->outside = strcmp(e->object.state, "ExternalName") == 0 && alias[0] &&
 		     !ip_parse(alias, &(struct ip){{0}});
 	if (e->outside)
 		text_add(&TEXT(e->alias), "%s%s", alias, text_ends(alias, ".") ? "" : ".");
@@ -328,6 +342,12 @@ const char *names_alias(const struct names_end *e, struct arena *a)
 					   "no search domain "
 					   "to that, and nothing maps its ports",
 					   e->kube_ref.space, e->kube_ref.name, e->alias);
+}
+
+/* Only a word with a dot can be a pod, a node, and a DNS name. */
+static bool may_be_dns_name(const struct kube_ref_word *w)
+{
+	return w->n > 1 && w->of[1].kind == KUBE_REF_NODE && strchr(w->of[1].name, '.');
 }
 
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why)
@@ -344,15 +364,14 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 		return -EAGAIN;
 	}
 	ask_all(n, end);
-	switch (name_choose(end->facts, &end->word, sends, &end->kube_ref, ret_why)) {
+	switch (name_choose(&end->api, &end->word, sends, &end->kube_ref, ret_why)) {
 	case NAME_FOUND:
+		end->object = *kube_facts_find(&end->api, &end->kube_ref);
 		break;
 	case NAME_NONE:
 		near = propose(n, end, ret_why);
-		/* Only a word with a dot can be a pod, a node, and a name of DNS. */
-		end->outside = (!near || end->word.port[0]) && !sends && end->word.n > 1 &&
-			       end->word.of[1].kind == KUBE_REF_NODE &&
-			       strchr(end->word.of[1].name, '.');
+		end->outside =
+			(!near || end->word.port[0]) && !sends && may_be_dns_name(&end->word);
 		if (end->outside && !near)
 			ret_why->buf[0] = '\0';
 		return end->outside ? 0 : -EINVAL;
@@ -364,7 +383,7 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 	}
 	if (end->kube_ref.kind == KUBE_REF_SERVICE)
 		return find_alias(end), 0;
-	name_addresses(end->facts, &end->kube_ref, end->ip, ret_why);
+	name_addresses(&end->api, &end->kube_ref, end->ip, ret_why);
 	ask_node(n, end);
 	return ip_is_set(&end->ip[IPV4]) || ip_is_set(&end->ip[IPV6]) ? 0 : -EAGAIN;
 }
@@ -387,33 +406,30 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 	return t.len ? t.buf : arena_printf(a, "named/to pod/%s/%s\n", space, e->pod);
 }
 
-const char *names_member(struct names *n, const struct kube_ref *pod,
-			 const struct kube_ref *service)
+const struct kube_facts *names_member(struct names *n, const struct kube_ref *pod,
+				      const struct kube_ref *service)
 {
 	static struct names_end e;
-	char name[KUBE_REF_SIZE], selector[FACT_VALUE_SIZE];
+	const char *selected;
 	struct text facts;
 	struct err err;
-	struct fact f;
 
 	e.facts[0] = '\0';
 	e.kube_ref = *service;
 	e.word = (struct kube_ref_word){.of = {*service, *pod}, .n = 2};
 	ask_all(n, &e);
 	facts = facts_of(&e);
-	f = fact_of(&e);
-	if (strcmp(f.value, "none") != 0 &&
-	    kube_ask_facts(n->ask, KUBE_OBJECTS_ENDPOINTS, service, "", &facts, &err) != 0)
-		return "";
-	if (*fact_after(&f, "selector", selector)) {
-		const char *selected = facts.buf + facts.len;
-
-		if (kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, service, selector, &facts,
-				   &err) == 0 &&
-		    !facts_find(selected, kube_ref_format(pod, name), &f))
-			facts_add(&facts, "unselected", "yes");
-	}
-	return e.facts;
+	if (!e.object.exists)
+		return &e.api;
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ENDPOINTS, service, "", &facts, &err) != 0)
+		return kube_facts_parse("", &n->arena);
+	selected = facts.buf + facts.len;
+	if (e.object.selector[0] &&
+	    kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, service, e.object.selector, &facts,
+			   &err) == 0 &&
+	    !kube_facts_find(kube_facts_parse(selected, &n->arena), pod)->exists)
+		facts_add(&facts, "unselected", "yes");
+	return parse(n, &e);
 }
 
 const char *names_own_node(void)
@@ -430,9 +446,9 @@ const char *names_own_node(void)
 static void add_here(struct names *n, struct text *facts)
 {
 	struct kube_ref node = {.kind = KUBE_REF_NODE};
-	char buf[FACT_VALUE_SIZE] = "", name[KUBE_REF_SIZE], zone[FACT_VALUE_SIZE] = "";
+	char buf[FACT_VALUE_SIZE] = "";
+	const char *zone = "";
 	struct err err;
-	struct fact f;
 	bool named;
 
 	(void)text_copy(node.name, sizeof(node.name), names_own_node());
@@ -441,9 +457,8 @@ static void add_here(struct names *n, struct text *facts)
 		gethostname(node.name, sizeof(node.name) - 1);
 	for (char *c = node.name; *c; c++)
 		*c = (char)tolower((unsigned char)*c);
-	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &TEXT(buf), &err) == 0 &&
-	    facts_find(buf, kube_ref_format(&node, name), &f))
-		fact_after(&f, "zone", zone);
+	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ITSELF, &node, "", &TEXT(buf), &err) == 0)
+		zone = kube_facts_find(kube_facts_parse(buf, &n->arena), &node)->zone ?: "";
 	else if (!named)
 		return;
 	facts_add(facts, "here", "node %s%s%s", node.name, *zone ? " zone " : "", zone);
@@ -452,22 +467,20 @@ static void add_here(struct names *n, struct text *facts)
 void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
 		     struct arena *a, struct why *why, struct service_paths *ret)
 {
-	char name[KUBE_REF_SIZE], selector[FACT_VALUE_SIZE];
+	const char *selector = service->object.selector;
 	struct text facts = facts_of(service);
-	struct fact f;
 	struct err err = {"the API server does not offer them"};
 
 	if (kube_ask_facts(n->ask, KUBE_OBJECTS_ENDPOINTS, ask->service, "", &facts, &err) != 0)
 		facts_unknown(&facts, "endpoint/", err.text);
 	if (!ask->elsewhere)
 		add_here(n, &facts);
-	service_find(service->facts, ask, a, why, ret);
-	facts_find(service->facts, kube_ref_format(ask->service, name), &f);
-	if (ret->n || !ret->no_pods || !*fact_after(&f, "selector", selector))
+	service_find(parse(n, service), ask, a, why, ret);
+	if (ret->n || !ret->no_pods || !selector[0])
 		return;
 	/* Which pods should have been there? */
 	if (kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, ask->service, selector, &facts, &err) < 0)
 		facts_unknown(&facts, "selected", err.text);
 	*why = (struct why){0};
-	service_find(service->facts, ask, a, why, ret);
+	service_find(parse(n, service), ask, a, why, ret);
 }

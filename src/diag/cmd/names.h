@@ -20,6 +20,8 @@ struct names_end {
 	char alias[KUBE_REF_NAME_SIZE + 1];
 	char node[KUBE_REF_NAME_SIZE];	/* of a pod; "" = not known */
 	char frontend[FACT_VALUE_SIZE]; /* its fact, if names_find_frontend() has found one */
+	struct kube_facts api;		/* `facts`, parsed */
+	struct kube_object object;	/* of `kube_ref` */
 	char facts[2 << 20];		/* what the API server said */
 };
 
@@ -48,15 +50,15 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 /* The InternalIP of a node that was named with a port, if its agent publishes another address. */
 struct ip names_internal(const struct names_end *e);
 
-/* The facts that diag/core/why/member.h needs. They hold until the next call. */
-const char *names_member(struct names *n, const struct kube_ref *pod,
-			 const struct kube_ref *service);
+/* What diag/core/why/member.h needs. */
+const struct kube_facts *names_member(struct names *n, const struct kube_ref *pod,
+				      const struct kube_ref *service);
 
 /* A sentence about its alias; NULL = it has none. */
 const char *names_alias(const struct names_end *e, struct arena *a);
 
 /* That of a pod, if it keeps the cluster's DNS from it; else "". */
-const char *names_dns_policy(const struct names_end *e, struct arena *a);
+const char *names_dns_policy(const struct names_end *e);
 /* Of that family, if it has both; unset = it is headless. */
 struct ip names_service_ip(const struct names_end *e, bool v6);
 /* As this node's agent knows it; "" = not known. */
@@ -70,7 +72,7 @@ static inline bool names_is_service(const struct names_end *e)
 	return !ip_is_set(&e->word.ip) && e->kube_ref.kind == KUBE_REF_SERVICE && !e->outside;
 }
 
-/* The endpoints of a Service (diag/core/why/service.h). ask->service is service->thing. */
+/* The endpoints of a Service (diag/core/why/service.h). ask->service is service->kube_ref. */
 void names_endpoints(struct names *n, struct names_end *service, const struct service_ask *ask,
 		     struct arena *a, struct why *why, struct service_paths *ret);
 

@@ -260,40 +260,34 @@ static bool is_pending(const struct names_end *service)
 {
 	_cleanup_(arena_fini) struct arena arena = {0};
 
-	return service_is_pending(service->facts, &service->kube_ref, &arena,
-				  &(struct why){.n = 0});
+	return service_is_pending(&service->api, &service->kube_ref, &arena, &(struct why){.n = 0});
 }
 
 /* A client outside gets to a Service by its load balancer, or else by a NodePort. */
 static bool find_frontend(const struct names_end *service, char ret[FACT_VALUE_SIZE])
 {
-	const char *protocol = service->word.udp ? "/UDP" : "/TCP";
+	const uint64_t port = text_number(service->word.port);
 	char own[IP_STRLEN];
-	struct fact f;
 
-	for (const char *at = service->facts; facts_next(&at, "door/", &f);) {
-		char *address = f.name + strlen("door/"), *port = strchr(address, '/');
+	for (const struct kube_frontend *f = service->api.frontends; f; f = f->next) {
+		const bool has_port = (!port || port == f->service_port) &&
+				      strcmp(f->protocol, service->word.udp ? "UDP" : "TCP") == 0;
 
-		*port++ = '\0';
-		if (!text_ends(port, protocol) ||
-		    (text_number(service->word.port) &&
-		     text_number(service->word.port) != fact_number(&f, "port")) ||
-		    !*address || strchr(address, ':'))
+		if (!has_port || !f->place[0] || strchr(f->place, ':'))
 			continue;
 		text_add(&(struct text){ret, FACT_VALUE_SIZE}, "%s:%u%s",
-			 fact_has(&f, "NodePort") ? ip_format(&pod_network()->of[IPV4].ip, own)
-						  : address,
-			 (unsigned)text_number(port), service->word.udp ? "/udp" : "");
+			 f->node_port ? ip_format(&pod_network()->of[IPV4].ip, own) : f->place,
+			 f->port, service->word.udp ? "/udp" : "");
 		return true;
 	}
 	return false;
 }
 
 /* NOLINTNEXTLINE(misc-no-recursion): once, with an address */
-int where_tell(const struct opts *o, const char *space, char *const words[2])
+static int locate(const struct opts *o, struct names *names, const char *space,
+		  char *const words[2])
 {
 	static struct names_end ends[2];
-	struct names *names = names_new(o);
 	struct places all = {.n = 0};
 	char frontend[FACT_VALUE_SIZE] = "";
 	struct ip sender;
@@ -303,11 +297,9 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 
 	for (int i = 0; i < 2 && code == 0; i++)
 		code = find_end(names, space, words[i], i == 0, &ends[i]);
-	if (code == 0)
-		list_places(names, ends, &all);
-	names_free(names);
 	if (code != 0)
 		return code;
+	list_places(names, ends, &all);
 	/* A load balancer's address, or a virtual one, is on the node that announces it. */
 	if (!names_is_service(&ends[1]) && all.n > 1 && ends[1].no_service)
 		all.of[1].twin = tables_twin(&all.of[1].ip);
@@ -325,7 +317,7 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 		}
 		if (!ip_is_set(&ends[1].address) && find_frontend(&ends[1], frontend)) {
 			memset(ends, 0, sizeof(ends));
-			return where_tell(o, space, (char *[]){words[0], frontend});
+			return locate(o, names, space, (char *[]){words[0], frontend});
 		}
 		fprintf(stderr,
 			"%s is outside of the cluster, and a cluster IP is only for pods and "
@@ -351,4 +343,13 @@ int where_tell(const struct opts *o, const char *space, char *const words[2])
 		print_watch(&all.of[0], &all.of[i]);
 	print_service(&all, &sender);
 	return 0;
+}
+
+int where_tell(const struct opts *o, const char *space, char *const words[2])
+{
+	struct names *names = names_new(o);
+	const int code = locate(o, names, space, words);
+
+	names_free(names);
+	return code;
 }

@@ -73,13 +73,13 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 	const struct ip internal = names_internal(to);
 	const bool v6 = ip_is_set(&ends[0].ip[IPV6]) && !ip_is_set(&ends[0].ip[IPV4]);
 	struct lookup_name n = {LOOKUP_OUTSIDE, r->typed, r->typed && ends[0].node[0],
-				.policy = names_dns_policy(&ends[0], &r->arena)};
+				.policy = names_dns_policy(&ends[0])};
 
 	if (to->outside)
 		return n;
 	n.kind = to->kube_ref.kind == KUBE_REF_NODE ? LOOKUP_NODE : LOOKUP_SERVICE;
 	if ((n.kind == LOOKUP_NODE ? !to->word.port[0] : !in_pod) ||
-	    (to->kube_ref.kind == KUBE_REF_POD && (!n.name || !strstr(n.name, ".svc"))))
+	    (to->kube_ref.kind == KUBE_REF_POD && (!n.name || !kube_ref_domain(n.name))))
 		n.name = NULL;
 	else if (names_is_service(to) && !n.name && !n.policy[0] &&
 		 (!ip_is_set(&to->address) || to->word.udp))
@@ -116,7 +116,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 {
 	const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
 	const bool in_pod = r->n_words == 2 && !route_link_with(from);
-	const char *space = !in_pod && ends[0].node[0] && !*names_dns_policy(&ends[0], &r->arena)
+	const char *space = !in_pod && ends[0].node[0] && !*names_dns_policy(&ends[0])
 				    ? ends[0].kube_ref.space
 				    : NULL;
 	const struct kube_ref_word word = ends[1].word;
@@ -127,7 +127,8 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	const char *alias = names_alias(&ends[1], &r->arena);
 	struct kube_ref member, service;
 	struct ip found;
-	bool udp;
+	const struct lookup *lookup;
+	bool udp = true;
 	int code;
 
 	if (!r->story && in_pod && follow_is_elsewhere(&ends[0], &r->arena))
@@ -147,11 +148,12 @@ static int look_up(struct names_end ends[2], struct follow *r)
 			    &facts);
 	if (r->raw)
 		fputs(facts.buf, stdout);
-	if (lookup_is_unknown(facts.buf) && !names_is_service(&ends[1]) &&
+	lookup = lookup_parse(facts.buf, &r->arena);
+	if (lookup_is_unknown(lookup) && !names_is_service(&ends[1]) &&
 	    kube_ref_member(n.name, ends[0].kube_ref.space, &member, &service))
 		n.member = member_explain(names_member(r->names, &member, &service), &member,
 					  &service, &r->arena);
-	found = lookup_suspect(facts.buf, &udp);
+	found = lookup_suspect(lookup, &udp);
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);
 		n.path = r->story;
@@ -159,7 +161,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 		if (n.by_service)
 			r->next = next_path(&n, &found, udp, word.port, r);
 	}
-	found = lookup_stranger(facts.buf, &n.meant);
+	found = lookup_stranger(lookup, &n.meant);
 	if (ip_is_set(&found) && text_number(word.port)) {
 		const struct review_flow flow = r->flow;
 
@@ -167,7 +169,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 		n.path = r->story, r->flow = flow;
 	}
 	story->head = story->head ? story->head : alias;
-	found = lookup_judge(facts.buf, &n, &r->arena, story);
+	found = lookup_judge(lookup, &n, story);
 	if (n.name && !pod_may_enter())
 		story->blind = "its hosts file and its resolv.conf";
 	r->story = r->raw ? NULL : story;

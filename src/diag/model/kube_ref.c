@@ -40,8 +40,9 @@ static bool add(struct kube_ref_word *w, enum kube_ref_kind kind, const char *sp
 	t->kind = kind;
 	w->spaceless[w->n] = !space && kind != KUBE_REF_NODE;
 	space = space ? space : "default";
-	if (!is_name(name) || (*space && !is_name(space)) ||
-	    !text_copy(t->space, sizeof(t->space), kind == KUBE_REF_NODE ? "" : space) ||
+	if (!is_name(name) || (*space && !is_name(space)))
+		return false;
+	if (!text_copy(t->space, sizeof(t->space), kind == KUBE_REF_NODE ? "" : space) ||
 	    !text_copy(t->name, sizeof(t->name), name))
 		return false;
 	w->n++;
@@ -81,6 +82,19 @@ static size_t split(const char *name, char copy[KUBE_REF_NAME_SIZE], char *ret[L
 	return n;
 }
 
+const char *kube_ref_domain(const char *name)
+{
+	for (size_t i = 0; *name && i < LABELS_MAX; i++) {
+		const bool is_svc = strcmp(name, "svc") == 0 || text_begins(name, "svc.");
+
+		name += strcspn(name, ".");
+		name += *name == '.';
+		if (i >= 2 && is_svc)
+			return name;
+	}
+	return NULL;
+}
+
 bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_pod,
 		     struct kube_ref *ret_service)
 {
@@ -89,9 +103,11 @@ bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_p
 	struct kube_ref_word w = {.n = 0};
 
 	space = n > 2 ? label[2] : space;
-	if (n < 2 || !*space || strcmp(space, "svc") == 0 ||
-	    (n > 3 && strcmp(label[3], "svc") != 0) || !add(&w, KUBE_REF_POD, space, label[0]) ||
-	    !add(&w, KUBE_REF_SERVICE, space, label[1]))
+	if (n < 2 || !*space || (n > 3 && strcmp(label[3], "svc") != 0))
+		return false;
+	if (n == 3 && strcmp(space, "svc") == 0) /* the name of a Service */
+		return false;
+	if (!add(&w, KUBE_REF_POD, space, label[0]) || !add(&w, KUBE_REF_SERVICE, space, label[1]))
 		return false;
 	*ret_pod = w.of[0];
 	*ret_service = w.of[1];

@@ -46,6 +46,9 @@ bool kube_ref_parse(const char *text, struct kube_ref *ret);
 bool kube_ref_member(const char *name, const char *space, struct kube_ref *ret_pod,
 		     struct kube_ref *ret_service);
 
+/* What follows "svc" in the DNS name of a Service or of its pod; NULL = it has another form. */
+const char *kube_ref_domain(const char *name);
+
 #define KUBE_REF_MEANINGS 3
 
 /* What a word can mean. */

@@ -13,5 +13,6 @@ unit_diag = [
 	'unit',
 	'why_ask',
 	'why_packets',
+	'why_keywords',
 	'why_service',
 ]

@@ -25,7 +25,7 @@ static const char *report(enum hop_result path, enum hop_result own)
 	said[0] = '\0';
 	arena_init(&arena, 0);
 	service_add_path(&paths.of[0], &one, &arena, &why);
-	paths.of[0].pod[0] = '\0'; /* written by hand */
+	paths.of[0].pod = ""; /* written by hand */
 	service_add_path(&paths.of[0], &one, &arena, &why);
 	service_add_own(&(struct why){.hops = {{own, "Service", "kube-proxy has no rule", ""}},
 				      .n = 1,
@@ -56,7 +56,8 @@ static void paths_and_own_address(void **state _unused_)
 static void stale_rules_and_flows(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	struct service_paths paths = {.port = 53, .facts = "endpoint/dns/10.244.2.7 ready\n"};
+	struct service_paths paths = {
+		.port = 53, .api = kube_facts_parse("endpoint/dns/10.244.2.7 ready\n", &a)};
 	struct why path = {
 		.hops = {{HOP_ENDS, "arrives", "silent", ""}}, .n = 1, .result = HOP_ENDS};
 	struct why why = {0};
@@ -79,7 +80,8 @@ static void stale_rules_and_flows(void **state _unused_)
 
 static const char *own_address(struct why path, struct arena *a)
 {
-	const struct service_paths paths = {.port = 80, .facts = "endpoint/-/10.244.2.7 ready\n"};
+	const struct service_paths paths = {
+		.port = 80, .api = kube_facts_parse("endpoint/-/10.244.2.7 ready\n", a)};
 	struct why why = {0};
 
 	path.hops[path.n++] = (struct hop){path.result, "arrives", "it answers", ""};
@@ -130,7 +132,9 @@ static void headless(void **state _unused_)
 
 static void frontend_or_endpoints(void **state _unused_)
 {
-	struct service_paths paths = {.n = 1, .facts = "endpoint/-/10.244.2.7 ready\n"};
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct service_paths paths = {.n = 1,
+				      .api = kube_facts_parse("endpoint/-/10.244.2.7 ready\n", &a)};
 	struct why frontend = {
 		.hops = {{HOP_ENDS, "", "silent", "", .open = true}}, .n = 1, .result = HOP_ENDS};
 	struct why endpoints = {.result = HOP_ENDS};
@@ -155,7 +159,7 @@ static void frontend_or_endpoints(void **state _unused_)
 static void only_the_service_leads_there(void **state _unused_)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	const struct service_paths paths = {.n = 1, .facts = ""};
+	const struct service_paths paths = {.n = 1, .api = kube_facts_parse("", &a)};
 	struct why why = {.hops = {{HOP_ENDS, "endpoint", "", ""}}, .n = 1, .result = HOP_ENDS};
 
 	service_add_own(&(struct why){.n = 1, .blind = "not entered"}, &paths, &a, &why);

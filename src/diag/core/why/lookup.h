@@ -20,22 +20,24 @@ struct lookup_name {
 	const char
 		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
 	const struct why *path; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
-	bool by_service;	/* that way leads to a Service */
+	bool by_service;	/* that path leads to a Service */
 	struct hop member;	/* diag/core/why/member.h */
 	const char *space;	/* of a Service, if the sender is in another one; else NULL */
 };
 
-/* Does the server say that there is no address? */
-bool lookup_is_unknown(const char *facts);
+/* The texts of lookup_judge() are in `a`, too. */
+const struct lookup *lookup_parse(const char *facts, struct arena *a);
 
-/* The server, if it is silent or fails: the way there may tell why. Else unset. */
-struct ip lookup_suspect(const char *facts, bool *ret_udp);
+/* Does the server say that there is no address? */
+bool lookup_is_unknown(const struct lookup *l);
+
+/* The server, if it is silent or fails: the path there may tell why. Else unset. */
+struct ip lookup_suspect(const struct lookup *l, bool *ret_udp);
 
 /* The address that is found, if it is not the one that is meant. Else unset. */
-struct ip lookup_stranger(const char *facts, const struct ip *meant);
+struct ip lookup_stranger(const struct lookup *l, const struct ip *meant);
 
 /* Adds a hop, unless nothing was asked. Returns the address; unset = it is not ok. */
-struct ip lookup_judge(const char *facts, const struct lookup_name *n, struct arena *a,
-		       struct why *why);
+struct ip lookup_judge(const struct lookup *l, const struct lookup_name *n, struct why *why);
 
 #endif

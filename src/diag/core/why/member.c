@@ -3,124 +3,117 @@
 
 #include <string.h>
 
-#include "diag/core/why/walk.h"
-
-#define SET_NAME "# set the StatefulSet's serviceName to %s, or the pod's hostname and subdomain"
+#define SAY(m, ...) arena_printf((m)->a, __VA_ARGS__)
 
 struct member {
-	struct walk w;
+	struct arena *a;
 	const struct kube_ref *pod, *service;
-	struct fact of_pod, of_service;
+	const struct kube_object *of_pod, *of_service;
 };
 
-static struct hop cause(const char *remedy, const char *text)
+static struct hop because(enum why_cause cause, const char *evidence, const char *fix)
 {
-	return (struct hop){HOP_ENDS, "DNS", text, remedy};
-}
-
-static bool is_there(const struct fact *f)
-{
-	return strcmp(f->value, "none") != 0;
-}
-
-static bool has_address(const struct fact *f)
-{
-	return fact_has(f, "ip4") || fact_has(f, "ip6");
+	return (struct hop){HOP_ENDS, "DNS", evidence, fix, .cause = cause};
 }
 
 static const char *describe_pod(struct member *m, const char *name)
 {
-	return WALK_TEXT(&m->w, "kubectl -n %s describe pod %s", m->pod->space, name);
+	return SAY(m, "kubectl -n %s describe pod %s", m->pod->space, name);
 }
 
 /* With publishNotReadyAddresses all endpoints are ready. */
-static struct hop not_ready(struct member *m, const struct fact *endpoint)
+static struct hop not_ready(struct member *m, const char *pod)
 {
-	const char *pod = walk_after(&m->w, endpoint, "pod");
-
 	if (!pod[0])
-		return cause("", "its endpoint is not ready");
-	return cause(WALK_TEXT(&m->w,
-			       "# if the pods must find each other to get Ready, set "
-			       "publishNotReadyAddresses in the Service\n%s",
-			       describe_pod(m, pod)),
-		     WALK_TEXT(&m->w,
-			       "the pod %s is not Ready, and the Service %s lacks "
-			       "publishNotReadyAddresses",
-			       pod, m->service->name));
+		return because(CAUSE_DNS_POD_NOT_READY, "its endpoint is not ready", "");
+	return because(
+		CAUSE_DNS_POD_NOT_READY,
+		SAY(m, "the pod %s is not Ready, and the Service %s lacks publishNotReadyAddresses",
+		    pod, m->service->name),
+		SAY(m,
+		    "# if the pods must find each other to get Ready, set publishNotReadyAddresses in the Service\n%s",
+		    describe_pod(m, pod)));
 }
 
-/* The pod is there, and no endpoint has that hostname. */
-static struct hop no_endpoint(struct member *m)
+/* The pod exists, and no endpoint has that hostname. */
+static struct hop no_endpoint(struct member *m, bool unselected)
 {
-	struct walk *w = &m->w;
 	const char *pod = m->pod->name, *service = m->service->name;
-	const char *subdomain = walk_after(w, &m->of_pod, "subdomain");
-	const char *hostname = walk_after(w, &m->of_pod, "hostname");
+	const char *subdomain = m->of_pod->subdomain, *hostname = m->of_pod->hostname;
 
-	if (!is_there(&m->of_service) && !subdomain[0]) /* it may be a name outside */
+	if (m->of_service->missing && !subdomain[0]) /* it may be an external name */
 		return (struct hop){0};
-	if (!is_there(&m->of_service) && strcmp(subdomain, service) == 0)
-		return cause(
-			"# make a headless Service of that name, which selects the pod",
-			WALK_TEXT(w, "the pod %s has that subdomain, but there is no Service %s/%s",
-				  pod, m->pod->space, service));
+	if (m->of_service->missing && strcmp(subdomain, service) == 0)
+		return because(CAUSE_DNS_POD_NO_SERVICE,
+			       SAY(m,
+				   "the pod %s has that subdomain, but there is no Service %s/%s",
+				   pod, m->pod->space, service),
+			       "# make a headless Service of that name, which selects the pod");
 	if (!subdomain[0])
-		return cause(
-			WALK_TEXT(w, SET_NAME, service),
-			WALK_TEXT(w,
-				  "the pod %s has no subdomain, which a StatefulSet takes from "
-				  "its serviceName. So it has no name under the Service %s",
-				  pod, service));
+		return because(
+			CAUSE_DNS_POD_SUBDOMAIN,
+			SAY(m,
+			    "the pod %s has no subdomain, which a StatefulSet takes from its serviceName. So it has no name under the Service %s",
+			    pod, service),
+			SAY(m,
+			    "# set the StatefulSet's serviceName to %s, or the pod's hostname and subdomain",
+			    service));
 	if (strcmp(subdomain, service) != 0)
-		return cause(
-			WALK_TEXT(w, "# ask for %s.%s, which needs a headless Service %s",
-				  hostname[0] ? hostname : pod, subdomain, subdomain),
-			WALK_TEXT(w,
-				  "the subdomain of the pod %s, a StatefulSet's serviceName, is "
-				  "%s. So it has no name under the Service %s%s",
-				  pod, subdomain, service,
-				  has_address(&m->of_service) ? ", which is not headless, either"
-							      : ""));
+		return because(
+			CAUSE_DNS_POD_SUBDOMAIN,
+			SAY(m,
+			    "the subdomain of the pod %s, a StatefulSet's serviceName, is %s. So it has no name under the Service %s%s",
+			    pod, subdomain, service,
+			    kube_object_has_ip(m->of_service) ? ", which is not headless, either"
+							      : ""),
+			SAY(m, "# ask for %s.%s, which needs a headless Service %s",
+			    hostname[0] ? hostname : pod, subdomain, subdomain));
 	if (strcmp(hostname, pod) != 0)
-		return cause("# set the pod's hostname to the name that is asked for",
-			     WALK_TEXT(w, "the spec of the pod %s has %s%s", pod,
-				       hostname[0] ? "the hostname " : "no hostname", hostname));
-	if (walk_has(w, "unselected", NULL))
-		return cause(
-			WALK_TEXT(w, "kubectl -n %s get pods %s --show-labels", m->pod->space, pod),
-			WALK_TEXT(w, "the pod %s lacks the labels %s, which the Service %s selects",
-				  pod, walk_after(w, &m->of_service, "selector"), service));
-	if (!has_address(&m->of_pod))
-		return cause(describe_pod(m, pod),
-			     WALK_TEXT(w, "the pod %s is %s, and has no address", pod,
-				       walk_nth(w, &m->of_pod, 0)));
+		return because(CAUSE_DNS_POD_HOSTNAME,
+			       SAY(m, "the spec of the pod %s has %s%s", pod,
+				   hostname[0] ? "the hostname " : "no hostname", hostname),
+			       "# set the pod's hostname to the name that is asked for");
+	if (unselected)
+		return because(
+			CAUSE_DNS_POD_UNSELECTED,
+			SAY(m, "the pod %s lacks the labels %s, which the Service %s selects", pod,
+			    m->of_service->selector, service),
+			SAY(m, "kubectl -n %s get pods %s --show-labels", m->pod->space, pod));
+	if (!kube_object_has_ip(m->of_pod))
+		return because(
+			CAUSE_DNS_POD_NOT_READY,
+			SAY(m, "the pod %s is %s, and has no address", pod, m->of_pod->state),
+			describe_pod(m, pod));
 	return (struct hop){0};
 }
 
-struct hop member_explain(const char *facts, const struct kube_ref *pod,
+struct hop member_explain(const struct kube_facts *api, const struct kube_ref *pod,
 			  const struct kube_ref *service, struct arena *a)
 {
-	struct member m = {{.facts = facts, .a = a}, pod, service};
-	struct fact f, named = {0};
-	char name[KUBE_REF_SIZE];
+	struct member *m = &(struct member){a, pod, service, kube_facts_find(api, pod),
+					    kube_facts_find(api, service)};
+	const bool knows_pod = m->of_pod->exists || m->of_pod->missing;
+	const bool knows_service = m->of_service->exists || m->of_service->missing;
+	const struct kube_endpoint *unready = NULL;
 
-	if (!walk_fact(&m.w, kube_ref_format(pod, name), &m.of_pod) ||
-	    !walk_fact(&m.w, kube_ref_format(service, name), &m.of_service))
+	if (!knows_pod || !knows_service)
 		return (struct hop){0};
-	while (facts_next(&facts, "endpoint/", &f)) {
-		if (fact_says(&f, "hostname", pod->name) && !text_begins(named.value, "ready"))
-			named = f;
+	for (const struct kube_endpoint *e = api->endpoints; e; e = e->next) {
+		if (strcmp(e->hostname, pod->name) != 0)
+			continue;
+		if (e->state == KUBE_ENDPOINT_READY)
+			return (struct hop){0};
+		unready = e;
 	}
-	if (named.value[0])
-		return text_begins(named.value, "ready") ? (struct hop){0} : not_ready(&m, &named);
-	if (is_there(&m.of_pod))
-		return no_endpoint(&m);
-	if (!is_there(&m.of_service) || has_address(&m.of_service))
+	if (unready)
+		return not_ready(m, unready->pod);
+	if (m->of_pod->exists)
+		return no_endpoint(m, api->unselected);
+	if (m->of_service->missing || kube_object_has_ip(m->of_service))
 		return (struct hop){0};
-	return cause(WALK_TEXT(&m.w, "kubectl -n %s get pods -o wide", pod->space),
-		     WALK_TEXT(&m.w,
-			       "there is no pod %s/%s, and no endpoint of the Service %s has that "
-			       "hostname",
-			       pod->space, pod->name, service->name));
+	return because(
+		CAUSE_DNS_POD_MISSING,
+		SAY(m, "there is no pod %s/%s, and no endpoint of the Service %s has that hostname",
+		    pod->space, pod->name, service->name),
+		SAY(m, "kubectl -n %s get pods -o wide", pod->space));
 }

@@ -3,16 +3,13 @@
 #define DIAG_CORE_WHY_MEMBER_H
 /* Why has a pod no name under a Service, as "db-0.db"? DNS gives that name to an endpoint that is
  * ready and has the hostname. An endpoint gets the hostname of its pod if the pod's subdomain is
- * the Service (Kubernetes' ShouldSetHostname()).
- *
- * The facts are those of diag/wire/kube/kube_objects.h about the pod, the Service and its
- * endpoints. "unselected yes": the Service's selector does not find the pod. */
+ * the Service (Kubernetes' ShouldSetHostname()). */
 
 #include "diag/core/why/why.h"
-#include "diag/model/kube_ref.h"
+#include "diag/model/kube_facts.h"
 
 /* Returns the cause and its remedy. The text is NULL if the facts show no cause. */
-struct hop member_explain(const char *facts, const struct kube_ref *pod,
+struct hop member_explain(const struct kube_facts *api, const struct kube_ref *pod,
 			  const struct kube_ref *service, struct arena *a);
 
 #endif

@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/why/name.h"
 
-#include <stdio.h>
 #include <string.h>
 
 #include "model/facts.h"
@@ -9,16 +8,6 @@
 #define NEAR_MAX 5
 
 /* ---- which one is meant ---- */
-
-static bool is_unknown(const struct fact *f)
-{
-	return text_begins(f->value, "? ");
-}
-
-static bool is_there(const struct fact *f)
-{
-	return !is_unknown(f) && strcmp(f->value, "none") != 0;
-}
 
 /* "pod default/web" */
 static void add_kube_ref(struct text *t, const struct kube_ref *of)
@@ -28,44 +17,42 @@ static void add_kube_ref(struct text *t, const struct kube_ref *of)
 }
 
 /* Whether one exists that could not be looked up does not matter if it is a Service, and sends. */
-static enum name_result not_found(const char *facts, const struct kube_ref_word *w, bool sends,
-				  struct text *why)
+static enum name_result not_found(const struct kube_facts *api, const struct kube_ref_word *w,
+				  bool sends, struct text *why)
 {
 	enum name_result r = NAME_NONE;
-	char name[KUBE_REF_SIZE];
-	struct fact f;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
 		if (sends && w->of[i].kind == KUBE_REF_SERVICE)
 			continue;
-		if (facts_find(facts, kube_ref_format(&w->of[i], name), &f) && !is_unknown(&f)) {
+		if (kube_facts_find(api, &w->of[i])->missing) {
 			text_add(why, n++ ? ", no " : "there is no ");
 			add_kube_ref(why, &w->of[i]);
 		}
 	}
 	text_add(why, n ? "\n" : "");
 	for (size_t i = 0; i < w->n; i++) {
-		if (!facts_find(facts, kube_ref_format(&w->of[i], name), &f) || !is_unknown(&f) ||
-		    (sends && w->of[i].kind == KUBE_REF_SERVICE))
+		const char *error = kube_facts_find(api, &w->of[i])->error;
+
+		if (!error || (sends && w->of[i].kind == KUBE_REF_SERVICE))
 			continue;
 		add_kube_ref(why, &w->of[i]);
-		text_add(why, " cannot be looked up: %s\n", f.value + strlen("? "));
+		text_add(why, " cannot be looked up: %s\n", error);
 		r = NAME_UNKNOWN;
 	}
 	return r;
 }
 
-enum name_result name_choose(const char *facts, const struct kube_ref_word *w, bool sends,
-			     struct kube_ref *ret, struct text *ret_why)
+enum name_result name_choose(const struct kube_facts *api, const struct kube_ref_word *w,
+			     bool sends, struct kube_ref *ret, struct text *ret_why)
 {
 	const struct kube_ref *found[KUBE_REF_MEANINGS], *service = NULL;
 	char name[KUBE_REF_SIZE];
-	struct fact f;
 	size_t n = 0;
 
 	for (size_t i = 0; i < w->n; i++) {
-		if (!facts_find(facts, kube_ref_format(&w->of[i], name), &f) || !is_there(&f))
+		if (!kube_facts_find(api, &w->of[i])->exists)
 			continue;
 		if (sends && w->of[i].kind == KUBE_REF_SERVICE)
 			service = &w->of[i];
@@ -77,7 +64,7 @@ enum name_result name_choose(const char *facts, const struct kube_ref_word *w, b
 		return NAME_FOUND;
 	}
 	if (n == 0 && !service)
-		return not_found(facts, w, sends, ret_why);
+		return not_found(api, w, sends, ret_why);
 	if (n == 0) {
 		add_kube_ref(ret_why, service);
 		text_add(ret_why, " sends no packets: give the pod that does\n");
@@ -92,25 +79,21 @@ enum name_result name_choose(const char *facts, const struct kube_ref_word *w, b
 
 /* ---- its address ---- */
 
-void name_addresses(const char *facts, const struct kube_ref *t, struct ip ret[IPV__COUNT],
-		    struct text *ret_why)
+void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
+		    struct ip ret[IPV__COUNT], struct text *ret_why)
 {
-	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE], state[32];
-	struct fact f;
+	const struct kube_object *o = kube_facts_find(api, t);
+	const char *state = o->state;
 
 	ret[IPV4] = ret[IPV6] = (struct ip){0};
-	if (!facts_find(facts, kube_ref_format(t, name), &f))
-		return;
-	snprintf(state, sizeof(state), "%.*s", (int)strcspn(f.value, " "), f.value);
 	if (strcmp(state, "Succeeded") == 0 || strcmp(state, "Failed") == 0) {
 		/* Another pod may have its address by now. */
 		add_kube_ref(ret_why, t);
 		text_add(ret_why, " has ended (%s)\n", state);
 		return;
 	}
-	ip_parse(fact_after(&f, "ip4", value), &ret[IPV4]);
-	ip_parse(fact_after(&f, "ip6", value), &ret[IPV6]);
-	if (ip_is_set(&ret[IPV4]) || ip_is_set(&ret[IPV6]))
+	memcpy(ret, o->ip, sizeof(o->ip));
+	if (kube_object_has_ip(o))
 		return;
 	add_kube_ref(ret_why, t);
 	text_add(ret_why, " has no address");
@@ -118,9 +101,8 @@ void name_addresses(const char *facts, const struct kube_ref *t, struct ip ret[I
 		text_add(ret_why, "\n");
 		return;
 	}
-	fact_after(&f, "why", value);
-	text_add(ret_why, " yet: it is %s%s%s%s. To see why:\nkubectl -n %s describe pod %s\n",
-		 state, *value ? " (" : "", value, *value ? ")" : "", t->space, t->name);
+	text_add(ret_why, " yet: it is %s%s. To see why:\nkubectl -n %s describe pod %s\n", state,
+		 o->waiting[0] ? FACT_NAME(" (%s)", o->waiting) : "", t->space, t->name);
 }
 
 /* ---- similar names ---- */
@@ -166,17 +148,16 @@ static size_t distance(const char *typed, const char *name)
 }
 
 /* A word with a port is what a program uses. DNS knows fewer names than kubectl does. */
-static void add_namesake(const char *facts, const struct kube_ref_word *w, struct text *ret)
+static void add_namesake(const struct kube_facts *api, const struct kube_ref_word *w,
+			 struct text *ret)
 {
 	const struct kube_ref *meant = w->of;
 	struct kube_ref t;
-	struct fact f;
 
 	while (meant < w->of + w->n && meant->kind != KUBE_REF_SERVICE)
 		meant++;
-	while (w->port[0] && meant < w->of + w->n && facts_next(&facts, "", &f)) {
-		if (!kube_ref_parse(f.name, &t) || strcmp(f.value, "listed") != 0 ||
-		    strcmp(t.name, meant->name) != 0)
+	for (size_t i = 0; w->port[0] && meant < w->of + w->n && i < api->n_listed; i++) {
+		if (!kube_ref_parse(api->listed[i], &t) || strcmp(t.name, meant->name) != 0)
 			continue;
 		if (t.kind == KUBE_REF_SERVICE)
 			text_add(ret,
@@ -195,25 +176,23 @@ static void add_namesake(const char *facts, const struct kube_ref_word *w, struc
 	}
 }
 
-void name_near(const char *facts, const struct kube_ref_word *w, struct text *ret)
+void name_near(const struct kube_facts *api, const struct kube_ref_word *w, struct text *ret)
 {
 	struct near near = {.n = 0};
-	const char *at = facts;
 	struct kube_ref t;
-	struct fact f;
 
-	add_namesake(facts, w, ret);
-	while (facts_next(&at, "", &f)) {
+	add_namesake(api, w, ret);
+	for (size_t k = 0; k < api->n_listed; k++) {
 		size_t least = SIZE_MAX;
 
-		if (strcmp(f.value, "listed") != 0 || !kube_ref_parse(f.name, &t))
+		if (!kube_ref_parse(api->listed[k], &t))
 			continue;
 		for (size_t i = 0; i < w->n; i++) {
 			if (w->of[i].kind == t.kind)
 				least = MIN(least, distance(w->of[i].name, t.name));
 		}
 		if (least != SIZE_MAX)
-			insert(&near, f.name, least);
+			insert(&near, api->listed[k], least);
 	}
 	for (size_t i = 0; i < near.n; i++)
 		text_add(ret, "%s  %s\n", i ? "" : "Did you mean one of these?\n", near.names[i]);

@@ -1,547 +1,457 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/why/service.h"
 
-#include <stdio.h>
 #include <string.h>
 
-#include "diag/core/why/walk.h"
+#include "diag/core/why/remedies.h"
+
+#define SAY(s, ...) arena_printf((s)->a, __VA_ARGS__)
 
 struct service {
-	struct walk w;
-	const struct kube_ref *kube_ref;
-	struct fact fact;		 /* about itself */
-	char selector[FACT_VALUE_SIZE];	 /* "" = it has none */
-	char port_name[FACT_VALUE_SIZE]; /* "-" = it has no name, or there is no port */
-	char target[FACT_VALUE_SIZE];
-	unsigned port;
+	struct arena *a;
+	struct why *why;
+	const struct kube_facts *api;
+	const struct kube_ref *ref;
+	const struct kube_object *object;
+	const char *name;      /* "Service shop/cart" */
+	struct kube_port port; /* the requested one; number 0 = the Service has none */
 	bool tcp, udp;
 	bool have[IPV__COUNT]; /* the families that count */
-	bool proxied, local;   /* it has an address; its internalTrafficPolicy is Local */
-	char node[FACT_VALUE_SIZE], zone[FACT_VALUE_SIZE]; /* of the sender; "" = not known */
-	size_t n_all, n_ready, n_ending, n_other_port;
+	bool proxied;	       /* it has a cluster IP */
+	size_t n_all, n_ready, n_terminating;
 };
+
+static struct service begin(const struct kube_facts *api, const struct kube_ref *ref,
+			    struct arena *a, struct why *why)
+{
+	struct service s = {
+		a, why, api, ref, kube_facts_find(api, ref), .port = {.name = "-", .target = ""}};
+
+	s.name = SAY(&s, "Service %s/%s", ref->space, ref->name);
+	s.proxied = kube_object_has_ip(s.object);
+	return s;
+}
+
+static struct hop *broken(struct service *s, const char *what, enum why_cause cause,
+			  const char *evidence, const char *fix)
+{
+	return why_add_hop(s->why, (struct hop){HOP_ENDS, what, evidence, fix, .cause = cause});
+}
+
+static struct hop *unsure(struct service *s, const char *what, enum why_cause cause,
+			  const char *evidence, const char *fix)
+{
+	return why_add_hop(s->why, (struct hop){HOP_UNKNOWN, what, evidence, fix, .cause = cause});
+}
+
+static const char *kubectl(struct service *s, const char *verb)
+{
+	return SAY(s, "kubectl -n %s %s service %s", s->ref->space, verb, s->ref->name);
+}
+
+static const char *show_slices(struct service *s)
+{
+	return SAY(s, "kubectl -n %s get endpointslices -o yaml -l kubernetes.io/service-name=%s",
+		   s->ref->space, s->ref->name);
+}
+
+static const char *show_pods(struct service *s)
+{
+	return SAY(s, "kubectl -n %s get pods -l %s -o wide", s->ref->space, s->object->selector);
+}
 
 /* ---- the port ---- */
 
-/* "port/80/TCP name http target 8080" */
-static bool is_port(const struct fact *f, const char *wanted)
+static bool is_port(const struct kube_port *p, const char *wanted)
 {
-	char name[FACT_VALUE_SIZE];
-	const char *number = f->name + strlen("port/");
-	const size_t n = strcspn(number, "/");
-
-	return !*wanted || (strlen(wanted) == n && strncmp(number, wanted, n) == 0) ||
-	       strcmp(fact_after(f, "name", name), wanted) == 0;
+	return !*wanted || strcmp(FACT_NAME("%u", p->number), wanted) == 0 ||
+	       strcmp(p->name, wanted) == 0;
 }
 
-/* One that takes TCP connections, if there is a choice. */
+/* Prefers TCP. */
 static bool find_port(struct service *s, const char *wanted, bool only_udp)
 {
-	const char *at = s->w.facts;
 	bool found = false;
-	struct fact f;
 
-	while (!s->tcp && facts_next(&at, "port/", &f)) {
-		const bool tcp = strstr(f.name, "/TCP") != NULL;
-		const bool udp = strstr(f.name, "/UDP") != NULL;
+	for (const struct kube_port *p = s->api->ports; p && !s->tcp; p = p->next) {
+		const bool tcp = strcmp(p->protocol, "TCP") == 0;
+		const bool udp = strcmp(p->protocol, "UDP") == 0;
 
-		if (!is_port(&f, wanted) || (found && !tcp) || (only_udp && !udp))
+		if (!is_port(p, wanted) || (found && !tcp) || (only_udp && !udp))
 			continue;
 		found = true;
 		s->tcp = tcp;
 		s->udp = udp;
-		s->port = (unsigned)text_number(f.name + strlen("port/"));
-		fact_after(&f, "name", s->port_name);
-		fact_after(&f, "target", s->target);
+		s->port = *p;
 	}
 	return found;
 }
 
 static const char *in_brackets(struct service *s, const char *port_name)
 {
-	return strcmp(port_name, "-") != 0 ? WALK_TEXT(&s->w, " (%s)", port_name) : "";
+	return strcmp(port_name, "-") != 0 ? SAY(s, " (%s)", port_name) : "";
 }
 
 static void no_port(struct service *s, const char *wanted)
 {
-	const char *list = "", *remedy = "";
-	struct fact f;
+	const char *list = "", *fix = "";
 
-	for (const char *at = s->w.facts; facts_next(&at, "port/", &f);) {
-		if (fact_says(&f, "target", wanted))
-			remedy = WALK_TEXT(
-				&s->w, "# %s is the port of its pods. Ask the Service for port %u",
-				wanted, (unsigned)text_number(f.name + strlen("port/")));
-		list = WALK_TEXT(&s->w, "%s%s%s%s", list, *list ? ", " : "",
-				 f.name + strlen("port/"),
-				 in_brackets(s, walk_after(&s->w, &f, "name")));
+	for (const struct kube_port *p = s->api->ports; p; p = p->next) {
+		if (strcmp(p->target, wanted) == 0)
+			fix = SAY(s, "# %s is the port of its pods. Ask the Service for port %u",
+				  wanted, p->number);
+		list = SAY(s, "%s%s%u/%s%s", list, *list ? ", " : "", p->number, p->protocol,
+			   in_brackets(s, p->name));
 	}
-	walk_add(&s->w, HOP_ENDS, "port", remedy, "the Service has no port %s, only %s", wanted,
-		 list);
-	s->w.ret->lacks_port = true;
+	broken(s, "port", CAUSE_SERVICE_NO_PORT,
+	       SAY(s, "the Service has no port %s, only %s", wanted, list), fix);
+	s->why->lacks_port = true;
 }
 
 /* ---- the endpoints ---- */
 
-/* kube-proxy finds the endpoints of a port by its name and its protocol. */
-static bool has_other_protocol(const struct service *s, const struct fact *f)
+static bool has_other_protocol(const struct service *s, const struct kube_endpoint *e)
 {
-	return s->proxied && strstr(f->value, s->tcp   ? " protocol UDP"
-					      : s->udp ? " protocol TCP"
-						       : "\n");
+	return s->proxied && (s->tcp || s->udp) && strcmp(e->protocol, s->tcp ? "UDP" : "TCP") == 0;
 }
 
-/* The next one of the port. Start with *at = NULL. */
-static bool next_endpoint(const struct service *s, const char **at, struct fact *ret,
-			  struct ip *ret_ip)
+/* kube-proxy matches endpoints to a port by its name and its protocol. */
+static bool serves_port(const struct service *s, const struct kube_endpoint *e)
 {
-	char prefix[FACT_VALUE_SIZE + 16] = "";
+	const bool lacks_port = s->proxied && s->port.number && !e->port;
 
-	text_add(&TEXT(prefix), "endpoint/%s/", s->port_name);
-	*at = *at ? *at : s->w.facts;
-	while (facts_next(at, prefix, ret)) {
-		if (ip_parse(ret->name + strlen(prefix), ret_ip) && s->have[!ip_is_v4(ret_ip)] &&
-		    !has_other_protocol(s, ret) &&
-		    !(s->proxied && s->port && !strstr(ret->value, " port ")))
-			return true;
-	}
-	return false;
+	return strcmp(e->port_name, s->port.name) == 0 && s->have[!ip_is_v4(&e->ip)] &&
+	       !has_other_protocol(s, e) && !lacks_port;
 }
 
-/* Is there one that the sender and the Service have? */
-static bool has_family(struct service *s, const bool sender[IPV__COUNT])
+/* One family is enough: the first with a ready endpoint. False: the client and the Service have
+ * none in common. */
+static bool choose_family(struct service *s, const bool client[IPV__COUNT])
 {
-	char value[FACT_VALUE_SIZE];
-
-	s->proxied = *fact_after(&s->fact, "ip4", value) || *fact_after(&s->fact, "ip6", value);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		s->have[v6] = sender[v6] &&
-			      (!s->proxied || *fact_after(&s->fact, v6 ? "ip6" : "ip4", value));
+		s->have[v6] = client[v6] && (!s->proxied || ip_is_set(&s->object->ip[v6]));
+	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+		if (serves_port(s, e) && e->state == KUBE_ENDPOINT_READY)
+			s->have[ip_is_v4(&e->ip)] = false;
+	}
 	return s->have[IPV4] || s->have[IPV6];
 }
 
-/* One family is enough: the first that has an endpoint that is ready. */
-static void choose_family(struct service *s)
-{
-	const char *at = NULL;
-	struct fact f;
-	struct ip ip;
-
-	while (next_endpoint(s, &at, &f, &ip)) {
-		if (text_begins(f.value, "ready"))
-			s->have[ip_is_v4(&ip)] = false;
-	}
-}
-
-/* A pod may be called "ready" or "node": the words of a fact are in pairs behind the first. */
-static const char *value_of(const struct fact *f, const char *key, char ret[FACT_VALUE_SIZE])
-{
-	const size_t n = strlen(key);
-
-	for (const char *at = strchr(f->value, ' '); at && strchr(at + 1, ' ');) {
-		const char *value = strchr(at + 1, ' ') + 1;
-
-		if (value == at + n + 2 && strncmp(at + 1, key, n) == 0) {
-			snprintf(ret, FACT_VALUE_SIZE, "%.*s", (int)strcspn(value, " "), value);
-			return ret;
-		}
-		at = strchr(value, ' ');
-	}
-	ret[0] = '\0';
-	return ret;
-}
-
-/* Which endpoints kube-proxy may choose: those in a state, and perhaps with a name behind a key. */
-struct choice {
-	const char *state, *key, *name;
-	const char *words; /* that say so */
+enum scope {
+	ANYWHERE,
+	THIS_NODE,
+	NODE_HINT,
+	ZONE_HINT
 };
 
-static bool fits(const struct fact *f, const struct choice *c)
+static bool is_listed(const char *list, const char *name)
 {
-	char list[FACT_VALUE_SIZE];
-
-	if (!text_begins(f->value, c->state) || !c->key)
-		return text_begins(f->value, c->state);
-	for (const char *at = value_of(f, c->key, list); *at; at += *at == ',') {
-		const size_t n = strcspn(at, ",");
-
-		if (n == strlen(c->name) && strncmp(at, c->name, n) == 0)
+	for (size_t n; *list; list += n + (list[n] == ',')) {
+		n = strcspn(list, ",");
+		if (n == strlen(name) && strncmp(list, name, n) == 0)
 			return true;
-		at += n;
 	}
 	return false;
 }
 
-/* Returns how many fit. An endpoint that moves to another slice is in both for a moment. */
-static size_t take(struct service *s, const struct choice *c, struct service_paths *ret)
+static bool is_in_scope(const struct service *s, const struct kube_endpoint *e, enum scope scope)
 {
-	char value[FACT_VALUE_SIZE];
-	struct service_endpoint e;
-	const char *at = NULL;
-	struct fact f;
-	size_t n = 0;
+	if (scope == ZONE_HINT)
+		return is_listed(e->for_zones, s->api->zone);
+	return scope == ANYWHERE ||
+	       is_listed(scope == NODE_HINT ? e->for_nodes : e->node, s->api->node);
+}
 
-	while (next_endpoint(s, &at, &f, &e.ip)) {
-		bool known = false;
+/* Adds the endpoints in this state and scope, unless an earlier call has found some. */
+static void take(struct service *s, enum kube_endpoint_state state, enum scope scope,
+		 const char *note, struct service_paths *ret)
+{
+	const char *limit = "";
+
+	if (ret->n)
+		return;
+	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+		bool known = false; /* while it moves, it is in two slices */
 
 		for (size_t i = 0; i < ret->n; i++)
-			known |= ip_eq(&ret->of[i].ip, &e.ip);
-		if (known || !fits(&f, c))
+			known |= ip_eq(&ret->of[i].ip, &e->ip);
+		if (known || !serves_port(s, e) || e->state != state || !is_in_scope(s, e, scope))
 			continue;
-		s->have[ip_is_v4(&e.ip)] = false;
-		n++;
-		e.udp = s->udp;
-		e.port = s->tcp || s->udp ? (uint16_t)text_number(value_of(&f, "port", value)) : 0;
-		text_copy(e.pod, sizeof(e.pod), value_of(&f, "pod", value));
-		text_copy(e.node, sizeof(e.node), value_of(&f, "node", value));
-		if (ret->n < SERVICE_ENDPOINTS_MAX)
-			ret->of[ret->n++] = e;
+		if (ret->n == SERVICE_ENDPOINTS_MAX) {
+			limit = SAY(s, "; the first %zu are asked", ret->n);
+			break;
+		}
+		s->have[ip_is_v4(&e->ip)] = false;
+		ret->of[ret->n++] = (struct service_endpoint){
+			e->ip, s->tcp || s->udp ? (uint16_t)e->port : 0, s->udp, e->pod, e->node};
 	}
-	return n;
-}
-
-/* Hints count only if each endpoint that is ready has one. */
-static bool all_have(const struct service *s, const char *key)
-{
-	char value[FACT_VALUE_SIZE];
-	const char *at = NULL;
-	struct fact f;
-	struct ip ip;
-
-	while (next_endpoint(s, &at, &f, &ip)) {
-		if (text_begins(f.value, "ready") && !*value_of(&f, key, value))
-			return false;
-	}
-	return true;
-}
-
-static void count(struct service *s)
-{
-	const char *at = NULL;
-	struct fact f;
-	struct ip ip;
-
-	while (next_endpoint(s, &at, &f, &ip)) {
-		s->n_all++;
-		s->n_ready += text_begins(f.value, "ready");
-		s->n_ending += s->proxied && text_begins(f.value, "ending");
-	}
-	at = s->w.facts;
-	s->n_other_port = !s->n_all && facts_next(&at, "endpoint/", &f);
+	if (ret->n)
+		why_add_hop(s->why, (struct hop){HOP_OK, "endpoints",
+						 SAY(s, "%zu of %zu are ready%s%s", s->n_ready,
+						     s->n_all, note, limit)});
 }
 
 #define LOCAL "internalTrafficPolicy is Local"
 
-/* As kube-proxy's CategorizeEndpoints(): the first choice that has any endpoint. Without an address
- * of the Service, DNS answers with all that are ready. */
+/* As kube-proxy's CategorizeEndpoints(). For a headless Service, DNS returns all ready ones. */
 static void find_endpoints(struct service *s, struct service_paths *ret)
 {
-	const bool hints = s->proxied && !s->local;
+	bool node_hints = s->proxied, zone_hints = s->proxied;
 
-	const struct {
-		bool counts;
-		struct choice of;
-	} order[] = {
-		{s->local, {"ready", "node", s->node, "; " LOCAL ", so this node uses its own"}},
-		{s->local,
-		 {"ending", "node", s->node,
-		  "; " LOCAL ", so this node uses its own, which end but still serve"}},
-		{hints && all_have(s, "for-nodes"),
-		 {"ready", "for-nodes", s->node, "; this node uses those with a hint for it"}},
-		{hints && all_have(s, "for-zones"),
-		 {"ready", "for-zones", s->zone,
-		  "; this node uses those with a hint for its zone"}},
-		{!s->local, {"ready", .words = ""}},
-		{hints, {"ending", .words = "; those that end but still serve get the packets"}},
-	};
-
-	for (size_t i = 0; i < ARRAY_SIZE(order) && !ret->n; i++) {
-		const size_t n = order[i].counts ? take(s, &order[i].of, ret) : 0;
-
-		if (n)
-			walk_add(&s->w, HOP_OK, "endpoints", "", "%zu of %zu are ready%s%s",
-				 s->n_ready, s->n_all, order[i].of.words,
-				 n > ret->n ? "; the first 5 are asked" : "");
+	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+		if (!serves_port(s, e))
+			continue;
+		s->n_all++;
+		s->n_terminating += s->proxied && e->state == KUBE_ENDPOINT_TERMINATING;
+		if (e->state != KUBE_ENDPOINT_READY)
+			continue;
+		s->n_ready++;
+		node_hints &= e->for_nodes[0] != '\0';
+		zone_hints &= e->for_zones[0] != '\0';
 	}
-	static_assert(SERVICE_ENDPOINTS_MAX == 5, "as the text says");
-}
-
-static const char *show_slices(struct service *s)
-{
-	return WALK_TEXT(
-		&s->w, "kubectl -n %s get endpointslices -o yaml -l kubernetes.io/service-name=%s",
-		s->kube_ref->space, s->kube_ref->name);
-}
-
-/* Other nodes have some. */
-static void none_here(struct service *s)
-{
-	const char *show = show_slices(s);
-
-	if (!s->node[0])
-		walk_add(&s->w, HOP_UNKNOWN, "endpoints", show,
-			 LOCAL ", so only endpoints on the sender's node count. Run the same "
-			       "command there, with NODE_NAME set to its name");
-	else
-		walk_add(&s->w, HOP_ENDS, "endpoints",
-			 WALK_TEXT(&s->w,
-				   "# run one of its pods on this node, or set "
-				   "internalTrafficPolicy to Cluster. Where they are:\n%s",
-				   show),
-			 "no endpoint on the Node %s, and the Service's " LOCAL, s->node);
+	if (s->proxied && s->object->local_traffic) {
+		take(s, KUBE_ENDPOINT_READY, THIS_NODE, "; " LOCAL ", so this node uses its own",
+		     ret);
+		take(s, KUBE_ENDPOINT_TERMINATING, THIS_NODE,
+		     "; " LOCAL ", so this node uses its own, which end but still serve", ret);
+		return;
+	}
+	if (node_hints)
+		take(s, KUBE_ENDPOINT_READY, NODE_HINT, "; this node uses those with a hint for it",
+		     ret);
+	if (zone_hints)
+		take(s, KUBE_ENDPOINT_READY, ZONE_HINT,
+		     "; this node uses those with a hint for its zone", ret);
+	take(s, KUBE_ENDPOINT_READY, ANYWHERE, "", ret);
+	if (s->proxied)
+		take(s, KUBE_ENDPOINT_TERMINATING, ANYWHERE,
+		     "; those that end but still serve get the packets", ret);
 }
 
 /* ---- why there are none ---- */
 
-static const char *show_pods(struct service *s)
+static void no_local_endpoint(struct service *s)
 {
-	return WALK_TEXT(&s->w, "kubectl -n %s get pods -l %s -o wide", s->kube_ref->space,
-			 s->selector);
+	if (!s->api->node[0])
+		unsure(s, "endpoints", CAUSE_SERVICE_NODE_UNKNOWN,
+		       LOCAL
+		       ", so only endpoints on the sender's node count. Run the same command there, with NODE_NAME set to its name",
+		       show_slices(s));
+	else
+		broken(s, "endpoints", CAUSE_SERVICE_NO_LOCAL_ENDPOINT,
+		       SAY(s, "no endpoint on the Node %s, and the Service's " LOCAL, s->api->node),
+		       SAY(s,
+			   "# run one of its pods on this node, or set internalTrafficPolicy to Cluster. Where they are:\n%s",
+			   show_slices(s)));
 }
 
-/* Its selector finds pods, but they do not run, or are not ready. */
-static void no_ready_pod(struct service *s, size_t n, const struct fact *first)
+static struct hop *empty(struct service *s, enum why_cause cause, const char *reason,
+			 const char *fix)
 {
-	const char *why = walk_after(&s->w, first, "why"),
-		   *ended = walk_after(&s->w, first, "ended");
-	const char *name = strrchr(first->name, '/') + 1;
-
-	walk_add(&s->w, HOP_ENDS, "endpoints",
-		 WALK_TEXT(&s->w, "%s\nkubectl -n %s describe pod %s", show_pods(s),
-			   s->kube_ref->space, name),
-		 "no endpoint: the selector finds %zu pod%s, but none is ready. %s is %.*s%s%s%s%s",
-		 n, n == 1 ? "" : "s", name, (int)strcspn(first->value, " "), first->value,
-		 *why ? ", " : "", *why ? why : ", and not Ready",
-		 *ended ? ". It last ended with " : "", ended);
+	return broken(s, "endpoints", cause, SAY(s, "no endpoint%s", reason), fix);
 }
 
-/* `name` may go on behind a slash. */
 static const char *port_called(struct service *s, const char *name)
 {
-	return name[0] == '-' ? "empty"
-			      : WALK_TEXT(&s->w, "\"%.*s\"", (int)strcspn(name, "/"), name);
+	return name[0] == '-' ? "empty" : SAY(s, "\"%s\"", name);
 }
 
-static void unwritten(struct service *s, size_t n_ready)
+static void no_ready_pod(struct service *s, size_t n, const struct kube_object *pod)
 {
-	walk_add(&s->w, HOP_ENDS, "endpoints",
-		 "kubectl -n kube-system get pods -o wide -l component=kube-controller-manager",
-		 "no endpoint, although pods are ready (%zu)", n_ready);
-	walk_leave_open(&s->w, "why kube-controller-manager does not write them");
+	const char *name = strrchr(pod->id, '/') + 1;
+	const char *ended = pod->ended[0] ? SAY(s, ". It last ended with %s", pod->ended) : "";
+
+	empty(s, CAUSE_SERVICE_PODS_NOT_READY,
+	      SAY(s, ": the selector finds %zu pod%s, but none is ready. %s is %s, %s%s", n,
+		  n == 1 ? "" : "s", name, pod->state,
+		  pod->waiting[0] ? pod->waiting : "and not Ready", ended),
+	      SAY(s, "%s\nkubectl -n %s describe pod %s", show_pods(s), s->ref->space, name));
+}
+
+static void explain_selected(struct service *s, bool other_ports)
+{
+	const struct kube_object *unready = NULL;
+	const char *space = s->ref->space;
+	size_t n = 0, n_ready = 0;
+
+	for (const struct kube_object *o = s->api->objects; o; o = o->next) {
+		if (!o->exists || !text_begins(o->id, "pod/"))
+			continue;
+		n++;
+		n_ready += o->ready;
+		if (!unready && !o->ready)
+			unready = o;
+	}
+	if (s->api->pods_error)
+		empty(s, CAUSE_SERVICE_NO_ENDPOINTS,
+		      SAY(s, " that is ready. Its pods cannot be read: %s", s->api->pods_error),
+		      show_pods(s));
+	else if (n == 0)
+		empty(s, CAUSE_SERVICE_SELECTOR_UNMATCHED,
+		      SAY(s,
+			  ": no pod in the namespace %s has the labels %s, which the Service selects",
+			  space, s->object->selector),
+		      SAY(s,
+			  "# compare the labels:\n"
+			  "kubectl -n %s get pods --show-labels\n%s -o wide",
+			  space, kubectl(s, "get")));
+	else if (unready && n_ready == 0)
+		no_ready_pod(s, n, unready);
+	else if (other_ports || !text_number(s->port.target))
+		empty(s, CAUSE_SERVICE_TARGET_PORT_UNKNOWN,
+		      SAY(s, ": no ready pod has a port with the name %s, to which port %u leads",
+			  s->port.target, s->port.number),
+		      kubectl(s, "describe"));
+	else
+		empty(s, CAUSE_SERVICE_SLICES_STALE,
+		      SAY(s,
+			  ", although pods are ready (%zu). Not known: why kube-controller-manager does not write them",
+			  n_ready),
+		      "kubectl -n kube-system get pods -o wide -l component=kube-controller-manager")
+			->open = true;
 }
 
 static void no_endpoints(struct service *s)
 {
-	const char *at = s->w.facts, *space = s->kube_ref->space;
-	struct fact f, first = {.name = ""}, unknown;
-	size_t n = 0, n_ready = 0;
+	const struct kube_endpoint *first = s->api->endpoints, *named = first;
+	const bool other_ports = first && !s->n_all;
 
-	while (facts_next(&at, "pod/", &f)) {
-		if (strcmp(f.value, "none") == 0 || strcmp(f.value, "listed") == 0)
-			continue;
-		n++;
-		n_ready += fact_has(&f, "ready");
-		if (!first.name[0] && !fact_has(&f, "ready"))
-			first = f;
-	}
-	at = s->w.facts;
-	if (facts_next(&at, FACT_NAME("endpoint/%s/", s->port_name), &f) &&
-	    has_other_protocol(s, &f))
-		walk_add(
-			&s->w, HOP_ENDS, "endpoints", show_slices(s),
-			"no endpoint: the Service's port is of %s, and that of its endpoints of %s",
-			s->udp ? "UDP" : "TCP", s->udp ? "TCP" : "UDP");
-	else if (!s->selector[0] && s->n_other_port &&
-		 !facts_next(&(const char *){s->w.facts}, FACT_NAME("endpoint/%s/", s->port_name),
-			     &f) &&
-		 facts_next(&(const char *){s->w.facts}, "endpoint/", &f))
-		walk_add(
-			&s->w, HOP_ENDS, "endpoints",
-			WALK_TEXT(&s->w,
-				  "# give both ports the same name:\nkubectl -n %s edit service %s",
-				  space, s->kube_ref->name),
-			"no endpoint: kube-proxy matches ports by name, and the names differ. "
-			"That of "
-			"the Service's port is %s, and that of its endpoints' port is %s",
-			port_called(s, s->port_name), port_called(s, f.name + strlen("endpoint/")));
-	else if (!s->selector[0] && s->n_other_port)
-		walk_add(&s->w, HOP_ENDS, "endpoints", show_slices(s),
-			 "no endpoint of those that somebody has written has both a port and the "
-			 "Service's IP family");
-	else if (!s->selector[0])
-		walk_add(&s->w, HOP_ENDS, "endpoints", show_slices(s),
-			 "no endpoint: the Service has no selector, and nobody has written one "
-			 "that is "
-			 "ready");
-	else if (facts_find(s->w.facts, "selected", &unknown))
-		walk_add(&s->w, HOP_ENDS, "endpoints", show_pods(s),
-			 "no endpoint that is ready. Its pods cannot be read: %s",
-			 unknown.value + 2);
-	else if (n == 0)
-		walk_add(&s->w, HOP_ENDS, "endpoints",
-			 WALK_TEXT(&s->w,
-				   "# compare the labels:\nkubectl -n %s get pods --show-labels\n"
-				   "kubectl -n %s get service %s -o wide",
-				   space, space, s->kube_ref->name),
-			 "no endpoint: no pod in the namespace %s has the labels %s, which the "
-			 "Service "
-			 "selects",
-			 space, s->selector);
-	else if (n_ready == 0)
-		no_ready_pod(s, n, &first);
-	else if (s->n_other_port || !(unsigned)text_number(s->target))
-		walk_add(&s->w, HOP_ENDS, "endpoints",
-			 WALK_TEXT(&s->w, "kubectl -n %s describe service %s", space,
-				   s->kube_ref->name),
-			 "no endpoint: no ready pod has a port with the name %s, to which port %u "
-			 "leads",
-			 s->target, s->port);
+	while (named && strcmp(named->port_name, s->port.name) != 0)
+		named = named->next;
+	if (named && has_other_protocol(s, named))
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
+		      SAY(s, ": the Service's port is of %s, and that of its endpoints of %s",
+			  s->port.protocol, named->protocol),
+		      show_slices(s));
+	else if (s->object->selector[0])
+		explain_selected(s, other_ports);
+	else if (first && !named)
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
+		      SAY(s,
+			  ": kube-proxy matches ports by name, and the names differ. That of the Service's port is %s, and that of its endpoints' port is %s",
+			  port_called(s, s->port.name), port_called(s, first->port_name)),
+		      SAY(s, "# give both ports the same name:\n%s", kubectl(s, "edit")));
+	else if (other_ports)
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
+		      " of those that somebody has written has both a port and the Service's IP family",
+		      show_slices(s));
 	else
-		unwritten(s, n_ready);
+		empty(s, CAUSE_SERVICE_NO_ENDPOINTS,
+		      ": the Service has no selector, and nobody has written one that is ready",
+		      show_slices(s));
 }
 
-static void describe(struct service *s)
+static void explain_alias(struct service *s, const char *alias)
 {
-	s->w.ret->head = WALK_TEXT(
-		&s->w, "Service %s/%s%s", s->kube_ref->space, s->kube_ref->name,
-		s->port ? WALK_TEXT(&s->w, ", port %u%s", s->port, in_brackets(s, s->port_name))
-			: "");
+	if (ip_parse(alias, &(struct ip){{0}}))
+		broken(s, "alias", CAUSE_SERVICE_EXTERNAL_NAME_IS_IP,
+		       SAY(s, "its externalName %s is an address, but DNS takes it for a name",
+			   alias),
+		       "# make a Service without a selector, and an EndpointSlice with that address");
+	else
+		unsure(s, "alias", CAUSE_SERVICE_EXTERNAL_NAME,
+		       SAY(s, "it has no endpoints: it is another name for %s", alias), "");
 }
 
-void service_find(const char *facts, const struct service_ask *ask, struct arena *a,
+void service_find(const struct kube_facts *api, const struct service_ask *ask, struct arena *a,
 		  struct why *why, struct service_paths *ret)
 {
-	struct service s = {.w = {.facts = facts, .a = a, .ret = why},
-			    .kube_ref = ask->service,
-			    .port_name = "-"};
-	char name[KUBE_REF_SIZE], value[FACT_VALUE_SIZE];
-	struct fact unread, here;
-	uint16_t as_asked;
-	bool found;
+	struct service service = begin(api, ask->service, a, why), *s = &service;
+	const bool found = find_port(s, ask->port, ask->udp);
+	const uint64_t number = text_number(ask->port);
+	/* A headless Service maps no ports: DNS returns the addresses of its pods. */
+	const uint16_t unmapped = !s->proxied && number <= UINT16_MAX ? (uint16_t)number : 0;
 
-	*ret = (struct service_paths){.facts = facts};
-	facts_find(facts, kube_ref_format(ask->service, name), &s.fact);
-	fact_after(&s.fact, "selector", s.selector);
-	found = find_port(&s, ask->port, ask->udp);
-	describe(&s);
-	if (*fact_after(&s.fact, "alias", value)) {
-		if (ip_parse(value, &(struct ip){{0}}))
-			walk_add(&s.w, HOP_ENDS, "alias",
-				 "# make a Service without a selector, and an "
-				 "EndpointSlice with that address",
-				 "its externalName %s is an address, but DNS takes it for a name",
-				 value);
-		else
-			walk_add(&s.w, HOP_UNKNOWN, "alias", "",
-				 "it has no endpoints: it is another name for %s", value);
+	*ret = (struct service_paths){.api = api, .name = s->name, .selector = s->object->selector};
+	why->head = s->name;
+	if (found)
+		why->head = SAY(s, "%s, port %u%s", s->name, s->port.number,
+				in_brackets(s, s->port.name));
+	if (s->object->alias[0]) {
+		explain_alias(s, s->object->alias);
 		return;
 	}
-	/* A headless Service maps no ports: DNS gives out the addresses of its pods. */
-	as_asked = text_number(ask->port) <= UINT16_MAX && !fact_has(&s.fact, "ip4") &&
-				   !fact_has(&s.fact, "ip6")
-			   ? (uint16_t)text_number(ask->port)
-			   : 0;
-	if (as_asked && !found) {
-		find_port(&s, "", false);
-		s.udp = ask->udp, s.tcp = !ask->udp;
+	if (unmapped && !found) {
+		find_port(s, "", false);
+		s->udp = ask->udp;
+		s->tcp = !ask->udp;
 	} else if (*ask->port && !found) {
-		no_port(&s, WALK_TEXT(&s.w, "%s%s", ask->port, ask->udp ? "/udp" : ""));
+		no_port(s, SAY(s, "%s%s", ask->port, ask->udp ? "/udp" : ""));
 		return;
 	}
-	if (!has_family(&s, ask->have)) {
-		walk_add(&s.w, HOP_ENDS, "address",
-			 WALK_TEXT(&s.w, "kubectl -n %s describe service %s", s.kube_ref->space,
-				   s.kube_ref->name),
-			 "the Service has no %s address, and the sender has no other",
-			 ask->have[IPV4] ? "IPv4" : "IPv6");
+	if (!choose_family(s, ask->have)) {
+		broken(s, "address", CAUSE_NO_COMMON_FAMILY,
+		       SAY(s, "the Service has no IPv%d address, and the sender has no other",
+			   ask->have[IPV4] ? 4 : 6),
+		       kubectl(s, "describe"));
 		return;
 	}
-	if (facts_find(facts, "endpoint/", &unread)) {
-		walk_add(&s.w, HOP_UNKNOWN, "endpoints", show_slices(&s), "cannot be read: %s",
-			 unread.value + 2);
+	if (api->endpoints_error) {
+		unsure(s, "endpoints", CAUSE_SERVICE_UNREADABLE,
+		       SAY(s, "cannot be read: %s", api->endpoints_error), show_slices(s));
 		return;
 	}
-	choose_family(&s);
-	count(&s);
-	s.local = s.proxied && *fact_after(&s.fact, "traffic", value);
-	if (facts_find(facts, "here", &here)) {
-		fact_after(&here, "node", s.node);
-		fact_after(&here, "zone", s.zone);
-	}
-	find_endpoints(&s, ret);
-	ret->no_pods = !s.n_ready && !s.n_ending;
+	find_endpoints(s, ret);
+	ret->no_pods = !s->n_ready && !s->n_terminating;
 	if (ret->no_pods)
-		no_endpoints(&s);
+		no_endpoints(s);
 	else if (ret->n == 0)
-		none_here(&s);
+		no_local_endpoint(s);
 	if (ret->n == 0)
 		return;
-	for (struct service_endpoint *e = ret->of; as_asked && e < ret->of + ret->n; e++) {
-		if (e->port != as_asked && found)
-			ret->unmapped = WALK_TEXT(
-				&s.w,
-				"the Service is headless, so nothing maps its port %u to the "
-				"targetPort %u",
-				as_asked, e->port);
-		e->port = as_asked;
+	for (struct service_endpoint *e = ret->of; unmapped && e < ret->of + ret->n; e++) {
+		if (e->port != unmapped && found)
+			ret->unmapped = SAY(
+				s,
+				"the Service is headless, so nothing maps its port %u to the targetPort %u",
+				unmapped, e->port);
+		e->port = unmapped;
 	}
-	ret->selector = arena_strdup(a, s.selector);
-	if (*fact_after(&s.fact, "proxy", value))
-		ret->proxy = arena_strdup(a, value);
-	ip_parse(fact_after(&s.fact, ip_is_v4(&ret->of[0].ip) ? "ip4" : "ip6", value), &ret->ip);
-	ret->port = (s.tcp || s.udp) && ip_is_set(&ret->ip) ? (uint16_t)s.port : 0;
+	ret->proxy = s->object->proxy[0] ? s->object->proxy : NULL;
+	ret->ip = s->object->ip[!ip_is_v4(&ret->of[0].ip)];
+	ret->port = (s->tcp || s->udp) && ip_is_set(&ret->ip) ? (uint16_t)s->port.number : 0;
 }
 
-bool service_is_pending(const char *facts, const struct kube_ref *service, struct arena *a,
+bool service_is_pending(const struct kube_facts *api, const struct kube_ref *ref, struct arena *a,
 			struct why *why)
 {
-	struct service s = {.w = {.facts = facts, .a = a, .ret = why}, .kube_ref = service};
+	struct service service = begin(api, ref, a, why), *s = &service;
 	const char *ports = "";
-	char name[KUBE_REF_SIZE];
-	struct fact f;
 
-	if (!facts_find(facts, kube_ref_format(service, name), &f) ||
-	    !text_begins(f.value, "LoadBalancer"))
+	if (strcmp(s->object->state, "LoadBalancer") != 0)
 		return false;
-	while (facts_next(&facts, "door/", &f)) {
-		if (!text_begins(f.name, "door/node/"))
+	for (const struct kube_frontend *f = api->frontends; f; f = f->next) {
+		if (!f->node_port)
 			return false;
-		ports = WALK_TEXT(&s.w, "%s%s%s", ports,
-				  ports[0] ? ", " : ". Only its NodePort is there: ",
-				  f.name + strlen("door/node/"));
+		ports = SAY(s, "%s%s%u/%s", ports,
+			    *ports ? ", " : ". Only its NodePort is there: ", f->port, f->protocol);
 	}
-	describe(&s);
-	return !walk_add(
-		&s.w, HOP_ENDS, "balancer",
-		WALK_TEXT(&s.w,
-			  "# it needs a controller: the cloud's, MetalLB with a free address, or "
-			  "k3s's ServiceLB with the port free on a node\n"
-			  "kubectl -n %s describe service %s",
-			  service->space, service->name),
-		"the load balancer is pending: no controller has given it an address%s", ports);
+	why->head = s->name;
+	broken(s, "balancer", CAUSE_SERVICE_BALANCER_PENDING,
+	       SAY(s, "the load balancer is pending: no controller has given it an address%s",
+		   ports),
+	       SAY(s,
+		   "# it needs a controller: the cloud's, MetalLB with a free address, or k3s's ServiceLB with the port free on a node\n%s",
+		   kubectl(s, "describe")));
+	return true;
 }
 
-/* The last hop is where a way ends, or arrives. */
+/* ---- the paths ---- */
+
+/* Adds the deciding hop of the path. */
 static void add_path(const char *what, const char *name, const struct why *path, struct arena *a,
 		     struct why *why)
 {
-	const struct hop *last = &path->hops[path->n - 1];
-	struct walk w = {.a = a, .ret = why};
+	struct hop h = path->result == HOP_OK ? path->hops[path->n - 1] : *why_verdict(path);
 
-	walk_add(&w, path->result, what, last->remedy, "%s%s",
-		 text_begins(last->text, WALK_TEXT(&w, "%s ", name)) ? ""
-								     : WALK_TEXT(&w, "%s: ", name),
-		 last->text);
-	why->hops[why->n - 1].open = last->open;
-	why->hops[why->n - 1].refused = last->refused;
-	why->hops[why->n - 1].judged = last->judged;
-	if (path->caveat)
-		why->caveat = path->caveat;
-	if (path->masked)
-		why->masked = path->masked;
-	if (path->blind)
-		why->blind = path->blind;
+	h.result = path->result;
+	h.what = what;
+	if (!text_begins(h.text, FACT_NAME("%s ", name)))
+		h.text = arena_printf(a, "%s%s%s", name, h.text[0] ? ": " : "", h.text);
+	why_add_hop(why, h);
+	why->caveat = path->caveat ?: why->caveat;
+	why->masked = path->masked ?: why->masked;
+	why->blind = path->blind ?: why->blind;
 }
 
 void service_add_path(const struct service_endpoint *e, const struct why *path, struct arena *a,
@@ -554,155 +464,167 @@ void service_add_path(const struct service_endpoint *e, const struct why *path, 
 
 void service_compare(const struct service_paths *paths, struct arena *a, struct why *why)
 {
-	struct hop *const end = why->hops + why->n, *const first = end - paths->n, *good = first;
+	struct hop *hops = why->hops + why->n - paths->n;
+	const char *working = NULL;
 
-	for (struct hop *h = first; h < end && paths->unmapped; h++) {
+	for (size_t i = 0; i < paths->n; i++) {
+		if (!working && hops[i].result == HOP_OK)
+			working = paths->of[i].pod;
+	}
+	for (size_t i = 0; i < paths->n; i++) {
+		struct hop *h = &hops[i];
+
 		if (h->result != HOP_ENDS)
 			continue;
-		h->text = arena_printf(a, "%s. %s", paths->unmapped, h->text);
-		h->remedy = "# ask the targetPort, or give the Service a cluster IP";
-	}
-	while (good < end && good->result != HOP_OK)
-		good++;
-	for (struct hop *h = first; h < end && good < end && paths->selector[0]; h++) {
-		if (h->result != HOP_ENDS || !h->refused)
-			continue;
-		h->text = arena_printf(
-			a, "the selector %s picks pods that differ: %s takes the port, but not %s",
-			paths->selector, paths->of[good - first].pod, h->text);
-		h->remedy = arena_printf(
-			a,
-			"# if that pod is of another program, make the selector narrower:\n"
-			"kubectl get pods -A -l %s --show-labels\n%s",
-			paths->selector, h->remedy);
+		if (paths->unmapped) {
+			h->text = arena_printf(a, "%s. %s", paths->unmapped, h->text);
+			h->remedy = "# ask the targetPort, or give the Service a cluster IP";
+		} else if (working && h->refused && paths->selector[0]) {
+			h->text = arena_printf(
+				a,
+				"the selector %s picks pods that differ: %s takes the port, but not %s",
+				paths->selector, working, h->text);
+			h->remedy = arena_printf(
+				a,
+				"# if that pod is of another program, make the selector narrower:\nkubectl get pods -A -l %s --show-labels\n%s",
+				paths->selector, h->remedy);
+		}
 	}
 }
 
-static bool is_endpoint(const struct service_paths *paths, const char *address)
+static bool is_endpoint(const struct service_paths *paths, const struct ip *ip)
 {
-	struct fact f;
-
-	for (const char *at = paths->facts; facts_next(&at, "endpoint/", &f);) {
-		if (strcmp(strrchr(f.name, '/') + 1, address) == 0)
+	for (const struct kube_endpoint *e = paths->api->endpoints; e; e = e->next) {
+		if (ip_eq(&e->ip, ip))
 			return true;
 	}
 	return false;
 }
 
-static bool is_proven(const struct why *path, bool refusal)
+/* NAT leads neither to an endpoint nor to a local proxy. */
+static bool is_misdirected(const struct why *path, const struct service_paths *paths)
 {
-	const struct hop *last = &path->hops[path->n - 1];
+	return ip_is_set(&path->nat) && !ip_is_loopback(&path->nat) &&
+	       !is_endpoint(paths, &path->nat);
+}
 
-	return path->result == HOP_ENDS && !last->open && (refusal || !last->refused);
+static bool is_proven(const struct why *path)
+{
+	return path->result == HOP_ENDS && !why_verdict(path)->open;
+}
+
+static bool is_proven_drop(const struct why *path)
+{
+	return is_proven(path) && !why_verdict(path)->refused;
 }
 
 bool service_frontend_tells(const struct why *path, const struct service_paths *paths,
 			    const struct why *endpoints)
 {
-	char to[IP_STRLEN];
+	const bool stale_rule = is_misdirected(path, paths) && !path->nat_rule.foreign;
+	const bool works = path->answered && !path->lossy;
 
-	if (ip_is_set(&path->nat) && !path->nat_rule.foreign && paths->n &&
-	    endpoints->result != HOP_ENDS && !ip_is_loopback(&path->nat) &&
-	    !is_endpoint(paths, ip_format(&path->nat, to)))
+	if (paths->no_pods && !path->answered)
 		return false;
-	if (paths->no_pods ? !path->answered
-			   : path->answered && !path->lossy && endpoints->result == HOP_UNKNOWN &&
-				     why_verdict(endpoints)->judged)
+	if (endpoints->result == HOP_ENDS)
+		return works || is_proven_drop(path) || !ip_is_set(&path->nat);
+	if (stale_rule && paths->n)
 		return false;
-	return endpoints->result != HOP_ENDS || (path->answered && !path->lossy) ||
-	       is_proven(path, false) || !ip_is_set(&path->nat);
+	return !works || endpoints->result == HOP_OK || !why_verdict(endpoints)->judged;
 }
 
 void service_add_flows(const char *facts, const struct service_paths *paths, struct arena *a,
 		       struct why *why)
 {
-	struct walk w = {.a = a, .ret = why};
-	char ip[IP_STRLEN];
-	struct fact f;
+	struct service *s = &(struct service){a, why};
+	char buf[IP_STRLEN];
+	struct ip ip;
 
-	ip_format(&paths->ip, ip);
-	while (why->result != HOP_ENDS && facts_next(&facts, "flows/", &f)) {
+	for (struct fact f; why->result != HOP_ENDS && facts_next(&facts, "flows/", &f);) {
 		const char *to = f.name + strlen("flows/");
 
-		if (!is_endpoint(paths, to))
-			walk_add(&w, HOP_ENDS, "conntrack",
-				 WALK_TEXT(&w,
-					   "# on this node, make the kernel forget it:\n"
-					   "conntrack -D -p udp --orig-dst %s --reply-src %s",
-					   ip, to),
-				 "new flows arrive. But an old entry of conntrack sends the flow "
-				 "from "
-				 "port %s to %s, which is no endpoint",
-				 f.value, to);
+		if (!ip_parse(to, &ip) || is_endpoint(paths, &ip))
+			continue;
+		broken(s, "conntrack", CAUSE_SERVICE_CONNTRACK_STALE,
+		       SAY(s,
+			   "new flows arrive. But an old entry of conntrack sends the flow from port %s to %s, which is no endpoint",
+			   f.value, to),
+		       SAY(s,
+			   "# on this node, make the kernel forget it:\n"
+			   "conntrack -D -p udp --orig-dst %s --reply-src %s",
+			   ip_format(&paths->ip, buf), to));
 	}
 }
+
+/* The Service works although every direct probe of an endpoint fails. */
+static bool works_only_by_service(const struct why *path, const struct service_paths *paths,
+				  const struct why *why)
+{
+	for (size_t i = why->n - paths->n; i < why->n; i++) {
+		if (why->hops[i].result != HOP_ENDS)
+			return false;
+	}
+	return path->result == HOP_OK && (!ip_is_set(&path->nat) || is_endpoint(paths, &path->nat));
+}
+
+#define CHECK_PROXY "# does kube-proxy run on this node, and what does its log say?\n" WALK_PROXY
+#define CHECK_LEGACY                                                                                          \
+	"# does kube-proxy use iptables-legacy? If its rules are in nf_tables, these are left from before:\n" \
+	"iptables-legacy-save | grep -c KUBE-; nft list ruleset | grep -c KUBE-"
 
 void service_add_own(const struct why *path, const struct service_paths *paths, struct arena *a,
 		     struct why *why)
 {
-	const struct hop *last = &path->hops[path->n - 1];
+	struct service *s = &(struct service){a, why};
+	const struct why_rule *rule = &path->nat_rule;
 	const enum hop_result so_far = why->result;
-	struct walk w = {.a = a, .ret = why};
-	char ip[IP_STRLEN], to[IP_STRLEN];
-	const bool stranger =
-		ip_is_set(&path->nat) && !is_endpoint(paths, ip_format(&path->nat, to));
+	char buf[IP_STRLEN];
+	const char *address = SAY(s, "%s port %u", ip_format(&paths->ip, buf), paths->port);
+	const char *to = ip_format(&path->nat, buf);
 
-	ip_format(&paths->ip, ip);
-	if (so_far == HOP_ENDS) {
-		bool all = path->result == HOP_OK && !stranger;
-
-		for (size_t i = why->n - paths->n; i < why->n; i++)
-			all &= why->hops[i].result == HOP_ENDS;
-		if (all) {
-			walk_add(&w, HOP_UNKNOWN, "Service", "",
-				 "%s port %u leads to its endpoints, which cannot be reached by "
-				 "their own addresses. Not known: whether a client needs that",
-				 ip, paths->port);
-			why->result = HOP_UNKNOWN;
-		}
-		if (why->result != HOP_ENDS || !why_verdict(why)->open || !is_proven(path, false))
-			return;
+	if (so_far == HOP_ENDS && works_only_by_service(path, paths, why)) {
+		unsure(s, "Service", CAUSE_ENDPOINT_ONLY_VIA_SERVICE,
+		       SAY(s,
+			   "%s leads to its endpoints, which cannot be reached by their own addresses. Not known: whether a client needs that",
+			   address),
+		       "");
+		why->result = HOP_UNKNOWN;
+		return;
 	}
+	if (so_far == HOP_ENDS && (is_proven(why) || !is_proven_drop(path)))
+		return;
 	if (path->blind && path->result == HOP_OK && so_far == HOP_OK)
-		walk_add(&w, HOP_UNKNOWN, "pod", "", "%s", path->blind);
+		why_add_hop(why, (struct hop){HOP_UNKNOWN, "pod", path->blind});
 	why->result = so_far;
-	if (stranger && path->nat_rule.foreign && path->result == HOP_OK &&
-	    !ip_is_loopback(&path->nat))
-		walk_add(&w, HOP_UNKNOWN, "Service", path->nat_rule.remedy,
-			 "%s sends the packets for %s port %u to %s, which answers and is no "
-			 "endpoint. Not known: whether it passes them on",
-			 path->nat_rule.name, ip, paths->port, to);
+	if (is_misdirected(path, paths) && rule->foreign && path->result == HOP_OK)
+		unsure(s, "Service", CAUSE_SERVICE_REDIRECTED,
+		       SAY(s,
+			   "%s sends the packets for %s to %s, which answers and is no endpoint. Not known: whether it passes them on",
+			   rule->name, address, to),
+		       rule->remedy);
 	else if (path->unchanged && !paths->proxy)
-		walk_add(&w, HOP_ENDS, "Service",
-			 "# does kube-proxy run on this node? Else the Services' network "
-			 "overlaps with another one:\n" WALK_PROXY,
-			 "no rule sends the packets for %s port %u to an endpoint: they leave "
-			 "this node as they are, and a machine outside answers",
-			 ip, paths->port);
-	else if (stranger && !path->nat_rule.foreign && !ip_is_loopback(&path->nat))
-		walk_add(&w, HOP_ENDS, "Service",
-			 path->nat_rule.legacy
-				 ? "# does kube-proxy use iptables-legacy? If its rules are in "
-				   "nf_tables, these are left from before:\n"
-				   "iptables-legacy-save | grep -c KUBE-; nft list ruleset | grep "
-				   "-c KUBE-"
-				 : "# does kube-proxy run on this node, and what does its log "
-				   "say?\n" WALK_PROXY,
-			 "%s port %u leads to %s, which is no endpoint: kube-proxy's %s%s is out "
-			 "of date",
-			 ip, paths->port, to, path->nat_rule.name ? path->nat_rule.name : "rule",
-			 path->nat_rule.far ? "" : " on this node");
+		broken(s, "Service", CAUSE_SERVICE_NOT_TRANSLATED,
+		       SAY(s,
+			   "no rule sends the packets for %s to an endpoint: they leave this node as they are, and a machine outside answers",
+			   address),
+		       "# does kube-proxy run on this node? Else the Services' network overlaps with another one:\n" WALK_PROXY);
+	else if (is_misdirected(path, paths) && !rule->foreign)
+		broken(s, "Service", CAUSE_SERVICE_RULE_STALE,
+		       SAY(s,
+			   "%s leads to %s, which is no endpoint: kube-proxy's %s%s is out of date",
+			   address, to, rule->name ?: "rule", rule->far ? "" : " on this node"),
+		       rule->legacy ? CHECK_LEGACY : CHECK_PROXY);
 	else if (path->result == HOP_OK)
-		walk_add(&w, HOP_OK, "Service", "", "%s port %u leads to them", ip, paths->port);
-	else if (paths->proxy && strcmp(last->what, "Service") == 0)
-		walk_add(&w, path->result, "Service",
-			 "# look at the log of that program on this node",
-			 "%s port %u does not work. Its label service-proxy-name leaves it "
-			 "to %s, not to kube-proxy",
-			 ip, paths->port, paths->proxy);
-	else if (why->result == HOP_OK || is_proven(path, true))
-		add_path("Service",
-			 WALK_TEXT(&w, "%s port %u%s", ip, paths->port,
-				   path->answered ? "" : " does not work"),
+		why_add_hop(why,
+			    (struct hop){HOP_OK, "Service", SAY(s, "%s leads to them", address)});
+	else if (paths->proxy && strcmp(why_verdict(path)->what, "Service") == 0)
+		(path->result == HOP_ENDS ? broken : unsure)(
+			s, "Service", CAUSE_SERVICE_OTHER_PROXY,
+			SAY(s,
+			    "%s does not work. Its label service-proxy-name leaves it to %s, not to kube-proxy",
+			    address, paths->proxy),
+			"# look at the log of that program on this node");
+	else if (why->result == HOP_OK || is_proven(path))
+		add_path("Service", SAY(s, "%s%s", address, path->answered ? "" : " does not work"),
 			 path, a, why);
 }

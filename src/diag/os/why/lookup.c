@@ -29,7 +29,8 @@
 struct asker {
 	struct ip server;
 	int pod_fd;
-	bool by_tcp; /* the last answer did not fit into UDP */
+	bool resolved; /* the last answer had an address */
+	bool by_tcp;   /* the last answer did not fit into UDP */
 };
 
 /* Returns the size of the answer, SILENT or CLOSED. A lost datagram is sent again. */
@@ -67,6 +68,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 	uint8_t *query, answer[FILE_SIZE];
 	int n_query, n;
 
+	a->resolved = false;
 	if (ares_create_query(name, ns_c_in, v6 ? ns_t_aaaa : ns_t_a, (uint16_t)clock_us(), 1,
 			      &query, &n_query, 0)) {
 		text_add(words, "rcode %d", ns_r_nxdomain); /* it is too long */
@@ -88,6 +90,7 @@ static int ask(struct asker *a, const char *name, bool v6, struct text *words)
 	    host->h_addr_list[0]) {
 		const struct ip ip = ip_from_bytes(host->h_addr_list[0], (size_t)host->h_length);
 
+		a->resolved = true;
 		text_add(words, " address %s", ip_format(&ip, (char[IP_STRLEN]){""}));
 	}
 	if (host)
@@ -225,7 +228,7 @@ void lookup_name(const struct lookup_ask *a, struct text *facts)
 			facts_add(facts, FACT_NAME("lookup/asked/%u", ++n), "%s %s", name, words);
 		if (code < 0)
 			return;
-		if (found || !strstr(words, " address "))
+		if (found || !*d || !asker.resolved)
 			continue;
 		found = true;
 		if (a->spares)

@@ -23,7 +23,9 @@ const char *kube_objects_resource(enum kube_objects_ask ask, enum kube_ref_kind 
 /* RFC 3986, 2.3 */
 static bool is_plain(char c)
 {
-	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+	const bool letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+
+	return letter || (c >= '0' && c <= '9');
 }
 
 static void add_encoded(struct text *t, const char *s)
@@ -191,7 +193,7 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 {
 	const json_t *anns = json_object_get(json_object_get(node, "metadata"), "annotations");
 	const json_t *item;
-	const char *internal = NULL;
+	const char *internal = NULL, *published[IPV__COUNT];
 	char key[KUBE_PREFIX_SIZE + 16];
 	size_t i;
 
@@ -200,9 +202,10 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 		key[0] = '\0';
 		text_add(&TEXT(key), "%s%s", prefix,
 			 kube_ann_suffixes[v6 ? KUBE_ANN_PUBLIC_IPV6 : KUBE_ANN_PUBLIC_IP]);
-		if (*word(anns, key))
+		published[v6] = word(anns, key);
+		if (*published[v6])
 			text_add(t, " published");
-		add_ip(t, word(anns, key));
+		add_ip(t, published[v6]);
 	}
 	json_array_foreach(json_object_get(json_object_get(node, "status"), "addresses"), i, item)
 	{
@@ -219,9 +222,8 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 
 		add_word(t, strchr(cidr, ':') ? "cidr6" : "cidr4", cidr);
 	}
-	if (internal && strstr(t->buf, " published ") &&
-	    !strstr(FACT_NAME("%s ", t->buf),
-		    FACT_NAME("published %s %s ", strchr(internal, ':') ? "ip6" : "ip4", internal)))
+	if (internal && (*published[IPV4] || *published[IPV6]) &&
+	    strcmp(internal, published[strchr(internal, ':') != NULL]) != 0)
 		add_word(t, "internal", internal);
 	add_word(t, "zone", label(node, "topology.kubernetes.io/zone"));
 }

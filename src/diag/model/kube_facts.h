@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_MODEL_KUBE_FACTS_H
+#define DIAG_MODEL_KUBE_FACTS_H
+/* The facts of diag/wire/kube/kube_objects.h, parsed. An absent string is "". */
+
+#include "base/arena.h"
+#include "diag/model/kube_ref.h"
+
+/* A Pod, a Node or a Service. */
+struct kube_object {
+	const struct kube_object *next;
+	const char *id, *fact; /* "pod/shop/cart-1", and the unparsed value */
+	bool exists, missing;  /* neither: it was not requested, or there is an `error` */
+	const char *error;     /* NULL = none */
+	const char *state;     /* a Pod's phase, or a Service's type */
+	struct ip ip[IPV__COUNT], internal;
+	bool ready, host_network, local_traffic;
+	const char *node, *waiting, *ended, *hostname, *subdomain, *dns_policy;
+	const char *zone, *selector, *alias, *proxy;
+};
+
+struct kube_port {
+	const struct kube_port *next;
+	unsigned number;
+	const char *protocol, *name, *target;
+};
+
+enum kube_endpoint_state {
+	KUBE_ENDPOINT_UNREADY,
+	KUBE_ENDPOINT_READY,
+	KUBE_ENDPOINT_TERMINATING, /* and still serving */
+};
+
+struct kube_endpoint {
+	const struct kube_endpoint *next;
+	enum kube_endpoint_state state;
+	struct ip ip;
+	unsigned port;
+	const char *port_name, *protocol, *pod, *node, *hostname, *for_nodes, *for_zones;
+};
+
+/* A NodePort, hostPort, load balancer or external IP. */
+struct kube_frontend {
+	const struct kube_frontend *next;
+	const char *place; /* an address, "node" or "host" */
+	const char *protocol, *owner, *fact;
+	unsigned port, service_port;
+	bool node_port;
+};
+
+struct kube_facts {
+	const struct kube_object *objects;
+	const struct kube_port *ports;
+	const struct kube_endpoint *endpoints;
+	const struct kube_frontend *frontends;
+	const char **listed; /* objects of which only the id is known */
+	size_t n_listed;
+	const char *endpoints_error, *pods_error; /* NULL = none */
+	const char *node, *zone;		  /* of the client */
+	bool unselected;			  /* the Service does not select the pod */
+};
+
+const struct kube_facts *kube_facts_parse(const char *facts, struct arena *a);
+/* Never NULL, but the strings are valid only if the object exists. */
+const struct kube_object *kube_facts_find(const struct kube_facts *k, const struct kube_ref *ref);
+bool kube_object_has_ip(const struct kube_object *o);
+
+#endif
