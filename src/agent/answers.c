@@ -23,8 +23,8 @@ static void add_pod_failure(const struct agent *a, struct conditions *ret)
 
 	if (!add_failure_read(a->opts->subnet_file, &TEXT(error)))
 		return;
-	c = conditions_add(ret, CONDITION_POD_SETUP_FAILED, "the last pods got no network: %s",
-			   error);
+	c = conditions_add(ret, CONDITION_POD_SETUP_FAILED,
+			   "network setup failed for the latest pods: %s", error);
 	text_add(&TEXT(c->diagnose), "loden doctor");
 }
 
@@ -180,7 +180,7 @@ static enum control_exit tell_plan(void *arg, const char *config, FILE *out)
 	n = plan_print(a->os, a->planner, out);
 	if (planner_phase(a->planner) != PHASE_RUN) {
 		give_status(a, &s);
-		fprintf(out, "The agent is not ready, and the plan not complete: %s\n", s.problem);
+		fprintf(out, "The agent is not ready, and the plan is incomplete: %s\n", s.problem);
 	}
 	return n == 0 ? CONTROL_READY : CONTROL_NOT_READY;
 }
@@ -244,8 +244,7 @@ static size_t give_peers(void *arg, struct reach_peer ret[REACH_PEERS], struct t
 		text_copy(ret[i].name, sizeof(ret[i].name), answers_name(a, ret[i].id));
 	}
 	if (!a->reach)
-		text_add(why, "This agent does not measure the ways to other nodes: %s\n",
-			 a->no_ping);
+		text_add(why, "This agent does not probe other nodes: %s\n", a->no_ping);
 	else if (!n)
 		text_add(why, "No other node is known yet.\n");
 	if (a->source && a->source_ops->absent)

@@ -40,8 +40,7 @@ static const struct conf *conf_of(const struct netconf *net)
 
 static const struct netconf_key keys[] = {
 	{"VNI", NETCONF_UINT32, offsetof(struct conf, vni), "1",
-	 "Number of the VXLAN network, the same on all nodes: 0 to 9999999, with IPv6 0 to 9999. "
-	 "The link is called flannel.VNI"},
+	 "Number of the VXLAN network, the same on all nodes: 0 to 9999999, with IPv6 0 to 9999. The interface is called flannel.VNI"},
 	{"Port", NETCONF_UINT16, offsetof(struct conf, port), "0",
 	 "UDP port. 0 means the kernel's default, 8472"},
 	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), NULL,
@@ -72,8 +71,8 @@ static int check_conf(const struct netconf *net, struct text *complaints)
 
 	if (c->vni > vni_max) {
 		text_add(complaints,
-			 "Backend.VNI: must be 0 to %u (the link is named after it): %u\n", vni_max,
-			 c->vni);
+			 "Backend.VNI: must be 0 to %u (the interface is named after it): %u\n",
+			 vni_max, c->vni);
 		n++;
 	}
 	return n + backend_check_mtu(net, complaints);
@@ -106,8 +105,7 @@ static void conditions(const struct netconf *net, const struct uplink *uplink,
 	if (c->direct_routing && uplink->segment.cut)
 		conditions_add(
 			ret, CONDITION_SETTING_IGNORED,
-			"DirectRouting: too many routes tell who is on %s's segment: all peers "
-			"go through the overlay",
+			"DirectRouting: %s has too many on-link routes, so all peers use the overlay",
 			uplink->name);
 	if (uplink->ifindex && c->mtu_bytes > uplink->mtu_bytes)
 		conditions_add(ret, CONDITION_SETTING_IGNORED,
@@ -126,7 +124,7 @@ static int check_peer(const struct uplink *uplink, const struct lease_half *half
 	(void)v6;
 	if (mac_is_unicast(&half->mac))
 		return 0;
-	return err_set(err, -EINVAL, "VtepMAC: not the MAC of one station: %s",
+	return err_set(err, -EINVAL, "VtepMAC: not a unicast MAC address: %s",
 		       mac_format(&half->mac, mac));
 }
 
@@ -246,7 +244,7 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_vxlan = {
 	.name = "vxlan",
-	.help = "Packets travel inside UDP, so nodes can be in different networks",
+	.help = "Packets are encapsulated in UDP, so nodes can be in different networks",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.data = data,

@@ -180,6 +180,14 @@ bool text_copy(char *dst, size_t size_bytes, const char *s)
 	return true;
 }
 
+int text_headline(const char *message, const char **ret_rest)
+{
+	const char *end = strstr(message, ". ");
+
+	*ret_rest = end ? end + strlen(". ") : "";
+	return end ? (int)(end - message) : (int)strlen(message);
+}
+
 bool text_begins(const char *s, const char *with)
 {
 	return strncmp(s, with, strlen(with)) == 0;

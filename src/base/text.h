@@ -59,6 +59,10 @@ void text_add_escaped_whole(struct text *t, const char *s);
 const char *text_shown(char buf[TEXT_SHOWN_SIZE], const char *s,
 		       void (*add)(struct text *t, const char *s));
 
+/* The length of a message's first sentence, without its full stop. Commands print it as the
+ * headline. *ret_rest: the other sentences; "" = there are none. */
+int text_headline(const char *message, const char **ret_rest);
+
 bool text_begins(const char *s, const char *with);
 bool text_ends(const char *s, const char *with);
 

@@ -53,11 +53,9 @@ int bundle_main(int argc, char *argv[])
 		return EXIT_USAGE;
 	}
 	if (o.help) {
-		puts("Usage: loden bundle [--run-dir DIR] [--state-dir DIR] "
-		     "[--instance NAME] >FILE\n"
-		     "Prints what the other commands say about this node, to attach to a question. "
-		     "It has\n"
-		     "names and addresses of nodes, but no keys, tokens or passwords.");
+		puts("Usage: loden bundle [--run-dir DIR] [--state-dir DIR] [--instance NAME] >FILE\n"
+		     "Prints the output of all diagnostic commands, to attach to a bug report.\n"
+		     "It contains names and addresses of nodes, but no keys, tokens or passwords.");
 		return 0;
 	}
 	target_choose(&o);

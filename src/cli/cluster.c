@@ -31,7 +31,7 @@ static int read_input(struct text *facts, struct err *err)
 		for (int c = 0; !strchr(line, '\n') && c != '\n' && c != EOF;)
 			c = getchar();
 	}
-	return err_set(err, -EPIPE, "a part of the input was lost on the way. Try again");
+	return err_set(err, -EPIPE, "the input is truncated. Try again");
 }
 
 static void add_backends(const struct kube_node *n, struct text *t)

@@ -136,7 +136,8 @@ int commands_status(int argc, char *argv[])
 		return usage("status", err.text);
 	if (o.help) {
 		puts("Usage: loden status [--json] [--run-dir DIR]\n"
-		     "Does this node's network work, and if not, why? --json is for programs.\n"
+		     "Shows whether this node's pod network works, and if not, why.\n"
+		     "  --json  print the status as JSON\n"
 		     "Exit code: 0 ready, 1 not ready, 2 no agent answers.");
 		return 0;
 	}
@@ -152,8 +153,7 @@ int commands_rotate_key(int argc, char *argv[])
 		return usage("rotate-key", err.text);
 	if (o.help) {
 		puts("Usage: loden rotate-key [--run-dir DIR]\n"
-		     "Gives this node a new WireGuard key. Its pods' packets wait until other "
-		     "nodes have learnt it.\n"
+		     "Gives this node a new WireGuard key. Pod traffic pauses until the other nodes have learned it.\n"
 		     "Exit code: 0 done, 1 the key is not changed, 2 no agent answers.");
 		return 0;
 	}
@@ -169,7 +169,7 @@ int commands_alive(int argc, char *argv[])
 		return usage("alive", err.text);
 	if (o.help) {
 		puts("Usage: loden alive [--run-dir DIR]\n"
-		     "Does the agent answer? For liveness probes. Prints nothing if it does.\n"
+		     "Checks that the agent answers, for liveness probes. Prints nothing if it does.\n"
 		     "Exit code: 0 it answers, 2 it does not.");
 		return 0;
 	}

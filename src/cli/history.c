@@ -20,12 +20,10 @@
 
 static const char usage[] =
 	"Usage: loden history [--since=8h] [--json] [--state-dir DIR]\n"
-	"What happened on this node: what was repaired and who had changed it, which nodes and\n"
-	"servers did not answer, when the node was not ready, and why the agent restarted.\n"
-	"Needs no running agent. Shows the last " SINCE_DEFAULT
-	"; --since=30m, 8h, 7d: another time.\n"
-	"--json is for programs.\n"
-	"Exit code: 0, 1 the history cannot be read, 2 wrong usage.\n";
+	"Shows past repairs and their causes, outages of nodes and servers, and agent restarts on this node. Needs no running agent.\n"
+	"  --since=TIME  how far back, such as 30m, 8h or 7d; default " SINCE_DEFAULT
+	"\n  --json        print the entries as JSON\n"
+	"Exit code: 0 success, 1 the history cannot be read, 2 usage error.\n";
 
 static void local_time(int64_t at_s, struct history_time *ret)
 {
@@ -90,7 +88,7 @@ static void print(const struct history *h, size_t n_earlier, const char *since, 
 		printf("%s%zu earlier entries: loden history --since=365d\n", h->n ? "\n" : "",
 		       n_earlier);
 	if (h->n_damaged)
-		printf("%zu lines are damaged, and left out.\n", h->n_damaged);
+		printf("%zu damaged lines were skipped.\n", h->n_damaged);
 }
 
 static int tell(const struct opts *o, const char *since, bool json, struct arena *a)

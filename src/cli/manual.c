@@ -96,8 +96,8 @@ static void write_netconf(FILE *out)
 	}
 	fputs(".SH CHANGING THE BACKEND\n"
 	      "Among vxlan, host\\-gw, wireguard and ipip, change Type or VNI, and running agents\n"
-	      "follow. Connections live. Other backends need a restart of each agent.\n"
-	      "To see what would happen, and what stands in the way:\n"
+	      "follow. Connections survive. Other backends need a restart of each agent.\n"
+	      "To see what would happen, and what blocks it:\n"
 	      ".B loden plan new\\-net\\-conf.json\n"
 	      ".SH SEE ALSO\n"
 	      ".BR loden (8)\n",
@@ -111,7 +111,7 @@ static const char cni_head[] =
 	".\\\" Written by \"loden man loden-cni\" from src/wire/cni/keys.c; do not edit.\n"
 	".TH LODEN\\-CNI 8 \"\" \"loden\" \"System administration\"\n"
 	".SH NAME\n"
-	"loden\\-cni \\- CNI plugins for the network of pods\n"
+	"loden\\-cni \\- CNI plugins for the pod network\n"
 	".SH DESCRIPTION\n"
 	"A container runtime calls CNI plugins to connect a pod to the network, to check the\n"
 	"connection, and to remove it. This program contains several plugins. The name by which\n"
@@ -130,7 +130,7 @@ static const char cni_head[] =
 	".IR /run/flannel/subnet.env ,\n"
 	"which the agent writes. The agent need not run when a pod starts.\n"
 	".PP\n"
-	"You can replace the reference plugins of the same names while pods run, and go back:\n"
+	"You can replace the reference plugins of the same names while pods run, and roll back:\n"
 	"results, errors, files and network setup are the same.\n";
 
 static const char cni_tail[] =

@@ -211,10 +211,10 @@ int nodes_main(int argc, char *argv[])
 	}
 	if (o.help) {
 		puts("Usage: loden nodes [--all] [--json] [--run-dir DIR]\n"
-		     "Do packets get to other nodes, and back? Each node measures a few others.\n"
-		     "--all measures the ways to all nodes now, 20 packets a second. --json is for "
-		     "programs.\n"
-		     "Exit code: 0, 2 no agent answers.");
+		     "Shows connectivity to the few other nodes that this one probes.\n"
+		     "  --all   probe all nodes now, at 20 packets a second\n"
+		     "  --json  print the results as JSON\n"
+		     "Exit code: 0 success, 2 no agent answers.");
 		return 0;
 	}
 	return all ? measure_all(o.run_dir, json)

@@ -97,14 +97,9 @@ int preview_main(int argc, char *argv[])
 	if (o.help) {
 		puts("Usage: loden plan [FILE] [--run-dir DIR]\n"
 		     "Shows what the agent would change in the kernel now. Changes nothing.\n"
-		     "With FILE, a net-conf.json, it shows what this node would change if the "
-		     "network had that\n"
-		     "configuration, and all agents had restarted with it. - is standard input.\n"
-		     "A line FIRST names what stands in the way on this node, such as a closed "
-		     "port.\n"
-		     "Exit code: 0 nothing to change, 1 something to change, 2 no agent answers, "
-		     "or "
-		     "FILE is wrong.");
+		     "  FILE  preview this net-conf.json instead, as if all agents used it; - is standard input\n"
+		     "Lines labelled FIRST name what to fix beforehand, such as a closed port.\n"
+		     "Exit code: 0 no changes, 1 changes, 2 no agent answers or FILE is invalid.");
 		return 0;
 	}
 	if (file && request_plan(file, request, &err) < 0) {

@@ -16,9 +16,8 @@
 	"modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1 " \
 	"net.bridge.bridge-nf-call-ip6tables=1 && "                              \
 	"echo br_netfilter >/etc/modules-load.d/loden-bridge.conf\n"
-#define FIX_LEASE_EXPIRED                                                                        \
-	"# another node may have its subnet by now. The agent renews the lease as soon as etcd " \
-	"lets it\n"
+#define FIX_LEASE_EXPIRED \
+	"# another node may have its subnet by now. The agent renews the lease as soon as etcd is available\n"
 #define FIX_POD_ROUTE                                                             \
 	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\". " \
 	"Then recreate these pods\n"
@@ -29,23 +28,20 @@
 #define FIX_BACKEND_WAITS                                                               \
 	"# restart the agents of all nodes. Pods may not reach each other meanwhile.\n" \
 	"# loden plan FILE shows what this one will change\n"
-#define FIX_UNENCRYPTED_DROPPED                                                                  \
-	"# such packets need masquerade: give all agents --ip-masq, and keep the nodes out of "  \
-	"--no-masq.\n"                                                                           \
-	"# Or flannel on another node still sends by a flannel.1 from before. Delete that link " \
-	"there\n"
+#define FIX_UNENCRYPTED_DROPPED                                                                                        \
+	"# these packets must be masqueraded: start all agents with --ip-masq, and keep the nodes out of --no-masq.\n" \
+	"# Or flannel on another node still uses an old flannel.1. Delete that interface there\n"
 #define FIX_NO_NF_TABLES "# load the module, then restart the agent:\nmodprobe nf_tables\n"
-#define FIX_FLANNEL_RULES                                                                       \
-	"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the " \
-	"unit wins over config.yaml\n"
-#define FIX_UNGUARDED                                                                  \
-	"# let only the nodes reach the overlay's port, as in their security group.\n" \
-	"# Then --vxlan-guard=false says so, and ends this warning\n"
-#define FIX_STRANGERS                                                                              \
-	"# if a node of this network sends them (NAT, several interfaces), start the agents with " \
-	"--vxlan-guard=false\n"
-#define FIX_POD_TUNNEL \
-	"# if a pod has a tunnel of its own, give that another VNI, port or protocol\n"
+#define FIX_FLANNEL_RULES \
+	"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the unit overrides config.yaml\n"
+#define FIX_UNGUARDED                                                                      \
+	"# restrict the overlay port to the nodes, for example in their security group.\n" \
+	"# Then set --vxlan-guard=false to silence this warning\n"
+#define FIX_STRANGERS                                                                       \
+	"# if a node behind NAT sends them, set its --public-ip to its external address.\n" \
+	"# If a node has several interfaces, select one with --iface.\n"                    \
+	"# Use --vxlan-guard=false only if nodes must send from unpublished addresses\n"
+#define FIX_POD_TUNNEL "# if a pod runs its own tunnel, give it a different VNI, port or protocol\n"
 
 #define ADVICE "# "
 

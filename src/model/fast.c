@@ -24,11 +24,11 @@ const char *const fast_alone_names[] = {
 };
 
 const char *const fast_alone_texts[] = {
-	[FAST_ALONE_NO_ETHERNET] = "it is no Ethernet link",
-	[FAST_ALONE_FILTERS] = "its ingress qdisc must see what comes in",
-	[FAST_ALONE_IPSEC] = "a policy of IPsec must see what comes in",
-	[FAST_ALONE_WATCHED] = "it has a qdisc or a program, so no packet skips it",
-	[FAST_ALONE_REFUSED] = "the kernel has refused a program on it",
+	[FAST_ALONE_NO_ETHERNET] = "it is not an Ethernet interface",
+	[FAST_ALONE_FILTERS] = "its ingress qdisc must see incoming packets",
+	[FAST_ALONE_IPSEC] = "an IPsec policy must see incoming packets",
+	[FAST_ALONE_WATCHED] = "it has a qdisc or a BPF program, so no packet skips it",
+	[FAST_ALONE_REFUSED] = "the kernel has refused a BPF program on it",
 };
 
 struct ip fast_ip(const uint32_t words_be[4])

@@ -46,31 +46,31 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 {
 	static const char *const words[REACH_CAUSE__COUNT] = {
 		[REACH_FINE] = "",
-		[REACH_LARGE] = "large packets get lost: a link between the nodes has a smaller "
-				"MTU, or a firewall drops them",
-		[REACH_CHECKSUM] = "packets get lost if the network card makes their checksums",
-		[REACH_CARD] = "the network card damages checksums, so only pings arrive",
-		[REACH_PINGS] = "pings arrive, but UDP for its pods no longer does: something "
-				"between the nodes drops it, or that node does not forward",
-		[REACH_ONE_WAY] = "its packets arrive here, ours do not arrive there",
-		[REACH_OVERLAY] = "the node answers, but not through the pods' network: a firewall "
-				  "drops it, or it is broken there",
+		[REACH_LARGE] =
+			"large packets are lost. The path has a smaller MTU, or a firewall drops them",
+		[REACH_CHECKSUM] = "packets are lost with checksum offload",
+		[REACH_CARD] = "the NIC corrupts checksums, so only pings arrive",
+		[REACH_PINGS] =
+			"pings arrive, but UDP no longer does. Something between the nodes drops it, or that node does not forward",
+		[REACH_ONE_WAY] = "its packets arrive here, but not the reverse",
+		[REACH_OVERLAY] =
+			"the node answers pings, its pod network does not. A firewall drops pod traffic, or that node's setup is broken",
 		[REACH_WALLED] =
-			"the node answers, but no packet between addresses of pods has got "
-			"there and back: a firewall drops them, or a cloud's "
-			"source/destination check",
-		[REACH_NODE] = "the node does not answer at all: it is off, or the network "
-			       "drops pings, too",
-		[REACH_NEVER] = "no answer yet: it may be away, or ignore echo requests",
+			"the node answers pings, its pod network never has. A firewall or a cloud's source/destination check drops pod traffic",
+		[REACH_NODE] =
+			"the node does not answer at all. It is down, or the network drops pings, too",
+		[REACH_NEVER] = "no answer yet: the node may be down, or ignore pings",
 	};
 	const enum reach_cause cause = reach_cause(p, now_ms);
 
 	if (cause == REACH_NARROW)
-		text_add(t, "packets larger than %u bytes get lost, so the route has that MTU",
+		text_add(t,
+			 "packets larger than %u bytes are lost, so Loden lowered the route's MTU",
 			 p->mtu_bytes);
 	else if (p->handshake.state == REACH_HANDSHAKE_NEVER && p->state != REACH_ANSWERS)
-		text_add(t, "no handshake: the node is off, a firewall drops the port, or both "
-			    "nodes are behind NAT and need Backend.Relay");
+		text_add(
+			t,
+			"no handshake. The node is down, a firewall drops the port, or both nodes are behind NAT and need Backend.Relay");
 	else
 		text_add(t, "%s", words[cause]);
 }
@@ -114,7 +114,7 @@ void reach_handshakes_give(struct reach_handshakes *all, struct reach_peer *peer
 
 void reach_format_head(uint64_t now_ms, bool greets, struct text *t)
 {
-	text_add(t, COLUMNS "%s\n", "NODE", "SUBNET", "ANSWERS", "AFTER", "MTU",
+	text_add(t, COLUMNS "%s\n", "NODE", "SUBNET", "ANSWERS", "RTT", "MTU",
 		 greets ? HANDSHAKE_COLUMNS : 0, greets ? "HANDSHAKE" : "", now_ms ? 9 : 0,
 		 "VERSION", now_ms ? "SINCE" : "");
 }

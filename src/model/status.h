@@ -113,11 +113,12 @@ struct status {
 	char source[128];	 /* "etcd http://…", without secrets */
 	char saved_at[32];	 /* if the peers are from the saved state: its time; else "" */
 	size_t n_peers, n_verified;
-	size_t n_refused;   /* peers that are left out; conditions say why */
-	size_t n_lossy;	    /* of the peers that are measured: packets to them get lost */
-	size_t n_answering; /* of the same: some packets get there and back */
-	bool all_answer;    /* all of them have answered their last probes */
-	bool only_ipv6;	    /* packets arrive in IPv6, and get lost in IPv4 */
+	size_t n_refused;     /* peers that are left out; conditions say why */
+	size_t n_lossy;	      /* of the peers that are measured: packets to them get lost */
+	size_t n_answering;   /* of the same: some packets get there and back */
+	size_t n_unanswering; /* of the same: their last probe got no answer */
+	bool all_answer;      /* all of them have answered their last probes */
+	bool only_ipv6;	      /* packets arrive in IPv6, and get lost in IPv4 */
 	enum reach_forward_probe forward_probe[IPV__COUNT]; /* of probes on a pod's way */
 	struct wg_key public_key;			    /* unset = the backend has none */
 	size_t n_greeted, n_unanswered;			    /* see struct wg_health_count */

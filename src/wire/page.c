@@ -152,22 +152,22 @@ static struct verdict judge(const struct status *s)
 	    (s->families[FAMILY_V4].works || s->families[FAMILY_V6].works))
 		return (struct verdict){
 			HEALTH_BAD, "This node reaches no other node",
-			"None of the nodes that it watches answers through the pod network."};
+			"None of the probed nodes answers through the pod network."};
 	if (s->ready != READY_YES)
 		return (struct verdict){HEALTH_BAD, "The pod network does not work"};
 	if (s->only_ipv6)
 		return (struct verdict){HEALTH_BAD, "This node reaches no other node in IPv4",
-					"The nodes that it watches answer only in IPv6."};
+					"The probed nodes answer only in IPv6."};
 	if (reach_is_cut_off(s->forward_probe[netconf_leads6(&s->config)]))
 		return (struct verdict){HEALTH_BAD, "Pods on this node are cut off"};
 	if (s->n_lossy)
-		return (struct verdict){HEALTH_PART, "Packets to some nodes get lost",
+		return (struct verdict){HEALTH_PART, "Pod traffic to some nodes fails",
 					"Pods on this node may not reach the pods there."};
 	if (status_problem(s))
-		return (struct verdict){HEALTH_PART, "The pod network works in part"};
+		return (struct verdict){HEALTH_PART, "The pod network is degraded"};
 	if (conditions_find(&s->conditions, CONDITION_FIREWALL_MAY_DROP))
-		return (struct verdict){HEALTH_PART, "A firewall may drop packets of pods",
-					"No probe has shown yet that they pass it."};
+		return (struct verdict){HEALTH_PART, "A firewall may drop pod traffic",
+					"No probe has shown yet that it passes."};
 	return (struct verdict){HEALTH_OK, s->n_answering ? "The pod network works"
 							  : "The pod network is set up"};
 }
@@ -201,7 +201,7 @@ static void add_top(struct text *t, const struct page *p, const struct verdict *
 	else if (v->health != HEALTH_OK)
 		add_element(t, "p", "Pods on this node may not reach other nodes.");
 	else if (s->n_answering)
-		add_element(t, "p", "All is set up as planned, and other nodes answer.");
+		add_element(t, "p", "All routes and rules are in place, and other nodes answer.");
 	else
 		add_element(t, "p", "No other node has answered yet.");
 	text_add(t, "\n</div>\n</header>\n");
@@ -214,9 +214,9 @@ static void add_sums(struct text *t, const struct status *s)
 	text_add(t, "<dl class=\"sums\">\n<div><dt>Other nodes</dt><dd>%zu</dd><dd>",
 		 s->n_peers + s->n_refused);
 	if (s->n_lossy)
-		text_add(t, "packets get lost");
+		text_add(t, "packet loss");
 	else if (s->n_refused)
-		text_add(t, "%zu set up, %zu left out", s->n_verified, s->n_refused);
+		text_add(t, "%zu set up, %zu without a route", s->n_verified, s->n_refused);
 	else if (!s->n_peers)
 		text_add(t, "none known yet");
 	else if (s->n_verified == s->n_peers)
@@ -232,7 +232,7 @@ static void add_sums(struct text *t, const struct status *s)
 	else
 		text_add(t, "never");
 	text_add(t,
-		 "</dd><dd>of links and rules</dd></div>\n"
+		 "</dd><dd>of routes and rules</dd></div>\n"
 		 "<div><dt>Agent</dt><dd>%s</dd><dd>version",
 		 LODEN_VERSION);
 	if (s->rss_bytes)
@@ -273,7 +273,7 @@ static void add_condition(struct text *t, const struct page *p, const struct ver
 	text_add(t, "<li class=\"%s\" data-condition=\"%s\">",
 		 c->severity == SEVERITY_BROKEN ? "bad" : "part", condition_kinds[c->id].name);
 	if (c->id == CONDITION_FIREWALL_MAY_DROP)
-		add_element(t, "h3", "A firewall on this node may be in the way");
+		add_element(t, "h3", "A firewall on this node may block pod traffic");
 	if (!is_shown_elsewhere(p, v, c))
 		add_sentence(t, c->text);
 	each_line(t, p, c->remedy, add_remedy_line);
@@ -309,8 +309,7 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 	for (; c; c = next_to_list(p, v, c->next))
 		add_condition(t, p, v, c);
 	if (needs_doctor) {
-		text_add(t,
-			 "<li class=\"soft\"><p>This looks for the cause on the whole node:</p>");
+		text_add(t, "<li class=\"soft\"><p>To find the cause, check the whole node:</p>");
 		add_command(t, p, "loden doctor");
 		text_add(t, "</li>\n");
 	}
@@ -399,7 +398,7 @@ static void add_fault(struct text *t, const struct page *p, const struct path *f
 	text_add(t, "<tr class=\"more\"><td colspan=\"3\"><span>%s%s.",
 		 n > 1 ? "for each of these, " : "", first->why);
 	if (first->peer->state >= REACH_SMALL && n > 1 && n == p->n_peers && p->status->n_peers > 1)
-		text_add(t, " All have this fault, so look at this node first.");
+		text_add(t, " All have this fault, so check this node first.");
 	text_add(t, "</span>");
 	if (first->peer->state >= REACH_SMALL) {
 		text_add(&TEXT(command), "loden why %s", ip_format(&first->peer->to, to));
@@ -433,7 +432,8 @@ static void add_table(struct text *t, const struct page *p)
 
 static void add_peers(struct text *t, const struct page *p)
 {
-	text_add(t, "<section>\n<h2>Do the node's own packets get to others, and back?</h2>\n"
+	text_add(t, "<section>\n"
+		    "<h2>Connectivity to other nodes</h2>\n"
 		    "<div class=\"card\">\n");
 	if (p->n_peers)
 		add_table(t, p);
@@ -546,7 +546,9 @@ static void add_flows(struct text *t, const struct page *p)
 {
 	const struct page_flows *all = p->flows;
 
-	text_add(t, "<section>\n<h2>Who talks to whom?</h2>\n<div class=\"card\">\n");
+	text_add(t, "<section>\n"
+		    "<h2>Pod connections</h2>\n"
+		    "<div class=\"card\">\n");
 	if (all->n) {
 		add_drawing(t, p);
 		text_add(t,
@@ -565,10 +567,10 @@ static void add_flows(struct text *t, const struct page *p)
 		add_element(t, "p", "No pod of this node has a connection now.");
 	}
 	if (all->n) {
-		text_add(t,
-			 "<p><small>%sWhere a pod of another node has only an address here, its "
-			 "policies are not judged. This shows all, by name:</small></p>",
-			 all->more ? "There are more. " : "");
+		text_add(
+			t,
+			"<p><small>%sPolicies are not evaluated for remote pods that appear only by address. To list all connections by name:</small></p>",
+			all->more ? "There are more. " : "");
 		add_command(t, p, "loden flows");
 	}
 	text_add(t, "</div>\n</section>\n");
@@ -671,14 +673,14 @@ static void add_node(struct text *t, const struct page *p)
 	text_add(t, "<section>\n<h2>This node</h2>\n<dl class=\"card facts\">\n");
 	add_fact(t, "Address", addresses[0] ? addresses : "none yet");
 	add_fact(t, "Interface", s->uplink.ifindex ? TEXT_ESCAPED(s->uplink.name) : "");
-	add_fact(t, "Subnet of its pods", subnets[0] ? subnets : "none yet");
-	add_fact(t, "Network of all pods", networks);
+	add_fact(t, "Pod subnet", subnets[0] ? subnets : "none yet");
+	add_fact(t, "Cluster pod network", networks);
 	add_fact(t, "Backend", backend);
 	add_fact(t, "Change", change);
 	add_fact(t, "Encryption", leak_guard);
 	add_fact(t, "NetworkPolicies", policies);
 	add_fast(t, &s->fast);
-	add_fact(t, "Source of subnets", source);
+	add_fact(t, "Subnet source", source);
 	add_fact(t, "Last exit", s->last_exit);
 	text_add(t, "</dl>\n</section>\n");
 }
@@ -706,10 +708,12 @@ void page_format(const struct page *p, struct text *t)
 			    "causes are shown only on the node itself, at localhost, or through "
 			    "kubectl port-forward.</p>\n</section>\n");
 	}
-	text_add(t,
-		 "<footer>As of %s. <a href=\"/\">Look again</a> &middot; "
-		 "<a href=\"/metrics\">Metrics</a></footer>\n</body>\n</html>\n",
-		 p->time);
+	text_add(
+		t,
+		"<footer>As of %s. <a href=\"/\">Refresh</a> &middot; <a href=\"/metrics\">Metrics</a></footer>\n"
+		"</body>\n"
+		"</html>\n",
+		p->time);
 }
 
 void page_policy(char ret[PAGE_POLICY_SIZE])

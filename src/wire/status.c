@@ -360,6 +360,33 @@ static void add_condition(struct text *t, const char *label, const struct condit
 	text_add(t, "\n");
 }
 
+/* The worst fault: its cause, the details, and the fix. */
+static void add_problem(struct text *t, const struct condition *c)
+{
+	const char *details;
+	const int n = text_headline(c->text, &details);
+
+	text_add(t, LABEL "%.*s\n", c->unready ? "NOT READY" : "READY, BUT", n, c->text);
+	add_lines(t, "", details);
+	add_lines(t, "do", c->remedy);
+	add_lines(t, c->remedy[0] ? "" : "do", c->diagnose);
+}
+
+static void add_verified(struct text *t, const struct status *s)
+{
+	if (status_problem(s))
+		text_add(t, LABEL "routes and rules were verified ", "resync");
+	else if (s->n_unanswering && !s->n_answering)
+		text_add(t,
+			 LABEL
+			 "no other node has answered a probe yet; routes and rules were verified ",
+			 "READY");
+	else
+		text_add(t, LABEL "all routes and rules are in place; checked ", "READY");
+	add_age(t, s, s->verified_at_ms);
+	text_add(t, "\n");
+}
+
 static void add_readiness(struct text *t, const struct status *s)
 {
 	const struct condition *problem = status_problem(s);
@@ -367,17 +394,11 @@ static void add_readiness(struct text *t, const struct status *s)
 	const char *above = "";
 
 	if (problem)
-		add_condition(t, s->ready == READY_YES ? "READY, BUT" : "NOT READY", problem);
+		add_problem(t, problem);
 	else if (s->ready == READY_NO)
 		add_lines(t, "NOT READY", "not verified yet");
-	if (s->ready == READY_YES) {
-		if (problem)
-			text_add(t, LABEL "routes and rules were verified ", "");
-		else
-			text_add(t, LABEL "all is set up as planned; checked ", "READY");
-		add_age(t, s, s->verified_at_ms);
-		text_add(t, "\n");
-	}
+	if (s->ready == READY_YES)
+		add_verified(t, s);
 	for (; c && t->len < CONDITIONS_BYTES; c = c->next) {
 		const char *label = condition_is_fault(c) ? "fault" : "note";
 
@@ -412,9 +433,9 @@ static void add_subnet(struct text *t, const struct status *s)
 			cidr_is_set(&s->own.half[IPV4].subnet) ? &s->own.half[IPV4].subnet : NULL,
 			cidr_is_set(&s->own.half[IPV6].subnet) ? &s->own.half[IPV6].subnet : NULL);
 		if (s->own.node) {
-			text_add(t, ", podCIDR of our Node");
+			text_add(t, ", podCIDR of this Node");
 		} else if (s->lease_expires_s < 0) {
-			text_add(t, ", reserved without end");
+			text_add(t, ", reserved permanently");
 		} else {
 			text_add(t, ", leased for ");
 			text_add_duration(t, (uint64_t)s->lease_expires_s * 1000);
@@ -479,13 +500,13 @@ void status_format_change(const struct status *s, struct text *t)
 {
 	const struct status_change *c = &s->change;
 
-	text_add(t, "from %s to %s, begun ", c->from, c->to);
+	text_add(t, "from %s to %s, started ", c->from, c->to);
 	add_age(t, s, c->begin_ms);
-	text_add(t, "; %zu peer(s) by %s, %zu by %s; ", c->n_by_new, c->to, c->n_by_old, c->from);
+	text_add(t, "; %zu peer(s) on %s, %zu on %s; ", c->n_by_new, c->to, c->n_by_old, c->from);
 	if (c->n_awaited)
-		text_add(t, "it waits for %zu", c->n_awaited);
+		text_add(t, "waiting for %zu", c->n_awaited);
 	else
-		text_add(t, "it waits for no peer");
+		text_add(t, "waiting for no peer");
 }
 
 void status_format_leak_guard(const struct status *s, struct text *t)
@@ -498,21 +519,23 @@ void status_format_leak_guard(const struct status *s, struct text *t)
 		add_age(&when, s, s->sealed_ms);
 	}
 	if (s->leak_guard == STATUS_LEAK_GUARD_WHOLE)
-		text_add(t, "never in clear between pods of two nodes%s; %llu packet%s held back",
-			 since, (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
+		text_add(
+			t,
+			"enforced for pod traffic between nodes%s; %llu unencrypted packet%s dropped",
+			since, (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
 	else if (s->leak_guard == STATUS_LEAK_GUARD_LATER)
-		text_add(t,
-			 "NOT GUARDED YET: packets to %zu peer(s) leave in clear, and clear ones "
-			 "come in until %s is gone",
-			 s->change.n_by_old, s->change.from);
+		text_add(
+			t,
+			"NOT ENFORCED YET: packets to %zu peer(s) leave unencrypted, and unencrypted ones are accepted until %s is removed",
+			s->change.n_by_old, s->change.from);
 	else if (s->leak_guard == STATUS_LEAK_GUARD_ROUTE)
-		text_add(t,
-			 "NOT GUARDED: this kernel has no nf_tables, so clear packets come in, and "
-			 "a stray route lets them out");
+		text_add(
+			t,
+			"NOT ENFORCED: this kernel has no nf_tables, so unencrypted packets are accepted, and a stray route lets them out");
 	else
-		text_add(t,
-			 "NOT GUARDED YET: the route and the rules against clear packets are not "
-			 "all in place");
+		text_add(
+			t,
+			"NOT ENFORCED YET: the route and the rules that drop unencrypted packets are not all in place");
 }
 
 /* Rules can outlive their program, so this does not say that it runs. */
@@ -577,18 +600,18 @@ void status_format_fast(const struct fast_status *f, struct text *t)
 		text_add(t, "OFF: %s\n", f->problem);
 		return;
 	}
-	text_add(t, "on; %zu fast flow%s now, %llu fast packets so far, %zu link%s\n", f->n_flows,
-		 f->n_flows == 1 ? "" : "s", (unsigned long long)f->n_packets, f->n_links,
-		 f->n_links == 1 ? "" : "s");
+	text_add(t, "on; %zu fast flow%s now, %llu fast packets so far, %zu interface%s\n",
+		 f->n_flows, f->n_flows == 1 ? "" : "s", (unsigned long long)f->n_packets,
+		 f->n_links, f->n_links == 1 ? "" : "s");
 	if (f->problem[0])
 		text_add(t, "slower between nodes: %s\n", f->problem);
 	for (size_t i = 0; i < f->n_shown; i++)
-		text_add(t, "%s is left alone: %s\n", TEXT_ESCAPED(f->shown[i].name),
+		text_add(t, "%s is not accelerated: %s\n", TEXT_ESCAPED(f->shown[i].name),
 			 fast_alone_texts[f->shown[i].why]);
 	for (size_t i = 0; i < FAST_ALONE__COUNT; i++)
 		n_alone += f->n_alone[i];
 	if (n_alone > f->n_shown)
-		text_add(t, "%zu more are left alone\n", n_alone - f->n_shown);
+		text_add(t, "%zu more are not accelerated\n", n_alone - f->n_shown);
 }
 
 static void add_repairs(struct text *t, const struct status *s)

@@ -34,13 +34,13 @@ want_exit 'who may not change the network' 1 on a setpriv --reuid=65534 --regid=
 want_match 'hears how' 'agent.cannot_start .*Operation not permitted. .* Try: sudo loden agent"$' "$out"
 
 want_exit 'a stray word ends uninstall' 2 on a loden uninstall --lease yes --instance=other
-want_match 'it is named' '"yes" is no flag' "$out"
+want_match 'it is named' '"yes" is not a flag' "$out"
 quiet on a ip link show flannel.1 || fail 'and the network is gone'
 want_exit 'so does a misspelt variable' 2 on a env FLANNELD_INSTANC=other loden uninstall
 want_match 'it is named' 'did you mean FLANNELD_INSTANCE' "$out"
 quiet on a ip link show flannel.1 || fail 'and the network is gone'
 want_exit 'a stray word ends install-cni' 2 on a loden install-cni /opt/cni/bin --cni-conf-dir=/run/x
-want_match 'it is named' '"/opt/cni/bin" is no flag' "$out"
+want_match 'it is named' '"/opt/cni/bin" is not a flag' "$out"
 want_exit 'status answers for no other agent than the one that was meant' 2 on a loden status b --json
-want_match 'it is named' '"b" is no flag' "$out"
+want_match 'it is named' '"b" is not a flag' "$out"
 want_exit 'nor does plan' 2 on a loden plan now or never

@@ -25,7 +25,7 @@ want_eq 'the MAC in capital letters, with dashes' c6:d2:32:6f:8f:07 \
 want_eq 'the one with dots' c6:d2:32:6f:8f:08 \
 	"$(on a ip -j neigh show 10.244.8.0 dev flannel.0 | jq -r '.[0].lladdr')"
 want_match 'another backend is said, as flannel does' \
-	'1 node\(s\) have another BackendType than vxlan and are left out: 10.244.9.0/24' "$(on a loden status)"
+	'1 node\(s\) have a BackendType other than vxlan and get no route: 10.244.9.0/24' "$(on a loden status)"
 want_eq 'localhost is an address' 'HTTP/1.1 200 OK flanneld is running' "$(http /healthz 10126)"
 want_eq 'and no other' '' "$(http /healthz 10126 a 192.168.77.1 2>/dev/null || :)"
 agent_stop a

@@ -10,7 +10,7 @@ etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 etcd_peer 10.244.9.0/24 192.168.77.9 02:00:00:00:00:09
 node_add a
 env=/run/flannel/subnet.env
-says() { on a loden status | head -1 | grep -Eq "$1"; }
+says() { status_joined a | head -1 | grep -Eq "$1"; }
 
 # remedy: runs the command that the status recommends
 remedy() {

@@ -212,7 +212,7 @@ want_match 'the default route is there' 'default via fd77::fe' "$(on c ip -6 rou
 conf6='{"EnableIPv4":false,"EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
 etcd_conf "$conf6"
 wait_for 10 'c: IPv6 alone is refused, and how to have it is said' problem_is c \
-	'EnableIPv4: must be true, because leases in etcd need IPv4.*--kube-subnet-mgr.*the earlier one stays'
+	'EnableIPv4: must be true, because leases in etcd need IPv4.*--kube-subnet-mgr.*The previous configuration stays'
 want_eq 'c: what stands goes on' 'true true' "$(fact c '[.families[].works] | join(" ")')"
 etcd_conf "$conf"
 wait_for 10 'c: ready again' settled c

@@ -85,7 +85,7 @@ rm -r "$list" "$bin/flannel"
 on_bg a agent-a setpriv --bounding-set=-all,+net_admin --inh-caps=-all loden agent --etcd-endpoints="$ETCD_URL" \
 	--install-cni $flags
 names_owner() {
-	on a loden status | grep -q "no pod can start: CNI plugin flannel: .*Permission denied; $bin belongs to uid 996, mode 0755. Run: chown 0 $bin"
+	status_joined a | grep -q "no pod can start: CNI plugin flannel: .*Permission denied; $bin belongs to uid 996, mode 0755. Run: chown 0 $bin"
 }
 wait_for 10 'without the right to: the owner is named' names_owner
 wait_for 10 'all else stands' has_route a 10.244.9.0/24

@@ -85,7 +85,7 @@ limit=memory.limit_in_bytes
 if [ ! -e /sys/fs/cgroup/memory/memory.limit_in_bytes ]; then
 	group=/sys/fs/cgroup/loden-test-$$-$(date +%s) limit=memory.max
 	grep -qw memory /sys/fs/cgroup/cgroup.subtree_control 2>/dev/null || {
-		echo 'no memory cgroup to be had here: the rest is left out'
+		echo 'no memory cgroup to be had here: the rest gets no route'
 		exit 0
 	}
 fi

@@ -39,7 +39,7 @@ want_match 'the other node, and what fits' '^192\.168\.77\.2 .* yes +0\.[0-9]+ m
 on b nft 'add table netdev small; add chain netdev small in { type filter hook ingress device flannel.1 priority 0; }
 	add rule netdev small in meta length > 1300 drop'
 want_exit 'a narrow way' 0 on a loden nodes --all
-want_match 'the largest packet that arrives' '^192\.168\.77\.2 .* small only +0\.[0-9]+ ms +(129[6-9]|1300) +- +large packets get lost' "$out"
+want_match 'the largest packet that arrives' '^192\.168\.77\.2 .* small only +0\.[0-9]+ ms +(129[6-9]|1300) +- +large packets are lost' "$out"
 on b nft delete table netdev small
 want_eq 'for programs' '192.168.77.2 yes 1450' \
 	"$(on a loden nodes --json --all | jq -r '.nodes[] | select(.node == "192.168.77.2") | "\(.node) \(.answers) \(.mtu)"')"
@@ -64,16 +64,16 @@ on e ip link set flannel.1 up
 on f ip link set flannel.1 address 02:00:00:00:00:77
 
 # A packet that came just before may count for half a minute.
-overlay="the node answers, but not through the pods' network"
+overlay="the node answers pings, its pod network does not"
 wait_for 60 'a gets answers from nobody' says_no 5
 wait_for 35 'the port is filtered between the nodes' says 3 "$overlay"
 wait_for 35 'the node is off' says 4 'the node does not answer at all'
 wait_for 35 'another VNI' says 5 "$overlay"
 wait_for 35 'a stale MAC address' says 6 "$overlay"
-wait_for 30 'a firewall there' says 2 'its packets arrive here, ours do not arrive there'
-want_match 'the status says so, too' '^READY, BUT packets get lost on the way to 5 of 5 nodes' "$(on a loden status | head -n 1)"
+wait_for 30 'a firewall there' says 2 'its packets arrive here, but not the reverse'
+want_match 'the status says so, too' '^READY, BUT pod traffic to .*5 of 5 probed nodes' "$(on a loden status | head -n 1)"
 want_match 'with the table' '^192\.168\.77\.4 .* NO ' "$(on a loden status)"
-want_match 'and the first line of the doctor' '^FAULT: .*packets get lost .*agent-partly-ready' \
+want_match 'and the first line of the doctor' '^FAULT: .*pod traffic to .*agent-partly-ready' \
 	"$(on a loden doctor | head -n 1)"
 want_match 'the log names it' 'node.silent node=192.168.77.2 ' "$(agent_log a)"
 on b nft delete table ip cut
@@ -82,7 +82,7 @@ ip link set sw-d up
 agent_start e
 agent_start f
 wait_for 25 'a gets answers again' answer a
-want_match 'the problem is gone' '^READY      all is set up' "$(on a loden status)"
+want_match 'the problem is gone' '^READY      all routes and rules are in place' "$(on a loden status)"
 
 etcdctl_ put /coreos.com/network/subnets/10.244.250.0-24 '{"PublicIP":"192.168.77.9","BackendType":"vxlan",
 	"BackendData":{"VNI":7,"VtepMAC":"02:00:00:00:00:09"}}' >/dev/null
@@ -94,4 +94,4 @@ wait_for 5 'a node with another VNI is named' names_vni
 agent_stop a
 agent_start a --probe=false
 wait_for 10 'ready again' on a loden status
-want_match 'switched off' 'does not measure .*--probe=false' "$(on a loden nodes)"
+want_match 'switched off' 'does not probe .*--probe=false' "$(on a loden nodes)"

@@ -122,7 +122,7 @@ kill -CONT "$(pid_of agent-a)"
 follows 'gone already' <<END
 $(of4 5 101 01; of6 5 101; of4 2 112 22; of6 2 122; for i in 3 6; do of4 $i 10$i; of6 $i 10$i; done)
 END
-want_no_match 'nothing failed' 'op\.failed|not essential' "$(agent_log a)"
+want_no_match 'nothing failed' 'op\.failed|optional change' "$(agent_log a)"
 
 echo '--- a peer goes while the agent is down'
 agent_stop a

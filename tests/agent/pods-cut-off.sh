@@ -58,20 +58,20 @@ for i in $nodes; do
 done
 
 wait_for 60 'a healthy node forwards' is a 'false false'
-want_match 'its status says so' '^READY +all is set up' "$(on a loden status)"
+want_match 'its status says so' '^READY +all routes and rules are in place' "$(on a loden status)"
 wait_for 60 'only old connections pass' is b 'true true'
 wait_for 60 'iptables-legacy drops' is c 'true false'
 wait_for 60 'a routing rule takes the packets away' is d 'true false'
 wait_for 60 'the bridge drops' is e 'true true'
 wait_for 60 'only IPv6 is dropped' is f 'false true'
 want_match 'the first line names it' '^READY, BUT pods here are cut off from other nodes in IPv6: .* enter cni0' \
-	"$(on f loden status | head -n 1)"
-want_match 'doctor gets it without the advice to run doctor' '^agent/flaw pods here .* sends them elsewhere$' \
+	"$(status_joined f | head -n 1)"
+want_match 'doctor gets it without the advice to run doctor' '^agent/flaw pods here .* do not leave through [^ ]+$' \
 	"$(on f loden doctor --facts)"
 wait_for 60 'pods may only open connections' is l 'true true'
 wait_for 60 'what comes in is refused' is m 'true false'
-want_match 'the first line has the direction' 'cut off .* to them enter flannel.1, and do not leave by cni0' \
-	"$(on l loden status | head -n 1)"
+want_match 'the first line has the direction' 'cut off .* to them enter flannel.1, but do not leave through cni0' \
+	"$(status_joined l | head -n 1)"
 for i in l m; do want_match "$i: doctor has the cause" pods-not-forwarded "$(on $i loden doctor | head -n 1)"; done
 want_exit 'pods there open connections' 0 pings l1 a1
 want_exit 'and get none' 1 pings a1 l1

@@ -19,7 +19,7 @@ wait_for 30 'a proves the loss' problem_is all-nodes-lost
 agent_kill a
 agent_start a
 wait_for 15 'a is back' settled a
-want_match 'and still reports it' '^READY, BUT packets .*lost' "$(on a loden status)"
+want_match 'and still reports it' '^READY, BUT pod traffic to .* fail' "$(on a loden status)"
 on b nft delete table ip closed
 wait_for 20 'until probes get answers' problem_is null
 want_exit 'the next agent inherits nothing' 1 on a test -e /run/loden/packets-lost

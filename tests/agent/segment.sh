@@ -35,7 +35,7 @@ peer 1 100.64.0.1 fd64::1 host-gw
 agent_start a
 wait_for 15 'one peer that is left out: ready' on a loden status
 peer 2 100.64.1.2 fd64:1::2 host-gw
-wait_for 10 'two: not ready, and why' problem_is a 'all 2 other nodes are left out; .*not in the network segment of eth0'
+wait_for 10 'two: not ready, and why' problem_is a 'all 2 other nodes get no route.*not in the network segment of eth0'
 want_exit 'status fails' 1 on a loden status
 on a ip route add 100.64.0.0/10 dev eth0 table 100
 on a ip -6 route add fd64::/16 dev eth0 table 100

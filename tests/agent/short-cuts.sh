@@ -34,7 +34,7 @@ want_exit 'a pod of ours is not counted' 0 no_notes 'not isolated'
 on a ip link add old type veth peer name oldpod
 on a ip link set old master cni0 up
 plugin two ',"localTraffic":"bridged"'
-wait_for 5 'two others are' notes '2 port.s. of cni0 are not isolated, and br_netfilter is absent or off'
+wait_for 5 'two others are' notes '2 port.s. of cni0 are not isolated'
 want_exit 'the node is ready all the same' 0 on a loden status
 on a bridge link set dev old isolated on
 wait_for 5 'one is isolated' notes '1 port.s. of cni0 are not'

@@ -59,7 +59,7 @@ want_no_match 'no node is lost' '^note' "$out"
 etcd_peer 10.244.207.0/24 10.99.0.7 02:00:00:00:00:07
 wait_for 5 'a node behind a router comes' three_peers
 want_exit 'the plan' 1 on a loden plan --run-dir=/run/loden "$T/net-conf.json"
-want_match 'names it' '^note .*10\.244\.207\.0/24 at 10\.99\.0\.7 is left out: ' "$out"
+want_match 'names it' '^note .*10\.244\.207\.0/24 at 10\.99\.0\.7 gets no route: ' "$out"
 printf '\357\273\277{\r\n"Network": "10.244.0.0/16", "Backend": {"type": "VXLAN"}\r\n}' >"$T/dos.json"
 want_exit 'a file from Windows' 0 on a loden plan "$T/dos.json"
 want_exit 'standard input' 0 on a sh -c "loden plan - <'$T/dos.json'"

@@ -118,7 +118,7 @@ cp "$(command -v ip)" "$T/NetworkManager"
 mkfifo "$T/orders"
 (while sleep 1; do echo route flush proto 102; done) >"$T/orders" &
 on_bg a meddler "$T/NetworkManager" -force -batch "$T/orders"
-contested() { on a loden status | grep -E 'contested: route .* is changed again and again, last by pid [0-9]+ .NetworkManager.'; }
+contested() { on a loden status | grep -E 'contested: route .* is changed repeatedly, last by pid [0-9]+ .NetworkManager.'; }
 wait_for 20 'it is called contested, and he is named' contested
 repairs() { agent_log a | grep -c 'plan.repair' || :; }
 before=$(repairs)

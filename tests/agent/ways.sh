@@ -38,8 +38,8 @@ wait_for 10 'a is ready' on a loden status
 wait_for 25 'a has found the size that arrives at b' has a 1357
 wait_for 10 'b has found it for both ways' has b '1357
 1357'
-want_match 'nodes says why' '^192.168.77.2 .* yes .*packets larger than 1357 bytes get lost' "$(on a loden nodes)"
-want_match 'status, too' 'loses packets larger than 1357 bytes, so the route' "$(on a loden status)"
+want_match 'nodes says why' '^192.168.77.2 .* yes .*packets larger than 1357 bytes are lost' "$(on a loden nodes)"
+want_match 'status, too' 'drops packets larger than 1357 bytes, so Loden lowered' "$(on a loden status)"
 want_match 'the log, too' 'node.narrow node=192.168.77.2 subnet=.* mtu=1357' "$(agent_log a)"
 
 # Another agent keeps what this one has found, until it has measured that the link is mended.
@@ -63,13 +63,13 @@ want_exit 'TCP does not' 28 on a curl -sS -m 2 "http://$c:8000/"
 agent_start a
 wait_for 25 'a makes checksums itself' logged a 'checksums offloaded -> in software'
 wait_for 10 'TCP passes' on a curl -sS -m 1 -o /dev/null "http://$c:8000/"
-want_match 'status says why' 'so flannel.1 makes them: ethtool -K flannel.1 tx off' "$(on a loden status)"
+want_match 'status says why' 'off on flannel.1. That equals: ethtool -K flannel.1 tx off' "$(on a loden status)"
 
 # A change of the card is a reason to try it again. This one is as bad as before.
 on a ip link set eth0 mtu 1480
 wait_for 25 'a tries the card again' logged a 'checksums in software -> offloaded'
 wait_for 10 'TCP passes' on a curl -sS -m 1 -o /dev/null "http://$c:8000/"
-want_match 'without the card' 'so flannel.1 makes them' "$(on a loden status)"
+want_match 'without the card' 'off on flannel.1. That equals' "$(on a loden status)"
 kill $card
 nft delete table netdev card
 # Two tries within seconds would use up the six answers that a kernel gives at once.
@@ -93,6 +93,6 @@ nft "add table netdev card; add chain netdev card in { type filter hook ingress 
 	add rule netdev card in ip daddr $c drop"
 python3 "$ROOT/tests/netns/careless_card.py" sw-a sw-c "$c" &
 names_the_command() {
-	on a loden status | head -n 1 | grep -q '^READY, BUT .*damages checksums.* ethtool -K eth0 tx off'
+	status_joined a | grep -q '^READY, BUT .*NIC corrupts checksums.* ethtool -K eth0 tx off'
 }
 wait_for 40 'a names the command' names_the_command

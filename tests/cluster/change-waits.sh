@@ -6,7 +6,7 @@
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4
 
-says() { on "$1" loden status | grep -E -- "$2"; }
+says() { status_joined "$1" | grep -E -- "$2"; }
 both_lead() { leads a b1 "$1" && leads b a1 "$1"; }
 
 # wall HOOK RULES NODE…: replaces their firewall
@@ -71,8 +71,8 @@ for n in a b; do wait_for 10 "$n has the port" on $n sh -c 'ip -d link show flan
 
 echo '--- the old path is broken in both directions'
 wall input 'udp dport 4789 drop' a b
-wait_for 90 'the status says so' says a 'packets get lost'
+wait_for 90 'the status says so' has_condition a '.*-nodes-lost'
 change_conf vxlan '"VNI":2'
 wait_for 20 'receipts move both' both_lead flannel.2
 all_ping 'afterwards' a1 b1
-wait_for 6 'the status follows at once' on a sh -c '! loden status | grep "packets get lost"'
+wait_for 6 'the status follows at once' on a sh -c '! loden status | grep "pod traffic to .* fails"'

@@ -47,13 +47,13 @@ change_conf host-gw
 wait_for 10 'a moves b' leads a b1 eth0
 wait_for 10 'b moves a' leads b a1 eth0
 want_match 'the status shows the progress' \
-	'^change +from vxlan to host-gw, .*; 1 peer\(s\) by host-gw, 1 by vxlan; it waits for 2' "$(on a loden status)"
-want_match 'and names who is waited for' 'waits for 192.168.77.3: no answer has come by host-gw' "$(on a loden status)"
+	'^change +from vxlan to host-gw, .*; 1 peer\(s\) on host-gw, 1 on vxlan; waiting for 2' "$(on a loden status)"
+want_match 'and names who is waited for' 'waits for 192.168.77.3: no reply over host-gw' "$(on a loden status)"
 want_exit 'all nodes answer' 0 on a loden nodes --all
 want_exit 'why finds the way' 0 on a loden why "$(ip_of a1 4)" "$(ip_of b1 4)"
 want_no_match 'doctor finds no fault' '^(BROKEN|FAULT)' "$(on a loden doctor || :)"
 on c nft insert rule inet cloud c meta length '<' 1400 accept
-wait_for 30 'a smaller MTU is told from a closed way' noted a '192.168.77.3: small packets get there by host-gw, but those of 1500'
+wait_for 30 'a smaller MTU is told from a closed way' noted a '192.168.77.3: the path MTU is too small. Over host-gw, packets of 1500'
 on c nft delete table inet cloud
 for i in a b c; do wait_for 60 "$i has changed" has_changed $i host-gw; done
 flows_ended 'to host-gw' 0
@@ -85,8 +85,8 @@ obstacles=$(on a loden plan "$T/next" || :)
 on a nft delete table inet own
 want_match 'plan names a rule that closes the new port' '^FIRST .*UDP port 8472 +\[vxlan-port-closed\]' "$obstacles"
 want_match 'and one that does not forward from the new link' '^FIRST .*\[pods-not-forwarded\]' "$obstacles"
-want_match 'plan names the new link' '^change +packets of pods will pass flannel.1, not eth0' "$plan"
-want_no_match 'and leaves no peer out' 'left out' "$plan"
+want_match 'plan names the new link' '^change +pod traffic will use flannel.1, not eth0' "$plan"
+want_no_match 'and leaves no peer out' 'no route' "$plan"
 flows_start a1 b1 1
 change_conf vxlan
 for i in a b c; do wait_for 40 "$i has changed" has_changed $i vxlan; done

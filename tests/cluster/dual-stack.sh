@@ -57,7 +57,7 @@ want_eq 'and so does the measurement of all' '192.168.77.2 1450 192.168.77.3 145
 on b nft 'add table ip6 cut; add chain ip6 cut in { type filter hook prerouting priority -350; }
 	add rule ip6 cut in udp dport 8472 drop'
 wait_for 40 'IPv6 to b gets lost' ways_are '192.168.77.2 192.168.77.3 fd77::3/fd77::2'
-want_match 'the status says so' '^READY, BUT packets get lost on the way to 1 of 2 .* in IPv6: fd77::2' "$(on a loden status | head -n 1)"
+want_match 'the status says so' '^READY, BUT IPv6 pod traffic to node fd77::2 fails .1 of 2 ' "$(on a loden status | head -n 1)"
 on b nft delete table ip6 cut
 wait_for 40 'all arrives again' ways_are '192.168.77.2 192.168.77.3 fd77::2 fd77::3/'
 

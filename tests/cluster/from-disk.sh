@@ -22,7 +22,7 @@ status_of() {
 
 # says REGEX: whether `loden status` has such a line, ready or not
 says() {
-	on "$1" loden status || :
+	status_joined "$1" || :
 }
 
 # tells REGEX, shows JQ: whether a's status matches; `tells` also works before the agent is ready

@@ -63,7 +63,7 @@ want_eq 'both are counted' 2 "$(fact l .repairs)"
 echo '--- a node behind a router'
 etcdctl_ put /coreos.com/network/subnets/10.244.99.0-24 \
 	'{"PublicIP":"10.9.9.9","PublicIPv6":null,"BackendType":"host-gw"}' >/dev/null
-wait_for 10 'it is named, with what to do' noted l 'peer 10\.244\.99\.0/24 at 10\.9\.9\.9 is left out: it is not in the network segment of eth0'
+wait_for 10 'it is named, with what to do' noted l 'peer 10\.244\.99\.0/24 at 10\.9\.9\.9 gets no route: it is not in the network segment of eth0'
 want_eq 'the others work' true "$(fact l .ready)"
 etcdctl_ del /coreos.com/network/subnets/10.244.99.0-24 >/dev/null
 

@@ -36,7 +36,7 @@ kernel_of() {
 }
 
 names() { # NODE REGEX
-	on "$1" loden status | grep -Eq -- "$2"
+	status_joined "$1" | grep -Eq -- "$2"
 }
 
 names_no() {
@@ -54,30 +54,30 @@ while IFS='|' read -r what subnet ip mac says; do
 	etcdctl_ del "/coreos.com/network/subnets/$(echo "$subnet" | tr / -)" >/dev/null
 	wait_for 5 "$what: forgotten" names_no a "$says"
 done <<END
-zero MAC|$free.0/24|192.168.77.50|00:00:00:00:00:00|peer $free.0/24 at 192.168.77.50 is left out: VtepMAC: not the MAC of one station
-multicast MAC|$free.0/24|192.168.77.50|01:00:5e:00:00:01|peer $free.0/24 at 192.168.77.50 is left out: VtepMAC
-broadcast MAC|$free.0/24|192.168.77.50|ff:ff:ff:ff:ff:ff|peer $free.0/24 at 192.168.77.50 is left out: VtepMAC
-the MAC of this node|$free.0/24|192.168.77.50|$mac_a|left out: its VtepMAC is this node's
-the MAC of another|$free.0/24|192.168.77.50|$mac_b|left out: its VtepMAC is also that of $subnet_b.0/24 at 192.168.77.2
-multicast address|$free.0/24|239.1.2.3|02:00:00:00:00:50|peer $free.0/24 at 239.1.2.3 is left out: PublicIP: not the IPv4 address of a node
-broadcast address|$free.0/24|255.255.255.255|02:00:00:00:00:50|left out: PublicIP: not the IPv4 address of a node
-loopback|$free.0/24|127.0.0.1|02:00:00:00:00:50|left out: PublicIP: not the IPv4 address of a node
-link-local address|$free.0/24|169.254.3.4|02:00:00:00:00:50|left out: PublicIP: not the IPv4 address of a node
-no address|$free.0/24|0.0.0.0|02:00:00:00:00:50|left out: PublicIP: not the IPv4 address of a node
+zero MAC|$free.0/24|192.168.77.50|00:00:00:00:00:00|peer $free.0/24 at 192.168.77.50 gets no route: VtepMAC: not a unicast MAC address
+multicast MAC|$free.0/24|192.168.77.50|01:00:5e:00:00:01|peer $free.0/24 at 192.168.77.50 gets no route: VtepMAC
+broadcast MAC|$free.0/24|192.168.77.50|ff:ff:ff:ff:ff:ff|peer $free.0/24 at 192.168.77.50 gets no route: VtepMAC
+the MAC of this node|$free.0/24|192.168.77.50|$mac_a|no route: its VtepMAC is this node's
+the MAC of another|$free.0/24|192.168.77.50|$mac_b|no route: its VtepMAC is also that of $subnet_b.0/24 at 192.168.77.2
+multicast address|$free.0/24|239.1.2.3|02:00:00:00:00:50|peer $free.0/24 at 239.1.2.3 gets no route: PublicIP: not the IPv4 address of a node
+broadcast address|$free.0/24|255.255.255.255|02:00:00:00:00:50|no route: PublicIP: not the IPv4 address of a node
+loopback|$free.0/24|127.0.0.1|02:00:00:00:00:50|no route: PublicIP: not the IPv4 address of a node
+link-local address|$free.0/24|169.254.3.4|02:00:00:00:00:50|no route: PublicIP: not the IPv4 address of a node
+no address|$free.0/24|0.0.0.0|02:00:00:00:00:50|no route: PublicIP: not the IPv4 address of a node
 the address of this node|$free.0/24|192.168.77.1|02:00:00:00:00:50|1 other lease.* this node's public address 192.168.77.1
-the address of a pod of this node|$free.0/24|$subnet_a.9|02:00:00:00:00:50|left out: its PublicIP lies in this node's subnet $subnet_a.0/24
-the address of another's pod|$free.0/24|$subnet_b.9|02:00:00:00:00:50|left out: its PublicIP lies in $subnet_b.0/24 at 192.168.77.2
-an address in its own subnet|$free.0/24|$free.9|02:00:00:00:00:50|left out: PublicIP: inside the lease's own subnet
-a part of this node's subnet|$subnet_a.128/25|192.168.77.50|02:00:00:00:00:50|left out: its subnet overlaps this node's $subnet_a.0/24
-a part of another's subnet|$subnet_b.0/25|192.168.77.50|02:00:00:00:00:50|left out: its subnet overlaps $subnet_b.0/24 at 192.168.77.2
-half of Network, a node in it|10.244.$half.0/17|192.168.77.50|02:00:00:00:00:50|peer 10.244.$half.0/17 at 192.168.77.50 is left out: its subnet overlaps
-all of Network|10.244.0.0/16|192.168.77.50|02:00:00:00:00:50|left out: subnet: takes all of Network
-outside of Network|10.99.1.0/24|192.168.77.50|02:00:00:00:00:50|left out: subnet: outside Network 10.244.0.0/16
-everything|0.0.0.0/0|192.168.77.50|02:00:00:00:00:50|left out: subnet: outside Network
-the network of the nodes|192.168.77.0/24|192.168.77.50|02:00:00:00:00:50|left out: subnet: outside Network
+the address of a pod of this node|$free.0/24|$subnet_a.9|02:00:00:00:00:50|no route: its PublicIP lies in this node's subnet $subnet_a.0/24
+the address of another's pod|$free.0/24|$subnet_b.9|02:00:00:00:00:50|no route: its PublicIP lies in $subnet_b.0/24 at 192.168.77.2
+an address in its own subnet|$free.0/24|$free.9|02:00:00:00:00:50|no route: PublicIP: inside the lease's own subnet
+a part of this node's subnet|$subnet_a.128/25|192.168.77.50|02:00:00:00:00:50|no route: its subnet overlaps this node's $subnet_a.0/24
+a part of another's subnet|$subnet_b.0/25|192.168.77.50|02:00:00:00:00:50|no route: its subnet overlaps $subnet_b.0/24 at 192.168.77.2
+half of Network, a node in it|10.244.$half.0/17|192.168.77.50|02:00:00:00:00:50|peer 10.244.$half.0/17 at 192.168.77.50 gets no route: its subnet overlaps
+all of Network|10.244.0.0/16|192.168.77.50|02:00:00:00:00:50|no route: subnet: takes all of Network
+outside of Network|10.99.1.0/24|192.168.77.50|02:00:00:00:00:50|no route: subnet: outside Network 10.244.0.0/16
+everything|0.0.0.0/0|192.168.77.50|02:00:00:00:00:50|no route: subnet: outside Network
+the network of the nodes|192.168.77.0/24|192.168.77.50|02:00:00:00:00:50|no route: subnet: outside Network
 END
 
-wait_for 5 'nothing is left to say' on a sh -c '! loden status | grep -q "left out"'
+wait_for 5 'nothing is left to say' on a sh -c '! loden status | grep -q "no route"'
 want_exit 'ready all the while' 0 on a loden status
 ping_ended 'all the while' a1
 for n in a b; do wait_for 10 "$n: the kernel equals the plan" on "$n" loden plan; done

@@ -30,15 +30,15 @@ etcd_start
 etcd_conf '{"Network":"10.244.0.0/16","EnableNFTables":true,"Backend":{"Type":"vxlan"}}'
 for n in a b c; do machine $n "$(printf '%d' "'$n")"; done
 shared='another machine has the same address 10.0.2.15 and'
-remedy='give each machine its own address, with --iface or --public-ip'
+remedy='Give each machine its own address, with --iface or --public-ip'
 
 agent_start a
 wait_for 10 'a is ready' settled a
 subnet=$(fact a .lease.subnet)
 agent_start b
-wait_for 10 'b comes later, and is not ready: it says why' problem_is b "$shared has taken this node's lease $subnet: $remedy"
+wait_for 10 'b comes later, and is not ready: it says why' problem_is b "$shared has taken this node's lease $subnet. $remedy"
 want_exit 'a stays ready' 0 on a loden status
-want_match 'and says it, too' "$shared has written to this node's lease $subnet: $remedy" "$out"
+want_match 'and says it, too' "$shared has written to this node's lease $subnet. $remedy" "$out"
 revision=$(etcdctl_ get /coreos.com/network/config -w json | jq .header.revision)
 sleep 5
 want_eq 'there is no duel' "$revision" "$(etcdctl_ get /coreos.com/network/config -w json | jq .header.revision)"
@@ -54,7 +54,7 @@ agent_stop b
 
 echo '--- flanneld comes: it does not know, but we do'
 flanneld_start c
-wait_for 20 'a says it' notes_match a "$shared has written to this node's lease $subnet: $remedy .last 0 min ago"
+wait_for 20 'a says it' notes_match a "$shared has written to this node's lease $subnet. $remedy .last 0 min ago"
 wait_for 10 'a is ready' settled a
 flanneld_stop c KILL
 agent_stop a

@@ -22,7 +22,7 @@ no_rules() {
 }
 
 says() { # NODE REGEX
-	on "$1" loden status | grep -Eq -- "$2"
+	status_joined "$1" | grep -Eq -- "$2"
 }
 
 repairs() {
@@ -68,7 +68,7 @@ nat_start a1
 ping_start a1 p1
 flanneld_stop a KILL
 wait_for 10 'it was killed: what it left is taken over' no_rules a
-wait_for 5 'the status is silent about it' on a sh -c '! loden status | grep -q "keeps this"'
+wait_for 5 'the status is silent about it' on a sh -c '! loden status | grep -q "also runs on this"'
 ping_ended 'with its end' a1
 nat_ended 'with its end' a1 192.168.77.1
 

@@ -29,7 +29,7 @@ users() {
 }
 
 status_matches() {
-	on "${2:-a}" loden status >"$T/status.now" || :
+	status_joined "${2:-a}" >"$T/status.now" || :
 	cat "$T/status.now" >>"$T/statuses.log"
 	on "${2:-a}" loden status --json >>"$T/statuses.log" || :
 	tr '\n' ' ' <"$T/status.now"

@@ -97,7 +97,7 @@ refused() {
 }
 
 status_matches() {
-	on a loden status || :
+	status_joined a || :
 	on a loden status | tr '\n' ' ' | grep -Eq -- "$1"
 }
 

@@ -83,11 +83,11 @@ on a iptables-nft -A ADMIN -s 10.1.0.0/16 -j FLANNEL-FWD
 agent_start a --ip-masq
 wait_for 10 'ready, though a chain cannot go' settled a
 want_eq 'that one stays, the other goes' FLANNEL-FWD "$(flannel_left)"
-want_match 'the status says why' 'not essential: fw_chain.del ip filter FLANNEL-FWD.*busy' "$(on a loden status)"
+want_match 'the status says why' 'optional change: fw_chain.del ip filter FLANNEL-FWD.*busy' "$(on a loden status)"
 want_match 'its jump from FORWARD stays with it' 'A FORWARD .*FLANNEL-FWD' "$(rules)"
 on a iptables-nft -F ADMIN
 wait_for 20 'once nobody jumps there any more, it goes' left_is ''
-wait_for 5 'nothing to say any more' on a sh -c '! loden status | grep -q "not essential"'
+wait_for 5 'nothing to say any more' on a sh -c '! loden status | grep -q "optional change"'
 
 # --- nothing of ours in its place ------------------------------------------------------------------
 
@@ -97,7 +97,7 @@ agent_start a
 wait_for 10 'without --ip-masq: ready' settled a
 want_eq 'accepts go, masquerade stays' FLANNEL-POSTRTG "$(flannel_left)"
 notes=$(on a loden status | grep 'earlier flanneld')
-want_match 'and is named' 'chain nat FLANNEL-POSTRTG of an earlier flanneld is still in force, and without --ip-masq' \
+want_match 'and is named' 'chain nat FLANNEL-POSTRTG of an earlier flanneld is still in force. Without --ip-masq' \
 	"$notes"
 printf '%s\n' "$notes" | sed 's/.* run: //' >"$T/commands"
 want_exit 'with commands that remove it' 0 on a sh -e "$T/commands"

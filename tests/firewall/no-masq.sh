@@ -22,7 +22,7 @@ seen_as() { # SOURCE DESTINATION
 	[ "$(in_pod a1 "$PROBE" ask "$2" 7)" = "$1" ]
 }
 flag() { # that the status prints
-	fact a '.notes[]' | sed -n 's/.* nat of .* \(--no-masq=[^ ]*[^ ,]\).*/\1/p'
+	fact a '.notes[]' | sed -n 's/.* NAT rule of .* \(--no-masq=[^ ]*[^ ,]\).*/\1/p'
 }
 flag_is() {
 	[ "$(flag)" = "$1" ]

@@ -81,7 +81,7 @@ want_eq "nothing of a stranger's comes out of the tunnel" "$seen" "$(frames)"
 want_eq 'it is counted' 3 "$(counted)"
 on a nft add table ip nobody # this change makes the agent look at once, and not within 30 s
 told() {
-	on a loden status | grep -q '3 packets to the overlay came from addresses that no node publishes'
+	on a loden status | grep -q '3 overlay packets from unknown source addresses'
 }
 wait_for 40 'and told' told
 want_exit 'a peer still gets through' 0 on b ping -qnc 2 -i 0.2 -W 10 "$(gateway a)"

@@ -30,15 +30,15 @@ echo '--- to wireguard; its ports are closed at first'
 nft 'table bridge cloud { chain c { type filter hook forward priority -200; udp dport { 51820, 51821 } drop; }; }'
 flows_start a1 b1 1
 change_conf wireguard '"PSK":"c2hhcmVkIGJ5IGFsbCBub2RlcyBvZiB0aGlzIHRlc3Q="'
-wait_for 30 'the status names the peer and the ports' noted a 'waits for 192.168.77.2: no answer has come by wireguard.* UDP ports 51820 and 51821'
-want_match 'and says that packets are in clear' '^encryption NOT GUARDED YET: packets to 1 peer' "$(on a loden status)"
+wait_for 30 'the status names the peer and the ports' noted a 'waits for 192.168.77.2: no reply over wireguard.* UDP ports 51820 and 51821'
+want_match 'and says that packets are in clear' '^encryption NOT ENFORCED YET: packets to 1 peer' "$(on a loden status)"
 want_exit 'they take the old way' 0 leads a b1 flannel.1 flannel-v6.1
 want_eq 'only root reads the saved PSK' 600 "$(on a stat -c %a /var/lib/loden/peers)"
 nft delete table bridge cloud
 to wireguard
 flows_ended 'to wireguard' 2
 want_eq 'only its links are left' 'flannel-wg flannel-wg-v6' "$(overlays a)"
-want_match 'the status says since when' '^encryption never in clear between pods of two nodes, since ' "$(on a loden status)"
+want_match 'the status says since when' '^encryption enforced for pod traffic between nodes, since ' "$(on a loden status)"
 want_eq 'no packet was held back' 0 "$(fact a .never_in_clear.held_back)"
 
 echo '--- to host-gw'
@@ -53,7 +53,7 @@ no_snat() { ! on a nft list chain ip loden carry; }
 wait_for 40 'new connections have that address again' no_snat
 flow doomed a "$STEADY" tcp "$(ip_of b1 4)" 9
 echo '{"Network":"10.244.0.0/16","Backend":{"Type":"wireguard"}}' >"$T/next"
-want_match 'plan counts it' '^change +[1-9] connection\(s\) to pods of other nodes have this node.s own address' \
+want_match 'plan counts it' '^change +[1-9] connection\(s\) to pods of other nodes use this node.s own address' \
 	"$(on a loden plan "$T/next" || :)"
 stop flow-doomed
 

@@ -55,7 +55,7 @@ want_exit 'nor through its own node' 1 in_pod b1 ping -qnc 1 -W 0.3 "$a1"
 in_pod a1 ip link del pipe
 in_pod b1 ip link del pipe
 says() { on "$1" loden status | grep "$2"; }
-wait_for 10 'the status names the stranger' says b '7 packets to the overlay came from addresses that no node'
+wait_for 10 'the status names the stranger' says b '7 overlay packets from unknown source addresses'
 wait_for 10 'and the pod' says a 'Pods sent 2 packets'
 all_ping 'pods reach each other' a1 b1
 

@@ -14,7 +14,7 @@ lacking() {
 }
 
 says() {
-	on a loden status | grep -E "$1"
+	status_joined a | grep -E "$1"
 }
 
 [ "$(uname -m)" = x86_64 ] || {
@@ -30,7 +30,7 @@ done
 
 lacking nftables wireguard
 wait_for 10 'without nf_tables the node is ready' settled a
-want_exit 'but the status warns' 0 says '^encryption NOT GUARDED: this kernel has no nf_tables'
+want_exit 'but the status warns' 0 says '^encryption NOT ENFORCED: this kernel has no nf_tables'
 quiet etcdctl_ put /coreos.com/network/subnets/10.244.222.0-24 '{"PublicIP":"192.168.77.2","BackendType":"wireguard"}'
 wait_for 10 'a leased subnet gets a route' on a sh -c 'ip route | grep "unreachable 10.244.222.0/24"'
 

@@ -51,7 +51,7 @@ want_exit 'why on the other node' 1 on b loden why "$b1" "$a1"
 want_match 'no handshake, and the port' '^BROKEN: no handshake with node 192.168.77.1.*drops UDP port 51820' "$out"
 out=$(on a loden doctor || :)
 want_match 'doctor names the rule' 'inet/wall/in: drops port 51820 .* handle [0-9]+' "$out"
-want_match 'and says no handshake' 'so also WireGuard has no handshake with 192.168.77.2' "$out"
+want_match 'and says no handshake' 'causes +WireGuard has no handshake with 192.168.77.2' "$out"
 unanswered() { finding no-handshake b | grep 'unanswered at 192.168.77.1'; }
 wait_for 10 'so does doctor on the other node' unanswered
 cure vxlan-port-closed
@@ -75,7 +75,7 @@ want_match 'needs it' '^BROKEN: .* only through masquerade' "$out"
 want_exit "why: from the node's address to a pod" 1 on a loden why 192.168.77.1 "$b1"
 want_match 'needs it, too' '^BROKEN: .* only through masquerade' "$out"
 on b nft 'add chain ip loden_seal more' # the agent looks now
-is_named() { on b loden status | grep 'came in without encryption.*--ip-masq'; }
+is_named() { on b loden status | grep 'unencrypted packets from.*--ip-masq'; }
 wait_for 10 'the other node names the packets' is_named
 agent_stop a
 agent_start a --ip-masq --probe=false

@@ -33,7 +33,7 @@ agent_kill c
 on a wg set flannel-wg peer "$(key_of c)" endpoint 192.168.77.3:9
 want_exit 'a looks for c in a wrong place' 1 in_pod a1 ping -qnc 1 -w 2 "$(cat "$T/c1.ip")"
 want_exit 'and then where its lease says' 0 in_pod a1 ping -qnc 1 -w 60 "$(cat "$T/c1.ip")"
-want_match 'the agent has done that' 'made anew: it does not answer' "$(agent_log a)"
+want_match 'the agent has done that' 'recreated: it does not answer' "$(agent_log a)"
 
 wait_for 60 'b is heard again' pings b1 a1
-want_match 'the agent has done that, too' 'made anew: it is idle' "$(agent_log a)"
+want_match 'the agent has done that, too' 'recreated: it is idle' "$(agent_log a)"

@@ -154,7 +154,7 @@ want_exit 'bundle' 0 kubectl loden bundle
 want_eq 'has both hosts, and both logs' '2 2' \
 	"$(echo "$out" | grep -c '^==== loden doctor --facts') $(echo "$out" | grep -c '^==== the log of the agent$')"
 want_no_match 'no token' 'eyJhbGci' "$out"
-wait_for 120 'status, by name' status_has 'packets get lost.* b \(192.168.77.2\)'
+wait_for 120 'status, by name' status_has 'pod traffic to node b \(192.168.77.2\)'
 want_exit 'and prints the command that does' 0 eval "$remedy"
 want_exit 'why' 0 kubectl loden why client/client web/web:8080
 

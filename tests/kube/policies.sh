@@ -138,7 +138,7 @@ no_tables() { # NODE
 }
 
 status_has() { # NODE REGEX
-	on "$1" loden status | grep -E -- "$2"
+	status_joined "$1" | grep -E -- "$2"
 }
 
 # memory_group MIB: makes a cgroup with this limit. Call it before any node exists.

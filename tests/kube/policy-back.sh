@@ -164,4 +164,4 @@ want_exit 'on the way back they go' 0 no_tables a
 want_exit 'with their routes' 0 witnesses 0
 want_exit 'and no pod waits' 0 nothing_waits
 reaches 'old pods are open' b1 a6:80
-want_match 'the history has it' 'rules of NetworkPolicies were removed: the DaemonSet goes back' "$(on a loden history)"
+want_match 'the history has it' 'rules were removed: the DaemonSet goes back' "$(on a loden history)"

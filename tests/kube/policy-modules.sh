@@ -9,7 +9,7 @@ start_without() { # NODE PART
 		--net-config-path="$T/net-conf.json" --kubeconfig-file="$KUBE_CONF/flannel.conf"
 }
 first_line() { # NODE REGEX
-	on "$1" loden status | head -n 1 | tee /dev/stderr | grep -Eq "$2"
+	status_joined "$1" | head -n 1 | tee /dev/stderr | grep -Eq "$2"
 }
 
 policy_cluster
@@ -26,7 +26,7 @@ reaches 'and are isolated at their own addresses' a2 '' a1:80
 wait_for 5 'enforcement is reported as incomplete' first_line a '^READY, BUT.* is incomplete: .*link-local'
 want_exit 'doctor finds a fault' 3 on a loden doctor
 want_match 'and names the kernel option' CONFIG_NF_TABLES_BRIDGE "$out"
-want_no_match 'it does not call the table optional' 'not essential' "$out"
+want_no_match 'it does not call the table optional' 'optional change' "$out"
 wait_for 20 'a missing nft_fib is named' first_line b '^NOT READY.*NOT enforced.*no module nft_fib'
 
 policy_mode audit

@@ -22,7 +22,7 @@ wait_for 20 'a is ready' settled a
 namespace shop ''
 pod shop a1 '"app":"db"'
 pod shop a2 '"app":"web"'
-want_exit 'without policies it has no flows' 1 page_has a 127.0.0.1 'Who talks'
+want_exit 'without policies it has no flows' 1 page_has a 127.0.0.1 'Pod connections'
 policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{}]}'
 wait_for 5 'a policy is in force' in_force a 1
 for port in '' :80 :53/udp; do on a loden why "$(cat "$T/a2.ip")" "$(cat "$T/a1.ip")$port" >"$T/why" || :; done
@@ -48,7 +48,7 @@ want_eq 'nodes have names' 'node/c shop/a1, shop/a2 node/a' \
 	"$(on a loden flows | awk '/node\// { printf "%s%s %s", n++ ? ", " : "", $1, $2 }')"
 wait_for 5 'on the page, too' page_has a 127.0.0.1 '<td>node/c</td><td>shop/a1</td>'
 wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policies</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
-want_no_match 'and no name' 'shop|10\.244|Who talks' "$(cat "$T/page")"
+want_no_match 'and no name' 'shop|10\.244|Pod connections' "$(cat "$T/page")"
 
 in_pod a2 /usr/bin/python3 -c 'import socket
 for port in range(1, 3000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", ("192.168.77.3", port))'
@@ -65,7 +65,7 @@ wait_for 5 'the policy is in force' in_force a 2
 in_pod a1 "$TALK" send 10.244.1.99 192.168.77.3 7009u
 wait_for 5 'a false source is counted' counts address 1
 want_match 'the history names its pod' \
-	'rules for NetworkPolicies dropped shop/a1 to node/c 7009/udp: its source 10.244.1.99 .*loden-router' "$(on a loden history)"
+	'NetworkPolicy rules dropped shop/a1 to node/c 7009/udp: its source 10.244.1.99 .*loden-router' "$(on a loden history)"
 before=$(logged)
 in_pod a2 /usr/bin/python3 -c 'import socket
 for i in range(1000): socket.socket(type=socket.SOCK_DGRAM).sendto(b"?", (f"192.168.77.{100 + i % 100}", 5000 + i))'

@@ -100,7 +100,7 @@ for to in "$(ip_of a1):7001" "[$(cat "$T/b1.ip6")]:7002" 192.168.77.1:7003 192.1
 	case $predicted in *"${to##*:}"*) verdict=deny ;; *) verdict=allow ;; esac
 	want_match "so does why for $to" "^NetworkPolicies $verdict" "$(on a loden why home/a2 "$to" 2>&1)"
 done
-want_eq 'doctor names the pod that is not exempt' 'Pod home/a3 sends or gets packets with an address that is not its own' \
+want_eq 'doctor names the pod that is not exempt' 'Pod home/a3 sends or receives packets with an address that is not its own' \
 	"$(on a loden doctor --json | jq -r '.findings[] | select(.id == "policy-foreign-address").cause')"
 wait_for 5 'the audit drops nothing' stalled_are ''
 

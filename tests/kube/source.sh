@@ -173,7 +173,7 @@ gone() {
 }
 wait_for 20 'a: the route to d is gone' gone a 10.244.4.0/24
 
-echo '--- two Nodes with one podCIDR: one is left out, by name; it stands in when the other goes'
+echo '--- two Nodes with one podCIDR: one gets no route, by name; it stands in when the other goes'
 for n in e:6 f:7; do
 	[ $n = e:6 ] || sleep 1.1 # creation times have a resolution of one second
 	kube_node_add "${n%:*}" 10.244.6.0/24
@@ -181,7 +181,7 @@ for n in e:6 f:7; do
 		"{\"metadata\":{\"annotations\":{\"$PREFIX/kube-subnet-manager\":\"true\",\"$PREFIX/backend-type\":\"vxlan\",\"$PREFIX/public-ip\":\"192.168.77.${n#*:}\",\"$PREFIX/backend-data\":\"{\\\"VNI\\\":1,\\\"VtepMAC\\\":\\\"02:00:00:00:00:0${n#*:}\\\"}\"}}}" >/dev/null 2>&1
 done
 two_claims() {
-	fact a .notes | grep -q 'peer 10\.244\.6\.0/24 at 192\.168\.77\.[67] is left out'
+	fact a .notes | grep -q 'peer 10\.244\.6\.0/24 at 192\.168\.77\.[67] gets no route'
 }
 wait_for 20 'a: said' two_claims
 want_eq 'a: three peers' 3 "$(fact a .peers)"
@@ -266,7 +266,7 @@ describes() { # NODE REGEX
 wait_for 20 'g: an Event' describes g '^ +Warning +NetworkNotReady .* loden +Node g has no podCIDR'
 want_match 'g: the message of the condition' 'NetworkUnavailable +True .*Node g has no podCIDR' "$(kubectl describe node g)"
 wait_for 60 'h: the condition' condition_is h 'True NetworkNotReady'
-wait_for 20 'h: may write no Events, and says so' agent_log_has h 'kube.no_event .*this account may not write Events'
+wait_for 20 'h: may write no Events, and says so' agent_log_has h 'kube.no_event .*the ServiceAccount may not create Events'
 want_eq 'h: quietly' '' "$(fact h '.notes[]? | select(startswith("no agent has announced") | not)')"
 kube -type application/strategic-merge-patch+json request PATCH $NODES/g \
 	'{"spec":{"podCIDR":"10.244.8.0/24","podCIDRs":["10.244.8.0/24"]}}' >/dev/null 2>&1
@@ -287,13 +287,13 @@ if [ -z "${KUBE_ETCD:-}" ]; then # it takes two minutes, and is the same with an
 		add rule ip cut out udp dport 8472 drop'
 	wait_for 60 'a: none does' answer_to a 0
 	want_exit 'a: may be right, and the others wrong' 0 on a loden status
-	want_match 'a: the first line' '^READY, BUT packets get lost on the way to 4 of 4 nodes' "$(on a loden status | head -n 1)"
+	want_match 'a: the first line' '^READY, BUT pod traffic to .*4 of 4 probed nodes' "$(on a loden status | head -n 1)"
 	for n in c g h; do
 		kube -type application/strategic-merge-patch+json request PATCH "$NODES/$n/status" \
 			'{"status":{"conditions":[{"type":"Ready","status":"True"}]}}' >/dev/null 2>&1
 	done
 	is_cut_off() {
-		on a loden status | grep -q '^NOT READY  packets get lost'
+		on a loden status | grep -q '^NOT READY  pod traffic to .* fails'
 	}
 	wait_for 20 'a: three are Ready' is_cut_off
 	on a nft delete table ip cut

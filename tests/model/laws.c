@@ -194,7 +194,7 @@ static void check_ready(const struct rig *r, const char *when)
 
 	planner_status(r->planner, r->now_ms, &st);
 	status_fini(&st);
-	if (strstr(st.problem, "other nodes are left out"))
+	if (strstr(st.problem, "other nodes get no route"))
 		CHECK(st.ready == READY_NO && st.n_refused >= 2, "%zu left out %s", st.n_refused,
 		      when);
 	else

@@ -82,7 +82,7 @@ static void a_list_removes_what_it_lacks(void **state)
 	node_list(&n, NETPOL_BIT(NETPOL_POD));
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_POD, .problem = "no right"});
-	assert_has(notes(), "not followed any more");
+	assert_has(notes(), "no longer updated");
 	node_tell(&n,
 		  (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_OWN_POD, .problem = "no right"});
 	assert_has(notes(), "no new pod can start");

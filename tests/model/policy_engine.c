@@ -320,7 +320,7 @@ static void a_refusal_is_reported_and_retried(void **state)
 	assert_has(lag(), "still applying");
 	n.refusal = -ENOMEM;
 	node_settle(&n);
-	assert_has(notes(), "the kernel refuses the rules of NetworkPolicies: refused");
+	assert_has(notes(), "the kernel refuses the NetworkPolicy rules: refused");
 	assert_string_equal(admits(db), "the kernel refuses the rules: refused");
 	assert_false(in_force());
 	n.refusal = 0;

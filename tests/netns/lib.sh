@@ -369,6 +369,18 @@ fact() {
 	on "$1" loden status --json | jq -r "$2"
 }
 
+# status_joined NODE: `loden status`, after one line with the label, text and fix of its worst fault
+status_joined() {
+	on "$1" loden status --json |
+		jq -r 'select(.problem != "") | (if .ready then "READY, BUT " else "NOT READY  " end) + .problem'
+	on "$1" loden status
+}
+
+# has_condition NODE ID
+has_condition() {
+	on "$1" loden status --json | jq -r '.conditions[].id' | grep -qx "$2"
+}
+
 # problem_is NODE REGEX: whether this is the problem that the status names
 problem_is() {
 	fact "$1" .problem | grep -Eq -- "$2"

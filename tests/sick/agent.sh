@@ -34,11 +34,12 @@ well backend-waits 'back again'
 agent_stop a
 agent_start a
 wait_for 10 'ready with the wrong MTU' settled a
-sick agent-not-ready 'agent-waiting: default route: there is none' on a ip link set eth0 down
+sick agent-not-ready 'condition agent-waiting$' on a ip link set eth0 down
+want_match 'with its cause' 'default route: there is none' "$(finding agent-not-ready | jq -r .cause)"
 on a ip link set eth0 up
 on a ip route add default via 192.168.77.254
 wait_for 10 'ready again' on a loden status
-want_match 'a note of the agent' 'MTU 9000 is more' "$(finding agent-notes | jq -r '.proof[]')"
+want_match 'a note of the agent' 'MTU 9000 is more' "$(finding agent-notes | jq -r .cause)"
 sick agent-away 'loden.sock: No such file' agent_stop a
 want_exit 'a fault' 3 on a loden doctor
 

@@ -22,13 +22,13 @@ want_eq 'nothing was done' 0 "$(on a sysctl -n net.ipv4.ip_forward)"
 # As in a container.
 on a sh -ec 'mount --bind /proc/sys /proc/sys; mount -o remount,bind,ro /proc/sys'
 want_exit 'a command fails' 3 on a loden doctor --fix --yes
-want_match 'it says which' 'FAILED: this command has ended with code' "$out"
+want_match 'it says which' 'FAILED: this command exited with code' "$out"
 want_eq 'and writes no file' '' "$(on a ls /etc/sysctl.d)"
 on a umount /proc/sys
 mkdir "$T/bin"
 ln -s /bin/true "$T/bin/sysctl"
 want_exit 'a command does nothing' 3 on a env PATH="$T/bin:$PATH" loden doctor --fix --yes
-want_match 'it looks again' 'FAILED: .* still so: The kernel does not forward' "$out"
+want_match 'it looks again' 'FAILED: .* the problem remains: The kernel does not forward' "$out"
 
 want_exit 'it is run, but the firewall needs a word' 3 on a loden doctor --fix --yes
 want_eq 'the node forwards' 1 "$(on a sysctl -n net.ipv4.ip_forward)"
@@ -55,7 +55,7 @@ on a nft 'flush ruleset; include "/etc/nftables.conf"'
 well pods-not-forwarded 'also after a reboot'
 
 on a sh -c 'head -c 5000 /dev/zero | tr "\0" "#" >>/run/flannel/subnet.env'
-want_match 'a fault that it cannot look for may be there' '^[0-9]+ checks could not be made' \
+want_match 'a fault that it cannot look for may be there' '^[0-9]+ checks could not run' \
 	"$(on a loden doctor --fix)"
 
 want_exit 'uninstall' 0 on a loden uninstall

@@ -56,7 +56,7 @@ cure vxlan-port-closed
 forge command
 forge in_pod a1
 says() { on "$1" loden status | grep "$2"; }
-wait_for 10 'the guard drops the packet of the stranger' says b '1 packets to the overlay came from addresses'
+wait_for 10 'the guard drops the packet of the stranger' says b '1 overlay packets from unknown source addresses'
 wait_for 10 'and that of the pod' says a 'Pods sent 1 packets'
 want_exit 'neither has arrived' 0 arrived 2
 "$BUILD/tests/netns/udp_probe" serve 8285 outside &

@@ -104,7 +104,7 @@ want_match 'and the remedy' 'start the agent without --no-masq=203.0.113.0/24' "
 
 echo '--- more nodes are left out than the status names'
 for i in 1 2 3 4 5 6; do etcd_peer "10.244.20$i.0/24" "192.168.77.10$i" 02:00:00:00:07:07; done
-wait_for 10 'a counts them' on a sh -c 'loden status | grep "1 more peers are left out"'
+wait_for 10 'a counts them' on a sh -c 'loden status | grep "1 more peers get no route"'
 ends address 'leaves it out: .*192.168.77.106 .*VtepMAC .* 192.168.77.101' "$A" 10.244.206.9
 
 echo '--- a rule keeps the agent from etcd: doctor follows a packet there'
@@ -120,7 +120,7 @@ wait_for 20 'a is ready again' settled a
 echo '--- etcd is away'
 etcd_stop
 knows_why() {
-	on a loden doctor | head -n 1 | grep -q '^FAULT: This node does not learn of changes .*\[source-silent\]'
+	on a loden doctor | head -n 1 | grep -q '^FAULT: This node receives no cluster updates.*\[source-silent\]'
 }
 wait_for 20 'the doctor says so' knows_why
 ends source 'does not know where 10.244.255.9 is, because it does not learn' "$A" 10.244.255.9

@@ -69,8 +69,7 @@ static void check_portmap(const struct cni_files *f, struct conditions *problems
 		return;
 	c = conditions_add(
 		problems, CONDITION_CNI_MISCONFIGURED,
-		"%s/portmap is not Loden's, and needs iptables or nft, which this node does not "
-		"have: no pod can start",
+		"%s/portmap is not Loden's, and needs iptables or nft, which this node does not have. No pod can start",
 		f->opts->cni_bin_dir);
 	condition_advise(c, "Install one of them, or let Loden replace the plugin: --cni-replace");
 }
@@ -168,8 +167,8 @@ static void find_first(const char *dir, struct first *ret, struct conditions *pr
 					   ", so the container runtime uses it instead",
 					   dir, TEXT_VALUE(name));
 			condition_advise(
-				c, "Does it belong to another network? Then move it to another "
-				   "directory");
+				c,
+				"If it belongs to another network, move it to another directory");
 		}
 		free(names[i]);
 	}
@@ -352,10 +351,10 @@ static void lack_source(struct job *j, int code, struct err *err, const struct f
 	if (is_own && first->calls_flannel)
 		return;
 	if (is_own && first->name[0])
-		text_add(&t,
-			 "; pods get %s, which does not call the plugin flannel. If that is right: "
-			 "--cni-conf-file=/dev/null",
-			 TEXT_VALUE(first->name));
+		text_add(
+			&t,
+			"; pods get %s, which does not call the plugin flannel. If that is intended: --cni-conf-file=/dev/null",
+			TEXT_VALUE(first->name));
 	else if (j->there.bytes)
 		text_add(&t, "; the installed configuration stays");
 	cni_files_fail("CNI configuration", err,

@@ -47,7 +47,7 @@ void kube_agentless_report(const struct kube_agentless *t, struct conditions *re
 		"no agent has announced itself on %zu Node(s), so pods here do not reach pods "
 		"there: %s%s",
 		t->n, buf, t->n > NAMED_MAX ? " and others" : "");
-	condition_advise(c, "Does an agent run there, and what is its status? Run:");
+	condition_advise(c, "Check the agent pod there:");
 	condition_command(c, "kubectl get pods -A -o wide --field-selector spec.nodeName=%s",
 			  TEXT_SHELL(t->v[0].name));
 }

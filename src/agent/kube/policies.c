@@ -127,7 +127,7 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 			 "the agent's ServiceAccount may not list and watch %s",
 			 one->resource.plural);
 	else
-		text_add(&TEXT(one->refusal), "the API server does not give the %s: %s",
+		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
 	if (!one->refused)
 		log_warn("policy.refused", "why=\"%s\"", one->refusal);
@@ -325,11 +325,10 @@ void kube_policies_conditions(const struct kube_policies *p, struct conditions *
 	for (const struct one *one = p->watches; one && p->up; one = one->next) {
 		if (!one->watch || one->refused || kube_watch_stale_ms(one->watch) < STALE_MS)
 			continue;
-		conditions_add(ret, CONDITION_POLICY_DATA_STALE,
-			       "policy rules may be out of date: the watch of %s has expired, and "
-			       "the agent waits for a new list. Large clusters spread these lists "
-			       "over up to %d minutes",
-			       one->resource.plural, JITTER_MAX_MS / 60000);
+		conditions_add(
+			ret, CONDITION_POLICY_DATA_STALE,
+			"policy rules may be out of date: the watch of %s has expired. The agent waits for a new list. Large clusters spread these lists over up to %d minutes",
+			one->resource.plural, JITTER_MAX_MS / 60000);
 		return;
 	}
 }

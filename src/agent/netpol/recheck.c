@@ -255,7 +255,7 @@ void netpol_recheck_conditions(const struct netpol_recheck *n, struct conditions
 			       "established connections are not audited: %s", n->problem.text);
 	else if (n->problem.text[0])
 		conditions_add(ret, CONDITION_POLICY_RECHECK_FAILED,
-			       "connections go on that NetworkPolicies no longer allow: %s",
+			       "connections that NetworkPolicies now deny are still open: %s",
 			       n->problem.text);
 }
 

@@ -58,13 +58,12 @@ const struct opts_row opts_table[] = {
 	 STRING(etcd_password_file),
 	 OURS,
 	 .arg = "FILE",
-	 .help = "File with the password of the etcd user in its first line. Wins over "
-		 "--etcd-password"},
+	 .help = "File with the password of the etcd user in its first line. Overrides --etcd-password"},
 	{.name = "subnet-lease-renew-margin",
 	 INT(subnet_lease_renew_margin_min, 1, 1439),
 	 .fallback = "60",
 	 .arg = "MINUTES",
-	 .help = "Renew the lease of this node's subnet so many minutes before it expires"},
+	 .help = "Renew the lease of this node's subnet this many minutes before it expires"},
 	{.name = "etcd-lease-ttl",
 	 INT(etcd_lease_ttl_s, 5, 86400 * 365),
 	 OURS,
@@ -89,17 +88,14 @@ const struct opts_row opts_table[] = {
 	{.name = "public-ip",
 	 STRING(public_ip),
 	 .arg = "IP",
-	 .help = "IPv4 address under which other nodes reach this one, if it is behind NAT. Then "
-		 "give --iface, too"},
+	 .help = "IPv4 address at which other nodes reach this one, if it is behind NAT. Then give --iface, too"},
 	{.name = "public-ipv6",
 	 STRING(public_ipv6),
 	 .arg = "IP",
-	 .help = "IPv6 address under which other nodes reach this one, if it is behind NAT. Then "
-		 "give --iface, too"},
+	 .help = "IPv6 address at which other nodes reach this one, if it is behind NAT. Then give --iface, too"},
 
 	{SECTION("What the agent sets up"), "ip-masq", BOOL(ip_masq),
-	 .help = "Let pods reach the internet: their packets leave with this node's address. Most "
-		 "clusters need this"},
+	 .help = "Masquerade (SNAT) pod traffic that leaves the cluster, so that pods can reach the internet. Most clusters need this"},
 	{.name = "ipv6-masq",
 	 BOOL(ipv6_masq),
 	 OURS,
@@ -141,14 +137,12 @@ const struct opts_row opts_table[] = {
 	 BOOL(vxlan_guard),
 	 OURS,
 	 .fallback = "true",
-	 .help = "With vxlan, ipip or udp, accept the overlay's packets only from the addresses of "
-		 "known nodes. Otherwise everybody who reaches the node can send packets to pods"},
+	 .help = "With vxlan, ipip or udp, accept overlay packets only from the addresses of known nodes. Otherwise everybody who reaches the node can send packets to pods"},
 	{.name = "vxlan-guard-stays",
 	 BOOL(vxlan_guard_stays),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you "
-		 "may go back to flannel: without Loden, the filter blocks nodes that join later"},
+	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you may roll back to flannel: without Loden, the filter blocks nodes that join later"},
 	{.name = "spread-threshold",
 	 INT(spread_threshold, 0, INT32_MAX),
 	 OURS,
@@ -161,8 +155,7 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "30",
 	 .arg = "SECONDS",
-	 .help = "Check the whole network setup of this node this often, even if nothing seems to "
-		 "have changed"},
+	 .help = "Interval of the full resync, which checks this node's network setup even if no change was reported"},
 
 	{SECTION("Files and names"), "subnet-file", STRING(subnet_file),
 	 .fallback = "/run/flannel/subnet.env", .arg = "FILE",
@@ -194,8 +187,7 @@ const struct opts_row opts_table[] = {
 	 STRING(instance),
 	 OURS,
 	 .arg = "NAME",
-	 .help = "Name of this agent, up to 12 lower-case letters and digits. Only needed if "
-		 "two agents run on one host. Default: made from --run-dir"},
+	 .help = "Name of this agent, up to 12 lower-case letters and digits. Only needed if two agents run on one host. Default: derived from --run-dir"},
 
 	{SECTION("Container runtime"), "install-cni", BOOL(install_cni), OURS,
 	 .help = "Install the CNI plugins at once, and the CNI configuration as soon as the "
@@ -238,27 +230,22 @@ const struct opts_row opts_table[] = {
 	{.name = "healthz-details",
 	 BOOL(healthz_details),
 	 OURS,
-	 .help = "Show everybody who reaches that port the whole page, with names, addresses and "
-		 "causes. Otherwise only this node sees them, and others see numbers"},
+	 .help = "Show the full status page, with names, addresses and causes, to remote clients. Otherwise they see only counters"},
 	{.name = "probe",
 	 BOOL(probe),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Send small packets to a few other nodes every 20 seconds, for loden nodes, and "
-		 "for the MTU of routes and the checksums of the overlay. While there are pods, "
-		 "two more packets take their way, by the link vethloden on the bridge"},
+	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path MTU and broken checksum offload. While the node has pods, two more probes test forwarding, through the interface vethloden on the bridge"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,
-	 .help = "Speed up busy connections between pods: repeat what the kernel did to one of "
-		 "their packets within the last second. Needs Linux 6.6 and the capability BPF. "
-		 "Counters of the firewall miss these packets"},
+	 .help = "Speed up busy connections between pods by caching the kernel's forwarding decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall counters miss these packets"},
 	{.name = "fast-path-packets",
 	 INT(fast_path_packets, 1, 60000),
 	 OURS,
 	 .fallback = "16",
 	 .arg = "NUMBER",
-	 .help = "With --fast-path: so many packets in a second make a connection busy"},
+	 .help = "With --fast-path: packets per second at which a connection counts as busy"},
 	{.name = "allow-extension",
 	 BOOL(allow_extension),
 	 OURS,
@@ -300,8 +287,7 @@ const struct opts_row opts_table[] = {
 	{.name = "kube-api-url",
 	 STRING(kube_api_url),
 	 .arg = "URL",
-	 .help = "URL of the Kubernetes API server, for example https://10.0.0.1:6443. Wins over "
-		 "the one in --kubeconfig-file. Not needed in a pod"},
+	 .help = "URL of the Kubernetes API server, for example https://10.0.0.1:6443. Overrides the one in --kubeconfig-file. Not needed in a pod"},
 	{.name = "kube-annotation-prefix",
 	 STRING(kube_annotation_prefix),
 	 .fallback = "flannel.alpha.coreos.com",
@@ -564,10 +550,10 @@ int opts_parse_command(int argc, char *const argv[], const char **ret_file, stru
 		file = argv[o.n_read++];
 	if (o.n_read < argc) {
 		text_add_escaped_whole(&TEXT(word), SERVER_URL_SHOWN(argv[o.n_read]));
-		return err_set(err, -EINVAL,
-			       "\"%s\" is no flag, and this command takes only %sflags; nothing "
-			       "was done",
-			       word, ret_file ? "one file and " : "");
+		return err_set(
+			err, -EINVAL,
+			"\"%s\" is not a flag, and this command takes only %sflags; nothing was done",
+			word, ret_file ? "one file and " : "");
 	}
 	if (ret_file)
 		*ret_file = file;

@@ -46,7 +46,6 @@ void earlier_loss_update(struct earlier_loss *e, struct status *s)
 		return;
 	c = conditions_add(
 		&s->conditions, CONDITION_LOSS_UNCONFIRMED,
-		"packets to other nodes got lost before the agent restarted, and no probe has "
-		"shown yet that they arrive");
+		"pod traffic to other nodes failed before the agent restarted, and no probe has succeeded since");
 	text_add(&TEXT(c->diagnose), "loden nodes");
 }

@@ -62,7 +62,7 @@ static void say_port(const struct netconf *net, struct text *t)
 	else if (tr.protocol)
 		text_add(t, "IP protocol %u", tr.protocol);
 	else
-		text_add(t, "packets with the addresses of pods");
+		text_add(t, "packets with pod addresses");
 }
 
 /* ---- during a change ---- */
@@ -128,7 +128,7 @@ static void add_wait(const struct planner *pl, enum condition_id id, enum wait w
 	say_nodes(pl, who, &t);
 	switch (why) {
 	case WAIT_OLD_AGENT:
-		text_add(&t, ": flannel or Loden 0.2.0 runs there, and keeps %s until it restarts",
+		text_add(&t, ": flannel or Loden 0.2.0 runs there. It keeps %s until it restarts",
 			 old);
 		condition_advise(c, "Upgrade it first: a restart alone interrupts its pods");
 		break;
@@ -137,27 +137,29 @@ static void add_wait(const struct planner *pl, enum condition_id id, enum wait w
 		text_add(&t, ": %s", err.text);
 		break;
 	case WAIT_NARROW:
-		text_add(&t,
-			 ": small packets get there by %s, but those of %u bytes do not, so "
-			 "packets still go by %s. Something between the nodes has a smaller MTU",
-			 new, backend_mtu(main, &pl->learnt.uplink, false), old);
-		condition_advise(c, has_mtu_key(main) ? "Set Backend.MTU to it"
-						      : "Give their links that MTU, or go back");
+		text_add(
+			&t,
+			": the path MTU is too small. Over %s, packets of %u bytes are lost, so traffic still uses %s",
+			new, backend_mtu(main, &pl->learnt.uplink, false), old);
+		condition_advise(
+			c,
+			has_mtu_key(main)
+				? "Set Backend.MTU to the path MTU"
+				: "Set the node interfaces to the path MTU, or revert the configuration");
 		break;
 	case WAIT_UNANSWERED:
-		text_add(&t, ": no answer has come by %s, so packets still go by %s", new, old);
+		text_add(&t, ": no reply over %s, so traffic still uses %s", new, old);
 		say_port(main, &TEXT(port));
 		condition_advise(
 			c,
-			"Firewalls on the way must let %s through, and the node must answer "
-			"pings from Network. If it is gone for good, delete it",
+			"Firewalls between the nodes must let %s through, and the node must answer pings from Network. If the node no longer exists, delete it",
 			port);
 		break;
 	case WAIT_SILENT:
-		text_add(&t,
-			 ": no answer comes by either way. The change goes on after %d minutes,"
-			 " if another peer has moved",
-			 CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
+		text_add(
+			&t,
+			": no reply over either backend. The change continues after %d minutes, if another peer has moved",
+			CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
 		break;
 	case WAIT_OFFER:
 		text_add(&t, ": %s is not offered there yet", new);
@@ -192,7 +194,7 @@ static void add_held(const struct planner *pl, enum condition_id id, struct cond
 {
 	const struct learnt *l = &pl->learnt;
 	const bool on = backend_transport(&l->net).by_routes;
-	char who[200], packets[64] = "packets with the addresses of pods";
+	char who[200], packets[64] = "packets with pod addresses";
 	struct nodes held = {0};
 	struct condition *c;
 
@@ -205,19 +207,18 @@ static void add_held(const struct planner *pl, enum condition_id id, struct cond
 	say_nodes(pl, &held, &TEXT(who));
 	if (!on)
 		say_port(&l->net, &TEXT(packets));
-	c = conditions_add(ret, id,
-			   "turning DirectRouting %s waits for %s: no full-size probe has been "
-			   "answered on the new path, so packets still take the old one",
-			   on ? "on" : "off", who);
+	c = conditions_add(
+		ret, id,
+		"turning DirectRouting %s waits for %s: full-size probes get no reply on the new path. Packets still take the old one",
+		on ? "on" : "off", who);
 	c->peer = held.first[0]->lease.half[netconf_leads6(&l->net)].public_ip;
 	condition_advise(
 		c, "The network must let %s through, and the node must answer pings from Network",
 		packets);
 }
 
-#define NEEDS_MASQUERADE                                                                       \
-	"%s needs masquerade: without it, pods would no longer reach other nodes' addresses, " \
-	"such as %s"
+#define NEEDS_MASQUERADE \
+	"%s needs masquerade. Without it, pods would no longer reach other nodes' addresses, such as %s"
 #define FIX_MASQUERADE \
 	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
 
@@ -284,11 +285,11 @@ static void say_pods_mtu(const struct planner *pl, const struct netconf *net, ui
 
 	if (!n || !pods_bytes || pods_bytes == bytes)
 		return;
-	text_add(t, "%zu pod(s) keep the MTU %u on their links, and %s has %u. ", n, pods_bytes,
-		 backend_name(net->backend), bytes);
+	text_add(t, "%zu pod(s) keep the MTU %u on their interfaces, and %s has %u. ", n,
+		 pods_bytes, backend_name(net->backend), bytes);
 	if (bytes < pods_bytes)
 		text_add(t, "New pods get that on their routes. Old ones learn it by ICMP. ");
-	text_add(t, "Links get it once this node has no pods, as after a reboot\n");
+	text_add(t, "Interfaces get it once this node has no pods, as after a reboot\n");
 }
 
 /* Path MTU discovery does not help here. br_netfilter reassembles a pod's IPv6 fragments, and its
@@ -299,19 +300,19 @@ static void say_ipv6_loss(const struct planner *pl, const struct netconf *net, u
 	const uint32_t bytes = backend_mtu(net, &pl->learnt.uplink, true);
 
 	if (net->enabled[IPV6] && pods_bytes >= LINK_MTU_MIN6_BYTES && pods_bytes < bytes)
-		text_add(t,
-			 "pods here lose large IPv6 datagrams from nodes with br_netfilter until "
-			 "this node is drained or rebooted: they have the MTU %u, and %s has %u\n",
-			 pods_bytes, backend_name(net->backend), bytes);
+		text_add(
+			t,
+			"pods here lose large IPv6 datagrams from nodes with br_netfilter until this node is drained or rebooted. They have the MTU %u, and %s has %u\n",
+			pods_bytes, backend_name(net->backend), bytes);
 }
 
 static void say_ending(size_t n, const char *backend, struct text *t)
 {
 	if (n)
-		text_add(t,
-			 "%zu connection(s) to pods of other nodes have this node's own address, "
-			 "which %s does not carry. They end with the change\n",
-			 n, backend);
+		text_add(
+			t,
+			"%zu connection(s) to pods of other nodes use this node's own address, which %s does not carry. The change will break them\n",
+			n, backend);
 }
 
 void change_conditions(const struct planner *pl, struct conditions *ret)
@@ -328,7 +329,7 @@ void change_conditions(const struct planner *pl, struct conditions *ret)
 	conditions_add_lines(ret, CONDITION_POD_MTU_KEPT, mtu);
 	if (pl->carry.problem[0])
 		conditions_add(ret, CONDITION_CHANGE_ENDS_CONNECTIONS,
-			       "connections by NodePort may have ended when their route moved: %s",
+			       "NodePort connections may have broken when their route moved: %s",
 			       pl->carry.problem);
 	if (l->change.count.n_held && !is_stuck(pl))
 		add_held(pl, CONDITION_CHANGE_IN_PROGRESS, ret);
@@ -387,10 +388,10 @@ static void foretell_nodes(const struct planner *pl, const struct netconf *net, 
 		return;
 	text_add(t, "flannel or Loden 0.2.0 runs on ");
 	say_nodes(pl, &old_agents, t);
-	text_add(t,
-		 ". Upgrade it first: it takes %s only when it restarts, and that interrupts its "
-		 "pods. The change waits for it\n",
-		 NAME_OF(net, &l->net));
+	text_add(
+		t,
+		". Upgrade it first: it switches to %s only when it restarts, and that interrupts its pods. The change waits for it\n",
+		NAME_OF(net, &l->net));
 }
 
 /* Probes end at the peer's node, so they do not show whether it forwards. */
@@ -403,13 +404,13 @@ static void foretell_link(const struct planner *pl, const struct netconf *net, s
 	names_link(&pl->conf, &pl->learnt.net, dev, old);
 	names_link(&pl->conf, net, dev, new);
 	if (kind != LINK_OTHER && kind != backend_transport(&pl->learnt.net).kind)
-		text_add(t, "each node needs the kernel module %s. Else it stays on %s\n",
+		text_add(t, "each node needs the kernel module %s. Otherwise it stays on %s\n",
 			 link_kind_names[kind], NAME_OF(&pl->learnt.net, net));
-	text_add(t,
-		 "packets of pods will pass %s, not %s. Rules of your own that forward by a "
-		 "link's name must accept that first: no probe shows it\n",
-		 TEXT_VALUE(new[0] ? new : pl->learnt.uplink.name),
-		 TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
+	text_add(
+		t,
+		"pod traffic will use %s, not %s. First update your own forwarding rules that match an interface name: probes cannot test them\n",
+		TEXT_VALUE(new[0] ? new : pl->learnt.uplink.name),
+		TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
 }
 
 /* The backend stays, and some of its keys change. */
@@ -426,18 +427,18 @@ static void foretell_keys(const struct planner *pl, const struct netconf *net, s
 			 "peers in this node's segment move to %s %s. The network must let %s "
 			 "through\n",
 			 is.by_routes ? "plain routes" : "the overlay",
-			 pl->conf.probes ? "once a probe has got there"
-					 : "at once, without a probe",
-			 is.by_routes ? "packets with the addresses of pods" : port);
+			 pl->conf.probes ? "once a probe succeeds" : "at once, without a probe",
+			 is.by_routes ? "packets with pod addresses" : port);
 	if (change_new_ports(pl, net, ports))
-		text_add(t,
-			 "firewalls between the nodes must let %s through first: no probe shows"
-			 " it\n",
-			 port);
+		text_add(
+			t,
+			"firewalls between the nodes must let %s through first: probes cannot test this\n",
+			port);
 	if (ports[IPV4] || ports[IPV6] || is.gbp != was.gbp || is.vni != was.vni ||
 	    is.dev[IPV6] != was.dev[IPV6])
-		text_add(t, "each agent changes its interfaces at once. Pods of two nodes may not "
-			    "reach each other until both have\n");
+		text_add(
+			t,
+			"each agent changes its interfaces at once. Pods of two nodes may not reach each other until both have switched\n");
 }
 
 static void foretell_masquerade(const struct planner *pl, const struct netconf *net, struct text *t)
@@ -480,36 +481,39 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 	if (backend_transport(net).encrypted)
 		foretell_masquerade(pl, net, t);
 	if (!backend_moves(net, &l->net)) {
-		text_add(t,
-			 "each agent goes from %s to %s %s. Pods of two nodes may not reach each "
-			 "other until both have\n",
-			 old, new, net->backend == l->net.backend ? "at once" : "when it restarts");
+		text_add(
+			t,
+			"each agent switches from %s to %s %s. Pods of two nodes may not reach each other until both have switched\n",
+			old, new, net->backend == l->net.backend ? "at once" : "when it restarts");
 		return;
 	}
 	if (change_is_on(&l->change) && backend_path(net) == backend_path(&l->change.second)) {
-		text_add(t, "this node goes back to %s. No agent restarts\n", new);
+		text_add(t, "this node rolls back to %s. No agent restarts\n", new);
 		return;
 	}
 	if (!change_may_follow(&l->change, &l->net, net)) {
-		text_add(t, "%s waits until the present change has ended. Ask again then\n", new);
+		text_add(t, "%s waits until the current change has ended. Run this again then\n",
+			 new);
 		return;
 	}
-	text_add(t,
-		 "this node sets up %s beside %s. Each peer moves once it has answered there, "
-		 "and %s goes last. No agent restarts\n",
-		 new, old, old);
+	text_add(
+		t,
+		"this node sets up %s beside %s. Each peer moves once it has answered there, and %s is removed last. No agent restarts\n",
+		new, old, old);
 	text_add(t, "firewalls between the nodes must let ");
 	say_port(net, t);
-	text_add(t, " through. Else the peers stay on %s\n", old);
+	text_add(t, " through. Otherwise the peers stay on %s\n", old);
 	if (backend_transport(&l->net).mtu_bytes && !backend_transport(net).mtu_bytes)
-		text_add(t,
-			 "%s. The network between the nodes must carry %u bytes, not only %u. Else "
-			 "the peers stay on %s\n",
-			 has_mtu_key(net) ? "Backend.MTU is gone"
-					  : "this backend ignores Backend.MTU",
-			 l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
+		text_add(
+			t,
+			"%s. The network between the nodes must carry %u bytes, not only %u. Otherwise the peers stay on %s\n",
+			has_mtu_key(net) ? "Backend.MTU is gone"
+					 : "this backend ignores Backend.MTU",
+			l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
 	if (!pl->conf.probes)
-		text_add(t, "this agent sends no probes, so it moves peers without proof\n");
+		text_add(
+			t,
+			"this agent sends no probes, so it moves peers without testing the new path\n");
 	foretell_link(pl, net, t);
 	leases_settle(&l->leases);
 	foretell_nodes(pl, net, t);
@@ -517,5 +521,5 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 	if (backend_transport(net).encrypted)
 		say_ending(n_outside, new, t);
 	else if (backend_transport(&l->net).encrypted)
-		text_add(t, "packets between pods travel in clear from then on\n");
+		text_add(t, "pod traffic is unencrypted from then on\n");
 }

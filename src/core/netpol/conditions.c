@@ -224,7 +224,7 @@ static void add_refusal(const struct netpol *np, struct conditions *ret)
 	struct condition *c;
 
 	if (np->has_tables || np->tables_seen)
-		state = "not followed any more";
+		state = "no longer updated";
 	if (refusal_blocks_pods(np)) {
 		c = conditions_add(
 			ret, CONDITION_POLICY_BLOCKS_PODS,
@@ -247,7 +247,7 @@ void netpol_conditions(const struct netpol *np, struct conditions *ret)
 	if (np->sync.problem[0]) {
 		struct condition *c = conditions_add(
 			ret, CONDITION_POLICY_APPLY_FAILED,
-			"the kernel refuses the rules of NetworkPolicies: %s", np->sync.problem);
+			"the kernel refuses the NetworkPolicy rules: %s", np->sync.problem);
 
 		c->severity = severity_of_mode(np);
 	}

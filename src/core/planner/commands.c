@@ -326,7 +326,7 @@ void commands_say_start(const struct commands *c, struct text *t)
 	else if (c->running)
 		text_add(t, "%s runs", key);
 	else
-		text_add(t, "the commands wait for this node's lease");
+		text_add(t, "the extension commands wait for this node's lease");
 }
 
 void commands_say_peers(const struct commands *c, struct text *t)
@@ -356,8 +356,7 @@ void commands_conditions(const struct commands *c, struct conditions *ret)
 		return;
 	changed = conditions_add(
 		ret, CONDITION_SETTING_IGNORED,
-		"the commands in the configuration have changed. This agent keeps those of its "
-		"start");
+		"the commands in the configuration have changed. This agent still uses the old ones");
 	condition_advise(changed, "restart it to use the new ones");
 }
 

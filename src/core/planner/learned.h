@@ -38,11 +38,12 @@ struct bridge_use {
 
 /* What the last round of probes has shown. */
 struct losses {
-	bool all_answer;    /* and there is at least one */
-	size_t n;	    /* ways on which packets get lost */
-	size_t n_answering; /* ways on which some arrive */
-	bool only_ipv6;	    /* see struct status */
-	char how_many[200]; /* the problem, up to its cause; "" = there is none */
+	bool all_answer;      /* and there is at least one */
+	size_t n;	      /* paths that lose packets */
+	size_t n_answering;   /* paths on which some arrive */
+	size_t n_unanswering; /* paths whose last probe got no answer */
+	bool only_ipv6;	      /* see struct status */
+	char how_many[200];   /* the problem, up to its cause; "" = there is none */
 	struct reach_peer first;
 };
 

@@ -38,7 +38,7 @@ static void leave_out(struct judge *j, struct peer *p, enum condition_id id, con
 	p->state[j->v6] = PEER_REFUSED;
 	if (j->n_refused++ >= NAMED_MAX)
 		return;
-	c = conditions_add(j->conditions, id, "peer %s at %s is left out: %s",
+	c = conditions_add(j->conditions, id, "peer %s at %s gets no route: %s",
 			   cidr_format(&half->subnet, subnet),
 			   ip_format(&half->public_ip, public_ip), why);
 	c->peer = half->public_ip;
@@ -369,7 +369,7 @@ static void judge_identities(struct judge *j)
 		} else if (!ip_eq(&stays->lease.half[j->v6].public_ip, &half->public_ip)) {
 			refuse_for(
 				j, all[i],
-				keyed ? "it needs loden rotate-key: its PublicKey is also that of"
+				keyed ? "it needs loden rotate-key. Its PublicKey is also that of"
 				      : "its VtepMAC is also that of",
 				&stays->lease);
 		} else if (keyed) {
@@ -425,12 +425,13 @@ static void note_stranger(const struct leases_self *self, enum stranger which, s
 	if (which == STRANGER_LEFT_OUT) {
 		c = conditions_add(
 			conditions, CONDITION_PEER_BACKEND_DIFFERS,
-			"%zu node(s) have another BackendType than %s and are left out: %s", n,
+			"%zu node(s) have a BackendType other than %s and get no route: %s", n,
 			ours, subnet);
 	} else if (which == STRANGER_AHEAD) {
-		c = conditions_add(conditions, CONDITION_CHANGE_IN_PROGRESS,
-				   "%zu node(s) are in a change, and keep %s for this one: %s%s", n,
-				   ours, node, more);
+		c = conditions_add(
+			conditions, CONDITION_CHANGE_IN_PROGRESS,
+			"%zu node(s) are changing their backend, and keep %s for this one: %s%s", n,
+			ours, node, more);
 	} else {
 		c = conditions_add(
 			conditions, CONDITION_PEER_VNI_DIFFERS,
@@ -487,14 +488,12 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 	judge_family(&j, false);
 	judge_family(&j, true);
 	if (j.n_refused > NAMED_MAX)
-		conditions_add(conditions, CONDITION_PEER_LEFT_OUT, "%zu more peers are left out",
+		conditions_add(conditions, CONDITION_PEER_LEFT_OUT, "%zu more peers get no route",
 			       j.n_refused - NAMED_MAX);
 	if (j.n_shared)
 		conditions_add(
 			conditions, CONDITION_LEASE_DUPLICATE,
-			"%zu other lease(s) have this node's public address %s: they are old "
-			"leases of this node, or another node has the same address (see "
-			"--public-ip)",
+			"%zu other lease(s) have this node's public address %s. They are old leases of this node, or another node has the same address (see --public-ip)",
 			j.n_shared, ip_format(self_ip(self), public_ip));
 	note_strangers(t, self, conditions);
 	for (size_t i = 0; i < t->n; i++) {

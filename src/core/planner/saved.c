@@ -102,9 +102,9 @@ void saved_check_store(struct planner *pl, uint64_t id, bool of_node)
 	if (!in_use(s) || !id || !s->store_id || id == s->store_id)
 		return;
 	if (of_node) {
-		text_add(&t,
-			 "the Node of this machine has another UID: it was created again while no "
-			 "agent ran, or this is another cluster");
+		text_add(
+			&t,
+			"the Node of this machine has another UID. It was recreated while no agent ran, or this is another cluster");
 	} else {
 		s->other_store = true;
 		text_add(&t,

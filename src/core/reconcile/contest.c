@@ -146,8 +146,7 @@ void contest_conditions(const struct contest *c, uint64_t now_ms, struct conditi
 			text_add(&t, " of %s", TEXT_ESCAPED(e->who.unit));
 		conditions_add(
 			ret, CONDITION_OBJECT_CONTESTED,
-			"contested: %s is changed again and again%s; Loden goes on repairing it, "
-			"at growing intervals",
+			"contested: %s is changed repeatedly%s. Loden keeps repairing it, with backoff",
 			e->what, by);
 	}
 }

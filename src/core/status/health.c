@@ -59,28 +59,26 @@ static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditio
 	if (source[0])
 		conditions_add(
 			ret, CONDITION_VXLAN_PORT_OPEN,
-			"The overlay is not guarded: this node %s, so the addresses that other "
-			"nodes send from are not known either",
+			"The overlay port accepts any sender, because this node is behind NAT. It %s, so the source addresses of other nodes are unknown, too",
 			source);
 	if (unknown[0])
 		conditions_add(
 			ret, CONDITION_SENDERS_UNKNOWN,
-			"The overlay is not guarded: %s, and it is not known which addresses "
-			"these send from",
+			"The overlay port accepts any sender: %s. Their source addresses are unknown",
 			unknown);
 	if (strangers.n)
 		conditions_add(
 			ret, CONDITION_STRANGERS_DROPPED,
 			"%" PRIu64
-			" packets to the overlay came from addresses that no node publishes, and "
-			"were dropped, the last ones %" PRIu64 " s ago",
+			" overlay packets from unknown source addresses were dropped, the last ones %" PRIu64
+			" s ago",
 			strangers.n, strangers.age_s);
 	if (pods.n)
 		conditions_add(
 			ret, CONDITION_VXLAN_OF_PODS_DROPPED,
 			"Pods sent %" PRIu64
-			" packets that other nodes would take for those of the overlay. They were "
-			"dropped, the last ones %" PRIu64 " s ago",
+			" packets that look like overlay traffic. They were dropped, the last ones %" PRIu64
+			" s ago",
 			pods.n, pods.age_s);
 }
 
@@ -105,14 +103,13 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 		conditions_add(
 			ret, CONDITION_CLEAR_PACKETS_DROPPED,
 			"%" PRIu64
-			" packets from the address of a pod came in without encryption, and were "
-			"dropped, the last ones %" PRIu64 " s ago",
+			" unencrypted packets from pod addresses were dropped, the last ones %" PRIu64
+			" s ago",
 			in.n, in.age_s);
 	if (pl->conf.no_nf_tables)
 		conditions_add(
 			ret, CONDITION_CLEAR_PACKETS_PASS,
-			"This kernel has no nf_tables, so no rule drops packets of pods that are "
-			"not encrypted");
+			"This kernel has no nf_tables, so no rule drops unencrypted pod traffic");
 }
 
 /* Handshakes are known from the last resync. Probes may be newer. */
@@ -134,11 +131,11 @@ static void add_handshakes(const struct planner *pl, struct conditions *ret)
 	if (!count.n_unanswered)
 		return;
 	p = netstate_at(&pl->wanted.state, OBJECT_WG_PEER, count.first).wg_peer;
-	c = conditions_add(
-		ret, CONDITION_HANDSHAKE_MISSING,
-		"no handshake with %s port %u%s: packets go there%s, and none comes back",
-		ip_format(&p->endpoint, node), p->port, count.n_unanswered > 1 ? " and others" : "",
-		p->relay ? ", directly and through the relay" : "");
+	c = conditions_add(ret, CONDITION_HANDSHAKE_MISSING,
+			   "no handshake with %s port %u%s: WireGuard gets no reply%s",
+			   ip_format(&p->endpoint, node), p->port,
+			   count.n_unanswered > 1 ? " and others" : "",
+			   p->relay ? ", directly or through the relay" : "");
 	c->peer = p->endpoint;
 	/* During a change the other backend may carry the traffic. */
 	if (change_is_on(&pl->learnt.change) || all_peers_answer(pl))
@@ -162,9 +159,10 @@ static void add_relay(const struct planner *pl, struct conditions *ret)
 		if (cidr_is_set(&netstate_at(want, OBJECT_WG_PEER, i).wg_peer->relays))
 			return;
 	}
-	c = conditions_add(ret, CONDITION_RELAY_MISSING,
-			   "no node publishes %s, the address of Backend.Relay, so none relays",
-			   ip_format(&relay, address));
+	c = conditions_add(
+		ret, CONDITION_RELAY_MISSING,
+		"no node publishes %s, the address of Backend.Relay, so there is no relay",
+		ip_format(&relay, address));
 	text_add(&TEXT(c->diagnose), "loden nodes");
 }
 
@@ -200,12 +198,12 @@ static void add_workarounds(const struct planner *pl, struct conditions *ret)
 
 	for (size_t i = 0; i < l->needs.n; i++) {
 		c = conditions_add(ret, CONDITION_PATH_MTU_LOW,
-				   "a link on the way to %s loses packets larger than %u bytes%s",
+				   "the path to %s drops packets larger than %u bytes%s",
 				   cidr_format(&l->needs.narrow[i].subnet, subnet),
 				   l->needs.narrow[i].mtu_bytes,
-				   transport.unrouted ? "" : ", so the route there has that MTU");
-		condition_advise(c, "%s the link: its MTU is too small",
-				 transport.unrouted ? "Find" : "For full speed find");
+				   transport.unrouted ? "" : ", so Loden lowered the route's MTU");
+		condition_advise(c, "%s the hop with the small MTU, and raise it",
+				 transport.unrouted ? "Find" : "For full throughput, find");
 		if (transport.unrouted) /* Loden has no route whose MTU it could lower */
 			c->severity = SEVERITY_FAULT;
 	}
@@ -213,8 +211,7 @@ static void add_workarounds(const struct planner *pl, struct conditions *ret)
 	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] && transport.kind == LINK_VXLAN)
 		conditions_add(
 			ret, CONDITION_CHECKSUM_OFFLOAD_OFF,
-			"packets get lost if the network card makes their checksums, so %s makes "
-			"them: ethtool -K %s tx off",
+			"packets are lost with checksum offload, so Loden turned it off on %s. That equals: ethtool -K %s tx off",
 			overlay, TEXT_SHELL(overlay));
 }
 
@@ -259,8 +256,7 @@ static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct
 		conditions_add(
 			ret, CONDITION_FLANNEL_RULES_BACK,
 			"flannel's firewall rules came back %" PRIu64
-			" s ago. Either a flannel keeps this node's network, too, under another "
-			"name or outside of this pod, or a program restores saved rules",
+			" s ago. Either a flannel also runs on this node, under another name or outside this pod, or a program restores saved rules",
 			(now_ms - pl->fw_takeover.back_ms) / 1000);
 	conditions_append(ret, &pl->table_conditions);
 	if (!doubt_is_refuted(&pl->input_doubt, 2))
@@ -281,16 +277,14 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 	if (pl->learnt.n_shortcuts)
 		conditions_add(
 			ret, CONDITION_PODS_NOT_ISOLATED,
-			"pods cannot reach Services or DNS whose endpoint is on this node: %u "
-			"port(s) of %s are not isolated, and br_netfilter is absent or off",
+			"pods cannot reach Services or DNS whose endpoint is on this node: br_netfilter is absent or off. It is needed because %u port(s) of %s are not isolated",
 			pl->learnt.n_shortcuts, pl->conf.bridge_name);
 	if (np->has_tables &&
 	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
 		return;
 	if (pl->tolerated.n)
 		conditions_add(ret, CONDITION_CHANGE_REFUSED,
-			       "The kernel refused a change that is not essential: %s",
-			       pl->tolerated.last);
+			       "The kernel refused an optional change: %s", pl->tolerated.last);
 }
 
 static void add_stranded_pods(const struct planner *pl, struct conditions *ret)
@@ -303,8 +297,7 @@ static void add_stranded_pods(const struct planner *pl, struct conditions *ret)
 		return;
 	c = conditions_add(
 		ret, CONDITION_PODS_OUTSIDE_SUBNET,
-		"%u pod(s) have an address in %s, which is not this node's subnet, so the pod "
-		"network has no route to them",
+		"%u pod(s) have an address in %s, which is not this node's subnet. The pod network has no route to them",
 		n, cidr_format(&pl->foreign_subnet, subnet));
 	condition_advise(c, "Recreate these pods");
 }
@@ -318,8 +311,7 @@ static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 		return;
 	c = conditions_add(
 		ret, CONDITION_POD_MTU_MIXED,
-		"pods on this node have the MTUs %u and %u, so large datagrams between them can "
-		"get lost",
+		"pods on this node have the MTUs %u and %u, so large datagrams between them can be lost",
 		ports->mtu_bytes, ports->max_mtu_bytes);
 	condition_advise(c, "Drain or reboot the node");
 }
@@ -332,8 +324,7 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 	if (l->have_uplink && l->uplink.internal[0]) {
 		c = conditions_add(
 			ret, CONDITION_UPLINK_NOT_INTERNAL,
-			"pods' packets take %s, the link of the default route, but the Node's "
-			"InternalIP is on %s",
+			"pod traffic uses %s, which has the default route, but the Node's InternalIP is on %s",
 			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal));
 		condition_advise(
 			c, "If nodes reach each other only there: --iface=%s. If not: --iface=%s",
@@ -348,9 +339,7 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 	if (!scope_is_empty(&l->netpol.scope))
 		conditions_add(
 			ret, CONDITION_POLICY_NEEDS_IP_MASQ,
-			"without --ip-masq the CNI plugin masquerades packets to other nodes, "
-			"unless its configuration has \"ipMasq\": false. Selectors of "
-			"NetworkPolicies then match no pod of another node");
+			"without --ip-masq, NetworkPolicy selectors may match no pod of another node. The CNI plugin masquerades packets to other nodes, unless its configuration has \"ipMasq\": false");
 }
 
 void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)

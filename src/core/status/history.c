@@ -112,7 +112,7 @@ static const char *say_dropped(const char *text, struct arena *a)
 {
 	const char *policies = get(text, "policies", a);
 	const char *who = strcmp(policies, "-") ? arena_printf(a, "NetworkPolicy %s", policies)
-						: "the rules for NetworkPolicies";
+						: "the NetworkPolicy rules";
 
 	return arena_printf(a, "%s dropped %s to %s %s: %s", who, get(text, "from", a),
 			    get(text, "to", a), get(text, "port", a), get(text, "why", a));
@@ -126,8 +126,7 @@ static const char *say_ended(const char *text, struct arena *a)
 
 static const char *say_given_up(const char *text, struct arena *a)
 {
-	return arena_printf(a, "the rules of NetworkPolicies were removed: %s",
-			    get(text, "why", a));
+	return arena_printf(a, "the NetworkPolicy rules were removed: %s", get(text, "why", a));
 }
 
 static const char *say_api_away(const char *text, struct arena *a)
@@ -436,7 +435,7 @@ void history_report(const struct history *h, void (*local)(int64_t at_s, struct 
 		if (e->times > 1)
 			text_add(&lasted, "%u times in ", e->times);
 		if (e->open)
-			text_add(&TEXT(buf), "still so");
+			text_add(&TEXT(buf), "ongoing");
 		else if (e->cut)
 			text_add(&TEXT(buf), "until restart");
 		else if (e->lasted_s || e->times > 1)

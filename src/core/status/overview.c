@@ -130,10 +130,8 @@ static void judge_reports(struct overview_node *n, struct arena *a)
 	} else if (!n->pod) {
 		set(n, OVERVIEW_NO_AGENT,
 		    n->leased
-			    ? "the Node has no agent's pod. An agent or flanneld has run there, or "
-			      "runs outside of the DaemonSet"
-			    : "the Node has no agent's pod, and no agent has announced itself: "
-			      "pods there reach no other node");
+			    ? "the Node has no agent pod. An agent or flanneld has run there, or runs outside of the DaemonSet"
+			    : "the Node has no agent pod, and no agent has announced itself: pods there reach no other node");
 	} else if (!is_running(n->pod)) {
 		set(n, OVERVIEW_AGENT_DOWN, arena_printf(a, "its pod is %s", rest(n->pod)));
 	} else if (!n->ready && n->leased && !unavailable) {
@@ -146,11 +144,10 @@ static void judge_reports(struct overview_node *n, struct arena *a)
 		n->old = true;
 	} else if (n->said) {
 		set(n, OVERVIEW_NOT_KNOWN,
-		    arena_printf(a, "its agent could not be asked: %s", rest(n->said)));
+		    arena_printf(a, "its agent could not be queried: %s", rest(n->said)));
 	} else if (unavailable || text_number(n->pod) < text_number(n->pod + strcspn(n->pod, "/") +
 								    !!strchr(n->pod, '/'))) {
-		set(n, OVERVIEW_NOT_READY,
-		    "its agent's pod is not ready, and has not said why yet");
+		set(n, OVERVIEW_NOT_READY, "its agent pod is not ready, and has not said why yet");
 	}
 }
 
@@ -367,10 +364,11 @@ static void add_step(const struct overview *o, const struct overview_node *first
 	if (n > OVERVIEW_NAMES)
 		text_add(t, " and %zu more", n - OVERVIEW_NAMES);
 	if (*first->also && first->drained)
-		text_add(t, ": sends only by %s, and still hears %s for others\n", first->backend,
-			 first->also);
+		text_add(t, ": sends only over %s, and still accepts %s from others\n",
+			 first->backend, first->also);
 	else if (*first->also)
-		text_add(t, ": moves its peers between %s and %s\n", first->backend, first->also);
+		text_add(t, ": is migrating its peers between %s and %s\n", first->backend,
+			 first->also);
 	else if (first->changes)
 		text_add(t, ": has only %s\n", first->backend);
 	else
@@ -405,7 +403,7 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	size_t n_groups = 0, n_hidden = 0;
 
 	if (o->n_faults)
-		text_add(t, "%zu of %zu nodes need a look.\n", o->n_faults, o->n);
+		text_add(t, "%zu of %zu nodes need attention.\n", o->n_faults, o->n);
 	else
 		text_add(t, "No fault is reported on %zu node%s.\n", o->n, o->n == 1 ? "" : "s");
 	for (size_t i = 0, n; i < o->n; i += n) {
@@ -424,7 +422,7 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	if (!o->n_asked)
 		text_add(t,
 			 LABEL
-			 "what agents have reported; a new fault shows after 30 s to 10 min\n",
+			 "Node conditions and Events; a new fault appears after 30 s to 10 min\n",
 			 "source");
 	if (o->n_faults)
 		text_add(t, LABEL "kubectl loden doctor %s\n", "next", TEXT_SHELL(o->v[0].name));

@@ -17,7 +17,7 @@ static void say_own(const struct learnt *l, struct text *t)
 
 static void say_no_uplink4(const struct learnt *l, struct text *t)
 {
-	text_add(t, "nodes are known by their IPv4 address, but IPv4 has no uplink: %s",
+	text_add(t, "nodes are identified by their IPv4 address, but IPv4 has no uplink: %s",
 		 l->uplink_lacks);
 }
 
@@ -95,12 +95,12 @@ static void say_fault(const struct planner *pl, struct text *t)
 	else if (!cidr_is_set(&own->subnet))
 		text_add(t, "this node's lease has no %s subnet", leads6 ? "IPv6" : "IPv4");
 	else if (ip_is_set(&pl->wanted.verdict.key_twin))
-		text_add(t,
-			 "the node at %s has this node's key, too, and had it first: other nodes "
-			 "leave this one out. Give it a new key: loden rotate-key",
-			 ip_format(&pl->wanted.verdict.key_twin, twin));
+		text_add(
+			t,
+			"the node at %s already uses this node's WireGuard key, so other nodes ignore this one. Give it a new key: loden rotate-key",
+			ip_format(&pl->wanted.verdict.key_twin, twin));
 	else if (pl->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
-		text_add(t, "all %zu other nodes are left out; %s",
+		text_add(t, "all %zu other nodes get no route. For example, %s",
 			 pl->wanted.verdict.n_all_refused, left_out ? left_out->text : "");
 	else if (pl->dump_problem[0])
 		text_add(t, "cannot read the kernel's state: %s", pl->dump_problem);
@@ -115,7 +115,7 @@ static void say_fault(const struct planner *pl, struct text *t)
 	else if (pl->commands && !commands_have_started(pl->commands))
 		commands_say_start(pl->commands, t);
 	else if (!pl->commands && backend_find(l->net.backend)->commands)
-		text_add(t, "the commands wait for the configuration%s%s",
+		text_add(t, "the extension commands wait for the configuration%s%s",
 			 l->source_problem[0] ? ": " : "", l->source_problem);
 }
 
@@ -170,7 +170,7 @@ static void add_degraded(const struct planner *pl, struct conditions *ret)
 	change_problem(pl, ret);
 }
 
-/* A node has a way in each family, so the sentence counts only those of one. */
+/* There is a path to a node in each family, so the sentence counts only those of one. */
 void status_losses(const struct planner *pl, const struct reach_peer *peers, size_t n,
 		   struct losses *ret)
 {
@@ -180,6 +180,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	} of[IPV__COUNT] = {0};
 	const struct reach_peer *first;
 	struct text t = TEXT(ret->how_many);
+	const char *family = "";
 	char node[IP_STRLEN];
 	bool v6;
 
@@ -187,6 +188,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
 		v6 = !ip_is_v4(&p->node);
 		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
+		ret->n_unanswering += p->n_lost > 0;
 		of[v6].n++;
 		of[v6].n_answering += p->state == REACH_ANSWERS || p->state == REACH_SMALL;
 		if (reach_is_lossy(p, pl->now_ms) && !of[v6].n_lossy++)
@@ -199,15 +201,35 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	first = of[v6].first;
 	if (!first)
 		return;
-	text_add(&t,
-		 "packets get lost on the way to %zu of %zu nodes that this one watches%s: %s: ",
-		 of[v6].n_lossy, of[v6].n,
-		 of[!v6].n_lossy || !of[!v6].n_answering ? ""
-		 : v6					 ? ", in IPv6"
-							 : ", in IPv4",
-
-		 ip_format(&first->node, node));
+	if (of[!v6].n_answering && !of[!v6].n_lossy)
+		family = v6 ? "IPv6 " : "IPv4 ";
+	text_add(&t, "%spod traffic to node %s fails (%zu of %zu probed nodes): ", family,
+		 ip_format(&first->node, node), of[v6].n_lossy, of[v6].n);
 	ret->first = *first;
+}
+
+static void advise_lost(const struct planner *pl, const struct reach_peer *p, struct condition *c)
+{
+	const enum reach_cause cause = reach_cause(p, pl->now_ms);
+	const struct transport transport = backend_transport(&pl->learnt.net);
+	const bool is_filtered =
+		cause == REACH_OVERLAY || cause == REACH_WALLED || cause == REACH_ONE_WAY;
+	const unsigned port = transport.port[!ip_is_v4(&p->node)];
+	char to[IP_STRLEN];
+
+	if (cause == REACH_CARD) {
+		/* The NIC belongs to the node, so Loden leaves it alone. */
+		condition_advise(c, "Turn off checksum offload:");
+		condition_command(c, "ethtool -K %s tx off", TEXT_SHELL(pl->learnt.uplink.name));
+		return;
+	}
+	if (is_filtered && port && !transport.by_routes)
+		condition_advise(c, "Check that firewalls allow UDP port %u between the nodes",
+				 port);
+	if (pl->learnt.losses.n > 1)
+		text_add(&TEXT(c->diagnose), "loden nodes");
+	else
+		text_add(&TEXT(c->diagnose), "loden why %s", ip_format(&p->to, to));
 }
 
 static struct condition *add_lost(const struct planner *pl, struct conditions *ret)
@@ -225,13 +247,7 @@ static struct condition *add_lost(const struct planner *pl, struct conditions *r
 	c = conditions_add(ret, some_answer ? CONDITION_SOME_NODES_LOST : CONDITION_ALL_NODES_LOST,
 			   "%s%s", losses->how_many, cause);
 	c->peer = first.node;
-	if (reach_cause(&first, pl->now_ms) == REACH_CARD) {
-		/* The NIC belongs to the node, so Loden leaves it alone. */
-		condition_advise(c, "Let the kernel make them:");
-		condition_command(c, "ethtool -K %s tx off", TEXT_SHELL(pl->learnt.uplink.name));
-	} else if (losses->n > 1) {
-		text_add(&TEXT(c->diagnose), "loden nodes");
-	}
+	advise_lost(pl, &first, c);
 	return c;
 }
 
@@ -251,10 +267,9 @@ static struct condition *add_cut_off(const struct planner *pl, struct conditions
 		return NULL;
 	c = conditions_add(
 		ret, CONDITION_PODS_CUT_OFF,
-		"pods here are cut off from other nodes%s: %s enter %s, and do not leave by %s. "
-		"Something on this node drops them, or sends them elsewhere",
+		"pods here are cut off from other nodes%s: this node drops or misroutes their traffic. %s enter %s, but do not leave through %s",
 		all_families ? "" : family,
-		in ? "new connections to them" : "their new connections",
+		in ? "New connections to them" : "Their new connections",
 		TEXT_ESCAPED(in ? link : bridge), TEXT_ESCAPED(in ? bridge : link));
 	text_add(&TEXT(c->diagnose), "loden doctor");
 	return c;
@@ -291,7 +306,7 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 	}
 	if (pl->learnt.config_problem[0])
 		conditions_add(ret, CONDITION_CONFIGURATION_REFUSED,
-			       "configuration: %s; the earlier one stays in use",
+			       "configuration: %s. The previous configuration stays in use",
 			       pl->learnt.config_problem);
 	say_fault(pl, &TEXT(why));
 	if (why[0]) {
@@ -382,6 +397,7 @@ void planner_status(const struct planner *pl, uint64_t now_ms, struct status *re
 		.n_lossy = l->losses.n,
 		.forward_probe = {l->pods.forward_probe[IPV4], l->pods.forward_probe[IPV6]},
 		.n_answering = l->losses.n_answering,
+		.n_unanswering = l->losses.n_unanswering,
 		.all_answer = l->losses.all_answer,
 		.only_ipv6 = l->losses.only_ipv6,
 		.n_heals = pl->repairs.n,

@@ -57,7 +57,7 @@ static void print_report(const struct findings *f, bool all, struct arena *a)
 	printf("%s%zu checks found nothing wrong", f->n || (all && f->n_unchecked) ? "\n" : "",
 	       f->n_fine);
 	if (f->n_unchecked)
-		printf(", %zu could not be made%s", f->n_unchecked,
+		printf(", %zu could not run%s", f->n_unchecked,
 		       all ? "" : " (loden doctor --all names them)");
 	puts(".");
 	print_more("doctor");
@@ -157,20 +157,17 @@ int doctor_main(int argc, char *argv[])
 	}
 	if (o.help) {
 		puts("Usage: loden doctor [--pre] [--json | --all | --facts]\n"
-		     "       loden doctor --fix [--yes] "
-		     "[--allow=firewall,bridge-netfilter,leftovers]\n"
-		     "What is wrong on this node, why, and which command fixes it.\n"
+		     "       loden doctor --fix [--yes] [--allow=firewall,bridge-netfilter,leftovers]\n"
+		     "Finds problems on this node, and shows the commands that fix them.\n"
 		     "Changes the node only with --fix --yes.\n"
-		     "--pre is for a machine that is not in a cluster yet. --json is for "
-		     "programs.\n"
-		     "--all also names checks that could not be made. --facts prints what was "
-		     "read.\n"
-		     "--fix shows the commands that fix what was found and harm nobody else; with "
-		     "--yes it\n"
-		     "runs them. What touches other programs needs a word of --allow.\n"
-		     "--run-dir DIR or --instance NAME chooses one of several agents.\n"
-		     "Exit code: 0 nothing found or only hints, 1 a risk, 3 a fault, 4 pods are "
-		     "cut off.");
+		     "  --pre            check a machine that has not joined a cluster yet\n"
+		     "  --all            also list the checks that could not run\n"
+		     "  --json           print the findings as JSON\n"
+		     "  --facts          print the collected data\n"
+		     "  --fix            preview the automatic fixes; with --yes, apply them\n"
+		     "  --allow=LIST     also apply fixes that affect other programs\n"
+		     "  --run-dir DIR    select one of several agents; so does --instance NAME\n"
+		     "Exit code: 0 nothing found or only hints, 1 risk, 3 fault, 4 pods are cut off.");
 		return 0;
 	}
 	target_choose(&o);

@@ -164,7 +164,7 @@ static int edit(struct edit *e, const struct change *c, const char *path)
 	r = encoding_utf8(&rest, &(size_t){n}, &e->err);
 	free(bytes);
 	if (r == 0 && strlen(old) != n)
-		r = err_set(&e->err, -EINVAL, "it is no text");
+		r = err_set(&e->err, -EINVAL, "it is not a text file");
 	if (r < 0 || (r = c->make(e)) < 0)
 		return r;
 	if (e->text == old) {
@@ -189,7 +189,7 @@ static int edit(struct edit *e, const struct change *c, const char *path)
 static int usage(FILE *out)
 {
 	fputs("Usage: loden edit FILE CHANGE\n"
-	      "Remedies of loden doctor change files of other programs with this. It changes a\n"
+	      "The fixes of loden doctor use this to edit other programs' files. It changes a\n"
 	      "copy, lets the file's own program check that, and only then replaces the file.\n"
 	      "Exit code: 0 the file is as wanted, 1 it is unchanged, 2 wrong usage. Changes:\n",
 	      out);

@@ -18,13 +18,11 @@ static const char usage[] =
 	"Usage: loden explain 'ERROR TEXT'\n"
 	"       loden explain ID\n"
 	"       journalctl -u kubelet -b | loden explain -\n"
-	"What does this line of a log mean, what causes it, and which command is next?\n"
-	"That command has the address of the line, if a program could not reach it.\n"
-	"Knows texts of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the kernel,\n"
-	"kubectl, kubeadm, CoreDNS and Loden. Needs no network, and no agent.\n"
-	"ID is what loden doctor prints in brackets; without arguments, all are listed.\n"
-	"- reads a log, and explains each text in it once.\n"
-	"Exit code: 0 explained, 1 not known, 2 wrong usage.\n";
+	"Explains an error message: its meaning, usual causes and the next command.\n"
+	"Knows messages of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the kernel, kubectl, kubeadm, CoreDNS and Loden. Needs no network or agent.\n"
+	"  ID  a check, as loden doctor prints it in brackets; no argument lists all\n"
+	"  -   read a log, and explain each known message once\n"
+	"Exit code: 0 explained, 1 unknown message, 2 usage error.\n";
 
 static int list_checks(struct arena *a)
 {
@@ -75,8 +73,7 @@ static int explain_paste(const char *paste, struct arena *a)
 	puts("This text is not known. To see what is wrong on this node: loden doctor");
 	n = explain_close(paste, close, N_CLOSE, a);
 	for (size_t i = 0; i < n; i++)
-		printf("%s  %s\n", i ? "" : "Texts that are known and share a rare word with it:\n",
-		       close[i]);
+		printf("%s  %s\n", i ? "" : "Similar known messages:\n", close[i]);
 	return EXIT_UNKNOWN;
 }
 

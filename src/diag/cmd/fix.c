@@ -61,11 +61,11 @@ static bool run_line(const char *line, size_t n)
 	if (pid < 0 || waitpid(pid, &status, 0) < 0)
 		printf("  FAILED: cannot start a shell: %s\n", strerror(errno));
 	else if (WIFSIGNALED(status))
-		printf("  FAILED: signal %d has ended this command\n", WTERMSIG(status));
+		printf("  FAILED: signal %d killed this command\n", WTERMSIG(status));
 	else if (WEXITSTATUS(status) == EXIT_NOT_FOUND)
 		puts("  FAILED: a program of this command is not installed");
 	else if (status)
-		printf("  FAILED: this command has ended with code %d\n", WEXITSTATUS(status));
+		printf("  FAILED: this command exited with code %d\n", WEXITSTATUS(status));
 	return status == 0;
 }
 
@@ -125,7 +125,7 @@ static bool is_gone(const struct node *node, const char *id)
 	const struct finding *f = find(node, id);
 
 	if (f) {
-		printf("  FAILED: the commands have run, but it is still so: %s\n", f->cause);
+		printf("  FAILED: the commands have run, but the problem remains: %s\n", f->cause);
 		for (const char *line = f->proof; *line; line += *line == '\n') {
 			const size_t n = strcspn(line, "\n");
 
@@ -203,7 +203,7 @@ static size_t print_rest(const struct findings *all)
 		n++;
 	}
 	if (all->n_unchecked)
-		printf("%zu checks could not be made; loden doctor --all says why.\n",
+		printf("%zu checks could not run; loden doctor --all says why.\n",
 		       all->n_unchecked);
 	return n;
 }

@@ -110,15 +110,15 @@ static void change_format(const void *want, const void *have, struct text *t)
 	const enum wg_need need = ((const struct wg_peer *)want)->need;
 
 	if (need == WG_NEED_HANDSHAKE && same_settings(want, have)) {
-		text_add(t, "a handshake: the link was down");
+		text_add(t, "a handshake: the interface was down");
 		return;
 	}
 	if (need == WG_NEED_ALL && ((const struct wg_peer *)want)->seeks_direct) {
-		text_add(t, "made anew: the direct way is tried again");
+		text_add(t, "recreated: the direct path is tried again");
 		return;
 	}
 	if (need == WG_NEED_RESET || need == WG_NEED_ALL) {
-		text_add(t, "made anew: it %s",
+		text_add(t, "recreated: it %s",
 			 need == WG_NEED_ALL ? "does not answer" : "is idle; its endpoint stays");
 		return;
 	}

@@ -83,7 +83,8 @@ static int create_link(struct os *os, const struct link *l, struct nl_ack *ret_a
 
 	r = request(os, &b, nl_link_create(&b, l, &os->map, nlsock_seq(&os->request)), ret_ack);
 	if (r == -ENODEV && ret_ack->seq == 0)
-		snprintf(ret_ack->text, sizeof(ret_ack->text), "its lower link does not exist");
+		snprintf(ret_ack->text, sizeof(ret_ack->text),
+			 "its lower interface does not exist");
 	return r < 0 ? r : finish_link(os, l, NULL, ret_ack, err);
 }
 
@@ -149,9 +150,9 @@ static void fail_link(struct kernel_apply *run, size_t i, int code, const char *
 	else if (code == -EADDRINUSE || (code == -EEXIST && l->kind == LINK_VXLAN))
 		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
 	else if (l->kind == LINK_IPIP && code == -EEXIST)
-		text_add(&TEXT(who),
-			 "another ipip link takes all packets to this address. Find it with: ip "
-			 "tunnel | grep 'remote any'. Then delete it, or give it a remote address");
+		text_add(
+			&TEXT(who),
+			"another ipip interface takes all packets to this address. Find it with: ip tunnel | grep 'remote any'. Then delete it, or give it a remote address");
 	kinds_fail(run, i, code, who[0] ? who : words);
 }
 

@@ -120,7 +120,7 @@ static int open_link(const char *name, int socket_fd, uint32_t *ret_ifindex, str
 	if (ioctl(fd, TUNSETIFF, &request) < 0 || ioctl(socket_fd, SIOCGIFINDEX, &request) < 0 ||
 	    ioctl(fd, TUNSETOFFLOAD, TUN_F_CSUM | TUN_F_TSO4) < 0) {
 		r = -errno;
-		text_add(why, "cannot make a TUN link: %s", strerror(-r));
+		text_add(why, "cannot make a TUN interface: %s", strerror(-r));
 		return r;
 	}
 	*ret_ifindex = (uint32_t)request.ifr_ifindex;

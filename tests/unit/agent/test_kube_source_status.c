@@ -246,7 +246,7 @@ static void a_problem_becomes_an_event(void **state)
 	fake_loop_pass(&scene.loop, 2000);
 	text_copy(first, sizeof(first), asked(true, EVENTS)->path);
 	reply(asked(true, EVENTS), "403", body_end());
-	assert_non_null(strstr(scene.logged, "this account may not write Events"));
+	assert_non_null(strstr(scene.logged, "the ServiceAccount may not create Events"));
 	scene.logged[0] = '\0';
 	fake_loop_pass(&scene.loop, 580000);
 	assert_false(writes_event());

@@ -154,7 +154,7 @@ static void commands_take_flags_alone(void **state)
 	assert_int_equal(opts_parse_command(n_stray, stray, NULL, &o, &err), -EINVAL);
 	assert_string_equal(
 		err.text,
-		"\"y\\x0as\" is no flag, and this command takes only flags; nothing was done");
+		"\"y\\x0as\" is not a flag, and this command takes only flags; nothing was done");
 	assert_true(opts_take(&n_fine, fine, "lease"));
 	assert_false(opts_take(&n_fine, fine, "all"));
 	assert_int_equal(opts_parse_command(n_fine, fine, NULL, &o, &err), 0);
@@ -196,9 +196,9 @@ static void plan_takes_a_file(void **state _unused_)
 		assert_ptr_equal(file, i < 2 ? name : NULL);
 	}
 	assert_int_equal(opts_parse_command(n[3], rows[3], &file, &o, &err), -EINVAL);
-	assert_string_equal(err.text,
-			    "\"new.json\" is no flag, and this command takes only one file "
-			    "and flags; nothing was done");
+	assert_string_equal(
+		err.text,
+		"\"new.json\" is not a flag, and this command takes only one file and flags; nothing was done");
 }
 
 static void own_flags_are_go_flags(void **state)

@@ -479,7 +479,7 @@ static void deleted_before_it_was_put_right(void **state _unused_)
 }
 
 #define SHARED "another machine has the same address 192.168.0.1 and "
-#define REMEDY OUR_LEASE ": give each machine its own address, with --iface or --public-ip"
+#define REMEDY OUR_LEASE ". Give each machine its own address, with --iface or --public-ip"
 
 /* An agent with our address writes the same, under an etcd lease of its own. Who was there
  * first keeps it. */
@@ -539,9 +539,8 @@ static void a_lease_that_we_did_not_know(void **state _unused_)
 	answer_list();
 	answer_grant(7, TTL_S);
 	answer_txn(true, 10);
-	want_notes("this node took over a lease that etcd already had for its address 192.168.0.1. "
-		   "If another machine uses that address, its pods are cut off: give each machine "
-		   "its own address, with --iface or --public-ip\n");
+	want_notes(
+		"this node took over a lease that etcd already had for its address 192.168.0.1. If another machine uses that address, its pods are cut off: give each machine its own address, with --iface or --public-ip\n");
 	pass_s(3600);
 	want_notes("");
 }

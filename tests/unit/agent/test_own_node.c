@@ -360,7 +360,7 @@ static void test_families(void **state)
 		 "Node a has no IPv6 podCIDR, and IPv6Network is fd00:10:244::/56"},
 		{false, true, "fd00:99::/64", "", "", "",
 		 "podCIDR fd00:99::/64 of Node a lies outside IPv6Network fd00:10:244::/56 of "
-		 "net-conf.json: set IPv6Network to the --cluster-cidr"},
+		 "net-conf.json. Set IPv6Network to the --cluster-cidr"},
 		{true, true, "fd00:10:244:1::/64", "10.244.1.0/24", V4_WORDS, "nothing",
 		 "held 10.244.1.0/24 and fd00:10:244:1::/64"},
 		{true, true, "10.244.1.0/24", "", V4_WORDS, "nothing", "held 10.244.1.0/24 and -"},

@@ -116,10 +116,10 @@ static void vxlan_configuration(void **state _unused_)
 	} rows[] = {
 		{false, 9999999, 118, ""},
 		{false, 10000000, 117, /* "flannel.10000000" is 16 characters */
-		 "Backend.VNI: must be 0 to 9999999 (the link is named after it): 10000000\n"
+		 "Backend.VNI: must be 0 to 9999999 (the interface is named after it): 10000000\n"
 		 "Backend.MTU: must be 118 to 65535, or 0 for the uplink's: 117\n"},
 		{true, 10000, 1300,
-		 "Backend.VNI: must be 0 to 9999 (the link is named after it): 10000\n"
+		 "Backend.VNI: must be 0 to 9999 (the interface is named after it): 10000\n"
 		 "Backend.MTU: must be 1350 to 65535, or 0 for the uplink's: 1300\n"},
 		{false, 0, 65536,
 		 "Backend.MTU: must be 118 to 65535, or 0 for the uplink's: 65536\n"},
@@ -145,11 +145,11 @@ static void peers(void **state _unused_)
 	} rows[] = {
 		{BACKEND_VXLAN, "10.9.0.2", "02:00:00:00:00:02", NULL},
 		{BACKEND_VXLAN, "10.9.0.2", "00:00:00:00:00:00",
-		 "VtepMAC: not the MAC of one station: 00:00:00:00:00:00"},
+		 "VtepMAC: not a unicast MAC address: 00:00:00:00:00:00"},
 		{BACKEND_VXLAN, "10.9.0.2", "ff:ff:ff:ff:ff:ff",
-		 "VtepMAC: not the MAC of one station: ff:ff:ff:ff:ff:ff"},
+		 "VtepMAC: not a unicast MAC address: ff:ff:ff:ff:ff:ff"},
 		{BACKEND_VXLAN, "10.9.0.2", "01:00:5e:00:00:01",
-		 "VtepMAC: not the MAC of one station: 01:00:5e:00:00:01"},
+		 "VtepMAC: not a unicast MAC address: 01:00:5e:00:00:01"},
 		{BACKEND_HOST_GW, "192.168.0.2", "00:00:00:00:00:00", NULL},
 		{BACKEND_HOST_GW, "10.9.0.2", "00:00:00:00:00:00",
 		 "it is not in the network segment of eth0, which host-gw needs. Connect both "
@@ -186,7 +186,7 @@ static void notes(void **state _unused_)
 
 	assert_true(ip_parse("203.0.113.5", &uplink.public_ip[IPV4]));
 	CONDITIONS_AS_TEXT(&TEXT(buf), backend_find(c.backend)->conditions(&c, &uplink, found));
-	assert_non_null(strstr(buf, "publishes 203.0.113.5, which is none of its addresses"));
+	assert_non_null(strstr(buf, "publishes 203.0.113.5, which is not one of its addresses"));
 	assert_non_null(strstr(buf, "Remove --public-ip, or"));
 	uplink.has_public[IPV4] = true;
 	buf[0] = '\0';

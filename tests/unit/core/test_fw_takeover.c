@@ -70,8 +70,8 @@ static const struct {
 	  {"a b", NULL, "172.20.0.0/16", ACCEPT},
 	  {"a b", NULL, "172.20.9.0/24", ACCEPT}},
 	 "::/0",
-	 "(chain \"a b\") exempts pods from flannel's masquerading, but has no effect on Loden's. "
-	 "To keep the addresses of pods, start the agent with "
+	 "(chain \"a b\") exempts pods from flannel's masquerading. It has no effect on Loden's. "
+	 "To keep pod source addresses, start the agent with "
 	 "--no-masq=::/0,172.20.0.0/16,172.20.9.0/24\n"},
 	{{{BASE, NULL, "172.20.0.0/16", ACCEPT}}, "172.16.0.0/12"},
 	{{{BASE, NULL, "172.20.0.0/16", ACCEPT}}, "0.0.0.0/0"},

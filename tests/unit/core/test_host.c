@@ -60,16 +60,16 @@ static void test_whose_address_it_is(void **state)
 		const char *wanted; /* in the notes; NULL = none */
 	} cases[] = {
 		{{"eth0", "192.168.0.1/24"}, NULL},
-		{{"virbr0", "10.244.7.1/24"}, "what is behind virbr0 (10.244.7.1/24)"},
+		{{"virbr0", "10.244.7.1/24"}, "the network on virbr0 (10.244.7.1/24)"},
 		{{"virbr0", "10.244.7.1/24", true}, NULL},
 		/* Its route is narrower than ours, and takes the packets. */
-		{{"docker0", "10.244.7.1/25"}, "with addresses in 10.244.7.1/25 are not reached"},
+		{{"docker0", "10.244.7.1/25"}, "with addresses in 10.244.7.1/25 are unreachable"},
 		{{"kube-ipvs0", "192.168.0.7/32", true},
-		 "kube-ipvs0 on this host has it, too (192.168.0.7/32)"},
+		 "also on this host's kube-ipvs0 (192.168.0.7/32)"},
 		{{"cni0", "10.244.7.1/24"}, NULL}, /* our bridge, which will lose that address */
 		{{"flannel.1", "10.244.7.0/32"}, NULL}, /* ours */
 		{{"docker0", "10.244.3.1/24"}, NULL},	/* nobody's subnet */
-		{{"a\033[1mb", "10.244.7.1/24"}, "behind a?[1mb "},
+		{{"a\033[1mb", "10.244.7.1/24"}, "on a?[1mb "},
 	};
 	const struct peer p = peer("10.244.7.0/24", "192.168.0.7");
 

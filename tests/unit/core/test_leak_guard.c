@@ -78,7 +78,7 @@ static void networks_of_the_host_are_gaps_and_stray_routes_are_not(void **state 
 		{"10.244.0.0/17"},
 		{"10.244.2.0/24", true},
 		{"10.244.2.7/32"},
-		{"10.244.250.128/26"}, /* a peer that is left out has pods, too */
+		{"10.244.250.128/26"}, /* a peer that gets no route has pods, too */
 		{"10.244.1.5/32", true},
 		{"10.244.0.0/16"},
 		{"10.0.0.0/8"},

@@ -48,7 +48,7 @@ static void test_who_is_a_peer(void **state)
 		 "have this node's public address"},
 		{"10.244.2.0/24", "192.168.0.2", MAC(2), false, PEER_OK, NULL},
 		{"10.244.3.0/24", "192.168.0.3", MAC(3), true, PEER_OTHER,
-		 "1 node(s) have another BackendType than vxlan and are left out: 10.244.3.0/24"},
+		 "1 node(s) have a BackendType other than vxlan and get no route: 10.244.3.0/24"},
 		{"10.244.4.0/24", "192.168.0.4", "00:00:00:00:00:00", false, PEER_REFUSED,
 		 "VtepMAC"},
 		{"10.244.5.0/24", "192.168.0.5", MAC(9), false, PEER_REFUSED, "is this node's"},
@@ -256,12 +256,12 @@ static void test_halves(void **state)
 		 MAC(2), PEER_OK, PEER_OK, NULL},
 		{"10.244.2.0/24", "192.168.0.3", MAC(3), "fd00:10:244:1::/64", "fe80::3", MAC(3),
 		 PEER_OK, PEER_REFUSED,
-		 "peer fd00:10:244:1::/64 at fe80::3 is left out: PublicIPv6: not the IPv6"},
+		 "peer fd00:10:244:1::/64 at fe80::3 gets no route: PublicIPv6: not the IPv6"},
 		{"10.99.3.0/24", "192.168.0.4", MAC(4), "fd00:10:244:3::/64", "2001:db8::4", MAC(4),
-		 PEER_REFUSED, PEER_OK, "peer 10.99.3.0/24 at 192.168.0.4 is left out"},
+		 PEER_REFUSED, PEER_OK, "peer 10.99.3.0/24 at 192.168.0.4 gets no route"},
 		{"10.244.4.0/24", "192.168.0.5", MAC(5), "fd00:10:244:1::/65", "2001:db8::5",
 		 MAC(5), PEER_OK, PEER_REFUSED,
-		 "peer fd00:10:244:1::/65 at 2001:db8::5 is left out: its subnet overlaps "
+		 "peer fd00:10:244:1::/65 at 2001:db8::5 gets no route: its subnet overlaps "
 		 "fd00:10:244:1::/64 at 2001:db8::2"},
 		{"10.244.5.0/24", "192.168.0.6", MAC(6), "fd00:10:244::/64", "2001:db8::6", MAC(6),
 		 PEER_OK, PEER_REFUSED, "its subnet overlaps this node's fd00:10:244::/64"},
@@ -366,7 +366,7 @@ static void test_many_refused_are_counted(void **state)
 	assert_int_equal(v.n_refused, 300);
 	assert_non_null(strstr(notes, "peer 10.99.3.0/24"));
 	assert_null(strstr(notes, "peer 10.99.4.0/24"));
-	assert_non_null(strstr(notes, "296 more peers are left out"));
+	assert_non_null(strstr(notes, "296 more peers get no route"));
 	assert_false(text.cut);
 	leases_fini(&t);
 	arena_fini(&a);

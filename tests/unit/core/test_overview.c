@@ -37,7 +37,7 @@ static const struct {
 	{"node/a leased version 0.3.0\npod/a 0/1 Running\ncondition/a True x\n", OVERVIEW_NOT_READY,
 	 "x", true},
 	{"node/a\npod/a 0/1 Running\n", OVERVIEW_NOT_READY, "has not said why"},
-	{FINE "said/a 2 no answer\n", OVERVIEW_NOT_KNOWN, "could not be asked: no answer"},
+	{FINE "said/a 2 no answer\n", OVERVIEW_NOT_KNOWN, "could not be queried: no answer"},
 	{"node/a ready leased\npod/a 1/1 Running\nsaid/a 2 no /loden\n", OVERVIEW_FLANNEL,
 	 "flannel"},
 	/* An answer wins over reports. */
@@ -108,9 +108,9 @@ static void worst_first(void **state _unused_)
 		       "condition/c False packets get lost on the way to 1 of 8\n"
 		       "node/d ready leased\nnode/e ready\nos/e other\n",
 		       false),
-		"4 of 5 nodes need a look.\n"
+		"4 of 5 nodes need attention.\n"
 		"NO AGENT    d\n"
-		"            the Node has no agent's pod. An agent or flanneld has run there, or "
+		"            the Node has no agent pod. An agent or flanneld has run there, or "
 		"runs outside of the DaemonSet\n"
 		"PROBLEM     b  [OLD: as last reported]\n"
 		"            packets get lost on the way to 8 of 8\n"
@@ -118,7 +118,7 @@ static void worst_first(void **state _unused_)
 		"            packets get lost on the way to 1 of 8\n"
 		"not Linux   e\n"
 		"version     0.2.0 on 1, 0.3.0 on 2\n"
-		"source      what agents have reported; a new fault shows after 30 s to 10 min\n"
+		"source      Node conditions and Events; a new fault appears after 30 s to 10 min\n"
 		"next        kubectl loden doctor d\n");
 }
 
@@ -165,10 +165,9 @@ static void a_change_of_backend(void **state _unused_)
 	overview_report(&o, false, &TEXT(screen));
 	assert_non_null(strstr(
 		screen,
-		"change      a: sends only by wireguard, and still hears vxlan for others\n"
-		"            b, d: moves its peers between vxlan and wireguard\n"
-		"            c: has only vxlan. flannel or Loden 0.2.0 runs there: upgrade it "
-		"first\n"
+		"change      a: sends only over wireguard, and still accepts vxlan from others\n"
+		"            b, d: is migrating its peers between vxlan and wireguard\n"
+		"            c: has only vxlan. flannel or Loden 0.2.0 runs there: upgrade it first\n"
 		"            e: has only wireguard\n"));
 	overview(NOW "node/a leased backend vxlan changes\nnode/b leased backend vxlan\n", &a, &o);
 	overview_report(&o, false, &TEXT(screen));

@@ -475,11 +475,11 @@ static void the_table(void **state _unused_)
 	run(&p, &cut, &now_ms, MINUTE);
 	reach_heard(&p, &p.peers[0].node, now_ms); /* it asks our own address */
 	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
-	assert_non_null(strstr(text, "the node answers, but not through the pods' network"));
+	assert_non_null(strstr(text, "the node answers pings, its pod network does not. A"));
 	assert_non_null(strstr(text, "; try: loden why 10.244.1.0\n"));
 	reach_heard(&p, &p.peers[0].to, now_ms); /* after the first loss */
 	reach_format(&p.peers[0], now_ms, false, &TEXT(text));
-	assert_non_null(strstr(text, "its packets arrive here, ours do not arrive there"));
+	assert_non_null(strstr(text, "its packets arrive here, but not the reverse"));
 }
 
 int main(void)

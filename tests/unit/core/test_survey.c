@@ -46,12 +46,12 @@ static void sizes(void **state _unused_)
 	assert_string_equal(
 		text,
 		"192.168.0.2        10.244.2.0/24      unknown     -         -     -        no "
-		"answer yet: it may be away, or ignore echo requests; try: loden why 10.244.2.0\n"
+		"answer yet: the node may be down, or ignore pings; try: loden why 10.244.2.0\n"
 		"192.168.0.2        10.244.2.0/24      small only  0.31 ms   1398  -        large "
-		"packets get lost: a link between the nodes has a smaller MTU, or a firewall drops "
+		"packets are lost. The path has a smaller MTU, or a firewall drops "
 		"them; try: loden why 10.244.2.0\n"
 		"192.168.0.2        10.244.2.0/24      small only  0.31 ms   -     -        large "
-		"packets get lost: a link between the nodes has a smaller MTU, or a firewall drops "
+		"packets are lost. The path has a smaller MTU, or a firewall drops "
 		"them; try: loden why 10.244.2.0\n"
 		"192.168.0.2        10.244.2.0/24      yes         0.31 ms   1450  0.2.0\n"
 		"192.168.0.2        10.244.2.0/24      yes         0.31 ms   1450  -\n");

@@ -207,7 +207,7 @@ static void test_refused(void **state)
 		 "\"Backend\":{\"Type\":\"vxlan\",\"VNI\":99999}}",
 		 "Network: must be an IPv4 network such as \"10.244.0.0/16\": 7\n"
 		 "IPv6Network: too small, at least a /124 is needed: fc00::/125\n"
-		 "Backend.VNI: must be 0 to 9999 (the link is named after it): 99999\n"},
+		 "Backend.VNI: must be 0 to 9999 (the interface is named after it): 99999\n"},
 		{"{\"Network\":\"10.1.0.0/16\\u0000\",\"Backend\":{\"Type\":\"vxlan\"}}",
 		 "Network: must be an IPv4 network such as \"10.244.0.0/16\": "
 		 "\"10.1.0.0/16\\u0000\"\n"},

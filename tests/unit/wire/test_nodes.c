@@ -33,8 +33,8 @@ static void programs_get_each_node(void **state _unused_)
 			   "answers", "yes", "why", "", "round_trip_us", 300, "mtu", 1450,
 			   "loden_version", "0.2.0", "age_ms", 4000, "node", "192.168.0.2",
 			   "subnet", "10.244.2.0/24", "answers", "unknown", "why",
-			   "no answer yet: it may be away, or ignore echo requests",
-			   "round_trip_us", "mtu", "loden_version", "age_ms");
+			   "no answer yet: the node may be down, or ignore pings", "round_trip_us",
+			   "mtu", "loden_version", "age_ms");
 	assert_true(json_equal(all, wanted));
 	json_decref(all);
 	json_decref(wanted);

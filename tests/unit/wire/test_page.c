@@ -177,7 +177,7 @@ static void a_node_that_works(void **state)
 		  "<small>pid 812, ifup@eth0.service</small>"
 		  "<p>route.add 10.244.2.0/24 and 2 more</p>");
 	has(html, "<dt>Address</dt><dd>192.0.2.1</dd>");
-	has(html, "<dt>Subnet of its pods</dt><dd>10.244.1.0/24</dd>");
+	has(html, "<dt>Pod subnet</dt><dd>10.244.1.0/24</dd>");
 	has(html, "<dt>Backend</dt><dd>vxlan, MTU 1450</dd>");
 	has(html, "As of 2026-12-20 11:30:15 UTC.");
 	has_not(html, "What to do");
@@ -274,7 +274,7 @@ static void many_nodes_with_one_fault(void **state)
 	has(html, "<header class=\"bad\">");
 	has(html, "This node reaches no other node</h1>");
 	has(html, "<span>n1</span> <small>192.0.2.2, 10.244.2.0/24");
-	has(html, "look at this node first");
+	has(html, "check this node first");
 	has_not(html, "all set up");
 	assert_int_equal(count(html, "<code>"), 1);
 	assert_true(strstr(html, ">n1<") < strstr(html, ">n2<"));
@@ -290,7 +290,7 @@ static void many_nodes_with_one_fault(void **state)
 	html = format(x);
 	has(html, "<header class=\"part\">");
 	has(html, "<a href=\"http://192.0.2.2:8081/\">n2</a>");
-	has_not(html, "look at this node first");
+	has_not(html, "check this node first");
 	assert_true(strstr(html, ">n10<") < strstr(html, ">n1<"));
 }
 
@@ -368,7 +368,7 @@ static void what_is_not_known_yet(void **state)
 	html = format(x);
 	has(html, "<p>Pods on this node may not reach other nodes.</p>");
 	has(html, "<dt>Address</dt><dd>none yet</dd>");
-	has(html, "<dt>Subnet of its pods</dt><dd>none yet</dd>");
+	has(html, "<dt>Pod subnet</dt><dd>none yet</dd>");
 	has(html, "<dt>Other nodes</dt><dd>0</dd><dd>none known yet</dd>");
 	has_not(html, "Latest repairs");
 	has_not(html, "Backend");
@@ -397,8 +397,8 @@ static void others_see_only_numbers(void **state)
 		html = format(x);
 		for (size_t i = 0; i < ARRAY_SIZE(ours); i++)
 			has_not(html, ours[i]);
-		has(html, ready ? "The pod network works in part" : "network does not work");
-		has(html, "<dd>5</dd><dd>4 set up, 1 left out</dd>");
+		has(html, ready ? "The pod network is degraded" : "network does not work");
+		has(html, "<dd>5</dd><dd>4 set up, 1 without a route</dd>");
 		has(html, "kubectl port-forward");
 	}
 }

@@ -163,7 +163,7 @@ static void screen_when_ready(void **state)
 	status_format(&s, &t);
 	assert_string_equal(
 		screen,
-		"READY      all is set up as planned; checked 1.2 s ago\n"
+		"READY      all routes and rules are in place; checked 1.2 s ago\n"
 		"subnet     10.244.1.0/24, leased for 23 h 53 min, network 10.244.0.0/16\n"
 		"source     etcd http://192.0.2.9:2379, answers\n"
 		"uplink     eth0, 192.0.2.1, MTU 1500\n"
@@ -249,11 +249,11 @@ static void screen_of_two_families(void **state)
 	screen = screen_of(&s);
 	assert_string_equal(line_of(screen, "READY, BUT"), "IPv6: eth0 has no address");
 	assert_string_equal(line_of(screen, "subnet"),
-			    "10.244.1.0/24 and fd00:10:0:1::/64, reserved without end, "
+			    "10.244.1.0/24 and fd00:10:0:1::/64, reserved permanently, "
 			    "network 10.244.0.0/16 and fd00:10::/48");
 	s.own.node = 7;
 	assert_string_equal(line_of(screen_of(&s), "subnet"),
-			    "10.244.1.0/24 and fd00:10:0:1::/64, podCIDR of our Node, "
+			    "10.244.1.0/24 and fd00:10:0:1::/64, podCIDR of this Node, "
 			    "network 10.244.0.0/16 and fd00:10::/48");
 	assert_string_equal(line_of(screen, "uplink"),
 			    "eth0 (DOWN), 192.0.2.1, advertised as 203.0.113.7, 2001:db8::1, "
@@ -284,7 +284,7 @@ static void screen_of_ipv6_alone(void **state)
 	s.mac[IPV6] = (struct mac){{2, 0, 0, 0, 0, 6}};
 	screen = screen_of(&s);
 	assert_string_equal(line_of(screen, "subnet"),
-			    "fd00:10:0:1::/64, podCIDR of our Node, network fd00:10::/48");
+			    "fd00:10:0:1::/64, podCIDR of this Node, network fd00:10::/48");
 	assert_string_equal(line_of(screen, "uplink"), "eth0, 2001:db8::1, MTU 1500");
 	assert_string_equal(
 		line_of(screen, "backend"),
@@ -339,7 +339,7 @@ static void durations_are_rounded_to_what_matters(void **state)
 
 		s.now_ms = 40000000000;
 		s.verified_at_ms = s.now_ms - cases[i].ms;
-		snprintf(want, sizeof(want), "all is set up as planned; checked %s ago",
+		snprintf(want, sizeof(want), "all routes and rules are in place; checked %s ago",
 			 cases[i].want);
 		assert_string_equal(line_of(screen_of(&s), "READY"), want);
 	}
@@ -388,11 +388,11 @@ static void json_of_two_families(void **state)
 static void the_seal_is_claimed_only_if_it_is_whole(void **state _unused_)
 {
 	static const char *const lines[STATUS_LEAK_GUARD__COUNT] = {
-		[STATUS_LEAK_GUARD_UNSEEN] = "\nencryption NOT GUARDED YET: ",
+		[STATUS_LEAK_GUARD_UNSEEN] = "\nencryption NOT ENFORCED YET: ",
 		[STATUS_LEAK_GUARD_ROUTE] =
-			"\nencryption NOT GUARDED: this kernel has no nf_tables",
+			"\nencryption NOT ENFORCED: this kernel has no nf_tables",
 		[STATUS_LEAK_GUARD_WHOLE] =
-			" never in clear between pods of two nodes; 7 packets held back\n",
+			" enforced for pod traffic between nodes; 7 unencrypted packets dropped\n",
 	};
 	_cleanup_(status_fini) struct status s = running();
 
@@ -434,12 +434,13 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 				      .n_shown = 1,
 				      .shown = {{"eth\033", FAST_ALONE_IPSEC}}};
 	status_format(&s, &TEXT(screen));
-	assert_non_null(strstr(screen,
-			       "\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 links\n"
-			       "           slower between nodes: a rule\n"
-			       "           eth\\x1b is left alone: a policy of IPsec must see what "
-			       "comes in\n"
-			       "           2 more are left alone\npeers"));
+	assert_non_null(strstr(
+		screen,
+		"\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 interfaces\n"
+		"           slower between nodes: a rule\n"
+		"           eth\\x1b is not accelerated: an IPsec policy must see incoming packets\n"
+		"           2 more are not accelerated\n"
+		"peers"));
 	json = status_encode(&s);
 	assert_true(strstr(json, "\"packets\": 9") && strstr(json, "\"reason\": \"ipsec\""));
 	free(json);
@@ -453,9 +454,9 @@ static void a_change_shows_its_progress(void **state _unused_)
 	s.change = (struct status_change){"vxlan", "wireguard", s.now_ms - 3000, 1, 2, 3};
 	s.leak_guard = STATUS_LEAK_GUARD_LATER;
 	status_format(&s, &TEXT(screen));
-	assert_non_null(strstr(screen,
-			       "; 1 peer(s) by wireguard, 2 by vxlan; it waits for 3\n"
-			       "encryption NOT GUARDED YET: packets to 2 peer(s) leave in clear"));
+	assert_non_null(strstr(
+		screen, "; 1 peer(s) on wireguard, 2 on vxlan; waiting for 3\n"
+			"encryption NOT ENFORCED YET: packets to 2 peer(s) leave unencrypted"));
 	json = status_encode(&s);
 	assert_non_null(strstr(json, "\"peers_by_old\": 2"));
 	assert_non_null(strstr(json, "\"in_force\": false"));
@@ -466,7 +467,7 @@ static void a_change_shows_its_progress(void **state _unused_)
 	s.leak_guard = STATUS_LEAK_GUARD_WHOLE;
 	s.sealed_ms = s.now_ms - 3000;
 	status_format(&s, &TEXT(screen));
-	assert_non_null(strstr(screen, "of two nodes, since 3"));
+	assert_non_null(strstr(screen, "between nodes, since 3"));
 }
 
 int main(void)

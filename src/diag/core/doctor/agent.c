@@ -3,7 +3,7 @@
 
 #include <string.h>
 
-#define KEEPS_TRYING "# the agent keeps trying. Not known: any cause beyond what it says"
+#define KEEPS_TRYING "# correct the cause above; the agent retries automatically"
 
 bool agent_fact_holds(const struct fact *f)
 {
@@ -60,8 +60,7 @@ static const struct check checks[] = {
 		.after = "loden-tables-left",
 		.found = agent_is_away,
 		.cause = "The agent does not answer: {text}",
-		.effect = "Nobody sets up or repairs the network of this node, and new nodes stay "
-			  "unknown to it",
+		.effect = "This node's network is not repaired, and gets no routes to new nodes",
 		.remedy = "{agent=usual}systemctl restart loden\n"
 			  "{agent=other}# start the agent that you have named, or restart it\n"
 			  "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
@@ -86,7 +85,7 @@ static const struct check checks[] = {
 			 "api-certificate-too-new node-deleted kube-proxy-missing "
 			 "service-address-dead",
 		.fact = "agent/problem",
-		.cause = "The network of this node does not work: {text}",
+		.cause = "This node's pod network is down: {text}",
 		.effect = "Pods on this node may not reach other nodes",
 		.remedy = KEEPS_TRYING,
 	},
@@ -103,8 +102,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
 		.fact = "agent/flaw",
-		.cause = "The network of this node works only in part: {text}",
-		.effect = "Some pods may not reach each other, or not soon",
+		.cause = "This node's pod network is degraded: {text}",
+		.effect = "Some pods may not reach each other, or only after a delay",
 		.remedy = KEEPS_TRYING,
 	},
 	{
@@ -125,23 +124,23 @@ static const struct check checks[] = {
 		.id = "backend-waits",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/backend/next",
-		.cause = "This agent takes the new Backend.Type only when it restarts",
+		.cause = "This agent applies the new Backend.Type only when it restarts",
 		.effect = "Nodes that have restarted use another backend",
 	},
 	{
 		.id = "change-stuck",
 		.severity = SEVERITY_FAULT,
 		.fact = "agent/change/stuck",
-		.cause = "The change of backend does not go on: {text}",
-		.effect = "Packets take the old way meanwhile",
-		.remedy = "# fix the cause, or put the earlier Backend back into the configuration",
+		.cause = "The backend change is stuck: {text}",
+		.effect = "Traffic still uses the old backend",
+		.remedy = "# fix the cause, or restore the previous Backend in the configuration",
 	},
 	{
 		.id = "saved-state-unused",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/saved-state/unused",
 		.cause = "The saved state is not used: {text}",
-		.effect = "After a restart, this node waits for the source of its leases",
+		.effect = "After a restart, this node waits for the API server or etcd",
 		.remedy = "",
 	},
 	{
@@ -163,9 +162,9 @@ static const struct check checks[] = {
 		.fix = "bridge-netfilter",
 		.severity = SEVERITY_FAULT,
 		.fact = "agent/bridge/shortcuts",
-		.cause = "Ports of the pods' bridge are not isolated, and br_netfilter is absent "
-			 "or off",
-		.effect = "Their pods cannot reach services whose pod is on this node",
+		.cause =
+			"Ports of the pod bridge are not isolated, and br_netfilter is absent or off",
+		.effect = "Their pods cannot reach Services whose endpoint is on this node",
 	},
 	{
 		.id = "leases-malformed",
@@ -180,36 +179,37 @@ static const struct check checks[] = {
 		.id = "change-refused",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/refused",
-		.cause = "The kernel refused a change that is not essential: {text}",
-		.effect = "Pods can talk without it",
+		.cause = "The kernel refused an optional change: {text}",
+		.effect = "Pod traffic is not affected",
 		.remedy = "",
 	},
 	{
 		.id = "vxlan-port-open",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/guard/source",
-		.cause = "The overlay is not guarded, because this node is behind NAT",
+		.cause = "The overlay port accepts any sender, because this node is behind NAT",
 		.effect = "Any machine that reaches this node can send packets to pods",
 	},
 	{
 		.id = "senders-unknown",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/guard/unknown",
-		.cause = "The overlay is not guarded, because Nodes have public-ip-overwrite",
+		.cause =
+			"The overlay port accepts any sender, because Nodes have public-ip-overwrite",
 		.effect = "Any machine that reaches this node can send packets to pods",
 	},
 	{
 		.id = "strangers-dropped",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/guard/dropped",
-		.cause = "Packets to the overlay from unknown addresses were dropped",
+		.cause = "Overlay packets from unknown source addresses were dropped",
 		.effect = "If a node of this network sends them, its pods do not reach this node",
 	},
 	{
 		.id = "vxlan-of-pods-dropped",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/guard/pods",
-		.cause = "Packets from pods that look like the overlay's were dropped",
+		.cause = "Packets from pods that look like overlay traffic were dropped",
 		.effect = "Such packets could pose as any pod. A tunnel in a pod that sends them "
 			  "does not work",
 	},
@@ -227,7 +227,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.fact = "agent/seal",
 		.cause = "No rule drops unencrypted pod traffic: this kernel has no nf_tables",
-		.effect = "Such packets come in, and a stray route lets them out",
+		.effect = "Such packets are accepted, and a stray route lets them out",
 	},
 	{
 		.id = "agent-fault",
@@ -242,7 +242,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.fact = "agent/note/",
 		.cause = "The agent notes: {text}",
-		.effect = "Each note says what it affects, and what to do",
+		.effect = "This is a warning; the node stays ready",
 		.remedy = "",
 	},
 };

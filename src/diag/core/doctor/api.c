@@ -235,14 +235,14 @@ static const struct check checks[] = {
 		.found = clocks_differ,
 		.cause = "The clocks of this node and of the API server differ",
 		.effect = "Certificates and tokens are refused: they seem too old or too new",
-		.remedy = "# here, and on the machines of the control plane:\n" SET_CLOCK,
+		.remedy = "# here, and on the control plane nodes:\n" SET_CLOCK,
 	},
 	{
 		.id = "api-name-unknown",
 		.severity = SEVERITY_BROKEN,
 		.after = "uplink-no-carrier",
 		.found = name_is_unknown,
-		.cause = "This node cannot find the address of {host}, its API server",
+		.cause = "This node cannot resolve {host}, its API server",
 		.effect = CUT_OFF,
 		.remedy = "# the nameservers of this node, and what they answer:\n"
 			  "cat /etc/resolv.conf\n"
@@ -253,11 +253,11 @@ static const struct check checks[] = {
 		.id = "api-refuses",
 		.severity = SEVERITY_BROKEN,
 		.found = refuses,
-		.cause = "No API server runs at {address}",
+		.cause = "The API server at {address} refuses connections",
 		.effect = CUT_OFF,
-		.remedy = "# on that machine, why it ended; with k3s: journalctl -u k3s -n 20\n"
-			  "crictl logs --tail 20 "
-			  "\"$(crictl ps -a -q --name kube-apiserver | head -n 1)\"",
+		.remedy =
+			"# on that machine, see why it exited; with k3s: journalctl -u k3s -n 20\n"
+			"crictl logs --tail 20 \"$(crictl ps -a -q --name kube-apiserver | head -n 1)\"",
 	},
 	{
 		.id = "api-unreachable",
@@ -267,33 +267,33 @@ static const struct check checks[] = {
 		.found = is_unreachable,
 		.cause = "Nothing answers at {address}, the address of the API server",
 		.effect = CUT_OFF,
-		.remedy = "# on that machine: has it this address? Does a firewall drop the port?\n"
-			  "ip -br address\n"
-			  "nft list ruleset",
+		.remedy =
+			"# on that machine: check its addresses, and that its firewall allows the port\n"
+			"ip -br address\n"
+			"nft list ruleset",
 	},
 	{
 		.id = "api-packets-lost",
 		.severity = SEVERITY_BROKEN,
 		.found = loses_packets,
-		.cause = "Large packets from the API server get lost on their way to this node",
+		.cause = "Large packets from the API server do not reach this node",
 		.effect = CUT_OFF,
 		.remedy =
 			"ip link show dev {link}\n"
-			"# some link on the way has a smaller MTU than this one. Make them equal,\n"
-			"# where the network of this node is configured",
+			"# a hop on the path has a smaller MTU than this interface. Make them equal\n"
+			"# in this node's network configuration",
 	},
 	{
 		.id = "api-half-open",
 		.severity = SEVERITY_BROKEN,
 		.after = "open-connections-dropped",
 		.found = is_half_open,
-		.cause = "Connections to the API server open, but what this node then sends does "
-			 "not arrive",
+		.cause =
+			"Connections to the API server are established, but no data from this node arrives",
 		.effect = CUT_OFF,
-		.remedy = "# a firewall accepts new connections, and drops what follows: let it "
-			  "accept established ones.\n"
-			  "# Not known: whether it is on the API server's machine, or on "
-			  "the way there",
+		.remedy =
+			"# a firewall accepts new connections, and drops what follows: let it accept established ones.\n"
+			"# Check the API server's machine, and firewalls in between",
 	},
 	{
 		.id = "api-silent",
@@ -302,9 +302,9 @@ static const struct check checks[] = {
 		.found = is_silent,
 		.cause = "The API server accepts connections, but does not answer",
 		.effect = CUT_OFF,
-		.remedy = "# on its machine: does it wait for a processor, memory or a disk?\n"
+		.remedy = "# on its machine: check for CPU, memory or I/O pressure\n"
 			  "head /proc/pressure/*\n"
-			  "# is this the address of a load balancer? Then look at its servers",
+			  "# if this address is a load balancer, check its backends",
 	},
 	{
 		.id = "api-certificate-expired",
@@ -313,10 +313,10 @@ static const struct check checks[] = {
 		.found = certificate_has_expired,
 		.cause = "The API server's certificate has expired",
 		.effect = CUT_OFF,
-		.remedy = "# on each machine of the control plane; with k3s, only restart k3s:\n"
-			  "kubeadm certs renew all\n"
-			  "crictl stop $(crictl ps -q --name "
-			  "'^(etcd|kube-(apiserver|controller-manager|scheduler))$')",
+		.remedy =
+			"# on each control plane node; with k3s, only restart k3s:\n"
+			"kubeadm certs renew all\n"
+			"crictl stop $(crictl ps -q --name '^(etcd|kube-(apiserver|controller-manager|scheduler))$')",
 	},
 	{
 		.id = "api-certificate-too-new",
@@ -331,7 +331,8 @@ static const struct check checks[] = {
 		.id = "api-certificate-for-others",
 		.severity = SEVERITY_BROKEN,
 		.found = certificate_is_for_others,
-		.cause = "The API server's certificate is not for {host}, as kubelet calls it",
+		.cause =
+			"The API server's certificate is not valid for {host}, the name that kubelet uses",
 		.effect = CUT_OFF,
 		.remedy = "# on the machine of the API server:\n"
 			  "mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
@@ -345,14 +346,15 @@ static const struct check checks[] = {
 		.id = "api-of-another-cluster",
 		.severity = SEVERITY_BROKEN,
 		.found = signer_is_unknown,
-		.cause = "The API server belongs to another cluster than this node: another "
-			 "authority has signed its certificate",
+		.cause =
+			"The API server belongs to a different cluster: an unknown CA signed its certificate",
 		.effect = CUT_OFF,
-		.remedy = "# on a machine of the control plane:\n"
-			  "kubeadm token create --print-join-command\n"
-			  "# if this is a worker that shall join that cluster, run: kubeadm reset\n"
-			  "# That deletes the pods of this node.\n"
-			  "# Then run, here, the command that was printed there",
+		.remedy =
+			"# on a control plane node:\n"
+			"kubeadm token create --print-join-command\n"
+			"# if this is a worker that should join that cluster, run: kubeadm reset\n"
+			"# That deletes the pods of this node.\n"
+			"# Then run, here, the command that was printed there",
 	},
 	{
 		.id = "kubelet-refused",
@@ -362,19 +364,19 @@ static const struct check checks[] = {
 		.found = kubelet_is_refused,
 		.cause = "The API server does not accept kubelet's certificate",
 		.effect = CUT_OFF,
-		.remedy = "# on a machine of the control plane:\n"
-			  "kubeadm kubeconfig user --org=system:nodes --client-name={who} "
-			  ">kubelet-loden.conf\n"
-			  "# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
-			  "systemctl restart kubelet",
+		.remedy =
+			"# on a control plane node:\n"
+			"kubeadm kubeconfig user --org=system:nodes --client-name={who} >kubelet-loden.conf\n"
+			"# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
+			"systemctl restart kubelet",
 	},
 	{
 		.id = "node-deleted",
 		.severity = SEVERITY_BROKEN,
 		.found = node_was_deleted,
-		.cause = "The cluster has no Node for this machine: somebody deleted it",
+		.cause = "The cluster has no Node for this machine: it was deleted",
 		.effect = "No pods start here, and those that run are not in the cluster's network",
-		.remedy = "# kubelet makes it again when it starts:\n" CLUSTER_RESTART,
+		.remedy = "# kubelet registers it again when it starts:\n" CLUSTER_RESTART,
 	},
 	{
 		.id = "kubelet-uses-proxy",

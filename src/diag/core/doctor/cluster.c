@@ -205,9 +205,9 @@ static const struct check checks[] = {
 			 "api-unreachable api-packets-lost api-half-open api-silent "
 			 "api-certificate-expired api-certificate-too-new service-address-dead",
 		.found = source_is_silent,
-		.cause = "This node does not learn of changes in the cluster: {problem}",
+		.cause = "This node receives no cluster updates: {problem}",
 		.effect = "Pods here do not reach nodes that are new, or have another subnet now",
-		.remedy = "# start that server, or open the way to it",
+		.remedy = "# start that server, or make it reachable from this node",
 	},
 	{
 		.id = "swap-stops-kubelet",
@@ -232,11 +232,10 @@ static const struct check checks[] = {
 		.found = certificate_has_expired,
 		.cause = "kubelet's certificate has expired",
 		.effect = NOT_READY,
-		.remedy = "{service=kubelet}# on a machine of the control plane:\n"
-			  "{service=kubelet}kubeadm kubeconfig user --org=system:nodes "
-			  "--client-name={who} >kubelet-loden.conf\n"
-			  "{service=kubelet}# copy that file to this node, as "
-			  "/etc/kubernetes/kubelet.conf, then:\n" CLUSTER_RESTART,
+		.remedy =
+			"{service=kubelet}# on a control plane node:\n"
+			"{service=kubelet}kubeadm kubeconfig user --org=system:nodes --client-name={who} >kubelet-loden.conf\n"
+			"{service=kubelet}# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n" CLUSTER_RESTART,
 	},
 	{
 		.id = "kubelet-not-running",
@@ -244,11 +243,11 @@ static const struct check checks[] = {
 		.after = "swap-stops-kubelet kubelet-certificate-expired "
 			 "runtime-down containerd-without-cri disk-full disk-read-only",
 		.found = is_down,
-		.cause = "kubelet does not run",
+		.cause = "kubelet is not running",
 		.effect = NOT_READY,
 		.remedy = "{init=systemd}systemctl enable --now {service}\n"
 			  "{init=talos}talosctl service kubelet start\n"
-			  "# if it ends again, its last lines say why:\n"
+			  "# if it exits again, check its log:\n"
 			  "{init=systemd}journalctl -u {service} -n 30 --no-pager\n"
 			  "{init=talos}talosctl logs kubelet --tail 30",
 	},
@@ -257,8 +256,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = "runtime-down containerd-without-cri disk-slow memory-short",
 		.found = is_ill,
-		.cause = "kubelet runs, but does not work",
-		.effect = "No pod starts or ends here, and soon this node is NotReady",
+		.cause = "kubelet is running, but fails its health check",
+		.effect = "No pod starts or terminates here, and soon this node is NotReady",
 		.remedy = CLUSTER_RESTART,
 	},
 	{
@@ -280,9 +279,9 @@ static const struct check checks[] = {
 		.found = dns_asks_itself,
 		.cause = "kubelet gives pods the nameserver 127.0.0.53, which only this node can "
 			 "reach",
-		.effect = "If CoreDNS runs on this node, it asks itself, and stops with \"Loop "
-			  "detected\"",
-		.remedy = USE_RESOLVED "\n# where kubectl works:\n"
+		.effect =
+			"If CoreDNS runs on this node, it forwards queries to itself, and exits with \"Loop detected\"",
+		.remedy = USE_RESOLVED "\n# on a machine with kubectl:\n"
 				       "kubectl -n kube-system rollout restart deployment coredns",
 	},
 };

@@ -390,10 +390,10 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "disk-read-only disk-full inodes-used-up",
 		.found = runtime_down,
-		.cause = "The container runtime {service} does not run",
+		.cause = "The container runtime {service} is not running",
 		.effect = "This node is NotReady, and no pod starts",
 		.remedy = "systemctl enable --now {service}\n"
-			  "# if it ends again, this says why:\n"
+			  "# if it exits again, check its log:\n"
 			  "journalctl -u {service} -n 20 --no-pager",
 	},
 	{
@@ -401,7 +401,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.found = without_cri,
-		.cause = "containerd does not serve kubelet, because its plugin cri is disabled",
+		.cause = "containerd does not serve kubelet, because its CRI plugin is disabled",
 		.effect = "No pod starts, and kubeadm refuses this machine",
 		.remedy = "loden edit {file} enable-cri\n"
 			  "systemctl restart containerd",
@@ -410,10 +410,8 @@ static const struct check checks[] = {
 		.id = "cgroup-drivers-differ",
 		.severity = SEVERITY_FAULT,
 		.found = cgroup_drivers_differ,
-		.cause =
-			"containerd makes control groups (cgroups) itself, but kubelet leaves that "
-			"to systemd",
-		.effect = "Pods are killed and started again, every few minutes",
+		.cause = "containerd uses the cgroupfs cgroup driver, but kubelet uses systemd",
+		.effect = "Pods are killed and restarted every few minutes",
 		.remedy = "loden edit {config} systemd-cgroup\n"
 			  "systemctl restart containerd kubelet",
 	},
@@ -444,14 +442,11 @@ static const struct check checks[] = {
 		.found = conf_missing,
 		.cause = "There is no CNI configuration in {dir}",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy = "{kind=none}# the agent installs it when the network is ready, but only "
-			  "with --install-cni. Else:\n"
-			  "{kind=none}loden install-cni --cni-conf-dir={dir}\n"
-			  "{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent "
-			  "the runtime's directories, too:\n"
-			  "{kind=elsewhere}loden install-cni --cni-conf-dir={dir} "
-			  "--cni-bin-dir={plugins} "
-			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
+		.remedy =
+			"{kind=none}# the agent installs it when the network is ready, but only with --install-cni. Otherwise:\n"
+			"{kind=none}loden install-cni --cni-conf-dir={dir}\n"
+			"{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent the runtime's directories, too:\n"
+			"{kind=elsewhere}loden install-cni --cni-conf-dir={dir} --cni-bin-dir={plugins} --cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
 	},
 	{
 		.id = "cni-conf-invalid",
@@ -460,7 +455,7 @@ static const struct check checks[] = {
 		.found = conf_invalid,
 		.cause = "The container runtime cannot read the CNI configuration {file}",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy = "# a runtime takes no notice of this name:\n"
+		.remedy = "# rename the file, so that the runtime ignores it:\n"
 			  "mv -i {file} {file}.off\n"
 			  "loden install-cni --cni-conf-dir={dir}",
 	},
@@ -468,8 +463,7 @@ static const struct check checks[] = {
 		.id = "cni-conf-of-others",
 		.severity = SEVERITY_BROKEN,
 		.found = other_first,
-		.cause = "The container runtime uses {file} of another network, because its name "
-			 "comes first",
+		.cause = "The container runtime uses another network's {file}, which sorts first",
 		.effect = "New pods get addresses that other nodes do not reach",
 		.remedy = "mv -i {file} {file}.off\n"
 			  "# then restart the pods that have a wrong address",
@@ -480,9 +474,9 @@ static const struct check checks[] = {
 		.found = other_named,
 		.cause = "CRI-O uses only the network {network}, {state}",
 		.effect = "New pods do not start, or get addresses that other nodes do not reach",
-		.remedy = "# if you do not want that network, take this setting out, and "
-			  "restart CRI-O:\n"
-			  "grep -rn cni_default_network /etc/crio",
+		.remedy =
+			"# if you do not want that network, remove this setting, and restart CRI-O:\n"
+			"grep -rn cni_default_network /etc/crio",
 	},
 	{
 		.id = "cni-plugins-elsewhere",
@@ -509,7 +503,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.after = "disk-full inodes-used-up",
 		.found = plugin_damaged,
-		.cause = "CNI plugins in {dir} are empty or cut off: {plugin}",
+		.cause = "CNI plugins in {dir} are empty or truncated: {plugin}",
 		.effect = "No pod starts",
 		.remedy = INSTALL,
 	},
@@ -517,7 +511,7 @@ static const struct check checks[] = {
 		.id = "cni-plugin-for-others",
 		.severity = SEVERITY_BROKEN,
 		.found = plugin_foreign,
-		.cause = "CNI plugins in {dir} are for another processor: {plugin}",
+		.cause = "CNI plugins in {dir} are for another architecture: {plugin}",
 		.effect = "No pod starts (\"exec format error\")",
 		.remedy = INSTALL,
 	},
@@ -533,7 +527,7 @@ static const struct check checks[] = {
 		.id = "cni-plugins-noexec",
 		.severity = SEVERITY_BROKEN,
 		.found = plugin_noexec,
-		.cause = "The disk with {dir} is mounted with noexec",
+		.cause = "The file system of {dir} is mounted with noexec",
 		.effect = "No pod starts, because CNI plugins cannot run (\"permission denied\")",
 		.remedy = "mount -o remount,exec \"$(findmnt -no TARGET -T {dir})\"\n"
 			  "# and remove noexec from its line in /etc/fstab",
@@ -553,8 +547,8 @@ static const struct check checks[] = {
 		.found = subnet_missing,
 		.cause = "This node has no subnet for pods: there is no {file}",
 		.effect = "No pod starts",
-		.remedy = "# the agent writes it when it has a subnet, where its --subnet-file "
-			  "says. Not known: why it has not",
+		.remedy =
+			"# the agent writes it once it has a subnet. Check the agent's --subnet-file",
 	},
 };
 

@@ -62,35 +62,34 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = disk_full,
-		.cause = "The disk with {dir} is full",
-		.effect = "New pods do not start, and files that are written now are cut off",
-		.remedy = "# what is big on that disk? If it is the journal: journalctl "
-			  "--vacuum-size=100M\n"
-			  "du -xhd 4 \"$(findmnt -no TARGET -T {dir})\" | sort -h | tail -n 20",
+		.cause = "The file system of {dir} is full",
+		.effect = "New pods do not start, and files that are written now are truncated",
+		.remedy =
+			"# find what uses the space. If it is the journal: journalctl --vacuum-size=100M\n"
+			"du -xhd 4 \"$(findmnt -no TARGET -T {dir})\" | sort -h | tail -n 20",
 	},
 	{
 		.id = "inodes-used-up",
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = inodes_used_up,
-		.cause = "The disk with {dir} has too many files: no inode is free",
+		.cause = "The file system of {dir} has no free inodes",
 		.effect = "New pods do not start, although there seems to be space",
-		.remedy = "# where they are:\n"
-			  "du -x --inodes -d 4 \"$(findmnt -no TARGET -T {dir})\" | sort -n | tail "
-			  "-n 20",
+		.remedy =
+			"# find the directories with the most files:\n"
+			"du -x --inodes -d 4 \"$(findmnt -no TARGET -T {dir})\" | sort -n | tail -n 20",
 	},
 	{
 		.id = "disk-read-only",
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.found = disk_read_only,
-		.cause = "The disk with {dir} is read-only",
-		.effect = "No pod starts or ends",
+		.cause = "The file system of {dir} is read-only",
+		.effect = "No pod starts or terminates",
 		.remedy =
-			"# the kernel does this after an error of the disk. Then it says so here:\n"
+			"# the kernel does this after a disk error. Check its log:\n"
 			"dmesg | grep -i -e 'I/O error' -e 'remounting'\n"
-			"# only if it shows no error: mount -o remount,rw \"$(findmnt -no TARGET "
-			"-T {dir})\"",
+			"# only if it shows no error: mount -o remount,rw \"$(findmnt -no TARGET -T {dir})\"",
 	},
 };
 

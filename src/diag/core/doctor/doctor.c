@@ -7,8 +7,9 @@
 #include "diag/core/doctor/words.h"
 #include "model/condition_facts.h"
 
-#define LINES_SIZE   4096
-#define SPARE_EFFECT "The change of backend waits. Peers that have not moved keep the old way"
+#define LINES_SIZE 4096
+#define SPARE_EFFECT \
+	"The backend change is blocked. Peers that have not moved still use the old backend"
 
 const struct check_group *const doctor_groups[] = {
 	&doctor_kernel_checks,	 &doctor_load_checks,	  &doctor_links_checks,
@@ -99,11 +100,10 @@ static void add_condition(struct visit *v, const struct check *c, const struct c
 	if (is_own_check && facts_find(v->facts, c->fact, &fact) && agent_fact_holds(&fact))
 		ask_prove(&ask, &fact);
 	else
-		text_add(&ask.proof, "condition %s: %s\n", id ?: "of a later version",
-			 reported->text);
+		text_add(&ask.proof, "the agent reports the condition %s\n",
+			 id ?: "of a later version");
 	f.proof = arena_strdup(v->arena, proof);
-	ask_word(&ask, "text", reported->text);
-	f.cause = fill(is_own_check ? "{text}" : c->cause, &ask, v->arena);
+	f.cause = arena_strdup(v->arena, reported->text);
 	/* --fix runs only commands of this program, never those that a socket has sent. */
 	if (reported->remedy[0] && !c->fix)
 		f.remedy = arena_strdup(v->arena, reported->remedy);

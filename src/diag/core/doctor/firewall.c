@@ -310,11 +310,11 @@ static bool boot_restores_old_rules(struct ask *a)
 
 #define OTHER "{kind=other}# only {owner} can change these rules: configure it to accept them\n"
 
-#define KEEP_SSH "# do not flush the rules over ssh: a policy of DROP stays, and locks you out\n"
+#define KEEP_SSH "# do not flush the rules over ssh: the DROP policy stays, and locks you out\n"
 
-#define UNUSUAL                                                                                 \
-	"{kind=unusual name}# nft takes no command with this chain's name. Change it where it " \
-	"comes from:\n{kind=unusual name}nft -a list ruleset\n"
+#define UNUSUAL                                                                                                 \
+	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration that creates it:\n" \
+	"{kind=unusual name}nft -a list ruleset\n"
 
 /* Puts a rule in front of all others, now and in the file that is loaded at boot. */
 #define ACCEPT(iptables, nft)                                                                 \
@@ -325,8 +325,9 @@ static bool boot_restores_old_rules(struct ask *a)
 	" -j ACCEPT\n"                                                                        \
 	"{saved=nftables.conf}loden edit {file} nft-rule {tool} {table} {chain} " nft " accept\n"
 
-#define ELSE \
-	"{saved=elsewhere}# and save this where the other rules come from at boot\n" UNUSUAL OTHER
+#define ELSE                                                                                                   \
+	"{saved=elsewhere}# also add this rule to the firewall configuration that is loaded at boot\n" UNUSUAL \
+		OTHER
 
 #define ACCEPT_PORT(protocol) ACCEPT("-p " protocol " --dport {port}", protocol " dport {port}")
 
@@ -349,7 +350,7 @@ static bool boot_restores_old_rules(struct ask *a)
 	"{kind=UFW}ufw reload\n" ACCEPT("-p 4", "meta l4proto 4") ELSE
 
 #define BY_POLICY \
-	"{kind=firewalld}# a policy of firewalld does it: firewall-cmd --list-all-policies\n"
+	"{kind=firewalld}# a firewalld policy drops them: firewall-cmd --list-all-policies\n"
 
 #define TRUST_PODS                                                         \
 	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n" \
@@ -375,7 +376,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.found = ufw_is_off_and_drops,
 		.cause = "UFW is disabled, but its rules are still there and drop packets",
-		.effect = "This node stays closed, although ufw status says inactive",
+		.effect = "Traffic is still blocked, although ufw status says inactive",
 		.remedy = "ufw disable\n"
 			  "# if UFW is no longer installed, a reboot removes its rules",
 	},
@@ -386,10 +387,10 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = CAUSES,
 		.found = open_connections_are_dropped,
-		.cause = "{owner} drops the packets of connections that are already open",
+		.cause = "{owner} drops packets of established connections",
 		.effect = "Connections from and to this node hang, or end in a TLS handshake "
 			  "timeout",
-		.remedy = "# a flush of the rules leaves their policy of DROP behind\n"
+		.remedy = "# flushing the rules leaves the DROP policy in place\n"
 			  "{kind=UFW}ufw reload\n"
 			  "{kind=firewalld}firewall-cmd --reload\n" ACCEPT(
 				  "-m conntrack --ctstate RELATED,ESTABLISHED",
@@ -403,8 +404,8 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = CAUSES,
 		.found = port_is_closed,
-		.cause = "{owner} drops the packets of other nodes to UDP port {port}",
-		.effect = "Pods on this node get nothing from pods on other nodes",
+		.cause = "{owner} drops overlay traffic from other nodes to UDP port {port}",
+		.effect = "Pods on this node receive no traffic from pods on other nodes",
 		.remedy = OPEN_PORT("udp"),
 	},
 	{
@@ -415,7 +416,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = CAUSES,
 		.found = sending_is_closed,
-		.cause = "{owner} drops what this node sends to UDP port {port} of other nodes",
+		.cause = "{owner} drops outgoing overlay traffic to UDP port {port}",
 		.effect = "Pods on this node reach no pod on another node",
 		.remedy = "{kind=UFW}ufw allow out {port}/udp\n" BY_POLICY ACCEPT_PORT("udp") ELSE,
 	},
@@ -425,12 +426,11 @@ static const struct check checks[] = {
 		.after = CAUSES " vxlan-port-closed vxlan-sending-closed",
 		.found = handshake_is_missing,
 		.cause = "WireGuard has no handshake with {node}",
-		.effect = "Pods here and there do not reach each other. Nothing travels in clear "
-			  "instead",
-		.remedy = "# Not known: whether that node is off, a firewall there or on the way "
-			  "drops UDP port {port},\n"
-			  "# or the two PSKs differ. Nodes behind different NATs need "
-			  "Backend.Relay",
+		.effect =
+			"Pods here and there do not reach each other. Traffic is never sent unencrypted instead",
+		.remedy =
+			"# check that the node is up, that firewalls allow UDP port {port}, and that both have the same PSK.\n"
+			"# Nodes behind different NATs need Backend.Relay",
 	},
 	{
 		.id = "ipip-closed",
@@ -441,7 +441,7 @@ static const struct check checks[] = {
 		.after = CAUSES,
 		.found = protocol_is_closed,
 		.cause = "{owner} drops the ipip packets of other nodes, IP protocol 4",
-		.effect = "Pods on this node get nothing from pods on other nodes",
+		.effect = "Pods on this node receive no traffic from pods on other nodes",
 		.remedy = KEEP_SSH
 		"{zoned=firewalld}firewall-cmd --zone={zone} --add-protocol=4\n"
 		"{zoned=firewalld}firewall-cmd --permanent --zone={zone} --add-protocol=4\n"
@@ -466,7 +466,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.after = CAUSES,
 		.found = pods_are_not_forwarded,
-		.cause = "{owner} drops the packets that this node forwards for pods",
+		.cause = "{owner} drops forwarded pod traffic",
 		.effect = "Pods on this node and on other nodes do not reach each other",
 		.remedy = "{kind=UFW}ufw route allow from {net}\n"
 			  "{kind=UFW}ufw route allow to {net}\n" TRUST_PODS ACCEPT_PODS("s")
@@ -478,8 +478,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.after = CAUSES,
 		.found = node_cannot_reach_pods,
-		.cause = "{owner} drops what this node itself sends to its pods",
-		.effect = "Probes of kubelet fail, so it restarts healthy pods again and again",
+		.cause = "{owner} drops traffic from this node to its pods",
+		.effect = "Liveness probes fail, so kubelet keeps restarting healthy pods",
 		.remedy = "{kind=UFW}ufw allow out to {net}\n" BY_POLICY ACCEPT_PODS("d") ELSE,
 	},
 	{
@@ -488,7 +488,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = CAUSES,
 		.found = pods_cannot_reach_node,
-		.cause = "{owner} drops what pods send to their own node",
+		.cause = "{owner} drops traffic from pods to their own node",
 		.effect = "Pods on this node do not reach the services of the node itself, such as "
 			  "the API server",
 		.remedy = KEEP_SSH "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
@@ -500,7 +500,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = CAUSES,
 		.found = api_is_closed,
-		.cause = "{owner} closes TCP port {port}, where the API server listens",
+		.cause = "{owner} blocks TCP port {port}, where the API server listens",
 		.effect = "Other nodes cannot join the cluster or report to it",
 		.remedy = OPEN_PORT("tcp"),
 	},
@@ -510,7 +510,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = CAUSES,
 		.found = kubelet_is_closed,
-		.cause = "{owner} closes TCP port {port}, where kubelet listens",
+		.cause = "{owner} blocks TCP port {port}, where kubelet listens",
 		.effect = "kubectl logs, exec and top can time out for pods on this node",
 		.remedy = OPEN_PORT("tcp"),
 	},
@@ -521,8 +521,9 @@ static const struct check checks[] = {
 		.found = bridge_drops,
 		.cause = "The nftables chain {table} {chain} drops every packet on every bridge",
 		.effect = "Pods on this node reach nothing, not even their own node",
-		.remedy = "{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
-			  "{kind=nftables}# and remove it where it comes from at boot\n" UNUSUAL,
+		.remedy =
+			"{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
+			"{kind=nftables}# also remove it from the configuration that is loaded at boot\n" UNUSUAL,
 	},
 	{
 		.id = "reload-deletes-rules",
@@ -541,10 +542,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = boot_restores_old_rules,
-		.cause = "The saved firewall rules in {file} contain old rules of Kubernetes",
+		.cause = "The saved firewall rules in {file} contain stale Kubernetes rules",
 		.effect = "After a reboot they can send packets to pods that no longer exist, or "
 			  "drop them",
-		.remedy = "# take those of these lines out of the file that you have not written:\n"
+		.remedy = "# delete these lines from the file, unless you wrote them:\n"
 			  "grep -nE 'KUBE-|CNI-|cali[-:]|CILIUM_' {file}",
 	},
 };

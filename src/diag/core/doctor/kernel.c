@@ -152,7 +152,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = file_turns_it_off,
-		.cause = "The file {file} turns IPv4 forwarding off at each start",
+		.cause = "The file {file} turns IPv4 forwarding off at every boot",
 		.effect = "Pods on this node are cut off until Loden turns it on again",
 		.remedy =
 			"# make line {line} a comment:\n"
@@ -166,7 +166,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.found = file_is_not_read,
 		.cause = "Nothing reads /etc/sysctl.conf, which turns IPv4 forwarding on",
-		.effect = "Forwarding is off after each start",
+		.effect = "Forwarding is off after every boot",
 		.remedy = "# other settings in that file have no effect either\n" FORWARD,
 	},
 	{
@@ -204,9 +204,9 @@ static const struct check checks[] = {
 		.overlay = true,
 		.pre = true,
 		.found = modules_are_locked,
-		.cause = "The kernel may load no modules, and {module} is not loaded",
-		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
-		.remedy = "# load it at the next start, before loading is forbidden:\n"
+		.cause = "Kernel module loading is disabled, and {module} is not loaded",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
+		.remedy = "# load it at the next boot, before loading is forbidden:\n"
 			  "echo {module} >/etc/modules-load.d/loden-{module}.conf\n"
 			  "# then reboot",
 	},
@@ -217,8 +217,8 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "kernel-upgraded",
 		.found = module_is_missing,
-		.cause = "The module {module} of this kernel is not installed",
-		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.cause = "The kernel module {module} is not installed",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
 		.remedy =
 			"{repository=ELRepo}# first add the repository ELRepo\n"
 			"{repository=buster-backports}# first add the repository buster-backports\n"
@@ -230,8 +230,8 @@ static const struct check checks[] = {
 		.overlay = true,
 		.pre = true,
 		.found = module_is_forbidden,
-		.cause = "{file} forbids the kernel to load its module {module}",
-		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
+		.cause = "{file} blacklists the kernel module {module}",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
 		.remedy =
 			"loden edit {file} comment-out '(blacklist|install)[[:blank:]]+'{module}\n"
 			"modprobe {module}",

@@ -224,11 +224,9 @@ static bool own_tables_are_left(struct ask *a)
 	return a->n_words;
 }
 
-#define MAY_RETURN                                                                              \
-	"{kind=configured}# it may only be restarting. If it is gone for good, remove its CNI " \
-	"configuration, and reboot\n"                                                           \
-	"{kind=used}# pods may still use it. Restart the pods that have an address of "         \
-	"{maker}, and run this again\n"
+#define MAY_RETURN                                                                                                        \
+	"{kind=configured}# it may only be restarting. If it was uninstalled, remove its CNI configuration, and reboot\n" \
+	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, and run this again\n"
 
 static const struct check checks[] = {
 	{
@@ -237,8 +235,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = links_are_left,
-		.cause = "Links of {maker} are still there, but {maker} does not run here",
-		.effect = "Its routes and rules can take packets away from pods",
+		.cause = "{maker} interfaces remain, but {maker} is not running here",
+		.effect = "Its routes and rules can divert pod traffic",
 		.remedy = "{kind=gone}ip link delete {link}\n" MAY_RETURN
 			  "# a reboot removes all that is left, such as firewall rules",
 	},
@@ -249,7 +247,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "old-network-left",
 		.found = rules_are_left,
-		.cause = "Firewall rules of {maker} are still there, but {maker} does not run here",
+		.cause = "{maker} firewall rules remain, but {maker} is not running here",
 		.effect = "A new pod that gets the address of an old one can be cut off",
 		.remedy = "{kind=gone}# a reboot removes them, too\n"
 			  "{kind=gone}rules=$(iptables-save) && printf '%s\\n' \"$rules\" | grep "
@@ -276,8 +274,8 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = host_ports_are_left,
-		.cause = "Host port {port} leads to a pod that is gone",
-		.effect = "Nothing else on this node is reached at that port",
+		.cause = "Host port {port} is forwarded to a pod that no longer exists",
+		.effect = "No other program on this node can receive traffic on that port",
 		.remedy = "# a running agent removes it by itself\n"
 			  "nft delete element {element}",
 	},

@@ -188,11 +188,11 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.pre = true,
 		.found = uplink_has_no_carrier,
-		.cause = "This node sends its packets to {link}, which has no connection",
+		.cause = "The uplink {link} has no carrier",
 		.effect = "This node reaches neither other nodes nor the internet",
-		.remedy = "# plug the cable in. Or give another link the default route with the "
-			  "lowest metric:\n"
-			  "ip route show default",
+		.remedy =
+			"# plug the cable in. Or give another interface the default route with the lowest metric:\n"
+			"ip route show default",
 	},
 	{
 		.id = "port-held-by-link",
@@ -201,11 +201,12 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "old-network-left",
 		.found = link_holds_port,
-		.cause = "The link {link} of another network uses our UDP port {port}",
-		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
-		.remedy = "# remove that network, or set another port in our Backend. This shows "
-			  "the link:\n"
-			  "ip -details link show dev {link}",
+		.cause =
+			"The interface {link} of another network uses the overlay's UDP port {port}",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
+		.remedy =
+			"# remove that network, or set another port under Backend in net-conf.json. To inspect the interface:\n"
+			"ip -details link show dev {link}",
 	},
 	{
 		.id = "port-held-by-program",
@@ -213,9 +214,9 @@ static const struct check checks[] = {
 		.overlay = true,
 		.pre = true,
 		.found = program_holds_port,
-		.cause = "The program {program} uses our UDP port {port}",
-		.effect = "Loden cannot make the link of its overlay, so pods reach no other node",
-		.remedy = "# give that program another port, or end it. This shows what it is:\n"
+		.cause = "The program {program} uses the overlay's UDP port {port}",
+		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
+		.remedy = "# give that program another port, or stop it. To identify it:\n"
 			  "ps -fp {process}",
 	},
 	{
@@ -224,7 +225,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "dhcpcd-takes-pod-links nm-takes-pod-links",
 		.found = links_share_network,
-		.cause = "The links {link} and {other} are in the same network",
+		.cause = "The interfaces {link} and {other} are in the same network",
 		.effect = "Packets to {link} are answered by {other}, and this node can change its "
 			  "address at a restart",
 		.remedy =
@@ -239,7 +240,7 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "two-links-one-network",
 		.found = answers_are_dropped,
-		.cause = "The kernel drops packets that arrive on {link}",
+		.cause = "Reverse path filtering (rp_filter) drops packets that arrive on {link}",
 		.effect = "Nobody in its network reaches the address of {link}",
 		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
 			  "echo net/ipv4/conf/{link}/rp_filter=2 "
@@ -249,14 +250,14 @@ static const struct check checks[] = {
 		.id = "other-way-back",
 		.severity = SEVERITY_BROKEN,
 		.found = peer_is_dropped,
-		.cause = "The kernel drops packets from the node {peer}: they arrive on {link}, "
-			 "and answers leave by {other}",
+		.cause =
+			"rp_filter drops packets from node {peer}: they arrive on {link}, but the return path uses {other}",
 		.effect = "Pods of this node and that one do not reach each other",
-		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
-			  "echo net/ipv4/conf/{link}/rp_filter=2 "
-			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
-			  "# or correct the route by {other}, which this shows:\n"
-			  "ip route get {peer}",
+		.remedy =
+			"sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			"echo net/ipv4/conf/{link}/rp_filter=2 >>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
+			"# or correct the route through {other}, which this shows:\n"
+			"ip route get {peer}",
 	},
 };
 

@@ -191,8 +191,8 @@ static const struct check checks[] = {
 		.fix = "",
 		.severity = SEVERITY_FAULT,
 		.found = fills_conntrack,
-		.cause = "The kernel's table of connections is full",
-		.effect = "New connections of pods and to Services fail now and then",
+		.cause = "The conntrack table is full",
+		.effect = "New connections of pods and to Services fail intermittently",
 		.remedy = "sysctl -w net.netfilter.nf_conntrack_max={value}\n"
 			  "# kube-proxy sets it when it starts, by conntrack.maxPerCore in its\n"
 			  "# configuration: raise that, too",
@@ -202,7 +202,7 @@ static const struct check checks[] = {
 		.fix = "",
 		.severity = SEVERITY_FAULT,
 		.found = fills_neighbours,
-		.cause = "The kernel's table of neighbours is full",
+		.cause = "The neighbour (ARP) table is full",
 		.effect = "This node does not reach some pods and nodes",
 		.remedy = "printf 'net.ipv4.neigh.default.gc_thresh%s\\n' 3={value} 2={half} "
 			  "1={quarter} "
@@ -215,7 +215,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = uses_up_inotify,
-		.cause = "The limit {setting} is used up",
+		.cause = "The limit {setting} is reached",
 		.effect = "Pods fail with \"too many open files\" or \"no space left on device\"",
 		.remedy = CHECK_SET("{setting}={value}", "99-loden-{setting}"),
 	},
@@ -224,9 +224,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = has_no_memory,
-		.cause = "All programs waited for memory for {share} % of the last five minutes",
+		.cause =
+			"Memory pressure stalled all processes for {share} % of the last five minutes",
 		.effect = "Everything on this node is slow, and programs can be killed",
-		.remedy = "# who has the most? End it, or give the node more memory.\n"
+		.remedy = "# stop the largest process, or give the node more memory.\n"
 			  "ps -eo rss,pid,comm --sort=-rss | head",
 	},
 	{
@@ -234,7 +235,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = has_slow_disk,
-		.cause = "Programs waited for the disk for {share} % of the last five minutes",
+		.cause = "Disk I/O stalled all processes for {share} % of the last five minutes",
 		.effect = "etcd waits for it, too, so the API server answers late or not at all",
 		.remedy = "# which programs use the disk? (package sysstat)\n"
 			  "pidstat -d 5 1\n"
@@ -244,26 +245,24 @@ static const struct check checks[] = {
 		.id = "killed-for-memory",
 		.severity = SEVERITY_RISK,
 		.found = killed_program,
-		.cause = "The kernel has killed {program} since yesterday, because memory ran out",
+		.cause = "The OOM killer has killed {program} in the last 24 hours",
 		.effect = "Pods or their network stop for a while each time",
-		.remedy = "{kind=agent}# the limit of its pod is too low. Pods can talk while it "
-			  "restarts:\n"
-			  "{kind=agent}kubectl -n kube-flannel set resources daemonset "
-			  "kube-flannel-ds --limits=memory=256Mi\n"
-			  "{kind=DNS}# the limit of its pod is too low:\n"
-			  "{kind=DNS}kubectl -n kube-system set resources deployment coredns "
-			  "--limits=memory=340Mi\n"
-			  "{kind=service}# its control group has a limit, which this shows:\n"
-			  "{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
-			  "{kind=node}# who has the most? End it, or give the node more memory:\n"
-			  "{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
+		.remedy =
+			"{kind=agent}# its pod's memory limit is too low. Pod traffic continues while it restarts:\n"
+			"{kind=agent}kubectl -n kube-flannel set resources daemonset kube-flannel-ds --limits=memory=256Mi\n"
+			"{kind=DNS}# its pod's memory limit is too low:\n"
+			"{kind=DNS}kubectl -n kube-system set resources deployment coredns --limits=memory=340Mi\n"
+			"{kind=service}# its cgroup has a memory limit, which this shows:\n"
+			"{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
+			"{kind=node}# stop the largest process, or give the node more memory:\n"
+			"{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
 	},
 	{
 		.id = "clock-not-kept",
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = has_no_time,
-		.cause = "No program on this node keeps its clock right",
+		.cause = "No NTP client synchronizes this node's clock",
 		.effect = "Certificates and tokens become invalid when the clock is wrong",
 		.remedy = "# with systemd; else install chrony:\n"
 			  "timedatectl set-ntp true",
@@ -273,7 +272,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_RISK,
 		.pre = true,
 		.found = gets_no_time,
-		.cause = "systemd-timesyncd has had no answer from a time server since the start",
+		.cause = "systemd-timesyncd has had no answer from a time server since boot",
 		.effect = "Certificates and tokens become invalid when the clock is wrong",
 		.remedy = "# name a server that answers; it needs UDP port 123:\n"
 			  "mkdir -p /etc/systemd/timesyncd.conf.d\n"

@@ -66,7 +66,7 @@ static const struct check checks[] = {
 		.fix = "",
 		.severity = SEVERITY_RISK,
 		.found = networkd_takes_links,
-		.cause = "systemd-networkd configures links of pods, because of {file}",
+		.cause = "systemd-networkd configures pod interfaces, because of {file}",
 		.effect = "It can take a pod off the network, or send packets of this node there",
 		.remedy = "printf '[Match]\\nName=cni* flannel* veth*\\n[Link]\\nUnmanaged=yes\\n' "
 			  ">/etc/systemd/network/00-loden-pods.network\n"
@@ -76,7 +76,7 @@ static const struct check checks[] = {
 		.id = "dhcpcd-takes-pod-links",
 		.severity = SEVERITY_FAULT,
 		.found = dhcpcd_takes_links,
-		.cause = "The DHCP client dhcpcd gives addresses to links of pods, such as {link}",
+		.cause = "The DHCP client dhcpcd gives addresses to pod interfaces, such as {link}",
 		.effect = "Packets of this node can go to a pod instead of the router",
 		.remedy = "# make this the first line of /etc/dhcpcd.conf, then reboot:\n"
 			  "# denyinterfaces cni* flannel* veth*",
@@ -86,7 +86,7 @@ static const struct check checks[] = {
 		.fix = "",
 		.severity = SEVERITY_FAULT,
 		.found = network_manager_takes_links,
-		.cause = "NetworkManager gives addresses to links of pods, such as {link}",
+		.cause = "NetworkManager gives addresses to pod interfaces, such as {link}",
 		.effect = "Packets of this node can go to a pod instead of the router",
 		.remedy = "printf '[keyfile]\\nunmanaged-devices+=interface-name:cni*;"
 			  "interface-name:flannel*;interface-name:veth*\\n' "

@@ -208,17 +208,17 @@ static const struct check checks[] = {
 		.id = "subnet-on-two-bridges",
 		.severity = SEVERITY_BROKEN,
 		.found = subnet_on_two_bridges,
-		.cause = "The bridge {link} has this node's subnet, too, not only {ours}",
+		.cause = "The bridge {link} has the same subnet as the pod bridge {ours}",
 		.effect = "This node sends packets for pods to the wrong bridge",
-		.remedy = "# give that bridge another network, or remove it where it is made. Who "
-			  "uses it?\n"
-			  "ip link show master {link}",
+		.remedy =
+			"# give that bridge another network, or remove it from its owner's configuration. To list its ports:\n"
+			"ip link show master {link}",
 	},
 	{
 		.id = "pod-addresses-leaked",
 		.severity = SEVERITY_RISK,
 		.found = addresses_leaked,
-		.cause = "Most reserved addresses belong to pods that are gone",
+		.cause = "Most reserved pod IP addresses belong to pods that no longer exist",
 		.effect = "When all {room} addresses are reserved, no new pod starts",
 		.remedy =
 			"systemctl stop kubelet\n"
@@ -235,7 +235,7 @@ static const struct check checks[] = {
 		.found = addresses_used_up,
 		.cause = "All {room} addresses of this node's subnet are in use",
 		.effect = "No new pod starts",
-		.remedy = "# let kubelet take fewer pods: set maxPods there to less than {room}\n"
+		.remedy = "# set kubelet's maxPods to less than {room}\n"
 			  "vi /var/lib/kubelet/config.yaml\n"
 			  "systemctl restart kubelet",
 	},

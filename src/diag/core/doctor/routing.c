@@ -131,19 +131,19 @@ static const struct check checks[] = {
 		.id = "tailscale-takes-packets",
 		.severity = SEVERITY_BROKEN,
 		.found = tailscale_takes_packets,
-		.cause = "Tailscale takes packets that belong to this cluster",
-		.effect = "Packets to pods or to other nodes get lost in the VPN",
-		.remedy = "# until the next start, keep these packets out of the VPN:\n"
-			  "ip rule add to {network} lookup main priority 10\n"
-			  "# for good, unless this node needs the routes or the exit node of "
-			  "others:\n"
-			  "# tailscale set --accept-routes=false --exit-node=",
+		.cause = "Tailscale routes cluster traffic into the VPN",
+		.effect = "Packets to pods or to other nodes are lost in the VPN",
+		.remedy =
+			"# until the next boot, keep these packets out of the VPN:\n"
+			"ip rule add to {network} lookup main priority 10\n"
+			"# permanently, unless this node needs the routes or the exit node of others:\n"
+			"# tailscale set --accept-routes=false --exit-node=",
 	},
 	{
 		.id = "cloud-setup-takes-packets",
 		.severity = SEVERITY_FAULT,
 		.found = cloud_setup_takes_packets,
-		.cause = "The service nm-cloud-setup sends answers to pods out of the node",
+		.cause = "The service nm-cloud-setup routes replies to pods out of the node",
 		.effect = "Pods cannot reach services of their own node, such as its API server",
 		.remedy = "systemctl disable --now nm-cloud-setup.timer nm-cloud-setup.service\n"
 			  "# then reboot, which removes its rules",
@@ -156,16 +156,16 @@ static const struct check checks[] = {
 		.effect = "These packets do not arrive",
 		.remedy = "# this shows the rules:\n"
 			  "ip rule\n"
-			  "# until the next start, leave pods out of them:\n"
+			  "# until the next boot, exempt pod traffic:\n"
 			  "ip rule add to {network} lookup main priority 10",
 	},
 	{
 		.id = "mtu-too-large",
 		.severity = SEVERITY_FAULT,
 		.found = mtu_is_too_large,
-		.cause = "The way to the node {peer} takes packets of at most {mtu} bytes, and "
-			 "ours are larger",
-		.effect = "Large packets to pods there are split or lost",
+		.cause =
+			"The path MTU to node {peer} is {mtu} bytes, too small for the overlay's packets",
+		.effect = "Large packets to pods there are fragmented or lost",
 		.remedy =
 			"# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"
 			"kubectl -n kube-flannel edit configmap kube-flannel-cfg\n"

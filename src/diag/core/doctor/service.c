@@ -85,15 +85,14 @@ static const struct check checks[] = {
 		.severity = SEVERITY_BROKEN,
 		.after = "kubelet-not-running runtime-down containerd-without-cri",
 		.found = proxy_is_missing,
-		.cause = "kube-proxy does not run on this node",
+		.cause = "kube-proxy is not running on this node",
 		.effect = "Pods on this node reach no Service, and so neither DNS nor the API "
 			  "server",
-		.remedy = "# why it ended:\n"
-			  "crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n "
-			  "1)\"\n"
-			  "# if there was none, on a machine of the control plane:\n"
-			  "kubeadm init phase addon kube-proxy --kubeconfig "
-			  "/etc/kubernetes/admin.conf",
+		.remedy =
+			"# see why it exited:\n"
+			"crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n 1)\"\n"
+			"# if there was none, on a control plane node:\n"
+			"kubeadm init phase addon kube-proxy --kubeconfig /etc/kubernetes/admin.conf",
 	},
 	{
 		.id = "service-address-dead",
@@ -102,18 +101,17 @@ static const struct check checks[] = {
 		.found = service_is_dead,
 		.cause = "The API server answers, but not at the Service address that pods use",
 		.effect = "Pods on this node cannot reach the API server, and perhaps no Service",
-		.remedy =
-			"# kubelet starts kube-proxy anew. With k3s, restart its service instead\n"
-			"crictl stop \"$(crictl ps -q --name kube-proxy)\"",
+		.remedy = "# kubelet restarts kube-proxy. With k3s, restart its service instead\n"
+			  "crictl stop \"$(crictl ps -q --name kube-proxy)\"",
 	},
 	{
 		.id = "cluster-dns-without-pods",
 		.severity = SEVERITY_BROKEN,
 		.after = "kubelet-not-running kube-proxy-missing dns-asks-itself",
 		.found = dns_has_no_pods,
-		.cause = "No pod serves the cluster's DNS",
-		.effect = "Pods cannot look up any name",
-		.remedy = "# where kubectl works:\n"
+		.cause = "The cluster DNS Service has no ready endpoints",
+		.effect = "Pods cannot resolve any name",
+		.remedy = "# on a machine with kubectl:\n"
 			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"
 			  "kubectl -n kube-system logs -l k8s-app=kube-dns --tail 20",
 	},
@@ -123,9 +121,9 @@ static const struct check checks[] = {
 		.after = CAUSES_OF_CUT_PODS " agent-not-ready kube-proxy-missing "
 					    "service-address-dead agent-partly-ready",
 		.found = dns_is_silent,
-		.cause = "The cluster's DNS does not answer this node",
-		.effect = "Pods on this node cannot look up any name",
-		.remedy = "# where kubectl works: on which nodes does it run? Look there, too\n"
+		.cause = "Cluster DNS does not answer this node",
+		.effect = "Pods on this node cannot resolve any name",
+		.remedy = "# find the nodes of the DNS pods, and check those nodes, too:\n"
 			  "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide",
 	},
 };

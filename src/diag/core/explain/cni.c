@@ -18,7 +18,7 @@ static const struct explain_row rows[] = {
 			 "or flanneld, writes it when the node's network is ready for the first "
 			 "time.",
 		.causes = "The agent runs, but waits for something: loden status names it.\n"
-			  "The agent does not run on this node.",
+			  "The agent is not running on this node.",
 		.next = "loden status",
 	},
 	{
@@ -45,28 +45,27 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "already has an IP address different from",
-		.means = "The pods' bridge has an address of another subnet, so no pod starts.",
+		.means = "The pod bridge has an address of another subnet, so no pod starts.",
 		.causes = "The node got another subnet, for instance because it left the cluster "
 			  "and joined again, and the old bridge stayed.\n"
 			  "Another CNI configuration in /etc/cni/net.d uses a bridge of the same "
 			  "name.",
 		.next = "loden status\n"
-			"# without Loden's agent, this names the address that is too many:\n"
+			"# without Loden's agent, this names the stale address:\n"
 			"loden doctor",
 	},
 	{
 		.texts = "already exists but is not a bridge",
-		.means = "Another network interface has the name that the pods' bridge should get.",
+		.means = "Another network interface has the name that the pod bridge should get.",
 		.next = "ip -details link show cni0",
 	},
 	{
 		.texts = "failed to Statfs ... no such file or directory\n"
 			 "failed to open netns",
 		.means = "The pod's network namespace was gone before its network was set up.",
-		.causes = "The pod was deleted in that moment. This is harmless.\n"
-			  "Sandboxes are killed again and again, because kubelet and container "
-			  "runtime use different cgroup drivers. Then \"Pod sandbox changed\" is "
-			  "in the log, too.",
+		.causes =
+			"The pod was deleted in that moment. This is harmless.\n"
+			"Sandboxes are killed repeatedly, because kubelet and container runtime use different cgroup drivers. Then \"Pod sandbox changed\" is in the log, too.",
 		.next = "journalctl -u kubelet -b | loden explain -",
 	},
 	{
@@ -108,7 +107,7 @@ static const struct explain_row rows[] = {
 			 "could not add IP address ... file exists",
 		.means = "Several pods started at once, and their plugins changed the bridge at "
 			 "the same time. The kubelet tries again, and then it works.",
-		.next = "# if it does not end:\n"
+		.next = "# if it persists:\n"
 			"loden doctor",
 	},
 	{
@@ -128,15 +127,15 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed to parse netconf: unexpected end of JSON input\n"
 			 "network: unexpected end of JSON input",
-		.means = "A file in which a CNI plugin remembers a pod is empty, so the pod "
-			 "cannot end. Power cuts and full disks leave such files.",
+		.means =
+			"A CNI plugin's state file for a pod is empty, so the pod cannot terminate. Power cuts and full disks leave such files.",
 		.next = "find /var/lib/cni -type f -empty\n"
 			"# delete those below /var/lib/cni/flannel and /var/lib/cni/results; the "
 			"kubelet tries again",
 	},
 	{
 		.texts = "netplugin failed",
-		.means = "A CNI plugin ended without saying why.",
+		.means = "A CNI plugin exited without an error message.",
 		.causes = "The kernel killed it because memory was full: the command shows it.\n"
 			  "The plugin crashed, or its file is damaged.",
 		.next = "journalctl -k -g 'Killed process'\n"
@@ -146,9 +145,9 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "/opt/cni/bin/ ... exec format error",
 		.means = "A CNI plugin cannot run on this machine.",
-		.causes = "The file is empty or cut off, after a power cut or because the disk was "
-			  "full.\n"
-			  "It is for another processor, for instance amd64 on a Raspberry Pi.",
+		.causes =
+			"The file is empty or truncated, after a power cut or because the disk was full.\n"
+			"It is for another architecture, for instance amd64 on a Raspberry Pi.",
 		.next = "ls -l /opt/cni/bin; uname -m\n"
 			"loden install-cni --cni-replace",
 	},
@@ -163,8 +162,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Expected Route ... not found in routing table",
-		.means = "CRI-O asked the plugin bridge whether a pod's network is right, and "
-			 "some versions of that plugin say no although it is.",
+		.means =
+			"CRI-O asked the plugin bridge to check a pod's network, and some versions of that plugin fail the check wrongly.",
 		.next = "loden install-cni --cni-replace",
 	},
 	{
@@ -180,7 +179,7 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed to create bridge ... operation not supported\n"
 			 "failed to make veth pair: operation not supported",
-		.means = "The kernel cannot create a bridge or the link to a pod.",
+		.means = "The kernel cannot create a bridge or a veth pair.",
 		.causes = "The kernel was updated, and the modules of the running one were "
 			  "deleted. Then the directory below does not exist: reboot.\n"
 			  "The kernel was built without them.",
@@ -195,8 +194,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "error dialing DHCP daemon",
-		.means = "A CNI configuration has \"ipam\" of type dhcp, and its daemon does not "
-			 "run.",
+		.means =
+			"A CNI configuration has \"ipam\" of type dhcp, and its daemon is not running.",
 		.next = "/opt/cni/bin/dhcp daemon",
 	},
 	{
@@ -210,10 +209,9 @@ static const struct explain_row rows[] = {
 			 "error getting ClusterInformation: connection is unauthorized",
 		.means = "The container runtime calls the CNI plugin of Calico, and Calico does "
 			 "not answer.",
-		.causes = "Calico was removed, but its file in /etc/cni/net.d stayed, and comes "
-			  "first.\n"
-			  "Calico is your network, and its pod on this node does not run, or its "
-			  "login has expired: restart that pod.",
+		.causes =
+			"Calico was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
+			"Calico is your network, and its pod on this node is not running, or its token has expired: restart that pod.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Calico is not used any more: mv /etc/cni/net.d/10-calico.conflist "
 			"/root/",
@@ -222,9 +220,9 @@ static const struct explain_row rows[] = {
 		.texts = "failed to create cilium agent client",
 		.means = "The container runtime calls the CNI plugin of Cilium, and Cilium does "
 			 "not answer.",
-		.causes = "Cilium was removed, but its file in /etc/cni/net.d stayed, and comes "
-			  "first.\n"
-			  "Cilium is your network, and its pod on this node does not run.",
+		.causes =
+			"Cilium was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
+			"Cilium is your network, and its pod on this node is not running.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Cilium is not used any more: mv /etc/cni/net.d/05-cilium.conflist "
 			"/root/",
@@ -233,9 +231,9 @@ static const struct explain_row rows[] = {
 		.texts = "unable to allocate IP address ... 127.0.0.1:6784",
 		.means = "The container runtime calls the CNI plugin of Weave Net, and Weave Net "
 			 "does not answer.",
-		.causes = "Weave Net was removed, but its file in /etc/cni/net.d stayed, and comes "
-			  "first.\n"
-			  "Weave Net is your network, and its pod on this node does not run.",
+		.causes =
+			"Weave Net was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
+			"Weave Net is your network, and its pod on this node is not running.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Weave Net is not used any more: mv "
 			"/etc/cni/net.d/10-weave.conflist /root/",

@@ -20,29 +20,28 @@ static const struct explain_row rows[] = {
 		.texts = "Failed to create SubnetManager ... i/o timeout\n"
 			 "Failed to create SubnetManager ... connection refused\n"
 			 "Failed to create SubnetManager ... no route to host",
-		.means = "flanneld does not reach the API server through its Service address, and "
-			 "gives up. Loden then uses the servers' own addresses.",
-		.causes = "kube-proxy does not run on this node, or has not written its rules "
-			  "yet.\n"
-			  "A firewall drops packets to the API server's port 6443.\n"
-			  "The node has two network interfaces, and its default route leads to the "
-			  "wrong one.",
+		.means =
+			"flanneld cannot reach the API server through its Service address, and gives up. Loden then uses the servers' own addresses.",
+		.causes =
+			"kube-proxy is not running on this node, or has not written its rules yet.\n"
+			"A firewall drops packets to the API server's port 6443.\n"
+			"The node has two network interfaces, and its default route leads to the wrong one.",
 		.next = "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide\n"
 			"ip route show default",
 	},
 	{
 		.texts = "Failed to create SubnetManager ... Unauthorized\n"
 			 "Failed to list *v1.Node ... Unauthorized",
-		.means = "The API server does not accept the login of the network's agent.",
-		.causes = "The cluster was made anew, or its keys were replaced, and the pod still "
-			  "has the old token: a new pod gets a new one.",
+		.means = "The API server does not accept the credentials of the network agent.",
+		.causes =
+			"The cluster was recreated, or its keys were replaced, and the pod still has the old token: a new pod gets a new one.",
 		.next = "kubectl -n kube-flannel rollout restart daemonset\n"
 			"# pods keep their network meanwhile",
 	},
 	{
 		.texts = "is forbidden: User \"system:serviceaccount: ... flannel\n"
 			 "which must be allowed to get, list and watch nodes",
-		.means = "The network's agent may not read or change Nodes.",
+		.means = "The network agent may not read or change Nodes.",
 		.causes =
 			"The ClusterRole or its binding is missing, or is from an older manifest.",
 		.next = "kubectl auth can-i list nodes --as "
@@ -75,7 +74,7 @@ static const struct explain_row rows[] = {
 			 "etcdserver: request timed out",
 		.means = "etcd does not answer. Pods keep their network, but new nodes stay "
 			 "unknown.",
-		.causes = "etcd does not run, or more than half of its members are away.\n"
+		.causes = "etcd is not running, or more than half of its members are down.\n"
 			  "Its disk is too slow: its log then says \"slow fdatasync\".",
 		.next = "etcdctl endpoint health --cluster",
 	},
@@ -92,9 +91,9 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "to UP state: address already in use",
 		.check = "port-held-by-link",
-		.causes = "Cilium or another network was here before, and its VXLAN link stayed: "
-			  "the command lists such links.\n"
-			  "A program uses the UDP port: ss -ulnp 'sport = 8472'",
+		.causes =
+			"Cilium or another network was here before, and its VXLAN interface stayed: the command lists such interfaces.\n"
+			"A program uses the UDP port: ss -ulnp 'sport = 8472'",
 		.next = "ip -details link show type vxlan\n"
 			"loden doctor",
 	},
@@ -102,8 +101,8 @@ static const struct explain_row rows[] = {
 		.texts = "Failed to find any valid interface to use\n"
 			 "unable to find default route\n"
 			 "Failed to find interface to use that matches",
-		.means = "The network's agent does not know which network interface leads to the "
-			 "other nodes.",
+		.means =
+			"The network agent does not know which network interface leads to the other nodes.",
 		.causes = "The machine has no default route: the command prints nothing.\n"
 			  "The interface in --iface has another name on this node.",
 		.next = "ip route show default; ip -brief address\n"
@@ -126,8 +125,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "failed to add vxlanRoute ... invalid argument",
-		.means = "The kernel refuses a route to another node, because a link of this "
-			 "machine already has that subnet.",
+		.means =
+			"The kernel refuses a route to another node, because an interface of this machine already has that subnet.",
 		.causes = "docker0, virbr0 or an old cni0 uses addresses of the pod network.",
 		.next = "ip -brief address",
 	},
@@ -135,7 +134,7 @@ static const struct explain_row rows[] = {
 		.texts = "Error registering network: operation not supported\n"
 			 "failed to create vxlan interface: operation not supported\n"
 			 "flannel exited: operation not supported",
-		.means = "The kernel cannot create the link of the backend: VXLAN, or ipip.",
+		.means = "The kernel cannot create the backend's interface: VXLAN, or ipip.",
 		.causes = "Ubuntu on a Raspberry Pi has the module in a package of its own: apt "
 			  "install linux-modules-extra-raspi\n"
 			  "The kernel was updated: reboot.\n"
@@ -146,7 +145,7 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "could not create wireguard interface: operation not supported",
-		.means = "The kernel cannot create a WireGuard link.",
+		.means = "The kernel cannot create a WireGuard interface.",
 		.causes = "The kernel is older than Linux 5.6, as in RHEL 8 and Debian 10, or was "
 			  "built without WireGuard.\nUbuntu on a Raspberry Pi has modules in a "
 			  "package of their own: apt install linux-modules-extra-raspi\nThe kernel "
@@ -155,8 +154,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "could not parse psk",
-		.means = "Backend.PSK in net-conf.json is not a key of WireGuard: 32 bytes in "
-			 "base64, which are 44 characters.",
+		.means =
+			"Backend.PSK in net-conf.json is not a WireGuard key: 32 bytes in base64, which are 44 characters.",
 		.next = "# this makes one; all nodes need the same:\n"
 			"head -c 32 /dev/urandom | base64",
 	},
@@ -165,8 +164,9 @@ static const struct explain_row rows[] = {
 			 "could not write key file",
 		.means = "flanneld cannot use the file with this node's WireGuard key: "
 			 "/run/flannel/wgkey, or what WIREGUARD_KEY_FILE names.",
-		.causes = "The file is empty or cut, because the disk was full. Without the file, "
-			  "flanneld makes a new key.\nIts directory is read-only in the pod.",
+		.causes =
+			"The file is empty or truncated, because the disk was full. Without the file, flanneld makes a new key.\n"
+			"Its directory is read-only in the pod.",
 		.next = "ls -l /run/flannel; df /run/flannel",
 	},
 	{
@@ -194,8 +194,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "isn't an ipip mode device",
-		.means = "Another kind of link has the name flannel.ipip, and flanneld gives up. "
-			 "Loden replaces the link.",
+		.means =
+			"Another kind of interface has the name flannel.ipip, and flanneld gives up. Loden replaces the interface.",
 		.next = "ip -details link show flannel.ipip",
 	},
 	{
@@ -228,8 +228,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "failed to run command: ... Err:",
-		.means = "A command of the backend extension has failed. Its own words follow "
-			 "\"Output:\".",
+		.means =
+			"A command of the backend extension has failed. Its output follows \"Output:\".",
 		.causes =
 			"The program is not in the agent's container: the line says \"executable "
 			"file not found\".\nThe command has quotes, pipes or semicolons. No shell "
@@ -248,7 +248,7 @@ static const struct explain_row rows[] = {
 		.texts = "Error registering network: operation not permitted\n"
 			 "nf_tables: not permitted (CAP_NET_ADMIN is missing)\n"
 			 "Changing the network needs root",
-		.means = "The network's agent may not change the network.",
+		.means = "The network agent may not change the network.",
 		.causes = "It was started without root.\n"
 			  "Its container lacks the capability NET_ADMIN: apply the manifest again.",
 		.next = "sudo loden agent",
@@ -267,10 +267,9 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Some iptables rules are missing; deleting and recreating rules",
-		.means = "flanneld writes its firewall rules anew. Once after a start this is "
-			 "normal.",
-		.causes = "Again and again: another program deletes them, such as firewalld, or "
-			  "iptables and nftables are mixed.",
+		.means = "flanneld rewrites its firewall rules. Once after a start this is normal.",
+		.causes =
+			"If it repeats: another program deletes them, such as firewalld, or iptables and nftables are mixed.",
 		.next = "systemctl is-active firewalld ufw nftables",
 	},
 	{
@@ -280,22 +279,20 @@ static const struct explain_row rows[] = {
 		.means = "flanneld cannot write firewall rules, so pods may not reach other "
 			 "nodes. Loden does not use iptables.",
 		.causes = "Kernel modules of iptables are missing.\n"
-			  "Another program holds the lock of iptables for long.",
+			  "Another program holds the xtables lock for too long.",
 		.next = "iptables -w -t nat -S POSTROUTING",
 	},
 	{
 		.texts = "already exists with incompatible configuration ... recreating device\n"
 			 "already exists with incompatible attributes ... recreating device",
-		.means = "The configuration of the network or the node's address has changed, and "
-			 "flanneld replaces its link. This is harmless.",
+		.means =
+			"The configuration of the network or the node's address has changed, and flanneld replaces its interface. This is harmless.",
 		.next = "ip -details link show",
 	},
 	{
 		.texts = "already exists; recreating device",
 		.means =
-			"flanneld replaces its WireGuard link at each start. Until it has done so, "
-			"packets of pods are lost, or leave in clear by the default route. Loden "
-			"keeps the link.",
+			"flanneld replaces its WireGuard interface at each start. Until it has done so, pod packets are lost, or leave unencrypted by the default route. Loden keeps the interface.",
 		.next = "ip route get POD-ADDRESS",
 	},
 	{
@@ -325,22 +322,22 @@ static const struct explain_row rows[] = {
 		.means = "flannel.1 has an address of another subnet, and flanneld gives up. Loden "
 			 "repairs this by itself.",
 		.causes = "The node has got another subnet, for instance in a new cluster.\n"
-			  "NetworkManager or a DHCP client gave the link an address.",
+			  "NetworkManager or a DHCP client gave the interface an address.",
 		.next = "ip address show dev flannel.1\n"
 			"# remove those of its addresses that are not in this node's subnet, then "
 			"start flanneld again",
 	},
 	{
 		.texts = "Waiting ... for node controller to sync",
-		.means = "flanneld waits for the list of Nodes, which is normal for some seconds. "
-			 "If no other line follows, it does not reach the API server.",
+		.means =
+			"flanneld waits for the list of Nodes, which is normal for some seconds. If no other line follows, it cannot reach the API server.",
 		.next = "loden doctor",
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
 		.texts = "Neither --kubeconfig nor --master was specified",
-		.means = "flanneld uses the access that every pod has. Nothing is broken.",
-		.next = "# is something else wrong? The lines behind this one say so:\n"
+		.means = "flanneld uses its pod's in-cluster configuration. Nothing is broken.",
+		.next = "# is something else wrong? The lines after this one say so:\n"
 			"kubectl -n kube-flannel logs POD | loden explain -",
 	},
 };

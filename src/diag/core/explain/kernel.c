@@ -5,8 +5,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "neighbor table overflow\n"
 			 "neighbour table overflow",
-		.means = "The kernel's table of neighbours is full, and packets to new addresses "
-			 "are lost. All pods and nodes need an entry.",
+		.means =
+			"The neighbour (ARP) table is full, and packets to new addresses are lost. All pods and nodes need an entry.",
 		.causes = "The cluster is large, and the limit is the default of 1024.\n"
 			  "A program scans the network.",
 		.next = "ip neigh show nud all | wc -l\n"
@@ -15,7 +15,7 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "nf_conntrack: table full, dropping packet",
-		.means = "The kernel's table of connections is full, and new connections are lost.",
+		.means = "The conntrack table is full, and new connections are lost.",
 		.causes = "The node has more connections than the limit allows.\n"
 			  "One pod opens very many: conntrack -L shows its address.",
 		.next = "sysctl net.netfilter.nf_conntrack_count net.netfilter.nf_conntrack_max\n"
@@ -26,26 +26,24 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "unregister_netdevice: waiting for",
-		.means = "The kernel waits until nobody uses a deleted network interface any "
-			 "more. Some lines are harmless. If they do not end, pods on this node "
-			 "cannot start or end.",
-		.causes =
-			"A fault in the kernel. Only a reboot ends it, and an update prevents it.",
+		.means =
+			"The kernel waits until nobody uses a deleted network interface any more. Some lines are harmless. If they persist, pods on this node cannot start or terminate.",
+		.causes = "A kernel bug. Only a reboot clears it, and an update prevents it.",
 		.next = "kubectl drain NODE --ignore-daemonsets\n"
 			"# when its pods are gone: reboot",
 	},
 	{
 		.texts = "Memory cgroup out of memory: Killed process",
-		.means = "The kernel ended a program in a container, because the container "
-			 "reached its memory limit. The line names the program.",
+		.means =
+			"The OOM killer killed a program in a container, because the container reached its memory limit. The line names the program.",
 		.next = "# raise resources.limits.memory of its pod if it needs more:\n"
 			"kubectl get pods -A | grep -e OOMKilled -e CrashLoopBackOff",
 	},
 	{
 		.texts = "Out of memory: Killed process\n"
 			 "invoked oom-killer",
-		.means = "The machine had no memory left, and the kernel ended a program. The "
-			 "line names it.",
+		.means =
+			"The machine had no memory left, and the OOM killer killed a program. The line names it.",
 		.next = "free -m\n"
 			"kubectl top pods -A --sort-by=memory",
 		.vague = EXPLAIN_GENERAL,
@@ -62,26 +60,24 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "UDP: bad checksum. From ... :8472 ulen",
-		.means = "A packet of the overlay came with a wrong checksum, and the kernel "
-			 "dropped it. Connections from that node hang, while pings may arrive.",
-		.causes = "The sender's kernel or network card gets the checksums of VXLAN wrong, "
-			  "often only for packets to Services.",
-		.next = "# on the node that stands behind \"From\":\n"
+		.means =
+			"An overlay packet arrived with a wrong checksum, and the kernel dropped it. Connections from that node hang, while pings may arrive.",
+		.causes =
+			"The sender's kernel or NIC gets the checksums of VXLAN wrong, often only for packets to Services.",
+		.next = "# on the node named after \"From\":\n"
 			"ethtool -K flannel.1 tx-checksum-ip-generic off",
 	},
 	{
 		.texts = "martian source",
 		.means = "The kernel received a packet from an address that should not come from "
 			 "there. With rp_filter=1 it drops the packet.",
-		.causes = "The node has two interfaces, and answers take another way than "
-			  "questions.\n"
+		.causes = "The node has two interfaces, and routing is asymmetric.\n"
 			  "Another machine has an address of the pod network.",
 		.next = "sysctl -a -r '\\.rp_filter'; ip route",
 	},
 	{
 		.texts = "[UFW BLOCK] ... PROTO=UDP ... DPT=8472",
-		.means = "UFW drops the packets of pods on other nodes, which come to UDP port "
-			 "8472.",
+		.means = "UFW drops pod traffic from other nodes, which come to UDP port 8472.",
 		.next = "# SRC= in the line is the other node; allow each, or the network of all "
 			"nodes:\n"
 			"ufw allow from SRC to any port 8472 proto udp",
@@ -89,8 +85,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "[UFW BLOCK] ... PROTO=UDP ... DPT=51820\n"
 			 "[UFW BLOCK] ... PROTO=UDP ... DPT=51821",
-		.means = "UFW drops packets of WireGuard. If SRC is another node, there is no "
-			 "handshake with it, and its pods are cut off.",
+		.means =
+			"UFW drops WireGuard packets. If SRC is another node, there is no handshake with it, and its pods are cut off.",
 		.next = "# allow each node, or the network of all nodes:\n"
 			"ufw allow from SRC to any port 51820:51821 proto udp",
 	},
@@ -125,7 +121,7 @@ static const struct explain_row rows[] = {
 		.texts = "filtering via arp/ip/ip6tables is no longer available by default",
 		.means = "The kernel prints this whenever it loads its bridge module. Nothing is "
 			 "broken.",
-		.next = "# if pods do not reach Services whose pod is on the same node:\n"
+		.next = "# if pods cannot reach Services whose pod is on the same node:\n"
 			"loden doctor",
 	},
 	{
@@ -136,7 +132,7 @@ static const struct explain_row rows[] = {
 			 "left promiscuous mode",
 		.means = "A pod started or ended, and its port of the bridge was added or "
 			 "removed. Nothing is broken.",
-		.next = "# again and again? Then a pod restarts:\n"
+		.next = "# if this repeats, a pod keeps restarting:\n"
 			"kubectl get pods -A | grep -v -e Running -e Completed",
 	},
 	{
@@ -155,16 +151,16 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "NETDEV WATCHDOG: ",
-		.means = "A network card did not send for seconds, and the kernel resets it. The "
-			 "whole node is cut off for that time.",
-		.causes = "A fault of the driver, the card or the cable. An update of the kernel "
-			  "or the firmware often helps.",
+		.means =
+			"A NIC did not send for seconds, and the kernel resets it. The whole node is cut off for that time.",
+		.causes =
+			"A fault of the driver, the NIC or the cable. An update of the kernel or the firmware often helps.",
 		.next = "journalctl -k -g 'NETDEV WATCHDOG'",
 	},
 	{
 		.texts = "Link is Down",
-		.means = "A network card lost its connection: the cable was pulled, or the switch "
-			 "restarted.",
+		.means =
+			"A NIC lost its connection: the cable was pulled, or the switch restarted.",
 		.next = "ip -brief link; journalctl -k -g 'Link is'",
 	},
 	{
@@ -180,8 +176,8 @@ static const struct explain_row rows[] = {
 		.texts = "avc: denied ... container_t",
 		.means = "SELinux stopped a container from doing something. \"name\" or \"path\" "
 			 "in the line says with what.",
-		.causes = "The container needs rights of the host, as the agent of a network does. "
-			  "Its manifest then needs seLinuxOptions with type spc_t.",
+		.causes =
+			"The container needs host privileges, as a network agent does. Its manifest then needs seLinuxOptions with type spc_t.",
 		.next = "ausearch -m avc -ts recent",
 	},
 	{
@@ -199,7 +195,7 @@ static const struct explain_row rows[] = {
 			  "something between the nodes drops UDP port 8472.\n"
 			  "The other node sees them, and sends none back: loden doctor there says "
 			  "why.",
-		.next = "# this follows the packets of two pods, and says where their way ends:\n"
+		.next = "# this traces packets between two pods, and shows where they are dropped:\n"
 			"loden why ADDRESS ADDRESS",
 	},
 };

@@ -17,12 +17,12 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "The connection to the server ... was refused",
-		.means = "The control plane refuses the connection, most often because the API "
-			 "server does not run. Pods keep running without it.",
-		.causes = "It is still starting: wait two minutes after a reboot.\n"
-			  "It or etcd stops again and again: its log says why. Full disks and "
-			  "expired certificates are frequent.\n"
-			  "The kubelet does not run there, for instance because of swap.",
+		.means =
+			"The control plane refuses the connection, most often because the API server is not running. Pods keep running without it.",
+		.causes =
+			"It is still starting: wait two minutes after a reboot.\n"
+			"It or etcd stops repeatedly: its log says why. Full disks and expired certificates are frequent.\n"
+			"The kubelet is not running there, for instance because of swap.",
 		.next = "# on the control plane:\n"
 			"crictl ps -a | grep -e kube-apiserver -e etcd; df -h /\n"
 			"journalctl -u kubelet -b | loden explain -",
@@ -31,8 +31,8 @@ static const struct explain_row rows[] = {
 		.texts = ":10250: i/o timeout\n"
 			 ":10250: connect: no route to host\n"
 			 ":10250: getsockopt: no route to host",
-		.means = "The API server does not reach the kubelet of a node, so \"kubectl "
-			 "logs\" and \"kubectl exec\" fail. Pods are not affected.",
+		.means =
+			"The API server cannot reach the kubelet of a node, so \"kubectl logs\" and \"kubectl exec\" fail. Pods are not affected.",
 		.causes = "A firewall on that node drops TCP port 10250.\n"
 			  "The Node has an address that other machines cannot reach: see "
 			  "INTERNAL-IP.",
@@ -52,8 +52,7 @@ static const struct explain_row rows[] = {
 		.causes = "Somebody, or a tool such as Flux, Argo CD or Ansible, has applied "
 			  "flannel's "
 			  "manifest again after the patch.",
-		.next = "# to stay with Loden, take flannel's manifest out of that tool. To go "
-			"back to flannel, run what this prints:\n"
+		.next = "# to stay with Loden, take flannel's manifest out of that tool. To roll back to flannel, run what this prints:\n"
 			"build/manifests/make-patch.sh --back",
 	},
 	{
@@ -75,7 +74,7 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = ":10250: connect: connection refused",
-		.means = "The kubelet of that node does not run.",
+		.means = "The kubelet of that node is not running.",
 		.next = "# on that node:\n"
 			"systemctl status kubelet; journalctl -u kubelet -b | loden explain -",
 	},
@@ -91,11 +90,12 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "x509: certificate signed by unknown authority",
-		.means = "The other side shows a certificate that this program does not know.",
-		.causes = "The cluster was made anew, and this configuration is from the old one: "
-			  "copy /etc/kubernetes/admin.conf again.\n"
-			  "From a registry: the node does not know its certificate authority.\n"
-			  "A proxy or firewall opens encrypted connections.",
+		.means =
+			"The server's certificate is signed by a CA that the client does not trust.",
+		.causes =
+			"The cluster was recreated, and this configuration is from the old one: copy /etc/kubernetes/admin.conf again.\n"
+			"From a registry: the node does not know its certificate authority.\n"
+			"A proxy or firewall intercepts TLS.",
 		.next = "export KUBECONFIG=/etc/kubernetes/admin.conf",
 	},
 	{
@@ -115,8 +115,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "x509: certificate is valid for ... , not\n"
 			 "doesn't contain any IP SANs",
-		.means = "The server's certificate does not name the address at which it was "
-			 "asked.",
+		.means =
+			"The server's certificate is not valid for the address that the client used.",
 		.causes = "The API server's address or the range of Service addresses has changed "
 			  "since the certificate was made.",
 		.next = "# on the control plane:\n"
@@ -128,20 +128,21 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "You must be logged in to the server",
-		.means = "The API server does not accept the login in kubectl's configuration.",
-		.causes = "Its certificate has expired, or the cluster was made anew: copy the "
-			  "configuration again.",
+		.means =
+			"The API server does not accept the credentials in kubectl's configuration.",
+		.causes =
+			"Its certificate has expired, or the cluster was recreated: copy the configuration again.",
 		.next = "export KUBECONFIG=/etc/kubernetes/admin.conf\n"
 			"kubeadm certs check-expiration",
 	},
 	{
 		.texts = "net/http: TLS handshake timeout",
-		.means = "The server accepted a connection, but did not go on.",
-		.causes = "The server is overloaded. An API server waits for etcd, and etcd for "
-			  "its disk.\n"
-			  "A firewall accepts new connections, and drops what follows. This stays "
-			  "behind when somebody flushes the rules.\n"
-			  "Large packets are lost, because an MTU on the way is smaller.",
+		.means =
+			"The server accepted a connection, but did not complete the TLS handshake.",
+		.causes =
+			"The server is overloaded. An API server waits for etcd, and etcd for its disk.\n"
+			"A firewall accepts new connections, and drops what follows. This stays behind when somebody flushes the rules.\n"
+			"Large packets are lost, because the path MTU is too small.",
 		.next = "# here and on the machine of the server, this tells them apart:\n"
 			"loden doctor",
 	},
@@ -150,7 +151,7 @@ static const struct explain_row rows[] = {
 			 "taint(s) {node.kubernetes.io/not-ready",
 		.means = "The pod waits for a node that is Ready.",
 		.causes = "The nodes have no pod network yet: loden status on them says why.\n"
-			  "The nodes' kubelets do not run.",
+			  "The nodes' kubelets are not running.",
 		.next = "kubectl get nodes\n"
 			"kubectl describe nodes | grep -e ^Name -e KubeletNotReady",
 	},
@@ -185,11 +186,11 @@ static const struct explain_row rows[] = {
 		.texts = "failed calling webhook ... context deadline exceeded\n"
 			 "failed calling webhook ... i/o timeout\n"
 			 "failed calling webhook ... no route to host",
-		.means = "The API server asks a pod for permission, and does not reach it.",
-		.causes = "The control plane's machine does not reach pods on other nodes: run "
-			  "loden doctor on both.\n"
-			  "The control plane has no agent of the pod network.\n"
-			  "The pod is overloaded.",
+		.means = "The API server cannot reach an admission webhook.",
+		.causes =
+			"The control plane node cannot reach pods on other nodes: run loden doctor on both.\n"
+			"The control plane has no pod network agent.\n"
+			"The pod is overloaded.",
 		.next = "kubectl -n kube-flannel get pods -o wide\n"
 			"# on the machine of the API server:\n"
 			"loden why {target}\n"
@@ -198,11 +199,10 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed calling webhook ... connection refused\n"
 			 "failed calling webhook ... no endpoints available",
-		.means = "The API server asks a pod for permission, and no ready pod takes the "
-			 "request.",
-		.causes = "The pod does not run, or is not ready: kubectl describe pod says why.\n"
-			  "The pod is gone for good, and the configuration of its webhook was "
-			  "left behind.",
+		.means = "The API server calls an admission webhook that has no ready endpoint.",
+		.causes =
+			"The pod is not running, or is not ready: kubectl describe pod says why.\n"
+			"The pod was uninstalled, and the configuration of its webhook was left behind.",
 		.next = "kubectl get pods -A | grep -v -e Running -e Completed\n"
 			"kubectl get "
 			"validatingwebhookconfigurations,mutatingwebhookconfigurations",
@@ -210,10 +210,10 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "FailedDiscoveryCheck\n"
 			 "error trying to reach service",
-		.means = "The API server does not reach a pod, such as metrics-server.",
-		.causes = "The pod does not run, or is not ready.\n"
-			  "The control plane's machine does not reach pods on other nodes: run "
-			  "loden doctor on both.",
+		.means = "The API server cannot reach a pod, such as metrics-server.",
+		.causes =
+			"The pod is not running, or is not ready.\n"
+			"The control plane node cannot reach pods on other nodes: run loden doctor on both.",
 		.next = "kubectl get apiservices | grep False\n"
 			"loden why {target}\n"
 			"loden doctor",
@@ -227,8 +227,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "couldn't get current server API group list\n"
 			 "Unable to connect to the server",
-		.means = "kubectl does not reach the API server. The cause is at the end of the "
-			 "same line, and this command does not know it.",
+		.means =
+			"kubectl cannot reach the API server. The cause is at the end of the same line, but Loden does not recognize it.",
 		.next = "kubectl config view --minify | grep server:",
 		.vague = EXPLAIN_WRAPPER,
 	},
@@ -245,9 +245,9 @@ static const struct explain_row rows[] = {
 			 "bridge-nf-call-iptables: No such file or directory",
 		.means = "The kernel module br_netfilter is not loaded, or is off. kubeadm and "
 			 "flanneld insist on it; Loden does not need it.",
-		.causes = "Nothing loads the module at boot.\n"
-			  "The module is not installed. RHEL and its relatives have it in the "
-			  "package kernel-modules-extra.",
+		.causes =
+			"Nothing loads the module at boot.\n"
+			"The module is not installed. RHEL and its derivatives have it in the package kernel-modules-extra.",
 		.next = "echo br_netfilter >/etc/modules-load.d/br_netfilter.loden.conf\n"
 			"echo net.bridge.bridge-nf-call-iptables=1 "
 			">/etc/sysctl.d/90-bridge.loden.conf\n"
@@ -255,8 +255,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "[ERROR CRI]: container runtime is not running",
-		.means = "kubeadm does not reach the container runtime.",
-		.causes = "It does not run, or is not installed.",
+		.means = "kubeadm cannot reach the container runtime.",
+		.causes = "It is not running, or is not installed.",
 		.next = "systemctl status containerd",
 		.vague = EXPLAIN_GENERAL,
 	},
@@ -270,9 +270,9 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "couldn't validate the identity of the API Server",
-		.means = "\"kubeadm join\" does not reach the control plane, or may not join.",
+		.means = "\"kubeadm join\" cannot reach the control plane, or may not join.",
 		.causes = "A timeout: a firewall drops TCP port 6443, or the address is wrong.\n"
-			  "\"connection refused\": the API server does not run.\n"
+			  "\"connection refused\": the API server is not running.\n"
 			  "\"JWS signature\" or \"token\": the token is older than a day.",
 		.next = "# on the control plane, this prints a new command:\n"
 			"kubeadm token create --print-join-command",
@@ -280,7 +280,7 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "http://localhost:10248/healthz\n"
 			 "http://127.0.0.1:10248/healthz",
-		.means = "kubeadm waits for the kubelet, and the kubelet does not run.",
+		.means = "kubeadm waits for the kubelet, and the kubelet is not running.",
 		.causes = "Swap is on, or kubelet and container runtime use different cgroup "
 			  "drivers. The kubelet's log says which.",
 		.next = "journalctl -u kubelet -b | loden explain -",
@@ -328,8 +328,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Metrics API not available",
-		.means = "\"kubectl top\" needs metrics-server, which does not run or does not "
-			 "reach the kubelets.",
+		.means =
+			"\"kubectl top\" needs metrics-server, which is not running or cannot reach the kubelets.",
 		.next = "kubectl -n kube-system logs deployment/metrics-server | loden explain -",
 	},
 	{
@@ -344,15 +344,15 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "timed out waiting for the condition",
-		.means = "kubeadm or kubectl gave up waiting. The lines in front of this one say "
-			 "for what; often it is the kubelet.",
+		.means =
+			"kubeadm or kubectl gave up waiting. The lines before this one say for what; often it is the kubelet.",
 		.next = "journalctl -u kubelet -b | loden explain -",
 		.vague = EXPLAIN_WRAPPER,
 	},
 	{
 		.texts = "unable to return a response in the time allotted",
 		.means = "The API server took too long. Often its etcd waits for the disk.",
-		.next = "# on a machine of the control plane:\n"
+		.next = "# on a control plane node:\n"
 			"loden doctor",
 		.vague = EXPLAIN_GENERAL,
 	},

@@ -39,9 +39,9 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "the sandbox has blocked",
-		.means = "The agent made a system call that it should not need, and its own "
-			 "protection refused it. Please report this.",
-		.next = "# until then, turn the protection off: --sandbox=false\n"
+		.means =
+			"The agent made a system call that it should not need, and its seccomp sandbox blocked it. Please report this.",
+		.next = "# until then, turn the sandbox off: --sandbox=false\n"
 			"loden status",
 	},
 	{

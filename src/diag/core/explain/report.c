@@ -4,34 +4,14 @@
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/explain/explain.h"
 
-#define WIDTH  96
-#define LABEL  "  %-8s"
-#define INDENT 10
+#define LABEL "  %-8s"
 
 #define ONLY_IPV6 "{IPv6}"
 #define TARGET	  "{target}"
 
-/* Writes sentences in lines that fit, the first one behind the label. */
-static void add_wrapped(struct text *t, const char *label, const char *words)
+static void add_line(struct text *t, const char *label, const char *text)
 {
-	const char *indent = words[0] == '-' ? "  " : "";
-	size_t column = INDENT;
-	bool first = true;
-
-	text_add(t, LABEL, label);
-	for (size_t n; *words; words += n) {
-		words += strspn(words, " ");
-		n = strcspn(words, " ");
-		if (!first && column + 1 + n > WIDTH) {
-			text_add(t, "\n" LABEL "%s", "", indent);
-			column = INDENT + strlen(indent);
-			first = true;
-		}
-		text_add(t, "%s%.*s", first ? "" : " ", (int)n, words);
-		column += n + !first;
-		first = false;
-	}
-	text_add(t, "\n");
+	text_add(t, LABEL "%s\n", label, text);
 }
 
 static const char *next_line(const char *lines)
@@ -50,7 +30,7 @@ static void add_causes(struct text *t, const char *lines, const struct target *t
 
 		if (cause != lines && ip_is_set(&to->ip) && ip_is_v4(&to->ip))
 			continue;
-		add_wrapped(t, label, arena_printf(a, "- %.*s", (int)strcspn(cause, "\n"), cause));
+		add_line(t, label, arena_printf(a, "- %.*s", (int)strcspn(cause, "\n"), cause));
 		label = "";
 	}
 }
@@ -73,8 +53,8 @@ static void add_commands(struct text *t, const char *lines, const char *target)
 
 static void add_check(struct text *t, const struct check *c, struct arena *a)
 {
-	add_wrapped(t, "means", arena_printf(a, "%s.", doctor_words(c->cause, a)));
-	add_wrapped(t, "effect", arena_printf(a, "%s.", doctor_words(c->effect, a)));
+	add_line(t, "means", arena_printf(a, "%s.", doctor_words(c->cause, a)));
+	add_line(t, "effect", arena_printf(a, "%s.", doctor_words(c->effect, a)));
 }
 
 /* `id` alone, or in brackets anywhere. */
@@ -117,14 +97,13 @@ void explain_report(const struct explain_found *f, struct text *t, struct arena 
 
 	text_add(t, "\"%s\"\n", f->text);
 	if (f->n > 1)
-		add_wrapped(t, "seen",
-			    arena_printf(a, "in %zu lines, first in: %s", f->n, f->line));
+		add_line(t, "seen", arena_printf(a, "in %zu lines, first in: %s", f->n, f->line));
 	else if (f->n)
-		add_wrapped(t, "seen", f->line);
+		add_line(t, "seen", f->line);
 	if (c)
 		add_check(t, c, a);
 	if (row->means)
-		add_wrapped(t, c ? "" : "means", row->means);
+		add_line(t, c ? "" : "means", row->means);
 	if (row->causes)
 		add_causes(t, row->causes, &f->target, a);
 	if (row->next || c)

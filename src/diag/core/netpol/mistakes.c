@@ -134,10 +134,10 @@ static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 	find(p, HINT, "policy-peer-unmatched",
 	     arena_printf(a, "a namespaceSelector of %s matches no namespace", p->name),
 	     "that peer allows nothing, until such a namespace exists",
-	     name ? arena_printf(a,
-				 "If namespace %s is meant, write the label "
-				 "kubernetes.io/metadata.name: %s",
-				 name, name)
+	     name ? arena_printf(
+			    a,
+			    "If namespace %s is meant, use the label kubernetes.io/metadata.name: %s",
+			    name, name)
 		  : "Compare its labels with: kubectl get namespaces --show-labels");
 	return false;
 }
@@ -158,9 +158,8 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 				  p->name, host->profile->namespace, NETPOL_NAME(host)),
 		     "that peer allows nothing: such a pod counts as its node",
 		     p->d == NETPOL_OUT
-			     ? "Write an ipBlock with the addresses of the nodes"
-			     : "Write an ipBlock for the nodes. They send from the first "
-			       "address of their subnet, or with host-gw from their own");
+			     ? "Use an ipBlock with the addresses of the nodes"
+			     : "Use an ipBlock for the nodes. They send from the first address of their subnet, or with host-gw from their own");
 		return;
 	}
 	elsewhere =
@@ -237,7 +236,7 @@ static void check_service(struct place *p, const struct netpol_service *s)
 			     p->name, s->port, s->namespace, s->name, target.first),
 		     "this rule does not allow connections to the Service: policies see the "
 		     "pod's port",
-		     arena_printf(p->a, "Write port %u", target.first));
+		     arena_printf(p->a, "Use port %u", target.first));
 		return;
 	}
 }
@@ -290,8 +289,7 @@ static void check_addresses(struct place *p)
 		     arena_printf(a, "%s has an ipBlock for the Service network", p->name),
 		     "this rule does not allow connections to Services: policies see the "
 		     "addresses and ports of their endpoints",
-		     "Select the Services' pods instead. For the API server, write the addresses "
-		     "from: kubectl -n default get endpointslices");
+		     "Select the Services' pods instead. For the API server, use the addresses from: kubectl -n default get endpointslices");
 	else if (s)
 		find(p, RISK, "policy-service-address",
 		     arena_printf(a, "%s has an address of Service %s/%s", p->name, s->namespace,
@@ -299,11 +297,12 @@ static void check_addresses(struct place *p)
 		     "this rule does not allow connections to the Service: policies see "
 		     "the address "
 		     "and the port of its endpoint",
-		     s->selector[0] ? "Select the Service's pods instead"
-				    : arena_printf(a,
-						   "Write the addresses and ports from: "
-						   "kubectl -n %s get endpointslices",
-						   s->namespace));
+		     s->selector[0]
+			     ? "Select the Service's pods instead"
+			     : arena_printf(
+				       a,
+				       "Use the addresses and ports from: kubectl -n %s get endpointslices",
+				       s->namespace));
 }
 
 /* Does the rule allow the whole block, on all ports? */
@@ -350,9 +349,8 @@ static void check_except(struct place *p, const struct netpol_peer *peer)
 		find(p, RISK, "policy-except-allowed",
 		     arena_printf(a, "%s has exceptions, but a rule of %s allows these addresses",
 				  p->name, wider->name),
-		     "the exceptions forbid nothing: rules only add to each other",
-		     arena_printf(a,
-				  "Write the exceptions into the rule of %s, or delete that rule",
+		     "the exceptions forbid nothing: policy rules are additive",
+		     arena_printf(a, "Add the exceptions to the rule of %s, or delete that rule",
 				  wider->name));
 }
 
@@ -467,7 +465,7 @@ static void check_dns_server(struct place *p, const struct netpol_item *server)
 			     "it isolates the cluster DNS pod %s, and no policy allows queries "
 			     "from pods such as %s/%s",
 			     NETPOL_NAME(server), pod->profile->namespace, NETPOL_NAME(pod)),
-		     "these pods cannot look up names, so their connections to Services hang",
+		     "these pods cannot resolve names, so their connections to Services hang",
 		     "Add an ingress rule without peers for the DNS pods' port, for UDP and TCP");
 		return;
 	}
@@ -514,10 +512,9 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 		find(p, dns_weight(p), "policy-without-dns",
 		     arena_printf(
 			     p->a,
-			     "pod %s may use port 53 only of pods, but this node has a DNS cache "
-			     "(link nodelocaldns), which is no pod",
+			     "pod %s may use port 53 only on pods. The NodeLocal DNSCache (interface nodelocaldns) matches no selector",
 			     NETPOL_NAME(item)),
-		     "the pod cannot look up names through that cache",
+		     "the pod cannot resolve names through that cache",
 		     "Add an egress rule for port 53, UDP and TCP, with an ipBlock for "
 		     "each address in: "
 		     "ip address show nodelocaldns");
@@ -528,7 +525,7 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 			     "it limits the egress of pod %s, and no policy allows that pod UDP "
 			     "port 53%s",
 			     NETPOL_NAME(item), has_rule ? " of the cluster DNS" : ""),
-		     "the pod cannot look up names, so its connections to Services hang",
+		     "the pod cannot resolve names, so its connections to Services hang",
 		     "Add the egress rule: {ports: [{port: 53, protocol: UDP}, {port: 53, "
 		     "protocol: TCP}]}");
 }
@@ -575,10 +572,9 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 					  p.d == NETPOL_IN ? "Ingress" : "Egress"),
 			     arena_printf(
 				     p.a,
-				     "these rules count for nothing: this policy neither limits "
-				     "nor allows %s",
+				     "these rules are ignored: this policy neither limits nor allows %s",
 				     side),
-			     "Add the word to policyTypes, or delete the rules");
+			     "Add the direction to policyTypes, or delete the rules");
 		for (size_t i = 0; i < policy->policy->of[p.d].n; i++) {
 			p.rule = &policy->policy->of[p.d].rules[i];
 			p.name = arena_printf(p.a, "%s rule %zu", side, i + 1);
@@ -602,7 +598,7 @@ void mistakes_find_foreign(struct mistakes *m)
 
 		if (!v.port_of)
 			continue;
-		cause = arena_printf(a, "Pod %s/%s sends or gets packets with %s",
+		cause = arena_printf(a, "Pod %s/%s sends or receives packets with %s",
 				     v.port_of->profile->namespace, NETPOL_NAME(v.port_of),
 				     hint ? "a link-local address"
 					  : "an address that is not its own");
@@ -616,7 +612,7 @@ void mistakes_find_foreign(struct mistakes *m)
 		f->proof = arena_printf(
 			a, "a packet from %s to %s on its interface, in the last ten minutes\n",
 			ip_format(&flow->from, from), ip_format(&flow->to, to));
-		f->effect = "the mode on drops such packets while any NetworkPolicy exists";
+		f->effect = "enforcement drops such packets while any NetworkPolicy exists";
 		f->remedy = "# " REVIEW_ROUTER_FIX "\n";
 	}
 }
