@@ -24,15 +24,16 @@ pod team a3 ''
 reaches 'at first' a2 'a1:80 a3:80' 'a1:81 a3:81'
 
 tenant() {
-	"$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
+	on api "$ROOT/tests/kube/tenant.py" "$KUBE_HOST" "$C" "$@"
 }
 open=80
 # The change comes after the tenant's, so it also shows that the agent is done with that.
 shop_changes() { # WHAT TENANT_OPEN TENANT_CLOSED
 	open=$((161 - open))
 	allow $open
+	changed_s=$(date +%s)
 	wait_for 90 "$1: the policies of others follow" reaches_ a2 "a1:$open${2:+ $2}" "a1:$((161 - open)) $3"
-	echo "# $(cpu_ms agent-a) ms of CPU time, at most $(memory_peak_mib) MiB so far"
+	echo "# after $(($(date +%s) - changed_s)) s; $(cpu_ms agent-a) ms of CPU time, at most $(memory_peak_mib) MiB so far"
 }
 refused() { # REGEX ARGUMENT…
 	cause=$1
@@ -90,9 +91,16 @@ refused 'namespace team exceeds the limit of 1024 KiB of selectors' selectors 10
 [ -z "${LODEN_SELDOM:-}" ] || {
 	policy_del team
 	wait_for 700 'it recovers by itself' reaches_ a2 a3:81 ''
-	refused '20000 NetworkPolicies' policies 21000
-	tenant labels 63 1050
-	wait_for 20 'too many labels' status_has a 'no selector matches the remote pods of namespace team'
+	tenant labels 0 1990
+	refused '500000 pairs of a policy and a local pod' policies 2520
+	tenant labels 0 18010
+	wait_for 60 'too many Pods' status_has a 'exceeds the limit of 2000 Pods on one node'
+	shop_changes 'with too many Pods' '' a3:80
+	refused '20000 NetworkPolicies' policies 197480
+	namespace other ''
+	export NAMESPACE=other
+	tenant labels 63 10500
+	wait_for 20 'too many labels' status_has a 'no selector matches the remote pods of namespace other'
 	shop_changes 'in the end' '' a3:80
 }
 pod shop a5 ''

@@ -1,12 +1,20 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""Writes large objects into the namespace "team": tenant.py HOST CERTIFICATES WHAT NUMBER..."""
+"""Writes large objects into $NAMESPACE, or "team": tenant.py HOST CERTIFICATES WHAT NUMBER...
+
+It runs on the API server's node, because it copies objects in etcd.
+"""
+import base64
 import http.client
+import itertools
 import json
+import os
+import re
 import ssl
 import sys
 
-POLICIES = "/apis/networking.k8s.io/v1/namespaces/team/networkpolicies"
+NAMESPACE = os.environ.get("NAMESPACE", "team")
+POLICIES = f"/apis/networking.k8s.io/v1/namespaces/{NAMESPACE}/networkpolicies"
 tls = ssl.create_default_context(cafile=sys.argv[2] + "/ca.pem")
 tls.load_cert_chain(sys.argv[2] + "/admin.pem", sys.argv[2] + "/admin.key")
 api = http.client.HTTPSConnection(sys.argv[1], 6443, context=tls)
@@ -21,6 +29,31 @@ def send(verb, path, body):
         sys.exit(f"{answer.status} {text[:300]}")
 
 
+def etcd(method, body):
+    server = http.client.HTTPConnection("127.0.0.1", 2379)
+    server.request("POST", "/v3/kv/" + method, json.dumps(body, default=lambda data: base64.b64encode(data).decode()))
+    answer = server.getresponse()
+    return json.load(answer) if answer.status == 200 else sys.exit(answer.read())
+
+
+def multiply(resource, name, n):
+    """Copies an object, with a number for each "xxxxxx" and in its UID. The API server would take many minutes."""
+    key = f"/registry/{resource}/{NAMESPACE}/{name}".encode()
+    value = base64.b64decode(etcd("range", {"key": key})["kvs"][0]["value"])
+    value = re.sub(rb"[0-9a-f]{6}((-[0-9a-f]{4}){4})", rb"xxxxxx\1", value, count=1)
+    batch = min(100, 1_400_000 // len(value) or 1)
+    for first in range(1, n, batch):
+        numbers = [b"%06d" % i for i in range(first, min(first + batch, n))]
+        puts = [{"key": key.replace(b"xxxxxx", i), "value": value.replace(b"xxxxxx", i)} for i in numbers]
+        etcd("txn", {"success": [{"requestPut": put} for put in puts]})
+
+
+def pod(name, pod_labels):
+    send("POST", f"/api/v1/namespaces/{NAMESPACE}/pods", {
+        "metadata": {"name": name, "labels": pod_labels},
+        "spec": {"nodeName": "a", "containers": [{"name": "c", "image": "i"}]}})
+
+
 def policy(rules, name="big", selects=None):
     """The policy "big" exists already."""
     body = {"metadata": {"name": name}, "spec": {"podSelector": {"matchLabels": selects}, "ingress": rules}}
@@ -31,8 +64,10 @@ def policy(rules, name="big", selects=None):
 
 
 def prefixes(n, first=0):
+    """In blocks of 180,000, which release 0.3.0 accepts, too."""
     holes = [f"fd01:{first + i:x}::1/128" for i in range(1, n // 361)]
-    policy([{"from": [{"ipBlock": {"cidr": "fd01::/16", "except": holes}}]}])
+    groups = itertools.groupby(holes, lambda hole: int(hole.split(":")[1], 16) // 512 * 512)
+    policy([{"from": [{"ipBlock": {"cidr": f"fd01:{net:x}::/23", "except": list(group)}} for net, group in groups]}])
 
 
 def lists(n_policies):
@@ -40,20 +75,21 @@ def lists(n_policies):
     for k in range(n_policies):
         block = {"cidr": f"fd{k + 1:02x}::/16", "except": [f"fd{k + 1:02x}:{i:x}::1/128" for i in range(1, 1100)]}
         policy([{"from": [{"ipBlock": block}]}], f"list-{k}", {"list": str(k)})
-        send("POST", "/api/v1/namespaces/team/pods", {
-            "metadata": {"name": f"list-{k}", "labels": {"list": str(k)}},
-            "spec": {"nodeName": "a", "containers": [{"name": "c", "image": "i"}]}})
+        pod(f"list-{k}", {"list": str(k)})
 
 
 def ports(n):
     policy([{"ports": [{"port": 1, "endPort": 65534}] * (n // 186)}])
 
 
-def cells(n, net=1):
-    """So many for each pod, in IPv4."""
+def cells(n, net=1, n_ipv6=0):
+    """So many for each pod in IPv4, and optionally more in IPv6."""
     ranges = [{"port": 1025 + 32 * i, "endPort": 1049 + 32 * i} for i in range(200)]
-    hosts = [{"from": [{"ipBlock": {"cidr": f"172.{net}.{i // 256}.{i % 256}/32"}}]} for i in range(1, n // 5000)]
-    policy(hosts + [{"ports": ranges, "from": [{"ipBlock": {"cidr": f"172.{net}.0.0/16"}}]}])
+    hosts = [f"172.{net}.{i // 256}.{i % 256}/32" for i in range(1, n // 5000)]
+    hosts += [f"fd01::{i:x}/128" for i in range(1, n_ipv6 // 5000)]
+    networks = [f"172.{net}.0.0/16", "fd01::/16"] if n_ipv6 else [f"172.{net}.0.0/16"]
+    policy([{"from": [{"ipBlock": {"cidr": host}}]} for host in hosts]
+           + [{"ports": ranges, "from": [{"ipBlock": {"cidr": network}} for network in networks]}])
 
 
 def selector(kib, name="big"):
@@ -71,16 +107,14 @@ def entries(n):
 
 
 def policies(n):
-    for i in range(n):
-        policy([], f"p{i}")
+    policy([], f"p{n}-xxxxxx")
+    multiply("networkpolicies", f"p{n}-xxxxxx", n)
 
 
 def labels(kib, n_pods):
-    for pod in range(n_pods):
-        names = {f"k{i:062}": f"{pod:063}" for i in range(kib * 8)}
-        send("POST", "/api/v1/namespaces/team/pods", {
-            "metadata": {"name": f"labels-{kib}-{pod}", "labels": names},
-            "spec": {"nodeName": "a", "containers": [{"name": "c", "image": "i"}]}})
+    name = f"labels-{kib}-{n_pods}-xxxxxx"
+    pod(name, {f"k{i:062}": "xxxxxx".zfill(63) for i in range(kib * 8)})
+    multiply("pods", name, n_pods)
 
 
 globals()[sys.argv[3]](*map(int, sys.argv[4:]))
