@@ -11,35 +11,7 @@
  */
 SECTIONS
 {
-	/* Texts of commands; tables of Unicode, curves and primes, powers of ten. */
-	.rodata_cold :
-	{
-		EXCLUDE_FILE(*_main.c.o *_commands.c.o) *src_cli_*(.rodata .rodata.*)
-		*src_diag_*(.rodata .rodata.*)
-		*src_core_status_overview*(.rodata .rodata.*)
-		*src_wire_nft_packet*(.rodata .rodata.*)
-		*src_wire_page*(.rodata .rodata.*)
-		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o)
-			*src_core_netpol_*(.rodata .rodata.*)
-		*src_wire_kube_manifest*(.rodata .rodata.*)
-		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
-		*src_os_fast_*(.rodata .rodata.*)
-		*libc.a:regex*(.rodata .rodata.*)
-		EXCLUDE_FILE(*pcre2_context.o) *libpcre2-8.a:*(.rodata .rodata.*)
-		*libcrypto.a:*curve448_tables*(.rodata .rodata.*)
-		*libcrypto.a:*ecp_nistp*(.rodata .rodata.*)
-		*libcrypto.a:*-bn_dh*(.rodata .rodata.*)
-		*libcrypto.a:*-bn_prime*(.rodata .rodata.*)
-		*libcrypto.a:*-bn_srp*(.rodata .rodata.*)
-		*libcrypto.a:*_skey*(.rodata .rodata.*)
-		*libcrypto.a:*-aria*(.rodata .rodata.*)
-		*libcrypto.a:*-seed.o(.rodata .rodata.*)
-		*libcrypto.a:*-des_enc*(.rodata .rodata.*)
-		*libcrypto.a:*-set_key*(.rodata .rodata.*)
-		*libssl.a:*ssl_stat.o(.rodata .rodata.*)
-		*libssl.a:*statem_srvr.o(.rodata .rodata.*)
-		*libc.a:fpioconst*(.rodata .rodata.*)
-	}
+	/* It ends the mapping of .rodata, so that no unwind tables are mapped along with that. */
 	.text_cold : ALIGN(CONSTANT(MAXPAGESIZE))
 	{
 		/* Commands of loden other than the agent. */
@@ -303,5 +275,33 @@ SECTIONS
 		*libc.a:*-ssse3*(.text .text.*)
 		*libc.a:*-rtm.o(.text .text.*)
 	}
+	/* Texts of commands; tables of Unicode, curves and primes, powers of ten. */
+	.rodata_cold : ALIGN(CONSTANT(MAXPAGESIZE))
+	{
+		EXCLUDE_FILE(*_main.c.o *_commands.c.o) *src_cli_*(.rodata .rodata.*)
+		*src_diag_*(.rodata .rodata.*)
+		*src_core_status_overview*(.rodata .rodata.*)
+		*src_wire_nft_packet*(.rodata .rodata.*)
+		*src_wire_page*(.rodata .rodata.*)
+		*src_core_netpol_review*(.rodata .rodata.*)
+		*src_wire_kube_manifest*(.rodata .rodata.*)
+		*src_wire_kube_netpol_yaml*(.rodata .rodata.*)
+		*src_os_fast_*(.rodata .rodata.*)
+		*libc.a:regex*(.rodata .rodata.*)
+		EXCLUDE_FILE(*pcre2_context.o) *libpcre2-8.a:*(.rodata .rodata.*)
+		*libcrypto.a:*curve448_tables*(.rodata .rodata.*)
+		*libcrypto.a:*ecp_nistp*(.rodata .rodata.*)
+		*libcrypto.a:*-bn_dh*(.rodata .rodata.*)
+		*libcrypto.a:*-bn_prime*(.rodata .rodata.*)
+		*libcrypto.a:*-bn_srp*(.rodata .rodata.*)
+		*libcrypto.a:*_skey*(.rodata .rodata.*)
+		*libcrypto.a:*-aria*(.rodata .rodata.*)
+		*libcrypto.a:*-seed.o(.rodata .rodata.*)
+		*libcrypto.a:*-des_enc*(.rodata .rodata.*)
+		*libcrypto.a:*-set_key*(.rodata .rodata.*)
+		*libssl.a:*ssl_stat.o(.rodata .rodata.*)
+		*libssl.a:*statem_srvr.o(.rodata .rodata.*)
+		*libc.a:fpioconst*(.rodata .rodata.*)
+	}
 }
-INSERT AFTER .gcc_except_table;
+INSERT AFTER .rodata;
