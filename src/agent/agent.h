@@ -10,7 +10,7 @@
  *	timer          ──TIMER─────────────────────────────────────────▶ ┘
  *
  *	PLAN ─▶ kernel_apply ─▶ APPLIED		DUMP ─▶ kernel_dump ─▶ OBJECT…
- *	UPLINK ─▶ kernel_ifaces ─▶ UPLINK	PUBLISH, RELIST, WITNESSES ─▶ source
+ *	UPLINK ─▶ kernel_ifaces ─▶ UPLINK	PUBLISH, RELIST, REFERENCE_NODES ─▶ source
  *	STATUS ─▶ front (log, systemd)		wake_ms ─▶ timer
  */
 

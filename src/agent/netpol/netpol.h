@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_NETPOL_NETPOL_H
 #define AGENT_NETPOL_NETPOL_H
-/* What the agent does for NetworkPolicies beside the planner's circle: it logs denied connections,
+/* What the agent does for NetworkPolicies beside reconciliation: it logs denied connections,
  * ends those that a change has forbidden, and saves what it knows in <state-dir>/policies. */
 
 #include <stdio.h>

@@ -17,7 +17,7 @@ struct reach_agent;
 typedef void reach_agent_fn(void *arg, const struct event *ev);
 
 /* Takes over `ping`, whose sockets were opened before the sandbox. NULL if they are closed.
- * `standin` is borrowed. */
+ * `probe_veth` is borrowed. */
 struct reach_agent *reach_agent_new(struct loop *loop, struct ping *ping,
 				    struct probe_veth *probe_veth, struct planner *planner,
 				    reach_agent_fn *fn, void *arg);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Witnesses of pods' links (OBJECT_LIVENESS_ROUTE). A marker alone opens an address. So it is made
+/* Liveness routes (OBJECT_LIVENESS_ROUTE). A marker alone opens an address. So it is made
  * last, and deleted first. */
 #include "wire/nl/liveness_route.h"
 
