@@ -60,7 +60,7 @@ static const struct proof {
 	{"doctor/api.c", "apiserver.key \"$(mktemp -d",
 	 "moved into a new directory, and made anew"},
 	{"cmd/target.c", "delete \"pod/$pod\"", "the line before it has made this pod"},
-	{"why/proof.c", "ip neigh del %s dev %s", "the node has just answered from another MAC"},
+	{"why/underlay.c", "ip neigh del %s dev %s", "the node has just answered from another MAC"},
 	{"want/fw.c", "nft delete table %s %s", "flanneld's own table"},
 	{"want/fw.c", "-D %s -m comment --comment '%s'", "flanneld's own chain, with its comment"},
 	{"want/fw.c", "%s -t %s -F %s", "the same chain"},
@@ -83,8 +83,8 @@ static const struct proof {
 /* Where an answer may name such a command. */
 static const struct proof pointers[] = {
 	{"why/remedies.h", "kubectl loden why %s %s", "only the plugin reaches the other end"},
-	{"why/why.h", "kubectl loden why ", "the same; the plugin goes there by itself"},
-	{"why/end.c", "# or on node %s: loden why", "the same, without Kubernetes"},
+	{"why/why.c", "kubectl loden why ", "the same; the plugin goes there by itself"},
+	{"why/phrase.c", "# or on node %s: loden why", "the same, without Kubernetes"},
 	{"cmd/where.c", "loden why", "it was asked on the wrong node"},
 	{"netpol/review.c", "To ask about one port: loden why", "that is another question"},
 	{"model/reach.c", "; try: loden why %s", "a row of `loden nodes`"},

@@ -5,6 +5,7 @@ lints = {
 	'cold': [],
 	'conditions': [],
 	'docs': [],
+	'evidence': [],
 	'format': [],
 	'fuzzed': [],
 	'headers': [],

@@ -218,17 +218,15 @@ static struct watch_question ask_machine(const struct tables_ends *e)
 	const struct ip *ip = ip_is_set(&e->node) && !e->inlet ? &e->node : &e->to;
 	const struct nl_route route = route_to(ip);
 	const bool gateway = ip_is_set(&route.via);
+	const uint32_t bridge = if_nametoindex(pod_network()->of[!ip_is_v4(ip)].bridge);
 
 	if (e->inlet && route.type == RTN_LOCAL)
 		return (struct watch_question){"arp/node", *ip, e->inlet};
-	return (struct watch_question){
-		route.type == RTN_UNICAST &&
-				route.oif !=
-					if_nametoindex(pod_network()->of[!ip_is_v4(ip)].bridge) &&
-				!(gateway && (e->inlet || ip == &e->node))
-			? "arp/node"
-			: NULL,
-		gateway ? route.via : *ip, route.oif};
+	if (route.type != RTN_UNICAST || route.oif == bridge)
+		return (struct watch_question){0};
+	if (gateway && (e->inlet || ip == &e->node))
+		return (struct watch_question){0};
+	return (struct watch_question){"arp/node", gateway ? route.via : *ip, route.oif};
 }
 
 /* Does it have the plugin for hostPorts? */

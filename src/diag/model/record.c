@@ -6,7 +6,7 @@
 
 static bool is_word(const char *word, size_t len, const char *name)
 {
-	return name && strncmp(word, name, len) == 0 && !name[len];
+	return name && len && strncmp(word, name, len) == 0 && !name[len];
 }
 
 unsigned record_enum(const char *word, size_t len, const char *const *names, size_t n_names)
@@ -43,6 +43,14 @@ static void store(const struct record_field *f, const char *at, struct arena *a,
 		break;
 	case RECORD_TYPE_U64:
 		*(uint64_t *)member = text_number(word);
+		break;
+	case RECORD_TYPE_HEX:
+		for (; text_hex_digit(*word) >= 0; word++)
+			*(unsigned *)member =
+				*(unsigned *)member << 4 | (unsigned)text_hex_digit(*word);
+		break;
+	case RECORD_TYPE_MAC:
+		mac_parse(word, member);
 		break;
 	case RECORD_TYPE_IP:
 		ip_parse(word, member);
@@ -106,6 +114,14 @@ bool record_parse(const char *value, const struct record_field *fields, struct a
 	for (; fields->type && !fields->key; fields++) {
 		store(fields, value, a, ret);
 		value = skip_value(fields, value);
+	}
+	for (const struct record_field *f = fields; f->type; f++) {
+		const char *at = value;
+
+		for (unsigned i = 1; i < f->position; i++)
+			at = next_word(at);
+		if (f->position)
+			store(f, at, a, ret);
 	}
 	while (*value)
 		value = parse_key(value, fields, &stored, a, ret);

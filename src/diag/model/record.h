@@ -26,6 +26,8 @@ enum record_type {
 	RECORD_TYPE_REST,
 	RECORD_TYPE_UINT,
 	RECORD_TYPE_U64,
+	RECORD_TYPE_HEX,
+	RECORD_TYPE_MAC,
 	RECORD_TYPE_IP,
 	RECORD_TYPE_CIDR,
 	RECORD_TYPE_ENUM,
@@ -38,6 +40,7 @@ struct record_field {
 	size_t offset;
 	const char *const *names; /* indexed by an enum, whose 0 means absent or unknown */
 	size_t n_names;
+	unsigned position; /* of RECORD_AT */
 };
 
 #define RECORD_TYPE_OF(member)                  \
@@ -46,6 +49,7 @@ struct record_field {
 		const char *: RECORD_TYPE_WORD, \
 		unsigned: RECORD_TYPE_UINT,     \
 		uint64_t: RECORD_TYPE_U64,      \
+		struct mac: RECORD_TYPE_MAC,    \
 		struct ip: RECORD_TYPE_IP,      \
 		struct cidr: RECORD_TYPE_CIDR)
 
@@ -61,6 +65,13 @@ struct record_field {
 /* An enum whose names appear as flags, without a key. */
 #define RECORD_CHOICE(tag, member, names) \
 	{"", RECORD_TYPE_CHOICE, offsetof(struct tag, member), names, ARRAY_SIZE(names)}
+#define RECORD_HEX(tag, member, key) {key, RECORD_TYPE_HEX, offsetof(struct tag, member)}
+/* The nth word after the positional fields, from 1; all of those words. Neither consumes any. */
+#define RECORD_AT(tag, member, n)                                                     \
+	{"", RECORD_TYPE_OF(((struct tag *)0)->member), offsetof(struct tag, member), \
+	 .position = (n)}
+#define RECORD_WHOLE(tag, member) \
+	{"", RECORD_TYPE_REST, offsetof(struct tag, member), .position = 1}
 #define RECORD_SKIP(key) {key, RECORD_TYPE_SKIP}
 
 /* `ret` must be zeroed. Strings are copied to `a` and keep their escapes; absent ones are "".

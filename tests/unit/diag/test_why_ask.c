@@ -246,17 +246,17 @@ static void test_doctor(void **state)
 	w.hops[0].doctor = "/inet/x/y";
 	why_add_findings(&w, &found, &a);
 	assert_string_equal(w.hops[0].remedy, "tc");
-	w.hops[0].remedy = "tc\n" WHY_UNEXPLAINED "why";
+	w.hops[0].unexplained = "why";
 	why_add_findings(&w, &found, &a);
-	assert_string_equal(w.hops[0].remedy,
-			    "tc\n# Not known: why\n# doctor's checks of this node find no cause");
+	assert_string_equal(w.hops[0].unexplained,
+			    "why\n# doctor's checks of this node find no cause");
 	w.hops[0].doctor = ""; /* the disk counts only as the cause of another finding */
 	why_add_findings(&w, &found, &a);
 	assert_string_equal(w.hops[0].remedy, "tc\n# The disk is full [disk-full]\ndf\n");
 	v[1].after = NULL;
 	why_add_findings(&w, &found, &a);
 	assert_non_null(strstr(w.hops[0].remedy, "[agent-partly-ready]"));
-	w.hops[0].doctor = "disk-read-only disk-full";
+	w.hops[0].doctor = "disk-read-only\ndisk-full";
 	why_add_findings(&w, &found, &a);
 	assert_non_null(strstr(w.hops[0].remedy, "[disk-full]"));
 }
@@ -264,15 +264,15 @@ static void test_doctor(void **state)
 static void test_unmask(void **state)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
-	struct why w = {
-		.hops = {{HOP_OK, "there", "seen", ""},
-			 {HOP_ENDS, "policy", "b1: NAT. Then: policies drop them", "no NAT"}},
-		.n = 2};
+	struct why w = {.hops = {{HOP_OK, "there", "seen", ""},
+				 {HOP_ENDS, "policy", "b1: NAT. Then: policies drop them", "no NAT",
+				  .cause = CAUSE_POLICY_DENIED}},
+			.n = 2};
 
 	(void)state;
 	why_unmask(&w, &a);
 	assert_string_equal(w.hops[1].remedy, "no NAT");
-	w.masked = "NAT. Then: ";
+	w.masked = "b1: policies drop them";
 	why_unmask(&w, &a);
 	assert_string_equal(w.hops[0].remedy, "");
 	assert_string_equal(w.hops[1].text, "b1: policies drop them");

@@ -11,7 +11,7 @@
 
 enum why_cause {
 	CAUSE_NONE,
-#define X(name, id) CAUSE_##name,
+#define X(name, ...) CAUSE_##name,
 	WHY_CAUSES(X)
 #undef X
 	CAUSE__COUNT,

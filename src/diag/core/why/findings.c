@@ -4,7 +4,7 @@
 
 #include "backend/node_of.h"
 #include "diag/core/doctor/check.h"
-#include "diag/core/why/why.h"
+#include "diag/core/why/walk.h"
 #include "model/condition.h"
 
 /* Conditions such as those of NetworkPolicies or CNI files do not explain a lost packet. */
@@ -39,6 +39,17 @@ bool why_needs_doctor(const struct why *w)
 	return asks && w->result != HOP_OK;
 }
 
+/* A finding's proof lists the facts that it rests on, as "NAME: VALUE". */
+static bool is_wanted(const struct finding *f, const char *wanted)
+{
+	struct fact fact;
+
+	for (const char *at = f->proof; facts_next(&at, "firewall/", &fact);)
+		if (text_ends(fact.name, FACT_NAME("%s:", wanted)))
+			return true;
+	return text_has_line(wanted, f->id, strlen(f->id));
+}
+
 /* A cause stands before what follows from it. */
 static const struct finding *find_cause(const char *wanted, const struct findings *found)
 {
@@ -48,8 +59,7 @@ static const struct finding *find_cause(const char *wanted, const struct finding
 		cause = f->after ? cause : f;
 		if (!wanted[0] && is_about_network(f))
 			return cause;
-		if (wanted[0] && f->severity != SEVERITY_RISK &&
-		    (strstr(f->proof, wanted) || strstr(wanted, f->id)))
+		if (wanted[0] && f->severity != SEVERITY_RISK && is_wanted(f, wanted))
 			return f;
 	}
 	return NULL;
@@ -59,15 +69,18 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
 {
 	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
 		const struct finding *f = h->doctor ? find_cause(h->doctor, found) : NULL;
-		const char *open = strstr(h->remedy, WHY_UNEXPLAINED);
 
-		if (f)
-			h->remedy = arena_printf(a, "%.*s# %s [%s]\n%s",
-						 open ? (int)(open - h->remedy) : 0, h->remedy,
-						 f->cause, f->id, f->remedy);
-		else if (h->doctor && open)
-			h->remedy = arena_printf(
-				a, "%s\n# doctor's checks of this node find no cause", h->remedy);
+		if (f) {
+			const bool keep = h->unexplained && h->remedy[0];
+
+			h->remedy = arena_printf(a, "%s%s# %s [%s]\n%s", keep ? h->remedy : "",
+						 keep ? "\n" : "", f->cause, f->id, f->remedy);
+			h->unexplained = NULL;
+		} else if (h->doctor && h->unexplained) {
+			h->unexplained =
+				arena_printf(a, "%s\n# doctor's checks of this node find no cause",
+					     h->unexplained);
+		}
 	}
 }
 
@@ -81,9 +94,10 @@ static bool is_silence(const struct finding *f)
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
 				 uint16_t *ret_port)
 {
+	_cleanup_(arena_fini) struct arena a = {0};
+	const struct evidence *e = &walk_new(facts, &a)->e;
+	const struct address_info *peer;
 	struct finding *f = found->v;
-	struct cidr subnet = {0};
-	struct fact lease, net, server, source;
 	bool by_source;
 
 	while (f < found->v + found->n && !is_silence(f))
@@ -92,31 +106,17 @@ struct finding *why_find_silence(const char *facts, const struct findings *found
 		return NULL;
 	/* An agent that still waits for its first list has no finding of its own for that. */
 	by_source = strcmp(f->id, "source-silent") == 0;
-	if (facts_find(facts, "agent/source/unreached", &server) &&
-	    (by_source ||
-	     (facts_find(facts, "agent/source", &source) && strcmp(source.value, "none") == 0))) {
-		*ret_to = fact_ip(&server, "address");
-		*ret_port = (uint16_t)fact_number(&server, "port");
+	if (ip_is_set(&e->datastore) && (by_source || !e->source_problem[0])) {
+		*ret_to = e->datastore;
+		*ret_port = (uint16_t)e->datastore_port;
 		return f;
 	}
-	if (by_source)
+	if (by_source || !e->networks || !e->peers)
 		return NULL;
-	if (!facts_next(&(const char *){facts}, "network/", &net))
-		return NULL;
-	/* The node that the agent names. Else all are silent, and any will do. */
-	while (facts_next(&facts, "lease/", &lease)) {
-		struct ip node;
-		const bool named =
-			ip_parse(lease.name + strlen("lease/"), &node) && ip_eq(&node, &f->peer);
-
-		if (named || !cidr_is_set(&subnet))
-			cidr_parse(lease.value, &subnet);
-		if (named)
-			break;
-	}
-	if (!cidr_is_set(&subnet))
-		return NULL;
-	*ret_to = node_of_gateway(&subnet, fact_has(&net, "link"));
+	/* The node that the agent names. Otherwise all are silent, and any will do. */
+	peer = evidence_address(e->peers, &f->peer);
+	*ret_to = node_of_gateway(peer->known ? &peer->subnet : &e->peers->subnet,
+				  e->networks->link[0]);
 	*ret_port = 0;
 	return f;
 }
@@ -130,7 +130,7 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 			arena_printf(a, "%s# packets that doctor has just sent get answers: %s\n",
 				     f->remedy, w->head);
 	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
-	if (w->result != HOP_ENDS || (strcmp(last->what, "port") == 0 && !ip_is_set(&w->nat)) ||
+	if (w->result != HOP_ENDS || (last->refused && !ip_is_set(&w->nat)) ||
 	    (last->doctor && !last->doctor[0]))
 		return;
 	f->cause = arena_printf(a, "%s. A packet shows: %s", f->cause, last->text);

@@ -1,108 +1,231 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/why/walk.h"
 
-#include <stdarg.h>
-#include <stdio.h>
-#include <string.h>
+#include "backend/backend.h"
+#include "diag/core/why/phrase.h"
 
-bool walk_add(struct walk *w, enum hop_result result, const char *what, const char *remedy,
-	      const char *fmt, ...)
+enum place walk_place(const struct walk *w, const struct ip *ip)
 {
-	const bool asks = strstr(remedy, WHY_UNEXPLAINED) && !text_begins(remedy, "# on ");
-	char text[1200];
-	va_list args;
+	const struct address_info *lease = evidence_address(w->e.leases, ip);
 
-	va_start(args, fmt);
-	vsnprintf(text, sizeof(text), fmt, args);
-	va_end(args);
-	assert(w->ret->n < WHY_HOPS_MAX);
-	w->ret->hops[w->ret->n++] = (struct hop){result, what, arena_strdup(w->a, text),
-						 arena_strdup(w->a, remedy), asks ? "" : NULL};
-	w->ret->result = MAX(w->ret->result, result);
-	return result != HOP_ENDS;
+	if (evidence_address(w->e.local, ip)->yes)
+		return PLACE_NODE;
+	if (!lease->known)
+		return PLACE_UNKNOWN;
+	if (lease->none)
+		return evidence_network(&w->e, ip)->known ? PLACE_UNALLOCATED : PLACE_EXTERNAL;
+	if (lease->ours)
+		return PLACE_POD;
+	if (ip_eq(&lease->node, ip))
+		return PLACE_PEER;
+	return lease->ok ? PLACE_PEER_POD : PLACE_REJECTED;
 }
 
-const char *walk_shell(struct walk *w, const char *name)
+static void derive_question(struct walk *w)
 {
-	char whole[FACT_VALUE_SIZE];
+	const struct evidence *e = &w->e;
+	const struct network_info *net = &e->transport, *own;
+	struct walk_question *q = &w->q;
 
-	return arena_strdup(w->a, TEXT_SHELL(fact_unescape(name, strlen(name), whole)));
+	if (!net->known)
+		net = evidence_network(e, &e->to);
+	if (!net->known)
+		net = evidence_network(e, &e->from);
+	own = e->networks ? e->networks : net;
+	*q = (struct walk_question){
+		.from = e->from,
+		.to = e->to,
+		.port = e->port,
+		.tcp = e->port && !e->udp,
+		.udp = e->udp,
+		.v6 = !ip_is_v4(&e->to),
+		.service = e->service,
+		.from_place = walk_place(w, &e->from),
+		.to_place = walk_place(w, &e->to),
+		.lease = evidence_address(e->leases, &e->to),
+		.own = own->node,
+		.uplink = own->uplink,
+		.bridge = own->bridge,
+		.overlay = net->link,
+		.overlay_port = net->port,
+		.overlay_protocol = net->port ? TRANSPORT_UDP : net->protocol,
+		.overhead_bytes = net->overhead,
+		.encrypted = own->encrypted,
+		.unrouted = own->unrouted,
+	};
+	q->overlay_visible = q->overlay_protocol && q->overhead_bytes && !q->encrypted;
+	/* WireGuard roams: it sends to where it last heard from the peer. */
+	q->peer = ip_is_set(&e->wg.endpoint) ? e->wg.endpoint : q->lease->node;
+	q->has_peer = ip_is_set(&q->peer);
+	w->from = ADDR(w, q->from);
+	w->to = ADDR(w, q->to);
+	w->peer = ADDR(w, q->peer);
 }
 
-bool walk_is(const struct walk *w, const char *name, const char *value)
-{
-	struct fact f;
+/* ---- which packets were lost ---- */
 
-	return walk_fact(w, name, &f) && strcmp(f.value, value) == 0;
+enum pair_verdict walk_pair(const struct walk *w, unsigned number)
+{
+	const uint32_t pair = PROBE_PAIR(number);
+
+	if (w->e.pairs.answered & pair)
+		return PAIR_PASSES;
+	if ((w->e.pairs.sent & pair) != pair)
+		return PAIR_UNKNOWN;
+	return w->e.pairs.reset & pair ? PAIR_RESET : PAIR_LOST;
 }
 
-bool walk_fact(const struct walk *w, const char *name, struct fact *ret)
+bool walk_rule_dropped(const struct walk *w, unsigned number)
 {
-	if (facts_find(w->facts, name, ret) && !text_begins(ret->value, "? "))
-		return true;
-	*ret = (struct fact){0};
+	for (; w; w = w->far)
+		FOR_EACH(r, w->e.hits)
+			if (r->traffic == TRAFFIC_REQUEST && r->action == RULE_DROP &&
+			    r->which >> number & 1)
+				return true;
 	return false;
 }
 
-const char *walk_after(const struct walk *w, const struct fact *f, const char *word)
+static bool saw_reply(const struct walk *w, unsigned number)
 {
-	return arena_strdup(w->a, fact_after(f, word, (char[FACT_VALUE_SIZE]){""}));
+	for (; w; w = w->far)
+		FOR_EACH(s, w->e.sightings)
+			if (s->reply && s->which >> number & 1)
+				return true;
+	return false;
 }
 
-const char *walk_get(const struct walk *w, const char *name, const char *word)
+static bool has_synproxy(const struct walk *w)
 {
-	struct fact f;
-
-	return walk_fact(w, name, &f) ? walk_after(w, &f, word) : "";
+	for (; w; w = w->far)
+		FOR_EACH(r, w->e.hits)
+			if (r->synproxy)
+				return true;
+	return false;
 }
 
-bool walk_has(const struct walk *w, const char *name, const char *word)
+static bool is_pair_lost(const struct walk *w, unsigned number)
 {
-	struct fact f;
+	const enum pair_verdict verdict = walk_pair(w, number);
 
-	return walk_fact(w, name, &f) && (!word || fact_has(&f, word));
+	if (verdict == PAIR_RESET) /* SYN cookies cause resets, too */
+		return number != PROBE_PING_FULL && walk_rule_dropped(w, number);
+	if (verdict != PAIR_LOST)
+		return false;
+	if (number != PROBE_PING_FULL)
+		return !has_synproxy(w);
+	/* For TCP, large pings only stand in for the return path, which segments cannot test. */
+	return walk_pair(w, PROBE_PING_SMALL) == PAIR_PASSES &&
+	       (!w->q.port || saw_reply(w, number));
 }
 
-void walk_word(const struct fact *f, const char *word, char ret[WALK_WORD_SIZE])
+static void count_pairs(struct walk *w)
 {
-	char value[FACT_VALUE_SIZE];
+	unsigned number = PROBE_LATER;
 
-	if (!text_copy(ret, WALK_WORD_SIZE, fact_after(f, word, value)))
-		ret[0] = '\0';
+	while (number < PROBE_PING_SMALL && !is_pair_lost(w, number))
+		number += 2;
+	if (number == PROBE_PING_SMALL)
+		return;
+	w->r.later = true;
+	w->r.n_sent = w->r.n_lost = 2;
+	w->r.tracked = number;
+	w->r.lost = PROBE_PAIR(number);
+	if (number != PROBE_LATER)
+		w->r.large_bytes = number == PROBE_PING_FULL ? w->e.pairs.ping_bytes
+							     : w->e.pairs.segment_bytes;
 }
 
-const char *walk_nth(const struct walk *w, const struct fact *f, unsigned n)
+/* A single lost packet counts only if a rule dropped it. */
+static bool is_lossy(const struct walk *w)
 {
-	const char *at = f->value;
+	if (!w->r.probe->known || (w->e.probe.socket.answered && !w->r.later))
+		return false;
+	FOR_EACH(r, w->e.hits)
+		if (r->action == RULE_DROP && !r->probe && r->which & w->r.lost &&
+		    r->traffic != TRAFFIC_REACTION)
+			return true;
+	return !w->r.probe->answered || w->r.n_lost > 1;
+}
 
-	for (; n > 0; n--) {
-		at += strcspn(at, " ");
-		at += strspn(at, " ");
+static void count_losses(struct walk *w)
+{
+	struct walk_result *r = &w->r;
+
+	*r = (struct walk_result){.dev = "", .last = evidence_unseen, .dnat = evidence_unseen};
+	r->probe = w->q.port ? &w->e.probe.port : &w->e.probe.ping;
+	r->on_path = w->q.from_place != PLACE_POD || w->e.sender != SENDER_NONE;
+	r->arrived =
+		r->probe->known && r->on_path && (r->probe->answered || w->e.probe.socket.answered);
+	r->pod_reacts = w->q.port ? r->probe->n_reactions > 0 : w->e.probe.own_pod.answered;
+	r->n_sent = MIN(r->probe->n_packets, (unsigned)PROBE_PACKETS_MAX);
+	for (unsigned i = r->n_sent; i-- > 0;) {
+		if (r->probe->which >> i & 1)
+			continue;
+		r->n_lost++;
+		r->tracked = i;
+		r->lost |= 1u << i;
 	}
-	return WALK_TEXT(w, "%.*s", (int)strcspn(at, " "), at);
+	if (r->n_sent && !r->n_lost && r->on_path)
+		count_pairs(w);
+	r->all_lost = r->n_lost == r->n_sent;
+	r->lossy = is_lossy(w);
 }
 
-unsigned walk_mtu_of(const struct walk *w, const char *link)
+static struct walk *new_view(const char *facts, struct walk *far, struct arena *a)
 {
-	return (unsigned)text_number(walk_get(w, FACT_NAME("link/%s", link), "mtu"));
+	struct walk *w = arena_new(a, struct walk);
+
+	w->a = a;
+	w->far = far;
+	w->ret = arena_new(a, struct why);
+	evidence_parse(facts, a, &w->e);
+	derive_question(w);
+	count_losses(w);
+	return w;
 }
 
-unsigned walk_mtu_there(const struct walk *w)
+struct walk *walk_new(const char *facts, struct arena *a)
 {
-	const unsigned limit = (unsigned)text_number(walk_get(w, "route/to", "limit"));
+	const char *far = evidence_of_peer(facts, a);
 
-	return limit ? MIN(limit, walk_mtu_of(w, w->dev)) : walk_mtu_of(w, w->dev);
+	return new_view(facts, far ? new_view(far, NULL, a) : NULL, a);
 }
 
-const char *walk_where(struct walk *w, const struct walk *node, const char *place)
+/* ---- predicates ---- */
+
+bool walk_in_cluster(const struct walk *w, const struct ip *ip)
 {
-	if (strcmp(place, "node") != 0)
-		return WALK_TEXT(w, "in the pod %s",
-				 strcmp(place, "pod") == 0 ? w->from
-				 : w->diverted.node && strcmp(w->diverted.place, "node") == 0
-					 ? walk_after(w, &w->diverted.fact, "to")
-					 : w->to);
-	if (node != w && !w->node[0])
-		return WALK_TEXT(w, "on the node with %s", w->to);
-	return node == w ? "on this node" : WALK_TEXT(w, "on node %s", w->node);
+	const struct network_info *net = evidence_network(&w->e, &w->q.to);
+
+	return evidence_network(&w->e, ip)->known || (net->known && ip_eq(&net->node, ip));
+}
+
+bool walk_is_foreign_source(const struct walk *w)
+{
+	return w->q.encrypted && w->q.from_place == PLACE_NODE && w->q.to_place == PLACE_PEER_POD &&
+	       !evidence_network(&w->e, &w->q.from)->known;
+}
+
+bool walk_is_dns_cache(const struct walk *w)
+{
+	return w->q.port == 53 && !w->r.dnat.known &&
+	       SAME(evidence_address(w->e.local, &w->q.to)->dev, "nodelocaldns");
+}
+
+bool walk_is_off_uplink(const struct walk *w, const char *link)
+{
+	return w->q.uplink[0] && !SAME(w->q.uplink, link);
+}
+
+bool walk_reaches_kubelet(const struct walk *w)
+{
+	return w->e.probe.kubelet.answered || w->e.probe.kubelet.refused;
+}
+
+unsigned walk_route_mtu(const struct walk *w)
+{
+	const unsigned route = w->e.route.to.configured_mtu,
+		       link = evidence_link(&w->e, w->r.dev)->mtu;
+
+	return route ? MIN(route, link) : link;
 }

@@ -46,8 +46,8 @@ struct hop {
 	const char *what; /* one word: what decides here */
 	const char *text;
 	const char *remedy; /* commands, a line each; "" = none */
-	/* A finding of doctor has a better one if its proof has this, or this has its id; "" = any
-	 * about the network; NULL = none. */
+	/* Which finding of doctor has a better fix: ids, a line each; or "/FAMILY/TABLE/CHAIN" for
+	 * one about that chain; "" = any about the network; NULL = none. */
 	const char *doctor;
 	bool open;    /* the way ends here, but the cause is not proven */
 	bool refused; /* the packets get there, and nobody takes the port */
@@ -68,10 +68,6 @@ struct why_rule {
 	bool for_api;		   /* it leads to the API server */
 };
 
-/* Begins the last lines of a remedy if doctor may know more. It runs here, unless the remedy begins
- * with "# on ": that is another node, which only `kubectl loden why` can ask. */
-#define WHY_UNEXPLAINED "# Not known: "
-
 #define WHY_HOPS_MAX	 28
 #define WHY_HEADLINE_MAX 120 /* characters, with names of usual length */
 
@@ -83,7 +79,7 @@ struct why {
 	const char *one_way;	/* they do, but what comes from there does not; else NULL */
 	const char *caveat;	/* the packets could not take the sender's way; else NULL */
 	const char *blind;	/* what was not seen of the sender; else NULL */
-	const char *masked;	/* blames NAT for what policies drop; else NULL */
+	const char *masked;	/* policies dropped them after SNAT: the evidence without it */
 	struct ip nat;		/* where NAT has sent the packets; unset = nowhere else */
 
 	struct why_packet { /* as NetworkPolicies see it, behind NAT */

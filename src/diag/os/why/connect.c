@@ -163,12 +163,12 @@ static int open_other(const struct ip *from, const struct ip *to, uint16_t port)
 	union sockaddr_ip address, own;
 	const socklen_t n = sockaddr_fill(to, port, &address);
 	int fd = socket(address.any.sa_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	const int r =
+		from ? bind(fd, &own.any, sockaddr_fill(from, 0, &own))
+		     : setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &(int){SMALL_BYTES}, sizeof(int));
+	const bool started = r == 0 && (connect(fd, &address.any, n) == 0 || errno == EINPROGRESS);
 
-	if ((from ? bind(fd, &own.any, sockaddr_fill(from, 0, &own))
-		  : setsockopt(fd, IPPROTO_TCP, TCP_MAXSEG, &(int){SMALL_BYTES}, sizeof(int))) <
-		    0 ||
-	    (connect(fd, &address.any, n) < 0 && errno != EINPROGRESS) ||
-	    !client_wait(fd, POLLOUT, clock_ms() + LEAVE_MS) ||
+	if (!started || !client_wait(fd, POLLOUT, clock_ms() + LEAVE_MS) ||
 	    getpeername(fd, &own.any, &(socklen_t){sizeof(own)}) < 0)
 		file_close(&fd);
 	return fd;

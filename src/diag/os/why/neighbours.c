@@ -100,8 +100,9 @@ static bool is_expected(const struct watch_place *p, uint32_t ifindex)
 static bool is_known(const struct watch_place *p, const struct heard *h)
 {
 	for (const struct heard *old = p->heard; old < p->heard + p->n_heard; old++) {
-		if (old->ifindex == h->ifindex && old->leaves == h->leaves &&
-		    old->said.answer == h->said.answer && mac_eq(&old->said.mac, &h->said.mac) &&
+		if (old->ifindex != h->ifindex || old->leaves != h->leaves)
+			continue;
+		if (old->said.answer == h->said.answer && mac_eq(&old->said.mac, &h->said.mac) &&
 		    ip_eq(&old->said.about, &h->said.about) &&
 		    ip_eq(&old->said.asker, &h->said.asker))
 			return true;
@@ -124,8 +125,9 @@ void neighbours_read(struct watch_place *p)
 		if (n < 0)
 			return;
 		if (!neighbour_read(bytes, (size_t)n, &h.said) ||
-		    !(concerns(ask, &h.said.about) || concerns(ask, &h.said.asker)) ||
-		    (h.leaves && !h.said.answer && !is_expected(p, h.ifindex)))
+		    !(concerns(ask, &h.said.about) || concerns(ask, &h.said.asker)))
+			continue;
+		if (h.leaves && !h.said.answer && !is_expected(p, h.ifindex))
 			continue;
 		if (h.said.answer && !mac_is_set(&h.said.mac))
 			memcpy(h.said.mac.b, at.sll_addr, ETH_ALEN);
@@ -148,8 +150,9 @@ static void add_owners(struct watch_place *p, const struct watch_question *q, st
 	for (const struct heard *h = p->heard; h < p->heard + p->n_heard; h++) {
 		const struct nl_link *l = watch_link(p, h->ifindex);
 
-		if (!h->said.answer || h->leaves || !ip_eq(&h->said.about, &q->ip) ||
-		    (h->ifindex != q->ifindex && l->master != q->ifindex) ||
+		if (!h->said.answer || h->leaves || !ip_eq(&h->said.about, &q->ip))
+			continue;
+		if ((h->ifindex != q->ifindex && l->master != q->ifindex) ||
 		    strstr(all, mac_format(&h->said.mac, mac)))
 			continue;
 		text_add(&macs, "%s ", mac);

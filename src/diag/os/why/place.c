@@ -55,8 +55,9 @@ bool watch_is_back(const struct packet *packet)
 
 bool watch_is_reaction(const struct watch_place *p, const struct packet *packet)
 {
-	return p->watch->cleanup.ifindex && !packet->wrapped && !packet_is_later(packet) &&
-	       ip_eq(&packet->from, &p->watch->ask.path.from) &&
+	if (!p->watch->cleanup.ifindex || packet->wrapped || packet_is_later(packet))
+		return false;
+	return ip_eq(&packet->from, &p->watch->ask.path.from) &&
 	       packet->kind == (p->watch->ask.path.protocol ? PACKET_REACTION : PACKET_ANSWER);
 }
 

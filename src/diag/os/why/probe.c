@@ -212,13 +212,12 @@ static size_t send_packet(const struct run *r, const struct flight *f, unsigned 
 	if (!p.probe && sends_datagrams(r) && PROBE_BY_CARD >> number & 1 &&
 	    send_datagram(r, &p, buf, n))
 		return n;
-	/* A rule of the sender's own makes this fail, and then the packet counts as lost. */
-	return sendto(f->fd, buf + skip, n - skip, 0,
-		      f->by_link ? (const struct sockaddr *)&r->link : &to.any,
-		      f->by_link ? sizeof(r->link) : n_to) >= 0 ||
-			       (number >= PROBE_LATER && errno == EPERM)
-		       ? n
-		       : 0;
+	if (sendto(f->fd, buf + skip, n - skip, 0,
+		   f->by_link ? (const struct sockaddr *)&r->link : &to.any,
+		   f->by_link ? sizeof(r->link) : n_to) >= 0)
+		return n;
+	/* A rule in the sender's namespace dropped it, so it counts as lost. */
+	return number >= PROBE_LATER && errno == EPERM ? n : 0;
 }
 
 static void send_one(const struct run *r, struct flight *f)
@@ -276,10 +275,10 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 
 	if (p->probe >= r->n)
 		return;
-	r->reaction_passes |= link->ifindex == r->bridge && !leaves &&
-			      ip_eq(&p->from, &r->path->from) &&
-			      p->kind == (r->path->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
-			      !packet_is_later(p);
+	if (link->ifindex == r->bridge && !leaves && ip_eq(&p->from, &r->path->from))
+		r->reaction_passes |=
+			p->kind == (r->path->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
+			!packet_is_later(p);
 	if (!p->probe && p->number >= PROBE_LATER) {
 		/* A sender that is told of a smaller MTU gets along. */
 		if (p->error == EMSGSIZE &&

@@ -191,21 +191,25 @@ static bool is_peer(const struct ip *ip)
 	return false;
 }
 
+static bool is_wanted(const struct neighbours *n, const struct nl_neigh *e)
+{
+	if (e->what != NL_NEIGH_PLAIN)
+		return e->what == NL_NEIGH_FDB && mac_eq(&e->mac, &n->mac);
+	if (!cidr_is_set(&n->within))
+		return ip_eq(&e->ip, &n->ip) ||
+		       (n->of_peer && mac_eq(&e->mac, &n->mac) && is_peer(&e->ip));
+	if (!mac_is_set(&e->mac) || memcmp(e->mac.b, "\xfe\xff", 2) == 0) /* a probe veth */
+		return false;
+	return cidr_contains(&n->within, &e->ip) && (!n->found || ip_cmp(&e->ip, &n->entry.ip) < 0);
+}
+
 static int on_neighbour(void *arg, const struct nl_msg *m)
 {
 	struct neighbours *n = arg;
 	struct nl_neigh e;
 	const int r = nl_neigh_decode(m, &e);
-	/* Links of Loden's own have addresses that begin with fe:ff. */
-	const bool any = r == 0 && cidr_is_set(&n->within) && cidr_contains(&n->within, &e.ip) &&
-			 mac_is_set(&e.mac) && memcmp(e.mac.b, "\xfe\xff", 2) != 0 &&
-			 (!n->found || ip_cmp(&e.ip, &n->entry.ip) < 0);
 
-	if (r == 0 && e.ifindex == n->ifindex &&
-	    ((e.what == NL_NEIGH_PLAIN &&
-	      (any || ip_eq(&e.ip, &n->ip) ||
-	       (n->of_peer && mac_eq(&e.mac, &n->mac) && is_peer(&e.ip)))) ||
-	     (e.what == NL_NEIGH_FDB && mac_eq(&e.mac, &n->mac)))) {
+	if (r == 0 && e.ifindex == n->ifindex && is_wanted(n, &e)) {
 		n->entry = e;
 		n->found = true;
 	}

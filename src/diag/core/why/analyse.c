@@ -1,0 +1,150 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The order of the steps. */
+#include <errno.h>
+
+#include "diag/core/why/track.h"
+
+static enum hop_flow check_tables(struct walk *w)
+{
+	/* After DNAT, the routes and neighbours of the original destination do not matter. */
+	if (track_is_dnat_here(w))
+		return STEPS(w, step_addressing, step_interfaces);
+	return STEPS(w, step_addressing, step_lease, step_interfaces, step_route, step_neighbour,
+		     step_fdb, step_wireguard);
+}
+
+/* The return path. */
+static enum hop_flow check_peer_tables(struct walk *w)
+{
+	const struct hop *h;
+
+	if (!w->far || !w->r.lossy || track_is_dnat_here(w))
+		return CONTINUE;
+	if (w->r.last.node == w && !w->r.left)
+		return CONTINUE;
+	if (STEPS(w->far, step_addressing, step_lease, step_interfaces, step_route, step_neighbour,
+		  step_fdb, step_wireguard) == CONTINUE)
+		return CONTINUE;
+	h = hop_last(w->far);
+	hop_loss(w, h->cause, h->remedy, "on node %s: %s", w->peer, h->text);
+	hop_last(w)->unexplained = h->unexplained;
+	hop_last(w)->node = w->peer;
+	return STOP;
+}
+
+/* Says what the probes cannot show. */
+static enum hop_flow note_limits(struct walk *w)
+{
+	const char *untraced = w->e.traced[NETNS_NODE].unreadable;
+	const char *reason = w->e.pod_unreachable ? "it cannot be entered"
+						  : "no pod with this address was found";
+
+	if (!w->r.probe->known)
+		return CONTINUE;
+	if (untraced)
+		hop_note(w, CAUSE_TRACE_UNAVAILABLE, "",
+			 "Not known: which rules the packets meet (%s)", untraced);
+	if (w->e.sender == SENDER_VETH) {
+		w->ret->blind = "sent with its address from a link on its bridge, not from inside "
+				"the pod. Not known: the routes and rules in the pod";
+		hop_add_note(w, CAUSE_POD_NOT_ENTERED, "", w->ret->blind);
+	}
+	if (w->e.probe.veth.unreadable)
+		reason =
+			FMT(w, "no link can be put on its bridge (%s)", w->e.probe.veth.unreadable);
+	if (!w->r.on_path) {
+		w->r.unsure = true;
+		w->ret->caveat = FMT(w,
+				     "These packets come from this node, and do not take the way "
+				     "of the pod %s: %s",
+				     w->from, reason);
+	}
+	if (w->e.fast_flows)
+		hop_ok(w, "fast",
+		       "on this node the fast path carries %llu of their connections, with %llu "
+		       "packets so far. New ones, as the packets below, take the plain path",
+		       (unsigned long long)w->e.fast_flows, (unsigned long long)w->e.fast_packets);
+	return CONTINUE;
+}
+
+static enum hop_flow check_outcome(struct walk *w)
+{
+	const char *no_veth = w->e.probe.veth.unreadable;
+	enum hop_flow flow;
+
+	if (!w->r.probe->known)
+		return hop_note(w, CAUSE_NOT_PROBED, "", "nothing could be sent to %s%s", w->to,
+				no_veth ? FMT(w, ": no link of our own can be made (%s)", no_veth)
+					: "");
+	if (w->e.probe.socket.answered && !w->r.probe->answered)
+		return hop_ok(w, "arrives", "%s accepts %s after %s", w->to, phrase_traffic(w),
+			      phrase_rtt(w, &w->e.probe.socket));
+	if (w->r.later)
+		return step_later_loss(w);
+	if (w->r.lossy && !w->r.reset && !ip_is_set(&w->r.probe->error_from))
+		return step_timeout(w);
+	flow = w->r.lossy ? step_refusal(w) : step_reply(w);
+	hop_last(w)->refused = w->r.reset || w->r.probe->error == ECONNREFUSED;
+	hop_last(w)->judged = !w->r.lossy;
+	return flow;
+}
+
+static bool is_peer_trace_usable(const struct walk *w)
+{
+	/* It missed probes that it answered, so it was not tracing at that time. */
+	if (w->far->e.saw_nothing && w->e.probe.overlay.answered)
+		return false;
+	return !track_is_dnat_here(w) || evidence_saw_any(&w->far->e, TRAFFIC_REQUEST);
+}
+
+/* A pod's packets are masqueraded only after its own node has applied the policies. */
+static struct why_packet as_policies_see(const struct walk *w)
+{
+	const struct ip from =
+		w->r.has_snat && w->q.from_place == PLACE_NODE ? w->r.snat : w->q.from;
+
+	if (w->r.dnat.known)
+		return (struct why_packet){from, w->r.dnat.to, (uint16_t)w->r.dnat.port};
+	return (struct why_packet){from, w->q.to, (uint16_t)w->q.port};
+}
+
+static void summarise(const struct walk *w, struct why *ret)
+{
+	const struct sighting *egress = evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->r.dev);
+	const bool untranslated = !w->r.dnat.known && ip_eq(&egress->to, &w->q.to);
+
+	if (!ip_is_set(&ret->judged.to))
+		ret->judged = as_policies_see(w);
+	ret->nat = w->r.dnat.to;
+	ret->snat = w->r.snat;
+	ret->answered = w->r.arrived;
+	ret->lossy = w->r.lossy;
+	ret->unchanged =
+		w->r.arrived && !w->r.lossy && w->q.to_place == PLACE_EXTERNAL && untranslated;
+	ret->lacks_tcp =
+		(w->e.probe.tcp.known || w->e.probe.tcp.unreadable) && !w->e.probe.tcp.answered;
+}
+
+void why(const char *facts, struct arena *a, struct why *ret)
+{
+	struct walk *w = walk_new(facts, a);
+	enum hop_flow flow;
+
+	*ret = (struct why){.head = phrase_ends(w)};
+	w->ret = ret;
+	if (w->far && !is_peer_trace_usable(w))
+		w->far = NULL;
+	if (w->far && track_is_dnat_here(w) && ip_is_set(&w->far->q.own)) {
+		w->q.peer = w->far->q.own;
+		w->q.has_peer = true;
+		w->peer = ADDR(w, w->q.peer);
+	}
+	flow = STEPS(w, check_tables, step_duplicate_pod_ip, note_limits, step_track, step_rules,
+		     step_duplicate_host_ip, step_service_nat, step_loss_pattern,
+		     step_compare_nodes, check_peer_tables, step_pod_routes, step_ndp_rules,
+		     step_arp, step_local_loss, step_between_nodes, step_inbound, check_outcome);
+	/* What could not be observed does not matter if the packets arrive. */
+	if (flow == CONTINUE && (w->r.arrived || w->r.reached))
+		ret->result = HOP_OK;
+	summarise(w, ret);
+}

@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* ARP and IPv6 neighbour discovery: duplicate addresses, and where a request or reply is lost. */
+#include "backend/node_of.h"
+#include "diag/core/why/netfilter.h"
+#include "diag/core/why/obstacle.h"
+
+/* ---- duplicate addresses ---- */
+
+static enum hop_flow check_unique(struct walk *w, struct walk *node, const struct arp_replies *arp,
+				  const struct ip *ip)
+{
+	const char *local = evidence_address(node->e.local, ip)->dev;
+	const char *where = phrase_where(w, node, NETNS_NODE), *address = ADDR(w, *ip);
+
+	if (!mac_is_set(&arp->mac[0]))
+		return CONTINUE;
+	if (local[0])
+		return hop_fault(w, CAUSE_DUPLICATE_POD_IP,
+				 phrase_run_at(w, node, NETNS_NODE,
+					       FMT(w,
+						   "# take the address from the one that should "
+						   "not have it:\n"
+						   "ip -brief address show to %s",
+						   address)),
+				 "the address %s of the pod behind %s is on the link %s %s, too, "
+				 "so the node keeps the pod's packets",
+				 address, arp->link[0], local, where);
+	if (!mac_is_set(&arp->mac[1]))
+		return CONTINUE;
+	return hop_fault(w, CAUSE_DUPLICATE_POD_IP,
+			 FMT(w,
+			     "# delete the pod, so that a new one gets another address:\n"
+			     "kubectl get pods -A -o wide | grep -wF %s",
+			     address),
+			 "two pods have the address %s %s: %s answers for it through %s, and %s "
+			 "through %s",
+			 address, where, MAC(w, arp->mac[0]), arp->link[0], MAC(w, arp->mac[1]),
+			 arp->link[1]);
+}
+
+enum hop_flow step_duplicate_pod_ip(struct walk *w)
+{
+	struct walk *node = w->far ? w->far : w;
+	const struct mac *cached = &node->e.cached_server_mac, *actual = &node->e.server.arp.mac[0];
+
+	if (check_unique(w, w, &w->e.client.arp, &w->q.from) == STOP)
+		return STOP;
+	for (struct walk *n = w; n; n = n->far)
+		if (check_unique(w, n, &n->e.server.arp, &w->q.to) == STOP)
+			return STOP;
+	if (w->r.lossy || !mac_is_set(cached) || !mac_is_set(actual) || mac_eq(cached, actual))
+		return CONTINUE;
+	/* As when a new pod reuses an address. */
+	return hop_doubt(w, CAUSE_NEIGHBOUR_WAS_STALE, "",
+			 "the neighbour entry for %s %s had an old MAC address, %s. The pod's "
+			 "answer to this run has corrected it, and packets arrive now. Not known: "
+			 "whether that was all",
+			 w->to, phrase_where(w, node, NETNS_NODE), MAC(w, *cached));
+}
+
+static const struct ip *next_host(const struct walk *w)
+{
+	if (w->q.from_place == PLACE_EXTERNAL)
+		return &w->q.to;
+	if (w->q.has_peer)
+		return &w->q.peer;
+	return ip_is_set(&w->r.via) ? &w->r.via : &w->q.to;
+}
+
+/* The kernel sends to the host that replied last, so packets may arrive for a while. */
+enum hop_flow step_duplicate_host_ip(struct walk *w)
+{
+	const struct mac *macs = w->e.next_hop_arp.mac;
+	const struct ip *ip = next_host(w);
+	const bool own = w->q.to_place == PLACE_NODE &&
+			 !SAME(evidence_address(w->e.local, ip)->dev, "kube-ipvs0");
+
+	if (!mac_is_set(&macs[own ? 0 : 1]))
+		return CONTINUE;
+	if (w->r.lossy && (!w->r.left || w->e.probe.overlay.answered))
+		return CONTINUE;
+	hop_add(w, w->r.lossy ? HOP_ENDS : HOP_UNKNOWN, CAUSE_DUPLICATE_HOST_IP,
+		"# find both in the output of ip link, and take the address from one.\n"
+		"# For a load balancer's address and IPVS, set kube-proxy's strictARP",
+		FMT(w, "two machines have the address %s: %s and %s answer for it%s", ADDR(w, *ip),
+		    MAC(w, macs[0]), own ? "this node" : MAC(w, macs[1]),
+		    w->r.lossy ? ""
+			       : ". Not known: whether both are cards of one machine, and which of "
+				 "them others believe"));
+	hop_last(w)->judged = !w->r.lossy;
+	return STOP;
+}
+
+/* ---- unanswered requests ---- */
+
+enum progress {
+	REQUEST_SENT,
+	REQUEST_FROM_PORT,
+	REQUEST_AT_NODE,
+	REQUEST_TO_PORT,
+	REQUEST_AT_POD,
+	REPLY_FROM_POD,
+	REPLY_FROM_PORT,
+	REPLY_FROM_NODE,
+	REPLY_TO_PORT,
+	REPLY_RECEIVED,
+};
+
+static enum progress progress_of(const struct arp_sighting *s)
+{
+	/* By [reply][outgoing]. */
+	static const enum progress in_pod[2][2] = {{REQUEST_AT_POD, REQUEST_SENT},
+						   {REPLY_RECEIVED, REPLY_FROM_POD}};
+
+	static const enum progress on_port[2][2] = {{REQUEST_FROM_PORT, REQUEST_TO_PORT},
+						    {REPLY_FROM_PORT, REPLY_TO_PORT}};
+
+	static const enum progress on_bridge[2][2] = {{REQUEST_AT_NODE, REQUEST_SENT},
+						      {REPLY_RECEIVED, REPLY_FROM_NODE}};
+
+	const bool outgoing = s->out[0];
+
+	if (s->netns != NETNS_NODE)
+		return in_pod[s->reply][outgoing];
+	return s->master[0] ? on_port[s->reply][outgoing] : on_bridge[s->reply][outgoing];
+}
+
+static const char *link_of(const struct arp_sighting *s)
+{
+	return s->out[0] ? s->out : s->in;
+}
+
+/* A broadcast also reaches hosts that it is not meant for. */
+static bool is_on_path(const struct walk *node, const struct arp_sighting *s)
+{
+	const char *port = obstacle_port_of(node, &s->target), *bridge = node->q.bridge;
+
+	if (s->netns == NETNS_NODE && !SAME(link_of(s), bridge) && !SAME(s->master, bridge))
+		return false;
+	if (progress_of(s) == REQUEST_TO_PORT)
+		return port && SAME(port, s->out);
+	return progress_of(s) != REQUEST_AT_POD || s->local[0];
+}
+
+/* The furthest sighting of a failed resolution; NULL = none failed. `requester` NULL = any. */
+static const struct arp_sighting *find_failure(const struct walk *node, const struct ip *requester,
+					       const struct ip *target)
+{
+	const struct arp_sighting *last = NULL;
+	enum progress success = REPLY_TO_PORT;
+
+	FOR_EACH(s, node->e.arp) {
+		if (s->netns != NETNS_NODE)
+			success = REPLY_RECEIVED;
+		if (!ip_eq(&s->target, target) || !is_on_path(node, s))
+			continue;
+		if (requester && !ip_eq(&s->requester, requester))
+			continue;
+		if (!last || progress_of(s) > progress_of(last))
+			last = s;
+	}
+	return last && progress_of(last) < success ? last : NULL;
+}
+
+/* A pod may also ask for unrelated neighbours that are gone. */
+static bool path_needs(const struct walk *node, const struct ip *ip)
+{
+	FOR_EACH(net, node->e.networks) {
+		const struct ip gateway = node_of_gateway(&net->subnet, false);
+
+		if (ip_eq(&gateway, ip))
+			return true;
+	}
+	return ip_eq(ip, &node->q.from) || ip_eq(ip, &node->q.to);
+}
+
+static const struct arp_sighting *find_pod_failure(const struct walk *node, const struct ip *pod,
+						   bool any_target)
+{
+	const struct arp_sighting *failure = NULL;
+
+	FOR_EACH(s, node->e.arp) {
+		if (failure || !ip_eq(&s->requester, pod) || ip_eq(&s->target, pod))
+			continue;
+		if (any_target || path_needs(node, &s->target))
+			failure = find_failure(node, pod, &s->target);
+	}
+	return failure;
+}
+
+static const char *locate(struct walk *w, struct obstacle_site site, const struct arp_sighting *s,
+			  const char *port, struct obstacle_list *list)
+{
+	const char *what = s->reply ? "the answer" : "the question";
+
+	if (progress_of(s) == REQUEST_AT_NODE || progress_of(s) == REQUEST_AT_POD) {
+		if (!s->local[0])
+			return FMT(w,
+				   "the question comes in through %s, and nobody there has this "
+				   "address",
+				   s->in);
+		obstacle_add(w, site, ATTACH_ARP_SETTING, s->in, list);
+		obstacle_add(w, site, ATTACH_ARP_TABLE, NULL, list);
+		obstacle_add(w, site, ATTACH_INGRESS, s->in, list);
+		return FMT(w, "the question comes in through %s %s, and is not answered", s->in,
+			   phrase_where(w, site.node, s->netns));
+	}
+	if (s->in[0]) {
+		obstacle_add_bridge(w, site.node, s->in, list);
+		obstacle_add(w, site, ATTACH_INGRESS, s->in, list);
+		return FMT(w, "%s comes in through %s, and the bridge does not pass it on", what,
+			   s->in);
+	}
+	if (s->netns != NETNS_NODE) {
+		obstacle_add(w, ON_NODE(site.node), ATTACH_XDP, port, list);
+	} else if (!s->master[0]) {
+		obstacle_add_bridge(w, site.node, port, list);
+		obstacle_add(w, site, ATTACH_EGRESS, port, list);
+	}
+	return FMT(w, "%s is last seen as it leaves through %s", what, s->out);
+}
+
+/* A bridge whose ports are all blocked does not even send the request. */
+static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const struct ip *ip,
+				      bool lost)
+{
+	const char *port = obstacle_port_of(node, ip), *pod = ADDR(w, *ip);
+	const char *seen = FMT(w, "nobody answers for %s on %s %s", pod, node->q.bridge,
+			       phrase_where(w, node, NETNS_NODE));
+	struct obstacle_list list = {0};
+
+	if (lost && node == w && w->e.probe.by_default_route.answered)
+		return hop_loss(w, CAUSE_NETWORK_OVERLAP,
+				"# give that machine another address, or the pods another Network",
+				"two networks overlap: no pod has %s, and a machine behind the "
+				"default route answers for it. But the route of this node's subnet "
+				"%s leads to %s",
+				pod, CIDR(w, w->q.lease->subnet), w->q.bridge);
+	obstacle_add_bridge(w, node, port, &list);
+	if (list.n) {
+		w->r.unsure = false;
+		return obstacle_report(w, CAUSE_ARP_FAILED, ON_NODE(node), seen, &list);
+	}
+	if (port || !lost)
+		return CONTINUE;
+	if (text_begins(w->e.server.api.ref, "pod/"))
+		return hop_loss(w, CAUSE_POD_IP_NOT_CONFIGURED,
+				"# delete the pod, so that a new one starts",
+				"%s: the API gives this address to %s, but no pod on that bridge "
+				"has it on a link",
+				seen, w->e.server.api.ref);
+	return hop_open(w, CAUSE_NO_SUCH_POD, phrase_find_pod(w, pod),
+			FMT(w, "%s, and no pod there has it on a link", seen),
+			"whether its pod is gone, or a machine outside is meant whose network "
+			"overlaps with that of the pods");
+}
+
+/* `pod` is the requester or the target. `s` may be NULL. */
+static enum hop_flow check_failure(struct walk *w, struct walk *node, const struct arp_sighting *s,
+				   const struct ip *pod)
+{
+	const char *protocol = ip_is_v4(pod) ? "ARP" : "neighbour discovery";
+	const char *port = obstacle_port_of(node, pod), *seen;
+	struct obstacle_list list = {0};
+	struct obstacle_site site;
+
+	if (!s || node->e.arp_overflow.unreadable)
+		return CONTINUE;
+	if (progress_of(s) == REQUEST_AT_NODE && w->q.to_place == PLACE_POD &&
+	    ip_eq(&s->target, &w->q.to))
+		return check_absent_pod(w, w, &s->target, true);
+	site = (struct obstacle_site){node, s->netns, s->local};
+	seen = locate(w, site, s, port, &list);
+	if (ip_eq(pod, &s->target))
+		seen = FMT(w, "the pod %s does not answer %s: %s", ADDR(w, *pod), protocol, seen);
+	else
+		seen = FMT(w, "the pod %s asks for %s by %s, and gets no answer: %s", ADDR(w, *pod),
+			   ADDR(w, s->target), protocol, seen);
+	if (list.n)
+		return obstacle_report(w, CAUSE_ARP_FAILED, site, seen, &list);
+	if (progress_of(s) == REQUEST_AT_NODE && !s->local[0])
+		return hop_add_loss(w, CAUSE_ARP_FAILED,
+				    phrase_run_at(w, node, NETNS_NODE,
+						  FMT(w,
+						      "# compare the pod's routes with this:\nip "
+						      "address show dev %s",
+						      phrase_shell(w, s->in))),
+				    seen);
+	if (ip_eq(pod, &s->target) && progress_of(s) <= REQUEST_TO_PORT && !port)
+		return CONTINUE; /* there may be no such pod */
+	return hop_open(w, CAUSE_ARP_FAILED, "", seen, "what drops it there");
+}
+
+/* A pod that cannot be traced received packets, and sent none. */
+static enum hop_flow check_mute_pod(struct walk *w, struct walk *node, const struct ip *pod)
+{
+	const struct arp_sighting *s = find_pod_failure(node, pod, false);
+
+	if (!s) {
+		s = find_pod_failure(node, pod, true);
+		w->r.unsure |= s != NULL;
+	}
+	return check_failure(w, node, s, pod);
+}
+
+static enum hop_flow check_bridge(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	struct walk *node = s->node;
+	const bool routed_to_bridge = SAME(s->out, node->q.bridge);
+
+	if (!w->r.at_pod_port && !routed_to_bridge && !SAME(s->link, node->q.bridge))
+		return CONTINUE;
+	if (!s->reply && evidence_address(node->e.gone, &s->to)->yes)
+		return hop_loss(w, CAUSE_STALE_DNAT_RULE,
+				"# if the rule is that of a pod that is gone, remove it where it "
+				"is made",
+				"no pod on %s %s has the address %s, so the rule is a stale one",
+				node->q.bridge, phrase_where(w, node, NETNS_NODE), ADDR(w, s->to));
+	if (w->r.at_pod_port && check_mute_pod(w, node, &s->to) == STOP)
+		return STOP;
+	if (s->point == AT_POSTROUTING_END &&
+	    check_failure(w, node, find_failure(node, NULL, &s->to), &s->to) == STOP)
+		return STOP;
+	if (s->reply || !(s->point & AT_TRANSMIT) || w->r.dnat.known)
+		return CONTINUE;
+	return node->e.server.arp.silent ? check_absent_pod(w, node, &w->q.to, true) : CONTINUE;
+}
+
+enum hop_flow step_arp(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	struct obstacle_list others = {0};
+
+	if (!w->r.on_path && w->e.client.arp.silent)
+		return check_absent_pod(w, w, &w->q.from, false);
+	if (w->e.sender == SENDER_VETH && w->r.arrived && !w->r.pod_reacts)
+		return check_mute_pod(w, w, &w->q.from);
+	if (!s->known || s->encapsulated || !track_is_total_loss(w))
+		return CONTINUE;
+	if (s->netns == NETNS_NODE)
+		return check_bridge(w);
+	if (s->point != AT_POSTROUTING_END)
+		return CONTINUE;
+	obstacle_find(w, &others);
+	return check_failure(w, s->node, find_pod_failure(s->node, &s->from, !others.n), &s->from);
+}

@@ -1,0 +1,192 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the cause of a loss in the kernel's counters and drop reasons. */
+#include <string.h>
+
+#include "diag/core/why/obstacle.h"
+
+/* From include/net/dropreason-core.h, include/uapi/linux/snmp.h, and their users. Rules, filters
+ * and programs are left to obstacle.c. Drops on established TCP connections do not affect probes.
+ */
+static const struct meaning {
+	const char *names;	 /* of counters and reasons, a line each. "*" ends a prefix */
+	enum trace_point points; /* where such a packet is last seen */
+	const char *text, *fix;
+	bool floods; /* it affects all traffic, so the counter may rise by any number */
+	bool tunnel_only, rp_filter, checksum;
+} meanings[] = {
+	{"IPReversePathFilter\nIP_RPFILTER", AT_ROUTING, "rp_filter refuses their source", NULL,
+	 true, .rp_filter = true},
+	{"IP_LOCAL_SOURCE", AT_ROUTING, "their source is an address of that machine itself",
+	 "ip route show table local"},
+	{"IP_INVALID_SOURCE\nIP_INVALID_DEST", AT_ROUTING,
+	 "one of their addresses is a broadcast address, or no valid one",
+	 "ip route show table local"},
+	{"IP_LOCALNET", AT_ROUTING,
+	 "NAT has given them an address of 127.0.0.0/8, and route_localnet is off",
+	 "sysctl -ar route_localnet"},
+	{"InAddrErrors\nIp6InAddrErrors\nIP_INADDRERRORS", AT_ROUTING,
+	 "they are for another machine, and forwarding is off on their link",
+	 "sysctl -ar '[.]forwarding$'"},
+	{"InNoRoutes\nIp6InNoRoutes\nIP_INNOROUTES", AT_ROUTING, "there is no route for them",
+	 "ip rule; ip route show table all", true},
+	{"OutNoRoutes\nIp6OutNoRoutes\nIP_OUTNOROUTES", AT_INPUT_END,
+	 "there is no route for the answers", "ip route", true},
+	{"InHdrErrors\nIp6InHdrErrors\nIP_INHDR", AT_ROUTING,
+	 "their IP header is not valid, or their TTL has run out", NULL, true},
+	{"InTruncatedPkts\nIp6InTruncatedPkts\nPKT_TOO_SMALL", AT_INGRESS,
+	 "they are shorter than their header says"},
+	{"IPV6DISABLED", AT_INGRESS | AT_TRANSMIT, "IPv6 is turned off on their link",
+	 "sysctl -ar disable_ipv6"},
+	{"UNICAST_IN_L2_MULTICAST", AT_ROUTING,
+	 "they come to a multicast MAC address, and drop_unicast_in_l2_multicast is on",
+	 "sysctl -ar drop_unicast"},
+	{"FragFails\nIp6FragFails\nIp6InTooBigErrors\nPKT_TOO_BIG",
+	 AT_PREROUTING_END | AT_POSTROUTING_END,
+	 "they are larger than the MTU of their route, and must not be cut",
+	 "ip link; ip route show table all"},
+	{"ReasmFails\nIp6ReasmFails\nFRAG_*\nDUP_FRAG",
+	 AT_INGRESS | AT_PREROUTING | AT_PREROUTING_END,
+	 "they come in fragments, which the kernel cannot put together", "sysctl -ar 'ip6?frag'"},
+	{"InCsumErrors\nUdp6InCsumErrors\nIcmp6InCsumErrors\nIP_CSUM\nTCP_CSUM\nUDP_CSUM\n"
+	 "ICMP_CSUM",
+	 AT_INPUT_END | AT_INGRESS, "their checksum is wrong", NULL, true, .checksum = true},
+	{"drop", AT_PREROUTING | AT_OUTPUT, "the table of conntrack is full",
+	 "# raise this limit:\nsysctl net.netfilter.nf_conntrack_max", true},
+	{"insert_failed", AT_INPUT_END | AT_POSTROUTING_END,
+	 "conntrack cannot add their connection", NULL, true},
+	{"table_fulls\nNEIGH_CREATEFAIL", AT_POSTROUTING_END, "the table of neighbours is full",
+	 "# raise these limits:\nsysctl -ar 'neigh.default.gc_thresh'", true},
+	{"ListenOverflows\nTCP_LISTEN_OVERFLOW", AT_INPUT_END,
+	 "the program does not accept connections fast enough",
+	 "# in the pod or on the node, Recv-Q has those that wait:\nss -ltn", true},
+	{"TCPReqQFullDrop", AT_INPUT_END,
+	 "too many connections are half open, and SYN cookies are off",
+	 "sysctl -w net.ipv4.tcp_syncookies=1", true},
+	{"RcvbufErrors\nUdp6RcvbufErrors\nTCPBacklogDrop\nSOCKET_RCVBUFF\nSOCKET_BACKLOG",
+	 AT_INPUT_END, "the program does not read them fast enough", NULL, true},
+	{"MemErrors\nUdp6MemErrors\nPFMemallocDrop\nPROTO_MEM\nPFMEMALLOC", AT_INPUT_END,
+	 "the kernel has no memory left for sockets",
+	 "cat /proc/net/sockstat; sysctl -ar '(tcp|udp)_mem'", true},
+	{"TCPMinTTLDrop\nTCP_MINTTL", AT_INPUT_END,
+	 "the socket takes only packets with more hops left (IP_MINTTL)"},
+	{"TCPMD5NotFound\nTCP_MD5NOTFOUND\nTCP_AONOTFOUND", AT_INPUT_END,
+	 "the socket takes only signed segments from this address"},
+	{"NoPorts\nUdp6NoPorts", AT_INPUT_END, "no link takes the overlay's UDP port there",
+	 "ip -d link show type vxlan", .tunnel_only = true},
+	{"VXLAN_VNI_NOT_FOUND", AT_INPUT_END, "no link has their VNI", "ip -d link show type vxlan",
+	 .tunnel_only = true},
+	{"VXLAN_INVALID_HDR", AT_INPUT_END,
+	 "their VXLAN header has flags that the link does not know", "ip -d link show type vxlan",
+	 .tunnel_only = true},
+	{"LOCAL_MAC", AT_INPUT_END, "the overlay's links of both nodes have the same MAC address",
+	 "ip link show type vxlan", .tunnel_only = true},
+	{"IP_TUNNEL_ECN", AT_INPUT_END,
+	 "a device on the way has marked them as congested, though they do not use ECN",
+	 .tunnel_only = true},
+	{"NO_TX_TARGET\nVXLAN_NO_REMOTE", AT_TRANSMIT,
+	 "the link's FDB has no entry for their MAC address", "bridge fdb"},
+	{"MAC_INVALID_SOURCE", AT_INGRESS, "the MAC address of their sender is not valid",
+	 "ip link"},
+	{"RECURSION_LIMIT", AT_TRANSMIT, "they go round in a loop of links",
+	 "ip route show table all"},
+	{"CPU_BACKLOG", AT_TRANSMIT, "the queue of a processor is full",
+	 "# raise this limit:\nsysctl net.core.netdev_max_backlog"},
+	{"FULL_RING", AT_TRANSMIT, "the program behind their link does not read them"},
+	{"SECURITY_HOOK", AT_INPUT_END, "a security module, such as SELinux, refuses them",
+	 "dmesg | tail"},
+	{"kept", AT_INGRESS | AT_EGRESS,
+	 "they wait in a netfilter queue, whose program does not answer",
+	 "# the first number is the queue, the second most often the process:\n"
+	 "cat /proc/net/netfilter/nfnetlink_queue",
+	 true},
+	{"Xfrm*\nXFRM_POLICY", AT_ROUTING | AT_FORWARD_END | AT_INPUT_END | AT_POSTROUTING_END,
+	 "IPsec refuses them", "ip xfrm policy; ip xfrm state", true},
+};
+
+static bool has_name(const char *names, const char *name)
+{
+	for (const char *at = names; *at; at += *at == '\n') {
+		const size_t n = strcspn(at, "*\n");
+
+		if (strncmp(at, name, n) == 0 && (at[n] == '*' || !name[n]))
+			return true;
+		at += strcspn(at, "\n");
+	}
+	return false;
+}
+
+/* Other traffic is dropped, too. So the count and the place must fit the lost probes. */
+static bool count_fits(const struct walk *w, unsigned n, bool floods)
+{
+	return n >= w->r.n_lost && (floods || n <= 4 * w->r.n_lost + 16);
+}
+
+static bool place_fits(const struct meaning *m, const struct sighting *s)
+{
+	if (m->tunnel_only && !s->encapsulated)
+		return false;
+	return s->point ? s->point & m->points : m->floods;
+}
+
+static struct obstacle_item describe(struct walk *w, const struct meaning *m, const char *proof)
+{
+	const struct sighting *s = &w->r.last;
+	struct obstacle_item item = {FMT(w, "%s (%s)", m->text, proof), m->fix ? m->fix : "", true,
+				     true};
+
+	if (m->rp_filter)
+		item.fix = phrase_fix_rp_filter(s->node, s->in[0] ? s->in : "all");
+	if (m->checksum && s->encapsulated) {
+		item.text = FMT(w,
+				"%s"
+				". Unless offload is off, %s leaves that checksum to its network "
+				"card",
+				item.text, s->node == w ? FMT(w, "node %s", w->peer) : "this node");
+		item.fix = phrase_run_at(w, s->node == w ? NULL : w, NETNS_NODE,
+					 phrase_fix_offload(w));
+	}
+	return item;
+}
+
+static void explain(struct walk *w, const char *name, unsigned n, const char *proof,
+		    struct obstacle_list *list)
+{
+	for (const struct meaning *m = meanings;
+	     !list->proven && m < meanings + ARRAY_SIZE(meanings); m++) {
+		if (!has_name(m->names, name) || !count_fits(w, n, m->floods) ||
+		    !place_fits(m, &w->r.last))
+			continue;
+		list->proven = true;
+		list->v[list->n++] = describe(w, m, proof);
+	}
+}
+
+static bool is_about_probes(const struct walk *w, const struct drop_count *reason)
+{
+	if (w->r.n_lost < 2 || w->r.reset || SAME(reason->name, "NOT_SPECIFIED"))
+		return false;
+	if (w->r.n_lost <= 3 && SAME(reason->name, "NO_SOCKET"))
+		return false;
+	/* Our own rule drops the resets to follow-up packets. */
+	if (w->r.later && SAME(reason->name, "NETFILTER_DROP"))
+		return false;
+	return (reason->which & w->r.lost) == w->r.lost && count_fits(w, reason->n, false);
+}
+
+void obstacle_add_counters(struct walk *w, struct obstacle_list *list)
+{
+	const struct sighting *s = &w->r.last;
+
+	FOR_EACH(c, s->node->e.counters)
+		if (c->netns == s->netns)
+			explain(w, c->counter, c->n, FMT(w, "%s rose by %u", c->counter, c->n),
+				list);
+	FOR_EACH(c, s->node->e.drop_reasons) {
+		if (!is_about_probes(w, c))
+			continue;
+		list->reason = list->reason ? FMT(w, "%s, %s", list->reason, c->name) : c->name;
+		if (s->point)
+			explain(w, c->name, w->r.n_lost,
+				FMT(w, "the kernel gives the reason %s", c->name), list);
+	}
+}

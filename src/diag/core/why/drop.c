@@ -1,0 +1,255 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Packets that a netfilter rule dropped. */
+#include "diag/core/why/netfilter.h"
+
+static bool is_loden_table(const struct rule_hit *r, const char *suffix)
+{
+	return text_begins(r->in.table, "loden") && text_ends(r->in.table, suffix);
+}
+
+static enum hop_flow report_leak_guard(struct walk *w, const struct rule_hit *r,
+				       const char *packets, const char *where)
+{
+	if (r->reply && r->node == w && w->q.to_place == PLACE_PEER_POD &&
+	    w->q.from_place == PLACE_POD)
+		return hop_loss(w, CAUSE_UNENCRYPTED_DROPPED,
+				FMT(w,
+				    "# on node %s, see which link takes them. If it is left from "
+				    "another backend, as flannel.1, delete it:\n"
+				    "ip route get %s",
+				    w->peer, w->from),
+				"Loden drops %s %s, because they come in clear: node %s does not "
+				"send them through the encrypted overlay",
+				packets, where, w->peer);
+	return hop_loss(w, CAUSE_UNENCRYPTED_DROPPED, phrase_fix_masquerade(w),
+			"Loden drops %s %s, because they would travel in clear: with encryption, "
+			"addresses of pods and of other nodes reach each other only through "
+			"masquerade",
+			packets, where);
+}
+
+static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, const char *packets,
+				   const char *where)
+{
+	const char *direction = "those of an ended connection", *port = "", *cache = "";
+
+	if (SAME(r->chain, "other_address"))
+		return hop_loss(w, CAUSE_SOURCE_SPOOFED,
+				"# if the pod routes for others, exempt it: docs/policies.md",
+				"Loden drops %s %s: while NetworkPolicies exist, a pod must use "
+				"its own address",
+				packets, where);
+	if (SAME(r->chain, "in_denied"))
+		direction = "ingress";
+	if (SAME(r->chain, "out_denied"))
+		direction = "egress";
+	w->ret->by_policy = true;
+	if (!r->reply) {
+		w->ret->judged = (struct why_packet){r->from, r->to, (uint16_t)r->port};
+		if (r->port != w->q.port)
+			port = FMT(w, " (after NAT, port %u)", r->port);
+		if (walk_is_dns_cache(w))
+			cache = ". They are for NodeLocal DNSCache on this node, which is no pod. "
+				"So a rule for the DNS pods does not allow them";
+	}
+	return hop_loss(w, CAUSE_POLICY_DENIED, "", "NetworkPolicies drop %s%s %s, as %s%s",
+			packets, port, where, direction, cache);
+}
+
+/* Another host translated the request, and the reply bypassed it. */
+static bool is_asymmetric_reply(const struct walk *w, const struct rule_hit *r)
+{
+	if (!r->reply || r->encapsulated || r->node != w)
+		return false;
+	return ip_is_set(&r->from) && !ip_eq(&r->from, &w->q.to) && w->r.dnat.node != w;
+}
+
+/* Doctor knows firewalld's zones, and the files that restore a ruleset at boot. */
+static bool doctor_checks(const struct walk *w, const struct rule_hit *r)
+{
+	if (r->node != w || r->netns != NETNS_NODE || w->r.later)
+		return false;
+	if (r->selective && !text_begins(r->in.chain, "ufw"))
+		return false;
+	return r->encapsulated || !w->q.port || r->hook == AT_FORWARD;
+}
+
+static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
+{
+	const char *packets = phrase_packets(w, r->reply, r->encapsulated);
+	const char *where = phrase_where(w, r->node, r->netns), *from = ADDR(w, r->from);
+	const char *text = netfilter_drops(w, r, packets);
+
+	if (is_loden_table(r, "_seal"))
+		return report_leak_guard(w, r, packets, where);
+	if (is_loden_table(r, "_policy"))
+		return report_policy(w, r, packets, where);
+	if (is_loden_table(r, "_peers") && r->encapsulated)
+		return hop_loss(w, CAUSE_UNKNOWN_TUNNEL_SOURCE,
+				FMT(w,
+				    "# if the sender's node is behind NAT, publish that address: "
+				    "annotate its Node with\n"
+				    "# flannel.alpha.coreos.com/public-ip-overwrite=%s. If it has "
+				    "it on a link: --iface=%s",
+				    from, from),
+				"Loden's guard %s drops %s: they come from %s, which no node "
+				"publishes",
+				where, packets, from);
+	if (r->passed_chain[0])
+		text = FMT(w,
+			   "%s"
+			   ". Before that, no rule of the chain %s has matched them. It allows by "
+			   "kube-router's ipsets %s",
+			   text, r->passed_chain, r->passed_sets);
+	text = phrase_join(w, text, ". ", netfilter_purpose(r));
+	if (is_asymmetric_reply(w, r))
+		text = FMT(w,
+			   "%s"
+			   ". They come straight from %s: NAT beyond this node has sent the "
+			   "packets there, and the way back does not pass it",
+			   text, from);
+	hop_add_loss(w, CAUSE_FIREWALL_DROP, netfilter_fix(w, r), text);
+	if (doctor_checks(w, r))
+		hop_last(w)->doctor =
+			FMT(w, "/%s/%s/%s", r->base.family, r->base.table, r->base.chain);
+	return STOP;
+}
+
+/* Traffic between pods, or within a node, should keep its source address. */
+static bool saw_unexpected_snat(const struct walk *w, const struct rule_hit *r)
+{
+	if (r->reply || !w->r.has_snat || !ip_eq(&r->from, &w->r.snat))
+		return false;
+	if (w->q.from_place == PLACE_POD)
+		return w->r.dnat.known || w->q.to_place & PLACE_ANY_POD;
+	return w->q.to_place == PLACE_NODE && !w->r.dnat.known;
+}
+
+static enum hop_flow check_drop(struct walk *w)
+{
+	const struct rule_hit *r = netfilter_find(w, RULE_DROP);
+	const struct why_rule snat = netfilter_rule(w, RULE_SNAT);
+	struct hop *h;
+
+	if (!w->r.lossy || !r)
+		return CONTINUE;
+	report_drop(w, r);
+	if (!saw_unexpected_snat(w, r))
+		return STOP;
+	h = hop_last(w);
+	if (is_loden_table(r, "_policy")) {
+		w->ret->masked = h->text;
+		w->ret->judged.from = w->q.from;
+		if (snat.foreign)
+			h->remedy = snat.remedy;
+		else if (phrase_frontend(w))
+			h->remedy = "# kube-proxy masquerades packets to such an address: ask the "
+				    "cluster IP";
+		else
+			h->remedy = "# turn kube-proxy's masqueradeAll off, and give it the right "
+				    "clusterCIDR";
+	}
+	h->text = FMT(w,
+		      "%s gives the packets the source %s, in place of their own"
+		      ". Then: %s",
+		      snat.name, ADDR(w, w->r.snat), h->text);
+	return STOP;
+}
+
+static enum hop_flow check_queue(struct walk *w)
+{
+	const struct rule_hit *r = netfilter_find(w, RULE_QUEUE);
+
+	if (!r)
+		r = netfilter_find(w, RULE_STOLEN);
+	if (!w->r.lossy || !r || !(r->hook & w->r.last.point))
+		return CONTINUE;
+	return hop_loss(w, CAUSE_NETFILTER_QUEUE, netfilter_fix(w, r),
+			"%s hands %s to a program, and they do not come back", netfilter_name(w, r),
+			phrase_packets(w, r->reply, r->encapsulated));
+}
+
+enum hop_flow step_rules(struct walk *w)
+{
+	return STEPS(w, check_drop, step_dnat, step_snat, check_queue);
+}
+
+static const struct rule_hit *first_hit(struct walk *node, enum traffic_kind traffic)
+{
+	FOR_EACH(r, node->e.hits)
+		if (r->traffic == traffic)
+			return netfilter_on(node, r);
+	return NULL;
+}
+
+enum hop_flow step_reaction_rules(struct walk *w)
+{
+	const struct rule_hit *r = first_hit(w, TRAFFIC_REACTION);
+
+	if (!r)
+		return CONTINUE;
+	return hop_add_loss(w, CAUSE_FIREWALL_DROP, netfilter_fix(w, r),
+			    netfilter_drops(w, r, FMT(w, "the packets of the pod %s", w->from)));
+}
+
+/* Packets wait for their next hop after postrouting. A pod without one sends nothing. */
+static bool may_wait_for_neighbour(const struct walk *w)
+{
+	if (!w->r.lossy)
+		return !w->r.on_path || (w->e.sender == SENDER_VETH && !w->r.pod_reacts);
+	if (w->r.reset || w->r.later)
+		return false;
+	return w->r.last.point == AT_POSTROUTING_END || w->r.at_pod_port;
+}
+
+enum hop_flow step_ndp_rules(struct walk *w)
+{
+	const struct rule_hit *r;
+
+	if (!may_wait_for_neighbour(w))
+		return CONTINUE;
+	r = first_hit(w->r.lossy ? w->r.last.node : w, TRAFFIC_NDP);
+	if (!r)
+		return CONTINUE;
+	return hop_add_loss(
+		w, CAUSE_NDP_DROPPED,
+		phrase_run_at(w, r->node, r->netns,
+			      FMT(w, "# let the types 135 and 136 of ICMPv6 pass\n%s",
+				  netfilter_show(w, r))),
+		netfilter_drops(w, r,
+				FMT(w, "the packets of neighbour discovery from %s to %s",
+				    ADDR(w, r->from), ADDR(w, r->to))));
+}
+
+enum hop_flow step_size_rules(struct walk *w)
+{
+	FOR_EACH(r, w->e.hits)
+		if (r->action == RULE_DROP && r->probe == WALK_PROBE_FULL)
+			return hop_add_loss(
+				w, CAUSE_FIREWALL_DROPS_LARGE, netfilter_show(w, r),
+				netfilter_drops(w, netfilter_on(w, r),
+						FMT(w, "pings of %u bytes", walk_route_mtu(w))));
+	return CONTINUE;
+}
+
+/* The client is on another node, so the probes tested only the return path. */
+enum hop_flow step_inbound(struct walk *w)
+{
+	struct netfilter_prediction rule;
+
+	if (!w->e.reversed || !w->r.arrived)
+		return CONTINUE;
+	if (w->e.probe.own_pod.reset)
+		return hop_open(w, CAUSE_CONNECTION_REFUSED, WALK_LISTEN,
+				FMT(w, "%s refuses connections to port %u from its own node",
+				    w->from, w->e.reverse_port),
+				"whether no program listens there on this address, or a rule there "
+				"rejects them");
+	rule = netfilter_predict(w);
+	if (!rule.text)
+		return CONTINUE;
+	hop_note(w, CAUSE_INBOUND_FILTERED, rule.fix,
+		 rule.certain ? "by the rules, %s" : "Not known: %s", rule.text);
+	w->ret->one_way = rule.certain ? hop_last(w)->text : NULL;
+	return CONTINUE;
+}

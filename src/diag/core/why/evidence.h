@@ -1,0 +1,142 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_EVIDENCE_H
+#define DIAG_CORE_WHY_EVIDENCE_H
+/* Everything that one node observed. This is the only parser of facts for the path analysis. */
+
+#include "base/arena.h"
+#include "diag/core/why/records.h"
+#include "model/probe.h"
+
+/* NOLINTNEXTLINE(bugprone-macro-parentheses): `item` is declared here */
+#define FOR_EACH(item, list) for (__auto_type item = (list); item; item = item->next)
+
+/* Where the client's probes were sent from. SENDER_VETH: a temporary port on the pod's bridge. */
+enum probe_origin {
+	SENDER_NONE,
+	SENDER_POD,
+	SENDER_VETH
+};
+
+/* A pod and its Node, from the API. */
+struct api_pod {
+	RECORD_HEAD(api_pod);
+	const char *ref, *node, *dns_policy;
+	struct cidr pod_cidr[IPV__COUNT];
+	struct ip node_ip[IPV__COUNT], external, internal;
+	bool no_service, host_network, published;
+};
+
+/* The Service or pod behind a port of a node. */
+struct api_frontend {
+	RECORD_HEAD(api_frontend);
+	const char *ref, *other_service;
+	struct ip host_ip;
+	unsigned other_node_port;
+	bool node_port, balancer, host_port, proxy_protocol;
+};
+
+struct pod_evidence {
+	const char *veth, *link; /* the node's end, and the pod's */
+	unsigned mtu;
+	const struct interface_state *other_links;
+	struct api_pod api;
+	struct arp_replies arp;
+	struct route_lookup route; /* to the other end */
+};
+
+struct evidence {
+	struct ip from, to;
+	unsigned port, reverse_port;
+	bool udp, service, name_typed;
+	bool reversed, reverse_udp; /* the user asked about the other direction */
+	const char *inlet;	    /* where packets of an external client arrive */
+	struct pod_evidence client, server;
+	struct api_frontend frontend;
+
+	/* The agent. */
+	const struct network_info *networks;
+	struct network_info transport;
+	const struct address_info *leases, *peers;
+	struct ip datastore; /* if the agent cannot reach it */
+	unsigned datastore_port;
+	const struct node_setting *notes;
+	const char *agent_problem, *source_problem, *no_masq_flag, *peer_probe_age_s;
+	bool agent_down, masquerade_on, masquerade_off;
+	uint64_t fast_flows, fast_packets;
+	unsigned fast_programs[8];
+
+	/* The kernel's tables. */
+	const struct address_info *local, *flows, *gone;
+	const struct interface_state *links;
+	const struct routing_rule *ip_rules;
+	const struct node_setting *sysctls, *cni_files;
+	const struct listen_socket *sockets;
+	const struct path_obstacle *obstacles;
+	const struct rule_hit *predicted;
+
+	struct {
+		struct route_lookup from, to, own, peer, from_peer, overlay;
+	} route;
+	struct neighbour_entry next_hop, peer_next_hop, pod_gateway, fdb;
+	struct mac cached_server_mac;
+
+	struct {
+		struct ip endpoint, session_endpoint;
+		bool no_peer, checked, session;
+		unsigned age_s;
+		struct node_setting received, sent;
+	} wg;
+
+	/* The probes: ask.c says what each is for. */
+	enum probe_origin sender;
+	bool pod_unreachable, offload_tested;
+
+	struct {
+		struct probe_result ping, port, tcp, from_node, from_server_node, by_default_route,
+			gateway;
+		struct probe_result peer, overlay, overlay_full, overlay_tcp, overlay_port, kubelet;
+		struct probe_result own_pod, public_ip, client, client_full, client_from_pod;
+		struct probe_result socket, bound_socket, external_dns, veth;
+	} probe;
+
+	struct {
+		unsigned sent, answered, reset, segment_bytes, ping_bytes;
+	} pairs;
+	struct request_result request;
+	unsigned source_ports[PROBE_PACKETS_MAX];
+
+	/* The trace. */
+	struct node_setting traced[NETNS__COUNT], arp_overflow;
+	bool saw_nothing, untracked;
+	const struct sighting *sightings;
+	const struct rule_hit *hits;
+	const struct arp_sighting *arp;
+	struct arp_replies next_hop_arp;
+	const struct drop_count *counters, *drop_reasons;
+};
+
+void evidence_parse(const char *facts, struct arena *a, struct evidence *ret);
+/* The facts that the other node sent; NULL = none. */
+const char *evidence_of_peer(const char *facts, struct arena *a);
+
+/* These never return NULL, but an empty record that is not `known`. */
+const struct interface_state *evidence_link(const struct evidence *e, const char *name);
+const struct address_info *evidence_address(const struct address_info *list, const struct ip *ip);
+const struct network_info *evidence_network(const struct evidence *e, const struct ip *ip);
+const struct node_setting *evidence_setting(const struct node_setting *list, const char *name);
+/* The first unencapsulated one in the node's namespace. `link` NULL = any. */
+const struct sighting *evidence_seen(const struct evidence *e, enum traffic_kind traffic,
+				     enum trace_point point, const char *link);
+extern const struct sighting evidence_unseen;
+
+bool evidence_saw_any(const struct evidence *e, enum traffic_kind traffic);
+const char *evidence_hook_name(enum trace_point point);
+
+#define EVIDENCE_ORDERS	      25 /* values of sighting.order */
+#define EVIDENCE_ORDER_OUTPUT 15
+
+/* An absent name equals nothing. */
+bool evidence_same(const char *a, const char *b);
+#define SAME(a, b) evidence_same(a, b)
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/why/hop.h"
+
+static const struct {
+	const char *stage;
+} causes[] = {
+
+#define X(name, id, ...) [CAUSE_##name] = {__VA_ARGS__},
+	WHY_PATH_CAUSES(X)
+#undef X
+};
+
+struct hop *hop_last(struct walk *w)
+{
+	return &w->ret->hops[w->ret->n - 1];
+}
+
+enum hop_flow hop_add(struct walk *w, enum hop_result result, enum why_cause cause, const char *fix,
+		      const char *text)
+{
+	struct hop *h = why_add_hop(
+		w->ret, (struct hop){result, causes[cause].stage, text, fix, .cause = cause});
+
+	if (fix != FIX_BY_AGENT)
+		return STOP;
+	if (!w->e.agent_down &&
+	    (cause == CAUSE_NOT_MASQUERADED || cause == CAUSE_UNENCRYPTED_DROPPED))
+		return hop_ask_doctor(w, "why the agent's rule does not masquerade them");
+	if (!w->e.agent_down)
+		return hop_ask_doctor(w, "why the agent, which sets this up, has not repaired it");
+	h->remedy = "systemctl restart loden\n"
+		    "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide";
+	return STOP;
+}
+
+enum hop_flow hop_add_ok(struct walk *w, const char *stage, const char *text)
+{
+	why_add_hop(w->ret, (struct hop){HOP_OK, stage, text});
+	return CONTINUE;
+}
+
+enum hop_flow hop_add_note(struct walk *w, enum why_cause cause, const char *fix, const char *text)
+{
+	hop_add(w, HOP_UNKNOWN, cause, fix, text);
+	return CONTINUE;
+}
+
+bool hop_lacks_handshake(const struct walk *w)
+{
+	return w->r.probe->known && w->e.wg.checked && !w->e.wg.session;
+}
+
+enum hop_flow hop_add_loss(struct walk *w, enum why_cause cause, const char *fix, const char *text)
+{
+	if (w->r.nat_text)
+		text = FMT(w, "%s. Then: %s", w->r.nat_text, text);
+	if (hop_lacks_handshake(w))
+		text = FMT(w, "no handshake with node %s: %s", w->peer, text);
+	if (w->r.lossy && !w->r.all_lost)
+		text = FMT(w, "%u of %u packets get no answer: %s", w->r.n_lost, w->r.n_sent, text);
+	return hop_add(w, w->r.unsure ? HOP_UNKNOWN : HOP_ENDS, cause,
+		       w->r.nat_fix ? w->r.nat_fix : fix, text);
+}
+
+enum hop_flow hop_leave_open(struct walk *w, const char *unknown)
+{
+	hop_last(w)->open = true;
+	hop_last(w)->text = FMT(w, "%s. Not known: %s", hop_last(w)->text, unknown);
+	return STOP;
+}
+
+enum hop_flow hop_ask_doctor(struct walk *w, const char *unknown)
+{
+	hop_last(w)->unexplained = unknown;
+	hop_last(w)->doctor = "";
+	return STOP;
+}

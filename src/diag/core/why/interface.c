@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The interfaces on the path, and forwarding between them. */
+#include "diag/core/why/step.h"
+
+static enum hop_flow check_up(struct walk *w, const char *name)
+{
+	const struct interface_state *l = evidence_link(&w->e, name);
+	const bool overlay = SAME(name, w->q.overlay);
+	const char *problem =
+		overlay && w->e.agent_problem[0] ? FMT(w, ": %s", w->e.agent_problem) : "";
+
+	if (!l->known || l->up)
+		return CONTINUE;
+	if (l->none)
+		return hop_fault(w, CAUSE_INTERFACE_MISSING, FIX_BY_AGENT, "there is no link %s%s",
+				 name, problem);
+	return hop_fault(w, CAUSE_INTERFACE_DOWN,
+			 overlay ? FIX_BY_AGENT
+				 : FMT(w, "ip link set dev %s up", phrase_shell(w, name)),
+			 "%s is down%s", name, problem);
+}
+
+/* Other nodes send to the MAC address in this node's lease. */
+static enum hop_flow check_overlay(struct walk *w)
+{
+	const struct address_info *own = evidence_address(w->e.leases, &w->q.from);
+	const struct mac *mac = &evidence_link(&w->e, w->q.overlay)->mac;
+
+	if (w->q.to_place != PLACE_PEER_POD)
+		return CONTINUE;
+	if (check_up(w, w->q.overlay) == STOP)
+		return STOP;
+	if (!own->ours || !mac_is_set(mac) || !mac_is_set(&own->mac) || mac_eq(mac, &own->mac))
+		return CONTINUE;
+	return hop_fault(w, CAUSE_VTEP_MAC_MISMATCH, FIX_BY_AGENT,
+			 "%s has the MAC address %s, but other nodes send to %s: no answer arrives",
+			 w->q.overlay, MAC(w, *mac), MAC(w, own->mac));
+}
+
+static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, const char *address)
+{
+	const struct interface_state *l = evidence_link(&w->e, pod->veth);
+	const unsigned overlay_mtu = evidence_link(&w->e, w->q.overlay)->mtu;
+	const char *bridge = w->e.route.from.dev, *veth = phrase_shell(w, pod->veth), *others = "";
+
+	if (!l->known)
+		return CONTINUE;
+	if (!l->up)
+		return hop_fault(w, CAUSE_VETH_DOWN, FMT(w, "ip link set dev %s up", veth),
+				 "%s, which leads to pod %s, is down", pod->veth, address);
+	if (!l->running)
+		return hop_fault(w, CAUSE_VETH_DOWN, "", "the link of pod %s is down in the pod",
+				 address);
+	if (w->q.from_place == PLACE_POD && !l->master[0] && !SAME(bridge, pod->veth))
+		return hop_fault(
+			w, CAUSE_VETH_DETACHED,
+			FMT(w, "ip link set dev %s master %s", veth, phrase_shell(w, bridge)),
+			"%s, which leads to pod %s, is not on the bridge %s", pod->veth, address,
+			bridge);
+	/* A veth drops what exceeds its peer's MTU, and sends no ICMP error. */
+	if (pod->mtu <= l->mtu)
+		return CONTINUE;
+	if (overlay_mtu && pod->mtu > overlay_mtu)
+		others = FMT(w, "# other pods may have this fault, too: they need the MTU %u\n",
+			     overlay_mtu);
+	return hop_fault(w, CAUSE_VETH_MTU_MISMATCH,
+			 FMT(w,
+			     "ip link set dev %s mtu %u\n"
+			     "%s# for new pods, correct \"mtu\" in /etc/cni/net.d",
+			     veth, pod->mtu, others),
+			 "large packets from pod %s get lost: its link has the MTU %u in the pod, "
+			 "and %u on this node (%s)",
+			 address, pod->mtu, l->mtu, pod->veth);
+}
+
+static enum hop_flow check_bridge(struct walk *w)
+{
+	if (w->q.from_place == PLACE_POD && check_up(w, w->e.route.from.dev) == STOP)
+		return STOP;
+	if (check_veth(w, &w->e.client, w->from) == STOP)
+		return STOP;
+	return check_veth(w, &w->e.server, w->to);
+}
+
+/* IPv6 is left to the agent: forwarding removes default routes learned from router advertisements,
+ * unless the uplink is prepared. */
+static const char *fix_forwarding(struct walk *w, const char *sysctl)
+{
+	if (w->q.v6)
+		return FIX_BY_AGENT;
+	sysctl = WALK_SYSCTL(w, "net/ipv4/ip_forward") ? phrase_shell(w, sysctl)
+						       : "net.ipv4.ip_forward";
+	return FMT(w,
+		   "sysctl -w %s=1\n"
+		   "# to keep it: echo %s=1 >>/etc/sysctl.d/99-loden-forwarding.conf",
+		   sysctl, sysctl);
+}
+
+static enum hop_flow check_forwarding(struct walk *w)
+{
+	const char *family = w->q.v6 ? "net/ipv6/conf/" : "net/ipv4/conf/";
+
+	if (w->q.from_place == PLACE_NODE || w->q.to_place & (PLACE_NODE | PLACE_POD))
+		return CONTINUE;
+	FOR_EACH(s, w->e.sysctls)
+		if (text_begins(s->name, family) && text_ends(s->name, "/forwarding") &&
+		    SAME(s->text, "0"))
+			return hop_fault(w, CAUSE_FORWARDING_DISABLED, fix_forwarding(w, s->name),
+					 "the kernel does not forward packets: /proc/sys/%s is 0",
+					 s->name);
+	return CONTINUE;
+}
+
+enum hop_flow step_interfaces(struct walk *w)
+{
+	return STEPS(w, check_forwarding, check_bridge, check_overlay);
+}

@@ -1,0 +1,282 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The packet was misrouted or lost in a traced namespace, and no rule dropped it. */
+#include "diag/core/why/netfilter.h"
+#include "diag/core/why/obstacle.h"
+#include "diag/core/why/routing.h"
+
+/* ---- the wrong interface ---- */
+
+/* The request left through another interface than the route lookup named. */
+static enum hop_flow check_egress(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	const struct neighbour_entry *gateway = &w->e.pod_gateway;
+
+	if (s->reply || s->node != w || !track_ends_on_node(w, AT_EGRESS))
+		return CONTINUE;
+	if (w->r.dnat.known || !w->r.dev[0] || w->q.to_place == PLACE_POD)
+		return CONTINUE;
+	if (evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->r.dev)->known)
+		return CONTINUE;
+	if (w->r.at_pod_port)
+		return hop_loss(w, CAUSE_POD_GATEWAY_MAC,
+				phrase_run_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
+				"the pod %s sends its packets to another MAC address than that of "
+				"%s, so they stay on the bridge%s",
+				w->from, w->q.bridge,
+				gateway->permanent
+					? FMT(w, ". It has a permanent neighbour entry: %s at %s",
+					      ADDR(w, gateway->ip), MAC(w, gateway->mac))
+					: "");
+	if (w->q.to_place != PLACE_PEER_POD)
+		return CONTINUE;
+	return hop_loss(w, CAUSE_IP_RULE, "ip rule",
+			"%s leave through %s, although the route of other packets leads to %s%s",
+			phrase_packets(w, false, false), s->link, w->r.dev,
+			routing_selective_rule(w));
+}
+
+static bool is_pod_link(const struct walk *node, const char *link)
+{
+	return SAME(link, node->q.bridge) || text_begins(link, "veth");
+}
+
+/* Packets for a pod of that node leave the node. */
+static enum hop_flow check_bridge_route(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	struct walk *node = s->node;
+	const bool to_source = s->reply == (node == w); /* in that node's view */
+	const struct route_lookup *route = to_source ? &node->e.route.from : &node->e.route.to;
+	const struct ip *pod = to_source ? &node->q.from : &node->q.to;
+	const char *fix, *cause;
+
+	if (!track_ends_on_node(w, AT_EGRESS) || s->encapsulated || s->master[0])
+		return CONTINUE;
+	if (node == w && w->r.dnat.known)
+		return CONTINUE;
+	if (!ip_eq(&s->to, pod) || walk_place(node, pod) != PLACE_POD)
+		return CONTINUE;
+	if (!route->known || !node->q.bridge[0] || is_pod_link(node, s->link))
+		return CONTINUE;
+	fix = FMT(w, ROUTING_REMOVE "ip %sroute show table all match %s", w->q.v6 ? "-6 " : "",
+		  ADDR(w, *pod));
+	if (SAME(route->dev, s->link))
+		cause = FMT(w, ": a route for %s leads there", route->label);
+	else
+		cause = routing_rule_for(node, &s->from, pod, &fix);
+	return hop_loss(w, CAUSE_ROUTE_CONFLICT, phrase_run_at(w, node, NETNS_NODE, fix),
+			"%s leave through %s %s, and not through the pods' bridge %s%s",
+			phrase_packets(w, s->reply, false), s->link,
+			phrase_where(w, node, NETNS_NODE), node->q.bridge, cause);
+}
+
+static bool carries_pod_traffic(const struct walk *node, const char *link)
+{
+	const bool overlay = SAME(link, node->q.overlay) || text_begins(link, "flannel");
+
+	return overlay || is_pod_link(node, link) || SAME(link, "lo") ||
+	       !walk_is_off_uplink(node, link);
+}
+
+/* The route lookup was for another address or mark than the packet had by then. */
+static enum hop_flow check_foreign_interface(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	struct walk *node = s->node;
+	const struct route_lookup *expected =
+		s->encapsulated ? &node->e.route.peer : &node->e.route.to;
+	const char *link = s->out[0] ? s->out : s->link, *fix = "ip rule; ip route show table all",
+		   *cause;
+
+	if (!track_ends_on_node(w, AT_TRANSMIT) || s->master[0] || carries_pod_traffic(node, link))
+		return CONTINUE;
+	if (w->q.unrouted || !w->r.all_lost || (SAME(expected->dev, link) && !w->r.dnat.known))
+		return CONTINUE;
+	if (!s->encapsulated && !walk_in_cluster(w, &s->to))
+		return CONTINUE;
+	cause = routing_rule_for(node, &s->from, &s->to, &fix);
+	if (!cause[0] && ip_eq(&s->to, &node->q.from) && SAME(node->e.route.from.dev, link)) {
+		cause = FMT(w, ": its route %s covers the pod's address, and wins over that of %s",
+			    node->e.route.from.label, node->q.bridge);
+		fix = FMT(w, WALK_OTHER_NETWORK, phrase_shell(w, link));
+	}
+	return hop_loss(w, CAUSE_ROUTE_CONFLICT, phrase_run_at(w, node, NETNS_NODE, fix),
+			"%s are routed to %s %s, which is no link of the pods' network%s%s",
+			phrase_packets(w, s->reply, s->encapsulated), link,
+			phrase_where(w, node, NETNS_NODE),
+			s->mark ? FMT(w, ". They have the mark %#x", s->mark) : "", cause);
+}
+
+/* A Service sent a pod's packets to that same pod. */
+static enum hop_flow check_hairpin(struct walk *w)
+{
+	if (w->r.last.node != w || !track_ends_on_node(w, AT_PREROUTING_END) ||
+	    !ip_eq(&w->r.dnat.to, &w->q.from))
+		return CONTINUE;
+	FOR_EACH(o, w->e.obstacles)
+		FOR_EACH(s, w->e.sightings)
+			if (o->attach == ATTACH_HAIRPIN && s->point == AT_INGRESS &&
+			    SAME(s->link, o->link))
+				return hop_loss(w, CAUSE_HAIRPIN_OFF,
+						FMT(w,
+						    "bridge link set dev %s hairpin on\n"
+						    "# for new pods, set \"hairpinMode\": true in "
+						    "/etc/cni/net.d",
+						    phrase_shell(w, o->link)),
+						"the bridge does not send packets back to the pod "
+						"that they come from: hairpin mode is off on %s",
+						o->link);
+	return CONTINUE;
+}
+
+/* The node that should decapsulate the packets forwards them. */
+static enum hop_flow check_tunnel_address(struct walk *w)
+{
+	const struct sighting *last = &w->r.last;
+
+	if (!last->encapsulated)
+		return CONTINUE;
+	FOR_EACH(s, last->node->e.sightings)
+		if (s->encapsulated && s->point == AT_FORWARD && s->traffic == last->traffic)
+			return hop_loss(w, CAUSE_PUBLIC_IP_NOT_LOCAL,
+					phrase_run_at(w, last->node, NETNS_NODE,
+						      "# give the node that address again, or "
+						      "restart its agent, which then publishes the "
+						      "new one:\n"
+						      "ip -brief address"),
+					"%s arrive %s, and are routed on: that node publishes the "
+					"address %s, but does not have it",
+					phrase_packets(w, s->reply, true),
+					phrase_where(w, last->node, NETNS_NODE), ADDR(w, s->to));
+	return CONTINUE;
+}
+
+static enum hop_flow check_tx_errors(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+
+	if (!track_is_unsent(w))
+		return CONTINUE;
+	return hop_open(w, CAUSE_TX_ERRORS,
+			FMT(w, "ip -s -d link show dev %s", phrase_shell(w, s->link)),
+			FMT(w,
+			    "%s do not leave this node: the link %s gets them, and counts as many "
+			    "as not sent",
+			    phrase_packets(w, false, s->encapsulated), s->link),
+			"whether it is a tunnel without a peer for them, or a rule drops its outer "
+			"packets");
+}
+
+/* ---- between two trace points ---- */
+
+static const char *describe_gap(struct walk *w, const struct sighting *s)
+{
+	if (!s->point)
+		return "before its firewall";
+	if (s->point == AT_INGRESS)
+		return FMT(w, "right after they have come in through %s", s->link);
+	if (s->point == AT_EGRESS)
+		return FMT(w, "in or behind the link %s", s->link);
+	if (s->point & AT_HOOK)
+		return FMT(w, "in the hook %s, outside of nf_tables", evidence_hook_name(s->point));
+	if (s->point == AT_PREROUTING_END)
+		return "after the hook prerouting, where their route is chosen";
+	if (s->point == AT_POSTROUTING_END)
+		return FMT(w, "after the firewall, before they leave through %s", s->out);
+	if (s->point == AT_INPUT_END && s->encapsulated)
+		return FMT(w, "after the firewall, before %s unwraps them", w->q.overlay);
+	return FMT(w, "after the hook %s", evidence_hook_name(s->point));
+}
+
+static const char *describe_unknown(const struct sighting *s)
+{
+	const char *bridge = s->node->q.bridge;
+	const bool bridged = s->master[0] || SAME(s->in, bridge) || SAME(s->link, bridge);
+
+	if (s->point & AT_HOOK)
+		return "whether IPVS, conntrack or a BPF program takes them";
+	if (s->point & (AT_INTERFACE | AT_PREROUTING_END) && bridged)
+		return "whether a port of the bridge is down, isolated or in another VLAN, or a "
+		       "BPF program takes them";
+	if (s->point == AT_POSTROUTING_END)
+		return "whether the next hop answers ARP, or a BPF program takes them";
+	if (s->point == AT_INPUT_END && s->encapsulated)
+		return "whether both nodes agree on the overlay's settings and MAC addresses";
+	return "what takes them there";
+}
+
+static bool reply_reached_client(const struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+
+	if (!s->reply || s->node != w || s->encapsulated)
+		return false;
+	return s->point == AT_INPUT_END || (w->r.at_pod_port && w->e.sender == SENDER_VETH);
+}
+
+/* Sightings may be missing, or the temporary veth may be at fault itself. */
+static bool is_place_uncertain(const struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+
+	if (!s->node->e.traced[s->netns].known)
+		return true;
+	return w->e.sender == SENDER_VETH && s->node == w && !s->reply && !w->r.hooked;
+}
+
+static enum hop_flow report_gap(struct walk *w, const struct obstacle_list *list)
+{
+	const struct sighting *s = &w->r.last;
+	const char *seen =
+		FMT(w, "%s get lost %s, %s", phrase_packets(w, s->reply, s->encapsulated),
+		    phrase_where(w, s->node, s->netns), describe_gap(w, s));
+
+	if (s->other_host && !s->master[0])
+		return hop_loss(w, CAUSE_WRONG_DESTINATION_MAC, "",
+				"%s: they are for another MAC address", seen);
+	if (!list->proven) {
+		if (list->reason)
+			seen = FMT(w, "%s. The kernel gives the reason %s", seen, list->reason);
+		else if (!list->n && reply_reached_client(w))
+			return hop_doubt(w, CAUSE_SLOW_REPLY, "",
+					 "%s answers, but only after a second", w->to);
+		w->r.unsure |= is_place_uncertain(w);
+	}
+	if (list->n)
+		return obstacle_report(w, list->proven ? CAUSE_KERNEL_DROP : CAUSE_LOST_IN_HOST,
+				       (struct obstacle_site){s->node, s->netns}, seen, list);
+	return hop_open(w, CAUSE_LOST_IN_HOST, "", seen,
+			list->reason ? "which setting or program is behind that"
+				     : describe_unknown(s));
+}
+
+static enum hop_flow check_gap(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	const bool refused = w->r.reset || ip_is_set(&w->r.probe->error_from);
+	struct obstacle_list list = {0};
+
+	if (w->r.left || (w->r.at_pod_port && !s->reply && !s->node->e.traced[NETNS_SERVER].known))
+		return CONTINUE;
+	obstacle_find(w, &list);
+	if (list.proven)
+		return report_gap(w, &list);
+	if (w->r.delivered && (refused || (!list.reason && !list.at_socket)))
+		return CONTINUE;
+	if (s->netns == NETNS_NODE && step_next_hop(w) == STOP)
+		return STOP;
+	return report_gap(w, &list);
+}
+
+enum hop_flow step_local_loss(struct walk *w)
+{
+	if (!w->r.lossy)
+		return CONTINUE;
+	if (!w->r.last.known) {
+		w->r.last.node = w;
+		w->r.last.netns = w->e.sender == SENDER_POD ? NETNS_CLIENT : NETNS_NODE;
+	}
+	return STEPS(w, step_reverse_nat, check_egress, check_bridge_route, check_foreign_interface,
+		     check_hairpin, check_tunnel_address, check_tx_errors, check_gap);
+}

@@ -1,0 +1,306 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* NAT that is unexpected, missing, or not reversed. */
+#include "diag/core/why/netfilter.h"
+#include "diag/core/why/routing.h"
+#include "model/hostport.h"
+
+/* ---- DNAT ---- */
+
+static bool node_listens(const struct walk *w, const struct walk *node)
+{
+	const struct address_info *local = evidence_address(node->e.local, &w->q.to);
+
+	/* kube-proxy puts all Service addresses on kube-ipvs0. */
+	if (!local->yes || SAME(local->dev, "kube-ipvs0") || !w->q.port)
+		return false;
+	FOR_EACH(s, node->e.sockets) {
+		const bool wildcard = w->q.v6 ? !ip_is_set(&s->ip) : ip_is_any(&s->ip);
+
+		if (s->netns == NETNS_NODE && s->port == w->q.port &&
+		    (wildcard || ip_eq(&s->ip, &w->q.to)))
+			return true;
+	}
+	return false;
+}
+
+static const char *describe_dnat(struct walk *w, const struct why_rule *rule)
+{
+	const struct rule_hit *r = netfilter_find(w, RULE_DNAT);
+	const char *who = rule->name, *shadowed = "";
+
+	if (!r)
+		who = "NAT";
+	else if (hostport_is_table(FW_IP, r->in.table))
+		who = "a host port";
+	else if (rule->by_cni)
+		who = FMT(w, "a pod's hostPort, %s,", rule->name);
+	if (w->r.shadows_listener)
+		shadowed = FMT(w, ", and not to the program that listens on port %u %s", w->q.port,
+			       phrase_where(w, w->r.dnat.node, NETNS_NODE));
+	return FMT(w, "%s sends the packets to %s%s%s", who, ADDR(w, w->r.dnat.to),
+		   w->r.dnat.port ? FMT(w, " port %u", w->r.dnat.port) : "", shadowed);
+}
+
+/* DNAT is normal for Services and host ports, but not for a pod's own address. */
+enum hop_flow step_dnat(struct walk *w)
+{
+	const struct sighting *s = &w->r.dnat;
+	struct why_rule *rule = &w->ret->nat_rule;
+	const char *text;
+
+	if (!s->known || (s->netns == NETNS_SERVER && !w->r.lossy))
+		return CONTINUE;
+	*rule = netfilter_rule(w, RULE_DNAT);
+	w->r.shadows_listener = s->netns == NETNS_NODE && node_listens(w, s->node);
+	text = describe_dnat(w, rule);
+	if (w->q.service || !(w->q.to_place & PLACE_ANY_POD)) {
+		w->r.nat_text = text;
+		if (w->q.service && rule->name && !rule->foreign)
+			w->r.nat_text = FMT(w, "kube-proxy sends the packets to %s port %u",
+					    ADDR(w, s->to), s->port);
+		return hop_add_ok(w, "NAT", text);
+	}
+	if (w->r.lossy && !w->r.later)
+		return hop_add_loss(w, CAUSE_UNEXPECTED_DNAT, rule->remedy, text);
+	return hop_doubt(w, CAUSE_INTERCEPTED, rule->remedy,
+			 "%s. Not known: whether they get to %s from there", text, w->to);
+}
+
+/* ---- SNAT ---- */
+
+/* Other nodes know this one by its public IP. */
+static bool left_with_unknown_source(const struct walk *w)
+{
+	const struct ip *source = w->r.has_snat ? &w->r.snat : &w->q.from;
+	const bool to_peer = w->r.dnat.known ? w->r.dnat.node == w : w->q.to_place == PLACE_PEER;
+
+	if (!w->r.lossy || w->r.reset || !w->r.left || !to_peer)
+		return false;
+	if (!w->r.has_snat && w->q.from_place != PLACE_NODE)
+		return false;
+	if (!ip_is_set(&w->q.own) || ip_is_v4(&w->q.own) != ip_is_v4(source))
+		return false;
+	return !ip_eq(source, &w->q.own) && !walk_in_cluster(w, source);
+}
+
+enum hop_flow step_snat(struct walk *w)
+{
+	const struct rule_hit *r = netfilter_find(w, RULE_DNAT_OVERLAY);
+	const char *text = FMT(w, "%s gives the packets the source %s",
+			       netfilter_rule(w, RULE_SNAT).name, ADDR(w, w->r.snat));
+
+	if (w->r.lossy && r)
+		return hop_loss(w, CAUSE_UNEXPECTED_DNAT, netfilter_fix(w, r),
+				"%s sends %s to another address", netfilter_name(w, r),
+				phrase_packets(w, r->reply, true));
+	if (w->q.to_place == PLACE_PEER_POD && w->r.has_snat && !walk_in_cluster(w, &w->r.snat))
+		w->r.nat_text = text;
+	if (!left_with_unknown_source(w))
+		return CONTINUE;
+	w->r.nat_fix = "# masquerading takes the first address of the link:\nip address";
+	if (!w->r.has_snat) {
+		text = FMT(w,
+			   "no rule masquerades them, so they have the route's source"
+			   " %s",
+			   w->from);
+		w->r.nat_fix = "# give kube-proxy the clusterCIDR, or the route another src";
+	}
+	text = FMT(w, "%s, and not this node's address %s", text, ADDR(w, w->q.own));
+	w->r.nat_text = w->r.nat_text ? FMT(w, "%s, and %s", w->r.nat_text, text) : text;
+	return CONTINUE;
+}
+
+/* As with an egress gateway, which wants to see the pod's address. */
+static enum hop_flow report_egress_route(struct walk *w, const char *seen)
+{
+	const char *fix = "ip rule; ip route show table all";
+	const char *rule = routing_rule_for(w, &w->q.from, &w->q.to, &fix);
+
+	hop_loss(w, CAUSE_EGRESS_ROUTE, fix,
+		 "%s: the packets leave through %s with the address of the pod%s%s", seen,
+		 w->r.last.link, phrase_off_uplink(w, w->r.last.link), rule);
+	return hop_leave_open(w, "whether the next machine drops them, as a strict rp_filter does, "
+				 "or has no way back to pods");
+}
+
+static enum hop_flow check_missing_masquerade(struct walk *w)
+{
+	const bool pod_to_peer = w->q.from_place == PLACE_POD && w->q.to_place == PLACE_PEER;
+	const struct why_rule notrack = netfilter_rule(w, RULE_NOTRACK);
+	const char *fix = notrack.name ? notrack.remedy : phrase_fix_masquerade(w);
+	const char *seen = FMT(w, "%s answers this node, but not its %s %s", w->to,
+			       w->q.from_place == PLACE_POD ? "pod" : "address", w->from);
+	const char *reason = w->e.untracked ? ", as conntrack does not know them"
+					    : ", although masquerading is on";
+
+	if (walk_is_foreign_source(w) || (w->q.encrypted && pod_to_peer))
+		return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
+				"%s: with encryption, addresses of pods and of other nodes reach "
+				"each other only through masquerade",
+				seen);
+	if (w->q.to_place != PLACE_EXTERNAL)
+		return CONTINUE;
+	if (notrack.name)
+		return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
+				"%s: %s keeps its packets from being tracked, so they are not "
+				"masqueraded",
+				seen, notrack.name);
+	if (w->e.no_masq_flag[0])
+		reason = FMT(w, ", as the agent has %s", w->e.no_masq_flag);
+	else if (!w->e.masquerade_on)
+		reason = ", as masquerading is off";
+	else if (walk_is_off_uplink(w, w->r.last.link))
+		return report_egress_route(w, seen);
+	return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
+			"%s: the packets leave with the address of the pod%s", seen, reason);
+}
+
+/* The destination answers this node, but not the client's source address. */
+enum hop_flow step_masquerade(struct walk *w)
+{
+	const struct ip *own = &w->e.route.own.src;
+
+	if (!w->r.left || !w->e.probe.from_node.answered)
+		return CONTINUE;
+	if (ip_eq(&w->r.last.from, &w->q.from))
+		return check_missing_masquerade(w);
+	/* MASQUERADE picks the source by the interface, and sockets by the route. */
+	if (w->q.to_place != PLACE_EXTERNAL || !w->r.has_snat || !ip_is_set(own) ||
+	    ip_eq(own, &w->r.snat))
+		return CONTINUE;
+	return hop_loss(w, CAUSE_SNAT_WRONG_SOURCE,
+			FMT(w,
+			    "# masquerading takes an address of the link, or else any. Has it the "
+			    "right one?\n"
+			    "ip address show dev %s",
+			    phrase_shell(w, w->r.last.link)),
+			"%s answers this node, which sends from %s. NAT gives the pod's packets "
+			"the source %s, and they get no answer",
+			w->to, ADDR(w, *own), ADDR(w, w->r.snat));
+}
+
+/* ---- Services ---- */
+
+static enum hop_flow check_untranslated_service(struct walk *w)
+{
+	const struct why_rule notrack = netfilter_rule(w, RULE_NOTRACK);
+	const struct why_rule rule = notrack.name ? notrack : netfilter_rule(w, RULE_SKIP_DNAT);
+
+	if (!w->q.service || w->q.to_place != PLACE_EXTERNAL || !w->r.all_lost)
+		return CONTINUE;
+	if (!w->r.left && !evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->r.dev)->known)
+		return CONTINUE;
+	if (rule.name)
+		return hop_loss(w, CAUSE_KUBE_PROXY_BYPASSED, rule.remedy,
+				"%s %s, so no rule of kube-proxy sends them to an endpoint, and "
+				"they leave this node as they are",
+				rule.name,
+				notrack.name ? "keeps the packets from being tracked"
+					     : "accepts the packets first");
+	return hop_loss(w, CAUSE_KUBE_PROXY_RULE_MISSING, WALK_PROXY,
+			"no rule sends the packets to an endpoint, so they leave this node through "
+			"%s: kube-proxy has not set the Service up here",
+			w->r.left ? w->r.last.link : w->r.dev);
+}
+
+/* The endpoint's node sent the reply, and the node that did the DNAT has not seen it. */
+static enum hop_flow report_lost_endpoint_reply(struct walk *w, const char *dnat_node)
+{
+	const struct sighting *s = &w->r.last;
+	const struct why_rule rule = netfilter_rule(w, RULE_SKIP_SNAT);
+	const char *where = phrase_where(w, s->node, NETNS_NODE);
+	const bool by_overlay = s->encapsulated || SAME(s->link, s->node->q.overlay);
+
+	if (by_overlay || w->r.has_snat || w->q.from_place == PLACE_POD || s->node == w)
+		return hop_open(w, CAUSE_FORWARDED_NO_REPLY, "",
+				FMT(w, "the answers leave through %s %s, and do not arrive %s",
+				    s->link, where, dnat_node),
+				"what takes them between the nodes");
+	return hop_loss(w, CAUSE_NAT_NOT_REVERSED,
+			rule.name ? rule.remedy
+				  : "# kube-proxy masquerades such packets by the mark 0x4000. "
+				    "Look for a rule that clears or ignores it\n"
+				    "iptables-save | grep -e MARK -e MASQUERADE",
+			"they are not masqueraded %s%s. So the answers leave through %s %s, "
+			"straight to %s, and their NAT is not undone",
+			dnat_node,
+			rule.name ? FMT(w, ", because %s accepts them first", rule.name) : "",
+			s->link, where, w->from);
+}
+
+enum hop_flow step_service_nat(struct walk *w)
+{
+	const struct sighting *s = &w->r.last, *dnat = &w->r.dnat;
+	const char *where = phrase_where(w, dnat->node, NETNS_NODE);
+
+	if (!w->r.lossy || w->r.later)
+		return CONTINUE;
+	if (!dnat->known)
+		return check_untranslated_service(w);
+	if (w->r.reset || dnat->netns != NETNS_NODE || !track_ends_on_node(w, AT_EGRESS))
+		return CONTINUE;
+	if (w->r.at_pod_port || SAME(s->link, s->node->q.bridge) || SAME(s->link, "lo"))
+		return CONTINUE;
+	if (s->node != dnat->node)
+		return s->reply ? report_lost_endpoint_reply(w, where) : CONTINUE;
+	if (s->reply || s->node == w)
+		return CONTINUE;
+	hop_open(w, CAUSE_FORWARDED_NO_REPLY, "",
+		 FMT(w, "they leave through %s %s, and no answer comes", s->link, where),
+		 "what happens between that node and the endpoint");
+	hop_last(w)->next = FMT(w, "%s %s", ADDR(w, s->node->q.own), ADDR(w, dnat->to));
+	return STOP;
+}
+
+/* ---- replies ---- */
+
+static enum hop_flow report_wrong_reply_source(struct walk *w, const struct why_rule *notrack)
+{
+	const char *seen =
+		FMT(w, "the answers come from %s, and not from %s", ADDR(w, w->r.last.from), w->to);
+	const char *six = w->q.v6 ? "6" : "", *fix = "";
+	const bool skips_hooks = w->e.traced[NETNS_NODE].known &&
+				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_PREROUTING, NULL)->known;
+
+	if (skips_hooks && !WALK_SYSCTL(w, "net/bridge/bridge-nf-call-ip%stables", six))
+		return hop_loss(w, CAUSE_BRIDGE_NETFILTER_OFF,
+				FMT(w,
+				    "modprobe br_netfilter\n"
+				    "sysctl -w net.bridge.bridge-nf-call-ip%stables=1",
+				    six),
+				"%s"
+				": the bridge does not show them to the firewall, which would undo "
+				"the NAT (bridge-nf-call-iptables)",
+				seen);
+	if (notrack->name)
+		return hop_loss(w, CAUSE_NAT_NOT_REVERSED, notrack->remedy,
+				"%s"
+				": %s keeps them from being tracked, so their NAT is not undone",
+				seen, notrack->name);
+	if (!w->r.dnat.known)
+		fix = w->q.to_place == PLACE_EXTERNAL ? "# if a router forwards that address into "
+							"this network, turn its hairpin NAT on"
+						      : "# bind the program to the address that is "
+							"asked: on 0.0.0.0, UDP answers from any";
+	return hop_add_loss(w, CAUSE_REPLY_WRONG_SOURCE, fix, seen);
+}
+
+enum hop_flow step_reverse_nat(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	const struct why_rule notrack = netfilter_rule(w, RULE_NOTRACK);
+	const bool at_client =
+		s->netns == NETNS_CLIENT || w->r.at_pod_port || s->point == AT_INPUT_END;
+
+	if (!s->reply || s->encapsulated || s->node != w)
+		return CONTINUE;
+	if (at_client && !ip_eq(&s->from, &w->q.to))
+		return report_wrong_reply_source(w, &notrack);
+	if (s->point != AT_INPUT_END || ip_eq(&s->to, &w->q.from) || !w->r.on_path)
+		return CONTINUE;
+	return hop_loss(w, CAUSE_NAT_NOT_REVERSED, notrack.remedy,
+			"the answers of %s stay on this node: their NAT is not undone%s", w->to,
+			notrack.name
+				? FMT(w, ", because %s keeps them from being tracked", notrack.name)
+				: "");
+}

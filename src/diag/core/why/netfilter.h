@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_NETFILTER_H
+#define DIAG_CORE_WHY_NETFILTER_H
+/* Finds netfilter rules in the evidence, names them, and says how to get past them. */
+
+#include "diag/core/why/track.h"
+
+/* The first rule on either node that did this to the tracked packet or its reply; NULL = none. */
+const struct rule_hit *netfilter_find(struct walk *w, enum rule_action action);
+/* The same, described. For RULE_SNAT, an unknown rule has the name "NAT". */
+struct why_rule netfilter_rule(struct walk *w, enum rule_action action);
+/* A copy that knows its node, as the functions below need it. */
+struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r);
+
+const char *netfilter_name(struct walk *w, const struct rule_hit *r);
+const char *netfilter_drops(struct walk *w, const struct rule_hit *r, const char *packets);
+const char *netfilter_purpose(const struct rule_hit *r); /* of a kube-proxy rule; else "" */
+const char *netfilter_show(struct walk *w, const struct rule_hit *r);
+const char *netfilter_fix(struct walk *w, const struct rule_hit *r);
+
+/* What the ruleset says about packets that could not be traced. */
+struct netfilter_prediction {
+	const char *text, *fix; /* NULL = nothing */
+	bool certain;		/* else `text` is a question */
+};
+
+struct netfilter_prediction netfilter_predict(struct walk *w);
+
+#endif

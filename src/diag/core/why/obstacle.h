@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_OBSTACLE_H
+#define DIAG_CORE_WHY_OBSTACLE_H
+/* What can drop a packet between its last sighting and the next trace point. */
+
+#include "diag/core/why/track.h"
+
+struct obstacle_list {
+	struct obstacle_item {
+		const char *text, *fix;
+		bool proven;  /* no packet passes it */
+		bool changes; /* the fix does more than show it */
+	} v[8];
+
+	size_t n;
+	const char *reason; /* the kernel's drop reasons; NULL = none */
+	bool proven;	    /* the first item is the cause */
+	bool at_socket;	    /* one is a cgroup program */
+};
+
+/* Where to look. For ARP, `local` is the interface with the requested address. */
+struct obstacle_site {
+	struct walk *node;
+	enum netns_role netns;
+	const char *local;
+};
+
+#define ON_NODE(node) ((struct obstacle_site){node, NETNS_NODE, ""})
+
+/* `link` and `port` NULL = any. */
+void obstacle_add(struct walk *w, struct obstacle_site site, enum attach_point attach,
+		  const char *link, struct obstacle_list *list);
+void obstacle_add_bridge(struct walk *w, struct walk *node, const char *port,
+			 struct obstacle_list *list);
+void obstacle_add_counters(struct walk *w, struct obstacle_list *list); /* counters.c */
+void obstacle_find(struct walk *w, struct obstacle_list *list); /* all after the last sighting */
+
+const char *obstacle_text(struct walk *w, const struct obstacle_list *list);
+const char *obstacle_fix(struct walk *w, const struct obstacle_list *list);
+enum hop_flow obstacle_report(struct walk *w, enum why_cause cause, struct obstacle_site site,
+			      const char *seen, const struct obstacle_list *list);
+
+/* The bridge port of the pod with this address; NULL = unknown. */
+const char *obstacle_port_of(const struct walk *node, const struct ip *ip);
+/* A program of the client's cgroup, which the probes do not pass; NULL = none. */
+const char *obstacle_untested_program(struct walk *w);
+/* The XDP programs that run before that node can see a packet; "" = none. */
+const char *obstacle_xdp(struct walk *w, struct walk *node);
+
+#endif

@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/why/phrase.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "diag/model/kube_ref.h"
+#include "model/wg_peer.h"
+
+const char *phrase_shell(struct walk *w, const char *name)
+{
+	char whole[FACT_VALUE_SIZE];
+
+	return arena_strdup(w->a, TEXT_SHELL(fact_unescape(name, strlen(name), whole)));
+}
+
+const char *phrase_join(struct walk *w, const char *a, const char *separator, const char *b)
+{
+	return FMT(w, "%s%s%s", a, a[0] && b[0] ? separator : "", b);
+}
+
+static const char *describe_place(struct walk *w, const struct ip *ip)
+{
+	const enum place place = walk_place(w, ip);
+
+	if (place == PLACE_NODE)
+		return "is this node";
+	if (place == PLACE_POD)
+		return "belongs to pods on this node";
+	if (place == PLACE_PEER)
+		return "is another node";
+	if (place & (PLACE_PEER_POD | PLACE_REJECTED))
+		return FMT(w, "belongs to pods on node %s",
+			   ADDR(w, evidence_address(w->e.leases, ip)->node));
+	if (place == PLACE_UNALLOCATED)
+		return "belongs to no node";
+	return place == PLACE_EXTERNAL ? "is outside of the cluster" : "is unknown here";
+}
+
+const char *phrase_ends(struct walk *w)
+{
+	const char *ends = FMT(w, "%s %s, %s %s", w->from, describe_place(w, &w->q.from), w->to,
+			       describe_place(w, &w->q.to));
+
+	if (!phrase_frontend(w))
+		return ends;
+	return FMT(w, "%s. With port %u it is %s", ends, w->q.port, phrase_frontend(w));
+}
+
+const char *phrase_where(struct walk *w, const struct walk *node, enum netns_role netns)
+{
+	if (netns == NETNS_CLIENT)
+		return FMT(w, "in the pod %s", w->from);
+	if (netns == NETNS_SERVER)
+		return FMT(w, "in the pod %s",
+			   w->r.dnat.netns == NETNS_NODE ? ADDR(w, w->r.dnat.to) : w->to);
+	if (node == w)
+		return "on this node";
+	return w->q.has_peer ? FMT(w, "on node %s", w->peer) : FMT(w, "on the node with %s", w->to);
+}
+
+const char *phrase_frontend(struct walk *w)
+{
+	const struct api_frontend *f = &w->e.frontend;
+	const char *kind = f->balancer ? "the load balancer" : "an external IP";
+
+	if (w->q.to_place & PLACE_ANY_POD || !text_begins(f->ref, "svc/"))
+		return NULL;
+	return FMT(w, "%s of the Service %s", f->node_port ? "the NodePort" : kind,
+		   f->ref + strlen("svc/"));
+}
+
+const char *phrase_traffic(struct walk *w)
+{
+	if (!w->q.port)
+		return "pings";
+	if (w->q.tcp)
+		return FMT(w, "connections to port %u", w->q.port);
+	return w->q.port == 53 ? "DNS queries" : FMT(w, "UDP to port %u", w->q.port);
+}
+
+const char *phrase_packets(struct walk *w, bool reply, bool encapsulated)
+{
+	const char *the = encapsulated ? "the wrapped" : "the";
+	const char *size = w->r.large_bytes ? FMT(w, " of %u bytes", w->r.large_bytes) : "";
+
+	if (w->r.later && w->r.tracked == PROBE_PING_FULL)
+		return FMT(w, "%s %s%s", the, reply ? "answers to pings" : "pings", size);
+	if (w->r.later)
+		return FMT(w, "%s %spackets%s after the handshake with TCP port %u", the,
+			   reply ? "answers to " : "", size, w->q.port);
+	if (encapsulated && w->q.has_peer)
+		return FMT(w, "the overlay's packets %s %s", reply ? "from" : "to", w->peer);
+	if (reply)
+		return FMT(w, "the answers of %s", w->to);
+	if (!w->q.port)
+		return FMT(w, "the pings to %s", w->to);
+	return FMT(w, "the packets to %s port %u", w->q.udp ? "UDP" : "TCP", w->q.port);
+}
+
+const char *phrase_source(struct walk *w)
+{
+	return w->r.has_snat ? ADDR(w, w->r.snat) : w->from;
+}
+
+const char *phrase_rtt(struct walk *w, const struct probe_result *p)
+{
+	return FMT(w, "%u.%u ms", p->rtt_us / 1000, p->rtt_us / 100 % 10);
+}
+
+const char *phrase_icmp(struct walk *w, const struct probe_result *p)
+{
+	switch (p->error) {
+	case ECONNREFUSED:
+		return "port unreachable";
+	case EHOSTUNREACH:
+		return "host unreachable";
+	case ENETUNREACH:
+		return "network unreachable";
+	case EACCES:
+		return "prohibited";
+	case ELOOP:
+		return "too many hops, as in a loop of routes";
+	}
+	return FMT(w, "error %u", p->error);
+}
+
+const char *phrase_off_uplink(struct walk *w, const char *link)
+{
+	return walk_is_off_uplink(w, link) ? FMT(w, ". That is not the uplink %s", w->q.uplink)
+					   : "";
+}
+
+const char *phrase_other_links(struct walk *w, const struct pod_evidence *pod)
+{
+	const char *links = "";
+
+	FOR_EACH(l, pod->other_links)
+		links = phrase_join(w, links, ", ", FMT(w, "%s (%s)", l->name, l->kind));
+	return links[0] ? FMT(w, ". It has a second way out, the link %s", links) : "";
+}
+
+/* ---- fixes ---- */
+
+const char *phrase_run_at(struct walk *w, const struct walk *node, enum netns_role netns,
+			  const char *fix)
+{
+	if (!fix[0] || (node == w && netns == NETNS_NODE))
+		return fix;
+	return FMT(w, "# %s:\n%s", phrase_where(w, node, netns), fix);
+}
+
+const char *phrase_run_in_pod(struct walk *w, const struct pod_evidence *pod, const char *command)
+{
+	struct kube_ref ref;
+
+	if (!kube_ref_parse(pod->api.ref, &ref))
+		return FMT(w, "# in the pod:\n%s", command);
+	return FMT(w, "kubectl -n %s debug -it %s --profile=netadmin --image=busybox -- %s",
+		   phrase_shell(w, ref.space), phrase_shell(w, ref.name), command);
+}
+
+const char *phrase_trace_both(struct walk *w)
+{
+	const char *to = w->to;
+
+	if (!w->q.has_peer)
+		return "";
+	if (w->far)
+		return "# both nodes were watched";
+	if (w->q.port)
+		to = FMT(w, w->q.v6 ? "'[%s]:%u%s'" : "%s:%u%s", to, w->q.port,
+			 w->q.udp ? "/udp" : "");
+	return FMT(w, WALK_BOTH "\n# or on node %s: loden why %s %s", w->from, to, w->peer, w->from,
+		   to);
+}
+
+const char *phrase_find_pod(struct walk *w, const char *address)
+{
+	return FMT(w, "# does the pod run?\nkubectl get pods -A -o wide | grep -wF %s", address);
+}
+
+/* The kernel uses the maximum of the interface's setting and that of "all". */
+const char *phrase_fix_rp_filter(struct walk *w, const char *link)
+{
+	const char *setting = FMT(w, "net/ipv4/conf/%s/rp_filter=2", phrase_shell(w, link));
+
+	if (WALK_SYSCTL(w, "net/ipv4/conf/all/rp_filter") == 2 ||
+	    WALK_SYSCTL(w, "net/ipv4/conf/%s/rp_filter", link) == 2)
+		return "# rp_filter is loose already. Has the sender a route, or an address of "
+		       "this node?\n"
+		       "ip -brief address; ip route";
+	return FMT(w,
+		   "sysctl -w %s\n"
+		   "# to keep it: echo %s >>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
+		   setting, setting);
+}
+
+const char *phrase_fix_mtu(struct walk *w, const struct ip *to)
+{
+	if (wg_peer_is_relay_address(to))
+		return "# look at the ways of both nodes to their relay, or set MTU in the "
+		       "configuration's Backend";
+	return FMT(w,
+		   "# find the largest packet that arrives:\n"
+		   "ping -c 1 -M do -s 1372 %s\n"
+		   "# then make that link's MTU larger, or %s",
+		   ADDR(w, *to),
+		   ip_eq(to, &w->q.peer) ? "set MTU in the configuration's Backend"
+					 : "give the route that MTU");
+}
+
+const char *phrase_fix_offload(struct walk *w)
+{
+	const bool by_overlay =
+		evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->q.overlay)->known;
+
+	return FMT(w, "ethtool -K %s tx-checksum-ip-generic off",
+		   phrase_shell(w, by_overlay ? w->q.overlay : w->e.route.to.dev));
+}
+
+const char *phrase_fix_masquerade(struct walk *w)
+{
+	if (w->e.no_masq_flag[0])
+		return FMT(w, "# start the agent without %s%s", w->e.no_masq_flag,
+			   w->q.to_place == PLACE_EXTERNAL ? ", or give that network a route back "
+							     "to the pods"
+							   : "");
+	if (w->e.masquerade_on)
+		return FIX_BY_AGENT;
+	return "# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
+	       "systemctl restart loden\n"
+	       "# or where it runs as a pod: add --ip-masq to its args";
+}

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_PHRASE_H
+#define DIAG_CORE_WHY_PHRASE_H
+/* Parts of messages and fixes that several steps use. All are in the walk's arena. */
+
+#include "diag/core/why/remedies.h"
+#include "diag/core/why/walk.h"
+
+#define FMT(w, ...)   arena_printf((w)->a, __VA_ARGS__)
+#define ADDR(w, ip)   ip_format(&(ip), arena_array((w)->a, char, IP_STRLEN))
+#define CIDR(w, cidr) cidr_format(&(cidr), arena_array((w)->a, char, CIDR_STRLEN))
+#define MAC(w, mac)   mac_format(&(mac), arena_array((w)->a, char, MAC_STRLEN))
+
+const char *phrase_shell(struct walk *w, const char *name); /* quoted as one word */
+const char *phrase_join(struct walk *w, const char *a, const char *separator,
+			const char *b); /* either may be "" */
+const char *phrase_ends(struct walk *w);
+/* "on this node", "in pod 10.244.1.5" */
+const char *phrase_where(struct walk *w, const struct walk *node, enum netns_role netns);
+const char *
+phrase_frontend(struct walk *w); /* "the NodePort of ..."; NULL = the destination is none */
+const char *phrase_traffic(struct walk *w); /* "connections to port 80" */
+const char *phrase_packets(struct walk *w, bool reply, bool encapsulated);
+const char *phrase_source(struct walk *w); /* as the server sees it */
+const char *phrase_rtt(struct walk *w, const struct probe_result *p);
+const char *phrase_icmp(struct walk *w, const struct probe_result *p);
+const char *phrase_off_uplink(struct walk *w, const char *link); /* a sentence, or "" */
+const char *phrase_other_links(struct walk *w, const struct pod_evidence *pod); /* the same */
+
+#define FIX_BY_AGENT NULL /* in place of a fix: the agent should have set this up */
+/* Says where to run a fix, unless that is on this node. */
+const char *phrase_run_at(struct walk *w, const struct walk *node, enum netns_role netns,
+			  const char *fix);
+const char *phrase_run_in_pod(struct walk *w, const struct pod_evidence *pod, const char *command);
+const char *phrase_trace_both(struct walk *w); /* "" if there is no other node */
+const char *phrase_find_pod(struct walk *w, const char *address);
+const char *phrase_fix_rp_filter(struct walk *w, const char *link);
+const char *phrase_fix_mtu(struct walk *w, const struct ip *to);
+const char *phrase_fix_offload(struct walk *w);
+const char *phrase_fix_masquerade(struct walk *w);
+
+#endif

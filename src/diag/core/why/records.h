@@ -1,0 +1,237 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_RECORDS_H
+#define DIAG_CORE_WHY_RECORDS_H
+/* The typed form of the facts that diag/os/why collects. Its headers show the text. Absent strings
+ * are "", and names keep their escapes. */
+
+#include "diag/core/doctor/chain.h"
+
+/* Begins each record. `name`: the fact's name after the list's prefix. `unreadable`: why it could
+ * not be collected, or NULL. */
+#define RECORD_HEAD(tag)               \
+	const struct tag *next;        \
+	const char *name, *unreadable; \
+	bool known
+
+enum netns_role {
+	NETNS_NONE,
+	NETNS_CLIENT,
+	NETNS_NODE,
+	NETNS_SERVER,
+	NETNS__COUNT
+};
+
+/* Interfaces, and the start and end of each netfilter hook. Bits, so that sets can be tested. */
+enum trace_point {
+	AT_INGRESS = 1 << 0,
+	AT_PREROUTING = 1 << 1,
+	AT_PREROUTING_END = 1 << 2,
+	AT_FORWARD = 1 << 3,
+	AT_FORWARD_END = 1 << 4,
+	AT_INPUT = 1 << 5,
+	AT_INPUT_END = 1 << 6,
+	AT_OUTPUT = 1 << 7,
+	AT_OUTPUT_END = 1 << 8,
+	AT_POSTROUTING = 1 << 9,
+	AT_POSTROUTING_END = 1 << 10,
+	AT_EGRESS = 1 << 11,
+	AT_HOOK = AT_PREROUTING | AT_FORWARD | AT_INPUT | AT_OUTPUT | AT_POSTROUTING,
+	AT_HOOK_END = AT_HOOK << 1,
+	AT_INTERFACE = AT_INGRESS | AT_EGRESS,
+	AT_ROUTING = AT_INGRESS | AT_PREROUTING_END,
+	AT_TRANSMIT = AT_POSTROUTING_END | AT_EGRESS,
+};
+
+enum traffic_kind {
+	TRAFFIC_OTHER,
+	TRAFFIC_REQUEST,
+	TRAFFIC_REPLY,
+	TRAFFIC_REACTION, /* the client pod's response to a reply that it did not ask for */
+	TRAFFIC_NDP,
+	TRAFFIC_PREDICTED_REPLY, /* from here on: evaluated against the ruleset, not sent */
+	TRAFFIC_OVERLAY_IN,
+	TRAFFIC_OVERLAY_OUT,
+	TRAFFIC_INBOUND,
+	TRAFFIC_TUNNEL,
+};
+
+/* Probe packets that passed one trace point. */
+struct sighting {
+	RECORD_HEAD(sighting);
+	enum traffic_kind traffic;
+	enum netns_role netns;
+	enum trace_point point;
+	unsigned order;		   /* of the point on a packet's path */
+	const char *link, *master; /* at AT_INTERFACE */
+	const char *in, *out;	   /* in a hook */
+	struct ip from, to;
+	unsigned port, mark;
+	unsigned which; /* a bit for each packet, if `numbered` */
+	bool numbered, reply, encapsulated, reset, other_host;
+	struct walk *node; /* that saw them; only in the copies that track.c makes */
+};
+
+enum rule_action {
+	RULE_OTHER,
+	RULE_DROP,
+	RULE_UNCERTAIN,
+	RULE_QUEUE,
+	RULE_STOLEN,
+	RULE_NOTRACK,
+	RULE_DNAT,
+	RULE_SKIP_DNAT,
+	RULE_SNAT,
+	RULE_SKIP_SNAT,
+	RULE_DNAT_OVERLAY,
+};
+
+/* A netfilter rule or chain policy that matched probe packets, or would match them. */
+struct rule_hit {
+	RECORD_HEAD(rule_hit);
+	enum traffic_kind traffic;
+	enum rule_action action;
+	enum netns_role netns;
+	enum trace_point hook;
+	struct chain_place base, in; /* the base chain, and the one with the rule */
+	uint64_t handle, line;	     /* both 0 = the policy */
+	struct ip from, to;
+	unsigned port, probe, which;
+	unsigned counted; /* iptables-legacy has no trace: by how much its counter rose */
+	const char *chain, *uses, *comment, *text, *unread_match, *passed_chain, *passed_sets;
+	bool numbered, reply, encapsulated, selective, may_divert;
+	bool synproxy, for_api_server, no_local_endpoints;
+	struct walk *node; /* that has the rule; only in the copies that netfilter.c makes */
+};
+
+struct probe_result {
+	RECORD_HEAD(probe_result);
+	bool answered, silent, refused, reset, stuck, large_missing;
+	unsigned rtt_us, n_packets, which, n_reactions, rcode, error;
+	struct ip error_from; /* the sender of an ICMP error */
+};
+
+/* Of an HTTP request or a TLS handshake. */
+struct request_result {
+	RECORD_HEAD(request_result);
+	bool answer, tls, plain, closed, unasked, unconfirmed, expired, misnamed;
+	unsigned status, working_mss;
+};
+
+struct route_lookup {
+	RECORD_HEAD(route_lookup);
+	bool none, local;
+	const char *label, *dev; /* label: `dst` as ip(8) prints it */
+	struct cidr dst;
+	struct ip via, src;
+	unsigned table, error, mtu, configured_mtu;
+};
+
+struct routing_rule {
+	RECORD_HEAD(routing_rule);
+	unsigned priority, table;
+	struct cidr from, to;
+	bool rejects, more_selectors;
+	const char *text;
+};
+
+struct interface_state {
+	RECORD_HEAD(interface_state);
+	bool none, up, running, has_address, bridge, sub_interface;
+	unsigned mtu;
+	struct mac mac;
+	const char *master, *kind;
+};
+
+struct neighbour_entry {
+	RECORD_HEAD(neighbour_entry);
+	struct ip ip;
+	struct mac mac;
+	bool failed, permanent;
+};
+
+/* The first two hosts that answered an ARP or NDP request. */
+struct arp_replies {
+	RECORD_HEAD(arp_replies);
+	bool silent;
+	struct mac mac[2];
+	const char *link[2];
+};
+
+struct arp_sighting {
+	RECORD_HEAD(arp_sighting);
+	enum netns_role netns;
+	bool reply;
+	struct ip target, requester;
+	const char *in, *out, *master,
+		*local; /* local: the interface there with the target address */
+};
+
+enum attach_point {
+	ATTACH_OTHER,
+	ATTACH_XDP,
+	ATTACH_INGRESS,
+	ATTACH_EGRESS,
+	ATTACH_PORT,
+	ATTACH_BRIDGE,
+	ATTACH_HAIRPIN,
+	ATTACH_ARP_SETTING,
+	ATTACH_ARP_TABLE,
+	ATTACH_IPSEC,
+	ATTACH_CGROUP,
+};
+
+/* A program, qdisc or setting that can drop packets between two trace points. */
+struct path_obstacle {
+	RECORD_HEAD(path_obstacle);
+	enum netns_role netns;
+	enum attach_point attach;
+	const char *link, *text, *program, *filter, *qdisc, *stp_state;
+	unsigned xdp, tcx, cgroup, dropped, mtu, arp_ignore;
+	bool isolated, locked, noarp, all, unmet;
+};
+
+/* The increase of a kernel counter, or the number of drops for one reason. */
+struct drop_count {
+	RECORD_HEAD(drop_count);
+	enum netns_role netns;
+	const char *counter, *instance;
+	unsigned n, which;
+};
+
+struct listen_socket {
+	RECORD_HEAD(listen_socket);
+	enum netns_role netns;
+	unsigned port; /* 0 = no socket, but one of the flags */
+	struct ip ip;  /* unset = [::] */
+	bool list_complete, list_partial, ignores_ping;
+};
+
+struct network_info {
+	RECORD_HEAD(network_info);
+	struct cidr cidr, subnet;
+	struct ip node;
+	const char *link, *uplink, *bridge;
+	unsigned port, protocol, overhead;
+	bool encrypted, unrouted;
+};
+
+/* What one list says about an address: its lease, its local interface, or a conntrack entry. */
+struct address_info {
+	RECORD_HEAD(address_info);
+	struct ip ip, node;
+	struct cidr subnet;
+	struct mac mac;
+	const char *dev;
+	unsigned source_port;
+	bool yes, none, ours, ok;
+};
+
+struct node_setting {
+	RECORD_HEAD(node_setting);
+	const char *text;
+	unsigned value;
+	bool plugins, portmap; /* of a CNI file */
+	struct cidr peer;      /* of a note */
+};
+
+#endif

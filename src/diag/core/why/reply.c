@@ -1,0 +1,270 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The probes got replies. Would the client's own packets get them, too? */
+#include "diag/core/why/netfilter.h"
+#include "diag/core/why/obstacle.h"
+#include "diag/core/why/routing.h"
+
+/* ---- a client pod that could not be entered ---- */
+
+/* The pod's own packets enter the bridge at another port than the probes. */
+static enum hop_flow check_client_port(struct walk *w)
+{
+	const struct sighting *in = evidence_seen(&w->e, TRAFFIC_REACTION, AT_INGRESS, NULL);
+	const struct sighting *up = evidence_seen(&w->e, TRAFFIC_REACTION, AT_INGRESS, w->q.bridge);
+	const char *seen =
+		FMT(w, "the packets of the pod %s come in through %s, and do not get to %s",
+		    w->from, in->link, w->q.bridge);
+	struct obstacle_list list = {0};
+
+	if (w->q.to_place == PLACE_POD || !in->known || (up->known && !up->other_host))
+		return CONTINUE;
+	if (w->r.nat_text && !evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INGRESS, w->q.bridge)->known)
+		return CONTINUE;
+	if (in->other_host && evidence_seen(&w->e, TRAFFIC_REACTION, AT_EGRESS, NULL)->known)
+		return hop_open(w, CAUSE_POD_GATEWAY_MAC,
+				phrase_run_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
+				FMT(w, "%s: it sends them to another MAC address", seen),
+				"whether its neighbour entry for the gateway is wrong, or it has "
+				"another gateway");
+	obstacle_add_bridge(w, w, in->link, &list);
+	obstacle_add(w, ON_NODE(w), ATTACH_INGRESS, in->link, &list);
+	if (list.n)
+		return obstacle_report(w, list.proven ? CAUSE_KERNEL_DROP : CAUSE_LOST_IN_HOST,
+				       ON_NODE(w), seen, &list);
+	return hop_open(w, CAUSE_LOST_IN_HOST, "", seen, "what takes them there");
+}
+
+/* Only the pod's reaction shows that it received the replies. */
+static enum hop_flow check_client_reacts(struct walk *w)
+{
+	const char *xdp = obstacle_xdp(w, w);
+	const bool alive = w->e.probe.own_pod.answered;
+
+	if (w->e.sender != SENDER_VETH)
+		return CONTINUE;
+	if (w->r.pod_reacts)
+		return STEPS(w, step_reaction_rules, check_client_port);
+	return hop_doubt(
+		w, CAUSE_CLIENT_SILENT,
+		alive ? phrase_run_in_pod(w, &w->e.client, WALK_ROUTES)
+		      : phrase_find_pod(w, w->from),
+		"the answers of %s are handed to the pod %s, which does not react%s%s. Not known: "
+		"its routes and rules%s",
+		w->to, w->from,
+		alive ? FMT(w, ": it answers its own node, but sends nothing to %s", w->to) : "",
+		phrase_other_links(w, &w->e.client), xdp[0] ? FMT(w, "; what %s does", xdp) : "");
+}
+
+/* ---- an external client: nothing shows what happens before this node ---- */
+
+static enum hop_flow check_return_path(struct walk *w)
+{
+	const bool symmetric = SAME(w->e.inlet, w->r.last.link), reacts = w->r.probe->n_reactions;
+	const bool ignores_pod = w->e.probe.client.answered && w->e.probe.client_from_pod.silent;
+
+	if (ignores_pod && !reacts && symmetric)
+		return hop_loss(w, CAUSE_CLIENT_ROUTE_MISSING,
+				FMT(w,
+				    "# give that machine or its router a route to %s by %s, and "
+				    "let firewalls pass it.\n"
+				    "# Else run the agent there, too",
+				    CIDR(w, w->q.lease->subnet), ADDR(w, w->q.own)),
+				"the network has no way from %s to the pod: that machine answers "
+				"the address of this node, but nothing comes back for %s. It is no "
+				"Node, so Loden gives it no route to pods",
+				w->from, w->to);
+	w->r.unsure = true;
+	if (!symmetric && !reacts)
+		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
+				FMT(w,
+				    "# let a table of its own send answers back through %s. What "
+				    "there is:\n"
+				    "ip rule; ip route show table all",
+				    phrase_shell(w, w->e.inlet)),
+				FMT(w,
+				    "the packets of %s come in through %s, but their answers leave "
+				    "through %s, and %s does not react",
+				    w->from, w->e.inlet, w->r.last.link, w->from),
+				"whether that way leads to it: routers drop such answers as "
+				"spoofed");
+	if (w->q.to_place == PLACE_EXTERNAL && ip_is_set(&w->e.route.own.via) &&
+	    !ip_is_set(&w->e.route.from.via))
+		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
+				"# give the client a route to that address by this node, or let "
+				"the router masquerade",
+				FMT(w,
+				    "the two ways differ: %s is in this node's network and %s is "
+				    "not. So the packets pass a router, but this node's answers do "
+				    "not",
+				    w->from, w->to),
+				"whether that router tracks connections, and so drops all packets "
+				"after the first");
+	if (w->q.to_place == PLACE_POD)
+		return hop_open(w, CAUSE_UPSTREAM_UNTESTED,
+				FMT(w, "# give the router a route to %s by this node",
+				    CIDR(w, w->q.lease->subnet)),
+				FMT(w,
+				    "this node answers %s from %s to its pod, straight through %s",
+				    phrase_traffic(w), w->from, w->r.last.link),
+				"whether the network routes that subnet to this node. If it goes "
+				"by another node, that one sees no answers, and kube-proxy drops "
+				"the rest as invalid");
+	if (w->e.probe.client.answered && w->e.probe.client_full.silent)
+		return hop_open(w, CAUSE_MTU_BLACK_HOLE, phrase_fix_mtu(w, &w->q.from),
+				FMT(w,
+				    "this node answers %s. But large packets get lost between it "
+				    "and %s: small pings get answers, those in full size none, and "
+				    "no router says that they are too large",
+				    phrase_traffic(w), w->from),
+				"which link on the way has a smaller MTU");
+	if (w->q.to_place != PLACE_NODE && w->e.next_hop_arp.silent && !reacts)
+		return hop_open(w, CAUSE_ADDRESS_NOT_ANNOUNCED,
+				"# does the load balancer announce the address, as MetalLB with an "
+				"L2Advertisement?",
+				FMT(w,
+				    "this node would answer such packets, but no machine on %s "
+				    "answers ARP for %s",
+				    w->e.inlet, w->to),
+				"whether a program on this node does, or a router has a route for "
+				"it");
+	return CONTINUE;
+}
+
+static enum hop_flow check_external_client(struct walk *w)
+{
+	const struct why_rule rule = netfilter_rule(w, RULE_SNAT);
+	const char *dnat = "", *snat = "";
+
+	if (w->q.from_place != PLACE_EXTERNAL)
+		return CONTINUE;
+	if (w->r.shadows_listener && step_responder(w) == STOP)
+		return STOP;
+	if (w->r.nat_text && !phrase_frontend(w))
+		dnat = FMT(w, ": %s", w->r.nat_text);
+	w->r.nat_text = NULL; /* it worked */
+	if (check_return_path(w) == STOP)
+		return STOP;
+	if (w->r.has_snat)
+		snat = FMT(w,
+			   ". The server sees the source %s, and not the client's: %s gives it%s",
+			   ADDR(w, w->r.snat), rule.name,
+			   rule.foreign ? "" : ", as externalTrafficPolicy is not Local");
+	return hop_doubt(w, CAUSE_UPSTREAM_UNTESTED,
+			 FMT(w,
+			     "# while it tries, see whether they come:\n"
+			     "tcpdump -ni any host %s and port %u",
+			     w->from, w->q.port),
+			 "this node answers %s from %s to %s%s. So nothing on this node stops "
+			 "them%s%s. Not known: whether they get here, or end at a security group, "
+			 "a router or a load balancer",
+			 phrase_traffic(w), w->from, w->to,
+			 w->r.probe->n_reactions ? ", and the answers get there" : "", dnat, snat);
+}
+
+/* ---- how real traffic differs from probes ---- */
+
+/* A busy UDP flow keeps its old NAT. service.c checks the flows of Services. */
+static enum hop_flow check_conntrack(struct walk *w)
+{
+	const bool host_port = w->ret->nat_rule.foreign && w->q.to_place == PLACE_NODE;
+
+	if (w->r.dnat.node != w || phrase_frontend(w) || w->q.service)
+		return CONTINUE;
+	FOR_EACH(flow, w->e.flows)
+		if (!ip_eq(&flow->ip, &w->r.dnat.to) && (host_port || ip_eq(&flow->ip, &w->q.to)))
+			return hop_loss(w, CAUSE_CONNTRACK_STALE,
+					FMT(w,
+					    "# on this node, make the kernel forget it:\n"
+					    "conntrack -D -p udp --orig-dst %s --reply-src %s",
+					    w->to, ADDR(w, flow->ip)),
+					"new flows arrive. But an old entry of conntrack sends the "
+					"flow from port %u to %s",
+					flow->source_port, ADDR(w, flow->ip));
+	return CONTINUE;
+}
+
+/* A socket picks its own source address, and offloads its checksums. */
+static enum hop_flow check_socket(struct walk *w)
+{
+	const struct ip *src = &w->e.route.own.src;
+	const bool other_source =
+		w->q.from_place == PLACE_NODE && ip_is_set(src) && !ip_eq(src, &w->q.from);
+	const char *seen =
+		FMT(w, "%s answers single packets, but a program's connection to port %u fails",
+		    w->to, w->q.port);
+
+	if (!w->e.probe.socket.known || w->e.probe.socket.answered)
+		return CONTINUE;
+	if (other_source && w->e.probe.bound_socket.answered)
+		return hop_loss(
+			w, CAUSE_ROUTE_SOURCE_FILTERED,
+			FMT(w, "# let %s pass, or give the route another src", ADDR(w, *src)),
+			"%s: the route %s gives it the source %s. With the source %s it works",
+			seen, routing_name(w, &w->e.route.own), ADDR(w, *src), w->from);
+	FOR_EACH(c, w->far ? w->far->e.counters : NULL)
+		if (text_ends(c->counter, "InCsumErrors"))
+			return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
+					"%s, and node %s counts wrong checksums meanwhile. "
+					"Checksum offload damages such packets when they leave "
+					"this node",
+					seen, w->peer);
+	return hop_open(w, CAUSE_CONNECT_FAILS,
+			FMT(w, "# does this mend it?\n%s", phrase_fix_offload(w)), seen,
+			"whether checksum offload damages it, or a limit or a rule about programs "
+			"stops it");
+}
+
+static enum hop_flow check_follow_ups(struct walk *w)
+{
+	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);
+
+	if (!w->q.tcp) {
+		if (large_pings == PAIR_PASSES)
+			hop_ok(w, "later", "pings of %u bytes get answers, too",
+			       w->e.pairs.ping_bytes);
+	} else if (walk_pair(w, PROBE_LATER) != PAIR_PASSES) {
+		hop_note(w, CAUSE_ESTABLISHED_UNTESTED, "",
+			 "Not known: whether packets pass after the handshake");
+	} else if (walk_pair(w, PROBE_LATER_FULL) == PAIR_PASSES) {
+		hop_ok(w, "later",
+		       "packets after the handshake get answers, also those of %u bytes",
+		       w->e.pairs.segment_bytes);
+	}
+	if (large_pings != PAIR_LOST || walk_pair(w, PROBE_PING_SMALL) != PAIR_PASSES)
+		return CONTINUE;
+	if (w->far || w->q.to_place != PLACE_PEER_POD || walk_rule_dropped(w, PROBE_PING_FULL))
+		return CONTINUE;
+	return hop_doubt(w, CAUSE_LARGE_PINGS_LOST, phrase_trace_both(w),
+			 "%s accepts connections and answers small pings, but not those of %u "
+			 "bytes. Not known: whether large packets come back",
+			 w->to, w->e.pairs.ping_bytes);
+}
+
+static enum hop_flow check_traffic_control(struct walk *w)
+{
+	const char *program = obstacle_untested_program(w);
+	struct obstacle_list egress = {0};
+
+	if (program)
+		return hop_doubt(w, CAUSE_CGROUP_PROGRAM, "bpftool cgroup tree",
+				 "%s answers our packets. Not known: what %s does with those of "
+				 "the pod's own programs",
+				 w->to, program);
+	obstacle_add(w, ON_NODE(w), ATTACH_EGRESS, NULL, &egress);
+	if (egress.n)
+		hop_note(w, CAUSE_TRAFFIC_SHAPED, obstacle_fix(w, &egress),
+			 "Not known: whether programs are slowed by %s", obstacle_text(w, &egress));
+	if (w->r.n_lost)
+		hop_note(w, CAUSE_PACKET_LOSS, "", "1 of %u packets got no answer", w->r.n_sent);
+	return CONTINUE;
+}
+
+enum hop_flow step_reply(struct walk *w)
+{
+	if (!w->r.on_path)
+		return hop_note(w, CAUSE_NOT_PROBED, "",
+				"%s answers this node. Not known: whether it answers %s", w->to,
+				w->from);
+	return STEPS(w, check_conntrack, check_external_client, check_client_reacts, check_socket,
+		     check_follow_ups, check_traffic_control, step_application);
+}

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_WHY_TRACK_H
+#define DIAG_CORE_WHY_TRACK_H
+/* Follows the first lost packet and its reply through the sightings. */
+
+#include "diag/core/why/step.h"
+
+/* Is a record with these fields about the tracked packet? */
+bool track_covers(const struct walk *w, bool numbered, unsigned which);
+/* The request as this node routed it: after DNAT and marking. */
+const struct sighting *track_at_routing(const struct walk *w);
+bool track_is_dnat_here(const struct walk *w);
+/* The packets entered a tunnel interface, which counted them as TX errors. */
+bool track_is_unsent(const struct walk *w);
+bool track_ends_on_node(const struct walk *w, enum trace_point points);
+/* Every initial packet timed out or got an ICMP error. */
+bool track_is_total_loss(const struct walk *w);
+
+#endif

@@ -1,0 +1,477 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The packets left this node. Control probes show how far packets get: to the other node, through
+ * the overlay, and at full size. */
+#include <errno.h>
+#include <string.h>
+
+#include "diag/core/why/netfilter.h"
+#include "diag/core/why/obstacle.h"
+
+static bool uses_overlay(const struct walk *w)
+{
+	return SAME(w->r.dev, w->q.overlay);
+}
+
+/* ---- which packets were lost ---- */
+
+static enum hop_flow check_source_ports(struct walk *w)
+{
+	const bool encapsulated = w->r.last.encapsulated;
+	const unsigned n_smaller_group = MIN(w->r.n_lost, w->r.n_sent - w->r.n_lost);
+
+	struct port_range {
+		unsigned min, max;
+	} lost = {UINT16_MAX, 0}, passed = lost;
+
+	if (!w->r.left || (encapsulated ? w->r.last.reply : !w->r.has_snat))
+		return CONTINUE;
+	if (n_smaller_group < (encapsulated ? 4 : 2)) /* it could be chance */
+		return CONTINUE;
+	for (unsigned i = 0; i < w->r.n_sent; i++) {
+		struct port_range *range = w->r.lost >> i & 1 ? &lost : &passed;
+
+		range->min = MIN(range->min, w->e.source_ports[i]);
+		range->max = MAX(range->max, w->e.source_ports[i]);
+	}
+	if (!lost.min || (lost.max > passed.min && lost.min < passed.max))
+		return CONTINUE;
+	/* Consecutive ports only show when a rate limit set in. */
+	if (MAX(lost.max, passed.max) - MIN(lost.min, passed.min) < PROBE_PACKETS_MAX)
+		return CONTINUE;
+	if (encapsulated)
+		return hop_loss(
+			w, CAUSE_OVERLAY_PORTS_FILTERED,
+			FMT(w, "# let UDP port %u pass between the nodes, from all source ports",
+			    w->q.overlay_port),
+			"the overlay's packets with the source ports from %u to %u leave this node "
+			"and get no answer, and all from %u to %u get one",
+			lost.min, lost.max, passed.min, passed.max);
+	return hop_loss(w, CAUSE_SNAT_PORTS_FILTERED,
+			"# let answers to all ports from 1024 on pass the firewall before this "
+			"node",
+			"NAT chooses their source ports. Those from %u to %u leave this node and "
+			"get no answer, and all from %u to %u get one",
+			lost.min, lost.max, passed.min, passed.max);
+}
+
+enum hop_flow step_loss_pattern(struct walk *w)
+{
+	const uint32_t offloaded = PROBE_BY_CARD & (uint32_t)((1ull << w->r.n_sent) - 1);
+
+	if (w->r.later || w->r.n_lost < 2)
+		return CONTINUE;
+	if (!w->e.offload_tested || w->r.lost != offloaded)
+		return check_source_ports(w);
+	return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
+			"exactly those whose checksum is left to the network card, as that of "
+			"programs is. Checksum offload damages them when they leave this node");
+}
+
+/* ---- the two nodes' settings ---- */
+
+static const char *describe_overlay(struct walk *w)
+{
+	if (!w->q.overlay[0])
+		return "no overlay";
+	return w->q.overlay_port ? FMT(w, "%s with UDP port %u", w->q.overlay, w->q.overlay_port)
+				 : w->q.overlay;
+}
+
+static const struct interface_state *underlay_link(const struct walk *w)
+{
+	return evidence_link(&w->e, w->q.overlay[0] ? w->e.route.peer.dev : w->e.route.to.dev);
+}
+
+static bool loses_only_large(const struct walk *w)
+{
+	if (w->r.later)
+		return w->r.large_bytes && w->r.left;
+	return w->e.probe.overlay.answered && w->e.probe.overlay_full.silent && !w->r.lossy;
+}
+
+static bool overlays_differ(const struct walk_question *a, const struct walk_question *b)
+{
+	return b->bridge[0] &&
+	       (strcmp(a->overlay, b->overlay) != 0 || a->overlay_port != b->overlay_port);
+}
+
+enum hop_flow step_compare_nodes(struct walk *w)
+{
+	const struct interface_state *here, *there;
+
+	if (!w->far || w->q.to_place != PLACE_PEER_POD)
+		return CONTINUE;
+	if (w->r.lossy && w->r.left && overlays_differ(&w->q, &w->far->q))
+		return hop_loss(w, CAUSE_BACKEND_MISMATCH,
+				"# an agent reads the configuration at its start:\n"
+				"kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds",
+				"the two nodes have different configurations: this node uses %s, "
+				"and node %s uses %s",
+				describe_overlay(w), w->peer, describe_overlay(w->far));
+	here = underlay_link(w);
+	there = underlay_link(w->far);
+	if (!here->mtu || !there->mtu || here->mtu == there->mtu || !loses_only_large(w))
+		return CONTINUE;
+	return hop_loss(w, CAUSE_UPLINK_MTU_MISMATCH,
+			FMT(w,
+			    "# give both links the same MTU, or set MTU to %u in the "
+			    "configuration's Backend",
+			    MIN(here->mtu, there->mtu)),
+			"large packets get lost, and the uplinks differ: %s has the MTU %u on this "
+			"node, and %s has %u on node %s",
+			here->name, here->mtu, there->name, there->mtu, w->peer);
+}
+
+/* ---- the next hop to the other node ---- */
+
+/* The address that the other node sends from, if it is not its public IP; else NULL. */
+static const struct ip *peer_source(const struct walk *w)
+{
+	const struct ip *src;
+
+	if (!w->far)
+		return NULL;
+	src = w->far->q.overlay[0] ? &w->far->e.route.peer.src : &w->far->e.route.own.src;
+	return ip_is_set(src) && !ip_eq(src, &w->q.peer) ? src : NULL;
+}
+
+static enum hop_flow report_peer_arp(struct walk *w, const char *dev)
+{
+	const struct ip *source = peer_source(w);
+
+	if (source)
+		return hop_loss(w, CAUSE_PUBLIC_IP_WRONG,
+				"# correct its annotation public-ip-overwrite, or --public-ip, and "
+				"restart that agent:\n"
+				"kubectl get nodes -o yaml | grep -wF public-ip",
+				"node %s publishes the address %s, for which nobody answers on %s. "
+				"Its own address is %s",
+				w->peer, w->peer, dev, ADDR(w, *source));
+	if (w->far)
+		return hop_open(w, CAUSE_PEER_UNREACHABLE,
+				"# compare the VLANs and the netmasks of both nodes:\nip -brief "
+				"address",
+				FMT(w,
+				    "node %s runs, but no answer to ARP for its address %s comes "
+				    "in through %s",
+				    w->peer, w->peer, dev),
+				"whether the two are in different segments, or a switch or that "
+				"node drops ARP");
+	return hop_open(w, CAUSE_PEER_UNREACHABLE, "",
+			FMT(w, "nobody answers for the address of node %s on %s", w->peer, dev),
+			"whether it is off, or in another network");
+}
+
+enum hop_flow step_next_hop(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	const struct neighbour_entry *n = uses_overlay(w) ? &w->e.peer_next_hop : &w->e.next_hop;
+	const struct mac *actual = &w->e.next_hop_arp.mac[0];
+	const char *dev = w->e.route.peer.dev;
+	const bool outbound = s->node == w && !s->reply && (w->r.left || s->encapsulated);
+	const bool direct = ip_eq(&n->ip, &w->q.peer);
+	const bool stale = mac_is_set(actual) && mac_is_set(&n->mac) && !mac_eq(actual, &n->mac);
+
+	if (!w->q.has_peer || !outbound || w->e.probe.peer.answered || w->e.probe.overlay.answered)
+		return CONTINUE;
+	if (w->e.route.from_peer.error == EXDEV)
+		return hop_loss(w, CAUSE_RP_FILTER, phrase_fix_rp_filter(w, "all"),
+				"the kernel drops packets from node %s to %s, because this node "
+				"answers through another link, %s",
+				w->peer, ADDR(w, w->e.route.peer.src), dev);
+	if (n->failed && !direct)
+		return hop_loss(w, CAUSE_PEER_UNREACHABLE,
+				FMT(w, "# is this route right?\nip route get %s", w->peer),
+				"the route to node %s leads to the gateway %s on %s, which does "
+				"not answer",
+				w->peer, ADDR(w, n->ip), dev);
+	if (step_peer_route(w) == STOP)
+		return STOP;
+	if (n->failed)
+		return report_peer_arp(w, dev);
+	if (!direct || !stale || !dev[0])
+		return CONTINUE;
+	return hop_loss(w, CAUSE_NEIGHBOUR_STALE,
+			FMT(w, "ip neigh del %s dev %s", w->peer, phrase_shell(w, dev)),
+			"packets for node %s go to %s on %s, but %s has its address", w->peer,
+			MAC(w, n->mac), dev, MAC(w, *actual));
+}
+
+/* ---- between the nodes ---- */
+
+static bool is_lost_between(const struct walk *w)
+{
+	if (!w->q.has_peer || !w->r.lossy || !w->r.left || w->r.reset)
+		return false;
+	return w->q.to_place == PLACE_PEER_POD || (w->far && w->q.to_place == PLACE_PEER);
+}
+
+static bool peer_is_up(const struct walk *w)
+{
+	return w->e.probe.peer.answered || walk_reaches_kubelet(w);
+}
+
+/* The packets as the underlay sees them. */
+static const char *outer_traffic(struct walk *w)
+{
+	if (w->q.to_place == PLACE_PEER)
+		return phrase_traffic(w);
+	if (!uses_overlay(w))
+		return "packets with the addresses of pods";
+	if (w->q.overlay_port)
+		return FMT(w, "UDP port %u", w->q.overlay_port);
+	return w->q.overlay_protocol ? FMT(w, "IP protocol %u", w->q.overlay_protocol)
+				     : "the overlay";
+}
+
+static const char *fix_allow(struct walk *w)
+{
+	if (w->q.to_place != PLACE_PEER && !uses_overlay(w))
+		return "# in a cloud, let the security group admit the pods' network, and turn the "
+		       "source/destination check of both nodes off.\n"
+		       "# Else use the backend vxlan without DirectRouting";
+	return FMT(w, "# let %s pass between the nodes, as in their security group",
+		   w->q.to_place == PLACE_PEER ? "these packets" : outer_traffic(w));
+}
+
+static const char *fix_public_ip(struct walk *w)
+{
+	const struct api_pod *pod = &w->e.server.api;
+	const struct ip *source = peer_source(w), *better = &pod->external;
+
+	/* The InternalIP does not help if the node already sends from it, as behind NAT. */
+	if (!ip_is_set(better) && !(source && ip_eq(source, &pod->internal)))
+		better = &pod->internal;
+	return FMT(w,
+		   "# if it is behind NAT, or has another link to this node, publish that "
+		   "address:\n"
+		   "kubectl annotate node %s flannel.alpha.coreos.com/public-ip-overwrite=%s\n"
+		   "# else:\n"
+		   "%s",
+		   pod->node[0] ? phrase_shell(w, pod->node) : "NAME",
+		   ip_is_set(better) ? ADDR(w, *better) : "ADDRESS", fix_allow(w));
+}
+
+struct diagnosis {
+	enum why_cause cause;
+	const char *fix, *detail;
+};
+
+static struct diagnosis diagnose_underlay(struct walk *w, bool has_xdp)
+{
+	const bool pings_pass =
+		uses_overlay(w) ? w->e.probe.overlay.answered : w->e.probe.ping.answered;
+	const char *inspection = "# look for a device that filters what is inside";
+	const struct ip *source = peer_source(w);
+	struct diagnosis d = {CAUSE_UNDERLAY_DROP, fix_allow(w), ""};
+
+	if (!w->r.all_lost)
+		d.fix = "# look for errors of the network cards and the switch:\nip -s link";
+	else if (w->r.large_bytes)
+		d = (struct diagnosis){CAUSE_UNDERLAY_MTU, phrase_fix_mtu(w, &w->q.peer),
+				       ". Small ones pass"};
+	else if (w->r.later)
+		d.fix = inspection;
+	else if (pings_pass && w->q.port)
+		d = (struct diagnosis){d.cause,
+				       uses_overlay(w) ? inspection
+						       : "# open that port between the nodes, as "
+							 "in their security group",
+				       ". Pings pass"};
+	else if (w->e.probe.peer.answered)
+		d.detail = FMT(w, ". Pings between the nodes pass, so %s drops %s",
+			       has_xdp ? "something" : "the network", outer_traffic(w));
+	else if (has_xdp)
+		return d;
+	else if (!peer_is_up(w) && !w->r.last.reply)
+		d = (struct diagnosis){
+			CAUSE_PUBLIC_IP_UNREACHABLE, fix_public_ip(w),
+			FMT(w, ". Its published address %s answers nothing at all%s", w->peer,
+			    source ? FMT(w, ", and it sends from %s", ADDR(w, *source)) : "")};
+	else if (w->r.last.encapsulated)
+		d.detail = FMT(w, ". %s the network drops %s",
+			       peer_is_up(w) ? "TCP between the nodes passes, so" : "So",
+			       outer_traffic(w));
+	return d;
+}
+
+/* Both nodes were traced, so the place is proven. */
+static enum hop_flow check_both_traces(struct walk *w)
+{
+	const struct sighting *s = &w->r.last;
+	const char *nodes[] = {"this node", FMT(w, "node %s", w->peer)},
+		   *directions[] = {"there", "back"};
+	const char *xdp = obstacle_xdp(w, s->reply ? w : w->far);
+	const struct diagnosis d = diagnose_underlay(w, xdp[0]);
+
+	/* Encrypted packets can only be counted. The other node counted for longer, so its count
+	 * matters only if it was seen to reply. */
+	for (int back = 0; back <= s->reply; back++) {
+		const struct walk *sender = back ? w->far : w, *receiver = back ? w : w->far;
+
+		if (!sender->e.wg.sent.value || !SAME(receiver->e.wg.received.text, "0"))
+			continue;
+		return hop_loss(w, CAUSE_UNDERLAY_DROP,
+				w->e.probe.peer.answered ? fix_allow(w) : fix_public_ip(w),
+				"the overlay's packets get lost between the nodes, on the way %s: "
+				"some leave %s, and none reaches %s%s",
+				directions[back], nodes[back], nodes[!back],
+				w->e.probe.peer.answered ? FMT(w,
+							       ". Pings between the nodes pass, so "
+							       "the network drops %s",
+							       outer_traffic(w))
+							 : "");
+	}
+	if (uses_overlay(w) && !w->q.overlay_visible)
+		return CONTINUE;
+	return hop_loss(w, d.cause, xdp[0] ? "ip link" : d.fix,
+			"%s get lost between the nodes, on the way %s: they leave %s through %s, "
+			"and do not reach %s%s%s%s",
+			phrase_packets(w, s->reply, s->encapsulated), directions[s->reply],
+			nodes[s->reply], s->link, nodes[!s->reply], d.detail,
+			xdp[0] ? ". Before it sees them: " : "", xdp);
+}
+
+static enum hop_flow check_kubelet(struct walk *w)
+{
+	const struct probe_result *p = &w->e.probe.kubelet;
+
+	if (p->answered)
+		return hop_ok(w, "TCP", "%s: its kubelet (port 10250) answers after %s", w->peer,
+			      phrase_rtt(w, p));
+	if (!p->stuck) /* there may be no kubelet, or a firewall may restrict it */
+		return CONTINUE;
+	return hop_open(
+		w, CAUSE_KUBELET_TLS_STALLS, phrase_fix_mtu(w, &w->q.peer),
+		FMT(w, "%s: its kubelet (port 10250) accepts connections, but %s", w->peer,
+		    p->large_missing ? "then large packets get lost" : "TLS gets no answer"),
+		p->large_missing ? "which link between the nodes has a smaller MTU"
+				 : "whether a link between the nodes has a smaller MTU, or a "
+				   "firewall there lets only the first packets pass");
+}
+
+static enum hop_flow check_underlay(struct walk *w)
+{
+	const bool overlay_works =
+		w->e.probe.overlay.answered || w->e.probe.ping.answered || w->r.arrived;
+
+	if (w->r.lossy && w->r.left && step_next_hop(w) == STOP)
+		return STOP;
+	if (w->e.probe.peer.answered)
+		hop_ok(w, "underlay", "%s answers after %s", w->peer,
+		       phrase_rtt(w, &w->e.probe.peer));
+	if (!is_lost_between(w))
+		return CONTINUE;
+	if (w->far)
+		return check_both_traces(w);
+	if (!w->e.probe.peer.silent || overlay_works || peer_is_up(w))
+		return CONTINUE;
+	if (w->e.probe.kubelet.stuck)
+		return check_kubelet(w);
+	return hop_open(w, CAUSE_PEER_UNREACHABLE, phrase_trace_both(w),
+			FMT(w, "node %s answers neither pings nor the overlay", w->peer),
+			"whether it is off, or something between the nodes or on it drops all "
+			"packets");
+}
+
+/* ---- the overlay ---- */
+
+static enum hop_flow report_overlay(struct walk *w)
+{
+	const struct probe_result *port = &w->e.probe.overlay_port;
+	const char *seen = FMT(w, "node %s is up, but does not answer %s", w->peer,
+			       uses_overlay(w) ? FMT(w, "through %s", w->r.dev)
+					       : "at the gateway of its pods");
+
+	if (ip_is_set(&port->error_from) && uses_overlay(w))
+		return hop_open(w, CAUSE_OVERLAY_REJECTED, phrase_trace_both(w),
+				FMT(w, "%s refuses packets to %s of node %s (%s)",
+				    ADDR(w, port->error_from), outer_traffic(w), w->peer,
+				    phrase_icmp(w, port)),
+				"whether its firewall rejects them, or it has no overlay");
+	if (w->far && !w->r.last.reply && w->far->e.wg.received.value)
+		return hop_open(
+			w, CAUSE_WIREGUARD_NOT_DECRYPTED,
+			"# compare PSK in the configuration of both agents, and the keys:\n"
+			"wg show",
+			FMT(w, "the overlay's packets reach node %s, and it unwraps none of ours",
+			    w->peer),
+			"whether its firewall drops them, it has another key or PSK, or its part "
+			"of the handshake gets lost");
+	if (!peer_is_up(w))
+		seen = FMT(w, "node %s does not answer through %s", w->peer, w->r.dev);
+	if (w->e.peer_probe_age_s[0])
+		seen = FMT(w, "%s. Its own probes got here %s s ago, so the way there is at fault",
+			   seen, w->e.peer_probe_age_s);
+	return hop_open(w, CAUSE_OVERLAY_NO_REPLY,
+			FMT(w, "%s\n# if the packets do not get there:\n%s", phrase_trace_both(w),
+			    fix_allow(w)),
+			seen,
+			FMT(w, "whether something between the nodes drops %s, or %s",
+			    outer_traffic(w),
+			    hop_lacks_handshake(w) ? "that node does, or has another key or PSK"
+						   : "that node does"));
+}
+
+static enum hop_flow check_overlay(struct walk *w)
+{
+	const bool others_pass = w->e.probe.ping.answered || w->e.probe.overlay_tcp.answered ||
+				 w->e.probe.from_node.answered || w->r.arrived;
+
+	if (w->e.probe.overlay.answered)
+		return hop_ok(w, "overlay", "%s answers after %s",
+			      uses_overlay(w) ? FMT(w, "the other end of %s", w->r.dev)
+					      : "the gateway of its pods",
+			      phrase_rtt(w, &w->e.probe.overlay));
+	if (!w->e.probe.overlay.known || !is_lost_between(w) || w->q.unrouted || others_pass)
+		return CONTINUE;
+	return report_overlay(w);
+}
+
+static enum hop_flow check_overlay_mtu(struct walk *w)
+{
+	const struct route_lookup *route = &w->e.route.peer;
+	const unsigned inner = walk_route_mtu(w), needed = inner + w->q.overhead_bytes;
+	const unsigned outer = route->mtu ? route->mtu : evidence_link(&w->e, route->dev)->mtu;
+
+	if (!outer || !inner || !w->q.overhead_bytes || needed <= outer)
+		return CONTINUE;
+	if (SAME(route->dev,
+		 w->r.dev)) /* relayed packets pass the overlay twice, and are fragmented */
+		return CONTINUE;
+	return hop_note(w, CAUSE_OVERLAY_FRAGMENTS,
+			w->e.agent_down
+				? FIX_BY_AGENT
+				: FMT(w, "# set MTU in the configuration's Backend to %u", outer),
+			"packets of %u bytes become %u in the overlay, and %s carries %u: at best "
+			"they are cut, which is slow",
+			inner, needed, route->dev, outer);
+}
+
+static enum hop_flow check_full_size(struct walk *w)
+{
+	const struct probe_result *full = &w->e.probe.overlay_full;
+	const unsigned mtu = walk_route_mtu(w);
+
+	if (!w->e.probe.overlay.answered)
+		return CONTINUE;
+	if (step_size_rules(w) == STOP)
+		return STOP;
+	if (full->answered)
+		return hop_ok(w, "size", "packets of %u bytes arrive, too", mtu);
+	if (full->unreadable)
+		return hop_note(w, CAUSE_MTU_UNTESTED, "",
+				"Not known: whether packets of %u bytes arrive (%s)", mtu,
+				full->unreadable);
+	if (!full->known)
+		return CONTINUE;
+	return hop_open(w, CAUSE_MTU_BLACK_HOLE, phrase_fix_mtu(w, &w->q.peer),
+			FMT(w, "small packets arrive, those of %u bytes do not", mtu),
+			"which link between the nodes has a smaller MTU");
+}
+
+enum hop_flow step_between_nodes(struct walk *w)
+{
+	return STEPS(w, check_underlay, check_overlay, check_overlay_mtu, check_full_size,
+		     check_kubelet);
+}
