@@ -8,6 +8,7 @@
 
 #include "backend/backend.h"
 #include "cli/check.h"
+#include "cli/merge.h"
 #include "core/status/overview.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/target.h"
@@ -82,8 +83,7 @@ static int gather(const struct opts *o, struct text *facts, struct err *err)
 		r = kube_ask_nodes(ask, add_node, facts, err);
 	kube_ask_free(ask);
 	if (r == 0 && facts->cut)
-		return err_set(err, -E2BIG, "more than %u MiB are known about the nodes",
-			       FACTS_SIZE >> 20);
+		return err_set(err, -E2BIG, "the node data exceeds %u MiB", FACTS_SIZE >> 20);
 	return r;
 }
 
@@ -101,7 +101,7 @@ static void print_order(const struct overview *all)
 	}
 }
 
-static int look(const struct opts *o, bool order, bool whole)
+static int summarize(const struct opts *o, bool order, bool whole)
 {
 	static char buf[FACTS_SIZE];
 	struct overview all;
@@ -145,14 +145,16 @@ int cluster_main(int argc, char *argv[])
 
 	if (strcmp(what, "check") == 0)
 		return check_main(argc - 1, argv + 1);
+	if (strcmp(what, "merge") == 0)
+		return merge_main();
 	if (strcmp(what, "wait") == 0)
 		return (int)sleep(WAIT_S);
 	opts_parse(1, argv, &o, NULL);
 	target_choose(&o);
 	if (strcmp(what, "status") == 0)
-		return look(&o, false, opts_take(&argc, argv, "all"));
+		return summarize(&o, false, opts_take(&argc, argv, "all"));
 	if (strcmp(what, "order") == 0)
-		return look(&o, true, false);
+		return summarize(&o, true, false);
 	if (strcmp(what, "pods") == 0 && argc == 4)
 		return list_pods(&o, argv[2], argv[3]);
 	if (strcmp(what, "where") == 0 && argc == 5)

@@ -7,6 +7,7 @@
  *	order			"NAME ADDRESS ADDRESS6" of each Linux node, the worst first
  *	pods NAMESPACE LABELS	the API server's table of these pods, as JSON
  *	where NAMESPACE A B	diag/cmd/where.h
+ *	merge			cli/merge.h
  *	wait			keeps a short-lived pod running, for `kubectl exec`
  *	check FACT… -- WORD…	cli/check.h
  *

@@ -11,6 +11,7 @@
 
 #include "agent/netpol/traffic.h"
 #include "diag/cmd/policies.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
 #include "diag/os/doctor/pod_network.h"
 #include "os/agent_socket.h"
@@ -29,12 +30,11 @@ enum {
 
 static const char flows_usage[] =
 	"Usage: loden flows [--json]\n"
-	"Who talks to whom on this node, by name, and what NetworkPolicies say about it. It shows\n"
-	"the connections that the kernel knows now, which includes those of the last two minutes,\n"
-	"and those that policies have denied in the last ten. The verdict is that of the policies\n"
-	"and pods as they are now; ENDED connections had passed before. COUNT is 0 if only\n"
-	"packets were seen, and no connection. Probes of loden why do not count.\n"
-	"(N fast) says how many of them take the fast path.\n"
+	"Lists the connections of this node's pods, with their NetworkPolicy verdicts: those in\n"
+	"conntrack, which covers about two minutes, and those denied in the last ten minutes.\n"
+	"Verdicts reflect the current policies and pods; ENDED means allowed earlier, denied now.\n"
+	"COUNT is 0 if packets were seen but no connection. Probes of loden why are not counted.\n"
+	"(N fast) is the number of connections on the fast path.\n"
 	"Exit code: 0, 2 wrong usage, 3 not known.\n";
 
 static const char policy_usage[] =
@@ -188,23 +188,40 @@ static const char *verdict_of(const struct review_row *row, enum netpol_mode mod
 	return mode != NETPOL_ON ? "WOULD-DROP" : row->ended ? "ENDED" : "DENIED";
 }
 
-static void print_table(const struct review_row *rows, size_t n, enum netpol_mode mode)
+void flows_print(const struct flows_line *lines, size_t n)
 {
 	int from = (int)strlen("FROM"), to = (int)strlen("TO");
 
 	for (size_t i = 0; i < n; i++) {
-		from = MAX(from, (int)strlen(rows[i].from));
-		to = MAX(to, (int)strlen(rows[i].to));
+		from = MAX(from, (int)strlen(lines[i].from));
+		to = MAX(to, (int)strlen(lines[i].to));
 	}
-	printf("%-*s  %-*s  %-10s %5s  %-10s  POLICIES\n", from, "FROM", to, "TO", "PORT", "COUNT",
-	       "VERDICT");
-	for (const struct review_row *r = rows; r < rows + n; r++) {
-		printf("%-*s  %-*s  %-10s %5zu  %-10s  %s", from, r->from, to, r->to, r->port, r->n,
-		       verdict_of(r, mode), r->why[0] ? r->why : "-");
+	if (!tags_node())
+		printf("%-*s  %-*s  %-10s %5s  %-10s  POLICIES\n", from, "FROM", to, "TO", "PORT",
+		       "COUNT", "VERDICT");
+	for (const struct flows_line *l = lines; l < lines + n; l++)
+		printf("%s%-*s  %-*s  %-10s %5u  %-10s  %s\n", tags_node() ? "@flow " : "", from,
+		       l->from, to, l->to, l->port, l->count, l->verdict, l->policies);
+}
+
+static void print_table(const struct review_row *rows, size_t n, enum netpol_mode mode)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	struct flows_line *lines = arena_array(&a, struct flows_line, n), *l = lines;
+
+	for (const struct review_row *r = rows; r < rows + n; r++, l++) {
+		*l = (struct flows_line){r->from,
+					 r->to,
+					 r->port,
+					 verdict_of(r, mode),
+					 r->why[0] ? r->why : "-",
+					 (unsigned)r->n};
 		if (r->n_fast)
-			printf(" (%zu fast)", r->n_fast);
-		putchar('\n');
+			l->policies = arena_printf(&a, "%s (%zu fast)", l->policies, r->n_fast);
+		if (tags_node() && strcmp(r->from, "this-node") == 0)
+			l->from = arena_printf(&a, "node/%s", tags_node());
 	}
+	flows_print(lines, n);
 }
 
 /* Row by row: a tree of all would take ten times their memory. */
@@ -235,7 +252,7 @@ static void print_flows(struct run *r, bool json)
 		print_json(rows, n, r);
 	else if (n)
 		print_table(rows, n, r->mode);
-	else
+	else if (!tags_node())
 		puts("No pod of this node has a connection now.");
 	if (!json)
 		print_left_out(&r->traffic);

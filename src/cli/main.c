@@ -31,6 +31,7 @@
 #include "diag/cmd/doctor.h"
 #include "diag/cmd/edit.h"
 #include "diag/cmd/explain.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/why.h"
 #include "os/headroom.h"
 
@@ -223,6 +224,10 @@ int main(int argc, char *argv[])
 		fprintf(stderr, "loden: there is no command \"%s\"\n\n", TEXT_ESCAPED(argv[1]));
 		help(stderr);
 		return 2;
+	}
+	if (argc > 2 && text_begins(argv[argc - 1], "--tagged=")) {
+		setenv(TAGS_VARIABLE, argv[--argc] + strlen("--tagged="), 1);
+		argv[argc] = NULL;
 	}
 	if (!choose_layout(command, &argc, argv)) {
 		fputs("loden: --terminal takes COLUMNS or COLUMNS,color\n", stderr);

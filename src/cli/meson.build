@@ -8,6 +8,7 @@ cli_sources = files(
 	'help.c',
 	'history.c',
 	'manual.c',
+	'merge.c',
 	'nodes.c',
 	'preview.c',
 	'terminal.c',

@@ -262,7 +262,7 @@ static int hold_plugin(void)
 
 	while (at < end && next_line(&at, line)) {
 		if (matches("^[^#]*(kubectl|note .*) " POINTS, line, NULL) &&
-		    !matches("die 'why needs two|awk 'skips", line, NULL))
+		    !matches("die 'why needs two", line, NULL))
 			n += breach("deploy/kubectl-loden", line, SENDS_ON);
 	}
 	free(script);

@@ -50,6 +50,6 @@ want_match 'without the file, doctor has looked' '^Doctor finds no fault on a, b
 echo '--- a dead machine'
 machine_kill b
 why 1 client web:8080 --timeout 5
-want_match 'its short-lived pod is missed' '^The one on b has not started, so its pods stay unseen' "$out"
+want_match 'its short-lived pod is missed' '^The pod on b did not start' "$out"
 why 2 web client:8080 --timeout 5
-want_match 'doctor is tried there, too' "^NOT KNOWN: the node's kubelet has not taken the pod" "$out"
+want_match 'doctor is tried there, too' "^NOT KNOWN: kubelet did not start the pod" "$out"

@@ -3,6 +3,7 @@
 # timeout: 1200
 # `kubectl loden` on two machines with real kubelets: with both families, with a closed firewall,
 # with few rights, and with a dead machine. Its short-lived pods do not stay, however it ends.
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build-released.sh" || exit
 KUBE_FAMILY=46
 . "$(dirname "$0")/kubelet.sh"
 
@@ -20,6 +21,14 @@ printf '#!/bin/sh\nKUBERC=%s exec %s "$@"\n' "$T/kuberc" "$ROOT/deploy/kubectl-l
 chmod +x "$T/asking/kubectl-loden"
 PATH=$T/asking:$PATH
 
+old_plugin() {
+	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$ROOT/build/released/0fb26e20/deploy/kubectl-loden" "$@"
+}
+# on_terminal VARIABLE=VALUE ARGUMENTS: with 60 columns
+on_terminal() {
+	env -u NO_COLOR HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" TERM=xterm SHELL=/bin/sh "$1" \
+		script -qec "stty cols 60; kubectl-loden $2" /dev/null </dev/null
+}
 no_pod_stays() {
 	kubectl get pods,jobs -A -o name >"$T/all" && ! grep /loden- "$T/all"
 }
@@ -126,6 +135,16 @@ on b iptables -A INPUT -p udp --dport 8472 -j DROP
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the rule at the other end' '^BROKEN: .*INPUT.* node b|^BROKEN: .*node b.* INPUT' "$out"
 # The probes need half a minute to notice that, and again to notice its end. Other checks fill the time.
+want_exit 'why, by the plugin of 0.3.0' 1 old_plugin why client/client web/web:8080
+want_match 'watches both ends' 'INPUT.* node b|node b.* INPUT' "$out"
+want_no_match 'and shows no protocol lines' '^(@|story|sent)' "$out"
+want_exit 'its doctor' 4 old_plugin doctor
+want_match 'merges the findings' '^  on      b$' "$out"
+want_match 'and the summaries' '^(a, )?b: [0-9]+ checks' "$out"
+want_exit 'on a terminal' 1 on_terminal A=1 'why client/client web/shop:81'
+want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
+want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
+want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
 want_exit 'history' 0 kubectl loden history --since 1h
 want_eq 'of both' '==== node a ==== node b' "$(echo "$out" | grep ^==== | xargs)"
 want_exit '--fix without a node' 2 kubectl loden doctor --fix --yes
@@ -177,7 +196,7 @@ want_match 'by another one' '^BROKEN: .*other six.* node b|^BROKEN: .*node b.* o
 on b nft 'delete table inet other; table inet other { chain up { type filter hook forward priority 0;
 	ip daddr 192.168.77.254 udp dport 53 drop; }; }'
 want_exit 'the DNS pod does not reach its upstream' 1 kubectl loden why client/client www.far.example:80
-want_match 'so that pod is asked' '^So from pod/web/dns to www.far.example:80:' "$out"
+want_match 'so that pod is asked' '^Next, from pod/web/dns to www.far.example:80:' "$out"
 want_match 'and shows the rule' '^BROKEN: .* 192.168.77.254, .* The way there: rule . in chain inet other up drops' "$out"
 on b nft delete table inet other
 quiet kubectl -n web create service loadbalancer bare --tcp=80
@@ -207,6 +226,7 @@ on_bg b held bash -c "exec sleep 1000 <>/dev/tcp/$web/8080"
 wait_for 10 'a node is named' has_flow 'node/b +web/web +8080/tcp'
 wait_for 10 'a connection between two nodes is seen' has_flow 'client/client +web/web +8080/tcp +[0-9]+ +open '
 want_eq 'once, in one table' '1 1' "$(grep -c '^client/client .* 8080/' "$T/flows") $(grep -c '^FROM ' "$T/flows")"
+want_eq 'also by the plugin of 0.3.0' 1 "$(old_plugin flows | grep -c '^client/client .* 8080/')"
 stop held
 
 echo '--- a policy'
@@ -247,7 +267,7 @@ want_exit 'in a large cluster' 1 env HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf
 want_match 'it is known by that' '^CUT OFF +b +.OLD: reported' "$out"
 sed 's/^NODES_MAX=[0-9]*/NODES_MAX=1/' "$ROOT/deploy/kubectl-loden" >"$T/large"
 want_exit 'doctor, with more nodes than it visits' 4 env HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" sh "$T/large" doctor
-want_match 'says so' '^This visits 1 of 2 nodes, the worst first' "$out"
+want_match 'says so' '^Checking 1 of 2 nodes, worst first' "$out"
 want_eq 'and takes the worst' b "$(echo "$out" | sed -n 's/^  on  *//p; s/^\([ab]\): [0-9]* checks.*/\1/p' | sort -u)"
 
 echo '--- a dead machine'

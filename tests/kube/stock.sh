@@ -101,6 +101,15 @@ start a3
 all_ping 'old and new pods' a1 a3
 wait_for 10 'also through the Service' asks a3 $SERVICE_A '.* a1'
 
+echo '--- the current plugin prints its text unparsed'
+want_match 'doctor' '^==== node a$' "$(kubectl loden doctor | tee "$T/doctor")"
+want_match 'with its summary' '^[0-9]+ checks found nothing wrong' "$(cat "$T/doctor")"
+want_exit 'flows' 0 kubectl loden flows
+want_match 'with its table' '^default/a3 +default/a1 ' "$out"
+want_exit 'why' 1 kubectl loden why a3 svc/a1:81
+want_match 'with its verdict' '^BROKEN: the Service has no port 81' "$out"
+want_no_match 'and no protocol lines' '^(@|story|sent)|tagged' "$out"
+
 echo '--- upgraded, and rebooted'
 roll_out "$T/manifests/kubeadm-upgrade.yml"
 machine_kill a

@@ -6,9 +6,11 @@
 #include <stdlib.h>
 
 #include "agent/options/opts.h"
+#include "base/hash.h"
 #include "diag/cmd/fix.h"
 #include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
 #include "diag/core/doctor/doctor.h"
 #include "diag/core/doctor/report.h"
@@ -36,18 +38,44 @@ static void print_json(const struct findings *f)
 /* The pod of the agent has few rights and few files of the node (docs/design/kubernetes.md). */
 static void print_more(const char *arguments)
 {
-	if (collect_sees_node())
+	if (collect_sees_node() || tags_node())
 		return;
 	puts("This pod sees only a part of the node. To check all, run where kubectl works:");
 	target_print_debug(arguments);
+}
+
+/* Prints a cause with its consequences. The key leaves out the evidence, which differs by node. */
+static void print_item(struct finding *v, size_t n, struct text t)
+{
+	static const enum tags_rank ranks[SEVERITY__COUNT] = {TAGS_RISK, TAGS_FAULT, TAGS_BROKEN};
+
+	uint64_t key = hash_text(hash_text(HASH_SEED + v->severity, v->effect), v->remedy);
+	bool fixable = false;
+
+	for (size_t i = 0; i < n; i++) {
+		key = hash_text(key, v[i].cause);
+		fixable |= fix_is_possible(&v[i]) && collect_sees_node();
+	}
+	if (tags_node())
+		printf("@item %u key %llx%s%s\n", v->hint ? TAGS_HINT : ranks[v->severity],
+		       (unsigned long long)key, v->remedy[0] ? " commands" : "",
+		       fixable ? " fixable" : "");
+	report(&(struct findings){v, n}, &t);
+	fputs(t.buf, stdout);
 }
 
 static void print_report(const struct findings *f, bool all, struct arena *a)
 {
 	struct text t = {.buf = arena_array(a, char, REPORT_SIZE), .size_bytes = REPORT_SIZE};
 
-	report(f, &t);
-	fputs(t.buf, stdout);
+	for (size_t first = 0, i = 1; i <= f->n; i++) {
+		if (i < f->n && f->v[i].after)
+			continue;
+		print_item(&f->v[first], i - first, t);
+		first = i;
+	}
+	if (tags_node())
+		printf("@item %d\n", TAGS_SUMMARY);
 	if (f->n_left_out)
 		printf("HINT: %zu more findings about NetworkPolicies are not shown\n",
 		       f->n_left_out);
@@ -93,11 +121,13 @@ void doctor_bundle(void)
 /* A hint must reach the same agent, and work where `loden` is not in the PATH. */
 static void print_hint(const char *lead, const char *same_flags, const char *flags)
 {
-	printf("%s: %s doctor%s %s\n", lead, TEXT_SHELL(program_invocation_name), same_flags,
-	       flags);
+	if (tags_node())
+		printf("%s: kubectl loden doctor %s%s %s\n", lead, tags_node(), same_flags, flags);
+	else
+		printf("%s: %s doctor%s %s\n", lead, TEXT_SHELL(program_invocation_name),
+		       same_flags, flags);
 }
 
-/* `kubectl loden doctor` chooses the node for its own hint by the tag and the severity. */
 static void offer_fix(const struct findings *found, const char *same_flags)
 {
 	const struct finding *worst = NULL;
@@ -109,7 +139,7 @@ static void offer_fix(const struct findings *found, const char *same_flags)
 		if (fix_is_possible(f) && (!worst || f->severity > worst->severity))
 			worst = f;
 	}
-	if (!worst || !collect_sees_node())
+	if (!worst || !collect_sees_node() || tags_node())
 		return;
 	text_add(&TEXT(lead), "FIXABLE (%s): to preview the automatic fix",
 		 finding_severity_names[worst->severity]);

@@ -74,6 +74,7 @@ static void ask_all(struct names *n, struct names_end *e)
 		else if (r < 0)
 			facts_unknown(&facts, kube_ref_format(t, name), err.text);
 	}
+	e->timed_out = r == -ETIMEDOUT;
 	parse(n, e);
 }
 

@@ -14,6 +14,7 @@ struct names_end {
 	struct ip ip[IPV__COUNT]; /* unset = it has none of this family; a Service has none */
 	struct ip address;	  /* by which a Service was given; else unset */
 	bool no_service;	  /* has this address: then its fact is "none" */
+	bool timed_out;		  /* the API server did not answer */
 	bool for_pings; /* a load balancer was given without a port, and has got its first */
 	bool outside;	/* nothing in the cluster has this name, so DNS must find it */
 	/* Then: the externalName of the Service that was named, with a last dot; "" = none was. */

@@ -152,6 +152,15 @@ static int find_end(struct names *names, const char *space, const char *word, bo
 	}
 	r = names_find(names, ret, sends, &TEXT(complaint));
 	fputs(r ? complaint : "", stderr);
+	if (r && ret->timed_out) {
+		fputs("kubectl reaches the API server, but the agents do not. If nodes cannot "
+		      "reach its advertised address, correct its --advertise-address.\n",
+		      stderr);
+		puts("@command kubectl -n default get endpointslices kubernetes");
+	} else if (r && ret->object.exists && ret->kube_ref.kind == KUBE_REF_POD) {
+		printf("@command kubectl -n %s describe pod %s\n", ret->kube_ref.space,
+		       ret->kube_ref.name);
+	}
 	return r == 0 ? 0 : r == -EINVAL ? EXIT_USAGE : EXIT_UNKNOWN;
 }
 

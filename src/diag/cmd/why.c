@@ -8,6 +8,7 @@
 
 #include "diag/cmd/follow.h"
 #include "diag/cmd/policies.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
 #include "diag/cmd/where.h"
 #include "diag/core/doctor/doctor.h"
@@ -20,6 +21,18 @@
 
 #define REPORT_SIZE (16u << 10)
 #define DOCTOR_MS   1600
+
+/* The plugin decides which of them are safe to run. */
+static void tag_commands(const struct why *w, struct arena *a)
+{
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		for (char *rest = arena_strdup(a, h->remedy), *line;
+		     (line = strsep(&rest, "\n"));) {
+			if (*line && *line != '#')
+				printf("@command %s\n", line);
+		}
+	}
+}
 
 static void tell(struct why *w, struct follow *r)
 {
@@ -40,8 +53,10 @@ static void tell(struct why *w, struct follow *r)
 	if (!r->next && why_verdict(w)->open)
 		r->next = why_verdict(w)->next;
 	printf("%s%s", t.buf, policies);
+	if (tags_node())
+		tag_commands(w, &r->arena);
 	if (r->far)
-		printf("story%s%s%s%s%s%s\n",
+		printf("story%s%s%s%s%s%s%s\n", tags_node() ? " tagged" : "",
 		       w->result == HOP_UNKNOWN || why_verdict(w)->open ? " open" : "",
 		       w->blind ? " blind" : "", why_verdict(w)->judged ? " judged" : "",
 		       why_is_unexplained(w) ? " unexplained" : "", r->next ? " next " : "",
