@@ -87,7 +87,7 @@ static void check_shape(struct check *c)
 		 ": flags that the entry point of its image adds are not seen, and would be lost"},
 		{"other-os", "", DIFFERS, "nodes without Linux, such as ", ", keep their flannel"},
 		{"manager", "", DIFFERS, "",
-		 " manages the DaemonSet, and would put flannel back: make the switch there"},
+		 " manages the DaemonSet, and would put flannel back: migrate there"},
 	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
@@ -132,7 +132,7 @@ static bool check_flags(struct check *c, int argc, char *argv[])
 		if (c->opts.given & 1ull << i && opts_table[i].effect == OPTS_NO_EFFECT)
 			say(c, DIFFERS, "--%s has no effect", opts_table[i].name);
 	}
-	say(c, FITS, "Loden takes flannel's flags and variables");
+	say(c, FITS, "Loden accepts flannel's flags and variables");
 	if (!c->opts.kube_subnet_mgr && minor && text_number(minor + strlen(":v0.")) < 18)
 		say(c, STOPS, "flannel before 0.18 uses etcd's API v2, and Loden has only v3");
 	else if (!c->opts.kube_subnet_mgr)
@@ -152,8 +152,8 @@ static void say_backend(struct check *c)
 		    "make-patch.sh --allow-extension");
 	if (t.encrypted)
 		say(c, DIFFERS,
-		    "the switch of a node has a pause, because flanneld deletes its link. "
-		    "Afterwards pods' packets never leave in clear");
+		    "migrating a node pauses traffic, because flanneld deletes its interface. "
+		    "Afterwards pod traffic never leaves unencrypted");
 	else if (t.protocol && t.kind != LINK_VXLAN && t.port[IPV4])
 		say(c, DIFFERS, "each node is cut off from the end of flanneld until Loden runs");
 	if (t.guarded && c->opts.vxlan_guard)
@@ -189,7 +189,7 @@ static bool check_network(struct check *c)
 		say(c, STOPS, "%s: %s", TEXT_VALUE(path), complaints);
 		return false;
 	}
-	say(c, FITS, "Loden takes %s, with the backend %s", TEXT_VALUE(path),
+	say(c, FITS, "Loden accepts %s, with the backend %s", TEXT_VALUE(path),
 	    backend_name(c->net.backend));
 	say_backend(c);
 	return true;
@@ -211,8 +211,7 @@ static void on_node(void *arg, const struct kube_node *n)
 		r = backend_is_alike(l.backend, c->net.backend) ? lease_check(&l, v6, &c->net, &err)
 								: -1;
 	if (r != 0 && c->n_bad++ < NODES_NAMED)
-		say(c, STOPS, "Loden would leave out the node %s: %s", TEXT_VALUE(n->name),
-		    err.text);
+		say(c, STOPS, "Loden would ignore node %s: %s", TEXT_VALUE(n->name), err.text);
 	if (node && strcmp(node, n->name) == 0)
 		c->own = *n;
 }
@@ -227,13 +226,14 @@ static void check_nodes(struct check *c)
 		r = kube_ask_nodes(ask, on_node, c, &err);
 	kube_ask_free(ask);
 	if (r < 0)
-		say(c, UNKNOWN, "with flannel's account, Loden cannot list the Nodes: %s",
+		say(c, UNKNOWN, "with flannel's ServiceAccount, Loden cannot list the Nodes: %s",
 		    err.text);
 	else if (c->n_bad > NODES_NAMED)
 		say(c, STOPS, "and %zu more nodes", c->n_bad - NODES_NAMED);
 	else if (!c->n_bad)
 		say(c, FITS,
-		    "Loden reads the Nodes with flannel's account, and takes all %zu leases",
+		    "Loden reads the Nodes with flannel's ServiceAccount, and accepts all %zu "
+		    "leases",
 		    c->n_nodes);
 }
 

@@ -36,6 +36,7 @@
 #include "golden.h"
 #include "honest.h"
 #include "law.h"
+#include "outcomes.h"
 
 #define FACTS_SIZE (256 << 10)
 
@@ -116,7 +117,8 @@ static void change(struct text *facts, const char *line)
 	snprintf(f.name, sizeof(f.name), "%.*s", (int)strcspn(line, " "), line);
 	take_away(facts, f.name, true);
 	add_as_today(facts, line);
-	if (strcmp(f.name, "word") != 0 && strcmp(f.name, "sender") != 0)
+	if (strcmp(f.name, "word") != 0 && strcmp(f.name, "sender") != 0 &&
+	    !text_begins(f.name, "given/"))
 		declared_hold_facts(line);
 }
 
@@ -296,6 +298,17 @@ static void look_up(const char *facts, FILE *out)
 	indent(said, out);
 }
 
+static void combine(const char *facts, FILE *out)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	char said[FACTS_SIZE] = "";
+	struct why found;
+
+	outcomes_run(facts, &a, &found);
+	why_report(&found, &TEXT(said));
+	indent(said, out);
+}
+
 static const struct book {
 	const char *file;
 	const char *healthy;
@@ -303,6 +316,7 @@ static const struct book {
 } books[] = {{"why.txt", healthy_path, follow},
 	     {"/names.txt", "", name},
 	     {"/lookup.txt", "", look_up},
+	     {"/outcomes.txt", "", combine},
 	     {"", healthy, judge}};
 
 static char *tell(const char *path, const char *text)

@@ -82,6 +82,8 @@ static const struct proof {
 
 /* Where an answer may name such a command. */
 static const struct proof pointers[] = {
+	{"cli/merge.c", "kubectl loden doctor %s --fix", "it applies the fix that was printed"},
+	{"cmd/follow.c", "kubectl loden why %s %s", "only the plugin reaches the client's node"},
 	{"why/remedies.h", "kubectl loden why %s %s", "only the plugin reaches the other end"},
 	{"why/why.c", "kubectl loden why ", "the same; the plugin goes there by itself"},
 	{"why/phrase.c", "# or on node %s: loden why", "the same, without Kubernetes"},
@@ -252,7 +254,7 @@ static int on_file(const char *path, const struct stat *st _unused_, int type _u
 	return 0;
 }
 
-/* Its part for why. It takes these lines out of the answers of `loden why`. */
+/* Its part for why. */
 static int hold_plugin(void)
 {
 	static char line[TEXT_SIZE];

@@ -12,6 +12,7 @@ doctor = executable(
 	'doctor.c',
 	'honest.c',
 	'law.c',
+	'outcomes.c',
 	golden_sources,
 	include_directories: sim_include,
 	dependencies: lib['diag/core'],
@@ -20,7 +21,7 @@ doctor = executable(
 
 doctor_stories = []
 foreach group : ['kernel', 'links', 'firewall', 'cni', 'cluster', 'agent', 'why', 'policy-why', 'names',
-		'lookup']
+		'lookup', 'outcomes']
 	doctor_stories += files(group + '.txt')
 	test(
 		'doctor' / group, doctor,

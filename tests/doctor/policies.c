@@ -164,10 +164,12 @@ static bool why(char **w, FILE *out)
 		{node_ip(w[1]), node_ip(w[2]), port ? IPPROTO_TCP : IPPROTO_ICMP, port},
 		.from_node = strcmp(w[1], "10.0.1.1") == 0};
 	struct review review = review_begin(&story.store, &story.arena);
-	char said[8000] = "";
+	char said[8000] = "", headline[400] = "";
 	const char *advice;
 
 	review_explain(&review, &f, &(struct cidr){node_ip("10.0.0.0"), 16}, &TEXT(said));
+	review_summarize(&review, &f, &TEXT(headline), &TEXT((char[400]){""}));
+	indent(headline, out);
 	indent(said[0] ? said : "nothing", out);
 	advice = strstr(said, "\n---");
 	return f.from_node ||

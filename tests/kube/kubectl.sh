@@ -189,7 +189,7 @@ on b nft 'table inet other { chain dns { type filter hook forward priority 0; ud
 want_exit 'its queries are dropped' 1 kubectl loden why client/client svc/web/dns:53/udp
 want_match 'by a rule at the other end' '^BROKEN: .*other dns.* node b|^BROKEN: .*node b.* other dns' "$out"
 want_exit 'so the name of a Service does not resolve' 1 kubectl loden why client/client shop.web:80
-want_match 'it says so' '^BROKEN: the name shop.web does not resolve: 10.96.0.53' "$out"
+want_match 'it says so' '^BROKEN: shop.web does not resolve' "$out"
 want_match 'and follows the queries' '^BROKEN: .*other dns.* node b|^BROKEN: .*node b.* other dns' "$out"
 want_exit 'IPv6 is dropped' 1 kubectl loden why "$(address6 client client)" "[$(address6 web web)]:8080"
 want_match 'by another one' '^BROKEN: .*other six.* node b|^BROKEN: .*node b.* other six' "$out"
@@ -197,14 +197,15 @@ on b nft 'delete table inet other; table inet other { chain up { type filter hoo
 	ip daddr 192.168.77.254 udp dport 53 drop; }; }'
 want_exit 'the DNS pod does not reach its upstream' 1 kubectl loden why client/client www.far.example:80
 want_match 'so that pod is asked' '^Next, from pod/web/dns to www.far.example:80:' "$out"
-want_match 'and shows the rule' '^BROKEN: .* 192.168.77.254, .* The way there: rule . in chain inet other up drops' "$out"
+want_match 'and shows the rule' '^BROKEN: www.far.example .* inet other up' "$out"
 on b nft delete table inet other
 quiet kubectl -n web create service loadbalancer bare --tcp=80
 want_exit 'a load balancer without an address' 1 kubectl loden why 192.168.77.254 web/bare:80
-want_match 'is named, with its Events' '^BROKEN: the load balancer is pending' "$out"
+want_match 'is named, with its Events' '^BROKEN: .*service-balancer-pending' "$out"
 want_match 'which the plugin reads' '^  Events: ' "$out"
 want_exit 'a Service without pods' 1 kubectl loden why client/client web/bare:80
 want_match 'the labels are shown' '^  web .* run=web$' "$out"
+want_eq 'as JSON' 'broken service-selector-unmatched' "$(kubectl loden why client/client web/bare:80 --json | jq -r .result,.cause | xargs)"
 quiet kubectl -n web delete service bare
 want_exit 'a closed port' 1 kubectl loden why client/client web/web:8081
 want_match 'short-lived pods look into the pod' '^BROKEN: .* no program listens .* Its open TCP ports: 8080' "$out"
@@ -214,8 +215,8 @@ want_match 'its packets come in on that node' '^BROKEN: .* no rule of a hostPort
 want_exit 'no such pod' 2 kubectl loden why client/clent b
 want_match 'but a similar one' 'pod/client/client' "$out"
 want_exit 'plain why, on the wrong node' 3 on b loden why client/client svc/web/shop
-want_match 'names the right one' ' is on node a\. ' "$out"
-echo "$out" | grep '^  kubectl' >"$T/commands"
+want_match 'names the right one' ' is on node a .client-elsewhere' "$out"
+echo "$out" | grep -o 'kubectl .*' >"$T/commands"
 want_eq 'and two commands' 2 "$(wc -l <"$T/commands")"
 while read -r command; do want_exit "$command" 0 eval "$command" </dev/null; done <"$T/commands"
 
@@ -237,7 +238,8 @@ kubectl -n web create -f - >/dev/null <<-'END'
 END
 wait_for 10 'it ends the connection' has_flow 'client/client +web/web +8080/tcp +[0-9]+ +ENDED +ingress: front'
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
-want_match 'sees the drop at the other end' '^BROKEN: NetworkPolicies drop .* on node b' "$out"
+want_match 'names the policy first' '^BROKEN: NetworkPolicy web/front .*policy-denied' "$out"
+want_match 'sees the drop at the other end' 'but not this port; .* on node b' "$out"
 want_match 'names the nearest rule' 'isolated by front: ingress rule 1 of web/front allows this source, but not' "$out"
 echo "$out" | sed -n '/^---/,$p' | quiet kubectl apply -f -
 wait_for 10 'its YAML allows the connection' kubectl loden why client/client web/web:8080

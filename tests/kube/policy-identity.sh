@@ -69,4 +69,4 @@ for i in ip ip6; do cp "$T/a1.$i" "$T/b5.$i"; done
 pod_status b5
 both='the Pods shop/a1 and ops/b5 both name the address'
 wait_for 5 'flows warns if no Node says which Pod has an address' says "^Warning: $both" a flows
-want_exit 'and why gives no verdict' 0 says "is not known: $both" b why ops/b3 shop/a1:80
+want_exit 'and why gives no verdict' 0 says "Cannot evaluate NetworkPolicies: $both" b why ops/b3 shop/a1:80

@@ -171,7 +171,7 @@ want_match 'and stands in the history' 'repaired: .* changed by nft' "$(on a lod
 KUBECONFIG_FLAG=--kubeconfig-file=$KUBE_CONF/admin.conf
 want_exit 'why sees the drop' 1 on a loden why ops/a3 shop/a1:81 "$KUBECONFIG_FLAG"
 want_match 'it names the policy' 'to +shop/a1, isolated by db: no policy of the pod has an ingress rule' "$out"
-want_match 'the packet ends there' '^ENDS +policy +NetworkPolicies drop .* on this node, as ingress' "$out"
+want_match 'the packet ends there' '^BROKEN: NetworkPolicy shop/db denies ingress .*policy-denied' "$out"
 echo "$out" | sed -n '/^---/,$p' >"$T/allow.yml"
 want_exit 'its YAML would allow what is denied' 0 on a loden policy try "$T/allow.yml"
 want_match 'says try' '^ops/a3 +shop/[ab]1 +81/tcp .* allowed +ingress: allow-ingress-' "$out"
@@ -184,7 +184,7 @@ want_eq 'with YAML for each end' 2 "$(echo "$out" | grep -c '^kind: NetworkPolic
 pod_object ops a9 ''
 pod_patch a9/status '{"status":{"phase":"Running","podIP":"10.244.1.99"}}'
 want_exit 'why names a family that a pod lacks' 1 on a loden why ops/a9 "[$(cat "$T/b2.ip6")]:80" "$KUBECONFIG_FLAG"
-want_match 'as the cause' '^BROKEN: the pod a9 has only an IPv4 address' "$out"
+want_match 'as the cause' '^BROKEN: ops/a9 .*no-common-family' "$out"
 
 on_bg a held ip netns exec a3 "$TALK" hold "$(cat "$T/b2.ip")" 80
 wait_for 5 'a connection is open' goes_on held

@@ -103,18 +103,18 @@ make /api/v1/namespaces '{"metadata":{"name":"shop"}}'
 make /api/v1/namespaces/shop/serviceaccounts '{"metadata":{"name":"default"}}'
 make $PODS "$(pod_object web-7d9f web "$(cat "$T/a1.ip")")"
 says 0 '^ok +arrives .*192.168.77.2 answers' shop/web-7d9f b
-says 3 'Service shop/cart cannot be looked up: the agent.s account may not read services' shop/web-7d9f shop/cart
+says 3 'Service shop/cart cannot be looked up: the agent.s ServiceAccount may not read services' shop/web-7d9f shop/cart
 
 # The rights in our manifest are enough. flannel's account never gets the one for Events.
 kube -type application/merge-patch+json request PATCH /apis/rbac.authorization.k8s.io/v1/clusterroles/flannel \
 	"$(yaml "$(dirname "$0")/../../deploy/kube-loden.yml" | jq -c 'select(.kind == "ClusterRole") | {rules: [.rules[] | select(.resources != ["events"])]}')" >/dev/null 2>&1
 says 2 '^  pod/shop/web-7d9f$' web-7d9f b
 make /api/v1/namespaces/shop/services '{"metadata":{"name":"cart"},"spec":{"selector":{"app":"cart"},"ports":[{"port":80,"targetPort":8080}]}}'
-says 1 'no pod in the namespace shop has the labels app=cart' shop/web-7d9f shop/cart
+says 1 'service-selector-unmatched' shop/web-7d9f shop/cart
 make $PODS "$(pod_object cart-1 cart)"
 says 1 'finds 1 pod, but none is ready. cart-1 is Pending' shop/web-7d9f cart.shop.svc.cluster.local:80
 make $PODS "$(pod_object cart-2 cart "$(cat "$T/b1.ip")")"
-says 1 'why kube-controller-manager does not write them' shop/web-7d9f svc/shop/cart
+says 1 'service-slices-stale' shop/web-7d9f svc/shop/cart
 make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip "$(cat "$T/b1.ip")" '
 	{metadata: {name: "cart-x", labels: {"kubernetes.io/service-name": "cart"}}, addressType: "IPv4", ports: [{port: 8080}],
 	endpoints: [{addresses: [$ip], conditions: {ready: true}, targetRef: {kind: "Pod", name: "cart-2"}}]}')"

@@ -43,68 +43,68 @@ wait_for 10 'a2 listens' in_pod a2 sh -c 'ss -Hltn | grep -q :53 && ss -Hltn | g
 want_exit 'a Service' 0 why a1 web:81
 want_match 'its name is looked up' '^ok +DNS +web resolves to 10.96.0.50$' "$out"
 says 0 "^www.example.org resolves to $B\. " why a1 www.example.org:81
-says 1 'the name no.example.org does not resolve' why a1 no.example.org:81
+finds 1 dns-no-record no.example.org why a1 no.example.org:81
 echo '10.96.0.7 old web' >"$T/hosts"
-says 1 "web resolves to 10.96.0.7 by the sender's /etc/hosts, .* The way to the address that is found: " why a1 web:81
+finds 1 dns-wrong-address '10.96.0.7 .*/etc/hosts' why a1 web:81
 echo "$B web" >"$T/hosts"
-says 3 "web resolves to $B by the sender's /etc/hosts" why a1 web:81
+finds 3 dns-wrong-address "$B .*/etc/hosts" why a1 web:81
 : >"$T/hosts"
 in_pod a2 nft 'table ip x { chain c { type filter hook input priority 0; udp dport 53 drop; }; }'
-says 1 "the name web.default.svc does not resolve: $B, .* The way there: rule . in chain ip x c" why a1 svc/web:81
+finds 1 '[a-z-]+' "web.default.svc .* ip x c" why a1 svc/web:81
 in_pod a2 nft 'delete table ip x; table ip x { chain c { type filter hook input priority 0; tcp dport 53 drop; }; }'
-says 1 'big.example.org over TCP, .* The way there: rule . in chain ip x c' why a1 big.example.org:81
+finds 1 '[a-z-]+' 'big.example.org over TCP.* ip x c' why a1 big.example.org:81
 in_pod a2 nft delete table ip x
 want_match 'a large answer' 'big.example.org rcode 0 address' "$(why a1 big.example.org:81 --facts)"
 conf "$B" lan
-says 1 'search domain lan, which has an answer for www.example.org.lan, 192.168.77.99' why a1 www.example.org:81
+finds 1 dns-search-wildcard 'www.example.org.lan .*192.168.77.99' why a1 www.example.org:81
 kubectl create service clusterip other --clusterip=10.96.0.51 --tcp=81 >/dev/null
 conf 10.96.0.51
-says 1 'That is the address of the Service default/other, which has no port for DNS' why a1 www.example.org:81
+finds 1 dns-wrong-server default/other why a1 www.example.org:81
 on a ip route replace default via 192.168.77.254
 ip route add blackhole 10.96.0.10
 conf 10.96.0.10
-says 1 "kubelet gives pods that address as the cluster's DNS. But no Service has it" why a1 www.example.org:81
+finds 1 dns-wrong-server 10.96.0.10 why a1 www.example.org:81
 kubectl run dns --image=i --overrides='{"spec":{"nodeName":"a","dnsPolicy":"Default"}}' >/dev/null
 kubectl patch pod dns --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
 printf 'nameserver %s\n' "$B" 10.96.0.10 >"$T/conf"
-says 3 'But 10.96.0.10, a further server in the sender.s resolv.conf, gives no answer' why dns www.example.org:81
+finds 3 dns-secondary-silent 10.96.0.10 why dns www.example.org:81
 kubectl delete pod dns --force 2>/dev/null >&2
 conf 169.254.20.10
-says 1 'no DNS cache has the link-local address 169.254.20.10 on this node' why a1 web:81
+finds 1 '[a-z-]+' 'DNS cache .*169.254.20.10' why a1 web:81
 printf 'search default.cluster.local\nnameserver %s\n' "$B" >"$T/conf"
-says 1 'lacks the search domains .* Its resolv.conf has default.cluster.local$' why a1 web:81
+finds 1 dns-no-search-domains ' default.cluster.local$' why a1 web:81
 conf 127.0.0.53
-says 1 '127.0.0.53, .* That address is the sender itself' why a1 www.example.org:81
+finds 1 dns-server-loopback 127.0.0.53 why a1 www.example.org:81
 conf "$B"
 
 echo "--- a pod's name under a Service"
 kubectl create service clusterip db --clusterip=None --tcp=81 >/dev/null
 says 2 'there is no Service default/a2' why a1 a2.default.svc:81
-want_match 'but a pod' '^a2 is a pod, and DNS knows no pod by its name alone' "$out"
-says 1 'a2.db does not resolve: the pod a2 has no subdomain' why a1 a2.db:81
+want_match 'but a pod' '^a2 is a pod, and pod names alone do not resolve' "$out"
+finds 1 dns-pod-subdomain 'pod a2' why a1 a2.db:81
 kubectl run db-0 --image=i --overrides='{"spec":{"nodeName":"a","hostname":"db-0","subdomain":"db"}}' >/dev/null
 kubectl patch pod db-0 --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$B\"}}" >/dev/null
-says 1 'the pod db-0 lacks the labels app=db' why a1 db-0.db.default:81
+finds 1 dns-pod-unselected app=db why a1 db-0.db.default:81
 kubectl label pod db-0 app=db >/dev/null
-says 1 'has no address for db-0.db' why a1 db-0.db:81
+finds 1 dns-no-record db-0.db why a1 db-0.db:81
 api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata":{"name":"db",
 	"labels":{"kubernetes.io/service-name":"db"}},"addressType":"IPv4","endpoints":[{"addresses":["'"$B"'"],
 	"hostname":"db-0","conditions":{"ready":false},"targetRef":{"kind":"Pod","name":"db-0"}}]}' >/dev/null
-says 1 'db-0 is not Ready, and the Service db lacks publishNotReadyAddresses' why a1 db-0.db.default.svc.cluster.local:81
+finds 1 dns-pod-not-ready publishNotReadyAddresses why a1 db-0.db.default.svc.cluster.local:81
 
 echo '--- an ExternalName'
 kubectl create service externalname far --external-name=www.example.org >/dev/null
 kubectl create service externalname short --external-name=web.default >/dev/null
-says 0 '^The Service default/far is an ExternalName for www.example.org. ' why a1 far:81
+says 0 '^Service default/far is an ExternalName for www.example.org. ' why a1 far:81
 want_match 'its address is asked' "^ok +arrives +$B accepts" "$out"
-says 1 '^BROKEN: the name web.default. does not resolve' why a1 svc/short:81
+finds 1 dns-no-record 'web.default. ' why a1 svc/short:81
 kubectl create service externalname unknown --external-name=www.example.org >/dev/null
-says 3 '^NOT SURE: .* the name unknown.default.svc does not resolve' why a1 unknown:81
+finds 3 dns-no-record unknown.default.svc why a1 unknown:81
 
 echo '--- a load balancer without an address'
 kubectl patch service web -p '{"spec":{"type":"LoadBalancer"}}' >/dev/null
-says 1 '^BROKEN: the load balancer is pending' why 192.168.77.254 svc/web:81
-says 0 '^For clients outside, the load balancer is pending' why a1 web:81
+finds 1 service-balancer-pending default/web why 192.168.77.254 svc/web:81
+says 0 '^For external clients, the load balancer .* is pending' why a1 web:81
 kubectl patch service web --subresource=status -p '{"status":{"loadBalancer":{"ingress":[{"hostname":"lb.example.org"}]}}}' >/dev/null
 says 0 '^Service default/web' why a1 web:81
 
@@ -112,11 +112,11 @@ echo "--- the node's own files"
 on a sh -ec "echo '192.168.77.98 a' >$T/node-hosts; mount --bind $T/node-hosts /etc/hosts"
 on_bg a own "$BUILD/tests/netns/tcp_probe" serve 82
 wait_for 10 'the node listens' on a "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 82
-says 1 "a resolves to 192.168.77.98 by the sender's /etc/hosts, and not to 192.168.77.1" why a:82
+finds 1 dns-wrong-address '192.168.77.98 .*/etc/hosts.* 192.168.77.1' why a:82
 
 on_bg a plain "$BUILD/tests/netns/tcp_probe" serve 10250
 wait_for 10 'the node listens' on a sh -c 'ss -Hltn | grep -q :10250'
-says 3 'the name a does not resolve' why a1 a:10250
+says 3 'a does not resolve.*dns-no-record' why a1 a:10250
 want_match 'beside a doubt about the program' '^[?] +program ' "$out"
 
 echo "--- a pod in the node's network has a resolv.conf of its own"
@@ -130,7 +130,15 @@ on a sh -ec "echo 'nameserver $B' >$T/node-conf; mount --bind $T/node-conf /etc/
 kubectl run h2 --image=i --overrides='{"spec":{"nodeName":"a","hostNetwork":true}}' >/dev/null
 kubectl patch pod h2 --subresource=status -p '{"status":{"phase":"Running","podIP":"192.168.77.1"}}' >/dev/null
 on a nft "add chain ip proxy o { type nat hook output priority -100; }; add rule ip proxy o ip daddr 10.96.0.50 dnat to $B"
-says 1 'the name web does not resolve: .* as it has hostNetwork and the dnsPolicy ClusterFirst$' why h2 web:81
+finds 1 dns-pod-policy hostNetwork why h2 web:81
+
+echo '--- names that are keywords of the facts'
+kubectl run dns --image=i --overrides='{"spec":{"nodeName":"a","hostname":"dns","subdomain":"host"}}' >/dev/null
+kubectl patch pod dns --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
+conf "$B" cluster.local
+want_exit 'change nothing' 0 why dns svc/web:81 --json
+want_eq 'and the name is looked up' 'ok null DNS' "$(printf '%s\n' "$out" | jq -r '.result, .cause, .hops[-1].stage' | xargs)"
+finds 0 null '' why dns "$B:53/udp"
 
 echo '--- a proxy in the spec'
 kubectl run a3 --image=i --overrides='{"spec":{"nodeName":"a"}}' --env=HTTPS_PROXY=http://ann:secret@proxy --env=NO_PROXY=.svc >/dev/null
@@ -163,4 +171,4 @@ in_pod a1 ip route replace 10.244.1.0/24 dev eth0
 
 echo '--- two Nodes have one address'
 kubectl patch node b --subresource=status -p '{"status":{"addresses":[{"type":"InternalIP","address":"192.168.77.1"}]}}' >/dev/null
-says 1 'two nodes have the address 192.168.77.1: the Node b, and this node' why a1 node/b:81
+finds 1 node-address-shared 'node b' why a1 node/b:81

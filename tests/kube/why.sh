@@ -62,11 +62,11 @@ echo '--- a NodePort is its Service'
 # shellcheck disable=SC2046 # a list of names
 kubectl delete service --wait=false $(seq -f heavy%g 0 39) >/dev/null
 kubectl create service nodeport door --tcp=80 --node-port=30080 >/dev/null
-want_match 'it has no endpoint' '^BROKEN: no endpoint: no pod .* has the labels app=door' "$(why node/a:30080)"
+want_match 'it has no endpoint' '^service-selector-unmatched .*app=door' "$(why node/a:30080 --json | jq -r '.cause + " " + .evidence')"
 want_match 'its own port is not on nodes' 'default/door has that port, but on nodes only as the NodePort 30080' "$(why node/a:80)"
 
 kubectl patch service door -p '{"spec":{"externalIPs":["192.168.77.171"]}}' >/dev/null
-want_match 'its external IP takes no pings' '^That is an address of the Service default/door' "$(why 192.168.77.171)"
+want_match 'its external IP takes no pings' '^Service default/door has this address' "$(why 192.168.77.171)"
 
 echo '--- clients of a node use its InternalIP'
 kubectl patch node a --subresource=status --type=merge \

@@ -91,7 +91,7 @@ says 3 'GET / gets the status 502' why "$A" "$B:8080"
 
 echo '--- pings are not enough'
 rule a forward 'meta l4proto tcp drop'
-says 3 'pings get answers. But TCP .*: rule . in chain inet x c drops the packets to TCP port 9' why "$A" "$B"
+says 3 'ping works, but TCP .*: rule . in chain inet x c drops the packets to TCP port 9' why "$A" "$B"
 rule a forward 'tcp dport 80 tcp sport & 31 == 3 drop'
 says 1 '^BROKEN: 1 of [0-9]+ packets get no answer: rule . in chain inet x c' why "$A" "$B:80"
 rule

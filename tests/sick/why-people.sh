@@ -24,11 +24,10 @@ first "^BROKEN: rule 2 in chain inet x f drops the answers of $B"
 remedy
 on a nft flush chain inet x f
 on a nft "add rule inet x f ct state established accept; add rule inet x f ip saddr $B drop"
-arrives 'answers pass' "$B" "$A"
+want_exit 'answers pass' 3 why "$B" "$A"
 want_match 'the rules explain the other direction' "^ONE WAY: .*chain inet x f drops new connections from $B" "$out"
 remedy
-arrives 'past the rule' "$B" "$A"
-want_no_match 'in both directions' '^ONE WAY' "$out"
+finds 3 client-elsewhere "$B" why "$B" "$A"
 on a nft 'add chain inet x o { type filter hook output priority 5; }; add rule inet x o tcp dport 2379 drop'
 ends firewall 'in chain inet x o drops the packet' 192.168.77.254:2379
 on a nft delete table inet x

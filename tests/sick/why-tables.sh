@@ -19,7 +19,7 @@ want_exit 'two families' 2 on a loden why "$A" fd00::1
 ends 'address' 'no node has a subnet with it' "$A" 10.244.255.9
 want_match 'doctor has looked' "doctor's checks of this node find no cause" "$out"
 want_exit 'none of them is here' 3 on b loden why "$A" "$(cat "$T/a2.ip")"
-want_match 'it says where to ask' 'is on node 192.168.77.1. Run this there' "$out"
+want_match 'it says where to ask' 'is on node 192.168.77.1 .client-elsewhere' "$out"
 
 agent_stop a
 goes_on 'the saved state knows the nodes, too' "$A" "$B"

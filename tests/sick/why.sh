@@ -70,6 +70,13 @@ says() {
 	want_exit "$*" "$code" "$@"
 	want_match "$regex" "$regex" "$(printf '%s\n' "$out" | head -n 1)"
 }
+# finds CODE ID REGEX COMMAND…: its exit code and cause; the regex is for the headline and the evidence
+finds() {
+	code=$1 id_=$2 regex=$3
+	shift 3
+	want_exit "$*" "$code" "$@" --json
+	want_match "$id_" "^$id_ .*$regex" "$(printf '%s\n' "$out" | jq -r '"\(.cause) \(.headline); \(.evidence)"')"
+}
 why() { on a loden why "$@"; }
 in_agent() { on a setpriv "$FEW" loden why "$@"; }
 # As `kubectl loden why` does it.

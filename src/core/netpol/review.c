@@ -10,7 +10,7 @@
 #define NAME_SIZE    400
 #define LABELS_BYTES 1000 /* of a selector in a proposed policy */
 
-static const enum netpol_direction on_the_way[] = {NETPOL_OUT, NETPOL_IN};
+static const enum netpol_direction path_order[] = {NETPOL_OUT, NETPOL_IN};
 
 struct review review_begin(const struct store *s, struct arena *a)
 {
@@ -211,8 +211,8 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 	text_add(t, "NetworkPolicies %s ", v.denied ? "deny" : "allow");
 	netpol_format_port(&f->flow, t);
 	text_add(t, ":\n");
-	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
-		const enum netpol_direction d = on_the_way[i];
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const enum netpol_direction d = path_order[i];
 		const struct netpol_flow flow = seen_by(f, d);
 		struct text g = TEXT(gap);
 
@@ -246,13 +246,36 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 	}
 	if (v.denied)
 		text_add(t, "This would allow it (kubectl apply -f -):\n");
-	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
-		const struct netpol_flow flow = seen_by(f, on_the_way[i]);
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const struct netpol_flow flow = seen_by(f, path_order[i]);
 
-		if (judge_denies(&v.reason[on_the_way[i]]))
-			add_yaml(r->store, &flow, on_the_way[i], network, t);
+		if (judge_denies(&v.reason[path_order[i]]))
+			add_yaml(r->store, &flow, path_order[i], network, t);
 	}
 	return review_judge(r, &(struct review_flow){f->flow, f->from_node}).denied;
+}
+
+void review_summarize(struct review *r, const struct review_flow *f, struct text *headline,
+		      struct text *reason)
+{
+	const struct review_verdict v = review_judge(r, f);
+	const enum netpol_direction d =
+		judge_denies(&v.reason[NETPOL_OUT]) ? NETPOL_OUT : NETPOL_IN;
+	char ip[IP_STRLEN];
+
+	if (v.port_of || !v.pod[d] || !judge_denies(&v.reason[d]))
+		return;
+	text_add(headline, "NetworkPolicy %s/", v.pod[d]->profile->namespace);
+	say_policies(review_pod(r, v.pod[d]), d, headline);
+	text_add(headline, " denies %s from ", netpol_direction_names[d]);
+	say_end(v.pod[NETPOL_OUT], &f->flow.from, headline);
+	text_add(headline, " to ");
+	say_end(v.pod[NETPOL_IN], &f->flow.to, headline);
+	text_add(headline, " on ");
+	netpol_format_port(&f->flow, headline);
+	say_reason(&v.reason[d], d, reason);
+	if (d == NETPOL_IN && ip_is_set(&f->snat))
+		text_add(reason, " (after SNAT, the source is %s)", ip_format(&f->snat, ip));
 }
 
 /* ---- rows ---- */
@@ -285,8 +308,8 @@ static const char *why_of(struct review *r, const struct review_flow *f,
 		text_add(&t, "address check: %s/%s uses %s", v->port_of->profile->namespace,
 			 NETPOL_NAME(v->port_of), ip_format(&v->foreign, ip));
 	}
-	for (size_t i = 0; i < ARRAY_SIZE(on_the_way); i++) {
-		const enum netpol_direction d = on_the_way[i];
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const enum netpol_direction d = path_order[i];
 		const struct judge_reason *reason = &v->reason[d];
 
 		if (reason->verdict == JUDGE_OPEN || judge_denies(reason) != v->denied)

@@ -65,6 +65,10 @@ struct review_verdict review_judge(struct review *r, const struct review_flow *f
 bool review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
 		    struct text *t);
 
+/* The first denial on the path, in two lines. Adds nothing if the connection is allowed. */
+void review_summarize(struct review *r, const struct review_flow *f, struct text *headline,
+		      struct text *reason);
+
 /* A line of `loden flows`. Connections between the same names and to the same port are one. */
 struct review_row {
 	const char *from, *to, *port;

@@ -62,16 +62,17 @@ void say_reason(const struct judge_reason *r, enum netpol_direction d, struct te
 			text_add(t, "no policy of the pod has an %s rule, so all %s is denied",
 				 side, side);
 		else if (r->policy)
-			text_add(t, "comes nearest, but allows neither this %s nor this port",
+			text_add(t,
+				 "is the closest match, but allows neither this %s nor this port",
 				 peer);
 		else
 			text_add(t, "no %s rule allows this %s or this port", side, peer);
 		break;
 	case JUDGE_UNKNOWN_POD:
-		text_add(t, "the pod is closed, because the agent does not know its Pod");
+		text_add(t, "the pod is isolated, because its Pod object is unknown");
 		break;
 	case JUDGE_TOO_LARGE:
-		text_add(t, "the pod is closed, because its policies are too large");
+		text_add(t, "the pod is isolated, because its policies are too large");
 		break;
 	}
 }

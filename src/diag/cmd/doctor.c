@@ -187,7 +187,8 @@ int doctor_main(int argc, char *argv[])
 	}
 	if (o.help) {
 		puts("Usage: loden doctor [--pre] [--json | --all | --facts]\n"
-		     "       loden doctor --fix [--yes] [--allow=firewall,bridge-netfilter,leftovers]\n"
+		     "       loden doctor --fix [--yes] "
+		     "[--allow=firewall,bridge-netfilter,leftovers]\n"
 		     "Finds problems on this node, and shows the commands that fix them.\n"
 		     "Changes the node only with --fix --yes.\n"
 		     "  --pre            check a machine that has not joined a cluster yet\n"
@@ -197,7 +198,8 @@ int doctor_main(int argc, char *argv[])
 		     "  --fix            preview the automatic fixes; with --yes, apply them\n"
 		     "  --allow=LIST     also apply fixes that affect other programs\n"
 		     "  --run-dir DIR    select one of several agents; so does --instance NAME\n"
-		     "Exit code: 0 nothing found or only hints, 1 risk, 3 fault, 4 pods are cut off.");
+		     "Exit code: 0 nothing found or only hints, 1 risk, 3 fault, 4 pods are cut "
+		     "off.");
 		return 0;
 	}
 	target_choose(&o);

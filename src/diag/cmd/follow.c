@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/cmd/follow.h"
 
-#include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "diag/cmd/path.h"
 #include "diag/cmd/policies.h"
+#include "diag/cmd/tags.h"
 #include "diag/cmd/where.h"
 #include "diag/core/why/ask.h"
 #include "diag/os/doctor/pod_network.h"
@@ -16,14 +16,15 @@
 #include "diag/os/why/pod.h"
 #include "diag/os/why/tables.h"
 
+#define NO_PROBES  "No probes were sent"
 #define FAR_SIZE   (2u << 20)
-#define NAMED_SIZE (4 * FACT_VALUE_SIZE)
+#define NAMED_SIZE (8 * FACT_VALUE_SIZE)
 
 int follow_exit(const struct why *w)
 {
-	return w->result == HOP_OK     ? EXIT_ARRIVES
-	       : w->result == HOP_ENDS ? EXIT_ENDS
-				       : EXIT_UNKNOWN;
+	if (w->result == HOP_ENDS)
+		return EXIT_ENDS;
+	return w->result == HOP_OK && !w->one_way ? EXIT_ARRIVES : EXIT_UNKNOWN;
 }
 
 int follow_usage(const char *complaint, const char *word)
@@ -38,8 +39,8 @@ static int keep(struct why *w, struct review_flow flow, struct follow *r)
 	if (!r->second || w->result != HOP_OK)
 		r->flow = flow;
 	if (r->second)
-		why_join(r->story, w, r->second, r->need, &r->arena);
-	r->story = memcpy(arena_new(&r->arena, struct why), w, sizeof(*w));
+		why_join(r->result, w, r->second, r->need, &r->arena);
+	r->result = memcpy(arena_new(&r->arena, struct why), w, sizeof(*w));
 	return follow_exit(w);
 }
 
@@ -59,6 +60,14 @@ static const char *read_far(struct follow *r)
 	return all.buf;
 }
 
+int follow_elsewhere(const struct ip *from, struct follow *r)
+{
+	struct why w = {NO_PROBES};
+
+	why_add_hop(&w, where_is_client(r->opts, from, r->words, r->n_words, &r->arena));
+	return keep(&w, r->flow, r);
+}
+
 /* Unless no node can take the sender for its own. */
 static int ask_elsewhere(const struct path *path, const char *facts, struct follow *r)
 {
@@ -67,8 +76,7 @@ static int ask_elsewhere(const struct path *path, const char *facts, struct foll
 
 	if (why_is_misplaced(facts, ip_format(&path->from, buf), &r->arena, &w))
 		return keep(&w, r->flow, r);
-	where_print(r->opts, &path->from, r->words, r->n_words);
-	return EXIT_UNKNOWN;
+	return follow_elsewhere(&path->from, r);
 }
 
 static struct review_flow flow_of(const struct why *w, const struct path *path)
@@ -96,11 +104,20 @@ static struct ip as_programs(const struct path *path)
 	return ip_is_set(&source) ? source : path->from;
 }
 
-/* False: the sender is not on this node. */
+static bool is_here(const struct ip *ip, struct arena *a)
+{
+	const struct text facts = path_begin(&(struct path){*ip, *ip}, a);
+
+	return path_is_here(ip, &facts);
+}
+
+/* False: the client is not on this node. */
 static bool add_path(struct path path, struct follow *r, struct path *ret, struct text *ret_facts)
 {
-	/* An endpoint can ask its own Service. */
-	if (!path.frontend && (!ip_is_set(&path.from) || ip_eq(&path.from, &path.to)))
+	/* An endpoint can connect to its own Service. */
+	const bool hairpin = ip_eq(&path.from, &path.to) && is_here(&path.from, &r->arena);
+
+	if (!path.frontend && (!ip_is_set(&path.from) || hairpin))
 		path.from = tables_source(&path.to);
 	else if (path.service && route_link_with(&path.from))
 		path.from = as_programs(&path);
@@ -114,16 +131,11 @@ static void judge(const struct path *path, struct text *facts, const char *far, 
 		  struct why *ret)
 {
 	path_add_far(path, far, facts);
+	for (struct fact f; facts_next(&far, "display/node/", &f);)
+		facts_add(facts, f.name, "%s", f.value);
 	if (r->raw)
 		fputs(facts->buf, stdout);
 	why(facts->buf, &r->arena, ret);
-}
-
-static bool is_here(const struct ip *ip, struct arena *a)
-{
-	const struct text facts = path_begin(&(struct path){*ip, *ip}, a);
-
-	return path_is_here(ip, &facts);
 }
 
 static bool is_outside(const struct ip *ip, struct arena *a)
@@ -138,7 +150,7 @@ bool follow_is_elsewhere(const struct names_end *sender, struct arena *a)
 	return !is_here(&sender->ip[!ip_is_set(&sender->ip[IPV4])], a);
 }
 
-/* `frontend`: the way to its NodePort or the like, which was asked about; NULL = to its own
+/* `frontend`: the path to its NodePort or the like, which was asked about; NULL = to its own
  * address. */
 static int follow_service(const struct names_end *sender, struct names_end *service,
 			  const struct path *frontend, struct follow *r)
@@ -159,7 +171,6 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 	struct why w = {.n = 0}, one;
 	struct review_flow flow = {0};
 	struct service_paths paths;
-	char buf[IP_STRLEN];
 	const char *far;
 
 	static_assert(PATHS_MAX > SERVICE_ENDPOINTS_MAX, "and its own address");
@@ -226,22 +237,27 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 	}
 	if (!frontend && !w.caveat && w.result == HOP_OK &&
 	    service_is_pending(&service->api, ask.service, &r->arena, memset(&one, 0, sizeof(one))))
-		w.caveat = arena_printf(&r->arena, "For clients outside, %s", one.hops[0].text);
+		w.caveat =
+			arena_printf(&r->arena, "For external clients, %s", one.hops[0].headline);
 	if (ip_is_set(&service->address) && !ask.port[0] && !w.caveat)
-		w.caveat = arena_printf(&r->arena,
-					"%s is the address of a Service. That answers only on its "
-					"ports, and not to pings, so its first port is asked",
-					ip_format(&service->address, buf));
+		w.caveat = "A Service IP does not answer pings, so its first port was probed";
 	return r->raw ? 0 : keep(&w, flow, r);
 }
 
 /* ---- between two addresses ---- */
 
-/* A pod whose address is not Loden's can have a way of its own, as by macvlan. */
+static void trace(const struct path *path, struct follow *r, struct why *ret)
+{
+	struct text facts = path_begin(path, &r->arena);
+
+	path_gather(path, &facts);
+	judge(path, &facts, read_far(r), r, ret);
+}
+
+/* A pod whose address is not Loden's can have a path of its own, as by macvlan. */
 static int follow_stranger(struct path path, struct why *misplaced, struct follow *r)
 {
 	_cleanup_(pod_netns_close) struct pod_netns pod = {.fd = -1};
-	struct text facts;
 	struct why w;
 
 	if (pod_may_enter())
@@ -251,19 +267,46 @@ static int follow_stranger(struct path path, struct why *misplaced, struct follo
 		return keep(misplaced, r->flow, r);
 	path.named = arena_printf(&r->arena, "holder/%s ours\n%s",
 				  ip_format(&path.from, (char[IP_STRLEN]){""}), path.named);
-	facts = path_begin(&path, &r->arena);
-	path_gather(&path, &facts);
-	judge(&path, &facts, read_far(r), r, &w);
-	w.caveat = misplaced->hops[0].text;
+	trace(&path, r, &w);
+	w.caveat = outcome_describe(misplaced->hops, &r->arena);
 	return keep(w.answered ? &w : misplaced, r->flow, r);
 }
 
-/* Only the way that begins on this node can be followed. */
+/* The client is on another node. This one can probe the server, and the return path. */
+static int follow_on_server(const struct path *path, struct follow *r)
+{
+	const struct path back = {path->to,  path->from,     path->port,
+				  path->udp, .turned = true, .named = r->display};
+	const struct path local = {tables_source(&path->to), path->to, path->port, path->udp,
+				   .named = r->display};
+	struct review_flow flow = policies_flow(&path->from, &path->to, path->port, path->udp);
+	struct hop elsewhere = where_is_client(r->opts, &path->from, r->words, 2, &r->arena);
+	struct why w, of_local = {0};
+	char buf[IP_STRLEN];
+
+	trace(&back, r, &w);
+	if (r->raw)
+		return 0;
+	if (path->port && ip_is_set(&local.from))
+		trace(&local, r, &of_local);
+	/* The user may come from the client's node, so that is not the advice. */
+	elsewhere.remedy = arena_printf(&r->arena,
+					"kubectl loden why %s %s\n"
+					"# or capture here while the client connects:\n"
+					"tcpdump -ni any host %s",
+					TEXT_SHELL(r->words[0]), TEXT_SHELL(r->words[1]),
+					ip_format(&path->to, buf));
+	outcome_on_server(&w, &of_local, elsewhere);
+	flow.snat = where_node_source(r->opts, &path->from);
+	return keep(&w, flow, r);
+}
+
 static int follow(struct path path, struct follow *r)
 {
-	struct text facts = path_begin(&path, &r->arena);
+	const struct text facts = path_begin(&path, &r->arena);
 	const bool outside = why_ask_is_outside(facts.buf, &path.from, &path.to);
 	const bool sends = path_is_here(&path.from, &facts) || (outside && path.port);
+	char buf[IP_STRLEN];
 	struct why w;
 	int code;
 
@@ -271,40 +314,22 @@ static int follow(struct path path, struct follow *r)
 		path_watch(&path, &r->arena);
 		return 0;
 	}
-	if (sends && r->behind) {
+	if (!sends) {
+		if (why_is_misplaced(facts.buf, ip_format(&path.from, buf), &r->arena, &w))
+			return follow_stranger(path, &w, r);
+		if (r->n_words == 2 && path_is_here(&path.to, &facts))
+			return follow_on_server(&path, r);
+		return r->raw ? fputs(facts.buf, stdout) < 0 : follow_elsewhere(&path.from, r);
+	}
+	if (r->behind) {
 		path.frontend = true;
 		path.named = NULL;
 		code = follow_service(NULL, r->behind, &path, r);
-		return code == EXIT_ARRIVES && outside && !r->raw ? EXIT_UNKNOWN : code;
+	} else {
+		trace(&path, r, &w);
+		code = r->raw ? 0 : keep(&w, flow_of(&w, &path), r);
 	}
-	if (sends) {
-		path_gather(&path, &facts);
-		path_add_far(&path, read_far(r), &facts);
-	} else if (why_is_misplaced(facts.buf, ip_format(&path.from, (char[IP_STRLEN]){""}),
-				    &r->arena, &w)) {
-		return follow_stranger(path, &w, r);
-	} else if (path_is_here(&path.to, &facts)) {
-		if (!r->raw) {
-			where_print(r->opts, &path.from, r->words, r->n_words);
-			puts("\nThis node sees only the way back:");
-		}
-		path.named = NULL;
-		facts = path_begin(&path, &r->arena);
-		path_gather(&(struct path){path.to, path.from, path.port, path.udp, .turned = true},
-			    &facts);
-	} else if (!r->raw) {
-		return ask_elsewhere(&path, facts.buf, r);
-	}
-	if (r->raw) {
-		fputs(facts.buf, stdout);
-		return 0;
-	}
-	why(facts.buf, &r->arena, &w);
-	code = keep(&w,
-		    sends ? flow_of(&w, &path)
-			  : policies_flow(&path.from, &path.to, path.port, path.udp),
-		    r);
-	return code == EXIT_ARRIVES && outside ? EXIT_UNKNOWN : code;
+	return code == EXIT_ARRIVES && outside && !r->raw ? EXIT_UNKNOWN : code;
 }
 
 /* Of this node, if `to` is in the pods' network. */
@@ -316,42 +341,46 @@ static struct ip own_address(const struct ip *to)
 									  : (struct ip){{0}};
 }
 
-/* No packet can be sent. */
-static int _printf_(2, 3) ends_here(struct follow *r, const char *fmt, ...)
+/* A Node that was named, and whose address is on this node; else NULL. */
+static const char *twin_of(const struct names_end *e, const struct ip *ip)
 {
-	va_list args;
+	if (e->kube_ref.kind != KUBE_REF_NODE || !route_link_with(ip) || !*names_own_node())
+		return NULL;
+	return strcmp(names_own_node(), e->kube_ref.name) != 0 ? e->kube_ref.name : NULL;
+}
 
-	r->story = NULL;
-	if (r->second)
-		puts(r->second);
-	va_start(args, fmt);
-	fputs("BROKEN: ", stdout);
-	vprintf(fmt, args);
-	va_end(args);
-	putchar('\n');
-	return EXIT_ENDS;
+/* If the client is this node, given by name, the kernel chooses among its addresses. */
+static struct ip choose_source(const struct names_end ends[2], const struct path *path,
+			       struct follow *r)
+{
+	const bool by_name = !ip_is_set(&ends[0].word.ip) && route_link_with(&path->from);
+
+	if (!by_name || !ends[1].no_service || r->behind)
+		return path->from;
+	return route_link_with(&path->to) || is_outside(&path->to, &r->arena) ? as_programs(path)
+									      : path->from;
 }
 
 /* Both ends have an address. */
 static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 {
 	struct path path = {.udp = ends[1].word.udp};
-	char *end, buf[IP_STRLEN];
+	struct outcome_ends asked = {r->words[0], r->words[n - 1]};
+	struct why w = {NO_PROBES};
+	char *end;
 
 	if (ends[1].word.port[0]) {
 		const unsigned long port = strtoul(ends[1].word.port, &end, 10);
 
 		if (*end || port < 1 || port > 65535)
-			return follow_usage("this is no port: ", ends[1].word.port);
+			return follow_usage("invalid port:  ", ends[1].word.port);
 		path.port = (uint16_t)port;
 	}
 	if (n == 2 && ip_is_loopback(&ends[1].word.ip)) {
 		const struct ip *from = &ends[0].ip[!ip_is_set(&ends[0].ip[IPV4])];
 
-		if (follow_is_elsewhere(&ends[0], &r->arena)) {
-			where_print(r->opts, from, r->words, r->n_words);
-			return EXIT_UNKNOWN;
-		}
+		if (follow_is_elsewhere(&ends[0], &r->arena))
+			return follow_elsewhere(from, r);
 		if (!route_link_with(from))
 			return follow_usage(
 				"in a pod, this address is the pod itself, and not its node: ",
@@ -362,41 +391,19 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 		if (n == 1 || ip_is_set(&ends[0].ip[v6]))
 			path = (struct path){ends[0].ip[v6], ends[1].ip[v6], path.port, path.udp};
 	}
-	if (!ip_is_set(&path.to) && (ends[0].node[0] || r->second) && !r->watch) {
-		const bool four = ip_is_set(&ends[0].ip[IPV4]);
-
-		return ends_here(
-			r, "the %s has only an IPv%d address, and the target only one of IPv%d",
-			ends[0].node[0] ? arena_printf(&r->arena, "pod %s", ends[0].kube_ref.name)
-					: "sender",
-			four ? 4 : 6, four ? 6 : 4);
-	}
-	if (!ip_is_set(&path.to))
+	if (ip_is_set(&path.to))
+		path.from = n == 1 ? tables_source(&path.to) : choose_source(ends, &path, r);
+	else if (r->watch || (!ends[0].node[0] && !r->second))
 		return follow_usage("one address is IPv4 and the other IPv6", NULL);
-	if (n == 1)
-		path.from = tables_source(&path.to);
-	else if (!ip_is_set(&ends[0].word.ip) && ends[1].no_service && !r->behind &&
-		 route_link_with(&path.from) &&
-		 (route_link_with(&path.to) || is_outside(&path.to, &r->arena)))
-		path.from = as_programs(&path);
 	if (!ip_is_set(&path.from)) /* the hops say why a pod has no route */
 		path.from = own_address(&path.to);
-	if (!ip_is_set(&path.from))
-		return ends_here(r, "this node has no route to %s", ip_format(&path.to, buf));
 	if (n == 2 && ip_eq(&path.from, &path.to) && !path.port)
 		return follow_usage("the two addresses are the same", NULL);
-	for (int i = 2 - n; i < 2 && !r->watch; i++) {
-		const struct ip *ip = i ? &path.to : &path.from;
-
-		if (ends[i].kube_ref.kind == KUBE_REF_NODE && route_link_with(ip) &&
-		    *names_own_node() && strcmp(names_own_node(), ends[i].kube_ref.name) != 0)
-			return ends_here(
-				r,
-				"two nodes have the address %s: the Node %s, and this node, "
-				"which so keeps the packets.\nGive each kubelet --node-ip, and "
-				"each agent --iface, with the link between the nodes",
-				ip_format(ip, buf), ends[i].kube_ref.name);
-	}
+	asked.from = path.from;
+	asked.to = path.to;
+	asked.twin = twin_of(&ends[0], &path.from) ?: twin_of(&ends[1], &path.to);
+	if (!r->watch && !outcome_can_probe(&asked, &r->arena, &w))
+		return keep(&w, (struct review_flow){0}, r);
 	path.named = r->named;
 	return follow(path, r);
 }
@@ -407,7 +414,7 @@ static bool is_dual(const struct names_end *e)
 	       ip_is_set(&e->object.ip[IPV6]);
 }
 
-/* ---- what programs need beside that way: each changes the ends, and says why ---- */
+/* ---- what programs need beside that path: each changes the ends, and says why ---- */
 
 /* Clients of a node use its InternalIP, and programs prefer IPv6. */
 static const char *to_other_address(struct names_end ends[2], struct follow *r)
@@ -420,38 +427,45 @@ static const char *to_other_address(struct names_end ends[2], struct follow *r)
 		ends[1].ip[!ip_is_v4(&internal)] = internal;
 		return arena_printf(
 			&r->arena,
-			"The address that the node's agent publishes answers. But clients use "
-			"the Node's InternalIP, %s:",
+			"The published address works, but clients use the InternalIP %s:",
 			ip_format(&internal, (char[IP_STRLEN]){""}));
 	}
 	if (!is_dual(&ends[0]) || !is_dual(&ends[1]))
 		return NULL;
 	ends[0].ip[IPV4] = (struct ip){{0}};
-	return "Packets of IPv4 arrive. Both ends have IPv6, too, which programs prefer:";
+	return "IPv4 works, but both ends are dual-stack, and clients prefer IPv6:";
 }
 
 static const char *to_tcp(struct names_end ends[2], struct follow *r)
 {
-	if (r->story->lacks_tcp) {
+	if (r->result->lacks_tcp) {
 		text_add(&TEXT(ends[1].word.port), "%u", FW_VERDICT_PLAIN_PORT);
-		return "pings get answers. But TCP gets not even a refusal:";
+		return "ping works, but TCP times out:";
 	}
 	if (!ends[1].word.udp || text_number(ends[1].word.port) != 53 ||
 	    !facts_find(ends[1].facts, "port/53/TCP", &(struct fact){0}))
 		return NULL;
 	ends[1].word.udp = false;
-	return "queries over UDP get answers. But large answers need TCP:";
+	return "DNS works over UDP, but large replies need TCP:";
 }
 
 int follow_one(struct names_end ends[2], struct follow *r)
 {
 	struct text named = {arena_array(&r->arena, char, NAMED_SIZE), NAMED_SIZE};
+	char buf[IP_STRLEN];
 
 	names_describe(&ends[0], "named/from", &named);
 	names_describe(&ends[1], "named/to", &named);
 	if (r->typed)
 		facts_add(&named, "named/typed", "yes");
 	r->named = named.buf;
+	r->display = named.buf + named.len;
+	names_display(&ends[0], &named);
+	names_display(&ends[1], &named);
+	for (int v6 = 0; v6 < IPV__COUNT && tags_node(); v6++)
+		facts_add(&named,
+			  FACT_NAME("display/node/%s", ip_format(&pod_network()->of[v6].ip, buf)),
+			  "%s", tags_node());
 	return names_is_service(&ends[1]) ? follow_service(&ends[0], &ends[1], NULL, r)
 					  : follow_addresses(ends, r->n_words, r);
 }
@@ -470,7 +484,7 @@ int follow_all(struct names_end ends[2], follow_fn *first, bool goes_on, struct 
 	for (size_t s = 0;; s++) {
 		for (int i = 0; i < 2; i++)
 			memcpy(&ends[i], as_given[i], sizeof(as_given[i]));
-		if (!goes_on || s == ARRAY_SIZE(seconds) || code != EXIT_ARRIVES || !r->story)
+		if (!goes_on || s == ARRAY_SIZE(seconds) || code != EXIT_ARRIVES || !r->result)
 			return code;
 		ends[1].facts[n_facts] = '\0';
 		r->need = WHY_USUAL;

@@ -248,11 +248,11 @@ int kube_ask_facts(struct kube_ask *a, enum kube_objects_ask what, const struct 
 		return err_set(err, r, "%s may not read %s",
 			       names_server(&a->opts)
 				       ? "the user of this kubeconfig"
-				       : "no agent is seen here, and this pod's account",
+				       : "no agent is seen here, and this pod's ServiceAccount",
 			       kube_objects_resource(what, t->kind));
 	if (r == -EACCES)
 		return err_set(err, r,
-			       "the agent's account may not read %s. Apply the ClusterRole "
+			       "the agent's ServiceAccount may not read %s. Apply the ClusterRole "
 			       "in deploy/kube-loden.yml",
 			       kube_objects_resource(what, t->kind));
 	return r;

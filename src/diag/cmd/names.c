@@ -262,19 +262,41 @@ static void ask_node(struct names *n, struct names_end *e)
 	parse(n, e);
 }
 
+static const struct kube_object *node_of(const struct names_end *e)
+{
+	struct kube_ref ref = {.kind = KUBE_REF_NODE};
+
+	text_copy(ref.name, sizeof(ref.name), e->node);
+	return kube_facts_find(&e->api, e->node[0] ? &ref : &e->kube_ref);
+}
+
+void names_display(const struct names_end *e, struct text *facts)
+{
+	const struct kube_object *node = node_of(e);
+	char buf[IP_STRLEN];
+
+	for (int v6 = 0; v6 < IPV__COUNT && e->object.exists; v6++) {
+		if (ip_is_set(&e->object.ip[v6]))
+			facts_add(facts, FACT_NAME("display/%s", ip_format(&e->object.ip[v6], buf)),
+				  "%s %s", kube_ref_kind_names[e->kube_ref.kind],
+				  strchr(e->object.id, '/') + 1);
+		if (ip_is_set(&node->ip[v6]) && text_begins(node->id, "node/"))
+			facts_add(facts,
+				  FACT_NAME("display/node/%s", ip_format(&node->ip[v6], buf)), "%s",
+				  node->id + strlen("node/"));
+	}
+}
+
 void names_describe(const struct names_end *e, const char *name, struct text *facts)
 {
 	const char *dns = names_dns_policy(e);
-	struct kube_ref ref = {.kind = KUBE_REF_NODE};
-	const struct kube_object *node;
+	const struct kube_object *node = node_of(e);
 
-	text_copy(ref.name, sizeof(ref.name), e->node);
-	node = kube_facts_find(&e->api, &ref);
 	if (e->frontend[0])
 		facts_add(facts, "named/door", "%s", e->frontend);
 	if (e->no_service)
 		facts_add(facts, name, "none");
-	if (node->exists)
+	if (e->node[0] && node->exists)
 		facts_add(facts, name, "%s on %s %s%s%s%s", e->object.id, e->node, node->fact,
 			  e->object.host_network ? " network host" : "", dns[0] ? " dns " : "",
 			  dns);
@@ -337,12 +359,11 @@ static void find_alias(struct names_end *e)
 
 const char *names_alias(const struct names_end *e, struct arena *a)
 {
-	return !e->alias[0] ? NULL
-			    : arena_printf(a,
-					   "The Service %s/%s is an ExternalName for %s DNS adds "
-					   "no search domain "
-					   "to that, and nothing maps its ports",
-					   e->kube_ref.space, e->kube_ref.name, e->alias);
+	if (!e->alias[0])
+		return NULL;
+	return arena_printf(
+		a, "Service %s/%s is an ExternalName for %s (no search domains, no port mapping)",
+		e->kube_ref.space, e->kube_ref.name, e->alias);
 }
 
 /* Only a word with a dot can be a pod, a node, and a DNS name. */
@@ -395,7 +416,7 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 				    const struct service_endpoint *e, struct arena *a)
 {
 	static struct names_end pod;
-	struct text t = {arena_array(a, char, 2 * FACT_VALUE_SIZE), 2 * FACT_VALUE_SIZE};
+	struct text t = {arena_array(a, char, 4 * FACT_VALUE_SIZE), 4 * FACT_VALUE_SIZE};
 
 	memset(&pod, 0, offsetof(struct names_end, facts) + 1);
 	if (!e->pod[0] || !kube_ref_parse(FACT_NAME("pod/%s/%s", space, e->pod), &pod.kube_ref))
@@ -404,6 +425,8 @@ const char *names_describe_endpoint(struct names *n, const char *space,
 	ask_all(n, &pod);
 	ask_node(n, &pod);
 	names_describe(&pod, "named/to", &t);
+	if (t.len)
+		names_display(&pod, &t);
 	return t.len ? t.buf : arena_printf(a, "named/to pod/%s/%s\n", space, e->pod);
 }
 

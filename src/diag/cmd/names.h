@@ -44,7 +44,10 @@ bool names_find_frontend(struct names *n, struct names_end *end, struct names_en
  *	named/to pod/shop/cart-1 on b known published ip4 192.168.0.2 cidr4 10.244.2.0/24 */
 void names_describe(const struct names_end *e, const char *name, struct text *facts);
 
-/* The same for an endpoint, as "named/to"; NULL = it is no pod. */
+/* Adds the facts "display/" for its addresses, and for those of its node. */
+void names_display(const struct names_end *e, struct text *facts);
+
+/* Both for an endpoint, as "named/to"; NULL = it is no pod. */
 const char *names_describe_endpoint(struct names *n, const char *space,
 				    const struct service_endpoint *e, struct arena *a);
 

@@ -16,8 +16,8 @@
 #include "os/kernel/flows.h"
 #include "wire/kube/netpol.h"
 
-#define NEEDED_BITS (1u << 23) /* 500,000 addresses set 6 % of them */
-#define STORY_SIZE  20000
+#define NEEDED_BITS  (1u << 23) /* 500,000 addresses set 6 % of them */
+#define DETAILS_SIZE 20000
 
 struct loading {
 	struct policies *p;
@@ -340,18 +340,17 @@ static bool has_port_drop(const struct traffic_packets *p)
 }
 
 const char *policies_explain(const struct opts *o, const struct review_flow *flow, struct arena *a,
-			     bool *ret_denied)
+			     struct why *w)
 {
 	const struct pod_network_family *family = &pod_network()->of[!ip_is_v4(&flow->flow.to)];
 	const enum netpol_mode mode = policies_mode(o, true);
 	struct review_flow f = *flow;
 	struct policies p = {0};
-	char story[STORY_SIZE] = "";
+	char details[DETAILS_SIZE] = "", headline[FACT_VALUE_SIZE] = "", reason[FACT_VALUE_SIZE];
 	const char *said = "";
 	struct review review;
 	struct err err;
 
-	*ret_denied = false;
 	if (mode == NETPOL_OFF)
 		return "";
 	f.from_node = cidr_contains(&family->subnet, &f.flow.to) && flows_is_local(&f.flow.from);
@@ -359,17 +358,21 @@ const char *policies_explain(const struct opts *o, const struct review_flow *flo
 	policies_need(&p, &f.flow);
 	p.only = has_port_drop(&p.packets) ? NULL : &f.flow;
 	if (policies_load(&p, o, &err) < 0 || policies_check_addresses(&p, &f.flow, &err) < 0) {
-		said = arena_printf(a, "\nWhat NetworkPolicies say is not known: %s\n", err.text);
+		said = arena_printf(a, "\nCannot evaluate NetworkPolicies: %s\n", err.text);
 	} else {
 		review = policies_review(&p);
 		traffic_place(&p.packets, &review, &f.flow.to, &f, NULL);
-		*ret_denied = review_explain(&review, &f, &family->network, &TEXT(story));
+		if (review_explain(&review, &f, &family->network, &TEXT(details)))
+			why_unmask(w, a);
+		review_summarize(&review, &f, &TEXT(headline), &TEXT(reason));
 	}
-	if (story[0])
-		said = arena_printf(
-			a, "\n%s%s",
-			mode == NETPOL_AUDIT ? "The mode is audit, so Loden drops nothing.\n" : "",
-			story);
+	if (headline[0] && mode == NETPOL_ON)
+		outcome_blame_policy(w, arena_strdup(a, headline), arena_strdup(a, reason), a);
+	if (details[0])
+		said = arena_printf(a, "\n%s%s",
+				    mode == NETPOL_AUDIT ? "In audit mode, Loden drops nothing.\n"
+							 : "",
+				    details);
 	policies_fini(&p);
 	return said;
 }

@@ -7,6 +7,7 @@
 #include "agent/netpol/traffic.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/core/netpol/mistakes.h"
+#include "diag/core/why/outcome.h"
 
 struct policies {
 	struct arena arena;
@@ -47,9 +48,10 @@ enum netpol_mode policies_mode(const struct opts *o, bool any);
 /* Port 0 = a ping. */
 struct review_flow policies_flow(const struct ip *from, const struct ip *to, uint16_t port,
 				 bool udp);
-/* For `loden why`. Returns what policies say about the connection; "" = nothing. */
+/* For `loden why`. Returns what policies say about the connection; "" = nothing.
+ * A denial becomes the verdict of `w`. */
 const char *policies_explain(const struct opts *o, const struct review_flow *flow, struct arena *a,
-			     bool *ret_denied);
+			     struct why *w);
 /* For `loden doctor`: appends the mistakes in policies. */
 void policies_check(const struct opts *o, struct findings *found, struct arena *a);
 

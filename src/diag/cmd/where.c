@@ -53,12 +53,11 @@ static void on_node(void *arg, const struct kube_node *n)
 	for (struct place *p = all->of; p < all->of + all->n; p++) {
 		const bool v6 = !ip_is_v4(&p->ip);
 		const struct ip own = where_address(n, v6);
+		const bool has_ip = ip_eq(&p->ip, &own) || ip_eq(&p->ip, &n->internal_ip[v6]);
+		const bool announces = ip_is_set(&own) && ip_eq(&p->twin, &own);
+		const bool has_pod = cidr_is_set(&subnet[v6]) && cidr_contains(&subnet[v6], &p->ip);
 
-		if (p->named ? strcmp(p->node, n->name) == 0
-			     : ip_eq(&p->ip, &own) || (ip_is_set(&own) && ip_eq(&p->twin, &own)) ||
-				       ip_eq(&p->ip, &n->internal_ip[v6]) ||
-				       (cidr_is_set(&subnet[v6]) &&
-					cidr_contains(&subnet[v6], &p->ip))) {
+		if (p->named ? strcmp(p->node, n->name) == 0 : has_ip || announces || has_pod) {
 			text_copy(p->node, sizeof(p->node), n->name);
 			p->at = own;
 		}
@@ -79,10 +78,9 @@ static int find_nodes(const struct opts *o, struct places *all, struct err *err)
 /* ---- on the wrong node ---- */
 
 /* As the agent knows it; unset = it has no such peer. */
-static struct ip peer_with(const char *run_dir, const struct ip *ip)
+static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 {
-	struct ip found = {{0}};
-	struct survey_node peer;
+	struct survey_node found = {0}, peer;
 	char line[200];
 	int code;
 	FILE *answer = agent_socket_ask(run_dir, "peers\n", &code, NULL);
@@ -90,46 +88,56 @@ static struct ip peer_with(const char *run_dir, const struct ip *ip)
 	while (answer && code == CONTROL_READY && fgets(line, sizeof(line), answer)) {
 		if (survey_read(line, &peer) &&
 		    (cidr_contains(&peer.subnet, ip) || ip_eq(&peer.node, ip)))
-			found = peer.node;
+			found = peer;
 	}
 	if (answer)
 		fclose(answer);
 	return found;
 }
 
-void where_print(const struct opts *o, const struct ip *ip, char *const words[], int n)
+/* With an overlay, nodes send from the address of its interface, as this one does. */
+struct ip where_node_source(const struct opts *o, const struct ip *ip)
+{
+	const struct survey_node peer = peer_with(o->run_dir, ip);
+	struct ip own;
+
+	if (!ip_eq(&peer.node, ip))
+		return (struct ip){{0}};
+	own = tables_source(&peer.subnet.ip);
+	return ip_eq(&own, &pod_network()->of[!ip_is_v4(ip)].subnet.ip) ? peer.subnet.ip
+									: (struct ip){{0}};
+}
+
+struct hop where_is_client(const struct opts *o, const struct ip *ip, char *const words[], int n,
+			   struct arena *a)
 {
 	struct places all = {.of[0].ip = *ip, .n = 1};
-	const struct ip peer = peer_with(o->run_dir, ip);
-	const char *node = all.of[0].node, *space;
+	const struct ip peer = peer_with(o->run_dir, ip).node;
+	const char *why = "why", *space, *fix;
 	char *const *environment = environ;
-	char why[2 * TEXT_SHOWN_SIZE + 8] = "why", buf[IP_STRLEN], address[IP_STRLEN];
-	struct text t = TEXT_MORE(why);
+	char *node = all.of[0].node;
 	struct opts its = *o;
 	int pid;
 
 	for (int i = 0; i < n; i++)
-		text_add(&t, " %s", TEXT_SHELL(words[i]));
+		why = arena_printf(a, "%s %s", why, TEXT_SHELL(words[i]));
 	target_agent(&its, &environment, &pid);
 	space = proxy_environment(environment, "POD_NAMESPACE");
 	if (its.kube_subnet_mgr || *o->kubeconfig_file)
 		find_nodes(o, &all, &(struct err){""});
-	ip_format(ip, buf);
-	if (*node && *space)
-		printf("%s is on node %s. Run this where kubectl works:\n"
-		       "  kubectl loden %s\n"
-		       "or without the plugin:\n"
-		       "  kubectl -n %s exec \"$(kubectl -n %s get pods -l loden-part=agent "
-		       "--field-selector spec.nodeName=%s -o name)\" -- /loden %s\n",
-		       buf, TEXT_VALUE(node), why, TEXT_SHELL(space), TEXT_SHELL(space),
-		       TEXT_SHELL(node), why);
-	else if (*node || ip_is_set(&peer))
-		printf("%s is on node %s. Run this there:\n  loden %s\n", buf,
-		       *node ? TEXT_VALUE(node) : ip_format(&peer, address), why);
-	else
-		printf("%s is on no node that is known here. Packets can be followed only from a "
-		       "pod or a node.\n",
-		       buf);
+	if (!*node && !ip_is_set(&peer))
+		return outcome_elsewhere(words[0], NULL, "# for an external client, add a port", a);
+	fix = arena_printf(a, "# on that node:\nloden %s", why);
+	if (!*node)
+		ip_format(&peer, node);
+	else if (*space)
+		fix = arena_printf(
+			a,
+			"kubectl loden %s\n# or without the plugin:\n"
+			"kubectl -n %s exec \"$(kubectl -n %s get pods -l loden-part=agent "
+			"--field-selector spec.nodeName=%s -o name)\" -- /loden %s",
+			why, TEXT_SHELL(space), TEXT_SHELL(space), TEXT_SHELL(node), why);
+	return outcome_elsewhere(words[0], TEXT_VALUE(node), fix, a);
 }
 
 /* ---- for the plugin ---- */
@@ -330,7 +338,7 @@ static int locate(const struct opts *o, struct names *names, const char *space,
 		}
 		fprintf(stderr,
 			"%s is outside of the cluster, and a cluster IP is only for pods and "
-			"nodes. From there, ask a NodePort or a load balancer\n",
+			"nodes. Use a NodePort or a load balancer\n",
 			TEXT_VALUE(words[0]));
 		return EXIT_USAGE;
 	}

@@ -4,18 +4,22 @@
 /* On which node is a pod, or an address? */
 
 #include "agent/options/opts.h"
+#include "diag/core/why/outcome.h"
 #include "model/kube.h"
 
 /* The address by which other nodes know the Node; unset = it has none of this family. */
 struct ip where_address(const struct kube_node *n, bool v6);
 
-/* For `loden why` on the wrong node: names the node that has `ip`, and prints the command that asks
- * there. `words`: the `n` names or addresses that were given. */
-void where_print(const struct opts *o, const struct ip *ip, char *const words[], int n);
+/* For `loden why` on another node than the client's: which node has `ip`, and what to run next.
+ * `words`: the `n` names or addresses that were given. */
+struct hop where_is_client(const struct opts *o, const struct ip *ip, char *const words[], int n,
+			   struct arena *a);
+/* The source that local pods see if another node has this address; unset = it is unchanged. */
+struct ip where_node_source(const struct opts *o, const struct ip *ip);
 
 /* For `kubectl loden why A B`. A name without a namespace is in `space`. Returns the exit code.
  * Prints A's node ("-" = no Node has it) with words that mean the same in any namespace, and then
- * each way that ends on another node, with that node's address:
+ * each path that ends on another node, with that node's address:
  *
  *	node-1 pod/shop/client svc/shop/cart:80
  *	node-2 192.168.0.2 10.244.1.5 10.244.2.7:8080 */

@@ -18,6 +18,7 @@
 #include "diag/os/doctor/route.h"
 #include "diag/os/why/lookup.h"
 #include "diag/os/why/pod.h"
+#include "wire/lines_json.h"
 
 #define REPORT_SIZE (16u << 10)
 #define DOCTOR_MS   1600
@@ -34,38 +35,85 @@ static void tag_commands(const struct why *w, struct arena *a)
 	}
 }
 
-static void tell(struct why *w, struct follow *r)
+/* For the plugin (docs/design/plugin.md). */
+static void print_flags(const struct why *w, const char *next)
+{
+	const struct hop *h = why_verdict(w);
+	const bool open = w->result == HOP_UNKNOWN || h->open;
+
+	printf("story%s%s%s", tags_node() ? " tagged" : "", open ? " open" : "",
+	       w->blind ? " blind" : "");
+	printf("%s%s", h->judged ? " judged" : "", why_is_unexplained(w) ? " unexplained" : "");
+	if (!next && h->open)
+		next = h->next;
+	printf("%s%s\n", next ? " next " : "", next ?: "");
+}
+
+static json_t *hop_json(const struct hop *h)
+{
+	static const char *const results[HOP__COUNT] = {"ok", "unknown", "broken"};
+	char fix[REPORT_SIZE] = "";
+
+	why_format_fix(h, &TEXT(fix));
+	return json_pack("{s:s, s:s, s:s?, s:o, s:o, s:o}", "result", results[h->result], "stage",
+			 h->what, "cause", h->cause ? why_cause_id(h->cause) : NULL, "headline",
+			 h->headline ? lines_json_string(h->headline) : json_null(), "evidence",
+			 lines_json_string(h->text), "fix", lines_json(fix));
+}
+
+static void print_json(const struct why *w, const char *policies, int code)
+{
+	struct hop verdict = *why_verdict(w);
+	json_t *hops = json_array(), *all;
+	char *text;
+
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		json_array_append_new(hops, hop_json(h));
+		if (w->result == HOP_OK && code == EXIT_UNKNOWN && h->cause)
+			verdict = *h;
+	}
+	verdict.result = code == EXIT_UNKNOWN ? HOP_UNKNOWN : w->result;
+	all = hop_json(&verdict);
+	json_object_update_new(all, json_pack("{s:i, s:o, s:o, s:o}", "version", 1, "notes",
+					      lines_json(w->caveat ?: ""), "hops", hops, "policies",
+					      lines_json(policies + strspn(policies, "\n"))));
+	text = lines_json_print(all);
+	puts(text);
+	free(text);
+}
+
+/* Adds what policies and doctor know. Returns the final exit code. */
+static int print_result(struct why *w, int code, struct follow *r)
 {
 	struct text t = {arena_array(&r->arena, char, REPORT_SIZE), REPORT_SIZE};
-	bool denied = false;
-	const char *policies = r->flow.flow.protocol
-				       ? policies_explain(r->opts, &r->flow, &r->arena, &denied)
-				       : "";
+	const char *policies = "";
 	struct findings found;
 
-	if (denied)
-		why_unmask(w, &r->arena);
+	if (r->flow.flow.protocol)
+		policies = policies_explain(r->opts, &r->flow, &r->arena, w);
+	if (w->result == HOP_ENDS)
+		code = EXIT_ENDS;
+	if (why_verdict(w)->cause == CAUSE_POLICY_DENIED)
+		r->next = NULL;
 	if (why_needs_doctor(w)) {
 		doctor(collect_all_within(DOCTOR_MS, &r->arena), false, &r->arena, &found);
 		why_add_findings(w, &found, &r->arena);
 	}
 	why_report(w, &t);
-	if (!r->next && why_verdict(w)->open)
-		r->next = why_verdict(w)->next;
-	printf("%s%s", t.buf, policies);
+	if (r->json)
+		print_json(w, policies, code);
+	else
+		printf("%s%s", t.buf, policies);
 	if (tags_node())
 		tag_commands(w, &r->arena);
 	if (r->far)
-		printf("story%s%s%s%s%s%s%s\n", tags_node() ? " tagged" : "",
-		       w->result == HOP_UNKNOWN || why_verdict(w)->open ? " open" : "",
-		       w->blind ? " blind" : "", why_verdict(w)->judged ? " judged" : "",
-		       why_is_unexplained(w) ? " unexplained" : "", r->next ? " next " : "",
-		       r->next ? r->next : "");
+		print_flags(w, r->next);
+	return code;
 }
 
 /* ---- the name ---- */
 
-/* The story of the way to an address that DNS has led to. */
+/* Follows the path to an address from DNS. */
 static int follow_found(struct names_end ends[2], const struct ip *ip, const char *port, bool udp,
 			struct follow *r)
 {
@@ -74,7 +122,7 @@ static int follow_found(struct names_end ends[2], const struct ip *ip, const cha
 	text_copy(word.port, sizeof(word.port), port);
 	memset(&ends[1], 0, offsetof(struct names_end, facts) + 1);
 	ends[1].word = word;
-	r->story = NULL, r->second = NULL, r->behind = NULL;
+	r->result = NULL, r->second = NULL, r->behind = NULL;
 	return names_find(r->names, &ends[1], false, &TEXT((char[8]){""})) < 0
 		       ? EXIT_UNKNOWN
 		       : follow_one(ends, r);
@@ -87,14 +135,15 @@ static struct lookup_name name_of(struct names_end ends[2], bool in_pod, struct 
 	const struct names_end *to = &ends[1];
 	const struct ip internal = names_internal(to);
 	const bool v6 = ip_is_set(&ends[0].ip[IPV6]) && !ip_is_set(&ends[0].ip[IPV4]);
+	const bool is_plain_pod =
+		to->kube_ref.kind == KUBE_REF_POD && !kube_ref_domain(r->typed ?: "");
 	struct lookup_name n = {LOOKUP_OUTSIDE, r->typed, r->typed && ends[0].node[0],
 				.policy = names_dns_policy(&ends[0])};
 
 	if (to->outside)
 		return n;
 	n.kind = to->kube_ref.kind == KUBE_REF_NODE ? LOOKUP_NODE : LOOKUP_SERVICE;
-	if ((n.kind == LOOKUP_NODE ? !to->word.port[0] : !in_pod) ||
-	    (to->kube_ref.kind == KUBE_REF_POD && (!n.name || !kube_ref_domain(n.name))))
+	if (is_plain_pod || (n.kind == LOOKUP_NODE ? !to->word.port[0] : !in_pod))
 		n.name = NULL;
 	else if (names_is_service(to) && !n.name && !n.policy[0] &&
 		 (!ip_is_set(&to->address) || to->word.udp))
@@ -137,7 +186,7 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	const struct kube_ref_word word = ends[1].word;
 	struct lookup_name n = name_of(ends, in_pod || space || (ends[0].node[0] && r->typed), r);
 	struct text facts = {arena_array(&r->arena, char, REPORT_SIZE), REPORT_SIZE};
-	struct why *story = r->story ? r->story : arena_new(&r->arena, struct why);
+	struct why *result = r->result ? r->result : arena_new(&r->arena, struct why);
 	_cleanup_(pod_netns_close) struct pod_netns pod = {.fd = -1};
 	const char *alias = names_alias(&ends[1], &r->arena);
 	struct kube_ref member, service;
@@ -146,21 +195,20 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	bool udp = true;
 	int code;
 
-	if (!r->story && in_pod && follow_is_elsewhere(&ends[0], &r->arena))
-		return where_print(r->opts, from, r->words, r->n_words), EXIT_UNKNOWN;
+	if (!r->result && in_pod && follow_is_elsewhere(&ends[0], &r->arena))
+		return follow_elsewhere(from, r);
 	if (n.name && in_pod && pod_may_enter())
 		pod_find(from, &pod);
-	if (n.name && (pod.fd >= 0 || !in_pod))
-		lookup_name(&(struct lookup_ask){n.name, pod.fd, space,
-						 ip_is_set(&n.meant) ? !ip_is_v4(&n.meant)
-								     : in_pod && !ip_is_v4(from),
-						 .spares = n.kind == LOOKUP_OUTSIDE &&
-							   strcmp(n.policy, "Default") == 0,
-						 .all = n.kind == LOOKUP_OUTSIDE ||
-							text_number(word.port) == 53,
-						 .any = !space && (n.kind == LOOKUP_OUTSIDE ||
-								   !in_pod || n.policy[0])},
-			    &facts);
+	if (n.name && (pod.fd >= 0 || !in_pod)) {
+		const bool external = n.kind == LOOKUP_OUTSIDE;
+		struct lookup_ask ask = {n.name, pod.fd, space};
+
+		ask.v6 = ip_is_set(&n.meant) ? !ip_is_v4(&n.meant) : in_pod && !ip_is_v4(from);
+		ask.spares = external && strcmp(n.policy, "Default") == 0;
+		ask.all = external || text_number(word.port) == 53;
+		ask.any = !space && (external || !in_pod || n.policy[0]);
+		lookup_name(&ask, &facts);
+	}
 	if (r->raw)
 		fputs(facts.buf, stdout);
 	lookup = lookup_parse(facts.buf, &r->arena);
@@ -171,9 +219,8 @@ static int look_up(struct names_end ends[2], struct follow *r)
 	found = lookup_suspect(lookup, &udp);
 	if (ip_is_set(&found)) {
 		follow_found(ends, &found, "53", udp, r);
-		n.path = r->story;
-		n.by_service = n.path && names_is_service(&ends[1]);
-		if (n.by_service)
+		n.path = r->result;
+		if (n.path && names_is_service(&ends[1]))
 			r->next = next_path(&n, &found, udp, word.port, r);
 	}
 	found = lookup_stranger(lookup, &n.meant);
@@ -181,21 +228,28 @@ static int look_up(struct names_end ends[2], struct follow *r)
 		const struct review_flow flow = r->flow;
 
 		follow_found(ends, &found, word.port, word.udp, r);
-		n.path = r->story, r->flow = flow;
+		n.path = r->result, r->flow = flow;
 	}
-	story->head = story->head ? story->head : alias;
-	found = lookup_judge(lookup, &n, story);
+	result->head = result->head ? result->head : alias;
+	found = lookup_judge(lookup, &n, result);
 	if (n.name && !pod_may_enter())
-		story->blind = "its hosts file and its resolv.conf";
-	r->story = r->raw ? NULL : story;
+		result->blind = "its hosts file and its resolv.conf";
+	r->result = r->raw ? NULL : result;
 	if (n.kind != LOOKUP_OUTSIDE || !ip_is_set(&found))
-		return follow_exit(story);
+		return follow_exit(result);
 	code = follow_found(ends, &found, word.port, word.udp, r);
-	if (r->story)
-		r->story->head =
+	if (r->result)
+		r->result->head =
 			arena_printf(&r->arena, "%s%s%s. %s", alias ? alias : "", alias ? "\n" : "",
-				     story->hops[0].text, r->story->head);
+				     result->hops[0].text, r->result->head);
 	return code;
+}
+
+/* A doubt about the reply must not hide that a typed name does not resolve. */
+static bool needs_lookup(int code, bool udp, const struct follow *r)
+{
+	return code == EXIT_ARRIVES ||
+	       (code == EXIT_UNKNOWN && r->typed && !udp && why_verdict(r->result)->judged);
 }
 
 static int follow_ends(struct names_end ends[2], struct follow *r)
@@ -212,54 +266,48 @@ static int follow_ends(struct names_end ends[2], struct follow *r)
 	code = follow_all(ends, ends[1].outside ? look_up : follow_one, goes_on, r);
 	if (ends[1].alias[0]) /* programs ask for the Service's own name */
 		ends[1].outside = false, r->typed = NULL;
-	/* A doubt about the answer does not hide that a name which was typed is not found. */
-	if (r->story && (goes_on || ends[1].alias[0]) &&
-	    (code == EXIT_ARRIVES || (code == EXIT_UNKNOWN && r->typed && !ends[1].word.udp &&
-				      why_verdict(r->story)->judged)))
+	if (r->result && (goes_on || ends[1].alias[0]) && needs_lookup(code, ends[1].word.udp, r))
 		code = look_up(ends, r);
-	if (code == EXIT_ARRIVES && r->story && proxy) {
-		why_add_proxy(r->story, proxy, host, &r->arena);
+	if (code == EXIT_ARRIVES && r->result && proxy) {
+		why_add_proxy(r->result, proxy, host, &r->arena);
 		code = EXIT_UNKNOWN;
 	}
-	if (r->story && for_pings)
-		r->story->caveat = arena_printf(
-			&r->arena,
-			"That is an address of the Service %s/%s. It answers only on its ports, "
-			"and not to pings, so its first port is asked",
-			for_pings->space, for_pings->name);
-	if (r->story)
-		tell(r->story, r);
-	return code;
+	if (r->result && for_pings)
+		r->result->caveat = arena_printf(&r->arena,
+						 "Service %s/%s has this address, and does not "
+						 "answer pings, so its first port was probed",
+						 for_pings->space, for_pings->name);
+	return r->result ? print_result(r->result, code, r) : code;
 }
 
 /* ---- the command line ---- */
 
 static int help(void)
 {
-	puts("Usage: loden why [A] B[:PORT[/udp]] [--facts] [--kubeconfig-file FILE]\n"
-	     "Why can these two not talk? Sends packets from A to B, watches them, and says where\n"
-	     "they end and what to do. Without A it is this node. It sends pings; with PORT, TCP;\n"
-	     "with PORT/udp, DNS queries. On the usual ports of HTTP and TLS it also makes one "
-	     "request.\n"
-	     "A and B are addresses, or names in the cluster:\n"
-	     "  web-7d9f, shop/web-7d9f          a pod; the namespace is \"default\" if none is "
-	     "given\n"
-	     "  node-1                           a node\n"
-	     "  shop/cart:80, cart.shop          B can be a Service: which of its endpoints "
-	     "answer?\n"
-	     "  www.example.org:443              B can be a name outside. Each name is looked up "
-	     "as A would\n"
-	     "  pod/NAME, node/NAME, svc/NAME    if a name means several things\n"
-	     "With PORT, A can be a client outside of the cluster. Then this node seems to "
-	     "receive\n"
-	     "its packets, as those for a NodePort, a hostPort or a load balancer.\n"
-	     "Names are looked up in the Kubernetes API, as the agent logs in there.\n"
-	     "--facts prints what was read and seen. --run-dir or --instance chooses an agent.\n"
-	     "kubectl loden why watches both nodes. On B's it runs --watch, which watches until\n"
-	     "its input ends. On A's it runs --far, which sends, and reads what that has seen;\n"
-	     "--typed=B at the end says how the user has written B.\n"
-	     "Exit code: 0 packets arrive, 1 they do not, 2 wrong usage, 3 not known.");
+	puts("Usage: loden why [A] B[:PORT[/udp]] [--json | --facts] [--kubeconfig-file FILE]\n"
+	     "Traces probes from A to B, and shows where they fail and how to fix it.\n"
+	     "Run it on A's node; without A, this node is the client. It sends pings, TCP with\n"
+	     "PORT, or DNS queries with PORT/udp, and one request to common HTTP and TLS ports.\n"
+	     "A and B are IP addresses or names, which are looked up in the Kubernetes API:\n"
+	     "  web-7d9f, shop/web-7d9f   a pod, in the namespace default or shop\n"
+	     "  node-1                    a node\n"
+	     "  shop/cart:80, cart.shop   a Service and its endpoints (B only)\n"
+	     "  www.example.org:443       an external name, resolved as A would (B only)\n"
+	     "  pod/X, node/X, svc/X      for an ambiguous name\n"
+	     "With PORT, A can be an external client of a NodePort, hostPort or load balancer.\n"
+	     "  --json            print the result, cause id, evidence, fix and hops as JSON\n"
+	     "  --facts           print the collected data\n"
+	     "  --run-dir DIR     select one of several agents; so does --instance NAME\n"
+	     "kubectl loden why traces on both nodes, with --watch, --far and --typed=B.\n"
+	     "Exit code: 0 the connection works, 1 it fails, 2 wrong usage, 3 unknown.");
 	return 0;
+}
+
+static bool needs_privileges(const struct follow *r)
+{
+	if (r->far || r->json || !r->result || collect_sees_node())
+		return false;
+	return why_verdict(r->result)->cause != CAUSE_CLIENT_ELSEWHERE;
 }
 
 static int find_and_follow(struct names_end ends[2], struct follow *r)
@@ -286,12 +334,11 @@ static int find_and_follow(struct names_end ends[2], struct follow *r)
 		code = code == -EINVAL ? EXIT_USAGE : EXIT_UNKNOWN;
 	} else {
 		code = follow_ends(ends, r);
-		if (code == EXIT_ENDS && ends[1].outside)
+		if (code == EXIT_ENDS && ends[1].outside && !r->json)
 			fputs(complaint, stdout);
 	}
-	if (code == EXIT_UNKNOWN && r->story && n == 2 && !r->far && !collect_sees_node()) {
-		puts("\nThe agent's pod cannot look into other "
-		     "pods. This can, where kubectl works:");
+	if (code == EXIT_UNKNOWN && n == 2 && needs_privileges(r)) {
+		puts("\nThe agent pod cannot inspect other pods. To retry from a privileged pod:");
 		target_print_debug(arena_printf(&r->arena, "why %s %s", TEXT_SHELL(r->words[0]),
 						TEXT_SHELL(r->words[1])));
 	}
@@ -311,6 +358,7 @@ int why_main(int argc, char *argv[])
 	int n;
 
 	r.watch = opts_take(&argc, argv, "watch");
+	r.json = opts_take(&argc, argv, "json");
 	r.far = opts_take(&argc, argv, "far");
 	if (argc > 1 && text_begins(argv[argc - 1], "--typed="))
 		typed = argv[--argc] + strlen("--typed=");
@@ -320,21 +368,22 @@ int why_main(int argc, char *argv[])
 	if (o.help)
 		return help();
 	n = argc - o.n_read;
+	if (r.json && r.raw)
+		return follow_usage("--json and --facts exclude each other", NULL);
 	if (n > 2)
-		return follow_usage("this is one address too many: ", argv[o.n_read + 2]);
+		return follow_usage("too many arguments: ", argv[o.n_read + 2]);
 	for (int i = 0; i < n; i++) {
 		struct kube_ref_word *w = &ends[2 - n + i].word;
 
 		if (kube_ref_read(argv[o.n_read + i], w, &err) < 0)
 			return follow_usage(err.text, NULL);
+		if (!ip_is_set(&w->ip) || (i == n - 1 && ip_is_loopback(&w->ip)))
+			continue;
 		/* NodeLocal DNSCache listens in 169.254.0.0/16. */
-		if (ip_is_set(&w->ip) && !ip_is_global_unicast(&w->ip) &&
-		    !(ip_is_v4(&w->ip) && ip_is_link_local(&w->ip)) &&
-		    !(i == n - 1 && ip_is_loopback(&w->ip)))
-			return follow_usage(
-				"this is no address of one pod or machine, and multicast is not "
-				"followed: ",
-				argv[o.n_read + i]);
+		if (!ip_is_global_unicast(&w->ip) &&
+		    !(ip_is_v4(&w->ip) && ip_is_link_local(&w->ip)))
+			return follow_usage("not a unicast address of a pod or host: ",
+					    argv[o.n_read + i]);
 	}
 	if (geteuid() != 0) {
 		fputs("loden why: this needs root. Try: sudo loden why\n", stderr);
@@ -343,7 +392,7 @@ int why_main(int argc, char *argv[])
 	if (n == 0)
 		return follow_usage("give the address or the name that cannot be reached", NULL);
 	if (ends[0].word.port[0])
-		return follow_usage("a port belongs to the second address, not to the first", NULL);
+		return follow_usage("only the second address takes a port", NULL);
 	typed = typed ? typed : argv[argc - 1];
 	text_add(&TEXT(host), "%.*s", (int)strcspn(typed, ":"), typed);
 	r.typed = ip_is_set(&ends[1].word.ip) || strchr(host, '/') ? NULL : host;

@@ -51,6 +51,7 @@ diag_core_sources = files(
 	'why/nat.c',
 	'why/netfilter.c',
 	'why/obstacle.c',
+	'why/outcome.c',
 	'why/phrase.c',
 	'why/reply.c',
 	'why/routing.c',

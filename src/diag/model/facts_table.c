@@ -109,6 +109,7 @@ const struct facts_row facts_table[] = {
 	 "ready ip4 ip6 node why zone name target protocol alias traffic proxy selector dns "
 	 "ended internal host hostname subdomain pod",
 	 "diag/wire/kube/kube_objects diag/model/kube_ref"},
+	{"display/", "", "diag/cmd/names diag/cmd/follow"},
 	{"here selected unselected", "node zone", "diag/cmd/names"},
 	{"named/",
 	 "on published external cidr4 cidr6 ip4 ip6 dns port NodePort balancer proxy-protocol "

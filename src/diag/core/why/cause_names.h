@@ -4,6 +4,7 @@
 /* Causes in names, DNS and Services (cause.h). */
 
 #define WHY_NAME_CAUSES(X)                                            \
+	X(CLIENT_ELSEWHERE, "client-elsewhere")                       \
 	X(DNS_NOT_TESTED, "dns-not-tested")                           \
 	X(DNS_NO_RECORD, "dns-no-record")                             \
 	X(DNS_NO_SEARCH_DOMAINS, "dns-no-search-domains")             \
@@ -24,11 +25,15 @@
 	X(DNS_WRONG_DOMAIN, "dns-wrong-domain")                       \
 	X(DNS_WRONG_SERVER, "dns-wrong-server")                       \
 	X(ENDPOINT_ONLY_VIA_SERVICE, "endpoint-only-via-service")     \
+	X(ENDPOINT_REFUSES, "endpoint-refuses")                       \
+	X(NODE_ADDRESS_SHARED, "node-address-shared")                 \
 	X(NO_COMMON_FAMILY, "no-common-family")                       \
+	X(NO_SOURCE_ADDRESS, "no-source-address")                     \
 	X(SERVICE_BALANCER_PENDING, "service-balancer-pending")       \
 	X(SERVICE_CONNTRACK_STALE, "service-conntrack-stale")         \
 	X(SERVICE_EXTERNAL_NAME, "service-external-name")             \
 	X(SERVICE_EXTERNAL_NAME_IS_IP, "service-external-name-is-ip") \
+	X(SERVICE_HEADLESS_PORT, "service-headless-port")             \
 	X(SERVICE_NODE_UNKNOWN, "service-node-unknown")               \
 	X(SERVICE_NOT_TRANSLATED, "service-not-translated")           \
 	X(SERVICE_NO_ENDPOINTS, "service-no-endpoints")               \

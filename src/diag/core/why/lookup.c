@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "diag/core/why/outcome.h"
 #include "diag/core/why/remedies.h"
 #include "diag/model/kube_ref.h"
 #include "diag/model/record.h"
@@ -107,14 +108,17 @@ struct ip lookup_suspect(const struct lookup *l, bool *ret_udp)
 	return l->server_ip;
 }
 
-static struct hop broken(enum why_cause cause, const char *evidence, const char *fix)
+static struct hop broken(enum why_cause cause, const char *headline, const char *evidence,
+			 const char *fix)
 {
-	return (struct hop){HOP_ENDS, "DNS", evidence, fix, .cause = cause};
+	return (struct hop){HOP_ENDS, "DNS", evidence, fix, .cause = cause, .headline = headline};
 }
 
-static struct hop unsure(enum why_cause cause, const char *evidence, const char *fix)
+static struct hop unsure(enum why_cause cause, const char *headline, const char *evidence,
+			 const char *fix)
 {
-	return (struct hop){HOP_UNKNOWN, "DNS", evidence, fix, .cause = cause};
+	return (struct hop){HOP_UNKNOWN, "DNS",		 evidence,
+			    fix,	 .cause = cause, .headline = headline};
 }
 
 /* A query in a foreign search domain that succeeds before the name itself is tried; NULL = none. */
@@ -138,24 +142,18 @@ static struct hop shadowed(const struct lookup *l, const char *name, const struc
 {
 	const char *domain = q->name + strlen(name) + 1;
 	const char *fix =
-		"# take that domain out of the resolv.conf that kubelet reads, or give the pod ndots: 1";
-	const char *seen = SAY(
-		l, "the pod first tries names in its search domain %s, which has an answer for %s",
-		domain, q->name);
+		"# remove that domain from kubelet's resolv.conf, or set ndots: 1 in the pod";
 
 	if (q->address[0])
 		return broken(
 			CAUSE_DNS_SEARCH_WILDCARD,
-			SAY(l,
-			    "%s, %s, as from a wildcard. So names outside lead there, and not to their own addresses",
-			    seen, q->address),
+			SAY(l, "the search domain %s hijacks %s", domain, name),
+			SAY(l, "the pod tries %s first, which resolves to %s", q->name, q->address),
 			fix);
 	return unsure(
 		CAUSE_DNS_SEARCH_NODATA,
-		SAY(l,
-		    "%s: no address, but not NXDOMAIN. Not known: whether the pod's programs stop there, as those with musl do",
-		    seen),
-		fix);
+		SAY(l, "the search domain %s hides %s from musl (Alpine) clients", domain, name),
+		SAY(l, "%s gets an empty answer instead of NXDOMAIN", q->name), fix);
 }
 
 /* ---- the name does not resolve: these return only the reason ---- */
@@ -165,10 +163,10 @@ static const char *describe_failure(const struct lookup *l)
 	const struct query *q = l->last;
 
 	if (q->answered)
-		return SAY(l, "%s, the first server in the sender's resolv.conf, says %s for %s",
-			   l->server, q->rcode == REFUSED ? "REFUSED" : "SERVFAIL", q->name);
-	return SAY(l, "%s, the first server in the sender's resolv.conf, gives no answer for %s%s",
-		   l->server, q->name, q->tcp ? " over TCP, which so large an answer needs" : "");
+		return SAY(l, "nameserver %s returns %s for %s", l->server,
+			   q->rcode == REFUSED ? "REFUSED" : "SERVFAIL", q->name);
+	return SAY(l, "nameserver %s does not answer for %s%s", l->server, q->name,
+		   q->tcp ? " over TCP, after a truncated UDP reply" : "");
 }
 
 static struct hop server_fails(const struct lookup *l, const struct lookup_name *n)
@@ -178,35 +176,30 @@ static struct hop server_fails(const struct lookup *l, const struct lookup_name 
 	struct hop h;
 
 	if (!path && !l->last->answered)
-		return broken(
-			CAUSE_DNS_SERVER_LOOPBACK,
-			SAY(l, "%s. That address is the sender itself, and in a pod not its node",
-			    seen),
-			"# give kubelet a clusterDNS, and a resolvConf without such a server, as /run/systemd/resolve/resolv.conf");
-	if (!path || path->result == HOP_OK) {
-		h = broken(CAUSE_DNS_SERVER_FAILS,
-			   SAY(l, "%s. Not known: whether that server reaches those that it asks",
-			       seen),
+		return broken(CAUSE_DNS_SERVER_LOOPBACK, "the nameserver is a loopback address",
+			      SAY(l, "%s. In a pod, that address is the pod itself", seen),
+			      "# set kubelet's clusterDNS, and its resolvConf to a file such as "
+			      "/run/systemd/resolve/resolv.conf");
+	if (!path || path->result == HOP_OK || path->lacks_upstream) {
+		h = broken(CAUSE_DNS_SERVER_FAILS, "the nameserver is reachable, but fails",
+			   SAY(l, "%s. Not known: whether it reaches its upstream servers", seen),
 			   WALK_UPSTREAM);
+		if (path && path->lacks_upstream)
+			h.headline = "cluster DNS resolves cluster names, but not external ones";
 		h.open = true;
 		return h;
 	}
 	if (path->lacks_port)
-		return broken(CAUSE_DNS_WRONG_SERVER,
-			      SAY(l, "%s. That is the address of the %s, which has no port for DNS",
-				  seen, path->head),
+		return broken(CAUSE_DNS_WRONG_SERVER, "the nameserver is not a DNS Service",
+			      SAY(l, "%s. That is %s, which has no DNS port", seen, path->head),
 			      "# set kubelet's clusterDNS to this address:\n" WALK_DNS_SERVICE);
 	if (path->unheld && l->domain[0])
-		return broken(
-			CAUSE_DNS_WRONG_SERVER,
-			SAY(l,
-			    "%s. kubelet gives pods that address as the cluster's DNS. But no Service has it, and nothing else answers for it",
-			    seen),
-			"# set kubelet's clusterDNS to the address of this Service. If it is missing, install CoreDNS:\n" WALK_DNS_SERVICE);
+		return broken(CAUSE_DNS_WRONG_SERVER, "no Service has kubelet's clusterDNS address",
+			      seen,
+			      "# set kubelet's clusterDNS to the address of this Service. If it is "
+			      "missing, install CoreDNS:\n" WALK_DNS_SERVICE);
 	h = *why_verdict(path);
-	h.text =
-		SAY(l, "%s. %s: %s", seen,
-		    n->by_service ? SAY(l, "That is the %s", path->head) : "The way there", h.text);
+	h.text = SAY(l, "%s%s%s", seen, h.text[0] ? "; " : "", h.text);
 	h.open |= h.result != HOP_ENDS;
 	h.result = HOP_ENDS;
 	return h;
@@ -223,10 +216,9 @@ static struct hop misnamed(const struct lookup *l, const struct lookup_name *n)
 		return (struct hop){0};
 	if (n->kind != LOOKUP_SERVICE || !typed[0] || matches)
 		return n->member;
-	return broken(CAUSE_DNS_WRONG_DOMAIN,
-		      SAY(l, "it ends with %s, but kubelet gives the pod the domain %s", typed,
-			  l->domain),
-		      SAY(l, "# ask for %.*s", (int)(typed - 1 - n->name), n->name));
+	return broken(CAUSE_DNS_WRONG_DOMAIN, SAY(l, "the cluster domain is %s", l->domain),
+		      SAY(l, "the name ends with %s", typed),
+		      SAY(l, "# use %.*s", (int)(typed - 1 - n->name), n->name));
 }
 
 static bool lacks_namespace(const struct lookup_name *n)
@@ -236,45 +228,35 @@ static bool lacks_namespace(const struct lookup_name *n)
 
 static struct hop unknown_name(const struct lookup *l, const struct lookup_name *n)
 {
-	const char *tried = "",
-		   *fix = "# is the name right? Else look at the servers that this one asks";
+	const char *tried = "", *fix = "# check the spelling, and the upstream servers";
 
 	for (const struct query *q = l->queries; q; q = q->next)
 		tried = SAY(l, "%s%s%s", tried, tried[0] ? ", " : "", q->name);
 	if (n->kind == LOOKUP_NODE)
-		fix = "# DNS does not know Nodes by itself. Use the address, as by "
+		fix = "# cluster DNS has no records for Nodes. Use the address, for example with "
 		      "--kubelet-preferred-address-types=InternalIP";
 	else if (lacks_namespace(n))
-		fix = SAY(l, "# the Service is in another namespace, so ask for %s.%s", n->name,
+		fix = SAY(l, "# the Service is in another namespace, so use %s.%s", n->name,
 			  n->space);
 	else if (n->kind == LOOKUP_SERVICE)
 		fix = "# compare kubelet's clusterDomain with the zone in the Corefile:\n"
 		      "kubectl -n kube-system get configmap coredns -o yaml | grep -wF kubernetes";
-	return broken(CAUSE_DNS_NO_RECORD,
-		      SAY(l,
-			  "%s, the first server in the sender's resolv.conf, has no address for %s",
-			  l->server, tried),
-		      fix);
+	return broken(CAUSE_DNS_NO_RECORD, SAY(l, "nameserver %s has no such record", l->server),
+		      SAY(l, "tried %s", tried), fix);
 }
 
 static struct hop lacks_search(const struct lookup *l, const struct lookup_name *n)
 {
-	const char *seen = SAY(
-		l, "the pod asks %s, and lacks the search domains of the cluster's DNS", l->server);
+	const char *seen = SAY(l, "its nameserver is %s; search domains: %s", l->server, l->search);
 
 	if (strcmp(n->policy, "ClusterFirst") == 0)
-		return broken(
-			CAUSE_DNS_POD_POLICY,
-			SAY(l, "%s, as it has hostNetwork and the dnsPolicy ClusterFirst", seen),
-			"# the pod has hostNetwork, so set its dnsPolicy to ClusterFirstWithHostNet");
+		return broken(CAUSE_DNS_POD_POLICY, "the hostNetwork pod does not use cluster DNS",
+			      seen, "# set the pod's dnsPolicy to ClusterFirstWithHostNet");
 	if (n->policy[0])
-		return broken(CAUSE_DNS_POD_POLICY,
-			      SAY(l, "%s, as its dnsPolicy is %s", seen, n->policy),
-			      "# set the pod's dnsPolicy to ClusterFirst");
-	return broken(CAUSE_DNS_NO_SEARCH_DOMAINS,
-		      SAY(l, "%s, NAMESPACE.svc.DOMAIN and svc.DOMAIN. Its resolv.conf has %s",
-			  seen, l->search),
-		      "# kubelet writes that file: give it a clusterDNS and a clusterDomain");
+		return broken(CAUSE_DNS_POD_POLICY, SAY(l, "the pod's dnsPolicy is %s", n->policy),
+			      seen, "# set the pod's dnsPolicy to ClusterFirst");
+	return broken(CAUSE_DNS_NO_SEARCH_DOMAINS, "the pod lacks the cluster's search domains",
+		      seen, "# set kubelet's clusterDNS and clusterDomain");
 }
 
 static struct hop unresolved(const struct lookup *l, const struct lookup_name *n)
@@ -287,7 +269,7 @@ static struct hop unresolved(const struct lookup *l, const struct lookup_name *n
 		h = server_fails(l, n);
 	else if (!h.text)
 		h = unknown_name(l, n);
-	h.text = SAY(l, "the name %s does not resolve: %s", n->name, h.text);
+	h.headline = SAY(l, "%s does not resolve: %s", n->name, h.headline ?: "DNS fails");
 	return h;
 }
 
@@ -298,18 +280,17 @@ static struct hop leads_elsewhere(const struct lookup *l, const struct lookup_na
 {
 	const bool hosts = l->last == &l->hosts;
 	char ip[IP_STRLEN];
-	struct hop h =
-		unsure(CAUSE_DNS_WRONG_ADDRESS,
-		       SAY(l, "%s, and not to %s%s", found, ip_format(&n->meant, ip),
-			   hosts ? "" : SAY(l, ": that is the address of %s", l->last->name)),
-		       hosts ? "# correct that file; in a pod, its hostAliases"
-			     : "# correct that record, or the search domains");
+	struct hop h = unsure(CAUSE_DNS_WRONG_ADDRESS,
+			      SAY(l, "%s, and not to %s", found, ip_format(&n->meant, ip)),
+			      hosts ? "that file overrides DNS"
+				    : SAY(l, "the record is %s", l->last->name),
+			      hosts ? "# correct that file; in a pod, its hostAliases"
+				    : "# correct that record, or the search domains");
 
 	if (n->path && n->path->result == HOP_ENDS) {
 		h.result = HOP_ENDS;
 		h.open = why_verdict(n->path)->open;
-		h.text = SAY(l, "%s. The way to the address that is found: %s", h.text,
-			     why_verdict(n->path)->text);
+		h.text = SAY(l, "%s; %s", h.text, outcome_describe(why_verdict(n->path), l->a));
 	}
 	return h;
 }
@@ -317,24 +298,22 @@ static struct hop leads_elsewhere(const struct lookup *l, const struct lookup_na
 static struct hop resolved(const struct lookup *l, const struct lookup_name *n)
 {
 	const char *found = SAY(l, "%s resolves to %s%s", n->name, l->last->address,
-				l->last == &l->hosts ? " by the sender's /etc/hosts" : "");
+				l->last == &l->hosts ? " in the client's /etc/hosts" : "");
 
 	if (is_unexpected(l, &n->meant))
 		return leads_elsewhere(l, n, found);
 	if (l->spare.name[0])
-		return unsure(
-			CAUSE_DNS_SECONDARY_SILENT,
-			SAY(l,
-			    "%s. But %s, a further server in the sender's resolv.conf, gives no answer. Not known: whether the program asks it, too, as CoreDNS does at random",
-			    found, l->spare.name),
-			"# take that server out of the resolv.conf that kubelet reads, and delete the pod");
+		return unsure(CAUSE_DNS_SECONDARY_SILENT,
+			      SAY(l, "the secondary nameserver %s does not answer", l->spare.name),
+			      SAY(l, "%s, but CoreDNS picks a nameserver at random", found),
+			      "# remove it from kubelet's resolv.conf, and recreate the pod");
 	if (l->other.name[0])
 		return unsure(
 			CAUSE_DNS_ONE_FAMILY_FAILS,
-			SAY(l,
-			    "%s. But programs ask for both A and AAAA, and the other query gets %s. Not known: whether they wait, or fail as those with musl do",
-			    found, l->other.answered ? "an error" : "no answer"),
-			"# mend the server behind the cluster's DNS, or let CoreDNS answer: template ANY AAAA");
+			SAY(l, "the %s query for %s %s", ip_is_v4(&l->last->ip) ? "AAAA" : "A",
+			    n->name, l->other.answered ? "fails" : "times out"),
+			SAY(l, "%s, but clients wait for both answers, and musl fails", found),
+			"# fix the upstream server, or add to the Corefile: template ANY AAAA");
 	return (struct hop){HOP_OK, "DNS", found};
 }
 
@@ -342,8 +321,7 @@ static struct hop resolved(const struct lookup *l, const struct lookup_name *n)
  * find no Service if their nameserver fails, or is the node's by mistake. */
 static bool is_name_needed(const struct lookup *l, const struct lookup_name *n, const struct hop *h)
 {
-	if (n->kind == LOOKUP_OUTSIDE ||
-	    (h->cause == CAUSE_DNS_WRONG_ADDRESS && h->result == HOP_ENDS) || misnamed(l, n).text)
+	if (n->kind == LOOKUP_OUTSIDE || h->cause == CAUSE_DNS_WRONG_ADDRESS || misnamed(l, n).text)
 		return true;
 	if (n->kind != LOOKUP_SERVICE || is_resolved(l))
 		return false;
@@ -360,19 +338,18 @@ struct ip lookup_judge(const struct lookup *l, const struct lookup_name *n, stru
 	if (!looked_up && n->kind != LOOKUP_OUTSIDE)
 		return (struct ip){{0}};
 	if (!why->head)
-		why->head = SAY(l, "%s is looked up in DNS", n->name);
+		why->head = SAY(l, "DNS lookup of %s", n->name);
 	if (!looked_up)
-		h = unsure(
-			CAUSE_DNS_NOT_TESTED,
-			"the pod cannot be entered. Not known: which address it finds for that name",
-			"");
+		h = unsure(CAUSE_DNS_NOT_TESTED,
+			   SAY(l, "cannot look up %s as the pod does", n->name),
+			   "the pod's network namespace is not accessible", "");
 	else if (shadow)
 		h = shadowed(l, n->name, shadow);
 	else
 		h = is_resolved(l) ? resolved(l, n) : unresolved(l, n);
 	if (h.result != HOP_OK && !is_name_needed(l, n, &h)) {
 		h.result = HOP_UNKNOWN;
-		h.text = SAY(l, "packets to its address arrive. But %s", h.text);
+		h.text = SAY(l, "it is reachable by IP address; %s", h.text);
 	}
 	h.what = "DNS";
 	h.judged = true;

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_LOOKUP_H
 #define DIAG_CORE_WHY_LOOKUP_H
-/* Does the sender find the name that was asked about? The facts are those of
+/* Does the client find the name that was asked about? The facts are those of
  * diag/os/why/lookup.h. */
 
 #include "diag/core/why/why.h"
@@ -20,9 +20,8 @@ struct lookup_name {
 	const char
 		*policy; /* the pod's dnsPolicy, if that keeps the cluster's DNS from it; or "" */
 	const struct why *path; /* to lookup_suspect() or lookup_stranger(); NULL = there is none */
-	bool by_service;	/* that path leads to a Service */
 	struct hop member;	/* diag/core/why/member.h */
-	const char *space;	/* of a Service, if the sender is in another one; else NULL */
+	const char *space;	/* of a Service, if the client is in another one; else NULL */
 };
 
 /* The texts of lookup_judge() are in `a`, too. */

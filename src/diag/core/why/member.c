@@ -11,9 +11,10 @@ struct member {
 	const struct kube_object *of_pod, *of_service;
 };
 
-static struct hop because(enum why_cause cause, const char *evidence, const char *fix)
+static struct hop because(enum why_cause cause, const char *reason, const char *evidence,
+			  const char *fix)
 {
-	return (struct hop){HOP_ENDS, "DNS", evidence, fix, .cause = cause};
+	return (struct hop){HOP_ENDS, "DNS", evidence, fix, .cause = cause, .headline = reason};
 }
 
 static const char *describe_pod(struct member *m, const char *name)
@@ -25,14 +26,13 @@ static const char *describe_pod(struct member *m, const char *name)
 static struct hop not_ready(struct member *m, const char *pod)
 {
 	if (!pod[0])
-		return because(CAUSE_DNS_POD_NOT_READY, "its endpoint is not ready", "");
-	return because(
-		CAUSE_DNS_POD_NOT_READY,
-		SAY(m, "the pod %s is not Ready, and the Service %s lacks publishNotReadyAddresses",
-		    pod, m->service->name),
-		SAY(m,
-		    "# if the pods must find each other to get Ready, set publishNotReadyAddresses in the Service\n%s",
-		    describe_pod(m, pod)));
+		return because(CAUSE_DNS_POD_NOT_READY, "its endpoint is not ready",
+			       "DNS lists only ready endpoints",
+			       "# mark it ready in the EndpointSlice");
+	return because(CAUSE_DNS_POD_NOT_READY, SAY(m, "pod %s is not Ready", pod),
+		       SAY(m, "Service %s lacks publishNotReadyAddresses", m->service->name),
+		       SAY(m, "# set it if the pods must find each other to become Ready\n%s",
+			   describe_pod(m, pod)));
 }
 
 /* The pod exists, and no endpoint has that hostname. */
@@ -45,45 +45,37 @@ static struct hop no_endpoint(struct member *m, bool unselected)
 		return (struct hop){0};
 	if (m->of_service->missing && strcmp(subdomain, service) == 0)
 		return because(CAUSE_DNS_POD_NO_SERVICE,
-			       SAY(m,
-				   "the pod %s has that subdomain, but there is no Service %s/%s",
-				   pod, m->pod->space, service),
-			       "# make a headless Service of that name, which selects the pod");
+			       SAY(m, "there is no Service %s/%s", m->pod->space, service),
+			       SAY(m, "pod %s has that subdomain", pod),
+			       "# create a headless Service with that name that selects the pod");
 	if (!subdomain[0])
-		return because(
-			CAUSE_DNS_POD_SUBDOMAIN,
-			SAY(m,
-			    "the pod %s has no subdomain, which a StatefulSet takes from its serviceName. So it has no name under the Service %s",
-			    pod, service),
-			SAY(m,
-			    "# set the StatefulSet's serviceName to %s, or the pod's hostname and subdomain",
-			    service));
+		return because(CAUSE_DNS_POD_SUBDOMAIN, SAY(m, "pod %s has no subdomain", pod),
+			       "a pod has a DNS name only under the Service that is its subdomain",
+			       SAY(m,
+				   "# set the StatefulSet's serviceName to %s, or the pod's "
+				   "hostname and subdomain",
+				   service));
 	if (strcmp(subdomain, service) != 0)
-		return because(
-			CAUSE_DNS_POD_SUBDOMAIN,
-			SAY(m,
-			    "the subdomain of the pod %s, a StatefulSet's serviceName, is %s. So it has no name under the Service %s%s",
-			    pod, subdomain, service,
-			    kube_object_has_ip(m->of_service) ? ", which is not headless, either"
-							      : ""),
-			SAY(m, "# ask for %s.%s, which needs a headless Service %s",
-			    hostname[0] ? hostname : pod, subdomain, subdomain));
+		return because(CAUSE_DNS_POD_SUBDOMAIN,
+			       SAY(m, "pod %s has the subdomain %s", pod, subdomain),
+			       "a StatefulSet takes the subdomain from its serviceName",
+			       SAY(m, "# use %s.%s, which needs a headless Service %s",
+				   hostname[0] ? hostname : pod, subdomain, subdomain));
 	if (strcmp(hostname, pod) != 0)
 		return because(CAUSE_DNS_POD_HOSTNAME,
-			       SAY(m, "the spec of the pod %s has %s%s", pod,
+			       SAY(m, "pod %s has %s%s", pod,
 				   hostname[0] ? "the hostname " : "no hostname", hostname),
-			       "# set the pod's hostname to the name that is asked for");
+			       "DNS uses spec.hostname, not the pod name",
+			       SAY(m, "# set spec.hostname to %s", pod));
 	if (unselected)
 		return because(
 			CAUSE_DNS_POD_UNSELECTED,
-			SAY(m, "the pod %s lacks the labels %s, which the Service %s selects", pod,
-			    m->of_service->selector, service),
+			SAY(m, "Service %s does not select pod %s", service, pod),
+			SAY(m, "the pod lacks the labels %s", m->of_service->selector),
 			SAY(m, "kubectl -n %s get pods %s --show-labels", m->pod->space, pod));
 	if (!kube_object_has_ip(m->of_pod))
-		return because(
-			CAUSE_DNS_POD_NOT_READY,
-			SAY(m, "the pod %s is %s, and has no address", pod, m->of_pod->state),
-			describe_pod(m, pod));
+		return because(CAUSE_DNS_POD_NOT_READY, SAY(m, "pod %s has no IP address", pod),
+			       SAY(m, "it is %s", m->of_pod->state), describe_pod(m, pod));
 	return (struct hop){0};
 }
 
@@ -111,9 +103,8 @@ struct hop member_explain(const struct kube_facts *api, const struct kube_ref *p
 		return no_endpoint(m, api->unselected);
 	if (m->of_service->missing || kube_object_has_ip(m->of_service))
 		return (struct hop){0};
-	return because(
-		CAUSE_DNS_POD_MISSING,
-		SAY(m, "there is no pod %s/%s, and no endpoint of the Service %s has that hostname",
-		    pod->space, pod->name, service->name),
-		SAY(m, "kubectl -n %s get pods -o wide", pod->space));
+	return because(CAUSE_DNS_POD_MISSING,
+		       SAY(m, "there is no pod %s/%s", pod->space, pod->name),
+		       SAY(m, "no endpoint of Service %s has that hostname", service->name),
+		       SAY(m, "kubectl -n %s get pods -o wide", pod->space));
 }

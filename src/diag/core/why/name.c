@@ -67,11 +67,10 @@ enum name_result name_choose(const struct kube_facts *api, const struct kube_ref
 		return not_found(api, w, sends, ret_why);
 	if (n == 0) {
 		add_kube_ref(ret_why, service);
-		text_add(ret_why, " sends no packets: give the pod that does\n");
+		text_add(ret_why, " cannot be the client. Name a pod or a node\n");
 		return NAME_UNCLEAR;
 	}
-	text_add(ret_why, "%s is the name of %zu things. Write which one you mean:\n",
-		 found[0]->name, n);
+	text_add(ret_why, "%s matches %zu objects. Use one of these:\n", found[0]->name, n);
 	for (size_t i = 0; i < n; i++)
 		text_add(ret_why, "  %s\n", kube_ref_format(found[i], name));
 	return NAME_UNCLEAR;
@@ -89,14 +88,14 @@ void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
 	if (strcmp(state, "Succeeded") == 0 || strcmp(state, "Failed") == 0) {
 		/* Another pod may have its address by now. */
 		add_kube_ref(ret_why, t);
-		text_add(ret_why, " has ended (%s)\n", state);
+		text_add(ret_why, " has terminated (%s)\n", state);
 		return;
 	}
 	memcpy(ret, o->ip, sizeof(o->ip));
 	if (kube_object_has_ip(o))
 		return;
 	add_kube_ref(ret_why, t);
-	text_add(ret_why, " has no address");
+	text_add(ret_why, " has no IP address");
 	if (t->kind != KUBE_REF_POD) {
 		text_add(ret_why, "\n");
 		return;
@@ -161,13 +160,13 @@ static void add_namesake(const struct kube_facts *api, const struct kube_ref_wor
 			continue;
 		if (t.kind == KUBE_REF_SERVICE)
 			text_add(ret,
-				 "The Service %s is in the namespace %s. Pods of other namespaces "
-				 "must ask for %s.%s\n",
+				 "Service %s is in namespace %s. Pods in other namespaces "
+				 "must use %s.%s\n",
 				 t.name, t.space, t.name, t.space);
 		else if (t.kind == KUBE_REF_POD && strcmp(t.space, meant->space) == 0)
 			text_add(ret,
-				 "%s is a pod, and DNS knows no pod by its name alone. Give it a "
-				 "hostname, and a headless Service as its subdomain. Then ask for "
+				 "%s is a pod, and pod names alone do not resolve. Give it a "
+				 "hostname, and a headless Service as its subdomain. Then use "
 				 "%s.SERVICE.%s\n",
 				 t.name, t.name, t.space);
 		else

@@ -260,6 +260,9 @@ struct netfilter_prediction netfilter_predict(struct walk *w)
 		FOR_EACH(read, node->e.predicted) {
 			struct rule_hit *r = netfilter_on(node, read);
 
+			/* NetworkPolicies are evaluated from their objects (outcome.h). */
+			if (text_begins(r->in.table, "loden") && text_ends(r->in.table, "_policy"))
+				continue;
 			r->reply ^= node != w;
 			if (r->action == RULE_DROP)
 				return (struct netfilter_prediction){

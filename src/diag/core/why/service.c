@@ -3,6 +3,7 @@
 
 #include <string.h>
 
+#include "diag/core/why/outcome.h"
 #include "diag/core/why/remedies.h"
 
 #define SAY(s, ...) arena_printf((s)->a, __VA_ARGS__)
@@ -33,15 +34,17 @@ static struct service begin(const struct kube_facts *api, const struct kube_ref 
 }
 
 static struct hop *broken(struct service *s, const char *what, enum why_cause cause,
-			  const char *evidence, const char *fix)
+			  const char *headline, const char *evidence, const char *fix)
 {
-	return why_add_hop(s->why, (struct hop){HOP_ENDS, what, evidence, fix, .cause = cause});
+	return why_add_hop(s->why, (struct hop){HOP_ENDS, what, evidence, fix, .cause = cause,
+						.headline = headline});
 }
 
 static struct hop *unsure(struct service *s, const char *what, enum why_cause cause,
-			  const char *evidence, const char *fix)
+			  const char *headline, const char *evidence, const char *fix)
 {
-	return why_add_hop(s->why, (struct hop){HOP_UNKNOWN, what, evidence, fix, .cause = cause});
+	return why_add_hop(s->why, (struct hop){HOP_UNKNOWN, what, evidence, fix, .cause = cause,
+						.headline = headline});
 }
 
 static const char *kubectl(struct service *s, const char *verb)
@@ -94,17 +97,17 @@ static const char *in_brackets(struct service *s, const char *port_name)
 
 static void no_port(struct service *s, const char *wanted)
 {
-	const char *list = "", *fix = "";
+	const char *list = "", *fix = "# connect to one of these ports";
 
 	for (const struct kube_port *p = s->api->ports; p; p = p->next) {
 		if (strcmp(p->target, wanted) == 0)
-			fix = SAY(s, "# %s is the port of its pods. Ask the Service for port %u",
-				  wanted, p->number);
+			fix = SAY(s, "# %s is the targetPort. Connect to port %u", wanted,
+				  p->number);
 		list = SAY(s, "%s%s%u/%s%s", list, *list ? ", " : "", p->number, p->protocol,
 			   in_brackets(s, p->name));
 	}
-	broken(s, "port", CAUSE_SERVICE_NO_PORT,
-	       SAY(s, "the Service has no port %s, only %s", wanted, list), fix);
+	broken(s, "port", CAUSE_SERVICE_NO_PORT, SAY(s, "%s has no port %s", s->name, wanted),
+	       SAY(s, "its ports: %s", *list ? list : "none"), fix);
 	s->why->lacks_port = true;
 }
 
@@ -178,7 +181,7 @@ static void take(struct service *s, enum kube_endpoint_state state, enum scope s
 		if (known || !serves_port(s, e) || e->state != state || !is_in_scope(s, e, scope))
 			continue;
 		if (ret->n == SERVICE_ENDPOINTS_MAX) {
-			limit = SAY(s, "; the first %zu are asked", ret->n);
+			limit = SAY(s, "; the first %zu are probed", ret->n);
 			break;
 		}
 		s->have[ip_is_v4(&e->ip)] = false;
@@ -210,22 +213,18 @@ static void find_endpoints(struct service *s, struct service_paths *ret)
 		zone_hints &= e->for_zones[0] != '\0';
 	}
 	if (s->proxied && s->object->local_traffic) {
-		take(s, KUBE_ENDPOINT_READY, THIS_NODE, "; " LOCAL ", so this node uses its own",
-		     ret);
+		take(s, KUBE_ENDPOINT_READY, THIS_NODE, "; " LOCAL, ret);
 		take(s, KUBE_ENDPOINT_TERMINATING, THIS_NODE,
-		     "; " LOCAL ", so this node uses its own, which end but still serve", ret);
+		     "; " LOCAL ", and the local ones are terminating", ret);
 		return;
 	}
 	if (node_hints)
-		take(s, KUBE_ENDPOINT_READY, NODE_HINT, "; this node uses those with a hint for it",
-		     ret);
+		take(s, KUBE_ENDPOINT_READY, NODE_HINT, "; node hints apply", ret);
 	if (zone_hints)
-		take(s, KUBE_ENDPOINT_READY, ZONE_HINT,
-		     "; this node uses those with a hint for its zone", ret);
+		take(s, KUBE_ENDPOINT_READY, ZONE_HINT, "; zone hints apply", ret);
 	take(s, KUBE_ENDPOINT_READY, ANYWHERE, "", ret);
 	if (s->proxied)
-		take(s, KUBE_ENDPOINT_TERMINATING, ANYWHERE,
-		     "; those that end but still serve get the packets", ret);
+		take(s, KUBE_ENDPOINT_TERMINATING, ANYWHERE, "; terminating ones still serve", ret);
 }
 
 /* ---- why there are none ---- */
@@ -234,38 +233,36 @@ static void no_local_endpoint(struct service *s)
 {
 	if (!s->api->node[0])
 		unsure(s, "endpoints", CAUSE_SERVICE_NODE_UNKNOWN,
-		       LOCAL
-		       ", so only endpoints on the sender's node count. Run the same command there, with NODE_NAME set to its name",
-		       show_slices(s));
+		       SAY(s, "%s uses only endpoints on the client's node", s->name),
+		       LOCAL ". Run this command there, with NODE_NAME set", show_slices(s));
 	else
 		broken(s, "endpoints", CAUSE_SERVICE_NO_LOCAL_ENDPOINT,
-		       SAY(s, "no endpoint on the Node %s, and the Service's " LOCAL, s->api->node),
-		       SAY(s,
-			   "# run one of its pods on this node, or set internalTrafficPolicy to Cluster. Where they are:\n%s",
+		       SAY(s, "%s has no endpoint on node %s", s->name, s->api->node), "its " LOCAL,
+		       SAY(s, "# run one of its pods there, or set the policy to Cluster\n%s",
 			   show_slices(s)));
 }
 
 static struct hop *empty(struct service *s, enum why_cause cause, const char *reason,
-			 const char *fix)
+			 const char *evidence, const char *fix)
 {
-	return broken(s, "endpoints", cause, SAY(s, "no endpoint%s", reason), fix);
+	return broken(s, "endpoints", cause, SAY(s, "%s has no endpoints: %s", s->name, reason),
+		      evidence, fix);
 }
 
 static const char *port_called(struct service *s, const char *name)
 {
-	return name[0] == '-' ? "empty" : SAY(s, "\"%s\"", name);
+	return name[0] == '-' ? "unnamed" : SAY(s, "\"%s\"", name);
 }
 
 static void no_ready_pod(struct service *s, size_t n, const struct kube_object *pod)
 {
 	const char *name = strrchr(pod->id, '/') + 1;
-	const char *ended = pod->ended[0] ? SAY(s, ". It last ended with %s", pod->ended) : "";
+	const char *ended = pod->ended[0] ? SAY(s, "; last termination: %s", pod->ended) : "";
 
-	empty(s, CAUSE_SERVICE_PODS_NOT_READY,
-	      SAY(s, ": the selector finds %zu pod%s, but none is ready. %s is %s, %s%s", n,
-		  n == 1 ? "" : "s", name, pod->state,
-		  pod->waiting[0] ? pod->waiting : "and not Ready", ended),
-	      SAY(s, "%s\nkubectl -n %s describe pod %s", show_pods(s), s->ref->space, name));
+	empty(s, CAUSE_SERVICE_PODS_NOT_READY, SAY(s, "0 of %zu selected pods are Ready", n),
+	      SAY(s, "pod %s is %s (%s%s)", name, pod->state,
+		  pod->waiting[0] ? pod->waiting : "not Ready", ended),
+	      SAY(s, "kubectl -n %s describe pod %s\n%s", s->ref->space, name, show_pods(s)));
 }
 
 static void explain_selected(struct service *s, bool other_ports)
@@ -283,31 +280,28 @@ static void explain_selected(struct service *s, bool other_ports)
 			unready = o;
 	}
 	if (s->api->pods_error)
-		empty(s, CAUSE_SERVICE_NO_ENDPOINTS,
-		      SAY(s, " that is ready. Its pods cannot be read: %s", s->api->pods_error),
-		      show_pods(s));
+		empty(s, CAUSE_SERVICE_NO_ENDPOINTS, "none is ready",
+		      SAY(s, "cannot list its pods: %s", s->api->pods_error), show_pods(s));
 	else if (n == 0)
-		empty(s, CAUSE_SERVICE_SELECTOR_UNMATCHED,
+		empty(s, CAUSE_SERVICE_SELECTOR_UNMATCHED, "its selector matches no pod",
+		      SAY(s, "no pod in namespace %s has the labels %s", space,
+			  s->object->selector),
 		      SAY(s,
-			  ": no pod in the namespace %s has the labels %s, which the Service selects",
-			  space, s->object->selector),
-		      SAY(s,
-			  "# compare the labels:\n"
+			  "# correct the selector or the pod labels:\n"
 			  "kubectl -n %s get pods --show-labels\n%s -o wide",
 			  space, kubectl(s, "get")));
 	else if (unready && n_ready == 0)
 		no_ready_pod(s, n, unready);
 	else if (other_ports || !text_number(s->port.target))
 		empty(s, CAUSE_SERVICE_TARGET_PORT_UNKNOWN,
-		      SAY(s, ": no ready pod has a port with the name %s, to which port %u leads",
-			  s->port.target, s->port.number),
-		      kubectl(s, "describe"));
+		      "its targetPort matches no container port",
+		      SAY(s, "no Ready pod has a port named %s", s->port.target),
+		      SAY(s, "# correct the targetPort:\n%s", kubectl(s, "edit")));
 	else
-		empty(s, CAUSE_SERVICE_SLICES_STALE,
-		      SAY(s,
-			  ", although pods are ready (%zu). Not known: why kube-controller-manager does not write them",
-			  n_ready),
-		      "kubectl -n kube-system get pods -o wide -l component=kube-controller-manager")
+		empty(s, CAUSE_SERVICE_SLICES_STALE, "no EndpointSlice lists its Ready pods",
+		      "Not known: why kube-controller-manager does not add them",
+		      "kubectl -n kube-system get pods -o wide -l "
+		      "component=kube-controller-manager")
 			->open = true;
 }
 
@@ -319,38 +313,37 @@ static void no_endpoints(struct service *s)
 	while (named && strcmp(named->port_name, s->port.name) != 0)
 		named = named->next;
 	if (named && has_other_protocol(s, named))
-		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
-		      SAY(s, ": the Service's port is of %s, and that of its endpoints of %s",
-			  s->port.protocol, named->protocol),
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH, "its EndpointSlice has another protocol",
+		      SAY(s, "the Service uses %s, the EndpointSlice %s", s->port.protocol,
+			  named->protocol),
 		      show_slices(s));
 	else if (s->object->selector[0])
 		explain_selected(s, other_ports);
 	else if (first && !named)
-		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
-		      SAY(s,
-			  ": kube-proxy matches ports by name, and the names differ. That of the Service's port is %s, and that of its endpoints' port is %s",
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH, "its EndpointSlice has another port name",
+		      SAY(s, "the port is %s in the Service, and %s in the EndpointSlice",
 			  port_called(s, s->port.name), port_called(s, first->port_name)),
 		      SAY(s, "# give both ports the same name:\n%s", kubectl(s, "edit")));
 	else if (other_ports)
-		empty(s, CAUSE_SERVICE_SLICE_MISMATCH,
-		      " of those that somebody has written has both a port and the Service's IP family",
-		      show_slices(s));
+		empty(s, CAUSE_SERVICE_SLICE_MISMATCH, "its EndpointSlices do not match it",
+		      "none has both a port and the Service's IP family", show_slices(s));
 	else
-		empty(s, CAUSE_SERVICE_NO_ENDPOINTS,
-		      ": the Service has no selector, and nobody has written one that is ready",
-		      show_slices(s));
+		empty(s, CAUSE_SERVICE_NO_ENDPOINTS, "it has no selector",
+		      "no manually created EndpointSlice has a ready endpoint", show_slices(s));
 }
 
 static void explain_alias(struct service *s, const char *alias)
 {
 	if (ip_parse(alias, &(struct ip){{0}}))
 		broken(s, "alias", CAUSE_SERVICE_EXTERNAL_NAME_IS_IP,
-		       SAY(s, "its externalName %s is an address, but DNS takes it for a name",
-			   alias),
-		       "# make a Service without a selector, and an EndpointSlice with that address");
+		       SAY(s, "the externalName of %s is an IP address", s->name),
+		       SAY(s, "DNS treats %s as a host name", alias),
+		       "# use a Service without a selector, and an EndpointSlice with that "
+		       "address");
 	else
 		unsure(s, "alias", CAUSE_SERVICE_EXTERNAL_NAME,
-		       SAY(s, "it has no endpoints: it is another name for %s", alias), "");
+		       SAY(s, "%s is an ExternalName for %s", s->name, alias),
+		       "it has no endpoints", "");
 }
 
 void service_find(const struct kube_facts *api, const struct service_ask *ask, struct arena *a,
@@ -381,14 +374,15 @@ void service_find(const struct kube_facts *api, const struct service_ask *ask, s
 	}
 	if (!choose_family(s, ask->have)) {
 		broken(s, "address", CAUSE_NO_COMMON_FAMILY,
-		       SAY(s, "the Service has no IPv%d address, and the sender has no other",
-			   ask->have[IPV4] ? 4 : 6),
-		       kubectl(s, "describe"));
+		       SAY(s, "%s has no IPv%d address", s->name, ask->have[IPV4] ? 4 : 6),
+		       "the client has no other IP family",
+		       SAY(s, "# set ipFamilyPolicy to PreferDualStack:\n%s", kubectl(s, "edit")));
 		return;
 	}
 	if (api->endpoints_error) {
 		unsure(s, "endpoints", CAUSE_SERVICE_UNREADABLE,
-		       SAY(s, "cannot be read: %s", api->endpoints_error), show_slices(s));
+		       SAY(s, "cannot list the endpoints of %s", s->name), api->endpoints_error,
+		       show_slices(s));
 		return;
 	}
 	find_endpoints(s, ret);
@@ -401,10 +395,9 @@ void service_find(const struct kube_facts *api, const struct service_ask *ask, s
 		return;
 	for (struct service_endpoint *e = ret->of; unmapped && e < ret->of + ret->n; e++) {
 		if (e->port != unmapped && found)
-			ret->unmapped = SAY(
-				s,
-				"the Service is headless, so nothing maps its port %u to the targetPort %u",
-				unmapped, e->port);
+			ret->unmapped =
+				SAY(s, "%s is headless, so port %u is not mapped to targetPort %u",
+				    s->name, unmapped, e->port);
 		e->port = unmapped;
 	}
 	ret->proxy = s->object->proxy[0] ? s->object->proxy : NULL;
@@ -423,15 +416,16 @@ bool service_is_pending(const struct kube_facts *api, const struct kube_ref *ref
 	for (const struct kube_frontend *f = api->frontends; f; f = f->next) {
 		if (!f->node_port)
 			return false;
-		ports = SAY(s, "%s%s%u/%s", ports,
-			    *ports ? ", " : ". Only its NodePort is there: ", f->port, f->protocol);
+		ports = SAY(s, "%s%s%u/%s", ports, *ports ? ", " : ". NodePorts: ", f->port,
+			    f->protocol);
 	}
 	why->head = s->name;
 	broken(s, "balancer", CAUSE_SERVICE_BALANCER_PENDING,
-	       SAY(s, "the load balancer is pending: no controller has given it an address%s",
-		   ports),
+	       SAY(s, "the load balancer of %s is pending", s->name),
+	       SAY(s, "no controller has assigned an external IP%s", ports),
 	       SAY(s,
-		   "# it needs a controller: the cloud's, MetalLB with a free address, or k3s's ServiceLB with the port free on a node\n%s",
+		   "# it needs a controller: the cloud's, MetalLB with a free address, or k3s's "
+		   "ServiceLB with the port free on a node\n%s",
 		   kubectl(s, "describe")));
 	return true;
 }
@@ -452,6 +446,7 @@ static void add_path(const char *what, const char *name, const struct why *path,
 	why->caveat = path->caveat ?: why->caveat;
 	why->masked = path->masked ?: why->masked;
 	why->blind = path->blind ?: why->blind;
+	why->lacks_upstream |= path->lacks_upstream;
 }
 
 void service_add_path(const struct service_endpoint *e, const struct why *path, struct arena *a,
@@ -466,28 +461,38 @@ void service_compare(const struct service_paths *paths, struct arena *a, struct 
 {
 	struct hop *hops = why->hops + why->n - paths->n;
 	const char *working = NULL;
+	size_t n_failed = 0;
 
 	for (size_t i = 0; i < paths->n; i++) {
+		n_failed += hops[i].result == HOP_ENDS;
 		if (!working && hops[i].result == HOP_OK)
 			working = paths->of[i].pod;
 	}
 	for (size_t i = 0; i < paths->n; i++) {
+		const struct service_endpoint *e = &paths->of[i];
 		struct hop *h = &hops[i];
 
 		if (h->result != HOP_ENDS)
 			continue;
 		if (paths->unmapped) {
-			h->text = arena_printf(a, "%s. %s", paths->unmapped, h->text);
-			h->remedy = "# ask the targetPort, or give the Service a cluster IP";
+			outcome_restate(
+				h, CAUSE_SERVICE_HEADLESS_PORT, paths->unmapped,
+				"# connect to the targetPort, or use a Service with a cluster IP",
+				a);
 		} else if (working && h->refused && paths->selector[0]) {
-			h->text = arena_printf(
+			const char *headline =
+				arena_printf(a,
+					     "%zu of %zu endpoints fail%s: pod %s on node %s "
+					     "refuses connections to port %u",
+					     n_failed, paths->n, n_failed == 1 ? "s" : "", e->pod,
+					     e->node, e->port);
+			const char *fix = arena_printf(
 				a,
-				"the selector %s picks pods that differ: %s takes the port, but not %s",
-				paths->selector, working, h->text);
-			h->remedy = arena_printf(
-				a,
-				"# if that pod is of another program, make the selector narrower:\nkubectl get pods -A -l %s --show-labels\n%s",
-				paths->selector, h->remedy);
+				"# %s works. Fix %s, or narrow the Service's selector:\n"
+				"kubectl get pods -A -l %s --show-labels",
+				working, e->pod, paths->selector);
+
+			outcome_restate(h, CAUSE_ENDPOINT_REFUSES, headline, fix, a);
 		}
 	}
 }
@@ -546,11 +551,13 @@ void service_add_flows(const char *facts, const struct service_paths *paths, str
 		if (!ip_parse(to, &ip) || is_endpoint(paths, &ip))
 			continue;
 		broken(s, "conntrack", CAUSE_SERVICE_CONNTRACK_STALE,
+		       SAY(s, "a stale conntrack entry misdirects UDP for %s", paths->name),
 		       SAY(s,
-			   "new flows arrive. But an old entry of conntrack sends the flow from port %s to %s, which is no endpoint",
+			   "new flows work, but the flow from port %s goes to %s, which is not an "
+			   "endpoint",
 			   f.value, to),
 		       SAY(s,
-			   "# on this node, make the kernel forget it:\n"
+			   "# delete the entry on the client's node:\n"
 			   "conntrack -D -p udp --orig-dst %s --reply-src %s",
 			   ip_format(&paths->ip, buf), to));
 	}
@@ -567,9 +574,9 @@ static bool works_only_by_service(const struct why *path, const struct service_p
 	return path->result == HOP_OK && (!ip_is_set(&path->nat) || is_endpoint(paths, &path->nat));
 }
 
-#define CHECK_PROXY "# does kube-proxy run on this node, and what does its log say?\n" WALK_PROXY
-#define CHECK_LEGACY                                                                                          \
-	"# does kube-proxy use iptables-legacy? If its rules are in nf_tables, these are left from before:\n" \
+#define CHECK_PROXY "# check that kube-proxy runs on that node, and read its log:\n" WALK_PROXY
+#define CHECK_LEGACY                                                                   \
+	"# if kube-proxy uses nf_tables now, delete its rules from iptables-legacy:\n" \
 	"iptables-legacy-save | grep -c KUBE-; nft list ruleset | grep -c KUBE-"
 
 void service_add_own(const struct why *path, const struct service_paths *paths, struct arena *a,
@@ -584,10 +591,9 @@ void service_add_own(const struct why *path, const struct service_paths *paths, 
 
 	if (so_far == HOP_ENDS && works_only_by_service(path, paths, why)) {
 		unsure(s, "Service", CAUSE_ENDPOINT_ONLY_VIA_SERVICE,
-		       SAY(s,
-			   "%s leads to its endpoints, which cannot be reached by their own addresses. Not known: whether a client needs that",
-			   address),
-		       "");
+		       SAY(s, "%s works, but its endpoints are not directly reachable",
+			   paths->name),
+		       SAY(s, "%s answers. Not known: whether a client uses pod IPs", address), "");
 		why->result = HOP_UNKNOWN;
 		return;
 	}
@@ -598,21 +604,23 @@ void service_add_own(const struct why *path, const struct service_paths *paths, 
 	why->result = so_far;
 	if (is_misdirected(path, paths) && rule->foreign && path->result == HOP_OK)
 		unsure(s, "Service", CAUSE_SERVICE_REDIRECTED,
-		       SAY(s,
-			   "%s sends the packets for %s to %s, which answers and is no endpoint. Not known: whether it passes them on",
+		       SAY(s, "%s is redirected to %s, which is not an endpoint", paths->name, to),
+		       SAY(s, "%s translates %s. Not known: whether %s forwards the traffic",
 			   rule->name, address, to),
 		       rule->remedy);
 	else if (path->unchanged && !paths->proxy)
 		broken(s, "Service", CAUSE_SERVICE_NOT_TRANSLATED,
-		       SAY(s,
-			   "no rule sends the packets for %s to an endpoint: they leave this node as they are, and a machine outside answers",
+		       SAY(s, "the client's node has no kube-proxy rule for %s", paths->name),
+		       SAY(s, "packets for %s leave untranslated, and an external host answers",
 			   address),
-		       "# does kube-proxy run on this node? Else the Services' network overlaps with another one:\n" WALK_PROXY);
+		       CHECK_PROXY
+		       "\n# also check that the Service CIDR overlaps no other network");
 	else if (is_misdirected(path, paths) && !rule->foreign)
 		broken(s, "Service", CAUSE_SERVICE_RULE_STALE,
-		       SAY(s,
-			   "%s leads to %s, which is no endpoint: kube-proxy's %s%s is out of date",
-			   address, to, rule->name ?: "rule", rule->far ? "" : " on this node"),
+		       SAY(s, "a stale kube-proxy rule sends %s to %s, which is not an endpoint",
+			   paths->name, to),
+		       SAY(s, "%s%s translates %s", rule->name ?: "a rule",
+			   rule->far ? "" : " on the client's node", address),
 		       rule->legacy ? CHECK_LEGACY : CHECK_PROXY);
 	else if (path->result == HOP_OK)
 		why_add_hop(why,
@@ -620,11 +628,10 @@ void service_add_own(const struct why *path, const struct service_paths *paths, 
 	else if (paths->proxy && strcmp(why_verdict(path)->what, "Service") == 0)
 		(path->result == HOP_ENDS ? broken : unsure)(
 			s, "Service", CAUSE_SERVICE_OTHER_PROXY,
-			SAY(s,
-			    "%s does not work. Its label service-proxy-name leaves it to %s, not to kube-proxy",
-			    address, paths->proxy),
-			"# look at the log of that program on this node");
+			SAY(s, "the proxy %s does not forward %s", paths->proxy, paths->name),
+			SAY(s, "kube-proxy ignores %s because of the label service-proxy-name",
+			    address),
+			"# read that proxy's log on the client's node");
 	else if (why->result == HOP_OK || is_proven(path))
-		add_path("Service", SAY(s, "%s%s", address, path->answered ? "" : " does not work"),
-			 path, a, why);
+		add_path("Service", address, path, a, why);
 }

@@ -62,8 +62,8 @@ void service_add_own(const struct why *path, const struct service_paths *paths, 
 /* `path` is that to a NodePort or the like. True: it explains more than the endpoints do. */
 bool service_frontend_tells(const struct why *path, const struct service_paths *paths,
 			    const struct why *endpoints);
-/* Adds a hop if a flow of the sender leads to something that is no endpoint. `facts`: of the path to
- * the Service's own address. */
+/* Adds a hop if a flow of the sender leads to something that is no endpoint. `facts`: of the path
+ * to the Service's own address. */
 void service_add_flows(const char *facts, const struct service_paths *paths, struct arena *a,
 		       struct why *why);
 

@@ -1,0 +1,103 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/why/outcome.h"
+
+#include "diag/core/why/remedies.h"
+
+const char *outcome_describe(const struct hop *h, struct arena *a)
+{
+	if (!h->headline)
+		return h->text;
+	return arena_printf(a, "%s%s%s", h->headline, h->text[0] ? "; " : "", h->text);
+}
+
+void outcome_restate(struct hop *h, enum why_cause cause, const char *headline, const char *fix,
+		     struct arena *a)
+{
+	*h = (struct hop){h->result,
+			  h->what,
+			  outcome_describe(h, a),
+			  fix,
+			  .open = h->open,
+			  .refused = h->refused,
+			  .cause = cause,
+			  .headline = headline};
+}
+
+bool outcome_can_probe(const struct outcome_ends *e, struct arena *a, struct why *w)
+{
+	struct hop h = {HOP_ENDS, "address"};
+
+	if (!ip_is_set(&e->to)) {
+		h.cause = CAUSE_NO_COMMON_FAMILY;
+		h.headline = arena_printf(a, "%s and %s share no IP family", e->client, e->server);
+		h.text = ip_is_v4(&e->from) ? "the client has only IPv4"
+					    : "the client has only IPv6";
+		h.remedy = "# use an address of that family, or enable dual-stack";
+	} else if (!ip_is_set(&e->from)) {
+		h.cause = CAUSE_NO_SOURCE_ADDRESS;
+		h.headline = arena_printf(a, "this node has no route to %s", e->server);
+		h.text = "the kernel finds no source address for it";
+		h.remedy = WALK_ROUTES;
+	} else if (e->twin) {
+		h.cause = CAUSE_NODE_ADDRESS_SHARED;
+		h.headline = arena_printf(a, "node %s has the same address as this node", e->twin);
+		h.text = "packets for that address are delivered locally";
+		h.remedy = "# set each kubelet's --node-ip and each agent's --iface to the "
+			   "interface that connects the nodes";
+	} else {
+		return true;
+	}
+	why_add_hop(w, h);
+	return false;
+}
+
+struct hop outcome_elsewhere(const char *client, const char *node, const char *fix, struct arena *a)
+{
+	const char *place = node ? arena_printf(a, "node %s", node) : "no known node";
+
+	return (struct hop){
+		HOP_UNKNOWN,
+		"client",
+		"only the client's node can send its probes",
+		fix,
+		.cause = CAUSE_CLIENT_ELSEWHERE,
+		.headline = arena_printf(a, "not tested, because %s is on %s", client, place)};
+}
+
+void outcome_on_server(struct why *w, const struct why *local, struct hop elsewhere)
+{
+	const bool hits_all_clients = why_verdict(local)->refused || ip_is_set(&local->nat);
+
+	if (local->result == HOP_ENDS && hits_all_clients && !local->by_policy) {
+		*w = *local;
+		w->caveat = "The client is on another node, so the server's node sent the probes";
+		return;
+	}
+	w->caveat = "The client is on another node, so this is the return path, probed with pings";
+	elsewhere.text = "the server's node shows no cause, but cannot send the client's packets";
+	/* Policies and stateful firewalls drop these pings, and still let replies pass. */
+	if (w->result == HOP_ENDS && (w->by_policy || why_verdict(w)->open)) {
+		w->hops[why_verdict(w) - w->hops] =
+			(struct hop){HOP_UNKNOWN, "ping", "the client does not reply", ""};
+		w->result = HOP_UNKNOWN;
+	}
+	if (w->result != HOP_ENDS && !w->one_way)
+		why_add_hop(w, elsewhere);
+}
+
+void outcome_blame_policy(struct why *w, const char *headline, const char *reason, struct arena *a)
+{
+	struct hop *h = &w->hops[why_verdict(w) - w->hops];
+	const bool seen = h->cause == CAUSE_POLICY_DENIED;
+	const bool lost = h->result == HOP_ENDS && h->open && !h->refused;
+
+	if (!seen && !lost && h->cause != CAUSE_CLIENT_ELSEWHERE)
+		return;
+	*h = (struct hop){HOP_ENDS,
+			  "policy",
+			  seen ? arena_printf(a, "%s; %s", reason, h->headline ?: h->text) : reason,
+			  "# if this connection should work, allow it as shown below",
+			  .cause = CAUSE_POLICY_DENIED,
+			  .headline = headline};
+	w->result = HOP_ENDS;
+}
