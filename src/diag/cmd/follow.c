@@ -297,7 +297,7 @@ static int follow_on_server(const struct path *path, struct follow *r)
 					TEXT_SHELL(r->words[0]), TEXT_SHELL(r->words[1]),
 					ip_format(&path->to, buf));
 	outcome_on_server(&w, &of_local, elsewhere);
-	flow.snat = where_node_source(r->opts, &path->from);
+	flow.flow.from = where_source(r->opts, &path->from);
 	return keep(&w, flow, r);
 }
 

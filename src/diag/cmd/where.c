@@ -96,16 +96,15 @@ static struct survey_node peer_with(const char *run_dir, const struct ip *ip)
 }
 
 /* With an overlay, nodes send from the address of its interface, as this one does. */
-struct ip where_node_source(const struct opts *o, const struct ip *ip)
+struct ip where_source(const struct opts *o, const struct ip *ip)
 {
 	const struct survey_node peer = peer_with(o->run_dir, ip);
 	struct ip own;
 
 	if (!ip_eq(&peer.node, ip))
-		return (struct ip){{0}};
+		return *ip;
 	own = tables_source(&peer.subnet.ip);
-	return ip_eq(&own, &pod_network()->of[!ip_is_v4(ip)].subnet.ip) ? peer.subnet.ip
-									: (struct ip){{0}};
+	return ip_eq(&own, &pod_network()->of[!ip_is_v4(ip)].subnet.ip) ? peer.subnet.ip : *ip;
 }
 
 struct hop where_is_client(const struct opts *o, const struct ip *ip, char *const words[], int n,

@@ -14,8 +14,8 @@ struct ip where_address(const struct kube_node *n, bool v6);
  * `words`: the `n` names or addresses that were given. */
 struct hop where_is_client(const struct opts *o, const struct ip *ip, char *const words[], int n,
 			   struct arena *a);
-/* The source that local pods see if another node has this address; unset = it is unchanged. */
-struct ip where_node_source(const struct opts *o, const struct ip *ip);
+/* The source that local pods see of a client on another node. */
+struct ip where_source(const struct opts *o, const struct ip *ip);
 
 /* For `kubectl loden why A B`. A name without a namespace is in `space`. Returns the exit code.
  * Prints A's node ("-" = no Node has it) with words that mean the same in any namespace, and then
