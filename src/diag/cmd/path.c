@@ -232,10 +232,7 @@ static struct watch_question ask_machine(const struct tables_ends *e)
 /* Does it have the plugin for hostPorts? */
 static void add_cni(const struct path *path, struct text *facts)
 {
-	if (path->port && route_link_with(&path->to) &&
-	    strstr(facts->buf, "\nseen/there/node/input-end ") &&
-	    strstr(facts->buf, "\nlistens/node/") &&
-	    !strstr(facts->buf, FACT_NAME("\nlistens/node/%u ", path->port)))
+	if (path->port && route_link_with(&path->to) && why_ask_next(facts->buf).closed_on_node)
 		collect_within(collect_cni, CNI_MS, facts);
 }
 
@@ -304,6 +301,8 @@ void path_gather(const struct path *path, struct text *facts)
 	size_t n, before;
 	bool unseen;
 
+	if (pod_may_enter())
+		pod_sweep_all();
 	find_ends(path, &e, facts);
 	unseen = e.from_bridge && (!collect_sees_node() || !pod_may_enter());
 	if (unseen)
@@ -440,8 +439,7 @@ void path_watch(const struct path *path, struct arena *a)
 			break;
 	}
 	watch_end(w, true, &facts);
-	if (path->port && !path->udp && e.from_bridge && strstr(facts.buf, "\nseen/there/") &&
-	    !strstr(facts.buf, "\nseen/back/"))
+	if (path->port && !path->udp && e.from_bridge && why_ask_next(facts.buf).unanswered)
 		connect_near("connect/near", &path->to, path->port, &facts);
 	tables_read(&e.tables, &facts);
 	firewall_read(passes, why_ask_sealed(facts.buf, passes), &facts);

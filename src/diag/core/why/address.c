@@ -55,10 +55,9 @@ static enum hop_flow report_wrong_address(struct walk *w, const struct api_pod *
 			    "elsewhere\nbridge-of-other-subnet\nsubnet-on-two-bridges";
 		return STOP;
 	}
-	h->remedy = FMT(w, "# on the Node %s:\n%s", pod->node, h->remedy);
+	h->node = pod->node;
 	if (ip_is_set(&w->q.from) && !w->far)
-		h->unexplained = FMT(w, "%s\n" WALK_BOTH, h->unexplained, w->from,
-				     phrase_shell(w, pod->ref));
+		h->remedy = FMT(w, "%s\n" WALK_BOTH, h->remedy, w->from, phrase_shell(w, pod->ref));
 	return STOP;
 }
 

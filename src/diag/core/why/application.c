@@ -101,17 +101,13 @@ static enum hop_flow check_nested_mtu(struct walk *w)
 
 static enum hop_flow check_egress_mtu(struct walk *w)
 {
-	const unsigned mtu = evidence_link(&w->e, w->r.dev)->mtu;
+	const unsigned mtu = walk_route_mtu(w);
 
 	if (w->q.from_place != PLACE_POD || w->q.to_place != PLACE_EXTERNAL || w->r.dnat.known)
 		return CONTINUE;
 	if (!mtu || w->e.pairs.segment_bytes <= mtu)
 		return CONTINUE;
-	return hop_doubt(w, CAUSE_EGRESS_MTU,
-			 FMT(w,
-			     "iptables -t mangle -A FORWARD -o %s -p tcp --syn -j TCPMSS "
-			     "--clamp-mss-to-pmtu",
-			     phrase_shell(w, w->r.dev)),
+	return hop_doubt(w, CAUSE_EGRESS_MTU, phrase_fix_mss(w, &w->q.to, mtu),
 			 "%s answers. But the route leads through %s with the MTU %u, and the "
 			 "pod's connections use packets of %u bytes. Not known: whether ICMP or a "
 			 "rule that clamps the MSS tells that machine so; if not, its large "
@@ -237,10 +233,7 @@ static enum hop_flow check_request(struct walk *w)
 		return check_response(w, r, seen);
 	if (r->working_mss)
 		return hop_loss(w, CAUSE_MTU_BLACK_HOLE,
-				"# let ICMP's \"too big\" pass on the way, or make the MTU of the "
-				"pods smaller.\n"
-				"# To try it: iptables -t mangle -I POSTROUTING -p tcp --syn -j "
-				"TCPMSS --set-mss 1200",
+				phrase_fix_mtu(w, w->r.dnat.known ? &w->r.dnat.to : &w->q.to),
 				"%s, but large packets do not come back: the answer to %s comes "
 				"only if the connection asks for segments of %u bytes. A link on "
 				"that way has a smaller MTU, and the sender is not told",

@@ -16,12 +16,12 @@ static enum hop_flow check_unique(struct walk *w, struct walk *node, const struc
 		return CONTINUE;
 	if (local[0])
 		return hop_fault(w, CAUSE_DUPLICATE_POD_IP,
-				 phrase_run_at(w, node, NETNS_NODE,
-					       FMT(w,
-						   "# take the address from the one that should "
-						   "not have it:\n"
-						   "ip -brief address show to %s",
-						   address)),
+				 hop_at(w, node, NETNS_NODE,
+					FMT(w,
+					    "# take the address from the one that should "
+					    "not have it:\n"
+					    "ip -brief address show to %s",
+					    address)),
 				 "the address %s of the pod behind %s is on the link %s %s, too, "
 				 "so the node keeps the pod's packets",
 				 address, arp->link[0], local, where);
@@ -280,11 +280,11 @@ static enum hop_flow check_failure(struct walk *w, struct walk *node, const stru
 		return obstacle_report(w, CAUSE_ARP_FAILED, site, seen, &list);
 	if (progress_of(s) == REQUEST_AT_NODE && !s->local[0])
 		return hop_add_loss(w, CAUSE_ARP_FAILED,
-				    phrase_run_at(w, node, NETNS_NODE,
-						  FMT(w,
-						      "# compare the pod's routes with this:\nip "
-						      "address show dev %s",
-						      phrase_shell(w, s->in))),
+				    hop_at(w, node, NETNS_NODE,
+					   FMT(w,
+					       "# compare the pod's routes with this:\nip "
+					       "address show dev %s",
+					       phrase_shell(w, s->in))),
 				    seen);
 	if (ip_eq(pod, &s->target) && progress_of(s) <= REQUEST_TO_PORT && !port)
 		return CONTINUE; /* there may be no such pod */

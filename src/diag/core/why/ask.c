@@ -170,7 +170,8 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 		ret[n].packet.notes[FW_NOTE_MARK].unknown = UINT32_MAX;
 		copy_link(ret[n++].packet.oif, w->q.uplink);
 	}
-	if (w->r.left && !w->q.overlay_visible && !w->e.probe.overlay.answered)
+	if (w->e.probe.overlay.outer_only ||
+	    (w->r.left && !w->q.overlay_visible && !w->e.probe.overlay.answered))
 		n += add_overlay(w, ret + n);
 	return n;
 }
@@ -372,6 +373,14 @@ static bool should_try_kubelet(const struct walk *w)
 	       !w->e.probe.overlay.answered;
 }
 
+static bool is_closed_on_node(const struct walk *w)
+{
+	FOR_EACH(s, w->e.sockets)
+		if (s->netns == NETNS_NODE && s->port == w->q.port)
+			return false;
+	return w->e.sockets && evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INPUT_END, NULL)->known;
+}
+
 struct why_ask_next why_ask_next(const char *facts)
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -381,6 +390,9 @@ struct why_ask_next why_ask_next(const char *facts)
 
 	step_track(w);
 	next.resolves = dns_service && w->r.arrived && !w->r.n_lost;
+	next.unanswered =
+		evidence_saw_any(&w->e, TRAFFIC_REQUEST) && !evidence_saw_any(&w->e, TRAFFIC_REPLY);
+	next.closed_on_node = is_closed_on_node(w);
 	next.connects = should_connect(w);
 	if (w->r.lossy && w->r.at_pod_port && !w->r.last.reply && !ip_eq(&w->r.dnat.to, &w->q.from))
 		next.target = w->r.dnat.to;

@@ -38,6 +38,8 @@ struct why_ask_next {
 	uint32_t mark;	  /* that the firewall has given them before their route was chosen */
 	bool connects;	  /* to the port, as a program would, whose packets the card finishes */
 	bool resolves;	  /* a Service answers queries of DNS, so it gets one for a name outside */
+	bool unanswered;  /* this node saw requests, but no reply */
+	bool closed_on_node; /* they were delivered to this node, where nothing listens */
 	/* The other node, if it is about that node, or if no answer came so far; unset = no. Nodes
 	 * may ignore pings, but each API server needs their kubelet. */
 	struct ip kubelet;

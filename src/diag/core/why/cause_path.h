@@ -99,6 +99,7 @@
 	X(KUBELET_TLS_STALLS, "kubelet-tls-stalls", "TCP")                 \
 	X(OVERLAY_REJECTED, "overlay-rejected", "overlay")                 \
 	X(WIREGUARD_NOT_DECRYPTED, "wireguard-not-decrypted", "overlay")   \
+	X(OVERLAY_INPUT_DROPPED, "overlay-input-dropped", "overlay")       \
 	X(OVERLAY_NO_REPLY, "overlay-no-reply", "overlay")                 \
 	X(OVERLAY_FRAGMENTS, "overlay-fragments", "MTU")                   \
 	X(MTU_UNTESTED, "mtu-untested", "size")                            \

@@ -69,7 +69,7 @@ static bool doctor_checks(const struct walk *w, const struct rule_hit *r)
 {
 	if (r->node != w || r->netns != NETNS_NODE || w->r.later)
 		return false;
-	if (r->selective && !text_begins(r->in.chain, "ufw"))
+	if (r->selective && !r->ufw)
 		return false;
 	return r->encapsulated || !w->q.port || r->hook == AT_FORWARD;
 }
@@ -108,7 +108,8 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 			   ". They come straight from %s: NAT beyond this node has sent the "
 			   "packets there, and the way back does not pass it",
 			   text, from);
-	hop_add_loss(w, CAUSE_FIREWALL_DROP, netfilter_fix(w, r), text);
+	hop_add_loss(w, CAUSE_FIREWALL_DROP, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
+		     text);
 	if (doctor_checks(w, r))
 		hop_last(w)->doctor =
 			FMT(w, "/%s/%s/%s", r->base.family, r->base.table, r->base.chain);
@@ -164,7 +165,7 @@ static enum hop_flow check_queue(struct walk *w)
 		r = netfilter_find(w, RULE_STOLEN);
 	if (!w->r.lossy || !r || !(r->hook & w->r.last.point))
 		return CONTINUE;
-	return hop_loss(w, CAUSE_NETFILTER_QUEUE, netfilter_fix(w, r),
+	return hop_loss(w, CAUSE_NETFILTER_QUEUE, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
 			"%s hands %s to a program, and they do not come back", netfilter_name(w, r),
 			phrase_packets(w, r->reply, r->encapsulated));
 }
@@ -188,7 +189,8 @@ enum hop_flow step_reaction_rules(struct walk *w)
 
 	if (!r)
 		return CONTINUE;
-	return hop_add_loss(w, CAUSE_FIREWALL_DROP, netfilter_fix(w, r),
+	return hop_add_loss(w, CAUSE_FIREWALL_DROP,
+			    hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
 			    netfilter_drops(w, r, FMT(w, "the packets of the pod %s", w->from)));
 }
 
@@ -213,9 +215,9 @@ enum hop_flow step_ndp_rules(struct walk *w)
 		return CONTINUE;
 	return hop_add_loss(
 		w, CAUSE_NDP_DROPPED,
-		phrase_run_at(w, r->node, r->netns,
-			      FMT(w, "# let the types 135 and 136 of ICMPv6 pass\n%s",
-				  netfilter_show(w, r))),
+		hop_at(w, r->node, r->netns,
+		       FMT(w, "# let the types 135 and 136 of ICMPv6 pass\n%s",
+			   netfilter_show(w, r))),
 		netfilter_drops(w, r,
 				FMT(w, "the packets of neighbour discovery from %s to %s",
 				    ADDR(w, r->from), ADDR(w, r->to))));

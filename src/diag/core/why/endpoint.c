@@ -114,16 +114,14 @@ static const char *describe_sockets(struct walk *w, bool *ret_has_port)
 			continue;
 		if (ip_is_any(&s->ip) || ip_eq(&s->ip, &at->to))
 			return NULL;
-		if (w->q.v6)
-			family = "";
+		family = "";
 	}
 	if (!end)
 		return NULL;
 	*ret_has_port = addresses[0];
 	if (addresses[0])
 		return FMT(w, "the program listens on %s port %u only at %s%s, and not at %s",
-			   protocol, at->port, addresses,
-			   !w->q.v6 && !strchr(addresses, ':') ? "" : family, ADDR(w, at->to));
+			   protocol, at->port, addresses, family, ADDR(w, at->to));
 	return FMT(w, "no program listens there on %s port %u. %s %s ports: %s", protocol, at->port,
 		   end->list_complete ? "Its open" : "Some of its open", protocol,
 		   ports[0] ? ports : "none");

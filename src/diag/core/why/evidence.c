@@ -96,7 +96,8 @@ static const struct record_field rule_hit_fields[] = {
 	RECORD_FIELD(rule_hit, comment),
 	RECORD_KEY(rule_hit, passed_chain, "passed"),
 	RECORD_KEY(rule_hit, passed_sets, "sets"),
-	RECORD_KEY(rule_hit, unread_match, "of"),
+	RECORD_FIELD(rule_hit, of),
+	RECORD_FIELD(rule_hit, ufw),
 	RECORD_KEY(rule_hit, may_divert, "divert"),
 	RECORD_SKIP("zone"),
 	RECORD_REST(rule_hit, text, "text"),
@@ -109,6 +110,7 @@ static const struct record_field probe_result_fields[] = {
 	RECORD_FIELD(probe_result, refused),
 	RECORD_FIELD(probe_result, reset),
 	RECORD_FIELD(probe_result, stuck),
+	RECORD_KEY(probe_result, outer_only, "outer-only"),
 	RECORD_KEY(probe_result, large_missing, "missing"),
 	RECORD_KEY(probe_result, n_packets, "packets"),
 	RECORD_HEX(probe_result, which, "which"),
@@ -339,12 +341,16 @@ static void finish_rule(void *record, const struct fact *f)
 	if (r->chain[0])
 		r->in.plain &= text_copy(r->in.chain, sizeof(r->in.chain), r->chain) &&
 			       fw_name_is_plain(r->chain);
+	if (r->handle && !r->in.iptables)
+		r->line = 0;
 	r->netns = r->netns ? r->netns : NETNS_NODE;
 	r->hook = point_of(r->hook);
 	r->reply = r->traffic == TRAFFIC_REPLY || r->traffic == TRAFFIC_PREDICTED_REPLY ||
 		   r->traffic == TRAFFIC_OVERLAY_IN;
 	r->encapsulated |= r->traffic == TRAFFIC_OVERLAY_IN || r->traffic == TRAFFIC_OVERLAY_OUT;
 	r->action = refine_action(r);
+	r->ufw |= text_begins(r->chain, "ufw-") || text_begins(r->chain, "ufw6-") ||
+		  SAME(r->of, "UFW");
 	r->synproxy = strstr(r->uses, "synproxy") || strstr(r->uses, "SYNPROXY");
 	/* kube-proxy's conventions: pkg/proxy/iptables and pkg/proxy/nftables. */
 	r->for_api_server = text_begins(r->comment, "default/kubernetes") ||

@@ -15,11 +15,19 @@ struct hop *hop_last(struct walk *w)
 	return &w->ret->hops[w->ret->n - 1];
 }
 
+const char *hop_at(struct walk *w, const struct walk *node, enum netns_role netns, const char *fix)
+{
+	if (node == w || netns != NETNS_NODE || !w->q.has_peer)
+		return phrase_run_at(w, node, netns, fix);
+	w->r.node = w->peer;
+	return fix;
+}
+
 enum hop_flow hop_add(struct walk *w, enum hop_result result, enum why_cause cause, const char *fix,
 		      const char *text)
 {
-	struct hop *h = why_add_hop(
-		w->ret, (struct hop){result, causes[cause].stage, text, fix, .cause = cause});
+	struct hop *h = why_add_hop(w->ret, (struct hop){result, causes[cause].stage, text, fix,
+							 .cause = cause, .node = w->r.node});
 
 	if (fix != FIX_BY_AGENT)
 		return STOP;

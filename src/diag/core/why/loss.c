@@ -20,7 +20,7 @@ static enum hop_flow check_egress(struct walk *w)
 		return CONTINUE;
 	if (w->r.at_pod_port)
 		return hop_loss(w, CAUSE_POD_GATEWAY_MAC,
-				phrase_run_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
+				hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
 				"the pod %s sends its packets to another MAC address than that of "
 				"%s, so they stay on the bridge%s",
 				w->from, w->q.bridge,
@@ -65,7 +65,7 @@ static enum hop_flow check_bridge_route(struct walk *w)
 		cause = FMT(w, ": a route for %s leads there", route->label);
 	else
 		cause = routing_rule_for(node, &s->from, pod, &fix);
-	return hop_loss(w, CAUSE_ROUTE_CONFLICT, phrase_run_at(w, node, NETNS_NODE, fix),
+	return hop_loss(w, CAUSE_ROUTE_CONFLICT, hop_at(w, node, NETNS_NODE, fix),
 			"%s leave through %s %s, and not through the pods' bridge %s%s",
 			phrase_packets(w, s->reply, false), s->link,
 			phrase_where(w, node, NETNS_NODE), node->q.bridge, cause);
@@ -101,7 +101,7 @@ static enum hop_flow check_foreign_interface(struct walk *w)
 			    node->e.route.from.label, node->q.bridge);
 		fix = FMT(w, WALK_OTHER_NETWORK, phrase_shell(w, link));
 	}
-	return hop_loss(w, CAUSE_ROUTE_CONFLICT, phrase_run_at(w, node, NETNS_NODE, fix),
+	return hop_loss(w, CAUSE_ROUTE_CONFLICT, hop_at(w, node, NETNS_NODE, fix),
 			"%s are routed to %s %s, which is no link of the pods' network%s%s",
 			phrase_packets(w, s->reply, s->encapsulated), link,
 			phrase_where(w, node, NETNS_NODE),
@@ -140,11 +140,11 @@ static enum hop_flow check_tunnel_address(struct walk *w)
 	FOR_EACH(s, last->node->e.sightings)
 		if (s->encapsulated && s->point == AT_FORWARD && s->traffic == last->traffic)
 			return hop_loss(w, CAUSE_PUBLIC_IP_NOT_LOCAL,
-					phrase_run_at(w, last->node, NETNS_NODE,
-						      "# give the node that address again, or "
-						      "restart its agent, which then publishes the "
-						      "new one:\n"
-						      "ip -brief address"),
+					hop_at(w, last->node, NETNS_NODE,
+					       "# give the node that address again, or "
+					       "restart its agent, which then publishes the "
+					       "new one:\n"
+					       "ip -brief address"),
 					"%s arrive %s, and are routed on: that node publishes the "
 					"address %s, but does not have it",
 					phrase_packets(w, s->reply, true),

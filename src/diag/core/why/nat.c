@@ -90,7 +90,8 @@ enum hop_flow step_snat(struct walk *w)
 			       netfilter_rule(w, RULE_SNAT).name, ADDR(w, w->r.snat));
 
 	if (w->r.lossy && r)
-		return hop_loss(w, CAUSE_UNEXPECTED_DNAT, netfilter_fix(w, r),
+		return hop_loss(w, CAUSE_UNEXPECTED_DNAT,
+				hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
 				"%s sends %s to another address", netfilter_name(w, r),
 				phrase_packets(w, r->reply, true));
 	if (w->q.to_place == PLACE_PEER_POD && w->r.has_snat && !walk_in_cluster(w, &w->r.snat))

@@ -81,13 +81,22 @@ static const char *nft_chain(struct walk *w, const struct chain_place *c)
 	return FMT(w, "%s %s %s", c->family, c->table, c->chain);
 }
 
+/* iptables numbers rules by their position, and nft by their handle. */
+const char *netfilter_id(struct walk *w, const struct rule_hit *r)
+{
+	const char *chain = nft_chain(w, &r->in);
+
+	if (r->line)
+		return FMT(w, "rule %" PRIu64 " in chain %s", r->line, chain);
+	return r->handle ? FMT(w, "rule handle %" PRIu64 " in chain %s", r->handle, chain)
+			 : FMT(w, "chain %s", chain);
+}
+
 const char *netfilter_name(struct walk *w, const struct rule_hit *r)
 {
-	const char *name = FMT(w, "chain %s", nft_chain(w, &r->in)), *details = r->uses;
+	const char *name = netfilter_id(w, r), *details = r->uses;
 	char comment[FACT_VALUE_SIZE];
 
-	if (!is_policy(r))
-		name = FMT(w, "rule %" PRIu64 " in %s", r->handle ? r->handle : r->line, name);
 	if (*fact_unescape(r->comment, strlen(r->comment), comment))
 		details = phrase_join(w, details, ", ", FMT(w, "%.100s", TEXT_VALUE(comment)));
 	if (details[0])
@@ -108,6 +117,9 @@ const char *netfilter_show(struct walk *w, const struct rule_hit *r)
 	const struct chain_place *c = &r->in;
 	const char *what = is_policy(r) ? "# to see the rules:" : "# to see the rule:";
 
+	if (c->iptables && c->plain && (r->line || !r->handle))
+		return FMT(w, "%s\n%s -t %s --line-numbers -vnL %s", what, c->iptables, c->table,
+			   c->chain);
 	if (is_legacy(r))
 		return FMT(w, "%s\nip%stables-legacy -t %s --line-numbers -vnL%s", what,
 			   c->family + strlen("legacy"), phrase_shell(w, c->table),
@@ -118,49 +130,134 @@ const char *netfilter_show(struct walk *w, const struct rule_hit *r)
 
 /* ---- fixes ---- */
 
-/* The rule may be needed, so the fix adds an exception before it. */
+/* What an exception to a rule allows. */
+struct exception {
+	const char *from, *to;
+	const char *protocol; /* NULL = any */
+	unsigned port;
+	bool v6, reply, established;
+};
+
+/* Pod addresses change, and other pods have the same problem. So do the other nodes of a subnet. */
+static const char *scope_of(struct walk *w, const struct rule_hit *r, const struct ip *ip)
+{
+	const struct network_info *pods = evidence_network(&w->e, ip);
+	const struct route_lookup *nodes = &r->node->e.route.peer;
+	const bool on_link = cidr_is_set(&nodes->dst) && !ip_is_set(&nodes->via);
+
+	if (r->encapsulated && on_link && cidr_contains(&nodes->dst, ip))
+		return nodes->label;
+	return pods->known ? pods->name : ADDR(w, *ip);
+}
+
+static struct exception exception_for(struct walk *w, const struct rule_hit *r)
+{
+	struct exception x = {scope_of(w, r, &r->from), scope_of(w, r, &r->to),
+			      .v6 = !ip_is_v4(&r->to)};
+	const bool pod_to_pod = evidence_network(&w->e, &r->to)->known && SAME(x.from, x.to);
+	const bool transit = pod_to_pod && r->netns == NETNS_NODE && r->hook == AT_FORWARD;
+	const bool has_port = r->port && (w->q.port || w->e.reverse_port);
+
+	if (r->encapsulated) {
+		x.port = w->q.overlay_port;
+		x.protocol = x.port ? "udp" : FMT(w, "%u", w->q.overlay_protocol);
+		return x;
+	}
+	/* Kubernetes requires that nodes forward all pod traffic. A rule about a port is
+	 * deliberate. */
+	if (transit && !(r->selective && has_port))
+		return x;
+	x.reply = r->reply;
+	x.established = r->reply && r->hook & (AT_INPUT | AT_FORWARD);
+	x.protocol = x.v6 ? "ipv6-icmp" : "icmp";
+	if (has_port) {
+		x.port = r->port;
+		x.protocol = w->q.udp || w->e.reverse_udp ? "udp" : "tcp";
+	}
+	return x;
+}
+
+static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
+				      const struct exception *x)
+{
+	const char *option = FMT(w, "--zone=trusted --add-source=%s", x->from);
+
+	if (r->hook == AT_INPUT && !x->reply)
+		option =
+			FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
+			    x->v6 ? 6 : 4, x->from,
+			    x->port ? FMT(w, "port port=%u protocol", x->port) : "protocol value",
+			    x->protocol);
+	else if (r->hook != AT_FORWARD || !evidence_network(&w->e, &r->from)->known)
+		return "# allow this traffic in a firewalld policy: firewall-cmd "
+		       "--list-all-policies";
+	return FMT(w, "firewall-cmd %s\nfirewall-cmd --permanent %s%s", option, option,
+		   r->hook == AT_INPUT ? "\n# add --zone if the interface is not in the default "
+					 "zone"
+				       : "");
+}
+
+static const char *allow_in_ufw(struct walk *w, const struct rule_hit *r, const struct exception *x)
+{
+	if (x->reply || (x->protocol && !x->port)) /* the command cannot express these */
+		return FMT(w, "# allow this traffic in /etc/ufw/before%s.rules", x->v6 ? "6" : "");
+	return FMT(w, "ufw %sprepend allow %sfrom %s to %s%s",
+		   r->hook == AT_FORWARD ? "route " : "", r->hook == AT_OUTPUT ? "out " : "",
+		   x->from, x->to,
+		   x->port ? FMT(w, " port %u proto %s", x->port, x->protocol) : "");
+}
+
+/* The rule may be needed, so the fix adds an exception before it. "" = there is no safe one. */
 static const char *allow(struct walk *w, const struct rule_hit *r)
 {
 	const struct chain_place *c = &r->in;
-	const bool in = r->reply == (r->node == w);
-	const char *from = ADDR(w, r->from), *to = ADDR(w, r->to);
-	const char *ip = ip_is_v4(&r->to) ? "ip" : "ip6", *node = in ? from : to;
-	const unsigned number = w->q.overlay_port ? w->q.overlay_port : w->q.overlay_protocol;
+	const struct exception x = exception_for(w, r);
+	const char *ip = x.v6 ? "ip6" : "ip", *port = x.reply ? "sport" : "dport", *match = "";
 
 	if (!c->plain || !ip_is_set(&r->from) || !ip_is_set(&r->to))
 		return "";
-	if (c->iptables && r->encapsulated)
-		return FMT(w, "%s -t %s -I %s -%c %s -p %s%u -j ACCEPT", c->iptables, c->table,
-			   c->chain, in ? 's' : 'd', node, w->q.overlay_port ? "udp --dport " : "",
-			   number);
-	if (c->iptables)
-		return FMT(w, "%s -t %s -I %s -s %s -d %s -j ACCEPT", c->iptables, c->table,
-			   c->chain, from, to);
-	if (is_legacy(r) || SAME(c->family, "bridge"))
-		return ""; /* ebtables could no longer read its table */
-	if (r->encapsulated)
-		return FMT(w, "nft insert rule %s %s %caddr %s %s %u accept", nft_chain(w, c), ip,
-			   in ? 's' : 'd', node, w->q.overlay_port ? "udp dport" : "meta l4proto",
-			   number);
-	return FMT(w, "nft insert rule %s %s saddr %s %s daddr %s accept", nft_chain(w, c), ip,
-		   from, ip, to);
+	/* These rewrite their rules, and ebtables cannot read those of nft. */
+	if (is_kube_proxy(r) || text_begins(c->table, "loden") || SAME(c->family, "bridge"))
+		return "";
+	/* Never bypass a sidecar, or a proxy that works. */
+	if (r->action != RULE_DROP && (r->netns != NETNS_NODE || !w->r.lossy))
+		return "";
+	if (SAME(c->table, "firewalld"))
+		return allow_in_firewalld(w, r, &x);
+	if (r->ufw)
+		return allow_in_ufw(w, r, &x);
+	if (c->iptables) {
+		if (x.protocol)
+			match = FMT(w, " -p %s%s", x.protocol,
+				    x.port ? FMT(w, " --%s %u", port, x.port) : "");
+		return FMT(w, "%s -t %s -I %s -s %s -d %s%s%s -j ACCEPT", c->iptables, c->table,
+			   c->chain, x.from, x.to, match,
+			   x.established ? " -m conntrack --ctstate ESTABLISHED" : "");
+	}
+	if (is_legacy(r))
+		return "";
+	if (x.protocol)
+		match = x.port ? FMT(w, " %s %s %u", x.protocol, port, x.port)
+			       : FMT(w, " meta l4proto %s", x.protocol);
+	return FMT(w, "nft insert rule %s %s saddr %s %s daddr %s%s%s accept", nft_chain(w, c), ip,
+		   x.from, ip, x.to, match, x.established ? " ct state established" : "");
 }
 
 const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
 {
-	const char *exception = allow(w, r), *fix = netfilter_show(w, r);
+	const char *exception = allow(w, r);
 
 	if (policy_engine(r))
 		return FMT(w,
-			   "# %s makes this chain of NetworkPolicies:\n"
-			   "kubectl get networkpolicies -A",
+			   "# %s makes this chain of NetworkPolicies:\nkubectl get networkpolicies "
+			   "-A",
 			   policy_engine(r));
 	if (purpose_of(r))
 		return purpose_of(r)->fix;
-	if (exception[0] && !is_kube_proxy(r))
-		fix = FMT(w, "%s\n# unless it is meant for these packets, let them pass:\n%s", fix,
-			  exception);
-	return phrase_run_at(w, r->node, r->netns, fix);
+	if (!exception[0])
+		return netfilter_show(w, r);
+	return FMT(w, "# unless the rule is intended, allow this traffic:\n%s\n%s", exception,
+		   netfilter_show(w, r));
 }
 
 /* ---- rules that matched ---- */
@@ -228,13 +325,13 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action)
 						  : "leave the pods' network out of",
 					netfilter_show(w, r)));
 	else
-		fix = netfilter_fix(w, r);
+		fix = phrase_run_at(w, r->node, r->netns, netfilter_fix(w, r));
 	return (struct why_rule){
 		netfilter_name(w, r),
 		fix,
 		.foreign = !is_kube_proxy(r),
-		.by_cni = text_begins(r->in.chain, "CNI-") ||
-			  SAME(r->in.table, "cni_plugins_masquerade"),
+		.by_cni = text_begins(r->in.chain, "CNI-") || SAME(r->in.table, "cni_plugins_"
+										"masquerade"),
 		.legacy = is_legacy(r),
 		.far = r->node != w,
 		.for_api = r->for_api_server,
@@ -267,13 +364,14 @@ struct netfilter_prediction netfilter_predict(struct walk *w)
 			if (r->action == RULE_DROP)
 				return (struct netfilter_prediction){
 					netfilter_drops(w, r, predicted_packets(w, r)),
-					netfilter_fix(w, r), true};
+					phrase_run_at(w, node, r->netns, netfilter_fix(w, r)),
+					true};
 			if (p.text || r->action != RULE_UNCERTAIN || is_policy(r))
 				continue;
 			p.fix = netfilter_show(w, r);
 			p.text = FMT(w, "whether %s %ss %s (it uses %s)", netfilter_name(w, r),
 				     r->may_divert ? "divert" : "drop", predicted_packets(w, r),
-				     r->unread_match);
+				     r->of);
 		}
 	}
 	return p;

@@ -252,9 +252,8 @@ const char *obstacle_fix(struct walk *w, const struct obstacle_list *list)
 enum hop_flow obstacle_report(struct walk *w, enum why_cause cause, struct obstacle_site site,
 			      const char *seen, const struct obstacle_list *list)
 {
-	hop_loss(w, cause, phrase_run_at(w, site.node, site.netns, obstacle_fix(w, list)),
-		 "%s. %s: %s", seen, list->proven ? "The cause" : "What lies there",
-		 obstacle_text(w, list));
+	hop_loss(w, cause, hop_at(w, site.node, site.netns, obstacle_fix(w, list)), "%s. %s: %s",
+		 seen, list->proven ? "The cause" : "What lies there", obstacle_text(w, list));
 	hop_last(w)->open = !list->proven;
 	return STOP;
 }

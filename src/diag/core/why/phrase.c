@@ -196,18 +196,31 @@ const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 		   setting, setting);
 }
 
+/* A route's MTU would limit only what this side sends. The MSS limits both directions. */
+const char *phrase_fix_mss(struct walk *w, const struct ip *host, unsigned mtu)
+{
+	const char *fix = "# clamp the TCP MSS on each node:";
+	const bool v6 = !ip_is_v4(host);
+
+	for (const char *side = "ds"; *side; side++)
+		fix = FMT(w,
+			  "%s\nip%stables -t mangle -A %s -%c %s -p tcp --tcp-flags SYN,RST SYN "
+			  "-j TCPMSS --set-mss %u",
+			  fix, v6 ? "6" : "", *side == 'd' ? "POSTROUTING" : "PREROUTING", *side,
+			  ADDR(w, *host), mtu - (v6 ? 60 : 40));
+	return fix;
+}
+
 const char *phrase_fix_mtu(struct walk *w, const struct ip *to)
 {
+	const char *fix = "# raise the MTU between the nodes, or set Backend.MTU to the path MTU";
+
 	if (wg_peer_is_relay_address(to))
-		return "# look at the ways of both nodes to their relay, or set MTU in the "
-		       "configuration's Backend";
-	return FMT(w,
-		   "# find the largest packet that arrives:\n"
-		   "ping -c 1 -M do -s 1372 %s\n"
-		   "# then make that link's MTU larger, or %s",
-		   ADDR(w, *to),
-		   ip_eq(to, &w->q.peer) ? "set MTU in the configuration's Backend"
-					 : "give the route that MTU");
+		return "# check the MTU from both nodes to their relay, or lower Backend.MTU";
+	if (!ip_eq(to, &w->q.peer) && !walk_in_cluster(w, to))
+		fix = phrase_fix_mss(w, to, 1280); /* IPv6's minimum */
+	return FMT(w, "%s\n# to find the path MTU, vary the size:\nping -c 1 -M do -s 1372 %s", fix,
+		   ADDR(w, *to));
 }
 
 const char *phrase_fix_offload(struct walk *w)

@@ -36,6 +36,7 @@ const char *phrase_trace_both(struct walk *w); /* "" if there is no other node *
 const char *phrase_find_pod(struct walk *w, const char *address);
 const char *phrase_fix_rp_filter(struct walk *w, const char *link);
 const char *phrase_fix_mtu(struct walk *w, const struct ip *to);
+const char *phrase_fix_mss(struct walk *w, const struct ip *host, unsigned mtu);
 const char *phrase_fix_offload(struct walk *w);
 const char *phrase_fix_masquerade(struct walk *w);
 

@@ -97,15 +97,17 @@ struct rule_hit {
 	struct ip from, to;
 	unsigned port, probe, which;
 	unsigned counted; /* iptables-legacy has no trace: by how much its counter rose */
-	const char *chain, *uses, *comment, *text, *unread_match, *passed_chain, *passed_sets;
+	const char *chain, *uses, *comment, *text, *passed_chain, *passed_sets;
+	const char *of; /* of a prediction: the owner, or the match that could not be evaluated */
 	bool numbered, reply, encapsulated, selective, may_divert;
-	bool synproxy, for_api_server, no_local_endpoints;
+	bool ufw, synproxy, for_api_server, no_local_endpoints;
 	struct walk *node; /* that has the rule; only in the copies that netfilter.c makes */
 };
 
 struct probe_result {
 	RECORD_HEAD(probe_result);
 	bool answered, silent, refused, reset, stuck, large_missing;
+	bool outer_only; /* the reply arrived, but was not decapsulated */
 	unsigned rtt_us, n_packets, which, n_reactions, rcode, error;
 	struct ip error_from; /* the sender of an ICMP error */
 };

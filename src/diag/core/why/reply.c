@@ -22,7 +22,7 @@ static enum hop_flow check_client_port(struct walk *w)
 		return CONTINUE;
 	if (in->other_host && evidence_seen(&w->e, TRAFFIC_REACTION, AT_EGRESS, NULL)->known)
 		return hop_open(w, CAUSE_POD_GATEWAY_MAC,
-				phrase_run_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
+				hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
 				FMT(w, "%s: it sends them to another MAC address", seen),
 				"whether its neighbour entry for the gateway is wrong, or it has "
 				"another gateway");

@@ -418,6 +418,13 @@ static enum hop_flow check_overlay(struct walk *w)
 	const bool others_pass = w->e.probe.ping.answered || w->e.probe.overlay_tcp.answered ||
 				 w->e.probe.from_node.answered || w->r.arrived;
 
+	if (w->e.probe.overlay.outer_only && w->r.lossy)
+		return hop_open(w, CAUSE_OVERLAY_INPUT_DROPPED,
+				FMT(w, "# allow incoming %s in the firewall of this node",
+				    outer_traffic(w)),
+				FMT(w, "replies from node %s arrive, but never reach %s", w->peer,
+				    w->r.dev),
+				"which rule or setting drops them");
 	if (w->e.probe.overlay.answered)
 		return hop_ok(w, "overlay", "%s answers after %s",
 			      uses_overlay(w) ? FMT(w, "the other end of %s", w->r.dev)

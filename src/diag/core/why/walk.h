@@ -60,6 +60,7 @@ struct walk_result {
 
 	/* Context for the verdict. */
 	const char *nat_text, *nat_fix; /* NULL = none */
+	const char *where, *node;	/* see hop_at() */
 	bool shadows_listener;		/* DNAT diverts the packets from a listening socket */
 	bool reached;			/* proven by other means than the main probe */
 	bool unsure;			/* a loss does not prove that the path is broken */

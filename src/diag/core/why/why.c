@@ -33,7 +33,7 @@ bool why_is_unexplained(const struct why *w)
 
 void why_format_fix(const struct hop *h, struct text *t)
 {
-	if (h->node)
+	if (h->node && (h->remedy[0] || h->unexplained))
 		text_add(t, "# on node %s:\n", h->node);
 	if (h->remedy[0])
 		text_add(t, "%s\n", h->remedy);

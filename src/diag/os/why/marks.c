@@ -97,7 +97,7 @@ static void mark_earlier(struct watch_place *p, struct trace_table *t)
 void marks_begin(struct watch_place *p)
 {
 	struct watch *w = p->watch;
-	struct packet_sign signs[PACKET_SIGNS_MAX + PACKET_NEIGHBOUR_SIGNS];
+	struct packet_sign signs[2 * PACKET_SIGNS_MAX + PACKET_NEIGHBOUR_SIGNS];
 	struct trace_table t = {
 		.table = {FW_INET},
 
@@ -107,6 +107,7 @@ void marks_begin(struct watch_place *p)
 	};
 
 	t.n_signs += packet_neighbour_signs(&w->ask.path, signs + t.n_signs);
+	t.n_signs += packet_too_big_signs(&w->ask.path, signs + t.n_signs);
 	text_copy(t.table.name, sizeof(t.table.name), w->table);
 	p->marked = nlsock_open(&p->nft, NETLINK_NETFILTER, w->rx, NULL);
 	if (p->marked == 0 && cleanup_has_queue())
@@ -345,6 +346,38 @@ static void add_passed(struct watch_place *p, const struct tally *of, struct tex
 		text_add(words, " passed %s sets %s", FACT_WORD(of->passed), sets + 1);
 }
 
+struct line_search {
+	uint64_t handle;
+	unsigned n_rules, line;
+};
+
+static int on_line(void *arg, const struct nl_msg *m)
+{
+	struct line_search *s = arg;
+	struct nft_msg msg;
+
+	s->n_rules++;
+	if (nft_msg_decode_any(m, &msg) && msg.type == NFT_IS_RULE && msg.rule.handle == s->handle)
+		s->line = s->n_rules;
+	return 0;
+}
+
+/* iptables identifies a rule by its position. kube-proxy's chains can take seconds to list. */
+static void add_line(struct watch_place *p, const struct tally *of, struct text *words)
+{
+	struct line_search s = {of->rule->handle};
+	struct trace chain = *of->rule;
+	struct nl_buf b = NL_REQUEST;
+
+	chain.handle = 0;
+	if (!s.handle || text_begins(chain.chain, "KUBE-") ||
+	    !text_has_line("filter\nnat\nmangle\nraw\nsecurity", chain.table, strlen(chain.table)))
+		return;
+	if (trace_get_rule(&b, nlsock_seq(&p->nft), &chain) &&
+	    nlsock_dump(&p->nft, &b, on_line, &s, NULL) >= 0 && s.line)
+		text_add(words, " rule %u", s.line);
+}
+
 const char *marks_describe(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	const struct trace *t = of->rule;
@@ -356,6 +389,10 @@ const char *marks_describe(struct watch_place *p, const struct tally *of, struct
 
 	if (t->handle && trace_get_rule(&b, nlsock_seq(&p->nft), t))
 		nlsock_request(&p->nft, &b, on_rule, &r, &ack);
+	if (t->verdict != TRACE_GOES_ON || trace_verb(r.said.uses))
+		add_line(p, of, words);
+	if (text_begins(of->passed, "ufw-") || text_begins(of->passed, "ufw6-"))
+		text_add(words, " ufw");
 	if (r.said.selective)
 		text_add(words, " selective");
 	if (r.said.uses[0])

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "os/file.h"
+#include "os/kernel/cleanup.h"
 #include "os/kernel/nlsock.h"
 #include "os/netns.h"
 #include "os/proc.h"
@@ -22,7 +23,7 @@
 static const char *const mounts[] = {"/run/netns", "/run/docker/netns"};
 
 struct search {
-	const struct ip *ip;
+	const struct ip *ip; /* NULL = sweep each namespace */
 	struct pod_netns *ret;
 	int own;
 	uint64_t last; /* the inode of the last namespace: processes of a pod are neighbours */
@@ -97,7 +98,9 @@ static void look(struct search *s, const char *path)
 		return;
 	if (netns_inode(fd) != s->last && netns_inode(fd) != netns_inode(s->own) &&
 	    netns_enter(fd, NULL) == 0) {
-		if (has_address(s->ip)) {
+		if (!s->ip) {
+			cleanup_sweep();
+		} else if (has_address(s->ip)) {
 			s->ret->fd = fd;
 			find_port(s);
 		}
@@ -148,6 +151,11 @@ void pod_find(const struct ip *ip, struct pod_netns *ret)
 		look(&s, path);
 	}
 	close(s.own);
+}
+
+void pod_sweep_all(void)
+{
+	pod_find(NULL, &(struct pod_netns){0});
 }
 
 void pod_netns_close(struct pod_netns *pod)

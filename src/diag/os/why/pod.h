@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_POD_H
 #define DIAG_OS_WHY_POD_H
-/* Finds the pod on this node that has an address, by looking into all network namespaces. Changes
- * nothing there. */
+/* Finds the pod on this node that has an address, by looking into all network namespaces. */
 
 #include <dirent.h>
 
@@ -19,6 +18,8 @@ struct pod_netns {
 /* False: this process may not enter namespaces. */
 bool pod_may_enter(void);
 void pod_find(const struct ip *ip, struct pod_netns *ret);
+/* Deletes the tables that killed runs left in any pod. */
+void pod_sweep_all(void);
 void pod_netns_close(struct pod_netns *pod);
 
 /* The next process in that namespace. `at`: os/proc.h. */

@@ -30,7 +30,7 @@ struct flight {
 	int error;    /* of a packet */
 	struct ip by; /* who has said so; unset = this kernel */
 	int unable;   /* why nothing could be sent: it says nothing about the way */
-	bool left, refused;
+	bool left, refused, decapsulated;
 	unsigned n_sent, n_reactions, dns_error;
 	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
 	uint32_t answered, failed;
@@ -246,6 +246,7 @@ static void answer(struct flight *f, const struct packet *p)
 		f->answered |= 1u << p->number;
 	}
 	f->dns_error = p->dns_error;
+	f->decapsulated |= !p->wrapped;
 }
 
 static void answer_pair(struct run *r, const struct packet *p)
@@ -451,6 +452,8 @@ static void add_fact(struct flight *f, struct text *facts)
 		text_add(&t, " packets %u which %x", f->n_sent, f->answered);
 	if (f->refused && f->packet.probe)
 		text_add(&t, " reset");
+	if (f->answered && !f->decapsulated)
+		text_add(&t, " outer-only");
 	if (f->n_reactions)
 		text_add(&t, " reactions %u", f->n_reactions);
 	if (f->dns_error)

@@ -226,6 +226,25 @@ static size_t add_signs(const struct probe_path *path, bool v6, struct packet_si
 	return n;
 }
 
+size_t packet_too_big_signs(const struct probe_path *path, struct packet_sign ret[PACKET_SIGNS_MAX])
+{
+	const bool v6 = !ip_is_v4(&path->to);
+	const size_t b = packet_header_bytes(v6);
+	struct packet_sign icmp =
+		with_ip((struct packet_sign){.n = 0}, 0, v6, v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP);
+	size_t n = 0;
+
+	icmp = with(icmp, b, 0xffff0000, v6 ? 0x02000000 : 0x03040000); /* type and code */
+	for (size_t i = 0, n_all = add_signs(path, v6, icmp, b + 8, false, ret); i < n_all; i++) {
+		if (ret[i].kind != PACKET_REQUEST)
+			continue;
+		ret[n] = ret[i];
+		ret[n].kind = PACKET_ERROR;
+		ret[n++].stops = true;
+	}
+	return n;
+}
+
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX])
 {

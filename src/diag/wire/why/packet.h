@@ -65,13 +65,18 @@ struct packet_sign {
 	size_t n;
 	enum packet_kind kind;
 	bool wrapped, has_run;
-	bool stops; /* the packet would end a connection that a later segment needs */
+	bool stops; /* drop it: it would end a probe's connection, or change the path MTU */
 	uint8_t number_at, number_mask;
 };
 
 /* `few`: no errors, and of wrapped packets only those of the first probe. Returns how many. */
 size_t packet_signs(const struct probe_path *path, bool v6, bool few,
 		    struct packet_sign ret[PACKET_SIGNS_MAX]);
+
+/* Of the ICMP errors that call a probe too big. The sender's kernel must not see them: it would
+ * cache the path MTU, which hides the fault from this one pod. Returns how many. */
+size_t packet_too_big_signs(const struct probe_path *path,
+			    struct packet_sign ret[PACKET_SIGNS_MAX]);
 
 #define PACKET_NEIGHBOUR_SIGNS 12
 

@@ -120,7 +120,8 @@ static void put_chain(struct nft_batch *batch, const struct trace_table *t, cons
 	nl_nest_end(b, nest);
 	batch->fits &= nl_end(b);
 	for (size_t i = 0; !last && i < t->n_signs; i++)
-		put_rule(batch, t, name, &t->signs[i]);
+		if (t->signs[i].kind != PACKET_ERROR || hook == NF_INET_LOCAL_IN)
+			put_rule(batch, t, name, &t->signs[i]);
 }
 
 bool trace_put_table(struct nl_buf *b, uint32_t seq, const struct trace_table *t)
