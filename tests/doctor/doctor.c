@@ -18,7 +18,8 @@
  * Stories in why.txt are about `loden why`: its facts are in healthy/why, and the indented lines
  * are what it says; "last NAME" takes the sightings away that follow this one. Those in names.txt
  * are about the names that it takes: "word shop/cart" is the name, "sender" says that packets come
- * from there, and nothing is healthy before. */
+ * from there, and nothing is healthy before. A broken path shows only its deciding hop, unless the
+ * scenario has the line "hops". "proxy": the client has HTTP_PROXY. */
 #include "diag/core/doctor/doctor.h"
 
 #include <glob.h>
@@ -154,6 +155,21 @@ static void doctor_remedies(const char *facts, struct text *ret)
 	arena_fini(&arena);
 }
 
+static bool shows_hops, has_proxy;
+
+/* Cuts the report before the hop list, and adds the other hops' ids. */
+static void shorten(const struct why *w, char said[FACTS_SIZE])
+{
+	struct text t;
+
+	if (w->result != HOP_OK && !shows_hops)
+		strstr(said, FACT_NAME("\n%s\n", w->head))[1] = '\0';
+	t = text_more(said, FACTS_SIZE);
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++)
+		if (h->cause && h != why_verdict(w))
+			text_add(&t, "(also [%s])\n", why_cause_id(h->cause));
+}
+
 static void follow(const char *facts, FILE *out)
 {
 	static char said[FACTS_SIZE];
@@ -162,8 +178,11 @@ static void follow(const char *facts, FILE *out)
 
 	arena_init(&arena, 0);
 	why(facts, &arena, &found);
+	if (has_proxy)
+		why_add_proxy(&found, "HTTP_PROXY", "cart.shop", &arena);
 	why_report(&found, &TEXT(said));
-	if (strstr(said, "NetworkPolicies drop") || ip_is_set(&found.nat))
+	shorten(&found, said);
+	if (found.by_policy || ip_is_set(&found.nat))
 		snprintf(said + strlen(said), sizeof(said) - strlen(said),
 			 "(policies judge %s to %s port %u)\n",
 			 ip_format(&found.judged.from, (char[IP_STRLEN]){""}),
@@ -267,7 +286,10 @@ static void tell_lookup(const char *facts, struct arena *a, struct why *ret)
 {
 	const struct lookup *lookup = lookup_parse(facts, a);
 	const struct ip server = lookup_suspect(lookup, &(bool){false});
-	struct why path = {.hops = {{HOP_ENDS, "", "it ends", "mend it"}}, .n = 1, HOP_ENDS};
+	struct why path = {.hops = {{HOP_ENDS, "", "it ends", "fix it", .cause = CAUSE_NO_REPLY,
+				     .headline = "no reply"}},
+			   .n = 1,
+			   HOP_ENDS};
 	char kind[16], name[64], meant[IP_STRLEN] = "";
 	struct lookup_name n = {.name = name, .typed = true, .policy = ""};
 	struct kube_ref pod, service;
@@ -336,11 +358,16 @@ static char *tell(const char *path, const char *text)
 		if (n && line[0] != ' ') {
 			fprintf(out, "%.*s\n", (int)n, line);
 			if (!open) {
+				shows_hops = has_proxy = false;
 				t.len = 0;
 				text_add(&t, "%s", book->healthy);
 			}
 			open = true;
-			if (line[0] != '#')
+			if (text_begins(line, "hops\n"))
+				shows_hops = true;
+			else if (text_begins(line, "proxy\n"))
+				has_proxy = true;
+			else if (line[0] != '#')
 				change(&t, strndupa(line, n));
 		} else if (!n) {
 			if (open)
@@ -391,6 +418,39 @@ static int check_row(const struct check *c)
 	return n_bad;
 }
 
+/* Each cause of `loden why` has a scenario and a row in the reference, which has no other rows. */
+static int check_causes(int n_stories, char **stories)
+{
+	char *page = golden_read("docs/why-causes.md");
+	bool seen[CAUSE__COUNT] = {false};
+	int n_bad = 0, n_rows = 0;
+
+	for (int i = 0; i < n_stories; i++) {
+		char *text = golden_read(stories[i]);
+
+		if (strstr(stories[i], "why.txt") || strstr(stories[i], "/outcomes.txt") ||
+		    strstr(stories[i], "/names.txt") || strstr(stories[i], "/lookup.txt"))
+			for (enum why_cause c = 1; c < CAUSE__COUNT; c++)
+				seen[c] |= strstr(text, FACT_NAME("[%s]", why_cause_id(c))) != NULL;
+		free(text);
+	}
+	for (enum why_cause c = 1; c < CAUSE__COUNT; c++) {
+		if (!seen[c])
+			n_bad += fprintf(stderr, "no scenario has the cause %s\n",
+					 why_cause_id(c)) > 0;
+		if (!strstr(page, FACT_NAME("\n| `%s` |", why_cause_id(c))))
+			n_bad += fprintf(stderr, "docs/why-causes.md lacks %s\n", why_cause_id(c)) >
+				 0;
+	}
+	for (const char *at = page; (at = strstr(at, "\n| `")); at++)
+		n_rows++;
+	if (n_rows != CAUSE__COUNT - 1)
+		n_bad += fprintf(stderr, "docs/why-causes.md has %d rows for %d causes\n", n_rows,
+				 CAUSE__COUNT - 1) > 0;
+	free(page);
+	return n_bad;
+}
+
 static int complete(int n_stories, char **stories)
 {
 	struct findings found;
@@ -399,7 +459,7 @@ static int complete(int n_stories, char **stories)
 
 	arena_init(&arena, 0);
 	doctor(healthy, false, &arena, &found);
-	n_bad = (int)(found.n + found.n_unchecked);
+	n_bad = (int)(found.n + found.n_unchecked) + check_causes(n_stories, stories);
 	for (size_t i = 0; i < found.n; i++)
 		fprintf(stderr, "a healthy node has the finding %s\n", found.v[i].id);
 	for (size_t i = 0; i < found.n_unchecked; i++)

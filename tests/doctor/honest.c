@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "golden.h"
+#include "keywords.h"
 
 static bool quiet;
 
@@ -52,50 +53,73 @@ static struct why without(const char *facts, const char *lists, honest_tell_fn *
 	return w;
 }
 
-/* The first hop with this result that has these words; NULL = none. */
-static const char *says(const struct why *w, enum hop_result result, const char *words)
+/* Counts the hops that claim one of these causes as a fault. The list ends with CAUSE_NONE. */
+static int forbid(const struct why *w, const enum why_cause *causes, const char *what)
 {
-	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
-		if (h->result == result && strstr(h->text, words))
-			return h->text;
-	}
-	return NULL;
+	int n = 0;
+
+	for (; *causes; causes++)
+		for (const struct hop *h = w->hops; h < w->hops + w->n; h++)
+			if (h->result == HOP_ENDS && h->cause == *causes)
+				n += breach(what, h->text);
+	return n;
+}
+
+static int hold_hop(const struct hop *h)
+{
+	int n = h->result != HOP_UNKNOWN && hold_sentence(h->text);
+
+	if (h->result == HOP_OK)
+		return n;
+	if (!h->cause || !h->headline)
+		return n + breach("gives no cause id or no headline", h->text);
+	if (strlen(h->headline) > WHY_HEADLINE_MAX || strpbrk(h->headline, "{?\n"))
+		n += breach("has a headline that is too long, or incomplete", h->headline);
+	if (h->result == HOP_ENDS && !h->open && strstr(h->text, "Not known: "))
+		n += breach("leaves a question, but does not set \"open\"", h->text);
+	return n + hold_sentence(h->headline);
 }
 
 int honest_hold_story(const char *facts, honest_tell_fn *tell)
 {
+	static const enum why_cause places[] = {CAUSE_LOST_IN_HOST,
+						CAUSE_UNDERLAY_DROP,
+						CAUSE_UNDERLAY_MTU,
+						CAUSE_PUBLIC_IP_UNREACHABLE,
+						CAUSE_WRONG_DESTINATION_MAC,
+						CAUSE_KERNEL_DROP,
+						CAUSE_NONE};
+
+	static const enum why_cause rules[] = {
+		CAUSE_FIREWALL_DROP,	   CAUSE_FIREWALL_DROPS_LARGE,
+		CAUSE_POLICY_DENIED,	   CAUSE_NDP_DROPPED,
+		CAUSE_NETFILTER_QUEUE,	   CAUSE_KUBE_PROXY_BYPASSED,
+		CAUSE_UNENCRYPTED_DROPPED, CAUSE_UNKNOWN_TUNNEL_SOURCE,
+		CAUSE_SOURCE_SPOOFED,	   CAUSE_NONE};
 	_cleanup_(arena_fini) struct arena a = {0};
 	const struct why all = without(facts, "", tell, &a);
 	struct why w =
 		without(facts, "seen\nprobe\nconnect\ntls\nhandshake\nlookup\nendpoint", tell, &a);
-	const char *text;
 	int n = 0;
 
-	for (const struct hop *h = all.hops; h < all.hops + all.n; h++) {
-		const bool doubts =
-			strstr(h->text, "Not known: ") || strstr(h->text, "What lies there: ");
-
-		n += h->result != HOP_UNKNOWN && hold_sentence(h->text);
-		if (h->result == HOP_ENDS && h->open != doubts)
-			n += breach("has a sentence that contradicts the field \"open\"", h->text);
+	for (const struct hop *h = all.hops; h < all.hops + all.n; h++)
+		n += hold_hop(h);
+	if (w.result == HOP_OK && (w.n || tell == why))
+		n += breach("says ok of what it has not seen", w.head);
+	for (const struct hop *h = w.hops; h < w.hops + w.n; h++) {
+		if (h->result == HOP_OK)
+			n += breach("says ok of what it has not seen", h->text);
+		if (h->result == HOP_ENDS && strcmp(h->what, "DNS") == 0)
+			n += breach("blames a name that it has not looked up", h->text);
 	}
-	if ((text = says(&w, HOP_OK, "")) || (w.result == HOP_OK && (w.n || tell == why)))
-		n += breach("says ok of what it has not seen", text ? text : w.head);
-	if ((text = says(&w, w.result, "not resolve")))
-		n += breach("blames a name that it has not looked up", text);
 	w = without(facts, "seen\ntraced\nmet", tell, &a);
-	if ((text = says(&w, HOP_ENDS, "get lost o")) ||
-	    (text = says(&w, HOP_ENDS, "lost between")) ||
-	    (text = says(&w, HOP_ENDS, "get lost in")))
-		n += breach("blames a place where it has seen nothing", text);
+	n += forbid(&w, places, "blames a place where it has seen nothing");
 	w = without(facts, "met\nfirewall", tell, &a);
-	if ((text = says(&w, HOP_ENDS, "chain ")))
-		n += breach("blames a rule that no packet has met", text);
+	n += forbid(&w, rules, "blames a rule that no packet has matched");
 	w = without(facts, "firewall", tell, &a);
 	if (all.result == HOP_ENDS && w.result != HOP_ENDS)
-		n += breach("ends the way by rules that it has only read",
-			    says(&all, HOP_ENDS, ""));
-	return n;
+		n += breach("blames rules that it has only read", why_verdict(&all)->text);
+	return n + keywords_hold_story(facts, tell, &all);
 }
 
 /* ---- the sources ---- */
@@ -120,8 +144,8 @@ static int hold_call(const char *c)
 
 static int hold_code(const char *code)
 {
-	static const char *const calls[] = {"walk_end(w, \"", "HOP_OK, \"", "HOP_ENDS, \"",
-					    "return cause("};
+	static const char *const calls[] = {"hop_loss(",  "hop_fault(",	  "hop_ok(",
+					    "HOP_OK, \"", "HOP_ENDS, \"", "return cause("};
 	int n = 0;
 
 	for (size_t i = 0; i < ARRAY_SIZE(calls); i++) {
@@ -147,7 +171,7 @@ int honest_hold_sources(void)
 	globfree(&files);
 	quiet = true;
 	if (hold_code(
-		    "walk_end(w, \"x\", \"# it may\", \"it is off, \"\n\"or a rule drops it\");") !=
+		    "hop_loss(w, \"x\", \"# it may\", \"it is off, \"\n\"or a rule drops it\");") !=
 		    1 ||
 	    hold_code("HOP_ENDS, \"x\", \"\", \"silent. Not known: whether it is off\");") != 0) {
 		fputs("tests/doctor/honest.c does not find a guess\n", stderr);

@@ -4,6 +4,7 @@
 /* The law for what `loden why` says: "ok" means seen, and a cause means proven.
  *
  * - A sentence that is ok, or ends the way, has no word of doubt before "Not known".
+ * - Each other hop has a cause id, and a headline of at most WHY_HEADLINE_MAX characters.
  * - Without what was sent and seen, nothing is ok.
  * - Without sightings, no place is blamed. Without the trace or a counter, no rule is.
  * - Rules that were only read never end a way.

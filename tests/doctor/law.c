@@ -188,7 +188,7 @@ static int hold_line(const char *path, const char *line, const char *arguments)
 	if (matches("(" IP "[^;]*(dev|master)|ethtool -.|rmdir|umount|mv -i|remount,[a-z]+|"
 		    "ch(own|mod|attr) [^ ]+) %s",
 		    line, NULL) &&
-	    !strstr(arguments, "TEXT_SHELL(") && !strstr(arguments, "walk_shell("))
+	    !strstr(arguments, "TEXT_SHELL(") && !strstr(arguments, "phrase_shell("))
 		n += breach(path, line, "has a name without TEXT_SHELL()");
 	return n;
 }

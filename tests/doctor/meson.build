@@ -11,6 +11,7 @@ doctor = executable(
 	'declared.c',
 	'doctor.c',
 	'honest.c',
+	'keywords.c',
 	'law.c',
 	'outcomes.c',
 	golden_sources,

@@ -46,9 +46,9 @@ a1=$(cat "$T/a1.ip") b1=$(cat "$T/b1.ip")
 
 want_match 'the status names both ports' "inet wall in .* UDP ports 51820 and 51821" "$(on a loden status)"
 want_exit 'why: the port is closed' 1 on a loden why "$a1" "$b1"
-want_match 'no handshake, and the rule' '^BROKEN: no handshake with node 192.168.77.2: .*chain inet wall in drops' "$out"
+want_match 'no handshake, and the rule' '\[firewall-drop].*no WireGuard handshake with node 192.168.77.2: .*chain inet wall in' "$(verdict)"
 want_exit 'why on the other node' 1 on b loden why "$b1" "$a1"
-want_match 'no handshake, and the port' '^BROKEN: no handshake with node 192.168.77.1.*drops UDP port 51820' "$out"
+want_match 'no handshake, and the port' '\[overlay-no-reply].*no WireGuard handshake with node 192.168.77.1.* UDP port 51820' "$(verdict)"
 out=$(on a loden doctor || :)
 want_match 'doctor names the rule' 'inet/wall/in: drops port 51820 .* handle [0-9]+' "$out"
 want_match 'and says no handshake' 'causes +WireGuard has no handshake with 192.168.77.2' "$out"
@@ -59,21 +59,21 @@ all_ping 'its remedy opens both ports' a1 b1
 wait_for 5 'doctor finds nothing' is_healthy
 why_works 'two links'
 want_exit 'why: to a node' 0 on a loden why "$a1" 192.168.77.2
-want_match 'that is not encrypted' 'addresses of nodes are not encrypted' "$out"
+want_match 'that is not encrypted' '^ok +encryption .* not encrypted' "$out"
 switch 'ip saddr 192.168.77.1 udp dport 51820 drop'
-says 1 'on the way there: some leave this node, and none reaches .* drops UDP port 51820' both "$a1" "$b1"
+says 1 '\[underlay-drop].*forward path.* UDP port 51820' both "$a1" "$b1"
 nft delete table bridge x
 rule b input 'udp dport 51820 drop'
-says 1 'reach node 192.168.77.2, .* by the rules, rule . in chain inet x c on node 192.168.77.2' both "$a1" "$b1"
+says 1 '\[firewall-drop].*reach node 192.168.77.2, .* chain inet x c on node 192.168.77.2' both "$a1" "$b1"
 rule
 
 agent_stop a
 agent_start a --probe=false
 wait_for 20 'a runs without masquerade' settled a
 want_exit "why: from the pod to a node" 1 on a loden why "$a1" 192.168.77.2:6443
-want_match 'needs it' '^BROKEN: .* only through masquerade' "$out"
+want_match 'needs it' '\[(not-masqueraded|unencrypted-dropped)].*be masqueraded' "$(verdict)"
 want_exit "why: from the node's address to a pod" 1 on a loden why 192.168.77.1 "$b1"
-want_match 'needs it, too' '^BROKEN: .* only through masquerade' "$out"
+want_match 'needs it, too' '\[(not-masqueraded|unencrypted-dropped)].*be masqueraded' "$(verdict)"
 on b nft 'add chain ip loden_seal more' # the agent looks now
 is_named() { on b loden status | grep 'unencrypted packets from.*--ip-masq'; }
 wait_for 10 'the other node names the packets' is_named
@@ -96,10 +96,10 @@ wait_for 20 'the peer is saved' on a sh -c 'loden doctor --facts --run-dir=/run/
 agent_kill a
 on a wg set flannel-wg peer "$(key_of b)" remove
 want_exit 'why: the peer is gone' 1 on a loden why "$a1" "$b1"
-want_match 'it says so' '^BROKEN: flannel-wg has no peer for' "$out"
+want_match 'it says so' '\[wireguard-peer-missing].*flannel-wg' "$(verdict)"
 on a ip route flush dev flannel-wg
 want_exit 'why: the route is gone' 1 on a loden why "$a1" "$b1"
-want_match "it does not blame Loden's own route" '^BROKEN: the route through flannel-wg is missing.*held back' "$out"
+want_match "it does not blame Loden's own route" '\[route-missing].*flannel-wg.* unencrypted' "$(verdict)"
 on a ip link set flannel-wg down
 want_exit 'why: the link is down' 1 on a loden why "$b1"
-want_match 'it says so' '^BROKEN: flannel-wg is down' "$out"
+want_match 'it says so' '\[interface-down].*flannel-wg' "$(verdict)"

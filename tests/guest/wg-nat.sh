@@ -101,7 +101,7 @@ want_exit 'loden nodes shows the relay' 0 way_is a 10.244.4.0/24 relay
 want_exit 'also at the other end' 0 way_is c 10.244.2.0/24 relay
 want_exit 'and the direct way' 0 way_is a 10.244.3.0/24 direct
 want_exit 'why follows the packets' 0 on a loden why "$(cat "$T/a1.ip")" "$(cat "$T/c1.ip")"
-want_match 'and names the way' 'handshake .* through the relay' "$out"
+want_match 'and names the way' 'handshake .* relayed' "$out"
 for n in s c; do
 	wait_for 20 "$n has noticed that the outage is over" says $n '^READY  '
 	on $n loden doctor >"$T/doctor" || :

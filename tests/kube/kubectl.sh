@@ -208,10 +208,10 @@ want_match 'the labels are shown' '^  web .* run=web$' "$out"
 want_eq 'as JSON' 'broken service-selector-unmatched' "$(kubectl loden why client/client web/bare:80 --json | jq -r .result,.cause | xargs)"
 quiet kubectl -n web delete service bare
 want_exit 'a closed port' 1 kubectl loden why client/client web/web:8081
-want_match 'short-lived pods look into the pod' '^BROKEN: .* no program listens .* Its open TCP ports: 8080' "$out"
+want_match 'short-lived pods look into the pod' 'seen .* nothing listens .* TCP ports: 8080' "$out"
 no_pod_stays || fail 'a pod has stayed'
 want_exit 'a client outside' 1 kubectl loden why 192.168.77.254 b:30999
-want_match 'its packets come in on that node' '^BROKEN: .* no rule of a hostPort or a NodePort' "$out"
+want_match 'its packets come in on that node' 'seen .* no hostPort or NodePort rule' "$out"
 want_exit 'no such pod' 2 kubectl loden why client/clent b
 want_match 'but a similar one' 'pod/client/client' "$out"
 want_exit 'plain why, on the wrong node' 3 on b loden why client/client svc/web/shop

@@ -115,7 +115,7 @@ wait_for 5 'both policies are in force' in_force a 2
 wait_for 5 'on both nodes' in_force b 2
 want_eq 'its client does not count as the node, though it is masqueraded' '' "$(on b "$TALK" try port=192.168.77.1:30080)"
 want_exit 'why follows a node to its own NodePort' 0 on a loden why 192.168.77.1 192.168.77.1:30080
-want_match 'and says who answers' "^ok +arrives +$(cat "$T/a1.ip") accepts .* in place of 192.168.77.1" "$out"
+want_match 'and says who answers' "^ok +arrives +$(cat "$T/a1.ip") accepts .* for 192.168.77.1" "$out"
 
 # --- other addresses ------------------------------------------------------------------------------
 

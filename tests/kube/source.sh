@@ -102,7 +102,7 @@ says() {
 make /api/v1/namespaces '{"metadata":{"name":"shop"}}'
 make /api/v1/namespaces/shop/serviceaccounts '{"metadata":{"name":"default"}}'
 make $PODS "$(pod_object web-7d9f web "$(cat "$T/a1.ip")")"
-says 0 '^ok +arrives .*192.168.77.2 answers' shop/web-7d9f b
+says 0 '^ok +arrives +192.168.77.2' shop/web-7d9f b
 says 3 'Service shop/cart cannot be looked up: the agent.s ServiceAccount may not read services' shop/web-7d9f shop/cart
 
 # The rights in our manifest are enough. flannel's account never gets the one for Events.
@@ -118,10 +118,10 @@ says 1 'service-slices-stale' shop/web-7d9f svc/shop/cart
 make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip "$(cat "$T/b1.ip")" '
 	{metadata: {name: "cart-x", labels: {"kubernetes.io/service-name": "cart"}}, addressType: "IPv4", ports: [{port: 8080}],
 	endpoints: [{addresses: [$ip], conditions: {ready: true}, targetRef: {kind: "Pod", name: "cart-2"}}]}')"
-says 1 '^ENDS +endpoint +cart-2: .* refuses connections to port 8080' shop/web-7d9f cart.shop
+says 1 '^BROKEN: .*cart-2.*(connection-refused|endpoint-refuses)' shop/web-7d9f cart.shop
 on_bg b cart ip netns exec b1 "$BUILD/tests/netns/tcp_probe" serve 8080 cart-2
 wait_for 10 'the pod listens' in_pod a1 "$BUILD/tests/netns/tcp_probe" ask "$(cat "$T/b1.ip")" 8080
-says 1 '^ENDS +Service +10.96.* kube-proxy has not set the Service up' shop/web-7d9f cart.shop
+says 1 '^BROKEN: .*kube-proxy-rule-missing' shop/web-7d9f cart.shop
 address=$(kube request GET /api/v1/namespaces/shop/services/cart 2>/dev/null | jq -r .spec.clusterIP)
 on a nft "add chain ip kube-service in { type nat hook prerouting priority -100; }
 	add rule ip kube-service in ip daddr $address tcp dport 80 dnat to $(cat "$T/b1.ip"):8080"

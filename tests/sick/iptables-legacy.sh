@@ -33,7 +33,7 @@ done
 sick vxlan-port-closed 'legacy/filter/INPUT: .* by chain strict rule 6 of iptables-legacy' \
 	legacy -A strict -i eth+ -p udp -m multiport --dports 53,8000:9000 -j REJECT
 want_exit 'why' 1 on a loden why "$B"
-want_match 'names the rule, too' '^BROKEN: rule 6 in chain legacy filter strict .REJECT. drops the overlay' "$out"
+want_match 'names the rule, too' 'seen +rule 6 in chain legacy filter strict .REJECT. drops the overlay' "$out"
 cure vxlan-port-closed
 well vxlan-port-closed 'the remedy helps'
 wait_for 5 'a reaches b again' on a ping -qnc 1 -W 1 "$B"

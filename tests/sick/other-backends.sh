@@ -51,7 +51,7 @@ is_healthy udp
 on a nft 'add table ip wall; add chain ip wall in { type filter hook input priority 0; }
 	add rule ip wall in udp dport 8285 drop'
 want_exit 'why: a rule closes the port' 1 on a loden why "$a1" "$b1"
-want_match 'it is named' "^BROKEN: .*ip wall in drops the overlay's packets" "$out"
+want_match 'it is named' '\[firewall-drop].*ip wall in drops the overlay packets' "$(echo "$out" | head -n 2 | paste -s)"
 cure vxlan-port-closed
 forge command
 forge in_pod a1

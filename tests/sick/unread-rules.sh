@@ -89,23 +89,23 @@ says() {
 	what=$1 headline=$2
 	shift 2
 	out=$(on a loden why "$@") || :
-	want_match "$what" "^$headline" "$out"
-	want_no_match 'and no other cause' 'NetworkPolicy|it is off' "$out"
+	want_match "$what" "^$headline" "$(verdict)"
+	want_no_match 'and no other cause' 'NetworkPolicy|it is down' "$out"
 }
 rules ip "$(at input 'ip saddr 10.0.0.0/8 drop')"
-says 'the answer' "BROKEN: .*ip t c drops the answers of $A" "$A:80"
+says 'the answer' "BROKEN: .*ip t c drops the replies from $A" "$A:80"
 rules ip "$(at prerouting "ip saddr $B icmp type echo-reply drop")"
-says 'the answer to a ping' "BROKEN: .*ip t c drops the answers of $B" "$A" "$B"
+says 'the answer to a ping' "BROKEN: .*ip t c drops the replies from $B" "$A" "$B"
 rules ip "$(at output 'icmp type echo-request ip length 1000-1500 drop')"
 says 'large pings' 'BROKEN: .*ip t c drops pings of 1450 bytes' "$A" "$B"
 rules ip "$(at output "tcp dport 81 drop")"
 says 'this node to itself' 'BROKEN: .*ip t c drops the packet' 192.168.77.1:81
 rules ip "$(at input 'policy drop; iif lo accept; ct state established accept')"
-ends port 'no program listens' 192.168.77.1:81
+ends port-closed '' 192.168.77.1:81
 rules ip "$(at output 'policy drop; ct state established accept; meta l4proto icmp accept; tcp dport 53 accept')"
-ends firewall 'no rule accepts them' "$A:80"
+ends firewall-drop 'no rule accepts' "$A:80"
 remedy >/dev/null
-ends port 'no program listens' "$A:80"
+ends port-closed '' "$A:80"
 rules ip ''
 on a iptables-nft -t nat -A OUTPUT -p tcp --dport 81 -j DNAT --to-destination "$A:80"
 says 'a DNAT' "BROKEN: .*ip nat OUTPUT .DNAT. sends the packets to $A port 80" 192.168.77.1:81

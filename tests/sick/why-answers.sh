@@ -18,19 +18,19 @@ nat() { on "$1" nft "add table ip n; delete table ip n; table ip n { chain c { t
 
 echo '--- a rule takes the port of a program on the node'
 nat b prerouting "ip daddr 192.168.77.2 tcp dport 81 dnat to $B:80"
-says 0 "^192.168.77.2 does not answer itself: rule .* sends the packets to $B port 80" both 192.168.77.1 192.168.77.2:81
+says 0 "^Another host replies for 192.168.77.2: rule .* $B port 80" both 192.168.77.1 192.168.77.2:81
 server b host 81 'c.close()'
-says 3 "^NOT SURE: rule .* and not to the program that listens on port 81 on node .* $B answers in its place" \
+says 3 "\[port-shadowed].*port 81 on node .* $B" \
 	both 192.168.77.1 192.168.77.2:81
 
 echo '--- a pod does not see who asks'
 nat a postrouting "ip saddr $A masquerade"
-want_match 'a line says so' "does not see the address of the pod $A: rule . in chain ip n c" "$(why "$A" "$B:80")"
+want_match 'a line says so' "pod IP $A: rule handle . in chain ip n c" "$(why "$A" "$B:80")"
 
 echo '--- localhost'
 nat a output "ip daddr 192.168.77.1 tcp dport 30080 dnat to $B:80"
-says 1 "serves this port on the node's published address, and not on 127.0.0.1" why 192.168.77.1 localhost:30080
-says 1 'no program listens there on TCP port 30081' why 127.0.0.1:30081
+says 1 '\[port-on-other-address].*127.0.0.1' why 192.168.77.1 localhost:30080
+says 1 '\[port-closed].*TCP port 30081' why 127.0.0.1:30081
 server a own 30081 'c.recv(9)'
 want_exit 'a program there' 0 why 127.0.0.1:30081
 says 2 'this address is the pod itself' why "$A" 127.0.0.1:30081
@@ -39,65 +39,65 @@ echo '--- the pod to which NAT leads is entered'
 pod_add a a2
 nat a output "ip daddr 192.168.77.1 tcp dport 30082 dnat to $(cat "$T/a2.ip"):80"
 in_pod a2 nft 'table ip x { chain c { type filter hook input priority 0; tcp dport 80 drop; }; }'
-says 1 'in chain ip x c .*in the pod' why 192.168.77.1:30082
+says 1 '\[firewall-drop].*chain ip x c .*in pod' why 192.168.77.1:30082
 
 echo '--- an ipset lacks the pod'
 on a sh -ec "ipset create KUBE-DST-C hash:ip; iptables-nft -N KUBE-NWPLCY-B
 	iptables-nft -A KUBE-NWPLCY-B -m set --match-set KUBE-DST-C dst -j ACCEPT
 	iptables-nft -I FORWARD -p tcp --dport 83 -j DROP; iptables-nft -I FORWARD -j KUBE-NWPLCY-B"
-says 1 'no rule of the chain KUBE-NWPLCY-B has matched them.* @KUBE-DST-C$' why "$A" "$B:83"
+says 1 '\[firewall-drop].*KUBE-NWPLCY-B.* @KUBE-DST-C$' why "$A" "$B:83"
 
 echo '--- a tunnel does not send'
 on a sh -ec 'ip link add vpn up type vxlan id 9 remote 192.168.77.254 dstport 51820; ip address add 10.8.0.2/24 dev vpn
 	ip neigh add 10.8.0.1 lladdr 02:00:00:00:00:01 dev vpn'
 rule a output 'udp dport 51820 meta mark set 0xca6c; meta mark & 0x8000 != 0 drop'
-says 1 'do not leave this node: the link vpn .* rule . in chain inet x c drops its outer packets' why "$A" 10.8.0.1:80
+says 1 '\[firewall-drop].*TX errors on vpn.* chain inet x c drops its outer' why "$A" 10.8.0.1:80
 rule
 
 echo "--- a program's connection"
 server b page 8080 'c.recv(999); c.sendall(b"HTTP/1.0 404 No\r\n\r\n" + bytes(20000)); c.close()' ip netns exec b1
 want_exit 'a page' 0 why "$A" "$B:8080"
-want_match 'and its status' '^ok +HTTP .*status 404' "$out"
+want_match 'and its status' '^ok +HTTP .* 404' "$out"
 rule b forward "tcp sport 8080 meta length > 1000 drop"
-says 1 'large packets do not come back: .* segments of 536 bytes' why "$A" "$B:8080"
+says 1 '\[mtu-black-hole].*GET / .* 536' why "$A" "$B:8080"
 rule b forward "tcp dport 8080 @ih,0,32 0x47455420 drop"
-says 1 'the request GET / gets lost, though packets without it pass' why "$A" "$B:8080"
+says 1 '\[payload-filtered].*GET /' why "$A" "$B:8080"
 rule
 server b closes 443 'c.recv(999); c.close()' ip netns exec b1
-says 3 'at a TLS handshake it is closed without an answer' why "$A" "$B:443"
+says 3 '\[connection-closed].*TLS' why "$A" "$B:443"
 server b hangs 8443 'threading.Event().wait(9)' ip netns exec b1
-says 3 'a TLS handshake gets there. No answer comes' why "$A" "$B:8443"
+says 3 '\[request-timeout].*TLS' why "$A" "$B:8443"
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=b1 -keyout "$T/tls.pem" -out "$T/tls.pem" 2>/dev/null
 server b tls 6443 "x = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER); x.load_cert_chain('$T/tls.pem'); x.wrap_socket(c, True).recv(9)" \
 	ip netns exec b1
 want_exit 'a server of TLS' 0 why "$A" "$B:6443"
 on a nft "table ip api { chain c { type nat hook prerouting priority -100;
 	ip daddr 10.96.0.1 tcp dport 443 dnat to $B:6443 comment \"default/kubernetes:https\"; }; }"
-says 3 'its certificate is not for this address' why "$A" 10.96.0.1:443
+says 3 '\[tls-certificate].*lacks this IP' why "$A" 10.96.0.1:443
 on a nft delete table ip api
 rule b forward "tcp sport 6443 meta length > 1000 drop"
-says 1 'large packets do not come back: the answer to a TLS handshake' why "$A" "$B:6443"
+says 1 '\[mtu-black-hole].*TLS' why "$A" "$B:6443"
 rule
 server b ends 82 'c.close()' ip netns exec b1
-says 3 'at once it is closed without an answer' why "$A" "$B:82"
+says 3 '\[connection-closed].*at once' why "$A" "$B:82"
 stop page KILL
 stop tls KILL
 openssl x509 -in "$T/tls.pem" -signkey "$T/tls.pem" -days -1 -out "$T/old.pem"
 server b old 6443 "x = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER); x.load_cert_chain('$T/old.pem', '$T/tls.pem'); \
 	x.wrap_socket(c, True).recv(9)" ip netns exec b1
-says 3 'its certificate is not valid at' why "$A" "$B:6443"
+says 3 '\[tls-certificate].*expired' why "$A" "$B:6443"
 server b gate 8080 'c.recv(999); c.sendall(b"HTTP/1.0 502 No\r\n\r\n"); c.close()' ip netns exec b1
-says 3 'GET / gets the status 502' why "$A" "$B:8080"
+says 3 '\[http-error].*502' why "$A" "$B:8080"
 
 echo '--- pings are not enough'
 rule a forward 'meta l4proto tcp drop'
-says 3 'ping works, but TCP .*: rule . in chain inet x c drops the packets to TCP port 9' why "$A" "$B"
+says 3 '\[firewall-drop].*ping works.* chain inet x c .* TCP port 9' why "$A" "$B"
 rule a forward 'tcp dport 80 tcp sport & 31 == 3 drop'
-says 1 '^BROKEN: 1 of [0-9]+ packets get no answer: rule . in chain inet x c' why "$A" "$B:80"
+says 1 '\[firewall-drop].* 1 of [0-9]+ .* chain inet x c' why "$A" "$B:80"
 rule
 
 echo '--- two machines have the address, and the right one has answered last'
 node_add twin 9
 on twin ip address add 192.168.77.2/32 dev eth0
 on a ip neigh replace 192.168.77.2 dev eth0 lladdr "$(on b cat /sys/class/net/eth0/address)"
-says 3 'two machines have the address 192.168.77.2' why "$A" "$B:80"
+says 3 '\[duplicate-host-ip].*192.168.77.2' why "$A" "$B:80"

@@ -15,12 +15,12 @@ arrives 'IPv6: node to node' fd77::2
 arrives 'IPv4 beside it' "$(cat "$T/a1.ip")" "$(cat "$T/b1.ip")"
 agent_stop a
 on a ip -6 rule add to "$B" unreachable priority 50
-ends rule 'priority 50' "$A" "$B"
+ends ip-rule 'rule 50' "$A" "$B"
 remedy
 on a ip -6 route flush dev flannel-v6.1 proto 102
-ends route 'the route to .* is missing|there is no route' "$A" "$B"
+ends route-missing '' "$A" "$B"
 on a sysctl -qw net.ipv6.conf.all.forwarding=0
-ends forwarding 'does not forward' "$A" "$B"
+ends forwarding-disabled 'ipv6' "$A" "$B"
 
 for node in a b; do
 	agent_stop "$node"
@@ -31,7 +31,7 @@ WHY_CONF='' WHY_DUAL='' two_nodes host-gw
 all_ping 'pods with host-gw' a1 b1
 A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip")
 arrives 'host-gw: pod to pod' "$A" "$B"
-want_match 'host-gw: the route leads to the node' '^ok +there +on this node: .*, eth0$' "$out"
+want_match 'host-gw: the route leads to the node' '^ok +request +on this node: .*, eth0$' "$out"
 agent_stop a
 on a ip route del "${B%.*}.0/24"
-ends route 'is missing' "$A" "$B"
+ends route-missing '' "$A" "$B"

@@ -19,40 +19,40 @@ A=$(cat "$T/a1.ip") B=$(cat "$T/b1.ip")
 echo '--- a firewall here drops what comes from there'
 on a nft "add table inet x; add chain inet x f { type filter hook forward priority 5; }
 	add rule inet x f ip saddr $B drop"
-ends firewall "drops the answers of $B" "$A" "$B"
-first "^BROKEN: rule 2 in chain inet x f drops the answers of $B"
+ends firewall-drop "replies from $B" "$A" "$B"
+first "^BROKEN: rule handle 2 in chain inet x f on this node .* $B"
 remedy
 on a nft flush chain inet x f
 on a nft "add rule inet x f ct state established accept; add rule inet x f ip saddr $B drop"
 want_exit 'answers pass' 3 why "$B" "$A"
-want_match 'the rules explain the other direction' "^ONE WAY: .*chain inet x f drops new connections from $B" "$out"
+want_match 'the rules explain the other direction' "\[inbound-filtered].*chain inet x f .* from $B" "$(verdict)"
 remedy
 finds 3 client-elsewhere "$B" why "$B" "$A"
 on a nft 'add chain inet x o { type filter hook output priority 5; }; add rule inet x o tcp dport 2379 drop'
-ends firewall 'in chain inet x o drops the packet' 192.168.77.254:2379
+ends firewall-drop 'in chain inet x o' 192.168.77.254:2379
 on a nft delete table inet x
 
 echo '--- a pod with a larger MTU than its port'
 in_pod a1 ip link set eth0 mtu 9000
-ends port "large packets from pod $A get lost" "$A" "$B"
+ends veth-mtu-mismatch "$A" "$A" "$B"
 remedy
 want_exit 'a large packet arrives, in parts' 0 in_pod a1 ping -c 1 -W 2 -s 3000 -M dont "$B"
 in_pod a1 ip link set eth0 mtu 1450
 
 echo '--- a pod without routes'
 in_pod a1 ip route flush via "${A%.*}.1"
-ends pod "$A has no route to $B" "$A" "$B"
+ends pod-route-missing "$A .* $B" "$A" "$B"
 in_pod a1 ip route add default via "${A%.*}.1"
 
 echo '--- a pod with a firewall of its own'
 in_pod a1 nft 'add table inet x; add chain inet x i { type filter hook input priority 0; policy drop; }'
-ends firewall "chain inet x i in the pod $A drops the answers" "$A" "$B"
+ends firewall-drop "chain inet x i in pod $A .* replies" "$A" "$B"
 in_pod a1 nft delete table inet x
 arrives 'without it' "$A" "$B"
 
 echo '--- somebody fixed the MAC address of the other node'
 on a ip neigh replace 192.168.77.2 lladdr 02:00:00:00:00:33 dev eth0 nud permanent
-ends neighbour 'packets for node 192.168.77.2 go to 02:00:00:00:00:33 on eth0, but .* has its address' "$A" "$B"
+ends neighbour-stale '192.168.77.2 .* 02:00:00:00:00:33 on eth0' "$A" "$B"
 remedy
 arrives 'the kernel finds the right one' "$A" "$B"
 
@@ -67,7 +67,7 @@ on a ip link set eth1 up
 on a ip addr add 192.168.88.1/24 dev eth1
 on a sysctl -qw net.ipv4.conf.all.rp_filter=1
 on a ip route add 192.168.77.2 via 192.168.88.254 src 192.168.77.1
-ends '(lost|rp_filter)' 'from (node )?192.168.77.2 .*(rp_filter refuses|another link, eth1)' "$A" "$B"
+ends '(kernel-drop|rp-filter)' '192.168.77.2 .*(rp_filter|eth1)' "$A" "$B"
 remedy
 on a ip link del eth1
 arrives 'with one link' "$A" "$B"
@@ -77,7 +77,7 @@ node_add c 77
 on c ip addr add 192.168.77.2/24 dev eth0
 mac=$(on c cat /sys/class/net/eth0/address)
 on a ip neigh replace 192.168.77.2 lladdr "$mac" dev eth0 nud reachable
-ends address "two machines have the address 192.168.77.2: .*$mac" "$A" "$B"
+ends duplicate-host-ip "192.168.77.2 .*$mac" "$A" "$B"
 node_del c
 on a ip neigh flush dev eth0
 arrives 'without that machine' "$A" "$B"
@@ -92,25 +92,25 @@ agent_stop a
 agent_start a
 wait_for 10 'a has removed its rules' settled a
 ip addr add 203.0.113.9/32 dev lo
-ends masquerade 'answers this node, but not its pod' "$(cat "$T/a2.ip")" 203.0.113.9
+ends not-masqueraded '' "$(cat "$T/a2.ip")" 203.0.113.9
 
 want_match 'it names the setting' 'as masquerading is off' "$out"
 agent_stop a
 agent_start a --ip-masq --no-masq=198.51.100.0/24,203.0.113.0/24
 wait_for 10 'a has its rules' settled a
-ends masquerade 'as the agent has --no-masq=203.0.113.0/24' "$(cat "$T/a2.ip")" 203.0.113.9
+ends not-masqueraded '--no-masq=203.0.113.0/24' "$(cat "$T/a2.ip")" 203.0.113.9
 want_match 'and the remedy' 'start the agent without --no-masq=203.0.113.0/24' "$out"
 
 echo '--- more nodes are left out than the status names'
 for i in 1 2 3 4 5 6; do etcd_peer "10.244.20$i.0/24" "192.168.77.10$i" 02:00:00:00:07:07; done
 wait_for 10 'a counts them' on a sh -c 'loden status | grep "1 more peers get no route"'
-ends address 'leaves it out: .*192.168.77.106 .*VtepMAC .* 192.168.77.101' "$A" 10.244.206.9
+ends lease-rejected '192.168.77.106 .*VtepMAC .* 192.168.77.101' "$A" 10.244.206.9
 
 echo '--- a rule keeps the agent from etcd: doctor follows a packet there'
 on a nft 'table inet x { chain o { type filter hook output priority 5; tcp dport 2379 drop; }; }'
 agent_stop a
 agent_start a
-follows() { on a loden doctor | tee "$T/doctor" | grep 'A packet shows: rule . in chain inet x o drops'; }
+follows() { on a loden doctor | tee "$T/doctor" | grep 'A packet trace shows: rule handle . in chain inet x o'; }
 wait_for 20 'and names the rule' follows
 want_no_match 'it sends nobody on' 'loden (status|nodes|why)' "$(cat "$T/doctor")"
 on a nft delete table inet x
@@ -122,6 +122,6 @@ knows_why() {
 	on a loden doctor | head -n 1 | grep -q '^FAULT: This node receives no cluster updates.*\[source-silent\]'
 }
 wait_for 20 'the doctor says so' knows_why
-ends source 'does not know where 10.244.255.9 is, because it does not learn' "$A" 10.244.255.9
+ends datastore-unreachable '10.244.255.9' "$A" 10.244.255.9
 agent_stop a
-ends agent 'does not run, so this node does not know where' "$A" 10.244.255.9
+ends agent-down '10.244.255.9' "$A" 10.244.255.9

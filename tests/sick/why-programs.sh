@@ -18,11 +18,11 @@ hinder() {
 has_reasons() { printf '6.8\n%s\n' "$(uname -r)" | sort -CV && why "$A" "$B:81" --facts | grep -q '^dropped/'; }
 
 if hinder b xdp eth0; then
-	says 1 'do not reach node 192.168.77.2.*Before it sees them: the XDP program [0-9]+ on eth0' both "$A" "$B:80"
+	says 1 '\[underlay-drop].*node 192.168.77.2.* XDP program [0-9]+ on eth0' both "$A" "$B:80"
 	stop hinder
 fi
 if hinder a tcx flannel.1; then
-	says 1 'come in through flannel.1.* What lies there: the tcx program drop_all on flannel.1' why "$A" "$B:80"
+	says 1 '\[lost-in-host].*ingress of flannel.1.* tcx program drop_all on flannel.1' why "$A" "$B:80"
 	stop hinder
 fi
 
@@ -31,7 +31,7 @@ if has_reasons; then
 	in_pod a1 sysctl -qw net.ipv4.conf.eth0.drop_unicast_in_l2_multicast=1
 	on a ip neigh replace "$A" lladdr ff:ff:ff:ff:ff:ff dev cni0
 	# A reason counts only if it follows each packet at once, and on a busy machine it may not.
-	has_reason() { why "$A" "$B:80" | grep "^BROKEN: .* in the pod $A, .* gives the reason UNICAST_IN_L2_MULTICAST"; }
+	has_reason() { why "$A" "$B:80" | grep "seen .* in pod $A, .* drop reason UNICAST_IN_L2_MULTICAST"; }
 	wait_for 30 'it is named' has_reason
 	on a ip neigh del "$A" dev cni0
 fi
@@ -45,8 +45,8 @@ if group=$(mktemp -d /mnt/groups/loden-why-XXXXXX); then
 	pid_of member >"$group/cgroup.procs"
 	wait_for 10 'it is in the pod' sh -c "[ \"\$(cat /proc/$(pid_of member)/comm)\" = sleep ]"
 	if hinder a out "$group"; then
-		says 3 "Not known: what the cgroup program drop_all does with those of the pod's own" why "$A" "$B:80"
-		says 1 'get lost in the pod .* What lies there: the cgroup program drop_all' \
+		says 3 '\[cgroup-program].*drop_all' why "$A" "$B:80"
+		says 1 '\[lost-in-host].*in pod .* cgroup program drop_all' \
 			on a sh -c "echo 0 >$group/cgroup.procs; exec loden why $A $B:80"
 	fi
 	stop member
@@ -80,7 +80,7 @@ want_exit 'why needs no trace to see that packets arrive' 0 why "$A" "$B:80"
 want_match 'it says what it leaves out' '^\? +trace .*netfilter queue' "$out"
 want_eq 'the packet still waits' 1 "$(waiting)"
 on a iptables-legacy -I FORWARD -p tcp -j NFQUEUE --queue-num 7
-says 1 'get lost on this node, .*: they wait in a netfilter queue, whose program does not answer' why "$A" "$B:80"
+says 1 '\[kernel-drop].*on this node, .* netfilter queue' why "$A" "$B:80"
 on a nft 'add table inet y; add chain inet y c { type filter hook forward priority 1; }'
 on a nft delete table inet y
 want_eq 'the kernel drops them with any base chain' 0 "$(waiting)"

@@ -16,7 +16,7 @@ want_exit 'neither address nor name' 2 on a loden why "$A" 'no name'
 want_exit 'a name without an API' 3 on a loden why "$A" web
 want_exit 'one address twice' 2 on a loden why "$A" "$A"
 want_exit 'two families' 2 on a loden why "$A" fd00::1
-ends 'address' 'no node has a subnet with it' "$A" 10.244.255.9
+ends address-unallocated '' "$A" 10.244.255.9
 want_match 'doctor has looked' "doctor's checks of this node find no cause" "$out"
 want_exit 'none of them is here' 3 on b loden why "$A" "$(cat "$T/a2.ip")"
 want_match 'it says where to ask' 'is on node 192.168.77.1 .client-elsewhere' "$out"
@@ -25,50 +25,50 @@ agent_stop a
 goes_on 'the saved state knows the nodes, too' "$A" "$B"
 
 on a ip route del "$SUBNET"
-ends 'route' "the route to $SUBNET is missing" "$A" "$B"
+ends route-missing "$SUBNET" "$A" "$B"
 want_match 'and the remedy' 'systemctl restart loden' "$out"
 on a ip route add "$SUBNET" via "$HOP" dev flannel.1 onlink
 on a ip route add "$B" via 192.168.77.254
-ends 'route' "another route takes the packet away: $B/32 dev eth0" "$A" "$B"
+ends route-conflict "$B/32 dev eth0" "$A" "$B"
 want_match 'the remedy shows it' "^$B via 192.168.77.254" "$(remedy)"
 on a ip route del "$B"
 goes_on 'without that route' "$A" "$B"
 
 on a ip route add blackhole "${B%.*}.0/25"
-ends 'route' 'a route of the type "blackhole" drops all packets' "$A" "$B"
+ends reject-route 'blackhole' "$A" "$B"
 want_match 'the remedy shows it' "^blackhole ${B%.*}.0/25" "$(remedy)"
 on a ip route del blackhole "${B%.*}.0/25"
 goes_on 'without the blackhole' "$A" "$B"
 
 on a ip rule add to 10.244.0.0/16 lookup 100 priority 50
 on a ip route add default via 192.168.77.254 table 100
-ends 'rule' 'priority 50 takes the packet away' "$A" "$B"
+ends ip-rule 'rule 50' "$A" "$B"
 remedy
 goes_on 'past the rule' "$A" "$B"
 on a ip rule add from "$A" unreachable priority 40
-ends 'rule' 'priority 40 .* unreachable' "$A" "$B"
+ends ip-rule 'rule 40 .* unreachable' "$A" "$B"
 remedy
 goes_on 'past the rules' "$A" "$B"
 
 on a ip neigh replace "$HOP" lladdr 02:00:00:00:00:99 dev flannel.1 nud permanent
-ends 'neighbour' "is at 02:00:00:00:00:99 here, but the node has $MAC" "$A" "$B"
+ends vtep-neighbour "02:00:00:00:00:99.* $MAC" "$A" "$B"
 on a ip neigh del "$HOP" dev flannel.1
-ends 'neighbour' "no neighbour entry for $HOP" "$A" "$B"
+ends vtep-neighbour "no neighbour entry for $HOP" "$A" "$B"
 on a ip neigh replace "$HOP" lladdr "$MAC" dev flannel.1 nud permanent
 
 on a bridge fdb replace "$MAC" dev flannel.1 dst 192.168.77.99 self permanent
-ends 'FDB' "to 192.168.77.99, but the pod is on 192.168.77.2" "$A" "$B"
+ends fdb-entry '192.168.77.99.* 192.168.77.2' "$A" "$B"
 on a bridge fdb del "$MAC" dev flannel.1 self
-ends 'FDB' 'does not know which node' "$A" "$B"
+ends fdb-entry 'no entry' "$A" "$B"
 on a bridge fdb replace "$MAC" dev flannel.1 dst 192.168.77.2 self permanent
 
 on a sysctl -qw net.ipv4.ip_forward=0
-ends 'forwarding' 'does not forward' "$A" "$B"
+ends forwarding-disabled '' "$A" "$B"
 remedy
 goes_on 'with forwarding' "$A" "$B"
 
 on a ip link set flannel.1 down
-ends 'link' 'flannel.1 is down' "$A" "$B"
+ends interface-down 'flannel.1' "$A" "$B"
 agent_start a
 wait_for 10 'the agent repairs it' on a loden status
 goes_on 'with the agent' "$A" "$B"
@@ -79,21 +79,21 @@ on a nft 'add table inet x; add chain inet x f { type filter hook forward priori
 	add rule inet x strict ip daddr 192.0.2.1 drop; add rule inet x strict tcp dport 22 drop'
 goes_on 'rules about others do not matter' "$A" "$B"
 on a nft add rule inet x strict ip daddr "$B" drop
-ends 'firewall' "rule [0-9]+ in chain inet x strict drops the pings to $B: daddr $B/32 drop" "$A" "$B"
+ends firewall-drop "handle [0-9]+ in chain inet x strict .* daddr $B/32 drop" "$A" "$B"
 remedy
 goes_on 'past the rule' "$A" "$B"
 on a nft flush chain inet x strict
 on a nft "add rule inet x strict ip daddr { $B, 192.0.2.7 } counter drop"
-ends 'firewall' 'rule [0-9]+ in chain inet x strict drops the pings' "$A" "$B"
+ends firewall-drop 'handle [0-9]+ in chain inet x strict' "$A" "$B"
 remedy
 goes_on 'past the rule that has a set' "$A" "$B"
 on a nft flush chain inet x strict
 on a nft 'add chain inet x o { type filter hook output priority 0; }
 	add rule inet x o udp dport 8472 drop'
-ends 'firewall' 'in chain inet x o drops the overlay.s packets to 192.168.77.2: udp dport 8472 drop' "$A" "$B"
+ends firewall-drop 'chain inet x o .* overlay packets to 192.168.77.2: udp dport 8472 drop' "$A" "$B"
 remedy
 on a nft 'add chain inet x f { type filter hook forward priority 5; policy drop; }
 	add rule inet x strict tcp dport 443 accept'
-ends 'firewall' 'chain inet x f drops the pings .*: no rule accepts them' "$A" "$B"
+ends firewall-drop 'chain inet x f .*: no rule accepts' "$A" "$B"
 on a nft 'add table inet x { flags dormant; }'
 arrives 'a table that is switched off' "$A" "$B"

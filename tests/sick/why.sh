@@ -18,12 +18,15 @@ two_nodes() {
 	done
 }
 
-# ends HOP REGEX A B: the way from A to B ends at this hop
+# verdict: the first line of $out, which ends with the cause id, followed by its evidence
+verdict() { printf '%s\n' "$out" | sed -n '1p; 2s/^ *seen *//p' | paste -sd ' '; }
+
+# ends ID REGEX A B: the path from A to B is broken for this cause, and the evidence matches
 ends() {
-	hop_=$1 regex_=$2
+	id_=$1 regex_=$2
 	shift 2
-	want_exit "why: $hop_: $regex_" 1 on a loden why "$@"
-	want_match "it ends there" "^ENDS +$hop_ +.*$regex_" "$out"
+	want_exit "why: $id_: $regex_" 1 on a loden why "$@"
+	want_match "it ends there" "^BROKEN: .*\[${id_}].*$regex_" "$(verdict)"
 	want_no_match 'and sends nobody on' 'loden (doctor|status|nodes)' "$out"
 }
 
@@ -32,7 +35,7 @@ arrives() {
 	what_=$1
 	shift
 	want_exit "why: $what_" 0 on a loden why "$@"
-	want_match 'and an answer came' '^ok +arrives .* answers after' "$out"
+	want_match 'and an answer came' '^ok +arrives .* replies in' "$out"
 }
 
 # goes_on WHAT A B: the tables of this node do not end the way
@@ -63,12 +66,12 @@ watched_nodes() {
 
 FEW='--bounding-set=-all,+net_admin,+net_raw,+dac_override'
 
-# says CODE REGEX COMMAND…: its exit code, and its first line
+# says CODE REGEX COMMAND…: its exit code, and its verdict
 says() {
 	code=$1 regex=$2
 	shift 2
 	want_exit "$*" "$code" "$@"
-	want_match "$regex" "$regex" "$(printf '%s\n' "$out" | head -n 1)"
+	want_match "$regex" "$regex" "$(verdict)"
 }
 # finds CODE ID REGEX COMMAND…: its exit code and cause; the regex is for the headline and the evidence
 finds() {
@@ -122,7 +125,7 @@ why_cases() {
 		"$@"
 		echo "ms $name_ $((($(date +%s%N) - from_) / 1000000))" | tee -a "$T/times"
 	}
-	timed healthy says 0 'belongs to' why "$A" "$B:80"
+	timed healthy says 0 'is a pod address' why "$A" "$B:80"
 	timed service want_exit 'a Service' 0 in_agent "$A" 10.96.39.250:80
 	on a iptables-nft -A FORWARD -p tcp --dport 81 -j DROP
 	timed rule says 1 'rule .* in chain ip filter FORWARD .*drops' in_agent "$A" "$B:81"
@@ -130,7 +133,7 @@ why_cases() {
 	timed all says 1 'chain ip mangle FORWARD drops' why "$A" "$B"
 	on a iptables-nft -t mangle -P FORWARD ACCEPT
 	on b iptables-nft -t raw -P PREROUTING DROP
-	timed silent says 1 'answers neither pings nor the overlay' why "$A" "$B:80"
+	timed silent says 1 '\[peer-unreachable]' why "$A" "$B:80"
 	ip link set sw-b down
 	timed dead says 1 '192.168.77.2' why "$A" "$B:80"
 }

@@ -42,6 +42,7 @@ diag_core_sources = files(
 	'why/endpoint.c',
 	'why/evidence.c',
 	'why/findings.c',
+	'why/headline.c',
 	'why/hop.c',
 	'why/interface.c',
 	'why/lookup.c',

@@ -222,8 +222,9 @@ static void test_doctor(void **state)
 	assert_false(why_needs_doctor(&w));
 	assert_ptr_equal(why_find_silence(facts, &found, &to, &port), &v[1]);
 	assert_string_equal(ip_format(&to, buf), "10.244.22.0");
+	w.hops[w.n - 1].headline = "it is lost";
 	why_explain_finding(&w, &v[1], &a);
-	assert_string_equal(v[1].cause, "192.168.0.22 is silent. A packet shows: it gets lost");
+	assert_string_equal(v[1].cause, "192.168.0.22 is silent. A packet trace shows: it is lost");
 	assert_string_equal(v[1].remedy, "tc\n");
 	v[1].cause = "TCP of pods reaches no other node";
 	v[1].peer = (struct ip){0};
@@ -237,8 +238,7 @@ static void test_doctor(void **state)
 	assert_non_null(why_find_silence(SERVER "agent/source timed out\n", &found, &to, &port));
 	assert_null(why_find_silence(facts, &found, &to, &port));
 	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
-	assert_string_equal(v[1].remedy,
-			    "tc\n# packets that doctor has just sent get answers: A to B\n");
+	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
 	v[1].id = "agent-partly-ready";
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));
@@ -276,7 +276,7 @@ static void test_unmask(void **state)
 	why_unmask(&w, &a);
 	assert_string_equal(w.hops[0].remedy, "");
 	assert_string_equal(w.hops[1].text, "b1: policies drop them");
-	assert_non_null(strstr(w.hops[1].remedy, "mend the policies"));
+	assert_non_null(strstr(w.hops[1].remedy, "fix the policies"));
 }
 
 int main(void)

@@ -2,8 +2,8 @@
 /* Address planning: the two ends against the Kubernetes API and the leases. */
 #include "diag/core/why/track.h"
 
-#define OWN_CIDRS                                                                            \
-	"# each Node needs a podCIDR of its own, and only a new Node can get another one:\n" \
+#define OWN_CIDRS                                                 \
+	"# podCIDR is immutable, so recreate one of the Nodes:\n" \
 	"kubectl get nodes -o custom-columns=NAME:.metadata.name,CIDR:.spec.podCIDR"
 
 static bool is_node_address(const struct api_pod *pod, const struct ip *ip)
@@ -39,17 +39,13 @@ static enum hop_flow report_wrong_address(struct walk *w, const struct api_pod *
 	const bool foreign = walk_place(w, ip) == PLACE_EXTERNAL;
 	struct hop *h;
 
-	hop_fault(w, CAUSE_POD_IP_OUTSIDE_CIDR,
-		  "# mend the cause, and delete the pod, so that a new one starts",
-		  "%s has the address %s, which is not in the subnet %s of its Node %s. %s",
-		  pod->ref, ADDR(w, *ip), CIDR(w, *cidr), pod->node,
-		  foreign ? "It is not even in the pods' network, so Loden has not given it"
-			  : "No route leads there");
+	hop_fault(w, CAUSE_POD_IP_OUTSIDE_CIDR, "# fix the CNI setup, then recreate the pod",
+		  "%s has %s, outside podCIDR %s of Node %s. %s", pod->ref, ADDR(w, *ip),
+		  CIDR(w, *cidr), pod->node,
+		  foreign ? "Loden did not assign it" : "No route leads there");
 	h = hop_last(w);
-	h->unexplained = foreign ? "whether the first file in /etc/cni/net.d is Loden's, and the "
-				   "runtime uses CNI"
-				 : "whether the address is of an earlier subnet, or from another "
-				   "file in /etc/cni/net.d";
+	h->unexplained = foreign ? "whether the runtime uses Loden's file in /etc/cni/net.d"
+				 : "whether it comes from an earlier subnet or another CNI file";
 	if (runs_here(w, pod)) {
 		h->doctor = "cni-conf-of-others\ncrio-uses-other-network\ncni-conf-"
 			    "elsewhere\nbridge-of-other-subnet\nsubnet-on-two-bridges";
@@ -68,23 +64,22 @@ static enum hop_flow check_pod_address(struct walk *w, const struct api_pod *pod
 	const struct cidr *cidr = pod_cidr(pod, ip);
 	const enum place place = walk_place(w, ip);
 
+	w->r.subject = pod->ref;
 	if (!cidr)
 		return CONTINUE;
 	if (!cidr_contains(cidr, ip))
 		return report_wrong_address(w, pod, ip, cidr);
 	if (place == PLACE_EXTERNAL)
 		return hop_fault(w, CAUSE_POD_CIDR_OUTSIDE_NETWORK,
-				 "# make Network in net-conf.json the same as the cluster's "
-				 "--cluster-cidr:\n"
+				 "# set Network in net-conf.json to the --cluster-cidr:\n"
 				 "kubectl -n kube-flannel edit configmap kube-flannel-cfg",
-				 "the subnet %s of the Node %s, where %s runs, is not in Loden's "
-				 "Network",
+				 "podCIDR %s of Node %s, where %s runs, is not routed",
 				 CIDR(w, *cidr), pod->node, pod->ref);
 	/* Of two Nodes with one podCIDR, the older one gets the packets. */
 	if (place == PLACE_PEER_POD && pod->published && !is_node_address(pod, &lease->node))
 		return hop_fault(w, CAUSE_POD_CIDR_OVERLAP, OWN_CIDRS,
-				 "%s runs on the Node %s with the podCIDR %s. But %s belongs to "
-				 "the node %s here, which is no address of %s",
+				 "%s runs on Node %s with podCIDR %s, but %s is routed to %s, "
+				 "which is not %s",
 				 pod->ref, pod->node, CIDR(w, *cidr), CIDR(w, lease->subnet),
 				 ADDR(w, lease->node), pod->node);
 	if (place != PLACE_UNALLOCATED || pod->published)
@@ -93,8 +88,8 @@ static enum hop_flow check_pod_address(struct walk *w, const struct api_pod *pod
 			 FMT(w,
 			     "kubectl -n kube-flannel get pods --field-selector spec.nodeName=%s",
 			     phrase_shell(w, pod->node)),
-			 "%s runs on the Node %s, where no agent has published the subnet %s",
-			 pod->ref, pod->node, CIDR(w, *cidr));
+			 "%s runs on Node %s, which has no lease for %s", pod->ref, pod->node,
+			 CIDR(w, *cidr));
 }
 
 bool why_is_misplaced(const char *facts, const char *from, struct arena *a, struct why *ret)
@@ -102,7 +97,7 @@ bool why_is_misplaced(const char *facts, const char *from, struct arena *a, stru
 	struct walk *w = walk_new(facts, a);
 	struct ip ip;
 
-	*ret = (struct why){.head = FMT(w, "no packet can be sent for %s", from)};
+	*ret = (struct why){.head = FMT(w, "no probe can be sent from %s", from)};
 	w->ret = ret;
 	return ip_parse(from, &ip) && check_pod_address(w, &w->e.client.api, &ip) == STOP;
 }
@@ -114,9 +109,7 @@ static enum hop_flow check_cidr_overlap(struct walk *w)
 
 	if (!a || !b || SAME(client->node, server->node) || !cidr_overlaps(a, b))
 		return CONTINUE;
-	return hop_fault(w, CAUSE_POD_CIDR_OVERLAP, OWN_CIDRS,
-			 "the podCIDRs of the Nodes %s (%s) and %s (%s) overlap, so each takes the "
-			 "other's pods for its own",
+	return hop_fault(w, CAUSE_POD_CIDR_OVERLAP, OWN_CIDRS, "Node %s has %s, and Node %s has %s",
 			 client->node, CIDR(w, *a), server->node, CIDR(w, *b));
 }
 
@@ -129,11 +122,9 @@ static enum hop_flow check_public_ip(struct walk *w)
 		if (ip_eq(&net->node, &w->q.peer) && cidr_is_set(&net->subnet) &&
 		    !cidr_eq(&net->subnet, &w->q.lease->subnet))
 			return hop_fault(w, CAUSE_DUPLICATE_PUBLIC_IP,
-					 "# give each agent --iface with the link between the "
-					 "nodes. Which is it?\n"
-					 "ip -brief address",
-					 "two nodes publish the address %s: this node, and the one "
-					 "with the subnet %s",
+					 "# set --iface to the interface between the nodes:\nip "
+					 "-brief address",
+					 "%s is published by this node and by the owner of %s",
 					 w->peer, CIDR(w, w->q.lease->subnet));
 	return CONTINUE;
 }
@@ -145,11 +136,9 @@ static enum hop_flow check_macvlan(struct walk *w)
 	FOR_EACH(l, w->e.server.other_links)
 		if (l->has_address && l->sub_interface)
 			return hop_fault(w, CAUSE_MACVLAN_PARENT,
-					 "# use the pod's address in the pods' network, or give "
-					 "this node such a link, too",
-					 "%s is on the %s link %s of a pod on this node. Such a "
-					 "link and its parent do not reach each other",
-					 w->to, l->kind, l->name);
+					 "# use the pod IP, or give the node such an interface",
+					 "%s is on %s interface %s of a local pod", w->to, l->kind,
+					 l->name);
 	return CONTINUE;
 }
 
@@ -160,9 +149,8 @@ static enum hop_flow check_server_address(struct walk *w)
 
 	if (w->r.lossy && w->q.to_place == PLACE_EXTERNAL && stale_host_ip)
 		w->ret->caveat = FMT(w,
-				     "%s has hostNetwork, but its address %s is none of those of "
-				     "its Node %s. If that node's address has changed, delete the "
-				     "pod",
+				     "%s uses hostNetwork, but %s is not an address of Node %s. If "
+				     "that has changed, recreate the pod",
 				     pod->ref, w->to, pod->node);
 	/* Another network plugin may provide a working path to such a pod. */
 	if (!w->r.lossy && (w->q.to_place != PLACE_UNALLOCATED || w->r.probe->known))
@@ -179,20 +167,15 @@ enum hop_flow step_addressing(struct walk *w)
 	if (w->q.to_place == PLACE_PEER_POD && w->e.route.peer.local)
 		return hop_fault(w, CAUSE_PEER_IP_IS_LOCAL,
 				 FMT(w,
-				     "# if it is on kube-ipvs0, a Service has it as an external "
-				     "IP:\n"
+				     "# on kube-ipvs0, it is a Service's external IP:\n"
 				     "ip -brief address show to %s",
 				     w->peer),
-				 "the address %s of the other node is a local one on this node, "
-				 "too, so the overlay's packets stay here",
-				 w->peer);
+				 "overlay packets to %s are delivered locally", w->peer);
 	if (w->q.service && w->q.to_place == PLACE_POD && w->q.from_place == PLACE_POD)
 		return hop_fault(w, CAUSE_CLUSTER_IP_IN_POD_SUBNET,
-				 "# the cluster needs a --service-cluster-ip-range outside of the "
-				 "pods' Network",
-				 "the networks of Services and of pods overlap: %s is in this "
-				 "node's subnet %s, so pods look for it on their bridge",
-				 w->to, CIDR(w, w->q.lease->subnet));
+				 "# move --service-cluster-ip-range out of the pod network",
+				 "%s is in %s, so pods look for it on their bridge", w->to,
+				 CIDR(w, w->q.lease->subnet));
 	return STEPS(w, check_macvlan, check_server_address);
 }
 
@@ -208,42 +191,33 @@ static enum hop_flow report_rejected_lease(struct walk *w)
 		if (!reason[0] && cidr_eq(&note->peer, &w->q.lease->subnet))
 			reason = note->text;
 	hop_fault(w, CAUSE_LEASE_REJECTED,
-		  overlaps ? "# the pods' network overlaps with that of the nodes: give the pods "
-			     "another Network"
-			   : "",
-		  "node %s has the subnet %s, but Loden leaves it out%s", w->peer,
-		  CIDR(w, w->q.lease->subnet), reason[0] ? FMT(w, ": %s", reason) : "");
-	return reason[0] ? STOP : hop_ask_doctor(w, "why. The agent gives no reason");
+		  overlaps ? "# change Network: it overlaps the node network" : "",
+		  "node %s has subnet %s%s", w->peer, CIDR(w, w->q.lease->subnet),
+		  reason[0] ? FMT(w, ": %s", reason) : "");
+	return reason[0] ? STOP : hop_ask_doctor(w, "the agent's reason");
 }
 
 static enum hop_flow check_unallocated(struct walk *w)
 {
 	if (w->e.agent_down)
 		return hop_fault(w, CAUSE_AGENT_DOWN, FIX_BY_AGENT,
-				 "the agent of this node does not run, so this node does not know "
-				 "where %s is",
-				 w->to);
+				 "the saved leases do not cover %s", w->to);
 	if (w->e.source_problem[0]) {
-		hop_fault(w, CAUSE_DATASTORE_UNREACHABLE, "",
-			  "this node does not know where %s is, because it does not learn of "
-			  "changes in the cluster: %s",
-			  w->to, w->e.source_problem);
-		return hop_ask_doctor(w, "what is in the way");
+		hop_fault(w, CAUSE_DATASTORE_UNREACHABLE, "", "no known lease covers %s: %s", w->to,
+			  w->e.source_problem);
+		return hop_ask_doctor(w, "what blocks the connection");
 	}
 	if (w->r.lossy && w->e.probe.from_node.answered)
 		return hop_fault(w, CAUSE_NETWORK_OVERLAP,
-				 "# give that machine another address, or the pods another Network",
-				 "two networks overlap: %s is in the pods' network, and no node "
-				 "has it, but another machine answers this node for it",
-				 w->to);
+				 "# renumber that host, or change Network",
+				 "no node owns %s, but another host replies from it", w->to);
 	/* Let the probes show first whether anything answers. */
 	if (!w->r.lossy && w->e.route.to.known && !w->e.route.to.none)
 		return CONTINUE;
-	hop_fault(
-		w, CAUSE_ADDRESS_UNALLOCATED,
-		FMT(w, "# is the address right?\nkubectl get pods -A -o wide | grep -wF %s", w->to),
-		"%s is in the pods' network, but no node has a subnet with it", w->to);
-	return hop_ask_doctor(w, "if it is, why this node has not learnt of it");
+	hop_fault(w, CAUSE_ADDRESS_UNALLOCATED,
+		  FMT(w, "# check the address:\nkubectl get pods -A -o wide | grep -wF %s", w->to),
+		  "no lease covers %s", w->to);
+	return hop_ask_doctor(w, "if it is correct, why this node has not learned its lease");
 }
 
 /* Link-local addresses are not routed, but clouds serve DNS in 169.254.169.0/24. */
@@ -258,22 +232,15 @@ enum hop_flow step_lease(struct walk *w)
 {
 	if (w->q.to_place == PLACE_EXTERNAL && is_node_local_dns(w) && track_is_total_loss(w))
 		return hop_fault(w, CAUSE_NODE_LOCAL_DNS_MISSING,
-				 "# run NodeLocal DNSCache on this node, also if that has a "
-				 "taint.\n"
-				 "# Else correct kubelet's clusterDNS. Where it "
-				 "runs:\n" WALK_DNS_CACHE,
-				 "no DNS cache has the link-local address %s on this node, and "
-				 "nobody else answers for it. NodeLocal DNSCache adds its address "
-				 "on each node where its pod runs",
-				 w->to);
+				 "# run it here (check taints), or fix kubelet's "
+				 "clusterDNS:\n" WALK_DNS_CACHE,
+				 "link-local %s is not configured, and nothing replies", w->to);
 	if (w->q.to_place == PLACE_UNALLOCATED)
 		return check_unallocated(w);
 	if (w->q.to_place == PLACE_REJECTED)
 		return report_rejected_lease(w);
 	if (w->q.to_place == PLACE_UNKNOWN)
 		return hop_note(w, CAUSE_LEASES_UNKNOWN, "systemctl restart loden",
-				"no agent answers, and there is no saved state: nobody here knows "
-				"which node has %s",
-				w->to);
+				"no lease is known for %s", w->to);
 	return CONTINUE;
 }

@@ -22,13 +22,17 @@ static enum hop_flow check_peer_tables(struct walk *w)
 		return CONTINUE;
 	if (w->r.last.node == w && !w->r.left)
 		return CONTINUE;
+	w->far->here = FMT(w, "node %s", phrase_node(w, &w->q.peer));
+	w->far->e.names = w->e.names;
+	w->far->e.node_names = w->e.node_names;
 	if (STEPS(w->far, step_addressing, step_lease, step_interfaces, step_route, step_neighbour,
 		  step_fdb, step_wireguard) == CONTINUE)
 		return CONTINUE;
 	h = hop_last(w->far);
 	hop_loss(w, h->cause, h->remedy, "on node %s: %s", w->peer, h->text);
 	hop_last(w)->unexplained = h->unexplained;
-	hop_last(w)->node = w->peer;
+	hop_last(w)->headline = h->headline;
+	hop_last(w)->node = phrase_node(w, &w->q.peer);
 	return STOP;
 }
 
@@ -42,27 +46,24 @@ static enum hop_flow note_limits(struct walk *w)
 	if (!w->r.probe->known)
 		return CONTINUE;
 	if (untraced)
-		hop_note(w, CAUSE_TRACE_UNAVAILABLE, "",
-			 "Not known: which rules the packets meet (%s)", untraced);
+		hop_note(w, CAUSE_TRACE_UNAVAILABLE, "", "Not known: which rules match (%s)",
+			 untraced);
 	if (w->e.sender == SENDER_VETH) {
-		w->ret->blind = "sent with its address from a link on its bridge, not from inside "
-				"the pod. Not known: the routes and rules in the pod";
+		w->ret->blind = "probes were sent with the pod's address from a temporary bridge "
+				"port. Not known: the routes and rules in the pod";
 		hop_add_note(w, CAUSE_POD_NOT_ENTERED, "", w->ret->blind);
 	}
 	if (w->e.probe.veth.unreadable)
-		reason =
-			FMT(w, "no link can be put on its bridge (%s)", w->e.probe.veth.unreadable);
+		reason = FMT(w, "no bridge port can be added (%s)", w->e.probe.veth.unreadable);
 	if (!w->r.on_path) {
 		w->r.unsure = true;
-		w->ret->caveat = FMT(w,
-				     "These packets come from this node, and do not take the way "
-				     "of the pod %s: %s",
+		w->ret->caveat = FMT(w, "The probes were sent from this node, not from pod %s: %s",
 				     w->from, reason);
 	}
 	if (w->e.fast_flows)
 		hop_ok(w, "fast",
-		       "on this node the fast path carries %llu of their connections, with %llu "
-		       "packets so far. New ones, as the packets below, take the plain path",
+		       "the fast path on this node carries %llu of their connections (%llu "
+		       "packets). New ones, and the probes, take the normal path",
 		       (unsigned long long)w->e.fast_flows, (unsigned long long)w->e.fast_packets);
 	return CONTINUE;
 }
@@ -74,10 +75,9 @@ static enum hop_flow check_outcome(struct walk *w)
 
 	if (!w->r.probe->known)
 		return hop_note(w, CAUSE_NOT_PROBED, "", "nothing could be sent to %s%s", w->to,
-				no_veth ? FMT(w, ": no link of our own can be made (%s)", no_veth)
-					: "");
+				no_veth ? FMT(w, ": no veth can be created (%s)", no_veth) : "");
 	if (w->e.probe.socket.answered && !w->r.probe->answered)
-		return hop_ok(w, "arrives", "%s accepts %s after %s", w->to, phrase_traffic(w),
+		return hop_ok(w, "arrives", "%s accepts %s in %s", w->to, phrase_traffic(w),
 			      phrase_rtt(w, &w->e.probe.socket));
 	if (w->r.later)
 		return step_later_loss(w);

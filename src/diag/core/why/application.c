@@ -17,10 +17,8 @@ static const char *describe_bypass(struct walk *w)
 {
 	if (!bypasses_balancer(w) || !phrase_frontend(w))
 		return "";
-	return FMT(w,
-		   ". %s is %s, and kube-proxy takes packets from the cluster past the balancer, "
-		   "straight to the endpoint",
-		   w->to, phrase_frontend(w));
+	return FMT(w, ". %s is %s, which kube-proxy bypasses inside the cluster", w->to,
+		   phrase_frontend(w));
 }
 
 static bool is_redirected(const struct walk *w)
@@ -38,22 +36,19 @@ enum hop_flow step_responder(struct walk *w)
 	if (w->r.shadows_listener)
 		return hop_doubt(
 			w, CAUSE_PORT_SHADOWED,
-			FMT(w, "# if you mean that program, one of the two needs another port\n%s",
+			FMT(w, "# to reach that process, move one of the two to another port\n%s",
 			    phrase_find_pod(w, responder)),
-			"%s. So %s answers in its place. Not known: which of the two you mean",
-			w->r.nat_text, responder);
+			"%s, so %s replies. Not known: which one you mean", w->r.nat_text,
+			responder);
 	if (w->e.frontend.proxy_protocol && bypasses_balancer(w))
 		return hop_doubt(w, CAUSE_PROXY_PROTOCOL_BYPASSED,
-				 "# give the load balancer ipMode: Proxy or a hostname, or ask it "
-				 "from outside",
-				 "%s accepts connections%s. By an annotation, the balancer adds "
-				 "the PROXY protocol, which these lack. Not known: whether the "
-				 "program needs it",
+				 "# set ipMode: Proxy or a hostname on the load balancer",
+				 "%s accepts connections%s. Not known: whether the server requires "
+				 "the PROXY header",
 				 responder, describe_bypass(w));
 	if (w->r.dnat.netns == NETNS_CLIENT || (w->ret->nat_rule.foreign && external_host))
 		return hop_doubt(w, CAUSE_INTERCEPTED, w->ret->nat_rule.remedy,
-				 "%s, which answers in place of %s. Not known: whether it passes "
-				 "them on",
+				 "%s, which replies for %s. Not known: whether it forwards them",
 				 w->r.nat_text, w->to);
 	return CONTINUE;
 }
@@ -69,11 +64,10 @@ static enum hop_flow check_source_preserved(struct walk *w)
 	    w->r.dnat.known)
 		return CONTINUE;
 	if (w->e.masquerade_off && rule.by_cni)
-		rule = (struct why_rule){"as --ip-masq is off, a rule of the CNI plugin",
+		rule = (struct why_rule){"without --ip-masq, the CNI plugin",
 					 phrase_fix_masquerade(w)};
 	hop_note(w, CAUSE_POD_TO_POD_SNAT, normal ? "" : rule.remedy,
-		 "%s answers, but does not see the address of the pod %s: %s gives the packets the "
-		 "source %s. Not known: whether its program minds",
+		 "%s does not see pod IP %s: %s rewrites it to %s. Not known: whether that matters",
 		 w->to, w->from, rule.name, ADDR(w, w->r.snat));
 	return normal ? CONTINUE : STOP;
 }
@@ -87,15 +81,11 @@ static enum hop_flow check_nested_mtu(struct walk *w)
 
 	FOR_EACH(l, w->e.client.other_links)
 		if (mtu && l->bridge && l->mtu > mtu)
-			return hop_doubt(
-				w, CAUSE_NESTED_BRIDGE_MTU,
-				FMT(w, "# give that bridge the MTU %u, as by dockerd --mtu=%u", mtu,
-				    mtu),
-				"%s answers the pod itself. But the bridge %s in the pod has the "
-				"MTU %u, and the pod's link only %u, so large packets to "
-				"containers behind it do not fit. Not known: whether ICMP tells "
-				"their sender",
-				w->to, l->name, l->mtu, mtu);
+			return hop_doubt(w, CAUSE_NESTED_BRIDGE_MTU,
+					 FMT(w, "# set its MTU to %u: dockerd --mtu=%u", mtu, mtu),
+					 "%s replies, but bridge %s has MTU %u, and the pod only "
+					 "%u. Not known: whether path MTU discovery works",
+					 w->to, l->name, l->mtu, mtu);
 	return CONTINUE;
 }
 
@@ -108,10 +98,8 @@ static enum hop_flow check_egress_mtu(struct walk *w)
 	if (!mtu || w->e.pairs.segment_bytes <= mtu)
 		return CONTINUE;
 	return hop_doubt(w, CAUSE_EGRESS_MTU, phrase_fix_mss(w, &w->q.to, mtu),
-			 "%s answers. But the route leads through %s with the MTU %u, and the "
-			 "pod's connections use packets of %u bytes. Not known: whether ICMP or a "
-			 "rule that clamps the MSS tells that machine so; if not, its large "
-			 "packets get lost",
+			 "the route to %s via %s has MTU %u, but the pod negotiates %u. Not known: "
+			 "whether path MTU discovery works",
 			 w->to, w->r.dev, mtu, w->e.pairs.segment_bytes);
 }
 
@@ -121,10 +109,10 @@ static enum hop_flow check_egress_mtu(struct walk *w)
 static const char *upstream_failure(const struct probe_result *p)
 {
 	if (p->silent)
-		return "is silent for a second";
+		return "times out";
 	if (p->rcode == DNS_REFUSED)
-		return "says REFUSED";
-	return p->rcode == DNS_SERVFAIL ? "says SERVFAIL" : NULL;
+		return "returns REFUSED";
+	return p->rcode == DNS_SERVFAIL ? "returns SERVFAIL" : NULL;
 }
 
 static enum hop_flow check_dns(struct walk *w)
@@ -137,32 +125,25 @@ static enum hop_flow check_dns(struct walk *w)
 	w->ret->lacks_upstream = upstream;
 	if (w->r.probe->rcode == DNS_REFUSED)
 		return hop_doubt(w, CAUSE_RESOLVER_REFUSES,
-				 "# look at the clients that this server allows",
-				 "%s gets the queries from %s, and says REFUSED. Not known: "
-				 "whether it refuses this sender, or only the name "
-				 "kubernetes.default.svc.cluster.local",
+				 "# check which clients the server allows",
+				 "%s returns REFUSED to %s. Not known: whether it refuses the "
+				 "client, or only cluster names",
 				 w->to, phrase_source(w));
 	if (w->r.probe->rcode == DNS_SERVFAIL)
-		return hop_doubt(w, CAUSE_RESOLVER_FAILS,
-				 "kubectl -n kube-system logs -l k8s-app=kube-dns",
-				 "%s gets the queries, but says SERVFAIL for "
-				 "kubernetes.default.svc.cluster.local. Not known: why it fails",
-				 w->to);
+		return hop_doubt(
+			w, CAUSE_RESOLVER_FAILS, "kubectl -n kube-system logs -l k8s-app=kube-dns",
+			"%s returns SERVFAIL for kubernetes.default.svc.cluster.local", w->to);
 	if (policy[0] && w->q.service)
-		return hop_doubt(w, CAUSE_CLUSTER_DNS_UNUSED,
-				 "# set the pod's dnsPolicy to ClusterFirst; with hostNetwork, to "
-				 "ClusterFirstWithHostNet",
-				 "%s answers. But the pod %s, so kubelet does not give it the "
-				 "cluster's DNS. Not known: what its own servers answer",
-				 w->to,
-				 SAME(policy, "ClusterFirst")
-					 ? "has hostNetwork and the dnsPolicy ClusterFirst"
-					 : FMT(w, "has the dnsPolicy %s", policy));
+		return hop_doubt(
+			w, CAUSE_CLUSTER_DNS_UNUSED,
+			"# set dnsPolicy: ClusterFirst (with hostNetwork, ClusterFirstWithHostNet)",
+			"%s replies, but the pod %s. Not known: what its own servers return", w->to,
+			SAME(policy, "ClusterFirst") ? "has hostNetwork and dnsPolicy ClusterFirst"
+						     : FMT(w, "has dnsPolicy %s", policy));
 	if (upstream)
 		return hop_doubt(w, CAUSE_RESOLVER_UPSTREAM, WALK_UPSTREAM,
-				 "%s answers for a name of the cluster, but for one outside "
-				 "(a.root-servers.net) it %s. So the way to it works. Not known: "
-				 "whether it reaches its upstream servers",
+				 "for a.root-servers.net, %s %s. Not known: whether it reaches its "
+				 "upstream servers",
 				 w->to, upstream);
 	return CONTINUE;
 }
@@ -172,11 +153,9 @@ static enum hop_flow check_dns_policy(struct walk *w)
 {
 	if (!w->q.service || w->e.name_typed || !SAME(w->e.client.api.dns_policy, "ClusterFirst"))
 		return CONTINUE;
-	return hop_doubt(w, CAUSE_CLUSTER_DNS_UNUSED,
-			 "# set the pod's dnsPolicy to ClusterFirstWithHostNet",
-			 "%s answers. But the pod has hostNetwork and the dnsPolicy ClusterFirst, "
-			 "so it gets the node's DNS, and not the cluster's. Not known: whether it "
-			 "asks for the Service by name",
+	return hop_doubt(w, CAUSE_CLUSTER_DNS_UNUSED, "# set dnsPolicy: ClusterFirstWithHostNet",
+			 "%s replies, but the pod has hostNetwork and dnsPolicy ClusterFirst. Not "
+			 "known: whether it uses the Service's name",
 			 w->to);
 }
 
@@ -190,87 +169,76 @@ static enum hop_flow check_response(struct walk *w, const struct request_result 
 
 	/* Most clients connect by name, but pods reach the API server by its address. */
 	if (r->expired || (r->misnamed && w->ret->nat_rule.for_api))
-		return hop_doubt(w, CAUSE_TLS_CERTIFICATE, "# give the server a new certificate",
-				 "%s, but its certificate %s. Not known: whether the client checks "
-				 "that",
+		return hop_doubt(w, CAUSE_TLS_CERTIFICATE, "# renew the server's certificate",
+				 "%s, but its certificate %s. Not known: whether the client "
+				 "verifies it",
 				 seen,
-				 r->expired ? "is not valid at this node's time"
-					    : "is not for this address");
+				 r->expired ? "is expired or not yet valid" : "lacks this IP");
 	if (r->status >= 500)
-		return hop_doubt(
-			w, CAUSE_HTTP_ERROR,
-			"# look at its log. If it is a proxy, ask for the way from there to its "
-			"backend",
-			"%s, but GET / gets the status %u. So this way works. Not known: why that "
-			"server fails%s",
-			seen, r->status,
-			gateway_error ? ": a proxy says so if it does not reach its backend" : "");
+		return hop_doubt(w, CAUSE_HTTP_ERROR,
+				 "# check its log. For a proxy, test the path to its backend",
+				 "%s, but GET / returns %u%s", seen, r->status,
+				 gateway_error ? ", as from a proxy without a backend" : "");
 	if (r->status == 403 && w->r.has_snat)
 		return hop_doubt(w, CAUSE_HTTP_FORBIDDEN, snat.remedy,
-				 "%s, but GET / gets the status 403. It sees the source %s, which "
-				 "%s gives. Not known: whether it admits only other addresses",
+				 "%s, and sees source %s, set by %s. Not known: whether it has an "
+				 "IP allowlist",
 				 seen, ADDR(w, w->r.snat), snat.name);
-	return r->status ? hop_ok(w, "HTTP", "the request GET / gets the status %u", r->status)
-			 : CONTINUE;
+	return r->status ? hop_ok(w, "HTTP", "GET / returns %u", r->status) : CONTINUE;
 }
 
 static enum hop_flow check_request(struct walk *w)
 {
 	const struct request_result *r = &w->e.request;
-	const char *seen = FMT(w, "%s accepts a program's connection to port %u", w->to, w->q.port);
-	const char *request = r->tls ? "a TLS handshake" : "the request GET /";
-	const char *see_log = "# look at the log of the program or the proxy there";
+	const char *seen = FMT(w, "%s accepts connections to port %u", w->to, w->q.port);
+	const char *request = r->tls ? "a TLS handshake" : "GET /";
+	const char *see_log = "# check the log of the server or its proxy";
 
 	if (!r->known)
 		return CONTINUE;
 	if (r->plain)
-		return hop_doubt(w, CAUSE_NOT_TLS,
-				 "# compare the targetPort with the program's ports",
-				 "%s, and answers a TLS handshake with something else%s. Not "
-				 "known: whether the client speaks TLS",
-				 seen, describe_bypass(w));
+		return hop_doubt(w, CAUSE_NOT_TLS, "# compare targetPort with the server's ports",
+				 "%s%s. Not known: whether the client uses TLS", seen,
+				 describe_bypass(w));
 	if (r->answer)
 		return check_response(w, r, seen);
 	if (r->working_mss)
 		return hop_loss(w, CAUSE_MTU_BLACK_HOLE,
 				phrase_fix_mtu(w, w->r.dnat.known ? &w->r.dnat.to : &w->q.to),
-				"%s, but large packets do not come back: the answer to %s comes "
-				"only if the connection asks for segments of %u bytes. A link on "
-				"that way has a smaller MTU, and the sender is not told",
-				seen, request, r->working_mss);
+				"%s, but the response to %s arrives only with an MSS of %u", seen,
+				request, r->working_mss);
 	if (r->unconfirmed)
 		return hop_open(w, CAUSE_PAYLOAD_FILTERED, "",
-				FMT(w, "%s, but %s gets lost, though packets without it pass", seen,
-				    request),
-				"which firewall reads the data of connections");
+				FMT(w, "%s, but %s is never acknowledged", seen, request),
+				"which firewall inspects the payload");
 	if (r->closed)
 		return hop_doubt(w, CAUSE_CONNECTION_CLOSED, see_log,
-				 "%s, and at %s it is closed without an answer%s. Not known: "
-				 "whether the program, a proxy or a firewall closes it",
-				 seen, r->unasked ? "once" : request, describe_bypass(w));
+				 "%s, and closes them %s%s. Not known: whether the server, a proxy "
+				 "or a firewall does",
+				 seen, r->unasked ? "at once" : FMT(w, "after %s", request),
+				 describe_bypass(w));
 	return hop_doubt(w, CAUSE_REQUEST_TIMEOUT, see_log,
-			 "%s, and %s gets there. No answer comes within a second%s. Not known: "
-			 "whether the program hangs, is slow, or speaks something else",
+			 "%s, and receives %s%s. Not known: whether it hangs, is slow, or uses "
+			 "another protocol",
 			 seen, request, describe_bypass(w));
 }
 
 static enum hop_flow report_success(struct walk *w)
 {
-	const char *verb = w->q.udp ? "answers" : "accepts", *rtt = phrase_rtt(w, w->r.probe);
+	const char *verb = w->q.udp ? "replies to" : "accepts", *rtt = phrase_rtt(w, w->r.probe);
 
 	if (!w->q.port)
-		return hop_ok(w, "arrives", "%s answers after %s", w->to, rtt);
+		return hop_ok(w, "arrives", "%s replies in %s", w->to, rtt);
 	if (is_redirected(w)) {
-		w->ret->caveat = FMT(w, "%s does not answer itself: %s%s", w->to, w->r.nat_text,
+		w->ret->caveat = FMT(w, "Another host replies for %s: %s%s", w->to, w->r.nat_text,
 				     describe_bypass(w));
-		return hop_ok(w, "arrives", "%s %s %s in place of %s, after %s",
-			      ADDR(w, w->r.dnat.to), verb, phrase_traffic(w), w->to, rtt);
+		return hop_ok(w, "arrives", "%s %s %s for %s, in %s", ADDR(w, w->r.dnat.to), verb,
+			      phrase_traffic(w), w->to, rtt);
 	}
 	if (w->q.to_place == PLACE_PEER && !w->far)
 		hop_note(w, CAUSE_RESPONDER_UNKNOWN, phrase_trace_both(w),
-			 "Not known: whether a program of that node answers, or a pod by a "
-			 "hostPort or a NodePort");
-	return hop_ok(w, "arrives", "%s %s %s after %s", w->to, verb, phrase_traffic(w), rtt);
+			 "Not known: whether the node replies, or a hostPort or NodePort");
+	return hop_ok(w, "arrives", "%s %s %s in %s", w->to, verb, phrase_traffic(w), rtt);
 }
 
 enum hop_flow step_application(struct walk *w)

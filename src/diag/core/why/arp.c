@@ -14,28 +14,23 @@ static enum hop_flow check_unique(struct walk *w, struct walk *node, const struc
 
 	if (!mac_is_set(&arp->mac[0]))
 		return CONTINUE;
+	w->r.subject = phrase_name(w, ip);
 	if (local[0])
 		return hop_fault(w, CAUSE_DUPLICATE_POD_IP,
 				 hop_at(w, node, NETNS_NODE,
 					FMT(w,
-					    "# take the address from the one that should "
-					    "not have it:\n"
-					    "ip -brief address show to %s",
+					    "# remove the address from one of them:\nip -brief "
+					    "address show to %s",
 					    address)),
-				 "the address %s of the pod behind %s is on the link %s %s, too, "
-				 "so the node keeps the pod's packets",
-				 address, arp->link[0], local, where);
+				 "%s of the pod behind %s is also on %s %s", address, arp->link[0],
+				 local, where);
 	if (!mac_is_set(&arp->mac[1]))
 		return CONTINUE;
-	return hop_fault(w, CAUSE_DUPLICATE_POD_IP,
-			 FMT(w,
-			     "# delete the pod, so that a new one gets another address:\n"
-			     "kubectl get pods -A -o wide | grep -wF %s",
-			     address),
-			 "two pods have the address %s %s: %s answers for it through %s, and %s "
-			 "through %s",
-			 address, where, MAC(w, arp->mac[0]), arp->link[0], MAC(w, arp->mac[1]),
-			 arp->link[1]);
+	return hop_fault(
+		w, CAUSE_DUPLICATE_POD_IP,
+		FMT(w, "# recreate the pod:\nkubectl get pods -A -o wide | grep -wF %s", address),
+		"two pods claim %s %s: %s on %s, and %s on %s", address, where, MAC(w, arp->mac[0]),
+		arp->link[0], MAC(w, arp->mac[1]), arp->link[1]);
 }
 
 enum hop_flow step_duplicate_pod_ip(struct walk *w)
@@ -52,9 +47,7 @@ enum hop_flow step_duplicate_pod_ip(struct walk *w)
 		return CONTINUE;
 	/* As when a new pod reuses an address. */
 	return hop_doubt(w, CAUSE_NEIGHBOUR_WAS_STALE, "",
-			 "the neighbour entry for %s %s had an old MAC address, %s. The pod's "
-			 "answer to this run has corrected it, and packets arrive now. Not known: "
-			 "whether that was all",
+			 "the entry for %s %s was %s. Not known: whether that was the only fault",
 			 w->to, phrase_where(w, node, NETNS_NODE), MAC(w, *cached));
 }
 
@@ -80,13 +73,11 @@ enum hop_flow step_duplicate_host_ip(struct walk *w)
 	if (w->r.lossy && (!w->r.left || w->e.probe.overlay.answered))
 		return CONTINUE;
 	hop_add(w, w->r.lossy ? HOP_ENDS : HOP_UNKNOWN, CAUSE_DUPLICATE_HOST_IP,
-		"# find both in the output of ip link, and take the address from one.\n"
-		"# For a load balancer's address and IPVS, set kube-proxy's strictARP",
-		FMT(w, "two machines have the address %s: %s and %s answer for it%s", ADDR(w, *ip),
-		    MAC(w, macs[0]), own ? "this node" : MAC(w, macs[1]),
-		    w->r.lossy ? ""
-			       : ". Not known: whether both are cards of one machine, and which of "
-				 "them others believe"));
+		"# find both hosts by their MAC, and remove the address from one.\n"
+		"# For a load balancer IP with IPVS, set kube-proxy's strictARP",
+		FMT(w, "%s is claimed by %s and %s%s", ADDR(w, *ip), MAC(w, macs[0]),
+		    own ? "this node" : MAC(w, macs[1]),
+		    w->r.lossy ? "" : ". Not known: whether both are NICs of one host"));
 	hop_last(w)->judged = !w->r.lossy;
 	return STOP;
 }
@@ -191,25 +182,21 @@ static const struct arp_sighting *find_pod_failure(const struct walk *node, cons
 static const char *locate(struct walk *w, struct obstacle_site site, const struct arp_sighting *s,
 			  const char *port, struct obstacle_list *list)
 {
-	const char *what = s->reply ? "the answer" : "the question";
+	const char *what = s->reply ? "the reply" : "the request";
 
 	if (progress_of(s) == REQUEST_AT_NODE || progress_of(s) == REQUEST_AT_POD) {
 		if (!s->local[0])
-			return FMT(w,
-				   "the question comes in through %s, and nobody there has this "
-				   "address",
-				   s->in);
+			return FMT(w, "the request arrives on %s, which lacks that address", s->in);
 		obstacle_add(w, site, ATTACH_ARP_SETTING, s->in, list);
 		obstacle_add(w, site, ATTACH_ARP_TABLE, NULL, list);
 		obstacle_add(w, site, ATTACH_INGRESS, s->in, list);
-		return FMT(w, "the question comes in through %s %s, and is not answered", s->in,
+		return FMT(w, "the request arrives on %s %s, and is ignored", s->in,
 			   phrase_where(w, site.node, s->netns));
 	}
 	if (s->in[0]) {
 		obstacle_add_bridge(w, site.node, s->in, list);
 		obstacle_add(w, site, ATTACH_INGRESS, s->in, list);
-		return FMT(w, "%s comes in through %s, and the bridge does not pass it on", what,
-			   s->in);
+		return FMT(w, "%s arrives on %s, and the bridge does not forward it", what, s->in);
 	}
 	if (s->netns != NETNS_NODE) {
 		obstacle_add(w, ON_NODE(site.node), ATTACH_XDP, port, list);
@@ -217,7 +204,7 @@ static const char *locate(struct walk *w, struct obstacle_site site, const struc
 		obstacle_add_bridge(w, site.node, port, list);
 		obstacle_add(w, site, ATTACH_EGRESS, port, list);
 	}
-	return FMT(w, "%s is last seen as it leaves through %s", what, s->out);
+	return FMT(w, "%s is last seen leaving via %s", what, s->out);
 }
 
 /* A bridge whose ports are all blocked does not even send the request. */
@@ -225,16 +212,14 @@ static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const s
 				      bool lost)
 {
 	const char *port = obstacle_port_of(node, ip), *pod = ADDR(w, *ip);
-	const char *seen = FMT(w, "nobody answers for %s on %s %s", pod, node->q.bridge,
+	const char *seen = FMT(w, "%s sends no ARP reply on %s %s", pod, node->q.bridge,
 			       phrase_where(w, node, NETNS_NODE));
 	struct obstacle_list list = {0};
 
 	if (lost && node == w && w->e.probe.by_default_route.answered)
-		return hop_loss(w, CAUSE_NETWORK_OVERLAP,
-				"# give that machine another address, or the pods another Network",
-				"two networks overlap: no pod has %s, and a machine behind the "
-				"default route answers for it. But the route of this node's subnet "
-				"%s leads to %s",
+		return hop_loss(w, CAUSE_NETWORK_OVERLAP, "# renumber that host, or change Network",
+				"%s replies via the default route, but pod subnet %s is routed to "
+				"%s",
 				pod, CIDR(w, w->q.lease->subnet), w->q.bridge);
 	obstacle_add_bridge(w, node, port, &list);
 	if (list.n) {
@@ -244,22 +229,17 @@ static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const s
 	if (port || !lost)
 		return CONTINUE;
 	if (text_begins(w->e.server.api.ref, "pod/"))
-		return hop_loss(w, CAUSE_POD_IP_NOT_CONFIGURED,
-				"# delete the pod, so that a new one starts",
-				"%s: the API gives this address to %s, but no pod on that bridge "
-				"has it on a link",
-				seen, w->e.server.api.ref);
-	return hop_open(w, CAUSE_NO_SUCH_POD, phrase_find_pod(w, pod),
-			FMT(w, "%s, and no pod there has it on a link", seen),
-			"whether its pod is gone, or a machine outside is meant whose network "
-			"overlaps with that of the pods");
+		return hop_loss(w, CAUSE_POD_IP_NOT_CONFIGURED, "# recreate the pod",
+				"%s, although the API assigns it to %s", seen, w->e.server.api.ref);
+	return hop_open(w, CAUSE_NO_SUCH_POD, phrase_find_pod(w, pod), seen,
+			"whether the pod is gone, or you mean a host in an overlapping network");
 }
 
 /* `pod` is the requester or the target. `s` may be NULL. */
 static enum hop_flow check_failure(struct walk *w, struct walk *node, const struct arp_sighting *s,
 				   const struct ip *pod)
 {
-	const char *protocol = ip_is_v4(pod) ? "ARP" : "neighbour discovery";
+	const char *protocol = ip_is_v4(pod) ? "ARP" : "NDP";
 	const char *port = obstacle_port_of(node, pod), *seen;
 	struct obstacle_list list = {0};
 	struct obstacle_site site;
@@ -272,9 +252,9 @@ static enum hop_flow check_failure(struct walk *w, struct walk *node, const stru
 	site = (struct obstacle_site){node, s->netns, s->local};
 	seen = locate(w, site, s, port, &list);
 	if (ip_eq(pod, &s->target))
-		seen = FMT(w, "the pod %s does not answer %s: %s", ADDR(w, *pod), protocol, seen);
+		seen = FMT(w, "pod %s does not reply to %s: %s", ADDR(w, *pod), protocol, seen);
 	else
-		seen = FMT(w, "the pod %s asks for %s by %s, and gets no answer: %s", ADDR(w, *pod),
+		seen = FMT(w, "pod %s cannot resolve %s by %s: %s", ADDR(w, *pod),
 			   ADDR(w, s->target), protocol, seen);
 	if (list.n)
 		return obstacle_report(w, CAUSE_ARP_FAILED, site, seen, &list);
@@ -313,10 +293,9 @@ static enum hop_flow check_bridge(struct walk *w)
 		return CONTINUE;
 	if (!s->reply && evidence_address(node->e.gone, &s->to)->yes)
 		return hop_loss(w, CAUSE_STALE_DNAT_RULE,
-				"# if the rule is that of a pod that is gone, remove it where it "
-				"is made",
-				"no pod on %s %s has the address %s, so the rule is a stale one",
-				node->q.bridge, phrase_where(w, node, NETNS_NODE), ADDR(w, s->to));
+				"# remove the rule if its pod was deleted",
+				"no pod on %s %s has %s", node->q.bridge,
+				phrase_where(w, node, NETNS_NODE), ADDR(w, s->to));
 	if (w->r.at_pod_port && check_mute_pod(w, node, &s->to) == STOP)
 		return STOP;
 	if (s->point == AT_POSTROUTING_END &&

@@ -9,7 +9,7 @@
 	X(POD_CIDR_OVERLAP, "pod-cidr-overlap", "address")                 \
 	X(PEER_AGENT_MISSING, "peer-agent-missing", "agent")               \
 	X(DUPLICATE_PUBLIC_IP, "duplicate-public-ip", "address")           \
-	X(MACVLAN_PARENT, "macvlan-parent", "link")                        \
+	X(MACVLAN_PARENT, "macvlan-parent", "interface")                   \
 	X(PEER_IP_IS_LOCAL, "peer-ip-is-local", "address")                 \
 	X(CLUSTER_IP_IN_POD_SUBNET, "cluster-ip-in-pod-subnet", "address") \
 	X(LEASE_REJECTED, "lease-rejected", "address")                     \
@@ -19,9 +19,9 @@
 	X(ADDRESS_UNALLOCATED, "address-unallocated", "address")           \
 	X(NODE_LOCAL_DNS_MISSING, "node-local-dns-missing", "address")     \
 	X(LEASES_UNKNOWN, "leases-unknown", "address")                     \
-	X(INTERFACE_MISSING, "interface-missing", "link")                  \
-	X(INTERFACE_DOWN, "interface-down", "link")                        \
-	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "link")                  \
+	X(INTERFACE_MISSING, "interface-missing", "interface")             \
+	X(INTERFACE_DOWN, "interface-down", "interface")                   \
+	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "interface")             \
 	X(VETH_DOWN, "veth-down", "port")                                  \
 	X(VETH_DETACHED, "veth-detached", "port")                          \
 	X(VETH_MTU_MISMATCH, "veth-mtu-mismatch", "port")                  \
@@ -37,7 +37,7 @@
 	X(VTEP_NEIGHBOUR, "vtep-neighbour", "neighbour")                   \
 	X(FDB_ENTRY, "fdb-entry", "FDB")                                   \
 	X(WIREGUARD_PEER_MISSING, "wireguard-peer-missing", "peer")        \
-	X(UNENCRYPTED_DROPPED, "unencrypted-dropped", "seal")              \
+	X(UNENCRYPTED_DROPPED, "unencrypted-dropped", "encryption")        \
 	X(SOURCE_SPOOFED, "source-spoofed", "policy")                      \
 	X(POLICY_DENIED, "policy-denied", "policy")                        \
 	X(UNKNOWN_TUNNEL_SOURCE, "unknown-tunnel-source", "guard")         \
@@ -80,8 +80,8 @@
 	X(POD_GATEWAY_MAC, "pod-gateway-mac", "pod")                       \
 	X(HAIRPIN_OFF, "hairpin-off", "port")                              \
 	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", "address")           \
-	X(TX_ERRORS, "tx-errors", "link")                                  \
-	X(WRONG_DESTINATION_MAC, "wrong-destination-mac", "link")          \
+	X(TX_ERRORS, "tx-errors", "interface")                             \
+	X(WRONG_DESTINATION_MAC, "wrong-destination-mac", "interface")     \
 	X(SLOW_REPLY, "slow-reply", "arrives")                             \
 	X(KERNEL_DROP, "kernel-drop", "lost")                              \
 	X(LOST_IN_HOST, "lost-in-host", "lost")                            \
@@ -118,10 +118,10 @@
 	X(PACKET_LOSS, "packet-loss", "loss")                              \
 	X(API_SERVER_UNREACHABLE, "api-server-unreachable", "arrives")     \
 	X(CLIENT_SILENT, "client-silent", "pod")                           \
-	X(CLIENT_ROUTE_MISSING, "client-route-missing", "before")          \
-	X(ASYMMETRIC_ROUTING, "asymmetric-routing", "back")                \
-	X(UPSTREAM_UNTESTED, "upstream-untested", "before")                \
-	X(ADDRESS_NOT_ANNOUNCED, "address-not-announced", "before")        \
+	X(CLIENT_ROUTE_MISSING, "client-route-missing", "upstream")        \
+	X(ASYMMETRIC_ROUTING, "asymmetric-routing", "reply")               \
+	X(UPSTREAM_UNTESTED, "upstream-untested", "upstream")              \
+	X(ADDRESS_NOT_ANNOUNCED, "address-not-announced", "upstream")      \
 	X(CONNTRACK_STALE, "conntrack-stale", "conntrack")                 \
 	X(ROUTE_SOURCE_FILTERED, "route-source-filtered", "source")        \
 	X(CONNECT_FAILS, "connect-fails", "arrives")                       \
@@ -141,11 +141,11 @@
 	X(TLS_CERTIFICATE, "tls-certificate", "TLS")                       \
 	X(HTTP_ERROR, "http-error", "HTTP")                                \
 	X(HTTP_FORBIDDEN, "http-forbidden", "HTTP")                        \
-	X(NOT_TLS, "not-tls", "program")                                   \
-	X(PAYLOAD_FILTERED, "payload-filtered", "program")                 \
-	X(CONNECTION_CLOSED, "connection-closed", "program")               \
-	X(REQUEST_TIMEOUT, "request-timeout", "program")                   \
-	X(RESPONDER_UNKNOWN, "responder-unknown", "who")                   \
+	X(NOT_TLS, "not-tls", "server")                                    \
+	X(PAYLOAD_FILTERED, "payload-filtered", "server")                  \
+	X(CONNECTION_CLOSED, "connection-closed", "server")                \
+	X(REQUEST_TIMEOUT, "request-timeout", "server")                    \
+	X(RESPONDER_UNKNOWN, "responder-unknown", "server")                \
 	X(TRACE_UNAVAILABLE, "trace-unavailable", "trace")                 \
 	X(POD_NOT_ENTERED, "pod-not-entered", "pod")                       \
 	X(HTTP_PROXY, "http-proxy", "proxy")

@@ -14,93 +14,76 @@ static const struct meaning {
 	bool floods; /* it affects all traffic, so the counter may rise by any number */
 	bool tunnel_only, rp_filter, checksum;
 } meanings[] = {
-	{"IPReversePathFilter\nIP_RPFILTER", AT_ROUTING, "rp_filter refuses their source", NULL,
+	{"IPReversePathFilter\nIP_RPFILTER", AT_ROUTING, "rp_filter rejects their source", NULL,
 	 true, .rp_filter = true},
-	{"IP_LOCAL_SOURCE", AT_ROUTING, "their source is an address of that machine itself",
+	{"IP_LOCAL_SOURCE", AT_ROUTING, "their source address is local",
 	 "ip route show table local"},
-	{"IP_INVALID_SOURCE\nIP_INVALID_DEST", AT_ROUTING,
-	 "one of their addresses is a broadcast address, or no valid one",
+	{"IP_INVALID_SOURCE\nIP_INVALID_DEST", AT_ROUTING, "they have a martian address",
 	 "ip route show table local"},
-	{"IP_LOCALNET", AT_ROUTING,
-	 "NAT has given them an address of 127.0.0.0/8, and route_localnet is off",
+	{"IP_LOCALNET", AT_ROUTING, "NAT targets 127.0.0.0/8, and route_localnet is off",
 	 "sysctl -ar route_localnet"},
 	{"InAddrErrors\nIp6InAddrErrors\nIP_INADDRERRORS", AT_ROUTING,
-	 "they are for another machine, and forwarding is off on their link",
-	 "sysctl -ar '[.]forwarding$'"},
+	 "forwarding is off on their interface", "sysctl -ar '[.]forwarding$'"},
 	{"InNoRoutes\nIp6InNoRoutes\nIP_INNOROUTES", AT_ROUTING, "there is no route for them",
 	 "ip rule; ip route show table all", true},
-	{"OutNoRoutes\nIp6OutNoRoutes\nIP_OUTNOROUTES", AT_INPUT_END,
-	 "there is no route for the answers", "ip route", true},
-	{"InHdrErrors\nIp6InHdrErrors\nIP_INHDR", AT_ROUTING,
-	 "their IP header is not valid, or their TTL has run out", NULL, true},
-	{"InTruncatedPkts\nIp6InTruncatedPkts\nPKT_TOO_SMALL", AT_INGRESS,
-	 "they are shorter than their header says"},
-	{"IPV6DISABLED", AT_INGRESS | AT_TRANSMIT, "IPv6 is turned off on their link",
+	{"OutNoRoutes\nIp6OutNoRoutes\nIP_OUTNOROUTES", AT_INPUT_END, "there is no return route",
+	 "ip route", true},
+	{"InHdrErrors\nIp6InHdrErrors\nIP_INHDR", AT_ROUTING, "bad IP header or expired TTL", NULL,
+	 true},
+	{"InTruncatedPkts\nIp6InTruncatedPkts\nPKT_TOO_SMALL", AT_INGRESS, "they are truncated"},
+	{"IPV6DISABLED", AT_INGRESS | AT_TRANSMIT, "IPv6 is disabled on their interface",
 	 "sysctl -ar disable_ipv6"},
-	{"UNICAST_IN_L2_MULTICAST", AT_ROUTING,
-	 "they come to a multicast MAC address, and drop_unicast_in_l2_multicast is on",
+	{"UNICAST_IN_L2_MULTICAST", AT_ROUTING, "drop_unicast_in_l2_multicast is on",
 	 "sysctl -ar drop_unicast"},
 	{"FragFails\nIp6FragFails\nIp6InTooBigErrors\nPKT_TOO_BIG",
-	 AT_PREROUTING_END | AT_POSTROUTING_END,
-	 "they are larger than the MTU of their route, and must not be cut",
+	 AT_PREROUTING_END | AT_POSTROUTING_END, "they exceed the route's MTU, and DF is set",
 	 "ip link; ip route show table all"},
 	{"ReasmFails\nIp6ReasmFails\nFRAG_*\nDUP_FRAG",
-	 AT_INGRESS | AT_PREROUTING | AT_PREROUTING_END,
-	 "they come in fragments, which the kernel cannot put together", "sysctl -ar 'ip6?frag'"},
+	 AT_INGRESS | AT_PREROUTING | AT_PREROUTING_END, "fragment reassembly fails",
+	 "sysctl -ar 'ip6?frag'"},
 	{"InCsumErrors\nUdp6InCsumErrors\nIcmp6InCsumErrors\nIP_CSUM\nTCP_CSUM\nUDP_CSUM\n"
 	 "ICMP_CSUM",
 	 AT_INPUT_END | AT_INGRESS, "their checksum is wrong", NULL, true, .checksum = true},
-	{"drop", AT_PREROUTING | AT_OUTPUT, "the table of conntrack is full",
+	{"drop", AT_PREROUTING | AT_OUTPUT, "the conntrack table is full",
 	 "# raise this limit:\nsysctl net.netfilter.nf_conntrack_max", true},
-	{"insert_failed", AT_INPUT_END | AT_POSTROUTING_END,
-	 "conntrack cannot add their connection", NULL, true},
-	{"table_fulls\nNEIGH_CREATEFAIL", AT_POSTROUTING_END, "the table of neighbours is full",
+	{"insert_failed", AT_INPUT_END | AT_POSTROUTING_END, "conntrack insertion fails", NULL,
+	 true},
+	{"table_fulls\nNEIGH_CREATEFAIL", AT_POSTROUTING_END, "the neighbour table is full",
 	 "# raise these limits:\nsysctl -ar 'neigh.default.gc_thresh'", true},
-	{"ListenOverflows\nTCP_LISTEN_OVERFLOW", AT_INPUT_END,
-	 "the program does not accept connections fast enough",
-	 "# in the pod or on the node, Recv-Q has those that wait:\nss -ltn", true},
-	{"TCPReqQFullDrop", AT_INPUT_END,
-	 "too many connections are half open, and SYN cookies are off",
+	{"ListenOverflows\nTCP_LISTEN_OVERFLOW", AT_INPUT_END, "the accept queue is full",
+	 "# check Recv-Q:\nss -ltn", true},
+	{"TCPReqQFullDrop", AT_INPUT_END, "the SYN backlog is full, and SYN cookies are off",
 	 "sysctl -w net.ipv4.tcp_syncookies=1", true},
 	{"RcvbufErrors\nUdp6RcvbufErrors\nTCPBacklogDrop\nSOCKET_RCVBUFF\nSOCKET_BACKLOG",
-	 AT_INPUT_END, "the program does not read them fast enough", NULL, true},
+	 AT_INPUT_END, "the receive buffer is full", NULL, true},
 	{"MemErrors\nUdp6MemErrors\nPFMemallocDrop\nPROTO_MEM\nPFMEMALLOC", AT_INPUT_END,
-	 "the kernel has no memory left for sockets",
-	 "cat /proc/net/sockstat; sysctl -ar '(tcp|udp)_mem'", true},
-	{"TCPMinTTLDrop\nTCP_MINTTL", AT_INPUT_END,
-	 "the socket takes only packets with more hops left (IP_MINTTL)"},
+	 "socket memory is exhausted", "cat /proc/net/sockstat; sysctl -ar '(tcp|udp)_mem'", true},
+	{"TCPMinTTLDrop\nTCP_MINTTL", AT_INPUT_END, "their TTL is below IP_MINTTL"},
 	{"TCPMD5NotFound\nTCP_MD5NOTFOUND\nTCP_AONOTFOUND", AT_INPUT_END,
-	 "the socket takes only signed segments from this address"},
-	{"NoPorts\nUdp6NoPorts", AT_INPUT_END, "no link takes the overlay's UDP port there",
+	 "the socket requires TCP-MD5 or TCP-AO"},
+	{"NoPorts\nUdp6NoPorts", AT_INPUT_END, "nothing listens on the overlay's UDP port",
 	 "ip -d link show type vxlan", .tunnel_only = true},
-	{"VXLAN_VNI_NOT_FOUND", AT_INPUT_END, "no link has their VNI", "ip -d link show type vxlan",
-	 .tunnel_only = true},
-	{"VXLAN_INVALID_HDR", AT_INPUT_END,
-	 "their VXLAN header has flags that the link does not know", "ip -d link show type vxlan",
-	 .tunnel_only = true},
-	{"LOCAL_MAC", AT_INPUT_END, "the overlay's links of both nodes have the same MAC address",
+	{"VXLAN_VNI_NOT_FOUND", AT_INPUT_END, "no interface has their VNI",
+	 "ip -d link show type vxlan", .tunnel_only = true},
+	{"VXLAN_INVALID_HDR", AT_INPUT_END, "their VXLAN header has unknown flags",
+	 "ip -d link show type vxlan", .tunnel_only = true},
+	{"LOCAL_MAC", AT_INPUT_END, "both VTEPs have the same MAC address",
 	 "ip link show type vxlan", .tunnel_only = true},
-	{"IP_TUNNEL_ECN", AT_INPUT_END,
-	 "a device on the way has marked them as congested, though they do not use ECN",
+	{"IP_TUNNEL_ECN", AT_INPUT_END, "the outer header has an invalid ECN mark",
 	 .tunnel_only = true},
-	{"NO_TX_TARGET\nVXLAN_NO_REMOTE", AT_TRANSMIT,
-	 "the link's FDB has no entry for their MAC address", "bridge fdb"},
-	{"MAC_INVALID_SOURCE", AT_INGRESS, "the MAC address of their sender is not valid",
-	 "ip link"},
-	{"RECURSION_LIMIT", AT_TRANSMIT, "they go round in a loop of links",
-	 "ip route show table all"},
-	{"CPU_BACKLOG", AT_TRANSMIT, "the queue of a processor is full",
+	{"NO_TX_TARGET\nVXLAN_NO_REMOTE", AT_TRANSMIT, "the FDB entry is missing", "bridge fdb"},
+	{"MAC_INVALID_SOURCE", AT_INGRESS, "their source MAC is invalid", "ip link"},
+	{"RECURSION_LIMIT", AT_TRANSMIT, "they loop between interfaces", "ip route show table all"},
+	{"CPU_BACKLOG", AT_TRANSMIT, "a CPU's backlog is full",
 	 "# raise this limit:\nsysctl net.core.netdev_max_backlog"},
-	{"FULL_RING", AT_TRANSMIT, "the program behind their link does not read them"},
-	{"SECURITY_HOOK", AT_INPUT_END, "a security module, such as SELinux, refuses them",
-	 "dmesg | tail"},
-	{"kept", AT_INGRESS | AT_EGRESS,
-	 "they wait in a netfilter queue, whose program does not answer",
-	 "# the first number is the queue, the second most often the process:\n"
+	{"FULL_RING", AT_TRANSMIT, "the interface's ring buffer is full"},
+	{"SECURITY_HOOK", AT_INPUT_END, "an LSM such as SELinux denies them", "dmesg | tail"},
+	{"kept", AT_INGRESS | AT_EGRESS, "they are stuck in a netfilter queue",
+	 "# find the process (usually column 2):\n"
 	 "cat /proc/net/netfilter/nfnetlink_queue",
 	 true},
 	{"Xfrm*\nXFRM_POLICY", AT_ROUTING | AT_FORWARD_END | AT_INPUT_END | AT_POSTROUTING_END,
-	 "IPsec refuses them", "ip xfrm policy; ip xfrm state", true},
+	 "IPsec rejects them", "ip xfrm policy; ip xfrm state", true},
 };
 
 static bool has_name(const char *names, const char *name)
@@ -132,16 +115,13 @@ static struct obstacle_item describe(struct walk *w, const struct meaning *m, co
 {
 	const struct sighting *s = &w->r.last;
 	struct obstacle_item item = {FMT(w, "%s (%s)", m->text, proof), m->fix ? m->fix : "", true,
-				     true};
+				     true, m->text};
 
 	if (m->rp_filter)
 		item.fix = phrase_fix_rp_filter(s->node, s->in[0] ? s->in : "all");
 	if (m->checksum && s->encapsulated) {
-		item.text = FMT(w,
-				"%s"
-				". Unless offload is off, %s leaves that checksum to its network "
-				"card",
-				item.text, s->node == w ? FMT(w, "node %s", w->peer) : "this node");
+		item.text = FMT(w, "%s. With offload, %s leaves the checksum to its NIC", item.text,
+				s->node == w ? FMT(w, "node %s", w->peer) : "this node");
 		item.fix = phrase_run_at(w, s->node == w ? NULL : w, NETNS_NODE,
 					 phrase_fix_offload(w));
 	}
@@ -186,7 +166,6 @@ void obstacle_add_counters(struct walk *w, struct obstacle_list *list)
 			continue;
 		list->reason = list->reason ? FMT(w, "%s, %s", list->reason, c->name) : c->name;
 		if (s->point)
-			explain(w, c->name, w->r.n_lost,
-				FMT(w, "the kernel gives the reason %s", c->name), list);
+			explain(w, c->name, w->r.n_lost, FMT(w, "drop reason %s", c->name), list);
 	}
 }

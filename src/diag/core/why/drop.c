@@ -14,31 +14,27 @@ static enum hop_flow report_leak_guard(struct walk *w, const struct rule_hit *r,
 	    w->q.from_place == PLACE_POD)
 		return hop_loss(w, CAUSE_UNENCRYPTED_DROPPED,
 				FMT(w,
-				    "# on node %s, see which link takes them. If it is left from "
-				    "another backend, as flannel.1, delete it:\n"
+				    "# on node %s, look for a leftover interface such as "
+				    "flannel.1:\n"
 				    "ip route get %s",
 				    w->peer, w->from),
-				"Loden drops %s %s, because they come in clear: node %s does not "
-				"send them through the encrypted overlay",
-				packets, where, w->peer);
+				"%s are dropped %s: node %s sends them outside the tunnel", packets,
+				where, w->peer);
 	return hop_loss(w, CAUSE_UNENCRYPTED_DROPPED, phrase_fix_masquerade(w),
-			"Loden drops %s %s, because they would travel in clear: with encryption, "
-			"addresses of pods and of other nodes reach each other only through "
-			"masquerade",
+			"%s are dropped %s: with encryption, traffic between pods and other nodes "
+			"must be masqueraded",
 			packets, where);
 }
 
 static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, const char *packets,
 				   const char *where)
 {
-	const char *direction = "those of an ended connection", *port = "", *cache = "";
+	const char *direction = "revoked connection", *port = "", *cache = "";
 
 	if (SAME(r->chain, "other_address"))
 		return hop_loss(w, CAUSE_SOURCE_SPOOFED,
-				"# if the pod routes for others, exempt it: docs/policies.md",
-				"Loden drops %s %s: while NetworkPolicies exist, a pod must use "
-				"its own address",
-				packets, where);
+				"# if the pod is a router, exempt it: docs/policies.md",
+				"%s are dropped %s, as NetworkPolicies are in use", packets, where);
 	if (SAME(r->chain, "in_denied"))
 		direction = "ingress";
 	if (SAME(r->chain, "out_denied"))
@@ -49,11 +45,11 @@ static enum hop_flow report_policy(struct walk *w, const struct rule_hit *r, con
 		if (r->port != w->q.port)
 			port = FMT(w, " (after NAT, port %u)", r->port);
 		if (walk_is_dns_cache(w))
-			cache = ". They are for NodeLocal DNSCache on this node, which is no pod. "
-				"So a rule for the DNS pods does not allow them";
+			cache = ". NodeLocal DNSCache runs on the node, so no podSelector matches "
+				"it";
 	}
-	return hop_loss(w, CAUSE_POLICY_DENIED, "", "NetworkPolicies drop %s%s %s, as %s%s",
-			packets, port, where, direction, cache);
+	return hop_loss(w, CAUSE_POLICY_DENIED, "", "NetworkPolicies drop %s%s %s (%s)%s", packets,
+			port, where, direction, cache);
 }
 
 /* Another host translated the request, and the reply bypassed it. */
@@ -87,26 +83,21 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 	if (is_loden_table(r, "_peers") && r->encapsulated)
 		return hop_loss(w, CAUSE_UNKNOWN_TUNNEL_SOURCE,
 				FMT(w,
-				    "# if the sender's node is behind NAT, publish that address: "
-				    "annotate its Node with\n"
-				    "# flannel.alpha.coreos.com/public-ip-overwrite=%s. If it has "
-				    "it on a link: --iface=%s",
+				    "# if that node is behind NAT, annotate it with "
+				    "flannel.alpha.coreos.com/public-ip-overwrite=%s\n"
+				    "# if the address is local there, set --iface=%s",
 				    from, from),
-				"Loden's guard %s drops %s: they come from %s, which no node "
-				"publishes",
-				where, packets, from);
+				"the overlay guard %s drops %s: their source is %s", where, packets,
+				from);
+	w->r.subject = netfilter_owner(w, r);
+	w->r.overlay_blocked = r->encapsulated;
 	if (r->passed_chain[0])
-		text = FMT(w,
-			   "%s"
-			   ". Before that, no rule of the chain %s has matched them. It allows by "
-			   "kube-router's ipsets %s",
+		text = FMT(w, "%s. Nothing matched in chain %s, which uses kube-router's ipsets %s",
 			   text, r->passed_chain, r->passed_sets);
 	text = phrase_join(w, text, ". ", netfilter_purpose(r));
 	if (is_asymmetric_reply(w, r))
 		text = FMT(w,
-			   "%s"
-			   ". They come straight from %s: NAT beyond this node has sent the "
-			   "packets there, and the way back does not pass it",
+			   "%s. They come directly from %s, bypassing the host that did the DNAT",
 			   text, from);
 	hop_add_loss(w, CAUSE_FIREWALL_DROP, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
 		     text);
@@ -144,16 +135,13 @@ static enum hop_flow check_drop(struct walk *w)
 		if (snat.foreign)
 			h->remedy = snat.remedy;
 		else if (phrase_frontend(w))
-			h->remedy = "# kube-proxy masquerades packets to such an address: ask the "
-				    "cluster IP";
+			h->remedy = "# kube-proxy masquerades this traffic: use the cluster IP";
 		else
-			h->remedy = "# turn kube-proxy's masqueradeAll off, and give it the right "
+			h->remedy = "# disable kube-proxy's masqueradeAll, and check its "
 				    "clusterCIDR";
 	}
-	h->text = FMT(w,
-		      "%s gives the packets the source %s, in place of their own"
-		      ". Then: %s",
-		      snat.name, ADDR(w, w->r.snat), h->text);
+	h->text = FMT(w, "%s rewrites the source to %s. Then: %s", snat.name, ADDR(w, w->r.snat),
+		      h->text);
 	return STOP;
 }
 
@@ -166,7 +154,7 @@ static enum hop_flow check_queue(struct walk *w)
 	if (!w->r.lossy || !r || !(r->hook & w->r.last.point))
 		return CONTINUE;
 	return hop_loss(w, CAUSE_NETFILTER_QUEUE, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
-			"%s hands %s to a program, and they do not come back", netfilter_name(w, r),
+			"%s passes %s to user space", netfilter_name(w, r),
 			phrase_packets(w, r->reply, r->encapsulated));
 }
 
@@ -189,9 +177,10 @@ enum hop_flow step_reaction_rules(struct walk *w)
 
 	if (!r)
 		return CONTINUE;
+	w->r.subject = netfilter_owner(w, r);
 	return hop_add_loss(w, CAUSE_FIREWALL_DROP,
 			    hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
-			    netfilter_drops(w, r, FMT(w, "the packets of the pod %s", w->from)));
+			    netfilter_drops(w, r, FMT(w, "packets from pod %s", w->from)));
 }
 
 /* Packets wait for their next hop after postrouting. A pod without one sends nothing. */
@@ -216,11 +205,9 @@ enum hop_flow step_ndp_rules(struct walk *w)
 	return hop_add_loss(
 		w, CAUSE_NDP_DROPPED,
 		hop_at(w, r->node, r->netns,
-		       FMT(w, "# let the types 135 and 136 of ICMPv6 pass\n%s",
-			   netfilter_show(w, r))),
+		       FMT(w, "# allow ICMPv6 types 135 and 136\n%s", netfilter_show(w, r))),
 		netfilter_drops(w, r,
-				FMT(w, "the packets of neighbour discovery from %s to %s",
-				    ADDR(w, r->from), ADDR(w, r->to))));
+				FMT(w, "NDP from %s to %s", ADDR(w, r->from), ADDR(w, r->to))));
 }
 
 enum hop_flow step_size_rules(struct walk *w)
@@ -242,16 +229,15 @@ enum hop_flow step_inbound(struct walk *w)
 	if (!w->e.reversed || !w->r.arrived)
 		return CONTINUE;
 	if (w->e.probe.own_pod.reset)
-		return hop_open(w, CAUSE_CONNECTION_REFUSED, WALK_LISTEN,
-				FMT(w, "%s refuses connections to port %u from its own node",
-				    w->from, w->e.reverse_port),
-				"whether no program listens there on this address, or a rule there "
-				"rejects them");
+		return hop_open(
+			w, CAUSE_CONNECTION_REFUSED, WALK_LISTEN,
+			FMT(w, "%s refuses port %u from its own node", w->from, w->e.reverse_port),
+			"whether nothing listens, or a rule rejects it");
 	rule = netfilter_predict(w);
 	if (!rule.text)
 		return CONTINUE;
 	hop_note(w, CAUSE_INBOUND_FILTERED, rule.fix,
-		 rule.certain ? "by the rules, %s" : "Not known: %s", rule.text);
+		 rule.certain ? "according to the ruleset, %s" : "Not known: %s", rule.text);
 	w->ret->one_way = rule.certain ? hop_last(w)->text : NULL;
 	return CONTINUE;
 }

@@ -33,32 +33,24 @@ static enum hop_flow check_pod_route(struct walk *w, bool client, const struct r
 	const char *pod = client ? w->from : w->to, *type = routing_reject_type(route);
 	const bool external = client && w->q.to_place == PLACE_EXTERNAL && !w->q.service;
 
+	w->r.subject = phrase_name(w, client ? &w->q.from : &w->q.to);
 	if (route->none)
-		return hop_loss(w, CAUSE_POD_ROUTE_MISSING,
-				FMT(w,
-				    "# unless a program in the pod has made it so, delete the pod. "
-				    "Its routes:\n"
-				    "%s",
-				    show),
-				"the pod %s has no route to %s%s", pod,
-				client ? w->to : phrase_source(w),
-				type ? FMT(w, " but one of the type \"%s\"", type) : "");
+		return hop_loss(
+			w, CAUSE_POD_ROUTE_MISSING,
+			FMT(w, "# unless that is intended, recreate the pod. Its routes:\n%s",
+			    show),
+			"pod %s has no route to %s%s", pod, client ? w->to : phrase_source(w),
+			type ? FMT(w, " except of type %s", type) : "");
 	if (!route->known || !link[0] || SAME(route->dev, link))
 		return CONTINUE;
 	hop_loss(w, CAUSE_POD_ROUTE_CONFLICT,
-		 FMT(w,
-		     "# where that route is made, as by a VPN or a second network, leave the "
-		     "cluster's\n"
-		     "# networks on %s. The pod's routes:\n"
-		     "%s",
+		 FMT(w, "# make the pod's VPN or second network keep cluster traffic on %s:\n%s",
 		     link, show),
-		 "in the pod %s, the route %s%s takes %s to %s, and not to %s, which leads to its "
-		 "node%s",
-		 pod, route->label,
+		 "in pod %s, route %s%s sends %s via %s instead of %s%s", pod, route->label,
 		 route->table != ROUTING_TABLE_MAIN ? FMT(w, " of table %u", route->table) : "",
 		 phrase_packets(w, !client, false), route->dev, link,
-		 external ? ". No answer comes" : "");
-	return external ? hop_leave_open(w, "what happens beyond that link") : STOP;
+		 external ? ", without a reply" : "");
+	return external ? hop_leave_open(w, "what happens beyond that interface") : STOP;
 }
 
 enum hop_flow step_pod_routes(struct walk *w)
@@ -71,7 +63,7 @@ enum hop_flow step_pod_routes(struct walk *w)
 	if (!node && w->e.client.route.known && w->r.probe->error == EAGAIN)
 		return hop_loss(w, CAUSE_SOURCE_PORTS_EXHAUSTED,
 				phrase_run_in_pod(w, &w->e.client, "sysctl -a | grep ip_local"),
-				"the pod %s has no free source port", w->from);
+				"connect() in pod %s returns EAGAIN", w->from);
 	if (never_left_client(w))
 		return check_pod_route(w, true, &w->e.client.route, w->e.client.link);
 	if (!node || w->r.last.netns != NETNS_SERVER)
@@ -120,11 +112,10 @@ static const char *describe_sockets(struct walk *w, bool *ret_has_port)
 		return NULL;
 	*ret_has_port = addresses[0];
 	if (addresses[0])
-		return FMT(w, "the program listens on %s port %u only at %s%s, and not at %s",
-			   protocol, at->port, addresses, family, ADDR(w, at->to));
-	return FMT(w, "no program listens there on %s port %u. %s %s ports: %s", protocol, at->port,
-		   end->list_complete ? "Its open" : "Some of its open", protocol,
-		   ports[0] ? ports : "none");
+		return FMT(w, "%s port %u is bound to %s%s, not to %s", protocol, at->port,
+			   addresses, family, ADDR(w, at->to));
+	return FMT(w, "nothing listens on %s port %u. %s %s ports: %s", protocol, at->port,
+		   end->list_complete ? "Open" : "Some open", protocol, ports[0] ? ports : "none");
 }
 
 static enum hop_flow report_host_port(struct walk *w, const char *seen)
@@ -134,25 +125,22 @@ static enum hop_flow report_host_port(struct walk *w, const char *seen)
 
 	seen = FMT(w, "%s: %s has this hostPort", seen, w->e.frontend.ref);
 	if (!ip_is_any(host_ip) && !ip_eq(host_ip, &w->q.to))
-		return hop_loss(w, CAUSE_PORT_ON_OTHER_ADDRESS,
-				"# take hostIP out of the pod's port", "%s only on its hostIP %s",
-				seen, ADDR(w, *host_ip));
+		return hop_loss(w, CAUSE_PORT_ON_OTHER_ADDRESS, "# remove hostIP from the port",
+				"%s only on hostIP %s", seen, ADDR(w, *host_ip));
 	FOR_EACH(file, w->r.last.node->e.cni_files)
 		if (file->plugins && (!first || strcmp(file->name, first->name) < 0))
 			first = file;
-	seen = FMT(w, "%s, and no rule sends the packets there", seen);
+	seen = FMT(w, "%s, but no DNAT rule", seen);
 	if (!first)
 		return hop_open(w, CAUSE_HOST_PORT_RULE_MISSING, "", seen,
-				"whether the CNI file lacks the plugin portmap, or its rules are "
-				"gone");
+				"whether portmap is not configured, or its rules were deleted");
 	if (!first->portmap)
 		return hop_loss(w, CAUSE_HOST_PORT_RULE_MISSING,
-				"# add portmap, with the capability portMappings, to that list. "
-				"Then delete the pod",
-				"%s: the CNI file %s lacks the plugin portmap", seen, first->name);
-	return hop_loss(w, CAUSE_HOST_PORT_RULE_MISSING,
-			"# delete the pod, so that a new one gets new rules",
-			"%s, although the CNI file has portmap: its rules are missing", seen);
+				"# add portmap with the portMappings capability, then recreate the "
+				"pod",
+				"%s: CNI file %s lacks the portmap plugin", seen, first->name);
+	return hop_loss(w, CAUSE_HOST_PORT_RULE_MISSING, "# recreate the pod",
+			"%s, although portmap is configured", seen);
 }
 
 static enum hop_flow report_closed_on_node(struct walk *w, const char *seen, const char *sockets)
@@ -162,48 +150,38 @@ static enum hop_flow report_closed_on_node(struct walk *w, const char *seen, con
 
 	if (walk_is_dns_cache(w))
 		return hop_loss(w, CAUSE_NODE_LOCAL_DNS_DOWN,
-				"# start its pod on this node again:\n" WALK_DNS_CACHE,
-				"%s: NodeLocal DNSCache has left that address on this node, but %s",
-				seen, sockets);
+				"# restart its pod on this node:\n" WALK_DNS_CACHE,
+				"%s: the address is configured, but %s", seen, sockets);
 	if (w->q.to_place == PLACE_NODE && w->e.probe.public_ip.answered &&
 	    !w->e.probe.public_ip.reset)
 		return hop_loss(w, CAUSE_PORT_ON_OTHER_ADDRESS,
 				ip_is_loopback(&w->q.to)
-					? "# ask the node's address. kube-proxy serves NodePorts "
-					  "on 127.0.0.1 only in the mode iptables\n"
-					  "# with localhostNodePorts, and never on ::1"
-					: "# add this address to kube-proxy's nodePortAddresses. "
-					  "In the mode nftables it serves only the primary one",
-				"%s: the rule of %s serves this port on the node's published "
-				"address, and not on %s",
-				seen, frontend ? frontend : "a NodePort or a hostPort", w->to);
+					? "# use the node IP: kube-proxy serves 127.0.0.1 only "
+					  "with iptables and localhostNodePorts, never ::1"
+					: "# add it to kube-proxy's nodePortAddresses (nftables "
+					  "mode defaults to the primary IP)",
+				"%s: %s works on the node's public IP, but not on %s", seen,
+				frontend ? frontend : "a NodePort or a hostPort", w->to);
 	if (frontend)
 		return hop_loss(w, CAUSE_NODE_PORT_RULE_MISSING,
-				"# does kube-proxy run there, what does its log say, and has "
-				"nodePortAddresses this address?\n" WALK_PROXY,
-				"%s: it is %s, but kube-proxy has no rule %s that takes these "
-				"packets",
-				seen, frontend, phrase_where(w, w->r.last.node, NETNS_NODE));
+				"# check kube-proxy's pod, log and nodePortAddresses:\n" WALK_PROXY,
+				"%s: it is %s, but no rule %s matches", seen, frontend,
+				phrase_where(w, w->r.last.node, NETNS_NODE));
 	if (f->host_port)
 		return report_host_port(w, seen);
 	if (f->other_node_port)
 		return hop_loss(w, CAUSE_PORT_CLOSED,
 				FMT(w,
-				    "# if you mean that Service, ask port %u. Port %u of nodes "
-				    "needs a hostPort or a load balancer",
+				    "# for that Service, use port %u. Port %u needs a hostPort or "
+				    "a load balancer",
 				    f->other_node_port, w->q.port),
-				"%s: %s. The Service %s has that port, but on nodes only as the "
-				"NodePort %u",
-				seen, sockets, f->other_service, f->other_node_port);
+				"%s: %s. Service %s exposes that port as NodePort %u", seen,
+				sockets, f->other_service, f->other_node_port);
 	return hop_loss(w, CAUSE_PORT_CLOSED,
 			w->q.port >= NODE_PORT_MIN
-				? "# if it is a NodePort: does kube-proxy run there, and has "
-				  "nodePortAddresses this address?"
-				: "# start the program there, or let it open that port.\n"
-				  "# If it is a pod's hostPort, delete the pod, so that a new one "
-				  "gets new rules",
-			"%s: no rule of a hostPort or a NodePort sends them to a pod, and %s", seen,
-			sockets);
+				? "# for a NodePort, check kube-proxy and its nodePortAddresses"
+				: "# start the server. For a hostPort, recreate the pod",
+			"%s: no hostPort or NodePort rule matches, and %s", seen, sockets);
 }
 
 static enum hop_flow report_closed(struct walk *w, const char *seen)
@@ -214,32 +192,26 @@ static enum hop_flow report_closed(struct walk *w, const char *seen)
 
 	if (!sockets)
 		return hop_open(w, CAUSE_CONNECTION_REFUSED, WALK_LISTEN,
-				FMT(w, "%s: they pass all rules, and no socket takes them", seen),
-				"whether no program listens on this address, or its socket is "
-				"bound to another link");
+				FMT(w, "%s, after all rules accepted them", seen),
+				"whether nothing listens, or the socket is bound to another "
+				"interface");
 	if (w->r.dnat.known && w->r.dnat.netns != NETNS_NODE)
 		return hop_loss(w, CAUSE_SIDECAR_NOT_LISTENING,
-				"# the rule is that of a proxy in the pod, such as a sidecar. Does "
-				"it run yet?",
-				"%s: %s", seen, sockets);
+				"# check that the pod's sidecar proxy is running", "%s: %s", seen,
+				sockets);
 	if (has_port)
 		return hop_loss(w, CAUSE_LISTEN_ADDRESS,
-				"# make the program listen on all addresses, as [::]; 0.0.0.0 is "
-				"only for IPv4",
+				"# make the server listen on [::], or on 0.0.0.0 for IPv4 only",
 				"%s: %s", seen, sockets);
 	if (w->ret->nat_rule.for_api && w->r.last.node == w && on_node)
 		return hop_loss(w, CAUSE_API_SERVER_NOT_LISTENING,
-				"# if the API server runs on another machine, correct its "
-				"--advertise-address. Else start it",
-				"the API server advertises that address, but this node has it "
-				"itself, and %s",
-				sockets);
+				"# start the API server, or fix its --advertise-address",
+				"that address is on this node, and %s", sockets);
 	if (on_node && !w->r.dnat.known)
 		return report_closed_on_node(w, seen, sockets);
 	return hop_loss(w, CAUSE_PORT_CLOSED,
-			"# compare the port, or the Service's targetPort, with the program's "
-			"settings",
-			"%s: %s", seen, sockets);
+			"# compare the port or targetPort with the server's settings", "%s: %s",
+			seen, sockets);
 }
 
 /* A TCP reset or an ICMP error came back. */
@@ -247,11 +219,15 @@ enum hop_flow step_refusal(struct walk *w)
 {
 	const char *seen = FMT(w, "%s refuses %s", w->to, phrase_traffic(w));
 
+	w->r.subject = FMT(w, "%s%s returns ICMP %s",
+			   ip_eq(&w->r.probe->error_from, &w->q.peer) ? "node " : "",
+			   phrase_node(w, &w->r.probe->error_from), phrase_icmp(w, w->r.probe));
 	if (!w->r.reset && w->r.probe->error != ECONNREFUSED)
 		return hop_open(w, CAUSE_ICMP_ERROR, phrase_trace_both(w),
-				FMT(w, "%s says about %s: %s", ADDR(w, w->r.probe->error_from),
-				    w->to, phrase_icmp(w, w->r.probe)),
-				"which route, neighbour or rule there makes it say so");
+				FMT(w, "%s rejects packets to %s (ICMP %s)",
+				    ADDR(w, w->r.probe->error_from), w->to,
+				    phrase_icmp(w, w->r.probe)),
+				"which firewall rule, route or neighbour there causes it");
 	if (w->r.nat_text && w->r.dnat.known)
 		seen = FMT(w, "%s refuses them", ADDR(w, w->r.dnat.to));
 	if (w->r.delivered)
@@ -259,13 +235,12 @@ enum hop_flow step_refusal(struct walk *w)
 	if (w->r.at_pod_port)
 		return hop_open(w, CAUSE_CONNECTION_REFUSED,
 				phrase_run_in_pod(w, &w->e.server, "netstat -ltun"),
-				FMT(w, "%s, and the refusal comes from the pod%s", seen,
-				    w->r.reset ? ": it is the reset of a closed port" : ""),
-				"whether its program listens on another port or only on localhost, "
-				"or a rule in the pod rejects them");
+				FMT(w, "%s. The pod itself responds%s", seen,
+				    w->r.reset ? " with a TCP reset" : ""),
+				"whether it listens on another port or on localhost, or has a "
+				"reject rule");
 	return hop_open(w, CAUSE_CONNECTION_REFUSED,
 			w->q.has_peer ? phrase_trace_both(w) : WALK_LISTEN,
-			FMT(w, "%s, and the refusal comes from beyond this node", seen),
-			"whether no program listens there on this address, or a rule there rejects "
-			"them");
+			FMT(w, "%s, from beyond this node", seen),
+			"whether nothing listens, or a rule rejects it");
 }

@@ -52,6 +52,7 @@ struct evidence {
 	const char *inlet;	    /* where packets of an external client arrive */
 	struct pod_evidence client, server;
 	struct api_frontend frontend;
+	const struct address_info *names, *node_names; /* for messages */
 
 	/* The agent. */
 	const struct network_info *networks;

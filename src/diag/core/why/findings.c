@@ -126,15 +126,14 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 	const struct hop *last = &w->hops[w->n - 1];
 
 	if (w->result == HOP_OK)
-		f->remedy =
-			arena_printf(a, "%s# packets that doctor has just sent get answers: %s\n",
-				     f->remedy, w->head);
+		f->remedy = arena_printf(a, "%s# doctor's own probes get replies: %s\n", f->remedy,
+					 w->head);
 	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
 	if (w->result != HOP_ENDS || (last->refused && !ip_is_set(&w->nat)) ||
 	    (last->doctor && !last->doctor[0]))
 		return;
-	f->cause = arena_printf(a, "%s. A packet shows: %s", f->cause, last->text);
-	f->proof = arena_printf(a, "%s%s\n", f->proof, w->head);
+	f->cause = arena_printf(a, "%s. A packet trace shows: %s", f->cause, last->headline);
+	f->proof = arena_printf(a, "%s%s\n%s\n", f->proof, w->head, last->text);
 	if (last->remedy[0])
 		f->remedy = arena_printf(a, "%s\n", last->remedy);
 }

@@ -1,11 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "diag/core/why/hop.h"
 
-static const struct {
-	const char *stage;
-} causes[] = {
-
-#define X(name, id, ...) [CAUSE_##name] = {__VA_ARGS__},
+static const char *const stages[] = {
+#define X(name, id, stage) [CAUSE_##name] = (stage),
 	WHY_PATH_CAUSES(X)
 #undef X
 };
@@ -15,29 +12,32 @@ struct hop *hop_last(struct walk *w)
 	return &w->ret->hops[w->ret->n - 1];
 }
 
+static bool is_on_peer(const struct walk *w)
+{
+	return w->r.site != w && w->r.site_netns == NETNS_NODE && w->q.has_peer;
+}
+
 const char *hop_at(struct walk *w, const struct walk *node, enum netns_role netns, const char *fix)
 {
-	if (node == w || netns != NETNS_NODE || !w->q.has_peer)
-		return phrase_run_at(w, node, netns, fix);
-	w->r.node = w->peer;
-	return fix;
+	w->r.site = node;
+	w->r.site_netns = netns;
+	return is_on_peer(w) ? fix : phrase_run_at(w, node, netns, fix);
 }
 
 enum hop_flow hop_add(struct walk *w, enum hop_result result, enum why_cause cause, const char *fix,
 		      const char *text)
 {
-	struct hop *h = why_add_hop(w->ret, (struct hop){result, causes[cause].stage, text, fix,
-							 .cause = cause, .node = w->r.node});
+	struct hop *h = why_add_hop(w->ret, (struct hop){result, stages[cause], text, fix});
 
+	h->cause = cause;
+	h->headline = hop_headline(w, cause);
+	h->node = is_on_peer(w) ? phrase_node(w, &w->q.peer) : NULL;
 	if (fix != FIX_BY_AGENT)
 		return STOP;
-	if (!w->e.agent_down &&
-	    (cause == CAUSE_NOT_MASQUERADED || cause == CAUSE_UNENCRYPTED_DROPPED))
-		return hop_ask_doctor(w, "why the agent's rule does not masquerade them");
 	if (!w->e.agent_down)
-		return hop_ask_doctor(w, "why the agent, which sets this up, has not repaired it");
+		return hop_ask_doctor(w, "why the agent, which manages this, has not repaired it");
 	h->remedy = "systemctl restart loden\n"
-		    "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide";
+		    "# or check the agent's pod: kubectl -n kube-flannel get pods -o wide";
 	return STOP;
 }
 
@@ -63,9 +63,9 @@ enum hop_flow hop_add_loss(struct walk *w, enum why_cause cause, const char *fix
 	if (w->r.nat_text)
 		text = FMT(w, "%s. Then: %s", w->r.nat_text, text);
 	if (hop_lacks_handshake(w))
-		text = FMT(w, "no handshake with node %s: %s", w->peer, text);
+		text = FMT(w, "no WireGuard handshake with node %s: %s", w->peer, text);
 	if (w->r.lossy && !w->r.all_lost)
-		text = FMT(w, "%u of %u packets get no answer: %s", w->r.n_lost, w->r.n_sent, text);
+		text = FMT(w, "%u of %u probes are lost: %s", w->r.n_lost, w->r.n_sent, text);
 	return hop_add(w, w->r.unsure ? HOP_UNKNOWN : HOP_ENDS, cause,
 		       w->r.nat_fix ? w->r.nat_fix : fix, text);
 }

@@ -31,6 +31,7 @@ enum hop_flow hop_open(struct walk *w, enum why_cause cause, const char *fix, co
 
 /* Sets the place of the next hop, and returns its fix for that place. */
 const char *hop_at(struct walk *w, const struct walk *node, enum netns_role netns, const char *fix);
+const char *hop_headline(struct walk *w, enum why_cause cause); /* headline.c */
 struct hop *hop_last(struct walk *w);
 /* The last hop's cause is not proven. */
 enum hop_flow hop_leave_open(struct walk *w, const char *unknown);

@@ -11,8 +11,9 @@ static enum hop_flow check_up(struct walk *w, const char *name)
 
 	if (!l->known || l->up)
 		return CONTINUE;
+	w->r.subject = name;
 	if (l->none)
-		return hop_fault(w, CAUSE_INTERFACE_MISSING, FIX_BY_AGENT, "there is no link %s%s",
+		return hop_fault(w, CAUSE_INTERFACE_MISSING, FIX_BY_AGENT, "%s does not exist%s",
 				 name, problem);
 	return hop_fault(w, CAUSE_INTERFACE_DOWN,
 			 overlay ? FIX_BY_AGENT
@@ -33,53 +34,52 @@ static enum hop_flow check_overlay(struct walk *w)
 	if (!own->ours || !mac_is_set(mac) || !mac_is_set(&own->mac) || mac_eq(mac, &own->mac))
 		return CONTINUE;
 	return hop_fault(w, CAUSE_VTEP_MAC_MISMATCH, FIX_BY_AGENT,
-			 "%s has the MAC address %s, but other nodes send to %s: no answer arrives",
-			 w->q.overlay, MAC(w, *mac), MAC(w, own->mac));
+			 "%s has %s, but other nodes send to %s", w->q.overlay, MAC(w, *mac),
+			 MAC(w, own->mac));
 }
 
-static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, const char *address)
+static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, const struct ip *ip)
 {
 	const struct interface_state *l = evidence_link(&w->e, pod->veth);
 	const unsigned overlay_mtu = evidence_link(&w->e, w->q.overlay)->mtu;
-	const char *bridge = w->e.route.from.dev, *veth = phrase_shell(w, pod->veth), *others = "";
+	const char *bridge = w->e.route.from.dev, *others = "";
+	const char *address = ADDR(w, *ip);
 
 	if (!l->known)
 		return CONTINUE;
+	w->r.subject = phrase_name(w, ip);
 	if (!l->up)
-		return hop_fault(w, CAUSE_VETH_DOWN, FMT(w, "ip link set dev %s up", veth),
-				 "%s, which leads to pod %s, is down", pod->veth, address);
+		return hop_fault(w, CAUSE_VETH_DOWN,
+				 FMT(w, "ip link set dev %s up", phrase_shell(w, pod->veth)),
+				 "%s (pod %s) is down", pod->veth, address);
 	if (!l->running)
-		return hop_fault(w, CAUSE_VETH_DOWN, "", "the link of pod %s is down in the pod",
-				 address);
+		return hop_fault(w, CAUSE_VETH_DOWN, "", "it is down inside pod %s", address);
 	if (w->q.from_place == PLACE_POD && !l->master[0] && !SAME(bridge, pod->veth))
-		return hop_fault(
-			w, CAUSE_VETH_DETACHED,
-			FMT(w, "ip link set dev %s master %s", veth, phrase_shell(w, bridge)),
-			"%s, which leads to pod %s, is not on the bridge %s", pod->veth, address,
-			bridge);
+		return hop_fault(w, CAUSE_VETH_DETACHED,
+				 FMT(w, "ip link set dev %s master %s", phrase_shell(w, pod->veth),
+				     phrase_shell(w, bridge)),
+				 "%s (pod %s) is not a port of %s", pod->veth, address, bridge);
 	/* A veth drops what exceeds its peer's MTU, and sends no ICMP error. */
 	if (pod->mtu <= l->mtu)
 		return CONTINUE;
 	if (overlay_mtu && pod->mtu > overlay_mtu)
-		others = FMT(w, "# other pods may have this fault, too: they need the MTU %u\n",
-			     overlay_mtu);
+		others = FMT(w, "# check other pods too: they need MTU %u\n", overlay_mtu);
 	return hop_fault(w, CAUSE_VETH_MTU_MISMATCH,
 			 FMT(w,
 			     "ip link set dev %s mtu %u\n"
-			     "%s# for new pods, correct \"mtu\" in /etc/cni/net.d",
-			     veth, pod->mtu, others),
-			 "large packets from pod %s get lost: its link has the MTU %u in the pod, "
-			 "and %u on this node (%s)",
-			 address, pod->mtu, l->mtu, pod->veth);
+			     "%s# for new pods, fix \"mtu\" in /etc/cni/net.d",
+			     phrase_shell(w, pod->veth), pod->mtu, others),
+			 "pod %s has MTU %u inside, and %u on %s", address, pod->mtu, l->mtu,
+			 pod->veth);
 }
 
 static enum hop_flow check_bridge(struct walk *w)
 {
 	if (w->q.from_place == PLACE_POD && check_up(w, w->e.route.from.dev) == STOP)
 		return STOP;
-	if (check_veth(w, &w->e.client, w->from) == STOP)
+	if (check_veth(w, &w->e.client, &w->q.from) == STOP)
 		return STOP;
-	return check_veth(w, &w->e.server, w->to);
+	return check_veth(w, &w->e.server, &w->q.to);
 }
 
 /* IPv6 is left to the agent: forwarding removes default routes learned from router advertisements,
@@ -92,7 +92,7 @@ static const char *fix_forwarding(struct walk *w, const char *sysctl)
 						       : "net.ipv4.ip_forward";
 	return FMT(w,
 		   "sysctl -w %s=1\n"
-		   "# to keep it: echo %s=1 >>/etc/sysctl.d/99-loden-forwarding.conf",
+		   "# to persist it: echo %s=1 >>/etc/sysctl.d/99-loden-forwarding.conf",
 		   sysctl, sysctl);
 }
 
@@ -106,8 +106,7 @@ static enum hop_flow check_forwarding(struct walk *w)
 		if (text_begins(s->name, family) && text_ends(s->name, "/forwarding") &&
 		    SAME(s->text, "0"))
 			return hop_fault(w, CAUSE_FORWARDING_DISABLED, fix_forwarding(w, s->name),
-					 "the kernel does not forward packets: /proc/sys/%s is 0",
-					 s->name);
+					 "/proc/sys/%s is 0", s->name);
 	return CONTINUE;
 }
 

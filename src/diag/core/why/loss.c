@@ -19,19 +19,16 @@ static enum hop_flow check_egress(struct walk *w)
 	if (evidence_seen(&w->e, TRAFFIC_REQUEST, AT_EGRESS, w->r.dev)->known)
 		return CONTINUE;
 	if (w->r.at_pod_port)
-		return hop_loss(w, CAUSE_POD_GATEWAY_MAC,
-				hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
-				"the pod %s sends its packets to another MAC address than that of "
-				"%s, so they stay on the bridge%s",
-				w->from, w->q.bridge,
-				gateway->permanent
-					? FMT(w, ". It has a permanent neighbour entry: %s at %s",
-					      ADDR(w, gateway->ip), MAC(w, gateway->mac))
-					: "");
+		return hop_loss(
+			w, CAUSE_POD_GATEWAY_MAC, hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
+			"frames from pod %s are not addressed to %s%s", w->from, w->q.bridge,
+			gateway->permanent
+				? FMT(w, ". It has a permanent neighbour entry: %s at %s",
+				      ADDR(w, gateway->ip), MAC(w, gateway->mac))
+				: "");
 	if (w->q.to_place != PLACE_PEER_POD)
 		return CONTINUE;
-	return hop_loss(w, CAUSE_IP_RULE, "ip rule",
-			"%s leave through %s, although the route of other packets leads to %s%s",
+	return hop_loss(w, CAUSE_IP_RULE, "ip rule", "%s leave via %s instead of %s%s",
 			phrase_packets(w, false, false), s->link, w->r.dev,
 			routing_selective_rule(w));
 }
@@ -62,11 +59,11 @@ static enum hop_flow check_bridge_route(struct walk *w)
 	fix = FMT(w, ROUTING_REMOVE "ip %sroute show table all match %s", w->q.v6 ? "-6 " : "",
 		  ADDR(w, *pod));
 	if (SAME(route->dev, s->link))
-		cause = FMT(w, ": a route for %s leads there", route->label);
+		cause = FMT(w, ": route %s points there", route->label);
 	else
 		cause = routing_rule_for(node, &s->from, pod, &fix);
 	return hop_loss(w, CAUSE_ROUTE_CONFLICT, hop_at(w, node, NETNS_NODE, fix),
-			"%s leave through %s %s, and not through the pods' bridge %s%s",
+			"%s leave via %s %s instead of bridge %s%s",
 			phrase_packets(w, s->reply, false), s->link,
 			phrase_where(w, node, NETNS_NODE), node->q.bridge, cause);
 }
@@ -97,15 +94,15 @@ static enum hop_flow check_foreign_interface(struct walk *w)
 		return CONTINUE;
 	cause = routing_rule_for(node, &s->from, &s->to, &fix);
 	if (!cause[0] && ip_eq(&s->to, &node->q.from) && SAME(node->e.route.from.dev, link)) {
-		cause = FMT(w, ": its route %s covers the pod's address, and wins over that of %s",
+		cause = FMT(w, ": its route %s takes precedence over that of %s",
 			    node->e.route.from.label, node->q.bridge);
 		fix = FMT(w, WALK_OTHER_NETWORK, phrase_shell(w, link));
 	}
 	return hop_loss(w, CAUSE_ROUTE_CONFLICT, hop_at(w, node, NETNS_NODE, fix),
-			"%s are routed to %s %s, which is no link of the pods' network%s%s",
+			"%s are routed to %s %s, outside the pod network%s%s",
 			phrase_packets(w, s->reply, s->encapsulated), link,
 			phrase_where(w, node, NETNS_NODE),
-			s->mark ? FMT(w, ". They have the mark %#x", s->mark) : "", cause);
+			s->mark ? FMT(w, ". They have mark %#x", s->mark) : "", cause);
 }
 
 /* A Service sent a pod's packets to that same pod. */
@@ -124,9 +121,7 @@ static enum hop_flow check_hairpin(struct walk *w)
 						    "# for new pods, set \"hairpinMode\": true in "
 						    "/etc/cni/net.d",
 						    phrase_shell(w, o->link)),
-						"the bridge does not send packets back to the pod "
-						"that they come from: hairpin mode is off on %s",
-						o->link);
+						"hairpin mode is off on %s", o->link);
 	return CONTINUE;
 }
 
@@ -141,12 +136,10 @@ static enum hop_flow check_tunnel_address(struct walk *w)
 		if (s->encapsulated && s->point == AT_FORWARD && s->traffic == last->traffic)
 			return hop_loss(w, CAUSE_PUBLIC_IP_NOT_LOCAL,
 					hop_at(w, last->node, NETNS_NODE,
-					       "# give the node that address again, or "
-					       "restart its agent, which then publishes the "
-					       "new one:\n"
+					       "# restore the address, or restart the agent to "
+					       "publish the new one:\n"
 					       "ip -brief address"),
-					"%s arrive %s, and are routed on: that node publishes the "
-					"address %s, but does not have it",
+					"%s arrive %s, and are forwarded: %s is not local",
 					phrase_packets(w, s->reply, true),
 					phrase_where(w, last->node, NETNS_NODE), ADDR(w, s->to));
 	return CONTINUE;
@@ -160,12 +153,9 @@ static enum hop_flow check_tx_errors(struct walk *w)
 		return CONTINUE;
 	return hop_open(w, CAUSE_TX_ERRORS,
 			FMT(w, "ip -s -d link show dev %s", phrase_shell(w, s->link)),
-			FMT(w,
-			    "%s do not leave this node: the link %s gets them, and counts as many "
-			    "as not sent",
+			FMT(w, "%s count as TX errors on %s",
 			    phrase_packets(w, false, s->encapsulated), s->link),
-			"whether it is a tunnel without a peer for them, or a rule drops its outer "
-			"packets");
+			"whether the tunnel lacks a peer, or a rule drops its outer packets");
 }
 
 /* ---- between two trace points ---- */
@@ -173,20 +163,20 @@ static enum hop_flow check_tx_errors(struct walk *w)
 static const char *describe_gap(struct walk *w, const struct sighting *s)
 {
 	if (!s->point)
-		return "before its firewall";
+		return "before netfilter";
 	if (s->point == AT_INGRESS)
-		return FMT(w, "right after they have come in through %s", s->link);
+		return FMT(w, "on ingress of %s", s->link);
 	if (s->point == AT_EGRESS)
-		return FMT(w, "in or behind the link %s", s->link);
+		return FMT(w, "on egress of %s", s->link);
 	if (s->point & AT_HOOK)
-		return FMT(w, "in the hook %s, outside of nf_tables", evidence_hook_name(s->point));
+		return FMT(w, "in the %s hook, outside nf_tables", evidence_hook_name(s->point));
 	if (s->point == AT_PREROUTING_END)
-		return "after the hook prerouting, where their route is chosen";
+		return "at the routing decision";
 	if (s->point == AT_POSTROUTING_END)
-		return FMT(w, "after the firewall, before they leave through %s", s->out);
+		return FMT(w, "between postrouting and %s", s->out);
 	if (s->point == AT_INPUT_END && s->encapsulated)
-		return FMT(w, "after the firewall, before %s unwraps them", w->q.overlay);
-	return FMT(w, "after the hook %s", evidence_hook_name(s->point));
+		return FMT(w, "before %s decapsulates them", w->q.overlay);
+	return FMT(w, "after the %s hook", evidence_hook_name(s->point));
 }
 
 static const char *describe_unknown(const struct sighting *s)
@@ -195,15 +185,15 @@ static const char *describe_unknown(const struct sighting *s)
 	const bool bridged = s->master[0] || SAME(s->in, bridge) || SAME(s->link, bridge);
 
 	if (s->point & AT_HOOK)
-		return "whether IPVS, conntrack or a BPF program takes them";
+		return "whether IPVS, conntrack or BPF drops them";
 	if (s->point & (AT_INTERFACE | AT_PREROUTING_END) && bridged)
-		return "whether a port of the bridge is down, isolated or in another VLAN, or a "
-		       "BPF program takes them";
+		return "whether a bridge port is down, isolated or in another VLAN, or BPF drops "
+		       "them";
 	if (s->point == AT_POSTROUTING_END)
-		return "whether the next hop answers ARP, or a BPF program takes them";
+		return "whether the next hop resolves, or BPF drops them";
 	if (s->point == AT_INPUT_END && s->encapsulated)
-		return "whether both nodes agree on the overlay's settings and MAC addresses";
-	return "what takes them there";
+		return "whether both nodes agree on the overlay settings and MAC addresses";
+	return "what drops them";
 }
 
 static bool reply_reached_client(const struct walk *w)
@@ -229,26 +219,24 @@ static enum hop_flow report_gap(struct walk *w, const struct obstacle_list *list
 {
 	const struct sighting *s = &w->r.last;
 	const char *seen =
-		FMT(w, "%s get lost %s, %s", phrase_packets(w, s->reply, s->encapsulated),
+		FMT(w, "%s are lost %s, %s", phrase_packets(w, s->reply, s->encapsulated),
 		    phrase_where(w, s->node, s->netns), describe_gap(w, s));
 
 	if (s->other_host && !s->master[0])
-		return hop_loss(w, CAUSE_WRONG_DESTINATION_MAC, "",
-				"%s: they are for another MAC address", seen);
+		return hop_loss(w, CAUSE_WRONG_DESTINATION_MAC, "", "%s", seen);
 	if (!list->proven) {
 		if (list->reason)
-			seen = FMT(w, "%s. The kernel gives the reason %s", seen, list->reason);
+			seen = FMT(w, "%s, with drop reason %s", seen, list->reason);
 		else if (!list->n && reply_reached_client(w))
-			return hop_doubt(w, CAUSE_SLOW_REPLY, "",
-					 "%s answers, but only after a second", w->to);
+			return hop_doubt(w, CAUSE_SLOW_REPLY, "", "replies from %s came late",
+					 w->to);
 		w->r.unsure |= is_place_uncertain(w);
 	}
 	if (list->n)
 		return obstacle_report(w, list->proven ? CAUSE_KERNEL_DROP : CAUSE_LOST_IN_HOST,
 				       (struct obstacle_site){s->node, s->netns}, seen, list);
 	return hop_open(w, CAUSE_LOST_IN_HOST, "", seen,
-			list->reason ? "which setting or program is behind that"
-				     : describe_unknown(s));
+			list->reason ? "what triggers it" : describe_unknown(s));
 }
 
 static enum hop_flow check_gap(struct walk *w)

@@ -31,11 +31,11 @@ static const char *describe_dnat(struct walk *w, const struct why_rule *rule)
 	if (!r)
 		who = "NAT";
 	else if (hostport_is_table(FW_IP, r->in.table))
-		who = "a host port";
+		who = "a hostPort";
 	else if (rule->by_cni)
 		who = FMT(w, "a pod's hostPort, %s,", rule->name);
 	if (w->r.shadows_listener)
-		shadowed = FMT(w, ", and not to the program that listens on port %u %s", w->q.port,
+		shadowed = FMT(w, " instead of the process on port %u %s", w->q.port,
 			       phrase_where(w, w->r.dnat.node, NETNS_NODE));
 	return FMT(w, "%s sends the packets to %s%s%s", who, ADDR(w, w->r.dnat.to),
 		   w->r.dnat.port ? FMT(w, " port %u", w->r.dnat.port) : "", shadowed);
@@ -63,7 +63,7 @@ enum hop_flow step_dnat(struct walk *w)
 	if (w->r.lossy && !w->r.later)
 		return hop_add_loss(w, CAUSE_UNEXPECTED_DNAT, rule->remedy, text);
 	return hop_doubt(w, CAUSE_INTERCEPTED, rule->remedy,
-			 "%s. Not known: whether they get to %s from there", text, w->to);
+			 "%s. Not known: whether it forwards them to %s", text, w->to);
 }
 
 /* ---- SNAT ---- */
@@ -86,27 +86,23 @@ static bool left_with_unknown_source(const struct walk *w)
 enum hop_flow step_snat(struct walk *w)
 {
 	const struct rule_hit *r = netfilter_find(w, RULE_DNAT_OVERLAY);
-	const char *text = FMT(w, "%s gives the packets the source %s",
-			       netfilter_rule(w, RULE_SNAT).name, ADDR(w, w->r.snat));
+	const char *text = FMT(w, "%s rewrites the source to %s", netfilter_rule(w, RULE_SNAT).name,
+			       ADDR(w, w->r.snat));
 
 	if (w->r.lossy && r)
-		return hop_loss(w, CAUSE_UNEXPECTED_DNAT,
-				hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
-				"%s sends %s to another address", netfilter_name(w, r),
-				phrase_packets(w, r->reply, true));
+		return hop_loss(
+			w, CAUSE_UNEXPECTED_DNAT, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
+			"%s redirects %s", netfilter_name(w, r), phrase_packets(w, r->reply, true));
 	if (w->q.to_place == PLACE_PEER_POD && w->r.has_snat && !walk_in_cluster(w, &w->r.snat))
 		w->r.nat_text = text;
 	if (!left_with_unknown_source(w))
 		return CONTINUE;
-	w->r.nat_fix = "# masquerading takes the first address of the link:\nip address";
+	w->r.nat_fix = "# MASQUERADE uses the interface's first address:\nip address";
 	if (!w->r.has_snat) {
-		text = FMT(w,
-			   "no rule masquerades them, so they have the route's source"
-			   " %s",
-			   w->from);
-		w->r.nat_fix = "# give kube-proxy the clusterCIDR, or the route another src";
+		text = FMT(w, "without masquerading, the source is %s", w->from);
+		w->r.nat_fix = "# set kube-proxy's clusterCIDR, or change the route's src";
 	}
-	text = FMT(w, "%s, and not this node's address %s", text, ADDR(w, w->q.own));
+	text = FMT(w, "%s instead of the node's public IP %s", text, ADDR(w, w->q.own));
 	w->r.nat_text = w->r.nat_text ? FMT(w, "%s, and %s", w->r.nat_text, text) : text;
 	return CONTINUE;
 }
@@ -117,11 +113,9 @@ static enum hop_flow report_egress_route(struct walk *w, const char *seen)
 	const char *fix = "ip rule; ip route show table all";
 	const char *rule = routing_rule_for(w, &w->q.from, &w->q.to, &fix);
 
-	hop_loss(w, CAUSE_EGRESS_ROUTE, fix,
-		 "%s: the packets leave through %s with the address of the pod%s%s", seen,
+	hop_loss(w, CAUSE_EGRESS_ROUTE, fix, "%s: packets leave via %s with the pod IP%s%s", seen,
 		 w->r.last.link, phrase_off_uplink(w, w->r.last.link), rule);
-	return hop_leave_open(w, "whether the next machine drops them, as a strict rp_filter does, "
-				 "or has no way back to pods");
+	return hop_leave_open(w, "whether the next hop has strict rp_filter, or no return route");
 }
 
 static enum hop_flow check_missing_masquerade(struct walk *w)
@@ -129,31 +123,27 @@ static enum hop_flow check_missing_masquerade(struct walk *w)
 	const bool pod_to_peer = w->q.from_place == PLACE_POD && w->q.to_place == PLACE_PEER;
 	const struct why_rule notrack = netfilter_rule(w, RULE_NOTRACK);
 	const char *fix = notrack.name ? notrack.remedy : phrase_fix_masquerade(w);
-	const char *seen = FMT(w, "%s answers this node, but not its %s %s", w->to,
+	const char *seen = FMT(w, "%s replies to this node, but not to its %s %s", w->to,
 			       w->q.from_place == PLACE_POD ? "pod" : "address", w->from);
-	const char *reason = w->e.untracked ? ", as conntrack does not know them"
-					    : ", although masquerading is on";
+	const char *reason =
+		w->e.untracked ? ", as conntrack has no entry" : ", although masquerading is on";
 
 	if (walk_is_foreign_source(w) || (w->q.encrypted && pod_to_peer))
 		return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
-				"%s: with encryption, addresses of pods and of other nodes reach "
-				"each other only through masquerade",
-				seen);
+				"%s, which encryption requires to be masqueraded", seen);
 	if (w->q.to_place != PLACE_EXTERNAL)
 		return CONTINUE;
 	if (notrack.name)
-		return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
-				"%s: %s keeps its packets from being tracked, so they are not "
-				"masqueraded",
-				seen, notrack.name);
+		return hop_loss(w, CAUSE_NOT_MASQUERADED, fix, "%s: %s disables conntrack", seen,
+				notrack.name);
 	if (w->e.no_masq_flag[0])
 		reason = FMT(w, ", as the agent has %s", w->e.no_masq_flag);
 	else if (!w->e.masquerade_on)
 		reason = ", as masquerading is off";
 	else if (walk_is_off_uplink(w, w->r.last.link))
 		return report_egress_route(w, seen);
-	return hop_loss(w, CAUSE_NOT_MASQUERADED, fix,
-			"%s: the packets leave with the address of the pod%s", seen, reason);
+	return hop_loss(w, CAUSE_NOT_MASQUERADED, fix, "%s: packets leave with the pod IP%s", seen,
+			reason);
 }
 
 /* The destination answers this node, but not the client's source address. */
@@ -170,14 +160,10 @@ enum hop_flow step_masquerade(struct walk *w)
 	    ip_eq(own, &w->r.snat))
 		return CONTINUE;
 	return hop_loss(w, CAUSE_SNAT_WRONG_SOURCE,
-			FMT(w,
-			    "# masquerading takes an address of the link, or else any. Has it the "
-			    "right one?\n"
-			    "ip address show dev %s",
+			FMT(w, "# check the address that MASQUERADE picks:\nip address show dev %s",
 			    phrase_shell(w, w->r.last.link)),
-			"%s answers this node, which sends from %s. NAT gives the pod's packets "
-			"the source %s, and they get no answer",
-			w->to, ADDR(w, *own), ADDR(w, w->r.snat));
+			"%s replies to the node's source %s, but not to %s", w->to, ADDR(w, *own),
+			ADDR(w, w->r.snat));
 }
 
 /* ---- Services ---- */
@@ -193,14 +179,11 @@ static enum hop_flow check_untranslated_service(struct walk *w)
 		return CONTINUE;
 	if (rule.name)
 		return hop_loss(w, CAUSE_KUBE_PROXY_BYPASSED, rule.remedy,
-				"%s %s, so no rule of kube-proxy sends them to an endpoint, and "
-				"they leave this node as they are",
-				rule.name,
-				notrack.name ? "keeps the packets from being tracked"
+				"%s %s, so they leave without DNAT", rule.name,
+				notrack.name ? "exempts them from conntrack"
 					     : "accepts the packets first");
 	return hop_loss(w, CAUSE_KUBE_PROXY_RULE_MISSING, WALK_PROXY,
-			"no rule sends the packets to an endpoint, so they leave this node through "
-			"%s: kube-proxy has not set the Service up here",
+			"the packets leave via %s without DNAT",
 			w->r.left ? w->r.last.link : w->r.dev);
 }
 
@@ -214,19 +197,17 @@ static enum hop_flow report_lost_endpoint_reply(struct walk *w, const char *dnat
 
 	if (by_overlay || w->r.has_snat || w->q.from_place == PLACE_POD || s->node == w)
 		return hop_open(w, CAUSE_FORWARDED_NO_REPLY, "",
-				FMT(w, "the answers leave through %s %s, and do not arrive %s",
-				    s->link, where, dnat_node),
-				"what takes them between the nodes");
-	return hop_loss(w, CAUSE_NAT_NOT_REVERSED,
-			rule.name ? rule.remedy
-				  : "# kube-proxy masquerades such packets by the mark 0x4000. "
-				    "Look for a rule that clears or ignores it\n"
-				    "iptables-save | grep -e MARK -e MASQUERADE",
-			"they are not masqueraded %s%s. So the answers leave through %s %s, "
-			"straight to %s, and their NAT is not undone",
-			dnat_node,
-			rule.name ? FMT(w, ", because %s accepts them first", rule.name) : "",
-			s->link, where, w->from);
+				FMT(w, "replies leave via %s %s, and do not arrive %s", s->link,
+				    where, dnat_node),
+				"what drops them between the nodes");
+	return hop_loss(
+		w, CAUSE_NAT_NOT_REVERSED,
+		rule.name ? rule.remedy
+			  : "# look for a rule that clears or ignores kube-proxy's mark 0x4000:\n"
+			    "iptables-save | grep -e MARK -e MASQUERADE",
+		"requests are not masqueraded %s%s. So replies leave via %s %s, directly to %s",
+		dnat_node, rule.name ? FMT(w, ", because %s accepts them first", rule.name) : "",
+		s->link, where, w->from);
 }
 
 enum hop_flow step_service_nat(struct walk *w)
@@ -246,8 +227,7 @@ enum hop_flow step_service_nat(struct walk *w)
 		return s->reply ? report_lost_endpoint_reply(w, where) : CONTINUE;
 	if (s->reply || s->node == w)
 		return CONTINUE;
-	hop_open(w, CAUSE_FORWARDED_NO_REPLY, "",
-		 FMT(w, "they leave through %s %s, and no answer comes", s->link, where),
+	hop_open(w, CAUSE_FORWARDED_NO_REPLY, "", FMT(w, "they leave via %s %s", s->link, where),
 		 "what happens between that node and the endpoint");
 	hop_last(w)->next = FMT(w, "%s %s", ADDR(w, s->node->q.own), ADDR(w, dnat->to));
 	return STOP;
@@ -258,7 +238,7 @@ enum hop_flow step_service_nat(struct walk *w)
 static enum hop_flow report_wrong_reply_source(struct walk *w, const struct why_rule *notrack)
 {
 	const char *seen =
-		FMT(w, "the answers come from %s, and not from %s", ADDR(w, w->r.last.from), w->to);
+		FMT(w, "replies come from %s instead of %s", ADDR(w, w->r.last.from), w->to);
 	const char *six = w->q.v6 ? "6" : "", *fix = "";
 	const bool skips_hooks = w->e.traced[NETNS_NODE].known &&
 				 !evidence_seen(&w->e, TRAFFIC_REPLY, AT_PREROUTING, NULL)->known;
@@ -269,20 +249,14 @@ static enum hop_flow report_wrong_reply_source(struct walk *w, const struct why_
 				    "modprobe br_netfilter\n"
 				    "sysctl -w net.bridge.bridge-nf-call-ip%stables=1",
 				    six),
-				"%s"
-				": the bridge does not show them to the firewall, which would undo "
-				"the NAT (bridge-nf-call-iptables)",
-				seen);
+				"%s: bridge-nf-call-iptables is off", seen);
 	if (notrack->name)
 		return hop_loss(w, CAUSE_NAT_NOT_REVERSED, notrack->remedy,
-				"%s"
-				": %s keeps them from being tracked, so their NAT is not undone",
-				seen, notrack->name);
+				"%s: %s disables conntrack", seen, notrack->name);
 	if (!w->r.dnat.known)
-		fix = w->q.to_place == PLACE_EXTERNAL ? "# if a router forwards that address into "
-							"this network, turn its hairpin NAT on"
-						      : "# bind the program to the address that is "
-							"asked: on 0.0.0.0, UDP answers from any";
+		fix = w->q.to_place == PLACE_EXTERNAL
+			      ? "# if a router forwards that address, enable its hairpin NAT"
+			      : "# bind the server to that address instead of 0.0.0.0";
 	return hop_add_loss(w, CAUSE_REPLY_WRONG_SOURCE, fix, seen);
 }
 
@@ -300,8 +274,6 @@ enum hop_flow step_reverse_nat(struct walk *w)
 	if (s->point != AT_INPUT_END || ip_eq(&s->to, &w->q.from) || !w->r.on_path)
 		return CONTINUE;
 	return hop_loss(w, CAUSE_NAT_NOT_REVERSED, notrack.remedy,
-			"the answers of %s stay on this node: their NAT is not undone%s", w->to,
-			notrack.name
-				? FMT(w, ", because %s keeps them from being tracked", notrack.name)
-				: "");
+			"replies from %s are delivered to this node%s", w->to,
+			notrack.name ? FMT(w, ": %s disables conntrack", notrack.name) : "");
 }

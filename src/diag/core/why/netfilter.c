@@ -22,7 +22,7 @@ static bool is_kube_proxy(const struct rule_hit *r)
 static const char *policy_engine(const struct rule_hit *r)
 {
 	if (text_begins(r->in.chain, "KUBE-POD-FW-"))
-		return "kube-router, which k3s has built in,";
+		return "kube-router (built into k3s)";
 	if (text_begins(r->in.chain, "cali-tw-") || text_begins(r->in.chain, "cali-fw-"))
 		return "Calico";
 	return text_ends(r->in.table, "network-policies") ? "kube-network-policies" : NULL;
@@ -32,22 +32,17 @@ static const char *policy_engine(const struct rule_hit *r)
 static const struct purpose {
 	const char *chain, *text, *fix;
 } purposes[] = {
-	{"",
-	 "The Service's traffic policy is Local, and kube-proxy knows of no endpoint on that node",
-	 "# ask a node that runs one of its pods,\n"
-	 "# or set externalTrafficPolicy and internalTrafficPolicy to Cluster.\n"
-	 "# If one does run there, kube-proxy has another name for the Node: --hostname-override"},
-	{"KUBE-PROXY-FIREWALL",
-	 "The Service's loadBalancerSourceRanges do not have the sender's address",
-	 "# add the sender's network to loadBalancerSourceRanges, or ask the cluster IP"},
-	{"KUBE-FORWARD",
-	 "kube-proxy drops what conntrack finds invalid, such as an answer that matches no request",
-	 "# let the answers return through this node, for example by masquerading"},
-	{"KUBE-FIREWALL",
-	 "It is kubelet's rule against packets for 127.0.0.0/8, and those with its drop mark",
+	{"", "The Service's traffic policy is Local, and that node has no endpoint",
+	 "# use a node with an endpoint, or set externalTrafficPolicy and internalTrafficPolicy to "
+	 "Cluster.\n"
+	 "# If an endpoint does run there, check kube-proxy's --hostname-override"},
+	{"KUBE-PROXY-FIREWALL", "The client is not in loadBalancerSourceRanges",
+	 "# add the client's network to loadBalancerSourceRanges, or use the cluster IP"},
+	{"KUBE-FORWARD", "kube-proxy drops packets that conntrack marks INVALID",
+	 "# route the replies through this node, for example by masquerading"},
+	{"KUBE-FIREWALL", "kubelet drops packets to 127.0.0.0/8, and those with its drop mark",
 	 "# look for a rule that translates to 127.0.0.1, or sets the mark 0x8000"},
-	{"cluster-ips-check", "No Service has this address with this port",
-	 "kubectl get services -A"},
+	{"cluster-ips-check", "No Service has this IP and port", "kubectl get services -A"},
 };
 
 static const struct purpose *purpose_of(const struct rule_hit *r)
@@ -82,7 +77,7 @@ static const char *nft_chain(struct walk *w, const struct chain_place *c)
 }
 
 /* iptables numbers rules by their position, and nft by their handle. */
-const char *netfilter_id(struct walk *w, const struct rule_hit *r)
+static const char *identify(struct walk *w, const struct rule_hit *r)
 {
 	const char *chain = nft_chain(w, &r->in);
 
@@ -92,9 +87,20 @@ const char *netfilter_id(struct walk *w, const struct rule_hit *r)
 			 : FMT(w, "chain %s", chain);
 }
 
+const char *netfilter_owner(struct walk *w, const struct rule_hit *r)
+{
+	if (policy_engine(r))
+		return "a NetworkPolicy";
+	if (r->no_local_endpoints)
+		return "the Service's traffic policy Local";
+	if (SAME(r->in.table, "firewalld"))
+		return "firewalld";
+	return r->ufw ? "ufw" : identify(w, r);
+}
+
 const char *netfilter_name(struct walk *w, const struct rule_hit *r)
 {
-	const char *name = netfilter_id(w, r), *details = r->uses;
+	const char *name = identify(w, r), *details = r->uses;
 	char comment[FACT_VALUE_SIZE];
 
 	if (*fact_unescape(r->comment, strlen(r->comment), comment))
@@ -155,7 +161,7 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 	struct exception x = {scope_of(w, r, &r->from), scope_of(w, r, &r->to),
 			      .v6 = !ip_is_v4(&r->to)};
 	const bool pod_to_pod = evidence_network(&w->e, &r->to)->known && SAME(x.from, x.to);
-	const bool transit = pod_to_pod && r->netns == NETNS_NODE && r->hook == AT_FORWARD;
+	const bool transit = r->netns == NETNS_NODE && !(r->hook & (AT_INPUT | AT_OUTPUT));
 	const bool has_port = r->port && (w->q.port || w->e.reverse_port);
 
 	if (r->encapsulated) {
@@ -165,7 +171,7 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 	}
 	/* Kubernetes requires that nodes forward all pod traffic. A rule about a port is
 	 * deliberate. */
-	if (transit && !(r->selective && has_port))
+	if (transit && (pod_to_pod || r->action == RULE_NOTRACK) && !(r->selective && has_port))
 		return x;
 	x.reply = r->reply;
 	x.established = r->reply && r->hook & (AT_INPUT | AT_FORWARD);
@@ -189,8 +195,7 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 			    x->port ? FMT(w, "port port=%u protocol", x->port) : "protocol value",
 			    x->protocol);
 	else if (r->hook != AT_FORWARD || !evidence_network(&w->e, &r->from)->known)
-		return "# allow this traffic in a firewalld policy: firewall-cmd "
-		       "--list-all-policies";
+		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
 	return FMT(w, "firewall-cmd %s\nfirewall-cmd --permanent %s%s", option, option,
 		   r->hook == AT_INPUT ? "\n# add --zone if the interface is not in the default "
 					 "zone"
@@ -200,7 +205,7 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 static const char *allow_in_ufw(struct walk *w, const struct rule_hit *r, const struct exception *x)
 {
 	if (x->reply || (x->protocol && !x->port)) /* the command cannot express these */
-		return FMT(w, "# allow this traffic in /etc/ufw/before%s.rules", x->v6 ? "6" : "");
+		return FMT(w, "# do that in /etc/ufw/before%s.rules", x->v6 ? "6" : "");
 	return FMT(w, "ufw %sprepend allow %sfrom %s to %s%s",
 		   r->hook == AT_FORWARD ? "route " : "", r->hook == AT_OUTPUT ? "out " : "",
 		   x->from, x->to,
@@ -249,8 +254,8 @@ const char *netfilter_fix(struct walk *w, const struct rule_hit *r)
 
 	if (policy_engine(r))
 		return FMT(w,
-			   "# %s makes this chain of NetworkPolicies:\nkubectl get networkpolicies "
-			   "-A",
+			   "# check the NetworkPolicies, which %s enforces:\n"
+			   "kubectl get networkpolicies -A",
 			   policy_engine(r));
 	if (purpose_of(r))
 		return purpose_of(r)->fix;
@@ -322,7 +327,7 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action)
 		fix = phrase_run_at(w, r->node, r->netns,
 				    FMT(w, "# %s that rule\n%s",
 					skips_nat ? "put kube-proxy's chain before"
-						  : "leave the pods' network out of",
+						  : "exclude the pod network from",
 					netfilter_show(w, r)));
 	else
 		fix = phrase_run_at(w, r->node, r->netns, netfilter_fix(w, r));
@@ -364,8 +369,7 @@ struct netfilter_prediction netfilter_predict(struct walk *w)
 			if (r->action == RULE_DROP)
 				return (struct netfilter_prediction){
 					netfilter_drops(w, r, predicted_packets(w, r)),
-					phrase_run_at(w, node, r->netns, netfilter_fix(w, r)),
-					true};
+					netfilter_fix(w, r), r};
 			if (p.text || r->action != RULE_UNCERTAIN || is_policy(r))
 				continue;
 			p.fix = netfilter_show(w, r);
@@ -385,14 +389,19 @@ enum hop_flow hop_open(struct walk *w, enum why_cause cause, const char *fix, co
 
 	if (w->r.lossy && !w->r.reset)
 		rule = netfilter_predict(w);
-	if (rule.certain)
-		return hop_loss(w, cause, rule.fix, "%s: by the rules, %s", seen, rule.text);
+	if (rule.certain) {
+		w->r.subject = netfilter_owner(w, rule.certain);
+		w->r.overlay_blocked = rule.certain->encapsulated;
+		return hop_loss(w, CAUSE_FIREWALL_DROP,
+				hop_at(w, rule.certain->node, NETNS_NODE, rule.fix),
+				"%s. According to the ruleset, %s", seen, rule.text);
+	}
 	if (rule.text) {
 		fix = rule.fix;
 		unknown = FMT(w, "%s; %s", rule.text, unknown);
 	}
 	if (xdp[0])
-		unknown = FMT(w, "whether %s drops the answers; %s", xdp, unknown);
+		unknown = FMT(w, "whether %s drops the replies; %s", xdp, unknown);
 	if (hop_lacks_handshake(w))
 		fix = phrase_join(w, fix, "\n", "# nodes behind different NATs need Backend.Relay");
 	hop_add_loss(w, cause, fix, seen);

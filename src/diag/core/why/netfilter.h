@@ -12,7 +12,9 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action);
 /* A copy that knows its node, as the functions below need it. */
 struct rule_hit *netfilter_on(struct walk *node, const struct rule_hit *r);
 
-const char *netfilter_id(struct walk *w, const struct rule_hit *r);
+const char *
+netfilter_owner(struct walk *w,
+		const struct rule_hit *r); /* for the headline: the program, else the rule */
 const char *netfilter_name(struct walk *w, const struct rule_hit *r); /* with details and place */
 const char *netfilter_drops(struct walk *w, const struct rule_hit *r, const char *packets);
 const char *netfilter_purpose(const struct rule_hit *r); /* of a kube-proxy rule; else "" */
@@ -21,8 +23,8 @@ const char *netfilter_fix(struct walk *w, const struct rule_hit *r);
 
 /* What the ruleset says about packets that could not be traced. */
 struct netfilter_prediction {
-	const char *text, *fix; /* NULL = nothing */
-	bool certain;		/* else `text` is a question */
+	const char *text, *fix;		/* NULL = nothing */
+	const struct rule_hit *certain; /* that drops them; NULL = `text` is a question */
 };
 
 struct netfilter_prediction netfilter_predict(struct walk *w);

@@ -10,25 +10,22 @@ static struct obstacle_item describe_port(struct walk *w, const struct path_obst
 	const char *show = FMT(w, "bridge -d link show dev %s", phrase_shell(w, o->link));
 
 	if (o->stp_state[0])
-		return ITEM(FMT(w, "the port %s does not forward: its STP state is %s", o->link,
-				o->stp_state),
+		return ITEM(FMT(w, "port %s is in STP state %s", o->link, o->stp_state),
 			    FMT(w,
-				"# the pods' bridge needs no STP:\n"
+				"# the pod bridge needs no STP:\n"
 				"ip link set dev %s type bridge stp_state 0\n"
 				"bridge link set dev %s state 3",
 				phrase_shell(w, w->q.bridge), phrase_shell(w, o->link)),
 			    true);
 	if (o->mtu)
 		return w->r.large_bytes > o->mtu
-			       ? ITEM(FMT(w, "the port %s with the MTU %u", o->link, o->mtu), show)
+			       ? ITEM(FMT(w, "port %s with MTU %u", o->link, o->mtu), show)
 			       : ITEM(0);
 	if (o->isolated)
 		return w->q.to_place == PLACE_POD
-			       ? ITEM(FMT(w, "the isolated port %s", o->link), "bridge -d link")
+			       ? ITEM(FMT(w, "isolated port %s", o->link), "bridge -d link")
 			       : ITEM(0);
-	return ITEM(FMT(w,
-			o->locked ? "the locked port %s" : "the port %s, which gets no broadcasts",
-			o->link),
+	return ITEM(FMT(w, o->locked ? "locked port %s" : "port %s with flooding off", o->link),
 		    show);
 }
 
@@ -41,7 +38,7 @@ static struct obstacle_item describe_arp_setting(struct walk *w, const struct pa
 	const bool needs_same_link = o->arp_ignore == 1 || o->arp_ignore == 2;
 
 	if (o->noarp)
-		return ITEM(FMT(w, "ARP is turned off on %s", o->link),
+		return ITEM(FMT(w, "ARP is disabled on %s", o->link),
 			    FMT(w, "ip link set dev %s arp on", phrase_shell(w, o->link)), true);
 	if (o->arp_ignore == 1 && SAME(local, o->link))
 		return ITEM(0);
@@ -58,12 +55,12 @@ static struct obstacle_item describe(struct walk *w, struct obstacle_site site,
 	const char *program = o->program[0] ? o->program : FMT(w, "%u", MAX(o->tcx, o->cgroup));
 
 	if (o->attach == ATTACH_IPSEC)
-		return ITEM(FMT(w, "the IPsec policy \"%s\" that %s", o->link, o->text),
+		return ITEM(FMT(w, "IPsec policy \"%s\" that %s", o->link, o->text),
 			    "ip xfrm policy");
 	if (o->attach == ATTACH_ARP_TABLE)
-		return ITEM(FMT(w, "the table arp %s %s", o->link,
-				phrase_where(w, site.node, site.netns)),
-			    "nft list ruleset arp");
+		return ITEM(
+			FMT(w, "table arp %s %s", o->link, phrase_where(w, site.node, site.netns)),
+			"nft list ruleset arp");
 	if (o->attach == ATTACH_PORT)
 		return describe_port(w, o);
 	if (o->attach == ATTACH_ARP_SETTING)
@@ -71,21 +68,21 @@ static struct obstacle_item describe(struct walk *w, struct obstacle_site site,
 	if (o->attach == ATTACH_BRIDGE)
 		return ITEM(FMT(w, "the VLAN filter of %s", o->link), "bridge vlan");
 	if (o->xdp)
-		return ITEM(FMT(w, "the XDP program %u on %s", o->xdp, o->link),
-			    FMT(w, "ip link show dev %s", link));
+		return ITEM(FMT(w, "XDP program %u on %s", o->xdp, o->link),
+			    FMT(w, "ip link show dev %s", phrase_shell(w, o->link)));
 	if (o->tcx)
-		return ITEM(FMT(w, "the tcx program %s on %s", program, o->link),
+		return ITEM(FMT(w, "tcx program %s on %s", program, o->link),
 			    FMT(w, "bpftool net show dev %s", link));
 	if (o->cgroup)
-		return ITEM(FMT(w, "the cgroup program %s", program), "bpftool cgroup tree");
+		return ITEM(FMT(w, "cgroup program %s", program), "bpftool cgroup tree");
 	if (o->qdisc[0])
-		return ITEM(FMT(w, "the tc queue %s on %s (%u dropped so far)", o->qdisc, o->link,
-				o->dropped),
-			    FMT(w, "tc -s qdisc show dev %s", link));
-	return ITEM(FMT(w, "the tc filter %s on %s", phrase_join(w, o->filter, " ", o->program),
-			o->link),
-		    FMT(w, "tc -s filter show dev %s %s", link,
-			o->attach == ATTACH_INGRESS ? "ingress" : "egress"));
+		return ITEM(
+			FMT(w, "qdisc %s on %s (%u drops so far)", o->qdisc, o->link, o->dropped),
+			FMT(w, "tc -s qdisc show dev %s", link));
+	return ITEM(
+		FMT(w, "tc filter %s on %s", phrase_join(w, o->filter, " ", o->program), o->link),
+		FMT(w, "tc -s filter show dev %s %s", link,
+		    o->attach == ATTACH_INGRESS ? "ingress" : "egress"));
 }
 
 /* A proven cause replaces the suspects before it. */
@@ -224,8 +221,8 @@ void obstacle_find(struct walk *w, struct obstacle_list *list)
 	/* Without the trace, nothing says which queue got the packets. */
 	FOR_EACH(c, s->node->e.counters)
 		if (c->netns == s->netns && SAME(c->counter, "queued") && c->n >= w->r.n_lost)
-			append(ITEM(FMT(w, "the netfilter queue %s (%u packets meanwhile)",
-					c->instance, c->n),
+			append(ITEM(FMT(w, "netfilter queue %s (%u new packets)", c->instance,
+					c->n),
 				    "cat /proc/net/netfilter/nfnetlink_queue"),
 			       list);
 }
@@ -236,12 +233,12 @@ const char *obstacle_text(struct walk *w, const struct obstacle_list *list)
 
 	for (const struct obstacle_item *o = list->v; o < list->v + list->n; o++)
 		text[o->proven] = phrase_join(w, text[o->proven], "; ", o->text);
-	return phrase_join(w, text[true], ". There is ", text[false]);
+	return phrase_join(w, text[true], ". Also there: ", text[false]);
 }
 
 const char *obstacle_fix(struct walk *w, const struct obstacle_list *list)
 {
-	const char *fix = list->v[0].changes ? "" : "# to see it:";
+	const char *fix = list->v[0].changes ? "" : "# inspect it:";
 
 	for (const struct obstacle_item *o = list->v; o < list->v + list->n; o++)
 		if (!text_begins(fix, o->fix) && !text_has_line(fix, o->fix, strlen(o->fix)))
@@ -252,8 +249,9 @@ const char *obstacle_fix(struct walk *w, const struct obstacle_list *list)
 enum hop_flow obstacle_report(struct walk *w, enum why_cause cause, struct obstacle_site site,
 			      const char *seen, const struct obstacle_list *list)
 {
+	w->r.subject = list->v[0].summary ? list->v[0].summary : list->v[0].text;
 	hop_loss(w, cause, hop_at(w, site.node, site.netns, obstacle_fix(w, list)), "%s. %s: %s",
-		 seen, list->proven ? "The cause" : "What lies there", obstacle_text(w, list));
+		 seen, list->proven ? "Cause" : "Candidates", obstacle_text(w, list));
 	hop_last(w)->open = !list->proven;
 	return STOP;
 }

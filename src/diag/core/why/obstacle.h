@@ -8,8 +8,9 @@
 struct obstacle_list {
 	struct obstacle_item {
 		const char *text, *fix;
-		bool proven;  /* no packet passes it */
-		bool changes; /* the fix does more than show it */
+		bool proven;	     /* no packet passes it */
+		bool changes;	     /* the fix does more than show it */
+		const char *summary; /* for the headline; NULL = `text` */
 	} v[8];
 
 	size_t n;

@@ -26,15 +26,15 @@ static const char *describe_place(struct walk *w, const struct ip *ip)
 	if (place == PLACE_NODE)
 		return "is this node";
 	if (place == PLACE_POD)
-		return "belongs to pods on this node";
+		return "is a pod address on this node";
 	if (place == PLACE_PEER)
 		return "is another node";
 	if (place & (PLACE_PEER_POD | PLACE_REJECTED))
-		return FMT(w, "belongs to pods on node %s",
+		return FMT(w, "is a pod address on node %s",
 			   ADDR(w, evidence_address(w->e.leases, ip)->node));
 	if (place == PLACE_UNALLOCATED)
 		return "belongs to no node";
-	return place == PLACE_EXTERNAL ? "is outside of the cluster" : "is unknown here";
+	return place == PLACE_EXTERNAL ? "is outside the cluster" : "is unknown here";
 }
 
 const char *phrase_ends(struct walk *w)
@@ -44,19 +44,45 @@ const char *phrase_ends(struct walk *w)
 
 	if (!phrase_frontend(w))
 		return ends;
-	return FMT(w, "%s. With port %u it is %s", ends, w->q.port, phrase_frontend(w));
+	return FMT(w, "%s. Port %u is %s", ends, w->q.port, phrase_frontend(w));
 }
 
 const char *phrase_where(struct walk *w, const struct walk *node, enum netns_role netns)
 {
 	if (netns == NETNS_CLIENT)
-		return FMT(w, "in the pod %s", w->from);
+		return FMT(w, "in pod %s", w->from);
 	if (netns == NETNS_SERVER)
-		return FMT(w, "in the pod %s",
+		return FMT(w, "in pod %s",
 			   w->r.dnat.netns == NETNS_NODE ? ADDR(w, w->r.dnat.to) : w->to);
 	if (node == w)
 		return "on this node";
 	return w->q.has_peer ? FMT(w, "on node %s", w->peer) : FMT(w, "on the node with %s", w->to);
+}
+
+const char *phrase_name(struct walk *w, const struct ip *ip)
+{
+	const struct address_info *name = evidence_address(w->e.names, ip);
+
+	return name->known ? name->text : ADDR(w, *ip);
+}
+
+const char *phrase_node(struct walk *w, const struct ip *ip)
+{
+	const struct address_info *name = evidence_address(w->e.node_names, ip);
+
+	return name->known ? name->text : ADDR(w, *ip);
+}
+
+const char *phrase_place(struct walk *w, const struct walk *node, enum netns_role netns)
+{
+	if (netns == NETNS_CLIENT)
+		return "in the client pod";
+	if (netns == NETNS_SERVER)
+		return "in the server pod";
+	if (node == w)
+		return FMT(w, "on %s", w->here);
+	return w->q.has_peer ? FMT(w, "on node %s", phrase_node(w, &w->q.peer))
+			     : "on the other node";
 }
 
 const char *phrase_frontend(struct walk *w)
@@ -66,7 +92,7 @@ const char *phrase_frontend(struct walk *w)
 
 	if (w->q.to_place & PLACE_ANY_POD || !text_begins(f->ref, "svc/"))
 		return NULL;
-	return FMT(w, "%s of the Service %s", f->node_port ? "the NodePort" : kind,
+	return FMT(w, "%s of Service %s", f->node_port ? "the NodePort" : kind,
 		   f->ref + strlen("svc/"));
 }
 
@@ -76,23 +102,23 @@ const char *phrase_traffic(struct walk *w)
 		return "pings";
 	if (w->q.tcp)
 		return FMT(w, "connections to port %u", w->q.port);
-	return w->q.port == 53 ? "DNS queries" : FMT(w, "UDP to port %u", w->q.port);
+	return w->q.port == 53 ? "DNS queries" : FMT(w, "UDP packets to port %u", w->q.port);
 }
 
 const char *phrase_packets(struct walk *w, bool reply, bool encapsulated)
 {
-	const char *the = encapsulated ? "the wrapped" : "the";
+	const char *the = encapsulated ? "the encapsulated" : "the";
 	const char *size = w->r.large_bytes ? FMT(w, " of %u bytes", w->r.large_bytes) : "";
 
 	if (w->r.later && w->r.tracked == PROBE_PING_FULL)
-		return FMT(w, "%s %s%s", the, reply ? "answers to pings" : "pings", size);
+		return FMT(w, "%s %s%s", the, reply ? "ping replies" : "pings", size);
 	if (w->r.later)
-		return FMT(w, "%s %spackets%s after the handshake with TCP port %u", the,
-			   reply ? "answers to " : "", size, w->q.port);
+		return FMT(w, "%s %ssegments%s on an established connection to TCP port %u", the,
+			   reply ? "replies to " : "", size, w->q.port);
 	if (encapsulated && w->q.has_peer)
-		return FMT(w, "the overlay's packets %s %s", reply ? "from" : "to", w->peer);
+		return FMT(w, "the overlay packets %s %s", reply ? "from" : "to", w->peer);
 	if (reply)
-		return FMT(w, "the answers of %s", w->to);
+		return FMT(w, "the replies from %s", w->to);
 	if (!w->q.port)
 		return FMT(w, "the pings to %s", w->to);
 	return FMT(w, "the packets to %s port %u", w->q.udp ? "UDP" : "TCP", w->q.port);
@@ -116,11 +142,11 @@ const char *phrase_icmp(struct walk *w, const struct probe_result *p)
 	case EHOSTUNREACH:
 		return "host unreachable";
 	case ENETUNREACH:
-		return "network unreachable";
+		return "net unreachable";
 	case EACCES:
-		return "prohibited";
+		return "admin-prohibited";
 	case ELOOP:
-		return "too many hops, as in a loop of routes";
+		return "time exceeded (routing loop)";
 	}
 	return FMT(w, "error %u", p->error);
 }
@@ -137,7 +163,7 @@ const char *phrase_other_links(struct walk *w, const struct pod_evidence *pod)
 
 	FOR_EACH(l, pod->other_links)
 		links = phrase_join(w, links, ", ", FMT(w, "%s (%s)", l->name, l->kind));
-	return links[0] ? FMT(w, ". It has a second way out, the link %s", links) : "";
+	return links[0] ? FMT(w, ". The pod has another interface: %s", links) : "";
 }
 
 /* ---- fixes ---- */
@@ -167,7 +193,7 @@ const char *phrase_trace_both(struct walk *w)
 	if (!w->q.has_peer)
 		return "";
 	if (w->far)
-		return "# both nodes were watched";
+		return "# both nodes were traced";
 	if (w->q.port)
 		to = FMT(w, w->q.v6 ? "'[%s]:%u%s'" : "%s:%u%s", to, w->q.port,
 			 w->q.udp ? "/udp" : "");
@@ -177,7 +203,10 @@ const char *phrase_trace_both(struct walk *w)
 
 const char *phrase_find_pod(struct walk *w, const char *address)
 {
-	return FMT(w, "# does the pod run?\nkubectl get pods -A -o wide | grep -wF %s", address);
+	return FMT(w,
+		   "# check that the pod is running:\n"
+		   "kubectl get pods -A -o wide | grep -wF %s",
+		   address);
 }
 
 /* The kernel uses the maximum of the interface's setting and that of "all". */
@@ -187,12 +216,12 @@ const char *phrase_fix_rp_filter(struct walk *w, const char *link)
 
 	if (WALK_SYSCTL(w, "net/ipv4/conf/all/rp_filter") == 2 ||
 	    WALK_SYSCTL(w, "net/ipv4/conf/%s/rp_filter", link) == 2)
-		return "# rp_filter is loose already. Has the sender a route, or an address of "
-		       "this node?\n"
+		return "# rp_filter is already loose. Check that the source is routable and not "
+		       "local:\n"
 		       "ip -brief address; ip route";
 	return FMT(w,
 		   "sysctl -w %s\n"
-		   "# to keep it: echo %s >>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
+		   "# to persist it: echo %s >>/etc/sysctl.d/99-zz-loden-rp-filter.conf",
 		   setting, setting);
 }
 
@@ -236,12 +265,11 @@ const char *phrase_fix_masquerade(struct walk *w)
 {
 	if (w->e.no_masq_flag[0])
 		return FMT(w, "# start the agent without %s%s", w->e.no_masq_flag,
-			   w->q.to_place == PLACE_EXTERNAL ? ", or give that network a route back "
-							     "to the pods"
+			   w->q.to_place == PLACE_EXTERNAL ? ", or add a return route to the pods"
 							   : "");
 	if (w->e.masquerade_on)
 		return FIX_BY_AGENT;
-	return "# set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
-	       "systemctl restart loden\n"
-	       "# or where it runs as a pod: add --ip-masq to its args";
+	return "# add --ip-masq to the DaemonSet's args.\n"
+	       "# With systemd, set FLANNELD_IP_MASQ=true in /etc/loden/loden.conf, then:\n"
+	       "systemctl restart loden";
 }

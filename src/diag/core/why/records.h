@@ -217,13 +217,13 @@ struct network_info {
 	bool encrypted, unrouted;
 };
 
-/* What one list says about an address: its lease, its local interface, or a conntrack entry. */
+/* What one list says about an address: its lease, interface, name or conntrack entry. */
 struct address_info {
 	RECORD_HEAD(address_info);
 	struct ip ip, node;
 	struct cidr subnet;
 	struct mac mac;
-	const char *dev;
+	const char *dev, *text;
 	unsigned source_port;
 	bool yes, none, ours, ok;
 };

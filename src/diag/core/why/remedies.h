@@ -7,9 +7,9 @@
 #define WALK_PROXY	 "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide"
 #define WALK_DNS_SERVICE "kubectl -n kube-system get service kube-dns"
 #define WALK_DNS_CACHE	 "kubectl get pods -A -l k8s-app=node-local-dns -o wide"
-#define WALK_LISTEN	 "# which ports are open? In the pod, or on the node:\nss -ltun"
+#define WALK_LISTEN	 "# list the open ports, in the pod or on the node:\nss -ltun"
 #define WALK_UPSTREAM                                                               \
-	"# the Corefile needs a line \"forward\" with servers that answer:\n"       \
+	"# check the upstream servers in the Corefile's \"forward\" line:\n"        \
 	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
 	"kubectl -n kube-system logs -l k8s-app=kube-dns"
 
@@ -17,7 +17,6 @@
 #define WALK_BOTH "# this watches both nodes:\nkubectl loden why %s %s"
 
 /* A format, for the name of a link. */
-#define WALK_OTHER_NETWORK \
-	"# give %s another network; Docker has the settings bip and default-address-pools"
+#define WALK_OTHER_NETWORK "# move %s to another subnet (Docker: bip, default-address-pools)"
 
 #endif

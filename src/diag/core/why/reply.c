@@ -11,9 +11,8 @@ static enum hop_flow check_client_port(struct walk *w)
 {
 	const struct sighting *in = evidence_seen(&w->e, TRAFFIC_REACTION, AT_INGRESS, NULL);
 	const struct sighting *up = evidence_seen(&w->e, TRAFFIC_REACTION, AT_INGRESS, w->q.bridge);
-	const char *seen =
-		FMT(w, "the packets of the pod %s come in through %s, and do not get to %s",
-		    w->from, in->link, w->q.bridge);
+	const char *seen = FMT(w, "packets from pod %s arrive on %s, but not on %s", w->from,
+			       in->link, w->q.bridge);
 	struct obstacle_list list = {0};
 
 	if (w->q.to_place == PLACE_POD || !in->known || (up->known && !up->other_host))
@@ -22,16 +21,14 @@ static enum hop_flow check_client_port(struct walk *w)
 		return CONTINUE;
 	if (in->other_host && evidence_seen(&w->e, TRAFFIC_REACTION, AT_EGRESS, NULL)->known)
 		return hop_open(w, CAUSE_POD_GATEWAY_MAC,
-				hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"),
-				FMT(w, "%s: it sends them to another MAC address", seen),
-				"whether its neighbour entry for the gateway is wrong, or it has "
-				"another gateway");
+				hop_at(w, w, NETNS_CLIENT, "ip neigh; ip route"), seen,
+				"whether its neighbour entry or its gateway is wrong");
 	obstacle_add_bridge(w, w, in->link, &list);
 	obstacle_add(w, ON_NODE(w), ATTACH_INGRESS, in->link, &list);
 	if (list.n)
 		return obstacle_report(w, list.proven ? CAUSE_KERNEL_DROP : CAUSE_LOST_IN_HOST,
 				       ON_NODE(w), seen, &list);
-	return hop_open(w, CAUSE_LOST_IN_HOST, "", seen, "what takes them there");
+	return hop_open(w, CAUSE_LOST_IN_HOST, "", seen, "what drops them");
 }
 
 /* Only the pod's reaction shows that it received the replies. */
@@ -44,15 +41,15 @@ static enum hop_flow check_client_reacts(struct walk *w)
 		return CONTINUE;
 	if (w->r.pod_reacts)
 		return STEPS(w, step_reaction_rules, check_client_port);
-	return hop_doubt(
-		w, CAUSE_CLIENT_SILENT,
-		alive ? phrase_run_in_pod(w, &w->e.client, WALK_ROUTES)
-		      : phrase_find_pod(w, w->from),
-		"the answers of %s are handed to the pod %s, which does not react%s%s. Not known: "
-		"its routes and rules%s",
-		w->to, w->from,
-		alive ? FMT(w, ": it answers its own node, but sends nothing to %s", w->to) : "",
-		phrase_other_links(w, &w->e.client), xdp[0] ? FMT(w, "; what %s does", xdp) : "");
+	return hop_doubt(w, CAUSE_CLIENT_SILENT,
+			 alive ? phrase_run_in_pod(w, &w->e.client, WALK_ROUTES)
+			       : phrase_find_pod(w, w->from),
+			 "replies from %s are delivered to pod %s%s%s. Not known: its routes and "
+			 "rules%s",
+			 w->to, w->from,
+			 alive ? FMT(w, ", which is up, but sends nothing to %s", w->to) : "",
+			 phrase_other_links(w, &w->e.client),
+			 xdp[0] ? FMT(w, "; what %s does", xdp) : "");
 }
 
 /* ---- an external client: nothing shows what happens before this node ---- */
@@ -65,68 +62,52 @@ static enum hop_flow check_return_path(struct walk *w)
 	if (ignores_pod && !reacts && symmetric)
 		return hop_loss(w, CAUSE_CLIENT_ROUTE_MISSING,
 				FMT(w,
-				    "# give that machine or its router a route to %s by %s, and "
-				    "let firewalls pass it.\n"
-				    "# Else run the agent there, too",
+				    "# on that host or its router, route %s via %s and allow it, "
+				    "or run the agent there",
 				    CIDR(w, w->q.lease->subnet), ADDR(w, w->q.own)),
-				"the network has no way from %s to the pod: that machine answers "
-				"the address of this node, but nothing comes back for %s. It is no "
-				"Node, so Loden gives it no route to pods",
-				w->from, w->to);
+				"%s replies to this node's address, but not to %s", w->from, w->to);
 	w->r.unsure = true;
 	if (!symmetric && !reacts)
 		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
 				FMT(w,
-				    "# let a table of its own send answers back through %s. What "
-				    "there is:\n"
+				    "# add policy routing that sends replies via %s:\n"
 				    "ip rule; ip route show table all",
 				    phrase_shell(w, w->e.inlet)),
 				FMT(w,
-				    "the packets of %s come in through %s, but their answers leave "
-				    "through %s, and %s does not react",
+				    "requests from %s arrive on %s, but replies leave via %s, and "
+				    "%s does not react",
 				    w->from, w->e.inlet, w->r.last.link, w->from),
-				"whether that way leads to it: routers drop such answers as "
-				"spoofed");
+				"whether a router drops them as spoofed");
 	if (w->q.to_place == PLACE_EXTERNAL && ip_is_set(&w->e.route.own.via) &&
 	    !ip_is_set(&w->e.route.from.via))
 		return hop_open(w, CAUSE_ASYMMETRIC_ROUTING,
-				"# give the client a route to that address by this node, or let "
-				"the router masquerade",
+				"# route that address via this node on the client, or masquerade "
+				"on the router",
 				FMT(w,
-				    "the two ways differ: %s is in this node's network and %s is "
-				    "not. So the packets pass a router, but this node's answers do "
-				    "not",
+				    "%s is on-link and %s is not, so only requests pass a router",
 				    w->from, w->to),
-				"whether that router tracks connections, and so drops all packets "
-				"after the first");
+				"whether that router's stateful firewall drops them");
 	if (w->q.to_place == PLACE_POD)
 		return hop_open(w, CAUSE_UPSTREAM_UNTESTED,
-				FMT(w, "# give the router a route to %s by this node",
+				FMT(w, "# on the router, route %s via this node",
 				    CIDR(w, w->q.lease->subnet)),
-				FMT(w,
-				    "this node answers %s from %s to its pod, straight through %s",
+				FMT(w, "%s from %s get the pod's reply directly via %s",
 				    phrase_traffic(w), w->from, w->r.last.link),
-				"whether the network routes that subnet to this node. If it goes "
-				"by another node, that one sees no answers, and kube-proxy drops "
-				"the rest as invalid");
+				"whether that subnet is routed to this node. Via another node, "
+				"kube-proxy drops the traffic as INVALID");
 	if (w->e.probe.client.answered && w->e.probe.client_full.silent)
 		return hop_open(w, CAUSE_MTU_BLACK_HOLE, phrase_fix_mtu(w, &w->q.from),
 				FMT(w,
-				    "this node answers %s. But large packets get lost between it "
-				    "and %s: small pings get answers, those in full size none, and "
-				    "no router says that they are too large",
+				    "this node accepts %s. %s replies to small pings, but not to "
+				    "full-size ones, and no ICMP error comes",
 				    phrase_traffic(w), w->from),
-				"which link on the way has a smaller MTU");
+				"which hop has a smaller MTU");
 	if (w->q.to_place != PLACE_NODE && w->e.next_hop_arp.silent && !reacts)
 		return hop_open(w, CAUSE_ADDRESS_NOT_ANNOUNCED,
-				"# does the load balancer announce the address, as MetalLB with an "
-				"L2Advertisement?",
-				FMT(w,
-				    "this node would answer such packets, but no machine on %s "
-				    "answers ARP for %s",
+				"# check the load balancer, such as MetalLB's L2Advertisement",
+				FMT(w, "this node accepts the traffic, but on %s no host claims %s",
 				    w->e.inlet, w->to),
-				"whether a program on this node does, or a router has a route for "
-				"it");
+				"whether this node announces it, or a router has a route");
 	return CONTINUE;
 }
 
@@ -145,20 +126,18 @@ static enum hop_flow check_external_client(struct walk *w)
 	if (check_return_path(w) == STOP)
 		return STOP;
 	if (w->r.has_snat)
-		snat = FMT(w,
-			   ". The server sees the source %s, and not the client's: %s gives it%s",
-			   ADDR(w, w->r.snat), rule.name,
+		snat = FMT(w, ". The server sees source %s, set by %s%s", ADDR(w, w->r.snat),
+			   rule.name,
 			   rule.foreign ? "" : ", as externalTrafficPolicy is not Local");
 	return hop_doubt(w, CAUSE_UPSTREAM_UNTESTED,
 			 FMT(w,
-			     "# while it tries, see whether they come:\n"
+			     "# capture while the client connects:\n"
 			     "tcpdump -ni any host %s and port %u",
 			     w->from, w->q.port),
-			 "this node answers %s from %s to %s%s. So nothing on this node stops "
-			 "them%s%s. Not known: whether they get here, or end at a security group, "
-			 "a router or a load balancer",
+			 "this node accepts %s from %s to %s%s%s%s. Not known: whether a security "
+			 "group, router or load balancer drops them first",
 			 phrase_traffic(w), w->from, w->to,
-			 w->r.probe->n_reactions ? ", and the answers get there" : "", dnat, snat);
+			 w->r.probe->n_reactions ? ", and replies get there" : "", dnat, snat);
 }
 
 /* ---- how real traffic differs from probes ---- */
@@ -174,11 +153,10 @@ static enum hop_flow check_conntrack(struct walk *w)
 		if (!ip_eq(&flow->ip, &w->r.dnat.to) && (host_port || ip_eq(&flow->ip, &w->q.to)))
 			return hop_loss(w, CAUSE_CONNTRACK_STALE,
 					FMT(w,
-					    "# on this node, make the kernel forget it:\n"
+					    "# delete the entry on this node:\n"
 					    "conntrack -D -p udp --orig-dst %s --reply-src %s",
 					    w->to, ADDR(w, flow->ip)),
-					"new flows arrive. But an old entry of conntrack sends the "
-					"flow from port %u to %s",
+					"new flows work, but the one from port %u goes to %s",
 					flow->source_port, ADDR(w, flow->ip));
 	return CONTINUE;
 }
@@ -190,28 +168,22 @@ static enum hop_flow check_socket(struct walk *w)
 	const bool other_source =
 		w->q.from_place == PLACE_NODE && ip_is_set(src) && !ip_eq(src, &w->q.from);
 	const char *seen =
-		FMT(w, "%s answers single packets, but a program's connection to port %u fails",
-		    w->to, w->q.port);
+		FMT(w, "%s replies to probes, but connect() to port %u fails", w->to, w->q.port);
 
 	if (!w->e.probe.socket.known || w->e.probe.socket.answered)
 		return CONTINUE;
 	if (other_source && w->e.probe.bound_socket.answered)
-		return hop_loss(
-			w, CAUSE_ROUTE_SOURCE_FILTERED,
-			FMT(w, "# let %s pass, or give the route another src", ADDR(w, *src)),
-			"%s: the route %s gives it the source %s. With the source %s it works",
-			seen, routing_name(w, &w->e.route.own), ADDR(w, *src), w->from);
+		return hop_loss(w, CAUSE_ROUTE_SOURCE_FILTERED,
+				FMT(w, "# allow %s, or change the route's src", ADDR(w, *src)),
+				"%s: route %s selects source %s, while %s works", seen,
+				routing_name(w, &w->e.route.own), ADDR(w, *src), w->from);
 	FOR_EACH(c, w->far ? w->far->e.counters : NULL)
 		if (text_ends(c->counter, "InCsumErrors"))
 			return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
-					"%s, and node %s counts wrong checksums meanwhile. "
-					"Checksum offload damages such packets when they leave "
-					"this node",
-					seen, w->peer);
+					"%s, and node %s counts checksum errors", seen, w->peer);
 	return hop_open(w, CAUSE_CONNECT_FAILS,
-			FMT(w, "# does this mend it?\n%s", phrase_fix_offload(w)), seen,
-			"whether checksum offload damages it, or a limit or a rule about programs "
-			"stops it");
+			FMT(w, "# try without checksum offload:\n%s", phrase_fix_offload(w)), seen,
+			"whether offload, a rate limit or an owner match causes it");
 }
 
 static enum hop_flow check_follow_ups(struct walk *w)
@@ -220,14 +192,12 @@ static enum hop_flow check_follow_ups(struct walk *w)
 
 	if (!w->q.tcp) {
 		if (large_pings == PAIR_PASSES)
-			hop_ok(w, "later", "pings of %u bytes get answers, too",
-			       w->e.pairs.ping_bytes);
+			hop_ok(w, "later", "pings of %u bytes work, too", w->e.pairs.ping_bytes);
 	} else if (walk_pair(w, PROBE_LATER) != PAIR_PASSES) {
 		hop_note(w, CAUSE_ESTABLISHED_UNTESTED, "",
 			 "Not known: whether packets pass after the handshake");
 	} else if (walk_pair(w, PROBE_LATER_FULL) == PAIR_PASSES) {
-		hop_ok(w, "later",
-		       "packets after the handshake get answers, also those of %u bytes",
+		hop_ok(w, "later", "established connections pass packets of %u bytes",
 		       w->e.pairs.segment_bytes);
 	}
 	if (large_pings != PAIR_LOST || walk_pair(w, PROBE_PING_SMALL) != PAIR_PASSES)
@@ -235,8 +205,7 @@ static enum hop_flow check_follow_ups(struct walk *w)
 	if (w->far || w->q.to_place != PLACE_PEER_POD || walk_rule_dropped(w, PROBE_PING_FULL))
 		return CONTINUE;
 	return hop_doubt(w, CAUSE_LARGE_PINGS_LOST, phrase_trace_both(w),
-			 "%s accepts connections and answers small pings, but not those of %u "
-			 "bytes. Not known: whether large packets come back",
+			 "%s ignores pings of %u bytes. Not known: whether large replies arrive",
 			 w->to, w->e.pairs.ping_bytes);
 }
 
@@ -247,15 +216,13 @@ static enum hop_flow check_traffic_control(struct walk *w)
 
 	if (program)
 		return hop_doubt(w, CAUSE_CGROUP_PROGRAM, "bpftool cgroup tree",
-				 "%s answers our packets. Not known: what %s does with those of "
-				 "the pod's own programs",
-				 w->to, program);
+				 "%s replies. Not known: what %s does", w->to, program);
 	obstacle_add(w, ON_NODE(w), ATTACH_EGRESS, NULL, &egress);
 	if (egress.n)
 		hop_note(w, CAUSE_TRAFFIC_SHAPED, obstacle_fix(w, &egress),
-			 "Not known: whether programs are slowed by %s", obstacle_text(w, &egress));
+			 "Not known: whether traffic is slowed by %s", obstacle_text(w, &egress));
 	if (w->r.n_lost)
-		hop_note(w, CAUSE_PACKET_LOSS, "", "1 of %u packets got no answer", w->r.n_sent);
+		hop_note(w, CAUSE_PACKET_LOSS, "", "1 of %u probes was lost", w->r.n_sent);
 	return CONTINUE;
 }
 
@@ -263,7 +230,7 @@ enum hop_flow step_reply(struct walk *w)
 {
 	if (!w->r.on_path)
 		return hop_note(w, CAUSE_NOT_PROBED, "",
-				"%s answers this node. Not known: whether it answers %s", w->to,
+				"%s replies to this node. Not known: whether it does to %s", w->to,
 				w->from);
 	return STEPS(w, check_conntrack, check_external_client, check_client_reacts, check_socket,
 		     check_follow_ups, check_traffic_control, step_application);

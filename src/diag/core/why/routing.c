@@ -40,23 +40,22 @@ static const char *fix_exempt(struct walk *w, const struct routing_rule *r, cons
 	if (!r->priority)
 		return FMT(w, "ip %srule", family_flag(to));
 	return FMT(w,
-		   "# unless it is meant for these packets, leave them out of it:\n"
+		   "# unless the rule is intended, exempt this traffic:\n"
 		   "ip %srule add to %s lookup main priority %u",
 		   family_flag(to), net->known ? net->name : ADDR(w, *to), r->priority - 1);
 }
 
 static enum hop_flow report_rule(struct walk *w, const struct routing_rule *r)
 {
-	return hop_fault(w, CAUSE_IP_RULE, fix_exempt(w, r, &w->q.to),
-			 "the ip rule with priority %s takes the packet away: %s", r->name,
-			 r->text);
+	return hop_fault(w, CAUSE_IP_RULE, fix_exempt(w, r, &w->q.to), "ip rule %s matches: %s",
+			 r->name, r->text);
 }
 
 const char *routing_selective_rule(struct walk *w)
 {
 	FOR_EACH(r, w->e.ip_rules)
 		if (r->more_selectors && selects(r, &w->q.from, &w->q.to))
-			return FMT(w, ". The ip rule with priority %s picks packets out", r->name);
+			return FMT(w, ". ip rule %s has further selectors", r->name);
 	return "";
 }
 
@@ -67,7 +66,7 @@ const char *routing_rule_for(struct walk *w, const struct ip *from, const struct
 		if (!r->table || !selects(r, from, to))
 			continue;
 		*fix = fix_exempt(w, r, to);
-		return FMT(w, ". The ip rule with priority %s is about them: %s", r->name, r->text);
+		return FMT(w, ". ip rule %s matches: %s", r->name, r->text);
 	}
 	return "";
 }
@@ -100,7 +99,7 @@ static enum hop_flow report_reject_route(struct walk *w, const char *type, const
 	return hop_fault(w, CAUSE_REJECT_ROUTE,
 			 FMT(w, ROUTING_REMOVE "ip %sroute show table all type %s match %s",
 			     family_flag(to), type, ADDR(w, *to)),
-			 "a route of the type \"%s\" drops all packets to %s", type, ADDR(w, *to));
+			 "a route of type %s matches %s", type, ADDR(w, *to));
 }
 
 /* net/ipv6/ndisc.c, ndisc_router_discovery(): a router needs accept_ra=2. */
@@ -115,13 +114,11 @@ static enum hop_flow report_no_default_route(struct walk *w)
 				     "# if a router advertises the default route:\n"
 				     "sysctl -w net/ipv6/conf/%s/accept_ra=2",
 				     phrase_shell(w, w->q.uplink)),
-				 "there is no route to %s: this node has no default route of IPv6, "
-				 "and ignores routers' advertisements, because forwarding is on "
-				 "and accept_ra of %s is 1",
+				 "no route to %s. Router advertisements are ignored: forwarding is "
+				 "on, and accept_ra of %s is 1",
 				 w->to, w->q.uplink);
 	return hop_fault(w, CAUSE_NO_DEFAULT_ROUTE, FMT(w, "ip %sroute", family_flag(&w->q.to)),
-			 "there is no route to %s: this node has no default route of IPv%d", w->to,
-			 w->q.v6 ? 6 : 4);
+			 "no route to %s, and no IPv%d default route", w->to, w->q.v6 ? 6 : 4);
 }
 
 static enum hop_flow report_no_route(struct walk *w)
@@ -134,35 +131,29 @@ static enum hop_flow report_no_route(struct walk *w)
 			return report_rule(w, r);
 	if (w->e.route.to.error == EXDEV)
 		return hop_fault(w, CAUSE_RP_FILTER, phrase_fix_rp_filter(w, ingress),
-				 "the kernel drops packets from %s, because it would not send "
-				 "answers through %s",
-				 w->from, ingress);
+				 "the route back to %s does not use %s", w->from, ingress);
 	/* The leak guard's route rejects what the overlay route should carry. */
 	if (w->q.encrypted && w->q.to_place == PLACE_PEER_POD && w->e.route.overlay.none)
 		return hop_fault(w, CAUSE_ROUTE_MISSING, FIX_BY_AGENT,
-				 "the route through %s is missing, so packets to %s are held back: "
-				 "they would leave in clear",
+				 "without the route via %s, packets to %s are dropped rather than "
+				 "sent unencrypted",
 				 w->q.overlay, w->to);
 	if (type)
 		return report_reject_route(w, type, &w->q.to);
 	if (w->q.unrouted && w->q.to_place == PLACE_PEER_POD)
 		return hop_fault(w, CAUSE_ROUTE_MISSING, "ip route",
-				 "there is no route to %s: with this backend, others than Loden "
-				 "make it",
+				 "no route to %s; this backend leaves routing to other software",
 				 CIDR(w, w->q.lease->subnet));
 	if (w->q.service && w->q.from_place == PLACE_NODE)
 		return hop_fault(w, CAUSE_NO_DEFAULT_ROUTE,
 				 FMT(w,
-				     "# any route will do, also one for the Services' whole "
-				     "network:\n"
+				     "# any route that covers the Service CIDR works:\n"
 				     "ip route add %s dev %s",
 				     w->to, phrase_shell(w, w->q.bridge)),
-				 "this node has no route to %s, not even a default route. So its "
-				 "programs fail before kube-proxy's rules see the packet",
-				 w->to);
+				 "connect() to %s fails before kube-proxy's rules apply", w->to);
 	if (w->q.to_place == PLACE_EXTERNAL)
 		return report_no_default_route(w);
-	return hop_fault(w, CAUSE_ROUTE_MISSING, FIX_BY_AGENT, "there is no route to %s",
+	return hop_fault(w, CAUSE_ROUTE_MISSING, FIX_BY_AGENT, "no route to %s",
 			 cidr_is_set(&w->q.lease->subnet) ? CIDR(w, w->q.lease->subnet) : w->to);
 }
 
@@ -180,7 +171,7 @@ enum hop_flow step_route(struct walk *w)
 	if (routing_reject_type(&w->e.route.from))
 		return report_reject_route(w, routing_reject_type(&w->e.route.from), &w->q.from);
 	if (!route->known)
-		return hop_note(w, CAUSE_ROUTE_UNKNOWN, "", "the kernel was not asked");
+		return hop_note(w, CAUSE_ROUTE_UNKNOWN, "", "the kernel gave no result");
 	if (route->none)
 		return report_no_route(w);
 	w->r.dev = route->dev;
@@ -193,16 +184,15 @@ enum hop_flow step_route(struct walk *w)
 		return report_rule(w, rule);
 	if (cidr_is_set(&route->dst) && cidr_covers(&w->q.lease->subnet, &route->dst))
 		return hop_fault(w, CAUSE_ROUTE_CONFLICT, fix_remove(w, route, &w->q.to),
-				 "another route takes the packet away: %s dev %s", route->label,
-				 route->dev);
+				 "route %s dev %s takes precedence", route->label, route->dev);
 	if (w->q.encrypted)
 		return hop_fault(w, CAUSE_ROUTE_MISSING, FIX_BY_AGENT,
-				 "the route through %s is missing, so packets to %s go to %s, and "
-				 "are held back as long as Loden's rules are in place",
+				 "without the route via %s, packets to %s go to %s, where Loden "
+				 "drops them as unencrypted",
 				 w->q.overlay, w->to, route->dev);
 	return hop_fault(w, CAUSE_ROUTE_MISSING, FIX_BY_AGENT,
-			 "the route to %s is missing, so the packet leaves through %s (route %s)",
-			 CIDR(w, w->q.lease->subnet), route->dev, route->label);
+			 "packets to %s leave via %s (route %s)", CIDR(w, w->q.lease->subnet),
+			 route->dev, route->label);
 }
 
 enum hop_flow step_peer_route(struct walk *w)
@@ -214,13 +204,12 @@ enum hop_flow step_peer_route(struct walk *w)
 
 	if (route->none)
 		return hop_loss(w, CAUSE_ROUTE_MISSING, FMT(w, "ip route get %s", w->peer),
-				"there is no route to node %s (%s)", w->peer, type ? type : "none");
+				"no route to node %s (%s)", w->peer, type ? type : "none");
 	if (!route->dev[0] || !walk_is_off_uplink(w, route->dev))
 		return CONTINUE;
 	return hop_loss(w, rule ? CAUSE_IP_RULE : CAUSE_ROUTE_CONFLICT,
 			rule ? fix_exempt(w, rule, &w->q.peer) : fix_remove(w, route, &w->q.peer),
-			"the route %s takes the packets for node %s to %s, and not to the uplink "
-			"%s. No answer comes",
+			"route %s sends packets for node %s via %s instead of uplink %s",
 			routing_name(w, route), w->peer, route->dev, w->q.uplink);
 }
 
@@ -236,23 +225,18 @@ static enum hop_flow check_next_hop(struct walk *w)
 		return CONTINUE;
 	if (text_begins(dev, "veth") && SAME(evidence_link(&w->e, dev)->master, w->q.bridge))
 		return hop_fault(w, CAUSE_ROUTE_CONFLICT,
-				 "# keep network managers, such as dhcpcd and connman, away from "
-				 "the links veth*",
-				 "the route %s leads to %s, which is the link of a pod. No route "
-				 "belongs there",
-				 route, dev);
+				 "# make network managers (dhcpcd, connman) ignore veth*",
+				 "route %s points to %s, a pod's veth", route, dev);
 	if (w->e.probe.by_default_route.answered)
 		return hop_fault(w, CAUSE_NETWORK_OVERLAP,
 				 FMT(w, WALK_OTHER_NETWORK, phrase_shell(w, dev)),
-				 "two networks overlap: a machine behind the default route answers "
-				 "for %s. But the route %s leads to %s, where nobody does",
-				 ip, route, dev);
-	hop_fault(w, CAUSE_NEXT_HOP_UNREACHABLE,
-		  FMT(w, "# is this route right?\nip route get %s", w->to),
-		  "%s%s does not answer on %s, where the route %s leads%s",
-		  ip_is_set(&w->r.via) ? "the gateway " : "", ip, dev, route,
-		  phrase_off_uplink(w, dev));
-	return hop_leave_open(w, "whether it is off, or in another network");
+				 "%s replies via the default route, but route %s points to %s", ip,
+				 route, dev);
+	hop_fault(
+		w, CAUSE_NEXT_HOP_UNREACHABLE, FMT(w, "# check the route:\nip route get %s", w->to),
+		"%s%s sends no ARP reply on %s (route %s)%s",
+		ip_is_set(&w->r.via) ? "gateway " : "", ip, dev, route, phrase_off_uplink(w, dev));
+	return hop_leave_open(w, "whether it is down or on another network");
 }
 
 enum hop_flow step_neighbour(struct walk *w)
@@ -271,7 +255,7 @@ enum hop_flow step_neighbour(struct walk *w)
 				 "%s has no neighbour entry for %s", w->r.dev, ADDR(w, n->ip));
 	if (mac_is_set(vtep) && !mac_eq(&n->mac, vtep))
 		return hop_fault(w, CAUSE_VTEP_NEIGHBOUR, FIX_BY_AGENT,
-				 "%s is at %s here, but the node has %s", ADDR(w, n->ip),
+				 "%s maps to %s, but its lease has %s", ADDR(w, n->ip),
 				 MAC(w, n->mac), MAC(w, *vtep));
 	return CONTINUE;
 }
@@ -281,12 +265,11 @@ enum hop_flow step_fdb(struct walk *w)
 	if (!w->e.fdb.known)
 		return CONTINUE;
 	if (!ip_is_set(&w->e.fdb.ip))
-		return hop_fault(w, CAUSE_FDB_ENTRY, FIX_BY_AGENT,
-				 "%s does not know which node has %s", w->r.dev,
-				 MAC(w, w->e.next_hop.mac));
+		return hop_fault(w, CAUSE_FDB_ENTRY, FIX_BY_AGENT, "%s has no entry for %s",
+				 w->r.dev, MAC(w, w->e.next_hop.mac));
 	if (w->q.has_peer && !ip_eq(&w->e.fdb.ip, &w->q.peer))
 		return hop_fault(w, CAUSE_FDB_ENTRY, FIX_BY_AGENT,
-				 "%s sends the packet to %s, but the pod is on %s", w->r.dev,
+				 "%s sends to %s, but the pod is on %s", w->r.dev,
 				 ADDR(w, w->e.fdb.ip), w->peer);
 	return CONTINUE;
 }
@@ -294,16 +277,14 @@ enum hop_flow step_fdb(struct walk *w)
 enum hop_flow step_wireguard(struct walk *w)
 {
 	if (w->q.encrypted && w->q.to_place == PLACE_PEER && w->r.probe->known)
-		return hop_ok(w, "clear", "packets to the addresses of nodes are not encrypted");
+		return hop_ok(w, "encryption", "traffic to node addresses is not encrypted");
 	if (w->e.wg.no_peer)
 		return hop_fault(w, CAUSE_WIREGUARD_PEER_MISSING, FIX_BY_AGENT,
-				 "%s has no peer for %s, so packets to it are dropped",
-				 w->q.overlay, CIDR(w, w->q.lease->subnet));
+				 "%s has no peer for %s", w->q.overlay,
+				 CIDR(w, w->q.lease->subnet));
 	if (!w->e.wg.session)
 		return CONTINUE;
 	return hop_ok(w, "handshake", "with %s, %u s ago: packets are encrypted%s", w->peer,
 		      w->e.wg.age_s,
-		      wg_peer_is_relay_address(&w->e.wg.session_endpoint) ? ", and go through the "
-									    "relay"
-									  : "");
+		      wg_peer_is_relay_address(&w->e.wg.session_endpoint) ? " and relayed" : "");
 }

@@ -7,7 +7,7 @@
 
 #define ROUTING_TABLE_MAIN 254 /* linux/rtnetlink.h */
 /* Nothing proves that a route is unused, so no fix deletes one. */
-#define ROUTING_REMOVE	   "# unless somebody needs this route, remove it where it is made:\n"
+#define ROUTING_REMOVE	   "# unless this route is needed, remove it where it is configured:\n"
 
 const char *routing_reject_type(const struct route_lookup *route); /* "blackhole"; NULL = none */
 const char *routing_name(struct walk *w,

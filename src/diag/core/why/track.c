@@ -64,7 +64,8 @@ static void advance(struct walk *w, struct leg *l, const struct sighting *s)
 		l->hooked = true;
 	else if (!SAME(l->at.link, "lo"))
 		l->text = phrase_join(w, l->text, ", ",
-				      s->encapsulated ? FMT(w, "%s (wrapped)", s->link) : s->link);
+				      s->encapsulated ? FMT(w, "%s (encapsulated)", s->link)
+						      : s->link);
 	if (s->point & AT_HOOK_END && !s->encapsulated)
 		l->text = phrase_join(w, l->text, ", ", evidence_hook_name(s->point));
 	if (l->at.known && !s->encapsulated && !l->at.encapsulated)
@@ -132,8 +133,8 @@ static void follow_leg(struct walk *w, struct leg l, enum traffic_kind traffic)
 	w->r.last = l.at;
 	w->r.hooked = l.hooked;
 	if (l.text[0])
-		hop_ok(w, l.at.reply ? "back" : "there", "%s: %s", phrase_where(w, l.node, l.netns),
-		       l.text);
+		hop_ok(w, l.at.reply ? "reply" : "request", "%s: %s",
+		       phrase_where(w, l.node, l.netns), l.text);
 }
 
 bool track_ends_on_node(const struct walk *w, enum trace_point points)

@@ -39,19 +39,17 @@ static enum hop_flow check_source_ports(struct walk *w)
 	if (MAX(lost.max, passed.max) - MIN(lost.min, passed.min) < PROBE_PACKETS_MAX)
 		return CONTINUE;
 	if (encapsulated)
-		return hop_loss(
-			w, CAUSE_OVERLAY_PORTS_FILTERED,
-			FMT(w, "# let UDP port %u pass between the nodes, from all source ports",
-			    w->q.overlay_port),
-			"the overlay's packets with the source ports from %u to %u leave this node "
-			"and get no answer, and all from %u to %u get one",
-			lost.min, lost.max, passed.min, passed.max);
+		return hop_loss(w, CAUSE_OVERLAY_PORTS_FILTERED,
+				FMT(w,
+				    "# allow UDP port %u between the nodes from all source ports",
+				    w->q.overlay_port),
+				"source ports %u-%u time out, while %u-%u work", lost.min, lost.max,
+				passed.min, passed.max);
 	return hop_loss(w, CAUSE_SNAT_PORTS_FILTERED,
-			"# let answers to all ports from 1024 on pass the firewall before this "
-			"node",
-			"NAT chooses their source ports. Those from %u to %u leave this node and "
-			"get no answer, and all from %u to %u get one",
-			lost.min, lost.max, passed.min, passed.max);
+			"# allow replies to ports 1024-65535 in the external firewall, or start "
+			"the agent with --ip-masq-fully-random-disable",
+			"SNAT ports %u-%u time out, while %u-%u work", lost.min, lost.max,
+			passed.min, passed.max);
 }
 
 enum hop_flow step_loss_pattern(struct walk *w)
@@ -63,8 +61,7 @@ enum hop_flow step_loss_pattern(struct walk *w)
 	if (!w->e.offload_tested || w->r.lost != offloaded)
 		return check_source_ports(w);
 	return hop_loss(w, CAUSE_CHECKSUM_OFFLOAD, phrase_fix_offload(w),
-			"exactly those whose checksum is left to the network card, as that of "
-			"programs is. Checksum offload damages them when they leave this node");
+			"exactly those with an offloaded checksum");
 }
 
 /* ---- the two nodes' settings ---- */
@@ -103,23 +100,19 @@ enum hop_flow step_compare_nodes(struct walk *w)
 		return CONTINUE;
 	if (w->r.lossy && w->r.left && overlays_differ(&w->q, &w->far->q))
 		return hop_loss(w, CAUSE_BACKEND_MISMATCH,
-				"# an agent reads the configuration at its start:\n"
+				"# agents read the configuration at startup:\n"
 				"kubectl -n kube-flannel rollout restart daemonset kube-flannel-ds",
-				"the two nodes have different configurations: this node uses %s, "
-				"and node %s uses %s",
-				describe_overlay(w), w->peer, describe_overlay(w->far));
+				"this node uses %s, and node %s uses %s", describe_overlay(w),
+				w->peer, describe_overlay(w->far));
 	here = underlay_link(w);
 	there = underlay_link(w->far);
 	if (!here->mtu || !there->mtu || here->mtu == there->mtu || !loses_only_large(w))
 		return CONTINUE;
 	return hop_loss(w, CAUSE_UPLINK_MTU_MISMATCH,
-			FMT(w,
-			    "# give both links the same MTU, or set MTU to %u in the "
-			    "configuration's Backend",
+			FMT(w, "# use one MTU on both, or set Backend.MTU to %u",
 			    MIN(here->mtu, there->mtu)),
-			"large packets get lost, and the uplinks differ: %s has the MTU %u on this "
-			"node, and %s has %u on node %s",
-			here->name, here->mtu, there->name, there->mtu, w->peer);
+			"%s has MTU %u on this node, and %s has %u on node %s", here->name,
+			here->mtu, there->name, there->mtu, w->peer);
 }
 
 /* ---- the next hop to the other node ---- */
@@ -140,26 +133,23 @@ static enum hop_flow report_peer_arp(struct walk *w, const char *dev)
 	const struct ip *source = peer_source(w);
 
 	if (source)
-		return hop_loss(w, CAUSE_PUBLIC_IP_WRONG,
-				"# correct its annotation public-ip-overwrite, or --public-ip, and "
-				"restart that agent:\n"
-				"kubectl get nodes -o yaml | grep -wF public-ip",
-				"node %s publishes the address %s, for which nobody answers on %s. "
-				"Its own address is %s",
-				w->peer, w->peer, dev, ADDR(w, *source));
+		return hop_loss(
+			w, CAUSE_PUBLIC_IP_WRONG,
+			"# fix its public-ip-overwrite annotation or --public-ip, and "
+			"restart its agent:\n"
+			"kubectl get nodes -o yaml | grep -wF public-ip",
+			"node %s publishes %s, which sends no ARP reply on %s. It sends from %s",
+			w->peer, w->peer, dev, ADDR(w, *source));
 	if (w->far)
 		return hop_open(w, CAUSE_PEER_UNREACHABLE,
-				"# compare the VLANs and the netmasks of both nodes:\nip -brief "
+				"# compare the VLANs and netmasks of both nodes:\nip -brief "
 				"address",
-				FMT(w,
-				    "node %s runs, but no answer to ARP for its address %s comes "
-				    "in through %s",
-				    w->peer, w->peer, dev),
-				"whether the two are in different segments, or a switch or that "
-				"node drops ARP");
+				FMT(w, "node %s is up, but ARP for %s gets no reply on %s", w->peer,
+				    w->peer, dev),
+				"whether they are on different segments, or ARP is filtered");
 	return hop_open(w, CAUSE_PEER_UNREACHABLE, "",
-			FMT(w, "nobody answers for the address of node %s on %s", w->peer, dev),
-			"whether it is off, or in another network");
+			FMT(w, "node %s does not reply to ARP on %s", w->peer, dev),
+			"whether it is down or on another network");
 }
 
 enum hop_flow step_next_hop(struct walk *w)
@@ -176,15 +166,15 @@ enum hop_flow step_next_hop(struct walk *w)
 		return CONTINUE;
 	if (w->e.route.from_peer.error == EXDEV)
 		return hop_loss(w, CAUSE_RP_FILTER, phrase_fix_rp_filter(w, "all"),
-				"the kernel drops packets from node %s to %s, because this node "
-				"answers through another link, %s",
+				"packets from node %s to %s do not arrive on %s, which the return "
+				"route uses",
 				w->peer, ADDR(w, w->e.route.peer.src), dev);
 	if (n->failed && !direct)
-		return hop_loss(w, CAUSE_PEER_UNREACHABLE,
-				FMT(w, "# is this route right?\nip route get %s", w->peer),
-				"the route to node %s leads to the gateway %s on %s, which does "
-				"not answer",
-				w->peer, ADDR(w, n->ip), dev);
+		return hop_loss(
+			w, CAUSE_PEER_UNREACHABLE,
+			FMT(w, "# check the route:\nip route get %s", w->peer),
+			"the route to node %s uses gateway %s, which sends no ARP reply on %s",
+			w->peer, ADDR(w, n->ip), dev);
 	if (step_peer_route(w) == STOP)
 		return STOP;
 	if (n->failed)
@@ -193,8 +183,8 @@ enum hop_flow step_next_hop(struct walk *w)
 		return CONTINUE;
 	return hop_loss(w, CAUSE_NEIGHBOUR_STALE,
 			FMT(w, "ip neigh del %s dev %s", w->peer, phrase_shell(w, dev)),
-			"packets for node %s go to %s on %s, but %s has its address", w->peer,
-			MAC(w, n->mac), dev, MAC(w, *actual));
+			"packets for node %s go to %s on %s instead of %s", w->peer, MAC(w, n->mac),
+			dev, MAC(w, *actual));
 }
 
 /* ---- between the nodes ---- */
@@ -217,7 +207,7 @@ static const char *outer_traffic(struct walk *w)
 	if (w->q.to_place == PLACE_PEER)
 		return phrase_traffic(w);
 	if (!uses_overlay(w))
-		return "packets with the addresses of pods";
+		return "packets with pod IPs";
 	if (w->q.overlay_port)
 		return FMT(w, "UDP port %u", w->q.overlay_port);
 	return w->q.overlay_protocol ? FMT(w, "IP protocol %u", w->q.overlay_protocol)
@@ -227,11 +217,11 @@ static const char *outer_traffic(struct walk *w)
 static const char *fix_allow(struct walk *w)
 {
 	if (w->q.to_place != PLACE_PEER && !uses_overlay(w))
-		return "# in a cloud, let the security group admit the pods' network, and turn the "
-		       "source/destination check of both nodes off.\n"
-		       "# Else use the backend vxlan without DirectRouting";
-	return FMT(w, "# let %s pass between the nodes, as in their security group",
-		   w->q.to_place == PLACE_PEER ? "these packets" : outer_traffic(w));
+		return "# in a cloud, allow the pod network in the security group, and disable the "
+		       "source/destination check.\n"
+		       "# Otherwise use vxlan without DirectRouting";
+	return FMT(w, "# allow %s between the nodes (firewall, security group)",
+		   w->q.to_place == PLACE_PEER ? "this traffic" : outer_traffic(w));
 }
 
 static const char *fix_public_ip(struct walk *w)
@@ -243,10 +233,9 @@ static const char *fix_public_ip(struct walk *w)
 	if (!ip_is_set(better) && !(source && ip_eq(source, &pod->internal)))
 		better = &pod->internal;
 	return FMT(w,
-		   "# if it is behind NAT, or has another link to this node, publish that "
-		   "address:\n"
+		   "# if it is behind NAT or has another interface, publish that address:\n"
 		   "kubectl annotate node %s flannel.alpha.coreos.com/public-ip-overwrite=%s\n"
-		   "# else:\n"
+		   "# otherwise:\n"
 		   "%s",
 		   pod->node[0] ? phrase_shell(w, pod->node) : "NAME",
 		   ip_is_set(better) ? ADDR(w, *better) : "ADDRESS", fix_allow(w));
@@ -261,12 +250,12 @@ static struct diagnosis diagnose_underlay(struct walk *w, bool has_xdp)
 {
 	const bool pings_pass =
 		uses_overlay(w) ? w->e.probe.overlay.answered : w->e.probe.ping.answered;
-	const char *inspection = "# look for a device that filters what is inside";
+	const char *inspection = "# look for a device that does deep packet inspection";
 	const struct ip *source = peer_source(w);
 	struct diagnosis d = {CAUSE_UNDERLAY_DROP, fix_allow(w), ""};
 
 	if (!w->r.all_lost)
-		d.fix = "# look for errors of the network cards and the switch:\nip -s link";
+		d.fix = "# check the NICs and the switch for errors:\nip -s link";
 	else if (w->r.large_bytes)
 		d = (struct diagnosis){CAUSE_UNDERLAY_MTU, phrase_fix_mtu(w, &w->q.peer),
 				       ". Small ones pass"};
@@ -275,23 +264,21 @@ static struct diagnosis diagnose_underlay(struct walk *w, bool has_xdp)
 	else if (pings_pass && w->q.port)
 		d = (struct diagnosis){d.cause,
 				       uses_overlay(w) ? inspection
-						       : "# open that port between the nodes, as "
-							 "in their security group",
+						       : "# allow that port between the nodes",
 				       ". Pings pass"};
 	else if (w->e.probe.peer.answered)
-		d.detail = FMT(w, ". Pings between the nodes pass, so %s drops %s",
+		d.detail = FMT(w, ". Pings pass, so %s drops %s",
 			       has_xdp ? "something" : "the network", outer_traffic(w));
 	else if (has_xdp)
 		return d;
 	else if (!peer_is_up(w) && !w->r.last.reply)
 		d = (struct diagnosis){
 			CAUSE_PUBLIC_IP_UNREACHABLE, fix_public_ip(w),
-			FMT(w, ". Its published address %s answers nothing at all%s", w->peer,
-			    source ? FMT(w, ", and it sends from %s", ADDR(w, *source)) : "")};
+			FMT(w, ". Nothing replies at %s%s", w->peer,
+			    source ? FMT(w, "; it sends from %s", ADDR(w, *source)) : "")};
 	else if (w->r.last.encapsulated)
 		d.detail = FMT(w, ". %s the network drops %s",
-			       peer_is_up(w) ? "TCP between the nodes passes, so" : "So",
-			       outer_traffic(w));
+			       peer_is_up(w) ? "TCP passes, so" : "So", outer_traffic(w));
 	return d;
 }
 
@@ -300,7 +287,7 @@ static enum hop_flow check_both_traces(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
 	const char *nodes[] = {"this node", FMT(w, "node %s", w->peer)},
-		   *directions[] = {"there", "back"};
+		   *directions[] = {"forward", "return"};
 	const char *xdp = obstacle_xdp(w, s->reply ? w : w->far);
 	const struct diagnosis d = diagnose_underlay(w, xdp[0]);
 
@@ -311,25 +298,23 @@ static enum hop_flow check_both_traces(struct walk *w)
 
 		if (!sender->e.wg.sent.value || !SAME(receiver->e.wg.received.text, "0"))
 			continue;
-		return hop_loss(w, CAUSE_UNDERLAY_DROP,
-				w->e.probe.peer.answered ? fix_allow(w) : fix_public_ip(w),
-				"the overlay's packets get lost between the nodes, on the way %s: "
-				"some leave %s, and none reaches %s%s",
-				directions[back], nodes[back], nodes[!back],
-				w->e.probe.peer.answered ? FMT(w,
-							       ". Pings between the nodes pass, so "
-							       "the network drops %s",
-							       outer_traffic(w))
-							 : "");
+		return hop_loss(
+			w, CAUSE_UNDERLAY_DROP,
+			w->e.probe.peer.answered ? fix_allow(w) : fix_public_ip(w),
+			"on the %s path, overlay packets leave %s, and none reaches %s%s",
+			directions[back], nodes[back], nodes[!back],
+			w->e.probe.peer.answered
+				? FMT(w, ". Pings pass, so the network drops %s", outer_traffic(w))
+				: "");
 	}
 	if (uses_overlay(w) && !w->q.overlay_visible)
 		return CONTINUE;
 	return hop_loss(w, d.cause, xdp[0] ? "ip link" : d.fix,
-			"%s get lost between the nodes, on the way %s: they leave %s through %s, "
-			"and do not reach %s%s%s%s",
+			"%s are lost on the %s path: they leave %s via %s, and do not reach "
+			"%s%s%s%s",
 			phrase_packets(w, s->reply, s->encapsulated), directions[s->reply],
 			nodes[s->reply], s->link, nodes[!s->reply], d.detail,
-			xdp[0] ? ". Before it sees them: " : "", xdp);
+			xdp[0] ? ". Ahead of the trace runs " : "", xdp);
 }
 
 static enum hop_flow check_kubelet(struct walk *w)
@@ -337,17 +322,15 @@ static enum hop_flow check_kubelet(struct walk *w)
 	const struct probe_result *p = &w->e.probe.kubelet;
 
 	if (p->answered)
-		return hop_ok(w, "TCP", "%s: its kubelet (port 10250) answers after %s", w->peer,
+		return hop_ok(w, "TCP", "%s: kubelet (port 10250) replies in %s", w->peer,
 			      phrase_rtt(w, p));
 	if (!p->stuck) /* there may be no kubelet, or a firewall may restrict it */
 		return CONTINUE;
-	return hop_open(
-		w, CAUSE_KUBELET_TLS_STALLS, phrase_fix_mtu(w, &w->q.peer),
-		FMT(w, "%s: its kubelet (port 10250) accepts connections, but %s", w->peer,
-		    p->large_missing ? "then large packets get lost" : "TLS gets no answer"),
-		p->large_missing ? "which link between the nodes has a smaller MTU"
-				 : "whether a link between the nodes has a smaller MTU, or a "
-				   "firewall there lets only the first packets pass");
+	return hop_open(w, CAUSE_KUBELET_TLS_STALLS, phrase_fix_mtu(w, &w->q.peer),
+			FMT(w, "%s: port 10250 accepts connections, but %s", w->peer,
+			    p->large_missing ? "large packets are lost" : "TLS times out"),
+			p->large_missing ? "which hop has a smaller MTU"
+					 : "whether an MTU or a firewall causes it");
 }
 
 static enum hop_flow check_underlay(struct walk *w)
@@ -358,8 +341,7 @@ static enum hop_flow check_underlay(struct walk *w)
 	if (w->r.lossy && w->r.left && step_next_hop(w) == STOP)
 		return STOP;
 	if (w->e.probe.peer.answered)
-		hop_ok(w, "underlay", "%s answers after %s", w->peer,
-		       phrase_rtt(w, &w->e.probe.peer));
+		hop_ok(w, "underlay", "%s replies in %s", w->peer, phrase_rtt(w, &w->e.probe.peer));
 	if (!is_lost_between(w))
 		return CONTINUE;
 	if (w->far)
@@ -369,9 +351,8 @@ static enum hop_flow check_underlay(struct walk *w)
 	if (w->e.probe.kubelet.stuck)
 		return check_kubelet(w);
 	return hop_open(w, CAUSE_PEER_UNREACHABLE, phrase_trace_both(w),
-			FMT(w, "node %s answers neither pings nor the overlay", w->peer),
-			"whether it is off, or something between the nodes or on it drops all "
-			"packets");
+			FMT(w, "node %s replies neither to pings nor over the overlay", w->peer),
+			"whether it is down, or a firewall drops everything");
 }
 
 /* ---- the overlay ---- */
@@ -379,36 +360,30 @@ static enum hop_flow check_underlay(struct walk *w)
 static enum hop_flow report_overlay(struct walk *w)
 {
 	const struct probe_result *port = &w->e.probe.overlay_port;
-	const char *seen = FMT(w, "node %s is up, but does not answer %s", w->peer,
-			       uses_overlay(w) ? FMT(w, "through %s", w->r.dev)
-					       : "at the gateway of its pods");
+	const char *seen = FMT(w, "node %s is up, but does not reply %s", w->peer,
+			       uses_overlay(w) ? FMT(w, "via %s", w->r.dev) : "at its pod gateway");
 
 	if (ip_is_set(&port->error_from) && uses_overlay(w))
 		return hop_open(w, CAUSE_OVERLAY_REJECTED, phrase_trace_both(w),
-				FMT(w, "%s refuses packets to %s of node %s (%s)",
+				FMT(w, "%s rejects %s of node %s (ICMP %s)",
 				    ADDR(w, port->error_from), outer_traffic(w), w->peer,
 				    phrase_icmp(w, port)),
-				"whether its firewall rejects them, or it has no overlay");
+				"whether its firewall does that, or it has no overlay interface");
 	if (w->far && !w->r.last.reply && w->far->e.wg.received.value)
 		return hop_open(
 			w, CAUSE_WIREGUARD_NOT_DECRYPTED,
-			"# compare PSK in the configuration of both agents, and the keys:\n"
-			"wg show",
-			FMT(w, "the overlay's packets reach node %s, and it unwraps none of ours",
-			    w->peer),
-			"whether its firewall drops them, it has another key or PSK, or its part "
-			"of the handshake gets lost");
+			"# compare both agents' PSK and keys:\nwg show",
+			FMT(w, "encrypted packets reach node %s, but no probe does", w->peer),
+			"whether its firewall drops them, the keys differ, or its handshake reply "
+			"is lost");
 	if (!peer_is_up(w))
-		seen = FMT(w, "node %s does not answer through %s", w->peer, w->r.dev);
+		seen = FMT(w, "node %s does not reply via %s", w->peer, w->r.dev);
 	if (w->e.peer_probe_age_s[0])
-		seen = FMT(w, "%s. Its own probes got here %s s ago, so the way there is at fault",
+		seen = FMT(w, "%s. Its own probes arrived %s s ago, so the forward path fails",
 			   seen, w->e.peer_probe_age_s);
 	return hop_open(w, CAUSE_OVERLAY_NO_REPLY,
-			FMT(w, "%s\n# if the packets do not get there:\n%s", phrase_trace_both(w),
-			    fix_allow(w)),
-			seen,
-			FMT(w, "whether something between the nodes drops %s, or %s",
-			    outer_traffic(w),
+			FMT(w, "%s\n%s", phrase_trace_both(w), fix_allow(w)), seen,
+			FMT(w, "whether the network drops %s, or %s", outer_traffic(w),
 			    hop_lacks_handshake(w) ? "that node does, or has another key or PSK"
 						   : "that node does"));
 }
@@ -426,9 +401,9 @@ static enum hop_flow check_overlay(struct walk *w)
 				    w->r.dev),
 				"which rule or setting drops them");
 	if (w->e.probe.overlay.answered)
-		return hop_ok(w, "overlay", "%s answers after %s",
-			      uses_overlay(w) ? FMT(w, "the other end of %s", w->r.dev)
-					      : "the gateway of its pods",
+		return hop_ok(w, "overlay", "%s replies in %s",
+			      uses_overlay(w) ? FMT(w, "the remote end of %s", w->r.dev)
+					      : "its pod gateway",
 			      phrase_rtt(w, &w->e.probe.overlay));
 	if (!w->e.probe.overlay.known || !is_lost_between(w) || w->q.unrouted || others_pass)
 		return CONTINUE;
@@ -447,12 +422,9 @@ static enum hop_flow check_overlay_mtu(struct walk *w)
 		 w->r.dev)) /* relayed packets pass the overlay twice, and are fragmented */
 		return CONTINUE;
 	return hop_note(w, CAUSE_OVERLAY_FRAGMENTS,
-			w->e.agent_down
-				? FIX_BY_AGENT
-				: FMT(w, "# set MTU in the configuration's Backend to %u", outer),
-			"packets of %u bytes become %u in the overlay, and %s carries %u: at best "
-			"they are cut, which is slow",
-			inner, needed, route->dev, outer);
+			w->e.agent_down ? FIX_BY_AGENT : FMT(w, "# set Backend.MTU to %u", outer),
+			"%u bytes become %u when encapsulated, but %s has MTU %u", inner, needed,
+			route->dev, outer);
 }
 
 static enum hop_flow check_full_size(struct walk *w)
@@ -474,7 +446,7 @@ static enum hop_flow check_full_size(struct walk *w)
 		return CONTINUE;
 	return hop_open(w, CAUSE_MTU_BLACK_HOLE, phrase_fix_mtu(w, &w->q.peer),
 			FMT(w, "small packets arrive, those of %u bytes do not", mtu),
-			"which link between the nodes has a smaller MTU");
+			"which hop has a smaller MTU");
 }
 
 enum hop_flow step_between_nodes(struct walk *w)

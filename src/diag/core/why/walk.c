@@ -60,6 +60,9 @@ static void derive_question(struct walk *w)
 	w->from = ADDR(w, q->from);
 	w->to = ADDR(w, q->to);
 	w->peer = ADDR(w, q->peer);
+	w->here = evidence_address(e->node_names, &q->own)->known
+			  ? FMT(w, "node %s", phrase_node(w, &q->own))
+			  : "this node";
 }
 
 /* ---- which packets were lost ---- */

@@ -60,10 +60,13 @@ struct walk_result {
 
 	/* Context for the verdict. */
 	const char *nat_text, *nat_fix; /* NULL = none */
-	const char *where, *node;	/* see hop_at() */
-	bool shadows_listener;		/* DNAT diverts the packets from a listening socket */
-	bool reached;			/* proven by other means than the main probe */
-	bool unsure;			/* a loss does not prove that the path is broken */
+	const char *subject;		/* for the headline */
+	const struct walk *site;	/* see hop_at() */
+	enum netns_role site_netns;
+	bool overlay_blocked;  /* the rule at fault drops encapsulated packets */
+	bool shadows_listener; /* DNAT diverts the packets from a listening socket */
+	bool reached;	       /* proven by other means than the main probe */
+	bool unsure;	       /* a loss does not prove that the path is broken */
 };
 
 struct walk {
@@ -72,6 +75,7 @@ struct walk {
 	struct walk_result r;
 	struct walk *far; /* the other node's view, with the ends swapped; NULL = not traced */
 	const char *from, *to, *peer; /* the addresses as text, for messages only */
+	const char *here;	      /* "node a", "this node" */
 	struct arena *a;
 	struct why *ret;
 };

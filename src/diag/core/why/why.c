@@ -48,6 +48,8 @@ const struct hop *why_verdict(const struct why *w)
 	const struct hop *found = NULL;
 
 	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		if (w->result == HOP_OK && w->one_way && h->cause == CAUSE_INBOUND_FILTERED)
+			return h;
 		if (h->result == w->result &&
 		    (!found || w->result != HOP_ENDS || (found->open && !h->open)))
 			found = h;
@@ -84,15 +86,12 @@ void why_join(const struct why *first, struct why *second, const char *reason, e
 
 void why_add_proxy(struct why *w, const char *variable, const char *host, struct arena *a)
 {
-	why_add_hop(w, (struct hop){HOP_UNKNOWN, "proxy", .cause = CAUSE_HTTP_PROXY,
-				    .remedy = "# add the networks of pods and Services, and "
-					      ".svc,.cluster.local, to NO_PROXY",
-				    .text = arena_printf(a,
-							 "packets arrive. But the sender's spec "
-							 "sets %s, and its NO_PROXY lacks %s, so "
-							 "programs ask the proxy. Not known: "
-							 "whether that gets there",
-							 variable, host)});
+	struct hop *h = why_add_hop(w, (struct hop){HOP_UNKNOWN, "proxy"});
+
+	h->cause = CAUSE_HTTP_PROXY;
+	h->headline = "the path works, but the client uses an HTTP proxy";
+	h->text = arena_printf(a, "%s is set, and NO_PROXY lacks %s", variable, host);
+	h->remedy = "# add the pod and Service CIDRs and .svc,.cluster.local to NO_PROXY";
 }
 
 void why_unmask(struct why *w, struct arena *a)
@@ -101,55 +100,53 @@ void why_unmask(struct why *w, struct arena *a)
 		if (h->cause != CAUSE_POLICY_DENIED)
 			continue;
 		h->text = arena_strdup(a, w->masked);
-		h->remedy = "# mend the policies as below. On this way NAT changes the source, so "
-			    "a rule for the sender alone is not enough";
+		h->remedy = "# fix the policies as below. SNAT changes the source on this path, so "
+			    "allowing only the client is not enough";
 	}
 }
 
-/* The cause first, for people who read one line. */
-static void add_verdict(const struct why *w, struct text *t)
+static void add_fix(const struct hop *h, struct text *t)
 {
-	static const char *const words[] = {
-		[HOP_OK] = "ONE WAY",
-		[HOP_UNKNOWN] = "NOT SURE",
-		[HOP_ENDS] = "BROKEN",
-	};
-	const struct hop *h = why_verdict(w);
-	const char *cause = w->result == HOP_OK ? w->one_way : h->text;
+	const char *label = "do";
+	char fix[4096] = "";
 
-	static_assert(ARRAY_SIZE(words) == HOP__COUNT, "a word for each");
-	if (w->caveat)
-		text_add(t, "%s\n", w->caveat);
-	if (w->result != HOP_OK && h->headline)
-		text_add(t, "%s: %s [%s]\n", words[w->result], h->headline, why_cause_id(h->cause));
-	else if (cause)
-		text_add(t, "%s: %s\n", words[w->result], cause);
+	why_format_fix(h, &TEXT(fix));
+	for (const char *line = fix; *line; line += strspn(line, "\n")) {
+		const size_t n = strcspn(line, "\n");
+
+		text_add(t, "%5s %-10s %.*s\n", "", label, (int)n, line);
+		line += n;
+		label = "";
+	}
 }
 
 void why_report(const struct why *w, struct text *t)
 {
-	static const char *const labels[] = {
-		[HOP_OK] = "ok",
-		[HOP_UNKNOWN] = "?",
-		[HOP_ENDS] = "ENDS",
-	};
-	static_assert(ARRAY_SIZE(labels) == HOP__COUNT, "a label for each");
+	static const char *const verdicts[HOP__COUNT] = {"ONE WAY", "NOT SURE", "BROKEN"};
+	static const char *const labels[HOP__COUNT] = {"ok", "?", "ENDS"};
+	const struct hop *cause = why_verdict(w);
 
-	add_verdict(w, t);
+	if (cause->result != HOP_OK && cause->headline && (w->result != HOP_OK || w->one_way)) {
+		text_add(t, "%s: %s [%s]\n", verdicts[w->result], cause->headline,
+			 why_cause_id(cause->cause));
+		if (cause->text[0])
+			text_add(t, "%5s %-10s %s\n", "", "seen", cause->text);
+		add_fix(cause, t);
+	} else {
+		cause = NULL;
+	}
+	if (w->caveat)
+		text_add(t, "%s\n", w->caveat);
 	text_add(t, "%s\n", w->head);
-	for (size_t i = 0; i < w->n; i++) {
-		const struct hop *h = &w->hops[i];
-		const char *label = "do";
-		char fix[4096] = "";
-
-		why_format_fix(h, &TEXT(fix));
-		text_add(t, "%-5s %-10s %s\n", labels[h->result], h->what, h->text);
-		for (const char *line = fix; *line; line += strspn(line, "\n")) {
-			size_t n = strcspn(line, "\n");
-
-			text_add(t, "%5s %-10s %.*s\n", "", label, (int)n, line);
-			line += n;
-			label = "";
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+		text_add(t, "%-5s %-10s ", labels[h->result], h->what);
+		if (h == cause) {
+			text_add(t, "see above\n");
+			continue;
 		}
+		if (h->headline)
+			text_add(t, "%s%s", h->headline, h->text[0] ? ": " : "");
+		text_add(t, "%s\n", h->text);
+		add_fix(h, t);
 	}
 }

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_WHY_WHY_H
 #define DIAG_CORE_WHY_WHY_H
-/* Why can two addresses not talk? Follows a packet from hop to hop, as the facts say
- * (model/facts.h), until it arrives or something ends its way. docs/design/why.md has the rules.
+/* Why can two addresses not communicate? Follows a packet through the facts (model/facts.h) until
+ * it arrives or is lost. See docs/design/why.md.
  *
  *	way/from 10.244.1.5		the packet; it begins on this node
  *	way/to 10.244.2.7
@@ -26,7 +26,7 @@
  *	masquerade true			FLANNEL_IPMASQ of subnet.env
  *	agent/no-masq/ADDRESS		the flag that exempts it
  *	agent/problem			of this node, if the agent runs
- *	far/…				the same from the other node, whose way is the way back
+ *	far/…				the same from the other node, with the ends swapped
  */
 
 #include "base/arena.h"
@@ -49,9 +49,9 @@ struct hop {
 	/* Which finding of doctor has a better fix: ids, a line each; or "/FAMILY/TABLE/CHAIN" for
 	 * one about that chain; "" = any about the network; NULL = none. */
 	const char *doctor;
-	bool open;    /* the way ends here, but the cause is not proven */
-	bool refused; /* the packets get there, and nobody takes the port */
-	bool judged;  /* answers come, and this is about what they are worth to a program */
+	bool open;    /* the packet is lost here, but the cause is not proven */
+	bool refused; /* the packets get there, and the port is closed */
+	bool judged;  /* replies arrive; this is about their use to an application */
 	enum why_cause cause;
 	/* NULL = none, for all of these. */
 	const char *headline;	 /* the cause in one line; then `text` is the evidence */
@@ -77,7 +77,7 @@ struct why {
 	size_t n;
 	enum hop_result result; /* HOP_OK: packets arrive */
 	const char *one_way;	/* they do, but what comes from there does not; else NULL */
-	const char *caveat;	/* the packets could not take the sender's way; else NULL */
+	const char *caveat;	/* the packets could not take the client's path; else NULL */
 	const char *blind;	/* what was not seen of the sender; else NULL */
 	const char *masked;	/* policies dropped them after SNAT: the evidence without it */
 	struct ip nat;		/* where NAT has sent the packets; unset = nowhere else */
@@ -120,17 +120,18 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
  * NULL. `facts`: the agent's, and those of backend/node_of.h. */
 struct finding *why_find_silence(const char *facts, const struct findings *found, struct ip *ret_to,
 				 uint16_t *ret_port);
-/* Gives that finding the cause and the remedy, if the way ends. */
+/* Gives that finding the cause and the fix, if the path is broken. */
 void why_explain_finding(const struct why *w, struct finding *f, struct arena *a);
 
-/* How much programs need a second way, after the packets that were asked about have arrived. */
+/* How much applications need a second path, after the packets that were asked about have arrived.
+ */
 enum why_need {
 	WHY_NEEDED,
 	WHY_PREFERRED, /* after a refusal they take the first */
 	WHY_USUAL,     /* the same, and some do without */
 };
 
-/* Makes `second` the story of both. `reason` says why that way was asked about. */
+/* Makes `second` the result of both. `reason` says why that path was tested. */
 void why_join(const struct why *first, struct why *second, const char *reason, enum why_need need,
 	      struct arena *a);
 /* The packets have arrived, but this variable of the sender sets a proxy for `host`. */

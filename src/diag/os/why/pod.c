@@ -23,7 +23,7 @@
 static const char *const mounts[] = {"/run/netns", "/run/docker/netns"};
 
 struct search {
-	const struct ip *ip; /* NULL = sweep each namespace */
+	const struct ip *ip; /* NULL = sweep the namespaces of the runtimes */
 	struct pod_netns *ret;
 	int own;
 	uint64_t last; /* the inode of the last namespace: processes of a pod are neighbours */
@@ -146,7 +146,7 @@ void pod_find(const struct ip *ip, struct pod_netns *ret)
 		return;
 	for (size_t i = 0; i < ARRAY_SIZE(mounts); i++)
 		look_in(&s, mounts[i]);
-	for (int pid; ret->fd < 0 && proc_next(&at, "/proc", &pid);) {
+	for (int pid; ip && ret->fd < 0 && proc_next(&at, "/proc", &pid);) {
 		snprintf(path, sizeof(path), "/proc/%d/ns/net", pid);
 		look(&s, path);
 	}

@@ -1,0 +1,60 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The fixes of `loden why` help all pods and open nothing else, and its probes leave no state that hides a fault.
+. "$(dirname "$0")/why.sh"
+
+watched_nodes
+pod_add a a2
+head -c 30000 /dev/zero >"$T/index.html"
+loads() { in_pod "$1" curl -sf --noproxy '*' -m "${3:-10}" -o /dev/null "http://$2/"; }
+
+echo '--- a closed port of the node'
+for port in 81 82; do
+	on_bg a web$port busybox httpd -f -h "$T" -p 0.0.0.0:$port
+	wait_for 10 "port $port is open" loads a2 192.168.77.1:$port
+done
+on a iptables-nft -A INPUT -p tcp --dport 22 -j ACCEPT
+on a iptables-nft -I INPUT -i cni0 -p tcp -m comment --comment wrapped -j REJECT
+ends firewall-drop 'rule 1 in chain ip filter INPUT' "$A" 192.168.77.1:81
+remedy
+want_exit 'the fix helps another pod' 0 loads a2 192.168.77.1:81
+want_exit 'and opens no other port' 7 loads a1 192.168.77.1:82
+on a iptables-nft -F INPUT
+
+echo "--- ufw's policy"
+on a sh -ec 'iptables-nft -N ufw-track-input; iptables-nft -A INPUT -j ufw-track-input
+	iptables-nft -I INPUT ! -i cni0 -j ACCEPT; iptables-nft -P INPUT DROP'
+ends firewall-drop 'chain ip filter INPUT' "$A" 192.168.77.1:81
+want_match 'the fix uses ufw' 'ufw prepend allow from 10.244.0.0/16 to 192.168.77.1 port 81 proto tcp$' "$out"
+on a sh -ec 'iptables-nft -P INPUT ACCEPT; iptables-nft -F INPUT'
+
+echo '--- two faults: this node drops the overlay, and the other one does not forward'
+rule b forward drop
+on a iptables-nft -A INPUT -p udp --dport 8472 -j DROP
+ends firewall-drop 'chain ip filter INPUT drops the overlay packets' "$A" "$B"
+want_no_match 'the overlay is not called ok' '^ok +overlay' "$out"
+on a iptables-nft -F INPUT
+rule
+
+echo '--- an MTU black hole behind a route with a small MTU'
+X=192.168.77.9
+node_add x 9
+quiet on x ethtool -K eth0 tso off gso off
+on x ip route add 10.244.0.0/16 via 192.168.77.1
+on_bg x outside busybox httpd -f -h "$T" -p 0.0.0.0:80
+wait_for 10 'the server outside works' loads a1 $X
+switch "ip saddr $X meta length > 1400 drop"
+on a ip route add $X dev eth0 mtu 1400
+want_exit 'a pod hangs' 28 loads a2 $X 1
+for run in first second; do
+	ends mtu-black-hole 536 "$A" $X:80
+	want_no_match "the pod has learned no MTU in the $run run" mtu "$(in_pod a1 ip route get $X)"
+done
+remedy
+want_exit 'the MSS clamp helps the other pod' 0 loads a2 $X
+want_exit 'and then why agrees' 0 why "$A" $X:80
+
+echo '--- what a killed run left in a pod'
+in_pod a2 nft 'add table inet loden_why_0000001; add table inet loden_why_not'
+want_exit 'a run between other ends' 0 why "$B"
+want_eq 'deletes it, and nothing else' 'table inet loden_why_not' "$(in_pod a2 nft list tables)"
