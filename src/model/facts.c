@@ -134,16 +134,46 @@ bool facts_next(const char **at, const char *prefix, struct fact *ret)
 	return false;
 }
 
-/* Finds a whole word; NULL = it is not there. */
-static const char *find_word(const char *value, const char *word)
+/* Where values contain names that users choose. Such a name is never taken for a keyword. */
+static const struct grammar {
+	const char *prefix;
+	const char *name_keys; /* a line each: the next word is a name */
+	const char *last_key;  /* all that follows it is free text */
+	bool begins_with_name;
+} grammars[] = {
+	{"network/", "link\nuplink\nbridge"},
+	{"transport/", "link\nuplink\nbridge"},
+	{"link/", "on"},
+	{"addr/", "on\nby"},
+	{"way/", "by"},
+	{"peer/", "by\nto"},
+	{"udp/", "program\nlink\nwireguard"},
+	{"firewall/", "chain\nof\nzone\ntable", "text"},
+	{"host-port-left/", "table\nset"},
+	{"/etc/", "", "tables"},
+	{"cni/conf/", "", "invalid:"},
+	{"api/name", "", .begins_with_name = true},
+	{"api/certificate-host", "", .begins_with_name = true},
+	{"", ""},
+};
+
+/* Finds a keyword; NULL = it is not there. */
+static const char *find_word(const struct fact *f, const char *word)
 {
-	size_t n = strlen(word);
+	const struct grammar *g = grammars;
+	bool is_name;
 
-	for (const char *at = value; *at; at += strspn(at, " ")) {
-		size_t len = strcspn(at, " ");
+	while (!text_begins(f->name, g->prefix))
+		g++;
+	is_name = g->begins_with_name;
+	for (const char *at = f->value; *at; at += strspn(at, " ")) {
+		const size_t len = strcspn(at, " ");
 
-		if (len == n && strncmp(at, word, n) == 0)
+		if (!is_name && text_has_line(word, at, len))
 			return at;
+		if (!is_name && g->last_key && text_has_line(g->last_key, at, len))
+			break;
+		is_name = !is_name && text_has_line(g->name_keys, at, len);
 		at += len;
 	}
 	return NULL;
@@ -151,12 +181,12 @@ static const char *find_word(const char *value, const char *word)
 
 bool fact_has(const struct fact *f, const char *word)
 {
-	return find_word(f->value, word) != NULL;
+	return find_word(f, word) != NULL;
 }
 
 const char *fact_rest(const struct fact *f, const char *word)
 {
-	const char *at = find_word(f->value, word);
+	const char *at = find_word(f, word);
 
 	return at ? at + strlen(word) + strspn(at + strlen(word), " ") : "";
 }

@@ -34,6 +34,7 @@
 #include "diag/core/why/name.h"
 #include "diag/core/why/service.h"
 #include "diag/core/why/why.h"
+#include "findings.h"
 #include "golden.h"
 #include "honest.h"
 #include "law.h"
@@ -200,7 +201,7 @@ static void judge(const char *facts, FILE *out)
 
 	arena_init(&arena, 0);
 	doctor(facts, false, &arena, &found);
-	n_breaches += law_hold_story(facts, doctor_remedies);
+	n_breaches += law_hold_story(facts, doctor_remedies) + findings_check(facts, &found);
 	said = arena_array(&arena, char, FACTS_SIZE);
 	report(&found, &(struct text){.buf = said, .size_bytes = FACTS_SIZE});
 	indent(said, out);
@@ -460,6 +461,7 @@ static int complete(int n_stories, char **stories)
 	arena_init(&arena, 0);
 	doctor(healthy, false, &arena, &found);
 	n_bad = (int)(found.n + found.n_unchecked) + check_causes(n_stories, stories);
+	n_bad += findings_check_names(healthy, healthy);
 	for (size_t i = 0; i < found.n; i++)
 		fprintf(stderr, "a healthy node has the finding %s\n", found.v[i].id);
 	for (size_t i = 0; i < found.n_unchecked; i++)

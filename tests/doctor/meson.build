@@ -10,6 +10,7 @@ doctor = executable(
 	'doctor',
 	'declared.c',
 	'doctor.c',
+	'findings.c',
 	'honest.c',
 	'keywords.c',
 	'law.c',

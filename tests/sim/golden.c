@@ -7,6 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
+
 char *golden_read(const char *path)
 {
 	FILE *f = fopen(path, "r");
@@ -81,4 +83,14 @@ int golden_main(int argc, char **argv, golden_tell_fn *tell)
 	for (int i = 1 + bless; i < argc; i++)
 		n_failed += run(tell, argv[i], bless);
 	return n_failed ? 1 : 0;
+}
+
+int golden_headline_fits(const char *message)
+{
+	const char *details;
+	const int n = text_headline(message, &details);
+
+	if (n > GOLDEN_HEADLINE_MAX)
+		fprintf(stderr, "this headline has %d characters: %.*s\n", n, n, message);
+	return n <= GOLDEN_HEADLINE_MAX;
 }

@@ -13,4 +13,9 @@ char *golden_read(const char *path);
 /* PROGRAM [--bless] STORY… */
 int golden_main(int argc, char **argv, golden_tell_fn *tell);
 
+/* Is the first sentence of a message short enough for a headline? Prints it if not. The aim is 100
+ * characters; the limit leaves room for IPv6 addresses. */
+#define GOLDEN_HEADLINE_MAX 125
+int golden_headline_fits(const char *message);
+
 #endif

@@ -2,7 +2,10 @@
 /* Writes down what the planner does. */
 #include "story.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#include "golden.h"
 
 #include "backend/backend.h"
 
@@ -154,6 +157,10 @@ void story_tell(struct story *s)
 	if (!s->running)
 		return;
 	planner_status(s->rig.planner, s->rig.now_ms, &st);
+	for (const struct condition *c = st.conditions.first; c; c = c->next) {
+		if (!golden_headline_fits(c->text))
+			exit(EXIT_FAILURE);
+	}
 	text_add(&t, "%s", st.ready == READY_YES ? "ready" : "not ready");
 	if (st.problem[0])
 		text_add(&t, ": %s", st.problem);

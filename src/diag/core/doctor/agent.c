@@ -102,7 +102,7 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.after = "flanneld-runs-too source-silent other-way-back no-handshake",
 		.fact = "agent/flaw",
-		.cause = "This node's pod network is degraded: {text}",
+		.cause = "The pod network is degraded: {text}",
 		.effect = "Some pods may not reach each other, or only after a delay",
 		.remedy = KEEPS_TRYING,
 	},

@@ -64,6 +64,15 @@ bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE])
 	return ret[0];
 }
 
+bool ask_uplink(struct ask *a, struct fact *ret)
+{
+	struct fact link;
+
+	if (!ask_fact(a, "uplink", ret))
+		return false;
+	return strcmp(ret->value, "none") != 0 || facts_find(a->facts, "link/none", &link);
+}
+
 bool ask_is_our_link(struct ask *a, const char *link)
 {
 	const char *at = NULL;

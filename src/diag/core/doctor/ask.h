@@ -35,6 +35,8 @@ uint64_t ask_number(struct ask *a, const char *name);
 /* What the agent says about its backend and links (backend/node_of.h): the word that follows `word`
  * in the first network that has it. False: none has it, or it is not known. */
 bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE]);
+/* The fact "uplink". False: there is no uplink, or it is not known. */
+bool ask_uplink(struct ask *a, struct fact *ret);
 /* Is it the overlay or the pods' bridge? */
 bool ask_is_our_link(struct ask *a, const char *link);
 /* Does the node need this link, or a port of it, to reach other machines? Then no remedy takes it

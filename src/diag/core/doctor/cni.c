@@ -139,7 +139,7 @@ static bool name_dir(struct ask *a, const char *name)
 	ask_prove(a, &dir);
 	ask_word_once(a, "dir", first_word(&dir));
 	ask_word(a, "config", file);
-	ask_word(a, "service", service_of(file));
+	ask_word(a, "service", text_begins(file, "/etc/crio/") ? "crio" : "containerd");
 	return true;
 }
 

@@ -64,7 +64,7 @@ static void set_kind(struct ask *a, const struct fact *f, const char *owner, con
 		ask_word(a, "zone", word);
 		return;
 	}
-	if (strcmp(owner, "nftables") != 0 && !(c.iptables && strstr(owner, "iptables"))) {
+	if (strcmp(owner, "nftables") != 0 && !(c.iptables && text_begins(owner, "iptables"))) {
 		ask_word(a, "kind", strcmp(owner, "UFW") == 0 ? owner : "other");
 		return;
 	}

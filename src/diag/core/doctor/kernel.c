@@ -47,8 +47,8 @@ static bool uplink_does_not_forward(struct ask *a)
 	struct fact uplink, all;
 	char name[FACT_NAME_SIZE];
 
-	if (!ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0 ||
-	    !ask_fact(a, "/proc/sys/net/ipv4/ip_forward", &all) || strcmp(all.value, "1") != 0)
+	if (!ask_uplink(a, &uplink) || !ask_fact(a, "/proc/sys/net/ipv4/ip_forward", &all) ||
+	    strcmp(all.value, "1") != 0)
 		return false;
 	snprintf(name, sizeof(name), "/proc/sys/net/ipv4/conf/%.64s/forwarding", uplink.value);
 	ask_word(a, "link", uplink.value);

@@ -72,7 +72,7 @@ static bool uplink_has_no_carrier(struct ask *a)
 	struct fact uplink, link;
 	char name[FACT_NAME_SIZE];
 
-	if (!ask_fact(a, "uplink", &uplink) || strcmp(uplink.value, "none") == 0)
+	if (!ask_uplink(a, &uplink))
 		return false;
 	snprintf(name, sizeof(name), "link/%.64s", uplink.value);
 	if (!ask_fact(a, name, &link) || fact_has(&link, "running"))

@@ -45,7 +45,7 @@ static void add_runtime(struct text *facts, const struct runtime *r)
 	const char *state = r->socket[0] ? try_socket(r->socket) : NULL;
 
 	if (state)
-		facts_add(facts, "kubelet/runtime", "%s %s", r->socket, state);
+		facts_add(facts, "kubelet/runtime", "%s %s", FACT_WORD(r->socket), state);
 	else if (r->has_kubelet || getenv("KUBERNETES_SERVICE_HOST"))
 		facts_unknown(facts, "kubelet/runtime",
 			      r->has_kubelet ? "kubelet's settings or the socket cannot be read"
@@ -129,11 +129,11 @@ static void add_plugin(struct cni *c, const char *type)
 		bool elsewhere =
 			runnable_look(file_in_dir(OUR_BIN_DIR, type, path), &t) != RUNNABLE_MISSING;
 
-		facts_add(c->facts, name, "missing in %s%s", r->bins[0],
+		facts_add(c->facts, name, "missing in %s%s", FACT_WORD(r->bins[0]),
 			  elsewhere ? " but-in " OUR_BIN_DIR : "");
 		return;
 	}
-	facts_add(c->facts, name, "%s %s%s%s%s%s", runnable_names[state], path,
+	facts_add(c->facts, name, "%s %s%s%s%s%s", runnable_names[state], FACT_WORD(path),
 		  access(file_in_dir(OUR_BIN_DIR, type, usual), F_OK) < 0 ? " only-there" : "",
 		  install_look(path, "/proc/self/exe", 0, NULL) == INSTALL_OURS ? " loden" : "",
 		  seen[0] ? " " : "", seen);

@@ -42,7 +42,7 @@ static void add_program(struct text *facts, const char *name, unsigned long inod
 		if (!has_file(&p, file))
 			continue;
 		p.name[strcspn(p.name, " ")] = '\0';
-		facts_add(facts, name, "by program %s process %d", p.name, p.pid);
+		facts_add(facts, name, "by program %s process %d", FACT_WORD(p.name), p.pid);
 		return;
 	}
 	facts_unknown(facts, name, "its program cannot be seen from here");
