@@ -100,6 +100,7 @@ struct fw_verdict_rule {
 	uint64_t handle;   /* in iptables-legacy its number, from 1 */
 	const void *bytes; /* as the kernel has written it */
 	size_t n;
+	uint32_t line; /* its position in the chain, from 1, as iptables --line-numbers shows it */
 };
 
 /* The rules of one table. */

@@ -38,6 +38,7 @@ struct fw_eval_table {
 	struct chain *chains;		   /* that have been read, the last one first */
 	size_t n_chains;
 	const struct fw_verdict_rule **end; /* of the rules that are being read */
+	uint32_t n_read;
 };
 
 struct fw_eval_base {
@@ -217,6 +218,7 @@ static void on_rule(void *arg, const struct nft_msg_rule *msg)
 
 	*rule = (struct fw_verdict_rule){NULL, t->chains->name, msg->handle,
 					 keep(t->fw_eval, msg->expressions).p, msg->expressions.n};
+	rule->line = ++t->n_read;
 	if (!rule->chain[0])
 		rule->chain = arena_strdup(t->fw_eval->arena, msg->chain);
 	*t->end = rule;
@@ -231,6 +233,7 @@ static int read_rules(struct fw_eval_table *t, struct chain *c)
 	for (int tries = 0; r == NLSOCK_INTERRUPTED && tries < LIMIT_DUMP_TRIES; tries++) {
 		c->first = NULL;
 		t->end = &c->first;
+		t->n_read = 0;
 		r = list_each_rule(sock,
 				   (struct list_chain){t->family, t->name,
 						       c->name[0] ? c->name : NULL, on_rule, t},

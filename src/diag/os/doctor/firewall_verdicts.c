@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
+#include <string.h>
 
 #include "diag/os/doctor/firewall.h"
 
@@ -20,24 +21,39 @@ void firewall_open(struct firewall *fw)
 		fw->unknown = fw->err.text;
 }
 
+/* iptables shows line numbers, and nft shows handles. */
+static bool has_line_numbers(const struct fw_eval_answer *a)
+{
+	return a->legacy || strcmp(a->owner, "iptables") == 0 || strcmp(a->owner, "UFW") == 0;
+}
+
+static void add_rule(const struct fw_eval_answer *a, const char *before,
+		     const struct fw_verdict_rule *rule, struct text *t)
+{
+	if (has_line_numbers(a))
+		text_add(t, "%s rule %u", before, rule->line);
+	else
+		text_add(t, "%s the rule with handle %" PRIu64, before, rule->handle);
+	text_add(t, " in chain %s", FACT_WORD(rule->chain));
+}
+
 static void add_doubt(const struct fw_eval_answer *a, struct text *t)
 {
 	const struct fw_verdict_rule *rule = a->verdict.rule;
-	const char *kind = a->legacy ? "rule" : "the rule with handle", *also = " and";
+	const char *also = " and";
 
 	if (!rule) {
 		text_add(t, "? its rules keep changing");
 		return;
 	}
-	text_add(t, "? %s %" PRIu64 " in chain %s may %s it, because of %s", kind, rule->handle,
-		 FACT_WORD(rule->chain), a->diverts ? "divert" : "drop",
+	add_rule(a, "?", rule, t);
+	text_add(t, " may %s it, because of %s", a->diverts ? "divert" : "drop",
 		 FACT_WORD(a->verdict.unread));
 	for (const struct fw_verdict_rule *const *r = a->verdict.all;
 	     r < a->verdict.all + a->verdict.n_all; r++) {
 		if (*r == rule)
 			continue;
-		text_add(t, "%s rule %" PRIu64 " in chain %s", also, (*r)->handle,
-			 FACT_WORD((*r)->chain));
+		add_rule(a, also, *r, t);
 		also = ",";
 	}
 }
@@ -65,8 +81,8 @@ static void add_dropper(const struct fw_eval_answer *a, struct text *t)
 	const struct fw_rule *r = &a->rule;
 
 	text_add(t, " by %s%s", by ? "chain " : "policy", FACT_WORD(by ? by->chain : ""));
-	if (by && a->legacy)
-		text_add(t, " rule %" PRIu64, by->handle);
+	if (by && has_line_numbers(a))
+		text_add(t, " rule %u", by->line);
 	text_add(t, " of %s", FACT_WORD(a->owner));
 	if (a->verdict.zone[0])
 		text_add(t, " zone %s", FACT_WORD(a->verdict.zone));
