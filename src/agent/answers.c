@@ -293,7 +293,7 @@ static void tell_denied(void *arg, FILE *out)
 {
 	const struct agent *a = arg;
 
-	netpol_agent_denied(a->netpol, out);
+	traffic_print_denied(a->netpol, out);
 }
 
 static void tell_fast(void *arg, FILE *out)

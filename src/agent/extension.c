@@ -145,12 +145,12 @@ static void log_run(const struct extension *e, const char *output, size_t n, con
 			 problem);
 }
 
-static const char *hint_for(const struct extension *e, const char *problem)
+static const char *hint_for(const struct extension *e)
 {
 	if (command_expects_shell(backend_command(&e->net, e->command.kind)))
 		return ". There is no shell, so |, &&, ; and quotes are plain text: put the "
 		       "command into a script";
-	if (strstr(problem, "127: cannot execute") && getenv("POD_NAME"))
+	if (plugin_was_not_found(e->plugin) && getenv("POD_NAME"))
 		return ". Loden's image has no other programs";
 	return "";
 }
@@ -164,7 +164,7 @@ static void on_answer(void *arg, const char *output, size_t n, const char *probl
 
 	n = command_trim(&output, n);
 	if (problem) {
-		err_set(&err, 0, "%.170s%s", problem, hint_for(e, problem));
+		err_set(&err, 0, "%.170s%s", problem, hint_for(e));
 		problem = err.text;
 	} else if (e->command.kind == COMMAND_PRE) {
 		ev.command.data = offer.text;

@@ -32,6 +32,7 @@
 struct answer {
 	char problem[LINE_SIZE + 200]; /* "" = none */
 	size_t n;
+	bool not_found;
 };
 
 struct plugin {
@@ -42,6 +43,7 @@ struct plugin {
 	void *arg;
 	char *got; /* a struct answer and the output, as far as received */
 	size_t n, size;
+	bool not_found; /* of the last answer */
 };
 
 /* ---- the keeper ---- */
@@ -178,6 +180,7 @@ static void job_judge(const struct job *j, struct answer *ret)
 	const size_t n = MIN(strcspn(j->line, "\r\n"), j->n_line);
 
 	ret->problem[0] = '\0';
+	ret->not_found = j->ended && WIFEXITED(j->status) && WEXITSTATUS(j->status) == 127;
 	if (j->too_much)
 		text_add(&t, "wrote more than %zu bytes and was killed", j->conf->output_bytes);
 	else if (!j->ended)
@@ -341,6 +344,7 @@ static void tell(struct plugin *p, const char *problem)
 	/* The callback may run the program again, or free `p`. */
 	loop_watch_free(TAKE_PTR(p->watch));
 	mine.watch = NULL;
+	p->not_found = !problem && a->not_found;
 	p->got = NULL;
 	p->n = p->size = 0;
 	if (problem)
@@ -387,6 +391,11 @@ void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void 
 	p->arg = arg;
 	plugin_send(p, "?", 1);
 	p->watch = loop_readable(loop, p->fd, on_answer, p);
+}
+
+bool plugin_was_not_found(const struct plugin *p)
+{
+	return p->not_found;
 }
 
 bool plugin_is_running(const struct plugin *p)

@@ -58,6 +58,8 @@ int plugin_new(const struct plugin_conf *conf, struct plugin **ret, struct err *
 void plugin_send(struct plugin *p, const void *bytes, size_t n);
 /* Runs the program; `done` is called once, from the loop. Only one run at a time. */
 void plugin_run(struct plugin *p, struct loop *loop, plugin_done_fn *done, void *arg);
+/* Did the last run end with code 127, for a program that does not exist? */
+bool plugin_was_not_found(const struct plugin *p);
 bool plugin_is_running(const struct plugin *p);
 /* `done` is not called any more. NULL is fine. */
 void plugin_free(struct plugin *p);

@@ -316,9 +316,9 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 	text_add(t, "</ul>\n</section>\n");
 }
 
-/* ---- the ways to other nodes ---- */
+/* ---- the paths to other nodes ---- */
 
-/* Ways with the same fault get one explanation. */
+/* Paths with the same fault get one explanation. */
 struct path {
 	const struct reach_peer *peer;
 	char why[240]; /* "" = there is no fault */
@@ -390,7 +390,7 @@ static void add_peer(struct text *t, const struct page *p, const struct reach_pe
 	text_add(t, "</td></tr>\n");
 }
 
-/* `first` is the first of `n` ways with this fault. */
+/* `first` is the first of `n` paths with this fault. */
 static void add_fault(struct text *t, const struct page *p, const struct path *first, size_t n)
 {
 	char to[IP_STRLEN], command[IP_STRLEN + 16] = "";

@@ -53,7 +53,7 @@ struct control_conf {
 	void (*all_nodes)(void *arg, FILE *out);
 	/* Writes "SUBNET SECONDS" for the last handshake with each node; -1 = there was none. */
 	void (*handshakes)(void *arg, FILE *out);
-	/* As netpol_agent_denied(). */
+	/* As traffic_print_denied(). */
 	void (*denied)(void *arg, FILE *out);
 	/* As fast_agent_tell(). */
 	void (*fast)(void *arg, FILE *out);

@@ -439,29 +439,28 @@ static void listen_if(struct netpol_log *n, bool wanted)
 }
 
 /* An address of the pod with this interface; "-" = none. */
-static const char *address_at(const struct local_pods *own, uint32_t ifindex, char buf[IP_STRLEN])
+static struct ip address_at(const struct local_pods *own, uint32_t ifindex)
 {
 	for (size_t i = 0; own && i < own->n; i++) {
 		if (own->v[i].ifindex == ifindex)
-			return ip_format(&own->v[i].ip[!ip_is_set(&own->v[i].ip[IPV4])], buf);
+			return own->v[i].ip[!ip_is_set(&own->v[i].ip[IPV4])];
 	}
-	return "-";
+	return (struct ip){0};
 }
 
-void netpol_log_print(const struct netpol_log *n, FILE *out)
+bool netpol_log_denied(const struct netpol_log *n, size_t i, struct review_flow *ret,
+		       uint64_t *ret_age_s)
 {
-	char from[IP_STRLEN], to[IP_STRLEN];
+	const struct denied *d = n->denied && i < DENIED_MAX ? &n->denied[i] : NULL;
 
-	for (size_t i = 0; n->denied && i < DENIED_MAX && n->denied[i].seen_ms; i++) {
-		const struct denied *d = &n->denied[i];
-
-		if (d->ifindex)
-			fprintf(out, "bridge %s %s ", d->to_pod ? "to" : "from",
-				address_at(netpol_own(n->np), d->ifindex, from));
-		fprintf(out, "%s %s %u %u %llu\n", ip_format(&d->flow.from, from),
-			ip_format(&d->flow.to, to), d->flow.protocol, d->flow.port,
-			(unsigned long long)(loop_now_ms(n->loop) - d->seen_ms) / 1000);
-	}
+	if (!d || !d->seen_ms)
+		return false;
+	*ret = (struct review_flow){d->flow};
+	if (d->ifindex)
+		ret->via[d->to_pod ? NETPOL_IN : NETPOL_OUT] =
+			address_at(netpol_own(n->np), d->ifindex);
+	*ret_age_s = (loop_now_ms(n->loop) - d->seen_ms) / 1000;
+	return true;
 }
 
 void netpol_log_follow(struct netpol_log *n)

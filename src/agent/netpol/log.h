@@ -30,6 +30,7 @@ void netpol_log_established(struct netpol_log *n, const struct netpol_packet *fi
 			    const struct netpol_flow *denied);
 void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret);
 /* See netpol_agent_denied(). */
-void netpol_log_print(const struct netpol_log *n, FILE *out);
+bool netpol_log_denied(const struct netpol_log *n, size_t i, struct review_flow *ret,
+		       uint64_t *ret_age_s);
 
 #endif

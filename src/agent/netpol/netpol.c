@@ -41,9 +41,10 @@ struct netpol_agent {
 	struct err save_problem;
 };
 
-void netpol_agent_denied(const struct netpol_agent *n, FILE *out)
+bool netpol_agent_denied(const struct netpol_agent *n, size_t i, struct review_flow *ret,
+			 uint64_t *ret_age_s)
 {
-	netpol_log_print(n->log, out);
+	return netpol_log_denied(n->log, i, ret, ret_age_s);
 }
 
 /* ---- new pods ---- */

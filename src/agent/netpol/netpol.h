@@ -46,9 +46,9 @@ bool netpol_agent_start_pod(struct netpol_agent *n, const struct netpol_item *po
 void netpol_agent_load(struct netpol_agent *n);
 /* Appends lines for `loden status`. */
 void netpol_agent_conditions(const struct netpol_agent *n, struct conditions *ret);
-/* The connections that were denied last, a line for each: "FROM TO PROTOCOL PORT SECONDS".
- * Drops at a bridge port begin with "bridge from POD " or "bridge to POD ". POD is its address. */
-void netpol_agent_denied(const struct netpol_agent *n, FILE *out);
+/* The i-th of the connections that were denied last. False: there are no more. */
+bool netpol_agent_denied(const struct netpol_agent *n, size_t i, struct review_flow *ret,
+			 uint64_t *ret_age_s);
 /* Removes the policy rules, for a rollback (agent/handover.h). */
 void netpol_agent_give_up(struct netpol_agent *n);
 

@@ -40,6 +40,23 @@ void traffic_add_packet(struct traffic_packets *p, const struct review_flow *pac
 		p->v[p->n++] = *packet;
 }
 
+void traffic_print_denied(const struct netpol_agent *agent, FILE *out)
+{
+	char from[IP_STRLEN], to[IP_STRLEN];
+	struct review_flow f;
+	uint64_t age_s;
+
+	for (size_t i = 0; netpol_agent_denied(agent, i, &f, &age_s); i++) {
+		if (ip_is_set(&f.via[NETPOL_IN]))
+			fprintf(out, "bridge to %s ", ip_format(&f.via[NETPOL_IN], to));
+		if (ip_is_set(&f.via[NETPOL_OUT]))
+			fprintf(out, "bridge from %s ", ip_format(&f.via[NETPOL_OUT], from));
+		fprintf(out, "%s %s %u %u %llu\n", ip_format(&f.flow.from, from),
+			ip_format(&f.flow.to, to), f.flow.protocol, f.flow.port,
+			(unsigned long long)age_s);
+	}
+}
+
 void traffic_add_denied(struct traffic_packets *p, FILE *denied)
 {
 	char line[300], side[5], pod[IP_STRLEN], from[IP_STRLEN], to[IP_STRLEN];
@@ -259,10 +276,9 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 	struct review review;
 	struct traffic t = {&review,	 packets,	is_of_node,
 			    (void *)own, PICTURE_FLOWS, .enforced = np->mode == NETPOL_ON};
-	char *lines = NULL;
-	size_t n_bytes = 0;
+	struct review_flow denied;
+	uint64_t age_s;
 	struct err err;
-	FILE *denied;
 
 	if (!own || began_ms < p->next_ms)
 		return own ? &p->flows : NULL;
@@ -271,15 +287,14 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 	review.arg = p->arg;
 	review.routers = np->routers;
 	memcpy(review.subnet, own->subnet, sizeof(review.subnet));
-	denied = MUST(open_memstream(&lines, &n_bytes));
-	netpol_agent_denied(agent, denied);
-	fclose(denied);
-	traffic_add_denied(packets, fmemopen(lines, n_bytes, "r"));
+	for (size_t i = 0; netpol_agent_denied(agent, i, &denied, &age_s); i++) {
+		if (denied.flow.protocol && age_s < DENIED_S)
+			traffic_add_packet(packets, &denied);
+	}
 	t.deadline_ms = clock_ms() + PICTURE_MS;
 	p->flows = (struct page_flows){0};
 	if (traffic_read(&t, &err) < 0)
 		text_add(&TEXT(p->flows.problem), "%s", err.text);
-	free(lines);
 	fill(p, &t);
 	p->next_ms = clock_ms() + PICTURE_SHARE * (clock_ms() - began_ms);
 	return &p->flows;

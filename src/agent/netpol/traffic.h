@@ -19,7 +19,10 @@ struct traffic_packets {
 };
 
 void traffic_add_packet(struct traffic_packets *p, const struct review_flow *packet);
-/* Adds lines of netpol_agent_denied(), and closes the file. It may be NULL. */
+/* For the socket, a line for each denied connection: "FROM TO PROTOCOL PORT SECONDS". Drops at a
+ * bridge port begin with "bridge from POD " or "bridge to POD ". POD is its address. */
+void traffic_print_denied(const struct netpol_agent *agent, FILE *out);
+/* Adds such lines, and closes the file. It may be NULL. */
 void traffic_add_denied(struct traffic_packets *p, FILE *denied);
 /* Completes `via` from the packets, and keeps `snat` only if it matters. `asked`: the target
  * before DNAT. `matched` may be NULL; else it marks the packets that belong to the flow. */

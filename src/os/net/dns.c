@@ -318,6 +318,11 @@ static void on_deadline(void *arg)
 	l->conf.done(l->conf.arg, l->addresses, l->n, l->n ? NULL : l->problem);
 }
 
+bool dns_lookup_timed_out(const struct dns_lookup *l)
+{
+	return !l->answered;
+}
+
 struct dns_lookup *dns_lookup_new(const struct dns_conf *conf)
 {
 	static const struct ip loopback6 = {.b = {[15] = 1}};

@@ -27,6 +27,8 @@ struct dns_conf {
 
 /* Never NULL. */
 struct dns_lookup *dns_lookup_new(const struct dns_conf *conf);
+/* After `done`: was it called because the time limit had passed? */
+bool dns_lookup_timed_out(const struct dns_lookup *l);
 /* `done` is not called any more. NULL is fine. */
 void dns_lookup_free(struct dns_lookup *l);
 

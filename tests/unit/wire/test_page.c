@@ -322,7 +322,7 @@ static void flows_are_drawn(void **state)
 	struct scene *x = *state;
 	const char *html;
 
-	has_not(format(x), "Who talks");
+	has_not(format(x), "Pod connections");
 	has_not(format(x), "<dt>Policies");
 	x->s.netpol = (struct netpol_status){NETPOL_ON, .n_policies = 1, .n_dropped = {3, 4}};
 	x->page.flows = &x->flows;

@@ -63,16 +63,18 @@ static bool look_up(struct text *facts, struct api_server *s)
 {
 	struct lookup l = {.server = s, .loop = loop_new()};
 	const struct dns_conf conf = {l.loop, s->url.host, client_patience(NAME_MS), on_name, &l};
+	bool timed_out = false;
 
 	for (int i = 0; i < 2 && !s->n; i++) {
 		struct dns_lookup *lookup = dns_lookup_new(&conf);
 
 		loop_run(l.loop);
+		timed_out = dns_lookup_timed_out(lookup);
 		dns_lookup_free(lookup);
 	}
 	if (s->n)
 		facts_add(facts, "api/name", "%s is known", s->url.host);
-	else if (text_begins(l.problem.text, "timed out")) /* kubelet waits much longer */
+	else if (timed_out) /* kubelet waits much longer */
 		facts_unknown(facts, "api/name", "the nameservers have not answered in time");
 	else
 		facts_add(facts, "api/name", "%s not found: %s", s->url.host, l.problem.text);
