@@ -108,8 +108,9 @@ static int overwrite(const char *path, const char *text, struct err *err)
 	const off_t n = (off_t)strlen(text);
 
 	/* A full disk must not leave half a file. */
-	if (fd < 0 || (fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, n) < 0 && errno == ENOSPC) ||
-	    !write_text(fd, text) || ftruncate(fd, n) < 0 || fsync(fd) < 0)
+	if (fd < 0 || (fallocate(fd, FALLOC_FL_KEEP_SIZE, 0, n) < 0 && errno == ENOSPC))
+		return file_fail(err, "write", path);
+	if (!write_text(fd, text) || ftruncate(fd, n) < 0 || fsync(fd) < 0)
 		return file_fail(err, "write", path);
 	return 0;
 }

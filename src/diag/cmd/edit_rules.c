@@ -64,6 +64,16 @@ static const char *table_of(struct edit *e, const struct statement *s)
 				  : arena_printf(e->a, "ip %s", s->words[i + 1]);
 }
 
+static bool opens_chain(const struct statement *s, const char *chain)
+{
+	return s->depth == 1 && *s->end == '{' && is(s, 0, "chain") && is(s, 1, chain);
+}
+
+static bool is_declaration(const struct statement *s)
+{
+	return is(s, 0, "}") || is(s, 0, "define") || is(s, 0, "table") || is(s, 1, "table");
+}
+
 /* Moves to the chain's first rule, or to its end. */
 static bool find_chain(struct edit *e, const char *table, const char *chain, struct statement *s)
 {
@@ -73,8 +83,7 @@ static bool find_chain(struct edit *e, const char *table, const char *chain, str
 		if (!next_statement(s))
 			return false;
 		in = s->depth ? in : table_of(e, s);
-	} while (!in || strcmp(in, table) != 0 || s->depth != 1 || *s->end != '{' ||
-		 !is(s, 0, "chain") || !is(s, 1, chain));
+	} while (!in || strcmp(in, table) != 0 || !opens_chain(s, chain));
 	while (next_statement(s) &&
 	       (is(s, 0, "type") || is(s, 0, "policy") || is(s, 0, "comment"))) {
 		while (*s->end == '{' && next_statement(s)) { /* devices = { … } priority 0 */
@@ -128,8 +137,7 @@ int edit_nft_own_tables(struct edit *e)
 				text_add(&lines, "%s", table);
 		} else if (is(&s, 0, "flush") && is(&s, 1, "ruleset") && !flush.at && !buf[0]) {
 			flush = s;
-		} else if (flush.at && !s.depth && !is(&s, 0, "}") && !is(&s, 0, "define") &&
-			   !is(&s, 0, "table") && !is(&s, 1, "table")) {
+		} else if (flush.at && !s.depth && !is_declaration(&s)) {
 			return err_set(&e->err, -EINVAL,
 				       "it has \"%s\", so its tables are not known for certain",
 				       TEXT_ESCAPED(s.words[0]));

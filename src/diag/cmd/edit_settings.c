@@ -52,10 +52,10 @@ static const struct value *find(const struct values *all, const char *end, const
 {
 	for (size_t i = 0; i < all->n; i++) {
 		const struct value *v = &all->v[i];
-		const size_t n = strlen(v->path), m = strlen(end);
+		const bool has_path =
+			end[0] == '/' ? text_ends(v->path, end) : !strcmp(v->path, end);
 
-		if (n >= m && strcmp(v->path + n - m, end) == 0 && (n == m || end[0] == '/') &&
-		    (!text || strcmp(v->text, text) == 0))
+		if (has_path && (!text || strcmp(v->text, text) == 0))
 			return v;
 	}
 	return NULL;

@@ -138,8 +138,9 @@ static int read_string(struct reader *r, struct text *t)
 
 static bool is_bare(char c)
 {
-	return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
-	       c == '_' || c == '-';
+	const bool is_letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z');
+
+	return is_letter || (c >= '0' && c <= '9') || c == '_' || c == '-';
 }
 
 /* Adds a key to the path; it may have several parts: a."1.2".b */

@@ -150,10 +150,11 @@ static bool signer_is_unknown(struct ask *a)
 {
 	struct fact f;
 
-	/* A machine of the control plane must not be told to leave its cluster. */
 	if (!is_direct(a) || !cluster_by_kubeadm(a) ||
-	    !ask_is(a, "api/certificate-signer", "unknown") || ask_runs(a, "kube-apiserver") ||
-	    ask_runs(a, "etcd") || a->missing.len)
+	    !ask_is(a, "api/certificate-signer", "unknown"))
+		return false;
+	/* A control plane node must not be told to leave its cluster. */
+	if (ask_runs(a, "kube-apiserver") || ask_runs(a, "etcd") || a->missing.len)
 		return false;
 	if (ask_fact(a, "kubelet/kubeconfig", &f))
 		ask_prove(a, &f);

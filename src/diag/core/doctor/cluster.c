@@ -52,6 +52,13 @@ const char *cluster_word(struct ask *a, const char *name, const char *word,
 	return ask_fact(a, name, &f) ? fact_after(&f, word, ret) : ret;
 }
 
+bool cluster_lacks(struct ask *a, const char *component)
+{
+	if (ask_runs(a, "k3s-server") || ask_runs(a, "k3s-agent") || ask_runs(a, "kubelite"))
+		return false;
+	return !ask_runs(a, component) && !a->missing.len;
+}
+
 long long cluster_digits(const char **at)
 {
 	long long n = 0;
@@ -66,8 +73,7 @@ long long cluster_digits(const char **at)
 static bool is_down(struct ask *a)
 {
 	return cluster_joined(a) && cluster_begins(a, "kubelet/healthz", "refused") &&
-	       !ask_runs(a, "kubelet") && !ask_runs(a, "k3s-server") && !ask_runs(a, "k3s-agent") &&
-	       !ask_runs(a, "kubelite") && !a->missing.len;
+	       cluster_lacks(a, "kubelet");
 }
 
 static bool is_ill(struct ask *a)

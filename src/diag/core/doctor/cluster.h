@@ -9,6 +9,8 @@
 bool cluster_joined(struct ask *a);
 /* The same, and it was set up by kubeadm: kubelet is a service of its own. */
 bool cluster_by_kubeadm(struct ask *a);
+/* Is it certain that the component runs neither by itself, nor embedded in k3s or MicroK8s? */
+bool cluster_lacks(struct ask *a, const char *component);
 
 /* Is the fact known, with a value that begins so? Then it is a proof. */
 bool cluster_begins(struct ask *a, const char *name, const char *value);

@@ -325,11 +325,15 @@ static bool portmap_lacks_tools(struct ask *a)
 {
 	struct fact used, portmap, iptables, nft, dir;
 
-	if (!ask_used(a, &used) || !fact_has(&used, "portmap") || !fact_has(&used, "flannel") ||
-	    !ask_fact(a, "cni/plugin/portmap", &portmap) || !text_begins(portmap.value, "fine ") ||
-	    fact_has(&portmap, "loden") || !ask_fact(a, "runtime/iptables", &iptables) ||
-	    !ask_fact(a, "runtime/nft", &nft) || !ask_fact(a, "cni/bin-dir", &dir) ||
-	    !text_begins(iptables.value, "none ") || !text_begins(nft.value, "none "))
+	if (!ask_used(a, &used) || !fact_has(&used, "portmap") || !fact_has(&used, "flannel"))
+		return false;
+	if (!ask_fact(a, "cni/plugin/portmap", &portmap) || !text_begins(portmap.value, "fine ") ||
+	    fact_has(&portmap, "loden"))
+		return false;
+	if (!ask_fact(a, "runtime/iptables", &iptables) || !ask_fact(a, "runtime/nft", &nft) ||
+	    !ask_fact(a, "cni/bin-dir", &dir))
+		return false;
+	if (!text_begins(iptables.value, "none ") || !text_begins(nft.value, "none "))
 		return false;
 	ask_prove(a, &portmap);
 	ask_prove(a, &iptables);

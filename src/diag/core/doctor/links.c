@@ -114,9 +114,11 @@ static bool find_crossing(struct ask *a, char link[FACT_VALUE_SIZE], char other[
 	while (ask_next(a, &at, "addr/", &f)) {
 		fact_after(&f, "on", link);
 		fact_after(&f, "by", other);
-		if (!other[0] || strcmp(link, other) == 0 ||
-		    (strcmp(link, uplink.value) != 0 && strcmp(other, uplink.value) != 0) ||
-		    !cidr_parse(f.name + strlen("addr/"), &cidr) ||
+		if (!other[0] || strcmp(link, other) == 0)
+			continue;
+		if (strcmp(link, uplink.value) != 0 && strcmp(other, uplink.value) != 0)
+			continue;
+		if (!cidr_parse(f.name + strlen("addr/"), &cidr) ||
 		    !find_addr(a, other, &cidr, &same))
 			continue;
 		ask_prove(a, &same);

@@ -24,11 +24,11 @@ enum taker {
 static enum taker who_takes(struct ask *a, const struct fact *route)
 {
 	const uint64_t table = fact_number(route, "table");
+	const bool is_policy_routed = table && table != TABLE_MAIN && table != TABLE_LOCAL;
 	char link[FACT_VALUE_SIZE];
 
 	fact_after(route, "by", link);
-	if (!link[0] || !table || table == TABLE_MAIN || table == TABLE_LOCAL ||
-	    ask_is_our_link(a, link) || a->missing.len)
+	if (!link[0] || !is_policy_routed || ask_is_our_link(a, link) || a->missing.len)
 		return TAKER_NONE;
 	if (text_begins(link, "tailscale"))
 		return TAKER_TAILSCALE;

@@ -28,24 +28,22 @@ static bool proxy_has_just_started(struct ask *a)
 /* The API server answers, but not at the address that pods use. */
 static bool service_is_dead(struct ask *a)
 {
-	struct fact tls, service, connect;
+	struct fact service, connect;
 
-	if (!cluster_joined(a) || proxy_has_just_started(a) || !ask_fact(a, "api/tls", &tls) ||
-	    strcmp(tls.value, "answered") != 0 || !ask_fact(a, "service/kubernetes", &service) ||
+	if (!cluster_joined(a) || proxy_has_just_started(a) || !ask_is(a, "api/tls", "answered"))
+		return false;
+	if (!ask_fact(a, "service/kubernetes", &service) ||
 	    !ask_fact(a, "service/kubernetes/connect", &connect) || !is_dead(&connect))
 		return false;
-	ask_prove(a, &tls);
 	ask_prove(a, &service);
 	ask_prove(a, &connect);
 	return true;
 }
 
-/* k3s has it in its own process. */
 static bool proxy_is_missing(struct ask *a)
 {
 	return service_is_dead(a) && cluster_begins(a, "kube-proxy/healthz", "refused") &&
-	       !ask_runs(a, "kube-proxy") && !ask_runs(a, "k3s-server") &&
-	       !ask_runs(a, "k3s-agent") && !ask_runs(a, "kubelite") && !a->missing.len;
+	       cluster_lacks(a, "kube-proxy");
 }
 
 /* kube-proxy refuses connections to a Service without pods. */

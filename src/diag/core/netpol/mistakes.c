@@ -247,9 +247,10 @@ static bool is_service_network(const struct place *p, const struct netpol_peer *
 {
 	struct ip first = peer->block.ip;
 
+	if (strcmp(s->name, "kubernetes") != 0 || !s->n_cluster_ips || peer->n_except)
+		return false;
 	first.b[sizeof(first.b) - 1] |= 1;
-	return s->n_cluster_ips && ip_eq(&first, &s->ips[0]) && !ip_eq(&first, &peer->block.ip) &&
-	       !peer->n_except && strcmp(s->name, "kubernetes") == 0 &&
+	return ip_eq(&first, &s->ips[0]) && !ip_eq(&first, &peer->block.ip) &&
 	       !first_match(p, p->m->review->store, peer);
 }
 
@@ -371,10 +372,11 @@ static void check_rule(struct place *p)
 		     !port->name && (p->d == NETPOL_IN || p->rule->n_peers) && i < p->m->n_services;
 		     i++) {
 			const struct netpol_service *s = &p->m->services[i];
+			const bool is_named = s->port == port->first && s->port == port->last &&
+					      s->target.protocol == port->protocol;
+			const bool is_remapped = s->target.name || s->target.first != s->port;
 
-			if (s->selector[0] && s->port == port->first && s->port == port->last &&
-			    s->target.protocol == port->protocol &&
-			    (s->target.name || s->target.first != s->port))
+			if (s->selector[0] && is_named && is_remapped)
 				check_service(p, s);
 		}
 	}
