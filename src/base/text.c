@@ -31,6 +31,15 @@ void text_add(struct text *t, const char *fmt, ...)
 	t->len += (size_t)n;
 }
 
+void text_add_lines(struct text *t, int indent, const char *label, const char *lines)
+{
+	for (size_t n; *lines; lines += n + (lines[n] == '\n')) {
+		n = strcspn(lines, "\n");
+		text_add(t, "%-*s%.*s\n", indent, label, (int)n, lines);
+		label = "";
+	}
+}
+
 void text_add_duration(struct text *t, uint64_t ms)
 {
 	const unsigned long long s = ms / 1000;
@@ -221,6 +230,24 @@ bool text_take_number(const char **s, uint32_t max, uint32_t *ret)
 	*s += n_digits;
 	*ret = (uint32_t)n;
 	return true;
+}
+
+/* The year is counted from March, so that a leap day is its last day. */
+int64_t text_unix_time(const char *text)
+{
+	static const char ends[] = "--T::Z";
+	uint32_t part[sizeof(ends) - 1];
+	int64_t year, month, days;
+
+	for (size_t i = 0; i < ARRAY_SIZE(part); i++) {
+		if (!text_take_number(&text, 9999, &part[i]) || *text++ != ends[i])
+			return -1;
+	}
+	year = (int64_t)part[0] - (part[1] < 3);
+	month = (part[1] + 9) % 12;
+	days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + part[2] -
+	       719469;
+	return ((days * 24 + part[3]) * 60 + part[4]) * 60 + part[5];
 }
 
 int text_hex_digit(char c)

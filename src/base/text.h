@@ -21,6 +21,9 @@ struct text text_more(char *buf, size_t size_bytes);
 
 void text_add(struct text *t, const char *fmt, ...) _printf_(2, 3);
 
+/* Appends the lines with an indent, which in the first one holds the label. */
+void text_add_lines(struct text *t, int indent, const char *label, const char *lines);
+
 /* "3.5 s", "7 min", "2 h 5 min", "12 d 3 h". */
 void text_add_duration(struct text *t, uint64_t ms);
 
@@ -70,6 +73,8 @@ bool text_ends(const char *s, const char *with);
 uint64_t text_number(const char *s);
 /* The same, and moves *s behind it. False: there is no digit, or the number is above `max`. */
 bool text_take_number(const char **s, uint32_t max, uint32_t *ret);
+/* "2026-12-26T08:00:00Z" as Unix time; -1 = it is none. */
+int64_t text_unix_time(const char *text);
 /* 0 to 15; -1 = no hexadecimal digit. */
 int text_hex_digit(char c);
 

@@ -126,52 +126,48 @@ int commands_relay(const char *command, const char *request, const char *run_dir
 	return CONTROL_NO_AGENT;
 }
 
-int commands_status(int argc, char *argv[])
+static int ask_agent(const char *command, const char *request, const char *help, int argc,
+		     char *argv[])
 {
-	const bool json = opts_take(&argc, argv, "json");
 	struct opts o;
 	struct err err;
 
 	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
-		return usage("status", err.text);
-	if (o.help) {
-		puts("Usage: loden status [--json] [--run-dir DIR]\n"
-		     "Shows whether this node's pod network works, and if not, why.\n"
-		     "  --json  print the status as JSON\n"
-		     "Exit code: 0 ready, 1 not ready, 2 no agent answers.");
-		return 0;
-	}
-	return commands_relay("status", json ? "status json\n" : "status\n", o.run_dir);
+		return usage(command, err.text);
+	if (!o.help)
+		return commands_relay(command, request, o.run_dir);
+	puts(help);
+	return 0;
+}
+
+int commands_status(int argc, char *argv[])
+{
+	const bool json = opts_take(&argc, argv, "json");
+
+	return ask_agent("status", json ? "status json\n" : "status\n",
+			 "Usage: loden status [--json] [--run-dir DIR]\n"
+			 "Shows whether this node's pod network works, and if not, why.\n"
+			 "  --json  print the status as JSON\n"
+			 "Exit code: 0 ready, 1 not ready, 2 no agent answers.",
+			 argc, argv);
 }
 
 int commands_rotate_key(int argc, char *argv[])
 {
-	struct opts o;
-	struct err err;
-
-	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
-		return usage("rotate-key", err.text);
-	if (o.help) {
-		puts("Usage: loden rotate-key [--run-dir DIR]\n"
-		     "Gives this node a new WireGuard key. Pod traffic pauses until the other nodes have learned it.\n"
-		     "Exit code: 0 done, 1 the key is not changed, 2 no agent answers.");
-		return 0;
-	}
-	return commands_relay("rotate-key", "rotate-key\n", o.run_dir);
+	return ask_agent(
+		"rotate-key", "rotate-key\n",
+		"Usage: loden rotate-key [--run-dir DIR]\n"
+		"Gives this node a new WireGuard key. Pod traffic pauses until the other nodes have learned it.\n"
+		"Exit code: 0 done, 1 the key is not changed, 2 no agent answers.",
+		argc, argv);
 }
 
 int commands_alive(int argc, char *argv[])
 {
-	struct opts o;
-	struct err err;
-
-	if (opts_parse_command(argc, argv, NULL, &o, &err) < 0)
-		return usage("alive", err.text);
-	if (o.help) {
-		puts("Usage: loden alive [--run-dir DIR]\n"
-		     "Checks that the agent answers, for liveness probes. Prints nothing if it does.\n"
-		     "Exit code: 0 it answers, 2 it does not.");
-		return 0;
-	}
-	return commands_relay("alive", "alive\n", o.run_dir);
+	return ask_agent(
+		"alive", "alive\n",
+		"Usage: loden alive [--run-dir DIR]\n"
+		"Checks that the agent answers, for liveness probes. Prints nothing if it does.\n"
+		"Exit code: 0 it answers, 2 it does not.",
+		argc, argv);
 }

@@ -83,12 +83,6 @@ static void add_element(struct text *t, const char *name, const char *s)
 	text_add(t, "</%s>", name);
 }
 
-static void add_ago(struct text *t, const struct status *s, uint64_t at_ms)
-{
-	text_add_duration(t, s->now_ms - at_ms);
-	text_add(t, " ago");
-}
-
 /* One of our commands: a click selects all of it. */
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
@@ -228,7 +222,7 @@ static void add_sums(struct text *t, const struct status *s)
 	text_add_duration(t, s->now_ms - s->started_ms);
 	text_add(t, "</dd></div>\n<div><dt>Last check</dt><dd>");
 	if (s->verified_at_ms)
-		add_ago(t, s, s->verified_at_ms);
+		status_add_age(t, s, s->verified_at_ms);
 	else
 		text_add(t, "never");
 	text_add(t,
@@ -587,7 +581,7 @@ static void add_repairs(struct text *t, const struct status *s)
 		const struct repair *r = &s->recent[i];
 
 		text_add(t, "<li><time>");
-		add_ago(t, s, r->at_ms);
+		status_add_age(t, s, r->at_ms);
 		text_add(t, "</time>");
 		if (r->who.pid || r->who.comm[0]) {
 			text_add(t, ", changed by ");
@@ -668,7 +662,7 @@ static void add_node(struct text *t, const struct page *p)
 			 s->source_up ? "answers" : "does not answer");
 	if (s->source[0] && !s->source_up && s->source_seen_ms) {
 		text_add(&of_source, "; it last did ");
-		add_ago(&of_source, s, s->source_seen_ms);
+		status_add_age(&of_source, s, s->source_seen_ms);
 	}
 	text_add(t, "<section>\n<h2>This node</h2>\n<dl class=\"card facts\">\n");
 	add_fact(t, "Address", addresses[0] ? addresses : "none yet");

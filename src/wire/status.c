@@ -330,28 +330,15 @@ char *status_encode(const struct status *s)
 
 /* ---- for people ---- */
 
-static void add_age(struct text *t, const struct status *s, uint64_t at_ms)
+void status_add_age(struct text *t, const struct status *s, uint64_t at_ms)
 {
 	text_add_duration(t, s->now_ms - at_ms);
 	text_add(t, " ago");
 }
 
 #define LABEL		 "%-10s "
+#define INDENT		 11
 #define CONDITIONS_BYTES 4000 /* on the screen; the other lines need the rest */
-
-/* Only the first line has the label. */
-static void add_lines(struct text *t, const char *label, const char *text)
-{
-	while (*text) {
-		const size_t n = strcspn(text, "\n");
-
-		if (n) {
-			text_add(t, LABEL "%.*s\n", label, (int)n, text);
-			label = "";
-		}
-		text += n + (text[n] == '\n');
-	}
-}
 
 static void add_condition(struct text *t, const char *label, const struct condition *c)
 {
@@ -367,9 +354,9 @@ static void add_problem(struct text *t, const struct condition *c)
 	const int n = text_headline(c->text, &details);
 
 	text_add(t, LABEL "%.*s\n", c->unready ? "NOT READY" : "READY, BUT", n, c->text);
-	add_lines(t, "", details);
-	add_lines(t, "do", c->remedy);
-	add_lines(t, c->remedy[0] ? "" : "do", c->diagnose);
+	text_add_lines(t, INDENT, "", details);
+	text_add_lines(t, INDENT, "do", c->remedy);
+	text_add_lines(t, INDENT, c->remedy[0] ? "" : "do", c->diagnose);
 }
 
 static void add_verified(struct text *t, const struct status *s)
@@ -383,7 +370,7 @@ static void add_verified(struct text *t, const struct status *s)
 			 "READY");
 	else
 		text_add(t, LABEL "all routes and rules are in place; checked ", "READY");
-	add_age(t, s, s->verified_at_ms);
+	status_add_age(t, s, s->verified_at_ms);
 	text_add(t, "\n");
 }
 
@@ -396,7 +383,7 @@ static void add_readiness(struct text *t, const struct status *s)
 	if (problem)
 		add_problem(t, problem);
 	else if (s->ready == READY_NO)
-		add_lines(t, "NOT READY", "not verified yet");
+		text_add_lines(t, INDENT, "NOT READY", "not verified yet");
 	if (s->ready == READY_YES)
 		add_verified(t, s);
 	for (; c && t->len < CONDITIONS_BYTES; c = c->next) {
@@ -406,7 +393,7 @@ static void add_readiness(struct text *t, const struct status *s)
 		above = label;
 	}
 	if (c)
-		add_lines(t, "", "and more, which --json lists");
+		text_add_lines(t, INDENT, "", "and more, which --json lists");
 }
 
 /* NULL = this family is not used. */
@@ -501,7 +488,7 @@ void status_format_change(const struct status *s, struct text *t)
 	const struct status_change *c = &s->change;
 
 	text_add(t, "from %s to %s, started ", c->from, c->to);
-	add_age(t, s, c->begin_ms);
+	status_add_age(t, s, c->begin_ms);
 	text_add(t, "; %zu peer(s) on %s, %zu on %s; ", c->n_by_new, c->to, c->n_by_old, c->from);
 	if (c->n_awaited)
 		text_add(t, "waiting for %zu", c->n_awaited);
@@ -516,7 +503,7 @@ void status_format_leak_guard(const struct status *s, struct text *t)
 
 	if (s->sealed_ms) {
 		text_add(&when, ", since ");
-		add_age(&when, s, s->sealed_ms);
+		status_add_age(&when, s, s->sealed_ms);
 	}
 	if (s->leak_guard == STATUS_LEAK_GUARD_WHOLE)
 		text_add(
@@ -619,13 +606,13 @@ static void add_repairs(struct text *t, const struct status *s)
 	if (s->last_exit[0])
 		text_add(t, LABEL "%s\n", "last exit", s->last_exit);
 	text_add(t, LABEL "%llu since start ", "repairs", (unsigned long long)s->n_repairs);
-	add_age(t, s, s->started_ms);
+	status_add_age(t, s, s->started_ms);
 	text_add(t, "%s\n", s->n_recent ? "; latest first:" : "");
 	for (size_t i = 0; i < s->n_recent; i++) {
 		const struct repair *r = &s->recent[i];
 
 		text_add(t, LABEL, "");
-		add_age(t, s, r->at_ms);
+		status_add_age(t, s, r->at_ms);
 		text_add(t, ": %s", r->what);
 		if (r->n_ops > 1)
 			text_add(t, " and %u more", r->n_ops - 1);
@@ -686,7 +673,7 @@ void status_format(const struct status *s, struct text *t)
 		char lines[STATUS_FAST_SIZE];
 
 		status_format_fast(&s->fast, &TEXT(lines));
-		add_lines(t, "fast path", lines);
+		text_add_lines(t, INDENT, "fast path", lines);
 	}
 	text_add(t, LABEL "%zu, %zu of them verified", "peers", s->n_peers, s->n_verified);
 	if (s->saved_at[0])

@@ -30,4 +30,7 @@ void status_format_fast(const struct fast_status *f, struct text *t);
 /* For all reasons together. */
 unsigned long long status_denied(const struct netpol_status *p);
 
+/* "3 min ago" */
+void status_add_age(struct text *t, const struct status *s, uint64_t at_ms);
+
 #endif

@@ -89,23 +89,12 @@ static const char *say_removed(const char *text, struct arena *a)
 			    strcmp(get(text, "n", a), "1") != 0 ? " and more" : "");
 }
 
-static const char *say_installed(const char *text, struct arena *a)
-{
-	return arena_printf(a, "installed %s: %s", get(text, "file", a), get(text, "why", a));
-}
-
 static const char *say_silent(const char *text, struct arena *a)
 {
 	const bool small = strcmp(get(text, "small", a), "answered") == 0;
 
 	return arena_printf(a, "node %s (%s) did not answer%s", get(text, "node", a),
 			    get(text, "subnet", a), small ? " large packets" : "");
-}
-
-static const char *say_cut_off(const char *text, struct arena *a)
-{
-	return arena_printf(a, "this node did not forward its pods' connections (%s)",
-			    get(text, "family", a));
 }
 
 static const char *say_dropped(const char *text, struct arena *a)
@@ -118,38 +107,6 @@ static const char *say_dropped(const char *text, struct arena *a)
 			    get(text, "to", a), get(text, "port", a), get(text, "why", a));
 }
 
-static const char *say_ended(const char *text, struct arena *a)
-{
-	return arena_printf(a, "a change of NetworkPolicies or labels ended connections: %s",
-			    get(text, "connections", a));
-}
-
-static const char *say_given_up(const char *text, struct arena *a)
-{
-	return arena_printf(a, "the NetworkPolicy rules were removed: %s", get(text, "why", a));
-}
-
-static const char *say_api_away(const char *text, struct arena *a)
-{
-	return arena_printf(a, "the API server did not answer: %s", get(text, "problem", a));
-}
-
-static const char *say_etcd_away(const char *text, struct arena *a)
-{
-	return arena_printf(a, "etcd did not answer: %s", get(text, "problem", a));
-}
-
-static const char *say_unready(const char *text, struct arena *a)
-{
-	return arena_printf(a, "NOT READY: %s", get(text, "problem", a));
-}
-
-static const char *say_stop(const char *text, struct arena *a)
-{
-	return arena_printf(a, "agent stopped by %s (%s)", get(text, "sender_comm", a),
-			    get(text, "signal", a));
-}
-
 static const char *say_start(const char *text, struct arena *a)
 {
 	const char *instead = get(text, "instead", a);
@@ -158,29 +115,41 @@ static const char *say_start(const char *text, struct arena *a)
 			    get(text, "version", a), *instead ? " instead of " : "", instead);
 }
 
-static const char *say_no_start(const char *text, struct arena *a)
+static const char *describe(const struct history_kind *kind, const char *text, struct arena *a)
 {
-	return arena_printf(a, "agent could not start: %s", get(text, "why", a));
+	const char *said = "", *rest = kind->words;
+
+	if (kind->say)
+		return kind->say(text, a);
+	for (const char *open; (open = strchr(rest, '{')); rest = open + strcspn(open, "}") + 1) {
+		const char *key = arena_printf(a, "%.*s", (int)strcspn(open + 1, "}"), open + 1);
+
+		said = arena_printf(a, "%s%.*s%s", said, (int)(open - rest), rest,
+				    get(text, key, a));
+	}
+	return arena_printf(a, "%s%s", said, rest);
 }
 
 static const struct history_kind kinds[] = {
 	{"plan.repair", .keys = {"comm", "unit"}, .say = say_repair},
 	{"hostports.removed", .keys = {"first"}, .say = say_removed},
 	{"hostports.restored", .say = say_hostports},
-	{"cni.installed", .keys = {"file"}, .say = say_installed},
+	{"cni.installed", .keys = {"file"}, .words = "installed {file}: {why}"},
 	{"node.silent", .end = "node.answers", .keys = {"node"}, .say = say_silent},
-	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"}, .say = say_cut_off},
+	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"},
+	 .words = "this node did not forward its pods' connections ({family})"},
 	{"policy.dropped", .keys = {"policies", "direction"}, .say = say_dropped},
-	{"policy.ended", .say = say_ended},
-	{"policy.given_up", .say = say_given_up},
-	{"kube.down", .end = "kube.up", .say = say_api_away},
-	{"etcd.down", .end = "etcd.up", .say = say_etcd_away},
+	{"policy.ended",
+	 .words = "a change of NetworkPolicies or labels ended connections: {connections}"},
+	{"policy.given_up", .words = "the NetworkPolicy rules were removed: {why}"},
+	{"kube.down", .end = "kube.up", .words = "the API server did not answer: {problem}"},
+	{"etcd.down", .end = "etcd.up", .words = "etcd did not answer: {problem}"},
 	/* A node is not ready for some milliseconds while something is repaired. */
 	{"agent.unready", .end = "agent.ready", .keys = {"problem"}, .patience_ms = 5000,
-	 .say = say_unready},
-	{STOPPED, .say = say_stop},
+	 .words = "NOT READY: {problem}"},
+	{STOPPED, .words = "agent stopped by {sender_comm} ({signal})"},
 	{STARTED, .keys = {"after", "number"}, .say = say_start},
-	{"agent.cannot_start", .keys = {"why"}, .say = say_no_start},
+	{"agent.cannot_start", .keys = {"why"}, .words = "agent could not start: {why}"},
 };
 
 const struct history_kind *history_find(const char *event)
@@ -395,7 +364,7 @@ void history_explain(struct history *h, struct arena *a)
 			same->cut = e.cut;
 			continue;
 		}
-		e.words = history_find(e.event)->say(e.text, a);
+		e.words = describe(history_find(e.event), e.text, a);
 		h->v[n++] = e;
 	}
 	h->n = n;

@@ -32,6 +32,7 @@ struct history_kind {
 	const char *keys[2];  /* entries are the same if these values are */
 	uint32_t patience_ms; /* what ends earlier is not worth telling */
 	const char *(*say)(const char *text, struct arena *a);
+	const char *words; /* instead of `say`: the message, with {key} for each value */
 };
 
 /* NULL = this event is not kept. */

@@ -71,25 +71,6 @@ static void attach(const char *facts, const char *prefix, size_t member, struct 
 	}
 }
 
-/* "2026-12-26T08:00:00Z" as Unix time; -1 = it is none. The year is counted from March, so that a
- * leap day is its last day. */
-static int64_t unix_time(const char *text)
-{
-	static const char ends[] = "--T::Z";
-	uint32_t part[sizeof(ends) - 1];
-	int64_t year, month, days;
-
-	for (size_t i = 0; i < ARRAY_SIZE(part); i++) {
-		if (!text_take_number(&text, 9999, &part[i]) || *text++ != ends[i])
-			return -1;
-	}
-	year = (int64_t)part[0] - (part[1] < 3);
-	month = (part[1] + 9) % 12;
-	days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + part[2] -
-	       719469;
-	return ((days * 24 + part[3]) * 60 + part[4]) * 60 + part[5];
-}
-
 /* ---- judging one node ---- */
 
 static void set(struct overview_node *n, enum overview_state state, const char *why)
@@ -162,7 +143,7 @@ static enum condition_id find_problem(const struct overview_node *n)
 
 static void judge(struct overview_node *n, int64_t now_s, struct arena *a)
 {
-	const int64_t at_s = n->event ? unix_time(n->event) : -1;
+	const int64_t at_s = n->event ? text_unix_time(n->event) : -1;
 
 	set(n, OVERVIEW_OK, "");
 	n->age_s = at_s < 0 ? -1 : MAX(now_s - at_s, 0);

@@ -163,25 +163,6 @@ static bool signer_is_unknown(struct ask *a)
 
 /* ---- answers ---- */
 
-/* Seconds since some day, of a date such as 2026-01-31T23:59:59Z. */
-static long long seconds(const char *date)
-{
-	long long part[6] = {0}, days;
-
-	for (size_t i = 0; i < ARRAY_SIZE(part) && *date; i++) {
-		part[i] = cluster_digits(&date);
-		date += *date != '\0';
-	}
-	/* Years begin in March here, so that the day that leap years add is the last. */
-	if (part[1] < 3) {
-		part[0]--;
-		part[1] += 12;
-	}
-	days = part[0] * 365 + part[0] / 4 - part[0] / 100 + part[0] / 400 +
-	       (part[1] * 153 - 457) / 5 + part[2];
-	return ((days * 24 + part[3]) * 60 + part[4]) * 60 + part[5];
-}
-
 static bool is_far(long long s)
 {
 	return s > CLOCK_LIMIT_S || s < -CLOCK_LIMIT_S;
@@ -192,7 +173,7 @@ static bool clocks_differ(struct ask *a)
 	struct fact here, there;
 
 	if (!is_direct(a) || !ask_fact(a, "api/date", &there) || !ask_fact(a, "clock", &here) ||
-	    !is_far(seconds(here.value) - seconds(there.value)))
+	    !is_far(text_unix_time(here.value) - text_unix_time(there.value)))
 		return false;
 	ask_prove(a, &here);
 	ask_prove(a, &there);

@@ -59,15 +59,6 @@ bool cluster_lacks(struct ask *a, const char *component)
 	return !ask_runs(a, component) && !a->missing.len;
 }
 
-long long cluster_digits(const char **at)
-{
-	long long n = 0;
-
-	for (int i = 0; **at >= '0' && **at <= '9'; (*at)++, i++)
-		n = i < 18 ? n * 10 + (**at - '0') : n;
-	return n;
-}
-
 /* ---- does kubelet run? ---- */
 
 static bool is_down(struct ask *a)

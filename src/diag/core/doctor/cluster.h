@@ -19,9 +19,6 @@ bool cluster_begins(struct ask *a, const char *name, const char *value);
 const char *cluster_word(struct ask *a, const char *name, const char *word,
 			 char ret[FACT_VALUE_SIZE]);
 
-/* The digits at *at, and moves it behind them. */
-long long cluster_digits(const char **at);
-
 /* The remedy that restarts kubelet, after cluster_joined(). */
 #define CLUSTER_RESTART \
 	"{init=systemd}systemctl restart {service}\n{init=talos}talosctl service kubelet restart"

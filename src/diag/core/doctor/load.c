@@ -22,12 +22,9 @@ static bool is_full(struct ask *a, const char *used, const char *limit, unsigned
 	return true;
 }
 
-static void set_number(struct ask *a, const char *name, uint64_t n)
+static void set_number(struct ask *a, const char *name, unsigned long long n)
 {
-	char value[32];
-
-	snprintf(value, sizeof(value), "%llu", (unsigned long long)n);
-	ask_word(a, name, value);
+	ask_word(a, name, FACT_NAME("%llu", n));
 }
 
 /* The kernel refuses new connections when the table is full. */

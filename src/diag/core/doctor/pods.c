@@ -30,15 +30,10 @@ static bool next_addr(const char **at, struct cidr *ret)
 
 		*at += strspn(*at, " ");
 		n = strcspn(*at, " ");
-		if (n < sizeof(word)) {
-			memcpy(word, *at, n);
-			word[n] = '\0';
-			*at += n;
-			if (strchr(word, '/') && cidr_parse(word, ret) && ip_is_v4(&ret->ip))
-				return true;
-		} else {
-			*at += n;
-		}
+		text_add(&TEXT(word), "%.*s", (int)n, *at);
+		*at += n;
+		if (strchr(word, '/') && cidr_parse(word, ret) && ip_is_v4(&ret->ip))
+			return true;
 	}
 	return false;
 }

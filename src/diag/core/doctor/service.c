@@ -15,14 +15,10 @@ static bool is_dead(const struct fact *f)
 /* kube-proxy needs some time to write its rules. */
 static bool proxy_has_just_started(struct ask *a)
 {
-	char age_s[FACT_VALUE_SIZE];
-	const char *at = age_s;
 	struct fact f;
 
-	if (!facts_find(a->facts, "process/kube-proxy", &f))
-		return false;
-	fact_after(&f, "for", age_s);
-	return cluster_digits(&at) < PROXY_START_S;
+	return facts_find(a->facts, "process/kube-proxy", &f) &&
+	       fact_number(&f, "for") < PROXY_START_S;
 }
 
 /* The API server answers, but not at the address that pods use. */

@@ -9,11 +9,6 @@
 #define ONLY_IPV6 "{IPv6}"
 #define TARGET	  "{target}"
 
-static void add_line(struct text *t, const char *label, const char *text)
-{
-	text_add(t, LABEL "%s\n", label, text);
-}
-
 static const char *next_line(const char *lines)
 {
 	const char *end = strchr(lines, '\n');
@@ -30,7 +25,8 @@ static void add_causes(struct text *t, const char *lines, const struct target *t
 
 		if (cause != lines && ip_is_set(&to->ip) && ip_is_v4(&to->ip))
 			continue;
-		add_line(t, label, arena_printf(a, "- %.*s", (int)strcspn(cause, "\n"), cause));
+		text_add(t, LABEL "%s\n", label,
+			 arena_printf(a, "- %.*s", (int)strcspn(cause, "\n"), cause));
 		label = "";
 	}
 }
@@ -53,8 +49,8 @@ static void add_commands(struct text *t, const char *lines, const char *target)
 
 static void add_check(struct text *t, const struct check *c, struct arena *a)
 {
-	add_line(t, "means", arena_printf(a, "%s.", doctor_words(c->cause, a)));
-	add_line(t, "effect", arena_printf(a, "%s.", doctor_words(c->effect, a)));
+	text_add(t, LABEL "%s\n", "means", arena_printf(a, "%s.", doctor_words(c->cause, a)));
+	text_add(t, LABEL "%s\n", "effect", arena_printf(a, "%s.", doctor_words(c->effect, a)));
 }
 
 /* `id` alone, or in brackets anywhere. */
@@ -97,13 +93,14 @@ void explain_report(const struct explain_found *f, struct text *t, struct arena 
 
 	text_add(t, "\"%s\"\n", f->text);
 	if (f->n > 1)
-		add_line(t, "seen", arena_printf(a, "in %zu lines, first in: %s", f->n, f->line));
+		text_add(t, LABEL "%s\n", "seen",
+			 arena_printf(a, "in %zu lines, first in: %s", f->n, f->line));
 	else if (f->n)
-		add_line(t, "seen", f->line);
+		text_add(t, LABEL "%s\n", "seen", f->line);
 	if (c)
 		add_check(t, c, a);
 	if (row->means)
-		add_line(t, c ? "" : "means", row->means);
+		text_add(t, LABEL "%s\n", c ? "" : "means", row->means);
 	if (row->causes)
 		add_causes(t, row->causes, &f->target, a);
 	if (row->next || c)
