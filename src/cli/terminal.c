@@ -62,20 +62,24 @@ static size_t find_indent(const struct terminal *t, const char *line, size_t lab
 	return indent;
 }
 
-static bool is_command(const char *text, const char *at)
+/* After a label, "iptables drops" begins a sentence. Without one, it would be a command. */
+static bool is_command(const char *line, const char *text, const char *at)
 {
+	const bool is_first = at == line + strspn(line, " ");
 	const bool follows_colon = at >= text + 2 && at[-2] == ':';
 
-	return (at == text || follows_colon) && (match(programs, at) || text_begins(at, "./"));
+	if (at >= text + 5 && strncasecmp(at - 5, "run: ", 5) == 0)
+		return true;
+	return (is_first || follows_colon) && (match(programs, at) || at[strcspn(at, " $")] == '$');
 }
 
 /* The length of what must stay on one line. */
-static size_t unbreakable(const char *text, const char *at)
+static size_t unbreakable(const char *line, const char *text, const char *at)
 {
 	const char *quote_end = *at == '`' ? strchr(at + 1, '`') : NULL;
 	const char *last_word = quote_end ?: at;
 
-	if (is_command(text, at))
+	if (is_command(line, text, at))
 		return strlen(at);
 	return (size_t)(last_word - at) + strcspn(last_word, " ");
 }
@@ -88,7 +92,7 @@ static void put_wrapped(const struct terminal *t, const char *text)
 
 	for (const char *at = text; *at;) {
 		size_t gap = strspn(at, " ");
-		const size_t n = unbreakable(text, at + gap);
+		const size_t n = unbreakable(t->line, text, at + gap);
 
 		if (n && column > margin && column + gap + n > t->columns) {
 			fprintf(t->out, "\n%*s", (int)margin, mark);
@@ -111,7 +115,7 @@ static bool may_wrap(struct terminal *t, const char *line)
 		t->in_yaml = false;
 	t->in_yaml |= strcmp(line + blanks, "---") == 0;
 	if (!blanks || blanks < t->indent)
-		t->in_fix = match("do|FIRST|", line + blanks);
+		t->in_fix = match("do|next|FIRST|", line + blanks);
 	if (t->columns < COLUMNS_MIN || t->in_yaml || for_programs)
 		return false;
 	return !t->in_fix || isupper((unsigned char)*line) || line[t->indent] == '#';

@@ -67,6 +67,9 @@ static void test_wraps_below_the_text(void **state)
 		{"  do  a\n  so  " LONG "\n",
 		 "  do  a\n  so  one two three four five six seven\n      eight nine\n"},
 		{"note  Try: loden " LONG "\n", "note  Try:\n      loden " LONG "\n"},
+		{"FAULT: iptables " LONG "\n",
+		 "FAULT: iptables one two three four five\n       six seven eight nine\n"},
+		{"note  Run: chown " LONG "\n", "note  Run:\n      chown " LONG "\n"},
 		{"Run `" LONG "`. Now\n", "Run\n`" LONG "`.\nNow\n"},
 	};
 
@@ -82,6 +85,7 @@ static void test_keeps_what_users_paste(void **state)
 		"FIRST    a\n         echo " LONG "\n",
 		"  kubectl " LONG "\n",
 		"---\nmetadata: " LONG "\n  spec: " LONG "\n",
+		"  pod=$(" LONG ")\n",
 		"@tag " LONG "\n",
 		"\n   \nok \n",
 	};
