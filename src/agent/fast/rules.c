@@ -29,13 +29,14 @@ static void find_addresses(struct planner *pl, struct ip ret[2][IPV__COUNT])
 
 static void name(const struct fw_eval_answer *a, enum links_obstacle obstacle, struct err *err)
 {
-	err_set(err, 0,
-		"rule %llu of the chain %s in the table %s %s has \"%s\", so it must see every %s",
-		(unsigned long long)a->verdict.rule->handle, TEXT_ESCAPED(a->verdict.rule->chain),
-		a->family, TEXT_ESCAPED(a->table), TEXT_ESCAPED(a->verdict.unread),
+	err_set(err, 0, "%s %llu of chain %s in table %s %s has \"%s\", so it must see every %s",
+		a->by_line ? "rule" : "the rule with handle",
+		(unsigned long long)(a->by_line ? a->verdict.rule->line : a->verdict.rule->handle),
+		TEXT_ESCAPED(a->verdict.rule->chain), a->family, TEXT_ESCAPED(a->table),
+		TEXT_ESCAPED(a->verdict.unread),
 		obstacle == LINKS_ALL
-			? "packet. Put it behind a rule that accepts established connections"
-			: "packet of VXLAN. Put it behind a rule that accepts that port");
+			? "packet. Put it after a rule that accepts established connections"
+			: "VXLAN packet. Put it after a rule that accepts that port");
 }
 
 /* Runs in the child. Returns an enum links_obstacle, or -errno. */

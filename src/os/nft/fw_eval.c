@@ -406,6 +406,7 @@ static void describe(const struct fw_eval_base *b, struct fw_eval_answer *a)
 	    b->name[0] < 'a' &&
 	    text_has_line("filter\nmangle\nraw\nsecurity", t->name, strlen(t->name)))
 		a->owner = "iptables";
+	a->by_line = a->legacy || !strcmp(a->owner, "iptables") || !strcmp(a->owner, "UFW");
 	if (rule && !t->legacy)
 		nft_rule_get(family, (struct nl_bytes){rule->bytes, rule->n}, (struct nl_bytes){0},
 			     &a->rule, &step);

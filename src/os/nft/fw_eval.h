@@ -39,6 +39,7 @@ struct fw_eval_answer {
 	const char *table, *chain, *hook;
 	const char *owner;    /* "UFW", "firewalld", "iptables", "nftables", or a process */
 	bool legacy, diverts; /* diverts: the chain is one for DNAT */
+	bool by_line;	      /* the owner's tool shows line numbers, not handles */
 	struct fw_verdict verdict;
 	/* The rule that drops, as far as this can say it; of a policy only the counter. */
 	struct fw_rule rule;

@@ -3,7 +3,6 @@
 #include <inttypes.h>
 #include <linux/netlink.h>
 #include <netinet/in.h>
-#include <string.h>
 
 #include "diag/os/doctor/firewall.h"
 
@@ -21,16 +20,10 @@ void firewall_open(struct firewall *fw)
 		fw->unknown = fw->err.text;
 }
 
-/* iptables shows line numbers, and nft shows handles. */
-static bool has_line_numbers(const struct fw_eval_answer *a)
-{
-	return a->legacy || strcmp(a->owner, "iptables") == 0 || strcmp(a->owner, "UFW") == 0;
-}
-
 static void add_rule(const struct fw_eval_answer *a, const char *before,
 		     const struct fw_verdict_rule *rule, struct text *t)
 {
-	if (has_line_numbers(a))
+	if (a->by_line)
 		text_add(t, "%s rule %u", before, rule->line);
 	else
 		text_add(t, "%s the rule with handle %" PRIu64, before, rule->handle);
@@ -81,7 +74,7 @@ static void add_dropper(const struct fw_eval_answer *a, struct text *t)
 	const struct fw_rule *r = &a->rule;
 
 	text_add(t, " by %s%s", by ? "chain " : "policy", FACT_WORD(by ? by->chain : ""));
-	if (by && has_line_numbers(a))
+	if (by && a->by_line)
 		text_add(t, " rule %u", by->line);
 	text_add(t, " of %s", FACT_WORD(a->owner));
 	if (a->verdict.zone[0])
