@@ -28,17 +28,15 @@ const char *const cni_keys_plugin_help[CNI_KEYS__COUNT] = {
 		"Puts the interface into a VRF of the pod, which has a routing table of its "
 		"own. The VRF is created if it does not exist",
 	[CNI_KEYS_BANDWIDTH] =
-		("Limits the rates at which a pod receives and sends. It comes after a plugin that "
-		 "connects the pod by a veth pair. A rate needs a burst: what may pass at once "
-		 "after a silence"),
+		("Limits the rates at which a pod receives and sends. It comes after a plugin that connects the pod by a veth pair. A rate needs a burst: what may pass at once after an idle period"),
 	[CNI_KEYS_FIREWALL] =
 		("Lets a pod's packets through the node's firewall: by rules in iptables' chain "
 		 "FORWARD, and if firewalld runs, by a zone. It comes after a plugin that connects "
 		 "the pod"),
 	[CNI_KEYS_PTP] = "Connects the pod to this node by a veth pair, without a bridge. The node "
 			 "routes between its pods",
-	[CNI_KEYS_DUMMY] = "Gives the pod an interface that leads nowhere, for addresses that the "
-			   "pod itself answers",
+	[CNI_KEYS_DUMMY] =
+		"Gives the pod a dummy interface, for addresses that the pod itself answers",
 	[CNI_KEYS_MACVLAN] = "Gives the pod an interface with a MAC address of its own on top of "
 			     "one of the node's. The pod is then in the same network as that one",
 	[CNI_KEYS_IPVLAN] = "Gives the pod an interface on top of one of the node's, with the same "
@@ -113,8 +111,7 @@ const struct cni_key cni_keys[] = {
 	{BRIDGE = "ipMasqBackend", .value = "iptables or nftables",
 	 .help = "Accepted, but the rules are always made with nftables"},
 	{BRIDGE = "runtimeConfig.mac", .value = "MAC address",
-	 .help = "MAC address of the pod's interface. Wins over args.cni.mac, which wins over MAC "
-		 "in CNI_ARGS"},
+	 .help = "MAC address of the pod's interface. Overrides args.cni.mac, which overrides MAC in CNI_ARGS"},
 	{BRIDGE = "args.cni.mac", .value = "MAC address", .help = "See runtimeConfig.mac"},
 	{BRIDGE = "dns", .value = "object", .help = "DNS settings to return in the result"},
 	{BRIDGE = "ipam", .value = "object",
@@ -204,7 +201,7 @@ const struct cni_key cni_keys[] = {
 		 "/etc/cni/tuning/allowlist.conf exists, each key must match one of its lines, "
 		 "which are regular expressions"},
 	{TUNING = "mac", .value = "MAC address",
-	 .help = "MAC address of the interface. MAC in CNI_ARGS wins over it"},
+	 .help = "MAC address of the interface. MAC in CNI_ARGS overrides it"},
 	{TUNING = "promisc", .value = "boolean", .fallback = "false",
 	 .help = "Set the interface to promiscuous mode"},
 	{TUNING = "mtu", .value = "number", .help = "MTU of the interface"},
@@ -214,9 +211,9 @@ const struct cni_key cni_keys[] = {
 	{TUNING = "dataDir", .value = "path", .fallback = "/run/cni/tuning",
 	 .help = "Directory for the old settings of interfaces"},
 	{TUNING = "runtimeConfig.mac", .value = "MAC address",
-	 .help = "Wins over mac and CNI_ARGS"},
+	 .help = "Overrides mac and CNI_ARGS"},
 	{TUNING = "args.cni", .value = "object",
-	 .help = "The same keys except for dataDir. They win over all others"},
+	 .help = "The same keys except for dataDir. They override all others"},
 
 	{SBR = "table", .value = "number",
 	 .help = "Only add rules that lead to this routing table. By default, each address gets a "
@@ -278,8 +275,7 @@ const struct cni_key cni_keys[] = {
 	{MACVLAN = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the pod's interface, at most the master's. 0: the master's"},
 	{MACVLAN = "mac", .value = "MAC address",
-	 .help = "MAC address of the pod's interface. MAC in CNI_ARGS wins over it, and "
-		 "runtimeConfig.mac over both"},
+	 .help = "MAC address of the pod's interface. MAC in CNI_ARGS overrides it, and runtimeConfig.mac overrides both"},
 	{MACVLAN = "runtimeConfig.mac", .value = "MAC address", .help = "See mac"},
 	{MACVLAN = "bcqueuelen", .value = "number", .fallback = "0",
 	 .help = "Length of the queue for broadcasts. 0: the kernel's default"},
@@ -335,8 +331,7 @@ const struct cni_key cni_keys[] = {
 	{TAP = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the interface. 0: the kernel's default"},
 	{TAP = "mac", .value = "MAC address",
-	 .help = "MAC address of the interface. MAC in CNI_ARGS wins over it, and "
-		 "runtimeConfig.mac over both"},
+	 .help = "MAC address of the interface. MAC in CNI_ARGS overrides it, and runtimeConfig.mac overrides both"},
 	{TAP = "runtimeConfig.mac", .value = "MAC address", .help = "See mac"},
 	{TAP = "dns", .value = "object", .help = "DNS settings to return in the result"},
 	{TAP = "ipam", .value = "object",
