@@ -85,7 +85,7 @@ def watchers():
     flow = Flow(TCP)
     for rule, word in (('limit rate over 1000000/second drop', 'limit'), ('quota over 1000 mbytes drop', 'quota'),
                        ('tcp dport 9 log', 'log'), ('@th,256,8 0x2a tcp dport 9 drop', 'payload')):
-        turns_off(flow, chain('a', 'forward', rule), 'chain c in the table inet x', f'"{word}"')
+        turns_off(flow, chain('a', 'forward', rule), 'chain c in table inet x', f'"{word}"')
     turns_off(flow, chain('a', 'prerouting', 'ip daddr 10.96.0.99 log'), '"log"')
     turns_off(flow, chain('a', 'prerouting', f'iifname {link_of("a2")} log', 'bridge'), 'table bridge x')
     turns_off(flow, chain('a', 'ingress device eth0', 'udp dport 9 limit rate 5/second accept', 'netdev'), 'netdev x')
@@ -130,7 +130,7 @@ def outer_watcher():
     """a rule that must see every packet of VXLAN gets them all, and flows stay fast otherwise"""
     flow = Flow(UDP).fast().by_hand()
     with chain('a', 'input', 'udp dport 8472 limit rate over 1000000/second drop'):
-        until('it is named', lambda: 'packet of VXLAN' in status('a')['problem'])
+        until('it is named', lambda: 'VXLAN packet' in status('a')['problem'])
         flow.becomes(through_overlay, 'a').fast()
 
 
