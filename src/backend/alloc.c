@@ -10,7 +10,8 @@ static void transport(const struct netconf *net, struct transport *ret)
 
 const struct backend backend_alloc = {
 	.name = "alloc",
-	.help = "Each node only gets a subnet. You set up the routes between nodes, for example with a routing daemon",
+	.help = "Each node only gets a subnet. You set up the routes between nodes, for example "
+		"with a routing daemon",
 	.untyped = true,
 	.transport = transport,
 };

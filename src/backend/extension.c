@@ -30,7 +30,10 @@ static void transport(const struct netconf *net, struct transport *ret)
 
 const struct backend backend_extension = {
 	.name = "extension",
-	.help = "Your commands set up the routes between nodes. They run as root, so the agent needs --allow-extension. There is no shell: a command is split at white space, and then $NAME and ${NAME} are replaced in each word. Loden's image has no other programs",
+	.help = "Your commands set up the routes between nodes. They run as root, so the agent "
+		"needs --allow-extension. There is no shell: a command is split at white space, "
+		"and then $NAME and ${NAME} are replaced in each word. Loden's image has no other "
+		"programs",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.commands = true,

@@ -57,7 +57,8 @@ static void conditions(const struct netconf *net, const struct uplink *uplink,
 			continue;
 		c = conditions_add(
 			ret, CONDITION_PUBLIC_IP_NOT_LOCAL,
-			"this node publishes %s, which is not one of its addresses. With host-gw, other nodes cannot send packets there",
+			"this node publishes %s, which is not one of its addresses. With host-gw, "
+			"other nodes cannot send packets there",
 			ip_format(&uplink->public_ip[v6], public_ip));
 		condition_advise(c, "Remove --public-ip%s, or use the backend vxlan",
 				 v6 ? "v6" : "");
@@ -66,7 +67,8 @@ static void conditions(const struct netconf *net, const struct uplink *uplink,
 
 const struct backend backend_host_gw = {
 	.name = "host-gw",
-	.help = "Packets are routed without encapsulation. All nodes must be in one network segment, without a router between them",
+	.help = "Packets are routed without encapsulation. All nodes must be in one network "
+		"segment, without a router between them",
 	.transport = transport,
 	.check_peer = check_peer,
 	.want = want,

@@ -15,7 +15,8 @@ struct conf {
 
 static const struct netconf_key keys[] = {
 	{"DirectRouting", NETCONF_BOOL, offsetof(struct conf, direct_routing), "false",
-	 "Send packets to nodes in the same network segment without encapsulation, which is faster"},
+	 "Send packets to nodes in the same network segment without encapsulation, which is "
+	 "faster"},
 };
 
 static void transport(const struct netconf *net, struct transport *ret)

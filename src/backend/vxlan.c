@@ -40,7 +40,8 @@ static const struct conf *conf_of(const struct netconf *net)
 
 static const struct netconf_key keys[] = {
 	{"VNI", NETCONF_UINT32, offsetof(struct conf, vni), "1",
-	 "Number of the VXLAN network, the same on all nodes: 0 to 9999999, with IPv6 0 to 9999. The interface is called flannel.VNI"},
+	 "Number of the VXLAN network, the same on all nodes: 0 to 9999999, with IPv6 0 to 9999. "
+	 "The interface is called flannel.VNI"},
 	{"Port", NETCONF_UINT16, offsetof(struct conf, port), "0",
 	 "UDP port. 0 means the kernel's default, 8472"},
 	{"MTU", NETCONF_UINT32, offsetof(struct conf, mtu_bytes), NULL,
@@ -105,7 +106,8 @@ static void conditions(const struct netconf *net, const struct uplink *uplink,
 	if (c->direct_routing && uplink->segment.cut)
 		conditions_add(
 			ret, CONDITION_SETTING_IGNORED,
-			"DirectRouting: %s has too many on-link routes, so all peers use the overlay",
+			"DirectRouting: %s has too many on-link routes, so all peers use the "
+			"overlay",
 			uplink->name);
 	if (uplink->ifindex && c->mtu_bytes > uplink->mtu_bytes)
 		conditions_add(ret, CONDITION_SETTING_IGNORED,

@@ -64,12 +64,16 @@ static const struct netconf_key keys[] = {
 	{"PSK", NETCONF_SECRET, offsetof(struct conf, psk), "\"\"",
 	 "A secret that all nodes share. It adds a second layer to the encryption"},
 	{"PersistentKeepaliveInterval", NETCONF_UINT16, offsetof(struct conf, keepalive_s), "0",
-	 "Seconds between packets that keep NAT mappings open. 0 means 25 behind NAT or with a Relay, and else none"},
+	 "Seconds between packets that keep NAT mappings open. 0 means 25 behind NAT or with a "
+	 "Relay, and else none"},
 	{"Relay", NETCONF_IP, offsetof(struct conf, relay), NULL,
 	 "The public address of a node that all others reach. It forwards the encrypted packets of "
 	 "nodes that do not reach each other"},
 	{"Mode", NETCONF_TEXT, offsetof(struct conf, mode), "\"separate\"",
-	 "With separate, IPv4 and IPv6 each have their own interface and port. With ipv4 or ipv6, one interface carries both, and reaches other nodes in that family. With auto, it takes IPv6 only if the other node's IPv4 address is private, and both have a public IPv6 address"},
+	 "With separate, IPv4 and IPv6 each have their own interface and port. With ipv4 or ipv6, "
+	 "one interface carries both, and reaches other nodes in that family. With auto, it takes "
+	 "IPv6 only if the other node's IPv4 address is private, and both have a public IPv6 "
+	 "address"},
 };
 
 /* As flannel writes it: {"PublicKey":"…","Port":51820}. It ignores the last member. */
@@ -318,7 +322,8 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_wireguard = {
 	.name = "wireguard",
-	.help = "Packets travel encrypted inside UDP, so nodes can be anywhere. No packet between pods of two nodes leaves unencrypted. Needs the kernel's module wireguard",
+	.help = "Packets travel encrypted inside UDP, so nodes can be anywhere. No packet between "
+		"pods of two nodes leaves unencrypted. Needs the kernel's module wireguard",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.data = data,

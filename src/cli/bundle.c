@@ -53,7 +53,8 @@ int bundle_main(int argc, char *argv[])
 		return EXIT_USAGE;
 	}
 	if (o.help) {
-		puts("Usage: loden bundle [--run-dir DIR] [--state-dir DIR] [--instance NAME] >FILE\n"
+		puts("Usage: loden bundle [--run-dir DIR] [--state-dir DIR] [--instance NAME] "
+		     ">FILE\n"
 		     "Prints the output of all diagnostic commands, to attach to a bug report.\n"
 		     "It contains names and addresses of nodes, but no keys, tokens or passwords.");
 		return 0;

@@ -157,7 +157,8 @@ int commands_rotate_key(int argc, char *argv[])
 	return ask_agent(
 		"rotate-key", "rotate-key\n",
 		"Usage: loden rotate-key [--run-dir DIR]\n"
-		"Gives this node a new WireGuard key. Pod traffic pauses until the other nodes have learned it.\n"
+		"Gives this node a new WireGuard key. Pod traffic pauses until the other nodes "
+		"have learned it.\n"
 		"Exit code: 0 done, 1 the key is not changed, 2 no agent answers.",
 		argc, argv);
 }

@@ -20,7 +20,8 @@
 
 static const char usage[] =
 	"Usage: loden history [--since=8h] [--json] [--state-dir DIR]\n"
-	"Shows past repairs and their causes, outages of nodes and servers, and agent restarts on this node. Needs no running agent.\n"
+	"Shows past repairs and their causes, outages of nodes and servers, and agent restarts on "
+	"this node. Needs no running agent.\n"
 	"  --since=TIME  how far back, such as 30m, 8h or 7d; default " SINCE_DEFAULT
 	"\n  --json        print the entries as JSON\n"
 	"Exit code: 0 success, 1 the history cannot be read, 2 usage error.\n";

@@ -97,7 +97,8 @@ int preview_main(int argc, char *argv[])
 	if (o.help) {
 		puts("Usage: loden plan [FILE] [--run-dir DIR]\n"
 		     "Shows what the agent would change in the kernel now. Changes nothing.\n"
-		     "  FILE  preview this net-conf.json instead, as if all agents used it; - is standard input\n"
+		     "  FILE  preview this net-conf.json instead, as if all agents used it; - is "
+		     "standard input\n"
 		     "Lines labelled FIRST name what to fix beforehand, such as a closed port.\n"
 		     "Exit code: 0 no changes, 1 changes, 2 no agent answers or FILE is invalid.");
 		return 0;

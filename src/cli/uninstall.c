@@ -251,14 +251,17 @@ static int refuse_beside_flannel(struct job *j, struct err *err)
 	if (flanneld.who.pid)
 		return err_set(
 			err, -EBUSY,
-			"flanneld runs (pid %d), and may need Loden's interface and plugins. Nothing was removed",
+			"flanneld runs (pid %d), and may need Loden's interface and plugins. "
+			"Nothing was removed",
 			(int)flanneld.who.pid);
 	kernel_set_names(j->os, &j->names);
 	r = kernel_dump(j->os, &what, &taken, err);
 	if (r == 0 && j->flannel_rules)
 		return err_set(
 			err, -EBUSY,
-			"flannel's firewall rules are there, so flannel may run. It would need Loden's interface and plugins. Nothing was removed. If flannel is gone, reboot the node and try again");
+			"flannel's firewall rules are there, so flannel may run. It would need "
+			"Loden's interface and plugins. Nothing was removed. If flannel is gone, "
+			"reboot the node and try again");
 	return r;
 }
 

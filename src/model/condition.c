@@ -16,8 +16,9 @@
 	"modprobe br_netfilter; sysctl -w net.bridge.bridge-nf-call-iptables=1 " \
 	"net.bridge.bridge-nf-call-ip6tables=1 && "                              \
 	"echo br_netfilter >/etc/modules-load.d/loden-bridge.conf\n"
-#define FIX_LEASE_EXPIRED \
-	"# another node may have its subnet by now. The agent renews the lease as soon as etcd is available\n"
+#define FIX_LEASE_EXPIRED                                                                        \
+	"# another node may have its subnet by now. The agent renews the lease as soon as etcd " \
+	"is available\n"
 #define FIX_POD_ROUTE                                                             \
 	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\". " \
 	"Then recreate these pods\n"
@@ -28,12 +29,15 @@
 #define FIX_BACKEND_WAITS                                                               \
 	"# restart the agents of all nodes. Pods may not reach each other meanwhile.\n" \
 	"# loden plan FILE shows what this one will change\n"
-#define FIX_UNENCRYPTED_DROPPED                                                                                        \
-	"# these packets must be masqueraded: start all agents with --ip-masq, and keep the nodes out of --no-masq.\n" \
-	"# Or flannel on another node still uses an old flannel.1. Delete that interface there\n"
+#define FIX_UNENCRYPTED_DROPPED                                                               \
+	"# these packets must be masqueraded: start all agents with --ip-masq, and keep the " \
+	"nodes out of --no-masq.\n"                                                           \
+	"# Or flannel on another node still uses an old flannel.1. Delete that interface "    \
+	"there\n"
 #define FIX_NO_NF_TABLES "# load the module, then restart the agent:\nmodprobe nf_tables\n"
-#define FIX_FLANNEL_RULES \
-	"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the unit overrides config.yaml\n"
+#define FIX_FLANNEL_RULES                                                                       \
+	"# stop that flannel. On k3s, set flannel-backend: none on all servers; a flag in the " \
+	"unit overrides config.yaml\n"
 #define FIX_UNGUARDED                                                                      \
 	"# restrict the overlay port to the nodes, for example in their security group.\n" \
 	"# Then set --vxlan-guard=false to silence this warning\n"

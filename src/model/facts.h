@@ -53,7 +53,7 @@ bool facts_find(const char *facts, const char *name, struct fact *ret);
 bool facts_next(const char **at, const char *prefix, struct fact *ret);
 
 /* A value can be a list of words: "up mtu 1500". A key whose value users choose needs a row in
- * model/facts.c:grammars, so that an interface called "up" is not read as a keyword. */
+ * model/facts.c, so that an interface called "up" is not read as a keyword. */
 bool fact_has(const struct fact *f, const char *word);
 /* The word that follows `word`; "" = there is none. */
 const char *fact_after(const struct fact *f, const char *word, char ret[FACT_VALUE_SIZE]);

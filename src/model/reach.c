@@ -47,18 +47,23 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 	static const char *const words[REACH_CAUSE__COUNT] = {
 		[REACH_FINE] = "",
 		[REACH_LARGE] =
-			"large packets are lost. The path has a smaller MTU, or a firewall drops them",
+			"large packets are lost. The path has a smaller MTU, or a firewall drops "
+			"them",
 		[REACH_CHECKSUM] = "packets are lost with checksum offload",
 		[REACH_CARD] = "the NIC corrupts checksums, so only pings arrive",
 		[REACH_PINGS] =
-			"pings arrive, but UDP no longer does. Something between the nodes drops it, or that node does not forward",
+			"pings arrive, but UDP no longer does. Something between the nodes drops "
+			"it, or that node does not forward",
 		[REACH_ONE_WAY] = "its packets arrive here, but not the reverse",
 		[REACH_OVERLAY] =
-			"the node answers pings, its pod network does not. A firewall drops pod traffic, or that node's setup is broken",
+			"the node answers pings, its pod network does not. A firewall drops pod "
+			"traffic, or that node's setup is broken",
 		[REACH_WALLED] =
-			"the node answers pings, its pod network never has. A firewall or a cloud's source/destination check drops pod traffic",
+			"the node answers pings, its pod network never has. A firewall or a "
+			"cloud's source/destination check drops pod traffic",
 		[REACH_NODE] =
-			"the node does not answer at all. It is down, or the network drops pings, too",
+			"the node does not answer at all. It is down, or the network drops pings, "
+			"too",
 		[REACH_NEVER] = "no answer yet: the node may be down, or ignore pings",
 	};
 	const enum reach_cause cause = reach_cause(p, now_ms);
@@ -68,9 +73,9 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 			 "packets larger than %u bytes are lost, so Loden lowered the route's MTU",
 			 p->mtu_bytes);
 	else if (p->handshake.state == REACH_HANDSHAKE_NEVER && p->state != REACH_ANSWERS)
-		text_add(
-			t,
-			"no handshake. The node is down, a firewall drops the port, or both nodes are behind NAT and need Backend.Relay");
+		text_add(t,
+			 "no handshake. The node is down, a firewall drops the port, or both nodes "
+			 "are behind NAT and need Backend.Relay");
 	else
 		text_add(t, "%s", words[cause]);
 }

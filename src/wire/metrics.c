@@ -302,7 +302,8 @@ const struct metrics_row metrics_table[] = {
 	{"loden_uplink_changes_total", "counter", NULL,
 	 "How often the agent changed to another interface or address", uplink_changes_total},
 	{"loden_peers", "gauge", "state",
-	 "Other nodes, by state. verified: set up; unverified: not yet set up; refused: without a route, and loden status says why",
+	 "Other nodes, by state. verified: set up; unverified: not yet set up; refused: without a "
+	 "route, and loden status says why",
 	 peers},
 	{"loden_nodes_lossy", "gauge", NULL,
 	 "Probed nodes with packet loss. Each node probes only a few others", nodes_lossy},
@@ -314,7 +315,8 @@ const struct metrics_row metrics_table[] = {
 	 "Peers by the backend in use, new or old. Only during a change of backend or VNI",
 	 change_peers},
 	{"loden_never_in_clear", "gauge", NULL,
-	 "1 if the route and the rules that drop unencrypted pod traffic between nodes are in place, else 0. Only with a backend that encrypts",
+	 "1 if the route and the rules that drop unencrypted pod traffic between nodes are in "
+	 "place, else 0. Only with a backend that encrypts",
 	 never_in_clear},
 	{"loden_held_back_packets_total", "counter", NULL,
 	 "Pod packets that were dropped because they were unencrypted, inbound or outbound",
@@ -342,7 +344,8 @@ const struct metrics_row metrics_table[] = {
 	 "Packets that have taken the fast path. A merged packet counts once", fast_packets_total},
 	{"loden_fast_bytes_total", "counter", NULL, "Bytes of these packets", fast_bytes_total},
 	{"loden_fast_busy_flows_total", "counter", "answer",
-	 "How often a flow was busy, by outcome. One that stays on the normal path counts each second",
+	 "How often a flow was busy, by outcome. One that stays on the normal path counts each "
+	 "second",
 	 fast_busy_flows_total},
 	{"loden_fast_links_alone", "gauge", "reason",
 	 "Interfaces that the fast path does not accelerate, wholly or in part", fast_links_alone},

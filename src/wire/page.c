@@ -561,10 +561,10 @@ static void add_flows(struct text *t, const struct page *p)
 		add_element(t, "p", "No pod of this node has a connection now.");
 	}
 	if (all->n) {
-		text_add(
-			t,
-			"<p><small>%sPolicies are not evaluated for remote pods that appear only by address. To list all connections by name:</small></p>",
-			all->more ? "There are more. " : "");
+		text_add(t,
+			 "<p><small>%sPolicies are not evaluated for remote pods that appear only "
+			 "by address. To list all connections by name:</small></p>",
+			 all->more ? "There are more. " : "");
 		add_command(t, p, "loden flows");
 	}
 	text_add(t, "</div>\n</section>\n");
@@ -702,12 +702,12 @@ void page_format(const struct page *p, struct text *t)
 			    "causes are shown only on the node itself, at localhost, or through "
 			    "kubectl port-forward.</p>\n</section>\n");
 	}
-	text_add(
-		t,
-		"<footer>As of %s. <a href=\"/\">Refresh</a> &middot; <a href=\"/metrics\">Metrics</a></footer>\n"
-		"</body>\n"
-		"</html>\n",
-		p->time);
+	text_add(t,
+		 "<footer>As of %s. <a href=\"/\">Refresh</a> &middot; <a "
+		 "href=\"/metrics\">Metrics</a></footer>\n"
+		 "</body>\n"
+		 "</html>\n",
+		 p->time);
 }
 
 void page_policy(char ret[PAGE_POLICY_SIZE])

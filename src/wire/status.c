@@ -506,23 +506,23 @@ void status_format_leak_guard(const struct status *s, struct text *t)
 		status_add_age(&when, s, s->sealed_ms);
 	}
 	if (s->leak_guard == STATUS_LEAK_GUARD_WHOLE)
-		text_add(
-			t,
-			"enforced for pod traffic between nodes%s; %llu unencrypted packet%s dropped",
-			since, (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
+		text_add(t,
+			 "enforced for pod traffic between nodes%s; %llu unencrypted packet%s "
+			 "dropped",
+			 since, (unsigned long long)s->n_held_back, s->n_held_back == 1 ? "" : "s");
 	else if (s->leak_guard == STATUS_LEAK_GUARD_LATER)
-		text_add(
-			t,
-			"NOT ENFORCED YET: packets to %zu peer(s) leave unencrypted, and unencrypted ones are accepted until %s is removed",
-			s->change.n_by_old, s->change.from);
+		text_add(t,
+			 "NOT ENFORCED YET: packets to %zu peer(s) leave unencrypted, and "
+			 "unencrypted ones are accepted until %s is removed",
+			 s->change.n_by_old, s->change.from);
 	else if (s->leak_guard == STATUS_LEAK_GUARD_ROUTE)
-		text_add(
-			t,
-			"NOT ENFORCED: this kernel has no nf_tables, so unencrypted packets are accepted, and a stray route lets them out");
+		text_add(t,
+			 "NOT ENFORCED: this kernel has no nf_tables, so unencrypted packets are "
+			 "accepted, and a stray route lets them out");
 	else
-		text_add(
-			t,
-			"NOT ENFORCED YET: the route and the rules that drop unencrypted packets are not all in place");
+		text_add(t,
+			 "NOT ENFORCED YET: the route and the rules that drop unencrypted packets "
+			 "are not all in place");
 }
 
 /* Rules can outlive their program, so this does not say that it runs. */

@@ -69,7 +69,8 @@ static void check_portmap(const struct cni_files *f, struct conditions *problems
 		return;
 	c = conditions_add(
 		problems, CONDITION_CNI_MISCONFIGURED,
-		"%s/portmap is not Loden's, and needs iptables or nft, which this node does not have. No pod can start",
+		"%s/portmap is not Loden's, and needs iptables or nft, which this node does not "
+		"have. No pod can start",
 		f->opts->cni_bin_dir);
 	condition_advise(c, "Install one of them, or let Loden replace the plugin: --cni-replace");
 }
@@ -351,10 +352,10 @@ static void lack_source(struct job *j, int code, struct err *err, const struct f
 	if (is_own && first->calls_flannel)
 		return;
 	if (is_own && first->name[0])
-		text_add(
-			&t,
-			"; pods get %s, which does not call the plugin flannel. If that is intended: --cni-conf-file=/dev/null",
-			TEXT_VALUE(first->name));
+		text_add(&t,
+			 "; pods get %s, which does not call the plugin flannel. If that is "
+			 "intended: --cni-conf-file=/dev/null",
+			 TEXT_VALUE(first->name));
 	else if (j->there.bytes)
 		text_add(&t, "; the installed configuration stays");
 	cni_files_fail("CNI configuration", err,

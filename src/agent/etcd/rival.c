@@ -38,11 +38,11 @@ static void add_shared(const struct lease *l, const char *did, struct text *t)
 {
 	char ip[IP_STRLEN], subnet[CIDR_STRLEN];
 
-	text_add(
-		t,
-		"another machine has the same address %s and %s this node's lease %s. Give each machine its own address, with --iface or --public-ip",
-		ip_format(&l->half[IPV4].public_ip, ip), did,
-		cidr_format(&l->half[IPV4].subnet, subnet));
+	text_add(t,
+		 "another machine has the same address %s and %s this node's lease %s. Give each "
+		 "machine its own address, with --iface or --public-ip",
+		 ip_format(&l->half[IPV4].public_ip, ip), did,
+		 cidr_format(&l->half[IPV4].subnet, subnet));
 }
 
 void etcd_rival_problem(const struct lease *l, struct text *t)

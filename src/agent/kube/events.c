@@ -31,11 +31,10 @@ static void on_written(void *arg, const struct kube_answer *answer)
 	if (answer->ok || (forbidden && e->forbidden))
 		return;
 	e->forbidden |= forbidden;
-	log_info(
-		"kube.no_event", "why=\"%s\"",
-		forbidden
-			? "the ServiceAccount may not create Events; apply the ClusterRole in deploy/kube-loden.yml"
-			: answer->problem);
+	log_info("kube.no_event", "why=\"%s\"",
+		 forbidden ? "the ServiceAccount may not create Events; apply the ClusterRole in "
+			     "deploy/kube-loden.yml"
+			   : answer->problem);
 }
 
 static void write_event(struct kube_events *e, const struct announce_event *event, uint64_t now_ms)

@@ -272,11 +272,11 @@ static void check_leading(const struct own_node *o, const struct lease *l, struc
 		text_add(t, "Node %s has no IPv%d podCIDR, and %s is %s", o->conf.node, v6 ? 6 : 4,
 			 key, cidr_format(network, net));
 	else if (!cidr_covers(network, subnet))
-		text_add(
-			t,
-			"podCIDR %s of Node %s lies outside %s %s of net-conf.json. Set %s to the --cluster-cidr of kube-controller-manager",
-			cidr_format(subnet, cidr), o->conf.node, key, cidr_format(network, net),
-			key);
+		text_add(t,
+			 "podCIDR %s of Node %s lies outside %s %s of net-conf.json. Set %s to the "
+			 "--cluster-cidr of kube-controller-manager",
+			 cidr_format(subnet, cidr), o->conf.node, key, cidr_format(network, net),
+			 key);
 }
 
 /* The podCIDRs of our Node. False: there are none that can be used, and this was reported. */

@@ -327,7 +327,9 @@ void kube_policies_conditions(const struct kube_policies *p, struct conditions *
 			continue;
 		conditions_add(
 			ret, CONDITION_POLICY_DATA_STALE,
-			"policy rules may be out of date: the watch of %s has expired. The agent waits for a new list. Large clusters spread these lists over up to %d minutes",
+			"policy rules may be out of date: the watch of %s has expired. The agent "
+			"waits for a new list. Large clusters spread these lists over up to %d "
+			"minutes",
 			one->resource.plural, JITTER_MAX_MS / 60000);
 		return;
 	}

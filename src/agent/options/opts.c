@@ -58,7 +58,8 @@ const struct opts_row opts_table[] = {
 	 STRING(etcd_password_file),
 	 OURS,
 	 .arg = "FILE",
-	 .help = "File with the password of the etcd user in its first line. Overrides --etcd-password"},
+	 .help = "File with the password of the etcd user in its first line. Overrides "
+		 "--etcd-password"},
 	{.name = "subnet-lease-renew-margin",
 	 INT(subnet_lease_renew_margin_min, 1, 1439),
 	 .fallback = "60",
@@ -88,14 +89,17 @@ const struct opts_row opts_table[] = {
 	{.name = "public-ip",
 	 STRING(public_ip),
 	 .arg = "IP",
-	 .help = "IPv4 address at which other nodes reach this one, if it is behind NAT. Then give --iface, too"},
+	 .help = "IPv4 address at which other nodes reach this one, if it is behind NAT. Then give "
+		 "--iface, too"},
 	{.name = "public-ipv6",
 	 STRING(public_ipv6),
 	 .arg = "IP",
-	 .help = "IPv6 address at which other nodes reach this one, if it is behind NAT. Then give --iface, too"},
+	 .help = "IPv6 address at which other nodes reach this one, if it is behind NAT. Then give "
+		 "--iface, too"},
 
 	{SECTION("What the agent sets up"), "ip-masq", BOOL(ip_masq),
-	 .help = "Masquerade (SNAT) pod traffic that leaves the cluster, so that pods can reach the internet. Most clusters need this"},
+	 .help = "Masquerade (SNAT) pod traffic that leaves the cluster, so that pods can reach "
+		 "the internet. Most clusters need this"},
 	{.name = "ipv6-masq",
 	 BOOL(ipv6_masq),
 	 OURS,
@@ -137,12 +141,15 @@ const struct opts_row opts_table[] = {
 	 BOOL(vxlan_guard),
 	 OURS,
 	 .fallback = "true",
-	 .help = "With vxlan, ipip or udp, accept overlay packets only from the addresses of known nodes. Otherwise everybody who reaches the node can send packets to pods"},
+	 .help = "With vxlan, ipip or udp, accept overlay packets only from the addresses of known "
+		 "nodes. Otherwise everybody who reaches the node can send packets to pods"},
 	{.name = "vxlan-guard-stays",
 	 BOOL(vxlan_guard_stays),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you may roll back to flannel: without Loden, the filter blocks nodes that join later"},
+	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you "
+		 "may roll back to flannel: without Loden, the filter blocks nodes that join "
+		 "later"},
 	{.name = "spread-threshold",
 	 INT(spread_threshold, 0, INT32_MAX),
 	 OURS,
@@ -155,7 +162,8 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "30",
 	 .arg = "SECONDS",
-	 .help = "Interval of the full resync, which checks this node's network setup even if no change was reported"},
+	 .help = "Interval of the full resync, which checks this node's network setup even if no "
+		 "change was reported"},
 
 	{SECTION("Files and names"), "subnet-file", STRING(subnet_file),
 	 .fallback = "/run/flannel/subnet.env", .arg = "FILE",
@@ -187,7 +195,8 @@ const struct opts_row opts_table[] = {
 	 STRING(instance),
 	 OURS,
 	 .arg = "NAME",
-	 .help = "Name of this agent, up to 12 lower-case letters and digits. Only needed if two agents run on one host. Default: derived from --run-dir"},
+	 .help = "Name of this agent, up to 12 lower-case letters and digits. Only needed if two "
+		 "agents run on one host. Default: derived from --run-dir"},
 
 	{SECTION("Container runtime"), "install-cni", BOOL(install_cni), OURS,
 	 .help = "Install the CNI plugins at once, and the CNI configuration as soon as the "
@@ -230,16 +239,21 @@ const struct opts_row opts_table[] = {
 	{.name = "healthz-details",
 	 BOOL(healthz_details),
 	 OURS,
-	 .help = "Show the full status page, with names, addresses and causes, to remote clients. Otherwise they see only counters"},
+	 .help = "Show the full status page, with names, addresses and causes, to remote clients. "
+		 "Otherwise they see only counters"},
 	{.name = "probe",
 	 BOOL(probe),
 	 OURS,
 	 .fallback = "true",
-	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path MTU and broken checksum offload. While the node has pods, two more probes test forwarding, through the interface vethloden on the bridge"},
+	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path "
+		 "MTU and broken checksum offload. While the node has pods, two more probes test "
+		 "forwarding, through the interface vethloden on the bridge"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,
-	 .help = "Speed up busy connections between pods by caching the kernel's forwarding decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall counters miss these packets"},
+	 .help = "Speed up busy connections between pods by caching the kernel's forwarding "
+		 "decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall "
+		 "counters miss these packets"},
 	{.name = "fast-path-packets",
 	 INT(fast_path_packets, 1, 60000),
 	 OURS,
@@ -287,7 +301,8 @@ const struct opts_row opts_table[] = {
 	{.name = "kube-api-url",
 	 STRING(kube_api_url),
 	 .arg = "URL",
-	 .help = "URL of the Kubernetes API server, for example https://10.0.0.1:6443. Overrides the one in --kubeconfig-file. Not needed in a pod"},
+	 .help = "URL of the Kubernetes API server, for example https://10.0.0.1:6443. Overrides "
+		 "the one in --kubeconfig-file. Not needed in a pod"},
 	{.name = "kube-annotation-prefix",
 	 STRING(kube_annotation_prefix),
 	 .fallback = "flannel.alpha.coreos.com",
@@ -552,7 +567,8 @@ int opts_parse_command(int argc, char *const argv[], const char **ret_file, stru
 		text_add_escaped_whole(&TEXT(word), SERVER_URL_SHOWN(argv[o.n_read]));
 		return err_set(
 			err, -EINVAL,
-			"\"%s\" is not a flag, and this command takes only %sflags; nothing was done",
+			"\"%s\" is not a flag, and this command takes only %sflags; nothing was "
+			"done",
 			word, ret_file ? "one file and " : "");
 	}
 	if (ret_file)

@@ -137,28 +137,30 @@ static void add_wait(const struct planner *pl, enum condition_id id, enum wait w
 		text_add(&t, ": %s", err.text);
 		break;
 	case WAIT_NARROW:
-		text_add(
-			&t,
-			": the path MTU is too small. Over %s, packets of %u bytes are lost, so traffic still uses %s",
-			new, backend_mtu(main, &pl->learnt.uplink, false), old);
-		condition_advise(
-			c,
-			has_mtu_key(main)
-				? "Set Backend.MTU to the path MTU"
-				: "Set the node interfaces to the path MTU, or revert the configuration");
+		text_add(&t,
+			 ": the path MTU is too small. Over %s, packets of %u bytes are lost, so "
+			 "traffic still uses %s",
+			 new, backend_mtu(main, &pl->learnt.uplink, false), old);
+		condition_advise(c,
+				 has_mtu_key(main)
+					 ? "Set Backend.MTU to the path MTU"
+					 : "Set the node interfaces to the path MTU, or revert the "
+					   "configuration");
 		break;
 	case WAIT_UNANSWERED:
 		text_add(&t, ": no reply over %s, so traffic still uses %s", new, old);
 		say_port(main, &TEXT(port));
 		condition_advise(
 			c,
-			"Firewalls between the nodes must let %s through, and the node must answer pings from Network. If the node no longer exists, delete it",
+			"Firewalls between the nodes must let %s through, and the node must answer "
+			"pings from Network. If the node no longer exists, delete it",
 			port);
 		break;
 	case WAIT_SILENT:
 		text_add(
 			&t,
-			": no reply over either backend. The change continues after %d minutes, if another peer has moved",
+			": no reply over either backend. The change continues after %d minutes, if "
+			"another peer has moved",
 			CHANGE_GIVE_UP * CHANGE_TICK_MS / 60000);
 		break;
 	case WAIT_OFFER:
@@ -209,7 +211,8 @@ static void add_held(const struct planner *pl, enum condition_id id, struct cond
 		say_port(&l->net, &TEXT(packets));
 	c = conditions_add(
 		ret, id,
-		"turning DirectRouting %s waits for %s: full-size probes get no reply on the new path. Packets still take the old one",
+		"turning DirectRouting %s waits for %s: full-size probes get no reply on the new "
+		"path. Packets still take the old one",
 		on ? "on" : "off", who);
 	c->peer = held.first[0]->lease.half[netconf_leads6(&l->net)].public_ip;
 	condition_advise(
@@ -217,8 +220,9 @@ static void add_held(const struct planner *pl, enum condition_id id, struct cond
 		packets);
 }
 
-#define NEEDS_MASQUERADE \
-	"%s needs masquerade. Without it, pods would no longer reach other nodes' addresses, such as %s"
+#define NEEDS_MASQUERADE                                                                       \
+	"%s needs masquerade. Without it, pods would no longer reach other nodes' addresses, " \
+	"such as %s"
 #define FIX_MASQUERADE \
 	"Give all agents --ip-masq for each IP family, and keep the nodes out of --no-masq"
 
@@ -300,19 +304,19 @@ static void say_ipv6_loss(const struct planner *pl, const struct netconf *net, u
 	const uint32_t bytes = backend_mtu(net, &pl->learnt.uplink, true);
 
 	if (net->enabled[IPV6] && pods_bytes >= LINK_MTU_MIN6_BYTES && pods_bytes < bytes)
-		text_add(
-			t,
-			"pods here lose large IPv6 datagrams from nodes with br_netfilter until this node is drained or rebooted. They have the MTU %u, and %s has %u\n",
-			pods_bytes, backend_name(net->backend), bytes);
+		text_add(t,
+			 "pods here lose large IPv6 datagrams from nodes with br_netfilter until "
+			 "this node is drained or rebooted. They have the MTU %u, and %s has %u\n",
+			 pods_bytes, backend_name(net->backend), bytes);
 }
 
 static void say_ending(size_t n, const char *backend, struct text *t)
 {
 	if (n)
-		text_add(
-			t,
-			"%zu connection(s) to pods of other nodes use this node's own address, which %s does not carry. The change will break them\n",
-			n, backend);
+		text_add(t,
+			 "%zu connection(s) to pods of other nodes use this node's own address, "
+			 "which %s does not carry. The change will break them\n",
+			 n, backend);
 }
 
 void change_conditions(const struct planner *pl, struct conditions *ret)
@@ -388,10 +392,10 @@ static void foretell_nodes(const struct planner *pl, const struct netconf *net, 
 		return;
 	text_add(t, "flannel or Loden 0.2.0 runs on ");
 	say_nodes(pl, &old_agents, t);
-	text_add(
-		t,
-		". Upgrade it first: it switches to %s only when it restarts, and that interrupts its pods. The change waits for it\n",
-		NAME_OF(net, &l->net));
+	text_add(t,
+		 ". Upgrade it first: it switches to %s only when it restarts, and that interrupts "
+		 "its pods. The change waits for it\n",
+		 NAME_OF(net, &l->net));
 }
 
 /* Probes end at the peer's node, so they do not show whether it forwards. */
@@ -406,11 +410,11 @@ static void foretell_link(const struct planner *pl, const struct netconf *net, s
 	if (kind != LINK_OTHER && kind != backend_transport(&pl->learnt.net).kind)
 		text_add(t, "each node needs the kernel module %s. Otherwise it stays on %s\n",
 			 link_kind_names[kind], NAME_OF(&pl->learnt.net, net));
-	text_add(
-		t,
-		"pod traffic will use %s, not %s. First update your own forwarding rules that match an interface name: probes cannot test them\n",
-		TEXT_VALUE(new[0] ? new : pl->learnt.uplink.name),
-		TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
+	text_add(t,
+		 "pod traffic will use %s, not %s. First update your own forwarding rules that "
+		 "match an interface name: probes cannot test them\n",
+		 TEXT_VALUE(new[0] ? new : pl->learnt.uplink.name),
+		 TEXT_VALUE(old[0] ? old : pl->learnt.uplink.name));
 }
 
 /* The backend stays, and some of its keys change. */
@@ -432,13 +436,13 @@ static void foretell_keys(const struct planner *pl, const struct netconf *net, s
 	if (change_new_ports(pl, net, ports))
 		text_add(
 			t,
-			"firewalls between the nodes must let %s through first: probes cannot test this\n",
+			"firewalls between the nodes must let %s through first: probes cannot test "
+			"this\n",
 			port);
 	if (ports[IPV4] || ports[IPV6] || is.gbp != was.gbp || is.vni != was.vni ||
 	    is.dev[IPV6] != was.dev[IPV6])
-		text_add(
-			t,
-			"each agent changes its interfaces at once. Pods of two nodes may not reach each other until both have switched\n");
+		text_add(t, "each agent changes its interfaces at once. Pods of two nodes may not "
+			    "reach each other until both have switched\n");
 }
 
 static void foretell_masquerade(const struct planner *pl, const struct netconf *net, struct text *t)
@@ -481,10 +485,10 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 	if (backend_transport(net).encrypted)
 		foretell_masquerade(pl, net, t);
 	if (!backend_moves(net, &l->net)) {
-		text_add(
-			t,
-			"each agent switches from %s to %s %s. Pods of two nodes may not reach each other until both have switched\n",
-			old, new, net->backend == l->net.backend ? "at once" : "when it restarts");
+		text_add(t,
+			 "each agent switches from %s to %s %s. Pods of two nodes may not reach "
+			 "each other until both have switched\n",
+			 old, new, net->backend == l->net.backend ? "at once" : "when it restarts");
 		return;
 	}
 	if (change_is_on(&l->change) && backend_path(net) == backend_path(&l->change.second)) {
@@ -496,24 +500,23 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 			 new);
 		return;
 	}
-	text_add(
-		t,
-		"this node sets up %s beside %s. Each peer moves once it has answered there, and %s is removed last. No agent restarts\n",
-		new, old, old);
+	text_add(t,
+		 "this node sets up %s beside %s. Each peer moves once it has answered there, and "
+		 "%s is removed last. No agent restarts\n",
+		 new, old, old);
 	text_add(t, "firewalls between the nodes must let ");
 	say_port(net, t);
 	text_add(t, " through. Otherwise the peers stay on %s\n", old);
 	if (backend_transport(&l->net).mtu_bytes && !backend_transport(net).mtu_bytes)
-		text_add(
-			t,
-			"%s. The network between the nodes must carry %u bytes, not only %u. Otherwise the peers stay on %s\n",
-			has_mtu_key(net) ? "Backend.MTU is gone"
-					 : "this backend ignores Backend.MTU",
-			l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
+		text_add(t,
+			 "%s. The network between the nodes must carry %u bytes, not only %u. "
+			 "Otherwise the peers stay on %s\n",
+			 has_mtu_key(net) ? "Backend.MTU is gone"
+					  : "this backend ignores Backend.MTU",
+			 l->uplink.mtu_bytes, backend_transport(&l->net).mtu_bytes, old);
 	if (!pl->conf.probes)
-		text_add(
-			t,
-			"this agent sends no probes, so it moves peers without testing the new path\n");
+		text_add(t, "this agent sends no probes, so it moves peers without testing the new "
+			    "path\n");
 	foretell_link(pl, net, t);
 	leases_settle(&l->leases);
 	foretell_nodes(pl, net, t);

@@ -47,7 +47,9 @@ bool support_conditions(const struct support *s, const struct netstate *rules,
 	} else if (s->bridge[0] && is_refused(rules, refused, true)) {
 		c = conditions_add(
 			ret, CONDITION_POLICY_INCOMPLETE,
-			"enforcement of NetworkPolicies %s incomplete: pods on this node can bypass them. They can use link-local, multicast or forged addresses, because the kernel refuses the rules for the bridge: %s",
+			"enforcement of NetworkPolicies %s incomplete: pods on this node can "
+			"bypass them. They can use link-local, multicast or forged addresses, "
+			"because the kernel refuses the rules for the bridge: %s",
 			on ? "is" : "would be", s->bridge);
 		condition_advise(
 			c, "They need a kernel with CONFIG_NF_TABLES_BRIDGE, such as that of Talos"

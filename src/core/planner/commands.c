@@ -356,7 +356,8 @@ void commands_conditions(const struct commands *c, struct conditions *ret)
 		return;
 	changed = conditions_add(
 		ret, CONDITION_SETTING_IGNORED,
-		"the commands in the configuration have changed. This agent still uses the old ones");
+		"the commands in the configuration have changed. This agent still uses the old "
+		"ones");
 	condition_advise(changed, "restart it to use the new ones");
 }
 

@@ -111,7 +111,8 @@ void fw_takeover_exemptions(struct fw_takeover *s, const struct fw_exemptions *a
 		add_once(&networks, ",", "CIDR");
 	c = conditions_add(
 		&s->conditions, CONDITION_MASQUERADE_EXEMPTION_IGNORED,
-		"a NAT rule of %s (chain %s) %s pods from flannel's masquerading. It has no effect on Loden's",
+		"a NAT rule of %s (chain %s) %s pods from flannel's masquerading. It has no effect "
+		"on Loden's",
 		legacy ? "iptables-legacy" : "iptables", chains_buf,
 		unnamed ? "may exempt" : "exempts");
 	condition_advise(c, "To keep pod source addresses, start the agent with --no-masq=%s%s",

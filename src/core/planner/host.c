@@ -205,14 +205,17 @@ static bool note_address(const struct host *h, const struct lease_half *half,
 		return false;
 	c = conditions_add(
 		ret, CONDITION_ADDRESS_CONFLICT,
-		"pods in %s are unreachable: their node's address %s is also on this host's %s (%s)",
+		"pods in %s are unreachable: their node's address %s is also on this host's %s "
+		"(%s)",
 		cidr_format(&half->subnet, subnet), ip_format(&half->public_ip, ip),
 		h->links[a->link], cidr_format(&a->cidr, cidr));
 	c->peer = half->public_ip;
 	/* No command: it may be the address by which people reach this host. */
 	condition_advise(
 		c,
-		"If that is an old lease of this host, wait until it expires. If kube-proxy has set the address, look for a Service with it in externalIPs. Otherwise give one of the two another address");
+		"If that is an old lease of this host, wait until it expires. If kube-proxy has "
+		"set the address, look for a Service with it in externalIPs. Otherwise give one of "
+		"the two another address");
 	return true;
 }
 
@@ -229,12 +232,14 @@ static bool note_subnet(const struct host *h, const struct lease_half *half, str
 	if (a->cidr.len > half->subnet.len)
 		c = conditions_add(
 			ret, CONDITION_ADDRESS_CONFLICT,
-			"pods on the node %s with addresses in %s are unreachable: %s has this network, too",
+			"pods on the node %s with addresses in %s are unreachable: %s has this "
+			"network, too",
 			ip, cidr, h->links[a->link]);
 	else
 		c = conditions_add(
 			ret, CONDITION_HOST_NETWORK_SHADOWED,
-			"the network on %s (%s) is unreachable: it overlaps the pod subnet of node %s. That subnet is %s",
+			"the network on %s (%s) is unreachable: it overlaps the pod subnet of node "
+			"%s. That subnet is %s",
 			h->links[a->link], cidr, ip, cidr_format(&half->subnet, subnet));
 	c->peer = half->public_ip;
 	condition_advise(c, "Give %s another network", h->links[a->link]);
@@ -262,7 +267,8 @@ void host_note_own(const struct host *h, const struct cidr *subnet, const char *
 	}
 	c = conditions_add(
 		ret, CONDITION_ADDRESS_CONFLICT,
-		"%s (%s) overlaps this node's pod subnet %s on %s. Hosts behind %s, or some of the pods, cannot be reached",
+		"%s (%s) overlaps this node's pod subnet %s on %s. Hosts behind %s, or some of the "
+		"pods, cannot be reached",
 		h->links[a->link], cidr, ours, bridge, h->links[a->link]);
 	condition_advise(c, "Give %s another network", h->links[a->link]);
 }

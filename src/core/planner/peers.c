@@ -493,7 +493,9 @@ void leases_judge(struct leases *t, const struct leases_self *self, struct arena
 	if (j.n_shared)
 		conditions_add(
 			conditions, CONDITION_LEASE_DUPLICATE,
-			"%zu other lease(s) have this node's public address %s. They are old leases of this node, or another node has the same address (see --public-ip)",
+			"%zu other lease(s) have this node's public address %s. They are old "
+			"leases of this node, or another node has the same address (see "
+			"--public-ip)",
 			j.n_shared, ip_format(self_ip(self), public_ip));
 	note_strangers(t, self, conditions);
 	for (size_t i = 0; i < t->n; i++) {

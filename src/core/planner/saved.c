@@ -104,7 +104,8 @@ void saved_check_store(struct planner *pl, uint64_t id, bool of_node)
 	if (of_node) {
 		text_add(
 			&t,
-			"the Node of this machine has another UID. It was recreated while no agent ran, or this is another cluster");
+			"the Node of this machine has another UID. It was recreated while no agent "
+			"ran, or this is another cluster");
 	} else {
 		s->other_store = true;
 		text_add(&t,

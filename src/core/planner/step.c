@@ -377,10 +377,10 @@ static void on_held(struct planner *pl, const struct event *ev)
 
 	l->saved.own = false;
 	if (pods_use && is_moved(&held, &held_now)) {
-		text_add(
-			&t,
-			"the lease is for %s now, but pods use %s, which stays in use. To change it, drain the node and restart the agent",
-			cidr_format(&held_now, theirs), cidr_format(&held, ours));
+		text_add(&t,
+			 "the lease is for %s now, but pods use %s, which stays in use. To change "
+			 "it, drain the node and restart the agent",
+			 cidr_format(&held_now, theirs), cidr_format(&held, ours));
 		return;
 	}
 	if (pods_use)

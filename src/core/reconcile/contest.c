@@ -146,7 +146,8 @@ void contest_conditions(const struct contest *c, uint64_t now_ms, struct conditi
 			text_add(&t, " of %s", TEXT_ESCAPED(e->who.unit));
 		conditions_add(
 			ret, CONDITION_OBJECT_CONTESTED,
-			"contested: %s is changed repeatedly%s. Loden keeps repairing it, with backoff",
+			"contested: %s is changed repeatedly%s. Loden keeps repairing it, with "
+			"backoff",
 			e->what, by);
 	}
 }

@@ -59,26 +59,28 @@ static void add_guard(const struct planner *pl, uint64_t now_ms, struct conditio
 	if (source[0])
 		conditions_add(
 			ret, CONDITION_VXLAN_PORT_OPEN,
-			"The overlay port accepts any sender, because this node is behind NAT. It %s, so the source addresses of other nodes are unknown, too",
+			"The overlay port accepts any sender, because this node is behind NAT. It "
+			"%s, so the source addresses of other nodes are unknown, too",
 			source);
 	if (unknown[0])
 		conditions_add(
 			ret, CONDITION_SENDERS_UNKNOWN,
-			"The overlay port accepts any sender: %s. Their source addresses are unknown",
+			"The overlay port accepts any sender: %s. Their source addresses are "
+			"unknown",
 			unknown);
 	if (strangers.n)
 		conditions_add(
 			ret, CONDITION_STRANGERS_DROPPED,
 			"%" PRIu64
-			" overlay packets from unknown source addresses were dropped, the last ones %" PRIu64
-			" s ago",
+			" overlay packets from unknown source addresses were dropped, the last "
+			"ones %" PRIu64 " s ago",
 			strangers.n, strangers.age_s);
 	if (pods.n)
 		conditions_add(
 			ret, CONDITION_VXLAN_OF_PODS_DROPPED,
 			"Pods sent %" PRIu64
-			" packets that look like overlay traffic. They were dropped, the last ones %" PRIu64
-			" s ago",
+			" packets that look like overlay traffic. They were dropped, the last ones "
+			"%" PRIu64 " s ago",
 			pods.n, pods.age_s);
 }
 
@@ -100,12 +102,10 @@ static void add_leak_guard(const struct planner *pl, uint64_t now_ms, struct con
 	if (!planner_has_leak_guard(pl))
 		return;
 	if (in.n)
-		conditions_add(
-			ret, CONDITION_CLEAR_PACKETS_DROPPED,
-			"%" PRIu64
-			" unencrypted packets from pod addresses were dropped, the last ones %" PRIu64
-			" s ago",
-			in.n, in.age_s);
+		conditions_add(ret, CONDITION_CLEAR_PACKETS_DROPPED,
+			       "%" PRIu64 " unencrypted packets from pod addresses were dropped, "
+			       "the last ones %" PRIu64 " s ago",
+			       in.n, in.age_s);
 	if (pl->conf.no_nf_tables)
 		conditions_add(
 			ret, CONDITION_CLEAR_PACKETS_PASS,
@@ -211,7 +211,8 @@ static void add_workarounds(const struct planner *pl, struct conditions *ret)
 	if (l->needs.sums == LINK_SUMS_SOFTWARE && overlay[0] && transport.kind == LINK_VXLAN)
 		conditions_add(
 			ret, CONDITION_CHECKSUM_OFFLOAD_OFF,
-			"packets are lost with checksum offload, so Loden turned it off on %s. That equals: ethtool -K %s tx off",
+			"packets are lost with checksum offload, so Loden turned it off on %s. "
+			"That equals: ethtool -K %s tx off",
 			overlay, TEXT_SHELL(overlay));
 }
 
@@ -256,7 +257,8 @@ static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct
 		conditions_add(
 			ret, CONDITION_FLANNEL_RULES_BACK,
 			"flannel's firewall rules came back %" PRIu64
-			" s ago. Either a flannel also runs on this node, under another name or outside this pod, or a program restores saved rules",
+			" s ago. Either a flannel also runs on this node, under another name or "
+			"outside this pod, or a program restores saved rules",
 			(now_ms - pl->fw_takeover.back_ms) / 1000);
 	conditions_append(ret, &pl->table_conditions);
 	if (!doubt_is_refuted(&pl->input_doubt, 2))
@@ -277,7 +279,9 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 	if (pl->learnt.n_shortcuts)
 		conditions_add(
 			ret, CONDITION_PODS_NOT_ISOLATED,
-			"pods cannot reach Services or DNS whose endpoint is on this node: br_netfilter is absent or off. It is needed because %u port(s) of %s are not isolated",
+			"pods cannot reach Services or DNS whose endpoint is on this node: "
+			"br_netfilter is absent or off. It is needed because %u port(s) of %s are "
+			"not isolated",
 			pl->learnt.n_shortcuts, pl->conf.bridge_name);
 	if (np->has_tables &&
 	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
@@ -297,7 +301,8 @@ static void add_stranded_pods(const struct planner *pl, struct conditions *ret)
 		return;
 	c = conditions_add(
 		ret, CONDITION_PODS_OUTSIDE_SUBNET,
-		"%u pod(s) have an address in %s, which is not this node's subnet. The pod network has no route to them",
+		"%u pod(s) have an address in %s, which is not this node's subnet. The pod network "
+		"has no route to them",
 		n, cidr_format(&pl->foreign_subnet, subnet));
 	condition_advise(c, "Recreate these pods");
 }
@@ -311,7 +316,8 @@ static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 		return;
 	c = conditions_add(
 		ret, CONDITION_POD_MTU_MIXED,
-		"pods on this node have the MTUs %u and %u, so large datagrams between them can be lost",
+		"pods on this node have the MTUs %u and %u, so large datagrams between them can be "
+		"lost",
 		ports->mtu_bytes, ports->max_mtu_bytes);
 	condition_advise(c, "Drain or reboot the node");
 }
@@ -324,7 +330,8 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 	if (l->have_uplink && l->uplink.internal[0]) {
 		c = conditions_add(
 			ret, CONDITION_UPLINK_NOT_INTERNAL,
-			"pod traffic uses %s, which has the default route, but the Node's InternalIP is on %s",
+			"pod traffic uses %s, which has the default route, but the Node's "
+			"InternalIP is on %s",
 			TEXT_VALUE(l->uplink.name), TEXT_VALUE(l->uplink.internal));
 		condition_advise(
 			c, "If nodes reach each other only there: --iface=%s. If not: --iface=%s",
@@ -339,7 +346,9 @@ static void add_flags(const struct planner *pl, struct conditions *ret)
 	if (!scope_is_empty(&l->netpol.scope))
 		conditions_add(
 			ret, CONDITION_POLICY_NEEDS_IP_MASQ,
-			"without --ip-masq, NetworkPolicy selectors may match no pod of another node. The CNI plugin masquerades packets to other nodes, unless its configuration has \"ipMasq\": false");
+			"without --ip-masq, NetworkPolicy selectors may match no pod of another "
+			"node. The CNI plugin masquerades packets to other nodes, unless its "
+			"configuration has \"ipMasq\": false");
 }
 
 void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditions *ret)

@@ -111,8 +111,10 @@ static void judge_reports(struct overview_node *n, struct arena *a)
 	} else if (!n->pod) {
 		set(n, OVERVIEW_NO_AGENT,
 		    n->leased
-			    ? "the Node has no agent pod. An agent or flanneld has run there, or runs outside of the DaemonSet"
-			    : "the Node has no agent pod, and no agent has announced itself: pods there reach no other node");
+			    ? "the Node has no agent pod. An agent or flanneld has run there, or "
+			      "runs outside of the DaemonSet"
+			    : "the Node has no agent pod, and no agent has announced itself: pods "
+			      "there reach no other node");
 	} else if (!is_running(n->pod)) {
 		set(n, OVERVIEW_AGENT_DOWN, arena_printf(a, "its pod is %s", rest(n->pod)));
 	} else if (!n->ready && n->leased && !unavailable) {

@@ -95,10 +95,10 @@ static void say_fault(const struct planner *pl, struct text *t)
 	else if (!cidr_is_set(&own->subnet))
 		text_add(t, "this node's lease has no %s subnet", leads6 ? "IPv6" : "IPv4");
 	else if (ip_is_set(&pl->wanted.verdict.key_twin))
-		text_add(
-			t,
-			"the node at %s already uses this node's WireGuard key, so other nodes ignore this one. Give it a new key: loden rotate-key",
-			ip_format(&pl->wanted.verdict.key_twin, twin));
+		text_add(t,
+			 "the node at %s already uses this node's WireGuard key, so other nodes "
+			 "ignore this one. Give it a new key: loden rotate-key",
+			 ip_format(&pl->wanted.verdict.key_twin, twin));
 	else if (pl->wanted.verdict.n_all_refused >= LEFT_OUT_MIN)
 		text_add(t, "all %zu other nodes get no route. For example, %s",
 			 pl->wanted.verdict.n_all_refused, left_out ? left_out->text : "");
@@ -267,7 +267,8 @@ static struct condition *add_cut_off(const struct planner *pl, struct conditions
 		return NULL;
 	c = conditions_add(
 		ret, CONDITION_PODS_CUT_OFF,
-		"pods here are cut off from other nodes%s: this node drops or misroutes their traffic. %s enter %s, but do not leave through %s",
+		"pods here are cut off from other nodes%s: this node drops or misroutes their "
+		"traffic. %s enter %s, but do not leave through %s",
 		all_families ? "" : family,
 		in ? "New connections to them" : "Their new connections",
 		TEXT_ESCAPED(in ? link : bridge), TEXT_ESCAPED(in ? bridge : link));

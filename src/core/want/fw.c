@@ -396,7 +396,8 @@ void fw_left_explain(const struct object *have, struct conditions *ret)
 
 		left = conditions_add(
 			ret, CONDITION_FLANNEL_RULES_LEFT,
-			"nf_tables table %s %s of an earlier flanneld is still in force. Without --ip-masq and --iptables-forward-rules Loden does not replace it",
+			"nf_tables table %s %s of an earlier flanneld is still in force. Without "
+			"--ip-masq and --iptables-forward-rules Loden does not replace it",
 			fw_family_names[t->family], t->name);
 		condition_command(left, "nft delete table %s %s", fw_family_names[t->family],
 				  t->name);
@@ -407,12 +408,14 @@ void fw_left_explain(const struct object *have, struct conditions *ret)
 	if (c->owner == FW_OWNER_LEGACY)
 		left = conditions_add(
 			ret, CONDITION_FLANNEL_RULES_LEFT,
-			"iptables-legacy chain %s %s of an earlier flanneld is still in force. Loden never changes iptables-legacy",
+			"iptables-legacy chain %s %s of an earlier flanneld is still in force. "
+			"Loden never changes iptables-legacy",
 			f->table, f->chain);
 	else
 		left = conditions_add(
 			ret, CONDITION_FLANNEL_RULES_LEFT,
-			"nf_tables chain %s %s of an earlier flanneld is still in force. Without %s Loden does not replace it",
+			"nf_tables chain %s %s of an earlier flanneld is still in force. Without "
+			"%s Loden does not replace it",
 			f->table, f->chain,
 			f->masquerades ? "--ip-masq" : "--iptables-forward-rules");
 	add_iptables_commands(c, f, left);

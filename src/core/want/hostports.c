@@ -290,7 +290,8 @@ void hostports_note_port(const struct hostports_memory *m, uint16_t port, struct
 				continue;
 			c = conditions_add(
 				ret, CONDITION_HOST_PORT_CONFLICT,
-				"the pod %s has the host port %u/udp, and so captures the overlay traffic",
+				"the pod %s has the host port %u/udp, and so captures the overlay "
+				"traffic",
 				ip_format(&p->pod, pod), port);
 			condition_advise(c, "give it another hostPort");
 		}

@@ -19,7 +19,8 @@ static const char usage[] =
 	"       loden explain ID\n"
 	"       journalctl -u kubelet -b | loden explain -\n"
 	"Explains an error message: its meaning, usual causes and the next command.\n"
-	"Knows messages of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the kernel, kubectl, kubeadm, CoreDNS and Loden. Needs no network or agent.\n"
+	"Knows messages of kubelet, containerd, CRI-O, CNI plugins, flannel, kube-proxy, the "
+	"kernel, kubectl, kubeadm, CoreDNS and Loden. Needs no network or agent.\n"
 	"  ID  a check, as loden doctor prints it in brackets; no argument lists all\n"
 	"  -   read a log, and explain each known message once\n"
 	"Exit code: 0 explained, 1 unknown message, 2 usage error.\n";

@@ -150,9 +150,10 @@ static void fail_link(struct kernel_apply *run, size_t i, int code, const char *
 	else if (code == -EADDRINUSE || (code == -EEXIST && l->kind == LINK_VXLAN))
 		port_user_name(&run->os->request, &b, &run->os->map, l, "/proc", &TEXT(who));
 	else if (l->kind == LINK_IPIP && code == -EEXIST)
-		text_add(
-			&TEXT(who),
-			"another ipip interface takes all packets to this address. Find it with: ip tunnel | grep 'remote any'. Then delete it, or give it a remote address");
+		text_add(&TEXT(who),
+			 "another ipip interface takes all packets to this address. Find it with: "
+			 "ip tunnel | grep 'remote any'. Then delete it, or give it a remote "
+			 "address");
 	kinds_fail(run, i, code, who[0] ? who : words);
 }
 

@@ -46,13 +46,13 @@ void port_user_name(struct nlsock *s, struct nl_buf *b, const struct devmap *map
 	if (nlsock_dump(s, b, on_link, &search, NULL) < 0)
 		return;
 	if (found->kind == LINK_WIREGUARD) {
-		text_add(
-			t,
-			"UDP port %u is held by the WireGuard interface %s. Give that interface another port, or set Backend.%s in the network's configuration",
-			port, TEXT_ESCAPED(found->name),
-			ours->kind != LINK_WIREGUARD   ? "Port"
-			: text_ends(ours->name, "-v6") ? "ListenPortV6"
-						       : "ListenPort");
+		text_add(t,
+			 "UDP port %u is held by the WireGuard interface %s. Give that interface "
+			 "another port, or set Backend.%s in the network's configuration",
+			 port, TEXT_ESCAPED(found->name),
+			 ours->kind != LINK_WIREGUARD	? "Port"
+			 : text_ends(ours->name, "-v6") ? "ListenPortV6"
+							: "ListenPort");
 	} else if (found->name[0]) {
 		text_add(t, "UDP port %u is held by the VXLAN device ", port);
 		text_add_escaped(t, found->name, strnlen(found->name, LINK_NAME_SIZE));

@@ -28,7 +28,9 @@ const char *const cni_keys_plugin_help[CNI_KEYS__COUNT] = {
 		"Puts the interface into a VRF of the pod, which has a routing table of its "
 		"own. The VRF is created if it does not exist",
 	[CNI_KEYS_BANDWIDTH] =
-		("Limits the rates at which a pod receives and sends. It comes after a plugin that connects the pod by a veth pair. A rate needs a burst: what may pass at once after an idle period"),
+		("Limits the rates at which a pod receives and sends. It comes after a plugin that "
+		 "connects the pod by a veth pair. A rate needs a burst: what may pass at once "
+		 "after an idle period"),
 	[CNI_KEYS_FIREWALL] =
 		("Lets a pod's packets through the node's firewall: by rules in iptables' chain "
 		 "FORWARD, and if firewalld runs, by a zone. It comes after a plugin that connects "
@@ -111,7 +113,8 @@ const struct cni_key cni_keys[] = {
 	{BRIDGE = "ipMasqBackend", .value = "iptables or nftables",
 	 .help = "Accepted, but the rules are always made with nftables"},
 	{BRIDGE = "runtimeConfig.mac", .value = "MAC address",
-	 .help = "MAC address of the pod's interface. Overrides args.cni.mac, which overrides MAC in CNI_ARGS"},
+	 .help = "MAC address of the pod's interface. Overrides args.cni.mac, which overrides MAC "
+		 "in CNI_ARGS"},
 	{BRIDGE = "args.cni.mac", .value = "MAC address", .help = "See runtimeConfig.mac"},
 	{BRIDGE = "dns", .value = "object", .help = "DNS settings to return in the result"},
 	{BRIDGE = "ipam", .value = "object",
@@ -275,7 +278,8 @@ const struct cni_key cni_keys[] = {
 	{MACVLAN = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the pod's interface, at most the master's. 0: the master's"},
 	{MACVLAN = "mac", .value = "MAC address",
-	 .help = "MAC address of the pod's interface. MAC in CNI_ARGS overrides it, and runtimeConfig.mac overrides both"},
+	 .help = "MAC address of the pod's interface. MAC in CNI_ARGS overrides it, and "
+		 "runtimeConfig.mac overrides both"},
 	{MACVLAN = "runtimeConfig.mac", .value = "MAC address", .help = "See mac"},
 	{MACVLAN = "bcqueuelen", .value = "number", .fallback = "0",
 	 .help = "Length of the queue for broadcasts. 0: the kernel's default"},
@@ -331,7 +335,8 @@ const struct cni_key cni_keys[] = {
 	{TAP = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the interface. 0: the kernel's default"},
 	{TAP = "mac", .value = "MAC address",
-	 .help = "MAC address of the interface. MAC in CNI_ARGS overrides it, and runtimeConfig.mac overrides both"},
+	 .help = "MAC address of the interface. MAC in CNI_ARGS overrides it, and "
+		 "runtimeConfig.mac overrides both"},
 	{TAP = "runtimeConfig.mac", .value = "MAC address", .help = "See mac"},
 	{TAP = "dns", .value = "object", .help = "DNS settings to return in the result"},
 	{TAP = "ipam", .value = "object",

@@ -198,7 +198,8 @@ static void plan_takes_a_file(void **state _unused_)
 	assert_int_equal(opts_parse_command(n[3], rows[3], &file, &o, &err), -EINVAL);
 	assert_string_equal(
 		err.text,
-		"\"new.json\" is not a flag, and this command takes only one file and flags; nothing was done");
+		"\"new.json\" is not a flag, and this command takes only one file and flags; "
+		"nothing was done");
 }
 
 static void own_flags_are_go_flags(void **state)

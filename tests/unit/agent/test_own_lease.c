@@ -540,7 +540,9 @@ static void a_lease_that_we_did_not_know(void **state _unused_)
 	answer_grant(7, TTL_S);
 	answer_txn(true, 10);
 	want_notes(
-		"this node took over a lease that etcd already had for its address 192.168.0.1. If another machine uses that address, its pods are cut off: give each machine its own address, with --iface or --public-ip\n");
+		"this node took over a lease that etcd already had for its address 192.168.0.1. If "
+		"another machine uses that address, its pods are cut off: give each machine its "
+		"own address, with --iface or --public-ip\n");
 	pass_s(3600);
 	want_notes("");
 }

@@ -60,8 +60,9 @@ static void test_wraps_below_the_text(void **state)
 		{LONG "\n", "one two three four five six seven eight\nnine\n"},
 		{"BROKEN: " LONG "\n",
 		 "BROKEN: one two three four five six\n        seven eight nine\n"},
-		{"uplink     a\nencryption " LONG "\n",
-		 "uplink     a\nencryption one two three four five six\n           seven eight nine\n"},
+		{"uplink     a\nencryption " LONG "\n", "uplink     a\n"
+							"encryption one two three four five six\n"
+							"           seven eight nine\n"},
 		{"  do  # " LONG "\n",
 		 "  do  # one two three four five six\n      # seven eight nine\n"},
 		{"  do  a\n  so  " LONG "\n",

@@ -52,8 +52,8 @@ static void test_the_sixth_time_in_a_minute(void **state)
 	assert_int_equal(contest_held(&c, &op.object, now), 0); /* the wait is over */
 	CONDITIONS_AS_TEXT(&t, contest_conditions(&c, now, found));
 	assert_string_equal(
-		notes,
-		"contested: route 10.0.1.0/24 is changed repeatedly, last by pid 77 (Network\\x0aM) of nm.service. Loden keeps repairing it, with backoff\n");
+		notes, "contested: route 10.0.1.0/24 is changed repeatedly, last by pid 77 "
+		       "(Network\\x0aM) of nm.service. Loden keeps repairing it, with backoff\n");
 	contest_count(&c, now, counts);
 	assert_int_equal(counts[7 /* "route" */], 1);
 	assert_int_equal(counts[OBJECT_FDB], 0);

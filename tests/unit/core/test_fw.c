@@ -426,19 +426,22 @@ static void test_explain_input(void **state)
 	have.drops = true;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip filter INPUT (priority 0, policy drop) may drop overlay traffic, UDP port 8472: run: iptables -I INPUT -p udp --dport 8472 -j ACCEPT");
+		"nf_tables chain ip filter INPUT (priority 0, policy drop) may drop overlay "
+		"traffic, UDP port 8472: run: iptables -I INPUT -p udp --dport 8472 -j ACCEPT");
 	s.net.enabled[IPV6] = true;
 	have.family = FW_IP6;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip6 filter INPUT (priority 0, policy drop) may drop overlay traffic, UDP port 8472: run: ip6tables -I INPUT -p udp --dport 8472 -j ACCEPT");
+		"nf_tables chain ip6 filter INPUT (priority 0, policy drop) may drop overlay "
+		"traffic, UDP port 8472: run: ip6tables -I INPUT -p udp --dport 8472 -j ACCEPT");
 	s.net.enabled[IPV6] = false;
 	have.family = FW_IP;
 	have.ufw = true;
 	conf_set(&s.net, "Port", 4789);
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy drop) may drop overlay traffic, UDP port 4789: run: ufw allow 4789/udp");
+		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy drop) may drop "
+		"overlay traffic, UDP port 4789: run: ufw allow 4789/udp");
 	have.family = FW_IP6;
 	assert_explained(&s, &have, NULL); /* no peers by IPv6 */
 
@@ -448,19 +451,26 @@ static void test_explain_input(void **state)
 	text_copy(have.chain, sizeof(have.chain), "filter_INPUT");
 	assert_explained(
 		&s, &have,
-		"nf_tables chain inet firewalld filter_INPUT (priority 0, policy accept) may drop overlay traffic, UDP port 4789: open it in the uplink's zone. Try: loden doctor");
+		"nf_tables chain inet firewalld filter_INPUT (priority 0, policy accept) may drop "
+		"overlay traffic, UDP port 4789: open it in the uplink's zone. Try: loden doctor");
 	text_copy(have.table, sizeof(have.table), "a;b");
 	assert_explained(
 		&s, &have,
-		"nf_tables chain inet a;b filter_INPUT (priority 0, policy accept) may drop overlay traffic, UDP port 4789: accept them there; nft -a list ruleset shows the chain");
+		"nf_tables chain inet a;b filter_INPUT (priority 0, policy accept) may drop "
+		"overlay traffic, UDP port 4789: accept them there; nft -a list ruleset shows the "
+		"chain");
 	text_copy(have.table, sizeof(have.table), "site");
 	assert_explained(
 		&s, &have,
-		"nf_tables chain inet site filter_INPUT (priority 0, policy accept) may drop overlay traffic, UDP port 4789: run: nft insert rule inet site filter_INPUT udp dport 4789 accept");
+		"nf_tables chain inet site filter_INPUT (priority 0, policy accept) may drop "
+		"overlay traffic, UDP port 4789: run: nft insert rule inet site filter_INPUT udp "
+		"dport 4789 accept");
 	have.table_owned = true;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain inet site filter_INPUT (priority 0, policy accept) may drop overlay traffic, UDP port 4789: only the process that owns the table can write to it; configure that process to accept that port");
+		"nf_tables chain inet site filter_INPUT (priority 0, policy accept) may drop "
+		"overlay traffic, UDP port 4789: only the process that owns the table can write to "
+		"it; configure that process to accept that port");
 	arena_fini(&s.arena);
 }
 
@@ -475,11 +485,20 @@ static void test_what_is_left_is_explained(void **state)
 		const char *table, *chain, *want;
 	} rows[] = {
 		{FW_IP, FW_OWNER_FLANNEL, "nat", "FLANNEL-POSTRTG",
-		 "nf_tables chain nat FLANNEL-POSTRTG of an earlier flanneld is still in force. Without --ip-masq Loden does not replace it: run: iptables-nft -t nat -D POSTROUTING -m comment --comment 'flanneld masq' -j FLANNEL-POSTRTG; iptables-nft -t nat -F FLANNEL-POSTRTG; iptables-nft -t nat -X FLANNEL-POSTRTG"},
+		 "nf_tables chain nat FLANNEL-POSTRTG of an earlier flanneld is still in force. "
+		 "Without --ip-masq Loden does not replace it: run: iptables-nft -t nat -D "
+		 "POSTROUTING -m comment --comment 'flanneld masq' -j FLANNEL-POSTRTG; "
+		 "iptables-nft -t nat -F FLANNEL-POSTRTG; iptables-nft -t nat -X FLANNEL-POSTRTG"},
 		{FW_IP6, FW_OWNER_FLANNEL, "filter", "FLANNEL-FWD",
-		 "nf_tables chain filter FLANNEL-FWD of an earlier flanneld is still in force. Without --iptables-forward-rules Loden does not replace it: run: ip6tables-nft -t filter -D FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; ip6tables-nft -t filter -F FLANNEL-FWD; ip6tables-nft -t filter -X FLANNEL-FWD"},
+		 "nf_tables chain filter FLANNEL-FWD of an earlier flanneld is still in force. "
+		 "Without --iptables-forward-rules Loden does not replace it: run: ip6tables-nft "
+		 "-t filter -D FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; "
+		 "ip6tables-nft -t filter -F FLANNEL-FWD; ip6tables-nft -t filter -X FLANNEL-FWD"},
 		{FW_IP6, FW_OWNER_LEGACY, "filter", "FLANNEL-FWD",
-		 "iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld is still in force. Loden never changes iptables-legacy: run: ip6tables-legacy -t filter -D FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; ip6tables-legacy -t filter -F FLANNEL-FWD; ip6tables-legacy -t filter -X FLANNEL-FWD"},
+		 "iptables-legacy chain filter FLANNEL-FWD of an earlier flanneld is still in "
+		 "force. Loden never changes iptables-legacy: run: ip6tables-legacy -t filter -D "
+		 "FORWARD -m comment --comment 'flanneld forward' -j FLANNEL-FWD; ip6tables-legacy "
+		 "-t filter -F FLANNEL-FWD; ip6tables-legacy -t filter -X FLANNEL-FWD"},
 	};
 
 	char buf[700];
@@ -503,7 +522,9 @@ static void test_what_is_left_is_explained(void **state)
 				    found));
 	assert_string_equal(
 		buf,
-		"nf_tables table ip6 flannel-ipv6 of an earlier flanneld is still in force. Without --ip-masq and --iptables-forward-rules Loden does not replace it: run: nft delete table ip6 flannel-ipv6\n");
+		"nf_tables table ip6 flannel-ipv6 of an earlier flanneld is still in force. "
+		"Without --ip-masq and --iptables-forward-rules Loden does not replace it: run: "
+		"nft delete table ip6 flannel-ipv6\n");
 }
 
 static void advice_has_the_backend_s_packets(void **state _unused_)
@@ -520,22 +541,27 @@ static void advice_has_the_backend_s_packets(void **state _unused_)
 	backend_choose(&s.net, BACKEND_IPIP);
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip filter INPUT (priority 0, policy accept) may drop overlay traffic, IP protocol 4: run: iptables -I INPUT -p 4 -j ACCEPT");
+		"nf_tables chain ip filter INPUT (priority 0, policy accept) may drop overlay "
+		"traffic, IP protocol 4: run: iptables -I INPUT -p 4 -j ACCEPT");
 	have.ufw = true;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy accept) may drop overlay traffic, IP protocol 4. Try: loden doctor");
+		"nf_tables chain ip filter INPUT (of UFW, priority 0, policy accept) may drop "
+		"overlay traffic, IP protocol 4. Try: loden doctor");
 	backend_choose(&s.net, BACKEND_WIREGUARD);
 	s.net.enabled[IPV6] = true;
 	have.family = FW_IP6;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain ip6 filter INPUT (of UFW, priority 0, policy accept) may drop overlay traffic, UDP port 51821: run: ufw allow 51821/udp");
+		"nf_tables chain ip6 filter INPUT (of UFW, priority 0, policy accept) may drop "
+		"overlay traffic, UDP port 51821: run: ufw allow 51821/udp");
 	have.ufw = false;
 	have.family = FW_INET;
 	assert_explained(
 		&s, &have,
-		"nf_tables chain inet filter INPUT (priority 0, policy accept) may drop overlay traffic, UDP ports 51820 and 51821: run: nft insert rule inet filter INPUT udp dport '{ 51820, 51821 }' accept");
+		"nf_tables chain inet filter INPUT (priority 0, policy accept) may drop overlay "
+		"traffic, UDP ports 51820 and 51821: run: nft insert rule inet filter INPUT udp "
+		"dport '{ 51820, 51821 }' accept");
 }
 
 int main(void)

@@ -69,11 +69,13 @@ static void a_night_is_told_in_a_few_lines(void **state _unused_)
 		report(&h),
 		"2026-12-20 UTC\n"
 		"12:30:00                     agent started, version 0.1.0\n"
-		"12:31:00  12 times in 3 min  repaired: route.add 10.244.1.0/24 dev \"odd\" x and more; changed by ip (session-4.scope)\n"
+		"12:31:00  12 times in 3 min  repaired: route.add 10.244.1.0/24 dev \"odd\" x and "
+		"more; changed by ip (session-4.scope)\n"
 		"12:31:10                     repaired: link.set flannel.1\n"
 		"12:31:11  2 times in 1.0 s   repaired: route.add x\n"
 		"12:43:20  7 min              node 10.0.0.2 (10.244.2.0/24) did not answer\n"
-		"12:45:00  ongoing            node 10.0.0.3 (10.244.3.0/24) did not answer large packets\n"
+		"12:45:00  ongoing            node 10.0.0.3 (10.244.3.0/24) did not answer large "
+		"packets\n"
 		"12:46:40  30 s               the API server did not answer: refused \"so\n"
 		"12:48:20  2 times in 30 s    etcd did not answer: refused\n"
 		"12:50:00  60 s               NOT READY: configuration: no Network\n"
@@ -130,7 +132,8 @@ static void a_restart_loop_is_one_line(void **state _unused_)
 		"2026-12-20 UTC\n"
 		"12:30:00                     agent started, version 2\n"
 		"12:30:01  ongoing            the API server did not answer: x\n"
-		"12:35:00  19 times in 90 min agent started after it was killed or had crashed, version 2\n");
+		"12:35:00  19 times in 90 min agent started after it was killed or had crashed, "
+		"version 2\n");
 	/* Nobody knows when the server answered again after an agent had ended. */
 	text_add(&t, "%d 0000000 000001 - agent.stop signal=SIGTERM sender_comm=\"x\"\n",
 		 T0 + 9000);

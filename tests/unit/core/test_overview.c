@@ -167,7 +167,8 @@ static void a_change_of_backend(void **state _unused_)
 		screen,
 		"change      a: sends only over wireguard, and still accepts vxlan from others\n"
 		"            b, d: is migrating its peers between vxlan and wireguard\n"
-		"            c: has only vxlan. flannel or Loden 0.2.0 runs there: upgrade it first\n"
+		"            c: has only vxlan. flannel or Loden 0.2.0 runs there: upgrade it "
+		"first\n"
 		"            e: has only wireguard\n"));
 	overview(NOW "node/a leased backend vxlan changes\nnode/b leased backend vxlan\n", &a, &o);
 	overview_report(&o, false, &TEXT(screen));

@@ -152,8 +152,10 @@ static void reports_are_for_people(void **state)
 		reported(&(struct explain_found){&row, "a ... b", "a c b", 2}),
 		"\"a ... b\"\n"
 		"  seen    in 2 lines, first in: a c b\n"
-		"  means   It is broken. It is broken. It is broken. It is broken. It is broken. It is broken.\n"
-		"  causes  - A long cause that does not fit into one line of a terminal, and therefore goes on in the next one.\n"
+		"  means   It is broken. It is broken. It is broken. It is broken. It is broken. "
+		"It is broken.\n"
+		"  causes  - A long cause that does not fit into one line of a terminal, and "
+		"therefore goes on in the next one.\n"
 		"          - B.\n"
 		"  do      # first\n"
 		"          loden status\n");

@@ -435,12 +435,12 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 				      .shown = {{"eth\033", FAST_ALONE_IPSEC}}};
 	status_format(&s, &TEXT(screen));
 	assert_non_null(strstr(
-		screen,
-		"\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 interfaces\n"
-		"           slower between nodes: a rule\n"
-		"           eth\\x1b is not accelerated: an IPsec policy must see incoming packets\n"
-		"           2 more are not accelerated\n"
-		"peers"));
+		screen, "\nfast path  on; 1 fast flow now, 9 fast packets so far, 2 interfaces\n"
+			"           slower between nodes: a rule\n"
+			"           eth\\x1b is not accelerated: an IPsec policy must see incoming "
+			"packets\n"
+			"           2 more are not accelerated\n"
+			"peers"));
 	json = status_encode(&s);
 	assert_true(strstr(json, "\"packets\": 9") && strstr(json, "\"reason\": \"ipsec\""));
 	free(json);

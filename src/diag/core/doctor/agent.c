@@ -162,8 +162,8 @@ static const struct check checks[] = {
 		.fix = "bridge-netfilter",
 		.severity = SEVERITY_FAULT,
 		.fact = "agent/bridge/shortcuts",
-		.cause =
-			"Ports of the pod bridge are not isolated, and br_netfilter is absent or off",
+		.cause = "Ports of the pod bridge are not isolated, and br_netfilter is absent or "
+			 "off",
 		.effect = "Their pods cannot reach Services whose endpoint is on this node",
 	},
 	{
@@ -194,8 +194,8 @@ static const struct check checks[] = {
 		.id = "senders-unknown",
 		.severity = SEVERITY_RISK,
 		.fact = "agent/guard/unknown",
-		.cause =
-			"The overlay port accepts any sender, because Nodes have public-ip-overwrite",
+		.cause = "The overlay port accepts any sender, because Nodes have "
+			 "public-ip-overwrite",
 		.effect = "Any machine that reaches this node can send packets to pods",
 	},
 	{

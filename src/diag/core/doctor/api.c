@@ -237,9 +237,10 @@ static const struct check checks[] = {
 		.found = refuses,
 		.cause = "The API server at {address} refuses connections",
 		.effect = CUT_OFF,
-		.remedy =
-			"# on that machine, see why it exited; with k3s: journalctl -u k3s -n 20\n"
-			"crictl logs --tail 20 \"$(crictl ps -a -q --name kube-apiserver | head -n 1)\"",
+		.remedy = "# on that machine, see why it exited; with k3s: journalctl -u k3s -n "
+			  "20\n"
+			  "crictl logs --tail 20 \"$(crictl ps -a -q --name kube-apiserver | head "
+			  "-n 1)\"",
 	},
 	{
 		.id = "api-unreachable",
@@ -249,10 +250,10 @@ static const struct check checks[] = {
 		.found = is_unreachable,
 		.cause = "Nothing answers at {address}, the address of the API server",
 		.effect = CUT_OFF,
-		.remedy =
-			"# on that machine: check its addresses, and that its firewall allows the port\n"
-			"ip -br address\n"
-			"nft list ruleset",
+		.remedy = "# on that machine: check its addresses, and that its firewall allows "
+			  "the port\n"
+			  "ip -br address\n"
+			  "nft list ruleset",
 	},
 	{
 		.id = "api-packets-lost",
@@ -260,22 +261,22 @@ static const struct check checks[] = {
 		.found = loses_packets,
 		.cause = "Large packets from the API server do not reach this node",
 		.effect = CUT_OFF,
-		.remedy =
-			"ip link show dev {link}\n"
-			"# a hop on the path has a smaller MTU than this interface. Make them equal\n"
-			"# in this node's network configuration",
+		.remedy = "ip link show dev {link}\n"
+			  "# a hop on the path has a smaller MTU than this interface. Make them "
+			  "equal\n"
+			  "# in this node's network configuration",
 	},
 	{
 		.id = "api-half-open",
 		.severity = SEVERITY_BROKEN,
 		.after = "open-connections-dropped",
 		.found = is_half_open,
-		.cause =
-			"Connections to the API server are established, but no data from this node arrives",
+		.cause = "Connections to the API server are established, but no data from this "
+			 "node arrives",
 		.effect = CUT_OFF,
-		.remedy =
-			"# a firewall accepts new connections, and drops what follows: let it accept established ones.\n"
-			"# Check the API server's machine, and firewalls in between",
+		.remedy = "# a firewall accepts new connections, and drops what follows: let it "
+			  "accept established ones.\n"
+			  "# Check the API server's machine, and firewalls in between",
 	},
 	{
 		.id = "api-silent",
@@ -295,10 +296,10 @@ static const struct check checks[] = {
 		.found = certificate_has_expired,
 		.cause = "The API server's certificate has expired",
 		.effect = CUT_OFF,
-		.remedy =
-			"# on each control plane node; with k3s, only restart k3s:\n"
-			"kubeadm certs renew all\n"
-			"crictl stop $(crictl ps -q --name '^(etcd|kube-(apiserver|controller-manager|scheduler))$')",
+		.remedy = "# on each control plane node; with k3s, only restart k3s:\n"
+			  "kubeadm certs renew all\n"
+			  "crictl stop $(crictl ps -q --name "
+			  "'^(etcd|kube-(apiserver|controller-manager|scheduler))$')",
 	},
 	{
 		.id = "api-certificate-too-new",
@@ -313,8 +314,8 @@ static const struct check checks[] = {
 		.id = "api-certificate-for-others",
 		.severity = SEVERITY_BROKEN,
 		.found = certificate_is_for_others,
-		.cause =
-			"The API server's certificate is not valid for {host}, the name that kubelet uses",
+		.cause = "The API server's certificate is not valid for {host}, the name that "
+			 "kubelet uses",
 		.effect = CUT_OFF,
 		.remedy = "# on the machine of the API server:\n"
 			  "mv /etc/kubernetes/pki/apiserver.crt /etc/kubernetes/pki/apiserver.key "
@@ -328,8 +329,8 @@ static const struct check checks[] = {
 		.id = "api-of-another-cluster",
 		.severity = SEVERITY_BROKEN,
 		.found = signer_is_unknown,
-		.cause =
-			"The API server belongs to a different cluster: an unknown CA signed its certificate",
+		.cause = "The API server belongs to a different cluster: an unknown CA signed its "
+			 "certificate",
 		.effect = CUT_OFF,
 		.remedy =
 			"# on a control plane node:\n"
@@ -346,11 +347,11 @@ static const struct check checks[] = {
 		.found = kubelet_is_refused,
 		.cause = "The API server does not accept kubelet's certificate",
 		.effect = CUT_OFF,
-		.remedy =
-			"# on a control plane node:\n"
-			"kubeadm kubeconfig user --org=system:nodes --client-name={who} >kubelet-loden.conf\n"
-			"# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
-			"systemctl restart kubelet",
+		.remedy = "# on a control plane node:\n"
+			  "kubeadm kubeconfig user --org=system:nodes --client-name={who} "
+			  ">kubelet-loden.conf\n"
+			  "# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n"
+			  "systemctl restart kubelet",
 	},
 	{
 		.id = "node-deleted",

@@ -229,10 +229,11 @@ static const struct check checks[] = {
 		.found = certificate_has_expired,
 		.cause = "kubelet's certificate has expired",
 		.effect = NOT_READY,
-		.remedy =
-			"{service=kubelet}# on a control plane node:\n"
-			"{service=kubelet}kubeadm kubeconfig user --org=system:nodes --client-name={who} >kubelet-loden.conf\n"
-			"{service=kubelet}# copy that file to this node, as /etc/kubernetes/kubelet.conf, then:\n" CLUSTER_RESTART,
+		.remedy = "{service=kubelet}# on a control plane node:\n"
+			  "{service=kubelet}kubeadm kubeconfig user --org=system:nodes "
+			  "--client-name={who} >kubelet-loden.conf\n"
+			  "{service=kubelet}# copy that file to this node, as "
+			  "/etc/kubernetes/kubelet.conf, then:\n" CLUSTER_RESTART,
 	},
 	{
 		.id = "kubelet-not-running",
@@ -276,8 +277,8 @@ static const struct check checks[] = {
 		.found = dns_asks_itself,
 		.cause = "kubelet gives pods the nameserver 127.0.0.53, which only this node can "
 			 "reach",
-		.effect =
-			"If CoreDNS runs on this node, it forwards queries to itself, and exits with \"Loop detected\"",
+		.effect = "If CoreDNS runs on this node, it forwards queries to itself, and exits "
+			  "with \"Loop detected\"",
 		.remedy = USE_RESOLVED "\n# on a machine with kubectl:\n"
 				       "kubectl -n kube-system rollout restart deployment coredns",
 	},

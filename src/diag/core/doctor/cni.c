@@ -446,11 +446,14 @@ static const struct check checks[] = {
 		.found = conf_missing,
 		.cause = "There is no CNI configuration in {dir}",
 		.effect = "This node is NotReady, and no pod starts",
-		.remedy =
-			"{kind=none}# the agent installs it when the network is ready, but only with --install-cni. Otherwise:\n"
-			"{kind=none}loden install-cni --cni-conf-dir={dir}\n"
-			"{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent the runtime's directories, too:\n"
-			"{kind=elsewhere}loden install-cni --cni-conf-dir={dir} --cni-bin-dir={plugins} --cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
+		.remedy = "{kind=none}# the agent installs it when the network is ready, but only "
+			  "with --install-cni. Otherwise:\n"
+			  "{kind=none}loden install-cni --cni-conf-dir={dir}\n"
+			  "{kind=elsewhere}# Loden installs into /etc/cni/net.d. Give its agent "
+			  "the runtime's directories, too:\n"
+			  "{kind=elsewhere}loden install-cni --cni-conf-dir={dir} "
+			  "--cni-bin-dir={plugins} "
+			  "--cni-conf-file=/etc/cni/net.d/10-flannel.conflist",
 	},
 	{
 		.id = "cni-conf-invalid",
@@ -478,9 +481,9 @@ static const struct check checks[] = {
 		.found = other_named,
 		.cause = "CRI-O uses only the network {network}, {state}",
 		.effect = "New pods do not start, or get addresses that other nodes do not reach",
-		.remedy =
-			"# if you do not want that network, remove this setting, and restart CRI-O:\n"
-			"grep -rn cni_default_network /etc/crio",
+		.remedy = "# if you do not want that network, remove this setting, and restart "
+			  "CRI-O:\n"
+			  "grep -rn cni_default_network /etc/crio",
 	},
 	{
 		.id = "cni-plugins-elsewhere",
@@ -551,8 +554,8 @@ static const struct check checks[] = {
 		.found = subnet_missing,
 		.cause = "This node has no subnet for pods: there is no {file}",
 		.effect = "No pod starts",
-		.remedy =
-			"# the agent writes it once it has a subnet. Check the agent's --subnet-file",
+		.remedy = "# the agent writes it once it has a subnet. Check the agent's "
+			  "--subnet-file",
 	},
 };
 

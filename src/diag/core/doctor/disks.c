@@ -64,9 +64,9 @@ static const struct check checks[] = {
 		.found = disk_full,
 		.cause = "The file system of {dir} is full",
 		.effect = "New pods do not start, and files that are written now are truncated",
-		.remedy =
-			"# find what uses the space. If it is the journal: journalctl --vacuum-size=100M\n"
-			"du -xhd 4 \"$(findmnt -no TARGET -T {dir})\" | sort -h | tail -n 20",
+		.remedy = "# find what uses the space. If it is the journal: journalctl "
+			  "--vacuum-size=100M\n"
+			  "du -xhd 4 \"$(findmnt -no TARGET -T {dir})\" | sort -h | tail -n 20",
 	},
 	{
 		.id = "inodes-used-up",
@@ -75,9 +75,9 @@ static const struct check checks[] = {
 		.found = inodes_used_up,
 		.cause = "The file system of {dir} has no free inodes",
 		.effect = "New pods do not start, although there seems to be space",
-		.remedy =
-			"# find the directories with the most files:\n"
-			"du -x --inodes -d 4 \"$(findmnt -no TARGET -T {dir})\" | sort -n | tail -n 20",
+		.remedy = "# find the directories with the most files:\n"
+			  "du -x --inodes -d 4 \"$(findmnt -no TARGET -T {dir})\" | sort -n | tail "
+			  "-n 20",
 	},
 	{
 		.id = "disk-read-only",
@@ -86,10 +86,10 @@ static const struct check checks[] = {
 		.found = disk_read_only,
 		.cause = "The file system of {dir} is read-only",
 		.effect = "No pod starts or terminates",
-		.remedy =
-			"# the kernel does this after a disk error. Check its log:\n"
-			"dmesg | grep -i -e 'I/O error' -e 'remounting'\n"
-			"# only if it shows no error: mount -o remount,rw \"$(findmnt -no TARGET -T {dir})\"",
+		.remedy = "# the kernel does this after a disk error. Check its log:\n"
+			  "dmesg | grep -i -e 'I/O error' -e 'remounting'\n"
+			  "# only if it shows no error: mount -o remount,rw \"$(findmnt -no TARGET "
+			  "-T {dir})\"",
 	},
 };
 

@@ -312,8 +312,9 @@ static bool boot_restores_old_rules(struct ask *a)
 
 #define KEEP_SSH "# do not flush the rules over ssh: the DROP policy stays, and locks you out\n"
 
-#define UNUSUAL                                                                                                 \
-	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration that creates it:\n" \
+#define UNUSUAL                                                                                    \
+	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration that " \
+	"creates it:\n"                                                                            \
 	"{kind=unusual name}nft -a list ruleset\n"
 
 /* Puts a rule in front of all others, now and in the file that is loaded at boot. */
@@ -325,9 +326,9 @@ static bool boot_restores_old_rules(struct ask *a)
 	" -j ACCEPT\n"                                                                        \
 	"{saved=nftables.conf}loden edit {file} nft-rule {tool} {table} {chain} " nft " accept\n"
 
-#define ELSE                                                                                                   \
-	"{saved=elsewhere}# also add this rule to the firewall configuration that is loaded at boot\n" UNUSUAL \
-		OTHER
+#define ELSE                                                                                     \
+	"{saved=elsewhere}# also add this rule to the firewall configuration that is loaded at " \
+	"boot\n" UNUSUAL OTHER
 
 #define ACCEPT_PORT(protocol) ACCEPT("-p " protocol " --dport {port}", protocol " dport {port}")
 
@@ -426,11 +427,11 @@ static const struct check checks[] = {
 		.after = CAUSES " vxlan-port-closed vxlan-sending-closed",
 		.found = handshake_is_missing,
 		.cause = "WireGuard has no handshake with {node}",
-		.effect =
-			"Pods here and there do not reach each other. Traffic is never sent unencrypted instead",
-		.remedy =
-			"# check that the node is up, that firewalls allow UDP port {port}, and that both have the same PSK.\n"
-			"# Nodes behind different NATs need Backend.Relay",
+		.effect = "Pods here and there do not reach each other. Traffic is never sent "
+			  "unencrypted instead",
+		.remedy = "# check that the node is up, that firewalls allow UDP port {port}, and "
+			  "that both have the same PSK.\n"
+			  "# Nodes behind different NATs need Backend.Relay",
 	},
 	{
 		.id = "ipip-closed",
@@ -521,9 +522,9 @@ static const struct check checks[] = {
 		.found = bridge_drops,
 		.cause = "The nftables chain {table} {chain} drops every packet on every bridge",
 		.effect = "Pods on this node reach nothing, not even their own node",
-		.remedy =
-			"{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
-			"{kind=nftables}# also remove it from the configuration that is loaded at boot\n" UNUSUAL,
+		.remedy = "{kind=nftables}nft chain bridge {table} {chain} {policy}\n"
+			  "{kind=nftables}# also remove it from the configuration that is loaded "
+			  "at boot\n" UNUSUAL,
 	},
 	{
 		.id = "reload-deletes-rules",

@@ -224,9 +224,11 @@ static bool own_tables_are_left(struct ask *a)
 	return a->n_words;
 }
 
-#define MAY_RETURN                                                                                                        \
-	"{kind=configured}# it may only be restarting. If it was uninstalled, remove its CNI configuration, and reboot\n" \
-	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, and run this again\n"
+#define MAY_RETURN                                                                               \
+	"{kind=configured}# it may only be restarting. If it was uninstalled, remove its CNI "   \
+	"configuration, and reboot\n"                                                            \
+	"{kind=used}# pods may still use it. Restart the pods that have an address of {maker}, " \
+	"and run this again\n"
 
 static const struct check checks[] = {
 	{

@@ -192,9 +192,9 @@ static const struct check checks[] = {
 		.found = uplink_has_no_carrier,
 		.cause = "The uplink {link} has no carrier",
 		.effect = "This node reaches neither other nodes nor the internet",
-		.remedy =
-			"# plug the cable in. Or give another interface the default route with the lowest metric:\n"
-			"ip route show default",
+		.remedy = "# plug the cable in. Or give another interface the default route with "
+			  "the lowest metric:\n"
+			  "ip route show default",
 	},
 	{
 		.id = "port-held-by-link",
@@ -203,12 +203,12 @@ static const struct check checks[] = {
 		.pre = true,
 		.after = "old-network-left",
 		.found = link_holds_port,
-		.cause =
-			"The interface {link} of another network uses the overlay's UDP port {port}",
+		.cause = "The interface {link} of another network uses the overlay's UDP port "
+			 "{port}",
 		.effect = "Loden cannot create its overlay interface, so pods reach no other node",
-		.remedy =
-			"# remove that network, or set another port under Backend in net-conf.json. To inspect the interface:\n"
-			"ip -details link show dev {link}",
+		.remedy = "# remove that network, or set another port under Backend in "
+			  "net-conf.json. To inspect the interface:\n"
+			  "ip -details link show dev {link}",
 	},
 	{
 		.id = "port-held-by-program",
@@ -252,14 +252,14 @@ static const struct check checks[] = {
 		.id = "other-way-back",
 		.severity = SEVERITY_BROKEN,
 		.found = peer_is_dropped,
-		.cause =
-			"rp_filter drops packets from node {peer}: they arrive on {link}, but the return path uses {other}",
+		.cause = "rp_filter drops packets from node {peer}: they arrive on {link}, but the "
+			 "return path uses {other}",
 		.effect = "Pods of this node and that one do not reach each other",
-		.remedy =
-			"sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
-			"echo net/ipv4/conf/{link}/rp_filter=2 >>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
-			"# or correct the route through {other}, which this shows:\n"
-			"ip route get {peer}",
+		.remedy = "sysctl -w net/ipv4/conf/{link}/rp_filter=2\n"
+			  "echo net/ipv4/conf/{link}/rp_filter=2 "
+			  ">>/etc/sysctl.d/99-zz-loden-rp-filter.conf\n"
+			  "# or correct the route through {other}, which this shows:\n"
+			  "ip route get {peer}",
 	},
 };
 

@@ -221,10 +221,10 @@ static const struct check checks[] = {
 		.severity = SEVERITY_FAULT,
 		.pre = true,
 		.found = has_no_memory,
-		.cause =
-			"Memory pressure stalled all processes for {share} % of the last five minutes",
+		.cause = "Memory pressure stalled all processes for {share} % of the last five "
+			 "minutes",
 		.effect = "Everything on this node is slow, and programs can be killed",
-		.remedy = "# stop the largest process, or give the node more memory.\n"
+		.remedy = "# find what uses the memory, or give the node more memory.\n"
 			  "ps -eo rss,pid,comm --sort=-rss | head",
 	},
 	{
@@ -244,15 +244,17 @@ static const struct check checks[] = {
 		.found = killed_program,
 		.cause = "The OOM killer has killed {program} in the last 24 hours",
 		.effect = "Pods or their network stop for a while each time",
-		.remedy =
-			"{kind=agent}# its pod's memory limit is too low. Pod traffic continues while it restarts:\n"
-			"{kind=agent}kubectl -n kube-flannel set resources daemonset kube-flannel-ds --limits=memory=256Mi\n"
-			"{kind=DNS}# its pod's memory limit is too low:\n"
-			"{kind=DNS}kubectl -n kube-system set resources deployment coredns --limits=memory=340Mi\n"
-			"{kind=service}# its cgroup has a memory limit, which this shows:\n"
-			"{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
-			"{kind=node}# stop the largest process, or give the node more memory:\n"
-			"{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
+		.remedy = "{kind=agent}# its pod's memory limit is too low. Pod traffic continues "
+			  "while it restarts:\n"
+			  "{kind=agent}kubectl -n kube-flannel set resources daemonset "
+			  "kube-flannel-ds --limits=memory=256Mi\n"
+			  "{kind=DNS}# its pod's memory limit is too low:\n"
+			  "{kind=DNS}kubectl -n kube-system set resources deployment coredns "
+			  "--limits=memory=340Mi\n"
+			  "{kind=service}# its cgroup has a memory limit, which this shows:\n"
+			  "{kind=service}journalctl -k --since=yesterday --grep=oom-kill\n"
+			  "{kind=node}# find what uses the memory, or give the node more memory:\n"
+			  "{kind=node}ps -eo rss,pid,comm --sort=-rss | head",
 	},
 	{
 		.id = "clock-not-kept",

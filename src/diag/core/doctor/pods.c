@@ -205,9 +205,9 @@ static const struct check checks[] = {
 		.found = subnet_on_two_bridges,
 		.cause = "The bridge {link} has the same subnet as the pod bridge {ours}",
 		.effect = "This node sends packets for pods to the wrong bridge",
-		.remedy =
-			"# give that bridge another network, or remove it from its owner's configuration. To list its ports:\n"
-			"ip link show master {link}",
+		.remedy = "# give that bridge another network, or remove it from its owner's "
+			  "configuration. To list its ports:\n"
+			  "ip link show master {link}",
 	},
 	{
 		.id = "pod-addresses-leaked",

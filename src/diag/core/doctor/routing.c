@@ -133,11 +133,11 @@ static const struct check checks[] = {
 		.found = tailscale_takes_packets,
 		.cause = "Tailscale routes cluster traffic into the VPN",
 		.effect = "Packets to pods or to other nodes are lost in the VPN",
-		.remedy =
-			"# until the next boot, keep these packets out of the VPN:\n"
-			"ip rule add to {network} lookup main priority 10\n"
-			"# permanently, unless this node needs the routes or the exit node of others:\n"
-			"# tailscale set --accept-routes=false --exit-node=",
+		.remedy = "# until the next boot, keep these packets out of the VPN:\n"
+			  "ip rule add to {network} lookup main priority 10\n"
+			  "# permanently, unless this node needs the routes or the exit node of "
+			  "others:\n"
+			  "# tailscale set --accept-routes=false --exit-node=",
 	},
 	{
 		.id = "cloud-setup-takes-packets",
@@ -163,8 +163,8 @@ static const struct check checks[] = {
 		.id = "mtu-too-large",
 		.severity = SEVERITY_FAULT,
 		.found = mtu_is_too_large,
-		.cause =
-			"The path MTU to node {peer} is {mtu} bytes, too small for the overlay's packets",
+		.cause = "The path MTU to node {peer} is {mtu} bytes, too small for the overlay's "
+			 "packets",
 		.effect = "Large packets to pods there are fragmented or lost",
 		.remedy =
 			"# in net-conf.json, write \"MTU\": {mtu} into Backend:\n"

@@ -82,11 +82,12 @@ static const struct check checks[] = {
 		.cause = "kube-proxy is not running on this node",
 		.effect = "Pods on this node reach no Service, and so neither DNS nor the API "
 			  "server",
-		.remedy =
-			"# see why it exited:\n"
-			"crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n 1)\"\n"
-			"# if there was none, on a control plane node:\n"
-			"kubeadm init phase addon kube-proxy --kubeconfig /etc/kubernetes/admin.conf",
+		.remedy = "# see why it exited:\n"
+			  "crictl logs --tail 20 \"$(crictl ps -a -q --name kube-proxy | head -n "
+			  "1)\"\n"
+			  "# if there was none, on a control plane node:\n"
+			  "kubeadm init phase addon kube-proxy --kubeconfig "
+			  "/etc/kubernetes/admin.conf",
 	},
 	{
 		.id = "service-address-dead",

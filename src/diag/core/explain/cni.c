@@ -63,9 +63,10 @@ static const struct explain_row rows[] = {
 		.texts = "failed to Statfs ... no such file or directory\n"
 			 "failed to open netns",
 		.means = "The pod's network namespace was gone before its network was set up.",
-		.causes =
-			"The pod was deleted in that moment. This is harmless.\n"
-			"Sandboxes are killed repeatedly, because kubelet and container runtime use different cgroup drivers. Then \"Pod sandbox changed\" is in the log, too.",
+		.causes = "The pod was deleted in that moment. This is harmless.\n"
+			  "Sandboxes are killed repeatedly, because kubelet and container runtime "
+			  "use different cgroup drivers. Then \"Pod sandbox changed\" is in the "
+			  "log, too.",
 		.next = "journalctl -u kubelet -b | loden explain -",
 	},
 	{
@@ -127,8 +128,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed to parse netconf: unexpected end of JSON input\n"
 			 "network: unexpected end of JSON input",
-		.means =
-			"A CNI plugin's state file for a pod is empty, so the pod cannot terminate. Power cuts and full disks leave such files.",
+		.means = "A CNI plugin's state file for a pod is empty, so the pod cannot "
+			 "terminate. Power cuts and full disks leave such files.",
 		.next = "find /var/lib/cni -type f -empty\n"
 			"# delete those below /var/lib/cni/flannel and /var/lib/cni/results; the "
 			"kubelet tries again",
@@ -145,9 +146,9 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "/opt/cni/bin/ ... exec format error",
 		.means = "A CNI plugin cannot run on this machine.",
-		.causes =
-			"The file is empty or truncated, after a power cut or because the disk was full.\n"
-			"It is for another architecture, for instance amd64 on a Raspberry Pi.",
+		.causes = "The file is empty or truncated, after a power cut or because the disk "
+			  "was full.\n"
+			  "It is for another architecture, for instance amd64 on a Raspberry Pi.",
 		.next = "ls -l /opt/cni/bin; uname -m\n"
 			"loden install-cni --cni-replace",
 	},
@@ -162,8 +163,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Expected Route ... not found in routing table",
-		.means =
-			"CRI-O asked the plugin bridge to check a pod's network, and some versions of that plugin fail the check wrongly.",
+		.means = "CRI-O asked the plugin bridge to check a pod's network, and some "
+			 "versions of that plugin fail the check wrongly.",
 		.next = "loden install-cni --cni-replace",
 	},
 	{
@@ -194,8 +195,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "error dialing DHCP daemon",
-		.means =
-			"A CNI configuration has \"ipam\" of type dhcp, and its daemon is not running.",
+		.means = "A CNI configuration has \"ipam\" of type dhcp, and its daemon is not "
+			 "running.",
 		.next = "/opt/cni/bin/dhcp daemon",
 	},
 	{
@@ -209,9 +210,10 @@ static const struct explain_row rows[] = {
 			 "error getting ClusterInformation: connection is unauthorized",
 		.means = "The container runtime calls the CNI plugin of Calico, and Calico does "
 			 "not answer.",
-		.causes =
-			"Calico was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
-			"Calico is your network, and its pod on this node is not running, or its token has expired: restart that pod.",
+		.causes = "Calico was removed, but its file in /etc/cni/net.d stayed, and comes "
+			  "first.\n"
+			  "Calico is your network, and its pod on this node is not running, or its "
+			  "token has expired: restart that pod.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Calico is not used any more: mv /etc/cni/net.d/10-calico.conflist "
 			"/root/",
@@ -220,9 +222,9 @@ static const struct explain_row rows[] = {
 		.texts = "failed to create cilium agent client",
 		.means = "The container runtime calls the CNI plugin of Cilium, and Cilium does "
 			 "not answer.",
-		.causes =
-			"Cilium was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
-			"Cilium is your network, and its pod on this node is not running.",
+		.causes = "Cilium was removed, but its file in /etc/cni/net.d stayed, and comes "
+			  "first.\n"
+			  "Cilium is your network, and its pod on this node is not running.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Cilium is not used any more: mv /etc/cni/net.d/05-cilium.conflist "
 			"/root/",
@@ -231,9 +233,9 @@ static const struct explain_row rows[] = {
 		.texts = "unable to allocate IP address ... 127.0.0.1:6784",
 		.means = "The container runtime calls the CNI plugin of Weave Net, and Weave Net "
 			 "does not answer.",
-		.causes =
-			"Weave Net was removed, but its file in /etc/cni/net.d stayed, and comes first.\n"
-			"Weave Net is your network, and its pod on this node is not running.",
+		.causes = "Weave Net was removed, but its file in /etc/cni/net.d stayed, and comes "
+			  "first.\n"
+			  "Weave Net is your network, and its pod on this node is not running.",
 		.next = "ls /etc/cni/net.d\n"
 			"# if Weave Net is not used any more: mv "
 			"/etc/cni/net.d/10-weave.conflist /root/",

@@ -10,18 +10,19 @@ static const struct explain_row rows[] = {
 			 "communications error to ... timed out",
 		.means = "No DNS server answered. In a pod the server is CoreDNS, on a node it is "
 			 "the one in /etc/resolv.conf.",
-		.causes =
-			"Only pods on some nodes: these nodes cannot reach the node on which CoreDNS runs. Run loden doctor on both.\n"
-			"All pods: CoreDNS is not running.\n"
-			"Only names on the internet: CoreDNS cannot reach the node's DNS server.",
+		.causes = "Only pods on some nodes: these nodes cannot reach the node on which "
+			  "CoreDNS runs. Run loden doctor on both.\n"
+			  "All pods: CoreDNS is not running.\n"
+			  "Only names on the internet: CoreDNS cannot reach the node's DNS "
+			  "server.",
 		.next = "kubectl -n kube-system get pods -l k8s-app=kube-dns -o wide\n"
 			"loden why {target}\n"
 			"loden doctor",
 	},
 	{
 		.texts = "lookup ... server misbehaving",
-		.means =
-			"A DNS server returned SERVFAIL. CoreDNS does so when its upstream server does not answer.",
+		.means = "A DNS server returned SERVFAIL. CoreDNS does so when its upstream server "
+			 "does not answer.",
 		.next = "kubectl -n kube-system logs -l k8s-app=kube-dns",
 	},
 	{
@@ -36,8 +37,8 @@ static const struct explain_row rows[] = {
 		.texts = "plugin/loop: Loop\n"
 			 "more than twice, loop detected",
 		.means = "CoreDNS stops, because it would forward external queries to itself.",
-		.causes =
-			"The node's resolv.conf names 127.0.0.53 (systemd-resolved), and CoreDNS inherits it.",
+		.causes = "The node's resolv.conf names 127.0.0.53 (systemd-resolved), and CoreDNS "
+			  "inherits it.",
 		.next = "# write resolvConf: /run/systemd/resolve/resolv.conf into this file:\n"
 			"grep resolvConf /var/lib/kubelet/config.yaml\n"
 			"systemctl restart kubelet\n"
@@ -47,11 +48,12 @@ static const struct explain_row rows[] = {
 		.texts = "HINFO: read udp ... i/o timeout\n"
 			 "plugin/errors: ... read udp ... i/o timeout\n"
 			 "HINFO: unreachable backend",
-		.means =
-			"CoreDNS cannot reach the DNS server of its node, so pods cannot resolve names on the internet.",
-		.causes =
-			"Pod packets do not leave the node: forwarding is off, a firewall drops them, or masquerading is missing. loden doctor names it.\n"
-			"The DNS server does not answer at all: then names do not work on the node, either.",
+		.means = "CoreDNS cannot reach the DNS server of its node, so pods cannot resolve "
+			 "names on the internet.",
+		.causes = "Pod packets do not leave the node: forwarding is off, a firewall drops "
+			  "them, or masquerading is missing. loden doctor names it.\n"
+			  "The DNS server does not answer at all: then names do not work on the "
+			  "node, either.",
 		.next = "# on the node of the CoreDNS pod:\n"
 			"loden why kube-system/POD {target}\n"
 			"loden doctor",
@@ -60,9 +62,9 @@ static const struct explain_row rows[] = {
 		.texts = "plugin/ready: Still waiting on: \"kubernetes\"\n"
 			 "plugin/ready: Plugins not ready: \"kubernetes\"",
 		.means = "CoreDNS cannot reach the API server yet.",
-		.causes =
-			"kube-proxy is not running on that node, so the Service address of the API server does not work.\n"
-			"The node's pods cannot reach the control plane: loden doctor names it.",
+		.causes = "kube-proxy is not running on that node, so the Service address of the "
+			  "API server does not work.\n"
+			  "The node's pods cannot reach the control plane: loden doctor names it.",
 		.next = "# on the node of the CoreDNS pod:\n"
 			"loden doctor",
 	},
@@ -81,8 +83,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "connect: no route to host\n"
 			 "No route to host",
-		.means =
-			"The packets are rejected in transit, or the other machine is not in the network.",
+		.means = "The packets are rejected in transit, or the other machine is not in the "
+			 "network.",
 		.causes = "firewalld or another firewall rejects them, on this node or on the "
 			  "other one.\n"
 			  "The other machine or pod is off or gone.",
@@ -94,8 +96,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "connect: connection refused\n"
 			 "Connection refused",
-		.means =
-			"Something refused the connection: the other machine or pod, or a firewall in between.",
+		.means = "Something refused the connection: the other machine or pod, or a "
+			 "firewall in between.",
 		.causes = "The program is not running, or is still starting.\n"
 			  "It listens on another port or only on 127.0.0.1.\n"
 			  "The address belongs to a Service that has no ready pod.\n"
@@ -126,9 +128,9 @@ static const struct explain_row rows[] = {
 			 "upstream connect error or disconnect/reset before headers",
 		.means = "An ingress, tunnel or other proxy works, but gets no answer from the pod "
 			 "behind it.",
-		.causes =
-			"Only intermittently, or only for some pods: the proxy's node cannot reach the nodes of these pods. The first command shows it.\n"
-			"Always: the pod is not running, or listens on another port.",
+		.causes = "Only intermittently, or only for some pods: the proxy's node cannot "
+			  "reach the nodes of these pods. The first command shows it.\n"
+			  "Always: the pod is not running, or listens on another port.",
 		.next = "# on the node of the proxy:\n"
 			"loden nodes\n"
 			"loden why {target}",

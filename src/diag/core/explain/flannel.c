@@ -20,12 +20,13 @@ static const struct explain_row rows[] = {
 		.texts = "Failed to create SubnetManager ... i/o timeout\n"
 			 "Failed to create SubnetManager ... connection refused\n"
 			 "Failed to create SubnetManager ... no route to host",
-		.means =
-			"flanneld cannot reach the API server through its Service address, and gives up. Loden then uses the servers' own addresses.",
-		.causes =
-			"kube-proxy is not running on this node, or has not written its rules yet.\n"
-			"A firewall drops packets to the API server's port 6443.\n"
-			"The node has two network interfaces, and its default route leads to the wrong one.",
+		.means = "flanneld cannot reach the API server through its Service address, and "
+			 "gives up. Loden then uses the servers' own addresses.",
+		.causes = "kube-proxy is not running on this node, or has not written its rules "
+			  "yet.\n"
+			  "A firewall drops packets to the API server's port 6443.\n"
+			  "The node has two network interfaces, and its default route leads to the "
+			  "wrong one.",
 		.next = "kubectl -n kube-system get pods -l k8s-app=kube-proxy -o wide\n"
 			"ip route show default",
 	},
@@ -33,8 +34,8 @@ static const struct explain_row rows[] = {
 		.texts = "Failed to create SubnetManager ... Unauthorized\n"
 			 "Failed to list *v1.Node ... Unauthorized",
 		.means = "The API server does not accept the credentials of the network agent.",
-		.causes =
-			"The cluster was recreated, or its keys were replaced, and the pod still has the old token: a new pod gets a new one.",
+		.causes = "The cluster was recreated, or its keys were replaced, and the pod still "
+			  "has the old token: a new pod gets a new one.",
 		.next = "kubectl -n kube-flannel rollout restart daemonset\n"
 			"# pods keep their network meanwhile",
 	},
@@ -91,9 +92,9 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "to UP state: address already in use",
 		.check = "port-held-by-link",
-		.causes =
-			"Cilium or another network was here before, and its VXLAN interface stayed: the command lists such interfaces.\n"
-			"A program uses the UDP port: ss -ulnp 'sport = 8472'",
+		.causes = "Cilium or another network was here before, and its VXLAN interface "
+			  "stayed: the command lists such interfaces.\n"
+			  "A program uses the UDP port: ss -ulnp 'sport = 8472'",
 		.next = "ip -details link show type vxlan\n"
 			"loden doctor",
 	},
@@ -101,8 +102,8 @@ static const struct explain_row rows[] = {
 		.texts = "Failed to find any valid interface to use\n"
 			 "unable to find default route\n"
 			 "Failed to find interface to use that matches",
-		.means =
-			"The network agent does not know which network interface leads to the other nodes.",
+		.means = "The network agent does not know which network interface leads to the "
+			 "other nodes.",
 		.causes = "The machine has no default route: the command prints nothing.\n"
 			  "The interface in --iface has another name on this node.",
 		.next = "ip route show default; ip -brief address\n"
@@ -125,8 +126,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "failed to add vxlanRoute ... invalid argument",
-		.means =
-			"The kernel refuses a route to another node, because an interface of this machine already has that subnet.",
+		.means = "The kernel refuses a route to another node, because an interface of this "
+			 "machine already has that subnet.",
 		.causes = "docker0, virbr0 or an old cni0 uses addresses of the pod network.",
 		.next = "ip -brief address",
 	},
@@ -154,8 +155,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "could not parse psk",
-		.means =
-			"Backend.PSK in net-conf.json is not a WireGuard key: 32 bytes in base64, which are 44 characters.",
+		.means = "Backend.PSK in net-conf.json is not a WireGuard key: 32 bytes in base64, "
+			 "which are 44 characters.",
 		.next = "# this makes one; all nodes need the same:\n"
 			"head -c 32 /dev/urandom | base64",
 	},
@@ -164,9 +165,9 @@ static const struct explain_row rows[] = {
 			 "could not write key file",
 		.means = "flanneld cannot use the file with this node's WireGuard key: "
 			 "/run/flannel/wgkey, or what WIREGUARD_KEY_FILE names.",
-		.causes =
-			"The file is empty or truncated, because the disk was full. Without the file, flanneld makes a new key.\n"
-			"Its directory is read-only in the pod.",
+		.causes = "The file is empty or truncated, because the disk was full. Without the "
+			  "file, flanneld makes a new key.\n"
+			  "Its directory is read-only in the pod.",
 		.next = "ls -l /run/flannel; df /run/flannel",
 	},
 	{
@@ -194,8 +195,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "isn't an ipip mode device",
-		.means =
-			"Another kind of interface has the name flannel.ipip, and flanneld gives up. Loden replaces the interface.",
+		.means = "Another kind of interface has the name flannel.ipip, and flanneld gives "
+			 "up. Loden replaces the interface.",
 		.next = "ip -details link show flannel.ipip",
 	},
 	{
@@ -228,8 +229,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "failed to run command: ... Err:",
-		.means =
-			"A command of the backend extension has failed. Its output follows \"Output:\".",
+		.means = "A command of the backend extension has failed. Its output follows "
+			 "\"Output:\".",
 		.causes =
 			"The program is not in the agent's container: the line says \"executable "
 			"file not found\".\nThe command has quotes, pipes or semicolons. No shell "
@@ -268,8 +269,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "Some iptables rules are missing; deleting and recreating rules",
 		.means = "flanneld rewrites its firewall rules. Once after a start this is normal.",
-		.causes =
-			"If it repeats: another program deletes them, such as firewalld, or iptables and nftables are mixed.",
+		.causes = "If it repeats: another program deletes them, such as firewalld, or "
+			  "iptables and nftables are mixed.",
 		.next = "systemctl is-active firewalld ufw nftables",
 	},
 	{
@@ -285,14 +286,15 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "already exists with incompatible configuration ... recreating device\n"
 			 "already exists with incompatible attributes ... recreating device",
-		.means =
-			"The configuration of the network or the node's address has changed, and flanneld replaces its interface. This is harmless.",
+		.means = "The configuration of the network or the node's address has changed, and "
+			 "flanneld replaces its interface. This is harmless.",
 		.next = "ip -details link show",
 	},
 	{
 		.texts = "already exists; recreating device",
-		.means =
-			"flanneld replaces its WireGuard interface at each start. Until it has done so, pod packets are lost, or leave unencrypted by the default route. Loden keeps the interface.",
+		.means = "flanneld replaces its WireGuard interface at each start. Until it has "
+			 "done so, pod packets are lost, or leave unencrypted by the default "
+			 "route. Loden keeps the interface.",
 		.next = "ip route get POD-ADDRESS",
 	},
 	{
@@ -329,8 +331,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Waiting ... for node controller to sync",
-		.means =
-			"flanneld waits for the list of Nodes, which is normal for some seconds. If no other line follows, it cannot reach the API server.",
+		.means = "flanneld waits for the list of Nodes, which is normal for some seconds. "
+			 "If no other line follows, it cannot reach the API server.",
 		.next = "loden doctor",
 		.vague = EXPLAIN_GENERAL,
 	},

@@ -5,8 +5,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "neighbor table overflow\n"
 			 "neighbour table overflow",
-		.means =
-			"The neighbour (ARP) table is full, and packets to new addresses are lost. All pods and nodes need an entry.",
+		.means = "The neighbour (ARP) table is full, and packets to new addresses are "
+			 "lost. All pods and nodes need an entry.",
 		.causes = "The cluster is large, and the limit is the default of 1024.\n"
 			  "A program scans the network.",
 		.next = "ip neigh show nud all | wc -l\n"
@@ -26,24 +26,25 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "unregister_netdevice: waiting for",
-		.means =
-			"The kernel waits until nobody uses a deleted network interface any more. Some lines are harmless. If they persist, pods on this node cannot start or terminate.",
+		.means = "The kernel waits until nobody uses a deleted network interface any more. "
+			 "Some lines are harmless. If they persist, pods on this node cannot start "
+			 "or terminate.",
 		.causes = "A kernel bug. Only a reboot clears it, and an update prevents it.",
 		.next = "kubectl drain NODE --ignore-daemonsets\n"
 			"# when its pods are gone: reboot",
 	},
 	{
 		.texts = "Memory cgroup out of memory: Killed process",
-		.means =
-			"The OOM killer killed a program in a container, because the container reached its memory limit. The line names the program.",
+		.means = "The OOM killer killed a program in a container, because the container "
+			 "reached its memory limit. The line names the program.",
 		.next = "# raise resources.limits.memory of its pod if it needs more:\n"
 			"kubectl get pods -A | grep -e OOMKilled -e CrashLoopBackOff",
 	},
 	{
 		.texts = "Out of memory: Killed process\n"
 			 "invoked oom-killer",
-		.means =
-			"The machine had no memory left, and the OOM killer killed a program. The line names it.",
+		.means = "The machine had no memory left, and the OOM killer killed a program. The "
+			 "line names it.",
 		.next = "free -m\n"
 			"kubectl top pods -A --sort-by=memory",
 		.vague = EXPLAIN_GENERAL,
@@ -60,10 +61,10 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "UDP: bad checksum. From ... :8472 ulen",
-		.means =
-			"An overlay packet arrived with a wrong checksum, and the kernel dropped it. Connections from that node hang, while pings may arrive.",
-		.causes =
-			"The sender's kernel or NIC gets the checksums of VXLAN wrong, often only for packets to Services.",
+		.means = "An overlay packet arrived with a wrong checksum, and the kernel dropped "
+			 "it. Connections from that node hang, while pings may arrive.",
+		.causes = "The sender's kernel or NIC gets the checksums of VXLAN wrong, often "
+			  "only for packets to Services.",
 		.next = "# on the node named after \"From\":\n"
 			"ethtool -K flannel.1 tx-checksum-ip-generic off",
 	},
@@ -85,8 +86,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "[UFW BLOCK] ... PROTO=UDP ... DPT=51820\n"
 			 "[UFW BLOCK] ... PROTO=UDP ... DPT=51821",
-		.means =
-			"UFW drops WireGuard packets. If SRC is another node, there is no handshake with it, and its pods are cut off.",
+		.means = "UFW drops WireGuard packets. If SRC is another node, there is no "
+			 "handshake with it, and its pods are cut off.",
 		.next = "# allow each node, or the network of all nodes:\n"
 			"ufw allow from SRC to any port 51820:51821 proto udp",
 	},
@@ -151,10 +152,10 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "NETDEV WATCHDOG: ",
-		.means =
-			"A NIC did not send for seconds, and the kernel resets it. The whole node is cut off for that time.",
-		.causes =
-			"A fault of the driver, the NIC or the cable. An update of the kernel or the firmware often helps.",
+		.means = "A NIC did not send for seconds, and the kernel resets it. The whole node "
+			 "is cut off for that time.",
+		.causes = "A fault of the driver, the NIC or the cable. An update of the kernel or "
+			  "the firmware often helps.",
 		.next = "journalctl -k -g 'NETDEV WATCHDOG'",
 	},
 	{
@@ -176,8 +177,8 @@ static const struct explain_row rows[] = {
 		.texts = "avc: denied ... container_t",
 		.means = "SELinux stopped a container from doing something. \"name\" or \"path\" "
 			 "in the line says with what.",
-		.causes =
-			"The container needs host privileges, as a network agent does. Its manifest then needs seLinuxOptions with type spc_t.",
+		.causes = "The container needs host privileges, as a network agent does. Its "
+			  "manifest then needs seLinuxOptions with type spc_t.",
 		.next = "ausearch -m avc -ts recent",
 	},
 	{
@@ -195,7 +196,8 @@ static const struct explain_row rows[] = {
 			  "something between the nodes drops UDP port 8472.\n"
 			  "The other node sees them, and sends none back: loden doctor there says "
 			  "why.",
-		.next = "# this traces packets between two pods, and shows where they are dropped:\n"
+		.next = "# this traces packets between two pods, and shows where they are "
+			"dropped:\n"
 			"loden why ADDRESS ADDRESS",
 	},
 };

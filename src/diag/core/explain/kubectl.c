@@ -17,12 +17,12 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "The connection to the server ... was refused",
-		.means =
-			"The control plane refuses the connection, most often because the API server is not running. Pods keep running without it.",
-		.causes =
-			"It is still starting: wait two minutes after a reboot.\n"
-			"It or etcd stops repeatedly: its log says why. Full disks and expired certificates are frequent.\n"
-			"The kubelet is not running there, for instance because of swap.",
+		.means = "The control plane refuses the connection, most often because the API "
+			 "server is not running. Pods keep running without it.",
+		.causes = "It is still starting: wait two minutes after a reboot.\n"
+			  "It or etcd stops repeatedly: its log says why. Full disks and expired "
+			  "certificates are frequent.\n"
+			  "The kubelet is not running there, for instance because of swap.",
 		.next = "# on the control plane:\n"
 			"crictl ps -a | grep -e kube-apiserver -e etcd; df -h /\n"
 			"journalctl -u kubelet -b | loden explain -",
@@ -31,8 +31,8 @@ static const struct explain_row rows[] = {
 		.texts = ":10250: i/o timeout\n"
 			 ":10250: connect: no route to host\n"
 			 ":10250: getsockopt: no route to host",
-		.means =
-			"The API server cannot reach the kubelet of a node, so \"kubectl logs\" and \"kubectl exec\" fail. Pods are not affected.",
+		.means = "The API server cannot reach the kubelet of a node, so \"kubectl logs\" "
+			 "and \"kubectl exec\" fail. Pods are not affected.",
 		.causes = "A firewall on that node drops TCP port 10250.\n"
 			  "The Node has an address that other machines cannot reach: see "
 			  "INTERNAL-IP.",
@@ -52,7 +52,8 @@ static const struct explain_row rows[] = {
 		.causes = "Somebody, or a tool such as Flux, Argo CD or Ansible, has applied "
 			  "flannel's "
 			  "manifest again after the patch.",
-		.next = "# to stay with Loden, take flannel's manifest out of that tool. To roll back to flannel, run what this prints:\n"
+		.next = "# to stay with Loden, take flannel's manifest out of that tool. To roll "
+			"back to flannel, run what this prints:\n"
 			"build/manifests/make-patch.sh --back",
 	},
 	{
@@ -90,12 +91,12 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "x509: certificate signed by unknown authority",
-		.means =
-			"The server's certificate is signed by a CA that the client does not trust.",
-		.causes =
-			"The cluster was recreated, and this configuration is from the old one: copy /etc/kubernetes/admin.conf again.\n"
-			"From a registry: the node does not know its certificate authority.\n"
-			"A proxy or firewall intercepts TLS.",
+		.means = "The server's certificate is signed by a CA that the client does not "
+			 "trust.",
+		.causes = "The cluster was recreated, and this configuration is from the old one: "
+			  "copy /etc/kubernetes/admin.conf again.\n"
+			  "From a registry: the node does not know its certificate authority.\n"
+			  "A proxy or firewall intercepts TLS.",
 		.next = "export KUBECONFIG=/etc/kubernetes/admin.conf",
 	},
 	{
@@ -115,8 +116,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "x509: certificate is valid for ... , not\n"
 			 "doesn't contain any IP SANs",
-		.means =
-			"The server's certificate is not valid for the address that the client used.",
+		.means = "The server's certificate is not valid for the address that the client "
+			 "used.",
 		.causes = "The API server's address or the range of Service addresses has changed "
 			  "since the certificate was made.",
 		.next = "# on the control plane:\n"
@@ -128,10 +129,10 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "You must be logged in to the server",
-		.means =
-			"The API server does not accept the credentials in kubectl's configuration.",
-		.causes =
-			"Its certificate has expired, or the cluster was recreated: copy the configuration again.",
+		.means = "The API server does not accept the credentials in kubectl's "
+			 "configuration.",
+		.causes = "Its certificate has expired, or the cluster was recreated: copy the "
+			  "configuration again.",
 		.next = "export KUBECONFIG=/etc/kubernetes/admin.conf\n"
 			"kubeadm certs check-expiration",
 	},
@@ -139,10 +140,11 @@ static const struct explain_row rows[] = {
 		.texts = "net/http: TLS handshake timeout",
 		.means =
 			"The server accepted a connection, but did not complete the TLS handshake.",
-		.causes =
-			"The server is overloaded. An API server waits for etcd, and etcd for its disk.\n"
-			"A firewall accepts new connections, and drops what follows. This stays behind when somebody flushes the rules.\n"
-			"Large packets are lost, because the path MTU is too small.",
+		.causes = "The server is overloaded. An API server waits for etcd, and etcd for "
+			  "its disk.\n"
+			  "A firewall accepts new connections, and drops what follows. This stays "
+			  "behind when somebody flushes the rules.\n"
+			  "Large packets are lost, because the path MTU is too small.",
 		.next = "# here and on the machine of the server, this tells them apart:\n"
 			"loden doctor",
 	},
@@ -187,10 +189,10 @@ static const struct explain_row rows[] = {
 			 "failed calling webhook ... i/o timeout\n"
 			 "failed calling webhook ... no route to host",
 		.means = "The API server cannot reach an admission webhook.",
-		.causes =
-			"The control plane node cannot reach pods on other nodes: run loden doctor on both.\n"
-			"The control plane has no pod network agent.\n"
-			"The pod is overloaded.",
+		.causes = "The control plane node cannot reach pods on other nodes: run loden "
+			  "doctor on both.\n"
+			  "The control plane has no pod network agent.\n"
+			  "The pod is overloaded.",
 		.next = "kubectl -n kube-flannel get pods -o wide\n"
 			"# on the machine of the API server:\n"
 			"loden why {target}\n"
@@ -200,9 +202,10 @@ static const struct explain_row rows[] = {
 		.texts = "failed calling webhook ... connection refused\n"
 			 "failed calling webhook ... no endpoints available",
 		.means = "The API server calls an admission webhook that has no ready endpoint.",
-		.causes =
-			"The pod is not running, or is not ready: kubectl describe pod says why.\n"
-			"The pod was uninstalled, and the configuration of its webhook was left behind.",
+		.causes = "The pod is not running, or is not ready: kubectl describe pod says "
+			  "why.\n"
+			  "The pod was uninstalled, and the configuration of its webhook was left "
+			  "behind.",
 		.next = "kubectl get pods -A | grep -v -e Running -e Completed\n"
 			"kubectl get "
 			"validatingwebhookconfigurations,mutatingwebhookconfigurations",
@@ -211,9 +214,9 @@ static const struct explain_row rows[] = {
 		.texts = "FailedDiscoveryCheck\n"
 			 "error trying to reach service",
 		.means = "The API server cannot reach a pod, such as metrics-server.",
-		.causes =
-			"The pod is not running, or is not ready.\n"
-			"The control plane node cannot reach pods on other nodes: run loden doctor on both.",
+		.causes = "The pod is not running, or is not ready.\n"
+			  "The control plane node cannot reach pods on other nodes: run loden "
+			  "doctor on both.",
 		.next = "kubectl get apiservices | grep False\n"
 			"loden why {target}\n"
 			"loden doctor",
@@ -227,8 +230,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "couldn't get current server API group list\n"
 			 "Unable to connect to the server",
-		.means =
-			"kubectl cannot reach the API server. The cause is at the end of the same line, but Loden does not recognize it.",
+		.means = "kubectl cannot reach the API server. The cause is at the end of the same "
+			 "line, but Loden does not recognize it.",
 		.next = "kubectl config view --minify | grep server:",
 		.vague = EXPLAIN_WRAPPER,
 	},
@@ -245,9 +248,9 @@ static const struct explain_row rows[] = {
 			 "bridge-nf-call-iptables: No such file or directory",
 		.means = "The kernel module br_netfilter is not loaded, or is off. kubeadm and "
 			 "flanneld insist on it; Loden does not need it.",
-		.causes =
-			"Nothing loads the module at boot.\n"
-			"The module is not installed. RHEL and its derivatives have it in the package kernel-modules-extra.",
+		.causes = "Nothing loads the module at boot.\n"
+			  "The module is not installed. RHEL and its derivatives have it in the "
+			  "package kernel-modules-extra.",
 		.next = "echo br_netfilter >/etc/modules-load.d/br_netfilter.loden.conf\n"
 			"echo net.bridge.bridge-nf-call-iptables=1 "
 			">/etc/sysctl.d/90-bridge.loden.conf\n"
@@ -328,8 +331,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "Metrics API not available",
-		.means =
-			"\"kubectl top\" needs metrics-server, which is not running or cannot reach the kubelets.",
+		.means = "\"kubectl top\" needs metrics-server, which is not running or cannot "
+			 "reach the kubelets.",
 		.next = "kubectl -n kube-system logs deployment/metrics-server | loden explain -",
 	},
 	{
@@ -344,8 +347,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "timed out waiting for the condition",
-		.means =
-			"kubeadm or kubectl gave up waiting. The lines before this one say for what; often it is the kubelet.",
+		.means = "kubeadm or kubectl gave up waiting. The lines before this one say for "
+			 "what; often it is the kubelet.",
 		.next = "journalctl -u kubelet -b | loden explain -",
 		.vague = EXPLAIN_WRAPPER,
 	},

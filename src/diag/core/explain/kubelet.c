@@ -58,21 +58,21 @@ static const struct explain_row rows[] = {
 		.means = "The kubelet cannot reach the API server, or the server refuses it. "
 			 "Running pods stay, and the node becomes NotReady. The cause is at the "
 			 "end of the same line.",
-		.causes =
-			"\"connection refused\": the API server is not running.\n"
-			"\"i/o timeout\" or \"no route to host\": a firewall or the network between the machines.\n"
-			"\"Unauthorized\" or \"x509\": the kubelet's certificate.",
+		.causes = "\"connection refused\": the API server is not running.\n"
+			  "\"i/o timeout\" or \"no route to host\": a firewall or the network "
+			  "between the machines.\n"
+			  "\"Unauthorized\" or \"x509\": the kubelet's certificate.",
 		.next = "grep server: /etc/kubernetes/kubelet.conf\n"
 			"curl -k https://SERVER:6443/livez",
 	},
 	{
 		.texts = "Kubelet stopped posting node status\n"
 			 "taint {node.kubernetes.io/unreachable",
-		.means =
-			"The API server has had no heartbeat from this node's kubelet for 40 seconds or more. This says nothing about the pod network.",
-		.causes =
-			"The machine is off, or hangs.\n"
-			"The kubelet is not running, or cannot reach the API server: its log says so.",
+		.means = "The API server has had no heartbeat from this node's kubelet for 40 "
+			 "seconds or more. This says nothing about the pod network.",
+		.causes = "The machine is off, or hangs.\n"
+			  "The kubelet is not running, or cannot reach the API server: its log "
+			  "says so.",
 		.next = "# on that node:\n"
 			"systemctl status kubelet; journalctl -u kubelet -b | loden explain -",
 	},
@@ -91,9 +91,9 @@ static const struct explain_row rows[] = {
 		.texts = "Pod sandbox changed, it will be killed and re-created",
 		.means = "The pod's sandbox is gone, and the kubelet makes a new one. Once after "
 			 "a reboot, this is normal.",
-		.causes =
-			"If it repeats, and all pods of a new node restart: containerd does not use the cgroup driver systemd.\n"
-			"The network of the new sandbox cannot be set up: other lines say why.",
+		.causes = "If it repeats, and all pods of a new node restart: containerd does not "
+			  "use the cgroup driver systemd.\n"
+			  "The network of the new sandbox cannot be set up: other lines say why.",
 		.next = "grep SystemdCgroup /etc/containerd/config.toml\n"
 			"# make it SystemdCgroup = true, then:\n"
 			"systemctl restart containerd kubelet",
@@ -117,10 +117,10 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "probe failed ... no route to host",
 		.means = "The kubelet cannot reach a pod on its own node.",
-		.causes =
-			"A firewall on the node rejects packets to pods: loden doctor names it.\n"
-			"The pod has just ended.\n"
-			"The pod bridge or its route is gone: loden status shows whether Loden repairs it.",
+		.causes = "A firewall on the node rejects packets to pods: loden doctor names it.\n"
+			  "The pod has just ended.\n"
+			  "The pod bridge or its route is gone: loden status shows whether Loden "
+			  "repairs it.",
 		.next = "loden why {target}\n"
 			"loden doctor",
 	},
@@ -140,20 +140,20 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "probe failed ... connection refused",
 		.means = "The kubelet's connection to a pod on its own node was refused.",
-		.causes =
-			"The program is still starting, or has crashed.\n"
-			"It listens on another port, or only on 127.0.0.1.\n"
-			"It waits for something that it cannot reach, such as the API server: its log says so.",
+		.causes = "The program is still starting, or has crashed.\n"
+			  "It listens on another port, or only on 127.0.0.1.\n"
+			  "It waits for something that it cannot reach, such as the API server: "
+			  "its log says so.",
 		.next = "kubectl logs POD\n"
 			"loden why {target}",
 	},
 	{
 		.texts = "probe failed ... statuscode: ",
-		.means =
-			"The kubelet reaches the pod, but the pod reports itself unhealthy. That says nothing about its outgoing connections.",
-		.causes =
-			"The program is still starting, or has a fault of its own.\n"
-			"It cannot reach something that it needs. CoreDNS answers 503 until it reaches the API server.",
+		.means = "The kubelet reaches the pod, but the pod reports itself unhealthy. That "
+			 "says nothing about its outgoing connections.",
+		.causes = "The program is still starting, or has a fault of its own.\n"
+			  "It cannot reach something that it needs. CoreDNS answers 503 until it "
+			  "reaches the API server.",
 		.next = "kubectl logs POD | loden explain -",
 	},
 	{
@@ -166,8 +166,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "/run/systemd/resolve/resolv.conf: no such file or directory",
 		.means = "No pod starts, because the file with the node's DNS servers is missing.",
-		.causes =
-			"systemd-resolved is not running, and the kubelet's configuration (resolvConf) expects it.",
+		.causes = "systemd-resolved is not running, and the kubelet's configuration "
+			  "(resolvConf) expects it.",
 		.next = "systemctl enable --now systemd-resolved\n"
 			"# or write resolvConf: /etc/resolv.conf into "
 			"/var/lib/kubelet/config.yaml, then:\n"
@@ -175,8 +175,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "node was low on resource",
-		.means =
-			"The kubelet evicted this pod, because the node had too little disk space or memory.",
+		.means = "The kubelet evicted this pod, because the node had too little disk space "
+			 "or memory.",
 		.next = "df -h /var/lib/kubelet /var/lib/containerd; free -m",
 	},
 	{
@@ -188,8 +188,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "OOMKilled",
-		.means =
-			"The OOM killer killed a container, because it used more memory than its limit.",
+		.means = "The OOM killer killed a container, because it used more memory than its "
+			 "limit.",
 		.next = "# raise resources.limits.memory if the program needs more:\n"
 			"kubectl describe pod POD",
 	},
@@ -202,8 +202,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "KillPodSandboxError",
-		.means =
-			"A pod is stuck in Terminating. The cause is at the end of the same line, but Loden does not recognize it.",
+		.means = "A pod is stuck in Terminating. The cause is at the end of the same line, "
+			 "but Loden does not recognize it.",
 		.next = "journalctl -u kubelet -b | loden explain -",
 		.vague = EXPLAIN_WRAPPER,
 	},

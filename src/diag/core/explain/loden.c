@@ -39,8 +39,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "the sandbox has blocked",
-		.means =
-			"The agent made a system call that it should not need, and its seccomp sandbox blocked it. Please report this.",
+		.means = "The agent made a system call that it should not need, and its seccomp "
+			 "sandbox blocked it. Please report this.",
 		.next = "# until then, turn the sandbox off: --sandbox=false\n"
 			"loden status",
 	},

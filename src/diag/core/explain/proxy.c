@@ -25,18 +25,20 @@ static const struct explain_row rows[] = {
 			 "No chain/target/match by that name",
 		.means = "iptables needs a kernel module that is not there, so kube-proxy or a "
 			 "CNI plugin cannot write its rules, and Services do not work.",
-		.causes =
-			"The kernel was updated, and the modules of the running one were deleted. Then the directory below does not exist: reboot.\n"
-			"The module is not installed. RHEL 10 and its derivatives have it in the package kernel-modules-extra.\n"
-			"The kernel was built without it. kube-proxy can use nftables instead: mode: nftables.",
+		.causes = "The kernel was updated, and the modules of the running one were "
+			  "deleted. Then the directory below does not exist: reboot.\n"
+			  "The module is not installed. RHEL 10 and its derivatives have it in the "
+			  "package kernel-modules-extra.\n"
+			  "The kernel was built without it. kube-proxy can use nftables instead: "
+			  "mode: nftables.",
 		.next = "ls -d /lib/modules/$(uname -r)\n"
 			"dnf install kernel-modules-extra-$(uname -r)",
 	},
 	{
 		.texts = "Failed to execute iptables-restore\n"
 			 "iptables-restore: line ... failed",
-		.means =
-			"kube-proxy cannot write its rules, so new Services do not work. The lines after this one say why.",
+		.means = "kube-proxy cannot write its rules, so new Services do not work. The "
+			 "lines after this one say why.",
 		.causes = "Another program changed the same rules at that moment. Then the next "
 			  "attempt works.\n"
 			  "Kernel modules of iptables are missing.",
@@ -56,9 +58,9 @@ static const struct explain_row rows[] = {
 		.texts = "Could not fetch rule set generation id\n"
 			 "Permission denied (you must be root)",
 		.means = "iptables cannot talk to nf_tables in the kernel.",
-		.causes =
-			"\"Permission denied\": it runs without root, or its container lacks NET_ADMIN.\n"
-			"Otherwise the kernel has no nf_tables: the command then fails.",
+		.causes = "\"Permission denied\": it runs without root, or its container lacks "
+			  "NET_ADMIN.\n"
+			  "Otherwise the kernel has no nf_tables: the command then fails.",
 		.next = "modprobe nf_tables",
 	},
 	{

@@ -13,10 +13,12 @@ static const struct explain_row rows[] = {
 			 "network is not ready",
 		.means = "The container runtime has no CNI configuration, so the node is NotReady "
 			 "and no pod starts. On a new node this is normal for a minute.",
-		.causes =
-			"The node's network is not ready yet. With --install-cni, Loden writes the configuration only then: loden status says what it waits for.\n"
-			"The directory has a configuration, but was deleted and recreated: containerd does not notice this until it restarts.\n"
-			"The runtime reads another directory. The text or \"crictl info\" names it.",
+		.causes = "The node's network is not ready yet. With --install-cni, Loden writes "
+			  "the configuration only then: loden status says what it waits for.\n"
+			  "The directory has a configuration, but was deleted and recreated: "
+			  "containerd does not notice this until it restarts.\n"
+			  "The runtime reads another directory. The text or \"crictl info\" names "
+			  "it.",
 		.next = "loden status; ls /etc/cni/net.d\n"
 			"# if both are fine:\n"
 			"systemctl restart containerd",
@@ -36,8 +38,8 @@ static const struct explain_row rows[] = {
 			 "Failed to create pod sandbox\n"
 			 "CreatePodSandbox for pod failed\n"
 			 "RunPodSandbox from runtime service failed",
-		.means =
-			"A pod did not start. The cause is at the end of the same line, but Loden does not recognize it.",
+		.means = "A pod did not start. The cause is at the end of the same line, but Loden "
+			 "does not recognize it.",
 		.next = "loden doctor",
 		.vague = EXPLAIN_WRAPPER,
 	},
@@ -55,8 +57,8 @@ static const struct explain_row rows[] = {
 		.texts = "failed to destroy network for sandbox\n"
 			 "NetworkPlugin cni failed to teardown pod\n"
 			 "error removing pod ... from CNI network",
-		.means =
-			"A pod's network could not be removed, so the pod stays Terminating. The cause is at the end of the same line, but Loden does not recognize it.",
+		.means = "A pod's network could not be removed, so the pod stays Terminating. The "
+			 "cause is at the end of the same line, but Loden does not recognize it.",
 		.next = "loden doctor",
 		.vague = EXPLAIN_WRAPPER,
 	},
@@ -73,8 +75,8 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed to get sandbox image\n"
 			 "failed to pull image \"registry.k8s.io/pause",
-		.means =
-			"The image \"pause\", which each pod needs, cannot be pulled, so no pod starts.",
+		.means = "The image \"pause\", which each pod needs, cannot be pulled, so no pod "
+			 "starts.",
 		.causes = "The node has no internet, DNS or proxy: pulling by hand says which.\n"
 			  "The registry is blocked, or the image was deleted from a machine that "
 			  "has no internet.",
@@ -138,8 +140,8 @@ static const struct explain_row rows[] = {
 	},
 	{
 		.texts = "toomanyrequests",
-		.means =
-			"The registry limits how many images this address may pull. Pods whose images are there already are not affected.",
+		.means = "The registry limits how many images this address may pull. Pods whose "
+			 "images are there already are not affected.",
 		.causes = "Docker Hub has such a limit for users who are not logged in, and all "
 			  "nodes behind one router count as one.",
 		.next = "# wait some hours, or use a login (imagePullSecrets) or another "
@@ -171,16 +173,17 @@ static const struct explain_row rows[] = {
 		.texts = "Back-off pulling image\n"
 			 "ErrImagePull",
 		.means = "An image cannot be pulled. The event before this one says why.",
-		.causes =
-			"The name or the tag of the image is wrong, or the registry needs a login.\n"
-			"The node has no internet or DNS. Images are pulled by the node, not through the pod network.",
+		.causes = "The name or the tag of the image is wrong, or the registry needs a "
+			  "login.\n"
+			  "The node has no internet or DNS. Images are pulled by the node, not "
+			  "through the pod network.",
 		.next = "kubectl get events -A --field-selector reason=Failed",
 		.vague = EXPLAIN_GENERAL,
 	},
 	{
 		.texts = "exec format error",
-		.means =
-			"The program in the container is for another architecture, for instance for amd64 on a Raspberry Pi.",
+		.means = "The program in the container is for another architecture, for instance "
+			 "for amd64 on a Raspberry Pi.",
 		.next = "kubectl get nodes -L kubernetes.io/arch\n"
 			"# then use an image for this architecture",
 		.vague = EXPLAIN_GENERAL,

@@ -136,7 +136,8 @@ static bool check_namespaces(struct place *p, const struct netpol_peer *peer)
 	     "that peer allows nothing, until such a namespace exists",
 	     name ? arena_printf(
 			    a,
-			    "If namespace %s is meant, use the label kubernetes.io/metadata.name: %s",
+			    "If namespace %s is meant, use the label kubernetes.io/metadata.name: "
+			    "%s",
 			    name, name)
 		  : "Compare its labels with: kubectl get namespaces --show-labels");
 	return false;
@@ -159,7 +160,8 @@ static void check_peer(struct place *p, const struct netpol_peer *peer)
 		     "that peer allows nothing: such a pod counts as its node",
 		     p->d == NETPOL_OUT
 			     ? "Use an ipBlock with the addresses of the nodes"
-			     : "Use an ipBlock for the nodes. They send from the first address of their subnet, or with host-gw from their own");
+			     : "Use an ipBlock for the nodes. They send from the first address of "
+			       "their subnet, or with host-gw from their own");
 		return;
 	}
 	elsewhere =
@@ -290,7 +292,8 @@ static void check_addresses(struct place *p)
 		     arena_printf(a, "%s has an ipBlock for the Service network", p->name),
 		     "this rule does not allow connections to Services: policies see the "
 		     "addresses and ports of their endpoints",
-		     "Select the Services' pods instead. For the API server, use the addresses from: kubectl -n default get endpointslices");
+		     "Select the Services' pods instead. For the API server, use the addresses "
+		     "from: kubectl -n default get endpointslices");
 	else if (s)
 		find(p, RISK, "policy-service-address",
 		     arena_printf(a, "%s has an address of Service %s/%s", p->name, s->namespace,
@@ -300,10 +303,10 @@ static void check_addresses(struct place *p)
 		     "and the port of its endpoint",
 		     s->selector[0]
 			     ? "Select the Service's pods instead"
-			     : arena_printf(
-				       a,
-				       "Use the addresses and ports from: kubectl -n %s get endpointslices",
-				       s->namespace));
+			     : arena_printf(a,
+					    "Use the addresses and ports from: kubectl -n %s get "
+					    "endpointslices",
+					    s->namespace));
 }
 
 /* Does the rule allow the whole block, on all ports? */
@@ -512,10 +515,10 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 		return;
 	if (has_rule && only_to_pods && p->m->dns_cache)
 		find(p, dns_weight(p), "policy-without-dns",
-		     arena_printf(
-			     p->a,
-			     "pod %s may use port 53 only on pods. The NodeLocal DNSCache (interface nodelocaldns) matches no selector",
-			     NETPOL_NAME(item)),
+		     arena_printf(p->a,
+				  "pod %s may use port 53 only on pods. The NodeLocal DNSCache "
+				  "(interface nodelocaldns) matches no selector",
+				  NETPOL_NAME(item)),
 		     "the pod cannot resolve names through that cache",
 		     "Add an egress rule for port 53, UDP and TCP, with an ipBlock for "
 		     "each address in: "
@@ -572,10 +575,10 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 			find(&p, RISK, "policy-rules-ignored",
 			     arena_printf(p.a, "it has %s rules, but policyTypes lacks %s", side,
 					  p.d == NETPOL_IN ? "Ingress" : "Egress"),
-			     arena_printf(
-				     p.a,
-				     "these rules are ignored: this policy neither limits nor allows %s",
-				     side),
+			     arena_printf(p.a,
+					  "these rules are ignored: this policy neither limits nor "
+					  "allows %s",
+					  side),
 			     "Add the direction to policyTypes, or delete the rules");
 		for (size_t i = 0; i < policy->policy->of[p.d].n; i++) {
 			p.rule = &policy->policy->of[p.d].rules[i];

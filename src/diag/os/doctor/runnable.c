@@ -47,7 +47,7 @@ static const char *elf_name(uint16_t machine)
 	case EM_S390:
 		return "s390x";
 	}
-	return "another processor";
+	return "another architecture";
 }
 
 static bool is_foreign(uint16_t elf, struct text *seen)
