@@ -74,7 +74,7 @@ events() {
 }
 
 typedefs() {
-	grep -nE '^[[:space:]]*typedef[[:space:]]+(struct|union|enum)' "$@" /dev/null |
+	grep -nE '^[[:space:]]*typedef[[:space:]]+(struct|union|enum)[^(]*$' "$@" /dev/null |
 		sed 's/^\([^:]*:[0-9]*\):.*/\1: typedef of a struct, union or enum: say struct where you mean it/'
 }
 

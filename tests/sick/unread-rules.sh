@@ -114,7 +114,7 @@ printf '{"cniVersion":"1.0.0","name":"cbr0","type":"portmap","prevResult":%s,"ru
 	"$(cat "$T/a1.json")" '{"portMappings":[{"hostPort":81,"containerPort":80,"protocol":"tcp"}]}' |
 	on a env CNI_COMMAND=ADD CNI_CONTAINERID=a1 CNI_NETNS=/run/netns/a1 CNI_IFNAME=eth0 \
 		CNI_PATH="$BUILD/cni" "$BUILD/cni/portmap" >/dev/null
-says 'a host port' "BROKEN: a host port sends the packets to $A port 80" 192.168.77.1:81
+says 'a host port' "BROKEN: .*a hostPort sends the packets to $A port 80" 192.168.77.1:81
 
 echo '--- bridges'
 if echo "table bridge t { $(at input "ip daddr $B drop") }" | sed 's/^ }/}/' | on a nft -f -; then

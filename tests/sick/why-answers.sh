@@ -51,7 +51,7 @@ echo '--- a tunnel does not send'
 on a sh -ec 'ip link add vpn up type vxlan id 9 remote 192.168.77.254 dstport 51820; ip address add 10.8.0.2/24 dev vpn
 	ip neigh add 10.8.0.1 lladdr 02:00:00:00:00:01 dev vpn'
 rule a output 'udp dport 51820 meta mark set 0xca6c; meta mark & 0x8000 != 0 drop'
-says 1 '\[firewall-drop].*TX errors on vpn.* chain inet x c drops its outer' why "$A" 10.8.0.1:80
+says 1 '\[tx-errors].*TX errors on vpn.* chain inet x c drops its outer' why "$A" 10.8.0.1:80
 rule
 
 echo "--- a program's connection"
