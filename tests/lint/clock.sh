@@ -8,7 +8,7 @@
 may='src/os/logger.c src/agent/process.c src/agent/state/saved.c src/os/net/tls.c src/agent/kube/own_node.c'
 may="$may src/agent/state/recorder.c src/cli/history.c src/agent/control/control.c src/agent/control/handshakes.c"
 may="$may src/os/net/ping.c src/agent/kube/events.c src/agent/kube/exec.c src/diag/os/doctor/certificate.c"
-may="$may src/diag/os/doctor/handshakes.c src/diag/os/why/marks.c src/diag/os/why/watch.c"
+may="$may src/diag/os/doctor/handshakes.c src/diag/os/why/nftrace.c src/diag/os/why/watch.c"
 
 # shellcheck disable=SC2086 # words
 files 'src/*.[ch]' | grep -vxF "$(printf '%s\n' $may)" |

@@ -33,7 +33,7 @@ passes() {
 # seen WHAT CHAIN: real packets end there
 seen() {
 	said
-	want_match "$1: dropped" "^BROKEN: .*chain $2 (\\(.*\\) )?drops" "$out"
+	want_match "$1: dropped" "^BROKEN: .*chain $2 (\\(.*\\) )?drops" "$(verdict)"
 }
 dropped() {
 	seen "$@"

@@ -31,7 +31,7 @@ if has_reasons; then
 	in_pod a1 sysctl -qw net.ipv4.conf.eth0.drop_unicast_in_l2_multicast=1
 	on a ip neigh replace "$A" lladdr ff:ff:ff:ff:ff:ff dev cni0
 	# A reason counts only if it follows each packet at once, and on a busy machine it may not.
-	has_reason() { why "$A" "$B:80" | grep "seen .* in pod $A, .* drop reason UNICAST_IN_L2_MULTICAST"; }
+	has_reason() { why "$A" "$B:80" | grep "seen .* in pod $A, .*drop reason UNICAST_IN_L2_MULTICAST"; }
 	wait_for 30 'it is named' has_reason
 	on a ip neigh del "$A" dev cni0
 fi

@@ -95,7 +95,7 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 	return pod->fd < 0 ? route_to(ip).oif : 0;
 }
 
-/* The link by which a client outside reaches this address. lo and dummies get no packets. */
+/* The link by which an external client reaches this address. lo and dummies get no packets. */
 static uint32_t find_inlet(const struct path *path, struct text *facts)
 {
 	const uint32_t own = route_link_with(&path->to);
@@ -198,7 +198,7 @@ static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
 }
 
 /* Two can have one address, and the kernel remembers the MAC address of a pod that is gone. */
-static struct watch_question ask_pod(const char *name, const struct ip *ip, struct text *facts)
+static struct watch_arp_query ask_pod(const char *name, const struct ip *ip, struct text *facts)
 {
 	const struct pod_network_family *net = &pod_network()->of[!ip_is_v4(ip)];
 	const uint32_t bridge = if_nametoindex(net->bridge);
@@ -209,11 +209,11 @@ static struct watch_question ask_pod(const char *name, const struct ip *ip, stru
 	/* The answer corrects the kernel's entry. */
 	if (asks && mac_is_set(&known))
 		facts_add(facts, FACT_NAME("%s/known", name), "%s", mac_format(&known, buf));
-	return (struct watch_question){asks ? name : NULL, *ip, bridge};
+	return (struct watch_arp_query){asks ? name : NULL, *ip, bridge};
 }
 
-/* About the next machine on the way; or about this one, for a client outside. */
-static struct watch_question ask_machine(const struct tables_ends *e)
+/* About the next machine on the path; or about this one, for an external client. */
+static struct watch_arp_query ask_machine(const struct tables_ends *e)
 {
 	const struct ip *ip = ip_is_set(&e->node) && !e->inlet ? &e->node : &e->to;
 	const struct nl_route route = route_to(ip);
@@ -221,12 +221,12 @@ static struct watch_question ask_machine(const struct tables_ends *e)
 	const uint32_t bridge = if_nametoindex(pod_network()->of[!ip_is_v4(ip)].bridge);
 
 	if (e->inlet && route.type == RTN_LOCAL)
-		return (struct watch_question){"arp/node", *ip, e->inlet};
+		return (struct watch_arp_query){"arp/node", *ip, e->inlet};
 	if (route.type != RTN_UNICAST || route.oif == bridge)
-		return (struct watch_question){0};
+		return (struct watch_arp_query){0};
 	if (gateway && (e->inlet || ip == &e->node))
-		return (struct watch_question){0};
-	return (struct watch_question){"arp/node", gateway ? route.via : *ip, route.oif};
+		return (struct watch_arp_query){0};
+	return (struct watch_arp_query){"arp/node", gateway ? route.via : *ip, route.oif};
 }
 
 /* Does it have the plugin for hostPorts? */
@@ -256,9 +256,9 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 		sender.bridge = 0;
 	}
 	sender.inlet = e->tables.inlet;
-	ask.questions[0] = ask_pod("arp/sender", &e->tables.from, facts);
-	ask.questions[1] = ask_pod("arp/pod", &e->tables.to, facts);
-	ask.questions[2] = ask_machine(&e->tables);
+	ask.arp_queries[0] = ask_pod("arp/sender", &e->tables.from, facts);
+	ask.arp_queries[1] = ask_pod("arp/pod", &e->tables.to, facts);
+	ask.arp_queries[2] = ask_machine(&e->tables);
 	ask.flows = ask.path.protocol == IPPROTO_UDP;
 	w = watch_begin(&ask);
 	all = probe_run(w, &ask.path, probes, n, &sender, facts);
@@ -429,7 +429,7 @@ void path_watch(const struct path *path, struct arena *a)
 	ask.pod_fd = -1;
 	ask.receives = true;
 	ask.ms = WATCH_MS;
-	ask.questions[0] = ask_pod("arp/pod", &path->to, &facts);
+	ask.arp_queries[0] = ask_pod("arp/pod", &path->to, &facts);
 	w = watch_begin(&ask);
 	puts("watching");
 	fflush(stdout);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CMD_PATH_H
 #define DIAG_CMD_PATH_H
-/* Gathers the facts about the way between two addresses (diag/core/why/why.h): reads, sends and
+/* Gathers the facts about the path between two addresses (diag/core/why/why.h): reads, sends and
  * watches what diag/core/why/ask.h asks for. */
 
 #include "base/arena.h"
@@ -15,7 +15,7 @@ struct path {
 	struct ip from, to;
 	uint16_t port; /* 0 = none: pings */
 	bool udp, service;
-	bool frontend; /* a NodePort or the like: ways to its endpoints run at the same time */
+	bool frontend; /* a NodePort or the like: paths to its endpoints run at the same time */
 	bool turned;   /* the question was about the other direction; the port is one of `from` */
 	const char *named; /* facts of the API about its ends; NULL = none */
 };
@@ -23,18 +23,18 @@ struct path {
 /* Begins the facts with where the two addresses are. */
 struct text path_begin(const struct path *path, struct arena *a);
 bool path_is_here(const struct ip *ip, const struct text *facts);
-/* way->from is on this node. */
+/* path->from is on this node. */
 void path_gather(const struct path *path, struct text *facts);
 
-/* The same for several ways, all at the same time. */
+/* The same for several paths, all at the same time. */
 void path_gather_all(const struct path *paths, struct text *facts, size_t n);
 /* For `loden doctor`: follows a packet to a node or a server that the agent misses. */
 void path_explain_silence(struct findings *found, struct arena *a);
 
-/* For the node of way->to: prints "watching", watches until the standard input has a line or ends,
+/* For the node of path->to: prints "watching", watches until the standard input has a line or ends,
  * and prints what it has seen. */
 void path_watch(const struct path *path, struct arena *a);
-/* Adds those of the outputs of path_watch() that are about this way. */
+/* Adds those of the outputs of path_watch() that are about this path. */
 void path_add_far(const struct path *path, const char *outputs, struct text *facts);
 
 #endif

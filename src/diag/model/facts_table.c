@@ -82,19 +82,19 @@ const struct facts_row facts_table[] = {
 	 "answer error silent by packets which reactions reset rcode sent segment ping outer-only",
 	 "diag/os/why/probe diag/core/why/ask"},
 	{"seen/ traced/", "which from to port in out on mark reset for-others",
-	 "diag/os/why/watch diag/os/why/place diag/os/why/marks"},
+	 "diag/os/why/watch diag/os/why/place diag/os/why/nftrace"},
 	{"met/",
 	 "which counted probe place wrapped hook from to chain handle rule selective uses comment "
 	 "text port passed sets ufw",
-	 "diag/os/why/watch diag/os/why/place diag/os/why/marks diag/os/why/counters"},
+	 "diag/os/why/watch diag/os/why/place diag/os/why/nftrace diag/os/why/counters"},
 	{"counted/ conntrack/ flows/", "", "diag/os/why/counters"},
 	{"between/",
 	 "xdp queue dropped program held locked isolated mtu "
 	 "vlans noarp arp_ignore all tcx cgroup unmet",
-	 "diag/os/why/between diag/os/why/programs"},
+	 "diag/os/why/obstacles diag/os/why/programs"},
 	{"inside/", "address mtu", "diag/os/why/pod diag/cmd/path"},
 	{"outer/in outer/out", "", "diag/os/why/outer"},
-	{"listens/ gone/", "", "diag/os/why/inside"},
+	{"listens/ gone/", "", "diag/os/why/endpoint"},
 	{"dropped/", "packets which", "diag/os/why/reasons"},
 	{"heard/", "answer for by in out on local", "diag/os/why/neighbours"},
 	{"connect/whole connect/talk connect/bound connect/outside connect/near "

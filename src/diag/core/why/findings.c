@@ -15,7 +15,7 @@ static bool is_unrelated_condition(const struct finding *f)
 	return !condition_kinds[condition_id_parse(f->condition, strlen(f->condition))].primary;
 }
 
-/* Doctor's findings about the way, not those about kubelet or disks. */
+/* Doctor's findings about the path, not those about kubelet or disks. */
 static bool is_about_network(const struct finding *f)
 {
 	static const struct check_group *const groups[] = {

@@ -43,7 +43,7 @@ static const char *next_word(const char *s)
 	return s + strspn(s, " ");
 }
 
-/* A line of names, and below it lines of numbers: one, or one for each processor. */
+/* A line of names, and below it lines of numbers: one, or one for each CPU. */
 static uint64_t column(const char *text, const char *name, size_t n, int base)
 {
 	const char *head = text;
@@ -217,7 +217,7 @@ static bool chase(struct chase *c, const char *chain,
 
 static struct fw_packet packet_of(struct watch_place *p, const struct tally *t, unsigned hook)
 {
-	const bool answer = watch_is_back(&t->first) && !t->first.wrapped;
+	const bool answer = watch_is_reply(&t->first) && !t->first.wrapped;
 	const char *in = watch_link(p, t->hook->in)->name, *out = watch_link(p, t->hook->out)->name;
 	struct fw_packet packet = {
 		.hook = !t->hook->in ? FW_HOOK_OUTPUT
@@ -258,7 +258,7 @@ static void add_legacy(struct watch_place *p, size_t i, struct text *facts)
 				continue;
 			c.packet = packet_of(p, c.tally, c.hook);
 			c.name = arena_printf(&p->watch->arena, "met/%s/%s/%s/%s",
-					      watch_is_back(&c.tally->first) ? "back" : "there",
+					      watch_is_reply(&c.tally->first) ? "back" : "there",
 					      now.v6 ? "legacy6" : "legacy", tables[i],
 					      legacy_hooks[c.hook]);
 			if (!chase(&c, legacy_hooks[c.hook], 0) && drops && n > n_before)
@@ -294,7 +294,7 @@ static void add_entry(struct watch_place *p, struct text *facts)
 	struct entry e = {0};
 	char buf[IP_STRLEN];
 
-	while (t && (t->first.wrapped || t->first.probe || watch_is_back(&t->first)))
+	while (t && (t->first.wrapped || t->first.probe || watch_is_reply(&t->first)))
 		t = t->next;
 	if (!t || !t->first.to_port || p->fd >= 0)
 		return;

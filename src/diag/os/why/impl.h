@@ -37,7 +37,7 @@ struct traced {
 };
 
 /* A packet of ARP or neighbour discovery on a link. */
-struct heard {
+struct arp_event {
 	struct neighbour said;
 	uint32_t ifindex;
 	bool leaves;
@@ -56,9 +56,9 @@ struct watch_place {
 	struct traced traced[64];
 	size_t n_traced;
 	struct tally *tallies;
-	struct heard heard[128];
-	size_t n_heard;
-	bool deaf; /* there were more */
+	struct arp_event arp_events[128];
+	size_t n_arp_events;
+	bool arp_overflow; /* there were more */
 	struct legacy_table legacy[WATCH_LEGACY_TABLES];
 	const char *counters;
 };
@@ -85,7 +85,7 @@ void watch_attach(int fd, const struct sock_fprog *filter);
 /* A socket that gets what passes any link, and the filter; or -errno. */
 int watch_open_links(const struct sock_fprog *filter);
 const struct nl_link *watch_link(struct watch_place *p, uint32_t ifindex);
-bool watch_is_back(const struct packet *packet);
+bool watch_is_reply(const struct packet *packet);
 /* Is it what the sender says to an answer, or to a question of its node? */
 bool watch_is_reaction(const struct watch_place *p, const struct packet *packet);
 /* Begins the words of a tally with the packet's addresses. */
@@ -96,13 +96,13 @@ struct tally *watch_count(struct watch_place *p, const char *name, const char *w
 /* Writes a fact under a name that no other has. */
 void watch_add(struct text *facts, const char *name, const char *value);
 
-/* marks.c: the trace */
-void marks_begin(struct watch_place *p);
-void marks_read(struct watch_place *p);
+/* nftrace.c: the trace */
+void nftrace_begin(struct watch_place *p);
+void nftrace_read(struct watch_place *p);
 /* "drops", or NULL if the rule has decided nothing. Adds the rest of its fact to `words`. */
-const char *marks_describe(struct watch_place *p, const struct tally *of, struct text *words);
+const char *nftrace_describe(struct watch_place *p, const struct tally *of, struct text *words);
 
-/* counters.c: iptables-legacy, the kernel's counters of losses, conntrack */
+/* counters.c: iptables-legacy, the kernel's drop counters, conntrack */
 void counters_begin(struct watch_place *p);
 void counters_add_flows(struct watch_place *p, struct text *facts);
 void counters_end(struct watch_place *p, struct text *facts);
@@ -128,10 +128,10 @@ void reasons_end(struct reasons *r, bool all, struct text *facts);
 void programs_of_link(const struct watch_place *p, const struct nl_link *l, struct text *facts);
 void programs_of_cgroups(const struct watch_place *p, struct text *facts);
 
-/* inside.c */
-void inside_read(struct watch_place *p, struct text *facts);
+/* endpoint.c */
+void endpoint_read(struct watch_place *p, struct text *facts);
 
-/* between.c */
-void between_read(struct watch_place *p, struct text *facts);
+/* obstacles.c */
+void obstacles_read(struct watch_place *p, struct text *facts);
 
 #endif

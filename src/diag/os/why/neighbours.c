@@ -15,7 +15,7 @@
 
 #define AGAIN_MS 1100 /* the kernel repeats a question after a second */
 
-static bool ask_nd(const struct watch_question *q, const struct mac *own)
+static bool ask_nd(const struct watch_arp_query *q, const struct mac *own)
 {
 	_cleanup_(file_close) int fd = socket(AF_INET6, SOCK_RAW | SOCK_CLOEXEC, IPPROTO_ICMPV6);
 	const struct ip group = neighbour_group(&q->ip);
@@ -29,7 +29,7 @@ static bool ask_nd(const struct watch_question *q, const struct mac *own)
 		      sizeof(to)) > 0;
 }
 
-static bool put_question(const struct watch_question *q)
+static bool put_question(const struct watch_arp_query *q)
 {
 	struct sockaddr_ll link = {AF_PACKET, 0, (int)q->ifindex};
 	_cleanup_(file_close) int fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
@@ -71,8 +71,8 @@ void neighbours_begin(struct watch_place *p)
 void neighbours_ask(struct watch *w)
 {
 	w->asked_ms = clock_ms();
-	for (struct watch_question *q = w->ask.questions; q < w->ask.questions + WATCH_QUESTIONS;
-	     q++) {
+	for (struct watch_arp_query *q = w->ask.arp_queries;
+	     q < w->ask.arp_queries + WATCH_ARP_QUERIES; q++) {
 		if (q->name && !put_question(q))
 			q->name = NULL;
 	}
@@ -82,8 +82,8 @@ static bool concerns(const struct watch_ask *ask, const struct ip *ip)
 {
 	bool found = ip_eq(ip, &ask->path.from) || ip_eq(ip, &ask->path.to);
 
-	for (size_t i = 0; i < WATCH_QUESTIONS; i++)
-		found |= ask->questions[i].name && ip_eq(ip, &ask->questions[i].ip);
+	for (size_t i = 0; i < WATCH_ARP_QUERIES; i++)
+		found |= ask->arp_queries[i].name && ip_eq(ip, &ask->arp_queries[i].ip);
 	return found;
 }
 
@@ -97,9 +97,10 @@ static bool is_expected(const struct watch_place *p, uint32_t ifindex)
 	return found;
 }
 
-static bool is_known(const struct watch_place *p, const struct heard *h)
+static bool is_known(const struct watch_place *p, const struct arp_event *h)
 {
-	for (const struct heard *old = p->heard; old < p->heard + p->n_heard; old++) {
+	for (const struct arp_event *old = p->arp_events; old < p->arp_events + p->n_arp_events;
+	     old++) {
 		if (old->ifindex != h->ifindex || old->leaves != h->leaves)
 			continue;
 		if (old->said.answer == h->said.answer && mac_eq(&old->said.mac, &h->said.mac) &&
@@ -119,8 +120,8 @@ void neighbours_read(struct watch_place *p)
 		struct sockaddr_ll at = {0};
 		const ssize_t n = recvfrom(p->neighbours_fd, bytes, sizeof(bytes), 0,
 					   (struct sockaddr *)&at, &(socklen_t){sizeof(at)});
-		struct heard h = {.ifindex = (uint32_t)at.sll_ifindex,
-				  .leaves = at.sll_pkttype == PACKET_OUTGOING};
+		struct arp_event h = {.ifindex = (uint32_t)at.sll_ifindex,
+				      .leaves = at.sll_pkttype == PACKET_OUTGOING};
 
 		if (n < 0)
 			return;
@@ -133,21 +134,21 @@ void neighbours_read(struct watch_place *p)
 			memcpy(h.said.mac.b, at.sll_addr, ETH_ALEN);
 		if (is_known(p, &h))
 			continue;
-		if (p->n_heard < ARRAY_SIZE(p->heard))
-			p->heard[p->n_heard++] = h;
+		if (p->n_arp_events < ARRAY_SIZE(p->arp_events))
+			p->arp_events[p->n_arp_events++] = h;
 		else
-			p->deaf = true;
+			p->arp_overflow = true;
 	}
 }
 
 /* Each MAC address once. Of a bridge, its port has the answer first. Behind a veth with both ends
  * here, this node answers itself. */
-static void add_owners(struct watch_place *p, const struct watch_question *q, struct text *facts)
+static void add_owners(struct watch_place *p, const struct watch_arp_query *q, struct text *facts)
 {
 	char owners[FACT_VALUE_SIZE] = "", all[FACT_VALUE_SIZE] = "", mac[MAC_STRLEN];
 	struct text t = TEXT(owners), macs = TEXT(all);
 
-	for (const struct heard *h = p->heard; h < p->heard + p->n_heard; h++) {
+	for (const struct arp_event *h = p->arp_events; h < p->arp_events + p->n_arp_events; h++) {
 		const struct nl_link *l = watch_link(p, h->ifindex);
 
 		if (!h->said.answer || h->leaves || !ip_eq(&h->said.about, &q->ip))
@@ -159,7 +160,7 @@ static void add_owners(struct watch_place *p, const struct watch_question *q, st
 		if (l->kind != NL_LINK_VETH || l->peer_elsewhere)
 			text_add(&t, " %s on %s", mac, FACT_WORD(l->name));
 	}
-	if (t.len || !p->deaf)
+	if (t.len || !p->arp_overflow)
 		facts_add(facts, q->name, "%s", t.len ? owners : "silent");
 }
 
@@ -175,7 +176,7 @@ static uint32_t link_with(struct watch_place *p, const struct ip *ip)
 		       : 0;
 }
 
-static void add_heard(struct watch_place *p, const struct heard *h, struct text *facts)
+static void add_heard(struct watch_place *p, const struct arp_event *h, struct text *facts)
 {
 	const struct nl_link *l = watch_link(p, h->ifindex);
 	const uint32_t own = h->said.answer || h->leaves ? 0 : link_with(p, &h->said.about);
@@ -201,13 +202,13 @@ void neighbours_end(struct watch_place *p, bool all, struct text *facts)
 		poll(NULL, 0, (int)(end_ms - now_ms));
 		neighbours_read(p);
 	}
-	for (size_t i = 0; i < WATCH_QUESTIONS && p->fd < 0 && p->neighbours_fd >= 0; i++) {
-		if (p->watch->ask.questions[i].name)
-			add_owners(p, &p->watch->ask.questions[i], facts);
+	for (size_t i = 0; i < WATCH_ARP_QUERIES && p->fd < 0 && p->neighbours_fd >= 0; i++) {
+		if (p->watch->ask.arp_queries[i].name)
+			add_owners(p, &p->watch->ask.arp_queries[i], facts);
 	}
-	for (size_t i = 0; all && i < p->n_heard; i++)
-		add_heard(p, &p->heard[i], facts);
-	if (all && p->deaf)
+	for (size_t i = 0; all && i < p->n_arp_events; i++)
+		add_heard(p, &p->arp_events[i], facts);
+	if (all && p->arp_overflow)
 		facts_unknown(facts, "heard/", "more came than could be kept");
 	file_close(&p->neighbours_fd);
 }

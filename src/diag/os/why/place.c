@@ -48,7 +48,7 @@ const struct nl_link *watch_link(struct watch_place *p, uint32_t ifindex)
 	return p->links[p->n_links++];
 }
 
-bool watch_is_back(const struct packet *packet)
+bool watch_is_reply(const struct packet *packet)
 {
 	return packet->kind != PACKET_REQUEST;
 }
@@ -64,7 +64,7 @@ bool watch_is_reaction(const struct watch_place *p, const struct packet *packet)
 void watch_describe(const struct packet *packet, struct text *words)
 {
 	const uint16_t port =
-		watch_is_back(packet) && !packet->wrapped ? packet->from_port : packet->to_port;
+		watch_is_reply(packet) && !packet->wrapped ? packet->from_port : packet->to_port;
 	char from[IP_STRLEN], to[IP_STRLEN];
 
 	text_add(words, "from %s to %s", ip_format(&packet->from, from),

@@ -22,14 +22,14 @@
 #define REACTION_MS	 20
 #define PAIR_MS		 100 /* between its two packets: the first may only make the MTU known */
 
-struct flight {
+struct probe_state {
 	const struct probe *probe;
 	struct packet packet;
 	int fd;	      /* -1 = it sends nothing */
 	bool by_link; /* then the answers go to the pod */
 	int error;    /* of a packet */
 	struct ip by; /* who has said so; unset = this kernel */
-	int unable;   /* why nothing could be sent: it says nothing about the way */
+	int unable;   /* why nothing could be sent: it says nothing about the path */
 	bool left, refused, decapsulated;
 	unsigned n_sent, n_reactions, dns_error;
 	uint64_t sent_us[PROBE_PACKETS_MAX], took_us;
@@ -38,8 +38,8 @@ struct flight {
 
 /* What the first probe sends after its first answer: model/probe.h. */
 struct pairs {
-	struct flight pings; /* a raw socket has one protocol */
-	uint64_t begin_ms;   /* 0 = there was no answer yet */
+	struct probe_state pings; /* a raw socket has one protocol */
+	uint64_t begin_ms;	  /* 0 = there was no answer yet */
 	unsigned n_rounds;
 	uint32_t wanted, sent, answered, refused;
 	struct packet opened[PROBE_PING_FULL - PROBE_LATER]; /* the answers to their SYNs */
@@ -54,17 +54,17 @@ struct run {
 	bool bridged;	      /* the packets stay on it */
 	const struct probe_path *path;
 	struct watch *watch;
-	struct flight flights[PROBES_MAX];
+	struct probe_state states[PROBES_MAX];
 	size_t n;
 	struct sockaddr_ll link;
 	struct ether_header frame;
-	int pod_fd;  /* of the sender; -1 = this node */
-	int card_fd; /* for PROBE_BY_CARD; -1 = none */
+	int pod_fd;	/* of the sender; -1 = this node */
+	int offload_fd; /* for PROBE_BY_CARD; -1 = none */
 	uint16_t left_ports
 		[PROBE_LATER]; /* the source ports with which the first packets have left */
 	uint32_t bridge;
 	bool outside;	       /* the sender is */
-	struct packet refusal; /* of a wrapped packet */
+	struct packet refusal; /* of an encapsulated packet */
 };
 
 /* ---- sending ---- */
@@ -86,7 +86,7 @@ static int find_source(const struct probe *p, struct ip *ret)
 }
 
 /* It is not connected, so errors of other packets are none of its own. Nothing is cut. */
-static void open_raw(const struct run *r, struct flight *f)
+static void open_raw(const struct run *r, struct probe_state *f)
 {
 	const bool v6 = !ip_is_v4(&f->packet.to);
 	const int on = 1, whole = IP_PMTUDISC_PROBE;
@@ -117,11 +117,11 @@ static void open_raw(const struct run *r, struct flight *f)
 		   &whole, sizeof(whole));
 }
 
-static void take_off(struct run *r, const struct probe *p, int pod_fd, struct flight *f)
+static void open_probe(struct run *r, const struct probe *p, int pod_fd, struct probe_state *f)
 {
 	const uint8_t icmp = ip_is_v4(&p->to) ? IPPROTO_ICMP : IPPROTO_ICMPV6;
 
-	*f = (struct flight){p, .fd = -1, .by_link = p->inside && (r->bridge || r->outside)};
+	*f = (struct probe_state){p, .fd = -1, .by_link = p->inside && (r->bridge || r->outside)};
 	f->packet = (struct packet){.probe = f == &r->pairs.pings ? 0 : (uint8_t)r->n++,
 				    .run = watch_run(r->watch),
 				    .from = r->path->from,
@@ -139,7 +139,7 @@ static void take_off(struct run *r, const struct probe *p, int pod_fd, struct fl
 }
 
 /* Only a socket that is given whole frames takes such a request. False: it was not sent. */
-static bool send_by_card(const struct run *r, const struct packet *p, uint8_t *buf, size_t n)
+static bool send_offloaded(const struct run *r, const struct packet *p, uint8_t *buf, size_t n)
 {
 	struct virtio_net_hdr card = {
 		VIRTIO_NET_HDR_F_NEEDS_CSUM,
@@ -147,10 +147,10 @@ static bool send_by_card(const struct run *r, const struct packet *p, uint8_t *b
 		.csum_offset = (uint16_t)packet_leave_sum(p, n, buf)};
 	struct iovec parts[] = {{&card, sizeof(card)}, {(void *)&r->frame, ETH_HLEN}, {buf, n}};
 
-	return writev(r->card_fd, parts, ARRAY_SIZE(parts)) > 0;
+	return writev(r->offload_fd, parts, ARRAY_SIZE(parts)) > 0;
 }
 
-/* As a program sends it, so the kernel leaves its checksum to the card. False: it was not sent. */
+/* As a program sends it, so the kernel leaves its checksum to the NIC. False: it was not sent. */
 static bool send_datagram(const struct run *r, const struct packet *p, const uint8_t *buf, size_t n)
 {
 	const size_t skip = packet_header_bytes(!ip_is_v4(&p->to)) + UDP_HEADER_BYTES;
@@ -166,7 +166,7 @@ static bool send_datagram(const struct run *r, const struct packet *p, const uin
 }
 
 /* It needs the MAC address of the next hop. The kernel learns that from the other probes. */
-static void send_bare(const struct flight *f, const uint8_t *buf, size_t n)
+static void send_bare(const struct probe_state *f, const uint8_t *buf, size_t n)
 {
 	const struct ip *to = &f->packet.to;
 	const struct nl_route route = route_to(to);
@@ -181,11 +181,11 @@ static void send_bare(const struct flight *f, const uint8_t *buf, size_t n)
 
 static bool sends_datagrams(const struct run *r)
 {
-	return r->path->protocol == IPPROTO_UDP && !r->flights[0].by_link;
+	return r->path->protocol == IPPROTO_UDP && !r->states[0].by_link;
 }
 
 /* `opened`: the answer to its SYN, if it is a later segment. Returns its size; 0 = see errno. */
-static size_t send_packet(const struct run *r, const struct flight *f, unsigned number,
+static size_t send_packet(const struct run *r, const struct probe_state *f, unsigned number,
 			  const struct packet *opened, enum packet_kind kind)
 {
 	static uint8_t buf[65535];
@@ -207,8 +207,8 @@ static size_t send_packet(const struct run *r, const struct flight *f, unsigned 
 		return send_bare(f, buf, n), n; /* the links show whether it has left */
 	if (!p.probe)
 		watch_sends(r->watch, number);
-	if (!p.probe && r->card_fd >= 0 && PROBE_BY_CARD >> number & 1)
-		return send_by_card(r, &p, buf, n) ? n : 0;
+	if (!p.probe && r->offload_fd >= 0 && PROBE_BY_CARD >> number & 1)
+		return send_offloaded(r, &p, buf, n) ? n : 0;
 	if (!p.probe && sends_datagrams(r) && PROBE_BY_CARD >> number & 1 &&
 	    send_datagram(r, &p, buf, n))
 		return n;
@@ -220,7 +220,7 @@ static size_t send_packet(const struct run *r, const struct flight *f, unsigned 
 	return number >= PROBE_LATER && errno == EPERM ? n : 0;
 }
 
-static void send_one(const struct run *r, struct flight *f)
+static void send_one(const struct run *r, struct probe_state *f)
 {
 	f->sent_us[f->n_sent] = clock_us();
 	if (!send_packet(r, f, f->n_sent, NULL, PACKET_REQUEST)) {
@@ -232,7 +232,7 @@ static void send_one(const struct run *r, struct flight *f)
 
 /* ---- answers ---- */
 
-static void answer(struct flight *f, const struct packet *p)
+static void answer(struct probe_state *f, const struct packet *p)
 {
 	if ((p->kind != PACKET_ANSWER && p->kind != PACKET_RESET) || p->number >= f->n_sent ||
 	    (!f->packet.probe && !ip_eq(&p->from, &f->packet.to)))
@@ -257,7 +257,7 @@ static void answer_pair(struct run *r, const struct packet *p)
 	if (p->wrapped || !ip_eq(&p->from, &r->path->to))
 		return;
 	if (p->mss_bytes && !(s->sent & bit)) {
-		const size_t n = send_packet(r, r->flights, p->number, p, PACKET_REQUEST);
+		const size_t n = send_packet(r, r->states, p->number, p, PACKET_REQUEST);
 
 		s->opened[p->number - PROBE_LATER] = *p;
 		s->sent |= n ? bit : 0;
@@ -270,7 +270,7 @@ static void answer_pair(struct run *r, const struct packet *p)
 static void on_link(void *arg, const struct packet *p, const struct nl_link *link, bool leaves)
 {
 	struct run *r = arg;
-	struct flight *f = &r->flights[p->probe];
+	struct probe_state *f = &r->states[p->probe];
 	const bool frontend = r->outside || (r->bridge && link->master == r->bridge);
 	const bool home = f->by_link && leaves && frontend && ip_eq(&p->to, &r->path->from);
 
@@ -307,7 +307,7 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 }
 
 /* IPv6 gives a socket no header. */
-static void receive(struct run *r, struct flight *f)
+static void receive(struct run *r, struct probe_state *f)
 {
 	const size_t skip = ip_is_v4(&f->packet.to) ? 0 : packet_header_bytes(true);
 	uint8_t buf[PACKET_HEAD_BYTES];
@@ -332,13 +332,13 @@ static void receive(struct run *r, struct flight *f)
 	}
 }
 
-static uint32_t all_of(const struct flight *f)
+static uint32_t all_of(const struct probe_state *f)
 {
 	return UINT32_MAX >> (PROBE_PACKETS_MAX - f->probe->n_packets);
 }
 
 /* One answer is enough for those that only help to understand the first. */
-static bool is_done(const struct flight *f)
+static bool is_done(const struct probe_state *f)
 {
 	if (f->fd < 0 || (f->packet.probe && (f->answered || f->failed)))
 		return true;
@@ -352,12 +352,12 @@ static uint32_t missing(const struct pairs *s)
 }
 
 /* Returns after how many ms it wants to be called again; 0 = it waits for nothing. */
-static unsigned fly_pairs(struct run *r)
+static unsigned send_pairs(struct run *r)
 {
 	struct pairs *s = &r->pairs;
-	const uint64_t now_ms = clock_ms(), took_ms = r->flights[0].took_us / 1000;
+	const uint64_t now_ms = clock_ms(), took_ms = r->states[0].took_us / 1000;
 
-	if (!s->wanted || !r->flights[0].answered)
+	if (!s->wanted || !r->states[0].answered)
 		return 0;
 	s->begin_ms = s->begin_ms ? s->begin_ms : now_ms;
 	if (s->n_rounds < 2 && now_ms >= s->begin_ms + (uint64_t)s->n_rounds * PAIR_MS) {
@@ -365,8 +365,7 @@ static unsigned fly_pairs(struct run *r)
 			const bool ping = i >= PROBE_PING_FULL;
 
 			if (s->wanted >> i & 1 &&
-			    send_packet(r, ping ? &s->pings : r->flights, i, NULL,
-					PACKET_REQUEST) &&
+			    send_packet(r, ping ? &s->pings : r->states, i, NULL, PACKET_REQUEST) &&
 			    ping)
 				s->sent |= 1u << i;
 		}
@@ -382,27 +381,27 @@ static void end_pairs(struct run *r, struct text *facts)
 
 	for (unsigned i = 0; i < ARRAY_SIZE(s->opened); i++) {
 		if (s->opened[i].mss_bytes)
-			send_packet(r, r->flights, PROBE_LATER + i, &s->opened[i], PACKET_RESET);
+			send_packet(r, r->states, PROBE_LATER + i, &s->opened[i], PACKET_RESET);
 	}
 	file_close(&s->pings.fd);
 	if (s->n_rounds)
 		facts_add(facts, "probe/pairs", "sent %x which %x reset %x segment %zu ping %u",
 			  s->sent, s->answered, s->refused, s->full_bytes,
-			  r->flights[0].probe->size_bytes);
+			  r->states[0].probe->size_bytes);
 }
 
-static void fly(struct run *r)
+static void send_and_wait(struct run *r)
 {
 	const uint64_t start_ms = clock_ms();
 	bool waits = true;
 
 	for (uint64_t ms = 0; waits && ms < PROBE_MS; ms = clock_ms() - start_ms) {
 		struct pollfd fds[PROBES_MAX + 1];
-		const unsigned pairs_ms = fly_pairs(r);
+		const unsigned pairs_ms = send_pairs(r);
 		uint64_t next_ms = pairs_ms ? MIN(ms + pairs_ms, (uint64_t)PROBE_MS) : PROBE_MS;
 
 		for (size_t i = 0; i < r->n; i++) {
-			struct flight *f = &r->flights[i];
+			struct probe_state *f = &r->states[i];
 			const unsigned gap_ms = SENDING_MS / f->probe->n_packets;
 
 			fds[i] = (struct pollfd){f->by_link ? -1 : f->fd, POLLIN};
@@ -421,17 +420,17 @@ static void fly(struct run *r)
 		waits = false;
 		for (size_t i = 0; i < r->n; i++) {
 			if (fds[i].revents)
-				receive(r, &r->flights[i]);
-			waits |= !is_done(&r->flights[i]);
+				receive(r, &r->states[i]);
+			waits |= !is_done(&r->states[i]);
 		}
-		waits |= fly_pairs(r) > 0;
+		waits |= send_pairs(r) > 0;
 	}
 	for (uint64_t end_ms = clock_ms() + REACTION_MS;
-	     r->flights[0].by_link && clock_ms() < end_ms;)
+	     r->states[0].by_link && clock_ms() < end_ms;)
 		watch_wait(r->watch, NULL, 0, REACTION_MS, on_link, r);
 }
 
-static void add_fact(struct flight *f, struct text *facts)
+static void add_fact(struct probe_state *f, struct text *facts)
 {
 	char value[FACT_VALUE_SIZE], buf[IP_STRLEN];
 	struct text t = TEXT(value);
@@ -463,15 +462,15 @@ static void add_fact(struct flight *f, struct text *facts)
 
 /* ---- */
 
-static void open_card(struct run *r)
+static void open_offload(struct run *r)
 {
 	struct sockaddr_ll own = {AF_PACKET, 0, r->link.sll_ifindex};
 
-	r->card_fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-	if (setsockopt(r->card_fd, SOL_PACKET, PACKET_VNET_HDR, &(int){1}, sizeof(int)) < 0 ||
-	    bind(r->card_fd, (struct sockaddr *)&own, sizeof(own)) < 0 ||
-	    getsockname(r->card_fd, (struct sockaddr *)&own, &(socklen_t){sizeof(own)}) < 0)
-		file_close(&r->card_fd);
+	r->offload_fd = socket(AF_PACKET, SOCK_RAW | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+	if (setsockopt(r->offload_fd, SOL_PACKET, PACKET_VNET_HDR, &(int){1}, sizeof(int)) < 0 ||
+	    bind(r->offload_fd, (struct sockaddr *)&own, sizeof(own)) < 0 ||
+	    getsockname(r->offload_fd, (struct sockaddr *)&own, &(socklen_t){sizeof(own)}) < 0)
+		file_close(&r->offload_fd);
 	memcpy(r->frame.ether_dhost, r->link.sll_addr, ETH_ALEN);
 	memcpy(r->frame.ether_shost, own.sll_addr, ETH_ALEN);
 	r->frame.ether_type = r->link.sll_protocol;
@@ -482,11 +481,11 @@ static void add_ports(const struct run *r, struct text *facts)
 	char value[FACT_VALUE_SIZE] = "";
 	struct text t = TEXT(value);
 
-	for (unsigned i = 0; i < r->flights[0].n_sent; i++)
+	for (unsigned i = 0; i < r->states[0].n_sent; i++)
 		text_add(&t, " %u", r->left_ports[i]);
 	if (r->path->port)
 		facts_add(facts, "probe/ports", "%s", value);
-	if (r->card_fd >= 0 || sends_datagrams(r))
+	if (r->offload_fd >= 0 || sends_datagrams(r))
 		facts_add(facts, "probe/card", "yes");
 }
 
@@ -509,13 +508,13 @@ static void join_link(struct run *r, const struct probe_sender *sender, struct t
 				       (int)cleanup->ifindex, .sll_halen = ETH_ALEN};
 	memcpy(r->link.sll_addr, mac_is_set(&sender->next) ? sender->next.b : to.b, ETH_ALEN);
 	if (r->path->port && r->bridge)
-		open_card(r);
+		open_offload(r);
 }
 
-static bool is_well(const struct run *r)
+static bool all_answered(const struct run *r)
 {
 	const struct pairs *s = &r->pairs;
-	const struct flight *f = r->flights;
+	const struct probe_state *f = r->states;
 
 	if (f->by_link && !r->reaction_passes && !(r->bridged && f->n_reactions))
 		return false;
@@ -525,7 +524,7 @@ static bool is_well(const struct run *r)
 bool probe_run(struct watch *w, const struct probe_path *path, const struct probe *probes, size_t n,
 	       const struct probe_sender *sender, struct text *facts)
 {
-	struct run r = {.path = path, .watch = w, .pod_fd = sender->pod_fd, .card_fd = -1};
+	struct run r = {.path = path, .watch = w, .pod_fd = sender->pod_fd, .offload_fd = -1};
 	struct probe pings = probes[0];
 	char buf[IP_STRLEN];
 
@@ -542,19 +541,19 @@ bool probe_run(struct watch *w, const struct probe_path *path, const struct prob
 		  : r.bridge	      ? "link"
 				      : "node");
 	for (size_t i = 0; i < n; i++)
-		take_off(&r, &probes[i], sender->pod_fd, &r.flights[i]);
+		open_probe(&r, &probes[i], sender->pod_fd, &r.states[i]);
 	pings.protocol = 0;
-	take_off(&r, &pings, sender->pod_fd, &r.pairs.pings);
+	open_probe(&r, &pings, sender->pod_fd, &r.pairs.pings);
 	r.by_pod = sender->pod_fd >= 0 || r.bridge;
 	r.pairs.wanted = probes[0].pairs & (watch_is_marked(w) ? UINT32_MAX : PROBE_PINGS);
-	fly(&r);
+	send_and_wait(&r);
 	end_pairs(&r, facts);
 	add_ports(&r, facts);
-	file_close(&r.card_fd);
+	file_close(&r.offload_fd);
 	for (size_t i = 0; i < n; i++)
-		add_fact(&r.flights[i], facts);
+		add_fact(&r.states[i], facts);
 	if (r.refusal.error)
 		facts_add(facts, "probe/port", "error %d %s by %s", r.refusal.error,
 			  strerror(r.refusal.error), ip_format(&r.refusal.from, buf));
-	return is_well(&r);
+	return all_answered(&r);
 }

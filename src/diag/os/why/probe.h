@@ -11,12 +11,12 @@
  *	probe/node ? it has not left this node
  *
  * The number after "answer" or "refused" is the time in µs; "which" has a bit for each packet that
- * got one. An error is what the kernel says, or a host on the way. The first probe has an answer if
- * its sender gets it. For the others it is enough that it reaches an interface of this node;
+ * got one. An error is what the kernel says, or a host on the path. The first probe has an answer
+ *if its sender gets it. For the others it is enough that it reaches an interface of this node;
  * "outer-only" says that it was not decapsulated.
  *
- * "probe/from": who has sent what should take the sender's way. That is the "pod", a "link" of our
- * own on its bridge, or this "node". For a sender "outside", a link of our own hands them over. */
+ * "probe/from": who has sent what should take the sender's path. That is the "pod", a "link" of our
+ * own on its bridge, or this "node". For a sender "outside", a probe veth hands them over. */
 
 #include "diag/os/why/watch.h"
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* BPF programs that no netlink message shows: those of tcx, and those of control groups. To list
+/* BPF programs that no netlink message shows: those of tcx, and those of cgroups. To list
  * them needs CAP_NET_ADMIN, and that seccomp allows bpf(). Their names need CAP_SYS_ADMIN. */
 #include <errno.h>
 #include <fcntl.h>
@@ -48,7 +48,7 @@ void programs_of_link(const struct watch_place *p, const struct nl_link *l, stru
 	}
 }
 
-/* The directory of a process's control group, in version 2; -1 = none. */
+/* The directory of a process's cgroup, in version 2; -1 = none. */
 static int open_cgroup(int pid)
 {
 	char text[4096] = "\n";

@@ -120,7 +120,7 @@ static struct nl_route add_route(struct reader *r, const char *name, struct nl_l
 		text_add(&t, " src %s", ip_format(&route.src, buf));
 	if (route.mtu_bytes)
 		text_add(&t, " mtu %u", route.mtu_bytes);
-	if (match.mtu_bytes) /* the other one may be learnt from ICMP */
+	if (match.mtu_bytes) /* the other one may be learned from ICMP */
 		text_add(&t, " limit %u", match.mtu_bytes);
 	facts_add(r->facts, name, "%s", value);
 	return route;

@@ -2,7 +2,7 @@
 #ifndef DIAG_OS_WHY_TABLES_H
 #define DIAG_OS_WHY_TABLES_H
 /* What the kernel of this node would do with a packet, as facts for diag/core/why: it is asked for
- * the route, and the other tables are read along the way.
+ * the route, and the other tables are read along the path.
  *
  *	route/from unicast 10.244.1.0/24 dev cni0 table 254
  *	route/to unicast 10.244.2.0/24 via 10.244.2.0 dev flannel.1 table 254

@@ -18,7 +18,7 @@
 static void add_tally(struct watch_place *p, const struct tally *t, struct text *facts)
 {
 	char value[FACT_VALUE_SIZE] = "", rule[FACT_VALUE_SIZE] = "";
-	const char *verb = t->rule ? marks_describe(p, t, &TEXT(rule)) : "";
+	const char *verb = t->rule ? nftrace_describe(p, t, &TEXT(rule)) : "";
 	struct text out = TEXT(value);
 
 	if (!verb)
@@ -88,9 +88,9 @@ static void count_on_link(struct watch_place *p, const struct packet *packet,
 		text_add(&t, " for-others");
 	watch_count(p,
 		    FACT_NAME("seen/%s/%s/%s%s/%s",
-			      reaction		      ? "reaction"
-			      : watch_is_back(packet) ? "back"
-						      : "there",
+			      reaction		       ? "reaction"
+			      : watch_is_reply(packet) ? "back"
+						       : "there",
 			      p->name, packet->wrapped ? "wrapped-" : "",
 			      type == PACKET_OUTGOING ? "out" : "in", FACT_PART(l->name)),
 		    words, packet, true);
@@ -154,7 +154,7 @@ static void add_place(struct watch *w, const char *name, int fd)
 	p->links_fd = watch_open_links(filter_of(&w->ask.path, 0));
 	seen_us(p->links_fd);
 	neighbours_begin(p);
-	marks_begin(p);
+	nftrace_begin(p);
 	counters_begin(p);
 	watch_enter(-1);
 }
@@ -221,7 +221,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 	for (struct watch_place *p = w->places; p < w->places + w->n_places; p++) {
 		read_links(p, fn, arg);
 		neighbours_read(p);
-		marks_read(p);
+		nftrace_read(p);
 	}
 	reasons_read(w->reasons);
 	w->late = w->first_ms && clock_ms() > w->first_ms + WATCH_ANSWERS_MS;
@@ -251,10 +251,10 @@ static void end_place(struct watch_place *p, bool all, struct text *facts)
 	neighbours_end(p, all, facts);
 	if (all) {
 		counters_end(p, facts);
-		inside_read(p, facts);
+		endpoint_read(p, facts);
 	}
 	if (all || p->fd < 0)
-		between_read(p, facts);
+		obstacles_read(p, facts);
 	if (p->watch->ask.flows && p->fd < 0)
 		counters_add_flows(p, facts);
 	if (all || p->fd >= 0)

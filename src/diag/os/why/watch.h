@@ -1,18 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_OS_WHY_WATCH_H
 #define DIAG_OS_WHY_WATCH_H
-/* Watches the packets of a way (diag/wire/why/packet.h) in network namespaces: "pod" is the
+/* Watches the packets of a path (diag/wire/why/packet.h) in network namespaces: "pod" is the
  * sender's, "node" this one, "target" that of the pod that gets them.
  *
  * Where the packets of the first probe were, and their answers ("back"). "which" has a bit for
- * each; the trace does not tell wrapped ones apart.
+ * each; the trace does not tell encapsulated ones apart.
  *	seen/there/node/in/cni0 packets 32 which ffffffff from 10.244.1.5 to 10.244.2.7 port 80
  *	seen/there/node/forward packets 32 which ffffffff from … in cni0 out flannel.1 mark 16384
  *	seen/there/node/forward-end …
  *	seen/back/node/wrapped-in/eth0 …
  *	traced/node yes
  *	traced/nothing yes		the sender is on another node, and no probe has come
- * If a link of our own sends for a pod, "seen/reaction/" and "met/reaction/" are about what that
+ * If a probe veth sends for a pod, "seen/reaction/" and "met/reaction/" are about what that
  * pod itself sends then.
  * "met/neighbour/" has the rules that drop neighbour discovery of IPv6.
  * Rules that have decided about packets of any probe. In iptables-legacy, "counted" is by how much
@@ -20,12 +20,12 @@
  *	met/there/ip/filter/FORWARD drops packets 32 which ffffffff probe 0 place node hook forward
  *		from … chain STRICT handle 12 selective uses set,REJECT text …
  *	met/there/legacy/nat/PREROUTING translates counted 32 probe 0 place node … rule 3
- * What else lies on their way, and which counters of losses have risen:
+ * What else lies on their path, and which drop counters have risen:
  *	between/node/in/eth0/49152 tc bpf cil_from_netdev
  *	between/node/ipsec/1 out encrypts from 0.0.0.0/0 to 10.0.0.0/8
  *	between/pod/cgroup/out cgroup 57 unmet program sd_fw_egress
  *	counted/node/IPReversePathFilter 32
- * At an end of the way, the route of a pod, and the addresses of the sockets by their ports:
+ * At an end of the path, the route of a pod, and the addresses of the sockets by their ports:
  *	route/target/out unicast 0.0.0.0/1 dev tun0 table 254
  *	listens/target/80 127.0.0.1
  *	listens/target/ all
@@ -35,7 +35,7 @@
  * ARP and neighbour discovery about the two ends. "local": this place has the address, on that
  * link.
  *	heard/node/10.244.1.1 question for 10.244.1.1 by 10.244.1.5 in veth1 on cni0 local cni0
- * All who have answered a struct watch_question, or "silent":
+ * All who have answered a struct watch_arp_query, or "silent":
  *	arp/pod 02:00:00:00:00:02 on veth1 02:00:00:00:00:99 on veth2 */
 
 #include <poll.h>
@@ -52,16 +52,16 @@
 typedef void watch_fn(void *arg, const struct packet *p, const struct nl_link *link, bool leaves);
 
 /* Who has this address, in the network of this link of the node? */
-struct watch_question {
+struct watch_arp_query {
 	const char *name; /* of the fact; NULL = there is no question */
 	struct ip ip;
 	uint32_t ifindex;
 };
 
-#define WATCH_QUESTIONS 3
+#define WATCH_ARP_QUERIES 3
 
 struct watch_ask {
-	struct watch_question questions[WATCH_QUESTIONS];
+	struct watch_arp_query arp_queries[WATCH_ARP_QUERIES];
 	struct probe_path path;
 	int pod_fd, target_fd; /* -1 = none */
 	bool flows; /* list where the sender's other flows to this port lead: "flows/10.244.2.7 "
@@ -91,7 +91,7 @@ void watch_wait(struct watch *w, struct pollfd *more, size_t n, unsigned ms, wat
 /* `all`: also what only explains a loss. */
 void watch_end(struct watch *w, bool all, struct text *facts);
 
-/* Lets a socket get only packets of the way. Its packets lack the first `skip` bytes. */
+/* Lets a socket get only packets of the path. Its packets lack the first `skip` bytes. */
 void watch_filter(int fd, const struct probe_path *path, size_t skip);
 /* Moves this process into a namespace; -1 = back to this node's. */
 bool watch_enter(int fd);

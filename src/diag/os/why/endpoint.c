@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What decides at an end of the way: the routes of a pod, and the sockets that take packets. */
+/* What decides at an end of the path: the routes of a pod, and the listening sockets. */
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
@@ -110,7 +110,7 @@ static void add_gone(const struct watch_place *p, struct text *facts)
 	}
 }
 
-void inside_read(struct watch_place *p, struct text *facts)
+void endpoint_read(struct watch_place *p, struct text *facts)
 {
 	const struct probe_path *path = &p->watch->ask.path;
 	const struct packet *request = NULL;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Marks the packets of a way, and reads what nf_tables says about them. */
+/* Marks the packets of a path, and reads what nf_tables says about them. */
 /* Must come before the kernel's headers, which then leave out what it defines. */
 #include <netinet/in.h>
 
@@ -17,7 +17,7 @@
 #include "wire/nft/rule.h"
 #include "wire/nl/link.h"
 
-#define LIMIT_MARKS_LINKS 32 /* with chains of the family netdev */
+#define LIMIT_NFTRACE_LINKS 32 /* with chains of the family netdev */
 
 /* All packets come at once if they have waited for ARP. Each causes some 50 messages of 8 kB. */
 #define TRACE_ROOM_BYTES (32 << 20)
@@ -37,7 +37,7 @@ static int put_table(struct watch_place *p, struct trace_table *t)
 
 struct others {
 	bool has[FW__COUNT];
-	const char *links[LIMIT_MARKS_LINKS];
+	const char *links[LIMIT_NFTRACE_LINKS];
 	size_t n_links;
 	struct nl_list chains;
 };
@@ -58,7 +58,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct nft_msg msg;
 	struct nl_link l;
 
-	for (size_t i = 0; i < o->chains.n && o->n_links < LIMIT_MARKS_LINKS; i++) {
+	for (size_t i = 0; i < o->chains.n && o->n_links < LIMIT_NFTRACE_LINKS; i++) {
 		if (nl_link_decode(m, &l) == 0 && nft_msg_decode_any(&o->chains.v[i], &msg) &&
 		    msg.type == NFT_IS_CHAIN && nft_msg_has_link(msg.chain.links, l.name)) {
 			o->links[o->n_links++] = arena_strdup(o->chains.a, l.name);
@@ -94,7 +94,7 @@ static void mark_earlier(struct watch_place *p, struct trace_table *t)
 	}
 }
 
-void marks_begin(struct watch_place *p)
+void nftrace_begin(struct watch_place *p)
 {
 	struct watch *w = p->watch;
 	struct packet_sign signs[2 * PACKET_SIGNS_MAX + PACKET_NEIGHBOUR_SIGNS];
@@ -141,7 +141,7 @@ static bool is_discovery(const struct trace *t)
 	       (t->head[40] == 135 || t->head[40] == 136);
 }
 
-/* Of a wrapped packet the trace has only the outer headers. But our rule has matched it. */
+/* Of an encapsulated packet the trace has only the outer headers. But our rule has matched it. */
 static struct traced *recognise(struct watch_place *p, const struct trace *t, bool own, int hook)
 {
 	const struct watch_ask *ask = &p->watch->ask;
@@ -202,7 +202,7 @@ static void count_in_hook(struct watch_place *p, const struct trace *t, const st
 	if (t->mark)
 		text_add(&out, " mark %u", t->mark);
 	tally = watch_count(p,
-			    FACT_NAME("seen/%s/%s/%s%s", watch_is_back(packet) ? "back" : "there",
+			    FACT_NAME("seen/%s/%s/%s%s", watch_is_reply(packet) ? "back" : "there",
 				      p->name, packet->wrapped ? "wrapped-" : "", t->chain),
 			    words, packet, !packet->wrapped);
 	if (tally && !tally->hook && !text_ends(t->chain, "-end"))
@@ -228,7 +228,7 @@ static void count_rule(struct watch_place *p, const struct trace *t, const struc
 			    FACT_NAME("met/%s/%s/%s/%s",
 				      packet->kind == PACKET_NEIGHBOUR ? "neighbour"
 				      : watch_is_reaction(p, packet)   ? "reaction"
-				      : watch_is_back(packet)	       ? "back"
+				      : watch_is_reply(packet)	       ? "back"
 								       : "there",
 				      fw_family_names[t->family], FACT_PART(t->table),
 				      FACT_PART(known->base)),
@@ -280,7 +280,7 @@ static int on_trace(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void marks_read(struct watch_place *p)
+void nftrace_read(struct watch_place *p)
 {
 	if (p->trace.fd >= 0 && nlsock_drain(&p->trace, on_trace, p) < 0)
 		p->lost = true;
@@ -378,7 +378,7 @@ static void add_line(struct watch_place *p, const struct tally *of, struct text 
 		text_add(words, " rule %u", s.line);
 }
 
-const char *marks_describe(struct watch_place *p, const struct tally *of, struct text *words)
+const char *nftrace_describe(struct watch_place *p, const struct tally *of, struct text *words)
 {
 	const struct trace *t = of->rule;
 	static const char *const verbs[] = {

@@ -171,7 +171,7 @@ static int on_table(void *arg, const struct nl_msg *m)
 	return 0;
 }
 
-void between_read(struct watch_place *p, struct text *facts)
+void obstacles_read(struct watch_place *p, struct text *facts)
 {
 	_cleanup_(nlsock_close) struct nlsock xfrm = NLSOCK_CLOSED;
 	struct look l = {p, facts};
