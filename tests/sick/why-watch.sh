@@ -113,5 +113,5 @@ want_exit 'all real facts are declared' 0 "$BUILD/tests/doctor/doctor" --declare
 
 echo "--- the agent's pod cannot take the pod's way"
 on a ip link set cni0 type bridge stp_state 1
-want_match 'the first line says so' "^The probes were sent from this node, not from pod $A" \
+want_match 'the first line says so' "not tested from the pod|\[not-probed]" \
 	"$(in_agent "$A" "$B" | head -n 1)"

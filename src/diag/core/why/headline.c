@@ -162,6 +162,12 @@ static const char *port_name(struct walk *w, unsigned port)
 		    : "ping";
 }
 
+/* The lost probes came from the node, because they could not take the pod's path. */
+static bool is_from_node(const struct walk *w)
+{
+	return w->r.unsure && w->r.lossy && !w->r.on_path;
+}
+
 /* `name` points behind the "{" of a placeholder. */
 static const char *value_of(struct walk *w, const char *name)
 {
@@ -170,7 +176,7 @@ static const char *value_of(struct walk *w, const char *name)
 	const struct ip *server = w->r.dnat.netns == NETNS_NODE ? &w->r.dnat.to : &w->q.to;
 	const struct walk *node = w->r.site ? w->r.site : s->node;
 	const char *const values[][2] = {
-		{"from}", phrase_name(w, &w->q.from)},
+		{"from}", is_from_node(w) ? w->here : phrase_name(w, &w->q.from)},
 		{"to}", phrase_name(w, &w->q.to)},
 		{"server}", phrase_name(w, other_end ? &w->q.from : server)},
 		{"here}", w->here},
@@ -197,5 +203,5 @@ const char *hop_headline(struct walk *w, enum why_cause cause)
 
 	for (const char *open; (open = strchr(rest, '{')); rest = strchr(open, '}') + 1)
 		done = FMT(w, "%s%.*s%s", done, (int)(open - rest), rest, value_of(w, open + 1));
-	return FMT(w, "%s%s", done, rest);
+	return FMT(w, "%s%s%s", done, rest, is_from_node(w) ? " (not tested from the pod)" : "");
 }
