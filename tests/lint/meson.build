@@ -18,6 +18,7 @@ lints = {
 	'shell': [],
 	'size': [],
 	'spdx': [],
+	'terms': [],
 	'version': [],
 	'width': [],
 }

@@ -19,3 +19,6 @@ int good_for(enum shape shape, int x)
 }
 
 int bad_twice;
+
+const char *const good_message = "packets leave in "
+				 "clear";
