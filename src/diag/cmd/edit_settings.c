@@ -73,7 +73,7 @@ static bool differs_only(struct edit *e, const char *text, const struct values *
 	for (const struct value *want = old->v; want < old->v + old->n; want++) {
 		if (want == v && !new)
 			continue;
-		if (strcmp(got.v[n].path, want->path) != 0 ||
+		if (!got.v || strcmp(got.v[n].path, want->path) != 0 ||
 		    strcmp(got.v[n].text, want == v && new ? new : want->text) != 0)
 			return false;
 		n++;
@@ -205,8 +205,9 @@ static int append(struct edit *e, const struct values *all, const struct value *
 		const char *text =
 			edit_splice(e, end, 0, arena_printf(e->a, "%c, %c%s", *end, *end, new));
 
-		if (read_values(e, text, &got) == 0 && got.n == all->n + 1 &&
-		    strcmp(got.v[next].path, v->path) == 0 && strcmp(got.v[next].text, new) == 0 &&
+		if (read_values(e, text, &got) != 0 || !got.v || got.n != all->n + 1)
+			continue;
+		if (strcmp(got.v[next].path, v->path) == 0 && strcmp(got.v[next].text, new) == 0 &&
 		    differs_only(e, e->text, &got, &got.v[next], NULL)) {
 			e->text = text;
 			return 0;
