@@ -208,7 +208,7 @@ static void add_sums(struct text *t, const struct status *s)
 	text_add(t, "<dl class=\"sums\">\n<div><dt>Other nodes</dt><dd>%zu</dd><dd>",
 		 s->n_peers + s->n_refused);
 	if (s->n_lossy)
-		text_add(t, "packet loss");
+		text_add(t, "not all are reachable");
 	else if (s->n_refused)
 		text_add(t, "%zu set up, %zu without a route", s->n_verified, s->n_refused);
 	else if (!s->n_peers)
@@ -252,13 +252,16 @@ static void add_remedy_line(struct text *t, const struct page *p, const char *li
 		add_command(t, p, line);
 }
 
+static bool is_packet_loss(const struct condition *c)
+{
+	return c->id == CONDITION_SOME_NODES_LOST || c->id == CONDITION_ALL_NODES_LOST;
+}
+
 /* The heading has the text of the problem, and the table of peers explains lost packets. */
 static bool is_shown_elsewhere(const struct page *p, const struct verdict *v,
 			       const struct condition *c)
 {
-	if (c->id == CONDITION_SOME_NODES_LOST || c->id == CONDITION_ALL_NODES_LOST)
-		return true;
-	return c == status_problem(p->status) && !v->below;
+	return is_packet_loss(c) || (c == status_problem(p->status) && !v->below);
 }
 
 static void add_condition(struct text *t, const struct page *p, const struct verdict *v,
@@ -271,7 +274,7 @@ static void add_condition(struct text *t, const struct page *p, const struct ver
 	if (!is_shown_elsewhere(p, v, c))
 		add_sentence(t, c->text);
 	each_line(t, p, c->remedy, add_remedy_line);
-	if (c->diagnose[0])
+	if (c->diagnose[0] && !is_packet_loss(c)) /* the table of peers has that command */
 		add_command(t, p, c->diagnose);
 	text_add(t, "</li>\n");
 }
