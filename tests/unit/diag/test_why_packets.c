@@ -214,14 +214,60 @@ static void requests_fit(void **state _unused_)
 	assert_null(trace_verb("@nat,LOG"));
 }
 
+static bool is_too_big(const struct probe_path *path, const uint8_t *bytes)
+{
+	struct packet_sign signs[PACKET_SIGNS_MAX];
+	bool any = false;
+
+	for (size_t i = packet_too_big_signs(path, signs); i-- > 0;) {
+		bool all = signs[i].stops && signs[i].kind == PACKET_ERROR;
+
+		for (const struct packet_test *t = signs[i].tests; t < signs[i].tests + signs[i].n;
+		     t++) {
+			uint32_t word = 0;
+
+			for (size_t k = 0; k < 4; k++)
+				word = word << 8 | bytes[t->at + k];
+			all &= (word & t->mask) == t->value;
+		}
+		any |= all;
+	}
+	return any;
+}
+
+/* Only "too big" is dropped, and only if it quotes a probe of this path. */
+static void test_too_big(void **state)
+{
+	(void)state;
+	for (int v6 = 0; v6 < 2; v6++) {
+		const size_t header = packet_header_bytes(v6);
+		struct packet p = {PACKET_REQUEST, .protocol = v6 ? IPPROTO_ICMPV6 : IPPROTO_ICMP};
+		struct probe_path path = {0}, other;
+		uint8_t bytes[2000] = {0};
+
+		assert_true(ip_parse(v6 ? "fd00::1" : "10.0.0.1", &p.from));
+		assert_true(ip_parse(v6 ? "fd00::2" : "10.0.0.2", &p.to));
+		path.from = p.from;
+		path.to = p.to;
+		other = (struct probe_path){p.from, ip_add(&p.to, 1)};
+		packet_write_header(&p, 8 + packet_write(&path, &p, 1400, bytes + header + 8),
+				    bytes);
+		bytes[header] = v6 ? 2 : 3;
+		bytes[header + 1] = v6 ? 0 : 4;
+		assert_true(is_too_big(&path, bytes));
+		assert_false(is_too_big(&other, bytes));
+		bytes[header + !v6] = 1; /* unreachable */
+		assert_false(is_too_big(&path, bytes));
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(each_kind_is_recognised),
-					   cmocka_unit_test(answers),
-					   cmocka_unit_test(later_segments),
-					   cmocka_unit_test(neighbours),
-					   cmocka_unit_test(reasons),
-					   cmocka_unit_test(requests_fit)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_too_big), cmocka_unit_test(each_kind_is_recognised),
+		cmocka_unit_test(answers),	cmocka_unit_test(later_segments),
+		cmocka_unit_test(neighbours),	cmocka_unit_test(reasons),
+		cmocka_unit_test(requests_fit)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
