@@ -81,7 +81,7 @@ rules ip "$(at forward 'limit rate 1/second counter; limit rate 1/second return'
 passes 'limits that change nothing'
 
 rules ip "$(at forward 'limit rate over 1000/second drop; ip ttl 1 drop')"
-in_doubt 'two rules' 'payload and rule 2 in chain c'
+in_doubt 'two rules' 'payload and the rule with handle 2 in chain c'
 
 echo '--- answers, pings and DNAT'
 # says WHAT HEADLINE A B: no other cause is stated
