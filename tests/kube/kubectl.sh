@@ -135,16 +135,6 @@ on b iptables -A INPUT -p udp --dport 8472 -j DROP
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the rule at the other end' '^BROKEN: .*INPUT.* node b|^BROKEN: .*node b.* INPUT' "$out"
 # The probes need half a minute to notice that, and again to notice its end. Other checks fill the time.
-want_exit 'why, by the plugin of 0.3.0' 1 old_plugin why client/client web/web:8080
-want_match 'watches both ends' 'INPUT.* node b|node b.* INPUT' "$out"
-want_no_match 'and shows no protocol lines' '^(@|story|sent)' "$out"
-want_exit 'its doctor' 4 old_plugin doctor
-want_match 'merges the findings' '^  on      b$' "$out"
-want_match 'and the summaries' '^(a, )?b: [0-9]+ checks' "$out"
-want_exit 'on a terminal' 1 on_terminal A=1 'why client/client web/shop:81'
-want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
-want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
-want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
 want_exit 'history' 0 kubectl loden history --since 1h
 want_eq 'of both' '==== node a ==== node b' "$(echo "$out" | grep ^==== | xargs)"
 want_exit '--fix without a node' 2 kubectl loden doctor --fix --yes
@@ -173,6 +163,16 @@ want_exit 'bundle' 0 kubectl loden bundle
 want_eq 'has both hosts, and both logs' '2 2' \
 	"$(echo "$out" | grep -c '^==== loden doctor --facts') $(echo "$out" | grep -c '^==== the log of the agent$')"
 want_no_match 'no token' 'eyJhbGci' "$out"
+want_exit 'why, by the plugin of 0.3.0' 1 old_plugin why client/client web/web:8080
+want_match 'watches both ends' 'INPUT.* node b|node b.* INPUT' "$out"
+want_no_match 'and shows no protocol lines' '^(@|story|sent)' "$out"
+want_exit 'its doctor' 4 old_plugin doctor
+want_match 'merges the findings' '^  on      b$' "$out"
+want_match 'and the summaries' '^(a, )?b: [0-9]+ checks' "$out"
+want_exit 'on a terminal' 1 on_terminal A=1 'why client/client web/shop:81'
+want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
+want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
+want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
 wait_for 120 'status, by name' status_has 'pod traffic to node b \(192.168.77.2\)'
 want_exit 'and prints the command that does' 0 eval "$remedy"
 want_exit 'why' 0 kubectl loden why client/client web/web:8080
