@@ -41,8 +41,8 @@ on b tee /etc/cni/net.d/00-podman.conflist >/dev/null <<-'END'
 END
 pod stray b
 why 1 client stray:8080
-want_match 'the address' '^BROKEN: pod/default/stray has the address 10.244.200.2, which is not in the subnet' "$out"
-want_match 'and where it is from' '^BROKEN: .*00-podman.conflist of another network' "$out"
+want_match 'the address' '^BROKEN: .*default/stray .*pod-ip-outside-cidr' "$out"
+want_match 'and where it is from' '^BROKEN: .*00-podman.conflist.*cni-conf-of-others' "$out"
 on b rm /etc/cni/net.d/00-podman.conflist
 why 1 client stray:8080
 want_match 'without the file, doctor has looked' '^Doctor finds no fault on a, b\.$' "$out"

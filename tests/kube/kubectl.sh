@@ -168,7 +168,7 @@ want_match 'watches both ends' 'INPUT.* node b|node b.* INPUT' "$out"
 want_no_match 'and shows no protocol lines' '^(@|story|sent)' "$out"
 want_exit 'its doctor' 4 old_plugin doctor
 want_match 'merges the findings' '^  on      b$' "$out"
-want_match 'and the summaries' '^(a, )?b: [0-9]+ checks' "$out"
+want_match 'and the summaries' '^(b|a, b|b, a): [0-9]+ checks' "$out"
 want_exit 'on a terminal' 1 on_terminal A=1 'why client/client web/shop:81'
 want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
 want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
@@ -239,7 +239,7 @@ END
 wait_for 10 'it ends the connection' has_flow 'client/client +web/web +8080/tcp +[0-9]+ +ENDED +ingress: front'
 want_exit 'why' 1 kubectl loden why client/client web/web:8080
 want_match 'names the policy first' '^BROKEN: NetworkPolicy web/front .*policy-denied' "$out"
-want_match 'sees the drop at the other end' 'but not this port; .* on node b' "$out"
+want_match 'sees the drop at the other end' 'but not this port; .* on node 192.168.77.2' "$out"
 want_match 'names the nearest rule' 'isolated by front: ingress rule 1 of web/front allows this source, but not' "$out"
 echo "$out" | sed -n '/^---/,$p' | quiet kubectl apply -f -
 wait_for 10 'its YAML allows the connection' kubectl loden why client/client web/web:8080

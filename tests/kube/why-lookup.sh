@@ -50,9 +50,9 @@ echo "$B web" >"$T/hosts"
 finds 3 dns-wrong-address "$B .*/etc/hosts" why a1 web:81
 : >"$T/hosts"
 in_pod a2 nft 'table ip x { chain c { type filter hook input priority 0; udp dport 53 drop; }; }'
-finds 1 '[a-z-]+' "web.default.svc .* ip x c" why a1 svc/web:81
+finds 1 firewall-drop "web.default.svc .* ip x c" why a1 svc/web:81
 in_pod a2 nft 'delete table ip x; table ip x { chain c { type filter hook input priority 0; tcp dport 53 drop; }; }'
-finds 1 '[a-z-]+' 'big.example.org over TCP.* ip x c' why a1 big.example.org:81
+finds 1 firewall-drop 'big.example.org over TCP.* ip x c' why a1 big.example.org:81
 in_pod a2 nft delete table ip x
 want_match 'a large answer' 'big.example.org rcode 0 address' "$(why a1 big.example.org:81 --facts)"
 conf "$B" lan
@@ -70,7 +70,7 @@ printf 'nameserver %s\n' "$B" 10.96.0.10 >"$T/conf"
 finds 3 dns-secondary-silent 10.96.0.10 why dns www.example.org:81
 kubectl delete pod dns --force 2>/dev/null >&2
 conf 169.254.20.10
-finds 1 '[a-z-]+' 'DNS cache .*169.254.20.10' why a1 web:81
+finds 1 node-local-dns-missing 169.254.20.10 why a1 web:81
 printf 'search default.cluster.local\nnameserver %s\n' "$B" >"$T/conf"
 finds 1 dns-no-search-domains ' default.cluster.local$' why a1 web:81
 conf 127.0.0.53
@@ -117,7 +117,7 @@ finds 1 dns-wrong-address '192.168.77.98 .*/etc/hosts.* 192.168.77.1' why a:82
 on_bg a plain "$BUILD/tests/netns/tcp_probe" serve 10250
 wait_for 10 'the node listens' on a sh -c 'ss -Hltn | grep -q :10250'
 says 3 'a does not resolve.*dns-no-record' why a1 a:10250
-want_match 'beside a doubt about the program' '^[?] +program ' "$out"
+want_match 'beside a doubt about the program' '^[?] +server ' "$out"
 
 echo "--- a pod in the node's network has a resolv.conf of its own"
 on_bg a hosted unshare --mount sh -ec "mount --bind $T/conf /etc/resolv.conf; touch $T/hosted; exec sleep 1000"
@@ -144,29 +144,29 @@ echo '--- a proxy in the spec'
 kubectl run a3 --image=i --overrides='{"spec":{"nodeName":"a"}}' --env=HTTPS_PROXY=http://ann:secret@proxy --env=NO_PROXY=.svc >/dev/null
 kubectl patch pod a3 --subresource=status -p "{\"status\":{\"phase\":\"Running\",\"podIP\":\"$(cat "$T/a1.ip")\"}}" >/dev/null
 want_exit 'it does not take the Service' 0 why a3 web:81
-says 3 "sets HTTPS_PROXY, and its NO_PROXY lacks $B" why a3 a2:81
+finds 3 http-proxy "HTTPS_PROXY.* $B" why a3 a2:81
 want_no_match 'its password stays out' secret "$(why a3 a2:81 --facts)"
 
 echo '--- a wrong neighbour entry, which NAT on the bridge does not mind'
 in_pod a1 ip neigh replace 10.244.1.1 dev eth0 lladdr 02:00:00:00:00:99 nud permanent
-says 1 'It has a permanent neighbour entry: 10.244.1.1 at 02:00:00:00:00:99' why a1 192.168.77.254:81
+says 1 'permanent .*10.244.1.1 .*02:00:00:00:00:99' why a1 192.168.77.254:81
 in_pod a1 ip neigh del 10.244.1.1 dev eth0
 
 echo "--- a pod whose address is not Loden's"
 in_pod a1 sh -c 'ip address add 172.30.0.5/32 dev eth0; ip route replace 10.244.1.0/24 dev eth0 src 172.30.0.5'
 kubectl run a4 --image=i --overrides='{"spec":{"nodeName":"a"}}' >/dev/null
 kubectl patch pod a4 --subresource=status -p '{"status":{"phase":"Running","podIP":"172.30.0.5"}}' >/dev/null
-says 1 '^BROKEN: pod/default/a4 has the address 172.30.0.5, which is not in the subnet' why a4 a2:81
+finds 1 pod-ip-outside-cidr 'default/a4 has 172.30.0.5' why a4 a2:81
 cp -a /etc "$T/etc" && rm -rf "$T/etc/cni" && mkdir -p "$T/etc/cni/net.d"
 echo '{"name":"cbr0","cniVersion":"1.0.0","plugins":[{"type":"flannel"}]}' >"$T/etc/cni/net.d/10-flannel.conflist"
 on a mount --bind "$T/etc" /etc
 want_match 'doctor has looked' "doctor's checks of this node find no cause" "$(why a4 a2:81 || :)"
 echo '{"name":"podman","cniVersion":"1.0.0","plugins":[{"type":"bridge"}]}' >"$T/etc/cni/net.d/00-podman.conflist"
-want_match 'and names the file' '00-podman.conflist of another network' "$(why a4 a2:81 || :)"
+want_match 'and names the file' '00-podman.conflist.*cni-conf-of-others' "$(why a4 a2:81 || :)"
 on a umount /etc
 in_pod a2 ip route add 172.30.0.5 dev eth0
 on a ip route add 172.30.0.5 dev cni0
-says 0 '^pod/default/a4 has the address 172.30.0.5' why a4 a2:81
+says 0 'default/a4 has 172.30.0.5' why a4 a2:81
 in_pod a1 ip route replace 10.244.1.0/24 dev eth0
 
 echo '--- two Nodes have one address'

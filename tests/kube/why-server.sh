@@ -16,7 +16,7 @@ reaches 'the pods talk' a1 b1:80
 
 finds 3 client-elsewhere 'node a' on_server a1 b1:80
 want_no_match 'it does not send the user back' '"loden why' "$out"
-finds 1 '[a-z-]+' 'listens.* 7777' on_server a1 b1:7777
+finds 1 port-closed 7777 on_server a1 b1:7777
 on b nft 'table ip stale { chain c { tcp dport 8088 dnat to 10.244.2.99:80; }
 	chain pre { type nat hook prerouting priority -100; jump c; }
 	chain out { type nat hook output priority -100; jump c; }; }'

@@ -63,7 +63,7 @@ echo '--- a NodePort is its Service'
 kubectl delete service --wait=false $(seq -f heavy%g 0 39) >/dev/null
 kubectl create service nodeport door --tcp=80 --node-port=30080 >/dev/null
 want_match 'it has no endpoint' '^service-selector-unmatched .*app=door' "$(why node/a:30080 --json | jq -r '.cause + " " + .evidence')"
-want_match 'its own port is not on nodes' 'default/door has that port, but on nodes only as the NodePort 30080' "$(why node/a:80)"
+want_match 'its own port is not on nodes' 'default/door .* NodePort 30080' "$(why node/a:80)"
 
 kubectl patch service door -p '{"spec":{"externalIPs":["192.168.77.171"]}}' >/dev/null
 want_match 'its external IP takes no pings' '^Service default/door has this address' "$(why 192.168.77.171)"
@@ -73,4 +73,4 @@ kubectl patch node a --subresource=status --type=merge \
 	-p '{"status":{"addresses":[{"type":"InternalIP","address":"192.168.77.99"}]}}' >/dev/null
 on_bg a web "$BUILD/tests/netns/tcp_probe" serve 81
 wait_for 10 'it listens' on a "$BUILD/tests/netns/tcp_probe" ask 192.168.77.1 81
-want_match 'which is asked, too' '^BROKEN: 192.168.77.99 does not answer' "$(why node/a:81)"
+want_match 'which is asked, too' '^BROKEN: .*192.168.77.99 .*next-hop-unreachable' "$(why node/a:81)"

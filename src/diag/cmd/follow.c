@@ -458,6 +458,8 @@ int follow_one(struct names_end ends[2], struct follow *r)
 	names_describe(&ends[1], "named/to", &named);
 	if (r->typed)
 		facts_add(&named, "named/typed", "yes");
+	if (tags_node())
+		facts_add(&named, "named/plugin", "yes");
 	r->named = named.buf;
 	r->display = named.buf + named.len;
 	names_display(&ends[0], &named);

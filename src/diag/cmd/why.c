@@ -67,11 +67,8 @@ static void print_json(const struct why *w, const char *policies, int code)
 	json_t *hops = json_array(), *all;
 	char *text;
 
-	for (const struct hop *h = w->hops; h < w->hops + w->n; h++) {
+	for (const struct hop *h = w->hops; h < w->hops + w->n; h++)
 		json_array_append_new(hops, hop_json(h));
-		if (w->result == HOP_OK && code == EXIT_UNKNOWN && h->cause)
-			verdict = *h;
-	}
 	verdict.result = code == EXIT_UNKNOWN ? HOP_UNKNOWN : w->result;
 	all = hop_json(&verdict);
 	json_object_update_new(all, json_pack("{s:i, s:o, s:o, s:o}", "version", 1, "notes",
@@ -99,6 +96,8 @@ static int print_result(struct why *w, int code, struct follow *r)
 		doctor(collect_all_within(DOCTOR_MS, &r->arena), false, &r->arena, &found);
 		why_add_findings(w, &found, &r->arena);
 	}
+	if (tags_node())
+		w->head = arena_printf(&r->arena, "%s (this node: %s)", w->head, tags_node());
 	why_report(w, &t);
 	if (r->json)
 		print_json(w, policies, code);

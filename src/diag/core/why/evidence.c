@@ -468,6 +468,7 @@ static const struct scalar {
 	{"way/service", {KEY(service, "yes")}},
 	{"agent/source/unreached", {KEY(datastore, "address"), KEY(datastore_port, "port")}},
 	{"way/inlet", {FIRST(inlet)}},
+	{"named/plugin", {KEY(by_plugin, "yes")}},
 	{"named/typed", {KEY(name_typed, "yes")}},
 	{"port/from", {FIRST(client.veth)}},
 	{"port/to", {FIRST(server.veth)}},

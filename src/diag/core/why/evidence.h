@@ -47,7 +47,7 @@ struct pod_evidence {
 struct evidence {
 	struct ip from, to;
 	unsigned port, reverse_port;
-	bool udp, service, name_typed;
+	bool udp, service, name_typed, by_plugin;
 	bool reversed, reverse_udp; /* the user asked about the other direction */
 	const char *inlet;	    /* where packets of an external client arrive */
 	struct pod_evidence client, server;

@@ -93,11 +93,12 @@ void outcome_blame_policy(struct why *w, const char *headline, const char *reaso
 
 	if (!seen && !lost && h->cause != CAUSE_CLIENT_ELSEWHERE)
 		return;
-	*h = (struct hop){HOP_ENDS,
-			  "policy",
-			  seen ? arena_printf(a, "%s; %s", reason, h->headline ?: h->text) : reason,
-			  "# if this connection should work, allow it as shown below",
-			  .cause = CAUSE_POLICY_DENIED,
-			  .headline = headline};
+	if (seen)
+		h->text = arena_printf(a, "%s; %s", reason, h->text);
+	else
+		*h = (struct hop){HOP_ENDS, "policy", reason, "", .cause = CAUSE_POLICY_DENIED};
+	h->headline = headline;
+	if (!h->remedy[0])
+		h->remedy = "# if this connection should work, allow it as shown below";
 	w->result = HOP_ENDS;
 }

@@ -194,6 +194,8 @@ const char *phrase_trace_both(struct walk *w)
 		return "";
 	if (w->far)
 		return "# both nodes were traced";
+	if (w->e.by_plugin)
+		return "# Not known: what the other node sees";
 	if (w->q.port)
 		to = FMT(w, w->q.v6 ? "'[%s]:%u%s'" : "%s:%u%s", to, w->q.port,
 			 w->q.udp ? "/udp" : "");
