@@ -183,7 +183,7 @@ want_exit 'in the namespace of -n' 0 kubectl loden why -n client client web/web:
 want_exit 'to a Service with IPv6' 0 kubectl loden why client/client web/six:80
 want_match 'its endpoint' '^ok +endpoint +web: fd00:10:244:.* accepts connections' "$out"
 want_exit 'to a name server' 0 kubectl loden why client/client svc/web/dns:53/udp
-want_match 'it answers' '^ok +endpoint +dns: .* answers' "$out"
+want_match 'it answers' '^ok +endpoint +dns: .* replies' "$out"
 on b nft 'table inet other { chain dns { type filter hook forward priority 0; udp dport 53 drop; }
 	chain six { type filter hook forward priority 0; meta nfproto ipv6 tcp dport 8080 drop; }; }'
 want_exit 'its queries are dropped' 1 kubectl loden why client/client svc/web/dns:53/udp
