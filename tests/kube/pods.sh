@@ -132,9 +132,9 @@ kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods --field-selecto
 	/loden why "$from" 198.51.100.9 >"$T/why" || :
 want_match "the agent's pod sends on the pod's way" '^ok +request +on this node: vethwhy' "$(cat "$T/why")"
 want_match "the agent's pod cannot look into pods" 'cannot inspect other pods' "$(cat "$T/why")"
-want_match 'the command that it prints can, also with names' '^ok +request +in the pod' \
+want_match 'the command that it prints can, also with names' '^ok +request +in pod' \
 	"$(eval "$(sed -n '/^  image=/,$p' "$T/why")")"
-want_match 'its kubelet answers' '^ok +TCP .* its kubelet .port 10250. answers' "$out"
+want_match 'its kubelet answers' '^ok +TCP .* kubelet .port 10250. replies' "$out"
 want_no_match 'and saw no error' 'TLS handshake error' "$(cat "$T/kubelet-b.log")"
 
 echo '--- drained, and used again'
