@@ -37,16 +37,16 @@ static const struct record_field port_fields[] = {
 
 static const char *const endpoint_states[] = {"unready", "ready", "ending"};
 static const struct record_field endpoint_fields[] = {
-	RECORD_KEY(kube_endpoint, port_name, NULL),
-	RECORD_KEY(kube_endpoint, ip, NULL),
-	RECORD_ENUM(kube_endpoint, state, NULL, endpoint_states),
-	RECORD_KEY(kube_endpoint, for_nodes, "for-nodes"),
-	RECORD_KEY(kube_endpoint, for_zones, "for-zones"),
-	RECORD_FIELD(kube_endpoint, port),
-	RECORD_FIELD(kube_endpoint, protocol),
-	RECORD_FIELD(kube_endpoint, pod),
-	RECORD_FIELD(kube_endpoint, node),
-	RECORD_FIELD(kube_endpoint, hostname),
+	RECORD_KEY(kube_slice_entry, port_name, NULL),
+	RECORD_KEY(kube_slice_entry, ip, NULL),
+	RECORD_ENUM(kube_slice_entry, state, NULL, endpoint_states),
+	RECORD_KEY(kube_slice_entry, for_nodes, "for-nodes"),
+	RECORD_KEY(kube_slice_entry, for_zones, "for-zones"),
+	RECORD_FIELD(kube_slice_entry, port),
+	RECORD_FIELD(kube_slice_entry, protocol),
+	RECORD_FIELD(kube_slice_entry, pod),
+	RECORD_FIELD(kube_slice_entry, node),
+	RECORD_FIELD(kube_slice_entry, hostname),
 	{0},
 };
 
@@ -100,7 +100,7 @@ const struct kube_facts *kube_facts_parse(const char *facts, struct arena *a)
 	struct kube_facts *k = arena_new(a, struct kube_facts);
 	const struct kube_object **objects = &k->objects;
 	const struct kube_port **ports = &k->ports;
-	const struct kube_endpoint **endpoints = &k->endpoints;
+	const struct kube_slice_entry **endpoints = &k->endpoints;
 	const struct kube_frontend **frontends = &k->frontends;
 	size_t room = 0;
 
@@ -118,7 +118,8 @@ const struct kube_facts *kube_facts_parse(const char *facts, struct arena *a)
 			*ports = p;
 			ports = &p->next;
 		} else if (text_begins(f.name, "endpoint/")) {
-			struct kube_endpoint *e = parse_entry(&f, endpoint_fields, sizeof(*e), a);
+			struct kube_slice_entry *e =
+				parse_entry(&f, endpoint_fields, sizeof(*e), a);
 
 			*endpoints = e;
 			endpoints = &e->next;

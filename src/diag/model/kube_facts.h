@@ -31,8 +31,8 @@ enum kube_endpoint_state {
 	KUBE_ENDPOINT_TERMINATING, /* and still serving */
 };
 
-struct kube_endpoint {
-	const struct kube_endpoint *next;
+struct kube_slice_entry {
+	const struct kube_slice_entry *next;
 	enum kube_endpoint_state state;
 	struct ip ip;
 	unsigned port;
@@ -51,7 +51,7 @@ struct kube_frontend {
 struct kube_facts {
 	const struct kube_object *objects;
 	const struct kube_port *ports;
-	const struct kube_endpoint *endpoints;
+	const struct kube_slice_entry *endpoints;
 	const struct kube_frontend *frontends;
 	const char **listed; /* objects of which only the id is known */
 	size_t n_listed;

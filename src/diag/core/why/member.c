@@ -86,11 +86,11 @@ struct hop member_explain(const struct kube_facts *api, const struct kube_ref *p
 					    kube_facts_find(api, service)};
 	const bool knows_pod = m->of_pod->exists || m->of_pod->missing;
 	const bool knows_service = m->of_service->exists || m->of_service->missing;
-	const struct kube_endpoint *unready = NULL;
+	const struct kube_slice_entry *unready = NULL;
 
 	if (!knows_pod || !knows_service)
 		return (struct hop){0};
-	for (const struct kube_endpoint *e = api->endpoints; e; e = e->next) {
+	for (const struct kube_slice_entry *e = api->endpoints; e; e = e->next) {
 		if (strcmp(e->hostname, pod->name) != 0)
 			continue;
 		if (e->state == KUBE_ENDPOINT_READY)

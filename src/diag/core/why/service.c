@@ -113,13 +113,13 @@ static void no_port(struct service *s, const char *wanted)
 
 /* ---- the endpoints ---- */
 
-static bool has_other_protocol(const struct service *s, const struct kube_endpoint *e)
+static bool has_other_protocol(const struct service *s, const struct kube_slice_entry *e)
 {
 	return s->proxied && (s->tcp || s->udp) && strcmp(e->protocol, s->tcp ? "UDP" : "TCP") == 0;
 }
 
 /* kube-proxy matches endpoints to a port by its name and its protocol. */
-static bool serves_port(const struct service *s, const struct kube_endpoint *e)
+static bool serves_port(const struct service *s, const struct kube_slice_entry *e)
 {
 	const bool lacks_port = s->proxied && s->port.number && !e->port;
 
@@ -133,7 +133,7 @@ static bool choose_family(struct service *s, const bool client[IPV__COUNT])
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		s->have[v6] = client[v6] && (!s->proxied || ip_is_set(&s->object->ip[v6]));
-	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+	for (const struct kube_slice_entry *e = s->api->endpoints; e; e = e->next) {
 		if (serves_port(s, e) && e->state == KUBE_ENDPOINT_READY)
 			s->have[ip_is_v4(&e->ip)] = false;
 	}
@@ -157,7 +157,7 @@ static bool is_listed(const char *list, const char *name)
 	return false;
 }
 
-static bool is_in_scope(const struct service *s, const struct kube_endpoint *e, enum scope scope)
+static bool is_in_scope(const struct service *s, const struct kube_slice_entry *e, enum scope scope)
 {
 	if (scope == ZONE_HINT)
 		return is_listed(e->for_zones, s->api->zone);
@@ -173,7 +173,7 @@ static void take(struct service *s, enum kube_endpoint_state state, enum scope s
 
 	if (ret->n)
 		return;
-	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+	for (const struct kube_slice_entry *e = s->api->endpoints; e; e = e->next) {
 		bool known = false; /* while it moves, it is in two slices */
 
 		for (size_t i = 0; i < ret->n; i++)
@@ -201,7 +201,7 @@ static void find_endpoints(struct service *s, struct service_paths *ret)
 {
 	bool node_hints = s->proxied, zone_hints = s->proxied;
 
-	for (const struct kube_endpoint *e = s->api->endpoints; e; e = e->next) {
+	for (const struct kube_slice_entry *e = s->api->endpoints; e; e = e->next) {
 		if (!serves_port(s, e))
 			continue;
 		s->n_all++;
@@ -307,7 +307,7 @@ static void explain_selected(struct service *s, bool other_ports)
 
 static void no_endpoints(struct service *s)
 {
-	const struct kube_endpoint *first = s->api->endpoints, *named = first;
+	const struct kube_slice_entry *first = s->api->endpoints, *named = first;
 	const bool other_ports = first && !s->n_all;
 
 	while (named && strcmp(named->port_name, s->port.name) != 0)
@@ -499,7 +499,7 @@ void service_compare(const struct service_paths *paths, struct arena *a, struct 
 
 static bool is_endpoint(const struct service_paths *paths, const struct ip *ip)
 {
-	for (const struct kube_endpoint *e = paths->api->endpoints; e; e = e->next) {
+	for (const struct kube_slice_entry *e = paths->api->endpoints; e; e = e->next) {
 		if (ip_eq(&e->ip, ip))
 			return true;
 	}
