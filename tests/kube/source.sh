@@ -112,13 +112,13 @@ says 2 '^  pod/shop/web-7d9f$' web-7d9f b
 make /api/v1/namespaces/shop/services '{"metadata":{"name":"cart"},"spec":{"selector":{"app":"cart"},"ports":[{"port":80,"targetPort":8080}]}}'
 says 1 'service-selector-unmatched' shop/web-7d9f shop/cart
 make $PODS "$(pod_object cart-1 cart)"
-says 1 'finds 1 pod, but none is ready. cart-1 is Pending' shop/web-7d9f cart.shop.svc.cluster.local:80
+says 1 '0 of 1 .*service-pods-not-ready' shop/web-7d9f cart.shop.svc.cluster.local:80
 make $PODS "$(pod_object cart-2 cart "$(cat "$T/b1.ip")")"
 says 1 'service-slices-stale' shop/web-7d9f svc/shop/cart
 make /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "$(jq -nc --arg ip "$(cat "$T/b1.ip")" '
 	{metadata: {name: "cart-x", labels: {"kubernetes.io/service-name": "cart"}}, addressType: "IPv4", ports: [{port: 8080}],
 	endpoints: [{addresses: [$ip], conditions: {ready: true}, targetRef: {kind: "Pod", name: "cart-2"}}]}')"
-says 1 '^BROKEN: .*cart-2.*(connection-refused|endpoint-refuses)' shop/web-7d9f cart.shop
+says 1 '^ENDS +endpoint .*cart-2: .* refuses connections to port 8080' shop/web-7d9f cart.shop
 on_bg b cart ip netns exec b1 "$BUILD/tests/netns/tcp_probe" serve 8080 cart-2
 wait_for 10 'the pod listens' in_pod a1 "$BUILD/tests/netns/tcp_probe" ask "$(cat "$T/b1.ip")" 8080
 says 1 '^BROKEN: .*kube-proxy-rule-missing' shop/web-7d9f cart.shop

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # seldom: it takes 40 s
-# The real kernel loses packets for the reasons in src/diag/core/why/counters.c, and `loden why` names each. Limits of the
+# The real kernel loses packets for the reasons in src/diag/core/why/counters.c, and `loden why`
+# names each. Limits of the
 # whole machine are not touched: those of conntrack, neighbours, memory and processors.
 . "$(dirname "$0")/why.sh"
 
