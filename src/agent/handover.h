@@ -3,14 +3,13 @@
 #define AGENT_HANDOVER_H
 /* When the agent stops, removes the tables that would drop packets under its successor.
  *
- * Policy rules, the WireGuard seal and the port guard normally outlive the agent, so that a restart
- * opens nothing. flannel does not maintain them. They are removed if the lease source proves a
- * rollback (agent/kube/successor.h). With --vxlan-guard-stays=false the port guard is always
- * removed.
+ * Policy rules, the WireGuard leak guard and the port guard normally outlive the agent, so that a
+ * restart opens nothing. flannel does not maintain them. They are removed if the lease source
+ * proves a rollback (agent/kube/successor.h). With --vxlan-guard-stays=false the port guard is
+ * always removed.
  *
  * Interfaces and routes stay: pod traffic flows, and remains encrypted, until flannel takes over.
- * Only WireGuard's IPv6 routes are replaced by an unreachable one.
- */
+ * Only WireGuard's IPv6 routes are replaced by an unreachable one. */
 
 #include "agent/netpol/netpol.h"
 #include "agent/source.h"
