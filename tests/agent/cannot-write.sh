@@ -14,7 +14,7 @@ says() { status_joined a | head -1 | grep -Eq "$1"; }
 
 # remedy: runs the command that the status recommends
 remedy() {
-	on a sh -c "$(on a loden status | sed -n '1s/.*Run: \([^(]*\).*/\1/p')"
+	on a sh -c "$(fact a .problem | sed -n '1s/.*Run: \([^(]*\).*/\1/p')"
 }
 
 # blocked WHAT CAUSE: the agent starts, names the cause, and is ready after the command

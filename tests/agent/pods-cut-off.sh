@@ -91,7 +91,7 @@ wait_for 60 'all is masqueraded' is j 'false false'
 want_eq 'without pods nothing is known' 'null null' "$(cut_off k)"
 want_exit 'and there is no link' 1 has_link k
 
-wait_for 60 'a cloud drops the addresses of pods from the start' problem_is n ' 1 of 1 nodes .*source/destination check'
+wait_for 60 'a cloud drops the addresses of pods from the start' problem_is n '1 of 1 probed nodes.*source/destination check'
 want_eq 'the node stays ready' true "$(fact n .ready)"
 
 echo '--- the link is no way into the node, and no part of the bridge that counts'

@@ -25,7 +25,7 @@ kube_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"vxlan"}}'
 wait_for 30 'ready' on a loden status
 
 want_exit 'the unused podCIDR is named' 0 notes 'fd00:10:244:1::/64 of Node a is not used.*EnableIPv6'
-want_exit 'so is the InternalIP' 0 notes 'take eth0.*InternalIP is on eth1.*--iface=eth1'
+want_exit 'so is the InternalIP' 0 notes 'uses eth0.*InternalIP is on eth1.*--iface=eth1'
 want_exit 'and Nodes without an agent' 0 notes 'no agent has announced itself on 5 Node.*: new2, new3, new4 and others'
 want_match 'loden nodes names them' 'no agent has announced itself on 5 Node' "$(on a loden nodes)"
 said=$(on a loden doctor || :)

@@ -92,7 +92,7 @@ on a tee /etc/iptables/rules.v4 >/dev/null <<-'EOF'
 EOF
 load_at_boot a netfilter-persistent
 restore() { on a iptables-nft-restore /etc/iptables/rules.v4; }
-sick vxlan-port-closed 'by chain INPUT of iptables' restore
+sick vxlan-port-closed 'by chain INPUT rule 5 of iptables' restore
 heed vxlan-port-closed
 well vxlan-port-closed 'the remedy helps'
 restore
