@@ -36,7 +36,7 @@ wait_for 10 'a leased subnet gets a route' on a sh -c 'ip route | grep "unreacha
 
 lacking nft_fib wireguard
 wait_for 10 'without nft_fib the node is ready' settled a
-want_exit 'and sealed' 0 says '^encryption never in clear'
+want_exit 'and sealed' 0 says '^encryption enforced'
 want_eq 'the rules that drop are there' 6 "$(on a nft list table ip loden_seal | grep -c ' drop ')"
 
 stop agent-a KILL
