@@ -149,13 +149,24 @@ bool client_tls_waits(SSL *ssl, int r, uint64_t end_ms)
 	       client_wait(SSL_get_fd(ssl), why == SSL_ERROR_WANT_READ ? POLLIN : POLLOUT, end_ms);
 }
 
-const char *client_silence(int fd)
+enum client_stall client_stall(int fd)
 {
 	struct tcp_info info = {0};
 	socklen_t size = sizeof(info);
 
 	getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size);
 	if (info.tcpi_rcv_ooopack)
-		return ", large packets are missing";
-	return info.tcpi_retransmits ? ", and has not received anything" : "";
+		return CLIENT_STALL_GAP;
+	return info.tcpi_retransmits ? CLIENT_STALL_UNACKED : CLIENT_STALL_IDLE;
+}
+
+const char *client_silence(int fd)
+{
+	static const char *const words[] = {
+		[CLIENT_STALL_IDLE] = "",
+		[CLIENT_STALL_GAP] = ", large packets are missing",
+		[CLIENT_STALL_UNACKED] = ", and has not received anything",
+	};
+
+	return words[client_stall(fd)];
 }

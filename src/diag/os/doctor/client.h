@@ -34,10 +34,16 @@ struct ssl_st;
 /* Waits for what OpenSSL needs after it returned `r`. False: it has failed, or there is no more
  * time. */
 bool client_tls_waits(struct ssl_st *ssl, int r, uint64_t end_ms);
-/* What the kernel knows of a server that has accepted the connection, and does not answer; "" if
- * nothing. If a later packet has come and an earlier one has not, then packets get lost on the way:
- * in a TLS handshake the earlier ones are larger. The kernel of a server confirms what it gets,
- * whatever the server itself does; else ours sends it again. */
+
+/* What TCP shows about a connection on which no response comes. */
+enum client_stall {
+	CLIENT_STALL_IDLE,
+	CLIENT_STALL_GAP,     /* only later segments came; in TLS the first ones are larger */
+	CLIENT_STALL_UNACKED, /* the server's kernel has not acknowledged the request */
+};
+
+enum client_stall client_stall(int fd);
+/* The same as the end of a fact. */
 const char *client_silence(int fd);
 
 #endif

@@ -208,10 +208,10 @@ static void talk(int fd, const struct ip *to, uint16_t port, bool tls, struct te
 		text_add(&t, "answer status %u", (unsigned)text_number(usual.head + 9));
 	else if (usual.n || small.n)
 		text_add(&t, "answer%s", flaw_of(usual.ssl, to));
+	else if (usual.ended)
+		text_add(&t, "closed");
 	else
-		text_add(&t, usual.ended			      ? "closed"
-			     : strstr(client_silence(fd), "received") ? "unconfirmed"
-								      : "stuck");
+		text_add(&t, client_stall(fd) == CLIENT_STALL_UNACKED ? "unconfirmed" : "stuck");
 	facts_add(facts, "connect/talk", "%s%s", tls ? "tls " : "", value);
 }
 
