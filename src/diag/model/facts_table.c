@@ -79,7 +79,8 @@ const struct facts_row facts_table[] = {
 	 "permanent limit",
 	 "diag/os/why/tables"},
 	{"probe/ connect/to",
-	 "answer error silent by packets which reactions reset rcode sent segment ping outer-only",
+	 "answer error silent by packets which reactions reset rcode sent segment ping resent "
+	 "fragmented outer-only",
 	 "diag/os/why/probe diag/core/why/ask"},
 	{"seen/ traced/", "which from to port in out on mark reset for-others",
 	 "diag/os/why/watch diag/os/why/place diag/os/why/nftrace"},

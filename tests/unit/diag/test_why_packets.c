@@ -96,6 +96,8 @@ static void each_kind_is_recognised(void **state _unused_)
 		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EACCES);
 		memcpy(buf + head, v6 ? "\2\1" : "\3\4", 2);
 		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EMSGSIZE);
+		memcpy(buf + head + 6, "\5\170", 2);
+		assert_int_equal(must_read(&path, n, PACKET_ERROR).mtu, 1400);
 		memcpy(buf + head, v6 ? "\1\3" : "\3\1", 2);
 		assert_int_equal(must_read(&path, n, PACKET_ERROR).error, EHOSTUNREACH);
 		buf[head] = v6 ? 3 : 11;

@@ -492,7 +492,8 @@ static const struct scalar {
 	{"probe/pairs",
 	 {RECORD_HEX(evidence, pairs.sent, "sent"), RECORD_HEX(evidence, pairs.answered, "which"),
 	  RECORD_HEX(evidence, pairs.reset, "reset"), KEY(pairs.segment_bytes, "segment"),
-	  KEY(pairs.ping_bytes, "ping")}},
+	  KEY(pairs.ping_bytes, "ping"), KEY(pairs.resent_bytes, "resent"),
+	  KEY(pairs.fragmented, "fragmented")}},
 	{"traced/nothing", {KEY(saw_nothing, "yes")}},
 	{"conntrack/node", {KEY(untracked, "none")}},
 };

@@ -102,6 +102,8 @@ struct evidence {
 
 	struct {
 		unsigned sent, answered, reset, segment_bytes, ping_bytes;
+		unsigned resent_bytes; /* of the segment, after an ICMP error; 0 = there was none */
+		bool fragmented;
 	} pairs;
 	struct request_result request;
 	unsigned source_ports[PROBE_PACKETS_MAX];

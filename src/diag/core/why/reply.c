@@ -190,6 +190,13 @@ static enum hop_flow check_follow_ups(struct walk *w)
 {
 	const enum pair_verdict large_pings = walk_pair(w, PROBE_PING_FULL);
 
+	/* The server may have learned it from these pings, and then announces a smaller MSS. */
+	if (w->q.tcp && w->e.pairs.fragmented)
+		return hop_doubt(
+			w, CAUSE_MTU_UNTESTED, phrase_fix_mtu(w, &w->q.to),
+			"%s replies in fragments, so it has a smaller path MTU for this client. "
+			"Not known: whether other pods work",
+			w->to);
 	if (!w->q.tcp) {
 		if (large_pings == PAIR_PASSES)
 			hop_ok(w, "later", "pings of %u bytes work, too", w->e.pairs.ping_bytes);
@@ -198,7 +205,7 @@ static enum hop_flow check_follow_ups(struct walk *w)
 			 "Not known: whether packets pass after the handshake");
 	} else if (walk_pair(w, PROBE_LATER_FULL) == PAIR_PASSES) {
 		hop_ok(w, "later", "established connections pass packets of %u bytes",
-		       w->e.pairs.segment_bytes);
+		       w->e.pairs.resent_bytes ?: w->e.pairs.segment_bytes);
 	}
 	if (large_pings != PAIR_LOST || walk_pair(w, PROBE_PING_SMALL) != PAIR_PASSES)
 		return CONTINUE;

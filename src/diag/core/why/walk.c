@@ -123,6 +123,7 @@ static bool is_pair_lost(const struct walk *w, unsigned number)
 
 static void count_pairs(struct walk *w)
 {
+	const unsigned segment_bytes = w->e.pairs.resent_bytes ?: w->e.pairs.segment_bytes;
 	unsigned number = PROBE_LATER;
 
 	while (number < PROBE_PING_SMALL && !is_pair_lost(w, number))
@@ -134,8 +135,8 @@ static void count_pairs(struct walk *w)
 	w->r.tracked = number;
 	w->r.lost = PROBE_PAIR(number);
 	if (number != PROBE_LATER)
-		w->r.large_bytes = number == PROBE_PING_FULL ? w->e.pairs.ping_bytes
-							     : w->e.pairs.segment_bytes;
+		w->r.large_bytes =
+			number == PROBE_PING_FULL ? w->e.pairs.ping_bytes : segment_bytes;
 }
 
 /* A single lost packet counts only if a rule dropped it. */

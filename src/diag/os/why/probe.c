@@ -44,6 +44,8 @@ struct pairs {
 	uint32_t wanted, sent, answered, refused;
 	struct packet opened[PROBE_PING_FULL - PROBE_LATER]; /* the answers to their SYNs */
 	size_t full_bytes;
+	uint16_t mtu[PROBE_PACKETS_MAX]; /* from an ICMP error about this packet; 0 = none */
+	bool fragmented;		 /* an IPv6 reply was, which only its sender can do */
 };
 
 struct run {
@@ -111,8 +113,10 @@ static void open_raw(const struct run *r, struct probe_state *f)
 	if (outside.oif)
 		setsockopt(f->fd, SOL_SOCKET, SO_BINDTOIFINDEX, &outside.oif, sizeof(outside.oif));
 	watch_filter(f->fd, r->path, v6 ? packet_header_bytes(v6) : 0);
-	if (v6)
+	if (v6) {
 		setsockopt(f->fd, IPPROTO_IPV6, IPV6_DONTFRAG, &on, sizeof(on));
+		setsockopt(f->fd, IPPROTO_IPV6, IPV6_RECVFRAGSIZE, &on, sizeof(on));
+	}
 	setsockopt(f->fd, v6 ? IPPROTO_IPV6 : IPPROTO_IP, v6 ? IPV6_MTU_DISCOVER : IP_MTU_DISCOVER,
 		   &whole, sizeof(whole));
 }
@@ -191,6 +195,7 @@ static size_t send_packet(const struct run *r, const struct probe_state *f, unsi
 	static uint8_t buf[65535];
 	const size_t skip = f->by_link ? 0 : packet_header_bytes(!ip_is_v4(&f->packet.to));
 	const uint32_t full = PROBE_PAIR(PROBE_LATER_FULL) | PROBE_PAIR(PROBE_PING_FULL);
+	const size_t full_bytes = r->pairs.mtu[number] ?: f->probe->size_bytes;
 	struct packet p = f->packet;
 	union sockaddr_ip to;
 	const socklen_t n_to = sockaddr_fill(&p.to, 0, &to);
@@ -201,8 +206,7 @@ static size_t send_packet(const struct run *r, const struct probe_state *f, unsi
 	p.from_port += p.number;
 	p.sequence = opened ? opened->sequence : 0;
 	p.mss_bytes = opened ? opened->mss_bytes : 0;
-	n = packet_write(r->path, &p, p.probe || full >> number & 1 ? f->probe->size_bytes : 0,
-			 buf);
+	n = packet_write(r->path, &p, p.probe || full >> number & 1 ? full_bytes : 0, buf);
 	if (f->probe->bare)
 		return send_bare(f, buf, n), n; /* the links show whether it has left */
 	if (!p.probe)
@@ -267,6 +271,21 @@ static void answer_pair(struct run *r, const struct packet *p)
 	s->refused |= p->kind == PACKET_RESET ? bit & s->sent : 0;
 }
 
+/* Path MTU discovery, as the client would do it: the smaller packet can still be lost. */
+static void resend_smaller(struct run *r, const struct packet *error)
+{
+	struct pairs *s = &r->pairs;
+	const unsigned i = error->number;
+
+	if (!error->mtu || (s->mtu[i] && error->mtu >= s->mtu[i]))
+		return;
+	s->mtu[i] = error->mtu;
+	if (i >= PROBE_PING_FULL)
+		send_packet(r, &s->pings, i, NULL, PACKET_REQUEST);
+	else
+		send_packet(r, r->states, i, &s->opened[i - PROBE_LATER], PACKET_REQUEST);
+}
+
 static void on_link(void *arg, const struct packet *p, const struct nl_link *link, bool leaves)
 {
 	struct run *r = arg;
@@ -281,10 +300,12 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 			p->kind == (r->path->protocol ? PACKET_REACTION : PACKET_ANSWER) &&
 			!packet_is_later(p);
 	if (!p->probe && p->number >= PROBE_LATER) {
-		/* A sender that is told of a smaller MTU gets along. */
-		if (p->error == EMSGSIZE &&
-		    (p->wrapped || !r->by_pod || (leaves && link->kind == NL_LINK_VETH)))
+		const bool reaches_client = !r->by_pod || (leaves && link->kind == NL_LINK_VETH);
+
+		if (p->error == EMSGSIZE && p->wrapped) /* the tunnel adapts */
 			r->pairs.answered |= 1u << p->number;
+		else if (p->error == EMSGSIZE && reaches_client)
+			resend_smaller(r, p);
 		if (home)
 			answer_pair(r, p);
 		return;
@@ -313,10 +334,12 @@ static void receive(struct run *r, struct probe_state *f)
 	uint8_t buf[PACKET_HEAD_BYTES];
 	union sockaddr_ip from = {0};
 	struct packet p;
+	struct iovec part = {buf + skip, sizeof(buf) - skip};
+	struct msghdr m = {
+		.msg_name = &from, .msg_namelen = sizeof(from), .msg_iov = &part, .msg_iovlen = 1};
 	ssize_t n;
 
-	while ((n = recvfrom(f->fd, buf + skip, sizeof(buf) - skip, 0, &from.any,
-			     &(socklen_t){sizeof(from)})) >= 0) {
+	while ((n = recvmsg(f->fd, &m, 0)) >= 0) {
 		p = (struct packet){.from = sockaddr_address(&from),
 				    .to = f->packet.from,
 				    .protocol = f->packet.protocol};
@@ -325,6 +348,8 @@ static void receive(struct run *r, struct probe_state *f)
 		if (!packet_read(r->path, buf, skip + (size_t)n, &p) ||
 		    p.probe != f->packet.probe || !watch_takes(r->watch, &p))
 			continue;
+		/* The only control message that is enabled is IPV6_RECVFRAGSIZE. */
+		r->pairs.fragmented |= f == &r->pairs.pings && m.msg_flags & MSG_CTRUNC;
 		if (!p.probe && p.number >= PROBE_LATER)
 			answer_pair(r, &p);
 		else if (f != &r->pairs.pings)
@@ -385,9 +410,11 @@ static void end_pairs(struct run *r, struct text *facts)
 	}
 	file_close(&s->pings.fd);
 	if (s->n_rounds)
-		facts_add(facts, "probe/pairs", "sent %x which %x reset %x segment %zu ping %u",
-			  s->sent, s->answered, s->refused, s->full_bytes,
-			  r->states[0].probe->size_bytes);
+		facts_add(facts, "probe/pairs",
+			  "sent %x which %x reset %x segment %zu ping %u resent %u%s", s->sent,
+			  s->answered, s->refused, s->full_bytes,
+			  s->mtu[PROBE_PING_FULL] ?: r->states[0].probe->size_bytes,
+			  s->mtu[PROBE_LATER_FULL], s->fragmented ? " fragmented" : "");
 }
 
 static void send_and_wait(struct run *r)

@@ -5,7 +5,7 @@
  *
  *	probe/from pod
  *	connect/to answer 312 packets 24 which fffffe
- *	probe/pairs sent ff000000 which f3000000 reset 0 segment 1450 ping 1450
+ *	probe/pairs sent ff000000 which f3000000 reset 0 segment 1450 ping 1430 resent 1430
  *	probe/to error 113 No route to host by 192.168.0.254
  *	probe/overlay silent
  *	probe/node ? it has not left this node

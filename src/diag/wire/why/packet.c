@@ -387,5 +387,7 @@ bool packet_read(const struct probe_path *path, const uint8_t *bytes, size_t n, 
 		ret->kind = PACKET_REACTION;
 	else
 		ret->error = error_of(bytes[0] >> 4 == 6, bytes[b], bytes[b + 1]);
+	if (ret->error == EMSGSIZE)
+		ret->mtu = (uint16_t)get(bytes + b + 6, 2);
 	return true;
 }

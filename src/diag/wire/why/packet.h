@@ -37,6 +37,7 @@ struct packet {
 	/* Of the answer to a SYN, and so of the segments that follow it. mss 0 = it is none. */
 	uint32_t sequence;
 	uint16_t mss_bytes;
+	uint16_t mtu; /* of the error EMSGSIZE */
 };
 
 /* Writes request p->number of probe p->probe, with its IP header. `size_bytes`: of an echo request
