@@ -28,6 +28,13 @@ ends firewall-drop 'chain ip filter INPUT' "$A" 192.168.77.1:81
 want_match 'the fix uses ufw' 'ufw prepend allow from 10.244.0.0/16 to 192.168.77.1 port 81 proto tcp$' "$out"
 on a sh -ec 'iptables-nft -P INPUT ACCEPT; iptables-nft -F INPUT'
 
+echo "--- a deny rule in ufw: the exception must come before it"
+on a sh -ec 'iptables-nft -N ufw-user-input; iptables-nft -A INPUT -j ufw-user-input
+	iptables-nft -A ufw-user-input -s 192.168.77.2 -p udp -j DROP'
+ends firewall-drop 'rule 1 in chain ip filter ufw-user-input' "$A" "$B:80"
+want_match 'it is prepended' 'ufw prepend allow from 192.168.77.0/24 to .* port 8472 proto udp$' "$out"
+on a sh -ec 'iptables-nft -F; iptables-nft -X ufw-user-input; iptables-nft -X ufw-track-input'
+
 echo '--- two faults: this node drops the overlay, and the other one does not forward'
 rule b forward drop
 on a iptables-nft -A INPUT -p udp --dport 8472 -j DROP

@@ -191,7 +191,7 @@ static void add_firewalld_command(const struct cidr *networks, size_t n, struct 
 
 	for (size_t i = 0; i < n; i++)
 		text_add(&t, " --add-source=%s", cidr_format(&networks[i], buf));
-	condition_advise(c, "if you have not done so yet, run:");
+	condition_advise(c, "this allows them, also to all ports of this node:");
 	condition_command(c, "firewall-cmd --permanent --zone=trusted%s && firewall-cmd --reload",
 			  sources);
 }

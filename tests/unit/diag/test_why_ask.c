@@ -239,6 +239,9 @@ static void test_doctor(void **state)
 	assert_null(why_find_silence(facts, &found, &to, &port));
 	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
 	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
+	v[1].remedy = "tc";
+	why_explain_finding(&(struct why){"A to B", .n = 1}, &v[1], &a);
+	assert_string_equal(v[1].remedy, "tc\n# doctor's own probes get replies: A to B\n");
 	v[1].id = "agent-partly-ready";
 	v[1].after = "no-handshake";
 	assert_null(why_find_silence(facts, &found, &to, &port));

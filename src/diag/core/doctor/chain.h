@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef DIAG_CORE_DOCTOR_CHAIN_H
 #define DIAG_CORE_DOCTOR_CHAIN_H
-/* A base chain of a firewall, as commands name it. */
+/* A base chain of a firewall, as commands name it, and the commands for firewalld. */
 
 #include "model/facts.h"
 #include "model/fw.h"
@@ -18,5 +18,20 @@ struct chain_place {
 /* The base chain of a fact: "firewall/vxlan-in/inet/filter/input". The families "legacy" and
  * "legacy6" are those of iptables-legacy. */
 struct chain_place chain_of(const struct fact *f);
+
+#define FIREWALLD_POLICY "firewall-cmd --permanent --policy=loden-pods "
+#define FIREWALLD_RULE	 "rule family=ipv%d source address=%s accept"
+
+/* Forwards pod traffic. The zone ANY excludes the node itself. Each line begins with `prefix`. */
+// clang-format off
+#define FIREWALLD_FORWARD(prefix, rule) \
+	prefix "# allow forwarding from pods; the reload discards runtime-only rules:\n" \
+	prefix "firewall-cmd --permanent --get-policies | grep -qw loden-pods || " \
+	       "firewall-cmd --permanent --new-policy=loden-pods\n" \
+	prefix FIREWALLD_POLICY "--add-ingress-zone=ANY\n" \
+	prefix FIREWALLD_POLICY "--add-egress-zone=ANY\n" \
+	prefix FIREWALLD_POLICY "--add-rich-rule=" rule "\n" \
+	prefix "firewall-cmd --reload"
+// clang-format on
 
 #endif

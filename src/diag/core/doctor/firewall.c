@@ -86,29 +86,42 @@ static void set_kind(struct ask *a, const struct fact *f, const char *owner, con
 		ask_word(a, "file", file);
 }
 
+static void add_network(struct ask *a, const struct fact *f, const char *network)
+{
+	char rule[2 * FACT_VALUE_SIZE];
+
+	ask_word(a, "net", network);
+	text_add(&TEXT(rule), FIREWALLD_RULE, strchr(network, ':') ? 6 : 4, network);
+	if (fact_says(f, "of", "firewalld"))
+		ask_word(a, "rule", rule);
+}
+
 /* Does a firewall drop these packets? All chains that do are proofs, the first one gets the words.
  */
 static bool drops(struct ask *a, const char *packets, const char *hook)
 {
-	char first[FACT_VALUE_SIZE] = "", port[FACT_VALUE_SIZE] = "";
+	char first[FACT_VALUE_SIZE] = "", port[FACT_VALUE_SIZE] = "", net[FACT_VALUE_SIZE] = "";
 	const char *at = NULL;
 	struct fact f;
 
 	while (ask_next(a, &at, packets, &f)) {
 		char owner[FACT_VALUE_SIZE], value[FACT_VALUE_SIZE];
+		const bool same = strcmp(f.name, first) == 0 || fact_says(&f, "of", first);
+		const bool managed = fact_says(&f, "of", "UFW") || fact_says(&f, "of", "firewalld");
 
 		ask_prove(a, &f);
+		if (same && managed && net[0] && !fact_says(&f, "network", net))
+			add_network(a, &f, fact_after(&f, "network", net));
 		/* Each family may have a port of its own. One program or chain opens both. */
-		if (port[0] && !fact_says(&f, "port", port) &&
-		    (strcmp(f.name, first) == 0 || fact_says(&f, "of", first)))
+		if (port[0] && !fact_says(&f, "port", port) && same)
 			ask_word(a, "port", fact_after(&f, "port", port));
 		if (first[0])
 			continue;
 		set_kind(a, &f, fact_after(&f, "of", owner),
 			 fact_after(&f, "hook", value)[0] ? value : hook);
 		text_copy(first, sizeof(first), strcmp(owner, "UFW") == 0 ? owner : f.name);
-		if (fact_after(&f, "network", value)[0])
-			ask_word(a, "net", value);
+		if (fact_after(&f, "network", net)[0])
+			add_network(a, &f, net);
 		else
 			ask_word(a, "port", fact_after(&f, "port", port));
 	}
@@ -310,7 +323,8 @@ static bool boot_restores_old_rules(struct ask *a)
 
 #define OTHER "{kind=other}# only {owner} can change these rules: configure it to accept them\n"
 
-#define KEEP_SSH "# do not flush the rules over ssh: the DROP policy stays, and locks you out\n"
+#define KEEP_SSH  "# do not flush the rules over ssh: a DROP policy stays, and locks you out\n"
+#define UFW_ORDER "{kind=UFW}# an earlier deny rule takes precedence: ufw status numbered\n"
 
 #define UNUSUAL                                                                                    \
 	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration that " \
@@ -336,13 +350,12 @@ static bool boot_restores_old_rules(struct ask *a)
 #define ACCEPT_PODS(side) ACCEPT("-" side " {net}", "{ip} " side "addr {net}")
 
 #define OPEN_PORT(protocol)                                                                     \
-	KEEP_SSH                                                                                \
 	"{kind=UFW}ufw allow {port}/" protocol "\n"                                             \
 	"{zoned=firewalld}firewall-cmd --zone={zone} --add-port={port}/" protocol "\n"          \
 	"{zoned=firewalld}firewall-cmd --permanent --zone={zone} "                              \
 	"--add-port={port}/" protocol "\n"                                                      \
 	"{zoned=no zone}# open the port in the uplink's zone. firewall-cmd --get-active-zones " \
-	"names it\n" ACCEPT_PORT(protocol) ELSE
+	"names it\n" ACCEPT_PORT(protocol) ELSE UFW_ORDER KEEP_SSH
 
 /* The command ufw takes only a few protocols, by name. */
 #define ACCEPT_IPIP(hook)                                                                     \
@@ -356,6 +369,7 @@ static bool boot_restores_old_rules(struct ask *a)
 #define TRUST_PODS                                                         \
 	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n" \
 	"{kind=firewalld}firewall-cmd --permanent --zone=trusted --add-source={net}\n"
+#define FORWARD_PODS FIREWALLD_FORWARD("{kind=firewalld}", "{rule}") "\n"
 
 #define CAUSES "kube-firewall-damaged ufw-off-but-drops"
 
@@ -443,11 +457,11 @@ static const struct check checks[] = {
 		.found = protocol_is_closed,
 		.cause = "{owner} drops the ipip packets of other nodes, IP protocol 4",
 		.effect = "Pods on this node receive no traffic from pods on other nodes",
-		.remedy = KEEP_SSH
-		"{zoned=firewalld}firewall-cmd --zone={zone} --add-protocol=4\n"
-		"{zoned=firewalld}firewall-cmd --permanent --zone={zone} --add-protocol=4\n"
-		"{zoned=no zone}# allow the protocol in the uplink's zone. firewall-cmd "
-		"--get-active-zones names it\n" ACCEPT_IPIP("input"),
+		.remedy =
+			"{zoned=firewalld}firewall-cmd --zone={zone} --add-protocol=4\n"
+			"{zoned=firewalld}firewall-cmd --permanent --zone={zone} --add-protocol=4\n"
+			"{zoned=no zone}# allow the protocol in the uplink's zone. firewall-cmd "
+			"--get-active-zones names it\n" ACCEPT_IPIP("input") KEEP_SSH,
 	},
 	{
 		.id = "ipip-sending-closed",
@@ -470,7 +484,7 @@ static const struct check checks[] = {
 		.cause = "{owner} drops forwarded pod traffic",
 		.effect = "Pods on this node and on other nodes do not reach each other",
 		.remedy = "{kind=UFW}ufw route allow from {net}\n"
-			  "{kind=UFW}ufw route allow to {net}\n" TRUST_PODS ACCEPT_PODS("s")
+			  "{kind=UFW}ufw route allow to {net}\n" FORWARD_PODS ACCEPT_PODS("s")
 				  ACCEPT_PODS("d") ELSE,
 	},
 	{
@@ -492,8 +506,9 @@ static const struct check checks[] = {
 		.cause = "{owner} drops traffic from pods to their own node",
 		.effect = "Pods on this node do not reach the services of the node itself, such as "
 			  "the API server",
-		.remedy = KEEP_SSH "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
-			ELSE,
+		.remedy = "# this opens all ports of the node to pods:\n"
+			  "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
+				  ELSE UFW_ORDER KEEP_SSH,
 	},
 	{
 		.id = "api-port-closed",

@@ -70,7 +70,10 @@ void why_add_findings(struct why *w, const struct findings *found, struct arena 
 	for (struct hop *h = w->hops; h < w->hops + w->n; h++) {
 		const struct finding *f = h->doctor ? find_cause(h->doctor, found) : NULL;
 
-		if (f) {
+		if (f && h->cause == CAUSE_FIREWALL_DROP && !h->unexplained) {
+			/* The headline has the cause, so the commands come first. */
+			h->remedy = arena_printf(a, "%s# %s [%s]", f->remedy, f->cause, f->id);
+		} else if (f) {
 			const bool keep = h->unexplained && h->remedy[0];
 
 			h->remedy = arena_printf(a, "%s%s# %s [%s]\n%s", keep ? h->remedy : "",
@@ -126,8 +129,9 @@ void why_explain_finding(const struct why *w, struct finding *f, struct arena *a
 	const struct hop *last = &w->hops[w->n - 1];
 
 	if (w->result == HOP_OK)
-		f->remedy = arena_printf(a, "%s# doctor's own probes get replies: %s\n", f->remedy,
-					 w->head);
+		f->remedy =
+			arena_printf(a, "%s%s# doctor's own probes get replies: %s\n", f->remedy,
+				     text_ends(f->remedy, "\n") ? "" : "\n", w->head);
 	/* Another node is meant to refuse. Where the agent is in trouble, it knows more. */
 	if (w->result != HOP_ENDS || (last->refused && !ip_is_set(&w->nat)) ||
 	    (last->doctor && !last->doctor[0]))

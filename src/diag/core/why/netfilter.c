@@ -186,20 +186,21 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 				      const struct exception *x)
 {
-	const char *option = FMT(w, "--zone=trusted --add-source=%s", x->from);
+	const char *option;
 
-	if (r->hook == AT_INPUT && !x->reply)
-		option =
-			FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
-			    x->v6 ? 6 : 4, x->from,
-			    x->port ? FMT(w, "port port=%u protocol", x->port) : "protocol value",
-			    x->protocol);
-	else if (r->hook != AT_FORWARD || !evidence_network(&w->e, &r->from)->known)
+	if (r->hook == AT_FORWARD && evidence_network(&w->e, &r->from)->known)
+		return FMT(w, FIREWALLD_FORWARD("", "'" FIREWALLD_RULE "'"), x->v6 ? 6 : 4,
+			   x->from);
+	if (r->hook != AT_INPUT || x->reply)
 		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
-	return FMT(w, "firewall-cmd %s\nfirewall-cmd --permanent %s%s", option, option,
-		   r->hook == AT_INPUT ? "\n# add --zone if the interface is not in the default "
-					 "zone"
-				       : "");
+	option = FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
+		     x->v6 ? 6 : 4, x->from,
+		     x->port ? FMT(w, "port port=%u protocol", x->port) : "protocol value",
+		     x->protocol);
+	return FMT(w,
+		   "firewall-cmd %s\nfirewall-cmd --permanent %s\n"
+		   "# add --zone if the interface is not in the default zone",
+		   option, option);
 }
 
 static const char *allow_in_ufw(struct walk *w, const struct rule_hit *r, const struct exception *x)

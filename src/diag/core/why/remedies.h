@@ -13,8 +13,8 @@
 	"kubectl -n kube-system get configmap coredns -o yaml | grep -wF forward\n" \
 	"kubectl -n kube-system logs -l k8s-app=kube-dns"
 
-/* A format, for the two ends. The plugin takes it out of its own answer. */
-#define WALK_BOTH "# this watches both nodes:\nkubectl loden why %s %s"
+/* A format, for the two ends. It traces on both nodes. */
+#define WALK_BOTH "kubectl loden why %s %s"
 
 /* A format, for the name of a link. */
 #define WALK_OTHER_NETWORK "# move %s to another subnet (Docker: bip, default-address-pools)"
