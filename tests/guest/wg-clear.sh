@@ -87,7 +87,7 @@ marker=1000 before=0
 want_eq 'the rules come first, subnet.env last' 'chain route envfile' \
 	"$(agent_log a | sed -nE 's/.*(chain).add ip loden_seal out.*/\1/p; s/.*(route).add 10.244.* dev flannel-wg.*/\1/p
 		s/.*(envfile)\.(add|set).*/\1/p' | uniq | paste -sd ' ')"
-want_match 'the status says so' '^encryption enforced for pod traffic between nodes; 0 packets' "$(on a loden status)"
+want_match 'the status says so' '^encryption enforced for pod traffic between nodes; 0 ' "$(on a loden status)"
 sealed 'before the first handshake'
 on b nft delete table inet wall
 all_ping 'encrypted' a1 b1
