@@ -22,16 +22,15 @@ struct chain_place chain_of(const struct fact *f);
 #define FIREWALLD_POLICY "firewall-cmd --permanent --policy=loden-pods "
 #define FIREWALLD_RULE	 "rule family=ipv%d source address=%s accept"
 
-/* Forwards pod traffic. The zone ANY excludes the node itself. Each line begins with `prefix`. */
+/* Forwards pod traffic, from the next reload on. The zone ANY excludes the node itself. Each line
+ * begins with `prefix`. */
 // clang-format off
 #define FIREWALLD_FORWARD(prefix, rule) \
-	prefix "# allow forwarding from pods; the reload discards runtime-only rules:\n" \
 	prefix "firewall-cmd --permanent --get-policies | grep -qw loden-pods || " \
 	       "firewall-cmd --permanent --new-policy=loden-pods\n" \
 	prefix FIREWALLD_POLICY "--add-ingress-zone=ANY\n" \
 	prefix FIREWALLD_POLICY "--add-egress-zone=ANY\n" \
-	prefix FIREWALLD_POLICY "--add-rich-rule=" rule "\n" \
-	prefix "firewall-cmd --reload"
+	prefix FIREWALLD_POLICY "--add-rich-rule=" rule "\n"
 // clang-format on
 
 #endif

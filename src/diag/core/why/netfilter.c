@@ -189,8 +189,11 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 	const char *option;
 
 	if (r->hook == AT_FORWARD && evidence_network(&w->e, &r->from)->known)
-		return FMT(w, FIREWALLD_FORWARD("", "'" FIREWALLD_RULE "'"), x->v6 ? 6 : 4,
-			   x->from);
+		return FMT(
+			w,
+			"# allow forwarding from pods; the reload discards runtime-only rules:\n" FIREWALLD_FORWARD(
+				"", "'" FIREWALLD_RULE "'") "firewall-cmd --reload",
+			x->v6 ? 6 : 4, x->from);
 	if (r->hook != AT_INPUT || x->reply)
 		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
 	option = FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
