@@ -29,6 +29,15 @@ api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata
 	"endpoints":[{"addresses":["'"$(cat "$T/a1.ip")"'"]}]}' >/dev/null
 finds 3 client-elsewhere 'node a' on_server a1 svc/self:80
 
+echo '--- a Service has a wrong targetPort'
+kubectl create service clusterip web --tcp=80,81:7777 >/dev/null
+api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata":{"name":"web",
+	"labels":{"kubernetes.io/service-name":"web"}},"addressType":"IPv4",
+	"ports":[{"name":"80","port":80},{"name":"81-7777","port":7777}],
+	"endpoints":[{"addresses":["'"$(cat "$T/b1.ip")"'"]}]}' >/dev/null
+finds 3 client-elsewhere 'node a' on_server a1 svc/web:80
+finds 1 port-closed 7777 on_server a1 svc/web:81
+
 echo '--- policies'
 policy default back '{podSelector: {matchLabels: {role: back}},
 	ingress: [{from: [{podSelector: {}}, {ipBlock: {cidr: 192.168.77.0/24}}], ports: [{port: 80}]}]}'

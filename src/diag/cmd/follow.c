@@ -150,6 +150,32 @@ bool follow_is_elsewhere(const struct names_end *sender, struct arena *a)
 	return !is_here(&sender->ip[!ip_is_set(&sender->ip[IPV4])], a);
 }
 
+static void trace(const struct path *path, struct follow *r, struct why *ret)
+{
+	struct text facts = path_begin(path, &r->arena);
+
+	path_gather(path, &facts);
+	judge(path, &facts, read_far(r), r, ret);
+}
+
+/* The client is on another node. This one can still see whether its own endpoints listen. */
+static bool find_closed_endpoint(const struct service_paths *paths, const char *namespace,
+				 struct follow *r, struct why *ret)
+{
+	for (const struct service_endpoint *e = paths->of; e < paths->of + paths->n; e++) {
+		struct path local = {tables_source(&e->ip), e->ip, e->port, e->udp};
+		struct why seen;
+
+		if (!e->port || !ip_is_set(&local.from) || !is_here(&e->ip, &r->arena))
+			continue;
+		local.named = names_describe_endpoint(r->names, namespace, e, &r->arena);
+		trace(&local, r, &seen);
+		if (outcome_fails_all_clients(&seen, ret))
+			return true;
+	}
+	return false;
+}
+
 /* `frontend`: the path to its NodePort or the like, which was asked about; NULL = to its own
  * address. */
 static int follow_service(const struct names_end *sender, struct names_end *service,
@@ -183,6 +209,9 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 	names_endpoints(r->names, service, &ask, &r->arena, &w, &paths);
 	if (r->raw)
 		fputs(service->facts, stdout);
+	else if (ask.elsewhere && !frontend &&
+		 find_closed_endpoint(&paths, ask.service->space, r, &w))
+		return keep(&w, flow, r);
 	for (size_t i = 0; i < paths.n; i++) {
 		const struct service_endpoint *e = &paths.of[i];
 		const bool v6 = !ip_is_v4(&e->ip);
@@ -245,14 +274,6 @@ static int follow_service(const struct names_end *sender, struct names_end *serv
 }
 
 /* ---- between two addresses ---- */
-
-static void trace(const struct path *path, struct follow *r, struct why *ret)
-{
-	struct text facts = path_begin(path, &r->arena);
-
-	path_gather(path, &facts);
-	judge(path, &facts, read_far(r), r, ret);
-}
 
 /* A pod whose address is not Loden's can have a path of its own, as by macvlan. */
 static int follow_stranger(struct path path, struct why *misplaced, struct follow *r)
@@ -373,7 +394,7 @@ static int follow_addresses(struct names_end ends[2], int n, struct follow *r)
 		const unsigned long port = strtoul(ends[1].word.port, &end, 10);
 
 		if (*end || port < 1 || port > 65535)
-			return follow_usage("invalid port:  ", ends[1].word.port);
+			return follow_usage("invalid port: ", ends[1].word.port);
 		path.port = (uint16_t)port;
 	}
 	if (n == 2 && ip_is_loopback(&ends[1].word.ip)) {

@@ -126,7 +126,7 @@ struct hop where_is_client(const struct opts *o, const struct ip *ip, char *cons
 		find_nodes(o, &all, &(struct err){""});
 	if (!*node && !ip_is_set(&peer))
 		return outcome_elsewhere(words[0], NULL, "# for an external client, add a port", a);
-	fix = arena_printf(a, "# on that node:\nloden %s", why);
+	fix = arena_printf(a, "# run the same command on that node:\nloden %s", why);
 	if (!*node)
 		ip_format(&peer, node);
 	else if (*space)

@@ -64,15 +64,21 @@ struct hop outcome_elsewhere(const char *client, const char *node, const char *f
 		.headline = arena_printf(a, "not tested, because %s is on %s", client, place)};
 }
 
+bool outcome_fails_all_clients(const struct why *local, struct why *ret)
+{
+	const bool is_at_server = why_verdict(local)->refused || ip_is_set(&local->nat);
+
+	if (local->result != HOP_ENDS || !is_at_server || local->by_policy)
+		return false;
+	*ret = *local;
+	ret->caveat = "The client is on another node, so the server's node sent the probes";
+	return true;
+}
+
 void outcome_on_server(struct why *w, const struct why *local, struct hop elsewhere)
 {
-	const bool hits_all_clients = why_verdict(local)->refused || ip_is_set(&local->nat);
-
-	if (local->result == HOP_ENDS && hits_all_clients && !local->by_policy) {
-		*w = *local;
-		w->caveat = "The client is on another node, so the server's node sent the probes";
+	if (outcome_fails_all_clients(local, w))
 		return;
-	}
 	w->caveat = "The client is on another node, so this is the return path, probed with pings";
 	elsewhere.text = "the server's node shows no cause, but cannot send the client's packets";
 	/* Policies and stateful firewalls drop these pings, and still let replies pass. */

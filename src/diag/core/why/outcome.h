@@ -25,6 +25,8 @@ struct hop outcome_elsewhere(const char *client, const char *node, const char *f
 /* On the server's node. `w` is the return path, and becomes the verdict. `local` is the path from
  * this node to the server. `elsewhere` decides if neither shows a fault. */
 void outcome_on_server(struct why *w, const struct why *local, struct hop elsewhere);
+/* Do the node's own probes to the server show a fault that every client meets? */
+bool outcome_fails_all_clients(const struct why *local, struct why *ret);
 /* Enforced policies deny the connection. That becomes the verdict, unless replies or another
  * proven cause contradict it. */
 void outcome_blame_policy(struct why *w, const char *headline, const char *reason, struct arena *a);
