@@ -22,6 +22,12 @@ on b nft 'table ip stale { chain c { tcp dport 8088 dnat to 10.244.2.99:80; }
 	chain out { type nat hook output priority -100; jump c; }; }'
 finds 1 '[a-z-]+' 10.244.2.99 on_server a1 192.168.77.2:8088
 
+echo '--- a firewall drops only pings'
+on b nft 'table ip pings { chain f { type filter hook forward priority 0; icmp type echo-request drop; }; }'
+reaches 'the pods still talk' a1 b1:80
+finds 3 firewall-drop 'return path' on_server a1 b1:80
+on b nft delete table ip pings
+
 echo '--- the client is the endpoint of the Service'
 kubectl create service clusterip self --tcp=80 >/dev/null
 api POST /apis/discovery.k8s.io/v1/namespaces/default/endpointslices '{"metadata":{"name":"self",

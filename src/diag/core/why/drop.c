@@ -101,6 +101,11 @@ static enum hop_flow report_drop(struct walk *w, const struct rule_hit *r)
 		text = FMT(w,
 			   "%s. They come directly from %s, bypassing the host that did the DNAT",
 			   text, from);
+	/* A stateful firewall may drop these pings, and still pass the connection. */
+	if (w->e.reversed && !r->encapsulated) {
+		w->r.unsure = true;
+		text = FMT(w, "%s. Not known: whether it drops the connection, too", text);
+	}
 	hop_add_loss(w, CAUSE_FIREWALL_DROP, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
 		     text);
 	if (doctor_checks(w, r))

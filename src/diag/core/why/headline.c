@@ -168,6 +168,17 @@ static bool is_from_node(const struct walk *w)
 	return w->r.unsure && w->r.lossy && !w->r.on_path;
 }
 
+static const char *blocked_traffic(struct walk *w)
+{
+	const char *to = phrase_name(w, &w->q.to);
+
+	if (w->r.overlay_blocked)
+		return "the overlay traffic";
+	if (w->e.reversed)
+		return FMT(w, "the return path to %s (probed by ping)", to);
+	return FMT(w, "%s to %s", port_name(w, w->q.port), to);
+}
+
 /* `name` points behind the "{" of a placeholder. */
 static const char *value_of(struct walk *w, const char *name)
 {
@@ -185,9 +196,7 @@ static const char *value_of(struct walk *w, const char *name)
 		 phrase_place(w, node ? node : w, w->r.site ? w->r.site_netns : s->netns)},
 		{"traffic}", port_name(w, other_end ? w->e.reverse_port : w->q.port)},
 		{"port}", port_name(w, s->port)},
-		{"blocked}", w->r.overlay_blocked ? "the overlay traffic"
-						  : FMT(w, "%s to %s", port_name(w, w->q.port),
-							phrase_name(w, &w->q.to))},
+		{"blocked}", blocked_traffic(w)},
 		{"loss}", FMT(w, "%u of %u", w->r.n_lost, w->r.n_sent)},
 	};
 

@@ -189,11 +189,11 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 	const char *option;
 
 	if (r->hook == AT_FORWARD && evidence_network(&w->e, &r->from)->known)
-		return FMT(
-			w,
-			"# allow forwarding from pods; the reload discards runtime-only rules:\n" FIREWALLD_FORWARD(
-				"", "'" FIREWALLD_RULE "'") "firewall-cmd --reload",
-			x->v6 ? 6 : 4, x->from);
+		return FMT(w,
+			   "# allow forwarding from pods; the reload discards runtime-only rules:\n"
+			   "%sfirewall-cmd --reload",
+			   FMT(w, FIREWALLD_FORWARD("", "'" FIREWALLD_RULE "'"), x->v6 ? 6 : 4,
+			       x->from));
 	if (r->hook != AT_INPUT || x->reply)
 		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
 	option = FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
@@ -396,6 +396,7 @@ enum hop_flow hop_open(struct walk *w, enum why_cause cause, const char *fix, co
 	if (rule.certain) {
 		w->r.subject = netfilter_owner(w, rule.certain);
 		w->r.overlay_blocked = rule.certain->encapsulated;
+		w->r.unsure |= w->e.reversed && !w->r.overlay_blocked;
 		return hop_loss(w, CAUSE_FIREWALL_DROP,
 				hop_at(w, rule.certain->node, NETNS_NODE, rule.fix),
 				"%s. According to the ruleset, %s", seen, rule.text);

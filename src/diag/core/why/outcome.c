@@ -87,7 +87,7 @@ void outcome_on_server(struct why *w, const struct why *local, struct hop elsewh
 			(struct hop){HOP_UNKNOWN, "ping", "the client does not reply", ""};
 		w->result = HOP_UNKNOWN;
 	}
-	if (w->result != HOP_ENDS && !w->one_way)
+	if (w->result != HOP_ENDS && !w->one_way && why_verdict(w)->cause != CAUSE_FIREWALL_DROP)
 		why_add_hop(w, elsewhere);
 }
 
