@@ -22,7 +22,8 @@ shown() {
 	record=$(fact a '.conditions[0] | tojson')
 	text=$(printf %s "$record" | jq -r .text) severity=$(printf %s "$record" | jq -r .severity)
 	want_exit "$1: the readiness probe" "$2" on a loden status
-	want_eq "$1: the first line" "$text" "$(printf %s "$out" | head -n 1 | grep -oF "$text")"
+	want_eq "$1: the headline" "${text%%. *}" "$(printf %s "$out" | head -n 1 | grep -oF "${text%%. *}")"
+	want_eq "$1: the details" "${text#*. }" "$(printf %s "$out" | head -n 2 | grep -oF "${text#*. }")"
 	want_match "$1: the metric" "^loden_conditions.id=\"$1\",level=\"$severity\". 1\$" "$(get metrics)"
 	want_match "$1: the page" '<header class="(part|bad)">' "$(get '')"
 	want_eq "$1: doctor" "$severity true" "$(on a loden doctor --json | jq -r --argjson c "$record" \
