@@ -76,7 +76,7 @@ struct status_family {
 	char problem[240]; /* "" = none */
 };
 
-/* May packets between pods of two nodes travel in clear? See core/want/leak_guard.h. */
+/* May packets between pods of two nodes travel unencrypted? See core/want/leak_guard.h. */
 enum status_leak_guard {
 	STATUS_LEAK_GUARD_NONE,	  /* the backend does not encrypt */
 	STATUS_LEAK_GUARD_LATER,  /* the backend before is still there */

@@ -31,7 +31,7 @@ nft 'table bridge cloud { chain c { type filter hook forward priority -200; udp 
 flows_start a1 b1 1
 change_conf wireguard '"PSK":"c2hhcmVkIGJ5IGFsbCBub2RlcyBvZiB0aGlzIHRlc3Q="'
 wait_for 30 'the status names the peer and the ports' noted a 'waits for 192.168.77.2: no reply over wireguard.* UDP ports 51820 and 51821'
-want_match 'and says that packets are in clear' '^encryption NOT ENFORCED YET: packets to 1 peer' "$(on a loden status)"
+want_match 'and says that packets are unencrypted' '^encryption NOT ENFORCED YET: packets to 1 peer' "$(on a loden status)"
 want_exit 'they take the old way' 0 leads a b1 flannel.1 flannel-v6.1
 want_eq 'only root reads the saved PSK' 600 "$(on a stat -c %a /var/lib/loden/peers)"
 nft delete table bridge cloud

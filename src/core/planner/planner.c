@@ -272,7 +272,7 @@ void planner_networks(const struct planner *pl, struct cidr ret_networks[2])
 		ret_networks[v6] = net.enabled[v6] ? net.network[v6] : (struct cidr){0};
 }
 
-/* One link may carry both families, and reach all nodes in only one of them. */
+/* One link may carry IPv4 and IPv6, and reach all nodes in only one of them. */
 static bool is_unused(const struct netstate *want, bool v6)
 {
 	const size_t n = want->of[OBJECT_WG_PEER].n;

@@ -92,7 +92,7 @@ struct planner {
 		clear[IPV__COUNT]; /* the same of the leak guard's chain "in" */
 
 	/* Of LEAK_GUARD_KINDS, those whose last dump showed the leak guard; and the packets that it
-	 * has held back. The kernel's counter begins anew when a chain is written. */
+	 * has dropped. The kernel's counter restarts when a chain is written. */
 	unsigned sealed;
 	uint64_t sealed_ms; /* since when, if that came with a change */
 	uint64_t n_held_back, leak_guard_counters[LEAK_GUARD__COUNT][IPV__COUNT];

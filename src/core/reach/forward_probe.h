@@ -56,7 +56,7 @@ struct forward_probe {
 };
 
 /* Asked in each round of core/reach/reach.h. `firewall` changes with the notes on foreign chains.
- * True: the caller calls forward_probe_begin() for both families. */
+ * True: the caller calls forward_probe_begin() for IPv4 and IPv6. */
 bool forward_probe_is_due(struct forward_probe *w, uint64_t firewall, uint64_t now_ms);
 /* A peer to which a route certainly leads; NULL = none. `apart`: see struct reach. */
 const struct reach_peer *forward_probe_peer(const struct reach_peer *peers, size_t n, bool v6,

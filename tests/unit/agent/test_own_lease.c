@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Our own lease, of IPv4 alone; both families are in test_own_lease6.c. */
+/* Our own lease, of IPv4 alone; dual-stack is in test_own_lease6.c. */
 #include "own_scene.h"
 
 #include "conditions.h"

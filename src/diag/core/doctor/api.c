@@ -217,7 +217,8 @@ static const struct check checks[] = {
 		.found = clocks_differ,
 		.cause = "The clocks of this node and of the API server differ",
 		.effect = "Certificates and tokens are refused: they seem too old or too new",
-		.remedy = "# here, and on the control plane nodes:\n" SET_CLOCK,
+		.remedy =
+			"# synchronize the clocks of this node and the control plane:\n" SET_CLOCK,
 	},
 	{
 		.id = "api-name-unknown",

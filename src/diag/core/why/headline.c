@@ -179,7 +179,7 @@ static const char *blocked_traffic(struct walk *w)
 	return FMT(w, "%s to %s", port_name(w, w->q.port), to);
 }
 
-/* `name` points behind the "{" of a placeholder. */
+/* Expands one variable of a template. `name` is the text after its "{". */
 static const char *value_of(struct walk *w, const char *name)
 {
 	const struct sighting *s = &w->r.last;

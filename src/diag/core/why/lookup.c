@@ -181,7 +181,7 @@ static struct hop server_fails(const struct lookup *l, const struct lookup_name 
 			      "# set kubelet's clusterDNS, and its resolvConf to a file such as "
 			      "/run/systemd/resolve/resolv.conf");
 	if (!path || path->result == HOP_OK || path->lacks_upstream) {
-		h = broken(CAUSE_DNS_SERVER_FAILS, "the nameserver is reachable, but fails",
+		h = broken(CAUSE_DNS_SERVER_FAILS, "the nameserver fails to answer this query",
 			   SAY(l, "%s. Not known: whether it reaches its upstream servers", seen),
 			   WALK_UPSTREAM);
 		if (path && path->lacks_upstream)

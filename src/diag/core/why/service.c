@@ -326,7 +326,7 @@ static void no_endpoints(struct service *s)
 		      SAY(s, "# give both ports the same name:\n%s", kubectl(s, "edit")));
 	else if (other_ports)
 		empty(s, CAUSE_SERVICE_SLICE_MISMATCH, "its EndpointSlices do not match it",
-		      "none has both a port and the Service's IP family", show_slices(s));
+		      "no EndpointSlice of the Service's IP family has a port", show_slices(s));
 	else
 		empty(s, CAUSE_SERVICE_NO_ENDPOINTS, "it has no selector",
 		      "no manually created EndpointSlice has a ready endpoint", show_slices(s));
