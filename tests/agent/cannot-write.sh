@@ -55,14 +55,16 @@ on a touch $env
 on a mount --bind $env $env
 blocked 'a mount of its own' "Run: umount $env"
 
-# The agent's own directories belong to another user: the log names the owner and the remedy.
+# The agent's own directories belong to another user: the log names the owner and the fix.
 for dir in /var/lib/loden /run/loden; do
 	echo "--- $dir of another user"
 	on a mkdir -p $dir
 	on a chown 996 $dir
 	agent_start a
+	wait_for 15 'the log names the owner' \
+		grep -qF "$dir belongs to uid 996, mode 0755. Run: chown 0 $dir" "$T/agent-a.log"
 	wait_for 15 'there is a route to the other node' has_route a 10.244.9.0/24
 	agent_stop a
 	on a chown 0 $dir
-	want_match 'the log names the owner' "$dir belongs to uid 996, mode 0755. Run: chown 0 $dir" "$(agent_log a)"
+	on a loden uninstall >/dev/null
 done
