@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Documents and comments name only files that exist: links in documents, and our own
+# Documents and comments name only what exists: links in documents, with their anchors, and our own
 # files, such as os/net/h2.c or base/err.c:err_set. A path starts at
 # the top of the tree, in src/, or beside the file that names it. Paths of other projects
 # (linux/if_link.h, net/core/dev.c) are not checked.
@@ -51,7 +51,7 @@ references() {
 			paths(substr($0, RSTART + RLENGTH))
 		next
 	}
-	/^```/ { code = !code }
+	/^ *```/ { code = !code }
 	code { next }
 	{
 		rest = $0
@@ -65,6 +65,62 @@ references() {
 	}' "$@"
 }
 
+# anchors DOCUMENT…: "file#anchor", one a line. GitHub makes an anchor of the text that a heading shows: in lower
+# case, without punctuation and symbols, with hyphens for spaces, and with a number if it is taken.
+anchors() {
+	LC_ALL=C awk '
+	# shown TEXT: without the markup of links, HTML and emphasis. Between backticks there is no markup.
+	function shown(text,   part, n, i) {
+		gsub(/!\[[^]]*\]\([^)]*\)|\]\([^)]*\)/, "", text)
+		n = split(text, part, "`")
+		text = ""
+		for (i = 1; i <= n; i++) {
+			if (i % 2) {
+				gsub(/<[^>]*>|&[a-z]+;|^_+|_+$/, "", part[i])
+				gsub(/ _+|_+ /, " ", part[i])
+			}
+			text = text part[i]
+		}
+		return text
+	}
+	function heading(text,   anchor) {
+		gsub(/^ *#* +| +#* *$/, "", text)
+		text = tolower(shown(text))
+		gsub(/\302.|\303[\227\267]|\342..|\360\237../, "", text) # in UTF-8: °, ×, …, arrows, emoji
+		gsub(/[^a-z0-9_ \200-\377-]/, "", text)
+		gsub(/ /, "-", text)
+		for (anchor = text; (FILENAME, anchor) in taken;)
+			anchor = text "-" ++repeats[FILENAME, text]
+		taken[FILENAME, anchor] = 1
+		print FILENAME "#" anchor
+	}
+	FNR == 1 { code = 0; above = "" }
+	/^ *```/ { code = !code }
+	code { next }
+	/^#+ / { heading($0) }
+	/^(=+|-+)$/ && above ~ /^[^#`|-]/ { heading(above) }
+	match($0, /<a (id|name)="[^"]*/) {
+		split(substr($0, RSTART, RLENGTH), part, "\"")
+		print FILENAME "#" part[2]
+	}
+	{ above = $0 }' "$@"
+}
+
+# check_link FILE LINE TARGET: only a document has anchors; a folder shows its README.md
+check_link() {
+	path=${3%%#*} page=$1
+	[ -z "$path" ] || page=$folder/$path
+	if [ ! -e "$page" ]; then
+		echo "$1:$2: link to $path, which does not exist: correct or remove it"
+		return
+	fi
+	[ ! -d "$page" ] || page=$page/README.md
+	case $page:$3 in *.md:*'#'*) ;; *) return 0 ;; esac
+	page=$(realpath -m --relative-to=. "$page")
+	grep -qxF "$page#${3#*#}" "$work/anchors" ||
+		echo "$1:$2: link to $3, but no heading of $page has this anchor: correct or remove it"
+}
+
 # check FILE LINE KIND TARGET
 check() {
 	folder=.
@@ -72,10 +128,9 @@ check() {
 	path=$4 name=''
 	case $3:$4 in
 	*NAME*) return ;; # a pattern, no name
-	link:*://* | link:mailto:* | link:'#'*) return ;;
+	link:*://* | link:mailto:*) return ;;
 	link:*)
-		path=${4%%#*}
-		[ -e "$folder/$path" ] || echo "$1:$2: link to $path, which does not exist: correct or remove it"
+		check_link "$1" "$2" "$4"
 		return
 		;;
 	*:*:*) path=${4%:*} name=${4##*:} ;;
@@ -112,7 +167,10 @@ check() {
 	files '*' | grep -vE '^tests/fuzz/corpus/|\.md$' | xargs grep -Il ''
 } | xargs awk 'FNR == 1 { print FILENAME } { nextfile }' | sort -u >"$work/all"
 # shellcheck disable=SC2046 # file names without blanks
-references $(cat "$work/all") >"$work/references"
+{
+	references $(cat "$work/all") >"$work/references"
+	anchors $(grep '[.]md$' "$work/all") >"$work/anchors"
+}
 while read -r file line kind target; do
 	check "$file" "$line" "$kind" "$target"
 done <"$work/references"
