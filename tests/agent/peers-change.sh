@@ -4,7 +4,7 @@
 # Peers change while the agent runs and while it does not, in ways that flannel follows only partly
 # or late: another subnet, one of two addresses, entries that are already gone, invalid keys and
 # values, another gateway of a peer that is reached directly. Each time the kernel holds exactly
-# what the leases say (docs/flannel-tests.md).
+# what the leases say (tests/flannel-tests.md).
 # shellcheck disable=SC2119
 . "$(dirname "$0")/../netns/lib.sh"
 

@@ -4,7 +4,7 @@
 # The cases of flannel's functional and end-to-end tests for vxlan with nf_tables rules, with
 # flanneld (f) and two Lodens (l, m): their flags, pings, a stream, a pod that is deleted and made
 # again, restarts under load, services across nodes, two networks on each host
-# (docs/flannel-tests.md).
+# (tests/flannel-tests.md).
 # shellcheck disable=SC2119,SC2016
 . "$(dirname "$0")/../netns/flannel.sh"
 . "$(dirname "$0")/../netns/certs.sh"

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the API server, or somebody in its place, may answer: docs/kube-input.md. */
+/* What the API server, or somebody in its place, may answer: tests/kube-input.md. */
 #include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>

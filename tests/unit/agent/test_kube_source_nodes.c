@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Nodes that are none, in whatever way, and big ones: docs/kube-input.md. */
+/* Nodes that are none, in whatever way, and big ones: tests/kube-input.md. */
 #include <malloc.h>
 #include <setjmp.h>
 #include <stdarg.h>
