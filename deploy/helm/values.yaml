@@ -1,79 +1,98 @@
-# The values of flannel's chart, with the same names and meanings. Lines with # are examples: what is
-# not set stays as it is in manifest/. A value that Loden cannot follow stops Helm, and is named.
+# The values of flannel's chart, with the same names and meanings, and Loden's own. Helm stops at a value that Loden
+# does not support, and names it. A line with ## describes the next value; docs/reference/make.py reads these lines.
+# A value behind # is an example: what is not set stays as it is in manifest/.
 
-# The pod networks of the cluster. "" = none of this family.
+## The IPv4 pod network of the cluster. Empty for an IPv6-only cluster.
 podCidr: "10.244.0.0/16"
+## The IPv6 pod network, for a dual-stack or IPv6-only cluster.
 podCidrv6: ""
 
 loden:
-  # Where nodes get the image from. "" = the one in manifest/daemonset.yml.
+  ## The agent's image. Empty: the image that the chart was built with. flannel.image and flannel.flannel_cni are ignored.
   image: ""
-  # Declares the port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
-  # declares the same number.
+  ## Declares the container port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
+  ## declares the same host port.
   declarePort: false
-  # NetworkPolicies: "off", "audit" or "on". "" = the cluster keeps its mode; a new one has audit.
+  ## The NetworkPolicy mode. Empty: the cluster keeps its mode, and a new cluster only audits.
   networkPolicy: ""
-  # Namespaces in which pods may route for others.
+  ## Namespaces in which pods may route for other addresses, as a VPN gateway does.
   networkPolicyRouters: []
-  # Speeds up busy connections between pods, from Linux 6.6 on. The agent gets the capability BPF.
+  ## Speeds up busy connections between pods with eBPF. Needs Linux 6.6. The agent gets the capability BPF.
   fastPath: false
-  # With wireguard: the public address of a node that relays for nodes behind NAT.
+  ## With wireguard: the public address of a node that relays for nodes behind NAT.
   relay: ""
-  # Helm stops if network, backend, VNI or port would change, or if a setting of the cluster would get lost.
-  # It then prints a code. To make that change, write the code here.
+  ## Helm stops if the network, backend, VNI or port would change, or if a setting of the cluster would be lost.
+  ## It then prints a code. To make that change, write the code here.
   confirm: ""
-  # The backend extension runs commands as root on all nodes. It needs this, and an image that has their programs.
+  ## Allows the backend extension, which runs commands as root on all nodes. The image must have their programs.
   allowExtension: false
+  ## The commands of the backend extension: PreStartupCommand, PostStartupCommand, SubnetAddCommand, SubnetRemoveCommand.
   # extension: {PostStartupCommand: "tailscale set --accept-routes --advertise-routes=$SUBNET"}
 
 global:
+  ## Secrets for pulling the image from a private registry, as in a pod: a list of objects with a name.
   imagePullSecrets: []
 
 flannel:
-  # image and flannel_cni are ignored: there is loden.image.
-
-  # vxlan, host-gw, wireguard, ipip, udp, alloc or extension. net-conf.json(5) explains the values below.
+  ## The backend: vxlan (the default), host-gw, wireguard, ipip, udp, alloc or extension.
+  ## See net-conf.json(5) for the keys that the next values set.
   # backend: vxlan
-  # For vxlan, wireguard and udp:
+  ## The UDP port: Port of vxlan and udp, ListenPort of wireguard.
   # backendPort: 8472
-  # For vxlan and wireguard:
+  ## MTU of vxlan and wireguard: the MTU of the network between the nodes.
   # mtu: 1500
-  # For vxlan and ipip:
+  ## DirectRouting of vxlan and ipip: no encapsulation between nodes in the same network segment.
   # directRouting: true
-  # For vxlan:
+  ## VNI of vxlan.
   # vni: 1
+  ## GBP of vxlan: the group policy extension.
   # GBP: true
-  # For wireguard. As with flannel, whoever may read the ConfigMap can read psk.
+  ## MacPrefix of vxlan, for flannel on Windows nodes. Loden ignores it.
+  # macPrefix: 0E-2A
+  ## ListenPortV6 of wireguard.
   # backendPortv6: 51821
+  ## Mode of wireguard: separate, auto, ipv4 or ipv6.
   # tunnelMode: separate
+  ## PersistentKeepaliveInterval of wireguard, in seconds.
   # keepaliveInterval: 25
-  # psk: the output of `wg genpsk`
-  # It is written to net-conf.json, for the way back to flannel. Loden always uses nf_tables.
+  ## PSK of wireguard. As with flannel, whoever may read the ConfigMap can read it.
+  # psk: the output of wg genpsk
+  ## EnableNFTables, for a rollback to flannel. Loden always uses nftables.
   # enableNFTables: true
 
-  # Flags of the agent; `loden agent --help` lists them.
+  ## Flags of the agent, in place of --kube-subnet-mgr and --ip-masq. `loden agent --help` lists them.
   # args: [--kube-subnet-mgr, --ip-masq, --iface=eth1]
 
-  # Where the container runtime of the nodes looks for CNI plugins and configurations.
+  ## The directory in which the nodes' container runtime looks for CNI plugins.
   # cniBinDir: /opt/cni/bin
+  ## The directory in which it looks for CNI configurations.
   # cniConfDir: /etc/cni/net.d
-  # The CNI configuration, as text. If it is not set, the one in the cluster's ConfigMap stays.
+  ## The CNI configuration, as text. If it is not set, the one in the cluster's ConfigMap stays.
   # cniConf: '{"name": "cbr0", "cniVersion": "0.3.1", "plugins": [{"type": "flannel"}]}'
-  # Install no CNI configuration, because another program does.
+  ## Installs no CNI configuration, because another program does.
   # skipCNIConfigInstallation: true
 
+  ## The agent's resources. They replace both the requests and the limits of the manifest.
   # resources: {requests: {cpu: 10m, memory: 32Mi}}
+  ## The tolerations of the DaemonSet.
   # tolerations: [{operator: Exists}]
+  ## The node selector of the DaemonSet.
   # nodeSelector: {}
   # healthz:
-  #   port: 8081
-  #   livenessProbe: {periodSeconds: 60}
-  #   readinessProbe: {periodSeconds: 20}
+    ## The port of /healthz, /readyz, /metrics and the status page.
+    # port: 8081
+    ## Fields that override those of the liveness probe.
+    # livenessProbe: {periodSeconds: 60}
+    ## Fields that override those of the readiness probe.
+    # readinessProbe: {periodSeconds: 20}
 
-# Adds the container of kube-network-policies, as flannel's chart does. loden.networkPolicy needs none.
 netpol:
+  ## Adds the container of kube-network-policies, as flannel's chart does. loden.networkPolicy does not need it.
   enabled: false
+  ## The flags of that container.
   args: ["--hostname-override=$(MY_NODE_NAME)", "--v=2"]
   image:
+    ## Its image.
     repository: registry.k8s.io/networking/kube-network-policies
+    ## The tag of that image.
     tag: v1.0.0

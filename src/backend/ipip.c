@@ -49,7 +49,7 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_ipip = {
 	.name = "ipip",
-	.help = "Packets travel inside IP packets of protocol 4, so nodes can be in different "
+	.help = "Packets are encapsulated in IP (protocol 4), so nodes can be in different "
 		"networks. It adds only 20 bytes, but has no IPv6, and does not pass NAT",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),

@@ -68,8 +68,8 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_udp = {
 	.name = "udp",
-	.help = "A process carries packets inside UDP, for kernels without VXLAN. It is slower "
-		"than the others, has only IPv4, and needs /dev/net/tun",
+	.help = "A process encapsulates packets in UDP, for kernels without VXLAN. It is slower "
+		"than the other backends, has only IPv4, and needs /dev/net/tun",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.untyped = true,

@@ -322,8 +322,9 @@ static void want(const struct backend_input *in, struct arena *a, struct netstat
 
 const struct backend backend_wireguard = {
 	.name = "wireguard",
-	.help = "Packets travel encrypted inside UDP, so nodes can be anywhere. No packet between "
-		"pods of two nodes leaves unencrypted. Needs the kernel's module wireguard",
+	.help = "Packets are encrypted and encapsulated in UDP, so nodes can be in different "
+		"networks. Pod traffic between nodes is never sent unencrypted. Needs the kernel "
+		"module wireguard",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
 	.data = data,

@@ -2,11 +2,7 @@
 #ifndef CLI_HELP_H
 #define CLI_HELP_H
 /* `loden agent --help`, the man page loden(8) and loden.conf.example, all made from the table of
- * options. The other man pages are in cli/manual.h.
- *
- * docs/man/loden.8 and deploy/loden.conf.example contain what help_man() and help_conf() print. A
- * unit test compares them; `loden man` writes them again.
- */
+ * options. The other man pages are in cli/manual.h. */
 
 #include <stdio.h>
 

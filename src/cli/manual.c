@@ -55,12 +55,44 @@ static const char netconf_head[] =
 	".fi\n"
 	".RE\n"
 	".PP\n"
-	"Keys can be written in upper or lower case. Unknown keys are ignored.\n"
+	"Keys are not case\\-sensitive. Unknown keys are ignored.\n"
 	"If values are wrong,\n"
 	".B loden status\n"
 	"and the log name all of them. A new node then waits until you have corrected them. A\n"
 	"network that already works keeps its old configuration.\n"
 	".SH KEYS\n";
+
+static const char netconf_tail[] =
+	".SH KEYS OF THE CONFIGMAP\n"
+	"On Kubernetes, Loden's settings are in the ConfigMap\n"
+	".BR kube\\-flannel\\-cfg .\n"
+	"kubelet delivers a change to the agents within about two minutes.\n"
+	".TP\n"
+	".B net\\-conf.json\n"
+	"The pod network and the backend. Running agents read changes.\n"
+	".TP\n"
+	".B cni\\-conf.json\n"
+	"The CNI configuration that the agent installs on its node, see loden\\-cni(8). A change\n"
+	"applies to new pods.\n"
+	".TP\n"
+	".B network\\-policy\n"
+	"The NetworkPolicy mode: \"on\" enforces policies, \"audit\" only counts and logs what\n"
+	"they would drop, and \"off\" ignores them. Write it in quotes. The manifests for a new\n"
+	"cluster have \"on\"; without the key, the mode is \"audit\". A change needs no restart.\n"
+	"While the value is invalid, the last valid one stays in use. \\-\\-network\\-policy\n"
+	"overrides it.\n"
+	".TP\n"
+	".B network\\-policy\\-routers\n"
+	"Namespaces, separated by commas or spaces, in which a pod may use other addresses than\n"
+	"its own, as a VPN gateway does. The pod also needs the annotation\n"
+	".BR \"flannel.alpha.coreos.com/loden\\-router=true\" .\n"
+	".TP\n"
+	".BI FLANNELD_ FLAG\n"
+	"Sets a flag of the agent: FLANNELD_IFACE sets \\-\\-iface. Write numbers and booleans in\n"
+	"quotes. Agents read these keys only when they start, and flags in the DaemonSet override\n"
+	"them. A DaemonSet that was patched from flannel's does not read them.\n"
+	".SH SEE ALSO\n"
+	".BR loden (8)\n";
 
 static void write_netconf_keys(FILE *out, const struct netconf_key *keys, size_t n)
 {
@@ -96,12 +128,12 @@ static void write_netconf(FILE *out)
 	}
 	fputs(".SH CHANGING THE BACKEND\n"
 	      "Among vxlan, host\\-gw, wireguard and ipip, change Type or VNI, and running agents\n"
-	      "follow. Connections survive. Other backends need a restart of each agent.\n"
+	      "follow. Connections between pods survive. Other backends need a restart of each\n"
+	      "agent.\n"
 	      "To see what would happen, and what blocks it:\n"
-	      ".B loden plan new\\-net\\-conf.json\n"
-	      ".SH SEE ALSO\n"
-	      ".BR loden (8)\n",
+	      ".B loden plan new\\-net\\-conf.json\n",
 	      out);
+	fputs(netconf_tail, out);
 }
 
 /* --- loden-cni(8) ----------------------------------------------------------------------------- */
@@ -128,7 +160,8 @@ static const char cni_head[] =
 	".B flannel\n"
 	"needs the file\n"
 	".IR /run/flannel/subnet.env ,\n"
-	"which the agent writes. The agent need not run when a pod starts.\n"
+	"which the agent writes. Pods also start while the agent is down, unless it enforces\n"
+	"NetworkPolicies and at least one exists: then a pod waits for its rules.\n"
 	".PP\n"
 	"You can replace the reference plugins of the same names while pods run, and roll back:\n"
 	"results, errors, files and network setup are the same.\n";
@@ -169,7 +202,7 @@ static const char cni_tail[] =
 static void write_cni(FILE *out)
 {
 	fputs(cni_head, out);
-	fputs(".PP\nVersions of the protocol:", out);
+	fputs(".PP\nSupported CNI versions:", out);
 	for (size_t i = 0; i < CNI_VERSION__COUNT; i++)
 		fprintf(out, "%s %s", i ? "," : "", cni_version_names[i]);
 	fputs(".\n.SH PLUGINS AND THEIR KEYS\n", out);
@@ -191,10 +224,10 @@ static void write_cni(FILE *out)
 /* --- the command ------------------------------------------------------------------------------ */
 
 const struct manual_page manual_pages[] = {
-	{"loden", help_man, "docs/man/loden.8"},
-	{"loden-cni", write_cni, "docs/man/loden-cni.8"},
-	{"net-conf.json", write_netconf, "docs/man/net-conf.json.5"},
-	{"loden.conf", help_conf, "deploy/loden.conf.example"},
+	{"loden", help_man},
+	{"loden-cni", write_cni},
+	{"net-conf.json", write_netconf},
+	{"loden.conf", help_conf},
 };
 const size_t manual_pages_n = sizeof(manual_pages) / sizeof(manual_pages[0]);
 

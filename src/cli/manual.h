@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CLI_MANUAL_H
 #define CLI_MANUAL_H
-/* `loden man [PAGE]` prints a man page or loden.conf.example, made from tables in the source. The
- * source tree has a copy of each; a unit test compares them. */
+/* `loden man [PAGE]` prints a man page or loden.conf.example, made from tables in the source.
+ * docs/reference/make.py copies them into the source tree, and converts them to Markdown. */
 
 #include <stddef.h>
 #include <stdio.h>
@@ -10,7 +10,6 @@
 struct manual_page {
 	const char *name;
 	void (*write)(FILE *out);
-	const char *path; /* of the copy in the source tree */
 };
 
 extern const struct manual_page manual_pages[];

@@ -294,7 +294,8 @@ const struct metrics_row metrics_table[] = {
 	 "condition that does not hold has no series",
 	 conditions},
 	{"loden_family_works", "gauge", "family",
-	 "1 if the pod network works in this family, ipv4 or ipv6, else 0. A family that is not "
+	 "1 if the pod network works for this IP family, ipv4 or ipv6, else 0. A family that is "
+	 "not"
 	 "configured has no series",
 	 family_works},
 	{"loden_uplink_up", "gauge", NULL,

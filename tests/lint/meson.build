@@ -37,4 +37,11 @@ foreach lint, archives : lints
 		timeout: 300, # of a machine with other work
 	)
 endforeach
+test(
+	'lint/reference',
+	files('../../docs/reference/make.py'),
+	args: ['--check', programs[0].full_path()],
+	depends: programs[0],
+	suite: 'lint',
+)
 test('lint/selftest', files('selftest.sh'), suite: 'lint')

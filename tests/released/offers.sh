@@ -6,7 +6,7 @@
 #
 #	offers.sh [TREE]
 #
-# It needs no build: the man pages are what the programs print (tests/unit/cli/test_manual.c).
+# It needs no build: the man pages are what the programs print (docs/reference/make.py).
 # tests/lint/released.sh compares with the lists beside this file, one for each release.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

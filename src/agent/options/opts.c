@@ -104,8 +104,8 @@ const struct opts_row opts_table[] = {
 	 BOOL(ipv6_masq),
 	 OURS,
 	 .follows = true,
-	 .help = "The same for IPv6 alone. Set it to false if pods have IPv6 addresses that your "
-		 "routers know. Default: as --ip-masq"},
+	 .help = "The same for IPv6 alone. Set it to false if the IPv6 addresses of pods are "
+		 "routable in your network. Default: as --ip-masq"},
 	{.name = "no-masq",
 	 LIST(no_masq),
 	 OURS,
@@ -142,7 +142,7 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "true",
 	 .help = "With vxlan, ipip or udp, accept overlay packets only from the addresses of known "
-		 "nodes. Otherwise everybody who reaches the node can send packets to pods"},
+		 "nodes. Otherwise any host that reaches the node can send packets to pods"},
 	{.name = "vxlan-guard-stays",
 	 BOOL(vxlan_guard_stays),
 	 OURS,
@@ -220,8 +220,9 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "/etc/kube-flannel/cni-conf.json",
 	 .arg = "FILE",
-	 .help = "The CNI configuration to install in --cni-conf-dir. Plugins that others add to "
-		 "the installed one stay. /dev/null: install none, because another program does"},
+	 .help = "The CNI configuration to install in --cni-conf-dir. Plugins that other "
+		 "programs add to the installed file are kept. /dev/null: install none, because "
+		 "another program does"},
 	{.name = "cni-replace",
 	 BOOL(cni_replace),
 	 OURS,
@@ -322,15 +323,16 @@ const struct opts_row opts_table[] = {
 	 STRING(network_policy),
 	 OURS,
 	 .arg = "MODE",
-	 .help = "NetworkPolicies: on enforces them, audit counts and logs what on would drop, "
-		 "off ignores them. Default: what the file network-policy beside "
-		 "--net-config-path says, or audit"},
+	 .help = "NetworkPolicy mode: on enforces policies, audit only counts and logs what they "
+		 "would drop, off ignores them. Default: the ConfigMap's key network-policy (a "
+		 "file beside --net-config-path), or else audit"},
 	{.name = "set-node-network-unavailable",
 	 BOOL(set_node_network_unavailable),
 	 .fallback = "true",
 	 .help = "Keep the Node's condition NetworkUnavailable up to date, so that Kubernetes "
-		 "starts pods only where the network works. Its message says what is wrong. So do "
-		 "Events of the Node, whatever this flag says: kubectl describe node shows both"},
+		 "starts pods only where the network works. Its message names the fault. The "
+		 "agent also reports faults as Events of the Node, regardless of this flag; "
+		 "kubectl describe node shows both"},
 };
 const size_t opts_table_n = ARRAY_SIZE(opts_table);
 static_assert(ARRAY_SIZE(opts_table) <= OPTS_ROWS_MAX, "opts.given has a bit per row");

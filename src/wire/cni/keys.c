@@ -16,14 +16,15 @@ const char *const cni_keys_plugin_help[CNI_KEYS__COUNT] = {
 		 "a directory"),
 	[CNI_KEYS_LOOPBACK] = "Sets the pod's interface lo up. It has no keys of its own",
 	[CNI_KEYS_PORTMAP] =
-		"Forwards ports of this node to the pod (hostPort), by nf_tables. It needs the "
+		"Forwards ports of this node to the pod (hostPort), using nftables. It needs the "
 		"capability portMappings, and runs after the plugin that connects the pod",
 	[CNI_KEYS_STATIC] = "Gives the pod the addresses of the configuration. It reserves nothing",
 	[CNI_KEYS_TUNING] =
 		"Sets sysctls of the pod, and settings of its interface. DEL restores the "
 		"settings of the interface",
-	[CNI_KEYS_SBR] = "Routes by source: packets leave the pod by the interface that has their "
-			 "source address. For pods with several interfaces",
+	[CNI_KEYS_SBR] =
+		"Source-based routing: packets leave the pod by the interface that has their "
+		"source address. For pods with several interfaces",
 	[CNI_KEYS_VRF] =
 		"Puts the interface into a VRF of the pod, which has a routing table of its "
 		"own. The VRF is created if it does not exist",
@@ -109,7 +110,7 @@ const struct cni_key cni_keys[] = {
 	{BRIDGE = "disableContainerInterface", .value = "boolean", .fallback = "false",
 	 .help = "Leave the pod's interface down. Cannot be combined with ipam"},
 	{BRIDGE = "ipMasq", .value = "boolean", .fallback = "false",
-	 .help = "Let the pod reach other networks: its packets leave with this node's address"},
+	 .help = "Masquerade (SNAT) the pod's traffic to other networks with this node's address"},
 	{BRIDGE = "ipMasqBackend", .value = "iptables or nftables",
 	 .help = "Accepted, but the rules are always made with nftables"},
 	{BRIDGE = "runtimeConfig.mac", .value = "MAC address",
@@ -134,10 +135,11 @@ const struct cni_key cni_keys[] = {
 	{BRIDGE = "vlanTrunk.minID, maxID", .value = "numbers",
 	 .help = "All VLANs from the first to the last"},
 	{BRIDGE = "enabledad", .value = "boolean", .fallback = "false",
-	 .help = "Make sure that nobody else has the pod's IPv6 addresses. That takes a second or "
+	 .help = "Run duplicate address detection for the pod's IPv6 addresses. That takes a "
+		 "second or"
 		 "two"},
 	{BRIDGE = "macspoofchk", .value = "boolean", .fallback = "false",
-	 .help = "Drop what the pod sends from another MAC address than its own, by nf_tables"},
+	 .help = "Drop packets of the pod with a spoofed source MAC address, using nftables"},
 
 	{HOST_LOCAL = "ipam.ranges", .value = "array of arrays of ranges",
 	 .help = "The addresses to use. A pod gets one address from each inner array. A range has "
@@ -171,13 +173,14 @@ const struct cni_key cni_keys[] = {
 	{PORTMAP = "runtimeConfig.portMappings.containerPort", .value = "number",
 	 .help = "Port of the pod"},
 	{PORTMAP = "runtimeConfig.portMappings.protocol", .value = "tcp, udp or sctp",
-	 .help = "Both ports' protocol"},
+	 .help = "Protocol of both ports"},
 	{PORTMAP = "runtimeConfig.portMappings.hostIP", .value = "address",
 	 .help = "The only address of this node at which the port is open. Default: all"},
 	{PORTMAP = "snat", .value = "boolean", .fallback = "true",
-	 .help = "Let the pod itself, and this node by 127.0.0.1, use the port, too"},
+	 .help = "Also allow hairpin traffic from the pod itself, and from 127.0.0.1 on this node"},
 	{PORTMAP = "masqAll", .value = "boolean", .fallback = "false",
-	 .help = "Show this node's address to the pod in place of the client's"},
+	 .help = "Masquerade all traffic: the pod sees this node's address instead of the "
+		 "client's"},
 	{PORTMAP = "conditionsV4, conditionsV6", .value = "array of words",
 	 .help = "Forward only packets that meet these conditions, as for iptables (-s, -d, -p, "
 		 "-i, --sport, --dport, --mark, with ! before it) or as for nft (ip saddr, tcp "
@@ -196,7 +199,7 @@ const struct cni_key cni_keys[] = {
 	 .help = "Addresses in the same form, in place of all others. IP in CNI_ARGS adds "
 		 "addresses to ipam.addresses, and GATEWAY gives them gateways"},
 	{STATIC = "args.cni.ips", .value = "array of addresses",
-	 .help = "Like runtimeConfig.ips, which wins"},
+	 .help = "Like runtimeConfig.ips, which takes precedence"},
 
 	{TUNING = "sysctl", .value = "object",
 	 .help = "Sysctls of the pod's network and their values, as strings. IFNAME in a key "
@@ -210,7 +213,7 @@ const struct cni_key cni_keys[] = {
 	{TUNING = "mtu", .value = "number", .help = "MTU of the interface"},
 	{TUNING = "allmulti", .value = "boolean",
 	 .help = "Whether the interface receives all multicast packets"},
-	{TUNING = "txQLen", .value = "number", .help = "Length of the interface's send queue"},
+	{TUNING = "txQLen", .value = "number", .help = "Length of the interface's transmit queue"},
 	{TUNING = "dataDir", .value = "path", .fallback = "/run/cni/tuning",
 	 .help = "Directory for the old settings of interfaces"},
 	{TUNING = "runtimeConfig.mac", .value = "MAC address",
@@ -232,15 +235,15 @@ const struct cni_key cni_keys[] = {
 	{VRF = "table", .value = "number",
 	 .help = "Routing table of the VRF. By default, the first that no VRF of the pod has"},
 	{BANDWIDTH = "ingressRate", .value = "number", .fallback = "0",
-	 .help = "What the pod may receive, in bits per second. 0: no limit"},
+	 .help = "Ingress rate limit, in bits per second. 0: no limit"},
 	{BANDWIDTH = "ingressBurst", .value = "number", .fallback = "0",
 	 .help = "The burst for ingressRate, in bits"},
 	{BANDWIDTH = "egressRate", .value = "number", .fallback = "0",
-	 .help = "What the pod may send, in bits per second. 0: no limit"},
+	 .help = "Egress rate limit, in bits per second. 0: no limit"},
 	{BANDWIDTH = "egressBurst", .value = "number", .fallback = "0",
 	 .help = "The burst for egressRate, in bits"},
 	{BANDWIDTH = "runtimeConfig.bandwidth", .value = "object",
-	 .help = "The same four keys, from the runtime. They count only if the configuration has "
+	 .help = "The same four keys, from the runtime. They apply only if the configuration has "
 		 "none of them"},
 
 	{FIREWALL = "backend", .value = "iptables or firewalld",
@@ -256,7 +259,7 @@ const struct cni_key cni_keys[] = {
 	{PTP = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the pod's interface. 0: the kernel's default"},
 	{PTP = "ipMasq", .value = "boolean", .fallback = "false",
-	 .help = "Let the pod reach other networks: its packets leave with this node's address"},
+	 .help = "Masquerade (SNAT) the pod's traffic to other networks with this node's address"},
 	{PTP = "ipMasqBackend", .value = "iptables or nftables",
 	 .help = "Accepted, but the rules are always made with nftables"},
 	{PTP = "dns", .value = "object", .help = "DNS settings to return in the result"},
@@ -330,8 +333,7 @@ const struct cni_key cni_keys[] = {
 	 .help = "Several programs or threads may open it at once"},
 	{TAP = "owner", .value = "number", .help = "ID of the user who may open it. Default: root"},
 	{TAP = "group", .value = "number", .help = "ID of the group that may open it"},
-	{TAP = "bridge", .value = "name",
-	 .help = "A bridge in the pod, of which it becomes a port"},
+	{TAP = "bridge", .value = "name", .help = "A bridge in the pod to attach the interface to"},
 	{TAP = "mtu", .value = "number", .fallback = "0",
 	 .help = "MTU of the interface. 0: the kernel's default"},
 	{TAP = "mac", .value = "MAC address",
@@ -342,6 +344,6 @@ const struct cni_key cni_keys[] = {
 	{TAP = "ipam", .value = "object",
 	 .help = "The plugin that gives the pod its address, as type, and the configuration of "
 		 "that plugin. Without it the interface has no address"},
-	{TAP = "selinuxContext", .value = "text", .help = "Not supported yet: an error"},
+	{TAP = "selinuxContext", .value = "text", .help = "Not supported: setting it is an error"},
 };
 const size_t cni_keys_n = ARRAY_SIZE(cni_keys);

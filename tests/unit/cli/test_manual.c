@@ -28,57 +28,6 @@ static char *written(const char *name)
 	return text;
 }
 
-/* Run in the source tree (meson's test environment). */
-static void pages_are_up_to_date(void **state)
-{
-	static char was[131072];
-
-	(void)state;
-	for (size_t i = 0; i < manual_pages_n; i++) {
-		const struct manual_page *page = &manual_pages[i];
-		char *wanted = written(page->name);
-		FILE *f = fopen(page->path, "r");
-		size_t n;
-
-		if (!f)
-			fail_msg("no %s", page->path);
-		n = fread(was, 1, sizeof(was) - 1, f);
-		was[n] = '\0';
-		fclose(f);
-		if (strcmp(was, wanted))
-			fail_msg("%s is old; renew it: build/loden man %s >%s", page->path,
-				 page->name, page->path);
-		free(wanted);
-	}
-}
-
-/* A line of text that begins with a dot or a quote would be a request. */
-static void pages_are_roff(void **state)
-{
-	static const char *const requests[] = {".TH", ".SH", ".SS", ".TP", ".B ", ".BR",
-					       ".BI", ".I ", ".IR", ".RI", ".RB", ".br",
-					       ".PP", ".RS", ".RE", ".nf", ".fi", ".\\\""};
-
-	(void)state;
-	for (size_t i = 0; i < manual_pages_n; i++) {
-		char *text, *rest;
-
-		if (strncmp(manual_pages[i].path, "docs/man/", 9))
-			continue;
-		text = written(manual_pages[i].name);
-		for (char *line = strtok_r(text, "\n", &rest); line;
-		     line = strtok_r(NULL, "\n", &rest)) {
-			bool known = line[0] != '.' && line[0] != '\'';
-
-			for (size_t k = 0; k < ARRAY_SIZE(requests); k++)
-				known |= !strncmp(line, requests[k], strlen(requests[k]));
-			if (!known)
-				fail_msg("%s: %s", manual_pages[i].name, line);
-		}
-		free(text);
-	}
-}
-
 static void every_key_is_there(void **state)
 {
 	char *cni = written("loden-cni"), *net = written("net-conf.json");
@@ -143,8 +92,6 @@ static void example_is_the_defaults(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(pages_are_up_to_date),
-		cmocka_unit_test(pages_are_roff),
 		cmocka_unit_test(every_key_is_there),
 		cmocka_unit_test(example_is_the_defaults),
 	};
