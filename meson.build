@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# One static library per layer (src/layers.txt says who may include whom), two static programs on
-# top, tests beside. `./dev build` and `./dev check` are the front door to this file.
+# One static library per layer (src/layers.txt says who may include whom), two programs on top, tests
+# beside. The default options are for packagers (docs/building.md). `./dev` sets others, for static programs.
 project(
 	'loden', 'c',
 	version: '0.4.0',
@@ -9,9 +9,8 @@ project(
 	default_options: [
 		'c_std=gnu17',
 		'warning_level=2',
-		'werror=true',
 		'buildtype=debugoptimized',
-		'b_pie=false',       # programs are static-pie, which meson 1.0 does not know
+		'b_pie=false',       # meson 1.0 does not know static-pie, so this file passes the flags
 		'b_staticpic=false', # -fPIE below is enough, and smaller than -fPIC
 		'b_lundef=false',    # clang's sanitizers leave their own symbols open
 	],
@@ -21,6 +20,12 @@ cc = meson.get_compiler('c')
 fs = import('fs')
 sanitized = get_option('b_sanitize') != 'none'
 instrumented = sanitized or get_option('b_coverage')
+# Sanitizers cannot be linked statically.
+static_programs = get_option('static') and not instrumented
+
+if host_machine.system() != 'linux' or cc.get_define('__GLIBC__', prefix: '#include <limits.h>') == ''
+	error('Loden needs Linux and glibc. On other systems, ./dev image builds it in a container.')
+endif
 
 # The same bytes whatever folder this is built in: no path may reach the object files.
 src_root = meson.project_source_root()
@@ -69,8 +74,8 @@ endif
 if sanitized
 	add_project_arguments('-fno-sanitize-recover=all', '-fno-omit-frame-pointer', language: 'c')
 endif
-if not instrumented
-	# FORTIFY's wrappers would hide reads from sanitizers, and need an optimizer.
+if not instrumented and not ' '.join(get_option('c_args')).contains('_FORTIFY_SOURCE')
+	# FORTIFY's wrappers would hide reads from sanitizers, and need an optimizer. CFLAGS may set another level.
 	add_project_arguments('-U_FORTIFY_SOURCE', '-D_FORTIFY_SOURCE=2', language: 'c')
 endif
 if get_option('fuzzer')
@@ -79,14 +84,50 @@ endif
 
 include = include_directories('src')
 
-jansson = dependency('jansson', static: true)
-libcares = dependency('libcares', static: true)
-libevent = dependency('libevent_core', static: true)
-libevent_openssl = dependency('libevent_openssl', static: true)
-libyaml = dependency('yaml-0.1', static: true)
-nghttp2 = dependency('libnghttp2', static: true)
-openssl = [dependency('libssl', static: true), dependency('libcrypto', static: true)]
-pcre2 = dependency('libpcre2-8', static: true)
+# Everything that is missing is named in one message, before anything is compiled.
+missing = []
+found = {}
+foreach name, library : {
+	'jansson': {'version': '>=2.13', 'debian': 'libjansson-dev', 'fedora': 'jansson-devel'},
+	'libcares': {'debian': 'libc-ares-dev', 'fedora': 'c-ares-devel'},
+	'libevent_core': {'version': '>=2.1', 'debian': 'libevent-dev', 'fedora': 'libevent-devel'},
+	'libevent_openssl': {'version': '>=2.1', 'debian': 'libevent-dev', 'fedora': 'libevent-devel'},
+	'yaml-0.1': {'debian': 'libyaml-dev', 'fedora': 'libyaml-devel'},
+	'libnghttp2': {'debian': 'libnghttp2-dev', 'fedora': 'libnghttp2-devel'},
+	'libssl': {'version': '>=3.0', 'debian': 'libssl-dev', 'fedora': 'openssl-devel'},
+	'libcrypto': {'version': '>=3.0', 'debian': 'libssl-dev', 'fedora': 'openssl-devel'},
+	'libpcre2-8': {'debian': 'libpcre2-dev', 'fedora': 'pcre2-devel'},
+}
+	version = library.get('version', [])
+	dep = dependency(name, version: version, static: get_option('static'), method: 'pkg-config', required: false)
+	found += {name: dep}
+	if not dep.found()
+		wanted = ' '.join([name, version])
+		missing += '@0@ (Debian: @1@, Fedora: @2@)'.format(wanted, library['debian'], library['fedora'])
+	elif static_programs
+		# Without an archive, meson only warns, and takes the shared library.
+		if not cc.links('int main(void) { return 0; }', dependencies: dep, args: ['-fPIE', '-static-pie'])
+			missing += 'static archives of @0@ and of the libraries that it needs, for -Dstatic=true'.format(name)
+		endif
+	endif
+endforeach
+foreach name : ['awk', 'sed'] + (get_option('static') ? ['jq', 'strip'] : [])
+	if not find_program(name, required: false).found()
+		missing += 'the program ' + name
+	endif
+endforeach
+if missing.length() > 0
+	error('\n  '.join(['Install what is missing, and run meson setup again (docs/building.md):', missing]))
+endif
+
+jansson = found['jansson']
+libcares = found['libcares']
+libevent = found['libevent_core']
+libevent_openssl = found['libevent_openssl']
+libyaml = found['yaml-0.1']
+nghttp2 = found['libnghttp2']
+openssl = [found['libssl'], found['libcrypto']]
+pcre2 = found['libpcre2-8']
 
 # In src/layers.txt's order; each src/<layer>/meson.build fills <layer>_sources.
 layers = {
@@ -137,21 +178,24 @@ foreach layer, needs : layers
 	endif
 endforeach
 
-# The two programs: static-pie, stripped, RELRO. The unstripped twins (*.debug) are what gdb and
-# perf want. Sanitizers cannot be linked statically, so there the programs are ordinary.
+# The two programs are position-independent, with RELRO. With -Dstatic=true they are also stripped, and gdb and perf
+# take the unstripped *.debug. Otherwise they keep their symbols, which a distribution's tools split off.
 program_link_args = [
 	'-Wl,-z,relro,-z,now',
 	'-Wl,-z,noexecstack',
 	'-Wl,--gc-sections',
-	'-Wl,--build-id=none', # it would hash the debug information, and so the folder's name
 ]
-if not instrumented
-	program_link_args += ['-static-pie']
+if get_option('static')
+	program_link_args += '-Wl,--build-id=none' # it would hash the debug information, and so the folder's name
 endif
+if not instrumented
+	program_link_args += static_programs ? '-static-pie' : '-pie'
+endif
+suffix = get_option('static') ? '.debug' : ''
 
 # loden-cni is executed for every pod. Before main(), glibc asks the processor some 70 times what it
 # is (cpuid), and a hypervisor has to answer each time; musl does not ask. Where Debian's musl-dev is
-# there, the plugins are linked with it; without it, and under sanitizers, with the system's libc
+# there, static plugins are linked with it; all others with the system's libc
 # (docs/design/build.md).
 cpu = host_machine.cpu_family()
 sys_root = meson.get_external_property('sys_root', '')
@@ -160,7 +204,7 @@ if sys_root == ''
 	musl_dir = '/usr/lib' / cpu + '-linux-musl'
 endif
 musl_include = musl_dir / '../../include' / cpu + '-linux-musl'
-with_musl = not instrumented and fs.exists(musl_dir / 'rcrt1.o')
+with_musl = static_programs and fs.exists(musl_dir / 'rcrt1.o')
 
 executables = []
 # OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
@@ -168,7 +212,7 @@ loden_sources = ['src/cli/main.c']
 loden_link_args = program_link_args + ['-Wl,-Map=loden.map']
 loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # cli/main.c
 cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
-if not instrumented
+if static_programs
 	loden_sources += 'src/static/no_resolver.c'
 	loden_link_args += [
 		'-Wl,-z,pack-relative-relocs',
@@ -181,11 +225,12 @@ if not instrumented
 	endif
 endif
 executables += executable(
-	'loden.debug', loden_sources,
+	'loden' + suffix, loden_sources,
 	include_directories: include,
 	dependencies: lib['cli'],
 	link_args: loden_link_args,
 	link_depends: files('src/static/cold.ld'),
+	install: not get_option('static'),
 )
 if with_musl
 	rtlib = cc.get_id() == 'clang' ? ['--rtlib=libgcc'] : []
@@ -201,44 +246,47 @@ if with_musl
 	)
 else
 	executables += executable(
-		'loden-cni.debug', 'src/cni/main.c',
+		'loden-cni' + suffix, 'src/cni/main.c',
 		dependencies: lib['cni'],
 		link_args: cni_link_args,
+		install: not get_option('static'),
 	)
 endif
-message('loden-cni is linked with', with_musl ? 'musl' : 'the system\'s libc')
 
-strip = find_program('strip')
-programs = []
-foreach unstripped : executables
-	programs += custom_target(
-		fs.stem(unstripped.full_path()),
-		input: unstripped,
-		output: fs.stem(unstripped.full_path()),
-		command: [strip, '-o', '@OUTPUT@', '@INPUT@'],
-		build_by_default: true,
-		install: true,
-		install_dir: get_option('bindir'),
-	)
-endforeach
+doc_dir = get_option('datadir') / 'doc/loden'
+if get_option('static')
+	strip = find_program('strip')
+	programs = []
+	foreach unstripped : executables
+		programs += custom_target(
+			fs.stem(unstripped.full_path()),
+			input: unstripped,
+			output: fs.stem(unstripped.full_path()),
+			command: [strip, '-o', '@OUTPUT@', '@INPUT@'],
+			build_by_default: true,
+			install: true,
+			install_dir: get_option('bindir'),
+		)
+	endforeach
+	# Static programs contain their libraries, so they come with those licences and an SBOM.
+	foreach what, file : {'licences': 'copyright', 'sbom': 'sbom.spdx.json'}
+		custom_target(
+			output: file,
+			command: [files('deploy/linked.sh'), what, meson.project_version(), '@OUTDIR@', sys_root + '/'],
+			depends: programs,
+			capture: true,
+			install: not instrumented,
+			install_dir: doc_dir,
+		)
+	endforeach
+endif
 
 # What else `meson install` puts in place. Nothing below /etc or /opt: what lies there is live at once, and a
 # second install must not replace the settings. So those to begin with are in share/loden/etc.
 prefix = get_option('prefix')
-doc_dir = get_option('datadir') / 'doc/loden'
 settings_dir = get_option('datadir') / 'loden/etc'
 install_man('docs/man/loden.8', 'docs/man/loden-cni.8', 'docs/man/net-conf.json.5')
 install_data('LICENSE', install_dir: doc_dir)
-foreach what, file : {'licences': 'copyright', 'sbom': 'sbom.spdx.json'}
-	custom_target(
-		output: file,
-		command: [files('deploy/linked.sh'), what, meson.project_version(), '@OUTDIR@', sys_root + '/'],
-		depends: programs,
-		capture: true,
-		install: not instrumented,
-		install_dir: doc_dir,
-	)
-endforeach
 install_data('deploy/completion/loden.bash', rename: 'loden',
 	install_dir: get_option('datadir') / 'bash-completion/completions')
 install_data('deploy/completion/loden.zsh', rename: '_loden',
@@ -277,11 +325,24 @@ run_command(
 	check: true,
 )
 
-# What a cross build makes cannot run here. `./dev machine` runs these.
 if meson.is_cross_build()
-	subdir('tests/assume')
-	subdir('tests/netns')
-	subdir('tests/fast')
-else
+	# What a cross build makes cannot run here. `./dev machine` runs these.
+	tests_state = 'no: this is a cross build'
+	if not get_option('tests').disabled()
+		subdir('tests/assume')
+		subdir('tests/netns')
+		subdir('tests/fast')
+	endif
+elif dependency('cmocka', required: get_option('tests')).found()
+	tests_state = 'yes'
 	subdir('tests')
+else
+	tests_state = get_option('tests').disabled() ? 'no' : 'no: they need cmocka'
 endif
+
+summary({
+	'libraries': get_option('static') ? 'static' : 'shared',
+	'libc of loden-cni': with_musl ? 'musl' : 'glibc',
+	'fast path': fast_path_state,
+	'tests': tests_state,
+})

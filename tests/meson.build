@@ -3,8 +3,11 @@
 # that need no root: unit, trace, model, fuzz (corpus replay), lint. Those that do and
 # the build suite are run by tests/run.
 subdir('sim')
-foreach suite : ['unit', 'trace', 'doctor', 'model', 'fuzz', 'assume', 'guest', 'netns', 'fast', 'cluster', 'bench', 'lint']
+foreach suite : ['unit', 'trace', 'doctor', 'model', 'fuzz', 'assume', 'guest', 'netns', 'fast', 'cluster', 'bench']
 	if fs.exists(suite / 'meson.build')
 		subdir(suite)
 	endif
 endforeach
+if get_option('lint')
+	subdir('lint')
+endif

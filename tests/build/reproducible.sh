@@ -11,7 +11,8 @@ tar -c --exclude=./build --exclude=./.git . | tar -x -C "$copy"
 GIT_DIR=$(git rev-parse --absolute-git-dir) # the programs name the commit
 export GIT_DIR
 cd "$copy"
-CC=gcc meson setup out/twice >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
+# shellcheck disable=SC2046 # a list
+CC=gcc meson setup out/twice $(cat "$BUILD/dev-options") >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
 ninja -C out/twice loden loden-cni copyright sbom.spdx.json >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
 for name in loden loden-cni copyright sbom.spdx.json; do
 	cmp "$BUILD/$name" "out/twice/$name" || {

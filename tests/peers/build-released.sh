@@ -19,7 +19,11 @@ build() { # COMMIT
 		exit 77
 	}
 	tar -x -f "$new/source.tar" -C "$new"
-	{ CC=gcc meson setup -Ddebug=false "$new/build" "$new" && ninja -C "$new/build" loden loden-cni; } >"$log" 2>&1 || {
+	static='' # the first releases have no such option, and are always static
+	! grep -q "^option('static'" "$new/meson_options.txt" || static=-Dstatic=true
+	{
+		CC=gcc meson setup -Ddebug=false $static "$new/build" "$new" && ninja -C "$new/build" loden loden-cni
+	} >"$log" 2>&1 || {
 		echo "skip: the release with commit $1 cannot be built here: see $log"
 		exit 77
 	}

@@ -170,8 +170,13 @@ static void release(struct programs *p)
 int programs_load(struct programs *ret, struct err *err)
 {
 	struct programs p = {.fds = {-1, -1, -1}, .maps = {-1, -1, -1}};
-	int r = bpf_call_list(LOOPBACK, BPF_CALL_TCX_INGRESS, 0, &(struct bpf_call_list){0});
+	int r;
 
+	if (!CODE_IS_BUILT)
+		return err_set(err, -ENOTSUP,
+			       "this loden was built without the fast path. Build it with clang "
+			       "and -Dfast_path=enabled (docs/building.md)");
+	r = bpf_call_list(LOOPBACK, BPF_CALL_TCX_INGRESS, 0, &(struct bpf_call_list){0});
 	if (r == -EINVAL)
 		return err_set(err, r, "this kernel has no tcx. Linux has it from 6.6 on");
 	if (r < 0)
