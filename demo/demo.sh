@@ -1,12 +1,19 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Shows three nodes with six pods, breaks their network and shows how Loden repairs it.
+# Shows three nodes with six pods, breaks their network, and shows how Loden repairs it or finds the cause.
 # Usage: demo.sh [--keep]   (./dev demo also builds the programs)
 #
 # Everything is in a sandbox (tests/netns/lib.sh) with its own network, mounts and processes. The
 # kernel removes the sandbox when the script ends, for whatever reason. With --keep it stays.
+# Without root, the sandbox is in a user namespace.
 # shellcheck disable=SC2119 # etcd_start can take flags, but needs none here
 set -eu
+PATH=$PATH:/usr/sbin:/sbin # for nft
+
+if [ "$(id -u)" != 0 ]; then
+	"$(dirname "$0")/allowed.sh"
+	DEMO_ROOTLESS=1 exec unshare --user --map-root-user -- sh "$0" "$@"
+fi
 
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "${1:-}" = --keep ]; then
 	# The sandbox outlives this script. It writes to descriptor 3 when the demo is over.
@@ -20,11 +27,13 @@ if [ -z "${LODEN_SANDBOX:-}" ] && [ "${1:-}" = --keep ]; then
 	trap - EXIT INT TERM
 	init=$(pgrep -P $!)
 	build=${BUILD:-$(cd "$(dirname "$0")/.." && pwd)/build}
+	enter="nsenter -t $init -a" as_whom=' as root'
+	[ -z "${DEMO_ROOTLESS:-}" ] || enter="nsenter -t $init -U --preserve-credentials -m -n -u -p" as_whom=''
 	cat <<-END
 
-		The nodes a, b and c still run. To run commands on them, first type this as root:
+		The nodes a, b and c still run. To run commands on them, first type this$as_whom:
 
-		  on() { nsenter -t $init -a sh -c \\
+		  on() { $enter sh -c \\
 		    'nsenter -t \$(cat /mnt/t/\$0.node) -n -m -r -w -- "\$@"' "\$@"; }
 
 		Then, for example:
@@ -33,7 +42,7 @@ if [ -z "${LODEN_SANDBOX:-}" ] && [ "${1:-}" = --keep ]; then
 		  on a ip route
 		  on b ip netns exec b1 ping ADDRESS      pod b1 on node b pings another pod
 
-		A shell in the sandbox, with the logs in /mnt/t:   nsenter -t $init -a
+		A shell in the sandbox, with the logs in /mnt/t:   $enter
 		Stop everything; nothing is left on your machine:  kill -9 $init
 	END
 	exit 0
@@ -81,11 +90,11 @@ round_trip() {
 
 # mesh: every pod pings every other pod
 mesh() {
-	printf '%12s' ''
+	printf '%-18s' ''
 	for to in $pods; do printf '%9s' "$to"; done
 	echo
 	for from in $pods; do
-		printf '%-12s' "  $from $(cat "$T/$from.ip")" | cut -c1-18 | tr -d '\n'
+		printf '%-18s' "  $from $(cat "$T/$from.ip")"
 		for to in $pods; do
 			if [ "$from" = "$to" ]; then
 				printf '%9s' .
@@ -117,8 +126,8 @@ hurt() {
 	what=$1
 	shift
 	printf '\n  %s%s%s\n    # %s\n' "$bold" "$what" "$plain" "$*"
-	in_pod a1 ping -Dni 0.002 "$(cat "$T/c1.ip")" >"$T/ping.out" 2>&1 &
-	ping_pid=$!
+	: >"$T/ping.log"
+	on_bg a ping ip netns exec a1 ping -Dni 0.002 "$(cat "$T/c1.ip")"
 	sleep 0.4
 	# Not in a subshell: that could not wait for the processes which the command stops.
 	eval "$*" >"$T/hurt.out" 2>&1 || true
@@ -127,16 +136,15 @@ hurt() {
 	wait_for 20 'pods can reach each other again' answers_again
 	# The next agent can only start without etcd if this one had the time to save its state.
 	[ ! -e "$T/etcd.pid" ] || wait_for 20 'the agent is ready again' on a loden status
-	pkill -INT -x ping || true
-	wait "$ping_pid" 2>/dev/null || true
-	ms=$(outage "$T/ping.out")
+	stop ping INT
+	ms=$(outage "$T/ping.log")
 	if [ "$ms" = 0 ]; then printf '    %sno ping was lost%s' "$green" "$plain"
 	else printf '    pings were lost for %s%s ms%s' "$green" "$ms" "$plain"; fi
 	repaired >"$T/repaired.out"
 	if [ -s "$T/repaired.out" ]; then cat "$T/repaired.out"; else echo; fi
 }
 
-answers() { grep -c 'bytes from' "$T/ping.out" || true; }
+answers() { grep -c 'bytes from' "$T/ping.log" || true; }
 
 answers_again() { [ "$(answers)" -gt "$asked" ]; }
 
@@ -183,6 +191,21 @@ hurt 'kill the agent, start another one' 'agent_kill a; agent_start a --ip-masq'
 etcd_start
 # While etcd does not answer, the agent tries again at growing intervals.
 wait_for 40 'node a is ready again' on a loden status
+
+title 'A firewall rule on node a drops the VXLAN packets. The rule is not from Loden, so Loden leaves it alone'
+rule='add table ip hardening
+add chain ip hardening input { type filter hook input priority 0; }
+add rule ip hardening input udp dport 8472 drop'
+echo "$rule" | sed 's/^/    nft> /'
+echo "$rule" | on a nft -f -
+from=$(cat "$T/a1.ip") to=$(cat "$T/c1.ip")
+title "\$ loden why $from $to     (on node a)"
+want_exit 'loden why finds that the connection is broken' 1 on a loden why "$from" "$to"
+echo "$out" | sed 's/^/  /'
+printf '\n    nft> delete table ip hardening\n'
+on a nft delete table ip hardening
+wait_for 20 'the pods can reach each other again' in_pod a1 ping -qnc 1 -W 1 "$to"
+printf '    %spod a1 reaches pod c1 again%s\n' "$green" "$plain"
 
 title 'Change the backend by one line, under the same pings'
 has_changed() {

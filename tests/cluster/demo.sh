@@ -48,13 +48,17 @@ code=0
 wait "$demo" || code=$?
 [ "$code" = 0 ] || cat "$T/demo.out"
 want_eq 'it ends well' 0 "$code"
-sed -n '/Now break it/,/Change the backend/p' "$T/demo.out" >"$T/broken"
+sed -n '/Now break it/,/A firewall rule/p' "$T/demo.out" >"$T/broken"
 want_eq 'five things are broken' 5 "$(grep -c '^    # ' "$T/broken")"
 want_eq 'and for each it is told how long pods could not talk' 5 \
 	"$(grep -Ec '^    (no ping was lost|pings were lost for [0-9]+ ms)$' "$T/broken")"
 want_match 'what the agent healed is named: the route, what lay on the link, the firewall' \
 	'^route\.add (link|neigh|fdb|route)\.[a-z]+ nft_table\.add$' \
 	"$(sed -n 's/^    repaired: \([^ ]*\) .*/\1/p' "$T/broken" | xargs)"
+want_match 'loden why names the firewall rule' 'BROKEN: .*\[firewall-drop\].* ip hardening input .*reaches pod c1 again' \
+	"$(sed -n '/loden why/,/Change the backend/p' "$T/demo.out" | tr '\n' ' ')"
+want_eq 'the heading of the table is as wide as its rows' 72 \
+	"$(awk '/^  [abc][12] / || /^ +a1 +a2 / { print length }' "$T/demo.out" | sort -u)"
 want_match 'the backend changes, and no ping is lost' 'no ping was lost .*meanwhile: change +from vxlan to host-gw.* dev eth0' \
 	"$(sed -n '/Change the backend/,/Afterwards/p' "$T/demo.out" | tr '\n' ' ')"
 want_eq 'six pods reach each other, before and after' '60 0' \
