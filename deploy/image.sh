@@ -24,18 +24,7 @@ same_tar() {
 # image ARCHITECTURE FOLDER
 image() {
 	root=$work/$1
-	mkdir -p "$root/opt/bin" "$root/usr/bin" "$root/usr/local/bin"
-	cp "$2/loden" "$2/loden-cni" "$2/copyright" "$2/sbom.spdx.json" "$root"
-	# flannel's manifest calls the programs in its image by these names.
-	ln -s /loden "$root/opt/bin/flanneld"
-	ln -s /loden "$root/opt/bin/install-conf"
-	# Other images of flannel have flanneld here. These also serve the command "flanneld" without a path.
-	ln -s /loden "$root/flanneld"
-	ln -s /loden "$root/usr/bin/flanneld"
-	ln -s /loden "$root/usr/local/bin/flanneld"
-	find "$root" -type d -exec chmod 755 {} +
-	chmod 755 "$root/loden" "$root/loden-cni"
-	chmod 644 "$root/copyright" "$root/sbom.spdx.json"
+	"$(dirname "$0")/rootfs.sh" "$2" "$root"
 	same_tar -C "$root" -f "$root.tar" copyright flanneld loden loden-cni opt sbom.spdx.json usr
 	umoci new --image "$layout:$1"
 	umoci raw add-layer --image "$layout:$1" --history.created "$created" \
