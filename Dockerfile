@@ -15,7 +15,7 @@ WORKDIR /loden
 COPY dev ./
 RUN apt-get -q update && ./dev deps && apt-get clean && git config --system safe.directory /loden
 
-# Off Debian, ./dev runs its commands in this stage.
+# Off Debian, ./dev runs its commands in this stage (cross/container.sh).
 FROM compilers AS tools
 RUN ./dev deps all && apt-get clean
 
