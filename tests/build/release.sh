@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# ./dev release fills one folder, and actionlint accepts the workflow that publishes it.
+# ./dev release fills one folder, and actionlint accepts the workflows: the one that publishes it, and the tests.
 # timeout: 3600
 set -eu
 
