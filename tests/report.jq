@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# meson's testlog.json as tests/run would say it: a line per test, what a failed one printed, how to
-# run it again. With $tally: result, name, reason, tab-separated. $build tells builds apart.
+# Turns each line of meson's testlog.json into a line with result, seconds, name and reason, separated by tabs.
+# After a failure, indented lines follow: what the test printed, and how to run it again. $build tells builds apart.
 def lines: (.stdout // "") + (.stderr // "") | split("\n") | map(select(. != ""));
 def verdict: {OK: "ok", EXPECTEDFAIL: "ok", SKIP: "skip"}[.result] // "not ok";
 def reason:
@@ -8,17 +8,9 @@ def reason:
 	elif verdict == "skip" then lines | last // "" | ltrimstr("skip: ")
 	elif .result == "FAIL" then "exit \(.returncode)"
 	else .result | ascii_downcase end;
-def seconds: .duration * 100 | round / 100 | tostring | "      "[length:] + .;
+def seconds: .duration * 100 | round / 100;
 
 # With several suites meson says "loden:lint / lint/size".
 (.name |= sub("^.* / "; ""))
-| (.name + $build) as $name
-| if $tally == "yes" then
-	[verdict, $name, reason] | @tsv
-else
-	"\(verdict | . + "      "[length:]) \(seconds) s  \($name)" + (reason | if . == "" then "" else ": " + . end),
-	if verdict == "not ok" then
-		(lines[] | "    | " + .),
-		"    run it again: ./dev check \(.name)"
-	else empty end
-end
+| ([verdict, seconds, .name + $build, reason] | @tsv),
+	(select(verdict == "not ok") | (lines[] | "    | " + .), "    run it again: ./dev check \(.name)")

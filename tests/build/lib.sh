@@ -81,6 +81,6 @@ fake_uname() {
 tiny_clone() {
 	mkdir -p "$1/tests"
 	cp dev meson_options.txt "$1"
-	cp tests/run tests/report.jq "$1/tests"
+	cp tests/run tests/report.jq tests/progress.sh "$1/tests"
 	{ echo "project('tiny')" && cat; } >"$1/meson.build"
 }
