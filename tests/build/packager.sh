@@ -30,7 +30,7 @@ programs=$(TMPDIR=$public path_without 'clang*')
 chmod 755 "$programs"
 packager() {
 	setpriv --reuid 65534 --regid 65534 --clear-groups env -i -C "$home/loden" PATH="$programs" HOME="$home" \
-		CCACHE_DISABLE=1 CFLAGS='-O2 -fstack-protector-strong -Werror=format-security' \
+		CCACHE_DISABLE=1 CFLAGS='-O2 -fstack-protector-strong -Wformat -Werror=format-security' \
 		CPPFLAGS='-Wdate-time -D_FORTIFY_SOURCE=3' LDFLAGS=-Wl,-z,relro "$@"
 }
 exits 0 packager meson setup out --prefix=/usr --buildtype=plain
