@@ -46,13 +46,18 @@ $engine info: $refusal"
 Start Docker, or on macOS run: podman machine start. If permission is denied: sudo ./dev $CALLED"
 }
 
-# build_tools: builds the image, or finds it in the engine's cache. Only ./dev is sent to the engine.
+# build_tools: builds the image, unless it was built from the same files. The engine's own cache is not enough:
+# Podman installs all packages again when only a file's metadata differs.
 build_tools() {
+	inputs=$({ cat dev Dockerfile && echo "${LODEN_BASE_IMAGE:-}"; } | cksum | tr ' ' -)
+	built_from=$("$engine" image inspect --format '{{index .Config.Labels "loden.inputs"}}' "$TOOLS_IMAGE" 2>/dev/null) || :
+	[ "$built_from" != "$inputs" ] || return 0
+	# Only ./dev is sent to the engine.
 	mkdir -p build/tools-image
 	cp dev build/tools-image
 	# Docker without buildx refuses this option, which only a cross build of the whole Dockerfile needs.
 	sed 's/^FROM --platform=[^ ]*/FROM/' Dockerfile >build/tools-image/Dockerfile
-	run "$engine" build --target tools --tag "$TOOLS_IMAGE" \
+	run "$engine" build --target tools --tag "$TOOLS_IMAGE" --label "loden.inputs=$inputs" \
 		${LODEN_BASE_IMAGE:+--build-arg "BASE=$LODEN_BASE_IMAGE"} build/tools-image ||
 		die "$engine could not build the image with the compilers; its message is above"
 }

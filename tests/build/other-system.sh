@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # On a system without Debian's packages, ./dev chooses a container engine and finds the user's registry login, or
 # says what to install. The engines here only record their calls; build/container runs a real one.
+# timeout: 1800
 . "$(dirname "$0")/lib.sh"
 
 clone=$TMPDIR/'a clone' bin=$TMPDIR/bin home=$TMPDIR/user calls=$TMPDIR/calls
@@ -23,6 +24,8 @@ engine() {
 		#!/bin/sh
 		echo "$1 \$*" >>'$calls'
 		case \$* in
+		'image inspect'*) cat '$TMPDIR/label-$1' ;;
+		build*) echo "\$*" | sed 's/.*loden.inputs=//; s/ .*//' >'$TMPDIR/label-$1' ;;
 		*' jq '*) while [ "\$1" != jq ]; do shift; done; shift; exec $(which jq) "\$@" ;;
 		*' tar '*) exec tar -c -C '$TMPDIR/made' loden-oci.tar manifests ;;
 		*'inside.sh image'*) cat >'$TMPDIR/login'; exit "\${CODE:-0}" ;;
@@ -76,9 +79,13 @@ dev 0 demo
 says 'docker run' --privileged '--network none'
 with='LODEN_CONTAINER=podman CODE=1' dev 1 lint
 says 'podman run' 'cross/inside.sh check lint'
+never_says 'podman build'
+echo '# changed' >>"$clone/Dockerfile"
+with=LODEN_CONTAINER=podman dev 0 lint
+says 'podman build'
 dev 2 demo --keep
 dev 2 image --network 10.244.1.0/16
-never_says 'docker build'
+never_says 'docker info'
 
 echo '--- the image'
 dev 0 image --arch amd64 --network '10.8.0.0/16, fd00:8::/48'
