@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each result of ./dev test shows how many of all tests are finished, and the time. The last line is the summary.
+# timeout: 1800
 . "$(dirname "$0")/lib.sh"
 export LODEN_PACKAGES_ARE_THERE=1
 unset LODEN_SELDOM LODEN_PLAIN

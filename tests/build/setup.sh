@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # meson setup names all that is missing, before anything is compiled. Without clang it leaves out the fast path.
+# timeout: 1800
 . "$(dirname "$0")/lib.sh"
 
 # pkg-config sees copies of this system's files, which the cases change.

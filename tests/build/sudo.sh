@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # After ./dev has run as root in a user's clone, that user can go on, also after a failure or an interrupt.
+# timeout: 1800
 . "$(dirname "$0")/lib.sh"
 [ "$(id -u)" = 0 ] || skip 'needs root'
 export LODEN_PACKAGES_ARE_THERE=1
