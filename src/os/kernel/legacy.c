@@ -289,6 +289,25 @@ const char *legacy_target(const struct legacy_table *t, const struct fw_verdict_
 	return ((const struct xt_entry_target *)(const void *)(h.at + h.target))->u.user.name;
 }
 
+bool legacy_is_selective(const struct legacy_table *t, const struct fw_verdict_rule *rule)
+{
+	const struct head h = head_at(t, offset_of(t, rule));
+	const size_t address_bytes = t->v6 ? sizeof(struct in6_addr) : sizeof(struct in_addr);
+
+	if (!is_zero(h.src_mask, address_bytes) || !is_zero(h.dst_mask, address_bytes))
+		return true;
+	if (h.iif[0] || h.oif[0] || h.protocol || h.fragments)
+		return true;
+	for (size_t at = h.size_bytes; at < h.target;) {
+		const struct xt_entry_match *m = (const void *)(h.at + at);
+
+		if (strcmp(m->u.user.name, "comment") != 0)
+			return true;
+		at += m->u.match_size;
+	}
+	return false;
+}
+
 uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_rule *rule)
 {
 	return head_at(t, offset_of(t, rule)).n_packets;

@@ -59,6 +59,8 @@ void legacy_run(const struct legacy_table *t, const struct fw_verdict_rule *rule
 		struct fw_packet *p, struct fw_act *ret);
 /* The name of its target; "" = a verdict or a jump. */
 const char *legacy_target(const struct legacy_table *t, const struct fw_verdict_rule *rule);
+/* Whether it has a condition. A comment is none. */
+bool legacy_is_selective(const struct legacy_table *t, const struct fw_verdict_rule *rule);
 /* How many have matched the rule so far. */
 uint64_t legacy_packets(const struct legacy_table *t, const struct fw_verdict_rule *rule);
 

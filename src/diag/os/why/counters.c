@@ -201,9 +201,10 @@ static bool chase(struct chase *c, const char *chain,
 		verb = act.effect == FW_EFFECT_DROP ? "drops" : trace_verb(target);
 		if (verb)
 			add_met(c, verb, n,
-				arena_printf(a, " chain %s rule %" PRIu64 " selective%s%s",
-					     FACT_WORD(chain), r->handle, *target ? " uses " : "",
-					     FACT_WORD(target)));
+				arena_printf(a, " chain %s rule %" PRIu64 "%s%s%s",
+					     FACT_WORD(chain), r->handle,
+					     legacy_is_selective(c->now, r) ? " selective" : "",
+					     *target ? " uses " : "", FACT_WORD(target)));
 		if ((act.effect == FW_EFFECT_JUMP || act.effect == FW_EFFECT_GOTO) &&
 		    depth < DEPTH_MAX && chase(c, arena_strdup(a, act.chain), depth + 1) &&
 		    act.meets == FW_MEETS_YES)
