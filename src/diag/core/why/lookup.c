@@ -262,6 +262,7 @@ static struct hop lacks_search(const struct lookup *l, const struct lookup_name 
 static struct hop unresolved(const struct lookup *l, const struct lookup_name *n)
 {
 	struct hop h = misnamed(l, n);
+	const char *cause;
 
 	if (n->kind == LOOKUP_SERVICE && !l->domain[0])
 		h = lacks_search(l, n);
@@ -269,7 +270,11 @@ static struct hop unresolved(const struct lookup *l, const struct lookup_name *n
 		h = server_fails(l, n);
 	else if (!h.text)
 		h = unknown_name(l, n);
-	h.headline = SAY(l, "%s does not resolve: %s", n->name, h.headline ?: "DNS fails");
+	cause = h.headline ?: "DNS fails";
+	h.headline = SAY(l, "%s does not resolve: %s", n->name, cause);
+	/* The cause matters more than the name, which the evidence repeats. */
+	if (strlen(h.headline) > WHY_HEADLINE_MAX)
+		h.headline = SAY(l, "DNS fails: %s", cause);
 	return h;
 }
 
