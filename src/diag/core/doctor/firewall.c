@@ -323,8 +323,14 @@ static bool boot_restores_old_rules(struct ask *a)
 
 #define OTHER "{kind=other}# only {owner} can change these rules: configure it to accept them\n"
 
-#define KEEP_SSH  "# do not flush the rules over ssh: a DROP policy stays, and locks you out\n"
-#define UFW_ORDER "{kind=UFW}# an earlier deny rule takes precedence: ufw status numbered\n"
+#define KEEP_SSH "# do not flush the rules over ssh: a DROP policy stays, and locks you out\n"
+#define DENY_FIRST                                                                   \
+	"{kind=UFW}# an earlier deny rule takes precedence: ufw status numbered\n"   \
+	"{kind=firewalld}# a rich rule that rejects takes precedence: firewall-cmd " \
+	"--list-all-zones\n"
+
+/* The API server and its clients need not be nodes, so their addresses are not known. */
+#define ANY_SOURCE "# this admits any source; on an untrusted network, limit it to your own\n"
 
 #define UNUSUAL                                                                                    \
 	"{kind=unusual name}# nft cannot address this chain by name. Edit the configuration that " \
@@ -355,7 +361,7 @@ static bool boot_restores_old_rules(struct ask *a)
 	"{zoned=firewalld}firewall-cmd --permanent --zone={zone} "                              \
 	"--add-port={port}/" protocol "\n"                                                      \
 	"{zoned=no zone}# open the port in the uplink's zone. firewall-cmd --get-active-zones " \
-	"names it\n" ACCEPT_PORT(protocol) ELSE UFW_ORDER KEEP_SSH
+	"names it\n" ACCEPT_PORT(protocol) ELSE DENY_FIRST KEEP_SSH
 
 /* The command ufw takes only a few protocols, by name. */
 #define ACCEPT_IPIP(hook)                                                                     \
@@ -377,6 +383,11 @@ static bool boot_restores_old_rules(struct ask *a)
 	"{kind=firewalld}# that needs firewall-cmd --reload. Until then, trust pods entirely:\n" \
 	"{kind=firewalld}firewall-cmd --zone=trusted --add-source={net}\n"
 // clang-format on
+
+/* NodePorts, host ports and, without an overlay, other nodes need a rule for the destination. */
+#define ROUTED(kind) \
+	"{kind=" kind "}# as with flannel, any host with a route to the pods reaches them\n"
+#define ANY_ROUTED_HOST ROUTED("UFW") ROUTED("iptables") ROUTED("iptables -t") ROUTED("nftables")
 
 #define CAUSES "kube-firewall-damaged ufw-off-but-drops"
 
@@ -492,7 +503,7 @@ static const struct check checks[] = {
 		.effect = "Pods on this node and on other nodes do not reach each other",
 		.remedy = "{kind=UFW}ufw route allow from {net}\n"
 			  "{kind=UFW}ufw route allow to {net}\n" FORWARD_PODS ACCEPT_PODS("s")
-				  ACCEPT_PODS("d") ELSE,
+				  ACCEPT_PODS("d") ANY_ROUTED_HOST ELSE,
 	},
 	{
 		.id = "node-to-pods-closed",
@@ -515,7 +526,7 @@ static const struct check checks[] = {
 			  "the API server",
 		.remedy = "# this opens all ports of the node to pods:\n"
 			  "{kind=UFW}ufw allow from {net}\n" TRUST_PODS ACCEPT_PODS("s")
-				  ELSE UFW_ORDER KEEP_SSH,
+				  ELSE DENY_FIRST KEEP_SSH,
 	},
 	{
 		.id = "api-port-closed",
@@ -525,7 +536,7 @@ static const struct check checks[] = {
 		.found = api_is_closed,
 		.cause = "{owner} blocks TCP port {port}, where the API server listens",
 		.effect = "Other nodes cannot join the cluster or report to it",
-		.remedy = OPEN_PORT("tcp"),
+		.remedy = OPEN_PORT("tcp") ANY_SOURCE,
 	},
 	{
 		.id = "kubelet-port-closed",
@@ -535,7 +546,7 @@ static const struct check checks[] = {
 		.found = kubelet_is_closed,
 		.cause = "{owner} blocks TCP port {port}, where kubelet listens",
 		.effect = "kubectl logs, exec and top can time out for pods on this node",
-		.remedy = OPEN_PORT("tcp"),
+		.remedy = OPEN_PORT("tcp") ANY_SOURCE,
 	},
 	{
 		.id = "bridge-rules-drop",
