@@ -43,6 +43,24 @@ want_no_match 'the overlay is not called ok' '^ok +overlay' "$out"
 on a iptables-nft -F INPUT
 rule
 
+echo '--- both nodes drop the overlay, so no packet reaches the rule of this one'
+for node in a b; do on $node iptables-nft -A INPUT -p udp --dport 8472 -j DROP; done
+ends firewall-drop 'chain ip filter INPUT drops the overlay packets' "$A" "$B"
+remedy
+on b sh -e <"$T/remedy"
+arrives 'the same fix on both nodes helps' "$A" "$B"
+for node in a b; do on $node iptables-nft -F INPUT; done
+
+if on a iptables-legacy -A FORWARD -m comment --comment everything -j REJECT; then
+	echo '--- iptables-legacy rejects all forwarded packets'
+	ends firewall-drop 'rule 1 in chain legacy filter FORWARD' "$A" "$B:80"
+	remedy
+	ip route add "$A" via 192.168.77.1
+	want_exit 'the fix also lets pods leave the cluster' 0 in_pod a1 ping -nc 1 -W 5 192.168.77.254
+	ip route del "$A"
+	on a iptables-legacy -F FORWARD
+fi
+
 echo '--- an MTU black hole behind a route with a small MTU'
 X=192.168.77.9
 node_add x 9
@@ -65,3 +83,17 @@ echo '--- what a killed run left in a pod'
 in_pod a2 nft 'add table inet loden_why_0000001; add table inet loden_why_not'
 want_exit 'a run between other ends' 0 why "$B"
 want_eq 'deletes it, and nothing else' 'table inet loden_why_not' "$(in_pod a2 nft list tables)"
+
+echo "--- on the server's node: a pod of another node arrives with that node's address"
+for node in a b; do
+	agent_stop $node
+	agent_start $node --ip-masq
+	wait_for 20 "$node masquerades" on $node grep -qx FLANNEL_IPMASQ=true /run/flannel/subnet.env
+	wait_for 20 "$node is ready" settled $node
+done
+on a iptables-nft -A INPUT -i eth0 -p tcp --dport 81 -j REJECT
+want_exit 'the pod is rejected' 7 loads b1 192.168.77.1:81
+finds 3 inbound-filtered 'new connections from 192.168.77.2 to 192.168.77.1' why "$B" 192.168.77.1:81
+want_exit 'why prints a fix' 3 why "$B" 192.168.77.1:81
+remedy
+want_exit 'it helps' 0 loads b1 192.168.77.1:81

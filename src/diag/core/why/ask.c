@@ -137,6 +137,23 @@ size_t why_ask_sealed(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
 									   : 0;
 }
 
+/* The client's packets, as they arrive on the server's node. */
+static struct fw_packet inbound_packet(const struct walk *w)
+{
+	const bool pod_to_node = w->q.to_place == PLACE_PEER_POD && w->q.from_place == PLACE_NODE &&
+				 !evidence_network(&w->e, &w->q.from)->known;
+	struct fw_packet p = reverse(request_packet(w), false);
+
+	p.nat = false;
+	set_port(&p, w->e.reverse_port, w->e.reverse_udp);
+	/* The client's node masquerades them like this one, and sends them outside the overlay. */
+	if (pod_to_node && w->e.masquerade_on && !w->e.no_masq_flag[0] && w->e.route.peer.known) {
+		p.saddr = w->q.peer;
+		copy_link(p.iif, w->e.route.peer.dev);
+	}
+	return p;
+}
+
 size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES])
 {
 	_cleanup_(arena_fini) struct arena a = {0};
@@ -148,9 +165,7 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 	if (!w->r.probe->known || w->r.later || !routed)
 		return 0;
 	if (!w->r.lossy) {
-		ret[0] = (struct fw_question){"inbound", reverse(p, false)};
-		ret[0].packet.nat = false;
-		set_port(&ret[0].packet, w->e.reverse_port, w->e.reverse_udp);
+		ret[0] = (struct fw_question){"inbound", inbound_packet(w)};
 		return w->e.reversed ? 1 : 0;
 	}
 	if (!w->e.traced[NETNS_NODE].known) {
@@ -170,8 +185,8 @@ size_t why_ask_firewall(const char *facts, struct fw_question ret[WHY_ASK_PASSES
 		ret[n].packet.notes[FW_NOTE_MARK].unknown = UINT32_MAX;
 		copy_link(ret[n++].packet.oif, w->q.uplink);
 	}
-	if (w->e.probe.overlay.outer_only ||
-	    (w->r.left && !w->q.overlay_visible && !w->e.probe.overlay.answered))
+	/* If both nodes drop the overlay, no reply comes that a trace could follow to the rule. */
+	if (w->e.probe.overlay.outer_only || (w->r.left && !w->e.probe.overlay.answered))
 		n += add_overlay(w, ret + n);
 	return n;
 }

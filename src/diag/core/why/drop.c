@@ -65,7 +65,7 @@ static bool doctor_checks(const struct walk *w, const struct rule_hit *r)
 {
 	if (r->node != w || r->netns != NETNS_NODE || w->r.later)
 		return false;
-	if (text_begins(r->chain, "ufw-user-") || text_begins(r->chain, "ufw6-user-"))
+	if (netfilter_is_ufw_user_rule(r))
 		return false; /* its "ufw allow" would be appended behind this rule */
 	if (r->selective && !r->ufw)
 		return false;

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <string.h>
 
+#include "backend/node_of.h"
 #include "diag/core/why/netfilter.h"
 #include "diag/core/why/routing.h"
 
@@ -214,14 +215,26 @@ static enum hop_flow report_closed(struct walk *w, const char *seen)
 			seen, sockets);
 }
 
+/* The server's node sends errors from its public IP, or from its address in the pod network. */
+static const char *error_sender(struct walk *w)
+{
+	const struct ip *from = &w->r.probe->error_from;
+	bool is_peer = ip_eq(from, &w->q.peer);
+
+	if (w->q.to_place == PLACE_PEER_POD) {
+		const struct ip gateway = node_of_gateway(&w->q.lease->subnet, w->q.overlay[0]);
+
+		is_peer |= ip_eq(from, &gateway);
+	}
+	return is_peer ? FMT(w, "node %s", phrase_node(w, &w->q.peer)) : phrase_node(w, from);
+}
+
 /* A TCP reset or an ICMP error came back. */
 enum hop_flow step_refusal(struct walk *w)
 {
 	const char *seen = FMT(w, "%s refuses %s", w->to, phrase_traffic(w));
 
-	w->r.subject = FMT(w, "%s%s returns ICMP %s",
-			   ip_eq(&w->r.probe->error_from, &w->q.peer) ? "node " : "",
-			   phrase_node(w, &w->r.probe->error_from), phrase_icmp(w, w->r.probe));
+	w->r.subject = FMT(w, "%s returns ICMP %s", error_sender(w), phrase_icmp(w, w->r.probe));
 	if (!w->r.reset && w->r.probe->error != ECONNREFUSED)
 		return hop_open(w, CAUSE_ICMP_ERROR, phrase_trace_both(w),
 				FMT(w, "%s rejects packets to %s (ICMP %s)",

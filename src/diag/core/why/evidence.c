@@ -99,7 +99,7 @@ static const struct record_field rule_hit_fields[] = {
 	RECORD_FIELD(rule_hit, of),
 	RECORD_FIELD(rule_hit, ufw),
 	RECORD_KEY(rule_hit, may_divert, "divert"),
-	RECORD_SKIP("zone"),
+	RECORD_FIELD(rule_hit, zone),
 	RECORD_REST(rule_hit, text, "text"),
 	{0},
 };

@@ -183,10 +183,43 @@ static struct exception exception_for(struct walk *w, const struct rule_hit *r)
 	return x;
 }
 
+/* firewalld's input chains are called filter_IN_ZONE or filter_IN_policy_POLICY. Their rich rules
+ * are in chains with a suffix (src/firewall/core/nftables.py). */
+struct firewalld_chain {
+	const char *option;  /* " --zone=public"; "" = the chain does not tell */
+	bool before_accepts; /* accept rules of the default priority come too late */
+};
+
+static struct firewalld_chain firewalld_chain_of(struct walk *w, const struct rule_hit *r)
+{
+	static const char *const suffixes[] = {"_pre", "_deny", "_post"};
+	const char *name = r->in.chain + strlen("filter_IN_"), *kind = "zone";
+	struct firewalld_chain c = {""};
+	size_t len;
+
+	if (!text_begins(r->in.chain, "filter_IN_")) {
+		if (r->zone[0])
+			c.option = FMT(w, " --zone=%s", phrase_shell(w, r->zone));
+		return c;
+	}
+	if (text_begins(name, "policy_")) {
+		name += strlen("policy_");
+		kind = "policy";
+	}
+	len = strlen(name);
+	for (size_t i = 0; i < ARRAY_SIZE(suffixes); i++)
+		if (text_ends(name, suffixes[i]))
+			len -= strlen(suffixes[i]);
+	c.option = FMT(w, " --%s=%.*s", kind, (int)len, name);
+	c.before_accepts = text_ends(name, "_pre") || text_ends(name, "_deny");
+	return c;
+}
+
 static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 				      const struct exception *x)
 {
-	const char *option;
+	const struct firewalld_chain chain = firewalld_chain_of(w, r);
+	const char *traffic, *options;
 
 	if (r->hook == AT_FORWARD && evidence_network(&w->e, &r->from)->known)
 		return FMT(w,
@@ -196,24 +229,34 @@ static const char *allow_in_firewalld(struct walk *w, const struct rule_hit *r,
 			       x->from));
 	if (r->hook != AT_INPUT || x->reply)
 		return "# do that in a firewalld policy: firewall-cmd --list-all-policies";
-	option = FMT(w, "--add-rich-rule='rule family=ipv%d source address=%s %s=%s accept'",
-		     x->v6 ? 6 : 4, x->from,
-		     x->port ? FMT(w, "port port=%u protocol", x->port) : "protocol value",
-		     x->protocol);
-	return FMT(w,
-		   "firewall-cmd %s\nfirewall-cmd --permanent %s\n"
-		   "# add --zone if the interface is not in the default zone",
-		   option, option);
+	traffic = x->port ? FMT(w, "port port=%u protocol=%s", x->port, x->protocol)
+			  : FMT(w, "protocol value=%s", x->protocol);
+	options = FMT(w, "%s --add-rich-rule='rule %sfamily=ipv%d source address=%s %s accept'",
+		      chain.option, chain.before_accepts ? "priority=-32768 " : "", x->v6 ? 6 : 4,
+		      x->from, traffic);
+	return FMT(w, "firewall-cmd%s\nfirewall-cmd --permanent%s%s", options, options,
+		   chain.option[0] ? ""
+				   : "\n# add --zone if the interface is not in the default zone");
+}
+
+bool netfilter_is_ufw_user_rule(const struct rule_hit *r)
+{
+	return text_begins(r->chain, "ufw-user-") || text_begins(r->chain, "ufw6-user-");
 }
 
 static const char *allow_in_ufw(struct walk *w, const struct rule_hit *r, const struct exception *x)
 {
+	const char *ufw = r->hook == AT_FORWARD ? "ufw route" : "ufw", *rule;
+
 	if (x->reply || (x->protocol && !x->port)) /* the command cannot express these */
 		return FMT(w, "# do that in /etc/ufw/before%s.rules", x->v6 ? "6" : "");
-	return FMT(w, "ufw %sprepend allow %sfrom %s to %s%s",
-		   r->hook == AT_FORWARD ? "route " : "", r->hook == AT_OUTPUT ? "out " : "",
-		   x->from, x->to,
+	rule = FMT(w, "allow %sfrom %s to %s%s", r->hook == AT_OUTPUT ? "out " : "", x->from, x->to,
 		   x->port ? FMT(w, " port %u proto %s", x->port, x->protocol) : "");
+	if (!netfilter_is_ufw_user_rule(r))
+		return FMT(w, "%s prepend %s", ufw, rule);
+	/* ufw prepends nothing if a rule differs only in its action. Adding replaces that rule. */
+	return FMT(w, "%s prepend %s\n# if ufw skips that, replace the deny rule:\n%s %s", ufw,
+		   rule, ufw, rule);
 }
 
 /* The rule may be needed, so the fix adds an exception before it. "" = there is no safe one. */
@@ -352,10 +395,20 @@ struct why_rule netfilter_rule(struct walk *w, enum rule_action action)
 static const char *predicted_packets(struct walk *w, const struct rule_hit *r)
 {
 	if (r->traffic == TRAFFIC_INBOUND)
-		return FMT(w, "new connections from %s to %s", w->to, w->from);
+		return FMT(w, "new connections from %s to %s",
+			   ip_is_set(&r->from) ? ADDR(w, r->from) : w->to, w->from);
 	if (r->traffic == TRAFFIC_TUNNEL)
 		return "its outer packets";
 	return phrase_packets(w, r->reply, r->encapsulated);
+}
+
+/* The trace shows that no reply came as far as this node's rule. So the rule would drop the replies
+ * at most, and something else does already. */
+static bool is_unreached(const struct walk *w, const struct rule_hit *r)
+{
+	const bool traced = w->e.traced[NETNS_NODE].known && w->q.overlay_visible;
+
+	return traced && r->node == w && r->encapsulated && !w->e.probe.overlay.outer_only;
 }
 
 struct netfilter_prediction netfilter_predict(struct walk *w)
@@ -374,7 +427,8 @@ struct netfilter_prediction netfilter_predict(struct walk *w)
 				return (struct netfilter_prediction){
 					netfilter_drops(w, r, predicted_packets(w, r)),
 					netfilter_fix(w, r), r};
-			if (p.text || r->action != RULE_UNCERTAIN || is_policy(r))
+			if (p.text || r->action != RULE_UNCERTAIN || is_policy(r) ||
+			    is_unreached(w, r))
 				continue;
 			p.fix = netfilter_show(w, r);
 			p.text = FMT(w, "whether %s %ss %s (it uses %s)", netfilter_name(w, r),
@@ -397,6 +451,10 @@ enum hop_flow hop_open(struct walk *w, enum why_cause cause, const char *fix, co
 		w->r.subject = netfilter_owner(w, rule.certain);
 		w->r.overlay_blocked = rule.certain->encapsulated;
 		w->r.unsure |= w->e.reversed && !w->r.overlay_blocked;
+		if (is_unreached(w, rule.certain))
+			rule.fix = FMT(
+				w, "%s\n# no reply arrived, so also check the firewall of node %s",
+				rule.fix, phrase_node(w, &w->q.peer));
 		return hop_loss(w, CAUSE_FIREWALL_DROP,
 				hop_at(w, rule.certain->node, NETNS_NODE, rule.fix),
 				"%s. According to the ruleset, %s", seen, rule.text);

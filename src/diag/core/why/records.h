@@ -98,7 +98,8 @@ struct rule_hit {
 	unsigned port, probe, which;
 	unsigned counted; /* iptables-legacy has no trace: by how much its counter rose */
 	const char *chain, *uses, *comment, *text, *passed_chain, *passed_sets;
-	const char *of; /* of a prediction: the owner, or the match that could not be evaluated */
+	const char *of;	  /* of a prediction: the owner, or the match that could not be evaluated */
+	const char *zone; /* of a prediction: the firewalld zone that the packet enters */
 	bool numbered, reply, encapsulated, selective, may_divert;
 	bool ufw, synproxy, for_api_server, no_local_endpoints;
 	struct walk *node; /* that has the rule; only in the copies that netfilter.c makes */
