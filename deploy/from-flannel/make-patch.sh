@@ -306,7 +306,7 @@ def switched($maps; $nodes):
   | if any(.containers[]; .name == "calico-node" or (.image | test("calico[/-]node")) or (image_name | test("(^|-)calico$"))) then
       refuse("this is Canal: Calico sets up the pods and enforces their policies, and flannel only connects the nodes. "
         + "Loden does not take Calico's part, and without Calico nothing enforces the network policies. "
-        + "Keep Canal, or see the other ways in docs/install/from-flannel.md.")
+        + "Keep Canal, or see the alternatives in docs/install/from-flannel.md.")
     elif .hostNetwork != true then refuse("it does not have hostNetwork, so it does not make the nodes' network.")
     elif .containers[$i].lifecycle | any(.[]?; objects.exec) then
       refuse("its container has a lifecycle hook with a command, and Loden's image has no other programs. "
@@ -383,7 +383,7 @@ def forward($maps; $nodes):
     elif any($cpus[] as $cpu | $pod | may_run_on($cpu); .) | not then
       {notes: ["stays as it is: it runs on other systems than Linux on \($cpus | join(" or "))."]}
     elif $odd then
-      refuse("the node \($odd.name) has the processor \($odd.labels["kubernetes.io/arch"]), and the image is for "
+      refuse("the node \($odd.name) has the architecture \($odd.labels["kubernetes.io/arch"]), and the image is for "
         + "\($cpus | join(" and ")). Make an image for it (./dev image --arch amd64,arm64), or give such nodes a DaemonSet of their own.")
     else
       if $pod.containers[$i] | is_patched then
@@ -450,7 +450,8 @@ def rights:
         {op: "test", path: "/metadata/generation", value: $set.metadata.generation}] + .
       # All pods of a namespace share the account "default".
       | if $back then . elif ($account // "default") == "default" then
-          .notes += ["it has no account of its own, so it gets no more rights. Events and names in loden why may be missing."]
+          .notes += ["it has no ServiceAccount of its own, so it gets no RBAC permissions. "
+            + "Events and names in loden why may be missing."]
         else .account = {kind: "ServiceAccount", namespace, name: $account} end
       | if .rolls then . else .notes += ["its strategy is OnDelete: delete its pods yourself, one after the other."] end
     end)

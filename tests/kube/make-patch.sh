@@ -188,7 +188,7 @@ becomes 'vxlan gets none of it' . "$EXTRAS" '[]'
 echo '--- processors'
 kube_node_add pi 10.244.9.0/24
 quiet kubectl label node pi kubernetes.io/os=linux kubernetes.io/arch=arm
-refuses 'a node that the image does not fit' 'del(.nodeSelector)' 'node pi has the processor arm,'
+refuses 'a node that the image does not fit' 'del(.nodeSelector)' 'node pi has the architecture arm,'
 quiet kubectl label node pi --overwrite kubernetes.io/arch=arm64
 want_exit 'a node that it fits' 0 make_patch
 want_match 'but that may lack it' 'node pi does not list it' "$out"
