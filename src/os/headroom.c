@@ -16,8 +16,9 @@ static size_t unchecked_bytes;
 
 static int require(uint64_t bytes, struct err *err)
 {
-	last = proc_memory();
+	/* First, because proc_memory() can lead here again: strerror() of glibc 2.41 allocates. */
 	unchecked_bytes = 0;
+	last = proc_memory();
 	if (last.free_bytes >= RESERVE_BYTES + bytes)
 		return 0;
 	return err_set(err, -ENOMEM,
