@@ -295,8 +295,7 @@ const struct metrics_row metrics_table[] = {
 	 conditions},
 	{"loden_family_works", "gauge", "family",
 	 "1 if the pod network works for this IP family, ipv4 or ipv6, else 0. A family that is "
-	 "not"
-	 "configured has no series",
+	 "not configured has no series",
 	 family_works},
 	{"loden_uplink_up", "gauge", NULL,
 	 "1 if the interface to other nodes exists and is up, else 0", uplink_up},

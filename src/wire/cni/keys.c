@@ -136,8 +136,7 @@ const struct cni_key cni_keys[] = {
 	 .help = "All VLANs from the first to the last"},
 	{BRIDGE = "enabledad", .value = "boolean", .fallback = "false",
 	 .help = "Run duplicate address detection for the pod's IPv6 addresses. That takes a "
-		 "second or"
-		 "two"},
+		 "second or two"},
 	{BRIDGE = "macspoofchk", .value = "boolean", .fallback = "false",
 	 .help = "Drop packets of the pod with a spoofed source MAC address, using nftables"},
 

@@ -156,7 +156,7 @@ static const char golden[] =
 	"no series\n"
 	"# TYPE loden_conditions gauge\n"
 	"# HELP loden_family_works 1 if the pod "
-	"network works in this family, ipv4 or ipv6, "
+	"network works for this IP family, ipv4 or ipv6, "
 	"else 0. A family that is not configured has "
 	"no series\n"
 	"# TYPE loden_family_works gauge\n"
