@@ -11,6 +11,7 @@ lints = {
 	'headers': [],
 	'layers': all_archives,
 	'listed': [],
+	'manual': [],
 	'names': all_archives,
 	'neutral': [],
 	'purity': pure_archives,
