@@ -297,7 +297,7 @@ traffic_survived
 run_block 'debug node/NODE' 's/NODE/a/'
 want_match 'doctor runs on a node without Loden' 'checks found nothing wrong' "$out"
 want_no_match 'and finds no table' loden-tables-left "$out"
-quiet kubectl delete networkpolicy/deny "$(kubectl get pods -o name | grep node-debugger)"
+quiet kubectl delete networkpolicy deny
 
 echo '--- the same with Helm'
 laptop_install "$LODEN_PEERS/helm"
