@@ -318,6 +318,50 @@ static void a_namespace_has_too_many_pods(void **state)
 	only_the_tenant_is_isolated("pairs of a policy and a local pod");
 }
 
+#define N_PODS 600
+
+static unsigned n_added;
+
+/* While the policies of the pods are selected, another policy comes and another pod goes. */
+static void change_during_selection(struct node *node)
+{
+	const struct engine *e = node->np.engine;
+	const struct store_policies *shared = NULL;
+	size_t n_bindings = 0;
+
+	if (e->phase != ENGINE_SELECT)
+		return;
+	for (const struct local_pod *p = e->next.v; p < e->next.v + e->pod; p++) {
+		if (!p->pod.item || strcmp(p->pod.item->profile->namespace, "big") != 0)
+			continue;
+		shared = shared ?: p->policies;
+		assert_ptr_equal(p->policies, shared);
+		n_bindings += p->pod.n_policies;
+	}
+	assert_in_range(n_bindings, 0, LIMIT_NETPOL_BINDINGS);
+	if (n_added == 10)
+		return;
+	put_spec("big", 5000 + n_added++);
+	for (size_t at = MAP_END, i = 0; i < N_PODS / 11; i++)
+		node_delete(node, store_previous(&node->np.store, NETPOL_OWN_POD, "big", &at)->id,
+			    NETPOL_OWN_POD);
+}
+
+static void changes_during_an_update_take_no_more_memory(void **state)
+{
+	(void)state;
+	begin_tenant(128);
+	put_pods("big", N_PODS, "", NETPOL_OWN_POD);
+	for (unsigned i = 0; i < 2000; i++)
+		put_spec("big", i);
+	n.slice = 1000;
+	n.after_job = change_during_selection;
+	node_settle(&n);
+	n.after_job = NULL;
+	assert_int_equal(n_added, 10);
+	assert_true(passes(WEB, TENANT, 2));
+}
+
 static void a_pod_has_too_many_labels(void **state)
 {
 	struct text labels = {arena_calloc(&arena, 1, 700000), 700000};
@@ -368,6 +412,7 @@ int main(void)
 		CASE(a_suspended_policy_is_retried),
 		CASE(a_namespace_has_too_many_policies),
 		CASE(a_namespace_has_too_many_pods),
+		CASE(changes_during_an_update_take_no_more_memory),
 		CASE(a_pod_has_too_many_labels),
 		CASE(an_audit_reports_a_tenant_and_stops_for_a_large_cluster),
 	};

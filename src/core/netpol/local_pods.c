@@ -3,8 +3,28 @@
 
 #include <string.h>
 
+/* The store changes between the slices of an update. What bounds the snapshot's memory must not. */
+struct namespace_entry {
+	struct store_key key;
+	size_t n_pods;
+	/* Each change makes a new list. All pods share the first; the next update brings the rest. */
+	struct store_policies *policies;
+};
+
+static struct namespace_entry *namespace_of(struct local_pods *own, const struct netpol_item *pod)
+{
+	const struct store_key key = store_key(pod->profile->namespace);
+
+	return MAP_GET(&own->namespaces, struct namespace_entry, &key);
+}
+
 void local_pods_fini(struct local_pods *own)
 {
+	struct namespace_entry *entry;
+
+	for (size_t at = MAP_END; (entry = map_previous(&own->namespaces, &at));)
+		store_release_policies(entry->policies);
+	map_fini(&own->namespaces);
 	for (size_t i = 0; i < own->n; i++) {
 		if (own->v[i].pod.item)
 			store_release(own->v[i].pod.item);
@@ -58,6 +78,7 @@ static struct local_pod *add(struct local_pods *own, uint64_t id, const struct n
 		pod->pod.item =
 			memcpy(arena_new(&own->arena, struct netpol_item), item, sizeof(*item));
 		store_hold(item);
+		namespace_of(own, item)->n_pods++;
 	}
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!is_ours(own, &ip[v6]) || local_pods_at(own, &ip[v6]))
@@ -161,14 +182,25 @@ static bool has_same_input(const struct local_pod *p, const struct local_pod *li
 	return like->pod.item->profile == p->pod.item->profile && like->policies == p->policies;
 }
 
-static void limit_bindings(const struct store *s, struct judge_pod *pod)
+static void limit_bindings(struct local_pods *own, struct judge_pod *pod)
 {
-	const uint64_t n_pods = store_usage(s, pod->item->profile->namespace)->n_of[NETPOL_OWN_POD];
+	const uint64_t n_pods = namespace_of(own, pod->item)->n_pods;
 
 	if (n_pods * pod->n_policies > LIMIT_NETPOL_BINDINGS) {
 		pod->over = NETPOL_OVER_BINDINGS;
 		pod->n_policies = 1;
 	}
+}
+
+/* Returns a reference. */
+static struct store_policies *hold_policies(struct local_pods *own, const struct netpol_item *pod)
+{
+	struct namespace_entry *entry = namespace_of(own, pod);
+
+	if (!entry->policies)
+		entry->policies = store_hold_policies(own->store, pod->profile->namespace);
+	shared_ref(entry->policies);
+	return entry->policies;
 }
 
 bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct local_pod *like)
@@ -178,7 +210,7 @@ bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct
 	struct judge_pod found;
 
 	if (p->pod.item)
-		p->policies = store_hold_policies(own->store, p->pod.item->profile->namespace);
+		p->policies = hold_policies(own, p->pod.item);
 	if (has_same_input(p, like)) {
 		set_policies(own, p, like->pod);
 		return true;
@@ -187,7 +219,7 @@ bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct
 		all = (struct judge_policies){p->policies->v, p->policies->n};
 	found = judge_pod(&all, p->pod.item, &scratch);
 	if (p->pod.item)
-		limit_bindings(own->store, &found);
+		limit_bindings(own, &found);
 	set_policies(own, p, found);
 	return false;
 }

@@ -52,7 +52,8 @@ struct local_pods {
 	struct local_pod *v;
 	size_t n;
 	struct index by_address, by_id;
-	bool all_links; /* the pod of each link on the bridge is known */
+	struct map namespaces; /* of these pods */
+	bool all_links;	       /* the pod of each link on the bridge is known */
 };
 
 /* A snapshot: it stays valid while the stores change. Only remote pods and namespaces are looked up
