@@ -80,10 +80,10 @@ want_calm 'the agent is calm' agent-c 3 100
 agent_stop c
 
 echo '--- 16 MiB of memory, 5,000 peers, a flap'
-group=/sys/fs/cgroup/memory/loden-test-$$-$(date +%s)
+group=/sys/fs/cgroup/memory/loden-memory-$$-$(date +%s)
 limit=memory.limit_in_bytes
 if [ ! -e /sys/fs/cgroup/memory/memory.limit_in_bytes ]; then
-	group=/sys/fs/cgroup/loden-test-$$-$(date +%s) limit=memory.max
+	group=/sys/fs/cgroup/loden-memory-$$-$(date +%s) limit=memory.max
 	grep -qw memory /sys/fs/cgroup/cgroup.subtree_control 2>/dev/null || {
 		echo 'no memory cgroup to be had here: the rest gets no route'
 		exit 0

@@ -145,7 +145,7 @@ status_has() { # NODE REGEX
 memory_group() {
 	MEMORY_ROOT=/sys/fs/cgroup/memory limit_=memory.limit_in_bytes
 	[ -e $MEMORY_ROOT/$limit_ ] || MEMORY_ROOT=/sys/fs/cgroup limit_=memory.max
-	MEMORY_GROUP=$MEMORY_ROOT/loden-test-$(cat /proc/sys/kernel/random/uuid)
+	MEMORY_GROUP=$MEMORY_ROOT/loden-memory-$(cat /proc/sys/kernel/random/uuid)
 	mkdir "$MEMORY_GROUP" || skip 'no cgroup can be made'
 	trap 'memory_ended_ $?' EXIT
 	[ -e "$MEMORY_GROUP/$limit_" ] || skip 'no memory cgroup'
