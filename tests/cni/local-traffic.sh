@@ -135,6 +135,16 @@ if [ -e $NF/bridge-nf-call-iptables ]; then
 	gone ''
 fi
 
+# br_netfilter bridges a packet after DNAT, which isolated ports would drop.
+if [ -e $NF/bridge-nf-call-iptables ]; then
+	what='br_netfilter on for IPv4 alone'
+	echo 0 >$NF/bridge-nf-call-ip6tables
+	two ''
+	is "$what: ports are not isolated" false "$(isolated)"
+	reaches
+	gone ''
+fi
+
 # --- off ------------------------------------------------------------------------------------------
 
 filtered 0

@@ -218,6 +218,13 @@ static int plan_bridge(struct planning *p, struct err *err)
 	return 0;
 }
 
+/* After DNAT, br_netfilter bridges a packet to its new destination instead of routing it. Between
+ * isolated ports it would be dropped. */
+static bool is_partly_filtered(const struct planning *p)
+{
+	return (p->plan.v4 && p->in->bridged_filtered) || (p->plan.v6 && p->in->bridged_filtered6);
+}
+
 static void plan_veth(struct planning *p)
 {
 	const struct bridge_conf *conf = p->in->conf;
@@ -232,7 +239,7 @@ static void plan_veth(struct planning *p)
 			p->in->host_name);
 	op = cni_plan_add(&p->plan, CNI_OP_PORT, CNI_PLAN_HOST);
 	op->hairpin = conf->hairpin;
-	op->isolated = conf->isolated || p->routed;
+	op->isolated = conf->isolated || (p->routed && !is_partly_filtered(p));
 	op->has_vlans = conf->vlan || conf->n_trunk;
 	plan_vlans(p, CNI_PLAN_HOST, conf->n_trunk);
 	if (conf->mac_check)

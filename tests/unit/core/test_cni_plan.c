@@ -347,7 +347,7 @@ static void test_cni_plan_routed(void **state)
 					     .addrs = addrs,
 					     .n_addrs = 2};
 	plan_text(&in, &bridged);
-	in.bridged_filtered6 = false; /* one family is enough: a port is isolated for both */
+	in.bridged_filtered = in.bridged_filtered6 = false;
 	assert_string_equal(plan_text(&in, &plan),
 			    "sysctl net/ipv6/conf/cni0/accept_ra=0 bridge\n"
 			    "sysctl net/ipv4/conf/all/send_redirects=0 bridge\n"
@@ -424,6 +424,9 @@ static void test_cni_plan_local_traffic(void **state)
 		struct cni_result ipam = {0};
 		struct cni_plan_input in = input(&conf, &ipam);
 		struct cni_plan plan;
+		const bool filtered =
+			strchr(rows[i].ips, ':') ? rows[i].filtered6 : rows[i].filtered;
+		const bool isolated = rows[i].isolated || (rows[i].routed && !filtered);
 		const char *text;
 
 		conf.local_traffic = rows[i].conf;
@@ -435,7 +438,7 @@ static void test_cni_plan_local_traffic(void **state)
 		add_routes(&ipam, rows[i].routes ? rows[i].routes : "");
 		text = plan_text(&in, &plan);
 		if ((strstr(text, "noprefixroute") != NULL) != rows[i].routed ||
-		    (strstr(text, "isolated") != NULL) != (rows[i].routed || rows[i].isolated))
+		    (strstr(text, "isolated") != NULL) != isolated)
 			fail_msg("row %zu: wanted routed %d, was:\n%s", i, rows[i].routed, text);
 	}
 }
