@@ -32,6 +32,8 @@
 	X(CNI_OUTDATED, "cni-outdated", SEVERITY_RISK) \
 	X(PODS_NOT_ISOLATED, "pods-not-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_BRIDGE_NETFILTER) \
+	X(BRIDGE_PORTS_ISOLATED, "bridge-ports-isolated", SEVERITY_FAULT, \
+	  .remedy = FIX_ISOLATED_PORTS) \
 	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
 	/* NetworkPolicies. */ \
 	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true) \

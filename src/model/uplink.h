@@ -75,6 +75,9 @@ struct ifaces {
 	/* Ports of our bridge whose pods bypass the firewall: they are not isolated, and
 	 * br_netfilter is off. */
 	uint32_t n_shortcuts;
+	/* Ports of our plugin that are isolated although br_netfilter is on. It bridges packets
+	 * after DNAT, so those for Services on this node are dropped. */
+	uint32_t n_blocked_ports;
 	bool routes_cut; /* there are more than LIMIT_HOST_ROUTES */
 };
 

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Without br_netfilter, pods on one bridge can answer each other past the firewall. The status
-# counts the ports of cni0 that are not isolated.
+# counts the ports of cni0 that are not isolated. With br_netfilter, it counts those that are.
 . "$(dirname "$0")/../netns/lib.sh"
 NF=/proc/sys/net/bridge/bridge-nf-call-iptables
 
@@ -41,4 +41,9 @@ wait_for 5 'one is isolated' notes '1 port.s. of cni0 are not'
 if on a [ -e $NF ]; then
 	on a sh -c "echo 1 >$NF"
 	wait_for 5 'br_netfilter on: there is no short cut' no_notes 'not isolated'
+	wait_for 5 'but the pod from before loses its Services' has_condition a bridge-ports-isolated
+	want_match 'the port of another plugin is not counted' '^READY, BUT 1 pod' "$(on a loden status)"
+	on a ip netns del one
+	plugin three ''
+	wait_for 10 'a recreated pod has no fault' no_notes 'are isolated'
 fi

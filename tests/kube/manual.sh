@@ -206,8 +206,13 @@ traffic_survived
 want_eq 'no agent has restarted' "$agents_before" "$(pod_identities -n kube-flannel)"
 
 page docs/upgrading.md
-# The cluster first gets the previous release, for which the page demands br_netfilter.
+# The cluster first gets the previous release, for which the page demands br_netfilter and new pods.
 for node in a b; do on $node sysctl -qw net.bridge.bridge-nf-call-iptables=1; done
+quiet kubectl -n kube-system delete pods -l k8s-app=kube-dns --timeout=2m
+quiet kubectl delete pod/a1 pod/b1 service/a1 service/b1 --timeout=2m
+start_pod a1
+start_pod b1
+want_exit 'CoreDNS runs again' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 quiet kubectl apply -f "$ROOT/build/released/$PREVIOUS/deploy/kube-loden.yml" -l 'loden-part!=config'
 rolled_out "Loden $PREVIOUS_VERSION runs"
 runs_version $PREVIOUS_VERSION

@@ -257,6 +257,7 @@ static void on_uplink(struct planner *pl, const struct event *ev)
 	bool is_same, is_awaited;
 
 	l->n_shortcuts = ev->uplink.n_shortcuts;
+	l->n_blocked_ports = ev->uplink.ifaces ? ev->uplink.ifaces->n_blocked_ports : 0;
 	if (ev->uplink.ifaces)
 		on_host(pl, ev->uplink.ifaces);
 	if (!ev->uplink.uplink) {

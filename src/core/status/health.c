@@ -283,6 +283,13 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 			"br_netfilter is absent or off. It is needed because %u port(s) of %s are "
 			"not isolated",
 			pl->learnt.n_shortcuts, pl->conf.bridge_name);
+	if (pl->learnt.n_blocked_ports)
+		conditions_add(
+			ret, CONDITION_BRIDGE_PORTS_ISOLATED,
+			"%u pod(s) here cannot reach each other through Services, including DNS. "
+			"br_netfilter is on, and their ports of %s are isolated, as they are "
+			"if a pod starts while it is off",
+			pl->learnt.n_blocked_ports, pl->conf.bridge_name);
 	if (np->has_tables &&
 	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
 		return;

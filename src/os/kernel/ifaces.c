@@ -230,6 +230,20 @@ static uint32_t count_shortcuts(const struct os *os, const struct found *f)
 	return n;
 }
 
+static uint32_t count_blocked_ports(const struct os *os, const struct found *f)
+{
+	const uint32_t bridge = os->map.dev[DEV_BRIDGE].ifindex;
+	const bool filtered = (cidr_is_set(&os->names.networks[IPV4]) && is_filtered("iptables")) ||
+			      (cidr_is_set(&os->names.networks[IPV6]) && is_filtered("ip6tables"));
+	uint32_t n = 0;
+
+	if (!bridge || !filtered)
+		return 0;
+	for (const struct iface *i = f->ifaces; i < f->ifaces + f->n; i++)
+		n += i->master == bridge && i->isolated && i->container;
+	return n;
+}
+
 /* If there is no route to `to`, the ifaces say so: that is not an error. */
 static void find_reach(struct os *os, const struct ip *to, struct ifaces *ifaces)
 {
@@ -270,6 +284,7 @@ int kernel_ifaces(struct os *os, const struct ip *reach, struct arena *a, struct
 	if (ip_is_set(reach))
 		find_reach(os, reach, &ifaces);
 	ifaces.n_shortcuts = count_shortcuts(os, &f);
+	ifaces.n_blocked_ports = count_blocked_ports(os, &f);
 	ifaces.tunnel[0] = os->link[DEV_OVERLAY].link.kind == LINK_IPIP
 				   ? os->link[DEV_OVERLAY].link.ipip.local
 				   : os->link[DEV_OVERLAY].link.vxlan.local;
