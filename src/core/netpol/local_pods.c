@@ -7,7 +7,7 @@
 struct namespace_entry {
 	struct store_key key;
 	size_t n_pods;
-	/* Each change makes a new list. All pods share the first; the next update brings the rest. */
+	/* Each change makes a new list. All pods share the first one, until the next update. */
 	struct store_policies *policies;
 };
 
