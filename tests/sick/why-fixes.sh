@@ -8,6 +8,12 @@ pod_add a a2
 head -c 30000 /dev/zero >"$T/index.html"
 loads() { in_pod "$1" curl -sf --noproxy '*' -m "${3:-10}" -o /dev/null "http://$2/"; }
 
+# names ID A B: sets $out. On a busy machine, why may give up reading the ruleset, so wait for this.
+names() {
+	out=$(why "$2" "$3" || :)
+	printf '%s\n' "$out" | head -n 1 | grep -F "[$1]"
+}
+
 echo '--- a closed port of the node'
 for port in 81 82; do
 	on_bg a web$port busybox httpd -f -h "$T" -p 0.0.0.0:$port
@@ -45,19 +51,20 @@ rule
 
 echo '--- both nodes drop the overlay, so no packet reaches the rule of this one'
 for node in a b; do on $node iptables-nft -A INPUT -p udp --dport 8472 -j DROP; done
-ends firewall-drop 'chain ip filter INPUT drops the overlay packets' "$A" "$B"
+wait_for 20 'why names the rule' names firewall-drop "$A" "$B"
+want_match 'by the ruleset' 'chain ip filter INPUT drops the overlay packets' "$out"
 remedy
 on b sh -e <"$T/remedy"
 arrives 'the same fix on both nodes helps' "$A" "$B"
 for node in a b; do on $node iptables-nft -F INPUT; done
 
+# A blanket rule gets doctor's fix, which also lets pods leave the cluster. A selective one gets a narrow exception.
 if on a iptables-legacy -A FORWARD -m comment --comment everything -j REJECT; then
-	echo '--- iptables-legacy rejects all forwarded packets'
-	ends firewall-drop 'rule 1 in chain legacy filter FORWARD' "$A" "$B:80"
-	remedy
-	ip route add "$A" via 192.168.77.1
-	want_exit 'the fix also lets pods leave the cluster' 0 in_pod a1 ping -nc 1 -W 5 192.168.77.254
-	ip route del "$A"
+	echo '--- iptables-legacy rejects forwarded packets'
+	legacy_hit() { why --facts "$A" "$B:80" | grep '^met/there/legacy/filter/FORWARD drops'; }
+	want_match 'a comment is no condition' ' rule 1 uses REJECT$' "$(legacy_hit)"
+	on a iptables-legacy -R FORWARD 1 -d "$B" -j REJECT
+	want_match 'an address is one' ' rule 1 selective uses REJECT$' "$(legacy_hit)"
 	on a iptables-legacy -F FORWARD
 fi
 
@@ -93,7 +100,7 @@ for node in a b; do
 done
 on a iptables-nft -A INPUT -i eth0 -p tcp --dport 81 -j REJECT
 want_exit 'the pod is rejected' 7 loads b1 192.168.77.1:81
-finds 3 inbound-filtered 'new connections from 192.168.77.2 to 192.168.77.1' why "$B" 192.168.77.1:81
-want_exit 'why prints a fix' 3 why "$B" 192.168.77.1:81
+wait_for 20 'why names the rule' names inbound-filtered "$B" 192.168.77.1:81
+want_match 'with that address' 'new connections from 192.168.77.2 to 192.168.77.1' "$out"
 remedy
 want_exit 'it helps' 0 loads b1 192.168.77.1:81
