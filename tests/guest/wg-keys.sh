@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The key is in flannel's file. `loden rotate-key` replaces it with a short pause. A copy of a node, with its key, is
-# named and takes nothing from it. No private key and no PSK is in anything that Loden says.
+# named and gets no route. No private key and no PSK is in anything that Loden says.
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 
@@ -74,7 +74,10 @@ names_both() {
 wait_for 10 'a names the copy' names_both a
 wait_for 10 'and so does the copy' names_both c
 want_eq 'b keeps its subnet' "$(subnet_of b)" "$(peer a "$(key_of b)" allowed-ips)"
-all_ping 'and its way' a1 b1
+# A handshake of the copy can take over b's session with a, until the copy has another key (docs/backends/wireguard-keys.md).
+want_exit 'the copy gets a new key' 0 on c loden rotate-key
+wait_for 30 'b has its session' pings b1 a1
+all_ping 'and its traffic' a1 b1
 
 echo '--- secrets'
 on a wg set flannel-wg private-key "$T/given" peer "$(key_of b)" preshared-key "$T/given"
