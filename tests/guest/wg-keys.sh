@@ -74,7 +74,7 @@ names_both() {
 wait_for 10 'a names the copy' names_both a
 wait_for 10 'and so does the copy' names_both c
 want_eq 'b keeps its subnet' "$(subnet_of b)" "$(peer a "$(key_of b)" allowed-ips)"
-# A handshake of the copy can take over b's session with a, until the copy has another key (docs/backends/wireguard-keys.md).
+# Until the copy has another key, its handshakes can take over b's session (docs/backends/wireguard-keys.md).
 want_exit 'the copy gets a new key' 0 on c loden rotate-key
 wait_for 30 'b has its session' pings b1 a1
 all_ping 'and its traffic' a1 b1

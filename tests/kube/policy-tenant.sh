@@ -109,7 +109,7 @@ is_attached() ( # POD
 	plugin ADD a "$1"
 )
 if [ -n "${LODEN_SELDOM:-}" ]; then
-	# While the agent lists these 650 MB of Pods again, ADD times out, and kubelet repeats it (docs/policy-limits.md).
+	# While the agent lists all these Pods again, ADD times out. kubelet repeats it (docs/policy-limits.md).
 	pod_object shop a5 ''
 	on a ip netns add a5
 	wait_for 30 'a pod of another namespace starts' is_attached a5
