@@ -38,7 +38,11 @@ static bool agent_is_away(struct ask *a)
 {
 	struct fact f;
 
-	ask_word(a, "agent", facts_find(a->facts, "agent/run-dir", &f) ? "other" : "usual");
+	if (facts_find(a->facts, "agent/run-dir", &f))
+		ask_word(a, "agent", "other");
+	else
+		ask_word(a, "agent",
+			 facts_find(a->facts, "process/flanneld", &f) ? "flannel" : "usual");
 	return ask_fact(a, "agent/silent", &f) && take(a, &f);
 }
 
@@ -61,9 +65,12 @@ static const struct check checks[] = {
 		.found = agent_is_away,
 		.cause = "The agent does not answer: {text}",
 		.effect = "This node's network is not repaired, and gets no routes to new nodes",
-		.remedy = "{agent=usual}systemctl restart loden\n"
-			  "{agent=other}# start the agent that you have named, or restart it\n"
-			  "# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
+		.remedy =
+			"{agent=usual}systemctl restart loden\n"
+			"{agent=other}# start the agent that you have named, or restart it\n"
+			"{agent=flannel}# flanneld runs here. After a rollback, no fix is needed\n"
+			"{agent=flannel}# to use Loden, stop flanneld first, and start the agent\n"
+			"# or where it runs as a pod: kubectl -n kube-flannel get pods -o wide",
 	},
 	{
 		.id = "pods-wait-for-agent",
