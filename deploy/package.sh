@@ -40,7 +40,7 @@ mv "$work/$name" "$root/usr"
 sed -i 's|/usr/local/bin|/usr/bin|' "$root/usr/lib/systemd/system/loden.service"
 
 summary='Pod network for Kubernetes that repairs itself'
-description='Gives each node a subnet, and each pod a way to every other pod. It takes the
+description='Gives each node a subnet, and each pod a route to every other pod. It takes the
 configuration, flags and packets of flannel, and can replace it node by node.'
 scripts=$(dirname "$0")/package
 
