@@ -4,7 +4,7 @@
 # timeout: 3600
 set -eu
 
-./dev build arm64
+./dev rootfs arm64 "$TMPDIR/rootfs"
 for name in loden loden-cni; do
 	what=$(file -b "build/arm64/$name")
 	case $what in

@@ -5,7 +5,7 @@
 # timeout: 3600
 set -eu
 
-./dev build arm64 >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
+./dev rootfs arm64 "$TMPDIR/rootfs" >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
 for i in 1 2; do
 	deploy/image.sh "$TMPDIR/$i.tar" localhost/loden:test "$BUILD" build/arm64 >"$TMPDIR/log" 2>&1 || {
 		cat "$TMPDIR/log"
