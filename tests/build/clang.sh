@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # clang builds everything without a warning, and the unit tests pass with its programs.
 # timeout: 3600
+# seldom: it builds everything again; build/tidy has clang's warnings
 set -eu
 
 ./dev build clang

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A node changes from vxlan to host-gw with 5,000 peers. Each is moved after it has answered. One namespace answers for
 # all of them, and the test writes their leases.
+# seldom: it runs many nodes; cluster/change has the same changes
 . "$(dirname "$0")/../netns/pods.sh"
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4

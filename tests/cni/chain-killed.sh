@@ -3,6 +3,7 @@
 # A pod with a host port: flannel, then portmap. One of them is killed before each of its system calls,
 # or a request of it fails. The next DEL or GC removes everything, and the next ADD works.
 # timeout: 900
+# seldom: it repeats a call for each system call; cni/killed does that for the main plugins
 . "$(dirname "$0")/lib.sh"
 command -v strace >/dev/null || skip 'no strace'
 command -v nft >/dev/null || skip 'no nft'

@@ -3,6 +3,7 @@
 # A plugin that gives a pod a link is killed before each of its system calls. The next DEL removes
 # everything that it left, and the device of host-device is on the node again.
 # timeout: 900
+# seldom: it repeats a call for each system call; cni/killed does that for the main plugins
 . "$(dirname "$0")/lib.sh"
 command -v strace >/dev/null || skip "no strace"
 

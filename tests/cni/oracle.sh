@@ -3,6 +3,7 @@
 # Loden's plugins and the reference's get the same calls: they must answer the same and leave the
 # same state, in the kernel and in files.
 # timeout: 2700
+# seldom: it runs each case twice; cni/random makes a short comparison
 #
 # Each case runs twice, on two fresh nodes (cni-side.sh). Every fact that only one run has must be
 # among the known differences (cni-known.txt).

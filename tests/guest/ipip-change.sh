@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A living cluster goes from vxlan to ipip and back. No ping is lost, and connections live.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/../netns/change.sh"
 FAMILIES=4

@@ -3,6 +3,7 @@
 # The guard of ipip: neither a stranger nor a pod can send with the address of a pod through the tunnel. Load balancers
 # and the host's other ipip tunnels work as before. doctor and why find nothing on a healthy node, and name the rule
 # that drops protocol 4.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/../sick/lib.sh"
 

@@ -3,6 +3,7 @@
 # The backend ipip beside the real flanneld, with Kubernetes: both publish the same, and pods reach each other, also
 # with DirectRouting. Then the file names wireguard and a PSK, and no command shows that PSK or the private key
 # while the change waits for flanneld.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/wg.sh"
 

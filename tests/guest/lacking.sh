@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A kernel without ipip or wireguard: the status names the module. With wireguard, but without nf_tables, it does not
 # claim that nothing travels in clear. It needs no nft_fib. Without tcx it has no fast path.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 
 # lacking WHAT BACKEND: starts the agent as on a kernel without WHAT

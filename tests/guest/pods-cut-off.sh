@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # With each backend that Loden routes for, the probes on a pod's way pass a healthy node, and not one that forwards
 # nothing to its pods. The way in is tried only if the way out works. agent/pods-cut-off has vxlan.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 
 is() { [ "$(fact "$1" .pods_cut_off.ipv4)" = "$2" ]; }

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # doctor and why with WireGuard: they find nothing on a healthy node, also if one link carries both families. A closed
 # port is "no handshake", with its rule. They name a lost route, a lost peer, and another link that has the port.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 . "$(dirname "$0")/../sick/lib.sh"

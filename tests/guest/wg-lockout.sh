@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 600
+# seldom: the guest is slow without KVM
 # Nodes, etcd and an administrator have addresses in Network, and node b reaches them only by its default route. All
 # stay connected through a change to wireguard, a reboot, and the change back. Release 0.3.0 takes over this version's
 # rules, and locks b out; an upgrade ends that.

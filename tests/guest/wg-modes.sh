@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # In each Mode, Loden and flanneld reach each other through WireGuard, with leases from etcd. They make the same links.
 # shellcheck disable=SC2119
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 

@@ -4,6 +4,7 @@
 # publish its address. c is in a home whose router draws them, has the private address of a, and publishes that.
 # With ./dev test --all a pair also goes back to the direct way, which takes minutes.
 # shellcheck disable=SC2119
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/kube.sh"
 . "$(dirname "$0")/wg.sh"
 SERVER=203.0.113.1

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # An administrator's WireGuard link has the usual port, and the key file is read-only. Both are named, with a remedy.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/../guest/wg.sh"
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A node reboots while etcd is dead, and is reached at once. With its clock an hour back the other node ignores its
 # requests for a handshake; they find each other again.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 

@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # A restart of the agent changes nothing in WireGuard. What others change there is repaired, but for an endpoint that
 # the kernel has learnt, and for peers outside of Network.
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 

@@ -3,6 +3,7 @@
 # A node changes from flanneld to Loden and back under a ping, beside another flanneld. Key and lease stay. A flanneld
 # that is killed leaves its link, and no ping is lost. One that is told to stop deletes it: the pause is printed.
 # shellcheck disable=SC2119
+# seldom: the guest is slow without KVM
 . "$(dirname "$0")/../guest/lib.sh"
 . "$(dirname "$0")/wg.sh"
 

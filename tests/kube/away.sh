@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1200
+# seldom: kube/api-trouble has shorter outages
 # There is no API server while nodes are damaged in every way (./dev soak away MINUTES: for at least
 # that long). One agent keeps running, the other starts from its saved state. Both repair
 # everything, and pods reach each other. When the API server is back agents find it, although the

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1800
+# seldom: it tests only the helpers of other tests
 # The base of all tests with Kubernetes: a real API server that refuses what flannel's role does not
 # allow, a controller that gives podCIDRs to Nodes, and the real flanneld. Its requests and patches
 # are those that Loden expects, and its pods reach each other.

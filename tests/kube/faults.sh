@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1800
+# seldom: it tests only the helpers of other tests
 # The faults that kube.sh can cause in a control plane really happen. Without this, an agent that
 # survives them would prove nothing.
 # shellcheck disable=SC2119 # flags of the API server

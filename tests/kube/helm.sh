@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 600
+# seldom: Helm takes minutes to build
 # deploy/helm: `helm upgrade` of a release of flannel's chart, with the values that people have,
 # replaces flannel, and `helm rollback` goes back. A pod keeps running, and the network of its node
 # works with either. Helm refuses values that Loden cannot follow, and names them. It also stops if the

@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 1200
+# seldom: cni/hostports and cni/bandwidth have the same without kubelets
 # Real kubelets start pods with a hostPort and with limits of bandwidth, through Loden's plugins
 # portmap and bandwidth. Everybody reaches the ports, beside each mode of kube-proxy that this kernel
 # has, and Services keep their ports. Pods come and go, and nothing is left.

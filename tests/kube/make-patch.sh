@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 600
+# seldom: it rolls out many DaemonSets; kube/patch and kube/rollout have the usual ones
 # deploy/from-flannel/make-patch.sh takes over DaemonSets of many shapes, and goes back without the revision
 # history. What it cannot take over it refuses, and prints no command. The last DaemonSet runs on a machine.
 # shellcheck disable=SC2016 # jq's, and Kubernetes'

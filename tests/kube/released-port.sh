@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Release 0.1.0 had a port with the name healthz. Both ways of docs/upgrading.md bring it back.
+# seldom: Helm takes minutes to build
 [ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build.sh" helm || exit 77
 . "$(dirname "$0")/kube.sh"
 

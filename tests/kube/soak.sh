@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 2400
+# seldom: cluster/soak causes the same faults, with etcd
 # Random faults for a minute, with leases from the Kubernetes API (./dev soak kube MINUTES
 # [SEED]). Faults and checks are those of tests/cluster/soak.sh. In addition, the API server is killed, stopped,
 # cut off from a node, restored from a backup, or gets a certificate of another authority; tokens
