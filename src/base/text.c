@@ -233,6 +233,25 @@ bool text_take_number(const char **s, uint32_t max, uint32_t *ret)
 }
 
 /* The year is counted from March, so that a leap day is its last day. */
+uint64_t text_duration_s(const char *text)
+{
+	static const char units[] = "smhdw";
+	static const uint32_t unit_s[] = {1, 60, 3600, 86400, 7 * 86400};
+	uint64_t sum_s = 0;
+
+	for (const char *unit; *text; text++) {
+		uint32_t n;
+
+		if (!text_take_number(&text, UINT32_MAX, &n) || !*text)
+			return 0;
+		unit = strchr(units, *text);
+		if (!unit || sum_s > UINT32_MAX)
+			return 0;
+		sum_s += (uint64_t)n * unit_s[unit - units];
+	}
+	return sum_s;
+}
+
 int64_t text_unix_time(const char *text)
 {
 	static const char ends[] = "--T::Z";

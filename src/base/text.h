@@ -73,6 +73,8 @@ bool text_ends(const char *s, const char *with);
 uint64_t text_number(const char *s);
 /* The same, and moves *s behind it. False: there is no digit, or the number is above `max`. */
 bool text_take_number(const char **s, uint32_t max, uint32_t *ret);
+/* "7d", "90s" or "1h30m" in seconds; 0 = it is no duration. */
+uint64_t text_duration_s(const char *text);
 /* "2026-12-26T08:00:00Z" as Unix time; -1 = it is none. */
 int64_t text_unix_time(const char *text);
 /* 0 to 15; -1 = no hexadecimal digit. */

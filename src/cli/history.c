@@ -36,17 +36,6 @@ static void local_time(int64_t at_s, struct history_time *ret)
 				     tm.tm_min,		tm.tm_sec,     tm.tm_zone};
 }
 
-/* "8h" in seconds; 0 = not a time. */
-static int64_t duration_s(const char *text)
-{
-	static const char units[] = "mhd";
-	static const int64_t unit_s[] = {60, 3600, 86400};
-	const size_t n = strspn(text, "0123456789");
-	const char *unit = n && n < 7 && text[n] ? strchr(units, text[n]) : NULL;
-
-	return unit && !text[n + 1] ? strtol(text, NULL, 10) * unit_s[unit - units] : 0;
-}
-
 /* A missing file is no failure: nothing has happened yet. */
 static int read_file(const char *dir, const char *name, struct history *h, struct arena *a)
 {
@@ -102,7 +91,7 @@ static int tell(const struct opts *o, const char *since, bool json, struct arena
 	if (read_file(o->state_dir, RECORDER_NAME, &h, a) < 0 || r < 0)
 		return EXIT_FAILURE;
 	history_explain(&h, a);
-	n_earlier = history_since(&h, now_s - duration_s(since), now_s);
+	n_earlier = history_since(&h, now_s - (int64_t)text_duration_s(since), now_s);
 	if (json) {
 		char *text = history_json(&h);
 
@@ -126,7 +115,7 @@ int history_main(int argc, char *argv[])
 	if (!since || !*since)
 		since = SINCE_DEFAULT;
 	code = opts_parse_command(argc, argv, NULL, &o, &err);
-	if (code == 0 && !duration_s(since))
+	if (code == 0 && !text_duration_s(since))
 		code = err_set(&err, -EINVAL, "--since=%s: write it as 30m, 8h or 7d",
 			       TEXT_ESCAPED(since));
 	if (code < 0) {
