@@ -97,14 +97,24 @@ static const char *say_silent(const char *text, struct arena *a)
 			    get(text, "subnet", a), small ? " large packets" : "");
 }
 
-static const char *say_dropped(const char *text, struct arena *a)
+static const char *say_denied(const char *text, const char *verb, struct arena *a)
 {
 	const char *policies = get(text, "policies", a);
 	const char *who = strcmp(policies, "-") ? arena_printf(a, "NetworkPolicy %s", policies)
 						: "the NetworkPolicy rules";
 
-	return arena_printf(a, "%s dropped %s to %s %s: %s", who, get(text, "from", a),
+	return arena_printf(a, "%s %s %s to %s %s: %s", who, verb, get(text, "from", a),
 			    get(text, "to", a), get(text, "port", a), get(text, "why", a));
+}
+
+static const char *say_dropped(const char *text, struct arena *a)
+{
+	return say_denied(text, "dropped", a);
+}
+
+static const char *say_would_drop(const char *text, struct arena *a)
+{
+	return say_denied(text, "would drop", a);
 }
 
 static const char *say_start(const char *text, struct arena *a)
@@ -139,6 +149,7 @@ static const struct history_kind kinds[] = {
 	{"pods.cut_off", .end = "pods.forwarded", .keys = {"family"},
 	 .words = "this node did not forward its pods' connections ({family})"},
 	{"policy.dropped", .keys = {"policies", "direction"}, .say = say_dropped},
+	{"policy.would_drop", .keys = {"policies", "direction"}, .say = say_would_drop},
 	{"policy.ended",
 	 .words = "a change of NetworkPolicies or labels ended connections: {connections}"},
 	{"policy.given_up", .words = "the NetworkPolicy rules were removed: {why}"},
