@@ -18,6 +18,7 @@ enum nft_role {
 	NFT_ROLE_LEAK_GUARD, /* core/want/leak_guard.h */
 	NFT_ROLE_HOSTPORTS,  /* model/hostport.h */
 	NFT_ROLE_POLICY,     /* core/netpol/tables.h */
+	NFT_ROLE_FLOWS,	     /* core/want/flows.h */
 	NFT_ROLE_OTHERS,     /* not Loden's: flannel's, or one that the CNI plugins share */
 	NFT_ROLE__COUNT,
 };
@@ -42,9 +43,11 @@ struct nft_set {
 	struct nft_table table;
 	const char *name;
 	enum nft_type key[NFT_KEY_FIELDS], data[NFT_KEY_FIELDS]; /* up to NFT_TYPE_NONE */
-	/* Rules add its elements, and these expire after NFT_BRIEF_MS. They are no objects. */
+	/* Rules add its elements, and these expire. They are no objects. */
 	bool brief;
 	bool opaque; /* have only: it has types or flags that we do not write */
+	/* Want only, of a brief set. 0 = NFT_BRIEF_MS, and NFT_BRIEF_MAX. */
+	uint16_t timeout_ms, max_elements;
 };
 
 #define NFT_BRIEF_MS  2000
@@ -72,6 +75,12 @@ size_t nft_set_bytes(const enum nft_type types[NFT_KEY_FIELDS]);
 struct nft_element {
 	const struct nft_set *set;
 	const uint8_t *bytes; /* key, data, and a comment with its terminator */
+};
+
+/* An element that NFT_TEST_COUNT has added, as the kernel lists it. */
+struct nft_counted {
+	uint8_t bytes[NFT_KEY_FIELDS * NFT_VALUE_MAX]; /* its key */
+	uint64_t n_packets, expires_ms;
 };
 
 #define NFT_ELEMENT_MAX (2 * NFT_KEY_FIELDS * NFT_VALUE_MAX + NFT_COMMENT_SIZE)

@@ -100,10 +100,15 @@ enum _packed_ nft_test {
 	NFT_TEST_MAP,	/* the same for a map, whose data the action then uses */
 	NFT_TEST_ADD,	/* adds the key to `set`, which is brief; false if that is full */
 	NFT_TEST_RATE,	/* no field: true for `value` packets a second, a number */
+	/* These two add the key as NFT_TEST_ADD does, or renew its element. */
+	NFT_TEST_COUNT,	   /* the element counts the packet */
+	NFT_TEST_KEY_RATE, /* as NFT_TEST_RATE for each element, after a burst */
 	/* No field: the packet's connection exists. For tables of iptables, which refuses a table
 	 * that asks this in nft's own way. */
 	NFT_TEST_XT_ESTABLISHED,
 };
+
+#define NFT_KEY_BURST_S 50 /* the burst of NFT_TEST_KEY_RATE, in seconds of its rate */
 
 struct nft_match {
 	enum nft_field key[NFT_KEY_FIELDS]; /* up to NFT_FIELD_NONE; several only with `set` */

@@ -56,6 +56,9 @@ static void rewrite_elements(struct nl_bytes list, const struct nft_set *set)
 	uint8_t first[NFT_ELEMENT_MAX], second[NFT_ELEMENT_MAX];
 	const struct nft_element e = {set, first};
 
+	for (struct nl_bytes rest = list;
+	     !set->opaque && nft_set_next_counted(&rest, set, &(struct nft_counted){0});)
+		continue;
 	while (!set->opaque && nft_set_next(&list, set, first)) {
 		struct nl_buf b = NL_BUF(bytes);
 		struct nft_batch t = nft_batch_begin(&b, 1, 0);

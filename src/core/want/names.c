@@ -17,7 +17,8 @@ void names_table(const struct planner_conf *conf, enum nft_role role, char ret[F
 	static const char *const ends[NFT_ROLE__COUNT] = {[NFT_ROLE_FIREWALL] = "",
 							  [NFT_ROLE_GUARD] = "_peers",
 							  [NFT_ROLE_LEAK_GUARD] = "_seal",
-							  [NFT_ROLE_POLICY] = "_policy"};
+							  [NFT_ROLE_POLICY] = "_policy",
+							  [NFT_ROLE_FLOWS] = "_flows"};
 
 	text_copy(ret, FW_NAME_SIZE, role == NFT_ROLE_HOSTPORTS ? HOSTPORT_TABLE "*" : "");
 	if (ends[role])

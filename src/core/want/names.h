@@ -7,8 +7,8 @@
 #include "core/planner/step.h"
 
 void names_link_alias(const struct planner_conf *conf, char ret[LINK_ALIAS_SIZE]); /* "loden[:x]" */
-/* "loden[-x]", or with the end "_peers" for the port guard, "_seal" or "_policy". An instance has
- * no "_" in its name. */
+/* "loden[-x]", or with the end "_peers" for the port guard, "_seal", "_policy" or "_flows". An
+ * instance has no "_" in its name. */
 void names_table(const struct planner_conf *conf, enum nft_role role, char ret[FW_NAME_SIZE]);
 /* "loden[-x]: flanneld forward", the comment of our accept rules in foreign chains. Other tools
  * search for "flanneld forward". */

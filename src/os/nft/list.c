@@ -109,9 +109,21 @@ static int ask_elements(struct list_elements *l, const struct nft_set *set)
 	return r < 0 ? r : nlsock_dump_begin(&l->socket, &b);
 }
 
+static void pass_elements(const struct list_elements *l, const struct nft_set *set,
+			  struct nl_bytes list)
+{
+	uint8_t bytes[NFT_ELEMENT_MAX];
+	struct nft_counted counted;
+
+	while (l->counted && nft_set_next_counted(&list, set, &counted))
+		l->counted(l->arg, set, &counted);
+	while (!l->counted && nft_set_next(&list, set, bytes))
+		l->fn(l->arg, bytes);
+}
+
 int list_elements(struct list_elements *l, const struct nft_set *set, bool continues)
 {
-	uint8_t rx[NLSOCK_RX_BYTES], bytes[NFT_ELEMENT_MAX];
+	uint8_t rx[NLSOCK_RX_BYTES];
 	int r = continues ? 0 : ask_elements(l, set);
 	struct nl_bytes rest = {0};
 	struct nft_msg msg;
@@ -119,10 +131,8 @@ int list_elements(struct list_elements *l, const struct nft_set *set, bool conti
 
 	l->socket.rx = rx;
 	while (r >= 0 && (r = nlsock_dump_next(&l->socket, &rest, &m)) > 0) {
-		const bool has_elements = nft_msg_decode(&m, &msg) && msg.type == NFT_IS_ELEMENTS;
-
-		while (has_elements && nft_set_next(&msg.elements.list, set, bytes))
-			l->fn(l->arg, bytes);
+		if (nft_msg_decode(&m, &msg) && msg.type == NFT_IS_ELEMENTS)
+			pass_elements(l, set, msg.elements.list);
 		if (!rest.n)
 			break;
 	}

@@ -34,6 +34,8 @@ struct list_elements {
 	bool reading;
 	void (*fn)(void *arg, const uint8_t *bytes);
 	void *arg;
+	/* In place of `fn`, for elements with a counter. */
+	void (*counted)(void *arg, const struct nft_set *set, const struct nft_counted *e);
 };
 
 /* Passes the next piece to `fn`. 1 = more follows, 0 = the list is complete, or -errno. A set that

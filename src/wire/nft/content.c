@@ -166,11 +166,38 @@ static void put_mask(struct nl_buf *b, const struct nft_value *ignored, size_t n
 	end(b, e);
 }
 
+static void put_rate(struct nl_buf *b, const struct nft_match *m, uint32_t burst_s)
+{
+	uint32_t rate;
+
+	memcpy(&rate, m->value.b, sizeof(rate));
+	nl_put_be64(b, NFTA_LIMIT_RATE, rate);
+	nl_put_be64(b, NFTA_LIMIT_UNIT, 1);
+	nl_put_be32(b, NFTA_LIMIT_BURST, rate * burst_s);
+}
+
+static void put_dynset(struct nl_buf *b, const struct nft_match *m)
+{
+	const bool adds = m->test == NFT_TEST_ADD;
+	struct expr of_element;
+
+	nl_put_str(b, NFTA_DYNSET_SET_NAME, m->set);
+	nl_put_be32(b, NFTA_DYNSET_OP, adds ? NFT_DYNSET_OP_ADD : NFT_DYNSET_OP_UPDATE);
+	nl_put_be32(b, NFTA_DYNSET_SREG_KEY, NFT_REG_1);
+	if (adds)
+		return;
+	of_element.elem = nl_nest(b, NFTA_DYNSET_EXPR);
+	nl_put_str(b, NFTA_EXPR_NAME, m->test == NFT_TEST_COUNT ? "counter" : "limit");
+	of_element.data = nl_nest(b, NFTA_EXPR_DATA);
+	if (m->test == NFT_TEST_KEY_RATE)
+		put_rate(b, m, NFT_KEY_BURST_S);
+	end(b, of_element);
+}
+
 static void put_match(struct nl_buf *b, const struct nft_match *m)
 {
 	const size_t n = bytes_of(m->key[0]);
 	struct expr e = {0};
-	uint32_t rate;
 	size_t i;
 
 	for (i = 0; i < NFT_KEY_FIELDS && m->key[i]; i++)
@@ -202,17 +229,14 @@ static void put_match(struct nl_buf *b, const struct nft_match *m)
 			nl_put_be32(b, NFTA_LOOKUP_FLAGS, NFT_LOOKUP_F_INV);
 		break;
 	case NFT_TEST_ADD:
+	case NFT_TEST_COUNT:
+	case NFT_TEST_KEY_RATE:
 		e = begin(b, "dynset");
-		nl_put_str(b, NFTA_DYNSET_SET_NAME, m->set);
-		nl_put_be32(b, NFTA_DYNSET_OP, NFT_DYNSET_OP_ADD);
-		nl_put_be32(b, NFTA_DYNSET_SREG_KEY, NFT_REG_1);
+		put_dynset(b, m);
 		break;
 	case NFT_TEST_RATE:
-		memcpy(&rate, m->value.b, sizeof(rate));
 		e = begin(b, "limit");
-		nl_put_be64(b, NFTA_LIMIT_RATE, rate);
-		nl_put_be64(b, NFTA_LIMIT_UNIT, 1);
-		nl_put_be32(b, NFTA_LIMIT_BURST, rate);
+		put_rate(b, m, 1);
 		break;
 	case NFT_TEST_XT_ESTABLISHED:
 		e = begin(b, "match");
@@ -483,27 +507,43 @@ static bool read_lookup(struct reader *r)
 			 flags(r->attrs, NFTA_LOOKUP_FLAGS) & NFT_LOOKUP_F_INV);
 }
 
-static bool read_dynset(struct reader *r)
-{
-	r->open.set = text(r, r->attrs, NFTA_DYNSET_SET_NAME);
-	return r->open.set && r->n_loaded && number(r->attrs, NFTA_DYNSET_SREG_KEY) == NFT_REG_1 &&
-	       number(r->attrs, NFTA_DYNSET_OP) == NFT_DYNSET_OP_ADD &&
-	       !inner(r->attrs, NFTA_DYNSET_EXPR).n && end_match(r, NFT_TEST_ADD, false);
-}
-
 static uint64_t long_number(struct nl_bytes attrs, uint16_t type)
 {
 	return nl_get_be64(&(struct nl_attr){.value = inner(attrs, type)});
 }
 
-static bool read_limit(struct reader *r)
+static bool read_rate(struct reader *r, struct nl_bytes attrs, uint32_t burst_s)
 {
-	const uint32_t rate = number(r->attrs, NFTA_LIMIT_BURST);
+	const uint32_t burst = number(attrs, NFTA_LIMIT_BURST), rate = burst / burst_s;
 
 	r->open.value = nft_value_number(rate);
-	return !r->n_loaded && long_number(r->attrs, NFTA_LIMIT_RATE) == rate &&
-	       long_number(r->attrs, NFTA_LIMIT_UNIT) == 1 && !flags(r->attrs, NFTA_LIMIT_TYPE) &&
-	       !flags(r->attrs, NFTA_LIMIT_FLAGS) && end_match(r, NFT_TEST_RATE, false);
+	return burst % burst_s == 0 && long_number(attrs, NFTA_LIMIT_RATE) == rate &&
+	       long_number(attrs, NFTA_LIMIT_UNIT) == 1 && !flags(attrs, NFTA_LIMIT_TYPE) &&
+	       !flags(attrs, NFTA_LIMIT_FLAGS);
+}
+
+static bool read_limit(struct reader *r)
+{
+	return !r->n_loaded && read_rate(r, r->attrs, 1) && end_match(r, NFT_TEST_RATE, false);
+}
+
+static bool read_dynset(struct reader *r)
+{
+	const struct nl_bytes of_element = inner(r->attrs, NFTA_DYNSET_EXPR);
+	const char *name = text(r, of_element, NFTA_EXPR_NAME);
+	const uint32_t op = name ? NFT_DYNSET_OP_UPDATE : NFT_DYNSET_OP_ADD;
+
+	r->open.set = text(r, r->attrs, NFTA_DYNSET_SET_NAME);
+	if (!r->open.set || !r->n_loaded || number(r->attrs, NFTA_DYNSET_SREG_KEY) != NFT_REG_1 ||
+	    number(r->attrs, NFTA_DYNSET_OP) != op)
+		return false;
+	if (!name)
+		return end_match(r, NFT_TEST_ADD, false);
+	if (strcmp(name, "counter") == 0)
+		return end_match(r, NFT_TEST_COUNT, false);
+	return strcmp(name, "limit") == 0 &&
+	       read_rate(r, inner(of_element, NFTA_EXPR_DATA), NFT_KEY_BURST_S) &&
+	       end_match(r, NFT_TEST_KEY_RATE, false);
 }
 
 static bool read_xt(struct reader *r)

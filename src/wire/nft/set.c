@@ -55,14 +55,14 @@ static void put_byte_order(struct nl_buf *b, const struct nft_set *set)
 		nl_put(b, NFTA_SET_USERDATA, tlv, n * sizeof(tlv[0]));
 }
 
-static void put_brief(struct nl_buf *b)
+static void put_brief(struct nl_buf *b, const struct nft_set *set)
 {
 	const size_t nest = nl_nest(b, NFTA_SET_DESC);
 
-	nl_put_be32(b, NFTA_SET_DESC_SIZE, NFT_BRIEF_MAX);
+	nl_put_be32(b, NFTA_SET_DESC_SIZE, set->max_elements ?: NFT_BRIEF_MAX);
 	nl_nest_end(b, nest);
 	nl_put_be32(b, NFTA_SET_FLAGS, BRIEF_FLAGS);
-	nl_put_be64(b, NFTA_SET_TIMEOUT, NFT_BRIEF_MS);
+	nl_put_be64(b, NFTA_SET_TIMEOUT, set->timeout_ms ?: NFT_BRIEF_MS);
 }
 
 void nft_set_put(struct nft_batch *t, const struct nft_set *set)
@@ -78,7 +78,7 @@ void nft_set_put(struct nft_batch *t, const struct nft_set *set)
 		nl_put_be32(t->b, NFTA_SET_DATA_LEN, (uint32_t)nft_set_bytes(set->data));
 	}
 	if (set->brief)
-		put_brief(t->b);
+		put_brief(t->b, set);
 	put_byte_order(t->b, set);
 	t->fits &= nl_end(t->b);
 }
@@ -177,6 +177,27 @@ bool nft_set_next(struct nl_bytes *rest, const struct nft_set *set,
 			continue;
 		nl_attr_find(element.value, NFTA_SET_ELEM_USERDATA, &userdata);
 		nft_batch_read_comment(userdata.value, (char *)ret_bytes + n_key + n_data);
+		return true;
+	}
+	return false;
+}
+
+bool nft_set_next_counted(struct nl_bytes *rest, const struct nft_set *set, struct nft_counted *ret)
+{
+	struct nl_attr element;
+
+	while (nl_attr_next(rest, &element)) {
+		struct nl_attr expr, data, packets, expires;
+
+		if (!get_value(element.value, NFTA_SET_ELEM_KEY, nft_set_bytes(set->key),
+			       ret->bytes) ||
+		    !nl_attr_find(element.value, NFTA_SET_ELEM_EXPIRATION, &expires) ||
+		    !nl_attr_find(element.value, NFTA_SET_ELEM_EXPR, &expr) ||
+		    !nl_attr_find(expr.value, NFTA_EXPR_DATA, &data) ||
+		    !nl_attr_find(data.value, NFTA_COUNTER_PACKETS, &packets))
+			continue;
+		ret->n_packets = nl_get_be64(&packets);
+		ret->expires_ms = nl_get_be64(&expires);
 		return true;
 	}
 	return false;

@@ -22,5 +22,8 @@ void nft_set_get(const struct nft_msg_set *msg, struct nft_set *ret);
  * zero. */
 bool nft_set_next(struct nl_bytes *rest, const struct nft_set *set,
 		  uint8_t ret_bytes[NFT_ELEMENT_MAX]);
+/* The same for elements with a counter and a timeout. */
+bool nft_set_next_counted(struct nl_bytes *rest, const struct nft_set *set,
+			  struct nft_counted *ret);
 
 #endif

@@ -65,6 +65,12 @@ static int make_rules(void **state)
 	add(&(struct nft_rule){
 		NFT_MATCHES({.key = {NFT_FIELD_SADDR4}, .test = NFT_TEST_ADD, .set = "s"})});
 	add(&(struct nft_rule){NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(9)})});
+	add(&(struct nft_rule){
+		NFT_MATCHES({.key = {NFT_FIELD_SADDR4}, .test = NFT_TEST_COUNT, .set = "s"})});
+	add(&(struct nft_rule){NFT_MATCHES({.key = {NFT_FIELD_SADDR4},
+					    .test = NFT_TEST_KEY_RATE,
+					    .value = nft_value_number(9),
+					    .set = "s"})});
 	add(&(struct nft_rule){.action = NFT_DO_LOG});
 	add(&(struct nft_rule){.action = NFT_DO_CLEAR, .field = NFT_FIELD_MARK, .value = {{4}}});
 	/* The last one. Its field follows the table's family. */
