@@ -17,6 +17,8 @@ loden:
   networkPolicy: ""
   ## Namespaces in which pods may route for other addresses, as a VPN gateway does.
   networkPolicyRouters: []
+  ## How long flow history keeps connections, such as "7d", or "off". Empty: the cluster keeps its setting.
+  flowHistory: ""
   ## Speeds up busy connections between pods with eBPF. Needs Linux 6.6. The agent gets the capability BPF.
   fastPath: false
   ## With wireguard: the public address of a node that relays for nodes behind NAT.

@@ -47,6 +47,13 @@ static void on_bridge(void *arg, const struct cni_bridge_found *found)
 		       (struct event){.type = EVENT_BRIDGE, .bridge = {found->name, found->used}});
 }
 
+static void on_denied(void *arg, const struct netpol_packet *packet, bool enforced)
+{
+	const struct agent *a = arg;
+
+	flows_agent_denied(a->flows, packet, enforced);
+}
+
 static void on_timer(void *arg)
 {
 	reconcile_feed(arg, (struct event){.type = EVENT_TIMER});
@@ -182,7 +189,7 @@ static int agent_open(struct agent *a, struct err *err)
 	a->netpol = netpol_agent_new(a->loop, a->opts, a->planner,
 				     &(struct netpol_agent_calls){on_source, answers_node_at,
 								  answers_new_pods, a, a->fast,
-								  answers_pod_at});
+								  answers_pod_at, on_denied});
 	fast_agent_start(a->fast, a->loop, a->planner);
 	a->control = control_new(&control);
 	a->cni = cni_installer_new(a->loop, a->opts, a->control, a->planner);
@@ -200,6 +207,7 @@ static int agent_open(struct agent *a, struct err *err)
 static void agent_close(struct agent *a)
 {
 	recorder_write(true);
+	flows_agent_free(TAKE_PTR(a->flows));
 	if (a->source)
 		a->source_ops->close(a->source);
 	kube_exec_free(a->kube_exec);

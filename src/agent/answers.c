@@ -45,6 +45,7 @@ static void give_status(void *arg, struct status *ret)
 	conditions_add_lines(all, CONDITION_SETTING_IGNORED, a->opts->notes);
 	tun_conditions(all);
 	netpol_agent_conditions(a->netpol, all);
+	flows_agent_conditions(a->flows, all);
 	if (a->source && a->source_ops->conditions)
 		a->source_ops->conditions(a->source, all);
 	cni_installer_tell(a->cni, all);
@@ -296,6 +297,13 @@ static void tell_denied(void *arg, FILE *out)
 	traffic_print_denied(a->netpol, out);
 }
 
+static void tell_flow_history(void *arg, FILE *out)
+{
+	const struct agent *a = arg;
+
+	flows_agent_export(a->flows, out);
+}
+
 static void tell_fast(void *arg, FILE *out)
 {
 	const struct agent *a = arg;
@@ -459,6 +467,7 @@ struct control_conf answers_control(struct agent *a)
 		.all_nodes = tell_all_nodes,
 		.handshakes = tell_handshakes,
 		.denied = tell_denied,
+		.flow_history = tell_flow_history,
 		.fast = tell_fast,
 		.addresses = tell_addresses,
 		.name_node = answers_node_at,

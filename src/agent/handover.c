@@ -173,6 +173,7 @@ static void on_no_answer(void *arg)
 static bool successor_matters(const struct handover *h)
 {
 	return may_have_tables(h, NFT_ROLE_POLICY) || may_have_tables(h, NFT_ROLE_LEAK_GUARD) ||
+	       may_have_tables(h, NFT_ROLE_FLOWS) ||
 	       (h->guard_stays && may_have_tables(h, NFT_ROLE_GUARD));
 }
 
@@ -198,6 +199,8 @@ void handover_run(struct handover *h)
 		if (cidr_is_set(&h->network6) && withdraw_routes6(h, &err) < 0)
 			log_warn("wireguard.routes_stay", "why=\"%s\"", err.text);
 		remove_leak_guard(h);
+		if (remove_tables(h, NFT_ROLE_FLOWS, &err) < 0)
+			log_warn("flows.tables_stay", "why=\"%s\"", err.text);
 	}
 	if (h->is_rollback || !h->guard_stays)
 		remove_guard(h);

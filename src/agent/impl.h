@@ -8,6 +8,7 @@
 #include "agent/control/control.h"
 #include "agent/extension.h"
 #include "agent/fast/fast.h"
+#include "agent/flows/flows.h"
 #include "agent/journal.h"
 #include "agent/kube/exec.h"
 #include "agent/netpol/netpol.h"
@@ -43,7 +44,8 @@ struct agent {
 	struct loop_watch *policy_sync;
 	uint64_t policy_sync_ms; /* when it fires; 0 = it is not set */
 	struct list_elements policy_list;
-	struct fast_agent *fast; /* NULL without --fast-path */
+	struct fast_agent *fast;   /* NULL without --fast-path */
+	struct flows_agent *flows; /* NULL while flow history is off */
 	struct cni_bridge *cni_bridge;
 	struct cni_installer *cni; /* NULL without --install-cni */
 	struct ping ping;	   /* until `reach` takes it */

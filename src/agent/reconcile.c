@@ -230,6 +230,15 @@ static struct update unbind(struct agent *a)
 	return tell(a, ev);
 }
 
+static void follow_flow_history(struct agent *a)
+{
+	if (!planner_has_flow_history(a->planner))
+		flows_agent_free(TAKE_PTR(a->flows));
+	else if (!a->flows && a->source)
+		a->flows = flows_agent_new(&(struct flows_agent_conf){
+			a->loop, a->planner, a->opts->state_dir, a->source_ops, a->source});
+}
+
 static void watch_policies(struct agent *a)
 {
 	struct netpol_watches watches;
@@ -281,6 +290,7 @@ void reconcile_feed(struct agent *a, struct event ev)
 		netpol_sync_follow(a);
 	fast_agent_follow(a->fast, a->os);
 	watch_policies(a);
+	follow_flow_history(a);
 	if (take_todo(a, UPDATE_COMMAND))
 		extension_run(a->extension, a->command, a->loop, on_command, a);
 	if (take_todo(a, UPDATE_UPLINK))

@@ -20,6 +20,7 @@
 #include "agent/options/opts.h"
 #include "core/planner/step.h"
 #include "model/condition.h"
+#include "model/flow_entry.h"
 #include "model/netpol_watches.h"
 #include "os/loop.h"
 
@@ -65,6 +66,15 @@ enum source_withdraw {
 	SOURCE_WITHDRAW_FOREIGN,     /* it is not this node's; err says whose it is */
 };
 
+/* All Pods, for flow history. A Pod that a list lacks is gone. */
+struct source_pods {
+	void (*begin)(void *arg);
+	void (*pod)(void *arg, const struct flow_pod *pod);
+	void (*listed)(void *arg);
+	void (*refused)(void *arg, const char *problem); /* until the next list has ended */
+	void *arg;
+};
+
 struct source_ops {
 	const char *name; /* "etcd" */
 	/* The event loop then opens the connection. Returns -errno only if the configuration can
@@ -84,6 +94,8 @@ struct source_ops {
 	void (*ask_ready)(struct source *s, const uint64_t *nodes, size_t n);
 	/* Reports these objects from now on, by EVENT_NETPOL. NULL = it has none. */
 	void (*watch_policies)(struct source *s, struct netpol_watches *watches);
+	/* Reports Pods to these functions; NULL stops that. Only with watch_policies(). */
+	void (*watch_pods)(struct source *s, const struct source_pods *calls);
 	/* Tells other nodes the text of core/netpol/early.h; borrowed until the next call. */
 	void (*new_pods)(struct source *s, const char *value);
 	/* Finds out whether a program without NetworkPolicies replaces this agent. False: it

@@ -10,6 +10,10 @@
 #include <unistd.h>
 
 #include "agent/netpol/traffic.h"
+#include "cli/flow_history.h"
+#include "cli/flow_input.h"
+#include "core/flows/replay.h"
+#include "core/flows/view.h"
 #include "diag/cmd/policies.h"
 #include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
@@ -29,12 +33,20 @@ enum {
 };
 
 static const char flows_usage[] =
-	"Usage: loden flows [--json]\n"
+	"Usage: loden flows [--json] [FLAG]...\n"
 	"Lists the connections of this node's pods, with their NetworkPolicy verdicts: those in\n"
 	"conntrack, which covers about two minutes, and those denied in the last ten minutes.\n"
 	"Verdicts reflect the current policies and pods; ENDED means allowed earlier, denied now.\n"
 	"COUNT is 0 if packets were seen but no connection. Probes of loden why are not counted.\n"
 	"(N fast) is the number of connections on the fast path.\n"
+	"With any of these flags it lists this node's flow history instead, by workload. That\n"
+	"needs the key flow-history in the ConfigMap.\n"
+	"  --since=TIME       what was last seen within this time, such as 30m, 8h or 7d\n"
+	"  --dropped          what policies have dropped, or would have\n"
+	"  --from=X, --to=X   web, shop/web, deploy/web, svc/web, node/NAME, an address or a CIDR\n"
+	"  --port=PORT        53, 53/udp or udp\n"
+	"  -n, --namespace=N  what has an end in this namespace\n"
+	"  --all              also from a node to its own pods, as for probes, and all gaps\n"
 	"Exit code: 0, 2 wrong usage, 3 not known.\n";
 
 static const char policy_usage[] =
@@ -43,6 +55,7 @@ static const char policy_usage[] =
 	"changes nothing. FILE is what you would give to kubectl apply: a manifest, a directory\n"
 	"with .yaml, .yml and .json files, or - for standard input. A policy replaces the one\n"
 	"with its name. -n or --namespace is for policies that name no namespace.\n"
+	"If flow history is on, its connections are judged, too.\n"
 	"Exit code: 0 none would end, 1 some would, 2 wrong usage or a wrong file, 3 not known.\n";
 
 struct node_name {
@@ -264,7 +277,7 @@ static int refuse(const char *command, const char *why)
 	return EXIT_USAGE;
 }
 
-int flows_main(int argc, char *argv[])
+static int list_current(int argc, char *argv[])
 {
 	const bool json = opts_take(&argc, argv, "json");
 	struct run r = {0};
@@ -282,6 +295,12 @@ int flows_main(int argc, char *argv[])
 		print_flows(&r, json);
 	policies_fini(&r.p);
 	return code < 0 ? EXIT_UNKNOWN : 0;
+}
+
+int flows_main(int argc, char *argv[])
+{
+	return flow_history_is_asked(argc, argv) ? flow_history_main(argc, argv)
+						 : list_current(argc, argv);
 }
 
 /* ---- policy try ---- */
@@ -392,19 +411,34 @@ static void print_namespaces(const struct run *r)
 	}
 }
 
-/* This needs far more of the cluster than the verdicts do, so it comes last. */
+/* Returns the number of rows that would end. */
+static size_t print_recorded_changes(struct run *r, struct flow_history *h)
+{
+	const size_t n_unknown = replay_keep_ending(h, &r->before, &r->review);
+	struct view_row *rows;
+	const size_t n = view_rows(h, &(struct view_filter){0}, &r->p.arena, &rows);
+	struct flows_line *lines = arena_array(&r->p.arena, struct flows_line, n);
+
+	for (size_t i = 0; i < n; i++)
+		lines[i] = (struct flows_line){
+			rows[i].from, rows[i].to, rows[i].port,
+			"WOULD-DROP", "-",	  (unsigned)MIN(rows[i].record.count, UINT_MAX)};
+	puts(n ? "\nThese connections of the flow history would be denied:"
+	       : "\nNo connection of the flow history would be denied.");
+	if (n)
+		flows_print(lines, n);
+	if (n_unknown)
+		printf("%zu records are not judged, because they name no single peer and port.\n",
+		       n_unknown);
+	if (h->n_gaps)
+		puts("The flow history has gaps: kubectl loden flows --since 90d");
+	return n;
+}
+
 static void print_mistakes(struct run *r)
 {
 	struct mistakes m;
-	struct err err;
 
-	fflush(stdout);
-	r->p.profiles = true;
-	if (policies_load(&r->p, &r->o, &err) < 0) {
-		printf("\nThe policies are not checked for mistakes: %s\n", err.text);
-		return;
-	}
-	r->review = review_of(&r->p, true);
 	m = policies_mistakes(&r->p, &r->review);
 	for (size_t i = 0; i < r->review.policies.n; i++) {
 		const struct netpol_item *policy = r->review.policies.v[i];
@@ -419,11 +453,35 @@ static void print_mistakes(struct run *r)
 		printf("\n%zu more findings are not shown.\n", m.n_left_out);
 }
 
+/* Flow history and mistakes need far more of the cluster than current connections do, so they come
+ * last. Returns the exit code. */
+static int check_beyond_connections(struct run *r, struct err *err)
+{
+	struct flow_history h = {0};
+	size_t n_ended = 0;
+
+	fflush(stdout);
+	if (flow_input_ask_agent(&r->o, 0, &r->p.arena, &h, err) < 0 && r->mode != NETPOL_OFF)
+		printf("\nThe flow history is not checked: %s\n", err->text);
+	r->p.profiles = true;
+	if (policies_load(&r->p, &r->o, err) < 0) {
+		printf("\nThe policies are not checked for mistakes: %s\n", err->text);
+		return h.n_recording ? EXIT_UNKNOWN : 0;
+	}
+	r->before = review_of(&r->p, false);
+	r->review = review_of(&r->p, true);
+	if (h.n_recording)
+		n_ended = print_recorded_changes(r, &h);
+	print_mistakes(r);
+	return n_ended ? EXIT_ENDS : 0;
+}
+
 /* Returns the exit code. */
 static int compare(struct run *r, struct err *err)
 {
 	struct review_row *rows;
 	size_t n, n_ended;
+	int code;
 
 	if (load(r, true, err) < 0)
 		return EXIT_UNKNOWN;
@@ -444,8 +502,8 @@ static int compare(struct run *r, struct err *err)
 		       "  This command saw only %d s of packets. The mode audit finds the "
 		       "rest.\n  " REVIEW_ROUTER_FIX ".\n",
 		       SAMPLE_MS / 1000);
-	print_mistakes(r);
-	return n_ended ? EXIT_ENDS : 0;
+	code = check_beyond_connections(r, err);
+	return n_ended ? EXIT_ENDS : code;
 }
 
 /* Files need no flag, but kubectl's is accepted. Returns the new number of words. */

@@ -4,6 +4,8 @@ cli_sources = files(
 	'check.c',
 	'cluster.c',
 	'commands.c',
+	'flow_history.c',
+	'flow_input.c',
 	'flows.c',
 	'help.c',
 	'history.c',

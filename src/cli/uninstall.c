@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "agent/cni/files.h"
+#include "agent/flows/store.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/servers.h"
 #include "agent/netpol/netpol.h"
@@ -601,6 +602,9 @@ static void remove_files(struct job *j)
 	remove_file(o->state_dir, "." SAVED_NAME ".tmp");
 	remove_file(o->state_dir, NETPOL_SAVED_NAME);
 	remove_file(o->state_dir, "." NETPOL_SAVED_NAME ".tmp");
+	remove_file(o->state_dir, FLOWS_STORE_NAME);
+	remove_file(o->state_dir, "." FLOWS_STORE_NAME ".tmp");
+	remove_file(o->state_dir, KUBE_SAVED_RETENTION_NAME);
 	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
 	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
 	add_failure_clear(o->subnet_file);

@@ -52,6 +52,8 @@
 	X(POLICY_NEEDS_IP_MASQ, "policy-needs-ip-masq", SEVERITY_RISK) \
 	X(POLICY_LOG_FAILED, "policy-log-failed", SEVERITY_RISK) \
 	X(POLICY_SAVE_FAILED, "policy-save-failed", SEVERITY_RISK) \
+	X(FLOW_HISTORY_INVALID, "flow-history-invalid", SEVERITY_RISK) \
+	X(FLOW_HISTORY_FAILED, "flow-history-failed", SEVERITY_RISK) \
 	/* Leases and other nodes. */ \
 	X(PUBLIC_IP_NOT_LOCAL, "public-ip-not-local", SEVERITY_FAULT) \
 	X(NODE_IDENTITY_SHARED, "node-identity-shared", SEVERITY_FAULT) \

@@ -45,8 +45,9 @@ struct flow_record {
 	uint8_t protocol;
 	uint16_t port; /* 0: the protocol has none, or `many_ports` */
 	enum flow_verdict verdict;
-	bool answered;	 /* a reply was seen, in at least one of them */
-	bool many_ports; /* further ports, after too many that did not answer: a scan */
+	bool answered;	    /* a reply was seen, in at least one of them */
+	bool many_ports;    /* further ports, after too many that did not answer: a scan */
+	bool from_own_node; /* as kubelet's probes. Policies always allow that */
 	uint64_t count;
 	uint32_t first_s, last_s;
 };
@@ -54,7 +55,7 @@ struct flow_record {
 enum _packed_ flow_gap_reason {
 	FLOW_GAP_NOT_RUNNING, /* the agent was down, or flow history was off */
 	FLOW_GAP_OVERFLOW,    /* the kernel's set was full */
-	FLOW_GAP_EVICTED,     /* records were deleted early, for lack of room */
+	FLOW_GAP_EVICTED,     /* records were deleted early or refused, for lack of room */
 	FLOW_GAP_BRIDGED,     /* traffic between the node's pods bypassed netfilter */
 	FLOW_GAP_NO_NAMES,    /* the agent could not list Pods */
 	FLOW_GAP_UNREACHABLE, /* the node's history could not be read */

@@ -6,6 +6,7 @@ model_sources = files(
 	'facts.c',
 	'fast.c',
 	'finding.c',
+	'flow_entry.c',
 	'flow_history.c',
 	'fw.c',
 	'fw_exempt.c',

@@ -48,6 +48,10 @@ SECTIONS
 		*src_agent_kube_successor*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)
 		*src_os_kernel_flows*(.text .text.*)
+		/* Flow history. */
+		EXCLUDE_FILE(*_flows_flows.c.o) *src_agent_flows_*(.text .text.*)
+		*src_core_flows_*(.text .text.*)
+		*src_agent_kube_pods*(.text .text.*)
 		/* The fast path. An agent without it only learns that it is off. */
 		EXCLUDE_FILE(*_fast_fast.c.o) *src_agent_fast_*(.text .text.*)
 		*src_core_fast_*(.text .text.*)

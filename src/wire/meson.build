@@ -28,6 +28,7 @@ wire_sources = files(
 	'etcd/grpc.c',
 	'etcd/keys.c',
 	'etcd/lease.c',
+	'flow_lines.c',
 	'gojson.c',
 	'history.c',
 	'icmp.c',

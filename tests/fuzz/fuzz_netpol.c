@@ -28,6 +28,7 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 			put(store, &item);
 	}
 	kube_netpol_service(object, a, &services);
+	kube_netpol_flow_pod(object, a, &(struct flow_pod){0});
 	kube_netpol_replaced_by(object, &TEXT((char[300]){0}));
 	kube_netpol_makes_others(object);
 }

@@ -9,6 +9,7 @@ fuzz_decoders = [
 	'etcd',
 	'etcd_keys',
 	'exec_credential',
+	'flow_lines',
 	'grpc',
 	'icmp',
 	'kube_read',

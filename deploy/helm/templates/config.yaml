@@ -59,6 +59,9 @@
 {{- $_ := unset $object.data "network-policy" }}
 {{- with $mode | default (get $there "network-policy") }}{{ $_ := set $object.data "network-policy" . }}{{ end }}
 {{- with (.Values.loden).networkPolicyRouters }}{{ $_ := set $object.data "network-policy-routers" (join "," .) }}{{ end }}
+{{- $history := (.Values.loden).flowHistory }}
+{{- if kindIs "bool" $history }}{{ $history = "off" }}{{ end }}
+{{- with $history | default (get $there "flow-history") }}{{ $_ := set $object.data "flow-history" . }}{{ end }}
 
 {{- include "loden.check" (dict "top" . "there" $there "new" $object.data) }}
 

@@ -305,6 +305,8 @@ static void answer(void *arg, const struct serve_request *from, FILE *out)
 		answer_lines(f, f->conf.handshakes, out);
 	else if (!strcmp(request, "denied\n"))
 		answer_lines(f, f->conf.denied, out);
+	else if (!strcmp(request, "flow-history\n"))
+		answer_lines(f, f->conf.flow_history, out);
 	else if (!strcmp(request, "fast\n"))
 		answer_lines(f, f->conf.fast, out);
 	else if (!strcmp(request, "addresses\n"))

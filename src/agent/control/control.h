@@ -8,9 +8,9 @@
  * Protocol of <run-dir>/loden.sock (mode 0660): the client sends one line: "status", "status json",
  * "facts", "facts ADDRESS", "nodes", "nodes json", "peers", "handshakes", "plan", "plan
  * CONFIGURATION" (net-conf.json in one line), "rotate-key", "denied", "fast", "addresses",
- * "name ADDRESS", "pod NAMESPACE NAME UID LINK ADDRESS…" (cni/admit.h) or "alive". The first line
- * of the answer is the exit code for the client, the rest is the text to print. So the client can
- * be of another version than the agent.
+ * "flow-history", "name ADDRESS", "pod NAMESPACE NAME UID LINK ADDRESS…" (cni/admit.h) or "alive".
+ * The first line of the answer is the exit code for the client, the rest is the text to print. So
+ * the client can be of another version than the agent.
  *
  * The network does not need any of this. If the socket or a port is not available, the status gets
  * a note, and the agent tries again.
@@ -55,6 +55,8 @@ struct control_conf {
 	void (*handshakes)(void *arg, FILE *out);
 	/* As traffic_print_denied(). */
 	void (*denied)(void *arg, FILE *out);
+	/* As flows_agent_export(). */
+	void (*flow_history)(void *arg, FILE *out);
 	/* As fast_agent_tell(). */
 	void (*fast)(void *arg, FILE *out);
 	/* Writes the addresses that nodes send from, a line for each. */

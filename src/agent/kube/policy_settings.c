@@ -8,6 +8,7 @@
 
 #include "os/file.h"
 #include "os/proc.h"
+#include "wire/flow_lines.h"
 #include "wire/netpol_mode.h"
 
 /* syscalls: unlink unlinkat access faccessat */
@@ -16,6 +17,7 @@ struct settings {
 	const struct opts *opts;
 	struct netpol_news news;
 	char routers[NETPOL_ROUTERS_SIZE];
+	uint32_t retention_s;
 	struct err invalid, unsaved;
 };
 
@@ -29,6 +31,11 @@ static int decode_mode(struct settings *s, const char *text, size_t n, struct er
 static int decode_routers(struct settings *s, const char *text, size_t n, struct err *err)
 {
 	return netpol_mode_routers(text, n, &TEXT(s->routers), err);
+}
+
+static int decode_retention(struct settings *s, const char *text, size_t n, struct err *err)
+{
+	return flow_line_retention(text, n, &s->retention_s, err);
 }
 
 /* An empty file counts as absent: -ENOENT. */
@@ -98,6 +105,22 @@ static void read_mode(struct settings *s)
 	save(s, KUBE_SAVED_MODE_NAME, line);
 }
 
+static void tell_flow_history(const struct opts *o, source_event_fn *fn, void *arg)
+{
+	struct settings s = {o};
+	char line[16] = "";
+
+	if (read_key(&s, FLOW_HISTORY_KEY, decode_retention)) {
+		if (s.retention_s)
+			text_add(&TEXT(line), "%us\n", s.retention_s);
+		save(&s, KUBE_SAVED_RETENTION_NAME, line);
+	} else {
+		read_saved(&s, KUBE_SAVED_RETENTION_NAME, decode_retention);
+	}
+	fn(arg, &(struct event){.type = EVENT_FLOW_HISTORY,
+				.flow_history = {s.retention_s, s.invalid.text}});
+}
+
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg)
 {
 	struct settings s = {o, {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT}};
@@ -112,5 +135,6 @@ enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn
 	s.news.problem = s.invalid.text;
 	s.news.save_problem = s.unsaved.text;
 	fn(arg, &(struct event){.type = EVENT_NETPOL, .netpol = &s.news});
+	tell_flow_history(o, fn, arg);
 	return s.news.mode;
 }

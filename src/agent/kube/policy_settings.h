@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef AGENT_KUBE_POLICY_SETTINGS_H
 #define AGENT_KUBE_POLICY_SETTINGS_H
-/* Reads the policy keys of the ConfigMap, which are files beside net-conf.json.
+/* Reads the ConfigMap's keys for policies and flow history, which are files beside net-conf.json.
  *
  * A typo must not turn enforcement off, also not after a reboot. So the last valid value of each
  * key is saved in the state directory, in the key's own format. It is used while the key is
@@ -9,10 +9,12 @@
 
 #include "agent/source.h"
 
-#define KUBE_SAVED_MODE_NAME	"policy-mode"
-#define KUBE_SAVED_ROUTERS_NAME "policy-routers"
+#define KUBE_SAVED_MODE_NAME	  "policy-mode"
+#define KUBE_SAVED_ROUTERS_NAME	  "policy-routers"
+#define KUBE_SAVED_RETENTION_NAME "flow-history"
 
-/* Reports them by NETPOL_NEWS_MODE; --network-policy overrides the key. Returns the mode. */
+/* Reports them by NETPOL_NEWS_MODE and EVENT_FLOW_HISTORY; --network-policy overrides its key.
+ * Returns the mode. */
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg);
 
 #endif

@@ -15,6 +15,7 @@
 #include "agent/kube/leases.h"
 #include "agent/kube/lookup.h"
 #include "agent/kube/own_node.h"
+#include "agent/kube/pods.h"
 #include "agent/kube/policies.h"
 #include "agent/kube/policy_settings.h"
 #include "agent/kube/successor.h"
@@ -44,6 +45,8 @@ struct source {
 	struct own_node *own;
 	struct kube_events *events;
 	struct kube_policies *policies;
+	struct source_pods pod_calls;
+	struct kube_pods *pods;	    /* NULL = flow history is off */
 	struct kube_lookup *lookup; /* NULL = not needed yet */
 	struct kube_successor successor;
 	struct kube_learn *learn; /* NULL = not in a pod */
@@ -118,8 +121,29 @@ static void on_complete(void *arg)
 	struct source *s = arg;
 
 	report_up(s);
+	kube_pods_up(s->pods, kube_leases_cluster_size(s->leases));
 	if (s->learn)
 		kube_learn_ask(s->learn);
+}
+
+static void kube_watch_pods(struct source *s, const struct source_pods *calls)
+{
+	kube_pods_free(TAKE_PTR(s->pods));
+	if (!calls)
+		return;
+	s->pod_calls = *calls;
+	s->pods = kube_pods_new(&s->conf, s->client, calls);
+	if (kube_client_is_up(s->client) && kube_leases_cluster_size(s->leases))
+		kube_pods_up(s->pods, kube_leases_cluster_size(s->leases));
+}
+
+/* The versions of all objects are no longer valid. */
+static void restart_watches(struct source *s)
+{
+	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
+	kube_policies_restart(s->policies);
+	if (s->pods)
+		kube_watch_pods(s, &s->pod_calls);
 }
 
 /* ---- the configuration ---- */
@@ -242,10 +266,8 @@ static void on_own_node(void *arg, const struct kube_node *n)
 	s->own_seen = true;
 	/* Two clusters never have a Node with the same UID, so it identifies the cluster. */
 	if (s->reported_store != id) {
-		if (s->reported_store) {
-			kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
-			kube_policies_restart(s->policies);
-		}
+		if (s->reported_store)
+			restart_watches(s);
 		s->reported_store = id;
 		report(s, &ev);
 	}
@@ -309,8 +331,7 @@ static void on_back(void *arg)
 		 kube_client_name(s->client));
 	own_node_synced(s->own, false);
 	kube_watch_relist(s->own_watch, KUBE_WATCH_FULL, 0);
-	kube_watch_restart(kube_leases_watch(s->leases), s->own_watch);
-	kube_policies_restart(s->policies);
+	restart_watches(s);
 }
 
 static void on_pod(void *arg, enum kube_read_type type, const struct kube_read *r,
@@ -384,6 +405,7 @@ static void on_lost(void *arg)
 	kube_watch_lost(s->own_watch);
 	kube_leases_lost(s->leases);
 	kube_policies_lost(s->policies);
+	kube_pods_lost(s->pods);
 	kube_watch_check(s->own_watch, kube_leases_watch(s->leases));
 }
 
@@ -674,6 +696,7 @@ const struct source_ops source_kube = {
 	.ready = kube_ready,
 	.ask_ready = kube_ask_ready,
 	.watch_policies = kube_watch_policies,
+	.watch_pods = kube_watch_pods,
 	.new_pods = kube_new_pods,
 	.ask_successor = kube_ask_successor,
 	.version = kube_version,

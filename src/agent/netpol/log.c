@@ -35,6 +35,7 @@ struct denied {
 	struct netpol_flow flow;
 	uint32_t ifindex; /* struct netpol_packet; ALL_PORTS for copies of multicast */
 	uint64_t seen_ms, logged_ms;
+	uint16_t from_port; /* of its last packet */
 	bool to_pod;
 	/* Only in an audit: */
 	uint64_t withheld_ms; /* since; 0 = it is not */
@@ -168,6 +169,8 @@ static void write_unnamed(void *arg)
 
 static void log_denied(struct netpol_log *n, const struct local_pods *own, struct denied *d)
 {
+	n->calls.denied(n->calls.arg, &(struct netpol_packet){d->flow, d->from_port},
+			n->mode == NETPOL_ON);
 	if (n->n_unnamed == LOG_BURST || !may_log(n, d))
 		return;
 	if (!try_to_write(n, own, d)) {
@@ -343,6 +346,7 @@ static bool take_packet(struct netpol_log *n, const struct local_pods *own,
 				       : remote_end(n, own, &p->flow) != NULL;
 	struct denied *d = remember(n, &p->flow, 0);
 
+	d->from_port = p->from_port;
 	if (n->mode == NETPOL_AUDIT && in_doubt) {
 		n->np->n_withheld[why]++;
 		withhold(n, d, why);

@@ -29,6 +29,8 @@ struct netpol_agent_calls {
 	void *arg;
 	struct fast_agent *fast; /* it must hear of connections that have ended */
 	const char *(*pod)(void *arg, const struct ip *ip); /* see kube_lookup_pod() */
+	/* For each packet of the drop log, before its rate limit. */
+	void (*denied)(void *arg, const struct netpol_packet *packet, bool enforced);
 };
 
 /* All but `c` is borrowed. Never NULL. */

@@ -45,6 +45,8 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	if (now) {
 		planner_snapshot(now, &known);
 		feed_policy(pl, planner_netpol(now), now_ms);
+		feed(pl, (struct event){now_ms, EVENT_FLOW_HISTORY,
+					.flow_history = {planner_flows(now).retention_s}});
 	}
 	feed(pl, (struct event){now_ms, EVENT_CONFIG, .config = {net, NULL}});
 	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});

@@ -38,6 +38,7 @@ enum event_type {
 	EVENT_COMMAND,	     /* the command of UPDATE_COMMAND has ended */
 	EVENT_KEY,	     /* this node has a new private key */
 	EVENT_NETPOL,	     /* news about NetworkPolicies, and what they select */
+	EVENT_FLOW_HISTORY,  /* its key in the ConfigMap was read */
 	EVENT_TIMER,	     /* wake_ms has come */
 	EVENT__COUNT,
 };
@@ -165,6 +166,11 @@ struct event {
 			const char *problem; /* "ended with code 1"; NULL = it has succeeded */
 			const char *data;    /* to publish; NULL = it gives none */
 		} command;
+
+		struct {
+			uint32_t retention_s; /* 0 = off */
+			const char *problem;  /* why that is the last valid value; "" = it is not */
+		} flow_history;
 
 		const struct netpol_news *netpol;
 		const struct uplink_hints *hints;

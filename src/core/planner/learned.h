@@ -57,6 +57,9 @@ struct learnt {
 	uint8_t next_backend;	  /* after a restart; BACKEND_NONE = the same */
 	uint64_t store_id;	  /* 0 = not known yet */
 
+	uint32_t flow_retention_s; /* 0 = flow history is off */
+	char flow_problem[200];
+
 	bool have_uplink;
 	struct uplink uplink; /* a family without an address keeps the last one */
 	char uplink_problem[240];

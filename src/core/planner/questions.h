@@ -5,6 +5,7 @@
 
 #include "core/choose/uplink.h"
 #include "core/planner/event.h"
+#include "core/want/flows.h"
 
 struct adopt;
 struct planner;
@@ -80,6 +81,8 @@ void planner_networks(const struct planner *pl, struct cidr ret_networks[2]);
 /* How packets of peers come to this node; port 0 = not known yet. */
 void planner_arrival(const struct planner *pl, struct fw_arrival *ret);
 
+bool planner_has_flow_history(const struct planner *pl);
+struct flows_conf planner_flows(const struct planner *pl);
 /* For the questions of core/netpol/netpol.h. It lives as long as the planner. */
 struct netpol *planner_netpol(struct planner *pl);
 

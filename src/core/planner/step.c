@@ -488,6 +488,16 @@ static void on_netpol(struct planner *pl, const struct netpol_news *news)
 	resync_now(&pl->resync, netpol_learn(&pl->learnt.netpol, news), pl->now_ms);
 }
 
+static void on_flow_history(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+
+	if (!l->flow_retention_s != !ev->flow_history.retention_s)
+		planner_change_now(pl, OBJECT_NFT_KINDS);
+	l->flow_retention_s = ev->flow_history.retention_s;
+	SAY(l->flow_problem, ev->flow_history.problem, "");
+}
+
 static void learn(struct planner *pl, const struct event *ev, struct update *ret)
 {
 	struct learnt *l = &pl->learnt;
@@ -583,6 +593,9 @@ static void learn(struct planner *pl, const struct event *ev, struct update *ret
 		break;
 	case EVENT_NETPOL:
 		on_netpol(pl, ev->netpol);
+		break;
+	case EVENT_FLOW_HISTORY:
+		on_flow_history(pl, ev);
 		break;
 	case EVENT_TIMER:
 	case EVENT__COUNT:

@@ -300,6 +300,11 @@ void status_judge(const struct planner *pl, struct conditions *ret)
 	char why[CONDITION_TEXT_SIZE] = "";
 
 	netpol_conditions(&pl->learnt.netpol, ret);
+	if (pl->learnt.flow_problem[0])
+		conditions_add(ret, CONDITION_FLOW_HISTORY_INVALID,
+			       "%s. Flow history stays %s until the ConfigMap is corrected",
+			       pl->learnt.flow_problem,
+			       planner_has_flow_history(pl) ? "on" : "off");
 	if (planner_phase(pl) != PHASE_RUN) {
 		say_waiting(pl, &TEXT(why));
 		conditions_add(ret, CONDITION_AGENT_WAITING, "%s", why);

@@ -6,6 +6,7 @@
 #include "backend/backend.h"
 #include "core/planner/step.h"
 #include "core/want/carry.h"
+#include "core/want/flows.h"
 #include "core/want/hostports.h"
 #include "core/want/leak_guard.h"
 
@@ -22,7 +23,8 @@ struct want_input {
 	size_t n_peers;
 	const struct hostports_memory *hostports; /* NULL = none */
 	struct netpol *netpol;			  /* NULL = none */
-	enum netpol_mode plugin;		  /* netpol_for_plugin() */
+	struct flows_conf flows;
+	enum netpol_mode plugin; /* netpol_for_plugin() */
 	const struct leak_guard_layout
 		*leak_guard;		/* after leak_guard_update_layout() for these peers */
 	struct mac mac[IPV__COUNT];	/* of the overlay's links */

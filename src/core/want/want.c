@@ -121,6 +121,7 @@ void want_build(const struct want_input *in, struct arena *a, struct netstate *r
 		hostports_want_all(in->hostports, a, ret);
 		guard_want(in, a, ret);
 		leak_guard_want(in, a, ret);
+		flows_want(&in->flows, a, ret);
 		want_envfile(in, a, ret);
 		if (in->netpol)
 			netpol_want(in->netpol, a, ret);

@@ -395,30 +395,43 @@ static const char *read_spec(struct reader *r, struct pb_bytes spec)
 	return has_node ? ports.buf : NULL;
 }
 
-static void add_address(struct reader *r, struct pb_bytes text, struct netpol_item *pod)
+static void add_address(struct reader *r, struct pb_bytes text, struct ip all[IPV__COUNT])
 {
 	struct ip ip;
 
-	if (ip_parse(as_text(r, text), &ip) && !ip_is_set(&pod->ip[!ip_is_v4(&ip)]))
-		pod->ip[!ip_is_v4(&ip)] = ip;
+	if (ip_parse(as_text(r, text), &ip) && !ip_is_set(&all[!ip_is_v4(&ip)]))
+		all[!ip_is_v4(&ip)] = ip;
+}
+
+static void read_addresses(struct reader *r, struct pb_bytes status, struct ip ret[IPV__COUNT])
+{
+	struct pb_bytes entry;
+
+	add_address(r, field(r, status, 6), ret);
+	while (next(r, &status, 12, &entry))
+		add_address(r, field(r, entry, 1), ret);
+}
+
+static bool has_ended(struct reader *r, struct pb_bytes status)
+{
+	const struct pb_bytes phase = field(r, status, 1);
+
+	return is(phase, "Succeeded") || is(phase, "Failed");
 }
 
 static int read_pod(struct reader *r, struct pb_bytes object, struct netpol_profile *profile,
 		    struct netpol_item *pod)
 {
-	struct pb_bytes status = field(r, object, 3), entry;
-	const struct pb_bytes phase = field(r, status, 1);
+	const struct pb_bytes status = field(r, object, 3);
 	const char *ports = read_spec(r, field(r, object, 2));
 
-	if (!ports || is(phase, "Succeeded") || is(phase, "Failed"))
+	if (!ports || has_ended(r, status))
 		return KUBE_NETPOL_NONE;
 	if (strlen(ports) > LIMIT_NETPOL_LABEL_BYTES)
 		profile->labels = NETPOL_LABELS_UNKNOWN;
 	else
 		profile->ports = ports;
-	add_address(r, field(r, status, 6), pod);
-	while (next(r, &status, 12, &entry))
-		add_address(r, field(r, entry, 1), pod);
+	read_addresses(r, status, pod->ip);
 	pod->routes = is(annotation(r, field(r, object, 1), NETPOL_ROUTER), "true");
 	return 0;
 }
@@ -453,6 +466,45 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 		ret->id =
 			netpol_static_id(ret->id, as_text(&r, field(&r, field(&r, object, 2), 10)));
 	return is_pod ? read_pod(&r, object, profile, ret) : 0;
+}
+
+static void read_controller(struct reader *r, struct pb_bytes meta, struct flow_pod *pod)
+{
+	struct pb_bytes owner;
+
+	while (next(r, &meta, 13, &owner)) {
+		const struct pb_bytes kind = field(r, owner, 1), name = field(r, owner, 3);
+
+		if (!number_of(r, owner, 6) || !is_key(kind) || !is_key(name))
+			continue;
+		pod->owner_kind = as_text(r, kind);
+		pod->owner_name = as_text(r, name);
+	}
+}
+
+bool kube_netpol_flow_pod(struct pb_bytes object, struct arena *a, struct flow_pod *ret)
+{
+	struct reader r = {.a = a};
+	const struct pb_bytes meta = field(&r, object, 1), status = field(&r, object, 3);
+	const struct pb_bytes name = field(&r, meta, 1), generate_name = field(&r, meta, 2),
+			      namespace = field(&r, meta, 3);
+
+	if (!is_key(name) || !is_key(namespace))
+		return false;
+	*ret = (struct flow_pod){
+		.namespace = as_text(&r, namespace),
+		.name = as_text(&r, name),
+		.generate_name = is_key(generate_name) ? as_text(&r, generate_name) : "",
+		.labels = read_labels(&r, meta),
+		.owner_kind = "",
+		.owner_name = "",
+		.created_s = (uint32_t)number_of(&r, field(&r, meta, 8), 1),
+		.has_ended = has_ended(&r, status),
+	};
+	ret->id = netpol_id(ret->namespace, as_text(&r, field(&r, meta, 5)));
+	read_controller(&r, meta, ret);
+	read_addresses(&r, status, ret->ip);
+	return true;
 }
 
 /* ---- Services ---- */

@@ -4,6 +4,7 @@
 /* NetworkPolicies, Namespaces and Pods in protobuf → the items of model/netpol.h. Field numbers are
  * those of generated.proto in k8s.io/api (networking/v1, core/v1). */
 
+#include "model/flow_entry.h"
 #include "model/netpol.h"
 #include "wire/pb.h"
 
@@ -31,6 +32,9 @@ static inline void kube_netpol_selector(enum netpol_kind kind, const char *node,
 #define KUBE_NETPOL_NONE 1
 int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct arena *a,
 		       struct netpol_item *ret);
+
+/* For flow history; the texts are in `a`. False: it has no valid name. */
+bool kube_netpol_flow_pod(struct pb_bytes object, struct arena *a, struct flow_pod *ret);
 
 /* A NetworkPolicySpec. One that is not valid protobuf closes all pods of its namespace. */
 const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena *a);

@@ -15,6 +15,7 @@ unit_core = [
 	'envfile',
 	'fast_grants',
 	'fast_links',
+	'flows',
 	'forward_probe',
 	'fw',
 	'fw_takeover',

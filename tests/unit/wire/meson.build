@@ -3,6 +3,7 @@ unit_wire = [
 	'command',
 	'dbus_msg',
 	'envfile',
+	'flow_lines',
 	'gojson',
 	'history',
 	'icmp',

@@ -1,0 +1,352 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "agent/flows/flows.h"
+
+#include <errno.h>
+#include <linux/netlink.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "agent/flows/store.h"
+#include "base/log.h"
+#include "core/flows/tracks.h"
+#include "core/want/flows.h"
+#include "os/child.h"
+#include "os/clock.h"
+#include "os/file.h"
+#include "os/kernel/flows.h"
+#include "os/nft/list.h"
+
+#define SLICE_US     1000
+#define PAUSE_SHARE  100 /* the next round waits this multiple of the last one's CPU time */
+#define PAUSE_MIN_MS 4000
+#define PAUSE_MAX_MS 25000 /* conntrack forgets an answer over UDP after 30 s */
+#define FIRST_MS     500
+#define SAVE_MS	     600000
+#define PODS_LATE_MS 60000
+#define FAILURES_MIN 3 /* of rounds, before the status shows them: the table may be in repair */
+
+struct flows_agent {
+	struct flows_agent_conf conf;
+	struct ledger ledger;
+	struct tracks tracks;
+
+	struct loop_watch *timer;
+
+	enum {
+		STEP_BEGIN,
+		STEP_COUNT,
+		STEP_WALK
+	} step;
+
+	struct flows_conf wanted; /* when the round began */
+	int family;		  /* that is being counted */
+	struct list_elements list;
+	struct flows_walk *walk;
+	uint64_t n_missed, cpu_us;
+	unsigned n_failures;
+	struct err problem;
+
+	uint64_t began_ms;
+	bool has_pods;
+	char refusal[300];
+
+	uint64_t save_ms; /* not before */
+	struct child *child;
+	struct err save_problem;
+};
+
+static uint32_t now_s(const struct flows_agent *f)
+{
+	return (uint32_t)(loop_now_ms(f->conf.loop) / 1000) + 1;
+}
+
+/* ---- Pods ---- */
+
+static void on_begin(void *arg)
+{
+	struct flows_agent *f = arg;
+
+	workloads_begin_list(&f->ledger.workloads);
+}
+
+static void on_pod(void *arg, const struct flow_pod *pod)
+{
+	struct flows_agent *f = arg;
+
+	workloads_put_pod(&f->ledger.workloads, pod, now_s(f));
+}
+
+static void on_listed(void *arg)
+{
+	struct flows_agent *f = arg;
+
+	workloads_end_list(&f->ledger.workloads, now_s(f));
+	f->has_pods = true;
+	f->refusal[0] = '\0';
+}
+
+static void on_refused(void *arg, const char *problem)
+{
+	struct flows_agent *f = arg;
+
+	text_add(&TEXT(f->refusal), "%s", problem);
+}
+
+static bool lacks_pods(const struct flows_agent *f)
+{
+	return f->refusal[0] ||
+	       (!f->has_pods && loop_now_ms(f->conf.loop) > f->began_ms + PODS_LATE_MS);
+}
+
+/* ---- saving ---- */
+
+static int write_out(void *arg, struct err *err)
+{
+	const struct flows_agent *f = arg;
+
+	return flows_store_save(&f->ledger, f->conf.state_dir, err);
+}
+
+static void on_written(void *arg, int code, const struct err *err)
+{
+	struct flows_agent *f = arg;
+
+	f->child = NULL;
+	f->save_problem = code ? *err : (struct err){""};
+}
+
+static void save_if_due(struct flows_agent *f)
+{
+	struct err err;
+
+	if (f->child || loop_now_ms(f->conf.loop) < f->save_ms)
+		return;
+	f->save_ms = loop_now_ms(f->conf.loop) + SAVE_MS;
+	tracks_sweep(&f->tracks, &f->ledger);
+	f->child = child_start(&(struct child_conf){f->conf.loop, write_out, on_written, f}, &err);
+	if (!f->child)
+		on_written(f, -ECHILD, &err);
+}
+
+/* ---- a round ---- */
+
+static bool is_bridged(const struct flows_conf *c)
+{
+	for (int v6 = 0; c->pods_share_bridge && v6 < IPV__COUNT; v6++) {
+		if (cidr_is_set(&c->subnet[v6]) &&
+		    !file_is_on("/proc/sys/net/bridge/bridge-nf-call-ip%stables", v6 ? "6" : ""))
+			return true;
+	}
+	return false;
+}
+
+static void begin(struct flows_agent *f)
+{
+	struct tracks_round round = {.now_s = now_s(f), .wall_s = (uint32_t)time(NULL)};
+
+	f->wanted = planner_flows(f->conf.planner);
+	memcpy(round.subnet, f->wanted.subnet, sizeof(round.subnet));
+	memcpy(round.network, f->wanted.network, sizeof(round.network));
+	round.retention_s = f->wanted.retention_s;
+	round.has_names = !lacks_pods(f);
+	round.is_bridged = is_bridged(&f->wanted);
+	tracks_begin(&f->tracks, &round);
+	f->family = 0;
+	f->n_missed = 0;
+}
+
+static void on_element(void *arg, const struct nft_set *set, const struct nft_counted *e)
+{
+	struct flows_agent *f = arg;
+	const struct netpol_flow flow = flows_of_element(set, e->bytes);
+	const uint64_t idle_ms = set->timeout_ms - MIN(e->expires_ms, (uint64_t)set->timeout_ms);
+
+	tracks_count(&f->tracks, &f->ledger, &flow, e->n_packets, (uint32_t)(idle_ms / 1000));
+}
+
+/* This also shows whether the kernel has the rules. */
+static int read_missed(struct flows_agent *f, const struct nft_table *table)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	uint8_t rx[NLSOCK_RX_BYTES];
+	struct nft_rules rules = {0};
+	int r;
+
+	f->list.socket.rx = rx;
+	r = list_rules(&f->list.socket, table, FLOWS_CHAIN_MISSED, &a, &rules, &f->problem);
+	f->list.socket.rx = NULL;
+	if (r < 0)
+		return r;
+	if (!rules.n)
+		return err_set(&f->problem, -ENOENT, "the kernel lacks the rules of the table %s",
+			       table->name);
+	f->n_missed += rules.v[0].rule.n_packets;
+	return 0;
+}
+
+/* As the next two: 1 = more is to come, 0 = that was all, or -errno. */
+static int count_slice(struct flows_agent *f)
+{
+	const struct nft_set set = flows_set(&f->wanted, f->family);
+	int r;
+
+	if (cidr_is_set(&f->wanted.subnet[f->family])) {
+		r = list_elements(&f->list, &set, f->list.reading);
+		if (r < 0)
+			return err_set(&f->problem, r, "cannot list the table %s: %s",
+				       set.table.name, strerror(-r));
+		r = r ?: read_missed(f, &set.table);
+		if (r != 0)
+			return r;
+	}
+	return ++f->family < IPV__COUNT;
+}
+
+/* A connection that conntrack has picked up midway may have its ends swapped. */
+static bool may_be_swapped(const struct flows_connection *c)
+{
+	return c->picked_up && c->from_port < NETPOL_CLIENT_PORTS &&
+	       c->flow.port >= NETPOL_CLIENT_PORTS;
+}
+
+static int walk_slice(struct flows_agent *f, uint64_t end_us)
+{
+	struct flows_connection c;
+	int r;
+
+	while ((r = flows_next(&f->walk, &c, &f->problem)) > 0) {
+		if (c.answered && !c.like_probe && !c.ended && !may_be_swapped(&c))
+			tracks_see(&f->tracks, &c.flow, c.open);
+		if (clock_us() >= end_us)
+			return 1;
+	}
+	return r;
+}
+
+static int do_slice(struct flows_agent *f)
+{
+	int r;
+
+	switch (f->step) {
+	case STEP_BEGIN:
+		begin(f);
+		f->step = STEP_COUNT;
+		return 1;
+	case STEP_COUNT:
+		r = count_slice(f);
+		if (r != 0 || !tracks_end_count(&f->tracks, &f->ledger, f->n_missed))
+			return r;
+		f->step = STEP_WALK;
+		return 1;
+	case STEP_WALK:
+		break;
+	}
+	return walk_slice(f, clock_us() + SLICE_US);
+}
+
+static void end_round(struct flows_agent *f, bool has_failed)
+{
+	const uint64_t pause_ms = MAX(PAUSE_SHARE * f->cpu_us / 1000, (uint64_t)PAUSE_MIN_MS);
+
+	flows_stop(&f->walk);
+	nlsock_close(&f->list.socket);
+	f->list.reading = false;
+	f->step = STEP_BEGIN;
+	f->cpu_us = 0;
+	f->n_failures = has_failed ? f->n_failures + 1 : 0;
+	if (!has_failed) {
+		tracks_commit(&f->tracks, &f->ledger);
+		save_if_due(f);
+	}
+	loop_timer_at(f->timer, loop_now_ms(f->conf.loop) + MIN(pause_ms, (uint64_t)PAUSE_MAX_MS));
+}
+
+static void on_timer(void *arg)
+{
+	struct flows_agent *f = arg;
+	const uint64_t began_us = clock_cpu_us();
+	int r;
+
+	if (f->step == STEP_BEGIN && planner_phase(f->conf.planner) != PHASE_RUN) {
+		loop_timer_at(f->timer, loop_now_ms(f->conf.loop) + FIRST_MS);
+		return;
+	}
+	r = do_slice(f);
+	f->cpu_us += clock_cpu_us() - began_us;
+	if (r > 0)
+		loop_timer_at(f->timer, 0);
+	else
+		end_round(f, r < 0);
+}
+
+/* ---- for others ---- */
+
+void flows_agent_denied(struct flows_agent *f, const struct netpol_packet *packet, bool enforced)
+{
+	if (f)
+		tracks_deny(&f->tracks, packet, enforced, now_s(f));
+}
+
+void flows_agent_export(struct flows_agent *f, FILE *out)
+{
+	if (!f)
+		return;
+	if (f->tracks.last_round_s)
+		tracks_sweep(&f->tracks, &f->ledger);
+	flows_store_print(&f->ledger, out);
+}
+
+void flows_agent_conditions(const struct flows_agent *f, struct conditions *ret)
+{
+	if (!f)
+		return;
+	if (f->n_failures >= FAILURES_MIN)
+		conditions_add(ret, CONDITION_FLOW_HISTORY_FAILED,
+			       "flow history records nothing: %s", f->problem.text);
+	if (lacks_pods(f))
+		conditions_add(ret, CONDITION_FLOW_HISTORY_FAILED,
+			       "flow history records addresses instead of workloads: %s",
+			       f->refusal[0] ? f->refusal : "Pods are not listed yet");
+	if (f->save_problem.text[0])
+		conditions_add(ret, CONDITION_FLOW_HISTORY_FAILED,
+			       "flow history is not saved, so a restart loses it: %s",
+			       f->save_problem.text);
+}
+
+struct flows_agent *flows_agent_new(const struct flows_agent_conf *conf)
+{
+	struct flows_agent *f = MUST(calloc(1, sizeof(*f)));
+
+	f->conf = *conf;
+	f->list = (struct list_elements){NLSOCK_CLOSED, .counted = on_element, .arg = f};
+	f->began_ms = loop_now_ms(conf->loop);
+	f->save_ms = f->began_ms + SAVE_MS;
+	f->timer = loop_timer(conf->loop, on_timer, f);
+	loop_timer_at(f->timer, f->began_ms + FIRST_MS);
+	flows_store_load(&f->ledger, conf->state_dir);
+	conf->source_ops->watch_pods(
+		conf->source, &(struct source_pods){on_begin, on_pod, on_listed, on_refused, f});
+	return f;
+}
+
+void flows_agent_free(struct flows_agent *f)
+{
+	struct err err;
+
+	if (!f)
+		return;
+	f->conf.source_ops->watch_pods(f->conf.source, NULL);
+	if (f->tracks.last_round_s) {
+		tracks_flush(&f->tracks, &f->ledger);
+		if (write_out(f, &err) < 0)
+			log_warn("flows.not_saved", "why=\"%s\"", err.text);
+	}
+	child_free(f->child);
+	loop_watch_free(f->timer);
+	flows_stop(&f->walk);
+	nlsock_close(&f->list.socket);
+	tracks_fini(&f->tracks);
+	ledger_fini(&f->ledger);
+	free(f);
+}

@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_KUBE_PODS_H
+#define AGENT_KUBE_PODS_H
+/* Lists and watches all Pods for flow history. Unlike the watches for NetworkPolicies it includes
+ * those that have ended: the address of a short-lived pod may appear only in its last status. */
+
+#include "agent/kube/client.h"
+#include "agent/source.h"
+
+struct kube_pods;
+
+/* `calls` is copied. Never NULL. */
+struct kube_pods *kube_pods_new(const struct source_conf *conf, struct kube_client *client,
+				const struct source_pods *calls);
+/* To be called before the client is freed. NULL is fine in these three. */
+void kube_pods_free(struct kube_pods *p);
+void kube_pods_up(struct kube_pods *p, size_t n_nodes);
+void kube_pods_lost(struct kube_pods *p);
+
+#endif

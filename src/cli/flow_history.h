@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_FLOW_HISTORY_H
+#define CLI_FLOW_HISTORY_H
+/* `loden flows` with flags that ask for flow history. Two of them are for the plugin:
+ *
+ *	--export	prints this node's history (wire/flow_lines.h)
+ *	--merge		reads those of all nodes from standard input (cli/flow_input.h)
+ */
+
+#include <stdbool.h>
+
+bool flow_history_is_asked(int argc, char *argv[]);
+int flow_history_main(int argc, char *argv[]);
+
+#endif

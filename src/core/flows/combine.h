@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_COMBINE_H
+#define CORE_FLOWS_COMBINE_H
+/* Combines the exported histories of nodes, so that each connection counts once. For each node
+ * call combine_node(), and then combine_line() for its lines. */
+
+#include "base/arena.h"
+#include "core/flows/workloads.h"
+
+#define LIMIT_COMBINED_ENTRIES 100000
+
+struct combined_node;
+
+/* Set the first two members. */
+struct combine {
+	struct arena *a;
+	uint32_t since_s; /* Unix time; what was last seen earlier is left out */
+	struct workloads workloads;
+	struct map entries;
+	struct combined_node *nodes;
+	size_t n_nodes, room_nodes, room_gaps;
+	struct flow_history result;
+	bool is_full; /* entries were left out */
+};
+
+void combine_node(struct combine *c, const char *name);
+/* The node has answered that flow history is off. */
+void combine_off(struct combine *c);
+void combine_line(struct combine *c, const struct flow_line *line);
+/* The result is in the arena, and all other memory is released. No node has a name in it. */
+struct flow_history combine_finish(struct combine *c);
+
+#endif

@@ -1,0 +1,283 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/flows/ledger.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#define N_EVICTED  (LIMIT_FLOW_ENTRIES / 10) /* at once */
+#define GAP_JOIN_S 120			     /* closer gaps with the same reason are one */
+
+/* ---- quotas ---- */
+
+struct quota_key {
+	union flow_id id;
+	uint64_t kind;
+};
+
+struct quota_use {
+	struct quota_key key;
+	uint32_t n_from, n_unanswered, n_addresses;
+};
+
+static struct quota_key source_of(const struct flow_key *k)
+{
+	return (struct quota_key){k->from, k->from_kind};
+}
+
+static bool is_address(enum flow_end_kind kind)
+{
+	return kind == FLOW_END_OUTSIDE || kind == FLOW_END_POD || kind == FLOW_END_MANY;
+}
+
+/* Whose quota of addresses an entry takes. Pods without a name share one. */
+static struct quota_key workload_of(const struct flow_key *k)
+{
+	if (k->from_kind == FLOW_END_WORKLOAD)
+		return source_of(k);
+	if (k->to_kind == FLOW_END_WORKLOAD)
+		return (struct quota_key){k->to, k->to_kind};
+	return (struct quota_key){.kind = FLOW_END_POD};
+}
+
+static struct quota_use use_of(const struct ledger *l, struct quota_key key)
+{
+	const struct quota_use *use = map_find(&l->quotas, &key);
+
+	return use ? *use : (struct quota_use){0};
+}
+
+static void charge(struct ledger *l, const struct flow_entry *e)
+{
+	const struct quota_key source = source_of(&e->key), workload = workload_of(&e->key);
+	struct quota_use *use = MAP_GET(&l->quotas, struct quota_use, &source);
+
+	use->n_from++;
+	use->n_unanswered += !e->answered;
+	if (is_address(e->key.from_kind) || is_address(e->key.to_kind))
+		MAP_GET(&l->quotas, struct quota_use, &workload)->n_addresses++;
+}
+
+static void make_many(enum flow_end_kind *kind, union flow_id *id)
+{
+	*kind = FLOW_END_MANY;
+	memset(id, 0, sizeof(*id));
+}
+
+/* The key under which a new entry is stored. */
+static struct flow_key within_quota(const struct ledger *l, const struct flow_entry *e)
+{
+	struct flow_key k = e->key;
+	const bool has_address = is_address(k.from_kind) || is_address(k.to_kind);
+	const uint32_t n_addresses = has_address ? use_of(l, workload_of(&k)).n_addresses : 0;
+	const struct quota_use source = use_of(l, source_of(&k));
+	const bool is_scan = !e->answered && source.n_unanswered >= FLOW_QUOTA_UNANSWERED;
+	const bool is_over = is_scan || source.n_from >= FLOW_QUOTA_SOURCE;
+
+	if (n_addresses >= FLOW_QUOTA_ADDRESSES && is_address(k.from_kind))
+		make_many(&k.from_kind, &k.from);
+	if (n_addresses >= FLOW_QUOTA_ADDRESSES && is_address(k.to_kind))
+		make_many(&k.to_kind, &k.to);
+	if (map_find(&l->entries, &k) || (!is_over && n_addresses < 2 * FLOW_QUOTA_ADDRESSES))
+		return k;
+	k.port = 0;
+	k.many_ports = true;
+	if (is_scan && k.from_kind != FLOW_END_MANY)
+		make_many(&k.to_kind, &k.to);
+	return k;
+}
+
+/* ---- entries ---- */
+
+static void mark_workload(struct ledger *l, enum flow_end_kind kind, const union flow_id *id)
+{
+	struct known_workload *known =
+		kind == FLOW_END_WORKLOAD ? map_find(&l->workloads.by_id, &id->workload) : NULL;
+
+	if (known)
+		known->has_entries = true;
+}
+
+static void recount(struct ledger *l)
+{
+	struct known_workload *known;
+	const struct flow_entry *e;
+
+	map_fini(&l->quotas);
+	for (size_t at = MAP_END; (known = map_previous(&l->workloads.by_id, &at));)
+		known->has_entries = false;
+	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
+		charge(l, e);
+		mark_workload(l, e->key.from_kind, &e->key.from);
+		mark_workload(l, e->key.to_kind, &e->key.to);
+	}
+}
+
+/* Unanswered entries are evicted first, and then the oldest. */
+static uint64_t worth_of(const struct flow_entry *e)
+{
+	return (uint64_t)e->answered << 32 | e->last_s;
+}
+
+static int by_number(const void *a, const void *b)
+{
+	const uint64_t *x = a, *y = b;
+
+	return (*x > *y) - (*x < *y);
+}
+
+static void evict(struct ledger *l)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	uint64_t *worths = arena_array(&a, uint64_t, l->entries.n);
+	uint32_t from_s = UINT32_MAX, to_s = 0;
+	size_t n_left = N_EVICTED;
+	struct flow_entry *e;
+
+	for (size_t i = 0; i < l->entries.n; i++)
+		worths[i] = worth_of(map_at(&l->entries, i));
+	qsort(worths, l->entries.n, sizeof(*worths), by_number);
+	for (size_t at = MAP_END; n_left && (e = map_previous(&l->entries, &at));) {
+		if (worth_of(e) > worths[N_EVICTED - 1])
+			continue;
+		from_s = MIN(from_s, e->first_s);
+		to_s = MAX(to_s, e->last_s);
+		map_remove(&l->entries, e);
+		n_left--;
+	}
+	ledger_add_gap(l, FLOW_GAP_EVICTED, from_s, to_s);
+	recount(l);
+}
+
+static void put(struct ledger *l, const struct flow_key *key, const struct flow_entry *e)
+{
+	struct flow_entry *sum = map_find(&l->entries, key);
+
+	if (sum) {
+		flow_entry_add(sum, e);
+		return;
+	}
+	/* The last places are for answered connections, so that a scan causes no eviction. */
+	if (!e->answered && l->entries.n >= LIMIT_FLOW_ENTRIES - N_EVICTED) {
+		ledger_add_gap(l, FLOW_GAP_EVICTED, e->first_s, e->last_s);
+		return;
+	}
+	if (l->entries.n == LIMIT_FLOW_ENTRIES)
+		evict(l);
+	sum = MAP_GET(&l->entries, struct flow_entry, key);
+	flow_entry_add(sum, e);
+	charge(l, sum);
+}
+
+void ledger_add(struct ledger *l, const struct flow_entry *e)
+{
+	const struct flow_key key = map_find(&l->entries, &e->key) ? e->key : within_quota(l, e);
+
+	put(l, &key, e);
+}
+
+bool ledger_refresh(struct ledger *l, const struct flow_key *key, uint32_t now_s)
+{
+	struct flow_entry *e = map_find(&l->entries, key);
+
+	if (e) {
+		e->last_s = MAX(e->last_s, now_s);
+		e->answered = true;
+	}
+	return e;
+}
+
+/* ---- gaps ---- */
+
+void ledger_add_gap(struct ledger *l, enum flow_gap_reason reason, uint32_t from_s, uint32_t to_s)
+{
+	/* Each reason keeps a place. Without room, its last gap grows. */
+	const bool has_room = l->n_gaps < LIMIT_FLOW_GAPS - FLOW_GAP_REASON__COUNT;
+	struct flow_gap *last = NULL;
+
+	for (struct flow_gap *g = l->gaps; g < l->gaps + l->n_gaps; g++)
+		last = g->reason == reason ? g : last;
+	if (last && (!has_room || from_s <= (uint64_t)last->to_s + GAP_JOIN_S)) {
+		last->from_s = MIN(last->from_s, from_s);
+		last->to_s = MAX(last->to_s, to_s);
+	} else {
+		l->gaps[l->n_gaps++] = (struct flow_gap){NULL, reason, from_s, to_s};
+	}
+}
+
+void ledger_sweep(struct ledger *l, const struct workloads_sweep *s)
+{
+	struct flow_entry *e;
+	size_t n = 0;
+
+	l->from_s = MAX(l->from_s, s->oldest_wall_s);
+	for (size_t at = MAP_END; (e = map_previous(&l->entries, &at));) {
+		if (e->last_s < s->oldest_wall_s)
+			map_remove(&l->entries, e);
+	}
+	for (size_t i = 0; i < l->n_gaps; i++) {
+		l->gaps[i].from_s = MAX(l->gaps[i].from_s, l->from_s);
+		if (l->gaps[i].to_s >= l->from_s)
+			l->gaps[n++] = l->gaps[i];
+	}
+	l->n_gaps = n;
+	recount(l);
+	workloads_sweep(&l->workloads, s);
+}
+
+/* ---- lines ---- */
+
+void ledger_export(const struct ledger *l, flow_line_fn *fn, void *arg)
+{
+	fn(arg, &(struct flow_line){FLOW_LINE_PERIOD, l->from_s, l->to_s});
+	for (size_t i = 0; i < l->workloads.by_id.n; i++) {
+		const struct known_workload *known = map_at(&l->workloads.by_id, i);
+
+		if (known->has_entries || known->local_s)
+			fn(arg, &(struct flow_line){FLOW_LINE_WORKLOAD, .to_s = known->local_s,
+						    .workload = *known->workload});
+	}
+	for (size_t i = 0; i < l->entries.n; i++) {
+		const struct flow_entry *e = map_at(&l->entries, i);
+
+		fn(arg, &(struct flow_line){FLOW_LINE_ENTRY, .entry = *e});
+	}
+	for (const struct flow_gap *g = l->gaps; g < l->gaps + l->n_gaps; g++)
+		fn(arg,
+		   &(struct flow_line){FLOW_LINE_GAP, g->from_s, g->to_s, .reason = g->reason});
+	fn(arg, &(struct flow_line){FLOW_LINE_END});
+}
+
+void ledger_import(struct ledger *l, const struct flow_line *line)
+{
+	struct known_workload *known;
+
+	switch (line->type) {
+	case FLOW_LINE_PERIOD:
+		l->from_s = line->from_s;
+		l->to_s = line->to_s;
+		break;
+	case FLOW_LINE_WORKLOAD:
+		known = workloads_put(&l->workloads, &line->workload);
+		if (known)
+			known->local_s = line->to_s;
+		break;
+	case FLOW_LINE_ENTRY:
+		if (l->entries.n < LIMIT_FLOW_ENTRIES)
+			flow_entry_add(MAP_GET(&l->entries, struct flow_entry, &line->entry.key),
+				       &line->entry);
+		break;
+	case FLOW_LINE_GAP:
+		ledger_add_gap(l, line->reason, line->from_s, line->to_s);
+		break;
+	case FLOW_LINE_END:
+		break;
+	}
+}
+
+void ledger_fini(struct ledger *l)
+{
+	workloads_fini(&l->workloads);
+	map_fini(&l->entries);
+	map_fini(&l->quotas);
+	*l = (struct ledger){0};
+}

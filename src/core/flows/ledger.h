@@ -1,0 +1,40 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_LEDGER_H
+#define CORE_FLOWS_LEDGER_H
+/* The flow history of this node: entries, gaps and workloads, within fixed limits.
+ *
+ * Each source has a quota of entries. Beyond it, its further ports and addresses share an entry.
+ * Only an answered connection can evict other entries. Times are those of the wall clock. */
+
+#include "core/flows/workloads.h"
+
+#define LIMIT_FLOW_ENTRIES    20000
+#define LIMIT_FLOW_GAPS	      64
+#define FLOW_QUOTA_SOURCE     1000 /* entries with the same source */
+#define FLOW_QUOTA_UNANSWERED 100  /* of those */
+#define FLOW_QUOTA_ADDRESSES  200  /* entries between one workload and addresses */
+
+/* All zero = empty. */
+struct ledger {
+	struct workloads workloads;
+	struct map entries; /* struct flow_entry */
+	struct map quotas;
+	struct flow_gap gaps[LIMIT_FLOW_GAPS];
+	size_t n_gaps;
+	uint32_t from_s, to_s; /* the period that it covers */
+};
+
+void ledger_fini(struct ledger *l);
+
+void ledger_add(struct ledger *l, const struct flow_entry *e);
+/* For a connection that is still open. False: it has no entry. */
+bool ledger_refresh(struct ledger *l, const struct flow_key *key, uint32_t now_s);
+void ledger_add_gap(struct ledger *l, enum flow_gap_reason reason, uint32_t from_s, uint32_t to_s);
+/* Forgets what is older than the retention. */
+void ledger_sweep(struct ledger *l, const struct workloads_sweep *s);
+
+/* Passes on all lines. Call ledger_sweep() first. */
+void ledger_export(const struct ledger *l, flow_line_fn *fn, void *arg);
+void ledger_import(struct ledger *l, const struct flow_line *line);
+
+#endif

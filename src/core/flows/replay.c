@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/flows/replay.h"
+
+#include <string.h>
+
+#include "core/netpol/map.h"
+
+/* A workload, and the pod that stands for it. */
+struct stand_in {
+	const struct workload *workload;
+	const struct netpol_item *pod;
+	struct judge_pod judged[2]; /* before and after */
+};
+
+struct replay {
+	const struct review *reviews[2];
+	struct map stand_ins;
+};
+
+static bool may_be_of(const struct netpol_item *pod, const struct workload *w)
+{
+	if (strcmp(pod->profile->namespace, w->namespace) != 0 ||
+	    !text_begins(NETPOL_NAME(pod), w->name))
+		return false;
+	for (const char *line = w->labels; *line; line += strcspn(line, "\n") + 1) {
+		if (!text_has_line(pod->profile->labels, line, strcspn(line, "\n")))
+			return false;
+	}
+	return true;
+}
+
+/* The pods of "web-canary" may have all labels of "web", but they have longer names. */
+static const struct netpol_item *find_pod(const struct review *r, const struct workload *w)
+{
+	const struct netpol_item *pod, *best = NULL;
+	struct netpol_profile *profile;
+	struct netpol_item *recorded;
+
+	for (size_t at = 0; (pod = store_next(r->store, NETPOL_BIT(NETPOL_POD), &at));) {
+		if (!may_be_of(pod, w))
+			continue;
+		if (!best || strlen(NETPOL_NAME(pod)) < strlen(NETPOL_NAME(best)))
+			best = pod;
+	}
+	if (best)
+		return best;
+	profile = arena_new(r->a, struct netpol_profile);
+	*profile = (struct netpol_profile){w->namespace, netpol_sorted(w->labels, r->a), ""};
+	recorded = arena_new(r->a, struct netpol_item);
+	*recorded = (struct netpol_item){.name = w->name, .profile = profile, .kind = NETPOL_POD};
+	return recorded;
+}
+
+static struct stand_in stand_in_of(struct replay *p, const struct workload *w)
+{
+	struct stand_in *s;
+
+	if (!w)
+		return (struct stand_in){0};
+	s = MAP_GET(&p->stand_ins, struct stand_in, &w);
+	if (s->pod)
+		return *s;
+	s->pod = find_pod(p->reviews[0], w);
+	for (size_t i = 0; i < ARRAY_SIZE(s->judged); i++)
+		s->judged[i] = judge_pod(&p->reviews[i]->policies, s->pod, p->reviews[i]->a);
+	return *s;
+}
+
+/* For an ipBlock, a workload has an address of this node's pods, in the family of the other end. */
+static struct ip address_of(const struct review *r, const struct flow_end *end,
+			    const struct flow_end *other)
+{
+	const bool v6 =
+		ip_is_set(&other->ip) ? !ip_is_v4(&other->ip) : !cidr_is_set(&r->subnet[IPV4]);
+
+	return end->workload ? cidr_last(&r->subnet[v6]) : end->ip;
+}
+
+static bool denies(struct replay *p, size_t when, const struct flow_record *record)
+{
+	const struct review *r = p->reviews[when];
+	const struct stand_in from = stand_in_of(p, record->from.workload),
+			      to = stand_in_of(p, record->to.workload);
+	const struct netpol_flow flow = {address_of(r, &record->from, &record->to),
+					 address_of(r, &record->to, &record->from),
+					 record->protocol, record->port};
+	const struct judge_peer source = judge_peer(r->store, &flow.from, from.pod),
+				target = judge_peer(r->store, &flow.to, to.pod);
+	struct judge_reason out = {0}, in = {0};
+
+	if (from.pod)
+		out = judge_flow(&from.judged[when], NETPOL_OUT, &target, &flow);
+	if (to.pod)
+		in = judge_flow(&to.judged[when], NETPOL_IN, &source, &flow);
+	return judge_denies(&out) || judge_denies(&in);
+}
+
+static bool is_known(const struct flow_end *end)
+{
+	return end->kind != FLOW_END_POD && end->kind != FLOW_END_MANY;
+}
+
+size_t replay_keep_ending(struct flow_history *h, const struct review *before,
+			  const struct review *after)
+{
+	struct replay p = {{before, after}};
+	size_t n_kept = 0, n_unknown = 0;
+
+	for (size_t i = 0; i < h->n_records; i++) {
+		const struct flow_record *r = &h->records[i];
+
+		if (!r->answered || r->from_own_node)
+			continue;
+		if (r->many_ports || !is_known(&r->from) || !is_known(&r->to))
+			n_unknown++;
+		else if (!denies(&p, 0, r) && denies(&p, 1, r))
+			h->records[n_kept++] = *r;
+	}
+	h->n_records = n_kept;
+	map_fini(&p.stand_ins);
+	return n_unknown;
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_REPLAY_H
+#define CORE_FLOWS_REPLAY_H
+/* Judges recorded connections by other policies, for `loden policy try`. A workload is judged as
+ * one of its pods. If it has none now, its recorded labels count, and it has no named ports. */
+
+#include "core/netpol/review.h"
+#include "model/flow_history.h"
+
+/* `before` and `after` share a store, which has a pod of each profile. Leaves in `h` only the
+ * answered connections that `before` allows and `after` denies. Returns the number of records that
+ * cannot be judged, because a pod or port of theirs is not known. */
+size_t replay_keep_ending(struct flow_history *h, const struct review *before,
+			  const struct review *after);
+
+#endif

@@ -1,0 +1,343 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/flows/tracks.h"
+
+#include <string.h>
+
+#include "backend/node_of.h"
+#include "core/want/flows.h"
+
+#define SLACK_S	    2  /* times are rounded, and a list takes a while */
+#define SETTLE_S    3  /* the status of a new pod can be newer than its first connection */
+#define NAME_WAIT_S 60 /* then a pod is recorded by its address */
+#define SWEEP_S	    60
+
+/* It has no padding. */
+struct track_key {
+	struct ip from, to;
+	uint16_t port;
+	uint8_t protocol;
+	bool is_dropped; /* the kernel's sets never see these */
+};
+
+struct track {
+	struct track_key key;
+	uint32_t counter;	  /* of the element; it may wrap */
+	uint32_t n_new;		  /* connections that are not in the ledger yet */
+	uint32_t first_s, last_s; /* of those; last_s stays after a commit */
+	uint32_t denied_s;	  /* when an audit last reported it; 0 = never */
+	uint16_t from_port;	  /* of the last dropped packet */
+	bool answered;
+	bool is_listed; /* in this round, the kernel has its element */
+	bool is_open;	/* conntrack has shown it, and the ledger does not know that yet */
+	bool is_unseen; /* the kernel has perhaps never counted that open connection */
+};
+
+/* ---- addresses ---- */
+
+/* Nodes send from the first two addresses of their subnets. */
+static enum flow_end_kind kind_of(const struct tracks_round *r, const struct ip *ip)
+{
+	const bool v6 = !ip_is_v4(ip);
+	struct cidr subnet;
+	struct ip gateway;
+
+	if (!cidr_is_set(&r->subnet[v6]) || !cidr_contains(&r->network[v6], ip))
+		return FLOW_END_OUTSIDE;
+	subnet = cidr_masked(&(struct cidr){*ip, r->subnet[v6].len});
+	gateway = node_of_gateway(&subnet, false);
+	return ip_eq(ip, &subnet.ip) || ip_eq(ip, &gateway) ? FLOW_END_NODE : FLOW_END_POD;
+}
+
+static bool is_local_pod(const struct tracks_round *r, const struct ip *ip)
+{
+	return kind_of(r, ip) == FLOW_END_POD && cidr_contains(&r->subnet[!ip_is_v4(ip)], ip);
+}
+
+/* The agents' probes go to the last address of a subnet, which no pod has. */
+static bool is_probe(const struct tracks_round *r, const struct ip *to)
+{
+	const struct ip last = cidr_last(&(struct cidr){*to, r->subnet[!ip_is_v4(to)].len});
+
+	return kind_of(r, to) == FLOW_END_POD && ip_eq(to, &last);
+}
+
+static enum flow_side side_of(const struct tracks_round *r, const struct track_key *k)
+{
+	if (kind_of(r, &k->from) == FLOW_END_POD && !is_local_pod(r, &k->from))
+		return FLOW_SIDE_SERVER;
+	if (kind_of(r, &k->to) == FLOW_END_POD && !is_local_pod(r, &k->to))
+		return FLOW_SIDE_CLIENT;
+	return FLOW_SIDE_ONLY;
+}
+
+static uint32_t wall_of(const struct tracks_round *r, uint32_t at_s)
+{
+	return r->wall_s - r->now_s + at_s;
+}
+
+/* ---- collecting ---- */
+
+static struct track_key key_of(const struct netpol_flow *f, bool is_dropped)
+{
+	const uint16_t port = netpol_protocol_name(f->protocol) ? f->port : 0;
+
+	return (struct track_key){f->from, f->to, port, f->protocol, is_dropped};
+}
+
+/* NULL: no pod of this node is involved, or there is no room. */
+static struct track *get(struct tracks *t, const struct netpol_flow *f, bool is_dropped)
+{
+	const struct track_key key = key_of(f, is_dropped);
+
+	if (!is_local_pod(&t->round, &f->from) && !is_local_pod(&t->round, &f->to))
+		return NULL;
+	if (is_probe(&t->round, &f->to))
+		return NULL;
+	if (t->all.n == LIMIT_TRACKS && !map_find(&t->all, &key)) {
+		t->has_missed = true;
+		return NULL;
+	}
+	return MAP_GET(&t->all, struct track, &key);
+}
+
+static bool is_pending(const struct track *track)
+{
+	return track->n_new || track->is_open;
+}
+
+static void add_connections(struct track *track, uint32_t n, uint32_t at_s)
+{
+	if (!is_pending(track))
+		track->first_s = at_s;
+	track->n_new += n;
+	track->last_s = MAX(at_s, track->last_s);
+}
+
+void tracks_begin(struct tracks *t, const struct tracks_round *round)
+{
+	struct track *track;
+
+	t->round = *round;
+	for (size_t at = MAP_END; (track = map_previous(&t->all, &at));)
+		track->is_listed = false;
+}
+
+void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_flow *flow,
+		  uint64_t counter, uint32_t idle_s)
+{
+	const uint32_t last_s = t->round.now_s - MIN(idle_s, t->round.now_s - 1);
+	struct track *track = get(t, flow, false);
+	uint32_t n_new = (uint32_t)counter;
+
+	if (!track)
+		return;
+	if (!t->last_round_s && l->to_s)
+		n_new = wall_of(&t->round, last_s) >= l->to_s; /* the last agent counted the rest */
+	else if ((uint32_t)counter > track->counter)
+		n_new -= track->counter;
+	else if (last_s <= track->last_s + SLACK_S)
+		n_new = 0; /* else its element has expired, and this is a new one */
+	add_connections(track, n_new, last_s);
+	track->counter = (uint32_t)counter;
+	track->is_listed = true;
+}
+
+/* Somebody has deleted the table, if an element is gone before its time. */
+static bool has_vanished(const struct tracks *t, const struct track *track)
+{
+	return track->counter && !track->is_listed &&
+	       track->last_s + FLOWS_TIMEOUT_S > t->round.now_s + 2 * SLACK_S;
+}
+
+bool tracks_end_count(struct tracks *t, struct ledger *l, uint64_t n_missed)
+{
+	const struct tracks_round *r = &t->round;
+	const uint32_t since_s = t->last_round_s ? wall_of(r, t->last_round_s) : l->to_s;
+	bool was_away = since_s && r->wall_s > (uint64_t)since_s + FLOWS_TIMEOUT_S;
+	bool lacks_answers = false;
+	struct track *track;
+
+	for (size_t at = MAP_END; (track = map_previous(&t->all, &at));) {
+		was_away |= has_vanished(t, track);
+		track->counter = track->is_listed ? track->counter : 0;
+		lacks_answers |= track->n_new && !track->answered && !track->key.is_dropped;
+		lacks_answers |= track->denied_s && !track->is_listed && !track->answered;
+	}
+	if (was_away)
+		ledger_add_gap(l, FLOW_GAP_NOT_RUNNING, since_s, r->wall_s);
+	t->has_missed |= t->last_round_s && n_missed && n_missed != t->n_missed;
+	t->n_missed = n_missed;
+	t->takes_all = !t->last_round_s || was_away || t->has_missed;
+	return lacks_answers || t->takes_all || r->now_s >= t->swept_s + SWEEP_S;
+}
+
+void tracks_see(struct tracks *t, const struct netpol_flow *flow, bool is_open)
+{
+	const struct track_key key = key_of(flow, false);
+	const bool refreshes = is_open && t->round.now_s >= t->swept_s + SWEEP_S;
+	struct track *track = map_find(&t->all, &key);
+
+	if (!track && (t->takes_all || refreshes))
+		track = get(t, flow, false);
+	if (!track)
+		return;
+	track->answered = true;
+	if (track->is_listed && !refreshes)
+		return;
+	if (!is_pending(track))
+		track->first_s = t->round.now_s;
+	track->is_open = true;
+	/* At other times it may be the stale entry of an earlier pod with this address. */
+	track->is_unseen |= !track->is_listed && (t->takes_all || track->denied_s);
+}
+
+void tracks_deny(struct tracks *t, const struct netpol_packet *packet, bool enforced,
+		 uint32_t now_s)
+{
+	struct track *track = get(t, &packet->flow, enforced);
+
+	if (track && !enforced) {
+		track->denied_s = now_s;
+	} else if (track) {
+		const bool is_retransmitted =
+			track->last_s && track->from_port == packet->from_port;
+
+		add_connections(track, !is_retransmitted, now_s);
+		track->from_port = packet->from_port;
+	}
+}
+
+/* ---- committing ---- */
+
+/* False: it is a pod without a known workload. */
+static bool name_end(const struct tracks *t, const struct ledger *l, const struct track *track,
+		     bool is_source, struct flow_key *key)
+{
+	const struct ip *ip = is_source ? &track->key.from : &track->key.to;
+	enum flow_end_kind *kind = is_source ? &key->from_kind : &key->to_kind;
+	union flow_id *id = is_source ? &key->from : &key->to;
+
+	*kind = kind_of(&t->round, ip);
+	id->workload = *kind == FLOW_END_POD ? workloads_at(&l->workloads, ip, track->first_s) : 0;
+	if (id->workload)
+		*kind = FLOW_END_WORKLOAD;
+	else
+		id->ip = *ip;
+	return *kind != FLOW_END_POD;
+}
+
+/* An audit reports each denied connection, so the verdict of the last one counts. */
+static enum flow_verdict verdict_of(const struct track *track)
+{
+	if (track->key.is_dropped)
+		return FLOW_DROPPED;
+	return track->denied_s && track->denied_s + SLACK_S >= track->last_s ? FLOW_WOULD_DROP
+									     : FLOW_ALLOWED;
+}
+
+static void refresh(struct ledger *l, const struct track *track, struct flow_entry *e)
+{
+	if (ledger_refresh(l, &e->key, e->last_s) || !track->is_unseen)
+		return;
+	e->count = 1;
+	ledger_add(l, e);
+}
+
+static void commit(const struct tracks *t, struct ledger *l, struct track *track, bool may_wait)
+{
+	const struct tracks_round *r = &t->round;
+	struct flow_entry e;
+	bool has_names;
+
+	if (may_wait && r->now_s < track->first_s + SETTLE_S)
+		return;
+	memset(&e, 0, sizeof(e));
+	has_names = name_end(t, l, track, true, &e.key);
+	has_names &= name_end(t, l, track, false, &e.key);
+	if (may_wait && !has_names && r->now_s < track->first_s + NAME_WAIT_S)
+		return;
+	e.key.protocol = track->key.protocol;
+	e.key.port = track->key.port;
+	e.key.verdict = verdict_of(track);
+	e.key.side = side_of(r, &track->key);
+	e.count = track->n_new;
+	e.answered = track->answered;
+	e.first_s = wall_of(r, track->first_s);
+	e.last_s = wall_of(r, track->is_open ? r->now_s : track->last_s);
+	if (e.count)
+		ledger_add(l, &e);
+	else
+		refresh(l, track, &e);
+	track->n_new = 0;
+	track->is_open = track->is_unseen = false;
+}
+
+static bool is_obsolete(const struct track *track, uint32_t now_s)
+{
+	return !is_pending(track) && !track->is_listed &&
+	       MAX(track->last_s, track->denied_s) + FLOWS_TIMEOUT_S < now_s;
+}
+
+static void add_gaps(const struct tracks *t, struct ledger *l)
+{
+	const struct tracks_round *r = &t->round;
+	const uint32_t from_s = wall_of(r, t->last_round_s ?: r->now_s);
+
+	if (t->has_missed)
+		ledger_add_gap(l, FLOW_GAP_OVERFLOW, from_s, r->wall_s);
+	if (r->is_bridged)
+		ledger_add_gap(l, FLOW_GAP_BRIDGED, from_s, r->wall_s);
+	if (!r->has_names || l->workloads.is_full)
+		ledger_add_gap(l, FLOW_GAP_NO_NAMES, from_s, r->wall_s);
+}
+
+void tracks_commit(struct tracks *t, struct ledger *l)
+{
+	const struct tracks_round *r = &t->round;
+
+	/* From the start, so that the earlier connections get the places of a quota. */
+	for (size_t i = 0; i < t->all.n;) {
+		struct track *track = map_at(&t->all, i);
+
+		if (is_pending(track))
+			commit(t, l, track, true);
+		if (is_obsolete(track, r->now_s))
+			map_remove(&t->all, track);
+		else
+			i++;
+	}
+	l->from_s = l->from_s ? MIN(l->from_s, r->wall_s) : r->wall_s;
+	l->to_s = r->wall_s;
+	add_gaps(t, l);
+	t->last_round_s = r->now_s;
+	t->has_missed = false;
+	if (r->now_s >= t->swept_s + SWEEP_S) {
+		t->swept_s = r->now_s;
+		tracks_sweep(t, l);
+	}
+}
+
+void tracks_flush(struct tracks *t, struct ledger *l)
+{
+	for (size_t i = 0; i < t->all.n; i++) {
+		struct track *track = map_at(&t->all, i);
+
+		if (is_pending(track))
+			commit(t, l, track, false);
+	}
+	tracks_sweep(t, l);
+}
+
+void tracks_sweep(const struct tracks *t, struct ledger *l)
+{
+	const struct tracks_round *r = &t->round;
+
+	ledger_sweep(l, &(struct workloads_sweep){r->subnet, r->now_s, r->wall_s,
+						  r->wall_s - MIN(r->retention_s, r->wall_s)});
+}
+
+void tracks_fini(struct tracks *t)
+{
+	map_fini(&t->all);
+	*t = (struct tracks){0};
+}

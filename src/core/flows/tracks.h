@@ -1,0 +1,59 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_TRACKS_H
+#define CORE_FLOWS_TRACKS_H
+/* Recent connections by address, until their answer, verdict and workloads are known. They then go
+ * into the ledger. A round takes these steps:
+ *
+ *	tracks_begin()
+ *	tracks_count()		for each element of the kernel's sets (core/want/flows.h)
+ *	tracks_end_count()	if it returns true:
+ *	tracks_see()		for each answered connection in conntrack
+ *	tracks_commit()
+ *
+ * Times are seconds of the monotonic clock, and above 0. */
+
+#include "core/flows/ledger.h"
+#include "model/netpol.h"
+
+#define LIMIT_TRACKS 20000
+
+struct tracks_round {
+	struct cidr subnet[IPV__COUNT], network[IPV__COUNT];
+	uint32_t now_s, wall_s;
+	uint32_t retention_s;
+	bool has_names;	 /* Pods are listed */
+	bool is_bridged; /* pods of this node can talk without passing netfilter */
+};
+
+/* All zero = before the first round. */
+struct tracks {
+	struct map all;
+	struct tracks_round round;
+	uint32_t last_round_s; /* 0 = none has ended */
+	uint32_t swept_s;      /* when open connections were last refreshed */
+	uint64_t n_missed;     /* the kernel's counter */
+	bool has_missed;       /* in this round */
+	bool takes_all;	       /* conntrack is the only source of some connections */
+};
+
+void tracks_fini(struct tracks *t);
+
+void tracks_begin(struct tracks *t, const struct tracks_round *round);
+/* `idle_s`: since its last connection. */
+void tracks_count(struct tracks *t, const struct ledger *l, const struct netpol_flow *flow,
+		  uint64_t counter, uint32_t idle_s);
+/* `n_missed`: the counter of connections for which the sets had no room. */
+bool tracks_end_count(struct tracks *t, struct ledger *l, uint64_t n_missed);
+void tracks_see(struct tracks *t, const struct netpol_flow *flow, bool is_open);
+void tracks_commit(struct tracks *t, struct ledger *l);
+
+/* At any time: policies have dropped this packet, or would have. */
+void tracks_deny(struct tracks *t, const struct netpol_packet *packet, bool enforced,
+		 uint32_t now_s);
+
+/* Commits what still waits for names, before the agent ends. */
+void tracks_flush(struct tracks *t, struct ledger *l);
+/* Forgets what is older than the retention. */
+void tracks_sweep(const struct tracks *t, struct ledger *l);
+
+#endif

@@ -1,0 +1,258 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/flows/view.h"
+
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "model/netpol.h"
+
+/* ---- names ---- */
+
+/* As kubectl abbreviates them. */
+static const struct kind_name {
+	const char *kind, *shown, *abbreviation;
+} kind_names[] = {
+	{"Deployment", "deploy", "deploy"},
+	{"StatefulSet", "sts", "sts"},
+	{"DaemonSet", "ds", "ds"},
+	{"CronJob", "cronjob", "cj"},
+	{"Job", "job", "job"},
+	{"ReplicaSet", "rs", "rs"},
+	{"Rollout", "rollout", "ro"},
+	{"Pod", "pod", "po"},
+	{"Service", "svc", "svc"},
+	{"Node", "node", "no"},
+};
+
+/* NULL = the word names no kind. */
+static const char *kind_of(const char *word)
+{
+	for (const struct kind_name *k = kind_names; k < kind_names + ARRAY_SIZE(kind_names); k++) {
+		const size_t n = strlen(k->kind);
+		const bool is_whole = strncasecmp(word, k->kind, n) == 0 &&
+				      (!word[n] || strcmp(word + n, "s") == 0);
+
+		if (is_whole || strcmp(word, k->abbreviation) == 0)
+			return k->kind;
+	}
+	return NULL;
+}
+
+static const char *shown_kind(const char *kind)
+{
+	for (const struct kind_name *k = kind_names; k < kind_names + ARRAY_SIZE(kind_names); k++) {
+		if (strcmp(kind, k->kind) == 0)
+			return k->shown;
+	}
+	return kind;
+}
+
+const char *view_end_name(const struct flow_end *end, struct arena *a)
+{
+	const struct workload *w = end->workload;
+	char ip[IP_STRLEN];
+
+	switch (end->kind) {
+	case FLOW_END_WORKLOAD:
+		return arena_printf(a, "%s/%s/%s", w->namespace, shown_kind(w->kind), w->name);
+	case FLOW_END_NODE:
+		return arena_printf(a, "node/%s", end->node ?: ip_format(&end->ip, ip));
+	case FLOW_END_POD:
+	case FLOW_END_OUTSIDE:
+		return arena_strdup(a, ip_format(&end->ip, ip));
+	case FLOW_END_MANY:
+		break;
+	}
+	return "(many)";
+}
+
+static const char *port_name(const struct flow_record *r, struct arena *a)
+{
+	char text[32] = "";
+
+	netpol_format_port(&(struct netpol_flow){.protocol = r->protocol, .port = r->port},
+			   &TEXT(text));
+	if (r->many_ports && strchr(text, '/'))
+		return arena_printf(a, "(many)%s", strchr(text, '/'));
+	return arena_strdup(a, text);
+}
+
+/* ---- filters ---- */
+
+static bool parse_addresses(const char *text, struct cidr *ret)
+{
+	struct ip ip;
+
+	if (!ip_parse(text, &ip))
+		return cidr_parse(text, ret);
+	*ret = cidr_host(&ip);
+	return true;
+}
+
+bool view_parse_end(const char *text, const char *namespace, struct arena *a, struct view_end *ret)
+{
+	struct view_end end = {VIEW_ADDRESSES, namespace};
+	char *words[3] = {arena_strdup(a, text)}, *slash;
+	size_t n = 1;
+
+	if (parse_addresses(text, &end.addresses)) {
+		*ret = end;
+		return true;
+	}
+	for (; n < ARRAY_SIZE(words) && (slash = strchr(words[n - 1], '/')); n++) {
+		*slash = '\0';
+		words[n] = slash + 1;
+	}
+	end.name = words[n - 1];
+	if (!words[0][0] || !end.name[0] || strchr(end.name, '/'))
+		return false;
+	if (n > 1)
+		end.kind = kind_of(words[n - 2]) ?: n == 3 ? words[1] : NULL;
+	if (n == 3 || (n == 2 && !end.kind))
+		end.namespace = words[0];
+	end.by = VIEW_WORKLOAD;
+	if (end.kind && strcmp(end.kind, "Service") == 0)
+		end.by = VIEW_SERVICE;
+	if (end.kind && strcmp(end.kind, "Node") == 0)
+		end.by = VIEW_NODE;
+	*ret = end;
+	return true;
+}
+
+bool view_parse_port(const char *text, struct view_filter *ret)
+{
+	static const uint8_t protocols[] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
+	uint32_t port = 0;
+
+	if (text_take_number(&text, UINT16_MAX, &port)) {
+		if (!port || (*text && *text != '/'))
+			return false;
+		if (!*text++) {
+			ret->port = (uint16_t)port;
+			return true;
+		}
+	}
+	for (size_t i = 0; i < ARRAY_SIZE(protocols); i++) {
+		if (strcasecmp(text, netpol_protocol_name(protocols[i])) == 0) {
+			ret->port = (uint16_t)port;
+			ret->protocol = protocols[i];
+			return true;
+		}
+	}
+	return false;
+}
+
+/* Is it the name of a pod of this workload? Controllers append an ordinal, or five random letters
+ * and digits without vowels. */
+static bool is_pod_of(const char *name, const struct workload *w)
+{
+	const size_t n = strlen(w->name);
+	const char *last;
+
+	if (strncmp(name, w->name, n) != 0 || name[n] != '-')
+		return false;
+	last = strrchr(name, '-') + 1;
+	if (strcmp(w->kind, "StatefulSet") == 0)
+		return last == name + n + 1 && !last[strspn(last, "0123456789")];
+	return strlen(last) == 5 && !strpbrk(last, "aeiouy");
+}
+
+static bool has_workload(const struct view_end *e, const struct workload *w)
+{
+	const bool may_be_pod = !e->kind || strcmp(e->kind, "Pod") == 0;
+
+	if (e->namespace && strcmp(e->namespace, w->namespace) != 0)
+		return false;
+	if (e->by == VIEW_SERVICE)
+		return netpol_selects(e->selector, w->labels);
+	if (may_be_pod && is_pod_of(e->name, w))
+		return true;
+	return strcmp(e->name, w->name) == 0 && (!e->kind || strcasecmp(e->kind, w->kind) == 0);
+}
+
+static bool has_end(const struct view_end *e, const struct flow_end *end)
+{
+	switch (e->by) {
+	case VIEW_WORKLOAD:
+	case VIEW_SERVICE:
+		return end->workload && has_workload(e, end->workload);
+	case VIEW_NODE:
+		return end->node && strcmp(e->name, end->node) == 0;
+	case VIEW_ADDRESSES:
+		return ip_is_set(&end->ip) && cidr_contains(&e->addresses, &end->ip);
+	case VIEW_ANY:
+		break;
+	}
+	return true;
+}
+
+static bool is_in(const struct flow_end *end, const char *namespace)
+{
+	return end->workload && strcmp(end->workload->namespace, namespace) == 0;
+}
+
+static bool is_selected(const struct view_filter *f, const struct flow_record *r)
+{
+	if (f->namespace && !is_in(&r->from, f->namespace) && !is_in(&r->to, f->namespace))
+		return false;
+	if ((f->port && f->port != r->port) || (f->protocol && f->protocol != r->protocol))
+		return false;
+	if (f->only_dropped && r->verdict == FLOW_ALLOWED)
+		return false;
+	return has_end(&f->from, &r->from) && has_end(&f->to, &r->to);
+}
+
+/* ---- rows ---- */
+
+static uint32_t rank_of(const struct flow_record *r)
+{
+	return (uint32_t)r->port << 16 | (uint32_t)r->protocol << 8 | (uint32_t)r->verdict << 2 |
+	       (uint32_t)r->many_ports << 1 | r->from_own_node;
+}
+
+static int by_names(const void *a, const void *b)
+{
+	const struct view_row *x = a, *y = b;
+	const uint32_t rank_x = rank_of(&x->record), rank_y = rank_of(&y->record);
+	const int order = strcmp(x->from, y->from) ?: strcmp(x->to, y->to);
+
+	return order ?: (rank_x > rank_y) - (rank_x < rank_y);
+}
+
+static void add_record(struct flow_record *sum, const struct flow_record *more)
+{
+	sum->count += more->count;
+	sum->answered |= more->answered;
+	sum->first_s = MIN(sum->first_s, more->first_s);
+	sum->last_s = MAX(sum->last_s, more->last_s);
+}
+
+size_t view_rows(const struct flow_history *h, const struct view_filter *f, struct arena *a,
+		 struct view_row **ret)
+{
+	struct view_row *rows = NULL;
+	size_t n = 0, n_distinct = 0;
+
+	for (size_t i = 0; i < h->n_records; i++)
+		n += is_selected(f, &h->records[i]);
+	rows = arena_array(a, struct view_row, n);
+	for (size_t i = 0, at = 0; i < h->n_records; i++) {
+		const struct flow_record *r = &h->records[i];
+
+		if (is_selected(f, r))
+			rows[at++] =
+				(struct view_row){view_end_name(&r->from, a),
+						  view_end_name(&r->to, a), port_name(r, a), *r};
+	}
+	qsort(rows, n, sizeof(*rows), by_names);
+	/* A node has several addresses. */
+	for (size_t i = 0; i < n; i++) {
+		if (n_distinct && by_names(&rows[n_distinct - 1], &rows[i]) == 0)
+			add_record(&rows[n_distinct - 1].record, &rows[i].record);
+		else
+			rows[n_distinct++] = rows[i];
+	}
+	*ret = rows;
+	return n_distinct;
+}

@@ -1,0 +1,51 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_VIEW_H
+#define CORE_FLOWS_VIEW_H
+/* Selects and names the records of flow history, for `loden flows`. */
+
+#include "base/arena.h"
+#include "base/text.h"
+#include "model/flow_history.h"
+
+/* What --from or --to selects. All zero = everything. */
+struct view_end {
+	enum view_by {
+		VIEW_ANY,
+		VIEW_WORKLOAD, /* by `name`, which may also be that of one of its pods */
+		VIEW_SERVICE,  /* the workloads that `selector` selects */
+		VIEW_NODE,
+		VIEW_ADDRESSES,
+	} by;
+
+	const char *namespace, *kind; /* NULL = any */
+	const char *name;
+	const char *selector; /* model/netpol.h; the caller looks it up */
+	struct cidr addresses;
+};
+
+struct view_filter {
+	struct view_end from, to;
+	const char *namespace; /* of either end; NULL = any */
+	uint16_t port;	       /* 0 = any */
+	uint8_t protocol;      /* 0 = any */
+	bool only_dropped;     /* or would be */
+};
+
+/* [NAMESPACE/][KIND/]NAME, node/NAME, an address or a network. False: it is none of these. */
+bool view_parse_end(const char *text, const char *namespace, struct arena *a, struct view_end *ret);
+/* "53", "53/udp" or "udp". */
+bool view_parse_port(const char *text, struct view_filter *ret);
+
+struct view_row {
+	const char *from, *to, *port;
+	struct flow_record record; /* the sum of those that have these names */
+};
+
+/* Sorted by their names. */
+size_t view_rows(const struct flow_history *h, const struct view_filter *f, struct arena *a,
+		 struct view_row **ret);
+
+/* "shop/deploy/web", "node/a" or an address. */
+const char *view_end_name(const struct flow_end *end, struct arena *a);
+
+#endif

@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/flows/workloads.h"
+
+#include <string.h>
+
+#include "model/netpol.h"
+
+#define KEEP_ENDED_S  180	   /* more than a connection waits for its names */
+#define END_SLACK_S   2		   /* times of connections are rounded */
+#define CRON_LATE_S   (30 * 86400) /* from the schedule of a Job to its last pod */
+#define CRON_EARLY_S  3600
+#define CRON_DIGITS_N 8
+
+struct address {
+	struct ip ip;
+	uint64_t pod, workload;
+	uint32_t created_s; /* of the Pod */
+	uint32_t ended_s;   /* 0 = it has not ended */
+	bool unlisted;
+};
+
+/* ---- the workload of a pod ---- */
+
+/* These labels differ between revisions, pods or nodes. */
+static const char unstable_labels[] = "pod-template-hash\n"
+				      "rollouts-pod-template-hash\n"
+				      "controller-revision-hash\n"
+				      "pod-template-generation\n"
+				      "statefulset.kubernetes.io/pod-name\n"
+				      "apps.kubernetes.io/pod-index\n"
+				      "controller-uid\n"
+				      "batch.kubernetes.io/controller-uid\n"
+				      "batch.kubernetes.io/job-completion-index\n"
+				      "topology.kubernetes.io/region\n"
+				      "topology.kubernetes.io/zone\n";
+static const char job_labels[] = "job-name\nbatch.kubernetes.io/job-name\n";
+
+static size_t line_length(const char *line)
+{
+	const size_t n = strcspn(line, "\n");
+
+	return n + (line[n] == '\n');
+}
+
+static bool has_label(const char *labels, const char *line)
+{
+	return text_has_line(labels, line, strcspn(line, "\n"));
+}
+
+static const char *stable_labels(const char *all, bool is_cron_job, struct arena *a)
+{
+	char *kept = arena_array(a, char, LIMIT_WORKLOAD_LABELS + 1);
+	size_t n = 0;
+
+	if (strcmp(all, NETPOL_LABELS_UNKNOWN) == 0)
+		return "";
+	for (const char *line = netpol_sorted(all, a); *line; line += line_length(line)) {
+		const size_t n_key = strcspn(line, " "), n_line = line_length(line);
+		const bool is_unstable = text_has_line(unstable_labels, line, n_key) ||
+					 (is_cron_job && text_has_line(job_labels, line, n_key));
+
+		if (is_unstable || n + n_line > LIMIT_WORKLOAD_LABELS)
+			continue;
+		memcpy(kept + n, line, n_line);
+		n += n_line;
+	}
+	return kept;
+}
+
+/* The CronJob controller ends a Job's name with its scheduled time, in minutes since 1970. */
+static bool is_schedule(const char *suffix, uint32_t created_s)
+{
+	const uint64_t scheduled_s = text_number(suffix) * 60;
+
+	if (strlen(suffix) != CRON_DIGITS_N || strspn(suffix, "0123456789") != CRON_DIGITS_N)
+		return false;
+	return scheduled_s <= (uint64_t)created_s + CRON_EARLY_S &&
+	       scheduled_s + CRON_LATE_S >= created_s;
+}
+
+/* The kind of the object that has named the pod's controller NAME-SUFFIX; NULL = there is none. */
+static const char *kind_above(const struct flow_pod *pod, const char *suffix, struct arena *a)
+{
+	if (strcmp(pod->owner_kind, "Job") == 0)
+		return is_schedule(suffix, pod->created_s) ? "CronJob" : NULL;
+	if (strcmp(pod->owner_kind, "ReplicaSet") != 0)
+		return NULL;
+	if (has_label(pod->labels, arena_printf(a, "pod-template-hash %s", suffix)))
+		return "Deployment";
+	if (has_label(pod->labels, arena_printf(a, "rollouts-pod-template-hash %s", suffix)))
+		return "Rollout"; /* of Argo */
+	return NULL;
+}
+
+struct workload workloads_derive(const struct flow_pod *pod, struct arena *a)
+{
+	const char *dash = strrchr(pod->owner_name, '-');
+	const char *above = dash && dash > pod->owner_name ? kind_above(pod, dash + 1, a) : NULL;
+	struct workload w = {pod->namespace, pod->owner_kind, pod->owner_name};
+
+	if (above) {
+		w.kind = above;
+		w.name = arena_printf(a, "%.*s", (int)(dash - pod->owner_name), pod->owner_name);
+	} else if (!w.kind[0] || strcmp(w.kind, "Node") == 0) { /* a Node owns static pods */
+		w.kind = "Pod";
+		w.name = pod->generate_name[0] ? pod->generate_name : pod->name;
+	}
+	w.labels = stable_labels(pod->labels, strcmp(w.kind, "CronJob") == 0, a);
+	return w;
+}
+
+/* ---- workloads ---- */
+
+static struct workload *copy(const struct workload *w, const char *labels)
+{
+	const char *const texts[] = {w->namespace, w->kind, w->name, labels};
+	const char *copies[ARRAY_SIZE(texts)];
+	size_t bytes = sizeof(*w);
+	struct workload *ret;
+	char *at;
+
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++)
+		bytes += strlen(texts[i]) + 1;
+	ret = shared_new(bytes);
+	at = (char *)(ret + 1);
+	for (size_t i = 0; i < ARRAY_SIZE(texts); i++) {
+		copies[i] = memcpy(at, texts[i], strlen(texts[i]) + 1);
+		at += strlen(texts[i]) + 1;
+	}
+	*ret = (struct workload){copies[0], copies[1], copies[2], copies[3]};
+	return ret;
+}
+
+/* If no label is left, the workload was recreated with other ones. */
+static void keep_common_labels(struct known_workload *known, const struct workload *newer)
+{
+	char common[LIMIT_WORKLOAD_LABELS + 1] = "";
+	struct text t = TEXT(common);
+	const char *labels;
+
+	for (const char *line = known->workload->labels; *line; line += line_length(line)) {
+		if (has_label(newer->labels, line))
+			text_add(&t, "%.*s", (int)line_length(line), line);
+	}
+	labels = common[0] ? common : newer->labels;
+	if (strcmp(labels, known->workload->labels) == 0)
+		return;
+	shared_unref(known->workload);
+	known->workload = copy(newer, labels);
+}
+
+struct known_workload *workloads_put(struct workloads *w, const struct workload *workload)
+{
+	const uint64_t id = workload_id(workload);
+	struct known_workload *known = map_find(&w->by_id, &id);
+
+	if (known) {
+		keep_common_labels(known, workload);
+	} else if (w->by_id.n < LIMIT_WORKLOADS) {
+		known = MAP_GET(&w->by_id, struct known_workload, &id);
+		known->workload = copy(workload, workload->labels);
+	}
+	w->is_full |= !known;
+	return known;
+}
+
+/* ---- addresses ---- */
+
+/* The status of an ended Pod still has its address, which a younger pod may have by now. */
+static bool takes_address(const struct flow_pod *pod, const struct address *holder)
+{
+	if (!holder || holder->pod == pod->id || !pod->has_ended)
+		return true;
+	return holder->ended_s && pod->created_s >= holder->created_s;
+}
+
+static void put_address(struct workloads *w, const struct flow_pod *pod, struct address new)
+{
+	struct address *holder = map_find(&w->by_address, &new.ip);
+
+	if (!holder && w->by_address.n == LIMIT_WORKLOAD_ADDRESSES) {
+		w->is_full = true;
+		return;
+	}
+	if (!takes_address(pod, holder))
+		return;
+	if (new.ended_s && holder && holder->pod == pod->id && holder->ended_s)
+		new.ended_s = holder->ended_s;
+	*MAP_GET(&w->by_address, struct address, &new.ip) = new;
+}
+
+void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t now_s)
+{
+	_cleanup_(arena_fini) struct arena a = {0};
+	const struct known_workload *known;
+	struct workload workload;
+
+	if (!ip_is_set(&pod->ip[IPV4]) && !ip_is_set(&pod->ip[IPV6]))
+		return;
+	workload = workloads_derive(pod, &a);
+	known = workloads_put(w, &workload);
+	for (int v6 = 0; known && v6 < IPV__COUNT; v6++) {
+		if (ip_is_set(&pod->ip[v6]))
+			put_address(w, pod,
+				    (struct address){pod->ip[v6], pod->id, known->id,
+						     pod->created_s, pod->has_ended ? now_s : 0});
+	}
+}
+
+void workloads_begin_list(struct workloads *w)
+{
+	struct address *address;
+
+	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));)
+		address->unlisted = true;
+}
+
+void workloads_end_list(struct workloads *w, uint32_t now_s)
+{
+	struct address *address;
+
+	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
+		if (address->unlisted && !address->ended_s)
+			address->ended_s = now_s;
+	}
+}
+
+uint64_t workloads_at(const struct workloads *w, const struct ip *ip, uint32_t at_s)
+{
+	const struct address *address = map_find(&w->by_address, ip);
+
+	if (!address || (address->ended_s && at_s > address->ended_s + END_SLACK_S))
+		return 0;
+	return address->workload;
+}
+
+void workloads_sweep(struct workloads *w, const struct workloads_sweep *s)
+{
+	struct known_workload *known;
+	struct address *address;
+
+	for (size_t at = MAP_END; (address = map_previous(&w->by_address, &at));) {
+		known = map_find(&w->by_id, &address->workload);
+		known->has_pods = true;
+		if (cidr_contains(&s->subnet[!ip_is_v4(&address->ip)], &address->ip))
+			known->local_s = s->wall_s;
+		if (address->ended_s && s->now_s > address->ended_s + KEEP_ENDED_S)
+			map_remove(&w->by_address, address);
+	}
+	for (size_t at = MAP_END; (known = map_previous(&w->by_id, &at));) {
+		if (known->local_s < s->oldest_wall_s)
+			known->local_s = 0;
+		/* Without room, those that are only remembered as silent go first. */
+		if (known->has_pods || known->has_entries || (known->local_s && !w->is_full)) {
+			known->has_pods = false;
+			continue;
+		}
+		shared_unref(known->workload);
+		map_remove(&w->by_id, known);
+	}
+	w->is_full = false;
+}
+
+void workloads_fini(struct workloads *w)
+{
+	const struct known_workload *known;
+
+	for (size_t at = MAP_END; (known = map_previous(&w->by_id, &at));)
+		shared_unref(known->workload);
+	map_fini(&w->by_id);
+	map_fini(&w->by_address);
+}

@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_FLOWS_WORKLOADS_H
+#define CORE_FLOWS_WORKLOADS_H
+/* Which workload has which address. A pod's address stays known for a while after its end, because
+ * its last connections are named later. `now_s` is monotonic. */
+
+#include "base/arena.h"
+#include "core/netpol/map.h"
+#include "model/flow_entry.h"
+
+#define LIMIT_WORKLOADS		 20000
+#define LIMIT_WORKLOAD_ADDRESSES 100000
+
+struct known_workload {
+	uint64_t id;
+	struct workload *workload; /* base/shared.h */
+	uint32_t local_s;	   /* by the wall clock: its last pod on this node; 0 = none */
+	bool has_entries;	   /* set it before workloads_sweep() */
+	bool has_pods;
+};
+
+/* All zero = empty. */
+struct workloads {
+	struct map by_id; /* struct known_workload */
+	struct map by_address;
+	bool is_full; /* a pod was refused since the last sweep */
+};
+
+void workloads_fini(struct workloads *w);
+
+/* The workload of a pod. Its texts are the pod's, or in `a`. */
+struct workload workloads_derive(const struct flow_pod *pod, struct arena *a);
+
+/* Adds it, or keeps those labels that both have. NULL = there is no room. */
+struct known_workload *workloads_put(struct workloads *w, const struct workload *workload);
+void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t now_s);
+/* Pods that are not put between these two calls have ended. */
+void workloads_begin_list(struct workloads *w);
+void workloads_end_list(struct workloads *w, uint32_t now_s);
+
+/* The id of the workload that had this address at that time; 0 = it is not known. */
+uint64_t workloads_at(const struct workloads *w, const struct ip *ip, uint32_t at_s);
+
+struct workloads_sweep {
+	const struct cidr *subnet; /* this node's, for each family */
+	uint32_t now_s, wall_s;
+	uint32_t oldest_wall_s; /* that is retained */
+};
+
+/* Updates `local_s`, and forgets what is no longer needed. */
+void workloads_sweep(struct workloads *w, const struct workloads_sweep *s);
+
+#endif

@@ -1,0 +1,31 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_FLOW_LINES_H
+#define WIRE_FLOW_LINES_H
+/* Flow history as lines of words, on disk and between pods. Version 1:
+ *
+ *	flows 1 FROM TO
+ *	workload NAMESPACE KIND NAME LAST_POD app=web,tier=,
+ *	flow END END PROTOCOL PORT|many VERDICT SIDE answered|silent COUNT FIRST LAST
+ *	gap REASON FROM TO
+ *	end
+ *
+ * Times are Unix times. An END is w/ID, node/ADDRESS, pod/ADDRESS, ip/ADDRESS or many/-. Later
+ * versions may add kinds of lines, and words at the end of a line. */
+
+#include "base/arena.h"
+#include "base/err.h"
+#include "base/text.h"
+#include "model/flow_entry.h"
+
+#define FLOW_LINE_SIZE (LIMIT_WORKLOAD_LABELS + 1100)
+
+/* Adds the line, with its line feed. */
+void flow_line_format(const struct flow_line *line, struct text *t);
+/* The texts of a workload are in `a`. False: the line is damaged, or of a later version. */
+bool flow_line_parse(const char *text, struct arena *a, struct flow_line *ret);
+
+/* The value of FLOW_HISTORY_KEY in seconds: "7d", "12h" or "30m"; 0 for "off". After -EINVAL the
+ * result is unchanged. */
+int flow_line_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err);
+
+#endif
