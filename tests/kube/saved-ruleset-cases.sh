@@ -29,6 +29,7 @@ ruleset_lacks() { # REGEX
 saved_ruleset() {
 	policy_cluster
 	kube_conf "$(echo "$DUAL_CONF" | sed "s/vxlan/$1/")"
+	echo 7d >"$T/flow-history"
 	echo 192.168.77.1 >"$T/host.ip"
 	echo fd77::1 >"$T/host.ip6"
 	namespace shop ''
@@ -49,7 +50,7 @@ saved_ruleset() {
 	reaches 'the policy and the host port work' b1 'a1:80 host:8080' a1:81
 	on a nft list ruleset >"$T/saved"
 	for table in 'ip loden' 'ip6 loden_policy' 'bridge loden_policy' 'ip6 loden_hostports' "$2" \
-		'inet cni_plugins_masquerade' 'bridge nat' 'ip filter'; do
+		'inet cni_plugins_masquerade' 'bridge nat' 'ip filter' 'ip loden_flows' 'ip6 loden_flows'; do
 		want_match "the file has $table" "^table $table " "$(grep ^table "$T/saved")"
 	done
 	old_port=$(jq -r '.interfaces[].name | select(startswith("veth"))' "$T/a1.json")
