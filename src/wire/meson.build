@@ -80,6 +80,8 @@ wire_sources = files(
 	'nl/wg.c',
 	'nodes.c',
 	'page.c',
+	'page_drawing.c',
+	'page_html.c',
 	'pb.c',
 	'pb_walk.c',
 	'peers_file.c',

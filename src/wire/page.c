@@ -5,91 +5,21 @@
 #include <string.h>
 
 #include "backend/backend.h"
-#include "base/base64.h"
-#include "base/sha512.h"
+#include "wire/page_drawing.h"
+#include "wire/page_html.h"
 #include "wire/status.h"
 
 #define LINE_SIZE 1024
 
-/* The policy has its hash, so no other style has an effect, and no style attribute. */
-static const char style[] =
-	":root{color-scheme:light dark;--bg:#f5f6f8;--card:#fff;--ink:#1a1f26;--soft:#59636e;"
-	"--line:#e1e5ea;--ok:#137a48;--part:#8f5f00;--bad:#c02718}"
-	"@media(prefers-color-scheme:dark){:root{--bg:#0e1216;--card:#171c22;--ink:#e7ebef;"
-	"--soft:#9ba6b2;--line:#2a313a;--ok:#46bd80;--part:#e2ab45;--bad:#ff8172}}"
-	"*{box-sizing:border-box;margin:0}"
-	"body{background:var(--bg);color:var(--ink);font:1rem/1.5 system-ui,sans-serif;"
-	"max-width:56rem;margin:auto;padding:1.5rem 1rem 3rem;overflow-wrap:anywhere}"
-	"header{display:flex;gap:1.25rem;align-items:flex-start;padding:1rem 0 0}"
-	"header svg{flex:none;width:3.5rem;height:3.5rem;padding:.8rem;border-radius:50%;"
-	"background:var(--now);fill:none;stroke:var(--bg);stroke-width:3;stroke-linecap:round;"
-	"stroke-linejoin:round}"
-	".soft{--now:var(--soft)}.ok{--now:var(--ok)}.part{--now:var(--part)}.bad{--now:var(--bad)}"
-	"h1{font-size:1.75rem;line-height:1.25}h2{font-size:1.1rem;margin:2rem 0 .6rem}"
-	"h1 small{display:block;font-size:1.1rem;font-weight:400;margin-bottom:.15rem}"
-	"h1 b{color:var(--ink)}h3{font-size:1rem}"
-	"header p{margin-top:.4rem}small,dt,th,time,footer,.soft{color:var(--soft)}"
-	"small{font-size:.875rem}"
-	".card,li[class],.sums div{background:var(--card);border:1px solid var(--line);"
-	"border-radius:.6rem;padding:.9rem 1.1rem}.card{overflow-x:auto}"
-	"ul{list-style:none;padding:0}"
-	"li[class]{border-left:.3rem solid var(--now);margin-bottom:.6rem}"
-	"li[class] "
-	"p+p,code+p{color:var(--soft);margin-top:.4rem}li+li:not([class]){border-top:1px solid "
-	"var(--line);margin-top:.6rem;padding-top:.6rem}"
-	"header p::first-letter,.more span::first-letter{text-transform:uppercase}"
-	".sums{display:grid;gap:.6rem;grid-template-columns:repeat(auto-fit,minmax(9rem,1fr))}"
-	".sums{margin-top:2rem}"
-	".sums dd{font-size:1.5rem;font-weight:600;line-height:1.3}"
-	".sums dd+dd{font-size:.875rem;font-weight:400;color:var(--soft)}"
-	".facts{display:grid;grid-template-columns:auto 1fr;gap:.35rem 1.25rem}"
-	"table{width:100%;border-collapse:collapse}th,td{text-align:left;vertical-align:top;"
-	"padding:.5rem .75rem .5rem 0}tbody tr:not([class]){border-top:1px solid var(--line)}"
-	"thead th{font-size:.875rem;font-weight:400;padding-top:0}"
-	"tbody th{color:var(--ink);font-weight:400}th span,th a,td b{margin-right:.75rem}"
-	"td,thead th{overflow-wrap:normal}tbody th{min-width:8.5rem}td b{color:var(--now)}"
-	"td small{white-space:nowrap}"
-	".more span{display:block}.same>*{padding-top:0}"
-	".more td{padding:0 0 .6rem;color:var(--soft);overflow-wrap:anywhere}"
-	"code{display:block;font:.875rem/1.5 ui-monospace,monospace;color:var(--ink);"
-	"background:var(--bg);border-radius:.35rem;padding:.4rem .7rem;margin:.5rem 0 0;"
-	"white-space:pre-wrap;user-select:all;-webkit-user-select:all}"
-	".flows{display:block;width:100%;min-width:36rem;margin-bottom:1rem;font-size:14px}"
-	".flows text{fill:var(--ink)}.flows .soft{fill:var(--soft)}"
-	".flows path{fill:none;stroke:var(--now);stroke-linecap:round}"
-	".flows circle{fill:var(--soft)}"
-	".flows+table td{overflow-wrap:anywhere}.flows+table td+td+td{white-space:nowrap}"
-	".flows+table{min-width:36rem}.flows+table td small{display:block;white-space:normal}"
-	"footer{margin-top:2rem;font-size:.875rem}a{color:inherit}";
-
 /* ---- text ---- */
-
-/* Text stays text, whatever is in it. What cannot be shown becomes "?". */
-static void add_html(struct text *t, const char *s)
-{
-	for (size_t n; *s; s += MAX(n, 1u)) {
-		n = strchr(" \n\\", *s) ? 1 : text_plain_len(s);
-		if (strchr("<>&\"", *s))
-			text_add(t, "&#%d;", *s);
-		else
-			text_add(t, "%.*s", (int)MAX(n, 1u), n ? s : "?");
-	}
-}
-
-static void add_element(struct text *t, const char *name, const char *s)
-{
-	text_add(t, "<%s>", name);
-	add_html(t, s);
-	text_add(t, "</%s>", name);
-}
 
 /* One of our commands: a click selects all of it. */
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
 	text_add(t, "<code>");
 	if (text_begins(command, "loden "))
-		add_html(t, p->prefix);
-	add_html(t, command);
+		page_html_text(t, p->prefix);
+	page_html_text(t, command);
 	text_add(t, "</code>");
 }
 
@@ -111,30 +41,15 @@ static void each_line(struct text *t, const struct page *p, const char *lines,
 static void add_sentence(struct text *t, const char *words)
 {
 	text_add(t, "<p>");
-	add_html(t, words);
+	page_html_text(t, words);
 	text_add(t, ".</p>");
 }
 
 /* ---- does it work? ---- */
 
-enum health {
-	HEALTH_OK,
-	HEALTH_PART,
-	HEALTH_BAD,
-	HEALTH__COUNT,
-};
-
-static const struct {
-	const char *class, *icon, *color;
-} healths[HEALTH__COUNT] = {
-	[HEALTH_OK] = {"ok", "M4 13l5 5L20 7", "137a48"},
-	[HEALTH_PART] = {"part", "M12 4v10M12 20v0", "b87a00"},
-	[HEALTH_BAD] = {"bad", "M6 6l12 12M18 6L6 18", "c02718"},
-};
-
 /* Its words have no name and no address: everybody may see them. */
 struct verdict {
-	enum health health;
+	enum page_html_health health;
 	const char *title;
 	const char *below; /* NULL = the status has the words */
 };
@@ -145,60 +60,45 @@ static struct verdict judge(const struct status *s)
 	if (s->n_lossy && !s->n_answering &&
 	    (s->families[FAMILY_V4].works || s->families[FAMILY_V6].works))
 		return (struct verdict){
-			HEALTH_BAD, "This node reaches no other node",
+			PAGE_HTML_BAD, "This node reaches no other node",
 			"None of the probed nodes answers through the pod network."};
 	if (s->ready != READY_YES)
-		return (struct verdict){HEALTH_BAD, "The pod network does not work"};
+		return (struct verdict){PAGE_HTML_BAD, "The pod network does not work"};
 	if (s->only_ipv6)
-		return (struct verdict){HEALTH_BAD, "This node reaches no other node in IPv4",
+		return (struct verdict){PAGE_HTML_BAD, "This node reaches no other node in IPv4",
 					"The probed nodes answer only in IPv6."};
 	if (reach_is_cut_off(s->forward_probe[netconf_leads6(&s->config)]))
-		return (struct verdict){HEALTH_BAD, "Pods on this node are cut off"};
+		return (struct verdict){PAGE_HTML_BAD, "Pods on this node are cut off"};
 	if (s->n_lossy)
-		return (struct verdict){HEALTH_PART, "Pod traffic to some nodes fails",
+		return (struct verdict){PAGE_HTML_PART, "Pod traffic to some nodes fails",
 					"Pods on this node may not reach the pods there."};
 	if (status_problem(s))
-		return (struct verdict){HEALTH_PART, "The pod network is degraded"};
+		return (struct verdict){PAGE_HTML_PART, "The pod network is degraded"};
 	if (conditions_find(&s->conditions, CONDITION_FIREWALL_MAY_DROP))
-		return (struct verdict){HEALTH_PART, "A firewall may drop pod traffic",
+		return (struct verdict){PAGE_HTML_PART, "A firewall may drop pod traffic",
 					"No probe has shown yet that it passes."};
-	return (struct verdict){HEALTH_OK, s->n_answering ? "The pod network works"
-							  : "The pod network is set up"};
+	return (struct verdict){PAGE_HTML_OK, s->n_answering ? "The pod network works"
+							     : "The pod network is set up"};
 }
 
 static void add_top(struct text *t, const struct page *p, const struct verdict *v)
 {
 	const struct status *s = p->status;
 
-	text_add(t, "<!doctype html>\n<html lang=\"en\">\n<head>\n<meta charset=\"utf-8\">\n"
-		    "<meta name=\"viewport\" content=\"width=device-width\">\n<title>");
-	if (p->whole) {
-		add_html(t, p->node);
-		text_add(t, ": ");
-	}
-	text_add(t,
-		 "%s</title>\n<link rel=\"icon\" href=\"data:image/svg+xml,"
-		 "%%3Csvg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 8 8'%%3E"
-		 "%%3Ccircle cx='4' cy='4' r='4' fill='%%23%s'/%%3E%%3C/svg%%3E\">\n"
-		 "<style>%s</style>\n</head>\n<body>\n<header class=\"%s\">\n"
-		 "<svg viewBox=\"0 0 24 24\" aria-hidden=\"true\"><path d=\"%s\"/></svg>\n<div>\n"
-		 "<h1><small>Loden%s",
-		 v->title, healths[v->health].color, style, healths[v->health].class,
-		 healths[v->health].icon, p->whole ? " on " : "");
-	if (p->whole)
-		add_element(t, "b", p->node);
-	text_add(t, "</small>%s</h1>\n", v->title);
+	page_html_begin(
+		t, &(struct page_html_top){v->health, v->title, p->whole ? p->node : NULL, ""});
 	if (v->below)
-		add_element(t, "p", v->below);
+		page_html_element(t, "p", v->below);
 	else if (p->whole && status_problem(s))
 		add_sentence(t, status_problem(s)->text);
-	else if (v->health != HEALTH_OK)
-		add_element(t, "p", "Pods on this node may not reach other nodes.");
+	else if (v->health != PAGE_HTML_OK)
+		page_html_element(t, "p", "Pods on this node may not reach other nodes.");
 	else if (s->n_answering)
-		add_element(t, "p", "All routes and rules are in place, and other nodes answer.");
+		page_html_element(t, "p",
+				  "All routes and rules are in place, and other nodes answer.");
 	else
-		add_element(t, "p", "No other node has answered yet.");
-	text_add(t, "\n</div>\n</header>\n");
+		page_html_element(t, "p", "No other node has answered yet.");
+	text_add(t, PAGE_HTML_TOP_END);
 }
 
 /* ---- numbers that /metrics has, too ---- */
@@ -247,7 +147,7 @@ static void add_sums(struct text *t, const struct status *s)
 static void add_remedy_line(struct text *t, const struct page *p, const char *line)
 {
 	if (line[0] == '#')
-		add_element(t, "p", line + strspn(line, "# "));
+		page_html_element(t, "p", line + strspn(line, "# "));
 	else
 		add_command(t, p, line);
 }
@@ -270,7 +170,7 @@ static void add_condition(struct text *t, const struct page *p, const struct ver
 	text_add(t, "<li class=\"%s\" data-condition=\"%s\">",
 		 c->severity == SEVERITY_BROKEN ? "bad" : "part", condition_kinds[c->id].name);
 	if (c->id == CONDITION_FIREWALL_MAY_DROP)
-		add_element(t, "h3", "A firewall on this node may block pod traffic");
+		page_html_element(t, "h3", "A firewall on this node may block pod traffic");
 	if (!is_shown_elsewhere(p, v, c))
 		add_sentence(t, c->text);
 	each_line(t, p, c->remedy, add_remedy_line);
@@ -297,12 +197,12 @@ static void add_trouble(struct text *t, const struct page *p, const struct verdi
 	const bool only_peers =
 		p->status->n_lossy && p->status->problem_id != CONDITION_PODS_CUT_OFF;
 	const bool has_fix = problem && problem->remedy[0];
-	const bool needs_doctor = v->health != HEALTH_OK && !has_fix && !only_peers;
+	const bool needs_doctor = v->health != PAGE_HTML_OK && !has_fix && !only_peers;
 
 	if (!c && !needs_doctor)
 		return;
 	text_add(t, "<section>\n<h2>%s</h2>\n<ul>\n",
-		 v->health == HEALTH_OK ? "Worth knowing" : "What to do");
+		 v->health == PAGE_HTML_OK ? "Worth knowing" : "What to do");
 	for (; c; c = next_to_list(p, v, c->next))
 		add_condition(t, p, v, c);
 	if (needs_doctor) {
@@ -349,7 +249,7 @@ static void add_name(struct text *t, const struct page *p, const struct reach_pe
 			 p->port);
 	else
 		text_add(t, "<span>");
-	add_html(t, peer->name[0] ? peer->name : node);
+	page_html_text(t, peer->name[0] ? peer->name : node);
 	text_add(t, "</%s> <small>%s%s%s%s%s</small>", linked ? "a" : "span",
 		 peer->name[0] ? node : "", peer->name[0] ? ", " : "",
 		 cidr_format(&peer->subnet, subnet), peer->version[0] ? ", version " : "",
@@ -435,88 +335,29 @@ static void add_peers(struct text *t, const struct page *p)
 	if (p->n_peers)
 		add_table(t, p);
 	else
-		add_element(t, "p", p->no_peers);
+		page_html_element(t, "p", p->no_peers);
 	text_add(t, "</div>\n</section>\n");
 }
 
 /* ---- who talks to whom ---- */
 
-/* The drawing has sources on the left, targets on the right, and a line for each pair. */
-#define DRAWING_WIDTH 820
-#define COLUMN_WIDTH  290
-#define ROW_HEIGHT    30
-#define LABEL_BYTES   32
-
-struct column {
-	const char *names[PAGE_FLOWS_MAX];
-	size_t n;
-};
-
-/* The height of its row, which is added if it is new. The first row is the heading. */
-static size_t place(struct column *c, const char *name)
+static enum flow_verdict verdict_of(const struct page *p, const struct page_flow *f)
 {
-	size_t i = 0;
-
-	while (i < c->n && strcmp(c->names[i], name) != 0)
-		i++;
-	if (i == c->n)
-		c->names[c->n++] = name;
-	return (i + 1) * ROW_HEIGHT + ROW_HEIGHT / 2;
+	if (!f->denied)
+		return FLOW_ALLOWED;
+	return p->status->netpol.mode == NETPOL_ON ? FLOW_DROPPED : FLOW_WOULD_DROP;
 }
 
-/* Pods of one Deployment differ only in the ends of their names, so the middle is left out. */
-static void add_column(struct text *t, struct column *c, bool left)
-{
-	const int x = left ? COLUMN_WIDTH : DRAWING_WIDTH - COLUMN_WIDTH;
-
-	text_add(t, "<g text-anchor=\"%s\"><text class=\"soft\" x=\"%d\" y=\"18\">%s</text>\n",
-		 left ? "end" : "start", x + (left ? -12 : 12), left ? "from" : "to");
-	for (size_t i = 0; i < c->n; i++) {
-		const char *name = c->names[i];
-		const size_t n = strlen(name), y = place(c, name);
-		char label[LABEL_BYTES + 1] = "";
-
-		text_add(&TEXT(label), "%.*s%s%s", n > LABEL_BYTES ? LABEL_BYTES - 9 : LABEL_BYTES,
-			 name, n > LABEL_BYTES ? "..." : "", n > LABEL_BYTES ? name + n - 6 : "");
-		text_add(t, "<circle cx=\"%d\" cy=\"%zu\" r=\"4\"/><text x=\"%d\" y=\"%zu\">", x, y,
-			 x + (left ? -12 : 12), y + 5);
-		add_html(t, label);
-		text_add(t, "</text>\n");
-	}
-	text_add(t, "</g>\n");
-}
-
-static const char *class_of(const struct page *p, const struct page_flow *f)
-{
-	return !f->denied ? "ok" : p->status->netpol.mode == NETPOL_ON ? "bad" : "part";
-}
-
-/* A pair may have both kinds of line, so a dashed one hangs lower. */
 static void add_drawing(struct text *t, const struct page *p)
 {
-	const struct page_flow *first = p->flows->v, *end = first + p->flows->n;
-	struct column from = {0}, to = {0};
+	struct page_drawing_line lines[PAGE_FLOWS_MAX];
 
-	for (const struct page_flow *f = first; f < end; f++) {
-		place(&from, f->from);
-		place(&to, f->to);
-	}
-	text_add(t, "<svg class=\"flows\" viewBox=\"0 0 %d %zu\" aria-hidden=\"true\">\n",
-		 DRAWING_WIDTH, (MAX(from.n, to.n) + 1) * ROW_HEIGHT);
-	for (const struct page_flow *f = end; f-- > first;) {
-		const size_t y1 = place(&from, f->from), y2 = place(&to, f->to),
-			     sag = f->denied ? 12 : 0;
+	for (size_t i = 0; i < p->flows->n; i++) {
+		const struct page_flow *f = &p->flows->v[i];
 
-		text_add(t, "<path class=\"%s\" d=\"M%d %zuC%d %zu %d %zu %d %zu\" %s/>\n",
-			 class_of(p, f), COLUMN_WIDTH, y1, DRAWING_WIDTH / 2, y1 + sag,
-			 DRAWING_WIDTH / 2, y2 + sag, DRAWING_WIDTH - COLUMN_WIDTH, y2,
-			 f->denied   ? "stroke-width=\"2\" stroke-dasharray=\"5 6\""
-			 : f->n < 10 ? "stroke-width=\"1.5\""
-				     : "stroke-width=\"3.5\"");
+		lines[i] = (struct page_drawing_line){f->from, f->to, verdict_of(p, f), f->n};
 	}
-	add_column(t, &from, true);
-	add_column(t, &to, false);
-	text_add(t, "</svg>\n");
+	page_drawing_add(t, lines, p->flows->n);
 }
 
 static void add_flow(struct text *t, const struct page *p, const struct page_flow *f)
@@ -524,18 +365,18 @@ static void add_flow(struct text *t, const struct page *p, const struct page_flo
 	const bool on = p->status->netpol.mode == NETPOL_ON;
 
 	text_add(t, "<tr>");
-	add_element(t, "td", f->from);
-	add_element(t, "td", f->to);
-	add_element(t, "td", f->port);
+	page_html_element(t, "td", f->from);
+	page_html_element(t, "td", f->to);
+	page_html_element(t, "td", f->port);
 	if (f->n)
 		text_add(t, "<td>%zu</td>", f->n);
 	else
 		text_add(t, "<td></td>");
-	text_add(t, "<td class=\"%s\"><b>%s</b>", class_of(p, f),
+	text_add(t, "<td class=\"%s\"><b>%s</b>", page_drawing_classes[verdict_of(p, f)],
 		 f->ended    ? "ended"
 		 : f->denied ? (on ? "dropped" : "would be dropped")
 			     : (f->policies[0] ? "allowed" : "open"));
-	add_element(t, "small", f->policies);
+	page_html_element(t, "small", f->policies);
 	text_add(t, "</td></tr>\n");
 }
 
@@ -558,10 +399,10 @@ static void add_flows(struct text *t, const struct page *p)
 	}
 	if (all->problem[0]) {
 		text_add(t, "<p>Connections are not known: ");
-		add_html(t, all->problem);
+		page_html_text(t, all->problem);
 		text_add(t, "</p>");
 	} else if (!all->n) {
-		add_element(t, "p", "No pod of this node has a connection now.");
+		page_html_element(t, "p", "No pod of this node has a connection now.");
 	}
 	if (all->n) {
 		text_add(t,
@@ -589,15 +430,15 @@ static void add_repairs(struct text *t, const struct status *s)
 		if (r->who.pid || r->who.comm[0]) {
 			text_add(t, ", changed by ");
 			if (r->who.comm[0]) {
-				add_element(t, "b", TEXT_ESCAPED(r->who.comm));
+				page_html_element(t, "b", TEXT_ESCAPED(r->who.comm));
 				text_add(t, " ");
 			}
 			text_add(t, "<small>pid %u%s", r->who.pid, r->who.unit[0] ? ", " : "");
-			add_html(t, TEXT_ESCAPED(r->who.unit));
+			page_html_text(t, TEXT_ESCAPED(r->who.unit));
 			text_add(t, "</small>");
 		}
 		text_add(t, "<p>");
-		add_html(t, r->what);
+		page_html_text(t, r->what);
 		if (r->n_ops > 1)
 			text_add(t, " and %u more", r->n_ops - 1);
 		text_add(t, "</p></li>\n");
@@ -612,8 +453,8 @@ static void add_fact(struct text *t, const char *name, const char *text)
 {
 	if (!text[0])
 		return;
-	add_element(t, "dt", name);
-	add_element(t, "dd", text);
+	page_html_element(t, "dt", name);
+	page_html_element(t, "dd", text);
 	text_add(t, "\n");
 }
 
@@ -686,7 +527,7 @@ void page_format(const struct page *p, struct text *t)
 {
 	const struct verdict v = judge(p->status);
 	/* While something is wrong, the numbers give up their place. */
-	const bool sums_first = !p->whole || v.health == HEALTH_OK;
+	const bool sums_first = !p->whole || v.health == PAGE_HTML_OK;
 
 	add_top(t, p, &v);
 	if (sums_first)
@@ -715,14 +556,10 @@ void page_format(const struct page *p, struct text *t)
 
 void page_policy(char ret[PAGE_POLICY_SIZE])
 {
-	char hash[BASE64_ENCODED_SIZE(SHA512_BYTES)];
 	struct text t = {.buf = ret, .size_bytes = PAGE_POLICY_SIZE};
-	uint8_t bytes[SHA512_BYTES];
 
-	sha512(style, strlen(style), bytes);
-	base64_encode(bytes, sizeof(bytes), hash);
+	text_add(&t, "default-src 'none'; style-src ");
+	page_html_hash(&t, page_html_style);
 	text_add(&t,
-		 "default-src 'none'; style-src 'sha512-%s'; img-src data:; base-uri 'none'; "
-		 "form-action 'none'; frame-ancestors 'none'",
-		 hash);
+		 "; img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'");
 }

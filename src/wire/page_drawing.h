@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_PAGE_DRAWING_H
+#define WIRE_PAGE_DRAWING_H
+/* Draws connections as SVG: sources on the left, targets on the right, and a line for each pair. */
+
+#include "base/text.h"
+#include "model/flow_history.h"
+
+#define PAGE_DRAWING_LINES_MAX ((size_t)24)
+
+struct page_drawing_line {
+	const char *from, *to;
+	enum flow_verdict verdict;
+	uint64_t count;
+};
+
+/* The class of a verdict's colour. */
+extern const char *const page_drawing_classes[FLOW_VERDICT__COUNT];
+
+void page_drawing_add(struct text *t, const struct page_drawing_line *lines, size_t n);
+
+#endif
