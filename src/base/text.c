@@ -56,6 +56,30 @@ void text_add_duration(struct text *t, uint64_t ms)
 		text_add(t, "%llu d %llu h", s / 86400, s % 86400 / 3600);
 }
 
+#define DAY_S  86400
+#define LAST_S 253402300799 /* 9999-12-31T23:59:59Z, the last time of RFC 3339 */
+
+static bool is_leap(unsigned year)
+{
+	return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
+}
+
+const char *text_time(char buf[TEXT_TIME_SIZE], int64_t unix_s)
+{
+	static const uint8_t month_days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
+	const int64_t at = MAX(0, MIN(unix_s, LAST_S));
+	unsigned days = (unsigned)(at / DAY_S), year = 1970, month = 0, n;
+	const unsigned second = (unsigned)(at % DAY_S);
+
+	for (; days >= (n = is_leap(year) ? 366 : 365); year++)
+		days -= n;
+	for (; days >= (n = month_days[month] + (month == 1 && is_leap(year))); month++)
+		days -= n;
+	text_add(&(struct text){buf, TEXT_TIME_SIZE}, "%04u-%02u-%02uT%02u:%02u:%02uZ", year,
+		 month + 1, days + 1, second / 3600, second / 60 % 60, second % 60);
+	return buf;
+}
+
 void text_add_escaped(struct text *t, const char *s, size_t n)
 {
 	for (size_t i = 0; i < n && !t->cut; i++) {

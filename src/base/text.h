@@ -27,6 +27,12 @@ void text_add_lines(struct text *t, int indent, const char *label, const char *l
 /* "3.5 s", "7 min", "2 h 5 min", "12 d 3 h". */
 void text_add_duration(struct text *t, uint64_t ms);
 
+/* "2026-12-26T08:00:00Z" (RFC 3339). The result is valid until the end of the block. */
+#define TEXT_TIME_SIZE	  21
+#define TEXT_TIME(unix_s) text_time((char[TEXT_TIME_SIZE]){0}, (unix_s))
+
+const char *text_time(char buf[TEXT_TIME_SIZE], int64_t unix_s);
+
 /* Appends the `n` bytes at `s`. Control bytes, quotes, backslashes and all that is not printable
  * ASCII become \xNN. For strings that peers, pods or other programs control: they cannot forge
  * another log line or move the cursor of a terminal. */

@@ -4,33 +4,6 @@
 #include <jansson.h>
 #include <string.h>
 
-#define DAY_S  86400
-#define LAST_S 253402300799 /* 9999-12-31T23:59:59Z, the last time of RFC 3339 */
-
-static bool is_leap(unsigned year)
-{
-	return year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
-}
-
-/* RFC 3339, UTC. */
-static json_t *time_json(int64_t s)
-{
-	static const uint8_t month_days[] = {31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31};
-	const int64_t at = MAX(0, MIN(s, LAST_S));
-	unsigned days = (unsigned)(at / DAY_S), year = 1970, month = 0, n;
-	const unsigned second = (unsigned)(at % DAY_S);
-	char buf[32];
-	struct text t = TEXT(buf);
-
-	for (; days >= (n = is_leap(year) ? 366 : 365); year++)
-		days -= n;
-	for (; days >= (n = month_days[month] + (month == 1 && is_leap(year))); month++)
-		days -= n;
-	text_add(&t, "%04u-%02u-%02uT%02u:%02u:%02uZ", year, month + 1, days + 1, second / 3600,
-		 second / 60 % 60, second % 60);
-	return json_string(buf);
-}
-
 /* JSON needs valid UTF-8: any other text is escaped. */
 static json_t *text_json(const char *s)
 {
@@ -89,8 +62,9 @@ void kube_patch_condition(const struct kube_patch_condition *c, struct text *ret
 
 	json_object_set_new(condition, "type", json_string("NetworkUnavailable"));
 	json_object_set_new(condition, "status", json_string(c->unavailable ? "True" : "False"));
-	json_object_set_new(condition, "lastHeartbeatTime", time_json(c->now_s));
-	json_object_set_new(condition, "lastTransitionTime", time_json(c->transition_s));
+	json_object_set_new(condition, "lastHeartbeatTime", json_string(TEXT_TIME(c->now_s)));
+	json_object_set_new(condition, "lastTransitionTime",
+			    json_string(TEXT_TIME(c->transition_s)));
 	json_object_set_new(condition, "reason", text_json(c->reason));
 	json_object_set_new(condition, "message", text_json(c->message));
 	print(json_pack("{s:{s:[o]}}", "status", "conditions", condition), ret);
@@ -111,8 +85,8 @@ void kube_patch_event(const struct kube_patch_event *e, struct text *ret)
 				    json_pack("{s:s}", "problem", e->problem_id));
 	json_object_set_new(event, "reason", text_json(e->reason));
 	json_object_set_new(event, "message", text_json(e->message));
-	json_object_set_new(event, "firstTimestamp", time_json(e->first_s));
-	json_object_set_new(event, "lastTimestamp", time_json(e->last_s));
+	json_object_set_new(event, "firstTimestamp", json_string(TEXT_TIME(e->first_s)));
+	json_object_set_new(event, "lastTimestamp", json_string(TEXT_TIME(e->last_s)));
 	json_object_set_new(event, "count", json_integer(e->count));
 	print(event, ret);
 }

@@ -170,10 +170,19 @@ static void test_numbers(void **state)
 	}
 }
 
+static void test_times(void **state)
+{
+	(void)state;
+	assert_string_equal(TEXT_TIME(-1), "1970-01-01T00:00:00Z");
+	assert_string_equal(TEXT_TIME(951868799), "2000-02-29T23:59:59Z");
+	assert_string_equal(TEXT_TIME(INT64_MAX), "9999-12-31T23:59:59Z");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_add_fills_and_cuts),
+		cmocka_unit_test(test_times),
 		cmocka_unit_test(test_escaped_cannot_fool_a_reader),
 		cmocka_unit_test(test_escaped_never_leaves_half_a_sequence_unmarked),
 		cmocka_unit_test(test_values_are_bare_where_nothing_can_hide),
