@@ -171,6 +171,8 @@ struct netpol_service {
 	/* Those that kube-proxy translates. The ClusterIPs come first. */
 	const struct ip *ips;
 	size_t n_ips, n_cluster_ips;
+	/* It has a NodePort or an external address, and nodes pass its clients on to other nodes. */
+	bool masquerades;
 };
 
 /* The first packet of a connection: after DNAT, and before SNAT. */

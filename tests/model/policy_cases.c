@@ -572,6 +572,36 @@ static size_t services(struct netpol_service **ret)
 	return kube_netpol_service((struct pb_bytes){bytes, o.n}, &arena, ret);
 }
 
+static bool masquerades(unsigned node_port, const char *external_ip, const char *traffic_policy)
+{
+	uint8_t bytes[200];
+	struct pb_out o = PB_OUT(bytes);
+	size_t outer = pb_begin(&o, 1), inner;
+	struct netpol_service *ports;
+
+	pb_put_text(&o, 1, "web");
+	pb_put_text(&o, 3, "shop");
+	pb_end(&o, outer);
+	outer = pb_begin(&o, 2);
+	inner = pb_begin(&o, 1);
+	pb_put_int(&o, 5, node_port);
+	pb_end(&o, inner);
+	pb_put_text(&o, 5, external_ip);
+	pb_put_text(&o, 11, traffic_policy);
+	pb_end(&o, outer);
+	assert_int_equal(kube_netpol_service((struct pb_bytes){bytes, o.n}, &arena, &ports), 1);
+	return ports->masquerades;
+}
+
+static void published_services_masquerade(void **state)
+{
+	(void)state;
+	assert_false(masquerades(0, "", ""));
+	assert_true(masquerades(30080, "", "Cluster"));
+	assert_true(masquerades(0, "192.0.2.8", "Cluster"));
+	assert_false(masquerades(30080, "192.0.2.8", "Local"));
+}
+
 static void mistakes_are_named_and_nothing_else(void **state)
 {
 	static const char *const rows[][2] = {
@@ -651,6 +681,7 @@ int main(void)
 		CASE(the_log_names_both_pods),
 		CASE(the_log_says_what_is_easily_overlooked),
 		CASE(flows_are_summed_by_name),
+		CASE(published_services_masquerade),
 		CASE(mistakes_are_named_and_nothing_else),
 	};
 

@@ -544,6 +544,7 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 			      namespace = field(&r, meta, 3);
 	struct pb_bytes spec = field(&r, object, 2), rest = spec, entry;
 	struct text selector = new_text(&r, 2 * spec.n);
+	const bool stays_local = is(field(&r, spec, 11), "Local"); /* externalTrafficPolicy */
 	struct netpol_service all = {0};
 	size_t n = 0;
 
@@ -556,6 +557,7 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 				      target_name = field(&r, target, 3);
 		const uint16_t number = (uint16_t)number_of(&r, target, 2);
 		const uint8_t protocol = protocol_of(field(&r, entry, 2));
+		const bool is_published = number_of(&r, entry, 5) || all.n_ips > all.n_cluster_ips;
 
 		(*ret)[n++] = (struct netpol_service){
 			as_text(&r, namespace),
@@ -569,6 +571,7 @@ size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpo
 			all.ips,
 			all.n_ips,
 			all.n_cluster_ips,
+			is_published && !stays_local,
 		};
 	}
 	return n;
