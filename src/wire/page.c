@@ -13,9 +13,30 @@
 
 /* ---- text ---- */
 
+/* The same command for the kubectl plugin, which needs no pod name. False: there is none. */
+static bool add_plugin_command(struct text *t, const struct page *p, const char *command)
+{
+	const bool takes_node = !strcmp(command, "loden doctor") || !strcmp(command, "loden flows");
+	const char *target =
+		text_begins(command, "loden why ") ? command + strlen("loden why ") : "";
+	char line[LINE_SIZE] = "";
+	struct ip ip;
+
+	if (takes_node)
+		text_add(&TEXT(line), "kubectl %s %s", command, TEXT_SHELL(p->node));
+	else if (ip_parse(target, &ip))
+		text_add(&TEXT(line), "kubectl loden why node/%s %s", TEXT_SHELL(p->node), target);
+	else
+		return false;
+	page_html_element(t, "code", line);
+	return true;
+}
+
 /* One of our commands: a click selects all of it. */
 static void add_command(struct text *t, const struct page *p, const char *command)
 {
+	if (p->prefix[0] && p->node[0] && add_plugin_command(t, p, command))
+		text_add(t, "<p><small>Without the kubectl plugin:</small></p>");
 	text_add(t, "<code>");
 	if (text_begins(command, "loden "))
 		page_html_text(t, p->prefix);
@@ -133,7 +154,7 @@ static void add_sums(struct text *t, const struct status *s)
 		text_add(t, ", %.1f MB of memory", (double)s->rss_bytes / 1e6);
 	text_add(t, "</dd></div>\n");
 	if (s->netpol.mode != NETPOL_OFF && s->netpol.n_policies)
-		text_add(t, "<div><dt>Policies</dt><dd>%llu</dd><dd>%s</dd></div>\n",
+		text_add(t, "<div><dt>Policy drops</dt><dd>%llu</dd><dd>%s</dd></div>\n",
 			 status_denied(&s->netpol),
 			 s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");
 	if (s->fast.asked)
@@ -357,7 +378,7 @@ static void add_drawing(struct text *t, const struct page *p)
 
 		lines[i] = (struct page_drawing_line){f->from, f->to, verdict_of(p, f), f->n};
 	}
-	page_drawing_add(t, lines, p->flows->n);
+	page_drawing_add(t, lines, p->flows->n, NULL);
 }
 
 static void add_flow(struct text *t, const struct page *p, const struct page_flow *f)
@@ -371,11 +392,11 @@ static void add_flow(struct text *t, const struct page *p, const struct page_flo
 	if (f->n)
 		text_add(t, "<td>%zu</td>", f->n);
 	else
-		text_add(t, "<td></td>");
+		text_add(t, "<td>none</td>");
 	text_add(t, "<td class=\"%s\"><b>%s</b>", page_drawing_classes[verdict_of(p, f)],
 		 f->ended    ? "ended"
 		 : f->denied ? (on ? "dropped" : "would be dropped")
-			     : (f->policies[0] ? "allowed" : "open"));
+			     : (f->policies[0] ? "allowed" : "no policy"));
 	page_html_element(t, "small", f->policies);
 	text_add(t, "</td></tr>\n");
 }

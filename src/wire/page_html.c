@@ -9,9 +9,9 @@
 /* The policy has its hash, so no other style has an effect, and no style attribute. */
 const char page_html_style[] =
 	":root{color-scheme:light dark;--bg:#f5f6f8;--card:#fff;--ink:#1a1f26;--soft:#59636e;"
-	"--line:#e1e5ea;--ok:#137a48;--part:#8f5f00;--bad:#c02718}"
+	"--line:#e1e5ea;--ok:#137a48;--part:#8f5f00;--bad:#c02718;--pass:#5b7fae}"
 	"@media(prefers-color-scheme:dark){:root{--bg:#0e1216;--card:#171c22;--ink:#e7ebef;"
-	"--soft:#9ba6b2;--line:#2a313a;--ok:#46bd80;--part:#e2ab45;--bad:#ff8172}}"
+	"--soft:#9ba6b2;--line:#2a313a;--ok:#46bd80;--part:#e2ab45;--bad:#ff8172;--pass:#7397c6}}"
 	"*{box-sizing:border-box;margin:0}"
 	"body{background:var(--bg);color:var(--ink);font:1rem/1.5 system-ui,sans-serif;"
 	"max-width:56rem;margin:auto;padding:1.5rem 1rem 3rem;overflow-wrap:anywhere}"
@@ -50,11 +50,15 @@ const char page_html_style[] =
 	"background:var(--bg);border-radius:.35rem;padding:.4rem .7rem;margin:.5rem 0 0;"
 	"white-space:pre-wrap;user-select:all;-webkit-user-select:all}"
 	".flows{display:block;width:100%;min-width:36rem;margin-bottom:1rem;font-size:14px}"
-	".flows text{fill:var(--ink)}.flows .soft{fill:var(--soft)}"
-	".flows path{fill:none;stroke:var(--now);stroke-linecap:round}"
-	".flows circle{fill:var(--soft)}"
+	".flows text{fill:var(--ink)}.flows .soft,.flows circle{fill:var(--soft)}"
+	".flows .from{text-anchor:end}.flows .home{font-weight:700}"
+	".flows path{fill:none;stroke:var(--now);stroke-width:2.5;stroke-dasharray:6 6;"
+	"stroke-linecap:round}"
+	".flows .pass{stroke:var(--pass);stroke-width:1.2;stroke-dasharray:none;opacity:.7}"
+	".flows .pass.busy{stroke-width:2.2}td.pass b{font-weight:400}"
+	".flows+table{font-size:.875rem;min-width:36rem}"
 	".flows+table td{overflow-wrap:anywhere}.flows+table td+td+td{white-space:nowrap}"
-	".flows+table{min-width:36rem}.flows+table td small{display:block;white-space:normal}"
+	".flows+table td small{display:block;white-space:normal}"
 	"footer{margin-top:2rem;font-size:.875rem}a{color:inherit}";
 
 static const struct {

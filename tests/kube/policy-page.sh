@@ -38,7 +38,7 @@ wait_for 5 'a drop is there, with its policy' page_has a 127.0.0.1 \
 	'<td>shop/a2</td><td>shop/a1</td><td>81/tcp</td>.*<b>dropped</b><small>ingress: db<'
 wait_for 10 'what had passed was not dropped' page_has a 127.0.0.1 '<td>5023/udp</td>.*<b>ended<'
 want_match 'so is what is allowed' '<td>shop/a2</td><td>shop/a1</td><td>80/tcp</td><td>[0-9]+</td>.*<b>allowed<' "$(cat "$T/page")"
-want_match 'the node is not taken for a stranger' '<td>this-node</td><td>shop/a1</td><td>81/tcp</td>.*<b>open<' "$(cat "$T/page")"
+want_match 'the node is not taken for a stranger' '<td>this-node</td><td>shop/a1</td><td>81/tcp</td>.*<b>no policy<' "$(cat "$T/page")"
 want_match 'the command says the same' ' 5023/udp +[1-9][0-9]* +ENDED ' "$(on a loden flows)"
 printf 'kind: NetworkPolicyList\nitems: [{metadata: {name: db}}]' | iconv -t UTF-16 >"$T/wide.yml"
 want_exit 'try reads UTF-16 from its input' 1 on a loden policy try - -n shop --run-dir=/run/loden <"$T/wide.yml"
@@ -47,7 +47,7 @@ quiet in_pod a2 ping -c 1 192.168.77.1
 want_eq 'nodes have names' 'node/c shop/a1, shop/a2 node/a' \
 	"$(on a loden flows | awk '/node\// { printf "%s%s %s", n++ ? ", " : "", $1, $2 }')"
 wait_for 5 'on the page, too' page_has a 127.0.0.1 '<td>node/c</td><td>shop/a1</td>'
-wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policies</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
+wait_for 10 'others see the number' page_has c 192.168.77.1 '<dt>Policy drops</dt><dd>[1-9][0-9]*</dd><dd>packets dropped'
 want_no_match 'and no name' 'shop|10\.244|Pod connections' "$(cat "$T/page")"
 
 in_pod a2 /usr/bin/python3 -c 'import socket

@@ -208,7 +208,8 @@ static void what_is_wrong_and_the_command(void **state)
 	html = format(x);
 	has(html, "<header class=\"bad\">");
 	has(html, "The pod network does not work</h1>\n<p>the uplink eth0 is down.</p>");
-	has(html, "<code>kubectl exec pod1 -- /loden doctor</code>");
+	has(html, "<code>kubectl loden doctor node1</code><p><small>Without the kubectl plugin:"
+		  "</small></p><code>kubectl exec pod1 -- /loden doctor</code>");
 	has(html, "<li class=\"bad\" data-condition=\"cni-unusable\"><p>Two agents run.</p>"
 		  "<p>either of them:</p><code>systemctl stop one</code>"
 		  "<code>kubectl exec pod1 -- /loden status</code></li>");
@@ -308,6 +309,8 @@ static void nodes_that_do_not_answer(void **state)
 	has(html, "<header class=\"part\">");
 	has(html, "<td class=\"bad\"><b>lost</b></td><td>4 min</td>");
 	has(html, "the network drops pings, too.</span><code>loden why 10.244.2.0</code>");
+	strcpy(x->page.prefix, "kubectl exec pod1 -- /");
+	has(format(x), "<code>kubectl loden why node/node1 10.244.2.0</code>");
 	x->peers[0].state = REACH_UNKNOWN;
 	conditions_clear(&x->s.conditions);
 	x->s.n_lossy = 0;
@@ -323,7 +326,7 @@ static void flows_are_drawn(void **state)
 	const char *html;
 
 	has_not(format(x), "Pod connections");
-	has_not(format(x), "<dt>Policies");
+	has_not(format(x), "<dt>Policy drops");
 	x->s.netpol = (struct netpol_status){NETPOL_ON, .n_policies = 1, .n_dropped = {3, 4}};
 	x->page.flows = &x->flows;
 	has(format(x), "No pod of this node has a connection now.");
@@ -336,15 +339,15 @@ static void flows_are_drawn(void **state)
 		  1}},
 		3};
 	html = format(x);
-	has(html, "<dt>Policies</dt><dd>7</dd><dd>packets dropped</dd>");
-	has(html, "<path class=\"bad\" d=\"M290 45C410 57 410 57 530 45\" ");
-	has(html, "<path class=\"ok\" d=\"M290 75C410 75 410 45 530 45\" stroke-width=\"3.5\"/>");
+	has(html, "<dt>Policy drops</dt><dd>7</dd><dd>packets dropped</dd>");
+	has(html, "<path class=\"bad\" d=\"M290 39C410 51 410 51 530 39\" ");
+	has(html, "<path class=\"pass busy\" d=\"M290 65C410 65 410 39 530 39\" ");
 	assert_int_equal(count(html, "<circle"), 4);
-	has(html, "y=\"80\">kube-system/coredns-wit...-x7k2p</text>");
-	has(html, "<td>ops/agent</td><td>shop/db</td><td>9187/tcp</td><td></td>"
+	has(html, "y=\"5\">kube-system/coredns-wit...-x7k2p</text>");
+	has(html, "<td>ops/agent</td><td>shop/db</td><td>9187/tcp</td><td>none</td>"
 		  "<td class=\"bad\"><b>dropped</b><small>ingress: db</small>");
-	has(html, "<td>12</td><td class=\"ok\"><b>allowed</b>");
-	has(html, "<td>1</td><td class=\"ok\"><b>open</b>");
+	has(html, "<td>12</td><td class=\"pass\"><b>allowed</b>");
+	has(html, "<td>1</td><td class=\"pass\"><b>no policy</b>");
 	has_not(html, "There are more");
 	x->flows.more = true;
 	x->s.netpol.mode = NETPOL_AUDIT;
