@@ -30,13 +30,14 @@ static bool may_be_of(const struct netpol_item *pod, const struct workload *w)
 }
 
 /* The pods of "web-canary" may have all labels of "web", but they have longer names. */
-static const struct netpol_item *find_pod(const struct review *r, const struct workload *w)
+const struct netpol_item *replay_pod(const struct store *s, const struct workload *w,
+				     struct arena *a)
 {
 	const struct netpol_item *pod, *best = NULL;
 	struct netpol_profile *profile;
 	struct netpol_item *recorded;
 
-	for (size_t at = 0; (pod = store_next(r->store, NETPOL_BIT(NETPOL_POD), &at));) {
+	for (size_t at = 0; (pod = store_next(s, NETPOL_BIT(NETPOL_POD), &at));) {
 		if (!may_be_of(pod, w))
 			continue;
 		if (!best || strlen(NETPOL_NAME(pod)) < strlen(NETPOL_NAME(best)))
@@ -44,9 +45,9 @@ static const struct netpol_item *find_pod(const struct review *r, const struct w
 	}
 	if (best)
 		return best;
-	profile = arena_new(r->a, struct netpol_profile);
-	*profile = (struct netpol_profile){w->namespace, netpol_sorted(w->labels, r->a), ""};
-	recorded = arena_new(r->a, struct netpol_item);
+	profile = arena_new(a, struct netpol_profile);
+	*profile = (struct netpol_profile){w->namespace, netpol_sorted(w->labels, a), ""};
+	recorded = arena_new(a, struct netpol_item);
 	*recorded = (struct netpol_item){.name = w->name, .profile = profile, .kind = NETPOL_POD};
 	return recorded;
 }
@@ -60,7 +61,7 @@ static struct stand_in stand_in_of(struct replay *p, const struct workload *w)
 	s = MAP_GET(&p->stand_ins, struct stand_in, &w);
 	if (s->pod)
 		return *s;
-	s->pod = find_pod(p->reviews[0], w);
+	s->pod = replay_pod(p->reviews[0]->store, w, p->reviews[0]->a);
 	for (size_t i = 0; i < ARRAY_SIZE(s->judged); i++)
 		s->judged[i] = judge_pod(&p->reviews[i]->policies, s->pod, p->reviews[i]->a);
 	return *s;

@@ -7,6 +7,10 @@
 #include "core/netpol/review.h"
 #include "model/flow_history.h"
 
+/* The pod that stands for a workload: one of the store, or else a new one in `a`. */
+const struct netpol_item *replay_pod(const struct store *s, const struct workload *w,
+				     struct arena *a);
+
 /* `before` and `after` share a store, which has a pod of each profile. Leaves in `h` only the
  * answered connections that `before` allows and `after` denies. Returns the number of records that
  * cannot be judged, because a pod or port of theirs is not known. */
