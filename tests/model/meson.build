@@ -57,3 +57,14 @@ foreach name : [
 		timeout: 120,
 	)
 endforeach
+
+test(
+	'model/policy-suggest',
+	executable(
+		'policy_suggest',
+		'policy_suggest.c',
+		dependencies: [lib['diag/core'], lib['diag/wire'], dependency('cmocka')],
+	),
+	suite: 'model',
+	timeout: 120,
+)

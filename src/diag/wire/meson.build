@@ -5,6 +5,7 @@ diag_wire_sources = files(
 	'flags.c',
 	'kube/kube_objects.c',
 	'kube/kubelet_config.c',
+	'suggested.c',
 	'toml.c',
 	'unit.c',
 	'why/neighbour.c',

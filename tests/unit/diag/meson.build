@@ -9,6 +9,7 @@ unit_diag = [
 	'kube_ref',
 	'kubelet_config',
 	'runtime',
+	'suggest',
 	'toml',
 	'unit',
 	'why_ask',

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_SUGGEST_DRAFT_H
+#define DIAG_CORE_SUGGEST_DRAFT_H
+/* A suggestion while it is made. */
+
+#include "core/netpol/judge.h"
+#include "diag/core/suggest/suggest.h"
+
+struct draft_workload {
+	const struct workload *of;
+	const char *labels; /* sorted */
+	bool seen;	    /* a record names it */
+	/* Set by selectors_choose(): */
+	const char *selector;
+	struct draft_workload *leader; /* the first one that `selector` selects; usually itself */
+	const struct draft_workload *last_twin; /* of a leader: the last such one */
+	size_t n_selected;
+	/* Set by draft_pod(): */
+	const struct netpol_item *pod;
+	struct judge_pod judged;
+};
+
+/* In the order of a policy's rules. */
+enum draft_peer {
+	DRAFT_DNS,
+	DRAFT_ALL_PODS,
+	DRAFT_WORKLOAD,
+	DRAFT_API_SERVERS,
+	DRAFT_NODES,
+	DRAFT_ADDRESS,
+	DRAFT_INTERNET, /* all but the private networks and the pods */
+	DRAFT_ANYWHERE, /* all but the pods */
+};
+
+/* One peer and one port that a workload's policy allows. */
+struct draft_permit {
+	const struct draft_workload *subject; /* NULL = the default deny */
+	enum netpol_direction direction;
+	enum draft_peer peer;
+	const struct draft_workload *workload; /* of DRAFT_WORKLOAD */
+	struct ip ip;			       /* of DRAFT_ADDRESS */
+	uint8_t protocol;
+	uint16_t port;
+	uint64_t count; /* 0 = it was not seen, but follows from something that was */
+	uint32_t last_s;
+};
+
+struct draft {
+	const struct suggest_cluster *cluster;
+	struct arena *a;
+	struct suggestion *result;
+	struct draft_workload *workloads; /* by namespace, name and kind */
+	struct draft_permit *permits;
+	size_t n_workloads, n_permits, room_permits;
+	struct judge_policies policies;
+	const char *dns_pods; /* their selector in DRAFT_DNS_NAMESPACE */
+	uint16_t dns_port;
+};
+
+#define DRAFT_DNS_NAMESPACE "kube-system"
+#define DRAFT_DNS_PORT	    53
+
+void draft_add_workloads(struct draft *d, const struct flow_history *h);
+/* NULL = the end is no workload. */
+struct draft_workload *draft_find(const struct draft *d, const struct flow_end *e);
+/* Is it in the namespace of the suggestion? `w` may be NULL. */
+bool draft_covers(const struct draft *d, const struct draft_workload *w);
+/* A pod that it has now, with its named ports; else one with its recorded labels. */
+const struct netpol_item *draft_pod(struct draft *d, struct draft_workload *w);
+
+/* A note that is there already is not repeated. */
+void draft_note(struct draft *d, enum suggestion_topic topic, const char *fmt, ...) _printf_(3, 4);
+
+#endif

@@ -1,0 +1,416 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/suggest/permits.h"
+
+#include <netinet/in.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "diag/core/suggest/selectors.h"
+
+#define ADDRESSES_MAX 10  /* public ones for one port; more are a CDN, or the public */
+#define NODES_MAX     250 /* 6 ipBlocks each; kubectl apply keeps a copy of at most 256 KiB */
+
+/* RFC 1918, 6598 (shared), 3927 (link-local, with the clouds' metadata), 4193 and 4291 */
+static const char *const private_networks[] = {
+	"10.0.0.0/8",	  "100.64.0.0/10", "169.254.0.0/16", "172.16.0.0/12",
+	"192.168.0.0/16", "fc00::/7",	   "fe80::/10",
+};
+
+static struct cidr cidr_of(const char *text)
+{
+	struct cidr c = {0};
+
+	cidr_parse(text, &c);
+	return c;
+}
+
+static bool is_private(const struct cidr *c)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(private_networks); i++) {
+		const struct cidr network = cidr_of(private_networks[i]);
+
+		if (cidr_covers(&network, c))
+			return true;
+	}
+	return false;
+}
+
+#define NODE_BLOCKS 3
+
+/* The first two addresses of its subnet are those of the overlay interface and the bridge. */
+static struct cidr node_block(const struct suggest_node *n, bool v6, size_t i)
+{
+	const struct ip *all[NODE_BLOCKS] = {&n->published[v6], &n->internal[v6],
+					     &n->subnet[v6].ip};
+	struct cidr block = cidr_host(all[i]);
+
+	block.len -= all[i] == &n->subnet[v6].ip;
+	return ip_is_set(all[i]) ? block : (struct cidr){0};
+}
+
+static bool is_in_node_blocks(const struct suggest_cluster *c, const struct ip *ip)
+{
+	for (size_t i = 0; i < c->n_nodes * NODE_BLOCKS; i++) {
+		const struct cidr block =
+			node_block(&c->nodes[i / NODE_BLOCKS], !ip_is_v4(ip), i % NODE_BLOCKS);
+
+		if (cidr_contains(&block, ip))
+			return true;
+	}
+	return false;
+}
+
+/* ---- from records ---- */
+
+static void add(struct draft *d, struct draft_permit p)
+{
+	d->permits = arena_room(d->a, d->permits, d->n_permits, &d->room_permits, sizeof(p));
+	d->permits[d->n_permits++] = p;
+}
+
+/* Allows another peer on the port of `like`. */
+static void add_implied(struct draft *d, const struct draft_permit *like, enum draft_peer peer)
+{
+	if (peer == DRAFT_NODES && d->cluster->n_nodes > NODES_MAX)
+		draft_note(
+			d, SUGGESTION_WARNINGS,
+			"With more than %d nodes, the rules have only the node addresses that were "
+			"seen. Add the others.",
+			NODES_MAX);
+	else
+		add(d, (struct draft_permit){like->subject, like->direction, peer,
+					     .protocol = like->protocol, .port = like->port});
+}
+
+static bool is_dns_server(const struct draft *d, const struct draft_workload *w)
+{
+	return w && strcmp(w->of->namespace, DRAFT_DNS_NAMESPACE) == 0 &&
+	       netpol_selects(d->dns_pods, w->labels);
+}
+
+static bool is_api_server(const struct suggest_cluster *c, const struct flow_record *r)
+{
+	for (size_t i = 0; r->protocol == IPPROTO_TCP && i < c->n_api_servers; i++) {
+		if (ip_eq(&c->api_servers[i].ip, &r->to.ip) && c->api_servers[i].port == r->port)
+			return true;
+	}
+	return false;
+}
+
+/* The Service by which outside clients reach this port from any node; NULL = there is none. */
+static const struct netpol_service *published_by(const struct suggest_cluster *c,
+						 const struct draft_permit *p)
+{
+	const struct netpol_profile *pod = p->subject->pod->profile;
+
+	for (size_t i = 0; i < c->n_services; i++) {
+		const struct netpol_service *s = &c->services[i];
+		struct netpol_port port;
+
+		if (!s->masquerades || !s->selector[0] || strcmp(s->namespace, pod->namespace) != 0)
+			continue;
+		if (netpol_selects(s->selector, pod->labels) &&
+		    judge_port(&s->target, pod, &port) && port.protocol == p->protocol &&
+		    port.first == p->port)
+			return s;
+	}
+	return NULL;
+}
+
+/* A client of a NodePort keeps its address if it enters at the pod's node, and else gets that of
+ * the node. After a rollout it is the other way round. */
+static void add_other_entry(struct draft *d, const struct draft_permit *p, bool from_node)
+{
+	const struct netpol_service *s = published_by(d->cluster, p);
+
+	if (from_node || (s && d->cluster->n_nodes > 1))
+		add_implied(d, p, DRAFT_NODES);
+	if (!from_node || !s)
+		return;
+	add_implied(d, p, DRAFT_ANYWHERE);
+	draft_note(
+		d, SUGGESTION_WARNINGS,
+		"Port %u of %s is open to all addresses outside the pod network. Clients of the "
+		"Service %s were masqueraded, and have their own unknown address when they enter "
+		"at the pod's node. To restrict them, set externalTrafficPolicy: Local.",
+		p->port, p->subject->of->name, s->name);
+}
+
+static void add_side(struct draft *d, const struct flow_record *r, enum netpol_direction direction)
+{
+	const bool in = direction == NETPOL_IN;
+	const struct flow_end *far = in ? &r->from : &r->to;
+	const struct draft_workload *peer = draft_find(d, far);
+	struct draft_workload *own = draft_find(d, in ? &r->to : &r->from);
+	struct draft_permit p = {.direction = direction,
+				 .protocol = r->protocol,
+				 .port = r->port,
+				 .count = r->count,
+				 .last_s = r->last_s};
+	const bool is_dns = r->port == d->dns_port && is_dns_server(d, in ? own : peer);
+	const bool is_node = far->kind == FLOW_END_NODE;
+
+	if (!draft_covers(d, own))
+		return;
+	p.subject = own->leader;
+	draft_pod(d, own->leader);
+	if (peer && is_dns) {
+		p.peer = in ? DRAFT_ALL_PODS : DRAFT_DNS;
+	} else if (peer) {
+		p.peer = DRAFT_WORKLOAD;
+		p.workload = peer->leader;
+	} else if (far->kind == FLOW_END_MANY) {
+		p.peer = DRAFT_ANYWHERE;
+	} else if (is_api_server(d->cluster, r)) {
+		p.peer = DRAFT_API_SERVERS;
+	} else if (is_node && d->cluster->n_nodes <= NODES_MAX &&
+		   is_in_node_blocks(d->cluster, &far->ip)) {
+		p.peer = DRAFT_NODES;
+	} else {
+		p.peer = DRAFT_ADDRESS;
+		p.ip = far->ip;
+	}
+	add(d, p);
+	if (in && !peer)
+		add_other_entry(d, &p, is_node);
+	/* A resolver repeats a query by TCP if the answer is too long. */
+	if (r->port == DRAFT_DNS_PORT && r->protocol == IPPROTO_UDP) {
+		p.protocol = IPPROTO_TCP;
+		p.count = p.last_s = 0;
+		add(d, p);
+	}
+}
+
+void permits_add_record(struct draft *d, const struct flow_record *r)
+{
+	add_side(d, r, NETPOL_OUT);
+	add_side(d, r, NETPOL_IN);
+}
+
+void permits_add_dns(struct draft *d, const struct draft_workload *w)
+{
+	for (int tcp = 0; tcp < 2; tcp++) {
+		struct draft_permit p = {w, NETPOL_OUT, DRAFT_DNS, .port = d->dns_port,
+					 .protocol = tcp ? IPPROTO_TCP : IPPROTO_UDP};
+
+		add(d, p);
+		p.direction = NETPOL_IN;
+		if (is_dns_server(d, w)) {
+			add_implied(d, &p, DRAFT_ALL_PODS);
+			add_implied(d, &p, DRAFT_NODES);
+		}
+	}
+}
+
+/* ---- sorting and merging ---- */
+
+/* They point into one sorted array. NULL comes last. */
+static int compare_workloads(const struct draft_workload *a, const struct draft_workload *b)
+{
+	return a && b ? (a > b) - (a < b) : !a - !b;
+}
+
+static int compare_sides(const struct draft_permit *a, const struct draft_permit *b)
+{
+	return compare_workloads(a->subject, b->subject) ?: (int)a->direction - (int)b->direction;
+}
+
+static int compare_peers(const struct draft_permit *a, const struct draft_permit *b)
+{
+	return (int)a->peer - (int)b->peer ?: compare_workloads(a->workload, b->workload) ?:
+		ip_cmp(&a->ip, &b->ip);
+}
+
+static int by_port(const void *one, const void *other)
+{
+	const struct draft_permit *a = one, *b = other;
+
+	return compare_sides(a, b) ?: a->port - b->port ?: a->protocol - b->protocol;
+}
+
+static int by_peer(const void *a, const void *b)
+{
+	return compare_sides(a, b) ?: compare_peers(a, b) ?: by_port(a, b);
+}
+
+bool permits_share_peer(const struct draft_permit *a, const struct draft_permit *b)
+{
+	return compare_sides(a, b) == 0 && compare_peers(a, b) == 0;
+}
+
+static void merge_equal(struct draft *d)
+{
+	size_t n = 0;
+
+	qsort(d->permits, d->n_permits, sizeof(*d->permits), by_peer);
+	for (const struct draft_permit *p = d->permits; p < d->permits + d->n_permits; p++) {
+		if (!n || by_peer(&d->permits[n - 1], p) != 0) {
+			d->permits[n++] = *p;
+			continue;
+		}
+		d->permits[n - 1].count += p->count;
+		d->permits[n - 1].last_s = MAX(d->permits[n - 1].last_s, p->last_s);
+	}
+	d->n_permits = n;
+}
+
+static bool is_public(const struct draft_permit *p)
+{
+	const struct cidr host = cidr_host(&p->ip);
+
+	return p->peer == DRAFT_ADDRESS && !is_private(&host);
+}
+
+/* For the permits of one port. Addresses that were not recorded are taken to be public if all the
+ * recorded ones are. */
+static void widen(struct draft *d, struct draft_permit *first, const struct draft_permit *end)
+{
+	size_t n_addresses = 0, n_public = 0;
+	bool has_many = false, for_service = false;
+	enum draft_peer range;
+
+	for (const struct draft_permit *p = first; p < end; p++) {
+		n_addresses += p->peer == DRAFT_ADDRESS;
+		n_public += is_public(p);
+		has_many |= p->peer == DRAFT_ANYWHERE && p->count;
+		for_service |= p->peer == DRAFT_ANYWHERE && !p->count;
+	}
+	if (!has_many && n_public <= ADDRESSES_MAX)
+		return;
+	range = has_many && (!n_public || n_public < n_addresses) ? DRAFT_ANYWHERE : DRAFT_INTERNET;
+	range = for_service ? DRAFT_ANYWHERE : range;
+	draft_note(d, SUGGESTION_WARNINGS,
+		   "%s %s many addresses on port %u, so its rule allows %s.",
+		   first->subject->of->name,
+		   first->direction == NETPOL_IN ? "was reached from" : "connected to", first->port,
+		   range == DRAFT_INTERNET ? "all public ones" : "all outside the pod network");
+	for (struct draft_permit *p = first; p < end; p++) {
+		if (is_public(p) || p->peer == DRAFT_ANYWHERE) {
+			p->peer = range;
+			p->ip = (struct ip){0};
+		}
+	}
+}
+
+void permits_finish(struct draft *d)
+{
+	merge_equal(d);
+	qsort(d->permits, d->n_permits, sizeof(*d->permits), by_port);
+	for (size_t first = 0, i = 1; i <= d->n_permits; i++) {
+		if (i < d->n_permits && by_port(&d->permits[first], &d->permits[i]) == 0)
+			continue;
+		widen(d, &d->permits[first], &d->permits[i]);
+		first = i;
+	}
+	merge_equal(d);
+}
+
+/* ---- as peers of a rule ---- */
+
+static void append(struct draft *d, struct suggestion_rule *r, struct netpol_peer peer)
+{
+	for (size_t i = 0; peer.is_block && !peer.n_except && i < r->n_peers; i++) {
+		if (cidr_eq(&r->peers[i].block, &peer.block))
+			return;
+	}
+	r->peers = arena_room(d->a, r->peers, r->n_peers, &r->room_peers, sizeof(peer));
+	r->peers[r->n_peers++] = peer;
+}
+
+static void append_block(struct draft *d, struct suggestion_rule *r, struct cidr block)
+{
+	if (cidr_is_set(&block))
+		append(d, r, (struct netpol_peer){.is_block = true, .block = block});
+}
+
+static void append_pods(struct draft *d, struct suggestion_rule *r, const char *namespace,
+			const char *selector)
+{
+	struct netpol_peer peer = {.pods = selector};
+
+	if (strcmp(namespace, d->result->namespace) != 0)
+		peer.namespaces =
+			arena_printf(d->a, "kubernetes.io/metadata.name In %s\n", namespace);
+	append(d, r, peer);
+}
+
+static void append_range(struct draft *d, struct suggestion_rule *r, bool only_public)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		const struct cidr *pods = &d->cluster->network[v6];
+		struct cidr *except = arena_array(d->a, struct cidr, ARRAY_SIZE(private_networks));
+		size_t n = 0;
+
+		if (!cidr_is_set(pods))
+			continue;
+		for (size_t i = 0; only_public && i < ARRAY_SIZE(private_networks); i++) {
+			except[n] = cidr_of(private_networks[i]);
+			n += ip_is_v4(&except[n].ip) != v6;
+		}
+		if (!only_public || !is_private(pods))
+			except[n++] = *pods;
+		append(d, r,
+		       (struct netpol_peer){NULL, NULL, true, cidr_of(v6 ? "::/0" : "0.0.0.0/0"),
+					    except, n});
+	}
+}
+
+static void append_nodes(struct draft *d, struct suggestion_rule *r)
+{
+	const struct suggest_cluster *c = d->cluster;
+
+	for (size_t kind = 0; kind < (size_t)IPV__COUNT * NODE_BLOCKS; kind++) {
+		const bool v6 = kind / NODE_BLOCKS;
+
+		for (size_t i = 0; i < c->n_nodes && cidr_is_set(&c->network[v6]); i++)
+			append_block(d, r, node_block(&c->nodes[i], v6, kind % NODE_BLOCKS));
+	}
+}
+
+const char *permits_add_peer(struct draft *d, const struct draft_permit *p,
+			     struct suggestion_rule *rule)
+{
+	const struct workload *w;
+	char ip[IP_STRLEN];
+
+	switch (p->peer) {
+	case DRAFT_DNS:
+		append_pods(d, rule, DRAFT_DNS_NAMESPACE, d->dns_pods);
+		return "DNS";
+	case DRAFT_ALL_PODS:
+		append(d, rule, (struct netpol_peer){.namespaces = ""});
+		return "All pods, as DNS clients";
+	case DRAFT_WORKLOAD:
+		w = p->workload->of;
+		selectors_warn(d, p->workload);
+		append_pods(d, rule, w->namespace, p->workload->selector);
+		return arena_printf(d->a, "%s %s/%s", w->kind, w->namespace, w->name);
+	case DRAFT_API_SERVERS:
+		for (size_t i = 0; i < d->cluster->n_api_servers; i++)
+			append_block(d, rule, cidr_host(&d->cluster->api_servers[i].ip));
+		return "The API server";
+	case DRAFT_NODES:
+		if (p->direction == NETPOL_IN)
+			draft_note(
+				d, SUGGESTION_WARNINGS,
+				"A node's ipBlock admits every client that the node masquerades, "
+				"as for a NodePort, and its hostNetwork pods.");
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "Some rules list the nodes. A new node needs its own ipBlocks.");
+		append_nodes(d, rule);
+		return p->direction == NETPOL_IN ? "Nodes, hostNetwork pods and masqueraded clients"
+						 : "Nodes and hostNetwork pods";
+	case DRAFT_ADDRESS:
+		if (is_public(p))
+			draft_note(d, SUGGESTION_WARNINGS,
+				   "Some rules name public addresses, which may change. A "
+				   "NetworkPolicy cannot name a domain.");
+		append_block(d, rule, cidr_host(&p->ip));
+		return arena_strdup(d->a, ip_format(&p->ip, ip));
+	case DRAFT_INTERNET:
+	case DRAFT_ANYWHERE:
+		break;
+	}
+	append_range(d, rule, p->peer == DRAFT_INTERNET);
+	return p->peer == DRAFT_INTERNET ? "Public addresses" : "Addresses outside the pod network";
+}

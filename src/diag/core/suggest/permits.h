@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_SUGGEST_PERMITS_H
+#define DIAG_CORE_SUGGEST_PERMITS_H
+/* Turns records into permits that still hold when pods move and addresses change. */
+
+#include "diag/core/suggest/draft.h"
+
+/* For each end of the record that is in the namespace. */
+void permits_add_record(struct draft *d, const struct flow_record *r);
+/* Lets `w` ask the cluster's DNS. If `w` is that server, all may ask it. */
+void permits_add_dns(struct draft *d, const struct draft_workload *w);
+/* Replaces many addresses by ranges. Then each permit is there once, and they are sorted by
+ * subject, direction, peer and port. The default deny comes last. */
+void permits_finish(struct draft *d);
+
+/* Do they differ at most in the port? */
+bool permits_share_peer(const struct draft_permit *a, const struct draft_permit *b);
+/* Adds the selectors or ipBlocks of the permit's peer to the rule. Returns its name. */
+const char *permits_add_peer(struct draft *d, const struct draft_permit *p,
+			     struct suggestion_rule *rule);
+
+#endif

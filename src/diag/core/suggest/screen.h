@@ -1,0 +1,11 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_SUGGEST_SCREEN_H
+#define DIAG_CORE_SUGGEST_SCREEN_H
+/* Decides which records get a rule. */
+
+#include "diag/core/suggest/draft.h"
+
+/* Adds the permits for the records of the namespace, and notes about all that get none. */
+void screen_records(struct draft *d, const struct flow_history *h);
+
+#endif

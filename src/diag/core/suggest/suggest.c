@@ -1,0 +1,217 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/suggest/suggest.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#include "base/hash.h"
+#include "diag/core/suggest/permits.h"
+#include "diag/core/suggest/screen.h"
+#include "diag/core/suggest/selectors.h"
+#include "diag/model/flow_words.h"
+
+#define NAME_BYTES 230 /* of the 253 that a name may have, without our prefix and a hash */
+#define DAY_S	   86400
+
+/* ---- rules ---- */
+
+static bool has_ports(const struct suggestion_rule *r, const struct draft_permit *p, size_t n)
+{
+	for (size_t i = 0; i < n && r->n_ports == n; i++) {
+		if (r->ports[i].protocol != p[i].protocol || r->ports[i].first != p[i].port)
+			return false;
+	}
+	return r->n_ports == n;
+}
+
+/* A rule allows each of its ports to each of its peers, so only peers with the same ports share
+ * one. `p` are the `n` permits of one peer. */
+static void add_peer(struct draft *d, struct suggestion_policy *policy,
+		     const struct draft_permit *p, size_t n)
+{
+	struct suggestion_rule *rule = policy->rules[p->direction];
+	const struct suggestion_rule *end = rule + policy->n_rules[p->direction];
+	const char *evidence = "";
+	unsigned long long count = 0;
+	uint32_t last_s = 0;
+
+	while (rule < end && !has_ports(rule, p, n))
+		rule++;
+	if (rule == end) {
+		*rule = (struct suggestion_rule){"", .n_ports = n};
+		rule->ports = arena_array(d->a, struct netpol_port, n);
+	}
+	for (size_t i = 0; i < n; i++) {
+		rule->ports[i] = (struct netpol_port){p[i].protocol, p[i].port, p[i].port};
+		count += p[i].count;
+		last_s = MAX(last_s, p[i].last_s);
+	}
+	if (count)
+		evidence = arena_printf(d->a, ": %llu connection%s, last %s", count,
+					count == 1 ? "" : "s", TEXT_TIME(last_s));
+	else if (p->peer > DRAFT_ALL_PODS)
+		evidence = ": not seen, but needed when pods move";
+	rule->comment = arena_printf(d->a, "%s%s%s\n", rule->comment, permits_add_peer(d, p, rule),
+				     evidence);
+	/* A rule without peers would allow all. */
+	policy->n_rules[p->direction] += rule == end && rule->n_peers;
+}
+
+/* ---- policies ---- */
+
+/* If the workload's name does not fit, or another kind has it, too, a hash follows. */
+static const char *name_for(const struct draft *d, const struct draft_workload *w)
+{
+	const char *name = w->of->name;
+	const bool is_taken =
+		w > d->workloads && draft_covers(d, w - 1) && strcmp(w[-1].of->name, name) == 0;
+	size_t n = MIN(strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-."), (size_t)NAME_BYTES);
+
+	if (!name[n] && !is_taken)
+		return arena_printf(d->a, "allow-%s", name);
+	while (n && strchr("-.", name[n - 1]))
+		n--;
+	return arena_printf(d->a, "allow-%.*s-%08x", (int)n, name,
+			    (uint32_t)hash_text(hash_text(HASH_SEED, w->of->kind), name));
+}
+
+/* `p` are the `n` permits of one subject. */
+static void add_policy(struct draft *d, const struct draft_permit *p, size_t n)
+{
+	struct suggestion_policy *policy = &d->result->policies[d->result->n_policies++];
+	const struct draft_workload *w = p->subject;
+
+	if (w) {
+		selectors_warn(d, w);
+		*policy = (struct suggestion_policy){
+			name_for(d, w), arena_printf(d->a, "%s %s\n", w->of->kind, w->of->name),
+			w->selector};
+	} else {
+		*policy = (struct suggestion_policy){
+			"default-deny",
+			"All other pods get only DNS. Apply this policy last, or it ends the "
+			"connections of those above.\n",
+			""};
+	}
+	for (enum netpol_direction at = 0; at < NETPOL_DIRECTION__COUNT; at++)
+		policy->rules[at] = arena_array(d->a, struct suggestion_rule, n);
+	for (size_t first = 0, i = 1; i <= n; i++) {
+		if (i < n && permits_share_peer(&p[first], &p[i]))
+			continue;
+		add_peer(d, policy, &p[first], i - first);
+		first = i;
+	}
+}
+
+/* ---- the cluster ---- */
+
+/* Distributions give its Service different names. */
+static void find_dns(struct draft *d)
+{
+	const struct netpol_service *found = NULL;
+
+	for (size_t i = 0; i < d->cluster->n_services; i++) {
+		const struct netpol_service *s = &d->cluster->services[i];
+		const bool is_dns = s->port == DRAFT_DNS_PORT && s->target.protocol == IPPROTO_UDP;
+
+		if (!is_dns || !s->selector[0] || strcmp(s->namespace, DRAFT_DNS_NAMESPACE) != 0)
+			continue;
+		if (!found || strcmp(s->name, "kube-dns") == 0)
+			found = s;
+	}
+	d->dns_pods = found ? found->selector : "k8s-app In kube-dns\n";
+	d->dns_port = found && found->target.first ? found->target.first : DRAFT_DNS_PORT;
+	if (!found)
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "No DNS Service was found in " DRAFT_DNS_NAMESPACE
+			   ". Check that the DNS "
+			   "rules select your DNS pods.");
+}
+
+static void note_period(struct draft *d, const struct flow_history *h)
+{
+	char duration[40] = "";
+
+	text_add_duration(&TEXT(duration), (h->to_s - h->from_s) * 1000ull);
+	draft_note(d, SUGGESTION_SOURCE, "Recorded from %s to %s (%s) on %zu of %zu nodes.",
+		   TEXT_TIME(h->from_s), TEXT_TIME(h->to_s), duration, h->n_recording,
+		   MAX(h->n_nodes, d->cluster->n_nodes));
+	if (h->to_s - h->from_s < DAY_S)
+		draft_note(
+			d, SUGGESTION_WARNINGS,
+			"The history covers only %s. Rarer connections, such as those of a nightly "
+			"job, get no rule.",
+			duration);
+	if (h->n_gaps || h->n_recording < d->cluster->n_nodes)
+		draft_note(
+			d, SUGGESTION_WARNINGS,
+			"The history has gaps, or lacks nodes. Connections that it missed get no "
+			"rule.");
+	for (size_t i = 0; i < h->n_gaps; i++)
+		draft_note(d, SUGGESTION_GAPS, "%s", flow_words_gap(&h->gaps[i], d->a));
+}
+
+static void note_present_policies(struct draft *d)
+{
+	for (size_t i = 0; i < d->policies.n; i++) {
+		const struct netpol_item *present = d->policies.v[i];
+		bool is_replaced = false;
+
+		if (strcmp(present->profile->namespace, d->result->namespace) != 0)
+			continue;
+		for (size_t k = 0; k < d->result->n_policies; k++)
+			is_replaced |= strcmp(d->result->policies[k].name, present->name) == 0;
+		draft_note(d, SUGGESTION_WARNINGS, "The NetworkPolicy %s exists. %s", present->name,
+			   is_replaced ? "Applying this file replaces it."
+				       : "What it allows stays allowed.");
+	}
+}
+
+static void note_losses(struct draft *d)
+{
+	const struct suggestion_notes *notes = d->result->notes;
+
+	if (notes[SUGGESTION_LEFT_OUT].n || notes[SUGGESTION_SCANS].n)
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "Some recorded connections get no rule. Check whether you need them.");
+	if (notes[SUGGESTION_SILENT].n)
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "Some workloads were silent. The default deny leaves them only DNS.");
+}
+
+const struct suggestion *suggest(const struct flow_history *h, const struct suggest_cluster *c,
+				 const char *namespace, struct arena *a)
+{
+	struct draft d = {c, a, arena_new(a, struct suggestion),
+			  .policies = judge_policies(c->store, a)};
+	size_t n_covered = 0;
+
+	d.result->namespace = namespace;
+	draft_add_workloads(&d, h);
+	note_period(&d, h);
+	find_dns(&d);
+	screen_records(&d, h);
+	for (struct draft_workload *w = d.workloads; w < d.workloads + d.n_workloads; w++) {
+		if (!draft_covers(&d, w))
+			continue;
+		n_covered++;
+		if (w->seen)
+			permits_add_dns(&d, w->leader);
+		else
+			draft_note(&d, SUGGESTION_SILENT, "%s %s", w->of->kind, w->of->name);
+	}
+	if (!n_covered)
+		return NULL;
+	permits_add_dns(&d, NULL);
+	permits_finish(&d);
+	d.result->policies = arena_array(a, struct suggestion_policy, n_covered + 1);
+	for (size_t first = 0, i = 1; i <= d.n_permits; i++) {
+		if (i < d.n_permits && d.permits[i].subject == d.permits[first].subject)
+			continue;
+		add_policy(&d, &d.permits[first], i - first);
+		first = i;
+	}
+	note_losses(&d);
+	note_present_policies(&d);
+	return d.result;
+}

@@ -1,0 +1,35 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_SUGGEST_SUGGEST_H
+#define DIAG_CORE_SUGGEST_SUGGEST_H
+/* Writes the NetworkPolicies that allow what a flow history has seen. */
+
+#include "core/netpol/store.h"
+#include "diag/model/suggestion.h"
+#include "model/flow_history.h"
+
+/* Unset = it has none in that family. */
+struct suggest_node {
+	struct ip published[IPV__COUNT], internal[IPV__COUNT];
+	struct cidr subnet[IPV__COUNT];
+};
+
+struct suggest_endpoint {
+	struct ip ip;
+	uint16_t port;
+};
+
+/* The cluster as it is now. */
+struct suggest_cluster {
+	struct cidr network[IPV__COUNT]; /* of the pods; unset = the family is not used */
+	const struct suggest_node *nodes;
+	const struct suggest_endpoint *api_servers;
+	const struct netpol_service *services;
+	size_t n_nodes, n_api_servers, n_services;
+	const struct store *store; /* policies, namespaces, and a pod of each profile */
+};
+
+/* The result is in `a`, and borrows from the arguments. NULL = `h` has no workload there. */
+const struct suggestion *suggest(const struct flow_history *h, const struct suggest_cluster *c,
+				 const char *namespace, struct arena *a);
+
+#endif

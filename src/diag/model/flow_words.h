@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_MODEL_FLOW_WORDS_H
+#define DIAG_MODEL_FLOW_WORDS_H
+/* The parts of a flow history in words. The results are in the arena. */
+
+#include "base/arena.h"
+#include "model/flow_history.h"
+
+/* "shop/web", "node/a", "203.0.113.7" */
+const char *flow_words_end(const struct flow_end *e, struct arena *a);
+/* "80/tcp", "icmp", "many ports" */
+const char *flow_words_port(const struct flow_record *r, struct arena *a);
+/* A sentence. */
+const char *flow_words_gap(const struct flow_gap *g, struct arena *a);
+
+/* By source, target, port and verdict. For qsort() of struct flow_record. */
+int flow_words_compare(const void *a, const void *b);
+/* Workloads come first, by namespace, name and kind. */
+int flow_words_compare_ends(const struct flow_end *a, const struct flow_end *b);
+int flow_words_compare_workloads(const struct workload *a, const struct workload *b);
+
+#endif

@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_MODEL_SUGGESTION_H
+#define DIAG_MODEL_SUGGESTION_H
+/* The NetworkPolicies that `kubectl loden policy suggest` prints for one namespace. Selectors are
+ * those of model/netpol.h, with one value in each term. A comment has a line for each thought. */
+
+#include "model/netpol.h"
+
+struct suggestion_rule {
+	const char *comment;
+	struct netpol_peer *peers;
+	struct netpol_port *ports;
+	size_t n_peers, room_peers, n_ports;
+};
+
+/* It isolates its pods in both directions. */
+struct suggestion_policy {
+	const char *name, *comment, *pods;
+	struct suggestion_rule *rules[NETPOL_DIRECTION__COUNT];
+	size_t n_rules[NETPOL_DIRECTION__COUNT];
+};
+
+enum suggestion_topic {
+	SUGGESTION_SOURCE, /* the period and the nodes */
+	SUGGESTION_WARNINGS,
+	SUGGESTION_GAPS,
+	SUGGESTION_SCANS,
+	SUGGESTION_LEFT_OUT,
+	SUGGESTION_SILENT,
+	SUGGESTION_OWN_NODE,
+	SUGGESTION_TOPIC__COUNT,
+};
+
+#define LIMIT_SUGGESTION_NOTES 200 /* of one topic; more are only counted */
+
+struct suggestion {
+	const char *namespace;
+	struct suggestion_policy *policies; /* the default deny is the last one */
+	size_t n_policies;
+
+	struct suggestion_notes {
+		const char *v[LIMIT_SUGGESTION_NOTES];
+		size_t n, n_more;
+	} notes[SUGGESTION_TOPIC__COUNT];
+};
+
+#endif

@@ -1,0 +1,257 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/wire/suggested.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "wire/lines_json.h"
+
+#define COLUMNS 100
+#define COMMENT "#" /* the key of an object's comment, which is its first one */
+
+static const struct {
+	const char *key, *heading;
+} topics[SUGGESTION_TOPIC__COUNT] = {
+	[SUGGESTION_SOURCE] = {"source",
+			       "Suggested by Loden. Preview them: kubectl loden policy try FILE"},
+	[SUGGESTION_WARNINGS] = {"warnings", "Warnings:"},
+	[SUGGESTION_GAPS] = {"gaps", "Gaps in the history:"},
+	[SUGGESTION_SCANS] = {"scans", "Sources that look like scans:"},
+	[SUGGESTION_LEFT_OUT] = {"left_out", "Recorded connections that get no rule:"},
+	[SUGGESTION_SILENT] = {"silent", "Workloads without a recorded connection:"},
+	[SUGGESTION_OWN_NODE] =
+		{"own_node", "Ports that the pod's own node reached. kubelet's probes need no "
+			     "rule. A hostNetwork client needs one if it moves to another node:"},
+};
+
+/* ---- policies as a tree ---- */
+
+/* An empty list or mapping is left out. */
+static void set_unless_empty(json_t *o, const char *key, json_t *value)
+{
+	if (json_array_size(value) || json_object_size(value))
+		json_object_set(o, key, value);
+	json_decref(value);
+}
+
+static json_t *word_json(const char *s)
+{
+	return json_stringn(s, strcspn(s, " \n"));
+}
+
+static json_t *selector_json(const char *selector)
+{
+	json_t *o = json_object(), *labels = json_object(), *terms = json_array();
+
+	for (struct netpol_term term; netpol_next_term(&selector, "", &term);) {
+		if (!term.excludes)
+			json_object_setn_new(labels, term.key, strcspn(term.key, " "),
+					     word_json(term.values));
+		else if (term.values)
+			json_array_append_new(terms,
+					      json_pack("{s:o, s:s, s:[o]}", "key",
+							word_json(term.key), "operator", "NotIn",
+							"values", word_json(term.values)));
+		else
+			json_array_append_new(terms,
+					      json_pack("{s:o, s:s}", "key", word_json(term.key),
+							"operator", "DoesNotExist"));
+	}
+	set_unless_empty(o, "matchLabels", labels);
+	set_unless_empty(o, "matchExpressions", terms);
+	return o;
+}
+
+static json_t *peer_json(const struct netpol_peer *p)
+{
+	json_t *block, *except;
+	char buf[CIDR_STRLEN];
+
+	if (!p->is_block)
+		return json_pack("{s:o*, s:o*}", "namespaceSelector",
+				 p->namespaces ? selector_json(p->namespaces) : NULL, "podSelector",
+				 p->pods ? selector_json(p->pods) : NULL);
+	block = json_pack("{s:s}", "cidr",
+			  cidr_is_set(&p->block) ? cidr_format(&p->block, buf) : "::/0");
+	except = json_array();
+	for (size_t i = 0; i < p->n_except; i++)
+		json_array_append_new(except, json_string(cidr_format(&p->except[i], buf)));
+	set_unless_empty(block, "except", except);
+	return json_pack("{s:o}", "ipBlock", block);
+}
+
+static json_t *rule_json(const struct suggestion_rule *r, enum netpol_direction d, bool commented)
+{
+	json_t *peers = json_array(), *ports = json_array();
+
+	for (size_t i = 0; i < r->n_peers; i++)
+		json_array_append_new(peers, peer_json(&r->peers[i]));
+	for (size_t i = 0; i < r->n_ports; i++)
+		json_array_append_new(ports, json_pack("{s:s, s:i}", "protocol",
+						       netpol_protocol_name(r->ports[i].protocol),
+						       "port", r->ports[i].first));
+	return json_pack("{s:o*, s:o, s:o}", COMMENT, commented ? lines_json(r->comment) : NULL,
+			 d == NETPOL_IN ? "from" : "to", peers, "ports", ports);
+}
+
+static json_t *policy_json(const struct suggestion *s, size_t n, bool commented)
+{
+	const struct suggestion_policy *p = &s->policies[n];
+	json_t *spec = json_pack("{s:o, s:[s,s]}", "podSelector", selector_json(p->pods),
+				 "policyTypes", "Ingress", "Egress");
+
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		json_t *rules = json_array();
+
+		for (size_t i = 0; i < p->n_rules[d]; i++)
+			json_array_append_new(rules, rule_json(&p->rules[d][i], d, commented));
+		set_unless_empty(spec, netpol_direction_names[d], rules);
+	}
+	return json_pack("{s:o*, s:s, s:s, s:{s:s, s:o}, s:o}", COMMENT,
+			 commented ? lines_json(p->comment) : NULL, "apiVersion",
+			 "networking.k8s.io/v1", "kind", "NetworkPolicy", "metadata", "name",
+			 p->name, "namespace", lines_json_string(s->namespace), "spec", spec);
+}
+
+static json_t *notes_json(const struct suggestion_notes *notes)
+{
+	json_t *all = json_array();
+
+	for (size_t i = 0; i < notes->n; i++)
+		json_array_append_new(all, lines_json_string(notes->v[i]));
+	if (notes->n_more)
+		json_array_append_new(all, json_sprintf("and %zu more", notes->n_more));
+	return all;
+}
+
+void suggested_json(const struct suggestion *s, struct text *t)
+{
+	json_t *items = json_array(), *notes = json_object();
+	char *text;
+
+	for (size_t i = 0; i < s->n_policies; i++)
+		json_array_append_new(items, policy_json(s, i, false));
+	for (size_t i = 0; i < SUGGESTION_TOPIC__COUNT; i++)
+		json_object_set_new(notes, topics[i].key, notes_json(&s->notes[i]));
+	text = lines_json_print(json_pack("{s:s, s:s, s:o, s:o}", "apiVersion", "v1", "kind",
+					  "List", "notes", notes, "items", items));
+	text_add(t, "%s\n", text);
+	free(text);
+}
+
+/* ---- the tree as YAML; libyaml writes no comments ---- */
+
+/* Wraps it at blanks. Escaping keeps a line break in a name from ending the comment. */
+static void add_comment(struct text *t, int indent, const char *bullet, const char *s)
+{
+	const int n_bullet = (int)strlen(bullet);
+
+	for (size_t n; *s; s += n + (s[n] == ' '), bullet = "") {
+		n = strcspn(s, " ");
+		while (s[n] &&
+		       n + strcspn(s + n + 1, " ") < (size_t)(COLUMNS - indent - n_bullet - 2))
+			n += 1 + strcspn(s + n + 1, " ");
+		text_add(t, "%*s# %-*s", indent, "", n_bullet, bullet);
+		text_add_escaped(t, s, n);
+		text_add(t, "\n");
+	}
+}
+
+/* Does YAML 1.1 read it as a string? A number has at most one dot, and no slash. */
+static bool is_plain(const char *s)
+{
+	static const char *const keywords[] = {"y",   "n",    "yes",   "no",  "on",
+					       "off", "true", "false", "null"};
+	const bool has_letter_first = (*s | 0x20) >= 'a' && (*s | 0x20) <= 'z';
+	const bool is_v4_cidr = *s >= '0' && *s <= '9' && strchr(s, '/');
+
+	for (size_t i = 0; i < ARRAY_SIZE(keywords); i++) {
+		if (strcasecmp(s, keywords[i]) == 0)
+			return false;
+	}
+	return (has_letter_first || is_v4_cidr) &&
+	       !s[strspn(s, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./")];
+}
+
+static void add_string(struct text *t, const char *s)
+{
+	const char *quote = is_plain(s) ? "" : "\"";
+
+	text_add(t, "%s", quote);
+	text_add_escaped_whole(t, s);
+	text_add(t, "%s", quote);
+}
+
+static void add_mapping(struct text *t, json_t *o, int indent, bool is_item);
+
+/* What follows "KEY:". Lists of strings take one line. */
+static void add_value(struct text *t, json_t *v, int indent)
+{
+	if (json_object_size(v)) {
+		text_add(t, "\n");
+		add_mapping(t, v, indent + 2, false);
+	} else if (json_is_object(json_array_get(v, 0))) {
+		text_add(t, "\n");
+		for (size_t i = 0; i < json_array_size(v); i++)
+			add_mapping(t, json_array_get(v, i), indent, true);
+	} else if (json_is_array(v)) {
+		for (size_t i = 0; i < json_array_size(v); i++) {
+			text_add(t, i ? ", " : " [");
+			add_string(t, json_string_value(json_array_get(v, i)));
+		}
+		text_add(t, "]\n");
+	} else if (json_is_string(v)) {
+		text_add(t, " ");
+		add_string(t, json_string_value(v));
+		text_add(t, "\n");
+	} else if (json_is_integer(v)) {
+		text_add(t, " %lld\n", (long long)json_integer_value(v));
+	} else {
+		text_add(t, " {}\n");
+	}
+}
+
+static void add_mapping(struct text *t, json_t *o, int indent, bool is_item)
+{
+	const char *key, *dash = is_item ? "- " : "";
+	json_t *value;
+
+	json_object_foreach(o, key, value)
+	{
+		if (strcmp(key, COMMENT) == 0) {
+			for (size_t i = 0; i < json_array_size(value); i++)
+				add_comment(t, indent, "",
+					    json_string_value(json_array_get(value, i)));
+			continue;
+		}
+		text_add(t, "%*s%s", indent, "", dash);
+		add_string(t, key);
+		text_add(t, ":");
+		add_value(t, value, indent + 2 * is_item);
+		dash = is_item ? "  " : "";
+	}
+}
+
+void suggested_yaml(const struct suggestion *s, struct text *t)
+{
+	for (size_t i = 0; i < SUGGESTION_TOPIC__COUNT; i++) {
+		json_t *notes = notes_json(&s->notes[i]);
+
+		if (json_array_size(notes)) {
+			text_add(t, "%s", i ? "#\n" : "");
+			add_comment(t, 0, "", topics[i].heading);
+		}
+		for (size_t k = 0; k < json_array_size(notes); k++)
+			add_comment(t, 0, i ? "- " : "",
+				    json_string_value(json_array_get(notes, k)));
+		json_decref(notes);
+	}
+	for (size_t i = 0; i < s->n_policies; i++) {
+		json_t *policy = policy_json(s, i, true);
+
+		text_add(t, "---\n");
+		add_mapping(t, policy, 0, false);
+		json_decref(policy);
+	}
+}

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_SUGGESTED_H
+#define DIAG_WIRE_SUGGESTED_H
+/* Suggested NetworkPolicies as a file for `kubectl apply`. */
+
+#include "diag/model/suggestion.h"
+
+/* A document for each policy. Notes and evidence are comments. */
+void suggested_yaml(const struct suggestion *s, struct text *t);
+/* A List. The notes are in its field "notes", by topic; the evidence is left out. */
+void suggested_json(const struct suggestion *s, struct text *t);
+
+#endif

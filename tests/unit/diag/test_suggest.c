@@ -1,0 +1,425 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include <jansson.h>
+
+#include "../suggest_scene.h"
+
+#define POLICY "apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n"
+
+static const char *notes(enum suggestion_topic topic)
+{
+	const char *all = "";
+
+	for (size_t i = 0; i < result->notes[topic].n; i++)
+		all = arena_printf(&arena, "%s%s\n", all, result->notes[topic].v[i]);
+	return all;
+}
+
+static const char *selector_of(const char *policy)
+{
+	for (size_t i = 0; i < result->n_policies; i++) {
+		if (strcmp(result->policies[i].name, policy) == 0)
+			return result->policies[i].pods;
+	}
+	return "no such policy";
+}
+
+static void put_pod(const char *name, const char *labels, const char *ports)
+{
+	const struct netpol_profile profile = {"shop", labels, ports};
+
+	store_put(&present, &(struct netpol_item){netpol_id("shop", labels), name, &profile,
+						  .ip = {addr("10.244.1.7")}, .kind = NETPOL_POD});
+}
+
+static void it_reads_as_a_person_writes(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	const struct flow_end dns =
+		workload("kube-system", "Deployment", "coredns", "k8s-app kube-dns\n");
+
+	(void)state;
+	saw(web, db, 5432);
+	saw(app("ops", "backup"), db, 5432)->count = 1;
+	saw(db, dns, 53)->protocol = IPPROTO_UDP;
+	saw(app("ops", "other"), dns, 53);
+	suggest_for("shop");
+	has(yaml, "# Recorded from 2027-01-01T00:00:00Z to 2027-01-08T00:00:00Z (7 d 0 h) "
+		  "on 2 of 2 nodes.\n"
+		  "---\n"
+		  "# Deployment db\n" POLICY "metadata:\n"
+		  "  name: allow-db\n"
+		  "  namespace: shop\n"
+		  "spec:\n"
+		  "  podSelector:\n"
+		  "    matchLabels:\n"
+		  "      app: db\n"
+		  "  policyTypes: [Ingress, Egress]\n"
+		  "  ingress:\n"
+		  "  # Deployment ops/backup: 1 connection, last 2027-01-08T00:00:00Z\n"
+		  "  # Deployment shop/web: 100 connections, last 2027-01-08T00:00:00Z\n"
+		  "  - from:\n"
+		  "    - namespaceSelector:\n"
+		  "        matchLabels:\n"
+		  "          kubernetes.io/metadata.name: ops\n"
+		  "      podSelector:\n"
+		  "        matchLabels:\n"
+		  "          app: backup\n"
+		  "    - podSelector:\n"
+		  "        matchLabels:\n"
+		  "          app: web\n"
+		  "    ports:\n"
+		  "    - protocol: TCP\n"
+		  "      port: 5432\n"
+		  "  egress:\n"
+		  "  # DNS: 100 connections,");
+	assert_string_equal(result->policies[2].name, "default-deny");
+	assert_true(allows(web, dns, 53) && allows_protocol(web, dns, IPPROTO_UDP, 53));
+	assert_true(allows(app("shop", "new"), dns, 53));
+	assert_false(allows(db, web, 5432));
+	assert_null(suggest(&history, &cluster, "shoop", &arena));
+}
+
+static void selectors_are_short_and_stable(void **state)
+{
+	static const char *const rows[][3] = {
+		{"a", "app x\napp.kubernetes.io/name a\nteam t\n", "app.kubernetes.io/name In a\n"},
+		{"b1", "a.io/same s\napp b\nrole one\n", "app In b\nrole In one\n"},
+		{"b2", "a.io/same s\napp b\nrole two\n", "app In b\nrole In two\n"},
+		{"c", "app c\nhelm.sh/chart c-1\n", "app In c\ntrack NotIn canary\n"},
+		{"c-canary", "app c\nhelm.sh/chart c-2\ntrack canary\n",
+		 "app In c\ntrack In canary\n"},
+		{"d1", "app d\nversion v1\n", "app In d\nversion In v1\n"},
+		{"d2", "app d\nversion v2\n", "app In d\nversion In v2\n"},
+		{"e", "app.kubernetes.io/managed-by Helm\nrun \n", "run In \n"},
+		{"job", "app.kubernetes.io/version 1\n",
+		 "app.kubernetes.io/name DoesNotExist\napp DoesNotExist\nrun DoesNotExist\n"},
+	};
+	const struct flow_end target = outside("192.168.1.1");
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		saw(workload("shop", "Deployment", rows[i][0], rows[i][1]), target, 80);
+	suggest_for("shop");
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		assert_string_equal(selector_of(arena_printf(&arena, "allow-%s", rows[i][0])),
+				    rows[i][2]);
+		assert_true(allows(history.records[i].from, target, 80));
+	}
+	assert_int_equal(result->notes[SUGGESTION_WARNINGS].n, 1);
+	has(notes(SUGGESTION_WARNINGS), "The pods of Deployment shop/job have no stable label.");
+}
+
+static void workloads_with_the_same_labels_share_a_policy(void **state)
+{
+	const struct flow_end one = workload("shop", "Job", "one", "app job\n");
+	const struct flow_end two = workload("shop", "Job", "two", "app job\n"),
+			      db = app("shop", "db");
+
+	(void)state;
+	saw(two, db, 5432);
+	app("shop", "idle");
+	suggest_for("shop");
+	assert_int_equal(result->n_policies, 3);
+	assert_true(allows(one, db, 5432) && allows(two, db, 5432));
+	has(notes(SUGGESTION_WARNINGS),
+	    "tells 2 workloads apart, among them Job shop/one and Job two.");
+	has(notes(SUGGESTION_WARNINGS), "Some workloads were silent.");
+	has(yaml, "# - Deployment idle\n");
+}
+
+static void names_stay_strings_and_fit(void **state)
+{
+	static const char *const names[] = {"on",   "No", "1e3", "0x1f",      "007",
+					    "null", "y",  "1.5", "2001-01-01"};
+	const struct flow_end target = app("no", "db");
+	char longest[254] = "";
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		saw(app("no", names[i]), target, 80);
+	memset(longest, 'a', sizeof(longest) - 1);
+	longest[229] = '.';
+	saw(workload("no", "Pod", longest, "on off\n"), target, 80);
+	saw(workload("no", "CronJob", "db", "job db\n"), target, 80);
+	saw(workload("no", "Odd\nkind: Secret", "x", "app x\n"), target, 80);
+	suggest_for("no");
+	for (size_t i = 0; i < ARRAY_SIZE(names); i++)
+		has(yaml, arena_printf(&arena, "app: \"%s\"\n", names[i]));
+	has(yaml, "namespace: \"no\"\n");
+	has(yaml, "\"on\": \"off\"\n");
+	has(yaml, "name: allow-db\n");
+	has(yaml, "name: allow-db-");
+	has_not(yaml, ".-");
+	has_not(yaml, "\nkind: Secret");
+}
+
+static void the_api_server_has_all_its_endpoints(void **state)
+{
+	const struct flow_end web = app("shop", "web"), metrics = app("shop", "metrics");
+
+	(void)state;
+	saw(web, node("a", "192.168.77.1"), 6443);
+	saw(metrics, node("a", "192.168.77.1"), 10250);
+	saw(metrics, node("a", "169.254.20.10"), 53)->protocol = IPPROTO_UDP;
+	suggest_for("shop");
+	assert_true(allows(web, outside("192.168.77.9"), 6443));
+	assert_false(allows(web, outside("192.168.77.2"), 6443));
+	assert_true(allows(metrics, outside("192.168.77.2"), 10250));
+	assert_true(allows(metrics, outside("169.254.20.10"), 53));
+	assert_false(allows(metrics, outside("192.168.77.2"), 53));
+}
+
+static void nodes_may_change_their_roles(void **state)
+{
+	static const char *const of_nodes[] = {"10.244.1.0",   "10.244.2.0",	 "10.244.2.1",
+					       "192.168.77.2", "fd00:244:0:1::", "fd77::1",
+					       "10.9.9.9"};
+	const struct flow_end hook = app("shop", "hook");
+
+	(void)state;
+	make_dual_stack();
+	saw(node("a", "10.244.1.0"), hook, 9443);
+	saw(node(NULL, "10.9.9.9"), hook, 9443);
+	saw(node("a", "10.244.1.1"), hook, 8081)->from_own_node = true;
+	saw(node("a", "192.168.77.1"), hook, 8082);
+	suggest_for("shop");
+	for (size_t i = 0; i < ARRAY_SIZE(of_nodes); i++)
+		assert_true(allows(outside(of_nodes[i]), hook, 9443));
+	assert_false(allows(outside("10.244.2.2"), hook, 9443));
+	assert_false(allows(outside("203.0.113.7"), hook, 9443));
+	assert_false(allows(outside("10.244.2.0"), hook, 8081));
+	assert_true(allows(outside("10.244.1.0"), hook, 8082));
+	assert_string_equal(notes(SUGGESTION_OWN_NODE), "shop/hook 8081/tcp\n");
+	has(notes(SUGGESTION_WARNINGS),
+	    "A node's ipBlock admits every client that the node masquerades");
+}
+
+static void clients_of_a_node_port_may_enter_anywhere(void **state)
+{
+	const struct flow_end web = app("shop", "web"), client = outside("192.168.1.5");
+
+	(void)state;
+	put_pod("web-1", "app web\n", "http/6 80\n");
+	add_service("shop", "web", "app In web\n", 80,
+		    (struct netpol_port){IPPROTO_TCP, .name = "http/6"}, true);
+	add_service("shop", "admin", "app In web\n", 81, (struct netpol_port){IPPROTO_TCP, 81, 81},
+		    true);
+	add_service("shop", "local", "app In web\n", 82, (struct netpol_port){IPPROTO_TCP, 82, 82},
+		    false);
+	add_service("shop", "other", "app In db\n", 82, (struct netpol_port){IPPROTO_TCP, 82, 82},
+		    true);
+	add_service("ops", "web", "app In web\n", 82, (struct netpol_port){IPPROTO_TCP, 82, 82},
+		    true);
+	saw(node("a", "10.244.1.0"), web, 80);
+	saw(client, web, 81);
+	saw(client, web, 82);
+	suggest_for("shop");
+	assert_true(allows(client, web, 80));
+	assert_false(allows(app("ops", "x"), web, 80));
+	has(notes(SUGGESTION_WARNINGS), "Port 80 of web is open to all addresses outside");
+	assert_true(allows(outside("10.244.2.0"), web, 81));
+	assert_false(allows(outside("192.168.1.6"), web, 81));
+	assert_false(allows(outside("10.244.2.0"), web, 82));
+}
+
+static void no_rule_is_left_without_peers(void **state)
+{
+	const struct flow_end web = app("shop", "web");
+
+	(void)state;
+	saw(node("a", "10.244.1.0"), web, 80);
+	saw(node("a", "10.244.1.0"), web, 81);
+	saw(outside("192.168.1.5"), web, 81);
+	for (size_t n = 0; n <= ARRAY_SIZE(nodes); n += ARRAY_SIZE(nodes)) {
+		cluster.n_nodes = n;
+		suggest_for("shop");
+		assert_true(allows(outside("10.244.1.0"), web, 80));
+		assert_false(allows(outside("10.244.2.0"), web, 80));
+	}
+	has(notes(SUGGESTION_WARNINGS), "With more than 250 nodes");
+}
+
+static void many_addresses_become_a_range(void **state)
+{
+	const struct flow_end web = app("shop", "web");
+
+	(void)state;
+	make_dual_stack();
+	for (int i = 0; i < 11; i++)
+		saw(web, outside(arena_printf(&arena, "203.0.113.%d", i)), 443);
+	saw(web, outside("192.168.1.5"), 443);
+	saw(web, outside("203.0.113.1"), 80);
+	saw(web, outside("203.0.113.1"), 25);
+	saw(web, MANY, 25);
+	saw(MANY, web, 8080);
+	suggest_for("shop");
+	assert_true(allows(web, outside("198.51.100.1"), 443) &&
+		    allows(web, outside("2001:db8::9"), 25));
+	assert_true(allows(web, outside("192.168.1.5"), 443));
+	assert_false(allows(web, outside("192.168.1.6"), 443) ||
+		     allows(web, outside("169.254.169.254"), 25));
+	assert_false(allows(web, outside("198.51.100.1"), 80));
+	assert_true(allows(outside("192.168.1.6"), web, 8080));
+	assert_false(allows(app("ops", "x"), web, 8080) ||
+		     allows(outside("fd00:244::5"), web, 8080));
+	has(notes(SUGGESTION_WARNINGS), "web connected to many addresses on port 443");
+	has(notes(SUGGESTION_WARNINGS), "public addresses, which may change");
+	cluster.network[IPV6] = net("2001:db8:1::/56");
+	suggest_for("shop");
+	assert_false(allows(web, outside("2001:db8:1::5"), 443));
+}
+
+static void the_rest_is_listed(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	struct flow_record *r;
+
+	(void)state;
+	saw(web, db, 1)->verdict = FLOW_DROPPED;
+	saw(web, db, 2)->verdict = FLOW_WOULD_DROP;
+	saw(web, db, 3)->answered = false;
+	r = saw(web, db, 4);
+	r->answered = false;
+	r->protocol = IPPROTO_UDP;
+	saw(web, db, 0)->protocol = IPPROTO_ICMP;
+	saw((struct flow_end){FLOW_END_POD, .ip = addr("10.244.1.9")}, db, 5);
+	history.gaps[history.n_gaps++] =
+		(struct flow_gap){"a", FLOW_GAP_NOT_RUNNING, BEGIN_S, END_S};
+	history.to_s = BEGIN_S + 600;
+	suggest_for("shop");
+	has_not(yaml, "ingress:");
+	has(notes(SUGGESTION_LEFT_OUT),
+	    "shop/web -> shop/db 1/tcp (100x, last 2027-01-08T00:00:00Z): a policy dropped it.");
+	assert_int_equal(result->notes[SUGGESTION_LEFT_OUT].n, 6);
+	has(notes(SUGGESTION_LEFT_OUT), "one-way UDP");
+	has(yaml, "# - Node a from 2027-01-01T00:00:00Z to 2027-01-08T00:00:00Z: "
+		  "the agent was not recording.");
+	has(notes(SUGGESTION_WARNINGS), "covers only 10 min");
+	has(notes(SUGGESTION_WARNINGS), "has gaps");
+	has(notes(SUGGESTION_WARNINGS), "Some recorded connections get no rule");
+	for (uint16_t port = 1000; port < 1000 + LIMIT_SUGGESTION_NOTES; port++)
+		saw(web, db, port)->verdict = FLOW_WOULD_DROP;
+	suggest_for("shop");
+	has(yaml, "# - and 6 more\n");
+}
+
+static struct flow_record *once(struct flow_record *r, uint32_t at_s, bool answered)
+{
+	r->first_s = r->last_s = BEGIN_S + at_s;
+	r->count = 1;
+	r->answered = answered;
+	return r;
+}
+
+static void what_a_scan_finds_stays_closed(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db"),
+			      far = outside("192.168.1.5");
+
+	(void)state;
+	saw(web, db, 5432);
+	for (uint16_t port = 100; port < 120; port++)
+		once(saw(web, db, port), 1000, false);
+	once(saw(web, db, 22), 1001, true);
+	once(saw(web, db, 9000), 5000, true);
+	once(saw(far, db, 0), 1000, false)->many_ports = true;
+	once(saw(far, db, 5432), 990, true);
+	suggest_for("shop");
+	assert_true(allows(web, db, 5432) && allows(web, db, 9000));
+	assert_false(allows(web, db, 22) || allows(far, db, 5432));
+	has(notes(SUGGESTION_SCANS), "shop/web got no reply from 20 or more targets");
+	has(notes(SUGGESTION_SCANS), "192.168.1.5 ");
+	assert_int_equal(result->notes[SUGGESTION_LEFT_OUT].n, 2);
+}
+
+static void what_policies_deny_now_is_not_reopened(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db"),
+			      old = app("shop", "old");
+
+	(void)state;
+	put_pod("db-1", "app db\n", "sql/6 5432\n");
+	put_pod("web-1", "app web\nclient yes\n", "");
+	put_policies(&present, POLICY
+		     "metadata: {name: db}\nspec: {podSelector: {matchLabels: {app: db}}, "
+		     "ingress: [{from: [{podSelector: {matchLabels: {client: 'yes'}}}], "
+		     "ports: [{port: sql}]}]}\n"
+		     "---\n" POLICY
+		     "metadata: {name: allow-web}\nspec: {podSelector: {matchLabels: {a: b}}}\n"
+		     "---\n" POLICY "metadata: {name: far, namespace: ops}\n");
+	saw(web, db, 5432);
+	saw(old, db, 5432);
+	saw(MANY, db, 5432);
+	saw(node("a", "10.244.1.1"), db, 80)->from_own_node = true;
+	suggest_for("shop");
+	assert_true(allows(web, db, 5432));
+	assert_false(allows(old, db, 5432) || allows(outside("203.0.113.9"), db, 5432));
+	assert_int_equal(count(notes(SUGGESTION_LEFT_OUT), "a policy of the cluster denies it now"),
+			 2);
+	assert_string_equal(notes(SUGGESTION_OWN_NODE), "shop/db 80/tcp\n");
+	has(notes(SUGGESTION_WARNINGS), "db exists. What it allows stays allowed.");
+	has(notes(SUGGESTION_WARNINGS), "allow-web exists. Applying this file replaces it.");
+	has_not(yaml, "far");
+}
+
+static void dns_is_found_and_stays_open_to_all(void **state)
+{
+	const struct flow_end dns = workload("kube-system", "Deployment", "dns", "app dns\n");
+
+	(void)state;
+	saw(app("shop", "web"), dns, 1053);
+	cluster.n_services = 0;
+	suggest_for("shop");
+	has(notes(SUGGESTION_WARNINGS), "No DNS Service was found");
+	has(yaml, "k8s-app: kube-dns\n");
+	add_service("kube-system", "rke2", "app In dns\n", 53,
+		    (struct netpol_port){IPPROTO_UDP, 1053, 1053}, false);
+	suggest_for("kube-system");
+	assert_true(allows_protocol(app("new", "x"), dns, IPPROTO_UDP, 1053));
+	assert_true(allows(outside("10.244.2.0"), dns, 1053));
+	assert_false(allows(history.records[0].from, dns, 9153));
+}
+
+static void json_has_the_same_policies(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	json_t *list, *silent;
+
+	(void)state;
+	saw(web, db, 5432);
+	app("shop", "idle");
+	suggest_for("shop");
+	suggested_json(result, &TEXT(yaml));
+	store_fini(&applied);
+	applied = (struct store){0};
+	put_policies(&applied, yaml);
+	assert_true(allows(web, db, 5432) && !allows(db, web, 5432));
+	has_not(yaml, "#");
+	list = json_loads(yaml, 0, NULL);
+	silent = json_object_get(json_object_get(list, "notes"), "silent");
+	assert_string_equal(json_string_value(json_array_get(silent, 0)), "Deployment idle");
+	json_decref(list);
+}
+
+int main(void)
+{
+#define TEST(name) cmocka_unit_test_setup_teardown(name, begin_scene, end_scene)
+	const struct CMUnitTest tests[] = {
+		TEST(it_reads_as_a_person_writes),
+		TEST(selectors_are_short_and_stable),
+		TEST(workloads_with_the_same_labels_share_a_policy),
+		TEST(names_stay_strings_and_fit),
+		TEST(the_api_server_has_all_its_endpoints),
+		TEST(nodes_may_change_their_roles),
+		TEST(clients_of_a_node_port_may_enter_anywhere),
+		TEST(no_rule_is_left_without_peers),
+		TEST(many_addresses_become_a_range),
+		TEST(the_rest_is_listed),
+		TEST(what_a_scan_finds_stays_closed),
+		TEST(what_policies_deny_now_is_not_reopened),
+		TEST(dns_is_found_and_stays_open_to_all),
+		TEST(json_has_the_same_policies),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
