@@ -27,6 +27,7 @@ fuzz_decoders = [
 	'overview',
 	'pb',
 	'peers_file',
+	'report',
 	'server_url',
 	'toml',
 	'tunnel',

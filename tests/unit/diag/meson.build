@@ -8,6 +8,7 @@ unit_diag = [
 	'kube_objects',
 	'kube_ref',
 	'kubelet_config',
+	'report',
 	'runtime',
 	'suggest',
 	'toml',

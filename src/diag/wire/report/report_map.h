@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_REPORT_REPORT_MAP_H
+#define DIAG_WIRE_REPORT_REPORT_MAP_H
+/* The report's map: for each namespace a drawing and a table of the connections of its workloads.
+ * Namespaces with drops come first. */
+
+#include "base/arena.h"
+#include "base/text.h"
+#include "model/flow_history.h"
+
+struct report_map;
+
+/* `only`: a namespace; NULL = all. The result is in `a`, and borrows from `h`. */
+const struct report_map *report_map_new(const struct flow_history *h, const char *only,
+					struct arena *a);
+void report_map_add_tiles(const struct report_map *m, struct text *t);
+void report_map_add(const struct report_map *m, struct text *t);
+
+/* The filter. It needs page_drawing_script. */
+extern const char report_map_script[];
+
+#endif

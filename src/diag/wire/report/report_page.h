@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_REPORT_REPORT_PAGE_H
+#define DIAG_WIRE_REPORT_REPORT_PAGE_H
+/* Writes the cluster report: one HTML document that loads nothing. Names are text in it, and never
+ * part of its script. */
+
+#include "diag/wire/report/report_input.h"
+#include "model/flow_history.h"
+
+struct report_page {
+	const char *cluster;   /* its name; NULL = none */
+	const char *namespace; /* the only one on the map; NULL = all */
+	int64_t now_s;
+	struct report_input input;
+	struct flow_history history;
+};
+
+void report_page_format(const struct report_page *p, struct arena *a, struct text *t);
+
+#endif
