@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "backend/node_of.h"
 #include "core/flows/combine.h"
@@ -107,6 +108,17 @@ static int finish(const struct opts *o, struct combine *c, struct flow_history *
 			LIMIT_COMBINED_ENTRIES, LIMIT_WORKLOADS);
 	name_nodes(o, &h, c->a);
 	*ret = h;
+	return 0;
+}
+
+int flow_input_since(const char *text, uint32_t *ret_s, struct err *err)
+{
+	const uint64_t now_s = (uint64_t)time(NULL);
+
+	if (text && !text_duration_s(text))
+		return err_set(err, -EINVAL, "--since \"%s\": write it as 30m, 8h or 7d",
+			       TEXT_ESCAPED(text));
+	*ret_s = text ? (uint32_t)(now_s - MIN(text_duration_s(text), now_s)) : 0;
 	return 0;
 }
 

@@ -13,6 +13,8 @@
 
 #define FLOW_INPUT_OFF "off\n" /* `loden flows --export` prints this if there is no history */
 
+/* The start of the period that --since=`text` means; 0 for NULL. 0 or -EINVAL. */
+int flow_input_since(const char *text, uint32_t *ret_s, struct err *err);
 /* Reads what the plugin has collected, up to the line "@end": for each node a line "@node NAME",
  * and then whatever `loden flows --export` has printed there. 0 or -errno. */
 int flow_input_read(FILE *in, uint32_t since_s, struct arena *a, struct flow_history *ret,

@@ -26,6 +26,8 @@
 #include "cli/manual.h"
 #include "cli/nodes.h"
 #include "cli/preview.h"
+#include "cli/report.h"
+#include "cli/suggest.h"
 #include "cli/terminal.h"
 #include "cli/uninstall.h"
 #include "diag/cmd/doctor.h"
@@ -94,6 +96,8 @@ static const struct command {
 	{"h", help_main, NULL, .wraps = true},
 	{"man", manual_main, NULL},
 	{"cluster", cluster_main, NULL, 2, true},
+	{"suggest-policies", suggest_main, NULL, 2},
+	{"report-page", report_main, NULL, 2},
 	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };

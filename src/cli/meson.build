@@ -13,6 +13,8 @@ cli_sources = files(
 	'merge.c',
 	'nodes.c',
 	'preview.c',
+	'report.c',
+	'suggest.c',
 	'terminal.c',
 	'uninstall.c',
 )

@@ -171,7 +171,7 @@ struct netpol_service {
 	/* Those that kube-proxy translates. The ClusterIPs come first. */
 	const struct ip *ips;
 	size_t n_ips, n_cluster_ips;
-	/* It has a NodePort or an external address, and nodes pass its clients on to other nodes. */
+	/* It has a NodePort or external address, and passes its clients on to other nodes. */
 	bool masquerades;
 };
 

@@ -1,0 +1,10 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_SUGGEST_H
+#define CLI_SUGGEST_H
+/* `loden suggest-policies --namespace=NAME [--since=TIME] [--json]`: what
+ * `kubectl loden policy suggest` runs in one pod. It reads the input of cli/flow_input.h, and asks
+ * the API server. Warnings also go to standard error. Exit code 2: there are no policies. */
+
+int suggest_main(int argc, char *argv[]);
+
+#endif

@@ -1,0 +1,99 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Policies are suggested from what two dual-stack nodes have recorded. The API server accepts them. After the pods have
+# changed their nodes, the recorded connections work, and no others.
+. "$(dirname "$0")/policies.sh"
+
+# owned NAMESPACE POD LABELS KIND OWNER: a running pod with a controller
+owned() {
+	pod_object "$1" "$2" "$3"
+	pod_patch "$2" "{\"metadata\":{\"ownerReferences\":[{\"apiVersion\":\"apps/v1\",\"kind\":\"$4\",\"name\":\"$5\",
+		\"uid\":\"1\",\"controller\":true}]}}"
+	pod_sandbox "$2"
+	pod_status "$2"
+}
+
+# suggest FLAG…: as the plugin does it. The warnings are in $T/warnings.
+suggest() {
+	{
+		for node in a b; do echo "@node $node" && on $node loden flows --export; done
+		echo @end
+	} >"$T/exports"
+	on a loden suggest-policies "$@" <"$T/exports" 2>"$T/warnings"
+}
+
+refuses() { # WHAT REGEX FLAG…
+	what=$1 regex=$2
+	shift 2
+	want_exit "$what" 2 suggest "$@"
+	want_match 'and says so' "$regex" "$out$(cat "$T/warnings")"
+}
+
+suggests() { # REGEX…
+	suggest --namespace=shop >"$T/shop.yaml" || cat "$T/warnings"
+	cat "$T/shop.yaml"
+	for regex; do grep -Eq -- "$regex" "$T/shop.yaml" || return 1; done
+}
+
+has_table() { on "$1" nft list tables | grep loden_flows; }
+api_answers() { in_pod "$1" curl -sk -m 2 -o /dev/null "$KUBE_URL"; }
+
+policy_cluster
+quiet kubectl apply --validate=false -f "$ROOT/deploy/from-flannel/rights.yml"
+namespace shop ''
+namespace ops ''
+quiet kubectl -n shop create service nodeport web --tcp=80:80
+for node in a b; do kube_agent_start $node --ip-masq; done
+for node in a b; do wait_for 20 "$node is ready" settled $node; done
+refuses 'there is no history' 'flow history is off' --namespace=shop
+
+echo 7d >"$T/key.new" && mv "$T/key.new" "$T/flow-history"
+for node in a b; do wait_for 10 "$node counts" has_table $node; done
+owned shop a1 '"app":"web","pod-template-hash":"5d"' ReplicaSet web-5d
+owned shop b1 '"app":"on","helm.sh/chart":"db-1"' StatefulSet db
+owned shop a2 '' Job job
+owned ops b2 '"app":"1e3"' DaemonSet metrics
+reaches 'web asks db' a1 'b1:80 b1:5023u'
+reaches 'so does a job without labels' a2 b1:81
+reaches 'another namespace asks web' b2 a1:81
+reaches 'another node asks web, as for a NodePort' b a1:80
+reaches 'its own node probes db' b b1:7000u
+wait_for 10 'web asks the API server' api_answers a1
+quiet in_pod a1 ping -c 1 "$(cat "$T/b1.ip")"
+wait_for 30 'all is recorded' suggests 'Deployment shop/web: ' 'Job shop/job: ' 'ops/metrics: ' 'masqueraded clients: ' \
+	'The API server: ' 'shop/db 7000/udp' 'shop/web -> shop/db icmp' 'port: 5023'
+want_match 'it warns of the job' 'Job shop/job have no stable label' "$(cat "$T/warnings")"
+want_match 'and of the NodePort' 'Port 80 of web is open' "$(cat "$T/warnings")"
+refuses 'a misspelled namespace' 'no workload in the namespace "shoop"' --namespace=shoop
+refuses 'no namespace' 'name the namespace'
+want_eq 'nothing is applied' '' "$(kubectl get networkpolicies -A -o name)"
+
+echo '--- the API server accepts them'
+suggest --namespace=shop --json >"$T/shop.json"
+for form in yaml json; do
+	kubectl apply --dry-run=server --validate=strict -f "$T/shop.$form" -o json >"$T/dry" || fail "it refuses the $form"
+	jq -S '[.items[] | {name: .metadata.name, spec}]' "$T/dry" >"$T/as-$form"
+done
+want_eq 'one for each workload' 'allow-db allow-job allow-web default-deny' "$(jq -r '.[].name' "$T/as-yaml" | xargs)"
+want_exit 'YAML and JSON mean the same' 0 cmp "$T/as-yaml" "$T/as-json"
+want_exit 'policy try' 1 on a loden policy try - <"$T/shop.yaml"
+want_eq 'finds only the ping' icmp "$(echo "$out" | awk '/WOULD-DROP/ { print $3 }' | sort -u)"
+quiet kubectl apply -f "$T/shop.yaml"
+
+echo '--- new pods, on the other nodes'
+for pod in a1 b1; do pod_end $pod; done
+owned shop b3 '"app":"web","pod-template-hash":"7f"' ReplicaSet web-7f
+owned shop a3 '"app":"on","helm.sh/chart":"db-2"' StatefulSet db
+for node in a b; do wait_for 10 "they are in force on $node" in_force $node 4; done
+reaches 'web' b3 'a3:80 a3:5023u' 'a3:81 a2:80 b2:80'
+reaches 'the job' a2 a3:81 'a3:80 b3:80 b3:81 b2:80'
+reaches 'db' a3 '' 'b3:80 b3:81 a2:80 b2:80'
+reaches 'the other namespace' b2 b3:81 'b3:80 a3:80 a2:80'
+reaches 'the other node' a b3:80 b3:81
+want_exit 'web reaches the API server' 0 api_answers b3
+want_exit 'db does not' 28 api_answers a3
+
+echo '--- what a policy has closed since stays closed'
+policy_del shop allow-job
+wait_for 30 'it is listed' suggests 'shop/job -> shop/db 81/tcp .*policy of the' 'shop/db -> shop/web 80/tcp .*policy dropped'
+want_no_match 'and not allowed' 'Job shop/job: ' "$(cat "$T/shop.yaml")"
