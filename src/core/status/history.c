@@ -383,15 +383,20 @@ void history_explain(struct history *h, struct arena *a)
 
 size_t history_since(struct history *h, int64_t since_s, int64_t now_s)
 {
-	size_t n = 0;
+	const size_t n_all = h->n;
+	bool reached = false;
 
-	/* All that follows is newer, also if a clock was wrong for a while. */
-	while (n < h->n && !h->v[n].open &&
-	       (h->v[n].at_s + h->v[n].lasted_s < since_s || h->v[n].at_s > now_s))
-		n++;
-	h->v += n;
-	h->n -= n;
-	return n;
+	h->n = 0;
+	for (size_t i = 0; i < n_all; i++) {
+		const bool is_past = h->v[i].at_s <= now_s;
+		const bool lasts = is_past && h->v[i].at_s + h->v[i].lasted_s >= since_s;
+
+		/* All that follows is newer, also if a clock was wrong for a while. */
+		reached |= is_past && h->v[i].at_s >= since_s;
+		if (reached || lasts || h->v[i].open)
+			h->v[h->n++] = h->v[i];
+	}
+	return n_all - h->n;
 }
 
 /* ---- for people ---- */

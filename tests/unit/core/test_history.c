@@ -200,9 +200,9 @@ static void since_drops_what_is_over(void **state _unused_)
 		     "1797766310 0000000 000001 - plan.repair ops=1 first=\"x\"\n";
 	struct history h = read_all("", file);
 
-	assert_int_equal(history_since(&h, T0 + 600, T0 + 3600), 1);
+	assert_int_equal(history_since(&h, T0 + 600, T0 + 3600), 2);
 	assert_string_equal(h.v[0].event, "node.silent");
-	assert_int_equal(history_since(&h, T0 + 3000, T0 + 3600), 2);
+	assert_int_equal(history_since(&h, T0 + 3000, T0 + 3600), 1);
 	assert_int_equal(h.n, 0);
 	assert_string_equal(report(&h), "");
 
