@@ -410,6 +410,39 @@ int names_find(struct names *n, struct names_end *end, bool sends, struct text *
 	return ip_is_set(&end->ip[IPV4]) || ip_is_set(&end->ip[IPV6]) ? 0 : -EAGAIN;
 }
 
+int names_pick_pod(struct names *n, struct names_end *end, struct text *ret_why)
+{
+	const struct kube_ref owner = end->word.of[0];
+	const bool is_service = owner.kind == KUBE_REF_SERVICE;
+	const char *kind = is_service ? "Service" : "Deployment";
+	const char *selector = KUBE_OBJECTS_TEMPLATE_HASH;
+	struct text facts = TEXT(end->facts);
+	struct err err = {"the API server does not offer them"};
+	int r = is_service ? names_find(n, end, false, ret_why) : 0;
+
+	if (r < 0)
+		return r;
+	if (is_service)
+		selector = end->object.selector;
+	end->facts[0] = '\0';
+	if (!n->ask)
+		r = kube_ask_new(&n->opts, &n->ask, &err);
+	if (r == 0 && *selector)
+		r = kube_ask_facts(n->ask, KUBE_OBJECTS_SELECTED, &owner, selector, &facts, &err);
+	if (r != 0) {
+		text_add(ret_why, "the pods of %s %s/%s cannot be listed: %s\n", kind, owner.space,
+			 owner.name, err.text);
+		return -EAGAIN;
+	}
+	if (!name_pick_pod(parse(n, end), is_service ? NULL : owner.name, end->word.of)) {
+		text_add(ret_why, "no pod in the namespace %s belongs to a %s named %s\n",
+			 owner.space, kind, owner.name);
+		return -EINVAL;
+	}
+	end->facts[0] = '\0';
+	return 0;
+}
+
 /* ---- Services ---- */
 
 const char *names_describe_endpoint(struct names *n, const char *space,

@@ -35,6 +35,10 @@ void names_free(struct names *n);
  * cannot be known now. `ret_why` says so, in one or more lines. */
 int names_find(struct names *n, struct names_end *end, bool sends, struct text *ret_why);
 
+/* Replaces the only meaning of the word with a pod: one of that Service, or if the meaning is a
+ * pod, one of the Deployment with its name. Errors as above. */
+int names_pick_pod(struct names *n, struct names_end *end, struct text *ret_why);
+
 /* Are the address and the port a NodePort, a load balancer or an external IP? Then `ret` is that
  * Service, with its own port. A hostPort gives only end->frontend. So does the own port of a
  * Service with a NodePort: "instead 30080 of shop/cart". It gets little time. */

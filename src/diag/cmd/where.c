@@ -32,6 +32,8 @@ struct places {
 
 	size_t n;
 	struct place service; /* the address and port that lead to the endpoints; unset = none */
+	const struct kube_slice_entry *endpoints; /* also those that are not ready */
+	char unready[KUBE_NAME_SIZE];		  /* a Node with one of all these; "" = none */
 };
 
 /* ---- addresses to Nodes ---- */
@@ -48,6 +50,7 @@ static void on_node(void *arg, const struct kube_node *n)
 {
 	struct cidr subnet[IPV__COUNT] = {0};
 	struct places *all = arg;
+	bool is_involved = false;
 
 	(void)kube_lease_cidrs(n, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
 	for (struct place *p = all->of; p < all->of + all->n; p++) {
@@ -60,8 +63,13 @@ static void on_node(void *arg, const struct kube_node *n)
 		if (p->named ? strcmp(p->node, n->name) == 0 : has_ip || announces || has_pod) {
 			text_copy(p->node, sizeof(p->node), n->name);
 			p->at = own;
+			is_involved = true;
 		}
 	}
+	for (const struct kube_slice_entry *e = all->endpoints; e; e = e->next)
+		is_involved |= strcmp(e->node, n->name) == 0;
+	if (is_involved && !n->ready)
+		text_copy(all->unready, sizeof(all->unready), n->name);
 }
 
 static int find_nodes(const struct opts *o, struct places *all, struct err *err)
@@ -141,23 +149,69 @@ struct hop where_is_client(const struct opts *o, const struct ip *ip, char *cons
 
 /* ---- for the plugin ---- */
 
+/* The length of kubectl's name for a Deployment, with its slash; 0 = the word has none. */
+static size_t deployment_prefix(const char *word)
+{
+	static const char *const prefixes[] = {"deploy/", "deployment/", "deployments/",
+					       "deployment.apps/", "deployments.apps/"};
+
+	for (size_t i = 0; i < ARRAY_SIZE(prefixes); i++) {
+		if (text_begins(word, prefixes[i]))
+			return strlen(prefixes[i]);
+	}
+	return 0;
+}
+
+static bool read_word(const char *word, const char *space, struct kube_ref_word *ret)
+{
+	struct err err;
+
+	if (kube_ref_read(word, ret, &err) < 0) {
+		fprintf(stderr, "%s\n", err.text);
+		return false;
+	}
+	for (size_t i = 0; i < ret->n; i++) {
+		if (ret->spaceless[i]) /* kubectl's namespace counts */
+			text_copy(ret->of[i].space, KUBE_REF_SPACE_SIZE, space);
+	}
+	return true;
+}
+
+/* A Deployment stands for one of its pods, and so does a Service that sends. */
+static int find_workload(struct names *names, const char *word, struct names_end *e, bool sends,
+			 struct text *ret_why)
+{
+	const int r = names_pick_pod(names, e, ret_why);
+
+	if (r < 0)
+		return r;
+	fprintf(stderr, "Using pod %s/%s for %s.\n", e->word.of[0].space, e->word.of[0].name,
+		TEXT_VALUE(word));
+	return names_find(names, e, sends, ret_why);
+}
+
 /* Returns the exit code. */
 static int find_end(struct names *names, const char *space, const char *word, bool sends,
 		    struct names_end *ret)
 {
-	char complaint[2000] = "";
-	struct err err;
+	const size_t n_prefix = deployment_prefix(word);
+	const bool deployment = n_prefix > 0;
+	char complaint[2000] = "", pod[KUBE_REF_SIZE + KUBE_REF_PORT_SIZE] = "";
+	bool is_service;
 	int r;
 
-	if (kube_ref_read(word, &ret->word, &err) < 0) {
-		fprintf(stderr, "%s\n", err.text);
+	text_add(&TEXT(pod), "pod/%s", word + n_prefix);
+	if (!read_word(deployment ? pod : word, space, &ret->word))
 		return EXIT_USAGE;
-	}
-	for (size_t i = 0; i < ret->word.n; i++) {
-		if (ret->word.spaceless[i]) /* kubectl's namespace counts */
-			text_copy(ret->word.of[i].space, KUBE_REF_SPACE_SIZE, space);
-	}
-	r = names_find(names, ret, sends, &TEXT(complaint));
+	is_service = ret->word.n == 1 && ret->word.of[0].kind == KUBE_REF_SERVICE;
+	if (deployment || (sends && is_service))
+		r = find_workload(names, word, ret, sends, &TEXT(complaint));
+	else
+		r = names_find(names, ret, sends, &TEXT(complaint));
+	/* "deploy" may also be a namespace. */
+	if (r == -EINVAL && deployment && kube_ref_read(word, &ret->word, &(struct err){""}) == 0 &&
+	    names_find(names, ret, sends, &TEXT((char[8]){""})) == 0)
+		r = 0;
 	fputs(r ? complaint : "", stderr);
 	if (r && ret->timed_out) {
 		fputs("kubectl reaches the API server, but the agents do not. If nodes cannot "
@@ -202,6 +256,8 @@ static void list_places(struct names *names, struct names_end ends[2], struct pl
 					.udp = ends[1].word.udp,
 				},
 				&arena, &(struct why){.n = 0}, &paths);
+	if (names_is_service(service))
+		ret->endpoints = service->api.endpoints;
 	v6 = paths.n ? !ip_is_v4(&paths.of[0].ip) : v6;
 	add_place(ret, &from[v6], "", false);
 	if (ip_is_set(&to[v6]))
@@ -323,6 +379,9 @@ static int locate(const struct opts *o, struct names *names, const char *space,
 		fprintf(stderr, "%s\n", err.text);
 		return EXIT_UNKNOWN;
 	}
+	if (*all.unready)
+		fprintf(stderr, "Node %s is not Ready, and it hosts an end of this connection.\n",
+			TEXT_ESCAPED(all.unready));
 	if (!*all.of[0].node && names_is_service(&ends[1]) && ip_is_set(&ends[0].word.ip) &&
 	    !cidr_contains(&pod_network()->of[!ip_is_v4(&all.of[0].ip)].network, &all.of[0].ip)) {
 		if (!ip_is_set(&ends[1].address) && is_pending(&ends[1])) {

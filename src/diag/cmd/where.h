@@ -18,6 +18,7 @@ struct hop where_is_client(const struct opts *o, const struct ip *ip, char *cons
 struct ip where_source(const struct opts *o, const struct ip *ip);
 
 /* For `kubectl loden why A B`. A name without a namespace is in `space`. Returns the exit code.
+ * Both may be deploy/NAME, and A may be svc/NAME. Remarks for the user go to standard error.
  * Prints A's node ("-" = no Node has it) with words that mean the same in any namespace, and then
  * each path that ends on another node, with that node's address:
  *

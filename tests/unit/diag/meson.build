@@ -14,6 +14,7 @@ unit_diag = [
 	'toml',
 	'unit',
 	'why_ask',
+	'why_name',
 	'why_packets',
 	'why_keywords',
 	'why_service',

@@ -141,6 +141,22 @@ static void frontends(void **state _unused_)
 		"door/192.0.2.11/53/UDP svc/shop/dns balancer port 53\n");
 }
 
+static void deployments(void **state _unused_)
+{
+	assert_string_equal(
+		read_all(KUBE_REF_POD,
+			 "{'kind':'PodList','items':["
+			 "{'metadata':{'name':'a','namespace':'n',"
+			 "'labels':{'pod-template-hash':'7d'},"
+			 "'deletionTimestamp':'2026-12-26T08:00:00Z',"
+			 "'ownerReferences':[{'kind':'ReplicaSet','name':'web-api-7d'}]}},"
+			 "{'metadata':{'name':'b','namespace':'n',"
+			 "'labels':{'pod-template-hash':'7d'},"
+			 "'ownerReferences':[{'kind':'DaemonSet','name':'web-7d'},"
+			 "{'kind':'ReplicaSet','name':'web-8e'}]}}]}"),
+		"pod/n/a Unknown deployment web-api terminating\npod/n/b Unknown\n");
+}
+
 static void host_ports(void **state _unused_)
 {
 	assert_non_null(strstr(
@@ -255,6 +271,7 @@ int main(void)
 		cmocka_unit_test(services),
 		cmocka_unit_test(frontends),
 		cmocka_unit_test(host_ports),
+		cmocka_unit_test(deployments),
 		cmocka_unit_test(proxies),
 		cmocka_unit_test(dns_and_last_state),
 		cmocka_unit_test(endpoints),

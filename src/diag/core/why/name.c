@@ -76,6 +76,28 @@ enum name_result name_choose(const struct kube_facts *api, const struct kube_ref
 	return NAME_UNCLEAR;
 }
 
+static int fitness(const struct kube_object *pod)
+{
+	const bool runs = strcmp(pod->state, "Running") == 0 && kube_object_has_ip(pod);
+
+	return 4 * runs + 2 * !pod->terminating + pod->ready;
+}
+
+bool name_pick_pod(const struct kube_facts *api, const char *deployment, struct kube_ref *ret)
+{
+	const struct kube_object *best = NULL;
+
+	for (const struct kube_object *o = api->objects; o; o = o->next) {
+		if (!o->exists || !text_begins(o->id, "pod/"))
+			continue;
+		if (deployment && strcmp(o->deployment, deployment) != 0)
+			continue;
+		if (!best || fitness(o) > fitness(best))
+			best = o;
+	}
+	return best && kube_ref_parse(best->id, ret);
+}
+
 /* ---- its address ---- */
 
 void name_addresses(const struct kube_facts *api, const struct kube_ref *t,

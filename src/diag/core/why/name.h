@@ -18,6 +18,10 @@ enum name_result {
 enum name_result name_choose(const struct kube_facts *api, const struct kube_ref_word *w,
 			     bool sends, struct kube_ref *ret, struct text *ret_why);
 
+/* The best of the pods in `api` to send probes from or to: one that stays, is ready, and has an
+ * address. `deployment`: only its pods count; NULL = all do. False: there is none. */
+bool name_pick_pod(const struct kube_facts *api, const char *deployment, struct kube_ref *ret);
+
 /* Both unset: it has no address, and `ret_why` says why. */
 void name_addresses(const struct kube_facts *api, const struct kube_ref *t,
 		    struct ip ret[IPV__COUNT], struct text *ret_why);

@@ -157,6 +157,25 @@ static bool is_ready(const json_t *status)
 	return false;
 }
 
+/* Agents may not read Deployments. Their ReplicaSets are named DEPLOYMENT-HASH, and the pods have
+ * that hash as a label. */
+static void add_deployment(const json_t *pod, struct text *t)
+{
+	const json_t *owners = json_object_get(json_object_get(pod, "metadata"), "ownerReferences");
+	const char *suffix = FACT_NAME("-%s", label(pod, KUBE_OBJECTS_TEMPLATE_HASH));
+	const json_t *owner;
+	size_t i;
+
+	json_array_foreach(owners, i, owner)
+	{
+		const char *name = word(owner, "name");
+
+		if (strcmp(word(owner, "kind"), "ReplicaSet") == 0 && text_ends(name, suffix))
+			add_word(t, "deployment",
+				 FACT_NAME("%.*s", (int)(strlen(name) - strlen(suffix)), name));
+	}
+}
+
 static void read_pod(const json_t *pod, struct text *t)
 {
 	const json_t *status = json_object_get(pod, "status"), *item;
@@ -179,6 +198,9 @@ static void read_pod(const json_t *pod, struct text *t)
 						      "terminated"),
 				      "reason"));
 	}
+	add_deployment(pod, t);
+	if (*word(json_object_get(pod, "metadata"), "deletionTimestamp"))
+		text_add(t, " terminating");
 	add_word(t, "hostname", word(spec, "hostname"));
 	add_word(t, "subdomain", word(spec, "subdomain"));
 	/* kubelet's getPodDNSType() */

@@ -6,6 +6,7 @@
  *
  *	pod/shop/cart-1 Running ready ip4 10.244.2.7 ip6 fd00::7 node b
  *	pod/shop/db-0 Running ip4 10.244.2.9 node b hostname db-0 subdomain db
+ *	pod/shop/web-7d9f-x2 Running ip4 10.244.2.5 node b deployment web terminating
  *	pod/shop/cart-2 Pending node b why ImagePullBackOff
  *	node/b known published ip4 192.168.0.2 external 203.0.113.2 cidr4 10.244.2.0/24 zone west
  *	svc/shop/cart ClusterIP ip4 10.96.0.7 traffic Local proxy mine selector app=cart,tier=web
@@ -44,6 +45,8 @@ enum kube_objects_ask {
  * the agent. So lists come in pages. */
 #define LIMIT_KUBE_OBJECTS_BYTES (512u << 10)
 #define KUBE_OBJECTS_PAGE_ITEMS	 32
+
+#define KUBE_OBJECTS_TEMPLATE_HASH "pod-template-hash" /* a label of each pod of a Deployment */
 
 struct kube_objects_page {
 	unsigned limit; /* items */
