@@ -18,6 +18,7 @@
 #include "os/file.h"
 #include "os/kernel/kernel.h"
 #include "wire/kube/lease.h"
+#include "wire/lines_json.h"
 #include "wire/netconf.h"
 
 #define NODES_NAMED 5 /* with a bad lease */
@@ -32,6 +33,7 @@ enum verdict {
 
 struct check {
 	char lines[VERDICT__COUNT][8192];
+	json_t *items; /* owned; the same for --json */
 	char **facts;
 	struct opts opts;
 	struct netconf net;
@@ -42,6 +44,7 @@ struct check {
 _printf_(3, 4) static void say(struct check *c, enum verdict v, const char *fmt, ...)
 {
 	static const char *const labels[VERDICT__COUNT] = {"STOPS", "?", "differs", "ok"};
+	static const char *const ids[VERDICT__COUNT] = {"stops", "unknown", "differs", "ok"};
 	struct text t = TEXT_MORE(c->lines[v]);
 	char line[2000];
 	va_list args;
@@ -49,6 +52,8 @@ _printf_(3, 4) static void say(struct check *c, enum verdict v, const char *fmt,
 	va_start(args, fmt);
 	vsnprintf(line, sizeof(line), fmt, args);
 	va_end(args);
+	json_array_append_new(c->items, json_pack("{s:s, s:o}", "result", ids[v], "text",
+						  lines_json_string(line)));
 	for (char *rest, *part = strtok_r(line, "\n", &rest); part;
 	     part = strtok_r(NULL, "\n", &rest))
 		text_add(&t, "%-8s %s\n", part == line ? labels[v] : "", part);
@@ -295,16 +300,47 @@ static void check_uplink(struct check *c)
 
 /* ---- all of it ---- */
 
+static void print_text(const struct check *c)
+{
+	char doctor[] = "doctor", pre[] = "--pre";
+
+	if (*c->lines[STOPS])
+		puts("Loden CANNOT replace flannel as it is set up.");
+	else if (*c->lines[UNKNOWN])
+		puts("It is NOT KNOWN whether Loden can replace flannel.");
+	else
+		printf("Loden %s fits. The next step is %s (docs/install/from-flannel.md).\n",
+		       LODEN_VERSION,
+		       fact(c, "manager", "Helm") ? "helm upgrade" : "make-patch.sh");
+	for (size_t i = 0; i < VERDICT__COUNT; i++)
+		fputs(c->lines[i], stdout);
+	puts("\nThis node (loden doctor --pre):");
+	fflush(stdout);
+	doctor_main(2, (char *[]){doctor, pre, NULL});
+}
+
+static void print_json(const struct check *c)
+{
+	char doctor[] = "doctor", pre[] = "--pre", json[] = "--json";
+
+	printf("{\"version\": 1, \"checks\": ");
+	json_dumpf(c->items, stdout, JSON_INDENT(2));
+	printf(", \"doctor\": ");
+	fflush(stdout);
+	doctor_main(3, (char *[]){doctor, pre, json, NULL});
+	puts("}");
+}
+
 int check_main(int argc, char *argv[])
 {
 	static struct check c;
-	char doctor[] = "doctor", pre[] = "--pre";
 	int words = 1;
 
 	while (words < argc && strcmp(argv[words], "--") != 0)
 		words++;
 	argv[words++] = NULL;
 	c.facts = argv + 1;
+	c.items = json_array();
 	check_shape(&c);
 	if (words >= argc) {
 		say(&c, UNKNOWN,
@@ -314,18 +350,10 @@ int check_main(int argc, char *argv[])
 		check_nodes(&c);
 		check_uplink(&c);
 	}
-	if (*c.lines[STOPS])
-		puts("Loden CANNOT replace flannel as it is set up.");
-	else if (*c.lines[UNKNOWN])
-		puts("It is NOT KNOWN whether Loden can replace flannel.");
+	if (fact(&c, "json", ""))
+		print_json(&c);
 	else
-		printf("Loden %s fits. The next step is %s (docs/install/from-flannel.md).\n",
-		       LODEN_VERSION,
-		       fact(&c, "manager", "Helm") ? "helm upgrade" : "make-patch.sh");
-	for (size_t i = 0; i < VERDICT__COUNT; i++)
-		fputs(c.lines[i], stdout);
-	puts("\nThis node (loden doctor --pre):");
-	fflush(stdout);
-	doctor_main(2, (char *[]){doctor, pre, NULL});
+		print_text(&c);
+	json_decref(c.items);
 	return *c.lines[STOPS] ? 1 : *c.lines[UNKNOWN] ? CLUSTER_CANNOT : 0;
 }

@@ -11,7 +11,8 @@
  *	flannel=IMAGE	beside=IMAGE	hook	entry-point	manager=Helm
  *	node=NAME	twice=NAME	other-cpu=NAME		other-os=NAME
  *
- * Changes nothing. Exit code 0: it fits, 1: it does not, 3: not known. */
+ * The fact "json" selects JSON. Changes nothing.
+ * Exit code 0: it fits, 1: it does not, 3: not known. */
 
 int check_main(int argc, char *argv[]);
 

@@ -15,6 +15,7 @@ cli_sources = files(
 	'preview.c',
 	'report.c',
 	'suggest.c',
+	'summary.c',
 	'terminal.c',
 	'uninstall.c',
 )

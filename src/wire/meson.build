@@ -89,6 +89,7 @@ wire_sources = files(
 	'server_url.c',
 	'status.c',
 	'status_facts.c',
+	'status_summary.c',
 	'syn.c',
 	'tunnel.c',
 	'yaml_tree.c',

@@ -17,6 +17,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 
 	overview(facts, &a, &o);
 	overview_report(&o, size % 2, &TEXT(screen));
+	overview_pending(&o, "policies=on", &(struct text){screen, sizeof(screen), strlen(screen)});
 	for (const char *c = screen; *c; c++) {
 		if ((unsigned char)*c < ' ' && *c != '\n')
 			abort(); /* it would move the cursor */

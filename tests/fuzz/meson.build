@@ -29,6 +29,7 @@ fuzz_decoders = [
 	'peers_file',
 	'report',
 	'server_url',
+	'status_summary',
 	'toml',
 	'tunnel',
 	'why',

@@ -14,6 +14,14 @@ static const char *const labels[] = {"CUT OFF", "NO AGENT", "AGENT DOWN", "NOT R
 				     "PROBLEM", "ok again", "flannel",	  "ok",	       "not Linux"};
 static_assert(ARRAY_SIZE(labels) == OVERVIEW__COUNT, "a state without a label");
 
+const char *const overview_state_ids[] = {"cut-off", "no-agent", "agent-down", "not-ready",
+					  "unknown", "problem",	 "ok-again",   "flannel",
+					  "ok",	     "not-linux"};
+static_assert(ARRAY_SIZE(overview_state_ids) == OVERVIEW__COUNT, "a state without an id");
+
+static const char *const setting_names[OVERVIEW_SETTING__COUNT] = {"backend", "encryption",
+								   "policies", "fast-path"};
+
 /* ---- reading ---- */
 
 /* What follows the first word. */
@@ -69,6 +77,49 @@ static void attach(const char *facts, const char *prefix, size_t member, struct 
 		if (value && (!*value || strcmp(f.value, *value) > 0))
 			*value = arena_strdup(a, fact_escape(buf, f.value, ""));
 	}
+}
+
+/* The first word; "" for "-". */
+static const char *first_word(const char *value, struct arena *a)
+{
+	return text_begins(value, "- ") ? ""
+					: arena_printf(a, "%.*s", (int)strcspn(value, " "), value);
+}
+
+static void attach_notes(const char *facts, struct arena *a, struct overview *o)
+{
+	char buf[FACT_VALUE_SIZE];
+	struct fact f;
+
+	while (facts_next(&facts, "note/", &f)) {
+		const struct overview_node key = {.name = f.name + strlen("note/")};
+		struct overview_node *node = bsearch(&key, o->v, o->n, sizeof(key), by_name);
+		const char *value = fact_escape(buf, f.value, "");
+		struct overview_note **last;
+
+		if (!node)
+			continue;
+		for (last = &node->notes; *last;)
+			last = &(*last)->next;
+		*last = arena_new(a, struct overview_note);
+		**last = (struct overview_note){first_word(value, a), first_word(rest(value), a),
+						arena_strdup(a, rest(rest(value)))};
+	}
+}
+
+/* Without an answer, only the backend is known: the lease has it. */
+static void read_settings(struct overview_node *n, struct arena *a)
+{
+	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++)
+		n->setting[i] = "";
+	for (const char *at = n->settings ?: ""; *at; at = rest(rest(at))) {
+		for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
+			if (text_begins(at, FACT_NAME("%s ", setting_names[i])))
+				n->setting[i] = first_word(rest(at), a);
+		}
+	}
+	if (!*n->setting[OVERVIEW_BACKEND])
+		n->setting[OVERVIEW_BACKEND] = *n->also ? "changing" : n->backend;
 }
 
 /* ---- judging one node ---- */
@@ -221,6 +272,8 @@ static void name_addresses(struct overview *o, struct arena *a)
 	for (size_t i = 0; i < o->n; i++) {
 		if (o->v[i].old || has_answered(&o->v[i]))
 			o->v[i].why = with_names(o->v[i].why, known, n, a);
+		for (struct overview_note *note = o->v[i].notes; note; note = note->next)
+			note->text = with_names(note->text, known, n, a);
 	}
 }
 
@@ -262,7 +315,10 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 	attach(facts, "said/", offsetof(struct overview_node, said), a, &o);
 	attach(facts, "id/", offsetof(struct overview_node, id), a, &o);
 	attach(facts, "event/", offsetof(struct overview_node, event), a, &o);
+	attach(facts, "settings/", offsetof(struct overview_node, settings), a, &o);
+	attach_notes(facts, a, &o);
 	for (size_t i = 0; i < o.n; i++) {
+		read_settings(&o.v[i], a);
 		judge(&o.v[i], (int64_t)(text_number(now.value) & INT64_MAX), a);
 		o.n_faults += o.v[i].state < OVERVIEW_EARLIER;
 		o.n_asked += o.v[i].said != NULL;
@@ -273,6 +329,24 @@ void overview(const char *facts, struct arena *a, struct overview *ret)
 }
 
 /* ---- the screen ---- */
+
+/* A list of names, of which only the first `max` are written. */
+struct name_list {
+	struct text *t;
+	size_t max, n;
+};
+
+static void list_add(struct name_list *l, const char *name)
+{
+	if (l->n++ < l->max)
+		text_add(l->t, "%s%s", l->n > 1 ? ", " : "", name);
+}
+
+static void list_end(const struct name_list *l)
+{
+	if (l->n > l->max)
+		text_add(l->t, " and %zu more", l->n - l->max);
+}
 
 static void add_age(const struct overview_node *v, size_t n, struct text *t)
 {
@@ -292,18 +366,129 @@ static void add_age(const struct overview_node *v, size_t n, struct text *t)
 
 static void add_group(const struct overview_node *v, size_t n, bool all, struct text *t)
 {
-	const size_t named = all ? n : MIN(n, (size_t)OVERVIEW_NAMES);
+	struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
 
 	text_add(t, LABEL, labels[v->state]);
-	for (size_t i = 0; i < named; i++)
-		text_add(t, "%s%s", i ? ", " : "", v[i].name);
-	if (named < n)
-		text_add(t, " and %zu more", n - named);
+	for (size_t i = 0; i < n; i++)
+		list_add(&nodes, v[i].name);
+	list_end(&nodes);
 	if (v->old)
 		add_age(v, n, t);
 	text_add(t, "\n");
 	if (*v->why)
-		text_add(t, LABEL "%s\n", "", v->why);
+		text_add(t, LABEL "%s%s\n", "",
+			 v->state == OVERVIEW_EARLIER ? "earlier report: " : "", v->why);
+}
+
+/* The node's worst fault is on the screen already. */
+static const struct overview_note *other_notes(const struct overview_node *n)
+{
+	const bool is_shown = n->notes && n->problem != CONDITION_UNKNOWN &&
+			      strcmp(n->notes->id, condition_kinds[n->problem].name) == 0;
+
+	return is_shown ? n->notes->next : n->notes;
+}
+
+static bool has_note(const struct overview_node *n, const char *text)
+{
+	for (const struct overview_note *note = other_notes(n); note; note = note->next) {
+		if (strcmp(note->text, text) == 0)
+			return true;
+	}
+	return false;
+}
+
+static void add_note(const struct overview *o, const struct overview_note *note,
+		     struct name_list nodes)
+{
+	const bool is_fault = *note->severity &&
+			      strcmp(note->severity, finding_severity_names[SEVERITY_RISK]) != 0;
+
+	text_add(nodes.t, LABEL, is_fault ? "fault" : "note");
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		if (has_note(v, note->text))
+			list_add(&nodes, v->name);
+	}
+	list_end(&nodes);
+	text_add(nodes.t, ": %s", note->text);
+	if (*note->id)
+		text_add(nodes.t, " [%s]", note->id);
+	text_add(nodes.t, "\n");
+}
+
+/* Equal conditions of several nodes share a line. */
+static void add_notes(const struct overview *o, bool all, struct text *t)
+{
+	size_t n = 0;
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		for (const struct overview_note *note = other_notes(v); note; note = note->next) {
+			const struct overview_node *first = o->v;
+
+			while (!has_note(first, note->text))
+				first++;
+			if (first == v && (n++ < OVERVIEW_FAULTS || all))
+				add_note(o, note,
+					 (struct name_list){t, all ? SIZE_MAX : OVERVIEW_NAMES});
+		}
+	}
+	if (n > OVERVIEW_FAULTS && !all)
+		text_add(t, LABEL "%zu more conditions: kubectl loden status --all\n", "not shown",
+			 n - OVERVIEW_FAULTS);
+}
+
+/* The least value that is greater than `last`; NULL = there is none. */
+static const char *next_value(const struct overview *o, size_t setting, const char *last)
+{
+	const char *next = NULL;
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		const char *value = v->setting[setting];
+
+		if (v->state == OVERVIEW_NOT_LINUX || (last && strcmp(value, last) <= 0))
+			continue;
+		if (!next || strcmp(value, next) < 0)
+			next = value;
+	}
+	return next;
+}
+
+static void add_value(const struct overview *o, size_t setting, const char *value,
+		      struct name_list nodes)
+{
+	text_add(nodes.t, "%s (", *value ? value : "unknown");
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		if (v->state != OVERVIEW_NOT_LINUX && strcmp(v->setting[setting], value) == 0)
+			list_add(&nodes, v->name);
+	}
+	list_end(&nodes);
+	text_add(nodes.t, ")");
+}
+
+/* "audit", or if nodes differ "audit (a, b), on (c), unknown (d)". Nothing if none has told it. */
+static void add_setting(const struct overview *o, size_t setting, bool all, struct text *t)
+{
+	const struct name_list nodes = {t, all ? SIZE_MAX : OVERVIEW_NAMES};
+	const char *first = next_value(o, setting, "");
+	bool some_unknown;
+
+	if (!first)
+		return;
+	some_unknown = !*next_value(o, setting, NULL);
+	text_add(t, LABEL, setting_names[setting]);
+	if (!some_unknown && !next_value(o, setting, first)) {
+		text_add(t, "%s\n", first);
+		return;
+	}
+	for (const char *value = first; value; value = next_value(o, setting, value)) {
+		text_add(t, value == first ? "" : ", ");
+		add_value(o, setting, value, nodes);
+	}
+	if (some_unknown) {
+		text_add(t, ", ");
+		add_value(o, setting, "", nodes);
+	}
+	text_add(t, "\n");
 }
 
 static void add_versions(const struct overview *o, struct text *t)
@@ -338,14 +523,13 @@ static bool is_alike(const struct overview_node *a, const struct overview_node *
 
 static void add_step(const struct overview *o, const struct overview_node *first, struct text *t)
 {
-	size_t n = 0;
+	struct name_list nodes = {t, OVERVIEW_NAMES};
 
 	for (const struct overview_node *v = first; v < o->v + o->n; v++) {
-		if (is_alike(v, first) && n++ < OVERVIEW_NAMES)
-			text_add(t, "%s%s", n > 1 ? ", " : "", v->name);
+		if (is_alike(v, first))
+			list_add(&nodes, v->name);
 	}
-	if (n > OVERVIEW_NAMES)
-		text_add(t, " and %zu more", n - OVERVIEW_NAMES);
+	list_end(&nodes);
 	if (*first->also && first->drained)
 		text_add(t, ": sends only over %s, and still accepts %s from others\n",
 			 first->backend, first->also);
@@ -400,6 +584,9 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 	if (n_hidden)
 		text_add(t, LABEL "%zu with other reports: kubectl loden status --all\n",
 			 "not shown", n_hidden);
+	add_notes(o, all, t);
+	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++)
+		add_setting(o, i, all, t);
 	add_change(o, t);
 	add_versions(o, t);
 	if (!o->n_asked)
@@ -409,4 +596,49 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 			 "source");
 	if (o->n_faults)
 		text_add(t, LABEL "kubectl loden doctor %s\n", "next", TEXT_SHELL(o->v[0].name));
+}
+
+/* ---- waiting ---- */
+
+static bool lacks(const struct overview_node *n, const char *wanted)
+{
+	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
+		if (strcmp(wanted, FACT_NAME("%s=%s", setting_names[i], n->setting[i])) == 0)
+			return false;
+	}
+	return n->state != OVERVIEW_NOT_LINUX;
+}
+
+static bool is_changing(const struct overview_node *n, const char *wanted _unused_)
+{
+	return strcmp(n->setting[OVERVIEW_BACKEND], "changing") == 0;
+}
+
+static bool add_pending(const struct overview *o,
+			bool (*is_pending)(const struct overview_node *n, const char *wanted),
+			const char *wanted, struct text *t)
+{
+	struct name_list nodes = {t, OVERVIEW_NAMES};
+
+	for (const struct overview_node *v = o->v; v < o->v + o->n; v++) {
+		if (!is_pending(v, wanted))
+			continue;
+		if (!nodes.n)
+			text_add(t, LABEL "for %s on ", "waiting", wanted);
+		list_add(&nodes, v->name);
+	}
+	list_end(&nodes);
+	text_add(t, nodes.n ? "\n" : "");
+	return nodes.n > 0;
+}
+
+bool overview_pending(const struct overview *o, const char *wanted, struct text *t)
+{
+	bool pending = add_pending(o, is_changing, "the backend change", t);
+
+	for (size_t n; *wanted; wanted += n + (wanted[n] == ',')) {
+		n = strcspn(wanted, ",");
+		pending |= add_pending(o, lacks, FACT_NAME("%.*s", (int)n, wanted), t);
+	}
+	return pending;
 }

@@ -12,6 +12,8 @@
  *	pod/a 0/1 CrashLoopBackOff	its agent's pod, as kubectl lists it
  *	said/a 1 PROBLEM		exit code of `loden status`, asked now; above 1: no answer
  *	id/a pods-cut-off		of that problem (model/condition_kinds.h)
+ *	settings/a backend vxlan encryption off policies on fast-path off	if it has answered
+ *	note/a risk cni-outdated TEXT	a condition in that answer; unknown severity and id: "-"
  *	event/a 2026-12-26T08:00:00Z pods-cut-off PROBLEM	without an id: "-"
  *
  * What is about no "node/" is ignored. Texts may have any bytes, and are escaped.
@@ -39,6 +41,22 @@ enum overview_state {
 	OVERVIEW__COUNT,
 };
 
+extern const char *const overview_state_ids[OVERVIEW__COUNT]; /* public */
+
+enum overview_setting {
+	OVERVIEW_BACKEND,
+	OVERVIEW_ENCRYPTION,
+	OVERVIEW_POLICIES,
+	OVERVIEW_FAST_PATH,
+	OVERVIEW_SETTING__COUNT,
+};
+
+struct overview_note {
+	const char *severity, *id; /* "" = not known */
+	const char *text;
+	struct overview_note *next;
+};
+
 struct overview_node {
 	const char *name;
 	struct ip ip[IPV__COUNT];   /* as other nodes know it */
@@ -49,9 +67,11 @@ struct overview_node {
 	enum condition_id problem; /* of `why` */
 	bool old;		   /* `why` is what the agent has reported, not what it says now */
 	int64_t age_s;		   /* of that; -1 = not known */
+	const char *setting[OVERVIEW_SETTING__COUNT]; /* "" = not known */
+	struct overview_note *notes;		      /* the worst first */
 
 	/* The values of its facts; NULL = there is none. */
-	const char *condition, *os, *pod, *said, *id, *event;
+	const char *condition, *os, *pod, *said, *id, *event, *settings;
 	bool ready, leased, drained, changes;
 };
 
@@ -63,5 +83,8 @@ struct overview {
 void overview(const char *facts, struct arena *a, struct overview *ret);
 /* `all`: every fault and every name, however long it gets. */
 void overview_report(const struct overview *o, bool all, struct text *t);
+/* Does a node still change its backend, or lack one of the `wanted` settings, which are written as
+ * "backend=vxlan,policies=on"? Appends a line for each reason. */
+bool overview_pending(const struct overview *o, const char *wanted, struct text *t);
 
 #endif

@@ -176,6 +176,93 @@ static void a_change_of_backend(void **state _unused_)
 	arena_fini(&a);
 }
 
+#define ANSWERS(name) \
+	"node/" name " ready leased version 0.4.0\npod/" name " 1/1 Running\nsaid/" name " 0\n"
+#define THREE ANSWERS("a") ANSWERS("b") ANSWERS("c")
+#define SETTINGS(name, policies) \
+	ANSWERS(name)            \
+	"settings/" name " backend vxlan encryption off policies " policies " fast-path off\n"
+#define DIFFERENT SETTINGS("a", "on") SETTINGS("b", "audit") SETTINGS("c", "on")
+
+static void settings_of_all_nodes(void **state _unused_)
+{
+	static const char mixed[] =
+		"node/d backend host-gw\nnode/e backend vxlan also host-gw\n" DIFFERENT;
+
+	assert_string_equal(
+		screen(SETTINGS("a", "on") SETTINGS("b", "on") "node/w\nos/w other\n", false),
+		"No fault is reported on 3 nodes.\n"
+		"ok          a, b\n"
+		"not Linux   w\n"
+		"backend     vxlan\n"
+		"encryption  off\n"
+		"policies    on\n"
+		"fast-path   off\n"
+		"version     0.4.0 on 2\n");
+	/* Of a node that has not answered, the lease tells the backend. */
+	assert_non_null(strstr(screen(mixed, false),
+			       "backend     changing (e), host-gw (d), vxlan (a, b, c)\n"
+			       "encryption  off (a, b, c), unknown (d, e)\n"
+			       "policies    audit (b), on (a, c), unknown (d, e)\n"));
+}
+
+static void conditions_of_each_node(void **state _unused_)
+{
+	static const char three[] = THREE "said/a 0 cut off\nid/a pods-cut-off\n"
+					  "note/a fault pods-cut-off cut off\n"
+					  "note/a fault hairpin-off no hairpin\n"
+					  "note/a risk cni-outdated old\n"
+					  "note/b risk cni-outdated old\n"
+					  "note/c - - of 0.3.0\nnote/gone - - x\n";
+	char facts[2000] = ANSWERS("a");
+
+	assert_non_null(strstr(screen(three, false), "ok          b, c\n"
+						     "fault       a: no hairpin [hairpin-off]\n"
+						     "note        a, b: old [cni-outdated]\n"
+						     "note        c: of 0.3.0\n"
+						     "version "));
+	for (int i = 0; i < OVERVIEW_FAULTS + 2; i++)
+		text_add(&(struct text){facts + strlen(facts), 30}, "note/a - - text %d\n", i);
+	assert_non_null(strstr(screen(facts, false), "text 7\nnot shown   2 more conditions"));
+	assert_non_null(strstr(screen(facts, true), "text 9\nversion"));
+}
+
+static void an_earlier_report_is_marked(void **state _unused_)
+{
+	assert_non_null(strstr(screen(NOW FINE EVENT, false), " earlier report: lost\n"));
+}
+
+static const char *pending(const char *facts, const char *wanted)
+{
+	static char buf[1000];
+	struct arena a = {0};
+	struct overview o;
+	bool is_pending;
+
+	buf[0] = '\0';
+	overview(facts, &a, &o);
+	is_pending = overview_pending(&o, wanted, &TEXT(buf));
+	assert_int_equal(is_pending, buf[0] != '\0');
+	arena_fini(&a);
+	return buf;
+}
+
+static void waits_for_settings(void **state _unused_)
+{
+	static const char two[] =
+		SETTINGS("a", "on") SETTINGS("b", "on-pending") "node/w\nos/w other\n";
+
+	assert_string_equal(pending(two, ""), "");
+	assert_string_equal(pending(two, "backend=vxlan,fast-path=off"), "");
+	assert_string_equal(pending(two, "backend=host-gw,policies=on"),
+			    "waiting     for backend=host-gw on a, b\n"
+			    "waiting     for policies=on on b\n");
+	assert_string_equal(pending(ANSWERS("a"), "policies=off"),
+			    "waiting     for policies=off on a\n");
+	assert_string_equal(pending("node/a backend vxlan also host-gw\n", ""),
+			    "waiting     for the backend change on a\n");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -183,6 +270,10 @@ int main(void)
 		cmocka_unit_test(worst_first),
 		cmocka_unit_test(thousands_fit_one_screen),
 		cmocka_unit_test(a_change_of_backend),
+		cmocka_unit_test(settings_of_all_nodes),
+		cmocka_unit_test(conditions_of_each_node),
+		cmocka_unit_test(an_earlier_report_is_marked),
+		cmocka_unit_test(waits_for_settings),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -18,6 +18,7 @@ unit_wire = [
 	'proxy',
 	'server_url',
 	'status',
+	'status_summary',
 	'syn',
 	'tunnel',
 	'yaml_tree',

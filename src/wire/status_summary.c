@@ -1,0 +1,91 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/status_summary.h"
+
+#include <jansson.h>
+#include <string.h>
+
+#include "model/facts.h"
+
+static const char *text_of(const json_t *o, const char *key)
+{
+	return json_string_value(json_object_get(o, key)) ?: "";
+}
+
+static void add_setting(struct text *t, const char *name, const char *value, const char *suffix)
+{
+	if (*value)
+		text_add(t, " %s %s%s", name, FACT_WORD(value), suffix);
+}
+
+/* A feature that is not used is null. An agent that lacks the key does not tell. */
+static const char *state_of(const json_t *feature, const char *key, const char *works,
+			    const char *fails)
+{
+	if (!json_is_object(feature))
+		return json_is_null(feature) ? "off" : "";
+	return json_is_true(json_object_get(feature, key)) ? works : fails;
+}
+
+static bool are_pending(const json_t *policies)
+{
+	const json_t *count = json_object_get(policies, "policies");
+
+	if (strcmp(text_of(policies, "mode"), "off") == 0)
+		return false;
+	if (!json_is_integer(count))
+		return true;
+	return json_integer_value(count) && !json_is_true(json_object_get(policies, "in_force"));
+}
+
+static void add_settings(const json_t *status, const char *node, struct text *facts)
+{
+	const json_t *policies = json_object_get(status, "network_policy");
+	const json_t *leak_guard = json_object_get(status, "never_in_clear");
+	const bool changing = json_is_object(json_object_get(status, "change"));
+	const char *backend = text_of(json_object_get(status, "backend"), "type");
+	char value[FACT_VALUE_SIZE] = "";
+	struct text t = TEXT(value);
+
+	add_setting(&t, "backend", changing ? "changing" : backend, "");
+	if (*backend)
+		add_setting(&t, "encryption",
+			    state_of(leak_guard, "in_force", "enforced", "not-enforced"), "");
+	add_setting(&t, "policies", text_of(policies, "mode"),
+		    are_pending(policies) ? "-pending" : "");
+	add_setting(&t, "fast-path",
+		    state_of(json_object_get(status, "fast_path"), "on", "on", "failed"), "");
+	facts_add(facts, FACT_NAME("settings/%s", node), "%s", value);
+}
+
+/* Before 0.4.0 an agent has only notes, without ids. */
+static void add_notes(const json_t *status, const char *node, struct text *facts)
+{
+	const json_t *conditions = json_object_get(status, "conditions"), *item;
+	const json_t *notes = conditions ? NULL : json_object_get(status, "notes");
+	size_t i;
+
+	json_array_foreach(conditions, i, item)
+	{
+		facts_add(facts, FACT_NAME("note/%s", node), "%s %s %s",
+			  FACT_WORD(text_of(item, "severity")), FACT_WORD(text_of(item, "id")),
+			  text_of(item, "text"));
+	}
+	json_array_foreach(notes, i, item)
+	{
+		facts_add(facts, FACT_NAME("note/%s", node), "- - %s",
+			  json_string_value(item) ?: "");
+	}
+}
+
+bool status_summary_read(const char *json, const char *node, struct text *facts)
+{
+	json_t *status = json_loads(json, 0, NULL);
+	const bool valid = json_is_object(status);
+
+	if (valid) {
+		add_settings(status, node, facts);
+		add_notes(status, node, facts);
+	}
+	json_decref(status);
+	return valid;
+}

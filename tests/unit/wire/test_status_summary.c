@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/status_summary.h"
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <cmocka.h>
+
+#include "backend/backend.h"
+#include "wire/status.h"
+
+static const char *summary(const char *json)
+{
+	static char facts[2000];
+
+	facts[0] = '\0';
+	return status_summary_read(json, "a", &TEXT(facts)) ? facts : NULL;
+}
+
+static const char *summary_of(const struct status *s)
+{
+	char *json = status_encode(s);
+	const char *facts = summary(json);
+
+	free(json);
+	return facts;
+}
+
+static void reads_what_an_agent_writes(void **state _unused_)
+{
+	struct status s = {.netpol.mode = NETPOL_OFF};
+
+	assert_string_equal(summary_of(&s), "settings/a policies off fast-path off\n");
+	s.have_config = true;
+	s.config.backend = BACKEND_HOST_GW;
+	s.netpol = (struct netpol_status){.mode = NETPOL_ON, .known = true};
+	s.fast = (struct fast_status){.asked = true, .on = true};
+	conditions_add(&s.conditions, CONDITION_CNI_OUTDATED, "it is\nold");
+	assert_string_equal(summary_of(&s),
+			    "settings/a backend host-gw encryption off policies on fast-path on\n"
+			    "note/a risk cni-outdated it is old\n");
+	status_fini(&s);
+}
+
+static void tells_what_is_not_in_force(void **state _unused_)
+{
+	struct status s = {.have_config = true,
+			   .config.backend = BACKEND_WIREGUARD,
+			   .change = {"vxlan", "wireguard"},
+			   .leak_guard = STATUS_LEAK_GUARD_LATER,
+			   .netpol.mode = NETPOL_AUDIT,
+			   .fast.asked = true};
+
+	assert_string_equal(summary_of(&s), "settings/a backend changing encryption not-enforced "
+					    "policies audit-pending fast-path failed\n");
+	s.leak_guard = STATUS_LEAK_GUARD_WHOLE;
+	s.netpol = (struct netpol_status){.mode = NETPOL_ON, .known = true, .n_policies = 1};
+	assert_non_null(strstr(summary_of(&s), " encryption enforced policies on-pending "));
+	s.netpol.in_force = true;
+	assert_non_null(strstr(summary_of(&s), " policies on fast-path"));
+}
+
+static void older_agents_tell_less(void **state _unused_)
+{
+	assert_string_equal(
+		summary("{\"backend\": {\"type\": \"vxlan\"}, \"notes\": [\"x y\", 1]}"),
+		"settings/a backend vxlan\nnote/a - - x y\nnote/a - -\n");
+	assert_null(summary("[]"));
+	assert_null(summary("{\"ready\":"));
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(reads_what_an_agent_writes),
+		cmocka_unit_test(tells_what_is_not_in_force),
+		cmocka_unit_test(older_agents_tell_less),
+	};
+
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
