@@ -12,7 +12,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 archive=kubectl-loden-$version.tar.gz
 
 tar -c --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
-	-C "$here" kubectl-loden -C "$here/.." LICENSE | gzip -9n >"$out/$archive"
+	-C "$here" kubectl-loden kubectl_complete-loden -C "$here/.." LICENSE | gzip -9n >"$out/$archive"
 cat >"$out/krew-loden.yaml" <<END
 # SPDX-License-Identifier: Apache-2.0
 # kubectl krew install --manifest=krew-loden.yaml --archive=$archive
@@ -27,6 +27,9 @@ spec:
   description: |
     Shows the pod network of the whole cluster on one screen, follows a packet
     between two pods, and names the cause of a fault and its remedy.
+  caveats: |
+    For shell completion, copy kubectl_complete-loden from
+    ~/.krew/store/loden/v$version to a directory in your PATH.
   platforms:
   - selector:
       matchExpressions:

@@ -125,6 +125,6 @@ distribution microk8s microk8s
 for file in "$here"/from-flannel/*; do
 	with_image <"$file" | sed "s/^cpus=amd64,arm64/cpus=$cpus/" >"$out/${file##*/}"
 done
-cp "$here/kubectl-loden" "$out"
-chmod 755 "$out/make-patch.sh" "$out/kubectl-loden"
+cp "$here/kubectl-loden" "$here/kubectl_complete-loden" "$out"
+chmod 755 "$out/make-patch.sh" "$out/kubectl-loden" "$out/kubectl_complete-loden"
 chart

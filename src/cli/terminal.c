@@ -109,7 +109,7 @@ static void put_wrapped(const struct terminal *t, const char *text)
 static bool may_wrap(struct terminal *t, const char *line)
 {
 	const size_t blanks = strspn(line, " ");
-	const bool for_programs = *line == '@' || strchr(line, '\t');
+	const bool for_programs = *line == '@' || text_begins(line, "story ") || strchr(line, '\t');
 
 	if (!*line || isupper((unsigned char)*line))
 		t->in_yaml = false;

@@ -24,10 +24,12 @@ PATH=$T/asking:$PATH
 old_plugin() {
 	HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf "$ROOT/build/released/0fb26e20/deploy/kubectl-loden" "$@"
 }
-# on_terminal VARIABLE=VALUE ARGUMENTS: with 60 columns
+# on_terminal VARIABLE=VALUE ARGUMENTS: with 60 columns. Prints what stays on the screen; $T/screen has all.
 on_terminal() {
 	env -u NO_COLOR HOME="$T" KUBECONFIG="$KUBE_CONF/admin.conf" TERM=xterm SHELL=/bin/sh "$1" \
-		script -qec "stty cols 60; kubectl-loden $2" /dev/null </dev/null
+		script -qec "stty cols 60; kubectl-loden $2" /dev/null </dev/null >"$T/screen" && code=0 || code=$?
+	sed 's/.*\r\x1b\[K//' "$T/screen"
+	return "$code"
 }
 no_pod_stays() {
 	kubectl get pods,jobs -A -o name >"$T/all" && ! grep /loden- "$T/all"
@@ -157,8 +159,6 @@ on a rm /etc/sysctl.d/99-x.conf
 want_exit '--fix without --yes' 0 eval "$hint"
 remedy=$(echo "$out" | sed -n 's/^To run this: //p')
 want_exit 'changes nothing' 4 kubectl loden doctor b
-want_exit 'nodes' 0 kubectl loden nodes a
-want_match 'by name' '^b +192.168.77.2 ' "$out"
 want_exit 'bundle' 0 kubectl loden bundle
 want_eq 'has both hosts, and both logs' '2 2' \
 	"$(echo "$out" | grep -c '^==== loden doctor --facts') $(echo "$out" | grep -c '^==== the log of the agent$')"
@@ -171,9 +171,14 @@ want_match 'merges the findings' '^  on      b$' "$out"
 want_match 'and the summaries' '^(b|a, b|b, a): [0-9]+ checks' "$out"
 want_exit 'on a terminal' 1 on_terminal A=1 'why client/client web/shop:81'
 want_match 'the label has a colour' '^.\[1;31mBROKEN.\[0m: ' "$out"
+want_match 'progress was shown' 'Sending probes' "$(cat "$T/screen")"
 want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
 want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
 wait_for 120 'status, by name' status_has 'pod traffic to node b \(192.168.77.2\)'
+wait_for 120 'a has noticed it' eval '! kubectl loden nodes a'
+want_exit 'nodes' 1 kubectl loden nodes a
+want_match 'by name' '^b +192.168.77.2 ' "$out"
+want_exit 'its advice works from here' 1 eval "$(echo "$out" | sed -n 's/.*try: //p') --quick"
 want_exit 'and prints the command that does' 0 eval "$remedy"
 want_exit 'why' 0 kubectl loden why client/client web/web:8080
 

@@ -192,15 +192,15 @@ want_eq 'no agent has restarted' "$agents_before" "$(pod_identities -n kube-flan
 page docs/backends/change.md
 traffic_start
 run_block '>old-net-conf.json'
-run_block '/loden plan'
+run_block 'kubectl loden plan'
 want_no_match 'nothing must be fixed first' '^FIRST' "$out"
 pods_are_routed_by flannel.1
 run_block 'patch configmap'
-run_block 'until kubectl loden status'
+run_block 'status --for'
 pods_are_routed_by eth0
 for node in a b; do want_exit "$node has removed the old backend" 1 on $node ip link show flannel.1; done
 run_block 'patch configmap' 's/new-net-conf/old-net-conf/'
-run_block 'until kubectl loden status' 's/host-gw/vxlan/'
+run_block 'status --for' 's/host-gw/vxlan/'
 pods_are_routed_by flannel.1
 traffic_survived
 want_eq 'no agent has restarted' "$agents_before" "$(pod_identities -n kube-flannel)"

@@ -110,6 +110,20 @@ want_exit 'why' 1 kubectl loden why a3 svc/a1:81
 want_match 'with its verdict' '^BROKEN: the Service has no port 81' "$out"
 want_no_match 'and no protocol lines' '^(@|story|sent)|tagged' "$out"
 
+echo '--- and says what that release cannot do'
+want_exit 'status' 0 kubectl loden status --wait
+want_match 'has no settings' '^note .*no settings.* older than 0.4.0' "$out"
+for words in 'status -o json' 'history -o json' 'flows -n default' 'why deploy/web a1'; do
+	# shellcheck disable=SC2086 # several words
+	want_exit "$words" 2 kubectl loden $words
+	want_match 'needs a newer agent' 'older than 0.4.0' "$out"
+done
+want_exit 'policy try works' 1 kubectl loden policy try - <<'END'
+{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: deny}, spec: {podSelector: {}}}
+END
+want_match 'with its table' '^default/a3 +default/a1 .* WOULD-DROP' "$out"
+want_exit 'and so does explain' 0 kubectl loden explain 'cni plugin not initialized'
+
 echo '--- upgraded, and rebooted'
 roll_out "$T/manifests/kubeadm-upgrade.yml"
 machine_kill a

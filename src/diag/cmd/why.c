@@ -99,6 +99,8 @@ static int print_result(struct why *w, int code, struct follow *r)
 	if (tags_node())
 		w->head = arena_printf(&r->arena, "%s (this node: %s)", w->head, tags_node());
 	why_report(w, &t);
+	if (tags_node() && code == EXIT_ARRIVES && r->n_words == 2 && !r->json)
+		printf("OK: %s reaches %s\n", TEXT_VALUE(r->words[0]), TEXT_VALUE(r->words[1]));
 	if (r->json)
 		print_json(w, policies, code);
 	else

@@ -1,0 +1,124 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `kubectl loden` with a mock kubectl: the command line, completion, more nodes than a batch, and agents that fail.
+# The real loden merges and explains. The awk of macOS is used if it is installed (original-awk).
+. "$(dirname "$0")/../netns/lib.sh"
+
+mkdir "$T/bin" "$T/my policies"
+[ ! -e /usr/bin/original-awk ] || ln -s /usr/bin/original-awk "$T/bin/awk"
+cat >"$T/bin/kubectl" <<'END'
+#!/bin/sh
+echo "$*" | head -n 1 >>"$T/calls"
+case $1 in --token=*) shift ;; esac
+ends() { echo "command terminated with exit code $1" >&2 && exit "$1"; }
+case $* in
+'get daemonsets -A'* | 'get daemonsets --namespace=kube-flannel'*)
+	echo 'kube-flannel ds agent loden:1 flannel , ,app=flannel, 2 "/loden" "agent"' ;;
+'get pods -n kube-flannel'*)
+	seq -f %02g "$MOCK_SIZE" | sed 's,.*,ds-000& 1/1 Running 0 1h 192.0.2.1 n& <none> <none> loden-part=agent,' ;;
+*'get nodes -o name') printf 'node/%s\n' n01 n02 ;;
+*'--namespace=shop '*'get deployments -o name') echo deployment.apps/web ;;
+'config view'*) printf home ;;
+exec*)
+	node=n${4#ds-000}
+	shift 9
+	case $node:$* in
+	*:'cluster merge'* | *:explain*) "$BUILD/loden" "$@" || ends $? ;;
+	*:'cluster where'*) echo 'n01 pod/x/a svc/x/b:80' && printf 'n0%s 192.0.2.2 10.0.0.1 10.0.0.2:80\n' 2 3 4 5 6 ;;
+	*:'why --watch'*) echo watching && read -r _ ;;
+	*:'why --far'*) echo sent && sed '/^end$/q' >/dev/null && printf 'OK: it works\nstory tagged blind\n' ;;
+	n02:rotate-key) echo 'the key file is read-only' && ends 1 ;;
+	*:rotate-key) echo 'new key' ;;
+	n41:policy*) cat >"$T/sent" && printf 'These end:\n@flow x/a x/b 80/tcp 1 WOULD-DROP p\n' && ends 1 ;;
+	*:policy*) echo 'None ends.' ;;
+	*:history*) echo "$*" ;;
+	esac
+	;;
+esac
+END
+chmod +x "$T/bin/kubectl"
+export PATH="$T/bin:$ROOT/deploy:$PATH" T BUILD MOCK_SIZE=2
+
+# plugin CODE REGEX ARGUMENT…
+plugin() {
+	code=$1 regex=$2
+	shift 2
+	: >"$T/calls"
+	want_exit "$*" "$code" kubectl-loden "$@"
+	want_match "  prints $regex" "$regex" "$out"
+}
+completes() { # WANTED WORD…
+	wanted=$1
+	shift
+	want_eq "completion of: $*" "$wanted" "$(kubectl_complete-loden "$@" | xargs)"
+}
+
+echo '--- the command line'
+kubectl-loden --help | sed -n 's/^  \([a-z][a-z-]*\( [a-z][a-z]*\)\{0,1\}\) .*/\1/p' >"$T/commands"
+while read -r command; do
+	# shellcheck disable=SC2086 # one or two words
+	want_match "$command has an example" "kubectl loden $command" "$(kubectl-loden help $command | sed '1,/^Examples:/d')"
+	grep -q "^do_$(echo "$command" | tr ' -' __)() {" "$ROOT/deploy/kubectl-loden" || fail "$command has no function"
+done <"$T/commands"
+plugin 0 '^kubectl-loden [0-9]' --version
+plugin 0 '^\{"version": "[0-9.]+"\}$' version -ojson
+plugin 2 'Did you mean status\?' stauts
+plugin 2 'Did you mean policy try\?' policy tyr
+plugin 2 'unknown command xyz\. See' xyz
+plugin 2 'Did you mean --quick\?' why a b --quik
+plugin 2 'has no flag --password\. See' status '--password=a b'
+plugin 2 'takes only json' status -o yaml
+plugin 2 '--image needs a value' check --image
+plugin 2 '--all takes no value' status --all=1
+plugin 2 'too many arguments: b' status a b
+plugin 2 'invalid argument' doctor 'a"b'
+plugin 2 'and not -A' why a b -A
+plugin 2 '--for takes backend=' status --for policies=enforce --for backend=vxlan
+for duration in 0 1x -5 1m5 ''; do plugin 2 '--timeout (takes|needs)' status --timeout="$duration"; done
+plugin 0 '--since=7d$' history n01 --since 7d --timeout 1m
+plugin 0 '--since=90m$' --since=1h30m history node/n01 --timeout=30
+plugin 0 '^\+ kubectl get daemonsets' history n01 -v --token=secret
+want_no_match 'but no token' secret "$out"
+plugin 0 history history n01 -n kube-flannel
+want_eq "-n with the agents' namespace looks only there" 1 "$(grep -c 'get daemonsets' "$T/calls")"
+plugin 0 history history n01 -n shop
+plugin 2 'in the namespace shop runs Loden' history --loden-namespace shop
+
+echo '--- completion'
+completes 'plan policy :4' p
+completes 'try :4' policy ''
+completes ':0' policy try ''
+completes '--wait :4' status --w
+completes 'json :4' status -o ''
+completes 'n01 n02 :4' doctor ''
+completes ':4' history --since ''
+completes 'deploy/web :4' -n shop why deploy/
+
+echo '--- explain'
+plugin 0 'CNI' explain "it's \$(exit) cni plugin not initialized"
+plugin 1 'kubectl loden doctor NODE' explain nonsense
+want_match 'a log on standard input, as JSON' CNI \
+	"$(echo 'cni plugin not initialized' | kubectl-loden explain - -o json | jq -r '.nodes[0].output[]')"
+
+echo '--- policy try leaves out no node'
+printf one >"$T/my policies/1.yml" && echo two >"$T/my policies/2.json" && echo no >"$T/my policies/README"
+MOCK_SIZE=41
+echo three | plugin 1 '^x/a +x/b ' policy try -f "$T/my policies" -
+want_eq 'all are queried, in the namespace of the context' 41 "$(grep -c 'policy try - --namespace=home' "$T/calls")"
+want_eq 'with all manifests' 'one --- two --- three' "$(xargs <"$T/sent")"
+plugin 2 'cannot read the file' policy try "$T/none.yml"
+plugin 2 'needs a file' policy try "$T/bin"
+
+echo '--- rotate-key'
+MOCK_SIZE=3
+plugin 2 'either the name of a node or --all' rotate-key
+plugin 0 '^new key$' rotate-key n03
+plugin 1 '^Skipped after' rotate-key --all
+want_eq 'it stops at the failure' 2 "$(grep -c rotate-key "$T/calls")"
+
+echo '--- why, to a Service with endpoints on five other nodes'
+MOCK_SIZE=6
+plugin 0 '^OK: it works' why a svc/b:80 --quick
+want_eq 'the verdict takes 8 calls' 8 "$(wc -l <"$T/calls")"
+want_eq 'it names the nodes that did not watch' 'n04. n05.' "$(echo "$out" | sed -n 's/.*not watched on node //p' | xargs)"
+want_match 'and what agents cannot see' '^The agents cannot see' "$out"
