@@ -67,6 +67,7 @@ start a b c d e
 nsenter --net=/run/netns/b sleep 100 &
 sleeper=$!
 has_begun_ $sleeper
+pod f # first, or its namespace may get the inode number of d's, which then seems to exist
 ip netns del b
 ip netns del d
 start f
