@@ -15,7 +15,6 @@
 #include "wire/kube/netpol.h"
 
 #define GAPS_SHOWN 10
-#define TIME_SIZE  32
 
 enum {
 	EXIT_USAGE = 2,
@@ -75,11 +74,8 @@ static int parse(struct request *r, int argc, char *argv[], struct err *err)
 	r->merges = opts_take(&argc, argv, "merge");
 	if (opts_parse_command(argc, argv, NULL, &r->o, err) < 0)
 		return -EINVAL;
-	if (since && !text_duration_s(since))
-		return err_set(err, -EINVAL, "--since \"%s\": write it as 30m, 8h or 7d",
-			       TEXT_ESCAPED(since));
-	if (since)
-		r->since_s = r->now_s - (uint32_t)MIN(text_duration_s(since), (uint64_t)r->now_s);
+	if (flow_input_since(since, &r->since_s, err) < 0)
+		return -EINVAL;
 	if (port && !view_parse_port(port, &r->filter))
 		return err_set(err, -EINVAL, "--port \"%s\": write it as 53, 53/udp or udp",
 			       TEXT_ESCAPED(port));
@@ -125,17 +121,6 @@ static int find_service(struct request *r, struct view_end *end, struct err *err
 }
 
 /* ---- output ---- */
-
-static const char *utc(uint32_t at_s, char ret[TIME_SIZE])
-{
-	const time_t at = at_s;
-	struct tm tm;
-
-	strftime(ret, TIME_SIZE, "%Y-%m-%dT%H:%M:%SZ", gmtime_r(&at, &tm));
-	return ret;
-}
-
-#define UTC(at_s) utc(at_s, (char[TIME_SIZE]){0})
 
 /* As kubectl shows ages. */
 static const char *age(struct request *r, uint32_t at_s)
@@ -189,14 +174,15 @@ static void print_text(struct request *r, const struct flow_history *h, struct v
 		print_table(r, rows, n);
 	else
 		puts("No recorded connection matches.");
-	printf("\nRecorded from %s to %s, on %zu of %zu nodes.\n", UTC(h->from_s), UTC(h->to_s),
-	       h->n_recording, h->n_nodes);
+	printf("\nRecorded from %s to %s, on %zu of %zu nodes.\n", TEXT_TIME(h->from_s),
+	       TEXT_TIME(h->to_s), h->n_recording, h->n_nodes);
 	if (n < n_all)
 		printf("--all shows %zu more rows, from nodes to their own pods, as for probes.\n",
 		       n_all - n);
 	for (size_t i = 0; i < h->n_gaps && (r->all || i < GAPS_SHOWN); i++)
-		printf("Gap on %s from %s to %s: %s.\n", h->gaps[i].node, UTC(h->gaps[i].from_s),
-		       UTC(h->gaps[i].to_s), flow_gap_messages[h->gaps[i].reason]);
+		printf("Gap on %s from %s to %s: %s.\n", h->gaps[i].node,
+		       TEXT_TIME(h->gaps[i].from_s), TEXT_TIME(h->gaps[i].to_s),
+		       flow_gap_messages[h->gaps[i].reason]);
 	if (!r->all && h->n_gaps > GAPS_SHOWN)
 		printf("--all shows %zu more gaps.\n", h->n_gaps - GAPS_SHOWN);
 }
@@ -211,7 +197,8 @@ static void print_element(json_t *element, size_t i)
 
 static void print_json(const struct flow_history *h, const struct view_row *rows, size_t n)
 {
-	printf("{\n  \"since\": \"%s\",\n  \"until\": \"%s\",\n", UTC(h->from_s), UTC(h->to_s));
+	printf("{\n  \"since\": \"%s\",\n  \"until\": \"%s\",\n", TEXT_TIME(h->from_s),
+	       TEXT_TIME(h->to_s));
 	printf("  \"nodes\": %zu,\n  \"nodes_recording\": %zu,\n  \"flows\": [", h->n_nodes,
 	       h->n_recording);
 	for (size_t i = 0; i < n; i++) {
@@ -222,7 +209,7 @@ static void print_json(const struct flow_history *h, const struct view_row *rows
 					"connections", (json_int_t)f->count, "verdict",
 					flow_verdict_names[f->verdict], "answered", f->answered,
 					"from_own_node", f->from_own_node, "first_seen",
-					UTC(f->first_s), "last_seen", UTC(f->last_s)),
+					TEXT_TIME(f->first_s), "last_seen", TEXT_TIME(f->last_s)),
 			      i);
 	}
 	printf("\n  ],\n  \"gaps\": [");
@@ -230,8 +217,8 @@ static void print_json(const struct flow_history *h, const struct view_row *rows
 		const struct flow_gap *g = &h->gaps[i];
 
 		print_element(json_pack("{s:s, s:s, s:s, s:s}", "node", g->node, "reason",
-					flow_gap_names[g->reason], "since", UTC(g->from_s), "until",
-					UTC(g->to_s)),
+					flow_gap_names[g->reason], "since", TEXT_TIME(g->from_s),
+					"until", TEXT_TIME(g->to_s)),
 			      i);
 	}
 	puts("\n  ]\n}");

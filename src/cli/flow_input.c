@@ -91,7 +91,7 @@ static void take_line(struct combine *c, const char *text)
 
 	if (strcmp(text, FLOW_INPUT_OFF) == 0)
 		combine_off(c);
-	else if (flow_line_parse(text, &a, &line))
+	else if (flow_lines_parse(text, &a, &line))
 		combine_line(c, &line);
 }
 

@@ -15,7 +15,7 @@ void flow_entry_add(struct flow_entry *sum, const struct flow_entry *more)
 	sum->answered |= more->answered;
 }
 
-uint64_t workload_id(const struct workload *w)
+uint64_t flow_id_of_workload(const struct workload *w)
 {
 	return netpol_hash(netpol_id(w->namespace, w->name), w->kind, strlen(w->kind));
 }

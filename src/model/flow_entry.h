@@ -22,7 +22,7 @@ enum _packed_ flow_side {
 /* Unused bytes are zero. */
 union flow_id {
 	struct ip ip;
-	uint64_t workload; /* workload_id() */
+	uint64_t workload; /* flow_id_of_workload() */
 };
 
 /* It has no padding, so it is compared and hashed as bytes. */
@@ -47,7 +47,7 @@ struct flow_entry {
 void flow_entry_add(struct flow_entry *sum, const struct flow_entry *more);
 
 /* The same on all nodes. Nobody can choose names that give the id of another workload. */
-uint64_t workload_id(const struct workload *w);
+uint64_t flow_id_of_workload(const struct workload *w);
 
 /* What a Pod says about its workload. */
 struct flow_pod {

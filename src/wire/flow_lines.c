@@ -61,7 +61,7 @@ static void format_workload(const struct flow_line *line, struct text *t)
 	text_add(t, "%s", w->labels[0] ? "" : "-");
 }
 
-void flow_line_format(const struct flow_line *line, struct text *t)
+void flow_lines_format(const struct flow_line *line, struct text *t)
 {
 	text_add(t, "%s", type_names[line->type]);
 	switch (line->type) {
@@ -200,7 +200,7 @@ static void take_entry(struct reader *r, struct flow_entry *e)
 	e->last_s = take_time(r);
 }
 
-bool flow_line_parse(const char *text, struct arena *a, struct flow_line *ret)
+bool flow_lines_parse(const char *text, struct arena *a, struct flow_line *ret)
 {
 	struct reader r = {text};
 	struct flow_line line;
@@ -238,7 +238,7 @@ bool flow_line_parse(const char *text, struct arena *a, struct flow_line *ret)
 
 /* ---- the key of the ConfigMap ---- */
 
-int flow_line_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err)
+int flow_lines_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err)
 {
 	static const char around[] = " \t\r\n\"'";
 	char value[SHOWN_MAX + 1] = "";

@@ -20,12 +20,12 @@
 #define FLOW_LINE_SIZE (LIMIT_WORKLOAD_LABELS + 1100)
 
 /* Adds the line, with its line feed. */
-void flow_line_format(const struct flow_line *line, struct text *t);
+void flow_lines_format(const struct flow_line *line, struct text *t);
 /* The texts of a workload are in `a`. False: the line is damaged, or of a later version. */
-bool flow_line_parse(const char *text, struct arena *a, struct flow_line *ret);
+bool flow_lines_parse(const char *text, struct arena *a, struct flow_line *ret);
 
 /* The value of FLOW_HISTORY_KEY in seconds: "7d", "12h" or "30m"; 0 for "off". After -EINVAL the
  * result is unchanged. */
-int flow_line_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err);
+int flow_lines_retention(const char *text, size_t n, uint32_t *ret_s, struct err *err);
 
 #endif

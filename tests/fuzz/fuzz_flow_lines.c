@@ -17,8 +17,8 @@ static void write_and_combine(void *arg, const struct flow_line *line)
 	char text[FLOW_LINE_SIZE];
 	struct flow_line again;
 
-	flow_line_format(line, &TEXT(text));
-	if (!flow_line_parse(text, c->a, &again))
+	flow_lines_format(line, &TEXT(text));
+	if (!flow_lines_parse(text, c->a, &again))
 		abort();
 	combine_line(c, &again);
 }
@@ -34,9 +34,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct view_row *rows;
 	struct flow_line line;
 
-	flow_line_retention(text, size, &(uint32_t){0}, &(struct err){0});
+	flow_lines_retention(text, size, &(uint32_t){0}, &(struct err){0});
 	for (; text; text = strchr(text, '\n') ? strchr(text, '\n') + 1 : NULL) {
-		if (flow_line_parse(text, &a, &line))
+		if (flow_lines_parse(text, &a, &line))
 			ledger_import(&ledger, &line);
 	}
 	ledger_sweep(&ledger, &(struct workloads_sweep){subnets});

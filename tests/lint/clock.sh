@@ -11,6 +11,7 @@ may="$may src/agent/state/recorder.c src/cli/history.c src/agent/control/control
 may="$may src/os/net/ping.c src/agent/kube/events.c src/agent/kube/exec.c src/diag/os/doctor/certificate.c"
 may="$may src/diag/os/doctor/handshakes.c src/diag/os/why/nftrace.c src/diag/os/why/watch.c"
 
+may="$may src/agent/flows/flows.c src/cli/flow_history.c"
 # shellcheck disable=SC2086 # words
 files 'src/*.[ch]' | grep -vxF "$(printf '%s\n' $may)" |
 	xargs grep -nE 'CLOCK_REALTIME|CLOCK_TAI|\b(gettimeofday|time|timespec_get) ?\((NULL|0|&|\))|\bftime\(' /dev/null |

@@ -14,7 +14,7 @@ static void print_line(void *out, const struct flow_line *line)
 {
 	char text[FLOW_LINE_SIZE];
 
-	flow_line_format(line, &TEXT(text));
+	flow_lines_format(line, &TEXT(text));
 	fputs(text, out);
 }
 
@@ -33,7 +33,7 @@ static void save_line(void *arg, const struct flow_line *line)
 {
 	struct saving *s = arg;
 
-	flow_line_format(line, &s->text);
+	flow_lines_format(line, &s->text);
 	if (s->text.len < WRITE_BYTES && line->type != FLOW_LINE_END)
 		return;
 	s->code = s->code ?: file_new_write(&s->file, s->text.buf, s->text.len);
@@ -71,7 +71,7 @@ void flows_store_load(struct ledger *l, const char *state_dir)
 		return;
 	}
 	while (fgets(text, sizeof(text), file)) {
-		if (flow_line_parse(text, &a, &line))
+		if (flow_lines_parse(text, &a, &line))
 			ledger_import(l, &line);
 		else
 			n_damaged++;

@@ -35,7 +35,7 @@ static int decode_routers(struct settings *s, const char *text, size_t n, struct
 
 static int decode_retention(struct settings *s, const char *text, size_t n, struct err *err)
 {
-	return flow_line_retention(text, n, &s->retention_s, err);
+	return flow_lines_retention(text, n, &s->retention_s, err);
 }
 
 /* An empty file counts as absent: -ENOENT. */

@@ -7,7 +7,7 @@
 
 /* A workload, and the pod that stands for it. */
 struct stand_in {
-	const struct workload *workload;
+	uintptr_t workload; /* its address is the key */
 	const struct netpol_item *pod;
 	struct judge_pod judged[2]; /* before and after */
 };
@@ -58,7 +58,7 @@ static struct stand_in stand_in_of(struct replay *p, const struct workload *w)
 
 	if (!w)
 		return (struct stand_in){0};
-	s = MAP_GET(&p->stand_ins, struct stand_in, &w);
+	s = MAP_GET(&p->stand_ins, struct stand_in, &(uintptr_t){(uintptr_t)w});
 	if (s->pod)
 		return *s;
 	s->pod = replay_pod(p->reviews[0]->store, w, p->reviews[0]->a);

@@ -151,7 +151,7 @@ static void keep_common_labels(struct known_workload *known, const struct worklo
 
 struct known_workload *workloads_put(struct workloads *w, const struct workload *workload)
 {
-	const uint64_t id = workload_id(workload);
+	const uint64_t id = flow_id_of_workload(workload);
 	struct known_workload *known = map_find(&w->by_id, &id);
 
 	if (known) {

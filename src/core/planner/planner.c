@@ -408,6 +408,31 @@ const struct lease *planner_own(const struct planner *pl)
 	return pl->learnt.have_own ? &pl->learnt.own : NULL;
 }
 
+bool planner_has_flow_history(const struct planner *pl)
+{
+	return pl->learnt.flow_retention_s;
+}
+
+struct flows_conf planner_flows(const struct planner *pl)
+{
+	const struct learnt *l = &pl->learnt;
+	struct flows_conf conf = {l->flow_retention_s};
+	struct netconf net;
+
+	if (!conf.retention_s || !l->have_own)
+		return conf;
+	planner_net(pl, &net);
+	names_table(&pl->conf, NFT_ROLE_FLOWS, conf.table);
+	conf.pods_share_bridge = l->bridge.ports.mtu_bytes && !l->bridge.ports.any_isolated;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (!net.enabled[v6])
+			continue;
+		conf.subnet[v6] = l->own.half[v6].subnet;
+		conf.network[v6] = net.network[v6];
+	}
+	return conf;
+}
+
 struct netpol *planner_netpol(struct planner *pl)
 {
 	return &pl->learnt.netpol;

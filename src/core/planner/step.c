@@ -488,6 +488,15 @@ static void on_netpol(struct planner *pl, const struct netpol_news *news)
 	resync_now(&pl->resync, netpol_learn(&pl->learnt.netpol, news), pl->now_ms);
 }
 
+static void on_bridge(struct planner *pl, const struct event *ev)
+{
+	struct learnt *l = &pl->learnt;
+
+	text_copy(l->bridge.next, sizeof(l->bridge.next), ev->bridge.name ? ev->bridge.name : "");
+	l->bridge.used = ev->bridge.used;
+	bridge_choose(pl);
+}
+
 static void on_flow_history(struct planner *pl, const struct event *ev)
 {
 	struct learnt *l = &pl->learnt;
@@ -546,10 +555,7 @@ static void learn(struct planner *pl, const struct event *ev, struct update *ret
 			ret->flags |= UPDATE_UPLINK;
 		break;
 	case EVENT_BRIDGE:
-		text_copy(l->bridge.next, sizeof(l->bridge.next),
-			  ev->bridge.name ? ev->bridge.name : "");
-		l->bridge.used = ev->bridge.used;
-		bridge_choose(pl);
+		on_bridge(pl, ev);
 		break;
 	case EVENT_NOTICE:
 		on_notice(pl, ev);

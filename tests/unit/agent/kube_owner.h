@@ -76,6 +76,7 @@ static inline void on_event(void *arg, const struct event *ev)
 		tell("ready", NULL);
 		break;
 	case EVENT_NETPOL:
+	case EVENT_FLOW_HISTORY:
 		break;
 	case EVENT_UPLINK:
 	case EVENT_SAVED:

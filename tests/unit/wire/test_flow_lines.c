@@ -17,9 +17,9 @@ static const char *written_again(const char *text)
 	static char buf[FLOW_LINE_SIZE];
 	struct flow_line line;
 
-	if (!flow_line_parse(text, &arena, &line))
+	if (!flow_lines_parse(text, &arena, &line))
 		return "refused";
-	flow_line_format(&line, &TEXT(buf));
+	flow_lines_format(&line, &TEXT(buf));
 	return buf;
 }
 
@@ -69,7 +69,7 @@ static void damaged_lines_are_refused(void **state _unused_)
 static int64_t retention(const char *text)
 {
 	uint32_t s = 1;
-	const int r = flow_line_retention(text, strlen(text), &s, &(struct err){0});
+	const int r = flow_lines_retention(text, strlen(text), &s, &(struct err){0});
 
 	assert_true(r == 0 || s == 1);
 	return r < 0 ? r : (int64_t)s;
