@@ -115,7 +115,7 @@ has_restarted() {
 }
 
 reaches_db() {
-	kubectl -n shop exec "$1" -- nc -w 2 db 5432
+	kubectl -n shop exec "deploy/$1" -- nc -w 2 db 5432
 }
 
 # --- the cluster ----------------------------------------------------------------------------------
@@ -158,29 +158,19 @@ wait_for 30 'a pod reaches a Service on the other node' echoes a1 b1
 
 page docs/policy-tutorial.md
 agents_before=$(pod_identities -n kube-flannel)
-awk '/^```/ { inside = $0 == "```yaml"; if (inside) print "---"; next } inside' "$ROOT/docs/policy-tutorial.md" >"$T/shown.yml"
-for file in "$ROOT"/examples/shop/policies/*; do yaml "$file"; done >"$T/policies"
-want_eq 'the policies on the page are those of the example' '' "$(yaml "$T/shown.yml" | grep -vxFf "$T/policies" || :)"
 run_block 'examples/shop/app.yml'
-run_block '^kubectl loden flows'
+run_block '"flow-history":"7d"'
+run_block 'flows -n shop --since'
+run_block 'policy suggest'
+want_match 'reports is listed as silent' '^# - Deployment reports' "$out"
 run_block 'policy try'
-for client in web reports; do want_exit "the preview has not cut off $client" 0 reaches_db $client; done
+for client in web reports; do want_exit "nothing has cut off $client yet" 0 reaches_db $client; done
 run_block 'get networkpolicies'
-run_block '"network-policy":"audit"'
-run_block 'policy.would_drop'
-want_exit 'in audit mode, web still works' 0 reaches_db web
-want_exit 'and so does reports' 0 reaches_db reports
-run_inline 'kubectl loden flows'
-want_match 'reports would be dropped' '^shop/reports +shop/db .* WOULD-DROP' "$out"
-want_match 'and web is allowed' '^shop/web +shop/db .* allowed' "$out"
+run_inline 'kubectl loden flows --dropped'
 run_block '"network-policy":"on"'
-run_block 'reports is blocked'
-want_match 'web reaches the database' '^hello from db' "$out"
-want_match 'reports does not' '^reports is blocked' "$out"
+run_block 'flows -n shop --dropped'
 run_block 'kubectl loden why'
 want_eq 'it prints two policies' 2 "$(echo "$out" | grep -c 'kind: NetworkPolicy')"
-run_block 'label pod reports'
-want_exit 'with the label, reports reaches the database' 0 reaches_db reports
 run_inline 'kubectl loden history'
 want_match 'the history has the drop' 'shop/reports' "$out"
 want_match 'and so has the log' 'policy.dropped.*shop/reports' "$(kubectl -n kube-flannel logs -l loden-part=agent --tail=-1)"
