@@ -111,7 +111,9 @@ want_match 'doctor names it, too' '^BROKEN: No agent runs on this node: .* examp
 want_match 'Windows needs none' '^not Linux +windows' "$out"
 # shellcheck disable=SC2016 # the plugin's
 sed 's/^LIST_MAX=[0-9]*/LIST_MAX=0/; s/start "pods$n_sets" get/exit 9;: /' "$ROOT/deploy/kubectl-loden" >"$T/large"
-want_eq 'in a large cluster an agent lists the pods' "$out" "$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/large" status)"
+# The agents' notes about the new Nodes change meanwhile.
+want_eq 'in a large cluster an agent lists the pods' "$(echo "$out" | grep -v ^note)" \
+	"$(HOME=$T KUBECONFIG=$KUBE_CONF/admin.conf sh "$T/large" status | grep -v ^note)"
 want_exit 'Windows gets no pod' 2 kubectl loden doctor windows
 quiet kubectl delete node new windows
 kubectl -n kube-flannel get daemonset kube-flannel-ds -o json |
