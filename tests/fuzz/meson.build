@@ -4,6 +4,7 @@
 fuzz_decoders = [
 	'cni',
 	'command',
+	'conntest',
 	'dbus_msg',
 	'envfile',
 	'etcd',

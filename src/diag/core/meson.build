@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 diag_core_sources = files(
+	'conntest/plan.c',
+	'conntest/report.c',
 	'doctor/agent.c',
 	'doctor/api.c',
 	'doctor/ask.c',

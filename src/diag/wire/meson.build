@@ -1,6 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 diag_wire_sources = files(
 	'cni/runtime.c',
+	'conntest/input.c',
+	'conntest/output.c',
 	'findings.c',
 	'flags.c',
 	'kube/kube_objects.c',

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 unit_diag = [
+	'conntest',
 	'doctor_words',
 	'explain',
 	'explain_cmd',

@@ -1,0 +1,345 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/conntest/plan.h"
+
+#include "base/hash.h"
+#include "model/facts.h"
+
+/* The nodes that each client probes. */
+enum scope {
+	SCOPE_NONE,
+	SCOPE_OWN,
+	SCOPE_OTHERS,
+	SCOPE_ALL,
+};
+
+enum via {
+	VIA_POD,
+	VIA_SERVICE,
+	VIA_NODE_PORT,
+	VIA_API_SERVICE,
+	VIA_TARGET,
+};
+
+static const struct kind {
+	const char *id, *title;
+	enum conntest_probe probe;
+	enum scope scope;
+	enum via via;
+	const char *role; /* of the pod that answers */
+	bool needs_path;  /* it cannot work if pod to pod fails between these nodes */
+} kinds[] = {
+	{"pod-local", "pod to pod on one node", CONNTEST_PROBE_POD, SCOPE_OWN, VIA_POD, "server"},
+	{"pod-remote", "pod to pod across nodes", CONNTEST_PROBE_POD, SCOPE_OTHERS, VIA_POD,
+	 "server"},
+	{"full-size", "full-size packets", CONNTEST_PROBE_FULL_SIZE, SCOPE_ALL, VIA_POD, "server",
+	 true},
+	{"service-local", "ClusterIP, local endpoint", CONNTEST_PROBE_POD, SCOPE_OWN, VIA_SERVICE,
+	 "server", true},
+	{"service-remote", "ClusterIP, remote endpoint", CONNTEST_PROBE_POD, SCOPE_OTHERS,
+	 VIA_SERVICE, "server", true},
+	{"hairpin", "hairpin", CONNTEST_PROBE_POD, SCOPE_OWN, VIA_SERVICE, "client"},
+	{"node-port", "NodePort", CONNTEST_PROBE_POD, SCOPE_ALL, VIA_NODE_PORT, "server"},
+	{"dns", "DNS", CONNTEST_PROBE_DNS, SCOPE_NONE, VIA_SERVICE, "client"},
+	{"api-server", "API server", CONNTEST_PROBE_TLS, SCOPE_NONE, VIA_API_SERVICE, "client"},
+	{"policy-allow", "NetworkPolicy allows", CONNTEST_PROBE_POD, SCOPE_ALL, VIA_POD, "isolated",
+	 true},
+	{"policy-deny", "NetworkPolicy denies", CONNTEST_PROBE_DENIED, SCOPE_ALL, VIA_POD,
+	 "isolated"},
+	{"target", "target", CONNTEST_PROBE_TARGET, SCOPE_NONE, VIA_TARGET, "client"},
+};
+
+struct planning {
+	const struct conntest_input *in;
+	struct conntest *test;
+	struct arena *a;
+	bool has_family[IPV__COUNT];
+	const struct conntest_check *path[IPV__COUNT][CONNTEST_NODES_MAX][CONNTEST_NODES_MAX];
+};
+
+static const struct conntest_item *find(const struct planning *p, const char *key)
+{
+	static const struct conntest_item missing = {.error = "", .policy_mode = ""};
+
+	for (const struct conntest_item *i = p->in->items; i; i = i->next) {
+		if (strcmp(i->key, key) == 0)
+			return i;
+	}
+	return &missing;
+}
+
+static const struct conntest_item *agent_on(const struct planning *p, const char *node)
+{
+	return find(p, FACT_NAME("agent/%s", node));
+}
+
+/* ---- the nodes ---- */
+
+/* Nodes that are evenly spread over the list, and other ones in each run. A control-plane node
+ * is among them, because it often has another firewall. */
+static void choose_nodes(struct planning *p)
+{
+	const char **usable = arena_array(p->a, const char *, p->in->n_nodes);
+	struct conntest *test = p->test;
+	size_t n = 0, first = hash_text(HASH_SEED, p->in->space) % MAX(p->in->n_nodes, (size_t)1);
+	const char *control_plane = NULL;
+
+	for (size_t i = 0; i < p->in->n_nodes; i++) {
+		const struct conntest_node *node = &p->in->nodes[i];
+
+		if (!node->ready || !node->has_agent)
+			continue;
+		usable[n++] = node->name;
+		if (node->control_plane && (!control_plane || i <= first))
+			control_plane = node->name;
+	}
+	test->n_usable = n;
+	test->n_nodes = MIN(n, (size_t)CONNTEST_NODES_MAX);
+	first = n > test->n_nodes ? first : 0;
+	for (size_t i = 0; i < test->n_nodes; i++) {
+		test->nodes[i] = usable[(first + i * n / test->n_nodes) % n];
+		if (test->nodes[i] == control_plane)
+			control_plane = NULL;
+	}
+	test->nodes[0] = control_plane ?: test->nodes[0];
+}
+
+static void read_agents(struct planning *p)
+{
+	for (size_t i = 0; i < p->test->n_nodes; i++) {
+		const struct conntest_item *agent = agent_on(p, p->test->nodes[i]);
+		const struct conntest_item *pod = find(p, FACT_NAME("Pod/client-%zu", i));
+
+		p->test->has_policy |= !p->in->no_policy && strcmp(agent->policy_mode, "on") == 0;
+		for (int v6 = 0; v6 < IPV__COUNT; v6++)
+			p->has_family[v6] |= ip_is_set(&agent->ip[v6]) || ip_is_set(&pod->ip[v6]);
+	}
+	p->has_family[IPV4] |= !p->has_family[IPV6];
+}
+
+/* ---- can a check run? Each function returns false, and says why, if it cannot. ---- */
+
+static bool cannot_run(struct conntest_check *c, enum conntest_result result, const char *reason)
+{
+	c->result = result;
+	c->detail = reason;
+	return false;
+}
+
+static bool exists(struct planning *p, const char *key, struct conntest_check *c)
+{
+	const struct conntest_item *o = find(p, key);
+	const char *error = *o->error ? o->error : find(p, "objects")->error;
+
+	if (o->exists)
+		return true;
+	if (o->detail)
+		return cannot_run(c, CONNTEST_UNKNOWN,
+				  arena_printf(p->a, "%s is %s%s%s", key, o->detail,
+					       *o->error ? ": " : "", o->error));
+	return cannot_run(
+		c, CONNTEST_UNKNOWN,
+		arena_printf(p->a, "an object of the test is missing: %s", *error ? error : key));
+}
+
+/* Sets the check's address to that of a pod or Service. */
+static bool use_object(struct planning *p, const char *key, struct conntest_check *c)
+{
+	const int version = c->family == IPV6 ? 6 : 4;
+	const char *what =
+		c->probe == CONNTEST_PROBE_TLS ? "the Service kubernetes has" : "Services get";
+
+	c->ip = find(p, key)->ip[c->family];
+	if (!exists(p, key, c))
+		return false;
+	if (ip_is_set(&c->ip))
+		return true;
+	if (text_begins(key, "Service/"))
+		return cannot_run(c, CONNTEST_SKIPPED,
+				  arena_printf(p->a, "%s no IPv%d address", what, version));
+	return cannot_run(c, CONNTEST_BROKEN,
+			  arena_printf(p->a, "%s has no IPv%d address", key, version));
+}
+
+static bool is_enforced(struct planning *p, struct conntest_check *c)
+{
+	const struct conntest_item *agent = agent_on(p, c->to);
+
+	if (p->in->no_policy)
+		return cannot_run(c, CONNTEST_SKIPPED, "--no-policy is given");
+	if (!*agent->policy_mode)
+		return cannot_run(c, CONNTEST_UNKNOWN,
+				  arena_printf(p->a, "the policy mode of node %s is unknown: %s",
+					       c->to, agent->error));
+	if (strcmp(agent->policy_mode, "on") == 0)
+		return exists(p, "NetworkPolicy/isolated", c);
+	if (p->test->has_policy)
+		return cannot_run(c, CONNTEST_UNKNOWN,
+				  arena_printf(p->a,
+					       "the policy mode is %s on node %s, unlike on others",
+					       agent->policy_mode, c->to));
+	return cannot_run(c, CONNTEST_SKIPPED,
+			  arena_printf(p->a, "the policy mode is %s", agent->policy_mode));
+}
+
+static bool find_destination(struct planning *p, enum via via, size_t to, struct conntest_check *c)
+{
+	switch (via) {
+	case VIA_POD:
+		return true;
+	case VIA_SERVICE:
+		return use_object(p, FACT_NAME("Service/%s", c->name), c);
+	case VIA_NODE_PORT:
+		c->name = "server-0";
+		if (!use_object(p, "Pod/server-0", c) || !use_object(p, "Service/node-port", c))
+			return false;
+		c->port = find(p, "Service/node-port")->node_port;
+		c->ip = find(p, FACT_NAME("Pod/server-%zu", to))->node_ip[c->family];
+		return ip_is_set(&c->ip) ||
+		       cannot_run(c, CONNTEST_SKIPPED, "the node has no address of this IP family");
+	case VIA_API_SERVICE:
+		c->port = 443;
+		return use_object(p, "Service/kubernetes", c);
+	case VIA_TARGET:
+		c->name = p->in->target;
+		c->port = p->in->target_port;
+	}
+	return true;
+}
+
+/* ---- results ---- */
+
+static void read_result(struct planning *p, struct conntest_check *c)
+{
+	const struct conntest_item *seen = find(p, c->key);
+
+	if (!seen->exists) {
+		cannot_run(c, CONNTEST_UNKNOWN,
+			   arena_printf(p->a, "the pod on node %s gave no result: %s", c->from,
+					find(p, FACT_NAME("probe/%s", c->client))->error));
+		return;
+	}
+	c->result = seen->result;
+	c->detail = seen->detail;
+	c->destination = seen->destination;
+	c->cause = seen->cause;
+	if (c->result != CONNTEST_BROKEN)
+		return;
+	if (c->probe == CONNTEST_PROBE_DENIED) { /* `why` would only confirm that it connects */
+		c->cause = agent_on(p, c->to)->cause;
+		return;
+	}
+	c->needs_why = true;
+	if (*seen->error) {
+		struct conntest_cause *none = arena_new(p->a, struct conntest_cause);
+
+		*none = (struct conntest_cause){"", "`why` could not run", seen->error, ""};
+		c->cause = none;
+	}
+}
+
+static void add_check(struct planning *p, const struct kind *k, int family, size_t from, size_t to)
+{
+	struct conntest_check *c = &p->test->checks[p->test->n_checks++];
+	const struct conntest_check **path = &p->path[family][from][to];
+
+	*c = (struct conntest_check){
+		.key = arena_printf(p->a, "%s/%d/%zu/%zu", k->id, family, from, to),
+		.id = k->id,
+		.title = k->title,
+		.from = p->test->nodes[from],
+		.to = k->scope == SCOPE_NONE ? "" : p->test->nodes[to],
+		.family = family,
+		.probe = k->probe,
+		.client = arena_printf(p->a, "client-%zu", from),
+		.name = arena_printf(p->a, "%s-%zu", k->role, to),
+		.port = CONNTEST_PORT,
+	};
+	if (k->scope == SCOPE_OTHERS && from == to) {
+		cannot_run(c, CONNTEST_SKIPPED, "only one node is tested");
+		return;
+	}
+	if (strcmp(k->role, "isolated") == 0 && !is_enforced(p, c))
+		return;
+	c->runnable = use_object(p, FACT_NAME("Pod/%s", c->client), c) &&
+		      use_object(p, FACT_NAME("Pod/%s", c->name), c) &&
+		      find_destination(p, k->via, to, c);
+	if (c->runnable)
+		read_result(p, c);
+	if (!*path)
+		*path = c; /* the pod-to-pod checks come first */
+	if (k->needs_path && c->needs_why && (*path)->needs_why) {
+		c->needs_why = false;
+		c->cause = (*path)->cause;
+	}
+}
+
+static void add_kind(struct planning *p, const struct kind *k, int family)
+{
+	const size_t n = p->test->n_nodes;
+	const bool has_own = k->scope != SCOPE_OTHERS || n == 1;
+	const bool has_others = k->scope == SCOPE_OTHERS || k->scope == SCOPE_ALL;
+
+	for (size_t from = 0; from < n; from++) {
+		for (size_t to = 0; to < n; to++) {
+			if (from == to ? has_own : has_others)
+				add_check(p, k, family, from, to);
+		}
+	}
+}
+
+/* The first failure of each kind and family has priority. */
+static void limit_whys(struct conntest *test, struct arena *a)
+{
+	bool *chosen = arena_array(a, bool, test->n_checks);
+	const struct conntest_check *last = NULL;
+	size_t n = 0;
+
+	for (size_t pass = 0; pass < 2; pass++) {
+		for (size_t i = 0; i < test->n_checks && n < CONNTEST_WHY_MAX; i++) {
+			const struct conntest_check *c = &test->checks[i];
+			const bool repeats = last && last->id == c->id && last->family == c->family;
+
+			if (!c->needs_why || chosen[i] || (repeats && pass == 0))
+				continue;
+			chosen[i] = true;
+			last = c;
+			n++;
+		}
+	}
+	for (size_t i = 0; i < test->n_checks; i++)
+		test->checks[i].needs_why = chosen[i];
+}
+
+void conntest_plan(const struct conntest_input *in, struct arena *a, struct conntest *ret)
+{
+	const size_t pairs = (size_t)CONNTEST_NODES_MAX * CONNTEST_NODES_MAX;
+	struct planning p = {in, ret, a};
+
+	*ret = (struct conntest){.result = in->n_nodes ? CONNTEST_OK : CONNTEST_UNKNOWN};
+	ret->checks = arena_array(a, struct conntest_check,
+				  ARRAY_SIZE(kinds) * IPV__COUNT * pairs + in->n_nodes);
+	choose_nodes(&p);
+	read_agents(&p);
+	for (const struct kind *k = kinds; k < kinds + ARRAY_SIZE(kinds); k++) {
+		for (int family = 0; family < IPV__COUNT; family++) {
+			if (p.has_family[family] && (k->via != VIA_TARGET || *in->target))
+				add_kind(&p, k, family);
+		}
+	}
+	for (const struct conntest_node *n = in->nodes; n < in->nodes + in->n_nodes; n++) {
+		if (!n->ready || !n->has_agent)
+			ret->checks[ret->n_checks++] = (struct conntest_check){
+				"",
+				"node",
+				"untested nodes",
+				n->name,
+				"",
+				IPV__COUNT,
+				.result = CONNTEST_UNKNOWN,
+				.detail = n->ready ? "no agent pod runs on the node"
+						   : "the node is not Ready"};
+	}
+	limit_whys(ret, a);
+	for (size_t i = 0; i < ret->n_checks; i++)
+		ret->result = MAX(ret->result, ret->checks[i].result);
+}

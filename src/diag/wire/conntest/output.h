@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_WIRE_CONNTEST_OUTPUT_H
+#define DIAG_WIRE_CONNTEST_OUTPUT_H
+
+#include "base/text.h"
+#include "diag/model/conntest.h"
+
+/* Without an owner: the namespace, and a Job that starts nothing and only waits for its deadline.
+ * With one: the objects of the test, which Kubernetes deletes with that Job. */
+void conntest_output_manifests(const struct conntest_input *in, const struct conntest *test,
+			       struct text *t);
+/* The caller frees it. */
+char *conntest_output_json(const struct conntest *test);
+
+#endif
