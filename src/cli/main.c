@@ -21,6 +21,7 @@
 #include "cli/bundle.h"
 #include "cli/cluster.h"
 #include "cli/commands.h"
+#include "cli/connectivity.h"
 #include "cli/flows.h"
 #include "cli/history.h"
 #include "cli/manual.h"
@@ -98,6 +99,7 @@ static const struct command {
 	{"cluster", cluster_main, NULL, 2, true},
 	{"suggest-policies", suggest_main, NULL, 2},
 	{"report-page", report_main, NULL, 2},
+	{"connectivity", connectivity_main, NULL, 2, true},
 	{"edit", edit_main, NULL},
 	{"pause", pause_main, NULL},
 };

@@ -6,6 +6,7 @@ cli_sources = files(
 	'commands.c',
 	'flow_history.c',
 	'flow_input.c',
+	'connectivity.c',
 	'flows.c',
 	'help.c',
 	'history.c',

@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 diag_os_sources = files(
+	'conntest/probe.c',
+	'conntest/serve.c',
 	'doctor/agent.c',
 	'doctor/api.c',
 	'doctor/api_server.c',

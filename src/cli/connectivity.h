@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CLI_CONNECTIVITY_H
+#define CLI_CONNECTIVITY_H
+/* `loden connectivity`: the steps of `kubectl loden test`. It is not for people.
+ *
+ *	nodes		"NODE POD" of each node to test, and its client pod
+ *	manifests	diag/wire/conntest/output.h
+ *	serve NAME	the process of each test pod
+ *	probe POD	in that pod: runs its checks, and prints their results
+ *	failures	"KEY A B" of each failure that `why A B` should explain
+ *	report [--json]	exit code: 0 passed, 1 a check fails, 3 unknown
+ *
+ * All but serve read what the plugin has collected (diag/wire/conntest/input.h) from standard
+ * input, up to a line "end". Exit code 2: wrong usage or input. */
+
+int connectivity_main(int argc, char *argv[]);
+
+#endif

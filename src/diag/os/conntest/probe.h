@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_OS_CONNTEST_PROBE_H
+#define DIAG_OS_CONNTEST_PROBE_H
+/* Runs one check. kube-proxy, DNS and other nodes need a moment to learn of new pods, so a probe is
+ * repeated until it works, for `settle_ms` at most. Then it must work several times in a row. */
+
+#include "base/text.h"
+#include "diag/model/conntest.h"
+
+/* Appends the line "result" of diag/wire/conntest/input.h. `space`: the pod's namespace. */
+void conntest_probe(const struct conntest_check *c, const char *space, unsigned settle_ms,
+		    struct text *t);
+
+#endif
