@@ -247,7 +247,8 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 	struct watch *w;
 	bool all;
 
-	if (sender.bridge && sender.bridge == e->to_bridge && !e->service) {
+	if (sender.bridge && sender.bridge == e->to_bridge && !e->service &&
+	    !tables_is_isolated(e->from.port)) {
 		sender.next = tables_mac(&e->tables.to, sender.bridge);
 		sender.bridge = mac_is_set(&sender.next) ? sender.bridge : 0;
 	}

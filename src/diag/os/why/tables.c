@@ -454,18 +454,33 @@ static int on_bridge(void *ret, const struct nl_msg *m)
 	return 0;
 }
 
-bool tables_has_stp(uint32_t bridge)
+static void get_link(uint32_t ifindex, nlsock_msg_fn *decode, void *ret)
 {
 	static uint8_t rx[NLSOCK_RX_BYTES];
 	_cleanup_(nlsock_close) struct nlsock s = NLSOCK_CLOSED;
-	struct between_link l = {0};
 	struct nl_buf b = NL_REQUEST;
 	struct nl_ack ack;
 
 	if (nlsock_open(&s, NETLINK_ROUTE, rx, NULL) == 0 &&
-	    nl_link_get(&b, bridge, NULL, nlsock_seq(&s)))
-		nlsock_request(&s, &b, on_bridge, &l, &ack);
+	    nl_link_get(&b, ifindex, NULL, nlsock_seq(&s)))
+		nlsock_request(&s, &b, decode, ret, &ack);
+}
+
+bool tables_has_stp(uint32_t bridge)
+{
+	struct between_link l = {0};
+
+	get_link(bridge, on_bridge, &l);
 	return l.stp;
+}
+
+bool tables_is_isolated(uint32_t port)
+{
+	struct node_link l = {0};
+
+	if (port)
+		get_link(port, links_decode, &l);
+	return l.iface.isolated;
 }
 
 struct ip tables_source(const struct ip *to)

@@ -39,6 +39,8 @@ struct ip tables_twin(const struct ip *ip);
 struct ip tables_any_pod(const struct cidr *subnet, uint32_t ifindex);
 /* Then a new port does not forward for half a minute. */
 bool tables_has_stp(uint32_t bridge);
+/* The pod behind such a bridge port reaches other pods through its gateway. False for 0. */
+bool tables_is_isolated(uint32_t port);
 void tables_read(const struct tables_ends *ends, struct text *facts);
 
 /* In the namespace of a pod: "route/PLACE/out", for its own packets or for its answers. */
