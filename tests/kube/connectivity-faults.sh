@@ -1,0 +1,113 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# seldom: it needs two more kubelets, and runs `why` for each failure
+# timeout: 2400
+# `kubectl loden test` passes on the stock cluster, and names each planted fault. Arguments select faults.
+. "$(dirname "$0")/kubelet.sh"
+PATH=${PLUGIN_DIR:-$ROOT/deploy}:$KUBE_BIN:$PATH
+
+# finds 'CHECK…' REGEX: exactly these checks fail, and each failure has a cause that matches
+finds() {
+	code=0 began=$(date +%s)
+	kubectl loden test -o json >"$T/result" || code=$?
+	jq -r '.checks[] | select(.result != "ok") | "\(.result) \(.id) \(.from) \(.to): \(.detail) [\(.cause)] \(.headline)"' \
+		"$T/result" | tee "$T/failures"
+	want_eq "it fails, after $(($(date +%s) - began)) s" 1 $code
+	want_eq 'in these checks' "$1" "$(awk '$1 == "broken" { print $2 }' "$T/failures" | uniq | paste -sd ' ')"
+	want_eq "each with the cause $2" '' "$(grep ^broken "$T/failures" | grep -Ev "$2" || :)"
+}
+restart_agents() {
+	quiet kubectl -n kube-flannel delete pods -l loden-part=agent
+	for node in a b; do wait_for 60 "the agent on $node runs" settled $node; done
+	quiet kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
+}
+# scale_dns REPLICAS
+scale_dns() {
+	quiet kubectl -n kube-system scale deployment/coredns --replicas="$1"
+	quiet kubectl -n kube-system rollout status deployment/coredns --timeout=5m
+}
+has_no_dns() {
+	[ -z "$(kubectl -n kube-system get pods -o name)" ]
+}
+# builtin_plugins FROM TO
+builtin_plugins() {
+	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json |
+		jq ".data[\"cni-conf.json\"] |= sub(\"Plugins\\\": $1\"; \"Plugins\\\": $2\")" | quiet kubectl replace -f -
+	restart_agents
+}
+
+fault_none() {
+	began=$(date +%s)
+	want_exit 'it passes' 0 kubectl loden test
+	printf '%s\n(%d s)\n' "$out" $(($(date +%s) - began))
+	want_match 'each check' '^OK: 30 checks passed, 0 failed, 0 unknown, 0 skipped$' "$out"
+}
+
+fault_overlay_port() {
+	on b iptables -I INPUT -p udp --dport 8472 -j DROP
+	finds 'pod-remote full-size service-remote node-port dns policy-allow' '\[firewall-drop\]'
+	want_match 'the rule' 'INPUT' "$(jq -r '.checks[].evidence' "$T/result")"
+	on b iptables -D INPUT -p udp --dport 8472 -j DROP
+}
+
+fault_forward_drop() {
+	on b nft 'table inet host { chain forward { type filter hook forward priority 0; policy drop; }; }'
+	finds 'pod-local pod-remote full-size service-local service-remote hairpin node-port dns api-server policy-allow' \
+		'\[firewall-drop\]'
+	on b nft delete table inet host
+}
+
+fault_mtu() {
+	nft 'table bridge path { chain forward { type filter hook forward priority 0; udp dport 8472 meta length > 1400 drop; }; }'
+	finds full-size '\[underlay-mtu\]'
+	nft delete table bridge path
+}
+
+fault_coredns() {
+	scale_dns 0
+	wait_for 60 'CoreDNS is gone' has_no_dns
+	finds dns '\[service-selector-unmatched\]'
+	want_exit 'as text' 1 kubectl loden test --nodes a
+	printf '%s\n' "$out"
+	want_match 'it has the cause' '^BROKEN: .*kube-dns.*\[service-selector-unmatched\]$' "$out"
+	scale_dns 2
+}
+
+fault_br_netfilter() {
+	builtin_plugins true false
+	finds service-local '\[bridge-netfilter-off\]'
+	builtin_plugins false true
+}
+
+fault_policies() {
+	kubectl get clusterrole loden -o json | jq 'del(.rules[] | select(.resources == ["networkpolicies"]))' |
+		quiet kubectl replace -f -
+	restart_agents
+	finds policy-deny '\[policy-list-failed\]'
+	quiet kubectl apply -f "$T/manifests/kubeadm.yml"
+	restart_agents
+}
+
+# It comes last, because kube-proxy stays down.
+fault_kube_proxy() {
+	stop kube-proxy-b
+	finds 'service-local service-remote hairpin node-port' '\[(kube-proxy|node-port)-rule-missing\]'
+}
+
+cluster_up
+image_test
+image_loden
+machine_add a 1
+quiet kubectl wait node a --for=create --timeout=2m
+quiet kubectl apply -f "$T/manifests/kubeadm.yml"
+want_exit 'CoreDNS runs' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
+machine_add b 2
+wait_for 120 'b joins' settled b
+quiet kubectl wait node b --for=condition=Ready --timeout=2m
+quiet kubectl cordon b # CoreDNS stays on a
+
+[ $# -gt 0 ] || set -- none overlay_port forward_drop mtu coredns br_netfilter policies kube_proxy
+for fault; do
+	echo "--- $fault"
+	"fault_$fault"
+done
