@@ -94,12 +94,16 @@ static void list_nodes(struct run *r)
 		fclose(answer);
 }
 
+static struct node_name *find_node(const struct run *r, const struct ip *ip)
+{
+	return r->nodes ? bsearch(ip, r->nodes, r->n_nodes, sizeof(*r->nodes), by_address) : NULL;
+}
+
 /* The agent keeps only the names that are asked for, so it cannot list them all. */
 static const char *name_node(void *arg, const struct ip *ip)
 {
 	struct run *r = arg;
-	struct node_name *node =
-		r->nodes ? bsearch(ip, r->nodes, r->n_nodes, sizeof(*node), by_address) : NULL;
+	struct node_name *node = find_node(r, ip);
 	char request[IP_STRLEN + 8], buf[IP_STRLEN], name[KUBE_NAME_SIZE];
 	FILE *answer;
 	int code;
@@ -168,6 +172,19 @@ static bool is_wanted(void *arg, const struct review_flow *f)
 	       review_judge(&r->before, f).denied != review_judge(&r->review, f).denied;
 }
 
+static bool is_of_deleted_pod(struct run *r, const struct ip *ip)
+{
+	return cidr_contains(&pod_network()->of[!ip_is_v4(ip)].network, ip) &&
+	       !store_pod_at(&r->p.store, ip) && !find_node(r, ip);
+}
+
+/* Conntrack keeps the closed connections of a finished job, and no selector matches its address. */
+static bool has_deleted_pod(void *arg, const struct review_flow *f)
+{
+	return !review_has_via(f) &&
+	       (is_of_deleted_pod(arg, &f->flow.from) || is_of_deleted_pod(arg, &f->flow.to));
+}
+
 static int read_traffic(struct run *r, struct review review, struct err *err)
 {
 	FILE *fast = agent_socket_ask(r->o.run_dir, "fast\n", &(int){0}, NULL);
@@ -176,10 +193,14 @@ static int read_traffic(struct run *r, struct review review, struct err *err)
 	r->review = review;
 	r->review.node = name_node;
 	r->review.arg = r;
-	r->traffic = (struct traffic){
-		&r->review,  &r->p.packets, is_wanted,
-		r,	     LIMIT_FLOWS,   .enforced = r->mode == NETPOL_ON && !r->before.store,
-		.fast = fast};
+	r->traffic = (struct traffic){&r->review,
+				      &r->p.packets,
+				      is_wanted,
+				      r,
+				      LIMIT_FLOWS,
+				      .enforced = r->mode == NETPOL_ON && !r->before.store,
+				      .is_past = r->before.store ? has_deleted_pod : NULL,
+				      .fast = fast};
 	code = traffic_read(&r->traffic, err);
 	if (fast)
 		fclose(fast);

@@ -123,6 +123,7 @@ END
 want_exit 'policy try judges the history' 1 on b loden policy try - <"$T/db.yml"
 want_match 'and finds the job that is gone' '^shop/cronjob/backup +shop/sts/db +80/tcp +1 +WOULD-DROP' "$out"
 want_no_match 'but not what stays allowed' '^shop/deploy/web' "$out"
+want_no_match "nor the job's closed connection by its address" '^10\.244\.' "$out"
 policy_mode audit
 policy shop db "$(sed -n 's/^ spec: \(.*\)}$/\1/p' "$T/db.yml")"
 wait_for 20 'audit' in_force b 1

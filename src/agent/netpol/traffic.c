@@ -206,6 +206,8 @@ int traffic_read(struct traffic *t, struct err *err)
 	       (!t->deadline_ms || clock_ms() < t->deadline_ms)) {
 		const struct review_flow f = flow_of(t, &c, matched);
 
+		if (!c.open && t->is_past && t->is_past(t->arg, &f))
+			continue;
 		if (!c.like_probe || packets_is_multicast(t->review->subnet, &c.flow.to) ||
 		    !keep(&probes, f))
 			see(&reading, &f);

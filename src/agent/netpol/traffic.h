@@ -37,7 +37,9 @@ struct traffic {
 	size_t limit;	      /* of flows */
 	uint64_t deadline_ms; /* 0 = none */
 	bool enforced;	      /* the mode is on */
-	FILE *fast;	      /* lines of fast_agent_tell(), or NULL */
+	/* For closed connections; true = leave it out. May be NULL. */
+	bool (*is_past)(void *arg, const struct review_flow *f);
+	FILE *fast; /* lines of fast_agent_tell(), or NULL */
 
 	struct review_flow *v; /* in the review's arena */
 	size_t n, room;
