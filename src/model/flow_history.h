@@ -10,10 +10,13 @@
  * controller that owns them, and for a pod without one the Pod itself. */
 struct workload {
 	const char *namespace, *kind, *name; /* "shop", "Deployment", "web" */
-	/* The labels that all its pods have had, as in model/netpol.h. Those that controllers set
-	 * for one revision or one pod are left out, such as pod-template-hash. */
+	/* The labels of its pods, as in model/netpol.h. Those that controllers set for one revision
+	 * or one pod are left out, such as pod-template-hash. */
 	const char *labels;
 };
+
+/* The value of a label in which its pods have differed. Kubernetes allows no such value. */
+#define WORKLOAD_LABEL_VARIES "..."
 
 enum _packed_ flow_end_kind {
 	FLOW_END_WORKLOAD,

@@ -23,7 +23,10 @@ static bool may_be_of(const struct netpol_item *pod, const struct workload *w)
 	    !text_begins(NETPOL_NAME(pod), w->name))
 		return false;
 	for (const char *line = w->labels; *line; line += strcspn(line, "\n") + 1) {
-		if (!text_has_line(pod->profile->labels, line, strcspn(line, "\n")))
+		const bool varies =
+			text_begins(line + strcspn(line, " \n"), " " WORKLOAD_LABEL_VARIES);
+
+		if (!varies && !text_has_line(pod->profile->labels, line, strcspn(line, "\n")))
 			return false;
 	}
 	return true;

@@ -47,24 +47,39 @@ static bool has_label(const char *labels, const char *line)
 	return text_has_line(labels, line, strcspn(line, "\n"));
 }
 
+/* Adds the line, or its key with WORKLOAD_LABEL_VARIES, if that fits. */
+static void add_label(struct text *t, const char *line, bool varies)
+{
+	const int n = (int)strcspn(line, varies ? " " : "\n");
+	const char *end = varies ? " " WORKLOAD_LABEL_VARIES "\n" : "\n";
+
+	if (t->len + (size_t)n + strlen(end) < t->size_bytes)
+		text_add(t, "%.*s%s", n, line, end);
+}
+
+static bool has_key(const char *labels, const char *line)
+{
+	const size_t n = strcspn(line, " ") + 1;
+
+	while (*labels && strncmp(labels, line, n) != 0)
+		labels += line_length(labels);
+	return *labels;
+}
+
 static const char *stable_labels(const char *all, bool is_cron_job, struct arena *a)
 {
-	char *kept = arena_array(a, char, LIMIT_WORKLOAD_LABELS + 1);
-	size_t n = 0;
+	struct text t = {arena_array(a, char, LIMIT_WORKLOAD_LABELS + 1),
+			 LIMIT_WORKLOAD_LABELS + 1};
 
 	if (strcmp(all, NETPOL_LABELS_UNKNOWN) == 0)
 		return "";
 	for (const char *line = netpol_sorted(all, a); *line; line += line_length(line)) {
-		const size_t n_key = strcspn(line, " "), n_line = line_length(line);
-		const bool is_unstable = text_has_line(unstable_labels, line, n_key) ||
-					 (is_cron_job && text_has_line(job_labels, line, n_key));
+		const size_t n_key = strcspn(line, " ");
 
-		if (is_unstable || n + n_line > LIMIT_WORKLOAD_LABELS)
-			continue;
-		memcpy(kept + n, line, n_line);
-		n += n_line;
+		if (!text_has_line(unstable_labels, line, n_key))
+			add_label(&t, line, is_cron_job && text_has_line(job_labels, line, n_key));
 	}
-	return kept;
+	return t.buf;
 }
 
 /* The CronJob controller ends a Job's name with its scheduled time, in minutes since 1970. */
@@ -101,7 +116,8 @@ struct workload workloads_derive(const struct flow_pod *pod, struct arena *a)
 	if (above) {
 		w.kind = above;
 		w.name = arena_printf(a, "%.*s", (int)(dash - pod->owner_name), pod->owner_name);
-	} else if (!w.kind[0] || strcmp(w.kind, "Node") == 0) { /* a Node owns static pods */
+	} else if (!w.kind[0] || strcmp(w.kind, "Node") == 0 || strcmp(w.kind, "Pod") == 0) {
+		/* A Node owns static pods. A Pod starts pods with other roles than its own. */
 		w.kind = "Pod";
 		w.name = pod->generate_name[0] ? pod->generate_name : pod->name;
 	}
@@ -131,19 +147,26 @@ static struct workload *copy(const struct workload *w, const char *labels)
 	return ret;
 }
 
-/* If no label is left, the workload was recreated with other ones. */
-static void keep_common_labels(struct known_workload *known, const struct workload *newer)
+/* If they have no label in common, the workload was recreated with other ones. */
+static void merge_labels(struct known_workload *known, const struct workload *newer)
 {
-	char common[LIMIT_WORKLOAD_LABELS + 1] = "";
-	struct text t = TEXT(common);
-	const char *labels;
+	const char *older = known->workload->labels, *labels;
+	char merged[LIMIT_WORKLOAD_LABELS + 1] = "";
+	struct text t = TEXT(merged);
+	bool any_common = false;
 
-	for (const char *line = known->workload->labels; *line; line += line_length(line)) {
-		if (has_label(newer->labels, line))
-			text_add(&t, "%.*s", (int)line_length(line), line);
+	for (const char *line = older; *line; line += line_length(line)) {
+		const bool is_common = has_label(newer->labels, line);
+
+		any_common |= is_common;
+		add_label(&t, line, !is_common);
 	}
-	labels = common[0] ? common : newer->labels;
-	if (strcmp(labels, known->workload->labels) == 0)
+	for (const char *line = newer->labels; *line; line += line_length(line)) {
+		if (!has_key(older, line))
+			add_label(&t, line, true);
+	}
+	labels = any_common ? merged : newer->labels;
+	if (strcmp(labels, older) == 0)
 		return;
 	shared_unref(known->workload);
 	known->workload = copy(newer, labels);
@@ -155,7 +178,7 @@ struct known_workload *workloads_put(struct workloads *w, const struct workload 
 	struct known_workload *known = map_find(&w->by_id, &id);
 
 	if (known) {
-		keep_common_labels(known, workload);
+		merge_labels(known, workload);
 	} else if (w->by_id.n < LIMIT_WORKLOADS) {
 		known = MAP_GET(&w->by_id, struct known_workload, &id);
 		known->workload = copy(workload, workload->labels);

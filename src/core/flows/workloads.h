@@ -31,7 +31,7 @@ void workloads_fini(struct workloads *w);
 /* The workload of a pod. Its texts are the pod's, or in `a`. */
 struct workload workloads_derive(const struct flow_pod *pod, struct arena *a);
 
-/* Adds it, or keeps those labels that both have. NULL = there is no room. */
+/* Adds it, or marks the labels in which it differs. NULL = there is no room. */
 struct known_workload *workloads_put(struct workloads *w, const struct workload *workload);
 void workloads_put_pod(struct workloads *w, const struct flow_pod *pod, uint32_t now_s);
 /* Pods that are not put between these two calls have ended. */

@@ -35,6 +35,7 @@ diag_core_sources = files(
 	'explain/target.c',
 	'netpol/mistakes.c',
 	'suggest/draft.c',
+	'suggest/labels.c',
 	'suggest/permits.c',
 	'suggest/screen.c',
 	'suggest/selectors.c',

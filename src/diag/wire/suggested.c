@@ -45,7 +45,7 @@ static json_t *selector_json(const char *selector)
 	json_t *o = json_object(), *labels = json_object(), *terms = json_array();
 
 	for (struct netpol_term term; netpol_next_term(&selector, "", &term);) {
-		if (!term.excludes)
+		if (!term.excludes && term.values)
 			json_object_setn_new(labels, term.key, strcspn(term.key, " "),
 					     word_json(term.values));
 		else if (term.values)
@@ -56,7 +56,8 @@ static json_t *selector_json(const char *selector)
 		else
 			json_array_append_new(terms,
 					      json_pack("{s:o, s:s}", "key", word_json(term.key),
-							"operator", "DoesNotExist"));
+							"operator",
+							term.excludes ? "DoesNotExist" : "Exists"));
 	}
 	set_unless_empty(o, "matchLabels", labels);
 	set_unless_empty(o, "matchExpressions", terms);

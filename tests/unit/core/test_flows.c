@@ -185,7 +185,7 @@ static void pods_belong_to_what_outlives_them(void **state _unused_)
 	assert_string_equal(derived("ReplicaSet", "web-v2", "b 1\na 2\n"),
 			    "ReplicaSet/web-v2 a 2\nb 1\n");
 	assert_string_equal(derived("Job", job, "job-name x\ncontroller-uid 1\n"),
-			    "CronJob/backup ");
+			    "CronJob/backup job-name ...\n");
 	assert_string_equal(derived("Job", "backup-20261229", "job-name x\n"),
 			    "Job/backup-20261229 job-name x\n");
 	assert_string_equal(derived("Job", "backup-99999999", ""), "Job/backup-99999999 ");
@@ -193,15 +193,16 @@ static void pods_belong_to_what_outlives_them(void **state _unused_)
 	assert_string_equal(derived("StatefulSet", "db-1", "apps.kubernetes.io/pod-index 0\n"),
 			    "StatefulSet/db-1 ");
 	assert_string_equal(derived("Node", "a", NETPOL_LABELS_UNKNOWN), "Pod/p-x ");
+	assert_string_equal(derived("Pod", "driver", ""), "Pod/p-x ");
 	assert_string_equal(derived("", "runner-", ""), "Pod/runner- ");
 }
 
-static void only_common_labels_stay(void **state _unused_)
+static void labels_that_differ_are_marked(void **state _unused_)
 {
 	static const char *const steps[][2] = {
 		{"app web\nversion 1\n", "app web\nversion 1\n"},
-		{"app web\nversion 2\n", "app web\n"},
-		{"app web\nnew 1\n", "app web\n"},
+		{"app web\nversion 2\n", "app web\nversion ...\n"},
+		{"app web\nnew 1\n", "app web\nversion ...\nnew ...\n"},
 		{"name web\n", "name web\n"},
 	};
 
@@ -617,7 +618,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(pods_belong_to_what_outlives_them),
-		TEST(only_common_labels_stay),
+		TEST(labels_that_differ_are_marked),
 		TEST(an_ended_pod_yields_its_address),
 		TEST(counters_become_counts),
 		TEST(a_short_lived_pod_gets_its_name),

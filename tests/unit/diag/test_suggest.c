@@ -127,6 +127,71 @@ static void workloads_with_the_same_labels_share_a_policy(void **state)
 	has(yaml, "# - Deployment idle\n");
 }
 
+static void the_next_run_gets_the_same_rules(void **state)
+{
+	/* kind, name, labels, and the selector of its policy; NULL = it shares the one above */
+	static const char *const rows[][4] = {
+		{"Workflow", "etl-59vhk", "component etl\nworkflow etl-59vhk\n",
+		 "component In etl\n"},
+		{"Workflow", "etl-bzxkp", "component etl\nworkflow etl-bzxkp\n"},
+		{"Pod", "task-a", "airflow-worker 7\nrun_id a\ntier flow\n", "tier In flow\n"},
+		{"Pod", "task-b", "airflow-worker 8\nrun_id b\ntier flow\n"},
+		{"Deployment", "fn-00001", "app fn-00001\nfnGeneration 1\nservice fn\n",
+		 "service In fn\n"},
+		{"Deployment", "fn-00002", "app fn-00002\nfnGeneration 2\nservice fn\n"},
+		{"Job", "migrate-41", "app shop\njob-name migrate-41\n",
+		 "app In shop\njob-name Exists\n"},
+		{"Deployment", "shop", "app shop\n", "app In shop\njob-name DoesNotExist\n"},
+		{"Cluster", "pg", "cluster pg\ninstance pg-1\ninstanceRole primary\npodRole db\n",
+		 "cluster In pg\npodRole In db\n"},
+		{"Job", "pg-1-init",
+		 "cluster pg\ninstance pg-1\njob-name pg-1-init\njobRole init\n",
+		 "cluster In pg\njobRole In init\n"},
+	};
+	const struct flow_end target = outside("192.168.1.1");
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++)
+		saw(workload("shop", rows[i][0], rows[i][1], rows[i][2]), target, 80);
+	suggest_for("shop");
+	for (size_t i = 0; i < ARRAY_SIZE(rows); i++) {
+		assert_string_equal(selector_of(arena_printf(&arena, "allow-%s", rows[i][1])),
+				    rows[i][3] ?: "no such policy");
+		assert_true(allows(history.records[i].from, target, 80));
+	}
+	has(yaml, "operator: Exists");
+}
+
+static void a_selector_that_may_not_last_is_named(void **state)
+{
+	const struct flow_end target = outside("192.168.1.1");
+
+	(void)state;
+	saw(workload("shop", "Workflow", "etl-1", "done ...\nworkflow etl-1\n"), target, 80);
+	saw(workload("shop", "StatefulSet", "kv", "role master\n"), target, 80);
+	saw(workload("shop", "Deployment", "web", "app ...\nheritage Helm\n"), target, 80);
+	suggest_for("shop");
+	has(notes(SUGGESTION_WARNINGS),
+	    "shop/etl-1 is selected by the label workflow=etl-1, which");
+	has(notes(SUGGESTION_WARNINGS), "shop/kv is selected by the label role=master, which");
+	has(notes(SUGGESTION_WARNINGS), "shop/web has only labels that other applications use");
+}
+
+static void a_label_that_varies_excludes_no_own_pod(void **state)
+{
+	const struct flow_end target = outside("192.168.1.1");
+
+	(void)state;
+	saw(workload("shop", "StatefulSet", "db", "app db\nrole ...\n"), target, 80);
+	saw(workload("shop", "StatefulSet", "rep", "app db\nrole replica\n"), target, 81);
+	saw(workload("shop", "CronJob", "backup", "job-name ...\n"), target, 82);
+	saw(workload("shop", "Job", "once", "job-name once\n"), target, 83);
+	suggest_for("shop");
+	assert_string_equal(selector_of("allow-db"), "app In db\n");
+	assert_string_equal(selector_of("allow-backup"), "job-name Exists\n");
+	has(notes(SUGGESTION_WARNINGS), "StatefulSet shop/db and StatefulSet rep.");
+}
+
 static void names_stay_strings_and_fit(void **state)
 {
 	static const char *const names[] = {"on",   "No", "1e3", "0x1f",      "007",
@@ -408,6 +473,9 @@ int main(void)
 		TEST(it_reads_as_a_person_writes),
 		TEST(selectors_are_short_and_stable),
 		TEST(workloads_with_the_same_labels_share_a_policy),
+		TEST(the_next_run_gets_the_same_rules),
+		TEST(a_selector_that_may_not_last_is_named),
+		TEST(a_label_that_varies_excludes_no_own_pod),
 		TEST(names_stay_strings_and_fit),
 		TEST(the_api_server_has_all_its_endpoints),
 		TEST(nodes_may_change_their_roles),

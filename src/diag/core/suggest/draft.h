@@ -15,6 +15,8 @@ struct draft_workload {
 	struct draft_workload *leader; /* the first one that `selector` selects; usually itself */
 	const struct draft_workload *last_twin; /* of a leader: the last such one */
 	size_t n_selected;
+	const char *doubtful_label; /* "key=value" of `selector` that may change; NULL = none */
+	bool has_only_shared;
 	/* Set by draft_pod(): */
 	const struct netpol_item *pod;
 	struct judge_pod judged;

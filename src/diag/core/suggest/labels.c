@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/suggest/labels.h"
+
+#include <string.h>
+
+#define DIGITS "0123456789"
+#define SUFFIX_MIN_LONG \
+	4 /* characters of a generated suffix; "-v2" and "-1" are chosen by people */
+
+static const char *const naming_keys[] = {
+	"app.kubernetes.io/name",     "app",	   "k8s-app", "app.kubernetes.io/component",
+	"app.kubernetes.io/instance", "component", "name",
+};
+static const char *const shared_keys[] = {"app.kubernetes.io/part-of",
+					  "app.kubernetes.io/managed-by", "heritage"};
+/* Keys with these endings change their value with a release or a deployment. */
+static const char *const unstable_endings[] = {"version", "chart",     "hash",	    "revision",
+					       "commit",  "uid",       "run-id",    "run_id",
+					       "sha",	  "timestamp", "generation"};
+static const char *const states[] = {"primary", "master",   "leader",  "active", "replica",
+				     "slave",	"follower", "standby", "true",	 "false"};
+static const char lasting_kinds[] = "Deployment\nStatefulSet\nDaemonSet\nCronJob\nRollout\n";
+
+/* `n` = it is none of them. */
+static size_t place_in(const char *const *words, size_t n, const char *word)
+{
+	size_t i = 0;
+
+	while (i < n && strcasecmp(words[i], word) != 0)
+		i++;
+	return i;
+}
+
+#define PLACE_IN(words, word)  place_in(words, ARRAY_SIZE(words), word)
+#define IS_ONE_OF(words, word) (PLACE_IN(words, word) < ARRAY_SIZE(words))
+
+static bool has_unstable_ending(const char *key)
+{
+	const size_t n = strlen(key);
+
+	for (size_t i = 0; i < ARRAY_SIZE(unstable_endings); i++) {
+		const size_t n_ending = strlen(unstable_endings[i]);
+
+		if (n >= n_ending && strcasecmp(key + n - n_ending, unstable_endings[i]) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* Controllers number their runs, or end their names with five random consonants and digits. */
+static bool names_a_run(const struct workload *w, const char *key, const char *value)
+{
+	const bool lasts = text_has_line(lasting_kinds, w->kind, strlen(w->kind));
+	const char *suffix = value + strlen(value);
+
+	while (suffix > value && !strchr("-_", suffix[-1]))
+		suffix--;
+	if (text_ends(key, LABELS_JOB_KEY))
+		return true;
+	if (suffix == value)
+		return !lasts && value[0] && !value[strspn(value, DIGITS)];
+	if (lasts)
+		return strpbrk(suffix, DIGITS) && strlen(suffix) >= SUFFIX_MIN_LONG;
+	return strpbrk(suffix, DIGITS) || (strlen(suffix) == 5 && !strpbrk(suffix, "aeiouy"));
+}
+
+/* A Deployment whose pods differ from another's only by "version", as with Istio, keeps it. */
+static enum labels_class class_of(const struct workload *w, const char *key, const char *value)
+{
+	if (strcmp(value, WORKLOAD_LABEL_VARIES) == 0)
+		return LABELS_UNSTABLE;
+	if (strcmp(key, "version") == 0)
+		return LABELS_VERSION;
+	if (has_unstable_ending(key))
+		return LABELS_UNSTABLE;
+	if (names_a_run(w, key, value))
+		return LABELS_OF_RUN;
+	if (IS_ONE_OF(shared_keys, key))
+		return LABELS_SHARED;
+	return IS_ONE_OF(states, value) && !IS_ONE_OF(naming_keys, key) ? LABELS_STATE : LABELS_OWN;
+}
+
+static bool is_worse(const struct labels_entry *a, const struct labels_entry *b)
+{
+	return a->class != b->class ? a->class > b->class : a->rank > b->rank;
+}
+
+const struct labels_entry *labels_ranked(const struct draft_workload *w, struct arena *a)
+{
+	struct labels_entry *all = NULL;
+	size_t n = 0, room = 0;
+
+	for (char *line = arena_strdup(a, w->labels), *end; (end = strchr(line, '\n'));
+	     line = end + 1) {
+		char *blank = line + strcspn(line, " \n");
+		struct labels_entry e = {line, MIN(blank + 1, end)};
+		size_t at = n;
+
+		*end = *blank = '\0';
+		e.class = class_of(w->of, e.key, e.value);
+		e.rank = e.class == LABELS_SHARED ? PLACE_IN(shared_keys, e.key)
+						  : PLACE_IN(naming_keys, e.key);
+		if (e.class == LABELS_UNSTABLE)
+			continue;
+		all = arena_room(a, all, n++, &room, sizeof(*all));
+		for (; at && is_worse(&all[at - 1], &e); at--)
+			all[at] = all[at - 1];
+		all[at] = e;
+	}
+	while (n && all[0].class == LABELS_OWN && all[n - 1].class == LABELS_OF_RUN)
+		n--;
+	all = arena_room(a, all, n, &room, sizeof(*all));
+	all[n] = (struct labels_entry){0};
+	return all;
+}
+
+bool labels_are_of_job(const struct draft_workload *w)
+{
+	return netpol_selects(LABELS_JOB_KEY " Exists\n", w->labels);
+}
+
+bool labels_may_match(const char *selector, const struct draft_workload *w)
+{
+	for (struct netpol_term term; netpol_next_term(&selector, w->labels, &term);) {
+		const bool varies = term.has && text_begins(term.has, WORKLOAD_LABEL_VARIES "\n");
+
+		/* The pods of a CronJob always have a job's name, and never that of another Job. */
+		if (!term.holds && (!varies || text_begins(term.key, LABELS_JOB_KEY " ") ||
+				    text_begins(term.key, "batch.kubernetes.io/")))
+			return false;
+	}
+	return true;
+}
+
+bool labels_vary(const struct draft_workload *w, const char *key, struct arena *a)
+{
+	return netpol_selects(arena_printf(a, "%s In " WORKLOAD_LABEL_VARIES "\n", key), w->labels);
+}

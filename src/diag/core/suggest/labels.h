@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef DIAG_CORE_SUGGEST_LABELS_H
+#define DIAG_CORE_SUGGEST_LABELS_H
+/* Ranks the labels of a workload by how likely its future pods have them, too. */
+
+#include "diag/core/suggest/draft.h"
+
+#define LABELS_JOB_KEY "job-name" /* all pods of Jobs have it */
+
+enum labels_class {
+	LABELS_OWN,
+	LABELS_STATE,	/* its value can change while a pod runs, as in a failover */
+	LABELS_SHARED,	/* unrelated applications have it, too */
+	LABELS_VERSION, /* the plain key "version" */
+	LABELS_OF_RUN,	/* its value names one run, revision or pod */
+	LABELS_UNSTABLE,
+};
+
+struct labels_entry {
+	const char *key, *value;
+	enum labels_class class;
+	size_t rank; /* within its class; the lowest is the best */
+};
+
+/* The usable ones, the best first. Those of a run are there only if it has no others. The list ends
+ * with an entry without a key. */
+const struct labels_entry *labels_ranked(const struct draft_workload *w, struct arena *a);
+
+bool labels_are_of_job(const struct draft_workload *w);
+/* Could it select a pod of this workload? A label that varies may have any value, or be absent. */
+bool labels_may_match(const char *selector, const struct draft_workload *w);
+bool labels_vary(const struct draft_workload *w, const char *key, struct arena *a);
+
+#endif
