@@ -31,6 +31,8 @@ exec*)
 	*:rotate-key) echo 'new key' ;;
 	n41:policy*) cat >"$T/sent" && printf 'These end:\n@flow x/a x/b 80/tcp 1 WOULD-DROP p\n' && ends 1 ;;
 	*:policy*) echo 'None ends.' ;;
+	n01:nodes) echo '192.0.2.2  10.0.2.0/24  NO  -  -; try: loden why 10.0.2.0' ;;
+	n02:nodes) printf '192.0.2.%s  10.0.1.0/24  %s  -  -\n' 1 NO 3 yes ;;
 	*:history*) echo "$*" ;;
 	esac
 	;;
@@ -108,6 +110,10 @@ want_eq 'all are queried, in the namespace of the context' 41 "$(grep -c 'policy
 want_eq 'with all manifests' 'one --- two --- three' "$(xargs <"$T/sent")"
 plugin 2 'cannot read the file' policy try "$T/none.yml"
 plugin 2 'needs a file' policy try "$T/bin"
+
+echo '--- nodes'
+plugin 1 'try: kubectl loden why node/n01 10.0.2.0$' nodes n01
+plugin 0 ' NO ' nodes n02
 
 echo '--- rotate-key'
 MOCK_SIZE=3

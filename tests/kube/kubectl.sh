@@ -177,8 +177,8 @@ want_match 'progress was shown' 'Sending probes' "$(cat "$T/screen")"
 want_exit 'with NO_COLOR' 1 on_terminal NO_COLOR=1 'why client/client web/web:8080'
 want_match 'it has none, and is wrapped' '^BROKEN: .{20,53}$' "$out"
 wait_for 120 'status, by name' status_has 'pod traffic to node b \(192.168.77.2\)'
-wait_for 120 'a has noticed it' eval '! kubectl loden nodes a'
-want_exit 'nodes' 1 kubectl loden nodes a
+wait_for 120 'a has noticed it' eval 'kubectl loden nodes a | grep try:'
+want_exit 'nodes, where IPv6 still answers' 0 kubectl loden nodes a
 want_match 'by name' '^b +192.168.77.2 ' "$out"
 want_exit 'its advice works from here' 1 eval "$(echo "$out" | sed -n 's/.*try: //p') --quick"
 want_exit 'and prints the command that does' 0 eval "$remedy"
