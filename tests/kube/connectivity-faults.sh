@@ -57,8 +57,9 @@ fault_forward_drop() {
 	on b nft delete table inet host
 }
 
+# The agents would lower the MTU of their routes to fit a path of 1280 bytes or more.
 fault_mtu() {
-	nft 'table bridge path { chain forward { type filter hook forward priority 0; udp dport 8472 meta length > 1400 drop; }; }'
+	nft 'table bridge path { chain forward { type filter hook forward priority 0; udp dport 8472 meta length > 1000 drop; }; }'
 	finds full-size '\[underlay-mtu\]'
 	nft delete table bridge path
 }
