@@ -50,8 +50,14 @@ from_disk() {
 	[ "$(fact "$1" '"\(.ready) \(.from_disk_of != null) \(.peers)"')" = "true true $2" ]
 }
 
+# knows NODE PEERS: whether it has so many other nodes
+knows() {
+	[ "$(fact "$1" .peers)" = "$2" ]
+}
+
 # replace NODE DIRECTORY PEERS: another version takes over while etcd is down
 replace() {
+	wait_for 30 "$1: it has caught up with etcd" knows "$1" "$3"
 	env=$(on "$1" cat /run/flannel/subnet.env) mac=$(on "$1" cat /sys/class/net/flannel.1/address)
 	etcd_stop
 	agent_stop "$1"
