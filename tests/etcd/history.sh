@@ -27,6 +27,7 @@ has_key() { etcdctl_ get "$1" | grep -q PublicIP; }
 
 wait_for 10 'a has all peers' has_route a 10.244.250.0/24
 env_a=$(on a cat /run/flannel/subnet.env)
+wait_for 10 'a reaches b' on a ping -nc 1 -W 1 "$(gateway b)"
 on_bg a ping ping -ni 0.02 "$(gateway b)"
 sleep 0.5
 

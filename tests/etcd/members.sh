@@ -49,7 +49,9 @@ put_peer() { etcd_peer "10.244.$n_peer.0/24" "192.168.77.$n_peer" "02:00:00:00:0
 fact a . >"$T/status.log"
 env_a=$(on a cat /run/flannel/subnet.env)
 # shellcheck disable=SC2016 # expanded by the inner shell
-on_bg b ping ping -ni 0.02 "$(on a sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}')"
+address_a=$(on a sh -c '. /run/flannel/subnet.env; echo ${FLANNEL_SUBNET%/*}')
+wait_for 10 'b reaches a' on b ping -nc 1 -W 1 "$address_a"
+on_bg b ping ping -ni 0.02 "$address_a"
 
 first=$(member_of a)
 want_match 'a is connected to one of them' '^e[123]$' "$first"
