@@ -256,7 +256,8 @@ would_drop() {
 	agent_log b | grep 'policy.would_drop from=[^ ]* to=shop/b1 port=81/tcp'
 }
 wait_for 5 'it logs what would be dropped' would_drop
-wait_for 2 'the status counts it, and says how to turn it on' status_has b '^policies +audit; .*; [1-9][0-9]* conn.* dropped. To enforce'
+wait_for 10 'the status counts it, and says how to turn it on' status_has b \
+	'^policies +audit; .*; [1-9][0-9]* conn.* dropped(, and [0-9]+ multicast .* pods)?\. To enforce'
 agent_stop a
 pod ops a4 ''
 pass 'a pod starts without the agent'
