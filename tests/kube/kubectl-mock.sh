@@ -88,7 +88,7 @@ plugin 2 'in the namespace shop runs Loden' history --loden-namespace shop
 
 echo '--- completion'
 completes 'plan policy :4' p
-completes 'try :4' policy ''
+completes 'suggest try :4' policy ''
 completes ':0' policy try ''
 completes '--wait :4' status --w
 completes 'json :4' status -o ''
