@@ -146,8 +146,10 @@ static void read_tag(struct merge *m, char *value)
 
 static void keep_text(struct result *r, const char *line)
 {
-	r->text = MUST(realloc(r->text, r->len + strlen(line) + 2));
-	r->len += (size_t)sprintf(r->text + r->len, "%s\n", line);
+	const size_t size = strlen(line) + sizeof("\n");
+
+	r->text = MUST(realloc(r->text, r->len + size));
+	r->len += (size_t)snprintf(r->text + r->len, size, "%s\n", line);
 }
 
 /* Text outside of items, such as that of an older agent, is printed as it is. */
