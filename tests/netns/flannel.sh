@@ -4,10 +4,12 @@
 # include the helpers of pods.sh and of tests/netns/lib.sh.
 #
 #	IPTABLES=nft|legacy	which iptables flanneld finds
+#	FLANNELD=flanneld-new	the newest flannel instead of 0.28; set it before you source this file
 LODEN_PEERS=${LODEN_PEERS:-$(cd "$(dirname "$0")/../.." && pwd)/build/peers}
 export LODEN_PEERS
+FLANNELD=${FLANNELD:-flanneld}
 # The sandbox has no network, so flanneld is built outside of it.
-if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" flanneld >/dev/null; then
+if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" "$FLANNELD" >/dev/null; then
 	echo "skip: flanneld could not be built: Go or its module proxy is out of reach"
 	exit 77
 fi
@@ -24,7 +26,7 @@ flanneld_start() {
 		ln -sf "$(command -v "xtables-$IPTABLES-multi")" "$T/iptables-$IPTABLES/$tool_"
 	done
 	rm -f "$T/flanneld-$node_.log"
-	on_bg "$node_" "flanneld-$node_" env PATH="$T/iptables-$IPTABLES:$PATH" "$LODEN_PEERS/flanneld" \
+	on_bg "$node_" "flanneld-$node_" env PATH="$T/iptables-$IPTABLES:$PATH" "$LODEN_PEERS/$FLANNELD" \
 		--etcd-endpoints="$ETCD_URL" "$@"
 }
 

@@ -5,10 +5,11 @@
 #	build.sh PROGRAM…	makes $LODEN_PEERS/PROGRAM
 #	build.sh versions	compares the versions with the newest ones
 #
-#	flanneld
+#	flanneld	the last release before 0.29, whose defaults differ
+#	flanneld-new	the newest one
 #	netlink-peer	makes the netlink calls of flannel
-#	cni		a directory with the reference CNI plugins except dhcp. flannel's own is not to be had,
-#			so tests contain what it must do
+#	cni		a directory with the reference CNI plugins. flannel's own is not to be had, so tests
+#			contain what it must do
 #	cnitool		calls plugins as container runtimes do, through the same library
 #	kubernetes	one program, which is linked to the names kube-apiserver, kube-controller-manager,
 #			kube-scheduler, kube-proxy, kubelet, kubectl and kubeadm. With KUBERNETES=1.30 it is the older
@@ -19,7 +20,7 @@
 #	kube-router	k3s contains its controller for NetworkPolicies
 #	cyclonus	runs generated cases for NetworkPolicies
 #	kube-probe	sends requests to an API server, and makes thousands of Nodes
-#	flannel-deploy	a directory with flannel's chart and manifests
+#	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
 #	netpol		kube-network-policies, which flannel's chart can add
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
@@ -37,8 +38,10 @@ export GOGC=400 GOMEMLIMIT=3GiB
 describe() {
 	sources=$1 flags='-s -w' dir=$peers output=$1 links='' make=build series=''
 	case $1 in
-	flanneld) module=github.com/flannel-io/flannel packages=$module ;;
-	flannel-deploy) module=github.com/flannel-io/flannel packages='' ;;
+	flanneld) module=github.com/flannel-io/flannel packages=$module series=v0.28 ;;
+	flanneld-new) module=github.com/flannel-io/flannel packages=$module sources=flanneld ;;
+	flannel-deploy) module=github.com/flannel-io/flannel packages='' series=v0.28 ;;
+	flannel-deploy-new) module=github.com/flannel-io/flannel packages='' ;;
 	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
 	cyclonus) module=github.com/mattfenwick/cyclonus packages=. ;;
 	kube-router) module=github.com/cloudnativelabs/kube-router/v2 packages=$module/cmd/kube-router ;;
@@ -62,7 +65,7 @@ describe() {
 		;;
 	cni)
 		module=github.com/containernetworking/plugins packages='' output=cni/
-		for plugin in ipam/host-local ipam/static main/bridge main/dummy main/host-device \
+		for plugin in ipam/dhcp ipam/host-local ipam/static main/bridge main/dummy main/host-device \
 			main/ipvlan main/loopback main/macvlan main/ptp main/tap main/vlan meta/bandwidth \
 			meta/firewall meta/portmap meta/sbr meta/tuning meta/vrf; do
 			packages="$packages $module/plugins/$plugin"
@@ -79,7 +82,7 @@ describe() {
 		exit 2
 	}
 	case $1 in
-	flanneld) flags="$flags -extldflags -static -X $module/pkg/version.Version=$version" ;;
+	flanneld*) flags="$flags -extldflags -static -X $module/pkg/version.Version=$version" ;;
 	cni) flags="$flags -X $module/pkg/utils/buildversion.BuildVersion=$version" ;;
 	kubernetes | e2e.test)
 		minor=${version#v1.}
@@ -91,7 +94,7 @@ describe() {
 	# Without inlining and debug information the compiler needs a third less time. Programs that benches
 	# measure get the same code as from their makers, and so does Go's own library.
 	case $1 in
-	flanneld | cni | cnitool | netlink-peer | netpol) compiler=-dwarf=false ;;
+	flanneld* | cni | cnitool | netlink-peer | netpol) compiler=-dwarf=false ;;
 	*) compiler='-l -dwarf=false' ;;
 	esac
 	stamp="$version $(find "$here/$sources" -type f -exec cat {} + 2>/dev/null | cksum)"
@@ -129,6 +132,8 @@ share_libraries() (
 build() { # PROGRAM
 	began=$(date +%s)
 	go=$("$here/go.sh")
+	# flannel 0.29 needs Go 1.26.12 or later, and not every module proxy has that very release.
+	case $1 in flannel*-new) GOTOOLCHAIN=go1.27.3+auto ;; esac
 	work=$new/.work output=$new/$output
 	mkdir "$work"
 	[ ! -d "$here/$sources" ] || cp -r "$here/$sources/." "$work"
@@ -138,14 +143,14 @@ build() { # PROGRAM
 			cat log >&2
 			exit 1
 		}
-		[ "$1" != flanneld ] || export CGO_ENABLED=1
+		[ "$sources" != flanneld ] || export CGO_ENABLED=1
 		# Tests come first, but other builds (nice 10) later: some tests wait for this.
 		# shellcheck disable=SC2086 # lists
 		[ -z "$packages" ] || nice -n 5 "$go" $make -trimpath -gcflags "all=$compiler" -gcflags std= \
 			-ldflags "$flags" -o "$output" $packages
 	)
 	rm -rf "$work"
-	if [ "$1" = flannel-deploy ]; then
+	if [ "${1%-new}" = flannel-deploy ]; then
 		mkdir "$output"
 		flannel=$(module_file Dir)
 		cp -r "$flannel/chart/kube-flannel" "$output/chart"
