@@ -282,15 +282,18 @@ int backend_check_mtu(const struct netconf *net, struct text *complaints)
 	return 1;
 }
 
-int backend_check_ipv4(const struct netconf *net, struct text *complaints)
+int backend_check_conf(const struct netconf *net, struct text *complaints)
 {
-	if (!net->enabled[IPV6])
-		return 0;
+	const struct backend *b = backend_find(net->backend);
+	const int n = b->check_conf ? b->check_conf(net, complaints) : 0;
+
+	if (!b->ipv4_only || !net->enabled[IPV6])
+		return n;
 	text_add(complaints,
 		 "Backend.Type: %s carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
 		 "or wireguard\n",
-		 backend_name(net->backend));
-	return 1;
+		 b->name);
+	return n + 1;
 }
 
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,

@@ -33,12 +33,12 @@ enum {
 
 static_assert(BACKEND__COUNT <= 16, "lease.backend has four bits");
 
-#define BACKEND_USUAL BACKEND_VXLAN /* of the configurations that Loden comes with */
+/* Of the configurations that Loden comes with, and of a new cluster whose configuration has no
+ * Backend (core/planner/default_backend.h). */
+#define BACKEND_USUAL BACKEND_VXLAN
 
 #define TRANSPORT_IPIP 4
 #define TRANSPORT_UDP  17
-
-#define BACKEND_UNNAMED BACKEND_UDP /* of a configuration without Backend, as in flannel */
 
 /* What other modules need to know about the way between nodes. All zero: plain routes. */
 struct transport {
@@ -108,6 +108,7 @@ struct backend {
 	const struct backend_member *data;
 	size_t n_data;
 	bool untyped; /* its leases have no BackendType */
+	bool ipv4_only;
 	/* Its keys are the commands of enum command_kind, and its data is a text: offer.text. */
 	bool commands;
 	void (*transport)(const struct netconf *net, struct transport *ret);
@@ -145,6 +146,8 @@ const char *backend_command_key(const struct netconf *net, enum command_kind kin
 void backend_choose(struct netconf *net, uint8_t number);
 /* Sets one of its keys to a number, or to a boolean. */
 void backend_configure(struct netconf *net, const struct netconf_key *key, uint32_t value);
+/* As check_conf() of its backend, which must exist; also refuses IPv6 if that has none. */
+int backend_check_conf(const struct netconf *net, struct text *complaints);
 /* "none" for a number without a backend. */
 const char *backend_name(uint8_t number);
 /* Of its links; LINK_OTHER = it has none. */
@@ -185,8 +188,6 @@ extern const struct backend backend_vxlan, backend_host_gw, backend_ipip, backen
 
 /* For check_conf(): does transport.mtu_bytes leave room for pods' packets? */
 int backend_check_mtu(const struct netconf *net, struct text *complaints);
-/* For check_conf() of a backend without IPv6. */
-int backend_check_ipv4(const struct netconf *net, struct text *complaints);
 /* Adds the link that carries a family, and returns it. Its attributes are the caller's. */
 struct link *backend_link(const struct backend_input *in, bool v6, struct arena *a,
 			  struct netstate *ret);

@@ -53,7 +53,7 @@ const struct backend backend_ipip = {
 		"networks. It adds only 20 bytes, but has no IPv6, and does not pass NAT",
 	.keys = keys,
 	.n_keys = ARRAY_SIZE(keys),
-	.check_conf = backend_check_ipv4,
+	.ipv4_only = true,
 	.transport = transport,
 	.want = want,
 };

@@ -26,7 +26,7 @@ static int check_conf(const struct netconf *net, struct text *complaints)
 {
 	if (!conf_of(net)->port)
 		text_add(complaints, "Backend.Port: must be 1 to 65535: 0\n");
-	return !conf_of(net)->port + backend_check_ipv4(net, complaints);
+	return !conf_of(net)->port;
 }
 
 static void transport(const struct netconf *net, struct transport *ret)
@@ -74,6 +74,7 @@ const struct backend backend_udp = {
 	.n_keys = ARRAY_SIZE(keys),
 	.untyped = true,
 	.transport = transport,
+	.ipv4_only = true,
 	.check_conf = check_conf,
 	.want = want,
 };

@@ -12,6 +12,7 @@
 #include "agent/options/opts_notes.h"
 #include "backend/backend.h"
 #include "cli/cluster.h"
+#include "core/planner/default_backend.h"
 #include "diag/cmd/doctor.h"
 #include "diag/cmd/kube_ask.h"
 #include "diag/cmd/where.h"
@@ -81,7 +82,8 @@ static void check_shape(struct check *c)
 		const char *before, *after; /* its value */
 	} rows[] = {
 		{"beside", "calico", STOPS, "this is Canal (",
-		 "): Loden does not do Calico's work"},
+		 "): Loden does not do Calico's work. Keep Canal, or see "
+		 "docs/install/from-flannel.md"},
 		{"hook", "", STOPS, "flannel's container has a lifecycle hook with a command",
 		 ", and Loden's image has no other programs"},
 		{"twice", "", STOPS, "two DaemonSets of flannel have a pod on the node ",
@@ -175,6 +177,31 @@ static void say_backend(struct check *c)
 	    (long long)(c->opts.healthz_port ? c->opts.healthz_port : 8081));
 }
 
+static void on_own_node(void *arg, const struct kube_node *n)
+{
+	struct check *c = arg;
+	const char *node = fact(c, "node", "");
+	struct lease l;
+	struct err err;
+
+	if (node && strcmp(node, n->name) == 0 &&
+	    kube_lease_decode(n, &l, &err) == KUBE_LEASE_WHOLE)
+		default_backend_set(&c->net, l.backend);
+}
+
+/* As the agent will, takes the backend of this node's lease. check_nodes() reports a failure. */
+static void find_unnamed_backend(struct check *c)
+{
+	struct kube_ask *ask = NULL;
+	struct err err;
+
+	if (kube_ask_new(&c->opts, &ask, &err) == 0)
+		kube_ask_nodes(ask, on_own_node, c, &err);
+	kube_ask_free(ask);
+	say(c, DIFFERS,
+	    "the configuration has no Backend: Loden keeps the backend of each node's lease");
+}
+
 static bool check_network(struct check *c)
 {
 	const char *path = c->opts.net_config_path;
@@ -194,6 +221,8 @@ static bool check_network(struct check *c)
 		say(c, STOPS, "%s: %s", TEXT_VALUE(path), complaints);
 		return false;
 	}
+	if (c->net.backend_unnamed)
+		find_unnamed_backend(c);
 	say(c, FITS, "Loden accepts %s, with the backend %s", TEXT_VALUE(path),
 	    backend_name(c->net.backend));
 	say_backend(c);

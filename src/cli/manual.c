@@ -116,8 +116,10 @@ static void write_netconf(FILE *out)
 
 	fputs(netconf_head, out);
 	write_netconf_keys(out, keys, n);
-	write_key(out, "Backend", "an object", "How packets get to other nodes. Needs a Type",
-		  "{\"Type\":\"udp\"}");
+	write_key(out, "Backend", "an object",
+		  "How packets get to other nodes. Needs a Type. Without this key a node keeps the "
+		  "type that it or the cluster already uses",
+		  "{\"Type\":\"vxlan\"}");
 	for (uint8_t i = BACKEND_NONE + 1; i < BACKEND__COUNT; i++) {
 		const struct backend *b = backend_find(i);
 		char type[LINK_NAME_SIZE + 2];

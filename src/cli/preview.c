@@ -40,8 +40,9 @@ static void foresee(const char *json, struct opts *o)
 	struct netconf net;
 
 	target_choose(o);
+	/* Without Backend the node keeps its type, which only the agent knows. */
 	if (netconf_decode_given(json, strlen(json), &net, &TEXT(complaints)) != 0 ||
-	    !pod_network()->joined || !pod_network_suppose(&net))
+	    net.backend_unnamed || !pod_network()->joined || !pod_network_suppose(&net))
 		return;
 	facts.buf = arena_array(&arena, char, facts.size_bytes);
 	for (size_t i = 0; i < ARRAY_SIZE(collectors); i++)

@@ -61,6 +61,7 @@ core_sources = files(
 	'netpol/sync.c',
 	'netpol/tables.c',
 	'planner/commands.c',
+	'planner/default_backend.c',
 	'planner/fw_takeover.c',
 	'planner/host.c',
 	'planner/leases.c',

@@ -7,7 +7,7 @@ struct netconf netconf_defaults(void)
 {
 	struct netconf c = {
 		.enabled = {true},
-		.backend_text = "udp", /* what flannel takes when Backend is missing */
+		.backend_text = "vxlan", /* what flannel takes when Backend is missing */
 	};
 
 	return c;
@@ -159,6 +159,7 @@ bool netconf_eq(const struct netconf *a, const struct netconf *b)
 			return false;
 	}
 	return a->nftables == b->nftables && a->backend == b->backend &&
+	       a->backend_unnamed == b->backend_unnamed &&
 	       strcmp(a->backend_text, b->backend_text) == 0 &&
 	       memcmp(a->backend_conf, b->backend_conf, sizeof(a->backend_conf)) == 0;
 }

@@ -22,6 +22,7 @@ struct netconf {
 	bool given; /* Kubernetes chooses the subnets: the three above are unset */
 	/* BACKEND_… (backend/backend.h); 0 = it is missing, or this build does not have it. */
 	uint8_t backend;
+	bool backend_unnamed;  /* there is no key Backend (core/planner/default_backend.h) */
 	bool second;	       /* it describes a node's second transport (core/change/change.h) */
 	char backend_text[32]; /* Backend.Type as written, for error messages */
 	/* The values of the backend's keys; the rest is zero. */

@@ -209,10 +209,8 @@ static bool is_word(const char *s)
 
 static int check_backend(const struct netconf *c, struct text *complaints)
 {
-	const struct backend *b = backend_find(c->backend);
-
-	if (b)
-		return b->check_conf ? b->check_conf(c, complaints) : 0;
+	if (backend_find(c->backend))
+		return backend_check_conf(c, complaints);
 	if (backend_instead(c->backend_text)) {
 		text_add(complaints, "Backend.Type: Loden does not have %s; %s\n", c->backend_text,
 			 backend_instead(c->backend_text));
@@ -233,7 +231,8 @@ static int decode_backend(const json_t *root, struct netconf *c, struct text *co
 	const char *text;
 
 	if (!backend) {
-		backend_choose(c, BACKEND_UNNAMED);
+		backend_choose(c, BACKEND_USUAL);
+		c->backend_unnamed = true;
 		return 0;
 	}
 	if (!json_is_object(backend))

@@ -22,7 +22,7 @@ int netconf_decode(const char *json, size_t n, struct netconf *ret, struct text 
 int netconf_decode_given(const char *json, size_t n, struct netconf *ret, struct text *complaints);
 
 /* Writes a configuration that was decoded, with all derived values, as JSON. Decoding this JSON
- * gives the same configuration. It contains secrets. */
+ * gives the same configuration, except that it always names the backend. It contains secrets. */
 #define NETCONF_JSON_SIZE (1000 + 6 * BACKEND_CONF_BYTES) /* an escape has six bytes */
 void netconf_encode(const struct netconf *c, struct text *ret);
 

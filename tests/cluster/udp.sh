@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The backend udp, which a configuration without Backend means: beside the real flanneld, and in its place under ping.
+# The backend udp, which flannel 0.28 takes without Backend: beside the real flanneld, and in its place under ping.
 # Link, routes and forwarder are repaired. The forwarder has no rights, and bad datagrams do not disturb it. A missing
 # device or a port that is taken is named.
 # shellcheck disable=SC2119
@@ -31,6 +31,7 @@ if [ "$(uname -m)" = x86_64 ]; then
 	for i in f g; do flanneld_start $i --ip-masq; done
 	for i in f g; do wait_for 60 "$i: flanneld runs" flanneld_runs $i; done
 else
+	etcd_conf '{"Network":"10.244.0.0/16","Backend":{"Type":"udp"}}'
 	for i in f g; do agent_start $i --ip-masq; done
 	for i in f g; do wait_for 60 "$i: Loden is ready" settled $i; done
 fi

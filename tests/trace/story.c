@@ -92,6 +92,7 @@ static bool take_config(const struct words *w, struct netconf *ret)
 
 	backend_choose(&net, words_backend(w));
 	text_copy(net.backend_text, sizeof(net.backend_text), backend_name(net.backend));
+	net.backend_unnamed = words_has(w, "unnamed");
 	net.enabled[IPV6] = words_has(w, "network6");
 	net.enabled[IPV4] = words_has(w, "network");
 	if (net.enabled[IPV4] && !cidr_parse(words_after(w, "network"), &net.network[IPV4]))

@@ -3,6 +3,7 @@
 
 #include "backend/backend.h"
 #include "core/netpol/netpol.h"
+#include "core/planner/default_backend.h"
 
 /* Longer than each wait that delays a part of the plan. */
 #define SETTLED_MS 60000
@@ -36,8 +37,10 @@ static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t no
 }
 
 struct planner *preview_new(struct planner *now, const struct planner_conf *conf,
-			    const struct netconf *net, const struct uplink *uplink, uint64_t now_ms)
+			    const struct netconf *read, const struct uplink *uplink,
+			    uint64_t now_ms)
 {
+	const struct netconf used = now ? default_backend_apply(now, read) : *read, *net = &used;
 	struct planner *pl = planner_new(conf);
 	const struct transport t = backend_transport(net);
 	struct planner_snapshot known = {0};
@@ -48,7 +51,9 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 		feed(pl, (struct event){now_ms, EVENT_FLOW_HISTORY,
 					.flow_history = {planner_flows(now).retention_s}});
 	}
-	feed(pl, (struct event){now_ms, EVENT_CONFIG, .config = {net, NULL}});
+	if (read->backend_unnamed && now && planner_own(now)) /* to find this node's lease */
+		feed(pl, (struct event){now_ms, EVENT_STORE, .store.id = known.own->node});
+	feed(pl, (struct event){now_ms, EVENT_CONFIG, .config = {read, NULL}});
 	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
 	feed(pl, (struct event){now_ms, EVENT_LIST_BEGIN});
 	for (size_t i = 0; i < known.n; i++) {

@@ -6,6 +6,7 @@
 #include "core/change/change.h"
 #include "core/choose/self.h"
 #include "core/netpol/netpol.h"
+#include "core/planner/default_backend.h"
 #include "core/planner/event.h"
 #include "core/planner/host.h"
 #include "core/planner/leases.h"
@@ -51,6 +52,7 @@ struct learnt {
 	bool have_config;
 	struct netconf net;
 	struct cidr disabled[IPV__COUNT]; /* the Network of a family that was turned off */
+	struct default_backend default_backend;
 	struct change change;
 	bool any_held;		  /* some lease.held may be set */
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is */

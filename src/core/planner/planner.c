@@ -455,7 +455,10 @@ const struct netconf *planner_config(const struct planner *pl)
 
 bool planner_backend_stays(const struct planner *pl)
 {
-	return pl->learnt.have_config && !pl->learnt.saved.conf;
+	const struct learnt *l = &pl->learnt;
+
+	return l->have_config && !l->saved.conf &&
+	       l->default_backend.origin != DEFAULT_BACKEND_PENDING;
 }
 
 int planner_choose_uplink(const struct planner *pl, const struct netconf *net,

@@ -13,6 +13,8 @@ static bool is_reachable(const struct planner *pl)
 
 	if (!planner_kinds(pl) || !ip_is_set(&l->uplink.public_ip[leader]))
 		return false;
+	if (l->default_backend.origin == DEFAULT_BACKEND_PENDING)
+		return false; /* the choice needs our lease as it is */
 	if (backend_find(l->net.backend)->commands)
 		return pl->commands && commands_may_publish(pl->commands);
 	return !dev || l->change.moves ||

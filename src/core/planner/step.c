@@ -71,19 +71,16 @@ static void use_config(struct planner *pl, struct netconf net, struct update *re
 	planner_change_now(pl, OBJECT_ALL);
 }
 
-static void on_config(struct planner *pl, const struct event *ev, struct update *ret)
+/* `read`: as the source has it. */
+static void on_valid_config(struct planner *pl, const struct netconf *read, struct update *ret)
 {
-	const struct netconf *net = ev->config.conf;
+	struct netconf used = default_backend_apply(pl, read);
+	const struct netconf *net = &used;
 	struct learnt *l = &pl->learnt;
 	char problem[sizeof(l->config_problem)];
 	uint16_t ports[IPV__COUNT];
-	struct netconf used;
 	bool loses;
 
-	if (!net) {
-		SAY(l->config_problem, ev->config.problem, "cannot be read");
-		return;
-	}
 	assert(backend_find(net->backend)); /* the decoder refuses others */
 	/* Some backends cannot run beside each other. Then the operator decides when a node changes
 	 * over, by restarting its agent, as with flannel. */
@@ -116,7 +113,7 @@ static void on_config(struct planner *pl, const struct event *ev, struct update 
 	l->foreign_config = false;
 	l->config_problem[0] = '\0';
 	l->saved.conf = false;
-	used = *net;
+	default_backend_follow(pl, read);
 	if (pl->commands)
 		commands_keep(pl->commands, &used);
 	else if (backend_find(net->backend)->commands)
@@ -132,6 +129,14 @@ static void on_config(struct planner *pl, const struct event *ev, struct update 
 	}
 	l->change.third = used;
 	planner_change_now(pl, OBJECT_PEER_KINDS | OBJECT_BIT(OBJECT_FW_CHAIN));
+}
+
+static void on_config(struct planner *pl, const struct event *ev, struct update *ret)
+{
+	if (ev->config.conf)
+		on_valid_config(pl, ev->config.conf, ret);
+	else
+		SAY(pl->learnt.config_problem, ev->config.problem, "cannot be read");
 }
 
 static void adopt_uplink(struct planner *pl, const struct uplink *u)
@@ -647,6 +652,14 @@ static void run_timers(struct planner *pl, struct update *ret)
 	}
 }
 
+static void run_default_backend(struct planner *pl, struct update *ret)
+{
+	struct netconf net;
+
+	if (default_backend_choose(pl, &net))
+		use_config(pl, net, ret);
+}
+
 static void run_change(struct planner *pl, struct update *ret)
 {
 	struct change *c = &pl->learnt.change;
@@ -743,6 +756,7 @@ void step(struct planner *pl, const struct event *ev, struct update *ret)
 		return;
 	}
 	run_timers(pl, ret);
+	run_default_backend(pl, ret);
 	run_change(pl, ret);
 	wanted_netpol(pl);
 	if (pl->pass_state == PASS_IDLE && planner_kinds(pl) && !facts_first(pl, ret)) {

@@ -179,6 +179,7 @@ static void add_backend(const struct planner *pl, struct conditions *ret)
 			"The configuration has Backend.Type %s now, and this agent keeps %s until "
 			"it restarts",
 			backend_name(l->next_backend), backend_name(l->net.backend));
+	default_backend_conditions(pl, ret);
 	hostports_note_port(&l->hostports, backend_transport(&l->net).port[netconf_leads6(&l->net)],
 			    ret);
 	if (l->have_uplink && backend->conditions)

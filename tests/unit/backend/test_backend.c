@@ -204,9 +204,9 @@ static void ipip_has_no_ipv6(void **state _unused_)
 	struct netconf c = conf(BACKEND_IPIP);
 	char buf[200] = "";
 
-	assert_int_equal(backend_ipip.check_conf(&c, &TEXT(buf)), 0);
+	assert_int_equal(backend_check_conf(&c, &TEXT(buf)), 0);
 	c.enabled[IPV6] = true;
-	assert_int_equal(backend_ipip.check_conf(&c, &TEXT(buf)), 1);
+	assert_int_equal(backend_check_conf(&c, &TEXT(buf)), 1);
 	assert_non_null(strstr(buf, "ipip carries only IPv4"));
 }
 

@@ -37,6 +37,8 @@ static void assert_decodes(const char *json, const struct netconf *want)
 	netconf_encode(want, &t);
 	assert_false(t.cut);
 	assert_int_equal(decode(again, t.len, &have, ""), 0);
+	assert_false(have.backend_unnamed);
+	have.backend_unnamed = want->backend_unnamed;
 	if (!netconf_eq(&have, want))
 		fail_msg("another configuration: %s", again);
 }
@@ -81,6 +83,15 @@ static void test_stock(void **state)
 	assert_decodes("{\n  \"Network\": \"10.244.3.4/16\",\n  \"EnableNFTables\": false,\n"
 		       "  \"Backend\": {\n    \"Type\": \"vxlan\"\n  }\n}\n",
 		       &c);
+}
+
+static void test_without_backend(void **state)
+{
+	struct netconf c = stock();
+
+	(void)state;
+	c.backend_unnamed = true;
+	assert_decodes("{\"Network\":\"10.244.0.0/16\"}", &c);
 }
 
 static void test_leniency_of_go(void **state)
@@ -174,7 +185,8 @@ static void test_refused(void **state)
 		 "route for each node to the VPC yourself\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{\"Type\":\"udp\",\"Port\":0}}",
 		 "Backend.Port: must be 1 to 65535: 0\n"},
-		{"{\"Network\":\"10.1.0.0/16\",\"EnableIPv6\":true,\"IPv6Network\":\"fd00::/48\"}",
+		{"{\"Network\":\"10.1.0.0/16\",\"EnableIPv6\":true,\"IPv6Network\":\"fd00::/48\","
+		 "\"Backend\":{\"Type\":\"udp\"}}",
 		 "Backend.Type: udp carries only IPv4, but EnableIPv6 is true. Use vxlan, host-gw "
 		 "or wireguard\n"},
 		{"{\"Network\":\"10.1.0.0/16\",\"Backend\":{}}", NO_TYPE "\"\"\n"},
@@ -295,7 +307,7 @@ static void test_appends(void **state)
 
 static void test_cut(void **state)
 {
-	static const char json[] = "{\"SubnetLen\":\"24\",\"EnableIPv6\":true}";
+	static const char json[] = "{\"SubnetLen\":\"24\",\"EnableIPv6\":true,\"Backend\":7}";
 	struct netconf c;
 
 	(void)state;
@@ -314,15 +326,11 @@ static void test_cut(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_given),
-		cmocka_unit_test(test_stock),
-		cmocka_unit_test(test_leniency_of_go),
-		cmocka_unit_test(test_ipv6_alone),
-		cmocka_unit_test(test_every_field),
-		cmocka_unit_test(test_refused),
-		cmocka_unit_test(test_too_long),
-		cmocka_unit_test(test_appends),
-		cmocka_unit_test(test_cut),
+		cmocka_unit_test(test_given),		cmocka_unit_test(test_stock),
+		cmocka_unit_test(test_without_backend), cmocka_unit_test(test_leniency_of_go),
+		cmocka_unit_test(test_ipv6_alone),	cmocka_unit_test(test_every_field),
+		cmocka_unit_test(test_refused),		cmocka_unit_test(test_too_long),
+		cmocka_unit_test(test_appends),		cmocka_unit_test(test_cut),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

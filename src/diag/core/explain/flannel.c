@@ -209,15 +209,15 @@ static const struct explain_row rows[] = {
 	{
 		.texts = "failed to open TUN device",
 		.means = "The backend udp needs /dev/net/tun, and the agent cannot open it. "
-			 "flanneld uses udp if the configuration names no backend.",
+			 "flanneld before 0.29 uses udp if the configuration names no backend.",
 		.causes = "The pod does not have the device, or is not privileged.\n"
 			  "The module tun is not loaded.",
 		.next = "ls -l /dev/net/tun; modprobe tun",
 	},
 	{
 		.texts = "UDP backend is not supported on this architecture",
-		.means = "flanneld has the backend udp only on amd64. It uses udp if the "
-			 "configuration names no backend.",
+		.means = "flanneld has the backend udp only on amd64. Before 0.29 it uses udp if "
+			 "the configuration names no backend.",
 		.next = "# name one, such as \"Backend\": {\"Type\": \"vxlan\"}:\n"
 			"kubectl -n kube-flannel edit configmap kube-flannel-cfg",
 	},

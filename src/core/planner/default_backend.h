@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_PLANNER_DEFAULT_BACKEND_H
+#define CORE_PLANNER_DEFAULT_BACKEND_H
+/* Chooses the backend for a configuration without the key Backend.
+ *
+ * flannel takes udp up to 0.28 and vxlan since 0.29, so either default would cut nodes off in some
+ * clusters. The agent takes the backend that is in use instead: that of its own lease, else the
+ * most common one among the other leases, else vxlan. It chooses once, from the first list.
+ */
+
+#include "model/condition.h"
+#include "model/netconf.h"
+
+enum default_backend_origin {
+	DEFAULT_BACKEND_UNUSED,	 /* the configuration names a backend */
+	DEFAULT_BACKEND_PENDING, /* the leases or the node's address are not known yet */
+	DEFAULT_BACKEND_OF_NODE,
+	DEFAULT_BACKEND_OF_PEERS,
+	DEFAULT_BACKEND_OF_RELEASE,
+};
+
+struct default_backend {
+	enum default_backend_origin origin;
+	bool wants_ipv6; /* EnableIPv6 as it was read; the backend may lack IPv6 */
+};
+
+struct planner;
+
+/* Gives a configuration without Backend this one, if it can have it. Turns IPv6 off if the backend
+ * has none. */
+void default_backend_set(struct netconf *net, uint8_t backend);
+/* Returns `net`. If that has no Backend, it gets the one that the planner uses. */
+struct netconf default_backend_apply(const struct planner *pl, const struct netconf *net);
+/* The planner has accepted this configuration. */
+void default_backend_follow(struct planner *pl, const struct netconf *net);
+/* Chooses, if that is due. True: `ret` is the configuration to use from now on. */
+bool default_backend_choose(struct planner *pl, struct netconf *ret);
+/* Says which backend was chosen, and why. */
+void default_backend_conditions(const struct planner *pl, struct conditions *ret);
+
+#endif
