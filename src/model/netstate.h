@@ -24,8 +24,9 @@
 #include "model/port.h"
 #include "model/wg_peer.h"
 
-#define ROUTE_PROTO_LODEN 102  /* our mark; not used in iproute2's rt_protos */
-#define ROUTE_METRIC6	  1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
+#define ROUTE_PROTO_LODEN   102	 /* our mark; not used in iproute2's rt_protos */
+#define ROUTE_PROTO_FLANNEL 77	 /* flannel's, since 0.29 */
+#define ROUTE_METRIC6	    1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
 
 struct addr {
 	enum dev dev;	  /* key with cidr */

@@ -54,6 +54,7 @@ foreach story : [
 	'flannel-firewall',
 	'flannel-firewall-stays',
 	'flannel-leftovers',
+	'flannel-routes',
 	'flanneld-lives',
 	'foreign-on-our-link',
 	'from-disk',

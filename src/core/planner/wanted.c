@@ -104,14 +104,18 @@ static void use_networks(struct adopt *rule, const struct planner *pl)
 	}
 }
 
-/* We replace the firewall rules that flanneld left, unless flanneld runs here: it would restore
- * them. */
+/* We replace the firewall rules and routes that flanneld left, unless flanneld runs here: it would
+ * restore them. A route may belong to a lease that only flanneld can read. */
 void wanted_fw_takeover(struct planner *pl)
 {
 	bool heir = pl->learnt.have_own && !pl->learnt.flanneld.pid;
+	bool knows_all_peers = !pl->learnt.n_malformed && !pl->wanted.verdict.n_refused;
 
 	pl->wanted.rule.masquerades = heir && planner_conf_masquerades(&pl->conf);
 	pl->wanted.rule.accepts = heir && pl->conf.forward_rules;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		pl->wanted.rule.flannel_subnet_len[v6] =
+			knows_all_peers && heir ? pl->learnt.own.half[v6].subnet.len : 0;
 }
 
 void wanted_netpol(struct planner *pl)

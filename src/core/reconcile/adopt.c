@@ -66,11 +66,19 @@ static bool addr_may_go(const struct adopt *rule, const struct addr *a)
 	       ip_eq(&host.ip, &rule->loop_address[!ip_is_v4(&host.ip)]);
 }
 
+static bool is_left_by_flannel(const struct adopt *rule, const struct route *r)
+{
+	return r->proto == ROUTE_PROTO_FLANNEL && ip_is_set(&r->via) && in_network(rule, &r->dst) &&
+	       r->dst.len == rule->flannel_subnet_len[!ip_is_v4(&r->dst.ip)];
+}
+
 static bool route_may_go(const struct adopt *rule, const struct route *r)
 {
 	if (r->proto == RTPROT_KERNEL || r->proto == RTPROT_RA)
 		return false;
 	if (r->type == ROUTE_UNICAST && is_sealed(rule, &r->dst))
+		return true;
+	if (is_left_by_flannel(rule, r))
 		return true;
 	if (dev_is_overlay(r->dev))
 		return r->proto == ROUTE_PROTO_LODEN || in_network(rule, &r->dst);

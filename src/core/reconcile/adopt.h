@@ -23,7 +23,8 @@
  *	wg_peer		those with an address inside Network, and those without any: flanneld leaves
  *			them when a node has a new key. Others are an administrator's
  *	route		on links of the overlay those inside Network and those with our mark, but
- *			not the kernel's own. On other links those inside Network with our mark.
+ *			not the kernel's own. On other links those inside Network with our mark,
+ *			and those with flannel's if they lead through a gateway to a whole subnet.
  *			With a backend that encrypts, all to the subnet of a peer: they would take
  *			its packets away from the link. Others are an administrator's, on our links,
  *			too
@@ -47,6 +48,8 @@ struct adopt {
 	struct cidr network[IPV__COUNT];    /* the cluster's; unset = none */
 	struct cidr earlier[IPV__COUNT];    /* the same before the configuration changed */
 	struct ip loop_address[IPV__COUNT]; /* ours, which lo need not keep; unset = none */
+	/* Of the subnets to which flanneld may have left routes; 0 = its routes stay. */
+	uint8_t flannel_subnet_len[IPV__COUNT];
 	/* The family is enabled, but has no uplink or subnet now. None of its
 	 * objects is deleted. */
 	bool hold[FAMILY__COUNT];
