@@ -8,10 +8,16 @@
 
 #include "cni/delegate.h"
 #include "cni/masq.h"
+#include "cni/plugins.h"
 #include "cni/spoof.h"
 #include "os/netns.h"
 
 #define NAME_TRIES 10 /* names for the host's end, as many as in the reference plugin */
+
+bool attach_has_foreign_ipam(const struct call *c)
+{
+	return *c->conf.ipam_type && !plugins_find(c->conf.ipam_type);
+}
 
 /* ---- ADD ---- */
 
@@ -175,6 +181,13 @@ int attach_configure(struct attach *x, const struct cni_plan_pod *how, const str
 	return pod_run(x->pod, &x->plan, &names, err);
 }
 
+int attach_up_for_ipam(struct attach *x, struct err *err)
+{
+	if (!attach_has_foreign_ipam(x->c))
+		return 0;
+	return attach_configure(x, &(struct cni_plan_pod){0}, NULL, err);
+}
+
 static int reserve(struct attach *x)
 {
 	struct cni_result *ipam = arena_new(x->c->arena, struct cni_result);
@@ -202,6 +215,29 @@ static int reserve(struct attach *x)
 	return 0;
 }
 
+static int create_link(struct attach *x)
+{
+	struct err err = {0};
+
+	return x->create_link && x->create_link(x, &err) < 0 ? call_fail(x->c, &err) : 0;
+}
+
+static int reserve_and_create(struct attach *x)
+{
+	struct err err = {0};
+	int r;
+
+	if (!attach_has_foreign_ipam(x->c)) {
+		r = reserve(x);
+		return r < 0 ? r : create_link(x);
+	}
+	r = create_link(x);
+	if (r < 0)
+		return r;
+	/* The IPAM plugin must start in the host's namespace. */
+	return pod_leave(x->pod, &err) < 0 ? call_fail(x->c, &err) : reserve(x);
+}
+
 static int masquerade(struct attach *x, struct err *err)
 {
 	int r = pod_leave(x->pod, err);
@@ -219,7 +255,7 @@ static int add(struct attach *x, attach_fn *connect_pod)
 	if (r != 0)
 		return cni_fail(c->error, CNI_CODE_PLAIN, "failed to open netns \"%s\": %s",
 				c->env.netns, err.text);
-	r = reserve(x);
+	r = reserve_and_create(x);
 	if (r < 0)
 		return r;
 	r = connect_pod(x, &err);
@@ -232,13 +268,12 @@ static int add(struct attach *x, attach_fn *connect_pod)
 	return r < 0 ? call_fail(c, &err) : 0;
 }
 
-/* Undoes ADD in reverse order. c->error keeps the cause. */
-static void take_back(struct attach *x)
+static void take_back_link(struct attach *x)
 {
 	struct pod *p = x->pod;
-	struct cni_error ignored;
-	struct call c = *x->c;
 
+	if (p->created && !p->index[CNI_PLAN_HOST] && p->index[CNI_PLAN_POD])
+		pod_enter(p, NULL); /* the link has no end on the host */
 	if (p->created && x->release)
 		x->release(x, NULL);
 	else if (p->created && p->inside.fd >= 0)
@@ -251,10 +286,30 @@ static void take_back(struct attach *x)
 		spoof_del(&x->owner, x->c->arena, NULL);
 	if (p->created && x->ip_masq)
 		masq_del(&x->owner, x->c->arena, NULL);
+}
+
+static void take_back_addresses(struct attach *x)
+{
+	struct cni_error ignored;
+	struct call c = *x->c;
+
 	if (!x->ipam || !*c.conf.ipam_type)
 		return;
 	c.error = &ignored;
+	pod_leave(x->pod, NULL);
 	delegate_run(&c, CNI_DEL, c.conf.ipam_type);
+}
+
+/* Undoes ADD in reverse order. c->error keeps the cause. */
+static void take_back(struct attach *x)
+{
+	const bool link_came_first = attach_has_foreign_ipam(x->c) && x->create_link;
+
+	if (link_came_first)
+		take_back_addresses(x);
+	take_back_link(x);
+	if (!link_came_first)
+		take_back_addresses(x);
 }
 
 int attach_add(struct attach *x, attach_fn *connect_pod, struct cni_result *ret)
@@ -337,9 +392,14 @@ static int open_netns(struct attach *x, struct err *err)
 int attach_del(struct attach *x)
 {
 	struct call *c = x->c;
+	const bool ipam_first = attach_has_foreign_ipam(c) && !x->deletes_link_first;
 	struct err err = {0};
 	int r;
 
+	/* After a failure the link stays, so that the runtime's next try can release the lease. */
+	r = ipam_first ? delegate_run(c, CNI_DEL, c->conf.ipam_type) : 0;
+	if (r < 0)
+		return r;
 	if (x->ip_masq && masq_del(&x->owner, x->c->arena, &err) < 0)
 		return call_fail(c, &err);
 	r = pod_open(x->pod, &err);
@@ -353,7 +413,7 @@ int attach_del(struct attach *x)
 		r = spoof_del(&x->owner, x->c->arena, &err);
 	if (r < 0)
 		return call_fail(c, &err);
-	return *c->conf.ipam_type ? delegate_run(c, CNI_DEL, c->conf.ipam_type) : 0;
+	return *c->conf.ipam_type && !ipam_first ? delegate_run(c, CNI_DEL, c->conf.ipam_type) : 0;
 }
 
 /* ---- GC ---- */

@@ -8,6 +8,9 @@
  * same. It needs only the names of the network, the container and the interface, but no prevResult
  * and no namespace.
  *
+ * An IPAM plugin that Loden does not have, such as dhcp, may need the link. So it is called in the
+ * order of the reference plugins: after `create_link` at ADD, and before the link is deleted.
+ *
  *	static int connect_pod(struct attach *x, struct err *err) { … }
  *
  *	struct attach *x = attach_new(c);
@@ -29,6 +32,10 @@ struct attach {
 	bool ip_masq;	  /* masquerade the pod */
 	bool mac_check;	  /* the plan has CNI_OP_MAC_CHECK */
 	bool needs_ipam;  /* without an IPAM plugin it is an error */
+	/* Its DEL deletes the link before it calls any IPAM plugin. */
+	bool deletes_link_first;
+	/* The part of the plugin's step that needs no addresses; NULL = there is none. */
+	attach_fn *create_link;
 	/* Undoes that step, at DEL and after an ADD that failed. NULL: the link is deleted. */
 	attach_fn *release;
 
@@ -39,11 +46,14 @@ struct attach {
 
 	/* For plugins with a veth pair: its end on the host. */
 	char host_name[LINK_NAME_SIZE], alias[CNI_PLAN_ALIAS_SIZE];
+	struct cni_plan link_plan; /* that `create_link` has carried out, if any */
 };
 
 /* In the arena, because the result points into it. */
 struct attach *attach_new(struct call *c);
-/* `connect_pod` sets x->pod->created as soon as there is something to undo. */
+/* Is the configuration's IPAM plugin one that Loden does not have? */
+bool attach_has_foreign_ipam(const struct call *c);
+/* The plugin's step sets x->pod->created as soon as there is something to undo. */
 int attach_add(struct attach *x, attach_fn *connect_pod, struct cni_result *ret);
 /* For a plugin's step that makes a veth pair: calls `run`, which carries out a plan with it. If
  * another link has the name of the host's end, calls it again with another x->host_name. */
@@ -58,6 +68,8 @@ int attach_find(struct attach *x, const char *name, struct err *err);
  * replaces the IPAM plugin's settings; NULL: they stay. */
 int attach_configure(struct attach *x, const struct cni_plan_pod *how, const struct cni_dns *dns,
 		     struct err *err);
+/* Sets the link up if a foreign IPAM plugin follows: some reference plugins do so. */
+int attach_up_for_ipam(struct attach *x, struct err *err);
 /* Random MACs for the links that are created. That of the host's end has our mark. */
 int attach_draw_macs(const struct attach *x, struct mac ret[CNI_PLAN_LINK__COUNT], struct err *err);
 /* Adds a link's name and MAC to the result. */

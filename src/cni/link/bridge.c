@@ -112,6 +112,8 @@ static int plan_and_run(struct attach *x, struct err *err)
 		.sandbox = x->c->env.netns,
 		.subnet_file = x->c->subnet_file,
 		.ipam = x->ipam,
+		.awaits_ipam = x->create_link && !x->ipam,
+		.link_plan = x->link_plan.n ? &x->link_plan : NULL,
 	};
 	int r;
 
@@ -132,6 +134,8 @@ static int plan_and_run(struct attach *x, struct err *err)
 static int fill_ifaces(struct attach *x, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
+	const struct cni_op *veth =
+		cni_plan_find(x->link_plan.n ? &x->link_plan : &x->plan, CNI_OP_VETH);
 	struct nl_link host = x->pod->made, bridge, gateway;
 	int r = 0;
 
@@ -152,22 +156,25 @@ static int fill_ifaces(struct attach *x, struct err *err)
 					       conf->gateway);
 		attach_name(x, CNI_PLAN_GATEWAY, conf->gateway, &gateway.mac);
 	}
-	for (size_t i = 0; i < x->plan.n; i++) {
-		const struct cni_op *op = &x->plan.ops[i];
-
-		if (op->type != CNI_OP_VETH)
-			continue;
-		attach_name(x, CNI_PLAN_POD, x->owner.ifname, &op->peer_mac);
-		if (x->ipam)
-			pod_announce(x->pod, &op->peer_mac);
-	}
+	attach_name(x, CNI_PLAN_POD, x->owner.ifname, &veth->peer_mac);
+	if (x->ipam)
+		pod_announce(x->pod, &veth->peer_mac);
 	return 0;
+}
+
+/* Only before a foreign IPAM plugin: one plan for everything takes fewer requests. */
+static int create_link(struct attach *x, struct err *err)
+{
+	const int r = attach_veth(x, plan_and_run, err);
+
+	x->link_plan = x->plan;
+	return r;
 }
 
 static int connect_pod(struct attach *x, struct err *err)
 {
 	const struct bridge_conf *conf = x->conf;
-	int r = attach_veth(x, plan_and_run, err);
+	int r = x->create_link ? plan_and_run(x, err) : attach_veth(x, plan_and_run, err);
 
 	if (r == 0)
 		r = fill_ifaces(x, err);
@@ -196,6 +203,7 @@ static int bridge_add(struct call *c, struct cni_result *ret)
 	x->conf = conf;
 	x->ip_masq = conf->ip_masq;
 	x->mac_check = conf->mac_check;
+	x->create_link = attach_has_foreign_ipam(c) ? create_link : NULL;
 	return attach_add(x, connect_pod, ret);
 }
 
@@ -206,6 +214,7 @@ static int bridge_del(struct call *c)
 
 	x->ip_masq = cni_conf_masq(c->root);
 	x->mac_check = cni_conf_mac_check(c->root);
+	x->deletes_link_first = true;
 	r = attach_del(x);
 	if (r == 0)
 		proxy_follow(c);

@@ -7,13 +7,16 @@
 #include "cni/link/check.h"
 #include "cni/plugins.h"
 
+static int create_link(struct attach *x, struct err *err)
+{
+	struct nl_pod_new link = {.kind = NL_LINK_DUMMY, .netns_fd = -1};
+
+	return attach_create(x, &link, err);
+}
+
 static int connect_pod(struct attach *x, struct err *err)
 {
-	const struct cni_plan_pod how = {0};
-	struct nl_pod_new link = {.kind = NL_LINK_DUMMY, .netns_fd = -1};
-	int r = attach_create(x, &link, err);
-
-	return r == 0 ? attach_configure(x, &how, NULL, err) : r;
+	return attach_configure(x, &(struct cni_plan_pod){0}, NULL, err);
 }
 
 static int without_ipam(struct call *c)
@@ -23,7 +26,10 @@ static int without_ipam(struct call *c)
 
 static int dummy_add(struct call *c, struct cni_result *ret)
 {
-	return *c->conf.ipam_type ? attach_add(attach_new(c), connect_pod, ret) : without_ipam(c);
+	struct attach *x = attach_new(c);
+
+	x->create_link = create_link;
+	return *c->conf.ipam_type ? attach_add(x, connect_pod, ret) : without_ipam(c);
 }
 
 static int dummy_del(struct call *c)

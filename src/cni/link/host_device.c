@@ -336,26 +336,27 @@ static int move_in(struct attach *x, const struct nl_link *link, struct err *err
 	return r == 0 ? attach_find(x, x->owner.ifname, err) : r;
 }
 
-static int connect_pod(struct attach *x, struct err *err)
+static int create_link(struct attach *x, struct err *err)
 {
-	const struct cni_device_conf *conf = x->conf;
-	const struct cni_plan_pod how = {0};
 	struct nl_link link = {0};
-	int r;
+	int r = find_device(x, &link, err);
 
-	if (is_userspace(conf->pci_id, x->c->arena)) {
-		cni_plan_begin(&x->plan, x->c->arena, x->ipam, 1, x->c->env.netns);
-		x->plan.result.dns = conf->dns;
-		x->plan.result.ifaces[0].name = x->owner.ifname;
-		return 0;
-	}
-	r = find_device(x, &link, err);
 	if (r < 0)
 		return r;
 	r = move_in(x, &link, err);
-	if (r < 0)
-		return err_wrap(err, r, "failed to move link");
-	return attach_configure(x, &how, &conf->dns, err);
+	return r < 0 ? err_wrap(err, r, "failed to move link") : attach_up_for_ipam(x, err);
+}
+
+static int connect_pod(struct attach *x, struct err *err)
+{
+	const struct cni_device_conf *conf = x->conf;
+
+	if (x->create_link)
+		return attach_configure(x, &(struct cni_plan_pod){0}, &conf->dns, err);
+	cni_plan_begin(&x->plan, x->c->arena, x->ipam, 1, x->c->env.netns);
+	x->plan.result.dns = conf->dns;
+	x->plan.result.ifaces[0].name = x->owner.ifname;
+	return 0;
 }
 
 /* runtimeConfig.deviceID is a PCI device or an auxiliary one. */
@@ -386,6 +387,7 @@ static int host_device_add(struct call *c, struct cni_result *ret)
 	if (decode(c, conf, &err) < 0)
 		return call_fail(c, &err);
 	x->conf = conf;
+	x->create_link = is_userspace(conf->pci_id, c->arena) ? NULL : create_link;
 	x->release = release;
 	return attach_add(x, connect_pod, ret);
 }

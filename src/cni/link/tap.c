@@ -67,10 +67,9 @@ static int complete(struct attach *x, const struct cni_tap_conf *conf, struct er
 	return r;
 }
 
-static int connect_pod(struct attach *x, struct err *err)
+static int create_link(struct attach *x, struct err *err)
 {
 	const struct cni_tap_conf *conf = x->conf;
-	const struct cni_plan_pod how = {.arp_notify = true};
 	int r = pod_enter(x->pod, err);
 
 	if (r == 0)
@@ -81,7 +80,14 @@ static int connect_pod(struct attach *x, struct err *err)
 	r = attach_find(x, x->owner.ifname, err);
 	if (r == 0)
 		r = complete(x, conf, err);
-	return r == 0 ? attach_configure(x, &how, &conf->dns, err) : r;
+	return r == 0 ? attach_up_for_ipam(x, err) : r;
+}
+
+static int connect_pod(struct attach *x, struct err *err)
+{
+	const struct cni_tap_conf *conf = x->conf;
+
+	return attach_configure(x, &(struct cni_plan_pod){.arp_notify = true}, &conf->dns, err);
 }
 
 static int tap_add(struct call *c, struct cni_result *ret)
@@ -93,6 +99,7 @@ static int tap_add(struct call *c, struct cni_result *ret)
 	if (cni_links_tap(c->root, c->env.args, c->arena, conf, &err) < 0)
 		return call_fail(c, &err);
 	x->conf = conf;
+	x->create_link = create_link;
 	return attach_add(x, connect_pod, ret);
 }
 

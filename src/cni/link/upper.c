@@ -39,12 +39,10 @@ static int find_master(struct pod *p, const struct cni_upper_conf *conf, struct 
 
 /* ---- ADD, DEL ---- */
 
-static int connect_pod(struct attach *x, struct err *err)
+static int create_link(struct attach *x, struct err *err)
 {
 	const struct upper *u = x->conf;
 	const struct cni_upper_conf *conf = &u->conf;
-	const bool notify = u->kind != NL_LINK_VLAN;
-	const struct cni_plan_pod how = {.arp_notify = notify, .ndisc_notify = notify};
 	struct nl_pod_new link = {
 		.kind = u->kind,
 		.mode = conf->mode,
@@ -65,13 +63,22 @@ static int connect_pod(struct attach *x, struct err *err)
 		return err_set(err, -EINVAL, "invalid MTU %d, must be [0, master MTU(%u)]",
 			       conf->mtu_bytes, master.mtu_bytes);
 	link.lower = master.ifindex;
-	r = attach_create(x, &link, err);
-	return r == 0 ? attach_configure(x, &how, &conf->dns, err) : r;
+	return attach_create(x, &link, err);
+}
+
+static int connect_pod(struct attach *x, struct err *err)
+{
+	const struct upper *u = x->conf;
+	const bool notify = u->kind != NL_LINK_VLAN;
+	const struct cni_plan_pod how = {.arp_notify = notify, .ndisc_notify = notify};
+
+	return attach_configure(x, &how, &u->conf.dns, err);
 }
 
 int upper_add(struct attach *x, const struct upper *u, struct cni_result *ret)
 {
 	x->conf = u;
+	x->create_link = create_link;
 	return attach_add(x, connect_pod, ret);
 }
 

@@ -119,6 +119,15 @@ struct cni_op *cni_plan_add(struct cni_plan *p, enum cni_op_type type, enum cni_
 	return op;
 }
 
+const struct cni_op *cni_plan_find(const struct cni_plan *p, enum cni_op_type type)
+{
+	for (size_t i = 0; i < p->n; i++) {
+		if (p->ops[i].type == type)
+			return &p->ops[i];
+	}
+	return NULL;
+}
+
 void cni_plan_sysctl(struct cni_plan *p, enum cni_plan_link link, enum cni_op_must must,
 		     const char *value, const char *path, ...)
 {

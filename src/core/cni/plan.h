@@ -109,6 +109,8 @@ void cni_plan_begin(struct cni_plan *p, struct arena *a, const struct cni_result
 		    size_t n_ifaces, const char *sandbox);
 /* Adds an op. The caller fills it in before it adds another one. */
 struct cni_op *cni_plan_add(struct cni_plan *p, enum cni_op_type type, enum cni_plan_link link);
+/* The first op of this type; NULL = there is none. */
+const struct cni_op *cni_plan_find(const struct cni_plan *p, enum cni_op_type type);
 /* Adds a sysctl: its value, and the format of its path below /proc/sys. */
 void cni_plan_sysctl(struct cni_plan *p, enum cni_plan_link link, enum cni_op_must must,
 		     const char *value, const char *path, ...) _printf_(5, 6);

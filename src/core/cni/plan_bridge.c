@@ -145,6 +145,12 @@ static int plan_gateways(struct planning *p, struct err *err)
 	return 0;
 }
 
+static bool is_bridge_new(const struct cni_plan_input *in)
+{
+	return in->link_plan ? cni_plan_find(in->link_plan, CNI_OP_BRIDGE_ADD) != NULL
+			     : !in->bridge.exists;
+}
+
 static void plan_routed(struct planning *p)
 {
 	const char *link = p->in->conf->gateway;
@@ -158,7 +164,7 @@ static void plan_routed(struct planning *p)
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "0",
 				"net/ipv4/conf/%s/send_redirects", link);
 	}
-	if (plan->v4 && (is_own || !p->in->bridge.exists))
+	if (plan->v4 && (is_own || is_bridge_new(p->in)))
 		cni_plan_sysctl(plan, CNI_PLAN_BRIDGE, CNI_OP_TRY, "1",
 				"net/ipv4/conf/%s/proxy_arp_pvlan", link);
 	/* Only the switch for all links answers a neighbour that checks whether a pod is still
@@ -225,6 +231,16 @@ static bool is_partly_filtered(const struct planning *p)
 	return (p->plan.v4 && p->in->bridged_filtered) || (p->plan.v6 && p->in->bridged_filtered6);
 }
 
+static void plan_port(struct planning *p)
+{
+	const struct bridge_conf *conf = p->in->conf;
+	struct cni_op *op = cni_plan_add(&p->plan, CNI_OP_PORT, CNI_PLAN_HOST);
+
+	op->hairpin = conf->hairpin;
+	op->isolated = conf->isolated || (p->routed && !is_partly_filtered(p));
+	op->has_vlans = conf->vlan || conf->n_trunk;
+}
+
 static void plan_veth(struct planning *p)
 {
 	const struct bridge_conf *conf = p->in->conf;
@@ -237,10 +253,7 @@ static void plan_veth(struct planning *p)
 	op->peer_mac = mac;
 	cni_plan_sysctl(&p->plan, CNI_PLAN_HOST, CNI_OP_TRY, "0", "net/ipv6/conf/%s/accept_ra",
 			p->in->host_name);
-	op = cni_plan_add(&p->plan, CNI_OP_PORT, CNI_PLAN_HOST);
-	op->hairpin = conf->hairpin;
-	op->isolated = conf->isolated || (p->routed && !is_partly_filtered(p));
-	op->has_vlans = conf->vlan || conf->n_trunk;
+	plan_port(p);
 	plan_vlans(p, CNI_PLAN_HOST, conf->n_trunk);
 	if (conf->mac_check)
 		cni_plan_add(&p->plan, CNI_OP_MAC_CHECK, CNI_PLAN_HOST)->mac = mac;
@@ -292,7 +305,10 @@ int cni_plan_bridge_attach(const struct cni_plan_input *in, struct arena *a, str
 	r = plan_bridge(&p, err);
 	if (r < 0)
 		return r;
-	plan_veth(&p);
+	if (in->link_plan)
+		plan_port(&p); /* the addresses decide whether it is isolated */
+	else
+		plan_veth(&p);
 	/* For IPv6 the host cannot be told to send no redirects, so the pod ignores them. */
 	how.no_redirects = how.via_gateway = p.routed;
 	/* When the pod's link goes up, the bridge hardly ever forwards yet. Each announcement costs
@@ -300,7 +316,7 @@ int cni_plan_bridge_attach(const struct cni_plan_input *in, struct arena *a, str
 	if (in->ipam) {
 		cni_plan_pod(&p.plan, &how);
 		cni_plan_add(&p.plan, CNI_OP_ARP_NOTIFY, CNI_PLAN_POD);
-	} else if (!in->conf->disable_iface)
+	} else if (!in->conf->disable_iface && !in->awaits_ipam)
 		cni_plan_add(&p.plan, CNI_OP_UP, CNI_PLAN_POD);
 	*ret = p.plan;
 	return 0;

@@ -38,6 +38,10 @@ struct cni_plan_input {
 	const char *sandbox;	       /* CNI_NETNS as given */
 	const char *subnet_file;       /* if the subnet is from there, and so the node's own */
 	const struct cni_result *ipam; /* NULL = layer 2 only */
+	/* A foreign IPAM plugin is called between two plans. The first one awaits it, and leaves
+	 * the pod's link down. The second one gets the first; NULL = this is not the second. */
+	bool awaits_ipam;
+	const struct cni_plan *link_plan;
 	struct cni_plan_bridge bridge;
 	bool bridged_filtered, bridged_filtered6; /* br_netfilter is on, for IPv4 and IPv6 */
 	struct mac random[CNI_PLAN_LINK__COUNT];  /* for links that are created */

@@ -1,131 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/cni/plan_bridge.h"
 
-#include <setjmp.h>
-#include <stdarg.h>
-#include <stdlib.h>
-#include <string.h>
-
-#include <cmocka.h>
-
-#include "with_arena.h"
-
-static struct cidr cidr(const char *text)
-{
-	struct cidr ret;
-
-	if (!cidr_parse(text, &ret))
-		fail_msg("not a network: %s", text);
-	return ret;
-}
-
-/* Splits a list into words. */
-static size_t split(const char *text, char **ret, size_t max)
-{
-	char *save = NULL;
-	size_t n = 0;
-
-	for (char *w = strtok_r(arena_strdup(&arena, text), " ", &save); w;
-	     w = strtok_r(NULL, " ", &save)) {
-		assert_true(n < max);
-		ret[n++] = w;
-	}
-	return n;
-}
-
-/* "address/len[,gateway] …" */
-static void add_ips(struct cni_result *r, const char *text)
-{
-	char *words[8];
-
-	r->n_ips = split(text, words, ARRAY_SIZE(words));
-	r->ips = arena_array(&arena, struct cni_ip, r->n_ips);
-	for (size_t i = 0; i < r->n_ips; i++) {
-		char *gw = strchr(words[i], ',');
-
-		if (gw)
-			*gw++ = '\0';
-		r->ips[i] = (struct cni_ip){.address = cidr(words[i]), .iface = -1};
-		if (gw)
-			assert_true(ip_parse(gw, &r->ips[i].gateway));
-	}
-}
-
-/* "dst[,gateway] …" */
-static void add_routes(struct cni_result *r, const char *text)
-{
-	char *words[8];
-
-	r->n_routes = split(text, words, ARRAY_SIZE(words));
-	r->routes = arena_array(&arena, struct cni_route, r->n_routes);
-	for (size_t i = 0; i < r->n_routes; i++) {
-		char *gw = strchr(words[i], ',');
-
-		if (gw)
-			*gw++ = '\0';
-		assert_true(cidr_parse(words[i], &r->routes[i].dst));
-		if (gw)
-			assert_true(ip_parse(gw, &r->routes[i].gw));
-	}
-}
-
-static struct mac mac(uint8_t last)
-{
-	return (struct mac){{2, 0, 0, 0, 0, last}};
-}
-
-static struct cni_plan_input input(const struct bridge_conf *conf, const struct cni_result *ipam)
-{
-	return (struct cni_plan_input){
-		.conf = conf,
-		.owner = {.network = "cbr0", .container_id = "c1", .ifname = "eth0"},
-		.host_name = "veth1",
-		.sandbox = "/run/netns/p",
-		.ipam = ipam,
-		.bridged_filtered = true,
-		.bridged_filtered6 = true,
-		.random = {mac(1), mac(2), mac(3), mac(4), mac(5)},
-	};
-}
-
-static struct bridge_conf flannel_conf(void)
-{
-	return (struct bridge_conf){
-		.name = "cni0",
-		.gateway = "cni0",
-		.is_gateway = true,
-		.is_default_gateway = true,
-		.hairpin = true,
-		.mtu_bytes = 1450,
-	};
-}
-
-/* The plan, with a line for each op; or the error. */
-static const char *plan_text(const struct cni_plan_input *in, struct cni_plan *ret)
-{
-	static char buf[8192];
-	struct text t = TEXT(buf);
-	struct err err;
-
-	buf[0] = '\0';
-	if (cni_plan_bridge_attach(in, &arena, ret, &err) < 0)
-		return arena_strdup(&arena, err.text);
-	for (size_t i = 0; i < ret->n; i++) {
-		cni_op_format(&ret->ops[i], &t);
-		text_add(&t, "\n");
-	}
-	return buf;
-}
-
-/* The text before `end`. */
-static const char *text_before(const char *text, const char *end)
-{
-	char *ret = arena_strdup(&arena, text), *at = strstr(ret, end);
-
-	if (at)
-		*at = '\0';
-	return ret;
-}
+#include "cni_plan_input.h"
 
 /* kube-flannel's configuration, on a node without pods. */
 static void test_cni_plan_first_pod(void **state)
@@ -467,6 +343,37 @@ static void test_cni_plan_routed_odd(void **state)
 				  "arp_notify pod\n");
 }
 
+/* Around a foreign IPAM plugin: the first plan makes the links, the second one all that needs
+ * addresses. */
+static void test_cni_plan_in_two_parts(void **state)
+{
+	struct bridge_conf conf = flannel_conf();
+	struct cni_result ipam = {0};
+	struct cni_plan_input in = input(&conf, NULL);
+	struct cni_plan first, second;
+	const char *text;
+
+	(void)state;
+	in.bridged_filtered = false;
+	in.awaits_ipam = true;
+	text = plan_text(&in, &first);
+	assert_non_null(cni_plan_find(&first, CNI_OP_BRIDGE_ADD));
+	assert_non_null(cni_plan_find(&first, CNI_OP_VETH));
+	assert_null(strstr(text, " pod\n"));
+
+	add_ips(&ipam, "10.244.1.3/24,10.244.1.1");
+	in.ipam = &ipam;
+	in.awaits_ipam = false;
+	in.link_plan = &first;
+	in.bridge = (struct cni_plan_bridge){.exists = true, .is_bridge = true, .up = true};
+	text = plan_text(&in, &second);
+	assert_null(cni_plan_find(&second, CNI_OP_VETH));
+	assert_non_null(strstr(text, "proxy_arp_pvlan=1")); /* the bridge is new */
+	assert_non_null(strstr(text, "addr.add 10.244.1.1/24 bridge\n"));
+	assert_non_null(strstr(text, "port.set host hairpin isolated\n"));
+	assert_non_null(strstr(text, "link.up pod\n"));
+}
+
 /* What is set at a bridge, depending on its state. */
 static void test_cni_plan_bridge_set(void **state)
 {
@@ -778,6 +685,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(test_cni_plan_routed, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_local_traffic, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_routed_odd, setup, teardown),
+		cmocka_unit_test_setup_teardown(test_cni_plan_in_two_parts, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_bridge_set, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_gateways, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_cni_plan_routes, setup, teardown),
