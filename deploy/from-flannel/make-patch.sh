@@ -206,13 +206,17 @@ def check_source:
       refuse("flannel 0.\($minor) keeps its data in etcd's API v2, and Loden has only v3. First move to flannel 0.18 or later.")
     else empty end;
 
+# The backend of a configuration without one depends on flannel's version. The input is what the Nodes publish.
+def unnamed_backend: if . == [] or any(. == "") then "udp" else .[0] end;
+
 # The backend, in lower case. With udp and alloc the annotation of a Node is empty.
 def backend_of($pod; $maps; $nodes):
   flag("kube-annotation-prefix"; "flannel.alpha.coreos.com") as $prefix
   | (if any(words[]; test("^--?kube-subnet-mgr(=(1|t|true))?$"; "i")) or flag("kube-subnet-mgr"; "") == "true"
      then text_of($pod; $maps; flag("net-config-path"; "/etc/kube-flannel/net-conf.json")) | json else null end) as $net
-  | [($net | objects | member("backend") | member("type") // "udp"),
-     ($nodes[].metadata.annotations["\($prefix)/backend-type"] | values | select(. != "")), ($backend | select(. != ""))]
+  | [$nodes[].metadata.annotations["\($prefix)/backend-type"] | values] as $published
+  | [($net | objects | member("backend") | member("type") // ($published | unnamed_backend)),
+     ($published[] | select(. != "")), ($backend | select(. != ""))]
   | map(tostring | ascii_downcase) as $all
   | ($all - BACKENDS)[0] as $other
   | if $other then

@@ -80,6 +80,8 @@ flannel:
   # tolerations: [{operator: Exists}]
   ## The node selector of the DaemonSet.
   # nodeSelector: {}
+  ## The affinity of the DaemonSet. It is merged with the default, which requires Linux; your nodeSelectorTerms replace that rule.
+  # affinity: {}
   # healthz:
     ## The port of /healthz, /readyz, /metrics and the status page.
     # port: 8081

@@ -6,7 +6,7 @@
 # replaces flannel, and `helm rollback` goes back. A pod keeps running, and the network of its node
 # works with either. Helm refuses values that Loden cannot follow, and names them. It also stops if the
 # network would change.
-if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" helm; then
+if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ] && ! "$(dirname "$0")/../peers/build.sh" helm flannel-deploy-new; then
 	echo 'skip: Helm could not be built: Go or its module proxy is out of reach'
 	exit 77
 fi
@@ -71,6 +71,18 @@ for values in flannel.backendPort=4789,flannel.vni=16000000,flannel.mtu=1400,fla
 	flannel.backend=host-gw,flannel.vni=2; do
 	want_eq "in quotes, as flannel's chart: $values" "$(configuration "$LODEN_PEERS/flannel-deploy/chart" "$values")" \
 		"$(configuration "$chart" "$values")"
+done
+# affinity CHART VALUE
+affinity() {
+	helm template flannel "$1" --set-json "flannel.affinity=$2" -s templates/daemonset.yaml >"$T/made.yml"
+	yaml "$T/made.yml" | jq -S .spec.template.spec.affinity
+}
+terms='{"nodeSelectorTerms":[{"matchExpressions":[{"key":"pool","operator":"Exists"}]}]}'
+preferred='[{"weight":1,"preference":{"matchExpressions":[{"key":"pool","operator":"Exists"}]}}]'
+for value in '{}' "{\"nodeAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":$terms}}" \
+	"{\"nodeAffinity\":{\"preferredDuringSchedulingIgnoredDuringExecution\":$preferred}}"; do
+	want_eq "as the newest chart of flannel: affinity $value" \
+		"$(affinity "$LODEN_PEERS/flannel-deploy-new/chart" "$value")" "$(affinity "$chart" "$value")"
 done
 want_eq 'a relay' 203.0.113.7 \
 	"$(configuration "$chart" flannel.backend=wireguard,loden.relay=203.0.113.7 | jq -r '.["net-conf.json"].Backend.Relay')"

@@ -163,7 +163,15 @@ strategy() {
 	kubectl -n net get daemonset one -o json | jq -c '[.spec.updateStrategy.rollingUpdate, .metadata.annotations["loden-flannel-strategy"] != null]'
 }
 configure '{"Network": "10.244.0.0/16"}'
-becomes 'no backend means udp' . "$EXTRAS" '["/dev/net/tun"]'
+publish() {
+	quiet kubectl annotate nodes --all --overwrite "flannel.alpha.coreos.com/backend-type$1"
+}
+publish '=vxlan'
+becomes 'no backend, and the nodes have vxlan, as with flannel 0.29' . "$EXTRAS" '[]'
+publish '='
+becomes 'no backend, and they have udp' . "$EXTRAS" '["/dev/net/tun"]'
+publish -
+becomes 'no backend, and no node has one yet' . "$EXTRAS" '["/dev/net/tun"]'
 configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "extension"}}'
 refuses extension . 'no other programs.* --allow-extension'
 becomes 'with the option' . "$EXTRAS + [.containers[0] | .securityContext.privileged, .resources.limits]" \

@@ -14,11 +14,21 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- toJson $data }}
 {{- end }}
 
+{{- /* The backend of a configuration without one depends on flannel's version. With udp the annotation is empty. */}}
+{{- define "loden.published" }}
+{{- $type := "" }}
+{{- range (lookup "v1" "Node" "" "").items }}
+{{- $type = $type | default (dig "metadata" "annotations" "flannel.alpha.coreos.com/backend-type" "" .) }}
+{{- end }}
+{{- $type | default "udp" }}
+{{- end }}
+
 {{- /* What the text of a net-conf.json means, by the names of the values. flannel ignores the case of keys. */}}
 {{- define "loden.meaning" }}
 {{- $net := . | trimPrefix "\ufeff" | lower | fromJson }}
 {{- $backend := $net.backend | default dict }}
-{{- $is := dict "flannel.backend" ($backend.type | default "udp") }}
+{{- if not $backend.type }}{{ $_ := set $backend "type" (include "loden.published" "") }}{{ end }}
+{{- $is := dict "flannel.backend" $backend.type }}
 {{- $_ := set $is "podCidr" (eq (toString $net.enableipv4) "false" | ternary "" $net.network | default "none") }}
 {{- $_ := set $is "podCidrv6" (eq (toString $net.enableipv6) "true" | ternary $net.ipv6network "" | default "none") }}
 {{- if eq (toString $backend.type) "vxlan" }}
@@ -84,7 +94,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $names := keys (omit .Values "podCidr" "podCidrv6" "global" "netpol" "loden" "flannel") }}
 {{- $flannel := omit (.Values.flannel | default dict) "image" "image_cni" "flannel_cni" "backend" "backendPort" "backendPortv6"
 	"vni" "mtu" "GBP" "directRouting" "macPrefix" "psk" "tunnelMode" "keepaliveInterval" "enableNFTables" "args" "cniBinDir"
-	"cniConfDir" "cniConf" "skipCNIConfigInstallation" "healthz" "resources" "tolerations" "nodeSelector" }}
+	"cniConfDir" "cniConf" "skipCNIConfigInstallation" "healthz" "resources" "tolerations" "nodeSelector" "affinity" }}
 {{- range keys $flannel }}{{ $names = append $names (print "flannel." .) }}{{ end }}
 {{- sortAlpha $names | join ", " }}
 {{- end }}

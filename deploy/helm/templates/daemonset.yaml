@@ -6,6 +6,8 @@
 {{- range $key := list "tolerations" "nodeSelector" }}
 {{- if hasKey $flannel $key }}{{ $_ := set $pod $key (get $flannel $key) }}{{ end }}
 {{- end }}
+{{- /* As Helm merges it with the default of flannel's chart: a list replaces ours. */}}
+{{- with $flannel.affinity }}{{ $_ := mergeOverwrite $pod.affinity . }}{{ end }}
 {{- with (.Values.global).imagePullSecrets }}{{ $_ := set $pod "imagePullSecrets" . }}{{ end }}
 
 {{- $agent := first $pod.containers }}
