@@ -27,9 +27,25 @@ static bool half_eq(const struct lease_half *a, const struct lease_half *b)
 
 bool lease_eq(const struct lease *a, const struct lease *b)
 {
+	const bool same_change = a->also == b->also && a->also_mark == b->also_mark &&
+				 a->drained == b->drained && a->changes == b->changes;
+	const bool same_node = a->node == b->node && a->windows == b->windows;
+
 	return half_eq(&a->half[IPV4], &b->half[IPV4]) && half_eq(&a->half[IPV6], &b->half[IPV6]) &&
-	       a->node == b->node && a->backend == b->backend && a->also == b->also &&
-	       a->also_mark == b->also_mark && a->drained == b->drained && a->changes == b->changes;
+	       same_node && a->backend == b->backend && same_change;
+}
+
+static bool is_of_vendor(const struct mac *mac)
+{
+	const uint8_t locally_administered = 0x02; /* IEEE 802 */
+
+	return mac_is_set(mac) && !(mac->b[0] & locally_administered);
+}
+
+bool lease_is_of_linux(const struct lease *l)
+{
+	return !l->windows && !is_of_vendor(&l->half[IPV4].mac) &&
+	       !is_of_vendor(&l->half[IPV6].mac);
 }
 
 bool claim_eq(const struct claim *a, const struct claim *b)

@@ -29,7 +29,8 @@ struct lease {
 	/* A hash of the Node's UID; 0 = the lease is from etcd, and its subnets are the key. */
 	uint64_t node;
 	/* The order of creation; 0 = unknown. lease_eq() ignores it. */
-	uint64_t since : 45;
+	uint64_t since : 44;
+	uint64_t windows : 1; /* its Node says so; see lease_is_of_linux() */
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
 	uint64_t backend : 4;
@@ -76,6 +77,10 @@ bool claim_eq(const struct claim *a, const struct claim *b);
 /* By IPv4 subnet, IPv6 subnet and node: the key of a lease. */
 int lease_cmp(const struct lease *a, const struct lease *b);
 bool lease_eq(const struct lease *a, const struct lease *b);
+
+/* False for a Windows node, or a device such as a load balancer. Linux gives VXLAN interfaces
+ * locally administered MAC addresses, so a vendor's address tells them, too. */
+bool lease_is_of_linux(const struct lease *l);
 
 /* Does this half make sense in the network `c`, with any backend? Returns 0, or -EINVAL with a
  * reason that names the field and the value. The other half can be right all the same. */

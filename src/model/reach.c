@@ -13,6 +13,8 @@ enum reach_cause reach_cause(const struct reach_peer *p, uint64_t now_ms)
 {
 	const bool heard = p->heard_ms > p->lost_ms && now_ms - p->heard_ms < HEARD_MS;
 
+	if (p->not_linux)
+		return REACH_NOT_LINUX;
 	switch (p->state) {
 	case REACH_ANSWERS:
 		if (p->n_sums_lost >= REACH_SUMS_LOST)
@@ -65,6 +67,7 @@ void reach_explain(const struct reach_peer *p, uint64_t now_ms, struct text *t)
 			"the node does not answer at all. It is down, or the network drops pings, "
 			"too",
 		[REACH_NEVER] = "no answer yet: the node may be down, or ignore pings",
+		[REACH_NOT_LINUX] = "not measured: only Linux nodes are probed",
 	};
 	const enum reach_cause cause = reach_cause(p, now_ms);
 
@@ -145,7 +148,7 @@ void reach_format(const struct reach_peer *p, uint64_t now_ms, bool greets, stru
 	else if (now_ms)
 		text_add(t, "start");
 	text_add(t, "%s%s", now_ms && why[0] ? "  " : "", why);
-	if (p->state != REACH_ANSWERS || reach_is_lossy(p, now_ms))
+	if (!p->not_linux && (p->state != REACH_ANSWERS || reach_is_lossy(p, now_ms)))
 		text_add(t, "; try: loden why %s", ip_format(&p->to, node));
 	else if (p->handshake.relayed)
 		text_add(t, "%sthrough the relay", why[0] ? "; " : "  ");

@@ -30,16 +30,17 @@ extern const char *const reach_state_names[REACH__COUNT];
 /* Why packets do not arrive, as far as this node can tell. `loden why` knows more. */
 enum reach_cause {
 	REACH_FINE,
-	REACH_NARROW,	/* packets larger than mtu_bytes get lost; its route has that MTU */
-	REACH_LARGE,	/* large packets get lost, and no size was found that arrives */
-	REACH_CHECKSUM, /* packets with checksums by the network card get lost */
-	REACH_CARD,	/* the same, and no link of ours can help */
-	REACH_PINGS,	/* echo requests arrive, UDP for its pods no longer does */
-	REACH_ONE_WAY,	/* its packets arrive here, ours do not arrive there */
-	REACH_OVERLAY,	/* the node answers, but not the pods' network on it */
-	REACH_WALLED,	/* the same from the start, and UDP for its pods is lost, too */
-	REACH_NODE,	/* the node itself does not answer, either */
-	REACH_NEVER,	/* no answer yet */
+	REACH_NARROW,	 /* packets larger than mtu_bytes get lost; its route has that MTU */
+	REACH_LARGE,	 /* large packets get lost, and no size was found that arrives */
+	REACH_CHECKSUM,	 /* packets with checksums by the network card get lost */
+	REACH_CARD,	 /* the same, and no link of ours can help */
+	REACH_PINGS,	 /* echo requests arrive, UDP for its pods no longer does */
+	REACH_ONE_WAY,	 /* its packets arrive here, ours do not arrive there */
+	REACH_OVERLAY,	 /* the node answers, but not the pods' network on it */
+	REACH_WALLED,	 /* the same from the start, and UDP for its pods is lost, too */
+	REACH_NODE,	 /* the node itself does not answer, either */
+	REACH_NEVER,	 /* no answer yet */
+	REACH_NOT_LINUX, /* it gets no probes */
 	REACH_CAUSE__COUNT,
 };
 
@@ -60,6 +61,7 @@ struct reach_peer {
 	struct ip node; /* its public address */
 	uint64_t id;	/* its lease.node */
 	struct ip to;	/* the address that answers through the overlay */
+	bool not_linux; /* it need not answer as Linux does: it is listed, but gets no probes */
 	enum reach_state state;
 	uint64_t since_ms;   /* of this state; 0 = since the start */
 	uint64_t heard_ms;   /* when its last request came; 0 = never */

@@ -163,6 +163,7 @@ static bool get_lease(struct pb_bytes in, struct lease *ret, struct offer *ret_o
 	l.drained = raw.change >> 1 & 1;
 	l.moved = raw.change >> 2 & 1;
 	l.held = raw.change >> 3 & 1;
+	l.windows = raw.change >> 4 & 1;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		l.half[v6].vni_mark = mac_is_set(&l.half[v6].mac) ? raw.vni_mark & 0x7f : 0;
 	l.node = (uint64_t)raw.node;
@@ -249,8 +250,10 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 		pb_put_int(o, 17, l->also);
 	if (l->also_mark)
 		pb_put_int(o, 20, l->also_mark);
-	if (l->changes || l->moved || l->held)
-		pb_put_int(o, 21, l->changes | l->drained << 1 | l->moved << 2 | l->held << 3);
+	if (l->changes || l->moved || l->held || l->windows)
+		pb_put_int(o, 21,
+			   l->changes | l->drained << 1 | l->moved << 2 | l->held << 3 |
+				   l->windows << 4);
 	if (lease_vni_of(l))
 		pb_put_int(o, 18, lease_vni_of(l));
 	pb_end(o, begin);

@@ -345,7 +345,7 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	if (!manager || strcmp(manager, "true") != 0) {
 		forget(t, id); /* neither flannel nor Loden runs there */
 		if (strcmp(n->name, t->conf.node) != 0)
-			kube_agentless_put(&t->agentless, id, n->name);
+			kube_agentless_put(&t->agentless, id, n->windows ? NULL : n->name);
 		return;
 	}
 	kube_agentless_put(&t->agentless, id, NULL);

@@ -23,6 +23,8 @@ static void insert(struct side *s, const struct peer *peer, uint64_t distance)
 {
 	size_t i = s->n;
 
+	/* Nodes that get no probes take only the places that the others leave. */
+	distance = lease_is_of_linux(&peer->lease) ? distance / 2 : UINT64_MAX;
 	while (i && s->distance[i - 1] > distance)
 		i--;
 	if (i == REACH_EACH_SIDE)
@@ -45,6 +47,7 @@ static void watch(struct reach *p, const struct reach *old, const struct peer *p
 		.node = half->public_ip,
 		.id = peer->lease.node,
 		.to = node_of_gateway(&half->subnet, t->link[v6][0]),
+		.not_linux = !lease_is_of_linux(&peer->lease),
 	};
 
 	if (peer->state[v6] != PEER_OK)
@@ -54,8 +57,11 @@ static void watch(struct reach *p, const struct reach *old, const struct peer *p
 			return; /* in a small cluster it is on both sides */
 	}
 	for (size_t i = 0; i < old->n; i++) {
-		if (ip_eq(&old->peers[i].to, &new.to) && ip_eq(&old->peers[i].node, &new.node))
-			new = old->peers[i];
+		const struct reach_peer *was = &old->peers[i];
+
+		if (ip_eq(&was->to, &new.to) && ip_eq(&was->node, &new.node) &&
+		    was->not_linux == new.not_linux)
+			new = *was;
 	}
 	p->peers[p->n++] = new;
 }
@@ -272,6 +278,8 @@ size_t reach_asks(const struct reach *r, size_t peer, struct reach_ask ret[REACH
 	uint32_t sizes[STEPS];
 	size_t n = 0, n_sizes;
 
+	if (p->not_linux)
+		return 0;
 	/* One that answers only UDP gets each second echo request. */
 	if ((!is_large(r, p) || is_open(p)) && (!p->by_udp || p->n_lost || r->round % 2 == 0))
 		ret[n++] = (struct reach_ask){p->to, REACH_ECHO, REACH_SMALL_BYTES};
@@ -473,6 +481,8 @@ void reach_end(struct reach *r, uint64_t now_ms)
 		struct reach_peer *p = &r->peers[i];
 		enum reach_state state;
 
+		if (p->not_linux)
+			continue;
 		end_peer(r, p, now_ms);
 		r->expiring_news |= weigh_expiring(p);
 		state = judge(p);
@@ -525,6 +535,8 @@ uint64_t reach_wait_ms(const struct reach *r)
 	for (size_t i = 0; i < r->n; i++) {
 		const struct reach_peer *p = &r->peers[i];
 
+		if (p->not_linux)
+			continue;
 		if (is_open(p))
 			return REACH_OPEN_MS;
 		if (p->n_lost < REACH_LOST && (p->n_lost || p->state == REACH_UNKNOWN))

@@ -11,7 +11,8 @@
  *
  * Packets need nothing at the other side but the kernel, so nodes with flannel are measured, too. A
  * node that has never answered may just ignore them: that is "unknown", and no fault. The request
- * of another Loden agent also says that the way from there to here works.
+ * of another Loden agent also says that the way from there to here works. Windows nodes are not
+ * measured: what follows from a missing answer holds only for Linux.
  *
  * Every REACH_LARGE_EACH rounds the echo request has the full size of a pod's packet, and so has a
  * UDP packet to a closed port, which the kernel there answers by ICMP. This finds two faults:

@@ -184,8 +184,10 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 	char node[IP_STRLEN];
 	bool v6;
 
-	*ret = (struct losses){.all_answer = n > 0};
+	*ret = (struct losses){.all_answer = true};
 	for (const struct reach_peer *p = peers; p < peers + n; p++) {
+		if (p->not_linux)
+			continue;
 		v6 = !ip_is_v4(&p->node);
 		ret->all_answer &= p->state == REACH_ANSWERS && !p->n_lost && !p->n_large_lost;
 		ret->n_unanswering += p->n_lost > 0;
@@ -194,6 +196,7 @@ void status_losses(const struct planner *pl, const struct reach_peer *peers, siz
 		if (reach_is_lossy(p, pl->now_ms) && !of[v6].n_lossy++)
 			of[v6].first = p;
 	}
+	ret->all_answer &= of[IPV4].n + of[IPV6].n > 0;
 	ret->n = of[IPV4].n_lossy + of[IPV6].n_lossy;
 	ret->n_answering = of[IPV4].n_answering + of[IPV6].n_answering;
 	ret->only_ipv6 = of[IPV4].n_lossy && !of[IPV4].n_answering && of[IPV6].n_answering;

@@ -284,6 +284,7 @@ int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const st
 		.half = {{.subnet = *subnet}, {.subnet = *subnet6}},
 		.backend = backend_of_type(kube_anns_get(&n->anns, KUBE_ANN_BACKEND_TYPE)),
 		.since = (uint64_t)MAX(0, n->created_s),
+		.windows = n->windows,
 	};
 	struct err e, e6;
 	int r = 0, r6 = 0;

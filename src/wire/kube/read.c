@@ -44,6 +44,7 @@ enum part {
 	PART_UID,
 	PART_VERSION,
 	PART_CREATED,
+	PART_LABEL,
 	PART_ANNOTATION,
 	PART_ANNOTATION_VALUE,
 	PART_SPEC,
@@ -74,6 +75,7 @@ static const char *const part_names[] = {
 	[PART_UID] = "metadata.uid",
 	[PART_VERSION] = "metadata.resourceVersion",
 	[PART_CREATED] = "metadata.creationTimestamp",
+	[PART_LABEL] = "metadata.labels",
 	[PART_ANNOTATION] = "metadata.annotations",
 	[PART_ANNOTATION_VALUE] = "metadata.annotations",
 	[PART_SPEC] = "spec",
@@ -96,6 +98,8 @@ static const struct pb_want nothing[] = {PB_WANT_END};
 
 static const struct pb_want time_wants[] = {INT(1, node.created_s), PB_WANT_END};
 
+static const struct pb_want label_wants[] = {TEXT_(1, raw.key), TEXT_(2, raw.value), PB_WANT_END};
+
 static const struct pb_want annotation_wants[] = {
 	TEXT_(1, raw.key),
 	TEXT_(2, raw.value, PART_ANNOTATION_VALUE),
@@ -107,6 +111,7 @@ static const struct pb_want meta_wants[] = {
 	TEXT_(5, node.uid, PART_UID),
 	TEXT_(6, node.resource_version, PART_VERSION),
 	PB_WANT_MESSAGE(8, time_wants, PART_CREATED),
+	PB_WANT_MESSAGE(11, label_wants, PART_LABEL),
 	PB_WANT_MESSAGE(12, annotation_wants, PART_ANNOTATION),
 	PB_WANT_END,
 };
@@ -292,10 +297,16 @@ static int item_end(struct kube_read *r, struct err *err)
 	return KUBE_READ_NODE;
 }
 
-static void annotation_begin(struct kube_read *r)
+static void map_entry_begin(struct kube_read *r)
 {
 	r->raw.key[0] = r->raw.value[0] = '\0';
 	r->raw.value_cut = false;
+}
+
+static void label_end(struct kube_read *r)
+{
+	if (strcmp(r->raw.key, "kubernetes.io/os") == 0)
+		r->node.windows = strcmp(r->raw.value, "windows") == 0;
 }
 
 static void annotation_end(struct kube_read *r)
@@ -456,9 +467,15 @@ static int step(struct kube_read *r, const struct pb_step *s, struct err *err)
 		item_begin(r, r->object == node_list_wants ? node_wants : partial_wants);
 		keep_bytes(r);
 		return 0;
+	case PART_LABEL:
+		if (begins)
+			map_entry_begin(r);
+		else
+			label_end(r);
+		return 0;
 	case PART_ANNOTATION:
 		if (begins)
-			annotation_begin(r);
+			map_entry_begin(r);
 		else
 			annotation_end(r);
 		return 0;

@@ -68,6 +68,35 @@ static void a_small_cluster_is_watched_whole(void **state _unused_)
 	assert_int_equal(p.n, 0);
 }
 
+static void only_linux_gets_probes(void **state _unused_)
+{
+	const struct mac hyper_v = {{0x00, 0x15, 0x5d, 1, 2, 3}};
+	struct reach_ask asks[REACH_ASKS];
+	struct reach p = {.n = 0};
+	char text[400] = "";
+
+	for (size_t i = 1; i < NODES - 2; i++) {
+		nodes[i].lease.windows = i % 2;
+		nodes[i].lease.half[IPV4].mac = i % 2 ? (struct mac){0} : hyper_v;
+	}
+	choose(&p, 0, NODES);
+	assert_true(watches(&p, NODES - 1) && watches(&p, NODES - 2));
+	choose(&p, 0, 3);
+	assert_int_equal(p.n, 2);
+	for (uint64_t now_ms = 1; now_ms < 10; now_ms++) {
+		reach_begin(&p);
+		assert_int_equal(reach_asks(&p, 0, asks) + reach_asks(&p, 1, asks), 0);
+		reach_end(&p, now_ms);
+	}
+	assert_int_equal(reach_wait_ms(&p), REACH_EVERY_MS);
+	assert_false(reach_is_lossy(&p.peers[0], 10));
+	reach_format(&p.peers[0], 10, false, &TEXT(text));
+	assert_non_null(strstr(text, "not measured"));
+	assert_null(strstr(text, "loden why"));
+	memset(nodes, 0, sizeof(nodes));
+	setup(NULL);
+}
+
 static void the_address_depends_on_the_backend(void **state _unused_)
 {
 	struct reach p = {.n = 0};
@@ -487,6 +516,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(both_sides_choose_each_other),
 		cmocka_unit_test(a_small_cluster_is_watched_whole),
+		cmocka_unit_test(only_linux_gets_probes),
 		cmocka_unit_test(the_address_depends_on_the_backend),
 		cmocka_unit_test(what_answers_say),
 		cmocka_unit_test(only_pings_are_noticed_within_a_minute),
