@@ -29,6 +29,7 @@ for port in '' :80 :53/udp; do on a loden why "$(cat "$T/a2.ip")" "$(cat "$T/a1.
 want_match 'of why, only its real connections count' '^80/tcp [1-3]$' "$(on a loden flows | awk 'NR > 1 { print $3, $4 }' | xargs)"
 quiet in_pod a1 ping -c 1 -e 65000 "$(cat "$T/a2.ip")"
 want_match 'a ping that looks like one is' '^shop/a1 +shop/a2 +icmp +1 ' "$(on a loden flows)"
+on a sysctl -qw net.netfilter.nf_conntrack_udp_timeout=240 # on a busy machine the next steps outlast its 30 s
 reaches 'a port is open' a2 a1:5023u
 policy shop db '{podSelector: {matchLabels: {app: db}}, ingress: [{ports: [{port: 80}]}]}'
 reaches 'the policy is in force' a2 a1:80 a1:81
