@@ -4,6 +4,7 @@ core_sources = files(
 	'change/change.c',
 	'change/check.c',
 	'change/direct.c',
+	'change/named.c',
 	'change/preview.c',
 	'change/say.c',
 	'choose/address.c',

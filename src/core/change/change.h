@@ -123,6 +123,8 @@ void change_ask(struct planner *pl, struct update *ret);
 void change_hear(struct planner *pl, const struct change_echo *e);
 
 /* say.c */
+/* What firewalls must let through: "UDP port 8472". */
+void change_say_port(const struct netconf *net, struct text *t);
 void change_status(const struct planner *pl, struct status_change *ret);
 /* Why peers cannot move, if only this node knows it; else nothing. */
 void change_problem(const struct planner *pl, struct conditions *ret);

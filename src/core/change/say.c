@@ -2,11 +2,11 @@
 /* Says how far a change (core/change/change.h) is, who is waited for, and why. */
 #include <string.h>
 
+#include "core/change/named.h"
 #include "core/planner/planner.h"
 #include "core/want/names.h"
 
-#define NAMED_MAX 3	/* nodes in one line */
-#define STUCK_MS  30000 /* WireGuard asks for a handshake each 5 s */
+#define STUCK_MS 30000 /* WireGuard asks for a handshake each 5 s */
 
 #define NAME_SIZE 32
 
@@ -25,31 +25,7 @@ static const char *name_of(const struct netconf *net, const struct netconf *othe
 
 #define NAME_OF(net, other) name_of(net, other, (char[NAME_SIZE]){0})
 
-struct nodes {
-	size_t n;
-	const struct peer *first[NAMED_MAX];
-};
-
-static void nodes_add(struct nodes *all, const struct peer *p)
-{
-	if (all->n < NAMED_MAX)
-		all->first[all->n] = p;
-	all->n++;
-}
-
-static void say_nodes(const struct planner *pl, const struct nodes *all, struct text *t)
-{
-	const bool lead = netconf_leads6(&pl->learnt.net);
-	char ip[IP_STRLEN];
-
-	for (size_t i = 0; i < MIN(all->n, (size_t)NAMED_MAX); i++)
-		text_add(t, "%s%s", i ? ", " : "",
-			 ip_format(&all->first[i]->lease.half[lead].public_ip, ip));
-	if (all->n > NAMED_MAX)
-		text_add(t, " and %zu more", all->n - NAMED_MAX);
-}
-
-static void say_port(const struct netconf *net, struct text *t)
+void change_say_port(const struct netconf *net, struct text *t)
 {
 	const struct transport tr = backend_transport(net);
 	const unsigned v4 = net->enabled[IPV4] ? tr.port[IPV4] : 0,
@@ -93,13 +69,13 @@ static enum wait wait_for(const struct planner *pl, const struct peer *p)
 	return change_check(pl, &pl->learnt.net, p, NULL) == 0 ? WAIT_OTHERS : WAIT_UNREACHABLE;
 }
 
-static void find_waits(const struct planner *pl, struct nodes ret[WAIT__COUNT])
+static void find_waits(const struct planner *pl, struct named ret[WAIT__COUNT])
 {
 	const struct leases *t = &pl->learnt.leases;
 
 	for (const struct peer *p = t->peers; p < t->peers + t->n; p++) {
 		if (change_awaits(pl, p))
-			nodes_add(&ret[wait_for(pl, p)], p);
+			named_add(&ret[wait_for(pl, p)], p);
 	}
 }
 
@@ -115,7 +91,7 @@ static bool has_mtu_key(const struct netconf *net)
 }
 
 static void add_wait(const struct planner *pl, enum condition_id id, enum wait why,
-		     const struct nodes *who, struct conditions *ret)
+		     const struct named *who, struct conditions *ret)
 {
 	const struct netconf *main = &pl->learnt.net, *second = &pl->learnt.change.second;
 	const char *new = NAME_OF(main, second), *old = NAME_OF(second, main);
@@ -125,7 +101,7 @@ static void add_wait(const struct planner *pl, enum condition_id id, enum wait w
 	char port[64];
 
 	c->peer = who->first[0]->lease.half[netconf_leads6(main)].public_ip;
-	say_nodes(pl, who, &t);
+	named_format(&pl->learnt.net, who, &t);
 	switch (why) {
 	case WAIT_OLD_AGENT:
 		text_add(&t, ": flannel or Loden 0.2.0 runs there. It keeps %s until it restarts",
@@ -149,7 +125,7 @@ static void add_wait(const struct planner *pl, enum condition_id id, enum wait w
 		break;
 	case WAIT_UNANSWERED:
 		text_add(&t, ": no reply over %s, so traffic still uses %s", new, old);
-		say_port(main, &TEXT(port));
+		change_say_port(main, &TEXT(port));
 		condition_advise(
 			c,
 			"Firewalls between the nodes must let %s through, and the node must answer "
@@ -181,7 +157,7 @@ static bool is_stuck(const struct planner *pl)
 }
 
 /* Returns the wait that is a problem; WAIT__COUNT = none is. */
-static enum wait problem_of(const struct planner *pl, const struct nodes waits[WAIT__COUNT])
+static enum wait problem_of(const struct planner *pl, const struct named waits[WAIT__COUNT])
 {
 	if (!is_stuck(pl) || pl->main_lacks)
 		return WAIT__COUNT;
@@ -197,18 +173,18 @@ static void add_held(const struct planner *pl, enum condition_id id, struct cond
 	const struct learnt *l = &pl->learnt;
 	const bool on = backend_transport(&l->net).by_routes;
 	char who[200], packets[64] = "packets with pod addresses";
-	struct nodes held = {0};
+	struct named held = {0};
 	struct condition *c;
 
 	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		if (change_holds(pl, p))
-			nodes_add(&held, p);
+			named_add(&held, p);
 	}
 	if (!held.n)
 		return;
-	say_nodes(pl, &held, &TEXT(who));
+	named_format(&pl->learnt.net, &held, &TEXT(who));
 	if (!on)
-		say_port(&l->net, &TEXT(packets));
+		change_say_port(&l->net, &TEXT(packets));
 	c = conditions_add(
 		ret, id,
 		"turning DirectRouting %s waits for %s: full-size probes get no reply on the new "
@@ -245,7 +221,7 @@ static bool add_obstacle(const struct planner *pl, struct conditions *ret)
 		return true;
 	}
 	if (!change_is_probing(c))
-		say_port(&c->third, &TEXT(what));
+		change_say_port(&c->third, &TEXT(what));
 	added = conditions_add(
 		ret, CONDITION_CHANGE_STUCK,
 		"the change waits, because the nf_tables chain %s on this node drops %s",
@@ -257,7 +233,7 @@ static bool add_obstacle(const struct planner *pl, struct conditions *ret)
 void change_problem(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
-	struct nodes waits[WAIT__COUNT] = {0};
+	struct named waits[WAIT__COUNT] = {0};
 	enum wait why;
 
 	if (add_obstacle(pl, ret))
@@ -322,7 +298,7 @@ static void say_ending(size_t n, const char *backend, struct text *t)
 void change_conditions(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
-	struct nodes waits[WAIT__COUNT] = {0};
+	struct named waits[WAIT__COUNT] = {0};
 	char mtu[CONDITION_TEXT_SIZE] = "", ending[CONDITION_TEXT_SIZE] = "";
 	char loss[CONDITION_TEXT_SIZE] = "";
 
@@ -382,16 +358,16 @@ void change_status(const struct planner *pl, struct status_change *ret)
 static void foretell_nodes(const struct planner *pl, const struct netconf *net, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
-	struct nodes old_agents = {0};
+	struct named old_agents = {0};
 
 	for (const struct peer *p = l->leases.peers; p < l->leases.peers + l->leases.n; p++) {
 		if (p->state[netconf_leads6(&l->net)] == PEER_OK && !p->lease.changes)
-			nodes_add(&old_agents, p);
+			named_add(&old_agents, p);
 	}
 	if (!old_agents.n)
 		return;
 	text_add(t, "flannel or Loden 0.2.0 runs on ");
-	say_nodes(pl, &old_agents, t);
+	named_format(&pl->learnt.net, &old_agents, t);
 	text_add(t,
 		 ". Upgrade it first: it switches to %s only when it restarts, and that interrupts "
 		 "its pods. The change waits for it\n",
@@ -425,7 +401,7 @@ static void foretell_keys(const struct planner *pl, const struct netconf *net, s
 	uint16_t ports[IPV__COUNT];
 	char port[64];
 
-	say_port(net, &TEXT(port));
+	change_say_port(net, &TEXT(port));
 	if (is.by_routes != was.by_routes)
 		text_add(t,
 			 "peers in this node's segment move to %s %s. The network must let %s "
@@ -505,7 +481,7 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 		 "%s is removed last. No agent restarts\n",
 		 new, old, old);
 	text_add(t, "firewalls between the nodes must let ");
-	say_port(net, t);
+	change_say_port(net, t);
 	text_add(t, " through. Otherwise the peers stay on %s\n", old);
 	if (backend_transport(&l->net).mtu_bytes && !backend_transport(net).mtu_bytes)
 		text_add(t,

@@ -1,0 +1,19 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef CORE_CHANGE_NAMED_H
+#define CORE_CHANGE_NAMED_H
+/* The first few of many nodes, for a message. Zero is an empty list. */
+
+#include "model/lease.h"
+
+#define NAMED_MAX 3 /* in one line */
+
+struct named {
+	size_t n;
+	const struct peer *first[NAMED_MAX];
+};
+
+void named_add(struct named *all, const struct peer *p);
+/* "192.168.0.2, 192.168.0.3, 192.168.0.4 and 7 more", in the leading family of `net`. */
+void named_format(const struct netconf *net, const struct named *all, struct text *t);
+
+#endif
