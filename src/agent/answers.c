@@ -10,6 +10,7 @@
 #include "backend/backend.h"
 #include "backend/node_of.h"
 #include "core/change/change.h"
+#include "core/change/derived.h"
 #include "core/change/preview.h"
 #include "core/netpol/netpol.h"
 #include "core/reach/survey.h"
@@ -107,14 +108,17 @@ static struct planner *preview(struct agent *a, struct os *os, const char *confi
 
 static void foretell(struct agent *a, const struct netconf *net, FILE *out)
 {
-	char obstacles[500] = "", lines[2500] = "";
+	char obstacles[2000] = "", lines[3000] = "";
+	struct text first = TEXT(obstacles), changes = TEXT(lines);
 	size_t n_outside = 0;
 
-	change_foretell_obstacles(a->planner, net, &TEXT(obstacles));
+	change_foretell_obstacles(a->planner, net, &first);
+	derived_foretell_obstacles(a->planner, net, &first);
 	plan_print_lines("FIRST", "", obstacles, out);
 	if (backend_transport(net).encrypted)
 		reconcile_unbind(a, true, &n_outside, NULL);
-	change_foretell(a->planner, net, n_outside, &TEXT(lines));
+	change_foretell(a->planner, net, n_outside, &changes);
+	derived_foretell(a->planner, net, &changes);
 	plan_print_lines("change", "", lines, out);
 }
 

@@ -59,7 +59,8 @@ void reconcile_names(struct agent *a, struct os *os, const struct planner *pl,
 	names.leftovers6 = planner_sweeps_family(pl, IPV6);
 	planner_networks(pl, names.networks);
 	for (int v6 = 0; v6 < IPV__COUNT && planner_own(pl); v6++) {
-		if (netpol_needs(planner_netpol(a->planner)) & NETPOL_BIT(NETPOL_OWN_POD))
+		if (netpol_needs(planner_netpol(a->planner)) & NETPOL_BIT(NETPOL_OWN_POD) ||
+		    (net && netconf_derives_ipv6(net)))
 			names.pod_subnets[v6] = planner_own(pl)->half[v6].subnet;
 	}
 	planner_arrival(pl, &names.arrival);

@@ -3,6 +3,7 @@ core_sources = files(
 	'change/ask.c',
 	'change/change.c',
 	'change/check.c',
+	'change/derived.c',
 	'change/direct.c',
 	'change/named.c',
 	'change/preview.c',

@@ -35,6 +35,8 @@
 	X(BRIDGE_PORTS_ISOLATED, "bridge-ports-isolated", SEVERITY_FAULT, \
 	  .remedy = FIX_ISOLATED_PORTS) \
 	X(POD_CIDR_UNUSED, "pod-cidr-unused", SEVERITY_RISK) \
+	X(IPV6_WAITS, "ipv6-waits", SEVERITY_RISK) \
+	X(PODS_WITHOUT_IPV6, "pods-without-ipv6", SEVERITY_RISK) \
 	/* NetworkPolicies. */ \
 	X(POLICY_MODE_UNKNOWN, "policy-mode-unknown", SEVERITY_FAULT, .unready = true) \
 	X(POLICY_BLOCKS_PODS, "policy-blocks-pods", SEVERITY_FAULT, .unready = true) \

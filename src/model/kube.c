@@ -21,6 +21,7 @@ const char *const kube_ann_suffixes[] = {
 	[KUBE_ANN_POD_CIDRS] = "loden-pod-cidrs",
 	[KUBE_ANN_VERSION] = "loden-version",
 	[KUBE_ANN_ALSO] = "loden-also",
+	[KUBE_ANN_IPV6_SUBNET] = "loden-ipv6-subnet",
 };
 static_assert(ARRAY_SIZE(kube_ann_suffixes) == KUBE_ANN__COUNT, "an annotation without suffix");
 

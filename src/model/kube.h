@@ -30,10 +30,15 @@ enum kube_ann {
 	KUBE_ANN_POD_CIDRS,
 	KUBE_ANN_VERSION, /* only Loden's: "0.2.0, commit 0123456789ab" */
 	KUBE_ANN_ALSO,	  /* only Loden's: the other backend during a change, as JSON; else {} */
+	/* Only Loden's, with LodenIPv6FromIPv4: the derived subnet, or KUBE_IPV6_PENDING. It is ""
+	 * once the key is off again. */
+	KUBE_ANN_IPV6_SUBNET,
 	KUBE_ANN__COUNT,
 };
 
 extern const char *const kube_ann_suffixes[KUBE_ANN__COUNT];
+
+#define KUBE_IPV6_PENDING "pending"
 
 #define KUBE_NEW_PODS "loden-new-pods" /* it is longer than these, and no part of the lease */
 

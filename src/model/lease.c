@@ -27,9 +27,13 @@ static bool half_eq(const struct lease_half *a, const struct lease_half *b)
 
 bool lease_eq(const struct lease *a, const struct lease *b)
 {
-	return half_eq(&a->half[IPV4], &b->half[IPV4]) && half_eq(&a->half[IPV6], &b->half[IPV6]) &&
-	       a->node == b->node && a->backend == b->backend && a->also == b->also &&
-	       a->also_mark == b->also_mark && a->drained == b->drained && a->changes == b->changes;
+	const bool same_change = a->also == b->also && a->also_mark == b->also_mark &&
+				 a->drained == b->drained && a->changes == b->changes;
+
+	if (!half_eq(&a->half[IPV4], &b->half[IPV4]) || !half_eq(&a->half[IPV6], &b->half[IPV6]))
+		return false;
+	return a->node == b->node && a->backend == b->backend && a->ipv6_key == b->ipv6_key &&
+	       same_change;
 }
 
 bool claim_eq(const struct claim *a, const struct claim *b)
@@ -77,12 +81,35 @@ static int check_half(const struct lease_half *h, bool v6, const struct cidr *ne
 	return 0;
 }
 
+/* A derived subnet comes from an annotation, so it counts only if this node derives the same. */
+static int check_derived(const struct lease *l, const struct netconf *c, struct err *err)
+{
+	char buf[CIDR_STRLEN];
+	struct cidr derived;
+
+	if (!netconf_derives_ipv6(c) && l->ipv6_key == LEASE_KEY_USED)
+		return err_set(err, -EINVAL,
+			       "subnet: derived by " NETCONF_FROM_IPV4
+			       ", which is off on this node");
+	if (!netconf_derives_ipv6(c))
+		return 0;
+	derived = netconf_ipv6_subnet(c, &l->half[IPV4].subnet);
+	if (cidr_eq(&derived, &l->half[IPV6].subnet))
+		return 0;
+	return err_set(err, -EINVAL,
+		       "subnet: must be %s with " NETCONF_FROM_IPV4
+		       ". That node has an older agent or another configuration",
+		       cidr_format(&derived, buf));
+}
+
 int lease_check(const struct lease *l, bool v6, const struct netconf *c, struct err *err)
 {
 	const struct lease_half *half = &l->half[v6];
 
 	if (!c->enabled[v6] || !cidr_is_set(&half->subnet))
 		return err_set(err, -EINVAL, "subnet: none of an enabled family");
+	if (v6 && check_derived(l, c, err) < 0)
+		return -EINVAL;
 	return check_half(half, v6, &c->network[v6], err);
 }
 

@@ -24,12 +24,21 @@ struct lease_half {
 	uint8_t vni_mark : 7;
 };
 
+/* How far a node is with LodenIPv6FromIPv4 (core/change/derived.h). */
+enum lease_ipv6_key {
+	LEASE_KEY_UNKNOWN, /* to its agent: flanneld, or Loden before 0.4.0 */
+	LEASE_KEY_OFF,	   /* the configuration that its agent uses does not have it */
+	LEASE_KEY_READ,	   /* the node waits, or its IPv6 podCIDR is the derived subnet anyway */
+	LEASE_KEY_USED,	   /* the IPv6 subnet is derived, and is no podCIDR */
+};
+
 struct lease {
 	struct lease_half half[IPV__COUNT];
 	/* A hash of the Node's UID; 0 = the lease is from etcd, and its subnets are the key. */
 	uint64_t node;
 	/* The order of creation; 0 = unknown. lease_eq() ignores it. */
-	uint64_t since : 45;
+	uint64_t since : 43;
+	uint64_t ipv6_key : 2; /* enum lease_ipv6_key */
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
 	uint64_t backend : 4;
@@ -64,7 +73,7 @@ static inline uint8_t lease_vni_of(const struct lease *l)
 
 /* All that this node publishes. */
 struct claim {
-	struct lease lease; /* without the subnets, which the source chooses */
+	struct lease lease; /* the source chooses the subnets, except one of LEASE_KEY_USED */
 	struct offer offer;
 	uint32_t vni, also_vni; /* of lease.backend and lease.also */
 };

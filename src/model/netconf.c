@@ -137,6 +137,11 @@ int netconf_derive(struct netconf *c, struct text *complaints)
 		text_add(complaints, "EnableIPv4: neither IPv4 nor IPv6 is enabled: false\n");
 		n++;
 	}
+	if (netconf_derives_ipv6(c) && !c->enabled[IPV4]) {
+		text_add(complaints,
+			 NETCONF_FROM_IPV4 ": needs IPv4, but EnableIPv4 is false: true\n");
+		n++;
+	}
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (c->given) {
 			c->subnet_len[v6] = 0;
@@ -158,7 +163,23 @@ bool netconf_eq(const struct netconf *a, const struct netconf *b)
 		    !ip_eq(&a->subnet_max[v6], &b->subnet_max[v6]))
 			return false;
 	}
+	if (a->ipv6_from_ipv4 != b->ipv6_from_ipv4)
+		return false;
 	return a->nftables == b->nftables && a->backend == b->backend &&
 	       strcmp(a->backend_text, b->backend_text) == 0 &&
 	       memcmp(a->backend_conf, b->backend_conf, sizeof(a->backend_conf)) == 0;
+}
+
+struct cidr netconf_ipv6_subnet(const struct netconf *c, const struct cidr *subnet4)
+{
+	struct cidr subnet = {c->network[IPV6].ip, NETCONF_DERIVED_LEN};
+	uint64_t prefix;
+
+	if (!cidr_is_set(subnet4) || c->network[IPV6].len >= NETCONF_DERIVED_LEN)
+		return (struct cidr){0};
+	prefix = (uint64_t)ip_to_v4(&subnet4->ip) >> (32 - subnet4->len);
+	prefix &= UINT64_MAX >> c->network[IPV6].len;
+	for (size_t i = NETCONF_DERIVED_LEN / 8; i-- > 0; prefix >>= 8)
+		subnet.ip.b[i] |= (uint8_t)prefix;
+	return subnet;
 }

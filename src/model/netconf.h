@@ -10,12 +10,16 @@
 #include "base/text.h"
 #include "model/ip.h"
 
+#define NETCONF_FROM_IPV4   "LodenIPv6FromIPv4"
+#define NETCONF_DERIVED_LEN 64 /* of an IPv6 subnet that is derived from an IPv4 subnet */
+
 #define NETCONF_TEXT_SIZE  512
 #define BACKEND_CONF_BYTES (4 * NETCONF_TEXT_SIZE) /* room for the configuration of any backend */
 
 struct netconf {
 	bool enabled[IPV__COUNT];
-	bool nftables; /* EnableNFTables; no effect, because Loden always uses nf_tables */
+	bool ipv6_from_ipv4; /* LodenIPv6FromIPv4; see netconf_derives_ipv6() */
+	bool nftables;	     /* EnableNFTables; no effect, because Loden always uses nf_tables */
 	struct cidr network[IPV__COUNT];
 	uint32_t subnet_len[IPV__COUNT];			  /* 0 = derive */
 	struct ip subnet_min[IPV__COUNT], subnet_max[IPV__COUNT]; /* unset = derive */
@@ -66,5 +70,15 @@ static inline bool netconf_leads6(const struct netconf *c)
 {
 	return c->enabled[IPV6] && !c->enabled[IPV4];
 }
+
+/* Are the nodes' IPv6 subnets derived from their IPv4 subnets? etcd leases them instead. */
+static inline bool netconf_derives_ipv6(const struct netconf *c)
+{
+	return c->ipv6_from_ipv4 && c->given && c->enabled[IPV6];
+}
+
+/* IPv6Network, followed by the last bits of the IPv4 subnet's prefix. It does not depend on
+ * Network, which can therefore grow. Unset if `subnet4` is, or if IPv6Network leaves no bit. */
+struct cidr netconf_ipv6_subnet(const struct netconf *c, const struct cidr *subnet4);
 
 #endif

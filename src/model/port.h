@@ -42,7 +42,7 @@ struct port {
 	bool pod;		  /* a veth whose other end is in another namespace */
 	bool hairpin, isolated;	  /* if it is off the bridge: as they were there */
 	bool stranded;		  /* its pod has an address in the foreign subnet of the bridge */
-				  /* Only while policies exist: */
+				  /* Only while policies exist, and `ip` with LodenIPv6FromIPv4: */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
 	uint64_t owner;		  /* netpol_id() of the pod, if the plugin has told it; else 0 */
 	uint32_t netns;		  /* the id of the pod's network namespace, plus 1; 0 = unknown */
@@ -57,6 +57,7 @@ struct port_summary {
 	uint32_t n_smallest; /* ports that have it */
 	bool any_isolated;
 	uint32_t n_stranded;
+	uint32_t n_ipv4_only;	/* pods, as far as port.ip is filled in */
 	uint32_t max_mtu_bytes; /* of pods */
 };
 

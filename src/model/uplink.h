@@ -130,6 +130,7 @@ struct uplink_hints {
 	struct ip published[IPV__COUNT];
 	struct ip internal[IPV__COUNT]; /* the Node's InternalIP */
 	struct ip given[IPV__COUNT];	/* set by the operator, in place of --public-ip */
+	struct cidr pod_cidr[IPV__COUNT];
 };
 
 /* The source address of packets to peers. */

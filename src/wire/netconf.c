@@ -49,6 +49,11 @@ static const struct netconf_key keys[] = {
 	 "Like SubnetMin, for IPv6Network"},
 	{"IPv6SubnetMax", NETCONF_IP6, offsetof(struct netconf, subnet_max[IPV6]), NULL,
 	 "Like SubnetMax, for IPv6Network"},
+	{NETCONF_FROM_IPV4, NETCONF_BOOL, offsetof(struct netconf, ipv6_from_ipv4), "false",
+	 "Adds IPv6 to a cluster whose Nodes have only an IPv4 podCIDR. Each node's IPv6 subnet is "
+	 "IPv6Network followed by the last bits of that podCIDR's prefix, up to /64, and IPv6 "
+	 "podCIDRs are ignored. It needs EnableIPv6, and Loden 0.4.0 on all nodes. Ignored with "
+	 "etcd, which leases IPv6 subnets to running nodes without it"},
 };
 
 const struct netconf_key *netconf_keys(size_t *ret_n)

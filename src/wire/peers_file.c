@@ -61,6 +61,7 @@ struct raw_lease {
 	int64_t port, port6;
 	int64_t other_backend, also, vni_mark, also_mark;
 	int64_t change; /* 1 = lease.changes, 2 = drained, 4 = moved */
+	int64_t ipv6_key;
 };
 
 static const struct pb_want lease_wants[] = {
@@ -85,6 +86,7 @@ static const struct pb_want lease_wants[] = {
 	PB_WANT_BYTES(19, struct raw_lease, local),
 	PB_WANT_INT(20, struct raw_lease, also_mark),
 	PB_WANT_INT(21, struct raw_lease, change),
+	PB_WANT_INT(22, struct raw_lease, ipv6_key),
 	PB_WANT_END,
 };
 
@@ -163,6 +165,7 @@ static bool get_lease(struct pb_bytes in, struct lease *ret, struct offer *ret_o
 	l.drained = raw.change >> 1 & 1;
 	l.moved = raw.change >> 2 & 1;
 	l.held = raw.change >> 3 & 1;
+	l.ipv6_key = raw.ipv6_key & 3;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		l.half[v6].vni_mark = mac_is_set(&l.half[v6].mac) ? raw.vni_mark & 0x7f : 0;
 	l.node = (uint64_t)raw.node;
@@ -251,6 +254,8 @@ static void put_lease(struct pb_out *o, uint32_t number, const struct lease *l,
 		pb_put_int(o, 20, l->also_mark);
 	if (l->changes || l->moved || l->held)
 		pb_put_int(o, 21, l->changes | l->drained << 1 | l->moved << 2 | l->held << 3);
+	if (l->ipv6_key)
+		pb_put_int(o, 22, l->ipv6_key);
 	if (lease_vni_of(l))
 		pb_put_int(o, 18, lease_vni_of(l));
 	pb_end(o, begin);

@@ -420,7 +420,9 @@ static void add_subnet(struct text *t, const struct status *s)
 			cidr_is_set(&s->own.half[IPV4].subnet) ? &s->own.half[IPV4].subnet : NULL,
 			cidr_is_set(&s->own.half[IPV6].subnet) ? &s->own.half[IPV6].subnet : NULL);
 		if (s->own.node) {
-			text_add(t, ", podCIDR of this Node");
+			text_add(t, s->own.ipv6_key == LEASE_KEY_USED
+					    ? ", from the IPv4 podCIDR of this Node"
+					    : ", podCIDR of this Node");
 		} else if (s->lease_expires_s < 0) {
 			text_add(t, ", reserved permanently");
 		} else {

@@ -88,22 +88,28 @@ static struct update unbind(struct rig *r)
 	return tell(r, (struct event){.type = EVENT_UNBOUND, .unbound = {r->n_outside}});
 }
 
-void rig_own(struct rig *r)
+static struct lease own_lease(const struct rig *r)
 {
 	struct lease own = r->published;
 
 	own.half[IPV4].subnet = r->subnet;
-	own.half[IPV6].subnet = r->subnet6;
+	if (own.ipv6_key != LEASE_KEY_USED)
+		own.half[IPV6].subnet = r->subnet6;
+	return own;
+}
+
+void rig_own(struct rig *r)
+{
+	const struct lease own = own_lease(r);
+
 	rig_feed(r, (struct event){.type = EVENT_OWN,
 				   .own = {.state = OWN_HELD, .lease = &own, .expires_s = 86400}});
 }
 
 static void show_own(struct rig *r)
 {
-	struct lease own = r->published;
+	const struct lease own = own_lease(r);
 
-	own.half[IPV4].subnet = r->subnet;
-	own.half[IPV6].subnet = r->subnet6;
 	rig_feed(r, (struct event){.type = EVENT_LEASE_PUT, .put.lease = &own});
 }
 

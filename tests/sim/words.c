@@ -184,6 +184,7 @@ static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 					.mtu_bytes = words_number(w, "mtu", 1450),
 					.place = words_has(w, "off") ? PORT_OFF : PORT_ON,
 					.pod = true,
+					.ip = {ip_after(w, "ip"), ip_after(w, "ip6")},
 					.hairpin = words_has(w, "hairpin"),
 					.isolated = words_has(w, "isolated")};
 		return text_copy(o->port.name, sizeof(o->port.name), first);
@@ -333,6 +334,10 @@ bool words_lease(const struct words *w, size_t first, struct lease *ret)
 		l.also == BACKEND_VXLAN ? lease_vni_mark(words_number(&rest, "also-vni", 1)) : 0;
 	l.drained = words_has(&rest, "drained");
 	l.changes = l.also || words_has(&rest, "changes");
+	l.ipv6_key = words_has(&rest, "key-off")    ? LEASE_KEY_OFF
+		     : words_has(&rest, "key-read") ? LEASE_KEY_READ
+		     : words_has(&rest, "key-used") ? LEASE_KEY_USED
+						    : LEASE_KEY_UNKNOWN;
 	if (words_has(&rest, "other"))
 		l.backend = BACKEND_NONE;
 	*ret = l;

@@ -125,7 +125,7 @@ class Pod:
 
 
 class Node:
-    def __init__(self, number: int, api: Api, traffic: Traffic, config_map: ConfigMap) -> None:
+    def __init__(self, number: int, api: Api, traffic: Traffic, config_map: ConfigMap, ipv6_pod_cidr: bool) -> None:
         self.number, self.api, self.traffic = number, api, traffic
         self.name, self.address = chr(ord("a") + number - 1), f"192.168.77.{number}"
         self.service, self.node_port = f"10.96.0.{100 + number}", 30000 + number
@@ -134,13 +134,15 @@ class Node:
         self.servers = contextlib.ExitStack()
         for directory in "lib", "bin", "net.d", "config":
             (self.disk / directory).mkdir(parents=True)
-        self._register()
+        self._register(ipv6_pod_cidr)
         self.pods = {role: Pod(self, role) for role in ("server", "client", "new")}
         self.mount(config_map)
         self._boot()
 
-    def _register(self) -> None:
-        subnets = [f"10.244.{self.number}.0/24", f"fd00:10:244:{self.number}::/64"]
+    def _register(self, ipv6_pod_cidr: bool) -> None:
+        subnets = [f"10.244.{self.number}.0/24"]
+        if ipv6_pod_cidr:
+            subnets.append(f"fd00:10:244:{self.number}::/64")
         self.api("POST", "/api/v1/nodes", {
             "metadata": {"name": self.name}, "spec": {"podCIDR": subnets[0], "podCIDRs": subnets},
             "status": {"addresses": [{"type": "InternalIP", "address": self.address}],
@@ -257,7 +259,7 @@ class Node:
 
 
 class Cluster:
-    def __init__(self, n_nodes: int, config_map: ConfigMap) -> None:
+    def __init__(self, n_nodes: int, config_map: ConfigMap, ipv6_pod_cidrs: bool) -> None:
         shell(f"ip addr add {OUTSIDE}/32 dev lo; ip addr replace fd77::fe/64 dev sw nodad")
         self.api, self.traffic = Api(), Traffic()
         self.set_permissions(without=set())
@@ -265,7 +267,8 @@ class Cluster:
             "metadata": {"name": "one-port"},
             "spec": {"podSelector": {"matchExpressions": [{"key": "role", "operator": "NotIn", "values": ["client"]}]},
                      "ingress": [{"ports": [{"port": OPEN_PORT}, {"port": OPEN_PORT, "protocol": "UDP"}]}]}})
-        self.nodes = [Node(number + 1, self.api, self.traffic, config_map) for number in range(n_nodes)]
+        self.nodes = [Node(number + 1, self.api, self.traffic, config_map, ipv6_pod_cidrs)
+                      for number in range(n_nodes)]
 
     def pods(self) -> list[Pod]:
         return [pod for node in self.nodes for pod in node.pods.values()]

@@ -44,8 +44,11 @@ class Soak:
         self.good: Config = data | {file: json.loads(data[file]) for file in (NET, CNI)}
         self.good[NET] |= {"EnableIPv6": seed % 2 == 0, "IPv6Network": "fd00:10:244::/56",
                            "Backend": {"Type": backends[0]}}
+        ipv6_pod_cidrs = seed % 4 < 2
+        if not ipv6_pod_cidrs:
+            self.good[NET] |= {"LodenIPv6FromIPv4": True, "IPv6Network": "fd00:10:244::/48"}
         self.config = self.good
-        self.cluster = Cluster(n_nodes, edits.render(self.config))
+        self.cluster = Cluster(n_nodes, edits.render(self.config), ipv6_pod_cidrs)
         self.nodes = self.cluster.nodes
         self.oracle = Oracle(self.cluster)
         self.oracle.expect(edits.render(self.config))

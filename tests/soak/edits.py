@@ -33,6 +33,7 @@ def all_keys(backends: Sequence[str]) -> list[Key]:
         Key(f"{NET}/IPv6Network", ["fd00:10:244::/56", "fd00:10:244::/48"], ["fd00:10:224::/56"]),
         Key(f"{NET}/EnableIPv4", [True, ABSENT], [False]),
         Key(f"{NET}/EnableIPv6", BOOLEAN, ["true"], weight=2),
+        Key(f"{NET}/LodenIPv6FromIPv4", [True, False, ABSENT], ["true"], weight=2),
         Key(f"{NET}/EnableNFTables", BOOLEAN, ["yes"]),
         Key(f"{NET}/SubnetLen", [24, 26], [42, "24"]),
         Key(f"{NET}/SubnetMin", ["10.244.2.0", ABSENT], ["10.224.2.0"]),

@@ -57,6 +57,8 @@ foreach story : [
 	'host-gw',
 	'host-ports',
 	'ipip',
+	'ipv6-from-ipv4',
+	'ipv6-from-ipv4-refused',
 	'link-flap',
 	'many-peers',
 	'mass-deletion',

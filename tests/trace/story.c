@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "core/change/change.h"
+#include "core/change/derived.h"
 
 /* ---- life ---- */
 
@@ -94,6 +95,8 @@ static bool take_config(const struct words *w, struct netconf *ret)
 	text_copy(net.backend_text, sizeof(net.backend_text), backend_name(net.backend));
 	net.enabled[IPV6] = words_has(w, "network6");
 	net.enabled[IPV4] = words_has(w, "network");
+	net.given = words_has(w, "kube");
+	net.ipv6_from_ipv4 = words_has(w, "from-ipv4");
 	if (net.enabled[IPV4] && !cidr_parse(words_after(w, "network"), &net.network[IPV4]))
 		return false;
 	if (net.enabled[IPV6] && !cidr_parse(words_after(w, "network6"), &net.network[IPV6]))
@@ -356,7 +359,8 @@ static const char *do_gone(struct story *s, const struct words *w)
 	if (p)
 		*p = s->peers[--s->n_peers];
 	if (strcmp(w->word[0], "gone") == 0)
-		rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_GONE, .gone = {&l}});
+		rig_feed(&s->rig, (struct event){.type = EVENT_LEASE_GONE,
+						 .gone = {&l, words_has(w, "replaced")}});
 	return NULL;
 }
 
@@ -650,15 +654,19 @@ static const char *do_show(struct story *s, const struct words *w)
 static const char *do_foretell(struct story *s, const struct words *w)
 {
 	char lines[2000] = "";
+	struct text t = TEXT(lines);
 	struct netconf net;
 
 	if (!take_config(w, &net))
 		return "foretell network CIDR …";
-	change_foretell_obstacles(s->rig.planner, &net, &TEXT(lines));
-	if (lines[0])
-		fprintf(s->out, "  FIRST %s", lines);
+	change_foretell_obstacles(s->rig.planner, &net, &t);
+	derived_foretell_obstacles(s->rig.planner, &net, &t);
+	for (const char *p = lines; *p; p += strcspn(p, "\n") + 1)
+		fprintf(s->out, "  FIRST %.*s\n", (int)strcspn(p, "\n"), p);
 	lines[0] = '\0';
-	change_foretell(s->rig.planner, &net, words_number(w, "connections", 0), &TEXT(lines));
+	t = TEXT(lines);
+	change_foretell(s->rig.planner, &net, words_number(w, "connections", 0), &t);
+	derived_foretell(s->rig.planner, &net, &t);
 	for (const char *p = lines; *p; p += strcspn(p, "\n") + 1)
 		fprintf(s->out, "  change %.*s\n", (int)strcspn(p, "\n"), p);
 	return NULL;

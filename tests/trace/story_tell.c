@@ -104,6 +104,11 @@ static void on_publish(void *arg, const struct lease *l)
 		fprintf(s->out, " %s", backend_name(l->backend));
 	if (l->also)
 		fprintf(s->out, " also %s%s", backend_name(l->also), l->drained ? " drained" : "");
+	if (l->ipv6_key == LEASE_KEY_READ)
+		fprintf(s->out, " key-read");
+	if (l->ipv6_key == LEASE_KEY_USED)
+		fprintf(s->out, " key-used %s",
+			cidr_format(&l->half[IPV6].subnet, (char[CIDR_STRLEN]){0}));
 	fprintf(s->out, "\n");
 }
 

@@ -140,12 +140,14 @@ const char *story_addresses(struct story *s, const struct words *w)
 
 const char *story_hints(struct story *s, const struct words *w)
 {
-	const struct uplink_hints hints = {
+	struct uplink_hints hints = {
 		.published = {story_ip(w, "published")},
 		.internal = {story_ip(w, "internal")},
 		.given = {story_ip(w, "given")},
 	};
 
+	if (words_after(w, "pod-cidr"))
+		cidr_parse(words_after(w, "pod-cidr"), &hints.pod_cidr[IPV4]);
 	rig_feed(&s->rig, (struct event){.type = EVENT_HINTS, .hints = &hints});
 	return NULL;
 }

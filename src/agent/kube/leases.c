@@ -145,7 +145,7 @@ void kube_leases_agentless(const struct kube_leases *t, struct text *ret)
 static void report_key(struct kube_leases *t, enum event_type type, const struct kube_known *k)
 {
 	struct lease key = {.node = k->id};
-	struct event ev = {.type = type, .gone.lease = &key};
+	struct event ev = {.type = type, .gone = {&key, kube_nodes_find(&t->nodes, k->id)}};
 
 	if (!k->told && !k->told6)
 		return;
@@ -201,8 +201,8 @@ static void fetch(struct kube_leases *t, const struct kube_node *n);
 /* The Node publishes an address of a family whose podCIDR is not known. */
 static bool lacks_cidrs(const struct kube_known *k, const struct kube_node *n)
 {
-	if (k->whole || k->claimed)
-		return false;
+	if (k->refetch || k->whole || k->claimed)
+		return k->refetch;
 	return (!cidr_is_set(&k->subnet) && n->anns.present & KUBE_ANN_BIT(KUBE_ANN_PUBLIC_IP)) ||
 	       (!cidr_is_set(&k->subnet6) && n->anns.present & KUBE_ANN_BIT(KUBE_ANN_PUBLIC_IPV6));
 }
@@ -220,6 +220,34 @@ static void set_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
 	}
 	k->subnet = to->subnet;
 	k->subnet6 = to->subnet6;
+	k->derived = to->derived;
+}
+
+/* Replaces the IPv6 podCIDR in `k` by the subnet that the Node's agent has derived, if any. */
+static void prefer_derived(struct kube_known *k, const struct kube_node *n)
+{
+	const struct cidr derived = kube_lease_derived(&n->anns);
+
+	if (!cidr_is_set(&k->subnet) || !cidr_is_set(&derived) || cidr_eq(&k->subnet6, &derived))
+		return;
+	k->subnet6 = derived;
+	k->derived = true;
+}
+
+/* Unlike a podCIDR, a derived subnet can change or end. The IPv6 podCIDR is forgotten by then, so
+ * no claim could be checked against it: the whole Node is fetched. */
+static void take_derived(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
+{
+	const struct cidr derived = kube_lease_derived(&n->anns);
+	struct kube_known to = *k;
+
+	if (k->derived && !cidr_eq(&k->subnet6, &derived)) {
+		to.subnet6 = (struct cidr){0};
+		to.derived = false;
+		k->refetch = true;
+	}
+	prefer_derived(&to, n);
+	set_cidrs(t, k, &to);
 }
 
 /* The podCIDRs of `k` are sure now. If another Node's agent has claimed the same ones, a list of
@@ -237,10 +265,12 @@ static void doubt_claims(struct kube_leases *t, const struct kube_known *k)
  * prove nothing. */
 static void take_claim(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
-	struct kube_known claim = *k;
+	struct kube_known claim = {.id = k->id, .derived = k->derived};
 
-	if (k->whole || kube_lease_claimed(n, &claim.subnet, &claim.subnet6) != KUBE_LEASE_WHOLE)
+	if (k->whole || k->refetch ||
+	    kube_lease_claimed(n, &claim.subnet, &claim.subnet6) != KUBE_LEASE_WHOLE)
 		return;
+	prefer_derived(&claim, n);
 	if (is_other(&k->subnet, &claim.subnet) || is_other(&k->subnet6, &claim.subnet6)) {
 		k->claimed = false;
 		fetch(t, n);
@@ -254,7 +284,7 @@ static void take_claim(struct kube_leases *t, struct kube_known *k, const struct
 /* 0; or -1: the Node has no podCIDRs that can be used. */
 static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct kube_node *n)
 {
-	struct kube_known sure = *k;
+	struct kube_known sure = {0};
 	struct err err = {""};
 	int r = kube_lease_cidrs(n, &sure.subnet, &sure.subnet6, &err);
 
@@ -262,8 +292,10 @@ static int take_cidrs(struct kube_leases *t, struct kube_known *k, const struct 
 		bad(t, k->id, err.text);
 	if (r < 0 || r == KUBE_LEASE_UNASSIGNED)
 		return -1;
+	prefer_derived(&sure, n);
 	set_cidrs(t, k, &sure);
 	k->whole = true;
+	k->refetch = false;
 	if (!t->listing)
 		doubt_claims(t, k);
 	return 0;
@@ -320,10 +352,16 @@ static void take_new_pods(struct kube_leases *t, const struct kube_known *k,
 	const char *text = n->new_pods;
 	struct netpol_item pod;
 	const struct netpol_news news = {NETPOL_NEWS_EARLY, NETPOL_POD, &pod, .node = n->name};
+	const struct netconf *net = &t->conf.reported->net;
+	struct cidr subnet6 = k->subnet6;
 
+	if (netconf_derives_ipv6(net))
+		subnet6 = netconf_ipv6_subnet(net, &k->subnet);
+	else if (k->derived) /* an annotation alone proves nothing */
+		subnet6 = (struct cidr){0};
 	while (*text && netpol_early_next(&text, &pod)) {
 		if ((!ip_is_set(&pod.ip[IPV4]) || cidr_contains(&k->subnet, &pod.ip[IPV4])) &&
-		    (!ip_is_set(&pod.ip[IPV6]) || cidr_contains(&k->subnet6, &pod.ip[IPV6])))
+		    (!ip_is_set(&pod.ip[IPV6]) || cidr_contains(&subnet6, &pod.ip[IPV6])))
 			reported_send(t->conf.reported,
 				      &(struct event){.type = EVENT_NETPOL, .netpol = &news});
 	}
@@ -363,8 +401,10 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 	kube_lease_version(&n->anns, version);
 	k->version = kube_nodes_version(&t->nodes, version);
 	kube_remarks_put(&t->wrong, id, NULL);
-	if (n->metadata_only)
+	if (n->metadata_only) {
+		take_derived(t, k, n);
 		take_claim(t, k, n);
+	}
 	if (!n->metadata_only) {
 		if (take_cidrs(t, k, n) != 0) {
 			report_same(t, k);
@@ -383,6 +423,8 @@ static void take(struct kube_leases *t, const struct kube_node *n)
 		return;
 	}
 	l.node = id;
+	if (k->derived)
+		l.ipv6_key = LEASE_KEY_USED;
 	k->anns = anns;
 	sum(k, &l);
 	compare(t, &l, n->name);
@@ -534,6 +576,7 @@ static void know(struct kube_leases *t, const struct lease *l)
 	k = kube_nodes_add(&t->nodes, l->node);
 	k->subnet = l->half[IPV4].subnet;
 	k->subnet6 = l->half[IPV6].subnet;
+	k->derived = l->ipv6_key == LEASE_KEY_USED;
 	k->told = cidr_is_set(&l->half[IPV4].subnet);
 	k->told6 = cidr_is_set(&l->half[IPV6].subnet);
 	sum(k, l);

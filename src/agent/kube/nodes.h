@@ -21,10 +21,12 @@ struct kube_known {
 	struct cidr subnet, subnet6; /* both unset = not known yet */
 	bool whole : 1;		     /* both are as the Node has them, though one may be unset */
 	bool claimed : 1;	     /* both are as the Node's own agent says */
-	bool told : 1, told6 : 1;    /* which of them were reported as part of a lease */
-	bool listed : 1;	     /* by the list that is being read */
-	uint8_t version;	     /* kube_nodes_version() */
-	uint16_t ip_sum, mac_sum;    /* of what was reported last: other sums, other values */
+	bool derived : 1; /* except that `subnet6` is kube_lease_derived(), and no podCIDR */
+	bool refetch : 1; /* such a subnet has ended, and the IPv6 podCIDR is not known */
+	bool told : 1, told6 : 1; /* which of them were reported as part of a lease */
+	bool listed : 1;	  /* by the list that is being read */
+	uint8_t version;	  /* kube_nodes_version() */
+	uint16_t ip_sum, mac_sum; /* of what was reported last: other sums, other values */
 };
 
 static_assert(sizeof(struct kube_known) == 56, "a cluster has thousands");

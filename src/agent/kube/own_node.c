@@ -163,6 +163,17 @@ static void patch(struct own_node *o, uint64_t what, const char *body)
 						      });
 }
 
+/* If the saved state lacks the derived subnet, as after a crash or a rollback, the planner gets it
+ * back with the list of leases. Peers must keep their routes meanwhile. */
+static bool keeps_derived(const struct own_node *o, const struct lease *l)
+{
+	const struct cidr published = kube_lease_derived(&o->node.anns);
+	const struct cidr derived = netconf_ipv6_subnet(&o->net, &l->half[IPV4].subnet);
+
+	return netconf_derives_ipv6(&o->net) && cidr_is_set(&published) &&
+	       cidr_eq(&published, &derived) && o->publish.lease.ipv6_key != LEASE_KEY_USED;
+}
+
 /* True: a patch was sent, or has to wait. */
 static bool patch_annotations(struct own_node *o, const struct lease *l)
 {
@@ -178,6 +189,8 @@ static bool patch_annotations(struct own_node *o, const struct lease *l)
 	snprintf(version, sizeof(version), "%s, commit %s", LODEN_VERSION, commit_id);
 	kube_anns_set(&want, KUBE_ANN_VERSION, version);
 	bits = kube_anns_differ(&want, &o->node.anns);
+	if (keeps_derived(o, l))
+		bits &= ~KUBE_ANN_BIT(KUBE_ANN_IPV6_SUBNET);
 	/* Only the annotation with the podCIDRs is missing. Peers know the podCIDRs of such a node
 	 * already, so that is worth no patch. */
 	if (!(bits & ~claim) && !(o->node.anns.present & claim))
@@ -279,6 +292,22 @@ static void check_leading(const struct own_node *o, const struct lease *l, struc
 			 key);
 }
 
+/* `l` has the podCIDRs. The planner decides whether a derived subnet replaces the one of IPv6: it
+ * may have refused the configuration that o->net has. */
+static void choose_ipv6(const struct own_node *o, struct lease *l)
+{
+	const struct cidr *derived = &o->publish.lease.half[IPV6].subnet;
+	struct cidr *subnet = &l->half[IPV6].subnet;
+
+	if (l->ipv6_key == LEASE_KEY_USED) {
+		if (cidr_eq(subnet, derived))
+			l->ipv6_key = LEASE_KEY_READ;
+		*subnet = *derived;
+	} else if (!o->net.enabled[IPV6] || !cidr_covers(&o->net.network[IPV6], subnet)) {
+		*subnet = (struct cidr){0};
+	}
+}
+
 /* The podCIDRs of our Node. False: there are none that can be used, and this was reported. */
 static bool choose(struct own_node *o, struct lease *ret)
 {
@@ -305,8 +334,7 @@ static bool choose(struct own_node *o, struct lease *ret)
 	}
 	if (!o->net.enabled[IPV4])
 		l.half[IPV4].subnet = (struct cidr){0};
-	if (!o->net.enabled[IPV6] || !cidr_covers(&o->net.network[IPV6], &l.half[IPV6].subnet))
-		l.half[IPV6].subnet = (struct cidr){0};
+	choose_ipv6(o, &l);
 	l.node = kube_uid_id(o->node.uid);
 	l.half[IPV4].overwritten =
 		cidr_is_set(&l.half[IPV4].subnet) &&
@@ -420,7 +448,7 @@ static void note_unserved(const struct own_node *o, struct conditions *ret)
 	const int version = v6 ? 6 : 4;
 	struct condition *c;
 
-	if (!o->have_net || !o->have_node)
+	if (!o->have_net || !o->have_node || netconf_derives_ipv6(&o->net))
 		return;
 	(void)kube_lease_cidrs(&o->node, &subnet[IPV4], &subnet[IPV6], &(struct err){""});
 	if (!cidr_is_set(&subnet[v6]) ||

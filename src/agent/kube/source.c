@@ -171,6 +171,15 @@ static void read_net(struct source *s)
 	kube_policies_set_enforced(s->policies, mode == NETPOL_ON);
 }
 
+/* The planner may have refused IPv6 subnets because of the saved state of an earlier Node. */
+static void repeat_net(struct source *s)
+{
+	const struct reported *r = &s->reported;
+
+	if (r->have_net && !r->complaints[0] && r->net.enabled[IPV6])
+		report(s, &(struct event){.type = EVENT_CONFIG, .config.conf = &r->net});
+}
+
 /* Kubernetes updates a ConfigMap by replacing a symbolic link beside the file: so each change in
  * the directory counts. NET_LOOK_MS is for changes that are not noticed. */
 #define NET_LOOK_MS 60000
@@ -242,6 +251,7 @@ static void take_hints(struct source *s, const struct kube_node *n)
 		hints.published[1] = published_ip(&n->anns, true);
 	}
 	s->hinted = id;
+	(void)kube_lease_cidrs(n, &hints.pod_cidr[IPV4], &hints.pod_cidr[IPV6], NULL);
 	memcpy(hints.internal, n->internal_ip, sizeof(hints.internal));
 	hints.given[IPV4] = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IP, false, &hints.given[IPV4]);
 	hints.given[IPV6] = node_ip(s, n, KUBE_ANN_NODE_PUBLIC_IPV6, true, &hints.given[IPV6]);
@@ -270,6 +280,7 @@ static void on_own_node(void *arg, const struct kube_node *n)
 			restart_watches(s);
 		s->reported_store = id;
 		report(s, &ev);
+		repeat_net(s);
 	}
 	kube_watch_since(kube_leases_watch(s->leases), n->resource_version);
 	if (kube_lease_decode(n, &own, NULL) == KUBE_LEASE_WHOLE) {

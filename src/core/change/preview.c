@@ -2,6 +2,7 @@
 #include "core/change/preview.h"
 
 #include "backend/backend.h"
+#include "core/change/derived.h"
 #include "core/netpol/netpol.h"
 
 /* Longer than each wait that delays a part of the plan. */
@@ -41,9 +42,12 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	struct planner *pl = planner_new(conf);
 	const struct transport t = backend_transport(net);
 	struct planner_snapshot known = {0};
+	struct lease own = {0};
 
 	if (now) {
 		planner_snapshot(now, &known);
+		own = *known.own;
+		derived_preview(now, net, pl, &own);
 		feed_policy(pl, planner_netpol(now), now_ms);
 		feed(pl, (struct event){now_ms, EVENT_FLOW_HISTORY,
 					.flow_history = {planner_flows(now).retention_s}});
@@ -69,8 +73,10 @@ struct planner *preview_new(struct planner *now, const struct planner_conf *conf
 	}
 	feed(pl, (struct event){now_ms, EVENT_LIST_END});
 	if (now && planner_own(now))
-		feed(pl, (struct event){now_ms, EVENT_OWN,
-					.own = {OWN_HELD, known.own, .expires_s = -1}});
+		feed(pl,
+		     (struct event){now_ms, EVENT_OWN, .own = {OWN_HELD, &own, .expires_s = -1}});
+	/* A planner that has just turned IPv6 on asks for the uplink before it goes on. */
+	feed(pl, (struct event){now_ms, EVENT_UPLINK, .uplink = {.uplink = uplink}});
 	feed(pl, (struct event){now_ms + SETTLED_MS, EVENT_TIMER});
 	return pl;
 }

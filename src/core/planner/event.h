@@ -78,6 +78,7 @@ struct event {
 
 		struct {
 			const struct lease *lease; /* only its key is read; also for LEASE_SAME */
+			bool is_replaced; /* a LEASE_PUT of the same node may follow at once */
 		} gone;
 
 		struct {

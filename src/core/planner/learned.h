@@ -51,6 +51,7 @@ struct learnt {
 	bool have_config;
 	struct netconf net;
 	struct cidr disabled[IPV__COUNT]; /* the Network of a family that was turned off */
+	bool ipv6_waits; /* it is configured, but still off in `net` (core/change/derived.h) */
 	struct change change;
 	bool any_held;		  /* some lease.held may be set */
 	char config_problem[400]; /* why the newest configuration is not used; "" = it is */

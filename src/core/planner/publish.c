@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Decides what this node tells the others about itself, and when. */
+#include "core/change/derived.h"
 #include "core/planner/planner.h"
 
 /* Can other nodes send to this one? If there is an overlay, its link must be right first. During a
@@ -69,6 +70,7 @@ void publish_lease(struct planner *pl, struct update *ret)
 	promise_link6(pl, &mine.offer);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		fill_half(pl, v6, &mine);
+	derived_claim(pl, &mine.lease);
 	if (claim_eq(&mine, &pl->published))
 		return;
 	pl->published = mine;

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "backend/backend.h"
+#include "core/change/derived.h"
 #include "core/planner/planner.h"
 
 #define UPLINK_STABLE_MS 3000 /* a link that is restarted is back by then */
@@ -101,6 +102,10 @@ static void on_config(struct planner *pl, const struct event *ev, struct update 
 			backend_name(net->backend));
 		return;
 	}
+	if (!derived_accept(pl, net, &TEXT(problem))) {
+		SAY(l->config_problem, problem, "");
+		return;
+	}
 	loses = l->have_own && loses_own(net, &l->own, &TEXT(problem));
 	if (loses && !l->saved.own) {
 		SAY(l->config_problem, problem, "");
@@ -117,6 +122,7 @@ static void on_config(struct planner *pl, const struct event *ev, struct update 
 	l->config_problem[0] = '\0';
 	l->saved.conf = false;
 	used = *net;
+	derived_hold_back(pl, &used);
 	if (pl->commands)
 		commands_keep(pl->commands, &used);
 	else if (backend_find(net->backend)->commands)
@@ -365,7 +371,7 @@ static void keep_ipv6(struct learnt *l, struct lease *own)
 	own->half[IPV6].subnet = l->own.half[IPV6].subnet;
 }
 
-static void on_held(struct planner *pl, const struct event *ev)
+static void on_held(struct planner *pl, const struct event *ev, struct update *ret)
 {
 	struct lease own = *ev->own.lease;
 	struct learnt *l = &pl->learnt;
@@ -384,6 +390,8 @@ static void on_held(struct planner *pl, const struct event *ev)
 			 cidr_format(&held_now, theirs), cidr_format(&held, ours));
 		return;
 	}
+	if (derived_see_own(pl, &own))
+		ret->flags |= UPDATE_SAVE; /* for a reboot while the API server is away */
 	if (pods_use)
 		keep_ipv6(l, &own);
 	other = !l->have_own || !own_eq(&l->own, &own);
@@ -538,7 +546,7 @@ static void learn(struct planner *pl, const struct event *ev, struct update *ret
 		break;
 	case EVENT_OWN:
 		if (ev->own.state == OWN_HELD)
-			on_held(pl, ev);
+			on_held(pl, ev, ret);
 		else
 			SAY(l->own_problem, ev->own.problem, "this node has lost its lease");
 		break;
@@ -664,6 +672,8 @@ static void run_change(struct planner *pl, struct update *ret)
 		c->third.backend = BACKEND_NONE;
 		use_config(pl, third, ret);
 	}
+	if (derived_is_due(pl))
+		use_config(pl, derived_release(pl), ret);
 	change_ask(pl, ret);
 }
 
@@ -729,6 +739,15 @@ static bool facts_first(struct planner *pl, struct update *ret)
 	return ret->flags & UPDATE_UPLINK;
 }
 
+/* Nothing is decided before the next event. A lease that gets another IPv6 subnet has another key,
+ * so it is deleted and put again. In between, its IPv4 route must not be deleted. */
+static bool more_may_follow(const struct planner *pl, const struct event *ev)
+{
+	if (ev->type == EVENT_LEASE_GONE)
+		return ev->gone.is_replaced;
+	return ev->type == EVENT_NETPOL && netpol_is_listing(&pl->learnt.netpol, ev->netpol);
+}
+
 void step(struct planner *pl, const struct event *ev, struct update *ret)
 {
 	*ret = (struct update){.wake_ms = RESYNC_NEVER};
@@ -738,7 +757,7 @@ void step(struct planner *pl, const struct event *ev, struct update *ret)
 	learn(pl, ev, ret);
 	if (ev->type == EVENT_OBJECT)
 		return;
-	if (ev->type == EVENT_NETPOL && netpol_is_listing(&pl->learnt.netpol, ev->netpol)) {
+	if (more_may_follow(pl, ev)) {
 		ret->wake_ms = next_wake(pl);
 		return;
 	}

@@ -4,6 +4,7 @@
 #include <inttypes.h>
 
 #include "backend/backend.h"
+#include "core/change/derived.h"
 
 #define DROPPED_NEWS_MS (10 * 60 * 1000) /* how long dropped packets are reported */
 
@@ -371,6 +372,7 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 		refusals_conditions(&pl->learnt.netpol.refused_pods, now_ms, ret);
 	if (!pl->learnt.have_config)
 		return;
+	derived_conditions(pl, ret);
 	add_backend(pl, ret);
 	add_workarounds(pl, ret);
 	add_guard(pl, now_ms, ret);

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "backend/backend.h"
+#include "core/change/derived.h"
 #include "core/status/health.h"
 
 /* With a single peer, nothing says which of the two nodes is wrong. */
@@ -123,8 +124,9 @@ static void say_fault(const struct planner *pl, struct text *t)
 static void say_fault6(const struct planner *pl, struct text *t)
 {
 	const struct learnt *l = &pl->learnt;
-	char subnet[CIDR_STRLEN];
 
+	if (l->ipv6_waits)
+		derived_say_obstacle(pl, t);
 	if (!l->net.enabled[IPV6] || !l->net.enabled[IPV4])
 		return;
 	if (l->uplink_lacks[0] && (l->lacks[FAMILY_V6] || !l->lacks[FAMILY_V4]))
@@ -134,8 +136,7 @@ static void say_fault6(const struct planner *pl, struct text *t)
 	else if (l->own_problem6[0])
 		text_add(t, "%s", l->own_problem6);
 	else if (l->have_own && !cidr_is_set(&l->own.half[IPV6].subnet))
-		text_add(t, "this node's lease %s has no IPv6 subnet",
-			 cidr_format(&l->own.half[IPV4].subnet, subnet));
+		derived_say_no_subnet(pl, t);
 	else if (pl->retry6.n > 1)
 		text_add(t, "%s (and %zu more)", pl->retry6.last, pl->retry6.n - 1);
 	else if (pl->retry6.n)

@@ -36,6 +36,7 @@ void bridge_see_port(struct port_summary *all, const struct port *have)
 	all->n_smallest += have->mtu_bytes == all->mtu_bytes;
 	all->any_isolated |= have->isolated;
 	all->n_stranded += have->stranded;
+	all->n_ipv4_only += ip_is_set(&have->ip[IPV4]) && !ip_is_set(&have->ip[IPV6]);
 }
 
 void bridge_want(const struct want_input *in, struct arena *a, struct netstate *ret)

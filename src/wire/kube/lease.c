@@ -9,6 +9,8 @@
 /* Bytes of a value that a message shows, escapes included. */
 #define SHOWN_SIZE 100
 
+#define IPV6_KEY_SINCE "0.4.0" /* the first version with LodenIPv6FromIPv4 */
+
 /* node "x": <field>: <what>: "<value>". Returns -EINVAL. */
 static int complain(struct err *err, const struct kube_node *n, const char *field, const char *what,
 		    const char *value)
@@ -169,6 +171,28 @@ void kube_lease_version(const struct kube_anns *anns, char ret[REACH_VERSION_SIZ
 			 (int)n, text);
 }
 
+struct cidr kube_lease_derived(const struct kube_anns *anns)
+{
+	const char *text = kube_anns_get(anns, KUBE_ANN_IPV6_SUBNET);
+	struct cidr subnet;
+
+	if (!text || !cidr_parse(text, &subnet) || subnet.len != NETCONF_DERIVED_LEN)
+		return (struct cidr){0};
+	return cidr_masked(&subnet);
+}
+
+static enum lease_ipv6_key ipv6_key_decode(const struct kube_anns *anns)
+{
+	const char *subnet = kube_anns_get(anns, KUBE_ANN_IPV6_SUBNET);
+	char version[REACH_VERSION_SIZE];
+
+	/* After a rollback, the annotation is still there. */
+	kube_lease_version(anns, version);
+	if (strverscmp(version, IPV6_KEY_SINCE) < 0)
+		return LEASE_KEY_UNKNOWN;
+	return subnet && subnet[0] ? LEASE_KEY_READ : LEASE_KEY_OFF;
+}
+
 static int value_get(const struct kube_node *n, enum kube_ann ann, const char **ret,
 		     struct err *err)
 {
@@ -284,6 +308,7 @@ int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const st
 		.half = {{.subnet = *subnet}, {.subnet = *subnet6}},
 		.backend = backend_of_type(kube_anns_get(&n->anns, KUBE_ANN_BACKEND_TYPE)),
 		.since = (uint64_t)MAX(0, n->created_s),
+		.ipv6_key = ipv6_key_decode(&n->anns),
 	};
 	struct err e, e6;
 	int r = 0, r6 = 0;
@@ -355,6 +380,20 @@ static void half_publish(const struct half *h, const struct claim *c, const stru
 		      is_address(said, h->v6, &was) ? said : ip_format(&l->public_ip, ip));
 }
 
+static void ipv6_key_publish(const struct lease *l, const struct kube_anns *have,
+			     struct kube_anns *ret)
+{
+	char subnet[CIDR_STRLEN];
+
+	if (l->ipv6_key == LEASE_KEY_USED)
+		kube_anns_set(ret, KUBE_ANN_IPV6_SUBNET,
+			      cidr_format(&l->half[IPV6].subnet, subnet));
+	else if (l->ipv6_key == LEASE_KEY_READ)
+		kube_anns_set(ret, KUBE_ANN_IPV6_SUBNET, KUBE_IPV6_PENDING);
+	else if (have->present & KUBE_ANN_BIT(KUBE_ANN_IPV6_SUBNET))
+		kube_anns_set(ret, KUBE_ANN_IPV6_SUBNET, "");
+}
+
 void kube_lease_annotations(const struct claim *c, const struct kube_anns *have,
 			    struct kube_anns *ret)
 {
@@ -364,6 +403,7 @@ void kube_lease_annotations(const struct claim *c, const struct kube_anns *have,
 	backend_data_format_also(c, &TEXT(also));
 	if (c->lease.changes)
 		kube_anns_set(ret, KUBE_ANN_ALSO, also);
+	ipv6_key_publish(&c->lease, have, ret);
 	kube_anns_set(ret, KUBE_ANN_SUBNET_MANAGER, "true");
 	kube_anns_set(ret, KUBE_ANN_BACKEND_TYPE, backend_type(c->lease.backend));
 	for (size_t i = 0; i < ARRAY_SIZE(halves); i++)

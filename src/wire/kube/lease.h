@@ -38,10 +38,15 @@ int kube_lease_claimed(const struct kube_node *n, struct cidr *ret, struct cidr 
 /* Sets this annotation for the Node `n`, which must be complete. */
 void kube_lease_claim(const struct kube_node *n, struct kube_anns *ret);
 
+/* The IPv6 subnet that the Node's agent has derived; unset = none. It replaces an IPv6 podCIDR, and
+ * lease_check() verifies it. */
+struct cidr kube_lease_derived(const struct kube_anns *anns);
+
 /* The lease of a Node whose networks the caller knows. The subnet of a half that is missing or bad
  * becomes unset: `ret` has only the subnets that the node uses. WHOLE, HALF, IGNORED, or -EINVAL if
  * no half is left. If this build does not have the lease's backend, both subnets stay, and the
- * other annotations are not read. `ret_offer` may be NULL. */
+ * other annotations are not read. `ret_offer` may be NULL. The key is never LEASE_KEY_USED: only
+ * the caller knows where `subnet6` is from. */
 int kube_lease_of(const struct kube_node *n, const struct cidr *subnet, const struct cidr *subnet6,
 		  struct lease *ret, struct offer *ret_offer, struct err *err);
 

@@ -13,7 +13,7 @@
 #include "model/kube.h"
 
 #define KUBE_PATCH_TYPE "application/strategic-merge-patch+json"
-#define KUBE_PATCH_SIZE 24576 /* the longest annotations, six characters for each byte (\u0000) */
+#define KUBE_PATCH_SIZE 26624 /* the longest annotations, six characters for each byte (\u0000) */
 
 /* {"metadata":{"annotations":{…}}} with the annotations in `bits`, but without cut ones. `prefix`
  * is from kube_prefix_parse(). */

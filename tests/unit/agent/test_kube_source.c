@@ -175,7 +175,8 @@ static void what_the_node_says_of_its_addresses_is_told(void **state)
 	open_source(CONF);
 	come_up();
 	answer_mine("203.0.113.9", "203.0.113.9", false);
-	want_hints(3, "192.168.0.10", "192.168.0.9", "fd00::9");
+	want_hints(4, "", "", "");
+	assert_int_equal(scene.hints.pod_cidr[IPV4].len, 24);
 }
 
 static struct h2_stream *asked_api(void)

@@ -8,6 +8,8 @@
 #include <cmocka.h>
 
 #include "../../sim/conf.h"
+#include "core/change/derived.h"
+#include "core/netpol/netpol.h"
 
 static struct netconf network(uint8_t backend)
 {
@@ -94,9 +96,111 @@ static void another_backend(void **state _unused_)
 	planner_free(now);
 }
 
+/* An egress policy with a rule for each block. */
+static void put_policy(struct planner *pl, const char *name, const char *block, const char *other)
+{
+	struct netpol_peer peers[2] = {{.is_block = true}, {.is_block = true}};
+	const struct netpol_rule rules[2] = {{.peers = &peers[0], .n_peers = 1},
+					     {.peers = &peers[1], .n_peers = 1}};
+	const struct netpol_policy policy = {
+		.pods = "",
+		.of[NETPOL_OUT] = {.isolates = true, .rules = rules, .n = other ? 2 : 1}};
+	const struct netpol_item item = {.id = netpol_id("shop", name),
+					 .name = name,
+					 .profile = &(struct netpol_profile){"shop", "", ""},
+					 .policy = &policy,
+					 .kind = NETPOL_POLICY};
+
+	assert_true(cidr_parse(block, &peers[0].block));
+	assert_true(!other || cidr_parse(other, &peers[1].block));
+	store_put(&planner_netpol(pl)->store, &item);
+}
+
+static const char *obstacles(struct planner *pl, const struct netconf *net)
+{
+	static char lines[2000];
+
+	lines[0] = '\0';
+	derived_foretell_obstacles(pl, net, &TEXT(lines));
+	return lines;
+}
+
+static void derived_ipv6(void **state _unused_)
+{
+	const struct planner_conf conf = {.seed = 1, .spread_threshold = 256, .audit_ms = 30000};
+	const struct lease own = lease("10.244.7.0/24", "192.168.0.1", BACKEND_VXLAN);
+	struct uplink uplink = {.ifindex = 2, .name = "eth0", .mtu_bytes = 1500, .up = true};
+	struct netconf net = network(BACKEND_VXLAN);
+	struct planner *now, *then;
+	char buf[CIDR_STRLEN];
+	struct update u;
+
+	uplink.ip[IPV4] = uplink.public_ip[IPV4] = own.half[IPV4].public_ip;
+	now = preview_new(NULL, &conf, &net, &uplink, 1000);
+	step(now, &(struct event){100000, EVENT_OWN, .own = {OWN_HELD, &own, .expires_s = -1}}, &u);
+	net.given = net.enabled[IPV6] = net.ipv6_from_ipv4 = true;
+
+	assert_true(cidr_parse("fd00::/57", &net.network[IPV6]));
+	then = preview_new(now, &conf, &net, &uplink, 100000);
+	assert_non_null(strstr(planner_config_problem(then), "must be a /56 or larger"));
+	planner_free(then);
+	assert_true(cidr_parse("fd00::/48", &net.network[IPV6]));
+	then = preview_new(now, &conf, &net, &uplink, 100000);
+	assert_true(planner_config(then)->enabled[IPV6]);
+	assert_int_equal(planner_want(then)->of[OBJECT_ENVFILE].n, 1);
+	assert_string_equal(cidr_format(&planner_own(then)->half[IPV6].subnet, buf),
+			    "fd00:0:0:f407::/64");
+	planner_free(then);
+
+	put_policy(now, "both", "0.0.0.0/0", "::/0");
+	put_policy(now, "six", "fd77::/64", NULL);
+	assert_string_equal(obstacles(now, &net), "");
+	put_policy(now, "a", "10.0.0.0/8", NULL);
+	assert_non_null(strstr(obstacles(now, &net), "only for IPv4: shop/a. "));
+	for (const char *name = "b\0c\0d\0"; *name; name += 2)
+		put_policy(now, name, "10.0.0.0/8", "0.0.0.0/0");
+	assert_non_null(strstr(obstacles(now, &net), " and 1 more. "));
+	planner_free(now);
+}
+
+/* Does a deletion start the check that an earlier lease has asked for? */
+static bool dumps_at_deletion(bool is_replaced)
+{
+	const struct planner_conf conf = {.seed = 1, .spread_threshold = 256, .audit_ms = 30000};
+	const struct lease own = lease("10.244.7.0/24", "192.168.0.1", BACKEND_VXLAN);
+	const struct lease peer = lease("10.244.1.0/24", "192.168.0.2", BACKEND_VXLAN);
+	struct uplink uplink = {.ifindex = 2, .name = "eth0", .mtu_bytes = 1500, .up = true};
+	const struct netconf net = network(BACKEND_VXLAN);
+	const struct event events[] = {
+		{100000, EVENT_OWN, .own = {OWN_HELD, &own, .expires_s = -1}},
+		{100000, EVENT_UPLINK, .uplink = {&uplink}},
+		{100000, EVENT_DUMP_BEGIN, .dump_begin = {OBJECT_ALL}},
+		{100000, EVENT_DUMP_END, .dump_end = {.code = -1}},
+		{100000, EVENT_LEASE_PUT, .put = {&peer}},
+		{100100, EVENT_LEASE_GONE, .gone = {&peer, is_replaced}},
+	};
+	struct planner *pl;
+	struct update u;
+
+	uplink.ip[IPV4] = uplink.public_ip[IPV4] = own.half[IPV4].public_ip;
+	pl = preview_new(NULL, &conf, &net, &uplink, 1000);
+	for (size_t i = 0; i < ARRAY_SIZE(events); i++)
+		step(pl, &events[i], &u);
+	planner_free(pl);
+	return u.flags & UPDATE_DUMP;
+}
+
+static void a_replaced_lease_keeps_its_route(void **state _unused_)
+{
+	assert_true(dumps_at_deletion(false));
+	assert_false(dumps_at_deletion(true));
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(another_backend)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(another_backend),
+					   cmocka_unit_test(derived_ipv6),
+					   cmocka_unit_test(a_replaced_lease_keeps_its_route)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

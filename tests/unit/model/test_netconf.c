@@ -217,9 +217,43 @@ static void test_eq_sees_every_field(void **state)
 			fail_msg("difference %zu is not seen", i);
 }
 
+static void ipv6_subnets_follow_from_ipv4(void **state _unused_)
+{
+	static const struct {
+		const char *network6, *subnet4, *want;
+	} cases[] = {
+		{"fd00:10:244::/48", "10.244.7.0/24", "fd00:10:244:f407::/64"},
+		{"fd00:10:244::/56", "10.244.7.0/24", "fd00:10:244:7::/64"},
+		{"fd00:10:244:ab00::/56", "10.244.7.128/25", "fd00:10:244:ab0f::/64"},
+		{"fd00:10:244:c00::/54", "10.245.7.0/24", "fd00:10:244:d07::/64"},
+		{"2001:db8::/32", "10.244.7.0/24", "2001:db8:a:f407::/64"},
+		{"fd00::/8", "255.255.255.255/32", "fd00:0:ffff:ffff::/64"},
+		{"fd00::/48", "0.0.0.0/0", "fd00::/64"},
+		{"fd00::/63", "10.244.7.0/24", "fd00:0:0:1::/64"},
+		{"fd00::/64", "10.244.7.0/24", NULL},
+		{"fd00::/48", NULL, NULL},
+	};
+	struct netconf c = netconf_defaults();
+	char complaints[200] = "";
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const struct cidr subnet4 = cidr(cases[i].subnet4), want = cidr(cases[i].want);
+		struct cidr have;
+
+		c.network[IPV6] = cidr(cases[i].network6);
+		have = netconf_ipv6_subnet(&c, &subnet4);
+		assert_true(cidr_eq(&have, &want));
+	}
+	c.enabled[IPV4] = false;
+	c.enabled[IPV6] = c.given = c.ipv6_from_ipv4 = true;
+	assert_int_equal(netconf_derive(&c, &TEXT(complaints)), 1);
+	assert_non_null(strstr(complaints, "LodenIPv6FromIPv4: needs IPv4"));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(ipv6_subnets_follow_from_ipv4),
 		cmocka_unit_test(test_derive_ipv4),
 		cmocka_unit_test(test_derive_ipv6),
 		cmocka_unit_test(test_all_complaints_at_once),

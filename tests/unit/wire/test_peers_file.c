@@ -60,6 +60,7 @@ static struct lease dual(void)
 	assert_true(mac_parse("02:00:00:00:06:07", &l.half[IPV6].mac));
 	l.node = 0xf123456789abcdef;
 	l.since = 1795262399;
+	l.ipv6_key = LEASE_KEY_USED;
 	return l;
 }
 

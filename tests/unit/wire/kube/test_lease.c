@@ -470,9 +470,70 @@ static void knows_overwrites(void **state _unused_)
 	}
 }
 
+static void reads_derived_subnets(void **state _unused_)
+{
+	static const struct {
+		const char *version, *value; /* NULL = absent */
+		enum lease_ipv6_key key;
+		const char *subnet;
+	} cases[] = {
+		{NULL, NULL, LEASE_KEY_UNKNOWN, "-"},
+		{"0.3.0, commit 0fb26e20", "pending", LEASE_KEY_UNKNOWN, "-"},
+		{"0.3.0", "fd00:1::/64", LEASE_KEY_UNKNOWN, "fd00:1::/64"},
+		{"0.4.0, commit 0123", NULL, LEASE_KEY_OFF, "-"},
+		{"0.10.0", "", LEASE_KEY_OFF, "-"},
+		{"0.4.0", "pending", LEASE_KEY_READ, "-"},
+		{"1.0.0", "fd00:1::5/64", LEASE_KEY_READ, "fd00:1::/64"},
+		{"0.4.0", "fd00::/8", LEASE_KEY_READ, "-"},
+		{"0.4.0", "10.244.1.0/24", LEASE_KEY_READ, "-"},
+	};
+	struct cidr subnet, derived;
+	char buf[CIDR_STRLEN];
+
+	assert_true(cidr_parse("10.244.1.0/24", &subnet));
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct kube_node n = {.name = "n"};
+		struct lease l;
+
+		kube_anns_set(&n.anns, KUBE_ANN_SUBNET_MANAGER, "true");
+		kube_anns_set(&n.anns, KUBE_ANN_BACKEND_TYPE, "host-gw");
+		kube_anns_set(&n.anns, KUBE_ANN_PUBLIC_IP, "192.168.0.7");
+		if (cases[i].version)
+			kube_anns_set(&n.anns, KUBE_ANN_VERSION, cases[i].version);
+		if (cases[i].value)
+			kube_anns_set(&n.anns, KUBE_ANN_IPV6_SUBNET, cases[i].value);
+		derived = kube_lease_derived(&n.anns);
+		assert_string_equal(cidr_is_set(&derived) ? cidr_format(&derived, buf) : "-",
+				    cases[i].subnet);
+		assert_int_equal(kube_lease_of(&n, &subnet, &derived, &l, NULL, NULL), 0);
+		assert_int_equal(l.ipv6_key, cases[i].key);
+	}
+}
+
+static void publishes_derived_subnets(void **state _unused_)
+{
+	struct claim c = {.lease.backend = BACKEND_HOST_GW};
+	struct kube_anns none = {0}, pending, used, off;
+
+	kube_lease_annotations(&c, &none, &off);
+	assert_null(kube_anns_get(&off, KUBE_ANN_IPV6_SUBNET));
+	c.lease.ipv6_key = LEASE_KEY_READ;
+	kube_lease_annotations(&c, &off, &pending);
+	assert_string_equal(kube_anns_get(&pending, KUBE_ANN_IPV6_SUBNET), "pending");
+	c.lease.ipv6_key = LEASE_KEY_USED;
+	assert_true(cidr_parse("fd00:1::/64", &c.lease.half[IPV6].subnet));
+	kube_lease_annotations(&c, &pending, &used);
+	assert_string_equal(kube_anns_get(&used, KUBE_ANN_IPV6_SUBNET), "fd00:1::/64");
+	c.lease.ipv6_key = LEASE_KEY_OFF;
+	kube_lease_annotations(&c, &used, &off);
+	assert_string_equal(kube_anns_get(&off, KUBE_ANN_IPV6_SUBNET), "");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(publishes_derived_subnets),
+		cmocka_unit_test(reads_derived_subnets),
 		cmocka_unit_test(knows_overwrites),
 		cmocka_unit_test(overwrites_as_people_write_them),
 		cmocka_unit_test(claims),
