@@ -215,10 +215,12 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 {
 	const json_t *anns = json_object_get(json_object_get(node, "metadata"), "annotations");
 	const json_t *item;
-	const char *internal = NULL, *published[IPV__COUNT];
-	char key[KUBE_PREFIX_SIZE + 16];
+	const char *internal = NULL, *published[IPV__COUNT], *derived;
+	char key[KUBE_PREFIX_SIZE + 32];
 	size_t i;
 
+	text_add(&TEXT(key), "%s%s", prefix, kube_ann_suffixes[KUBE_ANN_IPV6_SUBNET]);
+	derived = strchr(word(anns, key), ':') ? word(anns, key) : "";
 	text_add(t, "known");
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		key[0] = '\0';
@@ -242,8 +244,10 @@ static void read_node(const json_t *node, const char *prefix, struct text *t)
 	{
 		const char *cidr = check(json_string_value(item));
 
-		add_word(t, strchr(cidr, ':') ? "cidr6" : "cidr4", cidr);
+		if (!strchr(cidr, ':') || !*derived)
+			add_word(t, strchr(cidr, ':') ? "cidr6" : "cidr4", cidr);
 	}
+	add_word(t, "cidr6", derived);
 	if (internal && (*published[IPV4] || *published[IPV6]) &&
 	    strcmp(internal, published[strchr(internal, ':') != NULL]) != 0)
 		add_word(t, "internal", internal);
