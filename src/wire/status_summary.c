@@ -37,6 +37,15 @@ static bool are_pending(const json_t *policies)
 	return json_integer_value(count) && !json_is_true(json_object_get(policies, "in_force"));
 }
 
+static const char *ipv6_state(const json_t *status)
+{
+	const json_t *ipv6 = json_object_get(json_object_get(status, "families"), "ipv6");
+
+	if (json_is_false(json_object_get(ipv6, "enabled")))
+		return "off";
+	return state_of(ipv6, "works", "on", "failed");
+}
+
 static void add_settings(const json_t *status, const char *node, struct text *facts)
 {
 	const json_t *policies = json_object_get(status, "network_policy");
@@ -54,6 +63,8 @@ static void add_settings(const json_t *status, const char *node, struct text *fa
 		    are_pending(policies) ? "-pending" : "");
 	add_setting(&t, "fast-path",
 		    state_of(json_object_get(status, "fast_path"), "on", "on", "failed"), "");
+	if (*backend)
+		add_setting(&t, "ipv6", ipv6_state(status), "");
 	facts_add(facts, FACT_NAME("settings/%s", node), "%s", value);
 }
 

@@ -20,7 +20,7 @@ const char *const overview_state_ids[] = {"cut-off", "no-agent", "agent-down", "
 static_assert(ARRAY_SIZE(overview_state_ids) == OVERVIEW__COUNT, "a state without an id");
 
 static const char *const setting_names[OVERVIEW_SETTING__COUNT] = {"backend", "encryption",
-								   "policies", "fast-path"};
+								   "policies", "fast-path", "ipv6"};
 
 /* ---- reading ---- */
 

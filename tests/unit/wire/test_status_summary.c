@@ -38,9 +38,14 @@ static void reads_what_an_agent_writes(void **state _unused_)
 	s.netpol = (struct netpol_status){.mode = NETPOL_ON, .known = true};
 	s.fast = (struct fast_status){.asked = true, .on = true};
 	conditions_add(&s.conditions, CONDITION_CNI_OUTDATED, "it is\nold");
-	assert_string_equal(summary_of(&s),
-			    "settings/a backend host-gw encryption off policies on fast-path on\n"
-			    "note/a risk cni-outdated it is old\n");
+	assert_string_equal(
+		summary_of(&s),
+		"settings/a backend host-gw encryption off policies on fast-path on ipv6 off\n"
+		"note/a risk cni-outdated it is old\n");
+	s.families[FAMILY_V6].enabled = true;
+	assert_non_null(strstr(summary_of(&s), " ipv6 failed\n"));
+	s.families[FAMILY_V6].works = true;
+	assert_non_null(strstr(summary_of(&s), " ipv6 on\n"));
 	status_fini(&s);
 }
 
@@ -54,7 +59,7 @@ static void tells_what_is_not_in_force(void **state _unused_)
 			   .fast.asked = true};
 
 	assert_string_equal(summary_of(&s), "settings/a backend changing encryption not-enforced "
-					    "policies audit-pending fast-path failed\n");
+					    "policies audit-pending fast-path failed ipv6 off\n");
 	s.leak_guard = STATUS_LEAK_GUARD_WHOLE;
 	s.netpol = (struct netpol_status){.mode = NETPOL_ON, .known = true, .n_policies = 1};
 	assert_non_null(strstr(summary_of(&s), " encryption enforced policies on-pending "));
