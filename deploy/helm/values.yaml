@@ -13,6 +13,8 @@ loden:
   ## Declares the container port "healthz", for a PodMonitor. The agent then does not start on a node where another pod
   ## declares the same host port.
   declarePort: false
+  ## Adds IPv6 to a cluster whose Nodes have only an IPv4 podCIDR: sets LodenIPv6FromIPv4. It needs podCidrv6.
+  ipv6FromIPv4: false
   ## The NetworkPolicy mode. Empty: the cluster keeps its mode, and a new cluster only audits.
   networkPolicy: ""
   ## Namespaces in which pods may route for other addresses, as a VPN gateway does.

@@ -58,6 +58,9 @@ want_eq 'net-conf.json' '{"EnableIPv4":false,"EnableIPv6":true,"EnableNFTables":
 	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | del(.Backend), .Backend' \
 		--set podCidr=,podCidrv6=fd00:10:244::/48,flannel.mtu=1400,flannel.vni=7,flannel.backendPort=4789 \
 		--set flannel.directRouting=true)"
+want_eq 'the chart sets LodenIPv6FromIPv4' true \
+	"$(ours 'select(.kind == "ConfigMap").data["net-conf.json"] | fromjson | .LodenIPv6FromIPv4' \
+		--set podCidrv6=fd00:10:244::/48,loden.ipv6FromIPv4=true)"
 # configuration CHART VALUES: what the chart makes of them
 configuration() {
 	helm template flannel "$1" --set-string "$2" -s templates/config.yaml >"$T/made.yml"
@@ -234,6 +237,8 @@ word=$(echo "$out" | grep -o 'loden.confirm=.*')
 want_exit "with the user's word" 0 helm upgrade flannel "$chart" --dry-run=server --reset-then-reuse-values --set "$word"
 stops 'which fits no other change' 'podCidrv6: the cluster has none, and would get fd00::/48' \
 	--reset-then-reuse-values --set "$word,podCidrv6=fd00::/48"
+stops 'derived IPv6 subnets' 'loden.ipv6FromIPv4: the cluster has false, and would get true' \
+	--reset-then-reuse-values --set podCidrv6=fd00::/48,loden.ipv6FromIPv4=true
 want_match "the cluster's CNI configuration stays" 'cni-conf.json: .*theirs' \
 	"$(helm upgrade flannel "$chart" --dry-run=server --set flannel.vni=4096,flannel.mtu=1400 --reset-then-reuse-values)"
 quiet kubectl -n kube-flannel patch configmap kube-flannel-cfg --patch "$(jq -n '{data: {"net-conf.json":

@@ -21,6 +21,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $is := dict "flannel.backend" ($backend.type | default "udp") }}
 {{- $_ := set $is "podCidr" (eq (toString $net.enableipv4) "false" | ternary "" $net.network | default "none") }}
 {{- $_ := set $is "podCidrv6" (eq (toString $net.enableipv6) "true" | ternary $net.ipv6network "" | default "none") }}
+{{- $_ := set $is "loden.ipv6FromIPv4" ($net.lodenipv6fromipv4 | default false) }}
 {{- if eq (toString $backend.type) "vxlan" }}
 {{- $_ := set $is "flannel.vni" (int $backend.vni | default 1) }}
 {{- $_ := set $is "flannel.backendPort" (int $backend.port | default 8472) }}
@@ -128,7 +129,7 @@ belong to another chart. `helm template` cannot tell, and stops only if one of t
 
 {{- /* A change of the first ones cuts pods off. The others may change, but must not get lost. */}}
 {{- $grave := list "podCidr" "podCidrv6" "flannel.backend" "flannel.vni" "flannel.backendPort" "flannel.GBP"
-	"flannel.backendPortv6" "flannel.tunnelMode" "flannel.psk" }}
+	"flannel.backendPortv6" "flannel.tunnelMode" "flannel.psk" "loden.ipv6FromIPv4" }}
 {{- /* flannel's chart ignores this value with ipip, so a release may have it by mistake. */}}
 {{- if eq (get $new "flannel.backend") "ipip" }}{{ $grave = append $grave "flannel.directRouting" }}{{ end }}
 {{- $changes := "" }}

@@ -11,6 +11,12 @@
 {{- if .Values.podCidrv6 }}
 {{- $_ := set (set $net "IPv6Network" .Values.podCidrv6) "EnableIPv6" true }}
 {{- end }}
+{{- if eq (toString (.Values.loden).ipv6FromIPv4) "true" }}
+{{- if not (and .Values.podCidr .Values.podCidrv6) }}
+{{- fail "\n\nloden.ipv6FromIPv4 needs both podCidr and podCidrv6. Nothing was changed.\n" }}
+{{- end }}
+{{- $_ := set $net "LodenIPv6FromIPv4" true }}
+{{- end }}
 {{- if $flannel.enableNFTables }}{{ $_ := set $net "EnableNFTables" true }}{{ end }}
 
 {{- $backend := dict "Type" ($flannel.backend | default "vxlan" | toString) }}
