@@ -407,13 +407,22 @@ def forward($maps; $nodes):
           | values | "\(.) manages it, and may put flannel back. Change it there, too."][:1]
     end;
 
-def backward:
+# Does the configuration derive IPv6 subnets? The input is the pod.
+def derives_ipv6($maps):
+  . as $pod | .containers[agent_index // 0]
+  | text_of($pod; $maps; flag("net-config-path"; "/etc/kube-flannel/net-conf.json")) | json
+  | member("lodenipv6fromipv4") == true;
+
+def backward($maps):
   def runs_flannel: .spec | agent_index as $i | $i and (.containers[$i] | is_patched or is_loden | not);
   if .spec.template | runs_flannel then {notes: ["stays as it is: it runs flannel."]} else
     [.metadata.annotations | (.[SAVED] | json), (.["kubectl.kubernetes.io/last-applied-configuration"] | json.spec.template)
      | objects | select(runs_flannel)][0] as $template
     | if $template == null then
         refuse("flannel's pod template was not saved in it. Use kubectl rollout undo, or kubectl replace with flannel's DaemonSet.")
+      elif $template.spec | derives_ipv6($maps) then
+        refuse("net-conf.json has LodenIPv6FromIPv4, and flanneld does not start on a Node without an IPv6 podCIDR. "
+          + "First remove IPv6: docs/add-ipv6.md")
       else . end
     | {notes: [], operations: [{op: "replace", path: "/spec/template", value: $template},
         (select(.metadata.annotations[SAVED]) | {op: "remove", path: "/metadata/annotations/\(SAVED)"})]}
@@ -438,7 +447,7 @@ def rights:
 ($maps | map(.items[]) | group_by(.metadata.namespace)
   | map({key: .[0].metadata.namespace, value: (map({key: .metadata.name, value: .data}) | from_entries)}) | from_entries) as $maps
 | map(. as $set | .spec.template.spec.serviceAccountName as $account
-  | [try (if $back then backward else forward($maps[.metadata.namespace]; $nodes[0].items) end)
+  | [try (if $back then backward($maps[.metadata.namespace]) else forward($maps[.metadata.namespace]; $nodes[0].items) end)
     catch (objects // {refused: "its shape is not understood: \(.)"})][0]
   | . + ($set | {id: id, namespace: .metadata.namespace, name: .metadata.name,
       rolls: (.spec.updateStrategy.type != "OnDelete")})

@@ -185,6 +185,10 @@ apply
 want_eq 'the next run undoes that' '[{"maxSurge":0,"maxUnavailable":1},false]' "$(strategy)"
 configure "$VXLAN"
 becomes 'vxlan gets none of it' . "$EXTRAS" '[]'
+configure "$(echo "$VXLAN" | jq '. + {EnableIPv6: true, IPv6Network: "fd00::/48", LodenIPv6FromIPv4: true}')"
+want_exit 'no rollback while IPv6 subnets are derived' 1 make_patch --back
+want_match 'with the cause' 'has LodenIPv6FromIPv4' "$out"
+configure "$VXLAN"
 
 echo '--- processors'
 kube_node_add pi 10.244.9.0/24
