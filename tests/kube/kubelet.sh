@@ -149,6 +149,14 @@ cluster_up() {
 	[ -n "${KUBE_DNS+set}" ] || coredns_add_
 }
 
+# cluster_restart: restarts the API server and the controllers, with new values of $KUBE_SERVICES and $KUBE_PODS
+cluster_restart() {
+	stop kube-controller-manager KILL
+	stop kube-apiserver KILL
+	kube_api_start
+	kube_controllers_start --allocate-node-cidrs=true --cluster-cidr="$KUBE_PODS"
+}
+
 # coredns_add_: kubeadm's add-on. Its pods start as soon as a node has a network.
 coredns_add_() {
 	image_coredns
@@ -313,14 +321,38 @@ machine_boot() {
 machine_add() {
 	machine_boot "$1" "$2"
 	[ -e "$KUBE_CONF/kubelet-$1.conf" ] || machine_account_ "$1" "$addresses_"
+	machine_kubelet "$1" "$addresses_"
+	machine_proxy "$1"
+}
+
+# machine_kubelet NAME NODE_IPS: starts or restarts its kubelet
+machine_kubelet() {
+	stop "kubelet-$1"
 	machine_bg_ "$1" kubelet "$KUBE_BIN/kubelet" --config="$KUBE_CONF/kubelet-$1" \
-		--kubeconfig="$KUBE_CONF/kubelet-$1.conf" --hostname-override="$1" --node-ip="$addresses_"
+		--kubeconfig="$KUBE_CONF/kubelet-$1.conf" --hostname-override="$1" --node-ip="$2"
+}
+
+# machine_proxy NAME: starts or restarts its kube-proxy, with $KUBE_PODS
+machine_proxy() {
+	stop "kube-proxy-$1"
 	# The conntrack flags keep kube-proxy from changing settings that all sandboxes share.
 	machine_bg_ "$1" kube-proxy "$KUBE_BIN/kube-proxy" --kubeconfig="$KUBE_CONF/proxy.conf" \
 		--hostname-override="$1" ${KUBE_PROXY_MODE:+"--proxy-mode=$KUBE_PROXY_MODE"} \
 		${KUBERNETES:+--feature-gates=NFTablesProxyMode=true} \
 		--cluster-cidr="$KUBE_PODS" --conntrack-max-per-core=0 \
 		--conntrack-tcp-timeout-established=0s --conntrack-tcp-timeout-close-wait=0s
+}
+
+# machine_add_ipv6 NAME LAST_BYTE: gives a running kubelet a second --node-ip. kube-proxy exits when the Node's addresses
+# change, so it is restarted after that.
+machine_add_ipv6() {
+	machine_kubelet "$1" "192.168.77.$2,fd77::$2"
+	wait_for 120 "$1 has an IPv6 InternalIP" has_address_ "$1" "fd77::$2"
+	machine_proxy "$1"
+}
+
+has_address_() {
+	kube_node "$1" '.status.addresses[].address' | grep -x "$2"
 }
 
 # machine_containerd NAME: starts its containerd, with $T/containerd.toml
