@@ -343,8 +343,8 @@ machine_proxy() {
 		--conntrack-tcp-timeout-established=0s --conntrack-tcp-timeout-close-wait=0s
 }
 
-# machine_add_ipv6 NAME LAST_BYTE: gives a running kubelet a second --node-ip. kube-proxy exits when the Node's addresses
-# change, so it is restarted after that.
+# machine_add_ipv6 NAME LAST_BYTE: gives a running kubelet a second --node-ip. kube-proxy exits when the Node's
+# addresses change, so it is restarted after that.
 machine_add_ipv6() {
 	machine_kubelet "$1" "192.168.77.$2,fd77::$2"
 	wait_for 120 "$1 has an IPv6 InternalIP" has_address_ "$1" "fd77::$2"
