@@ -31,10 +31,14 @@ runs_version() { # NODE VERSION
 	kube_node "$1" '.metadata.annotations["flannel.alpha.coreos.com/loden-version"]' | grep "^$2,"
 }
 
+has_only_ipv4_overlay() {
+	[ "$(overlays "$1")" = flannel.1 ]
+}
+
 nothing_has_changed() {
 	for i in a b; do
 		want_eq "$i: new pods get no IPv6" '' "$(ipv6_subnet $i)"
-		want_eq "$i: no interface for it" flannel.1 "$(overlays $i)"
+		want_exit "$i: no interface for it" 0 has_only_ipv4_overlay $i
 	done
 }
 
@@ -221,8 +225,14 @@ wait_for 30 'e says why it has no IPv6' problem_is e 'fd00:10:244:2::/64 belongs
 agent_stop e
 kube_node_del e
 
-echo '--- IPv6 is removed'
+echo '--- IPv6 is removed, and added with another network'
 configure vxlan
 for i in a b c d; do wait_for 30 "$i: new pods get only IPv4" has_ipv6_subnet $i ''; done
-for i in a b c d; do wait_for 30 "$i is ready" settled $i; done
+for i in a b c d; do wait_for 30 "$i has no interface for it" has_only_ipv4_overlay $i; done
+configure vxlan fd00:99::/48
+wait_for 30 'a has another subnet' has_ipv6_subnet a fd00:99:0:f400::1/64
+wait_for 30 'and so has d' has_ipv6_subnet d fd00:99:0:f401::1/64
+pod_add a a5
+pod_add d d5
+all_ping 'with the other network' a5 d5
 old_flows_ended 'from the first change to the last'

@@ -120,7 +120,7 @@ bool derived_accept(struct planner *pl, const struct netconf *net, struct text *
 		return false;
 	if (!l->have_own || !loses_subnet(net, &l->own))
 		return true;
-	if (has_rebooted) {
+	if (has_rebooted || !l->net.enabled[IPV6]) {
 		l->own.half[IPV6].subnet = (struct cidr){0};
 		return true;
 	}
