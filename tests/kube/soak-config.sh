@@ -5,6 +5,6 @@
 . "$(dirname "$0")/../kube/policies.sh"
 . "$(dirname "$0")/../soak/lib.sh"
 
-# This seed has a lost permission, a typo, a lower MTU and a reboot.
-[ $# -gt 0 ] || set -- --seed=9000 --episodes=1 --nodes=2
+# This seed has derived IPv6 subnets, a lost permission, a typo, a lower MTU and a reboot.
+[ $# -gt 0 ] || set -- --seed=32826 --episodes=1 --nodes=2
 soak_config "$@"
