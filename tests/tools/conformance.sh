@@ -7,10 +7,12 @@
 #
 # REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
 # and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
+# KUBE_ADD_IPV6=1: a cluster that begins with IPv4, and gets IPv6 as docs/add-ipv6.md says.
 #
 # The images of the tests are not to be had without a registry. One image takes their place: with the
 # real agnhost and CoreDNS, and Debian's programs instead of Alpine's.
 export KUBE_FAMILY="${KUBE_FAMILY:-46}"
+[ -z "${KUBE_ADD_IPV6:-}" ] || KUBE_FAMILY=4
 runner=ginkgo
 [ "${2:-}" != cyclonus ] || runner=cyclonus
 "$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $runner || exit 1
@@ -21,7 +23,7 @@ E2E=$LODEN_PEERS/e2e.test
 tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'}
 # SCTP needs a kernel module, and the others the Internet.
 overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
-[ "$KUBE_FAMILY" = 46 ] || overlay=ipv6-only skip="$skip|IPv6DualStack"
+[ "$KUBE_FAMILY" != 6 ] || overlay=ipv6-only skip="$skip|IPv6DualStack"
 
 # image_e2e: makes localhost/e2e:1
 image_e2e() {
@@ -51,6 +53,30 @@ image_e2e() {
 	image_make e2e "$T/e2e" /agnhost pause
 }
 
+manifest() {
+	if [ "$KUBE_FAMILY" = 4 ]; then
+		cat "$ROOT/deploy/kube-loden.yml"
+	else
+		kubectl kustomize "$ROOT/deploy/kustomize/$overlay"
+	fi
+}
+
+# add_ipv6: the Nodes keep their single podCIDR, and CoreDNS its single address
+add_ipv6() {
+	dual_stack a 1
+	dual_stack b 2
+	kubectl -n kube-flannel get configmap kube-flannel-cfg -o json | jq '.data["net-conf.json"] |= (fromjson +
+		{EnableIPv6: true, IPv6Network: "fd00:10:244::/48", LodenIPv6FromIPv4: true} | tojson)' >"$T/map.json"
+	want_exit 'net-conf.json gets IPv6' 0 kubectl replace -f "$T/map.json"
+	for i in a b; do wait_for 120 "$i: IPv6 works" works $i ipv6; done
+	KUBE_SERVICES=$KUBE_SERVICES,fd00:10:96::/112
+	cluster_restart
+	KUBE_PODS=$KUBE_PODS,fd00:10:244::/48
+	machine_add_ipv6 a 1
+	machine_add_ipv6 b 2
+	want_eq 'no Node has an IPv6 podCIDR' '1 1' "$(kubectl get nodes -o json | jq '.items[].spec.podCIDRs | length' | xargs)"
+}
+
 # --- a cluster ------------------------------------------------------------------------------------
 
 cluster_up
@@ -68,7 +94,7 @@ done
 # With FLANNELD_FAST_PATH=true, as for all other tests, each flow that can be fast is.
 [ "${FLANNELD_FAST_PATH:-}" != true ] ||
 	fast='s/^\( *\)- --ip-masq$/&\n\1- --fast-path\n\1- --fast-path-packets=1/; s/^\( *\)- NET_RAW$/&\n\1- BPF/'
-kubectl kustomize "$ROOT/deploy/kustomize/$overlay" |
+manifest |
 	sed 's/^\( *\)- --install-cni$/&\n\1- --cni-replace\n\1- --network-policy=on/;'"${fast:-}" >"$T/loden.yml"
 want_exit 'Loden is installed' 0 kubectl apply -f "$T/loden.yml"
 want_exit 'its DaemonSet is rolled out' 0 kubectl -n kube-flannel rollout status daemonset/kube-flannel-ds --timeout=5m
@@ -113,6 +139,7 @@ spec:
 END
 want_exit 'CoreDNS is installed' 0 kubectl apply -f "$T/dns.yml"
 want_exit 'it answers' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
+[ -z "${KUBE_ADD_IPV6:-}" ] || add_ipv6
 
 # --- the tests ------------------------------------------------------------------------------------
 
