@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # timeout: 600
+# seldom: it starts five nodes; the scenarios ipv6-from-ipv4 in tests/trace and kube/soak-config run every time
 # LodenIPv6FromIPv4 adds IPv6 to a cluster whose Nodes have only an IPv4 podCIDR, and no packet of the old pods is lost.
 # It waits for older agents, isolates pods from their first packet, ignores IPv6 podCIDRs, and refuses to move a subnet.
 # Its subnets survive a reboot without the API server, and a rollback of one node.

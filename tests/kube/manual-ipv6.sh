@@ -23,6 +23,7 @@ identities() { # OPTION…: of pods
 }
 
 answers() { # FROM ADDRESS PORT: a pod or a node
+	# shellcheck disable=SC2016 # expanded by the inner shell
 	set -- "$1" bash -ec 'exec 3<>"/dev/tcp/$0/$1"; echo hello >&3; head -n 1 <&3 | grep hello' "$2" "$3"
 	from=$1
 	shift
@@ -36,6 +37,7 @@ has_network() { # NODE NETWORK
 cluster_up
 quiet kubectl delete namespace/kube-flannel clusterrole/flannel clusterrolebinding/flannel
 laptop_up
+# shellcheck disable=SC2016 # expanded on the laptop
 on_laptop 'export PATH="$PWD/deploy:$PATH"'
 image_test
 image_loden
