@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "core/planner/default_backend.h"
 
+#include "core/change/derived.h"
 #include "core/planner/planner.h"
 
 /* Other nodes write the leases, so a lease never makes this node run commands. */
@@ -92,6 +93,7 @@ bool default_backend_choose(struct planner *pl, struct netconf *ret)
 	*ret = l->net;
 	ret->enabled[IPV6] = l->default_backend.wants_ipv6;
 	default_backend_set(ret, backend);
+	derived_hold_back(pl, ret);
 	return !netconf_eq(ret, &l->net);
 }
 
@@ -105,12 +107,11 @@ void default_backend_conditions(const struct planner *pl, struct conditions *ret
 	const struct learnt *l = &pl->learnt;
 	const char *name = backend_name(l->net.backend);
 	const char *reason = reasons[l->default_backend.origin];
-	const bool lacks_ipv6 = l->default_backend.wants_ipv6 && !l->net.enabled[IPV6];
 	struct condition *c;
 
 	if (!reason)
 		return;
-	if (lacks_ipv6) {
+	if (l->default_backend.wants_ipv6 && backend_find(l->net.backend)->ipv4_only) {
 		c = conditions_add(
 			ret, CONDITION_BACKEND_UNNAMED,
 			"IPv6 stays off: the configuration has no Backend, and this node "
