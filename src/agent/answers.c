@@ -40,6 +40,7 @@ static void give_status(void *arg, struct status *ret)
 	memcpy(ret->n_restarts, a->n_restarts, sizeof(ret->n_restarts));
 	ret->n_unheard = a->n_unheard;
 	fast_agent_status(a->fast, &ret->fast);
+	ret->fast.n_ptp_pods = planner_ptp_pods(a->planner);
 	conditions_add_lines(all, CONDITION_STATE_FILE_FAILED, saved_problem(a->saved));
 	conditions_add_lines(all, CONDITION_STATE_FILE_FAILED, a->key.problem);
 	conditions_add_lines(all, CONDITION_SETTING_IGNORED, a->opts->notes);
@@ -412,7 +413,7 @@ void answers_new_pods(void *arg, const char *new_pods)
 }
 
 /* The engine runs at once, so the first answer is nearly always yes. The addresses count if the
- * link is no port of our bridge. */
+ * link is neither a port of our bridge nor of ptp. */
 static enum control_exit admit(void *arg, const char *request, struct text *why)
 {
 	char namespace[64], name[254], uid[64], link[LINK_NAME_SIZE],

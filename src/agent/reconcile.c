@@ -58,10 +58,10 @@ void reconcile_names(struct agent *a, struct os *os, const struct planner *pl,
 	names.leftovers = planner_seeks_leftovers(pl);
 	names.leftovers6 = planner_sweeps_family(pl, IPV6);
 	planner_networks(pl, names.networks);
-	for (int v6 = 0; v6 < IPV__COUNT && planner_own(pl); v6++) {
-		if (netpol_needs(planner_netpol(a->planner)) & NETPOL_BIT(NETPOL_OWN_POD))
-			names.pod_subnets[v6] = planner_own(pl)->half[v6].subnet;
-	}
+	for (int v6 = 0; v6 < IPV__COUNT && planner_own(pl); v6++)
+		names.pod_subnets[v6] = planner_own(pl)->half[v6].subnet;
+	names.all_pod_addresses =
+		netpol_needs(planner_netpol(a->planner)) & NETPOL_BIT(NETPOL_OWN_POD);
 	planner_arrival(pl, &names.arrival);
 	for (enum nft_role role = 0; role < NFT_ROLE_OTHERS; role++)
 		names_table(&a->conf, role, names.tables[role]);

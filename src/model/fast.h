@@ -131,6 +131,7 @@ struct fast_status {
 	uint64_t n_packets, n_bytes;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 	size_t n_links, n_alone[FAST_ALONE__COUNT];
+	size_t n_ptp_pods; /* it serves none of them */
 	size_t n_shown;
 
 	struct {

@@ -57,7 +57,7 @@ bool fw_arrival_eq(const struct fw_arrival *a, const struct fw_arrival *b)
 	return a->protocol == b->protocol && memcmp(a->port, b->port, sizeof(a->port)) == 0 &&
 	       memcmp(a->peer, b->peer, sizeof(a->peer)) == 0 &&
 	       ip_eq(&a->local[0], &b->local[0]) && ip_eq(&a->local[1], &b->local[1]) &&
-	       strcmp(a->iif, b->iif) == 0 && a->moves == b->moves &&
+	       strcmp(a->iif, b->iif) == 0 && a->moves == b->moves && a->ptp == b->ptp &&
 	       memcmp(a->next_port, b->next_port, sizeof(a->next_port)) == 0;
 }
 

@@ -88,6 +88,7 @@ struct fw_arrival {
 	struct ip peer[2];  /* those of some other node; unset = there is none */
 	char iif[LINK_NAME_SIZE];
 	bool moves;	       /* pod traffic is about to take other links */
+	bool ptp;	       /* the node has ptp pods, whose packets do not pass the bridge */
 	uint16_t next_port[2]; /* of a configuration that waits; 0 = the same */
 };
 

@@ -271,14 +271,16 @@ const struct iface *hostport_link(const struct ifaces *node, const struct ip *po
 	return found;
 }
 
-/* A veth may have fallen off the bridge, or have lost its route. One with an address is the node's
- * own. */
+/* A veth may have fallen off the bridge, or have lost its route. One with a network is the node's
+ * own; that of a ptp pod has single addresses. */
 static bool may_be_of_pod(const struct iface *link, const struct iface *bridge)
 {
 	if (bridge && link->master)
 		return link->master == bridge->ifindex;
 	for (size_t i = 0; i < link->n_addrs; i++) {
-		if (!ip_is_link_local(&link->addrs[i].cidr.ip))
+		const struct cidr *address = &link->addrs[i].cidr;
+
+		if (!ip_is_link_local(&address->ip) && address->len < cidr_max_len(address))
 			return false;
 	}
 	return link->veth;

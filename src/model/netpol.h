@@ -186,7 +186,7 @@ struct netpol_flow {
 struct netpol_packet {
 	struct netpol_flow flow; /* all zero = it is not IP, or has a VLAN tag */
 	uint16_t from_port;
-	uint32_t ifindex; /* of the bridge port that denies it; 0 = the policies of a pod do */
+	uint32_t ifindex; /* of the pod interface that denies it; 0 = the policies of a pod do */
 	bool to_pod;	  /* it leaves the bridge by that port */
 };
 

@@ -24,7 +24,7 @@ struct netpol_news {
 
 	enum netpol_kind kind;
 	const struct netpol_item *item;
-	const struct port *port; /* of a pod that is attached; NULL = it is not on our bridge */
+	const struct port *port; /* of a pod that is attached; NULL = only a dump can tell */
 	enum netpol_mode mode;
 	uint64_t limit_bytes; /* with the mode: of the agent's memory; 0 = none */
 	bool keeps_mode;      /* the new one cannot be read */

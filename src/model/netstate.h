@@ -25,6 +25,7 @@
 #include "model/wg_peer.h"
 
 #define ROUTE_PROTO_LODEN 102  /* our mark; not used in iproute2's rt_protos */
+#define NEIGH_PROTO_PROXY 103  /* of the agent's proxy entries; the plugin's have the one above */
 #define ROUTE_METRIC6	  1024 /* IP6_RT_PRIO_USER, linux/ipv6_route.h */
 
 struct addr {
@@ -32,12 +33,14 @@ struct addr {
 	struct cidr cidr; /* prefix length as on the link */
 };
 
-/* Permanent neighbour entry (ARP or ND). */
+/* Permanent neighbour entry (ARP or ND). On DEV_BRIDGE it is a proxy entry, which has no MAC address:
+ * the node answers for `ip` there (core/want/proxies.h). */
 struct neigh {
 	enum dev dev; /* key with ip */
 	struct ip ip;
 	struct mac mac;
 	bool permanent; /* want: true */
+	bool ours;	/* have only, of a proxy entry: it has NEIGH_PROTO_PROXY; not compared */
 };
 
 /* FDB entry of a VXLAN link: inner MAC → outer address. */

@@ -54,7 +54,9 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 {
 	struct port was = {0};
 
-	if (p->place == PORT_ON)
+	if (p->place == PORT_OFF && known && known->place == PORT_PTP)
+		p->place = PORT_PTP;
+	if (p->place == PORT_ON || p->place == PORT_PTP)
 		return true;
 	/* An administrator who has added another link may also remove it. */
 	if (!p->pod || has_vlans(alias))
@@ -68,6 +70,22 @@ bool port_judge(struct port *p, const char *alias, const char *bridge, const str
 	p->hairpin = was.hairpin;
 	p->isolated = was.isolated;
 	return true;
+}
+
+bool port_is_ptp_gateway(const struct cidr *address, const struct cidr subnets[IPV__COUNT])
+{
+	const struct cidr *subnet = &subnets[!ip_is_v4(&address->ip)];
+	const struct ip gateway = ip_add(&subnet->ip, 1);
+
+	return cidr_is_set(subnet) && ip_eq(&address->ip, &gateway) &&
+	       address->len == cidr_max_len(address);
+}
+
+struct port_mtu port_pods_mtu(const struct port_summary *all)
+{
+	if (all->bridged.bytes == all->ptp.bytes)
+		return (struct port_mtu){all->ptp.bytes, all->bridged.n + all->ptp.n};
+	return all->bridged.n ? all->bridged : all->ptp;
 }
 
 uint64_t port_older_owner(const struct port *ports, size_t n, const struct port *p)

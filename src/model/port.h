@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef MODEL_PORT_H
 #define MODEL_PORT_H
-/* The ports of our bridge, and links that were its ports.
+/* The ports of our bridge, links that were its ports, and the interfaces of ptp pods.
  *
  * A pod's link that fell off the bridge looks like any other link. It is ours if the agent has seen
  * a link with its index and name on the bridge, or if our bridge plugin has marked it. The mark is
@@ -9,6 +9,10 @@
  *
  * After the mark of a port with VLANs comes PORT_VLANS. If such a link falls off the bridge, it
  * stays off: as a new port it would be in the default VLAN, where the pod may not be.
+ *
+ * The plugin ptp, ours or the reference's, puts a pod on no bridge. It gives the node's end of the
+ * veth the gateway address of our subnet, as a /32 or /128. No other program does that, so the
+ * address proves a ptp pod. It stays one, also when the link goes down and loses the address.
  */
 
 #include "base/text.h"
@@ -32,6 +36,7 @@ enum port_place {
 	PORT_OFF, /* it has no master */
 	PORT_ON,
 	PORT_ELSEWHERE, /* it has another master, so it is no longer ours */
+	PORT_PTP,	/* it has no master, and the node routes for it */
 };
 
 struct port {
@@ -42,7 +47,7 @@ struct port {
 	bool pod;		  /* a veth whose other end is in another namespace */
 	bool hairpin, isolated;	  /* if it is off the bridge: as they were there */
 	bool stranded;		  /* its pod has an address in the foreign subnet of the bridge */
-				  /* Only while policies exist: */
+				  /* Only while policies exist; `ip` also of ptp pods: */
 	struct ip ip[IPV__COUNT]; /* the first addresses of our subnets that were seen in the pod */
 	uint64_t owner;		  /* netpol_id() of the pod, if the plugin has told it; else 0 */
 	uint32_t netns;		  /* the id of the pod's network namespace, plus 1; 0 = unknown */
@@ -51,14 +56,25 @@ struct port {
 /* The owner of an older one of these ports that leads into the same sandbox; 0 = there is none. */
 uint64_t port_older_owner(const struct port *ports, size_t n, const struct port *p);
 
-/* What matters of all ports that are on the bridge. */
+/* Is it the address that the plugin ptp gives the node's end? `subnets`: ours, or unset. */
+bool port_is_ptp_gateway(const struct cidr *address, const struct cidr subnets[IPV__COUNT]);
+
+struct port_mtu {
+	uint32_t bytes; /* the smallest; 0 = there is no such interface */
+	uint32_t n;	/* interfaces that have it */
+};
+
+/* What matters of all ports that are on the bridge, and of ptp pods. */
 struct port_summary {
-	uint32_t mtu_bytes;  /* the smallest; 0 = there is no port */
-	uint32_t n_smallest; /* ports that have it */
+	struct port_mtu bridged, ptp;
+	uint32_t n_ptp;
 	bool any_isolated;
 	uint32_t n_stranded;
-	uint32_t max_mtu_bytes; /* of pods */
+	uint32_t max_mtu_bytes; /* of pods on the bridge */
 };
+
+/* The MTU that the node's pods have. That of the bridge decides, because it cannot have two. */
+struct port_mtu port_pods_mtu(const struct port_summary *all);
 
 /* Adds the mark to an alias, or to a line of the file that os/ports.c keeps. */
 void port_mark(const struct port *p, const char *bridge, struct text *t);
@@ -72,8 +88,8 @@ uint64_t port_hash_id(const char *id, size_t n);
 /* That hash for the container in the alias of a pod's link; 0 = it is no such alias. */
 uint64_t port_container(const char *alias);
 
-/* Is the link on our bridge, or was it there? If it was, fills in how. `known`: what the agent
- * remembers of it; NULL = nothing. */
+/* Is the link on our bridge, or was it there, or is it a ptp pod's? Fills in what it was. `known`:
+ * what the agent remembers of it; NULL = nothing. */
 bool port_judge(struct port *p, const char *alias, const char *bridge, const struct port *known);
 
 #endif

@@ -31,6 +31,7 @@ os_sources = files(
 	'kernel/offload.c',
 	'kernel/port.c',
 	'kernel/port_user.c',
+	'kernel/ptp.c',
 	'kernel/rt.c',
 	'kernel/sample.c',
 	'kernel/tun.c',

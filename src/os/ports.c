@@ -9,6 +9,7 @@
 #include "os/file.h"
 
 #define FILE_MAX (1 << 18) /* a bridge has 1024 ports at most (BR_MAX_PORTS) */
+#define PTP_MARK " ptp"
 
 static void add(struct ports_list *l, const struct port *port)
 {
@@ -51,7 +52,9 @@ static void read_line(struct ports *p, const char *line)
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		ip_parse(ip[v6], &port.ip[v6]);
-	if (n >= 2 && port_read_mark(line, p->bridge, &port))
+	if (n >= 2 && !port_read_mark(line, p->bridge, &port) && text_ends(line, PTP_MARK))
+		port.place = PORT_PTP;
+	if (port.place != PORT_OFF)
 		add(&p->known, &port);
 }
 
@@ -61,12 +64,12 @@ void ports_open(struct ports *p, const char *dir, const char *bridge)
 	uint8_t *bytes = NULL;
 	size_t n = 0;
 
-	if (strcmp(p->bridge, bridge) == 0)
+	if (p->is_open && strcmp(p->bridge, bridge) == 0)
 		return;
+	p->is_open = true;
 	text_copy(p->bridge, sizeof(p->bridge), bridge);
 	p->known.n = 0;
-	if (!bridge[0] || !dir ||
-	    file_load(file_in_dir(dir, PORTS_NAME, path), FILE_MAX, &bytes, &n, NULL) != 0)
+	if (!dir || file_load(file_in_dir(dir, PORTS_NAME, path), FILE_MAX, &bytes, &n, NULL) != 0)
 		return;
 	for (char *line = (char *)bytes, *end; n > 0;
 	     n -= (size_t)(end + 1 - line), line = end + 1) {
@@ -96,7 +99,10 @@ static void save(const struct ports *p, const char *dir)
 		if (port->owner || ip_is_set(&port->ip[IPV4]) || ip_is_set(&port->ip[IPV6]))
 			text_add(&t, " pod %" PRIx64 " %s %s", port->owner,
 				 ip_format(&port->ip[IPV4], ip), ip_format(&port->ip[IPV6], ip6));
-		port_mark(port, p->bridge, &t);
+		if (port->place == PORT_PTP)
+			text_add(&t, PTP_MARK);
+		else
+			port_mark(port, p->bridge, &t);
 		text_add(&t, "\n");
 	}
 	/* An error is harmless: only the next agent knows less. */
@@ -150,8 +156,9 @@ static bool is_same(const struct port *a, const struct port *b)
 {
 	return a->ifindex == b->ifindex && strcmp(a->name, b->name) == 0 && a->pod == b->pod &&
 	       (a->place == PORT_ELSEWHERE) == (b->place == PORT_ELSEWHERE) &&
-	       a->owner == b->owner && memcmp(a->ip, b->ip, sizeof(a->ip)) == 0 &&
-	       a->hairpin == b->hairpin && a->isolated == b->isolated;
+	       (a->place == PORT_PTP) == (b->place == PORT_PTP) && a->owner == b->owner &&
+	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0 && a->hairpin == b->hairpin &&
+	       a->isolated == b->isolated;
 }
 
 void ports_end(struct ports *p, const char *dir)
@@ -192,6 +199,10 @@ bool ports_is_news(const struct ports *p, const struct port *seen)
 
 	if (!known)
 		return seen->place == PORT_ON;
+	/* Our plugin ptp sets the pod's end up after it has given it its addresses. */
+	if (known->place == PORT_PTP && seen->place == PORT_OFF)
+		return known->mtu_bytes != seen->mtu_bytes ||
+		       (!ip_is_set(&known->ip[IPV4]) && !ip_is_set(&known->ip[IPV6]));
 	return known->place != seen->place || known->mtu_bytes != seen->mtu_bytes ||
 	       (seen->place == PORT_ON &&
 		(known->hairpin != seen->hairpin || known->isolated != seen->isolated));

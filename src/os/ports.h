@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PORTS_H
 #define OS_PORTS_H
-/* The ports of the pods' bridge, as the agent last saw them. When the bridge was deleted, or a link
- * was taken off it, the agent knows from here which links to put back.
+/* The ports of the pods' bridge and the interfaces of ptp pods, as the agent last saw them. When the
+ * bridge was deleted, or a link was taken off it, the agent knows from here which links to put back.
  *
  * The table is also written to a file in the run directory, for an agent that starts after the
  * bridge was deleted. A reboot removes the file together with the links. It has a line per link:
@@ -12,6 +12,8 @@
  * While policies exist, the pod's id and its addresses follow the name; "-" is none:
  *
  *	12 veth1234abcd pod 9f3c0a7755e1d2b3 10.244.1.5 - on cni0 hairpin
+ *
+ * The line of a ptp pod ends in "ptp" instead.
  */
 
 #include "base/err.h"
@@ -20,7 +22,8 @@
 #define PORTS_NAME "ports"
 
 struct ports {
-	char bridge[LINK_NAME_SIZE];
+	bool is_open;
+	char bridge[LINK_NAME_SIZE]; /* "" = there is none */
 
 	struct ports_list {
 		struct port *v; /* sorted by ifindex */
@@ -41,7 +44,7 @@ void ports_begin(struct ports *p);
 struct port *ports_link(struct ports *p, const struct port *seen, const char *alias);
 void ports_end(struct ports *p, const char *dir);
 
-/* Takes the claim without a dump, for a link that is on the bridge, and writes the file. */
+/* Takes the claim without a dump, for a link on the bridge or of ptp, and writes the file. */
 const struct port *ports_put(struct ports *p, const struct port *seen, const char *dir);
 
 /* Does a notification about one link differ from the table? */

@@ -230,11 +230,12 @@ static json_t *fast_json(const struct fast_status *f)
 		json_array_append_new(alone, json_pack("{s:o, s:s}", "link",
 						       foreign_json(f->shown[i].name), "reason",
 						       fast_alone_names[f->shown[i].why]));
-	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o}", "on", f->on, "problem",
-			 f->problem, "flows", (json_int_t)f->n_flows, "tended",
+	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:I}", "on", f->on,
+			 "problem", f->problem, "flows", (json_int_t)f->n_flows, "tended",
 			 (json_int_t)f->n_tended, "packets", (json_int_t)f->n_packets, "bytes",
 			 (json_int_t)f->n_bytes, "busy_flows", answers, "links",
-			 (json_int_t)f->n_links, "left_alone", alone);
+			 (json_int_t)f->n_links, "left_alone", alone, "ptp_pods_left_alone",
+			 (json_int_t)f->n_ptp_pods);
 }
 
 static json_t *conditions_json(const struct status *s)
@@ -592,6 +593,10 @@ void status_format_fast(const struct fast_status *f, struct text *t)
 		 f->n_links, f->n_links == 1 ? "" : "s");
 	if (f->problem[0])
 		text_add(t, "slower between nodes: %s\n", f->problem);
+	if (f->n_ptp_pods)
+		text_add(t,
+			 "%zu ptp pod(s) are not accelerated: it serves only pods on the bridge\n",
+			 f->n_ptp_pods);
 	for (size_t i = 0; i < f->n_shown; i++)
 		text_add(t, "%s is not accelerated: %s\n", TEXT_ESCAPED(f->shown[i].name),
 			 fast_alone_texts[f->shown[i].why]);

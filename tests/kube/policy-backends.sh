@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# NetworkPolicies with the backends host-gw, udp, alloc and extension, and with the reference plugins.
+# NetworkPolicies with the backends host-gw, udp, alloc and extension, with the reference plugins, and with ptp.
 # seldom: policy.sh has the same rules, with vxlan
 # timeout: 600
 . "$(dirname "$0")/policies.sh"
@@ -24,11 +24,24 @@ for backend in alloc extension; do
 done
 unset FLANNELD_ALLOW_EXTENSION
 
-CNI_BIN=$T/bin
-mkdir "$CNI_BIN"
-ln -s "$BUILD/cni/flannel" /usr/lib/cni/bridge /usr/lib/cni/host-local "$CNI_BIN"
+CNI_BIN=$(reference_plugins)
 cases_begin 'the reference plugins' vxlan
 want_no_match 'their ports are not isolated' 'isolated on' "$(on b bridge -d link)"
 cases_verdicts
 cases_change
+cases_end
+
+CNI_DELEGATE=ptp
+cases_begin "the reference's ptp" host-gw
+cases_verdicts
+cases_change
+cases_end
+
+CNI_BIN=
+cases_begin "Loden's ptp" vxlan
+cases_verdicts
+cases_change
+cases_vxlan
+cases_reload
+cases_gone
 cases_end

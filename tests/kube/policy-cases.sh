@@ -173,7 +173,7 @@ cases_gone() {
 	on a sysctl -qw net.ipv4.conf.all.ignore_routes_with_linkdown=1 net.ipv6.conf.all.ignore_routes_with_linkdown=1
 	reaches 'without agents the pods are closed' a2 "$(both 1 80)" "$(both 1 81)"
 	in_pod a1 ip link set eth0 down
-	wait_for 5 'a pod has taken the carrier from its link' on a sh -c 'ip link show master cni0 | grep NO-CARRIER'
+	wait_for 5 'a pod has taken the carrier from its link' on a sh -c "ip link show $(veth_of a1) | grep NO-CARRIER"
 	for case_ in ip ip6; do
 		wait_for 5 "$case_: it stays closed" is_denied_ $case_ "$(denied a $case_)"
 	done

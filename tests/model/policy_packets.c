@@ -342,6 +342,76 @@ static void the_bridge_logs_port_and_direction(void **state)
 	assert_int_equal(from_bridge_log(NFULA_IFINDEX_INDEV, 0x88cc, false).flow.port, 0);
 }
 
+static void prerouting_logs_the_interface(void **state)
+{
+	const uint8_t udp4[20] = {0x45};
+	const struct nfgenmsg head = {AF_INET};
+	struct netpol_packet p;
+	struct nl_msg m;
+
+	(void)state;
+	for (uint32_t hook = 0; hook < 2; hook++) {
+		struct nl_buf b = NL_REQUEST;
+
+		nl_begin(&b, NFNL_SUBSYS_ULOG << 8 | NFULNL_MSG_PACKET, 0, 0, &head, sizeof(head));
+		nl_put_be32(&b, NFULA_PACKET_HDR, 0x0800u << 16 | hook << 8);
+		nl_put_be32(&b, NFULA_IFINDEX_INDEV, 10);
+		nl_put(&b, NFULA_PAYLOAD, udp4, sizeof(udp4));
+		nl_end(&b);
+		assert_true(nl_msg_next(&(struct nl_bytes){b.bytes, b.len}, &m));
+		assert_true(nl_nflog_decode(&m, &p));
+		assert_int_equal(p.ifindex, hook ? 0 : 10);
+	}
+}
+
+static void check_ptp(const struct local_pod *p, const struct netpol_flow *f)
+{
+	set_packet(f, 40000);
+	field[NFT_FIELD_FAMILY] = nft_value_byte(ip_is_v4(&f->from) ? AF_INET : AF_INET6);
+	field[NFT_FIELD_IIF] = nft_value_name(p->port_name);
+	assert_int_equal(walk_both(FW_INET, "from_pod").dropped, p->ptp && !packets_may_send(p, f));
+	assert_int_equal(walk_both(FW_BRIDGE, "from_pod").dropped,
+			 !p->ptp && !packets_may_send(p, f));
+}
+
+/* The first pod and the router are of ptp, and the second is on the bridge. */
+static void ptp_pods_have_the_same_source_check(void **state)
+{
+	(void)state;
+	n.ports[0].place = n.ports[2].place = PORT_PTP;
+	audit.ports[0].place = audit.ports[2].place = PORT_PTP;
+	for (size_t spec = 0; spec < 2; spec++) {
+		const struct local_pods *own;
+
+		set_policy(0, specs[spec]);
+		own = netpol_own(&n.np);
+		for (size_t i = 0; i < (size_t)IPV__COUNT * FIRST_GROUP * ADDRESSES; i++) {
+			const char *const *of = addresses[i % IPV__COUNT];
+			const size_t pair = i / IPV__COUNT;
+			const struct netpol_flow f = {node_ip(of[pair / ADDRESSES]),
+						      node_ip(of[pair % ADDRESSES]), IPPROTO_UDP,
+						      80};
+
+			for (size_t pod = 0; pod < own->n; pod++)
+				check_ptp(&own->v[pod], &f);
+		}
+	}
+}
+
+static void the_first_ptp_pod_waits_for_its_table(void **state)
+{
+	char why[200] = "";
+
+	(void)state;
+	add_port("10.0.1.2", db);
+	node_settle(&n);
+	assert_true(netpol_admits(&n.np, db, &TEXT(why)));
+	n.ports[0].place = n.np.ports.v[0].place = PORT_PTP;
+	assert_false(netpol_admits(&n.np, db, &TEXT(why)));
+	node_settle(&n);
+	assert_true(netpol_admits(&n.np, db, &TEXT(why)));
+}
+
 static void static_pods_may_share_a_uid(void **state)
 {
 	struct node_pod pod = {"shop", "static", "app=web",
@@ -394,6 +464,10 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		CASE(a_pod_may_have_several_interfaces),
 		CASE(static_pods_may_share_a_uid),
+		CASE(the_first_ptp_pod_waits_for_its_table),
+		cmocka_unit_test(prerouting_logs_the_interface),
+		cmocka_unit_test_setup_teardown(ptp_pods_have_the_same_source_check, begin_both,
+						end_both),
 		cmocka_unit_test(the_bridge_logs_port_and_direction),
 		cmocka_unit_test_setup_teardown(refused_rules_are_reported, begin_both, end_both),
 		cmocka_unit_test(an_audit_counts_each_connection_once),

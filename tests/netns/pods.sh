@@ -7,11 +7,15 @@
 # shellcheck disable=SC2034 # for the tests
 DUAL_CONF='{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
 
-# plugin VERB NODE POD: calls the CNI plugin `flannel`, which calls bridge and host-local
+# plugin VERB NODE POD: calls the CNI plugin `flannel`, which calls bridge and host-local. With CNI_DELEGATE=ptp
+# it has the configuration of flannel's documentation for that delegate.
 plugin() {
 	prev_=
 	[ "$1" != CHECK ] || prev_=",\"prevResult\":$(cat "$T/$3.json")"
-	printf '%s' '{"cniVersion":"1.0.0","name":"cbr0","type":"flannel","delegate":{"hairpinMode":true,"isDefaultGateway":true}'"$prev_}" |
+	keys_='"cniVersion":"1.0.0","delegate":{"hairpinMode":true,"isDefaultGateway":true}'
+	[ "${CNI_DELEGATE:-}" != ptp ] ||
+		keys_='"cniVersion":"0.3.1","ipam":{"routes":[{"dst":"0.0.0.0/0"}]},"delegate":{"type":"ptp"}'
+	printf '{"name":"cbr0","type":"flannel",%s}' "$keys_$prev_" |
 		on "$2" env CNI_COMMAND="$1" CNI_CONTAINERID="$3" CNI_NETNS="/run/netns/$3" CNI_IFNAME=eth0 \
 			CNI_PATH="${CNI_BIN:-$BUILD/cni}" "${CNI_BIN:-$BUILD/cni}/flannel"
 }
@@ -24,6 +28,18 @@ pod_add() {
 	plugin ADD "$1" "$2" >"$T/$2.json"
 	jq -r '[.ips[].address | split("/")[0] | select(contains(":") | not)][0] // empty' "$T/$2.json" >"$T/$2.ip"
 	jq -r '.ips[].address | split("/")[0] | select(contains(":"))' "$T/$2.json" >"$T/$2.ip6"
+}
+
+# reference_plugins: prints a directory for CNI_BIN, with our `flannel` and Debian's build of the reference plugins
+reference_plugins() {
+	mkdir -p "$T/reference"
+	ln -sf "$BUILD/cni/flannel" /usr/lib/cni/bridge /usr/lib/cni/ptp /usr/lib/cni/host-local "$T/reference"
+	echo "$T/reference"
+}
+
+# veth_of POD: the node's end of its interface
+veth_of() {
+	jq -r '[.interfaces[] | select(.sandbox | not)][-1].name' "$T/$1.json"
 }
 
 pod_del() {

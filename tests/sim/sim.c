@@ -487,6 +487,13 @@ static int plain_op(struct sim *k, const struct op *op, int gone_code, struct te
 {
 	if (op->verb == OP_DEL)
 		return sim_del(k, &op->object) ? 0 : fail(why, gone_code, "No such thing");
+	if (op->object.kind == OBJECT_NEIGH && op->object.neigh->dev == DEV_BRIDGE) {
+		struct neigh proxy = *op->object.neigh;
+
+		proxy.ours = true;
+		sim_put(k, &(struct object){OBJECT_NEIGH, {&proxy}});
+		return 0;
+	}
 	sim_put(k, &op->object);
 	return 0;
 }

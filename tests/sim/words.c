@@ -186,6 +186,10 @@ static bool parse_rest(const struct words *w, size_t i, struct words_object *o)
 					.pod = true,
 					.hairpin = words_has(w, "hairpin"),
 					.isolated = words_has(w, "isolated")};
+		if (words_has(w, "ptp"))
+			o->port.place = PORT_PTP;
+		ip_parse(words_after(w, "ip") ?: "", &o->port.ip[IPV4]);
+		ip_parse(words_after(w, "ip6") ?: "", &o->port.ip[IPV6]);
 		return text_copy(o->port.name, sizeof(o->port.name), first);
 	case OBJECT_NEIGH:
 		o->neigh = (struct neigh){.dev = dev_after(w),

@@ -70,6 +70,7 @@ foreach story : [
 	'peers-come-and-go',
 	'policies-stay-first',
 	'ports',
+	'ptp',
 	'refused',
 	'restart-adopts',
 	'route-deleted',

@@ -29,7 +29,7 @@ struct cni_files {
 	/* Called for each file that was installed, and for each foreign plugin that was left alone.
 	 * `why` is what was there, as in install_found_names. */
 	void (*fn)(const char *path, const char *why, bool was_put);
-	bool pods_run;	  /* on the bridge; the caller sets it */
+	bool pods_run;	  /* on the bridge, or with ptp; the caller sets it */
 	json_t *extended; /* the conflist as last seen, if others have added to it; owned */
 
 	/* The last look at each plugin. Files that have not changed since are not read again. */

@@ -285,7 +285,7 @@ static void say_pods_mtu(const struct planner *pl, const struct netconf *net, ui
 			 struct text *t)
 {
 	const uint32_t bytes = backend_mtu(net, &pl->learnt.uplink, false);
-	const size_t n = pl->learnt.bridge.ports.n_smallest;
+	const size_t n = port_pods_mtu(&pl->learnt.bridge.ports).n;
 
 	if (!n || !pods_bytes || pods_bytes == bytes)
 		return;
@@ -370,7 +370,7 @@ void change_status(const struct planner *pl, struct status_change *ret)
 				      .n_awaited = c->count.n_awaited,
 				      .begin_ms = c->begin_ms};
 	if (pods_bytes && pods_bytes != backend_mtu(&l->net, &l->uplink, false))
-		ret->n_old_mtu = l->bridge.ports.n_smallest;
+		ret->n_old_mtu = port_pods_mtu(&l->bridge.ports).n;
 	if (!change_is_on(c))
 		return;
 	text_copy(ret->from, sizeof(ret->from), NAME_OF(&c->second, &l->net));
@@ -477,7 +477,7 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 
 	if (planner_phase(pl) != PHASE_RUN)
 		return;
-	say_ipv6_loss(pl, net, l->bridge.ports.mtu_bytes, t);
+	say_ipv6_loss(pl, net, port_pods_mtu(&l->bridge.ports).bytes, t);
 	if (backend_path(net) == backend_path(&l->net)) {
 		foretell_keys(pl, net, t);
 		return;
@@ -520,7 +520,7 @@ void change_foretell(struct planner *pl, const struct netconf *net, size_t n_out
 	foretell_link(pl, net, t);
 	leases_settle(&l->leases);
 	foretell_nodes(pl, net, t);
-	say_pods_mtu(pl, net, l->bridge.ports.mtu_bytes, t);
+	say_pods_mtu(pl, net, port_pods_mtu(&l->bridge.ports).bytes, t);
 	if (backend_transport(net).encrypted)
 		say_ending(n_outside, new, t);
 	else if (backend_transport(&l->net).encrypted)

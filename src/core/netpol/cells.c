@@ -188,28 +188,36 @@ static void write_isolation(const struct writer *w, bool v6)
 	}
 }
 
-static void write_bridge(const struct writer *w)
+static void write_sources(const struct writer *w, const struct tables_sources *t)
 {
-	const struct tables_bridge *t = &w->at->elements->tables.bridge;
 	const struct local_pod *p = w->pod;
 	const struct nft_value port = nft_value_name(p->port_name);
-	const bool bound = p->ifindex && !p->routes;
 
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (ip_is_set(&p->ip[v6]) && local_pods_is_isolated(p))
-			WANT(w, &t->isolated[v6], nft_value_ip(&p->ip[v6]));
-		for (const struct local_pod *link = p; bound && link;
-		     link = local_pods_next_link(p, link)) {
+	if (!p->ifindex || p->routes)
+		return;
+	for (const struct local_pod *link = p; link; link = local_pods_next_link(p, link)) {
+		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			if (ip_is_set(&link->ip[v6]))
 				WANT(w, &t->own[v6], port, nft_value_ip(&link->ip[v6]));
 		}
 	}
-	if (bound)
-		WANT(w, &t->ports, port);
-	if (bound && judge_allows_all(&p->pod, NETPOL_OUT))
+	WANT(w, &t->ports, port);
+	if (judge_allows_all(&p->pod, NETPOL_OUT))
 		WANT(w, &t->link_local, port);
+}
+
+static void write_bridge(const struct writer *w)
+{
+	const struct tables_bridge *t = &w->at->elements->tables.bridge;
+	const struct local_pod *p = w->pod;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		if (ip_is_set(&p->ip[v6]) && local_pods_is_isolated(p))
+			WANT(w, &t->isolated[v6], nft_value_ip(&p->ip[v6]));
+	}
+	write_sources(w, &t->sources);
 	if (p->ifindex && !judge_allows_all(&p->pod, NETPOL_IN))
-		WANT(w, &t->unicast, port);
+		WANT(w, &t->unicast, nft_value_name(p->port_name));
 }
 
 bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work)
@@ -231,7 +239,9 @@ bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job,
 		return true;
 	write_isolation(&w, IPV4);
 	write_isolation(&w, IPV6);
-	if (c->has_bridge)
+	if (c->has_bridge && !p->ptp)
 		write_bridge(&w);
+	if (c->has_ptp && p->ptp)
+		write_sources(&w, &c->elements->tables.ptp);
 	return true;
 }

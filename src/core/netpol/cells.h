@@ -17,7 +17,7 @@ enum cells_job {
 struct cells {
 	struct elements *elements;
 	const struct matchers *matchers;
-	bool has_bridge;
+	bool has_bridge, has_ptp; /* these tables */
 
 	/* Where cells_write() goes on; all zero between two pods. */
 	unsigned pass;

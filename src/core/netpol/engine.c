@@ -19,7 +19,8 @@ struct engine *engine_new(const struct tables_conf *conf, struct scope *scope)
 	struct engine *e = shared_new(sizeof(*e));
 
 	e->scope = scope;
-	e->cells = (struct cells){&e->elements, &e->matchers, mac_is_set(&conf->bridge_mac)};
+	e->cells = (struct cells){&e->elements, &e->matchers, mac_is_set(&conf->bridge_mac),
+				  conf->ptp};
 	elements_init(&e->elements, conf);
 	return e;
 }
@@ -128,7 +129,7 @@ static bool same_addresses(const struct local_pod *a, const struct local_pod *b)
 
 static bool same_link(const struct local_pod *a, const struct local_pod *b)
 {
-	return a->ifindex == b->ifindex && a->routes == b->routes &&
+	return a->ifindex == b->ifindex && a->ptp == b->ptp && a->routes == b->routes &&
 	       strcmp(a->port_name, b->port_name) == 0 && same_addresses(a, b);
 }
 
@@ -349,7 +350,8 @@ static void begin_rebuild(struct engine *e)
 	matchers_fini(&e->matchers);
 	elements_want_none(&e->elements);
 	e->rule = (struct local_pods_cursor){0};
-	e->cells = (struct cells){&e->elements, &e->matchers, e->cells.has_bridge};
+	e->cells =
+		(struct cells){&e->elements, &e->matchers, e->cells.has_bridge, e->cells.has_ptp};
 	e->is_rebuild = true;
 	enter(e, ENGINE_USE_RULES);
 }

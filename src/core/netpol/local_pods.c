@@ -113,6 +113,7 @@ static void attach(struct local_pods *own, struct local_pod *p, const struct por
 	}
 	p->netns = port->netns;
 	p->ifindex = port->ifindex;
+	p->ptp = port->place == PORT_PTP;
 	memcpy(p->port_name, port->name, sizeof(p->port_name));
 }
 

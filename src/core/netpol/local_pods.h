@@ -15,9 +15,10 @@ struct local_pod {
 	uint64_t id;
 	struct judge_pod pod;
 	struct ip ip[IPV__COUNT]; /* unset = none, or not yet */
-	uint32_t ifindex;	  /* of its port on the bridge; 0 = none */
+	uint32_t ifindex;	  /* of the node's end of its veth; 0 = none */
 	uint32_t netns;		  /* struct port */
 	char port_name[LINK_NAME_SIZE];
+	bool ptp;			 /* that is no port of the bridge */
 	bool routes;			 /* it may use other addresses than its own */
 	struct store_policies *policies; /* of its namespace; `pod` points into them */
 	/* A sandbox with several interfaces has an entry for each, and they form a ring. */

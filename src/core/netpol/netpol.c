@@ -469,11 +469,12 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 static void list_liveness_routes(const struct netpol *np, struct map *ret)
 {
 	const struct local_pods *own = &np->engine->own;
+	/* A Pod without a link gets only the marker, unless a link on the bridge may be its own. With
+	 * ptp the rules ask whichever interface it has, such as another plugin's. */
+	const bool marks_all = own->all_links && !np->conf.ptp;
 
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
-		/* A Pod without a link gets only the marker, unless a link on the bridge may be its
-		 * own. */
-		if (!local_pods_is_isolated(p) || (!p->ifindex && !own->all_links))
+		if (!local_pods_is_isolated(p) || (!p->ifindex && !marks_all))
 			continue;
 		for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 			const struct ip shadow = liveness_route_shadow(&p->ip[v6]);
@@ -529,7 +530,7 @@ uint64_t netpol_due_ms(const struct netpol *np)
 
 static bool same_sets(const struct tables_conf *a, const struct tables_conf *b)
 {
-	return mac_is_set(&a->bridge_mac) == mac_is_set(&b->bridge_mac) &&
+	return mac_is_set(&a->bridge_mac) == mac_is_set(&b->bridge_mac) && a->ptp == b->ptp &&
 	       cidr_eq(&a->subnet[IPV4], &b->subnet[IPV4]) &&
 	       cidr_eq(&a->subnet[IPV6], &b->subnet[IPV6]);
 }
@@ -544,6 +545,8 @@ static void configure(struct netpol *np, struct tables_conf conf)
 {
 	conf.audit = np->mode == NETPOL_AUDIT;
 	conf.bridge_mac = np->bridge_mac;
+	/* Other sets need a new engine. So the table stays when the last ptp pod ends. */
+	conf.ptp = (np->engine && np->conf.ptp) || netpol_has_ptp(np);
 	if (!same_sets(&np->conf, &conf))
 		free_engine(np);
 	if (np->engine && same_rules(&np->conf, &conf))

@@ -127,6 +127,7 @@ void netpol_changed(struct netpol *np);
 /* ---- ports.c ---- */
 
 bool netpol_has_port(const struct netpol *np, uint64_t id);
+bool netpol_has_ptp(const struct netpol *np);
 /* False: only a dump can show whether another interface still has its address. */
 bool netpol_add_port(struct netpol *np, const struct port *port);
 /* Replaces `ports` by `next_ports`, at the end of a dump. */
@@ -136,7 +137,7 @@ void netpol_update_ports(struct netpol *np, uint64_t now_ms);
 
 /* When netpol_take() has something; UINT64_MAX = never. */
 uint64_t netpol_due_ms(const struct netpol *np);
-/* The kinds of objects of which something new is wanted now. `conf`: without mode and MAC. */
+/* The kinds of objects of which something new is wanted now. `conf`: without mode, MAC and ptp. */
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms);
 /* What it adds to `ret` is valid until the next call. */
 void netpol_want(struct netpol *np, struct arena *a, struct netstate *ret);

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_PACKETS_H
 #define CORE_NETPOL_PACKETS_H
-/* What the mode `on` does besides local_pods_judge(): the address check and multicast on the
+/* What the mode `on` does besides local_pods_judge(): the address check, multicast on the
  * bridge, and established connections. tests/model/policy_packets.c holds the rules to these
  * verdicts.
  *

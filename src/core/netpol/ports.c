@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pod interfaces on the bridge, and the Pod that owns each. */
+/* The pod interfaces, and the Pod that owns each. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,6 +9,15 @@ bool netpol_has_port(const struct netpol *np, uint64_t id)
 {
 	for (size_t i = 0; i < np->ports.n; i++) {
 		if (np->ports.v[i].owner == id)
+			return true;
+	}
+	return false;
+}
+
+bool netpol_has_ptp(const struct netpol *np)
+{
+	for (size_t i = 0; i < np->ports.n; i++) {
+		if (np->ports.v[i].place == PORT_PTP)
 			return true;
 	}
 	return false;
@@ -29,6 +38,7 @@ static const struct port *find_port(const struct netpol_ports *ports, const stru
 static bool same_port(const struct port *a, const struct port *b)
 {
 	return a->owner == b->owner && a->netns == b->netns && strcmp(a->name, b->name) == 0 &&
+	       (a->place == PORT_PTP) == (b->place == PORT_PTP) &&
 	       memcmp(a->ip, b->ip, sizeof(a->ip)) == 0;
 }
 

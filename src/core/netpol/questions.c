@@ -30,8 +30,9 @@ static bool is_intact(const struct netpol *np)
 {
 	const bool planner_is_done =
 		np->built && !np->rules_stale && !np->unverified && netpol_due_ms(np) != 0;
+	const bool lacks_ptp_table = np->engine && !np->conf.ptp && netpol_has_ptp(np);
 
-	return planner_is_done && !np->sync.suspect && !np->sync.problem[0];
+	return planner_is_done && !lacks_ptp_table && !np->sync.suspect && !np->sync.problem[0];
 }
 
 uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *name)

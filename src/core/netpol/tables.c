@@ -11,17 +11,19 @@
 #define PRIORITY_INPUT	101
 #define PRIORITY_BRIDGE (-200) /* before br_netfilter */
 #define PRIORITY_DETOUR 10     /* after it */
+#define PRIORITY_PTP	(-450) /* before conntrack joins the fragments of different senders */
 
 #define GONE 1 /* in place of a class, after the last lookup */
 
 #define LOGS_PER_S	  50
-#define BRIDGE_LOGS_PER_S 4
+#define SOURCE_LOGS_PER_S 4
 
 #define CT_ESTABLISHED_RELATED 6 /* NF_CT_STATE_BIT()s of Linux */
 #define ROUTE_LOCAL	       2 /* RTN_LOCAL, linux/rtnetlink.h */
 #define PACKET_TO_HOST	       0 /* linux/if_packet.h */
 #define ETHER_IP(v6)	       ((v6) ? 0x86dd : 0x0800)
-#define TCP_SYN		       2 /* RFC 9293 */
+#define FAMILY_IP(v6)	       ((v6) ? 10 : 2) /* NFPROTO_IPV6, NFPROTO_IPV4 */
+#define TCP_SYN		       2	       /* RFC 9293 */
 #define ETHER_ARP	       0x0806
 
 /* Types of ICMPv6: RFC 4861, 2710, 3810. */
@@ -68,6 +70,14 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 	t->logged = (struct nft_set){*table, "logged", {ip, ip}, .brief = true};
 }
 
+static void init_sources(struct tables_sources *t, struct nft_table table)
+{
+	t->own[IPV4] = (struct nft_set){table, "port_ip4", {NFT_TYPE_NAME, NFT_TYPE_IP4}};
+	t->own[IPV6] = (struct nft_set){table, "port_ip6", {NFT_TYPE_NAME, NFT_TYPE_IP6}};
+	t->ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
+	t->link_local = (struct nft_set){table, "link_local_ports", {NFT_TYPE_NAME}};
+}
+
 void tables_init(struct tables *t, const struct tables_conf *conf, struct arena *a)
 {
 	struct nft_table table = {.role = NFT_ROLE_POLICY};
@@ -83,14 +93,13 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 		table.family = FW_BRIDGE;
 		t->bridge.isolated[v6] =
 			(struct nft_set){table, v6 ? "isolated6" : "isolated4", {ip}};
-		t->bridge.own[v6] =
-			(struct nft_set){table, v6 ? "port_ip6" : "port_ip4", {NFT_TYPE_NAME, ip}};
 	}
-	t->bridge.ports = (struct nft_set){table, "pod_ports", {NFT_TYPE_NAME}};
+	init_sources(&t->bridge.sources, table);
 	t->bridge.unicast = (struct nft_set){table, "unicast_ports", {NFT_TYPE_NAME}};
-	t->bridge.link_local = (struct nft_set){table, "link_local_ports", {NFT_TYPE_NAME}};
 	t->bridge.logged =
 		(struct nft_set){table, "logged", {NFT_TYPE_MAC, NFT_TYPE_MAC}, .brief = true};
+	table.family = FW_INET;
+	init_sources(&t->ptp, table);
 }
 
 static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
@@ -113,14 +122,24 @@ static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
 	return n;
 }
 
-static size_t bridge_sets(const struct tables_bridge *t, const struct nft_set **ret)
+static size_t source_sets(const struct tables_sources *t, const struct nft_set **ret)
 {
-	const struct nft_set *const sets[] = {&t->isolated[IPV4], &t->isolated[IPV6], &t->own[IPV4],
-					      &t->own[IPV6],	  &t->link_local,     &t->ports,
-					      &t->unicast};
+	const struct nft_set *const sets[] = {&t->own[IPV4], &t->own[IPV6], &t->link_local,
+					      &t->ports};
 
 	memcpy(ret, sets, sizeof(sets));
 	return ARRAY_SIZE(sets);
+}
+
+static size_t bridge_sets(const struct tables_bridge *t, const struct nft_set **ret)
+{
+	size_t n = 0;
+
+	ret[n++] = &t->isolated[IPV4];
+	ret[n++] = &t->isolated[IPV6];
+	n += source_sets(&t->sources, ret + n);
+	ret[n++] = &t->unicast;
+	return n;
 }
 
 size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf,
@@ -130,7 +149,8 @@ size_t tables_filled_sets(const struct tables *t, const struct tables_conf *conf
 
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		n += t->ip[v6].used ? ip_sets(&t->ip[v6], ret + n) : 0;
-	return n + (mac_is_set(&conf->bridge_mac) ? bridge_sets(&t->bridge, ret + n) : 0);
+	n += mac_is_set(&conf->bridge_mac) ? bridge_sets(&t->bridge, ret + n) : 0;
+	return n + (conf->ptp ? source_sets(&t->ptp, ret + n) : 0);
 }
 
 bool tables_set_allows(const struct nft_set *set)
@@ -211,11 +231,18 @@ static struct nft_match is_ether(uint16_t type)
 	return nft_match_is(NFT_FIELD_ETHER_TYPE, nft_value_port(type));
 }
 
+/* For the tables that see both families. */
+static struct nft_match is_family(const struct writer *w, bool v6)
+{
+	return w->table.family == FW_BRIDGE ? is_ether(ETHER_IP(v6))
+					    : is_byte(NFT_FIELD_FAMILY, FAMILY_IP(v6));
+}
+
 /* No router forwards these, so they cannot come from outside. */
 static void accept_icmp6(struct writer *w, uint8_t hop_limit, uint8_t first, uint8_t last)
 {
 	const struct nft_match all[] = {
-		is_ether(ETHER_IP(true)),
+		is_family(w, true),
 		is_byte(NFT_FIELD_HOP_LIMIT, hop_limit),
 		is_byte(NFT_FIELD_PROTO, IPPROTO_ICMPV6),
 		first == last ? is_byte(NFT_FIELD_ICMP_TYPE, first)
@@ -224,7 +251,7 @@ static void accept_icmp6(struct writer *w, uint8_t hop_limit, uint8_t first, uin
 						   .value = nft_value_byte(first),
 						   .other = nft_value_byte(last)},
 	};
-	const size_t skip = w->table.family != FW_BRIDGE;
+	const size_t skip = w->table.family == FW_IP6;
 
 	RULE(w, .matches = all + skip, .n_matches = ARRAY_SIZE(all) - skip, ACCEPT);
 }
@@ -261,26 +288,33 @@ static struct end end_of(bool source, bool v6)
 
 bool tables_has_liveness_routes(const struct tables_conf *conf, bool v6)
 {
-	return !conf->audit && mac_is_set(&conf->bridge_mac) &&
+	return !conf->audit && (mac_is_set(&conf->bridge_mac) || conf->ptp) &&
 	       conf->subnet[v6].len >= 8 * LIVENESS_ROUTE_HEAD_BYTES(v6);
+}
+
+static void return_unless_bridged(struct writer *w, struct end pod)
+{
+	const struct nft_match no_link = nft_match_is(pod.link_index, nft_value_number(0));
+	const struct nft_value bridge = nft_value_name(w->conf->bridge);
+
+	RULE(w, NFT_MATCHES(nft_match_not(no_link), nft_match_not(nft_match_is(pod.link, bridge))),
+	     .action = NFT_DO_RETURN, .comment = "only pods on the bridge have a witness");
+	RULE(w, /* br_netfilter says only where a packet goes */
+	     NFT_MATCHES(no_link, nft_match_not(nft_match_is(NFT_FIELD_OIF, bridge))),
+	     .action = NFT_DO_RETURN);
 }
 
 /* Sets the class GONE if the pod's link is. A lookup takes its address from the packet, so that has
  * the shadow meanwhile. All pods of a node have the same first bytes. */
 static void want_gone(struct writer *w, struct end pod, bool v6)
 {
-	const struct nft_match no_link = nft_match_is(pod.link_index, nft_value_number(0));
-	const struct nft_value bridge = nft_value_name(w->conf->bridge);
 	struct nft_value head = {{0}};
 
 	memcpy(head.b, nft_value_ip(&w->conf->subnet[v6].ip).b, LIVENESS_ROUTE_HEAD_BYTES(v6));
 	begin_chain(w, pod.gone);
 	w->chain->optional = true; /* some kernels let no user namespace change packets */
-	RULE(w, NFT_MATCHES(nft_match_not(no_link), nft_match_not(nft_match_is(pod.link, bridge))),
-	     .action = NFT_DO_RETURN, .comment = "only pods on the bridge have a witness");
-	RULE(w, /* br_netfilter says only where a packet goes */
-	     NFT_MATCHES(no_link, nft_match_not(nft_match_is(NFT_FIELD_OIF, bridge))),
-	     .action = NFT_DO_RETURN);
+	if (!w->conf->ptp)	   /* with ptp, only pods whose link is known have a marker */
+		return_unless_bridged(w, pod);
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = {{LIVENESS_ROUTE_HEAD(v6)}});
 	RULE(w, NFT_MATCHES(nft_match_is(pod.type, nft_value_number(LIVENESS_ROUTE_GONE(v6)))),
 	     .action = NFT_DO_SET, .field = NFT_FIELD_PRIORITY, .value = nft_value_number(GONE));
@@ -491,17 +525,16 @@ static const struct nft_match to_group = {
 static const struct cidr link_local = {{{0xfe, 0x80}}, 10}, multicast6 = {{{0xff}}, 8};
 
 /* mDNS and SSDP over IPv6. Only UDP, because ICMPv6 would include router advertisements. */
-#define LINK_LOCAL_UDP                                          \
-	is_ether(ETHER_IP(true)), nft_match_saddr(&link_local), \
-		is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
+#define LINK_LOCAL_UDP(w) \
+	is_family(w, true), nft_match_saddr(&link_local), is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)
 
 /* Such a packet reaches only pods that allow all ingress, so its source decides nothing. */
-static void accept_discovery(struct writer *w, const struct tables_bridge *t)
+static void accept_discovery(struct writer *w, const struct tables_sources *t)
 {
 	const struct nft_match may_send = NFT_MATCH_IN(t->link_local.name, NFT_FIELD_IIF);
 
-	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&multicast6), may_send), ACCEPT);
-	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&link_local), may_send), ACCEPT);
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&multicast6), may_send), ACCEPT);
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&link_local), may_send), ACCEPT);
 }
 
 /* A bridge floods packets for an unknown MAC address, such as a deleted pod's. No pod misses these
@@ -513,7 +546,8 @@ static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 	begin_chain(w, "not_for_pod");
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
 	RULE(w,
-	     NFT_MATCHES(LINK_LOCAL_UDP, nft_match_daddr(&link_local), nft_match_not(restricted)),
+	     NFT_MATCHES(LINK_LOCAL_UDP(w), nft_match_daddr(&link_local),
+			 nft_match_not(restricted)),
 	     ACCEPT);
 	RULE(w, NFT_MATCHES(to_group), GOTO(counters[NETPOL_DROP_MULTICAST]));
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
@@ -527,6 +561,38 @@ static void want_not_for_pod(struct writer *w, struct nft_match restricted)
 }
 
 /* Rules for addresses hold only if a pod uses no other address than its own. */
+static void want_from_pod(struct writer *w, const struct tables_sources *t, int32_t priority)
+{
+	begin_hook(w, "from_pod", FW_HOOK_PREROUTING, priority);
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		RULE(w,
+		     NFT_MATCHES(is_family(w, v6),
+				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_IIF, NFT_FIELD_SADDR(v6))),
+		     ACCEPT);
+	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF)),
+	     GOTO(counters[NETPOL_DROP_ADDRESS]));
+}
+
+static void accept_neighbour_discovery(struct writer *w)
+{
+	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
+	accept_icmp6(w, UINT8_MAX, ROUTER_SOLICIT, ROUTER_SOLICIT);
+	accept_icmp6(w, 1, MLD_QUERY, MLD_DONE);
+	accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
+}
+
+/* Ends the chain of a packet from another address than the pod's. */
+static void deny_other_address(struct writer *w, const struct tables_sources *t)
+{
+	accept_discovery(w, t);
+	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
+	deny(w, "with NetworkPolicies a pod uses only its own address");
+	begin_chain(w, "logging");
+	w->chain->optional = true;
+	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(SOURCE_LOGS_PER_S)}),
+	     .action = NFT_DO_LOG);
+}
+
 static void want_bridge(struct writer *w, const struct tables_bridge *t)
 {
 	const struct nft_match restricted = NFT_MATCH_IN(t->unicast.name, NFT_FIELD_OIF);
@@ -535,40 +601,26 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 
 	sets[n++] = &t->logged;
 	begin_table(w, sets, n);
-	begin_hook(w, "from_pod", FW_HOOK_PREROUTING, PRIORITY_BRIDGE);
-	for (int v6 = 0; v6 < IPV__COUNT; v6++)
-		RULE(w,
-		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
-				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_IIF, NFT_FIELD_SADDR(v6))),
-		     ACCEPT);
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_IIF)),
-	     GOTO(counters[NETPOL_DROP_ADDRESS]));
+	want_from_pod(w, &t->sources, PRIORITY_BRIDGE);
 	begin_hook(w, "to_pod", FW_HOOK_POSTROUTING, PRIORITY_BRIDGE);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		RULE(w,
 		     NFT_MATCHES(is_ether(ETHER_IP(v6)),
-				 NFT_MATCH_IN(t->own[v6].name, NFT_FIELD_OIF, NFT_FIELD_DADDR(v6))),
+				 NFT_MATCH_IN(t->sources.own[v6].name, NFT_FIELD_OIF,
+					      NFT_FIELD_DADDR(v6))),
 		     ACCEPT);
 	RULE(w, NFT_MATCHES(to_group, nft_match_not(restricted)), ACCEPT);
-	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->ports.name, NFT_FIELD_OIF)), GOTO("not_for_pod"));
-	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP, restricted), GOTO("not_for_pod"),
+	RULE(w, NFT_MATCHES(NFT_MATCH_IN(t->sources.ports.name, NFT_FIELD_OIF)),
+	     GOTO("not_for_pod"));
+	RULE(w, NFT_MATCHES(LINK_LOCAL_UDP(w), restricted), GOTO("not_for_pod"),
 	     .comment = "an isolated router pod");
 	want_not_for_pod(w, restricted);
 	begin_chain(w, "neighbours");
 	RULE(w, NFT_MATCHES(is_ether(ETHER_ARP)), ACCEPT);
-	accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
-	accept_icmp6(w, UINT8_MAX, ROUTER_SOLICIT, ROUTER_SOLICIT);
-	accept_icmp6(w, 1, MLD_QUERY, MLD_DONE);
-	accept_icmp6(w, 1, MLD2_REPORT, MLD2_REPORT);
+	accept_neighbour_discovery(w);
 	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "neighbours");
-	accept_discovery(w, t);
-	RULE(w, .action = NFT_DO_JUMP, .chain = "logging");
-	deny(w, "with NetworkPolicies a pod uses only its own address");
-	begin_chain(w, "logging");
-	w->chain->optional = true;
-	RULE(w, NFT_MATCHES({.test = NFT_TEST_RATE, .value = nft_value_number(BRIDGE_LOGS_PER_S)}),
-	     .action = NFT_DO_LOG);
+	deny_other_address(w, &t->sources);
 	begin_chain(w, counters[NETPOL_DROP_MULTICAST]);
 	RULE(w, .action = NFT_DO_JUMP, .chain = "multicast_logging");
 	deny(w, "only a pod that allows all ingress gets multicast");
@@ -576,6 +628,28 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 		     NFT_MATCH_IN(t->logged.name, NFT_FIELD_MAC_SADDR, NFT_FIELD_MAC_DADDR));
 	if (!w->conf->audit)
 		want_detour(w, t);
+}
+
+/* ---- the table of ptp pods ---- */
+
+/* It has both families also in an IPv4 cluster, because a pod has a link-local IPv6 address. The
+ * node would forward a forged neighbour discovery message, unless its source is link-local or ::. */
+static void want_ptp(struct writer *w, const struct tables_sources *t)
+{
+	const struct nft_match unspecified =
+		nft_match_is(NFT_FIELD_SADDR6, (struct nft_value){{0}});
+	const struct nft_set *sets[TABLES_SETS_MAX];
+
+	begin_table(w, sets, source_sets(t, sets));
+	want_from_pod(w, t, PRIORITY_PTP);
+	begin_chain(w, "neighbours");
+	accept_neighbour_discovery(w);
+	begin_chain(w, counters[NETPOL_DROP_ADDRESS]);
+	RULE(w, NFT_MATCHES(is_family(w, true), nft_match_saddr(&link_local)),
+	     .action = NFT_DO_JUMP, .chain = "neighbours");
+	RULE(w, NFT_MATCHES(is_family(w, true), unspecified), .action = NFT_DO_JUMP,
+	     .chain = "neighbours");
+	deny_other_address(w, t);
 }
 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
@@ -589,4 +663,6 @@ void tables_want(const struct tables *t, const struct tables_conf *conf, struct 
 	}
 	if (mac_is_set(&conf->bridge_mac))
 		want_bridge(&w, &t->bridge);
+	if (conf->ptp)
+		want_ptp(&w, &t->ptp);
 }

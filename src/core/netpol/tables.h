@@ -1,14 +1,21 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_NETPOL_TABLES_H
 #define CORE_NETPOL_TABLES_H
-/* The tables for policies: one for each family, and one on the bridge. Their rules are fixed. Pods
- * and policies are only elements (core/netpol/elements.h). docs/design/policy.md shows the
- * rules. */
+/* The tables for policies: one for each family, one on the bridge, and one for ptp pods. Their
+ * rules are fixed. Pods and policies are only elements (core/netpol/elements.h).
+ * docs/design/policy.md shows the rules. */
 
 #include "core/netpol/blocks.h"
 #include "model/netstate.h"
 
 #define TABLES_PEER_MAPS (128 / BLOCKS_STEP)
+
+/* The sets of the source address check. */
+struct tables_sources {
+	struct nft_set own[IPV__COUNT]; /* a pod interface and its address */
+	struct nft_set ports;		/* the interfaces that may use only these */
+	struct nft_set link_local;	/* those that may send link-local UDP */
+};
 
 struct tables {
 	struct tables_ip {
@@ -27,12 +34,12 @@ struct tables {
 	 * the table's rules (wire/nft/ops.c:put_set). 0.3.0 has own4, own6, ports and unicast. */
 	struct tables_bridge {
 		struct nft_set isolated[IPV__COUNT]; /* addresses, in either direction */
-		struct nft_set own[IPV__COUNT];	     /* a port and its address */
-		struct nft_set ports;		     /* that may use only these */
-		struct nft_set unicast;		     /* ports whose ingress is restricted */
-		struct nft_set link_local;	     /* ports that may send link-local UDP */
-		struct nft_set logged;		     /* senders and groups of multicast */
+		struct tables_sources sources;
+		struct nft_set unicast; /* ports whose ingress is restricted */
+		struct nft_set logged;	/* senders and groups of multicast */
 	} bridge;
+
+	struct tables_sources ptp;
 };
 
 struct tables_conf {
@@ -41,6 +48,7 @@ struct tables_conf {
 	struct mac bridge_mac;		/* unset = there is no bridge */
 	bool audit;
 	char bridge[LINK_NAME_SIZE];
+	bool ptp; /* the node has had a ptp pod */
 };
 
 /* The names of the sets are in `a`. */
@@ -49,7 +57,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX 100
+#define TABLES_SETS_MAX 104
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* The sets that the agent fills; returns their number. A plan adds elements in this order, and

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/port.h"
+
 #define NAMED_MAX 3
 
 void host_init(struct host *h)
@@ -69,8 +71,8 @@ static void collect(const struct ifaces *f, const char *bridge, struct host *ret
 			continue;
 		copy_name(ret->links[n_links], link->name);
 		for (size_t j = 0; j < link->n_addrs; j++)
-			ret->addrs[ret->n++] = (struct host_addr){link->addrs[j].cidr,
-								  (uint16_t)n_links, link->up};
+			ret->addrs[ret->n++] = (struct host_addr){
+				link->addrs[j].cidr, (uint16_t)n_links, link->up, link->veth};
 		n_links++;
 	}
 	if (ret->n)
@@ -172,14 +174,22 @@ static const struct host_addr *find(const struct host *h, const struct cidr *ran
 	return NULL;
 }
 
-/* The first address of our subnet on lo is ours: see DEV_LOOP. */
-static const struct host_addr *find_foreign(const struct host *h, const struct cidr *subnet)
+/* The first address of our subnet on lo is ours (DEV_LOOP), and so is the gateway of ptp pods. */
+static bool is_our_address(const struct host *h, const struct host_addr *a,
+			   const struct cidr *subnet)
 {
 	const struct cidr kept = cidr_host(&subnet->ip);
 
+	if (cidr_eq(&a->cidr, &kept))
+		return strcmp(h->links[a->link], "lo") == 0;
+	return a->on_veth && port_is_ptp_gateway(&a->cidr, (struct cidr[]){*subnet, *subnet});
+}
+
+static const struct host_addr *find_foreign(const struct host *h, const struct cidr *subnet)
+{
 	for (const struct host_addr *a = find(h, subnet, true);
 	     a && a < h->addrs + h->n && cidr_contains(subnet, &a->cidr.ip); a++) {
-		if (a->up && !(cidr_eq(&a->cidr, &kept) && strcmp(h->links[a->link], "lo") == 0))
+		if (a->up && !is_our_address(h, a, subnet))
 			return a;
 	}
 	return NULL;

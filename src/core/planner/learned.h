@@ -12,6 +12,7 @@
 #include "core/planner/mass_delete.h"
 #include "core/reach/cut_off.h"
 #include "core/want/hostports.h"
+#include "core/want/proxies.h"
 
 /* Which part of `struct learnt` is from the saved state, because the source has not sent it yet. */
 struct saved_use {
@@ -96,6 +97,7 @@ struct learnt {
 	struct ip source_ip;   /* the last `unreached` in Network; unset = none */
 	bool source_is_routed; /* it is no ClusterIP, which DNAT replaces */
 	struct bridge_use bridge;
+	struct proxies proxies;
 	struct hostports_memory hostports;
 	struct netpol netpol;
 	struct self self;

@@ -44,6 +44,7 @@ void planner_free(struct planner *pl)
 	commands_fini(pl->commands);
 	netpol_fini(&pl->learnt.netpol);
 	arena_fini(&pl->learnt.hostports.arena);
+	proxies_fini(&pl->learnt.proxies);
 	arena_fini(&pl->wanted.arena);
 	arena_fini(&pl->pass.arena);
 	arena_fini(&pl->wg_health.arena);
@@ -186,13 +187,19 @@ struct cidr planner_foreign_subnet(const struct planner *pl)
 
 bool planner_has_pods(const struct planner *pl)
 {
-	return pl->conf.bridge && pl->learnt.bridge.ports.mtu_bytes;
+	return pl->learnt.bridge.ports.bridged.n || planner_ptp_pods(pl);
+}
+
+uint32_t planner_ptp_pods(const struct planner *pl)
+{
+	return pl->learnt.bridge.ports.n_ptp;
 }
 
 const char *planner_pods_bridge(const struct planner *pl, bool v6)
 {
 	const struct learnt *l = &pl->learnt;
-	const bool has_pods = planner_phase(pl) == PHASE_RUN && planner_has_pods(pl);
+	const bool has_pods = planner_phase(pl) == PHASE_RUN && l->bridge.ports.bridged.n &&
+			      !l->bridge.ports.n_ptp;
 
 	return has_pods && cidr_is_set(&l->own.half[v6].subnet) && !l->bridge.yields[v6] &&
 			       !backend_transport(&l->net).unrouted
@@ -294,6 +301,7 @@ void planner_arrival(const struct planner *pl, struct fw_arrival *ret)
 		return;
 	ret->protocol = t.protocol;
 	ret->moves = change_is_probing(&l->change);
+	ret->ptp = planner_ptp_pods(pl);
 	change_new_ports(pl, &l->change.third, ret->next_port);
 	memcpy(ret->port, t.port, sizeof(ret->port));
 	ret->local[0] = *uplink_source(&l->uplink, false);
@@ -423,7 +431,7 @@ struct flows_conf planner_flows(const struct planner *pl)
 		return conf;
 	planner_net(pl, &net);
 	names_table(&pl->conf, NFT_ROLE_FLOWS, conf.table);
-	conf.pods_share_bridge = l->bridge.ports.mtu_bytes && !l->bridge.ports.any_isolated;
+	conf.pods_share_bridge = l->bridge.ports.bridged.n && !l->bridge.ports.any_isolated;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!net.enabled[v6])
 			continue;

@@ -54,7 +54,8 @@ bool planner_backend_stays(const struct planner *pl);
 int planner_choose_uplink(const struct planner *pl, const struct netconf *net,
 			  const struct uplink_flags *flags, const struct ifaces *ifaces,
 			  struct uplink *ret, struct err *err);
-/* The bridge, if it has pods whose packets of this family Loden routes; else NULL. */
+/* The bridge, if it has pods whose packets of this family Loden routes; else NULL. Also NULL beside
+ * ptp pods: what passes the bridge says nothing about their interfaces. */
 const char *planner_pods_bridge(const struct planner *pl, bool v6);
 /* A hash of the notes on foreign chains that may drop what this node forwards. */
 uint64_t planner_firewall_notes(const struct planner *pl);
@@ -68,8 +69,9 @@ const char *planner_config_problem(const struct planner *pl);
 const struct uplink *planner_uplink(const struct planner *pl);
 /* This node's lease; NULL = it has none. */
 const struct lease *planner_own(const struct planner *pl);
-/* Did our bridge have ports in the last dump? */
+/* Did the last dump show ports on our bridge, or ptp pods? */
 bool planner_has_pods(const struct planner *pl);
+uint32_t planner_ptp_pods(const struct planner *pl);
 /* Does the second transport or a held peer (core/change/change.h) depend on the host's routes? */
 bool planner_second_by_routes(const struct planner *pl);
 /* Must a dump look for links that an earlier configuration left? */

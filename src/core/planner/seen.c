@@ -92,7 +92,13 @@ static void adopt_mtu(struct planner *pl, const struct link *have)
 		return;
 	use->mtu_bytes = have->mtu_bytes;
 	((struct link *)pl->wanted.state.of[OBJECT_LINK].items)[i].mtu_bytes =
-		pl->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports.mtu_bytes;
+		pl->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports.bridged.bytes;
+}
+
+static void note_port(struct planner *pl, const struct port *have)
+{
+	bridge_see_port(&pl->pass.ports, have);
+	proxies_see(&pl->learnt.proxies, have);
 }
 
 static void note_chain(struct planner *pl, const struct fw_chain *have)
@@ -204,5 +210,5 @@ void seen_object(struct planner *pl, const struct object *have)
 	else if (have->kind == OBJECT_NFT_CHAIN)
 		note_guard(pl, have->nft_chain);
 	else if (have->kind == OBJECT_PORT)
-		bridge_see_port(&pl->pass.ports, have->port);
+		note_port(pl, have->port);
 }

@@ -158,6 +158,7 @@ static struct want_input input(const struct planner *pl, struct netconf nets[2])
 								: l->uplink.public_ip[IPV4],
 		.offers = &l->leases.offers,
 		.hostports = &l->hostports,
+		.proxies = &l->proxies,
 		.leak_guard = &w->leak_guard,
 		.flows = planner_flows(pl),
 		.plugin = w->plugin,

@@ -87,6 +87,8 @@ static bool neigh_may_go(const struct adopt *rule, const struct neigh *n)
 	const struct cidr host = cidr_host(&n->ip);
 	const bool v6 = !ip_is_v4(&n->ip);
 
+	if (n->dev == DEV_BRIDGE)
+		return n->ours;
 	if (!dev_is_overlay(n->dev) || !n->permanent)
 		return false;
 	if (v6 && ip_is_link_local(&n->ip))

@@ -17,7 +17,8 @@
  *	port		never: there is a pod behind it
  *	neigh		on links of the overlay permanent ones inside Network, or inside the Network
  *			before a change, and IPv6 link-local ones: they belong to peers. Others are
- *			an administrator's. The kernel itself removes those that are not permanent
+ *			an administrator's. The kernel itself removes those that are not permanent.
+ *			On the bridge proxy entries with the agent's mark
  *	fdb		permanent ones with the MAC address of a neighbour that is deleted or
  *			changed: an FDB entry does not show who made it (core/reconcile/diff.c)
  *	wg_peer		those with an address inside Network, and those without any: flanneld leaves

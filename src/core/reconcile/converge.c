@@ -70,6 +70,7 @@ void converge_dump_begin(struct planner *pl, unsigned kinds)
 	p->verifying = p->touched && p->applied_generation == pl->wanted.generation;
 	p->touched = 0;
 	p->ports = (struct port_summary){0};
+	proxies_begin(&pl->learnt.proxies);
 	pl->fw_takeover.seen = 0;
 	pl->wg_health.n_resets = 0;
 	netpol_dump_begin(&pl->learnt.netpol, p->kinds);
@@ -456,12 +457,16 @@ static void learn_ports(struct planner *pl)
 	use->looked = true;
 	if (pl->learnt.net.enabled[IPV6] && use->ports.any_isolated != pl->pass.ports.any_isolated)
 		planner_change_now(pl, OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_CHAIN));
+	if (!use->ports.n_ptp != !pl->pass.ports.n_ptp) /* they are judged for other interfaces */
+		planner_change_now(pl, OBJECT_BIT(OBJECT_FW_CHAIN));
 	use->ports = pl->pass.ports;
+	if (proxies_end(&pl->learnt.proxies, &use->ports))
+		planner_change_now(pl, OBJECT_BIT(OBJECT_NEIGH) | OBJECT_BIT(OBJECT_SYSCTL));
 	if (!use->ports.n_stranded && !pl->addr_conditions.first)
 		pl->foreign_subnet = (struct cidr){0};
 	if (bridge_choose_mtu(pl))
 		planner_change_now(pl, OBJECT_BIT(OBJECT_ENVFILE));
-	if (use->ports.mtu_bytes && use->mtu_bytes != use->ports.mtu_bytes) {
+	if (use->ports.bridged.n && use->mtu_bytes != use->ports.bridged.bytes) {
 		pl->changed |= OBJECT_BIT(OBJECT_LINK);
 		resync_now(&pl->resync, OBJECT_BIT(OBJECT_LINK), pl->now_ms);
 	}

@@ -275,7 +275,10 @@ static void add_other_programs(const struct planner *pl, uint64_t now_ms, struct
 static void add_kernel(const struct planner *pl, struct conditions *ret)
 {
 	const struct netpol *np = &pl->learnt.netpol;
+	struct support support = np->support;
 
+	if (planner_ptp_pods(pl) && !pl->learnt.bridge.ports.bridged.n)
+		support.bridge[0] = '\0'; /* ptp pods need no rules on the bridge */
 	if (pl->learnt.n_shortcuts)
 		conditions_add(
 			ret, CONDITION_PODS_NOT_ISOLATED,
@@ -291,7 +294,7 @@ static void add_kernel(const struct planner *pl, struct conditions *ret)
 			"if a pod starts while it is off",
 			pl->learnt.n_blocked_ports, pl->conf.bridge_name);
 	if (np->has_tables &&
-	    support_conditions(&np->support, &np->rules, &pl->tolerated, np->mode, ret))
+	    support_conditions(&support, &np->rules, &pl->tolerated, np->mode, ret))
 		return;
 	if (pl->tolerated.n)
 		conditions_add(ret, CONDITION_CHANGE_REFUSED,
@@ -325,7 +328,7 @@ static void add_mixed_mtus(const struct planner *pl, struct conditions *ret)
 		ret, CONDITION_POD_MTU_MIXED,
 		"pods on this node have the MTUs %u and %u, so large datagrams between them can be "
 		"lost",
-		ports->mtu_bytes, ports->max_mtu_bytes);
+		ports->bridged.bytes, ports->max_mtu_bytes);
 	condition_advise(c, "Drain or reboot the node");
 }
 

@@ -23,17 +23,24 @@ static struct mac bridge_mac(const struct cidr *gw)
 	return mac;
 }
 
+static void see_mtu(struct port_mtu *smallest, uint32_t bytes)
+{
+	if (!smallest->n || bytes < smallest->bytes)
+		*smallest = (struct port_mtu){bytes};
+	smallest->n += bytes == smallest->bytes;
+}
+
 void bridge_see_port(struct port_summary *all, const struct port *have)
 {
+	if (have->place == PORT_PTP) {
+		see_mtu(&all->ptp, have->mtu_bytes);
+		all->n_ptp++;
+	}
 	if (have->place != PORT_ON)
 		return;
-	if (!all->mtu_bytes || have->mtu_bytes < all->mtu_bytes) {
-		all->mtu_bytes = have->mtu_bytes;
-		all->n_smallest = 0;
-	}
+	see_mtu(&all->bridged, have->mtu_bytes);
 	if (have->pod)
 		all->max_mtu_bytes = MAX(all->max_mtu_bytes, have->mtu_bytes);
-	all->n_smallest += have->mtu_bytes == all->mtu_bytes;
 	all->any_isolated |= have->isolated;
 	all->n_stranded += have->stranded;
 }

@@ -29,11 +29,11 @@ void bridge_choose(struct planner *pl)
 	struct learnt *l = &pl->learnt;
 	struct bridge_use *use = &l->bridge;
 
-	if (use->next[0] && strcmp(use->next, pl->conf.bridge_name) != 0 && !use->ports.mtu_bytes)
+	if (use->next[0] && strcmp(use->next, pl->conf.bridge_name) != 0 && !use->ports.bridged.n)
 		follow(pl);
 	for (int v6 = 0; v6 < 2; v6++) {
 		const struct cidr subnet = l->own.half[v6].subnet;
-		bool yields = use->looked && !use->used && !use->ports.mtu_bytes && l->have_own &&
+		bool yields = use->looked && !use->used && !use->ports.bridged.n && l->have_own &&
 			      cidr_is_set(&subnet) && host_link_in(&l->host, &subnet);
 
 		if (yields == use->yields[v6])
@@ -62,14 +62,15 @@ bool bridge_choose_has_two_mtus(const struct planner *pl)
 {
 	const struct port_summary *ports = &pl->learnt.bridge.ports;
 
-	return ports->mtu_bytes < ports->max_mtu_bytes && is_our_mtu(pl, ports->mtu_bytes) &&
-	       is_our_mtu(pl, ports->max_mtu_bytes);
+	return ports->bridged.bytes < ports->max_mtu_bytes &&
+	       is_our_mtu(pl, ports->bridged.bytes) && is_our_mtu(pl, ports->max_mtu_bytes);
 }
 
 bool bridge_choose_mtu(struct planner *pl)
 {
 	struct learnt *l = &pl->learnt;
 	struct bridge_use *use = &l->bridge;
+	const uint32_t running = port_pods_mtu(&use->ports).bytes;
 	uint32_t bytes, kept;
 
 	if (!l->have_own || !l->have_config)
@@ -79,7 +80,7 @@ bool bridge_choose_mtu(struct planner *pl)
 		use->last_backend_mtu_bytes = use->backend_mtu_bytes;
 		use->backend_mtu_bytes = bytes;
 	}
-	kept = is_earlier_mtu(pl, use->ports.mtu_bytes) ? use->ports.mtu_bytes : 0;
+	kept = is_earlier_mtu(pl, running) ? running : 0;
 	if (!use->looked || kept == use->pods_mtu_bytes)
 		return false;
 	if (!kept && use->pods_mtu_bytes != bytes) /* a plugin may just have read it */

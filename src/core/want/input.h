@@ -9,6 +9,7 @@
 #include "core/want/flows.h"
 #include "core/want/hostports.h"
 #include "core/want/leak_guard.h"
+#include "core/want/proxies.h"
 
 struct want_input {
 	const struct planner_conf *conf;
@@ -22,6 +23,7 @@ struct want_input {
 	const struct peer *peers;    /* all leases, after leases_judge() */
 	size_t n_peers;
 	const struct hostports_memory *hostports; /* NULL = none */
+	const struct proxies *proxies;		  /* NULL = none */
 	struct netpol *netpol;			  /* NULL = none */
 	struct flows_conf flows;
 	enum netpol_mode plugin; /* netpol_for_plugin() */

@@ -29,7 +29,10 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 	const struct neigh *n = o;
 
 	(void)m;
-	row_format_mac("mac ", &n->mac, t);
+	if (n->dev == DEV_BRIDGE)
+		text_add(t, "proxy");
+	else
+		row_format_mac("mac ", &n->mac, t);
 	if (!n->permanent)
 		text_add(t, " not permanent");
 }

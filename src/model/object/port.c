@@ -30,6 +30,8 @@ static void value_format(const void *o, const struct devmap *m, struct text *t)
 	if (p->place == PORT_ON)
 		text_add(t, "on %s%s%s", devmap_name(m, DEV_BRIDGE), p->hairpin ? " hairpin" : "",
 			 p->isolated ? " isolated" : "");
+	else if (p->place == PORT_PTP)
+		text_add(t, "ptp");
 	else
 		text_add(t, "off %s", devmap_name(m, DEV_BRIDGE));
 }

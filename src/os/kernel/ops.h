@@ -37,8 +37,9 @@ struct os_names {
 	/* The cluster's networks, or unset. Firewall rules that cannot drop their packets are
 	 * ignored. Foreign routes to subnets in them are dumped, too. */
 	struct cidr networks[2];
-	/* If set, a dump of ports also says which addresses of these their pods have. */
+	/* This node's. A dump of ports says which addresses of these ptp pods have. */
 	struct cidr pod_subnets[IPV__COUNT];
+	bool all_pod_addresses;	    /* it says so of pods on the bridge, too */
 	struct cidr foreign_subnet; /* if set, also whether they have an address of this */
 	bool masquerades;	    /* then rules that exempt pods from it are looked for */
 	/* The host's routes decide how peers are reached, so changes of them are reported. */

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The ports of the pods' bridge (OBJECT_PORT). */
+/* The ports of the pods' bridge, and the interfaces of ptp pods (OBJECT_PORT). */
 #include <errno.h>
 #include <linux/netlink.h>
 #include <string.h>
 
 #include "os/kernel/kinds.h"
+#include "os/kernel/ptp.h"
 #include "wire/nl/port.h"
 
 struct inside {
@@ -45,6 +46,8 @@ static void look_inside(const struct os *os, const struct nl_port *link, struct 
 	const struct ip foreign = kernel_port_address(link, &os->names.foreign_subnet);
 
 	p->stranded = ip_is_set(&foreign);
+	if (p->place != PORT_PTP && !os->names.all_pod_addresses)
+		return;
 	/* Only what is not known yet: a pod may be able to change its addresses. */
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!ip_is_set(&p->ip[v6]))
@@ -57,7 +60,7 @@ static int on_link(void *arg, const struct nl_msg *m)
 	struct os *os = arg;
 	struct nl_port p;
 	const int r = nl_port_decode(m, &os->map, &p);
-	struct port *ours = r == 0 ? ports_link(&os->ports, &p.port, p.alias) : NULL;
+	struct port *ours = r == 0 ? ptp_add_link(&os->ports, &p, os->names.pod_subnets) : NULL;
 
 	if (ours && ours->pod)
 		look_inside(os, &p, ours);
@@ -67,12 +70,9 @@ static int on_link(void *arg, const struct nl_msg *m)
 int kinds_port_dump(struct kernel_dump *d, struct err *err)
 {
 	struct os *os = d->os;
-	const char *bridge = os->map.dev[DEV_BRIDGE].name;
 	int r = NLSOCK_INTERRUPTED;
 
-	ports_open(&os->ports, os->names.run_dir, bridge);
-	if (!bridge[0])
-		return 0;
+	ports_open(&os->ports, os->names.run_dir, os->map.dev[DEV_BRIDGE].name);
 	for (unsigned i = 0; r == NLSOCK_INTERRUPTED && i < LIMIT_DUMP_TRIES; i++) {
 		struct nl_buf b = kernel_tx(os);
 
@@ -143,11 +143,14 @@ const struct port *kernel_port_claim(struct os *os, const char *link, uint64_t o
 		if (cidr_contains(&os->names.pod_subnets[v6], &ip[v6]))
 			claim->ip[v6] = ip[v6];
 	}
-	if (!os->roles_known || !os->ports.bridge[0])
+	if (!os->roles_known || !os->ports.is_open)
 		return NULL;
 	nl_link_get(&b, 0, claim->name, nlsock_seq(&os->request));
-	if (nlsock_request(&os->request, &b, on_one, &l, &ack) < 0 || !l.found.port.pod ||
-	    l.found.port.place != PORT_ON)
+	if (nlsock_request(&os->request, &b, on_one, &l, &ack) < 0 || !l.found.port.pod)
+		return NULL;
+	if (ptp_has_gateway(&l.found.port, os->names.pod_subnets))
+		l.found.port.place = PORT_PTP;
+	else if (l.found.port.place != PORT_ON)
 		return NULL;
 	return ports_put(&os->ports, &l.found.port, os->names.run_dir);
 }
@@ -190,7 +193,10 @@ int kinds_port_apply(struct kernel_apply *run, size_t first, size_t end, struct 
 
 bool kernel_port_is_news(const struct os *os, const struct nl_msg *m)
 {
+	struct nl_addr address;
 	struct nl_port p;
 
+	if (nl_addr_decode(m, &address) == 0) /* a ptp pod comes or goes */
+		return port_is_ptp_gateway(&address.cidr, os->names.pod_subnets);
 	return nl_port_decode(m, &os->map, &p) == 0 && ports_is_news(&os->ports, &p.port);
 }

@@ -3,6 +3,7 @@
 #include <errno.h>
 
 #include "os/kernel/kinds.h"
+#include "wire/nl/proxy.h"
 
 static int on_message(void *arg, const struct nl_msg *m)
 {
@@ -35,11 +36,23 @@ static int dump_rt(struct kernel_dump *d, uint32_t ifindex, bool v6, struct err 
 	return r < 0 ? err_wrap(err, r, "cannot list %s", object_kind_name(d->kind)) : 0;
 }
 
+static int dump_proxies(struct kernel_dump *d, struct err *err)
+{
+	struct nl_buf b = kernel_tx(d->os);
+	int r;
+
+	nl_proxy_dump(&b, nlsock_seq(&d->os->request));
+	r = nlsock_dump(&d->os->request, &b, on_message, d, err);
+	return r < 0 ? err_wrap(err, r, "cannot list proxy entries") : 0;
+}
+
 /* One dump per VXLAN link: the kernel then leaves out other links, which may have thousands. */
 static int dump_neigh(struct kernel_dump *d, struct err *err)
 {
 	int r = 0;
 
+	if (d->kind == OBJECT_NEIGH && d->os->map.dev[DEV_BRIDGE].ifindex)
+		r = dump_proxies(d, err);
 	for (enum dev dev = DEV_OVERLAY; dev_is_overlay(dev) && r == 0; dev++) {
 		uint32_t ifindex = d->os->map.dev[dev].ifindex;
 

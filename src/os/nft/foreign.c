@@ -8,6 +8,7 @@
 
 #include "base/text.h"
 #include "os/kernel/culprit.h"
+#include "os/kernel/ptp.h"
 #include "os/nft/fw_eval.h"
 #include "os/nft/list.h"
 #include "wire/nft/rule.h"
@@ -178,6 +179,11 @@ static enum fw_result verdict_of_outer(struct nft_foreign *rd, struct nft_foreig
 	return fw_eval_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 }
 
+static const char *name_of(const struct nft_foreign *rd, enum dev dev)
+{
+	return dev == DEV_BRIDGE && rd->arrival.ptp ? PTP_ANY_LINK : rd->dev[dev];
+}
+
 /* What a chain at hook forward does with a packet between pods. `to` DEV_NONE: to the outside. */
 static enum fw_result verdict_of_pods(struct nft_foreign *rd, struct nft_foreign_chain *f, bool v6,
 				      enum dev from, enum dev to)
@@ -191,8 +197,8 @@ static enum fw_result verdict_of_pods(struct nft_foreign *rd, struct nft_foreign
 			      .protocol = IPPROTO_TCP,
 			      .port = FW_VERDICT_PLAIN_PORT};
 
-	text_copy(p.iif, sizeof(p.iif), rd->dev[from]);
-	text_copy(p.oif, sizeof(p.oif), rd->dev[to ? to : DEV_UPLINK]);
+	text_copy(p.iif, sizeof(p.iif), name_of(rd, from));
+	text_copy(p.oif, sizeof(p.oif), name_of(rd, to ? to : DEV_UPLINK));
 	return fw_eval_chain_drops(rd->sock, f->table_name, f->chain_name, &f->chain, &p);
 }
 

@@ -265,7 +265,7 @@ static const json_t *member(const json_t *o, const char *key)
 bool cni_list_lacks_routes(const json_t *root)
 {
 	static const char known[] =
-		"flannel\nbridge\nhost-local\nportmap\nbandwidth\nfirewall\ntuning";
+		"flannel\nbridge\nptp\nhost-local\nportmap\nbandwidth\nfirewall\ntuning";
 	const json_t *first = json_array_get(member(root, "plugins"), 0);
 	struct cni_list list = {0};
 

@@ -14,6 +14,14 @@ int nl_neigh_object(const struct nl_msg *m, const struct nl_ours *ours, struct n
 	if (r != 0)
 		return r;
 	dev = devmap_find(ours->map, n.ifindex);
+	if (dev == DEV_BRIDGE && n.what == NL_NEIGH_PROXY) {
+		ret->neigh = (struct neigh){.dev = dev,
+					    .ip = n.ip,
+					    .permanent = true,
+					    .ours = n.protocol == NEIGH_PROTO_PROXY};
+		ret->object = (struct object){.kind = OBJECT_NEIGH, .neigh = &ret->neigh};
+		return 0;
+	}
 	if (!dev_is_overlay(dev))
 		return NL_NOT_OURS;
 	if (n.what == NL_NEIGH_FDB) {
@@ -42,12 +50,17 @@ void nl_neigh_encode(struct nl_buf *b, const struct op *op, uint32_t ifindex, ui
 		.ndm_family = ip_is_v4(&n->ip) ? AF_INET : AF_INET6,
 		.ndm_ifindex = (int)ifindex,
 		.ndm_state = NUD_PERMANENT,
+		.ndm_flags = n->dev == DEV_BRIDGE ? NTF_PROXY : 0,
 		.ndm_type = RTN_UNICAST,
 	};
 
 	begin(b, op, &head, seq);
 	nl_put_ip(b, NDA_DST, &n->ip);
-	if (op->verb != OP_DEL)
+	if (op->verb == OP_DEL)
+		return;
+	if (n->dev == DEV_BRIDGE)
+		nl_put_u8(b, NDA_PROTOCOL, NEIGH_PROTO_PROXY);
+	else
 		nl_put(b, NDA_LLADDR, &n->mac, sizeof(n->mac));
 }
 

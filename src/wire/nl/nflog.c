@@ -4,6 +4,7 @@
 #include <netinet/in.h>
 
 #include <linux/if_ether.h>
+#include <linux/netfilter.h>
 #include <linux/netfilter/nfnetlink.h>
 #include <linux/netfilter/nfnetlink_log.h>
 #include <linux/netlink.h>
@@ -76,6 +77,15 @@ static bool is_untagged_ip(struct nl_bytes attrs)
 	return type == ETH_P_IP || type == ETH_P_IPV6;
 }
 
+/* Only the source check of ptp pods logs at this hook, which follows the EtherType. */
+static bool is_at_prerouting(struct nl_bytes attrs)
+{
+	struct nl_attr a;
+
+	return nl_attr_find(attrs, NFULA_PACKET_HDR, &a) && a.value.n > 2 &&
+	       a.value.p[2] == NF_INET_PRE_ROUTING;
+}
+
 bool nl_nflog_decode(const struct nl_msg *m, struct netpol_packet *ret)
 {
 	struct netpol_packet p = {0};
@@ -95,6 +105,8 @@ bool nl_nflog_decode(const struct nl_msg *m, struct netpol_packet *ret)
 			nl_nflog_packet(payload.value, &p);
 	} else if (!nl_nflog_packet(payload.value, &p)) {
 		return false;
+	} else if (is_at_prerouting(attrs)) {
+		p.ifindex = port_of(attrs, NFULA_IFINDEX_PHYSINDEV, NFULA_IFINDEX_INDEV);
 	}
 	*ret = p;
 	return true;

@@ -9,7 +9,7 @@
 
 bool nl_proxy_dump(struct nl_buf *b, uint32_t seq)
 {
-	const struct ndmsg head = {.ndm_family = AF_INET6, .ndm_flags = NTF_PROXY};
+	const struct ndmsg head = {.ndm_flags = NTF_PROXY};
 
 	nl_begin(b, RTM_GETNEIGH, NLM_F_REQUEST | NLM_F_DUMP, seq, &head, sizeof(head));
 	return nl_end(b);

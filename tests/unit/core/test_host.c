@@ -37,6 +37,7 @@ static bool learn(struct host *h, const struct row *rows, size_t n)
 		links[i].up = !rows[i].down;
 		links[i].overlay = strncmp(rows[i].link, "flannel", 7) == 0;
 		links[i].master = strncmp(rows[i].link, "veth", 4) == 0 ? 1 : 0;
+		links[i].veth = strncmp(rows[i].link, "veth", 4) == 0;
 		links[i].addrs = &addrs[i];
 		links[i].n_addrs = 1;
 		addrs[i].cidr = cidr(rows[i].addr);
@@ -108,6 +109,21 @@ static void test_what_changes(void **state)
 	host_fini(&h);
 }
 
+static void test_the_gateway_of_ptp_is_no_conflict(void **state)
+{
+	static const struct row rows[] = {{"veth1", "10.244.3.1/32"}, {"dummy0", "10.244.3.1/32"}};
+	const struct cidr own = cidr("10.244.3.0/24");
+	struct host h;
+
+	(void)state;
+	host_init(&h);
+	learn(&h, rows, 1);
+	assert_null(host_link_in(&h, &own));
+	learn(&h, rows, 2);
+	assert_string_equal(host_link_in(&h, &own), "dummy0");
+	host_fini(&h);
+}
+
 static void test_our_own_subnet(void **state)
 {
 	static const struct row rows[] = {{"eth0", "192.168.0.1/24"}, {"docker0", "10.244.3.1/24"}};
@@ -158,6 +174,7 @@ int main(void)
 		cmocka_unit_test(test_whose_address_it_is),
 		cmocka_unit_test(test_what_changes),
 		cmocka_unit_test(test_our_own_subnet),
+		cmocka_unit_test(test_the_gateway_of_ptp_is_no_conflict),
 		cmocka_unit_test(test_many),
 	};
 

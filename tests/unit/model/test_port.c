@@ -92,9 +92,37 @@ static void test_whose_it_is(void **state)
 	}
 }
 
+static bool is_gateway(const char *text)
+{
+	struct cidr subnets[IPV__COUNT] = {0}, address;
+
+	assert_true(cidr_parse("10.244.1.0/24", &subnets[IPV4]) && cidr_parse(text, &address));
+	return port_is_ptp_gateway(&address, subnets);
+}
+
+static void test_the_address_that_proves_ptp(void **state)
+{
+	(void)state;
+	assert_true(is_gateway("10.244.1.1/32"));
+	assert_false(is_gateway("10.244.1.1/24"));
+	assert_false(is_gateway("10.244.1.2/32"));
+	assert_false(is_gateway("10.244.2.1/32"));
+	assert_false(is_gateway("::1/128"));
+}
+
+static void test_the_mtu_of_pods(void **state)
+{
+	(void)state;
+	assert_int_equal(port_pods_mtu(&(struct port_summary){.ptp = {1450, 2}}).bytes, 1450);
+	assert_int_equal(port_pods_mtu(&(struct port_summary){{1450, 1}, {1450, 2}}).n, 3);
+	assert_int_equal(port_pods_mtu(&(struct port_summary){{1500, 1}, {1450, 2}}).bytes, 1500);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_the_address_that_proves_ptp),
+		cmocka_unit_test(test_the_mtu_of_pods),
 		cmocka_unit_test(test_a_mark_reads_back),
 		cmocka_unit_test(test_whose_it_is),
 	};

@@ -123,9 +123,44 @@ static void test_news(void **state)
 	ports_close(&p);
 }
 
+static void test_a_ptp_pod_stays_one(void **state)
+{
+	struct port link = {.ifindex = 7, .name = "vp", .place = PORT_PTP, .pod = true};
+	struct ports p = {0}, next = {0};
+
+	(void)state;
+	ports_open(&p, top, "");
+	look(&p, &link, 1);
+	link.place = PORT_OFF; /* as a notification, or a dump without its address, has it */
+	assert_true(ports_is_news(&p, &link));
+	assert_true(ip_parse("10.244.1.5", &link.ip[IPV4]));
+	link.place = PORT_PTP;
+	ports_close(&p);
+	unlink(path);
+	ports_open(&p, top, "");
+	look(&p, &link, 1);
+	assert_file("7 vp pod 0 10.244.1.5 - ptp\n");
+	link = (struct port){.ifindex = 7, .name = "vp", .pod = true};
+	assert_false(ports_is_news(&p, &link));
+
+	ports_open(&next, top, "cni0");
+	look(&next, &link, 1);
+	assert_int_equal(next.known.v[0].place, PORT_PTP);
+	assert_true(ip_is_set(&next.known.v[0].ip[IPV4]));
+	link.place = PORT_ELSEWHERE;
+	assert_true(ports_is_news(&next, &link));
+	strcpy(link.name, "other");
+	link.place = PORT_OFF;
+	look(&next, &link, 1);
+	assert_int_equal(next.known.n, 0);
+	ports_close(&p);
+	ports_close(&next);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup_teardown(test_a_ptp_pod_stays_one, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_remembered_by_the_next_agent, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_a_damaged_file, setup, teardown),
 		cmocka_unit_test_setup_teardown(test_news, setup, teardown),

@@ -9,6 +9,7 @@
 #include <cmocka.h>
 
 #include "model/netstate.h"
+#include "wire/nl/rt.h"
 
 static void test_there_and_back(void **state _unused_)
 {
@@ -33,9 +34,34 @@ static void test_there_and_back(void **state _unused_)
 	assert_int_equal(entry.protocol, 0);
 }
 
+static void test_entries_on_the_bridge_are_objects(void **state)
+{
+	const struct devmap map = {.dev[DEV_BRIDGE] = {.ifindex = 9}};
+	struct neigh want = {.dev = DEV_BRIDGE, .permanent = true};
+	const struct op op = {OP_ADD, {OBJECT_NEIGH, .neigh = &want}};
+	struct nl_buf b = NL_REQUEST;
+	struct nl_object have;
+	struct nl_bytes rest;
+	struct nl_msg m;
+
+	(void)state;
+	assert_true(ip_parse("fd00::7", &want.ip));
+	assert_int_equal(nl_rt_encode(&b, &op, &map, 1), 0);
+	assert_true(nl_proxy_put(&b, 9, &want.ip, true, 2));
+	rest = (struct nl_bytes){b.bytes, b.len};
+	for (int of_plugin = 0; of_plugin < 2; of_plugin++) {
+		assert_true(nl_msg_next(&rest, &m));
+		assert_int_equal(nl_rt_decode(&m, &(struct nl_ours){.map = &map}, &have), 0);
+		assert_true(have.neigh.dev == DEV_BRIDGE && ip_eq(&have.neigh.ip, &want.ip));
+		assert_int_equal(have.neigh.ours, !of_plugin);
+	}
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = {cmocka_unit_test(test_there_and_back)};
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_there_and_back),
+		cmocka_unit_test(test_entries_on_the_bridge_are_objects)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
