@@ -18,6 +18,7 @@
 #include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
 #include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/ptp_pods.h"
 #include "os/agent_socket.h"
 #include "os/file.h"
 #include "os/kernel/flows.h"
@@ -142,7 +143,7 @@ static int load(struct run *r, bool samples, struct err *err)
 	policies_begin(p, &r->o);
 	list_nodes(r);
 	bridge = pod_network()->of[!cidr_is_set(&p->subnet[IPV4])].bridge;
-	if (samples && sample_pods(bridge, p->subnet, on_sample, &p->packets, err) < 0)
+	if (samples && sample_pods(bridge, ptp_pods(), p->subnet, on_sample, &p->packets, err) < 0)
 		printf("Source addresses of pods are not checked: %s\n", err->text);
 	for (size_t i = 0; i < p->packets.n; i++)
 		policies_need(p, &p->packets.v[i].flow);
@@ -160,6 +161,11 @@ static int load(struct run *r, bool samples, struct err *err)
 			"and verdict, until the outdated Pod is deleted.\n",
 			err->text);
 	return code;
+}
+
+static bool is_ptp(void *arg _unused_, const struct ip *pod)
+{
+	return ptp_pods_link(pod);
 }
 
 static bool is_wanted(void *arg, const struct review_flow *f)
@@ -200,6 +206,7 @@ static int read_traffic(struct run *r, struct review review, struct err *err)
 				      LIMIT_FLOWS,
 				      .enforced = r->mode == NETPOL_ON && !r->before.store,
 				      .is_past = r->before.store ? has_deleted_pod : NULL,
+				      .is_ptp = is_ptp,
 				      .fast = fast};
 	code = traffic_read(&r->traffic, err);
 	if (fast)

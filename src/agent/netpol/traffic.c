@@ -161,7 +161,8 @@ static void see(struct reading *r, const struct review_flow *seen)
 		ip_is_set(&seen->via[NETPOL_OUT]) ? &seen->via[NETPOL_OUT] : &seen->flow.from;
 	const bool is_copied = seen->flow.protocol == IPPROTO_UDP &&
 			       (!seen->n || is_local(review->subnet, sender)) &&
-			       packets_is_multicast(review->subnet, &seen->flow.to);
+			       packets_is_multicast(review->subnet, &seen->flow.to) &&
+			       !r->t->is_ptp(r->t->arg, sender);
 	const unsigned kind = review->store->n_of[NETPOL_OWN_POD] ? NETPOL_OWN_POD : NETPOL_POD;
 	struct review_flow copy = {seen->flow, .via[NETPOL_OUT] = seen->via[NETPOL_OUT]};
 	const struct netpol_item *pod;
@@ -171,7 +172,8 @@ static void see(struct reading *r, const struct review_flow *seen)
 	     is_copied && (pod = store_next(review->store, NETPOL_BIT(kind), &at));) {
 		copy.via[NETPOL_IN] = pod->ip[!ip_is_set(&pod->ip[IPV4])];
 		if (is_local(review->subnet, &copy.via[NETPOL_IN]) &&
-		    pod != store_pod_at(review->store, sender))
+		    pod != store_pod_at(review->store, sender) &&
+		    !r->t->is_ptp(r->t->arg, &copy.via[NETPOL_IN]))
 			r->t->n_left_out += !keep(r, copy);
 	}
 }
@@ -268,6 +270,13 @@ static bool is_of_node(void *own, const struct review_flow *f)
 	       review_has_via(f);
 }
 
+static bool is_ptp(void *own, const struct ip *ip)
+{
+	const struct local_pod *pod = local_pods_at(own, ip);
+
+	return pod && pod->ptp;
+}
+
 const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *np,
 				      const struct netpol_agent *agent)
 {
@@ -276,8 +285,9 @@ const struct page_flows *traffic_draw(struct traffic_picture *p, struct netpol *
 	const uint64_t began_ms = clock_ms();
 	struct traffic_packets *packets = arena_new(&a, struct traffic_packets);
 	struct review review;
-	struct traffic t = {&review,	 packets,	is_of_node,
-			    (void *)own, PICTURE_FLOWS, .enforced = np->mode == NETPOL_ON};
+	struct traffic t = {&review,	     packets,	    is_of_node,
+			    (void *)own,     PICTURE_FLOWS, .enforced = np->mode == NETPOL_ON,
+			    .is_ptp = is_ptp};
 	struct review_flow denied;
 	uint64_t age_s;
 	struct err err;

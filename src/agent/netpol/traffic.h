@@ -39,7 +39,8 @@ struct traffic {
 	bool enforced;	      /* the mode is on */
 	/* For closed connections; true = leave it out. May be NULL. */
 	bool (*is_past)(void *arg, const struct review_flow *f);
-	FILE *fast; /* lines of fast_agent_tell(), or NULL */
+	bool (*is_ptp)(void *arg, const struct ip *pod); /* it shares no multicast with others */
+	FILE *fast;					 /* lines of fast_agent_tell(), or NULL */
 
 	struct review_flow *v; /* in the review's arena */
 	size_t n, room;

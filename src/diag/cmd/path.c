@@ -18,6 +18,7 @@
 #include "diag/os/doctor/collect.h"
 #include "diag/os/doctor/handshakes.h"
 #include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/ptp_pods.h"
 #include "diag/os/doctor/route.h"
 #include "diag/os/why/connect.h"
 #include "diag/os/why/firewall.h"
@@ -71,7 +72,7 @@ static void close_ends(struct ends *e)
 	pod_netns_close(&e->to);
 }
 
-/* Returns the bridge of a pod on this node that was not found; else 0. */
+/* Returns the bridge, or with ptp the veth, of a pod on this node that was not found; else 0. */
 static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns *pod,
 			struct text *facts)
 {
@@ -92,7 +93,9 @@ static uint32_t add_pod(const char *name, const struct ip *ip, struct pod_netns 
 		*pod = entered;
 	if (pod->port)
 		facts_add(facts, name, "mtu %u link %s", pod->mtu_bytes, FACT_WORD(pod->link));
-	return pod->fd < 0 ? route_to(ip).oif : 0;
+	if (pod->fd >= 0)
+		return 0;
+	return ptp_pods_link(ip) ?: route_to(ip).oif;
 }
 
 /* The link by which an external client reaches this address. lo and dummies get no packets. */
@@ -176,6 +179,8 @@ static void find_ends(const struct path *path, struct ends *e, struct text *fact
 	e->tables.node = peer.node;
 	e->tables.by_mac = peer.by_mac;
 	text_copy(e->tables.link, sizeof(e->tables.link), peer.link);
+	if (ptp_pods()->n)
+		ptp_pods_collect(facts);
 	e->from_bridge = add_pod("pod/from", &path->from, &e->from, facts);
 	e->to_bridge = add_pod("pod/to", &path->to, &e->to, facts);
 	e->tables.from_port = e->from.port;
@@ -201,15 +206,15 @@ static struct watch_ask watch_of(const struct ends *e, const struct text *facts)
 static struct watch_arp_query ask_pod(const char *name, const struct ip *ip, struct text *facts)
 {
 	const struct pod_network_family *net = &pod_network()->of[!ip_is_v4(ip)];
-	const uint32_t bridge = if_nametoindex(net->bridge);
-	const struct mac known = tables_mac(ip, bridge);
+	const uint32_t link = ptp_pods_link(ip) ?: if_nametoindex(net->bridge);
+	const struct mac known = tables_mac(ip, link);
 	char buf[MAC_STRLEN];
-	const bool asks = bridge && cidr_is_set(&net->subnet) && cidr_contains(&net->subnet, ip);
+	const bool asks = link && cidr_is_set(&net->subnet) && cidr_contains(&net->subnet, ip);
 
 	/* The answer corrects the kernel's entry. */
 	if (asks && mac_is_set(&known))
 		facts_add(facts, FACT_NAME("%s/known", name), "%s", mac_format(&known, buf));
-	return (struct watch_arp_query){asks ? name : NULL, *ip, bridge};
+	return (struct watch_arp_query){asks ? name : NULL, *ip, link};
 }
 
 /* About the next machine on the path; or about this one, for an external client. */
@@ -222,7 +227,7 @@ static struct watch_arp_query ask_machine(const struct tables_ends *e)
 
 	if (e->inlet && route.type == RTN_LOCAL)
 		return (struct watch_arp_query){"arp/node", *ip, e->inlet};
-	if (route.type != RTN_UNICAST || route.oif == bridge)
+	if (route.type != RTN_UNICAST || route.oif == bridge || ptp_pods_link(ip))
 		return (struct watch_arp_query){0};
 	if (gateway && (e->inlet || ip == &e->node))
 		return (struct watch_arp_query){0};
@@ -257,6 +262,7 @@ static void send_probes(const struct ends *e, const struct probe *probes, size_t
 		sender.bridge = 0;
 	}
 	sender.inlet = e->tables.inlet;
+	sender.ptp = ptp_pods_link(&e->tables.from);
 	ask.arp_queries[0] = ask_pod("arp/sender", &e->tables.from, facts);
 	ask.arp_queries[1] = ask_pod("arp/pod", &e->tables.to, facts);
 	ask.arp_queries[2] = ask_machine(&e->tables);
@@ -390,6 +396,8 @@ void path_explain_silence(struct findings *found, struct arena *a)
 	net = &pod_network()->of[!ip_is_v4(&path.to)];
 	if (cidr_is_set(&net->network) && cidr_contains(&net->network, &path.to))
 		path.from = tables_any_pod(&net->subnet, if_nametoindex(net->bridge));
+	if (!ip_is_set(&path.from) && cidr_contains(&net->network, &path.to) && ptp_pods()->n)
+		path.from = ptp_pods()->v->ip[!ip_is_v4(&path.to)];
 	if (!ip_is_set(&path.from))
 		path.from = tables_source(&path.to);
 	seen = path_begin(&path, a);

@@ -34,7 +34,7 @@ const struct facts_row facts_table[] = {
 	 "used up on its own none last limit", "diag/os/doctor/load"},
 	{"process/", "for", "diag/os/doctor/process"},
 	/* Links and routes. */
-	{"link/", "up running mtu mac port external on", "diag/os/doctor/link_list"},
+	{"link/", "up down running mtu mac port external on", "diag/os/doctor/link_list"},
 	{"networkd/", "by", "diag/os/doctor/links", true},
 	{"handshake/ endpoint-of/to", "session unanswered at none",
 	 "diag/os/doctor/handshakes diag/cmd/path"},
@@ -56,6 +56,7 @@ const struct facts_row facts_table[] = {
 	{"disk/", "ro rw free inodes", "diag/os/doctor/pod_needs", true},
 	{"cni/reserved/ cni/untraced/ runtime/wrong-group", "", "diag/os/doctor/pod_needs", true},
 	{"cni/pods-bridge cni/subnet cni/bridge/", "", "diag/os/doctor/pod_needs"},
+	{"ptp/", "dev gateway unrouted", "diag/os/doctor/ptp_pods"},
 	{"cni/conf/", "*", "diag/os/doctor/cni"},
 	{"cni/conf-dir cni/bin-dir cni/network cni/network/in cni/plugin/ "
 	 "/etc/cni/net.d/10-flannel.conflist runtime/ kubelet/runtime",

@@ -26,6 +26,7 @@ diag_os_sources = files(
 	'doctor/pod_network.c',
 	'doctor/process.c',
 	'doctor/program.c',
+	'doctor/ptp_pods.c',
 	'doctor/route.c',
 	'doctor/routing.c',
 	'doctor/runnable.c',

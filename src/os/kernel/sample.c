@@ -105,8 +105,8 @@ static void receive(int fd, const struct pods *pods, sample_fn *fn, void *arg)
 	}
 }
 
-int sample_pods(const char *bridge, const struct cidr subnet[IPV__COUNT], sample_fn *fn, void *arg,
-		struct err *err)
+int sample_pods(const char *bridge, const struct ports_list *ptp,
+		const struct cidr subnet[IPV__COUNT], sample_fn *fn, void *arg, struct err *err)
 {
 	const struct sockaddr_ll all = {.sll_family = AF_PACKET, .sll_protocol = htons(ETH_P_ALL)};
 	const uint32_t ifindex = if_nametoindex(bridge);
@@ -120,6 +120,8 @@ int sample_pods(const char *bridge, const struct cidr subnet[IPV__COUNT], sample
 	if (r == 0 && ifindex && nl_port_dump(&b, ifindex, nlsock_seq(&s)))
 		r = nlsock_dump(&s, &b, on_link, &pods, err);
 	nlsock_close(&s);
+	for (size_t i = 0; i < ptp->n && pods.n < PORTS_MAX; i++)
+		pods.v[pods.n++] = ptp->v[i];
 	if (r < 0 || !pods.n)
 		return MIN(r, 0);
 	fd = socket(AF_PACKET, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);

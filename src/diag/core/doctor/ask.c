@@ -82,6 +82,10 @@ bool ask_is_our_link(struct ask *a, const char *link)
 		if (fact_says(&net, "link", link) || fact_says(&net, "bridge", link))
 			return true;
 	}
+	for (at = a->facts; facts_next(&at, "ptp/", &net);) {
+		if (fact_says(&net, "dev", link))
+			return true;
+	}
 	return false;
 }
 

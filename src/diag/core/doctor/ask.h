@@ -37,7 +37,7 @@ uint64_t ask_number(struct ask *a, const char *name);
 bool ask_network(struct ask *a, const char *word, char ret[FACT_VALUE_SIZE]);
 /* The fact "uplink". False: there is no uplink, or it is not known. */
 bool ask_uplink(struct ask *a, struct fact *ret);
-/* Is it the overlay or the pods' bridge? */
+/* Is it the overlay, the pods' bridge, or the interface of a ptp pod? */
 bool ask_is_our_link(struct ask *a, const char *link);
 /* Does the node need this link, or a port of it, to reach other machines? Then no remedy takes it
  * or its address away. True also if that is not known. */

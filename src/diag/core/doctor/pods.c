@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The pods' addresses, and their bridge. */
+/* The pods' addresses, their bridge, and the interfaces of ptp pods. */
 #include <string.h>
 
 #include "diag/core/doctor/check.h"
@@ -104,6 +104,64 @@ static bool subnet_on_two_bridges(struct ask *a)
 	return false;
 }
 
+/* ---- ptp pods ---- */
+
+/* Each has one IPv4 address. */
+static uint64_t count_ptp_pods(const struct ask *a)
+{
+	const char *at = a->facts;
+	uint64_t n = 0;
+	struct fact f;
+
+	while (facts_next(&at, "ptp/", &f))
+		n += !strchr(f.name, ':');
+	return n;
+}
+
+/* An IPv4 host route stays while its link is down. */
+static bool is_cut_off(const struct fact *pod, const struct fact *link, bool down)
+{
+	return fact_has(link, "down") ? down : !down && fact_has(pod, "unrouted");
+}
+
+/* Names the first such pod, with all its addresses. */
+static bool find_cut_off_pod(struct ask *a, bool down)
+{
+	char found[FACT_VALUE_SIZE] = "", word[FACT_VALUE_SIZE];
+	const char *at = a->facts;
+	struct fact pod, link;
+
+	while (facts_next(&at, "ptp/", &pod)) {
+		fact_after(&pod, "dev", word);
+		if (found[0] && strcmp(found, word) != 0)
+			continue;
+		if (!ask_fact(a, FACT_NAME("link/%s", word), &link) ||
+		    !is_cut_off(&pod, &link, down))
+			continue;
+		if (!found[0])
+			ask_prove(a, &link);
+		text_copy(found, sizeof(found), word);
+		ask_prove(a, &pod);
+		ask_word_once(a, "link", found);
+		ask_word(a, "pod", pod.name + strlen("ptp/"));
+		ask_word(a, "gateway", fact_after(&pod, "gateway", word));
+	}
+	return found[0];
+}
+
+static bool ptp_link_down(struct ask *a)
+{
+	return find_cut_off_pod(a, true);
+}
+
+static bool ptp_route_missing(struct ask *a)
+{
+	return find_cut_off_pod(a, false);
+}
+
+/* A link that goes down loses its IPv6 routes and addresses. */
+#define RESTORE_PTP "ip address replace {gateway} dev {link}\nip route replace {pod} dev {link}"
+
 /* ---- addresses ---- */
 
 struct reserved {
@@ -123,7 +181,7 @@ static bool ask_reserved(struct ask *a, struct reserved *ret)
 	    !ask_bridge(a, &ret->bridge))
 		return false;
 	ret->room = (UINT64_C(1) << (32 - subnet.len)) - UNUSED_ADDRS;
-	ret->pods = ask_number(a, ret->bridge.name);
+	ret->pods = ask_number(a, ret->bridge.name) + count_ptp_pods(a);
 	while (ask_next(a, &at, "cni/reserved/", &f)) {
 		uint64_t n = ask_number(a, f.name);
 
@@ -208,6 +266,22 @@ static const struct check checks[] = {
 		.remedy = "# give that bridge another network, or remove it from its owner's "
 			  "configuration. To list its ports:\n"
 			  "ip link show master {link}",
+	},
+	{
+		.id = "ptp-link-down",
+		.severity = SEVERITY_FAULT,
+		.found = ptp_link_down,
+		.cause = "{link}, the interface of the ptp pod {pod}, is down",
+		.effect = "That pod has no network",
+		.remedy = "ip link set dev {link} up\n" RESTORE_PTP,
+	},
+	{
+		.id = "ptp-route-missing",
+		.severity = SEVERITY_FAULT,
+		.found = ptp_route_missing,
+		.cause = "This node has no route to the ptp pod {pod} on {link}",
+		.effect = "No packet reaches that pod",
+		.remedy = RESTORE_PTP,
 	},
 	{
 		.id = "pod-addresses-leaked",

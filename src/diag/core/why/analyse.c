@@ -42,6 +42,7 @@ static enum hop_flow note_limits(struct walk *w)
 	const char *untraced = w->e.traced[NETNS_NODE].unreadable;
 	const char *reason = w->e.pod_unreachable ? "it cannot be entered"
 						  : "no pod with this address was found";
+	const bool is_ptp = evidence_is_ptp(&w->e, w->e.client.veth);
 
 	if (!w->r.probe->known)
 		return CONTINUE;
@@ -49,12 +50,15 @@ static enum hop_flow note_limits(struct walk *w)
 		hop_note(w, CAUSE_TRACE_UNAVAILABLE, "", "Not known: which rules match (%s)",
 			 untraced);
 	if (w->e.sender == SENDER_VETH) {
-		w->ret->blind = "probes were sent with the pod's address from a temporary bridge "
-				"port. Not known: the routes and rules in the pod";
+		w->ret->blind = FMT(
+			w,
+			"probes were sent with the pod's address from %s. Not known: the routes and rules in the pod",
+			is_ptp ? "the node's end of its veth" : "a temporary bridge port");
 		hop_add_note(w, CAUSE_POD_NOT_ENTERED, "", w->ret->blind);
 	}
 	if (w->e.probe.veth.unreadable)
-		reason = FMT(w, "no bridge port can be added (%s)", w->e.probe.veth.unreadable);
+		reason = FMT(w, "no %s can be added (%s)",
+			     is_ptp ? "temporary veth" : "bridge port", w->e.probe.veth.unreadable);
 	if (!w->r.on_path) {
 		w->r.unsure = true;
 		w->ret->caveat = FMT(w, "The probes were sent from this node, not from pod %s: %s",

@@ -113,7 +113,10 @@ static enum progress progress_of(const struct arp_sighting *s)
 
 	if (s->netns != NETNS_NODE)
 		return in_pod[s->reply][outgoing];
-	return s->master[0] ? on_port[s->reply][outgoing] : on_bridge[s->reply][outgoing];
+	/* A ptp pod's veth is the last place of what the node sends, and the node receives on it. */
+	if (s->master[0] || (s->on_ptp && outgoing))
+		return on_port[s->reply][outgoing];
+	return on_bridge[s->reply][outgoing];
 }
 
 static const char *link_of(const struct arp_sighting *s)
@@ -125,8 +128,9 @@ static const char *link_of(const struct arp_sighting *s)
 static bool is_on_path(const struct walk *node, const struct arp_sighting *s)
 {
 	const char *port = obstacle_port_of(node, &s->target), *bridge = node->q.bridge;
+	const bool faces_pods = SAME(link_of(s), bridge) || SAME(s->master, bridge) || s->on_ptp;
 
-	if (s->netns == NETNS_NODE && !SAME(link_of(s), bridge) && !SAME(s->master, bridge))
+	if (s->netns == NETNS_NODE && !faces_pods)
 		return false;
 	if (progress_of(s) == REQUEST_TO_PORT)
 		return port && SAME(port, s->out);
@@ -212,7 +216,8 @@ static enum hop_flow check_absent_pod(struct walk *w, struct walk *node, const s
 				      bool lost)
 {
 	const char *port = obstacle_port_of(node, ip), *pod = ADDR(w, *ip);
-	const char *seen = FMT(w, "%s sends no ARP reply on %s %s", pod, node->q.bridge,
+	const char *link = port && evidence_is_ptp(&node->e, port) ? port : node->q.bridge;
+	const char *seen = FMT(w, "%s sends no ARP reply on %s %s", pod, link,
 			       phrase_where(w, node, NETNS_NODE));
 	struct obstacle_list list = {0};
 
@@ -287,9 +292,10 @@ static enum hop_flow check_bridge(struct walk *w)
 {
 	const struct sighting *s = &w->r.last;
 	struct walk *node = s->node;
-	const bool routed_to_bridge = SAME(s->out, node->q.bridge);
+	const bool routed_to_pod =
+		SAME(s->out, node->q.bridge) || evidence_is_ptp(&node->e, s->out);
 
-	if (!w->r.at_pod_port && !routed_to_bridge && !SAME(s->link, node->q.bridge))
+	if (!w->r.at_pod_port && !routed_to_pod && !SAME(s->link, node->q.bridge))
 		return CONTINUE;
 	if (!s->reply && evidence_address(node->e.gone, &s->to)->yes)
 		return hop_loss(w, CAUSE_STALE_DNAT_RULE,

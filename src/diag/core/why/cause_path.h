@@ -23,6 +23,7 @@
 	X(INTERFACE_DOWN, "interface-down", "interface")                   \
 	X(VTEP_MAC_MISMATCH, "vtep-mac-mismatch", "interface")             \
 	X(VETH_DOWN, "veth-down", "port")                                  \
+	X(PTP_ROUTE_MISSING, "ptp-route-missing", "route")                 \
 	X(VETH_DETACHED, "veth-detached", "port")                          \
 	X(VETH_MTU_MISMATCH, "veth-mtu-mismatch", "port")                  \
 	X(FORWARDING_DISABLED, "forwarding-disabled", "forwarding")        \

@@ -267,6 +267,8 @@ static const struct record_field address_info_fields[] = {
 	RECORD_FIELD(address_info, none),
 	RECORD_FIELD(address_info, ours),
 	RECORD_FIELD(address_info, ok),
+	RECORD_FIELD(address_info, gateway),
+	RECORD_FIELD(address_info, unrouted),
 	{0},
 };
 static const struct record_field api_pod_fields[] = {
@@ -391,6 +393,7 @@ static const struct source {
 	LIST("local/", local, address_info, 1),
 	LIST("flows/", flows, address_info, 1),
 	LIST("gone/", gone, address_info, 1),
+	LIST("ptp/", ptp_pods, address_info, 1),
 	LIST("link/", links, interface_state, 0),
 	LIST("inside/from/", client.other_links, interface_state, 0),
 	LIST("inside/to/", server.other_links, interface_state, 0),
@@ -572,6 +575,9 @@ void evidence_parse(const char *facts, struct arena *a, struct evidence *ret)
 		else
 			record_parse("? absent", s->fields, a, member);
 	}
+	for (struct arp_sighting *s = (struct arp_sighting *)ret->arp; s;
+	     s = (struct arp_sighting *)s->next)
+		s->on_ptp = evidence_is_ptp(ret, s->out[0] ? s->out : s->in);
 	parse_numbers(facts, "way/fast", ret->fast_programs, ARRAY_SIZE(ret->fast_programs));
 	parse_numbers(facts, "probe/ports", ret->source_ports, ARRAY_SIZE(ret->source_ports));
 	if (SAME(ret->agent_problem, "none"))
@@ -615,6 +621,14 @@ const struct address_info *evidence_address(const struct address_info *list, con
 		if (ip_eq(&info->ip, ip))
 			return info->known ? info : &none;
 	return &none;
+}
+
+bool evidence_is_ptp(const struct evidence *e, const char *link)
+{
+	FOR_EACH(pod, e->ptp_pods)
+		if (link[0] && SAME(pod->dev, link))
+			return true;
+	return false;
 }
 
 const struct network_info *evidence_network(const struct evidence *e, const struct ip *ip)

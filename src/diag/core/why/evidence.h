@@ -10,7 +10,8 @@
 /* NOLINTNEXTLINE(bugprone-macro-parentheses): `item` is declared here */
 #define FOR_EACH(item, list) for (__auto_type item = (list); item; item = item->next)
 
-/* Where the client's probes were sent from. SENDER_VETH: a temporary port on the pod's bridge. */
+/* Where the client's probes were sent from. SENDER_VETH: a temporary port on the pod's bridge,
+ * or a temporary veth that hands them to the interface of a ptp pod. */
 enum probe_origin {
 	SENDER_NONE,
 	SENDER_POD,
@@ -67,7 +68,7 @@ struct evidence {
 	unsigned fast_programs[8];
 
 	/* The kernel's tables. */
-	const struct address_info *local, *flows, *gone;
+	const struct address_info *local, *flows, *gone, *ptp_pods;
 	const struct interface_state *links;
 	const struct routing_rule *ip_rules;
 	const struct node_setting *sysctls, *cni_files;
@@ -125,6 +126,8 @@ const char *evidence_of_peer(const char *facts, struct arena *a);
 /* These never return NULL, but an empty record that is not `known`. */
 const struct interface_state *evidence_link(const struct evidence *e, const char *name);
 const struct address_info *evidence_address(const struct address_info *list, const struct ip *ip);
+/* Is it the node's end of a ptp pod's veth? */
+bool evidence_is_ptp(const struct evidence *e, const char *link);
 const struct network_info *evidence_network(const struct evidence *e, const struct ip *ip);
 const struct node_setting *evidence_setting(const struct node_setting *list, const char *name);
 /* The first unencapsulated one in the node's namespace. `link` NULL = any. */

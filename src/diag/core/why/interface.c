@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interfaces on the path, and forwarding between them. */
+#include <string.h>
+
 #include "diag/core/why/step.h"
 
 static enum hop_flow check_up(struct walk *w, const char *name)
@@ -38,10 +40,23 @@ static enum hop_flow check_overlay(struct walk *w)
 			 MAC(w, own->mac));
 }
 
+/* A link that goes down loses its IPv6 routes and addresses. "" = it is no ptp pod's. */
+static const char *fix_ptp(struct walk *w, const char *veth)
+{
+	const char *fix = "", *dev = phrase_shell(w, veth);
+
+	FOR_EACH(pod, w->e.ptp_pods)
+		if (pod->unrouted && SAME(pod->dev, veth))
+			fix = FMT(w, "%s\nip address replace %s dev %s\nip route replace %s dev %s",
+				  fix, ADDR(w, pod->gateway), dev, ADDR(w, pod->ip), dev);
+	return fix;
+}
+
 static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, const struct ip *ip)
 {
 	const struct interface_state *l = evidence_link(&w->e, pod->veth);
 	const unsigned overlay_mtu = evidence_link(&w->e, w->q.overlay)->mtu;
+	const bool needs_bridge = !l->master[0] && !evidence_is_ptp(&w->e, pod->veth);
 	const char *bridge = w->e.route.from.dev, *others = "";
 	const char *address = ADDR(w, *ip);
 
@@ -50,11 +65,15 @@ static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, 
 	w->r.subject = phrase_name(w, ip);
 	if (!l->up)
 		return hop_fault(w, CAUSE_VETH_DOWN,
-				 FMT(w, "ip link set dev %s up", phrase_shell(w, pod->veth)),
+				 FMT(w, "ip link set dev %s up%s", phrase_shell(w, pod->veth),
+				     fix_ptp(w, pod->veth)),
 				 "%s (pod %s) is down", pod->veth, address);
 	if (!l->running)
 		return hop_fault(w, CAUSE_VETH_DOWN, "", "it is down inside pod %s", address);
-	if (w->q.from_place == PLACE_POD && !l->master[0] && !SAME(bridge, pod->veth))
+	if (evidence_address(w->e.ptp_pods, ip)->unrouted)
+		return hop_fault(w, CAUSE_PTP_ROUTE_MISSING, fix_ptp(w, pod->veth) + strlen("\n"),
+				 "no route leads to the ptp pod %s on %s", address, pod->veth);
+	if (w->q.from_place == PLACE_POD && needs_bridge && !SAME(bridge, pod->veth))
 		return hop_fault(w, CAUSE_VETH_DETACHED,
 				 FMT(w, "ip link set dev %s master %s", phrase_shell(w, pod->veth),
 				     phrase_shell(w, bridge)),
@@ -75,7 +94,9 @@ static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, 
 
 static enum hop_flow check_bridge(struct walk *w)
 {
-	if (w->q.from_place == PLACE_POD && check_up(w, w->e.route.from.dev) == STOP)
+	const bool is_ptp = evidence_is_ptp(&w->e, w->e.client.veth);
+
+	if (w->q.from_place == PLACE_POD && !is_ptp && check_up(w, w->e.route.from.dev) == STOP)
 		return STOP;
 	if (check_veth(w, &w->e.client, &w->q.from) == STOP)
 		return STOP;

@@ -163,7 +163,7 @@ struct arp_replies {
 struct arp_sighting {
 	RECORD_HEAD(arp_sighting);
 	enum netns_role netns;
-	bool reply;
+	bool reply, on_ptp; /* on_ptp: on the node's end of a ptp pod's veth */
 	struct ip target, requester;
 	const char *in, *out, *master,
 		*local; /* local: the interface there with the target address */
@@ -221,12 +221,12 @@ struct network_info {
 /* What one list says about an address: its lease, interface, name or conntrack entry. */
 struct address_info {
 	RECORD_HEAD(address_info);
-	struct ip ip, node;
+	struct ip ip, node, gateway;
 	struct cidr subnet;
 	struct mac mac;
 	const char *dev, *text;
 	unsigned source_port;
-	bool yes, none, ours, ok;
+	bool yes, none, ours, ok, unrouted;
 };
 
 struct node_setting {

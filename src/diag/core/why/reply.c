@@ -17,6 +17,8 @@ static enum hop_flow check_client_port(struct walk *w)
 
 	if (w->q.to_place == PLACE_POD || !in->known || (up->known && !up->other_host))
 		return CONTINUE;
+	if (evidence_is_ptp(&w->e, w->e.client.veth)) /* the probes have entered there, too */
+		return CONTINUE;
 	if (w->r.nat_text && !evidence_seen(&w->e, TRAFFIC_REQUEST, AT_INGRESS, w->q.bridge)->known)
 		return CONTINUE;
 	if (in->other_host && evidence_seen(&w->e, TRAFFIC_REACTION, AT_EGRESS, NULL)->known)

@@ -173,7 +173,8 @@ enum hop_flow step_track(struct walk *w)
 	w->r.has_snat = ip_is_set(&w->r.snat);
 	if (!s->encapsulated) {
 		w->r.at_pod_port =
-			track_ends_on_node(w, AT_EGRESS) && SAME(s->master, s->node->q.bridge);
+			track_ends_on_node(w, AT_EGRESS) && (SAME(s->master, s->node->q.bridge) ||
+							     evidence_is_ptp(&s->node->e, s->link));
 		w->r.delivered = s->point == AT_INPUT_END && !s->reply;
 	}
 	w->r.left = has_left(w);

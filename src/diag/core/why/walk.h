@@ -55,7 +55,7 @@ struct walk_result {
 	bool has_snat, reset;
 	bool hooked;	  /* netfilter saw it in the namespace of `last` */
 	bool left;	  /* `last` is the egress towards another host */
-	bool at_pod_port; /* `last` is the bridge port of a pod */
+	bool at_pod_port; /* `last` is the node's end of a pod's veth */
 	bool delivered;	  /* `last` is past the server's input hook */
 
 	/* Context for the verdict. */

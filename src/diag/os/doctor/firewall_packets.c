@@ -7,7 +7,9 @@
 #include "diag/os/doctor/agent.h"
 #include "diag/os/doctor/firewall.h"
 #include "diag/os/doctor/pod_network.h"
+#include "diag/os/doctor/ptp_pods.h"
 #include "diag/os/doctor/route.h"
+#include "os/kernel/ptp.h"
 #include "os/proc.h"
 
 #define PEERS_ASKED  32
@@ -101,7 +103,7 @@ static void set_end(const struct pod_network_family *f, enum end end, const stru
 		return;
 	case END_POD:
 		*ip = last_pod(&f->subnet);
-		text_copy(link, LINK_NAME_SIZE, f->bridge);
+		text_copy(link, LINK_NAME_SIZE, ptp_pods()->n ? PTP_ANY_LINK : f->bridge);
 		return;
 	case END_OTHER_POD:
 		*ip = other_pod(f);

@@ -11,6 +11,7 @@
 
 #include "diag/os/doctor/link_list.h"
 #include "diag/os/doctor/process.h"
+#include "diag/os/doctor/ptp_pods.h"
 #include "model/facts.h"
 #include "os/reserve.h"
 #include "os/subnet_env.h"
@@ -187,5 +188,6 @@ void pod_needs_collect(const struct pod_needs *p, struct text *facts)
 	subnet = add_subnet(p, facts);
 	add_reserved(facts, &subnet);
 	add_bridges(facts);
+	ptp_pods_collect(facts);
 	add_wrong_group(facts);
 }

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "diag/os/doctor/ptp_pods.h"
 #include "os/file.h"
 #include "os/kernel/cleanup.h"
 #include "os/kernel/nlsock.h"
@@ -213,7 +214,8 @@ void pod_look(const struct ip *ip, const char *list, struct pod_netns *ret, stru
 
 		/* A node in a container has an uplink that leads to another namespace, too. */
 		if (!between_decode_link(&ports.v[i], &port) || port.namespace < 0 ||
-		    nl_link_decode(&ports.v[i], &l) != 0 || !l.master)
+		    nl_link_decode(&ports.v[i], &l) != 0 ||
+		    (!l.master && l.ifindex != ptp_pods_link(ip)))
 			continue;
 		b.len = 0;
 		between_get_addresses_in(&b, nlsock_seq(&sock), port.namespace, !ip_is_v4(ip));

@@ -65,6 +65,7 @@ struct run {
 	uint16_t left_ports
 		[PROBE_LATER]; /* the source ports with which the first packets have left */
 	uint32_t bridge;
+	bool ptp;	       /* struct probe_sender */
 	bool outside;	       /* the sender is */
 	struct packet refusal; /* of an encapsulated packet */
 };
@@ -290,7 +291,8 @@ static void on_link(void *arg, const struct packet *p, const struct nl_link *lin
 {
 	struct run *r = arg;
 	struct probe_state *f = &r->states[p->probe];
-	const bool frontend = r->outside || (r->bridge && link->master == r->bridge);
+	const uint32_t pod_side = r->ptp ? link->ifindex : link->master;
+	const bool frontend = r->outside || (r->bridge && pod_side == r->bridge);
 	const bool home = f->by_link && leaves && frontend && ip_eq(&p->to, &r->path->from);
 
 	if (p->probe >= r->n)
@@ -521,8 +523,9 @@ static void join_link(struct run *r, const struct probe_sender *sender, struct t
 	const bool v6 = !ip_is_v4(&r->path->to);
 	struct cleanup *cleanup = watch_cleanup(r->watch);
 	struct mac to;
-	const int code = sender->inlet ? cleanup_add_inlet(cleanup, sender->inlet, v6, &to)
-				       : cleanup_add_link(cleanup, sender->bridge, &to);
+	const uint32_t inlet = sender->ptp ? sender->bridge : sender->inlet;
+	const int code = inlet ? cleanup_add_inlet(cleanup, inlet, v6, &to)
+			       : cleanup_add_link(cleanup, sender->bridge, &to);
 
 	if (code < 0) {
 		facts_unknown(facts, "probe/link", strerror(-code));
@@ -530,6 +533,7 @@ static void join_link(struct run *r, const struct probe_sender *sender, struct t
 	}
 	r->outside = sender->inlet;
 	r->bridge = sender->bridge;
+	r->ptp = sender->ptp;
 	r->bridged = mac_is_set(&sender->next);
 	r->link = (struct sockaddr_ll){AF_PACKET, htons(v6 ? ETH_P_IPV6 : ETH_P_IP),
 				       (int)cleanup->ifindex, .sll_halen = ETH_ALEN};

@@ -26,6 +26,7 @@ struct probe_sender {
 	int pod_fd;	  /* its network namespace; -1 = it cannot be entered */
 	uint32_t bridge;  /* then: its bridge; 0 = this node sends all */
 	uint32_t inlet;	  /* the sender is outside, and its packets come in by this link; else 0 */
+	bool ptp;	  /* `bridge` is the pod's veth instead, and seems to receive the packets */
 	struct mac next;  /* of the pod on that bridge that gets the packets; unset = none */
 	bool other_ports; /* than a run at the same time, which may reach the same pod */
 };
