@@ -19,9 +19,9 @@
 #define FIX_LEASE_EXPIRED                                                                        \
 	"# another node may have its subnet by now. The agent renews the lease as soon as etcd " \
 	"is available\n"
-#define FIX_POD_ROUTE                                                                                                         \
-	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\", or with ptp list \"routes\" under \"ipam\". " \
-	"Then recreate these pods\n"
+#define FIX_POD_ROUTE                                                             \
+	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\", " \
+	"or with ptp list \"routes\" under \"ipam\". Then recreate these pods\n"
 #define FIX_HAIRPIN                                                          \
 	"# in cni-conf.json, set \"hairpinMode\": true under \"delegate\". " \
 	"Then recreate these pods\n"

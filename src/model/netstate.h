@@ -33,7 +33,7 @@ struct addr {
 	struct cidr cidr; /* prefix length as on the link */
 };
 
-/* Permanent neighbour entry (ARP or ND). On DEV_BRIDGE it is a proxy entry, which has no MAC address:
+/* Permanent neighbour entry (ARP or ND). On DEV_BRIDGE it is a proxy entry, without a MAC address:
  * the node answers for `ip` there (core/want/proxies.h). */
 struct neigh {
 	enum dev dev; /* key with ip */

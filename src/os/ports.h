@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef OS_PORTS_H
 #define OS_PORTS_H
-/* The ports of the pods' bridge and the interfaces of ptp pods, as the agent last saw them. When the
- * bridge was deleted, or a link was taken off it, the agent knows from here which links to put back.
+/* The ports of the pods' bridge and the interfaces of ptp pods, as the agent last saw them. When
+ * the bridge was deleted, or a link was taken off it, this says which links to put back.
  *
  * The table is also written to a file in the run directory, for an agent that starts after the
  * bridge was deleted. A reboot removes the file together with the links. It has a line per link:

@@ -71,7 +71,7 @@ pod_sandbox() {
 		export CNI_ARGS
 		pod_add "${1%?}" "$1"
 	)
-	[ -s "$T/$1.ip" ] || fail "ADD of $1: $(cat "$T/$1.json")"
+	[ -s "$T/$1.ip" ] || [ -s "$T/$1.ip6" ] || fail "ADD of $1: $(cat "$T/$1.json")"
 	rm -f "$T/serve-$1.log"
 	# shellcheck disable=SC2086 # a list
 	on_bg "${1%?}" "serve-$1" ip netns exec "$1" "$TALK" serve $PORTS

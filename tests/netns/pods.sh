@@ -8,13 +8,16 @@
 DUAL_CONF='{"Network":"10.244.0.0/16","EnableIPv6":true,"IPv6Network":"fd00:10:244::/56","Backend":{"Type":"vxlan"}}'
 
 # plugin VERB NODE POD: calls the CNI plugin `flannel`, which calls bridge and host-local. With CNI_DELEGATE=ptp
-# it has the configuration of flannel's documentation for that delegate.
+# it has the configuration of flannel's documentation for that delegate, and with IPv6 a default route for it.
 plugin() {
 	prev_=
 	[ "$1" != CHECK ] || prev_=",\"prevResult\":$(cat "$T/$3.json")"
 	keys_='"cniVersion":"1.0.0","delegate":{"hairpinMode":true,"isDefaultGateway":true}'
-	[ "${CNI_DELEGATE:-}" != ptp ] ||
-		keys_='"cniVersion":"0.3.1","ipam":{"routes":[{"dst":"0.0.0.0/0"}]},"delegate":{"type":"ptp"}'
+	if [ "${CNI_DELEGATE:-}" = ptp ]; then
+		routes_='{"dst":"0.0.0.0/0"}'
+		! on "$2" grep -q IPV6 /run/flannel/subnet.env || routes_=$routes_',{"dst":"::/0"}'
+		keys_='"cniVersion":"0.3.1","ipam":{"routes":['$routes_']},"delegate":{"type":"ptp"}'
+	fi
 	printf '{"name":"cbr0","type":"flannel",%s}' "$keys_$prev_" |
 		on "$2" env CNI_COMMAND="$1" CNI_CONTAINERID="$3" CNI_NETNS="/run/netns/$3" CNI_IFNAME=eth0 \
 			CNI_PATH="${CNI_BIN:-$BUILD/cni}" "${CNI_BIN:-$BUILD/cni}/flannel"

@@ -247,8 +247,8 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "true",
 	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path "
-		 "MTU and broken checksum offload. While the node has pods, all on the bridge, two more probes test "
-		 "forwarding, through the interface vethloden"},
+		 "MTU and broken checksum offload. While the node has pods, all on the bridge, "
+		 "two more probes test forwarding, through the interface vethloden"},
 	{.name = "fast-path",
 	 BOOL(fast_path),
 	 OURS,

@@ -469,8 +469,8 @@ void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_
 static void list_liveness_routes(const struct netpol *np, struct map *ret)
 {
 	const struct local_pods *own = &np->engine->own;
-	/* A Pod without a link gets only the marker, unless a link on the bridge may be its own. With
-	 * ptp the rules ask whichever interface it has, such as another plugin's. */
+	/* A Pod without a link gets only the marker, unless a link on the bridge may be its own.
+	 * With ptp the rules ask whichever interface it has, such as another plugin's. */
 	const bool marks_all = own->all_links && !np->conf.ptp;
 
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {

@@ -633,7 +633,7 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 /* ---- the table of ptp pods ---- */
 
 /* It has both families also in an IPv4 cluster, because a pod has a link-local IPv6 address. The
- * node would forward a forged neighbour discovery message, unless its source is link-local or ::. */
+ * node would forward a forged neighbour solicitation, unless its source is link-local or ::. */
 static void want_ptp(struct writer *w, const struct tables_sources *t)
 {
 	const struct nft_match unspecified =

@@ -52,7 +52,8 @@ static enum hop_flow note_limits(struct walk *w)
 	if (w->e.sender == SENDER_VETH) {
 		w->ret->blind = FMT(
 			w,
-			"probes were sent with the pod's address from %s. Not known: the routes and rules in the pod",
+			"probes were sent with the pod's address from %s. Not known: the routes "
+			"and rules in the pod",
 			is_ptp ? "the node's end of its veth" : "a temporary bridge port");
 		hop_add_note(w, CAUSE_POD_NOT_ENTERED, "", w->ret->blind);
 	}

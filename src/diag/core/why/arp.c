@@ -113,7 +113,7 @@ static enum progress progress_of(const struct arp_sighting *s)
 
 	if (s->netns != NETNS_NODE)
 		return in_pod[s->reply][outgoing];
-	/* A ptp pod's veth is the last place of what the node sends, and the node receives on it. */
+	/* A ptp pod's veth is a port for what the node sends, and the bridge for the rest. */
 	if (s->master[0] || (s->on_ptp && outgoing))
 		return on_port[s->reply][outgoing];
 	return on_bridge[s->reply][outgoing];
