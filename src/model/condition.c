@@ -20,8 +20,8 @@
 	"# another node may have its subnet by now. The agent renews the lease as soon as etcd " \
 	"is available\n"
 #define FIX_POD_ROUTE                                                             \
-	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\". " \
-	"Then recreate these pods\n"
+	"# in cni-conf.json, set \"isDefaultGateway\": true under \"delegate\", " \
+	"or with ptp list \"routes\" under \"ipam\". Then recreate these pods\n"
 #define FIX_HAIRPIN                                                          \
 	"# in cni-conf.json, set \"hairpinMode\": true under \"delegate\". " \
 	"Then recreate these pods\n"
