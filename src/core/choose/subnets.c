@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/u128.h"
+
 const char *const subnets_verdict_names[SUBNETS__COUNT] = {
 	[SUBNETS_REUSE] = "reuse", [SUBNETS_CREATE] = "create",	  [SUBNETS_TAKEN] = "taken",
 	[SUBNETS_FULL] = "full",   [SUBNETS_FOREIGN] = "foreign",
@@ -205,37 +207,44 @@ static bool choose_previous(const struct subnets_input *in, size_t stale,
 
 /* ---- free subnets ---- */
 
-/* An address as a number. */
-typedef unsigned __int128 number;
-
-/* All subnets of one family between SubnetMin and SubnetMax. */
+/* All subnets of one family between SubnetMin and SubnetMax. Their indexes begin at 0. */
 struct pool {
 	bool v6;
 	unsigned len, shift;
 	struct ip min_ip, max_ip;
-	number min, max;
-	number n; /* subnets */
+	struct u128 min; /* min_ip as a number */
+	struct u128 n;	 /* subnets */
 };
 
-static number to_number(const struct ip *ip)
+static struct u128 to_number(const struct ip *ip)
 {
+	struct u128 value = {0};
 	const uint8_t *b;
-	number value = 0;
 	size_t n;
 
 	b = ip_bytes(ip, &n);
 	for (size_t i = 0; i < n; i++)
-		value = value << 8 | b[i];
+		value = u128_add(u128_shift_left(value, 8), u128_of(b[i]));
 	return value;
 }
 
-static struct ip to_ip(number value, bool v6)
+/* The index of the subnet with this address, which is not below the pool. It may be beyond it. */
+static struct u128 index_of(const struct pool *p, const struct ip *ip)
 {
+	return u128_shift_right(u128_sub(to_number(ip), p->min), p->shift);
+}
+
+static struct cidr subnet_at(const struct pool *p, struct u128 index)
+{
+	struct u128 value = u128_add(p->min, u128_shift_left(index, p->shift));
 	uint8_t b[16];
 
-	for (size_t i = 16; i-- > 0; value >>= 8)
-		b[i] = (uint8_t)value;
-	return v6 ? ip_from_bytes(b, 16) : ip_from_bytes(b + 12, 4);
+	for (size_t i = 16; i-- > 0; value = u128_shift_right(value, 8))
+		b[i] = (uint8_t)value.low;
+	return (struct cidr){
+		.ip = p->v6 ? ip_from_bytes(b, 16) : ip_from_bytes(b + 12, 4),
+		.len = (uint8_t)p->len,
+	};
 }
 
 static struct pool pool_of(const struct netconf *net, bool v6)
@@ -249,37 +258,47 @@ static struct pool pool_of(const struct netconf *net, bool v6)
 
 	p.shift = (v6 ? 128 : 32) - p.len;
 	p.min = to_number(&p.min_ip);
-	p.max = to_number(&p.max_ip);
-	p.n = ((p.max - p.min) >> p.shift) + 1;
+	p.n = u128_add(index_of(&p, &p.max_ip), u128_of(1));
 	return p;
 }
 
 /* A part of the pool, and which of its subnets are taken. */
 struct window {
-	number first, n;
-	number next; /* where to go on if nothing is free here */
+	struct u128 first, end; /* indexes; `end` is the first one after the window */
+	struct u128 next;	/* where to go on if nothing is free here */
 	uint8_t taken[WINDOW_BITS / 8];
 };
 
-/* Marks every subnet that contains one of the addresses first to last. */
-static void mark_range(const struct pool *p, struct window *w, number first, number last)
+static struct window window_at(const struct pool *p, struct u128 first, size_t n_max)
 {
-	number from = 0, to = p->n - 1;
+	const struct u128 end = u128_min(u128_add(first, u128_of(n_max)), p->n);
 
-	if (last < p->min || first > p->max + (((number)1 << p->shift) - 1))
+	return (struct window){.first = first, .end = end, .next = end};
+}
+
+/* The position of an index in `taken`. An index outside of the window gives the nearer edge. */
+static size_t position_of(const struct window *w, struct u128 index)
+{
+	const struct u128 inside = u128_min(u128_max(index, w->first), w->end);
+
+	return (size_t)u128_sub(inside, w->first).low;
+}
+
+/* Marks every subnet that contains one of the addresses first to last. */
+static void mark_range(const struct pool *p, struct window *w, const struct ip *first,
+		       const struct ip *last)
+{
+	struct u128 from = {0}, end;
+
+	if (ip_cmp(last, &p->min_ip) < 0)
 		return;
-	if (first > p->min)
-		from = (first - p->min) >> p->shift;
-	to = MIN((last - p->min) >> p->shift, to);
-	if (from <= w->first && to >= w->next)
-		w->next = to + 1;
-	from = MAX(from, w->first);
-	to = MIN(to, w->first + w->n - 1);
-	for (; from <= to; from++) {
-		size_t i = (size_t)(from - w->first);
-
+	if (ip_cmp(first, &p->min_ip) > 0)
+		from = index_of(p, first);
+	end = u128_add(index_of(p, last), u128_of(1));
+	if (!u128_less(w->first, from))
+		w->next = u128_max(w->next, end);
+	for (size_t i = position_of(w, from), stop = position_of(w, end); i < stop; i++)
 		w->taken[i / 8] |= (uint8_t)(1u << i % 8);
-	}
 }
 
 static void mark_cidr(const struct pool *p, struct window *w, const struct cidr *c)
@@ -288,14 +307,14 @@ static void mark_cidr(const struct pool *p, struct window *w, const struct cidr 
 	struct ip last = cidr_last(c);
 
 	if (cidr_is_set(c) && ip_is_v4(&c->ip) != p->v6)
-		mark_range(p, w, to_number(&masked.ip), to_number(&last));
+		mark_range(p, w, &masked.ip, &last);
 }
 
 /* A subnet with the address of a node would draw that node's packets. */
 static void mark_ip(const struct pool *p, struct window *w, const struct ip *ip)
 {
 	if (ip_is_set(ip) && ip_is_v4(ip) != p->v6)
-		mark_range(p, w, to_number(ip), to_number(ip));
+		mark_range(p, w, ip, ip);
 }
 
 static void mark_entries(const struct subnets_input *in, const struct pool *p, size_t stale,
@@ -313,20 +332,20 @@ static void mark_entries(const struct subnets_input *in, const struct pool *p, s
 
 /* The first free subnets. Returns how many. */
 static size_t find_free(const struct subnets_input *in, const struct pool *p, size_t stale,
-			number ret[CANDIDATES_MAX])
+			struct u128 ret[CANDIDATES_MAX])
 {
-	number next;
+	struct u128 first = {0};
 	size_t n = 0;
 
-	for (number first = 0; first < p->n && n < CANDIDATES_MAX; first = next) {
-		struct window w = {.first = first, .n = MIN(p->n - first, WINDOW_BITS)};
+	while (u128_less(first, p->n) && n < CANDIDATES_MAX) {
+		struct window w = window_at(p, first, WINDOW_BITS);
+		const size_t size = position_of(&w, w.end);
 
-		w.next = first + w.n;
 		mark_entries(in, p, stale, &w);
-		for (uint64_t i = 0; i < w.n && n < CANDIDATES_MAX; i++)
+		for (size_t i = 0; i < size && n < CANDIDATES_MAX; i++)
 			if (!(w.taken[i / 8] >> i % 8 & 1))
-				ret[n++] = first + i;
-		next = w.next;
+				ret[n++] = u128_add(first, u128_of(i));
+		first = w.next;
 	}
 	return n;
 }
@@ -336,7 +355,7 @@ static struct cidr pick(const struct subnets_input *in, bool v6, size_t stale, s
 {
 	const struct pool p = pool_of(in->net, v6);
 	char min[IP_STRLEN], max[IP_STRLEN];
-	number candidates[CANDIDATES_MAX], at;
+	struct u128 candidates[CANDIDATES_MAX];
 	size_t n = find_free(in, &p, stale, candidates);
 
 	ip_format(&p.min_ip, min);
@@ -348,8 +367,7 @@ static struct cidr pick(const struct subnets_input *in, bool v6, size_t stale, s
 	}
 	text_add(why, "picked one of %zu free /%u from %s to %s", n, p.len, min, max);
 	/* Each family uses another half of the random number. */
-	at = candidates[(v6 ? in->seed >> 32 : in->seed) % n];
-	return (struct cidr){.ip = to_ip(p.min + (at << p.shift), v6), .len = (uint8_t)p.len};
+	return subnet_at(&p, candidates[(v6 ? in->seed >> 32 : in->seed) % n]);
 }
 
 static void choose_new(const struct subnets_input *in, size_t stale, struct subnets_choice *ret)
@@ -368,15 +386,15 @@ static void choose_new(const struct subnets_input *in, size_t stale, struct subn
 static struct cidr twin_of(const struct subnets_input *in, const struct cidr *subnet, size_t stale)
 {
 	const struct pool p4 = pool_of(in->net, false), p = pool_of(in->net, true);
-	const number at = (to_number(&subnet->ip) - p4.min) >> p4.shift;
-	struct window w = {.first = at, .n = 1, .next = at + 1};
+	const struct u128 at = index_of(&p4, &subnet->ip);
+	struct window w = window_at(&p, at, 1);
 
-	if (at >= p.n)
+	if (!u128_less(at, p.n))
 		return (struct cidr){0};
 	mark_entries(in, &p, stale, &w);
 	if (w.taken[0] & 1)
 		return (struct cidr){0};
-	return (struct cidr){.ip = to_ip(p.min + (at << p.shift), true), .len = (uint8_t)p.len};
+	return subnet_at(&p, at);
 }
 
 /* Chooses the IPv6 subnet of a new key. If none is free, the key has an IPv4 subnet only. */

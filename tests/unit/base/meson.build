@@ -8,4 +8,5 @@ unit_base = [
 	'log',
 	'sha512',
 	'text',
+	'u128',
 ]
