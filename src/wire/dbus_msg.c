@@ -221,9 +221,10 @@ static uint32_t get_u32(struct reader *r)
 /* Text of n bytes, and its terminator. */
 static const char *get_text(struct reader *r, size_t n)
 {
-	const char *s = (const char *)take(r, 1, n + 1);
+	const char *s = (const char *)take(r, 1, n);
+	const uint8_t *terminator = take(r, 1, 1); /* n + 1 may not fit a size_t */
 
-	if (!s || s[n] || strlen(s) != n) {
+	if (!s || !terminator || *terminator || strlen(s) != n) {
 		r->bad = true;
 		return "";
 	}

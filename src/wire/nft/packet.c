@@ -52,7 +52,7 @@ static size_t room_at(size_t at, size_t n)
 /* Loads n bytes; NULL = they are open. */
 static void load(struct machine *m, uint32_t dreg, const void *value, size_t n)
 {
-	size_t at = reg_at(dreg), pad = room_at(at, (n + 3) & ~(size_t)3);
+	size_t at = reg_at(dreg), pad = (room_at(at, n) + 3) & ~(size_t)3;
 
 	n = MIN(n, pad);
 	memset(m->value + at, 0, pad);

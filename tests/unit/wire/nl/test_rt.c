@@ -521,7 +521,8 @@ static void test_lengths_that_lie(void **state)
 	for (uint16_t type = RTM_NEWLINK; type <= RTM_MAX; type++) {
 		m = (struct nl_msg){.type = type, .body = {bytes, 3}};
 		assert_in_set(nl_rt_decode(&m, &ours, &o),
-			      ((unsigned long[]){NL_NOT_OURS, (unsigned long)-EBADMSG}), 2);
+			      ((LargestIntegralType[]){NL_NOT_OURS, (LargestIntegralType)-EBADMSG}),
+			      2);
 	}
 }
 
