@@ -43,9 +43,15 @@ struct etcd_client {
 
 static void login(struct etcd_client *c);
 
+/* `life` is its first member. */
+static struct etcd_request *request_of(struct call_request *life)
+{
+	return (struct etcd_request *)(void *)life;
+}
+
 static void request_free(struct call_request *life)
 {
-	struct etcd_request *request = (struct etcd_request *)life;
+	struct etcd_request *request = request_of(life);
 
 	loop_watch_free(request->deadline);
 	free(request->body);
@@ -249,7 +255,7 @@ static void on_broken(void *arg, const char *problem)
 	call_all_broken(c->calls);
 	etcd_client_cancel(TAKE_PTR(c->login));
 	while (c->calls)
-		request_end((struct etcd_request *)c->calls, GRPC_UNAVAILABLE, problem);
+		request_end(request_of(c->calls), GRPC_UNAVAILABLE, problem);
 	c->auth.token[0] = '\0';
 	if (was_up)
 		c->conf.lost(c->conf.arg);
@@ -276,7 +282,7 @@ static void come_up(struct etcd_client *c)
 		return;
 	}
 	for (struct call_request *life = c->calls; life; life = life->next) {
-		struct etcd_request *request = (struct etcd_request *)life;
+		struct etcd_request *request = request_of(life);
 
 		if (!request->parked)
 			continue;

@@ -55,9 +55,15 @@ static void count(struct status_requests *r, unsigned code)
 	r->of[i].n++;
 }
 
+/* `life` is its first member. */
+static struct kube_request *request_of(struct call_request *life)
+{
+	return (struct kube_request *)(void *)life;
+}
+
 static void request_free(struct call_request *life)
 {
-	struct kube_request *request = (struct kube_request *)life;
+	struct kube_request *request = request_of(life);
 
 	loop_watch_free(request->silence);
 	arena_fini(&request->arena);
@@ -302,7 +308,7 @@ static void on_broken(void *arg, const char *problem)
 	c->up = false;
 	call_all_broken(c->calls);
 	while (c->calls)
-		request_fail((struct kube_request *)c->calls, problem);
+		request_fail(request_of(c->calls), problem);
 	c->conf.lost(c->conf.arg);
 }
 
