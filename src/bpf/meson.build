@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The same instructions serve amd64 and arm64. Debian keeps asm/types.h in a folder for the processor.
+# The same instructions serve all architectures. Debian keeps asm/types.h in a folder for the processor.
 # With -mcpu=v3 clang puts half registers on the stack, which Linux 6.12 refuses without CAP_PERFMON.
 bpf_args = [
 	'-target', 'bpfel', '-mcpu=v2', '-O2', '-std=gnu17', '-ffreestanding', '-fno-strict-aliasing',

@@ -250,11 +250,14 @@ void programs_look(const struct programs *p, struct fast_link *l)
 
 bool programs_next_busy(struct programs *p, struct fast_tuple *ret)
 {
-	unsigned long *tail = (void *)p->ring_tail;
+	/* The positions are the kernel's longs, which may be wider than ours. A 32-bit kernel reads
+	 * the lower half of the tail, and has only that half of the head. */
+	uint64_t *tail = (void *)p->ring_tail;
+	const uint32_t *head = (const void *)p->ring_head;
 	const uint8_t *record = p->ring_head + page_bytes() + *tail % RING_BYTES;
 
 	static_assert(sizeof(*ret) % 8 == 0, "records have no padding");
-	if (*tail == __atomic_load_n((unsigned long *)(void *)p->ring_head, __ATOMIC_ACQUIRE) ||
+	if ((uint32_t)*tail == __atomic_load_n(head, __ATOMIC_ACQUIRE) ||
 	    __atomic_load_n((const uint32_t *)(const void *)record, __ATOMIC_ACQUIRE) &
 		    BPF_RINGBUF_BUSY_BIT)
 		return false;
