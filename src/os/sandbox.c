@@ -38,6 +38,12 @@
 #elif defined(__aarch64__)
 # define ARCH		   AUDIT_ARCH_AARCH64
 # define RESULT(ucontext_) ((ucontext_)->uc_mcontext.regs[0])
+#elif defined(__arm__) && defined(__ARMEL__)
+# define ARCH		   AUDIT_ARCH_ARM
+# define RESULT(ucontext_) ((ucontext_)->uc_mcontext.arm_r0)
+#elif defined(__riscv) && __riscv_xlen == 64
+# define ARCH		   AUDIT_ARCH_RISCV64
+# define RESULT(ucontext_) ((ucontext_)->uc_mcontext.__gregs[REG_A0])
 #endif
 
 /* ---- system calls ---- */
@@ -147,7 +153,7 @@ static int filter(const struct sandbox *s, struct err *err)
 		add(&p, (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRAP));
 	}
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_tgkill, 0, 3));
-	/* The lower half of the first argument: both architectures are little-endian. */
+	/* The lower half of the first argument: all these architectures are little-endian. */
 	add(&p, (struct sock_filter)BPF_STMT(BPF_LD | BPF_W | BPF_ABS,
 					     offsetof(struct seccomp_data, args)));
 	add(&p, (struct sock_filter)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, (uint32_t)getpid(), 0, 1));

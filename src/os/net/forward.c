@@ -273,17 +273,36 @@ static void confine(void)
 {
 #define CALL(name) {SYS_##name, #name}
 	static const struct sandbox_call calls[] = {
-		CALL(ppoll),	     CALL(read),
-		CALL(write),	     CALL(writev),
-		CALL(recvmmsg),	     CALL(sendmmsg),
-		CALL(recvmsg),	     CALL(sendto),
-		CALL(setsockopt),    CALL(brk),
-		CALL(mmap),	     CALL(mremap),
-		CALL(munmap),	     CALL(sysinfo),
-		CALL(clock_gettime), CALL(restart_syscall),
-		CALL(rt_sigreturn),  CALL(rt_sigprocmask),
-		CALL(getpid),	     CALL(gettid),
-		CALL(tgkill),	     CALL(exit_group),
+		CALL(ppoll),
+		CALL(read),
+		CALL(write),
+		CALL(writev),
+		CALL(recvmmsg),
+		CALL(sendmmsg),
+		CALL(recvmsg),
+		CALL(sendto),
+		CALL(setsockopt),
+		CALL(brk),
+		CALL(mremap),
+		CALL(munmap),
+		CALL(sysinfo),
+		CALL(clock_gettime),
+		CALL(restart_syscall),
+		CALL(rt_sigreturn),
+		CALL(rt_sigprocmask),
+		CALL(getpid),
+		CALL(gettid),
+		CALL(tgkill),
+		CALL(exit_group),
+#ifdef __arm__ /* as in agent/calls.awk */
+		CALL(mmap2),
+		CALL(ppoll_time64),
+		CALL(recvmmsg_time64),
+		CALL(clock_gettime64),
+		CALL(send),
+#else
+		CALL(mmap),
+#endif
 	};
 
 	if (sandbox_is_entered())

@@ -55,7 +55,7 @@ static void calls_are_the_sources(void **state)
 	assert_true(confine_calls_n > 50);
 	assert_true(is_listed(SYS_recvmsg));
 	assert_true(is_listed(SYS_signalfd4));
-	assert_true(is_listed(SYS_mmap));
+	assert_true(is_listed(SYS_munmap));
 	assert_false(is_listed(SYS_execve));
 	assert_true(is_listed(SYS_clone)); /* for a plain fork, see os/sandbox.h */
 #ifdef SYS_time

@@ -27,7 +27,11 @@ static const struct sandbox_call calls[] = {
 	{SYS_getppid, "getppid"},
 	{SYS_exit_group, "exit_group"},
 	{SYS_rt_sigreturn, "rt_sigreturn"},
+#ifdef SYS_mmap2
+	{SYS_mmap2, "mmap2"},
+#else
 	{SYS_mmap, "mmap"},
+#endif
 	{SYS_munmap, "munmap"},
 	{SYS_getpid, "getpid"},
 	{SYS_gettid, "gettid"},
