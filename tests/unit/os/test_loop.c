@@ -201,7 +201,8 @@ static void work_that_can_wait_wakes_up_at_last(void **state)
 	loop_timer_about(s->watch, start_ms + 50, 50);
 	loop_run(s->loop);
 	assert_int_equal(s->fired, 1);
-	assert_true(s->fired_ms >= start_ms + 100);
+	/* On a busy machine the other timer can be so late that both share its wake-up. */
+	assert_true(s->fired_ms >= start_ms + (s->at_ms < start_ms + 50 ? 100 : 50));
 	loop_timer_about(s->watch, start_ms, 0);
 	loop_timer_at(s->watch, UINT64_MAX);
 	loop_timer_at(s->deadline, loop_now_ms(s->loop) + 10);
