@@ -3,6 +3,7 @@
 #
 #	docker buildx build --platform linux/amd64,linux/arm64 --tag REGISTRY/loden --push .
 #
+# linux/arm/v7 and linux/riscv64 are platforms, too; ./dev then installs their compilers.
 # The compilers run on the build host's own architecture, and cross-compile. No emulator is needed.
 # docs/install/image.md has the commands for Podman, and for the manifests.
 
@@ -22,7 +23,8 @@ RUN ./dev deps all && apt-get clean
 FROM compilers AS build
 COPY . .
 ARG TARGETARCH
-RUN ./dev rootfs "${TARGETARCH:-$(dpkg --print-architecture)}" /rootfs
+ARG TARGETVARIANT
+RUN ./dev rootfs "${TARGETARCH:-$(dpkg --print-architecture)}${TARGETVARIANT:+/$TARGETVARIANT}" /rootfs
 
 # deploy/image.sh has the same settings.
 FROM scratch

@@ -83,6 +83,14 @@ if get_option('fuzzer')
 endif
 
 include = include_directories('src')
+cpu = host_machine.cpu_family()
+
+# gcc 12 passes -static-pie on to the linker only for amd64 and arm64. glibc has no start code for it on 32-bit ARM.
+static_pie = ['-static-pie']
+if cpu not in ['x86_64', 'aarch64']
+	static_pie += '-Wl,-static,-pie,--no-dynamic-linker,-z,text'
+endif
+static_glibc = cpu == 'arm' ? ['-static'] : static_pie
 
 # Everything that is missing is named in one message, before anything is compiled.
 missing = []
@@ -106,7 +114,7 @@ foreach name, library : {
 		missing += '@0@ (Debian: @1@, Fedora: @2@)'.format(wanted, library['debian'], library['fedora'])
 	elif static_programs
 		# Without an archive, meson only warns, and takes the shared library.
-		if not cc.links('int main(void) { return 0; }', dependencies: dep, args: ['-fPIE', '-static-pie'])
+		if not cc.links('int main(void) { return 0; }', dependencies: dep, args: ['-fPIE', static_glibc])
 			missing += 'static archives of @0@ and of the libraries that it needs, for -Dstatic=true'.format(name)
 		endif
 	endif
@@ -178,8 +186,9 @@ foreach layer, needs : layers
 	endif
 endforeach
 
-# The two programs are position-independent, with RELRO. With -Dstatic=true they are also stripped, and gdb and perf
-# take the unstripped *.debug. Otherwise they keep their symbols, which a distribution's tools split off.
+# The two programs have RELRO, and are position-independent where their libc allows it. With -Dstatic=true they are
+# also stripped, and gdb and perf take the unstripped *.debug. Otherwise they keep their symbols, which a
+# distribution's tools split off.
 program_link_args = [
 	'-Wl,-z,relro,-z,now',
 	'-Wl,-z,noexecstack',
@@ -188,8 +197,9 @@ program_link_args = [
 if get_option('static')
 	program_link_args += '-Wl,--build-id=none' # it would hash the debug information, and so the folder's name
 endif
+glibc_link_args = []
 if not instrumented
-	program_link_args += static_programs ? '-static-pie' : '-pie'
+	glibc_link_args = static_programs ? static_glibc : ['-pie']
 endif
 suffix = get_option('static') ? '.debug' : ''
 
@@ -197,27 +207,24 @@ suffix = get_option('static') ? '.debug' : ''
 # is (cpuid), and a hypervisor has to answer each time; musl does not ask. Where Debian's musl-dev is
 # there, static plugins are linked with it; all others with the system's libc
 # (docs/design/build.md).
-cpu = host_machine.cpu_family()
 sys_root = meson.get_external_property('sys_root', '')
-musl_dir = sys_root / 'usr/lib' / cpu + '-linux-musl'
-if sys_root == ''
-	musl_dir = '/usr/lib' / cpu + '-linux-musl'
-endif
-musl_include = musl_dir / '../../include' / cpu + '-linux-musl'
+musl_triplet = cpu == 'arm' ? 'arm-linux-musleabihf' : cpu + '-linux-musl'
+musl_dir = sys_root + '/usr/lib' / musl_triplet
+musl_include = musl_dir / '../../include' / musl_triplet
 with_musl = static_programs and fs.exists(musl_dir / 'rcrt1.o')
 
 executables = []
-# OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
 loden_sources = ['src/cli/main.c']
-loden_link_args = program_link_args + ['-Wl,-Map=loden.map']
+loden_link_args = program_link_args + glibc_link_args + ['-Wl,-Map=loden.map']
 loden_link_args += '-Wl,--wrap=malloc,--wrap=calloc,--wrap=realloc' # cli/main.c
 cni_link_args = program_link_args + ['-Wl,-Map=loden-cni.map']
 if static_programs
 	loden_sources += 'src/static/no_resolver.c'
-	loden_link_args += [
-		'-Wl,-z,pack-relative-relocs',
-		'-Wl,-T,' + meson.project_source_root() / 'src/static/cold.ld',
-	]
+	loden_link_args += '-Wl,-T,' + meson.project_source_root() / 'src/static/cold.ld'
+	# OpenSSL's 22,000 relocations in 7 kB instead of 0.5 MB; musl's start code cannot read them so.
+	if cpu in ['x86_64', 'aarch64']
+		loden_link_args += '-Wl,-z,pack-relative-relocs'
+	endif
 	# The kernel maps large folios of the page cache whole, up to 2 MiB where addresses and file fall
 	# together: all text, 4 MB, of which a third is used. So they are kept 64 kB apart.
 	if cpu == 'x86_64'
@@ -235,12 +242,17 @@ executables += executable(
 if with_musl
 	rtlib = cc.get_id() == 'clang' ? ['--rtlib=libgcc'] : []
 	libgcc = run_command(cc.cmd_array(), rtlib, '-print-libgcc-file-name', check: true).stdout().strip()
+	if cpu == 'arm'
+		# libjansson.a calls glibc's functions for an off_t and a time_t of 64 bits. musl has no other ones.
+		cni_link_args += '-Wl,--defsym=open64=open,--defsym=fopen64=fopen'
+		cni_link_args += '-Wl,--defsym=__gettimeofday64=__gettimeofday_time64'
+	endif
 	executables += executable(
 		'loden-cni.debug', 'src/cni/main.c', 'src/static/musl_chk.c', 'src/static/musl_malloc.c', cni_sources, cni_musl_sources,
 		include_directories: include,
 		dependencies: [jansson, declare_dependency(link_args: [musl_dir / 'libc.a', libgcc])],
 		c_args: ['-isystem', musl_include, '-include', src_root / 'src/static/musl_fortify.h'],
-		link_args: cni_link_args + [
+		link_args: cni_link_args + static_pie + [
 			'-nostdlib', musl_dir / 'rcrt1.o', musl_dir / 'crti.o', musl_dir / 'crtn.o',
 		],
 	)
@@ -248,7 +260,7 @@ else
 	executables += executable(
 		'loden-cni' + suffix, 'src/cni/main.c',
 		dependencies: lib['cni'],
-		link_args: cni_link_args,
+		link_args: cni_link_args + glibc_link_args,
 		install: not get_option('static'),
 	)
 endif
@@ -272,7 +284,7 @@ if get_option('static')
 	foreach what, file : {'licences': 'copyright', 'sbom': 'sbom.spdx.json'}
 		custom_target(
 			output: file,
-			command: [files('deploy/linked.sh'), what, meson.project_version(), '@OUTDIR@', sys_root + '/'],
+			command: [files('deploy/linked.sh'), what, meson.project_version(), '@OUTDIR@', sys_root + '/', cpu],
 			depends: programs,
 			capture: true,
 			install: not instrumented,
@@ -326,12 +338,18 @@ run_command(
 )
 
 if meson.is_cross_build()
-	# What a cross build makes cannot run here. `./dev machine` runs these.
 	tests_state = 'no: this is a cross build'
 	if not get_option('tests').disabled()
+		# `./dev machine` runs these.
 		subdir('tests/assume')
 		subdir('tests/netns')
 		subdir('tests/fast')
+		if meson.get_external_property('emulated_tests', false)
+			tests_state = 'yes: in an emulator'
+			foreach suite : ['sim', 'unit', 'trace', 'fuzz']
+				subdir('tests' / suite)
+			endforeach
+		endif
 	endif
 elif dependency('cmocka', required: get_option('tests')).found()
 	tests_state = 'yes'

@@ -1,15 +1,16 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Makes the container image for `./dev image`: an OCI archive for amd64, arm64 or both, the same
+# Makes the container image for `./dev image`: an OCI archive for one or more architectures, the same
 # bytes each time.
 #
-#	deploy/image.sh ARCHIVE NAME:TAG AMD64 ARM64
+#	deploy/image.sh ARCHIVE NAME:TAG ARCH=FOLDER…
 #
-# AMD64 and ARM64 are the build folders for that machine; "" leaves it out. umoci
-# makes the layers, the configurations and the manifests, but not the index that lists them by
-# platform: jq does.
+# FOLDER has the programs for ARCH, which `./dev arch` lists. umoci makes the layers, the configurations and the
+# manifests, but not the index that lists them by platform: jq does.
 set -eu
 archive=$1 name=$2
+shift 2
+here=$(dirname "$0")
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 layout=$work/layout
@@ -21,33 +22,33 @@ same_tar() {
 	tar -c --sort=name --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner "$@"
 }
 
-# image ARCHITECTURE FOLDER
+# image ARCH FOLDER: also adds its entry for the index to $work/entries
 image() {
-	root=$work/$1
-	"$(dirname "$0")/rootfs.sh" "$2" "$root"
+	root=$work/$1 platform=$("$here/../dev" arch "$1" platform)
+	"$here/rootfs.sh" "$2" "$root"
 	same_tar -C "$root" -f "$root.tar" copyright flanneld loden loden-cni opt sbom.spdx.json usr
 	umoci new --image "$layout:$1"
 	umoci raw add-layer --image "$layout:$1" --history.created "$created" \
 		--history.created_by deploy/image.sh "$root.tar"
 	umoci config --image "$layout:$1" --no-history --created "$created" \
-		--os linux --architecture "$1" \
+		--os linux --architecture "${platform%/*}" \
 		--config.user 0:0 --config.workingdir / --config.entrypoint /loden \
 		--config.env PATH=/usr/local/bin:/usr/bin:/ \
 		--config.label org.opencontainers.image.title=loden \
 		--config.label "org.opencontainers.image.version=${name##*:}" \
 		--config.label org.opencontainers.image.licenses=Apache-2.0
+	jq -c --arg tag "$1" --arg platform "$platform" '($platform / "/") as [$architecture, $variant]
+		| .manifests[] | select(.annotations["org.opencontainers.image.ref.name"] == $tag)
+		| {mediaType, digest, size, platform: ({os: "linux", $architecture, $variant} | del(.variant | nulls))}' \
+		<"$layout/index.json" >>"$work/entries"
 }
 
 umoci init --layout "$layout"
-[ -z "$3" ] || image amd64 "$3"
-[ -z "$4" ] || image arm64 "$4"
+for part; do image "${part%%=*}" "${part#*=}"; done
 umoci gc --layout "$layout"
 
 index=application/vnd.oci.image.index.v1+json
-jq -c --arg type "$index" '{schemaVersion, mediaType: $type, manifests: [.manifests[]
-	| {mediaType, digest, size, platform:
-		{os: "linux", architecture: .annotations["org.opencontainers.image.ref.name"]}}]}' \
-	<"$layout/index.json" >"$work/index"
+jq -sc --arg type "$index" '{schemaVersion: 2, mediaType: $type, manifests: .}' <"$work/entries" >"$work/index"
 digest=$(sha256sum "$work/index" | cut -d ' ' -f 1)
 mv "$work/index" "$layout/blobs/sha256/$digest"
 size=$(stat -c %s "$layout/blobs/sha256/$digest")

@@ -4,6 +4,7 @@
 #
 #	deploy/krew.sh FOLDER VERSION [REPOSITORY]
 #
+# FOLDER has the plugin, from deploy/manifests.sh.
 # REPOSITORY is the address of a repository on GitHub, whose release will have the archive. Without it the manifest
 # works only with krew's --archive.
 set -eu
@@ -12,7 +13,7 @@ here=$(cd "$(dirname "$0")" && pwd)
 archive=kubectl-loden-$version.tar.gz
 
 tar -c --format=ustar --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=u=rwX,go=rX \
-	-C "$here" kubectl-loden kubectl_complete-loden -C "$here/.." LICENSE | gzip -9n >"$out/$archive"
+	-C "$out" kubectl-loden kubectl_complete-loden -C "$here/.." LICENSE | gzip -9n >"$out/$archive"
 cat >"$out/krew-loden.yaml" <<END
 # SPDX-License-Identifier: Apache-2.0
 # kubectl krew install --manifest=krew-loden.yaml --archive=$archive

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Says which libraries are in the programs. Each build runs it, and `meson install` installs what it prints.
 #
-#	deploy/linked.sh licences|sbom VERSION BUILD LIBRARIES
+#	deploy/linked.sh licences|sbom VERSION BUILD LIBRARIES ARCH
 #
 # BUILD has the programs and the linker's maps; LIBRARIES is the root directory that they were linked from.
 # Versions and licence texts come from Debian's packages. What is not known is NOASSERTION, as in SPDX: the build
@@ -10,15 +10,19 @@
 set -eu
 what=$1 version=$2 build=$3 libraries=$4
 export LC_ALL=C
-cpu=amd64
-! grep -q '^OUTPUT(.*aarch64' "$build/loden.map" || cpu=arm64
+dev=$(dirname "$0")/../dev
+# meson also builds for architectures that are not in the table.
+cpu=$("$dev" arch "$5" name 2>/dev/null) || cpu=$5
+debian=$("$dev" arch "$5" debian 2>/dev/null) || debian=$5
 
 # package_of ARCHIVE: Debian's package, and its licence
 package_of() {
 	case $1 in
 	*-musl/libc.a) echo musl-dev MIT ;;
 	*/libc.a | */libm.a | */libm-*.a) echo libc6-dev LGPL-2.1-or-later ;;
-	*/libgcc.a | */libgcc_eh.a) echo "libgcc-$(basename "${1%/*}")-dev" GPL-3.0-or-later WITH GCC-exception-3.1 ;;
+	*/libgcc.a | */libgcc_eh.a | */libatomic.a)
+		echo "libgcc-$(basename "${1%/*}")-dev" GPL-3.0-or-later WITH GCC-exception-3.1
+		;;
 	*/libssl.a | */libcrypto.a) echo libssl-dev Apache-2.0 ;;
 	*/libevent*.a) echo libevent-dev BSD-3-Clause ;;
 	*/libnghttp2.a) echo libnghttp2-dev MIT ;;
@@ -47,7 +51,7 @@ linked() {
 		case $in_agent in *"$package "*) programs=loden ;; esac
 		case $in_plugins in *"$package "*) programs="${programs:+$programs and }loden-cni" ;; esac
 		dir=$libraries/usr/share/doc/$package
-		[ -e "$dir/copyright" ] || dir=/usr/share/doc/$package-$cpu-cross # cross compilers bring their own libc
+		[ -e "$dir/copyright" ] || dir=/usr/share/doc/$package-$debian-cross # cross compilers bring their own libc
 		source=$(zcat "$dir/changelog.Debian.gz" "$dir/changelog.gz" 2>/dev/null |
 			sed -n '1s/^\([^ ]*\) (\([^)]*\)).*/\1\t\2/p')
 		printf '%s\t%s\t%s\t%s\n' "${source:-$package	NOASSERTION}" "$licence" "$programs" "$dir/copyright"

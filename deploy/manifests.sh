@@ -3,20 +3,41 @@
 # Writes the files that install an image, for `./dev image`: flat manifests for each distribution, the way from
 # flannel, the chart, and kubectl's plugin. It needs neither kubectl nor Helm, and gives the same bytes each time.
 #
-#	deploy/manifests.sh FOLDER IMAGE CPU[,CPU] [NETWORK]
+#	deploy/manifests.sh FOLDER IMAGE ARCH[,ARCH] [NETWORK]
 #
 # NETWORK is what deploy/network.sh prints. Without it, each distribution gets its usual one.
 set -eu
-out=$1 image=$2 cpus=$3 chosen=${4:-}
+out=$1 image=$2 chosen=${4:-}
 here=$(dirname "$0")
 base=$here/helm/manifest
 umask 022
 mkdir -p "$out"
 
+# The values of the label kubernetes.io/arch for which the image has programs.
+cpus=''
+for arch in $(echo "$3" | tr , ' '); do
+	platform=$("$here/../dev" arch "$arch" platform)
+	cpus=${cpus:+$cpus,}${platform%/*}
+done
+
 # The filters below change the file on their standard input.
 
 with_image() {
 	sed "s|localhost/loden:[0-9][0-9.]*|$image|"
+}
+
+# with_affinity: on a node that the image does not fit, the pod would never start, and would hold up each rollout
+with_affinity() {
+	awk -v cpus="$cpus" '{ print } /^ *values: \[linux\]$/ {
+		indent = substr($0, 1, index($0, "v") - 3)
+		gsub(",", ", ", cpus)
+		print indent "- key: kubernetes.io/arch"
+		print indent "  operator: In"
+		print indent "  values: [" cpus "]" }'
+}
+
+with_cpus() {
+	sed "s/^cpus=amd64,arm64/cpus=$cpus/"
 }
 
 # with_directories PLUGINS CONFIGURATIONS: those of the node
@@ -99,7 +120,7 @@ heading() {
 objects() {
 	for name; do
 		echo ---
-		with_image <"$base/$name.yml" | with_directories "$plugins" "$configurations"
+		with_image <"$base/$name.yml" | with_affinity | with_directories "$plugins" "$configurations"
 	done
 }
 
@@ -123,8 +144,9 @@ distribution k0s base
 distribution talos talos
 distribution microk8s microk8s
 for file in "$here"/from-flannel/*; do
-	with_image <"$file" | sed "s/^cpus=amd64,arm64/cpus=$cpus/" >"$out/${file##*/}"
+	with_image <"$file" | with_cpus >"$out/${file##*/}"
 done
-cp "$here/kubectl-loden" "$here/kubectl_complete-loden" "$out"
+with_cpus <"$here/kubectl-loden" >"$out/kubectl-loden"
+cp "$here/kubectl_complete-loden" "$out"
 chmod 755 "$out/make-patch.sh" "$out/kubectl-loden" "$out/kubectl_complete-loden"
 chart

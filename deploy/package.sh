@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Makes the packages of one architecture for `./dev package`, the same bytes each time.
 #
-#	deploy/package.sh VERSION amd64|arm64 TREE DIRECTORY
+#	deploy/package.sh VERSION ARCH TREE DIRECTORY
 #
 # TREE is what `meson install` made, with the prefix /usr/local. DIRECTORY gets a .tar.gz to unpack in
 # /usr/local, a .deb, a .rpm, and the list of what is linked in (SPDX). SOURCE_DATE_EPOCH is the time of all files.
@@ -12,6 +12,8 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 export SOURCE_DATE_EPOCH
 umask 022
+debian=$("$(dirname "$0")/../dev" arch "$cpu" debian)
+machine=$("$(dirname "$0")/../dev" arch "$cpu" rpm)
 
 doc=$tree/usr/local/share/doc/loden
 if grep '^--- .*NOASSERTION' "$doc/copyright" >&2; then
@@ -48,7 +50,7 @@ mkdir "$root/DEBIAN"
 cat >"$root/DEBIAN/control" <<END
 Package: loden
 Version: $version
-Architecture: $cpu
+Architecture: $debian
 Section: net
 Priority: optional
 Maintainer: Loden
@@ -60,10 +62,9 @@ install "$scripts/installed.sh" "$root/DEBIAN/postinst"
 install "$scripts/removing.sh" "$root/DEBIAN/prerm"
 install "$scripts/removed.sh" "$root/DEBIAN/postrm"
 same_time "$root"
-dpkg-deb --root-owner-group -Zxz --build "$root" "$out/loden_${version}_$cpu.deb" >/dev/null
+dpkg-deb --root-owner-group -Zxz --build "$root" "$out/loden_${version}_$debian.deb" >/dev/null
 rm -r "$root/DEBIAN"
 
-case $cpu in amd64) machine=x86_64 ;; arm64) machine=aarch64 ;; esac
 cat >"$work/loden.spec" <<END
 Name: loden
 Version: $version

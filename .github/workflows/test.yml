@@ -26,9 +26,9 @@ jobs:
     - run: ./dev check
     - run: ./dev demo
     - run: ./dev image
-    - name: Build the Dockerfile for both architectures
+    - name: Build the Dockerfile for each architecture
       run: |
-        for arch in amd64 arm64; do docker buildx build --platform "linux/$arch" .; done
+        for arch in amd64 arm64 arm/v7 riscv64; do docker buildx build --platform "linux/$arch" .; done
 
   all-suites:
     runs-on: ubuntu-24.04

@@ -50,7 +50,7 @@ while [ $# -gt 0 ]; do
 	*) die 2 "$word: write NAMESPACE/DAEMONSET, such as kube-flannel/kube-flannel-ds" ;;
 	esac
 	case ${word%%=*}=$value in
-	--image=?*) image=$value cpus=amd64,arm64 own_image=true ;;
+	--image=?*) image=$value cpus=amd64,arm64,$cpus own_image=true ;;
 	--backend=?*) backend=$value ;;
 	--cni-bin-dir=/*) bin_dir=$value ;;
 	--cni-conf-dir=/*) conf_dir=$value ;;
@@ -374,7 +374,7 @@ def with_surge($set):
 # From a DaemonSet to {operations, after, notes}: JSON patches for before and after the rollout.
 def forward($maps; $nodes):
   . as $set | .spec.template as $template | $template.spec as $pod | ($pod | agent_index) as $i
-  | ($cpus / ",") as $cpus
+  | ($cpus / "," | unique) as $cpus
   | [$nodes[] | .metadata.labels as $labels | select($pod | fits($labels // {}; false))] as $its
   | [$its[] | select(.metadata.labels["kubernetes.io/arch"] // $cpus[0] | among($cpus) | not)][0].metadata as $odd
   | [$daemons | group_by(.node)[] | select(any(.id == ($set | id)))[] | select(.id != ($set | id))][0] as $second
@@ -384,7 +384,7 @@ def forward($maps; $nodes):
       {notes: ["stays as it is: it runs on other systems than Linux on \($cpus | join(" or "))."]}
     elif $odd then
       refuse("the node \($odd.name) has the architecture \($odd.labels["kubernetes.io/arch"]), and the image is for "
-        + "\($cpus | join(" and ")). Make an image for it (./dev image --arch amd64,arm64), or give such nodes a DaemonSet of their own.")
+        + "\($cpus | join(" and ")). Make an image for it (./dev image --arch) and use its make-patch.sh, or give such nodes a DaemonSet of their own.")
     else
       if $pod.containers[$i] | is_patched then
         {operations: [{op: "replace", path: "/spec/template/spec/containers/\($i)/image", value: $image}],

@@ -87,7 +87,8 @@ static void check_shape(struct check *c)
 		{"twice", "", STOPS, "two DaemonSets of flannel have a pod on the node ",
 		 ": delete the one that is left over"},
 		{"other-cpu", "", STOPS, "the node ",
-		 " is neither amd64 nor arm64: give such nodes a DaemonSet of their own"},
+		 " has an architecture that the image lacks: build one with ./dev image --arch, "
+		 "or give such nodes a DaemonSet of their own"},
 		{"entry-point", "", UNKNOWN, "flannel's container has no command",
 		 ": flags that the entry point of its image adds are not seen, and would be lost"},
 		{"other-os", "", DIFFERS, "nodes without Linux, such as ", ", keep their flannel"},

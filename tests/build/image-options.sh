@@ -37,7 +37,9 @@ done
 refuses 'two networks of IPv4' --network 10.1.0.0/16 --network=10.2.0.0/16
 refuses 'given twice' --push a.example/loden --push b.example/loden
 refuses 'needs a value' --push
-refuses '--arch riscv64' --arch riscv64
+refuses '--arch s390x' --arch amd64,s390x
+refuses '--arch arm/v6' --arch arm/v6
+refuses 'needs a value' --arch ,
 refuses 'no option --netwrok' --netwrok 10.1.0.0/16
 
 # networks FILE: its net-conf.json, without what never changes
@@ -64,6 +66,18 @@ tar -x -O -f "$TMPDIR/made/loden-chart.tgz" loden/values.yaml | grep -q '^podCid
 ! grep -l '^kind: ConfigMap' "$TMPDIR"/made/*-upgrade.yml || fail 'these would replace the configuration'
 for file in debian debian-upgrade debian-remove; do
 	grep -Eq '(path: |-dir=)/usr/lib/cni' "$TMPDIR/made/$file.yml" || fail "$file.yml has other directories than Debian"
+done
+
+deploy/manifests.sh "$TMPDIR/made" localhost/loden:1 arm64,armv7
+for file in kubeadm k3s-upgrade; do
+	was=$(/usr/bin/python3 -c 'import sys, yaml
+pod = next(d for d in yaml.safe_load_all(open(sys.argv[1])) if d["kind"] == "DaemonSet")["spec"]["template"]["spec"]
+term, = pod["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
+print(*(e["key"] + "=" + ",".join(e["values"]) for e in term["matchExpressions"]))' "$TMPDIR/made/$file.yml")
+	[ "$was" = 'kubernetes.io/os=linux kubernetes.io/arch=arm64,arm' ] || fail "$file.yml runs on: $was"
+done
+for file in make-patch.sh kubectl-loden; do
+	grep -q '^cpus=arm64,arm ' "$TMPDIR/made/$file" || fail "$file does not have the image's architectures"
 done
 
 # ninja is asked which commands the targets of ./dev image need.

@@ -7,7 +7,7 @@ set -eu
 
 ./dev rootfs arm64 "$TMPDIR/rootfs" >"$TMPDIR/log" 2>&1 || { cat "$TMPDIR/log"; exit 1; }
 for i in 1 2; do
-	deploy/image.sh "$TMPDIR/$i.tar" localhost/loden:test "$BUILD" build/arm64 >"$TMPDIR/log" 2>&1 || {
+	deploy/image.sh "$TMPDIR/$i.tar" localhost/loden:test "amd64=$BUILD" arm64=build/arm64 >"$TMPDIR/log" 2>&1 || {
 		cat "$TMPDIR/log"
 		exit 1
 	}
@@ -26,7 +26,7 @@ want() {
 	}
 }
 # On a Raspberry Pi only its own programs are there.
-deploy/image.sh "$TMPDIR/3.tar" localhost/loden:test '' build/arm64 >"$TMPDIR/log" 2>&1 || cat "$TMPDIR/log"
+deploy/image.sh "$TMPDIR/3.tar" localhost/loden:test arm64=build/arm64 >"$TMPDIR/log" 2>&1 || cat "$TMPDIR/log"
 index=$(tar -x -O -f "$TMPDIR/3.tar" index.json | jq -r '.manifests[].digest | "blobs/" + sub(":"; "/")')
 want 'made on arm64' linux/arm64 \
 	"$(tar -x -O -f "$TMPDIR/3.tar" "$index" | jq -r '.manifests[].platform | "\(.os)/\(.architecture)"')"

@@ -64,7 +64,7 @@ cd "$OLDPWD"
 mkdir "$TMPDIR/more"
 cp "$BUILD"/*.map "$TMPDIR/more"
 echo '/usr/lib/libnew.a(new.o)' >>"$TMPDIR/more/loden.map"
-deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / >"$TMPDIR/tree/usr/local/share/doc/loden/copyright"
+deploy/linked.sh licences 1.2.3 "$TMPDIR/more" / amd64 >"$TMPDIR/tree/usr/local/share/doc/loden/copyright"
 ! deploy/package.sh 1.2.3 amd64 "$TMPDIR/tree" "$TMPDIR/3" 2>"$TMPDIR/log" ||
 	fail 'a library without a licence is packed'
 grep -q libnew "$TMPDIR/log" || fail "a library without a licence is not named: $(cat "$TMPDIR/log")"

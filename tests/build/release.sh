@@ -10,7 +10,8 @@ fail() {
 }
 
 [ "$(uname -m)" = x86_64 ] || { echo 'skip: a release is made on amd64' && exit 77; }
-LODEN_OUTPUT=$TMPDIR ./dev release >"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
+# build/release-all has the other architectures.
+LODEN_ARCHITECTURES=amd64,arm64 LODEN_OUTPUT=$TMPDIR ./dev release >"$TMPDIR/log" 2>&1 || fail "$(cat "$TMPDIR/log")"
 v=$("$BUILD/loden" version | sed -n '1s/loden //p')
 (
 	cd "$TMPDIR/release"

@@ -250,7 +250,7 @@ image_released() {
 # arm64 has the programs of this machine, because nothing runs it.
 image_loden() {
 	image_=$(sed -n 's/^ *image: *//p' "$ROOT/deploy/kube-loden.yml")
-	quiet "$ROOT/deploy/image.sh" "$T/images/loden.tar" "$image_" "$BUILD" "$BUILD"
+	quiet "$ROOT/deploy/image.sh" "$T/images/loden.tar" "$image_" "amd64=$BUILD" "arm64=$BUILD"
 	"$ROOT/deploy/manifests.sh" "$T/manifests" "$image_" amd64,arm64
 }
 
