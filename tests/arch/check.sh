@@ -1,0 +1,11 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=sh
+# Builds everything for $ARCH without a warning, and runs the suites unit, trace and fuzz in QEMU's user mode.
+set -eu
+
+./dev build "$ARCH"
+[ -z "${LODEN_PREPARE:-}" ] || exit 0
+# The user mode has no seccomp, and a program cannot execute itself. cases.sh runs these two in a whole machine.
+names=$(jq -r '[.[].name] - ["unit/os/sandbox", "unit/agent/process"] | .[]' "build/$ARCH/meson-info/intro-tests.json")
+# shellcheck disable=SC2086 # a list
+meson test -C "build/$ARCH" --no-rebuild --print-errorlogs --timeout-multiplier 20 $names
