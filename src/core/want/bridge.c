@@ -32,6 +32,10 @@ static void see_mtu(struct port_mtu *smallest, uint32_t bytes)
 
 void bridge_see_port(struct port_summary *all, const struct port *have)
 {
+	const bool is_attached = have->place == PORT_ON || have->place == PORT_PTP;
+
+	all->n_ipv4_only +=
+		is_attached && ip_is_set(&have->ip[IPV4]) && !ip_is_set(&have->ip[IPV6]);
 	if (have->place == PORT_PTP) {
 		see_mtu(&all->ptp, have->mtu_bytes);
 		all->n_ptp++;
@@ -43,7 +47,6 @@ void bridge_see_port(struct port_summary *all, const struct port *have)
 		all->max_mtu_bytes = MAX(all->max_mtu_bytes, have->mtu_bytes);
 	all->any_isolated |= have->isolated;
 	all->n_stranded += have->stranded;
-	all->n_ipv4_only += ip_is_set(&have->ip[IPV4]) && !ip_is_set(&have->ip[IPV6]);
 }
 
 void bridge_want(const struct want_input *in, struct arena *a, struct netstate *ret)
