@@ -144,8 +144,13 @@ static bool find_cut_off_pod(struct ask *a, bool down)
 		ask_prove(a, &pod);
 		ask_word_once(a, "link", found);
 		ask_word(a, "pod", pod.name + strlen("ptp/"));
+		if (!fact_has(&pod, "unrouted"))
+			continue;
+		ask_word_once(a, "routes", "lost");
+		ask_word(a, "address", pod.name + strlen("ptp/"));
 		ask_word(a, "gateway", fact_after(&pod, "gateway", word));
 	}
+	ask_word_once(a, "routes", "kept");
 	return found[0];
 }
 
@@ -160,7 +165,9 @@ static bool ptp_route_missing(struct ask *a)
 }
 
 /* A link that goes down loses its IPv6 routes and addresses. */
-#define RESTORE_PTP "ip address replace {gateway} dev {link}\nip route replace {pod} dev {link}"
+#define RESTORE_PTP                                              \
+	"{routes=lost}ip address replace {gateway} dev {link}\n" \
+	"{routes=lost}ip route add {address} dev {link}"
 
 /* ---- addresses ---- */
 

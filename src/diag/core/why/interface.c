@@ -43,12 +43,13 @@ static enum hop_flow check_overlay(struct walk *w)
 /* A link that goes down loses its IPv6 routes and addresses. "" = it is no ptp pod's. */
 static const char *fix_ptp(struct walk *w, const char *veth)
 {
-	const char *fix = "", *dev = phrase_shell(w, veth);
+	const char *fix = "";
 
 	FOR_EACH(pod, w->e.ptp_pods)
 		if (pod->unrouted && SAME(pod->dev, veth))
-			fix = FMT(w, "%s\nip address replace %s dev %s\nip route replace %s dev %s",
-				  fix, ADDR(w, pod->gateway), dev, ADDR(w, pod->ip), dev);
+			fix = FMT(w, "%s\nip address replace %s dev %s\nip route add %s dev %s",
+				  fix, ADDR(w, pod->gateway), phrase_shell(w, veth),
+				  ADDR(w, pod->ip), phrase_shell(w, veth));
 	return fix;
 }
 
