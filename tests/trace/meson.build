@@ -24,6 +24,7 @@ foreach story : [
 	'change-turns',
 	'config-invalid',
 	'cut-off',
+	'default-backend-ipv6',
 	'default-backend-new',
 	'default-backend-of-node',
 	'default-backend-of-peers',
