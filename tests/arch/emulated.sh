@@ -13,14 +13,14 @@ ROOT=$(cd "$(dirname "$0")/../.." && pwd)
 if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
 	for arch_ in "$ARCH" "$KERNEL"; do "$ROOT/dev" rootfs "$arch_" "$ROOT/build/$arch_-image" || exit; done
 	ninja -C "$ROOT/build/$KERNEL" tests/netns/tcp_probe tests/netns/flow_probe || exit
-	[ "$ARCH" != "$KERNEL" ] ||
-		ninja -C "$ROOT/build/$ARCH" tests/unit/test_os_sandbox tests/unit/test_agent_process || exit
+	[ "$ARCH" != "$KERNEL" ] || ninja -C "$ROOT/build/$ARCH" tests/unit/test_os_sandbox tests/unit/test_os_plugin \
+		tests/unit/test_agent_process || exit
 	"$ROOT/tests/peers/emulated.sh" "$KERNEL" || exit
 fi
 . "$ROOT/tests/kube/policies.sh"
 
 # Each node has a link of this name to its own plugins.
-# shellcheck disable=SC2034 # of pods.sh
+# shellcheck disable=SC2034 # of tests/netns/pods.sh
 CNI_BIN=/run/plugins
 EMULATED='' SLOW=${SLOW:-3}
 

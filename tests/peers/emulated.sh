@@ -11,8 +11,8 @@ here=$(cd "$(dirname "$0")" && pwd)
 arch=$1
 debian=$("$here/../../dev" arch "$arch" debian)
 
-# initrd MODULE…: prints it
-initrd() (
+# first_files MODULE…: prints the initrd
+first_files() (
 	mkdir -p first/root
 	cp root/usr/bin/busybox first
 	{
@@ -45,9 +45,10 @@ unpack() {
 	# An emulated CPU needs seconds for xz.
 	find "$modules" -name '*.xz' -exec xz -d {} +
 	depmod -b root "$release" 2>/dev/null
-	initrd virtio_mmio 9pnet_virtio 9p >initrd
+	first_files virtio_mmio 9pnet_virtio 9p >initrd
 	rm -r first
 	mkdir -p root/mnt root/opt
+	ln -s busybox root/usr/bin/sh
 	cat >root/init <<-'END'
 		#!/usr/bin/busybox sh
 		export PATH=/usr/sbin:/usr/bin
