@@ -26,16 +26,6 @@ with_image() {
 	sed "s|localhost/loden:[0-9][0-9.]*|$image|"
 }
 
-# with_affinity: on a node that the image does not fit, the pod would never start, and would hold up each rollout
-with_affinity() {
-	awk -v cpus="$cpus" '{ print } /^ *values: \[linux\]$/ {
-		indent = substr($0, 1, index($0, "v") - 3)
-		gsub(",", ", ", cpus)
-		print indent "- key: kubernetes.io/arch"
-		print indent "  operator: In"
-		print indent "  values: [" cpus "]" }'
-}
-
 with_cpus() {
 	sed "s/^cpus=amd64,arm64/cpus=$cpus/"
 }
@@ -120,7 +110,7 @@ heading() {
 objects() {
 	for name; do
 		echo ---
-		with_image <"$base/$name.yml" | with_affinity | with_directories "$plugins" "$configurations"
+		with_image <"$base/$name.yml" | with_directories "$plugins" "$configurations"
 	done
 }
 

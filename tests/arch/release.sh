@@ -15,7 +15,6 @@ exits 0 ./dev rootfs arm/v7 "$TMPDIR/of-dockerfile"
 exits 2 ./dev rootfs arm/v6 "$TMPDIR/of-dockerfile"
 
 cd "$TMPDIR/release" || exit
-grep -q 'values: \[amd64, arm64, arm, riscv64\]' kubeadm.yml || fail 'the manifest is not for all architectures'
 tar -xOf "kubectl-loden-$version.tar.gz" kubectl-loden | grep -q '^cpus=amd64,arm64,arm,riscv64 ' ||
 	fail "krew's plugin is not for all architectures"
 

@@ -69,13 +69,6 @@ for file in debian debian-upgrade debian-remove; do
 done
 
 deploy/manifests.sh "$TMPDIR/made" localhost/loden:1 arm64,armv7
-for file in kubeadm k3s-upgrade; do
-	was=$(/usr/bin/python3 -c 'import sys, yaml
-pod = next(d for d in yaml.safe_load_all(open(sys.argv[1])) if d["kind"] == "DaemonSet")["spec"]["template"]["spec"]
-term, = pod["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]["nodeSelectorTerms"]
-print(*(e["key"] + "=" + ",".join(e["values"]) for e in term["matchExpressions"]))' "$TMPDIR/made/$file.yml")
-	[ "$was" = 'kubernetes.io/os=linux kubernetes.io/arch=arm64,arm' ] || fail "$file.yml runs on: $was"
-done
 for file in make-patch.sh kubectl-loden; do
 	grep -q '^cpus=arm64,arm ' "$TMPDIR/made/$file" || fail "$file does not have the image's architectures"
 done
