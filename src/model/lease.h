@@ -38,7 +38,7 @@ struct lease {
 	uint64_t node;
 	/* The order of creation; 0 = unknown. lease_eq() ignores it. */
 	uint64_t since : 42;
-	uint64_t windows : 1; /* its Node says so; see lease_is_of_linux() */
+	uint64_t windows : 1;  /* its Node says so; see lease_is_of_linux() */
 	uint64_t ipv6_key : 2; /* enum lease_ipv6_key */
 	/* BACKEND_… (backend/backend.h); 0 = one that this build does not have. Nodes with another
 	 * backend than ours keep their subnets, but are no peers. */
