@@ -117,7 +117,7 @@ want_eq 'without one there is no proxy entry' '' "$(proxies)"
 CNI_DELEGATE=
 pod_add a a3
 wait_for 5 'then each address of a ptp pod has one' has_proxies "$(sort "$T"/a[12].ip* | paste -sd ' ')"
-CNI_DELEGATE=ptp CNI_BIN=
+export CNI_DELEGATE=ptp CNI_BIN=
 pod_add a a4
 wait_for 5 'also of a later one' has_proxies "$(sort "$T"/a[124].ip* | paste -sd ' ')"
 all_ping 'a mixed node' a1 a3 a4 b1
