@@ -396,6 +396,9 @@ void own_node_publish(struct own_node *o, const struct claim *c)
 {
 	if (o->have_publish && claim_eq(&o->publish, c))
 		return;
+	/* The planner may have set the IPv6 subnet aside, so even the same lease is news. */
+	if (c->lease.ipv6_key != o->publish.lease.ipv6_key)
+		o->lease = (struct lease){0};
 	o->have_publish = true;
 	o->publish = *c;
 	work(o);

@@ -201,6 +201,22 @@ static void test_repeats_pod_cidrs(void **state)
 	end();
 }
 
+/* The key was read and removed again while the API server was away. */
+static void test_repeats_lease_after_ipv6_key(void **state)
+{
+	struct claim c = {.lease = {.backend = BACKEND_VXLAN, .ipv6_key = LEASE_KEY_READ}};
+
+	(void)state;
+	begin_all("10.244.1.0/24", "192.168.0.1");
+	told("held 10.244.1.0/24");
+	own_node_synced(scene.own, false);
+	own_node_publish(scene.own, &c);
+	publish();
+	own_node_synced(scene.own, true);
+	told("held 10.244.1.0/24");
+	end();
+}
+
 /* After an upgrade. No peer waits for it, so the lease is held before. */
 static void test_tells_version(void **state)
 {
@@ -617,6 +633,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_annotates_and_holds),
 		cmocka_unit_test(test_repeats_pod_cidrs),
+		cmocka_unit_test(test_repeats_lease_after_ipv6_key),
 		cmocka_unit_test(test_tells_version),
 		cmocka_unit_test(test_names_what_is_no_address),
 		cmocka_unit_test(test_back_in_time),
