@@ -143,12 +143,14 @@ echo '--- a change that would move the subnets is refused, also after a restart'
 plan a 1 vxlan fd00:10:244::/48
 want_match 'plan warns' '^FIRST .*would lose their IPv6 subnet on 192.168.77.1, 192.168.77.2, 192.168.77.3,' "$out"
 configure vxlan fd00:10:244::/48
-wait_for 10 'another IPv6Network' problem_is b 'takes the subnet fd00:10:244:2::/64 from'
+wait_for 10 'another IPv6Network' problem_is b 'would lose their IPv6 subnet fd00:10:244:2::/64'
+configure vxlan $SIX
+wait_for 10 'undone' settled b
 configure vxlan $SIX false
-wait_for 10 'no key' problem_is b 'LodenIPv6FromIPv4: false .* takes the subnet'
+wait_for 10 'no key' problem_is b 'would lose their IPv6 subnet'
 agent_stop b
 kube_agent_start b --ip-masq
-wait_for 30 'no key, after a restart' problem_is b 'LodenIPv6FromIPv4: false .* takes the subnet'
+wait_for 30 'no key, after a restart' problem_is b 'would lose their IPv6 subnet'
 all_ping meanwhile a2 b4
 configure vxlan $SIX
 for i in a b c; do wait_for 30 "$i is ready again" settled $i; done
@@ -230,6 +232,13 @@ echo '--- IPv6 is removed, and added with another network'
 configure vxlan
 for i in a b c d; do wait_for 30 "$i: new pods get only IPv4" has_ipv6_subnet $i ''; done
 for i in a b c d; do wait_for 30 "$i has no interface for it" has_only_ipv4_overlay $i; done
+plan a 1 vxlan fd00:99::/48
+want_match 'pods may still have the old addresses' '^FIRST .*fd00:10:244::/64.*restart the agent' "$out"
+for i in a b c d; do
+	agent_stop $i
+	kube_agent_start $i --ip-masq
+	wait_for 30 "$i has restarted" settled $i
+done
 configure vxlan fd00:99::/48
 wait_for 30 'a has another subnet' has_ipv6_subnet a fd00:99:0:f400::1/64
 wait_for 30 'and so has d' has_ipv6_subnet d fd00:99:0:f401::1/64

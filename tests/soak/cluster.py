@@ -4,6 +4,7 @@ for kubelet, the container runtime and the EndpointSlice controller."""
 import contextlib
 import fcntl
 import http.client
+import ipaddress
 import json
 import os
 import ssl
@@ -252,6 +253,11 @@ class Node:
                 pod.start()
                 if pod.error:
                     break
+
+    def ipv6_subnets(self) -> set[str]:
+        """Those in which its pods have addresses."""
+        return {str(ipaddress.ip_network(f"{pod.addresses[6]}/64", strict=False))
+                for pod in self.pods.values() if 6 in pod.addresses}
 
     def status(self) -> str:
         done = self.run("loden", "status")

@@ -202,7 +202,7 @@ class Soak:
         self.log(f"  no RBAC permission for {', '.join(sorted(self.lost_permissions))}")
         self.cluster.set_permissions(without=self.lost_permissions)
 
-    def undo(self, episode_began_at: float, mtu_before: dict[str, int]) -> None:
+    def undo(self, episode_began_at: float, mtu_before: dict[str, int], subnets_before: set[str]) -> None:
         self.log("  undo")
         # A pod keeps the CNI configuration, the IP versions and the MTU that it started with.
         pods_are_affected = self.config[CNI] != self.good[CNI] or 4 not in self.oracle.versions
@@ -217,8 +217,9 @@ class Soak:
             if pod.started_at > episode_began_at:
                 pod.stop()
         for node in self.nodes if 6 in self.oracle.versions else []:
-            if node.pods["server"].mtu_bytes < mtu_before[node.name]:
-                self.log(f"  {node.name} reboots: its pods have started with a lower MTU")
+            is_renumbered = bool(subnets_before and node.ipv6_subnets() - subnets_before)
+            if is_renumbered or node.pods["server"].mtu_bytes < mtu_before[node.name]:
+                self.log(f"  {node.name} reboots: its pods have started with a lower MTU or in another IPv6 subnet")
                 node.agent.terminate()
                 node.agent.wait()
                 node.reboot()
@@ -227,6 +228,7 @@ class Soak:
         """Returns whether the cluster has recovered. With a seed for each step, no outcome shifts later choices."""
         began_at, rng = time.monotonic(), random.Random(seed)
         mtu_before = {node.name: node.pods["server"].mtu_bytes for node in self.nodes}
+        subnets_before = {subnet for node in self.nodes for subnet in node.ipv6_subnets()}
         self.violated.clear()
         self.undo_needs_restart = False
         steps = [rng.choice([self.close_port, self.lose_permission, None, None]),
@@ -239,7 +241,7 @@ class Soak:
             self.watch(full_outage)
             self.must_not_break = False
         if self.has_fault():
-            self.undo(began_at, mtu_before)
+            self.undo(began_at, mtu_before, subnets_before)
         return self.recovers()
 
 

@@ -120,14 +120,13 @@ bool derived_accept(struct planner *pl, const struct netconf *net, struct text *
 		return false;
 	if (!l->have_own || !loses_subnet(net, &l->own))
 		return true;
-	if (has_rebooted || !l->net.enabled[IPV6]) {
+	if (has_rebooted) {
 		l->own.half[IPV6].subnet = (struct cidr){0};
 		return true;
 	}
 	text_add(ret_why,
-		 NETCONF_FROM_IPV4 ": %s with IPv6Network %s takes the subnet %s from this node's "
-				   "pods. To change the subnet, drain and reboot the node",
-		 net->ipv6_from_ipv4 ? "true" : "false", CIDR_TEXT(&net->network[IPV6]),
+		 "pods on this node would lose their IPv6 subnet %s. Restore " NETCONF_FROM_IPV4
+		 " and IPv6Network, or drain and reboot the node",
 		 CIDR_TEXT(&l->own.half[IPV6].subnet));
 	return false;
 }
@@ -367,6 +366,11 @@ void derived_foretell_obstacles(struct planner *pl, const struct netconf *net, s
 	leases_settle(&l->leases);
 	if (l->net.enabled[IPV6])
 		foretell_lost_subnets(l, net, t);
+	else if (loses_subnet(net, &l->own))
+		text_add(t,
+			 "pods here may still have addresses in %s, so this node refuses this "
+			 "configuration. Recreate them, and restart the agent\n",
+			 CIDR_TEXT(&l->own.half[IPV6].subnet));
 	if (l->net.enabled[IPV6] && has_subnet6(l))
 		return;
 	if (netconf_derives_ipv6(net))

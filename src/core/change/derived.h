@@ -18,8 +18,7 @@
 
 struct planner;
 
-/* False: `net` is refused. If only a subnet is in its way that no pod can use any more, that is
- * dropped. */
+/* False: `net` is refused. If only a subnet from before a reboot is in its way, that is dropped. */
 bool derived_accept(struct planner *pl, const struct netconf *net, struct text *ret_why);
 /* Sets learnt.ipv6_waits for a new configuration, and turns IPv6 off in it if it has to wait. */
 void derived_hold_back(struct planner *pl, struct netconf *net);

@@ -361,9 +361,6 @@ static void keep_ipv6(struct learnt *l, struct lease *own)
 	bool lost = !cidr_is_set(&own->half[IPV6].subnet);
 
 	l->own_problem6[0] = '\0';
-	/* No later configuration without the key could route a derived subnet. */
-	if (!l->net.enabled[IPV6] && l->own.ipv6_key == LEASE_KEY_USED)
-		return;
 	if (!is_moved(&l->own.half[IPV6].subnet, &own->half[IPV6].subnet))
 		return;
 	text_add(&t, "the lease is for %s now, but pods use %s, which stays in use",
@@ -372,6 +369,7 @@ static void keep_ipv6(struct learnt *l, struct lease *own)
 	if (!lost)
 		text_add(&t, ". To change it, drain the node and restart the agent");
 	own->half[IPV6].subnet = l->own.half[IPV6].subnet;
+	own->ipv6_key = l->own.ipv6_key;
 }
 
 static void on_held(struct planner *pl, const struct event *ev, struct update *ret)
