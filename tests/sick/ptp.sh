@@ -80,6 +80,7 @@ want_eq 'no probe through the bridge vouches for the pods' '[null,null]' "$(fact
 want_match 'doctor knows the cause' 'inet/x/c' "$(finding pods-not-forwarded)"
 rule
 in_pod a2 sysctl -qw net.ipv4.conf.eth0.arp_ignore=8
+in_pod a2 ip neigh flush all # or its own ARP request could tell the node its address
 on a ip neigh flush dev "$veth"
 finds 1 arp-failed 'arp_ignore' why "$(ip_of a1)" "$(ip_of a2):80"
 in_pod a2 sysctl -qw net.ipv4.conf.eth0.arp_ignore=0
