@@ -82,7 +82,7 @@ flannel:
   # tolerations: [{operator: Exists}]
   ## The node selector of the DaemonSet.
   # nodeSelector: {}
-  ## The affinity of the DaemonSet. It is merged with the default, which requires Linux; your nodeSelectorTerms replace that rule.
+  ## The affinity of the DaemonSet. It is merged with the default, which requires Linux; your nodeSelectorTerms replace that rule, and null removes it.
   # affinity: {}
   # healthz:
     ## The port of /healthz, /readyz, /metrics and the status page.

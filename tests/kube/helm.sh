@@ -82,7 +82,7 @@ affinity() {
 }
 terms='{"nodeSelectorTerms":[{"matchExpressions":[{"key":"pool","operator":"Exists"}]}]}'
 preferred='[{"weight":1,"preference":{"matchExpressions":[{"key":"pool","operator":"Exists"}]}}]'
-for value in '{}' "{\"nodeAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":$terms}}" \
+for value in '{}' null "{\"nodeAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":$terms}}" \
 	"{\"nodeAffinity\":{\"preferredDuringSchedulingIgnoredDuringExecution\":$preferred}}"; do
 	want_eq "as the newest chart of flannel: affinity $value" \
 		"$(affinity "$LODEN_PEERS/flannel-deploy-new/chart" "$value")" "$(affinity "$chart" "$value")"

@@ -8,6 +8,7 @@
 {{- end }}
 {{- /* As Helm merges it with the default of flannel's chart: a list replaces ours. */}}
 {{- with $flannel.affinity }}{{ $_ := mergeOverwrite $pod.affinity . }}{{ end }}
+{{- if and (hasKey $flannel "affinity") (kindIs "invalid" $flannel.affinity) }}{{ $_ := unset $pod "affinity" }}{{ end }}
 {{- with (.Values.global).imagePullSecrets }}{{ $_ := set $pod "imagePullSecrets" . }}{{ end }}
 
 {{- $agent := first $pod.containers }}
