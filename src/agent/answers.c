@@ -94,7 +94,9 @@ static struct planner *preview(struct agent *a, struct os *os, const char *confi
 		return NULL;
 	}
 	r = reconcile_find_uplink(a, os, &net, &found, &err);
-	if (r != 0)
+	if (r == UPLINK_HALF)
+		plan_print_lines("FIRST", "", err.text, out);
+	else if (r != 0)
 		fprintf(out, "With this configuration: %s\n", err.text);
 	if (r == 0 || r == UPLINK_HALF)
 		pl = preview_new(a->planner, &a->conf, &net, &found.uplink, loop_now_ms(a->loop));
