@@ -94,6 +94,7 @@ foreach story : [
 	'vxlan-guard',
 	'war',
 	'what-status-says',
+	'windows-peers',
 	'wireguard',
 	'wireguard-arrives',
 	'wireguard-gets-ipv6',

@@ -84,6 +84,8 @@ static struct survey survey(const struct learnt *l, const struct netconf *net)
 			s.own = of;
 			continue;
 		}
+		if (!lease_is_of_linux(of))
+			continue; /* it can never have Loden, and keeps IPv4 alone */
 		if (of->ipv6_key == LEASE_KEY_UNKNOWN)
 			named_add(&s.unaware, p);
 		else if (of->ipv6_key == LEASE_KEY_OFF)

@@ -439,7 +439,13 @@ static void note_stranger(const struct leases_self *self, enum stranger which, s
 			"only while that node still has this VNI, too. flanneld reads the "
 			"configuration only when it starts",
 			n, backend_transport(self->net).vni, node, more);
-		condition_advise(c, "restart it there");
+		if (lease_is_of_linux(first))
+			condition_advise(c, "restart it there");
+		else
+			condition_advise(
+				c,
+				"That node does not run Linux. For Windows, set Backend.VNI to 4096 "
+				"or more, and Backend.Port to 4789, on all nodes");
 	}
 	c->peer = first->half[self->leads6].public_ip;
 }

@@ -8,6 +8,7 @@
 
 #define TRIES	    2
 #define EXACT_BYTES 4
+#define NOT_LINUX   "not-linux" /* in place of a version */
 
 bool survey_write(const struct netconf *net, const struct peer *peer, bool v6, uint32_t mtu_bytes,
 		  const char *version, struct text *ret)
@@ -18,6 +19,8 @@ bool survey_write(const struct netconf *net, const struct peer *peer, bool v6, u
 
 	if (peer->state[v6] != PEER_OK)
 		return false;
+	if (!lease_is_of_linux(&peer->lease))
+		version = NOT_LINUX;
 	text_add(ret, "%s %s %s %u%s%s\n", cidr_format(&half->subnet, subnet),
 		 ip_format(&half->public_ip, node), ip_format(&to, gateway), mtu_bytes,
 		 version[0] ? " " : "", version);
@@ -38,6 +41,9 @@ bool survey_read(const char *line, struct survey_node *ret)
 	text_take_number(&line, UINT32_MAX, &n.mtu_bytes);
 	line += *line == ' ';
 	snprintf(n.version, sizeof(n.version), "%.*s", (int)strcspn(line, "\n"), line);
+	n.not_linux = strcmp(n.version, NOT_LINUX) == 0;
+	if (n.not_linux)
+		n.version[0] = '\0';
 	if (!cidr_parse(words[0], &n.subnet) || !ip_parse(words[1], &n.node) ||
 	    !ip_parse(words[2], &n.to) || n.mtu_bytes <= REACH_SMALL_BYTES)
 		return false;
@@ -48,7 +54,9 @@ bool survey_read(const char *line, struct survey_node *ret)
 uint32_t survey_ask(struct survey_node *n)
 {
 	n->answered = false;
-	if (!n->passed_bytes)
+	if (n->not_linux)
+		n->asked_bytes = 0;
+	else if (!n->passed_bytes)
 		n->asked_bytes = n->lost_bytes ? 0 : REACH_SMALL_BYTES;
 	else if (!n->lost_bytes)
 		n->asked_bytes = n->passed_bytes < n->mtu_bytes ? n->mtu_bytes : 0;
@@ -92,6 +100,7 @@ void survey_results(const struct survey_node *nodes, size_t n, struct reach_peer
 				.subnet = node->subnet,
 				.node = node->node,
 				.to = node->to,
+				.not_linux = node->not_linux,
 				.state = state,
 				.took_us = node->took_us,
 			};

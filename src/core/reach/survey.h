@@ -21,11 +21,12 @@ struct survey_node {
 	uint32_t lost_bytes;   /* the smallest that was not; 0 = none */
 	uint32_t asked_bytes;  /* in this pass; 0 = nothing */
 	uint8_t n_tries;       /* of this size */
+	bool not_linux;	       /* it gets no packets */
 	bool answered;	       /* in this pass */
 };
 
 /* The agent writes a line for each family of each node, the command reads it. The last word is the
- * version of Loden there, if it is known:
+ * version of Loden there if it is known, or "not-linux":
  *
  *	10.244.2.0/24 192.168.0.2 10.244.2.0 1450 0.2.0
  *

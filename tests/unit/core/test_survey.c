@@ -82,6 +82,10 @@ static void lines(void **state _unused_)
 	assert_true(survey_write(&net, &peer, true, 1500, "", &TEXT(line)));
 	assert_string_equal(line, "fd00:2::/64 fd77::2 fd00:2::1 1500\n");
 	assert_false(survey_write(&net, &peer, false, 1500, "", &TEXT(line)));
+	peer.lease.windows = true;
+	assert_true(survey_write(&net, &peer, true, 1500, "", &TEXT(line)));
+	assert_true(survey_read(line, &n) && n.not_linux && !n.version[0]);
+	assert_int_equal(survey_ask(&n), 0);
 	assert_false(survey_read("", &n));
 	assert_false(survey_read("10.244.2.0/24 192.168.0.2 10.244.2.1\n", &n));
 	assert_false(survey_read("x 192.168.0.2 10.244.2.1 1500\n", &n));
