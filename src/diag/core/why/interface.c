@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The interfaces on the path, and forwarding between them. */
-#include <string.h>
-
 #include "diag/core/why/step.h"
 
 static enum hop_flow check_up(struct walk *w, const char *name)
@@ -40,16 +38,15 @@ static enum hop_flow check_overlay(struct walk *w)
 			 MAC(w, own->mac));
 }
 
-/* A link that goes down loses its IPv6 routes and addresses. "" = it is no ptp pod's. */
-static const char *fix_ptp(struct walk *w, const char *veth)
+/* A link that goes down loses its IPv6 routes and addresses. Returns the commands `fix`, and those
+ * that restore them for a ptp pod. */
+static const char *fix_ptp(struct walk *w, const char *veth, const char *fix)
 {
-	const char *fix = "";
-
 	FOR_EACH(pod, w->e.ptp_pods)
 		if (pod->unrouted && SAME(pod->dev, veth))
-			fix = FMT(w, "%s\nip address replace %s dev %s\nip route add %s dev %s",
-				  fix, ADDR(w, pod->gateway), phrase_shell(w, veth),
-				  ADDR(w, pod->ip), phrase_shell(w, veth));
+			fix = FMT(w, "%s%sip address replace %s dev %s\nip route add %s dev %s",
+				  fix, fix[0] ? "\n" : "", ADDR(w, pod->gateway),
+				  phrase_shell(w, veth), ADDR(w, pod->ip), phrase_shell(w, veth));
 	return fix;
 }
 
@@ -65,14 +62,15 @@ static enum hop_flow check_veth(struct walk *w, const struct pod_evidence *pod, 
 		return CONTINUE;
 	w->r.subject = phrase_name(w, ip);
 	if (!l->up)
-		return hop_fault(w, CAUSE_VETH_DOWN,
-				 FMT(w, "ip link set dev %s up%s", phrase_shell(w, pod->veth),
-				     fix_ptp(w, pod->veth)),
-				 "%s (pod %s) is down", pod->veth, address);
+		return hop_fault(
+			w, CAUSE_VETH_DOWN,
+			fix_ptp(w, pod->veth,
+				FMT(w, "ip link set dev %s up", phrase_shell(w, pod->veth))),
+			"%s (pod %s) is down", pod->veth, address);
 	if (!l->running)
 		return hop_fault(w, CAUSE_VETH_DOWN, "", "it is down inside pod %s", address);
 	if (evidence_address(w->e.ptp_pods, ip)->unrouted)
-		return hop_fault(w, CAUSE_PTP_ROUTE_MISSING, fix_ptp(w, pod->veth) + strlen("\n"),
+		return hop_fault(w, CAUSE_PTP_ROUTE_MISSING, fix_ptp(w, pod->veth, ""),
 				 "no route leads to the ptp pod %s on %s", address, pod->veth);
 	if (w->q.from_place == PLACE_POD && needs_bridge && !SAME(bridge, pod->veth))
 		return hop_fault(w, CAUSE_VETH_DETACHED,
