@@ -55,8 +55,8 @@ uint32_t survey_ask(struct survey_node *n)
 {
 	n->answered = false;
 	if (n->not_linux)
-		n->asked_bytes = 0;
-	else if (!n->passed_bytes)
+		return 0;
+	if (!n->passed_bytes)
 		n->asked_bytes = n->lost_bytes ? 0 : REACH_SMALL_BYTES;
 	else if (!n->lost_bytes)
 		n->asked_bytes = n->passed_bytes < n->mtu_bytes ? n->mtu_bytes : 0;
