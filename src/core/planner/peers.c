@@ -443,9 +443,8 @@ static void note_stranger(const struct leases_self *self, enum stranger which, s
 			condition_advise(c, "restart it there");
 		else
 			condition_advise(
-				c,
-				"That node does not run Linux. For Windows, set Backend.VNI to 4096 "
-				"or more, and Backend.Port to 4789, on all nodes");
+				c, "That node does not run Linux. For Windows, set Backend.VNI to "
+				   "4096 or more, and Backend.Port to 4789, on all nodes");
 	}
 	c->peer = first->half[self->leads6].public_ip;
 }
