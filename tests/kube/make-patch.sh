@@ -163,14 +163,16 @@ strategy() {
 	kubectl -n net get daemonset one -o json | jq -c '[.spec.updateStrategy.rollingUpdate, .metadata.annotations["loden-flannel-strategy"] != null]'
 }
 configure '{"Network": "10.244.0.0/16"}'
+kube_node_add published 10.244.8.0/24
+quiet kubectl label node published real=yes
 publish() {
-	quiet kubectl annotate nodes --all --overwrite "flannel.alpha.coreos.com/backend-type$1"
+	quiet kubectl annotate node published --overwrite "flannel.alpha.coreos.com/backend-type=$1"
 }
-publish '=vxlan'
+publish vxlan
 becomes 'no backend, and the nodes have vxlan, as with flannel 0.29' . "$EXTRAS" '[]'
-publish '='
+publish ''
 becomes 'no backend, and they have udp' . "$EXTRAS" '["/dev/net/tun"]'
-publish -
+kube_node_del published
 becomes 'no backend, and no node has one yet' . "$EXTRAS" '["/dev/net/tun"]'
 configure '{"Network": "10.244.0.0/16", "Backend": {"Type": "extension"}}'
 refuses extension . 'no other programs.* --allow-extension'
