@@ -190,7 +190,7 @@ static void on_own_node(void *arg, const struct kube_node *n)
 		default_backend_set(&c->net, l.backend);
 }
 
-/* As the agent will, takes the backend of this node's lease. check_nodes() reports a failure. */
+/* Takes the backend of this node's lease, as the agent does. check_nodes() reports API errors. */
 static void find_unnamed_backend(struct check *c)
 {
 	struct kube_ask *ask = NULL;

@@ -231,7 +231,7 @@ static struct nft_match is_ether(uint16_t type)
 	return nft_match_is(NFT_FIELD_ETHER_TYPE, nft_value_port(type));
 }
 
-/* For the tables that see both families. */
+/* For the tables that see IPv4 and IPv6. */
 static struct nft_match is_family(const struct writer *w, bool v6)
 {
 	return w->table.family == FW_BRIDGE ? is_ether(ETHER_IP(v6))
@@ -632,7 +632,7 @@ static void want_bridge(struct writer *w, const struct tables_bridge *t)
 
 /* ---- the table of ptp pods ---- */
 
-/* It has both families also in an IPv4 cluster, because a pod has a link-local IPv6 address. The
+/* It covers IPv6 also in an IPv4 cluster, because a pod has a link-local IPv6 address. The
  * node would forward a forged neighbour solicitation, unless its source is link-local or ::. */
 static void want_ptp(struct writer *w, const struct tables_sources *t)
 {
