@@ -6,9 +6,14 @@
 #include "agent/fast/impl.h"
 #include "base/log.h"
 
+static bool is_asked_for(const struct opts *o)
+{
+	return o->fast_path || (o->fast_path_external && !opts_is_given(o, "fast-path"));
+}
+
 struct fast_agent *fast_agent_new(const struct opts *o)
 {
-	struct fast_agent *f = o->fast_path ? MUST(calloc(1, sizeof(*f))) : NULL;
+	struct fast_agent *f = is_asked_for(o) ? MUST(calloc(1, sizeof(*f))) : NULL;
 
 	if (!f)
 		return NULL;

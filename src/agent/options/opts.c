@@ -255,6 +255,12 @@ const struct opts_row opts_table[] = {
 	 .help = "Speed up busy connections between pods by caching the kernel's forwarding "
 		 "decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall "
 		 "counters miss these packets"},
+	{.name = "fast-path-external",
+	 BOOL(fast_path_external),
+	 OURS,
+	 .help = "Also speed up busy connections between pods and hosts outside the pod network: "
+		 "NodePort, LoadBalancer, host port and egress traffic. It implies --fast-path, "
+		 "unless that is set to false"},
 	{.name = "fast-path-packets",
 	 INT(fast_path_packets, 1, 60000),
 	 OURS,

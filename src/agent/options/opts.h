@@ -54,7 +54,8 @@ struct opts {
 	int64_t spread_threshold, audit_interval_s, fast_path_packets;
 	bool allow_extension;
 	int64_t extension_timeout_s;
-	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe, fast_path;
+	bool healthz_details, sandbox, vxlan_guard, vxlan_guard_stays, probe;
+	bool fast_path, fast_path_external;
 
 	int64_t verbosity;
 	const char *vmodule, *log_backtrace_at;
