@@ -92,6 +92,8 @@ struct sysctl {
 
 /* Is it accept_ra = 2? With that a link keeps advertised routes when the host becomes a router. */
 bool sysctl_guards(const struct sysctl *want);
+/* A dump shows the value in effect for a link's rp_filter, which may be that of conf/all. */
+bool sysctl_is_rp_filter(const struct sysctl *s);
 
 /* Our lines of subnet.env, which CNI plugins read. */
 struct envfile {

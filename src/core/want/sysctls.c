@@ -26,7 +26,8 @@ static void add_link(struct netstate *ret, struct arena *a, const char *family, 
 /* Packets can arrive through another link than answers leave by: a node may send from the address
  * of its uplink, and two nodes can disagree for a moment about whether they use the overlay. Strict
  * reverse path filtering (1) drops such packets. The kernel uses the greater one of this value and
- * that of conf/all, which is often 1. So 0 would have no effect, and 2 (loose) is needed. */
+ * that of conf/all, which is often 1. So 0 would have no effect, and 2 (loose) is needed.
+ * Where nothing filters, the value stays (model/object/sysctl.c). */
 static void accept_from(const char *link, struct arena *a, struct netstate *ret)
 {
 	add_link(ret, a, "ipv4", link, "forwarding", "1");

@@ -23,6 +23,11 @@ bool sysctl_guards(const struct sysctl *want)
 	return strcmp(last_part(want->path), "accept_ra") == 0 && strcmp(want->value, "2") == 0;
 }
 
+bool sysctl_is_rp_filter(const struct sysctl *s)
+{
+	return strcmp(last_part(s->path), "rp_filter") == 0;
+}
+
 static bool value_eq(const void *a, const void *b)
 {
 	const struct sysctl *x = a, *y = b;
@@ -63,6 +68,9 @@ static bool satisfies(const void *a, const void *b)
 	/* If it cannot be read, this kernel has no such file, and nobody can write it. */
 	if (!have->value[0] || value_eq(want, have))
 		return true;
+	/* Only the strict mode drops our packets. The loose one costs a route lookup for each. */
+	if (sysctl_is_rp_filter(want))
+		return strcmp(have->value, "0") == 0;
 	/* 0: a program such as networkd handles router advertisements, not the kernel. Its routes
 	 * stay when the host becomes a router. */
 	return sysctl_guards(want) && strcmp(have->value, "0") == 0;

@@ -6,17 +6,35 @@
 #include "os/kernel/kinds.h"
 #include "os/subnet_env.h"
 
+static void read_sysctl(const struct os *os, struct sysctl *s)
+{
+	char path[FILE_PATH_SIZE];
+
+	kernel_sysctl_path(os, s->path, path);
+	if (file_read(path, s->value, sizeof(s->value), NULL) < 0)
+		s->value[0] = '\0';
+	s->value[strcspn(s->value, "\n")] = '\0';
+}
+
+/* The kernel uses the greater one of a link's rp_filter and that of conf/all (IN_DEV_RPFILTER). */
+static void read_rp_filter_in_effect(const struct os *os, struct sysctl *s)
+{
+	struct sysctl all = {"net/ipv4/conf/all/rp_filter"};
+
+	read_sysctl(os, &all);
+	if (s->value[0] && strcmp(all.value, s->value) > 0)
+		memcpy(s->value, all.value, sizeof(s->value));
+}
+
 int kinds_sysctl_dump(struct kernel_dump *d, struct err *err)
 {
 	(void)err;
 	for (size_t i = 0; i < d->os->names.n_sysctls; i++) {
 		struct sysctl s = d->os->names.sysctls[i];
-		char path[FILE_PATH_SIZE];
 
-		kernel_sysctl_path(d->os, s.path, path);
-		if (file_read(path, s.value, sizeof(s.value), NULL) < 0)
-			s.value[0] = '\0';
-		s.value[strcspn(s.value, "\n")] = '\0';
+		read_sysctl(d->os, &s);
+		if (sysctl_is_rp_filter(&s))
+			read_rp_filter_in_effect(d->os, &s);
 		kinds_feed(d, &s);
 	}
 	return 0;
