@@ -80,6 +80,7 @@ struct backend_input {
 	uint32_t mtu_bytes[IPV__COUNT];
 	const char *alias;
 	struct reach_needs needs; /* what probes have shown */
+	uint16_t n_source_ports;  /* of a new VXLAN link, as in struct link_vxlan */
 	bool spread;		  /* there are many peers: spread their routes over scopes */
 	bool changes;		  /* there is another transport, too */
 };

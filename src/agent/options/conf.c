@@ -103,6 +103,7 @@ int conf_from_opts(const struct opts *o, struct planner_conf *ret, struct err *e
 		.vxlan_guard = o->vxlan_guard,
 		.allow_commands = o->allow_extension,
 		.spread_threshold = (uint32_t)o->spread_threshold,
+		.n_source_ports = (uint16_t)o->vxlan_source_ports,
 		.audit_ms = (uint64_t)o->audit_interval_s * 1000,
 	};
 	const char *bridge = o->bridge[0] ? o->bridge : CONF_BRIDGE;

@@ -150,6 +150,14 @@ const struct opts_row opts_table[] = {
 	 .help = "Keep the filter of --vxlan-guard when the agent stops. Set it to false if you "
 		 "may roll back to flannel: without Loden, the filter blocks nodes that join "
 		 "later"},
+	{.name = "vxlan-source-ports",
+	 INT(vxlan_source_ports, 0, LINK_SOURCE_PORTS_MAX),
+	 OURS,
+	 .fallback = "256",
+	 .arg = "COUNT",
+	 .help = "How many UDP source ports VXLAN packets use. Fewer ports need fewer conntrack "
+		 "entries. 0 means the kernel's whole range, as with flannel. An existing "
+		 "interface keeps its ports until the node reboots"},
 	{.name = "spread-threshold",
 	 INT(spread_threshold, 0, INT32_MAX),
 	 OURS,

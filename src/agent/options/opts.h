@@ -51,6 +51,7 @@ struct opts {
 	const char *cni_bin_dir, *cni_conf_dir, *cni_conf_file, *proc_sys;
 	const char *healthz_ip;
 	int64_t healthz_port;
+	int64_t vxlan_source_ports;
 	int64_t spread_threshold, audit_interval_s, fast_path_packets;
 	bool allow_extension;
 	int64_t extension_timeout_s;

@@ -20,6 +20,7 @@ struct planner_conf {
 	char socket[108];	     /* the path of the agent's, for the plugin */
 	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
 	uint32_t spread_threshold;   /* with more peers, routes have different scopes */
+	uint16_t n_source_ports;     /* of a new VXLAN link; 0 = the kernel's whole range */
 	uint64_t audit_ms;	     /* ± 20 % */
 };
 

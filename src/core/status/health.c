@@ -190,6 +190,28 @@ static void add_backend(const struct planner *pl, struct conditions *ret)
 	change_conditions(pl, ret);
 }
 
+/* A link with more ports than wanted, such as flannel's, works as it did, and is not reported. */
+static void add_source_ports(const struct planner *pl, struct conditions *ret)
+{
+	const struct transport t = backend_transport(&pl->learnt.net);
+	const unsigned wanted = pl->conf.n_source_ports;
+
+	for (int v6 = 0; v6 < IPV__COUNT && t.kind == LINK_VXLAN; v6++) {
+		const unsigned n = pl->n_source_ports[v6];
+		const bool too_few = n && (!wanted || n < wanted);
+		struct condition *c;
+
+		if (!pl->learnt.net.enabled[v6] || !too_few)
+			continue;
+		c = conditions_add(ret, CONDITION_SETTING_IGNORED,
+				   "--vxlan-source-ports=%u has no effect yet: %s was created with "
+				   "%u source ports, and the kernel cannot change that",
+				   wanted, t.link[v6], n);
+		condition_advise(c, "Reboot the node, or delete the interface: the agent "
+				    "recreates it");
+	}
+}
+
 static void add_workarounds(const struct planner *pl, struct conditions *ret)
 {
 	const struct learnt *l = &pl->learnt;
@@ -378,6 +400,7 @@ void health_conditions(const struct planner *pl, uint64_t now_ms, struct conditi
 		return;
 	derived_conditions(pl, ret);
 	add_backend(pl, ret);
+	add_source_ports(pl, ret);
 	add_workarounds(pl, ret);
 	add_guard(pl, now_ms, ret);
 	add_leak_guard(pl, now_ms, ret);

@@ -104,6 +104,20 @@ static const struct nl_field ipip_fields[] = {
 	NL_FIELD(NL_IPTUN_COLLECT_METADATA, NL_PRESENT, link_ipip, external),
 };
 
+static bool read_vxlan(struct nl_bytes data, struct nl_link *ret)
+{
+	struct nl_attr a;
+
+	if (nl_attr_find(data, IFLA_VXLAN_PORT_RANGE, &a)) {
+		const uint32_t range = nl_get_be32(&a); /* struct ifla_vxlan_port_range */
+		const uint16_t low = (uint16_t)(range >> 16), high = (uint16_t)range;
+
+		/* For an empty range the kernel uses its default (udp_flow_src_port). */
+		ret->vxlan.n_source_ports = high > low ? (uint16_t)(high - low) : 0;
+	}
+	return READ(vxlan_fields, data, ret);
+}
+
 /* The kernel writes 0.0.0.0 for any address. */
 static bool read_ipip(struct nl_bytes data, struct link_ipip *ret)
 {
@@ -145,7 +159,7 @@ int nl_link_decode(const struct nl_msg *m, struct nl_link *ret)
 	l->master_kind = kind_of(raw.master_kind);
 	if (!READ(port_fields, raw.port, l) && l->master_kind == NL_LINK_BRIDGE)
 		return -EBADMSG;
-	if (l->kind == NL_LINK_VXLAN && !READ(vxlan_fields, raw.data, l))
+	if (l->kind == NL_LINK_VXLAN && !read_vxlan(raw.data, l))
 		return -EBADMSG;
 	if (l->kind == NL_LINK_IPIP && !read_ipip(raw.data, &l->ipip))
 		return -EBADMSG;

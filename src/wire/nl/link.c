@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "wire/nl/link.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <linux/if_link.h>
 #include <linux/rtnetlink.h>
@@ -91,6 +92,14 @@ static void put_vxlan(struct nl_buf *b, const struct link_vxlan *v, uint32_t low
 		nl_put_ip(b, ip_is_v4(&v->local) ? IFLA_VXLAN_LOCAL : IFLA_VXLAN_LOCAL6, &v->local);
 	if (v->gbp)
 		nl_put(b, IFLA_VXLAN_GBP, NULL, 0);
+	if (v->n_source_ports) {
+		const struct ifla_vxlan_port_range range = {
+			.low = htobe16(LINK_SOURCE_PORT_FIRST),
+			.high = htobe16(LINK_SOURCE_PORT_FIRST + v->n_source_ports), /* excluded */
+		};
+
+		nl_put(b, IFLA_VXLAN_PORT_RANGE, &range, sizeof(range));
+	}
 	nl_nest_end(b, data);
 }
 
