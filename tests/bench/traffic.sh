@@ -1,108 +1,270 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Measures packets between pods, in four networks of two nodes each, on one switch and one kernel: flanneld with the
-# reference's CNI plugins, Loden without its port guard, Loden, and Loden with its fast path. Each node has rules of
-# kube-proxy's shape. Prints a line of JSON for each path and kind of traffic (tests/bench/traffic.c), between other
-# output. With TURNS, iperf3 and Redis run so many times, for a second each, with flanneld and with the fast path.
+# Measures traffic in several networks of two nodes each, against that of flanneld with the reference CNI plugins.
+# All are in one Kubernetes cluster, on one switch and one kernel. Prints a table of speeds, in times flannel's.
 #
-#	sh tests/bench/traffic.sh [BACKEND=vxlan [ROUNDS=400 [TURNS]]]
-. "$(dirname "$0")/../netns/flannel.sh"
-backend=${1:-vxlan} rounds=${2:-400} turns=${3:-}
-SERVICE=10.96.0.10
+#	sh tests/bench/traffic.sh [OPTION…] [NETWORK…]
+#
+# NETWORK is [NAME=]KIND[,FLAG…][,BUILD_DIRECTORY]. The default is "loden". KIND is one of:
+#
+#	loden		the agent with the flags and settings of deploy/kube-loden.yml
+#	fast		the same with --fast-path
+#	external	the same with --fast-path --fast-path-external
+#
+#	--paths=service,…	pod		to a pod on the other node
+#				service		to that pod through a ClusterIP
+#				local		to a pod on the same node
+#				node		from node to node
+#				nodeport	from an outside host through a NodePort to a pod on that node
+#				nodeport-far	the same, to a pod on the other node
+#				egress		from a pod to an outside host, masqueraded
+#	--services=iptables-100	kube-proxy's mode, iptables or nftables, and the number of Services
+#	--policies		NetworkPolicies isolate client and server; flannel's pods have none
+#	--backend=vxlan
+#	--rounds=200
+#	--turns=N		also runs iperf3 and Redis through the Service, N times for about a second each
+#	--under=COMMAND		runs the measuring program under it, as in --under='perf record -g -o /tmp/perf.data'
+#	--json			prints lines of JSON instead of the table, between other output
+#
+# To compare two builds:
+#
+#	sh tests/bench/traffic.sh --rounds=100 --policies before=loden,../old/build after=loden
+[ -n "${LODEN_SANDBOX:-}" ] || "$(dirname "$0")/../peers/build.sh" cni || exit 1
+. "$(dirname "$0")/../kube/policies.sh"
+BENCH=$ROOT/tests/bench MANIFEST=$ROOT/deploy/kube-loden.yml
+SERVICE=10.96.0.10 SERVICE_PORT=7000 NODE_PORT=30001 FAR_NODE_PORT=30002 OUTSIDE=192.168.77.200
+PORTS=9 # of the servers that show what the policies deny
 
-# No package has the plugin `flannel`. It only calls the other plugins, so all use Loden's.
-mkdir "$T/cni"
-for name in bridge host-local loopback; do cp "$LODEN_PEERS/cni/$name" "$T/cni/$name"; done
-cp "$BUILD/loden-cni" "$T/cni/flannel"
-
-# proxy NODE POD: the rules that kube-proxy makes for one Service
-proxy() {
-	on "$1" iptables-restore --noflush <<-END
-		*nat
-		:KUBE-SERVICES -
-		:KUBE-POSTROUTING -
-		-I PREROUTING -j KUBE-SERVICES
-		-I OUTPUT -j KUBE-SERVICES
-		-I POSTROUTING -j KUBE-POSTROUTING
-		-A KUBE-POSTROUTING -m mark ! --mark 0x4000/0x4000 -j RETURN
-		-A KUBE-POSTROUTING -j MASQUERADE --random-fully
-		-A KUBE-SERVICES -d $SERVICE -j DNAT --to $(cat "$T/$2.ip")
-		COMMIT
-		*filter
-		:KUBE-FORWARD -
-		:KUBE-SERVICES -
-		:KUBE-FIREWALL -
-		-I INPUT -j KUBE-FIREWALL
-		-I OUTPUT -j KUBE-FIREWALL
-		-I OUTPUT -m conntrack --ctstate NEW -j KUBE-SERVICES
-		-I FORWARD -m conntrack --ctstate NEW -j KUBE-SERVICES
-		-I FORWARD -j KUBE-FORWARD
-		-A KUBE-FIREWALL ! -s 127.0.0.0/8 -d 127.0.0.0/8 -m conntrack ! --ctstate RELATED,ESTABLISHED,DNAT -j DROP
-		-A KUBE-FORWARD -m conntrack --ctstate INVALID -j DROP
-		-A KUBE-FORWARD -m mark --mark 0x4000/0x4000 -j ACCEPT
-		-A KUBE-FORWARD -m conntrack --ctstate RELATED,ESTABLISHED -j ACCEPT
-		COMMIT
-	END
-}
-
-etcd_start
-for network in coreos.com/network:244 open:243 off:245 fast:246; do
-	etcdctl_ put "/${network%:*}/config" \
-		"{\"Network\":\"10.${network#*:}.0.0/16\",\"Backend\":{\"Type\":\"$backend\"}}" >/dev/null
-done
-for n in f g i j l m p q; do
-	node_add $n
-	case $n in
-	[fg]) flanneld_start $n --ip-masq ;;
-	[ij]) agent_start $n --etcd-prefix=/open --ip-masq --vxlan-guard=false ;;
-	[lm]) agent_start $n --etcd-prefix=/off --ip-masq ;;
-	*) agent_start $n --etcd-prefix=/fast --ip-masq --fast-path ;;
+paths=service services=iptables-100 policies='' backend=vxlan rounds=200 turns=0 under='' json='' networks=''
+for word; do
+	case $word in
+	--paths=*) paths=$(echo "${word#*=}" | tr , ' ') ;;
+	--services=iptables-[1-9]* | --services=nftables-[1-9]*) services=${word#*=} ;;
+	--policies) policies=yes ;;
+	--backend=*) backend=${word#*=} ;;
+	--rounds=*) rounds=${word#*=} ;;
+	--turns=*) turns=${word#*=} ;;
+	--under=*) under=${word#*=} ;;
+	--json) json=yes ;;
+	-*) fail "$word is no option; see the top of $0" ;;
+	*) networks="$networks $word" ;;
 	esac
 done
-for n in f g; do wait_for 20 "$n: flanneld runs" flanneld_runs $n; done
-for n in i j l m p q; do wait_for 20 "$n: Loden is ready" on $n loden status; done
-for pod in f1 f2 g1; do CNI_BIN=$T/cni pod_add "${pod%?}" $pod; done
-for pod in i1 i2 j1 l1 l2 m1 p1 p2 q1; do pod_add "${pod%?}" $pod; done
-for pair in f:g1 g:g1 i:j1 j:j1 l:m1 m:m1 p:q1 q:q1; do proxy "${pair%:*}" "${pair#*:}"; done
-all_ping flanneld f1 g1
-all_ping Loden i1 j1
-all_ping 'the port guard' l1 m1
-all_ping 'the fast path' p1 q1
-# The switch between the nodes is only a wire.
-sysctl -qw net.bridge.bridge-nf-call-iptables=0
+networks="flannel ${networks:-loden}"
+[ -n "$json" ] || pass() { :; }
+
+# --- networks -------------------------------------------------------------------------------------
+# Network number N has the nodes nNa and nNb. The client is the pod nNa1, and the servers are nNa2 and nNb1.
+
+# each_network FUNCTION: calls it with $name, $kind, $options, the nodes $a and $b, and their numbers $at_a and $at_b
+each_network() {
+	number=0
+	for network in $networks; do
+		number=$((number + 1))
+		first=${network%%,*}
+		name=${first%%=*} kind=${first#*=} options=$(echo "${network#"$first"}" | tr , ' ')
+		a=n${number}a b=n${number}b at_a=$((2 * number - 1)) at_b=$((2 * number))
+		"$1"
+	done
+}
+
+# The rules of kube-proxy come first, as on a real node. host-local gives out addresses in order, from .2.
+add_nodes() {
+	near=10.244.$at_a.3 far=10.244.$at_b.2
+	set -- "tcp,$SERVICE,5201,$far" "tcp,$SERVICE,6379,$far" # iperf3 and Redis
+	for protocol in tcp udp; do
+		set -- "$@" "$protocol,$SERVICE,$SERVICE_PORT,$far" "$protocol,10.96.0.11,$NODE_PORT,$near,nodeport" \
+			"$protocol,10.96.0.12,$FAR_NODE_PORT,$far,nodeport"
+	done
+	for node in "$a:$at_a" "$b:$at_b"; do
+		node_add "${node%:*}" "${node#*:}"
+		on "${node%:*}" sysctl -qw net.bridge.bridge-nf-call-iptables=1
+		on "${node%:*}" "$BENCH/kube_proxy.py" "${services%-*}" "${services#*-}" "192.168.77.${node#*:}" "$@"
+	done
+}
+
+# The manifest's flags, without the two that only work in its container.
+shipped_flags() {
+	sed -n 's/^ *- \(--.*\)/\1/p' "$MANIFEST" | grep -v '^--install-cni\|^--proc-sys'
+}
+
+shipped_config() { # KEY
+	yaml "$MANIFEST" | jq -r --arg key "$1" 'select(.kind == "ConfigMap").data[$key]'
+}
+
+start_agents() {
+	kube_node_add "$a" "10.244.$at_a.0/24"
+	kube_node_add "$b" "10.244.$at_b.0/24"
+	case $kind in
+	flannel)
+		for node in "$a" "$b"; do kube_flanneld_start "$node" --ip-masq; done
+		return
+		;;
+	loden) flags='' ;;
+	fast) flags=--fast-path ;;
+	external) flags='--fast-path --fast-path-external' ;;
+	*) fail "$kind is no kind of network; see the top of $0" ;;
+	esac
+	programs=$BUILD
+	for option in $options; do
+		case $option in
+		-*) flags="$flags $option" ;;
+		*) programs=$(realpath "$option") ;;
+		esac
+	done
+	[ -x "$programs/loden" ] || fail "$name: there is no $programs/loden"
+	for flag in $flags; do
+		"$programs/loden" agent --help | grep -Eq -- "^ +${flag%%=*}( |\$)" || fail "$name: its agent has no $flag"
+	done
+	usual_path=$PATH PATH=$programs:$PATH
+	# shellcheck disable=SC2046,SC2086 # lists
+	for node in "$a" "$b"; do kube_agent_start "$node" $(shipped_flags) $flags; done
+	PATH=$usual_path
+}
+
+add_pod() { # POD APP
+	if [ "$kind" = flannel ]; then
+		CNI_BIN=$T/cni pod_add "${1%?}" "$1"
+	elif [ -n "$policies" ]; then
+		pod bench "$1" "\"app\":\"$2\""
+	else
+		pod_add "${1%?}" "$1"
+	fi
+}
+
+is_ready() { # NODE
+	if [ "$kind" = flannel ]; then flanneld_runs "$1"; else settled "$1"; fi
+}
+
+add_pods() {
+	for node in "$a" "$b"; do wait_for 5 "$name: $node is ready" is_ready "$node"; done
+	add_pod "${a}1" client
+	add_pod "${a}2" server
+	add_pod "${b}1" server
+	wait_for 5 "$name: the client reaches the server" pings4 "${a}1" "${b}1"
+}
+
+add_policy() {
+	namespace bench ''
+	policy bench isolate '{podSelector: {matchExpressions: [{key: app, operator: In, values: [client, server]}]},
+		policyTypes: [Ingress, Egress], ingress: [{from: [{podSelector: {matchLabels: {app: client}}}]}],
+		egress: [{to: [{podSelector: {matchLabels: {app: server}}}]}]}'
+}
+
+# One non-isolated pod on each node shows that each of the two nodes enforces its side.
+prove_policy() {
+	[ "$kind" != flannel ] || return 0
+	add_pod "${a}3" other
+	add_pod "${b}3" other
+	reaches "$name: the server's node denies another pod" "${a}3" "${b}3:9" "${b}1:9"
+	reaches "$name: the client's node denies another server" "${a}1" "${b}1:9" "${b}3:9"
+}
+
+# --- measuring ------------------------------------------------------------------------------------
 
 of_pod() { echo "/proc/$(cat "$T/${1%?}.node")/root/run/netns/$1"; }
 of_node() { echo "/proc/$(cat "$T/$1.node")/ns/net"; }
-address_of() { on "$1" ip -j -4 addr show eth0 | jq -r '.[0].addr_info[0].local'; }
 
-set --
-for network in flanneld:fg open:ij off:lm fast:pq; do
-	who=${network%:*} from=${network#*:} to=${network#*:?}
-	from=${from%?}
-	set -- "$@" "$who-pod/flanneld-pod" "$(of_pod "${from}1")" "$(of_pod "${to}1")" "$(cat "$T/${to}1.ip")" \
-		"$who-service/flanneld-service" "$(of_pod "${from}1")" "$(of_pod "${to}1")" $SERVICE \
-		"$who-local/flanneld-local" "$(of_pod "${from}1")" "$(of_pod "${from}2")" "$(cat "$T/${from}2.ip")" \
-		"$who-node/flanneld-node" "$(of_node "$from")" "$(of_node "$to")" "$(address_of "$to")"
-done
-"$BUILD/tests/bench/bench-traffic" "$rounds" "$@" floor/flanneld-pod "$(of_node f)" "$(of_node g)" "$(address_of g)"
-
-[ -n "$turns" ] || exit 0
-for n in g q; do
-	on_bg $n iperf-$n ip netns exec ${n}1 iperf3 --server
-	on_bg $n redis-$n ip netns exec ${n}1 redis-server --protected-mode no --save '' --dir "$T"
-	wait_for 10 "$n: Redis answers" in_pod ${n}1 redis-cli ping
-done
-# stream NETWORK:POD WHAT [OPTION]: the client has one processor, and the server another. Else the scheduler decides.
-stream() {
-	in_pod "${1#*:}" iperf3 --client $SERVICE --affinity "0,$(($(nproc) - 1))" --time 1 --json ${3:+"$3"} |
-		jq -c --arg who "${1%:*}" --arg what "$2" '{who: $who, what: $what, n: (.end.sum_received.bits_per_second / 8e6)}'
+# ends_of PATH: FROM, TO and ADDRESS for traffic.c
+ends_of() {
+	case $1 in
+	pod) echo "$(of_pod "${a}1") $(of_pod "${b}1") $(cat "$T/${b}1.ip")" ;;
+	service) echo "$(of_pod "${a}1") $(of_pod "${b}1") $SERVICE:$SERVICE_PORT" ;;
+	local) echo "$(of_pod "${a}1") $(of_pod "${a}2") $(cat "$T/${a}2.ip")" ;;
+	node) echo "$(of_node "$a") $(of_node "$b") 192.168.77.$at_b" ;;
+	nodeport) echo "$(of_node outside) $(of_pod "${a}2") 192.168.77.$at_a:$NODE_PORT" ;;
+	nodeport-far) echo "$(of_node outside) $(of_pod "${b}1") 192.168.77.$at_a:$FAR_NODE_PORT" ;;
+	egress) echo "$(of_pod "${a}1") $(of_node outside) $OUTSIDE" ;;
+	esac
 }
-for _ in $(seq "$turns"); do
-	for client in flanneld:f1 fast:p1; do
-		stream $client iperf3
-		stream $client zerocopy --zerocopy
-		in_pod "${client#*:}" redis-benchmark -h $SERVICE -t get -n 30000 --csv |
-			jq -Rc --arg who "${client%:*}" 'select(startswith("\"GET")) |
-				{who: $who, what: "redis", n: (split("\"")[3] | tonumber)}'
+
+print_pod_path() {
+	ends_of pod
+}
+
+# The path "bound" compares flannel's nodes with its pods: no pod network can be faster than none.
+print_paths() {
+	for path in $paths; do
+		echo "$name:$path/flannel:$path $(ends_of "$path")"
+		[ "$name:$path" != flannel:pod ] || echo "flannel:bound/flannel:pod $(ends_of node)"
 	done
+}
+
+count_outer_entries() {
+	on "$a" conntrack -L -p udp --dport 8472 2>/dev/null | grep -cF "=192.168.77.$at_b " |
+		jq -c --arg name "$name" '{network: $name, what: "outer", n: .}'
+}
+
+start_servers() {
+	on_bg "$b" "iperf-$b" ip netns exec "${b}1" iperf3 --server
+	on_bg "$b" "redis-$b" ip netns exec "${b}1" redis-server --protected-mode no --save '' --dir "$T"
+	wait_for 10 "$name: Redis answers" in_pod "${b}1" redis-cli ping
+}
+
+# run_iperf WHAT [OPTION]: the client has one core, and the server another. Otherwise the scheduler decides.
+run_iperf() {
+	in_pod "${a}1" iperf3 --client $SERVICE --affinity "0,$(($(nproc) - 1))" --parallel 4 --time 1 --json ${2:+"$2"} |
+		jq -c --arg name "$name" --arg what "$1" \
+			'{network: $name, what: $what, n: (.end.sum_received.bits_per_second / 8e6)}'
+}
+
+run_programs() {
+	run_iperf iperf3
+	run_iperf zerocopy --zerocopy
+	in_pod "${a}1" redis-benchmark -h $SERVICE -t get -n 30000 --csv |
+		jq -Rc --arg name "$name" 'select(startswith("\"GET")) |
+			{network: $name, what: "redis", n: (split("\"")[3] | tonumber)}'
+}
+
+print_table() {
+	echo "$backend, $services${policies:+, policies}: times flannel's speed (range of the run's fifths), and CPU time"
+	jq -rs 'map(select(.path)) | group_by(.path | split(":") | reverse)[] |
+		[.[0].path, (INDEX(.what) | .udp, .rtt, .tcp, .connect | .speed, .low, .high, .median)] | @tsv' "$T/results" |
+		awk 'BEGIN { printf "%-22s %-28s %-28s %-28s %s\n", "", "packets", "round trips", "TCP", "connections" }
+			{
+				printf "%-22s", $1
+				for (i = 2; i < NF; i += 4) printf " %.3f (%.2f-%.2f) %5.1f us  ", $i, $(i + 1), $(i + 2), $(i + 3)
+				print ""
+			}'
+	jq -rs 'map(select(.network)) | group_by(.what, .network)[] |
+		"\(.[0].what | sub("outer"; "outer conntrack entries for the peer")), \(.[0].network): \(map(.n | round) | join(" "))"' \
+		"$T/results"
+}
+
+for path in $paths; do
+	case $path in
+	pod | service | local | node) ;;
+	nodeport | nodeport-far | egress) [ -z "$policies" ] || fail "the policies deny the path $path" ;;
+	*) fail "$path is no path; see the top of $0" ;;
+	esac
 done
+
+# No package has the plugin `flannel`. It only calls the other plugins, so all networks use Loden's.
+mkdir "$T/cni"
+for plugin in bridge host-local loopback; do cp "$LODEN_PEERS/cni/$plugin" "$T/cni/$plugin"; done
+cp "$BUILD/loden-cni" "$T/cni/flannel"
+sysctl -qw net.bridge.bridge-nf-call-iptables=0 # the switch is only a wire
+
+node_add outside "${OUTSIDE##*.}"
+each_network add_nodes
+kube_up
+policy_rights
+kube_conf "$(shipped_config net-conf.json | jq -c --arg type "$backend" '.Backend.Type = $type')"
+policy_mode "$(shipped_config network-policy)"
+[ -z "$policies" ] || add_policy
+each_network start_agents
+each_network add_pods
+[ -z "$policies" ] || each_network prove_policy
+
+# shellcheck disable=SC2046 # three words for each
+on_bg outside busy "$BENCH/busy.py" $(each_network print_pod_path)
+wait_for 15 'the nodes are busy' grep -qx busy "$T/busy.log"
+# shellcheck disable=SC2046,SC2086 # lists
+$under "$BUILD/tests/bench/bench-traffic" "$rounds" $(each_network print_paths) >"$T/results"
+[ "$backend" != vxlan ] || each_network count_outer_entries >>"$T/results"
+stop busy
+want_eq 'the nodes were busy to the end' busy "$(cat "$T/busy.log")"
+
+[ "$turns" = 0 ] || each_network start_servers
+for _ in $(seq "$turns"); do each_network run_programs; done >>"$T/results"
+if [ -n "$json" ]; then cat "$T/results"; else print_table; fi
