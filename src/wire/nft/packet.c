@@ -165,6 +165,16 @@ static void transport_header(const struct fw_packet *p, struct header *h)
 		fill(h, 0, kind, sizeof(kind));
 }
 
+/* Does it read the length field of IP or of UDP? */
+static bool reads_length(const struct fw_packet *p, const struct expr *e)
+{
+	const bool of_ip = e->base == NFT_PAYLOAD_NETWORK_HEADER;
+	const bool of_udp = e->base == NFT_PAYLOAD_TRANSPORT_HEADER && p->protocol == IPPROTO_UDP;
+	const size_t at = of_ip && !p->v6 ? 2 : 4;
+
+	return (of_ip || of_udp) && e->offset < at + 2 && (size_t)e->offset + e->len > at;
+}
+
 static void run_payload(struct machine *m, const struct expr *e)
 {
 	struct header h = {0};
@@ -180,6 +190,8 @@ static void run_payload(struct machine *m, const struct expr *e)
 		    ? e->offset >= (m->packet->protocol == IPPROTO_TCP ? 20 : 8)
 		    : e->base > NFT_PAYLOAD_TRANSPORT_HEADER)
 		watch(m, "payload");
+	else if (reads_length(m->packet, e))
+		watch(m, "length");
 	if (e->offset >= sizeof(h.value) || e->len > sizeof(h.value) - e->offset) {
 		load_unread(m, e->dreg, e->len, "payload");
 		return;

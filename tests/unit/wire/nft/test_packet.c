@@ -182,6 +182,37 @@ static void put_pair(void)
 	nft_expr_port(&b, true, NFT_REG32_01);
 }
 
+static void test_length_fields(void **state)
+{
+	static const struct {
+		bool v6;
+		uint32_t base, offset, len;
+		const char *watches;
+	} cases[] = {
+		{false, NFT_PAYLOAD_NETWORK_HEADER, 2, 2, "length"},
+		{false, NFT_PAYLOAD_NETWORK_HEADER, 0, 2, ""},
+		{false, NFT_PAYLOAD_NETWORK_HEADER, 4, 2, ""},
+		{true, NFT_PAYLOAD_NETWORK_HEADER, 4, 2, "length"},
+		{true, NFT_PAYLOAD_NETWORK_HEADER, 1, 3, ""},
+		{false, NFT_PAYLOAD_TRANSPORT_HEADER, 4, 2, "length"},
+		{false, NFT_PAYLOAD_TRANSPORT_HEADER, 0, 4, ""},
+		{false, NFT_PAYLOAD_LL_HEADER, 0, 6, ""},
+	};
+
+	(void)state;
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		struct fw_packet p = packet();
+		struct fw_act act;
+
+		p.v6 = cases[i].v6;
+		begin();
+		put("payload", NFTA_PAYLOAD_DREG, NFT_REG_1, NFTA_PAYLOAD_BASE, cases[i].base,
+		    NFTA_PAYLOAD_OFFSET, cases[i].offset, NFTA_PAYLOAD_LEN, cases[i].len, 0);
+		act = run(&p, NULL);
+		assert_string_equal(act.watches, cases[i].watches);
+	}
+}
+
 static void test_sets(void **state)
 {
 	struct fw_packet p = packet();
@@ -494,10 +525,15 @@ static void test_netdev(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_meta),   cmocka_unit_test(test_headers),
-		cmocka_unit_test(test_sets),   cmocka_unit_test(test_what_is_not_understood),
-		cmocka_unit_test(test_xt),     cmocka_unit_test(test_notes),
-		cmocka_unit_test(test_netdev), cmocka_unit_test(test_later_packets),
+		cmocka_unit_test(test_meta),
+		cmocka_unit_test(test_headers),
+		cmocka_unit_test(test_length_fields),
+		cmocka_unit_test(test_sets),
+		cmocka_unit_test(test_what_is_not_understood),
+		cmocka_unit_test(test_xt),
+		cmocka_unit_test(test_notes),
+		cmocka_unit_test(test_netdev),
+		cmocka_unit_test(test_later_packets),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
