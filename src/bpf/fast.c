@@ -32,9 +32,14 @@ INLINE bool is_from_pod(const uint8_t *f, bool v6)
 /* Returns the bucket's entry for the hash; 0 = none. */
 INLINE uint32_t look_up(uint64_t hash)
 {
-	const uint32_t *bucket = table()->buckets[below(fast_bucket(hash), FAST_BUCKETS)];
+	const uint64_t used =
+		table()->used_buckets[below(fast_bucket(hash) / 64, FAST_BUCKETS / 64)];
+	const uint32_t *bucket;
 	uint32_t found = 0;
 
+	if (!(used >> fast_bucket(hash) % 64 & 1))
+		return 0;
+	bucket = table()->buckets[below(fast_bucket(hash), FAST_BUCKETS)];
 #pragma unroll
 	for (int i = 0; i < FAST_BUCKET; i++) {
 		const uint32_t entry = *(const volatile uint32_t *)&bucket[i];
@@ -92,6 +97,13 @@ INLINE uint8_t flags_of(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 	if (!is_tcp(f, v6))
 		return ACK;
 	return has(skb, f, AT_L4 + TCP_BYTES) ? f[AT_TCP_FLAGS] : 0;
+}
+
+/* A bare ACK does not count towards a busy flow. Short connections consist mostly of those. */
+INLINE bool has_data(const struct __sk_buff *skb, const uint8_t *f, bool v6)
+{
+	return !is_tcp(f, v6) || (has(skb, f, AT_L4 + TCP_BYTES) &&
+				  length_of(f, v6) != IP_BYTES + (f[AT_L4 + 12] >> 4) * 4u);
 }
 
 /* The length that counts against an MTU. */
@@ -174,7 +186,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	entry = look_up(hash);
 	flags = flags_of(skb, f, v6) & (ACK | FIN_SYN_RST);
 	if (!entry) {
-		if (flags == ACK)
+		if (flags == ACK && has_data(skb, f, v6))
 			count(f, v6, hash);
 		return NEXT;
 	}

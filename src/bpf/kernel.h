@@ -65,9 +65,13 @@ INLINE uint64_t below(uint64_t index, uint64_t n)
 	return index & (n - 1);
 }
 
+/* The compiler would otherwise keep the address of each field, on the stack. */
 INLINE struct fast_direction *direction(uint32_t number)
 {
-	return &table()->directions[below(number, (uint64_t)FAST_DIRECTIONS)];
+	struct fast_direction *d = &table()->directions[below(number, (uint64_t)FAST_DIRECTIONS)];
+
+	FORGET(d);
+	return d;
 }
 
 #endif

@@ -7,9 +7,10 @@
 
 #include "bpf/kernel.h"
 
+/* Volatile, so that a value is read again: to keep it on the stack would cost a barrier. */
 #define U8(p, at)  (((uint8_t *)(p))[at])
-#define U16(p, at) (*(uint16_t *)(void *)((uint8_t *)(p) + (at)))
-#define U32(p, at) (*(uint32_t *)(void *)((uint8_t *)(p) + (at)))
+#define U16(p, at) (*(volatile uint16_t *)(void *)((uint8_t *)(p) + (at)))
+#define U32(p, at) (*(volatile uint32_t *)(void *)((uint8_t *)(p) + (at)))
 #define SWAP(n)	   __builtin_bswap16(n)
 
 enum {

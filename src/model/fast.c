@@ -99,6 +99,16 @@ static uint16_t address_sum(const struct fast_direction *d)
 	return (uint16_t)(sum % UINT16_MAX);
 }
 
+static void note_use(struct fast_table *t, uint32_t bucket)
+{
+	const bool empty =
+		memcmp(t->buckets[bucket], (uint32_t[FAST_BUCKET]){0}, sizeof(t->buckets[0])) == 0;
+	const uint64_t bit = 1ull << bucket % 64, others = t->used_buckets[bucket / 64] & ~bit;
+
+	__atomic_store_n(&t->used_buckets[bucket / 64], empty ? others : others | bit,
+			 __ATOMIC_RELEASE);
+}
+
 static bool enter(struct fast_table *t, const struct fast_direction *d)
 {
 	const uint64_t hash = fast_tuple_hash(&d->key);
@@ -108,6 +118,7 @@ static bool enter(struct fast_table *t, const struct fast_direction *d)
 		return false;
 	__atomic_store_n(&t->buckets[fast_bucket(hash)][place], fast_tag(hash) << 16 | d->number,
 			 __ATOMIC_RELEASE);
+	note_use(t, fast_bucket(hash));
 	return true;
 }
 
@@ -132,12 +143,14 @@ bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *
 void fast_table_remove(struct fast_table *t, size_t slot)
 {
 	for (size_t n = 2 * slot; n < 2 * slot + 2; n++) {
-		uint32_t *bucket = t->buckets[fast_bucket(fast_tuple_hash(&t->directions[n].key))];
+		const uint32_t number = fast_bucket(fast_tuple_hash(&t->directions[n].key));
+		uint32_t *bucket = t->buckets[number];
 
 		for (size_t i = 0; i < FAST_BUCKET; i++) {
 			if ((bucket[i] & UINT16_MAX) == n)
 				__atomic_store_n(&bucket[i], 0, __ATOMIC_RELEASE);
 		}
+		note_use(t, number);
 	}
 }
 

@@ -88,6 +88,8 @@ struct fast_table {
 	uint32_t busy;		 /* packets in a second that make a flow a candidate */
 	uint32_t zero;		 /* as a key it needs no stack, which is slow without CAP_PERFMON */
 	struct fast_family families[2];
+	/* A bit for each bucket that is not empty. It spares most other packets a cache miss. */
+	uint64_t used_buckets[FAST_BUCKETS / 64];
 	/* fast_tag() in the upper half, the number of a direction in the lower; 0 = free. */
 	_Alignas(64) uint32_t buckets[FAST_BUCKETS][FAST_BUCKET];
 	struct fast_direction directions[FAST_DIRECTIONS];
@@ -115,7 +117,7 @@ struct fast_cpu {
 
 #define FAST_MIX 0x9e3779b97f4a7c15ull /* 2^64 divided by the golden ratio */
 
-static inline uint32_t fast_fold_ip6(const uint32_t *ip)
+static inline uint32_t fast_fold_ip6(const volatile uint32_t *ip)
 {
 	return ip[0] ^ ip[1] * 0x9e3779b1u ^ ip[2] * 0x85ebca6bu ^ ip[3];
 }

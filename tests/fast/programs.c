@@ -362,6 +362,7 @@ static void reports_a_busy_flow(void **state)
 		int n = 0;
 
 		make_flow(&f);
+		f.in.n_data |= 1;
 		fast_table_remove(programs.table, 0);
 		while (programs_next_busy(&programs, &busy))
 			;
