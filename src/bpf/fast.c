@@ -6,10 +6,11 @@
  *	enter_uplink	at the ingress of the uplink
  *	leave		at the egress of all of these
  *
- * A packet that must be known again has a number in its tc_index: the token of a note, or CLAIMED
- * with the claim of its direction.
+ * A packet that must be known again has a number in its tc_index: the token of a note, LOOKAHEAD
+ * with its direction, or CLAIMED with the claim of its direction.
  */
 #include "bpf/repeat.h"
+#include "bpf/window.h"
 
 #define CLAIMED	     0x8000u
 #define PACKET_HOST  0	  /* linux/if_packet.h */
@@ -17,12 +18,12 @@
 
 /* ---- flows ---- */
 
-INLINE bool is_from_pod(const uint8_t *f, bool v6)
+INLINE bool is_of_pod(const uint8_t *address, bool v6)
 {
 	const struct fast_family *family = &table()->families[v6];
 
 	FOR_WORDS(ADDRESS_BYTES) {
-		if ((U32(f, AT_FROM + at) & U32(USED(family->mask_be), at)) !=
+		if ((U32(address, at) & U32(USED(family->mask_be), at)) !=
 		    U32(USED(family->network_be), at))
 			return false;
 	}
@@ -57,21 +58,18 @@ INLINE void put_address(uint32_t *to, const uint8_t *from, bool v6)
 	copy(USED(to), from, ADDRESS_BYTES);
 }
 
-/* Tells the agent of a busy flow, once a second. Each second has other collisions. */
-INLINE void count(const uint8_t *f, bool v6, uint64_t hash)
+/* Flows that may be external have tallies of their own, and only half of the ring. */
+INLINE bool may_be_external(const uint8_t *f, bool v6)
 {
-	const uint16_t second = (uint16_t)(now_ns() >> 30);
-	struct fast_cpu *cpu = this_cpu();
-	struct fast_tally *tally;
+	return table()->external && !(is_of_pod(f + AT_FROM, v6) && is_of_pod(f + AT_TO, v6));
+}
+
+INLINE void report(const uint8_t *f, bool v6)
+{
 	struct fast_tuple *t;
 
-	if (!cpu)
-		return;
-	tally = &cpu->tallies[below((hash ^ second) * FAST_MIX >> 48, FAST_TALLIES)];
-	if (tally->second != second)
-		*tally = (struct fast_tally){(uint32_t)(hash >> 24), second};
-	if (tally->tag != (uint32_t)(hash >> 24) || tally->n >= table()->busy ||
-	    ++tally->n < table()->busy)
+	if (may_be_external(f, v6) &&
+	    ring_query(MAP(FAST_MAP_RING), BPF_RB_AVAIL_DATA) > FAST_RING_BYTES / 2)
 		return;
 	t = ring_reserve(MAP(FAST_MAP_RING), sizeof(*t), 0);
 	if (!t)
@@ -82,6 +80,26 @@ INLINE void count(const uint8_t *f, bool v6, uint64_t hash)
 	t->protocol = f[AT_PROTOCOL];
 	t->v6 = v6;
 	ring_submit(t, 0);
+}
+
+/* Tells the agent of a busy flow, once a second. Each second has other collisions. */
+INLINE void count(const uint8_t *f, bool v6, uint64_t hash)
+{
+	const uint16_t second = (uint16_t)(now_ns() >> 30);
+	struct fast_cpu *cpu = this_cpu();
+	uint64_t place = (hash ^ second) * FAST_MIX >> 48 & (FAST_TALLIES - 1);
+	struct fast_tally *tally;
+
+	if (!cpu)
+		return;
+	if (may_be_external(f, v6))
+		place += FAST_TALLIES;
+	tally = &cpu->tallies[below(place, 2ull * FAST_TALLIES)];
+	if (tally->second != second)
+		*tally = (struct fast_tally){(uint32_t)(hash >> 24), second};
+	if (tally->tag == (uint32_t)(hash >> 24) && tally->n < table()->busy &&
+	    ++tally->n == table()->busy)
+		report(f, v6);
 }
 
 /* ---- permits ---- */
@@ -103,7 +121,7 @@ INLINE uint8_t flags_of(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 INLINE bool has_data(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 {
 	return !is_tcp(f, v6) || (has(skb, f, AT_L4 + TCP_BYTES) &&
-				  length_of(f, v6) != IP_BYTES + (f[AT_L4 + 12] >> 4) * 4u);
+				  length_of(f, v6) != IP_BYTES + (f[AT_TCP_OFFSET] >> 4) * 4u);
 }
 
 /* The length that counts against an MTU. */
@@ -112,7 +130,7 @@ INLINE uint32_t size_of(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 	if (!skb->gso_size)
 		return length_of(f, v6);
 	if (is_tcp(f, v6) && has(skb, f, AT_L4 + TCP_BYTES))
-		return IP_BYTES + (f[AT_L4 + 12] >> 4) * 4 + skb->gso_size;
+		return IP_BYTES + (f[AT_TCP_OFFSET] >> 4) * 4 + skb->gso_size;
 	return IP_BYTES + UDP_BYTES + skb->gso_size;
 }
 
@@ -120,9 +138,9 @@ INLINE uint32_t size_of(const struct __sk_buff *skb, const uint8_t *f, bool v6)
 INLINE bool is_permitted(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 			 const struct fast_direction *d)
 {
-	return is_in_force(d, now_ns()) && !d->closed && !d->asking && f[AT_HOP_LIMIT] > 1 &&
-	       same(f, d->in.macs, sizeof(d->in.macs)) && class_of(f, v6) >> 2 == d->in.dscp &&
-	       size_of(skb, f, v6) <= d->longest_bytes;
+	return is_in_force(d, now_ns()) && !d->closed && !d->asking &&
+	       f[AT_HOP_LIMIT] == d->in.hop_limit && same(f, d->in.macs, sizeof(d->in.macs)) &&
+	       class_of(f, v6) >> 2 == d->in.dscp && size_of(skb, f, v6) <= d->longest_bytes;
 }
 
 /* Notes a packet that takes the plain path. The kernel brings a whole batch here before it forwards
@@ -142,10 +160,10 @@ INLINE void ask(struct __sk_buff *skb, const uint8_t *f, bool v6, struct fast_di
 	    note->bytes >= size_of(skb, f, v6) && note->at_ns == now_ns())
 		return;
 	note->at_ns = now_ns();
-	note->token = note->token % (CLAIMED - 1) + 1;
+	note->token = note->token % (LOOKAHEAD - 1) + 1;
 	note->direction = d->number;
 	note->epoch = table()->epoch;
-	note->hop_limit = f[AT_HOP_LIMIT];
+	note->in.hop_limit = f[AT_HOP_LIMIT];
 	note->bytes = size_of(skb, f, v6);
 	note->in.ifindex = skb->ifindex;
 	copy(note->in.macs, f, sizeof(note->in.macs));
@@ -180,7 +198,7 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	uint64_t hash;
 	uint8_t flags;
 
-	if (!has_ports(skb, f, v6) || !is_from_pod(f, v6))
+	if (!has_ports(skb, f, v6) || !(table()->external || is_of_pod(f + AT_FROM, v6)))
 		return NEXT;
 	hash = hash_of(f, v6);
 	entry = look_up(hash);
@@ -193,9 +211,11 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 	d = direction(entry);
 	if (!has_tuple(f, v6, &d->key))
 		return NEXT;
+	if (skb->tc_index == (LOOKAHEAD | d->number) && d->strict)
+		return make_lookahead(skb, f, v6, d);
 	d->queued = false;
 	if (flags & FIN_SYN_RST || d->closed) {
-		close_flow(entry, flags & RST);
+		close_flow(entry, flags & RST && (!d->strict || is_in_window(skb, f, v6, d)));
 		return NEXT;
 	}
 	if (flags != ACK || length_of(f, v6) < IP_BYTES + UDP_BYTES ||
@@ -203,6 +223,11 @@ INLINE int arrive(struct __sk_buff *skb, bool v6)
 		return NEXT;
 	if (!is_permitted(skb, f, v6, d) || skb->ifindex != d->in.ifindex) {
 		ask(skb, f, v6, d);
+		return NEXT;
+	}
+	if (!is_covered(skb, f, v6, d)) {
+		ask(skb, f, v6, d);
+		request_lookahead(skb, d);
 		return NEXT;
 	}
 	if (skb->tc_index == tag_of(d->claim) && skb->ifindex == table()->families[v6].overlay)
@@ -274,7 +299,8 @@ INLINE int unwrap(struct __sk_buff *skb, const uint8_t *f, bool v6)
 
 	if (!entry || !has_tuple(f + OUTER_BYTES, v6, &d->key))
 		return NEXT;
-	if (!may_unwrap(skb, f, v6, d) || adjust_room(skb, -OUTER_BYTES, BPF_ADJ_ROOM_MAC, 0)) {
+	if (!may_unwrap(skb, f, v6, d) || !is_covered(skb, f + OUTER_BYTES, v6, d) ||
+	    adjust_room(skb, -OUTER_BYTES, BPF_ADJ_ROOM_MAC, 0)) {
 		d->queued = true;
 		return NEXT;
 	}
@@ -345,7 +371,7 @@ INLINE bool can_repeat(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 		       const struct fast_note *note, const struct fast_direction *d)
 {
 	return !note->left && has_ports(skb, f, v6) && has_tuple(f, v6, &d->to) &&
-	       note->hop_limit - f[AT_HOP_LIMIT] <= 1 && class_of(f, v6) >> 2 == note->in.dscp &&
+	       note->in.hop_limit - f[AT_HOP_LIMIT] <= 1 && class_of(f, v6) >> 2 == note->in.dscp &&
 	       note->at_ns < table()->alive_until_ns;
 }
 
@@ -372,7 +398,7 @@ INLINE void learn(const struct __sk_buff *skb, bool v6, struct fast_note *note)
 	d->wrap_bytes = d->proven_claim = 0;
 	d->epoch = note->epoch;
 	d->longest_bytes = note->bytes;
-	d->hops = note->hop_limit - f[AT_HOP_LIMIT];
+	d->hops = note->in.hop_limit - f[AT_HOP_LIMIT];
 	copy(&d->in, &note->in, sizeof(d->in));
 	copy(d->macs, f, sizeof(d->macs));
 	note_exit(skb, &d->out);
@@ -397,7 +423,12 @@ PROGRAM(leave)
 {
 	struct fast_cpu *cpu;
 
-	if (!skb->tc_index || !(cpu = this_cpu()) || skb->tc_index != cpu->note.token)
+	if (!skb->tc_index)
+		return NEXT;
+	if ((skb->tc_index & LOOKAHEAD_MASK) == LOOKAHEAD)
+		return is_of(skb, true) ? record_lookahead(skb, true)
+					: record_lookahead(skb, false);
+	if (!(cpu = this_cpu()) || skb->tc_index != cpu->note.token)
 		return NEXT;
 	if (is_of(skb, true))
 		depart(skb, true, &cpu->note);

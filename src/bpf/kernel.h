@@ -16,13 +16,15 @@
 
 #define HELPER(result, name, ...) ((result(*)(__VA_ARGS__))BPF_FUNC_##name)
 
-#define map_lookup   HELPER(void *, map_lookup_elem, void *, const void *)
-#define now_ns	     HELPER(uint64_t, ktime_get_coarse_ns, void)
-#define ring_reserve HELPER(void *, ringbuf_reserve, void *, uint64_t, uint64_t)
-#define ring_submit  HELPER(void, ringbuf_submit, void *, uint64_t)
-#define redirect     HELPER(long, redirect, uint32_t, uint64_t)
-#define adjust_room  HELPER(long, skb_adjust_room, void *, int32_t, uint32_t, uint64_t)
-#define csum_update  HELPER(long, csum_update, void *, uint32_t)
+#define map_lookup     HELPER(void *, map_lookup_elem, void *, const void *)
+#define now_ns	       HELPER(uint64_t, ktime_get_coarse_ns, void)
+#define ring_reserve   HELPER(void *, ringbuf_reserve, void *, uint64_t, uint64_t)
+#define ring_submit    HELPER(void, ringbuf_submit, void *, uint64_t)
+#define redirect       HELPER(long, redirect, uint32_t, uint64_t)
+#define ring_query     HELPER(uint64_t, ringbuf_query, void *, uint64_t)
+#define clone_redirect HELPER(long, clone_redirect, void *, uint32_t, uint64_t)
+#define adjust_room    HELPER(long, skb_adjust_room, void *, int32_t, uint32_t, uint64_t)
+#define csum_update    HELPER(long, csum_update, void *, uint32_t)
 #define l4_csum_replace \
 	HELPER(long, l4_csum_replace, void *, uint32_t, uint64_t, uint64_t, uint64_t)
 

@@ -123,14 +123,18 @@ static bool enter(struct fast_table *t, const struct fast_direction *d)
 }
 
 /* A packet leaves with the other direction's tuple, with source and destination swapped. */
-bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e)
+bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict)
 {
 	struct fast_direction *d = &t->directions[2 * slot];
 
 	for (size_t i = 0; i < 2; i++) {
-		d[i] = (struct fast_direction){
-			e->tuples[i], mirror(&e->tuples[!i]), (uint16_t)(2 * slot + i),
-			.n_packets = d[i].n_packets, .n_bytes = d[i].n_bytes};
+		d[i] = (struct fast_direction){e->tuples[i],
+					       mirror(&e->tuples[!i]),
+					       (uint16_t)(2 * slot + i),
+					       .strict = strict,
+					       .n_packets = d[i].n_packets,
+					       .n_bytes = d[i].n_bytes,
+					       .window.scale = e->scales[i]};
 		d[i].address_sum = address_sum(&d[i]);
 		d[i].translated = !fast_tuple_eq(&d[i].key, &d[i].to);
 	}

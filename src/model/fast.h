@@ -9,8 +9,10 @@
 /* This node, as far as it matters here. */
 struct fast_node {
 	struct cidr network[IPV__COUNT], subnet[IPV__COUNT]; /* unset = no such family */
+	struct ip uplink_ip[IPV__COUNT];
 	struct devmap devs;
-	bool remote; /* packets to other nodes can be fast; else only those within this one */
+	bool external; /* --fast-path-external */
+	bool remote;   /* packets to other nodes can be fast; else only those within this one */
 	/* Of VXLAN whose headers the programs can make; port 0 = there is none. */
 	uint16_t port[IPV__COUNT];
 	uint32_t vni;
@@ -27,13 +29,16 @@ struct fast_entry {
 	bool picked_up;	  /* the kernel has not seen its beginning */
 	bool special;	  /* it has a helper, adjusts sequence numbers, or is in a flowtable */
 	bool snat, dnat;
+	bool labelled;	   /* an agent has treated it as strict, and has not finished with it */
+	uint8_t scales[2]; /* of the windows that each direction offers */
 };
 
-/* What conntrack is told about a connection of TCP. In any case it stops checking sequence numbers,
- * and forgets what it has concluded from them. */
+/* What conntrack is told about a connection of TCP. In any case it forgets that data is
+ * unacknowledged. Unless `strict`, it also stops checking sequence numbers. */
 struct fast_mend {
 	uint32_t timeout_s; /* 0 = it stays */
 	bool close;
+	bool strict, label; /* `label`: the entry's new `labelled` */
 };
 
 /* What has become of a busy flow. */
@@ -65,7 +70,7 @@ bool fast_tuple_eq(const struct fast_tuple *a, const struct fast_tuple *b);
 /* The programs may run meanwhile. A slot is a number below FAST_FLOWS. */
 bool fast_table_has(const struct fast_table *t, const struct fast_tuple *tuple);
 /* False: a bucket has no room, and the slot stays empty. */
-bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e);
+bool fast_table_put(struct fast_table *t, size_t slot, const struct fast_entry *e, bool strict);
 void fast_table_remove(struct fast_table *t, size_t slot);
 struct fast_use fast_table_use(const struct fast_table *t, size_t slot);
 void fast_table_end_permits(struct fast_table *t);
@@ -127,7 +132,9 @@ struct fast_status {
 	bool on;
 	char problem[400]; /* why it is not on; or else why no packet skips the VXLAN link */
 	size_t n_flows;	   /* that have a permit */
-	size_t n_tended;   /* connections */
+	bool external_asked, external_on; /* if they differ while it is on, `problem` says why */
+	size_t n_external_flows;
+	size_t n_tended; /* connections */
 	uint64_t n_packets, n_bytes;
 	uint64_t n_answers[FAST_ANSWER__COUNT];
 	size_t n_links, n_alone[FAST_ALONE__COUNT];

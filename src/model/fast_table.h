@@ -13,6 +13,7 @@
 #define FAST_BUCKET	4	     /* directions in one */
 #define FAST_WAKE_BYTES (256u << 20) /* of one direction, between two such calls of the agent */
 #define FAST_PERMIT_NS	1000000000ull
+#define FAST_RING_BYTES (64u << 10) /* 1,365 flows; a multiple of each size of pages */
 
 /* A program loads the address of a map as this number plus an enum fast_map. The loader puts the
  * map in its place. */
@@ -34,12 +35,22 @@ struct fast_tuple {
 
 /* How a packet came to the node. */
 struct fast_arrival {
-	uint32_t ifindex, macs[3], dscp;
+	uint32_t ifindex, macs[3];
+	uint16_t dscp, hop_limit;
 };
 
 /* How it left. */
 struct fast_exit {
 	uint32_t ifindex, mark, priority;
+};
+
+/* The TCP numbers of the last lookahead ACK that conntrack has accepted (bpf/window.h). */
+struct fast_window {
+	uint32_t seq, ack;
+	uint32_t edge, offered_edge; /* of the window: in that ACK, and as its sender offered it */
+	uint16_t widest;	     /* the largest window field so far; 0 = nothing is known */
+	uint8_t scale;		     /* the agent writes it with the grant */
+	uint64_t progress;	     /* time and packets at the last request for one */
 };
 
 /* One direction of a flow. Those of flow n have the numbers 2n and 2n + 1. */
@@ -49,6 +60,7 @@ struct fast_direction {
 	uint16_t number;
 	uint16_t address_sum; /* what NAT adds to the sum of both addresses (RFC 1624) */
 	bool translated;      /* the two differ */
+	bool strict;	      /* conntrack checks its sequence numbers */
 
 	bool closed; /* a SYN, FIN or RST was seen in either direction */
 	bool reset;  /* only of the first direction: the last packet of the flow was an RST */
@@ -61,6 +73,8 @@ struct fast_direction {
 	struct fast_arrival in;
 	struct fast_exit out;
 	uint32_t macs[3], hops;
+
+	struct fast_window window; /* if it is strict */
 
 	/* During that permit, into VXLAN: the headers that the kernel has put in front. */
 	uint64_t wrap_bytes; /* the longest packet that got them; 0 = none */
@@ -87,6 +101,7 @@ struct fast_table {
 	uint32_t epoch;		 /* another number ends all permits */
 	uint32_t busy;		 /* packets in a second that make a flow a candidate */
 	uint32_t zero;		 /* as a key it needs no stack, which is slow without CAP_PERFMON */
+	uint32_t external;	 /* flows with one end outside the pod network may be fast */
 	struct fast_family families[2];
 	/* A bit for each bucket that is not empty. It spares most other packets a cache miss. */
 	uint64_t used_buckets[FAST_BUCKETS / 64];
@@ -103,7 +118,7 @@ struct fast_cpu {
 	struct fast_note {
 		uint64_t at_ns;
 		uint32_t token; /* the packet has it in its tc_index */
-		uint32_t direction, epoch, hop_limit, bytes;
+		uint32_t direction, epoch, bytes;
 		struct fast_arrival in;
 		bool left, in_overlay;
 	} note;
@@ -112,7 +127,7 @@ struct fast_cpu {
 	struct fast_tally {
 		uint32_t tag;
 		uint16_t second, n;
-	} tallies[FAST_TALLIES];
+	} tallies[2 * FAST_TALLIES]; /* the second half is for external flows */
 };
 
 #define FAST_MIX 0x9e3779b97f4a7c15ull /* 2^64 divided by the golden ratio */

@@ -32,6 +32,8 @@ size_t fw_packet_address(const struct fw_packet *p, bool source, uint8_t ret[16]
 
 bool fw_packet_is_local(const struct fw_packet *p, bool source)
 {
+	if (p->to_node && !source)
+		return true;
 	return p->hook == (source ? FW_HOOK_OUTPUT : FW_HOOK_INPUT) ||
 	       strcmp(source ? p->iif : p->oif, "lo") == 0;
 }

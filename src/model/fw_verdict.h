@@ -40,9 +40,10 @@ struct fw_packet {
 	bool answer;	   /* a later one: the first answer to the packet with `port` */
 	bool steady;	   /* a later one of TCP that carries data, and neither opens nor closes */
 	bool v6;
-	bool no_service;	      /* it is for a pod or a node */
-	bool nat;		      /* it is asked whether a DNAT takes it away */
-	struct ip saddr, daddr;	      /* unset = open */
+	bool no_service;	/* it is for a pod or a node */
+	bool to_node;		/* it is forwarded after DNAT of one of the node's addresses */
+	bool nat;		/* it is asked whether a DNAT takes it away */
+	struct ip saddr, daddr; /* unset = open */
 	uint8_t saddr_len, daddr_len; /* the bits behind so many are open; 0 = none is */
 	char iif[LINK_NAME_SIZE], oif[LINK_NAME_SIZE];		/* "" = none */
 	char in_port[LINK_NAME_SIZE], out_port[LINK_NAME_SIZE]; /* of bridges; "" = not asked */

@@ -187,6 +187,18 @@ static void fast_flows(struct text *t, const char *name, const struct status *s)
 		add_number(t, name, s->fast.n_flows);
 }
 
+static void fast_external_on(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.external_asked)
+		add_number(t, name, s->fast.external_on);
+}
+
+static void fast_external_flows(struct text *t, const char *name, const struct status *s)
+{
+	if (s->fast.external_asked)
+		add_number(t, name, s->fast.n_external_flows);
+}
+
 static void fast_packets_total(struct text *t, const char *name, const struct status *s)
 {
 	if (s->fast.asked)
@@ -340,6 +352,13 @@ const struct metrics_row metrics_table[] = {
 	 fast_path_on},
 	{"loden_fast_flows", "gauge", NULL, "Flows whose packets take the fast path now",
 	 fast_flows},
+	{"loden_fast_external_on", "gauge", NULL,
+	 "1 if the fast path accelerates external traffic, else 0. Absent without "
+	 "--fast-path-external",
+	 fast_external_on},
+	{"loden_fast_external_flows", "gauge", NULL,
+	 "Fast flows with one end outside the pod network. Absent without --fast-path-external",
+	 fast_external_flows},
 	{"loden_fast_packets_total", "counter", NULL,
 	 "Packets that have taken the fast path. A merged packet counts once", fast_packets_total},
 	{"loden_fast_bytes_total", "counter", NULL, "Bytes of these packets", fast_bytes_total},

@@ -217,10 +217,13 @@ static json_t *netpol_json(const struct netpol_status *p)
 
 static json_t *fast_json(const struct fast_status *f)
 {
-	json_t *answers, *alone;
+	json_t *answers, *alone, *external = json_null();
 
 	if (!f->asked)
 		return json_null();
+	if (f->external_asked)
+		external = json_pack("{s:b, s:I}", "on", f->external_on, "flows",
+				     (json_int_t)f->n_external_flows);
 	answers = json_object();
 	alone = json_array();
 	for (size_t i = 0; i < FAST_ANSWER__COUNT; i++)
@@ -230,12 +233,12 @@ static json_t *fast_json(const struct fast_status *f)
 		json_array_append_new(alone, json_pack("{s:o, s:s}", "link",
 						       foreign_json(f->shown[i].name), "reason",
 						       fast_alone_names[f->shown[i].why]));
-	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:I}", "on", f->on,
+	return json_pack("{s:b, s:s, s:I, s:I, s:I, s:I, s:o, s:I, s:o, s:I, s:o}", "on", f->on,
 			 "problem", f->problem, "flows", (json_int_t)f->n_flows, "tended",
 			 (json_int_t)f->n_tended, "packets", (json_int_t)f->n_packets, "bytes",
 			 (json_int_t)f->n_bytes, "busy_flows", answers, "links",
 			 (json_int_t)f->n_links, "left_alone", alone, "ptp_pods_left_alone",
-			 (json_int_t)f->n_ptp_pods);
+			 (json_int_t)f->n_ptp_pods, "external", external);
 }
 
 static json_t *conditions_json(const struct status *s)
@@ -593,7 +596,11 @@ void status_format_fast(const struct fast_status *f, struct text *t)
 	text_add(t, "on; %zu fast flow%s now, %llu fast packets so far, %zu interface%s\n",
 		 f->n_flows, f->n_flows == 1 ? "" : "s", (unsigned long long)f->n_packets,
 		 f->n_links, f->n_links == 1 ? "" : "s");
-	if (f->problem[0])
+	if (f->external_on)
+		text_add(t, "external traffic: on; %zu of these flows\n", f->n_external_flows);
+	if (f->external_asked && !f->external_on)
+		text_add(t, "external traffic: OFF: %s\n", f->problem);
+	else if (f->problem[0])
 		text_add(t, "slower between nodes: %s\n", f->problem);
 	if (f->n_ptp_pods)
 		text_add(t,

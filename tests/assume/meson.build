@@ -9,6 +9,8 @@ assume_facts = [
 	'busy_port_fails_at_up',
 	'deleted_link_is_gone_early',
 	'flap_deletes_routes_silently',
+	'liberal_entry_believes_a_forged_fin',
+	'lookahead_ack_covers_missed_data',
 	'lower_link_takes_vxlan_with_it',
 	'mac_write_drops_neighbours',
 	'missed_2_gib_make_a_reset_old',

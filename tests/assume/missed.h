@@ -45,22 +45,65 @@ static inline struct missed missed_open(void)
 	return c;
 }
 
+static inline void missed_hide(void)
+{
+	check(sh("nft add rule ip t miss notrack; nft add chain ip t back "
+		 "'{ type filter hook prerouting priority raw; notrack; }'") == 0,
+	      "cannot hide packets");
+}
+
+static inline void missed_show(void)
+{
+	sh("nft flush chain ip t miss; nft flush chain ip t back");
+}
+
 /* Sends so many MiB, which conntrack does not see. */
 static inline void missed_pour(const struct missed *c, unsigned mib)
 {
 	const int zeros = memfd_create("zeros", 0);
 
-	check(ftruncate(zeros, MISSED_BLOCK) == 0 &&
-		      sh("nft add rule ip t miss notrack; nft add chain ip t back "
-			 "'{ type filter hook prerouting priority raw; notrack; }'") == 0,
-	      "cannot hide packets");
+	check(ftruncate(zeros, MISSED_BLOCK) == 0, "no memory");
+	missed_hide();
 	for (size_t n = 0; n < (size_t)mib << 20; n += MISSED_BLOCK)
 		check(sendfile(c->client, zeros, &(off_t){0}, MISSED_BLOCK) == MISSED_BLOCK &&
 			      recv(c->server, NULL, MISSED_BLOCK, MSG_TRUNC | MSG_WAITALL) ==
 				      MISSED_BLOCK,
 		      "the stream has ended");
 	close(zeros);
-	sh("nft flush chain ip t miss; nft flush chain ip t back");
+	missed_show();
+}
+
+/* The client's next sequence number, or the next that it expects. */
+static inline uint32_t missed_number(const struct missed *c, int queue)
+{
+	uint32_t n = 0;
+
+	setsockopt(c->client, IPPROTO_TCP, TCP_REPAIR, &(int){TCP_REPAIR_ON}, sizeof(int));
+	setsockopt(c->client, IPPROTO_TCP, TCP_REPAIR_QUEUE, &queue, sizeof(queue));
+	check(getsockopt(c->client, IPPROTO_TCP, TCP_QUEUE_SEQ, &n, &(socklen_t){sizeof(n)}) == 0,
+	      "no sequence number");
+	setsockopt(c->client, IPPROTO_TCP, TCP_REPAIR, &(int){TCP_REPAIR_OFF_NO_WP}, sizeof(int));
+	return n;
+}
+
+/* Does conntrack let an empty segment pass, whose sequence number is `offset` too high?
+ * It has no checksum, so the server ignores it. */
+static inline bool missed_send(const struct missed *c, uint8_t flags, uint32_t offset)
+{
+	const struct sockaddr_in to = {AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+	const struct tcphdr segment = {.th_sport = c->tuple.from_port_be,
+				       .th_dport = c->tuple.to_port_be,
+				       .th_seq = htonl(missed_number(c, TCP_SEND_QUEUE) + offset),
+				       .th_ack = htonl(missed_number(c, TCP_RECV_QUEUE)),
+				       .th_off = sizeof(segment) / 4,
+				       .th_flags = flags,
+				       .th_win = htons(100)};
+	const int raw = socket(AF_INET, SOCK_RAW, IPPROTO_TCP);
+	const bool sent =
+		sendto(raw, &segment, sizeof(segment), 0, (const void *)&to, sizeof(to)) > 0;
+
+	close(raw);
+	return sent;
 }
 
 /* Does anything come to the server? */

@@ -9,6 +9,7 @@ export GUEST_DEBIAN=trixie
 
 want_match 'the kernel is that of Debian 13' '^6\.12\.' "$(uname -r)"
 want_exit 'the programs do what they should' 0 "$BUILD/tests/fast/programs"
-fast_cluster '{"Type":"vxlan"}'
+external_cluster '{"Type":"vxlan"}'
 cases ways by_hand
+cases forged during_grant stays_inside
 cases kernel

@@ -3,6 +3,7 @@
 import contextlib
 
 from lab import PORT, TCP, UDP, Flow, address, case, change_backend, changed, status, tap, until, whole_status
+from outside import egress, local, remote
 
 
 def answers():
@@ -78,10 +79,13 @@ def esp():
 
 @case
 def never_in_clear():
-    """after a change to wireguard a fast flow is never in clear, and flows within a node stay fast"""
+    """after a change to wireguard a fast flow is never in clear, and flows that pass no other node stay fast"""
     flow = Flow(TCP).fast().by_hand()
     change_backend([flow], Type='wireguard')
     until('it is sealed', lambda: all(whole_status(node)['never_in_clear']['in_force'] for node in 'ab'))
     stays_secret(flow)
     Flow(TCP, to=None, pod='a2').fast()
-    assert status('a')['links'] == 2
+    assert status('a')['links'] == 3
+    for make in local, egress:
+        make(TCP).fast().ends_well()
+    stays_secret(remote(TCP).stays())

@@ -135,6 +135,13 @@ def status(node):
     return whole_status(node).get('fast_path') or {}
 
 
+def heard(node):
+    """The agent has handled what has happened so far. It takes a notification of one kind every 100 ms."""
+    time.sleep(.11)
+    status(node)
+    status(node)
+
+
 def configure(**backend):
     conf = json.dumps({'Network': '10.244.0.0/16', 'EnableIPv6': True, 'IPv6Network': 'fd00:10:244::/56',
                        'Backend': backend})
@@ -198,6 +205,7 @@ class Flow:
             self.client.connect(target)
             self.client.send(b'x')
             self.server.connect(self.server.recvfrom(9)[1])
+        self.source_ports = {'a': self.client.getsockname()[1], 'b': self.server.getpeername()[1]}
 
     def __str__(self):
         return f'{"TCP" if self.kind == TCP else "UDP"} from {self.client.getsockname()[0]}'
@@ -262,7 +270,7 @@ class Flow:
 
     def conntrack(self, verb, node='a'):
         return on(node, f'conntrack {verb} -f ipv{6 if self.v6 else 4} -p {"tcp" if self.kind == TCP else "udp"} '
-                  f'--sport {self.client.getsockname()[1]}')
+                  f'--sport {self.source_ports[node]}')
 
     def timeout_s(self, node='a'):
         return int(self.conntrack('-L', node).split()[2])

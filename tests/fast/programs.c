@@ -2,6 +2,7 @@
 /* Runs the programs of src/bpf in the kernel, on packets (BPF_PROG_TEST_RUN). The permits are
  * written by hand. What comes out must be the packet that is built anew with the other values. */
 #include <arpa/inet.h>
+#include <sched.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -17,6 +18,7 @@
 #define LOOPBACK  1 /* on which a test packet comes in */
 #define VXLAN	  8472
 #define CARD_SUMS (1u << 2) /* BPF_F_TEST_SKB_CHECKSUM_COMPLETE of Linux 6.11 */
+#define WINDOW	  500
 #define ROUNDS	  2000
 
 static struct programs programs;
@@ -26,6 +28,7 @@ struct packet {
 	struct fast_tuple tuple;
 	uint8_t class, hop_limit, flags;
 	uint16_t id, n_data;
+	uint32_t seq, ack;
 	const uint8_t *data;
 };
 
@@ -78,8 +81,10 @@ static struct frame build(const struct packet *p)
 	put16(l4, ntohs(p->tuple.from_port_be));
 	put16(l4 + 2, ntohs(p->tuple.to_port_be));
 	put16(l4 + (tcp ? 12 : 4), tcp ? 0x5000u | p->flags : n_l4);
-	if (tcp)
-		put16(l4 + 14, 500);
+	if (tcp) {
+		memcpy(l4 + 4, (uint32_t[]){htonl(p->seq), htonl(p->ack)}, 8);
+		put16(l4 + 14, WINDOW);
+	}
 	memcpy(l4 + n_l4 - p->n_data, p->data, p->n_data);
 	sum = checksum(addresses, 2 * n_address + n_l4, p->tuple.protocol + n_l4);
 	put16(l4 + (tcp ? 16 : 6), sum || tcp ? sum : 0xffff);
@@ -170,7 +175,7 @@ static void make_flow(struct flow *f)
 		e.tuples[1].to_port_be = e.tuples[0].from_port_be;
 	}
 	fast_table_remove(programs.table, 0);
-	assert_true(fast_table_put(programs.table, 0, &e));
+	assert_true(fast_table_put(programs.table, 0, &e, false));
 	fill(f, sizeof(*f));
 	f->d = programs.table->directions;
 	f->in.tuple = e.tuples[0];
@@ -189,7 +194,7 @@ static void make_flow(struct flow *f)
 	f->d->until_ns = UINT64_MAX / 2;
 	f->d->epoch = programs.table->epoch;
 	f->d->longest_bytes = (uint32_t)build(&f->in).n - 14;
-	f->d->in = (struct fast_arrival){LOOPBACK, .dscp = f->in.class >> 2};
+	f->d->in = (struct fast_arrival){LOOPBACK, .dscp = f->in.class >> 2, f->in.hop_limit};
 	f->d->out = (struct fast_exit){2, 0x4000, 7};
 	memcpy(f->d->in.macs, f->in.macs, sizeof(f->in.macs));
 	memcpy(f->d->macs, f->out.macs, sizeof(f->out.macs));
@@ -289,7 +294,7 @@ static bool differ(struct flow *f, int how)
 	f->d->longest_bytes -= how == 4;
 	f->in.macs[random() % 12] ^= how == 5;
 	f->in.class ^= how == 6 ? 4 : 0;
-	f->in.hop_limit = how == 7 ? 1 : f->in.hop_limit;
+	f->in.hop_limit = f->in.hop_limit - (how == 7);
 	f->in.tuple.to_be[3] ^= how == 8;
 	f->in.flags ^= how < 9 ? 0 : (uint8_t[]){0x01, 0x02, 0x04, 0x10, 0}[how - 9];
 	return how < 13;
@@ -352,6 +357,40 @@ static void leaves_cut_packets_alone(void **state)
 	}
 }
 
+/* Each number is at its limit, and then one beyond it. They wrap in some rounds. */
+static void strict_flows_stay_within_what_conntrack_has_seen(void **state)
+{
+	(void)state;
+	for (int i = 0; i < ROUNDS; i++) {
+		const int how = i % 6;
+		struct fast_window *w;
+		struct frame frame;
+		struct flow f;
+
+		do
+			make_flow(&f);
+		while (f.in.tuple.protocol != IPPROTO_TCP);
+		w = &f.d->window;
+		f.d->strict = true;
+		f.d[1].window = (struct fast_window){.ack = 5, .offered_edge = 5 + 9000};
+		*w = (struct fast_window){f.in.seq + f.in.n_data, f.in.ack, .widest = how != 1,
+					  .scale = (uint8_t)(i % 15)};
+		w->edge = f.in.ack + (WINDOW << w->scale) - (how == 2);
+		w->ack += how == 3;
+		w->seq -= how == 4;
+		w->seq += how == 5 ? 9001 : how == 0 && i % 4 ? 9000 : 0;
+		frame = build(&f.in);
+		if (how == 0) {
+			assert_int_equal(run(PROGRAMS_ENTER, &frame, &(struct __sk_buff){0}, 0),
+					 REDIRECT);
+			continue;
+		}
+		want_untouched(PROGRAMS_ENTER_UPLINK, make_wrapped(&f));
+		want_untouched(PROGRAMS_ENTER, frame);
+		assert_true(f.d->asking && w->progress);
+	}
+}
+
 /* A second may end meanwhile, and another flow may have the tally in it. */
 static void reports_a_busy_flow(void **state)
 {
@@ -382,10 +421,13 @@ int main(void)
 		cmocka_unit_test(passes_on_what_is_not_proven),
 		cmocka_unit_test(unwraps_only_what_is_sound),
 		cmocka_unit_test(leaves_cut_packets_alone),
+		cmocka_unit_test(strict_flows_stay_within_what_conntrack_has_seen),
 	};
 	struct fast_node node = {.port = {VXLAN, VXLAN}, .vni = 1};
 	struct err err;
 
+	if (unshare(CLONE_NEWNET) < 0) /* the programs send copies of some packets to lo */
+		return 1;
 	if (programs_load(&programs, &err) < 0) {
 		printf("%s\n", err.text);
 		return strstr(err.text, "no tcx") ? 77 : 1;

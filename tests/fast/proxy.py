@@ -6,7 +6,7 @@ import os
 import subprocess
 import time
 
-from lab import TCP, UDP, Flow, address, case, on, until, whole_status
+from lab import PORT, TCP, UDP, Flow, address, case, on, until, whole_status
 
 SERVICE = address('fast'), address('fast', True)
 
@@ -31,11 +31,38 @@ def services():
             flow.ends_well()
 
 
-def admit(app):
+@case
+def node_port():
+    """so are flows from outside to its node port"""
+    for kind, v6 in itertools.product((TCP, UDP), (False, True)):
+        flow = Flow(kind, v6, ('192.168.77.1', 'fd77::1'), client='o', port=30080)
+        flow.nodes = 'ab'
+        flow.fast().by_hand()
+        if kind == TCP:
+            flow.pour(4, back=True)
+            flow.ends_well()
+
+
+def apply_policy(**rules):
     kubectl('apply', '--validate=false', '-f', '-', stdin=json.dumps({
         'apiVersion': 'networking.k8s.io/v1', 'kind': 'NetworkPolicy', 'metadata': {'name': 'fast'},
-        'spec': {'podSelector': {'matchLabels': {'app': 'db'}},
-                 'ingress': [{'from': [{'podSelector': {'matchLabels': {'app': app}}}]}]}}))
+        'spec': {'podSelector': {'matchLabels': {'app': 'db'}}, **rules}}))
+
+
+def admit(app):
+    apply_policy(ingress=[{'from': [{'podSelector': {'matchLabels': {'app': app}}}]}])
+
+
+def are_ended(flows):
+    until('all have the mark', lambda: [flow.arrives(wait_s=.01) for flow in flows] and
+          all('mark=1048576' in flow.conntrack('-L', 'b') for flow in flows))
+    whole_status('b')
+    end = time.monotonic() + 1.5
+    while time.monotonic() < end:
+        for flow in flows:
+            assert not flow.arrives() and not flow.arrives(flow.server, flow.client)
+    kubectl('delete', 'networkpolicy', 'fast')
+    until('it is gone', lambda: not whole_status('b')['network_policy']['isolated_pods'])
 
 
 @case
@@ -51,11 +78,21 @@ def policy():
         return [flow.talk(20) for flow in flows] and on('b', 'loden flows')
     until('loden flows shows both', lambda: shown().count('(1 fast)') == 2)
     admit('nobody')
-    until('both have the mark', lambda: [flow.arrives(wait_s=.01) for flow in flows] and
-          all('mark=1048576' in flow.conntrack('-L', 'b') for flow in flows))
-    whole_status('b')
-    end = time.monotonic() + 1.5
-    while time.monotonic() < end:
-        for flow in flows:
-            assert not flow.arrives() and not flow.arrives(flow.server, flow.client)
-    kubectl('delete', 'networkpolicy', 'fast')
+    are_ended(flows)
+
+
+@case
+def ip_block():
+    """external flows that an ipBlock allows are fast, and end when it no longer does"""
+    def allow(*cidrs):
+        blocks = [{'ipBlock': {'cidr': cidr}} for cidr in cidrs]
+        apply_policy(ingress=[{'from': blocks}], egress=[{'to': blocks}])
+    allow('192.168.77.0/24', 'fd77::/64')
+    until('it is in force', lambda: whole_status('b')['network_policy']['isolated_pods'])
+    on('o', f'ip route replace {address("b1")} via 192.168.77.2')
+    flows = [Flow(TCP, to=None, client='o'), Flow(UDP, True, (None, 'fd77::9'), 'o', 'b1', PORT)]
+    flows[1].source_ports['b'] = flows[1].client.getsockname()[1]
+    for flow in flows:
+        flow.fast('b')
+    allow('198.51.100.0/24')
+    are_ended(flows)

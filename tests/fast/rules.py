@@ -8,15 +8,8 @@ import socket
 import struct
 import time
 
-from lab import (PORT, SERVICE, TCP, UDP, Flow, address, case, chain, changed, forwarded, link_of, on, plugin, serve,
-                 sock, status, tap, through_overlay, until)
-
-
-def heard(node):
-    """The agent has handled what has happened so far. It takes a notification of one kind every 100 ms."""
-    time.sleep(.11)
-    status(node)
-    status(node)
+from lab import (PORT, SERVICE, TCP, UDP, Flow, address, case, chain, changed, forwarded, heard, link_of, on, plugin,
+                 serve, sock, status, tap, through_overlay, until)
 
 
 @case

@@ -39,7 +39,8 @@ static void ask_again(const struct fast_entry *e)
 	struct nl_buf mend = NL_BUF((uint8_t[NL_CT_FAST_BYTES]){0});
 
 	must(nl_ct_get_one(&get, 1, &e->tuples[1]) &&
-	     nl_ct_mend(&mend, 2, &e->tuples[0], (struct fast_mend){1, true}));
+	     nl_ct_mend(&mend, 2, &e->tuples[0],
+			(struct fast_mend){1, true, e->labelled, e->dnat}));
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The fast path beside the real kube-proxy, in the modes iptables and nftables, and with NetworkPolicies.
+# The fast path beside the real kube-proxy, in the modes iptables and nftables, with node ports and NetworkPolicies.
 KUBE_FAMILY=46
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/policy-cases.sh"
@@ -11,17 +11,20 @@ namespace shop ''
 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
 for i in a:1 b:2; do
 	node_status "${i%:*}" "${i#*:}"
-	kube_agent_start "${i%:*}" --ip-masq --fast-path --fast-path-packets=4
+	kube_agent_start "${i%:*}" --ip-masq --fast-path-external --fast-path-packets=4
 done
 for i in a b; do wait_for 20 "$i is ready" settled $i; done
 ! on a loden status | grep -q 'no tcx' || skip 'this kernel has no tcx'
 pod shop a1 '"app":"web"'
 pod shop b1 '"app":"db"'
 all_ping pods a1 b1
+node_add o 9
+dual_stack o 9
 
 ports='{"name":"t","protocol":"TCP","port":PORT},{"name":"u","protocol":"UDP","port":PORT}'
 api POST /api/v1/namespaces/shop/services "{\"metadata\":{\"name\":\"fast\"},
-	\"spec\":{\"ipFamilyPolicy\":\"RequireDualStack\",\"ports\":[$(echo "$ports" | sed s/PORT/80/g)]}}" >"$T/service"
+	\"spec\":{\"type\":\"NodePort\",\"ipFamilyPolicy\":\"RequireDualStack\",
+	\"ports\":[$(echo "$ports" | sed 's/PORT/80,"nodePort":30080/g')]}}" >"$T/service"
 for family in 4:0:ip 6:1:ip6; do
 	jq -r ".spec.clusterIPs[$(echo $family | cut -d: -f2)]" "$T/service" >"$T/fast.${family##*:}"
 	api POST /apis/discovery.k8s.io/v1/namespaces/shop/endpointslices "{\"addressType\":\"IPv${family%%:*}\",

@@ -94,6 +94,9 @@ void attach_choose(struct fast_agent *f)
 
 	f->choice = links_choose(&f->grants->node, obstacle, f->inventory.ipsec, f->inventory.links,
 				 f->inventory.n_links);
+	if (f->grants->external_on && !f->choice.external)
+		loop_timer_at(f->visit_timer, f->visit_ms = 0);
+	f->programs.table->external = f->grants->external_on = f->choice.external;
 	if (!f->choice.on) {
 		f->programs.table->alive_until_ns = 0;
 		fast_agent_doubt(f);

@@ -17,6 +17,7 @@ struct fast_agent *fast_agent_new(const struct opts *o)
 
 	if (!f)
 		return NULL;
+	f->external = o->fast_path_external;
 	if (programs_load(&f->programs, &f->load_problem) < 0) {
 		log_warn("fast.impossible", "why=\"%s\"", f->load_problem.text);
 		return f;
@@ -63,6 +64,8 @@ void fast_agent_follow(struct fast_agent *f, struct os *os)
 		return;
 	node = links_node(planner_config(f->planner), planner_config_of(f->planner, LINK_WIREGUARD),
 			  planner_own(f->planner), kernel_devmap(os));
+	node.external = f->external;
+	memcpy(node.uplink_ip, planner_uplink(f->planner)->ip, sizeof(node.uplink_ip));
 	if (f->has_node && links_node_eq(&node, &f->grants->node))
 		return;
 	f->grants->node = node;
@@ -99,6 +102,8 @@ void fast_agent_status(const struct fast_agent *f, struct fast_status *ret)
 	*ret = (struct fast_status){.asked = f, .on = f && f->choice.on};
 	if (!f)
 		return;
+	ret->external_asked = f->external;
+	ret->external_on = f->choice.external;
 	if (!f->programs.table)
 		text_add(&problem, "%s", f->load_problem.text);
 	else if (f->look_problem.text[0])

@@ -45,7 +45,7 @@ static enum fast_answer offer(struct fast_agent *f, const struct fast_tuple *tup
 		grants_undo(f->grants, order.flow, now_ms);
 		return FAST_UNTRACKED;
 	}
-	if (fast_table_put(f->programs.table, order.slot, &e))
+	if (fast_table_put(f->programs.table, order.slot, &e, order.how.strict))
 		return FAST_GRANTED;
 	grants_undo(f->grants, order.flow, now_ms);
 	return FAST_FULL;

@@ -27,6 +27,7 @@ struct fast_agent {
 	struct err load_problem;
 	struct loop *loop;
 	struct planner *planner;
+	bool external; /* the flag */
 	bool has_node;
 
 	/* attach.c */

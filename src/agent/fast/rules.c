@@ -34,12 +34,12 @@ static void name(const struct fw_eval_answer *a, enum links_obstacle obstacle, s
 		(unsigned long long)(a->by_line ? a->verdict.rule->line : a->verdict.rule->handle),
 		TEXT_ESCAPED(a->verdict.rule->chain), a->family, TEXT_ESCAPED(a->table),
 		TEXT_ESCAPED(a->verdict.unread),
-		obstacle == LINKS_ALL
-			? "packet. Put it after a rule that accepts established connections"
-			: "VXLAN packet. Put it after a rule that accepts that port");
+		obstacle == LINKS_OUTER
+			? "VXLAN packet. Put it after a rule that accepts that port"
+			: "packet. Put it after a rule that accepts established connections");
 }
 
-/* Runs in the child. Returns an enum links_obstacle, or -errno. */
+/* Runs in the child. Returns bits of enum links_obstacle, and names the first rule; or -errno. */
 static int read_rules(void *arg, struct err *err)
 {
 	struct fast_agent *f = arg;
@@ -50,6 +50,7 @@ static int read_rules(void *arg, struct err *err)
 	struct nlsock sock;
 	struct fw_eval fw_eval = {&sock, &arena, .without_nat = true};
 	struct fw_eval_answer answer;
+	unsigned found = LINKS_FREE;
 	size_t n;
 	int r = nlsock_open(&sock, NETLINK_NETFILTER, rx, err);
 
@@ -62,7 +63,9 @@ static int read_rules(void *arg, struct err *err)
 	find_addresses(f->planner, addresses);
 	n = links_packets(&f->grants->node, f->inventory.links, f->inventory.n_links, addresses,
 			  &arena, &packets);
-	for (size_t i = 0; i < n; i++) {
+	for (size_t i = 0; i < n && !(found & LINKS_ALL); i++) {
+		if (found & packets[i].obstacle)
+			continue;
 		r = fw_eval_find_watcher(&fw_eval, &packets[i].packet, &answer);
 		if (r < 0)
 			return err_set(
@@ -70,12 +73,12 @@ static int read_rules(void *arg, struct err *err)
 				"the firewall cannot be read: the chain %s of the table %s %s",
 				TEXT_ESCAPED(answer.chain), answer.family,
 				TEXT_ESCAPED(answer.table));
-		if (r > 0) {
+		if (r > 0 && !found)
 			name(&answer, packets[i].obstacle, err);
-			return (int)packets[i].obstacle;
-		}
+		if (r > 0)
+			found |= packets[i].obstacle;
 	}
-	return LINKS_FREE;
+	return (int)found;
 }
 
 static void on_read(void *arg, int code, const struct err *err)

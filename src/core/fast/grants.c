@@ -14,7 +14,15 @@
 /* Conntrack takes an RST for an old one if it is 2 GiB beyond the last ACK that it has seen. */
 #define MEND_BYTES (FAST_WAKE_BYTES / 2)
 
+/* The slots before this one are only for flows between pods. */
+#define FIRST_EXTERNAL_SLOT (FAST_FLOWS / 2)
+
 /* ---- who may be fast ---- */
+
+static bool is_tcp(const struct fast_tuple *t)
+{
+	return t->protocol == IPPROTO_TCP;
+}
 
 static bool is_own(const struct fast_node *n, const struct ip *ip)
 {
@@ -28,6 +36,46 @@ static bool is_pod(const struct fast_node *n, const struct ip *ip)
 
 	return cidr_is_set(subnet) && cidr_contains(&n->network[!ip_is_v4(ip)], ip) &&
 	       !ip_eq(ip, &subnet->ip) && !ip_eq(ip, &bridge);
+}
+
+/* Another node masquerades outside clients with the first address of its subnet. */
+static bool is_other_node(const struct fast_node *n, const struct ip *ip)
+{
+	const struct cidr subnet = cidr_masked(&(struct cidr){*ip, n->subnet[!ip_is_v4(ip)].len});
+
+	return ip_eq(ip, &subnet.ip);
+}
+
+static bool is_outside(const struct fast_node *n, const struct ip *ip)
+{
+	return !cidr_contains(&n->network[!ip_is_v4(ip)], ip) &&
+	       !ip_eq(ip, &n->uplink_ip[!ip_is_v4(ip)]);
+}
+
+enum ends {
+	ENDS_OTHER,
+	ENDS_PODS,
+	ENDS_MASQUERADED, /* a pod, and another node that may stand for an outside host */
+	ENDS_EXTERNAL,	  /* a pod and an outside host */
+};
+
+static enum ends ends_of(const struct fast_node *n, const struct fast_entry *e)
+{
+	const struct ip client = fast_ip(e->tuples[0].from_be);
+	const struct ip server = fast_ip(e->tuples[1].from_be);
+
+	if (is_pod(n, &client) && is_pod(n, &server))
+		return is_other_node(n, &client) ? ENDS_MASQUERADED : ENDS_PODS;
+	if (is_pod(n, &client))
+		return is_outside(n, &server) ? ENDS_EXTERNAL : ENDS_OTHER;
+	return is_pod(n, &server) && is_outside(n, &client) ? ENDS_EXTERNAL : ENDS_OTHER;
+}
+
+static bool is_remote_pod(const struct fast_node *n, const uint32_t address_be[4])
+{
+	const struct ip ip = fast_ip(address_be);
+
+	return is_pod(n, &ip) && !is_own(n, &ip);
 }
 
 /* IPVS changes the tuple of answers, and sets no bit. */
@@ -44,19 +92,21 @@ static bool has_other_nat(const struct fast_entry *e)
 	return (has_new_destination && !e->dnat) || (has_new_source && !e->snat);
 }
 
-static enum fast_answer judge(const struct fast_node *n, const struct fast_entry *e)
+static enum fast_answer judge(const struct grants *g, const struct fast_entry *e)
 {
-	struct ip client, server;
+	const struct fast_node *n = &g->node;
+	enum ends ends;
 
 	if (!e)
 		return FAST_UNTRACKED;
-	client = fast_ip(e->tuples[0].from_be);
-	server = fast_ip(e->tuples[1].from_be);
-	if (!is_pod(n, &client) || !is_pod(n, &server))
+	ends = ends_of(n, e);
+	if (ends == ENDS_OTHER || (ends == ENDS_EXTERNAL && !g->external_on))
 		return FAST_NO_POD;
-	if (!n->remote && !(is_own(n, &client) && is_own(n, &server)))
+	if (!n->remote &&
+	    (is_remote_pod(n, e->tuples[0].from_be) || is_remote_pod(n, e->tuples[1].from_be)))
 		return FAST_BACKEND;
-	if (e->special || has_other_nat(e))
+	/* Conntrack may not know the window of a liberal entry. */
+	if (e->special || has_other_nat(e) || (ends != ENDS_PODS && e->liberal))
 		return FAST_SPECIAL;
 	if (!e->established)
 		return FAST_NOT_ESTABLISHED;
@@ -104,13 +154,13 @@ static void forget(struct grants *g, struct grants_flow *f)
 	g->n_flows--;
 }
 
-static size_t free_slot(const struct grants *g, uint64_t now_ms)
+static size_t free_slot(const struct grants *g, enum ends ends, uint64_t now_ms)
 {
-	for (size_t i = 0; g->n_granted < g->n_slots && i < g->n_slots; i++) {
+	for (size_t i = ends == ENDS_PODS ? 0 : FIRST_EXTERNAL_SLOT; i < FAST_FLOWS; i++) {
 		if (g->slot_free_ms[i] <= now_ms)
 			return i;
 	}
-	return g->n_slots < FAST_FLOWS ? g->n_slots : GRANTS_NO_SLOT;
+	return GRANTS_NO_SLOT;
 }
 
 static void withdraw(struct grants *g, struct grants_flow *f, uint64_t now_ms,
@@ -125,11 +175,6 @@ static void withdraw(struct grants *g, struct grants_flow *f, uint64_t now_ms,
 	f->slot = GRANTS_NO_SLOT;
 }
 
-static bool is_tcp(const struct fast_tuple *t)
-{
-	return t->protocol == IPPROTO_TCP;
-}
-
 /* Several times within the shortest timeout that a packet can leave. */
 static uint64_t look_every_ms(const struct grants_timeouts *t)
 {
@@ -142,8 +187,9 @@ static uint64_t look_every_ms(const struct grants_timeouts *t)
 struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
 				 const struct fast_table *table, uint64_t now_ms)
 {
-	const enum fast_answer answer = judge(&g->node, e);
-	const size_t slot = answer == FAST_GRANTED ? free_slot(g, now_ms) : GRANTS_NO_SLOT;
+	const enum fast_answer answer = judge(g, e);
+	const enum ends ends = e ? ends_of(&g->node, e) : ENDS_OTHER;
+	const size_t slot = answer == FAST_GRANTED ? free_slot(g, ends, now_ms) : GRANTS_NO_SLOT;
 	struct grants_flow *f = slot == GRANTS_NO_SLOT ? NULL : flow_of(g, &e->tuples[0]);
 	struct fast_use use;
 
@@ -161,6 +207,8 @@ struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
 		.expires_ms = UINT64_MAX,
 		.first_packets = use.n_packets,
 		.mended_bytes = use.n_bytes,
+		.external = ends == ENDS_EXTERNAL,
+		.strict = ends != ENDS_PODS && is_tcp(&f->tuple),
 		.slot = (uint16_t)slot,
 		.next = f->next,
 	};
@@ -169,6 +217,7 @@ struct grants_order grants_offer(struct grants *g, const struct fast_entry *e,
 	g->n_granted++;
 	return (struct grants_order){.mend = is_tcp(&f->tuple),
 				     .put = true,
+				     .how = {.strict = f->strict, .label = true},
 				     .flow = (size_t)(f - g->flows),
 				     .slot = slot};
 }
@@ -182,14 +231,19 @@ void grants_undo(struct grants *g, size_t flow, uint64_t now_ms)
 /* Conntrack itself is liberal with connections that it has picked up. */
 void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms)
 {
-	const enum fast_answer answer = judge(&g->node, e);
+	const struct ip client = fast_ip(e->tuples[0].from_be);
+	const struct ip server = fast_ip(e->tuples[1].from_be);
+	const bool between_pods = is_pod(&g->node, &client) && is_pod(&g->node, &server);
+	const bool mended = between_pods && e->liberal && !e->picked_up;
 	struct grants_flow *f;
 
-	if (!e->liberal || e->picked_up || (answer != FAST_GRANTED && answer != FAST_BACKEND))
+	if (!e->established || e->special || !(mended || e->labelled))
 		return;
 	f = flow_of(g, &e->tuples[0]);
-	if (f)
-		f->look_ms = now_ms;
+	if (!f)
+		return;
+	f->look_ms = now_ms;
+	f->strict = !mended;
 }
 
 struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,
@@ -204,13 +258,14 @@ struct grants_order grants_visit(struct grants *g, size_t flow, const struct fas
 		return order;
 	use = fast_table_use(table, f->slot);
 	f->reset = use.reset;
+	off |= f->external && !g->external_on;
 	if (off || use.closed || MAX(f->granted_ms, use.until_ms) + IDLE_MS <= now_ms)
 		withdraw(g, f, now_ms, &order);
 	if (order.remove && !is_tcp(&f->tuple)) {
 		forget(g, f);
 		order.look = false;
-	} else if (order.remove ||
-		   (is_tcp(&f->tuple) && use.n_bytes - f->mended_bytes >= MEND_BYTES)) {
+	} else if (order.remove || (is_tcp(&f->tuple) && !f->strict &&
+				    use.n_bytes - f->mended_bytes >= MEND_BYTES)) {
 		f->mended_bytes = use.n_bytes;
 		order.look = true;
 	}
@@ -228,6 +283,32 @@ static bool was_cut(const struct grants_timeouts *t, const struct grants_flow *f
 	       f->expires_ms > now_ms + e->timeout_s * 1000ull + look_every_ms(t);
 }
 
+/* A lookahead ACK counts as unacknowledged data, which cuts the entry's timeout. One may still be
+ * under way when the grant ends, so the entry is checked again. After an RST its timeout stays. */
+static struct grants_order check_strict(struct grants *g, struct grants_flow *f,
+					const struct fast_entry *e, uint64_t now_ms)
+{
+	struct grants_order order = {.flow = (size_t)(f - g->flows), .how.strict = true};
+	const bool last = f->expires_ms != UINT64_MAX || f->reset;
+
+	order.mend = e && e->labelled;
+	if (!order.mend || judge(g, e) != FAST_GRANTED)
+		withdraw(g, f, now_ms, &order);
+	if (order.mend && e->established && !f->reset && was_cut(&g->timeouts, f, e, now_ms))
+		order.how.timeout_s = g->timeouts.established_s;
+	order.how.label = order.mend && e->established && !last;
+	if (!order.how.label) {
+		withdraw(g, f, now_ms, &order);
+		forget(g, f);
+	} else if (f->slot == GRANTS_NO_SLOT) {
+		f->expires_ms = now_ms + MAX(order.how.timeout_s, e->timeout_s) * 1000ull;
+		f->look_ms = now_ms + COOL_MS;
+	} else {
+		f->look_ms = now_ms + look_every_ms(&g->timeouts);
+	}
+	return order;
+}
+
 struct grants_order grants_check(struct grants *g, size_t flow, const struct fast_entry *e,
 				 uint64_t now_ms)
 {
@@ -235,7 +316,9 @@ struct grants_order grants_check(struct grants *g, size_t flow, const struct fas
 	struct grants_order order = {.flow = flow};
 	const bool ours = e && e->established && (!is_tcp(&f->tuple) || e->liberal);
 
-	if (!ours || judge(&g->node, e) != FAST_GRANTED)
+	if (f->strict)
+		return check_strict(g, f, e, now_ms);
+	if (!ours || judge(g, e) != FAST_GRANTED)
 		withdraw(g, f, now_ms, &order);
 	/* The RST did not fit the last ACK that conntrack has seen, so it waits for a challenge. */
 	if (ours && f->reset) {
@@ -263,6 +346,8 @@ uint64_t grants_next_ms(const struct grants *g, uint64_t now_ms)
 	if (g->n_granted)
 		return now_ms + VISIT_MS;
 	for (size_t i = 0; i < g->n_places; i++) {
+		if (g->flows[i].strict)
+			return now_ms + VISIT_MS;
 		if (g->flows[i].tuple.protocol)
 			next_ms = MIN(next_ms, g->flows[i].look_ms);
 	}
@@ -290,7 +375,10 @@ void grants_status(const struct grants *g, const struct fast_table *table, uint6
 		   struct fast_status *ret)
 {
 	for (size_t i = 0; i < g->n_places; i++) {
-		ret->n_flows += grants_is_fast(g, i, table, now_ms, &(uint64_t){0});
+		const bool fast = grants_is_fast(g, i, table, now_ms, &(uint64_t){0});
+
+		ret->n_flows += fast;
+		ret->n_external_flows += fast && g->flows[i].external;
 		ret->n_tended += is_tcp(&g->flows[i].tuple);
 	}
 	for (size_t i = 0; i < g->n_slots; i++) {

@@ -7,6 +7,10 @@
  * checks its sequence numbers, and forgets what it has concluded from them. It is *tended* until it
  * ends, because a later packet can give it the short timeout of unacknowledged data.
  *
+ * If an outside host may be one of its ends, it is *strict* instead: conntrack goes on checking it
+ * (bpf/window.h). It is tended only until shortly after its grant. Meanwhile its entry has a label,
+ * by which a new agent finds it.
+ *
  *	a program reports a busy flow	grants_offer()	→ mend, put
  *	each second or sooner, each flow	grants_visit()	→ remove, look
  *	conntrack's answer to a look	grants_check()	→ remove, mend
@@ -27,6 +31,7 @@ struct grants_flow {
 	uint64_t granted_ms, look_ms;
 	uint64_t expires_ms; /* its entry, if no packet comes; UINT64_MAX = it was fast lately */
 	uint64_t first_packets, mended_bytes; /* counters of its slot */
+	bool external, strict;
 	bool reset; /* its last packet before the grant ended was an RST */
 	uint16_t slot;
 	uint16_t next; /* with the same hash, or free; 1 + its number */
@@ -35,9 +40,10 @@ struct grants_flow {
 /* Large, and all zero at first. Memory that no flow needs is not touched. */
 struct grants {
 	struct fast_node node;
+	bool external_on; /* node.external, and no rule is in the way */
 	struct grants_timeouts timeouts;
 	size_t n_places, n_flows, n_granted; /* places: of flows[], that were ever used */
-	size_t n_slots;			     /* that were ever used */
+	size_t n_slots;			     /* none beyond was ever used */
 	uint16_t first_free, by_hash[FAST_FLOWS];
 	uint64_t slot_free_ms[FAST_FLOWS]; /* from when */
 	struct grants_flow flows[LIMIT_GRANTS_TENDED];

@@ -32,7 +32,8 @@ bool links_node_eq(const struct fast_node *a, const struct fast_node *b)
 {
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (!cidr_eq(&a->network[v6], &b->network[v6]) ||
-		    !cidr_eq(&a->subnet[v6], &b->subnet[v6]) || a->port[v6] != b->port[v6])
+		    !cidr_eq(&a->subnet[v6], &b->subnet[v6]) || a->port[v6] != b->port[v6] ||
+		    !ip_eq(&a->uplink_ip[v6], &b->uplink_ip[v6]))
 			return false;
 	}
 	for (size_t i = 0; i < DEV__COUNT; i++) {
@@ -66,8 +67,15 @@ static enum fast_alone alone_of(const struct fast_link *l, bool ipsec)
  * on that interface, by the agent or an administrator, because the NIC gets them wrong. */
 static bool may_bypass(const struct fast_link *overlay, enum links_obstacle rules)
 {
-	return rules == LINKS_FREE && overlay->alone == FAST_ALONE_NOT &&
+	return !(rules & LINKS_OUTER) && overlay->alone == FAST_ALONE_NOT &&
 	       !overlay->software_checksums;
+}
+
+static bool is_used(const struct fast_link *l, bool remote, bool external)
+{
+	if (l->role == FAST_UPLINK)
+		return remote || external;
+	return l->role == FAST_PORT || (l->role == FAST_OVERLAY && remote);
 }
 
 struct links_choice links_choose(const struct fast_node *node, enum links_obstacle rules,
@@ -79,10 +87,10 @@ struct links_choice links_choose(const struct fast_node *node, enum links_obstac
 		if (l->role == FAST_BRIDGE && is_watched(l))
 			c.watched_bridge = l;
 	}
-	c.on = rules != LINKS_ALL && !c.watched_bridge;
+	c.on = !(rules & LINKS_ALL) && !c.watched_bridge;
+	c.external = c.on && node->external && !(rules & LINKS_EXTERNAL);
 	for (struct fast_link *l = links; l < links + n; l++) {
-		const bool used =
-			c.on && l->role != FAST_BRIDGE && (node->remote || l->role == FAST_PORT);
+		const bool used = c.on && is_used(l, node->remote, c.external);
 
 		l->alone = used ? alone_of(l, ipsec) : FAST_ALONE_NOT;
 		l->wants[FAST_OUT] = used && l->ethernet;
@@ -158,6 +166,43 @@ static void add_of_pods(struct asking *q, const struct fast_link *l, bool v6, ui
 	}
 }
 
+/* In the middle of a connection between a pod and any host. Before DNAT, a packet that comes in may
+ * be for one of the node's addresses. */
+static void add_external(struct asking *q, const struct fast_link *l, bool v6, uint8_t protocol)
+{
+	const char *uplink = q->node->devs.dev[DEV_UPLINK].name;
+	struct fw_packet p = {.hook = FW_HOOK_FORWARD,
+			      .later = true,
+			      .steady = true,
+			      .v6 = v6,
+			      .protocol = protocol};
+
+	if (l->role == FAST_PORT) {
+		memcpy(p.in_port, l->name, sizeof(l->name));
+		memcpy(p.out_port, l->name, sizeof(l->name));
+		add(q, LINKS_EXTERNAL, l->name, l->name, p);
+	} else if (l->role == FAST_BRIDGE || q->node->remote) {
+		add(q, LINKS_EXTERNAL, l->name, uplink, p);
+		add(q, LINKS_EXTERNAL, uplink, l->name, p);
+		p.to_node = true;
+		add(q, LINKS_EXTERNAL, uplink, l->name, p);
+		if (l->role == FAST_OVERLAY)
+			add(q, LINKS_EXTERNAL, l->name, uplink, p);
+	}
+}
+
+typedef void add_fn(struct asking *q, const struct fast_link *l, bool v6, uint8_t protocol);
+
+static void add_for_links(struct asking *q, const struct fast_link *links, size_t n, add_fn *fn)
+{
+	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
+		for (size_t i = 0; i < n && cidr_is_set(&q->node->network[v6]); i++) {
+			fn(q, &links[i], v6, IPPROTO_TCP);
+			fn(q, &links[i], v6, IPPROTO_UDP);
+		}
+	}
+}
+
 /* No packet of VXLAN answers another, so conntrack calls each of them new. */
 static void add_outer(struct asking *q, bool v6, const struct ip *own, const struct ip *peer)
 {
@@ -182,12 +227,9 @@ size_t links_packets(const struct fast_node *node, const struct fast_link *links
 {
 	struct asking q = {node, a};
 
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		for (size_t i = 0; i < n_links && cidr_is_set(&node->network[v6]); i++) {
-			add_of_pods(&q, &links[i], v6, IPPROTO_TCP);
-			add_of_pods(&q, &links[i], v6, IPPROTO_UDP);
-		}
-	}
+	add_for_links(&q, links, n_links, add_of_pods);
+	if (node->external)
+		add_for_links(&q, links, n_links, add_external);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
 		if (node->port[v6])
 			add_outer(&q, v6, &own_and_peer[0][v6], &own_and_peer[1][v6]);

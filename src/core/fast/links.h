@@ -14,15 +14,16 @@ struct fast_node links_node(const struct netconf *net, bool encrypted, const str
 			    const struct devmap *devs);
 bool links_node_eq(const struct fast_node *a, const struct fast_node *b);
 
-/* What must see packets that the fast path would take from it. */
+/* What must see packets that the fast path would take from it. Each is a bit. */
 enum links_obstacle {
-	LINKS_FREE,
-	LINKS_OUTER, /* those of VXLAN between nodes, so the VXLAN link makes all headers */
-	LINKS_ALL,   /* those of pods, so the fast path is off */
+	LINKS_FREE = 0,
+	LINKS_OUTER = 1,    /* those of VXLAN between nodes, so the VXLAN link makes all headers */
+	LINKS_ALL = 2,	    /* those of pods, so the fast path is off */
+	LINKS_EXTERNAL = 4, /* those between pods and the outside, so these are not fast */
 };
 
 struct links_choice {
-	bool on;
+	bool on, external;
 	bool by_hand[IPV__COUNT];
 	const struct fast_link *watched_bridge; /* why it is off; NULL = not for that */
 };
@@ -35,7 +36,8 @@ void links_status(const struct fast_link *links, size_t n, struct fast_status *r
 
 struct links_packet {
 	struct fw_packet packet;
-	enum links_obstacle obstacle; /* if it meets such a rule; LINKS_ALL comes first */
+	enum links_obstacle
+		obstacle; /* if it meets such a rule; LINKS_ALL comes first, LINKS_OUTER last */
 };
 
 /* Returns their number. `own` and `peer`: this node's address and another's; unset = not known. */

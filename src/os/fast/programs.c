@@ -11,9 +11,8 @@
 
 /* syscalls: munmap close */
 
-#define RING_BYTES	(64u << 10) /* 1,365 flows; a multiple of each size of pages */
-#define LOOPBACK	1	    /* its index */
-#define ATTACH_IN_FRONT (1u << 3)   /* BPF_F_BEFORE of Linux 6.6 */
+#define LOOPBACK	1	  /* its index */
+#define ATTACH_IN_FRONT (1u << 3) /* BPF_F_BEFORE of Linux 6.6 */
 #define LOG_BYTES	(4u << 20)
 
 static const struct {
@@ -41,7 +40,7 @@ static int make_map(enum fast_map which)
 	} maps[FAST_MAP__COUNT] = {
 		{"loden_table", BPF_MAP_TYPE_ARRAY, sizeof(struct fast_table), 1, BPF_F_MMAPABLE},
 		{"loden_cpu", BPF_MAP_TYPE_PERCPU_ARRAY, sizeof(struct fast_cpu), 1},
-		{"loden_busy", BPF_MAP_TYPE_RINGBUF, 0, RING_BYTES},
+		{"loden_busy", BPF_MAP_TYPE_RINGBUF, 0, FAST_RING_BYTES},
 	};
 	union bpf_attr attr;
 
@@ -159,7 +158,7 @@ static void release(struct programs *p)
 	if (p->ring_tail)
 		munmap(p->ring_tail, page_bytes());
 	if (p->ring_head)
-		munmap(p->ring_head, page_bytes() + 2 * (size_t)RING_BYTES);
+		munmap(p->ring_head, page_bytes() + 2 * (size_t)FAST_RING_BYTES);
 	for (size_t i = 0; i < PROGRAMS__COUNT; i++)
 		file_close(&p->fds[i]);
 	for (size_t i = 0; i < FAST_MAP__COUNT; i++)
@@ -195,8 +194,8 @@ int programs_load(struct programs *ret, struct err *err)
 				     PROT_READ | PROT_WRITE, 0);
 		p.ring_tail = map_memory(ring, page_bytes(), PROT_READ | PROT_WRITE, 0);
 		/* The data comes twice, so that no record is cut at its end. */
-		p.ring_head = map_memory(ring, page_bytes() + 2 * (size_t)RING_BYTES, PROT_READ,
-					 page_bytes());
+		p.ring_head = map_memory(ring, page_bytes() + 2 * (size_t)FAST_RING_BYTES,
+					 PROT_READ, page_bytes());
 		if (!p.table || !p.ring_tail || !p.ring_head)
 			r = err_set(err, -errno, "cannot map the table: %s", strerror(errno));
 	}
@@ -254,7 +253,7 @@ bool programs_next_busy(struct programs *p, struct fast_tuple *ret)
 	 * the lower half of the tail, and has only that half of the head. */
 	uint64_t *tail = (void *)p->ring_tail;
 	const uint32_t *head = (const void *)p->ring_head;
-	const uint8_t *record = p->ring_head + page_bytes() + *tail % RING_BYTES;
+	const uint8_t *record = p->ring_head + page_bytes() + *tail % FAST_RING_BYTES;
 
 	static_assert(sizeof(*ret) % 8 == 0, "records have no padding");
 	if ((uint32_t)*tail == __atomic_load_n(head, __ATOMIC_ACQUIRE) ||

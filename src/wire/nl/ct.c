@@ -93,24 +93,25 @@ struct raw_ct {
 	uint16_t zone;
 };
 
+/* The first byte of one of CTA_PROTOINFO_TCP_…; 0 if it is missing. */
+static uint8_t tcp_byte(struct nl_bytes info, uint16_t type)
+{
+	struct nl_attr tcp, a;
+
+	if (!nl_attr_find(info, CTA_PROTOINFO_TCP, &tcp) || !nl_attr_find(tcp.value, type, &a) ||
+	    !a.value.n)
+		return 0;
+	return a.value.p[0];
+}
+
 static uint8_t tcp_state(struct nl_bytes info)
 {
-	struct nl_attr tcp, state;
-
-	if (!nl_attr_find(info, CTA_PROTOINFO_TCP, &tcp) ||
-	    !nl_attr_find(tcp.value, CTA_PROTOINFO_TCP_STATE, &state))
-		return TCP_CONNTRACK_NONE;
-	return nl_get_u8(&state);
+	return tcp_byte(info, CTA_PROTOINFO_TCP_STATE);
 }
 
 static uint8_t tcp_flags(struct nl_bytes info)
 {
-	struct nl_attr tcp, flags;
-
-	if (!nl_attr_find(info, CTA_PROTOINFO_TCP, &tcp) ||
-	    !nl_attr_find(tcp.value, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &flags) || !flags.value.n)
-		return 0;
-	return flags.value.p[0];
+	return tcp_byte(info, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL);
 }
 
 /* Without the handshake the kernel does not know the window's scale, and so checks no window. The
@@ -247,14 +248,13 @@ static void put_nat(struct nl_buf *b, uint16_t type, struct ip *ip, uint16_t *po
 /* TCP_CONNTRACK_NONE: the state stays. */
 static void put_tcp(struct nl_buf *b, uint8_t state, uint8_t set, uint8_t clear)
 {
-	const struct nf_ct_tcp_flags liberal = {set | IP_CT_TCP_FLAG_BE_LIBERAL,
-						set | IP_CT_TCP_FLAG_BE_LIBERAL | clear};
+	const struct nf_ct_tcp_flags flags = {set, set | clear};
 	const size_t info = nl_nest(b, CTA_PROTOINFO), tcp = nl_nest(b, CTA_PROTOINFO_TCP);
 
 	if (state != TCP_CONNTRACK_NONE)
 		nl_put_u8(b, CTA_PROTOINFO_TCP_STATE, state);
-	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &liberal, sizeof(liberal));
-	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_REPLY, &liberal, sizeof(liberal));
+	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_ORIGINAL, &flags, sizeof(flags));
+	nl_put(b, CTA_PROTOINFO_TCP_FLAGS_REPLY, &flags, sizeof(flags));
 	nl_nest_end(b, tcp);
 	nl_nest_end(b, info);
 }
@@ -285,7 +285,8 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq, const st
 	if (nl_attr_find(attrs, CTA_LABELS, &a))
 		nl_put(b, CTA_LABELS, a.value.p, a.value.n);
 	if (tcp_state(raw.info))
-		put_tcp(b, tcp_state(raw.info), IP_CT_TCP_FLAG_SACK_PERM, 0);
+		put_tcp(b, tcp_state(raw.info),
+			IP_CT_TCP_FLAG_SACK_PERM | IP_CT_TCP_FLAG_BE_LIBERAL, 0);
 	return nl_end(b);
 }
 
@@ -310,6 +311,9 @@ bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 
 /* ---- for the fast path ---- */
 
+/* The kernel stores this bit with the flags of a direction, but reads it only in another field. */
+#define FAST_LABEL IP_CT_EXP_CHALLENGE_ACK
+
 static void begin_fast(struct nl_buf *b, uint32_t seq, unsigned type, const struct fast_tuple *t)
 {
 	begin(b, seq, t->v6, type, 0);
@@ -332,8 +336,13 @@ bool nl_ct_mend(struct nl_buf *b, uint32_t seq, const struct fast_tuple *t, stru
 	begin_fast(b, seq, IPCTNL_MSG_CT_NEW, t);
 	if (how.timeout_s)
 		nl_put_be32(b, CTA_TIMEOUT, how.timeout_s);
-	put_tcp(b, how.close ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE, 0,
-		IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET);
+	if (how.strict)
+		put_tcp(b, TCP_CONNTRACK_NONE, how.label ? FAST_LABEL : 0,
+			IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | FAST_LABEL);
+	else
+		put_tcp(b, how.close ? TCP_CONNTRACK_CLOSE : TCP_CONNTRACK_NONE,
+			IP_CT_TCP_FLAG_BE_LIBERAL,
+			IP_CT_TCP_FLAG_DATA_UNACKNOWLEDGED | IP_CT_TCP_FLAG_MAXACK_SET);
 	return nl_end(b);
 }
 
@@ -373,6 +382,9 @@ int nl_ct_decode_fast(const struct nl_msg *m, struct fast_entry *ret)
 			   back.zone || nl_attr_find(attrs, CTA_HELP, &(struct nl_attr){0}),
 		.snat = raw.status & IPS_SRC_NAT,
 		.dnat = raw.status & IPS_DST_NAT,
+		.labelled = tcp_flags(raw.info) & FAST_LABEL,
+		.scales = {tcp_byte(raw.info, CTA_PROTOINFO_TCP_WSCALE_ORIGINAL),
+			   tcp_byte(raw.info, CTA_PROTOINFO_TCP_WSCALE_REPLY)},
 	};
 	return 0;
 }

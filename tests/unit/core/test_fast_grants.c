@@ -74,7 +74,7 @@ static struct grants_order offer(struct fast_entry e)
 {
 	const struct grants_order order = grants_offer(g, &e, table, now_ms);
 
-	if (order.put && !fast_table_put(table, order.slot, &e)) {
+	if (order.put && !fast_table_put(table, order.slot, &e, order.how.strict)) {
 		grants_undo(g, order.flow, now_ms);
 		return (struct grants_order){.answer = FAST_FULL};
 	}
@@ -111,7 +111,7 @@ static void only_connections_between_pods_get_a_grant(void **state)
 		enum fast_answer answer;
 	} ends[] = {
 		{"10.244.1.2", "10.244.2.2", FAST_GRANTED},
-		{"10.244.2.0", "10.244.1.2", FAST_GRANTED}, /* masqueraded by the other node */
+		{"10.244.2.0", "10.244.1.2", FAST_SPECIAL}, /* masqueraded, and already liberal */
 		{"fd00:244:0:1::2", "fd00:244:0:2::2", FAST_GRANTED},
 		{"10.244.1.2", "192.0.2.1", FAST_NO_POD},
 		{"192.0.2.1", "10.244.1.2", FAST_NO_POD},
@@ -311,8 +311,129 @@ static void the_limits_hold(void **state)
 	for (size_t i = 0; i < FAST_BUCKETS; i++)
 		assert_memory_equal(table->buckets[i], (uint32_t[FAST_BUCKET]){0},
 				    sizeof(table->buckets[i]));
+	for (size_t i = 0; i < ARRAY_SIZE(table->used_buckets); i++)
+		assert_int_equal(table->used_buckets[i], 0);
 	assert_true(g->n_flows == 0 && offer(usual(60000)).put &&
 		    g->n_places == LIMIT_GRANTS_TENDED);
+}
+
+static struct fast_entry from_outside(uint16_t port)
+{
+	struct fast_entry e = between("192.0.2.1", port, "10.244.1.2");
+
+	g->node.external = g->external_on = true;
+	e.liberal = false;
+	e.labelled = true;
+	return e;
+}
+
+static void external_flows_have_one_pod_and_are_strict(void **state)
+{
+	static const struct {
+		const char *from, *to;
+		enum fast_answer answer;
+		bool strict;
+	} ends[] = {
+		{"10.244.1.2", "10.244.2.2", FAST_GRANTED, false},
+		{"10.244.2.0", "10.244.1.2", FAST_GRANTED,
+		 true}, /* a node port of the other node */
+		{"fd00:244:0:2::", "fd00:244:0:1::2", FAST_GRANTED, true},
+		{"10.244.1.2", "192.0.2.1", FAST_GRANTED, true},
+		{"192.0.2.1", "10.244.2.2", FAST_GRANTED, true},
+		{"192.0.2.1", "192.0.2.2", FAST_NO_POD},
+		{"192.0.2.1", "10.244.1.1", FAST_NO_POD},
+		{"10.244.1.2", "192.0.2.7", FAST_NO_POD}, /* this node */
+		{"10.244.1.2", "10.244.1.1", FAST_NO_POD},
+	};
+	struct fast_entry e = from_outside(1);
+
+	(void)state;
+	ip_parse("192.0.2.7", &g->node.uplink_ip[IPV4]);
+	for (size_t i = 0; i < ARRAY_SIZE(ends); i++) {
+		struct fast_entry strict = between(ends[i].from, 1, ends[i].to);
+		struct grants_order order;
+
+		strict.liberal = false;
+		order = offer(strict);
+		assert_int_equal(order.answer, ends[i].answer);
+		assert_int_equal(order.how.strict, ends[i].strict);
+	}
+	assert_int_equal(offer(between("192.0.2.1", 2, "10.244.1.2")).answer, FAST_SPECIAL);
+	g->node.remote = false;
+	assert_int_equal(offer(between("192.0.2.1", 3, "10.244.2.2")).answer, FAST_BACKEND);
+	assert_int_equal(offer(e).answer, FAST_GRANTED);
+	e = from_outside(4);
+	g->external_on = false;
+	assert_int_equal(offer(e).answer, FAST_NO_POD);
+	assert_false(visit_after(0).remove);
+	assert_false(grants_visit(g, 1, table, false, now_ms).remove);
+	assert_true(grants_visit(g, 3, table, false, now_ms).remove);
+}
+
+static void a_strict_flow_is_tended_only_briefly(void **state)
+{
+	const struct fast_entry e = from_outside(1);
+	struct fast_status s = {0};
+	struct grants_order order = offer(e);
+	struct fast_direction *d = &table->directions[2 * order.slot];
+
+	(void)state;
+	assert_true(order.mend && order.how.label && d[0].strict && d[1].strict);
+	d->until_ns = (now_ms + 1000) * 1000000;
+	d->n_bytes = 1u << 31;
+	grants_status(g, table, now_ms, &s);
+	assert_true(s.n_external_flows == 1 && !visit_after(1000).look);
+	order = check(e, 299);
+	assert_true(order.how.strict && order.how.label && !order.remove);
+
+	assert_true(visit_after(2000).remove);
+	order = check(e, 297);
+	assert_true(order.how.strict && order.how.label && order.how.timeout_s == DAY_S);
+	assert_int_equal(grants_next_ms(g, now_ms), now_ms + 1000);
+	assert_true(visit_after(1000).look);
+	order = check(e, DAY_S - 1);
+	assert_true(order.mend && order.how.strict && !order.how.label && g->n_flows == 0);
+}
+
+static void a_reset_never_closes_a_strict_entry(void **state)
+{
+	struct fast_entry e = from_outside(1);
+	struct grants_order order = offer(e);
+
+	(void)state;
+	table->directions[2 * order.slot].closed = table->directions[2 * order.slot].reset = true;
+	assert_true(visit_after(1).look);
+	order = check(e, 299);
+	assert_true(!order.how.close && !order.how.timeout_s && g->n_flows == 0);
+
+	offer(e);
+	e.labelled = false; /* another entry has its tuple */
+	order = check(e, 299);
+	assert_true(order.remove && !order.mend && g->n_flows == 0);
+}
+
+static void a_labelled_entry_is_adopted_without_the_flag(void **state)
+{
+	const struct fast_entry e = from_outside(1);
+	struct grants_order order;
+
+	(void)state;
+	g->node.external = g->external_on = false;
+	grants_adopt(g, &e, now_ms);
+	assert_true(visit_after(0).look);
+	order = check(e, 120);
+	assert_true(order.how.strict && order.how.timeout_s == DAY_S);
+}
+
+static void pods_keep_half_of_the_table(void **state)
+{
+	(void)state;
+	for (uint16_t port = 1; port <= FAST_FLOWS; port++)
+		offer(from_outside(port));
+	assert_int_equal(g->n_granted, FAST_FLOWS / 2);
+	for (uint16_t port = 1; port <= FAST_FLOWS; port++)
+		offer(usual(port));
+	assert_in_range(g->n_granted, FAST_FLOWS - 10, FAST_FLOWS); /* a bucket may be full */
 }
 
 #define STORY(name) cmocka_unit_test_setup_teardown(name, begin, end)
@@ -331,6 +452,11 @@ int main(void)
 		STORY(udp_is_not_tended),
 		STORY(only_what_an_agent_has_mended_is_adopted),
 		STORY(the_limits_hold),
+		STORY(external_flows_have_one_pod_and_are_strict),
+		STORY(a_strict_flow_is_tended_only_briefly),
+		STORY(a_reset_never_closes_a_strict_entry),
+		STORY(a_labelled_entry_is_adopted_without_the_flag),
+		STORY(pods_keep_half_of_the_table),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

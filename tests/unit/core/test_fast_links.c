@@ -49,6 +49,7 @@ static void want(const struct fast_node *node, enum links_obstacle rules, bool i
 		text_add(&t, "%c%c ", l->wants[FAST_IN] ? 'i' : '-',
 			 l->wants[FAST_OUT] ? 'o' : '-');
 	text_add(&t, "%s", !c.on ? "off" : c.by_hand[IPV4] ? "by hand" : "on");
+	text_add(&t, "%s", c.external ? ", external" : "");
 	assert_string_equal(was, wanted);
 }
 
@@ -120,12 +121,46 @@ static void packets(void **state)
 	arena_fini(&a);
 }
 
+static void external(void **state)
+{
+	struct fast_node node = node_with(BACKEND_VXLAN, false);
+	struct arena a = {0};
+	struct links_packet *v;
+	char was[400];
+	struct text t = TEXT(was);
+	size_t n;
+
+	(void)state;
+	node.external = true;
+	want(&node, LINKS_FREE, false, "io io -- io by hand, external");
+	want(&node, LINKS_EXTERNAL, false, "io io -- io by hand");
+	want(&node, LINKS_OUTER, false, "io io -- io on, external");
+	want(&node, LINKS_OUTER | LINKS_EXTERNAL, false, "io io -- io on");
+	n = links_packets(&node, links, LINKS, (struct ip[2][IPV__COUNT]){0}, &a, &v);
+	for (const struct links_packet *p = v; p < v + n; p++) {
+		if (p->packet.protocol != 6 || p->obstacle != LINKS_EXTERNAL)
+			continue;
+		text_add(&t, "%s>%s%s ", p->packet.iif, p->packet.oif,
+			 fw_packet_is_local(&p->packet, false) ? "*" : "");
+		assert_false(ip_is_set(&p->packet.saddr) || ip_is_set(&p->packet.daddr));
+	}
+	assert_string_equal(
+		was, "eth0>eth0 eth0>eth0 eth0>eth0* flannel.1>eth0 eth0>flannel.1 "
+		     "eth0>flannel.1* flannel.1>eth0* cni0>eth0 eth0>cni0 eth0>cni0* veth1>veth1 ");
+	arena_fini(&a);
+	node.remote = false;
+	node.port[IPV4] = 0;
+	want(&node, LINKS_FREE, false, "io -- -- io on, external");
+	want(&node, LINKS_EXTERNAL, false, "-- -- -- io on");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(backends),
 		cmocka_unit_test(obstacles),
 		cmocka_unit_test(packets),
+		cmocka_unit_test(external),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

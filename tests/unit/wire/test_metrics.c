@@ -228,6 +228,12 @@ static const char golden[] =
 	"# HELP loden_fast_flows Flows whose packets "
 	"take the fast path now\n"
 	"# TYPE loden_fast_flows gauge\n"
+	"# HELP loden_fast_external_on 1 if the fast path accelerates external traffic, else 0. "
+	"Absent without --fast-path-external\n"
+	"# TYPE loden_fast_external_on gauge\n"
+	"# HELP loden_fast_external_flows Fast flows with one end outside the pod network. "
+	"Absent without --fast-path-external\n"
+	"# TYPE loden_fast_external_flows gauge\n"
 	"# HELP loden_fast_packets_total Packets that "
 	"have taken the fast path. A merged packet "
 	"counts once\n"
@@ -392,6 +398,8 @@ static void the_fast_path(void **state)
 	s.fast = (struct fast_status){true,
 				      true,
 				      .n_flows = 2,
+				      .external_asked = true,
+				      .n_external_flows = 1,
 				      .n_packets = 30,
 				      .n_bytes = 4000,
 				      .n_answers[FAST_FULL] = 5,
@@ -400,7 +408,8 @@ static void the_fast_path(void **state)
 	for (const char *const *line =
 		     (const char *[]){"_path_on 1\n", "_flows 2\n", "_packets_total 30\n",
 				      "_bytes_total 4000\n", "{answer=\"full\"} 5\n",
-				      "{reason=\"ipsec\"} 6\n", NULL};
+				      "{reason=\"ipsec\"} 6\n", "_external_on 0\n",
+				      "_external_flows 1\n", NULL};
 	     *line; line++)
 		assert_non_null(strstr(format(&s), *line));
 }

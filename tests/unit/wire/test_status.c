@@ -443,6 +443,20 @@ static void the_fast_path_says_what_it_leaves_alone(void **state _unused_)
 			"peers"));
 	json = status_encode(&s);
 	assert_true(strstr(json, "\"packets\": 9") && strstr(json, "\"reason\": \"ipsec\""));
+	assert_non_null(strstr(json, "\"external\": null"));
+	free(json);
+
+	s.fast.external_asked = true;
+	status_format(&s, &TEXT(screen));
+	assert_non_null(strstr(
+		screen, "interfaces\n           external traffic: OFF: a rule\n           eth"));
+	s.fast.external_on = true;
+	s.fast.n_external_flows = 1;
+	status_format(&s, &TEXT(screen));
+	assert_non_null(
+		strstr(screen, " external traffic: on; 1 of these flows\n           slower"));
+	json = status_encode(&s);
+	assert_non_null(strstr(json, "\"external\": {"));
 	free(json);
 }
 

@@ -1,0 +1,164 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef BPF_WINDOW_H
+#define BPF_WINDOW_H
+/* Keeps conntrack ahead of a strict TCP flow, so that it can go on checking sequence numbers
+ * (docs/design/fast-path.md#external-tcp).
+ *
+ * A segment is fast only if conntrack has already accepted a later sequence number and a later
+ * right window edge. Otherwise it takes the normal path, and a copy of it becomes a lookahead ACK:
+ * an empty segment that has such numbers. `leave` records them, and drops it. */
+
+#include "bpf/packet.h"
+
+#define LOOKAHEAD      0x4000u /* in tc_index, with the number of the direction */
+#define LOOKAHEAD_MASK 0xe000u
+
+/* Sequence numbers wrap (RFC 9293 3.4). */
+INLINE bool is_before(uint32_t a, uint32_t b)
+{
+	return (a - b) >> 31;
+}
+
+/* The range is empty if its ends are swapped, as while another CPU writes them. */
+INLINE bool is_within(uint32_t n, uint32_t first, uint32_t last)
+{
+	return !is_before(n, first) && !is_before(last, n);
+}
+
+INLINE uint32_t seq_of(const uint8_t *f, bool v6)
+{
+	return __builtin_bswap32(U32(f, AT_TCP_SEQ));
+}
+
+INLINE uint32_t ack_of(const uint8_t *f, bool v6)
+{
+	return __builtin_bswap32(U32(f, AT_TCP_ACK));
+}
+
+INLINE const struct fast_window *receiver_of(const struct fast_direction *d)
+{
+	return &direction(d->number ^ 1u)->window;
+}
+
+/* Conntrack checks no sequence number that is more than one window behind the latest. */
+INLINE uint32_t oldest_seq(const struct fast_direction *d)
+{
+	return d->window.seq - (receiver_of(d)->offered_edge - receiver_of(d)->ack);
+}
+
+/* Will conntrack accept all later segments, although it misses this one? */
+INLINE bool is_covered(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+		       const struct fast_direction *d)
+{
+	const struct fast_window *w = &d->window;
+	uint32_t end, ack, edge;
+
+	if (!d->strict)
+		return true;
+	if (!w->widest || !has(skb, f, AT_L4 + TCP_BYTES))
+		return false;
+	end = seq_of(f, v6) + length_of(f, v6) - IP_BYTES - (f[AT_TCP_OFFSET] >> 4) * 4;
+	if (!is_within(end, oldest_seq(d), w->seq))
+		return false;
+	ack = ack_of(f, v6);
+	edge = ack + ((uint32_t)SWAP(U16(f, AT_TCP_WINDOW)) << w->scale);
+	return is_within(ack, w->ack, edge) && is_within(edge, w->ack, w->edge);
+}
+
+INLINE bool is_in_window(const struct __sk_buff *skb, const uint8_t *f, bool v6,
+			 const struct fast_direction *d)
+{
+	return has(skb, f, AT_L4 + TCP_BYTES) &&
+	       is_within(seq_of(f, v6), receiver_of(d)->ack, receiver_of(d)->edge);
+}
+
+/* The copy arrives on the same link, behind the segment. If the last one has made no packet fast,
+ * the next waits for the clock's next tick. */
+INLINE void request_lookahead(struct __sk_buff *skb, struct fast_direction *d)
+{
+	const uint64_t progress = now_ns() + d->n_packets;
+	const uint32_t tc_index = skb->tc_index;
+
+	if (d->window.progress == progress)
+		return;
+	d->window.progress = progress;
+	skb->tc_index = LOOKAHEAD | d->number;
+	clone_redirect(skb, skb->ifindex, BPF_F_INGRESS);
+	skb->tc_index = tc_index;
+}
+
+/* Conntrack calls a segment invalid if its numbers are too high, but forwards it unchecked if they
+ * are too low. Such a one proves nothing, and may be forged. */
+INLINE bool is_outdated(const uint8_t *f, bool v6, const struct fast_direction *d)
+{
+	return d->window.widest &&
+	       (is_before(seq_of(f, v6), oldest_seq(d)) || is_before(ack_of(f, v6), d->window.ack));
+}
+
+/* Do both directions agree about both sequence numbers? Then neither record is forged. */
+INLINE bool is_consistent(const uint8_t *f, bool v6, const struct fast_direction *d)
+{
+	const struct fast_window *receiver = receiver_of(d);
+	const uint32_t bytes = d->window.edge - d->window.ack;
+
+	return receiver->widest &&
+	       is_within(seq_of(f, v6), receiver->ack, receiver->offered_edge) &&
+	       is_within(ack_of(f, v6), receiver->seq - bytes, receiver->seq + bytes);
+}
+
+/* Its window is half as large again. Its sequence number is the receiver's right edge, once
+ * conntrack knows so large a window: with a smaller one it might ignore the ACK as too old.
+ * The kernel cuts the data off, by the new length. */
+INLINE int make_lookahead(struct __sk_buff *skb, uint8_t *f, bool v6, struct fast_direction *d)
+{
+	uint32_t window;
+	uint16_t before;
+
+	if (!has(skb, f, AT_L4 + TCP_BYTES) || !U16(f, AT_TCP_WINDOW) || is_outdated(f, v6, d))
+		return DROP;
+	before = minus(sum(f + ETH_BYTES, IP_BYTES + TCP_BYTES));
+	window = SWAP(U16(f, AT_TCP_WINDOW)) * 3u / 2;
+	if (window > UINT16_MAX)
+		window = UINT16_MAX;
+	if (window <= d->window.widest && is_consistent(f, v6, d))
+		U32(f, AT_TCP_SEQ) = __builtin_bswap32(receiver_of(d)->offered_edge);
+	U16(f, AT_TCP_OFFSET) = SWAP(TCP_BYTES / 4 << 12 | ACK);
+	U16(f, AT_TCP_WINDOW) = SWAP(window);
+	U16(f, AT_TCP_SUM) = 0;
+	U16(f, AT_TCP_SUM) =
+		minus(sum(f + AT_FROM, 2 * ADDRESS_BYTES + TCP_BYTES) + SWAP(TCP + TCP_BYTES));
+	U16(f, AT_LENGTH) = SWAP(TCP_BYTES + (v6 ? 0 : IP_BYTES));
+	if (!v6) {
+		U16(f, AT_IP_SUM) = 0;
+		U16(f, AT_IP_SUM) = minus(sum(f + ETH_BYTES, IP_BYTES));
+	}
+	csum_update(skb, fold(before + sum(f + ETH_BYTES, IP_BYTES + TCP_BYTES)));
+	return NEXT;
+}
+
+/* An invalid one has not been translated. Other programs may use tc_index, too. */
+INLINE int record_lookahead(const struct __sk_buff *skb, bool v6)
+{
+	struct fast_direction *d = direction(skb->tc_index);
+	struct fast_window *w = &d->window;
+	const uint8_t *f = frame_of(skb);
+	uint32_t window;
+
+	if (!has(skb, f, AT_L4 + TCP_BYTES) || !is_plain_ip(f, v6) || !d->strict)
+		return NEXT;
+	if (!has_tuple(f, v6, &d->to))
+		return has_tuple(f, v6, &d->key) ? DROP : NEXT;
+	window = SWAP(U16(f, AT_TCP_WINDOW));
+	if (!w->widest || is_before(w->seq, seq_of(f, v6)))
+		w->seq = seq_of(f, v6);
+	w->edge = ack_of(f, v6) + (window << w->scale);
+	w->offered_edge = ack_of(f, v6) + (window * 2 / 3 << w->scale);
+	w->ack = ack_of(f, v6);
+	if (window > w->widest) {
+		w->widest = window;
+		w->progress = 0;
+	}
+	return DROP;
+}
+
+#endif
