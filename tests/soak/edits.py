@@ -78,6 +78,7 @@ def all_keys(backends: Sequence[str]) -> list[Key]:
         Key("FLANNELD_IPTABLES_FORWARD_RULES", FLAG, ["flase"]),
         Key("FLANNELD_VXLAN_GUARD", FLAG, ["off"]),
         Key("FLANNELD_FAST_PATH", ["true", ABSENT], ["yes"]),
+        Key("FLANNELD_FAST_PATH_EXTERNAL", ["true", ABSENT], ["yes"]),
         Key("FLANNELD_FAST_PATH_PACKETS", ["1", ABSENT], ["0"]),
     ]
 
