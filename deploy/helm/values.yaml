@@ -23,6 +23,8 @@ loden:
   flowHistory: ""
   ## Speeds up busy connections between pods with eBPF. Needs Linux 6.6. The agent gets the capability BPF.
   fastPath: false
+  ## Also speeds up NodePort, LoadBalancer, host port and egress traffic. It implies loden.fastPath.
+  fastPathExternal: false
   ## With wireguard: the public address of a node that relays for nodes behind NAT.
   relay: ""
   ## Helm stops if the network, backend, VNI or port would change, or if a setting of the cluster would be lost.

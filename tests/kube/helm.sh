@@ -47,6 +47,8 @@ done | paste -sd ' ')"
 rights='.spec.template.spec.containers[0] | values | [.args[-1], .securityContext.capabilities.add[-1]]'
 want_eq 'the fast path brings its capability' '["--fast-path","BPF"] ["--vxlan-guard-stays=false","DAC_OVERRIDE"]' \
 	"$(ours "$rights" --set loden.fastPath=true) $(ours "$rights")"
+want_eq 'so does that for external traffic' '["--fast-path-external","BPF"]' \
+	"$(ours "$rights" --set loden.fastPathExternal=true)"
 want_eq 'the commands' '{"SubnetAddCommand":"a b","Type":"extension"}' \
 	"$(ours '.data["net-conf.json"] | values | fromjson.Backend' \
 		--set 'flannel.backend=extension,loden.allowExtension=true,loden.extension.SubnetAddCommand=a b')"

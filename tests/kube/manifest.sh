@@ -42,11 +42,13 @@ want_match 'a field that does not exist would be refused' '^[45]..$' \
 	"$(apply "$(object DaemonSet | jq -c '.spec.template.spec.hostnetwork = true')" '&dryRun=All')"
 for folder in "$ROOT"/deploy/kustomize/*; do
 	from=$folder folder=${folder##*/}
-	if [ "$folder" = fast-path ]; then
+	n_fast=0
+	if [ "${folder%-external}" = fast-path ]; then
+		n_fast=2
 		cp -r "$ROOT/deploy/kustomize" "$ROOT/deploy/helm" "$T"
 		from=$T/kustomize/mine
-		mkdir "$from"
-		echo '{resources: [../k3s], components: [../fast-path]}' >"$from/kustomization.yaml"
+		mkdir -p "$from"
+		echo "{resources: [../k3s], components: [../$folder]}" >"$from/kustomization.yaml"
 	fi
 	want_exit "kustomize: $folder" 0 "$KUBE_BIN/kubectl" kustomize "$from" \
 		--output "$T/$folder.yml"
@@ -54,8 +56,8 @@ for folder in "$ROOT"/deploy/kustomize/*; do
 	while read -r object; do
 		want_eq "dry run: $(printf '%s' "$object" | jq -r .kind)" 200 "$(apply "$object" '&dryRun=All')"
 	done <"$T/$folder.objects"
-	want_eq 'only the fast path has its flag and capability' "$([ "$folder" = fast-path ] && echo 2 || echo 0)" \
-		"$(grep -c -- '- --fast-path$\|- BPF$' "$T/$folder.yml")"
+	want_eq 'only the fast path has its flag and capability' $n_fast \
+		"$(grep -c -- "- --$folder\$\|- --fast-path\$\|- BPF\$" "$T/$folder.yml")"
 	want_eq 'its net-conf.json is JSON' "$([ "$folder" = udp ] && echo udp || echo vxlan)" \
 		"$(jq -r '.data["net-conf.json"] // empty | fromjson.Backend.Type' "$T/$folder.objects")"
 done

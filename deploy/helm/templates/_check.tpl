@@ -68,7 +68,7 @@ another chart. So the chart looks at what the cluster has. `helm template` sees 
 {{- $flags := list }}
 {{- range without (rest $words) "agent" }}
 {{- $flag := regexReplaceAll "^--?" . "--" | trimSuffix "=true" }}
-{{- if not (regexMatch "^--(healthz-port=|install-cni|proc-sys=|vxlan-guard-stays=|allow-extension|fast-path$|cni-conf-file=/dev/null)" $flag) }}
+{{- if not (regexMatch "^--(healthz-port=|install-cni|proc-sys=|vxlan-guard-stays=|allow-extension|fast-path(-external)?$|cni-conf-file=/dev/null)" $flag) }}
 {{- $flags = append $flags $flag }}
 {{- end }}
 {{- end }}

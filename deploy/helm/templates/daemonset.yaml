@@ -20,8 +20,10 @@
 {{- if $flannel.skipCNIConfigInstallation }}
 {{- $_ := set $agent "args" (append $agent.args "--cni-conf-file=/dev/null") }}
 {{- end }}
-{{- if (.Values.loden).fastPath | toString | eq "true" }}
+{{- $external := (.Values.loden).fastPathExternal | toString | eq "true" }}
+{{- if or $external ((.Values.loden).fastPath | toString | eq "true") }}
 {{- $_ := set $agent "args" (append $agent.args "--fast-path") }}
+{{- if $external }}{{ $_ := set $agent "args" (append $agent.args "--fast-path-external") }}{{ end }}
 {{- $_ := set $agent.securityContext.capabilities "add" (append $agent.securityContext.capabilities.add "BPF") }}
 {{- end }}
 {{- /* What only one backend needs. */}}
