@@ -4,9 +4,7 @@
  *	connect ROUNDS NAME FROM TO ADDRESS [NAME FROM TO ADDRESS]…
  *
  * As in traffic.c, the paths take turns, and one thread connects, accepts and resets. Prints for
- * each path its name and the microseconds of a connection: the tenth percentile of the rounds.
- * The second path differs little from the first, so it is compared round by round: its figure is
- * the first one's, times the median of their ratios.
+ * each round and path its name, and the microseconds of a connection.
  */
 #include <arpa/inet.h>
 #include <fcntl.h>
@@ -16,15 +14,14 @@
 #include <time.h>
 #include <unistd.h>
 
-#define PORT	   7001
-#define PATHS_MAX  4
-#define ROUNDS_MAX 1000
-#define BATCH	   20
+#define PORT	  7001
+#define PATHS_MAX 4
+#define BATCH	  20
 
 static struct path {
+	const char *name;
 	int from, listener;
 	struct sockaddr_in to;
-	double us[ROUNDS_MAX];
 } paths[PATHS_MAX];
 
 static int must(int result, const char *what)
@@ -48,6 +45,7 @@ static void open_path(struct path *p, char *const words[])
 {
 	const int to = must(open(words[2], O_RDONLY), words[2]);
 
+	p->name = words[0];
 	p->from = must(open(words[1], O_RDONLY), words[1]);
 	p->to = (struct sockaddr_in){AF_INET, htons(PORT), {inet_addr(words[3])}};
 	must(setns(to, CLONE_NEWNET), "setns");
@@ -79,11 +77,19 @@ static double batch_us(const struct path *p)
 	return (now_us() - begin) / BATCH;
 }
 
-static int by_value(const void *a, const void *b)
+/* In another order each time: a path gains from what the one before it has left in the caches. */
+static void measure_round(size_t n)
 {
-	const double x = *(const double *)a, y = *(const double *)b;
+	size_t order[PATHS_MAX] = {0};
 
-	return (x > y) - (x < y);
+	for (size_t i = 0; i < n; i++) {
+		const size_t j = (size_t)random() % (i + 1);
+
+		order[i] = order[j];
+		order[j] = i;
+	}
+	for (size_t i = 0; i < n; i++)
+		printf("%s %.1f\n", paths[order[i]].name, batch_us(&paths[order[i]]));
 }
 
 int main(int argc, char *argv[])
@@ -91,21 +97,13 @@ int main(int argc, char *argv[])
 	const size_t n = argc > 2 ? (size_t)(argc - 2) / 4 : 0,
 		     rounds = n ? strtoul(argv[1], NULL, 10) : 0;
 
-	if (!rounds || rounds > ROUNDS_MAX || n > PATHS_MAX) {
+	if (!rounds || n > PATHS_MAX) {
 		fputs("usage: connect ROUNDS NAME FROM TO ADDRESS…\n", stderr);
 		return 2;
 	}
 	for (size_t i = 0; i < n; i++)
 		open_path(&paths[i], argv + 2 + 4 * i);
-	for (size_t round = 0; round < rounds * n; round++)
-		paths[round % n].us[round / n] = batch_us(&paths[round % n]);
-	for (size_t round = 0; n > 1 && round < rounds; round++)
-		paths[1].us[round] /= paths[0].us[round];
-	for (size_t i = 0; i < n; i++) {
-		qsort(paths[i].us, rounds, sizeof(double), by_value);
-		printf("%s %.1f\n", argv[2 + 4 * i],
-		       i == 1 ? paths[0].us[rounds / 10] * paths[1].us[rounds / 2]
-			      : paths[i].us[rounds / 10]);
-	}
+	for (size_t round = 0; round < rounds; round++)
+		measure_round(n);
 	return 0;
 }
