@@ -13,6 +13,8 @@
  * is a pause, because the kernel may still work for the other side. Each side has a bridge, a
  * subnet and a directory of its own.
  *
+ * Loden's DEL returns while a child process still waits for the kernel. "DEL-all" includes that.
+ *
  * Run this in a network and a mount namespace of its own, with a tmpfs on /run that contains
  * subnet-a.env and subnet-b.env. Prints one line of JSON for each measurement.
  */
@@ -25,6 +27,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mount.h>
+#include <sys/prctl.h>
 #include <sys/ptrace.h>
 #include <sys/stat.h>
 #include <sys/wait.h>
@@ -41,7 +44,7 @@ struct side {
 	const char *dir, *plugin;
 	char letter;
 	char conf[1024];
-	double ms[PODS_MAX];
+	double ms[PODS_MAX], with_children_ms[PODS_MAX];
 };
 
 static void die(const char *what)
@@ -232,6 +235,16 @@ static void print(const char *verb, const char *who, double *ms, int n)
 	       verb, who, n, ms[n / 2], ms[n * 99 / 100], ms[0], ms[n - 1]);
 }
 
+/* This process is a subreaper, so the children of a plugin that has ended are its own. */
+static double await_children(void)
+{
+	const double start = now_ms();
+
+	while (wait(NULL) > 0)
+		;
+	return now_ms() - start;
+}
+
 static void run(struct side sides[2], const char *verb, int n, bool ports)
 {
 	for (int i = 0; i < n; i++) {
@@ -241,10 +254,15 @@ static void run(struct side sides[2], const char *verb, int n, bool ports)
 
 			usleep(*verb == 'D' ? PAUSE_US : 1000);
 			sides[k].ms[i] = call_all(&sides[k], verb, i, ports);
+			sides[k].with_children_ms[i] = sides[k].ms[i] + await_children();
 		}
 	}
 	print(verb, "ours", sides[0].ms, n);
 	print(verb, sides[1].plugin, sides[1].ms, n);
+	if (*verb == 'D') {
+		print("DEL-all", "ours", sides[0].with_children_ms, n);
+		print("DEL-all", sides[1].plugin, sides[1].with_children_ms, n);
+	}
 }
 
 /* All pods of a side at once, on a node without any. */
@@ -323,6 +341,8 @@ int main(int argc, char **argv)
 		run_at_once(&sides[1], sides[1].plugin, n);
 		return 0;
 	}
+	if (prctl(PR_SET_CHILD_SUBREAPER, 1) < 0)
+		die("prctl");
 	run(sides, "ADD", n, ports);
 	run(sides, "DEL", n, ports);
 	if (ports) {
