@@ -83,23 +83,25 @@ be_idle() {
 	"$(dirname "$0")/idle.sh" "$pid" "$idle"
 }
 
-# flanneld never repairs these: a few trials with a short wait show it.
+# flanneld never repairs these: one trial with a short wait shows it.
 break_objects() {
 	local trials=200 kind
-	[ "$who" = loden ] || trials=3
+	[ "$who" = loden ] || trials=1
 	for kind in route neigh fdb; do
 		in_ns "$repair" delete "$kind" flannel.1 "$trials" 5000
-		[ "$who" = loden ] || sleep 0.1
 	done
 	if [ "$who" = loden ]; then wait_all 20; fi
 }
+
+# Only Loden is measured here, against the bare kernel.
 break_links() {
-	local rounds=1 damage
-	[ "$who" != loden ] || rounds='1 2 3'
-	for _ in $rounds; do
+	local damage
+	[ "$who" = loden ] || return 0
+	for _ in 1 2 3; do
 		for damage in flap del; do
 			in_ns "$repair" "$damage" flannel.1 "$peers" 20000
-			if [ "$who" = loden ]; then wait_all 20; sleep 10; fi
+			wait_all 20
+			sleep 10
 		done
 	done
 }

@@ -6,7 +6,7 @@
 #
 #	sh tests/bench/kube.sh ["1 100 1000 5000" [SECONDS=60 [HEARTBEATS_PER_SECOND=50 [QUIET_SECONDS=60]]]]
 #
-# For each number of Nodes, the agents start and are measured one after the other. With the last
+# For each number of Nodes, the agents start one after the other. With the last
 # number they run side by side, so that both get the same heartbeats and new Nodes. With
 # KUBE_ETCD=debian the API server does not support sendInitialEvents.
 KUBE_ETCD=${KUBE_ETCD:-new}
@@ -88,8 +88,12 @@ start() {
 	esac
 	wait_for 100 "$2: $(who "$1") among $have Nodes" routes "$1" "$have"
 	result "$1" "$2" ".wall_ms = $(($(date +%s%3N) - began_ms)) | .cpu_us = $(cpu_us "$1") | .bytes = $(($(received "$1") - rx))"
+}
+
+# memory_at_rest NODE…
+memory_at_rest() {
 	sleep 10
-	memory "$1"
+	for node; do memory "$node"; done
 }
 
 # fresh NODE: empties kernel and disk, as on a new node
@@ -176,6 +180,7 @@ new_nodes() {
 
 kube_up
 policy_rights
+echo on >"$T/network-policy" # as in the manifest
 kube_conf '{"Network":"10.64.0.0/10","EnableNFTables":true,"Backend":{"Type":"vxlan"}}'
 for n in f l; do
 	node_add $n
@@ -187,8 +192,12 @@ for size in $sizes; do
 	for n in f l; do
 		fresh $n
 		start $n 'start, nothing known'
-		[ "$size" = "${sizes##* }" ] || end $n
+		# With the last number, the time of a start counts, so the other agent must have come to rest.
+		[ "$size" != "${sizes##* }" ] || memory_at_rest $n
 	done
+	[ "$size" != "${sizes##* }" ] || break
+	memory_at_rest f l
+	for n in f l; do end $n; done
 done
 
 kube -accept application/vnd.kubernetes.protobuf request GET '/api/v1/nodes?resourceVersion=0' >/dev/null 2>&1

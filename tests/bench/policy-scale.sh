@@ -2,13 +2,14 @@
 # SPDX-License-Identifier: Apache-2.0
 # NetworkPolicies in a large, busy cluster with a real API server. Node l has this build, o has release 0.3.0,
 # k has kube-network-policies, and p ignores policies. One program runs at a time. Prints lines "= WHAT NODE NUMBER".
+# The release takes part only in `bytes`, whose target refers to it.
 #
 #	sh tests/bench/policy-scale.sh [networks|bytes|events|change|add|stall]…
 #
-# For a quicker run: LODEN_BENCH_PODS (30000, at least 3000), LODEN_BENCH_ENFORCERS ("l o k").
+# For a quicker run: LODEN_BENCH_PODS (30000, at least 3000).
 . "$(dirname "$0")/../kube/policies.sh"
 . "$(dirname "$0")/policy-lib.sh"
-parts=${*:-networks bytes events change add stall} pods=${LODEN_BENCH_PODS:-30000} nodes=${LODEN_BENCH_ENFORCERS:-l o k}
+parts=${*:-networks bytes events change add stall} pods=${LODEN_BENCH_PODS:-30000} nodes='l k'
 SCALE=$ROOT/tests/bench/policy_scale.py
 GROUP=loden-bench-$(cat /proc/sys/kernel/random/uuid)
 export T C KUBE_URL OLD="$ROOT/build/released/0fb26e20/build" PYTHONDONTWRITEBYTECODE=1
@@ -103,7 +104,7 @@ load() { # FIRST END
 		"$(printf '/api/v1/namespaces/team-%02d/pods/web-%06d' $((($2 - 1) % 100)) $(($2 - 1)))?resourceVersion=0"
 }
 
-# ours_or A B: A for this build, which gets more rounds than the others
+# ours_or A B: A for this build, which gets more rounds than kube-network-policies
 ours_or() {
 	if [ "$node" = l ]; then echo "$1"; else echo "$2"; fi
 }
@@ -126,7 +127,7 @@ part_networks() {
 
 part_bytes() {
 	"$SCALE" team_policies
-	for i in $nodes; do
+	for i in $nodes o; do
 		on "$i" nft 'table ip bench { chain in { type filter hook input priority 0; tcp sport 6443 counter; }; }'
 		begin "$i" 100
 		wait_for 10 "$i enforces them" "$SCALE" enforces "$i-team-00-0" 7
@@ -152,7 +153,7 @@ changes() {
 stall_load() {
 	"$SCALE" change selector "$node" 3 >/dev/null
 	"$SCALE" add "$node" 2 >/dev/null
-	sleep "$(ours_or 31 0)"
+	sleep 31
 }
 
 began=$(date +%s) status=0
@@ -165,7 +166,7 @@ namespace bench ''
 namespace networks ''
 "$SCALE" template
 byte=0
-for i in p $nodes; do
+for i in p $nodes o; do
 	byte=$((byte + 1))
 	policy_node "$i" $byte
 	ip route add "10.244.$byte.0/24" via "192.168.77.$byte"
@@ -174,7 +175,7 @@ for i in p $nodes; do
 	wait_for 20 "$i is ready" settled "$i"
 	for name in bench team-00 team-01 team-02 team-03 team-04; do "$SCALE" local "$i" $name 1; done
 	[ "$i" != p ] || continue
-	! wanted networks || "$SCALE" local "$i" networks 110
+	! wanted networks || [ "$i" = o ] || "$SCALE" local "$i" networks 110
 	agent_stop "$i"
 	[ "$i" != k ] || { kube_mount k; knp_feed; }
 done
@@ -202,10 +203,9 @@ for i in $nodes; do
 	cap 1000000
 	end
 done
-for i in $nodes; do
-	if ! wanted stall || [ "$i" = k ]; then continue; fi
-	begin_wide "$i" traced
+if wanted stall; then
+	begin_wide l traced
 	with_churn stall_load
 	longest_stall stall
 	end
-done
+fi
