@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The cost of flow history. The nodes p and q have it off, and l and m have it on. Clients on p and l talk to a server
-# on their own node, and to one on the other. Prints lines "= WHAT on|off NUMBER".
+# on their own node, and to one on the other. Prints the JSON of traffic.c, and lines "= WHAT on|off NUMBER".
 . "$(dirname "$0")/../kube/policies.sh"
 PORTS=9
 
@@ -34,9 +34,7 @@ for pod in p1 p2 q1 l1 l2 m1; do pod bench $pod ''; done
 
 # shellcheck disable=SC2046 # four words for each
 "$BUILD/tests/bench/bench-traffic" 1000 $(path near-off p1 p2) $(path near/near-off l1 l2) \
-	$(path far-off p1 q1) $(path far/far-off l1 m1) |
-	jq -r 'select(.path | IN("near", "far")) | "= \(.path)-\(.what) on \(.median)",
-		"= \(.path)-\(.what) off \(.median * .speed)"'
+	$(path far-off p1 q1) $(path far/far-off l1 m1)
 wait_for 20 'the connections are recorded' has_records 2
 
 # 10,000 records between 200 workloads, as a week has left them.

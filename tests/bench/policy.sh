@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The cost of NetworkPolicies. Three nodes each have a client and a server: on p nothing enforces
-# policies, on l Loden does, and on k kube-network-policies. Prints lines "= WHAT NODE NUMBER".
+# policies, on l Loden does, and on k kube-network-policies. Prints lines "= WHAT NODE NUMBER", and
+# the JSON of traffic.c.
 #
 #	sh tests/bench/policy.sh [PODS=5000 [POLICIES=10000 [SAVED_PODS=150000]]]
 . "$(dirname "$0")/../kube/policies.sh"
@@ -70,8 +71,7 @@ for i in l k; do
 done
 beside_peer connect-1
 # shellcheck disable=SC2046 # four words for each
-"$BUILD/tests/bench/bench-traffic" 500 $(path p) $(path l | sed 's|l|l/p|') |
-	jq -r 'select(.what == "rtt" and .path == "l") | "= later l \(.median)", "= later p \(.median * .speed)"'
+"$BUILD/tests/bench/bench-traffic" 500 $(path p) $(path l | sed 's|l|l/p|')
 
 # A change: from the API server's answer to the first connection that it allows.
 for i in l k; do

@@ -288,8 +288,9 @@ static void run_delete(const char *kind_name, const char *link, unsigned trials,
 	printf("{\"what\":\"delete %s\",\"objects\":%u,\"trials\":%u,\"repaired\":%u", kind_name, n,
 	       trials, back);
 	if (back)
-		printf(",\"p50_ms\":%.3f,\"p99_ms\":%.3f,\"max_ms\":%.3f", ms[back / 2],
-		       ms[back * 99 / 100 < back ? back * 99 / 100 : back - 1], ms[back - 1]);
+		printf(",\"min_ms\":%.3f,\"p50_ms\":%.3f,\"p99_ms\":%.3f,\"max_ms\":%.3f", ms[0],
+		       ms[back / 2], ms[back * 99 / 100 < back ? back * 99 / 100 : back - 1],
+		       ms[back - 1]);
 	printf("}\n");
 }
 
@@ -348,7 +349,8 @@ static void run_nft(const char *command, unsigned trials, int timeout_ms)
 	qsort(ms, back, sizeof(*ms), cmp_double);
 	printf("{\"what\":\"delete nft\",\"trials\":%u,\"repaired\":%u", trials, back);
 	if (back)
-		printf(",\"p50_ms\":%.3f,\"max_ms\":%.3f", ms[back / 2], ms[back - 1]);
+		printf(",\"min_ms\":%.3f,\"p50_ms\":%.3f,\"max_ms\":%.3f", ms[0], ms[back / 2],
+		       ms[back - 1]);
 	printf("}\n");
 }
 

@@ -182,11 +182,11 @@ print_pod_path() {
 	ends_of pod
 }
 
-# The path "bound" compares flannel's nodes with its pods: no pod network can be faster than none.
+# The path "no-pods" compares flannel's nodes with its pods, and so shows what the pod network costs.
 print_paths() {
 	for path in $paths; do
 		echo "$name:$path/flannel:$path $(ends_of "$path")"
-		[ "$name:$path" != flannel:pod ] || echo "flannel:bound/flannel:pod $(ends_of node)"
+		[ "$name:$path" != flannel:pod ] || echo "flannel:no-pods/flannel:pod $(ends_of node)"
 	done
 }
 

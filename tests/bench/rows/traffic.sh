@@ -1,0 +1,80 @@
+# SPDX-License-Identifier: Apache-2.0
+# shellcheck shell=bash disable=SC2154 # variables of ../run
+# The rows of traffic, all against flanneld in the same rounds. traffic.sh explains networks and paths.
+
+traffic() { # ARGUMENT…
+	measure traffic.sh --json "--rounds=${LODEN_BENCH_ROUNDS:-400}" "$@"
+}
+
+# path_rows: the rows NETWORK/PATH/KIND of all that was compared with flannel
+path_rows() {
+	local path
+	for path in $(json 'select(.what == "udp").path | select(test("^flannel:(?!no-pods)") | not)'); do
+		speed_rows "${path/://}" "$path"
+	done
+}
+
+of_network() { # NETWORK WHAT
+	json "select(.network == \"$1\" and .what == \"$2\").n"
+}
+
+bench_vxlan() {
+	reduced_by ROUNDS
+	traffic --paths=pod,service loden unguarded=loden,--vxlan-guard=false fast
+	path_rows
+	row outer-entries "$(of_network loden outer)" "$(of_network flannel outer)"
+	traffic --paths=local,node loden fast
+	path_rows
+}
+
+bench_services() {
+	local services
+	reduced_by ROUNDS
+	for services in iptables-2000 nftables-100 nftables-2000; do
+		traffic --services=$services
+		speed_rows $services loden:service
+	done
+}
+
+bench_isolated() {
+	reduced_by ROUNDS
+	traffic --policies --paths=service,local loden fast
+	path_rows
+}
+
+bench_outside() {
+	reduced_by ROUNDS
+	traffic --paths=nodeport,nodeport-far,egress loden fast external
+	path_rows
+}
+
+bench_host-gw() {
+	reduced_by ROUNDS
+	traffic --backend=host-gw --paths=pod,service,node loden fast
+	path_rows
+}
+
+bench_apps() {
+	local network program
+	reduced_by ROUNDS
+	traffic --rounds=5 --turns=$((1 + ${LODEN_BENCH_ROUNDS:-400} / 50)) loden fast
+	for network in loden fast; do
+		for program in redis iperf3 zerocopy; do
+			paired_row $network/$program "$(of_network $network $program)" "$(of_network flannel $program)"
+		done
+	done
+}
+
+bench_tending() {
+	measure tending.sh
+	row cpu "$(marked percent)"
+	row rss "$(marked kB)"
+}
+
+# flanneld has the backend udp only on amd64.
+bench_udp() {
+	need flanneld
+	measure udp.sh
+	paired_row tcp "$(marked measured loden tcp)" "$(marked measured flanneld tcp)"
+	paired_row packets "$(marked measured loden udp)" "$(marked measured flanneld udp)"
+}
