@@ -19,7 +19,7 @@ outer_entries() {
 s = socket.socket(socket.AF_INET6 if ":" in sys.argv[1] else socket.AF_INET, socket.SOCK_DGRAM)
 for port in range(1, 2001): s.sendto(b"", (sys.argv[1], port))' "$address"
 	wait_for 10 'the flows have arrived' have_arrived "$1" "${3%?}" "$address" >&2
-	entries "$1" "${3%?}" --dport 8472
+	entries "$1" "${3%?}" --dport 8472 -d "$(on "${3%?}" ip -j "-$1" address show eth0 | jq -r '.[0].addr_info[0].local')"
 }
 
 entries() { # FAMILY NODE FILTER…
@@ -52,7 +52,7 @@ pod_add a a1
 pod_add b b1
 all_ping 'with flanneld as the peer' a1 b1
 of_loden=$(links a) of_flanneld=$(links b)
-want_match "Loden's interfaces have 256 ports" '^[0-9]+:49152-49408 [0-9]+:49152-49408$' "$of_loden"
+want_match "Loden's interfaces have 256 ports" '^[0-9]+:49152-49407 [0-9]+:49152-49407$' "$of_loden"
 want_match "flanneld's have the kernel's range" '^[0-9]+:0-0 [0-9]+:0-0$' "$of_flanneld"
 for family in 4 6; do
 	want_exit "IPv$family: flanneld's flows take an entry each" 0 test "$(outer_entries $family b1 a1)" -gt 1500
@@ -77,7 +77,7 @@ on b sh -c 'ip link del flannel.1; ip link del flannel-v6.1'
 wait_for 30 'a is ready' settled a
 all_ping 'with new interfaces' a1 b1
 for family in 4 6; do
-	want_exit "IPv$family: the tunnel takes at most 512 entries" 0 test "$(outer_entries $family a1 b1)" -le 512
+	want_exit "IPv$family: one direction takes at most 256 entries" 0 test "$(outer_entries $family a1 b1)" -le 256
 done
 
 restart a --vxlan-source-ports=0

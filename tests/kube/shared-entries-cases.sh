@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh
-# Flows that share a conntrack entry of the tunnel do not affect each other. With one source port all flows share one.
+# Flows that share a conntrack entry of the tunnel do not affect each other. With the fewest source ports,
+# all flows share two entries, and on older kernels one.
 # Source this after policies.sh and policy-cases.sh, with KUBE_FAMILY=46.
 
 shared_up() {
@@ -8,10 +9,10 @@ shared_up() {
 	kube_conf "$DUAL_CONF"
 }
 
-# outer_entries FAMILY ADDRESS: the entries for the packets that a sends, as "SOURCE SOURCE_AFTER_NAT MARK"
+# outer_entries FAMILY ADDRESS: the kinds of entries for the packets that a sends to b, without a port that NAT has kept
 outer_entries() {
-	on a conntrack -L -f "ipv$1" -p udp --dport 8472 --sport 49152 -s "$2" 2>/dev/null |
-		sed -E 's/.* src=([^ ]+) .* sport=([0-9]+) .* dst=([^ ]+) .* dport=([0-9]+) .*mark=([0-9]+).*/\1:\2 \3:\4 \5/'
+	on a conntrack -L -f "ipv$1" -p udp --dport 8472 -s "$2" 2>/dev/null |
+		sed -E 's/.* sport=([0-9]+) .* dst=([^ ]+) .* dport=\1 .*(mark=[0-9]+).*/from \2 \3/' | sort -u
 }
 
 # sources_seen PORT: the clients of that port of b1
@@ -24,7 +25,7 @@ shared_cases() {
 	echo "--- kube-proxy with $1"
 	policy_node a 1
 	policy_node b 2
-	kube_agent_start a --ip-masq --vxlan-source-ports=1
+	kube_agent_start a --ip-masq --vxlan-source-ports=2
 	kube_flanneld_start b --ip-masq
 	wait_for 20 'a is ready' settled a
 	wait_for 60 'flanneld runs' flanneld_runs b
@@ -38,8 +39,8 @@ shared_cases() {
 	want_match "kube-proxy runs in the mode $1" "Using $1 Proxier" "$(cat "$T/kube-proxy-a.log")"
 
 	for family_ in ipv4 ipv6; do on a conntrack -D -f $family_ -p udp --dport 8472 >/dev/null 2>&1; done
-	reaches 'a masqueraded flow creates the entries' c an:30002
-	want_eq 'it has the address of a' "$(sources a b1 | sort | paste -sd ,)" "$(sources_seen 80)"
+	for _ in 1 2 3 4 5 6; do reaches 'masqueraded flows create the entries' c an:30002; done
+	want_eq 'they have the address of a' "$(sources a b1 | sort | paste -sd ,)" "$(sources_seen 80)"
 	reaches 'a direct flow uses them, too' a1 b1:81
 	want_eq 'and keeps its address' "$(addresses a1)" "$(sources_seen 81)"
 
@@ -50,9 +51,8 @@ shared_cases() {
 	policy shop jail '{podSelector: {matchLabels: {app: jail}}, policyTypes: [Egress]}'
 	wait_for 5 'a policy ends one connection' held_stands held-a2
 	wait_for 5 'the other one goes on' held_goes_on held-a1
-	want_eq 'IPv4 has one entry, without NAT or a mark' '192.168.77.1:49152 192.168.77.1:49152 0' \
-		"$(outer_entries 4 192.168.77.1)"
-	want_eq 'so has IPv6' 'fd77::1:49152 fd77::1:49152 0' "$(outer_entries 6 fd77::1)"
+	want_eq 'the entries have no NAT and no mark' 'from 192.168.77.1 mark=0' "$(outer_entries 4 192.168.77.1)"
+	want_eq 'nor in IPv6' 'from fd77::1 mark=0' "$(outer_entries 6 fd77::1)"
 
 	shared_guard_
 	shared_end_

@@ -295,6 +295,26 @@ static void test_vxlan_without_a_choice(void **state)
 	assert_int_equal(attrs_of(&b, &head).n, 0);
 }
 
+static void test_source_ports_come_back(void **state _unused_)
+{
+	static const uint16_t cases[][2] = {{0, 0}, {1, 2}, {2, 2}, {256, 256}, {8192, 8192}};
+
+	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
+		const struct link l = {.kind = LINK_VXLAN,
+				       .name = "flannel.1",
+				       .vxlan = {.port = 8472, .n_source_ports = cases[i][0]}};
+		uint8_t bytes[512];
+		struct nl_buf b = NL_BUF(bytes);
+		struct nl_role back;
+		struct nl_msg m;
+
+		assert_int_equal(nl_link_create(&b, &l, &map, 1), 0);
+		m = message(&b);
+		assert_int_equal(nl_role_decode(&m, &map, &back), 0);
+		assert_int_equal(back.link.vxlan.n_source_ports, cases[i][1]);
+	}
+}
+
 static void test_link_goes(void **state)
 {
 	struct ifinfomsg head;
@@ -346,6 +366,7 @@ int main(void)
 		cmocka_unit_test(test_bridge_ports_are_no_links),
 		cmocka_unit_test(test_lengths_that_lie),
 		cmocka_unit_test(test_vxlan_without_a_choice),
+		cmocka_unit_test(test_source_ports_come_back),
 		cmocka_unit_test(test_link_goes),
 		cmocka_unit_test(test_ipip_reads_back),
 	};
