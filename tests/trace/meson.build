@@ -86,6 +86,7 @@ foreach story : [
 	'second-fails',
 	'six-only',
 	'source-down',
+	'source-ports',
 	'udp',
 	'pod-mtu',
 	'pod-mtu-ipv6',
