@@ -41,10 +41,15 @@ static const char *const counters[NETPOL_DROP__COUNT] = {"in_denied", "out_denie
 
 /* ---- sets ---- */
 
+static size_t n_peer_maps(bool v6)
+{
+	return 8 * nft_type_bytes(v6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4) / BLOCKS_STEP;
+}
+
 static void init_ip(struct tables_ip *t, const struct nft_table *table, struct arena *a)
 {
 	const enum nft_type ip = table->family == FW_IP6 ? NFT_TYPE_IP6 : NFT_TYPE_IP4;
-	const size_t n_maps = 8 * nft_type_bytes(ip) / BLOCKS_STEP;
+	const size_t n_maps = n_peer_maps(table->family == FW_IP6);
 
 	t->used = true;
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
@@ -268,7 +273,8 @@ static void set_class(struct writer *w, uint32_t number)
 /* The source or the target of a packet. */
 struct end {
 	enum nft_field address, head, type, port, link, link_index;
-	const char *gone; /* the chain that asks its liveness route */
+	const char *gone;	  /* the chain that asks its liveness route */
+	const char *second_class; /* the chain of want_second_class() */
 };
 
 static struct end end_of(bool source, bool v6)
@@ -278,12 +284,12 @@ static struct end end_of(bool source, bool v6)
 			NFT_FIELD_SADDR(v6),  v6 ? NFT_FIELD_SADDR6_HEAD : NFT_FIELD_SADDR4_HEAD,
 			NFT_FIELD_SADDR_TYPE, NFT_FIELD_SPORT,
 			NFT_FIELD_IIF,	      NFT_FIELD_IIF_INDEX,
-			"source_gone"};
+			"source_gone",	      "source_second_class"};
 	return (struct end){
 		NFT_FIELD_DADDR(v6),  v6 ? NFT_FIELD_DADDR6_HEAD : NFT_FIELD_DADDR4_HEAD,
 		NFT_FIELD_DADDR_TYPE, NFT_FIELD_DPORT,
 		NFT_FIELD_OIF,	      NFT_FIELD_OIF_INDEX,
-		"target_gone"};
+		"target_gone",	      "target_second_class"};
 }
 
 bool tables_has_liveness_routes(const struct tables_conf *conf, bool v6)
@@ -321,6 +327,31 @@ static void want_gone(struct writer *w, struct end pod, bool v6)
 	RULE(w, .action = NFT_DO_SET, .field = pod.head, .value = head);
 }
 
+/* Sets the class if t->peers[i] has the peer's prefix. */
+static void find_class(struct writer *w, const struct tables_ip *t, size_t i, struct end peer,
+		       bool v6)
+{
+	const struct cidr prefix = {w->conf->subnet[v6].ip, (uint8_t)((i + 1) * BLOCKS_STEP)};
+	struct nft_match m = {{peer.address}, NFT_TEST_MAP, .set = t->peers[i].name};
+
+	m.other = nft_match_saddr(&prefix).other;
+	RULE(w, NFT_MATCHES(m), .action = NFT_DO_SET_FOUND, .field = NFT_FIELD_PRIORITY);
+}
+
+/* A peer has two classes: that of its longest prefix, and CLASSES_ANY. The first try is for the
+ * class of its own address, or else for CLASSES_ANY, because that takes one lookup and decides
+ * most packets. This chain then sets the other class. */
+static void want_second_class(struct writer *w, const struct tables_ip *t, struct end peer, bool v6)
+{
+	const struct nft_match is_any =
+		nft_match_is(NFT_FIELD_PRIORITY, nft_value_number(CLASSES_ANY));
+
+	begin_chain(w, peer.second_class);
+	RULE(w, NFT_MATCHES(nft_match_not(is_any)), GOTO("any_class"));
+	for (size_t i = 0; i < n_peer_maps(v6); i++)
+		find_class(w, t, i, peer, v6);
+}
+
 static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_direction d,
 		      enum nft_field pod, enum nft_field port)
 {
@@ -346,20 +377,14 @@ static void want_side(struct writer *w, const struct tables_ip *t, enum netpol_d
 	const struct end client = end_of(!answer, v6), server = end_of(answer, v6),
 			 pod = d == NETPOL_IN ? server : client,
 			 peer = d == NETPOL_IN ? client : server;
-	struct cidr prefix = w->conf->subnet[v6];
 
 	begin_chain(w, answer ? answers[d] : sides[d]);
 	RULE(w, NFT_MATCHES(nft_match_is(client.type, nft_value_number(ROUTE_LOCAL))), ACCEPT,
 	     .comment = "a node reaches its own pods");
 	set_class(w, CLASSES_ANY);
+	find_class(w, t, n_peer_maps(v6) - 1, peer, v6);
 	try_class(w, t, d, pod.address, server.port);
-	for (size_t i = 0; i < TABLES_PEER_MAPS && t->peers[i].name; i++) {
-		struct nft_match m = {{peer.address}, NFT_TEST_MAP, .set = t->peers[i].name};
-
-		prefix.len = (uint8_t)((i + 1) * BLOCKS_STEP);
-		m.other = nft_match_saddr(&prefix).other;
-		RULE(w, NFT_MATCHES(m), .action = NFT_DO_SET_FOUND, .field = NFT_FIELD_PRIORITY);
-	}
+	RULE(w, .action = NFT_DO_JUMP, .chain = peer.second_class);
 	try_class(w, t, d, pod.address, server.port);
 	set_class(w, 0);
 	if (tables_has_liveness_routes(w->conf, v6)) {
@@ -423,6 +448,11 @@ static void want_logging(struct writer *w, const char *chain, struct nft_match l
 	RULE(w, NFT_MATCHES(nft_match_not(logged), rate, add), .action = NFT_DO_LOG);
 }
 
+static struct nft_match is_known_connection(void)
+{
+	return nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_ESTABLISHED_RELATED));
+}
+
 /* packets_has_isolated_end(): in other connections the bit may be another program's. */
 static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 {
@@ -435,6 +465,24 @@ static void want_marked(struct writer *w, const struct tables_ip *t, bool v6)
 	}
 }
 
+/* Every packet passes a hook, so the two rules that accept nearly all of them stand there. Only
+ * pods in the node's subnet are isolated, which spares the overlay's own packets all lookups. */
+static void want_hook(struct writer *w, const char *name, enum fw_hook hook, int32_t priority,
+		      bool v6)
+{
+	const struct cidr *subnet = &w->conf->subnet[v6];
+	const struct nft_match known[] = {is_known_connection(),
+					  nft_match_bits(NFT_FIELD_CT_MARK, 0, NETPOL_ENDED)};
+
+	begin_hook(w, name, hook, priority);
+	RULE(w, .matches = known, .n_matches = w->conf->audit ? 1 : 2, ACCEPT);
+	RULE(w,
+	     NFT_MATCHES(nft_match_not(nft_match_saddr(subnet)),
+			 nft_match_not(nft_match_daddr(subnet))),
+	     ACCEPT);
+	RULE(w, GOTO("judge"));
+}
+
 static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 {
 	const struct nft_set *sets[TABLES_SETS_MAX];
@@ -442,18 +490,13 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 
 	sets[n++] = &t->logged;
 	begin_table(w, sets, n);
-	begin_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST);
-	RULE(w, GOTO("judge"));
-	begin_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT);
-	RULE(w, GOTO("judge"));
+	want_hook(w, "post", FW_HOOK_POSTROUTING, PRIORITY_POST, v6);
+	want_hook(w, "input", FW_HOOK_INPUT, PRIORITY_INPUT, v6);
 	begin_chain(w, "judge");
 	if (!w->conf->audit)
 		RULE(w, NFT_MATCHES(nft_match_bits(NFT_FIELD_CT_MARK, NETPOL_ENDED, NETPOL_ENDED)),
 		     .action = NFT_DO_JUMP, .chain = "marked");
-	RULE(w,
-	     NFT_MATCHES(
-		     nft_match_not(nft_match_bits(NFT_FIELD_CT_STATE, 0, CT_ESTABLISHED_RELATED))),
-	     ACCEPT);
+	RULE(w, NFT_MATCHES(is_known_connection()), ACCEPT);
 	if (v6)
 		accept_icmp6(w, UINT8_MAX, NEIGHBOUR_SOLICIT, NEIGHBOUR_ADVERT);
 	if (!w->conf->audit)
@@ -464,6 +507,10 @@ static void want_ip(struct writer *w, const struct tables_ip *t, bool v6)
 		want_sides(w, t, true, v6);
 		want_marked(w, t, v6);
 	}
+	want_second_class(w, t, end_of(true, v6), v6);
+	want_second_class(w, t, end_of(false, v6), v6);
+	begin_chain(w, "any_class");
+	set_class(w, CLASSES_ANY);
 	if (tables_has_liveness_routes(w->conf, v6)) {
 		want_gone(w, end_of(true, v6), v6);
 		want_gone(w, end_of(false, v6), v6);
