@@ -94,8 +94,9 @@ static void want_by_vni(const struct side *s)
 		 .action = NFT_DO_DROP, .comment = comment},
 	};
 	const struct nft_rule leaving[] = {
+		{NFT_MATCHES(nft_match_daddr(&s->pods)),
+		 .action = NFT_DO_ACCEPT}, /* most packets */
 		{NFT_MATCHES(nft_match_saddr(&s->self)), .action = NFT_DO_ACCEPT},
-		{NFT_MATCHES(nft_match_daddr(&s->pods)), .action = NFT_DO_ACCEPT},
 		{NFT_MATCHES(udp, port, other_vni), .action = NFT_DO_ACCEPT},
 		{NFT_MATCHES(udp, port, nft_match_saddr(&s->pods)), .counter = true,
 		 .action = NFT_DO_DROP,

@@ -123,8 +123,8 @@ static void nobody_is_a_peer_at_first(void **state)
 		"saddr @peers accept # loden guard 4789 vni 1 3\n"
 		"proto 17 dport 4789 vni != 1 accept # loden guard 4789 vni 1 3\n"
 		"proto 17 dport 4789 saddr != @peers counter drop # loden guard 4789 vni 1 3\n"
-		"saddr 192.168.0.1 accept\n"
 		"daddr 10.244.0.0/16 accept\n"
+		"saddr 192.168.0.1 accept\n"
 		"proto 17 dport 4789 vni != 1 accept\n"
 		"proto 17 dport 4789 saddr 10.244.0.0/16 counter drop # pods may not send with the "
 		"port and VNI of the cluster\n");
