@@ -266,5 +266,6 @@ enum hop_flow step_local_loss(struct walk *w)
 		w->r.last.netns = w->e.sender == SENDER_POD ? NETNS_CLIENT : NETNS_NODE;
 	}
 	return STEPS(w, step_reverse_nat, check_egress, check_bridge_route, check_foreign_interface,
-		     check_hairpin, check_tunnel_address, check_tx_errors, check_gap);
+		     check_hairpin, step_overlay_dnat, check_tunnel_address, check_tx_errors,
+		     check_gap);
 }

@@ -66,6 +66,71 @@ enum hop_flow step_dnat(struct walk *w)
 			 "%s. Not known: whether it forwards them to %s", text, w->to);
 }
 
+/* ---- NAT of the overlay's own packets ---- */
+
+/* All flows share the overlay's conntrack entries, so on a busy node these never expire. They keep
+ * their NAT after the rule has gone, and no packet reaches the rule meanwhile. */
+static const char *delete_overlay_entries(struct walk *w, const struct ip *ip)
+{
+	const char *family = ip_is_v4(ip) ? "" : " -f ipv6";
+
+	if (!w->q.overlay_port)
+		return "";
+	return FMT(w,
+		   "\n# conntrack keeps the NAT until you delete the overlay's entries:\n"
+		   "conntrack -D%s -p udp --dport %u",
+		   family, w->q.overlay_port);
+}
+
+/* The same packets as `later`, at an earlier point of that node. NULL = not seen there. */
+static const struct sighting *seen_before(const struct walk *node, const struct sighting *later,
+					  enum trace_point point)
+{
+	FOR_EACH(s, node->e.sightings)
+		if (s->encapsulated && s->netns == NETNS_NODE && s->point == point &&
+		    s->traffic == later->traffic)
+			return s;
+	return NULL;
+}
+
+static const char *find_overlay_nat(struct walk *w, const struct ip *ip)
+{
+	return FMT(w, "# remove the NAT rule, or exempt the overlay from it:\nnft list ruleset%s",
+		   delete_overlay_entries(w, ip));
+}
+
+enum hop_flow step_overlay_dnat(struct walk *w)
+{
+	const struct sighting *last = &w->r.last, *arrived;
+
+	if (!last->encapsulated)
+		return CONTINUE;
+	arrived = seen_before(last->node, last, AT_PREROUTING);
+	if (!arrived || ip_eq(&arrived->to, &last->to) ||
+	    !seen_before(last->node, last, AT_FORWARD))
+		return CONTINUE;
+	return hop_loss(w, CAUSE_UNEXPECTED_DNAT,
+			hop_at(w, last->node, NETNS_NODE, find_overlay_nat(w, &last->to)),
+			"conntrack entries %s redirect %s to %s",
+			phrase_where(w, last->node, NETNS_NODE),
+			phrase_packets(w, last->reply, true), ADDR(w, last->to));
+}
+
+/* The other node's port guard would drop them. That is not seen here, so it is only context. */
+static void note_overlay_snat(struct walk *w)
+{
+	const struct sighting *last = &w->r.last, *sent;
+
+	if (!w->r.lossy || !last->encapsulated || last->node != w || ip_eq(&last->from, &w->q.own))
+		return;
+	sent = seen_before(w, last, AT_POSTROUTING);
+	if (!sent || ip_eq(&sent->from, &last->from))
+		return;
+	w->r.nat_text = FMT(w, "NAT rewrites the source of the overlay packets from %s to %s",
+			    ADDR(w, sent->from), ADDR(w, last->from));
+	w->r.nat_fix = find_overlay_nat(w, &last->from);
+}
+
 /* ---- SNAT ---- */
 
 /* Other nodes know this one by its public IP. */
@@ -90,11 +155,15 @@ enum hop_flow step_snat(struct walk *w)
 			       ADDR(w, w->r.snat));
 
 	if (w->r.lossy && r)
-		return hop_loss(
-			w, CAUSE_UNEXPECTED_DNAT, hop_at(w, r->node, r->netns, netfilter_fix(w, r)),
-			"%s redirects %s", netfilter_name(w, r), phrase_packets(w, r->reply, true));
+		return hop_loss(w, CAUSE_UNEXPECTED_DNAT,
+				hop_at(w, r->node, r->netns,
+				       FMT(w, "%s%s", netfilter_fix(w, r),
+					   delete_overlay_entries(w, &r->to))),
+				"%s redirects %s", netfilter_name(w, r),
+				phrase_packets(w, r->reply, true));
 	if (w->q.to_place == PLACE_PEER_POD && w->r.has_snat && !walk_in_cluster(w, &w->r.snat))
 		w->r.nat_text = text;
+	note_overlay_snat(w);
 	if (!left_with_unknown_source(w))
 		return CONTINUE;
 	w->r.nat_fix = "# MASQUERADE uses the interface's first address:\nip address";

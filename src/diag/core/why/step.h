@@ -24,6 +24,7 @@ step_fn step_route, step_neighbour, step_fdb, step_wireguard, step_peer_route; /
 step_fn step_track;							       /* track.c */
 step_fn step_rules, step_ndp_rules, step_inbound, step_reaction_rules, step_size_rules; /* drop.c */
 step_fn step_dnat, step_snat, step_service_nat, step_reverse_nat, step_masquerade;	/* nat.c */
+step_fn step_overlay_dnat;								/* nat.c */
 step_fn step_duplicate_pod_ip, step_duplicate_host_ip, step_arp;			/* arp.c */
 step_fn step_pod_routes, step_refusal;						  /* endpoint.c */
 step_fn step_local_loss;							  /* loss.c */
