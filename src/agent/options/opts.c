@@ -155,9 +155,9 @@ const struct opts_row opts_table[] = {
 	 OURS,
 	 .fallback = "256",
 	 .arg = "COUNT",
-	 .help = "How many UDP source ports VXLAN packets use at most. Fewer ports need fewer conntrack "
-		 "entries. 0 means the kernel's whole range, as with flannel. An existing "
-		 "interface keeps its ports until the node reboots"},
+	 .help = "How many UDP source ports VXLAN packets use at most. Fewer ports need fewer "
+		 "conntrack entries. 0 means the kernel's whole range, as with flannel. An "
+		 "existing interface keeps its ports until the node reboots"},
 	{.name = "spread-threshold",
 	 INT(spread_threshold, 0, INT32_MAX),
 	 OURS,
