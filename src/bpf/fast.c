@@ -371,8 +371,8 @@ INLINE bool can_repeat(const struct __sk_buff *skb, const uint8_t *f, bool v6,
 		       const struct fast_note *note, const struct fast_direction *d)
 {
 	return !note->left && has_ports(skb, f, v6) && has_tuple(f, v6, &d->to) &&
-	       note->in.hop_limit - f[AT_HOP_LIMIT] <= 1 && class_of(f, v6) >> 2 == note->in.dscp &&
-	       note->at_ns < table()->alive_until_ns;
+	       (uint32_t)(note->in.hop_limit - f[AT_HOP_LIMIT]) <= 1 &&
+	       class_of(f, v6) >> 2 == note->in.dscp && note->at_ns < table()->alive_until_ns;
 }
 
 /* A longer packet raises the limit of a permit, and does not prolong it. */

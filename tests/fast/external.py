@@ -219,6 +219,17 @@ def hop_limit():
 
 
 @case
+def raised_hop_limit():
+    """a flow works, on the normal path, while a rule raises its hop limit"""
+    flow = local(UDP).fast()
+    with chain('a', 'postrouting', 'meta l4proto udp ip ttl set 100'):
+        for _ in range(20):
+            flow.talk(10)
+            time.sleep(0.02)
+    flow.fast()
+
+
+@case
 def watchers():
     """a rule that must see every external packet turns off only external acceleration, and the status names it"""
     pods, flow = Flow(UDP, pod='a2', to=None), local(UDP)
