@@ -40,6 +40,7 @@ struct fw_packet {
 	bool answer;	   /* a later one: the first answer to the packet with `port` */
 	bool steady;	   /* a later one of TCP that carries data, and neither opens nor closes */
 	bool v6;
+	bool before_conntrack;	/* in such a chain, its state is "invalid" */
 	bool no_service;	/* it is for a pod or a node */
 	bool to_node;		/* it is forwarded after DNAT of one of the node's addresses */
 	bool nat;		/* it is asked whether a DNAT takes it away */

@@ -27,16 +27,23 @@ static void find_addresses(struct planner *pl, struct ip ret[2][IPV__COUNT])
 	}
 }
 
+static const char *advice(const struct fw_eval_answer *a, enum links_obstacle obstacle)
+{
+	if (obstacle == LINKS_OUTER)
+		return "VXLAN packet. Put it after a rule that accepts that port";
+	if (a->before_conntrack)
+		return "packet. Move it to the filter table, after a rule that accepts established "
+		       "connections";
+	return "packet. Put it after a rule that accepts established connections";
+}
+
 static void name(const struct fw_eval_answer *a, enum links_obstacle obstacle, struct err *err)
 {
 	err_set(err, 0, "%s %llu of chain %s in table %s %s has \"%s\", so it must see every %s",
 		a->by_line ? "rule" : "the rule with handle",
 		(unsigned long long)(a->by_line ? a->verdict.rule->line : a->verdict.rule->handle),
 		TEXT_ESCAPED(a->verdict.rule->chain), a->family, TEXT_ESCAPED(a->table),
-		TEXT_ESCAPED(a->verdict.unread),
-		obstacle == LINKS_OUTER
-			? "VXLAN packet. Put it after a rule that accepts that port"
-			: "packet. Put it after a rule that accepts established connections");
+		TEXT_ESCAPED(a->verdict.unread), advice(a, obstacle));
 }
 
 /* Runs in the child. Returns bits of enum links_obstacle, and names the first rule; or -errno. */

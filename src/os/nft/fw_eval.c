@@ -362,6 +362,15 @@ static uint32_t find_link(const struct fw_eval *f, const char *name, uint16_t *r
 	return *ret_type ? if_nametoindex(name) : 0;
 }
 
+#define PRIORITY_CONNTRACK (-200) /* linux/netfilter_ipv4.h */
+
+static bool is_before_conntrack(const struct fw_eval_base *b)
+{
+	const bool has_conntrack = b->hook == NF_INET_PRE_ROUTING || b->hook == NF_INET_LOCAL_OUT;
+
+	return b->table->family != FW_BRIDGE && has_conntrack && b->priority < PRIORITY_CONNTRACK;
+}
+
 /* The packet as this chain sees it. */
 static struct fw_packet at_chain(const struct fw_eval_base *b, const struct fw_packet *packet)
 {
@@ -373,6 +382,7 @@ static struct fw_packet at_chain(const struct fw_eval_base *b, const struct fw_p
 	}
 	if (b->hook <= NF_INET_PRE_ROUTING) /* there is no route yet */
 		p.oif[0] = '\0';
+	p.before_conntrack = is_before_conntrack(b);
 	p.iif_index = find_link(b->table->fw_eval, p.iif, &p.iif_type);
 	p.oif_index = find_link(b->table->fw_eval, p.oif, &p.oif_type);
 	return p;
@@ -398,6 +408,7 @@ static void describe(const struct fw_eval_base *b, struct fw_eval_answer *a)
 	struct fw_step step = {0};
 
 	a->legacy = t->legacy;
+	a->before_conntrack = is_before_conntrack(b) || b->hook == HOOK_INGRESS;
 	a->family =
 		t->legacy ? (family == FW_IP6 ? "legacy6" : "legacy") : fw_family_names[t->family];
 	a->hook = hooks[b->hook - HOOK_INGRESS];

@@ -37,9 +37,10 @@ int fw_eval_list_legacy(struct fw_eval *f, struct err *err);
 struct fw_eval_answer {
 	const char *family; /* as nft calls it; or "legacy", "legacy6" */
 	const char *table, *chain, *hook;
-	const char *owner;    /* "UFW", "firewalld", "iptables", "nftables", or a process */
-	bool legacy, diverts; /* diverts: the chain is one for DNAT */
-	bool by_line;	      /* the owner's tool shows line numbers, not handles */
+	const char *owner;     /* "UFW", "firewalld", "iptables", "nftables", or a process */
+	bool legacy, diverts;  /* diverts: the chain is one for DNAT */
+	bool before_conntrack; /* no connection is established for this chain */
+	bool by_line;	       /* the owner's tool shows line numbers, not handles */
 	struct fw_verdict verdict;
 	/* The rule that drops, as far as this can say it; of a policy only the counter. */
 	struct fw_rule rule;

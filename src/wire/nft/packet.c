@@ -267,7 +267,8 @@ static void run_ct(struct machine *m, const struct expr *e)
 	static const uint32_t zero;
 	struct fw_packet *p = m->packet;
 	const struct fw_bits untracked = p->notes[FW_NOTE_UNTRACKED];
-	const uint32_t state = NF_CT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
+	const uint32_t tracked = NF_CT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
+	const uint32_t state = p->before_conntrack ? NF_CT_STATE_INVALID_BIT : tracked;
 
 	if (e->key == NFT_CT_PKTS || e->key == NFT_CT_BYTES || e->key == NFT_CT_AVGPKT)
 		watch(m, "ct bytes");

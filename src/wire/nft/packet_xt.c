@@ -102,16 +102,23 @@ static enum fw_meets by_tracking(const struct fw_packet *p, bool tracked, bool u
 						    : meets(note.value ? untracked : tracked);
 }
 
+/* Of a packet that no rule has exempted from tracking. The match "state" has the same bits. */
+static unsigned state_bit(const struct fw_packet *p)
+{
+	if (p->before_conntrack)
+		return XT_CONNTRACK_STATE_INVALID;
+	return XT_CONNTRACK_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
+}
+
 static enum fw_meets match_conntrack(const struct fw_packet *p, unsigned revision, const void *info)
 {
 	const struct xt_conntrack_mtinfo2 *m = info; /* that of revision 3 begins so */
 	const unsigned known = XT_CONNTRACK_STATE | XT_CONNTRACK_STATE_ALIAS;
-	const unsigned state = XT_CONNTRACK_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW);
 	const unsigned mask = m->invert_flags & XT_CONNTRACK_STATE ? ~m->state_mask : m->state_mask;
 
 	if (revision < 2 || !(m->match_flags & XT_CONNTRACK_STATE))
 		return FW_MEETS_UNREAD;
-	return MIN(by_tracking(p, mask & state, mask & XT_CONNTRACK_STATE_UNTRACKED),
+	return MIN(by_tracking(p, mask & state_bit(p), mask & XT_CONNTRACK_STATE_UNTRACKED),
 		   m->match_flags & ~known ? FW_MEETS_UNREAD : FW_MEETS_YES);
 }
 
@@ -120,8 +127,7 @@ static enum fw_meets match_state(const struct fw_packet *p, unsigned revision _u
 {
 	const struct xt_state_info *m = info;
 
-	return by_tracking(p, m->statemask & XT_STATE_BIT(p->later ? IP_CT_ESTABLISHED : IP_CT_NEW),
-			   m->statemask & XT_STATE_UNTRACKED);
+	return by_tracking(p, m->statemask & state_bit(p), m->statemask & XT_STATE_UNTRACKED);
 }
 
 static enum fw_meets match_bits(struct fw_bits have, unsigned revision,
