@@ -185,6 +185,7 @@ static int agent_open(struct agent *a, struct err *err)
 	kernel_watch_fds(a->os, fds);
 	for (size_t i = 0; i < ARRAY_SIZE(fds); i++)
 		a->kernel[i] = fds[i] < 0 ? NULL : loop_readable(a->loop, fds[i], on_kernel, a);
+	a->tunnel_entries = tunnel_entries_new(a->loop, a->planner, a->conf.audit_ms);
 	a->saved = saved_new(a->loop, a->opts, a->planner);
 	a->netpol = netpol_agent_new(a->loop, a->opts, a->planner,
 				     &(struct netpol_agent_calls){on_source, answers_node_at,
@@ -220,6 +221,7 @@ static void agent_close(struct agent *a)
 	ping_close(&a->ping);
 	probe_veth_close(&a->probe_veth);
 	saved_free(a->saved);
+	tunnel_entries_free(a->tunnel_entries);
 	netpol_agent_free(a->netpol);
 	if (a->policy_sync)
 		nlsock_close(&a->policy_list.socket);

@@ -46,6 +46,7 @@ static void give_status(void *arg, struct status *ret)
 	conditions_add_lines(all, CONDITION_STATE_FILE_FAILED, a->key.problem);
 	conditions_add_lines(all, CONDITION_SETTING_IGNORED, a->opts->notes);
 	tun_conditions(all);
+	tunnel_entries_conditions(a->tunnel_entries, all);
 	netpol_agent_conditions(a->netpol, all);
 	flows_agent_conditions(a->flows, all);
 	if (a->source && a->source_ops->conditions)

@@ -19,6 +19,7 @@
 #include "agent/source.h"
 #include "agent/state/private_key.h"
 #include "agent/state/saved.h"
+#include "agent/tunnel_entries.h"
 #include "os/kernel/kernel.h"
 #include "os/nft/list.h"
 
@@ -52,6 +53,7 @@ struct agent {
 	char no_ping[200];	   /* why it is closed */
 	struct probe_veth probe_veth;
 	struct reach_agent *reach;
+	struct tunnel_entries *tunnel_entries;
 	struct earlier_loss earlier_loss;
 	struct private_key key;
 	struct journal journal;

@@ -73,6 +73,7 @@ agent_sources = files(
 	'state/recorder.c',
 	'state/saved.c',
 	'state/subnet_file.c',
+	'tunnel_entries.c',
 )
 agent_sources += custom_target(
 	'system calls of the agent',

@@ -274,8 +274,10 @@ void reconcile_feed(struct agent *a, struct event ev)
 		u = dump(a);
 		dumped = true;
 	}
-	if (dumped && planner_phase(a->planner) == PHASE_RUN)
+	if (dumped && planner_phase(a->planner) == PHASE_RUN) {
 		hostports_save(a->opts->run_dir, planner_want(a->planner), &a->hostports_hash);
+		tunnel_entries_follow(a->tunnel_entries);
+	}
 	if (a->probe_veth.ifindex && !planner_pods_bridge(a->planner, IPV4) &&
 	    !planner_pods_bridge(a->planner, IPV6))
 		probe_veth_detach(

@@ -79,10 +79,10 @@ struct backend_input {
 	struct mac mac[IPV__COUNT];
 	uint32_t mtu_bytes[IPV__COUNT];
 	const char *alias;
-	struct reach_needs needs; /* what probes have shown */
-	uint16_t n_source_ports;  /* of a new VXLAN link, as in struct link_vxlan */
-	bool spread;		  /* there are many peers: spread their routes over scopes */
-	bool changes;		  /* there is another transport, too */
+	struct reach_needs needs;	/* what probes have shown */
+	struct link_ports source_ports; /* of a new VXLAN link */
+	bool spread;			/* there are many peers: spread their routes over scopes */
+	bool changes;			/* there is another transport, too */
 };
 
 /* One member of BackendData: what other nodes need beside the public address. */

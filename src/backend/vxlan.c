@@ -149,7 +149,7 @@ static void want_link(const struct side *s, struct arena *a, struct netstate *re
 	l->vxlan = (struct link_vxlan){
 		.vni = c->vni,
 		.port = in->transport->port[s->v6],
-		.n_source_ports = in->n_source_ports,
+		.source_ports = in->source_ports,
 		.local = *uplink_source(in->uplink, s->v6),
 		.lower = in->uplink->wider_path ? DEV_NONE : DEV_UPLINK,
 		.learning = c->learning,

@@ -104,6 +104,7 @@
 	X(STRANGERS_DROPPED, "strangers-dropped", SEVERITY_RISK, .remedy = FIX_STRANGERS) \
 	X(VXLAN_OF_PODS_DROPPED, "vxlan-of-pods-dropped", SEVERITY_RISK, \
 	  .remedy = FIX_POD_TUNNEL) \
+	X(VXLAN_ENTRIES_ALTERED, "vxlan-entries-altered", SEVERITY_RISK) \
 	/* The agent itself. */ \
 	X(SETTING_IGNORED, "setting-ignored", SEVERITY_RISK) \
 	X(UPLINK_NOT_INTERNAL, "uplink-not-internal", SEVERITY_RISK) \

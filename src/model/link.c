@@ -132,6 +132,19 @@ static void compare_text(struct comparison *c, const char *what, const char *hav
 	differs(c, LINK_SET, what, have[0] ? escaped : "none", want[0] ? want : "none");
 }
 
+#define FIRST_DYNAMIC_PORT 49152 /* RFC 6335 */
+
+struct link_ports link_source_ports(uint16_t n, struct link_ports ephemeral)
+{
+	const int preferred = MAX(FIRST_DYNAMIC_PORT, (int)ephemeral.first);
+
+	if (n == 1)
+		n = 2; /* the kernel takes a range with equal ends for none */
+	if (!n || n >= ephemeral.n)
+		return (struct link_ports){0};
+	return (struct link_ports){(uint16_t)MIN(preferred, ephemeral.first + ephemeral.n - n), n};
+}
+
 enum link_change link_compare(const struct link *want, const struct link *have, struct text *why)
 {
 	struct comparison c = {.change = LINK_SAME, .why = why};

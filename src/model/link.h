@@ -88,18 +88,22 @@ static inline bool link_is_overlay(enum link_kind kind)
 	return kind != LINK_OTHER && kind != LINK_BRIDGE;
 }
 
-/* The first source port of a limited range: IANA's first dynamic port. With up to
- * LINK_SOURCE_PORTS_MAX ports the range is inside the kernel's default, 32768 to 60999, which
- * external firewalls allow already. */
-#define LINK_SOURCE_PORT_FIRST 49152
-#define LINK_SOURCE_PORTS_MAX  8192
+#define LINK_SOURCE_PORTS_MAX 8192
+
+struct link_ports {
+	uint16_t first, n;
+};
+
+/* `n` source ports inside the host's ephemeral range, which external firewalls allow already. If
+ * possible they begin with IANA's first dynamic port. None, if that range has no more than `n`. */
+struct link_ports link_source_ports(uint16_t n, struct link_ports ephemeral);
 
 /* Most of this cannot be changed after the link was created. */
 struct link_vxlan {
 	uint32_t vni;
 	uint16_t port; /* never 0 */
-	/* 0 = all of net.ipv4.ip_local_port_range. Not compared: no link is recreated for it. */
-	uint16_t n_source_ports;
+	/* None = all of net.ipv4.ip_local_port_range. Not compared: no link is recreated for it. */
+	struct link_ports source_ports;
 	struct ip local;
 	enum dev lower; /* the link that carries its packets; DEV_NONE = it has no role */
 	bool learning;	/* can be changed */

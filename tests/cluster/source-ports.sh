@@ -89,4 +89,9 @@ all_ping 'with the whole range' a1 b1
 want_match 'the new interfaces have it' '^[0-9]+:0-0 [0-9]+:0-0$' "$(links a)"
 is_quiet() { ! has_condition a setting-ignored; }
 wait_for 10 'and the note is gone' is_quiet
+on a sysctl -qw net.ipv4.ip_local_port_range='10000 40000'
+restart a
+on a sh -c 'ip link del flannel.1; ip link del flannel-v6.1'
+all_ping 'with another ephemeral range' a1 b1
+want_match 'the ports are inside it' '^[0-9]+:39745-40000 [0-9]+:39745-40000$' "$(links a)"
 want_exit 'too many ports are refused' 2 on a loden agent --vxlan-source-ports=65536

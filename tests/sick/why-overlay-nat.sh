@@ -11,6 +11,7 @@ s = socket.socket(type=socket.SOCK_DGRAM)
 for port in range(1, 8001): s.sendto(b"", (sys.argv[1], port))' "$2"
 }
 
+export FLANNELD_AUDIT_INTERVAL=3600 # at a resync the agent would delete the entries
 watched_nodes
 on a iptables -t nat -A PREROUTING -p udp --dport 8472 -j DNAT --to "$A"
 quiet on a conntrack -F

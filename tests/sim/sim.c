@@ -437,7 +437,7 @@ static int link_op(struct sim *k, const struct op *op, struct text *why)
 {
 	const struct link *want = op->object.link;
 	struct link *have = (struct link *)find_link(k, want->dev);
-	uint16_t n_source_ports;
+	struct link_ports source_ports;
 
 	if (op->verb == OP_DEL || op->verb == OP_RECREATE) {
 		if (!have)
@@ -454,9 +454,9 @@ static int link_op(struct sim *k, const struct op *op, struct text *why)
 		return fail(why, -EINVAL, "Invalid argument");
 	if (!mac_eq(&have->mac, &want->mac))
 		lose(k, OBJECT_NEIGH, want->dev);
-	n_source_ports = have->vxlan.n_source_ports; /* the kernel cannot change them */
+	source_ports = have->vxlan.source_ports; /* the kernel cannot change them */
 	*have = *want;
-	have->vxlan.n_source_ports = n_source_ports;
+	have->vxlan.source_ports = source_ports;
 	give_key(k, have);
 	return 0;
 }

@@ -106,7 +106,7 @@ static bool parse_link(const struct words *w, size_t i, struct link *l)
 		l->vxlan = (struct link_vxlan){
 			.vni = words_number(w, "vni", 1),
 			.port = (uint16_t)words_number(w, "port", 8472),
-			.n_source_ports = (uint16_t)words_number(w, "source-ports", 0),
+			.source_ports.n = (uint16_t)words_number(w, "source-ports", 0),
 			.local = ip_after(w, "local"),
 			.lower = DEV_UPLINK,
 			.learning = words_has(w, "learning"),

@@ -81,7 +81,7 @@ static const char *do_agent(struct story *s, const struct words *w)
 	s->conf.probes = words_has(w, "changes");
 	s->conf.allow_commands = words_has(w, "allow-extension");
 	s->conf.spread_threshold = words_number(w, "scopes-above", s->conf.spread_threshold);
-	s->conf.n_source_ports = (uint16_t)words_number(w, "source-ports", 0);
+	s->conf.source_ports.n = (uint16_t)words_number(w, "source-ports", 0);
 	text_copy(s->conf.instance, sizeof(s->conf.instance), instance ? instance : "");
 	return s->running ? "the agent runs already" : NULL;
 }

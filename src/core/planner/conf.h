@@ -4,6 +4,7 @@
 /* What the agent's flags mean for the planner. */
 
 #include "model/fw.h"
+#include "model/link.h"
 
 /* Does not change while the agent runs, except the names of bridges. */
 struct planner_conf {
@@ -13,14 +14,14 @@ struct planner_conf {
 	struct cidr no_masq[FW_NO_MASQ_MAX]; /* pods reach these with their own addresses */
 	size_t n_no_masq;
 	bool forward_rules, blackhole_route, bridge, vxlan_guard;
-	bool no_nf_tables; /* the kernel has none */
-	bool probes;	   /* the agent can send echo requests */
+	struct link_ports source_ports; /* of a new VXLAN link */
+	bool no_nf_tables;		/* the kernel has none */
+	bool probes;			/* the agent can send echo requests */
 	bool allow_commands;
 	char bridge_name[LINK_NAME_SIZE], spare_name[LINK_NAME_SIZE]; /* ours, and the earlier */
 	char socket[108];	     /* the path of the agent's, for the plugin */
 	uint32_t previous_mtu_bytes; /* FLANNEL_MTU when the agent started; 0 = none */
 	uint32_t spread_threshold;   /* with more peers, routes have different scopes */
-	uint16_t n_source_ports;     /* of a new VXLAN link; 0 = the kernel's whole range */
 	uint64_t audit_ms;	     /* ± 20 % */
 };
 

@@ -240,6 +240,11 @@ const struct netstate *planner_want(const struct planner *pl)
 	return &pl->wanted.state;
 }
 
+const struct link_vxlan *planner_vxlan(const struct planner *pl, enum dev dev)
+{
+	return &pl->vxlan[dev];
+}
+
 void planner_names(const struct planner *pl, char ret_names[DEV__COUNT][LINK_NAME_SIZE])
 {
 	struct netconf net;

@@ -101,8 +101,7 @@ struct planner {
 	/* What the last dump of each has shown. */
 	struct conditions table_conditions, chain_conditions, addr_conditions, host_conditions;
 
-	/* Of each family's VXLAN link in the last dump, as in struct link_vxlan. */
-	uint16_t n_source_ports[IPV__COUNT];
+	struct link_vxlan vxlan[DEV__COUNT]; /* as the last dump of each link has shown it */
 
 	/* Of the last foreign address on the bridge, while that or a pod in it is there. */
 	struct cidr foreign_subnet;

@@ -34,6 +34,8 @@ void planner_facts(const struct planner *pl, uint64_t now_ms, struct text *facts
 void planner_node_of(struct planner *pl, const struct ip *ip, struct text *facts);
 /* The wanted state. */
 const struct netstate *planner_want(const struct planner *pl);
+/* Of the link with this role, as it was last seen; all zero if it is no VXLAN link. */
+const struct link_vxlan *planner_vxlan(const struct planner *pl, enum dev dev);
 /* Which of the objects that are not wanted may be deleted now; NULL = none, because the list of
  * leases may be incomplete. */
 const struct adopt *planner_sweep(const struct planner *pl);

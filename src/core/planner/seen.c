@@ -95,14 +95,6 @@ static void adopt_mtu(struct planner *pl, const struct link *have)
 		pl->pass.kinds & OBJECT_BIT(OBJECT_PORT) ? 0 : use->ports.bridged.bytes;
 }
 
-static void note_source_ports(struct planner *pl, const struct link *have)
-{
-	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (have->dev == dev_overlay(v6))
-			pl->n_source_ports[v6] = have->vxlan.n_source_ports;
-	}
-}
-
 static void note_port(struct planner *pl, const struct port *have)
 {
 	bridge_see_port(&pl->pass.ports, have);
@@ -200,7 +192,7 @@ void seen_object(struct planner *pl, const struct object *have)
 		adopt_mac(pl, have->link);
 		adopt_key(pl, have->link);
 		adopt_mtu(pl, have->link);
-		note_source_ports(pl, have->link);
+		pl->vxlan[have->link->dev] = have->link->vxlan;
 	} else if (have->kind == OBJECT_WG_PEER)
 		resync_later(&pl->resync, OBJECT_BIT(OBJECT_WG_PEER),
 			     wg_health_see(&pl->wg_health, &pl->wanted.state, have->wg_peer,

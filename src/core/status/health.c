@@ -194,10 +194,10 @@ static void add_backend(const struct planner *pl, struct conditions *ret)
 static void add_source_ports(const struct planner *pl, struct conditions *ret)
 {
 	const struct transport t = backend_transport(&pl->learnt.net);
-	const unsigned wanted = pl->conf.n_source_ports;
+	const unsigned wanted = pl->conf.source_ports.n;
 
 	for (int v6 = 0; v6 < IPV__COUNT && t.kind == LINK_VXLAN; v6++) {
-		const unsigned n = pl->n_source_ports[v6];
+		const unsigned n = pl->vxlan[dev_overlay(v6)].source_ports.n;
 		const bool too_few = n && (!wanted || n < wanted);
 		struct condition *c;
 

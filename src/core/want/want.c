@@ -75,7 +75,7 @@ static void want_transport(const struct want_input *in, const struct netconf *ne
 			      backend_mtu(net, in->uplink, true)},
 		.alias = alias,
 		.needs = in->needs,
-		.n_source_ports = in->conf->n_source_ports,
+		.source_ports = in->conf->source_ports,
 		.spread = in->spread,
 		.changes = in->second,
 	};

@@ -4,7 +4,6 @@
 #include <linux/rtnetlink.h>
 #include <netinet/in.h>
 
-#include "wire/nl/ct.h"
 #include "wire/nl/lookup.h"
 
 struct found {
@@ -77,4 +76,27 @@ void conntrack_forget(struct nlsock *s, bool v6, const struct hostports *changed
 	nl_ct_get(&b, nlsock_seq(s), v6, IPPROTO_UDP, port);
 	nlsock_dump(s, &b, on_connection, &f, NULL);
 	delete_local(s, &f);
+}
+
+static int on_one(void *arg, const struct nl_msg *m)
+{
+	return MIN(nl_ct_decode(m, arg), 0);
+}
+
+int conntrack_complete(struct nlsock *s, struct nl_ct *ct)
+{
+	struct nl_buf b = NL_BUF((uint8_t[NL_CT_DEL_BYTES]){0});
+	struct nl_ack ack;
+
+	nl_ct_get_same(&b, nlsock_seq(s), ct);
+	return nlsock_request(s, &b, on_one, ct, &ack);
+}
+
+int conntrack_delete(struct nlsock *s, const struct nl_ct *ct)
+{
+	struct nl_buf b = NL_BUF((uint8_t[NL_CT_DEL_BYTES]){0});
+	struct nl_ack ack;
+
+	nl_ct_del(&b, nlsock_seq(s), ct);
+	return nlsock_request(s, &b, NULL, NULL, &ack);
 }

@@ -290,11 +290,11 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq, const st
 	return nl_end(b);
 }
 
-bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
+static void begin_one(struct nl_buf *b, uint32_t seq, unsigned type, const struct nl_ct *ct)
 {
 	const struct connection *c = &ct->connection;
 
-	begin(b, seq, !ip_is_v4(&c->to), IPCTNL_MSG_CT_DELETE, 0);
+	begin(b, seq, !ip_is_v4(&c->to), type, 0);
 	/* A kernel without zones refuses both. */
 	put_tuple(b, CTA_TUPLE_ORIG,
 		  &(struct tuple){.from = ct->from,
@@ -305,7 +305,18 @@ bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
 				  c->proto});
 	if (ct->zone)
 		nl_put_be16(b, CTA_ZONE, ct->zone);
+}
+
+bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
+{
+	begin_one(b, seq, IPCTNL_MSG_CT_DELETE, ct);
 	nl_put_be32(b, CTA_ID, ct->id);
+	return nl_end(b);
+}
+
+bool nl_ct_get_same(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct)
+{
+	begin_one(b, seq, IPCTNL_MSG_CT_GET, ct);
 	return nl_end(b);
 }
 

@@ -47,6 +47,8 @@ bool nl_ct_remake(struct nl_buf *b, uint32_t del_seq, uint32_t new_seq,
 
 #define NL_CT_DEL_BYTES 128 /* at most */
 bool nl_ct_del(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
+/* Requests the connection whose first packet was as in `ct`. It is no longer than nl_ct_del(). */
+bool nl_ct_get_same(struct nl_buf *b, uint32_t seq, const struct nl_ct *ct);
 
 /* ---- for the fast path ---- */
 

@@ -112,7 +112,9 @@ static bool read_vxlan(struct nl_bytes data, struct nl_link *ret)
 		const uint32_t range = nl_get_be32(&a); /* struct ifla_vxlan_port_range */
 		const uint16_t low = (uint16_t)(range >> 16), high = (uint16_t)range;
 
-		ret->vxlan.n_source_ports = high > low ? (uint16_t)(high - low + 1) : 0;
+		if (high > low)
+			ret->vxlan.source_ports =
+				(struct link_ports){low, (uint16_t)(high - low + 1)};
 	}
 	return READ(vxlan_fields, data, ret);
 }

@@ -79,13 +79,12 @@ bool nl_link_dump(struct nl_buf *b, uint32_t seq)
 
 /* ---- writing ---- */
 
-/* Newer kernels use the last port of the range, and older ones do not. All take a range with equal
- * ends for none, and use their default (udp_flow_src_port). */
-static void put_source_ports(struct nl_buf *b, uint16_t n)
+/* Newer kernels use the last port of the range, and older ones do not (udp_flow_src_port). */
+static void put_source_ports(struct nl_buf *b, struct link_ports ports)
 {
 	const struct ifla_vxlan_port_range range = {
-		.low = htobe16(LINK_SOURCE_PORT_FIRST),
-		.high = htobe16((uint16_t)(LINK_SOURCE_PORT_FIRST + MAX(n - 1, 1))),
+		.low = htobe16(ports.first),
+		.high = htobe16((uint16_t)(ports.first + ports.n - 1)),
 	};
 
 	nl_put(b, IFLA_VXLAN_PORT_RANGE, &range, sizeof(range));
@@ -104,8 +103,8 @@ static void put_vxlan(struct nl_buf *b, const struct link_vxlan *v, uint32_t low
 		nl_put_ip(b, ip_is_v4(&v->local) ? IFLA_VXLAN_LOCAL : IFLA_VXLAN_LOCAL6, &v->local);
 	if (v->gbp)
 		nl_put(b, IFLA_VXLAN_GBP, NULL, 0);
-	if (v->n_source_ports)
-		put_source_ports(b, v->n_source_ports);
+	if (v->source_ports.n)
+		put_source_ports(b, v->source_ports);
 	nl_nest_end(b, data);
 }
 

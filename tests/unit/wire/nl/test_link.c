@@ -297,12 +297,22 @@ static void test_vxlan_without_a_choice(void **state)
 
 static void test_source_ports_come_back(void **state _unused_)
 {
-	static const uint16_t cases[][2] = {{0, 0}, {1, 2}, {2, 2}, {256, 256}, {8192, 8192}};
+	static const struct {
+		uint16_t n;
+		struct link_ports ephemeral, wanted;
+	} cases[] = {
+		{0, {32768, 28232}, {0, 0}},	     {1, {32768, 28232}, {49152, 2}},
+		{256, {32768, 28232}, {49152, 256}}, {256, {1024, 64512}, {49152, 256}},
+		{256, {10000, 30001}, {39745, 256}}, {256, {55000, 10536}, {55000, 256}},
+		{256, {40000, 256}, {0, 0}},
+	};
 
 	for (size_t i = 0; i < ARRAY_SIZE(cases); i++) {
 		const struct link l = {.kind = LINK_VXLAN,
 				       .name = "flannel.1",
-				       .vxlan = {.port = 8472, .n_source_ports = cases[i][0]}};
+				       .vxlan = {.port = 8472,
+						 .source_ports = link_source_ports(
+							 cases[i].n, cases[i].ephemeral)}};
 		uint8_t bytes[512];
 		struct nl_buf b = NL_BUF(bytes);
 		struct nl_role back;
@@ -311,7 +321,8 @@ static void test_source_ports_come_back(void **state _unused_)
 		assert_int_equal(nl_link_create(&b, &l, &map, 1), 0);
 		m = message(&b);
 		assert_int_equal(nl_role_decode(&m, &map, &back), 0);
-		assert_int_equal(back.link.vxlan.n_source_ports, cases[i][1]);
+		assert_int_equal(back.link.vxlan.source_ports.first, cases[i].wanted.first);
+		assert_int_equal(back.link.vxlan.source_ports.n, cases[i].wanted.n);
 	}
 }
 

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef AGENT_TUNNEL_ENTRIES_H
+#define AGENT_TUNNEL_ENTRIES_H
+/* Deletes the conntrack entries of the overlay's own packets that have NAT or a connection mark.
+ *
+ * With few VXLAN source ports, all pod flows share these entries, and a busy node keeps them alive.
+ * So what the host's rules decided for one packet would hold for other flows, and for ever. No reply
+ * uses such an entry, so deleting it loses nothing: the next packet passes the rules again.
+ *
+ * A check asks for a few entries of a few peers, by their tuples. Only if one of them is affected
+ * does it ask for all entries of that peer. */
+
+#include "core/planner/step.h"
+#include "os/loop.h"
+
+struct tunnel_entries;
+
+struct tunnel_entries *tunnel_entries_new(struct loop *loop, const struct planner *planner,
+					  uint64_t resync_ms);
+void tunnel_entries_free(struct tunnel_entries *t);
+
+/* Call it after a dump. It checks about once for each resync, and needs no wake-up of its own. */
+void tunnel_entries_follow(struct tunnel_entries *t);
+void tunnel_entries_conditions(const struct tunnel_entries *t, struct conditions *ret);
+
+#endif
