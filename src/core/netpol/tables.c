@@ -53,6 +53,8 @@ static void init_ip(struct tables_ip *t, const struct nft_table *table, struct a
 		t->protocols[d] = (struct nft_set){*table,
 						   arena_printf(a, "%s_protocols", sides[d]),
 						   {ip, NFT_TYPE_CLASS, NFT_TYPE_PROTO}};
+		t->others[d] = (struct nft_set){
+			*table, arena_printf(a, "%s_others", sides[d]), {ip, NFT_TYPE_CLASS}};
 		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
 			t->ports[d][i] = (struct nft_set){
 				*table,
@@ -109,6 +111,7 @@ static size_t ip_sets(const struct tables_ip *t, const struct nft_set **ret)
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 		ret[n++] = &t->all[d];
 		ret[n++] = &t->protocols[d];
+		ret[n++] = &t->others[d];
 		for (size_t i = 0; i < BLOCKS_PORT_SIZES; i++)
 			ret[n++] = &t->ports[d][i];
 	}
@@ -336,6 +339,12 @@ static void try_class(struct writer *w, const struct tables_ip *t, enum netpol_d
 	RULE(w,
 	     NFT_MATCHES(
 		     NFT_MATCH_IN(t->protocols[d].name, pod, NFT_FIELD_PRIORITY, NFT_FIELD_PROTO)),
+	     GOTO("allowed"));
+	RULE(w,
+	     NFT_MATCHES(nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_TCP)),
+			 nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_UDP)),
+			 nft_match_not(is_byte(NFT_FIELD_PROTO, IPPROTO_SCTP)),
+			 NFT_MATCH_IN(t->others[d].name, pod, NFT_FIELD_PRIORITY)),
 	     GOTO("allowed"));
 }
 

@@ -23,6 +23,7 @@ struct tables {
 		/* A pod's address and a class; then also a protocol; then also a piece of ports. */
 		struct nft_set all[NETPOL_DIRECTION__COUNT];
 		struct nft_set protocols[NETPOL_DIRECTION__COUNT];
+		struct nft_set others[NETPOL_DIRECTION__COUNT]; /* all but TCP, UDP and SCTP */
 		struct nft_set ports[NETPOL_DIRECTION__COUNT][BLOCKS_PORT_SIZES];
 		struct nft_set peers[TABLES_PEER_MAPS]; /* prefix to class, the shortest first */
 		struct nft_set selected[NETPOL_DIRECTION__COUNT]; /* isolated pods */
@@ -57,7 +58,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX 104
+#define TABLES_SETS_MAX 108
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* The sets that the agent fills; returns their number. A plan adds elements in this order, and
