@@ -34,6 +34,7 @@ agent_sources = files(
 	'kube/access.c',
 	'kube/agentless.c',
 	'kube/client.c',
+	'kube/crd.c',
 	'kube/credentials.c',
 	'kube/events.c',
 	'kube/exec.c',

@@ -17,6 +17,7 @@
 #include "diag/cmd/policies.h"
 #include "diag/cmd/tags.h"
 #include "diag/cmd/target.h"
+#include "diag/core/netpol/tier_mistakes.h"
 #include "diag/os/doctor/pod_network.h"
 #include "diag/os/doctor/ptp_pods.h"
 #include "os/agent_socket.h"
@@ -56,7 +57,8 @@ static const char policy_usage[] =
 	"changes nothing. FILE is what you would give to kubectl apply: a manifest, a directory\n"
 	"with .yaml, .yml and .json files, or - for standard input. A policy replaces the one\n"
 	"with its name. -n or --namespace is for policies that name no namespace.\n"
-	"If flow history is on, its connections are judged, too.\n"
+	"If flow history is on, its connections are judged, too. With a ClusterNetworkPolicy in\n"
+	"the files, all ClusterNetworkPolicies count as enforced.\n"
 	"Exit code: 0 none would end, 1 some would, 2 wrong usage or a wrong file, 3 not known.\n";
 
 struct node_name {
@@ -224,6 +226,8 @@ static void print_left_out(const struct traffic *t)
 
 static const char *verdict_of(const struct review_row *row, enum netpol_mode mode)
 {
+	if (row->audited)
+		return "WOULD-DROP";
 	if (!row->denied)
 		return row->why[0] ? "allowed" : "open";
 	return mode != NETPOL_ON ? "WOULD-DROP" : row->ended ? "ENDED" : "DENIED";
@@ -271,10 +275,11 @@ static void print_json(const struct review_row *rows, size_t n, const struct run
 	printf("{\n  \"mode\": \"%s\",\n  \"left_out\": %zu,\n  \"flows\": [",
 	       netpol_mode_names[run->mode], run->traffic.n_left_out);
 	for (const struct review_row *r = rows; r < rows + n; r++) {
-		json_t *row = json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I}", "from", r->from,
-					"to", r->to, "port", r->port, "connections",
-					(json_int_t)r->n, "allowed", !r->denied, "ended", r->ended,
-					"policies", r->why, "fast", (json_int_t)r->n_fast);
+		json_t *row =
+			json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I, s:b}", "from", r->from,
+				  "to", r->to, "port", r->port, "connections", (json_int_t)r->n,
+				  "allowed", !r->denied, "ended", r->ended, "policies", r->why,
+				  "fast", (json_int_t)r->n_fast, "audited", r->audited);
 
 		printf("%s\n    ", r == rows ? "" : ",");
 		json_dumpf(row, stdout, 0);
@@ -343,6 +348,7 @@ static void put_item(void *arg, const struct netpol_item *item)
 	struct policies *p = arg;
 
 	policies_need_namespace(p, item->profile->namespace);
+	p->enforces_tiers |= item->kind == NETPOL_CLUSTER_POLICY;
 	store_put(&p->store, item);
 }
 
@@ -386,21 +392,30 @@ static int read_path(struct netpol_yaml *y, const char *path, struct err *err)
 	return r;
 }
 
-/* The store has both the cluster's policies and those of the files. */
+/* The store has both the cluster's policies and those of the files. Returns how many are left. */
+static size_t keep_policies(const struct store *s, const struct netpol_item **v, size_t n,
+			    bool with_files)
+{
+	size_t n_kept = 0;
+
+	for (size_t i = 0; i < n; i++) {
+		const struct netpol_item *of_file = store_find(s, netpol_yaml_id(v[i]));
+		const bool is_new = v[i] == of_file, is_replaced = of_file && !is_new;
+
+		if (with_files ? !is_replaced : !is_new)
+			v[n_kept++] = v[i];
+	}
+	return n_kept;
+}
+
 static struct review review_of(struct policies *p, bool with_files)
 {
 	struct review r = policies_review(p);
-	const struct judge_policies all = r.policies;
+	struct judge_policies *all = &r.policies;
 
 	r.any_policy |= with_files;
-	r.policies.n = 0;
-	for (size_t i = 0; i < all.n; i++) {
-		const struct netpol_item *of_file = store_find(&p->store, netpol_yaml_id(all.v[i]));
-		const bool is_new = all.v[i] == of_file, is_replaced = of_file && !is_new;
-
-		if (with_files ? !is_replaced : !is_new)
-			r.policies.v[r.policies.n++] = all.v[i];
-	}
+	all->n = keep_policies(&p->store, all->v, all->n, with_files);
+	all->n_cluster = keep_policies(&p->store, all->cluster, all->n_cluster, with_files);
 	return r;
 }
 
@@ -473,6 +488,12 @@ static void print_mistakes(struct run *r)
 
 		if (policy->id == netpol_yaml_id(policy))
 			mistakes_find(&m, policy);
+	}
+	for (size_t i = 0; i < r->review.policies.n_cluster; i++) {
+		const struct netpol_item *policy = r->review.policies.cluster[i];
+
+		if (policy->id == netpol_yaml_id(policy))
+			tier_mistakes_find(&m, policy);
 	}
 	for (const struct finding *f = m.v; f < m.v + m.n; f++)
 		printf("\n%s.\n  So %s.\n  %.*s\n", f->cause, f->effect,

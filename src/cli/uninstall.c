@@ -606,6 +606,7 @@ static void remove_files(struct job *j)
 	remove_file(o->state_dir, "." FLOWS_STORE_NAME ".tmp");
 	remove_file(o->state_dir, KUBE_SAVED_RETENTION_NAME);
 	remove_file(o->state_dir, KUBE_SAVED_MODE_NAME);
+	remove_file(o->state_dir, KUBE_SAVED_CLUSTER_NAME);
 	remove_file(o->state_dir, KUBE_SAVED_ROUTERS_NAME);
 	add_failure_clear(o->subnet_file);
 	remove_key(o);

@@ -7,9 +7,12 @@
 #include <string.h>
 
 #include "base/sha512.h"
+#include "model/netpol_status.h"
 
 const char *const netpol_mode_names[NETPOL_MODE__COUNT] = {"off", "audit", "on"};
 const char *const netpol_direction_names[NETPOL_DIRECTION__COUNT] = {"ingress", "egress"};
+const char *const netpol_tier_names[NETPOL_TIER__COUNT] = {"NetworkPolicy", "Admin", "Baseline"};
+const char *const netpol_action_names[NETPOL_ACTION__COUNT] = {"Accept", "Deny", "Pass"};
 const char *const netpol_drop_names[NETPOL_DROP__COUNT] = {"ingress", "egress", "address", "ended",
 							   "multicast"};
 

@@ -14,6 +14,7 @@
 #include "base/arena.h"
 #include "base/text.h"
 #include "model/ip.h"
+#include "model/netpol_cluster.h"
 #include "model/netpol_limits.h"
 
 enum netpol_mode {
@@ -43,6 +44,7 @@ struct netpol_peer {
 	const char *namespaces; /* NULL = the policy's own */
 	const char *pods;	/* NULL = it is not about pods */
 	bool is_block;
+	bool of_nodes;		   /* `pods` selects Nodes instead */
 	struct cidr block;	   /* host bits are clear; ::/0 is all zero */
 	const struct cidr *except; /* in the block's family, and sorted */
 	size_t n_except;
@@ -63,25 +65,33 @@ struct netpol_rule {
 	/* In a store. A hash is equal for rules that match the same peers; 0 = it has none. */
 	uint64_t selectors_hash, blocks_hash;
 	bool any_peer[IPV__COUNT]; /* it has no peers, or a block of all addresses */
+	/* Of a ClusterNetworkPolicy: */
+	enum netpol_action action;
+	bool selects_pods; /* one of its peers does */
+	bool needs_pods;   /* for that, or for a named egress port */
+	const char *name;  /* escaped; NULL = it has none */
 };
 
 struct netpol_policy {
 	const char *pods;
 
 	struct netpol_side {
-		bool isolates; /* else there are no rules */
+		bool isolates; /* else a NetworkPolicy has no rules */
 		bool ignored;  /* the spec has rules, but policyTypes lacks their direction */
+		bool denies;   /* one of the rules is a Deny */
 		const struct netpol_rule *rules;
 		size_t n;
 	} of[NETPOL_DIRECTION__COUNT];
 
 	const char *flaw;    /* the first part that is not understood; NULL = none */
-	const uint8_t *spec; /* the protobuf that it was read from */
+	const uint8_t *spec; /* the protobuf or JSON that it was read from */
 	size_t spec_bytes;
 	enum netpol_limit over; /* then it has no rules */
 				/* In a store: */
 	struct netpol_size size;
 	uint64_t spec_hash;
+
+	struct netpol_cluster_policy cluster;
 };
 
 /* All that policies can tell pods apart by. Replicas have the same. */
@@ -99,17 +109,21 @@ enum _packed_ netpol_kind {
 	NETPOL_NAMESPACE,
 	NETPOL_OWN_POD, /* of this node */
 	NETPOL_POD,	/* of another node */
+	NETPOL_CLUSTER_POLICY,
+	NETPOL_NODE,
 	NETPOL_KIND__COUNT,
 };
 
-#define NETPOL_BIT(kind) (1u << (kind))
+#define NETPOL_BIT(kind)     (1u << (kind))
+/* The kinds that only ClusterNetworkPolicies need. */
+#define NETPOL_CLUSTER_KINDS (NETPOL_BIT(NETPOL_CLUSTER_POLICY) | NETPOL_BIT(NETPOL_NODE))
 
 /* An object of the API. Pods with hostNetwork, and those that have ended, are none. */
 struct netpol_item {
 	uint64_t id;			      /* netpol_id() */
 	const char *name;		      /* of a NETPOL_POD, read it with NETPOL_NAME() */
 	const struct netpol_profile *profile; /* a namespace lies in itself */
-	const struct netpol_policy *policy;   /* only of NETPOL_POLICY */
+	const struct netpol_policy *policy;   /* only of the two kinds of policies */
 	struct ip ip[IPV__COUNT];
 	uint32_t created_s;
 	enum netpol_kind kind;
@@ -215,28 +229,5 @@ void netpol_early_add(const struct netpol_item *pod, struct text *t);
 /* Takes the next pod off the text, and sets its id, status and addresses. False at the end, and
  * where the text is not valid. */
 bool netpol_early_next(const char **text, struct netpol_item *ret);
-
-/* Why packets are dropped. */
-enum netpol_drop {
-	NETPOL_DROP_IN = NETPOL_IN,
-	NETPOL_DROP_OUT = NETPOL_OUT,
-	NETPOL_DROP_ADDRESS,   /* it is not from or to the pod's own address */
-	NETPOL_DROP_ENDED,     /* a change has forbidden its connection */
-	NETPOL_DROP_MULTICAST, /* a copy for a pod that does not allow all ingress */
-	NETPOL_DROP__COUNT,
-};
-
-extern const char *const netpol_drop_names[NETPOL_DROP__COUNT];
-
-struct netpol_status {
-	enum netpol_mode mode;
-	bool stopped;	 /* NETPOL_AUDIT lacks memory or rights */
-	bool known;	 /* all lists are complete */
-	bool in_force;	 /* the kernel has their rules */
-	uint64_t lag_ms; /* the age of the oldest change that it does not have yet */
-	size_t n_policies, n_isolated;
-	unsigned others; /* the set of fw_enforcers that have rules on this node */
-	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been */
-};
 
 #endif

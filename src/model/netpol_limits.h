@@ -35,6 +35,8 @@ enum _packed_ netpol_limit {
 	/* It is the largest consumer of a node that has exceeded its budget: */
 	NETPOL_OVER_MEMORY,
 	NETPOL_OVER_CPU,
+	/* No limit, but with the same effect: a ClusterNetworkPolicy needs the Namespace. */
+	NETPOL_NO_NAMESPACE,
 	NETPOL_LIMIT__COUNT,
 };
 

@@ -7,7 +7,7 @@
 #include "model/fast.h"
 #include "model/lease.h"
 #include "model/netconf.h"
-#include "model/netpol.h"
+#include "model/netpol_status.h"
 #include "model/plan.h"
 #include "model/reach.h"
 #include "model/uplink.h"

@@ -44,6 +44,7 @@ SECTIONS
 		*src_agent_netpol_sync*(.text .text.*)
 		*src_model_netpol*(.text .text.*)
 		*src_wire_kube_netpol*(.text .text.*)
+		*src_wire_kube_read_json*(.text .text.*)
 		*src_agent_kube_lookup*(.text .text.*)
 		*src_agent_kube_successor*(.text .text.*)
 		*src_wire_nl_nflog*(.text .text.*)

@@ -12,6 +12,7 @@ enum {
 	FIELD_VERSION = 1,
 	FIELD_ITEM,
 	FIELD_KINDS,
+	FIELD_CLUSTER_ITEM,
 };
 
 static struct pb_out new_out(size_t bytes, struct arena *a)
@@ -46,7 +47,9 @@ struct pb_bytes netpol_file_item(const struct netpol_item *item, struct arena *a
 	struct pb_out o = new_out(FIXED_BYTES + strlen(p->namespace) + strlen(item->name) +
 					  strlen(p->labels) + strlen(p->ports) + spec.n,
 				  a);
-	const size_t begin = pb_begin(&o, FIELD_ITEM);
+	const size_t begin =
+		pb_begin(&o, NETPOL_BIT(item->kind) & NETPOL_CLUSTER_KINDS ? FIELD_CLUSTER_ITEM
+									   : FIELD_ITEM);
 
 	pb_put_int(&o, 1, (int64_t)item->id);
 	pb_put_int(&o, 2, item->kind);
@@ -122,7 +125,7 @@ static void give(const struct raw *raw, netpol_file_fn *fn, void *arg)
 		.id = raw->id,
 		.name = text_of(raw->name, &a),
 		.profile = &profile,
-		.policy = raw->kind == NETPOL_POLICY ? kube_netpol_spec(raw->spec, &a) : NULL,
+		.policy = kube_netpol_policy((enum netpol_kind)raw->kind, raw->spec, &a),
 		.created_s = (uint32_t)raw->created_s,
 		.kind = (enum netpol_kind)raw->kind,
 		.routes = raw->routes,
@@ -143,9 +146,11 @@ static unsigned walk(struct pb_bytes file, netpol_file_fn *fn, void *arg)
 	while (pb_next(&file, &f) > 0) {
 		if (f.number == FIELD_KINDS)
 			return f.value & (NETPOL_BIT(NETPOL_KIND__COUNT) - 1);
-		if (f.number == FIELD_ITEM && !read_raw(f.bytes, &raw))
+		if (f.number != FIELD_ITEM && f.number != FIELD_CLUSTER_ITEM)
+			continue;
+		if (!read_raw(f.bytes, &raw))
 			break;
-		if (f.number == FIELD_ITEM && fn)
+		if (fn)
 			give(&raw, fn, arg);
 	}
 	return 0;

@@ -6,6 +6,8 @@
  *	1	the version, 1
  *	2	an item; repeated
  *	3	the kinds whose items are complete; the last field, so a file without it is cut
+ *	4	a ClusterNetworkPolicy or a Node; repeated. Release 0.3.0 skips this field, but
+ *		would refuse the whole file for such an item in field 2
  *
  * An item has: 1 id, 2 kind, 3 namespace, 4 name, 5 labels, 6 named ports, 7 addresses (32 bytes),
  * 8 when it was made, 9 whether it routes, 10 a policy's spec as the API server has sent it.

@@ -34,13 +34,14 @@ static int refuse(const char *key, const char *what, const char *text, size_t n,
 	return err_set(err, -EINVAL, "%s: %s: \"%s\"", key, what, shown);
 }
 
-int netpol_mode_decode(const char *text, size_t n, enum netpol_mode *ret, struct err *err)
+static int decode(const char *key, const char *text, size_t n, enum netpol_mode *ret,
+		  struct err *err)
 {
 	static const char *const others[NETPOL_MODE__COUNT] = {"false", "audit", "true"};
 	struct pb_bytes rest, word, more;
 
 	if (encoding_utf8(&text, &n, err) < 0)
-		return err_wrap(err, -EINVAL, NETPOL_MODE_KEY);
+		return err_wrap(err, -EINVAL, "%s", key);
 	rest = (struct pb_bytes){(const uint8_t *)text, n};
 	if (!next_word(&rest, &word))
 		return 0;
@@ -55,7 +56,17 @@ int netpol_mode_decode(const char *text, size_t n, enum netpol_mode *ret, struct
 			return 0;
 		}
 	}
-	return refuse(NETPOL_MODE_KEY, "it must be off, audit or on", text, n, err);
+	return refuse(key, "it must be off, audit or on", text, n, err);
+}
+
+int netpol_mode_decode(const char *text, size_t n, enum netpol_mode *ret, struct err *err)
+{
+	return decode(NETPOL_MODE_KEY, text, n, ret, err);
+}
+
+int netpol_mode_cluster(const char *text, size_t n, enum netpol_mode *ret, struct err *err)
+{
+	return decode(NETPOL_CLUSTER_MODE_KEY, text, n, ret, err);
 }
 
 int netpol_mode_routers(const char *text, size_t n, struct text *ret, struct err *err)

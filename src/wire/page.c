@@ -153,7 +153,7 @@ static void add_sums(struct text *t, const struct status *s)
 	if (s->rss_bytes)
 		text_add(t, ", %.1f MB of memory", (double)s->rss_bytes / 1e6);
 	text_add(t, "</dd></div>\n");
-	if (s->netpol.mode != NETPOL_OFF && s->netpol.n_policies)
+	if (s->netpol.mode != NETPOL_OFF && (s->netpol.n_policies || s->netpol.n_cluster_policies))
 		text_add(t, "<div><dt>Policy drops</dt><dd>%llu</dd><dd>%s</dd></div>\n",
 			 status_denied(&s->netpol),
 			 s->netpol.mode == NETPOL_ON ? "packets dropped" : "would be dropped");

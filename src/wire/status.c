@@ -207,12 +207,15 @@ static json_t *netpol_json(const struct netpol_status *p)
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I}", "mode", netpol_mode_names[p->mode],
-			 "in_force", p->in_force, "policies",
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:I, s:I}}", "mode",
+			 netpol_mode_names[p->mode], "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
-			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms);
+			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms, "cluster",
+			 "mode", netpol_mode_names[p->cluster_mode], "policies",
+			 (json_int_t)p->n_cluster_policies, "audited_connections",
+			 (json_int_t)p->n_audited);
 }
 
 static json_t *fast_json(const struct fast_status *f)
@@ -553,21 +556,41 @@ unsigned long long status_denied(const struct netpol_status *p)
 	return n;
 }
 
+static void add_audited_tiers(const struct netpol_status *p, struct text *t)
+{
+	text_add(t,
+		 ". %zu ClusterNetworkPolic%s only audited, and would have denied %llu "
+		 "connection%s. To enforce %s, set the key cluster-network-policy to \"on\"%s",
+		 p->n_cluster_policies, p->n_cluster_policies == 1 ? "y is" : "ies are",
+		 (unsigned long long)p->n_audited, p->n_audited == 1 ? "" : "s",
+		 p->n_cluster_policies == 1 ? "it" : "them",
+		 p->mode == NETPOL_ON ? "" : ", and network-policy, too");
+}
+
 void status_format_netpol(const struct netpol_status *p, struct text *t)
 {
-	const bool any = p->known && p->n_policies;
+	const size_t n_tiered = p->cluster_mode == NETPOL_ON ? p->n_cluster_policies : 0;
+	const bool any = p->known && (p->n_policies || n_tiered);
+	const bool audits_tiers = p->known && p->n_cluster_policies > n_tiered;
 	const unsigned long long n = status_denied(p);
 	const unsigned long long n_multicast = p->n_dropped[NETPOL_DROP_MULTICAST];
 
 	text_add(t, "%s; ", netpol_mode_names[p->mode]);
+	if (any && n_tiered)
+		text_add(t, "%zu ClusterNetworkPolic%s and %zu NetworkPolic%s, ", n_tiered,
+			 n_tiered == 1 ? "y" : "ies", p->n_policies,
+			 p->n_policies == 1 ? "y" : "ies");
+	else if (any)
+		text_add(t, "%zu in the cluster, ", p->n_policies);
 	if (any)
-		text_add(t, "%zu in the cluster, %zu pod%s isolated here%s; %llu %s%s %sdropped",
-			 p->n_policies, p->n_isolated, p->n_isolated == 1 ? "" : "s",
-			 p->in_force ? "" : ", NOT IN FORCE YET", n,
+		text_add(t, "%zu pod%s isolated here%s; %llu %s%s %sdropped", p->n_isolated,
+			 p->n_isolated == 1 ? "" : "s", p->in_force ? "" : ", NOT IN FORCE YET", n,
 			 p->mode == NETPOL_ON ? "packet" : "connection", n == 1 ? "" : "s",
 			 p->mode == NETPOL_ON ? "" : "would have been ");
 	else if (p->stopped)
 		text_add(t, "stopped, and a note says why");
+	else if (audits_tiers)
+		text_add(t, "the cluster has no NetworkPolicy");
 	else
 		text_add(t, p->known ? "the cluster has none" : "they are not known yet");
 	if (any && n_multicast)
@@ -580,6 +603,8 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 	else if (any && p->mode == NETPOL_AUDIT)
 		text_add(t, ". To enforce them, set the key network-policy of the ConfigMap to "
 			    "\"on\"");
+	if (audits_tiers)
+		add_audited_tiers(p, t);
 }
 
 void status_format_fast(const struct fast_status *f, struct text *t)

@@ -84,7 +84,7 @@ test(
 		include_directories: sim_include,
 		dependencies: [lib['diag/core'], lib['wire'], dependency('cmocka')],
 	),
-	args: files('policies/why.txt', 'policies/mistakes.txt'),
+	args: files('policies/why.txt', 'policies/mistakes.txt', 'policies/tiers.txt'),
 	suite: 'doctor',
 	workdir: meson.project_source_root(),
 )

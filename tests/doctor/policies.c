@@ -9,6 +9,10 @@
  *	pod NAMESPACE NAME LABELS ADDRESS|host [PORTS]
  *	service NAMESPACE NAME LABEL PORT TARGET CLUSTER_IP [EXTERNAL_IP [BALANCER_IP [IP_MODE]]]
  *	policy NAMESPACE NAME SPEC
+ *	cluster NAME SPEC	a ClusterNetworkPolicy
+ *	audit			these are not enforced
+ *	dual-stack
+ *	api-server ADDRESS
  *	dns-cache
  *	why FROM TO PORT	port 0 is a ping. The kernel's rules must agree, and obey the advice
  *	denied FROM TO PORT [KEY=VALUE…]	UDP. Keys: snat, sender, receiver, back
@@ -21,7 +25,7 @@
 #include <string.h>
 
 #include "../model/policy_node.h"
-#include "diag/core/netpol/mistakes.h"
+#include "diag/core/netpol/tier_mistakes.h"
 #include "golden.h"
 #include "wire/kube/netpol.h"
 #include "wire/kube/netpol_yaml.h"
@@ -34,6 +38,7 @@ static struct {
 	struct store store, host_pods;
 	struct netpol_service services[SERVICES_MAX];
 	struct review_flow denied[WORDS_MAX];
+	struct netpol_flow api_server;
 	struct mistakes mistakes;
 } story;
 
@@ -43,8 +48,13 @@ static void begin(void)
 	store_fini(&story.host_pods);
 	arena_fini(&story.arena);
 	memset(&story, 0, sizeof(story));
-	story.mistakes = (struct mistakes){NULL, story.services, 0, &story.host_pods,
-					   .denied = story.denied};
+	story.mistakes = (struct mistakes){NULL,
+					   story.services,
+					   0,
+					   &story.host_pods,
+					   .denied = story.denied,
+					   .api_servers = &story.api_server};
+	story.store.network[IPV4] = (struct cidr){node_ip("10.0.0.0"), 16};
 }
 
 static void add_pod(char **w)
@@ -65,16 +75,20 @@ static void add_pod(char **w)
 		store_put(host ? &story.host_pods : &story.store, &item);
 }
 
-static bool add_policy(char **w, const char *spec)
+static bool add_policy(char **w, const char *spec, FILE *out)
 {
 	struct netpol_yaml y = {"story", w[1], &story.arena};
-	const char *yaml = arena_printf(&story.arena,
-					"apiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n"
-					"metadata: {name: %s}\nspec: %s",
-					w[2], spec);
+	const char *type = w[2] ? "networking.k8s.io/v1\nkind: NetworkPolicy"
+				: "policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy";
+	const char *yaml =
+		arena_printf(&story.arena, "apiVersion: %s\nmetadata: {name: %s}\nspec: %s", type,
+			     w[2] ?: w[1], spec);
+	struct err err;
 
-	if (netpol_yaml_read(&y, yaml, strlen(yaml), NULL) < 0)
-		return false;
+	if (netpol_yaml_read(&y, yaml, strlen(yaml), &err) < 0) {
+		fprintf(out, "    %s\n", err.text);
+		return !w[2];
+	}
 	store_put(&story.store, y.v);
 	return true;
 }
@@ -137,6 +151,10 @@ static bool passes(const struct netpol_flow *f, const char *advice)
 	bool passed = netpol_yaml_read(&y, advice, strlen(advice), NULL) == 0;
 
 	node_init(&node, NETPOL_ON);
+	node_set_modes(&node, NETPOL_ON, story.store.audits_tiers ? NETPOL_AUDIT : NETPOL_ON);
+	for (size_t at = 0; (item = store_next(&story.store, NETPOL_CLUSTER_KINDS, &at));)
+		node_tell(&node, (struct netpol_news){NETPOL_NEWS_PUT, item->kind, item});
+	node_list(&node, NETPOL_CLUSTER_KINDS);
 	for (size_t i = 0; i < y.n; i++)
 		node_tell(&node, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_POLICY, &y.v[i]});
 	for (enum netpol_kind kind = 0; kind < NETPOL_KIND__COUNT; kind++) {
@@ -172,6 +190,8 @@ static bool why(char **w, FILE *out)
 	indent(headline, out);
 	indent(said[0] ? said : "nothing", out);
 	advice = strstr(said, "\n---");
+	if (strstr(said, "No NetworkPolicy can override"))
+		return !advice && !passes(&f.flow, "");
 	return f.from_node ||
 	       (advice ? !passes(&f.flow, "") && passes(&f.flow, advice + 1) : passes(&f.flow, ""));
 }
@@ -205,7 +225,10 @@ static void flows(FILE *out)
 		char said[8000] = "";
 
 		fprintf(out, "    %s %s %s %s (%s)\n", r->from, r->to, r->port,
-			r->denied ? "denied" : "passes", r->why);
+			r->denied    ? "denied"
+			: r->audited ? "audited"
+				     : "passes",
+			r->why);
 		if (!r->first->back_port && !ip_is_multicast(&r->first->flow.to))
 			review_explain(&review, r->first, &(struct cidr){node_ip("10.0.0.0"), 16},
 				       &TEXT(said));
@@ -222,6 +245,8 @@ static void doctor(FILE *out)
 	mistakes_find_foreign(&m);
 	for (size_t i = 0; i < review.policies.n; i++)
 		mistakes_find(&m, review.policies.v[i]);
+	for (size_t i = 0; i < review.policies.n_cluster; i++)
+		tier_mistakes_find(&m, review.policies.cluster[i]);
 	for (size_t i = 0; i < m.n; i++)
 		indent(arena_printf(&story.arena, "%s%s [%s]\n  so %s\n  %.*s",
 				    m.v[i].hint ? "hint: " : "", m.v[i].cause, m.v[i].id,
@@ -234,7 +259,9 @@ static void doctor(FILE *out)
 
 static bool run(char *line, FILE *out)
 {
-	const size_t n_max = text_begins(line, "policy ") ? 3 : WORDS_MAX;
+	const size_t n_max = text_begins(line, "policy ")    ? 3
+			     : text_begins(line, "cluster ") ? 2
+							     : WORDS_MAX;
 	char *w[WORDS_MAX] = {0};
 	size_t n = 0;
 
@@ -244,8 +271,14 @@ static bool run(char *line, FILE *out)
 		add_pod(w);
 	else if (!strcmp(w[0], "service") && n >= 7)
 		add_service(w);
-	else if (!strcmp(w[0], "policy") && line)
-		return add_policy(w, line);
+	else if (n_max < WORDS_MAX && line)
+		return add_policy(w, line, out);
+	else if (!strcmp(w[0], "audit"))
+		story.store.audits_tiers = true;
+	else if (!strcmp(w[0], "dual-stack"))
+		story.store.network[IPV6] = (struct cidr){node_ip("fd00::"), 16};
+	else if (!strcmp(w[0], "api-server") && !story.mistakes.n_api_servers++)
+		story.api_server = (struct netpol_flow){.to = node_ip(w[1]), IPPROTO_TCP, 6443};
 	else if (!strcmp(w[0], "dns-cache"))
 		story.mistakes.dns_cache = true;
 	else if (!strcmp(w[0], "denied") && n >= 4)

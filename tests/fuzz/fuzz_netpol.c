@@ -21,9 +21,11 @@ static void put(void *store, const struct netpol_item *item)
 static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 {
 	struct netpol_service *services;
-	struct netpol_item item;
+	struct netpol_item item, nodes[NETPOL_NODE_ITEMS];
 
-	for (enum netpol_kind kind = NETPOL_KIND__COUNT; kind-- > 0;) {
+	if (kube_netpol_node(object, a, nodes) == 0)
+		put(store, &nodes[NETPOL_GATEWAY_ITEMS]);
+	for (enum netpol_kind kind = NETPOL_NODE; kind-- > 0;) {
 		if (kube_netpol_decode(kind, object, a, &item) == 0)
 			put(store, &item);
 	}
@@ -33,8 +35,8 @@ static void decode(struct pb_bytes object, struct store *store, struct arena *a)
 	kube_netpol_makes_others(object);
 }
 
-static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, struct store *store,
-			struct arena *a)
+static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, bool is_custom,
+			struct store *store, struct arena *a)
 {
 	static struct kube_read r;
 	struct arena bytes = {0};
@@ -43,10 +45,13 @@ static void read_answer(struct pb_bytes piece, enum kube_read_mode mode, struct 
 
 	kube_read_init(&r, mode, "x/");
 	kube_read_whole(&r, "NetworkPolicy", &bytes);
+	if (is_custom)
+		kube_read_custom(&r);
 	while ((got = kube_read_next(&r, &piece, &err)) > 0) {
 		if (got == KUBE_READ_NODE)
 			decode(r.bytes, store, a);
 	}
+	kube_read_end(&r, &err);
 	arena_fini(&bytes);
 }
 
@@ -66,6 +71,7 @@ static void build(struct store *store)
 		pod.ip[v6] = ip_add(&conf.subnet[v6].ip, 2);
 	put(store, &pod);
 	memcpy(own.subnet, conf.subnet, sizeof(own.subnet));
+	memcpy(store->network, conf.subnet, sizeof(store->network));
 	engine = engine_new(&conf, &scope);
 	engine_begin(engine,
 		     &(struct engine_input){&own, .has_all_pods = true, .budget_bytes = 1 << 20});
@@ -91,14 +97,17 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 	struct err err;
 
 	decode(bytes, &store, &a);
-	read_answer(bytes, KUBE_READ_MODE_OBJECT, &store, &a);
-	read_answer(bytes, KUBE_READ_MODE_WATCH, &store, &a);
+	for (int is_custom = 0; is_custom < 2; is_custom++) {
+		read_answer(bytes, KUBE_READ_MODE_OBJECT, is_custom, &store, &a);
+		read_answer(bytes, KUBE_READ_MODE_WATCH, is_custom, &store, &a);
+	}
 	netpol_file_read(bytes, put, &store);
 	netpol_yaml_read(&y, text, size, &err);
 	for (size_t i = 0; i < y.n; i++)
 		put(&store, &y.v[i]);
 	build(&store);
 	netpol_mode_decode(text, size, &mode, &err);
+	netpol_mode_cluster(text, size, &mode, &err);
 	netpol_mode_routers(text, size, &TEXT(routers), &err);
 	while (netpol_early_next(&text, &pod))
 		;

@@ -44,6 +44,7 @@ foreach name : [
 	'policy_files',
 	'policy_limits',
 	'policy_packets',
+	'policy_tiers',
 ]
 	test(
 		'model' / name.replace('_', '-'),
@@ -51,6 +52,7 @@ foreach name : [
 			name,
 			name + '.c',
 			'policy_node.c',
+			name == 'policies' ? ['policy_world.c'] : [],
 			dependencies: [lib['diag/core'], lib['wire'], dependency('cmocka')],
 		),
 		suite: 'model',

@@ -129,15 +129,13 @@ uint64_t node_put_pod(struct node *n, const struct node_pod *pod)
 	return put(n, pod->far ? NETPOL_POD : NETPOL_OWN_POD, node_encode_pod(pod));
 }
 
-uint64_t node_put_policy(struct node *n, const char *namespace, const char *name, const char *spec)
+static uint64_t put_yaml(struct node *n, const char *type, const char *namespace, const char *name,
+			 const char *spec)
 {
 	struct arena a = {0};
 	struct netpol_yaml y = {"test", namespace, &a};
-	const char *text = arena_printf(
-		&a,
-		"{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: %s}, "
-		"spec: %s}",
-		name, spec);
+	const char *text =
+		arena_printf(&a, "{%s, metadata: {name: %s}, spec: %s}", type, name, spec);
 	struct err err;
 	uint64_t id;
 
@@ -145,10 +143,74 @@ uint64_t node_put_policy(struct node *n, const char *namespace, const char *name
 		fprintf(stderr, "%s\n%s\n", err.text, text);
 		abort();
 	}
-	node_tell(n, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_POLICY, y.v});
+	node_tell(n, (struct netpol_news){NETPOL_NEWS_PUT, y.v->kind, y.v});
 	id = y.v->id;
 	arena_fini(&a);
 	return id;
+}
+
+uint64_t node_put_policy(struct node *n, const char *namespace, const char *name, const char *spec)
+{
+	return put_yaml(n, "apiVersion: networking.k8s.io/v1, kind: NetworkPolicy", namespace, name,
+			spec);
+}
+
+uint64_t node_put_cluster_policy(struct node *n, const char *name, const char *spec)
+{
+	return put_yaml(n,
+			"apiVersion: policy.networking.k8s.io/v1beta1, kind: ClusterNetworkPolicy",
+			"", name, spec);
+}
+
+uint64_t node_cluster_policy_id(const char *name)
+{
+	return netpol_yaml_id(&(struct netpol_item){
+		.name = name, .profile = &(struct netpol_profile){NETPOL_CLUSTER}});
+}
+
+struct pb_bytes node_encode_node(const char *name, const char *labels, const char *subnets,
+				 const char *addresses)
+{
+	static uint8_t bytes[2000];
+	struct pb_out o = PB_OUT(bytes);
+	size_t part = pb_begin(&o, 1);
+	char key[80], value[80];
+
+	pb_put_text(&o, 1, name);
+	pb_put_text(&o, 5, name);
+	put_map(&o, 11, labels);
+	pb_end(&o, part);
+	part = pb_begin(&o, 2);
+	while (next_pair(&subnets, key, value))
+		pb_put_text(&o, 7, value);
+	pb_end(&o, part);
+	part = pb_begin(&o, 3);
+	put_map(&o, 5, addresses);
+	pb_end(&o, part);
+	return (struct pb_bytes){bytes, o.n};
+}
+
+void node_put_node(struct node *n, const char *name, const char *labels, const char *subnets,
+		   const char *addresses)
+{
+	struct netpol_item items[NETPOL_NODE_ITEMS];
+	struct arena a = {0};
+
+	if (kube_netpol_node(node_encode_node(name, labels, subnets, addresses), &a, items) < 0)
+		abort();
+	for (const struct netpol_item *item = items; item < items + NETPOL_NODE_ITEMS; item++) {
+		const bool is_used = ip_is_set(&item->ip[IPV4]) || ip_is_set(&item->ip[IPV6]);
+
+		node_tell(n, (struct netpol_news){is_used ? NETPOL_NEWS_PUT : NETPOL_NEWS_GONE,
+						  NETPOL_NODE, item});
+	}
+	arena_fini(&a);
+}
+
+void node_set_modes(struct node *n, enum netpol_mode mode, enum netpol_mode cluster_mode)
+{
+	node_tell(n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = mode,
+					  .cluster_mode = cluster_mode});
 }
 
 void node_delete(struct node *n, uint64_t id, enum netpol_kind kind)
@@ -269,9 +331,11 @@ static void dump(struct node *n)
 
 static void step(struct node *n)
 {
-	const struct tables_conf conf = {"loden_policy",
-					 {{node_ip("10.0.1.0"), 24}, {node_ip("fd00:1::"), 64}},
-					 .bridge = "cni0"};
+	const struct tables_conf conf = {
+		"loden_policy",
+		{{node_ip("10.0.1.0"), 24}, {node_ip("fd00:1::"), 64}},
+		.bridge = "cni0",
+		.network = {{node_ip("10.0.0.0"), 16}, {node_ip("fd00::"), 16}}};
 
 	if (!n->np.ports_known)
 		dump(n);

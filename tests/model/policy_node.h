@@ -2,7 +2,7 @@
 #ifndef MODEL_POLICY_NODE_H
 #define MODEL_POLICY_NODE_H
 /* A node for tests of NetworkPolicies: the planner's part, fed through the decoders, and a kernel
- * that walks through the rules. Its subnets are 10.0.1.0/24 and fd00:1::/64. */
+ * that walks through the rules. Its subnets are 10.0.1.0/24 and fd00:1::/64, in networks of /16. */
 
 #include "core/netpol/netpol.h"
 #include "wire/pb.h"
@@ -47,6 +47,14 @@ void node_list(struct node *n, unsigned kinds);
 uint64_t node_put_namespace(struct node *n, const char *name, const char *labels);
 uint64_t node_put_pod(struct node *n, const struct node_pod *pod);
 uint64_t node_put_policy(struct node *n, const char *namespace, const char *name, const char *spec);
+uint64_t node_put_cluster_policy(struct node *n, const char *name, const char *spec);
+uint64_t node_cluster_policy_id(const char *name);
+/* The keys of `subnets` are ignored. Those of `addresses` are types, such as InternalIP. */
+struct pb_bytes node_encode_node(const char *name, const char *labels, const char *subnets,
+				 const char *addresses);
+void node_put_node(struct node *n, const char *name, const char *labels, const char *subnets,
+		   const char *addresses);
+void node_set_modes(struct node *n, enum netpol_mode mode, enum netpol_mode cluster_mode);
 void node_delete(struct node *n, uint64_t id, enum netpol_kind kind);
 
 /* Dumps, builds and applies, as the planner's circle does. */

@@ -108,6 +108,8 @@ static void read_begin(struct kube_request *request)
 	kube_read_init(&request->read, is_ok(request) ? mode : KUBE_READ_MODE_FAILURE,
 		       request->client->conf.prefix);
 	kube_read_whole(&request->read, request->conf.whole, &request->arena);
+	if (request->conf.whole && strcmp(request->conf.accept, KUBE_ACCEPT_JSON) == 0)
+		kube_read_custom(&request->read);
 }
 
 static void on_header(void *arg, const char *name, const char *value)

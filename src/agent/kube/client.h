@@ -29,6 +29,7 @@
 #define KUBE_PATH_SIZE	      1024 /* the longest path has a namespace and two names */
 
 #define KUBE_ACCEPT	 "application/vnd.kubernetes.protobuf"
+#define KUBE_ACCEPT_JSON "application/json" /* for custom resources */
 #define KUBE_ACCEPT_META KUBE_ACCEPT ";as=PartialObjectMetadata;g=meta.k8s.io;v=v1"
 
 struct kube_client;

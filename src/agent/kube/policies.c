@@ -4,10 +4,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/kube/crd.h"
 #include "agent/kube/watch.h"
 #include "base/hash.h"
 #include "base/log.h"
 #include "wire/kube/netpol.h"
+#include "wire/kube/netpol_cluster.h"
 
 /* One change, such as a new policy, can make all agents list at once. So each node beyond
  * SMALL_CLUSTER_NODES adds to the time over which lists are spread. */
@@ -17,6 +19,10 @@
 #define JITTER_MAX_MS		    300000
 
 #define STALE_MS 10000
+
+#define CRD_VERSIONS	     2
+#define CRD_AGAIN_MS	     1000 /* a CRD that was deleted is often created again at once */
+#define CRD_POLL_MS_PER_NODE 60
 
 struct one {
 	struct kube_policies *p;
@@ -31,6 +37,13 @@ struct one {
 	char refusal[400];
 	bool outdated; /* `watch` reports nothing more, and follow() replaces it */
 	bool dropped;  /* the same, but follow() frees all of this */
+
+	/* Of ClusterNetworkPolicies: */
+	struct kube_crd crd;
+	bool is_old;	      /* the older version of the API is tried */
+	unsigned n_not_found; /* versions in a row */
+	bool had_crd;
+	bool lacks_crd; /* then there is no watch */
 };
 
 struct kube_policies {
@@ -86,6 +99,8 @@ static void on_listed(void *arg)
 	struct one *one = arg;
 
 	one->refused = false;
+	one->n_not_found = 0;
+	one->had_crd = !one->lacks_crd;
 	report(one, (struct netpol_news){NETPOL_NEWS_END});
 	/* For the planner, that has ended the refusals of all namespaces. */
 	for (struct one *other = one->p->watches; other; other = other->next) {
@@ -117,10 +132,99 @@ static void on_object(void *arg, const struct kube_read *r)
 	arena_reset(&one->p->arena);
 }
 
+static void on_node(void *arg, const struct kube_read *r)
+{
+	struct one *one = arg;
+	struct netpol_item items[NETPOL_NODE_ITEMS];
+	const bool is_valid = kube_netpol_node(r->bytes, &one->p->arena, items) == 0;
+
+	for (size_t i = 0; is_valid && i < NETPOL_NODE_ITEMS; i++) {
+		const bool is_used = ip_is_set(&items[i].ip[IPV4]) || ip_is_set(&items[i].ip[IPV6]);
+
+		if (is_used && r->event != KUBE_EVENT_DELETED)
+			report(one, (struct netpol_news){NETPOL_NEWS_PUT, .item = &items[i]});
+		else if (r->event != KUBE_EVENT_LISTED)
+			report(one, (struct netpol_news){NETPOL_NEWS_GONE, .item = &items[i]});
+	}
+	arena_reset(&one->p->arena);
+}
+
+static void warn_of_refusal(struct one *one)
+{
+	if (!one->refused)
+		log_warn("policy.refused", "why=\"%s\"", one->refusal);
+	one->refused = true;
+	report_refusal(one);
+}
+
+/* ---- the CRD of ClusterNetworkPolicies ---- */
+
+static void replace_watch(struct one *one)
+{
+	one->outdated = true;
+	loop_timer_at(one->p->follow, 0);
+}
+
+/* It counts as an empty list. */
+static void lose_crd(struct one *one)
+{
+	one->lacks_crd = true;
+	one->is_old = one->outdated = false;
+	report(one, (struct netpol_news){NETPOL_NEWS_BEGIN});
+	on_listed(one);
+	replace_watch(one);
+}
+
+static void on_crd_answer(void *arg, bool may_exist)
+{
+	struct one *one = arg;
+
+	if (!may_exist && !one->lacks_crd) {
+		lose_crd(one);
+	} else if (may_exist && one->lacks_crd) {
+		one->lacks_crd = false;
+		replace_watch(one);
+	} else if (may_exist) {
+		warn_of_refusal(one);
+	}
+}
+
+static struct kube_crd *crd_of(struct one *one)
+{
+	const struct kube_policies *p = one->p;
+
+	if (!one->crd.loop)
+		one->crd = (struct kube_crd){p->conf->loop, p->client, KUBE_NETPOL_CLUSTER_API,
+					     on_crd_answer, one};
+	one->crd.max_wait_ms =
+		MAX((uint64_t)KUBE_CRD_POLL_MS, (uint64_t)p->wanted.n_nodes * CRD_POLL_MS_PER_NODE);
+	return &one->crd;
+}
+
+static void on_not_found(struct one *one)
+{
+	if (++one->n_not_found < CRD_VERSIONS) {
+		one->is_old = !one->is_old;
+		replace_watch(one);
+		return;
+	}
+	if (one->had_crd)
+		kube_crd_ask(crd_of(one), CRD_AGAIN_MS);
+	else
+		kube_crd_ask_later(crd_of(one));
+	lose_crd(one);
+}
+
+/* ---- watches ---- */
+
 static void on_refused(void *arg, const struct kube_status *status, const char *problem)
 {
 	struct one *one = arg;
 
+	if (one->resource.is_custom && status->code == 404) {
+		on_not_found(one);
+		return;
+	}
 	one->forbidden = status->code == 403;
 	if (one->forbidden)
 		text_add(&TEXT(one->refusal),
@@ -129,10 +233,10 @@ static void on_refused(void *arg, const struct kube_status *status, const char *
 	else
 		text_add(&TEXT(one->refusal), "the API server does not return the %s: %s",
 			 one->resource.plural, problem);
-	if (!one->refused)
-		log_warn("policy.refused", "why=\"%s\"", one->refusal);
-	one->refused = true;
-	report_refusal(one);
+	if (one->resource.is_custom && one->forbidden) /* it says that also without the CRD */
+		kube_crd_ask(crd_of(one), 0);
+	else
+		warn_of_refusal(one);
 }
 
 static void start(struct one *one)
@@ -145,6 +249,11 @@ static void start(struct one *one)
 	one->resource = (struct kube_watch_resource){r->kind,	    r->plural,		 r->path,
 						     one->selector, on_object,		 on_refused,
 						     p->enforced,   p->newest[one->kind]};
+	one->resource.is_custom = one->kind == NETPOL_CLUSTER_POLICY;
+	if (one->is_old)
+		one->resource.path = KUBE_NETPOL_CLUSTER_OLD_PATH;
+	if (one->kind == NETPOL_NODE)
+		one->resource.object = on_node;
 	if (one->namespace[0]) {
 		text_add(&TEXT(one->path), "/api/v1/namespaces/%s/pods", one->namespace);
 		one->resource.path = one->path;
@@ -173,6 +282,8 @@ static uint64_t jitter_ms(const struct one *one)
 	/* This node's Pods come from an index, and each new pod needs them. */
 	if (w->pod_waits || one->kind == NETPOL_OWN_POD || w->n_nodes <= SMALL_CLUSTER_NODES)
 		return 0;
+	if (one->kind == NETPOL_CLUSTER_POLICY) /* they are few, and listed after each watch */
+		return 0;
 	return MIN((w->n_nodes - SMALL_CLUSTER_NODES) * per_node_ms, (uint64_t)JITTER_MAX_MS);
 }
 
@@ -184,6 +295,7 @@ static void free_ended(struct kube_policies *p)
 		one->outdated = false;
 		if (one->dropped) {
 			*at = one->next;
+			kube_crd_fini(&one->crd);
 			free(one);
 		} else {
 			at = &one->next;
@@ -200,7 +312,8 @@ static void follow(void *arg)
 	for (struct one *one = p->watches; one && p->up; one = one->next) {
 		const bool knows_jitter = p->wanted.n_nodes || p->wanted.pod_waits;
 
-		if (one->dropped || (!one->watch && is_all_pods(one) && !knows_jitter))
+		if (one->dropped || one->lacks_crd ||
+		    (!one->watch && is_all_pods(one) && !knows_jitter))
 			continue;
 		if (!one->watch)
 			start(one);

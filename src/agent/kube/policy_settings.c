@@ -28,6 +28,11 @@ static int decode_mode(struct settings *s, const char *text, size_t n, struct er
 	return netpol_mode_decode(text, n, &s->news.mode, err);
 }
 
+static int decode_cluster_mode(struct settings *s, const char *text, size_t n, struct err *err)
+{
+	return netpol_mode_cluster(text, n, &s->news.cluster_mode, err);
+}
+
 static int decode_routers(struct settings *s, const char *text, size_t n, struct err *err)
 {
 	return netpol_mode_routers(text, n, &TEXT(s->routers), err);
@@ -105,6 +110,20 @@ static void read_mode(struct settings *s)
 	save(s, KUBE_SAVED_MODE_NAME, line);
 }
 
+/* No file stands for the default. */
+static void read_cluster_mode(struct settings *s)
+{
+	char line[16] = "";
+
+	if (!read_key(s, NETPOL_CLUSTER_MODE_KEY, decode_cluster_mode)) {
+		read_saved(s, KUBE_SAVED_CLUSTER_NAME, decode_cluster_mode);
+		return;
+	}
+	if (s->news.cluster_mode != NETPOL_DEFAULT)
+		text_add(&TEXT(line), "%s\n", netpol_mode_names[s->news.cluster_mode]);
+	save(s, KUBE_SAVED_CLUSTER_NAME, line);
+}
+
 static void tell_flow_history(const struct opts *o, source_event_fn *fn, void *arg)
 {
 	struct settings s = {o};
@@ -123,9 +142,11 @@ static void tell_flow_history(const struct opts *o, source_event_fn *fn, void *a
 
 enum netpol_mode kube_policy_settings_tell(const struct opts *o, source_event_fn *fn, void *arg)
 {
-	struct settings s = {o, {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT}};
+	struct settings s = {
+		o, {NETPOL_NEWS_MODE, .mode = NETPOL_DEFAULT, .cluster_mode = NETPOL_DEFAULT}};
 
 	read_mode(&s);
+	read_cluster_mode(&s);
 	if (read_key(&s, NETPOL_ROUTERS_KEY, decode_routers))
 		save(&s, KUBE_SAVED_ROUTERS_NAME, s.routers);
 	else

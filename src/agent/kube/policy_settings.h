@@ -10,6 +10,7 @@
 #include "agent/source.h"
 
 #define KUBE_SAVED_MODE_NAME	  "policy-mode"
+#define KUBE_SAVED_CLUSTER_NAME	  "cluster-policy-mode"
 #define KUBE_SAVED_ROUTERS_NAME	  "policy-routers"
 #define KUBE_SAVED_RETENTION_NAME "flow-history"
 

@@ -64,6 +64,11 @@ static bool is_slow_list(const struct kube_watch *w)
 	       loop_now_ms(w->conf.loop) - w->began_ms >= SLOW_LIST_MS;
 }
 
+static bool is_custom(const struct kube_watch *w)
+{
+	return w->conf.resource && w->conf.resource->is_custom;
+}
+
 static void raise_version(char *version, const char *to)
 {
 	if (kube_version_is_older(version, to))
@@ -263,6 +268,7 @@ static void on_done(void *arg, const struct kube_answer *answer)
 	w->request = NULL;
 	if (!kube_client_is_up(w->conf.client)) /* kube_watch_lost() follows */
 		return;
+	w->list_wanted |= is_custom(w);
 	if (!answer->ok)
 		refused(w, &answer->status, answer->problem);
 	else if (w->state == STATE_LISTING)
@@ -291,18 +297,19 @@ static void ask(struct kube_watch *w, const char *accept, const char *query)
 		text_add(&t, "&watch=true&allowWatchBookmarks=true&timeoutSeconds=%u",
 			 (unsigned)(WATCH_MIN_S + random_below(w, WATCH_SPREAD_S)));
 	w->began_ms = loop_now_ms(w->conf.loop);
-	w->request = kube_client_send(w->conf.client, &(struct kube_request_conf){
-							      .method = "GET",
-							      .path = path,
-							      .accept = accept,
-							      .whole = other ? other->kind : NULL,
-							      .watch = is_watch,
-							      .silence_s = silence_s,
-							      .begun = on_begun,
-							      .item = on_item,
-							      .done = on_done,
-							      .arg = w,
-						      });
+	w->request = kube_client_send(w->conf.client,
+				      &(struct kube_request_conf){
+					      .method = "GET",
+					      .path = path,
+					      .accept = is_custom(w) ? KUBE_ACCEPT_JSON : accept,
+					      .whole = other ? other->kind : NULL,
+					      .watch = is_watch,
+					      .silence_s = silence_s,
+					      .begun = on_begun,
+					      .item = on_item,
+					      .done = on_done,
+					      .arg = w,
+				      });
 }
 
 static void list(struct kube_watch *w)

@@ -41,6 +41,9 @@ struct kube_watch_resource {
 	/* The newest version that any watch of these objects has passed on, in KUBE_VERSION_SIZE
 	 * bytes. No list is older, so one watch can replace another. */
 	char *newest;
+	/* It is read as JSON, and listed again after each watch: a change of its CRD ends the
+	 * watch, and may change objects without an event. */
+	bool is_custom;
 };
 
 /* All borrowed for the life of the watch. */

@@ -37,6 +37,7 @@ struct denied {
 	uint64_t seen_ms, logged_ms;
 	uint16_t from_port; /* of its last packet */
 	bool to_pod;
+	bool audited; /* it passes, but a ClusterNetworkPolicy would deny it */
 	/* Only in an audit: */
 	uint64_t withheld_ms; /* since; 0 = it is not */
 	uint32_t n_withheld[NETPOL_DROP__COUNT];
@@ -121,9 +122,9 @@ static bool may_log(struct netpol_log *n, struct denied *d)
 	return true;
 }
 
-static void write_line(const struct netpol_log *n, const char *line)
+static void write_line(const char *line, bool is_dropped)
 {
-	if (n->np->mode == NETPOL_ON)
+	if (is_dropped)
 		log_info("policy.dropped", "%s", line);
 	else
 		log_info("policy.would_drop", "%s", line);
@@ -137,18 +138,18 @@ static bool try_to_write(struct netpol_log *n, const struct local_pods *own, con
 	const struct say_names names = {own, n->calls.node, n->calls.arg,
 					name && name[0] ? peer : NULL, name};
 	struct local_pods_verdict v;
-	char line[900] = "";
+	char line[1400] = "";
 	struct text t = TEXT(line);
 
 	if (!name && loop_now_ms(n->loop) < d->logged_ms + LOOKUP_MS)
 		return false;
 	v = local_pods_judge(own, &d->flow);
-	if (!v.denied) /* pods or policies have changed meanwhile */
+	if (!v.pod || !(v.denied || d->audited)) /* pods or policies have changed meanwhile */
 		return true;
 	say_denied(&names, &d->flow, &v, &t);
 	if (d->established)
 		text_add(&t, " established=true");
-	write_line(n, line);
+	write_line(line, v.denied && n->np->mode == NETPOL_ON);
 	return true;
 }
 
@@ -167,10 +168,8 @@ static void write_unnamed(void *arg)
 		loop_timer_at(n->lookup, loop_now_ms(n->loop) + LOOKUP_POLL_MS);
 }
 
-static void log_denied(struct netpol_log *n, const struct local_pods *own, struct denied *d)
+static void log_flow(struct netpol_log *n, const struct local_pods *own, struct denied *d)
 {
-	n->calls.denied(n->calls.arg, &(struct netpol_packet){d->flow, d->from_port},
-			n->mode == NETPOL_ON);
 	if (n->n_unnamed == LOG_BURST || !may_log(n, d))
 		return;
 	if (!try_to_write(n, own, d)) {
@@ -178,6 +177,13 @@ static void log_denied(struct netpol_log *n, const struct local_pods *own, struc
 		loop_timer_at(n->lookup, loop_now_ms(n->loop) + LOOKUP_POLL_MS);
 	}
 	d->established = false;
+}
+
+static void log_denied(struct netpol_log *n, const struct local_pods *own, struct denied *d)
+{
+	n->calls.denied(n->calls.arg, &(struct netpol_packet){d->flow, d->from_port},
+			n->mode == NETPOL_ON);
+	log_flow(n, own, d);
 }
 
 static void log_bridge(struct netpol_log *n, const struct local_pods *own,
@@ -194,7 +200,7 @@ static void log_bridge(struct netpol_log *n, const struct local_pods *own,
 	d = remember(n, &p->flow, is_copy ? ALL_PORTS : p->ifindex);
 	d->to_pod = p->to_pod;
 	if (may_log(n, d))
-		write_line(n, line);
+		write_line(line, n->np->mode == NETPOL_ON);
 }
 
 /* ---- the checkpoint of an audit ---- */
@@ -411,6 +417,23 @@ void netpol_log_established(struct netpol_log *n, const struct netpol_packet *fi
 	d = remember(n, denied, 0);
 	d->established = true;
 	withhold(n, d, NETPOL_DROP_ENDED);
+}
+
+/* The Pod of a closed connection may be gone, and the list of Pods may be incomplete. */
+void netpol_log_audited(struct netpol_log *n, const struct local_pods *own,
+			const struct netpol_packet *first, const struct netpol_flow *denied)
+{
+	const struct ip *peer = local_pods_at(own, &denied->to) ? &denied->from : &denied->to;
+	struct denied *d;
+
+	if (n->np->scope.all && judge_peer(own->store, peer, local_pods_item_at(own, peer)).unknown)
+		return;
+	if (!counted_is_new(&n->counted, first))
+		return;
+	n->np->n_audited++;
+	d = remember(n, denied, 0);
+	d->audited = true;
+	log_flow(n, own, d);
 }
 
 /* The counters are in the chains. The status must not say 0 beside a drop in the log. */

@@ -28,6 +28,9 @@ void netpol_log_begin_recheck(struct netpol_log *n);
 /* The recheck of an audit has found a denied connection, perhaps not for the first time. */
 void netpol_log_established(struct netpol_log *n, const struct netpol_packet *first,
 			    const struct netpol_flow *denied);
+/* The same for a connection that an audited ClusterNetworkPolicy would deny. */
+void netpol_log_audited(struct netpol_log *n, const struct local_pods *own,
+			const struct netpol_packet *first, const struct netpol_flow *denied);
 void netpol_log_conditions(const struct netpol_log *n, struct conditions *ret);
 /* See netpol_agent_denied(). */
 bool netpol_log_denied(const struct netpol_log *n, size_t i, struct review_flow *ret,

@@ -16,6 +16,7 @@
 #define ANSWER_MS    10	  /* a plugin that waits gets its answer first */
 #define BEHIND_MS    1000 /* the longest wait for kernel_is_current() */
 #define POLL_MS	     5
+#define AUDIT_MS     10000 /* conntrack keeps most closed connections for 30 s or more */
 
 #define FORGET_SLICE_US 10000 /* a pod waits for these */
 #define FORGET_MS	6000  /* more than the plugin waits (cni/admit.h) */
@@ -47,6 +48,9 @@ struct netpol_recheck {
 	uint64_t n_rechecks, due_ms, cpu_us;
 	unsigned n_ended;
 
+	struct loop_watch *audit;
+	bool audit_armed;
+
 	struct loop_watch *forget;
 	struct flows_walk *forget_walk;
 	struct reuser *reusers; /* FORGET_PODS, or NULL */
@@ -68,6 +72,28 @@ static void request(struct netpol_recheck *n)
 	n->requested = true;
 }
 
+/* The kernel has no rules for audited ClusterNetworkPolicies, so conntrack is read regularly. */
+static void on_audit_timer(void *arg)
+{
+	struct netpol_recheck *n = arg;
+
+	n->audit_armed = false;
+	request(n);
+	netpol_recheck_follow(n);
+}
+
+static void audit_tiers(struct netpol_recheck *n, const struct local_pods *own,
+			const struct flows_connection *c)
+{
+	const struct packets_connection judged =
+		packets_judge_established(own, &c->flow, c->from_port, c->picked_up);
+
+	if (judged.verdict.reason.verdict == JUDGE_AUDITED &&
+	    !flows_walk_is_local(n->walk, &c->flow.from))
+		netpol_log_audited(n->log, own, &(struct netpol_packet){c->flow, c->from_port},
+				   &judged.flow);
+}
+
 /* A connection that was deleted would come back with the server's next packet, so it is marked. */
 static int judge(struct netpol_recheck *n, const struct local_pods *own,
 		 const struct flows_connection *c)
@@ -76,6 +102,8 @@ static int judge(struct netpol_recheck *n, const struct local_pods *own,
 	bool ends;
 	int r;
 
+	if (netpol_audits_tiers(n->np))
+		audit_tiers(n, own, c);
 	if (!packets_has_isolated_end(own, &c->flow))
 		return 0;
 	if (c->open)
@@ -246,6 +274,10 @@ void netpol_recheck_follow(struct netpol_recheck *n)
 	if (n->n_rechecks != n->np->n_rechecks)
 		request(n);
 	n->n_rechecks = n->np->n_rechecks;
+	if (!n->audit_armed && netpol_audits_tiers(n->np)) {
+		n->audit_armed = true;
+		loop_timer_at(n->audit, loop_now_ms(n->loop) + AUDIT_MS);
+	}
 }
 
 void netpol_recheck_conditions(const struct netpol_recheck *n, struct conditions *ret)
@@ -266,6 +298,7 @@ struct netpol_recheck *netpol_recheck_new(struct loop *loop, struct netpol *np,
 
 	*n = (struct netpol_recheck){loop, np, fast, log};
 	n->recheck = loop_timer(loop, recheck, n);
+	n->audit = loop_timer(loop, on_audit_timer, n);
 	n->forget = loop_timer(loop, forget, n);
 	return n;
 }
@@ -273,6 +306,7 @@ struct netpol_recheck *netpol_recheck_new(struct loop *loop, struct netpol *np,
 void netpol_recheck_free(struct netpol_recheck *n)
 {
 	loop_watch_free(n->recheck);
+	loop_watch_free(n->audit);
 	loop_watch_free(n->forget);
 	flows_stop(&n->walk);
 	flows_stop(&n->forget_walk);

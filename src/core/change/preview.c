@@ -26,10 +26,12 @@ static void feed(struct planner *pl, struct event ev)
 /* With one policy and no list, the planner leaves the tables for policies as they are. */
 static void feed_policy(struct planner *pl, const struct netpol *np, uint64_t now_ms)
 {
-	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->mode};
+	struct netpol_news news = {NETPOL_NEWS_MODE, .mode = np->configured_mode,
+				   .cluster_mode = np->cluster_mode};
 	size_t at = 0;
 
-	news.item = store_next(&np->store, NETPOL_BIT(NETPOL_POLICY), &at);
+	news.item = store_next(&np->store,
+			       NETPOL_BIT(NETPOL_POLICY) | NETPOL_BIT(NETPOL_CLUSTER_POLICY), &at);
 	if (!news.item)
 		return;
 	feed(pl, (struct event){now_ms, EVENT_NETPOL, .netpol = &news});

@@ -119,12 +119,16 @@ const struct netpol_item *blame_policy(const struct local_pods *own, const struc
 	struct ranking r = {ms, resource};
 	struct tenant worst = {0};
 	struct map uses = {0};
+	uint64_t n_tiered = 0;
 
 	for (const struct local_pod *p = own->v; p < own->v + own->n; p++) {
+		n_tiered += !p->pod.over && (p->pod.tiered[NETPOL_IN] || p->pod.tiered[NETPOL_OUT]);
 		for (size_t i = 0; !p->pod.over && i < p->pod.n_policies; i++) {
-			struct use *u = map_get(&uses, &p->pod.policies[i]->policy, sizeof(void *),
-						sizeof(*u));
+			struct use *u;
 
+			if (!judge_enforces(&p->pod, p->pod.policies[i]))
+				break;
+			u = map_get(&uses, &p->pod.policies[i]->policy, sizeof(void *), sizeof(*u));
 			u->item = p->pod.policies[i];
 			u->n_pods++;
 		}
@@ -134,9 +138,11 @@ const struct netpol_item *blame_policy(const struct local_pods *own, const struc
 	for (size_t i = 0; i < uses.n; i++)
 		charge(&r, map_at(&uses, i));
 	for (size_t i = 0; i < r.tenants.n; i++) {
-		const struct tenant *t = map_at(&r.tenants, i);
+		struct tenant *t = map_at(&r.tenants, i);
 
-		if (t->cost > worst.cost)
+		/* Each of its classes has cells at each pod with tiers. */
+		t->cost += t->n_classes * n_tiered;
+		if (t->worst && t->cost > worst.cost)
 			worst = *t;
 	}
 	map_fini(&uses);

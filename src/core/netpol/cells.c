@@ -18,15 +18,17 @@ struct writer {
 enum {
 	WIDTH_PROTOCOL = BLOCKS_PORT_SIZES,
 	WIDTH_ALL,
+	WIDTH_OTHERS, /* only for tiers */
 };
 
-static const struct nft_set *set_of(const struct writer *w, size_t width)
+static const struct nft_set *set_of(const struct writer *w, enum netpol_direction d, size_t width)
 {
 	const struct tables_ip *t = &w->at->elements->tables.ip[w->v6];
-	const enum netpol_direction d = w->at->rule.direction;
 
 	if (width < BLOCKS_PORT_SIZES)
 		return &t->ports[d][width];
+	if (width == WIDTH_OTHERS)
+		return &t->others[d];
 	return width == WIDTH_PROTOCOL ? &t->protocols[d] : &t->all[d];
 }
 
@@ -40,20 +42,25 @@ static bool is_allowed_to_all(const struct writer *w, size_t width, uint8_t prot
 	for (; width <= WIDTH_ALL; width++) {
 		if (width < BLOCKS_PORT_SIZES)
 			port -= port % blocks_port_sizes[width];
-		if (elements_find(w->at->elements, set_of(w, width),
+		if (elements_find(w->at->elements, set_of(w, w->at->rule.direction, width),
 				  KEY(w, CLASSES_ANY, protocol, port)))
 			return true;
 	}
 	return false;
 }
 
+static void want_cell(const struct writer *w, const struct nft_set *set, uint8_t protocol,
+		      unsigned port)
+{
+	elements_want(w->at->elements, w->wanted, set,
+		      KEY(w, w->class ? w->class->number : CLASSES_ANY, protocol, port));
+}
+
 static void write_cell(const struct writer *w, size_t width, uint8_t protocol, unsigned port)
 {
 	w->work->done += 6;
-	if (w->wanted && w->class && is_allowed_to_all(w, width, protocol, port))
-		return;
-	elements_want(w->at->elements, w->wanted, set_of(w, width),
-		      KEY(w, w->class ? w->class->number : CLASSES_ANY, protocol, port));
+	if (!w->wanted || !w->class || !is_allowed_to_all(w, width, protocol, port))
+		want_cell(w, set_of(w, w->at->rule.direction, width), protocol, port);
 }
 
 /* ---- one rule ---- */
@@ -105,13 +112,19 @@ static bool write_ports(const struct writer *w)
 	return true;
 }
 
-static bool write_class(struct writer *w, const struct classes_class *class)
+/* False: its cells stay as they are. */
+static bool take_class(struct writer *w, const struct classes_class *class)
 {
 	const bool had = w->job != CELLS_ADD && class->had_members[w->v6];
 
 	w->class = class;
 	w->wanted = w->job != CELLS_REMOVE && class->n_members[w->v6];
-	if (had == w->wanted)
+	return had != w->wanted;
+}
+
+static bool write_class(struct writer *w, const struct classes_class *class)
+{
+	if (!take_class(w, class))
 		return true;
 	if (w->at->slot < MATCHERS_PORTS)
 		return write_ports(w);
@@ -160,11 +173,109 @@ static bool write_for_all(struct writer *w)
 	return !w->rule->any_peer[w->v6] || write_ports(w);
 }
 
+/* ---- a direction with tiers ---- */
+
+struct flat {
+	enum netpol_direction d;
+	const struct portset *allowed;
+	const struct portset *for_all; /* what needs no cells; NULL = nothing */
+};
+
+/* Writes the widest cells that cover what is allowed in this piece of a protocol. */
+static void write_piece(const struct writer *w, const struct flat *f, size_t width,
+			uint8_t protocol, unsigned first)
+{
+	const unsigned n = width == WIDTH_PROTOCOL ? PORTSET_PORTS : blocks_port_sizes[width];
+	const struct portset_range range = portset_range(protocol, first, first + n - 1);
+
+	if (!portset_exceeds(f->allowed, range, f->for_all))
+		return;
+	w->work->done += 6;
+	if (!width || portset_is_full(f->allowed, range)) {
+		want_cell(w, set_of(w, f->d, width), protocol, first);
+		return;
+	}
+	for (unsigned port = first; port < first + n; port += blocks_port_sizes[width - 1])
+		write_piece(w, f, width - 1, protocol, port);
+}
+
+static void write_flat(const struct writer *w, const struct flat *f)
+{
+	if (!portset_exceeds(f->allowed, PORTSET_ALL, f->for_all))
+		return;
+	if (portset_is_full(f->allowed, PORTSET_ALL)) {
+		want_cell(w, set_of(w, f->d, WIDTH_ALL), 0, 0);
+		return;
+	}
+	if (portset_exceeds(f->allowed, PORTSET_OTHERS, f->for_all))
+		want_cell(w, set_of(w, f->d, WIDTH_OTHERS), 0, 0);
+	for (size_t i = 0; i < PORTSET_PROTOCOLS; i++)
+		write_piece(w, f, WIDTH_PROTOCOL, portset_protocols[i], 0);
+}
+
+/* NULL = they have ended, and the cursor is at the start again. */
+static const struct classes_class *next_class(const struct writer *w)
+{
+	struct cells *at = w->at;
+	const struct classes *all = at->classes;
+
+	if (w->job == CELLS_FOLLOW)
+		at->class = at->class ? at->class->next_changed : all->changed;
+	else
+		at->class = at->place < all->by_number.n ? classes_at(all, at->place) : NULL;
+	at->place = at->class ? at->place + 1 : 0;
+	return at->class;
+}
+
+/* Each class needs cells, also one that no rule of this pod matches. */
+static bool write_tiered(struct writer *w, enum netpol_direction d)
+{
+	struct cells *at = w->at;
+	const struct classes_class *class;
+
+	if (!at->rules) {
+		at->rules = tiers_rules_new(&w->pod->pod, d, w->v6, w->work);
+		w->class = NULL;
+		w->wanted = w->job == CELLS_ADD;
+		if (w->job != CELLS_FOLLOW)
+			write_flat(w, &(struct flat){d, tiers_for_all(at->rules)});
+	}
+	while (!work_is_over(w->work)) {
+		class = next_class(w);
+		if (!class) {
+			tiers_rules_free(TAKE_PTR(at->rules));
+			return true;
+		}
+		if (take_class(w, class))
+			write_flat(w, &(struct flat){d, tiers_flatten(at->rules, class, w->work),
+						     tiers_for_all(at->rules)});
+	}
+	return false;
+}
+
+static bool write_tiers(struct writer *w)
+{
+	const struct judge_pod *pod = &w->pod->pod;
+	unsigned *pass = &w->at->tiered_pass;
+
+	for (; !pod->over && *pass < IPV__COUNT * NETPOL_DIRECTION__COUNT; ++*pass) {
+		const enum netpol_direction d = *pass % NETPOL_DIRECTION__COUNT;
+
+		w->v6 = *pass / NETPOL_DIRECTION__COUNT;
+		if (pod->tiered[d] && ip_is_set(&w->pod->ip[w->v6]) && !write_tiered(w, d))
+			return false;
+	}
+	*pass = 0;
+	return true;
+}
+
 /* ---- one pod ---- */
 
 static bool write_rules(struct writer *w, bool (*write)(struct writer *))
 {
 	for (; (w->rule = local_pods_rule(w->pod, &w->at->rule)); w->at->rule.rule++) {
+		if (w->pod->pod.tiered[w->at->rule.direction])
+			continue;
 		if (work_is_over(w->work) || !write(w))
 			return false;
 		w->work->done++;
@@ -234,6 +345,8 @@ bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job,
 		if (!write_rules(&w, for_all ? write_for_all : write_for_classes))
 			return false;
 	}
+	if (!write_tiers(&w))
+		return false;
 	c->pass = 0;
 	if (job == CELLS_FOLLOW)
 		return true;

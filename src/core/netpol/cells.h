@@ -4,9 +4,9 @@
 /* The elements of a local pod. Most are cells, which say: this pod may talk with this class, on
  * these ports. What all peers may do is written once, under CLASSES_ANY. */
 
-#include "core/netpol/classes.h"
 #include "core/netpol/elements.h"
 #include "core/netpol/local_pods.h"
+#include "core/netpol/tiers.h"
 
 enum cells_job {
 	CELLS_REMOVE, /* all that the pod has had before this update */
@@ -17,6 +17,7 @@ enum cells_job {
 struct cells {
 	struct elements *elements;
 	const struct matchers *matchers;
+	const struct classes *classes;
 	bool has_bridge, has_ptp; /* these tables */
 
 	/* Where cells_write() goes on; all zero between two pods. */
@@ -24,6 +25,11 @@ struct cells {
 	struct local_pods_cursor rule;
 	size_t slot, port;
 	const struct classes_link *link;
+	/* The same for the directions that have tiers: */
+	unsigned tiered_pass;
+	struct tiers_rules *rules;	   /* who gives up an update must free it */
+	const struct classes_class *class; /* the last one that is done */
+	size_t place;			   /* of the next one */
 };
 
 bool cells_write(struct cells *c, const struct local_pod *p, enum cells_job job, struct work *work);

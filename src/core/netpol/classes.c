@@ -56,12 +56,27 @@ static int by_matcher(const void *a, const void *b)
 	return (x > y) - (x < y);
 }
 
+static int by_hash(const void *hash, const void *link)
+{
+	const uint64_t x = *(const uint64_t *)hash;
+	const uint64_t y = ((const struct classes_link *)link)->pass.matcher->hash;
+
+	return (x > y) - (x < y);
+}
+
+const struct matchers_pass *classes_pass(const struct classes_class *class, uint64_t hash)
+{
+	const struct classes_link *link =
+		bsearch(&hash, class->links, class->n_links, sizeof(*link), by_hash);
+
+	return link ? &link->pass : NULL;
+}
+
 uint16_t classes_port(const struct classes_class *class, struct matcher *port)
 {
-	const struct classes_link *link = bsearch(&(struct matchers_pass){port}, class->links,
-						  class->n_links, sizeof(*link), by_matcher);
+	const struct matchers_pass *pass = classes_pass(class, port->hash);
 
-	return link ? link->pass.port : 0;
+	return pass ? pass->port : 0;
 }
 
 /* Sorts them, drops repeated ones, and returns their hash. */

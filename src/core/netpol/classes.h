@@ -49,6 +49,8 @@ void classes_move(struct classes *c, bool v6, struct classes_class *from, struct
 /* Call it when the cells have followed. Frees classes without members. */
 void classes_end_update(struct classes *c, struct matchers *ms);
 
+/* NULL = its members do not pass the matcher with this hash. */
+const struct matchers_pass *classes_pass(const struct classes_class *class, uint64_t hash);
 /* The number that its members have for a named port; 0 = they lack it. */
 uint16_t classes_port(const struct classes_class *class, struct matcher *port);
 

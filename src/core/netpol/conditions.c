@@ -11,6 +11,11 @@ static enum severity severity_of_mode(const struct netpol *np)
 	return np->mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
 }
 
+static enum severity severity_of_tiers(const struct netpol *np)
+{
+	return np->cluster_mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
+}
+
 static const struct limit_text {
 	const char *what; /* follows the number */
 	unsigned most;
@@ -66,7 +71,9 @@ static void add_pod(struct netpol *np, const struct judge_pod *pod)
 	struct text t = TEXT_MORE(c->text);
 
 	if (!pod->culprit)
-		text_add(&t, "it");
+		text_add(&t, store_is_flawed(pod->item) ? "it" : "its namespace");
+	else if (pod->culprit->kind == NETPOL_CLUSTER_POLICY)
+		text_add(&t, "ClusterNetworkPolicy %.60s", pod->culprit->name);
 	else if (pod->culprit->id == netpol_id(namespace, QUOTA_POLICY_NAME))
 		text_add(&t, "namespace %s", namespace);
 	else
@@ -83,7 +90,7 @@ static void check_pods(struct netpol *np, const struct local_pods *own)
 		const struct judge_pod *pod = &own->v[i].pod;
 		struct store_key key;
 
-		if (!pod->over)
+		if (!pod->over || pod->over == NETPOL_NO_NAMESPACE) /* that one is about to come */
 			continue;
 		key = store_key(pod->item->profile->namespace);
 		if (!map_find(&named, &key))
@@ -98,6 +105,13 @@ static void add_flawed(struct netpol *np, const struct netpol_item *item)
 	struct condition *c;
 	struct text t;
 
+	if (item->kind == NETPOL_CLUSTER_POLICY) {
+		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
+				   "ClusterNetworkPolicy %.60s: %s", item->name,
+				   item->policy->flaw);
+		c->severity = severity_of_tiers(np);
+		return;
+	}
 	if (item->policy) {
 		c = conditions_add(&np->limits, CONDITION_POLICY_INVALID,
 				   "NetworkPolicy %.63s/%.60s: %s. That part allows nothing",
@@ -109,6 +123,8 @@ static void add_flawed(struct netpol *np, const struct netpol_item *item)
 	t = TEXT_MORE(c->text);
 	if (item->kind == NETPOL_NAMESPACE)
 		text_add(&t, "namespace %s: it", namespace);
+	else if (item->kind == NETPOL_NODE)
+		text_add(&t, "Node %.60s: it", item->name);
 	else
 		text_add(&t, "pod %s/%.60s: it", namespace, NETPOL_NAME(item));
 	add_limit(c, NETPOL_OVER_LABELS, SEVERITY_RISK);
@@ -202,10 +218,10 @@ static void add_settings(const struct netpol *np, struct conditions *ret)
 	} else if (np->mode_problem[0]) {
 		c = conditions_add(ret, CONDITION_POLICY_SETTING_INVALID,
 				   "%s. The last valid value stays in use, and the mode is %s",
-				   np->mode_problem, netpol_mode_names[np->mode]);
+				   np->mode_problem, netpol_mode_names[np->configured_mode]);
 		condition_advise(c, "Correct that key of the ConfigMap");
 	}
-	if (np->mode_save_problem[0] && np->mode == NETPOL_ON)
+	if (np->mode_save_problem[0] && np->configured_mode == NETPOL_ON)
 		conditions_add(ret, CONDITION_POLICY_SAVE_FAILED,
 			       "the policy mode cannot be saved: %s", np->mode_save_problem);
 }
@@ -239,11 +255,26 @@ static void add_refusal(const struct netpol *np, struct conditions *ret)
 		condition_advise(c, "Apply the ClusterRole in deploy/kube-loden.yml");
 }
 
+static void add_cluster_refusal(const struct netpol *np, struct conditions *ret)
+{
+	const char *state = np->cluster_mode == NETPOL_ON ? "NOT enforced" : "not audited";
+	struct condition *c = conditions_add(
+		ret, CONDITION_POLICY_LIST_FAILED, "ClusterNetworkPolicies are %s: %s",
+		np->store.n_of[NETPOL_CLUSTER_POLICY] ? "no longer updated" : state,
+		np->cluster_refusal);
+
+	c->severity = severity_of_tiers(np);
+	condition_advise(c, "Apply the ClusterRole in deploy/kube-loden.yml, or set the key "
+			    "cluster-network-policy of the ConfigMap to off");
+}
+
 void netpol_conditions(const struct netpol *np, struct conditions *ret)
 {
 	add_settings(np, ret);
 	if (np->refused)
 		add_refusal(np, ret);
+	else if (np->cluster_refusal[0])
+		add_cluster_refusal(np, ret);
 	if (np->sync.problem[0]) {
 		struct condition *c = conditions_add(
 			ret, CONDITION_POLICY_APPLY_FAILED,

@@ -41,7 +41,8 @@ static size_t peers_bytes(const struct netpol_rule *r)
 
 static size_t measure_rule(const struct netpol_rule *r, struct netpol_size *size)
 {
-	size_t bytes = peers_bytes(r) + aligned(r->n_ports * sizeof(*r->ports));
+	size_t bytes =
+		peers_bytes(r) + aligned(r->n_ports * sizeof(*r->ports)) + text_bytes(r->name);
 
 	for (size_t i = 0; i < r->n_peers; i++) {
 		const struct netpol_peer *p = &r->peers[i];
@@ -60,7 +61,7 @@ static size_t measure_rule(const struct netpol_rule *r, struct netpol_size *size
 size_t copy_measure(const struct netpol_policy *p, struct netpol_size *ret)
 {
 	size_t bytes = aligned(sizeof(*p)) + text_bytes(p->pods) + text_bytes(p->flaw) +
-		       aligned(p->spec_bytes);
+		       text_bytes(p->cluster.namespaces) + aligned(p->spec_bytes);
 
 	*ret = (struct netpol_size){.selector_bytes = selector_bytes(p->pods)};
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
@@ -129,8 +130,11 @@ static void put_rule(uint8_t **at, struct netpol_rule *r, const char *namespace)
 
 	for (size_t i = 0; i < r->n_ports; i++)
 		ports[i].name = put_text(at, ports[i].name);
-	*r = (struct netpol_rule){put_peers(at, r), ports, r->n_peers, r->n_ports,
-				  .any_peer = {!r->n_peers, !r->n_peers}};
+	r->ports = ports;
+	r->peers = put_peers(at, r);
+	r->name = put_text(at, r->name);
+	r->selectors_hash = r->blocks_hash = 0;
+	r->any_peer[IPV4] = r->any_peer[IPV6] = !r->n_peers;
 	for (size_t i = 0; i < r->n_peers; i++)
 		hash_peer(r, &r->peers[i], namespace);
 }
@@ -144,6 +148,7 @@ const struct netpol_policy *copy_policy(const struct netpol_policy *p, const cha
 	copy->size = size;
 	copy->spec_hash = index_hash(0, p->spec, p->spec_bytes);
 	copy->pods = put_text(&at, p->pods);
+	copy->cluster.namespaces = put_text(&at, p->cluster.namespaces);
 	copy->flaw = put_text(&at, p->flaw);
 	copy->spec = put(&at, p->spec, p->spec_bytes);
 	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {

@@ -30,7 +30,7 @@ static bool hear(struct early *e, const struct store *s, const struct netpol_ite
 	struct netpol_item *place;
 
 	/* The saved state has only a pod's addresses. Its status comes with the list. */
-	if ((pod && (!told->status || pod->status == told->status)) || !s->n_of[NETPOL_POLICY])
+	if ((pod && (!told->status || pod->status == told->status)) || !store_has_policies(s))
 		return is_news(pod, told);
 	if (!e->kept)
 		e->kept = arena_array(&e->arena, struct netpol_item, EARLY_KEPT);
@@ -82,11 +82,13 @@ static bool rule_selects(const struct netpol_rule *r, enum netpol_direction d,
 static bool is_selected(const struct store *s, const struct netpol_item *pod, struct work *work)
 {
 	const struct judge_peer peer = judge_peer(s, pod->ip, pod);
+	const unsigned tiers = s->audits_tiers ? 0 : NETPOL_BIT(NETPOL_CLUSTER_POLICY);
 	const struct netpol_item *policy;
 
-	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY), &at));) {
+	for (size_t at = 0; (policy = store_next(s, NETPOL_BIT(NETPOL_POLICY) | tiers, &at));) {
 		work->done += work_of_text(policy->policy->spec_bytes);
-		if (work_is_over(work))
+		/* Other nodes deny every pod until they know it. */
+		if (work_is_over(work) || policy->policy->cluster.denies_pods)
 			return true;
 		for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 			const struct netpol_side *side = &policy->policy->of[d];

@@ -234,7 +234,9 @@ struct plan elements_plan(const struct elements *e, size_t most_bytes, struct ar
 
 	p.ops = arena_array(a, struct op, p.room);
 	for (size_t at = MAP_END; is_tight && (s = map_previous(&e->sets, &at));) {
-		if (tables_set_allows(s->set) && s->stale.n >= ELEMENTS_SLICE_OPS)
+		const bool may_open = e->has_rest && s->record_bytes > s->key_bytes;
+
+		if (tables_set_allows(s->set) && !may_open && s->stale.n >= ELEMENTS_SLICE_OPS)
 			plan_stale(&p, s);
 	}
 	for (size_t i = 0; i < e->sets.n; i++)

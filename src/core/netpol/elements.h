@@ -34,6 +34,7 @@ struct elements {
 	struct tables tables;
 	struct map sets;    /* in the order of tables_filled_sets() */
 	uint64_t n_changes; /* of what is wanted */
+	bool has_rest; /* deleting a member may allow more, now or before (core/netpol/tiers.h) */
 };
 
 /* All sets are empty and unlisted. */

@@ -19,8 +19,8 @@ struct engine *engine_new(const struct tables_conf *conf, struct scope *scope)
 	struct engine *e = shared_new(sizeof(*e));
 
 	e->scope = scope;
-	e->cells = (struct cells){&e->elements, &e->matchers, mac_is_set(&conf->bridge_mac),
-				  conf->ptp};
+	e->cells = (struct cells){&e->elements, &e->matchers, &e->classes,
+				  mac_is_set(&conf->bridge_mac), conf->ptp};
 	elements_init(&e->elements, conf);
 	return e;
 }
@@ -38,6 +38,7 @@ void engine_free(struct engine *e)
 	local_pods_fini(&e->next);
 	map_fini(&e->todo.addresses);
 	members_fini(&e->members);
+	tiers_rules_free(e->cells.rules);
 	classes_fini(&e->classes);
 	matchers_fini(&e->matchers);
 	elements_fini(&e->elements);
@@ -109,7 +110,8 @@ static void apply_suspensions(const struct engine *e, struct judge_pod *pod)
 	for (size_t i = 0; e->suspended.n && !pod->over && i < pod->n_policies; i++) {
 		const struct suspension *s = map_find(&e->suspended, &pod->policies[i]->id);
 
-		if (s && s->spec_hash == pod->policies[i]->policy->spec_hash) {
+		if (s && s->spec_hash == pod->policies[i]->policy->spec_hash &&
+		    judge_enforces(pod, pod->policies[i])) {
 			pod->over = s->over;
 			pod->culprit = pod->policies[i];
 		}
@@ -136,6 +138,7 @@ static bool same_link(const struct local_pod *a, const struct local_pod *b)
 static bool same_rules(const struct judge_pod *a, const struct judge_pod *b)
 {
 	bool same = a->n_policies == b->n_policies && a->over == b->over &&
+		    a->audits == b->audits &&
 		    memcmp(a->isolated, b->isolated, sizeof(a->isolated)) == 0;
 
 	if (!a->item || !b->item)
@@ -165,6 +168,7 @@ static bool select_policies(struct engine *e, struct local_pod *p)
 			store_usage(e->next.store, p->pod.item->profile->namespace);
 
 		e->work.done += work_of_text(u->selector_bytes + u->policy_bytes / 16);
+		e->work.done += p->tiers ? p->tiers->n : 0;
 		members_todo_add(&e->members.todo, p->ip); /* its labels may have changed */
 		apply_suspensions(e, &p->pod);
 		p->deferred =
@@ -221,11 +225,20 @@ static bool count_rules(struct engine *e, struct local_pod *p)
 			matchers_drop_rule(&e->matchers, r, e->rule.direction);
 		else
 			matchers_use_rule(&e->matchers, r, e->rule.direction,
-					  p->pod.item->profile->namespace);
+					  p->pod.policies[e->rule.policy]->profile->namespace);
 		e->work.done += r->n_ports + work_of_text(e->matchers.bytes - bytes_before);
 	}
 	members_todo_add(&e->members.todo, p->ip);
 	e->n_relevant += local_pods_is_isolated(p);
+	return true;
+}
+
+static bool use_rules(struct engine *e)
+{
+	if (!each_pod(e, target(e), count_rules))
+		return false;
+	tiers_follow(&e->tiers, &e->matchers, target(e)->store->network);
+	e->elements.has_rest |= e->tiers.rest_hash != 0;
 	return true;
 }
 
@@ -255,7 +268,7 @@ static bool run_phase(struct engine *e)
 	case ENGINE_DROP_RULES:
 		return each_pod(e, &e->own, count_rules);
 	case ENGINE_USE_RULES:
-		return each_pod(e, target(e), count_rules);
+		return use_rules(e);
 	case ENGINE_INDEX:
 		return matchers_index(&e->matchers, &e->work);
 	case ENGINE_CLASSIFY:
@@ -348,10 +361,12 @@ static void begin_rebuild(struct engine *e)
 	begin_members(e, (struct members_todo){0});
 	classes_fini(&e->classes);
 	matchers_fini(&e->matchers);
+	e->tiers = (struct tiers){0};
 	elements_want_none(&e->elements);
 	e->rule = (struct local_pods_cursor){0};
-	e->cells =
-		(struct cells){&e->elements, &e->matchers, e->cells.has_bridge, e->cells.has_ptp};
+	tiers_rules_free(e->cells.rules);
+	e->cells = (struct cells){&e->elements, &e->matchers, &e->classes, e->cells.has_bridge,
+				  e->cells.has_ptp};
 	e->is_rebuild = true;
 	enter(e, ENGINE_USE_RULES);
 }

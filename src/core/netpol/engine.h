@@ -15,6 +15,7 @@
 #include "core/netpol/cells.h"
 #include "core/netpol/members.h"
 #include "core/netpol/scope.h"
+#include "core/netpol/tiers.h"
 
 #define LIMIT_ENGINE_WORK 30000000 /* of one phase; a few seconds */
 
@@ -45,6 +46,7 @@ struct engine {
 	bool has_own;
 	struct members_todo todo; /* for the next update */
 	struct matchers matchers;
+	struct tiers tiers;
 	struct classes classes;
 	struct elements elements;
 	struct map suspended; /* policies */

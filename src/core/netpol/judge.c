@@ -6,24 +6,22 @@
 #include <stdlib.h>
 #include <string.h>
 
-static int by_name(const void *a, const void *b)
+static const struct netpol_item **sorted(const struct store *s, enum netpol_kind kind,
+					 struct arena *a)
 {
-	const struct netpol_item *x = *(const struct netpol_item *const *)a,
-				 *y = *(const struct netpol_item *const *)b;
-	const int d = strcmp(x->profile->namespace, y->profile->namespace);
+	const struct netpol_item **v = arena_array(a, const struct netpol_item *, s->n_of[kind]);
 
-	return d ? d : strcmp(x->name, y->name);
+	for (size_t at = 0, n = 0; n < s->n_of[kind];)
+		v[n++] = store_next(s, NETPOL_BIT(kind), &at);
+	qsort(v, s->n_of[kind], sizeof(const struct netpol_item *), store_compare_policies);
+	return v;
 }
 
 struct judge_policies judge_policies(const struct store *s, struct arena *a)
 {
-	struct judge_policies all = {
-		arena_array(a, const struct netpol_item *, s->n_of[NETPOL_POLICY])};
-
-	for (size_t at = 0; all.n < s->n_of[NETPOL_POLICY];)
-		all.v[all.n++] = store_next(s, NETPOL_BIT(NETPOL_POLICY), &at);
-	qsort(all.v, all.n, sizeof(const struct netpol_item *), by_name);
-	return all;
+	return (struct judge_policies){sorted(s, NETPOL_POLICY, a), s->n_of[NETPOL_POLICY],
+				       sorted(s, NETPOL_CLUSTER_POLICY, a),
+				       s->n_of[NETPOL_CLUSTER_POLICY], s};
 }
 
 static size_t first_of(const struct judge_policies *all, const char *namespace)
@@ -62,6 +60,8 @@ static void check_limits(struct judge_pod *pod)
 	for (size_t i = 0; i < pod->n_policies && !pod->over; i++) {
 		const struct netpol_item *item = pod->policies[i];
 
+		if (!judge_enforces(pod, item))
+			break;
 		prefixes += item->policy->size.prefixes;
 		pieces += item->policy->size.port_pieces;
 		pod->over = item->policy->over;
@@ -72,6 +72,86 @@ static void check_limits(struct judge_pod *pod)
 		if (pieces > LIMIT_NETPOL_PORT_PIECES)
 			pod->over = NETPOL_OVER_PORTS;
 	}
+}
+
+static void add_policy(struct judge_pod *pod, const struct netpol_item *policy, size_t *room,
+		       struct arena *a)
+{
+	pod->policies = arena_room(a, pod->policies, pod->n_policies, room,
+				   sizeof(const struct netpol_item *));
+	pod->policies[pod->n_policies++] = policy;
+}
+
+static bool are_known(const char *labels)
+{
+	return labels && strcmp(labels, NETPOL_LABELS_UNKNOWN) != 0;
+}
+
+static enum judge_match match_labels(const char *selector, const char *labels)
+{
+	if (selector[0] && !are_known(labels))
+		return strcmp(selector, NETPOL_SELECT_NONE) == 0 ? JUDGE_MISSES : JUDGE_MAY_MATCH;
+	return netpol_selects(selector, labels) ? JUDGE_MATCHES : JUDGE_MISSES;
+}
+
+/* A pod whose labels are not known has no named ports either. */
+static enum judge_match match_subject(const struct netpol_policy *p, const struct netpol_item *pod,
+				      const char *namespace_labels)
+{
+	const enum judge_match space = match_labels(p->cluster.namespaces, namespace_labels);
+	const enum judge_match own = store_is_flawed(pod)
+					     ? JUDGE_MAY_MATCH
+					     : match_labels(p->pods, pod->profile->labels);
+
+	return MIN(space, own);
+}
+
+static bool is_reached(const struct judge_pod *pod, const struct netpol_policy *p,
+		       enum netpol_direction d)
+{
+	return p->cluster.tier != NETPOL_TIER_BASELINE || !pod->by_namespace[d];
+}
+
+bool judge_uses(const struct judge_pod *pod, const struct netpol_item *policy,
+		enum netpol_direction d)
+{
+	return policy->kind == NETPOL_POLICY ||
+	       (pod->tiered[d] && is_reached(pod, policy->policy, d));
+}
+
+static void enforce(struct judge_pod *pod, const struct netpol_policy *p)
+{
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		if (!is_reached(pod, p, d))
+			continue;
+		pod->tiered[d] |= p->of[d].n > 0;
+		pod->isolated[d] |= p->of[d].denies;
+		pod->has_empty_rule[d] &= !p->of[d].denies;
+	}
+}
+
+/* If it is not known whether a Deny applies to the pod, the pod is closed. */
+static void add_tiers(struct judge_pod *pod, const struct judge_policies *all, size_t *room,
+		      struct arena *a)
+{
+	const char *labels = store_namespace(all->store, pod->item->profile->namespace);
+	const bool audits = all->store->audits_tiers;
+
+	for (size_t i = 0; i < all->n_cluster; i++) {
+		const struct netpol_policy *p = all->cluster[i]->policy;
+		const enum judge_match match = match_subject(p, pod->item, labels);
+
+		if (match < (p->cluster.restricts && !audits ? JUDGE_MAY_MATCH : JUDGE_MATCHES))
+			continue;
+		if (match == JUDGE_MAY_MATCH)
+			pod->over = labels ? NETPOL_OVER_LABELS : NETPOL_NO_NAMESPACE;
+		add_policy(pod, all->cluster[i], room, a);
+		pod->audits = audits;
+		if (!audits)
+			enforce(pod, p);
+	}
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++)
+		pod->tiered[d] &= pod->isolated[d];
 }
 
 struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol_item *item,
@@ -89,23 +169,17 @@ struct judge_pod judge_pod(const struct judge_policies *all, const struct netpol
 			pod.over = NETPOL_OVER_LABELS; /* the policy may select it */
 		else if (!netpol_selects(p->pods, item->profile->labels))
 			continue;
-		pod.policies = arena_room(a, pod.policies, pod.n_policies, &room,
-					  sizeof(const struct netpol_item *));
-		pod.policies[pod.n_policies++] = all->v[i];
+		add_policy(&pod, all->v[i], &room, a);
 		for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
 			pod.isolated[d] |= p->of[d].isolates;
+			pod.by_namespace[d] = pod.isolated[d];
 			pod.has_empty_rule[d] |= has_empty_rule(&p->of[d]);
 		}
 	}
+	if (item && all->n_cluster)
+		add_tiers(&pod, all, &room, a);
 	check_limits(&pod);
 	return pod;
-}
-
-struct judge_peer judge_peer(const struct store *s, const struct ip *ip,
-			     const struct netpol_item *pod)
-{
-	return (struct judge_peer){*ip, pod ? pod->profile : NULL,
-				   pod ? store_namespace(s, pod->profile->namespace) : NULL};
 }
 
 static uint64_t half_of(const struct ip *ip, size_t i)
@@ -130,6 +204,23 @@ static bool is_within(const struct cidr *c, const struct ip *ip)
 	return n_equal_bits >= c->len + (v4 ? 96 : 0) && ip_is_v4(&c->ip) == v4;
 }
 
+struct judge_peer judge_peer(const struct store *s, const struct ip *ip,
+			     const struct netpol_item *pod)
+{
+	const struct netpol_item *node = pod ? NULL : store_node_at(s, ip);
+	const struct cidr *network = &s->network[!ip_is_v4(ip)];
+	struct judge_peer peer = {*ip, .node = node ? node->profile : NULL};
+	bool is_known = node;
+
+	if (pod) {
+		peer.profile = pod->profile;
+		peer.namespace_labels = store_namespace(s, pod->profile->namespace);
+		is_known = are_known(peer.namespace_labels) && are_known(pod->profile->labels);
+	}
+	peer.unknown = !is_known && cidr_is_set(network) && is_within(network, ip);
+	return peer;
+}
+
 bool judge_matches(const struct netpol_peer *p, const char *namespace,
 		   const struct judge_peer *peer)
 {
@@ -141,6 +232,8 @@ bool judge_matches(const struct netpol_peer *p, const char *namespace,
 			within = !is_within(&p->except[i], &peer->ip);
 		return within;
 	}
+	if (p->of_nodes)
+		return peer->node && netpol_selects(p->pods, peer->node->labels);
 	if (!p->pods || !peer->profile)
 		return false;
 	if (!p->namespaces)
@@ -259,24 +352,18 @@ static bool is_other_family(const struct netpol_rule *r, const struct ip *ip)
 	return !has[!ip_is_v4(ip)] && has[ip_is_v4(ip)];
 }
 
-struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_direction d,
-			       const struct judge_peer *peer, const struct netpol_flow *flow)
+static struct judge_reason judge_namespace(const struct judge_pod *pod, enum netpol_direction d,
+					   const struct judge_peer *peer,
+					   const struct netpol_flow *flow)
 {
 	struct judge_reason best = {JUDGE_NO_RULE, .no_rules = true};
-	const struct netpol_profile *target;
+	const struct netpol_profile *target = d == NETPOL_IN ? pod->item->profile : peer->profile;
 	unsigned nearest = UINT_MAX;
 
-	if (!pod->isolated[d])
-		return (struct judge_reason){JUDGE_OPEN};
-	if (!pod->item)
-		return (struct judge_reason){JUDGE_UNKNOWN_POD};
-	if (pod->over)
-		return (struct judge_reason){JUDGE_TOO_LARGE};
-	target = d == NETPOL_IN ? pod->item->profile : peer->profile;
 	for (size_t i = 0; i < pod->n_policies && best.verdict != JUDGE_ALLOWED; i++) {
 		const struct netpol_side *side = &pod->policies[i]->policy->of[d];
 
-		for (size_t k = 0; k < side->n; k++) {
+		for (size_t k = 0; side->isolates && k < side->n; k++) {
 			const struct netpol_rule *r = &side->rules[k];
 			const enum judge_verdict v =
 				judge_rule(r, pod->item->profile->namespace, peer, target, flow);
@@ -300,4 +387,115 @@ struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_directio
 		}
 	}
 	return best;
+}
+
+/* ---- tiers ---- */
+
+/* A connection at one of its ends. */
+struct question {
+	const struct judge_pod *pod;
+	enum netpol_direction d;
+	const struct judge_peer *peer;
+	const struct netpol_flow *flow;
+};
+
+static enum judge_match match_peers(const struct netpol_rule *r, const struct judge_peer *peer)
+{
+	for (size_t i = 0; i < r->n_peers; i++) {
+		if (judge_matches(&r->peers[i], NETPOL_CLUSTER, peer))
+			return JUDGE_MATCHES;
+	}
+	if (!r->n_peers)
+		return JUDGE_MATCHES;
+	return peer->unknown && r->selects_pods ? JUDGE_MAY_MATCH : JUDGE_MISSES;
+}
+
+static enum judge_match match_ports(const struct netpol_rule *r, const struct question *q)
+{
+	const bool is_egress = q->d == NETPOL_OUT;
+	const struct netpol_profile *target = is_egress ? q->peer->profile : q->pod->item->profile;
+	enum judge_match best = r->n_ports ? JUDGE_MISSES : JUDGE_MATCHES;
+	struct netpol_port p;
+
+	for (size_t i = 0; i < r->n_ports && best != JUDGE_MATCHES; i++) {
+		const bool has_number = judge_port(&r->ports[i], target, &p);
+
+		if (!p.protocol || p.protocol != q->flow->protocol)
+			continue;
+		if (has_number && p.first <= q->flow->port && q->flow->port <= p.last)
+			best = JUDGE_MATCHES;
+		else if (!has_number && is_egress && q->peer->unknown)
+			best = JUDGE_MAY_MATCH;
+	}
+	return best;
+}
+
+static enum judge_match match_rule(const struct netpol_rule *r, const struct question *q)
+{
+	const enum judge_match ports = match_ports(r, q);
+	const enum judge_match peers = ports ? match_peers(r, q->peer) : JUDGE_MISSES;
+
+	return MIN(ports, peers);
+}
+
+/* `next`: what the later tiers say. */
+static struct judge_reason judge_tier(const struct question *q, enum netpol_tier tier,
+				      struct judge_reason next)
+{
+	for (size_t i = 0; i < q->pod->n_policies; i++) {
+		const struct netpol_item *policy = q->pod->policies[i];
+		const struct netpol_side *side = &policy->policy->of[q->d];
+
+		for (size_t k = 0; policy->policy->cluster.tier == tier && k < side->n; k++) {
+			const enum netpol_action action = side->rules[k].action;
+			const enum judge_match match = match_rule(&side->rules[k], q);
+			const bool denies =
+				action == NETPOL_PASS ? judge_denies(&next) : action == NETPOL_DENY;
+
+			if (match < (denies ? JUDGE_MAY_MATCH : JUDGE_MATCHES))
+				continue;
+			if (action != NETPOL_PASS)
+				return (struct judge_reason){
+					denies ? JUDGE_DENIED : JUDGE_ALLOWED, policy, k,
+					.unknown_peer = match != JUDGE_MATCHES};
+			next.passed_by = tier == NETPOL_TIER_ADMIN ? policy : NULL;
+			next.pass_rule = k;
+			return next;
+		}
+	}
+	return next;
+}
+
+/* `namespaced`: what the NetworkPolicies say. */
+static struct judge_reason judge_tiers(const struct question *q, struct judge_reason namespaced)
+{
+	const struct judge_reason next = q->pod->by_namespace[q->d]
+						 ? namespaced
+						 : judge_tier(q, NETPOL_TIER_BASELINE, namespaced);
+
+	return judge_tier(q, NETPOL_TIER_ADMIN, next);
+}
+
+struct judge_reason judge_flow(const struct judge_pod *pod, enum netpol_direction d,
+			       const struct judge_peer *peer, const struct netpol_flow *flow)
+{
+	const struct question q = {pod, d, peer, flow};
+	struct judge_reason reason = {JUDGE_OPEN}, audited;
+
+	if (!pod->item && pod->isolated[d])
+		return (struct judge_reason){JUDGE_UNKNOWN_POD};
+	if (pod->over && pod->isolated[d])
+		return (struct judge_reason){pod->over == NETPOL_NO_NAMESPACE ? JUDGE_NO_NAMESPACE
+									      : JUDGE_TOO_LARGE};
+	if (pod->by_namespace[d])
+		reason = judge_namespace(pod, d, peer, flow);
+	if (pod->tiered[d])
+		return judge_tiers(&q, reason);
+	if (!pod->audits || judge_denies(&reason))
+		return reason;
+	audited = judge_tiers(&q, reason);
+	if (!judge_denies(&audited))
+		return reason;
+	audited.verdict = JUDGE_AUDITED;
+	return audited;
 }

@@ -8,14 +8,28 @@
 
 /* A pod, with the policies that select it. It points into the store. */
 struct judge_pod {
-	const struct netpol_item *item; /* NULL = its Pod is not known: it is closed */
-	const struct netpol_item **policies;
+	const struct netpol_item *item;	     /* NULL = its Pod is not known: it is closed */
+	const struct netpol_item **policies; /* ClusterNetworkPolicies last, in their order */
 	size_t n_policies;
-	bool isolated[NETPOL_DIRECTION__COUNT];
-	bool has_empty_rule[NETPOL_DIRECTION__COUNT]; /* one without peers and ports */
+	bool isolated[NETPOL_DIRECTION__COUNT]; /* by a NetworkPolicy, or by a Deny */
+	bool has_empty_rule
+		[NETPOL_DIRECTION__COUNT]; /* without peers, ports, or a Deny before it */
 	enum netpol_limit over;		   /* then its policies isolate it, but allow nothing */
 	const struct netpol_item *culprit; /* the policy that is over it; NULL = the Pod is */
+	bool by_namespace[NETPOL_DIRECTION__COUNT]; /* a NetworkPolicy isolates it */
+	bool tiered[NETPOL_DIRECTION__COUNT]; /* it is isolated, and rules of the tiers count */
+	bool audits; /* ClusterNetworkPolicies select it, but are not enforced */
 };
+
+/* Is this one of the pod's policies enforced? */
+static inline bool judge_enforces(const struct judge_pod *pod, const struct netpol_item *policy)
+{
+	return !pod->audits || policy->kind == NETPOL_POLICY;
+}
+
+/* Can its rules in this direction change what is enforced? */
+bool judge_uses(const struct judge_pod *pod, const struct netpol_item *policy,
+		enum netpol_direction d);
 
 static inline bool judge_allows_all(const struct judge_pod *pod, enum netpol_direction d)
 {
@@ -26,6 +40,9 @@ static inline bool judge_allows_all(const struct judge_pod *pod, enum netpol_dir
 struct judge_policies {
 	const struct netpol_item **v; /* by namespace and name */
 	size_t n;
+	const struct netpol_item **cluster; /* in their order */
+	size_t n_cluster;
+	const struct store *store; /* for the labels of namespaces */
 };
 
 struct judge_policies judge_policies(const struct store *s, struct arena *a);
@@ -37,6 +54,9 @@ struct judge_peer {
 	struct ip ip;
 	const struct netpol_profile *profile; /* NULL = it is no pod */
 	const char *namespace_labels;	      /* NULL = not known: only "all" selects it */
+	const struct netpol_profile *node;    /* NULL = it is no address of a Node */
+	/* It is in the pod network, and its labels are not known. So it may be any pod. */
+	bool unknown;
 };
 
 struct judge_peer judge_peer(const struct store *s, const struct ip *ip,
@@ -51,7 +71,8 @@ bool judge_port(const struct netpol_port *p, const struct netpol_profile *target
 
 struct judge_reason {
 	enum judge_verdict {
-		JUDGE_OPEN,    /* no policy isolates the pod in this direction */
+		JUDGE_OPEN, /* no NetworkPolicy isolates the pod, and no rule of a tier decides */
+		JUDGE_AUDITED, /* it passes, but `rule` of `policy` would deny it */
 		JUDGE_ALLOWED, /* by `rule` of `policy` */
 		/* All others deny. */
 		JUDGE_OTHER_PORT, /* `rule` allows the peer, but on other ports */
@@ -59,6 +80,8 @@ struct judge_reason {
 		JUDGE_NO_RULE,	  /* no rule allows either; `rule` may have a peer that is near */
 		JUDGE_UNKNOWN_POD,
 		JUDGE_TOO_LARGE,
+		JUDGE_NO_NAMESPACE,
+		JUDGE_DENIED, /* by `rule` of `policy`, which is a ClusterNetworkPolicy */
 	} verdict;
 
 	const struct netpol_item *policy;
@@ -68,7 +91,24 @@ struct judge_reason {
 	uint8_t other_protocol; /* for which `rule` has the port's number; 0 = none */
 	bool other_family;	/* `rule` has blocks, but none of the peer's family */
 	bool no_rules;		/* the pod has none in this direction */
+	bool unknown_peer;	/* `rule` denies it only because the peer may be any pod */
+	/* The Pass of the tier Admin that has handed it on; NULL = none has. */
+	const struct netpol_item *passed_by;
+	size_t pass_rule;
 };
+
+/* A rule that may match counts if that allows less. */
+enum judge_match {
+	JUDGE_MISSES,
+	JUDGE_MAY_MATCH,
+	JUDGE_MATCHES,
+};
+
+/* Does a Deny decide that no NetworkPolicy can override? */
+static inline bool judge_is_final(const struct judge_reason *r)
+{
+	return r->verdict == JUDGE_DENIED && r->policy->policy->cluster.tier == NETPOL_TIER_ADMIN;
+}
 
 static inline bool judge_denies(const struct judge_reason *r)
 {

@@ -29,7 +29,9 @@ void local_pods_fini(struct local_pods *own)
 		if (own->v[i].pod.item)
 			store_release(own->v[i].pod.item);
 		store_release_policies(own->v[i].policies);
+		store_release_policies(own->v[i].tiers);
 	}
+	store_release_policies(own->tiers);
 	arena_fini(&own->arena);
 	index_fini(&own->by_id);
 	index_fini(&own->by_address);
@@ -123,6 +125,7 @@ void local_pods_list(struct local_pods *own, const struct local_pods_input *in)
 
 	local_pods_fini(own);
 	own->store = in->store;
+	own->tiers = store_hold_policies(in->store, NETPOL_CLUSTER);
 	own->all_links = in->all_links;
 	memcpy(own->subnet, in->subnet, sizeof(own->subnet));
 	own->v = arena_array(&own->arena, struct local_pod,
@@ -173,6 +176,9 @@ void local_pods_copy_policies(struct local_pods *own, struct local_pod *p,
 	store_release_policies(p->policies);
 	p->policies = from ? from->policies : NULL;
 	shared_ref(p->policies);
+	store_release_policies(p->tiers);
+	p->tiers = from ? from->tiers : NULL;
+	shared_ref(p->tiers);
 	set_policies(own, p, from ? from->pod : (struct judge_pod){0});
 }
 
@@ -180,7 +186,8 @@ static bool has_same_input(const struct local_pod *p, const struct local_pod *li
 {
 	if (!like || like->deferred || !like->pod.item || !p->pod.item)
 		return false;
-	return like->pod.item->profile == p->pod.item->profile && like->policies == p->policies;
+	return like->pod.item->profile == p->pod.item->profile && like->policies == p->policies &&
+	       like->tiers == p->tiers;
 }
 
 static void limit_bindings(struct local_pods *own, struct judge_pod *pod)
@@ -207,17 +214,25 @@ static struct store_policies *hold_policies(struct local_pods *own, const struct
 bool local_pods_select(struct local_pods *own, struct local_pod *p, const struct local_pod *like)
 {
 	_cleanup_(arena_fini) struct arena scratch = {0};
-	struct judge_policies all = {0};
+	struct judge_policies all = {.store = own->store};
 	struct judge_pod found;
 
 	if (p->pod.item)
 		p->policies = hold_policies(own, p->pod.item);
+	p->tiers = own->tiers;
+	shared_ref(p->tiers);
 	if (has_same_input(p, like)) {
 		set_policies(own, p, like->pod);
 		return true;
 	}
-	if (p->policies)
-		all = (struct judge_policies){p->policies->v, p->policies->n};
+	if (p->policies) {
+		all.v = p->policies->v;
+		all.n = p->policies->n;
+	}
+	if (p->tiers) {
+		all.cluster = p->tiers->v;
+		all.n_cluster = p->tiers->n;
+	}
 	found = judge_pod(&all, p->pod.item, &scratch);
 	if (p->pod.item)
 		limit_bindings(own, &found);
@@ -229,10 +244,10 @@ const struct netpol_rule *local_pods_rule(const struct local_pod *p, struct loca
 {
 	for (; !p->pod.over && at->policy < p->pod.n_policies; at->policy++) {
 		for (; at->direction < NETPOL_DIRECTION__COUNT; at->direction++) {
-			const struct netpol_side *side =
-				&p->pod.policies[at->policy]->policy->of[at->direction];
+			const struct netpol_item *policy = p->pod.policies[at->policy];
+			const struct netpol_side *side = &policy->policy->of[at->direction];
 
-			if (at->rule < side->n)
+			if (at->rule < side->n && judge_uses(&p->pod, policy, at->direction))
 				return &side->rules[at->rule];
 			at->rule = 0;
 		}
@@ -246,22 +261,26 @@ struct local_pods_verdict local_pods_judge(const struct local_pods *own,
 					   const struct netpol_flow *flow)
 {
 	static const enum netpol_direction order[] = {NETPOL_OUT, NETPOL_IN};
+	struct local_pods_verdict allowed = {0};
 
 	for (size_t i = 0; i < ARRAY_SIZE(order); i++) {
 		const enum netpol_direction d = order[i];
 		const struct ip *other = d == NETPOL_OUT ? &flow->to : &flow->from;
 		struct local_pods_verdict v = {
-			true, d, local_pods_at(own, d == NETPOL_OUT ? &flow->from : &flow->to)};
+			false, d, local_pods_at(own, d == NETPOL_OUT ? &flow->from : &flow->to)};
 		struct judge_peer peer;
 
-		if (!v.pod || !v.pod->pod.isolated[d])
+		if (!v.pod || !(v.pod->pod.isolated[d] || v.pod->pod.audits))
 			continue;
 		peer = judge_peer(own->store, other, local_pods_item_at(own, other));
 		v.reason = judge_flow(&v.pod->pod, d, &peer, flow);
-		if (judge_denies(&v.reason))
+		v.denied = judge_denies(&v.reason);
+		if (v.denied)
 			return v;
+		if (v.reason.verdict == JUDGE_AUDITED && !allowed.pod)
+			allowed = v;
 	}
-	return (struct local_pods_verdict){0};
+	return allowed;
 }
 
 bool local_pods_is_answer(const struct local_pods *own, const struct netpol_flow *flow,

@@ -21,6 +21,7 @@ struct local_pod {
 	bool ptp;			 /* that is no port of the bridge */
 	bool routes;			 /* it may use other addresses than its own */
 	struct store_policies *policies; /* of its namespace; `pod` points into them */
+	struct store_policies *tiers;	 /* the same for ClusterNetworkPolicies */
 	/* A sandbox with several interfaces has an entry for each, and they form a ring. */
 	struct local_pod *sibling; /* NULL = it has only one */
 	bool secondary;		   /* it is not the oldest of them */
@@ -53,8 +54,9 @@ struct local_pods {
 	struct local_pod *v;
 	size_t n;
 	struct index by_address, by_id;
-	struct map namespaces; /* of these pods */
-	bool all_links;	       /* the pod of each link on the bridge is known */
+	struct map namespaces;	      /* of these pods */
+	struct store_policies *tiers; /* all pods share one list, like that of a namespace */
+	bool all_links;		      /* the pod of each link on the bridge is known */
 };
 
 /* A snapshot: it stays valid while the stores change. Only remote pods and namespaces are looked up
@@ -80,7 +82,8 @@ struct local_pods_cursor {
 	enum netpol_direction direction;
 };
 
-/* NULL = they have ended; the cursor is at the start again. A pod over a limit has none. */
+/* NULL = they have ended; the cursor is at the start again. A pod over a limit has none.
+ * It skips those that judge_uses() does not. */
 const struct netpol_rule *local_pods_rule(const struct local_pod *p, struct local_pods_cursor *at);
 
 static inline bool local_pods_is_isolated(const struct local_pod *p)
@@ -98,7 +101,7 @@ struct local_pods_verdict {
 	bool denied;
 	enum netpol_direction direction; /* in which it is denied */
 	const struct local_pod *pod;	 /* whose policies deny it */
-	struct judge_reason reason;
+	struct judge_reason reason; /* with JUDGE_AUDITED, `denied` is false and the rest is set */
 };
 
 struct local_pods_verdict local_pods_judge(const struct local_pods *own,

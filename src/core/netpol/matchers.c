@@ -121,7 +121,7 @@ size_t matchers_slots(const struct netpol_rule *r, enum netpol_direction d)
 	return MATCHERS_PORTS + (d == NETPOL_OUT ? r->n_ports : 0);
 }
 
-static uint64_t hash_of(const struct netpol_rule *r, size_t slot)
+uint64_t matchers_hash(const struct netpol_rule *r, size_t slot)
 {
 	const char *name;
 
@@ -133,7 +133,7 @@ static uint64_t hash_of(const struct netpol_rule *r, size_t slot)
 
 struct matcher *matchers_find(const struct matchers *ms, const struct netpol_rule *r, size_t slot)
 {
-	const uint64_t hash = hash_of(r, slot);
+	const uint64_t hash = matchers_hash(r, slot);
 	const struct hash_entry *entry = hash ? map_find(&ms->by_hash, &hash) : NULL;
 
 	return entry ? entry->matcher : NULL;
@@ -156,7 +156,7 @@ static struct matcher *create(struct matchers *ms, const struct netpol_rule *r, 
 		shared_new(sizeof(*m) + n * sizeof(*m->candidates) + port_bytes + name_bytes);
 	char *texts = (char *)(m->candidates + n);
 
-	m->hash = hash_of(r, slot);
+	m->hash = matchers_hash(r, slot);
 	m->is_blocks = slot == MATCHERS_BLOCKS;
 	memcpy(m->any_peer, r->any_peer, sizeof(m->any_peer));
 	m->port = memcpy(texts, port, port_bytes);
@@ -196,11 +196,14 @@ void matchers_use_rule(struct matchers *ms, const struct netpol_rule *r, enum ne
 	for (size_t slot = 0; slot < matchers_slots(r, d); slot++) {
 		struct matcher *m = matchers_find(ms, r, slot);
 
-		if (!m && hash_of(r, slot))
+		if (!m && matchers_hash(r, slot))
 			m = create(ms, r, slot, namespace);
 		if (m && m->n_users++ == 0 && !m->touched)
 			push(&ms->touched, m);
+		if (m && r->action != NETPOL_ACCEPT && m->n_denials++ == 0)
+			ms->denials_hash += m->hash;
 	}
+	ms->n_pod_denials += r->action != NETPOL_ACCEPT && r->needs_pods;
 }
 
 void matchers_drop_rule(struct matchers *ms, const struct netpol_rule *r, enum netpol_direction d)
@@ -210,7 +213,10 @@ void matchers_drop_rule(struct matchers *ms, const struct netpol_rule *r, enum n
 
 		if (m && --m->n_users == 0)
 			push(&ms->touched, m);
+		if (m && r->action != NETPOL_ACCEPT && --m->n_denials == 0)
+			ms->denials_hash -= m->hash;
 	}
+	ms->n_pod_denials -= r->action != NETPOL_ACCEPT && r->needs_pods;
 }
 
 void matchers_end_update(struct matchers *ms)
@@ -342,9 +348,17 @@ struct trial {
 	struct judge_peer peer;
 };
 
+static struct trial begin_trial(const struct store *s, const struct netpol_item *item,
+				struct work *work)
+{
+	if (item->kind == NETPOL_NODE)
+		return (struct trial){s, work, {.node = item->profile}};
+	return (struct trial){s, work, {.profile = item->profile}};
+}
+
 static bool passes(struct trial *t, const struct matchers_candidate *c, uint16_t *ret_port)
 {
-	const struct netpol_profile *profile = t->peer.profile;
+	const struct netpol_profile *profile = t->peer.profile ?: t->peer.node;
 	const struct netpol_peer *p = peer_of(c);
 	const uint64_t work =
 		p ? work_of_text(strlen(p->pods ?: "") + strlen(p->namespaces ?: "")) : 1;
@@ -377,7 +391,7 @@ static void try_label(const struct matchers *ms, struct trial *t, uint64_t label
 void matchers_try_pod(const struct matchers *ms, const struct store *s,
 		      const struct netpol_item *pod, struct work *work, struct matchers_passes *ret)
 {
-	struct trial t = {s, work, {.profile = pod->profile}};
+	struct trial t = begin_trial(s, pod, work);
 
 	for (int anywhere = 0; ms->by_label.n && anywhere < 2; anywhere++) {
 		const uint64_t namespace = hash_namespace(anywhere ? "" : pod->profile->namespace);
@@ -393,7 +407,7 @@ void matchers_try_pod(const struct matchers *ms, const struct store *s,
 bool matchers_affect_pod(const struct matchers *ms, const struct store *s,
 			 const struct netpol_item *pod, struct work *work)
 {
-	struct trial t = {s, work, {.profile = pod->profile}};
+	struct trial t = begin_trial(s, pod, work);
 	bool any = ms->n_changed > FEW_CHANGED;
 	uint16_t port;
 

@@ -18,7 +18,8 @@ enum {
 
 struct matcher {
 	uint64_t hash;
-	size_t n_users; /* rules, counted for each pod */
+	size_t n_users;	  /* rules, counted for each pod */
+	size_t n_denials; /* those of them that are a Deny or a Pass */
 	bool is_blocks;
 	bool any_peer[IPV__COUNT]; /* then it needs no prefixes */
 	bool indexed;
@@ -57,7 +58,9 @@ struct matchers {
 	struct map by_label, by_prefix; /* candidates */
 	uint64_t lengths[IPV__COUNT];	/* of prefixes, a bit for each step */
 	size_t bytes;
-	uint64_t n_prefixes; /* also of those that are not indexed yet */
+	uint64_t n_prefixes;   /* also of those that are not indexed yet */
+	uint64_t denials_hash; /* of the matchers that a Deny or a Pass uses; 0 = there are none */
+	size_t n_pod_denials;  /* such rules that need Pods */
 
 	/* Of the update that is under way: */
 	struct matcher *touched; /* they have gained their first user, or lost their last one */
@@ -73,7 +76,8 @@ void matchers_fini(struct matchers *ms);
 size_t matchers_bytes(const struct matchers *ms);
 
 size_t matchers_slots(const struct netpol_rule *r, enum netpol_direction d);
-/* NULL = the slot is empty. */
+/* 0, or NULL: the slot is empty. */
+uint64_t matchers_hash(const struct netpol_rule *r, size_t slot);
 struct matcher *matchers_find(const struct matchers *ms, const struct netpol_rule *r, size_t slot);
 
 /* An update calls these in their order. */
@@ -93,7 +97,7 @@ void matchers_end_update(struct matchers *ms);
 void matchers_collect(struct matchers *ms, struct matcher *m);
 
 void matchers_add_pass(struct matchers_passes *to, struct matchers_pass pass);
-/* These append to `ret`, some matchers more than once. */
+/* These append to `ret`, some matchers more than once. `pod` may also be a Node. */
 void matchers_try_pod(const struct matchers *ms, const struct store *s,
 		      const struct netpol_item *pod, struct work *work,
 		      struct matchers_passes *ret);

@@ -102,6 +102,8 @@ static struct classes_class *classify(struct members *m, const struct cidr *pref
 	const bool is_host = prefix->len == cidr_max_len(prefix);
 	const struct netpol_item *pod = is_host ? local_pods_item_at(m->own, &prefix->ip) : NULL;
 
+	if (is_host && !pod)
+		pod = store_node_at(m->own->store, &prefix->ip);
 	m->passes.n = 0;
 	if (pod)
 		try_pod(m, pod, work);
@@ -214,10 +216,21 @@ static bool next_remote_pod(struct members *m, struct work *work)
 	return true;
 }
 
+static bool next_node(struct members *m, struct work *work)
+{
+	const struct netpol_item *node = store_previous(m->own->store, NETPOL_NODE, NULL, &m->at);
+
+	if (!node || !scans_pods(m))
+		return false;
+	examine_pod(m, node->ip, work);
+	return true;
+}
+
 bool members_update(struct members *m, struct work *work)
 {
 	static bool (*const steps[])(struct members *, struct work *) = {
-		next_element, next_prefix, next_address, next_local_pod, next_remote_pod};
+		next_element,	next_prefix,	 next_address,
+		next_local_pod, next_remote_pod, next_node};
 
 	for (; m->step < ARRAY_SIZE(steps); m->step++) {
 		while (steps[m->step](m, work)) {

@@ -11,6 +11,7 @@
 #define RETRY_MAX_MS 600000
 
 #define POLICIES    NETPOL_BIT(NETPOL_POLICY)
+#define TIERS	    NETPOL_BIT(NETPOL_CLUSTER_POLICY)
 #define CONTAINERS  (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* of elements */
 #define REMOTE_PODS NETPOL_BIT(NETPOL_POD)
 
@@ -48,19 +49,27 @@ void netpol_fini(struct netpol *np)
 
 static bool is_off(const struct netpol *np)
 {
-	return np->mode == NETPOL_OFF || np->stopped;
+	return np->configured_mode == NETPOL_OFF || np->stopped;
 }
 
 static bool has_policies(const struct netpol *np)
 {
-	return !is_off(np) && np->store.n_of[NETPOL_POLICY];
+	return !is_off(np) && store_has_policies(&np->store);
+}
+
+bool netpol_audits_tiers(const struct netpol *np)
+{
+	return np->cluster_mode == NETPOL_AUDIT && np->store.n_of[NETPOL_CLUSTER_POLICY];
 }
 
 unsigned netpol_needs(const struct netpol *np)
 {
+	const unsigned always = np->cluster_mode == NETPOL_OFF ? POLICIES : POLICIES | TIERS;
+
 	if (!has_policies(np))
-		return is_off(np) ? 0 : POLICIES;
-	return POLICIES | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
+		return is_off(np) ? 0 : always;
+	return always | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
+	       (np->store.n_need_nodes ? NETPOL_BIT(NETPOL_NODE) : 0) |
 	       (scope_is_empty(&np->scope) ? 0 : NETPOL_BIT(NETPOL_POD));
 }
 
@@ -80,10 +89,13 @@ bool netpol_lacks_mode(const struct netpol *np)
 
 unsigned netpol_missing(const struct netpol *np)
 {
-	const unsigned complete = np->use_saved && np->saved ? np->saved : np->listed;
+	const unsigned saved = np->saved | (np->listed & NETPOL_CLUSTER_KINDS);
+	const unsigned complete = np->use_saved && np->saved ? saved : np->listed;
+	const unsigned optional = np->cluster_mode == NETPOL_ON ? 0 : NETPOL_CLUSTER_KINDS;
 	const bool lacks_pods = np->engine && np->engine->n_deferred;
 
-	return (netpol_needs(np) & ~complete & ~REMOTE_PODS) | (lacks_pods ? REMOTE_PODS : 0);
+	return (netpol_needs(np) & ~complete & ~optional & ~REMOTE_PODS) |
+	       (lacks_pods ? REMOTE_PODS : 0);
 }
 
 bool netpol_is_known(const struct netpol *np)
@@ -121,7 +133,7 @@ static void item_changed(struct netpol *np, const struct netpol_item *item)
 {
 	const char *namespace = item->profile->namespace;
 
-	if (item->kind == NETPOL_POD) {
+	if (item->kind == NETPOL_POD || item->kind == NETPOL_NODE) {
 		if (np->engine)
 			members_todo_add(&np->engine->todo, item->ip);
 		np->dirty |= store_is_flawed(item); /* for its condition */
@@ -151,7 +163,8 @@ static bool must_stop(const struct netpol *np)
 {
 	const bool has_no_room = np->limit_bytes && np->limit_bytes <= AGENT_BYTES;
 
-	return np->mode == NETPOL_AUDIT && has_policies(np) && (has_no_room || np->quota.too_small);
+	return np->configured_mode == NETPOL_AUDIT && has_policies(np) &&
+	       (has_no_room || np->quota.too_small);
 }
 
 static void stop(struct netpol *np)
@@ -219,7 +232,60 @@ static void end_list(struct netpol *np, const struct netpol_news *news)
 	np->relevant_version += !(np->listed & NETPOL_BIT(news->kind));
 	np->listed |= NETPOL_BIT(news->kind);
 	np->refused &= ~NETPOL_BIT(news->kind);
-	np->saved = 0; /* saved and newly listed objects may be inconsistent */
+	if (news->kind == NETPOL_CLUSTER_POLICY)
+		np->cluster_refusal[0] = '\0';
+	if (!(NETPOL_BIT(news->kind) & NETPOL_CLUSTER_KINDS))
+		np->saved = 0; /* saved and newly listed objects may be inconsistent */
+	netpol_changed(np);
+}
+
+/* Without the permission, and in an audit, the known ClusterNetworkPolicies count as all. */
+static void learn_refusal(struct netpol *np, const struct netpol_news *news)
+{
+	const unsigned bit = NETPOL_BIT(news->kind);
+
+	if (bit == TIERS && (news->forbidden || np->cluster_mode != NETPOL_ON)) {
+		text_add(&TEXT(np->cluster_refusal), "%s", news->problem);
+		if (!(np->listed & bit))
+			netpol_changed(np);
+		np->listed |= bit;
+		np->refused &= ~bit;
+		return;
+	}
+	np->refused |= bit;
+	np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
+	text_add(&TEXT(np->refusal), "%s", news->problem);
+	netpol_source_is_away(np);
+}
+
+/* Drops the items of a kind that is no longer watched. */
+static void forget_unwatched(struct netpol *np, enum netpol_kind kind)
+{
+	const unsigned bit = NETPOL_BIT(kind);
+	const struct netpol_item *item;
+
+	if (netpol_needs(np) & bit)
+		return;
+	for (size_t at = MAP_END; (item = store_previous(&np->store, kind, NULL, &at));)
+		delete_item(np, item);
+	np->listed &= ~bit;
+	np->refused &= ~bit;
+	np->saved &= ~bit;
+	if (bit == TIERS)
+		np->cluster_refusal[0] = '\0';
+}
+
+static void follow_modes(struct netpol *np)
+{
+	const bool has_only_audited = netpol_audits_tiers(np) && !np->store.n_of[NETPOL_POLICY] &&
+				      ((np->listed | np->saved) & POLICIES);
+	const enum netpol_mode mode = has_only_audited ? NETPOL_AUDIT : np->configured_mode;
+
+	np->store.audits_tiers = np->cluster_mode != NETPOL_ON;
+	if (np->mode == mode)
+		return;
+	np->mode = mode;
+	memset(np->n_dropped, 0, sizeof(np->n_dropped)); /* audited and real drops must not mix */
 	netpol_changed(np);
 }
 
@@ -238,19 +304,23 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 {
 	const char *routers = news->routers ? news->routers : "";
 	const bool is_new = !news->keeps_mode || (news->is_saved_mode && !np->has_mode);
-	const enum netpol_mode mode = is_new ? news->mode : np->mode;
+	const enum netpol_mode mode = is_new ? news->mode : np->configured_mode;
+	const enum netpol_mode cluster_mode = MIN(news->cluster_mode, mode);
 
 	np->has_mode |= is_new;
 	text_add(&TEXT(np->mode_save_problem), "%s", news->save_problem ?: "");
 	text_add(&TEXT(np->mode_problem), "%s", news->problem ? news->problem : "");
-	if (np->mode == mode && strcmp(np->routers, routers) == 0 &&
-	    np->limit_bytes == news->limit_bytes)
+	if (np->configured_mode == mode && np->cluster_mode == cluster_mode &&
+	    strcmp(np->routers, routers) == 0 && np->limit_bytes == news->limit_bytes)
 		return;
-	if (np->mode != mode) /* audited and real drops must not share a count */
-		memset(np->n_dropped, 0, sizeof(np->n_dropped));
+	if (np->cluster_mode != cluster_mode) {
+		np->n_audited = 0;
+		reselect(np);
+	}
 	np->limit_bytes = news->limit_bytes;
 	np->stopped = np->quota.too_small = false;
-	np->mode = mode;
+	np->configured_mode = mode;
+	np->cluster_mode = cluster_mode;
 	np->relevant_version++;
 	text_copy(np->routers, sizeof(np->routers), routers);
 	netpol_changed(np);
@@ -313,7 +383,6 @@ static bool may_change_port_owners(const struct netpol_news *news)
 
 unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 {
-	const unsigned bit = NETPOL_BIT(news->kind);
 	const uint64_t before = np->version;
 
 	switch (news->type) {
@@ -336,13 +405,10 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		end_list(np, news);
 		break;
 	case NETPOL_NEWS_REFUSED:
-		np->refused |= bit;
-		np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
-		text_add(&TEXT(np->refusal), "%s", news->problem);
-		netpol_source_is_away(np);
+		learn_refusal(np, news);
 		break;
 	case NETPOL_NEWS_SAVED:
-		np->saved = news->kinds;
+		np->saved = news->kinds | TIERS; /* whoever saved none has enforced none */
 		netpol_changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:
@@ -357,8 +423,11 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 			np->ports_known = false;
 		return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 	}
+	follow_modes(np);
 	if (must_stop(np))
 		stop(np);
+	forget_unwatched(np, NETPOL_CLUSTER_POLICY);
+	forget_unwatched(np, NETPOL_NODE);
 	forget_needless(np);
 	if (np->version != before && may_change_port_owners(news))
 		np->ports_known = false;
@@ -530,9 +599,12 @@ uint64_t netpol_due_ms(const struct netpol *np)
 
 static bool same_sets(const struct tables_conf *a, const struct tables_conf *b)
 {
-	return mac_is_set(&a->bridge_mac) == mac_is_set(&b->bridge_mac) && a->ptp == b->ptp &&
-	       cidr_eq(&a->subnet[IPV4], &b->subnet[IPV4]) &&
-	       cidr_eq(&a->subnet[IPV6], &b->subnet[IPV6]);
+	bool same = mac_is_set(&a->bridge_mac) == mac_is_set(&b->bridge_mac) && a->ptp == b->ptp;
+
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		same &= cidr_eq(&a->subnet[v6], &b->subnet[v6]) &&
+			cidr_eq(&a->network[v6], &b->network[v6]);
+	return same;
 }
 
 static bool same_rules(const struct tables_conf *a, const struct tables_conf *b)
@@ -549,6 +621,7 @@ static void configure(struct netpol *np, struct tables_conf conf)
 	conf.ptp = (np->engine && np->conf.ptp) || netpol_has_ptp(np);
 	if (!same_sets(&np->conf, &conf))
 		free_engine(np);
+	memcpy(np->store.network, conf.network, sizeof(conf.network));
 	if (np->engine && same_rules(&np->conf, &conf))
 		return;
 	if (!np->engine)
@@ -687,7 +760,8 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 {
 	/* An agent without permission would never start a pod. A server that fails will recover. */
 	const unsigned forbidden = np->refused & np->forbidden;
-	const bool may_have = !((np->listed | np->saved | forbidden) & POLICIES);
+	const unsigned enforced = np->cluster_mode == NETPOL_ON ? POLICIES | TIERS : POLICIES;
+	const bool may_have = enforced & ~(np->listed | np->saved | forbidden);
 
 	if (netpol_lacks_mode(np))
 		return NETPOL_ON;

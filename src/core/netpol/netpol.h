@@ -32,12 +32,17 @@ struct netpol_ports {
 
 /* All zero = off. */
 struct netpol {
+	/* Of the rules in the kernel. It is `configured_mode`, but NETPOL_AUDIT while all policies
+	 * are audited ClusterNetworkPolicies: these must not turn on the address check. */
 	enum netpol_mode mode;
-	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
-	bool stopped;	      /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
+	enum netpol_mode configured_mode;
+	enum netpol_mode cluster_mode; /* at most `configured_mode` */
+	uint64_t limit_bytes;	       /* of the agent's memory; 0 = none */
+	bool stopped; /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
 	char routers[NETPOL_ROUTERS_SIZE];
 	bool has_mode; /* a valid one was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
+	char cluster_refusal[400]; /* no pod waits for this one */
 	struct refusals refused_pods;
 	struct support support;
 	struct store store;
@@ -86,6 +91,7 @@ struct netpol {
 	uint64_t n_rechecks;	   /* counts the times that connections had to be judged again */
 	uint64_t n_dropped[NETPOL_DROP__COUNT], counters[NETPOL_DROP__COUNT][FW__COUNT];
 	uint64_t n_withheld[NETPOL_DROP__COUNT]; /* to take off the next counts of an audit */
+	uint64_t n_audited; /* connections that ClusterNetworkPolicies would have denied */
 };
 
 void netpol_fini(struct netpol *np);
@@ -107,6 +113,8 @@ unsigned netpol_missing(const struct netpol *np);
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
 /* The mode is invalid, and no earlier one is known. The tables stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
+/* Are there ClusterNetworkPolicies that are only audited? The kernel has nothing of them. */
+bool netpol_audits_tiers(const struct netpol *np);
 /* The memory for the store, the engine and the kernel's elements. */
 size_t netpol_budget_bytes(const struct netpol *np);
 

@@ -51,8 +51,8 @@ uint64_t netpol_find_pod(const struct netpol *np, const struct netpol_pod_name *
 	return 0;
 }
 
-static const char *const kind_names[NETPOL_KIND__COUNT] = {"NetworkPolicies", "Namespaces", "Pods",
-							   "Pods"};
+static const char *const kind_names[NETPOL_KIND__COUNT] = {
+	"NetworkPolicies", "Namespaces", "Pods", "Pods", "ClusterNetworkPolicies", "Nodes"};
 
 static void say_missing(const struct netpol *np, struct text *t)
 {
@@ -159,13 +159,17 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 		!np->dirty && !(np->engine && (np->engine->has_next || np->engine->n_deferred));
 
 	*ret = (struct netpol_status){
-		.mode = np->mode,
+		.mode = np->configured_mode,
 		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
 		.known = netpol_is_known(np) && !np->stopped,
 		.lag_ms = netpol_lag_ms(np, now_ms),
 		.in_force = is_intact(np) && has_latest && !np->stopped && !np->refused,
 		.n_policies = np->store.n_of[NETPOL_POLICY],
 		.n_isolated = np->n_isolated,
+		.cluster_mode = np->cluster_mode,
+		.n_cluster_policies = np->store.n_of[NETPOL_CLUSTER_POLICY],
+		.n_audited = np->n_audited,
 	};
-	memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
+	if (np->mode == np->configured_mode) /* else they were not dropped */
+		memcpy(ret->n_dropped, np->n_dropped, sizeof(ret->n_dropped));
 }

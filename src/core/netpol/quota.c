@@ -70,6 +70,8 @@ static void evict_largest(struct quota *q, struct store *s, struct quota_key lar
 	const struct store_usage *u;
 
 	for (size_t at = MAP_END; (u = map_previous(&s->usages, &at));) {
+		if (strcmp(u->key.name, NETPOL_CLUSTER) == 0)
+			continue;
 		for (int policies = 0; policies < 2; policies++) {
 			const struct quota_key key = {u->key, policies};
 
@@ -137,7 +139,8 @@ bool quota_admits(struct quota *q, struct store *s, const struct netpol_item *it
 				      item->kind == NETPOL_POLICY};
 	const struct quota_eviction *e;
 
-	if (item->kind == NETPOL_NAMESPACE)
+	/* No user of a namespace can write these. */
+	if (item->kind == NETPOL_NAMESPACE || (NETPOL_BIT(item->kind) & NETPOL_CLUSTER_KINDS))
 		return true;
 	while (!(e = find_eviction(q, &key))) {
 		const struct store_usage u = usage_with(s, item);

@@ -18,7 +18,7 @@ struct review review_begin(const struct store *s, struct arena *a)
 			       a,
 			       judge_policies(s, a),
 			       arena_array(a, struct judge_pod, s->n_profiles),
-			       .any_policy = s->n_of[NETPOL_POLICY] > 0,
+			       .any_policy = store_has_policies(s),
 			       .routers = ""};
 }
 
@@ -96,7 +96,9 @@ struct review_verdict review_judge(struct review *r, const struct review_flow *f
 			v.foreign = *end_of(&flow, d);
 		}
 		v.denied |= v.port_of || judge_denies(&v.reason[d]);
+		v.audited |= v.reason[d].verdict == JUDGE_AUDITED;
 	}
+	v.audited &= !v.denied;
 	if (v.denied || !f->back_port || !v.pod[NETPOL_IN] || !v.pod[NETPOL_OUT])
 		return v;
 	reverse = review_judge(r, &(struct review_flow){back});
@@ -191,6 +193,49 @@ static void add_yaml(const struct store *store, const struct netpol_flow *f,
 		 pod->profile->namespace, spec);
 }
 
+static bool is_of_tier(const struct judge_reason *r)
+{
+	return r->policy && r->policy->kind == NETPOL_CLUSTER_POLICY;
+}
+
+static void add_fix(const struct review *r, const struct review_flow *f,
+		    const struct review_verdict *v, const struct cidr *network, struct text *t)
+{
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const struct judge_reason *reason = &v->reason[path_order[i]];
+
+		if (!judge_is_final(reason))
+			continue;
+		text_add(t,
+			 "No NetworkPolicy can override the tier Admin. To allow it, put an Accept "
+			 "or a Pass before that rule:\n  kubectl edit clusternetworkpolicy %s\n",
+			 reason->policy->name);
+		return;
+	}
+	if (v->reason[NETPOL_IN].verdict == JUDGE_DENIED ||
+	    v->reason[NETPOL_OUT].verdict == JUDGE_DENIED)
+		text_add(t,
+			 "A NetworkPolicy overrides the tier Baseline. It then decides all of the "
+			 "pod's connections in that direction.\n");
+	text_add(t, "This would allow it (kubectl apply -f -):\n");
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const struct netpol_flow flow = seen_by(f, path_order[i]);
+
+		if (judge_denies(&v->reason[path_order[i]]))
+			add_yaml(r->store, &flow, path_order[i], network, t);
+	}
+}
+
+static const char *heading_of(const struct review_verdict *v)
+{
+	if (v->reason[NETPOL_IN].verdict == JUDGE_DENIED ||
+	    v->reason[NETPOL_OUT].verdict == JUDGE_DENIED)
+		return "ClusterNetworkPolicies deny";
+	if (v->audited)
+		return "ClusterNetworkPolicies would deny";
+	return v->denied ? "NetworkPolicies deny" : "NetworkPolicies allow";
+}
+
 bool review_explain(struct review *r, const struct review_flow *f, const struct cidr *network,
 		    struct text *t)
 {
@@ -208,7 +253,7 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 	}
 	if (v.reason[NETPOL_OUT].verdict == JUDGE_OPEN && v.reason[NETPOL_IN].verdict == JUDGE_OPEN)
 		return false;
-	text_add(t, "NetworkPolicies %s ", v.denied ? "deny" : "allow");
+	text_add(t, "%s ", heading_of(&v));
 	netpol_format_port(&f->flow, t);
 	text_add(t, ":\n");
 	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
@@ -232,7 +277,7 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 					 : ". A pod with hostNetwork counts as its node");
 			continue;
 		}
-		if (v.reason[d].verdict != JUDGE_OPEN) {
+		if (v.reason[d].verdict != JUDGE_OPEN && !is_of_tier(&v.reason[d])) {
 			text_add(t, ", isolated by ");
 			say_policies(review_pod(r, v.pod[d]), d, t);
 		}
@@ -245,13 +290,7 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 		text_add(t, "%.*s%s", (int)g.len, gap, g.cut ? "...\n" : "");
 	}
 	if (v.denied)
-		text_add(t, "This would allow it (kubectl apply -f -):\n");
-	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
-		const struct netpol_flow flow = seen_by(f, path_order[i]);
-
-		if (judge_denies(&v.reason[path_order[i]]))
-			add_yaml(r->store, &flow, path_order[i], network, t);
-	}
+		add_fix(r, f, &v, network, t);
 	return review_judge(r, &(struct review_flow){f->flow, f->from_node}).denied;
 }
 
@@ -265,8 +304,12 @@ void review_summarize(struct review *r, const struct review_flow *f, struct text
 
 	if (v.port_of || !v.pod[d] || !judge_denies(&v.reason[d]))
 		return;
-	text_add(headline, "NetworkPolicy %s/", v.pod[d]->profile->namespace);
-	say_policies(review_pod(r, v.pod[d]), d, headline);
+	if (is_of_tier(&v.reason[d])) {
+		text_add(headline, "ClusterNetworkPolicy %s", v.reason[d].policy->name);
+	} else {
+		text_add(headline, "NetworkPolicy %s/", v.pod[d]->profile->namespace);
+		say_policies(review_pod(r, v.pod[d]), d, headline);
+	}
 	text_add(headline, " denies %s from ", netpol_direction_names[d]);
 	say_end(v.pod[NETPOL_OUT], &f->flow.from, headline);
 	text_add(headline, " to ");
@@ -311,14 +354,20 @@ static const char *why_of(struct review *r, const struct review_flow *f,
 	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
 		const enum netpol_direction d = path_order[i];
 		const struct judge_reason *reason = &v->reason[d];
+		const bool is_audited = reason->verdict == JUDGE_AUDITED;
 
-		if (reason->verdict == JUDGE_OPEN || judge_denies(reason) != v->denied)
+		if (reason->verdict == JUDGE_OPEN || judge_denies(reason) != v->denied ||
+		    is_audited != v->audited)
 			continue;
 		text_add(&t, "%s%s: ", t.len ? "; " : "", netpol_direction_names[d]);
 		if (v->denied)
-			say_policies(review_pod(r, v->pod[d]), d, &t);
+			say_deniers(review_pod(r, v->pod[d]), d, reason, &t);
 		else
-			text_add(&t, "%s", reason->policy->name);
+			say_policy(reason->policy, &t);
+		if (is_of_tier(reason))
+			text_add(&t, " rule %zu", reason->rule + 1);
+		if (is_audited)
+			text_add(&t, " (audited)");
 		if (d == NETPOL_IN && ip_is_set(&f->snat))
 			text_add(&t, " (SNAT to %s)", ip_format(&f->snat, ip));
 	}
@@ -334,6 +383,7 @@ static int by_names(const void *a, const void *b)
 	d = d ? d : x->first->flow.port - y->first->flow.port;
 	d = d ? d : strcmp(x->port, y->port);
 	d = d ? d : x->denied - y->denied;
+	d = d ? d : x->audited - y->audited;
 	return d ? d : x->ended - y->ended;
 }
 
@@ -360,6 +410,7 @@ size_t review_rows(struct review *r, const struct review_flow *flows, size_t n,
 			.ended = v.denied && f->passed,
 			.why = why_of(r, f, &v),
 			.first = f,
+			.audited = v.audited,
 		};
 	}
 	qsort(rows, n_rows, sizeof(*rows), by_names);

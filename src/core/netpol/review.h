@@ -46,6 +46,7 @@ static inline bool review_has_via(const struct review_flow *f)
 /* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
 struct review_verdict {
 	bool denied;
+	bool audited; /* it is not, but would be if ClusterNetworkPolicies were enforced */
 	const struct netpol_item *pod[NETPOL_DIRECTION__COUNT]; /* NULL = it is no pod */
 	struct judge_reason reason[NETPOL_DIRECTION__COUNT];
 	/* The pod whose bridge port drops it, and the address that is not its own; NULL = none. */
@@ -77,6 +78,7 @@ struct review_row {
 	bool ended; /* they are denied now, and had passed before */
 	const char *why;
 	const struct review_flow *first;
+	bool audited; /* struct review_verdict */
 };
 
 /* Sorted by their names. Flows without a pod at either end are left out. */

@@ -18,13 +18,27 @@ void say_end(const struct netpol_item *pod, const struct ip *ip, struct text *t)
 		text_add(t, "%s", ip_format(ip, buf));
 }
 
+void say_policy(const struct netpol_item *policy, struct text *t)
+{
+	if (policy->kind == NETPOL_CLUSTER_POLICY)
+		text_add(t, "%s/", netpol_tier_names[policy->policy->cluster.tier]);
+	text_add(t, "%s", policy->name);
+}
+
 void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct text *t)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < pod->n_policies; i++) {
-		if (pod->policies[i]->policy->of[d].isolates && ++n <= NAMES_MAX)
-			text_add(t, "%s%s", n > 1 ? "," : "", pod->policies[i]->name);
+		const struct netpol_item *policy = pod->policies[i];
+		const struct netpol_side *side = &policy->policy->of[d];
+		const bool isolates =
+			side->isolates || (side->denies && judge_uses(pod, policy, d));
+
+		if (!isolates || ++n > NAMES_MAX)
+			continue;
+		text_add(t, "%s", n > 1 ? "," : "");
+		say_policy(policy, t);
 	}
 	if (n > NAMES_MAX)
 		text_add(t, ",+%zu", n - NAMES_MAX);
@@ -32,13 +46,43 @@ void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct t
 		text_add(t, "-");
 }
 
+void say_deniers(const struct judge_pod *pod, enum netpol_direction d, const struct judge_reason *r,
+		 struct text *t)
+{
+	if (r->verdict == JUDGE_DENIED || r->verdict == JUDGE_AUDITED)
+		say_policy(r->policy, t);
+	else
+		say_policies(pod, d, t);
+}
+
+void say_rule(const struct netpol_item *policy, enum netpol_direction d, size_t rule,
+	      struct text *t)
+{
+	const struct netpol_cluster_policy *cluster = &policy->policy->cluster;
+	const char *name = policy->policy->of[d].rules[rule].name;
+
+	text_add(t, "%s rule %zu ", netpol_direction_names[d], rule + 1);
+	if (name)
+		text_add(t, "(%s) ", name);
+	if (cluster->tier)
+		text_add(t, "of ClusterNetworkPolicy %s (tier %s, priority %u)", policy->name,
+			 netpol_tier_names[cluster->tier], cluster->priority);
+	else
+		text_add(t, "of %s/%s", policy->profile->namespace, policy->name);
+}
+
 void say_reason(const struct judge_reason *r, enum netpol_direction d, struct text *t)
 {
 	const char *side = netpol_direction_names[d], *peer = d == NETPOL_IN ? "source" : "target";
 
-	if (r->policy)
-		text_add(t, "%s rule %zu of %s/%s ", side, r->rule + 1,
-			 r->policy->profile->namespace, r->policy->name);
+	if (r->passed_by) {
+		say_rule(r->passed_by, d, r->pass_rule, t);
+		text_add(t, " passes it on; ");
+	}
+	if (r->policy) {
+		say_rule(r->policy, d, r->rule, t);
+		text_add(t, " ");
+	}
 	switch (r->verdict) {
 	case JUDGE_OPEN:
 		text_add(t, "no policy isolates its %s", side);
@@ -74,7 +118,18 @@ void say_reason(const struct judge_reason *r, enum netpol_direction d, struct te
 	case JUDGE_TOO_LARGE:
 		text_add(t, "the pod is isolated, because its policies are too large");
 		break;
+	case JUDGE_NO_NAMESPACE:
+		text_add(t, "the pod is isolated, because its Namespace object is unknown");
+		break;
+	case JUDGE_DENIED:
+		text_add(t, "denies it");
+		break;
+	case JUDGE_AUDITED:
+		text_add(t, "would deny it, but is only audited");
+		break;
 	}
+	if (r->unknown_peer)
+		text_add(t, ": the %s is in the pod network, and its Pod is not known", peer);
 }
 
 #define WORD(s) (int)strcspn(s, " \n"), (s)
@@ -153,7 +208,7 @@ void say_denied(const struct say_names *names, const struct netpol_flow *flow,
 	say_flow(names, local_pods_item_at(names->own, &flow->from),
 		 local_pods_item_at(names->own, &flow->to), flow, t);
 	text_add(t, " direction=%s policies=", netpol_direction_names[v->direction]);
-	say_policies(&v->pod->pod, v->direction, t);
+	say_deniers(&v->pod->pod, v->direction, &v->reason, t);
 	text_add(t, " why=\"");
 	say_reason(&v->reason, v->direction, t);
 	text_add(t, "\"");

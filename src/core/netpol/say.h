@@ -8,8 +8,16 @@
 
 /* "shop/web", or the address if `pod` is NULL. */
 void say_end(const struct netpol_item *pod, const struct ip *ip, struct text *t);
+/* "db", or "Admin/lan" for a ClusterNetworkPolicy. */
+void say_policy(const struct netpol_item *policy, struct text *t);
 /* The policies that isolate the pod: "a,b,c,+2". */
 void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct text *t);
+/* "egress rule 2 (no-lan) of ClusterNetworkPolicy lan (tier Admin, priority 10)" */
+void say_rule(const struct netpol_item *policy, enum netpol_direction d, size_t rule,
+	      struct text *t);
+/* The policies behind a denial: "Admin/lan", or as say_policies(). */
+void say_deniers(const struct judge_pod *pod, enum netpol_direction d, const struct judge_reason *r,
+		 struct text *t);
 /* "ingress rule 1 of shop/db allows this source, but not this port" */
 void say_reason(const struct judge_reason *r, enum netpol_direction d, struct text *t);
 

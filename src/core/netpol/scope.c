@@ -93,10 +93,15 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 	/* A named port is that of the target, and then any pod may be one. */
 	const bool has_any_target = d == NETPOL_OUT && (!r->n_peers || r->blocks_hash);
 
+	/* A pod that is not watched would count as one that the rule may match. */
+	if (r->action != NETPOL_ACCEPT && r->needs_pods) {
+		require_all(q);
+		return;
+	}
 	for (size_t i = 0; r->selectors_hash && i < r->n_peers; i++) {
 		if (r->peers[i].namespaces)
 			require_selected(q, r->peers[i].namespaces);
-		else if (r->peers[i].pods)
+		else if (r->peers[i].pods && !r->peers[i].of_nodes)
 			require_one(q, q->owner);
 	}
 	for (size_t i = 0; has_any_target && i < r->n_ports; i++) {
@@ -116,6 +121,8 @@ bool scope_require(struct scope *s, const struct store *store, const struct loca
 		require_rule(&q, r, at.direction);
 		work->done++;
 	}
+	for (size_t i = 0; p->pod.audits && i < p->pod.n_policies; i++) /* no pod waits for these */
+		s->all_used |= p->pod.policies[i]->policy->cluster.needs_pods;
 	if (!s->all && needs_all(s, store)) {
 		s->all = true;
 		s->version++;

@@ -68,13 +68,14 @@ static bool is_later(const struct netpol_item *a, const struct netpol_item *b)
 	return a->created_s != b->created_s ? a->created_s > b->created_s : a->id > b->id;
 }
 
-const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip)
+static const struct netpol_item *item_at(const struct store *s, enum netpol_kind first,
+					 enum netpol_kind last, const struct ip *ip)
 {
 	const struct netpol_item *best = NULL;
 	const uint64_t hash = store_hash_ip(ip);
 	size_t i;
 
-	for (size_t kind = NETPOL_OWN_POD; kind <= NETPOL_POD; kind++) {
+	for (size_t kind = first; kind <= last; kind++) {
 		for (struct index_walk w = index_walk(&s->by_address[kind], hash);
 		     index_next(&w, &i);) {
 			const struct netpol_item *pod = map_at(&s->items[kind], i);
@@ -84,6 +85,16 @@ const struct netpol_item *store_pod_at(const struct store *s, const struct ip *i
 		}
 	}
 	return best;
+}
+
+const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip)
+{
+	return item_at(s, NETPOL_OWN_POD, NETPOL_POD, ip);
+}
+
+const struct netpol_item *store_node_at(const struct store *s, const struct ip *ip)
+{
+	return s->n_of[NETPOL_NODE] ? item_at(s, NETPOL_NODE, NETPOL_NODE, ip) : NULL;
 }
 
 const char *store_namespace(const struct store *s, const char *name)
@@ -146,37 +157,45 @@ void store_release(const struct netpol_item *item)
 	shared_unref(item->profile);
 }
 
-static int by_name(const void *a, const void *b)
+/* The name decides between equal priorities, so that all nodes agree. */
+int store_compare_policies(const void *a, const void *b)
 {
-	return strcmp((*(const struct netpol_item *const *)a)->name,
-		      (*(const struct netpol_item *const *)b)->name);
+	const struct netpol_item *x = *(const struct netpol_item *const *)a,
+				 *y = *(const struct netpol_item *const *)b;
+	int d = strcmp(x->profile->namespace, y->profile->namespace);
+
+	d = d ?: x->policy->cluster.tier - y->policy->cluster.tier;
+	d = d ?: x->policy->cluster.priority - y->policy->cluster.priority;
+	return d ?: strcmp(x->name, y->name);
 }
 
-static struct store_policies *list_policies(const struct store *s, const char *namespace, size_t n)
+static struct store_policies *list_policies(const struct store *s, enum netpol_kind kind,
+					    const char *namespace, size_t n)
 {
 	struct store_policies *list =
 		shared_new(sizeof(*list) + n * (sizeof(*list->items) + sizeof(void *)));
 	const struct netpol_item *item;
 
 	list->v = (void *)(list->items + n);
-	for (size_t at = MAP_END; (item = store_previous(s, NETPOL_POLICY, namespace, &at));
-	     list->n++) {
+	for (size_t at = MAP_END; (item = store_previous(s, kind, namespace, &at)); list->n++) {
 		store_hold(item);
 		list->items[list->n] = *item;
 		list->v[list->n] = &list->items[list->n];
 	}
-	qsort(list->v, list->n, sizeof(void *), by_name);
+	qsort(list->v, list->n, sizeof(void *), store_compare_policies);
 	return list;
 }
 
 struct store_policies *store_hold_policies(const struct store *s, const char *namespace)
 {
 	struct store_usage *u = map_find(&s->usages, store_key(namespace).name);
+	const enum netpol_kind kind =
+		strcmp(namespace, NETPOL_CLUSTER) == 0 ? NETPOL_CLUSTER_POLICY : NETPOL_POLICY;
 
-	if (!u || !u->n_of[NETPOL_POLICY])
+	if (!u || !u->n_of[kind])
 		return NULL;
 	if (!u->policies)
-		u->policies = list_policies(s, namespace, u->n_of[NETPOL_POLICY]);
+		u->policies = list_policies(s, kind, namespace, u->n_of[kind]);
 	shared_ref(u->policies);
 	return u->policies;
 }
@@ -285,6 +304,7 @@ static void account(struct store *s, const struct netpol_item *item, bool comes)
 	if (item->policy) {
 		adjust(&u->policy_bytes, bytes, comes);
 		adjust(&u->selector_bytes, item->policy->size.selector_bytes, comes);
+		adjust(&s->n_need_nodes, item->policy->cluster.needs_nodes, comes);
 		store_release_policies(TAKE_PTR(u->policies));
 	}
 	adjust(&profile->n_items, 1, comes);

@@ -15,7 +15,8 @@ struct store_key {
 
 struct store_key store_key(const char *namespace);
 
-/* The policies of one namespace, sorted by name. It never changes; the store makes a new one. */
+/* The policies of one namespace, sorted by name; those of NETPOL_CLUSTER first by tier and
+ * priority. It never changes; the store makes a new one. */
 struct store_policies {
 	const struct netpol_item **v;
 	size_t n;
@@ -38,8 +39,13 @@ struct store {
 	struct map profiles, usages;
 	size_t n, n_of[NETPOL_KIND__COUNT], n_profiles;
 	size_t bytes;
-	size_t n_flawed; /* items of which store_is_flawed() is true */
-	uint32_t serial; /* of the last profile */
+	size_t n_flawed;     /* items of which store_is_flawed() is true */
+	uint32_t serial;     /* of the last profile */
+	size_t n_need_nodes; /* ClusterNetworkPolicies that do */
+
+	/* Set by the owner, for the verdicts of ClusterNetworkPolicies: */
+	struct cidr network[IPV__COUNT]; /* of all pods */
+	bool audits_tiers;		 /* they are not enforced */
 };
 
 void store_fini(struct store *s);
@@ -58,6 +64,7 @@ bool store_is_impostor(const struct store *s, const struct netpol_item *item);
 const struct netpol_item *store_find(const struct store *s, uint64_t id);
 /* Of several pods that name the address, the one that was made last. */
 const struct netpol_item *store_pod_at(const struct store *s, const struct ip *ip);
+const struct netpol_item *store_node_at(const struct store *s, const struct ip *ip);
 /* The labels of a namespace; NULL = it is not known. */
 const char *store_namespace(const struct store *s, const char *name);
 /* Never NULL. */
@@ -75,6 +82,13 @@ void store_release(const struct netpol_item *item);
 /* Returns a reference; NULL = the namespace has no policies. */
 struct store_policies *store_hold_policies(const struct store *s, const char *namespace);
 void store_release_policies(struct store_policies *list);
+/* For qsort() of pointers to policies: by namespace, and then as in struct store_policies. */
+int store_compare_policies(const void *a, const void *b);
+
+static inline bool store_has_policies(const struct store *s)
+{
+	return s->n_of[NETPOL_POLICY] || s->n_of[NETPOL_CLUSTER_POLICY];
+}
 
 /* Is it a policy with a part that is not understood, or has it too many labels? */
 bool store_is_flawed(const struct netpol_item *item);

@@ -6,6 +6,7 @@
  * docs/design/policy.md shows the rules. */
 
 #include "core/netpol/blocks.h"
+#include "model/netpol_status.h"
 #include "model/netstate.h"
 
 #define TABLES_PEER_MAPS (128 / BLOCKS_STEP)
@@ -49,7 +50,8 @@ struct tables_conf {
 	struct mac bridge_mac;		/* unset = there is no bridge */
 	bool audit;
 	char bridge[LINK_NAME_SIZE];
-	bool ptp; /* the node has had a ptp pod */
+	bool ptp;			 /* the node has had a ptp pod */
+	struct cidr network[IPV__COUNT]; /* of all pods; no rule depends on it */
 };
 
 /* The names of the sets are in `a`. */

@@ -135,8 +135,10 @@ void wanted_netpol(struct planner *pl)
 	names_table(&pl->conf, NFT_ROLE_POLICY, conf.name);
 	names_link(&pl->conf, &net, DEV_BRIDGE, conf.bridge);
 	for (int v6 = 0; v6 < IPV__COUNT; v6++) {
-		if (net.enabled[v6])
-			conf.subnet[v6] = pl->learnt.own.half[v6].subnet;
+		if (!net.enabled[v6])
+			continue;
+		conf.subnet[v6] = pl->learnt.own.half[v6].subnet;
+		conf.network[v6] = net.network[v6];
 	}
 	kinds = netpol_take(np, &conf, pl->now_ms);
 	if (kinds)

@@ -10,6 +10,7 @@
 
 #include "agent/kube/client.h"
 #include "diag/cmd/target.h"
+#include "wire/kube/netpol_cluster.h"
 
 #define PLUGIN_MS   20	 /* between two looks whether it has ended */
 #define PAGES	    1000 /* of a list, at most */
@@ -315,11 +316,15 @@ int kube_ask_nodes(struct kube_ask *a, kube_ask_node_fn *node, void *arg, struct
 int kube_ask_objects(struct kube_ask *a, const char *path, const char *kind,
 		     kube_ask_object_fn *object, void *arg, struct err *err)
 {
+	const bool is_custom = text_begins(path, KUBE_NETPOL_CLUSTER_API);
+
 	a->object = object;
 	a->node_arg = arg;
 	return list(a,
-		    (struct kube_request_conf){
-			    .path = path, .accept = KUBE_ACCEPT, .whole = kind, .item = on_item},
+		    (struct kube_request_conf){.path = path,
+					       .accept = is_custom ? KUBE_ACCEPT_JSON : KUBE_ACCEPT,
+					       .whole = kind,
+					       .item = on_item},
 		    err);
 }
 

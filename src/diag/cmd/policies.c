@@ -9,15 +9,19 @@
 
 #include "agent/kube/policy_settings.h"
 #include "base/hash.h"
+#include "diag/core/netpol/tier_mistakes.h"
+#include "diag/model/kube_facts.h"
 #include "diag/os/doctor/pod_network.h"
 #include "os/agent_socket.h"
 #include "os/file.h"
 #include "os/headroom.h"
 #include "os/kernel/flows.h"
 #include "wire/kube/netpol.h"
+#include "wire/kube/netpol_cluster.h"
 
-#define NEEDED_BITS  (1u << 23) /* 500,000 addresses set 6 % of them */
-#define DETAILS_SIZE 20000
+#define NEEDED_BITS    (1u << 23) /* 500,000 addresses set 6 % of them */
+#define DETAILS_SIZE   20000
+#define ENDPOINTS_SIZE 8192
 
 struct loading {
 	struct policies *p;
@@ -106,7 +110,8 @@ static void on_item(void *arg, struct pb_bytes object)
 	bool keeps;
 
 	arena_reset(&l->arena);
-	p->any_policy |= l->kind == NETPOL_POLICY;
+	p->any_policy |= l->kind == NETPOL_POLICY ||
+			 (l->kind == NETPOL_CLUSTER_POLICY && !p->store.audits_tiers);
 	if (!has_room(l) || kube_netpol_decode(l->kind, object, &l->arena, &item) != 0)
 		return;
 	keeps = l->kind == NETPOL_POD
@@ -116,6 +121,19 @@ static void on_item(void *arg, struct pb_bytes object)
 		policies_need_namespace(p, item.profile->namespace);
 		store_put(&p->store, &item);
 	}
+}
+
+static void on_node_object(void *arg, struct pb_bytes object)
+{
+	struct loading *l = arg;
+	struct netpol_item items[NETPOL_NODE_ITEMS];
+	const bool is_valid = has_room(l) && kube_netpol_node(object, &l->arena, items) == 0;
+
+	for (size_t i = 0; is_valid && i < NETPOL_NODE_ITEMS; i++) {
+		if (ip_is_set(&items[i].ip[IPV4]) || ip_is_set(&items[i].ip[IPV6]))
+			store_put(&l->p->store, &items[i]);
+	}
+	arena_reset(&l->arena);
 }
 
 static void on_host_pod(void *arg, struct pb_bytes object)
@@ -155,7 +173,9 @@ static int list(struct kube_ask *ask, struct loading *l, enum netpol_kind kind, 
 	text_add(&t, "%s?resourceVersion=0", r->path);
 	kube_netpol_selector(kind, NULL, &t);
 	text_add(&t, "%s", more);
-	return kube_ask_objects(ask, path, r->kind, on_item, l, err) ?: l->code;
+	return kube_ask_objects(ask, path, r->kind, kind == NETPOL_NODE ? on_node_object : on_item,
+				l, err)
+		       ?: l->code;
 }
 
 /* For one connection the server can pick the pods, but only by their first address. */
@@ -239,6 +259,71 @@ static void on_node(void *store, const struct kube_node *n)
 	}
 }
 
+/* The agent's "network_policy"; NULL = it does not answer. Needs json_decref(). */
+static json_t *ask_status(const struct opts *o)
+{
+	FILE *answer = agent_socket_ask(o->run_dir, "status json\n", &(int){0}, NULL);
+	json_t *status = answer ? json_loadf(answer, 0, NULL) : NULL;
+	json_t *about = json_incref(json_object_get(status, "network_policy"));
+
+	json_decref(status);
+	if (answer)
+		fclose(answer);
+	return about;
+}
+
+/* NETPOL_OFF also if `any`, and it has no policies. */
+static enum netpol_mode mode_of(const json_t *about, bool any)
+{
+	const char *name = json_string_value(json_object_get(about, "mode"));
+	enum netpol_mode mode = NETPOL_ON;
+
+	if (!name || (any && !json_integer_value(json_object_get(about, "policies"))))
+		return NETPOL_OFF;
+	while (mode != NETPOL_OFF && strcmp(name, netpol_mode_names[mode]) != 0)
+		mode--;
+	return mode;
+}
+
+static void list_api_servers(struct kube_ask *ask, struct policies *p)
+{
+	static const struct kube_ref service = {KUBE_REF_SERVICE, "default", "kubernetes"};
+	char facts[ENDPOINTS_SIZE] = "";
+
+	p->n_api_servers = 0;
+	kube_ask_facts(ask, KUBE_OBJECTS_ENDPOINTS, &service, "", &TEXT(facts), &(struct err){""});
+	for (const struct kube_slice_entry *e = kube_facts_parse(facts, &p->arena)->endpoints;
+	     e && p->n_api_servers < LIMIT_MISTAKES_API_SERVERS; e = e->next)
+		p->api_servers[p->n_api_servers++] = (struct netpol_flow){
+			.to = e->ip, .protocol = IPPROTO_TCP, .port = (uint16_t)e->port};
+}
+
+/* They are listed only if the agent knows some. So a cluster without the CRD is not asked. */
+static int list_tiers(struct kube_ask *ask, struct loading *l, const struct opts *o,
+		      struct err *err)
+{
+	json_t *about = ask_status(o);
+	const enum netpol_mode mode = mode_of(json_object_get(about, "cluster"), true);
+	struct store *s = &l->p->store;
+	int r = 0;
+
+	json_decref(about);
+	s->audits_tiers = mode != NETPOL_ON && !l->p->enforces_tiers;
+	for (int v6 = 0; v6 < IPV__COUNT; v6++)
+		s->network[v6] = pod_network()->of[v6].network;
+	policies_need_namespace(l->p, NETPOL_CLUSTER);
+	if (mode != NETPOL_OFF)
+		r = list(ask, l, NETPOL_CLUSTER_POLICY, "", err);
+	if (r == -EACCES) /* also for 404 */
+		r = kube_ask_objects(ask, KUBE_NETPOL_CLUSTER_OLD_PATH "?resourceVersion=0",
+				     "ClusterNetworkPolicy", on_item, l, err);
+	if (r == 0 && s->n_need_nodes)
+		r = list(ask, l, NETPOL_NODE, "", err);
+	if (r == 0 && l->p->profiles && s->n_of[NETPOL_CLUSTER_POLICY])
+		list_api_servers(ask, l->p);
+	return r;
+}
+
 int policies_load(struct policies *p, const struct opts *o, struct err *err)
 {
 	struct loading l = {p};
@@ -254,6 +339,8 @@ int policies_load(struct policies *p, const struct opts *o, struct err *err)
 		r = kube_ask_nodes(ask, on_node, &p->store, err);
 	if (r == 0)
 		r = list(ask, &l, NETPOL_POLICY, "", err);
+	if (r == 0)
+		r = list_tiers(ask, &l, o, err);
 	if (r == 0)
 		r = list(ask, &l, NETPOL_NAMESPACE, "", err);
 	if (r == 0 && p->profiles)
@@ -295,25 +382,18 @@ struct mistakes policies_mistakes(const struct policies *p, struct review *r)
 				 &p->host_pods,
 				 if_nametoindex("nodelocaldns") != 0,
 				 p->packets.v,
-				 p->packets.n};
+				 p->packets.n,
+				 p->api_servers,
+				 p->n_api_servers};
 }
 
 enum netpol_mode policies_mode(const struct opts *o, bool any)
 {
-	enum netpol_mode mode = NETPOL_ON;
-	int code;
-	FILE *answer = agent_socket_ask(o->run_dir, "status json\n", &code, NULL);
-	json_t *status = answer ? json_loadf(answer, 0, NULL) : NULL;
-	const json_t *about = json_object_get(status, "network_policy");
-	const char *name = json_string_value(json_object_get(about, "mode"));
+	json_t *about = ask_status(o);
+	const bool has_tiers = mode_of(json_object_get(about, "cluster"), true) != NETPOL_OFF;
+	const enum netpol_mode mode = mode_of(about, any && !has_tiers);
 
-	if (any && !json_integer_value(json_object_get(about, "policies")))
-		name = NULL;
-	while (mode != NETPOL_OFF && !(name && strcmp(name, netpol_mode_names[mode]) == 0))
-		mode--;
-	json_decref(status);
-	if (answer)
-		fclose(answer);
+	json_decref(about);
 	return mode;
 }
 
@@ -420,6 +500,8 @@ void policies_check(const struct opts *o, struct findings *found, struct arena *
 	mistakes_find_foreign(&m);
 	for (size_t i = 0; i < review.policies.n; i++)
 		mistakes_find(&m, review.policies.v[i]);
+	for (size_t i = 0; i < review.policies.n_cluster; i++)
+		tier_mistakes_find(&m, review.policies.cluster[i]);
 	found->n_left_out = m.n_left_out;
 	all = arena_array(a, struct finding, found->n + m.n);
 	for (size_t i = 0; i < found->n + m.n; i++)

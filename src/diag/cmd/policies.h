@@ -19,7 +19,11 @@ struct policies {
 	struct traffic_packets packets;
 	bool any_policy; /* in the cluster */
 	uint8_t *needed; /* a Bloom filter of addresses and namespaces */
+	/* The endpoints of the Service "kubernetes", with `profiles` and ClusterNetworkPolicies. */
+	struct netpol_flow api_servers[LIMIT_MISTAKES_API_SERVERS];
+	size_t n_api_servers;
 	/* Set before policies_load(): */
+	bool enforces_tiers;		/* ClusterNetworkPolicies are judged as in the mode on */
 	const struct netpol_flow *only; /* no other connection is judged; may be NULL */
 	bool profiles; /* also all policies and Services, a pod of each profile, host_pods */
 };

@@ -34,6 +34,7 @@ diag_core_sources = files(
 	'explain/runtime.c',
 	'explain/target.c',
 	'netpol/mistakes.c',
+	'netpol/tier_mistakes.c',
 	'suggest/draft.c',
 	'suggest/labels.c',
 	'suggest/permits.c',

@@ -199,7 +199,7 @@ static enum role role_of(struct stream *s, const yaml_node_t *key, const char *k
 {
 	if (is_root && yaml_tree_is(key, "items") && (!kind[0] || text_ends(kind, "List")))
 		return ROLE_ITEMS;
-	if (!kind[0] || strcmp(kind, s->m->kind) == 0 || yaml_tree_is(key, "metadata") ||
+	if (!kind[0] || text_ends(kind, s->m->kind) || yaml_tree_is(key, "metadata") ||
 	    s->event.type == YAML_SCALAR_EVENT)
 		return ROLE_VALUE;
 	return ROLE_SKIPPED;

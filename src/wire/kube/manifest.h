@@ -17,7 +17,8 @@ struct kube_manifest {
 		*tree; /* with its first three members; its arena is reset for each object */
 	kube_manifest_read_fn *read;
 	void *file;
-	const char *kind; /* objects of other kinds may lack all but their metadata */
+	const char
+		*kind; /* objects whose kind does not end in it may lack all but their metadata */
 	/* `list`: the kind of its List; "" = none, or it comes later and the object has its own. */
 	void (*object)(void *arg, const yaml_node_t *root, const char *list);
 	void *arg;

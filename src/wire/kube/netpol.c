@@ -6,6 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/kube.h"
+#include "wire/kube/netpol_cluster.h"
+
 #define MIRROR	     "kubernetes.io/config.mirror" /* the UID that kubelet uses for a static pod */
 #define LIMIT_WORD   317			   /* a label's key is the longest */
 #define SHOWN(bytes) (int)(bytes).n, (bytes).n ? (const char *)(bytes).p : ""
@@ -16,6 +19,9 @@ const struct kube_netpol_resource kube_netpol_resources[NETPOL_KIND__COUNT] = {
 	[NETPOL_NAMESPACE] = {"Namespace", "Namespaces", "/api/v1/namespaces"},
 	[NETPOL_OWN_POD] = {"Pod", "Pods", "/api/v1/pods"},
 	[NETPOL_POD] = {"Pod", "Pods", "/api/v1/pods"},
+	[NETPOL_CLUSTER_POLICY] = {"ClusterNetworkPolicy", "ClusterNetworkPolicies",
+				   KUBE_NETPOL_CLUSTER_PATH("v1beta1")},
+	[NETPOL_NODE] = {"Node", "Nodes", "/api/v1/nodes"},
 };
 
 /* ---- fields ---- */
@@ -326,6 +332,14 @@ const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena 
 	return p;
 }
 
+const struct netpol_policy *kube_netpol_policy(enum netpol_kind kind, struct pb_bytes spec,
+					       struct arena *a)
+{
+	if (kind == NETPOL_CLUSTER_POLICY)
+		return kube_netpol_cluster_spec(spec, a);
+	return kind == NETPOL_POLICY ? kube_netpol_spec(spec, a) : NULL;
+}
+
 /* ---- pods ---- */
 
 static char *append(char *to, struct pb_bytes word, char end)
@@ -436,6 +450,13 @@ static int read_pod(struct reader *r, struct pb_bytes object, struct netpol_prof
 	return 0;
 }
 
+static struct pb_bytes namespace_of(struct reader *r, enum netpol_kind kind, struct pb_bytes meta)
+{
+	if (NETPOL_BIT(kind) & NETPOL_CLUSTER_KINDS)
+		return (struct pb_bytes){(const uint8_t *)NETPOL_CLUSTER, strlen(NETPOL_CLUSTER)};
+	return field(r, meta, kind == NETPOL_NAMESPACE ? 1 : 3);
+}
+
 int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct arena *a,
 		       struct netpol_item *ret)
 {
@@ -443,7 +464,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 	struct netpol_profile *profile = arena_new(a, struct netpol_profile);
 	struct reader r = {.a = a};
 	const struct pb_bytes meta = field(&r, object, 1), name = field(&r, meta, 1);
-	const struct pb_bytes namespace = kind == NETPOL_NAMESPACE ? name : field(&r, meta, 3);
+	const struct pb_bytes namespace = namespace_of(&r, kind, meta);
 	struct pb_bytes uid = is_pod ? annotation(&r, meta, MIRROR) : (struct pb_bytes){0};
 	const bool is_static = uid.n;
 
@@ -457,7 +478,7 @@ int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct are
 		.id = netpol_id(profile->namespace, as_text(&r, uid)),
 		.name = as_text(&r, name),
 		.profile = profile,
-		.policy = kind == NETPOL_POLICY ? kube_netpol_spec(field(&r, object, 2), a) : NULL,
+		.policy = kube_netpol_policy(kind, field(&r, object, 2), a),
 		.created_s = (uint32_t)number_of(&r, field(&r, meta, 8), 1),
 		.kind = kind,
 		.is_static = is_static,
@@ -505,6 +526,60 @@ bool kube_netpol_flow_pod(struct pb_bytes object, struct arena *a, struct flow_p
 	read_controller(&r, meta, ret);
 	read_addresses(&r, status, ret->ip);
 	return true;
+}
+
+/* ---- Nodes ---- */
+
+static void add_subnet(struct reader *r, struct pb_bytes text, struct netpol_item *gateways)
+{
+	struct cidr subnet;
+
+	if (!cidr_parse(as_text(r, text), &subnet))
+		return;
+	subnet = cidr_masked(&subnet);
+	for (uint32_t i = 0; i < NETPOL_GATEWAY_ITEMS; i++)
+		gateways[i].ip[!ip_is_v4(&subnet.ip)] = ip_add(&subnet.ip, i);
+}
+
+/* The key of the annotation begins with --kube-annotation-prefix. */
+static void read_subnets(struct reader *r, struct pb_bytes object, struct netpol_item *gateways)
+{
+	struct pb_bytes meta = field(r, object, 1), spec = field(r, object, 2), entry;
+
+	while (next(r, &meta, 12, &entry)) {
+		if (text_ends(as_text(r, field(r, entry, 1)),
+			      kube_ann_suffixes[KUBE_ANN_IPV6_SUBNET]))
+			add_subnet(r, field(r, entry, 2), gateways);
+	}
+	add_subnet(r, field(r, spec, 1), gateways);
+	while (next(r, &spec, 7, &entry))
+		add_subnet(r, entry, gateways);
+}
+
+int kube_netpol_node(struct pb_bytes object, struct arena *a,
+		     struct netpol_item ret[NETPOL_NODE_ITEMS])
+{
+	static const struct netpol_profile gateway = {NETPOL_CLUSTER, NETPOL_GATEWAY " \n", ""};
+	size_t n[IPV__COUNT] = {NETPOL_GATEWAY_ITEMS, NETPOL_GATEWAY_ITEMS};
+	struct reader r = {.a = a};
+	struct pb_bytes status = field(&r, object, 3), entry;
+	struct netpol_item node;
+	struct ip ip;
+
+	if (kube_netpol_decode(NETPOL_NODE, object, a, &node) < 0)
+		return -EBADMSG;
+	for (size_t i = 0; i < NETPOL_NODE_ITEMS; i++) {
+		ret[i] = node;
+		ret[i].id = netpol_hash(node.id, &(uint8_t){(uint8_t)i}, 1) ?: 1;
+		ret[i].profile = i < NETPOL_GATEWAY_ITEMS ? &gateway : node.profile;
+	}
+	read_subnets(&r, object, ret);
+	while (next(&r, &status, 5, &entry)) {
+		if (ip_parse(as_text(&r, field(&r, entry, 2)), &ip) &&
+		    n[!ip_is_v4(&ip)] < NETPOL_NODE_ITEMS)
+			ret[n[!ip_is_v4(&ip)]++].ip[!ip_is_v4(&ip)] = ip;
+	}
+	return 0;
 }
 
 /* ---- Services ---- */

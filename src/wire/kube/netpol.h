@@ -28,16 +28,26 @@ static inline void kube_netpol_selector(enum netpol_kind kind, const char *node,
 }
 
 /* The result is in `a`, and borrows from `object`. KUBE_NETPOL_NONE: it is a Pod that policies
- * ignore; it has no ports and no addresses. -EBADMSG: it has no valid name. */
+ * ignore; it has no ports and no addresses. -EBADMSG: it has no valid name. A
+ * ClusterNetworkPolicy comes from wire/kube/read_json.h. Not for NETPOL_NODE. */
 #define KUBE_NETPOL_NONE 1
 int kube_netpol_decode(enum netpol_kind kind, struct pb_bytes object, struct arena *a,
 		       struct netpol_item *ret);
+
+/* The items of a Node (model/netpol_cluster.h). Those that it does not need have no address.
+ * 0 or -EBADMSG. */
+int kube_netpol_node(struct pb_bytes object, struct arena *a,
+		     struct netpol_item ret[NETPOL_NODE_ITEMS]);
 
 /* For flow history; the texts are in `a`. False: it has no valid name. */
 bool kube_netpol_flow_pod(struct pb_bytes object, struct arena *a, struct flow_pod *ret);
 
 /* A NetworkPolicySpec. One that is not valid protobuf closes all pods of its namespace. */
 const struct netpol_policy *kube_netpol_spec(struct pb_bytes spec, struct arena *a);
+
+/* The same for either kind of policy; NULL for other kinds. */
+const struct netpol_policy *kube_netpol_policy(enum netpol_kind kind, struct pb_bytes spec,
+					       struct arena *a);
 
 /* Decodes the ports of a Service, and returns how many there are. */
 size_t kube_netpol_service(struct pb_bytes object, struct arena *a, struct netpol_service **ret);

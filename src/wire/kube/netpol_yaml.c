@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "wire/kube/netpol.h"
+#include "wire/kube/netpol_cluster.h"
 
 #define SPEC_BYTES (3u << 19) /* etcd takes no larger object */
 #define MERGES_MAX 100	      /* mappings that "<<" brings into one selector */
@@ -51,6 +52,14 @@ static const struct key spec[] = {
 	{"egress", 3, SHAPE_MESSAGE, true, egress},
 	{"policyTypes", 4, .repeated = true},
 	{0},
+};
+
+/* Of a ClusterNetworkPolicy. Its decoder refuses unknown keys further down. */
+static const struct key cluster_spec[] = {{"tier"},    {"priority"}, {"subject"},
+					  {"ingress"}, {"egress"},   {0}};
+static const struct key cluster_rules[NETPOL_DIRECTION__COUNT][5] = {
+	{{"name"}, {"action"}, {"from"}, {"protocols"}},
+	{{"name"}, {"action"}, {"to"}, {"protocols"}},
 };
 
 struct reader {
@@ -235,6 +244,17 @@ uint64_t netpol_yaml_id(const struct netpol_item *policy)
 	return netpol_id(policy->profile->namespace, uid);
 }
 
+static void add_policy(struct netpol_yaml *y, const struct netpol_item *item)
+{
+	if (y->put) {
+		y->put(y->arg, item);
+	} else {
+		y->v = arena_room(y->a, y->v, y->n, &y->room, sizeof(*y->v));
+		y->v[y->n] = *item;
+	}
+	y->n++;
+}
+
 static void read_policy(struct reader *r, const yaml_node_t *root)
 {
 	struct netpol_yaml *y = r->y;
@@ -265,14 +285,59 @@ static void read_policy(struct reader *r, const yaml_node_t *root)
 		(struct pb_bytes){memcpy(arena_calloc(a, 1, r->out.n), r->out.buf, r->out.n),
 				  r->out.n},
 		a);
-	if (y->put) {
-		y->put(y->arg, &item);
-	} else {
-		y->v = arena_room(a, y->v, y->n, &y->room, sizeof(*y->v));
-		y->v[y->n] = item;
-	}
-	y->n++;
+	add_policy(y, &item);
 	y->n_defaulted += !namespace[0];
+}
+
+static void check_cluster_keys(struct reader *r, const yaml_node_t *root, const yaml_node_t *map)
+{
+	const char *version = yaml_tree_get_text(&r->tree, root, "apiVersion", false);
+
+	if (strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1beta1") != 0 &&
+	    strcmp(version, KUBE_NETPOL_CLUSTER_GROUP "/v1alpha2") != 0)
+		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "apiVersion") ?: root,
+			      "apiVersion", "must be " KUBE_NETPOL_CLUSTER_GROUP "/v1beta1", false);
+	check_keys(r, object, root, "ClusterNetworkPolicy");
+	check_keys(r, cluster_spec, map, "spec");
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		const char *side = netpol_direction_names[d];
+		const yaml_node_t *rules = yaml_tree_get_list(&r->tree, map, side);
+
+		for (size_t i = 0; i < yaml_tree_n(rules); i++)
+			check_keys(r, cluster_rules[d], yaml_tree_at(&r->tree, rules, i), side);
+	}
+}
+
+static void read_cluster_policy(struct reader *r, const yaml_node_t *root)
+{
+	static const struct netpol_profile profile = {NETPOL_CLUSTER, "", ""};
+	const yaml_node_t *meta = yaml_tree_get_map(&r->tree, root, "metadata");
+	const yaml_node_t *map = yaml_tree_get_map(&r->tree, root, "spec");
+	struct arena *a = r->y->put ? r->tree.a : r->y->a;
+	struct netpol_item item = {
+		.name = arena_strdup(a, yaml_tree_get_text(&r->tree, meta, "name", false)),
+		.profile = &profile,
+		.kind = NETPOL_CLUSTER_POLICY,
+	};
+	json_t *json = map ? yaml_tree_json(&r->tree, map, "spec") : NULL;
+	const struct pb_bytes text = kube_netpol_cluster_text(json, a);
+
+	json_decref(json);
+	r->out.cut = false;
+	check_cluster_keys(r, root, map);
+	if (!is_name(item.name))
+		yaml_tree_bad(&r->tree, meta ?: root, "metadata", "needs a valid name", false);
+	if (text.n > MIN(r->left_bytes, SPEC_BYTES))
+		yaml_tree_bad(&r->tree, map, "spec", "is too large", false);
+	if (r->tree.failed)
+		return;
+	r->left_bytes -= text.n;
+	item.id = netpol_yaml_id(&item);
+	item.policy = kube_netpol_cluster_spec(text, a);
+	if (item.policy->flaw)
+		yaml_tree_bad(&r->tree, map ?: root, "spec", item.policy->flaw, true);
+	else
+		add_policy(r->y, &item);
 }
 
 static void read_namespace(struct reader *r, const yaml_node_t *root)
@@ -297,6 +362,8 @@ static void read_object(void *arg, const yaml_node_t *root, const char *list)
 		yaml_tree_bad(&r->tree, root, "", "is no object of Kubernetes", false);
 	else if (r->y->put && strcmp(kind, "Namespace") == 0)
 		read_namespace(r, root);
+	else if (strcmp(kind, "ClusterNetworkPolicy") == 0)
+		read_cluster_policy(r, root);
 	else if (!is_policy && strcasecmp(kind, "NetworkPolicy") != 0)
 		r->y->n_others++;
 	else if (!is_policy && strcmp(kind, "NetworkPolicy") != 0)

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef WIRE_KUBE_NETPOL_YAML_H
 #define WIRE_KUBE_NETPOL_YAML_H
-/* NetworkPolicies in a file for `kubectl apply` (wire/kube/manifest.h).
- * They are turned into protobuf, so that wire/kube/netpol.h alone says what a policy means. A key
- * that the API does not know is an error, as it is for kubectl. */
+/* NetworkPolicies and ClusterNetworkPolicies in a file for `kubectl apply` (wire/kube/manifest.h).
+ * They are turned into what the API server sends, so that the decoders alone say what a policy
+ * means. A key that the API does not know is an error, as it is for kubectl. */
 
 #include "base/err.h"
 #include "model/netpol.h"

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "wire/kube/read_json.h"
 
 const char *const kube_event_names[] = {
 	[KUBE_EVENT_LISTED] = "LISTED",
@@ -553,6 +554,11 @@ void kube_read_whole(struct kube_read *r, const char *kind, struct arena *a)
 	r->arena = a;
 }
 
+void kube_read_custom(struct kube_read *r)
+{
+	r->json.used = r->mode != KUBE_READ_MODE_FAILURE;
+}
+
 static int foreign(struct kube_read *r, const struct pb_bytes *piece, struct err *err)
 {
 	uint8_t bytes[128];
@@ -688,6 +694,8 @@ int kube_read_next(struct kube_read *r, struct pb_bytes *piece, struct err *err)
 {
 	int ret = 0;
 
+	if (r->json.used)
+		return kube_read_json_next(r, piece, err);
 	do {
 		switch ((enum read_state)r->state) {
 		case READ_BEGIN:
@@ -734,6 +742,8 @@ static int failure_end(struct kube_read *r)
 
 int kube_read_end(struct kube_read *r, struct err *err)
 {
+	if (r->json.used)
+		return kube_read_json_end(r, err);
 	switch (r->mode) {
 	case KUBE_READ_MODE_FAILURE:
 		return failure_end(r);

@@ -111,12 +111,22 @@ struct kube_read {
 	struct kube_read_raw raw;
 	uint8_t text[LIMIT_KUBE_TEXT_BYTES]; /* FAILURE: a body that is not protobuf */
 	size_t n_text;
+
+	struct kube_read_json {
+		bool used, broken;
+		bool in_string, escaped, in_items;
+		int depth;  /* of braces */
+		char *text; /* of the item or event under way; in `arena` */
+		size_t n, room;
+	} json;
 };
 
 void kube_read_init(struct kube_read *r, enum kube_read_mode mode, const char *prefix);
 /* Expects objects of another kind than Node. `node` has only their metadata, and `bytes` all. Each
  * object resets the arena. */
 void kube_read_whole(struct kube_read *r, const char *kind, struct arena *a);
+/* After kube_read_whole(): a list or a watch is JSON (wire/kube/read_json.h). */
+void kube_read_custom(struct kube_read *r);
 /* Reads on in `piece`, the next piece of the body. Returns an enum kube_read_type; 0 = the piece is
  * used up; -EBADMSG = the body is invalid from here on. FAILURE: always 0. */
 int kube_read_next(struct kube_read *r, struct pb_bytes *piece, struct err *err);

@@ -557,7 +557,7 @@ static void other_policies_judge_workloads_with_and_without_pods(void **state _u
 	static const struct netpol_peer stable = {.pods = "track In stable\n"};
 	static const struct netpol_port sql = {IPPROTO_TCP, .name = "sql/6"};
 	static const struct netpol_rule rule = {&stable, &sql, 1, 1};
-	static const struct netpol_policy policy = {"app In db\n", {{true, false, &rule, 1}}};
+	static const struct netpol_policy policy = {"app In db\n", {{true, .rules = &rule, 1}}};
 	const struct flow_end outside = {FLOW_END_OUTSIDE, .ip = ip("192.0.2.1")};
 	struct flow_record records[] = {
 		{{.workload = &web}, {.workload = &db}, 6, 5432, .answered = true, .count = 1},

@@ -18,8 +18,7 @@ struct place {
 	const char *name; /* "ingress rule 2" */
 };
 
-/* NULL = there are enough of this sort. */
-static struct finding *add(struct mistakes *m, const char *id, bool hint)
+struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint)
 {
 	const size_t n_risks = m->n - m->n_hints, at = hint ? m->n : n_risks;
 
@@ -50,7 +49,7 @@ static void find(struct place *p, enum weight weight, const char *id, const char
 	if (text_has_line(p->found, id, strlen(id)))
 		return;
 	p->found = arena_printf(p->a, "%s%s\n", p->found, id);
-	f = add(p->m, id, weight == HINT);
+	f = mistakes_add(p->m, id, weight == HINT);
 	if (!f)
 		return;
 	f->cause = arena_printf(kept, "NetworkPolicy %s/%s: %s", namespace, name, cause);
@@ -328,7 +327,7 @@ static const struct netpol_item *wider_policy(const struct place *p, const struc
 	for (size_t i = 0; i < pod->n_policies; i++) {
 		const struct netpol_side *side = &pod->policies[i]->policy->of[p->d];
 
-		for (size_t k = 0; k < side->n; k++) {
+		for (size_t k = 0; side->isolates && k < side->n; k++) {
 			if (allows_all_of(&side->rules[k], block))
 				return pod->policies[i];
 		}
@@ -408,7 +407,7 @@ static bool is_only_for_pods(const struct netpol_rule *r)
 	return r->n_peers > 0;
 }
 
-static void find_dns_servers(struct mistakes *m)
+void mistakes_find_dns_servers(struct mistakes *m)
 {
 	const struct netpol_item *pod;
 	struct netpol_port port;
@@ -446,7 +445,8 @@ static bool lacks_dns(const struct mistakes *m, const struct netpol_item *client
 		if (!ip_is_set(&f.flow.from) || !ip_is_set(&f.flow.to))
 			continue;
 		v = review_judge(m->review, &f);
-		if (dns->pod == client || !judge_denies(&v.reason[d]))
+		if (dns->pod == client || !judge_denies(&v.reason[d]) ||
+		    v.reason[d].verdict == JUDGE_DENIED) /* not by a NetworkPolicy */
 			return false;
 		denied = true;
 	}
@@ -502,8 +502,9 @@ static void check_dns(struct place *p, const struct netpol_item *item)
 	for (size_t i = 0; i < pod->n_policies; i++) {
 		const struct netpol_side *out = &pod->policies[i]->policy->of[NETPOL_OUT];
 
-		for (size_t k = 0; k < out->n; k++) {
-			if (!is_dns(&out->rules[k], p->m))
+		for (size_t k = 0; k < out->n && judge_uses(pod, pod->policies[i], NETPOL_OUT);
+		     k++) {
+			if (out->rules[k].action != NETPOL_ACCEPT || !is_dns(&out->rules[k], p->m))
 				continue;
 			has_rule = true;
 			only_to_pods &= is_only_for_pods(&out->rules[k]);
@@ -542,7 +543,7 @@ void mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 	const struct netpol_item *pod;
 	bool any = false;
 
-	find_dns_servers(m);
+	mistakes_find_dns_servers(m);
 	for (size_t i = 0; i < m->n_dns; i++)
 		check_dns_server(&p, m->dns[i].pod);
 	for (size_t at = 0; (pod = store_next(m->review->store, PODS, &at));) {
@@ -609,7 +610,7 @@ void mistakes_find_foreign(struct mistakes *m)
 					  : "an address that is not its own");
 		if (text_has_line(found, cause, strlen(cause)))
 			continue;
-		f = add(m, "policy-foreign-address", hint);
+		f = mistakes_add(m, "policy-foreign-address", hint);
 		if (!f)
 			continue;
 		found = arena_printf(a, "%s%s\n", found, cause);

@@ -7,8 +7,9 @@
 #include "core/netpol/review.h"
 #include "model/finding.h"
 
-#define LIMIT_MISTAKES	   10 /* risks, and as many hints */
-#define LIMIT_MISTAKES_DNS 16
+#define LIMIT_MISTAKES		   10 /* risks, and as many hints */
+#define LIMIT_MISTAKES_DNS	   16
+#define LIMIT_MISTAKES_API_SERVERS 16
 
 struct mistakes {
 	struct review *review;
@@ -18,6 +19,8 @@ struct mistakes {
 	bool dns_cache;			  /* this node has NodeLocal DNSCache */
 	const struct review_flow *denied; /* packets, lately on this node */
 	size_t n_denied;
+	const struct netpol_flow *api_servers; /* without a source */
+	size_t n_api_servers;
 	/* Results; at most one for each policy and sort of mistake. Hints come last. */
 	struct finding v[2 * LIMIT_MISTAKES];
 	size_t n, n_hints, n_left_out;
@@ -32,6 +35,12 @@ struct mistakes {
 	bool knows_dns;
 };
 
+/* Makes room for a finding. NULL = there are enough of this sort. */
+struct finding *mistakes_add(struct mistakes *m, const char *id, bool hint);
+/* Fills in `dns`. */
+void mistakes_find_dns_servers(struct mistakes *m);
+
+/* `policy` is a NetworkPolicy. */
 void mistakes_find(struct mistakes *m, const struct netpol_item *policy);
 /* Pods whose packets fail the address check. */
 void mistakes_find_foreign(struct mistakes *m);

@@ -350,8 +350,10 @@ static void append_range(struct draft *d, struct suggestion_rule *r, bool only_p
 		if (!only_public || !is_private(pods))
 			except[n++] = *pods;
 		append(d, r,
-		       (struct netpol_peer){NULL, NULL, true, cidr_of(v6 ? "::/0" : "0.0.0.0/0"),
-					    except, n});
+		       (struct netpol_peer){.is_block = true,
+					    .block = cidr_of(v6 ? "::/0" : "0.0.0.0/0"),
+					    except,
+					    n});
 	}
 }
 

@@ -78,7 +78,7 @@ static bool is_denied_now(struct draft *d, const struct flow_record *r)
 
 		if (w[at])
 			reason = judge_flow(&w[at]->judged, at, &peers[!at], &flow);
-		if (judge_denies(&reason))
+		if (judge_denies(&reason) || reason.verdict == JUDGE_AUDITED)
 			return true;
 	}
 	return false;

@@ -1,0 +1,87 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "core/netpol/portset.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+const uint8_t portset_protocols[PORTSET_PROTOCOLS] = {IPPROTO_TCP, IPPROTO_UDP, IPPROTO_SCTP};
+
+struct portset_range portset_range(uint8_t protocol, unsigned first, unsigned last)
+{
+	uint32_t i = 0;
+
+	while (i < PORTSET_PROTOCOLS - 1 && portset_protocols[i] != protocol)
+		i++;
+	return (struct portset_range){i * PORTSET_PORTS + first, last - first + 1};
+}
+
+/* A range is a run of whole words, with a part of a word before and after it. */
+struct run {
+	uint32_t first, end; /* words */
+	uint64_t mask;	     /* of each of them */
+};
+
+/* Takes the next run off the range. False: it is empty. */
+static bool next_run(struct portset_range *r, struct run *ret)
+{
+	const uint32_t word = r->first / 64, offset = r->first % 64;
+	const bool is_whole = !offset && r->n >= 64;
+	const uint32_t n = is_whole ? r->n - r->n % 64 : MIN(r->n, 64 - offset);
+
+	if (!n)
+		return false;
+	*ret = is_whole ? (struct run){word, word + n / 64, UINT64_MAX}
+			: (struct run){word, word + 1, UINT64_MAX >> (64 - n) << offset};
+	*r = (struct portset_range){r->first + n, r->n - n};
+	return true;
+}
+
+void portset_fill(struct portset *s, struct portset_range r, bool value)
+{
+	for (struct run run; next_run(&r, &run);) {
+		uint64_t *word = &s->words[run.first];
+
+		if (run.mask == UINT64_MAX)
+			memset(word, value ? 0xff : 0, (run.end - run.first) * sizeof(*word));
+		else
+			*word = value ? *word | run.mask : *word & ~run.mask;
+	}
+}
+
+void portset_copy(struct portset *s, struct portset_range r, const struct portset *other)
+{
+	for (struct run run; next_run(&r, &run);) {
+		for (uint32_t i = run.first; i < run.end; i++)
+			s->words[i] ^= (s->words[i] ^ other->words[i]) & run.mask;
+	}
+}
+
+void portset_intersect(struct portset *s, struct portset_range r, const struct portset *other)
+{
+	for (struct run run; next_run(&r, &run);) {
+		for (uint32_t i = run.first; i < run.end; i++)
+			s->words[i] &= other->words[i] | ~run.mask;
+	}
+}
+
+bool portset_is_full(const struct portset *s, struct portset_range r)
+{
+	for (struct run run; next_run(&r, &run);) {
+		for (uint32_t i = run.first; i < run.end; i++) {
+			if (~s->words[i] & run.mask)
+				return false;
+		}
+	}
+	return true;
+}
+
+bool portset_exceeds(const struct portset *s, struct portset_range r, const struct portset *other)
+{
+	for (struct run run; next_run(&r, &run);) {
+		for (uint32_t i = run.first; i < run.end; i++) {
+			if (s->words[i] & run.mask & ~(other ? other->words[i] : 0))
+				return true;
+		}
+	}
+	return false;
+}

@@ -1,0 +1,299 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "diag/core/netpol/tier_mistakes.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#define PODS NETPOL_BIT(NETPOL_POD)
+
+struct place {
+	struct mistakes *m;
+	const struct netpol_item *item;
+	const struct netpol_policy *policy;
+	struct arena *a;
+};
+
+struct mistake {
+	const char *id, *effect, *fix;
+};
+
+static const struct mistake shadowed = {
+	"cluster-policy-shadowed",
+	"the rule never decides a connection",
+	"Move the narrower rule before the wider one, or delete it",
+};
+static const struct mistake same_priority = {
+	"cluster-policy-same-priority",
+	"their order is not defined. Loden takes the first name first, and other implementations "
+	"may differ",
+	"Give it a priority of its own",
+};
+static const struct mistake blocks_dns = {
+	"cluster-policy-blocks-dns",
+	"these pods cannot resolve names, so their connections to Services hang",
+	"Put an Accept for the DNS pods' port before that rule, for UDP and TCP",
+};
+static const struct mistake blocks_api_server = {
+	"cluster-policy-blocks-api-server",
+	"controllers and other pods that use the Kubernetes API fail",
+	"If they need it, put an Accept before that rule, for the addresses in: "
+	"kubectl get endpointslice kubernetes",
+};
+static const struct mistake one_family = {
+	"cluster-policy-one-family",
+	"pods can reach the same hosts over the other IP family, if these have it",
+	"Add the networks of the other family",
+};
+
+static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
+{
+	struct finding *f = mistakes_add(p->m, what->id, hint);
+
+	if (!f)
+		return;
+	f->cause = arena_printf(p->a, "ClusterNetworkPolicy %s: %s", p->item->name, cause);
+	f->proof = "the policies, and the Pods, Namespaces and Services as the API server lists "
+		   "them now\n";
+	f->effect = what->effect;
+	f->remedy = arena_printf(p->a, "# %s\nkubectl edit clusternetworkpolicy %s\n", what->fix,
+				 p->item->name);
+}
+
+/* ---- rules that never decide ---- */
+
+/* It compares texts, so it misses some cases, but is never wrong. */
+static bool covers_selector(const char *wide, const char *narrow)
+{
+	for (const char *end; (end = strchr(wide, '\n')); wide = end + 1) {
+		if (!text_has_line(narrow, wide, (size_t)(end - wide)))
+			return false;
+	}
+	return true;
+}
+
+static bool covers_peer(const struct netpol_peer *wide, const struct netpol_peer *narrow)
+{
+	if (wide->is_block && narrow->is_block)
+		return ip_is_v4(&wide->block.ip) == ip_is_v4(&narrow->block.ip) &&
+		       (!wide->block.len || cidr_covers(&wide->block, &narrow->block));
+	if (!wide->pods || !narrow->pods || wide->of_nodes != narrow->of_nodes)
+		return false;
+	return covers_selector(wide->pods, narrow->pods) &&
+	       (wide->of_nodes || covers_selector(wide->namespaces, narrow->namespaces));
+}
+
+static bool covers_port(const struct netpol_port *wide, const struct netpol_port *narrow)
+{
+	if (wide->name)
+		return narrow->name && strcmp(wide->name, narrow->name) == 0;
+	return wide->protocol == narrow->protocol && wide->first <= narrow->first &&
+	       narrow->last <= wide->last;
+}
+
+static bool covers_rule(const struct netpol_rule *wide, const struct netpol_rule *narrow)
+{
+	bool all = (!wide->n_peers || narrow->n_peers) && (!wide->n_ports || narrow->n_ports);
+
+	for (size_t i = 0; all && wide->n_peers && i < narrow->n_peers; i++) {
+		all = false;
+		for (size_t k = 0; !all && k < wide->n_peers; k++)
+			all = covers_peer(&wide->peers[k], &narrow->peers[i]);
+	}
+	for (size_t i = 0; all && wide->n_ports && i < narrow->n_ports; i++) {
+		all = false;
+		for (size_t k = 0; !all && k < wide->n_ports; k++)
+			all = covers_port(&wide->ports[k], &narrow->ports[i]);
+	}
+	return all;
+}
+
+/* Is `other` in the same tier, and does it select all pods that the policy selects? */
+static bool covers_subject(const struct netpol_policy *other, const struct netpol_policy *policy)
+{
+	return other->cluster.tier == policy->cluster.tier &&
+	       covers_selector(other->cluster.namespaces, policy->cluster.namespaces) &&
+	       covers_selector(other->pods, policy->pods);
+}
+
+static bool check_shadowed(const struct place *p, enum netpol_direction d, size_t rule)
+{
+	const struct netpol_item *const *other = p->m->review->policies.cluster;
+	const struct netpol_rule *own = &p->policy->of[d].rules[rule];
+
+	for (bool is_last = false; !is_last; other++) {
+		const struct netpol_side *side = &(*other)->policy->of[d];
+		const bool applies = covers_subject((*other)->policy, p->policy);
+
+		is_last = *other == p->item;
+		for (size_t k = 0; applies && k < (is_last ? rule : side->n); k++) {
+			if (!covers_rule(&side->rules[k], own))
+				continue;
+			find(p, &shadowed, side->rules[k].action == own->action,
+			     arena_printf(p->a,
+					  "%s rule %zu is shadowed by rule %zu of %s, "
+					  "which comes first",
+					  netpol_direction_names[d], rule + 1, k + 1,
+					  (*other)->name));
+			return true;
+		}
+	}
+	return false;
+}
+
+/* ---- equal priorities ---- */
+
+static bool selects(const struct place *p, const struct netpol_item *policy,
+		    const struct netpol_item *pod)
+{
+	const struct judge_pod *judged = review_pod(p->m->review, pod);
+
+	for (size_t i = 0; i < judged->n_policies; i++) {
+		if (judged->policies[i] == policy)
+			return true;
+	}
+	return false;
+}
+
+static bool has_other_actions(const struct netpol_policy *a, const struct netpol_policy *b)
+{
+	for (size_t d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		for (size_t i = 0; i < a->of[d].n * b->of[d].n; i++) {
+			if (a->of[d].rules[i / b->of[d].n].action !=
+			    b->of[d].rules[i % b->of[d].n].action)
+				return true;
+		}
+	}
+	return false;
+}
+
+static bool check_priority(const struct place *p, const struct netpol_item *earlier)
+{
+	const struct netpol_cluster_policy *own = &p->policy->cluster;
+	const struct netpol_item *pod;
+
+	if (earlier->policy->cluster.tier != own->tier ||
+	    earlier->policy->cluster.priority != own->priority ||
+	    !has_other_actions(earlier->policy, p->policy))
+		return false;
+	for (size_t at = 0; (pod = store_next(p->m->review->store, PODS, &at));) {
+		if (!selects(p, earlier, pod) || !selects(p, p->item, pod))
+			continue;
+		find(p, &same_priority, false,
+		     arena_printf(p->a,
+				  "it has the same tier and priority as %s, and both "
+				  "select pod %s/%s",
+				  earlier->name, pod->profile->namespace, NETPOL_NAME(pod)));
+		return true;
+	}
+	return false;
+}
+
+/* ---- what most pods need ---- */
+
+/* The rule of the policy that denies the pod all targets of its families; NULL = there is none. */
+static const char *denying_rule(const struct place *p, const struct netpol_item *pod,
+				const struct netpol_flow *targets, size_t n)
+{
+	enum netpol_direction d = NETPOL_OUT;
+	struct judge_reason reason = {0};
+
+	for (size_t i = 0; i < n; i++) {
+		struct review_flow f = {targets[i]};
+		struct review_verdict v;
+
+		f.flow.from = pod->ip[!ip_is_v4(&f.flow.to)];
+		if (!ip_is_set(&f.flow.from) || !ip_is_set(&f.flow.to))
+			continue;
+		v = review_judge(p->m->review, &f);
+		if (ip_eq(&f.flow.from, &f.flow.to) || !(v.denied || v.audited))
+			return NULL;
+		for (enum netpol_direction at = 0; at < NETPOL_DIRECTION__COUNT; at++) {
+			if (v.reason[at].policy != p->item || v.reason[at].verdict == JUDGE_ALLOWED)
+				continue;
+			reason = v.reason[at];
+			d = at;
+		}
+	}
+	if (!reason.policy)
+		return NULL;
+	return arena_printf(p->a, "%s rule %zu", netpol_direction_names[d], reason.rule + 1);
+}
+
+static void check_targets(const struct place *p, const struct netpol_flow *targets, size_t n,
+			  const struct mistake *what, const char *name)
+{
+	const struct netpol_item *pod;
+
+	for (size_t at = 0; n && (pod = store_next(p->m->review->store, PODS, &at));) {
+		const char *rule = denying_rule(p, pod, targets, n);
+
+		if (!rule)
+			continue;
+		find(p, what, false,
+		     arena_printf(p->a, "%s denies pods such as %s/%s %s", rule,
+				  pod->profile->namespace, NETPOL_NAME(pod), name));
+		return;
+	}
+}
+
+/* With a DNS cache the queries come from nodes, so the verdict for pods proves nothing. */
+static void check_dns(const struct place *p)
+{
+	struct netpol_flow targets[LIMIT_MISTAKES_DNS * IPV__COUNT];
+	size_t n = 0;
+
+	mistakes_find_dns_servers(p->m);
+	for (; !p->m->dns_cache && n < p->m->n_dns * IPV__COUNT; n++) {
+		const struct mistakes_dns *dns = &p->m->dns[n / IPV__COUNT];
+
+		targets[n] = (struct netpol_flow){.to = dns->pod->ip[n % IPV__COUNT],
+						  .protocol = IPPROTO_UDP,
+						  .port = dns->port};
+	}
+	check_targets(p, targets, n, &blocks_dns, "the cluster DNS");
+}
+
+/* ---- networks ---- */
+
+static bool check_families(const struct place *p, size_t rule)
+{
+	const struct cidr *network = p->m->review->store->network;
+	const struct netpol_side *side = &p->policy->of[NETPOL_OUT];
+	bool has[IPV__COUNT] = {false};
+
+	if (!cidr_is_set(&network[IPV4]) || !cidr_is_set(&network[IPV6]) ||
+	    side->rules[rule].action != NETPOL_DENY || !side->rules[rule].blocks_hash)
+		return false;
+	for (const struct netpol_rule *r = side->rules; r < side->rules + side->n; r++) {
+		for (size_t i = 0; r->action == NETPOL_DENY && i < r->n_peers; i++)
+			has[!ip_is_v4(&r->peers[i].block.ip)] |= r->peers[i].is_block;
+	}
+	if (has[IPV4] == has[IPV6])
+		return false;
+	find(p, &one_family, true,
+	     arena_printf(p->a,
+			  "egress rule %zu denies only IPv%d networks in a "
+			  "dual-stack cluster",
+			  rule + 1, has[IPV4] ? 4 : 6));
+	return true;
+}
+
+void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
+{
+	const struct place p = {m, policy, policy->policy, m->review->a};
+	const struct netpol_item *const *earlier = m->review->policies.cluster;
+	bool is_shadowed = false;
+
+	for (enum netpol_direction d = 0; d < NETPOL_DIRECTION__COUNT; d++) {
+		for (size_t i = 0; !is_shadowed && i < p.policy->of[d].n; i++)
+			is_shadowed = check_shadowed(&p, d, i);
+	}
+	while (*earlier != policy && !check_priority(&p, *earlier))
+		earlier++;
+	if (!p.policy->cluster.restricts)
+		return;
+	check_dns(&p);
+	check_targets(&p, m->api_servers, m->n_api_servers, &blocks_api_server, "the API server");
+	for (size_t i = 0; i < p.policy->of[NETPOL_OUT].n && !check_families(&p, i); i++)
+		;
+}

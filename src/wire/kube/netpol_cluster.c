@@ -1,0 +1,349 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "wire/kube/netpol_cluster.h"
+
+#include <netinet/in.h>
+#include <string.h>
+
+#include "wire/kube/netpol.h"
+
+#define PRIORITY_MAX 1000
+#define NAME_BYTES   100 /* of a rule */
+
+static const struct {
+	const char *key;
+	uint8_t number;
+} protocols[] = {{"tcp", IPPROTO_TCP}, {"udp", IPPROTO_UDP}, {"sctp", IPPROTO_SCTP}};
+
+struct reader {
+	struct arena *a;
+	struct netpol_policy *policy;
+	enum netpol_direction d;
+	size_t number; /* of the rule, from 1 */
+	struct netpol_rule rule;
+	struct netpol_peer *peers;
+	struct netpol_port *ports;
+	size_t room_peers, room_ports;
+};
+
+static bool is(const json_t *value, const char *text)
+{
+	return json_is_string(value) && strcmp(json_string_value(value), text) == 0;
+}
+
+static bool is_word(const char *text)
+{
+	return text && kube_netpol_is_word((struct pb_bytes){(const uint8_t *)text, strlen(text)});
+}
+
+static bool is_key(const char *text)
+{
+	return is_word(text) && text[0];
+}
+
+static bool is_between(const json_t *value, json_int_t first, json_int_t last)
+{
+	return json_is_integer(value) && first <= json_integer_value(value) &&
+	       json_integer_value(value) <= last;
+}
+
+/* ---- selectors ---- */
+
+static bool add_expression(const json_t *e, struct text *t)
+{
+	const json_t *op = json_object_get(e, "operator"), *values = json_object_get(e, "values");
+	const char *key = json_string_value(json_object_get(e, "key"));
+	const bool lists = is(op, "In") || is(op, "NotIn");
+	const bool asks = is(op, "Exists") || is(op, "DoesNotExist");
+
+	if (!is_key(key) || !(json_array_size(values) ? lists : asks))
+		return false;
+	text_add(t, "%s %s", key, json_string_value(op));
+	for (size_t i = 0; i < json_array_size(values); i++) {
+		const char *value = json_string_value(json_array_get(values, i));
+
+		if (!is_word(value))
+			return false;
+		text_add(t, "%c%s", i ? ',' : ' ', value);
+	}
+	text_add(t, "\n");
+	return true;
+}
+
+/* NULL = it is absent, too large or not valid. The CRD does not check operators and labels. */
+static const char *read_selector(struct reader *r, json_t *selector)
+{
+	json_t *labels = json_object_get(selector, "matchLabels"), *value;
+	const json_t *expressions = json_object_get(selector, "matchExpressions");
+	const size_t n_known = (size_t)json_is_object(labels) + json_is_array(expressions);
+	bool valid = json_is_object(selector) && json_object_size(selector) == n_known;
+	/* A line is less than twice its JSON. */
+	const size_t bytes = valid ? 2 * json_dumpb(selector, NULL, 0, JSON_COMPACT) + 1 : 1;
+	struct text t = {arena_calloc(r->a, 1, bytes), bytes};
+	const char *key;
+
+	json_object_foreach(labels, key, value)
+	{
+		valid = valid && is_key(key) && is_word(json_string_value(value));
+		if (valid)
+			text_add(&t, "%s In %s\n", key, json_string_value(value));
+	}
+	for (size_t i = 0; valid && i < json_array_size(expressions); i++)
+		valid = add_expression(json_array_get(expressions, i), &t);
+	return valid && t.len <= LIMIT_NETPOL_LABEL_BYTES ? t.buf : NULL;
+}
+
+/* A subject, or a peer with `namespaces` or `pods`. False: it is neither, or not valid. */
+static bool read_pods(struct reader *r, const json_t *from, struct netpol_peer *ret)
+{
+	json_t *pods = json_object_get(from, "pods");
+	json_t *spaces = json_object_get(pods ?: from, pods ? "namespaceSelector" : "namespaces");
+
+	*ret = (struct netpol_peer){pods && !spaces ? "" : read_selector(r, spaces),
+				    pods ? read_selector(r, json_object_get(pods, "podSelector"))
+					 : ""};
+	return json_object_size(from) == 1 && ret->namespaces && ret->pods;
+}
+
+/* ---- rules ---- */
+
+static void add_peer(struct reader *r, struct netpol_peer peer)
+{
+	r->peers = arena_room(r->a, r->peers, r->rule.n_peers, &r->room_peers, sizeof(peer));
+	r->peers[r->rule.n_peers++] = peer;
+}
+
+static void add_port(struct reader *r, struct netpol_port port)
+{
+	r->ports = arena_room(r->a, r->ports, r->rule.n_ports, &r->room_ports, sizeof(port));
+	r->ports[r->rule.n_ports++] = port;
+}
+
+static bool read_networks(struct reader *r, const json_t *networks)
+{
+	for (size_t i = 0; i < json_array_size(networks); i++) {
+		const char *text = json_string_value(json_array_get(networks, i));
+		struct cidr block;
+
+		if (!text || !cidr_parse(text, &block))
+			return false;
+		add_peer(r, (struct netpol_peer){.is_block = true, .block = cidr_masked(&block)});
+	}
+	return json_array_size(networks) > 0;
+}
+
+static bool read_nodes(struct reader *r, json_t *nodes)
+{
+	const char *selector = read_selector(r, nodes);
+
+	if (!selector)
+		return false;
+	selector = arena_printf(r->a, "%s" NETPOL_GATEWAY " DoesNotExist\n", selector);
+	add_peer(r, (struct netpol_peer){.pods = selector, .of_nodes = true});
+	r->policy->cluster.needs_nodes = true;
+	return true;
+}
+
+/* Returns what is wrong with it; NULL = nothing. */
+static const char *read_peer(struct reader *r, const json_t *from)
+{
+	const bool may_be_no_pod = r->d == NETPOL_OUT && json_object_size(from) == 1;
+	json_t *networks = json_object_get(from, "networks"),
+	       *nodes = json_object_get(from, "nodes");
+	struct netpol_peer peer;
+
+	if (json_object_get(from, "domainNames"))
+		return "has domainNames, which Loden does not support";
+	if (!json_object_size(from))
+		return "has an empty peer, as when the CRD lacks its field";
+	if (may_be_no_pod && networks)
+		return read_networks(r, networks) ? NULL : "has a network that is not valid";
+	if (may_be_no_pod && nodes)
+		return read_nodes(r, nodes) ? NULL : "has a selector that is not valid";
+	if (!read_pods(r, from, &peer))
+		return "has a peer with an unknown field, or a selector that is not valid";
+	add_peer(r, peer);
+	r->rule.selects_pods = r->rule.needs_pods = true;
+	return NULL;
+}
+
+static bool read_numbers(struct reader *r, uint8_t protocol, const json_t *from)
+{
+	const json_t *port = json_object_get(from, "destinationPort");
+	const json_t *number = json_object_get(port, "number"),
+		     *range = json_object_get(port, "range");
+	const json_t *first = number ?: json_object_get(range, "start");
+	const json_t *last = number ?: json_object_get(range, "end");
+
+	if (json_is_object(from) && !json_object_size(from)) {
+		add_port(r, (struct netpol_port){protocol, 0, UINT16_MAX});
+		return true;
+	}
+	if (json_object_size(from) != 1 || json_object_size(port) != 1 ||
+	    !is_between(first, 1, UINT16_MAX) ||
+	    !is_between(last, json_integer_value(first), UINT16_MAX))
+		return false;
+	add_port(r, (struct netpol_port){protocol, (uint16_t)json_integer_value(first),
+					 (uint16_t)json_integer_value(last)});
+	return true;
+}
+
+/* A named port has the protocol that its pod gives it. */
+static bool read_protocol(struct reader *r, const json_t *from)
+{
+	const char *name = json_string_value(json_object_get(from, "destinationNamedPort"));
+
+	if (json_object_size(from) != 1)
+		return false;
+	for (size_t i = 0; i < ARRAY_SIZE(protocols); i++) {
+		const json_t *numbers = json_object_get(from, protocols[i].key);
+		const uint8_t protocol = protocols[i].number;
+
+		if (numbers)
+			return read_numbers(r, protocol, numbers);
+		if (is_key(name))
+			add_port(r,
+				 (struct netpol_port){protocol, 0, UINT16_MAX,
+						      arena_printf(r->a, "%s/%u", name, protocol)});
+	}
+	r->rule.needs_pods |= is_key(name) && r->d == NETPOL_OUT;
+	return is_key(name);
+}
+
+static void flaw(const struct reader *r, const char *what, const char *effect)
+{
+	if (!r->policy->flaw)
+		r->policy->flaw =
+			arena_printf(r->a, "%s rule %zu %s. So %s", netpol_direction_names[r->d],
+				     r->number, what, effect);
+}
+
+static void read_protocols(struct reader *r, const json_t *list)
+{
+	static const char what[] = "has a protocol or port that is not understood";
+	bool valid = !list || json_is_array(list);
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		valid &= read_protocol(r, json_array_get(list, i));
+	if (valid)
+		return;
+	if (r->rule.action == NETPOL_ACCEPT) {
+		flaw(r, what, "that part allows nothing");
+		add_port(r, (struct netpol_port){0});
+	} else {
+		flaw(r, what, "it denies all ports of its peers");
+		r->rule.action = NETPOL_DENY;
+		r->rule.n_ports = 0;
+	}
+}
+
+static void fail_closed(struct reader *r, const char *what)
+{
+	const bool accepts = r->rule.action == NETPOL_ACCEPT;
+
+	flaw(r, what, accepts ? "it allows nothing" : "it denies all traffic in its direction");
+	r->rule = (struct netpol_rule){.action = accepts ? NETPOL_ACCEPT : NETPOL_DENY};
+	if (accepts)
+		add_peer(r, (struct netpol_peer){0});
+}
+
+/* Any text may be a name. It stands in messages and between the quotes of the log. */
+static const char *read_name(const struct reader *r, const char *name)
+{
+	char *copy = name && name[0] ? arena_printf(r->a, "%.*s", NAME_BYTES, name) : NULL;
+
+	for (char *c = copy; c && *c; c++) {
+		if (*c != ' ' && !is_word((const char[]){*c, '\0'}))
+			*c = '_';
+	}
+	return copy;
+}
+
+static struct netpol_rule read_rule(struct reader *r, const json_t *from)
+{
+	const json_t *peers = json_object_get(from, r->d == NETPOL_IN ? "from" : "to");
+	const char *problem = "has an unknown action";
+
+	r->rule.action = NETPOL_DENY;
+	for (enum netpol_action action = 0; action < NETPOL_ACTION__COUNT; action++) {
+		if (is(json_object_get(from, "action"), netpol_action_names[action])) {
+			r->rule.action = action;
+			problem = json_array_size(peers) ? NULL : "has no peers";
+		}
+	}
+	for (size_t i = 0; !problem && i < json_array_size(peers); i++)
+		problem = read_peer(r, json_array_get(peers, i));
+	if (problem)
+		fail_closed(r, problem);
+	else
+		read_protocols(r, json_object_get(from, "protocols"));
+	r->rule.peers = r->peers;
+	r->rule.ports = r->ports;
+	r->rule.name = read_name(r, json_string_value(json_object_get(from, "name")));
+	return r->rule;
+}
+
+static void read_side(struct netpol_policy *p, enum netpol_direction d, const json_t *list,
+		      struct arena *a)
+{
+	struct netpol_rule *rules = arena_array(a, struct netpol_rule, json_array_size(list));
+	struct netpol_side *side = &p->of[d];
+
+	for (side->rules = rules; side->n < json_array_size(list); side->n++) {
+		struct netpol_rule *rule = &rules[side->n];
+
+		*rule = read_rule(&(struct reader){a, p, d, side->n + 1},
+				  json_array_get(list, side->n));
+		side->denies |= rule->action == NETPOL_DENY;
+		p->cluster.restricts |= rule->action != NETPOL_ACCEPT;
+		p->cluster.needs_pods |= rule->needs_pods;
+		p->cluster.denies_pods |= rule->needs_pods && rule->action != NETPOL_ACCEPT;
+	}
+	p->cluster.needs_nodes |= p->cluster.denies_pods;
+}
+
+/* Returns what is wrong with it; NULL = nothing. */
+static const char *read_head(struct netpol_policy *p, const json_t *spec, struct arena *a)
+{
+	const json_t *tier = json_object_get(spec, "tier"),
+		     *priority = json_object_get(spec, "priority");
+	struct netpol_peer subject;
+
+	if (is(tier, netpol_tier_names[NETPOL_TIER_BASELINE]))
+		p->cluster.tier = NETPOL_TIER_BASELINE;
+	else if (!is(tier, netpol_tier_names[NETPOL_TIER_ADMIN]))
+		return "its tier is neither Admin nor Baseline";
+	if (!is_between(priority, 0, PRIORITY_MAX))
+		return "its priority is not a number from 0 to 1000";
+	p->cluster.priority = (uint16_t)json_integer_value(priority);
+	if (!read_pods(&(struct reader){a}, json_object_get(spec, "subject"), &subject))
+		return "its subject has an unknown field, or a selector that is not valid";
+	p->cluster.namespaces = subject.namespaces;
+	p->pods = subject.pods;
+	return NULL;
+}
+
+const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a)
+{
+	json_t *json = spec.n ? json_loadb((const char *)spec.p, spec.n, 0, NULL) : NULL;
+	struct netpol_policy *p = arena_new(a, struct netpol_policy);
+	const char *problem;
+
+	*p = (struct netpol_policy){"", .spec = spec.p, .spec_bytes = spec.n,
+				    .cluster = {NETPOL_SELECT_NONE, .tier = NETPOL_TIER_ADMIN}};
+	problem = read_head(p, json, a);
+	if (problem)
+		p->flaw = arena_printf(a, "%s. So it selects no pod", problem);
+	for (enum netpol_direction d = 0; !problem && d < NETPOL_DIRECTION__COUNT; d++)
+		read_side(p, d, json_object_get(json, netpol_direction_names[d]), a);
+	json_decref(json);
+	return p;
+}
+
+struct pb_bytes kube_netpol_cluster_text(const json_t *spec, struct arena *a)
+{
+	const size_t flags = JSON_COMPACT | JSON_SORT_KEYS;
+	const size_t n = json_dumpb(spec, NULL, 0, flags);
+	char *text = arena_calloc(a, 1, n + 1);
+
+	return (struct pb_bytes){(const uint8_t *)text, json_dumpb(spec, text, n, flags)};
+}

@@ -1,0 +1,28 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#ifndef WIRE_KUBE_NETPOL_CLUSTER_H
+#define WIRE_KUBE_NETPOL_CLUSTER_H
+/* The spec of a ClusterNetworkPolicy, as JSON → model/netpol.h. The versions v1beta1 and v1alpha2
+ * of sigs.k8s.io/network-policy-api have the same fields.
+ *
+ * A peer that is not understood fails closed, as the API prescribes: an Accept with such a peer
+ * matches nothing, and a Deny or a Pass denies all. `domainNames` counts as such a peer. A policy
+ * whose tier, priority or subject is not understood selects no pod. */
+
+#include <jansson.h>
+
+#include "model/netpol.h"
+#include "wire/pb.h"
+
+#define KUBE_NETPOL_CLUSTER_GROUP "policy.networking.k8s.io"
+#define KUBE_NETPOL_CLUSTER_API	  "/apis/" KUBE_NETPOL_CLUSTER_GROUP
+#define KUBE_NETPOL_CLUSTER_PATH(version) \
+	KUBE_NETPOL_CLUSTER_API "/" version "/clusternetworkpolicies"
+/* To be tried if the API server does not have the path in kube_netpol_resources. */
+#define KUBE_NETPOL_CLUSTER_OLD_PATH KUBE_NETPOL_CLUSTER_PATH("v1alpha2")
+
+/* The result is in `a`, and borrows `spec`. */
+const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a);
+/* The text that stands for a spec. Equal specs have equal texts. */
+struct pb_bytes kube_netpol_cluster_text(const json_t *spec, struct arena *a);
+
+#endif
