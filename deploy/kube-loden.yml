@@ -50,6 +50,10 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [list]
+# For ClusterNetworkPolicies (docs/cluster-policies.md). They also need the two rules below.
+- apiGroups: [policy.networking.k8s.io]
+  resources: [clusternetworkpolicies]
+  verbs: [list, watch]
 # For NetworkPolicies (docs/policies.md). Without these two rules the agent neither enforces nor audits them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
@@ -95,6 +99,8 @@ data:
   # NetworkPolicies: off, audit or on (docs/policies.md). A change needs no restart.
   # In a cluster that has ignored its policies so far, begin with audit.
   network-policy: "on"
+  # The same for ClusterNetworkPolicies (docs/cluster-policies.md). Without the key they are audited.
+  cluster-network-policy: "on"
   # builtinPlugins: pods use Loden's bridge and host-local, which need no br_netfilter.
   cni-conf.json: |
     {

@@ -17,6 +17,8 @@ loden:
   ipv6FromIPv4: false
   ## The NetworkPolicy mode. Empty: the cluster keeps its mode, and a new cluster only audits.
   networkPolicy: ""
+  ## The same for ClusterNetworkPolicies. It counts only as far as networkPolicy does.
+  clusterNetworkPolicy: ""
   ## Namespaces in which pods may route for other addresses, as a VPN gateway does.
   networkPolicyRouters: []
   ## How long flow history keeps connections, such as "7d", or "off". Empty: the cluster keeps its setting.

@@ -29,13 +29,17 @@ echo '--- values'
 # Account and role have flannel's names, and one more right. The CNI version is that of flannel's chart.
 # Only `helm install` sees that a cluster is new, and sets builtinPlugins.
 same='select(.kind == "ConfigMap" or .kind == "DaemonSet") | del(.spec.template.spec.serviceAccountName)
-	| if .data then del(.data["network-policy"]) | .data |= map_values(fromjson | del(.cniVersion, .plugins[]?.builtinPlugins))
+	| if .data then del(.data["network-policy", "cluster-network-policy"])
+		| .data |= map_values(fromjson | del(.cniVersion, .plugins[]?.builtinPlugins))
 		else . end'
 yaml "$ROOT/deploy/kube-loden.yml" | jq -S "$same" >"$T/manifest"
 made | jq -S "$same" >"$T/chart"
 want_eq 'without any, it is the manifest' '' "$(diff "$T/manifest" "$T/chart" || :)"
 mode='select(.kind == "ConfigMap").data["network-policy"]'
 want_eq 'but it has a mode for policies only if one is given' ' on' "$(ours "$mode") $(ours "$mode" --set loden.networkPolicy=on)"
+tiers='select(.kind == "ConfigMap").data["cluster-network-policy"]'
+want_eq 'the same for ClusterNetworkPolicies' ' on' \
+	"$(ours "$tiers" --set loden.networkPolicy=on) $(ours "$tiers" --set loden.clusterNetworkPolicy=on)"
 want_exit 'a backend that Loden does not have' 1 helm template flannel "$chart" --set flannel.backend=ipsec
 want_match 'is named' 'flannel.backend is ipsec, which Loden does not have. Use wireguard' "$out"
 want_exit 'extension by itself' 1 helm template flannel "$chart" --set flannel.backend=extension

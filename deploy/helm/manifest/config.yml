@@ -16,6 +16,8 @@ data:
   # NetworkPolicies: off, audit or on (docs/policies.md). A change needs no restart.
   # In a cluster that has ignored its policies so far, begin with audit.
   network-policy: "on"
+  # The same for ClusterNetworkPolicies (docs/cluster-policies.md). Without the key they are audited.
+  cluster-network-policy: "on"
   # builtinPlugins: pods use Loden's bridge and host-local, which need no br_netfilter.
   cni-conf.json: |
     {

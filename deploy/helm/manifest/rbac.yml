@@ -34,6 +34,10 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [list]
+# For ClusterNetworkPolicies (docs/cluster-policies.md). They also need the two rules below.
+- apiGroups: [policy.networking.k8s.io]
+  resources: [clusternetworkpolicies]
+  verbs: [list, watch]
 # For NetworkPolicies (docs/policies.md). Without these two rules the agent neither enforces nor audits them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]

@@ -64,6 +64,10 @@
 {{- if kindIs "bool" $mode }}{{ $mode = ternary "on" "off" $mode }}{{ end }}
 {{- $_ := unset $object.data "network-policy" }}
 {{- with $mode | default (get $there "network-policy") }}{{ $_ := set $object.data "network-policy" . }}{{ end }}
+{{- $tiers := (.Values.loden).clusterNetworkPolicy }}
+{{- if kindIs "bool" $tiers }}{{ $tiers = ternary "on" "off" $tiers }}{{ end }}
+{{- $_ := unset $object.data "cluster-network-policy" }}
+{{- with $tiers | default (get $there "cluster-network-policy") }}{{ $_ := set $object.data "cluster-network-policy" . }}{{ end }}
 {{- with (.Values.loden).networkPolicyRouters }}{{ $_ := set $object.data "network-policy-routers" (join "," .) }}{{ end }}
 {{- $history := (.Values.loden).flowHistory }}
 {{- if kindIs "bool" $history }}{{ $history = "off" }}{{ end }}
