@@ -223,6 +223,10 @@ kube_forget() {
 	: >"$T/audit.json"
 }
 
+# The lines of kube_asked in which an agent finds that the cluster lacks the CRD of ClusterNetworkPolicy.
+# shellcheck disable=SC2034 # for tests
+KUBE_NO_CRD='/apis/policy.networking.k8s.io.* 404$'
+
 # kube_asked USER: the user's requests since kube_forget, one a line: verb, path with query, HTTP
 # status. A watch is listed as soon as it has started.
 kube_asked() {

@@ -184,7 +184,7 @@ wait_for 60 'the port is free: it serves what it served' http_is /readyz 'HTTP/1
 http_is /livez 'HTTP/1.1 200 OK flanneld is running' || fail 'livez'
 want_eq 'and all is well' 'null' "$(on a loden status --json --run-dir="$host/run/loden" | jq -c 'if .notes == [] or .notes == "" then null else .notes end')"
 account=system:serviceaccount:kube-flannel:loden
-want_no_match 'nothing was refused' ' 4[0-9][0-9]$' "$(kube_asked $account)"
+want_no_match 'nothing was refused' ' 4[0-9][0-9]$' "$(kube_asked $account | grep -v "$KUBE_NO_CRD")"
 [ -n "$(kube_asked $account)" ] || fail 'nothing was asked'
 want_eq 'capabilities' 0000000000001002 "$(sed -n 's/^CapEff:\t//p' "/proc/$(cat "$host/run/loden/lock")/status")"
 rss=$(sed -n 's/^VmHWM:[^0-9]*\([0-9]*\) kB/\1/p' "/proc/$(cat "$host/run/loden/lock")/status")

@@ -108,7 +108,7 @@ for i in a b c; do
 done
 unharmed
 want_match 'the flags of the user count' '200 OK' "$(http /metrics 8099)"
-want_no_match 'nothing was refused to the agents' ' 4[0-9][0-9]$' "$(kube_asked "$KUBE_ACCOUNT")"
+want_no_match 'nothing was refused to the agents' ' 4[0-9][0-9]$' "$(kube_asked "$KUBE_ACCOUNT" | grep -v "$KUBE_NO_CRD")"
 on a rm /opt/cni/bin/flannel
 wait_for 10 'they repair the plugins' on a cmp "$BUILD/loden-cni" /opt/cni/bin/flannel
 want_exit 'the program is found as docs/troubleshooting.md says' 0 "/proc/$(pidof -s loden flanneld)/root/loden" version

@@ -23,6 +23,8 @@
 #	flannel-deploy	a directory with flannel's chart and manifests; flannel-deploy-new: the newest ones
 #	metallb		a directory with MetalLB's controller, speaker and manifest
 #	netpol		kube-network-policies, which flannel's chart can add
+#	policy-crds	a directory with the CRDs of ClusterNetworkPolicy: standard.yml and experimental.yml
+#	policy-suite	the conformance tests of that API
 #	etcd containerd containerd-shim-runc-v2 coredns helm actionlint
 #
 # It needs only the Go module proxy. A program is built again when its version or its directory here
@@ -43,6 +45,8 @@ describe() {
 	flannel-deploy) module=github.com/flannel-io/flannel packages='' series=v0.28 ;;
 	flannel-deploy-new) module=github.com/flannel-io/flannel packages='' ;;
 	netpol) module=sigs.k8s.io/kube-network-policies packages=$module/cmd ;;
+	policy-crds) module=sigs.k8s.io/network-policy-api packages='' ;;
+	policy-suite) module=sigs.k8s.io/network-policy-api packages=$module/conformance make='test -c -vet=off' ;;
 	cyclonus) module=github.com/mattfenwick/cyclonus packages=. ;;
 	kube-router) module=github.com/cloudnativelabs/kube-router/v2 packages=$module/cmd/kube-router ;;
 	actionlint) module=github.com/rhysd/actionlint packages=$module/cmd/actionlint ;;
@@ -117,7 +121,7 @@ require() {
 			"$go" mod edit -replace="$library=$library@v0.${version#v1.}"
 		done
 	[ "$sources" != kubernetes ] || "$go" list -deps . >/dev/null
-	case $sources in coredns | helm | metallb) share_libraries ;; esac
+	case $sources in coredns | helm | metallb | policy-suite) share_libraries ;; esac
 }
 
 # share_libraries: selects the library versions that Kubernetes uses. These are compiled already, which saves minutes.
@@ -159,6 +163,9 @@ build() { # PROGRAM
 		chmod -R u+w "$output"
 	fi
 	[ "$1" != metallb ] || install -m 644 "$(module_file Dir)/config/manifests/metallb-native.yaml" "$output"
+	[ "$1" != policy-crds ] || for channel in standard experimental; do
+		install -D -m 644 "$(module_file Dir)/config/crd/$channel/"*_clusternetworkpolicies.yaml "$output/$channel.yml"
+	done
 	for name in $links; do ln -f "$output" "$new/$name"; done
 	echo "$1 $version: $(($(date +%s) - began)) s"
 }
