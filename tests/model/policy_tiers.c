@@ -156,6 +156,7 @@ static void only_a_failure_in_the_mode_on_holds_pods_up(void **state)
 	node_tell(&n, refusal);
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));
 	assert_has(notes(), "ClusterNetworkPolicies are no longer updated");
+	assert_has(status(), "NOT IN FORCE");
 }
 
 static void networks_need_neither_pods_nor_nodes(void **state)

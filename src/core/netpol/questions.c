@@ -157,13 +157,15 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 {
 	const bool has_latest =
 		!np->dirty && !(np->engine && (np->engine->has_next || np->engine->n_deferred));
+	const bool is_refused =
+		np->refused || (np->cluster_mode == NETPOL_ON && np->cluster_refusal[0]);
 
 	*ret = (struct netpol_status){
 		.mode = np->configured_mode,
 		.stopped = np->stopped || (np->mode == NETPOL_AUDIT && np->refused),
 		.known = netpol_is_known(np) && !np->stopped,
 		.lag_ms = netpol_lag_ms(np, now_ms),
-		.in_force = is_intact(np) && has_latest && !np->stopped && !np->refused,
+		.in_force = is_intact(np) && has_latest && !np->stopped && !is_refused,
 		.n_policies = np->store.n_of[NETPOL_POLICY],
 		.n_isolated = np->n_isolated,
 		.cluster_mode = np->cluster_mode,
