@@ -170,6 +170,24 @@ static void networks_need_neither_pods_nor_nodes(void **state)
 	assert_false(netpol_needs(&n.np) & (NODES | NETPOL_BIT(NETPOL_POD)));
 }
 
+/* The random rules of policies.c have only TCP and UDP. */
+static void sctp_has_its_own_ports(void **state)
+{
+	struct netpol_flow f = flow("10.0.1.2", "1.1.1.1", 9);
+
+	(void)state;
+	enforce(ADMIN("egress: [{action: Deny, to: [{networks: [1.0.0.0/8]}], "
+		      "protocols: [{sctp: {destinationPort: {range: {start: 9, end: 99}}}}]}]"));
+	assert_true(passes("10.0.1.2", "1.1.1.1", 9));
+	f.protocol = IPPROTO_SCTP;
+	for (f.port = 1; f.port < 200; f.port++) {
+		const bool is_denied = f.port >= 9 && f.port <= 99;
+
+		assert_int_equal(node_passes(&n, &f), !is_denied);
+		assert_int_equal(local_pods_judge(netpol_own(&n.np), &f).denied, is_denied);
+	}
+}
+
 /* ---- what is not known ---- */
 
 static void an_unknown_pod_is_denied_and_a_node_is_not(void **state)
@@ -529,6 +547,7 @@ int main(void)
 		CASE(the_mode_follows_both_keys),
 		CASE(only_a_failure_in_the_mode_on_holds_pods_up),
 		CASE(networks_need_neither_pods_nor_nodes),
+		CASE(sctp_has_its_own_ports),
 		CASE(an_unknown_pod_is_denied_and_a_node_is_not),
 		CASE(too_many_labels_escape_no_deny),
 		CASE(a_pod_is_closed_until_its_namespace_is_known),

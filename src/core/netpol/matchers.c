@@ -345,6 +345,7 @@ void matchers_add_pass(struct matchers_passes *to, struct matchers_pass pass)
 struct trial {
 	const struct store *store;
 	struct work *work;
+	const struct netpol_profile *profile;
 	struct judge_peer peer;
 };
 
@@ -352,13 +353,13 @@ static struct trial begin_trial(const struct store *s, const struct netpol_item 
 				struct work *work)
 {
 	if (item->kind == NETPOL_NODE)
-		return (struct trial){s, work, {.node = item->profile}};
-	return (struct trial){s, work, {.profile = item->profile}};
+		return (struct trial){s, work, item->profile, {.node = item->profile}};
+	return (struct trial){s, work, item->profile, {.profile = item->profile}};
 }
 
 static bool passes(struct trial *t, const struct matchers_candidate *c, uint16_t *ret_port)
 {
-	const struct netpol_profile *profile = t->peer.profile ?: t->peer.node;
+	const struct netpol_profile *profile = t->profile;
 	const struct netpol_peer *p = peer_of(c);
 	const uint64_t work =
 		p ? work_of_text(strlen(p->pods ?: "") + strlen(p->namespaces ?: "")) : 1;
