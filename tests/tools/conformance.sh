@@ -4,6 +4,7 @@
 #
 #	conformance.sh TALLY [REGEX]
 #	conformance.sh TALLY cyclonus [TAG…]	its generated cases for NetworkPolicies: all, or those with a tag
+#	conformance.sh TALLY cluster-policy [REGEX]	the tests of sigs.k8s.io/network-policy-api
 #
 # REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
 # and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
@@ -15,7 +16,10 @@ export KUBE_FAMILY="${KUBE_FAMILY:-46}"
 [ -z "${KUBE_ADD_IPV6:-}" ] || KUBE_FAMILY=4
 runner=ginkgo
 [ "${2:-}" != cyclonus ] || runner=cyclonus
-"$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $runner || exit 1
+programs=$runner
+[ "${2:-}" != cluster-policy ] || runner=cluster_policy programs='policy-crds policy-suite'
+# shellcheck disable=SC2086 # a list
+"$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $programs || exit 1
 . "$(dirname "$0")/../kube/kubelet.sh"
 KUBE_DNS=${KUBE_SERVICE}0 # CoreDNS without an upstream server, which the sandbox lacks
 : "${KUBE_BR_NETFILTER:=1}" # the fast path needs it between pods of one node
@@ -25,10 +29,21 @@ tally=$1 focus=${2:-'\[sig-network\].*\[Conformance\]|\[Feature:IPv6DualStack\]'
 overlay=dual-stack skip='\[Feature:(SCTPConnectivity|Networking-)'
 [ "$KUBE_FAMILY" != 6 ] || overlay=ipv6-only skip="$skip|IPv6DualStack"
 
+has_sctp() {
+	python3 -c 'import socket; socket.socket(proto=socket.IPPROTO_SCTP)' 2>/dev/null
+}
+
 # image_e2e: makes localhost/e2e:1
 image_e2e() {
 	mkdir -p "$T/e2e/etc" "$T/e2e/tmp" "$T/e2e/uploads"
 	cp "$LODEN_PEERS/agnhost" "$LODEN_PEERS/coredns" "$T/e2e"
+	# The pods of cluster-policy must get ready, also if their SCTP server cannot start.
+	if [ $runner = cluster_policy ] && ! has_sctp; then
+		mv "$T/e2e/agnhost" "$T/e2e/agnhost.real"
+		# shellcheck disable=SC2016 # expanded in the pod
+		printf '#!/bin/sh\n[ "$1" != porter ] || set -- pause\nexec /agnhost.real "$@"\n' >"$T/e2e/agnhost"
+		chmod +x "$T/e2e/agnhost"
+	fi
 	for program in bash curl dig getent nc nslookup wget; do
 		image_programs "$T/e2e" "$(command -v $program)"
 	done
@@ -80,12 +95,13 @@ add_ipv6() {
 # --- a cluster ------------------------------------------------------------------------------------
 
 cluster_up
+[ $runner != cluster_policy ] || quiet kubectl create -f "$LODEN_PEERS/policy-crds/experimental.yml"
 image_test
 image_loden
 image_e2e
 for n in a:1 b:2; do
 	machine_add "${n%:*}" "${n#*:}"
-	for image in localhost/e2e-test-images/agnhost:2.43 \
+	for image in localhost/e2e-test-images/agnhost:2.43 registry.k8s.io/e2e-test-images/agnhost:2.45 \
 		$("$E2E" --list-images | grep -E '^registry.k8s.io/.*(agnhost|busybox|glibc-dns-testing|pause):'); do
 		quiet on "${n%:*}" ctr -n k8s.io images tag localhost/e2e:1 "$image"
 	done
@@ -173,6 +189,20 @@ run_cyclonus() {
 	{ KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/cyclonus" "$tally" "$@" 2>&1 && : >"$T/whole"; } |
 		tee "$BUILD/conformance.log" | sed -un 's/^result: //p'
 	[ -e "$T/whole" ] || fail "cyclonus has ended early; see $BUILD/conformance.log"
+}
+
+run_cluster_policy() {
+	with_sctp='SCTP|Gress$|InlineCIDR|PortRange|NodePeers'
+	if has_sctp; then with_sctp='^$'; else printf 'skip\t%s\tthe kernel lacks SCTP\n' "$with_sctp" >>"$tally"; fi
+	{ KUBECONFIG=$KUBE_CONF/admin.conf "$LODEN_PEERS/policy-suite" --all-features --cleanup-base-resources=false \
+		-test.v -test.timeout=2h -test.run="^TestConformance\$/${3:-.}" \
+		-test.skip="^TestConformance\$/($with_sctp)" 2>&1 && : >"$T/whole"; } |
+		tee "$BUILD/conformance.log" | awk -v tally="$tally" '$1 == "---" && split($3, name, "/") == 2 {
+			result = $2 == "PASS:" ? "ok" : $2 == "SKIP:" ? "skip" : "not ok"
+			printf "%-6s %6.1f s  %s\n", result, substr($4, 2), name[2]
+			printf "%s\t%s\t\n", result, name[2] >>tally
+		}'
+	[ -e "$T/whole" ] || fail "the suite has failed; see $BUILD/conformance.log"
 }
 
 echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
