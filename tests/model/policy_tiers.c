@@ -299,7 +299,6 @@ static void a_policy_over_the_budget_closes_its_pods(void **state)
 	(void)state;
 	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_ON,
 					   .cluster_mode = NETPOL_ON, .limit_bytes = 20 << 20});
-	put_pods_and_classes(0);
 	text_add(&t, "{tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [");
 	for (unsigned i = 1; i <= 25; i++)
 		text_add(&t,
@@ -308,6 +307,8 @@ static void a_policy_over_the_budget_closes_its_pods(void **state)
 			 i, 2000 * i);
 	text_add(&t, "]}");
 	put_tier("first", spec);
+	assert_in_range(count_in("out_"), 2150, 2250);
+	put_pods_and_classes(0);
 	assert_false(passes("10.0.1.2", "1.1.1.1", 80));
 	assert_has(notes(), "ClusterNetworkPolicy first is the largest consumer");
 	node_set_modes(&n, NETPOL_ON, NETPOL_AUDIT);
