@@ -42,6 +42,7 @@ run_block 'create namespace demo'
 web=$(kubectl -n demo get pod web -o 'jsonpath={.status.podIP}')
 wait_for 20 'a pod reaches the LAN' connects yes demo/client 192.168.77.9 80
 
+run_block 'policy try'
 run_block 'apply -f examples/cluster-policy/lan.yml'
 wait_for 20 'now it does not' connects no demo/client 192.168.77.9 80
 want_exit 'it reaches other pods' 0 connects yes demo/client "$web" 80
