@@ -6,6 +6,7 @@
  * docs/design/policy.md shows the rules. */
 
 #include "core/netpol/blocks.h"
+#include "model/netpol_status.h"
 #include "model/netstate.h"
 
 #define TABLES_PEER_MAPS (128 / BLOCKS_STEP)
@@ -23,6 +24,7 @@ struct tables {
 		/* A pod's address and a class; then also a protocol; then also a piece of ports. */
 		struct nft_set all[NETPOL_DIRECTION__COUNT];
 		struct nft_set protocols[NETPOL_DIRECTION__COUNT];
+		struct nft_set others[NETPOL_DIRECTION__COUNT]; /* all but TCP, UDP and SCTP */
 		struct nft_set ports[NETPOL_DIRECTION__COUNT][BLOCKS_PORT_SIZES];
 		struct nft_set peers[TABLES_PEER_MAPS]; /* prefix to class, the shortest first */
 		struct nft_set selected[NETPOL_DIRECTION__COUNT]; /* isolated pods */
@@ -48,7 +50,8 @@ struct tables_conf {
 	struct mac bridge_mac;		/* unset = there is no bridge */
 	bool audit;
 	char bridge[LINK_NAME_SIZE];
-	bool ptp; /* the node has had a ptp pod */
+	bool ptp;			 /* the node has had a ptp pod */
+	struct cidr network[IPV__COUNT]; /* of all pods; no rule depends on it */
 };
 
 /* The names of the sets are in `a`. */
@@ -57,7 +60,7 @@ void tables_init(struct tables *t, const struct tables_conf *conf, struct arena 
 void tables_want(const struct tables *t, const struct tables_conf *conf, struct arena *a,
 		 struct netstate *ret);
 
-#define TABLES_SETS_MAX 104
+#define TABLES_SETS_MAX 108
 static_assert(sizeof(struct tables) <= TABLES_SETS_MAX * sizeof(struct nft_set), "");
 
 /* The sets that the agent fills; returns their number. A plan adds elements in this order, and
