@@ -4,8 +4,8 @@
 /* Deletes the conntrack entries of the overlay's own packets that have NAT or a connection mark.
  *
  * With few VXLAN source ports, all pod flows share these entries, and a busy node keeps them alive.
- * So what the host's rules decided for one packet would hold for other flows, and for ever. No reply
- * uses such an entry, so deleting it loses nothing: the next packet passes the rules again.
+ * So what the host's rules decided for one packet would hold for other flows, and for ever. No
+ * reply uses such an entry, so deleting it loses nothing: the next packet passes the rules again.
  *
  * A check asks for a few entries of a few peers, by their tuples. Only if one of them is affected
  * does it ask for all entries of that peer. */
