@@ -15,6 +15,7 @@
 #define CLEAN_PEERS  16 /* a check ends after so many in a row */
 #define SAMPLE_PORTS 4
 #define NEWS_MS	     (10 * 60 * 1000) /* how long the status names deleted entries */
+#define RETRY_MS     (60 * 60 * 1000) /* after an error, as on a kernel without ctnetlink */
 
 struct tunnel_entries {
 	struct loop *loop;
@@ -101,7 +102,7 @@ static void check(void *arg)
 	nlsock_close(&s);
 	if (r < 0) {
 		log_warn("tunnel_entries.unread", "why=\"conntrack: %s\"", strerror(-r));
-		t->due_ms = loop_now_ms(t->loop) + NEWS_MS * 6;
+		t->due_ms = loop_now_ms(t->loop) + RETRY_MS;
 	} else if (r > 0) {
 		t->n_deleted += (uint64_t)r;
 		t->deleted_ms = loop_now_ms(t->loop);
