@@ -60,6 +60,7 @@ def all_keys(backends: Sequence[str]) -> list[Key]:
         Key(f"{backend}/SubnetAddCommand", ["ip route replace $SUBNET via $PUBLIC_IP"], ["ip ruote"], extension),
         Key(f"{backend}/SubnetRemoveCommand", ["ip route del $SUBNET"], ["ip ruote"], extension),
         Key("network-policy", ["on", "on", "on", "audit", "off", ABSENT], ["enforce", "onn"], weight=4),
+        Key("cluster-network-policy", ["on", "audit", "off", ABSENT], ["enforce"]),
         Key("network-policy-routers", ["default", "vpn", ABSENT], ["kube_system!"]),
         Key(f"{CNI}/name", ["cbr0"], ["cbr 0", "cbr1"]),
         Key(f"{CNI}/cniVersion", ["0.3.1", "0.4.0", "1.0.0"], ["0.31"]),
