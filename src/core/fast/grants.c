@@ -234,16 +234,16 @@ void grants_adopt(struct grants *g, const struct fast_entry *e, uint64_t now_ms)
 	const struct ip client = fast_ip(e->tuples[0].from_be);
 	const struct ip server = fast_ip(e->tuples[1].from_be);
 	const bool between_pods = is_pod(&g->node, &client) && is_pod(&g->node, &server);
-	const bool mended = between_pods && e->liberal && !e->picked_up;
+	const bool made_liberal = between_pods && e->liberal && !e->picked_up;
 	struct grants_flow *f;
 
-	if (!e->established || e->special || !(mended || e->labelled))
+	if (!e->established || e->special || !(made_liberal || e->labelled))
 		return;
 	f = flow_of(g, &e->tuples[0]);
 	if (!f)
 		return;
 	f->look_ms = now_ms;
-	f->strict = !mended;
+	f->strict = !made_liberal;
 }
 
 struct grants_order grants_visit(struct grants *g, size_t flow, const struct fast_table *table,

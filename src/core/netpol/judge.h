@@ -8,7 +8,7 @@
 
 /* A pod, with the policies that select it. It points into the store. */
 struct judge_pod {
-	const struct netpol_item *item;	     /* NULL = its Pod is not known: it is closed */
+	const struct netpol_item *item;	     /* NULL = its Pod is unknown: it is isolated */
 	const struct netpol_item **policies; /* ClusterNetworkPolicies last, in their order */
 	size_t n_policies;
 	bool isolated[NETPOL_DIRECTION__COUNT]; /* by a NetworkPolicy, or by a Deny */

@@ -219,7 +219,7 @@ static void flaw(const struct reader *r, const char *what, const char *effect)
 
 static void read_protocols(struct reader *r, const json_t *list)
 {
-	static const char what[] = "has a protocol or port that is not understood";
+	static const char what[] = "has an invalid or unsupported protocol or port";
 	bool valid = !list || json_is_array(list);
 
 	for (size_t i = 0; i < json_array_size(list); i++)
