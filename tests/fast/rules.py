@@ -91,13 +91,15 @@ def watchers():
 def before_conntrack():
     """in the raw table no connection is established, so a rule that accepts those protects no later one"""
     flow = Flow(UDP)
+    # iptables-legacy sends no notification, so this makes the agent notice that the last case's rule is gone.
+    on('a', "nft 'add table ip y; delete table ip y'")
+    turns_off(flow, changed('a', "nft 'table ip y { chain early { type filter hook prerouting priority raw; "
+                            "ct state established accept; udp dport 9 log; }; }'", 'nft delete table ip y'),
+              'chain early', 'Move it to the filter table')
     for tool in 'iptables', 'iptables-legacy':
         turns_off(flow, changed('a', f'{tool} -t raw -A PREROUTING -m conntrack --ctstate ESTABLISHED -j ACCEPT; '
                                 f'{tool} -t raw -A PREROUTING -p udp --dport 9 -j LOG', f'{tool} -t raw -F'),
                   'Move it to the filter table')
-    turns_off(flow, changed('a', "nft 'table ip y { chain early { type filter hook prerouting priority raw; "
-                            "ct state established accept; udp dport 9 log; }; }'", 'nft delete table ip y'),
-              'chain early', 'Move it to the filter table')
 
 
 def leaves_on(change):
