@@ -130,6 +130,25 @@ static void answers(void **state _unused_)
 	assert_false(packet_read(&path, buf, n, &(struct packet){0}));
 }
 
+/* A query's id depends on the addresses. For some, it begins as a header of VXLAN does. */
+static void traced_overlay_packet_is_no_query(void **state _unused_)
+{
+	struct probe_path path = path_of(false, IPPROTO_UDP, 53);
+	const size_t head = packet_header_bytes(false);
+
+	for (int i = 0; i < 4096; i++) {
+		const size_t n = wrap(&path, IPPROTO_UDP, path.wrap.bytes,
+				      request(&path, buf + path.wrap.bytes));
+
+		memcpy(buf + head + 2, "\x21\x18", 2);
+		buf[head + 5] = (uint8_t)(n - head);
+		buf[head + 8] = 0x08;
+		assert_true(must_read(&path, n, PACKET_REQUEST).wrapped);
+		assert_false(packet_read(&path, buf, head + 20, &(struct packet){0}));
+		path.to = ip_add(&path.to, 1);
+	}
+}
+
 static void later_segments(void **state _unused_)
 {
 	const struct probe_path path = path_of(false, IPPROTO_TCP, 80);
@@ -265,11 +284,14 @@ static void test_too_big(void **state)
 
 int main(void)
 {
-	const struct CMUnitTest tests[] = {
-		cmocka_unit_test(test_too_big), cmocka_unit_test(each_kind_is_recognised),
-		cmocka_unit_test(answers),	cmocka_unit_test(later_segments),
-		cmocka_unit_test(neighbours),	cmocka_unit_test(reasons),
-		cmocka_unit_test(requests_fit)};
+	const struct CMUnitTest tests[] = {cmocka_unit_test(test_too_big),
+					   cmocka_unit_test(each_kind_is_recognised),
+					   cmocka_unit_test(answers),
+					   cmocka_unit_test(later_segments),
+					   cmocka_unit_test(neighbours),
+					   cmocka_unit_test(reasons),
+					   cmocka_unit_test(requests_fit),
+					   cmocka_unit_test(traced_overlay_packet_is_no_query)};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -23,7 +23,8 @@
 static const uint8_t query[] = "\0\0\1\0\0\1\0\0\0\0\0\0"
 			       "\12kUbernetes\7default\3svc\7cluster\5local\0"
 			       "\0\1\0\1";
-#define NAME_AT 12
+#define NAME_AT	    12
+#define QUERY_BYTES (8 + sizeof(query) - 1) /* with its UDP header */
 
 static uint32_t get(const uint8_t *p, size_t n)
 {
@@ -92,7 +93,7 @@ size_t packet_write(const struct probe_path *path, const struct packet *p, size_
 		put(b + 12, 4, 5u << 28 | (TCP_ACK | (ends ? TCP_RST : 0)) << 16 | (tag & 0xffff));
 		memcpy(b + 20, query + NAME_AT, 4);
 	} else if (p->protocol == IPPROTO_UDP) {
-		n = 8 + sizeof(query) - 1, sum_at = 6;
+		n = QUERY_BYTES, sum_at = 6;
 		put(b + 4, 2, (uint32_t)n);
 		memcpy(b + 8, query, sizeof(query) - 1);
 		put(b + 8, 2, tag >> 24 << 8 | number);
@@ -221,6 +222,9 @@ static size_t add_signs(const struct probe_path *path, bool v6, struct packet_si
 	     answer < 2 && (path->protocol == IPPROTO_UDP || !path->wrap.bytes); answer++) {
 		s = with(udp, b + 8, 0xff008000 | probe << 16, (tag & 0xff000000) | answer << 15);
 		s = with(s, b + 8 + NAME_AT, UINT32_MAX, get(query + NAME_AT, 4));
+		/* A trace ends before the name, and the overlay's header can look like the id. */
+		if (!answer)
+			s = with(s, b + 4, 0xffff0000, (uint32_t)QUERY_BYTES << 16);
 		ret[n++] = of_kind(s, answer ? PACKET_ANSWER : PACKET_REQUEST, b + 9);
 	}
 	return n;
