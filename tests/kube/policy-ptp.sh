@@ -33,6 +33,13 @@ can_forge() { # WHAT POD
 	wait_for 5 "$1" has arrived $((n_arrived + 2))
 }
 
+# is_logged POD EVENT: sends again, because the log omits a pair of addresses that another pod has just used
+is_logged() {
+	grep "policy.$2 from=shop/$1 .*its source $(cat "$T/a2.ip") is not" "$T/agent-a.log" && return
+	forge "$1" "$(cat "$T/a2.ip")"
+	return 1
+}
+
 checked() { on a nft list set inet loden_policy pod_ports | grep -o '"[^"]*"' | tr -d '"' | sort; }
 veths() { for pod; do veth_of "$pod"; done | sort; }
 checks() { [ "$(checked)" = "$(veths "$@")" ]; }
@@ -76,7 +83,7 @@ reaches 'another pod does not' a3 a2:80 a1:7001u
 cannot_forge 'rp_filter 0' a3
 on a sysctl -qw net.ipv4.conf.all.rp_filter=2
 cannot_forge 'rp_filter 2' a3
-wait_for 5 'the log names the pod' grep "policy.dropped from=shop/a3 .*its source $(cat "$T/a2.ip") is not" "$T/agent-a.log"
+wait_for 10 'the log names the pod' is_logged a3 dropped
 want_match 'and so does flows' 'address check: shop/a3 uses' "$(on a loden flows)"
 want_match 'flows names both pods' '^shop/a2 +shop/a1 +7001/udp' "$(on a loden flows)"
 wait_for 30 'and so does flow history' on a sh -c 'loden flows --since 1h --all | grep "shop/.*a2 .*shop/.*a1 .*7001/udp"'
@@ -121,7 +128,7 @@ echo '--- audit, and off'
 policy_mode audit
 wait_for 10 'the rules only count' on a sh -c 'nft list chain inet loden_policy other_address | grep "counter.*accept"'
 can_forge 'an audit drops nothing' a4
-wait_for 5 'and logs it' grep 'policy.would_drop from=shop/a4 .*its source' "$T/agent-a.log"
+wait_for 10 'and logs it' is_logged a4 would_drop
 policy_mode off
 wait_for 10 'off removes all tables' no_tables a
 
