@@ -39,6 +39,7 @@ core_sources = files(
 	'netpol/conditions.c',
 	'netpol/copy.c',
 	'netpol/counted.c',
+	'netpol/dumps.c',
 	'netpol/early.c',
 	'netpol/elements.c',
 	'netpol/engine.c',

@@ -39,7 +39,7 @@ SECTIONS
 		*src_wire_kube_exec_credential*(.text .text.*)
 		/* NetworkPolicies, once one exists. An audit without any runs the rest. */
 		EXCLUDE_FILE(*_netpol_netpol.c.o *_netpol_conditions.c.o *_store.c.o *_index.c.o
-			     *_netpol_map.c.o *_netpol_questions.c.o)
+			     *_netpol_map.c.o *_netpol_questions.c.o *_netpol_dumps.c.o)
 			*src_core_netpol_*(.text .text.*)
 		*src_agent_netpol_sync*(.text .text.*)
 		*src_model_netpol*(.text .text.*)

@@ -12,7 +12,6 @@
 
 #define POLICIES    NETPOL_BIT(NETPOL_POLICY)
 #define TIERS	    NETPOL_BIT(NETPOL_CLUSTER_POLICY)
-#define CONTAINERS  (OBJECT_BIT(OBJECT_NFT_TABLE) | OBJECT_BIT(OBJECT_NFT_SET)) /* of elements */
 #define REMOTE_PODS NETPOL_BIT(NETPOL_POD)
 
 static void free_engine(struct netpol *np)
@@ -52,7 +51,7 @@ static bool is_off(const struct netpol *np)
 	return np->configured_mode == NETPOL_OFF || np->stopped;
 }
 
-static bool has_policies(const struct netpol *np)
+bool netpol_has_policies(const struct netpol *np)
 {
 	return !is_off(np) && store_has_policies(&np->store);
 }
@@ -66,7 +65,7 @@ unsigned netpol_needs(const struct netpol *np)
 {
 	const unsigned always = np->cluster_mode == NETPOL_OFF ? POLICIES : POLICIES | TIERS;
 
-	if (!has_policies(np))
+	if (!netpol_has_policies(np))
 		return is_off(np) ? 0 : always;
 	return always | NETPOL_BIT(NETPOL_NAMESPACE) | NETPOL_BIT(NETPOL_OWN_POD) |
 	       (np->store.n_need_nodes ? NETPOL_BIT(NETPOL_NODE) : 0) |
@@ -100,7 +99,8 @@ unsigned netpol_missing(const struct netpol *np)
 
 bool netpol_is_known(const struct netpol *np)
 {
-	return !(netpol_missing(np) & ~REMOTE_PODS) && (np->ports_known || !has_policies(np));
+	return !(netpol_missing(np) & ~REMOTE_PODS) &&
+	       (np->ports_known || !netpol_has_policies(np));
 }
 
 void netpol_changed(struct netpol *np)
@@ -163,7 +163,7 @@ static bool must_stop(const struct netpol *np)
 {
 	const bool has_no_room = np->limit_bytes && np->limit_bytes <= AGENT_BYTES;
 
-	return np->configured_mode == NETPOL_AUDIT && has_policies(np) &&
+	return np->configured_mode == NETPOL_AUDIT && netpol_has_policies(np) &&
 	       (has_no_room || np->quota.too_small);
 }
 
@@ -291,7 +291,7 @@ static void follow_modes(struct netpol *np)
 
 static void forget_needless(struct netpol *np)
 {
-	if (!np->version || has_policies(np) || (!is_off(np) && !(np->listed & POLICIES)))
+	if (!np->version || netpol_has_policies(np) || (!is_off(np) && !(np->listed & POLICIES)))
 		return;
 	forget_items(np);
 	np->listed &= netpol_needs(np);
@@ -431,7 +431,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 	forget_needless(np);
 	if (np->version != before && may_change_port_owners(news))
 		np->ports_known = false;
-	if (!has_policies(np) || (netpol_missing(np) & ~REMOTE_PODS))
+	if (!netpol_has_policies(np) || (netpol_missing(np) & ~REMOTE_PODS))
 		return 0;
 	return np->ports_known ? 0 : OBJECT_BIT(OBJECT_PORT);
 }
@@ -446,91 +446,6 @@ void netpol_source_is_away(struct netpol *np)
 {
 	np->dirty |= !np->use_saved && np->saved;
 	np->use_saved = true;
-}
-
-/* ---- dumps ---- */
-
-bool netpol_has(const struct object *o)
-{
-	const struct nft_table *table = object_nft_table(o);
-
-	return table ? table->role == NFT_ROLE_POLICY : o->kind == OBJECT_LIVENESS_ROUTE;
-}
-
-bool netpol_depends_on(const struct op *op)
-{
-	const struct object *o = &op->object;
-
-	if (o->kind == OBJECT_LIVENESS_ROUTE)
-		return op->verb != OP_ADD;
-	return netpol_has(o) && object_nft_table(o)->family != FW_BRIDGE &&
-	       !(o->kind == OBJECT_NFT_CHAIN && o->nft_chain->optional);
-}
-
-void netpol_dump_begin(struct netpol *np, unsigned kinds)
-{
-	if (kinds & OBJECT_BIT(OBJECT_NFT_TABLE))
-		np->tables_seen = false;
-	if (kinds & OBJECT_BIT(OBJECT_PORT))
-		np->next_ports.n = np->next_ports.others = 0;
-}
-
-/* The kernel's counter restarts when its chain is rewritten. */
-static void count(struct netpol *np, const struct nft_chain *c)
-{
-	const enum netpol_drop why = tables_counts(c);
-	uint64_t *last, n, n_new, n_withheld;
-
-	if (why == NETPOL_DROP__COUNT || !c->n_rules)
-		return;
-	last = &np->counters[why][c->table.family];
-	n = c->rules[c->n_rules - 1].n_packets;
-	n_new = n < *last ? n : n - *last;
-	n_withheld = MIN(n_new, np->n_withheld[why]);
-	np->n_withheld[why] -= n_withheld;
-	if ((c->rules[c->n_rules - 1].action == NFT_DO_DROP) == (np->mode == NETPOL_ON))
-		np->n_dropped[why] += n_new - n_withheld;
-	*last = n;
-}
-
-void netpol_see(struct netpol *np, const struct object *have)
-{
-	struct netpol_ports *next = &np->next_ports;
-
-	if (have->kind == OBJECT_PORT && have->port->pod && has_policies(np)) {
-		next->v = arena_room(&next->arena, next->v, next->n, &next->room, sizeof(*next->v));
-		next->v[next->n++] = *have->port;
-	} else if (have->kind == OBJECT_PORT) {
-		next->others = true;
-	} else if (have->kind == OBJECT_LINK && have->link->dev == DEV_BRIDGE) {
-		np->bridge_mac = have->link->mac;
-	} else if (have->kind == OBJECT_NFT_TABLE) {
-		np->tables_seen |= netpol_has(have);
-	} else if (have->kind == OBJECT_NFT_CHAIN && netpol_has(have)) {
-		count(np, have->nft_chain);
-	}
-}
-
-void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms)
-{
-	if ((kinds & OBJECT_BIT(OBJECT_NFT_TABLE)) && !np->tables_seen)
-		netpol_source_is_away(np);
-	if ((kinds & OBJECT_BIT(OBJECT_PORT)) && has_policies(np))
-		netpol_update_ports(np, now_ms);
-	if (np->tables_seen && !np->built)
-		np->reused.all_until_ms = now_ms + REUSED_MS;
-	if (np->build)
-		return;
-	if (np->engine && (differ & ~np->unverified & CONTAINERS)) {
-		sync_doubt(&np->sync, NFT_DOUBT_CHANGED);
-		np->sync.reported = true;
-	}
-	np->unverified = (np->unverified & ~kinds) | differ;
-	np->changed |= differ != 0;
-	if (!np->unverified && np->changed && np->has_tables) {
-		np->changed = false;
-		np->n_rechecks++;
-	}
 }
 
 /* ---- wanting ---- */
@@ -702,11 +617,11 @@ static unsigned publish(struct netpol *np)
 
 unsigned netpol_take(struct netpol *np, const struct tables_conf *conf, uint64_t now_ms)
 {
-	if (netpol_is_known(np) && has_policies(np))
+	if (netpol_is_known(np) && netpol_has_policies(np))
 		configure(np, *conf);
 	if (np->engine)
 		follow_engine(np, now_ms);
-	if (netpol_is_known(np) && !has_policies(np) && np->dirty) {
+	if (netpol_is_known(np) && !netpol_has_policies(np) && np->dirty) {
 		np->dirty = false;
 		np->rules_stale = true;
 		np->n_isolated = 0;
@@ -765,5 +680,6 @@ enum netpol_mode netpol_for_plugin(const struct netpol *np)
 
 	if (netpol_lacks_mode(np))
 		return NETPOL_ON;
-	return has_policies(np) || (np->mode == NETPOL_ON && may_have) ? np->mode : NETPOL_OFF;
+	return netpol_has_policies(np) || (np->mode == NETPOL_ON && may_have) ? np->mode
+									      : NETPOL_OFF;
 }

@@ -105,6 +105,8 @@ bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news);
 void netpol_source_is_away(struct netpol *np);
 /* Are policies, namespaces, local pods and their interfaces known? */
 bool netpol_is_known(const struct netpol *np);
+/* Does a policy of any kind exist that is enforced or audited? */
+bool netpol_has_policies(const struct netpol *np);
 /* The kinds of items to watch. */
 unsigned netpol_needs(const struct netpol *np);
 /* Of these, the kinds that are not complete. */
@@ -117,6 +119,10 @@ bool netpol_lacks_mode(const struct netpol *np);
 bool netpol_audits_tiers(const struct netpol *np);
 /* The memory for the store, the engine and the kernel's elements. */
 size_t netpol_budget_bytes(const struct netpol *np);
+/* Requests an update, because the local pods or their policies have changed. */
+void netpol_changed(struct netpol *np);
+
+/* ---- dumps.c ---- */
 
 /* Is it a liveness route, or does it lie in a table for policies? */
 bool netpol_has(const struct object *o);
@@ -128,9 +134,6 @@ void netpol_dump_begin(struct netpol *np, unsigned kinds);
 void netpol_see(struct netpol *np, const struct object *have);
 /* `differ`: the kinds in which what they depend on is not as wanted. */
 void netpol_dump_end(struct netpol *np, unsigned kinds, unsigned differ, uint64_t now_ms);
-
-/* Requests an update, because the local pods or their policies have changed. */
-void netpol_changed(struct netpol *np);
 
 /* ---- ports.c ---- */
 
