@@ -29,6 +29,7 @@ struct netpol_status {
 
 	/* ClusterNetworkPolicies: */
 	enum netpol_mode cluster_mode; /* at most `mode` */
+	bool cluster_unknown;	       /* they are not listed, so more may exist */
 	size_t n_cluster_policies;
 	uint64_t n_audited; /* connections that they would have denied */
 };

@@ -207,15 +207,17 @@ static json_t *netpol_json(const struct netpol_status *p)
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:I, s:I}}", "mode",
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:o, s:I}}", "mode",
 			 netpol_mode_names[p->mode], "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
 			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms, "cluster",
 			 "mode", netpol_mode_names[p->cluster_mode], "policies",
-			 (json_int_t)p->n_cluster_policies, "audited_connections",
-			 (json_int_t)p->n_audited);
+			 p->cluster_unknown && !p->n_cluster_policies
+				 ? json_null()
+				 : json_integer((json_int_t)p->n_cluster_policies),
+			 "audited_connections", (json_int_t)p->n_audited);
 }
 
 static json_t *fast_json(const struct fast_status *f)
@@ -592,7 +594,7 @@ void status_format_netpol(const struct netpol_status *p, struct text *t)
 			 p->mode == NETPOL_ON ? "" : "would have been ");
 	else if (p->stopped)
 		text_add(t, "stopped, and a note says why");
-	else if (audits_tiers)
+	else if (audits_tiers || (p->known && p->cluster_unknown))
 		text_add(t, "the cluster has no NetworkPolicy");
 	else
 		text_add(t, p->known ? "the cluster has none" : "they are not known yet");

@@ -400,6 +400,96 @@ static void an_audit_reports_a_tenant_and_stops_for_a_large_cluster(void **state
 	assert_true(netpol_needs(&n.np));
 }
 
+/* The rule selects pods, so its audit watches all of them. */
+static void begin_audit_of_tiers(uint64_t limit_mib)
+{
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_MODE, .mode = NETPOL_ON,
+					   .cluster_mode = NETPOL_AUDIT,
+					   .limit_bytes = limit_mib << 20});
+	node_put_cluster_policy(&n, "closed",
+				"{tier: Admin, priority: 1, subject: {namespaces: {}}, "
+				"ingress: [{action: Deny, from: [{namespaces: {}}]}]}");
+	node_list(&n, NETPOL_BIT(NETPOL_CLUSTER_POLICY));
+	node_settle(&n);
+}
+
+/* As the API server would: only while all Pods are watched. */
+static void list_pods(const char *namespace, unsigned count, const char *labels)
+{
+	for (unsigned i = 0; i < count && n.np.scope.all; i++) {
+		const struct netpol_item pod = {netpol_id(namespace, "pod") + i, "pod",
+						&(struct netpol_profile){namespace, labels, ""},
+						.kind = NETPOL_POD};
+
+		node_tell(&n, (struct netpol_news){NETPOL_NEWS_PUT, NETPOL_POD, &pod});
+	}
+}
+
+/* The set-up has one namespace and a list of all Pods. This leaves only "shop" in the scope. */
+static void narrow_the_scope(void)
+{
+	for (unsigned i = 0; i < 30; i++)
+		node_put_namespace(&n, arena_printf(&arena, "n%u", i), NULL);
+	for (unsigned i = 0; i < 2; i++) {
+		node_settle(&n);
+		n.now_ms += SCOPE_PERIOD_MS;
+		node_settle(&n);
+	}
+	assert_false(n.np.scope.all);
+}
+
+static void only_the_audit_has_stopped(void)
+{
+	struct netpol_watches w;
+	struct netpol_status status;
+
+	assert_true(passes(WEB, "10.0.1.2", 80));
+	assert_false(passes(WEB, "10.0.1.2", 81));
+	assert_string_equal(admits(db), "");
+	assert_has(notes(), "ClusterNetworkPolicies are not audited: ");
+	assert_int_equal(n.np.quota.n_evicted + n.np.engine->suspended.n, 0);
+	netpol_watches(&n.np, &w);
+	assert_false(w.all_pods || (w.kinds & NETPOL_CLUSTER_KINDS));
+	assert_int_equal(w.n_namespaces, 1);
+	netpol_status(&n.np, n.now_ms, &status);
+	assert_true(status.in_force && status.cluster_unknown);
+}
+
+static void an_audit_of_tiers_evicts_no_pods(void **state)
+{
+	(void)state;
+	narrow_the_scope();
+	put_pods("shop", 5000, "", NETPOL_POD); /* the largest namespace */
+	begin_audit_of_tiers(16);
+	assert_true(n.np.scope.all);
+	assert_string_equal(notes(), "");
+	for (unsigned i = 0; i < 30; i++)
+		list_pods(arena_printf(&arena, "n%u", i), 1000, "");
+	only_the_audit_has_stopped();
+	assert_in_range(n.np.store.n_of[NETPOL_POD], 5001, 5002);
+
+	begin_audit_of_tiers(256);
+	assert_string_equal(notes(), "");
+	list_pods("n1", 1100, arena_printf(&arena, "a %064000d\n", 0));
+	only_the_audit_has_stopped();
+}
+
+static void an_audit_of_tiers_suspends_no_policy(void **state)
+{
+	(void)state;
+	narrow_the_scope();
+	begin_tenant(16);
+	begin_audit_of_tiers(16);
+	list_pods("n1", 9000, "");
+	node_list(&n, NETPOL_BIT(NETPOL_POD));
+	assert_string_equal(notes(), "");
+	RULE(add_ports(100, 19000));
+	put_spec("big", 0);
+	assert_false(n.np.audit_stopped); /* the store has room for it, but not the kernel */
+	assert_true(passes(WEB, TENANT, 100));
+	only_the_audit_has_stopped();
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -415,6 +505,8 @@ int main(void)
 		CASE(changes_during_an_update_take_no_more_memory),
 		CASE(a_pod_has_too_many_labels),
 		CASE(an_audit_reports_a_tenant_and_stops_for_a_large_cluster),
+		CASE(an_audit_of_tiers_evicts_no_pods),
+		CASE(an_audit_of_tiers_suspends_no_policy),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -186,6 +186,14 @@ static void add_memory(const struct netpol *np, struct conditions *ret)
 	const unsigned long long limit_mib = np->limit_bytes >> 20;
 	struct condition *c;
 
+	if (np->audit_stopped && !np->stopped) {
+		c = conditions_add(ret, CONDITION_POLICY_MEMORY_LOW,
+				   "ClusterNetworkPolicies are not audited: this node's budget for "
+				   "policies, %zuMi, was exceeded. NetworkPolicies take precedence",
+				   netpol_budget_bytes(np) >> 20);
+		condition_advise(c, "Raise the agent's memory limit, or set the key "
+				    "cluster-network-policy of the ConfigMap to off");
+	}
 	if (np->stopped) {
 		c = conditions_add(
 			ret, CONDITION_POLICY_MEMORY_LOW,

@@ -371,26 +371,27 @@ static void begin_rebuild(struct engine *e)
 	enter(e, ENGINE_USE_RULES);
 }
 
-void engine_compute(struct engine *e, uint64_t slice)
+bool engine_compute(struct engine *e, uint64_t slice)
 {
 	e->work.until = e->work.done + slice;
 	while (e->phase != ENGINE_COMPUTED) {
 		const bool done = run_phase(e);
 		const enum netpol_limit over = check_budget(e);
 
-		if (over && (!e->is_rebuild || suspend_largest(e, over))) {
+		if (over && (!e->is_rebuild || e->in.has_reserve || suspend_largest(e, over))) {
 			begin_rebuild(e);
-			return;
+			return true;
 		}
 		if (!done)
-			return;
+			return false;
 		if (e->n_deferred && !e->has_own) {
 			e->phase = ENGINE_IDLE;
-			return;
+			return false;
 		}
 		enter(e, e->phase + 1);
 	}
 	classes_end_update(&e->classes, &e->matchers);
 	matchers_end_update(&e->matchers);
 	members_fini(&e->members);
+	return false;
 }

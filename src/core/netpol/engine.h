@@ -38,6 +38,7 @@ struct engine_input {
 	/* Only for pods whose interface has changed. The next update must reselect. */
 	bool only_new_pods;
 	size_t budget_bytes;
+	bool has_reserve; /* the caller can make room, so no policy is suspended yet */
 };
 
 struct engine {
@@ -72,8 +73,9 @@ void engine_free(struct engine *e);
 
 void engine_begin(struct engine *e, const struct engine_input *in);
 /* Computes one slice. The first update goes back to ENGINE_IDLE while any pod is deferred, because
- * the kernel may have that pod's rules from an earlier agent. */
-void engine_compute(struct engine *e, uint64_t slice);
+ * the kernel may have that pod's rules from an earlier agent.
+ * Returns whether the budget was exceeded. Then the caller may change it in `in`. */
+bool engine_compute(struct engine *e, uint64_t slice);
 void engine_commit(struct engine *e);
 
 /* Gives suspended policies another try. The next update must reselect. */

@@ -63,7 +63,8 @@ bool netpol_audits_tiers(const struct netpol *np)
 
 unsigned netpol_needs(const struct netpol *np)
 {
-	const unsigned always = np->cluster_mode == NETPOL_OFF ? POLICIES : POLICIES | TIERS;
+	const bool ignores_tiers = np->cluster_mode == NETPOL_OFF || np->audit_stopped;
+	const unsigned always = ignores_tiers ? POLICIES : POLICIES | TIERS;
 
 	if (!netpol_has_policies(np))
 		return is_off(np) ? 0 : always;
@@ -275,6 +276,32 @@ static void forget_unwatched(struct netpol *np, enum netpol_kind kind)
 		np->cluster_refusal[0] = '\0';
 }
 
+static void forget_pods_out_of_scope(struct netpol *np)
+{
+	const struct netpol_item *pod;
+
+	for (size_t at = MAP_END; (pod = store_previous(&np->store, NETPOL_POD, NULL, &at));) {
+		if (!scope_has(&np->scope, pod->profile->namespace))
+			delete_item(np, pod);
+	}
+	np->refused &= netpol_needs(np);
+	reselect(np);
+}
+
+bool netpol_audit_has_items(const struct netpol *np)
+{
+	return netpol_audits_tiers(np) || scope_has_audit(&np->scope);
+}
+
+void netpol_stop_audit(struct netpol *np)
+{
+	np->audit_stopped |= netpol_audits_tiers(np);
+	forget_unwatched(np, NETPOL_CLUSTER_POLICY);
+	forget_unwatched(np, NETPOL_NODE);
+	if (scope_end_audit(&np->scope))
+		forget_pods_out_of_scope(np);
+}
+
 static void follow_modes(struct netpol *np)
 {
 	const bool has_only_audited = netpol_audits_tiers(np) && !np->store.n_of[NETPOL_POLICY] &&
@@ -318,7 +345,7 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 		reselect(np);
 	}
 	np->limit_bytes = news->limit_bytes;
-	np->stopped = np->quota.too_small = false;
+	np->stopped = np->audit_stopped = np->quota.too_small = false;
 	np->configured_mode = mode;
 	np->cluster_mode = cluster_mode;
 	np->relevant_version++;
@@ -360,9 +387,12 @@ static void learn_early(struct netpol *np, const struct netpol_news *news)
 static void learn_item(struct netpol *np, const struct netpol_item *item)
 {
 	const uint64_t n_evicted = np->quota.n_evicted;
+	const size_t budget_bytes = netpol_budget_bytes(np) / 2;
 	struct netpol_item kept;
 
-	if (quota_admits(&np->quota, &np->store, item, netpol_budget_bytes(np) / 2))
+	if (netpol_audit_has_items(np) && quota_lacks_room(&np->store, item, budget_bytes))
+		netpol_stop_audit(np);
+	if (quota_admits(&np->quota, &np->store, item, budget_bytes))
 		put_item(np, item);
 	if (np->quota.n_evicted != n_evicted) {
 		netpol_changed(np);
@@ -438,7 +468,11 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 
 bool netpol_is_listing(const struct netpol *np, const struct netpol_news *news)
 {
-	return news->type == NETPOL_NEWS_PUT && news->kind == NETPOL_POD && !np->stopped &&
+	const bool was_for_audit = np->audit_stopped && !news->namespace && !np->scope.all;
+
+	if (np->stopped || was_for_audit) /* the list must be cancelled at once */
+		return false;
+	return news->type == NETPOL_NEWS_PUT && news->kind == NETPOL_POD &&
 	       !(np->listed & NETPOL_BIT(NETPOL_POD));
 }
 
@@ -548,15 +582,8 @@ static void configure(struct netpol *np, struct tables_conf conf)
 /* Stops watching namespaces that no local pod has needed in this period, and drops their Pods. */
 static void end_period(struct netpol *np)
 {
-	const struct netpol_item *pod;
-
 	scope_end_period(&np->scope, &np->store);
-	for (size_t at = MAP_END; (pod = store_previous(&np->store, NETPOL_POD, NULL, &at));) {
-		if (!scope_has(&np->scope, pod->profile->namespace))
-			delete_item(np, pod);
-	}
-	np->refused &= netpol_needs(np);
-	reselect(np);
+	forget_pods_out_of_scope(np);
 }
 
 /* What was evicted or suspended may fit by now. The waits double while it does not. */

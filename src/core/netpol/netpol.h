@@ -38,7 +38,8 @@ struct netpol {
 	enum netpol_mode configured_mode;
 	enum netpol_mode cluster_mode; /* at most `configured_mode` */
 	uint64_t limit_bytes;	       /* of the agent's memory; 0 = none */
-	bool stopped; /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
+	bool stopped;	    /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
+	bool audit_stopped; /* of ClusterNetworkPolicies: see netpol_stop_audit() */
 	char routers[NETPOL_ROUTERS_SIZE];
 	bool has_mode; /* a valid one was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
@@ -117,6 +118,11 @@ void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
 bool netpol_lacks_mode(const struct netpol *np);
 /* Are there ClusterNetworkPolicies that are only audited? The kernel has nothing of them. */
 bool netpol_audits_tiers(const struct netpol *np);
+/* Does the store have items that only this audit needs? */
+bool netpol_audit_has_items(const struct netpol *np);
+/* Frees them, and ends the audit until a mode changes. It comes before any eviction or suspension,
+ * because an audit must not cause drops. */
+void netpol_stop_audit(struct netpol *np);
 /* The memory for the store, the engine and the kernel's elements. */
 size_t netpol_budget_bytes(const struct netpol *np);
 /* Requests an update, because the local pods or their policies have changed. */

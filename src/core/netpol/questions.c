@@ -169,6 +169,8 @@ void netpol_status(const struct netpol *np, uint64_t now_ms, struct netpol_statu
 		.n_policies = np->store.n_of[NETPOL_POLICY],
 		.n_isolated = np->n_isolated,
 		.cluster_mode = np->cluster_mode,
+		.cluster_unknown = !(netpol_needs(np) & NETPOL_BIT(NETPOL_CLUSTER_POLICY)) ||
+				   np->cluster_refusal[0],
 		.n_cluster_policies = np->store.n_of[NETPOL_CLUSTER_POLICY],
 		.n_audited = np->n_audited,
 	};

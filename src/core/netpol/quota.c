@@ -117,6 +117,22 @@ static enum netpol_limit check(const struct store_usage *u, bool policies)
 						       : NETPOL_WITHIN_LIMITS;
 }
 
+/* `u` is the result of usage_with(). */
+static size_t store_bytes_with(const struct store *s, const struct netpol_item *item,
+			       const struct store_usage *u)
+{
+	return store_bytes(s) - store_usage(s, item->profile->namespace)->policy_bytes +
+	       u->policy_bytes;
+}
+
+bool quota_lacks_room(const struct store *s, const struct netpol_item *item, size_t budget_bytes)
+{
+	const struct store_usage u = usage_with(s, item);
+
+	return store_bytes_with(s, item, &u) > budget_bytes ||
+	       (item->kind == NETPOL_POD && check(&u, false) == NETPOL_OVER_POD_BYTES);
+}
+
 static bool admits_evicted(struct store *s, const struct quota_eviction *e,
 			   const struct netpol_item *item)
 {
@@ -144,12 +160,10 @@ bool quota_admits(struct quota *q, struct store *s, const struct netpol_item *it
 		return true;
 	while (!(e = find_eviction(q, &key))) {
 		const struct store_usage u = usage_with(s, item);
-		const size_t others_bytes =
-			store_bytes(s) - store_usage(s, key.namespace.name)->policy_bytes;
 
 		if (check(&u, key.policies))
 			evict(q, s, &key, check(&u, key.policies));
-		else if (others_bytes + u.policy_bytes > budget_bytes)
+		else if (store_bytes_with(s, item, &u) > budget_bytes)
 			evict_largest(q, s, key, bytes_of(&u, key.policies));
 		else
 			return true;

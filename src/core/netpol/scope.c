@@ -113,6 +113,8 @@ static void require_rule(struct search *q, const struct netpol_rule *r, enum net
 bool scope_require(struct scope *s, const struct store *store, const struct local_pod *p,
 		   struct work *work)
 {
+	/* The pod's snapshot can be older than the end of the audit. */
+	const bool is_audited = p->pod.audits && store->n_of[NETPOL_CLUSTER_POLICY];
 	struct search q = {s, store, .work = {.until = WORK_MAX}, .listed = true};
 	const struct netpol_rule *r;
 
@@ -121,9 +123,10 @@ bool scope_require(struct scope *s, const struct store *store, const struct loca
 		require_rule(&q, r, at.direction);
 		work->done++;
 	}
-	for (size_t i = 0; p->pod.audits && i < p->pod.n_policies; i++) /* no pod waits for these */
-		s->all_used |= p->pod.policies[i]->policy->cluster.needs_pods;
-	if (!s->all && needs_all(s, store)) {
+	for (size_t i = 0; is_audited && i < p->pod.n_policies; i++) /* no pod waits for these */
+		s->all_audited |= p->pod.policies[i]->policy->cluster.needs_pods;
+	s->all_enforced |= needs_all(s, store);
+	if (!s->all && (s->all_enforced || s->all_audited)) {
 		s->all = true;
 		s->version++;
 	}
@@ -154,10 +157,25 @@ void scope_end_period(struct scope *s, const struct store *store)
 		else
 			map_remove(&s->namespaces, e);
 	}
-	s->all = needs_all(s, store);
+	s->all_enforced = needs_all(s, store);
+	s->all = s->all_enforced || s->all_audited;
 	s->all_listed &= s->all;
-	s->all_used = false;
+	s->all_used = s->all_audited = false;
 	s->version++;
+}
+
+bool scope_end_audit(struct scope *s)
+{
+	struct entry *e;
+
+	s->all_audited = false;
+	if (!scope_has_audit(s))
+		return false;
+	for (size_t at = MAP_END; (e = map_previous(&s->namespaces, &at));)
+		e->listed |= s->all_listed;
+	s->all = s->all_listed = false;
+	s->version++;
+	return true;
 }
 
 bool scope_has(const struct scope *s, const char *namespace)

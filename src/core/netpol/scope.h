@@ -14,7 +14,9 @@
 struct scope {
 	struct map namespaces;
 	bool all, all_listed;
-	bool all_used; /* in this period, by a rule that can select any namespace */
+	bool all_enforced; /* else only an audit of ClusterNetworkPolicies needs `all` */
+	/* In this period, by a rule that can select any namespace: */
+	bool all_used, all_audited;
 	uint64_t version;
 };
 
@@ -27,12 +29,20 @@ bool scope_require(struct scope *s, const struct store *store, const struct loca
 void scope_listed(struct scope *s, const char *namespace);
 /* Forgets what no pod has required since the last call. */
 void scope_end_period(struct scope *s, const struct store *store);
+/* Narrows it to what enforced rules need. Returns whether it has changed. */
+bool scope_end_audit(struct scope *s);
 
 bool scope_has(const struct scope *s, const char *namespace);
 
 static inline bool scope_is_empty(const struct scope *s)
 {
 	return !s->all && !s->namespaces.n;
+}
+
+/* Is it wider than enforced rules need? */
+static inline bool scope_has_audit(const struct scope *s)
+{
+	return s->all && !s->all_enforced;
 }
 
 /* Sets the fields that are about the scope. The names are valid until it changes. */

@@ -31,6 +31,13 @@ uint64_t sync_due_ms(const struct netpol *np)
 
 /* ---- updates ---- */
 
+static size_t engine_budget_bytes(const struct netpol *np)
+{
+	const size_t budget_bytes = netpol_budget_bytes(np);
+
+	return budget_bytes - MIN(store_bytes(&np->store), budget_bytes / 2);
+}
+
 /* After a long update, new pods go first. Else a tenant that keeps changing a large policy would
  * make each CNI ADD time out. */
 static void begin_update(struct netpol *np)
@@ -44,7 +51,6 @@ static void begin_update(struct netpol *np)
 		.routers = np->routers,
 		.all_links = !np->ports.others,
 	};
-	const size_t budget_bytes = netpol_budget_bytes(np);
 	const bool was_long = np->sync.n_jobs > LONG_UPDATE_JOBS && !np->engine->in.only_new_pods;
 	const struct engine_input in = {
 		.own = np->dirty ? &own : NULL,
@@ -52,7 +58,8 @@ static void begin_update(struct netpol *np)
 		.has_all_pods = np->use_saved && (np->saved & NETPOL_BIT(NETPOL_POD)),
 		.only_new_pods =
 			np->dirty && np->engine->has_own && was_long && np->sync.pod_attached,
-		.budget_bytes = budget_bytes - MIN(store_bytes(&np->store), budget_bytes / 2),
+		.budget_bytes = engine_budget_bytes(np),
+		.has_reserve = netpol_audit_has_items(np),
 	};
 
 	engine_begin(np->engine, &in);
@@ -63,6 +70,17 @@ static void begin_update(struct netpol *np)
 		return;
 	np->updating_ms = np->updating_ms ?: np->changed_ms;
 	np->changed_ms = 0;
+}
+
+static void compute(struct netpol *np, uint64_t slice)
+{
+	struct engine *e = np->engine;
+
+	if (!engine_compute(e, slice) || !e->in.has_reserve)
+		return;
+	netpol_stop_audit(np);
+	e->in.budget_bytes = engine_budget_bytes(np);
+	e->in.has_reserve = false;
 }
 
 /* The kernel has all elements that it accepts. */
@@ -208,7 +226,7 @@ struct sync_job sync_next(struct netpol *np, uint64_t slice, uint64_t now_ms, st
 	if (job.type == SYNC_IDLE && e->phase == ENGINE_IDLE && may_update(np))
 		begin_update(np);
 	if (is_computing(e)) {
-		engine_compute(e, slice);
+		compute(np, slice);
 		job.type = SYNC_COMPUTED;
 	}
 	np->sync.busy = job.type != SYNC_IDLE;
