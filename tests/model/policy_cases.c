@@ -87,6 +87,11 @@ static void a_list_removes_what_it_lacks(void **state)
 		  (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_OWN_POD, .problem = "no right"});
 	assert_has(notes(), "no new pod can start");
 	assert_string_equal(admits(0), "no right");
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_POLICY, .problem = "other"});
+	assert_string_equal(admits(0), "no right");
+	node_list(&n, NETPOL_BIT(NETPOL_POD));
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_POLICY, .problem = "other"});
+	assert_string_equal(admits(0), "other");
 }
 
 static void audit_drops_nothing(void **state)

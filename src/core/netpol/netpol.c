@@ -253,9 +253,13 @@ static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 		np->refused &= ~bit;
 		return;
 	}
+	/* If several kinds are refused, the message does not change with each retry. */
+	if (!(np->refused & NETPOL_BIT(np->refusal_kind)))
+		np->refusal_kind = news->kind;
+	if (np->refusal_kind == news->kind)
+		text_add(&TEXT(np->refusal), "%s", news->problem);
 	np->refused |= bit;
 	np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
-	text_add(&TEXT(np->refusal), "%s", news->problem);
 	netpol_source_is_away(np);
 }
 

@@ -43,7 +43,8 @@ struct netpol {
 	char routers[NETPOL_ROUTERS_SIZE];
 	bool has_mode; /* a valid one was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
-	char cluster_refusal[400]; /* no pod waits for this one */
+	enum netpol_kind refusal_kind; /* that `refusal` is about */
+	char cluster_refusal[400];     /* no pod waits for this one */
 	struct refusals refused_pods;
 	struct support support;
 	struct store store;
