@@ -268,6 +268,10 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 				 ip_format(&f->snat, ip));
 		text_add(t, "  %-4s ", d == NETPOL_OUT ? "from" : "to");
 		say_end(v.pod[d], end_of(&f->flow, d), t);
+		if (!v.pod[d] && is_of_tier(&v.reason[!d])) {
+			text_add(t, ": no pod has this address\n");
+			continue;
+		}
 		if (!v.pod[d]) {
 			text_add(t,
 				 ": no pod has this address, so only an ipBlock can allow it%s\n",

@@ -44,6 +44,12 @@ static const struct mistake one_family = {
 	"pods can reach the same hosts over the other IP family, if these have it",
 	"Add the networks of the other family",
 };
+static const struct mistake pods_only = {
+	"cluster-policy-pods-only",
+	"nodes, hostNetwork pods and clients of NodePorts and load balancers can still connect",
+	"Ingress rules of this kind match only pods. To drop the rest, also isolate the pods with a "
+	"NetworkPolicy",
+};
 
 static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
 {
@@ -278,6 +284,52 @@ static bool check_families(const struct place *p, size_t rule)
 	return true;
 }
 
+/* ---- ingress from outside ---- */
+
+static bool denies_all_pods(const struct netpol_rule *r)
+{
+	for (size_t i = 0; r->action == NETPOL_DENY && i < r->n_peers; i++) {
+		const struct netpol_peer *peer = &r->peers[i];
+
+		if (peer->namespaces && !peer->namespaces[0] && !peer->pods[0])
+			return true;
+	}
+	return false;
+}
+
+static bool has_ingress_policy(const struct place *p, const struct netpol_item *pod)
+{
+	const struct judge_pod *judged = review_pod(p->m->review, pod);
+
+	for (size_t i = 0; i < judged->n_policies; i++) {
+		const struct netpol_item *item = judged->policies[i];
+
+		if (item->kind == NETPOL_POLICY && item->policy->of[NETPOL_IN].isolates)
+			return true;
+	}
+	return false;
+}
+
+static void check_outside(const struct place *p)
+{
+	const struct netpol_side *side = &p->policy->of[NETPOL_IN];
+	const struct netpol_item *pod;
+	size_t rule = 0;
+
+	while (rule < side->n && !denies_all_pods(&side->rules[rule]))
+		rule++;
+	for (size_t at = 0; rule < side->n && (pod = store_next(p->m->review->store, PODS, &at));) {
+		if (!selects(p, p->item, pod) || has_ingress_policy(p, pod))
+			continue;
+		find(p, &pods_only, true,
+		     arena_printf(p->a,
+				  "ingress rule %zu denies all pods, but no other clients of pods "
+				  "such as %s/%s",
+				  rule + 1, pod->profile->namespace, NETPOL_NAME(pod)));
+		return;
+	}
+}
+
 void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 {
 	const struct place p = {m, policy, policy->policy, m->review->a};
@@ -293,6 +345,7 @@ void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 	if (!p.policy->cluster.restricts)
 		return;
 	check_dns(&p);
+	check_outside(&p);
 	check_targets(&p, m->api_servers, m->n_api_servers, &blocks_api_server, "the API server");
 	for (size_t i = 0; i < p.policy->of[NETPOL_OUT].n && !check_families(&p, i); i++)
 		;
