@@ -50,10 +50,14 @@ rules:
 - apiGroups: [discovery.k8s.io]
   resources: [endpointslices]
   verbs: [list]
-# For ClusterNetworkPolicies (docs/cluster-policies.md). They also need the two rules below.
+# For ClusterNetworkPolicies (docs/cluster-policies.md). They also need the two rules for NetworkPolicies.
 - apiGroups: [policy.networking.k8s.io]
   resources: [clusternetworkpolicies]
   verbs: [list, watch]
+# Only for `loden doctor`, which warns that these older kinds are not enforced.
+- apiGroups: [policy.networking.k8s.io]
+  resources: [adminnetworkpolicies, baselineadminnetworkpolicies]
+  verbs: [list]
 # For NetworkPolicies (docs/policies.md). Without these two rules the agent neither enforces nor audits them.
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]

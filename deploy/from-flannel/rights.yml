@@ -13,6 +13,7 @@ rules:
 - {apiGroups: [""], resources: [pods, services], verbs: [get, list]}
 - {apiGroups: [discovery.k8s.io], resources: [endpointslices], verbs: [list]}
 - {apiGroups: [policy.networking.k8s.io], resources: [clusternetworkpolicies], verbs: [list, watch]}
+- {apiGroups: [policy.networking.k8s.io], resources: [adminnetworkpolicies, baselineadminnetworkpolicies], verbs: [list]}
 - {apiGroups: [networking.k8s.io], resources: [networkpolicies], verbs: [list, watch]}
 - {apiGroups: [""], resources: [pods, namespaces], verbs: [list, watch]}
 - {apiGroups: [apps], resources: [daemonsets], verbs: [get]}

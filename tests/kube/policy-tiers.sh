@@ -222,6 +222,26 @@ kube_agent_start a --ip-masq
 wait_for 30 'this version enforces both again' reaches_ b2 a2:80 'a1:80 a2:81'
 policy_del shop
 
+echo '--- the older kinds'
+quiet kubectl create --validate=false -f - <<END
+apiVersion: apiextensions.k8s.io/v1
+kind: CustomResourceDefinition
+metadata: {name: adminnetworkpolicies.$GROUP, annotations: {api-approved.kubernetes.io: unapproved}}
+spec:
+  group: $GROUP
+  scope: Cluster
+  names: {kind: AdminNetworkPolicy, plural: adminnetworkpolicies}
+  versions: [{name: v1alpha1, served: true, storage: true, schema: {openAPIV3Schema: {type: object}}}]
+END
+quiet kubectl wait --for=condition=Established "crd/adminnetworkpolicies.$GROUP"
+want_no_match 'doctor says nothing of a CRD without objects' admin-policy-ignored "$(on a loden doctor --all || :)"
+printf -- '---\n{apiVersion: %s/v1alpha1, kind: AdminNetworkPolicy, metadata: {name: old}}\n' $GROUP >"$T/old.yml"
+wait_for 10 'the API server takes one' kubectl create --validate=false -f "$T/old.yml"
+is_named() { on a loden doctor | grep 'not enforce the kind AdminNetworkPolicy, and the cluster has 1'; }
+wait_for 10 'doctor names it' is_named
+want_match 'so does policy try' 'Convert it to a ClusterNetworkPolicy' "$(on a loden policy try "$T/old.yml" 2>&1 || :)"
+quiet kubectl delete "crd/adminnetworkpolicies.$GROUP"
+
 echo '--- the CRD goes, and comes again'
 quiet kubectl delete "crd/clusternetworkpolicies.$GROUP"
 wait_for 20 'the tables go' no_tables a

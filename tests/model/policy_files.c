@@ -24,6 +24,7 @@ static void files_are_read_or_refused_with_the_cause(void **state)
 		 "spec: {ingress: [{from: [{ipBlock: {cidr: 010.001.0.9/16, except: ['::/1']}}]}]}",
 		 "1 0"},
 		{"\xff\xfek", "UTF-16"},
+		{"kind: BaselineAdminNetworkPolicy", "f:1:7: kind: is not enforced by Loden"},
 		{"kind: networkpolicy", "f:1:7: kind: must be NetworkPolicy"},
 		{HEAD "spec: {ingress: [{ports: [{port: '80'}]}]}",
 		 "f:4:34: port: a number must not"},

@@ -479,21 +479,70 @@ static void add_unchecked(struct findings *found, const char *why, struct arena 
 	found->unchecked = all;
 }
 
-void policies_check(const struct opts *o, struct findings *found, struct arena *a)
+/* Hints stay at the end. */
+static void add_finding(struct findings *found, struct finding f, struct arena *a)
+{
+	struct finding *all = arena_array(a, struct finding, found->n + 1);
+	size_t at = found->n;
+
+	while (!f.hint && at && found->v[at - 1].hint)
+		at--;
+	for (size_t i = 0; i < found->n; i++)
+		all[i + (i >= at)] = found->v[i];
+	all[at] = f;
+	found->v = all;
+	found->n++;
+}
+
+static void count_object(void *arg, struct pb_bytes object)
+{
+	(void)object;
+	++*(size_t *)arg;
+}
+
+/* Most clusters lack these CRDs, and earlier manifests lack the permission. Neither is reported. */
+static void check_admin_kinds(const struct opts *o, struct findings *found, struct arena *a)
+{
+	json_t *about = ask_status(o);
+	const bool is_off = mode_of(json_object_get(about, "cluster"), false) == NETPOL_OFF;
+	const bool has_other_enforcer = json_array_size(json_object_get(about, "other_enforcers"));
+	struct kube_ask *ask = NULL;
+	struct err err;
+
+	json_decref(about);
+	if (is_off || kube_ask_new(o, &ask, &err) < 0)
+		return;
+	for (size_t i = 0; i < KUBE_NETPOL_ADMIN_KINDS; i++) {
+		const struct kube_netpol_admin_kind *k = &kube_netpol_admin_kinds[i];
+		const char *path =
+			arena_printf(a, KUBE_NETPOL_ADMIN_API "/%s?resourceVersion=0", k->plural);
+		size_t n = 0;
+		const int r = kube_ask_objects(ask, path, k->kind, count_object, &n, &err);
+
+		if (r < 0 && r != -EACCES) /* other checks report a failing API server */
+			break;
+		if (n)
+			add_finding(found,
+				    tier_mistakes_admin_kind(k->kind, k->plural, n,
+							     has_other_enforcer, a),
+				    a);
+	}
+	kube_ask_free(ask);
+}
+
+/* False: the API server has failed. */
+static bool check_mistakes(const struct opts *o, struct findings *found, struct arena *a)
 {
 	struct policies p = {.profiles = true};
-	struct finding *all;
 	struct mistakes m;
 	struct review review;
 	struct err err;
 
-	if (policies_mode(o, true) == NETPOL_OFF)
-		return;
 	policies_begin(&p, o);
 	if (policies_load(&p, o, &err) < 0) {
 		policies_fini(&p);
 		add_unchecked(found, err.text, a);
-		return;
+		return false;
 	}
 	review = policies_review(&p);
 	m = policies_mistakes(&p, &review);
@@ -503,10 +552,14 @@ void policies_check(const struct opts *o, struct findings *found, struct arena *
 	for (size_t i = 0; i < review.policies.n_cluster; i++)
 		tier_mistakes_find(&m, review.policies.cluster[i]);
 	found->n_left_out = m.n_left_out;
-	all = arena_array(a, struct finding, found->n + m.n);
-	for (size_t i = 0; i < found->n + m.n; i++)
-		all[i] = i < found->n ? found->v[i] : copy_finding(&m.v[i - found->n], a);
-	found->v = all;
-	found->n += m.n;
+	for (size_t i = 0; i < m.n; i++)
+		add_finding(found, copy_finding(&m.v[i], a), a);
 	policies_fini(&p);
+	return true;
+}
+
+void policies_check(const struct opts *o, struct findings *found, struct arena *a)
+{
+	if (policies_mode(o, true) == NETPOL_OFF || check_mistakes(o, found, a))
+		check_admin_kinds(o, found, a);
 }

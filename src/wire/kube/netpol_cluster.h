@@ -20,6 +20,14 @@
 /* To be tried if the API server does not have the path in kube_netpol_resources. */
 #define KUBE_NETPOL_CLUSTER_OLD_PATH KUBE_NETPOL_CLUSTER_PATH("v1alpha2")
 
+/* The kinds that ClusterNetworkPolicy has replaced. Loden only names them. */
+#define KUBE_NETPOL_ADMIN_API	KUBE_NETPOL_CLUSTER_API "/v1alpha1"
+#define KUBE_NETPOL_ADMIN_KINDS 2
+
+extern const struct kube_netpol_admin_kind {
+	const char *kind, *plural;
+} kube_netpol_admin_kinds[KUBE_NETPOL_ADMIN_KINDS];
+
 /* The result is in `a`, and borrows `spec`. */
 const struct netpol_policy *kube_netpol_cluster_spec(struct pb_bytes spec, struct arena *a);
 /* The text that stands for a spec. Equal specs have equal texts. */

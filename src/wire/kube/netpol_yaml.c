@@ -350,6 +350,15 @@ static void read_namespace(struct reader *r, const yaml_node_t *root)
 						   .kind = NETPOL_NAMESPACE});
 }
 
+static bool is_admin_kind(const char *kind)
+{
+	for (size_t i = 0; i < KUBE_NETPOL_ADMIN_KINDS; i++) {
+		if (strcmp(kind, kube_netpol_admin_kinds[i].kind) == 0)
+			return true;
+	}
+	return false;
+}
+
 /* Calico has a kind of the same name. Items of a list of one kind need not name it. */
 static void read_object(void *arg, const yaml_node_t *root, const char *list)
 {
@@ -364,6 +373,10 @@ static void read_object(void *arg, const yaml_node_t *root, const char *list)
 		read_namespace(r, root);
 	else if (strcmp(kind, "ClusterNetworkPolicy") == 0)
 		read_cluster_policy(r, root);
+	else if (is_admin_kind(kind))
+		yaml_tree_bad(&r->tree, yaml_tree_get(&r->tree, root, "kind"), "kind",
+			      "is not enforced by Loden. Convert it to a ClusterNetworkPolicy",
+			      false);
 	else if (!is_policy && strcasecmp(kind, "NetworkPolicy") != 0)
 		r->y->n_others++;
 	else if (!is_policy && strcmp(kind, "NetworkPolicy") != 0)

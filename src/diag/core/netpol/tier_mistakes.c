@@ -350,3 +350,22 @@ void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy)
 	for (size_t i = 0; i < p.policy->of[NETPOL_OUT].n && !check_families(&p, i); i++)
 		;
 }
+
+struct finding tier_mistakes_admin_kind(const char *kind, const char *plural, size_t n,
+					bool has_other_enforcer, struct arena *a)
+{
+	return (struct finding){
+		"admin-policy-ignored",
+		SEVERITY_RISK,
+		.cause = arena_printf(
+			a, "Loden does not enforce the kind %s, and the cluster has %zu", kind, n),
+		.proof = arena_printf(a, "the API server's list of %s\n", plural),
+		.effect = "their rules have no effect, unless another program enforces them",
+		.remedy = arena_printf(a,
+				       "# Convert them to ClusterNetworkPolicies "
+				       "(docs/cluster-policies.md), and delete them\n"
+				       "kubectl get %s -o yaml\n",
+				       plural),
+		.hint = has_other_enforcer,
+	};
+}

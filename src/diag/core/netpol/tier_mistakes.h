@@ -7,5 +7,8 @@
 
 /* `policy` is one of m->review->policies.cluster. */
 void tier_mistakes_find(struct mistakes *m, const struct netpol_item *policy);
+/* For a cluster that has `n` objects of one of the older kinds. */
+struct finding tier_mistakes_admin_kind(const char *kind, const char *plural, size_t n,
+					bool has_other_enforcer, struct arena *a);
 
 #endif
