@@ -7,6 +7,7 @@
 # Its subnets survive a reboot without the API server, and a rollback of one node.
 if [ -z "${LODEN_SANDBOX:-}" ]; then
 	"$(dirname "$0")/../peers/build-released.sh" || exit
+	"$(dirname "$0")/../peers/build.sh" policy-crds || exit
 fi
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/add-ipv6-cases.sh"
@@ -54,6 +55,8 @@ adds_ipv6 vxlan
 adds_ipv6 host-gw
 
 echo '--- before the change'
+quiet kubectl apply --validate=false -f "$ROOT/deploy/from-flannel/rights.yml"
+quiet kubectl create --validate=false -f "$LODEN_PEERS/policy-crds/standard.yml"
 configure vxlan
 machine a 1 10.244.0.0/24
 machine b 2 10.244.2.0/24
@@ -71,6 +74,14 @@ policy shop db '{podSelector: {matchLabels: {role: db}}, policyTypes: [Ingress, 
 policy shop office '{podSelector: {matchLabels: {role: web}}, egress: [{to: [{ipBlock: {cidr: 192.168.77.0/24}}]}]}'
 policy shop both '{podSelector: {matchLabels: {role: web}},
 	ingress: [{from: [{ipBlock: {cidr: 192.168.77.0/24}}]}, {from: [{ipBlock: {cidr: "fd77::/64"}}]}]}'
+kubectl create --validate=false -f - <<END
+apiVersion: policy.networking.k8s.io/v1beta1
+kind: ClusterNetworkPolicy
+metadata: {name: lan}
+spec:
+  {tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [{action: Deny, to: [{networks: [172.16.0.0/12]}]}]}
+END
+wait_for 30 'a has the ClusterNetworkPolicy' status_has a '1 ClusterNetworkPolicy'
 for i in a b; do wait_for 30 "$i: the policies are in force" in_force $i 3; done
 reaches 'the old pod b2 is isolated' a1 b2:80 b2:81
 old_flows_start
@@ -83,6 +94,8 @@ want_match 'it names the length that fits' 'IPv6Network: must be a /56 or larger
 plan a 1 vxlan $SIX
 want_match 'it names the old agent' '^FIRST +upgrade 192.168.77.3: ' "$out"
 want_match 'and the policy without IPv6' '^FIRST .*ipBlock only for IPv4: shop/office\. ' "$out"
+want_match 'also of the other kind' '^FIRST .*networks only for IPv4: lan\. ' "$out"
+quiet kubectl delete clusternetworkpolicy lan
 want_match 'and the subnet' '^change .* fd00:10:244::/64' "$out"
 want_match 'it would add an interface' '^would link.add flannel-v6.1 ' "$out"
 want_no_match 'and delete nothing' '^would [a-z_]*[.]del ' "$out"

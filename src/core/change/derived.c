@@ -336,27 +336,42 @@ static bool has_only_ipv4_blocks(const struct netpol_side *side)
 	return has[IPV4] && !has[IPV6];
 }
 
-static void foretell_policies(const struct store *store, struct text *t)
+/* Names the policies of this kind whose blocks lack IPv6. Returns whether there are any. */
+static bool name_ipv4_policies(const struct store *store, enum netpol_kind kind, const char *lead,
+			       struct text *t)
 {
 	const struct netpol_item *item;
 	size_t n = 0;
 
-	for (size_t at = 0; (item = store_next(store, NETPOL_BIT(NETPOL_POLICY), &at));) {
+	for (size_t at = 0; (item = store_next(store, NETPOL_BIT(kind), &at));) {
 		const struct netpol_side *of = item->policy->of;
 
 		if (!has_only_ipv4_blocks(&of[NETPOL_IN]) && !has_only_ipv4_blocks(&of[NETPOL_OUT]))
 			continue;
-		if (n++ < NAMED_MAX)
-			text_add(t, "%s%s/%s",
-				 n > 1 ? ", " : "NetworkPolicies have an ipBlock only for IPv4: ",
-				 TEXT_ESCAPED(item->profile->namespace), TEXT_ESCAPED(item->name));
+		if (n++ >= NAMED_MAX)
+			continue;
+		text_add(t, "%s", n > 1 ? ", " : lead);
+		if (kind == NETPOL_POLICY)
+			text_add(t, "%s/", TEXT_ESCAPED(item->profile->namespace));
+		text_add(t, "%s", TEXT_ESCAPED(item->name));
 	}
 	if (n > NAMED_MAX)
 		text_add(t, " and %zu more", n - NAMED_MAX);
-	if (n)
+	return n > 0;
+}
+
+static void foretell_policies(const struct store *store, struct text *t)
+{
+	if (name_ipv4_policies(store, NETPOL_POLICY,
+			       "NetworkPolicies have an ipBlock only for IPv4: ", t))
 		text_add(t,
 			 ". They do not allow the same connections over IPv6, which new pods may "
 			 "try first. Add the IPv6 ranges\n");
+	if (name_ipv4_policies(store, NETPOL_CLUSTER_POLICY,
+			       "ClusterNetworkPolicies have networks only for IPv4: ", t))
+		text_add(t,
+			 ". These rules do not match over IPv6, so new pods could bypass a Deny. "
+			 "Add the IPv6 ranges\n");
 }
 
 void derived_foretell_obstacles(struct planner *pl, const struct netconf *net, struct text *t)
