@@ -42,8 +42,8 @@ rules:
   resources: [events]
   verbs: [create, patch]
 # For the names of pods and Services in `loden why`. The price: whoever takes the agent's token from a
-# node can read the specs of all pods (but no Secrets). Without these two rules, `loden why` takes
-# addresses and nodes' names, and all else works as before.
+# node can read the specs of all pods (but no Secrets). Without these two rules, `loden why` takes only
+# addresses and nodes' names, and a rollback leaves Loden's firewall tables behind.
 - apiGroups: [""]
   resources: [pods, services]
   verbs: [get, list]
@@ -65,7 +65,7 @@ rules:
 - apiGroups: [""]
   resources: [pods, namespaces]
   verbs: [list, watch]
-# For going back: an agent that flannel or an earlier Loden replaces removes the rules of the policies.
+# For a rollback: an agent that flannel or an earlier Loden replaces removes its policy rules.
 - apiGroups: [apps]
   resources: [daemonsets]
   verbs: [get]

@@ -47,8 +47,8 @@ static const struct mistake one_family = {
 static const struct mistake pods_only = {
 	"cluster-policy-pods-only",
 	"nodes, hostNetwork pods and clients of NodePorts and load balancers can still connect",
-	"Ingress rules of this kind match only pods. To drop the rest, also isolate the pods with a "
-	"NetworkPolicy",
+	"Ingress rules of this kind match only pods. To drop the rest, also isolate the pods with "
+	"a NetworkPolicy",
 };
 
 static void find(const struct place *p, const struct mistake *what, bool hint, const char *cause)
