@@ -97,10 +97,13 @@ static const char *say_silent(const char *text, struct arena *a)
 			    get(text, "subnet", a), small ? " large packets" : "");
 }
 
+/* The log has ClusterNetworkPolicies as TIER/NAME, and NetworkPolicies without their namespace. */
 static const char *say_denied(const char *text, const char *verb, struct arena *a)
 {
 	const char *policies = get(text, "policies", a);
-	const char *who = strcmp(policies, "-") ? arena_printf(a, "NetworkPolicy %s", policies)
+	const bool has_tier = policies[strcspn(policies, ",/")] == '/';
+	const char *kind = has_tier ? "ClusterNetworkPolicy" : "NetworkPolicy";
+	const char *who = strcmp(policies, "-") ? arena_printf(a, "%s %s", kind, policies)
 						: "the NetworkPolicy rules";
 
 	return arena_printf(a, "%s %s %s to %s %s: %s", who, verb, get(text, "from", a),
