@@ -275,11 +275,11 @@ static void print_json(const struct review_row *rows, size_t n, const struct run
 	printf("{\n  \"mode\": \"%s\",\n  \"left_out\": %zu,\n  \"flows\": [",
 	       netpol_mode_names[run->mode], run->traffic.n_left_out);
 	for (const struct review_row *r = rows; r < rows + n; r++) {
-		json_t *row =
-			json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I, s:b}", "from", r->from,
-				  "to", r->to, "port", r->port, "connections", (json_int_t)r->n,
-				  "allowed", !r->denied, "ended", r->ended, "policies", r->why,
-				  "fast", (json_int_t)r->n_fast, "audited", r->audited);
+		json_t *row = json_pack("{s:s, s:s, s:s, s:I, s:b, s:b, s:s, s:I, s:b}", "from",
+					r->from, "to", r->to, "port", r->port, "connections",
+					(json_int_t)r->n, "allowed", !r->denied && !r->audited,
+					"ended", r->ended, "policies", r->why, "fast",
+					(json_int_t)r->n_fast, "audited", r->audited);
 
 		printf("%s\n    ", r == rows ? "" : ",");
 		json_dumpf(row, stdout, 0);

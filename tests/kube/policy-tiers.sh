@@ -96,6 +96,7 @@ wait_for 30 'the log names the connection' logged a \
 	'policy.would_drop from=jail/b2 to=shop/a2 port=80/tcp .*Admin/jail .*rule 1 \(no-jail\)'
 want_exit 'the status counts it' 0 status_has a '1 ClusterNetworkPolicy is only audited, and would have denied [1-9]'
 want_match 'flows shows it' '^jail/b2 +shop/a2 +80/tcp .*WOULD-DROP +ingress: Admin/jail rule 1' "$(on a loden flows)"
+want_eq 'its JSON has the verdict of the mode on' false "$(on a loden flows --json | jq 'any(.flows[]; .audited and .allowed)')"
 policy_del shop
 reaches 'alone they drop nothing' b2 'a1:80 a2:80'
 want_no_match 'and no rule could' ' drop' "$(on a nft list table bridge loden_policy)"
@@ -113,6 +114,7 @@ reaches 'others pass' b1 'a1:80 a2:80 a2:53u'
 reaches 'so does another node' b 'a1:80 a2:80'
 want_exit 'the log names tier, policy and rule' 0 logged a \
 	'policy.dropped from=jail/b2 .*ingress rule 1 \(no-jail\) of ClusterNetworkPolicy jail \(tier Admin, priority 10\) denies'
+want_match 'so does the history' 'ClusterNetworkPolicy Admin/jail dropped jail/b2' "$(on a loden history)"
 cluster_mode onn
 wait_for 5 'a typo is named' status_has a 'cluster-network-policy: it must be off, audit or on'
 want_eq 'and changes nothing' '' "$(reached b2 a2:80)"
