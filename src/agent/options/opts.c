@@ -237,29 +237,7 @@ const struct opts_row opts_table[] = {
 	 .help = "Also replace another project's CNI plugins that have the names of Loden's, such "
 		 "as bridge and portmap. The plugin flannel is always replaced"},
 
-	{SECTION("Health and logs"), "healthz-ip", STRING(healthz_ip), .fallback = "0.0.0.0",
-	 .arg = "IP|NAME", .help = "Address on which /healthz, /readyz and /metrics answer"},
-	{.name = "healthz-port",
-	 INT(healthz_port, INT32_MIN, 65535),
-	 .fallback = "0",
-	 .arg = "PORT",
-	 .help = "Port on which /healthz, /readyz and /metrics answer, and at / a page for "
-		 "browsers. 0 turns them off. The Kubernetes manifest has 8081"},
-	{.name = "healthz-details",
-	 BOOL(healthz_details),
-	 OURS,
-	 .help = "Show the full status page, with names, addresses and causes, to remote clients. "
-		 "Otherwise they see only counters"},
-	{.name = "probe",
-	 BOOL(probe),
-	 OURS,
-	 .fallback = "true",
-	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path "
-		 "MTU and broken checksum offload. While the node has pods, all on the bridge, "
-		 "two more probes test forwarding, through the interface vethloden"},
-	{.name = "fast-path",
-	 BOOL(fast_path),
-	 OURS,
+	{SECTION("Fast path, extension and sandbox"), "fast-path", BOOL(fast_path), OURS,
 	 .help = "Speed up busy connections between pods by caching the kernel's forwarding "
 		 "decision for up to a second. Needs Linux 6.6 and the capability BPF. Firewall "
 		 "counters miss these packets"},
@@ -293,6 +271,27 @@ const struct opts_row opts_table[] = {
 	 .fallback = "true",
 	 .help = "Drop the privileges that the agent does not need, and block unexpected system "
 		 "calls. Set it to false only to debug"},
+
+	{SECTION("Health and logs"), "healthz-ip", STRING(healthz_ip), .fallback = "0.0.0.0",
+	 .arg = "IP|NAME", .help = "Address on which /healthz, /readyz and /metrics answer"},
+	{.name = "healthz-port",
+	 INT(healthz_port, INT32_MIN, 65535),
+	 .fallback = "0",
+	 .arg = "PORT",
+	 .help = "Port on which /healthz, /readyz and /metrics answer, and at / a page for "
+		 "browsers. 0 turns them off. The Kubernetes manifest has 8081"},
+	{.name = "healthz-details",
+	 BOOL(healthz_details),
+	 OURS,
+	 .help = "Show the full status page, with names, addresses and causes, to remote clients. "
+		 "Otherwise they see only counters"},
+	{.name = "probe",
+	 BOOL(probe),
+	 OURS,
+	 .fallback = "true",
+	 .help = "Probe a few other nodes every 20 seconds, to detect packet loss, a small path "
+		 "MTU and broken checksum offload. While the node has pods, all on the bridge, "
+		 "two more probes test forwarding, through the interface vethloden"},
 	{.name = "v",
 	 INT(verbosity, INT32_MIN, INT32_MAX),
 	 .fallback = "0",
