@@ -214,7 +214,7 @@ static json_t *netpol_json(const struct netpol_status *p)
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
 			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms, "cluster",
 			 "mode", netpol_mode_names[p->cluster_mode], "policies",
-			 p->cluster_unknown && !p->n_cluster_policies
+			 (p->cluster_unknown || !p->known) && !p->n_cluster_policies
 				 ? json_null()
 				 : json_integer((json_int_t)p->n_cluster_policies),
 			 "audited_connections", (json_int_t)p->n_audited);

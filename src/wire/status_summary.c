@@ -26,15 +26,14 @@ static const char *state_of(const json_t *feature, const char *key, const char *
 	return json_is_true(json_object_get(feature, key)) ? works : fails;
 }
 
-static bool are_pending(const json_t *policies)
+/* `kind` has the mode and the number of one kind of policies. */
+static void add_policies(struct text *t, const char *name, const json_t *kind, bool in_force)
 {
-	const json_t *count = json_object_get(policies, "policies");
+	const json_t *count = json_object_get(kind, "policies");
+	const char *mode = text_of(kind, "mode");
+	const bool is_pending = !json_is_integer(count) || (json_integer_value(count) && !in_force);
 
-	if (strcmp(text_of(policies, "mode"), "off") == 0)
-		return false;
-	if (!json_is_integer(count))
-		return true;
-	return json_integer_value(count) && !json_is_true(json_object_get(policies, "in_force"));
+	add_setting(t, name, mode, is_pending && strcmp(mode, "off") != 0 ? "-pending" : "");
 }
 
 static const char *ipv6_state(const json_t *status)
@@ -50,6 +49,7 @@ static void add_settings(const json_t *status, const char *node, struct text *fa
 {
 	const json_t *policies = json_object_get(status, "network_policy");
 	const json_t *leak_guard = json_object_get(status, "never_in_clear");
+	const bool in_force = json_is_true(json_object_get(policies, "in_force"));
 	const bool changing = json_is_object(json_object_get(status, "change"));
 	const char *backend = text_of(json_object_get(status, "backend"), "type");
 	char value[FACT_VALUE_SIZE] = "";
@@ -59,12 +59,12 @@ static void add_settings(const json_t *status, const char *node, struct text *fa
 	if (*backend)
 		add_setting(&t, "encryption",
 			    state_of(leak_guard, "in_force", "enforced", "not-enforced"), "");
-	add_setting(&t, "policies", text_of(policies, "mode"),
-		    are_pending(policies) ? "-pending" : "");
+	add_policies(&t, "policies", policies, in_force);
 	add_setting(&t, "fast-path",
 		    state_of(json_object_get(status, "fast_path"), "on", "on", "failed"), "");
 	if (*backend)
 		add_setting(&t, "ipv6", ipv6_state(status), "");
+	add_policies(&t, "cluster-policies", json_object_get(policies, "cluster"), in_force);
 	facts_add(facts, FACT_NAME("settings/%s", node), "%s", value);
 }
 

@@ -19,8 +19,8 @@ const char *const overview_state_ids[] = {"cut-off", "no-agent", "agent-down", "
 					  "ok",	     "not-linux"};
 static_assert(ARRAY_SIZE(overview_state_ids) == OVERVIEW__COUNT, "a state without an id");
 
-static const char *const setting_names[OVERVIEW_SETTING__COUNT] = {"backend", "encryption",
-								   "policies", "fast-path", "ipv6"};
+static const char *const setting_names[OVERVIEW_SETTING__COUNT] = {
+	"backend", "encryption", "policies", "fast-path", "ipv6", "cluster-policies"};
 
 /* ---- reading ---- */
 
@@ -585,8 +585,10 @@ void overview_report(const struct overview *o, bool all, struct text *t)
 		text_add(t, LABEL "%zu with other reports: kubectl loden status --all\n",
 			 "not shown", n_hidden);
 	add_notes(o, all, t);
-	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++)
-		add_setting(o, i, all, t);
+	for (size_t i = 0; i < OVERVIEW_SETTING__COUNT; i++) {
+		if (i != OVERVIEW_CLUSTER_POLICIES)
+			add_setting(o, i, all, t);
+	}
 	add_change(o, t);
 	add_versions(o, t);
 	if (!o->n_asked)

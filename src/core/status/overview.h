@@ -49,6 +49,7 @@ enum overview_setting {
 	OVERVIEW_POLICIES,
 	OVERVIEW_FAST_PATH,
 	OVERVIEW_IPV6,
+	OVERVIEW_CLUSTER_POLICIES, /* not on the screen, because most clusters have none */
 	OVERVIEW_SETTING__COUNT,
 };
 
