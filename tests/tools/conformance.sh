@@ -9,6 +9,7 @@
 # REGEX chooses tests by their names (default: below). Their results are in TALLY, as those of tests/run,
 # and all that they say is in $BUILD/conformance.log. KUBE_FAMILY=6: a cluster with IPv6 alone.
 # KUBE_ADD_IPV6=1: a cluster that begins with IPv4, and gets IPv6 as docs/add-ipv6.md says.
+# KUBE_PASS_ALL=1: under a ClusterNetworkPolicy of the tier Admin that passes everything, and so must change no verdict.
 #
 # The images of the tests are not to be had without a registry. One image takes their place: with the
 # real agnhost and CoreDNS, and Debian's programs instead of Alpine's.
@@ -18,6 +19,7 @@ runner=ginkgo
 [ "${2:-}" != cyclonus ] || runner=cyclonus
 programs=$runner
 [ "${2:-}" != cluster-policy ] || runner=cluster_policy programs='policy-crds policy-suite'
+[ -z "${KUBE_PASS_ALL:-}" ] || programs="$programs policy-crds"
 # shellcheck disable=SC2086 # a list
 "$(dirname "$0")/../peers/build.sh" agnhost coredns e2e.test $programs || exit 1
 . "$(dirname "$0")/../kube/kubelet.sh"
@@ -92,10 +94,35 @@ add_ipv6() {
 	want_eq 'no Node has an IPv6 podCIDR' '1 1' "$(kubectl get nodes -o json | jq '.items[].spec.podCIDRs | length' | xargs)"
 }
 
+agent_status() { # NODE [OPTION]
+	kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods -o name --field-selector "spec.nodeName=$1" |
+		head -n 1)" -- /loden status ${2:+"$2"}
+}
+
+enforces_one_cluster_policy() { # NODE
+	agent_status "$1" --json | jq -e '.network_policy | .in_force and .cluster.mode == "on" and .cluster.policies == 1'
+}
+
+pass_all() {
+	cat >"$T/pass-all.yml" <<-'END'
+		apiVersion: policy.networking.k8s.io/v1beta1
+		kind: ClusterNetworkPolicy
+		metadata: {name: pass-all}
+		spec:
+		  tier: Admin
+		  priority: 0
+		  subject: {namespaces: {}}
+		  ingress: [{action: Pass, from: [{namespaces: {}}]}]
+		  egress: [{action: Pass, to: [{namespaces: {}}, {networks: [0.0.0.0/0, "::/0"]}]}]
+	END
+	want_exit 'a ClusterNetworkPolicy passes everything' 0 kubectl apply -f "$T/pass-all.yml"
+	for i in a b; do wait_for 60 "$i: it is in force" enforces_one_cluster_policy $i; done
+}
+
 # --- a cluster ------------------------------------------------------------------------------------
 
 cluster_up
-[ $runner != cluster_policy ] || quiet kubectl create -f "$LODEN_PEERS/policy-crds/experimental.yml"
+case $programs in *policy-crds*) quiet kubectl create -f "$LODEN_PEERS/policy-crds/experimental.yml" ;; esac
 image_test
 image_loden
 image_e2e
@@ -156,6 +183,7 @@ END
 want_exit 'CoreDNS is installed' 0 kubectl apply -f "$T/dns.yml"
 want_exit 'it answers' 0 kubectl -n kube-system rollout status deployment/coredns --timeout=5m
 [ -z "${KUBE_ADD_IPV6:-}" ] || add_ipv6
+[ -z "${KUBE_PASS_ALL:-}" ] || pass_all
 
 # --- the tests ------------------------------------------------------------------------------------
 
@@ -208,11 +236,13 @@ run_cluster_policy() {
 echo "--- Kubernetes $("$E2E" --version), $(containerd --version | cut -d ' ' -f 1,3), Linux $(uname -r)"
 "run_$runner" "$@"
 [ -s "$tally" ] || fail "no test ran; see $BUILD/conformance.log"
+for i in ${KUBE_PASS_ALL:+a b}; do
+	want_exit "$i: the ClusterNetworkPolicy is still in force" 0 enforces_one_cluster_policy "$i"
+done
 # Many tests, such as those of Netpol, send too few packets for a fast flow. The default ones send enough.
 packets='[1-9][0-9]*'
 [ $# -lt 2 ] || [ $runner = cyclonus ] || packets='[0-9]+'
 for i in ${fast:+a b}; do
-	want_exit "$i: the agent answers" 0 kubectl -n kube-flannel exec "$(kubectl -n kube-flannel get pods -o name \
-		--field-selector "spec.nodeName=$i" | head -n 1)" -- /loden status
+	want_exit "$i: the agent answers" 0 agent_status "$i"
 	want_match "$i: $(echo "$out" | grep '^fast path')" "^fast path  on; .* $packets fast packets" "$out"
 done
