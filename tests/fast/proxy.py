@@ -53,16 +53,19 @@ def admit(app):
     apply_policy(ingress=[{'from': [{'podSelector': {'matchLabels': {'app': app}}}]}])
 
 
-def are_ended(flows):
+def are_ended(flows, node='b'):
     until('all have the mark', lambda: [flow.arrives(wait_s=.01) for flow in flows] and
-          all('mark=1048576' in flow.conntrack('-L', 'b') for flow in flows))
-    whole_status('b')
+          all('mark=1048576' in flow.conntrack('-L', node) for flow in flows))
+    whole_status(node)
     end = time.monotonic() + 1.5
     while time.monotonic() < end:
         for flow in flows:
             assert not flow.arrives() and not flow.arrives(flow.server, flow.client)
-    kubectl('delete', 'networkpolicy', 'fast')
-    until('it is gone', lambda: not whole_status('b')['network_policy']['isolated_pods'])
+
+
+def delete_policy(kind='networkpolicy', node='b'):
+    kubectl('delete', kind, 'fast')
+    until('it is gone', lambda: not whole_status(node)['network_policy']['isolated_pods'])
 
 
 @case
@@ -79,6 +82,7 @@ def policy():
     until('loden flows shows both', lambda: shown().count('(1 fast)') == 2)
     admit('nobody')
     are_ended(flows)
+    delete_policy()
 
 
 @case
@@ -96,3 +100,44 @@ def ip_block():
         flow.fast('b')
     allow('198.51.100.0/24')
     are_ended(flows)
+    delete_policy()
+
+
+def deny(app, **rules):
+    kubectl('apply', '--validate=false', '-f', '-', stdin=json.dumps({
+        'apiVersion': 'policy.networking.k8s.io/v1beta1', 'kind': 'ClusterNetworkPolicy', 'metadata': {'name': 'fast'},
+        'spec': {'tier': 'Admin', 'priority': 1, 'subject': {'pods': {'podSelector': {'matchLabels': {'app': app}}}},
+                 **{direction: [{'action': 'Deny', **rule}] for direction, rule in rules.items()}}}))
+
+
+def answering():
+    """The ports of b1 that a new connection of a1 reaches in both families."""
+    b1 = f'{address("b1")},{address("b1", True)}'
+    return on('a', f'ip netns exec a1 "$ROOT/tests/netns/talk.py" try tcp={b1}:80 udp={b1}:7000u').split()
+
+
+def is_denied(node, app, **rules):
+    flows = [Flow(kind, v6, SERVICE) for kind, v6 in ((TCP, False), (UDP, True))]
+    for flow in flows:
+        flow.fast().by_hand()
+    until('new connections pass', lambda: answering() == ['tcp', 'udp'])
+    deny(app, **rules)
+    are_ended(flows, node)
+    assert answering() == []
+
+
+@case
+def admin_ingress():
+    """an ingress Deny of the tier Admin ends fast flows that a NetworkPolicy allows, and no new one passes"""
+    admit('web')
+    until('it is in force', lambda: whole_status('b')['network_policy']['isolated_pods'])
+    is_denied('b', 'db', ingress={'from': [{'namespaces': {}}]})
+    kubectl('delete', 'clusternetworkpolicy', 'fast')
+    delete_policy()
+
+
+@case
+def admin_egress():
+    """so does an egress Deny, as the first policy of the cluster"""
+    is_denied('a', 'web', egress={'to': [{'networks': ['0.0.0.0/0', '::/0']}]})
+    delete_policy('clusternetworkpolicy', 'a')

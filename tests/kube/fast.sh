@@ -1,12 +1,20 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# The fast path beside the real kube-proxy, in the modes iptables and nftables, with node ports and NetworkPolicies.
+# The fast path beside the real kube-proxy, in the modes iptables and nftables, with node ports, NetworkPolicies and
+# ClusterNetworkPolicies.
+if [ -z "${LODEN_SANDBOX:-}" ] && [ "$(id -u)" = 0 ]; then
+	"$(dirname "$0")/../peers/build.sh" policy-crds || { echo 'skip: the CRDs are out of reach' && exit 77; }
+fi
 KUBE_FAMILY=46
 . "$(dirname "$0")/policies.sh"
 . "$(dirname "$0")/policy-cases.sh"
 . "$ROOT/tests/fast/cluster.sh"
 
 policy_cluster
+quiet kubectl create --validate=false -f "$LODEN_PEERS/policy-crds/standard.yml"
+quiet kubectl apply --validate=false -f "$ROOT/deploy/from-flannel/rights.yml"
+quiet kubectl wait --for=condition=Established crd --all
+echo on >"$T/cluster-network-policy"
 namespace shop ''
 sysctl -qw net.bridge.bridge-nf-call-iptables=0 net.bridge.bridge-nf-call-ip6tables=0
 for i in a:1 b:2; do
