@@ -427,6 +427,40 @@ static void what_policies_deny_now_is_not_reopened(void **state)
 	has_not(yaml, "far");
 }
 
+#define TIER(name, tier, rules)                                                           \
+	"---\napiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\n" \
+	"metadata: {name: " name "}\nspec: {tier: " tier                                  \
+	", priority: 1, subject: {namespaces: {}}, " rules "}\n"
+
+static void what_a_tier_denies_gets_no_rule(void **state)
+{
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db"),
+			      podless = app("shop", "job");
+
+	(void)state;
+	put_pod("db-1", "app db\n", "");
+	put_policies(&present, TIER("ssh", "Admin",
+				    "egress: [{action: Deny, to: [{networks: [10.0.0.0/8]}], "
+				    "protocols: [{tcp: {destinationPort: {number: 22}}}]}]"));
+	put_policies(&present, TIER("ftp", "Baseline",
+				    "ingress: [{action: Deny, from: [{namespaces: {}}], "
+				    "protocols: [{tcp: {destinationPort: {number: 21}}}]}]"));
+	saw(web, db, 5432);
+	saw(web, db, 21);
+	saw(web, db, 22);
+	saw(web, podless, 22);
+	for (int audits = 0; audits < 2; audits++) {
+		present.audits_tiers = audits;
+		suggest_for("shop");
+		assert_true(allows(web, db, 5432));
+		assert_false(allows(web, db, 21) || allows(web, db, 22));
+		assert_false(allows(web, podless, 22));
+		assert_int_equal(count(notes(SUGGESTION_WARNINGS), "ClusterNetworkPolicy"), 2);
+		has(notes(SUGGESTION_WARNINGS), "ssh (tier Admin) selects pods here. What it");
+		has(notes(SUGGESTION_WARNINGS), "ftp (tier Baseline) selects pods here. After");
+	}
+}
+
 static void dns_is_found_and_stays_open_to_all(void **state)
 {
 	const struct flow_end dns = workload("kube-system", "Deployment", "dns", "app dns\n");
@@ -485,6 +519,7 @@ int main(void)
 		TEST(the_rest_is_listed),
 		TEST(what_a_scan_finds_stays_closed),
 		TEST(what_policies_deny_now_is_not_reopened),
+		TEST(what_a_tier_denies_gets_no_rule),
 		TEST(dns_is_found_and_stays_open_to_all),
 		TEST(json_has_the_same_policies),
 	};

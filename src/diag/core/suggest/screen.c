@@ -42,11 +42,14 @@ static bool is_found_by(const struct scan *s, const struct flow_record *r)
 }
 
 /* For FLOW_END_MANY it is one for documentation (RFC 5737, RFC 3849), which only a wide ipBlock
- * has. A workload without a pod has none. */
-static struct ip address_of(const struct flow_end *e, const struct draft_workload *w, bool v6)
+ * has. A workload without a pod gets one of the pod network, which a Deny may cover. */
+static struct ip address_of(const struct draft *d, const struct flow_end *e,
+			    const struct draft_workload *w, bool v6)
 {
 	struct ip ip = w ? w->pod->ip[v6] : e->ip;
 
+	if (w && !ip_is_set(&ip))
+		ip = cidr_last(&d->cluster->network[v6]);
 	if (e->kind == FLOW_END_MANY)
 		ip_parse(v6 ? "2001:db8::1" : "203.0.113.1", &ip);
 	return ip;
@@ -68,7 +71,7 @@ static bool is_denied_now(struct draft *d, const struct flow_record *r)
 
 		w[at] = draft_find(d, ends[at]);
 		pod = w[at] ? draft_pod(d, w[at]) : NULL;
-		ip = address_of(ends[at], w[at], v6);
+		ip = address_of(d, ends[at], w[at], v6);
 		peers[at] = judge_peer(d->cluster->store, &ip, pod);
 	}
 	flow = (struct netpol_flow){peers[NETPOL_OUT].ip, peers[NETPOL_IN].ip, r->protocol,

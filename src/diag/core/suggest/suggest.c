@@ -167,6 +167,25 @@ static void note_present_policies(struct draft *d)
 	}
 }
 
+/* Rules for DNS, and those that allow more than was seen, may meet a Deny that no record has. */
+static void note_cluster_policies(struct draft *d, struct draft_workload *w)
+{
+	draft_pod(d, w);
+	for (size_t i = 0; i < w->judged.n_policies; i++) {
+		const struct netpol_item *present = w->judged.policies[i];
+		const enum netpol_tier tier = present->policy->cluster.tier;
+
+		if (present->kind != NETPOL_CLUSTER_POLICY)
+			continue;
+		draft_note(d, SUGGESTION_WARNINGS,
+			   "The ClusterNetworkPolicy %s (tier %s) selects pods here. %s",
+			   present->name, netpol_tier_names[tier],
+			   tier == NETPOL_TIER_ADMIN
+				   ? "What it accepts or denies, this file cannot change."
+				   : "After you apply this file, it no longer applies to them.");
+	}
+}
+
 static void note_losses(struct draft *d)
 {
 	const struct suggestion_notes *notes = d->result->notes;
@@ -195,6 +214,7 @@ const struct suggestion *suggest(const struct flow_history *h, const struct sugg
 		if (!draft_covers(&d, w))
 			continue;
 		n_covered++;
+		note_cluster_policies(&d, w);
 		if (w->seen)
 			permits_add_dns(&d, w->leader);
 		else
