@@ -8,6 +8,9 @@
 
 #include "agent/options/opts.h"
 #include "cli/flow_input.h"
+#include "core/flows/replay.h"
+#include "diag/cmd/policies.h"
+#include "diag/cmd/target.h"
 #include "diag/wire/report/report_page.h"
 
 #define EXIT_CANNOT 2
@@ -31,7 +34,37 @@ static int read_nodes(struct arena *a, struct report_input *ret, struct err *err
 	return err_set(err, -EPIPE, "the input is truncated. Try again");
 }
 
-static int print_page(int argc, char *argv[], struct arena *a, struct err *err)
+static bool has_drops(const struct flow_history *h)
+{
+	for (size_t i = 0; i < h->n_records; i++) {
+		if (h->records[i].verdict != FLOW_ALLOWED)
+			return true;
+	}
+	return false;
+}
+
+/* The page is also printed if the API server does not answer. It borrows from `policies`. */
+static void name_deniers(struct report_page *p, struct opts *o, struct policies *policies)
+{
+	struct review now;
+	struct err err;
+
+	if (!has_drops(&p->history))
+		return;
+	target_choose(o);
+	if (policies_mode(o, false) == NETPOL_OFF)
+		return;
+	policies_begin(policies, o);
+	if (policies_load(policies, o, &err) < 0) {
+		p->no_policies = arena_strdup(&policies->arena, err.text);
+		return;
+	}
+	now = policies_review(policies);
+	replay_name_deniers(&p->history, &now);
+}
+
+static int print_page(int argc, char *argv[], struct policies *policies, struct arena *a,
+		      struct err *err)
 {
 	static char buf[OUTPUT_SIZE];
 	struct text page = TEXT(buf);
@@ -50,6 +83,7 @@ static int print_page(int argc, char *argv[], struct arena *a, struct err *err)
 		r = flow_input_read(stdin, since_s, a, &p.history, err);
 	if (r != 0)
 		return r;
+	name_deniers(&p, &o, policies);
 	report_page_format(&p, a, &page);
 	if (page.cut)
 		return err_set(err, -E2BIG, "the page exceeds %u MiB. Choose one namespace with -n",
@@ -61,9 +95,10 @@ static int print_page(int argc, char *argv[], struct arena *a, struct err *err)
 int report_main(int argc, char *argv[])
 {
 	_cleanup_(arena_fini) struct arena a = {0};
+	_cleanup_(policies_fini) struct policies policies = {.profiles = true};
 	struct err err;
 
-	if (print_page(argc, argv, &a, &err) == 0)
+	if (print_page(argc, argv, &policies, &a, &err) == 0)
 		return 0;
 	fprintf(stderr, "%s\n", err.text);
 	return EXIT_CANNOT;

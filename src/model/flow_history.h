@@ -53,6 +53,7 @@ struct flow_record {
 	bool from_own_node; /* as kubelet's probes. Policies always allow that */
 	uint64_t count;
 	uint32_t first_s, last_s;
+	const char *deniers; /* not stored; see replay_name_deniers(). NULL = none is known */
 };
 
 enum _packed_ flow_gap_reason {

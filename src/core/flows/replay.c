@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "core/netpol/map.h"
+#include "core/netpol/say.h"
+
+#define DENIERS_SIZE 2000 /* enough for three of the longest names in each direction */
 
 /* A workload, and the pod that stands for it. */
 struct stand_in {
@@ -80,28 +83,54 @@ static struct ip address_of(const struct review *r, const struct flow_end *end,
 	return end->workload ? cidr_last(&r->subnet[v6]) : end->ip;
 }
 
+static struct netpol_flow flow_of(const struct review *r, const struct flow_record *record)
+{
+	return (struct netpol_flow){address_of(r, &record->from, &record->to),
+				    address_of(r, &record->to, &record->from), record->protocol,
+				    record->port};
+}
+
+/* By direction: NETPOL_OUT is about the source, NETPOL_IN about the target. */
+struct ends {
+	struct stand_in of[NETPOL_DIRECTION__COUNT];
+};
+
+static struct ends ends_of(struct replay *p, const struct flow_record *record)
+{
+	return (struct ends){{[NETPOL_OUT] = stand_in_of(p, record->from.workload),
+			      [NETPOL_IN] = stand_in_of(p, record->to.workload)}};
+}
+
+static struct judge_reason judge_end(const struct replay *p, size_t when, const struct ends *ends,
+				     enum netpol_direction d, const struct netpol_flow *flow)
+{
+	const struct ip *peer_ip = d == NETPOL_IN ? &flow->from : &flow->to;
+	const struct judge_peer peer =
+		judge_peer(p->reviews[when]->store, peer_ip, ends->of[!d].pod);
+
+	if (!ends->of[d].pod)
+		return (struct judge_reason){JUDGE_OPEN};
+	return judge_flow(&ends->of[d].judged[when], d, &peer, flow);
+}
+
 static bool denies(struct replay *p, size_t when, const struct flow_record *record)
 {
-	const struct review *r = p->reviews[when];
-	const struct stand_in from = stand_in_of(p, record->from.workload),
-			      to = stand_in_of(p, record->to.workload);
-	const struct netpol_flow flow = {address_of(r, &record->from, &record->to),
-					 address_of(r, &record->to, &record->from),
-					 record->protocol, record->port};
-	const struct judge_peer source = judge_peer(r->store, &flow.from, from.pod),
-				target = judge_peer(r->store, &flow.to, to.pod);
-	struct judge_reason out = {0}, in = {0};
+	const struct ends ends = ends_of(p, record);
+	const struct netpol_flow flow = flow_of(p->reviews[when], record);
+	const struct judge_reason out = judge_end(p, when, &ends, NETPOL_OUT, &flow),
+				  in = judge_end(p, when, &ends, NETPOL_IN, &flow);
 
-	if (from.pod)
-		out = judge_flow(&from.judged[when], NETPOL_OUT, &target, &flow);
-	if (to.pod)
-		in = judge_flow(&to.judged[when], NETPOL_IN, &source, &flow);
 	return judge_denies(&out) || judge_denies(&in);
 }
 
 static bool is_known(const struct flow_end *end)
 {
 	return end->kind != FLOW_END_POD && end->kind != FLOW_END_MANY;
+}
+
+static bool can_judge(const struct flow_record *r)
+{
+	return !r->many_ports && is_known(&r->from) && is_known(&r->to);
 }
 
 size_t replay_keep_ending(struct flow_history *h, const struct review *before,
@@ -115,7 +144,7 @@ size_t replay_keep_ending(struct flow_history *h, const struct review *before,
 
 		if (!r->answered || r->from_own_node)
 			continue;
-		if (r->many_ports || !is_known(&r->from) || !is_known(&r->to))
+		if (!can_judge(r))
 			n_unknown++;
 		else if (!denies(&p, 0, r) && denies(&p, 1, r))
 			h->records[n_kept++] = *r;
@@ -123,4 +152,50 @@ size_t replay_keep_ending(struct flow_history *h, const struct review *before,
 	h->n_records = n_kept;
 	map_fini(&p.stand_ins);
 	return n_unknown;
+}
+
+/* The records are those of all nodes, so an address of this node could blame the wrong rule. */
+static void use_own_address(const struct netpol_item *pod, struct ip *ip)
+{
+	if (pod && ip_is_set(&pod->ip[!ip_is_v4(ip)]))
+		*ip = pod->ip[!ip_is_v4(ip)];
+}
+
+static const char *deniers_of(struct replay *p, const struct flow_record *record)
+{
+	static const enum netpol_direction path_order[] = {NETPOL_OUT, NETPOL_IN};
+	const struct ends ends = ends_of(p, record);
+	struct netpol_flow flow = flow_of(p->reviews[0], record);
+	char words[DENIERS_SIZE] = "";
+	struct text t = TEXT(words);
+
+	use_own_address(ends.of[NETPOL_OUT].pod, &flow.from);
+	use_own_address(ends.of[NETPOL_IN].pod, &flow.to);
+	for (size_t i = 0; i < ARRAY_SIZE(path_order); i++) {
+		const enum netpol_direction d = path_order[i];
+		const struct judge_reason reason = judge_end(p, 0, &ends, d, &flow);
+		const bool is_audited = reason.verdict == JUDGE_AUDITED;
+
+		if (!judge_denies(&reason) && !is_audited)
+			continue;
+		text_add(&t, "%s%s: ", t.len ? "; " : "", netpol_direction_names[d]);
+		say_deniers(&ends.of[d].judged[0], d, &reason, &t);
+		if (reason.verdict == JUDGE_DENIED || is_audited)
+			text_add(&t, " rule %zu%s", reason.rule + 1,
+				 is_audited ? " (audited)" : "");
+	}
+	return t.len ? arena_strdup(p->reviews[0]->a, words) : NULL;
+}
+
+void replay_name_deniers(struct flow_history *h, const struct review *now)
+{
+	struct replay p = {{now, now}};
+
+	for (size_t i = 0; i < h->n_records; i++) {
+		struct flow_record *r = &h->records[i];
+
+		if (r->verdict != FLOW_ALLOWED && can_judge(r))
+			r->deniers = deniers_of(&p, r);
+	}
+	map_fini(&p.stand_ins);
 }

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #ifndef CORE_FLOWS_REPLAY_H
 #define CORE_FLOWS_REPLAY_H
-/* Judges recorded connections by other policies, for `loden policy try`. A workload is judged as
- * one of its pods. If it has none now, its recorded labels count, and it has no named ports. */
+/* Judges recorded connections by other policies, for `loden policy try` and the report. A workload
+ * is judged as one of its pods. If it has none now, its recorded labels count, and it has no named
+ * ports. */
 
 #include "core/netpol/review.h"
 #include "model/flow_history.h"
@@ -16,5 +17,10 @@ const struct netpol_item *replay_pod(const struct store *s, const struct workloa
  * cannot be judged, because a pod or port of theirs is not known. */
 size_t replay_keep_ending(struct flow_history *h, const struct review *before,
 			  const struct review *after);
+
+/* A record does not say which policy has dropped it. This names those that deny it now, in each
+ * record that is not FLOW_ALLOWED: "ingress: Admin/lan rule 1". The texts are in the review's
+ * arena. */
+void replay_name_deniers(struct flow_history *h, const struct review *now);
 
 #endif

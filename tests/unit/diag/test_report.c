@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include <errno.h>
 
-#include "../flow_scene.h"
+#include "../suggest_scene.h"
+#include "core/flows/replay.h"
 #include "diag/wire/report/report_page.h"
 
 #define STATUS(name, ip, ready, problem)                                     \
@@ -148,6 +149,49 @@ static void the_map_begins_with_drops(void **state)
 	has(html, "class=\"card\">No connection matches");
 }
 
+static const char *format_with_deniers(void)
+{
+	struct review now = review_begin(&present, &arena);
+
+	now.subnet[IPV4] = net("10.244.1.0/24");
+	replay_name_deniers(&history, &now);
+	return format(A);
+}
+
+static void a_drop_names_the_policies_that_deny_it_now(void **state)
+{
+	static const struct netpol_profile profile = {"shop", "app db\n", ""};
+	const struct flow_end web = app("shop", "web"), db = app("shop", "db");
+	const char *html;
+
+	store_put(&present, &(struct netpol_item){1, "db-0", &profile, .ip = {addr("10.244.2.7")},
+						  .kind = NETPOL_POD});
+	put_policies(&present,
+		     "apiVersion: policy.networking.k8s.io/v1beta1\nkind: ClusterNetworkPolicy\n"
+		     "metadata: {name: lan}\n"
+		     "spec: {tier: Admin, priority: 1, subject: {namespaces: {}}, egress: [\n"
+		     " {action: Deny, to: [{networks: [10.244.1.0/24]}]},\n"
+		     " {action: Deny, to: [{networks: [192.168.0.0/16]}]}]}\n"
+		     "---\napiVersion: networking.k8s.io/v1\nkind: NetworkPolicy\n"
+		     "metadata: {name: db}\nspec: {podSelector: {matchLabels: {app: db}}}\n");
+	saw(web, outside("192.168.1.1"), 80)->verdict = FLOW_DROPPED;
+	saw(web, db, 81)->verdict = FLOW_DROPPED;
+	saw(web, outside("203.0.113.1"), 82)->verdict = FLOW_DROPPED;
+	saw(MANY, db, 83)->verdict = FLOW_DROPPED;
+	saw(web, db, 84);
+	html = format_with_deniers();
+	has(html,
+	    "80/tcp</td><td class=\"bad\"><b>dropped</b><small>now by egress: Admin/lan rule 2<");
+	has(html, "81/tcp</td><td class=\"bad\"><b>dropped</b><small>now by ingress: db<");
+	assert_int_equal(count(html, "now by "), 2);
+	has_not(html, "are not known");
+	present.audits_tiers = true;
+	has(format_with_deniers(), "now by egress: Admin/lan rule 2 (audited)<");
+	page.no_policies = "<timeout>";
+	has(format(A), "The policies behind the drops are not known: &#60;timeout");
+	end_scene(state);
+}
+
 static void it_says_what_it_lacks(void **state)
 {
 	const struct flow_end web = app("shop", "web");
@@ -194,6 +238,7 @@ int main(void)
 		TEST(the_matrix_has_the_worse_family),
 		TEST(the_number_of_nodes_is_limited),
 		TEST(the_map_begins_with_drops),
+		TEST(a_drop_names_the_policies_that_deny_it_now),
 		TEST(it_says_what_it_lacks),
 		TEST(names_stay_text),
 	};

@@ -202,10 +202,12 @@ static void add_row(struct text *t, const struct flow_record *r, size_t line, st
 	page_html_element(t, "td", flow_words_end(&r->from, a));
 	page_html_element(t, "td", flow_words_end(&r->to, a));
 	page_html_element(t, "td", flow_words_port(r, a));
-	text_add(t, "<td class=\"%s\"><b>%s</b></td><td>%llu</td><td>%s</td></tr>\n",
-		 page_drawing_classes[r->verdict],
-		 allowed && !r->answered ? "no reply" : verdicts[r->verdict],
-		 (unsigned long long)r->count, TEXT_TIME(r->last_s));
+	text_add(t, "<td class=\"%s\"><b>%s</b>", page_drawing_classes[r->verdict],
+		 allowed && !r->answered ? "no reply" : verdicts[r->verdict]);
+	if (r->deniers)
+		page_html_element(t, "small", arena_printf(a, "now by %s", r->deniers));
+	text_add(t, "</td><td>%llu</td><td>%s</td></tr>\n", (unsigned long long)r->count,
+		 TEXT_TIME(r->last_s));
 }
 
 static void add_connections(struct text *t, const struct space *s, size_t n)

@@ -220,6 +220,10 @@ void report_page_format(const struct report_page *p, struct arena *a, struct tex
 	add_problems(t, &p->input, a);
 	text_add(t, "</section>\n");
 	report_map_add(map, t);
+	if (p->no_policies)
+		page_html_element(t, "p",
+				  arena_printf(a, "The policies behind the drops are not known: %s",
+					       p->no_policies));
 	text_add(t,
 		 "<footer>As of %s, by Loden %s.</footer>\n<script>%s</script>\n</body>\n</html>\n",
 		 TEXT_TIME(p->now_s), LODEN_VERSION, script);

@@ -8,8 +8,9 @@
 #include "model/flow_history.h"
 
 struct report_page {
-	const char *cluster;   /* its name; NULL = none */
-	const char *namespace; /* the only one on the map; NULL = all */
+	const char *cluster;	 /* its name; NULL = none */
+	const char *namespace;	 /* the only one on the map; NULL = all */
+	const char *no_policies; /* why they could not be read; NULL = no such failure */
 	int64_t now_s;
 	struct report_input input;
 	struct flow_history history;
