@@ -283,7 +283,7 @@ bool review_explain(struct review *r, const struct review_flow *f, const struct 
 		}
 		if (v.reason[d].verdict != JUDGE_OPEN && !is_of_tier(&v.reason[d])) {
 			text_add(t, ", isolated by ");
-			say_policies(review_pod(r, v.pod[d]), d, t);
+			say_deniers(review_pod(r, v.pod[d]), d, &v.reason[d], t);
 		}
 		text_add(t, ": ");
 		say_reason(&v.reason[d], d, t);
@@ -312,7 +312,7 @@ void review_summarize(struct review *r, const struct review_flow *f, struct text
 		text_add(headline, "ClusterNetworkPolicy %s", v.reason[d].policy->name);
 	} else {
 		text_add(headline, "NetworkPolicy %s/", v.pod[d]->profile->namespace);
-		say_policies(review_pod(r, v.pod[d]), d, headline);
+		say_deniers(review_pod(r, v.pod[d]), d, &v.reason[d], headline);
 	}
 	text_add(headline, " denies %s from ", netpol_direction_names[d]);
 	say_end(v.pod[NETPOL_OUT], &f->flow.from, headline);

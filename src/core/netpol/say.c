@@ -25,15 +25,16 @@ void say_policy(const struct netpol_item *policy, struct text *t)
 	text_add(t, "%s", policy->name);
 }
 
-void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct text *t)
+static void add_isolating(const struct judge_pod *pod, enum netpol_direction d, bool with_tiers,
+			  struct text *t)
 {
 	size_t n = 0;
 
 	for (size_t i = 0; i < pod->n_policies; i++) {
 		const struct netpol_item *policy = pod->policies[i];
 		const struct netpol_side *side = &policy->policy->of[d];
-		const bool isolates =
-			side->isolates || (side->denies && judge_uses(pod, policy, d));
+		const bool isolates = side->isolates ||
+				      (with_tiers && side->denies && judge_uses(pod, policy, d));
 
 		if (!isolates || ++n > NAMES_MAX)
 			continue;
@@ -46,13 +47,18 @@ void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct t
 		text_add(t, "-");
 }
 
+void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct text *t)
+{
+	add_isolating(pod, d, true, t);
+}
+
 void say_deniers(const struct judge_pod *pod, enum netpol_direction d, const struct judge_reason *r,
 		 struct text *t)
 {
 	if (r->verdict == JUDGE_DENIED || r->verdict == JUDGE_AUDITED)
 		say_policy(r->policy, t);
-	else
-		say_policies(pod, d, t);
+	else /* the tiers have left it to the NetworkPolicies, unless a limit has decided */
+		add_isolating(pod, d, pod->over != NETPOL_WITHIN_LIMITS, t);
 }
 
 void say_rule(const struct netpol_item *policy, enum netpol_direction d, size_t rule,

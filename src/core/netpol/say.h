@@ -15,7 +15,7 @@ void say_policies(const struct judge_pod *pod, enum netpol_direction d, struct t
 /* "egress rule 2 (no-lan) of ClusterNetworkPolicy lan (tier Admin, priority 10)" */
 void say_rule(const struct netpol_item *policy, enum netpol_direction d, size_t rule,
 	      struct text *t);
-/* The policies behind a denial: "Admin/lan", or as say_policies(). */
+/* The policies behind a denial: "Admin/lan", or the NetworkPolicies that isolate the pod. */
 void say_deniers(const struct judge_pod *pod, enum netpol_direction d, const struct judge_reason *r,
 		 struct text *t);
 /* "ingress rule 1 of shop/db allows this source, but not this port" */

@@ -30,7 +30,7 @@ static const struct mistake same_priority = {
 };
 static const struct mistake blocks_dns = {
 	"cluster-policy-blocks-dns",
-	"these pods cannot resolve names, so their connections to Services hang",
+	"these pods cannot resolve names, and their connections to Services hang",
 	"Put an Accept for the DNS pods' port before that rule, for UDP and TCP",
 };
 static const struct mistake blocks_api_server = {
