@@ -459,6 +459,17 @@ static void a_port_that_is_not_understood_fails_closed(void **state)
 	}
 }
 
+static void an_unknown_field_opens_no_port(void **state)
+{
+	const struct netpol_policy *p =
+		with_rule("{'action':'Accept','to':[{'nodes':{}}],'ports':[{'namedPort':'a'}]}");
+	const struct netpol_rule *r = p->of[NETPOL_OUT].rules;
+
+	(void)state;
+	assert_has(p->flaw, "egress rule 1 has an unknown field");
+	assert_true(r->n_ports == 1 && !r->ports->protocol);
+}
+
 static void a_policy_that_is_not_understood_is_named(void **state)
 {
 	static const char *const specs[][2] = {
@@ -546,6 +557,7 @@ int main(void)
 		CASE(an_audit_changes_no_element),
 		CASE(an_audit_alone_turns_on_no_address_check),
 		CASE(the_mode_follows_both_keys),
+		CASE(an_unknown_field_opens_no_port),
 		CASE(only_a_failure_in_the_mode_on_holds_pods_up),
 		CASE(networks_need_neither_pods_nor_nodes),
 		CASE(sctp_has_its_own_ports),

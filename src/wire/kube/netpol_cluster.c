@@ -222,15 +222,8 @@ static void flaw(const struct reader *r, const char *what, const char *effect)
 				     r->number, what, effect);
 }
 
-static void read_protocols(struct reader *r, const json_t *list)
+static void fail_ports(struct reader *r, const char *what)
 {
-	static const char what[] = "has an invalid or unsupported protocol or port";
-	bool valid = !list || json_is_array(list);
-
-	for (size_t i = 0; i < json_array_size(list); i++)
-		valid &= read_protocol(r, json_array_get(list, i));
-	if (valid)
-		return;
 	if (r->rule.action == NETPOL_ACCEPT) {
 		flaw(r, what, "that part allows nothing");
 		add_port(r, (struct netpol_port){0});
@@ -239,6 +232,28 @@ static void read_protocols(struct reader *r, const json_t *list)
 		r->rule.action = NETPOL_DENY;
 		r->rule.n_ports = 0;
 	}
+}
+
+static void read_protocols(struct reader *r, const json_t *list)
+{
+	bool valid = !list || json_is_array(list);
+
+	for (size_t i = 0; i < json_array_size(list); i++)
+		valid &= read_protocol(r, json_array_get(list, i));
+	if (!valid)
+		fail_ports(r, "has an invalid or unsupported protocol or port");
+}
+
+/* Another version of the CRD may have a field that narrows a rule, as `ports` did. */
+static bool has_unknown_field(const struct reader *r, const json_t *rule)
+{
+	const char *const keys[] = {"name", "action", "protocols",
+				    r->d == NETPOL_IN ? "from" : "to"};
+	size_t n_known = 0;
+
+	for (size_t i = 0; i < ARRAY_SIZE(keys); i++)
+		n_known += json_object_get(rule, keys[i]) != NULL;
+	return json_object_size(rule) > n_known;
 }
 
 static void fail_closed(struct reader *r, const char *what)
@@ -279,6 +294,8 @@ static struct netpol_rule read_rule(struct reader *r, const json_t *from)
 		problem = read_peer(r, json_array_get(peers, i));
 	if (problem)
 		fail_closed(r, problem);
+	else if (has_unknown_field(r, from))
+		fail_ports(r, "has an unknown field, such as the `ports` of early CRDs");
 	else
 		read_protocols(r, json_object_get(from, "protocols"));
 	r->rule.peers = r->peers;
