@@ -123,6 +123,26 @@ cluster_mode on
 echo '--- the CRD gets another version'
 crd experimental '.spec.versions |= map(.served = (.name == "v1beta1"))'
 VERSION=v1beta1
+
+echo '--- its conversion webhook is down, and the agent restarts'
+convert() { quiet kubectl patch "crd/clusternetworkpolicies.$GROUP" --type=merge -p "{\"spec\": {\"conversion\": $1}}"; }
+cannot_list() { ! kubectl get --request-timeout=2s --raw "/apis/$GROUP/$VERSION/clusternetworkpolicies"; }
+wait_for 15 'the policy is saved' on a grep -qa '"Deny".*"jail"' /var/lib/loden/policies
+convert '{"strategy": "Webhook",
+	"webhook": {"conversionReviewVersions": ["v1"], "clientConfig": {"url": "https://127.0.0.1:9/"}}}'
+wait_for 10 'the API server cannot list the policies' cannot_list
+agent_stop a
+kube_agent_start a --ip-masq
+wait_for 60 'the status names them' status_has a 'ClusterNetworkPolicies are no longer updated: .*clusternetworkpolicies'
+want_no_match 'it does not call the server busy' 'server is busy' "$(on a loden status)"
+policy shop web '{podSelector: {matchLabels: {app: web}}}'
+reaches 'a new NetworkPolicy is enforced' b1 a1:80 a2:80
+reaches 'and the saved Deny stays' b2 '' a1:80
+policy_del shop
+convert '{"strategy": "None", "webhook": null}'
+for i in a b; do wait_for 60 "$i recovers" has_tiers $i 1; done
+
+echo '--- a Deny of all pods, and of one port'
 tier closed Admin 20 "$SHOP" "ingress: [{action: Deny, from: [$ALL]}], egress: [{action: Deny, to: [{networks: [0.0.0.0/0]}],
 	protocols: [{tcp: {destinationPort: {number: 81}}}]}]"
 for i in a b; do wait_for 20 "$i follows" has_tiers $i 2; done

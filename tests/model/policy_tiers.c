@@ -159,6 +159,20 @@ static void only_a_failure_in_the_mode_on_holds_pods_up(void **state)
 	assert_has(status(), "NOT IN FORCE");
 }
 
+static void saved_tiers_stand_in_for_a_list_that_fails(void **state)
+{
+	(void)state;
+	node_set_modes(&n, NETPOL_ON, NETPOL_ON);
+	node_put_cluster_policy(&n, "first", NO_MAIL);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_SAVED});
+	node_list(&n, ~TIERS);
+	node_tell(&n, (struct netpol_news){NETPOL_NEWS_REFUSED, NETPOL_CLUSTER_POLICY,
+					   .problem = "429"});
+	node_settle(&n);
+	assert_string_equal(admits(db), "");
+	assert_has(notes(), "ClusterNetworkPolicies are no longer updated: 429. Check their CRD");
+}
+
 static void networks_need_neither_pods_nor_nodes(void **state)
 {
 	(void)state;
@@ -557,6 +571,7 @@ int main(void)
 		CASE(an_audit_changes_no_element),
 		CASE(an_audit_alone_turns_on_no_address_check),
 		CASE(the_mode_follows_both_keys),
+		CASE(saved_tiers_stand_in_for_a_list_that_fails),
 		CASE(an_unknown_field_opens_no_port),
 		CASE(only_a_failure_in_the_mode_on_holds_pods_up),
 		CASE(networks_need_neither_pods_nor_nodes),

@@ -120,7 +120,7 @@ static void on_header(void *arg, const char *name, const char *value)
 		request->http_status = (unsigned)strtoul(value, NULL, 10);
 		request->heard_ms = loop_now_ms(request->client->conf.loop);
 		count(request->client->conf.requests, request->http_status);
-		if (request->http_status == KUBE_BUSY)
+		if (request->http_status == KUBE_BUSY && !request->conf.is_custom)
 			request->client->busy_ms = request->heard_ms;
 		call_enter(&request->life);
 		if (is_ok(request) && request->conf.begun)

@@ -80,6 +80,7 @@ struct kube_request_conf {
 	const char *type;   /* of the body; NULL = KUBE_PATCH_TYPE */
 	const char *whole;  /* a kind for kube_read_whole(), borrowed; NULL = none */
 	bool watch;
+	bool is_custom; /* a 429 may mean that the CRD is not ready, so it does not count as busy */
 	unsigned silence_s; /* the longest silence; 0 = KUBE_CLIENT_SILENCE_S */
 	/* The server begins to answer, with 2xx. May be NULL. */
 	void (*begun)(void *arg);

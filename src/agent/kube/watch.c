@@ -23,6 +23,8 @@
 /* The server ends a list after 60 s. It is overloaded then, and a quick retry would keep it so. */
 #define SLOW_LIST_MS   45000
 #define SLOW_MAX_MS    300000
+/* The server answers 429 while it fills the cache of a CRD, and for good if it cannot. */
+#define CRD_START_MS   10000
 
 enum state {
 	STATE_IDLE,    /* no connection */
@@ -45,6 +47,7 @@ struct kube_watch {
 	char listed[KUBE_VERSION_SIZE];	 /* of the list under way; "" = it has not ended */
 	uint64_t began_ms;
 	struct backoff busy;
+	uint64_t busy_since_ms;		 /* 0 = the last answer was no 429 */
 	uint64_t refused_ms;		 /* the last wait after a refusal */
 	uint64_t slow_ms, slow_until_ms; /* the backoff after a slow list has failed */
 	uint64_t due_ms;		 /* the end of STATE_WAITING, without jitter */
@@ -135,13 +138,25 @@ static void fail(struct kube_watch *w, const struct kube_status *s, const char *
 	wait_ms(w, STATUS_RESTART_RELIST, w->refused_ms + random_below(w, w->refused_ms));
 }
 
+static void wait_while_busy(struct kube_watch *w, const struct kube_status *s, const char *problem)
+{
+	const uint64_t now_ms = loop_now_ms(w->conf.loop);
+
+	w->busy_since_ms = w->busy_since_ms ?: now_ms;
+	if (is_custom(w) && now_ms - w->busy_since_ms >= CRD_START_MS) {
+		w->conf.resource->refused(w->conf.arg, s, problem);
+		w->list_wanted = true; /* only a list ends the refusal */
+	}
+	wait_ms(w, STATUS_RESTART_BUSY, kube_busy_wait_ms(s, &w->busy, &w->random));
+}
+
 /* The server refuses a list or a watch, by its status or by an event in the watch. */
 static void refused(struct kube_watch *w, const struct kube_status *s, const char *problem)
 {
 	if (s->code == 410)
 		list_again(w, STATUS_RESTART_GONE, problem);
 	else if (s->code == KUBE_BUSY)
-		wait_ms(w, STATUS_RESTART_BUSY, kube_busy_wait_ms(s, &w->busy, &w->random));
+		wait_while_busy(w, s, problem);
 	else if (s->code == 504 && w->state == STATE_LISTING && !is_of_etcd(w) &&
 		 !is_slow_list(w)) {
 		w->of_etcd = true;
@@ -223,6 +238,7 @@ static void on_begun(void *arg)
 	struct kube_watch *w = arg;
 
 	backoff_reset(&w->busy);
+	w->busy_since_ms = 0;
 	if (w->state == STATE_WATCHING)
 		w->refused_ms = 0;
 	if (w->state != STATE_WATCHING || !w->conf.watching)
@@ -304,6 +320,7 @@ static void ask(struct kube_watch *w, const char *accept, const char *query)
 					      .accept = is_custom(w) ? KUBE_ACCEPT_JSON : accept,
 					      .whole = other ? other->kind : NULL,
 					      .watch = is_watch,
+					      .is_custom = is_custom(w),
 					      .silence_s = silence_s,
 					      .begun = on_begun,
 					      .item = on_item,

@@ -272,8 +272,10 @@ static void add_cluster_refusal(const struct netpol *np, struct conditions *ret)
 		np->cluster_refusal);
 
 	c->severity = severity_of_tiers(np);
-	condition_advise(c, "Apply the ClusterRole in deploy/kube-loden.yml, or set the key "
-			    "cluster-network-policy of the ConfigMap to off");
+	condition_advise(c, "%s, or set the key cluster-network-policy of the ConfigMap to off",
+			 np->forbidden & NETPOL_BIT(NETPOL_CLUSTER_POLICY)
+				 ? "Apply the ClusterRole in deploy/kube-loden.yml"
+				 : "Check their CRD");
 }
 
 void netpol_conditions(const struct netpol *np, struct conditions *ret)

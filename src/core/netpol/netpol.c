@@ -240,12 +240,14 @@ static void end_list(struct netpol *np, const struct netpol_news *news)
 	netpol_changed(np);
 }
 
-/* Without the permission, and in an audit, the known ClusterNetworkPolicies count as all. */
+/* The known ClusterNetworkPolicies count as all, unless a server fails before any list of them. */
 static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 {
 	const unsigned bit = NETPOL_BIT(news->kind);
+	const bool knows_tiers = (np->listed & TIERS) || np->has_saved_tiers;
 
-	if (bit == TIERS && (news->forbidden || np->cluster_mode != NETPOL_ON)) {
+	np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
+	if (bit == TIERS && (news->forbidden || knows_tiers || np->cluster_mode != NETPOL_ON)) {
 		text_add(&TEXT(np->cluster_refusal), "%s", news->problem);
 		if (!(np->listed & bit))
 			netpol_changed(np);
@@ -259,7 +261,6 @@ static void learn_refusal(struct netpol *np, const struct netpol_news *news)
 	if (np->refusal_kind == news->kind)
 		text_add(&TEXT(np->refusal), "%s", news->problem);
 	np->refused |= bit;
-	np->forbidden = news->forbidden ? np->forbidden | bit : np->forbidden & ~bit;
 	netpol_source_is_away(np);
 }
 
@@ -276,8 +277,10 @@ static void forget_unwatched(struct netpol *np, enum netpol_kind kind)
 	np->listed &= ~bit;
 	np->refused &= ~bit;
 	np->saved &= ~bit;
-	if (bit == TIERS)
+	if (bit == TIERS) {
 		np->cluster_refusal[0] = '\0';
+		np->has_saved_tiers = false;
+	}
 }
 
 static void forget_pods_out_of_scope(struct netpol *np)
@@ -443,6 +446,7 @@ unsigned netpol_learn(struct netpol *np, const struct netpol_news *news)
 		break;
 	case NETPOL_NEWS_SAVED:
 		np->saved = news->kinds | TIERS; /* whoever saved none has enforced none */
+		np->has_saved_tiers = true;
 		netpol_changed(np);
 		break;
 	case NETPOL_NEWS_EARLY:

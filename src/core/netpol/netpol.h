@@ -52,6 +52,7 @@ struct netpol {
 	unsigned listed, refused; /* kinds */
 	unsigned forbidden;	  /* of the refused ones: for lack of permission */
 	unsigned saved;		  /* kinds that the store has as they were saved */
+	bool has_saved_tiers;	  /* unlike `saved`, it outlasts the lists of other kinds */
 	bool use_saved;
 	struct scope scope;
 	uint64_t period_ms; /* when the scope's period ends */
