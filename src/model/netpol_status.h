@@ -28,7 +28,7 @@ struct netpol_status {
 	uint64_t n_dropped[NETPOL_DROP__COUNT]; /* in NETPOL_AUDIT: would have been */
 
 	/* ClusterNetworkPolicies: */
-	enum netpol_mode cluster_mode; /* at most `mode` */
+	enum netpol_mode cluster_mode; /* as configured; `mode` limits its effect */
 	bool cluster_unknown;	       /* they are not listed, so more may exist */
 	size_t n_cluster_policies;
 	uint64_t n_audited; /* connections that they would have denied */

@@ -207,13 +207,14 @@ static json_t *netpol_json(const struct netpol_status *p)
 	for (size_t i = 0; i < NETPOL_DROP__COUNT; i++)
 		json_object_set_new(denied, netpol_drop_names[i],
 				    json_integer((json_int_t)p->n_dropped[i]));
-	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:o, s:I}}", "mode",
+	return json_pack("{s:s, s:b, s:o, s:I, s:o, s:o, s:I, s:{s:s, s:s, s:o, s:I}}", "mode",
 			 netpol_mode_names[p->mode], "in_force", p->in_force, "policies",
 			 p->known && p->mode != NETPOL_OFF ? json_integer((json_int_t)p->n_policies)
 							   : json_null(),
 			 "isolated_pods", (json_int_t)p->n_isolated, "denied", denied,
 			 "other_enforcers", others, "lag_ms", (json_int_t)p->lag_ms, "cluster",
-			 "mode", netpol_mode_names[p->cluster_mode], "policies",
+			 "mode", netpol_mode_names[MIN(p->cluster_mode, p->mode)],
+			 "configured_mode", netpol_mode_names[p->cluster_mode], "policies",
 			 (p->cluster_unknown || !p->known) && !p->n_cluster_policies
 				 ? json_null()
 				 : json_integer((json_int_t)p->n_cluster_policies),

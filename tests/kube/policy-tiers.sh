@@ -166,6 +166,11 @@ reaches 'Accept, then Pass to a NetworkPolicy or to Baseline' b1 'a1:80 a1:81 a2
 reaches 'the lower priority comes first' b2 '' 'a1:80 a1:81'
 want_match 'why says that Baseline can be overridden' '^A NetworkPolicy overrides the tier Baseline' \
 	"$(on a loden why shop/a1 shop/a2:81 || :)"
+policy_mode audit
+reaches 'an audit of NetworkPolicies drops nothing of either kind' b2 'a1:80 a2:81'
+want_match 'and counts an Accept as the mode on would' '^NetworkPolicies allow' "$(on a loden why shop/a2 shop/a1:81)"
+policy_mode on
+reaches 'on again' b2 '' a1:80
 try() { manifest "$@" | on a loden policy try -; }
 on_bg b held ip netns exec b1 "$TALK" hold "$(cat "$T/a1.ip")" 80
 want_exit 'policy try finds what a ClusterNetworkPolicy would end' 1 \

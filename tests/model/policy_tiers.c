@@ -122,6 +122,9 @@ static void the_mode_follows_both_keys(void **state)
 	node_set_modes(&n, NETPOL_ON, NETPOL_AUDIT);
 	assert_true(passes("10.0.2.2", "10.0.1.2", 80));
 	node_set_modes(&n, NETPOL_AUDIT, NETPOL_ON);
+	assert_true(passes("10.0.2.2", "10.0.1.2", 80));
+	assert_has(status(), "audit; 1 ClusterNetworkPolicy and 1 NetworkPolicy, 1 pod isolated");
+	node_set_modes(&n, NETPOL_AUDIT, NETPOL_AUDIT);
 	assert_has(status(), "and network-policy, too");
 	node_set_modes(&n, NETPOL_ON, NETPOL_ON);
 	assert_false(passes("10.0.2.2", "10.0.1.2", 80));

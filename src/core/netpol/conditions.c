@@ -13,7 +13,7 @@ static enum severity severity_of_mode(const struct netpol *np)
 
 static enum severity severity_of_tiers(const struct netpol *np)
 {
-	return np->cluster_mode == NETPOL_ON ? SEVERITY_FAULT : SEVERITY_RISK;
+	return netpol_enforces_tiers(np) ? SEVERITY_FAULT : SEVERITY_RISK;
 }
 
 static const struct limit_text {
@@ -265,7 +265,7 @@ static void add_refusal(const struct netpol *np, struct conditions *ret)
 
 static void add_cluster_refusal(const struct netpol *np, struct conditions *ret)
 {
-	const char *state = np->cluster_mode == NETPOL_ON ? "NOT enforced" : "not audited";
+	const char *state = netpol_enforces_tiers(np) ? "NOT enforced" : "not audited";
 	struct condition *c = conditions_add(
 		ret, CONDITION_POLICY_LIST_FAILED, "ClusterNetworkPolicies are %s: %s",
 		np->store.n_of[NETPOL_CLUSTER_POLICY] ? "no longer updated" : state,

@@ -56,6 +56,11 @@ bool netpol_has_policies(const struct netpol *np)
 	return !is_off(np) && store_has_policies(&np->store);
 }
 
+bool netpol_enforces_tiers(const struct netpol *np)
+{
+	return np->cluster_mode == NETPOL_ON && np->configured_mode == NETPOL_ON;
+}
+
 bool netpol_audits_tiers(const struct netpol *np)
 {
 	return np->cluster_mode == NETPOL_AUDIT && np->store.n_of[NETPOL_CLUSTER_POLICY];
@@ -339,7 +344,7 @@ static void learn_mode(struct netpol *np, const struct netpol_news *news)
 	const char *routers = news->routers ? news->routers : "";
 	const bool is_new = !news->keeps_mode || (news->is_saved_mode && !np->has_mode);
 	const enum netpol_mode mode = is_new ? news->mode : np->configured_mode;
-	const enum netpol_mode cluster_mode = MIN(news->cluster_mode, mode);
+	const enum netpol_mode cluster_mode = mode == NETPOL_OFF ? NETPOL_OFF : news->cluster_mode;
 
 	np->has_mode |= is_new;
 	text_add(&TEXT(np->mode_save_problem), "%s", news->save_problem ?: "");

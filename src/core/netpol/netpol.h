@@ -36,10 +36,11 @@ struct netpol {
 	 * are audited ClusterNetworkPolicies: these must not turn on the address check. */
 	enum netpol_mode mode;
 	enum netpol_mode configured_mode;
-	enum netpol_mode cluster_mode; /* at most `configured_mode` */
-	uint64_t limit_bytes;	       /* of the agent's memory; 0 = none */
-	bool stopped;	    /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
-	bool audit_stopped; /* of ClusterNetworkPolicies: see netpol_stop_audit() */
+	/* With NETPOL_ON the rules include the tiers, and drop only if `mode` says so. */
+	enum netpol_mode cluster_mode;
+	uint64_t limit_bytes; /* of the agent's memory; 0 = none */
+	bool stopped;	      /* NETPOL_AUDIT needs more; so it does what NETPOL_OFF does */
+	bool audit_stopped;   /* of ClusterNetworkPolicies: see netpol_stop_audit() */
 	char routers[NETPOL_ROUTERS_SIZE];
 	bool has_mode; /* a valid one was read, or had been saved */
 	char mode_problem[200], mode_save_problem[200], refusal[400];
@@ -118,6 +119,8 @@ unsigned netpol_missing(const struct netpol *np);
 void netpol_watches(const struct netpol *np, struct netpol_watches *ret);
 /* The mode is invalid, and no earlier one is known. The tables stay, and no pod starts. */
 bool netpol_lacks_mode(const struct netpol *np);
+/* Do ClusterNetworkPolicies drop packets? */
+bool netpol_enforces_tiers(const struct netpol *np);
 /* Are there ClusterNetworkPolicies that are only audited? The kernel has nothing of them. */
 bool netpol_audits_tiers(const struct netpol *np);
 /* Does the store have items that only this audit needs? */

@@ -304,11 +304,16 @@ static int list_tiers(struct kube_ask *ask, struct loading *l, const struct opts
 {
 	json_t *about = ask_status(o);
 	const enum netpol_mode mode = mode_of(json_object_get(about, "cluster"), true);
+	const json_t *configured =
+		json_object_get(json_object_get(about, "cluster"), "configured_mode");
+	const bool is_on =
+		strcmp(json_string_value(configured) ?: "", netpol_mode_names[NETPOL_ON]) == 0;
 	struct store *s = &l->p->store;
 	int r = 0;
 
 	json_decref(about);
-	s->audits_tiers = mode != NETPOL_ON && !l->p->enforces_tiers;
+	s->audits_tiers = !is_on && !l->p->enforces_tiers;
+	l->p->cluster_mode = mode;
 	for (int v6 = 0; v6 < IPV__COUNT; v6++)
 		s->network[v6] = pod_network()->of[v6].network;
 	policies_need_namespace(l->p, NETPOL_CLUSTER);

@@ -23,6 +23,7 @@ struct policies {
 	struct netpol_flow api_servers[LIMIT_MISTAKES_API_SERVERS];
 	size_t n_api_servers;
 	/* Set before policies_load(): */
+	enum netpol_mode cluster_mode;	/* the agent's, in effect */
 	bool enforces_tiers;		/* ClusterNetworkPolicies are judged as in the mode on */
 	const struct netpol_flow *only; /* no other connection is judged; may be NULL */
 	bool profiles; /* also all policies and Services, a pod of each profile, host_pods */
